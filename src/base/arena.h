@@ -1,7 +1,7 @@
 /*
- * Region memory: many allocations that are released together. The pure folders
- * take all their memory from an arena of the caller. One thread at a time may
- * use an arena.
+ * Arena allocator: many allocations that are freed together. The pure
+ * (I/O-free) modules allocate from an arena that their caller provides. An
+ * arena is not thread-safe.
  *
  *	arena -> chunk -> chunk -> NULL        newest first; allocations are
  *	         [used |free]                  bumped from the newest chunk
@@ -20,14 +20,14 @@ struct arena {
 	size_t total; /* bytes handed out since init or reset */
 };
 
-/* Make an empty arena. Takes no memory yet. */
+/* Initialize an empty arena. Allocates nothing yet. */
 void arena_init(struct arena *arena);
 
 /*
  * Allocate len zeroed bytes, aligned for any type. They live until reset or
  * fini.
- * @param len may be 0; the pointer must not be read then.
- * @return never NULL: without memory the process ends. Every acknowledged
+ * @param len may be 0; the pointer must not be dereferenced then.
+ * @return never NULL: the process aborts when out of memory. Every acknowledged
  * change is on disk, so a restart is safe.
  */
 void *arena_alloc(struct arena *arena, size_t len)

@@ -11,13 +11,13 @@
 #include <stdint.h>
 #include <string.h>
 
-/* Bytes in memory that something else owns. If len is 0, data may be NULL. */
+/* A borrowed byte string. If len is 0, data may be NULL. */
 struct blob {
 	const uint8_t *data;
 	size_t len; /* bytes */
 };
 
-/* Are the bytes equal? Does not read them if both are the same memory. */
+/* Compare for equality. Identical pointers are equal without being read. */
 static inline bool
 blob_equal(struct blob a, struct blob b)
 {
@@ -39,7 +39,7 @@ blob_is(struct blob blob, const char *text)
 	return blob_equal(blob, blob_of_text(text));
 }
 
-/* Compare bytes, a prefix before longer data.
+/* Compare lexicographically; a prefix sorts first.
  * @return negative, 0 or positive. */
 static inline int
 blob_compare(struct blob a, struct blob b)
@@ -61,7 +61,7 @@ struct writer {
 	uint8_t *start;
 	uint8_t *pos;
 	uint8_t *end;
-	bool bad; /* a write did not fit, and was left out as a whole */
+	bool bad; /* a write did not fit; none of it was written */
 };
 
 static inline struct reader
@@ -94,14 +94,14 @@ writer_len(const struct writer *w)
 	return (size_t)(w->pos - w->start);
 }
 
-/* Has everything been read, and nothing past the end? */
+/* Whether the input was consumed exactly, without an error. */
 static inline bool
 reader_done(const struct reader *r)
 {
 	return !r->bad && r->pos == r->end;
 }
 
-/* Step over len bytes. @return where they are, or NULL on error. */
+/* Skip len bytes. @return their address, or NULL on error. */
 static inline const uint8_t *
 reader_advance(struct reader *r, size_t len)
 {
@@ -193,7 +193,7 @@ write_u8(struct writer *w, uint8_t v)
 		p[0] = v;
 }
 
-/* Encode v at p, which must have space; for lengths that are known later. */
+/* Encode v at p, without a bounds check. Used to back-patch lengths. */
 static inline void
 put_u16(uint8_t *p, uint16_t v)
 {
@@ -250,8 +250,8 @@ write_bytes(struct writer *w, const void *data, size_t len)
 }
 
 /*
- * Numbers that take few bytes if they are small: seven bits a byte, the lowest
- * first; the highest bit says that another byte follows (LEB128).
+ * Variable-length integers (LEB128): seven bits per byte, least significant
+ * first. The high bit is set if another byte follows.
  */
 
 enum { VARINT_MAX = 10 }; /* bytes */
@@ -265,7 +265,7 @@ write_varint(struct writer *w, uint64_t v)
 	write_u8(w, (uint8_t)v);
 }
 
-/* Read a number. One that is too long sets the reader's error. */
+/* Read a varint. An overlong one sets the reader's error flag. */
 static inline uint64_t
 read_varint(struct reader *r)
 {

@@ -1,7 +1,7 @@
 /*
- * Assertions, also in release builds. They end the process before a bug can
- * spread wrong data. Input from sockets, peers, files and disks is never
- * asserted, but checked and refused.
+ * Assertions. They stay enabled in release builds, and abort the process before
+ * a bug can spread bad data. Input from sockets, peers, files and disks is
+ * never asserted: it is validated and rejected.
  */
 #ifndef BASE_CHECK_H
 #define BASE_CHECK_H
@@ -14,13 +14,13 @@
 _Noreturn void check_fail(const char *kind, const char *what, const char *file,
     int line);
 
-/* A condition that the caller must ensure. */
+/* A precondition: the caller's responsibility. */
 #define require(cond)                                                          \
 	((cond) ? (void)0 : check_fail("require", #cond, __FILE__, __LINE__))
-/* A condition that our own code ensures. */
+/* An invariant or postcondition of our own code. */
 #define ensure(cond)                                                           \
 	((cond) ? (void)0 : check_fail("ensure", #cond, __FILE__, __LINE__))
-/* A place that is never reached. */
+/* Marks unreachable code. */
 #define never(what) check_fail("never", what, __FILE__, __LINE__)
 
 /*

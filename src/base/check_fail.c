@@ -1,6 +1,6 @@
 /*
- * Ends the process after a failed assertion. The only file of the pure folders
- * that writes to stderr. Any thread may call it.
+ * Aborts after a failed assertion. No other file of the pure modules writes to
+ * stderr. Thread-safe.
  */
 #include "base/check.h"
 

@@ -6,9 +6,11 @@
 
 #if defined(__has_attribute)
 #if __has_attribute(uninitialized)
-/* The build zeroes all local variables (-ftrivial-auto-var-init). This one is
- * not zeroed: for large variables on hot paths that are written before they
- * are read. */
+/*
+ * Exempts a local variable from automatic zeroing (-ftrivial-auto-var-init).
+ * Use it for large variables on hot paths that are written before they are
+ * read.
+ */
 #define UNINITIALIZED __attribute__((uninitialized))
 #endif
 #endif

@@ -1,5 +1,5 @@
 /*
- * Histograms. See counter.h.
+ * Histograms with buckets in a 1-2-5 series, for latency and size metrics.
  */
 #include "base/counter.h"
 

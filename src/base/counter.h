@@ -1,6 +1,6 @@
 /*
- * Counters that one thread increments and all threads may read, without locks
- * and atomic additions.
+ * Counters and histograms for metrics. Each has a single writer thread and any
+ * number of readers, so it needs neither a lock nor an atomic addition.
  */
 #ifndef BASE_COUNTER_H
 #define BASE_COUNTER_H
@@ -22,33 +22,30 @@ counter_add(struct counter *counter, uint64_t n)
 	atomic_store_explicit(&counter->value, value + n, memory_order_relaxed);
 }
 
-/* Any thread may call this. The value may be slightly old. */
+/* Thread-safe. The value may be slightly stale. */
 static inline uint64_t
 counter_read(const struct counter *counter)
 {
 	return atomic_load_explicit(&counter->value, memory_order_relaxed);
 }
 
-/*
- * Counts values in buckets that end at 1, 2, 5, 10, 20 and so on. One thread
- * adds values, and all threads may read, as with base/counter.h.
- */
+/* Histograms. The upper bounds of the buckets are 1, 2, 5, 10, 20 and so on. */
 
-enum { HISTOGRAM_BUCKETS = 23 }; /* up to 10,000,000, and one for the rest */
+enum { HISTOGRAM_BUCKETS = 23 }; /* up to 10,000,000, plus overflow */
 
-/* Zero when it begins. */
+/* Initialize with zeroes. */
 struct histogram {
 	struct counter counts[HISTOGRAM_BUCKETS];
 	struct counter sum;
 };
 
-/* The greatest value of a bucket; UINT64_MAX for the last one. */
+/* The inclusive upper bound of a bucket; UINT64_MAX for the last one. */
 uint64_t histogram_bound(unsigned bucket);
 
 /* Count a value n times. Only the thread that owns it may call this. */
 void histogram_add(struct histogram *histogram, uint64_t value, uint64_t n);
 
-/* Add the histogram of any thread to one of the caller's. */
+/* Add `from`, which any thread may own, to the caller's own `to`. */
 void histogram_merge(struct histogram *to, const struct histogram *from);
 
 #endif

@@ -1,6 +1,7 @@
 /*
- * Cryptographic hashes for the pure folders: a struct of functions. The program
- * fills it from libsodium (crypto/crypto.h); tests may use their own.
+ * The interface through which the pure modules use cryptographic hashes. The
+ * program implements it with libsodium (crypto/crypto.h); tests may substitute
+ * their own.
  */
 #ifndef BASE_HASH_H
 #define BASE_HASH_H
@@ -15,8 +16,7 @@ struct hash {
 };
 
 struct hash_ops {
-	/* Unkeyed BLAKE2b-256 (RFC 7693) of len bytes. Any thread may call
-	 * it. */
+	/* Unkeyed BLAKE2b-256 (RFC 7693) of len bytes. Thread-safe. */
 	void (*blake2b)(struct hash *out, const void *data, size_t len);
 };
 

@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-/* Merge two sorted lists. Of equal items those of a come first. */
+/* Merge two sorted lists. On a tie, the item from a comes first. */
 static void *
 merge(void *a, void *b, size_t next, int (*compare)(const void *, const void *))
 {

@@ -7,11 +7,10 @@
 #include <stddef.h>
 
 /*
- * Stable merge sort: n log n comparisons whatever the order of the input, and
- * no memory beside the list itself.
- * @param first first item, or NULL. @param next offsetof the member that points
- * to the next item. @param compare negative, 0 or positive as item a comes
- * before, is equal to or comes after item b.
+ * Stable merge sort, in place and O(n log n) in the worst case.
+ * @param first first item, or NULL.
+ * @param next offsetof the member that points to the next item.
+ * @param compare returns negative, 0 or positive, as for qsort.
  * @return the new first item.
  */
 void *list_sort(void *first, size_t next,
@@ -19,19 +18,19 @@ void *list_sort(void *first, size_t next,
 
 enum { LIST_SORTER_RUNS = 64 };
 
-/* The same sort for items that come one by one. No call takes more than linear
- * time. The caller sets the first two members, and the others to zero. */
+/* An incremental form of the sort, in which no call needs more than linear
+ * time. The caller sets the first two members and zeroes the others. */
 struct list_sorter {
 	size_t next;
 	int (*compare)(const void *a, const void *b);
 	void *runs[LIST_SORTER_RUNS]; /* [i]: none, or 2^i sorted items */
-	size_t n_runs;                /* of them, that have been used */
+	size_t n_runs;                /* high-water mark of `runs` */
 };
 
 /* Add an item. Its link is overwritten. */
 void list_sorter_add(struct list_sorter *sorter, void *item);
 
-/* End the sort. @return the first item. */
+/* Finish the sort. @return the first item. */
 void *list_sorter_end(struct list_sorter *sorter);
 
 #endif

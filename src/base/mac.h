@@ -1,7 +1,6 @@
 /*
- * Message authentication codes (HMAC, RFC 2104) for the pure folders: a struct
- * of functions, which the program fills from OpenSSL (crypto/crypto.h). Any
- * thread may call them.
+ * The interface through which the pure modules use HMAC (RFC 2104). The program
+ * implements it with OpenSSL (crypto/crypto.h). All functions are thread-safe.
  */
 #ifndef BASE_MAC_H
 #define BASE_MAC_H
@@ -20,13 +19,13 @@ enum mac_algorithm {
 
 enum { MAC_MAX = 64 }; /* bytes of the longest MAC */
 
-/* A secret, prepared for fast use and reference counted. It never changes, so
- * several threads may use it at the same time. */
+/* A reference-counted secret with precomputed HMAC state. It is immutable, so
+ * threads may share it. */
 struct mac_key;
 
 struct mac_ops {
 	/*
-	 * Prepare a secret. Does not keep the bytes of it.
+	 * Create a key. The secret is not referenced afterwards.
 	 * @param secret len bytes, 1..1024.
 	 * @return one reference, which the caller releases.
 	 */
@@ -37,11 +36,11 @@ struct mac_ops {
 	/* Drop a reference. The last one wipes and frees the key. NULL is
 	 * allowed. */
 	void (*release)(struct mac_key *key);
-	/* Compute the MAC over n pieces of data, one after the other.
+	/* Compute the MAC over the concatenation of n pieces.
 	 * @return length of the full MAC in bytes. */
 	size_t (*compute)(const struct mac_key *key, uint8_t out[MAC_MAX],
 	    const struct blob *pieces, size_t n);
-	/* Are len bytes equal? Takes the same time whatever they are. */
+	/* Compare len bytes in constant time. */
 	bool (*equal)(const uint8_t *a, const uint8_t *b, size_t len);
 };
 
@@ -51,8 +50,8 @@ size_t mac_len(enum mac_algorithm algorithm);
 /* Name as in "hmac-sha256", or NULL for an unknown algorithm. */
 const char *mac_name(enum mac_algorithm algorithm);
 
-/* Find an algorithm by its name, in upper or lower case and without the final
- * dot. @return false if it is unknown. */
+/* Look up an algorithm by name, ignoring case. The name has no trailing dot.
+ * @return false if it is unknown. */
 bool mac_find(enum mac_algorithm *out, const char *name, size_t len);
 
 #endif

@@ -1,4 +1,7 @@
-/* Multiplies by 2^64 / phi, and folds the high half into the low one. */
+/*
+ * A fast word-at-a-time hash: multiply by 2^64 / phi, then fold the high half
+ * into the low half.
+ */
 #include "base/quick_hash.h"
 
 #include <string.h>

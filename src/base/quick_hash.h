@@ -1,7 +1,7 @@
 /*
- * FNV-1a (Fowler, Noll, Vo) of 64 bits, for hash tables and checksums. It is
- * not cryptographic: anybody who knows the start value can make data that
- * collide. Where strangers choose the data, start with a secret random value.
+ * Fast non-cryptographic hashes, for hash tables and checksums. Anyone who
+ * knows the seed can construct collisions, so use a secret random seed for
+ * untrusted input.
  */
 #ifndef BASE_QUICK_HASH_H
 #define BASE_QUICK_HASH_H
@@ -13,7 +13,8 @@
 
 #define FNV_START UINT64_C(0xcbf29ce484222325)
 
-/* Add bytes to a hash. @param sum FNV_START, or the hash of the bytes before.
+/* Add bytes to a 64-bit FNV-1a hash (Fowler, Noll, Vo).
+ * @param sum FNV_START, or the hash of the preceding bytes.
  * @return the new hash. */
 static inline uint64_t
 fnv_add(uint64_t sum, struct blob bytes)
@@ -24,13 +25,11 @@ fnv_add(uint64_t sum, struct blob bytes)
 }
 
 /*
- * A quick hash for tables in memory and for checksums, eight bytes at a time.
- * It is not cryptographic: an attacker can make collisions. The result depends
- * on the byte order of the machine.
+ * Add bytes to a multiplicative hash, eight at a time. The result depends on
+ * the host's byte order.
+ * @param sum any seed, or the hash of the preceding bytes.
+ * @return the new hash. Every bit of it depends on every input byte.
  */
-
-/* Add bytes to a hash. @param sum any number, or the hash of the bytes before.
- * @return the new hash. All its bits depend on all bytes. */
 uint64_t mix_bytes(uint64_t sum, struct blob blob);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * Explains to a person why something was refused or failed. The function that
- * finds the reason fills it in, and the handler of the request prints it.
+ * Human-readable error messages. The function that detects an error fills in
+ * the reason, and the request's handler reports it.
  */
 #ifndef BASE_REASON_H
 #define BASE_REASON_H
@@ -14,7 +14,7 @@ struct reason {
 };
 
 /*
- * Format a reason as printf does. Longer text is cut. Control characters and
+ * Format a reason as printf does, truncating it to fit. Control characters and
  * invalid UTF-8 become '?', so that quoted input cannot forge a log line.
  * @param reason may be NULL; then nothing happens.
  */
@@ -26,8 +26,8 @@ void reason_vset(struct reason *reason, const char *format, va_list args)
     __attribute__((format(printf, 2, 0)));
 
 /*
- * Explain that a file has another format version than this build reads. Each
- * format has one version; older and newer ones are refused alike.
+ * Report that a file has an unsupported format version. A build supports
+ * exactly one version of each format, and rejects both older and newer ones.
  */
 void reason_set_format(struct reason *reason, const char *path,
     unsigned long found, unsigned long known);

@@ -1,7 +1,6 @@
 /*
- * Result codes of all functions that can fail. The handler of a request maps
- * them to its own: an RCODE of DNS, an answer of the control socket, an exit
- * code.
+ * Result codes of all functions that can fail. A request's handler maps them to
+ * a DNS RCODE, a control socket response or an exit code.
  */
 #ifndef BASE_STATUS_H
 #define BASE_STATUS_H
@@ -22,8 +21,8 @@ enum status {
 /* Makes the compiler warn if a caller ignores the result. */
 #define MUST_CHECK __attribute__((warn_unused_result))
 
-/* Text of a code for people, without a full stop. Never NULL, whatever the
- * value. */
+/* A description of the code, without a final period. Never NULL, even for an
+ * invalid code. */
 const char *status_text(enum status status);
 
 #endif

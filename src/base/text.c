@@ -1,4 +1,7 @@
-/* The Gregorian calendar, from 1970 to 9999. */
+/*
+ * Formats and parses Gregorian dates from 1970 to 9999, and computes edit
+ * distances.
+ */
 #include "base/text.h"
 
 enum { YEAR_FIRST = 1970, YEAR_LAST = 9999 };
@@ -50,7 +53,7 @@ date_format(char out[DATE_TEXT], uint64_t time_ms)
 		days -= days_of_year(year);
 	for (; month < 12 && days >= days_of_month(year, month); month++)
 		days -= days_of_month(year, month);
-	/* a later time counts as the last day */
+	/* clamp later times to the last day */
 	if (days >= days_of_month(year, month))
 		days = days_of_month(year, month) - 1;
 	write_digits(out, year, 4);
@@ -79,7 +82,7 @@ time_format(char out[TIME_TEXT], uint64_t time_ms)
 	return out;
 }
 
-/* Read n digits. @return false: there is something else. */
+/* Parse n digits. @return false: a character is not a digit. */
 static bool
 read_digits(unsigned *out, const uint8_t *text, size_t n)
 {
@@ -121,9 +124,7 @@ date_is_valid(struct blob text)
 	return date_parse(&time_ms, text);
 }
 
-/*
- * Distance between words, computed with three rows of the usual table.
- */
+/* --- edit distance; only the last three rows of the matrix are stored */
 
 static unsigned
 min(unsigned a, unsigned b)

@@ -1,6 +1,6 @@
 /*
- * Numbers as text, for the layers that must not call printf. Any thread may
- * call it.
+ * Text utilities for modules that must not call printf: decimal numbers, UTF-8
+ * validation, dates and edit distance. All functions are thread-safe.
  */
 #ifndef BASE_TEXT_H
 #define BASE_TEXT_H
@@ -26,9 +26,7 @@ digits_of_number(uint8_t space[DIGITS_MAX], uint64_t number)
 	return (struct blob){ space + at, DIGITS_MAX - at };
 }
 
-/*
- * Validation of UTF-8 (RFC 3629 4).
- */
+/* --- UTF-8 (RFC 3629 4) */
 
 /*
  * Length of the character at the start of data.
@@ -76,10 +74,10 @@ utf8_is_text(const uint8_t *text, size_t len)
 }
 
 /*
- * As utf8_length, for text that people read in a log or terminal. Also returns
- * 0 for control characters (U+0080 to U+009F, too) and for characters that end
- * a line or change the direction of text (U+2028 to U+202E, U+2066 to U+2069):
- * with those, text can be made to look like other text.
+ * Like utf8_length, for text shown in a log or terminal. Also returns 0 for
+ * control characters (including U+0080 to U+009F), line separators and
+ * bidirectional controls (U+2028 to U+202E, U+2066 to U+2069), which allow
+ * spoofing.
  */
 static inline size_t
 utf8_printable_length(const uint8_t *data, size_t left)
@@ -97,9 +95,7 @@ utf8_printable_length(const uint8_t *data, size_t left)
 	return len;
 }
 
-/*
- * Days of the calendar as text, in UTC. Any thread may call these functions.
- */
+/* --- dates and times, in UTC */
 
 enum {
 	DATE_LEN = 10, /* characters: "2027-02-18" */
@@ -108,33 +104,31 @@ enum {
 
 #define DAY_MS UINT64_C(86400000)
 
-/* Write the day of a time; such texts sort by date.
+/* Format the date of a time. The results sort chronologically.
  * @param time_ms since 1970.
  * @return out. */
 char *date_format(char out[DATE_TEXT], uint64_t time_ms);
 
 enum { TIME_TEXT = DATE_TEXT + 10 }; /* "2027-02-18T09:15:00Z" */
 
-/* Write a time as RFC 3339 has it. @return out. */
+/* Format an RFC 3339 timestamp. @return out. */
 char *time_format(char out[TIME_TEXT], uint64_t time_ms);
 
-/* Read a day as date_format writes it.
- * @param out_ms its beginning, since 1970. @return false: there is no such
- * day. */
+/* Parse a date in the format of date_format.
+ * @param out_ms the start of that day, since 1970.
+ * @return false: invalid date. */
 bool date_parse(uint64_t *out_ms, struct blob text);
 
-/* Whether text is a day that exists, from 1970 on. */
+/* Whether text is a valid date in 1970 or later. */
 bool date_is_valid(struct blob text);
 
-/*
- * Distance between two words, to suggest the right one after a typing mistake.
- */
+/* --- edit distance, to suggest a correction for a typo */
 
 enum { SPELLING_MAX = 64 }; /* bytes; longer words are never suggested */
 
 /*
- * Number of letters to insert, delete, replace or swap with their neighbour to
- * turn one word into the other (Damerau and Levenshtein).
+ * The Damerau-Levenshtein distance: the number of insertions, deletions,
+ * substitutions and transpositions that turn one word into the other.
  * @return SPELLING_MAX if a word is too long.
  */
 unsigned spelling_distance(const char *a, size_t a_len, const char *b,

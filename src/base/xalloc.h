@@ -1,9 +1,9 @@
 /*
- * Allocation that cannot fail: without memory the process ends through
- * check_fail. Give the result to free. Any thread may call these functions.
+ * Allocation that cannot fail: out of memory, the process aborts through
+ * check_fail. Release the result with free. Thread-safe.
  *
- * Code that has a useful way to go on without a large block, such as refusing
- * one client, calls malloc and checks the result.
+ * Code that can recover from the failure of a large allocation, for example by
+ * refusing one client, calls malloc and checks the result.
  */
 #ifndef BASE_XALLOC_H
 #define BASE_XALLOC_H

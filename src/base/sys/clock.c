@@ -1,5 +1,6 @@
 /*
- * The clocks of the system.
+ * Reads the clocks with clock_gettime. The monotonic clock is CLOCK_BOOTTIME,
+ * so that timeouts also expire across a suspend.
  */
 #include "base/sys/clock.h"
 
@@ -9,7 +10,7 @@
 #include <time.h>
 
 enum {
-	READ_MAX_US = 1000, /* to read both clocks; longer: we were preempted */
+	READ_MAX_US = 1000, /* a slower read of both clocks was preempted */
 	READ_ATTEMPTS = 10,
 };
 

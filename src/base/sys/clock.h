@@ -1,31 +1,33 @@
 /*
- * The clocks of the system. Any thread may call these functions.
+ * The wall clock, the monotonic clock and per-thread CPU time. Thread-safe.
  */
 #ifndef BASE_SYS_CLOCK_H
 #define BASE_SYS_CLOCK_H
 
 #include <stdint.h>
 
-/* Milliseconds since 1970 UTC, for all timestamps and expiry. It is the system
- * clock, which jumps when somebody sets it, until clock_pin is called. */
+/* Milliseconds since 1970 UTC, for all timestamps and expiry times. Until
+ * clock_pin is called this is the system clock, which can be stepped. */
 uint64_t clock_wall_ms(void);
 
-/* The system clock minus clock_mono_ms. It changes when somebody sets the
- * system clock. */
+/* The system clock minus clock_mono_ms. It changes when the system clock is
+ * stepped. */
 int64_t clock_system_offset_ms(void);
 
-/* From now on, clock_wall_ms is clock_mono_ms plus this offset in the whole
- * process (replica/clock_guard.h). */
+/*
+ * Decouple the wall clock from the system clock: from now on, clock_wall_ms
+ * returns clock_mono_ms plus this offset, process-wide (replica/clock_guard.h).
+ */
 void clock_pin(int64_t offset_ms);
 
-/* Milliseconds of a clock that never jumps, for limits and deadlines. It also
- * counts the time while the machine was suspended. */
+/* Monotonic time in milliseconds, for timeouts and deadlines. It keeps counting
+ * while the machine is suspended. */
 uint64_t clock_mono_ms(void);
 
-/* The same clock in microseconds, to measure how long something takes. */
+/* The same clock in microseconds, for measuring latency. */
 uint64_t clock_mono_us(void);
 
-/* Milliseconds of processor time that the calling thread has used. */
+/* CPU time of the calling thread, in milliseconds. */
 uint64_t clock_thread_cpu_ms(void);
 
 #endif

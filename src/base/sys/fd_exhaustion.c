@@ -1,5 +1,5 @@
 /*
- * Log lines about a shortage of file descriptors.
+ * Logs the start and the end of file descriptor exhaustion.
  */
 #include "base/sys/fd_exhaustion.h"
 
@@ -22,7 +22,7 @@ fd_exhaustion_failed(struct fd_exhaustion *exhaustion, int error)
 void
 fd_exhaustion_passed(struct fd_exhaustion *exhaustion)
 {
-	if (exhaustion->n == 0) /* the usual case: save the look at the clock */
+	if (exhaustion->n == 0) /* the common case: skip reading the clock */
 		return;
 	const struct log_field fields[] = { log_text("listener",
 						exhaustion->listener),

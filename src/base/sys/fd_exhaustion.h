@@ -1,9 +1,9 @@
 /*
- * Logs that no clients can be accepted, because file descriptors or memory are
- * used up. Accepting is tried again all the time, so the log gets one line when
- * the shortage begins and one when it is over. A client that leaves makes space
- * for one other: the shortage is over only when no attempt has failed for a
- * second. One thread for each struct fd_exhaustion.
+ * Logs that a listener cannot accept connections because file descriptors or
+ * memory are exhausted. The listener retries constantly, so only the start and
+ * the end of an episode are logged. Every closed connection lets one accept
+ * succeed, so an episode ends only after a second without failures. Each struct
+ * fd_exhaustion belongs to one thread.
  */
 #ifndef BASE_SYS_FD_EXHAUSTION_H
 #define BASE_SYS_FD_EXHAUSTION_H
@@ -14,12 +14,12 @@
 enum { EXHAUSTION_CALM_MS = 1000 };
 
 struct fd_exhaustion {
-	const char *listener; /* what the log calls the place, "DNS over TCP" */
-	uint64_t n;       /* failed attempts since it began; 0: no shortage */
-	uint64_t last_ms; /* time of the last of them, monotonic clock */
+	const char *listener; /* its name in the log, e.g. "DNS over TCP" */
+	uint64_t n;           /* failures in this episode; 0: none */
+	uint64_t last_ms;     /* time of the last failure; monotonic */
 };
 
-/* Count a failed attempt. @return whether a shortage begins with it. */
+/* Count a failed attempt. @return whether it starts an episode. */
 static inline bool
 fd_exhaustion_count(struct fd_exhaustion *exhaustion, uint64_t now_ms)
 {
@@ -27,8 +27,8 @@ fd_exhaustion_count(struct fd_exhaustion *exhaustion, uint64_t now_ms)
 	return exhaustion->n++ == 0;
 }
 
-/* After a successful attempt. @return the number of failed ones if the shortage
- * is over with it; otherwise 0. */
+/* Note a successful attempt. @return the number of failures if this ends the
+ * episode; otherwise 0. */
 static inline uint64_t
 fd_exhaustion_end(struct fd_exhaustion *exhaustion, uint64_t now_ms)
 {

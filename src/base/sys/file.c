@@ -1,6 +1,6 @@
 /*
- * Files. Errors of a sync are only reported: each caller decides what cannot be
- * relied on any more.
+ * File helpers. A failed sync is reported and not retried: the caller decides
+ * which data can no longer be trusted.
  */
 #include "base/sys/file.h"
 
@@ -40,7 +40,7 @@ bool
 file_open_standard(void)
 {
 	for (int fd = 0; fd <= STDERR_FILENO; fd++) {
-		/* open returns the lowest number that is free: this one */
+		/* open returns the lowest unused descriptor, which is fd */
 		if (fcntl(fd, F_GETFD) < 0 && open("/dev/null", O_RDWR) != fd)
 			return false;
 	}
@@ -123,7 +123,7 @@ file_write_at(const struct file_ops *ops, int fd, const char *path,
 	return OK;
 }
 
-/* The directory that a path is in. */
+/* The parent directory of a path. */
 static enum status
 directory_of(char out[PATH_CAP], const char *path, struct reason *reason)
 {
@@ -262,7 +262,7 @@ file_check_owner(const char *path, struct reason *reason)
 		return OK;
 	if ((info.st_mode & (S_IWGRP | S_IWOTH)) != 0) {
 		reason_set(reason,
-		    "other users can write to %s: take that right away with "
+		    "other users can write to %s: remove that access with "
 		    "'chmod go-w', and check that nothing was changed",
 		    path);
 		return ERR_REFUSED;

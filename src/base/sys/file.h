@@ -1,7 +1,7 @@
 /*
- * Files: whole reads and writes, small files replaced as a whole, and errors in
- * words. The system calls are behind a struct of functions, so that tests can
- * make each of them fail. Any thread may call these functions.
+ * File helpers: complete reads and writes, atomic replacement of small files,
+ * and error messages. System calls go through struct file_ops so that tests can
+ * inject faults. All functions are thread-safe.
  */
 #ifndef BASE_SYS_FILE_H
 #define BASE_SYS_FILE_H
@@ -16,7 +16,7 @@
 
 struct parallel_sync;
 
-/* They return what the system calls of the same names do: -1 and errno on
+/* Each behaves like the system call of the same name: -1 and errno on
  * failure. */
 struct file_ops {
 	int (*open)(const char *path, int flags, mode_t mode);
@@ -32,19 +32,19 @@ struct file_ops {
 	int (*close)(int fd);
 };
 
-/* The functions of the system. */
+/* The real system calls. */
 extern const struct file_ops file_ops_system;
 
 /*
- * Open /dev/null in place of each closed standard descriptor. Every program
- * calls this before anything else: otherwise the next file that it opens would
- * be number 2, and log lines would be written into it.
- * @return false: /dev/null cannot be opened. End the program.
+ * Open /dev/null on each standard descriptor that is closed. Every program
+ * calls this first: otherwise a file opened later could become descriptor 2 and
+ * be overwritten by log lines.
+ * @return false: /dev/null cannot be opened, and the program must exit.
  */
 MUST_CHECK bool file_open_standard(void);
 
-/* Whether it is certain that a file does not exist. After any other error the
- * caller goes on to open the file, and reports why that fails. */
+/* Whether a file definitely does not exist. Any other error yields false, so
+ * that the caller tries to open the file and reports that error. */
 bool file_is_missing(const char *path);
 
 /*
@@ -57,15 +57,14 @@ bool file_is_missing(const char *path);
 enum status file_error(struct reason *reason, const char *doing,
     const char *path);
 
-/* The same after a file could not be opened, where it may be missing. @return
- * ERR_NOT_FOUND: there is no such file; otherwise as file_error. */
+/* Like file_error, for a failed open of a file that may not exist.
+ * @return ERR_NOT_FOUND: there is no such file; otherwise as file_error. */
 enum status file_open_error(struct reason *reason, const char *path);
 
 /*
- * Read or write `len` bytes at `offset`, in several calls if one does not take
- * all.
- * @param path only for the reason. @param got out: bytes read; less than `len`
- * only at the end of the file.
+ * Read or write `len` bytes at `offset`, continuing after short transfers.
+ * @param path only for the reason.
+ * @param got out: bytes read; less than `len` only at the end of the file.
  * @return OK; ERR_FULL, ERR_IO with reason.
  */
 MUST_CHECK enum status file_read_at(const struct file_ops *ops, int fd,
@@ -84,17 +83,17 @@ MUST_CHECK enum status file_sync(const struct file_ops *ops, int fd,
     const char *path, struct reason *reason);
 
 /*
- * Give a new file its name, when all of it is written: sync and close it,
- * rename it, sync the directory.
- * @param fd closed in any case. @param temporary the file's present name.
+ * Atomically install a completely written temporary file: sync it, close it,
+ * rename it to `path`, and sync the directory.
+ * @param fd closed in any case. @param temporary the file's current name.
  * @return OK: durable; ERR_FULL, ERR_BUSY, ERR_IO with reason.
  */
 MUST_CHECK enum status file_install(const struct file_ops *ops, int fd,
     const char *temporary, const char *path, struct reason *reason);
 
 /*
- * Write a small file. After a crash it has either the old or the new content:
- * the new one is synced under the name PATH.new and then renamed.
+ * Replace a small file atomically, by writing and syncing PATH.new and renaming
+ * it. After a crash the file has either its old or its new content.
  * @param mode of the file, such as 0600.
  * @return OK: durable; ERR_FULL, ERR_BUSY, ERR_IO with reason.
  */
@@ -112,8 +111,8 @@ MUST_CHECK enum status file_load(const char *path, void *data, size_t cap,
     size_t *len, struct reason *reason);
 
 /*
- * Sync a directory. Only then do files that were made, renamed or removed in it
- * stay so after a crash.
+ * Sync a directory, which makes the creation, renaming and removal of its files
+ * durable.
  * @return OK; ERR_FULL, ERR_BUSY, ERR_IO with reason.
  */
 MUST_CHECK enum status file_sync_directory(const struct file_ops *ops,

@@ -1,7 +1,7 @@
 /*
- * Writes log lines to stderr, each with one write. A thread never waits for the
- * reader of the log: a line that stderr does not take at once is dropped. Only
- * the line that says why the process ends waits for a moment.
+ * Writes log lines to stderr, with one write each. A thread never blocks on the
+ * log's reader: if stderr is not writable, the line is dropped. Only the line
+ * that explains why the process exits waits briefly.
  */
 #include "base/sys/log.h"
 
@@ -20,7 +20,7 @@
 
 enum { LAST_LINE_MS = 2000 };
 
-/* Whether only this program causes an event, or strangers can at will. */
+/* Whether unauthenticated clients can trigger an event at will. */
 enum from { FROM_OURS, FROM_ANYBODY };
 
 static const struct {
@@ -38,11 +38,11 @@ static const struct {
 _Static_assert(sizeof rows / sizeof rows[0] == LOG_IDS, "a row for each event");
 
 static struct {
-	pthread_mutex_t mutex; /* held for all that follows, and for stderr */
-	struct log_look look;  /* AUTO until stderr was looked at */
+	pthread_mutex_t mutex; /* guards the other members and stderr */
+	struct log_look style; /* AUTO until stderr is examined */
 	enum log_level level;
 	struct log_limit limits[LOG_IDS];
-	uint64_t n_dropped; /* lines, since the log last said so */
+	uint64_t n_dropped; /* lines, since the last report */
 	int fd;             /* stderr, or its terminal opened again */
 } state = {
 	.fd = STDERR_FILENO,
@@ -50,7 +50,7 @@ static struct {
 	.level = LOG_LEVEL_INFO,
 };
 
-/* Whether stderr is a stream to the journal of systemd, which names it in
+/* Whether stderr is connected to journald, which identifies the stream in
  * JOURNAL_STREAM (systemd.exec(5)). */
 static bool
 is_journal(void)
@@ -72,7 +72,7 @@ is_journal(void)
 }
 
 static struct log_look
-look_of(enum log_format format)
+style_of(enum log_format format)
 {
 	const char *no_colour = getenv("NO_COLOR");
 	bool is_terminal = isatty(STDERR_FILENO) == 1;
@@ -89,14 +89,14 @@ look_of(enum log_format format)
 
 /* Under state.mutex. */
 static void
-set_look(struct log_look look)
+set_style(struct log_look style)
 {
-	state.look = look;
+	state.style = style;
 	if (state.fd != STDERR_FILENO || isatty(STDERR_FILENO) != 1)
 		return;
-	/* A write to a terminal that was stopped waits, even if poll has said
-	 * that there is space. O_NONBLOCK on stderr itself would affect the
-	 * other programs on this terminal. */
+	/* A write to a stopped terminal blocks even if poll reported it
+	 * writable. Reopen it, because O_NONBLOCK on stderr itself would affect
+	 * the other programs on this terminal. */
 	int fd = open("/proc/self/fd/2",
 	    O_WRONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
 	if (fd >= 0)
@@ -106,18 +106,18 @@ set_look(struct log_look look)
 void
 log_choose(enum log_format format, enum log_level level)
 {
-	struct log_look look = look_of(format);
+	struct log_look style = style_of(format);
 
 	pthread_mutex_lock(&state.mutex);
-	set_look(look);
+	set_style(style);
 	state.level = level;
 	pthread_mutex_unlock(&state.mutex);
 }
 
-/* Whether stderr takes a line in time. A pipe that says so has space for
+/* Whether stderr becomes writable in time. A writable pipe has space for
  * PIPE_BUF bytes, which is a whole line. */
 static bool
-takes_line(enum log_id id)
+is_writable(enum log_id id)
 {
 	struct pollfd out = { .fd = state.fd, .events = POLLOUT };
 	bool is_last = id == LOG_FATAL || id == LOG_START_FAILED;
@@ -137,14 +137,14 @@ write_line(enum log_id id, const struct log_field *fields, size_t n_fields)
 		.fields = fields,
 		.n_fields = n_fields };
 
-	if (takes_line(id) &&
-	    write(state.fd, out, log_line_write(out, &line, &state.look)) >= 0)
+	if (is_writable(id) &&
+	    write(state.fd, out, log_line_write(out, &line, &state.style)) >= 0)
 		return true;
 	state.n_dropped++;
 	return false;
 }
 
-/* Once stderr takes lines again, say how many were dropped. */
+/* Once stderr is writable again, report how many lines were dropped. */
 static void
 report_dropped(void)
 {
@@ -157,16 +157,16 @@ report_dropped(void)
 		    n;
 }
 
-/* If an event's span is over, say how many of its lines were left out. */
+/* If an event's window has ended, report how many lines were suppressed. */
 static void
 report_limited(enum log_id id, uint64_t now_ms)
 {
-	uint64_t n_more = log_limit_end(&state.limits[id], now_ms);
-	const struct log_field fields[] = { log_number("count", n_more),
+	uint64_t n_suppressed = log_limit_end(&state.limits[id], now_ms);
+	const struct log_field fields[] = { log_number("count", n_suppressed),
 		log_text("of", rows[id].id),
 		log_number("seconds", LOG_SPAN_S) };
 
-	if (n_more > 0)
+	if (n_suppressed > 0)
 		write_line(LOG_REPEATED, LOG_FIELDS(fields));
 }
 
@@ -176,8 +176,8 @@ log_event(enum log_id id, const struct log_field *fields, size_t n_fields)
 	uint64_t now_ms = clock_mono_ms();
 
 	pthread_mutex_lock(&state.mutex);
-	if (state.look.format == LOG_FORMAT_AUTO)
-		set_look(look_of(LOG_FORMAT_AUTO));
+	if (state.style.format == LOG_FORMAT_AUTO)
+		set_style(style_of(LOG_FORMAT_AUTO));
 	bool is_written = rows[id].level <= state.level;
 	if (is_written && rows[id].from == FROM_ANYBODY) {
 		report_limited(id, now_ms);
@@ -218,5 +218,5 @@ log_flush(void)
 void
 log_finish(void)
 {
-	flush(UINT64_MAX); /* later than the end of every span */
+	flush(UINT64_MAX); /* ends every window */
 }

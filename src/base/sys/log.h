@@ -1,9 +1,9 @@
 /*
- * The log: one line on stderr for each event that an operator should know of.
- * Every event is a row of base/sys/log.def; the caller gives the values of its
- * fields. They may come from strangers: characters that would forge a line or
- * move a terminal's cursor are replaced. Secrets are never logged. Any thread
- * may call these functions, and none of them waits for the reader of the log.
+ * Logging: one line on stderr for each event of interest to an operator. Every
+ * event is a row of base/sys/log.def, and the caller supplies the values of its
+ * fields. Values may be untrusted: characters that could forge a line or
+ * control a terminal are replaced. Secrets are never logged. All functions are
+ * thread-safe, and none blocks on the log's reader.
  */
 #ifndef BASE_SYS_LOG_H
 #define BASE_SYS_LOG_H
@@ -57,37 +57,37 @@ log_number(const char *key, uint64_t number)
 #define LOG_FIELDS(fields) (fields), sizeof(fields) / sizeof((fields)[0])
 
 enum {
-	LOG_BURST = 10,  /* lines of one event that strangers can cause ... */
-	LOG_SPAN_S = 10, /* ... in so many seconds */
+	LOG_BURST = 10,  /* lines of one rate-limited event ... */
+	LOG_SPAN_S = 10, /* ... per window of this many seconds */
 };
 
 /*
- * Log an event. Nothing is written if its level is below the chosen one, or if
- * strangers have caused LOG_BURST such lines in LOG_SPAN_S seconds; those are
- * counted. When the reader of the log stops reading, lines are dropped and
+ * Log an event, unless its level is filtered out. Events that unauthenticated
+ * clients can trigger are limited to LOG_BURST lines in LOG_SPAN_S seconds, and
+ * the excess is counted. If the log's reader stalls, lines are dropped and
  * counted.
- * @param fields those that the event's text names, and others that help.
+ * @param fields those that the event's text names, and any others that help.
  */
 void log_event(enum log_id id, const struct log_field *fields, size_t n_fields);
 
 /* Log an event whose only field is {reason}. */
 void log_reason(enum log_id id, const char *reason);
 
-/* Log how many lines were left out. Call it about once a second. */
+/* Log how many lines were suppressed or dropped. Call about once a second. */
 void log_flush(void);
 
-/* The same at the end of the program, without waiting for the end of a span. */
+/* Like log_flush, at exit: does not wait for rate limit windows to end. */
 void log_finish(void);
 
 /*
- * Choose format and lowest level; until then they are AUTO and INFO. The
- * environment decides about colours (NO_COLOR) and about priorities for the
- * journal of systemd (JOURNAL_STREAM).
+ * Set the format and the minimum level; the defaults are AUTO and INFO. The
+ * environment controls color (NO_COLOR) and priority prefixes for journald
+ * (JOURNAL_STREAM).
  */
 void log_choose(enum log_format format, enum log_level level);
 
-/* The words that the settings use, such as "keyvalue" and "warning". NULL if
- * there is no such number. */
+/* The names used in the configuration, such as "keyvalue" and "warning". NULL
+ * if the value is out of range. */
 const char *log_format_name(enum log_format format);
 const char *log_level_name(enum log_level level);
 

@@ -1,6 +1,7 @@
 /*
- * Limits how often one event is logged: a number of lines in LOG_SPAN_S
- * seconds; further ones are counted. The caller holds a lock.
+ * Rate limit for one log event: a fixed number of lines per window of
+ * LOG_SPAN_S seconds. Further lines are only counted. The caller provides
+ * locking.
  */
 #ifndef BASE_SYS_LOG_LIMIT_H
 #define BASE_SYS_LOG_LIMIT_H
@@ -10,15 +11,15 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Zeroes: nothing has been logged. */
+/* Initialize with zeroes. */
 struct log_limit {
-	uint64_t began_ms; /* start of the span, monotonic clock */
-	unsigned n;        /* lines written in the span */
-	uint64_t n_more;   /* lines left out in the span */
+	uint64_t began_ms;     /* start of the window; monotonic */
+	unsigned n;            /* lines written in the window */
+	uint64_t n_suppressed; /* lines suppressed in the window */
 };
 
-/* @param most lines in a span. @return whether to write one more; if not, it is
- * counted. */
+/* @param max lines per window. @return whether to write this line; if not, it
+ * is counted as suppressed. */
 static inline bool
 log_limit_admit(struct log_limit *limit, unsigned max, uint64_t now_ms)
 {
@@ -27,22 +28,22 @@ log_limit_admit(struct log_limit *limit, unsigned max, uint64_t now_ms)
 			limit->began_ms = now_ms;
 		return true;
 	}
-	limit->n_more++;
+	limit->n_suppressed++;
 	return false;
 }
 
-/* End the span if its time is over. @return lines left out in a span that has
- * ended; otherwise 0. */
+/* End the window if it has expired. @return the number of lines suppressed in
+ * it, or 0 if it continues. */
 static inline uint64_t
 log_limit_end(struct log_limit *limit, uint64_t now_ms)
 {
-	uint64_t n_more = limit->n_more;
+	uint64_t n_suppressed = limit->n_suppressed;
 
 	if (limit->n == 0 ||
 	    now_ms - limit->began_ms < UINT64_C(1000) * LOG_SPAN_S)
 		return 0;
 	*limit = (struct log_limit){ 0 };
-	return n_more;
+	return n_suppressed;
 }
 
 #endif

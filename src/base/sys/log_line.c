@@ -1,5 +1,5 @@
 /*
- * Formats of a log line: text for people, key=value, JSON.
+ * Formats a log line as plain text, as key=value pairs or as JSON.
  */
 #include "base/sys/log_line.h"
 
@@ -13,7 +13,7 @@
 enum {
 	VALUE_MAX = 1000, /* bytes of one value as written */
 	END_SPACE =
-	    16, /* bytes kept for closing quotes, a brace, the newline */
+	    16, /* bytes reserved for closing quotes, brace and newline */
 };
 
 static const char *const format_names[] = { "auto", "text", "keyvalue",
@@ -65,8 +65,8 @@ has_space(const struct buffer *out, size_t len)
 	return len + END_SPACE <= LOG_LINE_CAP - out->len;
 }
 
-/* Add a text that may come from a stranger. @param is_quoted it stands between
- * quotes: escape what would end them. */
+/* Append untrusted text, sanitized. @param is_quoted the text is inside quotes,
+ * so escape quotes and backslashes. */
 static void
 put_clean(struct buffer *out, const char *text, bool is_quoted)
 {
@@ -151,19 +151,19 @@ put_sentence(struct buffer *out, const struct log_line *line, bool is_quoted)
 
 static void
 put_text(struct buffer *out, const struct log_line *line,
-    const struct log_look *look)
+    const struct log_look *style)
 {
 	static const char *const colours[LOG_LEVELS] = { "\033[1;31m",
 		"\033[33m", "\033[32m", "\033[36m" };
-	const char *plain = look->has_colour ? "\033[0m" : "";
+	const char *plain = style->has_colour ? "\033[0m" : "";
 
-	if (!look->has_priority) {
-		put_word(out, look->has_colour ? "\033[2m" : "");
+	if (!style->has_priority) {
+		put_word(out, style->has_colour ? "\033[2m" : "");
 		put_time(out, line->wall_ms);
 		put_word(out, plain);
 		put_word(out, " ");
 	}
-	put_word(out, look->has_colour ? colours[line->level] : "");
+	put_word(out, style->has_colour ? colours[line->level] : "");
 	put_word(out, log_level_name(line->level));
 	put_word(out, plain);
 	put_word(out, " ");
@@ -180,8 +180,8 @@ needs_quotes(const char *text)
 	return text[0] == '\0' || strpbrk(text, " =\"\\'") != NULL;
 }
 
-/* Whether the event's text is this field and nothing else: then the line does
- * not repeat the field. */
+/* Whether the event's text consists of this field alone, in which case the line
+ * does not repeat the field. */
 static bool
 is_whole_text(const struct log_line *line, const struct log_field *field)
 {
@@ -218,12 +218,12 @@ put_field(struct buffer *out, const struct log_field *field, bool is_json)
 
 static void
 put_fields(struct buffer *out, const struct log_line *line,
-    const struct log_look *look)
+    const struct log_look *style)
 {
-	bool is_json = look->format == LOG_FORMAT_JSON;
+	bool is_json = style->format == LOG_FORMAT_JSON;
 	const struct log_field event = log_text("event", line->id);
 
-	if (is_json || !look->has_priority) {
+	if (is_json || !style->has_priority) {
 		put_word(out, is_json ? "{\"time\":\"" : "time=");
 		put_time(out, line->wall_ms);
 		put_word(out, is_json ? "\",\"level\":\"" : " level=");
@@ -246,19 +246,19 @@ put_fields(struct buffer *out, const struct log_line *line,
 
 size_t
 log_line_write(char out[LOG_LINE_CAP], const struct log_line *line,
-    const struct log_look *look)
+    const struct log_look *style)
 {
-	/* priorities of syslog, as sd-daemon(3) wants them */
+	/* syslog priority prefixes, see sd-daemon(3) */
 	static const char *const priorities[LOG_LEVELS] = { "<3>", "<4>", "<6>",
 		"<7>" };
 	struct buffer buffer = { out, 0 };
 
-	if (look->has_priority)
+	if (style->has_priority)
 		put_word(&buffer, priorities[line->level]);
-	if (look->format == LOG_FORMAT_TEXT)
-		put_text(&buffer, line, look);
+	if (style->format == LOG_FORMAT_TEXT)
+		put_text(&buffer, line, style);
 	else
-		put_fields(&buffer, line, look);
+		put_fields(&buffer, line, style);
 	put_word(&buffer, "\n");
 	return buffer.len;
 }

@@ -1,5 +1,5 @@
 /*
- * Formats one line of the log. Any thread may call this.
+ * Formats one log line. Thread-safe.
  */
 #ifndef BASE_SYS_LOG_LINE_H
 #define BASE_SYS_LOG_LINE_H
@@ -11,8 +11,8 @@
 #include <stdint.h>
 
 enum {
-	/* bytes of a line with its newline: as many as a pipe takes in one
-	 * piece (PIPE_BUF), so that lines of several threads never mix */
+	/* bytes of a line, with its newline. This is PIPE_BUF, so writes to a
+	 * pipe are atomic and lines never interleave. */
 	LOG_LINE_CAP = 4096,
 };
 
@@ -26,7 +26,7 @@ struct log_line {
 	size_t n_fields;
 };
 
-/* The form of a line. */
+/* How a line is formatted. */
 struct log_look {
 	enum log_format format; /* not AUTO */
 	bool has_colour;        /* in format TEXT */
@@ -37,11 +37,11 @@ struct log_look {
 
 /*
  * Format a line with its newline and without a NUL. Control characters and
- * bytes that are not UTF-8 become '?', long values end with "...". A JSON line
- * that was cut is still valid JSON.
+ * invalid UTF-8 become '?', and long values are truncated with "...". A
+ * truncated JSON line is still valid JSON.
  * @return bytes written, at most LOG_LINE_CAP.
  */
 size_t log_line_write(char out[LOG_LINE_CAP], const struct log_line *line,
-    const struct log_look *look);
+    const struct log_look *style);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * Memory that the C library keeps after it was freed.
+ * Wraps malloc_trim, because glibc rarely returns freed memory by itself.
  */
 #include "base/sys/memory.h"
 

@@ -1,12 +1,11 @@
 /*
- * Memory that the C library keeps after it was freed.
+ * Returns freed heap memory to the kernel.
  */
 #ifndef BASE_SYS_MEMORY_H
 #define BASE_SYS_MEMORY_H
 
-/* Give freed memory back to the system, where the C library can (glibc). Takes
- * about a millisecond for each 100 MB, so call it when there is little to do.
- * Any thread. */
+/* Trim the heap, where the C library supports it (glibc). This costs about 1 ms
+ * per 100 MB, so call it when idle. Thread-safe. */
 void memory_trim(void);
 
 #endif

@@ -1,7 +1,6 @@
 /*
- * Syncs two files at the same time, which takes little longer than one. The
- * second file is synced by a worker. One thread at a time may use a struct
- * parallel_sync.
+ * Syncs two files concurrently, which is barely slower than syncing one. A
+ * worker syncs the second file. A struct parallel_sync is not thread-safe.
  */
 #ifndef BASE_SYS_PARALLEL_SYNC_H
 #define BASE_SYS_PARALLEL_SYNC_H

@@ -1,5 +1,5 @@
 /*
- * Conversions of spans of time.
+ * Converts milliseconds to struct timeval and struct timespec.
  */
 #include "base/sys/span.h"
 

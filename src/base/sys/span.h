@@ -1,7 +1,6 @@
 /*
- * Spans of time in the forms that the system wants: for sockets and event
- * loops, and for threads that wait on a condition. Any thread may call these
- * functions.
+ * Converts durations to the forms that sockets, event loops and condition
+ * variables need. Thread-safe.
  */
 #ifndef BASE_SYS_SPAN_H
 #define BASE_SYS_SPAN_H
@@ -15,15 +14,16 @@
 struct timeval span_timeval(uint64_t ms);
 
 /*
- * Initialise a condition for waiting with a deadline from span_end. It uses the
- * monotonic clock, so that threads go on when somebody sets the clock back.
+ * Initialize a condition variable for deadlines from span_end. It uses the
+ * monotonic clock, so that setting the system clock back does not stall
+ * waiters.
  */
 void span_cond_init(pthread_cond_t *cond);
 
 /* The deadline for pthread_cond_timedwait, `ms` from now. */
 struct timespec span_end(uint64_t ms);
 
-/* Pause this thread. A signal may end the pause early. */
+/* Sleep. A signal may cut the sleep short. */
 void span_sleep(unsigned ms);
 
 #endif

@@ -1,6 +1,7 @@
 /*
- * A new thread names itself: naming another thread would need /proc and a free
- * file descriptor.
+ * Thread creation, scheduling priority and wakeups on Linux. A new thread sets
+ * its own name, because naming another thread needs /proc and a spare file
+ * descriptor.
  */
 #include "base/sys/thread.h"
 
@@ -43,9 +44,7 @@ thread_spawn(pthread_t *out, const char *name, void *(*run)(void *arg),
 	return error;
 }
 
-/*
- * Sets the nice value and the scheduling policy of the calling thread.
- */
+/* --- scheduling priority */
 
 enum { LOW_NICE = 10 };
 
@@ -55,7 +54,7 @@ priority_lower(void)
 	(void)setpriority(PRIO_PROCESS, 0, LOW_NICE);
 }
 
-/* @return false: the system refuses it. */
+/* @return false: not permitted. */
 static bool
 set_realtime(struct realtime *realtime, bool is_on)
 {
@@ -104,9 +103,7 @@ realtime_update(struct realtime *realtime)
 		(void)set_realtime(realtime, is_on);
 }
 
-/*
- * Wakeups are eventfds.
- */
+/* --- wakeups */
 
 int
 wakeup_open(void)

@@ -1,6 +1,6 @@
 /*
- * Starts threads. Each has a name, which `top -H` and `ps -L` show.
- * doc/architecture.md lists them.
+ * Threads: creation, scheduling priority and wakeups. Every thread has a name,
+ * which `top -H` and `ps -L` show. doc/architecture.md lists them.
  */
 #ifndef BASE_SYS_THREAD_H
 #define BASE_SYS_THREAD_H
@@ -19,67 +19,69 @@
 MUST_CHECK int thread_spawn(pthread_t *out, const char *name,
     void *(*run)(void *arg), void *arg);
 
-/*
- * How a thread shares its processor with the others. On Linux these calls
- * concern the calling thread alone.
- */
+/* Scheduling priority. On Linux these calls affect only the calling thread. */
 
 enum {
-	REALTIME_LOOK_MS = 100, /* between two looks at the thread's load */
-	/* Without realtime after a high load, for each thread that shares the
-	 * processor: each may have kept it from one look to the next. */
+	REALTIME_LOOK_MS = 100, /* interval between samples of the CPU load */
+	/* Time at normal priority after a high load, per thread that shares the
+	 * CPU: each of them may have hogged it for one sample interval. */
 	REALTIME_PAUSE_MS = 1000,
 };
 
-/* The calling thread does work that can wait: it gets about a tenth of a
- * processor that another thread wants, too. */
+/* Lower the calling thread's priority, for background work. It then gets about
+ * a tenth of a contended CPU. */
 void priority_lower(void);
 
 /*
- * An realtime thread interrupts all ordinary ones at once (SCHED_FIFO,
- * sched(7)). In a flood of work it would starve them. So it is ordinary while
- * it takes more than two thirds of its share of a processor. The thread owns
- * this struct.
+ * A realtime thread preempts all normal threads (SCHED_FIFO, sched(7)), and
+ * would starve them under a flood. It therefore drops to normal priority while
+ * it uses more than two thirds of its share of a CPU. The thread owns this
+ * struct.
  */
 struct realtime {
 	bool is_allowed;
 	bool is_on;
-	unsigned n_sharing;    /* realtime threads for each processor */
-	uint64_t look_ms;      /* of the last look; monotonic */
+	unsigned n_sharing;    /* realtime threads per CPU */
+	uint64_t look_ms;      /* time of last sample; monotonic */
 	uint64_t cpu_ms;       /* the thread's CPU time then */
-	uint64_t pause_end_ms; /* it is ordinary until then */
+	uint64_t pause_end_ms; /* normal priority until then */
 };
 
-/* Make the calling thread realtime. @param realtime zeroed.
- * @param n_threads that do the same, on n_cores processors.
- * @return false: the system refuses it, for lack of RLIMIT_RTPRIO or
- * CAP_SYS_NICE. The thread stays as it is. */
+/*
+ * Give the calling thread realtime priority.
+ * @param realtime zeroed.
+ * @param n_threads realtime threads in all, which share n_cores CPUs.
+ * @return false: not permitted, for lack of RLIMIT_RTPRIO or CAP_SYS_NICE. The
+ * priority is unchanged.
+ */
 bool realtime_start(struct realtime *realtime, unsigned n_threads,
     unsigned n_cores);
 
-/* Make the calling thread realtime or ordinary, as its load says. It calls this
- * before each short piece of work. It does nothing without realtime_start. */
+/*
+ * Switch the calling thread between realtime and normal priority according to
+ * its load. Call before each short unit of work. Does nothing unless
+ * realtime_start succeeded.
+ */
 void realtime_update(struct realtime *realtime);
 
-/* The rule of realtime_update: note a look at both clocks.
- * @return whether the thread may be realtime until the next look. */
+/* The policy behind realtime_update: record a sample of both clocks.
+ * @return whether the thread may be realtime until the next sample. */
 bool realtime_decide(struct realtime *realtime, uint64_t now_ms,
     uint64_t cpu_ms);
 
 /*
- * A descriptor with which one thread wakes another that waits in poll or in an
- * event loop. Any thread may call these functions.
+ * Wakeups: a descriptor through which one thread wakes another from poll or an
+ * event loop. Thread-safe.
  */
 
 /* @return a descriptor that the caller closes; -1 with errno. */
 int wakeup_open(void);
 
-/* Make the descriptor readable. Signals that nobody has cleared yet count as
- * one. */
+/* Make the descriptor readable. Pending signals coalesce. */
 void wakeup_signal(int fd);
 
-/* Call this first when the descriptor is readable, then look for work: a signal
- * that comes meanwhile makes it readable again. */
+/* Clear the descriptor before checking for work, so that a signal that arrives
+ * in between is not lost. */
 void wakeup_clear(int fd);
 
 #endif

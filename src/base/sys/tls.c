@@ -1,5 +1,5 @@
 /*
- * Waits between two calls of a TLS session.
+ * Polls the socket of a TLS session, for callers that want blocking I/O.
  */
 #include "base/sys/tls.h"
 
@@ -43,5 +43,5 @@ tls_await(int fd, int stop, enum tls_turn turn, uint64_t deadline_ms)
 	case TLS_FAILED:
 		return ERR_CLOSED;
 	}
-	never("a turn of tls.h");
+	never("a result of tls.h");
 }

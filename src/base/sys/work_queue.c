@@ -1,7 +1,8 @@
 /*
- * There is a pool for each priority. One mutex guards it and all its queues.
- * The invariant: while a queue has jobs and runs none, some worker is idle and
- * knows of them. Whoever might break it calls keep_one_idle and signals `wake`.
+ * Work queues and their worker pools. There is one pool per priority, and one
+ * mutex guards a pool and all its queues. Invariant: while a queue has jobs and
+ * runs none, some worker is idle and knows of them. Code that might break this
+ * calls keep_one_idle and signals `wake`.
  */
 #include "base/sys/work_queue.h"
 
@@ -16,7 +17,7 @@
 enum {
 	WORKERS_MAX = 32, /* more than e164d has queues */
 	BACKGROUND_WORKERS_MAX = 2,
-	LINGER_MS = 2000, /* a spare worker exits after so long without a job */
+	LINGER_MS = 2000, /* idle time after which a spare worker exits */
 };
 
 struct work_queue {

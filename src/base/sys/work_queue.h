@@ -37,7 +37,7 @@ enum work_priority {
 
 /* A job. It may free or add itself while it runs. */
 struct work_item {
-	/* Set by the owner, who zeroes the rest: */
+	/* Set by the owner, who zeroes the other members: */
 	void (*run)(void *arg);
 	void *arg;
 	uint64_t account;
@@ -67,7 +67,7 @@ void work_queue_destroy(struct work_queue *queue);
 /* Drop the waiting jobs, and all that are added later. Does not wait. */
 void work_queue_close(struct work_queue *queue);
 
-/* Tell whether a queue is closed. A long job polls this, and gives up. */
+/* Whether a queue is closed. A long job polls this to cancel itself. */
 bool work_queue_is_closed(struct work_queue *queue);
 
 /* Add a job, unless it is waiting already. */

@@ -9,7 +9,7 @@
 
 struct item {
 	int key;
-	int place; /* in the input */
+	int position; /* in the input */
 	struct item *next;
 };
 
@@ -33,7 +33,7 @@ list_sort__any_length__sorted_and_stable(void **state)
 		for (int i = 0; i < n; i++) {
 			draw = draw * 1103515245 + 12345;
 			items[i] = (struct item){ .key = (int)(draw >> 16) % 50,
-				.place = i,
+				.position = i,
 				.next = i + 1 < n ? &items[i + 1] : NULL };
 		}
 		const struct item *item = list_sort(first,
@@ -45,7 +45,7 @@ list_sort__any_length__sorted_and_stable(void **state)
 				continue;
 			assert_true(item->key < next->key ||
 			    (item->key == next->key &&
-				item->place < next->place));
+				item->position < next->position));
 		}
 		assert_int_equal(count, n);
 	}

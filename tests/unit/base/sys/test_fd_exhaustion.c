@@ -5,7 +5,7 @@
 
 #include "base/sys/fd_exhaustion.h"
 
-/* Rule: one line when a shortage begins, and one with a count when it ends. */
+/* Rule: one line when exhaustion begins, and one with a count when it ends. */
 static void
 fd_exhaustion__many_failures__two_lines(void **state)
 {
@@ -21,8 +21,8 @@ fd_exhaustion__many_failures__two_lines(void **state)
 	assert_true(fd_exhaustion_count(&exhaustion, 10001));
 }
 
-/* Rule: a client that gets the place of one that left does not end a
- * shortage. */
+/* Rule: a client that replaces one that left does not end the
+ * exhaustion. */
 static void
 fd_exhaustion__successes_between_failures__goes_on(void **state)
 {

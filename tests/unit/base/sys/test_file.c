@@ -113,7 +113,7 @@ tear_down(void **state)
 	return 0;
 }
 
-/* Rule: all bytes are read and written, also if a call takes only some. */
+/* Rule: all bytes are read and written, also if a call transfers only some. */
 static void
 file_write_at__short_counts__whole(void **state)
 {
@@ -285,7 +285,7 @@ file_sync_directory__missing__io(void **state)
 	assert_non_null(strstr(reason.text, "/nonexistent/x"));
 }
 
-/* Rule: closed standard descriptors are taken by /dev/null, so that no file
+/* Rule: closed standard descriptors are opened on /dev/null, so that no file
  * gets their numbers. */
 static void
 file_open_standard__closed__dev_null(void **state)

@@ -1,6 +1,6 @@
 /*
  * sys/log, sys/log_line, sys/log_limit: what a line of the log looks like, how
- * many of them a stranger can cause, and what happens when nobody reads them.
+ * many of them a client can trigger, and what happens when nobody reads them.
  */
 #include "unit/unit.h"
 
@@ -23,7 +23,7 @@ static const struct log_look journal = { .format = LOG_FORMAT_KEYVALUE,
 
 /* The line for "a {word} and {n}" at 1.5 s after 1970. */
 static const char *
-line_of(const char *word, const struct log_look *look)
+line_of(const char *word, const struct log_look *style)
 {
 	static char out[LOG_LINE_CAP + 1];
 	const struct log_field fields[] = { log_text("word", word),
@@ -35,7 +35,7 @@ line_of(const char *word, const struct log_look *look)
 		.fields = fields,
 		.n_fields = 2 };
 
-	size_t len = log_line_write(out, &line, look);
+	size_t len = log_line_write(out, &line, style);
 	assert_true(len <= LOG_LINE_CAP);
 	out[len] = '\0';
 	return out;
@@ -134,9 +134,9 @@ log_line_write__only_field__said_once(void **state)
 	assert_memory_equal(out, "<6>level=info event=test text=\"x\"\n", len);
 }
 
-/* Rule: a long value is cut, and JSON stays valid. */
+/* Rule: a long value is truncated, and JSON stays valid. */
 static void
-log_line_write__long_value__cut(void **state)
+log_line_write__long_value__truncated(void **state)
 {
 	static char quotes[6000];
 	static const struct log_look *const looks[] = { &text, &colour,
@@ -181,7 +181,7 @@ log_line_write__many_fields__within_the_cap(void **state)
 	}
 }
 
-/* Rule: after so many lines in a span the rest is counted, and the count is
+/* Rule: after so many lines in a window the excess is counted, and the count is
  * known when the span ends. */
 static void
 log_limit__many__burst_then_counted(void **state)
@@ -200,7 +200,7 @@ log_limit__many__burst_then_counted(void **state)
 	assert_true(log_limit_admit(&limit, 9, 5000 + LOG_SPAN_S * 1000));
 }
 
-/* Rule: each format and level has the name that the settings use. */
+/* Rule: each format and level has the name used in the configuration. */
 static void
 log_names__every_number__word_or_null(void **state)
 {
@@ -303,7 +303,7 @@ main(void)
 		cmocka_unit_test(
 		    log_line_write__control_characters__question_marks),
 		cmocka_unit_test(log_line_write__only_field__said_once),
-		cmocka_unit_test(log_line_write__long_value__cut),
+		cmocka_unit_test(log_line_write__long_value__truncated),
 		cmocka_unit_test(log_line_write__many_fields__within_the_cap),
 		cmocka_unit_test(log_limit__many__burst_then_counted),
 		cmocka_unit_test(log_names__every_number__word_or_null),
