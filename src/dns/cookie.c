@@ -1,5 +1,5 @@
 /*
- * Makes and checks server cookies (RFC 9018 4).
+ * Generates and verifies server cookies (RFC 9018 4).
  */
 #include "dns/cookie.h"
 
@@ -29,7 +29,7 @@ hash_cookie(uint8_t out[COOKIE_HASH_LEN], const struct cookie_keys *keys,
 	keys->siphash(out, input, AT_HASH + address.len, keys->of_day[day % 2]);
 }
 
-/* Seconds since a cookie was made, in the arithmetic of RFC 1982. */
+/* The age of a cookie in seconds, in serial arithmetic (RFC 1982). */
 static int32_t
 age_s(const uint8_t *cookie, uint64_t now_s)
 {
@@ -48,7 +48,7 @@ is_valid(const struct cookie_keys *keys, struct blob option,
 	    age_s(option.data, now_s) < -COOKIE_AHEAD_S)
 		return false;
 	hash_cookie(hash, keys, option.data, address);
-	/* This takes the same time wherever they differ. */
+	/* Compare in constant time. */
 	return ((get_u32(hash) ^ get_u32(option.data + AT_HASH)) |
 		   (get_u32(hash + 4) ^ get_u32(option.data + AT_HASH + 4))) ==
 	    0;

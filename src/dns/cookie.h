@@ -1,16 +1,16 @@
 /*
- * DNS cookies (RFC 7873) as a server makes and checks them (RFC 9018). A client
- * that returns our cookie has received an answer at its address, so that
- * address is not forged. The data of the EDNS option:
+ * Server-side DNS cookies (RFC 7873, RFC 9018). A client that returns our
+ * cookie has received a response at its address, so that address is not
+ * spoofed. The data of the EDNS option:
  *
- *	0  8  cookie of the client
+ *	0  8  client cookie
  *	8  1  version: 1
  *	9  3  reserved
  *	12 4  seconds since 1970
- *	16 8  SipHash-2-4 of the bytes before, and of the client's address
+ *	16 8  SipHash-2-4 of the preceding bytes and the client's address
  *
- * Each day has its own key (RFC 7873 7.1), and the time in a cookie says which
- * one has made it. Any thread may call these functions.
+ * Keys rotate daily (RFC 7873 7.1), and a cookie's timestamp selects its key.
+ * All functions are thread-safe.
  */
 #ifndef DNS_COOKIE_H
 #define DNS_COOKIE_H
@@ -22,7 +22,7 @@
 
 enum {
 	COOKIE_CLIENT_LEN = 8, /* bytes */
-	COOKIE_LEN = 24,       /* bytes of the client's and ours together */
+	COOKIE_LEN = 24,       /* bytes of client and server cookie */
 	COOKIE_KEY_LEN = 16,
 	COOKIE_HASH_LEN = 8,
 	/* RFC 9018 4.3 */
@@ -39,7 +39,7 @@ struct cookie_keys {
 	    size_t len, const uint8_t key[COOKIE_KEY_LEN]);
 };
 
-/* The last day, counted from 1970, of which a cookie can be valid now. */
+/* The latest day, counted from 1970, whose cookies can be valid now. */
 static inline uint32_t
 cookie_last_day(uint64_t now_s)
 {
@@ -49,7 +49,7 @@ cookie_last_day(uint64_t now_s)
 enum cookie_kind {
 	COOKIE_NONE,      /* the query has none */
 	COOKIE_MALFORMED, /* RFC 7873 5.2.2: answer FORMERR */
-	COOKIE_FIRST,     /* 5.2.3: only that of the client */
+	COOKIE_FIRST,     /* 5.2.3: only a client cookie */
 	COOKIE_INVALID,   /* 5.2.4: too old, or not ours for this address */
 	COOKIE_VALID,     /* 5.2.5 */
 };

@@ -26,7 +26,7 @@ enum {
 	EDNS_ERROR_LEN = 6,   /* bytes of an extended error without text */
 	EDNS_TEXT_MAX = 400,  /* bytes of text in an extended error */
 	EDNS_UDP_PLAIN = 512, /* bytes over UDP without EDNS (RFC 1035 4.2.1) */
-	EDNS_UDP_SIZE = 1232, /* our own: never fragmented on the way */
+	EDNS_UDP_SIZE = 1232, /* ours; avoids IP fragmentation */
 	EDNS_PAD_BLOCK = 468, /* bytes; RFC 8467 4.1 */
 	EDNS_FLAG_DO = 0x8000,
 	EDNS_VERSION = 0,

@@ -1,6 +1,6 @@
 /*
  * Parses a message in one pass: the question, then each record. Only OPT and
- * TSIG records are looked into, and compression pointers are checked but not
+ * TSIG records are inspected, and compression pointers are checked but not
  * followed.
  */
 #include "dns/message.h"
@@ -11,10 +11,6 @@
 #include "dns/rdata.h"
 
 #include <stddef.h>
-
-/*
- * Names of response codes, from dns/rcode.def.
- */
 
 const char *
 rcode_mnemonic(uint16_t rcode)
@@ -33,7 +29,7 @@ rcode_mnemonic(uint16_t rcode)
 enum {
 	POINTER = 0xc0,     /* both upper bits of a compression pointer */
 	QUESTION_FIXED = 4, /* bytes of QTYPE and QCLASS */
-	RECORD_FIXED = 10,  /* bytes of a record behind its owner, no rdata */
+	RECORD_FIXED = 10,  /* bytes between owner and rdata */
 };
 
 static enum status
@@ -43,11 +39,11 @@ read_question(struct message *m)
 	size_t space = m->len - MESSAGE_HEADER;
 	size_t pos = 0;
 
-	/* Digits first: here the next position does not wait for a load. */
+	/* Fast path for digit labels: the fixed stride avoids a dependent
+	 * load. */
 	while (pos < space && name[pos] == 1)
 		pos += 2;
-	/* This refuses compression pointers, too: nothing stands before QNAME
-	 * that one could point to. */
+	/* This also rejects compression pointers: no name precedes QNAME. */
 	while (pos < space && name[pos] != 0) {
 		if (name[pos] > LABEL_MAX)
 			return ERR_MALFORMED;
@@ -132,8 +128,8 @@ read_records(struct message *m, size_t start)
 	struct reader r = reader_make(m->bytes + start, m->len - start);
 
 	for (enum message_section s = SECTION_ANSWER; s < SECTIONS; s++) {
-		/* A count that is too high does no harm: the loop ends where
-		 * the message does. */
+		/* An inflated count is harmless: the loop stops at the end of
+		 * the message. */
 		for (uint16_t i = 0; i < m->counts[s]; i++) {
 			enum status status = read_record(m, &r, s);
 			if (status != OK)

@@ -74,7 +74,7 @@ struct message {
 	uint8_t qname_len; /* bytes of QNAME, which begins at MESSAGE_HEADER */
 	uint16_t qtype;
 	uint16_t qclass;
-	bool is_encrypted; /* it came over TLS; set after message_parse */
+	bool is_encrypted; /* arrived over TLS; set after message_parse */
 	struct edns edns;
 	size_t tsig; /* offset of the TSIG record, the last one; 0: none */
 };
@@ -102,21 +102,20 @@ message_qname(const struct message *message)
 
 /*
  * Parse a message.
- * @param out points into the message. Also on failure it has the header, and
- * the question and EDNS as far as they were read: the answer with the error
- * needs them.
+ * @param out points into the message. Even on failure it holds the header, and
+ * the question and EDNS as far as they were read, for the error response.
  * @param len bytes of the message, at least MESSAGE_HEADER.
  * @return OK; ERR_MALFORMED (answer FORMERR) if QDCOUNT is not 1, QNAME is
- * compressed, a name, record or count is wrong, bytes are left over, there is
- * more than one OPT record, or TSIG is not the last record.
+ * compressed, a name, record or count is invalid, there are trailing bytes,
+ * there is more than one OPT record, or TSIG is not the last record.
  */
 MUST_CHECK enum status message_parse(struct message *out, const uint8_t *bytes,
     size_t len);
 
 /*
- * Find out whether a message that message_parse has refused is a query without
- * a question, which only asks for a cookie (RFC 7873 5.4).
- * @param message gets its EDNS if so; otherwise it stays as it is.
+ * Check whether a message that message_parse rejected is a cookie request: a
+ * query without a question (RFC 7873 5.4).
+ * @param message gets its EDNS if so; otherwise it is unchanged.
  */
 bool message_parse_cookie_query(struct message *message);
 
@@ -135,7 +134,7 @@ size_t message_records(const struct message *message);
 
 /*
  * Read the record at an offset. message_parse must have returned OK, and the
- * caller goes by its counts.
+ * caller must stay within the section counts.
  * @return offset of the next record.
  */
 size_t message_rr_at(const struct message *message, size_t offset,

@@ -1,6 +1,6 @@
 /*
  * Conversion of domain names between wire form, text and owner form (RFC 1035
- * 2.3.4, 3.1, 4.1.4, 5.1; RFC 4343 for upper and lower case).
+ * 2.3.4, 3.1, 4.1.4, 5.1; RFC 4343 for case insensitivity).
  */
 #include "dns/name.h"
 
@@ -25,7 +25,7 @@ dname_read(struct dname *out, const uint8_t *message, size_t len,
 	struct dname name = { 0 };
 	size_t at = *offset;
 	size_t run_start = at; /* pointers must point before this */
-	size_t behind = 0; /* first byte after the name; 0: no pointer yet */
+	size_t after = 0; /* first byte after the name; 0: no pointer yet */
 
 	for (;;) {
 		if (at >= len)
@@ -35,8 +35,8 @@ dname_read(struct dname *out, const uint8_t *message, size_t len,
 			if (len - at < 2)
 				return ERR_MALFORMED;
 			size_t target = (label & 0x3f) << 8 | message[at + 1];
-			if (behind == 0)
-				behind = at + 2;
+			if (after == 0)
+				after = at + 2;
 			if (target >= run_start)
 				return ERR_MALFORMED;
 			at = run_start = target;
@@ -54,7 +54,7 @@ dname_read(struct dname *out, const uint8_t *message, size_t len,
 	}
 	out->len = name.len;
 	memcpy(out->bytes, name.bytes, name.len);
-	*offset = behind != 0 ? behind : at;
+	*offset = after != 0 ? after : at;
 	return OK;
 }
 
@@ -263,9 +263,9 @@ apex_digits(char out[APEX_DIGITS_CAP], const struct dname *apex)
 	return out;
 }
 
-/* Where the digits of a number or block begin in an owner: at the front, or
- * after `w` or `h` for its whois data or history. @return false: it is another
- * name. */
+/* Find the digits of a number or block in an owner: at the front, or after the
+ * label `w` (whois) or `h` (history).
+ * @return false: it is some other name. */
 static bool
 find_digits(struct blob owner, size_t *at)
 {
@@ -279,7 +279,7 @@ find_digits(struct blob owner, size_t *at)
 	return first == '*' || (first >= '0' && first <= '9');
 }
 
-/* The digits of the apex as an owner has them. @return their bytes. */
+/* Write the apex's digits in owner form. @return their length in bytes. */
 static size_t
 digits_of_apex(uint8_t out[APEX_DIGITS_CAP * DIGIT_LABEL],
     const struct dname *apex)

@@ -1,24 +1,25 @@
 /*
  * Domain names, in two forms:
  *
- *  - struct dname: uncompressed wire form (RFC 1035 3.1). Ends with the root
- *    label, and keeps upper and lower case.
- *  - owner: a name at or below the zone's apex. Its labels stand in reverse
- *    order, the one next to the apex first, in lower case, without the apex and
- *    the root label. The apex itself has length 0.
+ *   - struct dname: uncompressed wire form (RFC 1035 3.1). It ends with the
+ *     root label and preserves case.
+ *   - owner: the lookup key for a name at or below the zone's apex. Its labels
+ *     are reversed and in lower case, and the apex and the root label are
+ *     omitted. The apex itself has length 0.
  *
  *	3.2.1.e164.example. in zone e164.example.
  *	dname  01 '3' 01 '2' 01 '1' 04 'e164' 07 'example' 00
  *	owner  01 '1' 01 '2' 01 '3'
  *
- * The apex may stand for a country or area (RFC 6116 3.2): the numbers in
- * 0.2.4.e164.arpa. begin with +420. Owners have the whole number all the same:
+ * The apex may represent a country or area (RFC 6116 3.2): the numbers in
+ * 0.2.4.e164.arpa. begin with +420. Owners still contain the full number:
  *
  *	2.1.0.2.4.e164.arpa.	owner  01 '4' 01 '2' 01 '0' 01 '1' 01 '2'
  *
- * A name is at or below another exactly if the other's owner form is a prefix
- * of its own. So all names below a name sort together, and numbers sort in
- * dialling order. Image, store and changesets use owners as keys.
+ * A name is at or below another if and only if the other's owner form is a
+ * prefix of its own. Subtrees are therefore contiguous in sort order, and
+ * numbers sort in dialing order. The image, the store and changesets use owners
+ * as keys.
  */
 #ifndef DNS_NAME_H
 #define DNS_NAME_H
@@ -59,8 +60,8 @@ dns_lower(uint8_t c)
 	return c >= 'A' && c <= 'Z' ? (uint8_t)(c + 32) : c;
 }
 
-/* Are len bytes equal, if upper and lower case do not matter? Also compares
- * whole wire names, because length bytes are below 'A'. */
+/* Compare len bytes, ignoring ASCII case. This also works for wire names,
+ * because length bytes are below 'A'. */
 static inline bool
 dns_equal(const void *a, const void *b, size_t len)
 {
@@ -74,7 +75,7 @@ dns_equal(const void *a, const void *b, size_t len)
 	return true;
 }
 
-/* The bytes of *owner, valid as long as it. */
+/* A view of the bytes of *owner. */
 static inline struct blob
 owner_blob(const struct owner *owner)
 {
@@ -82,9 +83,10 @@ owner_blob(const struct owner *owner)
 }
 
 /*
- * Read a name from a message. It may be compressed (RFC 1035 4.1.4); pointers
- * must point backwards, so reading ends.
- * @param out unchanged on failure. @param message, len the whole message.
+ * Read a possibly compressed name from a message (RFC 1035 4.1.4). Pointers
+ * must point backwards, which rules out loops.
+ * @param out unchanged on failure.
+ * @param message, len the whole message.
  * @param offset in: of the name; out: of the first byte after it.
  * @return OK; ERR_MALFORMED (answer FORMERR).
  */
@@ -104,39 +106,39 @@ MUST_CHECK enum status dname_parse(struct dname *out, const char *text,
     size_t len, const struct dname *origin);
 
 /*
- * Format a name as text with a trailing dot and escapes; dname_parse reads it
- * back.
- * @param out cap bytes; NAME_TEXT_MAX is always enough. Longer text is cut.
+ * Format a name in presentation format, with a trailing dot and escapes.
+ * @param out cap bytes; NAME_TEXT_MAX is always enough. Longer text is
+ * truncated.
  * @return out.
  */
 char *dname_format(char *out, size_t cap, const struct dname *name);
 
-/* Are the names equal, if upper and lower case do not matter? */
+/* Compare two names, ignoring case. */
 bool dname_equal(const struct dname *a, const struct dname *b);
 
 enum { APEX_DIGITS_CAP = 16 }; /* bytes of apex_digits, with NUL */
 
 /*
- * Let the zone have the numbers that begin with these digits.
+ * Set the number prefix that the apex represents.
  * @param digits "420" for 0.2.4.e164.arpa.; "" for a zone with all numbers.
  * @return OK; ERR_BAD_VALUE: the name does not begin with them.
  */
 MUST_CHECK enum status apex_set_digits(struct dname *apex, const char *digits);
 
-/* The digits with which all numbers of the zone begin, or "". @return out. */
+/* The prefix of all numbers in the zone, or "". @return out. */
 char *apex_digits(char out[APEX_DIGITS_CAP], const struct dname *apex);
 
 /*
- * Put the digits of the apex into the owner of a number or block, or of its
- * whois data. Other owners do not change.
- * @param len of the owner, made of a name of the zone. @return its new length.
+ * Insert the apex's digits into the owner of a number, a block or their whois
+ * data. Other owners are unchanged.
+ * @param len of the owner, which was built from a name in the zone.
+ * @return its new length.
  */
 size_t owner_add_digits(uint8_t bytes[OWNER_MAX], size_t len,
     const struct dname *apex);
 
-/* The owner without the digits that stand in the apex: its labels are those
- * that names have below the apex. Only for public names that owner_to_dname
- * can convert. */
+/* Strip the apex's digits from an owner, leaving the labels that its name has
+ * below the apex. Only for public names that owner_to_dname can convert. */
 struct blob owner_below_apex(struct blob owner, unsigned n_digits);
 
 /* Convert to owner form.
@@ -173,9 +175,9 @@ struct blob owner_last_label(struct blob owner);
 int owner_compare(struct blob a, struct blob b);
 
 /*
- * Replace *owner by a key that sorts after all names at or below its first len
- * bytes, and before all others that follow. It is no name: an iteration that
- * skips those names goes on from there.
+ * Replace *owner by the end of a subtree's key range: a key that sorts after
+ * all names at or below its first len bytes, and before all later names. The
+ * key is not a valid name; an iterator seeks to it to skip the subtree.
  * @param len of whole labels, less than OWNER_MAX.
  */
 void owner_pass(struct owner *owner, size_t len);

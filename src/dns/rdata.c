@@ -245,7 +245,7 @@ rdata_walk_done(const struct rdata_walk *walk)
 }
 
 static enum status
-say_malformed(struct reason *reason, uint16_t type, size_t at)
+report_malformed(struct reason *reason, uint16_t type, size_t at)
 {
 	const char *mnemonic = rdata_mnemonic(type);
 
@@ -276,11 +276,12 @@ rdata_check(uint16_t type, struct blob rdata, struct reason *reason)
 		return ERR_MALFORMED;
 	}
 	if (rdata.len > RDATA_MAX)
-		return say_malformed(reason, type, RDATA_MAX);
+		return report_malformed(reason, type, RDATA_MAX);
 	while (rdata_next_field(&walk, &field))
 		continue;
 	if (!rdata_walk_done(&walk))
-		return say_malformed(reason, type, rdata.len - walk.rest.len);
+		return report_malformed(reason, type,
+		    rdata.len - walk.rest.len);
 	return OK;
 }
 
@@ -334,7 +335,8 @@ rdata_equal(uint16_t type, struct blob a, struct blob b)
 	if (!rdata_has_names(type) || !dns_equal(a.data, b.data, a.len))
 		return false;
 
-	/* Upper and lower case differ. Only in names that does not matter. */
+	/* They differ only in case, which is insignificant only within
+	 * names. */
 	struct rdata_walk walk = rdata_walk_make(type, a);
 	struct rdata_field field;
 	while (rdata_next_field(&walk, &field)) {

@@ -1,8 +1,8 @@
 /*
- * Record types and their data. The table dns/rr.def says which fields each type
- * has: from it come validation, comparison (RFC 2136 1.1) and the places of
- * compressible names. Data of unknown types are opaque bytes (RFC 3597). For
- * text as in zone files see zonefile/.
+ * Record types and their rdata. The table dns/rr.def lists the fields of each
+ * type, and drives validation, comparison (RFC 2136 1.1) and name
+ * decompression. Rdata of unknown types is opaque (RFC 3597). For the
+ * presentation format see e164ctl/zonefile/.
  */
 #ifndef DNS_RDATA_H
 #define DNS_RDATA_H
@@ -48,7 +48,7 @@ const char *rdata_layout(uint16_t type);
 /* Name of a type, such as "NAPTR", or NULL: then it is written as TYPEnnn. */
 const char *rdata_mnemonic(uint16_t type);
 
-/* Do data of this type have names whose upper and lower case are equal? */
+/* Does this type's rdata contain names that compare case-insensitively? */
 bool rdata_has_names(uint16_t type);
 
 /* Is this a type for queries and messages only, which no record in a zone can
@@ -61,7 +61,7 @@ struct rdata_field {
 	struct blob data;
 };
 
-/* An iteration over the fields of uncompressed rdata. */
+/* An iterator over the fields of uncompressed rdata. */
 struct rdata_walk {
 	const char *layout; /* letters of the remaining fields */
 	struct blob rest;   /* bytes of the remaining fields */
@@ -96,8 +96,8 @@ MUST_CHECK enum status rdata_read(uint8_t *out, size_t cap, size_t *out_len,
     uint16_t type, const uint8_t *message, size_t message_len, size_t offset,
     size_t len);
 
-/* Are two valid rdata equal (RFC 2136 1.1.1)? Upper and lower case do not
- * matter in names (N, n), and do in all other fields. */
+/* Are two valid rdata equal (RFC 2136 1.1.1)? Names (N, n) compare
+ * case-insensitively, all other fields byte for byte. */
 bool rdata_equal(uint16_t type, struct blob a, struct blob b);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * Builds answers: RFC 1035 4.1 and 4.1.4, RFC 2181 9, RFC 6891 7.
+ * Builds and compresses responses: RFC 1035 4.1 and 4.1.4, RFC 2181 9, RFC 6891
+ * 7.
  */
 #include "dns/reply.h"
 
@@ -135,7 +136,7 @@ names_add(struct reply_names *names, size_t offset, size_t len)
 	names->n++;
 }
 
-/* Let later names point to the question's name and to its parents. */
+/* Seed the compression table with QNAME and its ancestors. */
 static void
 names_begin(struct reply *reply)
 {
@@ -144,8 +145,8 @@ names_begin(struct reply *reply)
 
 	if (reply->names.n > 0)
 		return;
-	/* Of a very long name only the last labels are kept: they are the ones
-	 * that other names in the answer share. */
+	/* For a very long name, add only the shortest suffixes: those are the
+	 * ones that other names share. */
 	size_t labels = 0;
 	for (const uint8_t *p = message_qname(reply->query); *p != 0;
 	     p += 1u + *p)
@@ -189,8 +190,8 @@ names_find(const struct reply *reply, const uint8_t *name, size_t len)
 }
 
 /*
- * Compress the name at *from and write it to *to, at or before it in the same
- * buffer. Moves both behind the name.
+ * Compress the name at *from into *to, which is at or before it in the same
+ * buffer. Advances both beyond the name.
  */
 static void
 compress_name(struct reply *reply, const uint8_t **from, uint8_t **to)
@@ -218,8 +219,8 @@ compress_name(struct reply *reply, const uint8_t **from, uint8_t **to)
 	*(*to)++ = 0;
 }
 
-/* Copy one rdata, and compress its names: an SOA has two, and in an MX two
- * bytes stand before the name. */
+/* Copy one rdata and compress its names. An SOA has two, and in an MX the
+ * preference precedes the name. */
 static void
 compress_rdata(struct reply *reply, uint16_t type, const uint8_t **from,
     uint8_t **to, const uint8_t *end)
@@ -291,7 +292,7 @@ reply_truncate(struct reply *reply)
 	reply->flags |= FLAG_TC;
 }
 
-/* Bytes of text to send: at most max, and no part of a UTF-8 character. */
+/* Bytes of text to send: at most max, without splitting a UTF-8 character. */
 static size_t
 text_len(const char *text, size_t max)
 {

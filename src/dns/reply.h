@@ -1,9 +1,9 @@
 /*
- * An answer under construction. reply_init copies header and question from the
- * query. The caller writes records at the tail, with pointers as owners and
- * uncompressed names in their rdata. reply_take compresses those names in place
- * (RFC 1035 4.1.4, only in types that RFC 3597 4 allows) and counts the
- * records. Space for the OPT record is kept free.
+ * Builds a DNS response. reply_init copies the header and question from the
+ * query. The caller writes records at the tail, with compression pointers as
+ * owners and uncompressed names in the rdata. reply_commit compresses those
+ * names in place (RFC 1035 4.1.4, only in types that RFC 3597 4 allows) and
+ * counts the records. Space for the OPT record is reserved.
  *
  *	bytes                         len        limit            cap
  *	|header|question|records ......|..tail....|.OPT.|..working space..|
@@ -25,7 +25,7 @@ enum {
 	                           * in front of its rdata */
 };
 
-/* Names in the answer so far: offset, and uncompressed length. */
+/* The compression table: offset and uncompressed length of each name. */
 struct reply_names {
 	uint16_t n;
 	uint8_t len[REPLY_NAMES];
@@ -54,8 +54,11 @@ struct reply {
 void reply_init(struct reply *reply, const struct message *query, uint8_t *out,
     size_t cap, size_t max);
 
-/* Keep space for a cookie, which reply_finish writes. Call it before any record
- * is added; the query must have EDNS. @param cookie must live until then. */
+/*
+ * Reserve space for a cookie, which reply_finish writes. Call this before
+ * adding records; the query must have EDNS.
+ * @param cookie must live until reply_finish.
+ */
 void reply_set_cookie(struct reply *reply, const uint8_t *cookie);
 
 /* Where to write the next record. */
@@ -65,8 +68,8 @@ reply_tail(const struct reply *reply)
 	return reply->bytes + reply->len;
 }
 
-/* Bytes that may be written at the tail for records of this type. If reply_take
- * will compress them, that is more than may be sent. */
+/* Bytes that may be written at the tail for records of this type. If
+ * reply_commit will compress them, this exceeds what may be sent. */
 size_t reply_space(const struct reply *reply, uint16_t type);
 
 /*
@@ -99,8 +102,8 @@ bool reply_names_equal(const struct reply *reply, size_t a, size_t b);
  */
 size_t reply_finish(struct reply *reply, uint16_t rcode, enum edns_error error);
 
-/* The same with a text for people in the extended error (RFC 8914 2).
- * @param text UTF-8; cut to EDNS_TEXT_MAX bytes, or to what fits. */
+/* The same, with EXTRA-TEXT in the extended error (RFC 8914 2).
+ * @param text UTF-8; truncated to EDNS_TEXT_MAX bytes, or to what fits. */
 size_t reply_finish_with_text(struct reply *reply, uint16_t rcode,
     enum edns_error error, const char *text);
 

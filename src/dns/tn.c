@@ -1,5 +1,6 @@
 /*
- * Parsing, formatting and comparison of telephone numbers.
+ * Parses, formats and compares telephone numbers, and converts them to and from
+ * owner names.
  */
 #include "dns/tn.h"
 
@@ -33,7 +34,7 @@ struct written {
 	unsigned n;
 	/* index of the 0 of "(0)"; WRITTEN_MAX: there is none */
 	unsigned trunk;
-	uint32_t gaps; /* bit i: another character stands before digit i */
+	uint32_t gaps; /* bit i: a separator precedes digit i */
 	bool has_plus;
 };
 
@@ -130,8 +131,8 @@ begins_with(const uint8_t *digits, unsigned n, struct tn prefix)
 	return true;
 }
 
-/* Digits that callers dial before a country code: 00 (ITU-T E.123), and 011 in
- * North America. */
+/* Length of the international call prefix: 00 (ITU-T E.123), or 011 in North
+ * America. */
 static unsigned
 exit_code_len(const struct written *written, struct tn country)
 {
@@ -296,9 +297,7 @@ tn_compare(struct tn a, struct tn b)
 	return m == n ? 0 : m < n ? -1 : 1;
 }
 
-/*
- * Conversion between numbers and owner names (RFC 6116 3.2).
- */
+/* --- owner names (RFC 6116 3.2) */
 
 enum { LABEL_LEN = 2 }; /* bytes of a digit's label with its length byte */
 

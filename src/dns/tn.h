@@ -1,7 +1,8 @@
 /*
- * A telephone number (TN, RFC 8396 2) or a prefix of numbers: 1 to 15 digits
- * with the country code (ITU-T E.164 6.1), packed into 64 bits. Any such string
- * of digits is valid here; pools and judge/ know which numbers exist.
+ * A telephone number (TN, RFC 8396 2) or a number prefix: 1 to 15 digits
+ * including the country code (ITU-T E.164 6.1), packed into 64 bits. Any such
+ * digit string is valid here; pools and rules/ determine which numbers exist.
+ * This file also converts numbers to and from owner names.
  *
  *	bits 63..60  number of digits, 1 to 15; 0: the empty number
  *	bits 59..56  first digit, 55..52 second, ...; unused ones are 0
@@ -43,12 +44,12 @@ MUST_CHECK enum status tn_parse(struct tn *out, const char *text, size_t len,
     struct reason *reason);
 
 /*
- * The same for a list of national numbers, where 030 555123 and 30 555123 are
- * numbers of one country. Numbers with + or 00, in North America also 011, have
- * a country code all the same. A number that begins with the country's own code
- * is refused: it may be either.
+ * The same for national numbers, where both 030 555123 and 30 555123 belong to
+ * the given country. A number that starts with +, 00 or (in North America) 011
+ * is still international. One that starts with the country's own code is
+ * ambiguous, and is rejected.
  *
- * @param country code of the country; without digits: as tn_parse.
+ * @param country the country code; if empty, as tn_parse.
  */
 MUST_CHECK enum status tn_parse_national(struct tn *out, const char *text,
     size_t len, struct tn country, struct reason *reason);
@@ -82,7 +83,7 @@ tn_of_nibbles(uint64_t digits, unsigned count)
 		digits << 4 * (TN_DIGITS_MAX - count) };
 }
 
-/* The first n digits, as tn_of_nibbles takes them. */
+/* The first n digits, in the form that tn_of_nibbles expects. */
 static inline uint64_t
 tn_nibbles(struct tn tn, unsigned n)
 {

@@ -225,7 +225,7 @@ compute(uint8_t *out, const struct signed_message *m, const struct tsig *tsig)
 
 /* ---------------------------------------------------------------- checking */
 
-/* 5.2.1: a key counts with its own algorithm only. */
+/* 5.2.1: a key is valid only with its own algorithm. */
 static bool
 is_algorithm_of(const struct dname *algorithm, const struct tsig_key *key)
 {
@@ -250,7 +250,7 @@ is_length_allowed(size_t len, size_t full_len)
 	return len >= min && len <= full_len;
 }
 
-/* Restore the message as it was when it was signed. */
+/* Reconstruct the message as it was when it was signed. */
 static struct signed_message
 unsigned_of(const struct tsig_env *env, const struct message *m,
     const struct tsig *tsig, const struct tsig_key *key)
@@ -311,7 +311,7 @@ tsig_check(struct tsig_state *out, const struct tsig_env *env,
 		return status;
 	if (status != OK)
 		out->error = TSIG_BADSIG;
-	/* 5.2.4 Truncation check. A wrong time (5.2.3) overrules it later. */
+	/* 5.2.4 Truncation check. BADTIME (5.2.3) may override it later. */
 	else if (out->mac_len < out->mac_full_len &&
 	    out->mac_len < env->mac_min)
 		out->error = RCODE_BADTRUNC;
@@ -319,7 +319,7 @@ tsig_check(struct tsig_state *out, const struct tsig_env *env,
 }
 
 static bool
-is_inside(uint64_t time_signed_s, uint16_t fudge_s, uint64_t now_s)
+is_within_fudge(uint64_t time_signed_s, uint16_t fudge_s, uint64_t now_s)
 {
 	uint64_t apart = now_s > time_signed_s ? now_s - time_signed_s :
 						 time_signed_s - now_s;
@@ -330,7 +330,7 @@ is_inside(uint64_t time_signed_s, uint16_t fudge_s, uint64_t now_s)
 bool
 tsig_check_time(struct tsig_state *state, uint64_t now_s)
 {
-	if (is_inside(state->time_signed_s, state->fudge_s, now_s))
+	if (is_within_fudge(state->time_signed_s, state->fudge_s, now_s))
 		return true;
 	state->error = RCODE_BADTIME;
 	return false;
@@ -364,7 +364,7 @@ tsig_space(const struct tsig_state *state)
 	    mac_len(key->algorithm);
 }
 
-/* The MAC of the message before, as long as it was sent. */
+/* The MAC of the previous message, truncated as it was sent. */
 static struct blob
 prior_mac(const struct tsig_state *state)
 {
@@ -481,7 +481,7 @@ check_answer(struct tsig_state *state, const struct tsig_env *env,
 	enum status status = check_mac(state, &signed_message, tsig);
 	if (status != OK)
 		return status;
-	return is_inside(tsig->time_signed_s, tsig->fudge_s, now_s) ?
+	return is_within_fudge(tsig->time_signed_s, tsig->fudge_s, now_s) ?
 	    OK :
 	    ERR_REFUSED;
 }

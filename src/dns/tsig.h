@@ -1,6 +1,6 @@
 /*
- * Transaction signatures (RFC 8945). A key is only a name with a secret here;
- * what its owner may do is decided in judge/ and doors/.
+ * Transaction signatures (RFC 8945). Here a key is only a name and a secret;
+ * authorization is left to rules/ and the request handlers.
  *
  *	request -> tsig_read -> (caller finds the key) -> tsig_check
  *	        -> tsig_check_time -> ... reply -> tsig_sign_reply
@@ -24,10 +24,11 @@ enum {
 	TSIG_FUDGE_S = 300,  /* of our signatures (RFC 8945 10), and the upper
 			      * limit for those of others */
 	TSIG_MAC_FLOOR = 10, /* bytes; answer FORMERR to less (5.2.2.1) */
-	TSIG_MAC_MIN = 16,   /* bytes; answer BADTRUNC to less (5.2.4), unless
-			      * the settings allow it */
-	TSIG_BADSIG = 16,    /* TSIG error; the RCODE 16 is BADVERS */
-	TSIG_LEN_MAX = 700,  /* bytes of any record that we write */
+	/* bytes; answer BADTRUNC to less (5.2.4), unless configured
+	 * otherwise */
+	TSIG_MAC_MIN = 16,
+	TSIG_BADSIG = 16,   /* TSIG error; the RCODE 16 is BADVERS */
+	TSIG_LEN_MAX = 700, /* bytes of any record that we write */
 };
 
 /* A TSIG record. */
@@ -48,7 +49,7 @@ struct tsig_key {
 	struct mac_key *mac; /* the owner of this struct has a reference */
 };
 
-/* Shared by all checking and signing of a process. */
+/* The process-wide context for verifying and signing. */
 struct tsig_env {
 	const struct mac_ops *mac;
 	uint16_t
@@ -56,9 +57,9 @@ struct tsig_env {
 };
 
 /*
- * Result of checking a message, and all that signing the answer needs. To keep
- * it longer than the table of keys, copy the key, take a reference to its mac,
- * and let `key` point to the copy.
+ * The result of verifying a message, and the state needed to sign the response.
+ * To make it outlive the key table, copy the key, acquire a reference to its
+ * mac, and point `key` at the copy.
  */
 struct tsig_state {
 	const struct tsig_key *key; /* NULL: BADKEY */
@@ -67,7 +68,7 @@ struct tsig_state {
 	uint16_t fudge_s; /* of the message */
 	uint64_t time_signed_s;
 	uint16_t mac_len;      /* bytes of the MAC in the message */
-	uint16_t mac_full_len; /* bytes of mac; 0: it was not right */
+	uint16_t mac_full_len; /* bytes of mac; 0: verification failed */
 	uint8_t mac[MAC_MAX];  /* the full MAC */
 };
 
@@ -92,9 +93,10 @@ MUST_CHECK enum status tsig_check(struct tsig_state *out,
     const struct tsig *tsig, const struct tsig_key *key);
 
 /*
- * Check the time of a request whose MAC was right (5.2.3).
+ * Check the time of a request with a valid MAC (5.2.3).
  * @param now_s seconds since 1970.
- * @return false if it is too old or too new; state->error is BADTIME then.
+ * @return false if it is outside the fudge window; state->error is then
+ * BADTIME.
  */
 MUST_CHECK bool tsig_check_time(struct tsig_state *state, uint64_t now_s);
 
@@ -102,18 +104,18 @@ MUST_CHECK bool tsig_check_time(struct tsig_state *state, uint64_t now_s);
 size_t tsig_space(const struct tsig_state *state);
 
 /*
- * Sign the answer to a request whose MAC was right (5.3), so with the error
+ * Sign the response to a request with a valid MAC (5.3). The error is therefore
  * NOERROR, BADTIME or BADTRUNC.
- * @param message the answer from its header on. @param state of the request;
- * gets the answer's MAC, for tsig_sign_next.
+ * @param message the response from its header on.
+ * @param state of the request; gets the response's MAC, for tsig_sign_next.
  * @param now_s seconds since 1970.
- * @return OK; ERR_NO_SPACE if tsig_space bytes are not free; nothing was
+ * @return OK; ERR_NO_SPACE if fewer than tsig_space bytes remain; nothing was
  * written.
  */
 MUST_CHECK enum status tsig_sign_reply(struct writer *message,
     const struct tsig_env *env, struct tsig_state *state, uint64_t now_s);
 
-/* Sign the next message of an answer that has several (5.3.1). Otherwise as
+/* Sign the next message of a multi-message response (5.3.1). Otherwise as
  * tsig_sign_reply. */
 MUST_CHECK enum status tsig_sign_next(struct writer *message,
     const struct tsig_env *env, struct tsig_state *state, uint64_t now_s);
@@ -152,7 +154,7 @@ MUST_CHECK enum status tsig_check_reply(struct tsig_state *state,
     const struct tsig_env *env, const struct message *m,
     const struct tsig *tsig, uint64_t now_s);
 
-/* Check the next message of an answer that has several (5.3.1). Otherwise as
+/* Verify the next message of a multi-message response (5.3.1). Otherwise as
  * tsig_check_reply. */
 MUST_CHECK enum status tsig_check_next(struct tsig_state *state,
     const struct tsig_env *env, const struct message *m,

@@ -325,7 +325,7 @@ dname_format__any_bytes__reads_back(void **state)
 
 /* Rule: the longest text fits NAME_TEXT_MAX; less space cuts. */
 static void
-dname_format__little_space__cut(void **state)
+dname_format__little_space__truncated(void **state)
 {
 	struct dname name;
 	char text[NAME_TEXT_MAX];
@@ -484,10 +484,10 @@ owner_pass__name__behind_all_below_it(void **state)
 	memset(highest, 0xff, sizeof highest);
 	assert_int_equal(owner_push(&below, highest, LABEL_MAX), OK);
 	assert_int_equal(owner_push(&below, highest, LABEL_MAX), OK);
-	struct owner place = below;
-	owner_pass(&place, top.len);
-	assert_true(owner_compare(owner_blob(&below), owner_blob(&place)) < 0);
-	assert_true(owner_compare(owner_blob(&place), owner_blob(&next)) < 0);
+	struct owner key = below;
+	owner_pass(&key, top.len);
+	assert_true(owner_compare(owner_blob(&below), owner_blob(&key)) < 0);
+	assert_true(owner_compare(owner_blob(&key), owner_blob(&next)) < 0);
 }
 
 /* Rule: labels of 1 to 63 bytes, lower case, to the last byte. */
@@ -796,7 +796,7 @@ main(void)
 		cmocka_unit_test(dname_parse__broken__malformed),
 		cmocka_unit_test(dname_parse__limits__too_long_above),
 		cmocka_unit_test(dname_format__any_bytes__reads_back),
-		cmocka_unit_test(dname_format__little_space__cut),
+		cmocka_unit_test(dname_format__little_space__truncated),
 		cmocka_unit_test(dname_format__unusual_characters__escaped),
 		cmocka_unit_test(dname_equal__case__only_ascii_letters),
 		cmocka_unit_test(

@@ -206,7 +206,7 @@ rdata_check__unknown_type__any_bytes(void **state)
 	    ERR_MALFORMED);
 }
 
-/* Rule: the reason names type and place. */
+/* Rule: the reason names type and offset. */
 static void
 rdata_check__malformed__reason_says_where(void **state)
 {

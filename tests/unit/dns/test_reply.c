@@ -207,7 +207,7 @@ reply_suffix__compressed_name__follows(void **state)
 	assert_false(reply_names_equal(&r, QUESTION, target));
 }
 
-/* RFC 6891 7, RFC 8914 2: OPT has its place kept; an extended error goes in
+/* RFC 6891 7, RFC 8914 2: space for OPT is reserved; an extended error goes in
  * only when it fits. */
 static void
 reply_finish__full_answer__opt_without_error(void **state)

@@ -189,7 +189,7 @@ tn_digits__empty_value__empty_text(void **state)
 	assert_string_equal(text, "");
 }
 
-/* Rule: the sixteenth digit is not taken. */
+/* Rule: the sixteenth digit is refused. */
 static void
 tn_push__15_digits__false_and_unchanged(void **state)
 {

@@ -313,7 +313,7 @@ tsig_sign_next__as_dnspython__same_mac(void **state)
 		have.len = writer_len(&w);
 		parse(&have);
 		assert_memory_equal(have.tsig.mac.data, want.tsig.mac.data, 32);
-		/* and it is taken behind the one before, nowhere else */
+		/* and it is accepted after the one before, nowhere else */
 		if (i == 0)
 			assert_int_equal(tsig_check_next(&client, &env, &have.m,
 					     &have.tsig, T + 5),
@@ -415,7 +415,7 @@ tsig_check__other_secret__badsig(void **state)
 }
 
 /* 5.2.2.1, 5.2.4: half of the MAC at least, and ten bytes; then what the
- * settings ask for. The remaining bytes must be right. */
+ * configuration asks for. The remaining bytes must be right. */
 static void
 tsig_check__truncated_mac__by_length(void **state)
 {
