@@ -1,9 +1,9 @@
 /*
  * The acceptor (Lamport 2001, 2.2): promises ballots and accepts values.
  *
- * A promise or an accepted value counts only when it is on disk (P8), so each
- * answer waits for the last write. When a question is repeated, the answer is
- * given again from what the acceptor holds.
+ * A promise or an accepted value counts only once it is durable (P8), so each
+ * reply waits for the last write. A retransmitted request is answered again
+ * from the acceptor's state.
  */
 #include "paxos/internal.h"
 
@@ -44,7 +44,7 @@ acceptor_accept(struct step *step, struct ballot ballot,
 	/* P3: one value in one ballot for one slot */
 	ensure(!old->is_set || ballot_compare(ballot, old->ballot) > 0);
 	ensure(value.len > 0 && value.len <= px->space_len);
-	/* the caller's value is gone after the step */
+	/* the caller's buffer is valid only during the step */
 	if (value.data != px->space[0])
 		memcpy(px->space[0], value.data, value.len);
 	px->promised = ballot;
@@ -131,7 +131,7 @@ has_accepted(const struct paxos *px, const struct paxos_message *m)
 	    ballot_compare(px->accepted.ballot, m->ballot) == 0;
 }
 
-/* Answer a message about another slot than the next one.
+/* Answer a message about any slot but the next one.
  * @return false if it is about the next one. */
 static bool
 reply_other_slot(struct step *step, const struct paxos_message *m)
@@ -172,21 +172,21 @@ acceptor_on_accept(struct step *step, const struct paxos_message *m)
 		reply(step, m, PAXOS_ACCEPTED, px->last_token);
 		return;
 	}
-	/* P12: the value must be made for the state that we have */
+	/* P12: the value must be based on our current state */
 	if (memcmp(&m->digest, &px->state.digest, sizeof m->digest) != 0) {
 		reply(step, m, PAXOS_DIFFERS, 0)->digest = px->state.digest;
 		return;
 	}
-	/* If we have accepted the same value before, in another ballot, it may
-	 * be chosen (P4), whatever its time. */
+	/* A value that we accepted in an earlier ballot may already be chosen
+	 * (P4), so its timestamp is not checked. */
 	bool is_known = px->accepted.is_set &&
 	    memcmp(&m->hash, &px->accepted.hash, sizeof m->hash) == 0;
 	if (!is_known && clock_refuses(step, m->time_ms)) {
 		refuse(step, m);
 		return;
 	}
-	/* With a slow disk, tell the leader before the write that we are
-	 * here. */
+	/* If the disk is slow, show the leader that we are alive before
+	 * writing. */
 	if (paxos_is_slow(px))
 		reply(step, m, PAXOS_HEARD, 0)->slot = 0;
 	uint64_t token = acceptor_accept(step, m->ballot, &m->hash, m->value);

@@ -1,9 +1,10 @@
 /*
- * The cluster's time. The leader dates each slot, and these times do not fall,
- * so one wrong clock could move the cluster's time far ahead. Therefore a
- * registrar with a wrong clock does not lead, and values with a wrong time are
- * refused. The time may fall only while the last slot is far ahead of the
- * clocks: that is the way back after all of them were wrong.
+ * Cluster time. The leader timestamps each slot, and timestamps do not
+ * decrease, so one wrong clock could push cluster time far into the future.
+ * Therefore a registrar with a skewed clock cannot be the leader, and acceptors
+ * reject values with an implausible timestamp. Time may go back only while the
+ * last slot is far ahead of the clocks, which lets a cluster recover after all
+ * its clocks were wrong.
  */
 #include "paxos/internal.h"
 
@@ -11,12 +12,12 @@
 
 /*
  * Median difference between the voters' wall clocks and ours, in ms; positive
- * if ours is behind. Counts the voters that answer, ourselves included, and is
- * 0 without a quorum of them.
+ * if ours is behind. It covers the responsive voters, including ourselves, and
+ * is 0 without a quorum of them.
  *
- * Peers' clocks are kept relative to our monotonic clock, so a jump of our wall
- * clock shows at once. With an even number of clocks the lower middle one
- * counts: of two registrars that disagree, one must be able to lead.
+ * Peers' clocks are stored relative to our monotonic clock, so a step of our
+ * wall clock shows at once. With an even number of clocks the lower median is
+ * used: if two registrars disagree, one of them must remain electable.
  */
 static int64_t
 median_skew_ms(const struct paxos *px, uint64_t now_ms, uint64_t wall_ms)
@@ -88,15 +89,16 @@ paxos_time_is_wrong(const struct paxos *px, uint64_t now_ms, uint64_t wall_ms,
 {
 	uint64_t clock_ms = paxos_clock_ms(px, now_ms, wall_ms);
 
-	/* The last slot must be ahead of our own clock, too: the median of two
-	 * is the earlier one, which may be a liar's. And a leader that lies can
-	 * date a slot PAXOS_AHEAD_MS ahead, which must not be enough. */
+	/* The last slot must be ahead of our own clock too, because the median
+	 * of two is the earlier one, which may come from a hostile peer. A
+	 * hostile leader can timestamp a slot PAXOS_AHEAD_MS ahead, so the
+	 * threshold is twice that. */
 	if (time_ms < px->state.time_ms)
 		return px->state.time_ms <=
 		    (clock_ms > wall_ms ? clock_ms : wall_ms) +
 		    2 * PAXOS_AHEAD_MS;
-	/* The last slot's time has no margin: a leader could add the margin
-	 * again with each slot. */
+	/* The margin applies to the clock, not to the last slot's time;
+	 * otherwise a leader could add it again with every slot. */
 	return time_ms > px->state.time_ms && time_ms > clock_ms &&
 	    time_ms - clock_ms > PAXOS_AHEAD_MS;
 }

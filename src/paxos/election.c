@@ -3,12 +3,13 @@
  *
  * A registrar that hears no leader for an election timeout becomes a candidate.
  * It first holds a pre-vote (Ongaro 2014, 9.6): it asks the voters whether they
- * would accept it as leader. A pre-vote changes no state, so a registrar that
- * is cut off on one side cannot disturb a working leader. Only after a quorum
+ * would accept it as leader. A pre-vote changes no state, so a partially
+ * partitioned registrar cannot disturb a working leader. Only after a quorum
  * has agreed does it start a ballot (proposer_prepare).
  *
  * Elections matter for progress, not for safety: two registrars that both
- * believe they lead cannot choose two values (P1 to P9, doc/invariants.md).
+ * believe they are the leader cannot choose two values (P1 to P9,
+ * doc/invariants.md).
  */
 #include "paxos/internal.h"
 
@@ -55,7 +56,7 @@ start_prevote(struct step *step)
 	if (px->membership.n_voters > 1) {
 		struct paxos_message *m = step_message(step, PAXOS_PREVOTE);
 		m->nonce = px->prevote_nonce;
-		/* tell of a leader that decides nothing */
+		/* report a stalled leader */
 		if (leader_is_banned(px, px->leader_ballot.registrar))
 			m->ballot = px->leader_ballot;
 		step_send_voters(step, 0);
@@ -78,7 +79,7 @@ election_on_prevote_granted(struct step *step, const struct paxos_message *m)
 
 /* --- voter */
 
-/* A candidate says that our leader decides nothing. Check whether we see the
+/* A candidate reports that our leader is stalled. Check whether we see the
  * same. */
 static bool
 is_leader_idle(const struct paxos *px, struct ballot named)
@@ -107,8 +108,8 @@ election_on_prevote(struct step *step, const struct paxos_message *m)
 }
 
 /*
- * Our place in the line of successors of `leader`: the number of voters that
- * follow it in ascending order of ids, wrapping around, before we do.
+ * Our rank among the successors of `leader`: the number of voters between it
+ * and us in ascending order of ids, wrapping around.
  */
 static unsigned
 succession_rank(const struct paxos *px, uint32_t leader)
@@ -140,12 +141,13 @@ election_on_stepped_down(struct step *step, const struct paxos_message *m)
 		for (unsigned i = 0; i < px->n_peers; i++)
 			px->peers[i].promised = px->ballot;
 	}
-	/* A registrar that lacks slots waits for its normal timeout: others
-	 * can lead sooner. So do all but the successor, if one is named. */
+	/* A lagging registrar waits for its normal timeout, because others can
+	 * become the leader sooner. If a successor is named, so does everyone
+	 * else. */
 	if (peer_ahead(px) != NULL ||
 	    (m->nonce != 0 && m->nonce != px->registrar))
 		return;
-	/* Otherwise stand one after another rather than all at once. */
+	/* Otherwise campaign in turn rather than all at once. */
 	unsigned rank = m->nonce != 0 ? 0 : succession_rank(px, m->from);
 	px->next_ms = px->now_ms + (uint64_t)PAXOS_HEARTBEAT_MS * rank;
 }
@@ -174,7 +176,8 @@ continue_to_lead(struct step *step)
 		leader_step_down(step);
 		return;
 	}
-	/* a removed leader finishes the slot that removed it, then resigns */
+	/* a removed leader commits its own removal, then transfers
+	 * leadership */
 	if (clock_is_wrong(step) || (!is_voter && paxos_is_settled(px))) {
 		leader_transfer(step, 0);
 		return;
@@ -201,7 +204,7 @@ election_on_timeout(struct step *step)
 	}
 	if (px->role == PAXOS_PREPARING &&
 	    px->now_ms < px->prepared_ms + peer_window_ms(px)) {
-		/* promises are still arriving: repeat the PREPARE */
+		/* promises are still arriving: retransmit the PREPARE */
 		px->next_ms = px->now_ms + PAXOS_HEARTBEAT_MS;
 		proposer_send_prepare(step);
 		return;

@@ -1,6 +1,6 @@
 /*
- * Functions that the files of this folder offer each other within one step.
- * Calls go one way: each file calls only those above it in this header.
+ * The internal interface between the files of this folder, used within one
+ * step. Calls go one way: each file calls only those above it in this header.
  */
 #ifndef PAXOS_INTERNAL_H
 #define PAXOS_INTERNAL_H
@@ -15,7 +15,7 @@
 struct step {
 	struct paxos *px;
 	struct paxos_output *out;
-	uint64_t before_ms; /* time of the event before this one; monotonic */
+	uint64_t before_ms; /* time of the previous event; monotonic */
 	uint64_t wall_ms;
 	uint32_t entropy;
 	struct paxos_peer *peer; /* RECEIVE: the sender */
@@ -45,16 +45,16 @@ bool membership_votes(const struct paxos_membership *membership,
 /* Are all ids above 0, ascending, and in one list only? */
 bool membership_is_valid(const struct paxos_membership *membership);
 
-/* Put a membership in force, which must be valid. Peers that left are
- * forgotten, new ones added. */
+/* Activate a membership, which must be valid. Removes the peers that left and
+ * adds the new ones. */
 void membership_set(struct paxos *px,
     const struct paxos_membership *membership);
 
 /* Find a registrar, or add it. @return NULL: there is no space for it. */
 struct paxos_peer *peer_find_or_add(struct paxos *px, uint32_t registrar);
 
-/* The peer that has applied most, if that is more than we have; else NULL.
- * While a leader works, the claims of others do not count. */
+/* The peer with the highest applied slot, if it is ahead of us; else NULL.
+ * While a leader is live, the claims of other peers are ignored. */
 const struct paxos_peer *peer_ahead(const struct paxos *px);
 
 /* How long to wait for answers: T, or 2 T if disks are slow. */
@@ -63,17 +63,18 @@ uint64_t peer_window_ms(const struct paxos *px);
 /* Has this voter answered us within that time? */
 voter_test peer_answers;
 
-/* Have a quorum of the voters? */
+/* Has a quorum of the voters answered within that time? */
 bool quorum_answers(const struct paxos *px);
 
 /* Has a quorum answered, of which nobody has refused our ballot? */
 bool quorum_is_with_us(const struct paxos *px);
 
-/* May this registrar be elected: a sound voter that has met a majority? */
+/* May this registrar be elected? It must be a voter with intact state that has
+ * completed the handshake. */
 bool registrar_may_lead(const struct paxos *px);
 
-/* Do we know a leader, other than `except`, that was heard within T? We may be
- * it ourselves. */
+/* Was a leader other than `except` heard within T? We count too, if we are the
+ * leader. */
 bool leader_is_live(const struct paxos *px, uint32_t except);
 
 /* --- cluster_time.c */
@@ -122,37 +123,39 @@ void step_send_voters(struct step *step, uint64_t after);
  */
 bool leader_is_credible(struct paxos *px, const struct paxos_message *m);
 
-/* Our leader decides nothing. Follow it no more for a while, and promise it
- * nothing, so that another registrar can be elected. */
+/* Ban our leader because it is stalled: for a while, neither follow it nor
+ * promise it anything, so that another registrar can be elected. */
 void leader_ban(struct paxos *px);
 bool leader_is_banned(const struct paxos *px, uint32_t registrar);
 
 /* A leader was heard in a ballot that is not below our promise: follow it. */
 void leader_follow(struct step *step, struct ballot ballot);
 
-/* Become a follower, and give others an election timeout to lead. */
+/* Become a follower, and restart the election timeout. */
 void leader_step_down(struct step *step);
 
 /* Send HEARTBEAT to all peers. */
 void leader_send_heartbeat(struct step *step);
 
-/* Step down and ask the others to elect a leader now. Does nothing if we do not
- * lead, or are the only voter. @param successor stands first; 0: the next
- * voter. */
+/*
+ * Step down and ask the others to elect a leader now. Does nothing if we are
+ * not the leader, or are the only voter.
+ * @param successor campaigns first; 0: the next voter.
+ */
 void leader_transfer(struct step *step, uint32_t successor);
 
 /* Part of a long message has arrived from that registrar. */
 void leader_on_partial_message(struct step *step, uint32_t from);
 
-/* The caller is busy judging: stay leader meanwhile. */
+/* The caller is busy validating requests: remain the leader meanwhile. */
 void leader_on_busy(struct step *step);
 
 /* --- handshake.c */
 
 /*
- * Take note of the process that has sent a message.
- * @return false: ignore the message. It is late, or two processes use the
- * identity of its sender, which is told so.
+ * Record which run of its sender a message comes from.
+ * @return false: ignore the message. It is stale, or its sender has a clone;
+ * the sender is notified.
  */
 bool handshake_admit(struct step *step, const struct paxos_message *m);
 
@@ -162,16 +165,16 @@ void handshake_start(struct step *step, const struct paxos_start *start);
 /* Send HELLO again to those that have not answered, if it is time. */
 void handshake_on_timeout(struct step *step);
 
-/* Send HELLO to the sender of this message, which has not met us yet. */
+/* Send HELLO to the sender of this message, which has not answered one yet. */
 void handshake_greet(struct step *step);
 
-/* Prove the ballots and slots that this step's messages name. */
+/* Attach proofs to the votes in this step's messages. */
 void handshake_prove(struct step *step);
 
 /* Remember the ballot and slot of a peer's message. */
 void handshake_remember(struct paxos_peer *peer, const struct paxos_message *m);
 
-/* Decide again whether we may vote: an answer came, or the voters changed. */
+/* Re-evaluate whether we may vote, after an answer or a membership change. */
 void handshake_recount(struct paxos *px);
 
 message_handler handshake_on_hello;
@@ -179,17 +182,17 @@ message_handler handshake_on_remember;
 
 /* --- learner.c */
 
-/* A slot was chosen with this hash. If our acceptor holds that value, hand it
- * out to be applied. @return whether it did. */
+/* A slot was chosen with this hash. If our acceptor holds that value, deliver
+ * it to be applied. @return whether it did. */
 bool learner_confirm(struct step *step, uint64_t slot, const struct hash *hash);
 
-/* A quorum has accepted the value that our acceptor holds: hand it out. */
+/* A quorum has accepted the value that our acceptor holds: deliver it. */
 void learner_choose_accepted(struct step *step);
 
 /* Write the CHOSEN record of the applied slot, if that was not done yet. */
 void learner_write_chosen(struct step *step);
 
-/* Take a changeset that was fetched from a peer; note that one was applied. */
+/* Handle a changeset fetched from a peer, and the caller's APPLIED. */
 void learner_on_learnt(struct step *step, const struct paxos_event *event);
 void learner_on_applied(struct step *step, const struct paxos_event *event);
 message_handler learner_on_chosen;
@@ -222,7 +225,7 @@ void proposer_prepare(struct step *step);
 /* Send PREPARE to the voters that have not promised our ballot yet. */
 void proposer_send_prepare(struct step *step);
 
-/* Has a quorum of the voters in force promised our ballot (P9)? */
+/* Has a quorum of the active voters promised our ballot (P9)? */
 bool proposer_has_promises(const struct paxos *px);
 
 /* The value that must be proposed for the next slot before any fresh one (P4),
@@ -233,7 +236,7 @@ const struct accepted *proposer_unfinished(const struct paxos *px);
 void proposer_propose(struct step *step, const struct hash *hash,
     struct blob value);
 
-/* Do what the votes allow by now: lead, propose again, or decide. */
+/* Act on the votes so far: become the leader, re-propose, or decide. */
 void proposer_advance(struct step *step);
 
 message_handler proposer_on_promise;
@@ -244,11 +247,11 @@ message_handler proposer_on_heard;
 
 /* --- election.c */
 
-/* Next act of this registrar's role, if it is time: heartbeat, PREPARE or
+/* Perform the role's next action if it is due: heartbeat, PREPARE or
  * pre-vote. */
 void election_on_timeout(struct step *step);
 
-/* Requests wait, and the leader decides nothing. */
+/* Requests are waiting, and the leader is stalled. */
 void election_on_stuck(struct step *step);
 
 message_handler election_on_prevote;

@@ -1,6 +1,6 @@
 /*
- * Leadership: which leader this registrar follows, how a leader makes itself
- * heard, and how it stops leading. How it becomes one is in election.c.
+ * Leadership: following a leader, heartbeats, stepping down and leadership
+ * transfer. Elections are in election.c.
  */
 #include "paxos/internal.h"
 
@@ -52,8 +52,8 @@ leader_step_down(struct step *step)
 
 	px->role = PAXOS_FOLLOWER;
 	px->is_undecided = false;
-	/* The election timeout is random, so that two candidates do not keep
-	 * starting at the same time. */
+	/* The election timeout is randomized, so that candidates do not keep
+	 * colliding. */
 	px->next_ms = px->now_ms + PAXOS_WINDOW_MS +
 	    step->entropy % (PAXOS_WINDOW_MS / 3);
 }
@@ -85,9 +85,9 @@ leader_on_partial_message(struct step *step, uint32_t from)
 	    ballot_compare(px->leader_ballot, px->promised) < 0)
 		return;
 
-	/* The leader's heartbeats queue behind its long message. Count the part
-	 * as a heartbeat, and answer it as one, or the leader would believe
-	 * that we are gone. */
+	/* The leader's heartbeats queue behind its long message. Treat the
+	 * partial message as a heartbeat and answer it, or the leader would
+	 * believe that we are down. */
 	leader_follow(step, px->leader_ballot);
 	step_message(step, PAXOS_HEARD)->ballot = px->leader_ballot;
 	step_send(step, from, 0);
@@ -102,8 +102,8 @@ broadcast(struct step *step, enum paxos_message_kind kind)
 
 	require(px->role == PAXOS_LEADER);
 	m->ballot = px->ballot;
-	/* Name the slot under way once its ACCEPT may have left: a peer that
-	 * has not received it then asks for it. */
+	/* Name the slot in flight once its ACCEPT may have been sent, so that a
+	 * peer that missed it asks for it. */
 	if (px->is_undecided && px->persisted >= px->vote_token)
 		m->slot = px->accepted.slot;
 	step_send_peers(step);
@@ -130,8 +130,8 @@ leader_on_busy(struct step *step)
 
 	if (px->role != PAXOS_LEADER)
 		return;
-	/* Answers of peers wait unread while we are busy. Do not count that
-	 * time as their silence. */
+	/* Peers' answers sit unread while we are busy. Do not count that time
+	 * against them. */
 	for (unsigned i = 0; i < px->n_peers; i++)
 		px->peers[i].answered_ms += px->now_ms - step->before_ms;
 	if (px->now_ms >= px->next_ms)
@@ -149,7 +149,7 @@ leader_transfer(struct step *step, uint32_t successor)
 		return;
 	broadcast(step, PAXOS_STEPPED_DOWN)->nonce = successor;
 	leader_step_down(step);
-	/* Leave the others time to elect one of them, even if the message is
-	 * lost and they wait for the full timeout. */
+	/* Give the others time to elect a leader, even if the message is lost
+	 * and they wait for the full timeout. */
 	px->next_ms += (uint64_t)2 * PAXOS_WINDOW_MS;
 }

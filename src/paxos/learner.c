@@ -1,10 +1,10 @@
 /*
- * The learner: hands out chosen values to be applied, in slot order and once
- * each (P6).
+ * The learner role of Paxos: delivers chosen values to be applied, in slot
+ * order and exactly once (P6).
  *
- * It also writes a CHOSEN record for each slot. That record waits for the next
- * write, to save a sync. If a crash loses it, the value is still on the disks
- * of a quorum, and is proposed again byte for byte (P4).
+ * It also writes a CHOSEN record for each slot. That record is piggybacked on
+ * the next write, to save a sync. If a crash loses it, the value is still on
+ * the disks of a quorum, and is proposed again byte for byte (P4).
  */
 #include "paxos/internal.h"
 
@@ -19,7 +19,7 @@ hash_equal(const struct hash *a, const struct hash *b)
 }
 
 static void
-hand_out(struct step *step, uint64_t slot, const struct hash *hash,
+deliver(struct step *step, uint64_t slot, const struct hash *hash,
     struct blob value)
 {
 	struct paxos *px = step->px;
@@ -49,7 +49,7 @@ learner_choose_accepted(struct step *step)
 	ensure(!px->is_chosen_unwritten); /* accepting has written it */
 	px->is_chosen_unwritten = true;
 	px->quiet_ms = px->now_ms + PAXOS_QUIET_MS;
-	hand_out(step, accepted->slot, &accepted->hash, accepted->value);
+	deliver(step, accepted->slot, &accepted->hash, accepted->value);
 }
 
 bool
@@ -82,8 +82,8 @@ learner_on_learnt(struct step *step, const struct paxos_event *event)
 	if (event->slot != px->state.slot + 1 ||
 	    learner_confirm(step, event->slot, &event->hash))
 		return;
-	/* Another value than our proposal was chosen: there is a leader with a
-	 * higher ballot. */
+	/* A value other than our proposal was chosen, so there is a leader with
+	 * a higher ballot. */
 	if (px->is_undecided)
 		leader_step_down(step);
 	learner_write_chosen(step);
@@ -94,7 +94,7 @@ learner_on_learnt(struct step *step, const struct paxos_event *event)
 		.hash = event->hash,
 		.value = event->value,
 	    });
-	hand_out(step, event->slot, &event->hash, event->value);
+	deliver(step, event->slot, &event->hash, event->value);
 }
 
 void
@@ -116,8 +116,7 @@ learner_on_applied(struct step *step, const struct paxos_event *event)
 	/* lower if `recover` has renumbered the value */
 	require(event->membership->slot <= px->state.slot);
 	membership_set(px, event->membership);
-	/* Our messages name the new membership only when a restart would find
-	 * it again. */
+	/* Our messages announce the new membership only once it is durable. */
 	learner_write_chosen(step);
 	px->member_token = px->last_token;
 	handshake_recount(px);

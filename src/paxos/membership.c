@@ -1,6 +1,6 @@
 /*
- * The members of the cluster, what is known of each, and quorums of them. A
- * quorum is always one of the voters in force for the slot in question (P9).
+ * Cluster membership, per-peer state and quorums. A quorum is always counted
+ * among the voters that are active for the slot in question (P9).
  */
 #include "paxos/internal.h"
 
@@ -144,8 +144,8 @@ paxos_peer_find(const struct paxos *px, uint32_t registrar)
 }
 
 /*
- * A registrar that lacks slots may hear from members that it does not know yet.
- * They share the places that its own members leave.
+ * A lagging registrar may hear from members that it does not know yet. They
+ * share the entries that known members leave unused.
  */
 struct paxos_peer *
 peer_find_or_add(struct paxos *px, uint32_t registrar)
@@ -186,8 +186,8 @@ leader_is_live(const struct paxos *px, uint32_t except)
 	    px->now_ms < px->leader_ms + PAXOS_WINDOW_MS;
 }
 
-/* Any registrar can claim slots that do not exist. A working leader knows all
- * that do, so while there is one, only its word counts. */
+/* Any registrar can claim slots that do not exist. A live leader knows all that
+ * do, so while there is one, only its claims count. */
 static bool
 is_believed(const struct paxos *px, const struct paxos_peer *peer)
 {

@@ -49,8 +49,8 @@ step_send(struct step *step, uint32_t to, uint64_t after)
 	require(to != 0 && to != px->registrar);
 	require(after <= px->last_token);
 	ensure(out->n_messages > 0 && out->n_sends < PAXOS_SENDS_MAX);
-	/* Without our promises, nothing that we say may count as a vote, or as
-	 * the answer of a voter. */
+	/* After losing our promises, we must send nothing that could count as a
+	 * vote or as a voter's answer. */
 	enum paxos_message_kind kind = out->messages[out->n_messages - 1].kind;
 	if (px->fault == PAXOS_STATE_LOST && kind != PAXOS_HELLO &&
 	    kind != PAXOS_REMEMBER)

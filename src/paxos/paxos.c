@@ -1,6 +1,6 @@
 /*
- * The entry of the state machine: checks an event, hands it to the role that it
- * concerns, and says when to come back.
+ * The entry point of the state machine: validates an event, dispatches it to
+ * the role concerned, and computes the next deadline.
  */
 #include "paxos/paxos.h"
 
@@ -67,7 +67,7 @@ on_start(struct step *step, const struct paxos_event *event)
 	}
 	membership_set(px, start->membership);
 	handshake_start(step, start);
-	/* A registrar that may vote already is alone: it leads at once. */
+	/* Only a sole voter may vote already. It becomes the leader at once. */
 	px->next_ms = px->now_ms;
 	if (!px->may_vote)
 		px->next_ms += PAXOS_HEARTBEAT_MS +
@@ -78,8 +78,8 @@ on_start(struct step *step, const struct paxos_event *event)
 
 /* --- messages */
 
-/* An answer shows that its sender hears us, so it counts for a leader's quorum.
- * A peer that only speaks to us may be deaf. */
+/* An answer proves that its sender can hear us, so it counts towards a leader's
+ * quorum. Other messages do not: the link may be one-way. */
 static const struct {
 	message_handler *handle;
 	bool is_answer;
@@ -101,7 +101,7 @@ static const struct {
 	[PAXOS_STEPPED_DOWN] = { election_on_stepped_down, false },
 };
 
-/* Keep what every message says about its sender. */
+/* Record what every message says about its sender. */
 static void
 note_sender(struct paxos *px, struct paxos_peer *peer,
     const struct paxos_message *m)
@@ -121,13 +121,13 @@ note_sender(struct paxos *px, struct paxos_peer *peer,
 }
 
 /*
- * A registrar that is broken or hostile may name a round near the end of the
- * range. If the others promised it, they could never elect a leader again. So
- * ignore rounds above a limit that rises by one each millisecond.
+ * A broken or hostile registrar may name a round near the end of the range. If
+ * the others promised it, they could never elect a leader again. So ignore
+ * rounds above a limit that rises by one each millisecond.
  *
- * The limit follows the wall clock alone. If it followed the rounds that we
- * know, a liar could raise it step by step at one registrar, and the others
- * would ignore that one from then on.
+ * The limit depends only on the wall clock. If it depended on the rounds seen
+ * so far, an attacker could ratchet it up at one registrar, which the others
+ * would then ignore.
  */
 static bool
 round_is_plausible(const struct step *step, uint64_t round)
@@ -173,7 +173,7 @@ on_submit(struct step *step, const struct paxos_event *event)
 	struct paxos *px = step->px;
 
 	require(event->value.len > 0);
-	/* without a quorum we have only our own clock to date the value */
+	/* without a quorum, only our own clock could timestamp the value */
 	if (px->role != PAXOS_LEADER || !quorum_answers(px))
 		return ERR_NOT_LEADER;
 	if (!paxos_ready(px))
@@ -197,7 +197,7 @@ on_persisted(struct step *step, uint64_t token)
 
 	/* P8: only what was written can be durable */
 	require(token <= px->last_token);
-	/* Our PREPARE leaves now: count the others' time from here. */
+	/* Our PREPARE is sent now: start the timeout from here. */
 	if (px->role == PAXOS_PREPARING && px->persisted < px->vote_token &&
 	    token >= px->vote_token)
 		px->prepared_ms = px->now_ms;
@@ -273,8 +273,8 @@ handle_event(struct step *step, const struct paxos_event *event)
 	never("event kind");
 }
 
-/* Votes are marks on the peers that sent them, so each peer is there once, and
- * has promised no ballot that we have not begun. */
+/* Votes are flags on the peers that sent them, so each peer appears only once,
+ * and has promised no ballot that we have not started. */
 static void
 check_peer(const struct paxos *px, const struct paxos_peer *peer)
 {
@@ -320,7 +320,7 @@ check_state(const struct paxos *px)
 	ensure(px->fault != PAXOS_STATE_LOST || !px->may_vote);
 
 	/* a follower never follows itself; a registrar that has promised a
-	 * higher ballot than its own does not lead */
+	 * higher ballot than its own is not the leader */
 	ensure(px->leader != px->registrar);
 	ensure(px->leader == 0 || px->leader == px->leader_ballot.registrar);
 	/* P7: we promise a ballot of our own before we use it */

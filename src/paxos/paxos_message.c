@@ -1,6 +1,6 @@
 /*
- * Checks of received messages. A message that no correct peer could have sent
- * is refused before it changes anything.
+ * Validates received messages. A message that no correct peer could have sent
+ * is rejected before it changes anything.
  */
 #include "paxos/internal.h"
 

@@ -1,7 +1,7 @@
 /*
- * Planted mistakes. The simulator compiles its own copy of this folder with a
- * definition of PLANTED that makes the mistakes of planted.def on request. In
- * the product it is always false.
+ * Mutation testing. The simulator compiles its own copy of this folder, with a
+ * definition of PLANTED that enables the bugs in planted.def on request. In
+ * production builds it is always false.
  */
 #ifndef PAXOS_PLANTED_H
 #define PAXOS_PLANTED_H

@@ -1,13 +1,13 @@
 /*
- * Proofs: what a registrar says about itself carries a MAC with a secret that
- * only it has. When it starts again, the others hand the newest one back (P11).
- * So a registrar cannot make another one believe that it has lost its state.
+ * Proofs. A registrar authenticates its own runs and votes with a MAC whose
+ * secret only it has. After a restart its peers return the newest ones (P11),
+ * so no peer can falsely convince it that it has lost state.
  */
 #include "paxos/internal.h"
 
 #include "base/check.h"
 
-/* A MAC is the beginning of BLAKE2b over the secret and a text of fixed length.
+/* The MAC is a truncated BLAKE2b over the secret and a fixed-length text.
  * BLAKE2 needs no HMAC (RFC 7693 1). */
 enum proof_kind { PROOF_OF_RUN = 1, PROOF_OF_VOTE = 2 };
 

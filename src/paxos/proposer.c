@@ -1,14 +1,14 @@
 /*
- * The proposer (Lamport 2001, 2.2 and 3): prepares a ballot, then leads. As
- * leader it first proposes again what the promises report, then fresh values,
- * one slot at a time.
+ * The proposer (Lamport 2001, 2.2 and 3): prepares a ballot and becomes the
+ * leader. It first re-proposes any value that the promises report, then
+ * proposes fresh values, one slot at a time.
  *
- * Votes are marks on the peers that sent them, so a repeated message does not
- * count twice. proposer_advance is the one place that acts on them.
+ * Votes are flags on the peers that sent them, so a duplicate message does not
+ * count twice. Only proposer_advance acts on them.
  *
- * A promise of a peer that has applied more than we have does not count (P10):
- * the value of our next slot exists already, and the peer reports one for a
- * later slot. We fetch what is missing, and ask for the promise again.
+ * The promise of a peer that is ahead of us does not count (P10): our next slot
+ * is already decided, and the peer's report concerns a later one. We catch up,
+ * and then ask for the promise again.
  */
 #include "paxos/internal.h"
 
@@ -103,10 +103,10 @@ is_accepted(const struct paxos *px, const struct hash *hash)
 }
 
 /*
- * May a value with a wrong time be proposed again? Registrars accept it only if
- * their clocks agree with it, so one that lies, or has a wrong clock, may
- * report such a value. If two report it, or we have accepted it ourselves, the
- * clocks of the cluster have been corrected since.
+ * May a value with an implausible timestamp be re-proposed? Acceptors check
+ * timestamps against their clocks, so a single report of such a value may come
+ * from a hostile peer or a wrong clock. If two voters report it, or we accepted
+ * it ourselves, the cluster's clocks must have been corrected since.
  */
 static bool
 is_confirmed(struct step *step, const struct accepted *report)
@@ -114,13 +114,13 @@ is_confirmed(struct step *step, const struct accepted *report)
 	struct paxos *px = step->px;
 
 	require(is_for_our_state(px, report));
-	step->peer->doubted = report->hash;
+	step->peer->mistimed = report->hash;
 	for (unsigned i = 0; i < px->n_peers; i++) {
 		const struct paxos_peer *peer = &px->peers[i];
 		if (peer != step->peer &&
 		    membership_votes(&px->membership, peer->registrar) &&
-		    memcmp(&peer->doubted, &report->hash,
-			sizeof peer->doubted) == 0)
+		    memcmp(&peer->mistimed, &report->hash,
+			sizeof peer->mistimed) == 0)
 			return true;
 	}
 	return is_accepted(px, &report->hash) || PLANTED(TIME_NOT_CONFIRMED);
@@ -140,8 +140,8 @@ proposer_on_promise(struct step *step, const struct paxos_message *m)
 	if (m->slot > px->state.slot && !PLANTED(NEW_PROMISES_ONLY))
 		return;
 	bool is_wanted = !px->is_undecided && is_for_our_state(px, report);
-	/* The value may be chosen, so we cannot pass over it. Nor may we spoil
-	 * the cluster's time: go on without this promise. */
+	/* The value may be chosen, so we cannot skip it, but proposing it could
+	 * corrupt cluster time. Continue without this promise. */
 	if (is_wanted && clock_refuses(step, report->time_ms) &&
 	    !is_confirmed(step, report))
 		return;
@@ -197,9 +197,10 @@ proposer_propose(struct step *step, const struct hash *hash, struct blob value)
 	struct paxos *px = step->px;
 
 	ensure(px->role == PAXOS_LEADER && !px->is_undecided);
-	/* P9: promises of a quorum of those that vote about this slot */
+	/* P9: promises of a quorum of this slot's voters */
 	ensure(proposer_has_promises(px));
-	/* ACCEPT waits for our disk. If that is slow, be heard before. */
+	/* ACCEPT waits for our disk. If that is slow, send a heartbeat
+	 * first. */
 	if (paxos_is_slow(px))
 		leader_send_heartbeat(step);
 	px->vote_token = acceptor_accept(step, px->ballot, hash, value);
@@ -215,7 +216,7 @@ proposer_propose(struct step *step, const struct hash *hash, struct blob value)
 	step_send_voters(step, px->vote_token);
 }
 
-/* Does m answer the proposal under way? */
+/* Does m answer the proposal in flight? */
 static bool
 is_about_proposal(const struct paxos *px, const struct paxos_message *m)
 {
@@ -237,8 +238,8 @@ proposer_on_accepted(struct step *step, const struct paxos_message *m)
 	peer->has_accepted = true;
 }
 
-/* The sender has our value and does not accept it. It will ask for it again
- * with its next HEARD: do not resend it for a while. */
+/* The sender has rejected our value, but will ask for it again with its next
+ * HEARD. Hold off retransmitting it. */
 static void
 delay_resend(struct step *step, const struct paxos_message *m)
 {
@@ -274,7 +275,7 @@ proposer_on_heard(struct step *step, const struct paxos_message *m)
 	const struct paxos *px = step->px;
 	const struct paxos_peer *peer = step->peer;
 
-	/* a voter that names the slot under way lacks its value */
+	/* a voter that names the slot in flight lacks its value */
 	if (!is_about_proposal(px, m) || peer->has_accepted ||
 	    px->now_ms < peer->resend_ms ||
 	    !membership_votes(&px->membership, peer->registrar))
@@ -292,18 +293,18 @@ proposer_on_refused(struct step *step, const struct paxos_message *m)
 	if (px->role < PAXOS_PREPARING ||
 	    ballot_compare(m->ballot, px->ballot) <= 0)
 		return;
-	/* One registrar alone must not keep the others from deciding. If they
-	 * are a quorum without it, raise our ballot only now and then, so that
-	 * it can rejoin. */
+	/* A single registrar must not block the others. If they form a quorum
+	 * without it, raise our ballot only occasionally, so that it can
+	 * rejoin. */
 	step->peer->refused = px->ballot;
 	if (quorum_is_with_us(px) &&
 	    (px->role == PAXOS_PREPARING || px->now_ms < px->raise_ms))
 		return;
 	px->raise_ms = px->now_ms + PAXOS_IDLE_MS;
 	/* The sender has promised a higher ballot to a candidate. If that
-	 * candidate has claimed to lead, a quorum has promised it and we are
-	 * replaced. Otherwise it has failed or is cut off, so raise our ballot
-	 * at once. */
+	 * candidate has claimed leadership, a quorum has promised it and we are
+	 * deposed. Otherwise it has failed or is partitioned, so raise our
+	 * ballot at once. */
 	bool is_replaced = px->now_ms < px->claimed_ms + PAXOS_WINDOW_MS &&
 	    ballot_compare(px->claimed, m->ballot) >= 0;
 	if (px->role == PAXOS_LEADER && registrar_may_lead(px) &&
@@ -311,7 +312,7 @@ proposer_on_refused(struct step *step, const struct paxos_message *m)
 		proposer_prepare(step);
 		return;
 	}
-	/* Two candidates: the one that draws the shorter wait is first. */
+	/* Dueling candidates: back off for a random time. */
 	leader_step_down(step);
 	px->next_ms = px->now_ms + step->entropy % PAXOS_HEARTBEAT_MS;
 }

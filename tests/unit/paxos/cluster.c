@@ -8,7 +8,7 @@
 
 #include <stdlib.h>
 
-static void take(struct cluster *cluster, struct registrar *r,
+static void run_event(struct cluster *cluster, struct registrar *r,
     struct paxos_event event);
 
 __attribute__((format(printf, 2, 3))) static void
@@ -81,7 +81,7 @@ kind_text(enum paxos_message_kind kind)
 		[PAXOS_DIFFERS] = "DIFFERS",
 		[PAXOS_BEHIND] = "BEHIND",
 		[PAXOS_CHOSEN] = "CHOSEN",
-		[PAXOS_STEPPED_DOWN] = "RESIGNED",
+		[PAXOS_STEPPED_DOWN] = "STEPPED_DOWN",
 	};
 
 	return texts[kind];
@@ -227,14 +227,15 @@ apply(struct cluster *cluster, struct registrar *r, uint64_t slot,
 	    (unsigned long long)slot, text);
 	struct paxos_membership *now = &r->membership;
 	bool is_changed = change_members(now, text, slot);
-	take(cluster, r,
+	run_event(cluster, r,
 	    (struct paxos_event){ .kind = PAXOS_APPLIED,
 		.state = r->state,
 		.membership = is_changed ? now : NULL });
 }
 
 static void
-take(struct cluster *cluster, struct registrar *r, struct paxos_event event)
+run_event(struct cluster *cluster, struct registrar *r,
+    struct paxos_event event)
 {
 	struct paxos_output out;
 	char text[CLUSTER_VALUE_MAX + 1] = "";
@@ -260,13 +261,13 @@ take(struct cluster *cluster, struct registrar *r, struct paxos_event event)
 		memcpy(text, out.chosen[0].value.data, out.chosen[0].value.len);
 	if (out.n_writes > 0) {
 		persisted.token = out.writes[out.n_writes - 1].token;
-		take(cluster, r, persisted);
+		run_event(cluster, r, persisted);
 	}
 	if (out.n_chosen > 0)
 		apply(cluster, r, out.chosen[0].slot, &out.chosen[0].hash,
 		    text);
 	if (out.is_again)
-		take(cluster, r, event);
+		run_event(cluster, r, event);
 }
 
 void
@@ -299,7 +300,7 @@ cluster_start(struct cluster *cluster, uint32_t registrar)
 	r->px = (struct paxos){ 0 };
 	r->is_up = true;
 	r->pull_ms = 0;
-	take(cluster, r,
+	run_event(cluster, r,
 	    (struct paxos_event){ .kind = PAXOS_START, .start = &start });
 }
 
@@ -361,7 +362,7 @@ deliver(struct cluster *cluster, struct letter letter)
 		return;
 	m->value.data = (const uint8_t *)letter.value;
 	m->accepted.value.data = (const uint8_t *)letter.reported;
-	take(cluster, r,
+	run_event(cluster, r,
 	    (struct paxos_event){ .kind = PAXOS_RECEIVE, .message = m });
 }
 
@@ -378,7 +379,7 @@ pull(struct cluster *cluster, struct registrar *r)
 		while (peer->state.slot > r->state.slot) {
 			uint64_t slot = r->state.slot + 1;
 			const struct page *page = &peer->log[slot];
-			take(cluster, r,
+			run_event(cluster, r,
 			    (struct paxos_event){ .kind = PAXOS_LEARNT,
 				.slot = slot,
 				.hash = page->hash,
@@ -407,7 +408,7 @@ run_1_ms(struct cluster *cluster)
 		if (r->pull_ms != 0 && r->pull_ms <= now_ms && !r->cannot_pull)
 			pull(cluster, r);
 		if (r->deadline_ms <= now_ms)
-			take(cluster, r,
+			run_event(cluster, r,
 			    (struct paxos_event){ .kind = PAXOS_TIMEOUT });
 	}
 }
@@ -434,7 +435,7 @@ cluster_submit(struct cluster *cluster, uint32_t registrar, const char *text)
 {
 	struct registrar *r = &cluster->registrars[registrar];
 
-	take(cluster, r,
+	run_event(cluster, r,
 	    (struct paxos_event){ .kind = PAXOS_SUBMIT,
 		.hash = mix(&r->state.hash, text, strlen(text)),
 		.value = { (const uint8_t *)text, strlen(text) },
@@ -444,7 +445,7 @@ cluster_submit(struct cluster *cluster, uint32_t registrar, const char *text)
 void
 cluster_yield(struct cluster *cluster, uint32_t registrar, uint32_t successor)
 {
-	take(cluster, &cluster->registrars[registrar],
+	run_event(cluster, &cluster->registrars[registrar],
 	    (struct paxos_event){
 		.kind = PAXOS_TRANSFER_LEADERSHIP, .successor = successor });
 }

@@ -85,14 +85,14 @@ void cluster_mend(struct cluster *cluster, uint32_t one, uint32_t other);
 /* Let time pass; messages arrive, deadlines are met. */
 void cluster_run(struct cluster *cluster, uint64_t ms);
 
-/* Let it pass until this registrar can take a value. */
+/* Let it pass until this registrar can accept a value. */
 void cluster_run_until_ready(struct cluster *cluster, uint32_t registrar);
 
 /* Give the registrar a value for the next slot. */
 void cluster_submit(struct cluster *cluster, uint32_t registrar,
     const char *text);
 
-/* The registrar resigns. @param successor 0: any. */
+/* The registrar transfers leadership. @param successor 0: any. */
 void cluster_yield(struct cluster *cluster, uint32_t registrar,
     uint32_t successor);
 

@@ -86,11 +86,11 @@ paxos_step__leader_dies_undecided__value_is_proposed_again(void **state)
 }
 
 /*
- * The leader resigns, as it does before it is stopped. It tells all others, and
- * the next voter holds a pre-vote at once.
+ * The leader steps down, as it does before it is stopped. It tells all others,
+ * and the next voter holds a pre-vote at once.
  */
 static void
-paxos_step__leader_resigns__next_voter_stands_at_once(void **state)
+paxos_step__leader_steps_down__next_voter_campaigns_at_once(void **state)
 {
 	(void)state;
 	cluster_begin(&cluster, 3, 3);
@@ -100,7 +100,7 @@ paxos_step__leader_resigns__next_voter_stands_at_once(void **state)
 	cluster_run(&cluster, 10);
 	cluster_expect(&cluster,
 	    "1 leads no more\n"
-	    "1 to 2 3: RESIGNED 1.1\n"
+	    "1 to 2 3: STEPPED_DOWN 1.1\n"
 	    "2 to 1 3: PREVOTE\n"
 	    "1 to 2: GRANTED\n"
 	    "3 to 2: GRANTED\n"
@@ -117,7 +117,7 @@ paxos_step__leader_resigns__next_voter_stands_at_once(void **state)
  * If the next voter is down, the one after it stands, a heartbeat later.
  */
 static void
-paxos_step__leader_resigns_next_is_dead__another_leads(void **state)
+paxos_step__leader_steps_down_next_is_dead__another_leads(void **state)
 {
 	(void)state;
 	cluster_begin(&cluster, 5, 5);
@@ -289,7 +289,7 @@ paxos_step__voter_added__promises_of_the_new_quorum(void **state)
 
 /*
  * A leader that is removed goes on leading until a quorum of the others has
- * durably applied that. Then it resigns.
+ * durably applied that. Then it steps down.
  */
 static void
 paxos_step__leader_removed__steps_down_when_settled(void **state)
@@ -312,7 +312,7 @@ paxos_step__leader_removed__steps_down_when_settled(void **state)
 	    "2 applies slot 1 \"-1\"\n"
 	    "3 applies slot 1 \"-1\"\n"
 	    "1 leads no more\n"
-	    "1 to 2 3: RESIGNED 1.1\n"
+	    "1 to 2 3: STEPPED_DOWN 1.1\n"
 	    "2 to 3: PREVOTE\n"
 	    "3 to 2: GRANTED\n"
 	    "2 writes: promised 2.2\n"
@@ -323,12 +323,12 @@ paxos_step__leader_removed__steps_down_when_settled(void **state)
 }
 
 /*
- * P5. A leader that is cut off cannot decide "alpha" alone, and steps down
+ * P5. A leader that is partitioned cannot decide "alpha" alone, and steps down
  * after T. The others choose "beta" for the slot. When 1 is connected again it
  * learns that, and gives "alpha" up.
  */
 static void
-paxos_step__leader_cut_off__its_value_gives_way(void **state)
+paxos_step__leader_partitioned__its_value_gives_way(void **state)
 {
 	(void)state;
 	cluster_begin(&cluster, 3, 3);
@@ -366,7 +366,7 @@ paxos_step__leader_cut_off__its_value_gives_way(void **state)
 }
 
 /*
- * P9, P10. Promises count in the membership in force for the slot. 1 leads with
+ * P9, P10. Promises count in the membership active for the slot. 1 leads with
  * promises of 1 and 2, and its process is stopped. 3 leads with 2, and adds 4
  * and 5. 1 goes on, still as a leader, and learns that 4 votes now. If its old
  * promises were enough, a new quorum could accept its value although some of
@@ -461,9 +461,9 @@ main(void)
 		cmocka_unit_test(
 		    paxos_step__leader_dies_undecided__value_is_proposed_again),
 		cmocka_unit_test(
-		    paxos_step__leader_resigns__next_voter_stands_at_once),
+		    paxos_step__leader_steps_down__next_voter_campaigns_at_once),
 		cmocka_unit_test(
-		    paxos_step__leader_resigns_next_is_dead__another_leads),
+		    paxos_step__leader_steps_down_next_is_dead__another_leads),
 		cmocka_unit_test(paxos_step__leader_names_successor__it_leads),
 		cmocka_unit_test(
 		    paxos_step__candidate_cannot_catch_up__another_leads),
@@ -475,7 +475,7 @@ main(void)
 		cmocka_unit_test(
 		    paxos_step__leader_removed__steps_down_when_settled),
 		cmocka_unit_test(
-		    paxos_step__leader_cut_off__its_value_gives_way),
+		    paxos_step__leader_partitioned__its_value_gives_way),
 		cmocka_unit_test(
 		    paxos_step__old_promises_after_a_change__do_not_lead),
 	};

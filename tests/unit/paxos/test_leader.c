@@ -203,10 +203,10 @@ paxos_step__alone_then_joined__heartbeats(void **state)
 	assert_true(is_sent(PAXOS_HEARTBEAT));
 }
 
-/* Rule: a leader that resigns stands again only after the others had time to. A
- * single voter goes on leading. */
+/* Rule: a leader that steps down campaigns again only after the others had time
+ * to. A single voter goes on leading. */
 static void
-paxos_step__leader_resigns__others_come_first(void **state)
+paxos_step__leader_steps_down__others_come_first(void **state)
 {
 	const struct paxos_event yield = { .kind = PAXOS_TRANSFER_LEADERSHIP };
 	const struct paxos_membership alone = {
@@ -228,7 +228,7 @@ paxos_step__leader_resigns__others_come_first(void **state)
 
 /* Rule: a candidate keeps its ballot while parts of a promise arrive. */
 static void
-paxos_step__part_of_a_promise__waits_for_it(void **state)
+paxos_step__partial_promise__waits_for_it(void **state)
 {
 	(void)state;
 	lead();
@@ -292,7 +292,7 @@ paxos_step__disk_was_slow__patient_leader(void **state)
 	assert_int_equal(at.px.role, PAXOS_FOLLOWER);
 }
 
-/* Rule: a leader that is busy judging sends heartbeats. That time does not
+/* Rule: a leader that is busy validating sends heartbeats. That time does not
  * count as silence of the others; their silence before it does. */
 static void
 paxos_step__busy_for_long__leads_on(void **state)
@@ -621,7 +621,7 @@ paxos_step__clock_off__does_not_lead(void **state)
 }
 
 /* Rule: the leader uses the cluster's time, whatever its own clock says:
- * receipts and PINs depend on it. */
+ * the reply cache and PINs depend on it. */
 static void
 paxos_clock_ms__own_clock_jumps__the_others_count(void **state)
 {
@@ -638,7 +638,7 @@ paxos_clock_ms__own_clock_jumps__the_others_count(void **state)
 /* Rule: times of slots never fall, so a leader whose clock has jumped must not
  * propose a value, not even to its own acceptor. */
 static void
-paxos_step__clock_jumps_ahead__value_not_taken(void **state)
+paxos_step__clock_jumps_ahead__value_refused(void **state)
 {
 	struct paxos_event submit = { .kind = PAXOS_SUBMIT,
 		.value = { (const uint8_t *)"a", 1 },
@@ -660,10 +660,10 @@ paxos_step__clock_jumps_ahead__value_not_taken(void **state)
 	assert_int_equal(paxos_leader(&at.px), SELF);
 }
 
-/* Rule: a leader that hears no quorum takes no fresh value, even before it
+/* Rule: a leader that hears no quorum accepts no fresh value, even before it
  * steps down: it does not know the cluster's time. */
 static void
-paxos_step__no_quorum_heard__value_not_taken(void **state)
+paxos_step__no_quorum_heard__value_refused(void **state)
 {
 	struct paxos_event submit = { .kind = PAXOS_SUBMIT,
 		.value = { (const uint8_t *)"a", 1 } };
@@ -717,9 +717,9 @@ main(void)
 		CASE(paxos_step__heartbeat_answered__value_sent_if_lacking),
 		CASE(paxos_step__quorum_differs__diverged),
 		CASE(paxos_step__alone_then_joined__heartbeats),
-		CASE(paxos_step__leader_resigns__others_come_first),
+		CASE(paxos_step__leader_steps_down__others_come_first),
 		CASE(paxos_step__leader_refused__prepares_above),
-		CASE(paxos_step__part_of_a_promise__waits_for_it),
+		CASE(paxos_step__partial_promise__waits_for_it),
 		CASE(paxos_step__disk_was_slow__patient_leader),
 		CASE(paxos_step__busy_for_long__leads_on),
 		CASE(paxos_step__slow_promise__others_have_a_window),
@@ -733,8 +733,8 @@ main(void)
 		CASE(paxos_step__promised_then_started__asked_again),
 		CASE(paxos_step__clock_off__does_not_lead),
 		CASE(paxos_clock_ms__own_clock_jumps__the_others_count),
-		CASE(paxos_step__clock_jumps_ahead__value_not_taken),
-		CASE(paxos_step__no_quorum_heard__value_not_taken),
+		CASE(paxos_step__clock_jumps_ahead__value_refused),
+		CASE(paxos_step__no_quorum_heard__value_refused),
 		CASE(paxos_may_change__quorum_of_the_new_one__within_a_window),
 	};
 #undef CASE
