@@ -1,5 +1,6 @@
 /*
- * Random numbers, comparing and wiping of secrets, by libsodium.
+ * Thin wrappers around libsodium and OpenSSL, so that other modules need not
+ * depend on either.
  */
 #include "crypto/crypto.h"
 
@@ -47,9 +48,7 @@ sec_equal(const void *a, const void *b, size_t len)
 	return sodium_memcmp(a, b, len) == 0;
 }
 
-/*
- * BLAKE2b-256 (RFC 7693) of libsodium.
- */
+/* --- hashes: BLAKE2b-256 (RFC 7693) and SHA-256 */
 
 static void
 hash_blake2b(struct hash *out, const void *data, size_t len)
@@ -67,23 +66,22 @@ hash_sha256(struct hash *out, const void *data, size_t len)
 }
 
 /*
- * HMAC (RFC 2104) of OpenSSL. Each key is hashed once, and every MAC begins
- * with a copy of that state, so that several threads can use a key at the same
- * time.
+ * HMAC (RFC 2104). A key's state is computed once and cloned for every MAC, so
+ * threads can share the key.
  *
- * Keys count their holders: a thread that signs an answer may still need a key
- * when the table that it came from is gone.
+ * Keys are reference-counted because a thread that signs a response may still
+ * need one after its key table has been replaced.
  */
 
 struct mac_key {
-	EVP_MAC_CTX *ready; /* with the secret; only copies are used */
-	atomic_uint holders;
+	EVP_MAC_CTX *ready; /* keyed; only clones are used */
+	atomic_uint n_refs;
 };
 
 static void
 ensure_openssl(int rc, const char *what, int line)
 {
-	if (rc != 1) /* only for lack of memory: the arguments are constant */
+	if (rc != 1) /* out of memory, since the arguments are constant */
 		check_fail("memory", what, __FILE__, line);
 }
 
@@ -111,7 +109,7 @@ static struct mac_key *
 mac_prepare(enum mac_algorithm algorithm, const uint8_t *secret, size_t len)
 {
 	OSSL_PARAM params[] = {
-		/* OpenSSL does not write to it, whatever the type says */
+		/* OpenSSL does not modify it, despite the type */
 		OSSL_PARAM_construct_utf8_string(OSSL_MAC_PARAM_DIGEST,
 		    (char *)(uintptr_t)hash_of(algorithm), 0),
 		OSSL_PARAM_construct_end(),
@@ -124,14 +122,14 @@ mac_prepare(enum mac_algorithm algorithm, const uint8_t *secret, size_t len)
 	MUST(key->ready != NULL);
 	MUST(EVP_MAC_init(key->ready, secret, len, params));
 	EVP_MAC_free(hmac); /* key->ready holds it */
-	atomic_init(&key->holders, 1);
+	atomic_init(&key->n_refs, 1);
 	return key;
 }
 
 static struct mac_key *
 mac_hold(struct mac_key *key)
 {
-	atomic_fetch_add_explicit(&key->holders, 1, memory_order_relaxed);
+	atomic_fetch_add_explicit(&key->n_refs, 1, memory_order_relaxed);
 	return key;
 }
 
@@ -139,7 +137,7 @@ static void
 mac_release(struct mac_key *key)
 {
 	if (key == NULL ||
-	    atomic_fetch_sub_explicit(&key->holders, 1, memory_order_acq_rel) >
+	    atomic_fetch_sub_explicit(&key->n_refs, 1, memory_order_acq_rel) >
 		1)
 		return;
 	EVP_MAC_CTX_free(key->ready); /* wipes the secret */

@@ -98,7 +98,7 @@ parse_key(struct envelope_key *out, const char *text)
 	return is_good;
 }
 
-/* Any file mode is accepted: the key may be on a stick that has no modes. */
+/* Any file mode is accepted: the key may be on a USB stick without modes. */
 enum status
 envelope_key_load(struct envelope_key *out, const char *path,
     struct reason *reason)
@@ -118,7 +118,7 @@ envelope_key_load(struct envelope_key *out, const char *path,
 		return OK;
 	sec_wipe(out, sizeof *out);
 	reason_set(reason,
-	    "%.300s is damaged, or not a private key for backups: use the file "
+	    "%.300s is corrupt, or not a private key for backups: use the file "
 	    "that 'e164ctl init' or 'e164ctl backup rekey' wrote",
 	    path);
 	return ERR_CORRUPT;

@@ -1,14 +1,14 @@
 /*
- * Encrypts a sequence of messages to a public key, for backups. A random stream
- * key is sealed with crypto_box_seal, and encrypts the messages with
- * crypto_secretstream of libsodium. The recipient therefore detects messages
- * that were changed, dropped or reordered. The head of an envelope is:
+ * Public-key encryption of a message stream, for backups. A random stream key
+ * is sealed with crypto_box_seal and encrypts the messages with libsodium's
+ * crypto_secretstream, so the recipient detects modified, dropped or reordered
+ * messages. The header of an envelope is:
  *
  *	 0  80  the sealed stream key
  *	80  24  the header of the stream
  *
- * Whoever has the public key can make an envelope. Neither an envelope nor the
- * key's id reveals that key. Each envelope belongs to one thread.
+ * Anyone who has the public key can create an envelope. Neither an envelope nor
+ * the key's id reveals that key. Each envelope belongs to one thread.
  */
 #ifndef CRYPTO_ENVELOPE_H
 #define CRYPTO_ENVELOPE_H
@@ -34,7 +34,7 @@ struct envelope_key {
 
 struct envelope;
 
-/* Hash a public key into the id by which people know the pair. */
+/* The fingerprint of a public key, which identifies the pair to operators. */
 uint64_t envelope_key_id(const uint8_t public_key[ENVELOPE_KEY_LEN]);
 
 /*
@@ -52,8 +52,8 @@ MUST_CHECK enum status envelope_key_create(uint8_t public_key[ENVELOPE_KEY_LEN],
 MUST_CHECK enum status envelope_key_load(struct envelope_key *out,
     const char *path, struct reason *reason);
 
-/* Begin to encrypt. @param head out: for envelope_open.
- * @return to be given to sec_free; NULL: the key is not valid. */
+/* Start encrypting. @param head out: for envelope_open.
+ * @return free it with sec_free; NULL: the key is invalid. */
 struct envelope *envelope_create(uint8_t head[ENVELOPE_HEAD_LEN],
     const uint8_t public_key[ENVELOPE_KEY_LEN]);
 
@@ -61,8 +61,8 @@ struct envelope *envelope_create(uint8_t head[ENVELOPE_HEAD_LEN],
 void envelope_encrypt(struct envelope *envelope, uint8_t *out,
     struct blob message, bool is_last);
 
-/* Begin to decrypt.
- * @return to be given to sec_free; NULL: the head is not for this key. */
+/* Start decrypting.
+ * @return free it with sec_free; NULL: the header is not for this key. */
 struct envelope *envelope_open(struct blob head,
     const struct envelope_key *key);
 

@@ -1,6 +1,6 @@
 /*
- * The child process that hashes. Both ends are the same program, so each
- * message is simply a struct.
+ * The Argon2id child process and its client. Both ends are the same program, so
+ * each message is simply a struct.
  */
 #include "crypto/hasher.h"
 
@@ -21,7 +21,7 @@
 enum { SECOND_NS = 1000000000, WAKE_MS = 200 };
 
 struct hasher {
-	int fd; /* -1: the child has ended */
+	int fd; /* -1: the child has exited */
 	pid_t child;
 };
 
@@ -31,20 +31,20 @@ struct answer {
 };
 
 static enum status
-run_here(uint8_t out[PIN_HASH_LEN], const struct hasher_order *order)
+run_here(uint8_t out[PIN_HASH_LEN], const struct hasher_request *request)
 {
-	int error = crypto_pwhash(out, PIN_HASH_LEN, (const char *)order->input,
-	    sizeof order->input, order->salt, order->passes,
-	    (size_t)order->memory_kib * 1024, crypto_pwhash_ALG_ARGON2ID13);
+	int error = crypto_pwhash(out, PIN_HASH_LEN,
+	    (const char *)request->input, sizeof request->input, request->salt,
+	    request->passes, (size_t)request->memory_kib * 1024,
+	    crypto_pwhash_ALG_ARGON2ID13);
 
 	return error == 0 ? OK : ERR_FULL;
 }
 
-/* Rest for as long as the hash took. Containers have a quota of processor
- * time: if the child used it up, the whole container would be stopped for a
- * while. */
+/* Sleep for as long as the hash ran. If the child exhausted a container's CPU
+ * quota, the whole container would be throttled. */
 static void
-rest(clock_t began)
+throttle(clock_t began)
 {
 	int64_t ns = (int64_t)(clock() - began) * (SECOND_NS / CLOCKS_PER_SEC);
 	const struct timespec pause = { ns / SECOND_NS, ns % SECOND_NS };
@@ -55,17 +55,17 @@ rest(clock_t began)
 static void
 serve(int fd)
 {
-	struct hasher_order order;
+	struct hasher_request request;
 	struct answer answer = { .status = OK };
 
-	while (recv(fd, &order, sizeof order, 0) == sizeof order) {
+	while (recv(fd, &request, sizeof request, 0) == sizeof request) {
 		clock_t began = clock();
-		answer.status = run_here(answer.hash, &order);
-		sec_wipe(&order, sizeof order);
+		answer.status = run_here(answer.hash, &request);
+		sec_wipe(&request, sizeof request);
 		if (send(fd, &answer, sizeof answer, MSG_NOSIGNAL) < 0)
 			break;
 		sec_wipe(&answer, sizeof answer);
-		rest(began);
+		throttle(began);
 	}
 }
 
@@ -94,7 +94,7 @@ hasher_create(void)
 	return NULL;
 }
 
-/* End the child, also in the middle of a hash. */
+/* Kill the child, even in the middle of a hash. */
 static void
 end_child(struct hasher *hasher)
 {
@@ -123,17 +123,17 @@ hasher_process(const struct hasher *hasher)
 
 enum status
 hasher_run(uint8_t out[PIN_HASH_LEN], struct hasher *hasher,
-    const struct hasher_order *order)
+    const struct hasher_request *request)
 {
 	struct answer answer;
 	ssize_t got = 0;
 
 	if (hasher == NULL || hasher->fd < 0)
-		return run_here(out, order);
-	if (send(hasher->fd, order, sizeof *order, MSG_NOSIGNAL) > 0) {
+		return run_here(out, request);
+	if (send(hasher->fd, request, sizeof *request, MSG_NOSIGNAL) > 0) {
 		struct pollfd ready = { .fd = hasher->fd, .events = POLLIN };
 		int n;
-		/* a child that somebody has stopped would block all checks */
+		/* a child stopped by SIGSTOP would block all checks */
 		while ((n = poll(&ready, 1, WAKE_MS)) == 0 ||
 		    (n < 0 && errno == EINTR))
 			(void)kill(hasher->child, SIGCONT);
@@ -141,7 +141,7 @@ hasher_run(uint8_t out[PIN_HASH_LEN], struct hasher *hasher,
 	}
 	if (got != sizeof answer) {
 		end_child(hasher);
-		return run_here(out, order);
+		return run_here(out, request);
 	}
 	if (answer.status == OK)
 		memcpy(out, answer.hash, sizeof answer.hash);

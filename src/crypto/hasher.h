@@ -1,15 +1,14 @@
 /*
- * Computes Argon2id in a child process. Each hash maps 19 MiB of memory and
- * gives them back, and all threads of a process would wait for that. The child
- * runs at normal priority, so PINs are checked on a busy machine, too. After
- * each hash it rests for as long as the hash took, so it uses at most half of a
- * processor.
+ * Computes Argon2id in a child process. Each hash maps and unmaps 19 MiB, which
+ * would stall all threads of the server. The child runs at normal priority, so
+ * that PINs are checked even on a busy machine. After each hash it sleeps for
+ * as long as the hash ran, which limits it to half a CPU.
  *
- * A stopped child is continued. If it has ended, this process hashes itself.
- * One thread at a time may use a hasher.
+ * A stopped child is resumed. If the child has exited, the calling process
+ * computes the hash itself. A hasher is not thread-safe.
  *
  *	this process                              its child
- *	hasher_run -- order (PIN mixed with the pepper, salt, cost) -->
+ *	hasher_run -- request (peppered PIN, salt, cost) -->
  *	           <------------------- status, hash -- crypto_pwhash
  */
 #ifndef CRYPTO_HASHER_H
@@ -23,7 +22,7 @@
 
 enum { HASHER_INPUT_LEN = 32 };
 
-struct hasher_order {
+struct hasher_request {
 	uint8_t input[HASHER_INPUT_LEN];
 	uint8_t salt[PIN_SALT_LEN];
 	uint32_t memory_kib;
@@ -33,24 +32,24 @@ struct hasher_order {
 struct hasher;
 
 /*
- * Start the child. Call this before there are other threads or open files: the
- * child would keep them. It ends when this process ends.
- * @return NULL: it could not be started; hasher_run works without.
+ * Fork the child, which exits with this process. Call this before starting
+ * threads or opening files, which the child would inherit.
+ * @return NULL: it could not be started; hasher_run works without it.
  */
 struct hasher *hasher_create(void);
 
-/* End the child. @param hasher may be NULL. */
+/* Terminate the child. @param hasher may be NULL. */
 void hasher_destroy(struct hasher *hasher);
 
 /* Process id of the child. */
 pid_t hasher_process(const struct hasher *hasher);
 
 /*
- * Compute a hash: in the child, or in this process if the child has ended.
+ * Compute a hash in the child, or in this process if the child has exited.
  * @param hasher NULL: in this process.
- * @return OK; ERR_FULL: no memory now.
+ * @return OK; ERR_FULL: out of memory.
  */
 MUST_CHECK enum status hasher_run(uint8_t out[PIN_HASH_LEN],
-    struct hasher *hasher, const struct hasher_order *order);
+    struct hasher *hasher, const struct hasher_request *request);
 
 #endif

@@ -18,7 +18,7 @@
 enum {
 	BASE64_CAP = sodium_base64_ENCODED_LEN(KEY_SECRET_MAX,
 	    sodium_base64_VARIANT_ORIGINAL),
-	SECRET_MIN = 16, /* bytes of a secret that a user has chosen */
+	SECRET_MIN = 16, /* bytes of an operator-supplied secret */
 };
 
 void
@@ -138,7 +138,7 @@ expect(struct scanner *s, const char *text)
 }
 
 static enum status
-take_algorithm(struct key_file *key, struct token token, struct reason *reason)
+parse_algorithm(struct key_file *key, struct token token, struct reason *reason)
 {
 	if (token.text != NULL &&
 	    mac_find(&key->algorithm, token.text, token.len))
@@ -152,7 +152,7 @@ take_algorithm(struct key_file *key, struct token token, struct reason *reason)
 }
 
 static enum status
-take_secret(struct key_file *key, struct token token, struct reason *reason)
+parse_secret(struct key_file *key, struct token token, struct reason *reason)
 {
 	if (token.text != NULL && token.len > 0 &&
 	    sodium_base642bin(key->secret, sizeof key->secret, token.text,
@@ -167,7 +167,7 @@ take_secret(struct key_file *key, struct token token, struct reason *reason)
 
 /* Read the text between the braces. */
 static enum status
-take_body(struct key_file *key, struct scanner *s, struct reason *reason)
+parse_body(struct key_file *key, struct scanner *s, struct reason *reason)
 {
 	bool has_algorithm = false;
 	bool has_secret = false;
@@ -177,10 +177,10 @@ take_body(struct key_file *key, struct scanner *s, struct reason *reason)
 		enum status status = ERR_MALFORMED;
 		struct token value = next_token(s);
 		if (token_is(word, "algorithm") && !has_algorithm) {
-			status = take_algorithm(key, value, reason);
+			status = parse_algorithm(key, value, reason);
 			has_algorithm = true;
 		} else if (token_is(word, "secret") && !has_secret) {
-			status = take_secret(key, value, reason);
+			status = parse_secret(key, value, reason);
 			has_secret = true;
 		}
 		if (status != OK)
@@ -191,9 +191,9 @@ take_body(struct key_file *key, struct scanner *s, struct reason *reason)
 	return has_algorithm && has_secret ? OK : ERR_MALFORMED;
 }
 
-/* Read the whole file. @param reason has a general one already. */
+/* Parse the whole file. @param reason already holds a generic message. */
 static enum status
-take_file(struct key_file *key, struct scanner *s, struct reason *reason)
+parse_file(struct key_file *key, struct scanner *s, struct reason *reason)
 {
 	if (!expect(s, "key"))
 		return ERR_MALFORMED;
@@ -206,7 +206,7 @@ take_file(struct key_file *key, struct scanner *s, struct reason *reason)
 	}
 	if (!expect(s, "{"))
 		return ERR_MALFORMED;
-	enum status status = take_body(key, s, reason);
+	enum status status = parse_body(key, s, reason);
 	if (status != OK)
 		return status;
 	bool is_closed = expect(s, ";");
@@ -223,7 +223,7 @@ key_file_parse(struct key_file *out, const char *text, size_t len,
 
 	reason_set(reason,
 	    "expected one key statement, as tsig-keygen writes it");
-	enum status status = take_file(&key, &s, reason);
+	enum status status = parse_file(&key, &s, reason);
 	if (status == OK)
 		*out = key;
 	sec_wipe(&key, sizeof key);
@@ -250,9 +250,7 @@ key_secret_parse(struct key_file *out, const char *text, size_t len)
 	return OK;
 }
 
-/*
- * Reads files with secrets.
- */
+/* --- files that only their owner may read */
 
 enum status
 private_file_load(char *out, size_t cap, const char *path, const char *missing,

@@ -1,6 +1,6 @@
 /*
- * Files with a TSIG key, in the form that tsig-keygen writes and that nsupdate
- * -k, dig -k and others read. Any thread may call these functions.
+ * TSIG key files, in the format that tsig-keygen writes and that nsupdate -k
+ * and dig -k read. Also loads other files that hold secrets. Thread-safe.
  */
 #ifndef CRYPTO_KEY_FILE_H
 #define CRYPTO_KEY_FILE_H
@@ -26,18 +26,19 @@ struct key_file {
 	size_t len; /* bytes of the secret, at least 1 */
 };
 
-/* Make a secret for key->algorithm, as long as its MAC (RFC 2104 section 3). */
+/* Generate a secret as long as the MAC of key->algorithm (RFC 2104 section
+ * 3). */
 void key_file_generate(struct key_file *key);
 
 /*
- * Write the text of a key file. The name has no dot at its end.
- * @param out ends with a NUL. Wipe it after use.
+ * Format a key file. The name has no trailing dot.
+ * @param out NUL-terminated. Wipe it after use.
  * @return length of the text.
  */
 size_t key_file_format(char out[KEY_FILE_MAX], const struct key_file *key);
 
 /*
- * Read "algorithm:base64", a part of what nsupdate -y takes.
+ * Parse "algorithm:base64", as in the argument of nsupdate -y without the name.
  * @param out algorithm, secret and len are set.
  * @return OK; ERR_MALFORMED; ERR_UNSUPPORTED (algorithm).
  */
@@ -53,9 +54,7 @@ MUST_CHECK enum status key_secret_parse(struct key_file *out, const char *text,
 MUST_CHECK enum status key_file_parse(struct key_file *out, const char *text,
     size_t len, struct reason *reason);
 
-/*
- * Reads files with secrets, which only their owner may read. Any thread.
- */
+/* --- files that only their owner may read */
 
 /*
  * Read a whole file, but refuse one that other users can read.

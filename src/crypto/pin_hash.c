@@ -1,5 +1,5 @@
 /*
- * Verifiers of PINs, and ids of port codes, by libsodium.
+ * Computes PIN verifiers and port code ids with libsodium.
  */
 #include "crypto/pin_hash.h"
 
@@ -17,17 +17,17 @@ hash(uint8_t out[PIN_HASH_LEN], const struct pin_record *verifier,
     struct blob pin, const struct cluster_secrets *secrets,
     struct hasher *hasher)
 {
-	struct hasher_order order = { .memory_kib = verifier->memory_kib,
+	struct hasher_request request = { .memory_kib = verifier->memory_kib,
 		.passes = verifier->passes };
 
 	secrets = secrets_find(secrets, verifier->pepper_version);
 	if (secrets == NULL)
 		return ERR_CORRUPT;
-	ensure(crypto_generichash(order.input, sizeof order.input, pin.data,
+	ensure(crypto_generichash(request.input, sizeof request.input, pin.data,
 		   pin.len, secrets->pepper, sizeof secrets->pepper) == 0);
-	memcpy(order.salt, verifier->salt, sizeof order.salt);
-	enum status status = hasher_run(out, hasher, &order);
-	sec_wipe(&order, sizeof order);
+	memcpy(request.salt, verifier->salt, sizeof request.salt);
+	enum status status = hasher_run(out, hasher, &request);
+	sec_wipe(&request, sizeof request);
 	return status;
 }
 
@@ -84,7 +84,7 @@ code_id(const char *ocn, struct blob code,
 
 	ensure(crypto_generichash_init(&state, secrets->pepper,
 		   sizeof secrets->pepper, sizeof bytes) == 0);
-	/* with its NUL, so that no OCN and code together look like others */
+	/* the NUL separates the OCN from the code unambiguously */
 	crypto_generichash_update(&state, (const uint8_t *)ocn,
 	    strlen(ocn) + 1);
 	crypto_generichash_update(&state, code.data, code.len);

@@ -1,11 +1,12 @@
 /*
- * PINs of numbers. The state has a verifier for each PIN: Argon2id (RFC 9106,
- * 19 MiB, 2 passes) over a hash of the PIN with the cluster's secret pepper. A
- * thief of the state without the pepper cannot try PINs. One check takes some
- * 20 ms, so query threads and the engine thread must not do it.
+ * Hashing of PINs and port codes. The state holds a verifier for each PIN:
+ * Argon2id (RFC 9106, 19 MiB, 2 passes) over the PIN, keyed with the cluster's
+ * secret pepper. An attacker who steals the state without the pepper cannot
+ * guess PINs offline. One check costs about 20 ms, so it must not run on a
+ * query thread or the engine thread.
  *
- * Port codes are long and random, so a hash with the pepper is enough for them.
- * Any thread may call these functions, but only one at a time with one hasher.
+ * Port codes are long and random, so a peppered hash is sufficient for them.
+ * All functions are thread-safe, but a hasher serves one thread at a time.
  */
 #ifndef CRYPTO_PIN_HASH_H
 #define CRYPTO_PIN_HASH_H
@@ -35,9 +36,9 @@ MUST_CHECK enum status pin_verifier_make(struct pin_record *out,
 
 /*
  * Check a PIN, in constant time.
- * @param verifier NULL: the number has no PIN. Every PIN is wrong then, and
- * that takes as long to find out.
- * @return OK; ERR_FULL: no memory now; ERR_CORRUPT: the verifier exceeds the
+ * @param verifier NULL: the number has no PIN. Every PIN is then wrong, but the
+ * check lasts just as long.
+ * @return OK; ERR_FULL: out of memory; ERR_CORRUPT: the verifier exceeds the
  * limits above, or its version of the secrets is unknown.
  */
 MUST_CHECK enum status pin_verifier_check(bool *is_right,
@@ -45,9 +46,10 @@ MUST_CHECK enum status pin_verifier_check(bool *is_right,
     const struct cluster_secrets *secrets, struct hasher *hasher);
 
 /*
- * The id of a port code: 64 bits of BLAKE2b with the pepper as key. 64 bits are
- * enough: without the pepper one can only try codes, and attempts are counted.
- * @param ocn the carrier that may take over the number with this code.
+ * The id of a port code: 64 bits of BLAKE2b keyed with the pepper. That is
+ * enough, because without the pepper codes can only be guessed online, where
+ * attempts are counted.
+ * @param ocn the carrier that may port the number with this code.
  * @param secrets the version whose pepper is used.
  */
 uint64_t code_id(const char *ocn, struct blob code,

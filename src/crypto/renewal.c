@@ -1,5 +1,5 @@
 /*
- * Hands new secrets to the members, and adopts them.
+ * Encrypts renewed secrets for the members, and decrypts them on receipt.
  */
 #include "crypto/renewal.h"
 
@@ -62,8 +62,8 @@ renewal_list(struct arena *arena, const struct cluster_secrets *known,
 	return (struct blob){ sealed, len };
 }
 
-/* Ignore versions above the record's: a thief could plant one, and we would
- * keep it in place of the one that the next renewal makes. */
+/* Ignore versions above the record's: an attacker could plant one, which would
+ * then shadow the version that the next renewal creates. */
 static struct cluster_secrets *
 append_entries(struct cluster_secrets *last, struct blob plain, uint32_t newest)
 {

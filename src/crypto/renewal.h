@@ -1,13 +1,14 @@
 /*
- * The cryptography of renewed secrets (model/secrets.h). A wrapped key is a
- * sealed box of libsodium. The list has the SECRETS_KEPT newest versions, the
- * oldest first, because a PIN keeps the pepper that it was set with:
+ * The cryptography for rotating the cluster's secrets (model/secrets.h). A
+ * wrapped key is a libsodium sealed box. A PIN verifier needs the pepper that
+ * it was created with, so the list holds the SECRETS_KEPT newest versions,
+ * oldest first:
  *
  *	 0  4  version
  *	 4 32  seal key
  *	36 32  pepper
  *
- * Any thread may call these functions, but only one renewal_adopt.
+ * All functions are thread-safe, but calls of renewal_adopt must not overlap.
  */
 #ifndef CRYPTO_RENEWAL_H
 #define CRYPTO_RENEWAL_H
@@ -30,7 +31,7 @@ struct wrapping_key {
 void wrapping_key_derive(struct wrapping_key *out, const struct hash *seed);
 
 /* Encrypt the seal key of one version to a registrar's wrapping key.
- * @return false: that is no usable key. */
+ * @return false: the wrapping key is invalid. */
 MUST_CHECK bool renewal_wrap(uint8_t out[WRAPPED_KEY_LEN],
     const struct cluster_secrets *version, const uint8_t to[WRAPPING_KEY_LEN]);
 
@@ -48,7 +49,7 @@ MUST_CHECK bool renewal_adopt(struct cluster_secrets *known,
     const struct secrets_record *record, struct blob wrapped,
     const struct wrapping_key *key);
 
-/* Wipe and free the adopted versions; nobody may be reading. */
+/* Wipe and free the adopted versions. There must be no readers. */
 void renewal_forget(struct cluster_secrets *known);
 
 #endif

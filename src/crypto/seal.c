@@ -169,7 +169,7 @@ secrets_load(struct cluster_secrets *out, const char *path,
 		*out = read;
 	else
 		reason_set(reason,
-		    "%s is damaged or not a file of secrets; replace this "
+		    "%s is corrupt or not a file of secrets; replace this "
 		    "registrar, or restore a backup if it has no peers",
 		    path);
 	sec_wipe(&read, sizeof read);
@@ -221,9 +221,7 @@ secret_reseal(uint8_t *out, struct blob sealed,
 	return is_open;
 }
 
-/*
- * Derives the keys of cookies with BLAKE2b (crypto_kdf of libsodium).
- */
+/* --- cookie keys, derived with libsodium's crypto_kdf (BLAKE2b) */
 
 _Static_assert(COOKIE_KEY_LEN == crypto_shorthash_siphash24_KEYBYTES &&
 	COOKIE_HASH_LEN == crypto_shorthash_siphash24_BYTES &&

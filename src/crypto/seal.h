@@ -1,7 +1,7 @@
 /*
- * Encryption of the TSIG secrets in the state, with a key that all registrars
- * of the cluster have (crypto_secretbox of libsodium). Any thread may call
- * these functions.
+ * The secrets that all registrars of a cluster share, and their uses:
+ * encrypting the TSIG secrets in the state (libsodium's crypto_secretbox), and
+ * deriving DNS cookie keys. Thread-safe.
  */
 #ifndef CRYPTO_SEAL_H
 #define CRYPTO_SEAL_H
@@ -56,34 +56,34 @@ MUST_CHECK enum status secrets_load(struct cluster_secrets *out,
     const char *path, struct reason *reason);
 
 /*
- * Encrypt a secret with the newest version, whose number begins the nonce.
- * @param out `len` + SEAL_EXTRA bytes. @return how many.
+ * Encrypt a secret with the newest version. The nonce starts with the version
+ * number.
+ * @param out `len` + SEAL_EXTRA bytes. @return that length.
  */
 size_t secret_seal(uint8_t *out, const uint8_t *secret, size_t len,
     const struct cluster_secrets *secrets);
 
 /*
  * Decrypt a sealed secret. @param out sealed_len - SEAL_EXTRA bytes.
- * @return OK; ERR_CORRUPT: it was changed, or sealed by another cluster.
+ * @return OK; ERR_CORRUPT: it was tampered with, or sealed by another cluster.
  */
 MUST_CHECK enum status secret_open(uint8_t *out, const uint8_t *sealed,
     size_t sealed_len, const struct cluster_secrets *secrets);
 
 /*
- * Seal a secret again, with the newest version. @param out sealed.len bytes.
- * @return false: that version has sealed it already, or it cannot be opened.
+ * Re-encrypt a secret with the newest version. @param out sealed.len bytes.
+ * @return false: it already uses that version, or cannot be decrypted.
  */
 MUST_CHECK bool secret_reseal(uint8_t *out, struct blob sealed,
     const struct cluster_secrets *secrets);
 
 /*
- * The keys of DNS cookies. They follow from the newest secrets of the cluster
- * and the date. So all registrars accept each other's cookies, and change keys
- * together without a word. Any thread may call this; it takes no lock and no
- * memory.
+ * DNS cookie keys are derived from the cluster's newest secrets and the date.
+ * All registrars therefore accept each other's cookies, and rotate keys
+ * together without coordination. Derivation neither locks nor allocates.
  */
 
-/* Make the keys of a day and of the day before. Wipe them after use.
+/* Derive the keys of a day and of the day before. Wipe them after use.
  * @param last_day as from cookie_last_day. */
 void cookie_keys_make(struct cookie_keys *out,
     const struct cluster_secrets *secrets, uint32_t last_day);

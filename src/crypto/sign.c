@@ -1,6 +1,6 @@
 /*
- * Signs. A long list of jobs gets threads of its own: to start one costs as
- * much as a signature or two.
+ * Generates Ed25519 keys and signs with them. A large batch is spread over
+ * temporary threads, since starting one costs only a signature or two.
  */
 #include "crypto/sign.h"
 
@@ -18,7 +18,7 @@
 
 enum {
 	THREADS_MAX = 16,
-	JOBS_A_THREAD = 32, /* at least */
+	JOBS_PER_THREAD = 32, /* at least */
 };
 
 _Static_assert(SIGNING_PUBLIC_LEN == crypto_sign_PUBLICKEYBYTES, "public key");
@@ -44,7 +44,7 @@ sign_key_generate(struct signing_key *out, const struct dname *apex,
 	crypto_hash_sha256(out->digest, named, len + SIGNING_DNSKEY_LEN);
 }
 
-/* Open a private key. libsodium's has the public key as its second half. */
+/* Decrypt a private key. In libsodium its second half is the public key. */
 static bool
 key_open(uint8_t out[crypto_sign_SECRETKEYBYTES], const struct signing_key *key,
     const struct cluster_secrets *secrets)
@@ -115,7 +115,7 @@ static void *
 begin(void *arg, const struct sign_job *jobs, size_t n)
 {
 	const struct sign_env *env = arg;
-	size_t n_threads = n / JOBS_A_THREAD; /* the caller's included */
+	size_t n_threads = n / JOBS_PER_THREAD; /* the caller's included */
 
 	if (n_threads > env->n_threads)
 		n_threads = env->n_threads;
@@ -125,7 +125,7 @@ begin(void *arg, const struct sign_job *jobs, size_t n)
 		return NULL;
 	struct work *work = xcalloc(1, sizeof *work);
 	*work = (struct work){ .secrets = env->secrets, .jobs = jobs, .n = n };
-	/* if no thread can be made, the caller's does more */
+	/* if a thread cannot be started, the caller does its work */
 	while (work->n_others + 1 < n_threads &&
 	    thread_spawn(&work->others[work->n_others], "sign", do_work,
 		work) == 0)

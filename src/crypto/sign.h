@@ -1,7 +1,7 @@
 /*
- * The keys and signatures of DNSSEC: Ed25519 (RFC 8032, RFC 8080) of libsodium.
- * A private key stays sealed with the cluster's secrets, and is open only while
- * it signs. Any thread may call these functions.
+ * DNSSEC keys and signatures: Ed25519 (RFC 8032, RFC 8080), with libsodium. A
+ * private key stays sealed with the cluster's secrets and is decrypted only
+ * while signing. Thread-safe.
  */
 #ifndef CRYPTO_SIGN_H
 #define CRYPTO_SIGN_H
@@ -15,19 +15,19 @@
 
 struct sign_env {
 	const struct cluster_secrets *secrets;
-	unsigned n_threads; /* that share a long list of jobs */
+	unsigned n_threads; /* threads that share a large batch */
 };
 
-/* Make a key from random numbers. It does not follow from the secrets, which a
- * removed registrar still has. @param apex the zone, for the DS record. */
+/* Generate a random key. It is not derived from the secrets, because a removed
+ * registrar still knows them. @param apex the zone, for the DS record. */
 void sign_key_generate(struct signing_key *out, const struct dname *apex,
     const struct cluster_secrets *secrets);
 
-/* Whether the private key can be opened, and belongs to the public one. */
+/* Whether the private key can be decrypted and matches the public key. */
 bool sign_key_is_usable(const struct signing_key *key,
     const struct cluster_secrets *secrets);
 
-/* Functions that sign. @param env must live as long as they are used. */
+/* libsodium's implementation of sign_ops. @param env must outlive them. */
 struct sign_ops sign_ops_sodium(struct sign_env *env);
 
 #endif

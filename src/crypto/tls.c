@@ -1,9 +1,9 @@
 /*
- * TLS sessions of OpenSSL over non-blocking sockets. The handshake proves that
- * the peer has the private key of its certificate, whoever signed that.
- * cluster/ then compares the hash of the key with the known ones. Sessions are
- * not resumed and early data is refused, so each connection proves its key
- * anew.
+ * OpenSSL sessions over non-blocking sockets. The handshake proves that the
+ * peer owns the private key of its certificate, regardless of the issuer;
+ * cluster/ then compares the key's hash with those of the members. Session
+ * resumption and early data are disabled, so every connection is authenticated
+ * afresh.
  */
 #include "crypto/tls.h"
 
@@ -37,9 +37,11 @@ enum {
 	CHAIN_MAX = 4096, /* bytes of certificates that a peer may send */
 };
 
-/* Protocol names for ALPN (RFC 7301), each after its length. With them a
- * client at the wrong port gets an error at once. "dot" is registered for
- * DNS over TLS; clients may leave it out. */
+/*
+ * Length-prefixed ALPN protocol names (RFC 7301). They make a client at the
+ * wrong port fail immediately. "dot" is the registered name for DNS over TLS;
+ * clients may omit it.
+ */
 static const uint8_t peer_protocol[] = "\x0a"
 				       "e164d-peer";
 static const uint8_t dns_protocol[] = "\x03"
@@ -47,14 +49,14 @@ static const uint8_t dns_protocol[] = "\x03"
 
 _Static_assert(HASH_LEN == SHA256_DIGEST_LENGTH, "a key's hash");
 
-/* The environment variable that browsers use for this, too. */
-#define KEPT_SECRETS "SSLKEYLOGFILE"
+/* Names the key log file. Browsers use the same variable. */
+#define KEYLOG_VARIABLE "SSLKEYLOGFILE"
 
 /* The server name (SNI) by which a client asks for the registrar's own key. */
 #define PINNED_NAME "pinned.invalid"
 
 struct tls_chain {
-	SSL_CTX *holder; /* of certificates and key; it makes no sessions */
+	SSL_CTX *holder; /* holds certificates and key; has no sessions */
 	uint64_t expiry_s;
 };
 
@@ -201,8 +203,8 @@ ssl_accept(void *context, int fd)
 {
 	SSL *ssl = ssl_of(session_open(context, fd, TLS_SERVER));
 
-	/* bufferevents wait for the socket: they would not see data that
-	 * OpenSSL has read ahead */
+	/* bufferevents poll the socket, and would miss data that OpenSSL has
+	 * read ahead */
 	if (ssl != NULL)
 		SSL_set_read_ahead(ssl, 0);
 	return ssl;
@@ -229,13 +231,13 @@ static const struct tls_ops tls_ops_openssl = {
 	.finish = session_finish,
 };
 
-/* --- a log of secrets, for people who examine the traffic with Wireshark */
+/* --- the key log, for decrypting traffic in Wireshark */
 
 /* Append one line to the file, in the format of NSS key logs. */
 static void
-keep_secret(const SSL *ssl, const char *line)
+keylog_write(const SSL *ssl, const char *line)
 {
-	const char *path = secure_getenv(KEPT_SECRETS);
+	const char *path = secure_getenv(KEYLOG_VARIABLE);
 	struct iovec pieces[] = {
 		{ .iov_base = (void *)(uintptr_t)line,
 		    .iov_len = strlen(line) },
@@ -249,20 +251,20 @@ keep_secret(const SSL *ssl, const char *line)
 	if (fd < 0)
 		return;
 	ssize_t n = writev(fd, pieces, 2);
-	(void)n; /* the connection works without */
+	(void)n; /* best effort */
 	close(fd);
 }
 
 static void
-keep_secrets(SSL_CTX *ssl)
+keylog_enable(SSL_CTX *ssl)
 {
-	const char *path = secure_getenv(KEPT_SECRETS);
+	const char *path = secure_getenv(KEYLOG_VARIABLE);
 
 	if (path == NULL || path[0] == '\0')
 		return;
 	struct log_field fields[] = { log_text("file", path) };
 	log_event(LOG_TLS_KEYLOG, LOG_FIELDS(fields));
-	SSL_CTX_set_keylog_callback(ssl, keep_secret);
+	SSL_CTX_set_keylog_callback(ssl, keylog_write);
 }
 
 /* --- the operator's certificate chain */
@@ -310,7 +312,7 @@ enum status
 tls_chain_load(struct tls_chain **out, const char *certificate, const char *key,
     struct reason *reason)
 {
-	static char no_password[] = ""; /* or OpenSSL asks at the terminal */
+	static char no_password[] = ""; /* or OpenSSL would prompt */
 
 	*out = NULL;
 	if (certificate[0] == '\0' && key[0] == '\0')
@@ -399,7 +401,7 @@ choose_certificate(SSL *ssl, void *arg)
 
 /* Only the key matters, and the handshake proves that the peer has it. */
 static int
-take_any_certificate(X509_STORE_CTX *store, void *arg)
+accept_any_certificate(X509_STORE_CTX *store, void *arg)
 {
 	(void)store;
 	(void)arg;
@@ -414,7 +416,7 @@ protocol_of(const struct context *context)
 	    (struct blob){ dns_protocol, sizeof dns_protocol - 1 };
 }
 
-/* Choose the protocol on the server: ours, or an alert (RFC 7301 3.2). */
+/* The server's ALPN callback: select our protocol, or fail (RFC 7301 3.2). */
 static int
 choose_protocol(SSL *ssl, const unsigned char **out, unsigned char *out_len,
     const unsigned char *in, unsigned in_len, void *arg)
@@ -453,9 +455,9 @@ set_up(struct context *context)
 	if (is_peer) {
 		SSL_CTX_set_verify(ssl,
 		    SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, NULL);
-		SSL_CTX_set_cert_verify_callback(ssl, take_any_certificate,
+		SSL_CTX_set_cert_verify_callback(ssl, accept_any_certificate,
 		    NULL);
-		/* or a stranger could bring a key that is slow to verify */
+		/* or an attacker could present a key that is slow to verify */
 		if (SSL_CTX_set1_client_sigalgs_list(ssl, "ECDSA+SHA256") != 1)
 			return false;
 	}
@@ -473,7 +475,7 @@ set_up(struct context *context)
 	    SSL_MODE_ENABLE_PARTIAL_WRITE |
 		SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER | SSL_MODE_RELEASE_BUFFERS);
 	SSL_CTX_set_read_ahead(ssl, 1);
-	keep_secrets(ssl);
+	keylog_enable(ssl);
 	return tls_limit_groups(ssl) && SSL_CTX_set_num_tickets(ssl, 0) == 1 &&
 	    SSL_CTX_set_min_proto_version(ssl,
 		is_peer ? TLS1_3_VERSION : TLS1_2_VERSION) == 1;
@@ -493,7 +495,7 @@ is_pair(EVP_PKEY *key)
 
 /* Use the key and the certificate of a file. */
 static bool
-take_keys(struct context *context, const char *text)
+load_keys(struct context *context, const char *text)
 {
 	BIO *in = BIO_new_mem_buf(text, -1);
 	EVP_PKEY *key = PEM_read_bio_PrivateKey(in, NULL, NULL, NULL);
@@ -532,7 +534,7 @@ open_context(enum tls_use use)
 	context->ssl = SSL_CTX_new(TLS_method());
 	if (context->ssl == NULL || !set_up(context))
 		check_fail("memory", "a TLS context", __FILE__, __LINE__);
-	/* a peer that closes its connection must not end this program */
+	/* a peer that closes its connection must not kill this process */
 	signal(SIGPIPE, SIG_IGN);
 	return context;
 }
@@ -550,11 +552,11 @@ tls_open(struct tls *out, const char *path, enum tls_use use,
 	if (status != OK)
 		return status;
 	struct context *context = open_context(use);
-	bool is_good = take_keys(context, text);
+	bool is_good = load_keys(context, text);
 	sec_wipe(text, sizeof text);
 	if (!is_good) {
 		reason_set(reason,
-		    "%s is damaged or does not have a private key with its "
+		    "%s is corrupt or does not have a private key with its "
 		    "certificate; replace this registrar, or remove the file "
 		    "if it has no peers",
 		    path);

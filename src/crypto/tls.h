@@ -1,9 +1,8 @@
 /*
- * TLS by OpenSSL. Other registrars and clients recognise this registrar by its
- * key. The key is on the curve P-256, because all clients of DNS over TLS
- * support that. It has a self-signed certificate. Both are made once, and
- * stored as PEM (the key as PKCS #8) in one file of the state directory. Any
- * thread may call these functions.
+ * TLS with OpenSSL. Peers and clients identify this registrar by its public
+ * key. The key is on P-256, which all DNS-over-TLS clients support, and has a
+ * self-signed certificate. Both are generated once and stored as PEM (the key
+ * as PKCS #8) in one file in the state directory. Thread-safe.
  */
 #ifndef CRYPTO_TLS_H
 #define CRYPTO_TLS_H
@@ -14,8 +13,8 @@
 #include "base/sys/tls.h"
 
 enum tls_use {
-	TLS_FOR_PEERS, /* TLS 1.3, both ends must show a key */
-	TLS_FOR_DNS,   /* RFC 7858: also TLS 1.2, clients show no key */
+	TLS_FOR_PEERS, /* TLS 1.3 with mutual authentication */
+	TLS_FOR_DNS,   /* RFC 7858: also TLS 1.2; no client certificate */
 };
 
 /*
@@ -27,8 +26,8 @@ MUST_CHECK enum status tls_file_make(const char *path, const char *name,
     struct reason *reason);
 
 /*
- * Prepare TLS with the key file.
- * @param out to be given to tls_close, when all sessions have ended.
+ * Create a TLS context from the key file.
+ * @param out pass it to tls_close when all sessions have ended.
  * @return OK; ERR_NOT_FOUND; ERR_CORRUPT (also if other users can read the
  * file); ERR_IO, ERR_BUSY; with reason.
  */
@@ -38,9 +37,11 @@ void tls_close(struct tls *tls);
 
 struct ssl_ctx_st;
 
-/* Offer only cheap key exchanges. The client chooses the cluster, and OpenSSL's
- * defaults include some that cost a hundred times as much.
- * @return false: no memory. */
+/*
+ * Offer only cheap key exchange groups. The client chooses the group, and
+ * OpenSSL's defaults include some that cost a hundred times as much.
+ * @return false: out of memory.
+ */
 MUST_CHECK bool tls_limit_groups(struct ssl_ctx_st *ssl);
 
 /* A certificate chain from a certificate authority, with its private key. */
@@ -73,15 +74,15 @@ void tls_set_chain(const struct tls *tls, struct tls_chain *chain);
 /* tls_chain_expiry_s of the chain in use; 0 also if tls is not open. */
 uint64_t tls_expiry_s(const struct tls *tls);
 
-/* Prepare TLS for a client of DNS over TLS. @param out as in tls_open. */
+/* Create a context for a DNS-over-TLS client. @param out as in tls_open. */
 void tls_open_client(struct tls *out);
 
 /* A client's session for a bufferevent of libevent, which owns it. NULL: no
  * memory. */
 struct ssl_st *tls_client_session(const struct tls *tls);
 
-/* The hash of the key that the other end of a session has shown.
- * @return false: it has shown none, or the handshake is not over. */
+/* The hash of the public key that the other end presented.
+ * @return false: it presented none, or the handshake is incomplete. */
 bool tls_peer_key(const struct ssl_st *ssl, struct hash *out);
 
 /* The hash of this registrar's key. Peers get the same from tls_peer_key. */
@@ -89,11 +90,11 @@ struct hash tls_own_key(const struct tls *tls);
 
 enum { TLS_PIN_TEXT = 45 }; /* bytes of a pin, with NUL */
 
-/* Write a key's hash as clients of DNS over TLS want it: in base64 (RFC 7858
- * appendix A). @return out. */
+/* Format a key's hash as an SPKI pin, in base64 (RFC 7858 appendix A). @return
+ * out. */
 char *tls_pin_format(char out[TLS_PIN_TEXT], const struct hash *key);
 
-/* Read such a text. @return OK; ERR_MALFORMED. */
+/* Parse an SPKI pin. @return OK; ERR_MALFORMED. */
 MUST_CHECK enum status tls_pin_parse(struct hash *out, const char *text);
 
 #endif

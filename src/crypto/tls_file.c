@@ -1,7 +1,7 @@
 /*
- * Makes the key and the certificate of a registrar. The certificate never
- * expires (RFC 5280 4.1.2.5): peers check only the key, and an expired
- * certificate would stop a working cluster.
+ * Generates a registrar's key and certificate. The certificate never expires
+ * (RFC 5280 4.1.2.5): peers check only the key, and an expired certificate
+ * would stop a working cluster.
  */
 #include "crypto/tls.h"
 

@@ -88,9 +88,9 @@ pin_verifier_check__no_verifier__wrong(void **state)
 	assert_false(check(NULL, BLOB("493821"), &secrets));
 }
 
-/* Rule: a verifier that needs too much memory or time is damaged. */
+/* Rule: a verifier that needs too much memory or time is corrupt. */
 static void
-pin_verifier_check__too_costly__damaged(void **state)
+pin_verifier_check__too_costly__corrupt(void **state)
 {
 	struct pin_record verifier = {
 		.memory_kib = PIN_MEMORY_KIB_MAX + 1, .passes = 1, .salt = { 1 }
@@ -186,7 +186,7 @@ main(void)
 		cmocka_unit_test(pin_verifier_check__right_and_wrong),
 		cmocka_unit_test(pin_verifier_make__ten_characters__long),
 		cmocka_unit_test(pin_verifier_check__no_verifier__wrong),
-		cmocka_unit_test(pin_verifier_check__too_costly__damaged),
+		cmocka_unit_test(pin_verifier_check__too_costly__corrupt),
 		cmocka_unit_test(code_id__anything_else__another),
 		cmocka_unit_test(hasher_run__own_process__same_and_survived),
 		cmocka_unit_test(key_secret_parse__forms),

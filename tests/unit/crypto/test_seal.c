@@ -49,7 +49,7 @@ secrets_load__saved__same(void **state)
 
 /* Rule: a changed byte anywhere is noticed. */
 static void
-secrets_load__any_byte_changed__damaged(void **state)
+secrets_load__any_byte_changed__corrupt(void **state)
 {
 	struct cluster_secrets saved, loaded;
 	char text[512];
@@ -73,7 +73,7 @@ secrets_load__any_byte_changed__damaged(void **state)
 
 /* Rule: a file that others can read is not used. */
 static void
-secrets_load__readable_by_others__damaged(void **state)
+secrets_load__readable_by_others__corrupt(void **state)
 {
 	struct cluster_secrets saved, loaded;
 	struct reason reason = { "" };
@@ -86,7 +86,7 @@ secrets_load__readable_by_others__damaged(void **state)
 	assert_non_null(strstr(reason.text, "other users can read"));
 }
 
-/* Rule: a missing file is not the same as a damaged one. */
+/* Rule: a missing file is not the same as a corrupt one. */
 static void
 secrets_load__no_file__not_found(void **state)
 {
@@ -98,7 +98,7 @@ secrets_load__no_file__not_found(void **state)
 
 /* Rule: a sealed secret can be opened only with its key, and only unchanged. */
 static void
-secret_open__changed_or_other_key__damaged(void **state)
+secret_open__changed_or_other_key__corrupt(void **state)
 {
 	static const uint8_t secret[32] = "0123456789abcdef0123456789abcde";
 	struct cluster_secrets ours, other;
@@ -130,12 +130,12 @@ main(void)
 		cmocka_unit_test_setup_teardown(secrets_load__saved__same,
 		    setup, teardown),
 		cmocka_unit_test_setup_teardown(
-		    secrets_load__any_byte_changed__damaged, setup, teardown),
+		    secrets_load__any_byte_changed__corrupt, setup, teardown),
 		cmocka_unit_test_setup_teardown(
-		    secrets_load__readable_by_others__damaged, setup, teardown),
+		    secrets_load__readable_by_others__corrupt, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 		    secrets_load__no_file__not_found, setup, teardown),
-		cmocka_unit_test(secret_open__changed_or_other_key__damaged),
+		cmocka_unit_test(secret_open__changed_or_other_key__corrupt),
 	};
 
 	if (sec_init() != OK)

@@ -65,7 +65,7 @@ tls_file_make__there_already__kept(void **state)
 	tls_close(&tls);
 }
 
-/* Rule: a key file that is missing, damaged, or readable by others is
+/* Rule: a key file that is missing, corrupt, or readable by others is
  * refused, with a reason. */
 static void
 tls_open__bad_file__refused(void **state)
