@@ -1,5 +1,5 @@
 /*
- * One connection between registrars, step by step, without waiting.
+ * The non-blocking state machine of a connection between registrars.
  */
 #include "cluster/connection.h"
 
@@ -12,10 +12,10 @@
 #include <unistd.h>
 
 enum {
-	CONNECT_MS = 1000, /* then TCP would repeat its first packet anyway */
+	CONNECT_MS = 1000, /* TCP would retransmit the SYN then anyway */
 	GREET_MS = 5000,   /* for handshake, greeting and request */
-	TURN_RECORDS = 16, /* TLS records, then other connections get a turn */
-	PART_MS = 100,     /* between two CONNECTION_PART */
+	TURN_RECORDS = 16, /* TLS records per turn, for fairness */
+	PARTIAL_MS = 100,  /* between reports of a partial frame */
 };
 
 static void
@@ -40,8 +40,8 @@ connection_open(struct event_base *base, int fd, const struct tls *tls,
 
 	connection->link = (struct link){ .fd = fd, .tls = tls };
 	connection->side = side;
-	/* An accepted connection gets a TLS session when it sends something:
-	 * until then it costs little. */
+	/* An inbound connection gets its TLS session only when it sends
+	 * something, so that idle ones stay cheap. */
 	if (side == TLS_CLIENT &&
 	    link_open(&connection->link, fd, tls, side) != OK) {
 		free(connection);
@@ -51,27 +51,27 @@ connection_open(struct event_base *base, int fd, const struct tls *tls,
 	if (side == TLS_CLIENT) {
 		connection->state = CONNECTION_CONNECTING;
 		event_add(&connection->writable, NULL);
-		connection_limit(connection, CONNECT_MS);
+		connection_set_deadline(connection, CONNECT_MS);
 	} else {
 		connection->state = CONNECTION_SILENT;
 		event_add(&connection->readable, NULL);
-		connection_limit(connection, GREET_MS);
+		connection_set_deadline(connection, GREET_MS);
 	}
 	return connection;
 }
 
 void
-connection_pass(struct connection *connection, struct event_base *base,
+connection_hand_over(struct connection *connection, struct event_base *base,
     const struct connection_callbacks *callbacks)
 {
-	connection_ignore(connection);
+	connection_unwatch(connection);
 	assign(connection, base, callbacks);
 	event_add(&connection->readable, NULL);
 	event_active(&connection->readable, EV_READ, 0);
 }
 
 void
-connection_limit(struct connection *connection, uint32_t ms)
+connection_set_deadline(struct connection *connection, uint32_t ms)
 {
 	struct timeval left = span_timeval(ms);
 
@@ -79,7 +79,7 @@ connection_limit(struct connection *connection, uint32_t ms)
 }
 
 void
-connection_ignore(struct connection *connection)
+connection_unwatch(struct connection *connection)
 {
 	event_del(&connection->readable);
 	event_del(&connection->writable);
@@ -95,7 +95,7 @@ connection_watch(struct connection *connection)
 void
 connection_close(struct connection *connection)
 {
-	connection_ignore(connection);
+	connection_unwatch(connection);
 	link_close(&connection->link);
 	free(connection);
 }
@@ -190,7 +190,7 @@ next_frame(struct connection *connection)
 
 	for (;;) {
 		if (connection->is_refused)
-			link_ignore(link);
+			link_discard_input(link);
 		enum status status = link_next(link, &connection->type,
 		    &connection->body);
 		if (status == OK)
@@ -199,9 +199,9 @@ next_frame(struct connection *connection)
 			return fail(connection, status,
 			    "it sent something that is not a frame");
 		if (has_read && link_has_partial_frame(link) &&
-		    clock_mono_ms() >= connection->part_ms) {
-			connection->part_ms = clock_mono_ms() + PART_MS;
-			return CONNECTION_PART;
+		    clock_mono_ms() >= connection->partial_ms) {
+			connection->partial_ms = clock_mono_ms() + PARTIAL_MS;
+			return CONNECTION_PARTIAL;
 		}
 		if (!connection->has_more)
 			return CONNECTION_WAITS;
@@ -236,14 +236,14 @@ connection_next(struct connection *connection)
 			    strerror(error));
 		connection->state = CONNECTION_HANDSHAKING;
 		event_add(&connection->readable, NULL);
-		connection_limit(connection, GREET_MS);
+		connection_set_deadline(connection, GREET_MS);
 	}
 	if (connection->state == CONNECTION_SILENT) {
 		const struct link silent = connection->link;
 		connection->state = CONNECTION_HANDSHAKING;
 		if (link_open(&connection->link, silent.fd, silent.tls,
 			TLS_SERVER) == OK)
-			return CONNECTION_SPEAKS;
+			return CONNECTION_FIRST_BYTES;
 		connection->link.fd = -1; /* link_open has closed it */
 		return fail(connection, ERR_CLOSED, "no memory");
 	}

@@ -1,11 +1,11 @@
 /*
- * One connection between registrars, as the peers' thread uses it: it connects,
- * does the TLS handshake, and gives out frames. It decides nothing. When
- * libevent calls, the owner asks connection_next again and again what has
- * happened, until the answer is CONNECTION_WAITS.
+ * A connection between two registrars, driven by the peers' thread. It
+ * connects, performs the TLS handshake and yields frames; all policy is left to
+ * its owner. On each libevent callback, the owner calls connection_next until
+ * it returns CONNECTION_WAITS.
  *
- *	dialled:   CONNECTING -> SHAKING -> OPEN
- *	accepted:  SILENT     -> SHAKING -> OPEN
+ *	outbound:  CONNECTING -> HANDSHAKING -> OPEN
+ *	inbound:   SILENT     -> HANDSHAKING -> OPEN
  */
 #ifndef CLUSTER_CONNECTION_H
 #define CLUSTER_CONNECTION_H
@@ -27,12 +27,12 @@ enum connection_state {
 };
 
 enum connection_event {
-	CONNECTION_WAITS,  /* nothing more now: libevent will call */
-	CONNECTION_SPEAKS, /* accepted, and the first bytes have arrived */
-	CONNECTION_SECURE, /* the handshake is complete, and key is set */
-	CONNECTION_FRAME,  /* type and body are set until the next call */
-	CONNECTION_PART,   /* part of a long frame has arrived */
-	CONNECTION_FAILED, /* status and why are set; close it */
+	CONNECTION_WAITS,       /* idle until the next callback */
+	CONNECTION_FIRST_BYTES, /* inbound: the first bytes have arrived */
+	CONNECTION_SECURE,      /* the handshake is complete, and key is set */
+	CONNECTION_FRAME,       /* type and body are set until the next call */
+	CONNECTION_PARTIAL,     /* part of a long frame has arrived */
+	CONNECTION_FAILED,      /* status and why are set; close it */
 };
 
 struct peer;
@@ -44,10 +44,10 @@ struct connection {
 	struct event readable;
 	struct event writable;
 	struct event deadline;
-	unsigned records_left; /* of this turn */
-	bool has_more;         /* TLS may have bytes that the socket has not */
-	uint64_t part_ms;      /* earliest time of the next CONNECTION_PART */
-	bool is_refused;       /* set by the owner: ignore whatever arrives */
+	unsigned records_left; /* budget of this turn */
+	bool has_more;         /* TLS may have buffered input */
+	uint64_t partial_ms;   /* when the next partial frame may be reported */
+	bool is_refused;       /* set by the owner: discard all input */
 	/* Protects link, except link.in, while other threads send. NULL: only
 	 * the peers' thread uses the connection. */
 	pthread_mutex_t *mutex;
@@ -60,7 +60,7 @@ struct connection {
 	enum status status;
 	const char *why;
 
-	/* The owner's: */
+	/* Fields of the owner: */
 	struct peers *peers;
 	struct peer *peer;  /* peer.c: the registrar at the other end */
 	uint32_t registrar; /* unauth_peer.c: the id in its greeting; 0: none */
@@ -75,35 +75,36 @@ struct connection_callbacks {
 };
 
 /*
- * Take a socket that is connecting (TLS_CLIENT) or was accepted (TLS_SERVER),
- * and begin to watch it.
- * @param fd closed with the connection, also if this fails.
- * @return to be given to connection_close; NULL: no memory.
+ * Wrap a socket that is connecting (TLS_CLIENT) or was accepted (TLS_SERVER),
+ * and start polling it.
+ * @param fd closed with the connection, or on failure.
+ * @return pass it to connection_close; NULL: out of memory.
  */
 struct connection *connection_open(struct event_base *base, int fd,
     const struct tls *tls, enum tls_side side,
     const struct connection_callbacks *callbacks);
 
-/* Give a connection that is OPEN to another owner. Its callback is called soon,
- * as frames may have arrived already. */
-void connection_pass(struct connection *connection, struct event_base *base,
-    const struct connection_callbacks *callbacks);
+/* Hand an OPEN connection over to another owner. The new callback is scheduled
+ * at once, because frames may already be buffered. */
+void connection_hand_over(struct connection *connection,
+    struct event_base *base, const struct connection_callbacks *callbacks);
 
 /* Set or replace the deadline. */
-void connection_limit(struct connection *connection, uint32_t ms);
+void connection_set_deadline(struct connection *connection, uint32_t ms);
 
-/* Begin a turn: the first thing in the callback `ready`. Sends what waits. */
+/* Begin a turn: call this first in the `ready` callback. Flushes queued
+ * output. */
 void connection_turn(struct connection *connection, short what);
 
-/* Find out what has happened. A turn reads a bounded number of TLS records;
- * then libevent calls again after the other connections. */
+/* Return the next event. A turn reads a bounded number of TLS records, and then
+ * yields to the other connections. */
 enum connection_event connection_next(struct connection *connection);
 
 /* Send what is queued as soon as the socket accepts it. */
 void connection_flush(struct connection *connection);
 
-/* Stop watching the socket, and start again. */
-void connection_ignore(struct connection *connection);
+/* Stop and resume polling the socket. */
+void connection_unwatch(struct connection *connection);
 void connection_watch(struct connection *connection);
 
 /* Close the connection and free it. */

@@ -1,7 +1,7 @@
 /*
- * Frames over TLS over TCP. Memory for a frame grows with the bytes that
- * arrive: a peer that only announces a long frame does not make us allocate it.
- * Frames may contain the cluster's secrets, so buffers are wiped when freed.
+ * Frames over TLS over TCP. The receive buffer grows only as bytes arrive, so a
+ * peer cannot make us allocate memory merely by announcing a long frame. Frames
+ * may contain the cluster's secrets, so buffers are wiped when freed.
  */
 #include "cluster/link.h"
 
@@ -24,7 +24,7 @@ enum {
 
 /* Make space for `len` bytes at the end. @return where they go. */
 static uint8_t *
-reserve(struct pipe_buffer *buffer, size_t len)
+reserve(struct byte_queue *buffer, size_t len)
 {
 	size_t held = buffer->end - buffer->start;
 
@@ -50,7 +50,7 @@ reserve(struct pipe_buffer *buffer, size_t len)
 
 /* Remove `len` bytes from the start. Free a large buffer when it is empty. */
 static void
-consume(struct pipe_buffer *buffer, size_t len)
+consume(struct byte_queue *buffer, size_t len)
 {
 	buffer->start += len;
 	if (buffer->start < buffer->end)
@@ -59,7 +59,7 @@ consume(struct pipe_buffer *buffer, size_t len)
 	buffer->end = 0;
 	if (buffer->cap > RECORD_MAX) {
 		sec_free(buffer->data);
-		*buffer = (struct pipe_buffer){ 0 };
+		*buffer = (struct byte_queue){ 0 };
 	}
 }
 
@@ -110,7 +110,7 @@ link_fill(struct link *link)
 {
 	size_t got = 0;
 
-	consume(&link->in, 0); /* free the frame that link_next gave out */
+	consume(&link->in, 0); /* free the frame from link_next */
 	uint8_t *p = reserve(&link->in, RECORD_MAX);
 
 	enum tls_turn turn = link->tls->ops->read(link->session, p, RECORD_MAX,
@@ -141,20 +141,17 @@ link_next(struct link *link, enum peer_frame *type, struct blob *body)
 }
 
 void
-link_ignore(struct link *link)
+link_discard_input(struct link *link)
 {
 	consume(&link->in, link->in.end - link->in.start);
 }
 
-/*
- * The socket under a link: connecting, and the kernel's time limits.
- */
+/* --- the socket: connecting, and TCP timeouts */
 
 enum {
-	/* Time without an answer after which the kernel ends a connection.
-	 * Short for messages: when a broken network works again, a new
-	 * connection gets through at once, but an old one waits for TCP's next
-	 * repetition. */
+	/* TCP user timeouts. The one for messages is short because, after a
+	 * partition heals, a new connection works at once while an old one
+	 * waits for its next retransmission. */
 	MESSAGES_MS = 2000,
 	CALL_MS = 30000,
 };

@@ -1,8 +1,8 @@
 /*
- * Frames over TLS over a socket that never blocks: queues for frames that are
- * not yet sent, and for those that have not arrived completely. A link has one
- * user at a time: the peers' thread for messages (cluster/connection.h), or a
- * thread of its own for a call (cluster/stream.h).
+ * Framed transport over non-blocking TLS, with buffers for unsent and partly
+ * received frames. A link belongs to one thread at a time: the peers' thread
+ * for messages (cluster/connection.h), or a dedicated thread for a call
+ * (cluster/stream.h).
  *
  *	link_put -> out --link_flush--> TLS -> socket
  *	link_next <- in <--link_fill--- TLS <- socket
@@ -19,8 +19,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* A queue of bytes: data[start, end) are waiting. */
-struct pipe_buffer {
+/* A byte queue whose content is data[start, end). */
+struct byte_queue {
 	uint8_t *data;
 	size_t cap;
 	size_t start;
@@ -31,22 +31,22 @@ struct link {
 	int fd; /* -1: closed */
 	const struct tls *tls;
 	struct tls_session *session;
-	size_t max; /* bytes that the body of a received frame may have */
-	struct pipe_buffer in;
-	struct pipe_buffer out;
+	size_t max; /* maximum body of a received frame, in bytes */
+	struct byte_queue in;
+	struct byte_queue out;
 };
 
 /* How long the other end may be silent. */
 enum link_timeouts {
-	LINK_MESSAGES, /* seconds: a broken connection must be noticed soon */
+	LINK_MESSAGES, /* short, to detect failures quickly */
 	LINK_CALL,     /* longer: the other end may wait for its disk */
 };
 
 /*
- * Put TLS over a connected or connecting socket.
- * @param out to be given to link_close. @param fd closed with the link, also if
- * this fails.
- * @return OK; ERR_FULL: no memory.
+ * Start TLS on a connected or connecting socket.
+ * @param out pass it to link_close.
+ * @param fd closed with the link, or on failure.
+ * @return OK; ERR_FULL: out of memory.
  */
 MUST_CHECK enum status link_open(struct link *out, int fd,
     const struct tls *tls, enum tls_side side);
@@ -54,11 +54,12 @@ MUST_CHECK enum status link_open(struct link *out, int fd,
 /* Close it and wipe its queues. Does nothing if it is closed. */
 void link_close(struct link *link);
 
-/* Set how long the kernel waits for the other end before it gives up. */
+/* Set the TCP user timeout and keepalive interval. */
 void link_set_timeouts(const struct link *link, enum link_timeouts timeout);
 
 /*
- * Begin to connect. When the socket is writable, link_connected has the result.
+ * Start a non-blocking connect. Once the socket is writable, link_connected
+ * returns the result.
  * @param fd out. @return OK; ERR_IO with errno.
  */
 MUST_CHECK enum status link_dial(int *fd, const struct net_address *address);
@@ -73,7 +74,7 @@ link_queued(const struct link *link)
 	return link->out.end - link->out.start;
 }
 
-/* Queue a frame. @param body at most PEER_BODY_MAX bytes, not kept. */
+/* Queue a frame. @param body at most PEER_BODY_MAX bytes; copied. */
 void link_put(struct link *link, enum peer_frame type, struct blob body);
 
 /* Send queued frames. @return TLS_DONE: all are sent. */
@@ -83,10 +84,10 @@ enum tls_turn link_flush(struct link *link);
 enum tls_turn link_fill(struct link *link);
 
 /*
- * Take the next frame that has arrived completely.
+ * Dequeue the next complete frame.
  * @param body out: valid until link_fill.
- * @return OK; ERR_NOT_FOUND: none yet; ERR_MALFORMED, ERR_TOO_LONG:
- * not a frame, close the link.
+ * @return OK; ERR_NOT_FOUND: none yet; ERR_MALFORMED, ERR_TOO_LONG: not a
+ * frame, close the link.
  */
 MUST_CHECK enum status link_next(struct link *link, enum peer_frame *type,
     struct blob *body);
@@ -100,6 +101,6 @@ link_has_partial_frame(const struct link *link)
 }
 
 /* Discard everything that has arrived. */
-void link_ignore(struct link *link);
+void link_discard_input(struct link *link);
 
 #endif

@@ -1,12 +1,12 @@
 /*
- * The insides of struct peers. The peers' thread owns everything here, except
- * the fields "under the mutex", which it shares with threads that send. Calls
- * go downwards only:
+ * Internals of struct peers. The peers' thread owns everything here except the
+ * fields "under the mutex", which it shares with sending threads. Each file
+ * calls only those below it:
  *
- *	peers.c       the thread, and the functions for other threads
- *	unauth_peer.c       accepted connections, until it is known whose they are
- *	peer.c        the registrars of the cluster, and the connections to them
- *	connection.c  one connection
+ *	peers.c        the thread, and the interface for other threads
+ *	unauth_peer.c  inbound connections, until they are authenticated
+ *	peer.c         the members, and the connections to them
+ *	connection.c   one connection
  *
  * A thread that needs both mutexes locks that of struct peers first.
  */
@@ -26,16 +26,15 @@
 #include <stdbool.h>
 
 enum {
-	FENCES_MAX =
-	    8, /* that wait for the peers' thread; more are forgotten */
+	FENCES_MAX = 8, /* pending fence requests; more are dropped */
 };
 
-/* Where the address of a registrar is known from. */
+/* How an address of a registrar was learned. */
 enum address_source {
 	BY_CLUSTER,  /* the cluster's state */
 	BY_OPERATOR, /* peers_locate */
-	BY_VISIT,    /* it connected from there, with its key */
-	ADDRESS_SOURCE
+	BY_INBOUND,  /* source of an authenticated connection */
+	ADDRESS_SOURCES
 };
 
 /* One registrar of the cluster. */
@@ -43,17 +42,17 @@ struct peer {
 	struct peers *peers;
 	struct connection *dialling; /* not greeted yet; NULL: none */
 	struct event redial;
-	uint32_t wait_ms;    /* before the next attempt */
+	uint32_t backoff_ms; /* current backoff */
 	uint64_t up_ms;      /* when it was connected */
 	uint64_t blocked_ms; /* its connections are refused until then */
-	enum status logged;  /* why it is away, as the log says; OK: nothing */
+	enum status logged;  /* last logged failure; OK: none */
 	/* Written with both mutexes held, so one is enough to read it. */
-	struct peer_entry entry; /* registrar 0: this place is free */
+	struct peer_entry entry; /* registrar 0: unused */
 	/* Under the mutex: */
 	pthread_mutex_t mutex;
-	struct net_address address[ADDRESS_SOURCE]; /* len 0: not known */
-	enum address_source dialled; /* the address that is tried now */
-	bool is_located;             /* peers_locate: dial at once */
+	struct net_address address[ADDRESS_SOURCES]; /* len 0: not known */
+	enum address_source dialled; /* the address being dialed */
+	bool has_new_address;        /* overridden: dial at once */
 	struct connection *up[2];    /* by enum tls_side; NULL: none */
 	struct connection *newest;   /* of these; messages are sent over it */
 	struct software software;    /* from the peer's last greeting */
@@ -61,7 +60,7 @@ struct peer {
 	uint64_t dropped;
 };
 
-/* An order of peers_fence. */
+/* A pending request of peers_fence. */
 struct fence {
 	uint32_t registrar;
 	struct reason why;
@@ -73,8 +72,8 @@ struct peers {
 	struct net_address bound;
 	struct event_base *base;
 	struct listener listener;
-	struct event order_event;
-	int wakeup; /* for orders from other threads */
+	struct event wakeup_event;
+	int wakeup; /* signaled by other threads */
 	pthread_t thread;
 	struct unauth_table
 	    unauth_table; /* their owners are struct connection */
@@ -85,13 +84,13 @@ struct peers {
 	struct counter connected;
 	struct counter lost;
 	struct counter refused;
-	struct counter cut_off;
+	struct counter fenced;
 	struct counter timed_out;
 	struct counter received;
 	struct counter served;
 	/* Under the mutex: */
 	pthread_mutex_t mutex;
-	struct peer_entry wanted[PEERS_MAX]; /* as peers_follow says */
+	struct peer_entry wanted[PEERS_MAX]; /* the latest peer table */
 	size_t n_wanted;
 	bool is_changed;
 	bool is_closing;
@@ -101,24 +100,24 @@ struct peers {
 
 /* --- unauth_peer.c */
 
-/* A connection was accepted: struct listener calls this with struct peers. */
+/* The listener's accept callback. @param arg struct peers. */
 void unauth_peer_accept(void *arg, int fd, const struct net_address *client);
 
-/* Close all accepted connections that are not greeted yet. */
+/* Close all unauthenticated connections. */
 void unauth_table_close(struct peers *peers);
 
 /* --- peer.c */
 
 /*
- * The registrar of the cluster that has this id and key.
- * @param status out: OK; ERR_REFUSED: not in the cluster; ERR_BUSY: it was cut
- * off a moment ago.
+ * Find the member with this id and key.
+ * @param status out: OK; ERR_REFUSED: not in the cluster; ERR_BUSY: it is
+ * temporarily fenced.
  * @return NULL unless OK.
  */
 struct peer *peer_find(struct peers *peers, uint32_t registrar,
     const struct hash *key, enum status *status);
 
-/* Take over a connection on which both ends have sent their greeting.
+/* Adopt a connection on which greetings have been exchanged.
  * @param software from the greeting of the other end. */
 void peer_up(struct peer *peer, struct connection *connection,
     const struct software *software);
@@ -126,13 +125,13 @@ void peer_up(struct peer *peer, struct connection *connection,
 /* Close the registrar's connections, and refuse new ones for a while. */
 void peer_fence(struct peer *peer, const char *why);
 
-/* Follow the cluster's table: connect to new registrars, drop removed ones. */
+/* Apply the latest peer table: dial new registrars and drop removed ones. */
 void peers_apply(struct peers *peers);
 
-/* Dial the registrars that peers_locate has given a new address. */
-void peers_relocate(struct peers *peers);
+/* Dial the registrars whose address was just overridden. */
+void peers_dial_overrides(struct peers *peers);
 
-/* Close all connections without telling the service. */
-void peers_forget(struct peers *peers);
+/* Close all connections without invoking callbacks. */
+void peers_disconnect(struct peers *peers);
 
 #endif

@@ -1,9 +1,9 @@
 /*
- * A connection between registrars for one long or rare task: fetching missing
- * changesets or a whole state, or joining. At both ends it belongs to a thread
- * of its own, which sends and receives frames one after another and waits while
- * the other end is slow. So it needs little memory, and messages of consensus
- * (cluster/peers.h) never wait behind it.
+ * A stream is a separate connection between registrars for one long or rare
+ * task (a "call"): catching up, transferring a snapshot, or joining. At each
+ * end a dedicated thread sends and receives frames with blocking I/O.
+ * Backpressure bounds the memory use, and consensus messages (cluster/peers.h)
+ * never queue behind a bulk transfer.
  */
 #ifndef CLUSTER_STREAM_H
 #define CLUSTER_STREAM_H
@@ -53,36 +53,35 @@ struct stream_call {
 	const struct peer_target *target;
 	enum peer_frame type; /* one of the calls */
 	struct blob request;  /* its body; PEER_FIRST_MAX bytes at most */
-	int stop; /* a descriptor: when it is readable, the functions
-	           * return ERR_CLOSED; -1: none */
+	/* a descriptor that cancels the stream with ERR_CLOSED when it becomes
+	 * readable; -1: none */
+	int stop;
 };
 
 /*
  * Connect, check the other end's key, and send the request. For programs
  * without struct peers (e164ctl join); others use peers_call.
- * @param call only `stop` is kept.
- * @return OK, to be given to stream_close; ERR_NOT_RUNNING (no answer at that
- * address), ERR_FOREIGN (another key or cluster), ERR_REFUSED (it does not know
- * us), ERR_STALE (it says that we were removed from the cluster), ERR_BUSY (it
- * has too many streams), ERR_NEWER (another version), ERR_TIMED_OUT,
+ * @param call only `stop` is retained.
+ * @return OK: pass the stream to stream_close; ERR_NOT_RUNNING (no answer at
+ * that address), ERR_FOREIGN (another key or cluster), ERR_REFUSED (it does not
+ * know us), ERR_STALE (it says that we were removed from the cluster), ERR_BUSY
+ * (it has too many streams), ERR_NEWER (another version), ERR_TIMED_OUT,
  * ERR_CLOSED, ERR_MALFORMED, ERR_IO; with reason.
  */
 MUST_CHECK enum status stream_open(struct stream **out,
     const struct stream_call *call, struct reason *reason);
 
-/* Make a stream of a link that is greeted already. @param link closed with the
+/* Turn a link into a stream, after the greeting. @param link closed with the
  * stream. */
-struct stream *stream_take(struct link *link, int stop);
+struct stream *stream_from_link(struct link *link, int stop);
 
-/* Close it. Frames that were sent still arrive, unless the other end is slow.
- * NULL is allowed. */
+/* Close a stream, after flushing it for a limited time. NULL is allowed. */
 void stream_close(struct stream *stream);
 
 /*
- * Send one frame, and wait while the other end is slow. Small frames are
- * collected and sent together; stream_flush, stream_receive and stream_close
- * send the rest.
- * @param body at most PEER_BODY_MAX bytes, not kept.
+ * Send one frame, blocking while the other end is slow. Small frames are
+ * buffered; stream_flush, stream_receive and stream_close flush them.
+ * @param body at most PEER_BODY_MAX bytes; copied.
  * @return OK; ERR_CLOSED (the other end is gone, or `stop` is readable);
  * ERR_TIMED_OUT (no progress for STREAM_STALL_MS).
  */
@@ -100,9 +99,8 @@ MUST_CHECK enum status stream_receive(struct stream *stream,
     enum peer_frame *type, struct blob *body);
 
 /*
- * Threads for streams: each runs one function that sends and receives over a
- * struct stream. Their number is fixed; if none is free, the caller is told so
- * at once. Any thread may call these functions.
+ * Stream threads: each runs one function over one stream. Their number is
+ * bounded, and a request beyond the limit fails at once. Thread-safe.
  */
 
 enum stream_kind {
@@ -135,7 +133,7 @@ struct stream_threads {
 	struct stream_thread thread[STREAM_THREADS];
 };
 
-/* Begin without threads. */
+/* Initialize an empty table. */
 void stream_threads_init(struct stream_threads *threads);
 
 /*

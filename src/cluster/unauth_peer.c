@@ -1,11 +1,12 @@
 /*
- * Accepted connections, until it is known whose they are. Nothing that arrives
- * is believed before the key is known; until then a connection has little time,
- * little memory and one of a few places (net/unauth.h). Then it is either
+ * Inbound connections on the peer port, until they are authenticated. No input
+ * is trusted before the key is known. Until then a connection has a short
+ * timeout, a small frame limit and one of a few connection slots
+ * (net/unauth.h). It ends in one of three ways:
  *
- *	for messages: it is greeted, and goes to peer.c
- *	for a call: its request goes to a thread of its own, as a struct stream
- *	refused: it stays until the other end has read why
+ *	messages: we return the greeting and hand it to peer.c
+ *	a call:   its request goes to a dedicated thread, as a struct stream
+ *	refused:  it lingers until the other end has read the reason
  *
  * Runs on the peers' thread.
  */
@@ -20,7 +21,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { REFUSED_MS = 1000 }; /* for the other end to read why */
+enum { REFUSED_MS = 1000 }; /* time to read a refusal */
 
 static void
 close_unauth(struct connection *unauth)
@@ -29,8 +30,8 @@ close_unauth(struct connection *unauth)
 	connection_close(unauth);
 }
 
-/* --- refuse. Functions that return bool return false if the guest is closed or
- * belongs to somebody else now */
+/* --- refusing. A function that returns bool returns false if the connection
+ * was closed or handed over */
 
 static void
 log_refused(const struct connection *unauth, const char *why)
@@ -47,8 +48,8 @@ log_refused(const struct connection *unauth, const char *why)
 	counter_add(&unauth->peers->refused, 1);
 }
 
-/* Say why, and wait until the other end has read it: if we closed now, with its
- * request unread, the kernel would discard the refusal. */
+/* Send a refusal and linger. If we closed the socket with the request unread,
+ * the kernel would reset the connection and discard the refusal. */
 static bool
 refuse(struct connection *unauth, enum status status, const char *why)
 {
@@ -62,7 +63,7 @@ refuse(struct connection *unauth, enum status status, const char *why)
 	}
 	unauth->link.tls->ops->finish(unauth->link.session);
 	unauth->is_refused = true;
-	connection_limit(unauth, REFUSED_MS);
+	connection_set_deadline(unauth, REFUSED_MS);
 	return true;
 }
 
@@ -100,14 +101,14 @@ on_greeting(struct connection *unauth)
 	bool is_call = greeting.purpose == PEER_FOR_CALL;
 	unauth->registrar = greeting.registrar;
 	unauth->has_greeted = true;
-	/* a registrar that wants to join has no id yet; its request shows an
+	/* a joining registrar has no id yet; its request carries an
 	 * invitation */
 	if (greeting.registrar == 0 && is_call)
 		return true;
 	struct peer *peer = peer_find(peers, greeting.registrar, &unauth->key,
 	    &status);
 	if (status == ERR_BUSY)
-		return refuse(unauth, status, "it was cut off a moment ago");
+		return refuse(unauth, status, "it is temporarily fenced");
 	if (peer == NULL &&
 	    service->is_removed(service->arg, greeting.registrar))
 		return refuse(unauth, ERR_STALE,
@@ -140,7 +141,7 @@ serve(void *job, int stop)
 	const struct peers_service *service = &served->peers->service;
 
 	peer_self_greet(&served->peers->self, &served->link, PEER_FOR_MESSAGES);
-	struct stream *stream = stream_take(&served->link, stop);
+	struct stream *stream = stream_from_link(&served->link, stop);
 	service->serve(service->arg, stream, &served->call);
 	stream_close(stream);
 	sec_free(served);
@@ -170,7 +171,7 @@ on_request(struct connection *unauth)
 		.type = unauth->type,
 		.from = unauth->registrar,
 		.request = { served->request, body.len } };
-	connection_ignore(unauth); /* the thread may use the socket at once */
+	connection_unwatch(unauth); /* the thread may use the socket at once */
 	if (stream_threads_run(&peers->threads,
 		is_joining ? STREAM_OF_JOINER : STREAM_OF_PEER, &unauth->key,
 		serve, served) != OK) {
@@ -184,9 +185,9 @@ on_request(struct connection *unauth)
 	return false;
 }
 
-/* --- places */
+/* --- connection slots */
 
-/* Give a connection a place, perhaps that of another one. */
+/* Give a connection a slot, evicting another one if necessary. */
 static void
 enter(struct connection *unauth, enum unauth_class class_)
 {
@@ -199,7 +200,7 @@ enter(struct connection *unauth, enum unauth_class class_)
 	unauth_table_enter(unauth_table, &unauth->unauth, class_);
 }
 
-/* Whether a registrar of the cluster is known to be in the guest's network. */
+/* Whether the connection comes from the network of a known member. */
 static bool
 is_expected(const struct connection *unauth)
 {
@@ -208,7 +209,7 @@ is_expected(const struct connection *unauth)
 	for (unsigned i = 0; i < PEERS_MAX && !is_known; i++) {
 		struct peer *peer = &unauth->peers->peer[i];
 		pthread_mutex_lock(&peer->mutex);
-		for (unsigned j = 0; j < ADDRESS_SOURCE; j++) {
+		for (unsigned j = 0; j < ADDRESS_SOURCES; j++) {
 			const struct net_address *address = &peer->address[j];
 			struct client_key key = client_key_of(&address
 								   ->storage);
@@ -220,7 +221,7 @@ is_expected(const struct connection *unauth)
 	return is_known;
 }
 
-/* The guest has begun its handshake. */
+/* The client has started its handshake. */
 static bool
 on_first_bytes(struct connection *unauth)
 {
@@ -251,11 +252,11 @@ on_ready(int fd, short what, void *arg)
 	connection_turn(unauth, what);
 	while (is_ours) {
 		switch (connection_next(unauth)) {
-		case CONNECTION_SPEAKS:
+		case CONNECTION_FIRST_BYTES:
 			is_ours = on_first_bytes(unauth);
 			break;
 		case CONNECTION_SECURE:
-		case CONNECTION_PART:
+		case CONNECTION_PARTIAL:
 			break;
 		case CONNECTION_FRAME:
 			is_ours = unauth->has_greeted ? on_request(unauth) :

@@ -12,8 +12,8 @@
  *	        13  8  slot that decided it,  21 32  hash of its value
  *	        53  4  number of names that it changed
  *	        57  1  enum validated,           58  1  1: a dry run
- *	        59  8  if it repeats a request: the slot of the first copy
- *	        67  2  RCODE,                 69  2  cause
+ *	        59  8  for a retried request: the slot of the original
+ *	        67  2  RCODE,                 69  2  error code
  *	        71  4  index of the refused change or prerequisite
  *	        75  4  number of warnings,    79  1  number of those sent here
  *	        80     reason, then the warnings (rules/rules.h)
@@ -57,7 +57,7 @@ struct forward_result {
 	uint64_t slot;
 	struct hash hash;
 	uint32_t n_changed;
-	struct outcome outcome; /* if status is OK; without its part */
+	struct outcome outcome; /* if OK; without its transaction */
 };
 
 /* Append a RESULT, of at most FORWARD_RESULT_MAX bytes. */

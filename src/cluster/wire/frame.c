@@ -1,5 +1,5 @@
 /*
- * Encodes and decodes the heads of frames.
+ * Encodes and decodes frame headers.
  */
 #include "cluster/wire/frame.h"
 

@@ -1,14 +1,14 @@
 /*
- * Frames between registrars: a head of 8 bytes, then a body, all in network
- * byte order. doc/peer-protocol.md explains the protocol.
+ * Framing of the peer protocol: an 8-byte header and a body, in network byte
+ * order. doc/peer-protocol.md explains the protocol.
  *
  *	0  4  bytes of the body, 0 .. PEER_BODY_MAX
  *	4  1  1
  *	5  1  type, enum peer_frame
  *	6  2  0
  *
- * The head never changes, so that registrars of any two versions can read each
- * other's greeting. The version of the protocol is there
+ * The header never changes, so registrars of any two versions can read each
+ * other's greeting, which carries the protocol version
  * (cluster/wire/greeting.h).
  */
 #ifndef CLUSTER_WIRE_FRAME_H
@@ -36,18 +36,18 @@ enum peer_frame {
 	PEER_RESULT = 18,  /* of a forwarded request */
 	PEER_DISK = 19,    /* 8 bytes: free space (replica/voter_disks.h) */
 	/* calls: the first frame of a stream */
-	PEER_PULL =
-	    32, /* fetch changesets or a whole state: cluster/wire/pull.h */
-	PEER_JOIN = 33,     /* join with an invitation: cluster/wire/join.h */
-	PEER_TRANSFER = 34, /* of the leadership: 4 bytes, the successor's id */
+	PEER_PULL = 32, /* changesets or a snapshot: cluster/wire/pull.h */
+	PEER_JOIN = 33, /* join with an invitation: cluster/wire/join.h */
+	/* transfer leadership: 4 bytes, the successor's id */
+	PEER_TRANSFER = 34,
 	/* answers to a call */
 	PEER_CHANGESET = 48,   /* as in the journal */
-	PEER_STATE = 49,       /* head of a whole state */
-	PEER_NODES = 50,       /* names of a whole state */
+	PEER_STATE = 49,       /* header or trailer of a snapshot */
+	PEER_NODES = 50,       /* names of a snapshot */
 	PEER_WELCOME = 51,     /* to a registrar that has joined */
 	PEER_END = 52,         /* end of the answer, or an error */
 	PEER_REPLY_CACHE = 53, /* results of recent signed requests */
-	PEER_EVENTS = 54,      /* of a whole state */
+	PEER_EVENTS = 54,      /* history entries of a snapshot */
 	PEER_FILE = 55,        /* only in a backup: storage/snapshot_file.h */
 };
 
@@ -56,12 +56,12 @@ struct peer_head {
 	enum peer_frame type;
 };
 
-/* Encode the head of a frame whose body has len bytes. */
+/* Encode the header of a frame whose body has len bytes. */
 void peer_head_write(uint8_t out[PEER_HEAD], enum peer_frame type, size_t len);
 
 /*
- * Decode a head.
- * @param most bytes that a body may have now.
+ * Decode a header.
+ * @param max the largest acceptable body, in bytes.
  * @return OK; ERR_TOO_LONG; ERR_MALFORMED. After an error the caller must close
  * the connection.
  */

@@ -3,10 +3,6 @@
  */
 #include "cluster/wire/greeting.h"
 
-/*
- * The version of this program.
- */
-
 _Static_assert(sizeof PACKAGE_VERSION <= SOFTWARE_VERSION_MAX + 1,
     "the greeting has space for the version");
 
@@ -46,8 +42,8 @@ greeting_write(uint8_t out[GREETING_MAX], const struct greeting *greeting)
 	return GREETING_LEN + len;
 }
 
-/* The version ends up on terminals and in monitoring systems, so it may have
- * no character that means something there. @param out zeroed. */
+/* The version is shown on terminals and in monitoring systems, so only harmless
+ * characters are allowed. @param out zeroed. */
 static bool
 read_version(struct reader *r, char out[SOFTWARE_VERSION_MAX + 1])
 {

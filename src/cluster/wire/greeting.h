@@ -7,7 +7,7 @@
  *	         16  4  id of the sender; 0: it wants to join
  *	         20  1  PEER_VERSION
  *	         21  1  purpose of the connection, enum peer_purpose
- *	         22  4  fingerprint of the settings that all must share, or 0
+ *	         22  4  fingerprint of the shared configuration, or 0
  *	         26  1  length of what follows, 0 to 31
  *	         27     version of the sender's program, such as "0.1.0":
  *	                letters, digits and . + - ~
@@ -22,19 +22,16 @@
 
 #include <stdint.h>
 
-/*
- * The program that a registrar runs, as its greeting tells
- * (cluster/wire/greeting.h).
- */
+/* --- the software that a registrar announces in its greeting */
 
 enum { SOFTWARE_VERSION_MAX = 31 }; /* bytes */
 
 struct software {
 	char version[SOFTWARE_VERSION_MAX + 1]; /* "": it is not connected */
-	uint32_t conf; /* conf_fingerprint; 0: it does not say */
+	uint32_t conf; /* conf_fingerprint; 0: not announced */
 };
 
-/* The program that this process runs. */
+/* The software of this process. */
 extern const struct software software_own;
 
 /*

@@ -12,12 +12,12 @@
  *	          85 19  its address for peers, as in model/registrar.h
  *	         104  1  bytes of the new registrar's name, 105  the name
  *	                 the apex of the zone, in wire form
- *	                 the rest are the digits with which all numbers of the
+ *	                 then the digits with which all numbers of the
  *	                 zone begin, as text
  *
  *	JOIN       0 32  secret
  *	          32  1  bytes of the name,  33  the name
- *	                 the rest is its record (model/registrar.h), in state
+ *	                 then its record (model/registrar.h), in state
  *	                 joining or syncing, with the key of this connection
  *
  *	WELCOME    0 64  version 0 of the cluster's secrets (crypto/seal.h)
@@ -42,10 +42,10 @@
 
 enum {
 	INVITATION_SECRET_LEN = 32, /* bytes */
-	INVITATION_TEXT = 600,      /* most bytes of the text, with NUL */
+	INVITATION_TEXT = 600,      /* maximum bytes, with NUL */
 	CLUSTER_SECRETS_LEN = 64,
 	JOIN_MAX = INVITATION_SECRET_LEN + 1 + REGISTRAR_NAME_MAX +
-	    REGISTRAR_RDATA_MAX, /* most bytes of a JOIN */
+	    REGISTRAR_RDATA_MAX, /* maximum bytes of a JOIN */
 	WELCOME_LEN = CLUSTER_SECRETS_LEN + 8,
 };
 

@@ -1,6 +1,6 @@
 /*
- * Encodes and decodes messages of Paxos. Each message has exactly one encoding;
- * anything else is refused.
+ * Encodes and decodes Paxos messages. The encoding is canonical: each message
+ * has exactly one, and anything else is rejected.
  */
 #include "cluster/wire/paxos_body.h"
 
@@ -88,7 +88,7 @@ consensus_write(struct writer *w, const struct paxos_message *m)
 	ensure(!w->bad);
 }
 
-/* Do flags and value fit the kind of message? */
+/* Whether the flags and the value are valid for this kind of message. */
 static bool
 is_consistent(const struct paxos_message *m, uint8_t flags, struct blob value)
 {

@@ -1,6 +1,6 @@
 /*
  * Messages of Paxos in frames of type PEER_PAXOS. All kinds have the same
- * layout; fields that a kind does not use are 0. The connection tells the
+ * layout; fields that a kind does not use are 0. The connection identifies the
  * sender.
  *
  *	  0  1  kind, enum paxos_message_kind

@@ -1,5 +1,5 @@
 /*
- * Encodes and decodes requests for changesets and whole states.
+ * Encodes and decodes requests for changesets and snapshots.
  */
 #include "cluster/wire/pull.h"
 
@@ -23,8 +23,8 @@ pull_write(struct writer *w, const struct pull *pull)
 	ensure(!w->bad);
 }
 
-/* Read the optional end of a request: the last name that the asking registrar
- * has already. */
+/* Read the optional end of a request: the last name that the requester already
+ * has. */
 static bool
 read_names(struct reader *r, struct pull *out)
 {
@@ -44,8 +44,7 @@ read_names(struct reader *r, struct pull *out)
 	return true;
 }
 
-/* A whole state is requested from its beginning, or from where a transfer broke
- * off. */
+/* A snapshot is requested either from its beginning or from a resume point. */
 static bool
 state_request_is_valid(const struct pull *pull)
 {

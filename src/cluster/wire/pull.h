@@ -1,15 +1,15 @@
 /*
- * Fetching of changesets and whole states by a registrar that lags behind.
+ * Catch-up: a lagging registrar fetches changesets or a snapshot.
  *
  *	PULL       0  1  enum pull_kind
  *	           1  8  slot
  *	           9  8  last slot to send; 0: all
- *	PULL for the rest of a whole state, after a transfer broke off
+ *	PULL that resumes an interrupted snapshot
  *	           0  1  PULL_STATE
  *	           1  8  last slot whose changeset has arrived
  *	           9  8  the newest slot of any name that has arrived, at least
  *	                 the slot above
- *	          17     missing: no names have arrived. Otherwise the last one:
+ *	          17     absent: no names have arrived. Otherwise the last one:
  *	              1  its length, 18 the name; 255 without a name: all have;
  *	                 then 8  the last slot whose events have arrived
  *
@@ -22,19 +22,19 @@
  *	NODES      0  8  slot as of which these names were read
  *	           8  1  length of a name,  9  the name. The frame has all names
  *	                 up to this one; 255 without a name: all that are left
- *	                 the rest is names with their records (model/node.h)
+ *	                 then names with their records (model/node.h)
  *
  *	EVENTS     for each request that had events; only whole slots
- *	              8  slot,  2 place in it
+ *	              8  slot,  2 index within the slot
  *	              4  length, then model/history_entry.h
  *
  *	END        0  1  status, as its index in base/status.def
  *	           1  8  last slot that the sender knows to be chosen
  *	           9     reason (rules/rules.h)
  *
- * The answer to PULL_SINCE_SLOT and PULL_BACKWARDS is CHANGESET ... END, and
- * that to PULL_STATE is in cluster/wire/snapshot_stream.h. END has the status
- * NOT_FOUND if the sender does not keep changesets that old.
+ * The response to PULL_SINCE_SLOT and PULL_BACKWARDS is CHANGESET ... END; for
+ * PULL_STATE see cluster/wire/snapshot_stream.h. END has the status NOT_FOUND
+ * if the sender no longer retains the requested changesets.
  */
 #ifndef CLUSTER_WIRE_PULL_H
 #define CLUSTER_WIRE_PULL_H
@@ -51,17 +51,17 @@
 enum {
 	PULL_MAX = 18 + OWNER_MAX, /* bytes */
 	PULL_STATE_LEN = 92,
-	PULL_ALL_LEN = 255, /* in place of the length of a name: all names */
+	PULL_ALL_LEN = 255, /* as the length of a name: all names */
 	PULL_END_MAX = 9 + REASON_LEN_MAX,
 };
 
 enum pull_kind {
 	PULL_SINCE_SLOT = 1, /* changesets after a slot */
 	PULL_BACKWARDS = 2,  /* changesets from a slot down to slot 1 */
-	PULL_STATE = 3,      /* a whole state; value 0: from its beginning */
+	PULL_STATE = 3,      /* a snapshot; value 0: from its beginning */
 };
 
-/* Names of a whole state that have arrived. */
+/* Which names of a snapshot have arrived. */
 enum pull_names {
 	PULL_NO_NAMES,
 	PULL_NAMES_TO, /* all up to `last` */
@@ -104,7 +104,7 @@ MUST_CHECK enum status pull_state_read(struct pull_state *out,
     struct blob body);
 MUST_CHECK enum status pull_end_read(struct pull_end *out, struct blob body);
 
-/* Decode an END that comes before the answer is complete.
+/* Decode a premature END.
  * @return its status, with its reason; ERR_MALFORMED if that is OK. */
 MUST_CHECK enum status pull_end_error(struct blob body, struct reason *reason);
 

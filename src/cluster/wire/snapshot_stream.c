@@ -1,5 +1,5 @@
 /*
- * Receives a whole state frame by frame, and verifies it.
+ * Parses and verifies a snapshot frame by frame, and encodes its rows.
  */
 #include "cluster/wire/snapshot_stream.h"
 
@@ -82,13 +82,13 @@ refuse(struct reason *reason, enum status status, const char *why)
 /* --- names */
 
 static enum status
-take_first(struct snapshot_stream *parser, struct blob body,
+read_first(struct snapshot_stream *parser, struct blob body,
     struct reason *reason)
 {
 	const struct snapshot_stream_sink *sink = parser->sink;
 
 	if (pull_state_read(&parser->at, body) != OK)
-		return refuse(reason, ERR_MALFORMED, "its head is damaged");
+		return refuse(reason, ERR_MALFORMED, "its header is corrupt");
 	parser->phase = SNAPSHOT_NODES;
 	return sink == NULL ? OK : sink->begin(sink->arg, &parser->at);
 }
@@ -123,8 +123,7 @@ add_range(struct snapshot_stream *parser, const struct snapshot_range *range)
 	parser->ranges[parser->n_ranges++] = *range;
 }
 
-/* Read the head of NODES. @param is_end out: no names follow after this
- * frame. */
+/* Read the header of NODES. @param is_end out: no names follow this frame. */
 static enum status
 read_range(struct reader *r, struct snapshot_range *out, bool *is_end)
 {
@@ -147,7 +146,7 @@ read_range(struct reader *r, struct snapshot_range *out, bool *is_end)
  * @param before the last name of the frame before. @param last of the range, or
  * NULL. */
 static enum status
-take_names(struct snapshot_stream *parser, struct reader *r,
+read_names(struct snapshot_stream *parser, struct reader *r,
     struct owner *before, const struct owner *last, struct reason *reason)
 {
 	const struct snapshot_stream_sink *sink = parser->sink;
@@ -160,7 +159,7 @@ take_names(struct snapshot_stream *parser, struct reader *r,
 			return OK;
 		if (status != OK || node.rrsets.len == 0)
 			return refuse(reason, ERR_MALFORMED,
-			    "a name is damaged");
+			    "a name is corrupt");
 		if ((parser->n_ranges + parser->n_nodes > 0 &&
 			owner_compare(owner, owner_blob(before)) <= 0) ||
 		    (last != NULL &&
@@ -178,7 +177,7 @@ take_names(struct snapshot_stream *parser, struct reader *r,
 }
 
 static enum status
-take_nodes(struct snapshot_stream *parser, struct blob body,
+read_nodes(struct snapshot_stream *parser, struct blob body,
     struct reason *reason)
 {
 	struct reader r = reader_make(body.data, body.len);
@@ -192,8 +191,8 @@ take_nodes(struct snapshot_stream *parser, struct blob body,
 	uint64_t slot = newest != NULL ? newest->slot : parser->at.slot;
 	if (read_range(&r, &range, &is_end) != OK || range.slot < slot)
 		return refuse(reason, ERR_MALFORMED,
-		    "a range of names is damaged");
-	enum status status = take_names(parser, &r, &before,
+		    "a range of names is corrupt");
+	enum status status = read_names(parser, &r, &before,
 	    is_end ? NULL : &range.last, reason);
 	if (status != OK)
 		return status;
@@ -211,7 +210,7 @@ take_nodes(struct snapshot_stream *parser, struct blob body,
 /* --- events */
 
 static enum status
-take_events(struct snapshot_stream *parser, struct blob body,
+read_events(struct snapshot_stream *parser, struct blob body,
     struct reason *reason)
 {
 	const struct snapshot_stream_sink *sink = parser->sink;
@@ -229,7 +228,7 @@ take_events(struct snapshot_stream *parser, struct blob body,
 		if (r.bad || at >= CHANGESET_TRANSACTIONS_MAX ||
 		    !history_entry_decode(&entry, encoded))
 			return refuse(reason, ERR_MALFORMED,
-			    "an event is damaged");
+			    "an event is corrupt");
 		if (slot > parser->at.slot || slot < parser->events_slot ||
 		    (slot == parser->events_slot && at < next_at))
 			return refuse(reason, ERR_MALFORMED,
@@ -263,7 +262,7 @@ slot_of_name(const struct snapshot_stream *parser, struct blob owner)
 	return parser->ranges[low].slot;
 }
 
-/* The changes of a part that the names, as they were sent, do not have yet. */
+/* The changes of a transaction that the received names do not yet include. */
 static struct transaction
 missing_changes(struct snapshot_stream *parser,
     const struct transaction *transaction, uint64_t slot)
@@ -285,7 +284,7 @@ missing_changes(struct snapshot_stream *parser,
 }
 
 static enum status
-take_changeset(struct snapshot_stream *parser, struct blob value,
+read_changeset(struct snapshot_stream *parser, struct blob value,
     struct reason *reason)
 {
 	const struct snapshot_stream_sink *sink = parser->sink;
@@ -296,7 +295,7 @@ take_changeset(struct snapshot_stream *parser, struct blob value,
 	enum status status = changeset_decode(parser->passed, &header,
 	    &transactions, &n_transactions, value);
 	if (status != OK)
-		return refuse(reason, status, "a changeset is damaged");
+		return refuse(reason, status, "a changeset is corrupt");
 	if (header.slot != parser->at.slot + 1 ||
 	    memcmp(&header.previous, &parser->at.hash,
 		sizeof header.previous) != 0)
@@ -315,7 +314,7 @@ take_changeset(struct snapshot_stream *parser, struct blob value,
 }
 
 static enum status
-take_last(struct snapshot_stream *parser, struct blob body,
+read_last(struct snapshot_stream *parser, struct blob body,
     struct reason *reason)
 {
 	const struct hash digest = digest_hash(&parser->digest);
@@ -340,22 +339,23 @@ snapshot_stream_feed(struct snapshot_stream *parser, enum peer_frame type,
 {
 	arena_reset(parser->passed);
 	if (parser->phase == SNAPSHOT_HEAD && type == PEER_STATE)
-		return take_first(parser, body, reason);
+		return read_first(parser, body, reason);
 	if (parser->phase == SNAPSHOT_NODES && type == PEER_NODES)
-		return take_nodes(parser, body, reason);
+		return read_nodes(parser, body, reason);
 	if (parser->phase == SNAPSHOT_SLOTS && type == PEER_CHANGESET)
-		return take_changeset(parser, body, reason);
+		return read_changeset(parser, body, reason);
 	if (parser->phase == SNAPSHOT_SLOTS && type == PEER_EVENTS)
-		return take_events(parser, body, reason);
+		return read_events(parser, body, reason);
 	if (parser->phase == SNAPSHOT_SLOTS && type == PEER_REPLY_CACHE) {
 		parser->n_cached_replies += body.len /
 		    SNAPSHOT_CACHED_REPLY_LEN;
 		return body.len % SNAPSHOT_CACHED_REPLY_LEN == 0 ?
 		    OK :
-		    refuse(reason, ERR_MALFORMED, "a receipt is incomplete");
+		    refuse(reason, ERR_MALFORMED,
+			"a cached reply is incomplete");
 	}
 	if (parser->phase == SNAPSHOT_SLOTS && type == PEER_STATE)
-		return take_last(parser, body, reason);
+		return read_last(parser, body, reason);
 	return refuse(reason, ERR_MALFORMED, "its frames are not in order");
 }
 

@@ -1,23 +1,23 @@
 /*
- * A snapshot: the whole state, on its way to another registrar or into a file.
- * The cluster does not stop meanwhile, so ranges of names are read as of
- * different slots. The changesets at the end bring all of them to the same
- * slot:
+ * The snapshot format, used for transfers to another registrar and for backups.
+ * The cluster does not stop while a snapshot is written, so the snapshot is
+ * fuzzy: ranges of names are read as of different slots, and the trailing
+ * changesets bring them all to the same slot:
  *
- *	STATE          slot s, that of the first range
- *	NODES ...      names in owner order; each frame names its slot
- *	EVENTS ...     all events up to slot s
- *	CHANGESET ...  slots s+1 to t; the receiver applies to each range only
- *	               what it lacks
- *	RECEIPTS ...   results of signed requests that may still be repeated
- *	STATE          slot t, at least that of the last range, with its digest
+ *	STATE            slot s, that of the first range
+ *	NODES ...        names in owner order; each frame names its slot
+ *	EVENTS ...       all events up to slot s
+ *	CHANGESET ...    slots s+1 to t; the receiver applies to each range
+ *	                 only what it lacks
+ *	REPLY_CACHE ...  results of signed requests that may still be retried
+ *	STATE            slot t, at least that of the last range, and its digest
  *
- * A transfer that breaks off can go on after the last frame, also from another
- * registrar: all have the same state at the same slot.
+ * An interrupted transfer can resume after its last frame, even from another
+ * registrar, because all have the same state at the same slot.
  *
- * The receiver verifies that names are in order, that changesets follow each
- * other by their hashes, and that the result has the digest of slot t. It
- * remembers only one row for each slot at which ranges were read.
+ * The receiver verifies that names are in order, that the changesets form a
+ * hash chain, and that the result has the digest of slot t. It stores only one
+ * row for each slot at which ranges were read.
  */
 #ifndef CLUSTER_WIRE_SNAPSHOT_STREAM_H
 #define CLUSTER_WIRE_SNAPSHOT_STREAM_H
@@ -37,12 +37,12 @@
 
 struct snapshot_slot {
 	struct hash hash;     /* of its value */
-	struct digest digest; /* of the state received so far, with it */
+	struct digest digest; /* of the state so far, after this slot */
 	const struct transaction *transactions;
 	size_t n_transactions;
 };
 
-/* Functions that get the state. If one does not return OK, the transfer ends.
+/* Callbacks that consume the snapshot. Any result but OK aborts the transfer.
  * Blobs are valid until the call returns. */
 struct snapshot_stream_sink {
 	void *arg;
@@ -51,14 +51,14 @@ struct snapshot_stream_sink {
 	/* Each name, in owner order. */
 	enum status (*node)(void *arg, struct blob owner,
 	    const struct node *node);
-	/* Each later slot, without changes that the names have already. */
+	/* Each later slot, minus the changes that the names already include. */
 	enum status (*slot)(void *arg, const struct changeset_header *header,
 	    const struct snapshot_slot *slot);
-	/* Before those slots: each entry with events, oldest first. */
+	/* Before those slots: each history entry, oldest first. */
 	enum status (*events)(void *arg, const struct history_entry *entry);
 };
 
-/* The names after the last one of the row before, up to this one. */
+/* The names after the previous range, up to and including `last`. */
 struct snapshot_range {
 	struct owner last;
 	uint64_t slot;
@@ -89,31 +89,33 @@ struct snapshot_stream {
 };
 
 /*
- * Begin to receive.
- * @param sink NULL: only verify. @param kept, passed two empty arenas of the
- * caller, which must live as long as *whole.
+ * Initialize a parser.
+ * @param sink NULL: only verify.
+ * @param kept, passed two empty arenas of the caller, which must outlive the
+ * parser.
  */
 void snapshot_stream_init(struct snapshot_stream *parser,
     const struct hash_ops *hash, const struct snapshot_stream_sink *sink,
     struct arena *kept, struct arena *passed);
 
 /*
- * Take the next frame, until whole->phase is SNAPSHOT_DONE.
+ * Process the next frame. Call until parser->phase is SNAPSHOT_DONE.
  * @return OK; ERR_MALFORMED or ERR_NEWER; ERR_DIVERGED if the complete state
  * has the wrong digest; all with reason; and errors of the sink.
  */
 MUST_CHECK enum status snapshot_stream_feed(struct snapshot_stream *parser,
     enum peer_frame type, struct blob body, struct reason *reason);
 
-/* Make the request for the frames that are missing. Receipts are sent again. */
+/* Build the request that resumes the transfer. The reply cache is resent. */
 void snapshot_stream_remaining(const struct snapshot_stream *parser,
     struct pull *out);
 
-/* --- RECEIPTS: any number of rows
+/*
+ * --- REPLY_CACHE: any number of rows
  *
  *	0  8  time signed, seconds since 1970
  *	8  8  slot
- *	16 2  RCODE,  18 2  cause
+ *	16 2  RCODE,  18 2  error code
  *	20 12 start of the request's id
  */
 enum { SNAPSHOT_CACHED_REPLY_LEN = 32, SNAPSHOT_CACHED_REPLY_ID = 12 };
@@ -128,9 +130,9 @@ bool snapshot_cached_reply_read(struct reader *r, struct cached_reply *out,
 
 /* --- EVENTS */
 
-enum { SNAPSHOT_EVENT_HEAD_LEN = 8 + 2 + 4 }; /* slot, place, length */
+enum { SNAPSHOT_EVENT_HEAD_LEN = 8 + 2 + 4 }; /* slot, index, length */
 
-/* Append a entry. @param encoded as history_entry_encode writes it. */
+/* Append a history entry. @param encoded as history_entry_encode writes it. */
 void snapshot_event_write(struct writer *w, const struct history_entry *entry,
     struct blob encoded);
 
@@ -142,11 +144,10 @@ enum {
 };
 
 /*
- * Write the head of a NODES frame in front of its names.
- * @param end where the names begin, with space for SNAPSHOT_HEAD_MAX bytes
- * before.
- * @param last name of the range; NULL: the frame has all names that are left.
- * @return where the head begins.
+ * Write the header of a NODES frame in front of its names.
+ * @param end where the names begin, with SNAPSHOT_HEAD_MAX bytes of headroom.
+ * @param last name of the range; NULL: the frame has all remaining names.
+ * @return where the header begins.
  */
 uint8_t *snapshot_head_write(uint8_t *end, uint64_t slot,
     const struct owner *last);

@@ -23,7 +23,7 @@ struct seen {
 
 /* Receive to the end, and count. */
 static void
-take_all(void *arg, enum status status, struct stream *stream,
+receive_all(void *arg, enum status status, struct stream *stream,
     const struct reason *reason)
 {
 	struct seen *seen = arg;
@@ -83,10 +83,10 @@ peers_call__pull__all_received(void **state)
 	ends[1].serve = give_pieces;
 	peer_ends_meet(ends, 2);
 	assert_int_equal(peers_call(ends[0].peers, 3, PEER_PULL, BLOB("all"),
-			     take_all, &seen),
+			     receive_all, &seen),
 	    ERR_NOT_FOUND);
 	assert_int_equal(peers_call(ends[0].peers, 2, PEER_PULL, BLOB("all"),
-			     take_all, &seen),
+			     receive_all, &seen),
 	    OK);
 	peer_end_wait(&ends[0], &seen.n_done, 1);
 	assert_int_equal(seen.opened, OK);
@@ -115,9 +115,9 @@ give_for_ever(struct peer_end *end, struct stream *stream,
 	assert_int_equal(status, ERR_CLOSED);
 }
 
-/* Takes one frame, then nothing until the end. */
+/* Receives one frame, then nothing until the end. */
 static void
-take_nothing(void *arg, enum status status, struct stream *stream,
+receive_nothing(void *arg, enum status status, struct stream *stream,
     const struct reason *reason)
 {
 	struct seen *seen = arg;
@@ -148,7 +148,7 @@ peers_close__serving__ends(void **state)
 	ends[1].serve = give_for_ever;
 	peer_ends_meet(ends, 2);
 	assert_int_equal(peers_call(ends[0].peers, 2, PEER_PULL, BLOB("all"),
-			     take_nothing, &seen),
+			     receive_nothing, &seen),
 	    OK);
 	peer_end_wait(&ends[0], &seen.n_done, 1);
 	assert_int_equal(peers_send(ends[1].peers, 1, PEER_PAXOS, BLOB("x"),
@@ -176,7 +176,7 @@ peers_close__calling__ends(void **state)
 	ends[1].serve = give_for_ever;
 	peer_ends_meet(ends, 2);
 	assert_int_equal(peers_call(ends[0].peers, 2, PEER_PULL, BLOB("all"),
-			     take_all, &seen),
+			     receive_all, &seen),
 	    OK);
 	peer_end_wait(&ends[1], &ends[1].n_begun, 1);
 	peer_end_stop(&ends[0]);
@@ -218,12 +218,12 @@ peers_call__too_many__busy(void **state)
 	for (unsigned i = 0; i < PEERS_CALLS_MAX; i++) {
 		seen[i].end = &ends[0];
 		assert_int_equal(peers_call(ends[0].peers, 2, PEER_PULL,
-				     BLOB("all"), take_all, &seen[i]),
+				     BLOB("all"), receive_all, &seen[i]),
 		    OK);
 		peer_end_wait(&ends[1], &ends[1].n_begun, i + 1);
 	}
 	assert_int_equal(peers_call(ends[0].peers, 2, PEER_PULL, BLOB("all"),
-			     take_all, &seen[PEERS_CALLS_MAX]),
+			     receive_all, &seen[PEERS_CALLS_MAX]),
 	    ERR_BUSY);
 	struct peer_self self = { .tls = &ends[0].tls, .registrar = 1 };
 	memcpy(self.cluster, peer_end_cluster, sizeof self.cluster);

@@ -20,7 +20,7 @@ answer_joiner(struct peer_end *end, struct stream *stream,
 
 /* Rule: a registrar that is not in the cluster may only ask to join. */
 static void
-stream_open__stranger__may_join_only(void **state)
+stream_open__unknown_client__may_join_only(void **state)
 {
 	struct peer_end ends[2];
 	struct stream *stream = NULL;
@@ -81,7 +81,7 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(stream_open__stranger__may_join_only),
+		cmocka_unit_test(stream_open__unknown_client__may_join_only),
 		cmocka_unit_test(stream_open__wrong_one__refused),
 	};
 

@@ -1,7 +1,7 @@
 /*
  * peer/forward, peer/pull, peer/join: bodies of frames, doc/peer-protocol.md.
  * Each reads back as what was written; nothing shorter, longer or out of its
- * range is taken.
+ * range is accepted.
  */
 #include "unit/unit.h"
 
@@ -142,7 +142,7 @@ forward_result_read__failed__status(void **state)
 	ASSERT_EXACT(forward_result_read, &out, body);
 }
 
-/* Rule: three kinds of PULL; a whole state has no first slot, but when it goes
+/* Rule: three kinds of PULL; a snapshot has no first slot, but when it goes
  * on. */
 static void
 pull_read__foreign__checked(void **state)
@@ -166,10 +166,10 @@ pull_read__foreign__checked(void **state)
 	assert_int_equal(pull_read(&out, body), ERR_MALFORMED);
 }
 
-/* Rule: the rest of a whole state is asked for by slots and by the last name
+/* Rule: an interrupted snapshot is resumed by slots and by the last name
  * that is there. */
 static void
-pull_read__rest_of_a_state__checked(void **state)
+pull_read__resumed_snapshot__checked(void **state)
 {
 	static const struct pull cases[] = {
 		{ .kind = PULL_STATE },
@@ -295,7 +295,7 @@ invitation_parse__carried__same(void **state)
 
 /* Rule: a text that was cut, or is something else, is refused with words. */
 static void
-invitation_parse__damaged__refused(void **state)
+invitation_parse__corrupt__refused(void **state)
 {
 	struct invitation out;
 	char text[INVITATION_TEXT];
@@ -376,10 +376,10 @@ main(void)
 		cmocka_unit_test(forward_result_read__written__same),
 		cmocka_unit_test(forward_result_read__failed__status),
 		cmocka_unit_test(pull_read__foreign__checked),
-		cmocka_unit_test(pull_read__rest_of_a_state__checked),
+		cmocka_unit_test(pull_read__resumed_snapshot__checked),
 		cmocka_unit_test(pull_state_read__written__same),
 		cmocka_unit_test(invitation_parse__carried__same),
-		cmocka_unit_test(invitation_parse__damaged__refused),
+		cmocka_unit_test(invitation_parse__corrupt__refused),
 		cmocka_unit_test(join_read__foreign__checked),
 		cmocka_unit_test(welcome_read__written__same),
 	};

@@ -217,7 +217,7 @@ on_slot(void *arg, const struct changeset_header *header,
 
 /* Feed all frames. @return what the first refusal says. */
 static enum status
-take_all(struct fixture *f, const struct snapshot_stream_sink *sink)
+receive_all(struct fixture *f, const struct snapshot_stream_sink *sink)
 {
 	enum status status = OK;
 
@@ -238,7 +238,7 @@ snapshot_stream_feed__ranges_of_three_slots__last_one(void **state)
 	const struct snapshot_stream_sink sink = { f, on_begin, on_node,
 		on_slot, NULL };
 
-	assert_int_equal(take_all(f, &sink), OK);
+	assert_int_equal(receive_all(f, &sink), OK);
 	assert_int_equal(f->parser.phase, SNAPSHOT_DONE);
 	assert_int_equal(f->parser.at.slot, 3);
 	assert_true(digest_equal(&f->parser.digest, &f->digest));
@@ -250,7 +250,7 @@ snapshot_stream_feed__ranges_of_three_slots__last_one(void **state)
 	assert_memory_equal(f->changed[1].bytes, name(f, 1).data, 2);
 }
 
-/* Frames left out, doubled or exchanged are never a whole state. */
+/* Frames left out, doubled or exchanged are never a snapshot. */
 static void
 snapshot_stream_feed__frame_missing_or_moved__refused(void **state)
 {
@@ -262,12 +262,13 @@ snapshot_stream_feed__frame_missing_or_moved__refused(void **state)
 	for (size_t i = 0; i < n; i++) {
 		memmove(f->frames + i, all + i + 1, (n - i - 1) * sizeof *all);
 		f->n = n - 1;
-		if (take_all(f, NULL) == OK && f->parser.phase == SNAPSHOT_DONE)
+		if (receive_all(f, NULL) == OK &&
+		    f->parser.phase == SNAPSHOT_DONE)
 			fail_msg("frame %zu is not missed", i);
 		memcpy(f->frames, all, sizeof all);
 		memcpy(f->frames + i + 1, all + i, (n - i) * sizeof *all);
 		f->n = n + 1;
-		if (take_all(f, NULL) == OK)
+		if (receive_all(f, NULL) == OK)
 			fail_msg("frame %zu may come twice", i);
 		memcpy(f->frames, all, sizeof all);
 	}
@@ -284,12 +285,12 @@ snapshot_stream_feed__each_bit_of_names_flipped__refused(void **state)
 		uint8_t *body = (uint8_t *)(uintptr_t)f->frames[i].body.data;
 		for (size_t k = 64; k < f->frames[i].body.len * 8; k++) {
 			body[k / 8] ^= (uint8_t)(1 << k % 8);
-			if (take_all(f, NULL) == OK)
+			if (receive_all(f, NULL) == OK)
 				fail_msg("frame %zu, bit %zu", i, k);
 			body[k / 8] ^= (uint8_t)(1 << k % 8);
 		}
 	}
-	assert_int_equal(take_all(f, NULL), OK);
+	assert_int_equal(receive_all(f, NULL), OK);
 }
 
 /* Rule: a state with another digest than its last STATE is refused. */
@@ -301,21 +302,21 @@ snapshot_stream_feed__other_digest__diverged(void **state)
 	f->n--;
 	f->digest.lane[2]++;
 	add_state(f, 3, &f->digest);
-	assert_int_equal(take_all(f, NULL), ERR_DIVERGED);
+	assert_int_equal(receive_all(f, NULL), ERR_DIVERGED);
 	assert_non_null(strstr(f->reason.text, "digest of its slot"));
 }
 
-/* Add a frame with a entry for each slot and place. */
+/* Add a frame with an entry for each slot and index. */
 static void
-add_events(struct fixture *f, const unsigned (*places)[2], size_t n)
+add_events(struct fixture *f, const unsigned (*positions)[2], size_t n)
 {
 	const struct history_event event = { .kind = EVENT_KEY_MADE,
 		.to = "1510" };
 	struct writer w = writer_make(arena_alloc(&f->arena, 1024), 1024);
 
 	for (size_t i = 0; i < n; i++) {
-		const struct history_entry entry = { .slot = places[i][0],
-			.at = (uint16_t)places[i][1],
+		const struct history_entry entry = { .slot = positions[i][0],
+			.at = (uint16_t)positions[i][1],
 			.events = events_encode(&f->arena, &event, 1) };
 		snapshot_event_write(&w, &entry,
 		    history_entry_encode(&f->arena, &entry));
@@ -338,19 +339,19 @@ snapshot_stream_feed__events_out_of_order__refused(void **state)
 	for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
 		f->n = 4; /* all names */
 		add_events(f, wrong[i], 2);
-		assert_int_equal(take_all(f, NULL), ERR_MALFORMED);
+		assert_int_equal(receive_all(f, NULL), ERR_MALFORMED);
 	}
 	f->n = 4;
 	add_events(f, right, 2);
-	assert_int_equal(take_all(f, NULL), OK);
+	assert_int_equal(receive_all(f, NULL), OK);
 	snapshot_stream_remaining(&f->parser, &rest);
 	assert_int_equal(rest.events_slot, 1);
 	add_events(f, (const unsigned[][2]){ { 1, 6 } }, 1);
-	assert_int_equal(take_all(f, NULL), ERR_MALFORMED);
+	assert_int_equal(receive_all(f, NULL), ERR_MALFORMED);
 	f->n = 4;
 	add_slot(f, 2, (const unsigned[2]){ 0, 3 }, NULL, "x");
 	add_events(f, right, 1);
-	assert_int_equal(take_all(f, NULL), ERR_MALFORMED);
+	assert_int_equal(receive_all(f, NULL), ERR_MALFORMED);
 }
 
 /* Rule: a state that broke off after any frame says what is missing. */
@@ -375,7 +376,7 @@ snapshot_stream_remaining__after_each_frame__what_is_missing(void **state)
 	struct pull out;
 
 	for (f->n = 0; f->n < sizeof rest / sizeof rest[0]; f->n++) {
-		assert_int_equal(take_all(f, NULL), OK);
+		assert_int_equal(receive_all(f, NULL), OK);
 		snapshot_stream_remaining(&f->parser, &out);
 		assert_int_equal(out.value, rest[f->n].value);
 		assert_int_equal(out.last_slot, rest[f->n].last_slot);
@@ -405,7 +406,7 @@ snapshot_stream_feed__went_on_later__last_slot(void **state)
 	f->n--;
 	add_slot(f, 4, (const unsigned[2]){ 2, 4 }, "o", "x");
 	add_state(f, 4, &digest);
-	assert_int_equal(take_all(f, NULL), OK);
+	assert_int_equal(receive_all(f, NULL), OK);
 	assert_int_equal(f->parser.phase, SNAPSHOT_DONE);
 	assert_int_equal(f->parser.at.slot, 4);
 }
@@ -437,5 +438,6 @@ main(void)
 		    tear_down),
 	};
 
-	return cmocka_run_group_tests_name("peer/whole", tests, NULL, NULL);
+	return cmocka_run_group_tests_name("cluster/snapshot_stream", tests,
+	    NULL, NULL);
 }
