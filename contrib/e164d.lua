@@ -19,7 +19,7 @@ local types = {
 }
 local kinds = { "HELLO", "REMEMBER", "PREVOTE", "GRANTED", "PREPARE", "PROMISE",
 	"ACCEPT", "ACCEPTED", "REFUSED", "DIFFERS", "BEHIND", "CHOSEN",
-	"HEARTBEAT", "HEARD", "RESIGNED" }
+	"HEARTBEAT", "HEARD", "STEPPED_DOWN" }
 local purposes = { "messages", "a call" }
 local refusals = { "another cluster", "unknown key", "another version",
 	"not now", "removed" }

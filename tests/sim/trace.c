@@ -20,7 +20,7 @@ static const char *const kinds[] = {
 	[PAXOS_CHOSEN] = "CHOSEN",
 	[PAXOS_HEARTBEAT] = "HEARTBEAT",
 	[PAXOS_HEARD] = "HEARD",
-	[PAXOS_STEPPED_DOWN] = "RESIGNED",
+	[PAXOS_STEPPED_DOWN] = "STEPPED_DOWN",
 };
 
 void

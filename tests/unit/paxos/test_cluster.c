@@ -90,7 +90,7 @@ paxos_step__leader_dies_undecided__value_is_proposed_again(void **state)
  * and the next voter holds a pre-vote at once.
  */
 static void
-paxos_step__leader_steps_down__next_voter_campaigns_at_once(void **state)
+paxos_step__leader_steps_down__next_voter_campaigns(void **state)
 {
 	(void)state;
 	cluster_begin(&cluster, 3, 3);
@@ -117,7 +117,7 @@ paxos_step__leader_steps_down__next_voter_campaigns_at_once(void **state)
  * If the next voter is down, the one after it stands, a heartbeat later.
  */
 static void
-paxos_step__leader_steps_down_next_is_dead__another_leads(void **state)
+paxos_step__successor_is_dead__another_leads(void **state)
 {
 	(void)state;
 	cluster_begin(&cluster, 5, 5);
@@ -461,9 +461,8 @@ main(void)
 		cmocka_unit_test(
 		    paxos_step__leader_dies_undecided__value_is_proposed_again),
 		cmocka_unit_test(
-		    paxos_step__leader_steps_down__next_voter_campaigns_at_once),
-		cmocka_unit_test(
-		    paxos_step__leader_steps_down_next_is_dead__another_leads),
+		    paxos_step__leader_steps_down__next_voter_campaigns),
+		cmocka_unit_test(paxos_step__successor_is_dead__another_leads),
 		cmocka_unit_test(paxos_step__leader_names_successor__it_leads),
 		cmocka_unit_test(
 		    paxos_step__candidate_cannot_catch_up__another_leads),
