@@ -191,7 +191,7 @@ class OddRecords(unittest.TestCase):
                    if odd_records.TABLE[i][2]}
 
         def all_served():
-            missing.diff_update(
+            missing.difference_update(
                 [one for one in missing if is_served(*one)])
             return not missing
 
