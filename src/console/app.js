@@ -64,9 +64,9 @@ async function show({ isNew = true, news } = {}) {
 		watch();
 		document.title = `${n ? spell(n) : title} – ${registry.zone.slice(0, -1)}`;
 		body = await page(new URLSearchParams(query), n);
-	} catch (fault) {
-		if (!(fault instanceof registry.Refusal)) reportError(fault);
-		[look, body] = ['page', failed(title, fault)];
+	} catch (error) {
+		if (!(error instanceof registry.Refusal)) reportError(error);
+		[look, body] = ['page', failed(title, error)];
 	}
 	clearTimeout(slow);
 	if (own !== turn) return;
@@ -80,10 +80,10 @@ function fill(className, body) {
 	Object.assign(main, { className, inert: false }).replaceChildren(body);
 }
 
-const failed = (title, fault) => html`<h1>${title}</h1>
+const failed = (title, error) => html`<h1>${title}</h1>
 	<div class="empty">
-		<p><strong>This page could not be read.</strong> ${fault.message}</p>
-		<p>Try again, or use the console of another registrar of the group.</p>
+		<p><strong>This page could not be read.</strong> ${error.message}</p>
+		<p>Try again, or use the console of another registrar of the cluster.</p>
 		<p><button @click=${() => show()}>Try again</button></p>
 	</div>`;
 
@@ -144,7 +144,7 @@ async function watch() {
 	if (isWatching || document.hidden) return;
 	isWatching = true;
 	const mayChange = registry.me || location.hash.startsWith('#/my-number');
-	const why = mayChange ? await registry.obstacle().catch(fault => fault.message) : '';
+	const why = mayChange ? await registry.obstacle().catch(error => error.message) : '';
 	isWatching = false;
 	if (why !== $('#notice').textContent) $('#notice').textContent = why;
 }

@@ -43,9 +43,9 @@ const IN = 1,
 	QUERY = 0,
 	UPDATE = 5 << 11;
 const PIN_OPTION = 65164; // EDNS: the PIN with which a user reads (doc/reading.md)
-const TRIES = 5; // twice as many if the registrar says that it is busy
+const ATTEMPTS = 5; // twice as many if the registrar says that it is busy
 
-const fault = (text, code) => Object.assign(new Error(text), { code });
+const dnsError = (text, code) => Object.assign(new Error(text), { code });
 
 // Text. DNS has bytes: one that is not UTF-8 becomes U+DC80 to U+DCFF, and the same byte again when
 // it is written.
@@ -155,9 +155,9 @@ class Reader {
 			case 'u':
 				return this.text(end - this.at);
 			case 'b':
-				return this.take(this.number(2));
+				return this.advance(this.number(2));
 			case 'x':
-				return this.take(end - this.at);
+				return this.advance(end - this.at);
 			default:
 				return this.number(Number(kind));
 		}
@@ -169,7 +169,7 @@ class Reader {
 			throw new RangeError('the message is cut off');
 		return this.at - length;
 	}
-	take(length) {
+	advance(length) {
 		return this.bytes.subarray(this.pass(length), this.at);
 	}
 	text(length) {
@@ -282,7 +282,7 @@ export async function readKey(text) {
 	const form =
 		/key\s+"?([^\s"{]+)"?\s*\{\s*algorithm\s+"?hmac-sha(256|384|512)"?\s*;\s*secret\s+"?([\w+/=]+)"?\s*;\s*\}/i;
 	const [, name, bits, secret] = form.exec(text) ?? [];
-	if (!name) throw fault('this is not a key file', 'NOKEY');
+	if (!name) throw dnsError('this is not a key file', 'NOKEY');
 	const bytes = Uint8Array.from(atob(secret), c => c.charCodeAt(0));
 	const hmac = await crypto.subtle.importKey(
 		'raw',
@@ -333,12 +333,12 @@ async function sign(message, key, time) {
 // Checks the signature of an answer and returns it: the next message of a stream continues it.
 // Registrars sign every message.
 async function verify(bytes, { tsig }, key, macBefore, now, isLater = false) {
-	if (!tsig) throw fault('the answer is not signed', 'UNSIGNED');
+	if (!tsig) throw dnsError('the answer is not signed', 'UNSIGNED');
 	const [algorithm, time, fudge, mac, id, error, other] = tsig.data;
 	if (error === 16 || error === 17)
 		throw error === 17
-			? fault('the registrar does not know this key', 'BADKEY')
-			: fault('the registrar has another secret for this key', 'BADSIG');
+			? dnsError('the registrar does not know this key', 'BADKEY')
+			: dnsError('the registrar has another secret for this key', 'BADSIG');
 	const message = bytes.slice(0, tsig.start);
 	message.set([id >> 8, id & 255]);
 	message[11]--; // the TSIG is not counted
@@ -353,12 +353,12 @@ async function verify(bytes, { tsig }, key, macBefore, now, isLater = false) {
 			covered(key, macBefore, message, tsig.data, isLater),
 		))
 	)
-		throw fault('the signature of the answer is wrong', 'BADSIG');
+		throw dnsError('the signature of the answer is wrong', 'BADSIG');
 	if (error === 18)
-		throw Object.assign(fault('this clock is wrong', 'BADTIME'), {
+		throw Object.assign(dnsError('this clock is wrong', 'BADTIME'), {
 			time: new Reader(other).number(6),
 		});
-	if (Math.abs(now - time) > fudge) throw fault('the answer is old', 'OLD');
+	if (Math.abs(now - time) > fudge) throw dnsError('the answer is old', 'OLD');
 	return mac;
 }
 
@@ -392,14 +392,14 @@ export class Registrar {
 			body,
 			signal,
 		});
-		if (!response.ok) throw fault(await response.text(), response.status);
+		if (!response.ok) throw dnsError(await response.text(), response.status);
 		return response;
 	}
 	// Sends the same bytes until there is an answer: the registrar gives them the first result
 	// again, and does nothing twice.
 	async #ask(message) {
 		let signed = this.key ? await sign(message, this.key, this.#now()) : { bytes: message };
-		for (let tries = 1; ; tries++) {
+		for (let attempt = 1; ; attempt++) {
 			try {
 				const response = await this.#post(
 					'/dns-query',
@@ -411,13 +411,13 @@ export class Registrar {
 					answer = parse(bytes);
 				if (this.key && answer.rcode !== 'SERVFAIL')
 					await verify(bytes, answer, this.key, signed.mac, this.#now());
-				if (answer.rcode !== 'SERVFAIL' || tries === 2 * TRIES) return answer;
+				if (answer.rcode !== 'SERVFAIL' || attempt === 2 * ATTEMPTS) return answer;
 			} catch (error) {
-				if (error.code === 'BADTIME' && tries < TRIES) {
+				if (error.code === 'BADTIME' && attempt < ATTEMPTS) {
 					this.ahead += error.time - this.#now();
 					signed = await sign(message, this.key, this.#now());
 				} else if (
-					tries >= TRIES ||
+					attempt >= ATTEMPTS ||
 					!(
 						error.code >= 500 ||
 						error.name === 'TypeError' ||
@@ -427,7 +427,7 @@ export class Registrar {
 					throw error;
 				}
 			}
-			await pause(Math.min(1500, 100 * 2 ** tries));
+			await pause(Math.min(1500, 100 * 2 ** attempt));
 		}
 	}
 	query(name, type, { isChaos, pin } = {}) {
@@ -454,7 +454,7 @@ export class Registrar {
 			const answer = parse(bytes);
 			mac = await verify(bytes, answer, this.key, mac, this.#now(), total > 0);
 			if (answer.rcode !== 'NOERROR')
-				throw fault(answer.reason || answer.rcode, answer.rcode);
+				throw dnsError(answer.reason || answer.rcode, answer.rcode);
 			total += answer.answers.length;
 			for (const { type, data } of answer.answers) if (type === 'SOA') serials.push(data[2]);
 			yield answer.answers;
@@ -466,7 +466,7 @@ export class Registrar {
 		// A registrar that is killed looks like one that has finished: only the last SOA tells.
 		const isCurrent = known.length > 0 && total === 1;
 		const isWhole = total > 0 && serials.length % 2 === 0 && serials.at(-1) === serials[0];
-		if (!isCurrent && !isWhole) throw fault('the transfer was cut off', 'CUTOFF');
+		if (!isCurrent && !isWhole) throw dnsError('the transfer was cut off', 'CUTOFF');
 	}
 }
 

@@ -16,7 +16,7 @@ const HINTS = {
 	certificate: 'A link, or a file',
 };
 
-const drafts = new Map(); // changes that are not sent, by number: they outlive the page
+const unsent = new Map(); // changes that are not sent, by number: they outlive the page
 
 const textOf = value => (value.der ? titleOf(value) : value);
 
@@ -24,8 +24,8 @@ const textOf = value => (value.der ? titleOf(value) : value);
 // Returns the form, and a function that puts a value into a field.
 export function editor(num, notes, onPoint) {
 	const { n } = num;
-	const changed = drafts.get(n) ?? {};
-	drafts.set(n, changed);
+	const changed = unsent.get(n) ?? {};
+	unsent.set(n, changed);
 
 	function source(name) {
 		if (name in changed)
@@ -62,7 +62,7 @@ export function editor(num, notes, onPoint) {
 	const send = submitting(async () => {
 		if (!Object.keys(changed).length) return;
 		await change(num, changed).finally(drawBar);
-		drafts.delete(n);
+		unsent.delete(n);
 		refresh(`${spell(n)} is changed. Callers notice it within minutes.`);
 	});
 

@@ -42,16 +42,16 @@ const WORDS = {
 	allocated: ({ to, by }) => `${by === to ? 'Taken by' : 'Given to'} ${nameOfCarrier(to)}`,
 	ported: ({ from, to, proof }) =>
 		`Ported from ${nameOfCarrier(from)} to ${nameOfCarrier(to)}${PROOFS[proof] ?? ''}`,
-	released: ({ from, rest }) =>
+	released: ({ from, aging }) =>
 		from
-			? `Released by ${nameOfCarrier(from)}${rest ? `, to rest until ${day(rest)}` : ''}`
+			? `Released by ${nameOfCarrier(from)}${aging ? `, to rest until ${day(aging)}` : ''}`
 			: 'Its rest is over',
 	changed: ({ what = 'ocn' }) => `Changed: ${what.split(',').map(labelOf).join(', ')}`,
 	locked: ({ lock }) => (lock === 'all' ? 'Frozen' : 'Locked'),
 	unlocked: ({ lock }) => (lock === 'all' ? 'Unfrozen' : 'Unlocked'),
 	'pin-set': () => 'PIN changed',
 	'code-given': () => 'Port code made',
-	'pin-wrong': ({ tries }) => count(Number(tries), 'wrong PIN or code', 'wrong PINs or codes'),
+	'pin-wrong': ({ attempts }) => count(Number(attempts), 'wrong PIN or code', 'wrong PINs or codes'),
 	'key-made': ({ name }) => `Key ${name} made`,
 	'key-resealed': ({ name }) => `Key ${name} encrypted again`,
 	'key-revoked': ({ name }) => `Key ${name} revoked`,
@@ -60,7 +60,7 @@ const WORDS = {
 export const inWords = event => WORDS[event.event]?.(event) ?? event.event;
 
 export const actorOf = ({ key, by }) =>
-	key ?? { user: 'its user', outside: 'somebody without a key' }[by] ?? nameOfCarrier(by);
+	key ?? { subscriber: 'its user', outside: 'somebody without a key' }[by] ?? nameOfCarrier(by);
 
 export const isMove = ({ event }) => ['allocated', 'ported', 'released'].includes(event);
 export const canUndo = event => isMove(event) || /changed|locked/.test(event.event);
@@ -74,9 +74,9 @@ export function holdersOf(history) {
 	for (const event of history.filter(isMove)) {
 		latest.set(event.number, event);
 		const [innermost = event] = [...latest.values()]
-			.filter(one => one.event !== 'released' || one.rest > event.time)
+			.filter(one => one.event !== 'released' || one.aging > event.time)
 			.sort((a, b) => depth(b) - depth(a));
-		const ocn = innermost.rest ? undefined : innermost.to;
+		const ocn = innermost.aging ? undefined : innermost.to;
 		const last = spans.at(-1);
 		if (last && last.ocn === ocn) continue;
 		if (last) last.to = event.time;

@@ -27,12 +27,12 @@ const HUNDRED = Array.from({ length: 100 }, (_, i) => String(i).padStart(2, '0')
 // digits that they share, and the free ones.
 async function readSquare(begin) {
 	const sample =
-		(await orders.freeNumbers(begin)).sort()[0] ?? begin.padEnd(lengths(begin)[0], '0');
+		(await orders.availableNumbers(begin)).sort()[0] ?? begin.padEnd(lengths(begin)[0], '0');
 	const prefix = sample.slice(0, -4);
 	const thousands =
 		begin.length > prefix.length ? [begin] : [...'0123456789'].map(digit => prefix + digit);
-	const free = (await Promise.all(thousands.map(orders.freeNumbers))).flat();
-	return { prefix, free: new Set(free.filter(n => n.length === sample.length)) };
+	const available = (await Promise.all(thousands.map(orders.availableNumbers))).flat();
+	return { prefix, available: new Set(available.filter(n => n.length === sample.length)) };
 }
 
 export async function get() {
@@ -41,24 +41,24 @@ export async function get() {
 		return html`<h1>Get numbers</h1>
 			<p class="empty">No pool is open. The authority opens pools: ${await authorityLink()}</p>`;
 	const chosen = new Set();
-	let { prefix, free } = await readSquare(pools[0].prefix);
+	let { prefix, available } = await readSquare(pools[0].prefix);
 	let at; // the hundred that is open
 
-	function freeIn(hundred) {
+	function availableIn(hundred) {
 		const like = new RegExp(
 			form.elements.end.value.replace(/[^\d?]/g, '').replaceAll('?', '.') + '$',
 		);
 		return HUNDRED.map(last => prefix + hundred + last).filter(
-			n => free.has(n) && like.test(n),
+			n => available.has(n) && like.test(n),
 		);
 	}
 
 	function drawHundreds() {
-		const left = HUNDRED.map(hundred => freeIn(hundred).length);
+		const left = HUNDRED.map(hundred => availableIn(hundred).length);
 		if (!left[Number(at)]) at = HUNDRED[Math.max(0, left.findIndex(Boolean))];
 		const cell = (hundred, i) => html`${i % 10 === 0 && html`<span>${hundred}00</span>`}
 			<button value=${hundred} aria-pressed=${hundred === at} disabled=${!left[i]}
-				data-free=${Math.ceil(left[i] / 25)}
+				data-available=${Math.ceil(left[i] / 25)}
 				aria-label=${`${spell(prefix + hundred)}: ${left[i]} free`}>
 				${left[i] || '·'}</button>`;
 		const heads = HUNDRED.slice(0, 10).map(hundred => html`<span>${hundred * 100}</span>`);
@@ -73,7 +73,7 @@ export async function get() {
 	}
 
 	function drawSingles() {
-		const open = freeIn(at);
+		const open = availableIn(at);
 		const cell = n => html`<button value=${n} aria-pressed=${chosen.has(n)}
 			disabled=${!open.includes(n)} aria-label=${spell(n)}>${n.slice(-4)}</button>`;
 		$('#which', page).replaceChildren(tel(`${prefix}${at}*`));
@@ -87,29 +87,29 @@ export async function get() {
 		const more = chosen.size > 4 && ` and ${chosen.size - 4} more`;
 		const hint = 'Choose numbers, or take a hundred in which all are free.';
 		const mayBeBlock = prefix.length + 2 >= (registry.poolRule(prefix + at, 'block') ?? 7);
-		const hundred = mayBeBlock ? [`${prefix}${at}*`] : freeIn(at);
+		const hundred = mayBeBlock ? [`${prefix}${at}*`] : availableIn(at);
 		$('.basket', page)
 			.replaceChildren(html`<button class="main" data-write data-off=${!chosen.size}
-				@click=${take([...chosen])}>
+				@click=${allocate([...chosen])}>
 					Take ${chosen.size ? count(chosen.size, 'number') : 'numbers'}</button>
-				<button data-write data-off=${freeIn(at).length < 100} @click=${take(hundred)}>
+				<button data-write data-off=${availableIn(at).length < 100} @click=${allocate(hundred)}>
 					Take the whole hundred</button>
 				<span class="hint">${first || hint}${more}</span>`);
 	}
 
-	const take = all =>
+	const allocate = all =>
 		pressing(async () => {
 			const items = all.sort().map(n => ({ n }));
 			const { done } = await inSteps('Taking numbers', items, some =>
-				orders.take(some.map(one => one.n)),
+				orders.allocate(some.map(one => one.n)),
 			);
 			for (const n of all)
-				for (const gone of registry.isBlock(n) ? freeIn(at) : [n]) {
-					free.delete(gone);
+				for (const gone of registry.isBlock(n) ? availableIn(at) : [n]) {
+					available.delete(gone);
 					chosen.delete(gone);
 				}
 			drawHundreds();
-			showTaken($('#taken', page), items, done);
+			showAllocated($('#allocated', page), items, done);
 		});
 
 	const move = submitting(async values => {
@@ -118,7 +118,7 @@ export async function get() {
 		if (!pool)
 			throw new Refusal(`No open pool has these. Example: ${spell(values.pool)}`, 'begin');
 		form.elements.pool.value = pool.prefix;
-		({ prefix, free } = await readSquare(begin));
+		({ prefix, available } = await readSquare(begin));
 		drawHundreds();
 	});
 
@@ -145,7 +145,7 @@ export async function get() {
 
 	function chooseTen() {
 		const next = HUNDRED.slice(Number(at))
-			.flatMap(freeIn)
+			.flatMap(availableIn)
 			.filter(n => !chosen.has(n));
 		const first = next.findIndex((n, i) => n.slice(-2) <= 90 && next[i + 9] - n === 9);
 		if (first < 0) return say('From this hundred on, no ten in a row are free.');
@@ -194,14 +194,14 @@ export async function get() {
 			</section>
 		</div>
 		<div class="basket buttons"></div>
-		<div id="taken"></div>
+		<div id="allocated"></div>
 	</div>`.firstElementChild;
 	const form = $('form', page);
 	drawHundreds();
 	return page;
 }
 
-function showTaken(place, items, done) {
+function showAllocated(place, items, done) {
 	const cells = ({ n, why }) => [
 		tel(n),
 		why ? wrong(why) : numberLink(n, 'Yours. Set its name and route'),

@@ -48,8 +48,8 @@ export class Grid {
 	// Scroll so that the current row is in sight.
 	reveal() {
 		const top = this.list.at * this.#rowHeight;
-		const least = top - this.node.clientHeight + 2 * this.#rowHeight;
-		this.list.top = Math.min(top, Math.max(this.list.top, least));
+		const min = top - this.node.clientHeight + 2 * this.#rowHeight;
+		this.list.top = Math.min(top, Math.max(this.list.top, min));
 		this.show();
 	}
 

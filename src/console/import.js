@@ -19,7 +19,7 @@ const COLUMNS = new Map(
 		naptr_sip: 'route',
 		lrn: 'lrn',
 		otc: 'otc',
-		assignee: 'user',
+		assignee: 'subscriber',
 		zip: 'zip',
 		location: 'place',
 	}),
@@ -39,7 +39,7 @@ export function importFile() {
 		place.replaceChildren();
 		await holdings.update();
 		const { lines, ignored } = parse(readCsv(await file.arrayBuffer()));
-		await judge(lines);
+		await validate(lines);
 		present(
 			place,
 			`${file.name}: ${count(lines.length, 'line')}`,
@@ -126,7 +126,7 @@ const changesOfLine = line => [
 ];
 
 // Give each line its kind. The registrar judges the changes without making them.
-async function judge(lines) {
+async function validate(lines) {
 	await inSteps(
 		'Checking the file',
 		lines.filter(line => !line.why),

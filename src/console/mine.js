@@ -17,9 +17,9 @@ export function mine() {
 	const enter = submitting(async ({ number, pin: typed }) => {
 		const pin = typed.replace(/\s/g, '');
 		const n = wholeNumber(number, 'number');
-		if (pin.length < orders.USER_PIN_MIN)
+		if (pin.length < orders.SUBSCRIBER_PIN_MIN)
 			throw new Refusal(
-				`Here a PIN needs ${orders.USER_PIN_MIN} characters or more. ` +
+				`Here a PIN needs ${orders.SUBSCRIBER_PIN_MIN} characters or more. ` +
 					'Your telephone company can set a longer one.',
 				'pin',
 			);
@@ -66,7 +66,7 @@ async function show(page, n, pin) {
 	const send = (changes, name) =>
 		registry
 			.send(changes, [registry.hasText(`_pin.${nameOf(n)}`, pin)], {
-				isUser: true,
+				isSubscriber: true,
 				field: name,
 			})
 			.catch(refusal => {
@@ -174,7 +174,7 @@ function cancelTask({ n, history }, send, again) {
 
 function pinTask({ n, history }, send, again) {
 	const last = history.findLast(one => one.event === 'pin-set');
-	const hint = `${orders.USER_PIN_MIN} to 64 characters, without spaces`;
+	const hint = `${orders.SUBSCRIBER_PIN_MIN} to 64 characters, without spaces`;
 	const change = () =>
 		ask(
 			'Change PIN',
@@ -184,7 +184,7 @@ function pinTask({ n, history }, send, again) {
 			],
 			'Change PIN',
 			async ({ pin, twice }) => {
-				const line = orders.pinChange(n, pin, orders.USER_PIN_MIN);
+				const line = orders.pinChange(n, pin, orders.SUBSCRIBER_PIN_MIN);
 				if (pin !== twice) throw new Refusal('The two PINs differ.', 'twice');
 				await send([line], 'pin').catch(refusal => {
 					// If an answer was lost, the second try finds the old PIN gone.

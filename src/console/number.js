@@ -4,7 +4,7 @@ import { editor } from './editor.js';
 import { holdersOf, inWords, isMove, readHistory } from './events.js';
 import * as holdings from './holdings.js';
 import { map } from './map.js';
-import { listAddress, near, restNote } from './numbers.js';
+import { listAddress, near, agingNote } from './numbers.js';
 import * as orders from './orders.js';
 import {
 	chosenCarrier,
@@ -78,9 +78,9 @@ async function usesOf(n) {
 }
 
 function about({ n, ocn, aging, block, isOurs }, history) {
-	const taker = isOurs && registry.me.ocn ? 'you' : 'its last carrier';
+	const lastHolder = isOurs && registry.me.ocn ? 'you' : 'its last carrier';
 	if (aging)
-		return `Released. It rests until ${day(aging)}. Until then ${taker} can take it back.`;
+		return `Released. It rests until ${day(aging)}. Until then ${lastHolder} can take it back.`;
 	if (!ocn) return 'Nobody has this number.';
 	if (!isOurs)
 		return html`${who(ocn)} has it. With its PIN or a port code you can
@@ -139,10 +139,10 @@ function actions(num) {
 	const button = (name, act, needs, look) => html`<button class=${look} data-write=${needs}
 		data-off=${isFrozen && !isAuthority} @click=${() => act(num)}>${name}</button>`;
 	const code = button('Port code', askCode, 'all');
-	const restore = pressing(() =>
-		orders.restore(n).then(() => refresh(`${spell(n)} is back as it was.`)),
+	const reinstate = pressing(() =>
+		orders.reinstate(n).then(() => refresh(`${spell(n)} is back as it was.`)),
 	);
-	if (num.aging) return [code, button('Take it back', restore, 'change', 'main')];
+	if (num.aging) return [code, button('Take it back', reinstate, 'change', 'main')];
 	return (
 		num.ocn && [
 			locks.includes('port') &&
@@ -231,7 +231,7 @@ function askRelease({ n, ocn, block }) {
 	const loss =
 		isBlock(n) && block
 			? 'Its numbers get the values of the larger block.'
-			: `Calls to it end. ${restNote(registry.restDays(n))}`;
+			: `Calls to it end. ${agingNote(registry.agingDays(n))}`;
 	ask(
 		`Release ${spell(n)}?`,
 		html`<p>${loss}</p>

@@ -31,7 +31,7 @@ const FILTERS = {
 	own: ['Own route', row => !isBlock(row.n) && row.hasOwnRoute],
 	ported: ['Ported in', row => row.from],
 	locked: ['Locked', row => row.isLocked || row.isFrozen],
-	rests: ['Aging', row => row.aging],
+	aging: ['Aging', row => row.aging],
 };
 
 // It is kept while one looks at a number.
@@ -65,7 +65,7 @@ function finder(text) {
 }
 
 function stateOf(row) {
-	if (row.aging) return state('rests', `Rests until ${day(row.aging)}`);
+	if (row.aging) return state('aging', `Rests until ${day(row.aging)}`);
 	if (row.isFrozen || row.isLocked) return state('locked', row.isFrozen ? 'Frozen' : 'Locked');
 	if (isBlock(row.n)) return sizeOf(row.n) ? `Block of ${figure(sizeOf(row.n))}` : 'Block';
 	return row.from && html`From <bdi>${registry.nameOfCarrier(row.from)}</bdi>`;
@@ -183,7 +183,7 @@ export async function numbers(query) {
 		grid.node.focus();
 	}
 
-	async function readRest() {
+	async function readRemaining() {
 		try {
 			await reading;
 			for (const n of list.chosen) if (!holdings.rowOf(n)?.ocn) list.chosen.delete(n);
@@ -216,7 +216,7 @@ export async function numbers(query) {
 		filter();
 		grid.reveal();
 		(list.at ? grid.node : input).focus({ preventScroll: true });
-		readRest();
+		readRemaining();
 	});
 	return page;
 }
@@ -233,8 +233,8 @@ export function listAddress() {
 // A number of a block has no row until it has a value of its own. Offer its page all the same.
 function unlisted() {
 	const n = digits(list.q);
-	const [least, most] = lengths(n);
-	const isNumber = isDigits(list.q) && n.length >= least && n.length <= most;
+	const [min, max] = lengths(n);
+	const isNumber = isDigits(list.q) && n.length >= min && n.length <= max;
 	return (
 		isNumber &&
 		html`This number has no row of its own. It may be in one of your blocks, or another
@@ -261,7 +261,7 @@ function report({ done, failed }, verb) {
 // Ask for a value, and give it to many numbers: [{ n, rules, block }]
 export function changeMany(rows) {
 	const title = `Change ${count(rows.length, 'number')}`;
-	const options = ['route', 'cnam', 'lrn', 'otc', 'user', 'zip'].map(name => [
+	const options = ['route', 'cnam', 'lrn', 'otc', 'subscriber', 'zip'].map(name => [
 		name,
 		KINDS[name].label,
 	]);
@@ -294,13 +294,13 @@ export function changeMany(rows) {
 }
 
 // The end of a question before a release
-export const restNote = days =>
+export const agingNote = days =>
 	days > 0
 		? `A rest of ${count(days, 'day')} follows. Until its end you can take this back.`
 		: 'There is no rest here: others can take at once what you release.';
 
 function releaseMany(rows) {
-	const days = rows.reduce((least, { n }) => Math.min(least, registry.restDays(n)), Infinity);
+	const days = rows.reduce((min, { n }) => Math.min(min, registry.agingDays(n)), Infinity);
 	const blocks = rows.filter(row => isBlock(row.n)).length;
 	const again = field({
 		label: `Type ${rows.length} to confirm`,
@@ -310,7 +310,7 @@ function releaseMany(rows) {
 	ask(
 		`Release ${count(rows.length, 'number')}?`,
 		html`<p>${blocks > 0 && html`<strong>You chose ${count(blocks, 'whole block')}.</strong>`}
-			Calls to them end. ${restNote(days)}</p>${again}`,
+			Calls to them end. ${agingNote(days)}</p>${again}`,
 		'Release',
 		async values => {
 			if (values.again.replace(/\D/g, '') !== String(rows.length))

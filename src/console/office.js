@@ -220,8 +220,8 @@ export async function changes(query) {
 const ROLES = { voter: 'Decides', learner: 'Keeps a copy' };
 
 export async function registrars() {
-	const [all, [group]] = await Promise.all(
-		['registrars', 'group'].map(name => registry.readTable(name)),
+	const [all, [cluster]] = await Promise.all(
+		['registrars', 'cluster'].map(name => registry.readTable(name)),
 	);
 	const near = all.filter(one => one.state === 'voter' && one.connected === 'yes').length;
 	const cells = one => [
@@ -229,7 +229,7 @@ export async function registrars() {
 		ROLES[one.state] ?? 'Joins',
 		one.connected !== 'yes'
 			? state('wrongly', 'Does not answer')
-			: one.name === group.leader
+			: one.name === cluster.leader
 				? 'Leads'
 				: 'In reach',
 		one.lag === undefined ? 'Not known' : one.lag > 0 ? count(Number(one.lag), 'change') : 'No',
@@ -237,8 +237,8 @@ export async function registrars() {
 	return html`<div class="tools"><h1>Registrars</h1>
 			<button @click=${() => refresh()}>Read again</button>
 		</div>
-		<p>${near} of ${group.voters} answer. Changes need ${group.quorum}.</p>
+		<p>${near} of ${cluster.voters} answer. Changes need ${cluster.quorum}.</p>
 		${table('Registrars', ['Name', 'Task', 'State', 'Behind'], all, cells)}
-		<p class="hint more">As ${group.registrar} saw it on ${minute(registry.now())} UTC.
+		<p class="hint more">As ${cluster.registrar} saw it on ${minute(registry.now())} UTC.
 			Only the registrar that leads knows how far all others are.</p>`;
 }

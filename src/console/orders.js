@@ -47,7 +47,7 @@ export function contactChanges(owner, before, text, ttl) {
 }
 
 // Free numbers that begin with some digits, at most 1,000
-export const freeNumbers = async prefix =>
+export const availableNumbers = async prefix =>
 	registry
 		.textsOf(await registry.read(`${prefix}.free.${registry.zone}`, 'TXT'))
 		.filter(text => text !== 'more');
@@ -56,7 +56,7 @@ export const freeNumbers = async prefix =>
 
 export const claim = n => addText(nameOf(n), `ocn=${registry.me.ocn}`);
 
-export async function take(all) {
+export async function allocate(all) {
 	try {
 		await send(
 			all.map(claim),
@@ -83,7 +83,7 @@ export const release = (all, ocn) =>
 		],
 	);
 
-export const restore = n => send([addText(nameOf(n), 'status=reinstated')]);
+export const reinstate = n => send([addText(nameOf(n), 'status=reinstated')]);
 export const undo = ({ number, slot }) => send([addText(`_undo.${nameOf(number)}`, slot, 0)]);
 export const unlock = n => send([removeText(nameOf(n), 'lock=port')]);
 
@@ -145,13 +145,13 @@ const random = (letters, length) =>
 		one => letters[one % letters.length],
 	).join('');
 
-export const USER_PIN_MIN = 10; // characters: strangers could guess a shorter one
-export const newPin = () => random('0123456789', USER_PIN_MIN);
+export const SUBSCRIBER_PIN_MIN = 10; // characters: strangers could guess a shorter one
+export const newPin = () => random('0123456789', SUBSCRIBER_PIN_MIN);
 
-export function pinChange(n, pin, least) {
-	if (!/^[!-~]*$/.test(pin) || pin.length < least || pin.length > 64)
+export function pinChange(n, pin, min) {
+	if (!/^[!-~]*$/.test(pin) || pin.length < min || pin.length > 64)
 		throw new Refusal(
-			`A PIN has ${least} to 64 letters, digits or signs, without spaces.`,
+			`A PIN has ${min} to 64 letters, digits or signs, without spaces.`,
 			'pin',
 		);
 	return addText(`_pin.${nameOf(n)}`, pin, 0);

@@ -12,7 +12,7 @@ const TREND_EVENTS_MAX = 100000; // in a busy registry fewer days are enough
 
 const poolName = prefix => `${prefix}._pool.${registry.zone}`;
 
-function share(part, size) {
+function usageBar(part, size) {
 	if (!size) return figure(part);
 	const percent = Math.round((part / size) * 100);
 	const bar = html`<span class="use"><i></i>${percent} %</span>`.firstElementChild;
@@ -23,7 +23,7 @@ function share(part, size) {
 // How many numbers a day carriers have lately taken from each pool, less those they released
 async function trends(all) {
 	const begin = registry.now() - TREND_DAYS * DAY_MS;
-	const taken = new Map(all.map(one => [one.prefix, 0]));
+	const allocated = new Map(all.map(one => [one.prefix, 0]));
 	let [seen, end] = [0, registry.now()];
 	for await (const events of eventsSince(isoDay(begin))) {
 		for (const { event, number, by, from, to } of events) {
@@ -35,19 +35,19 @@ async function trends(all) {
 						: 0;
 			for (let length = 1; sign && length <= number.length; length++) {
 				const prefix = number.slice(0, length);
-				if (taken.has(prefix)) taken.set(prefix, taken.get(prefix) + sign * sizeOf(number));
+				if (allocated.has(prefix)) allocated.set(prefix, allocated.get(prefix) + sign * sizeOf(number));
 			}
 		}
 		if ((seen += events.length) < TREND_EVENTS_MAX) continue;
 		end = Date.parse(events.at(-1).time);
 		break;
 	}
-	return prefix => taken.get(prefix) / Math.max(1, (end - begin) / DAY_MS);
+	return prefix => allocated.get(prefix) / Math.max(1, (end - begin) / DAY_MS);
 }
 
-function forecast(free, perDay) {
-	if (free === '0') return state('wrongly', 'Now');
-	const days = free / perDay;
+function forecast(available, perDay) {
+	if (available === '0') return state('wrongly', 'Now');
+	const days = available / perDay;
 	if (!(days > 0 && days < Infinity)) return '';
 	return days > 3650
 		? 'Not in 10 years'
@@ -79,16 +79,16 @@ const openPool = () =>
 			},
 		].map(field),
 		'Open pool',
-		async ({ digits, rest, prefix: text }) => {
+		async ({ digits, aging, prefix: text }) => {
 			const prefix = text.replace(/\D/g, '');
 			if (!/^[1-9]\d{0,13}$/.test(prefix))
 				throw new Refusal('Write the first digits, with the country code.', 'prefix');
 			if (!/^\d+(-\d+)?$/.test(digits) || parseInt(digits) <= prefix.length)
 				throw new Refusal(`Write a length from ${prefix.length + 1} to 15.`, 'digits');
-			if (!/^\d+$/.test(rest))
+			if (!/^\d+$/.test(aging))
 				throw new Refusal('Write a number of days. 0 is no rest.', 'aging');
 			await registry.send(
-				['pool=open', `digits=${digits}`, `aging=${rest}`].map(one =>
+				['pool=open', `digits=${digits}`, `aging=${aging}`].map(one =>
 					addText(poolName(prefix), one, TTL),
 				),
 			);
@@ -109,32 +109,32 @@ const switcher = (prefix, isOpen) =>
 	});
 
 // The figures of one pool, and of the carriers in it. The registrar sums up open pools only.
-async function useOf(prefix) {
+async function utilizationOf(prefix) {
 	const rows = await registry.readTable(`${prefix}.use`);
 	const holders = rows.filter(row => row.ocn);
 	const [used, aging] = ['used', 'aging'].map(name =>
 		holders.reduce((sum, row) => sum + Number(row[name]), 0),
 	);
 	const size = sizeOf(`${prefix}*`) || undefined;
-	const free = size && String(size - used - aging);
-	return { size, used, aging, free, ...rows.find(row => row.prefix === prefix), holders };
+	const available = size && String(size - used - aging);
+	return { size, used, aging, available, ...rows.find(row => row.prefix === prefix), holders };
 }
 
 export async function pools() {
 	const all = await registry.readPools();
 	const [rows, perDay] = await Promise.all([registry.readTable('use'), trends(all)]);
-	const uses = new Map(rows.map(row => [row.prefix, row]));
-	for (const { prefix } of all) if (!uses.has(prefix)) uses.set(prefix, await useOf(prefix));
+	const utilization = new Map(rows.map(row => [row.prefix, row]));
+	for (const { prefix } of all) if (!utilization.has(prefix)) utilization.set(prefix, await utilizationOf(prefix));
 	function cells({ prefix, location, pool: word }) {
-		const { size, used, aging, free } = uses.get(prefix);
+		const { size, used, aging, available } = utilization.get(prefix);
 		const isOpen = word === 'open';
 		return [
 			html`<a href=${'#/pools/' + prefix}>${tel(prefix)}</a>`,
 			html`<bdi>${location}</bdi>`,
-			share(used, size),
-			free ? figure(free) : 'Not known',
+			usageBar(used, size),
+			available ? figure(available) : 'Not known',
 			figure(aging),
-			isOpen && forecast(free, perDay(prefix)),
+			isOpen && forecast(available, perDay(prefix)),
 			isOpen ? 'Open' : 'Closed',
 			switcher(prefix, isOpen),
 		];
@@ -150,15 +150,15 @@ export async function pools() {
 }
 
 export async function pool(query, prefix) {
-	const { size, free, aging, holders } = await useOf(prefix);
+	const { size, available, aging, holders } = await utilizationOf(prefix);
 	holders.sort((a, b) => b.used - a.used);
 	const place = registry.poolRule(prefix, 'location');
-	const cells = ({ ocn, used }) => [who(ocn), figure(used), size && share(used, size)];
+	const cells = ({ ocn, used }) => [who(ocn), figure(used), size && usageBar(used, size)];
 	const heads = ['Holder', 'Numbers', 'Share'];
 	return html`<p class="back"><a href="#/pools">Pools</a></p>
 		<h1>${tel(`${prefix}*`)}</h1>
 		<p class="hint">${place && html`<bdi>${place}</bdi>.`}
-			${free && `${figure(free)} free,`} ${figure(aging)} aging.
-			Released numbers rest for ${registry.restDays(prefix)} days.</p>
+			${available && `${figure(available)} free,`} ${figure(aging)} aging.
+			Released numbers rest for ${registry.agingDays(prefix)} days.</p>
 		${table('Who has the numbers', heads, holders, cells, 'No carrier has a number here yet.')}`;
 }

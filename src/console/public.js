@@ -1,6 +1,6 @@
 // Pages for everybody: who serves a number, and signing in with a key.
 import { $, count, day, facts, field, html, refresh, say, submitting, whenShown } from './dom.js';
-import { attributesOf, freeNumbers, readCarrier } from './orders.js';
+import { attributesOf, availableNumbers, readCarrier } from './orders.js';
 import { authorityLink, contactLink, state } from './parts.js';
 import * as registry from './registry.js';
 import { spell, tel, wholeNumber } from './tel.js';
@@ -30,7 +30,7 @@ export function home(query) {
 			<span>See what is stored about your number, lock it, or move it to another
 				carrier.</span></p>
 		<p class="ways" hidden=${!!registry.me}><a href="#/sign-in">Sign in</a>
-			<span>For telephone carriers and the numbering authority.</span></p>`;
+			<span>For carriers and the numbering authority.</span></p>`;
 	const [form, place] = [$('form', page), $('#answer', page)];
 	if (asked) whenShown(() => form.requestSubmit());
 	return page;
@@ -38,9 +38,9 @@ export function home(query) {
 
 async function stateOf(n, { ocn, aging }) {
 	if (ocn) return ['used', 'In use'];
-	if (aging) return ['rests', 'Aging', `It was given back. It rests until ${day(aging)}.`];
-	if ((await freeNumbers(n)).includes(n))
-		return ['free', 'Free', 'A telephone company can take it.'];
+	if (aging) return ['aging', 'Aging', `It was given back. It rests until ${day(aging)}.`];
+	if ((await availableNumbers(n)).includes(n))
+		return ['available', 'Free', 'A telephone company can take it.'];
 	return ['none', 'Not listed', 'No carrier has it here, and it is in no open pool.'];
 }
 
@@ -72,7 +72,7 @@ function clockNote() {
 }
 
 export async function signIn() {
-	const take = submitting(async ({ key }, form) => {
+	const useKey = submitting(async ({ key }, form) => {
 		if (!key.name) return;
 		form.reset(); // so that the same file can be chosen again
 		await registry.signIn(key);
@@ -87,7 +87,7 @@ export async function signIn() {
 	function drop(event) {
 		over(event);
 		event.currentTarget.elements.key.files = event.dataTransfer.files;
-		take(event);
+		useKey(event);
 	}
 	const input = field({
 		label: 'Key file',
@@ -101,7 +101,7 @@ export async function signIn() {
 	]);
 	return html`<h1>Sign in</h1>
 		<p>You sign in with the key file of your carrier. There is no account and no password.</p>
-		<form class="key" @change=${take} @dragover=${over} @dragleave=${over} @drop=${drop}>
+		<form class="key" @change=${useKey} @dragover=${over} @dragleave=${over} @drop=${drop}>
 			${input}
 		</form>
 		<p class="hint">The key stays in the memory of this window. It is gone when you close the

@@ -19,7 +19,7 @@ let line = unsigned;
 export let zone = ''; // with a dot at its end
 export let apexDigits = ''; // all numbers of a national zone begin with them
 export let me = null; // { role, ocn, key, may, until }
-export let pools = []; // { prefix, pool, digits, block, rest, location }, outer ones first
+export let pools = []; // { prefix, pool, digits, block, aging, location }, outer ones first
 export let carriers = new Map(); // by OCN: { ocn, name, contact, lock }
 
 // The time of the registrar. The clock of this computer may be wrong.
@@ -46,23 +46,23 @@ export const carrierName = ocn => `${ocn}._ocn.${zone}`;
 
 // ---- questions
 
-const KEY_FAULTS = {
+const KEY_ERRORS = {
 	BADKEY: 'This key was revoked, has expired, or is for another registry.',
 	BADSIG: 'This key has another secret in the registry.',
 };
 const BLOCKED = 15; // RFC 8914 4.16
 const SILENT = 'The registrar does not answer.';
 
-function explain(fault, more = '') {
-	if (fault instanceof RangeError) return new Refusal('This is too long. Make it shorter.');
-	if (fault.code in KEY_FAULTS)
-		return new Outage(`${KEY_FAULTS[fault.code]} Ask an administrator for a new one.`);
+function explain(failure, more = '') {
+	if (failure instanceof RangeError) return new Refusal('This is too long. Make it shorter.');
+	if (failure.code in KEY_ERRORS)
+		return new Outage(`${KEY_ERRORS[failure.code]} Ask an administrator for a new one.`);
 	return new Outage(SILENT + more);
 }
 
 async function query(name, type, options, by = options?.pin ? unsigned : line) {
-	const { rcode, error, reason, answers } = await by.query(name, type, options).catch(fault => {
-		throw explain(fault);
+	const { rcode, error, reason, answers } = await by.query(name, type, options).catch(failure => {
+		throw explain(failure);
 	});
 	if (rcode === 'SERVFAIL') throw new Outage('The registrar cannot answer this right now.');
 	if (error === BLOCKED)
@@ -84,8 +84,8 @@ export async function* transfer(name, serial) {
 				yield records;
 			}
 			return;
-		} catch (fault) {
-			if (left === 0 || fault.code in KEY_FAULTS) throw explain(fault);
+		} catch (failure) {
+			if (left === 0 || failure.code in KEY_ERRORS) throw explain(failure);
 			await pause(500);
 		}
 }
@@ -138,7 +138,7 @@ export function nameOfCarrier(ocn) {
 export const poolRule = (n, name) =>
 	pools.findLast(pool => n.startsWith(pool.prefix) && pool[name])?.[name];
 
-export const restDays = n => Number(poolRule(n, 'aging') ?? 45);
+export const agingDays = n => Number(poolRule(n, 'aging') ?? 45);
 
 // ---- changes
 
@@ -150,18 +150,17 @@ export const hasText = (name, text) => has(name, 'TXT', [[text]]);
 function sentence(reason) {
 	const text = reason
 		.replace(/^(\S+: )+/, '')
-		.replace(/\bcarrier\b/g, 'carrier')
 		.replace(/^\w{4}(?= holds)/, nameOfCarrier);
 	return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
 
 // Send changes, all or none. The user of a number signs nothing.
-export async function send(changes, conditions = [], { field, isUser } = {}) {
+export async function send(changes, conditions = [], { field, isSubscriber } = {}) {
 	const unknown = ' It is not known whether the change was made. Look again in a minute.';
-	const { rcode, reason } = await (isUser ? unsigned : line)
+	const { rcode, reason } = await (isSubscriber ? unsigned : line)
 		.update(zone, changes, conditions)
-		.catch(fault => {
-			throw explain(fault, unknown);
+		.catch(failure => {
+			throw explain(failure, unknown);
 		});
 	if (rcode === 'SERVFAIL') throw new Outage(`The registrars cannot decide now.${unknown}`);
 	if (rcode !== 'NOERROR') throw new Refusal(sentence(reason || rcode), field, rcode);
@@ -170,13 +169,13 @@ export async function send(changes, conditions = [], { field, isUser } = {}) {
 // The reason why nothing can be changed now; empty if changes are possible
 export async function obstacle() {
 	if (me?.may === 'read') return 'This key reads. It cannot change anything.';
-	const [group] = await readTable('group');
+	const [cluster] = await readTable('cluster');
 	const closed = 'Changes are not possible right now. Reading works.';
-	if (group.changes === 'frozen')
+	if (cluster.changes === 'frozen')
 		return 'The authority has frozen your carrier. Reading works, and calls go on.';
-	if (group.changes === 'yes') return '';
+	if (cluster.changes === 'yes') return '';
 	const why =
-		group.changes === 'paused'
+		cluster.changes === 'paused'
 			? 'This registrar cannot store them.'
 			: 'Too few registrars answer.';
 	return `${closed} ${why} Try again in some minutes.`;

@@ -4,17 +4,17 @@ import { Refusal, apexDigits, isBlock, poolRule, prefixOf } from './registry.js'
 
 // The least and the most digits of the numbers that begin so
 export function lengths(n) {
-	const [least, most = least] = (poolRule(n, 'digits') ?? (n[0] === '1' ? '11' : '7-15'))
+	const [min, max = min] = (poolRule(n, 'digits') ?? (n[0] === '1' ? '11' : '7-15'))
 		.split('-')
 		.map(Number);
-	return [least, most];
+	return [min, max];
 }
 
 // How many numbers a block has; 0 if they differ in length
 export function sizeOf(n) {
-	const [least, most] = lengths(n);
+	const [min, max] = lengths(n);
 	if (!isBlock(n)) return 1;
-	return least === most ? 10 ** (most - prefixOf(n).length) : 0;
+	return min === max ? 10 ** (max - prefixOf(n).length) : 0;
 }
 
 // The digits of a number in any spelling: (201) 555-0123, 00 1 201 ..., +49 (0)30 ...,
@@ -44,7 +44,7 @@ function checkSpelling(text, field) {
 export function wholeNumber(text, field) {
 	checkSpelling(text, field);
 	const n = digits(text);
-	const [least, most] = lengths(n);
+	const [min, max] = lengths(n);
 	if (!n.startsWith(apexDigits))
 		throw new Refusal(`This registry keeps numbers that begin with +${apexDigits}.`, field);
 	// A mistyped national number must not pass for one of another country.
@@ -58,11 +58,11 @@ export function wholeNumber(text, field) {
 			'This is not a whole number. Write it with its area code, or with + and its country.',
 			field,
 		);
-	if (n.length < least)
+	if (n.length < min)
 		throw new Refusal('This is not a whole number. Write it with its area code.', field);
-	if (n.length > most)
+	if (n.length > max)
 		throw new Refusal(
-			`A number here has at most ${most} digits. This one has ${n.length}.`,
+			`A number here has at most ${max} digits. This one has ${n.length}.`,
 			field,
 		);
 	return n;
@@ -87,8 +87,8 @@ const GROUPS = new RegExp(`${COUNTRY.source}(\\d{0,3})(\\d{0,3})(.*)`);
 export function spell(n) {
 	if (!isBlock(n)) return '+' + GROUPS.exec(n).slice(1).filter(Boolean).join(' ');
 	const prefix = prefixOf(n);
-	const [length, most] = lengths(n);
-	if (length !== most || length - prefix.length > 4) return `${spell(prefix)} …`;
+	const [length, max] = lengths(n);
+	if (length !== max || length - prefix.length > 4) return `${spell(prefix)} …`;
 	return `${spell(prefix.padEnd(length, '0'))} – ${prefix.padEnd(length, '9').slice(-4)}`;
 }
 

@@ -8,15 +8,15 @@ import { wholeNumber } from './tel.js';
 
 // A value is an attribute with at most so many bytes, or a record of a type.
 export const KINDS = {
-	cnam: { label: 'Caller name', attribute: 'cnam', most: 64, isAscii: true },
+	cnam: { label: 'Caller name', attribute: 'cnam', max: 64, isAscii: true },
 	route: { label: 'Calls go to', type: 'NAPTR' },
-	lrn: { label: 'Routing number', attribute: 'lrn', most: 30 },
-	otc: { label: 'Operating company', attribute: 'otc', most: 16, isAscii: true },
+	lrn: { label: 'Routing number', attribute: 'lrn', max: 30 },
+	otc: { label: 'Operating company', attribute: 'otc', max: 16, isAscii: true },
 	point: { label: 'Map point', type: 'LOC' },
 	certificate: { label: 'Certificate', type: 'CERT' },
-	user: { label: 'User', attribute: 'assignee', most: 200 },
-	zip: { label: 'ZIP code', attribute: 'zip', most: 16, isAscii: true },
-	place: { label: 'Place', attribute: 'location', most: 200 },
+	subscriber: { label: 'User', attribute: 'assignee', max: 200 },
+	zip: { label: 'ZIP code', attribute: 'zip', max: 16, isAscii: true },
+	place: { label: 'Place', attribute: 'location', max: 200 },
 };
 const TYPES = ['TXT', 'NAPTR', 'LOC', 'CERT'];
 const DEGREE = 3600000; // LOC counts thousandths of a second of arc, from 2^31 (RFC 1876)
@@ -26,7 +26,7 @@ const IPKIX = 4; // or a link to it
 
 // Whether a value is whois data. The place of a block is public.
 export const isPrivate = (name, n) =>
-	name === 'user' || name === 'zip' || (name === 'place' && !isBlock(n));
+	name === 'subscriber' || name === 'zip' || (name === 'place' && !isBlock(n));
 
 // ---- reading
 
@@ -121,13 +121,13 @@ export async function readEdits(n) {
 // ---- writing
 
 function attributeOf(name, value) {
-	const { label, attribute, most, isAscii } = KINDS[name];
+	const { label, attribute, max, isAscii } = KINDS[name];
 	const strange = isAscii && value.match(/[^ -~]/u);
 	const { length } = new TextEncoder().encode(value);
 	if (strange)
 		throw new Refusal(`${label} cannot have “${strange}”. Use A to Z, digits and signs.`, name);
-	if (length > most)
-		throw new Refusal(`${label} has at most ${most} characters. This one has ${length}.`, name);
+	if (length > max)
+		throw new Refusal(`${label} has at most ${max} characters. This one has ${length}.`, name);
 	return `${attribute}=${name === 'lrn' ? wholeNumber(value, name) : value}`;
 }
 

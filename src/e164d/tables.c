@@ -317,7 +317,7 @@ on_utilization(void *arg, const struct utilization_row *row)
 		return OK;
 	put_count(table, "size=", stats[STAT_SIZE]);
 	if (!is_carrier)
-		put_count(table, "free=", stats[STAT_AVAILABLE]);
+		put_count(table, "available=", stats[STAT_AVAILABLE]);
 	return OK;
 }
 

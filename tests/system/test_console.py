@@ -164,7 +164,7 @@ class Screens(ConsoleTest):
         page.sees("FASTER → CHEN & SONS", "none → sip:desk@pbx.example")
         # the lines for nsupdate do what the button would do
         page.press("Put back")
-        page.fill(point="-33.9, 151.2", user="")
+        page.fill(point="-33.9, 151.2", subscriber="")
         page.press("Show as nsupdate")
         self.screen("number-nsupdate", "update delete")
         lines = page.run("document.querySelector('pre').innerText").split("\n")
@@ -374,7 +374,7 @@ class Screens(ConsoleTest):
                        f"'main:not([inert])')?.innerText.includes('{HOSTILE}')")
             self.assertFalse(page.run(
                 "!!document.querySelector('img, [href^=javascript]')"))
-        page.fill(user="מאפיית השכונה", place="\u202e" + "W" * 150)
+        page.fill(subscriber="מאפיית השכונה", place="\u202e" + "W" * 150)
         page.press("Send these 2 changes")
         self.screen("number-hostile", "is changed", "מאפיית השכונה")
         with self.assertRaisesRegex(bed.Failure, "TrustedHTML"):
@@ -445,7 +445,7 @@ class Screens(ConsoleTest):
         self.sign_in(page.saved("admin.prag.key"), "get", web)
         page.press("Choose ten in a row", "Take 10 numbers", "Numbers",
                    "+420 222 330 009")
-        page.fill(cnam="NOVAK", user="Novák")
+        page.fill(cnam="NOVAK", subscriber="Novák")
         page.press("Send these 2 changes")
         page.sees("none → Novák")
         page.open("")
