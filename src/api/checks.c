@@ -1,7 +1,8 @@
 /*
- * A function for each row of checks.def. It returns its level, and says in one
- * sentence what is wrong and what to do. One outage should turn one check, so
- * a check keeps quiet about what only follows from another one.
+ * The health checks, one function for each row of checks.def. A check returns
+ * its level and describes the problem and its remedy in one sentence. One
+ * outage should trip one check, so a check stays silent about symptoms that
+ * another check explains.
  */
 #include "api/checks.h"
 
@@ -16,25 +17,25 @@ enum {
 	LAG_CRITICAL_MS = 300000,
 	TIMEOUT_MS = 60000, /* how long a timeout is reported */
 	ELECTION_S = 3,
-	STALL_MS = 5000, /* the engine thread takes a turn each second */
-	DISK_PART = 10,
+	STALL_MS = 5000, /* the engine thread runs at least once a second */
+	DISK_LOW_DIVISOR = 10,
 	DISK_ENOUGH_MIB = 5 * 1024,
 	/* With NOTIFIER_CHECK_MS, an outage shows within 10 s. */
 	SECONDARY_MS = 7000,
-	IMAGE_LOW_PART = 10,
-	IMAGE_FULL_PART = 50,
+	IMAGE_LOW_DIVISOR = 10,
+	IMAGE_FULL_DIVISOR = 50,
 	/* One carrier can use 80% (storage/reply_cache.h). */
 	REPLY_CACHE_HIGH_PERCENT = 70,
 	REPLY_CACHE_FULL_PERCENT = 95,
 	HOUR_S = 3600,
 	CERTIFICATE_SHORT_S = 7 * 24 * HOUR_S,
 	SIGNING_BEHIND_S = 6 * HOUR_S, /* a large zone catches up in 3 hours */
-	SIGNATURE_SHORT_S = 7 * 24 * HOUR_S, /* secondaries may need as long */
-	BACKFILL_MS = 10000, /* after the start; usually it is over by then */
+	SIGNATURE_SHORT_S = 7 * 24 * HOUR_S, /* secondaries may lag this long */
+	BACKFILL_MS = 10000,                 /* since startup; normally ample */
 	BACKUP_OLD_S = 48 * HOUR_S,
 };
 
-/* Add a name to a list for people. */
+/* Append a name to a comma-separated list. */
 static void
 list_add(struct reason *list, const char *name)
 {
@@ -65,7 +66,7 @@ check_serving(const struct facts *f, struct reason *text)
 		reason_set(text,
 		    "the zone has expired, and queries get SERVFAIL until this "
 		    "registrar has caught up: %s",
-		    now->has_quorum ? "see its log if that lasts" :
+		    now->has_quorum ? "see its log if this persists" :
 				      "bring the other registrars back");
 		return HEALTH_CRITICAL;
 	}
@@ -73,7 +74,7 @@ check_serving(const struct facts *f, struct reason *text)
 	    strcmp(now->role, "learner") != 0) {
 		reason_set(text,
 		    "this registrar has not finished joining: see its log if "
-		    "that lasts");
+		    "this persists");
 		return HEALTH_WARNING;
 	}
 	if (now->lag_ms < LAG_MS || now->slot_chosen == now->slot_applied)
@@ -106,7 +107,8 @@ check_majority(const struct facts *f, struct reason *text)
 		return HEALTH_WARNING;
 	}
 	if (now->leaderless_s < ELECTION_S) {
-		reason_set(text, "the cluster elects a leader: check again");
+		reason_set(text,
+		    "the cluster is electing a leader: check again");
 		return HEALTH_WARNING;
 	}
 	if (now->unheard_leader[0] != '\0') {
@@ -153,7 +155,7 @@ check_changes(const struct facts *f, struct reason *text)
 	if (stalled_ms < STALL_MS)
 		return HEALTH_OK;
 	reason_set(text,
-	    "this registrar has taken no changes for %" PRIu64 " s: see "
+	    "this registrar has applied no changes for %" PRIu64 " s: see "
 	    "whether its disk hangs, and what its log says",
 	    stalled_ms / 1000);
 	return HEALTH_CRITICAL;
@@ -166,12 +168,12 @@ check_disk(const struct facts *f, struct reason *text)
 
 	if (f->status.is_disk_full) {
 		reason_set(text,
-		    "this registrar takes no changes, because only %" PRIu64
+		    "this registrar accepts no changes, because only %" PRIu64
 		    " MiB are free: make space on the disk of its state",
 		    f->disk_free >> 20);
 		return HEALTH_CRITICAL;
 	}
-	if (f->measurements.disk_space >= f->disk_bytes / DISK_PART ||
+	if (f->measurements.disk_space >= f->disk_bytes / DISK_LOW_DIVISOR ||
 	    space_mib >= DISK_ENOUGH_MIB)
 		return HEALTH_OK;
 	reason_set(text,
@@ -228,13 +230,14 @@ check_registrars(const struct facts *f, struct reason *text)
 	struct reason behind = { "" };
 	struct reason all = { "" };
 	struct reason one;
-	unsigned n_lost = 0; /* voters; one that is behind cannot vote either */
+	/* voters that are down, or too far behind to vote */
+	unsigned n_lost = 0;
 
 	for (unsigned i = 0; i < f->cluster.members.n && !is_removed(f); i++) {
 		const struct engine_peer *peer = &f->cluster.peers[i];
 		const struct registrar *row = &f->cluster.members.rows[i];
 		bool is_behind = peer->is_current && peer->lag_ms >= LAG_MS;
-		if (!facts_is_in_force(f, i) ||
+		if (!facts_is_active(f, i) ||
 		    (facts_is_up(f, i) && !is_behind) ||
 		    strcmp(row->name, f->status.registrar) == 0)
 			continue;
@@ -259,7 +262,8 @@ check_registrars(const struct facts *f, struct reason *text)
 	    f->status.quorum, f->status.voters);
 	reason_set(text, "%.300s: run 'e164ctl check' there%.100s", all.text,
 	    is_last ? one.text : "");
-	/* In a cluster of three, each restart leaves no voter to spare. */
+	/* Any restart in a cluster of three leaves no spare voter, so the loss
+	 * of one is only a warning. */
 	return is_last && n_lost > 1 ? HEALTH_CRITICAL : HEALTH_WARNING;
 }
 
@@ -272,8 +276,8 @@ check_backfill(const struct facts *f, struct reason *text)
 	reason_set(text,
 	    "the changes before slot %" PRIu64
 	    " are not fetched yet: remove no "
-	    "registrar until they are, and see the log if the slot stands "
-	    "still",
+	    "registrar until they are, and see the log if that slot does "
+	    "not decrease",
 	    f->status.slot_first);
 	return HEALTH_WARNING;
 }
@@ -314,7 +318,7 @@ check_conf(const struct facts *f, struct reason *text)
 	if (others.text[0] == '\0')
 		return HEALTH_OK;
 	reason_set(text,
-	    "the settings differ at %.300s, so results depend on who leads: "
+	    "the settings differ at %.300s, so results depend on the leader: "
 	    "give " CONF_SHARED " the same values on all registrars",
 	    others.text);
 	return HEALTH_WARNING;
@@ -326,10 +330,11 @@ check_secondaries(const struct facts *f, struct reason *text)
 	struct reason newer = { "" };
 	struct reason silent = { "" };
 	struct reason behind = { "" };
-	/* Otherwise a secondary may have more, from other registrars. */
+	/* If we lag, a secondary may rightly be ahead of us: it also transfers
+	 * from other registrars. */
 	bool is_current = f->status.has_quorum && f->status.lag_ms < LAG_MS;
 
-	/* A registrar that does not serve does not ask them. */
+	/* A registrar that is not serving does not poll its secondaries. */
 	if (is_removed(f) || f->status.is_expired)
 		return HEALTH_OK;
 	for (size_t i = 0; i < f->n_secondaries; i++) {
@@ -389,14 +394,14 @@ check_image(const struct facts *f, struct reason *text)
 	const struct image_usage *usage = &f->status.usage;
 	size_t left = usage->max - usage->used;
 
-	if (left >= usage->max / IMAGE_LOW_PART)
+	if (left >= usage->max / IMAGE_LOW_DIVISOR)
 		return HEALTH_OK;
 	reason_set(text,
-	    "the zone takes %zu of %zu MiB, and changes stop when it is full: "
+	    "the zone uses %zu of %zu MiB, and changes stop when it is full: "
 	    "raise the setting 'image', and restart",
 	    usage->used >> 20, usage->max >> 20);
-	return left >= usage->max / IMAGE_FULL_PART ? HEALTH_WARNING :
-						      HEALTH_CRITICAL;
+	return left >= usage->max / IMAGE_FULL_DIVISOR ? HEALTH_WARNING :
+							 HEALTH_CRITICAL;
 }
 
 static enum health_level
@@ -409,9 +414,8 @@ check_reply_cache(const struct facts *f, struct reason *text)
 	if (percent < REPLY_CACHE_HIGH_PERCENT)
 		return HEALTH_OK;
 	reason_set(text,
-	    "the signed changes of the last minutes fill %" PRIu64 "%% of the "
-	    "receipts, and more have to wait at 100%%: find their sender with "
-	    "'e164ctl changes'",
+	    "the reply cache is %" PRIu64 "%% full, and signed changes must "
+	    "wait at 100%%: find the busiest sender with 'e164ctl changes'",
 	    percent);
 	return percent < REPLY_CACHE_FULL_PERCENT ? HEALTH_WARNING :
 						    HEALTH_CRITICAL;
@@ -459,8 +463,8 @@ check_backup(const struct facts *f, struct reason *text)
 	if (f->has_backup_key) {
 		reason_set(text,
 		    "backup.key is still in the state directory: move it off "
-		    "this machine, or a lost disk takes the key to all backups "
-		    "with it");
+		    "this machine, or losing this disk makes all backups "
+		    "unreadable");
 		return HEALTH_WARNING;
 	}
 	if (f->backup == BACKUP_NEVER && f->has_backup_timer) {
@@ -473,7 +477,7 @@ check_backup(const struct facts *f, struct reason *text)
 		reason_set(text, "no backup was ever made here");
 		return HEALTH_OK;
 	}
-	/* A date in the future would hide missing backups until it comes. */
+	/* A date in the future would mask missing backups until then. */
 	if (f->backup == BACKUP_UNREADABLE || f->backup_s > now_s + HOUR_S) {
 		reason_set(text,
 		    "the file last-backup of the state cannot be read, or has "

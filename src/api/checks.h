@@ -1,6 +1,7 @@
 /*
- * Judges the facts about a registrar, for people on duty and for monitoring
- * systems. The table is checks.def. Any thread may call these functions.
+ * Health checks: evaluates the facts about a registrar for operators and
+ * monitoring systems. checks.def lists the checks. Any thread may call these
+ * functions.
  */
 #ifndef API_CHECKS_H
 #define API_CHECKS_H
@@ -8,7 +9,8 @@
 #include "api/facts.h"
 #include "base/reason.h"
 
-/* The numbers are exit codes of monitoring plugins, and values of a metric. */
+/* The values are the exit codes of monitoring plugins, and appear in a
+ * metric. */
 enum health_level { HEALTH_OK, HEALTH_WARNING, HEALTH_CRITICAL };
 
 enum health_check {
@@ -22,7 +24,7 @@ enum health_check {
 struct health_finding {
 	const char *name; /* of the check; static */
 	enum health_level level;
-	/* The fault and its remedy. With HEALTH_OK: a remark, or "". */
+	/* The problem and its remedy. With HEALTH_OK: a remark, or "". */
 	struct reason text;
 };
 

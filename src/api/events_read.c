@@ -41,7 +41,7 @@ send_txt(struct sending *sending, const uint8_t *txt, size_t len)
 }
 
 static bool
-take_part(void *arg, const struct history_entry *entry)
+send_entry(void *arg, const struct history_entry *entry)
 {
 	struct sending *sending = arg;
 	struct event_reader events;
@@ -85,7 +85,7 @@ send_since(struct service *service, const struct events_order *order,
 	const struct changes_sink *sink = sending->sink;
 
 	enum status status = service_events_after(service, order->after_slot,
-	    take_part, sending);
+	    send_entry, sending);
 	return sink->is_over(sink->arg) ? ERR_CLOSED : status;
 }
 

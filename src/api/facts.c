@@ -1,5 +1,6 @@
 /*
- * Gathers facts from the engine, the kernel and the state directory.
+ * Gathers the facts about a registrar from the engine, the kernel and the state
+ * directory.
  */
 #include "api/facts.h"
 
@@ -15,11 +16,11 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { SILENT_MS = 5000 }; /* without an answer to the heartbeats */
-enum { DIGITS_MAX = 19 };  /* so many fit into 64 bits */
+enum { SILENT_MS = 5000 }; /* without a heartbeat response */
+enum { DIGITS_MAX = 19 };  /* always fit into 64 bits */
 
-/* Read a file that begins with two numbers, with a space between them.
- * @return OK; ERR_MALFORMED; as file_load. */
+/* Read the two space-separated numbers at the start of a file.
+ * @return OK; ERR_MALFORMED; otherwise as file_load. */
 static enum status
 read_two_numbers(uint64_t out[2], const char *path)
 {
@@ -43,14 +44,15 @@ read_two_numbers(uint64_t out[2], const char *path)
 	return OK;
 }
 
-/* A backup leaves one line: seconds since 1970, and its slot. */
+/* Each backup writes one line to last-backup: Unix time and slot. */
 static void
 read_backup(struct facts *facts, const char *state)
 {
 	char path[STATE_FILE_MAX];
 	uint64_t numbers[2];
 
-	/* e164d.service names the link that `systemctl enable` makes. */
+	/* e164d.service sets this to the symlink that `systemctl enable`
+	 * creates. */
 	const char *timer = getenv("E164D_BACKUP_TIMER");
 	facts->has_backup_timer = timer != NULL && !file_is_missing(timer);
 	snprintf(path, sizeof path, "%s/backup.key", state);
@@ -67,13 +69,13 @@ read_backup(struct facts *facts, const char *state)
 	facts->backup_slot = numbers[1];
 }
 
-/* A figure that the kernel does not tell stays 0. */
+/* Values that the kernel does not report stay 0. */
 static void
 read_machine(struct facts *facts, const char *state)
 {
 	struct statvfs disk;
 	struct timespec cpu;
-	uint64_t pages[2]; /* all, and resident */
+	uint64_t pages[2]; /* total, resident */
 
 	if (statvfs(state, &disk) == 0) {
 		facts->disk_bytes = (uint64_t)disk.f_blocks * disk.f_frsize;
@@ -121,7 +123,7 @@ facts_since_ms(const struct facts *facts, uint64_t then_ms)
 }
 
 bool
-facts_is_in_force(const struct facts *facts, unsigned i)
+facts_is_active(const struct facts *facts, unsigned i)
 {
 	const struct registrar *row = &facts->cluster.members.rows[i];
 

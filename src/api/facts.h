@@ -1,14 +1,14 @@
 /*
- * The facts about a running registrar at one moment. Checks (checks.h) and
- * metrics (metrics.h) are made from them and from nothing else, so the two
- * agree. Any thread but a query thread may gather them: it reads files.
+ * A sample of the state of a running registrar. Health checks (checks.h) and
+ * metrics (metrics.h) are computed from it alone, so the two always agree.
+ * Sampling reads files, so any thread but a query thread may do it.
  */
 #ifndef API_FACTS_H
 #define API_FACTS_H
 
 #include "replica/service/service.h"
 
-/* The content of the file last-backup in the state directory. */
+/* State of the file last-backup in the state directory. */
 enum backup_note { BACKUP_NEVER, BACKUP_NOTED, BACKUP_UNREADABLE };
 
 struct facts {
@@ -19,14 +19,14 @@ struct facts {
 	struct engine_dnssec dnssec;
 	struct engine_cluster cluster;
 	struct scrub_report scrub;
-	/* of each member; zeros: not connected, or ourselves */
+	/* per member; all zero for ourselves and for unconnected members */
 	struct software software[REGISTRARS_MAX];
 	uint32_t conf; /* our conf_fingerprint */
 	struct engine_secondary secondaries[ENGINE_SECONDARIES_MAX];
 	size_t n_secondaries;
 	struct engine_counter counters[ENGINE_COUNTERS_MAX];
 	size_t n_counters;
-	uint64_t disk_bytes; /* of the file system of the state */
+	uint64_t disk_bytes; /* of the state directory's file system */
 	uint64_t disk_free;
 	uint64_t resident_bytes;
 	uint64_t cpu_us;
@@ -34,22 +34,23 @@ struct facts {
 	bool has_backup_key;   /* backup.key is in the state directory */
 	uint64_t certificate_expiry_s; /* of tls.certificate; 0: none */
 	enum backup_note backup;
-	uint64_t backup_s; /* since 1970; 0 unless BACKUP_NOTED */
+	uint64_t backup_s; /* Unix time; 0 unless BACKUP_NOTED */
 	uint64_t backup_slot;
 };
 
-/* Gather the facts. It does not wait for the engine thread.
- * @param state the directory. @return never NULL; the caller frees it. */
+/* Gather the facts, without waiting for the engine thread.
+ * @param state the state directory.
+ * @return never NULL; the caller frees it. */
 struct facts *facts_gather(struct service *service, const char *state);
 
-/* Milliseconds since a time of the monotonic clock; 0 if that time is 0. */
+/* Milliseconds elapsed since a monotonic time; 0 if that time is 0. */
 uint64_t facts_since_ms(const struct facts *facts, uint64_t then_ms);
 
-/* Whether member i of the cluster is a voter or a learner, and so should
- * run. */
-bool facts_is_in_force(const struct facts *facts, unsigned i);
+/* Whether member i is a voter or a learner, and so should be running. */
+bool facts_is_active(const struct facts *facts, unsigned i);
 
-/* Whether member i is connected and, if we lead, answers. */
+/* Whether member i is connected and, if we are the leader, answers
+ * heartbeats. */
 bool facts_is_up(const struct facts *facts, unsigned i);
 
 #endif

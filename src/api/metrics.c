@@ -1,5 +1,6 @@
 /*
- * Carries out the rows of metrics.def.
+ * Formats the metrics of metrics.def for Prometheus, and encodes the DNS
+ * messages in which e164-web fetches them.
  */
 #include "api/metrics.h"
 
@@ -24,7 +25,8 @@ put_head(struct page *page, const char *name, const char *type,
 	    type);
 }
 
-/* Write label="text". The names of other registrars come from the network. */
+/* Write label="text". The text is sanitized because the names of other
+ * registrars come from the network. */
 static void
 put_label(const struct page *page, const char *label, const char *text)
 {
@@ -38,7 +40,7 @@ put_label(const struct page *page, const char *label, const char *text)
 	putc('"', page->out);
 }
 
-/* Write one line. @param label "": it has none. */
+/* Write one sample. @param label "" for none. */
 static void
 put_value(const struct page *page, const char *label, const char *text,
     double value)
@@ -52,7 +54,7 @@ put_value(const struct page *page, const char *label, const char *text,
 	fprintf(page->out, " %.15g\n", value);
 }
 
-/* Write a counter of `status --json`, if there is one of that name. */
+/* Write the counter of `status --json` with this name, if it exists. */
 static void
 put_counter(const struct page *page, const struct facts *f, const char *label,
     const char *text, const char *counter)
@@ -83,7 +85,7 @@ put_buckets(const struct page *page, const struct histogram *histogram,
 	    (double)counter_read(&histogram->sum) / unit, page->name, count);
 }
 
-/* --- functions that rows name */
+/* --- helpers for the rows of metrics.def */
 
 static void
 put_info(const struct page *page, const struct facts *f)
@@ -108,7 +110,7 @@ static void
 put_peers_up(const struct page *page, const struct facts *f)
 {
 	for (unsigned i = 0; i < f->cluster.members.n; i++) {
-		if (facts_is_in_force(f, i))
+		if (facts_is_active(f, i))
 			put_value(page, "peer", f->cluster.members.rows[i].name,
 			    facts_is_up(f, i));
 	}
@@ -118,7 +120,7 @@ static void
 put_peers_lag(const struct page *page, const struct facts *f)
 {
 	for (unsigned i = 0; i < f->cluster.members.n; i++) {
-		if (facts_is_in_force(f, i) && f->cluster.peers[i].is_current)
+		if (facts_is_active(f, i) && f->cluster.peers[i].is_current)
 			put_value(page, "peer", f->cluster.members.rows[i].name,
 			    (double)f->cluster.peers[i].lag_ms / 1000);
 	}
@@ -170,13 +172,14 @@ metrics_format(const struct facts *f)
 }
 
 /*
- * Both messages are fixed, up to the rdata of the answer.
+ * --- metrics over DNS. Both messages are constant, except for the rdata of the
+ * answer.
  */
 
 #define QUESTION "\7metrics\5e164d\0\0\20\0\3"
 
 static const char query[] = "\0\0\0\0\0\1\0\0\0\0\0\0" QUESTION;
-/* QR and AA; the record has a pointer as its owner, and no TTL */
+/* QR and AA set; the owner is a compression pointer, the TTL is 0 */
 static const char answer[] = "\0\0\204\0\0\1\0\1\0\0\0\0" QUESTION
 			     "\300\14\0\20\0\3\0\0\0\0";
 

@@ -117,7 +117,7 @@ send_body(struct http1 *http1)
 	evbuffer_add_buffer(output, exchange->out);
 	if (http1->is_chunked)
 		evbuffer_add_printf(output, "\r\n");
-	exchange_on_taken(exchange);
+	exchange_on_drained(exchange);
 }
 
 /* The answer is queued. Go on with the next request. */

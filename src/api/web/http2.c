@@ -102,7 +102,7 @@ read_answer(nghttp2_session *session, int32_t id, uint8_t *data, size_t cap,
 	(void)arg;
 	int len = evbuffer_remove(exchange->out, data, cap);
 	if (len > 0) {
-		exchange_on_taken(exchange);
+		exchange_on_drained(exchange);
 		watch_stall(stream);
 	}
 	if (evbuffer_get_length(exchange->out) == 0 && exchange->is_whole) {

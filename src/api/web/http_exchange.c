@@ -137,7 +137,7 @@ on_stream_data(void *arg, struct evbuffer *in)
 	if (evbuffer_get_length(in) == 0)
 		return;
 	if (evbuffer_get_length(exchange->out) >= EXCHANGE_HELD_MAX) {
-		upstream_pause(exchange->call); /* until exchange_on_taken */
+		upstream_pause(exchange->call); /* until exchange_on_drained */
 		return;
 	}
 	follow(exchange, in);
@@ -155,7 +155,7 @@ is_answered(struct http_exchange *exchange, enum upstream_end how, size_t len)
 {
 	upstream_close(exchange->call);
 	exchange->call = NULL;
-	if (how == UPSTREAM_AWAY)
+	if (how == UPSTREAM_DOWN)
 		refuse(exchange, 503, "The registrar cannot be reached.");
 	else if (how == UPSTREAM_SILENT && len == 0)
 		refuse(exchange, 504, "The registrar does not answer.");
@@ -382,7 +382,7 @@ page(struct http_exchange *exchange)
 	struct site_file file;
 
 	if (!site_find(&file, exchange->web, request->target,
-		request->takes_gzip, exchange->out)) {
+		request->accepts_gzip, exchange->out)) {
 		refuse(exchange, 404, "There is no such page.");
 		return;
 	}
@@ -735,7 +735,7 @@ exchange_end_body(struct http_exchange *exchange)
 }
 
 void
-exchange_on_taken(struct http_exchange *exchange)
+exchange_on_drained(struct http_exchange *exchange)
 {
 	if (exchange->call != NULL && exchange->status != 0 &&
 	    evbuffer_get_length(exchange->out) < EXCHANGE_HELD_MAX)

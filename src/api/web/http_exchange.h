@@ -75,6 +75,6 @@ void exchange_add_body(struct http_exchange *exchange, const void *data,
 void exchange_end_body(struct http_exchange *exchange);
 
 /* The client has read some of `out`. */
-void exchange_on_taken(struct http_exchange *exchange);
+void exchange_on_drained(struct http_exchange *exchange);
 
 #endif

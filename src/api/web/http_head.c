@@ -29,7 +29,7 @@ is(const char *name, size_t len, const char *wanted)
 
 /* Copy a value that may stand there only once. */
 static void
-take_single(struct http_head *request, char *out, size_t cap, const char *value,
+set_once(struct http_head *request, char *out, size_t cap, const char *value,
     size_t len)
 {
 	if (out[0] != '\0')
@@ -42,7 +42,7 @@ take_single(struct http_head *request, char *out, size_t cap, const char *value,
 
 /* Copy the last entry of a list: the server in front of us has added it. */
 static void
-take_last(char *out, size_t cap, const char *value, size_t len)
+set_last(char *out, size_t cap, const char *value, size_t len)
 {
 	size_t from = len;
 
@@ -54,7 +54,7 @@ take_last(char *out, size_t cap, const char *value, size_t len)
 }
 
 static void
-take_method(struct http_head *request, const char *value, size_t len)
+parse_method(struct http_head *request, const char *value, size_t len)
 {
 	request->method = is(value, len, "GET") ? REQUEST_GET :
 	    is(value, len, "HEAD")              ? REQUEST_HEAD :
@@ -63,7 +63,7 @@ take_method(struct http_head *request, const char *value, size_t len)
 }
 
 static void
-take_target(struct http_head *request, const char *value, size_t len)
+parse_target(struct http_head *request, const char *value, size_t len)
 {
 	if (len == 0 || value[0] != '/') {
 		refuse(request, 400, "The target has to begin with /.");
@@ -86,7 +86,7 @@ take_target(struct http_head *request, const char *value, size_t len)
 }
 
 static void
-take_length(struct http_head *request, const char *value, size_t len)
+parse_length(struct http_head *request, const char *value, size_t len)
 {
 	if (request->has_body_len || len == 0 || len > LENGTH_DIGITS) {
 		refuse(request, 400,
@@ -125,36 +125,36 @@ http_head_add(struct http_head *request, const char *name, size_t name_len,
 	if (request->head_len > REQUEST_HEAD_MAX) {
 		refuse(request, 431, too_long);
 	} else if (is(name, name_len, ":method")) {
-		take_method(request, value, value_len);
+		parse_method(request, value, value_len);
 	} else if (is(name, name_len, ":path")) {
-		take_target(request, value, value_len);
+		parse_target(request, value, value_len);
 	} else if (request->has_authority && is(name, name_len, "host") &&
 	    is(value, value_len, request->host)) {
 		return; /* the same again (RFC 9113 8.3.1) */
 	} else if (is(name, name_len, "host") ||
 	    is(name, name_len, ":authority")) {
 		request->has_authority = name[0] == ':';
-		take_single(request, request->host, sizeof request->host, value,
+		set_once(request, request->host, sizeof request->host, value,
 		    value_len);
 	} else if (is(name, name_len, "origin")) {
-		take_single(request, request->origin, sizeof request->origin,
+		set_once(request, request->origin, sizeof request->origin,
 		    value, value_len);
 	} else if (is(name, name_len, "content-type")) {
 		size_t len = 0;
 		while (len < value_len && value[len] != ';' &&
 		    value[len] != ' ')
 			len++;
-		take_single(request, request->type, sizeof request->type, value,
+		set_once(request, request->type, sizeof request->type, value,
 		    len);
 	} else if (is(name, name_len, "content-length")) {
-		take_length(request, value, value_len);
+		parse_length(request, value, value_len);
 	} else if (is(name, name_len, "content-encoding")) {
 		request->is_encoded = true;
 	} else if (is(name, name_len, "transfer-encoding")) {
 		refuse(request, 411,
 		    "A body needs Content-Length here, not Transfer-Encoding.");
 	} else if (is(name, name_len, "accept-encoding")) {
-		request->takes_gzip = has_entry(value, value_len, "gzip");
+		request->accepts_gzip = has_entry(value, value_len, "gzip");
 	} else if (is(name, name_len, "if-none-match")) {
 		if (value_len < sizeof request->tags)
 			memcpy(request->tags, value, value_len);
@@ -163,10 +163,10 @@ http_head_add(struct http_head *request, const char *name, size_t name_len,
 	} else if (is(name, name_len, "expect")) {
 		request->wants_continue = is(value, value_len, "100-continue");
 	} else if (is(name, name_len, "x-forwarded-for")) {
-		take_last(request->client, sizeof request->client, value,
+		set_last(request->client, sizeof request->client, value,
 		    value_len);
 	} else if (is(name, name_len, "x-forwarded-proto")) {
-		take_last(request->scheme, sizeof request->scheme, value,
+		set_last(request->scheme, sizeof request->scheme, value,
 		    value_len);
 	}
 }
@@ -217,8 +217,8 @@ read_first_line(struct http_head *request, const char *line, size_t len)
 	}
 	request->is_http10 = line[len - 1] == '0';
 	request->must_close = request->is_http10;
-	take_method(request, line, (size_t)(space - line));
-	take_target(request, space + 1,
+	parse_method(request, line, (size_t)(space - line));
+	parse_target(request, space + 1,
 	    len - version_len - (size_t)(space + 1 - line));
 }
 

@@ -39,7 +39,7 @@ struct http_head {
 	bool has_body_len;
 	bool has_authority;  /* HTTP/2: the host came as :authority */
 	bool is_encoded;     /* the body is compressed */
-	bool takes_gzip;     /* the client reads compressed answers */
+	bool accepts_gzip;   /* the client reads compressed answers */
 	bool wants_continue; /* it waits for "100 Continue" */
 	bool is_http10;      /* HTTP/1.0 */
 	bool must_close;     /* HTTP/1: the connection ends with the answer */

@@ -243,7 +243,7 @@ make_end(const struct web *web, int fd)
 }
 
 void
-http_server_take(void *arg, int fd, const struct net_address *address)
+http_server_accept(void *arg, int fd, const struct net_address *address)
 {
 	struct web *web = arg;
 	int yes = 1;

@@ -11,7 +11,7 @@
 #include "api/web/web.h"
 
 /* Take a new connection. Use it as `take` of a listener. @param arg the web. */
-void http_server_take(void *arg, int fd, const struct net_address *address);
+void http_server_accept(void *arg, int fd, const struct net_address *address);
 
 /* Close all connections, or those on which nothing is under way. */
 void http_server_close(struct web *web, bool is_idle_only);

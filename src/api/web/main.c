@@ -97,7 +97,7 @@ static const struct option options[] = {
 };
 
 static enum status
-take_monitor(struct web *web, const char *value, struct reason *reason)
+parse_monitor(struct web *web, const char *value, struct reason *reason)
 {
 	if (web->n_monitors == WEB_NETWORKS_MAX)
 		reason_set(reason, "--metrics-for is there too often");
@@ -110,7 +110,7 @@ take_monitor(struct web *web, const char *value, struct reason *reason)
 }
 
 static enum status
-take_option(struct program *program, int id, const char *value,
+parse_option(struct program *program, int id, const char *value,
     struct reason *reason)
 {
 	struct web *web = &program->web;
@@ -144,7 +144,7 @@ take_option(struct program *program, int id, const char *value,
 		program->certificate.private_key = value;
 		return OK;
 	case OPT_METRICS_FOR:
-		return take_monitor(web, value, reason);
+		return parse_monitor(web, value, reason);
 	case OPT_TILES:
 		web->tiles = value;
 		reason_set(reason,
@@ -248,7 +248,7 @@ begin_listening(struct program *program, struct reason *reason)
 
 	for (unsigned i = 0; i < program->n_listen; i++) {
 		struct listener *listener = &program->listeners[i];
-		listener->take = http_server_take;
+		listener->take = http_server_accept;
 		listener->arg = &program->web;
 		listener->exhaustion.listener = "web";
 		enum status status = listener_open(listener, program->web.base,
@@ -343,7 +343,7 @@ main(int argc, char **argv)
 			fputs(usage_text, stderr);
 			return EXIT_USAGE;
 		}
-		status = take_option(&program, id, optarg, &reason);
+		status = parse_option(&program, id, optarg, &reason);
 	}
 	if (status == OK)
 		status = check_options(&program, &reason);

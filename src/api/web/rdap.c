@@ -159,7 +159,7 @@ static json_t *
 make_domain(const struct dname *name, struct tn number,
     const json_t *attributes)
 {
-	const char *free_on = value_of(attributes, "aging-until", 0);
+	const char *aging_until = value_of(attributes, "aging-until", 0);
 	const char *ocn = value_of(attributes, "ocn", 0);
 	char text[NAME_TEXT_MAX];
 	char handle[TN_TEXT_MAX];
@@ -168,10 +168,10 @@ make_domain(const struct dname *name, struct tn number,
 	json_t *domain = json_pack("{ss,ss,ss%,so}", "objectClassName",
 	    "domain", "handle", tn_format(handle, number), "ldhName", text,
 	    strlen(text) - 1, "status", make_status(attributes));
-	if (free_on != NULL)
+	if (aging_until != NULL)
 		json_object_set_new(domain, "events",
 		    json_pack("[{ss,ss+}]", "eventAction", "expiration",
-			"eventDate", free_on, "T00:00:00Z"));
+			"eventDate", aging_until, "T00:00:00Z"));
 	if (ocn != NULL)
 		json_object_set_new(domain, "entities",
 		    json_pack("[{ss,ss,s[s]}]", "objectClassName", "entity",

@@ -142,7 +142,7 @@ add_from_directory(const struct web *web, const char *name,
 
 bool
 site_find(struct site_file *file, const struct web *web, const char *path,
-    bool takes_gzip, struct evbuffer *out)
+    bool accepts_gzip, struct evbuffer *out)
 {
 	const char *name = strcmp(path, "/") == 0 ? "index.html" : path + 1;
 	unsigned i = 0;
@@ -158,9 +158,9 @@ site_find(struct site_file *file, const struct web *web, const char *path,
 	file->type = files[i].type;
 	if (web->directory != NULL)
 		return add_from_directory(web, name, out);
-	file->is_gzip = takes_gzip;
+	file->is_gzip = accepts_gzip;
 	memcpy(file->tag, files[i].tag, sizeof file->tag);
-	if (takes_gzip)
+	if (accepts_gzip)
 		evbuffer_add_reference(out, files[i].gzip, files[i].gzip_len,
 		    NULL, NULL);
 	else

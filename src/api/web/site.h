@@ -31,6 +31,6 @@ bool site_allow_tiles(const char *address);
  * @return false: there is none.
  */
 bool site_find(struct site_file *file, const struct web *web, const char *path,
-    bool takes_gzip, struct evbuffer *out);
+    bool accepts_gzip, struct evbuffer *out);
 
 #endif

@@ -68,7 +68,7 @@ on_connected(struct upstream_call *call)
 	    (!tls_peer_key(ssl, &key) ||
 		memcmp(&key, &call->line->key, sizeof key) != 0)) {
 		call->on_end(call->arg, bufferevent_get_input(call->end),
-		    UPSTREAM_AWAY);
+		    UPSTREAM_DOWN);
 		return;
 	}
 	call->is_connected = true;
@@ -86,7 +86,7 @@ on_event(struct bufferevent *end, short what, void *arg)
 		on_connected(call);
 		return;
 	}
-	enum upstream_end how = !call->is_connected ? UPSTREAM_AWAY :
+	enum upstream_end how = !call->is_connected ? UPSTREAM_DOWN :
 	    (what & BEV_EVENT_TIMEOUT) != 0         ? UPSTREAM_SILENT :
 	    (what & BEV_EVENT_EOF) != 0             ? UPSTREAM_DONE :
 						      UPSTREAM_BROKEN;

@@ -26,7 +26,7 @@ struct upstream {
 
 enum upstream_end {
 	UPSTREAM_DONE,   /* it has closed the connection */
-	UPSTREAM_AWAY,   /* it cannot be reached, or shows another key */
+	UPSTREAM_DOWN,   /* it cannot be reached, or shows another key */
 	UPSTREAM_BROKEN, /* the connection broke */
 	UPSTREAM_SILENT, /* it does not answer */
 };

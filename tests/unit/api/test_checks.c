@@ -11,7 +11,7 @@
 static struct facts f;
 static struct health_finding findings[HEALTH_CHECKS];
 
-/* The leader of a good group of three. */
+/* The leader of a healthy cluster of three. */
 static int
 set_up(void **state)
 {
@@ -202,7 +202,7 @@ health_evaluate__clock_jumped__critical(void **state)
 	assert_only(HEALTH_CHECK_clock, HEALTH_CRITICAL, "jumped 61 s back");
 }
 
-/* Rule: only registrars in force are missed, and only a known lag counts. */
+/* Rule: only active registrars are reported, and only a known lag counts. */
 static void
 health_evaluate__other_registrars__named(void **state)
 {
@@ -233,7 +233,7 @@ health_evaluate__secondary_ahead__only_with_a_majority(void **state)
 	assert_only(HEALTH_CHECK_majority, HEALTH_WARNING, "");
 }
 
-/* Rule: image, certificate and receipts warn before they run out. */
+/* Rule: image, certificate and reply cache warn before they run out. */
 static void
 health_evaluate__near_limits__warn_first(void **state)
 {

@@ -35,7 +35,7 @@ metrics_format__histogram__cumulative(void **state)
 }
 
 /* Rule: the metrics of the largest cluster take at most half a message, no name
- * can break a line, and a message that is cut is refused. */
+ * can break a line, and a message that is truncated is rejected. */
 static void
 metrics_answer_read__largest_cluster__same_text(void **state)
 {

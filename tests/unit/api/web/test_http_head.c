@@ -36,7 +36,7 @@ http_head_read__usual_head__all_fields(void **state)
 	assert_string_equal(request.type, "application/dns-message");
 	assert_string_equal(request.scheme, "https");
 	assert_int_equal(request.body_len, 33);
-	assert_true(request.takes_gzip);
+	assert_true(request.accepts_gzip);
 	assert_false(request.must_close);
 }
 
