@@ -2,12 +2,12 @@ noinst_LIBRARIES += src/libzonefile.a
 src_libzonefile_a_SOURCES = \
 	src/e164ctl/zonefile/carriers.c \
 	src/e164ctl/zonefile/carriers.h \
-	src/e164ctl/zonefile/copies.c \
-	src/e164ctl/zonefile/copies.h \
 	src/e164ctl/zonefile/csv.def \
 	src/e164ctl/zonefile/csv.h \
 	src/e164ctl/zonefile/csv_read.c \
 	src/e164ctl/zonefile/csv_write.c \
+	src/e164ctl/zonefile/derived.c \
+	src/e164ctl/zonefile/derived.h \
 	src/e164ctl/zonefile/entry.c \
 	src/e164ctl/zonefile/entry.h \
 	src/e164ctl/zonefile/file_names.c \

@@ -14,7 +14,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { KEPT = 3 }; /* good backups that stay, however old they are */
+enum { RETAINED = 3 }; /* good backups that stay, however old they are */
 
 static void
 print_backup(const struct backup *backup)
@@ -41,10 +41,10 @@ is_link(const char *path)
 }
 
 /*
- * Remove expired backups, except the KEPT newest that verify and the one just
- * made. A backup has expired if it is retention_ms older than each of these,
- * and than the registrar's time. So a clock that jumps ahead removes nothing
- * early.
+ * Remove expired backups, except the RETAINED newest that verify and the one
+ * just made. A backup has expired if it is retention_ms older than each of
+ * these, and than the registrar's time. So a clock that jumps ahead removes
+ * nothing early.
  */
 static enum status
 remove_expired(const struct backup_dir *dir, const struct backup *made,
@@ -63,7 +63,7 @@ remove_expired(const struct backup_dir *dir, const struct backup *made,
 			continue;
 		if (one == made) {
 			n_kept++;
-		} else if (n_kept < KEPT || one->status != OK) {
+		} else if (n_kept < RETAINED || one->status != OK) {
 			if (one->status == OK &&
 			    backup_file_read(one->path, NULL, NULL, &why) ==
 				OK) {

@@ -190,7 +190,7 @@ become_owner(const struct backup_dir *dir, const char *state,
 }
 
 static enum status
-take_directory(struct backup_dir *dir, const char *state, struct reason *reason)
+lock_directory(struct backup_dir *dir, const char *state, struct reason *reason)
 {
 	dir->lock_fd = open(dir->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (dir->lock_fd < 0)
@@ -284,7 +284,7 @@ backup_dir_add(struct backup_dir *dir, const struct tool *tool,
 	struct backup backup = { .path = unverified };
 
 	require(!dir->is_one_file);
-	enum status status = take_directory(dir, tool->conf->state, reason);
+	enum status status = lock_directory(dir, tool->conf->state, reason);
 	if (status != OK)
 		return status;
 	status = fetch(dir, tool, unverified, reason);

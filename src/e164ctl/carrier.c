@@ -27,8 +27,8 @@
 static const struct {
 	const char *top;
 	uint16_t type;
-} places[] = { { "", TYPE_NAPTR }, { "", TYPE_TXT }, { "w", TYPE_TXT } };
-enum { PLACE_NAPTR, PLACES = sizeof places / sizeof places[0] };
+} rrsets[] = { { "", TYPE_NAPTR }, { "", TYPE_TXT }, { "w", TYPE_TXT } };
+enum { RRSET_NAPTR, RRSETS = sizeof rrsets / sizeof rrsets[0] };
 
 enum {
 	CODE_LEN = 20, /* characters of a port code, 5 random bits each */
@@ -58,7 +58,7 @@ struct job {
 	struct {
 		struct dname owner;
 		struct remote_reply reply;
-	} found[PLACES];
+	} found[RRSETS];
 };
 
 /* A command that is one message. */
@@ -369,7 +369,7 @@ check_holder(struct job *job, struct update_builder *builder,
     const struct command_update *command)
 {
 	const struct order *order = &job->order;
-	bool is_taking = command->build == builder_port &&
+	bool is_porting = command->build == builder_port &&
 	    order->pin_file == NULL && order->code == NULL;
 	struct dname owner = subject_name(order->subject, "", "",
 	    &job->remote.zone);
@@ -378,7 +378,7 @@ check_holder(struct job *job, struct update_builder *builder,
 	struct message_rr rr;
 
 	if (job->remote.ocn[0] != '\0' || order->is_forced ||
-	    (!is_taking && command->build != builder_set))
+	    (!is_porting && command->build != builder_set))
 		return EXIT_DONE;
 	int code = query(job, &owner, TYPE_TXT, reply);
 	if (code != EXIT_DONE)
@@ -390,7 +390,7 @@ check_holder(struct job *job, struct update_builder *builder,
 		if (rr.type != TYPE_TXT ||
 		    !attribute_is(rdata, ATTRIBUTE_OCN, &ocn))
 			continue;
-		if (is_taking)
+		if (is_porting)
 			builder_name_holder(builder, rdata);
 		return EXIT_DONE;
 	}
@@ -460,7 +460,7 @@ static enum status
 build_unset(struct job *job, struct update_builder *builder,
     enum message_section section, unsigned *n, struct reason *reason)
 {
-	const struct remote_reply *naptrs = &job->found[PLACE_NAPTR].reply;
+	const struct remote_reply *naptrs = &job->found[RRSET_NAPTR].reply;
 	bool has_naptr = naptrs->message.counts[SECTION_ANSWER] > 0;
 
 	*n = 0;
@@ -478,7 +478,7 @@ build_unset(struct job *job, struct update_builder *builder,
 		    &job->order, word, reason);
 		if (status != OK)
 			return status;
-		for (size_t j = 0; j < PLACES; j++)
+		for (size_t j = 0; j < RRSETS; j++)
 			*n += builder_unset(builder, section,
 			    &job->found[j].owner, &job->found[j].reply.message,
 			    &attribute);
@@ -493,11 +493,11 @@ read_found(struct job *job, uint64_t *sum)
 	struct message_rr rr;
 
 	*sum = FNV_START;
-	for (size_t i = 0; i < PLACES; i++) {
+	for (size_t i = 0; i < RRSETS; i++) {
 		const struct remote_reply *reply = &job->found[i].reply;
 		job->found[i].owner = subject_name(job->order.subject, "",
-		    places[i].top, &job->remote.zone);
-		int code = query(job, &job->found[i].owner, places[i].type,
+		    rrsets[i].top, &job->remote.zone);
+		int code = query(job, &job->found[i].owner, rrsets[i].type,
 		    &job->found[i].reply);
 		if (code != EXIT_DONE)
 			return code;

@@ -184,7 +184,8 @@ exchange(const struct exchange_server *server, struct blob query,
 			break;
 		}
 		answer->len = get_u16(prefix);
-		is_more = answer->take != NULL && answer->take(answer->arg);
+		is_more = answer->on_message != NULL &&
+		    answer->on_message(answer->arg);
 	}
 	if (connection.session != NULL) {
 		connection.ops->finish(connection.session);

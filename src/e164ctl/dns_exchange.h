@@ -29,7 +29,7 @@ struct exchange_answer {
 	size_t len;     /* out: bytes of the message */
 	/* Called for each message. @return true to receive another one. NULL:
 	 * the answer is one message. */
-	bool (*take)(void *arg);
+	bool (*on_message)(void *arg);
 	void *arg;
 };
 

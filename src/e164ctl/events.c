@@ -77,7 +77,7 @@ keep(struct piece *piece, struct blob txt)
 }
 
 static enum status
-take_frame(void *arg, struct blob payload)
+on_frame(void *arg, struct blob payload)
 {
 	struct reader r = reader_make(payload.data, payload.len);
 
@@ -96,7 +96,7 @@ static enum status
 fetch_here(struct events_job *job, uint64_t slot, struct reason *reason)
 {
 	const struct client_sink sink = { .arg = &job->piece,
-		.data = take_frame };
+		.data = on_frame };
 	struct json_message *call = message_create();
 
 	message_set_text(call, "verb", "events");
@@ -108,7 +108,7 @@ fetch_here(struct events_job *job, uint64_t slot, struct reason *reason)
 }
 
 static bool
-take_record(void *arg, const struct dname *owner, const struct record *record)
+on_record(void *arg, const struct dname *owner, const struct record *record)
 {
 	(void)owner;
 	return record->type != TYPE_TXT || keep(arg, record->rdata);
@@ -138,7 +138,7 @@ fetch_there(struct events_job *job, uint64_t slot, struct reason *reason)
 	enum status status = dname_parse(&name, text, strlen(text),
 	    &job->remote.zone);
 	if (status == OK)
-		status = remote_fetch(&job->remote, &name, &serial, take_record,
+		status = remote_fetch(&job->remote, &name, &serial, on_record,
 		    &job->piece, reply, reason);
 	if (status == OK && reply->rcode != RCODE_NOERROR) {
 		status = reply->rcode == RCODE_SERVFAIL ? ERR_BUSY :
@@ -227,7 +227,7 @@ run(struct events_job *job)
 	unsigned n_waits = 0;
 	unsigned n_lags = 0;
 
-	if (job->is_since_now && !job->follower.has_place) {
+	if (job->is_since_now && !job->follower.has_cursor) {
 		struct reason reason = { "" };
 		enum status status = find_present(job->tool, &slot, &reason);
 		if (status != OK)
@@ -298,7 +298,7 @@ parse(struct events_job *job)
 		if (opt == 'r')
 			job->follower.command = optarg;
 		if (opt == 'p')
-			job->follower.place = optarg;
+			job->follower.cursor_path = optarg;
 		if (opt == 's')
 			job->is_since_now = strcmp(optarg, "now") == 0;
 		if (opt == 's' && !job->is_since_now &&
@@ -310,7 +310,8 @@ parse(struct events_job *job)
 	}
 	if (time_ms > 0)
 		time_format(job->since_time, time_ms);
-	if ((job->follower.command == NULL) != (job->follower.place == NULL))
+	if ((job->follower.command == NULL) !=
+	    (job->follower.cursor_path == NULL))
 		return tool_usage(tool, "--run and --place go together");
 	return tool_is_over(tool) ? EXIT_DONE : EXIT_USAGE;
 }
@@ -326,7 +327,7 @@ run_events(const struct tool *tool)
 	int code = parse(job);
 	if (code == EXIT_DONE && !follower_open(&job->follower))
 		code = EXIT_REFUSED;
-	if (job->follower.has_place)
+	if (job->follower.has_cursor)
 		job->since_time[0] = '\0';
 	if (code == EXIT_DONE)
 		code = run(job);

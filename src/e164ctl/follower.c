@@ -27,11 +27,11 @@ enum {
 /* Wait until no other follower uses the place. Commands inherit the lock, so
  * the command of a killed follower ends before the next one starts. */
 static bool
-lock_place(const char *place)
+lock_cursor(const char *cursor_path)
 {
 	char path[PATH_CAP];
 
-	snprintf(path, sizeof path, "%s.lock", place);
+	snprintf(path, sizeof path, "%s.lock", cursor_path);
 	int fd = open(path, O_RDWR | O_CREAT, 0600); /* open until the exit */
 	if (fd >= 0 && flock(fd, LOCK_EX | LOCK_NB) == 0)
 		return true;
@@ -54,14 +54,14 @@ follower_open(struct follower *follower)
 	char text[ID_CAP] = "";
 	size_t len = 0;
 
-	if (follower->place == NULL)
+	if (follower->cursor_path == NULL)
 		return true;
-	if (!lock_place(follower->place))
+	if (!lock_cursor(follower->cursor_path))
 		return false;
 	/* a command that does not read its input is no error */
 	signal(SIGPIPE, SIG_IGN);
-	enum status status = file_load(follower->place, text, sizeof text - 1,
-	    &len, &reason);
+	enum status status = file_load(follower->cursor_path, text,
+	    sizeof text - 1, &len, &reason);
 	if (status == ERR_NOT_FOUND)
 		return true;
 	if (status != OK) {
@@ -70,18 +70,18 @@ follower_open(struct follower *follower)
 	}
 	if (sscanf(text, "%" SCNu64 "-%" SCNu64, &follower->done_slot,
 		&follower->done_k) == 2) {
-		follower->has_place = true;
+		follower->has_cursor = true;
 		return true;
 	}
 	fprintf(stderr, "e164ctl: %s: expected an id such as 812-1\n",
-	    follower->place);
+	    follower->cursor_path);
 	return false;
 }
 
 uint64_t
 follower_begins_after(const struct follower *follower, uint64_t since)
 {
-	if (!follower->has_place)
+	if (!follower->has_cursor)
 		return since;
 	/* fetch the last slot again: it may have more events */
 	return follower->done_slot > 0 ? follower->done_slot - 1 : 0;
@@ -109,7 +109,7 @@ set_aside(const struct follower *follower, const char *line)
 {
 	char path[PATH_CAP];
 
-	snprintf(path, sizeof path, "%s.failed", follower->place);
+	snprintf(path, sizeof path, "%s.failed", follower->cursor_path);
 	FILE *file = fopen(path, "a");
 	bool is_good = file != NULL && fprintf(file, "%s\n", line) > 0 &&
 	    fflush(file) == 0 && fsync(fileno(file)) == 0;
@@ -139,14 +139,14 @@ run_command(const struct follower *follower, const char *line)
 
 /* Note that an event was processed. */
 static bool
-save_place(struct follower *follower, const char *id)
+save_cursor(struct follower *follower, const char *id)
 {
 	struct reason reason = { "" };
 	char text[ID_CAP + 1];
 
 	int len = snprintf(text, sizeof text, "%s\n", id);
-	enum status status = file_replace(&file_ops_system, follower->place,
-	    text, (size_t)len, 0600, &reason);
+	enum status status = file_replace(&file_ops_system,
+	    follower->cursor_path, text, (size_t)len, 0600, &reason);
 	if (status == OK)
 		return true;
 	(void)tool_fail(status, &reason);
@@ -159,7 +159,7 @@ follower_skip(struct follower *follower, uint64_t slot)
 	char id[ID_CAP];
 
 	snprintf(id, sizeof id, "%" PRIu64 "-0", slot + 1);
-	return follower->place == NULL || save_place(follower, id);
+	return follower->cursor_path == NULL || save_cursor(follower, id);
 }
 
 /* Add the contacts to an event. Without them its user would hear nothing, so
@@ -214,7 +214,7 @@ follower_feed(struct follower *follower, struct blob txt)
 	    add_contacts(follower, message);
 	char *line = message_encode(message, &len);
 	is_good = is_good && run_command(follower, line) &&
-	    save_place(follower, id);
+	    save_cursor(follower, id);
 	free(line);
 	message_destroy(message);
 	follower->done_slot = slot;

@@ -2,7 +2,7 @@
  * `events` prints each event, or runs a command with it.
  *
  * The id of an event is SLOT-K: the K-th one of its slot that this follower may
- * see. The file `place` has the id of the last one whose command has succeeded.
+ * see. The cursor file has the id of the last one whose command has succeeded.
  * It is replaced before the next command starts, so after a crash a command may
  * run twice for an event, but never misses one.
  */
@@ -19,14 +19,14 @@
 struct follower {
 	const struct tool *tool;
 	bool is_json;
-	const char *command; /* for sh -c; NULL: print */
-	const char *place;   /* path; NULL: none */
+	const char *command;     /* for sh -c; NULL: print */
+	const char *cursor_path; /* path; NULL: none */
 	/* the last event that was processed, and the last one that came */
 	uint64_t done_slot;
 	uint64_t done_k;
 	uint64_t slot;
 	uint64_t k;
-	bool has_place; /* the file exists */
+	bool has_cursor; /* the file exists */
 };
 
 /* Lock and read the file. @return false after printing an error. */

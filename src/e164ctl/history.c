@@ -13,17 +13,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-struct taking {
-	history_fn *take;
+struct callback {
+	history_fn *visit;
 	void *arg;
 };
 
 /* --- from the control socket */
 
 static enum status
-take_frame(void *arg, struct blob payload)
+on_frame(void *arg, struct blob payload)
 {
-	const struct taking *taking = arg;
+	const struct callback *callback = arg;
 	struct reader r = reader_make(payload.data, payload.len);
 
 	while (reader_left(&r) > 0) {
@@ -31,16 +31,16 @@ take_frame(void *arg, struct blob payload)
 		txt.data = reader_advance(&r, txt.len);
 		if (txt.data == NULL)
 			return ERR_MALFORMED;
-		taking->take(taking->arg, txt);
+		callback->visit(callback->arg, txt);
 	}
 	return OK;
 }
 
 static enum status
 fetch_here(const struct tool *tool, struct subject subject,
-    struct taking *taking, struct reason *reason)
+    struct callback *callback, struct reason *reason)
 {
-	const struct client_sink sink = { .arg = taking, .data = take_frame };
+	const struct client_sink sink = { .arg = callback, .data = on_frame };
 	struct json_message *call = message_create();
 	char title[SUBJECT_TEXT];
 
@@ -54,7 +54,7 @@ fetch_here(const struct tool *tool, struct subject subject,
 /* --- by DNS */
 
 static void
-take_answer(const struct message *m, struct taking *taking)
+read_answer(const struct message *m, struct callback *callback)
 {
 	size_t at = message_records(m);
 
@@ -62,14 +62,14 @@ take_answer(const struct message *m, struct taking *taking)
 		struct message_rr rr;
 		at = message_rr_at(m, at, &rr);
 		if (rr.type == TYPE_TXT && rr.rclass == CLASS_IN)
-			taking->take(taking->arg,
+			callback->visit(callback->arg,
 			    (struct blob){ m->bytes + rr.rdata, rr.rdlen });
 	}
 }
 
 static enum status
-ask(const struct remote *remote, struct subject subject, struct taking *taking,
-    struct reason *reason)
+ask(const struct remote *remote, struct subject subject,
+    struct callback *callback, struct reason *reason)
 {
 	struct remote_message *m = xcalloc(1, sizeof *m);
 	struct remote_reply *reply = xcalloc(1, sizeof *reply);
@@ -78,7 +78,7 @@ ask(const struct remote *remote, struct subject subject, struct taking *taking,
 	remote_begin(m, OPCODE_QUERY, &name, TYPE_TXT, CLASS_IN);
 	enum status status = remote_ask(remote, m, reply, reason);
 	if (status == OK && reply->rcode == RCODE_NOERROR) {
-		take_answer(&reply->message, taking);
+		read_answer(&reply->message, callback);
 	} else if (status == OK) {
 		status = reply->rcode == RCODE_SERVFAIL ? ERR_BUSY :
 							  ERR_REFUSED;
@@ -91,17 +91,17 @@ ask(const struct remote *remote, struct subject subject, struct taking *taking,
 }
 
 enum status
-history_fetch(const struct tool *tool, struct subject subject, history_fn *take,
-    void *arg, struct reason *reason)
+history_fetch(const struct tool *tool, struct subject subject,
+    history_fn *visit, void *arg, struct reason *reason)
 {
-	struct taking taking = { take, arg };
+	struct callback callback = { visit, arg };
 	struct remote remote;
 
 	if (tool->server == NULL)
-		return fetch_here(tool, subject, &taking, reason);
+		return fetch_here(tool, subject, &callback, reason);
 	enum status status = remote_open(&remote, tool, reason);
 	if (status == OK)
-		status = ask(&remote, subject, &taking, reason);
+		status = ask(&remote, subject, &callback, reason);
 	remote_close(&remote);
 	return status;
 }

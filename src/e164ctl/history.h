@@ -18,6 +18,7 @@ typedef void history_fn(void *arg, struct blob txt);
  * @return OK; ERR_REFUSED and others with reason.
  */
 MUST_CHECK enum status history_fetch(const struct tool *tool,
-    struct subject subject, history_fn *take, void *arg, struct reason *reason);
+    struct subject subject, history_fn *visit, void *arg,
+    struct reason *reason);
 
 #endif

@@ -18,7 +18,7 @@ struct record_list {
 /* A transfer, and the records of the name that is being received. */
 struct holdings {
 	const struct remote *remote;
-	holdings_fn *take;
+	holdings_fn *visit;
 	void *arg;
 	struct remote_reply reply;
 	struct owner owner;
@@ -48,7 +48,7 @@ end_name(struct holdings *holdings)
 		holdings->status = ERR_MALFORMED;
 		return;
 	}
-	holdings->status = holdings->take(holdings->arg,
+	holdings->status = holdings->visit(holdings->arg,
 	    owner_blob(&holdings->owner), &node);
 	own->n = 0;
 	inherited->n = 0;
@@ -133,12 +133,12 @@ fetch(struct holdings *holdings, const struct selection *selection,
 
 enum status
 holdings_fetch(const struct remote *remote, struct selection selection,
-    holdings_fn *take, void *arg, struct reason *reason)
+    holdings_fn *visit, void *arg, struct reason *reason)
 {
 	struct holdings *holdings = xcalloc(1, sizeof *holdings);
 
 	holdings->remote = remote;
-	holdings->take = take;
+	holdings->visit = visit;
 	holdings->arg = arg;
 	arena_init(&holdings->arena);
 	enum status status = fetch(holdings, &selection, reason);

@@ -18,10 +18,10 @@ typedef enum status holdings_fn(void *arg, struct blob owner,
  * Transfer numbers and blocks of a carrier.
  * @param selection without a holder: those of the key's OCN.
  * @return OK; ERR_REFUSED if there is no OCN or the registrar refuses;
- * ERR_MALFORMED; as remote_fetch; what `take` returned; with reason.
+ * ERR_MALFORMED; as remote_fetch; what `visit` returned; with reason.
  */
 MUST_CHECK enum status holdings_fetch(const struct remote *remote,
-    struct selection selection, holdings_fn *take, void *arg,
+    struct selection selection, holdings_fn *visit, void *arg,
     struct reason *reason);
 
 #endif

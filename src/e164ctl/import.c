@@ -135,7 +135,7 @@ keep_standard_input(struct reason *reason)
 
 /* Learn the OCN of a registered carrier from <ocn>._ocn, TXT "name=...". */
 static enum status
-take_carrier(void *arg, struct blob owner, const struct node *node)
+on_carrier(void *arg, struct blob owner, const struct node *node)
 {
 	const struct name_class class = name_classify(owner);
 	struct blob name = { .len = 0 };
@@ -154,7 +154,7 @@ load_carriers(struct importer *importer)
 	importer->carriers = carriers_create();
 
 	const struct client_sink sink = { .arg = importer->carriers,
-		.node = take_carrier };
+		.node = on_carrier };
 	struct json_message *call = message_create();
 
 	message_set_text(call, "verb", "walk");
@@ -202,15 +202,15 @@ keep_soa(struct importer *importer, const struct row *row)
 	return true;
 }
 
-/* Remove earlier rows of a faulty line's name; take_row skips the later
+/* Remove earlier rows of a faulty line's name; add_row skips the later
  * ones. */
 static void
 remove_name(struct importer *importer, struct row_batch *batch,
-    const struct row_error *fault)
+    const struct row_error *error)
 {
-	importer->faulty_name = fault->owner;
-	if (fault->owner.len > 0 && batch->n_rows > 0 &&
-	    blob_equal(row_batch_last_name(batch), owner_blob(&fault->owner)))
+	importer->faulty_name = error->owner;
+	if (error->owner.len > 0 && batch->n_rows > 0 &&
+	    blob_equal(row_batch_last_name(batch), owner_blob(&error->owner)))
 		importer->n_skipped += row_batch_remove_last(batch);
 }
 
@@ -251,7 +251,7 @@ add_release(struct row_batch *batch, const struct row *row)
 }
 
 static void
-take_row(struct importer *importer, struct row_batch *batch, struct row *row)
+add_row(struct importer *importer, struct row_batch *batch, struct row *row)
 {
 	const struct blob name = row->rrs[row->n - 1].owner;
 
@@ -259,7 +259,7 @@ take_row(struct importer *importer, struct row_batch *batch, struct row *row)
 	    (importer->is_dry_run &&
 		!file_names_has(&importer->undecided, name)))
 		return;
-	if (copies_have(&importer->copies, &row->rrs[0])) {
+	if (derived_has(&importer->derived, &row->rrs[0])) {
 		importer->n_derived++;
 		return;
 	}
@@ -286,21 +286,21 @@ fill_batch(struct importer *importer, struct row_batch *batch)
 	struct row row;
 
 	while (row_batch_has_space(batch)) {
-		struct row_error fault = { .path = NULL };
+		struct row_error error = { .path = NULL };
 		enum status status = import_file_next(importer->file, &row,
-		    &batch->arena, &fault);
+		    &batch->arena, &error);
 		if (status == OK) {
-			take_row(importer, batch, &row);
+			add_row(importer, batch, &row);
 			/* the rows that a rehearsal skips take memory, too */
 			if (importer->is_dry_run && !importer->is_atomic &&
 			    batch->arena.total > DRY_RUN_ARENA_MAX)
 				break;
 		} else if (status == ERR_MALFORMED) {
 			/* the first pass has reported it */
-			remove_name(importer, batch, &fault);
+			remove_name(importer, batch, &error);
 		} else {
 			if (status != ERR_NOT_FOUND)
-				importer_error(importer, &fault);
+				importer_error(importer, &error);
 			importer->is_stopped = status != ERR_NOT_FOUND;
 			return false;
 		}
@@ -392,9 +392,9 @@ print_notes(const struct importer *importer)
 		    "note: %" PRIu64 " warnings in all; a few of each kind "
 		    "are printed\n",
 		    importer->n_warnings);
-	if (importer->n_faults > IMPORT_FAULTS_MAX)
+	if (importer->n_errors > IMPORT_ERRORS_MAX)
 		fprintf(stderr, "note: %" PRIu64 " faults in all\n",
-		    importer->n_faults);
+		    importer->n_errors);
 	if (importer->n_skipped > 0)
 		fprintf(stderr,
 		    "note: skipped %" PRIu64 " good rows, because another row "
@@ -423,7 +423,7 @@ print_effects(const struct importer *importer)
 			    effects->examples[k]);
 		puts(effects->n > IMPORT_EXAMPLES ? ", ..." : "");
 	}
-	printf("  %-24s %9" PRIu64 "\n", "refuse", importer->n_faults);
+	printf("  %-24s %9" PRIu64 "\n", "refuse", importer->n_errors);
 }
 
 static void
@@ -443,7 +443,7 @@ print_summary(const struct importer *importer)
 	fprintf(stderr,
 	    ", %" PRIu64 " refused or faulty, %" PRIu64 " %s; %" PRIu64
 	    ".%01" PRIu64 " s, %" PRIu64 " rows/s\n",
-	    importer->n_faults, importer->n_warnings,
+	    importer->n_errors, importer->n_warnings,
 	    importer->n_warnings == 1 ? "warning" : "warnings", ms / 1000,
 	    ms % 1000 / 100, importer->n_durable * 1000 / ms);
 }
@@ -481,13 +481,13 @@ report(struct importer *importer)
 		    importer->keeps_going ? "" :
 					    ", or skip such rows with "
 					    "--keep-going");
-	return importer->n_faults > 0 ? EXIT_REFUSED : EXIT_DONE;
+	return importer->n_errors > 0 ? EXIT_REFUSED : EXIT_DONE;
 }
 
 enum status
 importer_open_file(struct importer *importer)
 {
-	struct row_error fault = { .path = NULL };
+	struct row_error error = { .path = NULL };
 	enum status status = OK;
 
 	import_file_close(importer->file);
@@ -498,13 +498,13 @@ importer_open_file(struct importer *importer)
 		return status;
 	importer->source.apex = &importer->apex;
 	importer->source.carriers = importer->carriers;
-	status = import_file_open(&importer->file, &importer->source, &fault);
-	if (status != OK && fault.line > 0)
+	status = import_file_open(&importer->file, &importer->source, &error);
+	if (status != OK && error.line > 0)
 		reason_set(&importer->reason, "%.200s:%" PRIu64 ":%u: %.200s",
-		    fault.path, fault.line, (unsigned)fault.column,
-		    fault.reason.text);
+		    error.path, error.line, (unsigned)error.column,
+		    error.reason.text);
 	else if (status != OK)
-		importer->reason = fault.reason;
+		importer->reason = error.reason;
 	return status;
 }
 
@@ -571,7 +571,7 @@ importer_close(struct importer *importer)
 	import_file_close(importer->file);
 	client_close(importer->client);
 	carriers_destroy(importer->carriers);
-	copies_clear(&importer->copies);
+	derived_clear(&importer->derived);
 	file_names_clear(&importer->unsent);
 	file_names_clear(&importer->refused);
 	file_names_clear(&importer->rerouted);
@@ -602,9 +602,9 @@ run_import(const struct tool *tool)
 	if (status == OK) {
 		importer_check(&importer);
 		importer.is_stopped = importer.is_stopped ||
-		    (importer.n_faults > 0 && !importer.keeps_going);
+		    (importer.n_errors > 0 && !importer.keeps_going);
 		if (importer.failure == OK && !importer.is_stopped &&
-		    importer.n_faults == 0 && importer.n_rows > 0 &&
+		    importer.n_errors == 0 && importer.n_rows > 0 &&
 		    importer.effects[EFFECT_NONE].n == importer.n_rows) {
 			importer.n_durable = importer.n_rows;
 			importer.n_present = importer.n_rows;

@@ -37,7 +37,7 @@ keep(struct import_carriers *carriers, const struct request_rr *rr)
 }
 
 static void
-take_record(struct import_carriers *carriers, const struct request_rr *rr)
+add_record(struct import_carriers *carriers, const struct request_rr *rr)
 {
 	struct blob value;
 
@@ -58,10 +58,10 @@ take_record(struct import_carriers *carriers, const struct request_rr *rr)
 }
 
 void
-import_carriers_take(struct import_carriers *carriers, const struct row *row)
+import_carriers_add_row(struct import_carriers *carriers, const struct row *row)
 {
 	for (size_t i = 0; i < row->n; i++)
-		take_record(carriers, &row->rrs[i]);
+		add_record(carriers, &row->rrs[i]);
 }
 
 /* Find the next OCN that neither the registry nor the file knows. @param cursor
@@ -85,7 +85,7 @@ next_missing(const struct import_carriers *carriers, uint32_t *cursor,
 }
 
 static enum status
-take_known(void *arg, struct blob owner, const struct node *node)
+on_known(void *arg, struct blob owner, const struct node *node)
 {
 	struct import_carriers *carriers = arg;
 	const struct name_class class = name_classify(owner);
@@ -101,7 +101,7 @@ static enum status
 load_known(struct importer *importer)
 {
 	const struct client_sink sink = { .arg = &importer->ocns,
-		.node = take_known };
+		.node = on_known };
 	struct json_message *call = message_create();
 
 	message_set_text(call, "verb", "walk");

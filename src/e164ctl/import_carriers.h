@@ -60,7 +60,7 @@ struct import_carriers {
 };
 
 /* Note the OCNs in a row of the file. */
-void import_carriers_take(struct import_carriers *carriers,
+void import_carriers_add_row(struct import_carriers *carriers,
     const struct row *row);
 
 #endif

@@ -34,7 +34,7 @@ struct comparison {
 struct row_state {
 	bool exists;        /* one of its names */
 	uint16_t n_present; /* records that need no change */
-	bool is_taken;      /* another holder has the number */
+	bool is_ported;     /* another holder has the number */
 	bool is_refused;
 	bool is_vacant; /* and the row may take the number from its holder */
 };
@@ -46,27 +46,27 @@ check_holder(struct comparison *comparison, uint32_t row, uint32_t rr,
 {
 	struct importer *importer = comparison->importer;
 	const struct row_batch *batch = comparison->batch;
-	struct row_error fault = { .path = batch->paths[row],
+	struct row_error error = { .path = batch->paths[row],
 		.line = batch->lines[row],
 		.column = batch->columns[rr] };
 	char title[SUBJECT_TEXT];
 
 	if (blob_equal(ocn, holder))
 		return;
-	comparison->rows[row].is_taken = true;
+	comparison->rows[row].is_ported = true;
 	if (importer->is_checked)
 		return;
 	if (importer->is_port || blob_is(holder, batch->from[row]))
 		return;
 	const struct name_class class = name_classify(batch->rrs[rr].owner);
-	reason_set(&fault.reason,
+	reason_set(&error.reason,
 	    "%s is held by %.*s, not %.*s: to change that, write %.*s into a "
 	    "column 'from', or use --take-over",
 	    subject_format(title,
 		(struct subject){ class.tn, class.kind == NAME_BLOCK }),
 	    (int)holder.len, (const char *)holder.data, (int)ocn.len,
 	    (const char *)ocn.data, (int)holder.len, (const char *)holder.data);
-	importer_error(importer, &fault);
+	importer_error(importer, &error);
 	file_names_add_line(&importer->refused, batch->rrs[rr].owner,
 	    batch->lines[row]);
 	comparison->rows[row].is_refused = true;
@@ -140,10 +140,10 @@ compare_with_block(struct comparison *comparison, uint32_t row,
 		return;
 	const bool is_foreign = vacancy->holder.len > 0 &&
 	    !blob_equal(vacancy->holder, ocn);
-	const bool may_take = comparison->importer->is_port ||
+	const bool may_port = comparison->importer->is_port ||
 	    blob_is(vacancy->holder, comparison->batch->from[row]);
-	state->is_taken = is_foreign && may_take;
-	state->is_vacant = vacancy->is_vacant && (!is_foreign || may_take);
+	state->is_ported = is_foreign && may_port;
+	state->is_vacant = vacancy->is_vacant && (!is_foreign || may_port);
 }
 
 /* Compare the records of a name with those of the file. */
@@ -319,7 +319,7 @@ effect_of(const struct importer *importer, const struct row_state *row,
 {
 	if (importer->is_deleting)
 		return row->exists ? EFFECT_RELEASE : EFFECT_NONE;
-	if (row->is_taken)
+	if (row->is_ported)
 		return EFFECT_ALLOCATE;
 	if (!row->exists)
 		return EFFECT_ADD;
@@ -362,20 +362,20 @@ report_duplicates(struct importer *importer, struct file_names *names)
 
 	for (size_t i = 1; i < names->n; i++) {
 		const struct file_name *before = &names->names[i - 1];
-		struct row_error fault = { .path = importer->source.path,
+		struct row_error error = { .path = importer->source.path,
 			.line = names->names[i].value,
 			.column = 1 };
 		if (before->key != names->names[i].key)
 			continue;
 		struct subject subject = file_name_subject(before->key);
 		struct owner owner = subject_owner(subject, "", "");
-		reason_set(&fault.reason,
+		reason_set(&error.reason,
 		    "%s already has a row in line %" PRIu64 ": remove one of "
 		    "them",
 		    subject_format(title, subject), before->value);
-		importer_error(importer, &fault);
+		importer_error(importer, &error);
 		file_names_add_line(&importer->refused, owner_blob(&owner),
-		    fault.line);
+		    error.line);
 	}
 }
 
@@ -391,13 +391,13 @@ check_zone_holder(struct importer *importer, const struct row *row,
 	    !attribute_is(rr->rdata, ATTRIBUTE_OCN, &ocn) || !ocn_is_valid(ocn))
 		return;
 	if (blob_equal(rr->owner, owner_blob(name)) && !blob_is(ocn, holder)) {
-		struct row_error fault = { .path = row->path,
+		struct row_error error = { .path = row->path,
 			.line = row->line,
 			.column = row->columns[0] };
-		reason_set(&fault.reason,
+		reason_set(&error.reason,
 		    "this name has the holder %s already: remove one of them",
 		    holder);
-		importer_error(importer, &fault);
+		importer_error(importer, &error);
 		file_names_add_line(&importer->refused, rr->owner, row->line);
 	}
 	owner_set(name, rr->owner);
@@ -409,7 +409,7 @@ static void
 check_ocn(struct importer *importer, const struct row *row)
 {
 	const char *own = import_remote_ocn(importer->remote);
-	struct row_error fault = { .path = row->path, .line = row->line };
+	struct row_error error = { .path = row->path, .line = row->line };
 	struct blob ocn;
 
 	for (size_t i = 0; i < row->n; i++) {
@@ -418,11 +418,11 @@ check_ocn(struct importer *importer, const struct row *row)
 		    !attribute_is(rr->rdata, ATTRIBUTE_OCN, &ocn) ||
 		    blob_is(ocn, own))
 			continue;
-		fault.column = row->columns[i];
-		reason_set(&fault.reason,
+		error.column = row->columns[i];
+		reason_set(&error.reason,
 		    "the OCN is %.*s, but the key acts for %s", (int)ocn.len,
 		    (const char *)ocn.data, own);
-		importer_error(importer, &fault);
+		importer_error(importer, &error);
 		file_names_add_line(&importer->refused, rr->owner, row->line);
 	}
 }
@@ -448,7 +448,7 @@ keep_block(struct importer *importer, const struct row *row)
 static bool
 check_digits(struct importer *importer, const struct row *row)
 {
-	struct row_error fault = {
+	struct row_error error = {
 		.path = row->path, .line = row->line, .column = row->columns[0]
 	};
 	char digits[APEX_DIGITS_CAP];
@@ -457,23 +457,23 @@ check_digits(struct importer *importer, const struct row *row)
 	if (owner_to_dname(&name, row->rrs[0].owner, &importer->apex) !=
 	    ERR_NOT_FOUND)
 		return true;
-	reason_set(&fault.reason,
+	reason_set(&error.reason,
 	    "the numbers and blocks of this zone begin with +%s and have more "
 	    "digits",
 	    apex_digits(digits, &importer->apex));
-	importer_error(importer, &fault);
+	importer_error(importer, &error);
 	file_names_add_line(&importer->refused, row->rrs[0].owner, row->line);
 	return false;
 }
 
 /* Find the derived records of a zone, unless the file marks them itself. */
 static void
-find_copies(struct importer *importer)
+find_derived(struct importer *importer)
 {
 	if (import_file_progress(importer->file).derived > 0)
-		copies_clear(&importer->copies);
+		derived_clear(&importer->derived);
 	else
-		copies_find(&importer->copies);
+		derived_find(&importer->derived);
 }
 
 static void
@@ -502,12 +502,12 @@ importer_check(struct importer *importer)
 
 	while (importer->failure == OK &&
 	    (status == OK || status == ERR_MALFORMED)) {
-		struct row_error fault = { .path = NULL };
+		struct row_error error = { .path = NULL };
 		status = import_file_next(importer->file, &row, &batch->arena,
-		    &fault);
+		    &error);
 		if (status == OK && is_zone) {
 			warn_of_ttl(importer, &row);
-			copies_add(&importer->copies, &row.rrs[0]);
+			derived_add(&importer->derived, &row.rrs[0]);
 			check_zone_holder(importer, &row, &name, holder);
 		} else if (status == OK) {
 			/* a carrier record may come before a PSV block */
@@ -517,11 +517,11 @@ importer_check(struct importer *importer)
 			if (importer->remote != NULL)
 				check_ocn(importer, &row);
 		} else if (status != ERR_NOT_FOUND) {
-			importer_error(importer, &fault);
+			importer_error(importer, &error);
 			importer->is_stopped = status != ERR_MALFORMED;
 		}
 		if (status == OK && check_digits(importer, &row)) {
-			import_carriers_take(&importer->ocns, &row);
+			import_carriers_add_row(&importer->ocns, &row);
 			row_batch_add(batch, &row);
 			importer->n_rows++;
 			importer->n_records += row.n;
@@ -541,7 +541,7 @@ importer_check(struct importer *importer)
 	report_duplicates(importer, &names);
 	file_names_clear(&names);
 	if (is_zone && importer->failure == OK)
-		find_copies(importer);
+		find_derived(importer);
 	file_names_sort(&importer->refused);
 	file_names_sort(&importer->rerouted);
 	file_names_sort(&importer->blocks);

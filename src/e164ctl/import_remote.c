@@ -37,7 +37,7 @@ struct import_remote {
 /* --- what the carrier holds */
 
 static enum status
-take_name(void *arg, struct blob owner, const struct node *node)
+on_name(void *arg, struct blob owner, const struct node *node)
 {
 	struct import_remote *remote = arg;
 
@@ -77,7 +77,7 @@ import_remote_open(struct import_remote **out, const struct tool *tool,
 	}
 	if (status == OK)
 		status = holdings_fetch(&remote->remote,
-		    (struct selection){ .holder = "" }, take_name, remote,
+		    (struct selection){ .holder = "" }, on_name, remote,
 		    reason);
 	if (remote->n > 0)
 		qsort(remote->held, remote->n, sizeof *remote->held,

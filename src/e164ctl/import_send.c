@@ -19,7 +19,7 @@
 enum {
 	BUSY_ATTEMPTS = 600, /* for one request, BUSY_MS apart */
 	BUSY_MS = 50,
-	ROW_TAKES_MAX = 1 + TN_DIGITS_MAX, /* prerequisites of a row */
+	ROW_PREREQS_MAX = 1 + TN_DIGITS_MAX, /* prerequisites of a row */
 };
 
 /* States of the registrar that end by themselves or after an operator has
@@ -38,17 +38,17 @@ static const struct import_wait {
 };
 
 void
-importer_error(struct importer *importer, const struct row_error *fault)
+importer_error(struct importer *importer, const struct row_error *error)
 {
 	progress_clear(&importer->progress);
-	importer->n_faults++;
-	if (importer->n_faults > IMPORT_FAULTS_MAX)
+	importer->n_errors++;
+	if (importer->n_errors > IMPORT_ERRORS_MAX)
 		return;
-	if (fault->line == 0)
-		fprintf(stderr, "%s: %s\n", fault->path, fault->reason.text);
+	if (error->line == 0)
+		fprintf(stderr, "%s: %s\n", error->path, error->reason.text);
 	else
-		fprintf(stderr, "%s:%" PRIu64 ":%u: %s\n", fault->path,
-		    fault->line, (unsigned)fault->column, fault->reason.text);
+		fprintf(stderr, "%s:%" PRIu64 ":%u: %s\n", error->path,
+		    error->line, (unsigned)error->column, error->reason.text);
 }
 
 void
@@ -71,7 +71,7 @@ switch_on(const char *owner)
 
 /* The prerequisite `_force.N`: take N from this OCN, if it is the holder. */
 static struct request_rr
-take_from(struct arena *arena, struct blob number, struct blob ocn)
+port_prereq(struct arena *arena, struct blob number, struct blob ocn)
 {
 	uint8_t rdata[ATTRIBUTE_RDATA_MAX];
 	struct request_rr rr = switch_on("");
@@ -94,7 +94,7 @@ take_from(struct arena *arena, struct blob number, struct blob ocn)
  * number or block. With --take-over that is any carrier. Otherwise it is the
  * one in the column 'from', and the holders of the file's blocks around the
  * row.
- * @param out has space for ROW_TAKES_MAX.
+ * @param out has space for ROW_PREREQS_MAX.
  * @return how many.
  */
 static size_t
@@ -111,11 +111,11 @@ say_from(struct importer *importer, const struct row_batch *batch, uint32_t row,
 	if (rr == NULL || importer->source.format == IMPORT_ZONE)
 		return 0;
 	if (importer->is_port) {
-		*out = take_from(arena, rr->owner, anybody);
+		*out = port_prereq(arena, rr->owner, anybody);
 		return 1;
 	}
 	if (batch->from[row][0] != '\0')
-		out[n++] = take_from(arena, rr->owner,
+		out[n++] = port_prereq(arena, rr->owner,
 		    blob_of_text(batch->from[row]));
 	unsigned n_around = file_names_around(&importer->blocks, rr->owner,
 	    around);
@@ -123,7 +123,7 @@ say_from(struct importer *importer, const struct row_batch *batch, uint32_t row,
 		uint8_t holder[OCN_LEN];
 		put_u32(holder, (uint32_t)around[i]);
 		if (memcmp(holder, ocn.data, OCN_LEN) != 0)
-			out[n++] = take_from(arena, rr->owner,
+			out[n++] = port_prereq(arena, rr->owner,
 			    (struct blob){ holder, OCN_LEN });
 	}
 	return n;
@@ -170,7 +170,7 @@ importer_request(struct importer *importer, struct blob *out,
 		rows = batch->current;
 	arena_reset(arena);
 	struct request_rr *prereqs = arena_alloc(arena,
-	    (2 + (size_t)(rows.to - rows.from) * ROW_TAKES_MAX) *
+	    (2 + (size_t)(rows.to - rows.from) * ROW_PREREQS_MAX) *
 		sizeof *prereqs);
 	request.prereqs = prereqs;
 	if (importer->is_dry)
@@ -287,18 +287,18 @@ static void
 on_refusal(struct importer *importer, struct row_batch *batch,
     const struct answer *answer)
 {
-	struct row_error fault;
+	struct row_error error;
 
 	if (answer->error_code == ERROR_CODE_TOO_LARGE &&
 	    batch->current.to - batch->current.from > 1) {
 		importer_divide(importer, batch);
 		return;
 	}
-	uint32_t row = row_batch_row_at(batch, answer->at, &fault.column);
-	fault.path = batch->paths[row];
-	fault.line = batch->lines[row];
-	tool_refusal(&fault.reason, answer);
-	importer_error(importer, &fault);
+	uint32_t row = row_batch_row_at(batch, answer->at, &error.column);
+	error.path = batch->paths[row];
+	error.line = batch->lines[row];
+	tool_refusal(&error.reason, answer);
+	importer_error(importer, &error);
 	if (importer->keeps_going)
 		importer->n_skipped += row_batch_leave_out(batch, row) - 1;
 	else

@@ -104,11 +104,11 @@ importer_set_soa(struct importer *importer)
 			importer->slot = answer.slot;
 		if (answer.rcode == 0)
 			continue;
-		struct row_error fault = { .path = importer->soa_path,
+		struct row_error error = { .path = importer->soa_path,
 			.line = importer->soa_line,
 			.column = 1 };
-		tool_refusal(&fault.reason, &answer);
-		importer_error(importer, &fault);
+		tool_refusal(&error.reason, &answer);
+		importer_error(importer, &error);
 		return;
 	}
 	reason_set(&importer->reason,

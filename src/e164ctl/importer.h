@@ -13,14 +13,14 @@
 #include "e164ctl/row_batch.h"
 #include "e164ctl/tool.h"
 #include "e164ctl/warning_limit.h"
-#include "e164ctl/zonefile/copies.h"
+#include "e164ctl/zonefile/derived.h"
 #include "e164ctl/zonefile/file_names.h"
 #include "e164ctl/zonefile/import_file.h"
 
 enum {
 	IMPORT_WINDOW = 8, /* batches that may wait for an answer */
 	/* faults that are printed; the others are only counted */
-	IMPORT_FAULTS_MAX = 1000,
+	IMPORT_ERRORS_MAX = 1000,
 	IMPORT_EXAMPLES = 3, /* names that a dry run prints of each kind */
 };
 
@@ -62,7 +62,7 @@ struct importer {
 	unsigned n_sent; /* batches that wait for an answer */
 	/* found by the first pass, for the second one */
 	bool is_checked;
-	struct copies copies;       /* derived records of a zone */
+	struct derived derived;     /* derived records of a zone */
 	struct file_names unsent;   /* with --delete: those that do not exist */
 	struct file_names refused;  /* numbers and blocks with a wrong row */
 	struct file_names rerouted; /* those that have another naptr_sip */
@@ -84,7 +84,7 @@ struct importer {
 	uint64_t n_durable; /* rows */
 	uint64_t n_present; /* of them, already in the registry */
 	uint64_t n_records; /* records of the durable rows */
-	uint64_t n_faults;  /* rows that are wrong or were refused */
+	uint64_t n_errors;  /* rows that are wrong or were refused */
 	uint64_t n_skipped; /* other rows of their names */
 	uint64_t n_derived; /* records that were recognised as derived */
 	uint64_t n_warnings;
@@ -99,7 +99,7 @@ struct importer {
 };
 
 /* Print what is wrong with a row, and count it. */
-void importer_error(struct importer *importer, const struct row_error *fault);
+void importer_error(struct importer *importer, const struct row_error *error);
 
 /* End the import with an error. Only the first error counts. */
 void importer_fail(struct importer *importer, enum status status);

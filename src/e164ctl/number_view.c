@@ -190,10 +190,10 @@ note_naptr(struct number_view *view, struct blob rdata)
 	    !naptr_uri(uri, &naptr, view->number) ||
 	    (strncmp(uri, "sip", 3) != 0 && strncmp(uri, "tel:", 4) != 0))
 		return;
-	uint32_t place = (uint32_t)naptr.order << 16 | naptr.preference;
-	if (view->dials[0] != '\0' && place >= view->dials_place)
+	uint32_t rank = (uint32_t)naptr.order << 16 | naptr.preference;
+	if (view->dials[0] != '\0' && rank >= view->dials_rank)
 		return;
-	view->dials_place = place;
+	view->dials_rank = rank;
 	memcpy(view->dials, uri, sizeof uri);
 }
 

@@ -49,7 +49,7 @@ struct number_view {
 	struct digits_range digits; /* of numbers there; 0: no pool says it */
 	struct tn number;           /* that is shown; none for a block */
 	char dials[NAPTR_URI_MAX + 1]; /* URI that its NAPTRs give, or "" */
-	uint32_t dials_place;          /* order and preference of that NAPTR */
+	uint32_t dials_rank;           /* order and preference of that NAPTR */
 	bool is_derived; /* its own records are copies of the block's */
 	/* smallest block that contains it: "+1201555*", or "" */
 	char block[TN_TEXT_MAX + 1];

@@ -77,18 +77,18 @@ progress_show(struct progress *progress, uint64_t count, uint64_t part,
 	if (now_ms < progress->next_ms)
 		return;
 	progress->next_ms = now_ms + (progress->is_terminal ? BAR_MS : LINE_MS);
-	double share = whole == 0 ? 0 : (double)part / (double)whole;
-	if (share > 1)
-		share = 1;
+	double fraction = whole == 0 ? 0 : (double)part / (double)whole;
+	if (fraction > 1)
+		fraction = 1;
 	if (progress->is_terminal) {
-		size_t full = (size_t)(share * BAR_WIDTH);
+		size_t full = (size_t)(fraction * BAR_WIDTH);
 		memset(bar, ' ', BAR_WIDTH);
 		memset(bar, '=', full);
 		bar[BAR_WIDTH] = '\0';
 		fprintf(stderr, "\r\033[K[%s] ", bar);
 	}
 	if (whole > 0)
-		fprintf(stderr, "%3.0f %%, ", share * 100);
+		fprintf(stderr, "%3.0f %%, ", fraction * 100);
 	fprintf(stderr, "%" PRIu64 " %s", count, progress->what);
 	if (progress->n_skipped > 0)
 		fprintf(stderr, " (%" PRIu64 " already present)",

@@ -210,8 +210,8 @@ send_once(const struct remote *remote, const struct remote_message *m,
 {
 	const struct blob query = { m->bytes, writer_len(&m->w) };
 	const struct exchange_server server = { .address = remote->address,
-		.limit_ms = answer->take != NULL ? REMOTE_TRANSFER_MS :
-						   REMOTE_TIMEOUT_MS,
+		.limit_ms = answer->on_message != NULL ? REMOTE_TRANSFER_MS :
+							 REMOTE_TIMEOUT_MS,
 		.tls = remote->tls.context != NULL ? &remote->tls : NULL,
 		.key = remote->server_key };
 
@@ -259,13 +259,13 @@ struct transfer {
 	struct remote_reply *reply;
 	struct exchange_answer answer;
 	struct tsig_state state;
-	remote_take_fn *take;
+	remote_record_fn *visit;
 	void *arg;
 	struct reason *reason;
 	enum status status;
 	unsigned n_soas;    /* the second one ends it, RFC 5936 2.2 */
 	unsigned n_records; /* before this one */
-	bool is_difference; /* the fourth SOA ends it, RFC 1995 4 */
+	bool is_diff;       /* the fourth SOA ends it, RFC 1995 4 */
 	bool is_later;
 	bool is_incremental;
 	uint8_t rdata[RDATA_MAX];
@@ -289,14 +289,14 @@ on_record(struct transfer *transfer, const struct message_rr *rr)
 			    rr->rdlen - SOA_TAIL_LEN);
 		transfer->n_soas++;
 		if (transfer->n_records == 2)
-			transfer->is_difference = transfer->is_incremental;
-		return transfer->n_soas < (transfer->is_difference ? 4 : 2);
+			transfer->is_diff = transfer->is_incremental;
+		return transfer->n_soas < (transfer->is_diff ? 4 : 2);
 	}
 	if (dname_read(&owner, m->bytes, m->len, &at) == OK &&
 	    rdata_read(transfer->rdata, sizeof transfer->rdata,
 		&record.rdata.len, rr->type, m->bytes, m->len, rr->rdata,
 		rr->rdlen) == OK)
-		return transfer->take(transfer->arg, &owner, &record);
+		return transfer->visit(transfer->arg, &owner, &record);
 	transfer->status = ERR_MALFORMED;
 	return false;
 }
@@ -342,7 +342,7 @@ add_serial(struct remote_message *m, const struct dname *zone, uint32_t serial)
 
 enum status
 remote_fetch(const struct remote *remote, const struct dname *name,
-    const uint32_t *serial, remote_take_fn *take, void *arg,
+    const uint32_t *serial, remote_record_fn *visit, void *arg,
     struct remote_reply *reply, struct reason *reason)
 {
 	struct remote_message *m = xcalloc(1, sizeof *m);
@@ -350,12 +350,12 @@ remote_fetch(const struct remote *remote, const struct dname *name,
 
 	*transfer = (struct transfer){ .remote = remote,
 		.reply = reply,
-		.take = take,
+		.visit = visit,
 		.arg = arg,
 		.reason = reason,
 		.is_incremental = serial != NULL,
 		.answer = { .bytes = reply->bytes,
-		    .take = on_message,
+		    .on_message = on_message,
 		    .arg = transfer } };
 	remote_begin(m, OPCODE_QUERY, name,
 	    serial != NULL ? TYPE_IXFR : TYPE_AXFR, CLASS_IN);

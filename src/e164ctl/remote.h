@@ -120,7 +120,7 @@ MUST_CHECK enum status remote_ask(const struct remote *remote,
 /* Called for each record of a transfer except the SOA. The data has no
  * compressed names.
  * @return false to stop. */
-typedef bool remote_take_fn(void *arg, const struct dname *owner,
+typedef bool remote_record_fn(void *arg, const struct dname *owner,
     const struct record *record);
 
 /*
@@ -133,7 +133,7 @@ typedef bool remote_take_fn(void *arg, const struct dname *owner,
  * @return as remote_ask; ERR_TIMED_OUT if it broke off. reply has the RCODE.
  */
 MUST_CHECK enum status remote_fetch(const struct remote *remote,
-    const struct dname *name, const uint32_t *serial, remote_take_fn *take,
+    const struct dname *name, const uint32_t *serial, remote_record_fn *visit,
     void *arg, struct remote_reply *reply, struct reason *reason);
 
 /* @return the exit code for an answer. EXIT_NO_QUORUM for SERVFAIL: try

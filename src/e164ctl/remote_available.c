@@ -53,7 +53,7 @@ is_wanted(const struct available_wanted *wanted, const char *digits)
 }
 
 static void
-take(struct search *search, const char *digits)
+add_number(struct search *search, const char *digits)
 {
 	char text[TN_TEXT_MAX];
 
@@ -114,7 +114,7 @@ read_page(struct search *search, size_t n_skipped, bool *has_more)
 			*has_more = true;
 		else if (text[strspn(text, "0123456789")] == '\0' &&
 		    is_wanted(search->wanted, text) && n++ >= n_skipped)
-			take(search, text);
+			add_number(search, text);
 	}
 	return n;
 }
@@ -226,7 +226,7 @@ on_used(void *arg, struct blob owner, const struct node *node)
 /* Take the unused numbers below a prefix.
  * @param next in, out: the first used one that is not before the prefix. */
 static enum status
-take_unused(struct search *search, struct tn prefix, size_t *next,
+add_unused(struct search *search, struct tn prefix, size_t *next,
     struct reason *reason)
 {
 	char digits[TN_DIGITS_MAX + 1];
@@ -250,13 +250,13 @@ take_unused(struct search *search, struct tn prefix, size_t *next,
 			status = is_held(&is_own, search,
 			    (struct subject){ .tn = prefix }, reason);
 		if (is_own)
-			take(search, digits);
+			add_number(search, digits);
 		return status;
 	}
 	for (unsigned digit = 0; digit <= 9 && status == OK; digit++) {
 		struct tn longer = prefix;
 		if (tn_push(&longer, digit))
-			status = take_unused(search, longer, next, reason);
+			status = add_unused(search, longer, next, reason);
 	}
 	return status;
 }
@@ -298,7 +298,7 @@ look_in_block(struct search *search, struct tn prefix, struct reason *reason)
 		return ERR_NOT_FOUND;
 	}
 	return status != OK ? status :
-			      take_unused(search, prefix, &next, reason);
+			      add_unused(search, prefix, &next, reason);
 }
 
 enum status

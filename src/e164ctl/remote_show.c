@@ -33,7 +33,7 @@ struct remote_view {
 
 /* Keep the subject's own records. ERR_CLOSED ends the list behind it. */
 static enum status
-take_own(void *arg, struct blob owner, const struct node *node)
+on_own(void *arg, struct blob owner, const struct node *node)
 {
 	struct remote_view *view = arg;
 	const struct owner wanted = subject_owner(view->subject, "", "");
@@ -62,7 +62,7 @@ find_own(struct remote_view *view, const struct dname *name)
 	    !ocn_is_valid(ocn))
 		return;
 	memcpy(selection.holder, ocn.data, OCN_LEN);
-	enum status status = holdings_fetch(&view->remote, selection, take_own,
+	enum status status = holdings_fetch(&view->remote, selection, on_own,
 	    view, &reason);
 	view->knows_own = status == OK || status == ERR_CLOSED;
 }

@@ -152,10 +152,10 @@ on_pool(void *arg, struct blob owner, const struct node *node)
 
 static enum status
 look_up(struct client *client, struct lookup_request *request,
-    enum status (*take)(void *arg, struct blob owner, const struct node *node),
+    enum status (*visit)(void *arg, struct blob owner, const struct node *node),
     struct reason *reason)
 {
-	const struct client_sink sink = { .arg = request, .node = take };
+	const struct client_sink sink = { .arg = request, .node = visit };
 	char name[NAME_TEXT_MAX];
 	struct json_message *call = message_create();
 

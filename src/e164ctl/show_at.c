@@ -21,7 +21,7 @@ struct span {
 	char number[FIELD_CAP]; /* digits, with '*' for a block */
 	char holder[FIELD_CAP]; /* "": nobody */
 	char since[FIELD_CAP];
-	char rest[FIELD_CAP]; /* the day on which it ends; "": none */
+	char aging[FIELD_CAP]; /* the day on which it ends; "": none */
 };
 
 struct asked {
@@ -73,7 +73,7 @@ end_slot(struct asked *asked)
 	const struct span *span = &asked->spans[NUMBER_AT];
 
 	while (span > asked->spans && span->holder[0] == '\0' &&
-	    span->rest[0] == '\0')
+	    span->aging[0] == '\0')
 		span--;
 	const size_t n = asked->n_counted;
 	if (n > 0 && strcmp(span->holder, asked->counted[n - 1].holder) == 0 &&
@@ -103,7 +103,7 @@ print_spans(struct asked *asked)
 
 /* Events come oldest first. */
 static void
-take(void *arg, struct blob txt)
+on_event(void *arg, struct blob txt)
 {
 	struct asked *asked = arg;
 	struct span span = { .holder = "" };
@@ -119,7 +119,7 @@ take(void *arg, struct blob txt)
 	if (strcmp(history_line_field(text, FIELD_CAP, txt, "event"),
 		"released") != 0)
 		history_line_field(span.holder, FIELD_CAP, txt, "to");
-	history_line_field(span.rest, FIELD_CAP, txt, "aging");
+	history_line_field(span.aging, FIELD_CAP, txt, "aging");
 	size_t len = strcspn(span.number, "*");
 	if (len < NUMBER_AT)
 		asked->spans[span.number[len] == '*' ? len : NUMBER_AT] = span;
@@ -129,8 +129,8 @@ take(void *arg, struct blob txt)
 		"allocated") != 0)
 		return;
 	for (size_t i = len + 1; i <= NUMBER_AT; i++) {
-		if (strcmp(asked->spans[i].rest, asked->time) < 0)
-			asked->spans[i].rest[0] = '\0';
+		if (strcmp(asked->spans[i].aging, asked->time) < 0)
+			asked->spans[i].aging[0] = '\0';
 	}
 }
 
@@ -193,8 +193,8 @@ run_show_at(const struct tool *tool)
 		    reason.text[0] != '\0' ? ": " : "", reason.text);
 	if (code == EXIT_DONE) {
 		subject_format(asked->title, subject);
-		enum status status = history_fetch(tool, subject, take, asked,
-		    &reason);
+		enum status status = history_fetch(tool, subject, on_event,
+		    asked, &reason);
 		if (status != OK)
 			code = tool_fail(status, &reason);
 	}

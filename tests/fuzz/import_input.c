@@ -102,7 +102,7 @@ void
 import_input_run(enum import_format format, const uint8_t *data, size_t len)
 {
 	struct import_file *file = NULL;
-	struct row_error fault;
+	struct row_error error;
 	struct row row;
 	struct arena arena;
 
@@ -113,18 +113,18 @@ import_input_run(enum import_format format, const uint8_t *data, size_t len)
 		.format = format,
 		.apex = &apex,
 		.carriers = carriers };
-	enum status status = import_file_open(&file, &source, &fault);
-	FUZZ_CHECK(status == OK || fault.reason.text[0] != '\0');
+	enum status status = import_file_open(&file, &source, &error);
+	FUZZ_CHECK(status == OK || error.reason.text[0] != '\0');
 	while (status == OK || status == ERR_MALFORMED) {
 		if (file == NULL)
 			break;
 		arena_reset(&arena);
-		status = import_file_next(file, &row, &arena, &fault);
+		status = import_file_next(file, &row, &arena, &error);
 		if (status == OK)
 			check_row(&row);
 		else if (status != ERR_NOT_FOUND)
-			FUZZ_CHECK(fault.reason.text[0] != '\0' &&
-			    fault.path != NULL);
+			FUZZ_CHECK(error.reason.text[0] != '\0' &&
+			    error.path != NULL);
 	}
 	if (file != NULL && status == ERR_NOT_FOUND)
 		FUZZ_CHECK(import_file_progress(file).bytes >= len);

@@ -79,7 +79,7 @@ web_scene_visit(struct blob first, struct blob data)
 	FUZZ_CHECK(net_address_parse(&address, "127.0.0.1@1", NULL) == OK);
 	FUZZ_CHECK(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, ends) ==
 	    0);
-	http_server_take(&web, ends[1], &address);
+	http_server_accept(&web, ends[1], &address);
 	if (first.len > 0)
 		(void)send(ends[0], first.data, first.len, 0);
 	for (size_t at = 0; at < data.len; at += piece) {

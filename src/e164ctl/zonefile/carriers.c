@@ -1,5 +1,6 @@
 /*
- * Carriers in a hash table by name, and a bitmap of the OCNs that are taken.
+ * Maps carrier names to OCNs with an open-addressing hash table. A bitmap
+ * tracks the OCNs in use.
  */
 #include "e164ctl/zonefile/carriers.h"
 
@@ -31,7 +32,7 @@ struct carrier {
 struct carriers {
 	struct arena arena; /* holds the names */
 	struct carrier *slots[SLOTS];
-	uint8_t taken[OCN_COUNT / 8 + 1];
+	uint8_t in_use[OCN_COUNT / 8 + 1];
 	size_t n;
 };
 
@@ -55,7 +56,7 @@ carriers_destroy(struct carriers *carriers)
 	free(carriers);
 }
 
-/* Hash of a name. It must never change, because OCNs are made from it. */
+/* Hash a name. This must never change, because OCNs are derived from it. */
 static uint64_t
 name_hash(struct blob name)
 {
@@ -64,7 +65,7 @@ name_hash(struct blob name)
 	return hash ^ hash >> 32;
 }
 
-/* Slot of a name, or the empty one where it belongs. */
+/* The slot that holds a name, or the empty slot where it belongs. */
 static struct carrier **
 slot_of(struct carriers *carriers, struct blob name)
 {
@@ -77,16 +78,16 @@ slot_of(struct carriers *carriers, struct blob name)
 }
 
 static bool
-is_taken(const struct carriers *carriers, uint32_t ocn)
+is_in_use(const struct carriers *carriers, uint32_t ocn)
 {
-	return (carriers->taken[ocn / 8] >> (ocn % 8) & 1) != 0;
+	return (carriers->in_use[ocn / 8] >> (ocn % 8) & 1) != 0;
 }
 
 static enum status
 add_carrier(struct carriers *carriers, struct carrier **slot, struct blob name,
     uint32_t ocn)
 {
-	carriers->taken[ocn / 8] |= (uint8_t)(1 << (ocn % 8));
+	carriers->in_use[ocn / 8] |= (uint8_t)(1 << (ocn % 8));
 	if (name.len == 0 || *slot != NULL)
 		return OK;
 	if (carriers->n == CARRIERS_MAX)
@@ -122,18 +123,18 @@ carriers_find(struct carriers *carriers, struct blob name, char *ocn,
 {
 	struct carrier **slot = slot_of(carriers, name);
 
-	bool is_made = *slot == NULL;
-	if (is_made) {
+	bool is_unknown = *slot == NULL;
+	if (is_unknown) {
 		uint32_t span = OCN_COUNT - OCN_FIRST_LETTER;
 		uint32_t value = (uint32_t)(name_hash(name) % span);
-		while (is_taken(carriers, OCN_FIRST_LETTER + value))
+		while (is_in_use(carriers, OCN_FIRST_LETTER + value))
 			value = (value + 1) % span;
 		enum status status = add_carrier(carriers, slot, name,
 		    OCN_FIRST_LETTER + value);
 		if (status != OK)
 			return status;
 	}
-	*is_new = is_made;
+	*is_new = is_unknown;
 	uint32_t value = (*slot)->ocn;
 	for (size_t i = 4; i > 0; i--) {
 		ocn[i - 1] = ocn_digits[value % OCN_DIGITS];

@@ -1,10 +1,10 @@
 /*
- * OCNs for carriers that an import file names without an OCN.
+ * Assigns OCNs to carriers that an import file identifies by name only.
  *
- * A registered carrier keeps its OCN. A new one gets an OCN made from its name:
- * a letter and three characters of 0-9 A-Z, or the next free one. So a file
- * gives the same OCNs in every run, and in every registry that was empty
- * before.
+ * A registered carrier keeps its OCN. A new carrier gets one hashed from its
+ * name (a letter and three characters of 0-9 A-Z), or the next unused one after
+ * a collision. A file therefore yields the same OCNs in every run, and in every
+ * registry that starts empty.
  */
 #ifndef E164CTL_ZONEFILE_CARRIERS_H
 #define E164CTL_ZONEFILE_CARRIERS_H
@@ -19,26 +19,25 @@ enum { CARRIERS_MAX = 200000 };
 
 struct carriers;
 
-/* @return to be given to carriers_destroy. */
+/* @return an empty table; free it with carriers_destroy. */
 struct carriers *carriers_create(void);
 void carriers_destroy(struct carriers *carriers);
 
 /*
  * Add a registered OCN.
  *
- * @param ocn four characters 0-9 A-Z; others are ignored.
- * @param name the carrier's name; len 0 if it has none, then the OCN is only
- * taken.
+ * @param ocn four characters 0-9 A-Z; anything else is ignored.
+ * @param name the carrier's name; if it is empty, the OCN is only reserved.
  * @return OK; ERR_FULL above CARRIERS_MAX.
  */
 MUST_CHECK enum status carriers_add(struct carriers *carriers, const char *ocn,
     struct blob name);
 
 /*
- * Find the OCN of a name, or make one.
+ * Look up the OCN of a name, or assign one.
  *
- * @param ocn out: five bytes, with its NUL.
- * @param is_new out: whether the OCN was made now.
+ * @param ocn out: five bytes, including the NUL.
+ * @param is_new out: whether this call assigned the OCN.
  * @return OK; ERR_FULL above CARRIERS_MAX.
  */
 MUST_CHECK enum status carriers_find(struct carriers *carriers,

@@ -1,18 +1,19 @@
 /*
- * Numbers and blocks as CSV (RFC 4180), reading and writing. csv.def lists the
+ * Reads and writes numbers and blocks as CSV (RFC 4180). csv.def lists the
  * columns.
  *
  *	number     digits; a prefix and '*' for a block
- *	ocn        4 of 0-9 A-Z; only a block with other values may have none
+ *	ocn        4 of 0-9 A-Z; optional only for a block with other values
  *	naptr_sip  a sip: or sips: URI, in which \1 is the number; or a whole
  *	           regular expression that begins with '!'
  *	others     attributes; assignee, zip, and the location of a number are
  *	           whois data (names below w)
  *
- * An empty field leaves a value as it is, "-" removes it.
+ * An empty field leaves a value unchanged; "-" removes it.
  *
- * Spreadsheets calculate cells that begin with =, +, - or @. Such values are
- * written with a ' before them, which is removed when they are read.
+ * Spreadsheets evaluate a cell that begins with =, +, - or @ as a formula. To
+ * prevent CSV injection, the writer puts an apostrophe before such a value, and
+ * the reader strips it.
  */
 #ifndef E164CTL_ZONEFILE_CSV_H
 #define E164CTL_ZONEFILE_CSV_H
@@ -31,16 +32,16 @@ enum csv_column {
 #include "e164ctl/zonefile/csv.def"
 #undef COLUMN
 	CSV_COLUMNS,
-	/* in files that are read, only */
-	CSV_FROM = CSV_COLUMNS, /* the holder that a number is taken from */
+	/* input only */
+	CSV_FROM = CSV_COLUMNS, /* the holder that the number is ported from */
 	CSV_UNKNOWN,
 	CSV_READ_COLUMNS = CSV_UNKNOWN,
 };
 
-/* The names of the first CSV_COLUMNS. */
+/* Names of the first CSV_COLUMNS columns. */
 extern const char *const csv_names[];
 
-/* Whether the column is whois data, which stands below w. */
+/* Whether the column is whois data, which is stored below w. */
 static inline bool
 csv_is_whois(enum csv_column column, bool is_block)
 {
@@ -48,45 +49,44 @@ csv_is_whois(enum csv_column column, bool is_block)
 	    (column == CSV_LOCATION && !is_block);
 }
 
-/* The form of a file, as its first line says. */
+/* The layout of a file, from its header line. */
 struct csv_header {
 	enum table_form form;
 	uint8_t column[TABLE_FIELDS_MAX]; /* of each field */
 	size_t n;
-	struct reason
-	    unknown; /* names of the columns that are ignored, or "" */
+	struct reason unknown; /* names of the ignored columns, or "" */
 };
 
 /*
- * Read the first line. Fields may be separated by commas, semicolons or tabs;
- * case does not matter. A line such as "sep=;" may stand before it.
+ * Read the header line. Fields may be separated by commas, semicolons or tabs,
+ * and column names are case-insensitive. A line such as "sep=;" may precede it.
  *
- * @return OK; ERR_MALFORMED with fault if this is no CSV of numbers; ERR_IO
- * with fault.
+ * @return OK; ERR_MALFORMED if this is not a CSV file of numbers; ERR_IO. Both
+ * set error.
  */
 MUST_CHECK enum status csv_read_header(struct csv_header *out,
-    struct table_record *work, struct source *source, struct row_error *fault);
+    struct table_record *work, struct source *source, struct row_error *error);
 
 /*
  * Read the next line.
  *
  * @param country as for subject_parse_national.
- * @param out the line's records, in arena.
- * @return OK; ERR_NOT_FOUND at the end; ERR_MALFORMED with fault: the next line
- * can be read; ERR_IO with fault.
+ * @param out the line's records, allocated in arena.
+ * @return OK; ERR_NOT_FOUND at the end of the file; ERR_MALFORMED, after which
+ * reading may continue; ERR_IO. The last two set error.
  */
 MUST_CHECK enum status csv_read_row(struct row *out, struct arena *arena,
     const struct csv_header *header, struct tn country,
-    struct table_record *work, struct source *source, struct row_error *fault);
+    struct table_record *work, struct source *source, struct row_error *error);
 
-/* Whether spreadsheets calculate a cell that begins with c. */
+/* Whether spreadsheets treat a cell that begins with c as a formula. */
 static inline bool
-csv_is_calculated(uint8_t c)
+csv_is_formula(uint8_t c)
 {
 	return c == '=' || c == '+' || c == '-' || c == '@';
 }
 
-/* State of writing. Names must come in canonical order, in which N.w follows
+/* A CSV writer. Names must arrive in canonical order, in which N.w follows
  * N. */
 struct csv_writer {
 	FILE *out;
@@ -97,10 +97,10 @@ struct csv_writer {
 	struct csv_pending *pending; /* the row that is being filled */
 };
 
-/* Write the first line. @return OK; ERR_IO. */
+/* Write the header line. @return OK; ERR_IO. */
 MUST_CHECK enum status csv_write_start(struct csv_writer *out, FILE *file);
 
-/* Add the records of a name. Derived ones are skipped. */
+/* Add the records of a name. Derived records are skipped. */
 void csv_write_node(struct csv_writer *writer, struct blob owner,
     const struct node *node);
 

@@ -1,5 +1,6 @@
 /*
- * Reads CSV of numbers.
+ * Converts the lines of a CSV file into the records of numbers and blocks.
+ * csv.h describes the format.
  */
 #include "e164ctl/zonefile/csv.h"
 
@@ -25,26 +26,26 @@ struct csv_line {
 	struct row *row;
 	struct arena *arena;
 	struct tn country;
-	struct row_error *fault;
+	struct row_error *error;
 	struct owner name;  /* N or *.P */
 	struct owner whois; /* N.w or *.P.w */
 	bool is_block;
 };
 
 static enum status
-csv_fail(struct row_error *fault, const char *path, uint64_t line,
+csv_fail(struct row_error *error, const char *path, uint64_t line,
     uint32_t column)
 {
-	fault->path = path;
-	fault->line = line;
-	fault->column = column;
+	error->path = path;
+	error->line = line;
+	error->column = column;
 	return ERR_MALFORMED;
 }
 
 static enum status
 line_fail(const struct csv_line *line, const struct field *field)
 {
-	return csv_fail(line->fault, line->row->path, line->row->line,
+	return csv_fail(line->error, line->row->path, line->row->line,
 	    field->column);
 }
 
@@ -60,7 +61,7 @@ column_find(struct blob name)
 								  CSV_UNKNOWN;
 }
 
-/* The separator that the first line has most of. */
+/* Guess the separator: the most frequent one in the first line. */
 static enum table_form
 find_form(struct source *source)
 {
@@ -95,25 +96,25 @@ trim(struct blob text)
 
 enum status
 csv_read_header(struct csv_header *out, struct table_record *work,
-    struct source *source, struct row_error *fault)
+    struct source *source, struct row_error *error)
 {
 	bool is_seen[CSV_READ_COLUMNS] = { false };
 
-	/* Excel reads the separator from a line such as "sep=;". The headings
-	 * behind it tell the same. */
+	/* Excel reads the separator from a line such as "sep=;". Skip it: the
+	 * header line reveals the separator as well. */
 	if (source_skip(source, "sep=") || source_skip(source, "\"sep=")) {
 		int c;
 		do {
-			c = source_take(source);
+			c = source_getc(source);
 		} while (c >= 0 && c != '\n');
 	}
 	*out = (struct csv_header){ .form = find_form(source) };
-	enum status status = table_read(work, source, out->form, fault);
+	enum status status = table_read(work, source, out->form, error);
 	if (status == ERR_NOT_FOUND) {
-		reason_set(&fault->reason,
+		reason_set(&error->reason,
 		    "the file is empty; expected a first line such as "
 		    "number,ocn,naptr_sip");
-		return csv_fail(fault, source->path, 1, 1);
+		return csv_fail(error, source->path, 1, 1);
 	}
 	if (status != OK)
 		return status;
@@ -130,10 +131,10 @@ csv_read_header(struct csv_header *out, struct table_record *work,
 			    (int)(name.len > 40 ? 40 : name.len),
 			    (const char *)name.data);
 		} else if (is_seen[column]) {
-			reason_set(&fault->reason,
+			reason_set(&error->reason,
 			    "the first line has two columns '%.*s'",
 			    (int)name.len, (const char *)name.data);
-			return csv_fail(fault, source->path, work->line,
+			return csv_fail(error, source->path, work->line,
 			    field->column);
 		} else {
 			is_seen[column] = true;
@@ -141,12 +142,12 @@ csv_read_header(struct csv_header *out, struct table_record *work,
 	}
 	if (is_seen[CSV_NUMBER] && is_seen[CSV_OCN])
 		return OK;
-	reason_set(&fault->reason,
+	reason_set(&error->reason,
 	    "the first line has no column '%s'; expected number, ocn, and any "
 	    "of "
 	    "naptr_sip, lrn, cnam, otc, assignee, zip, location, from",
 	    csv_names[is_seen[CSV_NUMBER] ? CSV_OCN : CSV_NUMBER]);
-	return csv_fail(fault, source->path, work->line, 1);
+	return csv_fail(error, source->path, work->line, 1);
 }
 
 /* Text of a column; empty if the file does not have it. */
@@ -158,10 +159,10 @@ column_text(const struct csv_line *line, enum csv_column column)
 	if (field == NULL)
 		return (struct blob){ 0 };
 	struct blob text = field->text;
-	size_t n = 0; /* of ', which csv_write puts before what is calculated */
+	size_t n = 0; /* leading apostrophes; csv_write escapes formulas */
 	while (n < text.len && text.data[n] == '\'')
 		n++;
-	if (n > 0 && n < text.len && csv_is_calculated(text.data[n])) {
+	if (n > 0 && n < text.len && csv_is_formula(text.data[n])) {
 		text.data++;
 		text.len--;
 	}
@@ -176,11 +177,11 @@ read_number(struct csv_line *line)
 	struct subject subject;
 
 	if (subject_parse_national(&subject, (const char *)text.data, text.len,
-		line->country, &line->fault->reason) != OK) {
-		struct reason why = line->fault->reason;
+		line->country, &line->error->reason) != OK) {
+		struct reason why = line->error->reason;
 		if (text.len > 0 && text.data[0] == '0' &&
 		    tn_count(line->country) == 0)
-			reason_set(&line->fault->reason,
+			reason_set(&line->error->reason,
 			    "%.300s, or name the country with --country",
 			    why.text);
 		return line_fail(line, field);
@@ -191,7 +192,7 @@ read_number(struct csv_line *line)
 	return OK;
 }
 
-/* A number has a holder; a block needs none if it has another value. */
+/* A number needs an OCN. A block may omit it if it has another value. */
 static enum status
 check_ocn(const struct csv_line *line)
 {
@@ -205,13 +206,13 @@ check_ocn(const struct csv_line *line)
 	    (field->text.len == 0 && line->is_block && has_other))
 		return OK;
 	if (field->text.len > 0)
-		reason_set(&line->fault->reason,
+		reason_set(&line->error->reason,
 		    "'%.*s' is not an OCN; expected exactly 4 characters of "
 		    "0-9 and A-Z",
 		    (int)(field->text.len > 40 ? 40 : field->text.len),
 		    (const char *)field->text.data);
 	else
-		reason_set(&line->fault->reason, "%s",
+		reason_set(&line->error->reason, "%s",
 		    line->is_block ?
 			"the block has neither an OCN nor anything else" :
 			"the OCN is missing; only a block may have none");
@@ -237,7 +238,7 @@ add_attribute(struct csv_line *line, enum csv_column column)
 	if (row_add_attribute(line->row, line->arena, owner, ROW_TTL,
 		csv_names[column], value, line->columns[column]->column) == OK)
 		return OK;
-	reason_set(&line->fault->reason,
+	reason_set(&line->error->reason,
 	    "the value of '%s' has %zu bytes; at most %zu are possible",
 	    csv_names[column], value.len,
 	    ROW_TEXT_MAX - 1 - strlen(csv_names[column]));
@@ -259,7 +260,7 @@ add_naptr(struct csv_line *line)
 		    NULL, field->column);
 		return OK;
 	}
-	if (sip_naptr(&w, uri, &line->fault->reason) != OK)
+	if (sip_naptr(&w, uri, &line->error->reason) != OK)
 		return line_fail(line, field);
 	row_add(line->row, line->arena, owner_blob(&line->name), TYPE_NAPTR,
 	    ROW_TTL, (struct blob){ rdata, writer_len(&w) }, field->column);
@@ -275,7 +276,7 @@ read_line(struct csv_line *line)
 	const struct blob from = column_text(line, CSV_FROM);
 	if (status == OK && from.len > 0) {
 		if (!ocn_is_valid(from)) {
-			reason_set(&line->fault->reason,
+			reason_set(&line->error->reason,
 			    "'%.*s' in the column 'from' is not an OCN",
 			    (int)(from.len > 40 ? 40 : from.len),
 			    (const char *)from.data);
@@ -296,26 +297,26 @@ read_line(struct csv_line *line)
 enum status
 csv_read_row(struct row *out, struct arena *arena,
     const struct csv_header *header, struct tn country,
-    struct table_record *work, struct source *source, struct row_error *fault)
+    struct table_record *work, struct source *source, struct row_error *error)
 {
-	enum status status = table_read(work, source, header->form, fault);
+	enum status status = table_read(work, source, header->form, error);
 	if (status != OK)
 		return status;
 	out->path = source->path;
 	out->line = work->line;
 	out->n = 0;
 	if (work->n != header->n) {
-		reason_set(&fault->reason,
+		reason_set(&error->reason,
 		    "the line has %zu fields, the first line %zu", work->n,
 		    header->n);
-		return csv_fail(fault, source->path, work->line,
+		return csv_fail(error, source->path, work->line,
 		    work->fields[work->n - 1].column);
 	}
 	struct csv_line line = { .record = work,
 		.row = out,
 		.arena = arena,
 		.country = country,
-		.fault = fault };
+		.error = error };
 	for (size_t i = 0; i < work->n; i++)
 		if (header->column[i] != CSV_UNKNOWN)
 			line.columns[header->column[i]] = &work->fields[i];

@@ -1,6 +1,6 @@
 /*
- * Writes CSV of numbers. Records that have no column are counted, so that the
- * caller can tell that the file is incomplete.
+ * Writes numbers and blocks as CSV. Records that have no column are counted, so
+ * that the caller can report an incomplete export.
  */
 #include "e164ctl/zonefile/csv.h"
 
@@ -24,8 +24,8 @@ struct csv_pending {
 	uint8_t value[CSV_COLUMNS][ROW_TEXT_MAX];
 };
 
-/* Write a field, quoted if RFC 4180 2.6 or 2.7 asks for it, and with a ' before
- * what a spreadsheet would calculate; csv_read removes one such '. */
+/* Write a field, quoted if RFC 4180 2.6 or 2.7 requires it. A value that looks
+ * like a formula gets a leading apostrophe, which csv_read strips. */
 static void
 write_field(FILE *out, const uint8_t *value, size_t len)
 {
@@ -33,7 +33,7 @@ write_field(FILE *out, const uint8_t *value, size_t len)
 
 	while (n < len && value[n] == '\'')
 		n++;
-	const char *mark = n < len && csv_is_calculated(value[n]) ? "'" : "";
+	const char *mark = n < len && csv_is_formula(value[n]) ? "'" : "";
 	if (memchr(value, ',', len) == NULL &&
 	    memchr(value, '"', len) == NULL) {
 		fputs(mark, out);
@@ -54,14 +54,14 @@ write_row(struct csv_writer *writer)
 {
 	struct csv_pending *row = writer->pending;
 	char digits[TN_DIGITS_MAX + 1];
-	unsigned n_others = 0; /* values beside the OCN */
+	unsigned n_others = 0; /* values other than the OCN */
 
 	if (!row->is_used)
 		return;
 	row->is_used = false;
 	for (unsigned c = CSV_OCN + 1; c < CSV_COLUMNS; c++)
 		n_others += row->len[c] > 0;
-	/* csv_read refuses a number without a holder */
+	/* csv_read would reject a number without a holder */
 	if (row->len[CSV_OCN] == 0 &&
 	    (!row->subject.is_block || n_others == 0)) {
 		writer->n_without_column += n_others;
@@ -79,7 +79,7 @@ write_row(struct csv_writer *writer)
 }
 
 static bool
-keep_value(struct csv_pending *row, enum csv_column column, struct blob value)
+set_value(struct csv_pending *row, enum csv_column column, struct blob value)
 {
 	if (row->len[column] != 0 || value.len == 0 ||
 	    !utf8_is_text(value.data, value.len))
@@ -104,14 +104,14 @@ add_text(struct csv_pending *row, bool is_whois, struct blob rdata)
 		if (is_whois !=
 		    csv_is_whois((enum csv_column)c, row->subject.is_block))
 			return false;
-		return keep_value(row, (enum csv_column)c,
+		return set_value(row, (enum csv_column)c,
 		    (struct blob){ text.data + len + 1, text.len - len - 1 });
 	}
 	return false;
 }
 
-/* The URI from which sip_naptr makes this regular expression; if there is none,
- * the expression itself. */
+/* The URI from which sip_naptr builds this regular expression or, if there is
+ * none, the expression itself. */
 static struct blob
 uri_of_regexp(struct blob regexp)
 {
@@ -146,8 +146,9 @@ uri_of_regexp(struct blob regexp)
 	return uri;
 }
 
-/* Add a NAPTR record. The one that belongs to lrn is not written, because the
- * registry makes it again. @return false if it has no column. */
+/* Add a NAPTR record. The NAPTR that mirrors lrn is omitted, because the
+ * registry regenerates it.
+ * @return false if the record has no column. */
 static bool
 add_naptr(struct csv_pending *row, struct blob rdata, bool has_lrn)
 {
@@ -171,7 +172,7 @@ add_naptr(struct csv_pending *row, struct blob rdata, bool has_lrn)
 	    read_u8(&r) != 0 || !reader_done(&r) || regexp.len == 0 ||
 	    regexp.data[0] != '!')
 		return false;
-	return keep_value(row, CSV_NAPTR_SIP, uri_of_regexp(regexp));
+	return set_value(row, CSV_NAPTR_SIP, uri_of_regexp(regexp));
 }
 
 static void
@@ -182,12 +183,12 @@ add_rrset(struct csv_writer *writer, bool is_whois, const struct rrset *rrset,
 	struct blob rdata;
 
 	while (rrset_next_rdata(&rest, &rdata)) {
-		bool is_kept = false;
+		bool is_stored = false;
 		if (rrset->type == TYPE_TXT)
-			is_kept = add_text(writer->pending, is_whois, rdata);
+			is_stored = add_text(writer->pending, is_whois, rdata);
 		else if (rrset->type == TYPE_NAPTR && !is_whois)
-			is_kept = add_naptr(writer->pending, rdata, has_lrn);
-		writer->n_without_column += !is_kept;
+			is_stored = add_naptr(writer->pending, rdata, has_lrn);
+		writer->n_without_column += !is_stored;
 	}
 }
 

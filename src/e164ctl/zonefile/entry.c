@@ -1,5 +1,6 @@
 /*
- * Joins the lines of a zone file into entries.
+ * Joins the lines of a zone file into entries, and splits entries into words
+ * (RFC 1035 5.1).
  */
 #include "e164ctl/zonefile/entry.h"
 
@@ -28,7 +29,7 @@ skip_comment(struct source *source)
 	int c;
 
 	while ((c = source_peek(source)) >= 0 && c != '\n') {
-		if (source_take(source) != '\r' && rest != NULL)
+		if (source_getc(source) != '\r' && rest != NULL)
 			rest = c != '\0' && c == *rest ? rest + 1 : NULL;
 	}
 	return rest != NULL && *rest == '\0';
@@ -40,7 +41,7 @@ scan_line(struct entry_scan *scan, struct entry *entry, struct source *source)
 {
 	int c;
 
-	while ((c = source_take(source)) >= 0 && c != '\n') {
+	while ((c = source_getc(source)) >= 0 && c != '\n') {
 		if (scan->is_escaped) {
 			scan->is_escaped = false;
 		} else if (c == '\\') {
@@ -76,7 +77,7 @@ scan_line(struct entry_scan *scan, struct entry *entry, struct source *source)
 }
 
 enum status
-entry_read(struct entry *out, struct source *source, struct row_error *fault)
+entry_read(struct entry *out, struct source *source, struct row_error *error)
 {
 	struct entry_scan scan;
 
@@ -85,25 +86,26 @@ entry_read(struct entry *out, struct source *source, struct row_error *fault)
 			return ERR_NOT_FOUND;
 		scan = (struct entry_scan){ .len = 0 };
 		out->is_derived = false;
-		fault->path = source->path;
-		fault->line = source->line;
-		fault->column = 1;
+		error->path = source->path;
+		error->line = source->line;
+		error->column = 1;
 		int next;
 		do {
 			scan_line(&scan, out, source);
 			next = source_peek(source);
-			/* after an error, a name begins the next entry */
+			/* after an error, resynchronize at the next owner
+			 * name */
 		} while (scan.is_open && next >= 0 &&
 		    (scan.error == NULL || next <= ' ' || next == ')'));
 		if (source->error != 0) {
-			reason_set(&fault->reason, "%s",
+			reason_set(&error->reason, "%s",
 			    strerror(source->error));
 			return ERR_IO;
 		}
 		if (scan.is_open)
 			scan_fail(&scan, "unbalanced parentheses");
 		if (scan.error != NULL) {
-			reason_set(&fault->reason, "%s", scan.error);
+			reason_set(&error->reason, "%s", scan.error);
 			return ERR_MALFORMED;
 		}
 	} while (strspn(out->text, " ") == scan.len);

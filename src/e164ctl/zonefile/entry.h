@@ -1,7 +1,7 @@
 /*
- * Finds the entries of a zone file (RFC 1035 5.1): a record or directive, which
- * may extend over several lines in parentheses. The file reader of ldns cannot
- * do this for us, because it drops comments, and we need "; derived".
+ * Splits a zone file into entries (RFC 1035 5.1). An entry is a record or a
+ * directive, and may span several lines in parentheses. The file reader of ldns
+ * is no use here: it drops comments, and we need to see "; derived".
  */
 #ifndef E164CTL_ZONEFILE_ENTRY_H
 #define E164CTL_ZONEFILE_ENTRY_H
@@ -16,30 +16,30 @@ enum { ENTRY_BYTES_MAX = 256 * 1024 };
 
 struct entry {
 	bool is_derived; /* ends in the comment "; derived" */
-	/* One line without comments and parentheses. It has at least one word,
-	 * and begins with a space if the owner is omitted. */
+	/* The entry as one line, without comments and parentheses. It has at
+	 * least one word, and begins with a space if the owner is omitted. */
 	char text[ENTRY_BYTES_MAX];
 };
 
 struct word {
-	char *text;     /* escapes are unchanged */
-	bool is_quoted; /* it was in quotes, which text does not have */
-	bool has_quote; /* text has a quote that is not escaped */
+	char *text;     /* escapes are not decoded */
+	bool is_quoted; /* it was quoted; text lacks the quotes */
+	bool has_quote; /* text contains an unescaped quote */
 };
 
 /*
- * Read the next entry. Control characters, unbalanced quotes or parentheses and
- * entries above the limit are refused.
+ * Read the next entry. Control characters, unbalanced quotes or parentheses,
+ * and oversized entries are rejected.
  *
- * @param fault out: the place of the entry, also on success.
- * @return OK; ERR_NOT_FOUND at the end; ERR_MALFORMED with fault: the next
- * entry can be read; ERR_IO with fault.
+ * @param error out: the position of the entry, also on success.
+ * @return OK; ERR_NOT_FOUND at the end of the file; ERR_MALFORMED, after which
+ * reading may continue; ERR_IO. The last two set error.
  */
 MUST_CHECK enum status entry_read(struct entry *out, struct source *source,
-    struct row_error *fault);
+    struct row_error *error);
 
-/* Cut the first word off *rest, in place. @return false if there is none; the
- * word is empty then. */
+/* Split the first word off *rest, in place.
+ * @return false if there is none; the word is then empty. */
 bool word_next(struct word *out, char **rest);
 
 #endif

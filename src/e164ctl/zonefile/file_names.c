@@ -1,9 +1,10 @@
 /*
- * A sorted array of names. Most files are in order already.
+ * The index of an import file is a sorted array, because most files are already
+ * in order.
  *
- * A key has 16 places of 4 bits. Those of a number's digits are the digit + 2;
- * then come 0 for the number itself, 1 for its block, or 15 for anything else
- * below it.
+ * A key has 16 nibbles. Each digit of the number is stored as digit + 2. The
+ * next nibble is 0 for the number itself, 1 for its block, and 15 for any other
+ * name below it.
  */
 #include "e164ctl/zonefile/file_names.h"
 
@@ -14,35 +15,35 @@
 #include <stdlib.h>
 
 enum {
-	PLACES = 16,
-	PLACE_BLOCK = 1,
-	PLACE_DIGIT = 2, /* of the digit 0 */
-	PLACE_OTHER = 15,
-	MOVES_MAX = 64, /* entries that file_names_add moves */
+	NIBBLES = 16,
+	NIBBLE_BLOCK = 1,
+	NIBBLE_DIGIT = 2, /* encodes the digit 0 */
+	NIBBLE_OTHER = 15,
+	MOVES_MAX = 64, /* entries that one insertion may shift */
 };
 
-_Static_assert((int)PLACES > (int)TN_DIGITS_MAX,
-    "there is a place after all digits");
+_Static_assert((int)NIBBLES > (int)TN_DIGITS_MAX,
+    "there is a nibble after all digits");
 
-/* The last place of a key of n digits, at its place. */
+/* A key that has `value` in nibble n, counted from the left. */
 static uint64_t
-place(unsigned n, unsigned value)
+nibble(unsigned n, unsigned value)
 {
-	return (uint64_t)value << 4 * (PLACES - 1 - n);
+	return (uint64_t)value << 4 * (NIBBLES - 1 - n);
 }
 
 static uint64_t
 key_of(struct tn tn, unsigned last)
 {
 	unsigned n = tn_count(tn);
-	uint64_t key = place(n, last);
+	uint64_t key = nibble(n, last);
 
 	for (unsigned i = 0; i < n; i++)
-		key |= place(i, PLACE_DIGIT + tn_digit(tn, i));
+		key |= nibble(i, NIBBLE_DIGIT + tn_digit(tn, i));
 	return key;
 }
 
-/* Key of a number or block, also of the name of its whois data; 0 for other
+/* The key of a number, a block or the name of its whois data; 0 for other
  * names. */
 static uint64_t
 key_of_owner(struct blob owner)
@@ -52,7 +53,7 @@ key_of_owner(struct blob owner)
 	if (class.kind == NAME_NUMBER || class.kind == NAME_WHOIS_NUMBER)
 		return key_of(class.tn, 0);
 	return class.kind == NAME_BLOCK || class.kind == NAME_WHOIS_BLOCK ?
-	    key_of(class.tn, PLACE_BLOCK) :
+	    key_of(class.tn, NIBBLE_BLOCK) :
 	    0;
 }
 
@@ -63,14 +64,14 @@ file_name_key(struct blob owner)
 	struct tn tn;
 
 	if (key == 0 && e164_name_read(&tn, owner.data, owner.len) > 0)
-		return key_of(tn, PLACE_OTHER);
+		return key_of(tn, NIBBLE_OTHER);
 	return key;
 }
 
 uint64_t
 file_name_key_of(struct subject subject)
 {
-	return key_of(subject.tn, subject.is_block ? PLACE_BLOCK : 0);
+	return key_of(subject.tn, subject.is_block ? NIBBLE_BLOCK : 0);
 }
 
 struct subject
@@ -80,12 +81,12 @@ file_name_subject(uint64_t key)
 	unsigned i = 0;
 
 	for (; i < TN_DIGITS_MAX; i++) {
-		unsigned value = (unsigned)(key >> 4 * (PLACES - 1 - i)) & 15;
-		if (value < PLACE_DIGIT || value == PLACE_OTHER)
+		unsigned value = (unsigned)(key >> 4 * (NIBBLES - 1 - i)) & 15;
+		if (value < NIBBLE_DIGIT || value == NIBBLE_OTHER)
 			break;
-		(void)tn_push(&subject.tn, value - PLACE_DIGIT);
+		(void)tn_push(&subject.tn, value - NIBBLE_DIGIT);
 	}
-	subject.is_block = key == key_of(subject.tn, PLACE_BLOCK);
+	subject.is_block = key == key_of(subject.tn, NIBBLE_BLOCK);
 	return subject;
 }
 
@@ -104,7 +105,8 @@ file_names_add(struct file_names *names, struct file_name entry)
 		names->names = xrealloc(names->names,
 		    names->cap * sizeof *names->names);
 	}
-	/* Keep the last name in order: then a sorted file needs no qsort. */
+	/* Keep the values of the last key sorted, so that a sorted file needs
+	 * no qsort. */
 	size_t at = names->n++;
 	while (at > 0 && names->n - at < MOVES_MAX &&
 	    names->names[at - 1].key == entry.key &&
@@ -191,7 +193,7 @@ file_names_around(const struct file_names *names, struct blob owner,
 
 	for (unsigned n = tn_count(tn); n > 1 && names->n > 0; n--)
 		found += file_names_find(names,
-		    key_of(tn_prefix(tn, n - 1), PLACE_BLOCK), &out[found]);
+		    key_of(tn_prefix(tn, n - 1), NIBBLE_BLOCK), &out[found]);
 	return found;
 }
 

@@ -1,8 +1,8 @@
 /*
- * The numbers and blocks that an import file names, each with a value.
+ * A compact index of the numbers and blocks in an import file.
  *
- * Each entry is a key and a value, 16 bytes in all. Keys sort in the order of a
- * zone: a number, the block of longer ones, then the longer ones.
+ * Each entry is a key and a value, 16 bytes in all. Keys sort in zone order: a
+ * number, then the block with that prefix, then the longer numbers.
  */
 #ifndef E164CTL_ZONEFILE_FILE_NAMES_H
 #define E164CTL_ZONEFILE_FILE_NAMES_H
@@ -16,10 +16,10 @@
 
 struct file_name {
 	uint64_t key;
-	uint64_t value; /* line of the row, for example */
+	uint64_t value; /* for example, the line number */
 };
 
-/* All zero is empty. */
+/* A zeroed struct is empty. */
 struct file_names {
 	struct file_name *names;
 	size_t n;
@@ -29,38 +29,41 @@ struct file_names {
 /* Free the memory. */
 void file_names_clear(struct file_names *names);
 
-/* Add a number or block, or the name of its whois data, with its line. */
+/* Add a number, a block or the name of its whois data, with its line number. */
 void file_names_add_line(struct file_names *names, struct blob owner,
     uint64_t line);
 
-/* Add an entry. A key may have several. */
+/* Add an entry. Duplicate keys are allowed. */
 void file_names_add(struct file_names *names, struct file_name entry);
 
-/* Sort the entries, which must be done before the functions below. */
+/* Sort the entries. The lookups below require it. */
 void file_names_sort(struct file_names *names);
 
 /* Whether an entry has this key and this value. */
 bool file_names_has_entry(const struct file_names *names,
     struct file_name entry);
 
-/* Get the lowest value of a key. @return false: it has none. */
+/* Get the lowest value of a key. @return false if the key is absent. */
 bool file_names_find(const struct file_names *names, uint64_t key,
     uint64_t *value);
 
-/* Whether a number or block is among the names. */
+/* Whether a number or block is in the index. */
 bool file_names_has(const struct file_names *names, struct blob owner);
 
-/* Get the value of a number or block. @return false: it is not among them. */
+/* Get the value of a number or block. @return false if it is absent. */
 bool file_names_get(const struct file_names *names, struct blob owner,
     uint64_t *value);
 
-/* Get the values of the blocks around a number or block, the smallest first.
- * @param out has space for TN_DIGITS_MAX. @return how many there are. */
+/*
+ * Get the values of the blocks that enclose a number or block, innermost first.
+ * @param out has space for TN_DIGITS_MAX values.
+ * @return the number of values.
+ */
 unsigned file_names_around(const struct file_names *names, struct blob owner,
     uint64_t *out);
 
-/* The key of a name. Names other than numbers and blocks count only as
- * something below the number that they end in; 0: they end in none. */
+/* The key of any name. All names below a number that are neither numbers nor
+ * blocks have the same key. It is 0 for a name that is not below a number. */
 uint64_t file_name_key(struct blob owner);
 
 /* The key of a number or block. */

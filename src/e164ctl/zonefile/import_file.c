@@ -1,5 +1,6 @@
 /*
- * Reads import files of all formats.
+ * Dispatches to the CSV, PSV or zone file reader, so that the importer sees
+ * only rows.
  */
 #include "e164ctl/zonefile/import_file.h"
 
@@ -57,26 +58,26 @@ import_format_guess(const char *path)
 
 enum status
 import_file_open(struct import_file **out, const struct import_source *source,
-    struct row_error *fault)
+    struct row_error *error)
 {
 	struct import_file *file = xcalloc(1, sizeof *file);
 	struct stat info;
 	enum status status;
 
-	*fault = (struct row_error){ .path = source->path };
+	*error = (struct row_error){ .path = source->path };
 	file->from = *source;
 	file->text.fd = -1;
 	if (stat(source->path, &info) == 0 && S_ISREG(info.st_mode))
 		file->size = (uint64_t)info.st_size;
 	if (source->format == IMPORT_ZONE)
 		status = zone_reader_open(&file->zone, source->path,
-		    source->apex, &fault->reason);
+		    source->apex, &error->reason);
 	else
-		status = source_open(&file->text, source->path, &fault->reason);
+		status = source_open(&file->text, source->path, &error->reason);
 	if (status == OK && source->format == IMPORT_CSV) {
 		status = csv_read_header(&file->header, &file->record,
-		    &file->text, fault);
-		fault->path = source->path;
+		    &file->text, error);
+		error->path = source->path;
 	}
 	if (status == OK)
 		*out = file;
@@ -97,7 +98,7 @@ import_file_close(struct import_file *file)
 
 enum status
 import_file_next(struct import_file *file, struct row *out, struct arena *arena,
-    struct row_error *fault)
+    struct row_error *error)
 {
 	enum status status = OK;
 
@@ -106,14 +107,14 @@ import_file_next(struct import_file *file, struct row *out, struct arena *arena,
 	switch (file->from.format) {
 	case IMPORT_CSV:
 		status = csv_read_row(out, arena, &file->header,
-		    file->from.country, &file->record, &file->text, fault);
+		    file->from.country, &file->record, &file->text, error);
 		break;
 	case IMPORT_PSV:
 		status = psv_read_row(out, arena, file->from.carriers,
-		    file->from.country, &file->record, &file->text, fault);
+		    file->from.country, &file->record, &file->text, error);
 		break;
 	case IMPORT_ZONE:
-		status = zone_reader_next(file->zone, out, arena, fault);
+		status = zone_reader_next(file->zone, out, arena, error);
 		if (status == OK)
 			out->lowered = ttl_lower(arena, &out->rrs[0]);
 		return status;

@@ -1,5 +1,5 @@
 /*
- * Reads an import file of any format as rows.
+ * Reads an import file in any supported format as a sequence of rows.
  */
 #ifndef E164CTL_ZONEFILE_IMPORT_FILE_H
 #define E164CTL_ZONEFILE_IMPORT_FILE_H
@@ -16,12 +16,13 @@ enum import_format { IMPORT_CSV, IMPORT_PSV, IMPORT_ZONE };
 struct import_file;
 
 /*
- * Format by its name: "csv", "psv", "zone". @return OK; ERR_NOT_FOUND.
+ * Parse a format name: "csv", "psv" or "zone".
+ * @return OK; ERR_NOT_FOUND.
  */
 MUST_CHECK enum status import_format_parse(enum import_format *out,
     const char *name);
 
-/* Format by the file's name: .csv, .psv, otherwise a zone file. */
+/* Guess the format from the extension: .csv, .psv, otherwise a zone file. */
 enum import_format import_format_guess(const char *path);
 
 /* How to read a file. */
@@ -29,40 +30,40 @@ struct import_source {
 	const char *path; /* "-" is standard input */
 	enum import_format format;
 	const struct dname *apex;  /* name of the zone */
-	struct carriers *carriers; /* for PSV: gets new carriers */
+	struct carriers *carriers; /* PSV: receives new carriers */
 	/* CSV, PSV: as for subject_parse_national */
 	struct tn country;
 };
 
 /*
- * Open a file, and read its first line if that is a header.
+ * Open a file, and read its header line if the format has one.
  *
- * @param source copied, but not what it points to.
- * @return OK; ERR_NOT_FOUND, ERR_IO, ERR_MALFORMED with fault.
+ * @param source is copied shallowly.
+ * @return OK; ERR_NOT_FOUND, ERR_IO or ERR_MALFORMED, which set error.
  */
 MUST_CHECK enum status import_file_open(struct import_file **out,
-    const struct import_source *source, struct row_error *fault);
+    const struct import_source *source, struct row_error *error);
 void import_file_close(struct import_file *file);
 
 /*
- * Read the next row. TTLs are lowered as the registry would lower them
- * (model/ttl.h), so that the row can be compared with what it has stored.
+ * Read the next row. TTLs are capped as the registry would cap them
+ * (model/ttl.h), so that the row can be compared with stored records.
  *
- * @param out has at least one record; all are in arena.
- * @return OK; ERR_NOT_FOUND at the end; ERR_MALFORMED with fault: the next row
- * can be read; ERR_FOREIGN (the file is another zone's), ERR_IO with fault: it
- * cannot.
+ * @param out gets at least one record, allocated in arena.
+ * @return OK; ERR_NOT_FOUND at the end of the file; ERR_MALFORMED, after which
+ * reading may continue; ERR_FOREIGN (the file belongs to another zone) or
+ * ERR_IO, which are fatal. The last three set error.
  */
 MUST_CHECK enum status import_file_next(struct import_file *file,
-    struct row *out, struct arena *arena, struct row_error *fault);
+    struct row *out, struct arena *arena, struct row_error *error);
 
 struct import_file_progress {
 	uint64_t bytes;      /* bytes read */
-	uint64_t size;       /* bytes of the file; 0: unknown */
+	uint64_t size;       /* file size; 0: unknown */
 	uint64_t signatures; /* skipped DNSSEC records */
 	uint64_t derived;    /* skipped derived records */
 	uint64_t latin1;     /* lines that were not UTF-8 */
-	/* names of columns that are ignored, or "" */
+	/* names of the ignored columns, or "" */
 	const char *unknown_columns;
 };
 

@@ -1,7 +1,7 @@
 /*
- * Blocks as `prefix|carrier name`, one a line, as contrib/real-blocks prints
- * them. Each carrier gets an OCN (e164ctl/zonefile/carriers.h), and a carrier
- * record where it first appears.
+ * Reads pipe-separated blocks, one `prefix|carrier name` per line, as printed
+ * by contrib/real-blocks. A new carrier gets an OCN (carriers.h), and a carrier
+ * record in the row where it first appears.
  */
 #ifndef E164CTL_ZONEFILE_PSV_H
 #define E164CTL_ZONEFILE_PSV_H
@@ -17,6 +17,6 @@
  */
 MUST_CHECK enum status psv_read_row(struct row *out, struct arena *arena,
     struct carriers *carriers, struct tn country, struct table_record *work,
-    struct source *source, struct row_error *fault);
+    struct source *source, struct row_error *error);
 
 #endif

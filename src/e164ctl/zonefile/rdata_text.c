@@ -1,10 +1,11 @@
 /*
- * ldns knows the fields of each type and converts them. It also accepts text
- * that it cannot represent: 65537 becomes 1 in a field of 16 bits, and half a
- * byte of hexadecimal is padded. So numbers are checked before ldns sees them,
- * and a complex field must print as it was written.
+ * Converts rdata with ldns, and guards against its leniency. ldns knows the
+ * fields of each type, but accepts text that it cannot represent: 65537 becomes
+ * 1 in a 16-bit field, and an odd number of hex digits is padded. So we
+ * range-check numbers before ldns sees them, and require a complex field to
+ * print back as it was written.
  *
- * Fields go to ldns one by one. ldns_rr_new_frm_str would hide them from these
+ * Fields are passed to ldns one by one. ldns_rr_new_frm_str would bypass these
  * checks; it also reads the name \@.x as the origin, and truncates data in the
  * generic form to the size of its type.
  */
@@ -21,7 +22,7 @@
 #include <string.h>
 #include <strings.h>
 
-/* Layouts of dns/rr.def that have only these letters always read back. */
+/* Layouts (dns/rr.def) made of these letters always survive a round trip. */
 static const char plain_letters[] = "24aqNnlst";
 
 static bool
@@ -59,7 +60,7 @@ type_format(char *out, uint16_t type)
 bool
 ttl_parse(uint32_t *out, const char *text)
 {
-	double sum = 0; /* that of ldns would wrap around */
+	double sum = 0; /* the sum in ldns would wrap around */
 
 	do {
 		char *end = NULL;
@@ -104,7 +105,7 @@ remove_all(char *text, char unwanted)
 	*to = '\0';
 }
 
-/* Whether two words are the same, or in a LOC the same number. */
+/* Whether two words are equal; in a LOC, numerically equal. */
 static bool
 is_same_word(ldns_rdf_type kind, const char *given, const char *printed)
 {
@@ -122,7 +123,7 @@ is_same_word(ldns_rdf_type kind, const char *given, const char *printed)
 	    (*end == '\0' || strcmp(end, printed_end) == 0);
 }
 
-/* Find a word among those from at to end. @return the next one, or NULL. */
+/* Find a word between at and end. @return the word after it, or NULL. */
 static const char *
 skip_past(ldns_rdf_type kind, const char *word, const char *at, const char *end)
 {
@@ -133,8 +134,9 @@ skip_past(ldns_rdf_type kind, const char *word, const char *at, const char *end)
 	return NULL;
 }
 
-/* Whether ldns prints every word of a field again. It may add defaults, and it
- * sorts the parameters of an SVCB. @param text is destroyed. */
+/* Whether ldns prints back every word of a field. It may add defaults, and it
+ * sorts SVCB parameters.
+ * @param text is overwritten. */
 static bool
 prints_as(const ldns_rdf *field, char *text)
 {
@@ -148,7 +150,7 @@ prints_as(const ldns_rdf *field, char *text)
 	remove_all(printed, '"');
 	const char *end = printed + strlen(printed);
 	for (char *rest = printed; word_next(&given, &rest);)
-		continue; /* now a NUL ends each word */
+		continue; /* NUL-terminates each word */
 	const char *at = printed;
 	while (at != NULL && word_next(&given, &text)) {
 		at = skip_past(kind, given.text, at, end);
@@ -192,15 +194,15 @@ is_safe_word(ldns_rdf_type kind, const struct word *word)
 	if (kind == LDNS_RDF_TYPE_PERIOD)
 		return ttl_parse(&seconds, word->text);
 	/* Some numbers have mnemonics. Certificate type 0 is reserved (RFC 4398
-	 * 2.1), and ldns leaks memory when it refuses that. */
+	 * 2.1), and ldns leaks memory when it rejects it. */
 	if (number_max(kind) > 0 && !isalpha((uint8_t)word->text[0]))
 		return is_number(word->text, kind == LDNS_RDF_TYPE_CERT_ALG,
 		    number_max(kind));
 	return !word->has_quote;
 }
 
-/* Convert the next field. If it is complex and the last one of its type, it
- * takes all remaining words. */
+/* Convert the next field. A complex field at the end of the rdata consumes all
+ * remaining words. */
 static enum status
 parse_field(struct writer *out, ldns_rdf_type kind, bool is_last, char **rest,
     const struct dname *origin, struct reason *reason)
@@ -344,7 +346,7 @@ print_fields(ldns_buffer *out, uint16_t type, struct blob rdata)
 	return is_ok && ldns_buffer_status_ok(out);
 }
 
-/* Whether text is safe in a zone file and gives these bytes again. */
+/* Whether text is safe in a zone file and parses back to the same bytes. */
 static bool
 reads_back(const char *text, uint16_t type, struct blob rdata)
 {

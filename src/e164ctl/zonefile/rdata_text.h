@@ -1,6 +1,6 @@
 /*
- * Converts record data between text (RFC 1035 5, RFC 3597 5) and wire form,
- * with ldns. Any thread.
+ * Converts rdata between presentation format (RFC 1035 5, RFC 3597 5) and wire
+ * format, using ldns. Any thread.
  */
 #ifndef E164CTL_ZONEFILE_RDATA_TEXT_H
 #define E164CTL_ZONEFILE_RDATA_TEXT_H
@@ -16,13 +16,13 @@
 #include <stdint.h>
 
 enum {
-	RDATA_TEXT_MAX = 5 * 65536, /* bytes of text, with its NUL */
-	TYPE_TEXT_MAX = 16,         /* bytes of a type's name, with its NUL */
+	RDATA_TEXT_MAX = 5 * 65536, /* including the NUL */
+	TYPE_TEXT_MAX = 16,         /* of a type mnemonic, including the NUL */
 };
 
 /*
- * Read a type such as "NAPTR" or "TYPE35" in any case. @return false if there
- * is none.
+ * Parse a type such as "NAPTR" or "TYPE35", ignoring case.
+ * @return false if there is no such type.
  */
 bool type_parse(uint16_t *out, const char *text);
 
@@ -30,8 +30,9 @@ bool type_parse(uint16_t *out, const char *text);
  * out. */
 const char *type_format(char *out, uint16_t type);
 
-/* Read a time in seconds or with units, as in 1w2d3h4m5s. @return false if it
- * is malformed or needs more than 32 bits; *out is unchanged then. */
+/* Parse a duration in seconds or with units, as in 1w2d3h4m5s.
+ * @return false if it is malformed or overflows 32 bits; *out is then
+ * unchanged. */
 bool ttl_parse(uint32_t *out, const char *text);
 
 /* Read a name, which may be relative to origin, or "@". @return false if it is
@@ -40,10 +41,10 @@ bool name_parse(struct dname *out, const struct word *word,
     const struct dname *origin);
 
 /*
- * Convert the data of a record to wire form.
+ * Convert rdata from presentation format to wire format.
  *
- * @param out 65535 bytes of space.
- * @param text one line without comments and parentheses; it is destroyed.
+ * @param out has space for 65535 bytes.
+ * @param text one line without comments and parentheses; it is overwritten.
  * @param origin origin of relative names.
  * @return OK; ERR_MALFORMED with reason.
  */
@@ -51,7 +52,7 @@ MUST_CHECK enum status rdata_parse(uint8_t *out, size_t *out_len, uint16_t type,
     char *text, const struct dname *origin, struct reason *reason);
 
 /*
- * Convert wire form to text, from which rdata_parse makes the same bytes.
+ * Convert rdata to presentation format. rdata_parse restores the same bytes.
  *
  * @param out RDATA_TEXT_MAX bytes.
  * @param rdata accepted by rdata_check.
@@ -59,8 +60,8 @@ MUST_CHECK enum status rdata_parse(uint8_t *out, size_t *out_len, uint16_t type,
  */
 size_t rdata_format(char *out, uint16_t type, struct blob rdata);
 
-/* The same for a record of the registry, which keeps an SOA without its
- * serial. */
+/* Like rdata_format, for a stored record. The registry stores the SOA without
+ * its serial. */
 size_t rdata_format_stored(char *out, uint16_t type, struct blob rdata,
     uint32_t serial);
 

@@ -1,5 +1,5 @@
 /*
- * Rows of import files.
+ * Builds the records of a row for the CSV, PSV and zone file readers.
  */
 #include "e164ctl/zonefile/row.h"
 
@@ -57,6 +57,6 @@ row_add_removal(struct row *row, struct arena *arena, struct blob owner,
 	}
 	enum status status = row_add_attribute(row, arena, owner, 0, attribute,
 	    (struct blob){ (const uint8_t *)"", 0 }, column);
-	ensure(status == OK); /* names of attributes are short */
+	ensure(status == OK); /* attribute names are short */
 	row->rrs[row->n - 1].rclass = CLASS_NONE;
 }

@@ -1,6 +1,6 @@
 /*
- * A row of an import file: the records that one line or entry adds, or what is
- * wrong with it.
+ * A row of an import file: the records that one line or entry adds. All readers
+ * produce rows, and report errors as a struct row_error.
  */
 #ifndef E164CTL_ZONEFILE_ROW_H
 #define E164CTL_ZONEFILE_ROW_H
@@ -20,20 +20,20 @@ enum {
 	ROW_TEXT_MAX = 255, /* bytes of a character-string, RFC 1035 3.3 */
 };
 
-/* The records of a row, all of class IN. Owners and data are in the arena of
- * the caller. */
+/* The records of a row, all of class IN. Owners and rdata live in the caller's
+ * arena. */
 struct row {
 	const char *path;    /* file name, valid until the reader is closed */
 	uint64_t line;       /* from 1 */
-	char from[OCN_TEXT]; /* holder that it takes a number from, or "" */
+	char from[OCN_TEXT]; /* holder that the number is ported from, or "" */
 	struct request_rr rrs[ROW_RRS_MAX];
-	/* column that each record comes from, from 1 */
+	/* source column of each record, from 1 */
 	uint32_t columns[ROW_RRS_MAX];
 	size_t n;
 	const char *lowered; /* the limit that its TTL exceeded, or NULL */
 };
 
-/* A fault of a file, and its place. */
+/* An error in a file, and its position. */
 struct row_error {
 	const char *path;
 	uint64_t line; /* 0: the file as a whole */
@@ -44,8 +44,8 @@ struct row_error {
 };
 
 /*
- * Append a record to a row, which must have space. Owner and data are copied to
- * the arena.
+ * Append a record to a row, which must have space for it. Owner and rdata are
+ * copied to the arena.
  */
 void row_add(struct row *row, struct arena *arena, struct blob owner,
     uint16_t type, uint32_t ttl, struct blob rdata, uint32_t column);
@@ -61,9 +61,9 @@ MUST_CHECK enum status row_add_attribute(struct row *row, struct arena *arena,
  * Append the removal of an attribute, whatever its value, or of all NAPTR
  * records.
  *
- * RFC 2136 2.5.4 deletes a record by its value. The record here has the name of
- * the attribute only: the sender of the row must put in the value.
- * @param attribute NULL: the NAPTR records.
+ * RFC 2136 2.5.4 deletes a record by value, but this record carries only the
+ * attribute's name. The sender of the row must fill in the value.
+ * @param attribute NULL for the NAPTR records.
  */
 void row_add_removal(struct row *row, struct arena *arena, struct blob owner,
     const char *attribute, uint32_t column);

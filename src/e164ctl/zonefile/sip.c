@@ -1,5 +1,6 @@
 /*
- * NAPTR records for SIP URIs.
+ * Builds a NAPTR record from the naptr_sip shorthand, by wrapping the URI in a
+ * substitution expression.
  */
 #include "e164ctl/zonefile/sip.h"
 
@@ -21,8 +22,9 @@ begins_with(struct blob text, const char *what)
 	return text.len >= len && dns_equal(text.data, what, len);
 }
 
-/* Check a URI that is put between the '!' of a regular expression. @return what
- * is wrong, or NULL. */
+/* Validate a URI that will go between the '!' delimiters of a substitution
+ * expression.
+ * @return an error message, or NULL. */
 static const char *
 uri_error(struct blob uri, bool *has_number)
 {

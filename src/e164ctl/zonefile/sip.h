@@ -1,5 +1,5 @@
 /*
- * NAPTR records that send calls to a SIP URI (RFC 6116, RFC 3764).
+ * NAPTR records that route calls to a SIP URI (RFC 6116, RFC 3764).
  */
 #ifndef E164CTL_ZONEFILE_SIP_H
 #define E164CTL_ZONEFILE_SIP_H
@@ -10,13 +10,13 @@
 
 #include <stdbool.h>
 
-enum { SIP_NAPTR_MAX = 64 + 255 }; /* bytes of its data */
+enum { SIP_NAPTR_MAX = 64 + 255 }; /* bytes of rdata */
 
 /*
- * Write the data of such a record: order 100, preference 10, service E2U+sip,
- * flag "u".
+ * Write the rdata of such a record: order 100, preference 10, flag "u", service
+ * E2U+sip.
  *
- * @param out SIP_NAPTR_MAX bytes of space.
+ * @param out has space for SIP_NAPTR_MAX bytes.
  * @param text a sip: or sips: URI, in which \1 is the number; or a whole
  * regular expression that begins with '!'.
  * @return OK; ERR_BAD_VALUE with reason.
@@ -24,7 +24,7 @@ enum { SIP_NAPTR_MAX = 64 + 255 }; /* bytes of its data */
 MUST_CHECK enum status sip_naptr(struct writer *out, struct blob text,
     struct reason *reason);
 
-/* Whether sip_naptr may have written these data of a NAPTR record. */
+/* Whether this NAPTR rdata could have come from sip_naptr. */
 bool sip_is_naptr(struct blob rdata);
 
 #endif

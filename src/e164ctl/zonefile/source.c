@@ -1,5 +1,6 @@
 /*
- * Text files with line and column.
+ * Opens an input file, handles its byte order mark, and refills the buffer
+ * behind source_peek and source_getc.
  */
 #include "e164ctl/zonefile/source.h"
 
@@ -18,7 +19,8 @@ source_open(struct source *out, const char *path, struct reason *reason)
 
 	if (strcmp(path, "-") == 0) {
 		source.fd = STDIN_FILENO;
-		(void)lseek(source.fd, 0, SEEK_SET); /* it may be read twice */
+		/* an import reads it twice */
+		(void)lseek(source.fd, 0, SEEK_SET);
 	} else {
 		source.fd = open(path, O_RDONLY | O_CLOEXEC);
 	}
@@ -75,7 +77,7 @@ source_skip(struct source *source, const char *text)
 	    memcmp(source->buffer + source->pos, text, len) != 0)
 		return false;
 	while (len-- > 0)
-		(void)source_take(source);
+		(void)source_getc(source);
 	return true;
 }
 

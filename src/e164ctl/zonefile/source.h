@@ -1,6 +1,6 @@
 /*
- * A text file that is read byte by byte and knows its line and column. A byte
- * order mark of UTF-8 at its start is skipped; one of UTF-16 is refused.
+ * A buffered byte reader that tracks line and column for error messages. It
+ * skips a UTF-8 byte order mark, and rejects a file with a UTF-16 one.
  */
 #ifndef E164CTL_ZONEFILE_SOURCE_H
 #define E164CTL_ZONEFILE_SOURCE_H
@@ -24,7 +24,7 @@ struct source {
 	uint8_t *buffer; /* SOURCE_BUFFER bytes */
 	size_t pos;      /* next byte in buffer */
 	size_t len;      /* bytes in buffer */
-	uint64_t before; /* bytes of the file before this buffer */
+	uint64_t before; /* file offset of this buffer */
 	uint64_t line;   /* of the next byte, from 1 */
 	uint32_t column; /* of the next byte, in characters, from 1 */
 	int error;       /* errno after SOURCE_FAILED */
@@ -38,8 +38,9 @@ MUST_CHECK enum status source_open(struct source *out, const char *path,
     struct reason *reason);
 void source_close(struct source *source);
 
-/* Pass over a text if it comes next. It sees one buffer only, so it is for the
- * start of a file. @return false: something else comes. */
+/* Skip `text` if it comes next. It looks at one buffer only, so use it only at
+ * the start of a file.
+ * @return whether it was skipped. */
 bool source_skip(struct source *source, const char *text);
 
 /* Read the next buffer. Only source_peek calls this. */
@@ -52,7 +53,7 @@ source_offset(const struct source *source)
 	return source->before + source->pos;
 }
 
-/* The next byte, which stays the next one; SOURCE_END or SOURCE_FAILED. */
+/* The next byte, without consuming it; or SOURCE_END or SOURCE_FAILED. */
 static inline int
 source_peek(struct source *source)
 {
@@ -61,9 +62,9 @@ source_peek(struct source *source)
 	return source_refill(source);
 }
 
-/* Read the next byte; SOURCE_END or SOURCE_FAILED. */
+/* Consume the next byte. @return it, SOURCE_END or SOURCE_FAILED. */
 static inline int
-source_take(struct source *source)
+source_getc(struct source *source)
 {
 	int c = source_peek(source);
 

@@ -1,5 +1,5 @@
 /*
- * Numbers and blocks as text and as names.
+ * Parses and formats numbers and blocks, and builds their owner names.
  */
 #include "e164ctl/zonefile/subject.h"
 

@@ -1,6 +1,7 @@
 /*
- * A number, or a block of all numbers that begin with a prefix, as people and
- * files write it: "+12015550123", "1201555*"; and its names in the zone.
+ * The subject of a command or row is a number, "+12015550123", or the block of
+ * all numbers with a prefix, "1201555*". These functions convert it from and to
+ * text, and to its names in the zone.
  */
 #ifndef E164CTL_ZONEFILE_SUBJECT_H
 #define E164CTL_ZONEFILE_SUBJECT_H
@@ -13,7 +14,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-enum { SUBJECT_TEXT = TN_TEXT_MAX + 1 }; /* bytes of text, with its NUL */
+enum { SUBJECT_TEXT = TN_TEXT_MAX + 1 }; /* including the NUL */
 
 struct subject {
 	struct tn tn; /* the number, or the prefix of a block */
@@ -21,16 +22,16 @@ struct subject {
 };
 
 /*
- * Read a number or block in any spelling that tn_parse_national knows.
+ * Parse a number or block in any notation that tn_parse_national accepts.
  *
- * @param country code of the country that numbers without code belong to; no
- * digits: numbers have a country code.
- * @return OK; ERR_MALFORMED, ERR_TOO_LONG with reason.
+ * @param country the country code of national numbers; if it has no digits,
+ * every number must include its country code.
+ * @return OK; ERR_MALFORMED or ERR_TOO_LONG with reason.
  */
 MUST_CHECK enum status subject_parse_national(struct subject *out,
     const char *text, size_t len, struct tn country, struct reason *reason);
 
-/* The same for numbers with country code. */
+/* Like subject_parse_national, but the country code is required. */
 MUST_CHECK enum status subject_parse(struct subject *out, const char *text,
     size_t len, struct reason *reason);
 
@@ -38,12 +39,15 @@ MUST_CHECK enum status subject_parse(struct subject *out, const char *text,
  * @return out. */
 char *subject_format(char *out, struct subject subject);
 
-/* The same for a sentence that people read: "+1 201 555 0123". Only whole
- * numbers of country code 1 have groups; others have no certain ones. */
+/*
+ * Like subject_format, with digits grouped for reading: "+1 201 555 0123". Only
+ * complete numbers of country code 1 are grouped; other countries have no fixed
+ * grouping.
+ */
 char *subject_spell(char *out, struct subject subject);
 
 /*
- * Make one of its owner names, relative to the zone.
+ * Build an owner name of the subject, relative to the zone.
  *
  * @param label first label, such as "_pin"; "" for none.
  * @param top label after the digits, such as "w" for whois data; "" for none.
@@ -52,8 +56,8 @@ struct owner subject_owner(struct subject subject, const char *label,
     const char *top);
 
 /*
- * Make one of its names in a zone; label and top as for subject_owner.
- * @return the root name "." if the zone's name leaves no space; servers refuse
+ * Build an absolute name of the subject; label and top as for subject_owner.
+ * @return the root name "." if the result would be too long; servers refuse
  * that.
  */
 struct dname subject_name(struct subject subject, const char *label,

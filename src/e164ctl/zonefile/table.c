@@ -1,5 +1,5 @@
 /*
- * Reads rows of fields. RFC 4180 2.
+ * The tokenizer for CSV and PSV files (RFC 4180 2).
  */
 #include "e164ctl/zonefile/table.h"
 
@@ -12,7 +12,7 @@
 struct table_cursor {
 	struct table_record *record;
 	struct source *source;
-	struct row_error *fault;
+	struct row_error *error;
 	size_t used; /* bytes used in record->bytes */
 	int separator;
 	bool has_quotes;
@@ -22,10 +22,10 @@ static enum status
 table_fail(struct table_cursor *cursor, uint64_t line, uint32_t column,
     const char *text)
 {
-	*cursor->fault = (struct row_error){
+	*cursor->error = (struct row_error){
 		.path = cursor->source->path, .line = line, .column = column
 	};
-	reason_set(&cursor->fault->reason, "%s", text);
+	reason_set(&cursor->error->reason, "%s", text);
 	return ERR_MALFORMED;
 }
 
@@ -57,11 +57,11 @@ read_quoted(struct table_cursor *cursor)
 		if (c < 0 || c == '\n')
 			return table_fail(cursor, line, column,
 			    "the closing quote is missing");
-		(void)source_take(source);
+		(void)source_getc(source);
 		if (c == '"') {
 			if (source_peek(source) != '"')
 				return OK;
-			(void)source_take(source);
+			(void)source_getc(source);
 		}
 		enum status status = add_byte(cursor, c, at_line, at_column);
 		if (status != OK)
@@ -69,8 +69,8 @@ read_quoted(struct table_cursor *cursor)
 	}
 }
 
-/* Copy all printable ASCII that follows at once: it is nearly the whole of most
- * files. */
+/* Fast path: copy a run of printable ASCII at once. Most files contain little
+ * else. */
 static void
 add_plain(struct table_cursor *cursor)
 {
@@ -101,7 +101,7 @@ read_plain(struct table_cursor *cursor)
 		if (c < 0 || c == '\n' || c == cursor->separator)
 			return OK;
 		uint32_t column = source->column;
-		(void)source_take(source);
+		(void)source_getc(source);
 		if (c == '\r' && source_peek(source) == '\n')
 			return OK;
 		if (c == '"' && cursor->has_quotes)
@@ -129,11 +129,11 @@ is_utf8(struct blob text)
 	return true;
 }
 
-/* Convert the last field from Windows-1252 to UTF-8, in its place. */
+/* Convert the last field from Windows-1252 to UTF-8, in place. */
 static enum status
 convert_field(struct table_cursor *cursor, struct field *field)
 {
-	/* bytes 0x80 to 0x9f; 0: not assigned. The others are as in Latin-1 */
+	/* bytes 0x80 to 0x9f; 0: unassigned. All others are as in Latin-1. */
 	static const uint16_t special[32] = { 0x20ac, 0, 0x201a, 0x192, 0x201e,
 		0x2026, 0x2020, 0x2021, 0x2c6, 0x2030, 0x160, 0x2039, 0x152, 0,
 		0x17d, 0, 0, 0x2018, 0x2019, 0x201c, 0x201d, 0x2022, 0x2013,
@@ -176,8 +176,8 @@ convert_field(struct table_cursor *cursor, struct field *field)
 	return OK;
 }
 
-/* Read a field and what ends it. @param is_last out: whether the row ends
- * here. */
+/* Read a field and its terminator.
+ * @param is_last out: whether the row ends here. */
 static enum status
 read_field(struct table_cursor *cursor, bool *is_last)
 {
@@ -192,10 +192,10 @@ read_field(struct table_cursor *cursor, bool *is_last)
 	struct field *field = &record->fields[record->n];
 	field->column = source->column;
 	if (cursor->has_quotes && source_peek(source) == '"') {
-		(void)source_take(source);
+		(void)source_getc(source);
 		status = read_quoted(cursor);
 		if (status == OK && source_peek(source) == '\r')
-			(void)source_take(source);
+			(void)source_getc(source);
 		int c = source_peek(source);
 		if (status == OK && c >= 0 && c != '\n' &&
 		    c != cursor->separator)
@@ -212,7 +212,7 @@ read_field(struct table_cursor *cursor, bool *is_last)
 	record->n++;
 	*is_last = source_peek(source) != cursor->separator;
 	if (source_peek(source) != SOURCE_FAILED)
-		(void)source_take(source);
+		(void)source_getc(source);
 	return is_utf8(field->text) ? OK : convert_field(cursor, field);
 }
 
@@ -231,7 +231,7 @@ read_record(struct table_cursor *cursor)
 		enum status status = read_field(cursor, &is_last);
 		if (status != OK) {
 			while (source->line == line && source_peek(source) >= 0)
-				(void)source_take(source);
+				(void)source_getc(source);
 			return status;
 		}
 	}
@@ -240,12 +240,12 @@ read_record(struct table_cursor *cursor)
 
 enum status
 table_read(struct table_record *out, struct source *source,
-    enum table_form form, struct row_error *fault)
+    enum table_form form, struct row_error *error)
 {
 	struct table_cursor cursor = {
 		.record = out,
 		.source = source,
-		.fault = fault,
+		.error = error,
 		.separator = (int)form,
 		.has_quotes = form != TABLE_PSV,
 	};
@@ -255,15 +255,16 @@ table_read(struct table_record *out, struct source *source,
 			return ERR_NOT_FOUND;
 		enum status status = read_record(&cursor);
 		if (source->error != 0) {
-			*fault = (struct row_error){ .path = source->path,
+			*error = (struct row_error){ .path = source->path,
 				.line = source->line,
 				.column = source->column };
-			reason_set(&fault->reason, "cannot be read: %s",
+			reason_set(&error->reason, "cannot be read: %s",
 			    strerror(source->error));
 			return ERR_IO;
 		}
 		if (status != OK)
 			return status;
-	} while (cursor.used == 0); /* spreadsheets write such a row as ",," */
+		/* spreadsheets write an empty row as ",," */
+	} while (cursor.used == 0);
 	return OK;
 }

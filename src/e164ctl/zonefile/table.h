@@ -1,8 +1,8 @@
 /*
- * Rows of fields: CSV (RFC 4180) and fields between bars (PSV). Text that is
- * not UTF-8 is taken for Windows-1252, the superset of Latin-1 that
- * spreadsheets write. Control characters and rows above TABLE_RECORD_MAX are
- * refused.
+ * Splits lines into fields: CSV (RFC 4180) or pipe-separated values (PSV). Text
+ * that is not UTF-8 is read as Windows-1252, the superset of Latin-1 that
+ * spreadsheets write. Control characters and rows longer than TABLE_RECORD_MAX
+ * are rejected.
  */
 #ifndef E164CTL_ZONEFILE_TABLE_H
 #define E164CTL_ZONEFILE_TABLE_H
@@ -19,7 +19,7 @@ enum {
 	TABLE_RECORD_MAX = 16 * 1024, /* bytes of a row, without quotes */
 };
 
-/* Separator of the fields. PSV alone has no quotes. */
+/* The field separator. Only PSV has no quoting. */
 enum table_form {
 	TABLE_CSV = ',',
 	TABLE_SEMICOLONS = ';', /* CSV where the comma is the decimal point */
@@ -41,12 +41,12 @@ struct table_record {
 };
 
 /*
- * Read the next row that is not empty.
+ * Read the next non-empty row.
  *
- * @return OK; ERR_NOT_FOUND at the end; ERR_MALFORMED with fault: the next row
- * can be read; ERR_IO with fault.
+ * @return OK; ERR_NOT_FOUND at the end of the file; ERR_MALFORMED, after which
+ * reading may continue; ERR_IO. The last two set error.
  */
 MUST_CHECK enum status table_read(struct table_record *out,
-    struct source *source, enum table_form form, struct row_error *fault);
+    struct source *source, enum table_form form, struct row_error *error);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * Reads zone files record by record.
+ * Parses the entries of a zone file (entry.h): directives first, then the
+ * owner, TTL, class and type of records. rdata_text.h parses the rdata.
  */
 #include "e164ctl/zonefile/zone_read.h"
 
@@ -19,12 +20,11 @@
 #include <string.h>
 #include <strings.h>
 
-/* An open file. $ORIGIN is valid to its end. */
+/* An open file. $ORIGIN does not outlast it. */
 struct zone_file {
 	struct source source;
 	struct dname origin;
-	/* last name before its $INCLUDE, which is the last one again after
-	 * it */
+	/* the current owner at the $INCLUDE; restored when this file ends */
 	struct dname owner_before;
 };
 
@@ -32,7 +32,7 @@ struct zone_reader {
 	struct dname apex;
 	struct zone_file files[ZONE_DEPTH_MAX];
 	size_t depth; /* number of open files */
-	/* names of files that were read to the end */
+	/* paths of finished files */
 	char *paths[ZONE_INCLUDES_MAX];
 	size_t n_paths;
 	struct dname owner; /* of the last record; len 0 before the first */
@@ -42,11 +42,11 @@ struct zone_reader {
 	uint64_t n_signatures;
 	uint64_t n_derived;
 	struct entry entry;
-	char *rest; /* the part of the entry that is not read yet */
+	char *rest; /* the unread remainder of the entry */
 	uint8_t rdata[RDATA_MAX];
 };
 
-/* The part of a record before its data. */
+/* The fields of a record before its rdata. */
 struct zone_head {
 	struct owner owner;
 	uint32_t ttl;
@@ -55,8 +55,8 @@ struct zone_head {
 	const char *type_text;
 };
 
-/* DNSSEC types, whose records would be wrong here: RFC 4034, 5155, 7344, 8976,
- * and SIG, KEY, NXT of RFC 2535. */
+/* DNSSEC types, whose records would be invalid here: RFC 4034, 5155, 7344,
+ * 8976, and SIG, KEY, NXT of RFC 2535. */
 static const char *const signer_types[] = { "RRSIG", "NSEC", "NSEC3",
 	"NSEC3PARAM", "DNSKEY", "CDS", "CDNSKEY", "ZONEMD", "SIG", "KEY",
 	"NXT" };
@@ -117,26 +117,26 @@ top_file(struct zone_reader *reader)
 }
 
 static enum status
-refuse(struct row_error *fault, const char *why)
+refuse(struct row_error *error, const char *why)
 {
-	reason_set(&fault->reason, "%s", why);
+	reason_set(&error->reason, "%s", why);
 	return ERR_MALFORMED;
 }
 
 static enum status
 read_name(struct zone_reader *reader, const struct word *word,
-    struct dname *out, struct row_error *fault)
+    struct dname *out, struct row_error *error)
 {
 	if (name_parse(out, word, &top_file(reader)->origin))
 		return OK;
-	reason_set(&fault->reason, "'%.60s' is not a domain name", word->text);
+	reason_set(&error->reason, "'%.60s' is not a domain name", word->text);
 	return ERR_MALFORMED;
 }
 
 /* ------------------------------------------------------------- directives */
 
-/* Path of an included file, relative to the including one. @return false if it
- * is not below that file's directory. */
+/* Resolve the path of an included file against the including one.
+ * @return false if it is outside that file's directory. */
 static bool
 include_path(char *out, size_t cap, const char *base, const char *path)
 {
@@ -150,20 +150,20 @@ include_path(char *out, size_t cap, const char *base, const char *path)
 	return len > 0 && (size_t)len < cap;
 }
 
-/* @param name of the first origin; NULL: the current one. */
+/* Handle $INCLUDE. @param name the initial origin; NULL for the current one. */
 static enum status
 on_include(struct zone_reader *reader, const char *file_name,
-    const struct word *name, struct row_error *fault)
+    const struct word *name, struct row_error *error)
 {
 	char path[PATH_MAX];
 	struct dname origin = top_file(reader)->origin;
 
-	if (name != NULL && read_name(reader, name, &origin, fault) != OK)
+	if (name != NULL && read_name(reader, name, &origin, error) != OK)
 		return ERR_MALFORMED;
-	/* the open files except the first will be in `paths`, too */
+	/* every open file but the first will end up in `paths` too */
 	if (reader->depth == ZONE_DEPTH_MAX ||
 	    reader->n_paths + reader->depth - 1 >= ZONE_INCLUDES_MAX) {
-		reason_set(&fault->reason,
+		reason_set(&error->reason,
 		    "more than %d files, or nested "
 		    "more than %d deep",
 		    ZONE_INCLUDES_MAX, ZONE_DEPTH_MAX);
@@ -171,14 +171,14 @@ on_include(struct zone_reader *reader, const char *file_name,
 	}
 	if (!include_path(path, sizeof path, top_file(reader)->source.path,
 		file_name)) {
-		reason_set(&fault->reason,
+		reason_set(&error->reason,
 		    "'%.60s' is not below the "
 		    "directory of this file",
 		    file_name);
 		return ERR_MALFORMED;
 	}
 	struct zone_file *file = &reader->files[reader->depth];
-	if (source_open(&file->source, path, &fault->reason) != OK)
+	if (source_open(&file->source, path, &error->reason) != OK)
 		return ERR_MALFORMED;
 	file->origin = origin;
 	file->owner_before = reader->owner;
@@ -187,7 +187,7 @@ on_include(struct zone_reader *reader, const char *file_name,
 }
 
 static enum status
-on_directive(struct zone_reader *reader, struct row_error *fault)
+on_directive(struct zone_reader *reader, struct row_error *error)
 {
 	struct word words[4]; /* one more than any directive has */
 	size_t n = 0;
@@ -197,26 +197,26 @@ on_directive(struct zone_reader *reader, struct row_error *fault)
 		n++;
 	if (strcasecmp(words[0].text, "$ORIGIN") == 0) {
 		if (n != 2)
-			return refuse(fault, "expected $ORIGIN and one name");
+			return refuse(error, "expected $ORIGIN and one name");
 		return read_name(reader, &words[1], &top_file(reader)->origin,
-		    fault);
+		    error);
 	}
 	if (strcasecmp(words[0].text, "$INCLUDE") == 0) {
 		if (n != 2 && n != 3)
-			return refuse(fault,
+			return refuse(error,
 			    "expected $INCLUDE, a file and at most one name");
 		return on_include(reader, words[1].text,
-		    n == 3 ? &words[2] : NULL, fault);
+		    n == 3 ? &words[2] : NULL, error);
 	}
 	if (strcasecmp(words[0].text, "$TTL") != 0) {
-		reason_set(&fault->reason,
+		reason_set(&error->reason,
 		    "'%.60s' is not supported: expected "
 		    "$ORIGIN, $TTL or $INCLUDE",
 		    words[0].text);
 		return ERR_MALFORMED;
 	}
 	if (n != 2 || !ttl_parse(&ttl, words[1].text) || ttl > INT32_MAX)
-		return refuse(fault,
+		return refuse(error,
 		    "expected $TTL and a time up to 2147483647 seconds");
 	reader->ttl = ttl;
 	reader->has_ttl = true;
@@ -226,28 +226,29 @@ on_directive(struct zone_reader *reader, struct row_error *fault)
 
 /* ---------------------------------------------------------------- records */
 
-/* Read the owner name, unless it is that of the record before. */
+/* Read the owner name. If it is omitted, the previous one applies. */
 static enum status
-read_owner(struct zone_reader *reader, struct row_error *fault)
+read_owner(struct zone_reader *reader, struct row_error *error)
 {
 	struct word word;
 
 	if (reader->rest[0] != ' ') {
 		(void)word_next(&word, &reader->rest);
-		/* if it is bad, the lines after it must not get an older one */
+		/* if it is invalid, later lines must not inherit an older
+		 * one */
 		reader->owner.len = 0;
-		return read_name(reader, &word, &reader->owner, fault);
+		return read_name(reader, &word, &reader->owner, error);
 	}
 	if (reader->owner.len > 0)
 		return OK;
-	return refuse(fault,
+	return refuse(error,
 	    "the record needs a name at the beginning of its line");
 }
 
-/* Refuse names outside the zone and those that the registry uses itself. */
+/* Reject names outside the zone and names reserved for the registry. */
 static enum status
 check_owner(struct zone_reader *reader, struct zone_head *head,
-    struct row_error *fault)
+    struct row_error *error)
 {
 	char name[NAME_TEXT_MAX];
 	char zone[NAME_TEXT_MAX];
@@ -256,15 +257,15 @@ check_owner(struct zone_reader *reader, struct zone_head *head,
 	    &reader->apex);
 	if (status == OK &&
 	    owner_scope(owner_blob(&head->owner)) != SCOPE_PRIVATE) {
-		fault->owner = head->owner;
+		error->owner = head->owner;
 		return OK;
 	}
 	dname_format(name, sizeof name, &reader->owner);
 	if (status == OK)
-		reason_set(&fault->reason,
+		reason_set(&error->reason,
 		    "%.200s: the registry uses this name itself", name);
 	else
-		reason_set(&fault->reason, "%.200s is not in the zone %.200s",
+		reason_set(&error->reason, "%.200s is not in the zone %.200s",
 		    name, dname_format(zone, sizeof zone, &reader->apex));
 	return ERR_MALFORMED;
 }
@@ -272,19 +273,19 @@ check_owner(struct zone_reader *reader, struct zone_head *head,
 /* Read TTL and class, in either order, and the type (RFC 1035 5.1). */
 static enum status
 read_type(struct zone_reader *reader, struct zone_head *head,
-    struct row_error *fault)
+    struct row_error *error)
 {
 	struct word word;
 	bool has_class = false;
 
 	for (;;) {
 		if (!word_next(&word, &reader->rest))
-			return refuse(fault, "the record's type is missing");
+			return refuse(error, "the record's type is missing");
 		if (!head->has_ttl && isdigit((uint8_t)word.text[0])) {
 			head->has_ttl = true;
 			if (!ttl_parse(&head->ttl, word.text) ||
 			    head->ttl > INT32_MAX)
-				return refuse(fault,
+				return refuse(error,
 				    "expected a TTL up to 2147483647 seconds");
 		} else if (!has_class &&
 		    (strcasecmp(word.text, "IN") == 0 ||
@@ -299,7 +300,7 @@ read_type(struct zone_reader *reader, struct zone_head *head,
 		return OK;
 	bool is_class = strcasecmp(word.text, "CH") == 0 ||
 	    strcasecmp(word.text, "HS") == 0;
-	reason_set(&fault->reason,
+	reason_set(&error->reason,
 	    is_class ? "class '%.60s' is not supported, only IN" :
 		       "unknown record type '%.60s'",
 	    word.text);
@@ -321,7 +322,7 @@ is_signer_type(const struct zone_head *head)
 
 static enum status
 read_data(struct zone_reader *reader, const struct zone_head *head, size_t *len,
-    struct row_error *fault)
+    struct row_error *error)
 {
 	char type[TYPE_TEXT_MAX];
 	struct reason why;
@@ -329,7 +330,7 @@ read_data(struct zone_reader *reader, const struct zone_head *head, size_t *len,
 	if (rdata_parse(reader->rdata, len, head->type, reader->rest,
 		&top_file(reader)->origin, &why) == OK)
 		return OK;
-	reason_set(&fault->reason, "%s: %.400s", type_format(type, head->type),
+	reason_set(&error->reason, "%s: %.400s", type_format(type, head->type),
 	    why.text);
 	return ERR_MALFORMED;
 }
@@ -338,7 +339,7 @@ read_data(struct zone_reader *reader, const struct zone_head *head, size_t *len,
  * minimum. */
 static enum status
 find_ttl(struct zone_reader *reader, struct zone_head *head, size_t rdata_len,
-    struct row_error *fault)
+    struct row_error *error)
 {
 	if (!head->has_ttl && reader->has_ttl) {
 		head->ttl = reader->ttl;
@@ -346,7 +347,7 @@ find_ttl(struct zone_reader *reader, struct zone_head *head, size_t rdata_len,
 		struct reader r = reader_make(reader->rdata + rdata_len - 4, 4);
 		head->ttl = read_u32(&r) & INT32_MAX;
 	} else if (!head->has_ttl) {
-		reason_set(&fault->reason,
+		reason_set(&error->reason,
 		    "the TTL is missing: add it here, or put a $TTL line "
 		    "before");
 		return ERR_MALFORMED;
@@ -358,10 +359,10 @@ find_ttl(struct zone_reader *reader, struct zone_head *head, size_t rdata_len,
 	return OK;
 }
 
-/* Refuse the file if it has the SOA of another zone. */
+/* Reject the file if it has the SOA of another zone. */
 static enum status
 check_zone(struct zone_reader *reader, const struct zone_head *head,
-    struct row_error *fault)
+    struct row_error *error)
 {
 	char name[NAME_TEXT_MAX];
 	char zone[NAME_TEXT_MAX];
@@ -370,7 +371,7 @@ check_zone(struct zone_reader *reader, const struct zone_head *head,
 	    dname_equal(&reader->owner, &reader->apex))
 		return OK;
 
-	reason_set(&fault->reason,
+	reason_set(&error->reason,
 	    "this is a file of the zone %.200s, but the registry has the zone "
 	    "%.200s",
 	    dname_format(name, sizeof name, &reader->owner),
@@ -378,32 +379,32 @@ check_zone(struct zone_reader *reader, const struct zone_head *head,
 	return ERR_FOREIGN;
 }
 
-/* For an SOA outside the zone: report which zone the file is of. */
+/* If an out-of-zone record is an SOA, report which zone the file belongs to. */
 static enum status
 report_foreign(struct zone_reader *reader, struct zone_head *head,
-    struct row_error *fault)
+    struct row_error *error)
 {
 	struct row_error other = { .reason = { "" } };
 
 	if (read_type(reader, head, &other) == OK && head->type == TYPE_SOA)
-		return check_zone(reader, head, fault);
+		return check_zone(reader, head, error);
 	return ERR_MALFORMED;
 }
 
 /* Read a record. @return OK, with out->n 0 if the record is skipped. */
 static enum status
 read_record(struct zone_reader *reader, struct row *out, struct arena *arena,
-    struct row_error *fault)
+    struct row_error *error)
 {
 	struct zone_head head = { .has_ttl = false };
 	size_t len = 0;
 
-	enum status status = read_owner(reader, fault);
+	enum status status = read_owner(reader, error);
 	if (status != OK)
 		return status;
-	if (check_owner(reader, &head, fault) != OK)
-		return report_foreign(reader, &head, fault);
-	status = read_type(reader, &head, fault);
+	if (check_owner(reader, &head, error) != OK)
+		return report_foreign(reader, &head, error);
+	status = read_type(reader, &head, error);
 	if (status != OK)
 		return status;
 	if (is_signer_type(&head)) {
@@ -414,15 +415,15 @@ read_record(struct zone_reader *reader, struct row *out, struct arena *arena,
 		reader->n_derived++;
 		return OK;
 	}
-	status = read_data(reader, &head, &len, fault);
+	status = read_data(reader, &head, &len, error);
 	if (status == OK)
-		status = find_ttl(reader, &head, len, fault);
+		status = find_ttl(reader, &head, len, error);
 	if (status == OK)
-		status = check_zone(reader, &head, fault);
+		status = check_zone(reader, &head, error);
 	if (status != OK)
 		return status;
-	out->path = fault->path;
-	out->line = fault->line;
+	out->path = error->path;
+	out->line = error->line;
 	row_add(out, arena, owner_blob(&head.owner), head.type, head.ttl,
 	    (struct blob){ reader->rdata, len }, 1);
 	return OK;
@@ -444,26 +445,26 @@ end_file(struct zone_reader *reader)
 
 enum status
 zone_reader_next(struct zone_reader *reader, struct row *out,
-    struct arena *arena, struct row_error *fault)
+    struct arena *arena, struct row_error *error)
 {
 	out->n = 0;
 	while (out->n == 0) {
 		enum status status = entry_read(&reader->entry,
-		    &top_file(reader)->source, fault);
+		    &top_file(reader)->source, error);
 		if (status == ERR_NOT_FOUND && reader->depth > 1) {
 			end_file(reader);
 			continue;
 		}
-		fault->owner.len = 0;
+		error->owner.len = 0;
 		if (status == ERR_MALFORMED && reader->entry.text[0] != ' ')
 			reader->owner.len = 0; /* as in read_owner */
 		if (status != OK)
 			return status;
 		reader->rest = reader->entry.text;
 		if (reader->rest[0] == '$')
-			status = on_directive(reader, fault);
+			status = on_directive(reader, error);
 		else
-			status = read_record(reader, out, arena, fault);
+			status = read_record(reader, out, arena, error);
 		if (status != OK)
 			return status;
 	}

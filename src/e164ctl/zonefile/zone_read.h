@@ -1,8 +1,8 @@
 /*
  * Reads a zone file record by record (RFC 1035 5, RFC 2308 4), with $ORIGIN,
- * $TTL and $INCLUDE. Included files must be in the directory of the including
- * file or below. Records that a signer or the registry makes itself are skipped
- * and counted.
+ * $TTL and $INCLUDE. An included file must be in or below the directory of the
+ * including file. DNSSEC records and derived records are counted and skipped,
+ * because the registry generates its own.
  */
 #ifndef E164CTL_ZONEFILE_ZONE_READ_H
 #define E164CTL_ZONEFILE_ZONE_READ_H
@@ -29,17 +29,17 @@ MUST_CHECK enum status zone_reader_open(struct zone_reader **out,
 void zone_reader_close(struct zone_reader *reader);
 
 /*
- * Read the next record, as a row of one.
+ * Read the next record as a row of one record.
  *
- * @return OK; ERR_NOT_FOUND at the end; ERR_MALFORMED with fault: the next
- * record can be read; ERR_FOREIGN with fault (the file is another zone's),
- * ERR_IO with fault: it cannot.
+ * @return OK; ERR_NOT_FOUND at the end of the file; ERR_MALFORMED, after which
+ * reading may continue; ERR_FOREIGN (the file belongs to another zone) or
+ * ERR_IO, which are fatal. The last three set error.
  */
 MUST_CHECK enum status zone_reader_next(struct zone_reader *reader,
-    struct row *out, struct arena *arena, struct row_error *fault);
+    struct row *out, struct arena *arena, struct row_error *error);
 
-/* Bytes read of the first file; skipped DNSSEC records; skipped derived
- * records. */
+/* Progress: bytes read from the top-level file, DNSSEC records skipped, and
+ * derived records skipped. */
 uint64_t zone_reader_offset(const struct zone_reader *reader);
 uint64_t zone_reader_signatures(const struct zone_reader *reader);
 uint64_t zone_reader_derived(const struct zone_reader *reader);

@@ -1,5 +1,5 @@
 /*
- * Writes zone files.
+ * Formats the nodes of an export as zone file lines (RFC 1035 5).
  */
 #include "e164ctl/zonefile/zone_write.h"
 
@@ -32,7 +32,7 @@ zone_write_start(struct zone_writer *out, FILE *file, const struct dname *apex,
 	return OK;
 }
 
-/* Write a name relative to the apex, without a dot at its end; "@" for the
+/* Format a name relative to the apex, without a trailing dot; "@" for the
  * apex. */
 static size_t
 format_owner(char *out, struct blob owner, const struct dname *apex)

@@ -1,7 +1,7 @@
 /*
- * Writes records as a zone file that every DNS server loads: a record a line,
- * with names relative to $ORIGIN. Derived records have the comment "; derived",
- * so that zone_read skips them.
+ * Writes a zone file that any DNS server can load: one record per line, with
+ * names relative to $ORIGIN. Derived records carry the comment "; derived", so
+ * that an import skips them.
  */
 #ifndef E164CTL_ZONEFILE_ZONE_WRITE_H
 #define E164CTL_ZONEFILE_ZONE_WRITE_H
@@ -19,10 +19,10 @@ struct zone_writer {
 	struct dname apex;
 	uint32_t serial;  /* for the SOA */
 	uint64_t records; /* records written */
-	char *line;       /* space for a record */
+	char *line;       /* buffer for one record */
 };
 
-/* Write $ORIGIN. @return OK; ERR_IO without memory. */
+/* Write $ORIGIN. @return OK; ERR_IO if out of memory. */
 MUST_CHECK enum status zone_write_start(struct zone_writer *out, FILE *file,
     const struct dname *apex, uint32_t serial);
 

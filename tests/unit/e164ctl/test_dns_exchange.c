@@ -225,7 +225,7 @@ exchange__several_messages__each_received(void **state)
 	unsigned n = 0;
 
 	(void)state;
-	back.take = wants_three;
+	back.on_message = wants_three;
 	back.arg = &n;
 	assert_int_equal(ask_tcp(&server), OK);
 	assert_int_equal(n, 3);
@@ -235,7 +235,7 @@ exchange__several_messages__each_received(void **state)
 			     &reason),
 	    OK);
 	assert_int_equal(n, 3);
-	back.take = NULL;
+	back.on_message = NULL;
 }
 
 int

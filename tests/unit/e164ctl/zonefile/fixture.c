@@ -47,10 +47,10 @@ print_row(FILE *out, const struct row *row)
 }
 
 static void
-print_row_error(FILE *out, const struct row_error *fault)
+print_row_error(FILE *out, const struct row_error *error)
 {
-	fprintf(out, "%" PRIu64 ":%u! %s\n", fault->line,
-	    (unsigned)fault->column, fault->reason.text);
+	fprintf(out, "%" PRIu64 ":%u! %s\n", error->line,
+	    (unsigned)error->column, error->reason.text);
 }
 
 char *
@@ -58,7 +58,7 @@ fixture_read(enum import_format format, const char *name,
     struct carriers *carriers)
 {
 	struct import_file *file = NULL;
-	struct row_error fault;
+	struct row_error error;
 	struct row row;
 	struct arena arena;
 	char *text = NULL;
@@ -71,17 +71,17 @@ fixture_read(enum import_format format, const char *name,
 
 	assert_non_null(out);
 	arena_init(&arena);
-	enum status status = import_file_open(&file, &source, &fault);
+	enum status status = import_file_open(&file, &source, &error);
 	if (status != OK)
-		print_row_error(out, &fault);
+		print_row_error(out, &error);
 	while (status == OK || status == ERR_MALFORMED) {
 		if (file == NULL)
 			break;
-		status = import_file_next(file, &row, &arena, &fault);
+		status = import_file_next(file, &row, &arena, &error);
 		if (status == OK)
 			print_row(out, &row);
 		else if (status != ERR_NOT_FOUND)
-			print_row_error(out, &fault);
+			print_row_error(out, &error);
 		arena_reset(&arena);
 	}
 	if (status == ERR_NOT_FOUND && file != NULL)

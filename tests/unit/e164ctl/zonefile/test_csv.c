@@ -70,7 +70,7 @@ csv_read_header__other_order__same_meaning(void **state)
 
 /* RFC 4180 2: quotes, commas and doubled quotes in fields. */
 static void
-csv_read_row__quoted__taken_off(void **state)
+csv_read_row__quoted__quotes_removed(void **state)
 {
 	(void)state;
 	fixture_expect(IMPORT_CSV,
@@ -430,7 +430,7 @@ main(void)
 		cmocka_unit_test(csv_read_row__no_ocn__blocks_only),
 		cmocka_unit_test(csv_read_header__other_order__same_meaning),
 		cmocka_unit_test(csv_read_header__sep_line__passed_over),
-		cmocka_unit_test(csv_read_row__quoted__taken_off),
+		cmocka_unit_test(csv_read_row__quoted__quotes_removed),
 		cmocka_unit_test(csv_read_row__naptr__uri_or_regexp),
 		cmocka_unit_test(csv_read_row__bad_lines__said_and_passed),
 		cmocka_unit_test(csv_read_header__bad__no_rows),

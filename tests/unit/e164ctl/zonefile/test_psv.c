@@ -68,9 +68,9 @@ carriers_find__registered__kept(void **state)
 	carriers_destroy(carriers);
 }
 
-/* A taken OCN is not given to another carrier. */
+/* An OCN in use is not given to another carrier. */
 static void
-carriers_find__taken__next_free(void **state)
+carriers_find__ocn_in_use__next_unused(void **state)
 {
 	struct carriers *carriers = carriers_create();
 	bool is_new = false;
@@ -129,7 +129,7 @@ main(void)
 		cmocka_unit_test(psv_read_row__blocks__ocn_with_its_name_once),
 		cmocka_unit_test(psv_read_row__bad_lines__said),
 		cmocka_unit_test(carriers_find__registered__kept),
-		cmocka_unit_test(carriers_find__taken__next_free),
+		cmocka_unit_test(carriers_find__ocn_in_use__next_unused),
 		cmocka_unit_test(carriers_find__many__no_collision_and_stable),
 	};
 

@@ -153,7 +153,7 @@ rdata_parse__bad_text__malformed(void **state)
 		uint16_t type = 0;
 		size_t len = 0;
 		if (parse(lines[i], &len, &reason, &type) != ERR_MALFORMED)
-			fail_msg("%s is taken", lines[i]);
+			fail_msg("%s is accepted", lines[i]);
 		assert_true(reason.text[0] != '\0');
 	}
 }

@@ -122,7 +122,7 @@ zone_reader_next__private_name__refused(void **state)
 	    "3: a. 9 TXT \"good\"\nend\n");
 }
 
-/* Each fault has its place, and the next record is read. */
+/* Each error has its position, and the next record is read. */
 static void
 zone_reader_next__faults__said_and_passed(void **state)
 {
@@ -218,17 +218,17 @@ zone_reader_next__signed_and_derived__left_out(void **state)
 		.path = "in", .format = IMPORT_ZONE, .apex = &test_apex
 	};
 	struct import_file *file = NULL;
-	struct row_error fault;
+	struct row_error error;
 	struct row row;
 	struct arena arena;
 
 	(void)state;
 	arena_init(&arena);
 	fixture_write("in", text, sizeof text - 1);
-	assert_int_equal(import_file_open(&file, &source, &fault), OK);
-	assert_int_equal(import_file_next(file, &row, &arena, &fault), OK);
+	assert_int_equal(import_file_open(&file, &source, &error), OK);
+	assert_int_equal(import_file_next(file, &row, &arena, &error), OK);
 	assert_int_equal(row.line, 6);
-	assert_int_equal(import_file_next(file, &row, &arena, &fault),
+	assert_int_equal(import_file_next(file, &row, &arena, &error),
 	    ERR_NOT_FOUND);
 	struct import_file_progress at = import_file_progress(file);
 	assert_int_equal(at.signatures, 4);

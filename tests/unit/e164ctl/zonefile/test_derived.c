@@ -1,12 +1,12 @@
 /*
- * zonefile/copies: derived and inherited records in a transferred zone.
+ * zonefile/derived: derived and inherited records in a transferred zone.
  */
 #include "unit/unit.h"
 
 #include "dns/rdata.h"
 #include "zone/walk.h"
 #include "unit/random.h"
-#include "e164ctl/zonefile/copies.h"
+#include "e164ctl/zonefile/derived.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -80,7 +80,7 @@ struct example {
 	const char *subject;
 	uint32_t ttl;
 	const char *text;
-	bool is_copy;
+	bool is_derived;
 };
 
 /* The order of the file does not matter. */
@@ -88,30 +88,30 @@ static void
 expect(const struct example *rows, size_t n)
 {
 	for (unsigned pass = 0; pass < 2; pass++) {
-		struct copies copies = { .records.n = 0 };
+		struct derived derived = { .records.n = 0 };
 		for (size_t i = 0; i < n; i++) {
 			const struct example
 			    *row = &rows[pass == 0 ? i : n - 1 - i];
 			const struct request_rr rr = record(row->subject,
 			    row->ttl, row->text);
-			copies_add(&copies, &rr);
+			derived_add(&derived, &rr);
 		}
-		copies_find(&copies);
+		derived_find(&derived);
 		for (size_t i = 0; i < n; i++) {
 			const struct request_rr rr = record(rows[i].subject,
 			    rows[i].ttl, rows[i].text);
-			if (copies_have(&copies, &rr) != rows[i].is_copy)
+			if (derived_has(&derived, &rr) != rows[i].is_derived)
 				fail_msg("%s %s", rows[i].subject,
 				    rows[i].text);
 		}
-		copies_clear(&copies);
+		derived_clear(&derived);
 	}
 }
 
 /* Rule: below a block, a prefix that has something below it is derived, and so
  * is its wildcard. */
 static void
-copies_find__copies_above_a_number__only_they(void **state)
+derived_find__prefixes_of_a_number__only_they(void **state)
 {
 	static const struct example rows[] = {
 		{ "12*", 300, "ocn=A", false },
@@ -140,7 +140,7 @@ copies_find__copies_above_a_number__only_they(void **state)
 
 /* Rule: a prefix that is shorter than its pool's numbers is never derived. */
 static void
-copies_find__short_prefix__written(void **state)
+derived_find__short_prefix__written(void **state)
 {
 	static const struct example rows[] = {
 		{ "1", 300, "digits=4-5", false },
@@ -159,7 +159,7 @@ copies_find__short_prefix__written(void **state)
 /* Rule: a NAPTR is inherited unless an own one would hide it, or its TTL shows
  * that it was written. */
 static void
-copies_find__naptr_of_the_block__by_rank_and_ttl(void **state)
+derived_find__naptr_of_the_block__by_rank_and_ttl(void **state)
 {
 	static const struct example rows[] = {
 		{ "12*", 300, "ocn=A", false },
@@ -217,11 +217,11 @@ draw(struct file *file, struct random *random, const char *prefix)
 	}
 }
 
-/* Load a file without its copies, and transfer the zone.
+/* Load a file without its derived records, and transfer the zone.
  * @return the number of names that were written. */
 static unsigned
-transfer(struct file *out, const struct file *file, const struct copies *copies,
-    void *region)
+transfer(struct file *out, const struct file *file,
+    const struct derived *derived, void *region)
 {
 	const struct blob apex = { .data = NULL };
 	struct record records[16];
@@ -236,7 +236,7 @@ transfer(struct file *out, const struct file *file, const struct copies *copies,
 	image_begin(image);
 	for (size_t i = 0; i < file->n; i++) {
 		const struct request_rr *rr = &file->rrs[i];
-		if (!copies_have(copies, rr))
+		if (!derived_has(derived, rr))
 			records[n++] = (struct record){ rr->type, rr->ttl,
 				rr->rdata };
 		if (n == 0 ||
@@ -283,7 +283,7 @@ is_same_file(const struct file *a, const struct file *b)
 /* Rule: a registry that imports a transferred zone serves the same zone, from
  * no more written names than the first registry has. */
 static void
-copies_find__random_zones__import_serves_the_same(void **state)
+derived_find__random_zones__import_serves_the_same(void **state)
 {
 	static const char *const pools[] = { "digits=4", "digits=3-4",
 		"digits=2-4" };
@@ -293,21 +293,22 @@ copies_find__random_zones__import_serves_the_same(void **state)
 	(void)state;
 	for (unsigned seed = 1; seed <= 2000; seed++) {
 		struct random random = random_make(seed);
-		struct copies copies = { .records.n = 0 };
+		struct derived derived = { .records.n = 0 };
 		written.n = 0;
 		draw(&written, &random, "1");
 		if (seed % 4 < 3)
 			written.rrs[written.n++] = record("1", 300,
 			    pools[seed % 4]);
-		unsigned n_names = transfer(&served, &written, &copies, region);
+		unsigned n_names = transfer(&served, &written, &derived,
+		    region);
 		for (size_t i = 0; i < served.n; i++)
-			copies_add(&copies, &served.rrs[i]);
-		copies_find(&copies);
-		if (transfer(&again, &served, &copies, region) > n_names)
+			derived_add(&derived, &served.rrs[i]);
+		derived_find(&derived);
+		if (transfer(&again, &served, &derived, region) > n_names)
 			fail_msg("seed %u: a derived name is imported", seed);
 		if (!is_same_file(&served, &again))
 			fail_msg("seed %u: another zone is served", seed);
-		copies_clear(&copies);
+		derived_clear(&derived);
 		arena_reset(&arena);
 	}
 	free(region);
@@ -317,12 +318,12 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(copies_find__copies_above_a_number__only_they),
-		cmocka_unit_test(copies_find__short_prefix__written),
+		cmocka_unit_test(derived_find__prefixes_of_a_number__only_they),
+		cmocka_unit_test(derived_find__short_prefix__written),
 		cmocka_unit_test(
-		    copies_find__naptr_of_the_block__by_rank_and_ttl),
+		    derived_find__naptr_of_the_block__by_rank_and_ttl),
 		cmocka_unit_test(
-		    copies_find__random_zones__import_serves_the_same),
+		    derived_find__random_zones__import_serves_the_same),
 	};
 
 	return cmocka_run_group_tests(tests, set_up, tear_down);

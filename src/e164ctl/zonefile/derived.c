@@ -1,6 +1,7 @@
 /*
- * Keeps one entry for each record, sorts them, and walks down the tree of
- * numbers as zone/inheritance.h does. The value of an entry is:
+ * Finds the derived records of an import file. Each record becomes one entry of
+ * a sorted index, which is then walked down the tree of numbers as in
+ * zone/inheritance.h. The value of an entry is:
  *
  *	bits 63-48   the record's topic: a constant below, or a hash of its
  *	             subject (model/inherit.h)
@@ -8,7 +9,7 @@
  *	             and preference
  *	bits 39-0    a hash of the record
  */
-#include "e164ctl/zonefile/copies.h"
+#include "e164ctl/zonefile/derived.h"
 
 #include "base/quick_hash.h"
 #include "dns/rdata.h"
@@ -27,21 +28,21 @@ enum {
 	TOPIC_ROUTE,
 	TOPIC_CUT,              /* NS, DNAME */
 	TOPIC_WHOIS,            /* all whois data */
-	TOPIC_HASHED = 1 << 15, /* is set in all others */
-	TOPIC_ROUTED = 1 << 14, /* is set if route=own keeps the subject out */
+	TOPIC_HASHED = 1 << 15, /* set in all other topics */
+	TOPIC_ROUTED = 1 << 14, /* set if route=own blocks inheritance */
 };
 
-/* Successive entries: the records of a name, or those on one topic. */
+/* Consecutive entries: the records of one name, or of one topic. */
 struct run {
 	const struct file_name *first;
 	size_t n;
 };
 
-/* A number, and the name from which the names below it inherit. */
+/* A number, and the source from which the names below it inherit. */
 struct level {
 	struct tn tn;
 	struct run source; /* empty: none */
-	bool is_cut;       /* here or above */
+	bool is_cut;       /* a zone cut here or above */
 };
 
 /* --- entries */
@@ -101,7 +102,7 @@ kind_at(struct run run, size_t i)
 }
 
 static void
-ttls_add(struct copies_ttls *ttls, uint64_t key, uint32_t ttl)
+ttls_add(struct derived_ttls *ttls, uint64_t key, uint32_t ttl)
 {
 	if (!ttls->has_first) {
 		ttls->has_first = true;
@@ -111,10 +112,11 @@ ttls_add(struct copies_ttls *ttls, uint64_t key, uint32_t ttl)
 		file_names_add(&ttls->others, (struct file_name){ key, ttl });
 }
 
-/* Compare the TTL of a name's RRset with its source's, like memcmp. Neither run
- * is empty. */
+/* Compare the TTL of a name's RRset with that of its source, like memcmp.
+ * Neither run may be empty. */
 static int
-ttls_compare(const struct copies_ttls *ttls, struct run name, struct run source)
+ttls_compare(const struct derived_ttls *ttls, struct run name,
+    struct run source)
 {
 	uint64_t a;
 	uint64_t b;
@@ -127,7 +129,7 @@ ttls_compare(const struct copies_ttls *ttls, struct run name, struct run source)
 }
 
 void
-copies_add(struct copies *copies, const struct request_rr *rr)
+derived_add(struct derived *derived, const struct request_rr *rr)
 {
 	const struct name_class class = name_classify(rr->owner);
 	const struct file_name entry = entry_of(rr);
@@ -135,24 +137,24 @@ copies_add(struct copies *copies, const struct request_rr *rr)
 	struct blob value;
 
 	if (entry.key != 0)
-		file_names_add(&copies->records, entry);
+		file_names_add(&derived->records, entry);
 	if (entry.key != 0 && class.scope == SCOPE_PUBLIC &&
 	    kind_of(rr) != KIND_OTHER)
-		ttls_add(rr->type == TYPE_TXT ? &copies->txt : &copies->naptr,
+		ttls_add(rr->type == TYPE_TXT ? &derived->txt : &derived->naptr,
 		    entry.key, rr->ttl);
 	if (class.kind != NAME_POOL || rr->type != TYPE_TXT ||
 	    !attribute_is(rr->rdata, ATTRIBUTE_DIGITS, &value) ||
 	    !pool_digits_read(&digits, value))
 		return;
 	const struct subject prefix = { class.tn, true };
-	file_names_add(&copies->pools,
+	file_names_add(&derived->pools,
 	    (struct file_name){ file_name_key_of(prefix),
 		(uint64_t)digits.min << 8 | digits.max });
 }
 
-/* Take the entries with this key from the front of rest. */
+/* Remove the entries with this key from the front of rest, and return them. */
 static struct run
-take(struct run *rest, uint64_t key)
+consume(struct run *rest, uint64_t key)
 {
 	struct run run = { rest->first, 0 };
 
@@ -191,20 +193,20 @@ agree(struct run a, struct run b, uint64_t topic)
 	return is_same(on_topic(a, topic), on_topic(b, topic));
 }
 
-/* --- the rules */
+/* --- inheritance rules */
 
 /* Whether a name has exactly the records of its source, with their TTLs. */
 static bool
-is_copy(const struct copies *copies, struct run name, struct run source)
+equals_source(const struct derived *derived, struct run name, struct run source)
 {
 	return name.n > 0 && is_same(name, source) &&
 	    on_topic(name, TOPIC_WHOIS).n == 0 &&
-	    ttls_compare(&copies->txt, name, source) == 0 &&
-	    ttls_compare(&copies->naptr, name, source) == 0;
+	    ttls_compare(&derived->txt, name, source) == 0 &&
+	    ttls_compare(&derived->naptr, name, source) == 0;
 }
 
 static void
-note_derived(struct file_names *found, struct run name)
+collect_derived(struct file_names *found, struct run name)
 {
 	for (size_t i = 0; i < name.n; i++)
 		file_names_add(found, name.first[i]);
@@ -216,7 +218,8 @@ is_route(uint64_t topic)
 	return topic == TOPIC_ROUTE || (topic & TOPIC_ROUTED) != 0;
 }
 
-/* Whether a name says route=own itself. An inherited one keeps nothing out. */
+/* Whether a name has an explicit route=own. An inherited one does not block
+ * inheritance. */
 static bool
 has_own_route(struct run name, struct run source)
 {
@@ -231,12 +234,12 @@ has_own_route(struct run name, struct run source)
 }
 
 /*
- * Whether a name would still serve the same routes if it inherited those that
- * it has in common with its source. An own NAPTR hides inherited ones of the
- * same order and preference, and an RRset has the lower TTL (zone/emit.c).
+ * Whether a name would serve the same routes if it inherited those that it has
+ * in common with its source. An explicit NAPTR hides inherited ones of the same
+ * order and preference, and a mixed RRset gets the lower TTL (zone/emit.c).
  */
 static bool
-can_inherit_routes(const struct copies *copies, struct run name,
+can_inherit_routes(const struct derived *derived, struct run name,
     struct run source)
 {
 	bool is_common[UINT8_MAX + 1] = { false }; /* by kind */
@@ -261,24 +264,25 @@ can_inherit_routes(const struct copies *copies, struct run name,
 		    on_topic(name, topic_at(source, i)).n == 0)
 			return false; /* the common one hides it */
 	}
-	if (is_common[KIND_TXT] && ttls_compare(&copies->txt, name, source) > 0)
+	if (is_common[KIND_TXT] &&
+	    ttls_compare(&derived->txt, name, source) > 0)
 		return false;
-	int order = ttls_compare(&copies->naptr, name, source);
+	int order = ttls_compare(&derived->naptr, name, source);
 	return order == 0 || (order < 0 && has_own_naptr);
 }
 
-/* Note the records that an explicit name inherits. It keeps its ocn=, and so
- * stays explicit. */
+/* Collect the inherited records of an explicit name. The name keeps its ocn=,
+ * so that it stays explicit. */
 static void
-note_inherited(const struct copies *copies, struct file_names *found,
+collect_inherited(const struct derived *derived, struct file_names *found,
     struct run name, struct run source)
 {
 	if (on_topic(name, TOPIC_OCN).n == 0 ||
 	    !agree(name, source, TOPIC_OCN) || on_topic(name, TOPIC_CUT).n > 0)
 		return;
 	bool has_routes = !has_own_route(name, source) &&
-	    can_inherit_routes(copies, name, source);
-	bool has_texts = ttls_compare(&copies->txt, name, source) <= 0;
+	    can_inherit_routes(derived, name, source);
+	bool has_texts = ttls_compare(&derived->txt, name, source) <= 0;
 
 	for (size_t i = 0; i < name.n; i++) {
 		uint64_t topic = topic_at(name, i);
@@ -292,13 +296,13 @@ note_inherited(const struct copies *copies, struct file_names *found,
 
 /* The digits= of the innermost pool that has one; all zero if none has. */
 static struct digits_range
-digits_at(const struct copies *copies, struct tn tn)
+digits_at(const struct derived *derived, struct tn tn)
 {
 	uint64_t digits = 0;
 
-	for (unsigned n = tn_count(tn); n > 0 && copies->pools.n > 0; n--) {
+	for (unsigned n = tn_count(tn); n > 0 && derived->pools.n > 0; n--) {
 		const struct subject prefix = { tn_prefix(tn, n), true };
-		if (file_names_find(&copies->pools, file_name_key_of(prefix),
+		if (file_names_find(&derived->pools, file_name_key_of(prefix),
 			&digits))
 			return (struct digits_range){ (unsigned)(digits >> 8),
 				(unsigned)(digits & 0xff) };
@@ -306,9 +310,10 @@ digits_at(const struct copies *copies, struct tn tn)
 	return (struct digits_range){ 0 };
 }
 
-/* The source of the names behind an explicit number: see inheritance_behind. */
+/* The source of the names below an explicit number, as in
+ * zone/inheritance.h. */
 static struct run
-source_behind(const struct level *level, struct digits_range digits,
+source_below(const struct level *level, struct digits_range digits,
     struct run number)
 {
 	const struct run none = { NULL, 0 };
@@ -335,40 +340,43 @@ is_at_or_below(const struct run *rest, struct tn above)
 	    tn_prefix(tn, tn_count(above)).packed == above.packed;
 }
 
-/* Take a number, its block and all names below it from the front of rest.
- * @param level has the number, and what the level above passes on. */
+/* Consume a number, its block and all names below it from the front of rest.
+ * @param level the number, and what it inherits from the level above. */
 static void
-walk(const struct copies *copies, struct run *rest, struct level level,
+walk(const struct derived *derived, struct run *rest, struct level level,
     struct file_names *found)
 {
-	const struct run number = take(rest,
+	const struct run number = consume(rest,
 	    file_name_key_of((struct subject){ level.tn, false }));
-	const struct run block = take(rest,
+	const struct run block = consume(rest,
 	    file_name_key_of((struct subject){ level.tn, true }));
-	const struct digits_range digits = digits_at(copies, level.tn);
+	const struct digits_range digits = digits_at(derived, level.tn);
 	const unsigned count = tn_count(level.tn);
 	bool has_child = is_at_or_below(rest, level.tn);
 	bool may_have_asterisk = has_child;
 
-	/* A block that differs is an explicit name below the number, too. */
-	has_child |= block.n > 0 && !is_copy(copies, block, level.source);
-	/* A derived prefix is long enough for a number, and has its '*'. */
+	/* A block that differs from its source is also an explicit name below
+	 * the number. */
+	has_child |= block.n > 0 &&
+	    !equals_source(derived, block, level.source);
+	/* A derived prefix is long enough to be a number, and has an asterisk
+	 * label below it. */
 	bool may_be_derived = has_child && count >= digits.min &&
 	    (block.n > 0 || count == TN_DIGITS_MAX);
 	level.is_cut |= on_topic(number, TOPIC_CUT).n > 0;
 	if (level.is_cut)
 		level.source.n = 0;
-	if (may_be_derived && is_copy(copies, number, level.source)) {
-		note_derived(found, number);
+	if (may_be_derived && equals_source(derived, number, level.source)) {
+		collect_derived(found, number);
 	} else if (number.n > 0 && !level.is_cut) {
-		note_inherited(copies, found, number, level.source);
-		level.source = source_behind(&level, digits, number);
+		collect_inherited(derived, found, number, level.source);
+		level.source = source_below(&level, digits, number);
 		may_have_asterisk |= count < TN_DIGITS_MAX;
 	}
-	if (may_have_asterisk && is_copy(copies, block, level.source)) {
-		note_derived(found, block);
+	if (may_have_asterisk && equals_source(derived, block, level.source)) {
+		collect_derived(found, block);
 	} else if (block.n > 0) {
-		note_inherited(copies, found, block, level.source);
+		collect_inherited(derived, found, block, level.source);
 		level.source = block;
 		if (on_topic(block, TOPIC_CUT).n > 0)
 			level.source.n = 0;
@@ -377,45 +385,46 @@ walk(const struct copies *copies, struct run *rest, struct level level,
 		struct level next = level;
 		next.tn = file_name_subject(rest->first->key).tn;
 		if (tn_count(next.tn) > tn_count(level.tn))
-			walk(copies, rest, next, found);
+			walk(derived, rest, next, found);
 		else
-			(void)take(rest, rest->first->key); /* no number */
+			(void)consume(rest,
+			    rest->first->key); /* not a number */
 	}
 }
 
 void
-copies_find(struct copies *copies)
+derived_find(struct derived *derived)
 {
 	struct file_names found = { .n = 0 };
-	struct run rest = { copies->records.names, copies->records.n };
+	struct run rest = { derived->records.names, derived->records.n };
 
-	file_names_sort(&copies->records);
-	file_names_sort(&copies->pools);
-	file_names_sort(&copies->txt.others);
-	file_names_sort(&copies->naptr.others);
+	file_names_sort(&derived->records);
+	file_names_sort(&derived->pools);
+	file_names_sort(&derived->txt.others);
+	file_names_sort(&derived->naptr.others);
 	while (rest.n > 0) {
 		const struct level top = {
 			.tn = file_name_subject(rest.first->key).tn
 		};
-		walk(copies, &rest, top, &found);
+		walk(derived, &rest, top, &found);
 	}
-	copies_clear(copies);
-	copies->records = found;
+	derived_clear(derived);
+	derived->records = found;
 }
 
 bool
-copies_have(const struct copies *copies, const struct request_rr *rr)
+derived_has(const struct derived *derived, const struct request_rr *rr)
 {
-	return copies->records.n > 0 &&
-	    file_names_has_entry(&copies->records, entry_of(rr));
+	return derived->records.n > 0 &&
+	    file_names_has_entry(&derived->records, entry_of(rr));
 }
 
 void
-copies_clear(struct copies *copies)
+derived_clear(struct derived *derived)
 {
-	file_names_clear(&copies->records);
-	file_names_clear(&copies->pools);
-	file_names_clear(&copies->txt.others);
-	file_names_clear(&copies->naptr.others);
-	*copies = (struct copies){ .records.n = 0 };
+	file_names_clear(&derived->records);
+	file_names_clear(&derived->pools);
+	file_names_clear(&derived->txt.others);
+	file_names_clear(&derived->naptr.others);
+	*derived = (struct derived){ .records.n = 0 };
 }
