@@ -56,7 +56,7 @@ open_it(const struct journal_config *config, struct paxos_durable *durable,
 }
 
 static void
-append_all(struct journal *journal, size_t n, size_t len, double *took)
+append_all(struct journal *journal, size_t n, size_t len, double *elapsed)
 {
 	struct reason reason = { "" };
 	uint8_t *value = malloc(len + 1);
@@ -84,7 +84,7 @@ append_all(struct journal *journal, size_t n, size_t len, double *took)
 		if (journal_append(journal, writes + skip, 2 - skip, &reason) !=
 		    OK)
 			stop("append", &reason);
-		took[i] = now_us() - start;
+		elapsed[i] = now_us() - start;
 	}
 	free(value);
 }
@@ -94,24 +94,24 @@ measure(const struct journal_config *config, size_t n, size_t len)
 {
 	struct paxos_durable durable;
 	struct journal *journal = open_it(config, &durable, 0);
-	double *took = malloc(n * sizeof *took);
+	double *elapsed = malloc(n * sizeof *elapsed);
 
-	if (took == NULL)
+	if (elapsed == NULL)
 		exit(1);
 	double start = now_us();
-	append_all(journal, n, len, took);
+	append_all(journal, n, len, elapsed);
 	double total = now_us() - start;
-	qsort(took, n, sizeof *took, compare_double);
+	qsort(elapsed, n, sizeof *elapsed, compare_double);
 	printf("%zu appends of %zu bytes: %.0f/s, %.1f MB/s; median %.0f us, "
 	       "99 %% %.0f us, longest %.0f us\n",
 	    n, len, (double)n / total * 1e6, (double)n * (double)len / total,
-	    took[n / 2], took[n * 99 / 100], took[n - 1]);
+	    elapsed[n / 2], elapsed[n * 99 / 100], elapsed[n - 1]);
 	journal_close(journal);
 	journal = open_it(config, &durable, 0);
 	journal_close(journal);
 	journal = open_it(config, &durable, n - 1);
 	journal_close(journal);
-	free(took);
+	free(elapsed);
 }
 
 int

@@ -149,14 +149,14 @@ __wrap_service_walk(struct service *arg, struct blob top,
 static struct store *events_store;
 
 enum status __wrap_service_events_after(struct service *service, uint64_t slot,
-    history_visit_fn *take, void *arg);
+    history_visit_fn *visit, void *arg);
 
 enum status
 __wrap_service_events_after(struct service *service, uint64_t slot,
-    history_visit_fn *take, void *arg)
+    history_visit_fn *visit, void *arg)
 {
 	(void)service;
-	return store_events_after(events_store, slot, take, arg);
+	return store_events_after(events_store, slot, visit, arg);
 }
 
 static enum status

@@ -1,7 +1,7 @@
 /*
- * The cost of judging an import: requests of 1,000 numbers with two
- * NAPTR and three TXT records each, over a zone in memory; then one NAPTR
- * check. Prints ns. BLAKE2b and encoding are not in it.
+ * The cost of validating an import: requests of 1,000 numbers with two NAPTR
+ * and three TXT records each, over a zone in memory; then one NAPTR check.
+ * Prints ns. BLAKE2b and encoding are not included.
  *
  *	bench_rules [numbers]		default 200000
  */

@@ -1,6 +1,8 @@
 /*
- * How fast the store takes names in random order, gives them back one by one,
- * and walks them all. bench_store [names] [names a slot] [directory]
+ * How fast the store inserts names in random order, looks them up one by one,
+ * and walks them all.
+ *
+ *	bench_store [names] [names a slot] [directory]
  */
 #include "model/changeset.h"
 #include "storage/store/store.h"
@@ -33,7 +35,7 @@ cpu_s(void)
 	return (double)t.tv_sec + (double)t.tv_nsec / 1e9;
 }
 
-/* A directory of our own: whatever is damaged may go. */
+/* The directory is our own, so corrupt files may be discarded. */
 static enum status
 on_remove(void *arg, const char *why, struct reason *reason)
 {
@@ -178,9 +180,9 @@ walk(struct store *store, const char *what)
 		fprintf(stderr, "%s\n", reason.text);
 		exit(1);
 	}
-	double took = now_s() - start;
+	double elapsed = now_s() - start;
 	printf("walk, %s: %.0f names/s (%llu names of %llu bytes)\n", what,
-	    (double)tally.names / took, (unsigned long long)tally.names,
+	    (double)tally.names / elapsed, (unsigned long long)tally.names,
 	    (unsigned long long)(tally.bytes /
 		(tally.names > 0 ? tally.names : 1)));
 }

@@ -197,7 +197,7 @@ receive_answers(int fd, struct server *server)
 /* Keep the server busy, then wait for its last answers.
  * @return its CPU time for a query, in microseconds. */
 static double
-take_turn(struct server *server, struct queries *queries, uint64_t turn_ms)
+run_turn(struct server *server, struct queries *queries, uint64_t turn_ms)
 {
 	const uint64_t n_before = server->n_answers;
 	const uint64_t before_ns = server_cpu_ns(server);
@@ -273,7 +273,7 @@ main(int argc, char **argv)
 
 	for (size_t i = 0; i < n; i++) {
 		server_init(&servers[i], argv[4 + i], n_rounds);
-		(void)take_turn(&servers[i], &queries, turn_ms); /* warm up */
+		(void)run_turn(&servers[i], &queries, turn_ms); /* warm up */
 	}
 	/* Every other round goes backwards, so that no server always finds the
 	 * caches as the same other one has left them. */
@@ -281,7 +281,7 @@ main(int argc, char **argv)
 		for (size_t i = 0; i < n; i++) {
 			struct server
 			    *server = &servers[round % 2 == 0 ? i : n - 1 - i];
-			server->query_us[round] = take_turn(server, &queries,
+			server->query_us[round] = run_turn(server, &queries,
 			    turn_ms);
 		}
 	}

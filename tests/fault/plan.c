@@ -386,7 +386,7 @@ remember(int fd, size_t len, off_t offset)
 
 /* A page of which any byte is written once more will be synced after all. */
 static void
-take_back(int file, size_t len, off_t offset)
+revert_write(int file, size_t len, off_t offset)
 {
 	off_t begin = offset / PAGE * PAGE;
 	off_t end = (offset + (off_t)len + PAGE - 1) / PAGE * PAGE;
@@ -400,7 +400,7 @@ take_back(int file, size_t len, off_t offset)
 
 /* The file's sectors are on the disk; or their sync has failed. */
 static void
-take_sync(int file, bool has_failed)
+record_sync(int file, bool has_failed)
 {
 	unsigned kept = 0;
 
@@ -559,7 +559,7 @@ write_through(int fd, int file, const void *data, size_t len, off_t offset)
 {
 	struct stat info;
 
-	take_back(file, len, offset);
+	revert_write(file, len, offset);
 	if (has_bytes(fd, data, len, offset))
 		return (ssize_t)len;
 	if (len >= ZEROES_MIN && is_zero(data, len) && fstat(fd, &info) == 0 &&
@@ -619,7 +619,7 @@ sync_file(int fd)
 		return 0;
 	pthread_mutex_lock(&guard);
 	bool fails = is_due(place_of(plan->files[file]), CALL_SYNC);
-	take_sync(file, fails);
+	record_sync(file, fails);
 	if (fails)
 		errno = error_of(plan->fault.kind);
 	pthread_mutex_unlock(&guard);
@@ -649,7 +649,7 @@ ftruncate(int fd, off_t len)
 	return (int)syscall(SYS_ftruncate, fd, len);
 }
 
-/* Names are taken as durable at once; what a file holds is not. */
+/* Directory entries count as durable at once; file contents do not. */
 int
 rename(const char *from, const char *to)
 {
@@ -662,7 +662,7 @@ rename(const char *from, const char *to)
 	pthread_mutex_lock(&guard);
 	int file = file_number(from);
 	int old = file_number(to);
-	take_sync(old, false);
+	record_sync(old, false);
 	plan->files[old][0] = '\0';
 	snprintf(plan->files[file], PATH_CAP, "%s", to);
 	pthread_mutex_unlock(&guard);
@@ -677,7 +677,7 @@ unlink(const char *path)
 	int result = (int)syscall(SYS_unlinkat, AT_FDCWD, path, 0);
 	if (result == 0 && is_ours(path)) {
 		pthread_mutex_lock(&guard);
-		take_sync(file_number(path), false);
+		record_sync(file_number(path), false);
 		pthread_mutex_unlock(&guard);
 	}
 	return result;

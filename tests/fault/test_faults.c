@@ -95,7 +95,7 @@ enum start_name {
 	START_BEHIND,   /* the store is older than the journal */
 	START_NO_STORE,
 	START_BROKEN,  /* the store failed in the run before */
-	START_TRIMMED, /* and the past is in the archive */
+	START_TRIMMED, /* and the history is in the archive */
 	STARTS,
 };
 

@@ -1,5 +1,5 @@
 /*
- * Settings files: accepted, or refused with a reason without control
+ * Configuration files: accepted, or rejected with a reason that has no control
  * characters.
  */
 #include "fuzz/fuzz.h"
@@ -19,7 +19,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	char path[64];
 	char *said = NULL;
 	size_t said_len = 0;
-	int fd = memfd_create("settings", MFD_CLOEXEC);
+	int fd = memfd_create("conf", MFD_CLOEXEC);
 	FILE *out = open_memstream(&said, &said_len);
 
 	FUZZ_CHECK(fd >= 0 && out != NULL);

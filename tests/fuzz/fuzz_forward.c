@@ -1,7 +1,7 @@
 /*
- * Requests that a member of the cluster forwards, in its own words: it may name
- * any sender and any rights. They are refused with a reason, or judged. What
- * the judge decides fits the state, and a changeset can carry it.
+ * Requests forwarded by a cluster member, which may claim any sender and any
+ * rights. Each is either refused with a reason or validated. The resulting
+ * transaction must fit the state, and a changeset must be able to carry it.
  */
 #include "fuzz/fuzz.h"
 
@@ -27,7 +27,8 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 		(struct blob){ data, len }, &reason) != OK) {
 		FUZZ_CHECK(reason.text[0] != '\0');
 	} else if (scene->request.channel != CHANNEL_BOOTSTRAP) {
-		(void)scene_send(scene); /* checks the part, and applies it */
+		/* checks and applies the transaction */
+		(void)scene_send(scene);
 		FUZZ_CHECK(changeset_encode(&scene->fake.arena, &value, &header,
 			       &scene->out.transaction, 1) == OK);
 		FUZZ_CHECK(changeset_decode(&scene->fake.arena, &read,

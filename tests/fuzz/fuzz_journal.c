@@ -244,7 +244,7 @@ use(struct journal *journal, const struct paxos_durable *durable)
 	if (has_next)
 		FUZZ_CHECK(journal_append(journal, &write, 1, &reason) == OK);
 	journal_close(journal);
-	/* what is older was not looked at, and may be damaged */
+	/* older records were not read, and may be corrupt */
 	FUZZ_CHECK(journal_check(&config, durable->applied_slot, &reason) ==
 	    OK);
 	FUZZ_CHECK(journal_open(&journal, &config, &arena,

@@ -20,7 +20,7 @@ struct tls_session {
 	size_t at;
 	size_t piece;
 	size_t echoed; /* bytes that came back */
-	bool is_full;  /* every other time nothing more is taken */
+	bool is_full;  /* every other time it accepts no more */
 };
 
 static enum tls_turn

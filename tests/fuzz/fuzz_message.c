@@ -1,8 +1,9 @@
 /*
- * Foreign messages, read by us and by ldns. Header, question, EDNS, and record
- * by record owner, type, class, TTL and data must be the same where both take
- * the message. If only one accepts it, the difference must be in one of the two
- * lists below, each with its reason. This file finds it in the bytes by itself.
+ * Differential test of our message parser against ldns. If both accept a
+ * message, they must agree on header, question, EDNS, and each record's owner,
+ * type, class, TTL and rdata. If only one accepts it, the difference must be in
+ * one of the two lists below, each with its reason. This file detects those
+ * cases in the bytes by itself.
  */
 #include "fuzz/fuzz.h"
 
@@ -15,9 +16,9 @@
 #include <stdbool.h>
 #include <string.h>
 
-/* Why we refuse what ldns takes. */
+/* Why we reject what ldns accepts. */
 enum stricter {
-	/* RFC 9619: there is one question; ldns takes any number. */
+	/* RFC 9619: there is one question; ldns accepts any number. */
 	STRICTER_QDCOUNT = 1 << 0,
 	/* Nothing stands before a QNAME that a pointer could mean but the
 	 * header; ldns follows it there. */
@@ -26,7 +27,7 @@ enum stricter {
 	 * pointers forward and into the header. */
 	STRICTER_POINTER = 1 << 2,
 	/* Bytes behind the last record: ldns leaves them. */
-	STRICTER_REST = 1 << 3,
+	STRICTER_TRAILING = 1 << 3,
 	/* RFC 6891 6.1.1: one OPT, at the root, in the additional section. */
 	STRICTER_OPT_PLACE = 1 << 4,
 	/* Options that run past the end of OPT's data: ldns keeps them as
@@ -39,11 +40,11 @@ enum stricter {
 	STRICTER_RDATA_LENGTH = 1 << 7,
 };
 
-/* Why ldns refuses what we take: it reads all of each record at once, we what
- * is needed, when it is needed. */
+/* Why ldns rejects what we accept: it parses each record eagerly, we parse
+ * lazily. */
 enum laxer {
-	/* An owner's pointer leads to something that is no name, or through
-	 * pointers that do: dname_read refuses. */
+	/* An owner's pointer, or a chain of them, points to something that is
+	 * not a name: dname_read rejects it. */
 	LAXER_OWNER = 1 << 0,
 	/* Data that is not of its type: rdata_read refuses. */
 	LAXER_RDATA = 1 << 1,
@@ -185,13 +186,13 @@ find_facts(struct facts *facts, const uint8_t *data, size_t len)
 		}
 	}
 	if (at != len)
-		facts->stricter |= STRICTER_REST;
+		facts->stricter |= STRICTER_TRAILING;
 	return true;
 }
 
 /* Our reading of the next record. @return false: its owner is none. */
 static bool
-take_record(struct record_seen *out, const struct message *m, size_t *at)
+read_record(struct record_seen *out, const struct message *m, size_t *at)
 {
 	if (dname_read(&out->owner, m->bytes, m->len, at) != OK)
 		return false;
@@ -313,7 +314,7 @@ check_same(const ldns_pkt *theirs, const struct message *m)
 			size_t start = at;
 			/* a name through pointers that lead forward or into
 			 * the header: ldns reads it, dname_read does not */
-			if (!take_record(&seen, m, &at))
+			if (!read_record(&seen, m, &at))
 				return;
 			if (seen.type == TYPE_TSIG)
 				FUZZ_CHECK(m->tsig == start);
@@ -343,7 +344,7 @@ find_laxer(const struct message *m)
 	size_t len = 0;
 
 	while (at < m->len) {
-		if (!take_record(&seen, m, &at))
+		if (!read_record(&seen, m, &at))
 			return laxer | LAXER_OWNER;
 		if (seen.type == TYPE_TSIG || is_opaque_to_us(seen.type))
 			laxer |= LAXER_OPAQUE;

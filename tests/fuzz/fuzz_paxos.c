@@ -1,9 +1,9 @@
 /*
- * Messages of Paxos as a member of the cluster sends them that lies. Registrar
- * 1 runs, 2 answers as it should, and the input is what 3 says. Each message
- * takes MESSAGE_LEN bytes, which choose values near those that matter. Whatever
- * 3 has said, 1 is sound, its promise has not leapt, and once 3 is silent 1
- * leads and decides a value.
+ * Paxos messages from a lying cluster member. Registrar 1 is under test, 2
+ * answers correctly, and the input is what 3 says. Each message consumes
+ * MESSAGE_LEN bytes, which choose values near the interesting ones. Whatever 3
+ * says, the invariants of 1 hold and its promise does not leap. Once 3 is
+ * silent, 1 becomes the leader and decides a value.
  */
 #include "fuzz/fuzz.h"
 

@@ -155,11 +155,11 @@ try_greeting(struct blob body)
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
-	static void (*const tries[])(struct blob) = { try_consensus,
+	static void (*const targets[])(struct blob) = { try_consensus,
 		try_request, try_result, try_pull, try_join, try_invitation,
 		try_greeting };
 
-	if (len > 1 && data[0] < sizeof tries / sizeof tries[0])
-		tries[data[0]]((struct blob){ data + 1, len - 1 });
+	if (len > 1 && data[0] < sizeof targets / sizeof targets[0])
+		targets[data[0]]((struct blob){ data + 1, len - 1 });
 	return 0;
 }

@@ -1,8 +1,8 @@
 /*
- * The whole query path: the first byte chooses transport, space, whether there
- * is an image, and keys and whois data; the rest is a message. What comes out
- * must be a message that our own strict parser takes, with the ID that was
- * asked, no longer than the client allows; silence only where the rules say so.
+ * The whole query path. The first byte chooses transport, buffer size, whether
+ * there is an image, and keys and whois data; the rest is a message. The
+ * response must pass our own strict parser, echo the ID, and fit the client's
+ * size limit. A query may be dropped only where the rules say so.
  */
 #include "fuzz/fuzz.h"
 #include "fuzz/scene.h"

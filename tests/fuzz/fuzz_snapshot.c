@@ -1,7 +1,6 @@
 /*
- * Whole states of other registrars, frame by frame: a byte that chooses the
- * type, two with the length, the body. Hashes are easy to make, so that a
- * fuzzer gets past them.
+ * Snapshots from other registrars, frame by frame: one byte of type, two of
+ * length, then the body. The hash is trivial, so that a fuzzer gets past it.
  */
 #include "fuzz/fuzz.h"
 
@@ -23,7 +22,7 @@ static const struct hash_ops hash_ops = { easy_hash };
 struct seen {
 	struct owner last;
 	uint64_t slot;  /* 0: nothing yet */
-	uint64_t event; /* slot of the last part with events */
+	uint64_t event; /* slot of the last history entry */
 	bool has_names;
 	bool has_slots;
 };
@@ -82,7 +81,7 @@ on_events(void *arg, const struct history_entry *entry)
 
 /* After a lost connection the receiver can ask for the rest. */
 static void
-check_rest(const struct snapshot_stream *parser)
+check_remaining(const struct snapshot_stream *parser)
 {
 	uint8_t body[PULL_MAX];
 	struct writer w = writer_make(body, sizeof body);
@@ -134,7 +133,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	while (status == OK && next_frame(&r, &type, &body)) {
 		status = snapshot_stream_feed(&parser, type, body, &reason);
 		if (status == OK)
-			check_rest(&parser);
+			check_remaining(&parser);
 		else
 			FUZZ_CHECK(reason.text[0] != '\0');
 	}

@@ -1,13 +1,13 @@
 /*
- * The whole server over a TCP connection: the bytes behind the first two are
- * what a client sends, in pieces whose sizes the first two choose, and it reads
- * the answers in such pieces, too, or keeps the server waiting. However they
- * are cut: each whole message comes to the service once and in order, what it
- * answers comes back in the order of its answers, and then the end.
+ * The whole server over a TCP connection. The first two bytes choose piece
+ * sizes; the client sends the remaining bytes in such pieces, and reads the
+ * answers in such pieces too, or stalls. However the stream is split, each
+ * complete message reaches the service once and in order, the answers come back
+ * in the order in which they were made, and then the connection ends.
  *
- * Upper bits of the first byte: the client goes away when it has said half;
- * some answers are deferred; the server takes no more when it has heard half;
- * time passes, and a client that does not read is closed.
+ * Upper bits of the first byte: the client disconnects halfway; some answers
+ * are deferred; the server stops reading halfway; time passes, and a client
+ * that does not read is closed.
  */
 #include "fuzz/fuzz.h"
 #include "fuzz/scene.h"
@@ -27,7 +27,7 @@ enum {
 	ANSWERS_CAP = 1 << 20,
 	SOCKET_BYTES = 2048, /* the kernel makes it what it can */
 	STEPS_MAX = 100000,
-	MODE_GOES_AWAY = 0x80,
+	MODE_DISCONNECTS = 0x80,
 	MODE_LATER = 0x40,
 	MODE_STOPS = 0x20,
 	MODE_TIME = 0x10,
@@ -47,13 +47,13 @@ struct client {
 	const uint8_t *data;
 	size_t len;
 	size_t sent;
-	size_t taken; /* bytes of messages that the service got */
+	size_t consumed; /* bytes of messages that the service got */
 	bool is_ended;
-	bool is_stopped; /* the server takes no more */
+	bool is_stopped; /* the server reads no more */
 	bool is_cut;     /* it did not read for too long */
 	uint8_t mode;
 	uint64_t now_ms;
-	uint32_t chance;  /* state of a generator */
+	uint32_t entropy; /* state of a generator */
 	uint8_t piece;    /* the longest one */
 	uint8_t *answers; /* with their lengths, ANSWERS_CAP */
 	size_t answers_len;
@@ -93,8 +93,8 @@ expect(struct client *client, const uint8_t *out, size_t len)
 static int
 next_message(const struct client *client)
 {
-	const uint8_t *at = client->data + client->taken;
-	size_t left = client->len - client->taken;
+	const uint8_t *at = client->data + client->consumed;
+	size_t left = client->len - client->consumed;
 
 	if (left < TCP_PREFIX)
 		return -1;
@@ -107,14 +107,14 @@ answer(void *arg, const struct net_origin *origin, const uint8_t *in,
     size_t in_len, uint8_t *out, size_t cap)
 {
 	struct client *client = arg;
-	const uint8_t *message = client->data + client->taken + TCP_PREFIX;
+	const uint8_t *message = client->data + client->consumed + TCP_PREFIX;
 
 	FUZZ_CHECK(net_origin_transport(origin) == NET_TCP);
 	FUZZ_CHECK(cap == NET_TCP_MAX && !client->is_stopped);
 	FUZZ_CHECK(next_message(client) == (int)in_len);
 	FUZZ_CHECK(memcmp(in, message, in_len) == 0);
-	client->taken += TCP_PREFIX + in_len;
-	if ((client->mode & MODE_LATER) != 0 && client->chance >> 31 != 0) {
+	client->consumed += TCP_PREFIX + in_len;
+	if ((client->mode & MODE_LATER) != 0 && client->entropy >> 31 != 0) {
 		struct net_ticket *ticket = net_defer(origin, NULL);
 		FUZZ_CHECK(ticket != NULL);
 		client->later[client->n_later++] = (struct deferred){ ticket,
@@ -139,8 +139,8 @@ static const struct net_service service = {
 static size_t
 piece_of(struct client *client)
 {
-	client->chance = client->chance * 1664525u + 1013904223u;
-	return 1u + (client->chance >> 16) % (1u + client->piece);
+	client->entropy = client->entropy * 1664525u + 1013904223u;
+	return 1u + (client->entropy >> 16) % (1u + client->piece);
 }
 
 static void
@@ -220,7 +220,7 @@ answer_later(struct client *client)
 		serve(client);
 }
 
-/* It goes away; the server finds out, by reading or by its clock. */
+/* It disconnects; the server notices by reading or by a timeout. */
 static void
 hang_up(struct tcp *tcp, struct client *client)
 {
@@ -236,7 +236,7 @@ hang_up(struct tcp *tcp, struct client *client)
 	client->conn = NULL;
 }
 
-/* As at the end of the server: what it has not taken by now is nobody's. */
+/* As at shutdown: input that the server has not read by now is dropped. */
 static void
 stop(struct client *client)
 {
@@ -257,10 +257,10 @@ step(struct client *client)
 	serve(client);
 	if ((client->mode & MODE_STOPS) != 0 && has_half)
 		stop(client);
-	if (client->is_ended || (client->chance >> 24) % 4 == 1)
+	if (client->is_ended || (client->entropy >> 24) % 4 == 1)
 		answer_later(client);
 	/* now and then it does not listen */
-	if (client->is_ended || (client->chance >> 24) % 4 == 0)
+	if (client->is_ended || (client->entropy >> 24) % 4 == 0)
 		hear(client);
 }
 
@@ -281,7 +281,7 @@ run(struct tcp *tcp, struct client *client)
 	FUZZ_CHECK(client->conn != NULL);
 	for (unsigned i = 0; i < STEPS_MAX && client->conn != NULL; i++) {
 		step(client);
-		if ((client->mode & MODE_GOES_AWAY) != 0 &&
+		if ((client->mode & MODE_DISCONNECTS) != 0 &&
 		    client->conn != NULL && client->sent >= client->len / 2) {
 			hang_up(tcp, client);
 			break;
@@ -323,7 +323,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	struct client client = { .data = data + 2,
 		.len = len - 2,
 		.mode = data[0],
-		.chance = data[0],
+		.entropy = data[0],
 		.piece = data[1],
 		.answers = answers };
 	tcp.thread_arg = &client;

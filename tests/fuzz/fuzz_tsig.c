@@ -145,7 +145,7 @@ check_error_space(const struct message *m, const struct tsig *request)
 /* Read an answer to a request that we signed. It may be accepted only if it is
  * signed with our key at this time. */
 static void
-take_reply(const struct message *m, const struct tsig *tsig,
+check_reply(const struct message *m, const struct tsig *tsig,
     const struct tsig_key *key)
 {
 	uint8_t out[OUT_CAP];
@@ -182,7 +182,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	bool is_known = (data[0] & MODE_UNKNOWN_KEY) == 0;
 	if ((data[0] & MODE_REPLY) != 0) {
 		key.name.bytes[1] ^= (uint8_t)!is_known;
-		take_reply(&m, &tsig, &key);
+		check_reply(&m, &tsig, &key);
 		return 0;
 	}
 	if (tsig_check(&state, &env, &m, &tsig, is_known ? &key : NULL) != OK)

@@ -10,9 +10,9 @@
 #include <stdint.h>
 
 /*
- * Read the bytes as a file of this form: every row that is taken has sound
- * names and data, every fault has a reason and a place in the file, and the
- * reader comes to an end.
+ * Read the bytes as a file of this format. Every accepted row has valid names
+ * and rdata, every error has a reason and a position, and the reader
+ * terminates.
  */
 void import_input_run(enum import_format format, const uint8_t *data,
     size_t len);

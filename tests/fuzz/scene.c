@@ -54,8 +54,8 @@ static const struct line lines[] = {
 	{ "sub", TYPE_NS, RDATA("\2ns\3sub" NAME "\0") },
 	{ "sub", TYPE_NS, RDATA("\3ns1" NAME "\0") },
 	{ "ns.sub", TYPE_A, RDATA("\300\0\2\2") },
-	/* more than a message of 512 bytes takes, of 1232, and no space left
-	 * for the addresses of a cut */
+	/* more than fits into a message of 512 bytes, or of 1232, with no space
+	 * left for the glue of a zone cut */
 	{ "big", TYPE_TXT,
 	    RDATA("\310" TEXT_200 "\310" TEXT_200 "\310" TEXT_200) },
 	{ "huge", TYPE_TXT,

@@ -1,5 +1,5 @@
 /*
- * A zone, keys and settings for entries that send queries.
+ * A zone, keys and a configuration for fuzz targets that send queries.
  */
 #ifndef FUZZ_SCENE_H
 #define FUZZ_SCENE_H

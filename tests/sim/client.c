@@ -20,7 +20,7 @@ enum {
 static void
 wake_after(struct world *world, uint32_t client, uint32_t about_us)
 {
-	world_plan(world, about_us / 2 + chance(world, about_us),
+	world_plan(world, about_us / 2 + world_random(world, about_us),
 	    HAPPENS_CLIENT, client, ++world->clients[client].turn);
 }
 
@@ -47,7 +47,7 @@ client_op(struct world *world, enum op_kind kind, unsigned carrier,
 		.floor = world->truth.acknowledged };
 	/* the operator and the PROVER have right clocks */
 	if (carrier != 0 && what != LAST_NUMBER && happens(world, WRONG_CLOCK))
-		op->signed_s -= chance(world, WRONG_S);
+		op->signed_s -= world_random(world, WRONG_S);
 	op_make(op, &world->arena);
 	world->ops[op->index] = op;
 	return op;
@@ -56,7 +56,7 @@ client_op(struct world *world, enum op_kind kind, unsigned carrier,
 void
 client_send(struct world *world, uint32_t client, struct op *op)
 {
-	uint32_t first = chance(world, world->n_sites);
+	uint32_t first = world_random(world, world->n_sites);
 	uint64_t healed = world->faults.healed;
 	char text[128];
 
@@ -105,18 +105,19 @@ next_op(struct world *world)
 
 	if (world->plan->is_porting)
 		return client_op(world,
-		    (enum op_kind)ports[chance(world, sizeof ports)],
-		    1 + chance(world, CARRIERS), chance(world, 2),
-		    1 + chance(world, PINS));
-	enum op_kind kind = (enum op_kind)kinds[chance(world, sizeof kinds)];
+		    (enum op_kind)ports[world_random(world, sizeof ports)],
+		    1 + world_random(world, CARRIERS), world_random(world, 2),
+		    1 + world_random(world, PINS));
+	enum op_kind kind = (enum op_kind)
+	    kinds[world_random(world, sizeof kinds)];
 	bool is_block = kind == OP_ALLOCATE_BLOCK || kind == OP_RELEASE_BLOCK;
 
 	/* It comes from any registrar, as from leaders that are deposed. */
 	if (kind == OP_TICK)
 		return client_op(world, kind, 0, 1, 0);
-	return client_op(world, kind, 1 + chance(world, CARRIERS),
-	    chance(world, is_block ? BLOCKS : LAST_NUMBER),
-	    1 + chance(world, PINS));
+	return client_op(world, kind, 1 + world_random(world, CARRIERS),
+	    world_random(world, is_block ? BLOCKS : LAST_NUMBER),
+	    1 + world_random(world, PINS));
 }
 
 /* --- the operator */
@@ -137,7 +138,7 @@ join_one(struct world *world)
 
 	if (world->n_sites == SITES_MAX)
 		return NULL;
-	uint32_t id = 1 + chance(world, world->n_sites);
+	uint32_t id = 1 + world_random(world, world->n_sites);
 	if (!world->plan->is_journal_real &&
 	    world->sites[id]->state == SITE_UP && !world->sites[id]->is_spoilt)
 		from = world->sites[id];
@@ -174,9 +175,9 @@ next_membership(struct world *world)
 	}
 	if (members->n_learners > 0)
 		return NULL;
-	if (members->n_voters > VOTERS_MIN && chance(world, 2) == 0)
+	if (members->n_voters > VOTERS_MIN && world_random(world, 2) == 0)
 		return client_op(world, OP_REMOVE, 0,
-		    members->voters[chance(world, members->n_voters)], 0);
+		    members->voters[world_random(world, members->n_voters)], 0);
 	return members->n_voters < wanted ? join_one(world) : NULL;
 }
 

@@ -26,9 +26,9 @@ disk_fini(struct disk *disk)
 	disk->journal = NULL;
 }
 
-/* Apply one entry. The place of its value does not matter here. */
+/* Apply one entry. The file position of its value does not matter here. */
 static void
-take(struct disk *disk, const struct entry *entry)
+apply_entry(struct disk *disk, const struct entry *entry)
 {
 	struct location chosen;
 
@@ -38,7 +38,7 @@ take(struct disk *disk, const struct entry *entry)
 
 /* A record is complete: remember the state after it. */
 static void
-keep(struct disk *disk)
+save_state(struct disk *disk)
 {
 	disk->now.sequence++;
 	disk->kept[disk->now.sequence % DISK_KEPT] = disk->now;
@@ -51,11 +51,11 @@ disk_begin_at(struct disk *disk, uint64_t slot, const struct hash *hash)
 		.incarnation = disk->now.incarnation + 1 };
 
 	require(disk->journal == NULL);
-	take(disk, &run);
+	apply_entry(disk, &run);
 	disk->now.applied_slot = slot;
 	disk->now.applied_hash = *hash;
 	disk->now.is_accepted = false;
-	keep(disk);
+	save_state(disk);
 	disk->marked = disk->now.sequence;
 }
 
@@ -64,9 +64,9 @@ append(struct disk *disk, const struct paxos_write *writes, unsigned n)
 {
 	for (unsigned i = 0; i < n; i++) {
 		const struct entry entry = entry_of_write(&writes[i]);
-		take(disk, &entry);
+		apply_entry(disk, &entry);
 	}
-	keep(disk);
+	save_state(disk);
 }
 
 void
@@ -80,36 +80,36 @@ disk_append(struct disk *disk, const struct paxos_write *writes, unsigned n)
 
 bool
 disk_tear(struct disk *disk, const struct paxos_write *writes, unsigned n,
-    uint32_t chance)
+    uint32_t entropy)
 {
-	bool is_there = chance % 2 == 0;
+	bool is_there = entropy % 2 == 0;
 
 	if (disk->journal != NULL)
-		is_there = journal_disk_tear(disk->journal, writes, n, chance);
+		is_there = journal_disk_tear(disk->journal, writes, n, entropy);
 	if (!is_there)
 		return false;
 	append(disk, writes, n);
 	/* the mark may lack this one record */
-	if (chance % 4 == 0)
+	if (entropy % 4 == 0)
 		disk->marked = disk->now.sequence;
 	return true;
 }
 
 bool
-disk_damage(struct disk *disk, enum damage damage, unsigned amount)
+disk_corrupt(struct disk *disk, enum corruption corruption, unsigned amount)
 {
 	uint64_t sequence = disk->now.sequence;
 
 	if (sequence <= amount || amount + 1 >= DISK_KEPT)
 		return false;
 	if (disk->journal != NULL)
-		return journal_disk_damage(disk->journal, damage);
-	if (damage == DAMAGE_FLIP) {
+		return journal_disk_corrupt(disk->journal, corruption);
+	if (corruption == CORRUPTION_FLIP) {
 		disk->is_broken = true;
 		return true;
 	}
 	disk->now = disk->kept[(sequence - amount) % DISK_KEPT];
-	if (damage == DAMAGE_SILENT)
+	if (corruption == CORRUPTION_SILENT)
 		disk->marked = disk->now.sequence;
 	return true;
 }
@@ -162,12 +162,12 @@ disk_open(struct disk *disk, uint64_t store_slot, const struct values *values,
 		if (!disk->now.is_accepted ||
 		    store_slot != disk->now.applied_slot + 1)
 			return ERR_STATE_LOST;
-		take(disk, &chosen);
+		apply_entry(disk, &chosen);
 	}
 	const struct entry run = { .kind = ENTRY_INCARNATION,
 		.incarnation = disk->now.incarnation + 1 };
-	take(disk, &run);
-	keep(disk);
+	apply_entry(disk, &run);
+	save_state(disk);
 	disk->marked = disk->now.sequence;
 	disk_tell(disk, values, out);
 	return OK;

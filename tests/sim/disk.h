@@ -24,11 +24,11 @@ struct disk {
 	struct journal_disk *journal;         /* NULL: in memory */
 };
 
-/* Damage while the registrar is down. */
-enum damage {
-	DAMAGE_ROLLBACK, /* the journal is older than its mark */
-	DAMAGE_FLIP,     /* a bit of the journal is flipped */
-	DAMAGE_SILENT,   /* journal and mark are old: nothing shows it */
+/* Corruption that occurs while the registrar is down. */
+enum corruption {
+	CORRUPTION_ROLLBACK, /* the journal is older than its mark */
+	CORRUPTION_FLIP,     /* a bit of the journal is flipped */
+	CORRUPTION_SILENT,   /* journal and mark are old: nothing shows it */
 };
 
 /* Make an empty disk. @param directory for the product's journal; NULL: in
@@ -36,21 +36,24 @@ enum damage {
 void disk_init(struct disk *disk, uint32_t registrar, const char *directory);
 void disk_fini(struct disk *disk);
 
-/* Continue after a whole state was fetched. Promises stay. In memory only. */
+/* Continue after a snapshot was installed. Promises stay. In memory only. */
 void disk_begin_at(struct disk *disk, uint64_t slot, const struct hash *hash);
 
 /* Make the writes of one step durable. */
 void disk_append(struct disk *disk, const struct paxos_write *writes,
     unsigned n);
 
-/* Lose power while the writes of a step are written.
- * @param chance random number. @return whether they are durable. */
+/* Lose power in the middle of a step's writes.
+ * @param entropy a random number.
+ * @return whether they are durable. */
 bool disk_tear(struct disk *disk, const struct paxos_write *writes, unsigned n,
-    uint32_t chance);
+    uint32_t entropy);
 
-/* Damage the disk. @param amount number of records to lose.
- * @return false if there is nothing to damage. */
-bool disk_damage(struct disk *disk, enum damage damage, unsigned amount);
+/* Corrupt the disk.
+ * @param amount number of records to lose.
+ * @return false if there is nothing to corrupt. */
+bool disk_corrupt(struct disk *disk, enum corruption corruption,
+    unsigned amount);
 
 /* The durable state, for paxos_step. */
 void disk_tell(const struct disk *disk, const struct values *values,

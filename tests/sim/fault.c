@@ -118,16 +118,16 @@ static bool
 may_lose(const struct world *world, const struct site *site)
 {
 	uint64_t voters = voters_mask(&world->truth.membership);
-	uint64_t sound = 0;
+	uint64_t healthy = 0;
 
 	for (uint32_t id = 1; id <= world->n_sites; id++) {
 		const struct site *other = world->sites[id];
 		if (other != site && other->state != SITE_LOST &&
-		    !other->is_damaged && !other->is_spoilt &&
+		    !other->is_corrupt && !other->is_spoilt &&
 		    !other->is_spoiling && !other->is_hiding)
-			sound |= mask_of(id);
+			healthy |= mask_of(id);
 	}
-	return is_quorum(voters, sound);
+	return is_quorum(voters, healthy);
 }
 
 static uint64_t
@@ -258,28 +258,28 @@ jump(struct world *world, struct random *luck, struct site *site)
 }
 
 static void
-damage(struct world *world, struct random *luck, struct site *site,
-    enum damage kind)
+corrupt(struct world *world, struct random *luck, struct site *site,
+    enum corruption kind)
 {
 	static const enum counted counted[] = {
-		[DAMAGE_ROLLBACK] = COUNT_ROLLBACKS,
-		[DAMAGE_FLIP] = COUNT_FLIPPED_BITS,
-		[DAMAGE_SILENT] = COUNT_SILENT_ROLLBACKS,
+		[CORRUPTION_ROLLBACK] = COUNT_ROLLBACKS,
+		[CORRUPTION_FLIP] = COUNT_FLIPPED_BITS,
+		[CORRUPTION_SILENT] = COUNT_SILENT_ROLLBACKS,
 	};
 
 	if (!may_lose(world, site) || site->first_slot != 1)
 		return;
 	site_crash(world, site);
-	if (!disk_damage(&site->disk, kind, 1 + random_below(luck, 30)))
+	if (!disk_corrupt(&site->disk, kind, 1 + random_below(luck, 30)))
 		return;
 	count(world, counted[kind]);
-	site->is_damaged = true;
-	site->is_rolled_back = kind == DAMAGE_SILENT;
+	site->is_corrupt = true;
+	site->is_rolled_back = kind == CORRUPTION_SILENT;
 	/* the store is old, too */
 	zone_restore(&site->zone, &world->founded);
 	zone_save(&site->store, &site->zone);
 	site->n_memories = 0;
-	trace(world, "r%u  has a damaged disk", site->id);
+	trace(world, "r%u  has a corrupt disk", site->id);
 }
 
 static void
@@ -353,13 +353,13 @@ strike(struct world *world, enum fault_kind kind, struct random *luck)
 		    (int32_t)random_below(luck, 200000) - 100000);
 		return;
 	case FAULT_ROLLBACK:
-		damage(world, luck, site, DAMAGE_ROLLBACK);
+		corrupt(world, luck, site, CORRUPTION_ROLLBACK);
 		return;
 	case FAULT_FLIP:
-		damage(world, luck, site, DAMAGE_FLIP);
+		corrupt(world, luck, site, CORRUPTION_FLIP);
 		return;
 	case FAULT_SILENT:
-		damage(world, luck, site, DAMAGE_SILENT);
+		corrupt(world, luck, site, CORRUPTION_SILENT);
 		return;
 	case FAULT_SPOIL:
 		site->is_spoiling = may_lose(world, site);
@@ -438,7 +438,7 @@ fault_repair(struct world *world, uint32_t what, uint32_t turn)
 		if (world->now_us > faults->flaps_until_us)
 			return;
 		part(world, &world->random, 0);
-		world_plan(world, 1 + chance(world, FLAP_US * 4),
+		world_plan(world, 1 + world_random(world, FLAP_US * 4),
 		    HAPPENS_REPAIR, REPAIR_FLAP, turn);
 		return;
 	case REPAIR_NETWORK:
@@ -453,7 +453,7 @@ fault_repair(struct world *world, uint32_t what, uint32_t turn)
 	case REPAIR_LIES:
 		liar_speak(world, &world->random);
 		if (turn > 0)
-			world_plan(world, 1 + chance(world, LIE_US),
+			world_plan(world, 1 + world_random(world, LIE_US),
 			    HAPPENS_REPAIR, REPAIR_LIES, turn - 1);
 		return;
 	case REPAIR_CLOCK:

@@ -1,7 +1,8 @@
 /*
- * The second half of a run in liveness mode: a quorum is healed, the rest stays
- * dead, is cut off one way or cannot fetch slots, and allocations must go on.
- * Catches what never does any harm and never comes to an end. See fault.h.
+ * The second half of a run in liveness mode. A quorum is healed; the others
+ * stay dead, are partitioned in one direction or cannot fetch slots.
+ * Allocations must still commit. This catches livelocks, which violate no
+ * safety rule. See fault.h.
  */
 #include "fault.h"
 
@@ -70,7 +71,7 @@ is_membership_open(const struct world *world)
 static bool
 is_valid(const struct site *site)
 {
-	return site->state != SITE_LOST && !site->is_damaged &&
+	return site->state != SITE_LOST && !site->is_corrupt &&
 	    !site->is_spoilt && !site->is_spoiling && !site->is_hiding;
 }
 
@@ -96,7 +97,7 @@ static uint64_t
 choose(struct world *world)
 {
 	const struct paxos_membership *members = &world->truth.membership;
-	uint32_t first = chance(world, members->n_voters);
+	uint32_t first = world_random(world, members->n_voters);
 	uint64_t healed = 0;
 
 	for (unsigned i = 0; i < members->n_voters; i++) {
@@ -118,8 +119,8 @@ heal_one(struct world *world, struct site *site)
 	site->clocks.wall_ms = 0;
 	site_set_rate(world, site, 0);
 	if (site->state == SITE_DOWN)
-		world_plan(world, 1000 + chance(world, 1000000), HAPPENS_START,
-		    site->id, site->life);
+		world_plan(world, 1000 + world_random(world, 1000000),
+		    HAPPENS_START, site->id, site->life);
 }
 
 static void
@@ -127,7 +128,7 @@ leave_one(struct world *world, struct site *site, uint64_t healed)
 {
 	uint64_t self = UINT64_C(1) << site->id;
 
-	switch (chance(world, is_valid(site) ? 4 : 3)) {
+	switch (world_random(world, is_valid(site) ? 4 : 3)) {
 	case 0:
 		site->is_gone = true;
 		site_crash(world, site);

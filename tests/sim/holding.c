@@ -62,8 +62,8 @@ may_release_block(const struct holding *holding, const struct op *op)
 
 enum allowed { REFUSE, ALLOW, EITHER };
 
-/* Judge a request. EITHER: the registry may refuse it for reasons that this
- * model does not have, such as too many wrong PINs. */
+/* Validate a request. EITHER: the registry may refuse it for reasons that this
+ * model omits, such as too many wrong PINs. */
 static enum allowed
 validate(const struct holding *holding, const struct op *op)
 {

@@ -130,15 +130,15 @@ start(struct journal_disk *disk, uint64_t store_slot, struct reason *reason)
 
 bool
 journal_disk_tear(struct journal_disk *disk, const struct paxos_write *writes,
-    unsigned n, uint32_t chance)
+    unsigned n, uint32_t entropy)
 {
 	struct reason reason = { "" };
 
 	if (disk->journal == NULL)
 		return false; /* there is no record */
 	uint64_t sequence = disk->journal->state.sequence;
-	crashing_begin(chance);
-	crashing_die_at(1 + chance % CALLS);
+	crashing_begin(entropy);
+	crashing_die_at(1 + entropy % CALLS);
 	if (journal_append(disk->journal, writes, n, &reason) != OK)
 		reason.text[0] = '\0'; /* expected */
 	stop(disk);
@@ -154,7 +154,7 @@ journal_disk_tear(struct journal_disk *disk, const struct paxos_write *writes,
 }
 
 bool
-journal_disk_damage(struct journal_disk *disk, enum damage damage)
+journal_disk_corrupt(struct journal_disk *disk, enum corruption corruption)
 {
 	/* more bytes than the last record has: the mark has a copy of that
 	 * one */
@@ -164,7 +164,7 @@ journal_disk_damage(struct journal_disk *disk, enum damage damage)
 	size_t flipped = LAST;
 
 	stop(disk);
-	if (damage == DAMAGE_SILENT || disk->end < BLOCK_LEN + CUT)
+	if (corruption == CORRUPTION_SILENT || disk->end < BLOCK_LEN + CUT)
 		return false;
 	snprintf(path, sizeof path, "%s/journal/%s", disk->path, disk->last);
 	int fd = open(path, O_RDWR);
@@ -172,7 +172,7 @@ journal_disk_damage(struct journal_disk *disk, enum damage damage)
 	require(fd >= 0 && pread(fd, data, CUT, at) == CUT);
 	while (data[flipped] == 0) /* skip padding */
 		flipped--;
-	if (damage == DAMAGE_FLIP)
+	if (corruption == CORRUPTION_FLIP)
 		data[flipped] ^= 0x10;
 	else
 		memset(data, 0, sizeof data);

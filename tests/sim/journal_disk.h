@@ -20,8 +20,9 @@ void journal_disk_destroy(struct journal_disk *disk);
 void journal_disk_append(struct journal_disk *disk,
     const struct paxos_write *writes, unsigned n);
 bool journal_disk_tear(struct journal_disk *disk,
-    const struct paxos_write *writes, unsigned n, uint32_t chance);
-bool journal_disk_damage(struct journal_disk *disk, enum damage damage);
+    const struct paxos_write *writes, unsigned n, uint32_t entropy);
+bool journal_disk_corrupt(struct journal_disk *disk,
+    enum corruption corruption);
 
 /* Open for a new start. @param now out. @return as journal_open. */
 MUST_CHECK enum status journal_disk_open(struct journal_disk *disk,

@@ -43,7 +43,7 @@ future_value(struct world *world, const struct site *site)
 
 	require(changeset_encode(&world->arena, &bytes, &header, NULL, 0) ==
 	    OK);
-	return value_keep(&world->values, bytes, &(unsigned){ 0 });
+	return value_add(&world->values, bytes, &(unsigned){ 0 });
 }
 
 /* The liar has promised the candidate's ballot, and has accepted nothing. It

@@ -89,7 +89,7 @@ is_found(enum planted mistake, const char *directory)
 		    (unsigned long long)results.seed);
 	else if (results.has_failed)
 		printf("    found by seed %llu, %.1f s: %s\n",
-		    (unsigned long long)results.seed, results.took_s,
+		    (unsigned long long)results.seed, results.elapsed_s,
 		    results.why);
 	else
 		printf("    NOT FOUND by %llu seeds\n",

@@ -52,10 +52,11 @@ delay(struct world *world)
 
 	if (happens(world, network->late)) {
 		count(world, COUNT_LATE);
-		return (uint64_t)(1 + chance(world, 1000)) *
-		    (UINT64_C(1000) << chance(world, 13));
+		return (uint64_t)(1 + world_random(world, 1000)) *
+		    (UINT64_C(1000) << world_random(world, 13));
 	}
-	return network->delay_us / 2 + chance(world, network->delay_us + 1);
+	return network->delay_us / 2 +
+	    world_random(world, network->delay_us + 1);
 }
 
 /* A long message that is slow arrives in parts. */

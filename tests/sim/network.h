@@ -23,7 +23,7 @@ enum packet_kind {
 	PACKET_ANSWER,   /* to a client */
 	PACKET_FETCH,    /* send me the values from this slot on */
 	PACKET_VALUES,   /* answer to FETCH */
-	PACKET_SNAPSHOT, /* the same: a whole state */
+	PACKET_SNAPSHOT, /* the same: a snapshot */
 };
 
 /* Result of a request. */
@@ -34,7 +34,7 @@ struct result {
 };
 
 struct packet {
-	struct packet *next; /* free ones */
+	struct packet *next; /* in the free list */
 	enum packet_kind kind;
 	uint32_t from;
 	uint32_t to;

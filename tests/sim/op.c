@@ -310,8 +310,8 @@ char *
 op_text(char *out, size_t cap, const struct op *op)
 {
 	static const char *const texts[] = {
-		[OP_ALLOCATE] = "takes number",
-		[OP_ALLOCATE_BLOCK] = "takes block",
+		[OP_ALLOCATE] = "allocates number",
+		[OP_ALLOCATE_BLOCK] = "allocates block",
 		[OP_RELEASE] = "releases number",
 		[OP_RELEASE_BLOCK] = "releases block",
 		[OP_SET] = "sets an attribute of number",

@@ -50,7 +50,8 @@ struct op {
 	uint64_t floor; /* last slot acknowledged before the request */
 	uint64_t slot;  /* that decided it; 0: none yet */
 	bool is_done;   /* decided, and not refused */
-	/* its receipt, the same at every registrar that applied the slot */
+	/* its cached reply, the same at every registrar that applied the
+	 * slot */
 	uint64_t cached_reply_slot; /* 0: none */
 	struct cached_reply cached_reply;
 };
@@ -79,7 +80,7 @@ struct request op_request(const struct op *op, const struct verdict *verdict,
 /* Apex of the zone. */
 const struct dname *op_apex(void);
 
-/* Index of the operation with this receipt; 0: none. */
+/* Index of the operation with this cached reply; 0: none. */
 unsigned op_of_cached_reply(const struct cached_reply *cached_reply);
 
 /* Does it change the membership? */

@@ -76,7 +76,7 @@ run_many(const struct runs *runs)
 	    !results.has_failed && runs->n_changes == 0 &&
 		results.done >= COMPLETE_SEEDS);
 	printf("%llu seeds in %.1f s\n", (unsigned long long)results.done,
-	    results.took_s);
+	    results.elapsed_s);
 	if (!results.has_failed)
 		return is_good ? 0 : 1;
 	printf("seed %llu failed: %s\n", (unsigned long long)results.seed,
@@ -147,7 +147,7 @@ static const struct option known[] = {
 };
 
 static bool
-take_option(struct options *options, int option, const char *name)
+parse_option(struct options *options, int option, const char *name)
 {
 	struct runs *runs = &options->runs;
 
@@ -200,7 +200,7 @@ main(int argc, char **argv)
 	bool is_good = true;
 
 	while ((option = getopt_long(argc, argv, "", known, &at)) != -1)
-		is_good = take_option(&options, option, known[at].name) &&
+		is_good = parse_option(&options, option, known[at].name) &&
 		    is_good;
 	if (!is_good || optind != argc ||
 	    !runs_plan(&options.runs, &plan, options.runs.first)) {

@@ -163,6 +163,6 @@ runs_do(const struct runs *runs, struct results *out)
 	for (unsigned i = 0; i < jobs; i++)
 		sum_up(&shared->workers[i], out);
 	out->done = atomic_load(&shared->done);
-	out->took_s = now_s() - begin_s;
+	out->elapsed_s = now_s() - begin_s;
 	munmap(shared, sizeof *shared);
 }

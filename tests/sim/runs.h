@@ -27,7 +27,7 @@ struct runs {
 
 struct results {
 	uint64_t done; /* seeds */
-	double took_s;
+	double elapsed_s;
 	uint64_t counters[COUNTERS];
 	bool has_failed;
 	uint64_t seed; /* the lowest seed that failed */

@@ -18,7 +18,7 @@ enum {
 	FULL_US = 1000 *
 	    1000, /* until a full disk has space, or twice as long */
 	FETCH_AGAIN_US = 60 * 1000,
-	FAR_BEHIND = 40,  /* slots; such a registrar may get a whole state */
+	FAR_BEHIND = 40,  /* slots; such a registrar may get a snapshot */
 	BUSY_ONE_OF = 8,  /* one timeout in 8 is a BUSY instead */
 	SAVE_ONE_OF = 16, /* the store is written at one slot in 16 */
 };
@@ -44,7 +44,7 @@ fix_value(struct world *world, struct blob *blob, const struct hash *hash,
 }
 
 static void
-keep_writes(struct world *world, struct site *site,
+queue_writes(struct world *world, struct site *site,
     const struct paxos_output *output)
 {
 	if (output->n_writes == 0)
@@ -89,7 +89,7 @@ translate(struct world *world, uint32_t from, struct paxos_message *out,
 }
 
 static bool
-keep_sends(struct world *world, struct site *site,
+queue_sends(struct world *world, struct site *site,
     const struct paxos_output *output)
 {
 	for (unsigned i = 0; i < output->n_sends; i++) {
@@ -119,8 +119,8 @@ start_sync(struct world *world, struct site *site)
 	uint32_t about_us = site->is_slow ? SLOW_SYNC_US : SYNC_US;
 	if (site->is_fast)
 		about_us = 2;
-	world_plan(world, about_us / 2 + chance(world, about_us), HAPPENS_SYNC,
-	    site->id, site->life);
+	world_plan(world, about_us / 2 + world_random(world, about_us),
+	    HAPPENS_SYNC, site->id, site->life);
 }
 
 static bool
@@ -154,7 +154,7 @@ site_synced(struct world *world, struct site *site)
 		count(world, COUNT_FULL_DISKS);
 		site->is_full = false;
 		site->paused_us = world->now_us + FULL_US +
-		    chance(world, FULL_US);
+		    world_random(world, FULL_US);
 		world_plan(world, 1, HAPPENS_SYNC, site->id, site->life);
 		return;
 	}
@@ -192,7 +192,8 @@ save_now_and_then(struct world *world, struct site *site)
 		memcmp(&disk->accepted_hash, &site->zone.at.hash, HASH_LEN) ==
 		    0);
 
-	if (!is_there || site->is_spoilt || chance(world, SAVE_ONE_OF) != 0)
+	if (!is_there || site->is_spoilt ||
+	    world_random(world, SAVE_ONE_OF) != 0)
 		return;
 	zone_save(&site->store, &site->zone);
 	site->n_memories = paxos_memories(&site->px, site->memories);
@@ -252,7 +253,8 @@ fetch(struct world *world, struct site *site, const struct paxos_output *output)
 	site->fetch_us = world->now_us + FETCH_AGAIN_US;
 	/* from any that has it: the one named may be down or cut off */
 	for (unsigned i = 0, n = 1; i < px->n_peers; i++) {
-		if (px->peers[i].applied_slot > slot && chance(world, n++) == 0)
+		if (px->peers[i].applied_slot > slot &&
+		    world_random(world, n++) == 0)
 			from = px->peers[i].registrar;
 	}
 	struct packet *packet = packet_new(world, PACKET_FETCH, site->id, from);
@@ -260,7 +262,7 @@ fetch(struct world *world, struct site *site, const struct paxos_output *output)
 	network_send(world, packet);
 }
 
-/* Send a whole state instead of changesets. */
+/* Send a snapshot instead of changesets. */
 static void
 send_snapshot(struct world *world, struct site *site, uint32_t to)
 {
@@ -287,7 +289,7 @@ give_fetched(struct world *world, struct site *site,
 
 	if (slot <= at && !site->is_spoilt &&
 	    (slot < site->first_slot ||
-		(at - slot > FAR_BEHIND && chance(world, 2) == 0))) {
+		(at - slot > FAR_BEHIND && world_random(world, 2) == 0))) {
 		send_snapshot(world, site, packet->from);
 		return;
 	}
@@ -304,8 +306,7 @@ give_fetched(struct world *world, struct site *site,
 }
 
 static void
-take_fetched(struct world *world, struct site *site,
-    const struct packet *packet)
+on_fetched(struct world *world, struct site *site, const struct packet *packet)
 {
 	site->fetch_us = 0;
 	for (unsigned i = 0; i < packet->body.fetched.n; i++) {
@@ -338,7 +339,7 @@ is_faulty(struct world *world, struct site *site,
 		count(world, COUNT_STATE_LOST);
 		if (site->is_rolled_back)
 			count(world, COUNT_SILENT_NOTICED);
-		else if (!site->is_damaged)
+		else if (!site->is_corrupt)
 			world_fail(world,
 			    "r%u is told that it lost its state, "
 			    "and has not",
@@ -370,10 +371,10 @@ step_once(struct world *world, struct site *site, struct paxos_event *event,
 {
 	event->now_ms = site_mono_ms(world, site);
 	event->wall_ms = site_wall_ms(world, site);
-	event->entropy = chance(world, UINT32_MAX);
+	event->entropy = world_random(world, UINT32_MAX);
 	enum status status = paxos_step(&site->px, event, output);
-	/* a leader whose clock has jumped takes no value, and nobody what only
-	 * a liar can say */
+	/* a leader whose clock has jumped accepts no value, and nobody accepts
+	 * one that only a liar could propose */
 	if (status != OK &&
 	    (event->kind != PAXOS_SUBMIT || status != ERR_NOT_LEADER) &&
 	    (event->kind != PAXOS_RECEIVE || status != ERR_BAD_VALUE ||
@@ -384,8 +385,8 @@ step_once(struct world *world, struct site *site, struct paxos_event *event,
 		return false;
 	truth_stepped(world, site);
 	site->deadline_ms = output->deadline_ms;
-	keep_writes(world, site, output);
-	return site_burn(world, site) && keep_sends(world, site, output);
+	queue_writes(world, site, output);
+	return site_burn(world, site) && queue_sends(world, site, output);
 }
 
 /* Whether the product's check refuses a value. No other values than those with
@@ -481,10 +482,11 @@ site_feed(struct world *world, struct site *site,
 void
 site_time_out(struct world *world, struct site *site)
 {
-	/* sometimes it is busy judging */
-	struct paxos_event event = { .kind = chance(world, BUSY_ONE_OF) == 0 ?
-		    PAXOS_BUSY :
-		    PAXOS_TIMEOUT };
+	/* sometimes it is busy validating */
+	struct paxos_event event = {
+		.kind = world_random(world, BUSY_ONE_OF) == 0 ? PAXOS_BUSY :
+								PAXOS_TIMEOUT
+	};
 
 	if (world->now_us != site->timeout_us)
 		return; /* an earlier one was planned meanwhile */
@@ -517,7 +519,7 @@ site_receive(struct world *world, struct site *site, struct packet *packet)
 		give_fetched(world, site, packet);
 		return;
 	case PACKET_VALUES:
-		take_fetched(world, site, packet);
+		on_fetched(world, site, packet);
 		return;
 	case PACKET_SNAPSHOT:
 		site_install_snapshot(world, site, packet->body.snapshot);

@@ -1,5 +1,5 @@
 /*
- * A simulated registrar ("site"). It runs the product's paxos_step and judge,
+ * A simulated registrar ("site"). It runs the product's paxos_step and rules,
  * and carries out the duties that paxos.h lists: write, send, apply, fetch. It
  * may crash between any two of these actions.
  */
@@ -38,7 +38,7 @@ struct held {
 struct asked {
 	struct op *op;
 	struct verdict verdict;
-	uint32_t handler; /* registrar that took the request from the client */
+	uint32_t handler; /* registrar that received the client's request */
 	uint64_t tag;     /* of the handler */
 };
 
@@ -97,7 +97,7 @@ struct site {
 	bool is_spoiling;    /* the next slot spoils its state in memory */
 	bool is_spoilt;      /* its state in memory is wrong */
 	bool is_hiding;      /* it omits the events of its values */
-	bool is_damaged;     /* the disk has lost data */
+	bool is_corrupt;     /* the disk has lost data */
 	bool is_rolled_back; /* the same, and nothing on the disk shows it */
 	bool is_gone;        /* never starts again */
 	bool is_fast;        /* its disk syncs at once */
@@ -106,8 +106,8 @@ struct site {
 
 struct world;
 
-/* Make a registrar, not started yet. @param from joins with a copy of this
- * one's state; NULL: a founding member. */
+/* Create a registrar without starting it.
+ * @param from it joins with a snapshot of this one; NULL: a founding member. */
 struct site *site_new(struct world *world, const struct site *from);
 
 /* Free it. */
@@ -116,8 +116,7 @@ void site_fini(struct site *site);
 /* Start it. */
 void site_start(struct world *world, struct site *site);
 
-/* Replace its state by a whole state that was fetched, if that is possible
- * now. */
+/* Install a fetched snapshot, if that is possible now. */
 void site_install_snapshot(struct world *world, struct site *site,
     const struct saved_zone *snapshot);
 
@@ -147,7 +146,7 @@ void site_set_rate(struct world *world, struct site *site, int32_t ppm);
 void site_ask(struct world *world, struct site *site,
     const struct packet *packet);
 
-/* If it is a leader that is ready: judge the waiting requests.
+/* If it is the leader and ready, validate the waiting requests.
  * @return whether there is a SUBMIT to feed. */
 bool site_validate(struct world *world, struct site *site,
     struct paxos_event *submit);

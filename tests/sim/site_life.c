@@ -22,10 +22,10 @@ static uint64_t
 mono_us(const struct world *world, const struct site *site)
 {
 	const struct clocks *clocks = &site->clocks;
-	uint64_t past = world->now_us - clocks->since_us;
+	uint64_t elapsed = world->now_us - clocks->since_us;
 
-	return clocks->mono_us + past +
-	    (uint64_t)((int64_t)past * clocks->rate_ppm / 1000000);
+	return clocks->mono_us + elapsed +
+	    (uint64_t)((int64_t)elapsed * clocks->rate_ppm / 1000000);
 }
 
 uint64_t
@@ -86,7 +86,7 @@ site_burn(struct world *world, struct site *site)
 	return false;
 }
 
-/* Of the unsynced writes a first part may be durable. */
+/* A prefix of the unsynced writes may be durable. */
 static void
 lose_unsynced(struct world *world, struct site *site)
 {
@@ -94,7 +94,7 @@ lose_unsynced(struct world *world, struct site *site)
 
 	while (n < site->n_steps &&
 	    disk_tear(&site->disk, site->steps[n].writes, site->steps[n].n,
-		chance(world, UINT32_MAX))) {
+		world_random(world, UINT32_MAX))) {
 		truth_written(world, site, &site->steps[n]);
 		n++;
 	}
@@ -113,7 +113,7 @@ site_crash(struct world *world, struct site *site)
 	count(world, COUNT_CRASHES);
 	site->state = SITE_DOWN;
 	site->life++;
-	world_plan(world, 10000 + chance(world, DOWN_US), HAPPENS_START,
+	world_plan(world, 10000 + world_random(world, DOWN_US), HAPPENS_START,
 	    site->id, site->life);
 	lose_unsynced(world, site);
 	for (unsigned i = 0; i < site->n_held; i++) {
@@ -149,10 +149,10 @@ site_new(struct world *world, const struct site *from)
 	require(id <= SITES_MAX && site != NULL);
 	world->sites[id] = site;
 	site->id = id;
-	site->clocks.mono_us = (uint64_t)chance(world, 1000000000) * 1000;
+	site->clocks.mono_us = (uint64_t)world_random(world, 1000000000) * 1000;
 	site->clocks.since_us = world->now_us;
-	site->clocks.rate_ppm = (int32_t)chance(world, 200) - 100;
-	site->clocks.wall_ms = (int64_t)chance(world, 400) - 200;
+	site->clocks.rate_ppm = (int32_t)world_random(world, 200) - 100;
+	site->clocks.wall_ms = (int64_t)world_random(world, 400) - 200;
 	zone_init(&site->zone);
 	disk_init(&site->disk, id,
 	    world->plan->is_journal_real ? world->plan->directory : NULL);
@@ -209,9 +209,9 @@ recover(struct world *world, struct site *site, struct paxos_durable *durable)
 static uint64_t
 random_word(struct world *world)
 {
-	uint64_t high = chance(world, UINT32_MAX);
+	uint64_t high = world_random(world, UINT32_MAX);
 
-	return high << 32 | chance(world, UINT32_MAX);
+	return high << 32 | world_random(world, UINT32_MAX);
 }
 
 /* Feed START. */

@@ -1,9 +1,9 @@
 /*
- * The way of a request. The registrar that takes it forwards it to the leader.
- * The leader judges requests one after another, submits them as a batch, and
- * sends the results back. The first registrar answers its client when it has
- * applied the slot. The product does the same in replica/requests.c and
- * replica/batch.c.
+ * The path of a request. The registrar that receives it forwards it to the
+ * leader. The leader validates requests one after another, submits them as a
+ * batch, and sends the results back. The first registrar answers its client
+ * once it has applied the slot. The product does the same in replica/requests.c
+ * and replica/batch.c.
  */
 #include "site.h"
 
@@ -32,7 +32,7 @@ answer(struct world *world, struct site *site, const struct waiting *waiting)
 	network_send(world, packet);
 }
 
-/* Keep a request for the next batch. Of several copies the last gets the
+/* Queue a request for the next batch. Of several duplicates, the last gets the
  * answer. */
 static void
 ask(struct site *site, const struct asked *asked)
@@ -96,7 +96,7 @@ settle(struct world *world, struct site *site)
 /* Handle RESULT. Only the tag tells which request it is for. The tag of an
  * earlier request, or of one before a restart, must match none. */
 static void
-take_result(struct site *site, const struct packet *packet)
+on_result(struct site *site, const struct packet *packet)
 {
 	for (unsigned i = 0; i < CLIENTS_MAX; i++) {
 		struct waiting *waiting = &site->waiting[i];
@@ -116,7 +116,7 @@ site_ask(struct world *world, struct site *site, const struct packet *packet)
 		.verdict = packet->verdict };
 
 	if (packet->kind == PACKET_RESULT) {
-		take_result(site, packet);
+		on_result(site, packet);
 		settle(world, site);
 	} else if (packet->from == CLIENT) {
 		site->waiting[packet->client].op = packet->op;
@@ -223,7 +223,7 @@ site_decided(struct world *world, struct site *site, const struct value *value)
 	site->n_proposed = 0;
 	for (unsigned i = 0; i < n; i++) {
 		if (value != site->proposal) {
-			ask(site, &site->proposed[i]); /* judged again */
+			ask(site, &site->proposed[i]); /* validated again */
 			continue;
 		}
 		result.rcode = value->transactions[i].cached_reply.rcode;
@@ -233,7 +233,7 @@ site_decided(struct world *world, struct site *site, const struct value *value)
 }
 
 static void
-take_part(struct batch *batch, struct site *site, struct outcome *outcome,
+add_transaction(struct batch *batch, struct site *site, struct outcome *outcome,
     const struct asked *asked)
 {
 	if (PLANTED(NO_CACHED_REPLY))
@@ -286,13 +286,13 @@ validate(struct world *world, struct site *site, struct batch *batch,
 	require(rules_validate(&world->scratch, &env, &request, &outcome) ==
 	    OK);
 	if (outcome.validated == VALIDATED)
-		take_part(batch, site, &outcome, asked);
+		add_transaction(batch, site, &outcome, asked);
 	else
 		put_aside(world, site, asked, &outcome);
 }
 
-/* Omit the events of the last part that has some which follow from records. A
- * single voter has nobody to refuse that. */
+/* Omit the events of the last transaction that has events implied by records. A
+ * single voter has nobody to reject that. */
 static bool
 hide_events(const struct site *site, struct batch *batch)
 {
@@ -325,7 +325,7 @@ propose(struct world *world, struct site *site, struct batch *batch,
 
 	require(changeset_encode(&world->scratch, &bytes, &header,
 		    batch->transactions, batch->n) == OK);
-	struct value *value = value_keep(&world->values, bytes, batch->ops);
+	struct value *value = value_add(&world->values, bytes, batch->ops);
 	value->lacks_events = lacks_events;
 	site->proposal = value;
 	site->n_proposed = (unsigned)batch->n;

@@ -74,7 +74,7 @@ trace_site(const struct world *world, const struct site *site)
 	static const char *const roles[] = { [PAXOS_FOLLOWER] = "follows",
 		[PAXOS_CANDIDATE] = "holds a pre-vote",
 		[PAXOS_PREPARING] = "prepares",
-		[PAXOS_LEADER] = "leads" };
+		[PAXOS_LEADER] = "is the leader" };
 	const struct paxos *px = &site->px;
 
 	world_print(world,

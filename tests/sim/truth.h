@@ -1,25 +1,26 @@
 /*
  * The checker. It sees all registrars and disks: every durable write, every
  * message and every applied slot. If a rule is broken, the run fails. It
- * decides by itself which values are chosen: those that a quorum of the voters
- * in force for a slot has durably accepted in one ballot.
+ * decides by itself which values are chosen: those that a quorum of the slot's
+ * voters has durably accepted in one ballot.
  *
- * T1  a registrar's promise never falls T2  a promise is durable before
- * PROMISE, and before our own PREPARE T3  a value is durable before ACCEPTED,
- * and before our own ACCEPT T4  a proposal has promises from a quorum of the
- * voters in force for its slot T5  a ballot has one value for each slot T6  a
- * slot has one chosen value, and no higher ballot proposes another T7  only
- * chosen values are applied, in order T8  the same slot has the same digest,
- * and the same serial the same public zone T9  an answer agrees with the
- * decision, and its slot is applied where the client
- *     was answered
- * T10 a request is decided once T11 a request is decided after all that were
- * answered before it was sent. With
- *     holding.h, the history of each number is linearizable
- * T12 slot times never fall, and one wrong clock does not move them
- *
- * T13 the signing clock never falls, is never ahead of its slot, and moves only
- * together with the serial
+ *	T1  a registrar's promise never falls
+ *	T2  a promise is durable before PROMISE, and before our own PREPARE
+ *	T3  a value is durable before ACCEPTED, and before our own ACCEPT
+ *	T4  a proposal has promises from a quorum of its slot's voters
+ *	T5  a ballot has one value for each slot
+ *	T6  a slot has one chosen value, and no higher ballot proposes another
+ *	T7  only chosen values are applied, in order
+ *	T8  the same slot has the same digest, and the same serial the same
+ *	    public zone
+ *	T9  an answer agrees with the decision, and its slot is applied where
+ *	    the client was answered
+ *	T10 a request is decided once
+ *	T11 a request is decided after all that were answered before it was
+ *	    sent. With holding.h, the history of each number is linearizable
+ *	T12 slot times never fall, and one wrong clock does not move them
+ *	T13 the signing clock never falls, is never ahead of its slot, and
+ *	    moves only together with the serial
  */
 #ifndef SIM_TRUTH_H
 #define SIM_TRUTH_H
@@ -53,7 +54,7 @@ struct decided {
 	struct ballot ballot; /* in which it was chosen first */
 	bool is_applied;      /* by any registrar */
 	struct digest digest; /* of the state after it */
-	uint64_t voters;      /* mask, in force for it; 0: not known yet */
+	uint64_t voters;      /* mask of its voters; 0: not known yet */
 };
 
 struct truth {
@@ -75,7 +76,7 @@ struct site;
 struct step;
 
 /* Begin with the founding members. */
-void truth_begin(struct world *world, const struct place *begin);
+void truth_begin(struct world *world, const struct position *begin);
 
 /* Check an event of a registrar. */
 void truth_written(struct world *world, struct site *site,

@@ -57,7 +57,7 @@ value_find(const struct values *values, const struct hash *hash)
 }
 
 struct value *
-value_keep(struct values *values, struct blob bytes, const unsigned *ops)
+value_add(struct values *values, struct blob bytes, const unsigned *ops)
 {
 	struct hash hash;
 

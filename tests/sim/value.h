@@ -19,7 +19,7 @@ struct value {
 	const struct transaction *transactions;
 	size_t n_transactions;
 	bool lacks_events; /* its leader has omitted some */
-	/* the operation of each part, for the checker */
+	/* the operation of each transaction, for the checker */
 	unsigned ops[VALUE_TRANSACTIONS_MAX];
 };
 
@@ -34,8 +34,8 @@ extern const struct hash_ops sim_hash_ops;
 /* Find a value by its hash, or NULL. */
 struct value *value_find(const struct values *values, const struct hash *hash);
 
-/* Add a value. @param ops the operation of each part. */
-struct value *value_keep(struct values *values, struct blob bytes,
+/* Add a value. @param ops the operation of each transaction. */
+struct value *value_add(struct values *values, struct blob bytes,
     const unsigned *ops);
 
 #endif

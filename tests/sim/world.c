@@ -65,7 +65,7 @@ due_add(struct world *world, struct due due)
 }
 
 static struct due
-due_take(struct world *world)
+due_pop(struct world *world)
 {
 	struct due first = world->dues[0];
 	struct due last = world->dues[--world->n_dues];
@@ -177,7 +177,7 @@ happen(struct world *world, const struct due *due)
 static void
 go_on(struct world *world)
 {
-	struct due due = due_take(world);
+	struct due due = due_pop(world);
 
 	require(due.at_us >= world->now_us);
 	world->now_us = due.at_us;
@@ -205,7 +205,7 @@ found(struct world *world)
 	truth_begin(world, &zone.at);
 	for (unsigned i = 1; i <= world->plan->n_voters; i++) {
 		struct site *site = site_new(world, NULL);
-		world_plan(world, chance(world, 1000000), HAPPENS_START,
+		world_plan(world, world_random(world, 1000000), HAPPENS_START,
 		    site->id, site->life);
 	}
 }

@@ -75,9 +75,9 @@ struct world {
 	struct truth truth;
 	struct holding holding;
 	struct faults faults;
-	struct zone founding;      /* the zone before slot 1 */
-	struct saved_zone founded; /* a copy of it */
-	struct saved_zone before;  /* the state before the batch being judged */
+	struct zone founding;       /* the zone before slot 1 */
+	struct saved_zone founded;  /* a copy of it */
+	struct saved_zone before;   /* the state before the current batch */
 	uint64_t counted[COUNTERS]; /* in this run */
 	jmp_buf failed;
 	char why[WHY_MAX];
@@ -129,7 +129,7 @@ count(struct world *world, enum counted what)
 
 /* A random number below limit. */
 static inline uint32_t
-chance(struct world *world, uint32_t limit)
+world_random(struct world *world, uint32_t limit)
 {
 	return random_below(&world->random, limit);
 }
@@ -138,7 +138,7 @@ chance(struct world *world, uint32_t limit)
 static inline bool
 happens(struct world *world, unsigned per_mille)
 {
-	return per_mille > 0 && chance(world, 1000) < per_mille;
+	return per_mille > 0 && world_random(world, 1000) < per_mille;
 }
 
 #endif

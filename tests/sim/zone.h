@@ -1,7 +1,8 @@
 /*
- * The state of a simulated registrar: records, slot and membership, in memory
- * as a view for the judge. A copy of it stands for the store on disk.
- * Changesets are applied as by the engine, and refused if they do not follow.
+ * The state of a simulated registrar: records, slot and membership, held in
+ * memory as a view for the rules. A copy of it stands in for the store on disk.
+ * Changesets are applied as the engine does, and rejected if they are out of
+ * sequence.
  */
 #ifndef SIM_ZONE_H
 #define SIM_ZONE_H
@@ -13,7 +14,7 @@
 #include "value.h"
 
 /* The state without its records. */
-struct place {
+struct position {
 	uint64_t slot;
 	uint64_t time_ms;
 	uint32_t serial;
@@ -23,13 +24,13 @@ struct place {
 };
 
 struct zone {
-	struct place at;
+	struct position at;
 	struct fake_view fake;
 };
 
 /* A copy. Only the table of names is copied: records never change. */
 struct saved_zone {
-	struct place at;
+	struct position at;
 	struct fake_name *names;
 	size_t n;
 	size_t cap;

@@ -1,6 +1,6 @@
 /*
- * The prerequisite _force: the authority insists, so a test needs no records of
- * carriers and pools (rules/authority_rule.h).
+ * The prerequisite _force. With it the authority forces a change, so a test
+ * needs no carrier and pool records (rules/authority_rule.h).
  */
 #ifndef UNIT_INSIST_H
 #define UNIT_INSIST_H

@@ -1,7 +1,7 @@
 /*
- * A view over a sorted array: the test double of image and store for the
- * judge. Applies parts like the engine does, and checks what they say about
- * the state before.
+ * A view over a sorted array, which stands in for image and store in tests of
+ * the rules. It applies transactions as the engine does, and checks what they
+ * claim about the previous state.
  */
 #ifndef UNIT_RULES_FAKE_VIEW_H
 #define UNIT_RULES_FAKE_VIEW_H
@@ -19,7 +19,7 @@ struct fake_name {
 };
 
 struct fake_view {
-	struct view view;   /* hand this to the judge; its arg is the struct */
+	struct view view;   /* pass this to the rules; its arg is the struct */
 	struct arena arena; /* all memory, until fini */
 	struct fake_name *names; /* owner order, all scopes */
 	size_t n;
@@ -48,11 +48,11 @@ struct node fake_view_get(const struct fake_view *fake, struct blob owner);
 struct node fake_view_served(struct fake_view *fake, struct blob owner,
     struct arena *arena);
 
-/* Put a node there; rrsets.len 0 takes it away. Copies. */
+/* Store a copy of a node; rrsets.len 0 removes it. */
 void fake_view_put(struct fake_view *fake, struct blob owner,
     const struct node *node);
 
-/* Apply a part; a part that does not fit the state fails the test. */
+/* Apply a transaction. One that does not fit the state fails the test. */
 void fake_view_apply(struct fake_view *fake,
     const struct transaction *transaction);
 

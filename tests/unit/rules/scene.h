@@ -1,5 +1,5 @@
 /*
- * Shared by the tests of the judge: a zone (fake view), a request that is built
+ * Shared by the tests of the rules: a zone (fake view), a request that is built
  * line by line as nsupdate would write it, and its outcome. Names are text in
  * the zone e164.example., relative or with a final dot.
  */
@@ -35,13 +35,14 @@ struct scene {
 	struct request request;
 	uint64_t now_ms; /* slot time of the next request */
 	struct reply_cache_view reply_cache;
-	struct carrier_usage use; /* of every carrier; is_used: judge by it */
+	/* of every carrier; is_used: enforce quotas */
+	struct carrier_usage use;
 	bool is_used;
 	struct request_rr prereqs[SCENE_LINES_MAX];
 	struct request_rr changes[SCENE_LINES_MAX];
 	struct pin_verdict verdicts[REQUEST_VERDICTS_MAX];
 	struct outcome out;
-	bool is_modest;       /* the authority does not insist by itself */
+	bool is_modest;       /* the authority does not add _force by itself */
 	struct arena history; /* of the changesets */
 	struct blob *slots;   /* [n]: the value of slot n + 1 */
 	size_t n_slots;
@@ -51,7 +52,7 @@ struct scene {
 /* An empty zone; the actor is the authority over UPDATE. */
 struct scene *scene_create(void);
 
-/* Let released numbers be free at once. */
+/* Make released numbers available at once. */
 void scene_no_aging(struct scene *scene);
 
 /* Fixtures: an empty zone; one in which carriers hold something; the end of
@@ -121,7 +122,8 @@ void scene_delete_type(struct scene *scene, const char *name, uint16_t type);
 void scene_delete(struct scene *scene, const char *name, uint16_t type,
     struct blob rdata);
 
-/* Judge; apply if done (serial too); begin the next request. @return rcode. */
+/* Validate the request, apply it if accepted (serial too), and begin the next.
+ * @return rcode. */
 uint16_t scene_send(struct scene *scene);
 
 /* Send, and fail the test unless it ends like this, or is done. */

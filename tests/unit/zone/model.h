@@ -1,7 +1,6 @@
 /*
- * The rules of inherited and derived records, stated a second time: name by
- * name, on the plain array of zone.h, without any code of src/zone or
- * src/enum.
+ * An independent model of inherited and derived records: name by name, on the
+ * plain array of zone.h, without the inheritance code of src/zone or src/model.
  */
 #ifndef UNIT_ZONE_MODEL_H
 #define UNIT_ZONE_MODEL_H

@@ -9,8 +9,8 @@
 #include "base/reason.h"
 
 /*
- * Check a version for damage: bitmaps, counts, references, and how many names
- * use each template.
+ * Check a version for corruption: bitmaps, counts, references, and how many
+ * names use each template.
  * @return OK; ERR_CORRUPT with the reason.
  */
 MUST_CHECK enum status image_verify(const struct image *image,

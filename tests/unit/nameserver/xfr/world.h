@@ -35,10 +35,10 @@ struct world {
 void world_init(struct world *world, uint32_t serial);
 void world_fini(struct world *world);
 
-/* Begin a slot; then parts; then end it. */
+/* Begin a slot, add transactions, then end it. */
 void world_begin(struct world *world);
 
-/* One more part: `owner` (owner form) gets these records. NULL, 0: none. */
+/* Add a transaction: `owner` (owner form) gets these records. NULL, 0: none. */
 void world_set(struct world *world, struct blob owner,
     const struct record *records, size_t n);
 

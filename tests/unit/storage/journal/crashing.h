@@ -1,7 +1,7 @@
 /*
  * Simulates a process that is killed at a chosen system call, and a power
- * failure that takes away what was not synced, sector by sector. Any thread may
- * use the files; there is one simulated process at a time.
+ * failure that loses unsynced data, sector by sector. Any thread may use the
+ * files; there is one simulated process at a time.
  */
 #ifndef UNIT_STORAGE_JOURNAL_CRASHING_H
 #define UNIT_STORAGE_JOURNAL_CRASHING_H
@@ -25,8 +25,7 @@ unsigned crashing_calls(void);
 
 enum crashing_loss { LOSE_SOME, LOSE_ALL };
 
-/* A power failure: take back unsynced sectors, all of them or some at
- * random. */
+/* A power failure: revert unsynced sectors, all of them or some at random. */
 void crashing_lose(enum crashing_loss loss);
 
 #endif
