@@ -51,7 +51,8 @@ const WORDS = {
 	unlocked: ({ lock }) => (lock === 'all' ? 'Unfrozen' : 'Unlocked'),
 	'pin-set': () => 'PIN changed',
 	'code-given': () => 'Port code made',
-	'pin-wrong': ({ attempts }) => count(Number(attempts), 'wrong PIN or code', 'wrong PINs or codes'),
+	'pin-wrong': ({ attempts }) =>
+		count(Number(attempts), 'wrong PIN or code', 'wrong PINs or codes'),
 	'key-made': ({ name }) => `Key ${name} made`,
 	'key-resealed': ({ name }) => `Key ${name} encrypted again`,
 	'key-revoked': ({ name }) => `Key ${name} revoked`,

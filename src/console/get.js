@@ -92,7 +92,8 @@ export async function get() {
 			.replaceChildren(html`<button class="main" data-write data-off=${!chosen.size}
 				@click=${allocate([...chosen])}>
 					Take ${chosen.size ? count(chosen.size, 'number') : 'numbers'}</button>
-				<button data-write data-off=${availableIn(at).length < 100} @click=${allocate(hundred)}>
+				<button data-write data-off=${availableIn(at).length < 100}
+					@click=${allocate(hundred)}>
 					Take the whole hundred</button>
 				<span class="hint">${first || hint}${more}</span>`);
 	}

@@ -35,7 +35,8 @@ async function trends(all) {
 						: 0;
 			for (let length = 1; sign && length <= number.length; length++) {
 				const prefix = number.slice(0, length);
-				if (allocated.has(prefix)) allocated.set(prefix, allocated.get(prefix) + sign * sizeOf(number));
+				if (allocated.has(prefix))
+					allocated.set(prefix, allocated.get(prefix) + sign * sizeOf(number));
 			}
 		}
 		if ((seen += events.length) < TREND_EVENTS_MAX) continue;
@@ -124,7 +125,8 @@ export async function pools() {
 	const all = await registry.readPools();
 	const [rows, perDay] = await Promise.all([registry.readTable('use'), trends(all)]);
 	const utilization = new Map(rows.map(row => [row.prefix, row]));
-	for (const { prefix } of all) if (!utilization.has(prefix)) utilization.set(prefix, await utilizationOf(prefix));
+	for (const { prefix } of all)
+		if (!utilization.has(prefix)) utilization.set(prefix, await utilizationOf(prefix));
 	function cells({ prefix, location, pool: word }) {
 		const { size, used, aging, available } = utilization.get(prefix);
 		const isOpen = word === 'open';

@@ -146,7 +146,7 @@ uri_of_regexp(struct blob regexp)
 	return uri;
 }
 
-/* Add a NAPTR record. The NAPTR that mirrors lrn is omitted, because the
+/* Add a NAPTR record. The NAPTR derived from lrn is omitted, because the
  * registry regenerates it.
  * @return false if the record has no column. */
 static bool
