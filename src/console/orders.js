@@ -9,7 +9,8 @@ import { changesOf } from './values.js';
 // The public attributes of a number, with all its locks
 export async function attributesOf(n) {
 	const texts = registry.textsOf(await registry.read(nameOf(n), 'TXT'));
-	return { ...registry.fieldsOf(texts), locks: registry.valuesIn(texts, 'lock') };
+	const { 'aging-until': aging, ...others } = registry.fieldsOf(texts);
+	return { ...others, aging, locks: registry.valuesIn(texts, 'lock') };
 }
 
 export async function readCarrier(ocn) {

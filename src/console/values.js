@@ -77,7 +77,7 @@ export const blocksAround = async n =>
 export async function readNumber(n) {
 	const [records, blocks] = await Promise.all([readRecords(n), blocksAround(n)]);
 	const texts = records.TXT.flat(2);
-	const { ocn, aging, route } = registry.fieldsOf(texts);
+	const { ocn, 'aging-until': aging, route } = registry.fieldsOf(texts);
 	const around = blocks.at(-1);
 	const block = ocn && around?.ocn === ocn ? around.number : undefined;
 	const inherited = block ? valuesOf(await readRecords(block), n) : {};
