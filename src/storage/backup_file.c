@@ -16,7 +16,7 @@
 
 enum {
 	LENGTH_LEN = 4,
-	/* compression adds less than 1/256 to data that it cannot shorten */
+	/* compression expands incompressible data by less than 1/256 */
 	MESSAGE_MAX = 1 + PEER_BODY_MAX + PEER_BODY_MAX / 256,
 	BLOCK_MAX = MESSAGE_MAX + ENVELOPE_EXTRA,
 };
@@ -44,7 +44,7 @@ struct backup_sender {
 	uint8_t piece[LENGTH_LEN + BLOCK_MAX];
 };
 
-/* Send the block that stands in sender->piece. */
+/* Send the block in sender->piece. */
 static enum status
 send_block(struct backup_sender *sender, size_t len)
 {

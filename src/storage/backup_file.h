@@ -23,7 +23,7 @@
 
 struct backup_order {
 	uint64_t made_s; /* for the label */
-	/* Takes each piece for backup_file_put. Anything but OK ends the
+	/* Receives each piece for backup_file_put. Anything but OK aborts the
 	 * backup. */
 	enum status (*put)(void *arg, struct blob piece);
 	void *arg;
@@ -54,13 +54,14 @@ void backup_sender_destroy(struct backup_sender *sender);
 
 struct zstd_file_writer;
 
-/* Begin a file, mode 0600. @return OK; as zstd_file_create. */
+/* Create a file, mode 0600. @return OK; as zstd_file_create. */
 MUST_CHECK enum status backup_file_create(struct zstd_file_writer **out,
     const char *path, struct reason *reason);
 
 /*
- * Store the next piece. The last one gives the file its name and sets *file to
- * NULL; the caller gives any other *file to zstd_file_discard.
+ * Store the next piece. The last one renames the file into place and sets *file
+ * to NULL. If *file is still set at the end, the caller must pass it to
+ * zstd_file_discard.
  * @return OK; ERR_MALFORMED; as zstd_file_write and zstd_file_finish; with
  * reason.
  */

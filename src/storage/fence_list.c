@@ -1,5 +1,5 @@
 /*
- * Reads and writes the file `fenced`.
+ * Persists the list of fenced registrars, so that a fence survives a restart.
  */
 #include "storage/fence_list.h"
 
@@ -36,7 +36,7 @@ fence_list_set(struct fence_list *list, uint32_t registrar, bool is_cut,
 		if (one != registrar && registrar_by_id(members, one) != NULL)
 			list->registrars[n++] = one;
 	}
-	/* there is space: the others are members, and this one is, too */
+	/* it fits: all entries are members, and so is this one */
 	if (is_cut && n < REGISTRARS_MAX)
 		list->registrars[n++] = registrar;
 	list->n = n;

@@ -1,8 +1,7 @@
 /*
- * The registrars that the operator has cut off from this one: `e164ctl fence`.
- * The file <state>/fenced has a line with the id of each. Ids are never used
- * again, so a line means nothing after its registrar was removed from the
- * cluster. Any thread.
+ * The registrars that the operator has fenced on this one with `e164ctl fence`.
+ * The file <state>/cut lists their ids, one per line. Ids are never reused, so
+ * a line is harmless once its registrar has left the cluster. Any thread.
  */
 #ifndef STORAGE_FENCE_LIST_H
 #define STORAGE_FENCE_LIST_H
@@ -20,11 +19,10 @@ struct fence_list {
 	size_t n;
 };
 
-/* Is this registrar cut off? */
+/* Whether a registrar is fenced. */
 bool fence_list_has(const struct fence_list *list, uint32_t registrar);
 
-/* Add a registrar, or take it out. Registrars that have left the cluster are
- * taken out, too. */
+/* Fence or unfence a registrar. Also drops those that have left the cluster. */
 void fence_list_set(struct fence_list *list, uint32_t registrar, bool is_cut,
     const struct registrar_table *members);
 

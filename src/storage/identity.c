@@ -1,6 +1,6 @@
 /*
- * Writes and reads the text of an identity. Any thread may call these
- * functions.
+ * Formats and parses the `identity` file, which ties a state directory to one
+ * registrar of one cluster. Any thread.
  */
 #include "storage/identity.h"
 
@@ -137,7 +137,7 @@ identity_read(struct identity *out, char *text, size_t len, const char *path,
 		reason_set_format(reason, path, version, STATE_FORMAT);
 		return ERR_NEWER;
 	}
-	/* Write again what was read: it must give the same bytes. */
+	/* Formatting the result must reproduce the input exactly. */
 	char again[IDENTITY_CAP];
 	char copy[IDENTITY_CAP];
 	memcpy(copy, text, len + 1);

@@ -22,13 +22,13 @@ struct identity {
 	uint32_t id; /* in the cluster, never 0, never used twice */
 	uint8_t cluster[PEER_CLUSTER_LEN];
 	struct dname zone;
-	/* Why it may not vote any more, on one line; "": it may. */
+	/* Why it has lost its vote, on one line; "": it has not. */
 	char lost[REASON_CAP];
 };
 
 /*
- * The id of the registry, which is the first half of its cluster id. `init`
- * draws it, and it never changes: `recover` and a restore draw only the other
+ * The id of the registry: the first half of its cluster id. `init` generates
+ * it, and it never changes; `recover` and a restore regenerate only the other
  * half.
  */
 uint64_t identity_registry(const uint8_t cluster[PEER_CLUSTER_LEN]);
@@ -37,15 +37,15 @@ uint64_t identity_registry(const uint8_t cluster[PEER_CLUSTER_LEN]);
  * members cannot connect to it, and nothing was promised in it. */
 void identity_leave_cluster(struct identity *identity);
 
-/* Make the text. @return its length without NUL. */
+/* Format an identity. @return its length without NUL. */
 size_t identity_write(char text[IDENTITY_CAP], const struct identity *identity);
 
 /*
- * Read the text.
+ * Parse an identity.
  * @param text len bytes, less than IDENTITY_CAP, and space for a NUL.
- * @param path of the file, for the reason.
- * @return OK; ERR_FOREIGN: it is no file of e164d; ERR_NEWER: another version
- * of e164d wrote it; ERR_CORRUPT; with reason.
+ * @param path of the file, for error messages.
+ * @return OK; ERR_FOREIGN: not an e164d file; ERR_NEWER: another version of
+ * e164d wrote it; ERR_CORRUPT; with reason.
  */
 MUST_CHECK enum status identity_read(struct identity *out, char *text,
     size_t len, const char *path, struct reason *reason);

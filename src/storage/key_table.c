@@ -1,7 +1,7 @@
 /*
- * Turns key records into keyrings. A key that is revoked, or that this
- * registrar cannot or may not use, is in no keyring: requests signed with it
- * get BADKEY. The engine thread.
+ * Builds keyrings from key records. A key that is revoked, or that this
+ * registrar cannot or may not use, is left out, so requests signed with it get
+ * BADKEY. Runs on the engine thread.
  */
 #include "storage/key_table.h"
 
@@ -56,7 +56,7 @@ open_secret(const struct key_table *table, const struct dname *name,
 	return key->sealed.len - SEAL_EXTRA;
 }
 
-/* Put the key at `owner` into a keyring as the records there say. */
+/* Update the keyring from the records of the key at `owner`. */
 static void
 update_key(const struct key_table *table, struct keyring *keyring,
     struct blob owner, struct blob rrsets)

@@ -1,8 +1,8 @@
 /*
- * The TSIG keys of the applied state, ready to use: a keyring that is loaded
- * from the store at the start and then kept up to date with each slot. A slot
- * that changes keys makes a new keyring; the old one is kept until nobody reads
- * versions of the image from before that slot. The engine thread.
+ * The TSIG keyring of the applied state, loaded from the store at startup and
+ * updated with each slot. A slot that changes keys creates a new keyring; the
+ * old one is freed when no reader holds an image version from before that slot.
+ * Runs on the engine thread.
  */
 #ifndef STORAGE_KEY_TABLE_H
 #define STORAGE_KEY_TABLE_H
@@ -37,17 +37,16 @@ struct key_table {
 MUST_CHECK enum status key_table_load(struct key_table *table,
     struct store *store, uint64_t slot, struct reason *reason);
 
-/* Take over what a slot changes. @param overlay has the private names as the
- * slot leaves them. */
+/* Apply a slot's changes to the table. @param overlay has the private names
+ * after the slot. */
 void key_table_follow(struct key_table *table,
     const struct transaction *transactions, size_t n_transactions,
     const struct overlay *overlay, uint64_t slot);
 
-/* Free old keyrings. @param oldest slot of the oldest version that anybody may
- * still read. */
+/* Free old keyrings. @param oldest slot of the oldest version still in use. */
 void key_table_release(struct key_table *table, uint64_t oldest);
 
-/* Free everything; nobody may be reading. */
+/* Free everything. There must be no readers. */
 void key_table_fini(struct key_table *table);
 
 #endif

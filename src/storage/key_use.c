@@ -1,4 +1,7 @@
-/* A hash table of atomic words, which are the entries of the file. */
+/*
+ * Records key use in a lock-free hash table, so that query threads never block.
+ * Each bucket is one atomic word, in the same format as an entry of the file.
+ */
 #include "storage/key_use.h"
 
 #include "base/quick_hash.h"
@@ -13,14 +16,14 @@
 
 enum {
 	PLACES = 131072,
-	PROBES = 32, /* if all of them are taken, the oldest makes space */
+	PROBES = 32, /* if all are occupied, evict the oldest */
 	DAY_BITS = 16,
 };
 
 struct key_use {
 	char path[STATE_FILE_MAX];
 	atomic_bool is_changed;
-	_Atomic uint64_t entries[PLACES]; /* 0: free */
+	_Atomic uint64_t entries[PLACES]; /* 0: empty */
 	uint8_t file[PLACES * 8];
 };
 
@@ -38,8 +41,8 @@ is_same_key(uint64_t a, uint64_t b)
 	return a >> DAY_BITS == b >> DAY_BITS;
 }
 
-/* The place that has the entry's key, or where it belongs.
- * @param found out: what is there now. */
+/* Find the bucket that holds the entry's key, or the one to insert it in.
+ * @param found out: the bucket's current content. */
 static _Atomic uint64_t *
 find_place(struct key_use *use, uint64_t entry, uint64_t *found)
 {

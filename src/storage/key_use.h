@@ -1,11 +1,10 @@
 /*
- * The day on which each key was last used, as far as this registrar knows. It
- * sees the changes of the whole cluster, but only its own queries and
- * transfers. The days are no part of the cluster's state: a query must not
- * cause a change.
+ * Tracks the day on which each key was last used. A registrar sees all changes
+ * in the cluster, but only its own queries and transfers. The days are not
+ * replicated, because a query must not trigger a write to the cluster.
  *
  * The file `key-use` has 8 bytes for each key: 48 bits of a hash of its name,
- * and 16 bits of days since 1970. Nothing depends on the file.
+ * and 16 bits of days since 1970. It is informational only.
  */
 #ifndef STORAGE_KEY_USE_H
 #define STORAGE_KEY_USE_H
@@ -22,10 +21,10 @@ struct key_use *key_use_open(const char *state);
 /* Write the file if a day has changed. One thread at a time. */
 void key_use_save(struct key_use *use);
 
-/* Write the file in the same way, and free the table. */
+/* Save and free the table. */
 void key_use_close(struct key_use *use);
 
-/* Note a use. Any thread may call it; it takes no lock.
+/* Record a use. Lock-free; any thread.
  * @param key in lower case. @param time_ms since 1970. */
 void key_use_note(struct key_use *use, const struct dname *key,
     uint64_t time_ms);

@@ -1,5 +1,6 @@
 /*
- * Reads registrar records into one table. The engine thread.
+ * Builds the membership table from registrar records, on the engine thread.
+ * Also converts their addresses to and from socket addresses.
  */
 #include "storage/members.h"
 
@@ -58,7 +59,7 @@ members_follow(struct registrar_table *table,
 				continue;
 			is_changed = true;
 			ensure(overlay_get(overlay, owner, &node));
-			/* the judge has checked the record */
+			/* the rules have validated the record */
 			ensure(registrar_table_take(table, owner,
 				   node.rrsets) == OK);
 		}
@@ -89,9 +90,7 @@ members_to_paxos(struct paxos_membership *out,
 	}
 }
 
-/*
- * The two forms of a registrar's address. Any thread may call these functions.
- */
+/* --- addresses; any thread */
 
 enum status
 registrar_address_pack(struct registrar_address *out,

@@ -1,8 +1,7 @@
 /*
- * The registrars of the cluster, as the applied state has them: a table that is
- * loaded from the store at the start and then kept up to date with each slot.
- * It tells Paxos who votes, and the server whom to connect to. The engine
- * thread.
+ * Cluster membership in the applied state, loaded from the store at startup and
+ * updated with each slot. It tells Paxos who votes, and the server whom to
+ * connect to. Runs on the engine thread.
  */
 #ifndef STORAGE_MEMBERS_H
 #define STORAGE_MEMBERS_H
@@ -24,22 +23,19 @@
 MUST_CHECK enum status members_load(struct registrar_table *table,
     struct store *store, uint64_t slot, struct reason *reason);
 
-/* Take over what a slot changes. @param overlay has the private names as the
- * slot leaves them. @return whether the registrars have changed. */
+/* Apply a slot's changes to the table. @param overlay has the private names
+ * after the slot. @return whether the membership changed. */
 bool members_follow(struct registrar_table *table,
     const struct transaction *transactions, size_t n_transactions,
     const struct overlay *overlay);
 
-/* The membership in the form that Paxos wants. */
+/* Convert the membership for Paxos. */
 void members_to_paxos(struct paxos_membership *out,
     const struct registrar_table *table);
 
-/*
- * Converts the address of a registrar between its two forms: that of sockets
- * and settings, and that of the state. Any thread may call these functions.
- */
+/* --- addresses: socket form and stored form; any thread */
 
-/* Convert to the form of the state.
+/* Convert a socket address to the stored form.
  * @return OK; ERR_BAD_VALUE: neither IPv4 nor IPv6. */
 MUST_CHECK enum status registrar_address_pack(struct registrar_address *out,
     const struct net_address *in);
@@ -48,8 +44,8 @@ MUST_CHECK enum status registrar_address_pack(struct registrar_address *out,
 void registrar_address_unpack(struct net_address *out,
     const struct registrar_address *in);
 
-/* Whether others can connect to it: not to the unspecified addresses 0.0.0.0
- * and ::, which only say where to listen. */
+/* Whether peers can connect to an address: false for the wildcards 0.0.0.0 and
+ * ::. */
 bool registrar_address_is_specified(const struct net_address *address);
 
 #endif

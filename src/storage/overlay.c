@@ -1,5 +1,6 @@
 /*
- * A hash table with open addressing. The engine thread.
+ * An open-addressing hash table of the private names that a candidate has
+ * touched, layered over the store. Runs on the engine thread.
  */
 #include "storage/overlay.h"
 
@@ -22,7 +23,7 @@ place_of(const struct overlay *overlay, struct blob owner)
 {
 	uint64_t sum = fnv_add(FNV_START, owner);
 
-	ensure(overlay->n < overlay->n_slots); /* or the loop has no end */
+	ensure(overlay->n < overlay->n_slots); /* or the loop never ends */
 	size_t at = (size_t)(sum ^ sum >> 32) & (overlay->n_slots - 1);
 	for (;; at = (at + 1) & (overlay->n_slots - 1)) {
 		const struct overlay_entry *entry = overlay->slots[at];

@@ -1,7 +1,7 @@
 /*
- * The whois and private names that a candidate state has read or changed. The
- * store does not have the changes yet, and need not be asked twice. A hash
- * table in an arena, forgotten with it. The engine thread.
+ * The whois and private names that a candidate state has read or changed. It
+ * holds the uncommitted changes and caches reads from the store. It lives in an
+ * arena and is freed with it. Runs on the engine thread.
  */
 #ifndef STORAGE_OVERLAY_H
 #define STORAGE_OVERLAY_H
@@ -23,7 +23,7 @@ struct overlay {
 	size_t n;
 };
 
-/* Get the node at owner. @return false: it is not here, ask the store. */
+/* Get the node at owner. @return false: a miss; ask the store. */
 bool overlay_get(const struct overlay *overlay, struct blob owner,
     struct node *out);
 
@@ -36,7 +36,7 @@ MUST_CHECK enum status overlay_walk(const struct overlay *overlay,
     struct blob top, enum status (*each)(void *arg, struct blob owner),
     void *arg);
 
-/* Keep a node that was read from the store. Name and node are copied into the
+/* Cache a node that was read from the store. Name and node are copied into the
  * arena. */
 void overlay_keep(struct overlay *overlay, struct arena *arena,
     struct blob owner, const struct node *node);

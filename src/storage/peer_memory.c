@@ -1,5 +1,7 @@
 /*
- * Reads and writes the file `memory`. The engine thread.
+ * Persists what this registrar knows about its peers in the file `memory`:
+ * their votes, to detect a peer that has lost state, and their addresses, for a
+ * repair. Runs on the engine thread.
  */
 #include "storage/peer_memory.h"
 

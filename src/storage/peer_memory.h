@@ -28,7 +28,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* How to reach a peer when the store cannot tell (storage/repair.h). */
+/* A peer's address, for when the store is unreadable (storage/repair.h). */
 struct peer_contact {
 	uint32_t registrar;
 	struct hash key;
@@ -37,7 +37,7 @@ struct peer_contact {
 
 struct peer_memory {
 	uint64_t quorum_ms; /* wall clock; 0: never */
-	bool is_removed;    /* others say so; our own state does not know it */
+	bool is_removed;    /* according to peers, not our own state */
 	struct paxos_memory rows[PAXOS_PEERS_MAX];
 	size_t n;
 	struct peer_contact contacts[REGISTRARS_MAX];
@@ -46,14 +46,14 @@ struct peer_memory {
 
 /*
  * Load the file.
- * @param out zeroed if there is none, or it is damaged.
- * @return OK; ERR_BUSY with reason: no file descriptor now, so nobody knows
- * what it says.
+ * @param out zeroed if the file is missing or corrupt.
+ * @return OK; ERR_BUSY with reason: out of file descriptors, so its content is
+ * unknown.
  */
 MUST_CHECK enum status peer_memory_load(struct peer_memory *out,
     const struct state_dir *dir, struct reason *reason);
 
-/* Save the file, if the disk lets us. */
+/* Save the file, best effort. */
 void peer_memory_save(const struct peer_memory *memory,
     const struct state_dir *dir);
 

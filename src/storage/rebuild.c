@@ -1,7 +1,7 @@
 /*
- * Opens the store or makes it again, in this order: take over a state that was
- * fetched from another registrar, check the journal, open the store, fill an
- * empty one from the snapshot. Used only while the engine opens.
+ * Opens or rebuilds the store, in this order: install a snapshot fetched from a
+ * peer, check the journal, open the store, and fill it from the snapshot if it
+ * is empty. Used only while the engine opens.
  */
 #include "storage/rebuild.h"
 
@@ -37,8 +37,8 @@ rebuild_note(const struct rebuild *rebuild, enum status status)
 	return status;
 }
 
-/* Take over a state that was fetched from another registrar: begin the journal
- * anew after its slot, and make it the snapshot. */
+/* Install a fetched snapshot: restart the journal after its slot, and rename it
+ * to `snapshot`. */
 static enum status
 adopt_fetched(const struct rebuild *rebuild, struct reason *reason)
 {
@@ -58,7 +58,7 @@ adopt_fetched(const struct rebuild *rebuild, struct reason *reason)
 		    reason);
 	if (status != OK)
 		return status;
-	/* The old image has records of users who may be long gone. */
+	/* The old zone cache may hold data of former subscribers. */
 	(void)unlink(state_dir_file(image, rebuild->dir, "image"));
 	(void)unlink(state_dir_file(image, rebuild->dir, "image.new"));
 	if (rename(fetched, snapshot) != 0) {
@@ -72,7 +72,7 @@ adopt_fetched(const struct rebuild *rebuild, struct reason *reason)
 
 /* --- may a broken store be removed? */
 
-/* Check that the journal has all slots after this one, undamaged. */
+/* Check that all slots after this one are intact in the journal. */
 static enum status
 check_journal(const struct rebuild *rebuild, uint64_t slot,
     struct reason *reason)
@@ -83,7 +83,7 @@ check_journal(const struct rebuild *rebuild, uint64_t slot,
 	return status == OK ? journal_check(&config, slot, reason) : status;
 }
 
-/* Check that snapshot and journal together hold the whole state. */
+/* Check that snapshot and journal suffice to rebuild the store. */
 static enum status
 check_sources(const struct rebuild *rebuild, struct reason *reason)
 {
@@ -108,7 +108,7 @@ check_sources(const struct rebuild *rebuild, struct reason *reason)
 	return ERR_IO;
 }
 
-/* The store asks before it removes its broken files. */
+/* Called by the store before it deletes its corrupt files. */
 static enum status
 on_remove(void *arg, const char *why, struct reason *reason)
 {
@@ -293,8 +293,8 @@ rebuild_store(struct rebuild *rebuild, struct reason *reason)
 		status = journal_reach(&config, replica->at.slot, reason);
 		if (status != ERR_NOT_FOUND)
 			return rebuild_note(rebuild, status);
-		/* The journal begins after the store's slot: a fetched state
-		 * was taken over. Begin with an empty store. */
+		/* The journal starts after the store's slot, so a snapshot was
+		 * installed. Start over with an empty store. */
 		rebuild->is_superseded = true;
 		store_reject(replica->store);
 		store_close(replica->store);

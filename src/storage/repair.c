@@ -1,7 +1,8 @@
 /*
- * The file `memory` names the peers, so a repair needs neither store nor
- * journal. The process may end after any step: the next start finds the damage
- * again, or the new journal.
+ * Replaces a corrupt journal, using a snapshot from a peer or from the local
+ * store. The peers are listed in the file `memory`, so fetching needs neither
+ * store nor journal. A crash at any step is safe: the next start finds either
+ * the same corruption or the new journal.
  */
 #include "storage/repair.h"
 
@@ -69,7 +70,7 @@ repair_take_request(const char *state, struct reason *corruption)
 	return unlink(path) == 0;
 }
 
-/* Give up the vote, durably, before the evidence is replaced. */
+/* Durably give up the vote, before the repair destroys the evidence. */
 static enum status
 give_up_vote(struct repairing *r, struct reason *reason)
 {
@@ -101,8 +102,9 @@ ask(void *arg, struct blob request, struct stream **out, struct reason *reason)
 	registrar_address_unpack(&target.address, &r->peer->address);
 	enum status status = stream_open(&r->stream, &call, reason);
 	*out = r->stream;
-	/* Journal and mark agree, so any start would adopt the snapshot, and
-	 * with the old store the evidence would be gone. */
+	/* Give up the vote now. Journal and mark agree, so any start would
+	 * install the snapshot and delete the old store, the only evidence of
+	 * the rollback. */
 	if (status == OK && r->repair->is_rolled_back &&
 	    r->dir.identity.lost[0] == '\0')
 		status = give_up_vote(r, reason);
@@ -252,7 +254,7 @@ adopt_store(struct store *store, const struct state_dir *dir,
 		reason_set(reason, "it is empty");
 		return ERR_CORRUPT;
 	}
-	/* Only the journal has the receipts. */
+	/* Only the journal has the cached replies. */
 	if (reply_cache_is_kept(at.time_ms, clock_wall_ms())) {
 		reason_set(reason,
 		    "signed requests could still be repeated; run this again "

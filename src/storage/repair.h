@@ -1,9 +1,9 @@
 /*
- * Repairs a state directory that cannot be opened, because its journal is
- * damaged, or its store together with what would rebuild it. The registrar
- * fetches a snapshot from a peer and begins a new journal after it. It keeps
- * its vote unless the damage may hide a promise or an accepted value (J8). One
- * thread, while the engine is closed.
+ * Repairs a state directory that cannot be opened: either the journal is
+ * corrupt, or the store is and cannot be rebuilt locally. The registrar fetches
+ * a snapshot from a peer and starts a new journal after it. It retains its vote
+ * unless a promise or an accepted value may have been lost (J8).
+ * Single-threaded; runs while the engine is closed.
  */
 #ifndef STORAGE_REPAIR_H
 #define STORAGE_REPAIR_H
@@ -20,20 +20,20 @@ struct repair {
 	const char *registrar; /* name in the configuration */
 	size_t segment_len;    /* of the journal; 0: its default */
 	bool is_rolled_back;   /* the store is ahead of journal and mark */
-	int stop; /* a descriptor: give up when it is readable; -1: none */
+	int stop; /* cancel when this fd is readable; -1: none */
 };
 
 /*
- * Ask each peer a few times.
- * @param reason in: what is damaged. out: that, and what to do if it fails.
- * @return OK: open the engine; others: journal and store are as they were.
+ * Repair from a peer, trying each a few times.
+ * @param reason in: what is corrupt. out: the same, plus advice on failure.
+ * @return OK: open the engine; others: journal and store are unchanged.
  */
 MUST_CHECK enum status repair_from_peers(const struct repair *repair,
     struct reason *reason);
 
 /*
- * The same without a peer, for `e164ctl recover`: take the state from the
- * store. That must be intact and have every slot that the mark names.
+ * Repair from the local store, for `e164ctl recover`. The store must be intact
+ * and have every slot that the mark names.
  * @param fatal as in struct store_config. @param reason in and out, as above.
  * @return as repair_from_peers.
  */
@@ -41,11 +41,11 @@ MUST_CHECK enum status repair_from_store(const struct state_dir *dir,
     size_t segment_len, void (*fatal)(void *arg, const char *why),
     struct reason *reason);
 
-/* Ask the next start for a repair of damage that it would not see itself.
- * @return whether the request was saved. */
+/* Request a repair at the next start, for corruption that startup would not
+ * detect. @return whether the request was saved. */
 bool repair_request(const char *state, const struct reason *corruption);
 
-/* Remove that request. @return whether there was one, with `damage`. */
+/* Read and delete that request. @return whether there was one. */
 bool repair_take_request(const char *state, struct reason *corruption);
 
 #endif

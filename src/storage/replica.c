@@ -1,7 +1,8 @@
 /*
- * Public names are in the image, all others in the store. The store's writer is
- * some slots behind: store_get also knows the changes that wait for it, and the
- * overlay those of the candidate. The engine thread.
+ * Applies changes to the replicated state. Public names are read from the
+ * image, all others from the store. The store's writer lags by a few slots, so
+ * store_get merges in its pending changes, and the overlay adds those of the
+ * candidate. Runs on the engine thread.
  */
 #include "storage/replica.h"
 
@@ -17,7 +18,7 @@
 #include <string.h>
 #include <sys/mman.h>
 
-/* --- beginning and end */
+/* --- setup and teardown */
 
 enum status
 replica_init(struct replica *replica, size_t len, struct reason *reason)
@@ -32,8 +33,8 @@ replica_init(struct replica *replica, size_t len, struct reason *reason)
 		    strerror(errno));
 		return ERR_NO_SPACE;
 	}
-	/* A look-up touches a few distant places. Huge pages save a fifth to a
-	 * third of its time (bench_image). Not every kernel has them. */
+	/* Lookups are random accesses, so huge pages save 20% to 33% of their
+	 * time (bench_image). Not every kernel has them. */
 	(void)madvise(region, len, MADV_HUGEPAGE);
 	replica->region = region;
 	replica->region_len = len;
@@ -223,7 +224,7 @@ get_private(struct replica *replica, struct blob owner, struct arena *arena,
 	if (overlay_get(&next->overlay, owner, out))
 		return OK;
 	enum status status = store_get(replica->store, owner, arena, out);
-	/* Keep it: each request signed with a key reads the key's record. */
+	/* Cache it: every signed request reads its key's record. */
 	if (status == OK && out->rrsets.len > 0)
 		overlay_keep(&next->overlay, &next->arena, owner, out);
 	return status;
@@ -263,9 +264,9 @@ replica_walk_private(struct replica *replica, struct blob top,
 	struct blob *waiting = NULL;
 	struct reason unused;
 
-	/* Names in the store, names that its writer has not reached yet, names
-	 * of the candidate. Waiting for the writer would keep the leader silent
-	 * for too long. */
+	/* Walk the stored names, the pending names and the candidate's names.
+	 * Waiting for the writer instead would keep the leader silent for too
+	 * long. */
 	size_t n = store_waiting_below(replica->store, top, &next->arena,
 	    &waiting);
 	enum status status = store_walk(replica->store, top, walk_stored, &walk,
@@ -276,7 +277,7 @@ replica_walk_private(struct replica *replica, struct blob top,
 			      status;
 }
 
-/* --- changing it */
+/* --- changing the candidate */
 
 /* Apply a change to a node. @return OK; ERR_DIVERGED: the change was made for
  * other records. */
@@ -290,7 +291,7 @@ patch_node(struct node *node, struct arena *arena,
 	return OK;
 }
 
-/* A private name that a carrier pays for was added or removed. */
+/* A private name that counts toward a carrier's quota was added or removed. */
 struct candidate_account {
 	struct candidate_account *next;
 	struct blob ocn;
@@ -298,8 +299,7 @@ struct candidate_account {
 	int aging; /* see image_count_private */
 };
 
-/* Note a change of a account's bytes. It is counted when the candidate is
- * committed.
+/* Note a change in an account's usage, to be counted at commit.
  * @param sign 1 or -1. */
 static void
 note_account(struct candidate *next, struct blob owner, const struct node *node,
@@ -318,7 +318,7 @@ note_account(struct candidate *next, struct blob owner, const struct node *node,
 	next->accounts = account;
 }
 
-/* Count it. In a full image new carriers are not counted. */
+/* Update the accounts. If the image is full, new carriers are not counted. */
 static void
 count_accounts(struct replica *replica)
 {
@@ -393,7 +393,8 @@ replica_commit(struct replica *replica, uint64_t slot, const struct hash *hash,
 			key_use_note(replica->key_use,
 			    &transactions[i].actor.key, next->time_ms);
 	}
-	/* first: whoever finds a version in the store must find it here, too */
+	/* before store_submit: a version in the store must be in the table
+	 * too */
 	if (replica->has_tables)
 		secrets_table_follow(&replica->secrets, transactions,
 		    n_transactions, &next->overlay);
@@ -452,7 +453,7 @@ replica_abort(struct replica *replica)
 	arena_reset(&replica->next.arena);
 }
 
-/* --- changesets of other registrars, and of the journal */
+/* --- changesets from peers and from the journal */
 
 static enum status
 check_follows(const struct replica *replica, uint64_t slot,

@@ -1,13 +1,13 @@
 /*
- * This registrar's copy of the state that the cluster decides on: the state
- * machine of Lamport 2001, 3. Each slot of the log changes it once, in order.
+ * This registrar's instance of the replicated state machine (Lamport 2001, 3).
+ * Each slot of the log is applied once, in order.
  *
- *	replica_begin -> replica_change ... -> replica_commit   the next slot
- *	                                    `> replica_abort    as before
+ *   replica_begin -> replica_change ... -> replica_commit   the next slot
+ *                                       `> replica_abort    as before
  *
- * Between begin and commit the next state is a candidate: readers still see the
- * state before. The leader makes a candidate while it judges requests, a
- * follower makes one from a changeset (replica_apply). The engine thread.
+ * Between begin and commit the next state is a candidate, invisible to readers.
+ * The leader builds a candidate while it validates requests; a follower builds
+ * one from a changeset (replica_apply). Runs on the engine thread.
  */
 #ifndef STORAGE_REPLICA_H
 #define STORAGE_REPLICA_H
@@ -33,14 +33,15 @@
 
 struct candidate_account;
 
-/* The state after the next slot, while it is made. */
+/* The uncommitted state after the next slot. */
 struct candidate {
-	struct arena arena;     /* overlay and parts; whoever called
-	                         * replica_begin resets it at the end */
+	/* overlay and transactions; the caller of replica_begin resets it at
+	 * the end */
+	struct arena arena;
 	struct overlay overlay; /* whois and private names */
 	struct candidate_account
 	    *accounts;      /* of private records that changed */
-	int64_t more_aging; /* that began, less those that ended */
+	int64_t more_aging; /* net change of n_aging */
 	struct digest digest;
 	uint64_t time_ms; /* of the slot */
 	uint32_t serial;
@@ -52,7 +53,7 @@ struct replica {
 	struct image *image;      /* public names; versions for readers */
 	void *region;             /* the image's memory; owned */
 	size_t region_len;        /* bytes */
-	struct store *store;      /* all names, on disk, some slots behind */
+	struct store *store;      /* all names, on disk; lags a little */
 	struct candidate next;
 	size_t n_changed; /* names in the last applied slot */
 	/* Loaded from the store by replica_load_tables, then kept up to date
@@ -63,7 +64,7 @@ struct replica {
 	struct signing_table signing;
 	struct registrar_table members;
 	uint64_t members_slot; /* last change of members in this run */
-	uint64_t n_aging;      /* released numbers and blocks that rest */
+	uint64_t n_aging;      /* numbers and blocks that are aging */
 	struct reply_cache reply_cache;
 	struct key_use *key_use; /* may be NULL */
 };
@@ -75,20 +76,20 @@ struct replica {
 MUST_CHECK enum status replica_init(struct replica *replica, size_t len,
     struct reason *reason);
 
-/* Write the store to its end, and free everything. */
+/* Flush the store and free everything. */
 void replica_fini(struct replica *replica);
 
-/* Make the image from the store.
+/* Build the image from the store.
  * @return OK; as store_load; ERR_FULL; with reason. */
 MUST_CHECK enum status replica_load_image(struct replica *replica,
     struct reason *reason);
 
 /*
- * Read the whole store and compare it with its digest. This finds what the disk
- * has lost or changed. Any thread may call it, one at a time.
- * @param should_stop called for each name; true ends the reading with OK.
- * @return OK; as store_load, with reason: end the process, the next start makes
- * the store again.
+ * Read the entire store and compare it with its digest, to detect silent
+ * corruption. Any thread, one at a time.
+ * @param should_stop called for each name; true cancels the check with OK.
+ * @return OK; as store_load, with reason: end the process; the next start
+ * rebuilds the store.
  */
 MUST_CHECK enum status replica_check_store(struct replica *replica,
     bool (*should_stop)(void *arg), void *arg, struct reason *reason);
@@ -100,7 +101,7 @@ MUST_CHECK enum status replica_load_tables(struct replica *replica,
 /* The applied state in the form that Paxos compares. */
 struct paxos_state replica_state(const struct replica *replica);
 
-/* Free what only versions before this slot need: nobody reads them. */
+/* Free the versions before this slot, which have no readers left. */
 void replica_release(struct replica *replica, uint64_t oldest_slot);
 
 /* Begin the next state, with the time and serial of the present one. */
@@ -112,7 +113,7 @@ MUST_CHECK enum status replica_get(struct replica *replica, struct blob owner,
     struct arena *arena, struct node *out);
 
 /* Call `each` for all whois and private names of the candidate at or below top.
- * Some come more than once, and some have no records any more. */
+ * Names may repeat, and some may no longer have records. */
 MUST_CHECK enum status replica_walk_private(struct replica *replica,
     struct blob top, enum status (*each)(void *arg, struct blob owner),
     void *arg);
@@ -126,18 +127,19 @@ MUST_CHECK enum status replica_change(struct replica *replica,
     const struct transaction *transaction);
 
 /*
- * Make the candidate the state after `slot`.
- * @param hash of the slot's changeset. @param parts all that replica_change was
- * given; copied for the store.
+ * Commit the candidate as the state after `slot`.
+ * @param hash of the slot's changeset.
+ * @param transactions all that were passed to replica_change; copied for the
+ * store.
  */
 void replica_commit(struct replica *replica, uint64_t slot,
     const struct hash *hash, const struct transaction *transactions,
     size_t n_transactions);
 
 /*
- * Count for its account a private change that the store has already, and the
- * image not yet. Give the changes newest first.
- * @return OK; ERR_DIVERGED: it did not lead to the store's records; as
+ * Charge an account for a private change that is in the store but not yet in
+ * the image. Pass the changes newest first.
+ * @return OK; ERR_DIVERGED: it does not match the store's records; as
  * store_get.
  */
 MUST_CHECK enum status replica_count_stored(struct replica *replica,
@@ -147,7 +149,7 @@ MUST_CHECK enum status replica_count_stored(struct replica *replica,
  * the store. No reader may use the image yet. */
 void replica_commit_image(struct replica *replica);
 
-/* Forget the candidate. */
+/* Discard the candidate. */
 void replica_abort(struct replica *replica);
 
 /*
@@ -158,12 +160,12 @@ MUST_CHECK enum status replica_apply(struct replica *replica, uint64_t slot,
     const struct hash *hash, struct blob value, struct reason *reason);
 
 /*
- * Check a changeset of another registrar, before it is accepted or learned.
- * Only a changeset for the next slot can be checked in full.
- * @param out its header. @param fault out: why ERR_DIVERGED; else NULL.
+ * Validate another registrar's changeset before it is accepted or learned. Only
+ * a changeset for the next slot can be checked in full.
+ * @param out its header. @param error out: explains ERR_DIVERGED; else NULL.
  * @return OK; as changeset_decode; ERR_BAD_VALUE: it is for another slot;
- * ERR_DIVERGED: it names our state and fails verify_transactions. Its maker
- * lies or has damaged memory, or we have.
+ * ERR_DIVERGED: it builds on our state but fails verify_transactions. Either
+ * its proposer is lying, or its memory or ours is corrupt.
  */
 MUST_CHECK enum status replica_check_value(struct replica *replica,
     uint64_t slot, struct blob value, struct changeset_header *out,

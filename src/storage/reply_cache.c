@@ -1,8 +1,8 @@
 /*
- * The tables of receipts. 96 bits of a BLAKE2b hash tell requests apart. Among
- * ten million requests two have the same bits by chance once in 10^15 times. A
- * carrier that makes two such requests on purpose only gets a wrong result for
- * its own request. The engine thread.
+ * Deduplicates signed requests by 96 bits of their BLAKE2b hash. Among ten
+ * million requests, the chance of a collision is 1 in 10^15. A carrier that
+ * crafts a collision only gets a wrong result for its own request. Runs on the
+ * engine thread.
  */
 #include "storage/reply_cache.h"
 
@@ -16,11 +16,11 @@
 
 enum {
 	CAP_MIN = 16,
-	/* a table grows when it is full to 3/4 */
+	/* a table grows at a load factor of 3/4 */
 	FULL_NUMERATOR = 3,
 	FULL_DENOMINATOR = 4,
 	SHRINK_AFTER_S = 2, /* hardly any request comes so late */
-	PIECE = 8192,       /* receipts written together, in whole seconds */
+	PIECE = 8192,       /* entries per piece, rounded up to a second */
 	OCN_HASHES = 1 << 16,
 	/* from the slot of a request, signed as far ahead as is allowed */
 	KEPT_MS = (FUDGE_MAX_S + REPLY_CACHE_RETENTION_S + 1) * 1000,
@@ -63,7 +63,7 @@ reply_cache_fini(struct reply_cache *reply_cache)
 	*reply_cache = (struct reply_cache){ .seconds = NULL };
 }
 
-/* Take a table's key from an id. Its first word is never 0. */
+/* Derive a table key from an id. Its first word is never 0. */
 static void
 make_key(uint32_t key[3], const struct hash *id)
 {
@@ -72,7 +72,7 @@ make_key(uint32_t key[3], const struct hash *id)
 		key[0] = 1;
 }
 
-/* Where the key is, or else the empty place for it. */
+/* Find the key's bucket, or else the empty one to insert it in. */
 static uint32_t
 place_of(const struct reply_cache_table *table, const uint32_t key[3])
 {
@@ -159,7 +159,7 @@ reply_cache_advance(struct reply_cache *reply_cache, uint64_t now_ms)
 	}
 }
 
-/* Of 1.7 million OCNs some share a hash by chance, and then also a share. */
+/* Some of the 1.7 million OCNs collide, and then share one quota. */
 static uint16_t
 ocn_hash(const struct actor *actor)
 {

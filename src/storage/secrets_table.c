@@ -1,4 +1,7 @@
-/* Follows renewals of the secrets. */
+/*
+ * Unwraps each new version of the cluster's secrets as its slot is applied, so
+ * that keys sealed with it can be opened. Runs on the engine thread.
+ */
 #include "storage/secrets_table.h"
 
 #include "base/sys/log.h"

@@ -30,7 +30,7 @@ MUST_CHECK enum status secrets_table_load(struct secrets_table *table,
     struct store *store, struct reason *reason);
 
 /* The same for a slot, before its keys are used.
- * @param overlay has the private names as the slot leaves them. */
+ * @param overlay has the private names after the slot. */
 void secrets_table_follow(struct secrets_table *table,
     const struct transaction *transactions, size_t n_transactions,
     const struct overlay *overlay);

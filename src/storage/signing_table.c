@@ -1,4 +1,8 @@
-/* The list of signing_table.h. */
+/*
+ * Maintains a list of DNSSEC signing states, newest first, so that each image
+ * version is signed with the keys of its own slot. Only the engine thread
+ * modifies it.
+ */
 #include "storage/signing_table.h"
 
 #include "base/sys/log.h"
@@ -60,7 +64,7 @@ signing_table_follow(struct signing_table *table,
 	for (size_t i = 0; i < n_transactions; i++) {
 		if (!transaction_changes_below(&transactions[i], signing_owner))
 			continue;
-		/* model/semantic_check.h lets no malformed record in */
+		/* model/semantic_check.h rejects malformed records */
 		if (overlay_get(overlay, signing_owner, &node) &&
 		    signing_read(&signing, node.rrsets))
 			push(table, &signing, slot);

@@ -37,8 +37,8 @@ struct signing_table {
 MUST_CHECK enum status signing_table_load(struct signing_table *table,
     struct store *store, struct reason *reason);
 
-/* Take over what a slot changes, before its version is published.
- * @param overlay has the private names as the slot leaves them. */
+/* Apply a slot's changes to the table, before its version is published.
+ * @param overlay has the private names after the slot. */
 void signing_table_follow(struct signing_table *table,
     const struct transaction *transactions, size_t n_transactions,
     const struct overlay *overlay, uint64_t slot);
@@ -48,11 +48,10 @@ void signing_table_follow(struct signing_table *table,
 const struct signing *signing_table_at(const struct signing_table *table,
     uint64_t slot);
 
-/* Free old entries. @param oldest slot of the oldest version that anybody may
- * still read. */
+/* Free old entries. @param oldest slot of the oldest version still in use. */
 void signing_table_release(struct signing_table *table, uint64_t oldest);
 
-/* Free everything; nobody may be reading. */
+/* Free everything. There must be no readers. */
 void signing_table_fini(struct signing_table *table);
 
 #endif

@@ -1,6 +1,7 @@
 /*
- * Writes and reads snapshots. Both directions pass each frame through
- * take_frame, so a file that was finished can be read. One thread.
+ * Writes, reads and fetches snapshot files. Writing and reading verify each
+ * frame with the same function, verify_frame, so a finished file is always
+ * readable. Single-threaded.
  */
 #include "storage/snapshot_file.h"
 
@@ -26,8 +27,8 @@ enum {
 	LABEL_KEY_AT = 440,
 	MAGIC_LEN = 7,
 	SNAPSHOT_VERSION = 3,
-	MARK_LEN = 1024 * 1024, /* bytes between two marks, which a process
-	                         * that is killed may lose */
+	/* bytes between flushes: the most that a killed process loses */
+	MARK_LEN = 1024 * 1024,
 };
 
 const char *const snapshot_files[] = { "identity", "secrets", "tls.pem", NULL };
@@ -39,13 +40,13 @@ struct snapshot_file {
 	const char *path;
 	struct zstd_file_writer *writer; /* NULL: it only verifies */
 	struct snapshot_sink *sink;      /* NULL: none */
-	unsigned files; /* a bit for each of snapshot_files that has come */
+	unsigned files; /* bitmap of the snapshot_files seen */
 	struct identity identity;
 	struct snapshot_stream parser;
 	struct arena kept;
 	struct arena passed;
-	uint64_t n_nodes; /* that will come, as the sender says */
-	size_t unmarked;  /* bytes since the last mark */
+	uint64_t n_nodes; /* total announced by the sender */
+	size_t unmarked;  /* bytes since the last flush */
 };
 
 static struct snapshot_file *
@@ -239,7 +240,7 @@ snapshot_file_read_header(struct snapshot_label *out, const char *path,
 	return read_label(out, label, path, reason);
 }
 
-/* Pass all frames of a file to `take`. Reading to the end makes zstd compare
+/* Pass all frames of a file to `visit`. Reading to the end makes zstd verify
  * its checksum. */
 static enum status
 read_frames(struct zstd_file_reader *packed, const char *path,
@@ -468,16 +469,14 @@ snapshot_file_suspend(struct snapshot_file *file)
 {
 	struct reason unused;
 
-	/* what cannot be marked is fetched again */
+	/* if the flush fails, that data is fetched again */
 	if (file->unmarked > 0)
 		(void)!zstd_file_mark(file->writer, &unused);
 	zstd_file_suspend(file->writer);
 	file_free(file);
 }
 
-/*
- * One attempt at a whole state. One thread.
- */
+/* --- fetching from a peer */
 
 static char *
 fetched_path(char out[STATE_FILE_MAX], const char *state)

@@ -40,8 +40,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* The small files of the state directory that a backup has, if they exist. The
- * list ends with NULL. */
+/* The small state files that a backup includes if they exist.
+ * NULL-terminated. */
 extern const char *const snapshot_files[];
 
 enum { SNAPSHOT_LABEL_LEN = 512 };
@@ -52,7 +52,7 @@ struct snapshot_label {
 	uint64_t n_cached_replies;
 	uint64_t registry;
 	bool lacks_quorum; /* so the cluster may have had later slots */
-	struct dname zone; /* len 0: it is no backup */
+	struct dname zone; /* len 0: not a backup */
 	uint64_t key_id;
 	struct hash checksum;
 };
@@ -62,17 +62,17 @@ struct reply_cache;
 
 /* --- writing */
 
-/* Begin a file, mode 0600. @return OK; as zstd_file_create. */
+/* Create a file, mode 0600. @return OK; as zstd_file_create. */
 MUST_CHECK enum status snapshot_file_create(struct snapshot_file **out,
     const char *path, struct reason *reason);
 
-/* Go on with a file that was suspended, or whose process has ended. What it
- * holds is read and verified again. If there is none, begin one.
+/* Resume a suspended or interrupted file, after verifying its content again. If
+ * there is none, create one.
  * @return as snapshot_file_create. */
 MUST_CHECK enum status snapshot_file_resume(struct snapshot_file **out,
     const char *path, struct reason *reason);
 
-/* Make the request for what is missing. */
+/* Build the request for the missing frames. */
 void snapshot_file_remaining(const struct snapshot_file *file,
     struct pull *out);
 
@@ -88,11 +88,13 @@ void snapshot_file_progress(const struct snapshot_file *file, uint64_t *n,
 /* Whether it has the last frame. */
 bool snapshot_file_is_complete(const struct snapshot_file *file);
 
-/* These three end the use of `file`. */
+/* The next three functions free `file`. */
 
-/* Give the file its name. @param made_s for the label.
+/*
+ * Rename the file into place. @param made_s for the label.
  * @return OK: it is durable; ERR_CORRUPT: frames are missing; ERR_IO, ERR_FULL;
- * with reason: it is removed. */
+ * with reason: it is removed.
+ */
 MUST_CHECK enum status snapshot_file_finish(struct snapshot_file *file,
     uint64_t made_s, struct reason *reason);
 /* Remove it. */
@@ -127,12 +129,12 @@ struct snapshot_sink {
 MUST_CHECK enum status snapshot_file_read(const char *path,
     struct snapshot_sink *sink, struct reason *reason);
 
-/* Add the receipts of a file to the table. Only the checksums of zstd are
- * verified. @return OK; ERR_NOT_FOUND, ERR_CORRUPT, ERR_IO with reason. */
+/* Load the cached replies of a file. Only the zstd checksums are verified.
+ * @return OK; ERR_NOT_FOUND, ERR_CORRUPT, ERR_IO with reason. */
 MUST_CHECK enum status snapshot_file_read_reply_cache(const char *path,
     struct reply_cache *reply_cache, struct reason *reason);
 
-/* --- frames that are stored in another way */
+/* --- verifying frames from another container, such as a backup */
 
 /* Begin to verify frames. End with snapshot_file_discard.
  * @param name for errors. @param sink NULL: none. */
@@ -155,10 +157,11 @@ void snapshot_label_write(uint8_t out[SNAPSHOT_LABEL_LEN],
     const struct snapshot_label *label);
 
 /*
- * Fetches the whole state of another registrar into the state directory, as
- * snapshot.fetched, which the next start takes over. If the connection breaks
- * or the process ends, what has come is kept, and the next attempt fetches the
- * rest, from any registrar. One thread.
+ * --- fetching
+ *
+ * Fetches a snapshot from a peer into snapshot.fetched, which the next start
+ * installs. A transfer that is interrupted by a lost connection or a restart
+ * resumes where it stopped, from any peer. Single-threaded.
  */
 
 struct snapshot_fetch {
@@ -166,24 +169,23 @@ struct snapshot_fetch {
 	/* Send a request, the body of a PULL. @param out: gets the answer. */
 	enum status (*ask)(void *arg, struct blob request, struct stream **out,
 	    struct reason *reason);
-	/* So many of about `of` names have come; also called at the
-	 * beginning. */
+	/* Reports n of about `of` names received. Also called at the start. */
 	void (*progress)(void *arg, uint64_t n, uint64_t of);
 	void *arg;         /* of both */
-	unsigned n_frames; /* out: that this attempt has brought */
+	unsigned n_frames; /* out: received in this attempt */
 };
 
 /*
  * Make one attempt.
  * @return OK: snapshot.fetched is complete and durable. ERR_CLOSED,
- * ERR_TIMED_OUT, ERR_BUSY, and what `ask` returns: what has come is kept, try
- * again. All others: it is removed; after ERR_NOT_FOUND try again: nobody keeps
- * the changesets any more that it needed. With reason.
+ * ERR_TIMED_OUT, ERR_BUSY, and what `ask` returns: retry to resume. Any other
+ * error deletes the partial file; retry after ERR_NOT_FOUND, which means that
+ * the changesets needed to resume are gone. With reason.
  */
 MUST_CHECK enum status snapshot_fetch(struct snapshot_fetch *fetch,
     struct reason *reason);
 
-/* Remove what unfinished attempts have left. */
+/* Delete the partial file of an unfinished fetch. */
 void snapshot_fetch_forget(const char *state);
 
 #endif

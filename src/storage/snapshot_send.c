@@ -1,6 +1,6 @@
 /*
- * Puts names, events, changesets and receipts into frames. Any thread may call
- * it.
+ * Serializes a snapshot into frames: names, events, changesets and cached
+ * replies. Any thread.
  */
 #include "storage/snapshot_send.h"
 
@@ -17,7 +17,7 @@
 
 enum {
 	FRAME_LEN = 256 *
-	    1024, /* bytes of a frame, give or take a name or a slot */
+	    1024, /* approximate frame size, bytes */
 	NAMES_MAX = PEER_BODY_MAX - SNAPSHOT_HEAD_MAX,
 };
 
@@ -55,8 +55,8 @@ put_state(struct snapshot_sender *sender)
 
 /* --- names */
 
-/* Put the frame of names. @param last the frame has all names up to this one;
- * NULL: it has the rest of them. */
+/* Send the frame of names. @param last the frame has all names up to this one;
+ * NULL: all remaining names. */
 static enum status
 put_names(struct snapshot_sender *sender, const struct owner *last)
 {
@@ -69,7 +69,7 @@ put_names(struct snapshot_sender *sender, const struct owner *last)
 	    sender->reason);
 }
 
-/* The names that follow show another slot. */
+/* The names that follow are from a new position. */
 static enum status
 on_piece(void *arg, const struct store_position *at)
 {
@@ -137,7 +137,7 @@ _Static_assert(FRAME_LEN + CHANGESET_MAX <= PEER_BODY_MAX,
 struct event_sender {
 	struct snapshot_sender *sender;
 	struct arena arena;
-	uint64_t slot; /* of the last part in the frame */
+	uint64_t slot; /* of the last entry in the frame */
 	enum status status;
 };
 
@@ -238,10 +238,10 @@ put_changesets(struct snapshot_sender *sender)
 	return status;
 }
 
-/* --- receipts */
+/* --- reply cache */
 
-/* Call this when the last slot is fixed: receipts that are added later belong
- * to later slots. */
+/* Call this once the last slot is fixed: replies cached afterwards belong to
+ * later slots. */
 static enum status
 put_reply_cache(struct snapshot_sender *sender)
 {
@@ -271,8 +271,8 @@ put_reply_cache(struct snapshot_sender *sender)
 	return status;
 }
 
-/* Check that this registrar can continue the copy that another attempt has
- * begun, before any name is sent. */
+/* Before sending any name, check that this registrar can resume the partial
+ * snapshot. */
 static enum status
 check_wanted(const struct snapshot_sender *sender)
 {

@@ -1,9 +1,8 @@
 /*
- * Reads a snapshot out of the store, in the form of
- * cluster/wire/snapshot_stream.h, for another registrar or for a file. First
- * come the names, range by range, then the events, then the changesets of the
- * slots that were applied meanwhile. So the cluster goes on, and memory is
- * bounded. Any thread may call it.
+ * Streams a snapshot (cluster/wire/snapshot_stream.h) from the store to a peer
+ * or a file: first the names, range by range, then the events, then the
+ * changesets of the slots applied in the meantime. Updates are never blocked,
+ * and memory use is bounded. Any thread.
  */
 #ifndef STORAGE_SNAPSHOT_SEND_H
 #define STORAGE_SNAPSHOT_SEND_H
@@ -18,34 +17,35 @@
 
 #include <stdint.h>
 
-/* Get receipts, as reply_cache_write. Anything but OK ends the copy. */
+/* Get cached replies, as reply_cache_write. Anything but OK aborts the
+ * snapshot. */
 typedef enum status snapshot_reply_cache_fn(void *arg, unsigned *at,
     struct arena *arena, struct blob *out);
 
 struct snapshot_source {
 	struct store *store;
 	const struct xfr_source *history;     /* changesets of applied slots */
-	snapshot_reply_cache_fn *reply_cache; /* NULL: the copy needs none */
+	snapshot_reply_cache_fn *reply_cache; /* NULL: omit them */
 	void *arg;
-	uint64_t slot;      /* the copy shows this slot or a later one */
+	uint64_t slot;      /* the oldest acceptable slot */
 	uint64_t n_nodes;   /* about how many names there are, for progress */
-	struct pull wanted; /* zeroed: everything; else the rest of a copy that
-	                     * another attempt has begun */
-	/* Stands for the position of the store, which must not change
-	 * meanwhile (replica/setup/advance.h). Usually NULL. */
+	/* zeroed: everything; else what an interrupted attempt is missing */
+	struct pull wanted;
+	/* Overrides the position of the store, which must not change meanwhile
+	 * (replica/setup/advance.h). Usually NULL. */
 	const struct store_position *renumbered;
 };
 
-/* Take a frame. Anything but OK, with reason, ends the copy. */
+/* Receive a frame. Anything but OK, with reason, aborts the snapshot. */
 typedef enum status snapshot_put_fn(void *arg, enum peer_frame type,
     struct blob body, struct reason *reason);
 
 /*
- * Give all wanted frames to `put`, from the first STATE to the last.
- * @return OK; ERR_NOT_FOUND: the rest needs changesets that are not kept any
- * more: begin again; ERR_BUSY: what was fetched before is newer than this
- * registrar's state; ERR_TOO_LONG: a name has more records than fit into a
- * frame; ERR_IO, ERR_CORRUPT; what `put` returned; with reason.
+ * Pass all wanted frames to `put`, from the first STATE to the last.
+ * @return OK; ERR_NOT_FOUND: resuming needs changesets that were purged, so
+ * start over; ERR_BUSY: the partial snapshot is newer than this registrar's
+ * state; ERR_TOO_LONG: a name has more records than fit in a frame; ERR_IO,
+ * ERR_CORRUPT; what `put` returned; with reason.
  */
 MUST_CHECK enum status snapshot_send(const struct snapshot_source *source,
     snapshot_put_fn *put, void *arg, struct reason *reason);

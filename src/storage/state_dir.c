@@ -1,6 +1,6 @@
 /*
- * Makes, opens and locks state directories. Writes nothing into a directory
- * before it is known to be ours. One thread.
+ * Creates, opens and locks state directories. Nothing is written to a directory
+ * until it is known to be ours. Single-threaded.
  */
 #include "storage/state_dir.h"
 
@@ -176,7 +176,8 @@ remove_others(const struct state_dir *dir, const char *const *kept,
 	return failed == 0 ? OK : ERR_IO;
 }
 
-/* Beside `identity`, the file is only the remains of a replacement. */
+/* If `identity` also exists, identity.new is just left over from replacing
+ * it. */
 static bool
 is_unfinished(const char *state)
 {
@@ -330,9 +331,9 @@ state_dir_create(struct state_dir *out, const char *path,
 		status = take_lock(out, reason);
 	if (status != OK)
 		return status;
-	/* Look again: another command may have made a state meanwhile. */
+	/* Check again under the lock: another command may have won the race. */
 	status = check_unused(out, identity, reason);
-	/* Remove old files first: a resumed join must not take them for its
+	/* Remove old files first, or a resumed join would mistake them for its
 	 * own. */
 	if (status == OK)
 		status = remove_others(out, &no_names, reason);
@@ -460,7 +461,7 @@ state_dir_mark_lost(const struct state_dir *dir, const char *why)
 	(void)!state_dir_set_identity(&marked, &identity, &unused);
 }
 
-/* Hash tls.pem, after a prefix that sets the uses of the hash apart. */
+/* Hash tls.pem, with a prefix for domain separation. */
 static enum status
 hash_own_key(struct hash *out, const struct state_dir *dir,
     const uint8_t prefix[PEER_CLUSTER_LEN], struct reason *reason)

@@ -1,14 +1,12 @@
 /*
- * The state directory: whose state it is, which process uses it, and whether
- * there is space.
+ * The state directory: its identity, its lock, and its free disk space.
  *
  * doc/disk-format.md lists its files. The process that uses it holds a lock on
  * the directory itself. Until init, join or restore has finished, the file
- * `identity` is called `identity.new`.
+ * `identity` is named `identity.new`.
  *
- * A directory that belongs to another program, is in use, is damaged, or was
- * written by another version is refused with a reason, and not changed. One
- * thread.
+ * A directory that is foreign, in use, corrupt, or from another version is
+ * refused with a reason and left unchanged. Single-threaded.
  */
 #ifndef STORAGE_STATE_DIR_H
 #define STORAGE_STATE_DIR_H
@@ -33,9 +31,9 @@ struct state_dir {
 };
 
 /*
- * Make a new state directory, 0700, and lock it. A directory that exists has to
- * be empty, or to hold what an unfinished init has left, which is removed. The
- * directory counts as unfinished until state_dir_finish.
+ * Create a state directory, mode 0700, and lock it. An existing directory must
+ * be empty, or hold only the leftovers of an unfinished init, which are
+ * removed. The directory counts as unfinished until state_dir_finish.
  * @return OK; ERR_EXISTS: it holds a registrar's state; ERR_FOREIGN: it holds
  * something else; ERR_LOCKED, ERR_IO, ERR_FULL; with reason.
  */
@@ -53,7 +51,7 @@ MUST_CHECK enum status state_dir_resume(struct state_dir *out, const char *path,
     const struct identity *identity, const char *const *kept,
     struct reason *reason);
 
-/* The directory is finished: everything in it is durable.
+/* Mark the directory as finished. Everything in it must be durable.
  * @return OK, ERR_IO with reason. */
 MUST_CHECK enum status state_dir_finish(const struct state_dir *dir,
     struct reason *reason);
@@ -68,7 +66,7 @@ void state_dir_discard(struct state_dir *dir);
 
 /*
  * Open and lock an existing directory.
- * @param registrar name in the settings; has to be the identity's.
+ * @param registrar the configured name; must match the identity.
  * @return OK; ERR_NOT_FOUND: it is empty; ERR_FOREIGN: it belongs to another
  * program or registrar; ERR_NEWER; ERR_CORRUPT, also if init did not finish;
  * ERR_LOCKED, with the process that uses it; ERR_IO; with reason.
@@ -89,9 +87,9 @@ MUST_CHECK enum status state_dir_verify(const char *path,
 void state_dir_close(struct state_dir *dir);
 
 /*
- * Note in the identity, for all later starts, that this registrar has lost
- * promises and may not vote. If the disk takes no file, the note is missing;
- * the other registrars still know. Invariant: E8.
+ * Record permanently in the identity that this registrar has lost promises and
+ * must not vote. Best effort: if the write fails, the other registrars still
+ * know. Invariant: E8.
  */
 void state_dir_mark_lost(const struct state_dir *dir, const char *why);
 
@@ -116,20 +114,23 @@ MUST_CHECK enum status state_dir_wrapping_key(struct wrapping_key *out,
 char *state_dir_file(char out[STATE_FILE_MAX], const struct state_dir *dir,
     const char *name);
 
-/* Whether somebody has removed or moved the journal of an open directory.
- * Writes to its open files still succeed then, but no start finds them. */
+/* Whether the journal of an open directory was removed or moved. Writes to its
+ * open files would still succeed, but be lost at the next start. */
 bool state_dir_is_gone(const struct state_dir *dir);
 
 /* Bytes that this process can still write; UINT64_MAX if not known. */
 uint64_t state_dir_free(const struct state_dir *dir);
 
-/* Make the ballast file, if len is not 0 and twice as much is free.
+/* Create the ballast, a file that reserves disk space, if len is not 0 and
+ * twice as much is free.
  * @return whether the file exists. */
 bool state_dir_make_ballast(const struct state_dir *dir, uint64_t len);
 
-/* If less than len bytes are free, cut the ballast file to half of len: the
- * store still has to write what was accepted. The program that fills the disk
- * may take that space, so the other half stays for the next start. */
+/*
+ * If less than len bytes are free, truncate the ballast to half of len, so that
+ * the store can write what was accepted. Whatever is filling the disk may
+ * consume that space, so the other half stays reserved for the next start.
+ */
 void state_dir_halve_ballast(const struct state_dir *dir, uint64_t len);
 
 /* Remove the ballast file, so that recovery has space. */

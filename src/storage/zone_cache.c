@@ -1,12 +1,13 @@
 /*
- * Writes the image to its file, and reads it back. Nothing here can fail:
- * without the file the next start takes longer, no more. So the file is not
- * synced; the check at the start finds one that a power cut left unfinished.
- * The file becomes the process's memory, so it counts only with a code that
- * nobody can make without the cluster's secret. The engine thread.
+ * Dumps the image to a file, loads it at startup, and replays the journal on
+ * top. No failure here is fatal: without the file, the next start is merely
+ * slower. The file is therefore not synced; the check at startup detects one
+ * that a power failure left incomplete. It becomes process memory, so it is
+ * authenticated with a MAC under the cluster's secret. Runs on the engine
+ * thread.
  *
- * The writer is a forked child, as in Redis: copy-on-write gives it the image
- * of one slot, however large, while the engine goes on to the next.
+ * The writer is a forked child, as in Redis: copy-on-write gives it a
+ * consistent image of any size while the engine moves on.
  */
 #include "storage/zone_cache.h"
 
@@ -58,7 +59,7 @@ add_piece(struct hash *chain, const void *data, size_t len)
 	hash_ops_sodium.blake2b(chain, pair, sizeof pair);
 }
 
-/* The keyed hash at the end of a head. */
+/* Compute the MAC that ends the header. */
 static struct hash
 head_code(const uint8_t *head, const uint8_t *key)
 {
@@ -72,8 +73,8 @@ head_code(const uint8_t *head, const uint8_t *key)
 	return code;
 }
 
-/* Make a head. @param out HEAD_LEN bytes. @param at the state that the image
- * shows. @param len of the image's memory. @param chain hash of it. */
+/* Encode a header. @param out HEAD_LEN bytes. @param at the image's position.
+ * @param len of the image's memory. @param chain hash of it. */
 static void
 make_head(uint8_t *out, const struct zone_cache *cache,
     const struct store_position *at, size_t len, const struct hash *chain)
@@ -176,13 +177,13 @@ read_file(struct zone_cache *cache, int fd, const char *path,
 	if (status != OK)
 		return status;
 	if (len > replica->region_len)
-		return ERR_NOT_FOUND; /* the image is smaller than it was */
-	/* A replay reads the store. If that must be checked first, the image is
-	 * made from it in the same pass. */
+		return ERR_NOT_FOUND; /* the image's limit was lowered */
+	/* A replay reads the store. If the store must be verified first, the
+	 * image is built from it in the same pass. */
 	*at = head_position(head);
 	if (at->slot >= replica->at.slot || !store_is_complete(replica->store))
 		*at = replica->at;
-	/* Before reading it all, compare the head except for its hashes. */
+	/* Compare the header, except its hashes, before the expensive read. */
 	make_head(wanted, cache, at, (size_t)len, &chain);
 	if (memcmp(head, wanted, CHAIN_AT) != 0 ||
 	    memcmp(head + SLOT_AT, wanted + SLOT_AT, CODE_AT - SLOT_AT) != 0)
@@ -281,10 +282,12 @@ write_at(int fd, const uint8_t *data, size_t len, size_t offset)
 	return 0;
 }
 
-/* Write the image's memory, and then the head. The child of a process with
- * threads calls this, so it must take no lock: no malloc, stdio or log.
- * @param parent give up when this is no longer the parent process; 0: never.
- * @return 0 or an errno. */
+/*
+ * Write the image's memory, then the header. This runs in the forked child of a
+ * threaded process, so it must not use locks: no malloc, stdio or log.
+ * @param parent abort when this is no longer the parent process; 0: never.
+ * @return 0 or an errno.
+ */
 static int
 write_file(const struct zone_cache *cache, int fd, pid_t parent)
 {
@@ -408,7 +411,7 @@ zone_cache_begin(struct zone_cache *cache)
 	(void)close(fd);
 }
 
-/* Collect the writer if it has ended. */
+/* Reap the writer if it has exited. */
 static void
 reap_writer(struct zone_cache *cache)
 {
@@ -469,13 +472,15 @@ zone_cache_write(struct zone_cache *cache)
 }
 
 /*
- * All slots go into one candidate. Each changeset names the hash of the one
- * before it, and the last one must have the hash that the store has. So the
- * image gets exactly the changes that made the store, and no digest is needed.
+ * --- replay
  *
- * The image also counts the private records of each carrier. A change does not
- * say who pays for its name, and the store has only the last state. So private
- * changes are kept, and then taken back from that state, newest first.
+ * All slots go into one candidate. Each changeset names the hash of its
+ * predecessor, and the last one must match the store's hash. The image thus
+ * gets exactly the changes that produced the store, and no digest is needed.
+ *
+ * The image also tracks each carrier's usage of private records. A change does
+ * not name the account to charge, and the store has only the final state. So
+ * private changes are collected and then undone from that state, newest first.
  */
 
 struct private_change {

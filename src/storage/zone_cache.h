@@ -1,14 +1,14 @@
 /*
- * The zone cache: the image as a file, <state>/image (doc/disk-format.md), so
- * that a start need not make it from the store name by name.
+ * The zone cache is a dump of the image in <state>/image (doc/disk-format.md).
+ * It saves startup from rebuilding the image from the store name by name.
  *
- * The cache is written at a clean stop, and whenever the changes since the last
- * one amount to a quarter of the image plus ZONE_CACHE_SLACK_LEN. A child
- * process writes it to image.new while changes go on, and it replaces the old
- * cache once the store has its slot. A start uses the cache only if it is
- * intact and the journal leads from its slot to the store's.
+ * The cache is written on a clean shutdown, and whenever the changes since the
+ * last one amount to a quarter of the image plus ZONE_CACHE_SLACK_LEN. A child
+ * process writes image.new while changes continue, and the file replaces the
+ * old cache once the store has reached its slot. Startup uses the cache only if
+ * it is intact and the journal has all slots between it and the store.
  *
- * The engine thread.
+ * Runs on the engine thread.
  */
 #ifndef STORAGE_ZONE_CACHE_H
 #define STORAGE_ZONE_CACHE_H
@@ -34,19 +34,19 @@ enum { ZONE_CACHE_SLACK_LEN = 4 << 20 };
 struct zone_cache {
 	struct replica *replica;     /* whose image it is */
 	const struct state_dir *dir; /* where the file is */
-	const uint8_t *key; /* SEAL_KEY_LEN bytes: proves who wrote the file */
-	uint64_t slot;      /* that the file shows; 0: none, or not known */
-	/* What a start would have to replay after the newest file, complete or
-	 * not, in the bytes of zone_cache.h. */
+	const uint8_t *key; /* SEAL_KEY_LEN bytes: authenticates the file */
+	uint64_t slot;      /* of the file; 0: none, or unknown */
+	/* The work, in bytes, that startup would have to replay after the
+	 * newest file, complete or not. See REPLAY_NAME_BYTES. */
 	uint64_t replay_len;
-	bool has_begun;    /* a file, since the start or the last removal */
-	uint64_t new_slot; /* that image.new shows; 0: there is none */
+	bool has_begun;    /* a write started since startup or removal */
+	uint64_t new_slot; /* of image.new; 0: there is none */
 	pid_t writer;      /* of image.new; 0: it has ended */
 };
 
-/* Read the file into the replica's region, and make from it the image of the
+/* Load the file into the replica's region, and replay the journal up to the
  * store's slot.
- * @return false: no file can be used; the region is empty. */
+ * @return false: there is no usable file; the region is empty. */
 bool zone_cache_load(struct zone_cache *cache,
     const struct journal_config *journal);
 
@@ -56,46 +56,43 @@ void zone_cache_on_slot(struct zone_cache *cache, size_t len);
 /* Whether it is time for zone_cache_begin; never while a candidate is open. */
 bool zone_cache_is_due(const struct zone_cache *cache);
 
-/* Fork a process that writes the present image to image.new. No candidate may
- * be open. After a failure the next attempt is due as after a success. */
+/* Fork a process that writes the current image to image.new. No candidate may
+ * be open. A failure does not bring the next attempt forward. */
 void zone_cache_begin(struct zone_cache *cache);
 
-/* Put image.new in place if it is complete and the store has its slot. Never
- * waits for either. */
+/* Install image.new if it is complete and the store has reached its slot. Never
+ * blocks on either. */
 void zone_cache_step(struct zone_cache *cache);
 
-/* End the writer, if there is one, and remove image.new. */
+/* Kill the writer, if any, and remove image.new. */
 void zone_cache_cancel(struct zone_cache *cache);
 
 /* The same, and remove the cache, too. */
 void zone_cache_remove(struct zone_cache *cache);
 
-/* Write the cache in this process and put it in place, unless it shows the
- * present slot. No candidate may be open. */
+/* Write and install the cache synchronously, unless it is up to date. No
+ * candidate may be open. */
 void zone_cache_write(struct zone_cache *cache);
 
-/* Read a cache's file, and tell whether a hash is wrong. Any thread.
+/* Whether a cache file fails its checksums. Any thread.
  * @param key as in struct zone_cache. */
 bool zone_cache_is_corrupt(const char *path, const uint8_t *key);
 
-/*
- * Brings an image from its file up to the slot of the store, with the slots
- * that the journal has between the two. Used only while the engine opens.
- */
+/* --- replay: catch a loaded image up with the store, at startup only */
 
 struct replica;
 
-/* The work of a replay is counted in bytes of changesets. Each changed name
- * counts as so many more, because a cluster takes only a few bytes for it. */
+/* Replay work is measured in changeset bytes, plus this overhead for each
+ * changed name. */
 enum { REPLAY_NAME_BYTES = 64 };
 
 /*
- * Change the replica's image until it shows replica->at. Changes no file.
- * @param from the position that the image shows; its slot is below the store's.
- * @param len out: the work that it was, in bytes.
+ * Replay the journal into the image, up to replica->at. Writes no file.
+ * @param from the image's position; its slot is below the store's.
+ * @param len out: the work done, in bytes.
  * @return OK; otherwise the caller must discard the image. ERR_NOT_FOUND: the
- * journal does not reach back so far; ERR_DIVERGED: the image is of another
- * history; as journal_preview, image_apply, store_get; with reason.
+ * journal starts too late; ERR_DIVERGED: the image is from another history; as
+ * journal_preview, image_apply, store_get; with reason.
  */
 MUST_CHECK enum status image_replay(struct replica *replica,
     const struct journal_config *journal, const struct store_position *from,

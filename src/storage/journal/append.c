@@ -1,15 +1,14 @@
 /*
- * Appends records to the journal. All writes of a step are one record, which is
- * written at once. The mark gets a copy of it, and both files are synced at the
- * same time, which takes little longer than one sync. If the mark is durable
- * first, it has the record that the journal lacks (J2). A record that is too
- * long for the mark, or that begins a segment, is synced first and named by the
- * mark then.
+ * Appends records to the journal. The writes of a step form one record and one
+ * write call. The mark gets a copy, and both files are synced in parallel,
+ * which costs little more than one sync. If the mark reaches the disk first, it
+ * holds the record that the journal lacks (J2). A record that is too long for
+ * the mark, or that starts a segment, is synced before the mark names it.
  *
- * struct journal changes only when a record is durable. So an append that finds
- * no space leaves the journal as it was, and the next one writes over its rest.
- * After a failed sync nothing is appended any more: the kernel may have dropped
- * the data, and another sync would report success.
+ * struct journal changes only once a record is durable. An append that hits a
+ * full disk therefore leaves the journal unchanged, and the next one overwrites
+ * the partial record. A failed sync ends all appends: the kernel may have
+ * dropped the data, and a second sync would still report success.
  */
 #include "storage/journal/internal.h"
 
@@ -22,23 +21,23 @@
 static_assert((int)PAXOS_WRITES_MAX < (int)RECORD_ENTRIES_MAX,
     "a step does not fit into a record");
 
-/* One record, and the journal as it will be with it. */
+/* An append in progress: the record, and the journal's state after it. */
 struct append {
 	const struct entry *entries;
 	unsigned n;
 	size_t len;        /* of the record, bytes */
-	bool is_beginning; /* the journal begins anew with it */
+	bool is_beginning; /* it restarts the journal */
 	struct segment segment;
 	int fd;             /* of that segment */
 	uint64_t offset;    /* where the write begins */
-	size_t block_len;   /* of the block in front; 0: no new segment */
+	size_t block_len;   /* bytes of header; 0: no new segment */
 	struct hash before; /* chain of the record before */
 	struct journal_state state;
 	struct location chosen[RECORD_ENTRIES_MAX]; /* values */
 	unsigned n_chosen;
 };
 
-/* Let the record begin the next segment, behind its block. */
+/* Put the record at the start of the next segment, after a new header. */
 static enum status
 begin_segment(struct journal *journal, struct append *append,
     struct reason *reason)
@@ -67,7 +66,7 @@ begin_segment(struct journal *journal, struct append *append,
 	return OK;
 }
 
-/* Find a place for the record, and memory to encode it in. */
+/* Choose the record's segment and offset, and grow the buffer to fit it. */
 static enum status
 find_place(struct journal *journal, struct append *append,
     struct reason *reason)
@@ -95,7 +94,7 @@ find_place(struct journal *journal, struct append *append,
 	return OK;
 }
 
-/* Encode the record, and bring the state up to date with its entries. */
+/* Encode the record and apply its entries to the state. */
 static void
 encode(struct journal *journal, struct append *append)
 {
@@ -114,7 +113,7 @@ encode(struct journal *journal, struct append *append)
 			.offset = (uint32_t)(at - entry->value.len),
 			.len = (uint32_t)entry->value.len,
 		};
-		/* paxos gave them in an order that is possible */
+		/* Paxos emits its writes in a valid order */
 		ensure(state_apply(state, entry, value,
 			   &append->chosen[append->n_chosen]) == OK);
 		append->n_chosen += entry->kind == ENTRY_CHOSEN;
@@ -140,8 +139,8 @@ make_durable(struct journal *journal, const struct append *append,
 
 	segment_path(path, &journal->config, append->segment.number, "");
 	enum status status = OK;
-	/* The block of a beginning discards all older segments, so the record
-	 * with a renumbered value must be durable first (J7). */
+	/* A header with is_beginning invalidates all older segments, so the
+	 * record with the renumbered value must be durable first (J7). */
 	if (append->is_beginning && append->state.is_accepted) {
 		status = file_write_at(files, append->fd, path, record,
 		    record_padded(append->len), BLOCK_LEN, reason);
@@ -153,9 +152,9 @@ make_durable(struct journal *journal, const struct append *append,
 		status = file_write_at(files, append->fd, path, journal->space,
 		    append->block_len + record_padded(append->len),
 		    append->offset, reason);
-	/* A short record leaves the end of a longer one in the mark. The first
-	 * two records of a segment clear both halves, so that no data outlive
-	 * their segment there. */
+	/* A short record leaves the tail of a longer one in the mark. The first
+	 * two records of a segment wipe both halves, so that no data in the
+	 * mark outlives its segment. */
 	if (status == OK && append->segment.number > FIRST_SEGMENT &&
 	    append->state.sequence <= append->segment.sequence + 2)
 		status = mark_wipe(journal->mark_fd, &journal->config,
@@ -180,7 +179,7 @@ make_durable(struct journal *journal, const struct append *append,
 	return ERR_IO;
 }
 
-/* The record is durable: it becomes part of the journal, and readers see it. */
+/* Publish a durable record to readers. */
 static void
 commit(struct journal *journal, const struct append *append)
 {

@@ -1,9 +1,9 @@
 /*
- * The archive of old segments. They leave the journal/ directory compressed,
- * the oldest first, and come back when a start needs them; readers unpack them
- * for a while. A segment is removed only when its archived copy is durable, so
- * a crash never leaves a gap (J6). The label of an archived file is the
- * segment's block.
+ * Archives old segments. They are compressed into journal/archive/, oldest
+ * first. Readers decompress them into temporary files, and startup restores
+ * those that it must replay. A live segment is deleted only once its archived
+ * copy is durable, so a crash never leaves a gap (J6). The label of an archived
+ * file is the segment's header.
  */
 #include "storage/journal/internal.h"
 
@@ -65,10 +65,10 @@ archive_block(struct block *out, uint64_t *archived_len,
 	return OK;
 }
 
-/* --- out of the archive */
+/* --- restoring */
 
-/* Write the content of a compressed file to an empty one, and close `file`. If
- * that fails, close `fd`, too. @param to for the reason. */
+/* Decompress `file` into `fd` and close `file`. On failure, also close `fd`.
+ * @param to the path of `fd`, for error messages. */
 static enum status
 pour(const struct journal_config *config, struct zstd_file_reader *file, int fd,
     const char *to, struct reason *reason)
@@ -94,8 +94,7 @@ pour(const struct journal_config *config, struct zstd_file_reader *file, int fd,
 	return status;
 }
 
-/* Unpack a file into a new one. @param to its path. @return OK: `fd` is
- * open. */
+/* Decompress a file into a new one at `to`. @return OK: `fd` is open. */
 static enum status
 unpack(const struct journal_config *config, const char *from, int *fd,
     const char *to, struct reason *reason)
@@ -129,13 +128,13 @@ archive_open(int *fd, const struct journal_config *config, uint32_t number,
 	    name);
 	enum status status = unpack(config, archive_path(from, config, number),
 	    fd, to, reason);
-	/* without a name, the file goes when its last descriptor is closed */
+	/* the unlinked file disappears when it is closed */
 	if (status == OK)
 		(void)config->files->unlink(to);
 	return status;
 }
 
-/* Bring a segment back into the journal/ directory. */
+/* Restore an archived segment to the journal/ directory. */
 static enum status
 bring_back(const struct journal_config *config, uint32_t number,
     struct reason *reason)
@@ -154,8 +153,8 @@ bring_back(const struct journal_config *config, uint32_t number,
 		segment_path(path, config, number, ""), reason);
 }
 
-/* Find the newest live segment that has all slots after `slot` in it or behind
- * it; if there is none, the oldest one. */
+/* Find the newest live segment from which all slots after `slot` can be read,
+ * or else the oldest one. */
 static enum status
 find_live(struct block *out, const struct journal_config *config, uint64_t slot,
     struct reason *reason)
@@ -170,7 +169,7 @@ find_live(struct block *out, const struct journal_config *config, uint64_t slot,
 		status = segment_block(&block, config, numbers[i - 1], reason);
 		if ((status == ERR_NOT_FOUND || status == ERR_CORRUPT) &&
 		    i == n && n > 1) {
-			status = OK; /* made ahead of time, not in use yet */
+			status = OK; /* the spare, not yet in use */
 			continue;
 		}
 		if (status != OK)
@@ -209,9 +208,9 @@ journal_reach(const struct journal_config *config, uint64_t slot,
 	return status;
 }
 
-/* --- into the archive */
+/* --- archiving */
 
-/* Choose the oldest live segment. @return false: it has to stay. */
+/* Get the oldest live segment. @return whether it may be archived. */
 static bool
 choose(struct journal *journal, uint64_t stored_slot, uint64_t keep_len,
     struct segment *out)
@@ -294,7 +293,7 @@ archive_put(const struct journal_config *config, const struct segment *segment,
 	return status;
 }
 
-/* @param path of the file; of its directory afterwards. */
+/* Unlink durably. @param path is truncated to its directory. */
 static enum status
 remove_file(const struct journal_config *config, char *path,
     struct reason *reason)
@@ -329,7 +328,7 @@ journal_archive(struct journal *journal, uint64_t stored_slot,
 	    segment_path(path, config, oldest.number, ""), reason);
 }
 
-/* Drop the unpacked copy of a segment, and one that a crash has left. */
+/* Drop the decompressed copy of a segment, and any that a crash left behind. */
 static void
 drop_unpacked(struct journal *journal, uint32_t number)
 {
@@ -374,8 +373,8 @@ journal_forget(struct journal *journal, uint64_t copied_slot,
 		return is_due ? journal_discard_chunks(journal, last, reason) :
 				ERR_NOT_FOUND;
 	}
-	/* the newest archived segment stays: an opening sees by it that none is
-	 * missing between archive and directory */
+	/* Keep the newest archived segment: it proves to recovery that no
+	 * segment is missing before the first live one. */
 	bool is_free = journal->n_segments > 2 && len > archive_len &&
 	    rows[0].zstd_file_len != 0 && rows[1].zstd_file_len != 0 &&
 	    rows[1].after_slot <= copied_slot;
@@ -412,8 +411,9 @@ journal_discard(struct journal *journal, uint32_t number, struct reason *reason)
 		return OK;
 	if (next.number == 0)
 		return ERR_NOT_FOUND;
-	/* A copy in the archive tells an opening that nothing is missing before
-	 * this segment. It stays live, as if it had been brought back. */
+	/* An archived copy proves to recovery that nothing is missing before
+	 * this segment. The segment also stays live, as if it had been
+	 * restored. */
 	if (next.zstd_file_len == 0) {
 		enum status status = archive_put(&journal->config, &next, &len,
 		    reason);
@@ -469,7 +469,7 @@ journal_span(struct journal *journal, uint64_t copied_slot,
 	pthread_mutex_unlock(&journal->lock);
 }
 
-/* --- segments that do not belong to the journal any more */
+/* --- obsolete segments */
 
 void
 archive_drop_before(const struct journal_config *config, uint32_t first)
@@ -479,7 +479,7 @@ archive_drop_before(const struct journal_config *config, uint32_t first)
 	char path[JOURNAL_PATH_CAP];
 	struct reason unused;
 
-	/* what cannot be removed now is removed by a later opening */
+	/* the next open retries any failure */
 	for (size_t place = 0; place < 2; place++) {
 		uint32_t *numbers = NULL;
 		size_t n = 0;

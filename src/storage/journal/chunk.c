@@ -148,9 +148,11 @@ chunks_remove_orphans(struct journal *journal)
 	closedir(directory);
 }
 
-/* Infer the slots of a chunk whose label is damaged from the name of the chunk
- * before it. If that is wrong, the content does not fit and counts as
- * damaged. */
+/*
+ * If a chunk's label is corrupt, infer its slots from the name of the preceding
+ * chunk. A wrong guess is safe: the content then does not match, and counts as
+ * corrupt.
+ */
 static enum status
 infer_slots(const struct journal *journal, struct chunk *chunk,
     struct reason *reason)
@@ -280,8 +282,8 @@ journal_prepend(struct journal *journal, uint64_t first, uint64_t last,
 	return ERR_STALE;
 }
 
-/* The files go first, or a chunk that is fetched again meanwhile could be
- * deleted. */
+/* Unlink each file before dropping it from the list. Otherwise we could delete
+ * a chunk that was fetched again in the meantime. */
 enum status
 journal_discard_chunks(struct journal *journal, uint64_t slot,
     struct reason *reason)
@@ -334,7 +336,7 @@ read_value(struct zstd_file_reader *file, struct arena *arena,
 	return status == OK && got != len ? ERR_CORRUPT : status;
 }
 
-/* Unpack a chunk into memory. Under read_lock. */
+/* Decompress a chunk into memory. Under read_lock. */
 static enum status
 load(struct journal *journal, const struct chunk *chunk, struct reason *reason)
 {

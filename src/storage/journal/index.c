@@ -1,6 +1,6 @@
 /*
- * Where the values of consecutive slots are, as an array. The caller holds the
- * lock that guards the index.
+ * An array that maps consecutive slots to the locations of their values. The
+ * caller does the locking.
  */
 #include "storage/journal/internal.h"
 

@@ -18,41 +18,41 @@ enum {
 	JOURNAL_PATH_CAP = 1100, /* bytes with NUL */
 	SEGMENT_NAME_CAP = 16,   /* "00000001.seg" with NUL */
 	MARK_HELD_MAX = 60 *
-	    1024, /* bytes of a record that the mark can hold */
+	    1024, /* largest record that fits in the mark */
 	MARK_HALF = BLOCK_LEN + MARK_HELD_MAX,
 	MARK_LEN = 2 * MARK_HALF,
 	SLICE_LEN = 256 * 1024, /* bytes that are zeroed or copied at a time */
 	FIRST_SEGMENT = 1,
-	CACHED_INDEXES = 4, /* old segments whose index is kept */
-	CACHED_FILES = 2,   /* archived segments that are kept unpacked */
+	CACHED_INDEXES = 4, /* indexes of old segments in the cache */
+	CACHED_FILES = 2,   /* decompressed archived segments in the cache */
 };
 
-/* --- segment.c: files of the journal/ directory */
+/* --- segment.c: segment files */
 
 struct segment {
 	uint32_t number;
-	uint32_t len;          /* bytes, as its block says */
+	uint32_t len;          /* bytes, from its header */
 	uint64_t sequence;     /* of the last record before this segment */
 	uint64_t applied_slot; /* when this segment began */
-	/* The values of all later slots are in this segment or behind it. */
+	/* The values of all later slots are in this segment or a newer one. */
 	uint64_t after_slot;
-	struct hash checksum;   /* of its block */
-	struct hash previous;   /* checksum of the block before */
+	struct hash checksum;   /* of its header */
+	struct hash previous;   /* checksum of the previous header */
 	bool is_beginning;      /* the journal begins here; ignore older ones */
 	uint64_t zstd_file_len; /* bytes in the archive; 0: not archived */
 };
 
 enum segment_place { SEGMENT_LIVE, SEGMENT_ARCHIVED };
 
-/* The segment that a block begins. @param zstd_file_len as in struct
+/* Describe a segment from its header. @param zstd_file_len as in struct
  * segment. */
 struct segment segment_of_block(const struct block *block,
     uint64_t zstd_file_len);
 
 /*
- * Read and check the block of a segment.
- * @return OK; ERR_NOT_FOUND: only zeroes; ERR_CORRUPT, ERR_NEWER, ERR_FOREIGN,
- * ERR_IO, ERR_BUSY with reason.
+ * Read and verify the header of a segment.
+ * @return OK; ERR_NOT_FOUND: it is all zeroes; ERR_CORRUPT, ERR_NEWER,
+ * ERR_FOREIGN, ERR_IO, ERR_BUSY with reason.
  */
 MUST_CHECK enum status segment_block(struct block *out,
     const struct journal_config *config, uint32_t number,
@@ -74,10 +74,9 @@ MUST_CHECK enum status segment_open(int *fd,
     struct reason *reason);
 
 /*
- * Make a segment full of zeroes, synced.
- * @param stop called with the bytes written so far; true: give up. NULL: never.
- * @return OK; ERR_CLOSED: `stop` said so; ERR_FULL, ERR_BUSY, ERR_IO with
- * reason.
+ * Create a zero-filled segment and sync it.
+ * @param stop called with the bytes written so far; true cancels. May be NULL.
+ * @return OK; ERR_CLOSED: cancelled; ERR_FULL, ERR_BUSY, ERR_IO with reason.
  */
 MUST_CHECK enum status segment_make(const struct journal_config *config,
     uint32_t number, bool (*stop)(void *arg, size_t at), void *arg,
@@ -92,7 +91,7 @@ MUST_CHECK enum status segment_list(uint32_t **out, size_t *n,
     const struct journal_config *config, enum segment_place place,
     struct reason *reason);
 
-/* Make a directory of the state, unless it exists.
+/* Create a subdirectory of the state directory, unless it exists.
  * @return OK: durable; ERR_FULL, ERR_BUSY, ERR_IO with reason. */
 MUST_CHECK enum status subdirectory_make(const struct journal_config *config,
     const char *name, struct reason *reason);
@@ -111,17 +110,20 @@ MUST_CHECK enum status archive_block(struct block *out, uint64_t *archived_len,
 MUST_CHECK enum status archive_put(const struct journal_config *config,
     const struct segment *segment, uint64_t *len, struct reason *reason);
 
-/* Unpack an archived segment into a file without a name. @param name that it
- * has meanwhile. @return OK;
- * ERR_NOT_FOUND, ERR_CORRUPT, ERR_IO, ERR_FULL, ERR_BUSY with reason. */
+/*
+ * Decompress an archived segment into an unlinked file.
+ * @param name its temporary name.
+ * @return OK; ERR_NOT_FOUND, ERR_CORRUPT, ERR_IO, ERR_FULL, ERR_BUSY with
+ * reason.
+ */
 MUST_CHECK enum status archive_open(int *fd,
     const struct journal_config *config, uint32_t number, const char *name,
     struct reason *reason);
 
-/* Remove the files of segments older than the first of the journal. */
+/* Delete the files of all segments older than `first`. */
 void archive_drop_before(const struct journal_config *config, uint32_t first);
 
-/* --- chunk.c: slots from before the oldest segment */
+/* --- chunk.c: slots that precede the oldest segment */
 
 struct chunk {
 	uint64_t first;
@@ -133,20 +135,21 @@ struct chunk {
 /* The last slot of a chunk that has a value. */
 uint64_t chunk_top(const struct chunk *chunk);
 
-/* A chunk, unpacked. */
+/* A decompressed chunk. */
 struct loaded_chunk {
 	uint64_t last;       /* 0: none */
 	struct blob *values; /* the last slot first; in the arena */
 	struct arena arena;
 };
 
-/* Find the chunks that lead up to the oldest segment, and delete all others.
+/* Load the list of chunks that are contiguous with the oldest segment, and
+ * delete all others.
  * @return OK; ERR_BUSY, ERR_IO with reason. */
 MUST_CHECK enum status chunks_open(struct journal *journal,
     struct reason *reason);
 
-/* Remove all files but the chunks in use; a later opening removes what cannot
- * be removed now. Under read_lock, or while the journal opens. */
+/* Delete the files of chunks that are not in use. The next open retries any
+ * failure. Call under read_lock, or while the journal opens. */
 void chunks_remove_orphans(struct journal *journal);
 
 /* Write the file of a chunk, and set chunk->len. @param values descending.
@@ -157,7 +160,7 @@ MUST_CHECK enum status chunk_write(const struct journal *journal,
 /* The oldest slot of chunks and segments. Under lock. */
 uint64_t chunks_first_slot(const struct journal *journal);
 
-/* Read a slot. A damaged chunk is deleted, and all older ones with it.
+/* Read a slot from its chunk.
  * @return OK; ERR_NOT_FOUND; ERR_CORRUPT, ERR_BUSY, ERR_IO with reason. */
 MUST_CHECK enum status chunks_read(struct journal *journal, uint64_t slot,
     struct arena *arena, struct blob *value, struct reason *reason);
@@ -165,9 +168,9 @@ MUST_CHECK enum status chunks_read(struct journal *journal, uint64_t slot,
 /* --- skip.c */
 
 /*
- * Begin the journal anew after `slot`. If `hash` is that of its last slot, the
- * old slots are copied into chunks, and an accepted value is renumbered. A slot
- * that cannot be read is left out, and all older ones with it.
+ * Restart the journal after `slot`. If `hash` is that of its last slot, copy
+ * the old slots into chunks and renumber the accepted value, if any. An
+ * unreadable slot is dropped together with all older ones.
  * @return OK: durable; as journal_open.
  */
 MUST_CHECK enum status skip_to_slot(struct journal *journal, uint64_t slot,
@@ -185,7 +188,7 @@ MUST_CHECK enum status skip_to_slot(struct journal *journal, uint64_t slot,
 MUST_CHECK enum status mark_load(struct block *out, uint8_t **held,
     const struct journal_config *config, struct reason *reason);
 
-/* Make a mark file. @return OK; ERR_IO, ERR_FULL, ERR_BUSY with reason. */
+/* Create the mark. @return OK; ERR_IO, ERR_FULL, ERR_BUSY with reason. */
 MUST_CHECK enum status mark_create(const struct journal_config *config,
     const struct block *block, struct reason *reason);
 
@@ -194,10 +197,10 @@ MUST_CHECK enum status mark_open(int *fd, const struct journal_config *config,
     struct reason *reason);
 
 /*
- * Write one half of the mark, without a sync. The other half, which names the
- * record before, stays.
- * @param record that the mark is to hold, block->held_len bytes.
- * @param space MARK_HALF bytes to work in.
+ * Write one half of the mark without syncing it. The other half still names the
+ * previous record.
+ * @param record to store in the mark, header->held_len bytes.
+ * @param buffer scratch space of MARK_HALF bytes.
  * @return OK; ERR_IO, ERR_FULL with reason.
  */
 MUST_CHECK enum status mark_put(int fd, const struct journal_config *config,
@@ -209,12 +212,12 @@ MUST_CHECK enum status mark_put(int fd, const struct journal_config *config,
 MUST_CHECK enum status mark_wipe(int fd, const struct journal_config *config,
     uint64_t sequence, uint8_t *space, struct reason *reason);
 
-/* The same as mark_put, with a sync. @return as mark_put. */
+/* mark_put, followed by a sync. @return as mark_put. */
 MUST_CHECK enum status mark_write(int fd, const struct journal_config *config,
     const struct block *block, const uint8_t *record, uint8_t *space,
     struct reason *reason);
 
-/* --- index.c: where the value of each slot is */
+/* --- index.c: maps slots to the locations of their values */
 
 struct slot_index {
 	uint64_t first_slot;
@@ -223,7 +226,7 @@ struct slot_index {
 	size_t cap;
 };
 
-/* Make it empty. The next slot that is added is first_slot. */
+/* Empty the index. The next slot added is first_slot. */
 void slot_index_reset(struct slot_index *index, uint64_t first_slot);
 
 /* Add the next slot. */
@@ -254,7 +257,7 @@ struct scan {
 	size_t space_cap;
 	uint64_t space_at; /* offset of the window */
 	size_t space_len;
-	/* the record that the mark holds, in case the file does not have it */
+	/* the mark's copy of the last record, in case the segment lacks it */
 	uint8_t *held; /* NULL: none */
 	size_t held_len;
 	uint64_t held_sequence;
@@ -266,12 +269,12 @@ struct scan {
 	bool is_watch_seen;
 };
 
-/* Begin a scan. @param state before the first record. */
+/* Start a scan. @param state before the first record. */
 void scan_init(struct scan *scan, const struct journal_config *config,
     const struct journal_state *state, struct slot_index *index);
 
-/* Go to the first record of a segment. @param fd its file, closed by the
- * scan. */
+/* Position the scan at the first record of a segment. @param fd its file; the
+ * scan closes it. */
 void scan_file(struct scan *scan, const struct segment *segment, int fd);
 
 /* The same for a segment in the journal/ directory. @return as segment_open. */
@@ -279,78 +282,77 @@ MUST_CHECK enum status scan_segment(struct scan *scan,
     const struct segment *segment, struct reason *reason);
 
 /*
- * Read the records of the open segment, up to the first place where no valid
- * next record is (scan->offset).
- * @return OK; ERR_CORRUPT: a record has the right checksum, but contradicts the
- * ones before it; ERR_IO.
+ * Read the records of the open segment until no valid one follows; scan->offset
+ * is then the end of the last one.
+ * @return OK; ERR_CORRUPT: a record has a valid checksum but contradicts
+ * earlier ones; ERR_IO.
  */
 MUST_CHECK enum status scan_records(struct scan *scan, struct reason *reason);
 
 /*
- * Look at what follows the last record of the open segment.
- * @return OK: only zeroes; ERR_MALFORMED: the beginning of a record that was
- * being written; ERR_CORRUPT: more than one record can leave, or later records;
- * ERR_IO.
+ * Classify the bytes after the last record of the open segment.
+ * @return OK: all zeroes; ERR_MALFORMED: a torn record; ERR_CORRUPT: more data
+ * than one torn record explains, or later records; ERR_IO.
  */
 MUST_CHECK enum status scan_tail(struct scan *scan, struct reason *reason);
 
 /* Close the file and free the memory, but not the index. */
 void scan_fini(struct scan *scan);
 
-/* --- segment.c: makes the next segment ahead of time, on a worker */
+/* --- segment.c: the spare, the next segment, preallocated by a worker */
 
 struct spare {
 	const struct journal_config *config;
 	struct work_queue *queue;
 	struct work_item job;
-	pthread_mutex_t lock; /* for the next three */
-	uint32_t wanted;      /* segment to make; 0: none */
-	uint32_t ready;       /* segment that is made; 0: none */
-	size_t made_len;      /* bytes of the one that is being made */
-	enum status status;   /* of the last attempt; the job's while it runs */
+	pthread_mutex_t lock; /* guards the next three fields */
+	uint32_t wanted;      /* segment to preallocate; 0: none */
+	uint32_t ready;       /* segment that is preallocated; 0: none */
+	size_t made_len;      /* bytes of `wanted` written so far */
+	enum status status;   /* of the last attempt; a running job owns it */
 	struct reason reason;
 };
 
 /* Initialise `spare`. @param config must outlive it. */
 void spare_start(struct spare *spare, const struct journal_config *config);
 
-/* Have this segment made. */
+/* Start preallocating this segment in the background. */
 void spare_want(struct spare *spare, uint32_t number);
 
-/* This segment exists already. */
+/* Note that this segment already exists. */
 void spare_have(struct spare *spare, uint32_t number);
 
-/* Bytes that this segment does not have yet. */
+/* Bytes of this segment that remain to be written. */
 size_t spare_lacks(struct spare *spare, uint32_t number);
 
-/* Wait until this segment is made. @return OK; as segment_make: call it again
+/* Wait until this segment is preallocated. @return OK; as segment_make: retry
  * later. */
 MUST_CHECK enum status spare_claim(struct spare *spare, uint32_t number,
     struct reason *reason);
 
-/* Give up the segment that is being made. A zeroed `spare` is allowed. */
+/* Cancel any preallocation in progress. `spare` may be zeroed. */
 void spare_stop(struct spare *spare);
 
 /* --- the journal itself */
 
-/* An archived segment, unpacked. */
+/* A decompressed archived segment. */
 struct cached_file {
 	uint32_t segment; /* 0: none */
 	int fd;
-	uint64_t used; /* when last, by journal->clock */
+	uint64_t used; /* last use, by journal->clock */
 };
 
 /* The index of an old segment. */
 struct cached_index {
 	uint32_t segment; /* 0: none */
-	uint64_t used;    /* when last, by journal->clock */
+	uint64_t used;    /* last use, by journal->clock */
 	struct slot_index index;
 };
 
 struct journal {
 	struct journal_config config;
 	char *directory; /* copy of config.directory */
-	/* the engine thread's */
+	/* Owned by the engine thread. */
 	int fd; /* of the current segment */
 	int mark_fd;
 	struct segment current;
@@ -359,14 +361,14 @@ struct journal {
 	size_t space_cap;
 	uint8_t *mark_space; /* MARK_HALF bytes */
 	struct parallel_sync *parallel_sync;
-	bool is_failed; /* writing has ended for good */
-	/* The next segment may have a block already, written by an append that
-	 * failed later, or the current one is to end: the next record must go
-	 * there. */
+	bool is_failed; /* no further writes are allowed */
+	/* The next record must go to the next segment: either a failed append
+	 * may have written its header, or the current segment is being ended
+	 * early. */
 	bool is_segment_begun;
 	struct spare spare;
-	/* Changed by the engine thread, or while segments are archived, under
-	 * lock. The engine thread reads its own values without it. */
+	/* Modified under `lock`, by the engine thread or by archiving. The
+	 * engine thread reads the fields that it writes without locking. */
 	pthread_mutex_t lock;
 	struct journal_state state;
 	struct segment *segments; /* ascending; archived ones come first, the
@@ -377,7 +379,7 @@ struct journal {
 	uint64_t forgotten_slot; /* as in struct journal_span */
 	struct slot_index index; /* slots of the current segment */
 	uint64_t applied_slot;
-	/* readers', under read_lock */
+	/* Read caches, guarded by read_lock. */
 	pthread_mutex_t read_lock;
 	struct cached_index cached[CACHED_INDEXES];
 	struct cached_file files[CACHED_FILES];
@@ -389,15 +391,17 @@ struct journal {
 MUST_CHECK enum status journal_write(struct journal *journal,
     const struct entry *entries, unsigned n, struct reason *reason);
 
-/* append.c: begin anew behind a slot with a new incarnation. Older segments
- * stay on the disk; archive_drop_before removes them. @return as
- * journal_append.
- * @param accepted for the next slot; NULL: none. */
+/*
+ * append.c: restart the journal after a slot, with a new incarnation. Older
+ * segments stay on disk until archive_drop_before.
+ * @param accepted for the next slot; NULL: none.
+ * @return as journal_append.
+ */
 MUST_CHECK enum status journal_begin_at(struct journal *journal, uint64_t slot,
     const struct hash *hash, const struct entry *accepted,
     struct reason *reason);
 
-/* append.c: the entry for a write of paxos. */
+/* append.c: convert a Paxos write to an entry. */
 struct entry entry_of_write(const struct paxos_write *write);
 
 /* slot_read.c: read the value at a location and check its hash.
@@ -408,8 +412,8 @@ MUST_CHECK enum status value_read(const struct journal_config *config,
     struct blob *value, struct hash *hash, struct reason *reason);
 
 /*
- * The state of an opening, shared by recovery.c, which reads, and open.c, which
- * then writes.
+ * The state of recovery. recovery.c reads the journal into it; open.c then
+ * makes the repairs.
  */
 
 struct recovery {
@@ -422,11 +426,11 @@ struct recovery {
 	size_t n;
 	uint32_t last_number;  /* of the files in the directory */
 	struct block archived; /* of the newest archived segment */
-	/* The segment that was made ahead of time: it has no valid block. */
+	/* The preallocated segment, which has no valid header. */
 	uint32_t spare;      /* number; 0: none */
-	bool is_spare_dirty; /* it has to be made again */
-	bool is_tail_torn;   /* a record was being written */
-	bool is_mark_wrong;  /* it is old, or of another journal */
+	bool is_spare_dirty; /* it must be recreated */
+	bool is_tail_torn;   /* the last record is incomplete */
+	bool is_mark_wrong;  /* it is stale, or from another journal */
 	struct scan scan;
 	struct slot_index index;
 };

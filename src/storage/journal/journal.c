@@ -1,5 +1,5 @@
 /*
- * Makes an empty journal, and closes one.
+ * Creates an empty journal, and closes an open one.
  */
 #include "storage/journal/internal.h"
 
@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-/* Refuse a directory that has a journal, or a part of one. */
+/* Refuse a directory that already has segments or a mark. */
 static enum status
 check_empty(const struct journal_config *config, struct reason *reason)
 {

@@ -1,18 +1,19 @@
 /*
- * The journal: what this registrar has promised, accepted and learnt to be
- * chosen. It is a sequence of records in segment files that are made ahead of
- * time. Each record has a checksum that covers the one before it. Beside the
- * segments there is a small file, the mark, which says how far the journal must
- * reach. doc/disk-format.md draws both.
+ * The journal is the write-ahead log of Paxos: what this registrar has
+ * promised, accepted and learned to be chosen. It is a sequence of records in
+ * preallocated segment files, and each record's checksum covers that of the
+ * previous one. A small separate file, the mark, is a high-water mark: it names
+ * the last record that the journal must contain. doc/disk-format.md has both
+ * layouts.
  *
- * The writes of one step are one record. It goes to the journal and, if it is
- * not too long, into the mark; both are synced at the same time. When the last
- * record of the journal is damaged, the mark tells which of two things
- * happened: the mark has the record, which is then put back; or it does not
- * name it, so it was never acknowledged and is cut off. Any other damage or
- * loss is reported; nothing on the disk is changed then.
+ * The writes of one Paxos step form one record. It goes to the segment and, if
+ * it fits, also to the mark; both files are synced in parallel. If the last
+ * record is unreadable, the mark tells the two cases apart. Either the mark has
+ * a copy, which is restored, or it does not name the record, which was
+ * therefore never acknowledged and is truncated. Any other corruption or loss
+ * is reported, and the disk is left untouched.
  *
- * The engine thread calls these functions, others only those that say so.
+ * Only the engine thread may call these functions, unless noted otherwise.
  */
 #ifndef STORAGE_JOURNAL_JOURNAL_H
 #define STORAGE_JOURNAL_JOURNAL_H
@@ -36,24 +37,23 @@ enum {
 struct journal;
 
 struct journal_config {
-	const char *directory; /* of the state; journal/ and mark are in it */
+	const char *directory; /* holds journal/ and mark */
 	const struct file_ops *files;
 	const struct hash_ops *hash;
-	uint32_t registrar; /* id of this one */
+	uint32_t registrar; /* our own id */
 	size_t segment_len; /* bytes; 0: JOURNAL_SEGMENT_LEN */
 };
 
 /*
- * Make an empty journal and its mark, for a new registrar.
- * @return OK; ERR_EXISTS (there is one); ERR_IO, ERR_FULL, ERR_BUSY with
- * reason.
+ * Create an empty journal and its mark for a new registrar.
+ * @return OK; ERR_EXISTS; ERR_IO, ERR_FULL, ERR_BUSY with reason.
  */
 MUST_CHECK enum status journal_create(const struct journal_config *config,
     struct reason *reason);
 
 /*
- * Check the journal before anything else of the state is opened: the first
- * blocks of all segments, and all records behind the mark. Changes nothing.
+ * Check the journal before any other state is opened: the headers of all
+ * segments, and the records from the mark onward. Read-only.
  * @param from_slot also check the records of all slots after this one;
  * UINT64_MAX: none.
  * @return OK, or what journal_open would return, with reason.
@@ -62,22 +62,22 @@ MUST_CHECK enum status journal_check(const struct journal_config *config,
     uint64_t from_slot, struct reason *reason);
 
 /*
- * Bring segments back from the archive, so that journal_open can replay all
- * slots after this one. Call it before journal_open, when journal_check has
- * returned OK.
- * @return OK; ERR_NOT_FOUND: the journal and its archive begin later;
- * ERR_CORRUPT, ERR_IO, ERR_FULL, ERR_BUSY; with reason.
+ * Restore segments from the archive so that journal_open can replay all slots
+ * after `slot`. Call it after a successful journal_check and before
+ * journal_open.
+ * @return OK; ERR_NOT_FOUND: even the archive starts later; ERR_CORRUPT,
+ * ERR_IO, ERR_FULL, ERR_BUSY; with reason.
  */
 MUST_CHECK enum status journal_reach(const struct journal_config *config,
     uint64_t slot, struct reason *reason);
 
 /*
- * Begin anew behind a slot, because this registrar has fetched the whole state
- * after it instead of learning slot by slot. Keeps what was promised, removes
- * all older records. Does nothing if the journal has the slot already. Call it
- * before journal_open. Invariant: J7.
+ * Restart the journal after `slot`, because this registrar has fetched a
+ * snapshot at that slot. Preserves the promise and deletes all older records.
+ * Does nothing if the journal already has the slot. Call it before
+ * journal_open. Invariant: J7.
  * @param hash of the slot's value. If it is that of the journal's last slot,
- * the numbers in between were skipped (replica/setup/advance.h). The old slots
+ * the slots in between were skipped (replica/setup/advance.h). The old slots
  * then stay readable, and an accepted value stays accepted, with its slot and
  * serial raised by the number of skipped slots.
  * @return as journal_open.
@@ -86,23 +86,23 @@ MUST_CHECK enum status journal_reset(const struct journal_config *config,
     uint64_t slot, const struct hash *hash, struct reason *reason);
 
 /*
- * Replace a damaged journal by one that begins after a slot whose state was
- * fetched from a peer. The old segments stay in journal/corrupt/, in place of
- * earlier ones. Call it before journal_open. Invariant: J8.
+ * Replace a corrupt journal with one that starts after the slot of a fetched
+ * snapshot. The old segments are saved in journal/damaged/, replacing any from
+ * an earlier repair. Call it before journal_open. Invariant: J8.
  * @param hash of the slot's value.
- * @param may_vote false if it is durable that this registrar never votes again.
- * @return OK; ERR_STALE: the journal has decided a later slot, or this one
- * differently; ERR_STATE_LOST: a promise or an accepted value may be missing,
- * so call it again without the vote; ERR_NEWER, ERR_FOREIGN: nothing was
- * changed by these; ERR_IO, ERR_FULL, ERR_BUSY; with reason.
+ * @param may_vote false if this registrar has durably given up its vote.
+ * @return OK; ERR_STALE: the journal has decided a later slot, or another value
+ * for this one; ERR_STATE_LOST: a promise or an accepted value may be missing,
+ * so give up the vote and retry; ERR_NEWER, ERR_FOREIGN. These four change
+ * nothing. Also ERR_IO, ERR_FULL, ERR_BUSY. All with reason.
  */
 MUST_CHECK enum status journal_renew(const struct journal_config *config,
     uint64_t slot, const struct hash *hash, bool may_vote,
     struct reason *reason);
 
 /*
- * Called for each chosen slot, in order. `value` lives until it returns.
- * @return OK; anything else ends the walk with that status.
+ * Called for each chosen slot, in order. `value` is valid during the call.
+ * @return OK; anything else aborts the walk with that status.
  */
 typedef enum status journal_replay_fn(void *arg, uint64_t slot,
     struct hash hash, struct blob value);
@@ -120,19 +120,18 @@ MUST_CHECK enum status journal_preview(const struct journal_config *config,
     struct reason *reason);
 
 /*
- * Open the journal: read its records, check their chain against the mark,
- * repair a record that was being written, and write a record with a new
- * incarnation.
+ * Open the journal: verify the checksum chain against the mark, repair a torn
+ * last record, and append a record with a new incarnation.
  * @param durable out: for PAXOS_START; accepted.value is in `arena`.
- * @param from_slot the last slot that the store has: later ones are replayed.
- * It may be one more than the journal knows to be chosen, if that slot was
- * accepted; it then counts as chosen. The caller compares durable->applied_hash
- * with the store's. UINT64_MAX: replay nothing.
+ * @param from_slot the store's last slot; later ones are replayed. It may be
+ * one more than the journal knows to be chosen, if that slot was accepted; it
+ * then counts as chosen. The caller compares durable->applied_hash with the
+ * store's. UINT64_MAX: replay nothing.
  * @param replay NULL: replay nothing.
  * @return OK; ERR_NOT_FOUND: no journal; ERR_STATE_LOST, ERR_CORRUPT: this
  * registrar must not vote, and nothing was changed; ERR_NEWER; ERR_FOREIGN: the
- * journal of another registrar; ERR_IO; ERR_FULL, ERR_BUSY: try again when
- * there is space or a file descriptor; what `replay` returned. With reason.
+ * journal of another registrar; ERR_IO; ERR_FULL, ERR_BUSY: retry when disk
+ * space or a file descriptor is available; what `replay` returned. With reason.
  */
 MUST_CHECK enum status journal_open(struct journal **out,
     const struct journal_config *config, struct arena *arena,
@@ -141,32 +140,32 @@ MUST_CHECK enum status journal_open(struct journal **out,
 
 /*
  * Append the writes of one step as one record, and sync it. Invariants: J1-J4.
- * @return OK: all is durable.
- * ERR_FULL (no space on the disk), ERR_BUSY (no file descriptor or memory):
- * nothing is acknowledged and the journal is as it was. Send none of the step's
- * messages that wait for its writes. Append the same writes again later: paxos
- * counts on them.
- * ERR_TOO_LONG: they do not fit into a segment; the journal is as it was.
- * ERR_IO: writing has ended for good, because nobody knows what a disk kept
- * after a failed sync. Every later append returns ERR_IO; reading goes on.
+ * @return OK: the record is durable.
+ * - ERR_FULL (disk full), ERR_BUSY (out of file descriptors or memory): the
+ *   journal is unchanged. Hold back the messages that depend on these writes,
+ *   and retry the same writes later: Paxos relies on them.
+ * - ERR_TOO_LONG: they do not fit in a segment; the journal is unchanged.
+ * - ERR_IO: permanent, because the disk's content is unknown after a failed
+ *   sync. Every later append returns ERR_IO; reads still work.
  */
 MUST_CHECK enum status journal_append(struct journal *journal,
     const struct paxos_write *writes, unsigned n_writes, struct reason *reason);
 
 /*
- * Begin the next segment, although this one has space. Its first record is a
- * new incarnation, as if a start had failed before its first message. Does
- * nothing if the journal has left that segment already.
- * @return as journal_append; ERR_BUSY also while the next file is being made.
+ * Switch to the next segment before this one is full. The first record there is
+ * a new incarnation, as if a start had failed before its first message. Does
+ * nothing if `segment` is no longer the current one.
+ * @return as journal_append; ERR_BUSY also while the next segment is being
+ * preallocated.
  */
 MUST_CHECK enum status journal_end_segment(struct journal *journal,
     uint32_t segment, struct reason *reason);
 
 /*
- * Read the value of a chosen slot and check its hash. Any thread.
- * @return OK; ERR_NOT_FOUND: removed, skipped, or not yet known to be chosen;
- * ERR_CORRUPT; ERR_IO; ERR_BUSY, ERR_FULL (an archived segment is unpacked to
- * the disk): try again later.
+ * Read the value of a chosen slot and verify its hash. Any thread.
+ * @return OK; ERR_NOT_FOUND: purged, skipped, or not yet known to be chosen;
+ * ERR_CORRUPT; ERR_IO; ERR_BUSY, ERR_FULL (archived segments are decompressed
+ * to disk): retry later.
  */
 MUST_CHECK enum status journal_read(struct journal *journal, uint64_t slot,
     struct arena *arena, struct blob *value);
@@ -187,12 +186,12 @@ MUST_CHECK enum status journal_walk(struct journal *journal, uint64_t first,
     uint64_t last, journal_replay_fn *each, void *arg, struct reason *reason);
 
 /*
- * Add chosen slots before the journal's first one. They count as part of the
- * archive. One other thread at a time may call this.
+ * Add chosen slots before the journal's first one. They count toward the
+ * archive. May be called off the engine thread, by one thread at a time.
  * @param values of the n slots from `first` on, in descending order. The caller
  * has verified them.
  * @param last the slots after those n were skipped, up to this one.
- * @return OK: durable; ERR_STALE: the journal no longer begins after `last`;
+ * @return OK: durable; ERR_STALE: the journal no longer starts after `last`;
  * ERR_IO, ERR_FULL, ERR_BUSY. With reason.
  */
 MUST_CHECK enum status journal_prepend(struct journal *journal, uint64_t first,
@@ -211,23 +210,23 @@ MUST_CHECK enum status journal_archive(struct journal *journal,
     uint64_t stored_slot, uint64_t keep_len, struct reason *reason);
 
 /*
- * Remove the oldest segment or chunk from the archive, if that is too large.
- * On the same thread as journal_archive.
- * @param copied_slot there is a durable copy of the whole state at this slot.
- * @param archive_len bytes that the archive may take.
+ * Delete the oldest segment or chunk if the archive is too large. Call it on
+ * the same thread as journal_archive.
+ * @param copied_slot the slot of a durable snapshot.
+ * @param archive_len size limit of the archive, in bytes.
  * @return as journal_archive.
  */
 MUST_CHECK enum status journal_forget(struct journal *journal,
     uint64_t copied_slot, uint64_t archive_len, struct reason *reason);
 
 /*
- * Read one segment and check all its records. On the same thread as
+ * Read one segment and verify all its records. Call it on the same thread as
  * journal_archive.
  * @param number in: read the newest segment before this one; UINT32_MAX: the
  * current one. out: the one that was read.
- * @return OK: `reason` is empty, or names a damaged copy in the archive that
- * was written again; ERR_NOT_FOUND: there is none; ERR_CORRUPT, also if the
- * disk cannot read it; ERR_BUSY, ERR_FULL: try again later; with reason.
+ * @return OK: `reason` is empty, or names a corrupt archive copy that was
+ * rewritten; ERR_NOT_FOUND: no such segment; ERR_CORRUPT, also for a read
+ * error; ERR_BUSY, ERR_FULL: retry later; with reason.
  */
 MUST_CHECK enum status journal_verify(struct journal *journal, uint32_t *number,
     struct reason *reason);
@@ -248,8 +247,8 @@ MUST_CHECK enum status journal_verify_chunk(struct journal *journal,
 MUST_CHECK enum status journal_discard_chunks(struct journal *journal,
     uint64_t slot, struct reason *reason);
 
-/* Check the blocks that every opening needs: those of the live segments and of
- * the newest archived one. On the same thread as journal_archive. */
+/* Verify the headers that journal_open needs: those of the live segments and of
+ * the newest archived one. Call it on the same thread as journal_archive. */
 bool journal_blocks_are_intact(struct journal *journal);
 
 /* Find the last slot whose value may be in a segment. Any thread.
@@ -258,22 +257,22 @@ bool journal_segment_end(struct journal *journal, uint32_t number,
     uint64_t *slot);
 
 /*
- * Remove a damaged segment and all older ones. A durable snapshot must include
- * its slots (J6). On the same thread as journal_archive.
- * @return OK; ERR_NOT_FOUND: call it again when the next segment has ended, and
- * the slots are known to be chosen; as journal_archive.
+ * Delete a corrupt segment and all older ones. A durable snapshot must cover
+ * their slots (J6). Call it on the same thread as journal_archive.
+ * @return OK; ERR_NOT_FOUND: retry once the next segment has ended and the
+ * slots are known to be chosen; as journal_archive.
  */
 MUST_CHECK enum status journal_discard(struct journal *journal, uint32_t number,
     struct reason *reason);
 
-/* Remove what journal_renew has set aside before this time (since 1970). Any
+/* Delete the files that journal_renew saved before this Unix time. Any
  * thread. */
 void journal_remove_corrupt(struct journal *journal, uint64_t before_ms);
 
-/* How far back the journal reaches, its archive included. */
+/* The extent of the journal, including its archive. */
 struct journal_span {
 	uint64_t first_slot;
-	/* The last slot that journal_forget has removed since the opening. */
+	/* The last slot that journal_forget has deleted since journal_open. */
 	uint64_t forgotten_slot;
 	uint64_t live_len;     /* bytes of the segments that are not archived */
 	uint64_t archived_len; /* bytes of the archive on the disk */
@@ -284,7 +283,7 @@ struct journal_span {
 	uint64_t oldest_end;
 	uint32_t segment;       /* number of the current one */
 	uint64_t segment_first; /* its first slot, also if it has none yet */
-	/* No segment can go into the archive before another one begins. */
+	/* No segment can be archived until another one starts. */
 	bool is_short;
 };
 
@@ -292,10 +291,10 @@ struct journal_span {
 void journal_span(struct journal *journal, uint64_t copied_slot,
     struct journal_span *out);
 
-/* Bytes that the next segment will still take from the free space. */
+/* Disk space, in bytes, that preallocating the next segment still needs. */
 uint64_t journal_wants(struct journal *journal);
 
-/* Close the journal. All that was appended is durable already. */
+/* Close the journal. Everything appended is already durable. */
 void journal_close(struct journal *journal);
 
 #endif

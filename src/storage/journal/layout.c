@@ -126,8 +126,8 @@ read_state(struct reader *r, struct block *block)
 	read_hash(r, &block->before);
 }
 
-/* The largest number can have no successor. We never get there, so a block with
- * it was not written by us. */
+/* A counter at its maximum would overflow. We never get that far, so we did not
+ * write such a header. */
 static bool
 is_at_end(const struct journal_state *state)
 {
@@ -173,7 +173,7 @@ block_decode(struct block *out, const uint8_t *data, enum block_kind kind,
 	return OK;
 }
 
-/* Bytes of an entry behind its head. */
+/* Length of an entry's payload. */
 static size_t
 entry_len(const struct entry *entry)
 {

@@ -77,14 +77,14 @@ enum {
 	RECORD_ALIGN = 8,
 };
 
-/* The place of a value. The 32 bytes before it are its hash. */
+/* Where a value is stored. Its hash is in the 32 bytes before it. */
 struct location {
 	uint32_t segment;
 	uint32_t offset;
 	uint32_t len;
 };
 
-/* The state that all records up to one lead to. */
+/* The state that results from applying all records up to `sequence`. */
 struct journal_state {
 	uint64_t sequence;
 	struct hash chain;
@@ -110,9 +110,9 @@ struct block {
 	struct hash checksum; /* set by block_encode and block_decode */
 	struct journal_state state;
 	/* only in the mark */
-	uint32_t held_len;   /* bytes of the record behind the block, 0: none */
+	uint32_t held_len;   /* bytes of the record that follows; 0: none */
 	struct hash before;  /* chain of the record before that one */
-	bool is_other_valid; /* set by mark_load: no newer half may be lost */
+	bool is_other_valid; /* set by mark_load: no newer half was lost */
 };
 
 enum entry_kind {
@@ -162,15 +162,15 @@ void record_encode(uint8_t *out, const struct entry *entries, unsigned n,
     const struct hash_ops *hash);
 
 /*
- * Length of the record that begins with these RECORD_HEAD_LEN bytes.
+ * Get the length of a record from its first RECORD_HEAD_LEN bytes.
  * @return 0: this cannot be the record with that sequence number.
  */
 size_t record_peek(const uint8_t *data, uint64_t sequence);
 
 /*
- * Check the checksum of a record.
- * @param data `len` bytes, written to but unchanged afterwards. @param before
- * chain of the record before. @param chain out: of this one.
+ * Verify the checksum of a record.
+ * @param data `len` bytes; modified temporarily.
+ * @param before chain of the previous record. @param chain out: of this one.
  */
 bool record_check(uint8_t *data, size_t len, const struct hash *before,
     struct hash *chain, const struct hash_ops *hash);
@@ -182,9 +182,9 @@ bool record_check(uint8_t *data, size_t len, const struct hash *before,
 MUST_CHECK enum status entry_next(struct reader *entries, struct entry *out);
 
 /*
- * Bring the state up to date with one entry.
- * @param at place of the entry's value, if it has one.
- * @param chosen out: for a CHOSEN entry, the place of the chosen value.
+ * Apply one entry to the state.
+ * @param at location of the entry's value, if it has one.
+ * @param chosen out: for a CHOSEN entry, the location of the chosen value.
  * @return OK; ERR_CORRUPT: the entry contradicts the state.
  */
 MUST_CHECK enum status state_apply(struct journal_state *state,

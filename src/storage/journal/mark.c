@@ -1,9 +1,9 @@
 /*
- * The mark: how far the journal must reach. It has two halves, which are
- * written in turn, by the parity of the record's sequence number: a half that
- * was being written leaves the other one, which names the record before. A half
- * can hold the record that it names; then it may become durable before the
- * journal (J2).
+ * The mark names the last record that the journal must contain, so that
+ * recovery can tell lost records from a torn write. Its two halves are written
+ * alternately, by the parity of the record's sequence number: if a write is
+ * torn, the other half still names the previous record. A half may hold a copy
+ * of its record, and may then reach the disk before the journal does (J2).
  */
 #include "storage/journal/internal.h"
 
@@ -23,7 +23,7 @@ mark_path(char out[JOURNAL_PATH_CAP], const struct journal_config *config)
 	return out;
 }
 
-/* Read both halves. What the file lacks is zero. */
+/* Read both halves. Bytes missing from a short file read as zero. */
 static enum status
 read_halves(uint8_t *halves, const struct journal_config *config,
     struct reason *reason)
@@ -49,8 +49,8 @@ read_halves(uint8_t *halves, const struct journal_config *config,
 	return status;
 }
 
-/* Say why no half can be used. @param found what decoding each half
- * returned. */
+/* Explain why neither half is usable. @param found the result of decoding each
+ * half. */
 static enum status
 explain(const struct journal_config *config, const enum status found[2],
     const uint8_t *halves, struct reason *reason)
@@ -74,8 +74,7 @@ explain(const struct journal_config *config, const enum status found[2],
 	return ERR_STATE_LOST;
 }
 
-/* Whether a half has all of the record that it holds. If not, it was being
- * written. */
+/* Whether the record in a half is complete, rather than torn. */
 static bool
 is_whole(const struct block *block, uint8_t *record,
     const struct hash_ops *hash)
@@ -164,8 +163,8 @@ mark_open(int *fd, const struct journal_config *config, struct reason *reason)
 	*fd = config->files->open(mark_path(path, config), O_RDWR, 0);
 	if (*fd < 0)
 		return file_error(reason, "open", path);
-	/* Linux may have cached the whole file as one piece, which each short
-	 * write would make dirty. */
+	/* Linux may have cached the file as one large folio, all of which each
+	 * small write would dirty. */
 	(void)posix_fadvise(*fd, 0, 0, POSIX_FADV_DONTNEED);
 	return OK;
 }

@@ -1,13 +1,13 @@
 /*
- * Opens a journal: reads and checks it (recovery.c), replays slots, and only
- * then changes anything. A journal that contradicts itself is refused, with
- * segment and offset; its registrar must not vote.
+ * Opens a journal. Nothing is written until the journal has passed its checks.
+ * An inconsistent journal is refused with the segment and offset of the
+ * problem, and its registrar must not vote.
  *
- *	1-4 read and check (recovery.c)
- *	5 put back the last record, if the segment lacks it and the mark has it
- *	6 replay the slots after from_slot
- *	7 repair the end: remove a half written record, sync the rest
- *	8 write a record with a new incarnation
+ *   1-4 read and check (recovery.c)
+ *   5 restore the last record from the mark, if the segment lacks it
+ *   6 replay the slots after from_slot
+ *   7 repair the tail: erase a torn record, sync everything else
+ *   8 append a record with a new incarnation
  */
 #include "storage/journal/internal.h"
 
@@ -18,7 +18,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* --- 5 put back the last record */
+/* --- 5 restore the last record */
 
 static enum status
 put_back(const struct recovery *o, struct reason *reason)
@@ -111,12 +111,14 @@ replay_slots(const struct recovery *o, uint64_t last, journal_replay_fn *replay,
 	return status;
 }
 
-/* --- from survey to journal */
+/* --- from struct recovery to struct journal */
 
-/* Put the archived segments in front of the live ones. Go back from the newest
- * as long as each is the predecessor of the next.
- * @return OK; ERR_CORRUPT: older ones exist, but cannot be reached; ERR_BUSY,
- * ERR_IO. */
+/*
+ * Prepend the archived segments to the live ones, from the newest backward, as
+ * long as their headers chain.
+ * @return OK; ERR_CORRUPT: older ones exist but are unreachable; ERR_BUSY,
+ * ERR_IO.
+ */
 static enum status
 add_archived(struct journal *journal, struct reason *reason)
 {
@@ -144,7 +146,7 @@ add_archived(struct journal *journal, struct reason *reason)
 	return OK;
 }
 
-/* Move the results of the survey into the journal, and open its files. */
+/* Move the results of recovery into the journal, and open its files. */
 static enum status
 take_over(struct journal *journal, struct recovery *o, struct reason *reason)
 {
@@ -184,10 +186,10 @@ cut_tail(const struct journal *journal, struct reason *reason)
 }
 
 /*
- * Write the last record once more; if the segment has none, write its first
- * block. After a failed sync of an earlier process, the record may be in the
- * page cache only. The kernel has marked that page clean, so a sync alone would
- * not write it.
+ * Rewrite the last record, or the header if the segment has no records. After a
+ * failed sync in an earlier process, the record may exist only in the page
+ * cache. The kernel has marked that page clean, so a sync alone would not write
+ * it.
  * @param last_at offset of the last record; 0: none.
  */
 static enum status
@@ -233,8 +235,8 @@ repair(const struct journal *journal, const struct recovery *o,
 		status = file_sync_directory(o->config->files, path, reason);
 	if (status != OK)
 		return status;
-	/* The mark is up to date, so this write goes to its valid half. Write
-	 * the same bytes: then a crash in between cannot damage it. */
+	/* The mark is up to date, so this write goes to its valid half. Writing
+	 * identical bytes means that a crash cannot corrupt it. */
 	if (o->mark.state.sequence == journal->state.sequence)
 		return mark_write(journal->mark_fd, o->config, &o->mark,
 		    o->held, journal->mark_space, reason);
@@ -305,7 +307,7 @@ open_all(struct journal *journal, struct recovery *o, journal_replay_fn *replay,
 	return status;
 }
 
-/* Fill in what paxos has to know at its start. */
+/* Fill in the durable state that Paxos starts from. */
 static enum status
 get_durable(const struct journal *journal, struct arena *arena,
     struct paxos_durable *durable, struct reason *reason)

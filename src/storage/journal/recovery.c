@@ -1,11 +1,11 @@
 /*
- * The first half of an opening: reads the journal and decides whether it can be
- * used. Changes nothing on the disk.
+ * The read-only first half of journal_open: scans the journal and decides
+ * whether it is usable.
  *
- *	1 mark      how far the journal must reach
- *	2 blocks    of all segments: each must continue the one before
- *	3 records   from the first segment that is needed to the end
- *	4 end       must agree with the mark
+ *   1 mark      names the last record that must exist
+ *   2 headers   of all segments: each must chain to the previous one
+ *   3 records   from the first segment needed to the end
+ *   4 end       must agree with the mark
  */
 #include "base/xalloc.h"
 #include "storage/journal/internal.h"
@@ -16,9 +16,8 @@
 
 /* --- 2 blocks */
 
-/* Whether the first block of the directory continues the archive. The newest
- * archived segment is the one before it, or the same one, if that was brought
- * back. */
+/* Whether the first live header chains to the archive. The newest archived
+ * segment is its predecessor, or the same segment if that was restored. */
 static bool
 follows_archive(const struct recovery *o, const struct block *block)
 {
@@ -31,7 +30,7 @@ follows_archive(const struct recovery *o, const struct block *block)
 	    block->state.sequence > archived->state.sequence;
 }
 
-/* Whether a block continues the one before it. */
+/* Whether a header chains to the previous one. */
 static bool
 follows(const struct recovery *o, uint32_t number, const struct block *block)
 {
@@ -79,14 +78,14 @@ check_gap(struct recovery *o, uint32_t number, struct reason *reason)
 	return ERR_STATE_LOST;
 }
 
-/* @param found what reading its block returned. */
+/* Add a segment to the list. @param found the result of reading its header. */
 static enum status
 take_segment(struct recovery *o, uint32_t number, enum status found,
     const struct block *block, struct reason *reason)
 {
 	char name[SEGMENT_NAME_CAP];
 
-	/* The damaged block may have been the beginning. */
+	/* The corrupt header may have had is_beginning set. */
 	if (found == ERR_CORRUPT && o->n == 0)
 		return found;
 	if (found != OK || !block->is_beginning) {
@@ -106,8 +105,8 @@ take_segment(struct recovery *o, uint32_t number, enum status found,
 		    segment_name(name, number));
 		return ERR_CORRUPT;
 	}
-	/* The last file may have been made ahead of time: it has no block, or
-	 * one that was being written together with its first record. */
+	/* The last file may be the spare: it has no header, or one that was
+	 * torn together with its first record. */
 	if (number == o->last_number && o->n > 0 &&
 	    (found == ERR_NOT_FOUND || found == ERR_CORRUPT)) {
 		o->spare = number;
@@ -132,8 +131,7 @@ read_blocks(struct recovery *o, const uint32_t *numbers, size_t n,
 		enum status found = segment_block(&block, o->config, numbers[i],
 		    &why);
 		if (found == OK && block.is_beginning) {
-			/* nothing before it matters, nor what was wrong
-			 * there */
+			/* earlier segments and their errors no longer matter */
 			o->n = 0;
 			status = OK;
 		}
@@ -145,8 +143,8 @@ read_blocks(struct recovery *o, const uint32_t *numbers, size_t n,
 	return status;
 }
 
-/* See whether the segment that was made ahead of time has the right length, and
- * zeroes as far as an interrupted append may have written. */
+/* Check that the spare has the right length, and is zero as far as an
+ * interrupted append could have written. */
 static enum status
 check_spare(struct recovery *o, struct reason *reason)
 {
@@ -238,7 +236,7 @@ read_records(struct recovery *o, struct reason *reason)
 	o->scan.held_sequence = o->mark.state.sequence;
 	o->scan.held_segment = o->mark.segment;
 	for (size_t i = first; i < o->n; i++) {
-		/* the records of a segment lead to the block of the next one */
+		/* a segment's records must produce the next header's state */
 		if (i > first && !state_equal(&o->scan.state, &o->states[i]))
 			return corrupt(o, reason);
 		enum status status = scan_segment(&o->scan, &o->segments[i],
@@ -322,7 +320,7 @@ recovery_scan(struct recovery *o, struct reason *reason)
 	enum status status = mark_load(&o->mark, &o->held, o->config, reason);
 	if (listed == ERR_NOT_FOUND) {
 		*reason = why;
-		/* without a mark, there never was a journal */
+		/* no segments and no mark: there never was a journal */
 		return status == ERR_STATE_LOST ? ERR_NOT_FOUND :
 						  ERR_STATE_LOST;
 	}

@@ -1,14 +1,14 @@
 /*
- * Replaces a damaged journal, after a snapshot was fetched from a peer.
+ * Replaces a corrupt journal after a snapshot was fetched from a peer.
  *
  * The mark holds a second copy of what the registrar has promised and accepted,
- * apart from the records (Alagappan et al., "Protocol-Aware Recovery for
- * Consensus-Based Storage", FAST 2018, 3.3). So damage to the records alone
- * hides no promise. It hides no vote either if the snapshot includes every slot
- * that the mark names, because those slots are decided (J8).
+ * stored apart from the records (Alagappan et al., "Protocol-Aware Recovery for
+ * Consensus-Based Storage", FAST 2018, 3.3). Corruption of the records alone
+ * therefore cannot lose a promise. Nor can it lose a vote, if the snapshot
+ * covers every slot that the mark names, because those slots are decided (J8).
  *
- * The new journal is one segment that begins after the snapshot's slot and
- * continues the mark's chain. Renaming its file is the only step that counts.
+ * The new journal is one segment that starts after the snapshot's slot and
+ * continues the mark's chain. Renaming its file is the commit point.
  */
 #include "base/check.h"
 #include "base/xalloc.h"
@@ -63,8 +63,8 @@ journal_remove_corrupt(struct journal *journal, uint64_t before_ms)
 		remove_corrupt(&journal->config);
 }
 
-/* Link the files of a directory into journal/corrupt/. The next opening removes
- * their old names. */
+/* Hard-link the files of a directory into journal/damaged/. The next open
+ * removes their old names. */
 static void
 set_aside(const struct journal_config *config, const char *name)
 {
@@ -84,8 +84,8 @@ set_aside(const struct journal_config *config, const char *name)
 	closedir(directory);
 }
 
-/* Search a segment for the head of a record that the mark should have named
- * (J3). One head may be damaged, so the next one counts, too. */
+/* Search a segment for a record so new that the mark should have named it (J3).
+ * That record's head may be corrupt, so look for its successor too. */
 static enum status
 search_segment(struct renewal *r, uint32_t number, struct reason *reason)
 {
@@ -115,9 +115,11 @@ search_segment(struct renewal *r, uint32_t number, struct reason *reason)
 	return status;
 }
 
-/* A survey ends at the damage. Records beyond it may show that the mark is old.
- * Those of an up-to-date mark end in its segment or the next; a spare
- * follows. */
+/*
+ * Recovery stops at the corruption, but later records may reveal a stale mark.
+ * If the mark is current, the records end in its segment or the next, and only
+ * the spare follows.
+ */
 static enum status
 look_beyond_corruption(struct renewal *r, struct reason *reason)
 {
@@ -189,7 +191,7 @@ next_number(const struct renewal *r, uint32_t *out, struct reason *reason)
 	return OK;
 }
 
-/* Write a segment with a block and one record. */
+/* Write a segment with a header and one record. */
 static enum status
 install(const struct journal_config *config, struct block *block,
     const struct entry *entries, unsigned n, struct reason *reason)

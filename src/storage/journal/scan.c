@@ -1,6 +1,7 @@
 /*
- * Reads the records of segments in order, checks their chain, and keeps the
- * state that they lead to. Changes nothing on the disk.
+ * Scans the records of segments in order, verifies their checksum chain, and
+ * tracks the resulting state. Recovery and the slot index use the scanner. So
+ * does the scrub, at the end of this file, which may run on any thread.
  */
 #include "base/xalloc.h"
 
@@ -75,7 +76,7 @@ scan_segment(struct scan *scan, const struct segment *segment,
 	return status;
 }
 
-/* Get bytes of the file, through the window. Bytes past its end read as
+/* Read bytes through the window. Bytes beyond the end of the file read as
  * zero. */
 static enum status
 read_window(struct scan *scan, uint64_t offset, size_t len, uint8_t **data,
@@ -118,7 +119,7 @@ impossible(struct scan *scan, struct reason *reason)
 	return ERR_CORRUPT;
 }
 
-/* Bring the state up to date with the record at scan->offset. */
+/* Apply the record at scan->offset to the state. */
 static enum status
 apply_record(struct scan *scan, const uint8_t *data, size_t len,
     struct reason *reason)
@@ -172,8 +173,7 @@ read_record(struct scan *scan, uint8_t **data, size_t *len, struct hash *chain,
 	    ERR_NOT_FOUND;
 }
 
-/* The file `mark` has a copy of the last record. Use that copy if it is the
- * next record.
+/* Use the mark's copy of the last record, if that is the next record.
  * @return as read_record. */
 static enum status
 take_held(struct scan *scan, uint8_t **data, size_t *len, struct hash *chain)
@@ -226,9 +226,9 @@ scan_records(struct scan *scan, struct reason *reason)
 }
 
 /*
- * Whether a later record follows the unreadable one at `data`: its checksum
- * covers the checksum that is stored there. Then the unreadable one was
- * complete once, and may have been acknowledged.
+ * Whether a valid record follows the unreadable one at `data` and chains to the
+ * checksum stored there. If so, the unreadable record was once complete and may
+ * have been acknowledged.
  */
 static bool
 has_later_record(struct scan *scan, uint8_t *data, size_t len)
@@ -283,10 +283,7 @@ scan_fini(struct scan *scan)
 	scan->space = NULL;
 }
 
-/*
- * Reads a whole segment of an open journal and checks every record, so that
- * damage is found while other registrars still have the slots. Any thread.
- */
+/* --- scrubbing: find corruption while other registrars still have the slots */
 
 /* Find the newest segment before `number`.
  * @param sequence out: of its last record so far. */
@@ -350,15 +347,15 @@ verify_segment(const struct journal_config *config,
 		    (unsigned long long)scan.offset);
 		status = ERR_CORRUPT;
 	}
-	/* The next scrub is to read the disk, not the page cache. */
+	/* Make the next scrub read the disk, not the page cache. */
 	(void)posix_fadvise(fd, 0, (off_t)scan.offset, POSIX_FADV_DONTNEED);
 	scan_fini(&scan);
 	slot_index_fini(&index);
 	return status;
 }
 
-/* A live segment may have a copy in the archive, whose block an opening needs.
- * Write a damaged one again. @param reason set also after a repair. */
+/* A live segment may also have an archived copy, whose header recovery needs.
+ * Rewrite the copy if it is corrupt. @param reason also set after a repair. */
 static enum status
 mend_copy(const struct journal_config *config, const struct segment *segment,
     struct reason *reason)

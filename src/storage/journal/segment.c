@@ -1,7 +1,7 @@
 /*
- * The files of the journal/ directory: names, listing, making new ones. A new
- * segment is written full of zeroes, because syncs of a file whose blocks were
- * only reserved are slower.
+ * Names, lists and creates segment files, and preallocates the next one in the
+ * background. A new segment is filled with zeroes, because syncs are slower on
+ * a file whose disk blocks were only reserved.
  */
 #include "storage/journal/internal.h"
 
@@ -21,8 +21,8 @@
 
 enum {
 	NAME_DIGITS = 8,
-	/* Bytes of one write. Linux caches a file in pieces as long as the
-	 * writes that made it, and each append makes a whole piece dirty. */
+	/* Bytes per write. Linux sizes page cache folios after the writes that
+	 * created them, and each append dirties a whole folio. */
 	ZEROES_LEN = 32 * 1024,
 };
 
@@ -69,8 +69,8 @@ subdirectory_make(const struct journal_config *config, const char *name,
 	return file_sync_directory(config->files, path, reason);
 }
 
-/* Refuse at once if there is no space: to write until the disk is full would
- * take the last space from others, too. */
+/* Fail early if space is short: writing until the disk is full would starve
+ * other writers too. */
 static enum status
 check_space(const struct journal_config *config, struct reason *reason)
 {
@@ -78,7 +78,7 @@ check_space(const struct journal_config *config, struct reason *reason)
 
 	if (statvfs(config->directory, &disk) != 0 ||
 	    (uint64_t)disk.f_bavail * disk.f_frsize >= config->segment_len)
-		return OK; /* an unknown size is found out by writing */
+		return OK; /* if statvfs fails, the writes will tell */
 	reason_set(reason,
 	    "%s has too little space for a new segment of the journal: %llu "
 	    "bytes "
@@ -109,7 +109,7 @@ segment_make(const struct journal_config *config, uint32_t number,
 		return file_error(reason, "create", temporary);
 	uint8_t *zeroes = xmalloc(ZEROES_LEN);
 	memset(zeroes, 0, ZEROES_LEN);
-	/* a sync after each slice, so that syncs of others never wait long */
+	/* sync each slice, so that other syncs never wait long */
 	for (size_t at = 0; at < len && status == OK; at += SLICE_LEN) {
 		size_t n = len - at < SLICE_LEN ? len - at : SLICE_LEN;
 		if (stop != NULL && stop(arg, at)) {
@@ -176,7 +176,7 @@ segment_of_block(const struct block *block, uint64_t zstd_file_len)
 	};
 }
 
-/* Read the number in a segment's file name. @return false: another file. */
+/* Parse a segment's file name. @return false: it is not a segment. */
 static bool
 parse_name(const char *name, enum segment_place place, uint32_t *number)
 {
@@ -235,9 +235,11 @@ segment_list(uint32_t **out, size_t *n, const struct journal_config *config,
 }
 
 /*
- * Makes the next segment ahead of time, so that the append that begins it does
- * not wait until tens of megabytes of zeroes are written. A failed attempt is
- * reported only when the segment is needed, after one more attempt.
+ * --- the spare
+ *
+ * Preallocating the next segment saves an append from waiting for tens of
+ * megabytes of zeroes. A failure is reported only when the segment is needed,
+ * and after one retry.
  */
 
 /* Called by segment_make before each slice. */

@@ -1,9 +1,10 @@
 /*
- * Keeps the old slots when the slot number advances (replica/setup/advance.h).
- * Segments cannot hold a gap, so their slots are copied into chunks before the
- * journal begins anew. Until then an opening deletes these chunks, so a crash
- * needs no repair. A value that is accepted but not decided moves behind the
- * gap. Runs before the engine starts.
+ * Preserves the old slots when the slot number jumps ahead
+ * (replica/setup/advance.h). Segments cannot contain a gap, so their slots are
+ * copied into chunks before the journal restarts. Until that restart,
+ * journal_open deletes these chunks, so a crash needs no repair. An accepted
+ * but undecided value is renumbered to follow the gap. Runs before the engine
+ * starts.
  */
 #include "storage/journal/internal.h"
 
@@ -50,7 +51,7 @@ copy_slots(struct journal *journal, uint64_t last, struct reason *reason)
 	enum status read = OK;
 	struct arena arena;
 
-	/* The segments are empty, so the newest chunk has to reach further. */
+	/* The segments are empty, so extend the newest chunk. */
 	if (slot < oldest && journal->n_chunks > 0)
 		oldest = journal->chunks[0].first;
 	arena_init(&arena);
@@ -77,8 +78,11 @@ copy_slots(struct journal *journal, uint64_t last, struct reason *reason)
 	return read;
 }
 
-/* Make the entry that accepts the undecided value for the slot after `slot`.
- * The lost registrars may have used its serial, too, so that moves as far. */
+/*
+ * Build the entry that accepts the undecided value for the slot after `slot`.
+ * The lost registrars may also have used its serial, so that advances by the
+ * same amount.
+ */
 static enum status
 renumber(struct journal *journal, uint64_t slot, struct arena *arena,
     struct entry *out, struct reason *reason)

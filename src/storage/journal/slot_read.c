@@ -1,6 +1,6 @@
 /*
- * Reads the values of chosen slots. The index of the current segment is kept by
- * appends; that of an older one is made by reading the segment once.
+ * Reads the values of chosen slots. Appends maintain the index of the current
+ * segment; the index of an older one is built by scanning it, and cached.
  */
 #include "storage/journal/internal.h"
 
@@ -55,8 +55,8 @@ value_read(const struct journal_config *config, struct location at,
 	return status;
 }
 
-/* Find an archived segment among the unpacked ones, or unpack it in place
- * of the one that was not used for the longest time. The cache keeps `fd`. */
+/* Get the decompressed copy of an archived segment from the LRU cache. The
+ * cache owns `fd`. */
 static enum status
 cached_open(struct journal *journal, uint32_t number, int *fd,
     struct reason *reason)
@@ -103,7 +103,8 @@ open_old(struct journal *journal, uint32_t number, int *fd,
 	*fd = journal->config.files->open(path, O_RDONLY, 0);
 	if (*fd >= 0)
 		return OK;
-	/* Only a missing file is in the archive. Other errors may pass. */
+	/* Try the archive only if the file is missing. Other errors may be
+	 * transient. */
 	enum status status = file_open_error(reason, path);
 	if (status != ERR_NOT_FOUND)
 		return status;
@@ -114,7 +115,7 @@ open_old(struct journal *journal, uint32_t number, int *fd,
 	return *fd >= 0 ? OK : file_error(reason, "open", "an old segment");
 }
 
-/* Make the index of an old segment by reading it. Under read_lock. */
+/* Build the index of an old segment by scanning it. Under read_lock. */
 static enum status
 load_index(struct journal *journal, const struct segment *segment,
     struct slot_index *index, struct reason *reason)
@@ -152,8 +153,8 @@ load_index(struct journal *journal, const struct segment *segment,
 	return status;
 }
 
-/* Find a slot in the index of an old segment. The index is kept, in place
- * of the one that was not used for the longest time. Under read_lock. */
+/* Find a slot in an old segment, through the LRU cache of indexes. Under
+ * read_lock. */
 static enum status
 cached_find(struct journal *journal, const struct segment *segment,
     uint64_t slot, struct location *at, struct reason *reason)

@@ -1,6 +1,6 @@
 /*
- * Compressed files. Each mark ends a zstd frame, so that the data after it can
- * be cut off and written anew.
+ * Streams compressed files to and from disk. Each flush ends a zstd frame, so
+ * that an interrupted file can be truncated there and resumed.
  */
 #include "storage/journal/zstd_file.h"
 
@@ -16,7 +16,7 @@
 
 enum {
 	PIECE_LEN = 128 * 1024, /* bytes of the file, written or read at once */
-	LEVEL = 1,              /* the quickest: others need the processor */
+	LEVEL = 1,              /* the fastest: other threads need the CPU */
 	SKIP_LEN = 8,           /* bytes of a skippable frame's head */
 };
 
@@ -38,8 +38,8 @@ struct zstd_file_reader {
 	ZSTD_DCtx *zstd;
 	int fd;
 	uint64_t at;     /* bytes of the file read so far */
-	uint64_t marked; /* offset of the last mark that was read */
-	bool is_begun;   /* in a frame whose end was not read yet */
+	uint64_t marked; /* end of the last complete frame read */
+	bool is_begun;   /* inside a frame */
 	bool is_full;    /* the last output was full: zstd may have more */
 	ZSTD_inBuffer in;
 	char path[JOURNAL_PATH_CAP + 4];
@@ -104,7 +104,7 @@ zstd_file_create(struct zstd_file_writer **out, const struct file_ops *files,
 	return OK;
 }
 
-/* Offset of the last mark of an unfinished file; 0: there is none. */
+/* Find the end of the last complete frame of an unfinished file; 0: none. */
 static uint64_t
 find_mark(const struct zstd_file_writer *file)
 {
@@ -343,8 +343,8 @@ zstd_file_read(struct zstd_file_reader *file, void *data, size_t len,
 	enum status status = OK;
 
 	while (out.pos < out.size && status == OK) {
-		/* Behind the end of a frame, zstd would take an empty input for
-		 * the beginning of another one. */
+		/* After the end of a frame, zstd would treat empty input as the
+		 * start of another one. */
 		if (file->in.pos == file->in.size &&
 		    !(file->is_full && file->is_begun))
 			status = read_piece(file, reason);

@@ -23,9 +23,9 @@ struct zstd_file_writer;
 struct zstd_file_reader;
 
 /*
- * Begin a file. Until zstd_file_finish its name is PATH.new.
- * @param files kept. @param path copied. @param label_len bytes of the label
- * that zstd_file_finish will write.
+ * Create a file. It is named PATH.new until zstd_file_finish.
+ * @param files must outlive the writer. @param path copied.
+ * @param label_len bytes of the label that zstd_file_finish will write.
  * @return OK; ERR_IO, ERR_FULL, ERR_BUSY with reason.
  */
 MUST_CHECK enum status zstd_file_create(struct zstd_file_writer **out,
@@ -37,9 +37,8 @@ MUST_CHECK enum status zstd_file_write(struct zstd_file_writer *file,
     const void *data, size_t len, struct reason *reason);
 
 /*
- * Write the label, sync the file and give it its name, in place of an older
- * one. Frees `file` in any case.
- * @param len out: bytes of the file.
+ * Write the label, sync the file and rename it into place. Always frees `file`.
+ * @param len out: size of the file.
  * @return OK: durable; ERR_IO, ERR_FULL, ERR_BUSY with reason: it is removed.
  */
 MUST_CHECK enum status zstd_file_finish(struct zstd_file_writer *file,
@@ -48,8 +47,8 @@ MUST_CHECK enum status zstd_file_finish(struct zstd_file_writer *file,
 /* Remove an unfinished file, and free `file`. */
 void zstd_file_discard(struct zstd_file_writer *file);
 
-/* Set a mark: zstd_file_resume can go on behind it. @return as
- * zstd_file_write. */
+/* End the current zstd frame, so that zstd_file_resume can continue from here.
+ * @return as zstd_file_write. */
 MUST_CHECK enum status zstd_file_mark(struct zstd_file_writer *file,
     struct reason *reason);
 
@@ -57,10 +56,10 @@ MUST_CHECK enum status zstd_file_mark(struct zstd_file_writer *file,
 void zstd_file_suspend(struct zstd_file_writer *file);
 
 /*
- * Go on with an unfinished file, behind its last undamaged mark. What it has so
- * far can be read with zstd_file_open_unfinished.
+ * Resume an unfinished file after its last intact frame. Use
+ * zstd_file_open_unfinished to read what it holds so far.
  * @param label_len as in zstd_file_create.
- * @return OK; ERR_NOT_FOUND: there is none, or it has no mark; ERR_BUSY,
+ * @return OK; ERR_NOT_FOUND: no such file, or no complete frame; ERR_BUSY,
  * ERR_IO; with reason.
  */
 MUST_CHECK enum status zstd_file_resume(struct zstd_file_writer **out,
@@ -101,7 +100,8 @@ void zstd_file_close(struct zstd_file_reader *file);
 MUST_CHECK bool zstd_file_compress(void *out, size_t cap, size_t *len,
     struct blob data);
 
-/* The reverse. @return as zstd_file_compress; false also for damaged data. */
+/* Decompress data in memory. @return as zstd_file_compress; also false for
+ * corrupt data. */
 MUST_CHECK bool zstd_file_expand(void *out, size_t cap, size_t *len,
     struct blob data);
 

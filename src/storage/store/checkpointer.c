@@ -1,7 +1,6 @@
 /*
- * The checkpointer: a periodic job that writes changed pages a few at a time,
- * and makes checkpoints, so that recovery takes little time and the log stays
- * short.
+ * A periodic job that trickles dirty pages to disk and writes checkpoints, to
+ * keep recovery fast and the log short.
  */
 #include "storage/store/internal.h"
 
@@ -27,9 +26,9 @@ run_round(void *arg)
 	    checkpointer->n_quiet + 1 :
 	    0;
 	checkpointer->slot = slot;
-	/* When nothing has changed for some rounds, a checkpoint disturbs
-	 * nobody, and the next start has nothing to recover. 0, 0: if anything
-	 * was written since the last one. */
+	/* When the store has been idle for a while, a checkpoint disturbs
+	 * nobody and leaves the next start nothing to recover. The thresholds
+	 * 0, 0 mean: if anything was written since the last checkpoint. */
 	bool is_now = checkpointer->n_quiet == QUIET_ROUNDS;
 	if (error == 0)
 		error = env->txn_checkpoint(env, is_now ? 0 : CHECKPOINT_KB,

@@ -1,18 +1,18 @@
 /*
- * The store's directory. A new store is only made in an empty directory, and
- * files that do not belong to a store are never touched. Beside the databases
- * there are:
+ * Manages the store's directory and the marker files that tell the next process
+ * whether it can trust the databases. A store is only created in an empty
+ * directory, and foreign files are never touched.
  *
- *	FORMAT   "e164d store 5\n"; locked by the process that uses the store
- *	BROKEN   empty; says that a write has failed. Some pages may then be
- *	         half written, or in memory only although the kernel believes
- *	         them to be on the disk. So the databases are made again from
- *	         the journal. The file is not synced: if a power failure removes
- *	         it, memory is gone as well, and the disk's content is read.
- *	CLOSED   says that the databases are complete and on the disk: which
- *	         files they are, and when they changed last. It is removed
- *	         before they are opened.
- *	RUNNING  says the same for a process that is killed (directory.c).
+ *   FORMAT   "e164d store 5\n"; locked by the process that uses the store.
+ *   BROKEN   Empty; a write has failed. Pages may be torn, or exist only in
+ *            memory although the kernel considers them clean, so the
+ *            databases are rebuilt from the journal. It is not synced: a
+ *            power failure that loses it also clears the page cache, so
+ *            the next start reads what is really on disk.
+ *   CLOSED   The databases are complete and on disk. It records which files
+ *            they are and when they last changed, and is removed before
+ *            they are opened.
+ *   RUNNING  The same for a process that is killed; see below.
  */
 #include "storage/store/internal.h"
 
@@ -47,8 +47,8 @@ file_path(char out[FILE_PATH_CAP], const struct store *store, const char *name)
 	return out;
 }
 
-/* Check that nothing is in the directory but what an interrupted directory_open
- * leaves. */
+/* Check that the directory is empty, apart from the leftovers of an interrupted
+ * directory_open. */
 static enum status
 check_empty(struct store *store, struct reason *reason)
 {
@@ -121,8 +121,7 @@ directory_unmark_broken(const struct store *store, struct reason *reason)
 	return file_error(reason, "remove", path);
 }
 
-/* Describe the databases as the file CLOSED does. @return false: one of them
- * cannot be looked at. */
+/* Format the content of CLOSED. @return false: stat failed on a database. */
 static bool
 describe(char out[CLOSED_CAP], const struct store *store)
 {
@@ -171,8 +170,8 @@ directory_unmark_closed(bool *is_whole, const struct store *store,
 	    strcmp(text, wanted) == 0;
 	if (status == ERR_NOT_FOUND)
 		return OK;
-	/* From now on the store is open. A file that could not be read may also
-	 * be missing. */
+	/* The store now counts as open. If the read failed, the file may not
+	 * exist at all. */
 	if (unlink(path) != 0)
 		return errno == ENOENT ? OK :
 					 file_error(reason, "remove", path);
@@ -229,7 +228,7 @@ directory_reset(struct store *store, const char *why, struct reason *reason)
 	    reason);
 	if (status != OK)
 		return status;
-	/* if the removal is interrupted, the next store_open goes on with it */
+	/* so that the next store_open finishes an interrupted removal */
 	directory_mark_broken(store);
 	return remove_databases(store, reason);
 }
@@ -291,22 +290,23 @@ directory_release(struct store *store)
 }
 
 /*
- * The file RUNNING says that the databases are complete as long as the system
- * runs. A process that is killed leaves all its writes with the system, so the
- * next one need not read the whole store before its first change. The file
- * counts only under these conditions:
+ * --- RUNNING
  *
- *	- The system has not started again: it may have lost writes then.
- *	- The databases are the same files, and nobody has changed them after
- *	  the last write of Berkeley DB. Each write sets the time of RUNNING.
- *	- No write was under way. The system copies it in pieces of 4 KiB, so a
- *	  killed process can leave half a page. During a write the time of
- *	  RUNNING is 1970, which is before all changes of the databases. Pages
- *	  are written one by one, so a longer write goes to the log. A kill
- *	  during that one does no harm: recovery cuts off half a record.
+ * This file declares the databases complete until the next reboot. The writes
+ * of a killed process survive in the page cache, so its successor need not
+ * verify the entire store before the first change. The file is valid only if:
  *
- * The file is never synced, and errors are ignored: without it the next start
- * takes longer, no more.
+ * - The system has not rebooted, which could have lost writes.
+ * - The databases are the same files, unmodified since the last write by
+ *   Berkeley DB. Each write updates the mtime of RUNNING.
+ * - No write was in progress. The kernel copies 4 KiB at a time, so a kill can
+ *   tear a page. During a write, the mtime of RUNNING is set to 1970, before
+ *   any change to the databases. Pages are written one by one, so a longer
+ *   write must be to the log. A kill there is harmless, because recovery
+ *   truncates a torn log record.
+ *
+ * The file is never synced and errors are ignored: without it, the next start
+ * is merely slower.
  */
 
 enum {
@@ -318,12 +318,12 @@ enum {
 static const char running_name[] = "RUNNING";
 static const char boot_path[] = "/proc/sys/kernel/random/boot_id";
 
-/* Berkeley DB has one set of functions for all environments of a process, so
- * one store at a time has the file. */
+/* Berkeley DB's I/O hooks are process-wide, so only one store at a time has a
+ * RUNNING file. */
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static const struct store *holder;
 static int holder_fd;
-static unsigned n_writes; /* under way */
+static unsigned n_writes; /* in progress */
 
 static char *
 path_of(char out[PATH_CAP], const struct store *store, const char *name)
@@ -341,8 +341,9 @@ is_changed_after(const struct stat *info, const struct timespec *time)
 	    info->st_ctim.tv_nsec > time->tv_nsec;
 }
 
-/* Make the text of the file. @param written time of the last write; NULL: any.
- * @return false: a database has changed later, or something is not known. */
+/* Format the content of RUNNING. @param written time of the last write; NULL:
+ * any.
+ * @return false: a database changed later, or a lookup failed. */
 static bool
 describe_running(char out[TEXT_CAP], const struct store *store,
     const struct timespec *written)
@@ -432,8 +433,8 @@ running_unmark(const struct store *store)
 	pthread_mutex_unlock(&lock);
 }
 
-/* @param more 1, 0 or -1. @param is_valid false: empty the file, so that it
- * never counts again. */
+/* @param more 1, 0 or -1. @param is_valid false: invalidate the file by
+ * truncating it. */
 static void
 count_write(int more, bool is_valid)
 {

@@ -1,8 +1,9 @@
 /*
- * The environment of Berkeley DB. It has transactions and checksums, and runs
- * recovery at every opening. Its log is not synced: the journal replays what a
- * crash takes away. The environment is private to the process, so its shared
- * state is in memory, and not in files that could be old or damaged.
+ * Opens the Berkeley DB environment and translates its errors. It uses
+ * transactions and checksums, and runs recovery on every open. Its log is not
+ * synced, because the journal replays whatever a crash loses. The environment
+ * is private to the process, so its regions are in memory rather than in files
+ * that could be stale or corrupt.
  */
 #include "storage/store/internal.h"
 
@@ -14,9 +15,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Berkeley DB builds pages in this memory, and writes their unused bytes, too.
- * They must not be old data of the process. In places it does not check
- * whether it got memory, so this must not fail. */
+/*
+ * Berkeley DB builds pages in this memory and also writes out their unused
+ * bytes, so zero it to avoid leaking old heap data. It does not check every
+ * allocation, so this must not fail.
+ */
 static void *
 get_memory(size_t len)
 {
@@ -30,14 +33,14 @@ on_error(const DB_ENV *env, const char *prefix, const char *text)
 
 	(void)prefix;
 	pthread_mutex_lock(&store->error_lock);
-	/* the first message about a failure says the most */
+	/* the first message of a failure is the most useful */
 	if (store->error[0] == '\0')
 		snprintf(store->error, sizeof store->error, "%s", text);
 	pthread_mutex_unlock(&store->error_lock);
 }
 
-/* Whether the system has refused a call. The other errors are those of Berkeley
- * DB, and mean damage. */
+/* Whether a system call failed. All other errors come from Berkeley DB itself,
+ * and indicate corruption. */
 static bool
 is_disk_error(int error)
 {
@@ -98,7 +101,7 @@ env_status(struct store *store, int error, const char *doing,
 	pthread_mutex_lock(&store->error_lock);
 	snprintf(words, sizeof words, "%s", store->error);
 	pthread_mutex_unlock(&store->error_lock);
-	/* Berkeley DB has no code of its own for this, but says it in words */
+	/* Berkeley DB reports this only in its message text */
 	if (strstr(words, strerror(ENOSPC)) != NULL)
 		status = ERR_FULL;
 	reason_set(reason, "store %.300s: cannot %s: %s%s%s", store->directory,
@@ -248,9 +251,11 @@ load_position(struct store *store)
 	    DB_VERIFY_BAD;
 }
 
-/* Recovery ends the log at a damaged record. Pages that were written later are
- * then ahead of it, and the next write of one would end the process. The page
- * of the position is the newest, and begins with its log sequence number. */
+/*
+ * Recovery truncates the log at a corrupt record. Pages written later are then
+ * ahead of the log, and the next write to one would end the process. The page
+ * with the position is the newest, and starts with its log sequence number.
+ */
 static int
 expect_log_complete(struct store *store)
 {
@@ -290,8 +295,8 @@ expect_empty(DB *db)
 	return error == 0 ? DB_VERIFY_BAD : error;
 }
 
-/* Open the position first. If there is one, the other databases must exist: a
- * missing one must not be made, empty, beside the others. */
+/* Read the position first. If there is one, the other databases must exist:
+ * never recreate a missing one as empty. */
 static int
 open_databases(struct store *store)
 {

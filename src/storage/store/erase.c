@@ -1,18 +1,19 @@
 /*
- * Removes the remains of deleted records from the store's files. Berkeley DB
- * leaves them in three places: in the unused middle of a page, in free pages,
- * and in its log. Overwriting a value before deleting it is not enough, because
- * each split of a page and each move within one has left another copy.
+ * Erases the residue of deleted records from the store's files, like SQLite's
+ * secure_delete. Berkeley DB leaves residue in the unused middle of a page, in
+ * free pages, and in its log. Overwriting a value before deleting it is not
+ * enough, because every page split and every move within a page has left
+ * another copy.
  *
- * No call of Berkeley DB clears these bytes, so this file takes the pages from
- * its cache and clears them itself. Nothing reads them, so that needs no log.
- * A page of a B-tree with checksums (version 9, dbinc/db_page.h), in the byte
- * order of the machine:
+ * Berkeley DB has no call to clear these bytes, so we get the pages from its
+ * cache and zero them ourselves. Nothing reads them, so this needs no logging.
+ * The layout of a checksummed B-tree page (version 9, dbinc/db_page.h), in host
+ * byte order:
  *
- *	20  2  number of items
- *	22  2  offset of the lowest item; in an overflow page, bytes of data
- *	25  1  type
- *	32     2 bytes for each item, unused bytes, the items; or the data
+ *   20  2  number of items
+ *   22  2  offset of the lowest item; in an overflow page, bytes of data
+ *   25  1  type
+ *   32     2 bytes for each item, unused bytes, the items; or the data
  */
 #include "storage/store/internal.h"
 
@@ -31,7 +32,7 @@ enum {
 	PAGE_LEAF = 5,
 	PAGE_OVERFLOW = 7,
 	PAGES_AT_ONCE = 128, /* while the writer waits */
-	FILLER_LEN = 2000,   /* bytes; log_printf cuts off longer texts */
+	FILLER_LEN = 2000,   /* bytes; log_printf truncates longer texts */
 };
 
 /* DB_MPOOLFILE->get of version 5.3 drops the flag DB_MPOOL_DIRTY by mistake
@@ -91,8 +92,8 @@ clear_page(DB *db, db_pgno_t number)
 	return file->put(file, page, DB_PRIORITY_UNCHANGED, 0);
 }
 
-/* Clear some pages between two transactions. The last one is made durable
- * first, so that no recovery undoes it and needs the bytes again. */
+/* Clear some pages between two transactions. Flush the log first, so that
+ * recovery never rolls back the last one and needs these bytes again. */
 static int
 clear_some(struct store *store, DB *db, db_pgno_t first)
 {
@@ -109,8 +110,8 @@ clear_some(struct store *store, DB *db, db_pgno_t first)
 	return error;
 }
 
-/* Remove all that the log has so far. Berkeley DB removes only whole files, so
- * fill the current one. Recovery may go back two checkpoints. */
+/* Discard the entire log. Berkeley DB only deletes complete files, so pad out
+ * the current one. Recovery may go back two checkpoints. */
 static int
 clear_log(struct store *store)
 {
@@ -132,7 +133,7 @@ enum status
 store_erase_remains(struct store *store, bool (*should_stop)(void *arg),
     void *arg, struct reason *reason)
 {
-	/* A new page of an index has what its buffer had before. */
+	/* Even a new index page inherits the old content of its buffer. */
 	DB *const all[] = { store->records, store->meta, store->times,
 		store->serials, store->events, store->runs };
 	const size_t n = sizeof all / sizeof all[0];

@@ -1,12 +1,12 @@
 /*
- * The events of all slots. They wait in the batches with their changes, and the
- * writer adds them in the same transaction. A reader continues in the batches
+ * Stores the history. Events are queued in the same batch as their changes, and
+ * written in the same database transaction. A reader continues in the batches
  * where the database ends, so it never waits for the writer.
  *
- *	events.db   slot, place in it -> what requests did (history_rows.h)
- *	index.db    number, carrier -> slots (history_index.h)
- *	meta.db     "events" -> 8 last slot with events; 8 last slot and
- *	            4 last run of the index
+ *   events.db   slot, index in it -> history entries (history_rows.h)
+ *   index.db    number, carrier -> slots (history_index.h)
+ *   meta.db     "events" -> 8 last slot with events; 8 last slot and
+ *               4 last run of the index
  */
 #include "storage/store/internal.h"
 
@@ -16,14 +16,15 @@
 
 enum {
 	HEAD_LEN = 8 + 8 + 4,
-	EVENT_EXTRA = 64, /* bytes of memory for a part, beside its data */
+	EVENT_EXTRA = 64, /* memory overhead per entry, bytes */
 };
 
 static char head_name[] = "events";
 
 /* --- reading */
 
-/* Append the waiting entries from a place in a slot on. Under `lock`. */
+/* Append the pending entries, starting at index `at` of a slot. Under
+ * `lock`. */
 static int
 read_waiting(struct history_row *row, struct arena *arena,
     const struct batch *batch, uint64_t slot, uint16_t at)
@@ -55,8 +56,8 @@ read_waiting(struct history_row *row, struct arena *arena,
 	return row->n > 0 ? 0 : DB_NOTFOUND;
 }
 
-/* Read some parts, as history_rows_read does. A batch stays in place until the
- * database has all its events, so none can slip between the two. */
+/* Read some entries, as history_rows_read does. A batch is retired only once
+ * the database has all its events, so none can slip between the two. */
 static int
 read_row(struct history_row *row, struct arena *arena, struct store *store,
     uint64_t slot, uint16_t at)
@@ -75,8 +76,8 @@ read_row(struct history_row *row, struct arena *arena, struct store *store,
 	return error;
 }
 
-/* Read the parts of the slots from first to last. `take` runs without a lock,
- * so it may be slow. */
+/* Read the entries of the slots from first to last. `visit` runs without a
+ * lock, so it may be slow. */
 static int
 read_slots(struct store *store, uint64_t first, uint64_t last,
     history_visit_fn *take, void *arg)
@@ -287,8 +288,8 @@ events_open(struct store *store)
 		error = history_rows_last(store->events, &last_slot);
 	if (error != 0)
 		return error;
-	/* A file of another time or registrar ends elsewhere, and an
-	 * interrupted fill has events but no position. */
+	/* A stale or foreign file ends at another slot, and an interrupted fill
+	 * has events but no position. */
 	struct reader r = reader_make(data, sizeof data);
 	if (read_u64(&r) != last_slot || last_slot > store->applied.slot)
 		return DB_VERIFY_BAD;

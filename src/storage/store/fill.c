@@ -1,7 +1,7 @@
 /*
- * Fills a store from a snapshot. The names come in owner order and are written
- * in bulk into the empty store. Until the end the directory is marked as
- * broken, so that nobody uses half a store.
+ * Bulk-loads an empty store from a snapshot, whose names arrive in owner order.
+ * The directory is marked BROKEN until the load ends, so that a partial store
+ * is never used.
  */
 #include "storage/store/internal.h"
 
@@ -22,7 +22,7 @@ struct store_fill {
 	struct batch *batch; /* events that are not written yet */
 	uint32_t *space;
 	size_t cap;  /* bytes */
-	size_t used; /* upper bound of the bytes in `space` */
+	size_t used; /* upper bound of the bytes in `buffer` */
 	DBT bulk;
 	void *at; /* state of Berkeley DB's macros */
 };

@@ -1,4 +1,7 @@
-/* The runs that history_index.h draws. */
+/*
+ * Builds and searches the sorted runs of index.db, which map numbers to the
+ * slots of their events. The layout is in history_index.h.
+ */
 #include "storage/store/history_index.h"
 
 #include "base/bytes.h"
@@ -51,7 +54,7 @@ compare(const void *left, const void *right)
 	return (a->mark > b->mark) - (a->mark < b->mark);
 }
 
-/* Sort entries, and keep one of those that are equal. */
+/* Sort entries and remove duplicates. */
 static void
 sort(struct history_index_entries *list)
 {
@@ -128,7 +131,7 @@ history_index_add(struct history_index *index, const struct history_index *more)
 	append_all(&index->blocks, &more->blocks);
 }
 
-/* Readers search the list meanwhile, so sort a copy. */
+/* Sort a copy, because readers search the list concurrently. */
 static int
 write_run(const struct history_index_entries *waiting, uint32_t run, DB *db,
     DB_TXN *txn, pthread_rwlock_t *lock)
@@ -222,7 +225,7 @@ collect(struct history_index_entries *found, struct history_index_entry item,
 	append(found, item);
 }
 
-/* Read the entry that follows `entry` in a row. */
+/* Decode the entry that follows `item` in a row. */
 static void
 read_entry(struct reader *r, struct history_index_entry *item)
 {
@@ -262,8 +265,11 @@ find_in_run(struct history_index_entries *found, DBC *cursor, uint32_t run,
 	return error == DB_NOTFOUND ? 0 : error;
 }
 
-/* Choose the slots of sorted entries, from the newest to the oldest. A number
- * that changes all day must not make its history slow. @return how many. */
+/*
+ * Select slots from sorted entries, newest first. Minor events are capped, so
+ * that a number that changes all day does not slow its history. @return how
+ * many.
+ */
 static size_t
 choose_slots(uint64_t *slots, const struct history_index_entries *found)
 {
@@ -425,7 +431,7 @@ history_scan_waiting(struct history_scan *scan,
 	const struct history_index_entries *lists[] = { &index->numbers,
 		&index->blocks };
 	const uint64_t first_mark = (scan->after + 1) * MARKS;
-	/* of all ranges with as many digits: it rules out most entries */
+	/* bounds for each number length, to reject most entries quickly */
 	struct history_range spans[TN_DIGITS_MAX + 1] = { { 0, 0 } };
 
 	for (size_t i = 0; i < scan->n_ranges; i++) {

@@ -1,26 +1,25 @@
 /*
- * The slots in which something happened to a number, for each carrier that it
- * concerns. A carrier's look-up passes over the entries of others, so its time
- * does not tell how many they are.
+ * An index from a number and a carrier to the slots with events that concern
+ * both. A carrier's lookup skips other carriers' entries, so its timing does
+ * not reveal how many there are.
  *
- * Numbers come in any order, so one B-tree of them would read and write a page
- * for each event. Instead new entries wait in memory, and go to the end of
- * index.db as one sorted run of HISTORY_RUN or more (O'Neil et al.: "The
- * log-structured merge-tree", 1996; without the merges). A look-up reads one
- * row of each run. Blocks are few, and each history asks for a dozen: all of
- * them are in run 0, one a row.
+ * Numbers arrive in random order, so a single B-tree would read and write a
+ * page per event. Instead, new entries are buffered in memory and appended to
+ * index.db as one sorted run of at least HISTORY_RUN entries (O'Neil et al.:
+ * "The log-structured merge-tree", 1996; without the merges). A lookup reads
+ * one row per run. Blocks are few, and each history query needs a dozen, so all
+ * of them are in run 0, one per row.
  *
- *	key    4  run
- *	       8  number of the row's last entry: count of digits in the highest
- *	          4 bits, the digits in the lowest ones
- *	       4  its carrier: the OCN as a number of base 36, plus 1; 0: none
- *	       8  its mark: slot * 4 + enum event_weight
- *	value     for each entry, in base/bytes.h: its number less that
- *	          of the entry before, its carrier XOR that of the entry
- *	          before, and its mark
+ *   key    4  run
+ *          8  number of the row's last entry: count of digits in the highest
+ *             4 bits, the digits in the lowest ones
+ *          4  its carrier: the OCN as a number of base 36, plus 1; 0: none
+ *          8  its mark: slot * 4 + enum event_weight
+ *   value     for each entry, three varints (base/bytes.h): its number minus
+ *             the previous one, its carrier XOR the previous one, its mark
  *
- * Functions return errors of Berkeley DB. The caller does the locking, and
- * notes the parts behind the last run again after a start.
+ * Functions return Berkeley DB errors. The caller does the locking, and after a
+ * restart re-adds the history entries that follow the last run.
  */
 #ifndef STORAGE_STORE_HISTORY_INDEX_H
 #define STORAGE_STORE_HISTORY_INDEX_H
@@ -42,36 +41,36 @@ struct history_index_entries {
 	size_t cap;
 };
 
-/* Begins as zeros. */
+/* Zero-initialize it. */
 struct history_index {
 	uint32_t n_runs;
 	uint64_t last_slot; /* the runs have all events up to this one */
-	struct history_index_entries numbers; /* that wait for their run */
+	struct history_index_entries numbers; /* pending: not yet in a run */
 	struct history_index_entries blocks;
 };
 
-/* Check that the database ends with run n_runs. @return DB_VERIFY_BAD: it is of
- * another time. */
+/* Check that the database ends with run n_runs. @return DB_VERIFY_BAD: it is
+ * older or newer than that. */
 int history_index_check(const struct history_index *index, DB *db);
 
-/* Note the events of a entry in memory. */
+/* Add the events of a history entry as pending index entries. */
 void history_index_note(struct history_index *index,
     const struct history_entry *entry);
 
-/* Append the waiting entries of another index. */
+/* Append the pending entries of another index. */
 void history_index_add(struct history_index *index,
     const struct history_index *more);
 
 /*
- * Move the waiting entries into the database. Only the thread that adds entries
+ * Flush the pending entries to the database. Only the thread that adds entries
  * may call this.
  * @param last_slot the index has all events up to this slot.
- * @param lock guards index and database; taken for one row at a time.
+ * @param lock guards index and database; held for one row at a time.
  */
 int history_index_write(struct history_index *index, uint64_t last_slot, DB *db,
     DB_TXN *txn, pthread_rwlock_t *lock);
 
-/* Free the waiting entries. */
+/* Free the pending entries. */
 void history_index_clear(struct history_index *index);
 
 /* A search for the slots of a number or block. */
@@ -86,7 +85,7 @@ struct history_search {
 struct history_search history_search_begin(struct tn number, bool is_block,
     const char *ocn);
 
-/* Search the runs of an index, or its waiting entries. An entry may be found
+/* Search the runs of an index, or its pending entries. An entry may be found
  * twice. */
 int history_search_runs(struct history_search *search,
     const struct history_index *index, DB *db);
@@ -94,8 +93,8 @@ void history_search_waiting(struct history_search *search,
     const struct history_index *index);
 
 /*
- * End a search. Between two changes of the holder only the newest
- * EVENTS_MINOR_MAX of each weight count.
+ * End a search. Between two changes of holder, only the newest EVENTS_MINOR_MAX
+ * entries of each weight are returned.
  * @return n slots, ascending; the caller frees them.
  */
 uint64_t *history_search_end(struct history_search *search, size_t *n);
@@ -121,14 +120,14 @@ void history_scan_begin(struct history_scan *scan,
     const struct history_query *query);
 void history_scan_end(struct history_scan *scan);
 
-/* Search the waiting entries of an index. */
+/* Search the pending entries of an index. */
 void history_scan_waiting(struct history_scan *scan,
     const struct history_index *index);
 
 /* Search a run. It stops early if n_rows exceeds rows_max. */
 int history_scan_run(struct history_scan *scan, DB *db, uint32_t run);
 
-/* Give the query the slots found that are later than `unknown`.
+/* Pass the slots found after `unknown` to the query's callback.
  * @return false: it wants no more. */
 bool history_scan_report(struct history_scan *scan,
     const struct history_query *query);

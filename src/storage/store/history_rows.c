@@ -1,4 +1,7 @@
-/* The rows that history_rows.h draws. */
+/*
+ * Encodes and decodes the prefix-compressed rows of events.db, which keep the
+ * history small. The layout is in history_rows.h.
+ */
 #include "storage/store/history_rows.h"
 
 #include "base/bytes.h"
@@ -10,12 +13,12 @@ enum {
 	LAYOUT_LONG = 0,
 	LAYOUT_PACKED = 1,
 	ROW_LEN = 980,    /* bytes: four rows fill a page of 4 KiB */
-	PART_LEN = 900,   /* bytes: a longer part has a row of its own */
-	TIME_LEN = 8,     /* bytes at the start of an encoded part */
-	COMPARED_MAX = 8, /* earlier parts that a new one is compared with */
+	PART_LEN = 900,   /* bytes: a longer entry gets its own row */
+	TIME_LEN = 8,     /* bytes at the start of an encoded entry */
+	COMPARED_MAX = 8, /* earlier entries tried for a shared prefix */
 };
 
-/* A row with its parts unpacked. */
+/* A row with its entries decoded. */
 struct row {
 	uint8_t key[HISTORY_KEY_LEN];
 	unsigned n;
@@ -126,7 +129,7 @@ get_row(struct row *row, struct arena *arena, DBC *cursor, uint32_t step)
 	return error;
 }
 
-/* Get the first row that has a part at or behind this place. */
+/* Get the first row with an entry at or after this position. */
 static int
 seek_row(struct row *row, struct arena *arena, DBC *cursor, uint64_t slot,
     uint16_t at)
@@ -142,7 +145,7 @@ seek_row(struct row *row, struct arena *arena, DBC *cursor, uint64_t slot,
 	if (error == 0 || error == DB_NOTFOUND)
 		error = get_row(row, arena, cursor,
 		    error == 0 ? DB_PREV : DB_LAST);
-	if (error == DB_NOTFOUND) /* no row begins before this place */
+	if (error == DB_NOTFOUND) /* no row starts before it */
 		error = get_row(row, arena, cursor, DB_FIRST);
 	while (error == 0 &&
 	    (row->n == 0 || is_before(&row->items[row->n - 1], slot, at)))
@@ -269,7 +272,7 @@ begin_row(struct row *row, const struct item *first)
 	row->len = ROW_LEN;
 }
 
-/* The last row is filled up, so that rare events take as little space. */
+/* Top up the last row, so that infrequent events are packed just as well. */
 int
 history_rows_append(DB *db, DB_TXN *txn, const struct history_encoded *entries,
     size_t n)

@@ -1,19 +1,19 @@
 /*
- * The rows of events.db. Most parts have one event, and differ from an earlier
- * one only in its last digits. So a row has many parts, each written as its
- * difference. The key is the slot (8 bytes) and place (2) of the first part.
+ * Packs history entries into the rows of events.db. Most entries have one event
+ * and differ from an earlier entry only in the last digits, so a row holds many
+ * entries with prefix compression. The key is the slot (8 bytes) of the first
+ * entry and its index in the slot (2).
  *
- *	1  layout, 1; then for each part, in numbers of base/bytes.h:
- *	   slot and time, each less that of the part before
- *	   place in the slot
- *	   which earlier part it begins like, counted backwards; 0: none
- *	   how many bytes they share, how many follow, and these
+ *   1  layout, 1; then for each entry, as varints (base/bytes.h):
+ *      slot and time, each minus that of the previous entry
+ *      index in the slot
+ *      the earlier entry whose prefix it shares, counted backward; 0: none
+ *      length of the prefix, length of the suffix; then the suffix
  *
- * The bytes are those of model/history_entry.h behind the time. A long part has
- * a row of its own: the layout 0, then the part as model/history_entry.h
- * encodes it.
+ * Prefix and suffix are the encoding of model/history_entry.h after the time. A
+ * long entry gets a row of its own: layout 0, then its full encoding.
  *
- * Functions return errors of Berkeley DB. The caller does the locking.
+ * Functions return Berkeley DB errors. The caller does the locking.
  */
 #ifndef STORAGE_STORE_HISTORY_ROWS_H
 #define STORAGE_STORE_HISTORY_ROWS_H
@@ -32,7 +32,7 @@ struct history_row {
 	unsigned n;
 };
 
-/* A part as history_entry_encode writes it. */
+/* The output of history_entry_encode, with the entry's position. */
 struct history_encoded {
 	uint64_t slot;
 	uint16_t at;
@@ -43,12 +43,12 @@ struct history_encoded {
 int history_rows_append(DB *db, DB_TXN *txn,
     const struct history_encoded *entries, size_t n);
 
-/* Find the slot of the last part. @param slot out; 0: there is none. */
+/* Find the slot of the last entry. @param slot out; 0: there is none. */
 int history_rows_last(DB *db, uint64_t *slot);
 
 /*
- * Read some parts, from a place in a slot on.
- * @param out at least one part; their events are in arena.
+ * Read some entries, starting at index `at` of a slot.
+ * @param out at least one entry; their events are in `arena`.
  * @return DB_NOTFOUND: there are no more.
  */
 int history_rows_read(struct history_row *out, struct arena *arena, DB *db,

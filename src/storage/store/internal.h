@@ -1,16 +1,16 @@
 /*
- * Declarations shared by the files of the store. Changes go through two
- * batches: one is filled while the other is written. A reader adds the changes
- * that wait to what the databases have.
+ * Declarations shared by the files of the store. Changes are double-buffered:
+ * one batch fills while the other is written. Readers apply the pending changes
+ * on top of what the databases hold.
  *
- *	store_submit -> filling  --swap-->  writing -> Berkeley DB
- *	                   |                   |            |
- *	store_get   <------+-------------------+------------+
+ *   store_submit -> filling  --swap-->  writing -> Berkeley DB
+ *                      |                   |            |
+ *   store_get   <------+-------------------+------------+
  *
- * Locks are taken in this order: `pages`, then `lock`. `pages` guards the
- * databases: many readers, or the writer alone for a few names at a time. It
- * replaces the lock subsystem of Berkeley DB, whose table of locks would limit
- * how many pages a transaction can touch.
+ * Lock order: `pages`, then `lock`. `pages` guards the databases: either many
+ * readers hold it, or the writer does for a few names at a time. It replaces
+ * Berkeley DB's lock subsystem, whose lock table would limit how many pages a
+ * transaction can touch.
  */
 #ifndef STORAGE_STORE_INTERNAL_H
 #define STORAGE_STORE_INTERNAL_H
@@ -34,7 +34,7 @@ enum {
 	STORE_LAG = 64 * 1024 * 1024,    /* bytes */
 	STORE_BEHIND = 48 * 1024 * 1024, /* bytes; see store_is_behind */
 	STORE_BULK = 40 * 1024 * 1024,   /* bytes; see store_has_bulk_waiting */
-	BATCH_DENSE = 16 * 1024,         /* changes of dense parts in a batch */
+	BATCH_DENSE = 16 * 1024,         /* max dense changes per batch */
 	STORE_PAGE = 8192,               /* bytes of a page of records */
 	INDEX_PAGE = 4096, /* bytes of a page of meta and indices */
 	STORE_LOG_FILE = 8 * 1024 * 1024, /* bytes of a log file */
@@ -43,19 +43,19 @@ enum {
 	CHECKPOINT_MIN = 1,               /* minutes, if anything was written */
 	TRICKLE_PERCENT = 20,             /* of the cache to keep clean */
 	CHECKPOINTER_MS = 500, /* between two rounds of the checkpointer */
-	PUTS_AT_ONCE = 32,     /* names written while readers wait */
-	COPY_MS = 200,   /* pause for copies between two batches, at most */
+	PUTS_AT_ONCE = 32,     /* names written per hold of `pages` */
+	COPY_MS = 200,   /* max pause for dumps between two batches */
 	GAPS_MAX = 8,    /* see node_read.c */
 	ERROR_CAP = 256, /* bytes with NUL */
 };
 
-/* A change of a name that waits to be written. */
+/* A pending change to a name. */
 struct pending_change {
 	struct name_change change; /* blobs in the batch's arena */
 	struct pending_change *next;
 };
 
-/* A name with such changes, in the order of slots. */
+/* A name with pending changes, in slot order. */
 struct pending_name {
 	struct blob owner;
 	uint64_t hash;
@@ -66,7 +66,7 @@ struct pending_name {
 	bool is_put;
 };
 
-/* A slot that waits to be written. */
+/* A pending slot. */
 struct pending_slot {
 	uint64_t slot;
 	uint64_t time_ms;
@@ -75,7 +75,7 @@ struct pending_slot {
 	bool is_rewind; /* dated before the previous slot */
 };
 
-/* Changes that wait, or are being written. */
+/* Changes that are pending or being written. */
 struct batch {
 	struct arena arena;
 	struct pending_name **buckets; /* n_buckets, a power of two */
@@ -90,20 +90,22 @@ struct batch {
 	struct history_encoded *events; /* bytes in the arena */
 	size_t n_events;
 	size_t cap_events;
-	struct history_index index; /* waiting entries of these events */
+	struct history_index index; /* index entries of these events */
 	size_t len;                 /* bytes of the changes */
-	size_t n_dense;             /* changes of dense parts (write_batch.c) */
+	/* changes of dense transactions (write_batch.c) */
+	size_t n_dense;
 	struct store_position position; /* after its last slot */
 };
 
-/* The sum over the nodes that store_load has read. */
+/* The checksum of the nodes that store_load has read so far. */
 struct load {
 	uint64_t sum;      /* of these nodes as they are now */
 	struct owner last; /* name of the last one */
-	bool is_right;     /* at the end it was that of the store */
+	bool is_right;     /* the final sum matched the store's */
 };
 
-/* A range of owners in which records.db has no whois or private name. */
+/* A negative cache entry: a range of owners in which records.db has no whois or
+ * private name. */
 struct gap {
 	struct owner from;
 	struct owner to; /* exclusive; len 0: the range has no end */
@@ -128,7 +130,7 @@ struct store {
 	DB *events;                 /* events.c */
 	DB *runs;                   /* of the index of events */
 	struct history_index index; /* under `pages` */
-	uint64_t sum;      /* of all nodes; opening, then the writer's */
+	uint64_t sum;      /* of all nodes; the writer owns it once open */
 	struct load *load; /* of a running store_load, or NULL; under `pages` */
 	bool is_whole;     /* as store_is_complete returns */
 	bool is_open;      /* errors are fatal from here on */
@@ -142,10 +144,10 @@ struct store {
 	bool is_stopping;
 	struct store_position submitted;
 	struct store_position applied;
-	uint64_t wanted_slot; /* a thread waits until it is applied */
-	unsigned n_copies;    /* copies that are being made */
-	unsigned n_pauses;    /* pieces that are being read: do not write */
-	bool is_due;          /* the writer wants to begin: no new pieces */
+	uint64_t wanted_slot; /* a thread is waiting for this slot */
+	unsigned n_copies;    /* dumps in progress */
+	unsigned n_pauses;    /* threads that have paused the writer */
+	bool is_due;          /* the writer is waiting: no new pauses */
 	uint64_t seed;        /* for the hashes of names */
 	struct gap gaps[GAPS_MAX];
 	unsigned n_gaps;
@@ -153,27 +155,27 @@ struct store {
 	struct checkpointer checkpointer;
 
 	atomic_bool outlives_disk; /* since store_outlive_disk */
-	atomic_bool has_failed;    /* set under `lock`, and for good */
+	atomic_bool has_failed;    /* set under `lock`, never cleared */
 	struct reason failure;     /* does not change after has_failed */
 
 	pthread_mutex_t error_lock;
-	char error[ERROR_CAP]; /* first message of Berkeley DB; "": none */
+	char error[ERROR_CAP]; /* first message from Berkeley DB; "": none */
 };
 
 /* --- directory.c */
 
 /*
- * Make the directory, or check that it is a store, and lock it.
+ * Create the directory, or check that it is a store, and lock it.
  * @return OK; ERR_FOREIGN, ERR_NEWER, ERR_LOCKED, ERR_IO, ERR_FULL with reason:
  * nothing was changed.
  */
 MUST_CHECK enum status directory_open(struct store *store,
     struct reason *reason);
 
-/* Note that a write failed, so the content of the files is not known. */
+/* Create BROKEN: a write failed, so the content of the files is unknown. */
 void directory_mark_broken(const struct store *store);
 
-/* Remove that note. @return OK; ERR_IO with reason. */
+/* Remove BROKEN. @return OK; ERR_IO with reason. */
 MUST_CHECK enum status directory_unmark_broken(const struct store *store,
     struct reason *reason);
 
@@ -185,20 +187,19 @@ MUST_CHECK enum status directory_unmark_broken(const struct store *store,
 MUST_CHECK enum status directory_reset(struct store *store, const char *why,
     struct reason *reason);
 
-/* The same if an earlier process noted a failed write; otherwise OK. */
+/* directory_reset if BROKEN exists; otherwise OK. */
 MUST_CHECK enum status directory_reset_broken(struct store *store,
     struct reason *reason);
 
 /*
- * Note that the databases are complete and closed. If this note cannot be
- * written, the next process reads them from end to end before it relies on
- * them.
+ * Create CLOSED: the databases are complete and were shut down cleanly. If this
+ * fails, the next process verifies them in full before it relies on them.
  */
 void directory_mark_closed(const struct store *store);
 
 /*
- * Remove that note, before the databases are opened.
- * @param is_whole out: there was one, and it describes these very files.
+ * Remove CLOSED, before the databases are opened.
+ * @param is_whole out: it existed, and described exactly these files.
  * @return OK; ERR_IO with reason.
  */
 MUST_CHECK enum status directory_unmark_closed(bool *is_whole,
@@ -215,28 +216,31 @@ MUST_CHECK enum status env_open(struct store *store, struct reason *reason);
 /* Close them. @return 0 or an error of Berkeley DB. */
 int env_close(struct store *store);
 
-/* Translate an error of Berkeley DB. @param doing what failed, "read a name".
- * @return its meaning, with reason. ERR_IO once the store has failed, also for
- * error 0: the files may lack pages then. */
+/*
+ * Translate a Berkeley DB error. @param doing what failed, such as "read a
+ * name".
+ * @return a status, with reason. Once the store has failed, always ERR_IO, even
+ * for error 0: the files may be missing pages.
+ */
 enum status env_status(struct store *store, int error, const char *doing,
     struct reason *reason);
 
-/* A write has failed. End the process, or only set has_failed, as
- * store_outlive_disk says. Parameters as env_status. Not under `lock`. */
+/* Handle a failed write: end the process, or after store_outlive_disk just set
+ * has_failed. Parameters as env_status. Not under `lock`. */
 void env_fail(struct store *store, int error, const char *doing);
 
-/* As env_status, after a read. An error of the disk ends the store: a registrar
- * that cannot read its records cannot check a change. Not under `lock`. */
+/* env_status for reads. A disk error fails the store, because a registrar that
+ * cannot read its records cannot validate a change. Not under `lock`. */
 enum status env_read_status(struct store *store, int error, const char *doing,
     struct reason *reason);
 
 /* --- events.c */
 
-/* Check that the databases of events belong to meta.db, and load the part of
- * the index that is in no run. @return 0 or an error of Berkeley DB. */
+/* Check that the event databases match meta.db, and rebuild the index entries
+ * that are in no run. @return 0 or an error of Berkeley DB. */
 int events_open(struct store *store);
 
-/* Add the events of a entry to a batch. @param entry copied. */
+/* Add a history entry to a batch. @param entry copied. */
 void batch_add_events(struct batch *batch, const struct history_entry *entry);
 
 /* Write the events of a batch, which has whole slots. Not under `pages`.
@@ -254,12 +258,12 @@ struct batch *batch_create(void);
 void batch_destroy(struct batch *batch);
 void batch_clear(struct batch *batch);
 
-/* Add the changes of a part. @param part copied; what the changes of a cluster
- * share, only once. @param seed for the hashes of names. */
+/* Add the changes of a transaction. @param transaction copied. @param seed for
+ * the hashes of names. */
 void batch_add(struct batch *batch, const struct transaction *transaction,
     uint64_t seed);
 
-/* Whether it should be written now because of its size. Under lock. */
+/* Whether the batch is large enough to be written now. Under lock. */
 bool batch_is_large(const struct store *store, const struct batch *batch);
 
 /* Add a slot. */
@@ -274,7 +278,7 @@ struct pending_name *batch_find(const struct batch *batch, struct blob owner,
 size_t batch_list(const struct batch *batch, struct blob top,
     struct arena *arena, struct blob *out);
 
-/* Sort the names into the order in which they are written best. */
+/* Sort the names into the best order for writing. */
 void batch_sort(struct batch *batch);
 
 /*
@@ -292,32 +296,32 @@ int writer_start(struct store *store);
 /* Write a batch in one transaction. @return 0 or an error of Berkeley DB. */
 int writer_write(struct store *store, struct batch *batch);
 
-/* Add to the number of running copies. The writer pauses between batches while
- * there are any. @param more 1 or -1. */
+/* Adjust the count of dumps in progress. While there are any, the writer pauses
+ * between batches. @param more 1 or -1. */
 void writer_count_copy(struct store *store, int more);
 
-/* Wait until no batch is being written, and let none begin until writer_resume.
+/* Wait for the current batch, and block the next one until writer_resume.
  * @param at out: the position of the databases. */
 void writer_pause(struct store *store, struct store_position *at);
 void writer_resume(struct store *store);
 
 /* --- checkpointer.c */
 
-/* Start the periodic job that makes checkpoints. */
+/* Start the periodic checkpoint job. */
 void checkpointer_start(struct store *store);
 
 /* --- node_read.c */
 
 /*
  * Read the node of a name from the database. Under `pages`.
- * @param cursor a bulk cursor, which first looks at the page where it stands.
+ * @param cursor a bulk cursor, which tries its current page first.
  * @param out in `arena`; rrsets.len 0: no records.
  * @return 0 or an error of Berkeley DB.
  */
 int cursor_get(DBC *cursor, struct blob owner, struct arena *arena,
     struct node *out);
 
-/* Forget the cached gaps, because a whois or private name is being written.
+/* Invalidate the cached gaps, because a whois or private name is being written.
  * The caller holds `pages` for writing, but not `lock`. */
 void gaps_forget(struct store *store);
 
@@ -332,21 +336,19 @@ int value_decode(struct blob value, struct arena *arena, struct node *out);
 
 /* --- space.c */
 
-/* Give Berkeley DB functions that can wait for space on the disk. Call this
- * before an environment is made. @return 0 or an error of Berkeley DB. */
+/* Install I/O functions in Berkeley DB that can wait for disk space. Call this
+ * before creating an environment. @return 0 or an error of Berkeley DB. */
 int space_init(void);
 
-/* Let writes wait, or not any more. Each store counts by itself; while none
- * lets them wait, a lack of space is an error. */
+/* Enable or disable waiting for disk space. Calls are counted per store; while
+ * no store has enabled it, a full disk is an error. */
 void space_let_wait(bool may_wait);
 
 /* Wait until the disk has space for a few names. The writer calls this before
- * it locks `pages`: if it waited for space under the lock, readers would wait,
- * too.
- */
+ * it locks `pages`, because waiting under the lock would block readers too. */
 void space_wait(const struct store *store);
 
-/* Whether a write waits. */
+/* Whether a write is waiting for disk space. */
 bool space_is_lacking(void);
 
 /* Whether the disk has space for everything in the cache. */
@@ -358,15 +360,15 @@ bool space_is_enough(const struct store *store);
  * they are opened. */
 bool running_is_marked(const struct store *store);
 
-/* Note that the open databases are complete, and stay so if this process is
- * killed. */
+/* Create RUNNING: the open databases are complete, and remain so if this
+ * process is killed. */
 void running_mark(const struct store *store);
 
-/* Remove that note. Any thread. */
+/* Remove RUNNING. Any thread. */
 void running_unmark(const struct store *store);
 
-/* Call these before and after each write of Berkeley DB. They keep errno. Any
- * thread. @param len its bytes. @param is_complete all of them were written. */
+/* Call these around each write of Berkeley DB. They preserve errno. Any thread.
+ * @param len size of the write. @param is_complete false: a short write. */
 void running_begin_write(size_t len);
 void running_end_write(size_t len, bool is_complete);
 
@@ -390,11 +392,11 @@ bool position_decode(struct store_position *out, uint64_t *sum,
 
 /* --- position.c */
 
-/* The part of one node in the sum over all nodes. 0 if it has no records. */
+/* A node's term in the checksum of all nodes; 0 if it has no records. */
 uint64_t node_sum(struct blob owner, const struct node *node);
 
-/* Tell a running store_load that the sum over the nodes has grown by `more` at
- * this name. Under `pages`. */
+/* Update a running store_load: a change to this name added `more` to the
+ * checksum. Under `pages`. */
 void sum_note_change(struct store *store, struct blob owner, uint64_t more);
 
 #endif

@@ -1,11 +1,11 @@
 /*
- * Reads single nodes as they are after the last submitted slot.
+ * Reads single nodes as of the last submitted slot.
  *
  * Every port looks up the number's PIN, failed attempts and whois data, which
- * few numbers have. So store_get caches the last gaps that it has found between
- * such names, and answers from them without a search. A gap is added under the
- * read lock of `pages` and forgotten under its write lock, so a cached gap is
- * always true of the database. The batches are searched in any case.
+ * few numbers have. store_get therefore keeps a negative cache of the last gaps
+ * that it found between such names. Gaps are added under the read lock of
+ * `pages` and invalidated under its write lock, so they always agree with the
+ * database. The batches are searched regardless.
  */
 #include "storage/store/internal.h"
 
@@ -14,7 +14,7 @@
 
 #include <stdlib.h>
 
-enum { GET_LEN = 512 }; /* bytes of a first attempt for one node */
+enum { GET_LEN = 512 }; /* initial buffer size for a node */
 
 int
 cursor_get(DBC *cursor, struct blob owner, struct arena *arena,
@@ -77,8 +77,7 @@ store_read_begin(struct store_reader **out, struct store *store)
 	struct reason reason;
 
 	reader->store = store;
-	/* while we hold this, no change moves from a batch into the
-	 * databases */
+	/* this stops changes from moving from a batch to the databases */
 	pthread_rwlock_rdlock(&store->pages);
 	int error = store->records->cursor(store->records, NULL,
 	    &reader->cursor, DB_CURSOR_BULK);
@@ -150,7 +149,7 @@ is_waiting(const struct store *store, const struct batch *batch,
 	    batch_find(batch, owner, store->seed) != NULL;
 }
 
-/* Whether a name lies in a cached gap and has no waiting changes. */
+/* Whether a name lies in a cached gap and has no pending changes. */
 static bool
 is_known_absent(struct store *store, struct blob owner)
 {
@@ -196,7 +195,7 @@ cache_gap(struct store_reader *reader, struct blob owner)
 	if (i == store->n_gaps)
 		store->gaps[store->n_gaps++] = gap;
 	else if (!gap_has(&store->gaps[i], owner))
-		store->gaps[i] = gap; /* the same gap, from further down */
+		store->gaps[i] = gap; /* extend the same gap downward */
 	pthread_mutex_unlock(&store->lock);
 }
 

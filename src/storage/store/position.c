@@ -1,5 +1,6 @@
 /*
- * The position record: slot, time, serial, hash, digest, sum over all nodes.
+ * Encodes the position record (slot, time, serial, hash, digest), and maintains
+ * the checksum of all nodes that is stored with it.
  */
 #include "storage/store/internal.h"
 
@@ -52,10 +53,10 @@ position_decode(struct store_position *out, uint64_t *sum, const void *data,
 }
 
 /*
- * A checksum over all nodes, kept in the position record and brought up to date
- * with every change. Checksums of pages do not show that a whole file is the
- * wrong one: made anew, restored from an older backup, or copied while it
- * changed. This one does. It protects from mistakes, not from attackers.
+ * The checksum is a sum over all nodes, updated with every change. It detects
+ * what page checksums cannot: an entire file that was recreated, restored from
+ * an older backup, or copied while it changed. It guards against mistakes, not
+ * attackers.
  */
 
 uint64_t

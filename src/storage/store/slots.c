@@ -1,5 +1,5 @@
 /*
- * Finds slots by time and by serial, including those that wait to be written.
+ * Looks up slots by time and by serial, including pending ones.
  */
 #include "storage/store/internal.h"
 
@@ -13,7 +13,7 @@ get_u64(const uint8_t *data)
 	return read_u64(&r);
 }
 
-/* Delete the times after time_ms, so that slots still rise with their times.
+/* Delete the times after time_ms, so that the index stays monotonic.
  * @param first in, out: lowered to the first slot that had such a time. */
 static int
 delete_later(DB *db, DB_TXN *txn, uint64_t time_ms, uint64_t *first)
@@ -47,7 +47,7 @@ slot_put(struct store *store, DB_TXN *txn, const struct pending_slot *slot)
 	DBT key = { .data = time_key, .size = sizeof time_key };
 	DBT value = { 0 };
 
-	/* Slots from the future count as decided when the time went back. */
+	/* If the clock stepped back, redate the future slots to this time. */
 	uint64_t first = slot->slot;
 	int error = slot->is_rewind ?
 	    delete_later(store->times, txn, slot->time_ms, &first) :
@@ -65,7 +65,7 @@ slot_put(struct store *store, DB_TXN *txn, const struct pending_slot *slot)
 	return store->serials->put(store->serials, txn, &key, &value, 0);
 }
 
-/* Look into the database. Under `pages`. */
+/* Search the database. Under `pages`. */
 static bool
 stored_slot_at(struct store *store, uint64_t time_ms, uint64_t *slot)
 {

@@ -1,9 +1,9 @@
 /*
- * Lets writes of Berkeley DB wait while the disk is full. After a failed write
- * it cannot go on, and the process would have to end. Waiting harms nobody:
- * queries are answered from memory, and without space no changes are decided.
- * So a write that finds no space, or no file descriptor, is repeated until it
- * succeeds.
+ * Makes Berkeley DB's writes block while the disk is full. It cannot survive a
+ * failed write, so the process would have to exit. Blocking is harmless:
+ * queries are answered from memory, and no changes are decided without disk
+ * space. A call that runs out of space or file descriptors is therefore retried
+ * until it succeeds.
  */
 #include "storage/store/internal.h"
 #include "base/sys/span.h"
@@ -21,7 +21,7 @@ enum {
 	WRITE_SPACE = 4 * 1024 * 1024, /* bytes that space_wait waits for */
 };
 
-/* Berkeley DB has one set of functions for all environments of a process. */
+/* Berkeley DB's I/O hooks are process-wide. */
 static atomic_int n_patient; /* stores whose writes may wait */
 static atomic_int n_waiting; /* writes that wait now */
 
@@ -33,8 +33,8 @@ pause_for_space(void)
 	atomic_fetch_sub(&n_waiting, 1);
 }
 
-/* After a failed call: wait, if it may succeed later. @return whether to repeat
- * it. */
+/* After a failed call, sleep if the error is transient. @return whether to
+ * retry. */
 static bool
 wait_for_space(void)
 {
@@ -54,7 +54,7 @@ patient_open(const char *path, int flags, ...)
 
 	va_start(args, flags);
 	const mode_t mode = va_arg(args,
-	    mode_t); /* Berkeley DB gives it always */
+	    mode_t); /* Berkeley DB always passes it */
 	va_end(args);
 	do
 		fd = open(path, flags, mode);
@@ -84,8 +84,8 @@ patient_pwrite(int fd, const void *data, size_t len, off_t offset)
 	running_begin_write(len);
 	do {
 		n = pwrite(fd, data, len, offset);
-		/* Leave no half page at the end of the file: the process may
-		 * end before there is space for the other half. */
+		/* Leave no partial page at the end of the file: the process may
+		 * exit before there is space for the remainder. */
 		if (n > 0 && (size_t)n < len && fstat(fd, &info) == 0 &&
 		    info.st_size == offset + n && ftruncate(fd, offset) == 0) {
 			errno = ENOSPC;
@@ -123,7 +123,7 @@ space_wait(const struct store *store)
 {
 	struct statvfs disk;
 
-	/* a file system that has no limit says that it has 0 blocks */
+	/* an unlimited file system reports 0 blocks */
 	while (atomic_load(&n_patient) > 0 &&
 	    statvfs(store->directory, &disk) == 0 && disk.f_blocks > 0 &&
 	    (uint64_t)disk.f_bavail * disk.f_frsize < WRITE_SPACE)

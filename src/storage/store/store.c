@@ -1,5 +1,5 @@
 /*
- * Opens and closes the store, and takes changes for its writer.
+ * Opens and closes the store, and queues changes for its writer.
  */
 #include "storage/store/internal.h"
 
@@ -13,7 +13,7 @@
 #include <string.h>
 #include <sys/random.h>
 
-enum { LOOK_MS = 500 }; /* between two looks whether the disk is full */
+enum { LOOK_MS = 500 }; /* between checks for a full disk */
 
 static struct store *
 store_create(const struct store_config *config)
@@ -52,8 +52,7 @@ store_destroy(struct store *store)
 	free(store);
 }
 
-/* Wait for the end of a thread. @return false: it waits for space on the
- * disk. */
+/* Join a thread. @return false: it is blocked on a full disk. */
 static bool
 join(pthread_t thread)
 {
@@ -68,8 +67,8 @@ join(pthread_t thread)
 	return true;
 }
 
-/* End the writer, when everything is written, and the checkpointer. @return
- * false: there is no space on the disk for that. */
+/* Flush and stop the writer, and stop the checkpointer. @return false: the disk
+ * is full. */
 static bool
 stop_threads(struct store *store)
 {
@@ -99,7 +98,7 @@ open_once(struct store *store, struct reason *reason)
 	    env_status(store, events_open(store), "open it", reason);
 }
 
-/* Databases that are damaged, or were left by a failed write, are emptied. */
+/* Open the databases. Empty them if they are corrupt or a write had failed. */
 static enum status
 open_databases(struct store *store, struct reason *reason)
 {
@@ -107,7 +106,7 @@ open_databases(struct store *store, struct reason *reason)
 
 	if (status != OK)
 		return status;
-	/* Damage that shows only after the opening ends the process. */
+	/* Verify first: corruption found after opening ends the process. */
 	if (!store->is_whole)
 		status = store_verify(store, NULL, NULL, reason);
 	if (status != ERR_CORRUPT)
@@ -247,7 +246,7 @@ store_submit(struct store *store, const struct store_position *position,
 	    });
 	store->filling->position = *position;
 	store->submitted = *position;
-	/* the writer waits for the first change, and for a large batch */
+	/* wake the writer for the first change, and for a large batch */
 	if (store->filling->n_slots == 1 ||
 	    batch_is_large(store, store->filling))
 		pthread_cond_broadcast(&store->changed);

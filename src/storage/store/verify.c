@@ -1,11 +1,11 @@
 /*
- * Checks the checksum of every page in the files of the databases. Berkeley DB
- * does so only when it reads a page into its cache, and then cannot go on. So
- * this file reads the files itself. A page of version 9 (dbinc/db_page.h,
- * db/db_conv.c), in the byte order of the machine:
+ * Verifies the checksum of every page in the database files. Berkeley DB does
+ * so only when it reads a page into its cache, and panics on a mismatch, so we
+ * read the files ourselves. The layout of a version 9 page (dbinc/db_page.h,
+ * db/db_conv.c), in host byte order:
  *
- *	 28  4  checksum of the page, computed with zeroes here
- *	492  4  in the first page instead: checksum of its first 512 bytes
+ *    28  4  checksum of the page, computed with zeroes here
+ *   492  4  in the first page instead: checksum of its first 512 bytes
  */
 #include "storage/store/internal.h"
 #include "base/sys/file.h"
@@ -23,7 +23,7 @@ enum {
 	PAGE_SUM_AT = 28,
 	META_SUM_AT = 492,
 	META_LEN = 512,
-	/* A page that is being written may be read half old and half new. */
+	/* A read may race with a write and see a torn page. */
 	READS_MAX = 5,
 	REREAD_MS = 20,
 };

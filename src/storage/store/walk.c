@@ -1,6 +1,6 @@
 /*
- * Reads all nodes in order, for walks, copies, and the check of a whole store.
- * Each bulk read is one step; the writer works in between.
+ * Iterates over the nodes in order, for walks, dumps and verification. The lock
+ * is held for one bulk read at a time, so the writer proceeds in between.
  */
 #include "storage/store/internal.h"
 
@@ -25,11 +25,11 @@ struct walk {
 	struct store *store;
 	struct blob top;
 	struct owner next;  /* where the next bulk read begins */
-	uint8_t next_extra; /* 1: behind that name, 0: with it */
+	uint8_t next_extra; /* 1: after that name, 0: at it */
 	void *space;
 	uint32_t space_len;
 	struct arena arena;
-	struct found *found; /* by the last bulk read; in space and arena */
+	struct found *found; /* nodes of the last bulk read */
 	bool is_over;
 	store_piece_fn *piece; /* for store_copy; NULL: no pieces */
 	struct load *load;     /* for store_load; NULL: no sum */
@@ -109,7 +109,7 @@ decode_bulk(struct walk *walk, DBT *value)
 	return 0;
 }
 
-/* Add up what was read, before the writer changes any of it. */
+/* Checksum what was read, before the writer can change it. */
 static void
 load_piece(struct walk *walk, int error)
 {
@@ -125,8 +125,8 @@ load_piece(struct walk *walk, int error)
 	walk->store->load = load;
 }
 
-/* One bulk read. For a copy it falls between two batches of the writer.
- * @param at out: position of the databases, for a copy. */
+/* Do one bulk read. For a dump, do it between two batches of the writer.
+ * @param at out: position of the databases, for a dump. */
 static int
 read_piece(struct walk *walk, struct store_position *at)
 {

@@ -1,12 +1,13 @@
 /*
- * A batch of changes, found by name. All memory is in the arena of the batch.
- * While a batch is filled, the lock of the store guards it; while it is
- * written, only the writer changes it.
+ * A batch of pending changes, hashed by name and allocated from the batch's
+ * arena. The store's lock guards a batch while it fills; while it is written,
+ * only the writer modifies it.
  *
- * A bulk part is dense if most of its names are neighbours, as in the import of
- * a sorted file. They share their pages already, so a large batch gains
- * nothing. It only costs time after a crash: Berkeley DB takes it back, and the
- * journal replays it. So dense parts are written in small batches.
+ * A bulk transaction is dense if most of its names are adjacent, as in the
+ * import of a sorted file. Those names already share pages, so a large batch
+ * gains nothing. It only slows crash recovery, where Berkeley DB rolls it back
+ * and the journal replays it. Dense transactions are therefore written in small
+ * batches.
  */
 #include "storage/store/internal.h"
 
@@ -21,8 +22,8 @@ enum {
 	BUCKETS_MIN = 1024,
 	STRETCH = 1024,     /* names whose pages stay in the cache */
 	TURN_FIRST = 6,     /* of 11 names, these are written first ... */
-	TURN_SECOND = 5,    /* ... and these when the stretch is through */
-	CHANGE_EXTRA = 160, /* bytes of memory for a change, beside its data */
+	TURN_SECOND = 5,    /* ... and these in a second pass */
+	CHANGE_EXTRA = 160, /* memory overhead per change, bytes */
 };
 
 struct batch *
@@ -67,7 +68,7 @@ batch_clear(struct batch *batch)
 	batch->n_dense = 0;
 }
 
-/* The seed is random, so that nobody can choose names with the same hash. */
+/* The random seed prevents hash flooding. */
 static uint64_t
 hash_owner(struct blob owner, uint64_t seed)
 {
@@ -166,8 +167,8 @@ copy_blob(struct batch *batch, struct blob blob)
 		blob.len };
 }
 
-/* Add a change at the end of those of its name. @param change its records are
- * in the arena of the batch. */
+/* Append a change to its name's list. @param change its records are in the
+ * arena of the batch. */
 static void
 add_change(struct batch *batch, const struct name_change *change, uint64_t seed)
 {
@@ -187,8 +188,7 @@ add_change(struct batch *batch, const struct name_change *change, uint64_t seed)
 	batch->len += change->owner.len + CHANGE_EXTRA;
 }
 
-/* Neighbours differ in their last two labels at most: they are numbers of the
- * same hundred. */
+/* Names are adjacent if they differ only in the last two digits. */
 static bool
 is_dense(const struct transaction *transaction)
 {
@@ -251,7 +251,7 @@ compare_names(const void *a, const void *b)
 	return owner_compare((*x)->owner, (*y)->owner);
 }
 
-/* @param i place of a name in its stretch. */
+/* @param i index of a name in its stretch. */
 static bool
 is_first_turn(size_t i)
 {
@@ -259,10 +259,10 @@ is_first_turn(size_t i)
 }
 
 /*
- * Order sorted names so that pages become full. When a page is full, Berkeley
- * DB moves half of it to a new page. If all names came in ascending order,
- * nothing would ever be added to the half that stays. So write about half of
- * the names of a stretch first, and then those between them.
+ * Reorder sorted names to improve the page fill factor. Berkeley DB splits a
+ * full page in half, and with strictly ascending inserts the lower half never
+ * fills again. So write about half the names of a stretch first, and then those
+ * in between.
  */
 static void
 take_turns(struct batch *batch)

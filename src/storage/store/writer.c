@@ -1,9 +1,9 @@
 /*
- * The writer: a thread that writes one batch after the other, each in one
- * transaction with its position. Each name is written once, with all its
- * changes. Most of the time goes into reading, checking and writing pages, so
- * the writer lets changes gather, and sorts them: then names share pages. An
- * error ends the thread or the process; the journal has everything.
+ * The writer thread commits each batch, with its position, in one database
+ * transaction. Each name is written once, with all its changes. Page I/O and
+ * checksums dominate the cost, so the writer lets changes accumulate and sorts
+ * them, so that names share pages. An error ends the thread or the process;
+ * nothing is lost, because the journal has every change.
  */
 #include "storage/store/internal.h"
 
@@ -17,7 +17,7 @@
 #include <string.h>
 
 enum {
-	GATHER_S = 10, /* seconds that a change waits for others */
+	GATHER_S = 10, /* max seconds that a change waits for others */
 };
 
 /* Apply the changes of one name. @return 0 or an error of Berkeley DB. */
@@ -46,7 +46,7 @@ write_name(struct store *store, DBC *cursor, struct pending_name *name,
 	if (node.rrsets.len == 0)
 		return was_stored ? cursor->del(cursor, 0) : 0;
 	const struct blob new = value_make(&node, arena);
-	/* Berkeley DB does not write to what it is given */
+	/* Berkeley DB does not modify its input */
 	DBT key = { .data = (void *)(uintptr_t)name->owner.data,
 		.size = (uint32_t)name->owner.len };
 	DBT value = { .data = (void *)(uintptr_t) new.data,
@@ -54,8 +54,8 @@ write_name(struct store *store, DBC *cursor, struct pending_name *name,
 	return cursor->put(cursor, &key, &value, DB_KEYLAST);
 }
 
-/* Write the names from `from` to before `end`. The cursor looks for each first
- * where the one before it is. */
+/* Write the names in [from, end). The cursor tries the page of the previous
+ * name first. */
 static int
 write_some(struct store *store, DB_TXN *txn, struct batch *batch, size_t from,
     size_t end, struct arena *arena)
@@ -74,8 +74,8 @@ write_some(struct store *store, DB_TXN *txn, struct batch *batch, size_t from,
 	return error != 0 ? error : closed;
 }
 
-/* Names were written: let store_submit add as much. @param n how many.
- * @param of how many were left before. */
+/* Reduce the backlog by the names just written, so that store_submit can add
+ * more. @param n names written. @param of names that were left before. */
 static void
 make_space(struct store *store, struct batch *batch, size_t n, size_t of)
 {
@@ -145,8 +145,8 @@ writer_write(struct store *store, struct batch *batch)
 	return error != 0 ? error : txn->commit(txn, 0);
 }
 
-/* Wait for more changes, until there are many, or they are old, or a thread
- * waits for one of these slots. Under lock. */
+/* Accumulate changes until the batch is large or old, or a thread is waiting
+ * for one of its slots. Under lock. */
 static void
 gather(struct store *store)
 {
@@ -160,8 +160,8 @@ gather(struct store *store)
 		    &until);
 }
 
-/* Leave copies some time to read between two batches, unless a thread waits for
- * a slot. Under lock. */
+/* Give dumps time to read between two batches, unless a thread is waiting for a
+ * slot. Under lock. */
 static void
 wait_for_copies(struct store *store)
 {
@@ -207,7 +207,7 @@ writer_resume(struct store *store)
 	pthread_mutex_unlock(&store->lock);
 }
 
-/* Take the batch that was filled. @return NULL: stop. */
+/* Wait for a batch, and swap in the idle one. @return NULL: stop. */
 static struct batch *
 take_batch(struct store *store)
 {
@@ -232,8 +232,8 @@ run(void *arg)
 {
 	struct store *store = arg;
 
-	/* Others go first. They wait for this thread only when the store is
-	 * behind (store_is_behind, store_has_bulk_waiting). */
+	/* Run at low priority. Other threads wait for this one only under
+	 * backpressure (store_is_behind, store_has_bulk_waiting). */
 	priority_lower();
 	struct batch *batch = take_batch(store);
 
@@ -248,7 +248,7 @@ run(void *arg)
 		store->applied = batch->position;
 		pthread_cond_broadcast(&store->changed);
 		pthread_mutex_unlock(&store->lock);
-		/* More such batches follow. Keep recovery to one of them. */
+		/* More such batches will follow. Limit recovery to one. */
 		if (batch->n_dense >= BATCH_DENSE)
 			error = store->env->txn_checkpoint(store->env, 0, 0, 0);
 		if (error != 0) {
