@@ -12,7 +12,7 @@ src_libjournal_a_SOURCES = \
 	src/storage/journal/mark.c \
 	src/storage/journal/open.c \
 	src/storage/journal/recovery.c \
-	src/storage/journal/renew.c \
+	src/storage/journal/repair.c \
 	src/storage/journal/scan.c \
 	src/storage/journal/segment.c \
 	src/storage/journal/skip.c \

@@ -99,7 +99,7 @@ backup_sender_put(void *arg, enum peer_frame type, struct blob body,
 	struct backup_sender *sender = arg;
 	size_t len = 0;
 
-	enum status status = snapshot_file_take(sender->frames, type, body,
+	enum status status = snapshot_file_feed(sender->frames, type, body,
 	    reason);
 	if (status != OK)
 		return status;
@@ -190,7 +190,7 @@ struct reading {
 static enum status
 corrupt(const struct reading *reading, const char *why, struct reason *reason)
 {
-	reason_set(reason, "%.300s is damaged or forged: %s", reading->path,
+	reason_set(reason, "%.300s is corrupt or forged: %s", reading->path,
 	    why);
 	return ERR_CORRUPT;
 }
@@ -217,10 +217,10 @@ decrypt_block(struct reading *reading, struct blob block, struct reason *reason)
 			memcmp(message, reading->label, len) == 0 ?
 		    OK :
 		    corrupt(reading, "its label was changed", reason);
-	if (!zstd_file_expand(reading->body, PEER_BODY_MAX, &body.len,
+	if (!zstd_file_decompress(reading->body, PEER_BODY_MAX, &body.len,
 		(struct blob){ message + 1, len - 1 }))
 		return corrupt(reading, "a frame is malformed", reason);
-	enum status status = snapshot_file_take(reading->frames,
+	enum status status = snapshot_file_feed(reading->frames,
 	    (enum peer_frame)message[0], body, reason);
 	sec_wipe(reading->message, len);
 	sec_wipe(reading->body, body.len);
@@ -228,13 +228,13 @@ decrypt_block(struct reading *reading, struct blob block, struct reason *reason)
 }
 
 static enum status
-read_blocks(struct reading *reading, struct zstd_file_reader *packed,
+read_blocks(struct reading *reading, struct zstd_file_reader *reader,
     struct reason *reason)
 {
 	for (;;) {
 		uint8_t length[LENGTH_LEN];
 		size_t got = 0;
-		enum status status = zstd_file_read(packed, length,
+		enum status status = zstd_file_read(reader, length,
 		    sizeof length, &got, reason);
 		if (status != OK || got == 0)
 			return status;
@@ -242,7 +242,7 @@ read_blocks(struct reading *reading, struct zstd_file_reader *packed,
 		const struct blob block = { reading->block, read_u32(&r) };
 		if (r.bad || block.len == 0 || block.len > BLOCK_MAX)
 			return corrupt(reading, "a block is malformed", reason);
-		status = zstd_file_read(packed, reading->block, block.len, &got,
+		status = zstd_file_read(reader, reading->block, block.len, &got,
 		    reason);
 		if (status == OK && got != block.len)
 			status = corrupt(reading, "it ends too early", reason);
@@ -258,7 +258,7 @@ enum status
 backup_file_read(const char *path, const struct envelope_key *key,
     struct snapshot_sink *sink, struct reason *reason)
 {
-	struct zstd_file_reader *packed = NULL;
+	struct zstd_file_reader *reader = NULL;
 	struct snapshot_label label = { .made_s = 0 };
 
 	require(sink == NULL || key != NULL);
@@ -272,7 +272,7 @@ backup_file_read(const char *path, const struct envelope_key *key,
 		    path, label.key_id, envelope_key_id(key->public_key));
 		return ERR_FOREIGN;
 	}
-	status = zstd_file_open(&packed, &file_ops_system, path, reason);
+	status = zstd_file_open(&reader, &file_ops_system, path, reason);
 	if (status != OK)
 		return status;
 	struct reading *reading = xcalloc(1, sizeof *reading);
@@ -282,7 +282,7 @@ backup_file_read(const char *path, const struct envelope_key *key,
 	reading->frames = snapshot_file_verifier(path, sink);
 	label.checksum = (struct hash){ { 0 } };
 	snapshot_label_write(reading->label, &label);
-	status = read_blocks(reading, packed, reason);
+	status = read_blocks(reading, reader, reason);
 	if (status == OK &&
 	    memcmp(&checksum, &reading->checksum, sizeof checksum) != 0)
 		status = corrupt(reading, "its checksum is wrong", reason);
@@ -290,7 +290,7 @@ backup_file_read(const char *path, const struct envelope_key *key,
 		status = reading->has_ended ?
 		    snapshot_file_describe(reading->frames, &label, reason) :
 		    corrupt(reading, "it ends too early", reason);
-	zstd_file_close(packed);
+	zstd_file_close(reader);
 	snapshot_file_discard(reading->frames);
 	sec_free(reading->envelope);
 	free(reading);

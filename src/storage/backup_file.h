@@ -10,8 +10,8 @@
  *	last    encrypted: the label, with zeros for its checksum
  *
  * The label's checksum chains the BLAKE2b hashes of the blocks. It reveals
- * damage without the private key; forgery shows only with the key. Each writer
- * belongs to one thread.
+ * corruption without the private key; forgery shows only with the key. Each
+ * writer belongs to one thread.
  */
 #ifndef STORAGE_BACKUP_FILE_H
 #define STORAGE_BACKUP_FILE_H
@@ -39,7 +39,7 @@ MUST_CHECK enum status backup_sender_create(struct backup_sender **out,
     const uint8_t public_key[ENVELOPE_KEY_LEN], struct reason *reason);
 
 /* Verify, encrypt and send the next frame. A snapshot_put_fn whose arg is the
- * sender. @return OK; as snapshot_file_take; what put returned. */
+ * sender. @return OK; as snapshot_file_feed; what put returned. */
 MUST_CHECK enum status backup_sender_put(void *arg, enum peer_frame type,
     struct blob body, struct reason *reason);
 

@@ -25,7 +25,7 @@ fence_list_has(const struct fence_list *list, uint32_t registrar)
 }
 
 void
-fence_list_set(struct fence_list *list, uint32_t registrar, bool is_cut,
+fence_list_set(struct fence_list *list, uint32_t registrar, bool is_fenced,
     const struct registrar_table *members)
 {
 	size_t n = 0;
@@ -37,7 +37,7 @@ fence_list_set(struct fence_list *list, uint32_t registrar, bool is_cut,
 			list->registrars[n++] = one;
 	}
 	/* it fits: all entries are members, and so is this one */
-	if (is_cut && n < REGISTRARS_MAX)
+	if (is_fenced && n < REGISTRARS_MAX)
 		list->registrars[n++] = registrar;
 	list->n = n;
 }
@@ -83,9 +83,9 @@ fence_list_load(struct fence_list *out, const char *state,
 	if (status == OK && read_lines(out, text))
 		return OK;
 	reason_set(reason,
-	    "%s is damaged: remove it, start again, and run 'e164ctl fence' "
+	    "%s is corrupt: remove it, start again, and run 'e164ctl fence' "
 	    "for "
-	    "each registrar that was cut off",
+	    "each registrar that was fenced",
 	    path);
 	return ERR_CORRUPT;
 }

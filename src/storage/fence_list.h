@@ -1,7 +1,7 @@
 /*
  * The registrars that the operator has fenced on this one with `e164ctl fence`.
- * The file <state>/cut lists their ids, one per line. Ids are never reused, so
- * a line is harmless once its registrar has left the cluster. Any thread.
+ * The file <state>/fenced lists their ids, one per line. Ids are never reused,
+ * so a line is harmless once its registrar has left the cluster. Any thread.
  */
 #ifndef STORAGE_FENCE_LIST_H
 #define STORAGE_FENCE_LIST_H
@@ -23,7 +23,7 @@ struct fence_list {
 bool fence_list_has(const struct fence_list *list, uint32_t registrar);
 
 /* Fence or unfence a registrar. Also drops those that have left the cluster. */
-void fence_list_set(struct fence_list *list, uint32_t registrar, bool is_cut,
+void fence_list_set(struct fence_list *list, uint32_t registrar, bool is_fenced,
     const struct registrar_table *members);
 
 /*

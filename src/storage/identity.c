@@ -67,7 +67,7 @@ identity_write(char text[IDENTITY_CAP], const struct identity *identity)
 /* Read a line "word value", and move *at to the next line.
  * @return the value; NULL: the line begins with another word. */
 static char *
-take_line(char **at, const char *word)
+read_line(char **at, const char *word)
 {
 	size_t word_len = strlen(word);
 	char *end = strchr(*at, '\n');
@@ -97,10 +97,10 @@ read_hex(uint8_t *out, size_t len, const char *text)
 static bool
 read_fields(struct identity *out, char *at)
 {
-	const char *registrar = take_line(&at, "registrar");
-	const char *id = registrar ? take_line(&at, "id") : NULL;
-	const char *cluster = id ? take_line(&at, "cluster") : NULL;
-	const char *zone = cluster ? take_line(&at, "zone") : NULL;
+	const char *registrar = read_line(&at, "registrar");
+	const char *id = registrar ? read_line(&at, "id") : NULL;
+	const char *cluster = id ? read_line(&at, "cluster") : NULL;
+	const char *zone = cluster ? read_line(&at, "zone") : NULL;
 
 	if (zone == NULL || strlen(registrar) >= sizeof out->registrar)
 		return false;
@@ -109,8 +109,8 @@ read_fields(struct identity *out, char *at)
 		return false;
 	snprintf(out->registrar, sizeof out->registrar, "%s", registrar);
 	out->id = (uint32_t)number;
-	const char *digits = take_line(&at, "prefix");
-	const char *lost = take_line(&at, "lost");
+	const char *digits = read_line(&at, "prefix");
+	const char *lost = read_line(&at, "lost");
 	snprintf(out->lost, sizeof out->lost, "%s", lost != NULL ? lost : "");
 	return read_hex(out->cluster, PEER_CLUSTER_LEN, cluster) &&
 	    dname_parse(&out->zone, zone, strlen(zone), NULL) == OK &&
@@ -145,7 +145,7 @@ identity_read(struct identity *out, char *text, size_t len, const char *path,
 	    identity_write(again, out) != len ||
 	    memcmp(again, text, len) != 0) {
 		reason_set(reason,
-		    "%s is damaged; replace this registrar, or restore a "
+		    "%s is corrupt; replace this registrar, or restore a "
 		    "backup if it has no peers",
 		    path);
 		return ERR_CORRUPT;

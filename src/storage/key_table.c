@@ -39,7 +39,7 @@ open_secret(const struct key_table *table, const struct dname *name,
 {
 	if (key->algorithm == MAC_SHA1 && !table->is_sha1_allowed) {
 		log_unusable(name,
-		    "is a key for hmac-sha1, which the settings do not allow: "
+		    "is a key for hmac-sha1, which the configuration forbids: "
 		    "it is not used");
 		return 0;
 	}

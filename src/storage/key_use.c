@@ -15,7 +15,7 @@
 #include <stdlib.h>
 
 enum {
-	PLACES = 131072,
+	BUCKETS = 131072,
 	PROBES = 32, /* if all are occupied, evict the oldest */
 	DAY_BITS = 16,
 };
@@ -23,8 +23,8 @@ enum {
 struct key_use {
 	char path[STATE_FILE_MAX];
 	atomic_bool is_changed;
-	_Atomic uint64_t entries[PLACES]; /* 0: empty */
-	uint8_t file[PLACES * 8];
+	_Atomic uint64_t entries[BUCKETS]; /* 0: empty */
+	uint8_t file[BUCKETS * 8];
 };
 
 static uint64_t
@@ -44,21 +44,21 @@ is_same_key(uint64_t a, uint64_t b)
 /* Find the bucket that holds the entry's key, or the one to insert it in.
  * @param found out: the bucket's current content. */
 static _Atomic uint64_t *
-find_place(struct key_use *use, uint64_t entry, uint64_t *found)
+find_bucket(struct key_use *use, uint64_t entry, uint64_t *found)
 {
 	_Atomic uint64_t *oldest = NULL;
 
 	for (unsigned i = 0; i < PROBES; i++) {
-		_Atomic uint64_t
-		    *place = &use->entries[((entry >> DAY_BITS) + i) % PLACES];
-		uint64_t there = atomic_load(place);
+		_Atomic uint64_t *bucket =
+		    &use->entries[((entry >> DAY_BITS) + i) % BUCKETS];
+		uint64_t there = atomic_load(bucket);
 		if (there == 0 || is_same_key(there, entry)) {
 			*found = there;
-			return place;
+			return bucket;
 		}
 		if (oldest == NULL || (uint16_t)there < (uint16_t)*found) {
 			*found = there;
-			oldest = place;
+			oldest = bucket;
 		}
 	}
 	return oldest;
@@ -68,14 +68,14 @@ find_place(struct key_use *use, uint64_t entry, uint64_t *found)
 static bool
 put(struct key_use *use, uint64_t entry)
 {
-	_Atomic uint64_t *place;
+	_Atomic uint64_t *bucket;
 	uint64_t found = 0;
 
 	do {
-		place = find_place(use, entry, &found);
+		bucket = find_bucket(use, entry, &found);
 		if (is_same_key(found, entry) && found >= entry)
 			return false;
-	} while (!atomic_compare_exchange_weak(place, &found, entry));
+	} while (!atomic_compare_exchange_weak(bucket, &found, entry));
 	return true;
 }
 
@@ -92,7 +92,7 @@ key_use_day(struct key_use *use, const struct dname *key)
 	uint64_t entry = entry_of(key, 0);
 	uint64_t found = 0;
 
-	(void)find_place(use, entry, &found);
+	(void)find_bucket(use, entry, &found);
 	return is_same_key(found, entry) ? (uint16_t)found : 0;
 }
 
@@ -121,7 +121,7 @@ key_use_save(struct key_use *use)
 
 	if (!atomic_exchange(&use->is_changed, false))
 		return;
-	for (size_t i = 0; i < PLACES; i++) {
+	for (size_t i = 0; i < BUCKETS; i++) {
 		uint64_t entry = atomic_load(&use->entries[i]);
 		if (entry != 0)
 			write_u64(&w, entry);

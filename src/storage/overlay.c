@@ -19,7 +19,7 @@ struct overlay_entry {
 };
 
 static size_t
-place_of(const struct overlay *overlay, struct blob owner)
+bucket_of(const struct overlay *overlay, struct blob owner)
 {
 	uint64_t sum = fnv_add(FNV_START, owner);
 
@@ -38,7 +38,7 @@ overlay_get(const struct overlay *overlay, struct blob owner, struct node *out)
 	if (overlay->n == 0)
 		return false;
 	const struct overlay_entry
-	    *entry = overlay->slots[place_of(overlay, owner)];
+	    *entry = overlay->slots[bucket_of(overlay, owner)];
 	if (entry == NULL)
 		return false;
 	*out = entry->node;
@@ -56,7 +56,8 @@ grow(struct overlay *overlay, struct arena *arena)
 	for (size_t i = 0; i < old.n_slots; i++) {
 		struct overlay_entry *entry = old.slots[i];
 		if (entry != NULL)
-			overlay->slots[place_of(overlay, entry->owner)] = entry;
+			overlay
+			    ->slots[bucket_of(overlay, entry->owner)] = entry;
 	}
 }
 
@@ -86,7 +87,7 @@ set(struct overlay *overlay, struct arena *arena, struct blob owner,
 {
 	if (overlay->n * 2 >= overlay->n_slots)
 		grow(overlay, arena);
-	size_t at = place_of(overlay, owner);
+	size_t at = bucket_of(overlay, owner);
 	struct overlay_entry *entry = overlay->slots[at];
 	if (entry == NULL) {
 		entry = arena_alloc(arena, sizeof *entry);
@@ -102,7 +103,7 @@ set(struct overlay *overlay, struct arena *arena, struct blob owner,
 }
 
 void
-overlay_keep(struct overlay *overlay, struct arena *arena, struct blob owner,
+overlay_cache(struct overlay *overlay, struct arena *arena, struct blob owner,
     const struct node *node)
 {
 	(void)set(overlay, arena, owner, node);

@@ -29,7 +29,7 @@ bool overlay_get(const struct overlay *overlay, struct blob owner,
 
 /*
  * Call `each` for every changed name at or below top, in any order. It may call
- * overlay_keep, but not overlay_put.
+ * overlay_cache, but not overlay_put.
  * @return OK, or what `each` returned, which ends the walk.
  */
 MUST_CHECK enum status overlay_walk(const struct overlay *overlay,
@@ -38,7 +38,7 @@ MUST_CHECK enum status overlay_walk(const struct overlay *overlay,
 
 /* Cache a node that was read from the store. Name and node are copied into the
  * arena. */
-void overlay_keep(struct overlay *overlay, struct arena *arena,
+void overlay_cache(struct overlay *overlay, struct arena *arena,
     struct blob owner, const struct node *node);
 
 /* The same for a node that the candidate has changed. */

@@ -79,7 +79,7 @@ check_journal(const struct rebuild *rebuild, uint64_t slot,
 {
 	const struct journal_config config = rebuild_journal(rebuild);
 
-	enum status status = journal_reach(&config, slot, reason);
+	enum status status = journal_unarchive(&config, slot, reason);
 	return status == OK ? journal_check(&config, slot, reason) : status;
 }
 
@@ -99,7 +99,7 @@ check_sources(const struct rebuild *rebuild, struct reason *reason)
 		status = snapshot_file_read(path, NULL, reason);
 	if (status == OK)
 		return check_journal(rebuild, label.at.slot, reason);
-	/* The snapshot is damaged. Remove it if the journal alone is enough. */
+	/* The snapshot is corrupt. Remove it if the journal alone is enough. */
 	if (check_journal(rebuild, 0, &unused) != OK)
 		return status;
 	if (unlink(path) == 0)
@@ -121,7 +121,7 @@ on_remove(void *arg, const char *why, struct reason *reason)
 	if (status != OK) {
 		const struct reason also = *reason;
 		reason_set(reason,
-		    "%.180s; and it cannot be made again, because %.200s; "
+		    "%.180s; and it cannot be rebuilt, because %.200s; "
 		    "nothing was changed",
 		    why, also.text);
 		return status;
@@ -236,7 +236,8 @@ fill_from_snapshot(const struct rebuild *rebuild, struct reason *reason)
 		return rebuild_note(rebuild, ERR_CORRUPT);
 	if (file_is_missing(path))
 		return ERR_NOT_FOUND;
-	rebuild->progress(rebuild->arg, "making the store from the snapshot");
+	rebuild->progress(rebuild->arg,
+	    "rebuilding the store from the snapshot");
 	enum status status = rebuild_fill(replica->store, path, NULL, reason);
 	if (status == OK)
 		replica->at = store_position(replica->store);
@@ -280,7 +281,7 @@ rebuild_store(struct rebuild *rebuild, struct reason *reason)
 
 	enum status status = adopt_fetched(rebuild, reason);
 	/* Berkeley DB writes to its files while it opens them. Check the
-	 * journal first, so that a damaged state stays as it was found. */
+	 * journal first, so that a corrupt state stays as it was found. */
 	if (status == OK)
 		status = journal_check(&config, UINT64_MAX, reason);
 	if (status != OK)
@@ -290,7 +291,7 @@ rebuild_store(struct rebuild *rebuild, struct reason *reason)
 	rebuild->progress(rebuild->arg, "opening the store");
 	status = open_store(rebuild, reason);
 	if (status == OK && replica->at.slot > 0) {
-		status = journal_reach(&config, replica->at.slot, reason);
+		status = journal_unarchive(&config, replica->at.slot, reason);
 		if (status != ERR_NOT_FOUND)
 			return rebuild_note(rebuild, status);
 		/* The journal starts after the store's slot, so a snapshot was
@@ -306,12 +307,12 @@ rebuild_store(struct rebuild *rebuild, struct reason *reason)
 	status = fill_from_snapshot(rebuild, reason);
 	if (status == ERR_NOT_FOUND) {
 		rebuild->progress(rebuild->arg,
-		    "the store is empty: making it from the whole journal, "
+		    "the store is empty: rebuilding it from the journal, "
 		    "which takes longer");
 		status = OK;
 	}
 	return status != OK ?
 	    status :
 	    rebuild_note(rebuild,
-		journal_reach(&config, replica->at.slot, reason));
+		journal_unarchive(&config, replica->at.slot, reason));
 }

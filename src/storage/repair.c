@@ -77,7 +77,7 @@ give_up_vote(struct repairing *r, struct reason *reason)
 	struct identity identity = r->dir.identity;
 
 	snprintf(identity.lost, sizeof identity.lost,
-	    "its journal was damaged and may have lost a promise, so it serves "
+	    "its journal was corrupt and may have lost a promise, so it serves "
 	    "without a vote; to get the vote back, run 'e164ctl remove %s' and "
 	    "'e164ctl invite %s' on another registrar, and join again with an "
 	    "empty state directory",
@@ -121,7 +121,7 @@ ignore_progress(void *arg, uint64_t n, uint64_t of)
 
 /* Begin a journal after the fetched snapshot, which the engine then adopts. */
 static enum status
-renew_journal(struct repairing *r, const char *fetched, struct reason *reason)
+repair_journal(struct repairing *r, const char *fetched, struct reason *reason)
 {
 	const struct journal_config config = rebuild_journal(&(struct rebuild){
 	    .dir = &r->dir, .segment_len = r->repair->segment_len });
@@ -133,13 +133,13 @@ renew_journal(struct repairing *r, const char *fetched, struct reason *reason)
 		return status;
 	status = may_vote && r->repair->is_rolled_back ?
 	    ERR_STATE_LOST :
-	    journal_renew(&config, label.at.slot, &label.at.hash, may_vote,
+	    journal_repair(&config, label.at.slot, &label.at.hash, may_vote,
 		reason);
 	if (status != ERR_STATE_LOST)
 		return status;
 	status = give_up_vote(r, reason);
 	return status != OK ? status :
-			      journal_renew(&config, label.at.slot,
+			      journal_repair(&config, label.at.slot,
 				  &label.at.hash, false, reason);
 }
 
@@ -158,7 +158,7 @@ try_peer(struct repairing *r, struct reason *reason)
 	if (status != OK)
 		return status;
 	state_dir_file(fetched, &r->dir, "snapshot.fetched");
-	status = renew_journal(r, fetched, reason);
+	status = repair_journal(r, fetched, reason);
 	if (status == ERR_STALE)
 		(void)unlink(fetched);
 	return status;
@@ -178,7 +178,7 @@ try_peers(struct repairing *r, struct reason *reason)
 		    reason);
 	if (opened != OK)
 		return opened;
-	reason_set(reason, "all of them are cut off");
+	reason_set(reason, "all of them are fenced");
 	for (int round = 0; round < ROUNDS && status != OK &&
 	     poll(&stop, 1, round > 0 ? PAUSE_MS : 0) == 0;
 	     round++) {
@@ -264,7 +264,7 @@ adopt_store(struct store *store, const struct state_dir *dir,
 	enum status status = snapshot_save(&source,
 	    state_dir_file(path, dir, "snapshot.fetched"), NULL, NULL, reason);
 	if (status == OK)
-		status = journal_renew(&config, at.slot, &at.hash, true,
+		status = journal_repair(&config, at.slot, &at.hash, true,
 		    reason);
 	if (status == ERR_STALE || status == ERR_STATE_LOST)
 		(void)unlink(path);
@@ -292,7 +292,7 @@ repair_from_store(const struct state_dir *dir, size_t segment_len,
 	}
 	if (status != OK)
 		reason_set(reason,
-		    "%.250s; and the store cannot take the journal's place: "
+		    "%.250s; and the store cannot replace the journal: "
 		    "%.170s",
 		    corruption.text, why.text);
 	return status;

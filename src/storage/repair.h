@@ -20,7 +20,7 @@ struct repair {
 	const char *registrar; /* name in the configuration */
 	size_t segment_len;    /* of the journal; 0: its default */
 	bool is_rolled_back;   /* the store is ahead of journal and mark */
-	int stop; /* cancel when this fd is readable; -1: none */
+	int stop;              /* cancel when this fd is readable; -1: none */
 };
 
 /*

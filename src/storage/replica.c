@@ -66,7 +66,7 @@ read_store(struct replica *replica, store_walk_fn *each, void *arg,
 	if (status == ERR_CORRUPT) {
 		const struct reason why = *reason;
 		reason_set(reason,
-		    "%.400s; start again: the store is then made again from "
+		    "%.400s; start again: the store is then rebuilt from "
 		    "the journal",
 		    why.text);
 	}
@@ -226,7 +226,7 @@ get_private(struct replica *replica, struct blob owner, struct arena *arena,
 	enum status status = store_get(replica->store, owner, arena, out);
 	/* Cache it: every signed request reads its key's record. */
 	if (status == OK && out->rrsets.len > 0)
-		overlay_keep(&next->overlay, &next->arena, owner, out);
+		overlay_cache(&next->overlay, &next->arena, owner, out);
 	return status;
 }
 
@@ -267,7 +267,7 @@ replica_walk_private(struct replica *replica, struct blob top,
 	/* Walk the stored names, the pending names and the candidate's names.
 	 * Waiting for the writer instead would keep the leader silent for too
 	 * long. */
-	size_t n = store_waiting_below(replica->store, top, &next->arena,
+	size_t n = store_pending_below(replica->store, top, &next->arena,
 	    &waiting);
 	enum status status = store_walk(replica->store, top, walk_stored, &walk,
 	    &unused);
@@ -550,7 +550,7 @@ applied_wildcards(void *arg, struct tn digits)
 
 enum status
 replica_check_value(struct replica *replica, uint64_t slot, struct blob value,
-    struct changeset_header *out, const char **fault)
+    struct changeset_header *out, const char **error)
 {
 	const struct view view = { .arg = replica,
 		.get = applied_get,
@@ -561,7 +561,7 @@ replica_check_value(struct replica *replica, uint64_t slot, struct blob value,
 	size_t n_transactions;
 	struct arena arena;
 
-	*fault = NULL;
+	*error = NULL;
 	arena_init(&arena);
 	enum status status = changeset_decode(&arena, out, &transactions,
 	    &n_transactions, value);
@@ -569,10 +569,10 @@ replica_check_value(struct replica *replica, uint64_t slot, struct blob value,
 		status = ERR_BAD_VALUE;
 	if (status == OK && slot == replica->at.slot + 1 &&
 	    digest_equal(&out->before, &replica->at.digest))
-		*fault = verify_transactions(&arena, &env, transactions,
+		*error = verify_transactions(&arena, &env, transactions,
 		    n_transactions);
 	arena_fini(&arena);
-	return *fault != NULL ? ERR_DIVERGED : status;
+	return *error != NULL ? ERR_DIVERGED : status;
 }
 
 void

@@ -121,7 +121,7 @@ MUST_CHECK enum status replica_walk_private(struct replica *replica,
 /*
  * Change the candidate.
  * @return OK; ERR_FULL: the image has no space: abort; ERR_DIVERGED, ERR_IO,
- * ERR_CORRUPT: the state is damaged: end the process.
+ * ERR_CORRUPT: the state is corrupt: end the process.
  */
 MUST_CHECK enum status replica_change(struct replica *replica,
     const struct transaction *transaction);
@@ -169,7 +169,7 @@ MUST_CHECK enum status replica_apply(struct replica *replica, uint64_t slot,
  */
 MUST_CHECK enum status replica_check_value(struct replica *replica,
     uint64_t slot, struct blob value, struct changeset_header *out,
-    const char **fault);
+    const char **error);
 
 /* Say how full the image is, and what the operator can do. */
 void replica_explain_full(const struct replica *replica, struct reason *reason);

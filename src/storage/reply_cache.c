@@ -23,9 +23,9 @@ enum {
 	PIECE = 8192,       /* entries per piece, rounded up to a second */
 	OCN_HASHES = 1 << 16,
 	/* from the slot of a request, signed as far ahead as is allowed */
-	KEPT_MS = (FUDGE_MAX_S + REPLY_CACHE_RETENTION_S + 1) * 1000,
+	RETAINED_MS = (FUDGE_MAX_S + REPLY_CACHE_RETENTION_S + 1) * 1000,
 };
-_Static_assert(ERROR_CODE_COUNT <= UINT8_MAX, "reply_cache_entry.cause");
+_Static_assert(ERROR_CODE_COUNT <= UINT8_MAX, "it must fit in an entry");
 
 void
 reply_cache_init(struct reply_cache *reply_cache)
@@ -74,7 +74,7 @@ make_key(uint32_t key[3], const struct hash *id)
 
 /* Find the key's bucket, or else the empty one to insert it in. */
 static uint32_t
-place_of(const struct reply_cache_table *table, const uint32_t key[3])
+bucket_of(const struct reply_cache_table *table, const uint32_t key[3])
 {
 	uint32_t at = (uint32_t)(((uint64_t)key[0] * table->cap) >> 32);
 
@@ -98,7 +98,7 @@ table_resize(struct reply_cache *reply_cache, struct reply_cache_table *table,
 	for (uint32_t i = 0; i < table->cap; i++) {
 		const struct reply_cache_entry *entry = &table->entries[i];
 		if (entry->id[0] != 0)
-			new.entries[place_of(&new, entry->id)] = *entry;
+			new.entries[bucket_of(&new, entry->id)] = *entry;
 	}
 	reply_cache->bytes += ((size_t)cap - table->cap) * sizeof *new.entries;
 	free(table->entries);
@@ -116,7 +116,7 @@ table_of(const struct reply_cache *reply_cache, uint64_t second)
 }
 
 static bool
-is_kept(uint64_t second, uint64_t now_s)
+is_retained(uint64_t second, uint64_t now_s)
 {
 	return second + REPLY_CACHE_RETENTION_S >= now_s &&
 	    second <= now_s + FUDGE_MAX_S;
@@ -154,7 +154,7 @@ reply_cache_advance(struct reply_cache *reply_cache, uint64_t now_ms)
 	}
 	for (size_t i = 0; i < REPLY_CACHE_SECONDS; i++) {
 		struct reply_cache_table *table = &reply_cache->seconds[i];
-		if (table->cap > 0 && !is_kept(table->second, now_s))
+		if (table->cap > 0 && !is_retained(table->second, now_s))
 			table_drop(reply_cache, table);
 	}
 }
@@ -192,7 +192,7 @@ reply_cache_add(struct reply_cache *reply_cache,
 	uint64_t second = cached_reply->time_signed_s;
 	uint32_t key[3];
 
-	if (second == 0 || !is_kept(second, reply_cache->now_s))
+	if (second == 0 || !is_retained(second, reply_cache->now_s))
 		return;
 	struct reply_cache_table
 	    *table = &reply_cache->seconds[second % REPLY_CACHE_SECONDS];
@@ -207,7 +207,8 @@ reply_cache_add(struct reply_cache *reply_cache,
 	if ((uint64_t)(table->n + 1) * FULL_DENOMINATOR > full)
 		table_resize(reply_cache, table, table->cap * 2);
 	make_key(key, &cached_reply->id);
-	struct reply_cache_entry *entry = &table->entries[place_of(table, key)];
+	struct reply_cache_entry *entry = &table
+					       ->entries[bucket_of(table, key)];
 	if (entry->id[0] == 0) {
 		table->n++;
 		reply_cache->n++;
@@ -231,7 +232,7 @@ reply_cache_remove(struct reply_cache *reply_cache,
 	if (table == NULL)
 		return;
 	make_key(key, &cached_reply->id);
-	uint32_t at = place_of(table, key);
+	uint32_t at = bucket_of(table, key);
 	if (table->entries[at].id[0] == 0)
 		return;
 	table->entries[at].id[0] = 0;
@@ -245,7 +246,7 @@ reply_cache_remove(struct reply_cache *reply_cache,
 		if (entry.id[0] == 0)
 			return;
 		table->entries[at].id[0] = 0;
-		table->entries[place_of(table, entry.id)] = entry;
+		table->entries[bucket_of(table, entry.id)] = entry;
 	}
 }
 
@@ -299,7 +300,7 @@ reply_cache_find(void *arg, const struct cached_reply *wanted,
 		return false;
 	make_key(key, &wanted->id);
 	const struct reply_cache_entry
-	    *entry = &table->entries[place_of(table, key)];
+	    *entry = &table->entries[bucket_of(table, key)];
 	if (entry->id[0] == 0)
 		return false;
 	*out = *wanted;
@@ -312,7 +313,7 @@ reply_cache_find(void *arg, const struct cached_reply *wanted,
 uint64_t
 reply_cache_first_slot(struct store *store, uint64_t now_ms)
 {
-	uint64_t since_ms = now_ms > KEPT_MS ? now_ms - KEPT_MS : 0;
+	uint64_t since_ms = now_ms > RETAINED_MS ? now_ms - RETAINED_MS : 0;
 	uint64_t slot;
 
 	return store_slot_at(store, since_ms, &slot) ? slot : 1;
@@ -321,5 +322,5 @@ reply_cache_first_slot(struct store *store, uint64_t now_ms)
 bool
 reply_cache_is_kept(uint64_t slot_ms, uint64_t now_ms)
 {
-	return slot_ms != 0 && slot_ms + KEPT_MS >= now_ms;
+	return slot_ms != 0 && slot_ms + RETAINED_MS >= now_ms;
 }

@@ -28,7 +28,7 @@ enum {
 	MAGIC_LEN = 7,
 	SNAPSHOT_VERSION = 3,
 	/* bytes between flushes: the most that a killed process loses */
-	MARK_LEN = 1024 * 1024,
+	FLUSH_LEN = 1024 * 1024,
 };
 
 const char *const snapshot_files[] = { "identity", "secrets", "tls.pem", NULL };
@@ -40,13 +40,13 @@ struct snapshot_file {
 	const char *path;
 	struct zstd_file_writer *writer; /* NULL: it only verifies */
 	struct snapshot_sink *sink;      /* NULL: none */
-	unsigned files; /* bitmap of the snapshot_files seen */
+	unsigned files;                  /* bitmap of the snapshot_files seen */
 	struct identity identity;
 	struct snapshot_stream parser;
 	struct arena kept;
 	struct arena passed;
 	uint64_t n_nodes; /* total announced by the sender */
-	size_t unmarked;  /* bytes since the last flush */
+	size_t unflushed; /* bytes since the last flush */
 };
 
 static struct snapshot_file *
@@ -84,7 +84,7 @@ corrupt(const char *path, const char *why, struct reason *reason)
 {
 	const struct reason words = *reason; /* `why` may point into it */
 
-	reason_set(reason, "%.200s is damaged: %.200s", path,
+	reason_set(reason, "%.200s is corrupt: %.200s", path,
 	    why == reason->text ? words.text : why);
 	return ERR_CORRUPT;
 }
@@ -92,7 +92,7 @@ corrupt(const char *path, const char *why, struct reason *reason)
 /* --- frames and label */
 
 static enum status
-take_file(struct snapshot_file *file, struct blob body, struct reason *reason)
+verify_file(struct snapshot_file *file, struct blob body, struct reason *reason)
 {
 	struct reader r = reader_make(body.data, body.len);
 	struct blob name = { .len = read_u8(&r) };
@@ -125,11 +125,11 @@ take_file(struct snapshot_file *file, struct blob body, struct reason *reason)
 }
 
 static enum status
-take_frame(struct snapshot_file *file, enum peer_frame type, struct blob body,
+verify_frame(struct snapshot_file *file, enum peer_frame type, struct blob body,
     struct reason *reason)
 {
 	if (file->parser.phase == SNAPSHOT_HEAD && type == PEER_FILE)
-		return take_file(file, body, reason);
+		return verify_file(file, body, reason);
 	if (file->files != 0 && (file->files & FILE_SECRETS) == 0)
 		return corrupt(file->path, "it lacks the secrets", reason);
 	enum status status = snapshot_stream_feed(&file->parser, type, body,
@@ -194,7 +194,7 @@ read_label(struct snapshot_label *out, uint8_t label[LABEL_LEN],
 		return status;
 	if (status != OK || memcmp(label, magic, MAGIC_LEN) != 0) {
 		reason_set(reason,
-		    "%.300s is damaged, or no snapshot or backup of e164d",
+		    "%.300s is corrupt, or no snapshot or backup of e164d",
 		    path);
 		return ERR_CORRUPT;
 	}
@@ -243,8 +243,8 @@ snapshot_file_read_header(struct snapshot_label *out, const char *path,
 /* Pass all frames of a file to `visit`. Reading to the end makes zstd verify
  * its checksum. */
 static enum status
-read_frames(struct zstd_file_reader *packed, const char *path,
-    enum status (*take)(void *arg, enum peer_frame type, struct blob body,
+read_frames(struct zstd_file_reader *reader, const char *path,
+    enum status (*visit)(void *arg, enum peer_frame type, struct blob body,
 	struct reason *reason),
     void *arg, struct reason *reason)
 {
@@ -255,7 +255,7 @@ read_frames(struct zstd_file_reader *packed, const char *path,
 	size_t got = 0;
 
 	while (status == OK) {
-		status = zstd_file_read(packed, bytes, sizeof bytes, &got,
+		status = zstd_file_read(reader, bytes, sizeof bytes, &got,
 		    reason);
 		if (status != OK || got == 0)
 			break;
@@ -264,11 +264,11 @@ read_frames(struct zstd_file_reader *packed, const char *path,
 			status = corrupt(path, "a frame is malformed", reason);
 			break;
 		}
-		status = zstd_file_read(packed, body, head.len, &got, reason);
+		status = zstd_file_read(reader, body, head.len, &got, reason);
 		if (status == OK && got != head.len)
 			status = corrupt(path, "it ends too early", reason);
 		if (status == OK)
-			status = take(arg, head.type,
+			status = visit(arg, head.type,
 			    (struct blob){ body, got }, reason);
 	}
 	free(body);
@@ -276,7 +276,7 @@ read_frames(struct zstd_file_reader *packed, const char *path,
 }
 
 enum status
-snapshot_file_take(struct snapshot_file *file, enum peer_frame type,
+snapshot_file_feed(struct snapshot_file *file, enum peer_frame type,
     struct blob body, struct reason *reason)
 {
 	const struct snapshot_sink *sink = file->sink;
@@ -284,37 +284,37 @@ snapshot_file_take(struct snapshot_file *file, enum peer_frame type,
 	if (sink != NULL && sink->should_stop != NULL &&
 	    sink->should_stop(sink->arg))
 		return ERR_CLOSED;
-	enum status status = take_frame(file, type, body, reason);
+	enum status status = verify_frame(file, type, body, reason);
 	return status == ERR_MALFORMED || status == ERR_DIVERGED ?
 	    corrupt(file->path, reason->text, reason) :
 	    status;
 }
 
 static enum status
-take_read(void *arg, enum peer_frame type, struct blob body,
+on_frame(void *arg, enum peer_frame type, struct blob body,
     struct reason *reason)
 {
-	return snapshot_file_take(arg, type, body, reason);
+	return snapshot_file_feed(arg, type, body, reason);
 }
 
 enum status
 snapshot_file_read(const char *path, struct snapshot_sink *sink,
     struct reason *reason)
 {
-	struct zstd_file_reader *packed = NULL;
+	struct zstd_file_reader *reader = NULL;
 	struct snapshot_label label = { .made_s = 0 };
 	uint8_t found[LABEL_LEN];
 	uint8_t wanted[LABEL_LEN];
 
 	enum status status = read_label(&label, found, path, reason);
 	if (status == OK)
-		status = zstd_file_open(&packed, &file_ops_system, path,
+		status = zstd_file_open(&reader, &file_ops_system, path,
 		    reason);
 	if (status != OK)
 		return status;
 	struct snapshot_file *file = file_make(path, NULL, sink);
-	status = read_frames(packed, path, take_read, file, reason);
-	zstd_file_close(packed);
+	status = read_frames(reader, path, on_frame, file, reason);
+	zstd_file_close(reader);
 	if (status == OK)
 		status = snapshot_file_describe(file, &label, reason);
 	snapshot_label_write(wanted, &label);
@@ -325,7 +325,7 @@ snapshot_file_read(const char *path, struct snapshot_sink *sink,
 }
 
 static enum status
-take_reply_cache(void *arg, enum peer_frame type, struct blob body,
+load_reply_cache(void *arg, enum peer_frame type, struct blob body,
     struct reason *reason)
 {
 	struct reader r = reader_make(body.data, body.len);
@@ -343,15 +343,15 @@ enum status
 snapshot_file_read_reply_cache(const char *path,
     struct reply_cache *reply_cache, struct reason *reason)
 {
-	struct zstd_file_reader *packed = NULL;
+	struct zstd_file_reader *reader = NULL;
 
-	enum status status = zstd_file_open(&packed, &file_ops_system, path,
+	enum status status = zstd_file_open(&reader, &file_ops_system, path,
 	    reason);
 	if (status != OK)
 		return status;
-	status = read_frames(packed, path, take_reply_cache, reply_cache,
+	status = read_frames(reader, path, load_reply_cache, reply_cache,
 	    reason);
-	zstd_file_close(packed);
+	zstd_file_close(reader);
 	return status;
 }
 
@@ -384,7 +384,7 @@ snapshot_file_resume(struct snapshot_file **out, const char *path,
 	enum status status = zstd_file_open_unfinished(&reader,
 	    &file_ops_system, path, LABEL_LEN, reason);
 	if (status == OK) {
-		status = read_frames(reader, path, take_read, file, reason);
+		status = read_frames(reader, path, on_frame, file, reason);
 		zstd_file_close(reader);
 	}
 	if (status == OK) {
@@ -402,7 +402,7 @@ snapshot_file_put(void *arg, enum peer_frame type, struct blob body,
 	struct snapshot_file *file = arg;
 	uint8_t head[PEER_HEAD];
 
-	enum status status = take_frame(file, type, body, reason);
+	enum status status = verify_frame(file, type, body, reason);
 	if (status != OK)
 		return status;
 	peer_head_write(head, type, body.len);
@@ -410,11 +410,11 @@ snapshot_file_put(void *arg, enum peer_frame type, struct blob body,
 	if (status == OK)
 		status = zstd_file_write(file->writer, body.data, body.len,
 		    reason);
-	file->unmarked += sizeof head + body.len;
-	if (status != OK || file->unmarked < MARK_LEN)
+	file->unflushed += sizeof head + body.len;
+	if (status != OK || file->unflushed < FLUSH_LEN)
 		return status;
-	file->unmarked = 0;
-	return zstd_file_mark(file->writer, reason);
+	file->unflushed = 0;
+	return zstd_file_flush(file->writer, reason);
 }
 
 void
@@ -470,8 +470,8 @@ snapshot_file_suspend(struct snapshot_file *file)
 	struct reason unused;
 
 	/* if the flush fails, that data is fetched again */
-	if (file->unmarked > 0)
-		(void)!zstd_file_mark(file->writer, &unused);
+	if (file->unflushed > 0)
+		(void)!zstd_file_flush(file->writer, &unused);
 	zstd_file_suspend(file->writer);
 	file_free(file);
 }
@@ -486,7 +486,8 @@ fetched_path(char out[STATE_FILE_MAX], const char *state)
 }
 
 static void
-tell(const struct snapshot_fetch *fetch, const struct snapshot_file *file)
+report_progress(const struct snapshot_fetch *fetch,
+    const struct snapshot_file *file)
 {
 	uint64_t n;
 	uint64_t of;
@@ -534,7 +535,7 @@ receive_frames(struct snapshot_fetch *fetch, struct snapshot_file *file,
 		}
 		status = snapshot_file_put(file, type, body, reason);
 		fetch->n_frames++;
-		tell(fetch, file);
+		report_progress(fetch, file);
 	}
 	return status;
 }
@@ -551,7 +552,7 @@ snapshot_fetch(struct snapshot_fetch *fetch, struct reason *reason)
 	    fetched_path(path, fetch->state), reason);
 	if (status != OK)
 		return status;
-	tell(fetch, file);
+	report_progress(fetch, file);
 	/* A process may have ended between the last frame and the renaming. */
 	if (snapshot_file_is_complete(file))
 		return snapshot_file_finish(file, clock_wall_ms() / 1000,

@@ -11,9 +11,9 @@
  *
  *	  0   8  "e164snp", then the version, 3
  *	  8   8  when it was made, seconds since 1970
- *	 16  92  the last STATE (cluster/wire/pull.h), with the exact number of names
- *	108   8  number of receipts
- *	116   8  id of the registry (storage/identity.h), 0 unless it is a backup
+ *	 16  92  the last STATE (cluster/wire/pull.h); its name count is exact
+ *	108   8  number of cached replies
+ *	116   8  id of the registry (storage/identity.h); 0 except in a backup
  *	124   1  1: its registrar had no quorum, else 0
  *	125   1  digits of the zone's prefix
  *	126   1  length of the zone's name, 0 unless it is a backup; then
@@ -143,7 +143,7 @@ struct snapshot_file *snapshot_file_verifier(const char *name,
 
 /* Verify the next frame, and pass it to the sink.
  * @return OK; ERR_CORRUPT, ERR_NEWER with reason; what the sink returned. */
-MUST_CHECK enum status snapshot_file_take(struct snapshot_file *file,
+MUST_CHECK enum status snapshot_file_feed(struct snapshot_file *file,
     enum peer_frame type, struct blob body, struct reason *reason);
 
 /* After the last frame, set the fields of a label that follow from the frames,

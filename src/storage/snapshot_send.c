@@ -16,8 +16,7 @@
 #include <stdlib.h>
 
 enum {
-	FRAME_LEN = 256 *
-	    1024, /* approximate frame size, bytes */
+	FRAME_LEN = 256 * 1024, /* approximate frame size, bytes */
 	NAMES_MAX = PEER_BODY_MAX - SNAPSHOT_HEAD_MAX,
 };
 
@@ -26,7 +25,7 @@ struct snapshot_sender {
 	snapshot_put_fn *put;
 	void *arg;
 	struct reason *reason;
-	uint8_t *space;           /* of a frame: PEER_BODY_MAX bytes */
+	uint8_t *buffer;          /* of a frame: PEER_BODY_MAX bytes */
 	size_t len;               /* bytes of names or events in it */
 	struct owner last;        /* the last name in it */
 	struct store_position at; /* that these names show */
@@ -60,7 +59,7 @@ put_state(struct snapshot_sender *sender)
 static enum status
 put_names(struct snapshot_sender *sender, const struct owner *last)
 {
-	uint8_t *names = sender->space + SNAPSHOT_HEAD_MAX;
+	uint8_t *names = sender->buffer + SNAPSHOT_HEAD_MAX;
 	uint8_t *body = snapshot_head_write(names, sender->at.slot, last);
 	size_t len = (size_t)(names - body) + sender->len;
 
@@ -101,7 +100,7 @@ on_node(void *arg, struct blob owner, const struct node *node)
 	}
 	if (sender->len > 0 && sender->len + len > FRAME_LEN)
 		status = put_names(sender, &sender->last);
-	struct writer w = writer_make(sender->space + SNAPSHOT_HEAD_MAX +
+	struct writer w = writer_make(sender->buffer + SNAPSHOT_HEAD_MAX +
 		sender->len,
 	    NAMES_MAX - sender->len);
 	node_write(&w, owner, node);
@@ -117,14 +116,14 @@ put_all_names(struct snapshot_sender *sender)
 {
 	const struct snapshot_source *source = sender->source;
 	const struct pull *wanted = &source->wanted;
-	const struct store_copy copy = {
+	const struct store_dump dump = {
 		.after = wanted->names == PULL_NAMES_TO ? &wanted->last : NULL,
 		.piece = on_piece,
 		.each = on_node,
 		.arg = sender,
 	};
 
-	enum status status = store_copy(source->store, &copy, sender->reason);
+	enum status status = store_dump(source->store, &dump, sender->reason);
 	return status == OK ? put_names(sender, NULL) : status;
 }
 
@@ -147,12 +146,12 @@ put_events(struct event_sender *events)
 	struct snapshot_sender *sender = events->sender;
 
 	events->status = sender->put(sender->arg, PEER_EVENTS,
-	    (struct blob){ sender->space, sender->len }, sender->reason);
+	    (struct blob){ sender->buffer, sender->len }, sender->reason);
 	sender->len = 0;
 }
 
 static bool
-on_part(void *arg, const struct history_entry *entry)
+on_entry(void *arg, const struct history_entry *entry)
 {
 	struct event_sender *events = arg;
 	struct snapshot_sender *sender = events->sender;
@@ -161,7 +160,7 @@ on_part(void *arg, const struct history_entry *entry)
 		return false;
 	if (sender->len >= FRAME_LEN && entry->slot > events->slot)
 		put_events(events);
-	struct writer w = writer_make(sender->space + sender->len,
+	struct writer w = writer_make(sender->buffer + sender->len,
 	    PEER_BODY_MAX - sender->len);
 	const struct blob encoded = history_entry_encode(&events->arena, entry);
 	if (SNAPSHOT_EVENT_HEAD_LEN + encoded.len >
@@ -188,7 +187,7 @@ put_all_events(struct snapshot_sender *sender)
 
 	arena_init(&events.arena);
 	enum status status = store_events_after(source->store,
-	    source->wanted.events_slot, on_part, &events);
+	    source->wanted.events_slot, on_entry, &events);
 	arena_fini(&events.arena);
 	if (status != OK) {
 		reason_set(sender->reason,
@@ -312,14 +311,14 @@ snapshot_send(const struct snapshot_source *source, snapshot_put_fn *put,
 		reason_set(reason, "the disk is full or has failed");
 		return status;
 	}
-	sender.space = xmalloc(PEER_BODY_MAX);
+	sender.buffer = xmalloc(PEER_BODY_MAX);
 	if (source->wanted.names == PULL_ALL_NAMES)
 		sender.at = store_position(source->store);
 	else
 		status = put_all_names(&sender);
 	if (status == OK)
 		status = put_all_events(&sender);
-	free(sender.space);
+	free(sender.buffer);
 	if (status == OK)
 		status = put_changesets(&sender);
 	if (status == OK)

@@ -27,8 +27,8 @@ struct snapshot_source {
 	const struct xfr_source *history;     /* changesets of applied slots */
 	snapshot_reply_cache_fn *reply_cache; /* NULL: omit them */
 	void *arg;
-	uint64_t slot;      /* the oldest acceptable slot */
-	uint64_t n_nodes;   /* about how many names there are, for progress */
+	uint64_t slot;    /* the oldest acceptable slot */
+	uint64_t n_nodes; /* about how many names there are, for progress */
 	/* zeroed: everything; else what an interrupted attempt is missing */
 	struct pull wanted;
 	/* Overrides the position of the store, which must not change meanwhile
@@ -42,7 +42,7 @@ typedef enum status snapshot_put_fn(void *arg, enum peer_frame type,
 
 /*
  * Pass all wanted frames to `put`, from the first STATE to the last.
- * @return OK; ERR_NOT_FOUND: resuming needs changesets that were purged, so
+ * @return OK; ERR_NOT_FOUND: resuming needs changesets that were pruned, so
  * start over; ERR_BUSY: the partial snapshot is newer than this registrar's
  * state; ERR_TOO_LONG: a name has more records than fit in a frame; ERR_IO,
  * ERR_CORRUPT; what `put` returned; with reason.

@@ -75,7 +75,7 @@ lock_holder(int fd)
 }
 
 static enum status
-take_lock(struct state_dir *dir, struct reason *reason)
+lock_directory(struct state_dir *dir, struct reason *reason)
 {
 	char holder[32] = "another process";
 
@@ -266,12 +266,12 @@ state_dir_resume(struct state_dir *out, const char *path,
 	if (status != OK)
 		return status;
 	if (!is_unfinished(path) || !has_identity(out, unfinished, identity)) {
-		reason_set(reason, "%s holds no unfinished join to go on with",
+		reason_set(reason, "%s holds no unfinished join to resume",
 		    path);
 		return ERR_NOT_FOUND;
 	}
 	out->identity = *identity;
-	status = take_lock(out, reason);
+	status = lock_directory(out, reason);
 	if (status != OK)
 		return status;
 	if (is_unfinished(path) && has_identity(out, unfinished, identity)) {
@@ -328,7 +328,7 @@ state_dir_create(struct state_dir *out, const char *path,
 	if (status == OK)
 		status = make_directory(path, reason);
 	if (status == OK)
-		status = take_lock(out, reason);
+		status = lock_directory(out, reason);
 	if (status != OK)
 		return status;
 	/* Check again under the lock: another command may have won the race. */
@@ -414,11 +414,11 @@ state_dir_open(struct state_dir *out, const char *path, const char *registrar,
 		return status;
 	if (strcmp(out->identity.registrar, registrar) != 0) {
 		reason_set(reason,
-		    "%s is the state of registrar '%s', the settings say '%s'",
-		    path, out->identity.registrar, registrar);
+		    "%s is the state of registrar '%s', not of '%s'", path,
+		    out->identity.registrar, registrar);
 		return ERR_FOREIGN;
 	}
-	return take_lock(out, reason);
+	return lock_directory(out, reason);
 }
 
 enum status

@@ -41,7 +41,7 @@ enum {
 	LEN_AT = 8 + 32 + 4, /* offset of the image's length in the head */
 	CHAIN_AT = LEN_AT + 8,
 	SLOT_AT = CHAIN_AT + HASH_LEN,
-	CODE_AT = HEAD_LEN - HASH_LEN,
+	MAC_AT = HEAD_LEN - HASH_LEN,
 	PIECE_LEN = 1 << 20, /* written or read at once */
 	REPLAY_FRACTION =
 	    4, /* a start replays up to 1/4 of the image's length */
@@ -61,13 +61,13 @@ add_piece(struct hash *chain, const void *data, size_t len)
 
 /* Compute the MAC that ends the header. */
 static struct hash
-head_code(const uint8_t *head, const uint8_t *key)
+head_mac(const uint8_t *head, const uint8_t *key)
 {
 	uint8_t keyed[SEAL_KEY_LEN + HEAD_LEN] = { 0 };
 	struct hash code;
 
 	memcpy(keyed, key, SEAL_KEY_LEN);
-	memcpy(keyed + SEAL_KEY_LEN, head, CODE_AT);
+	memcpy(keyed + SEAL_KEY_LEN, head, MAC_AT);
 	hash_ops_sodium.blake2b(&code, keyed, sizeof keyed);
 	sec_wipe(keyed, sizeof keyed);
 	return code;
@@ -83,7 +83,7 @@ make_head(uint8_t *out, const struct zone_cache *cache,
 
 	_Static_assert(sizeof PACKAGE_VERSION <= VERSION_LEN, "it fits");
 	memset(out, 0, HEAD_LEN);
-	struct writer w = writer_make(out, CODE_AT);
+	struct writer w = writer_make(out, MAC_AT);
 	write_bytes(&w, MAGIC, sizeof MAGIC);
 	write_bytes(&w, version, sizeof version);
 	write_u32(&w, image_layout());
@@ -98,8 +98,8 @@ make_head(uint8_t *out, const struct zone_cache *cache,
 	for (size_t i = 0; i < sizeof at->digest.lane / 8; i++)
 		write_u64(&w, at->digest.lane[i]);
 	ensure(!w.bad);
-	const struct hash code = head_code(out, cache->key);
-	memcpy(out + CODE_AT, code.bytes, HASH_LEN);
+	const struct hash code = head_mac(out, cache->key);
+	memcpy(out + MAC_AT, code.bytes, HASH_LEN);
 }
 
 /* --- reading */
@@ -148,7 +148,7 @@ read_head(uint8_t head[HEAD_LEN], uint64_t *len, int fd, const char *path,
 static struct store_position
 head_position(const uint8_t head[HEAD_LEN])
 {
-	struct reader r = reader_make(head + SLOT_AT, CODE_AT - SLOT_AT);
+	struct reader r = reader_make(head + SLOT_AT, MAC_AT - SLOT_AT);
 	struct store_position at = { .slot = read_u64(&r) };
 
 	at.time_ms = read_u64(&r);
@@ -162,7 +162,7 @@ head_position(const uint8_t head[HEAD_LEN])
 
 /* @param at out: the state that the file shows.
  * @return OK; ERR_NOT_FOUND: the file is of no use for the store's slot, or was
- * written by another version of the program; others: it is damaged. */
+ * written by another version of the program; others: it is corrupt. */
 static enum status
 read_file(struct zone_cache *cache, int fd, const char *path,
     struct store_position *at, struct reason *reason)
@@ -186,7 +186,7 @@ read_file(struct zone_cache *cache, int fd, const char *path,
 	/* Compare the header, except its hashes, before the expensive read. */
 	make_head(wanted, cache, at, (size_t)len, &chain);
 	if (memcmp(head, wanted, CHAIN_AT) != 0 ||
-	    memcmp(head + SLOT_AT, wanted + SLOT_AT, CODE_AT - SLOT_AT) != 0)
+	    memcmp(head + SLOT_AT, wanted + SLOT_AT, MAC_AT - SLOT_AT) != 0)
 		return ERR_NOT_FOUND;
 	status = read_memory(cache, fd, path, (size_t)len, &chain, reason);
 	if (status != OK)
@@ -260,9 +260,9 @@ zone_cache_is_corrupt(const char *path, const uint8_t *key)
 	}
 	free(piece);
 	(void)close(fd);
-	const struct hash code = head_code(head, key);
+	const struct hash code = head_mac(head, key);
 	return status != OK || memcmp(head + CHAIN_AT, &chain, HASH_LEN) != 0 ||
-	    memcmp(head + CODE_AT, &code, HASH_LEN) != 0;
+	    memcmp(head + MAC_AT, &code, HASH_LEN) != 0;
 }
 
 /* --- writing */
@@ -504,12 +504,12 @@ replay_change(struct replay *replay, const struct name_change *change)
 	replay->len += REPLAY_NAME_BYTES;
 	if (owner_scope(change->owner) == SCOPE_PUBLIC)
 		return image_apply(replay->replica->image, change);
-	struct private_change *kept = arena_alloc(arena, sizeof *kept);
-	*kept = (struct private_change){ replay->newest, *change };
-	kept->change.owner = arena_copy_blob(arena, change->owner);
-	kept->change.removed = arena_copy_blob(arena, change->removed);
-	kept->change.added = arena_copy_blob(arena, change->added);
-	replay->newest = kept;
+	struct private_change *saved = arena_alloc(arena, sizeof *saved);
+	*saved = (struct private_change){ replay->newest, *change };
+	saved->change.owner = arena_copy_blob(arena, change->owner);
+	saved->change.removed = arena_copy_blob(arena, change->removed);
+	saved->change.added = arena_copy_blob(arena, change->added);
+	replay->newest = saved;
 	return OK;
 }
 
@@ -553,9 +553,9 @@ image_replay(struct replica *replica, const struct journal_config *journal,
 	if (status == OK &&
 	    memcmp(&replay.hash, &replica->at.hash, sizeof replay.hash) != 0)
 		status = ERR_DIVERGED;
-	for (const struct private_change *kept = replay.newest;
-	     kept != NULL && status == OK; kept = kept->older)
-		status = replica_count_stored(replica, &kept->change);
+	for (const struct private_change *saved = replay.newest;
+	     saved != NULL && status == OK; saved = saved->older)
+		status = replica_count_stored(replica, &saved->change);
 	if (status != OK) {
 		replica_abort(replica);
 		return status;

@@ -11,9 +11,9 @@
  *	1  2  offset
  *	3  1  length, then so many bytes
  *
- * in files of zeroes. The mark's pieces are for its two blocks, which stand one
- * behind the other here, then for the records that they hold. The hash function
- * gives zeroes, so that what lies behind the checksums is reached;
+ * in files of zeroes. The mark's pieces are for its two headers, which stand
+ * one behind the other here, then for the records that they hold. The hash
+ * function gives zeroes, so that what lies behind the checksums is reached;
  * tests/unit/storage/journal/test_damage.c has real ones.
  */
 #include "fuzz/fuzz.h"
@@ -30,7 +30,7 @@ enum {
 	FILES = 4,
 	SEGMENT_LEN = 16 * 1024,
 	REGISTRAR = 3,
-	SEGMENT_LEN_AT = 20, /* offset in a block */
+	SEGMENT_LEN_AT = 20, /* offset in a header */
 	MODE_ENTRIES = 0x80,
 	MODE_MARK = 0x04,
 };
@@ -153,13 +153,13 @@ write_file(unsigned file, const uint8_t *data, size_t len)
 
 /* Limit segments to 64 KiB: longer ones only take time. */
 static void
-bound_segment(uint8_t *block)
+bound_segment(uint8_t *header)
 {
-	block[SEGMENT_LEN_AT] = 0;
-	block[SEGMENT_LEN_AT + 1] = 0;
+	header[SEGMENT_LEN_AT] = 0;
+	header[SEGMENT_LEN_AT + 1] = 0;
 }
 
-/* Put blocks and records in their places. */
+/* Put headers and records in their places. */
 static void
 write_mark(const uint8_t *pieces)
 {
@@ -167,9 +167,9 @@ write_mark(const uint8_t *pieces)
 
 	for (size_t half = 0; half < 2; half++) {
 		uint8_t *to = mark + half * MARK_HALF;
-		memcpy(to, pieces + half * BLOCK_LEN, BLOCK_LEN);
-		memcpy(to + BLOCK_LEN, pieces + (2 + half) * BLOCK_LEN,
-		    BLOCK_LEN);
+		memcpy(to, pieces + half * HEADER_LEN, HEADER_LEN);
+		memcpy(to + HEADER_LEN, pieces + (2 + half) * HEADER_LEN,
+		    HEADER_LEN);
 	}
 	write_file(0, mark, sizeof mark);
 }
@@ -193,7 +193,7 @@ make_files(uint8_t mode, const uint8_t *data, size_t len)
 		memcpy(bytes[file] + at, piece, n);
 	}
 	bound_segment(bytes[0]);
-	bound_segment(bytes[0] + BLOCK_LEN);
+	bound_segment(bytes[0] + HEADER_LEN);
 	for (unsigned file = 0; file < FILES + 2; file++)
 		(void)unlink(path_of(path, file));
 	if ((mode & MODE_MARK) != 0)

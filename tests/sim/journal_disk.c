@@ -164,7 +164,7 @@ journal_disk_corrupt(struct journal_disk *disk, enum corruption corruption)
 	size_t flipped = LAST;
 
 	stop(disk);
-	if (corruption == CORRUPTION_SILENT || disk->end < BLOCK_LEN + CUT)
+	if (corruption == CORRUPTION_SILENT || disk->end < HEADER_LEN + CUT)
 		return false;
 	snprintf(path, sizeof path, "%s/journal/%s", disk->path, disk->last);
 	int fd = open(path, O_RDWR);

@@ -607,7 +607,7 @@ class StateDirectories(unittest.TestCase):
         path = os.path.join(registrar.state, "identity")
         write(registrar.state, "identity",
               open(path).read().replace("zone e164", "zone e163"))
-        self.refused(registrar, "damaged")
+        self.refused(registrar, "corrupt")
 
     def flip(self, path, at):
         with open(path, "r+b") as data:
@@ -627,13 +627,13 @@ class StateDirectories(unittest.TestCase):
         path = self.segments(registrar)[0]
         used = len(open(path, "rb").read().rstrip(b"\0"))
         self.flip(path, used // 2)
-        self.refused(registrar, "damage", "lost")
+        self.refused(registrar, "corrupt", "lost")
 
     def test_journal_gone(self):
         registrar = self.prepared()
         for path in self.segments(registrar):
             os.unlink(path)
-        self.refused(registrar, "damage", "lost", "missing", "no segments")
+        self.refused(registrar, "corrupt", "lost", "missing", "no segments")
 
     def test_mark_gone(self):
         registrar = self.prepared()
@@ -643,7 +643,7 @@ class StateDirectories(unittest.TestCase):
         self.assertTrue(marks)
         for path in marks:
             os.unlink(path)
-        self.refused(registrar, "mark", "lost", "damage")
+        self.refused(registrar, "mark", "lost", "corrupt")
 
     def test_store_damaged_and_made_again(self):
         """The store is behind the journal: the start tells of damage to it,
@@ -660,6 +660,6 @@ class StateDirectories(unittest.TestCase):
                     not name.startswith(("__db", "log.")):
                 self.flip(path, os.path.getsize(path) // 2)
         registrar.start()
-        self.assertRegex(registrar.log_text(), "checksum|damage")
+        self.assertRegex(registrar.log_text(), "checksum|corrupt")
         self.assertEqual(open(registrar.export("csv", out)).read(), wanted)
         registrar.stop()

@@ -370,7 +370,7 @@ class Reload(unittest.TestCase):
         with open(self.registrar.config, "w") as config:
             config.write(text.replace("registrar: r1", "registrar: r7"))
         done = self.registrar.ctl("reload", expect=1)
-        self.assertIn("state of registrar 'r1', the configuration says 'r7'",
+        self.assertIn("is the state of registrar 'r1', not of 'r7'",
                       done.stderr)
 
     def test_word_to_the_manager(self):

@@ -30,7 +30,7 @@ struct append {
 	struct segment segment;
 	int fd;             /* of that segment */
 	uint64_t offset;    /* where the write begins */
-	size_t block_len;   /* bytes of header; 0: no new segment */
+	size_t header_len;  /* bytes of header; 0: no new segment */
 	struct hash before; /* chain of the record before */
 	struct journal_state state;
 	struct location chosen[RECORD_ENTRIES_MAX]; /* values */
@@ -43,8 +43,8 @@ begin_segment(struct journal *journal, struct append *append,
     struct reason *reason)
 {
 	uint32_t number = journal->current.number + 1;
-	struct block block = {
-		.kind = BLOCK_SEGMENT,
+	struct header header = {
+		.kind = HEADER_SEGMENT,
 		.registrar = journal->config.registrar,
 		.segment = number,
 		.segment_len = (uint32_t)journal->config.segment_len,
@@ -59,31 +59,32 @@ begin_segment(struct journal *journal, struct append *append,
 		    reason);
 	if (status != OK)
 		return status;
-	block_encode(journal->space, &block, journal->config.hash);
-	append->segment = segment_of_block(&block, 0);
+	header_encode(journal->buffer, &header, journal->config.hash);
+	append->segment = segment_of_header(&header, 0);
 	append->offset = 0;
-	append->block_len = BLOCK_LEN;
+	append->header_len = HEADER_LEN;
 	return OK;
 }
 
 /* Choose the record's segment and offset, and grow the buffer to fit it. */
 static enum status
-find_place(struct journal *journal, struct append *append,
+choose_location(struct journal *journal, struct append *append,
     struct reason *reason)
 {
 	size_t padded = record_padded(append->len);
 
 	if (padded > JOURNAL_RECORD_MAX ||
-	    padded > journal->config.segment_len - BLOCK_LEN) {
+	    padded > journal->config.segment_len - HEADER_LEN) {
 		reason_set(reason,
 		    "a record of %zu bytes does not fit into a segment of the "
 		    "journal",
 		    padded);
 		return ERR_TOO_LONG;
 	}
-	if (BLOCK_LEN + padded > journal->space_cap) {
-		journal->space_cap = BLOCK_LEN + padded;
-		journal->space = xrealloc(journal->space, journal->space_cap);
+	if (HEADER_LEN + padded > journal->buffer_cap) {
+		journal->buffer_cap = HEADER_LEN + padded;
+		journal->buffer = xrealloc(journal->buffer,
+		    journal->buffer_cap);
 	}
 	if (append->is_beginning || journal->is_segment_begun ||
 	    journal->offset + padded > journal->current.len)
@@ -98,11 +99,11 @@ find_place(struct journal *journal, struct append *append,
 static void
 encode(struct journal *journal, struct append *append)
 {
-	uint64_t at = append->offset + append->block_len + RECORD_HEAD_LEN;
+	uint64_t at = append->offset + append->header_len + RECORD_HEAD_LEN;
 	struct journal_state *state = &append->state;
 
 	append->before = state->chain;
-	record_encode(journal->space + append->block_len, append->entries,
+	record_encode(journal->buffer + append->header_len, append->entries,
 	    append->n, ++state->sequence, &append->before, &state->chain,
 	    journal->config.hash);
 	for (unsigned i = 0; i < append->n; i++) {
@@ -127,10 +128,10 @@ make_durable(struct journal *journal, const struct append *append,
     struct reason *reason)
 {
 	const struct file_ops *files = journal->config.files;
-	const uint8_t *record = journal->space + append->block_len;
+	const uint8_t *record = journal->buffer + append->header_len;
 	char path[JOURNAL_PATH_CAP];
-	struct block mark = {
-		.kind = BLOCK_MARK,
+	struct header mark = {
+		.kind = HEADER_MARK,
 		.registrar = journal->config.registrar,
 		.segment = append->segment.number,
 		.segment_len = append->segment.len,
@@ -143,14 +144,14 @@ make_durable(struct journal *journal, const struct append *append,
 	 * record with the renumbered value must be durable first (J7). */
 	if (append->is_beginning && append->state.is_accepted) {
 		status = file_write_at(files, append->fd, path, record,
-		    record_padded(append->len), BLOCK_LEN, reason);
+		    record_padded(append->len), HEADER_LEN, reason);
 		if (status == OK &&
 		    file_sync(files, append->fd, path, reason) != OK)
 			return ERR_IO;
 	}
 	if (status == OK)
-		status = file_write_at(files, append->fd, path, journal->space,
-		    append->block_len + record_padded(append->len),
+		status = file_write_at(files, append->fd, path, journal->buffer,
+		    append->header_len + record_padded(append->len),
 		    append->offset, reason);
 	/* A short record leaves the tail of a longer one in the mark. The first
 	 * two records of a segment wipe both halves, so that no data in the
@@ -158,19 +159,19 @@ make_durable(struct journal *journal, const struct append *append,
 	if (status == OK && append->segment.number > FIRST_SEGMENT &&
 	    append->state.sequence <= append->segment.sequence + 2)
 		status = mark_wipe(journal->mark_fd, &journal->config,
-		    append->state.sequence, journal->mark_space, reason);
+		    append->state.sequence, journal->mark_buffer, reason);
 	if (status != OK)
 		return status;
-	if (append->block_len > 0 || append->len > MARK_HELD_MAX) {
+	if (append->header_len > 0 || append->len > MARK_HELD_MAX) {
 		if (file_sync(files, append->fd, path, reason) != OK)
 			return ERR_IO;
 		return mark_write(journal->mark_fd, &journal->config, &mark,
-		    NULL, journal->mark_space, reason);
+		    NULL, journal->mark_buffer, reason);
 	}
 	mark.held_len = (uint32_t)append->len;
 	mark.before = append->before;
 	status = mark_put(journal->mark_fd, &journal->config, &mark, record,
-	    journal->mark_space, reason);
+	    journal->mark_buffer, reason);
 	if (status != OK ||
 	    files->sync_both(journal->parallel_sync, append->fd,
 		journal->mark_fd) == 0)
@@ -184,7 +185,7 @@ static void
 commit(struct journal *journal, const struct append *append)
 {
 	pthread_mutex_lock(&journal->lock);
-	if (append->block_len > 0) {
+	if (append->header_len > 0) {
 		if (append->is_beginning)
 			journal->n_segments = 0;
 		journal->segments = xrealloc(journal->segments,
@@ -198,9 +199,9 @@ commit(struct journal *journal, const struct append *append)
 	journal->state = append->state;
 	journal->applied_slot = append->state.applied_slot;
 	pthread_mutex_unlock(&journal->lock);
-	journal->offset = append->offset + append->block_len +
+	journal->offset = append->offset + append->header_len +
 	    record_padded(append->len);
-	if (append->block_len == 0)
+	if (append->header_len == 0)
 		return;
 	(void)journal->config.files->close(journal->fd);
 	journal->fd = append->fd;
@@ -221,7 +222,7 @@ write_record(struct journal *journal, struct append *append,
 		return ERR_IO;
 	}
 	append->len = record_len(append->entries, append->n);
-	enum status status = find_place(journal, append, reason);
+	enum status status = choose_location(journal, append, reason);
 	if (status == OK) {
 		encode(journal, append);
 		status = make_durable(journal, append, reason);
@@ -229,7 +230,7 @@ write_record(struct journal *journal, struct append *append,
 			commit(journal, append);
 			return OK;
 		}
-		if (append->block_len > 0) {
+		if (append->header_len > 0) {
 			(void)journal->config.files->close(append->fd);
 			journal->is_segment_begun = true;
 		}
@@ -323,5 +324,5 @@ journal_append(struct journal *journal, const struct paxos_write *writes,
 uint64_t
 journal_wants(struct journal *journal)
 {
-	return spare_lacks(&journal->spare, journal->current.number + 1);
+	return spare_remaining(&journal->spare, journal->current.number + 1);
 }

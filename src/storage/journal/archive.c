@@ -36,11 +36,11 @@ archive_path(char out[JOURNAL_PATH_CAP], const struct journal_config *config,
 }
 
 enum status
-archive_block(struct block *out, uint64_t *archived_len,
+archive_header(struct header *out, uint64_t *archived_len,
     const struct journal_config *config, uint32_t number, struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
-	uint8_t data[BLOCK_LEN];
+	uint8_t data[HEADER_LEN];
 	struct stat info;
 
 	archive_path(path, config, number);
@@ -48,14 +48,14 @@ archive_block(struct block *out, uint64_t *archived_len,
 	    sizeof data, reason);
 	if (status != OK)
 		return status;
-	status = block_decode(out, data, BLOCK_SEGMENT, config->registrar,
+	status = header_decode(out, data, HEADER_SEGMENT, config->registrar,
 	    config->hash);
 	if (status == ERR_NEWER) {
-		block_explain_format(reason, path, data);
+		header_explain_format(reason, path, data);
 		return status;
 	}
 	if (status != OK || out->segment != number) {
-		reason_set(reason, "%s is damaged at its beginning", path);
+		reason_set(reason, "%s has a corrupt header", path);
 		return ERR_CORRUPT;
 	}
 	if (archived_len != NULL)
@@ -70,8 +70,9 @@ archive_block(struct block *out, uint64_t *archived_len,
 /* Decompress `file` into `fd` and close `file`. On failure, also close `fd`.
  * @param to the path of `fd`, for error messages. */
 static enum status
-pour(const struct journal_config *config, struct zstd_file_reader *file, int fd,
-    const char *to, struct reason *reason)
+decompress_to(const struct journal_config *config,
+    struct zstd_file_reader *file, int fd, const char *to,
+    struct reason *reason)
 {
 	uint8_t *data = xmalloc(SLICE_LEN);
 	enum status status = OK;
@@ -111,7 +112,7 @@ unpack(const struct journal_config *config, const char *from, int *fd,
 		zstd_file_close(file);
 		return status;
 	}
-	status = pour(config, file, *fd, to, reason);
+	status = decompress_to(config, file, *fd, to, reason);
 	if (status != OK)
 		(void)config->files->unlink(to);
 	return status;
@@ -136,7 +137,7 @@ archive_open(int *fd, const struct journal_config *config, uint32_t number,
 
 /* Restore an archived segment to the journal/ directory. */
 static enum status
-bring_back(const struct journal_config *config, uint32_t number,
+restore_segment(const struct journal_config *config, uint32_t number,
     struct reason *reason)
 {
 	char from[JOURNAL_PATH_CAP];
@@ -156,8 +157,8 @@ bring_back(const struct journal_config *config, uint32_t number,
 /* Find the newest live segment from which all slots after `slot` can be read,
  * or else the oldest one. */
 static enum status
-find_live(struct block *out, const struct journal_config *config, uint64_t slot,
-    struct reason *reason)
+find_live(struct header *out, const struct journal_config *config,
+    uint64_t slot, struct reason *reason)
 {
 	uint32_t *numbers = NULL;
 	size_t n = 0;
@@ -165,8 +166,9 @@ find_live(struct block *out, const struct journal_config *config, uint64_t slot,
 	enum status status = segment_list(&numbers, &n, config, SEGMENT_LIVE,
 	    reason);
 	for (size_t i = n; i > 0 && status == OK; i--) {
-		struct block block;
-		status = segment_block(&block, config, numbers[i - 1], reason);
+		struct header header;
+		status = segment_header(&header, config, numbers[i - 1],
+		    reason);
 		if ((status == ERR_NOT_FOUND || status == ERR_CORRUPT) &&
 		    i == n && n > 1) {
 			status = OK; /* the spare, not yet in use */
@@ -174,9 +176,9 @@ find_live(struct block *out, const struct journal_config *config, uint64_t slot,
 		}
 		if (status != OK)
 			break;
-		*out = block;
-		if (block.is_beginning ||
-		    slot >= segment_of_block(&block, 0).after_slot)
+		*out = header;
+		if (header.is_beginning ||
+		    slot >= segment_of_header(&header, 0).after_slot)
 			break;
 	}
 	free(numbers);
@@ -184,23 +186,22 @@ find_live(struct block *out, const struct journal_config *config, uint64_t slot,
 }
 
 enum status
-journal_reach(const struct journal_config *config, uint64_t slot,
+journal_unarchive(const struct journal_config *config, uint64_t slot,
     struct reason *reason)
 {
-	struct block first = { .is_beginning = false };
+	struct header first = { .is_beginning = false };
 
 	enum status status = find_live(&first, config, slot, reason);
-	while (status == OK && slot < segment_of_block(&first, 0).after_slot) {
+	while (status == OK && slot < segment_of_header(&first, 0).after_slot) {
 		const uint64_t begins_after = first.state.applied_slot;
 		const uint32_t number = first.segment - 1;
 		status = first.is_beginning || number < FIRST_SEGMENT ?
 		    ERR_NOT_FOUND :
-		    archive_block(&first, NULL, config, number, reason);
+		    archive_header(&first, NULL, config, number, reason);
 		if (status == OK)
-			status = bring_back(config, number, reason);
+			status = restore_segment(config, number, reason);
 		else if (status == ERR_NOT_FOUND || status == ERR_CORRUPT) {
-			reason_set(reason,
-			    "the journal begins behind slot %llu",
+			reason_set(reason, "the journal begins after slot %llu",
 			    (unsigned long long)begins_after);
 			status = ERR_NOT_FOUND;
 		}
@@ -212,7 +213,7 @@ journal_reach(const struct journal_config *config, uint64_t slot,
 
 /* Get the oldest live segment. @return whether it may be archived. */
 static bool
-choose(struct journal *journal, uint64_t stored_slot, uint64_t keep_len,
+choose(struct journal *journal, uint64_t stored_slot, uint64_t live_min_len,
     struct segment *out)
 {
 	size_t i = 0;
@@ -224,20 +225,20 @@ choose(struct journal *journal, uint64_t stored_slot, uint64_t keep_len,
 		i++;
 	for (size_t k = i + 1; k < journal->n_segments; k++)
 		len += rows[k].len;
-	bool is_free = i + GUARD + 1 < journal->n_segments &&
+	bool is_eligible = i + GUARD + 1 < journal->n_segments &&
 	    rows[i + GUARD + 1].applied_slot <= stored_slot &&
-	    len >= keep_len &&
+	    len >= live_min_len &&
 	    (!journal->state.is_accepted ||
 		journal->state.accepted_at.segment > rows[i].number);
 	*out = rows[i];
 	pthread_mutex_unlock(&journal->lock);
-	return is_free;
+	return is_eligible;
 }
 
-/* Compress an open segment. @param block out: its first BLOCK_LEN bytes. */
+/* Compress an open segment. @param header out: its first HEADER_LEN bytes. */
 static enum status
 pack(struct zstd_file_writer *file, const struct journal_config *config, int fd,
-    const struct segment *segment, uint8_t *block, struct reason *reason)
+    const struct segment *segment, uint8_t *header, struct reason *reason)
 {
 	uint8_t *data = xmalloc(SLICE_LEN);
 	char path[JOURNAL_PATH_CAP];
@@ -257,7 +258,7 @@ pack(struct zstd_file_writer *file, const struct journal_config *config, int fd,
 			status = ERR_CORRUPT;
 		}
 		if (status == OK && at == 0)
-			memcpy(block, data, BLOCK_LEN);
+			memcpy(header, data, HEADER_LEN);
 		if (status == OK)
 			status = zstd_file_write(file, data, len, reason);
 	}
@@ -271,7 +272,7 @@ archive_put(const struct journal_config *config, const struct segment *segment,
 {
 	struct zstd_file_writer *file = NULL;
 	char path[JOURNAL_PATH_CAP];
-	uint8_t block[BLOCK_LEN];
+	uint8_t header[HEADER_LEN];
 	int fd = -1;
 
 	enum status status = subdirectory_make(config, "journal/archive",
@@ -281,11 +282,11 @@ archive_put(const struct journal_config *config, const struct segment *segment,
 	if (status != OK)
 		return status;
 	status = zstd_file_create(&file, config->files,
-	    archive_path(path, config, segment->number), BLOCK_LEN, reason);
+	    archive_path(path, config, segment->number), HEADER_LEN, reason);
 	if (status == OK) {
-		status = pack(file, config, fd, segment, block, reason);
+		status = pack(file, config, fd, segment, header, reason);
 		if (status == OK)
-			status = zstd_file_finish(file, block, len, reason);
+			status = zstd_file_finish(file, header, len, reason);
 		else
 			zstd_file_discard(file);
 	}
@@ -306,14 +307,14 @@ remove_file(const struct journal_config *config, char *path,
 
 enum status
 journal_archive(struct journal *journal, uint64_t stored_slot,
-    uint64_t keep_len, struct reason *reason)
+    uint64_t live_min_len, struct reason *reason)
 {
 	const struct journal_config *config = &journal->config;
 	struct segment oldest;
 	char path[JOURNAL_PATH_CAP];
 	uint64_t len = 0;
 
-	if (!choose(journal, stored_slot, keep_len, &oldest))
+	if (!choose(journal, stored_slot, live_min_len, &oldest))
 		return ERR_NOT_FOUND;
 	enum status status = archive_put(config, &oldest, &len, reason);
 	if (status != OK)
@@ -375,16 +376,16 @@ journal_forget(struct journal *journal, uint64_t copied_slot,
 	}
 	/* Keep the newest archived segment: it proves to recovery that no
 	 * segment is missing before the first live one. */
-	bool is_free = journal->n_segments > 2 && len > archive_len &&
+	bool is_eligible = journal->n_segments > 2 && len > archive_len &&
 	    rows[0].zstd_file_len != 0 && rows[1].zstd_file_len != 0 &&
 	    rows[1].after_slot <= copied_slot;
 	uint32_t number = rows[0].number;
-	if (is_free) {
+	if (is_eligible) {
 		memmove(rows, rows + 1, --journal->n_segments * sizeof *rows);
 		journal->forgotten_slot = rows[0].after_slot;
 	}
 	pthread_mutex_unlock(&journal->lock);
-	if (!is_free)
+	if (!is_eligible)
 		return ERR_NOT_FOUND;
 	drop_unpacked(journal, number);
 	return remove_file(&journal->config,
@@ -474,20 +475,20 @@ journal_span(struct journal *journal, uint64_t copied_slot,
 void
 archive_drop_before(const struct journal_config *config, uint32_t first)
 {
-	static const enum segment_place places[] = { SEGMENT_LIVE,
+	static const enum segment_area areas[] = { SEGMENT_LIVE,
 		SEGMENT_ARCHIVED };
 	char path[JOURNAL_PATH_CAP];
 	struct reason unused;
 
 	/* the next open retries any failure */
-	for (size_t place = 0; place < 2; place++) {
+	for (size_t area = 0; area < 2; area++) {
 		uint32_t *numbers = NULL;
 		size_t n = 0;
-		if (segment_list(&numbers, &n, config, places[place],
-			&unused) != OK)
+		if (segment_list(&numbers, &n, config, areas[area], &unused) !=
+		    OK)
 			continue;
 		for (size_t i = 0; i < n && numbers[i] < first; i++)
-			(void)config->files->unlink(places[place] ==
+			(void)config->files->unlink(areas[area] ==
 				    SEGMENT_LIVE ?
 				segment_path(path, config, numbers[i], "") :
 				archive_path(path, config, numbers[i]));

@@ -12,7 +12,7 @@
  *
  * Chunks and segments together hold one range of slots without a gap. A chunk
  * that does not join this range is deleted, so a crash needs no repair. A
- * damaged chunk stays until the scrub knows that a peer has its slots. The
+ * corrupt chunk stays until the scrub knows that a peer has its slots. The
  * store is never rebuilt from chunks.
  */
 #include "storage/journal/internal.h"
@@ -371,7 +371,7 @@ explain(const struct journal *journal, const struct chunk *chunk,
 {
 	char path[JOURNAL_PATH_CAP];
 
-	reason_set(reason, "%.300s is damaged",
+	reason_set(reason, "%.300s is corrupt",
 	    chunk_path(path, journal, chunk->last));
 }
 

@@ -15,11 +15,10 @@
 #include <stdint.h>
 
 enum {
-	JOURNAL_PATH_CAP = 1100, /* bytes with NUL */
-	SEGMENT_NAME_CAP = 16,   /* "00000001.seg" with NUL */
-	MARK_HELD_MAX = 60 *
-	    1024, /* largest record that fits in the mark */
-	MARK_HALF = BLOCK_LEN + MARK_HELD_MAX,
+	JOURNAL_PATH_CAP = 1100,   /* bytes with NUL */
+	SEGMENT_NAME_CAP = 16,     /* "00000001.seg" with NUL */
+	MARK_HELD_MAX = 60 * 1024, /* largest record that fits in the mark */
+	MARK_HALF = HEADER_LEN + MARK_HELD_MAX,
 	MARK_LEN = 2 * MARK_HALF,
 	SLICE_LEN = 256 * 1024, /* bytes that are zeroed or copied at a time */
 	FIRST_SEGMENT = 1,
@@ -42,11 +41,11 @@ struct segment {
 	uint64_t zstd_file_len; /* bytes in the archive; 0: not archived */
 };
 
-enum segment_place { SEGMENT_LIVE, SEGMENT_ARCHIVED };
+enum segment_area { SEGMENT_LIVE, SEGMENT_ARCHIVED };
 
 /* Describe a segment from its header. @param zstd_file_len as in struct
  * segment. */
-struct segment segment_of_block(const struct block *block,
+struct segment segment_of_header(const struct header *header,
     uint64_t zstd_file_len);
 
 /*
@@ -54,7 +53,7 @@ struct segment segment_of_block(const struct block *block,
  * @return OK; ERR_NOT_FOUND: it is all zeroes; ERR_CORRUPT, ERR_NEWER,
  * ERR_FOREIGN, ERR_IO, ERR_BUSY with reason.
  */
-MUST_CHECK enum status segment_block(struct block *out,
+MUST_CHECK enum status segment_header(struct header *out,
     const struct journal_config *config, uint32_t number,
     struct reason *reason);
 
@@ -88,7 +87,7 @@ MUST_CHECK enum status segment_make(const struct journal_config *config,
  * directory, or an empty one), ERR_BUSY, ERR_IO with reason.
  */
 MUST_CHECK enum status segment_list(uint32_t **out, size_t *n,
-    const struct journal_config *config, enum segment_place place,
+    const struct journal_config *config, enum segment_area area,
     struct reason *reason);
 
 /* Create a subdirectory of the state directory, unless it exists.
@@ -98,12 +97,12 @@ MUST_CHECK enum status subdirectory_make(const struct journal_config *config,
 
 /* --- archive.c */
 
-/* Read the block of an archived segment. @param archived_len out: bytes of the
+/* Read the header of an archived segment. @param archived_len out: bytes of the
  * compressed file; may be NULL. @return OK; ERR_NOT_FOUND, ERR_CORRUPT,
  * ERR_BUSY, ERR_IO with reason. */
-MUST_CHECK enum status archive_block(struct block *out, uint64_t *archived_len,
-    const struct journal_config *config, uint32_t number,
-    struct reason *reason);
+MUST_CHECK enum status archive_header(struct header *out,
+    uint64_t *archived_len, const struct journal_config *config,
+    uint32_t number, struct reason *reason);
 
 /* Copy a live segment into the archive, durably. @param len out: bytes there.
  * @return OK; ERR_CORRUPT, ERR_FULL, ERR_BUSY, ERR_IO with reason. */
@@ -185,12 +184,12 @@ MUST_CHECK enum status skip_to_slot(struct journal *journal, uint64_t slot,
  * @return OK; ERR_STATE_LOST (no file, or no valid half), ERR_NEWER,
  * ERR_FOREIGN, ERR_BUSY, ERR_IO with reason.
  */
-MUST_CHECK enum status mark_load(struct block *out, uint8_t **held,
+MUST_CHECK enum status mark_load(struct header *out, uint8_t **held,
     const struct journal_config *config, struct reason *reason);
 
 /* Create the mark. @return OK; ERR_IO, ERR_FULL, ERR_BUSY with reason. */
 MUST_CHECK enum status mark_create(const struct journal_config *config,
-    const struct block *block, struct reason *reason);
+    const struct header *header, struct reason *reason);
 
 /* Open the mark for writing. @return OK; ERR_BUSY, ERR_IO with reason. */
 MUST_CHECK enum status mark_open(int *fd, const struct journal_config *config,
@@ -204,17 +203,17 @@ MUST_CHECK enum status mark_open(int *fd, const struct journal_config *config,
  * @return OK; ERR_IO, ERR_FULL with reason.
  */
 MUST_CHECK enum status mark_put(int fd, const struct journal_config *config,
-    const struct block *block, const uint8_t *record, uint8_t *space,
+    const struct header *header, const uint8_t *record, uint8_t *buffer,
     struct reason *reason);
 
 /* Clear the record in the half that is written next, without a sync.
  * @param sequence of the record that it will name. @return as mark_put. */
 MUST_CHECK enum status mark_wipe(int fd, const struct journal_config *config,
-    uint64_t sequence, uint8_t *space, struct reason *reason);
+    uint64_t sequence, uint8_t *buffer, struct reason *reason);
 
 /* mark_put, followed by a sync. @return as mark_put. */
 MUST_CHECK enum status mark_write(int fd, const struct journal_config *config,
-    const struct block *block, const uint8_t *record, uint8_t *space,
+    const struct header *header, const uint8_t *record, uint8_t *buffer,
     struct reason *reason);
 
 /* --- index.c: maps slots to the locations of their values */
@@ -253,10 +252,10 @@ struct scan {
 	int fd;           /* -1: none */
 	uint64_t offset;  /* of the next record */
 	uint64_t last_at; /* of the last one; 0: none in this segment */
-	uint8_t *space;   /* a window of the file */
-	size_t space_cap;
-	uint64_t space_at; /* offset of the window */
-	size_t space_len;
+	uint8_t *buffer;  /* a window of the file */
+	size_t buffer_cap;
+	uint64_t buffer_at; /* offset of the window */
+	size_t buffer_len;
 	/* the mark's copy of the last record, in case the segment lacks it */
 	uint8_t *held; /* NULL: none */
 	size_t held_len;
@@ -323,7 +322,7 @@ void spare_want(struct spare *spare, uint32_t number);
 void spare_have(struct spare *spare, uint32_t number);
 
 /* Bytes of this segment that remain to be written. */
-size_t spare_lacks(struct spare *spare, uint32_t number);
+size_t spare_remaining(struct spare *spare, uint32_t number);
 
 /* Wait until this segment is preallocated. @return OK; as segment_make: retry
  * later. */
@@ -357,9 +356,9 @@ struct journal {
 	int mark_fd;
 	struct segment current;
 	uint64_t offset; /* of the next record */
-	uint8_t *space;  /* for one block and one record */
-	size_t space_cap;
-	uint8_t *mark_space; /* MARK_HALF bytes */
+	uint8_t *buffer; /* for one header and one record */
+	size_t buffer_cap;
+	uint8_t *mark_buffer; /* MARK_HALF bytes */
 	struct parallel_sync *parallel_sync;
 	bool is_failed; /* no further writes are allowed */
 	/* The next record must go to the next segment: either a failed append
@@ -419,13 +418,13 @@ MUST_CHECK enum status value_read(const struct journal_config *config,
 struct recovery {
 	const struct journal_config *config;
 	uint64_t from_slot; /* as in journal_open */
-	struct block mark;
+	struct header mark;
 	uint8_t *held; /* the record that the mark holds; NULL: none */
 	struct segment *segments;     /* those in use, ascending */
 	struct journal_state *states; /* before the first record of each */
 	size_t n;
-	uint32_t last_number;  /* of the files in the directory */
-	struct block archived; /* of the newest archived segment */
+	uint32_t last_number;   /* of the files in the directory */
+	struct header archived; /* of the newest archived segment */
 	/* The preallocated segment, which has no valid header. */
 	uint32_t spare;      /* number; 0: none */
 	bool is_spare_dirty; /* it must be recreated */

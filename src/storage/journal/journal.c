@@ -32,17 +32,17 @@ check_empty(const struct journal_config *config, struct reason *reason)
 }
 
 static enum status
-write_first_block(const struct journal_config *config, struct block *block,
+write_first_header(const struct journal_config *config, struct header *header,
     struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
-	uint8_t data[BLOCK_LEN];
+	uint8_t data[HEADER_LEN];
 	int fd = -1;
 
 	enum status status = segment_open(&fd, config, FIRST_SEGMENT, reason);
 	if (status != OK)
 		return status;
-	block_encode(data, block, config->hash);
+	header_encode(data, header, config->hash);
 	segment_path(path, config, FIRST_SEGMENT, "");
 	status = file_write_at(config->files, fd, path, data, sizeof data, 0,
 	    reason);
@@ -60,10 +60,10 @@ journal_create(const struct journal_config *wanted, struct reason *reason)
 	require(config.registrar != 0);
 	if (config.segment_len == 0)
 		config.segment_len = JOURNAL_SEGMENT_LEN;
-	require(config.segment_len > BLOCK_LEN &&
+	require(config.segment_len > HEADER_LEN &&
 	    config.segment_len <= UINT32_MAX);
-	struct block block = {
-		.kind = BLOCK_SEGMENT,
+	struct header header = {
+		.kind = HEADER_SEGMENT,
 		.registrar = config.registrar,
 		.segment = FIRST_SEGMENT,
 		.segment_len = (uint32_t)config.segment_len,
@@ -75,11 +75,11 @@ journal_create(const struct journal_config *wanted, struct reason *reason)
 		status = segment_make(&config, FIRST_SEGMENT, NULL, NULL,
 		    reason);
 	if (status == OK)
-		status = write_first_block(&config, &block, reason);
+		status = write_first_header(&config, &header, reason);
 	if (status != OK)
 		return status;
-	block.kind = BLOCK_MARK;
-	return mark_create(&config, &block, reason);
+	header.kind = HEADER_MARK;
+	return mark_create(&config, &header, reason);
 }
 
 void
@@ -105,8 +105,8 @@ journal_close(struct journal *journal)
 	free(journal->segments);
 	free(journal->chunks);
 	arena_fini(&journal->loaded.arena);
-	free(journal->space);
-	free(journal->mark_space);
+	free(journal->buffer);
+	free(journal->mark_buffer);
 	free(journal->directory);
 	free(journal);
 }

@@ -68,7 +68,7 @@ MUST_CHECK enum status journal_check(const struct journal_config *config,
  * @return OK; ERR_NOT_FOUND: even the archive starts later; ERR_CORRUPT,
  * ERR_IO, ERR_FULL, ERR_BUSY; with reason.
  */
-MUST_CHECK enum status journal_reach(const struct journal_config *config,
+MUST_CHECK enum status journal_unarchive(const struct journal_config *config,
     uint64_t slot, struct reason *reason);
 
 /*
@@ -87,7 +87,7 @@ MUST_CHECK enum status journal_reset(const struct journal_config *config,
 
 /*
  * Replace a corrupt journal with one that starts after the slot of a fetched
- * snapshot. The old segments are saved in journal/damaged/, replacing any from
+ * snapshot. The old segments are saved in journal/corrupt/, replacing any from
  * an earlier repair. Call it before journal_open. Invariant: J8.
  * @param hash of the slot's value.
  * @param may_vote false if this registrar has durably given up its vote.
@@ -96,7 +96,7 @@ MUST_CHECK enum status journal_reset(const struct journal_config *config,
  * so give up the vote and retry; ERR_NEWER, ERR_FOREIGN. These four change
  * nothing. Also ERR_IO, ERR_FULL, ERR_BUSY. All with reason.
  */
-MUST_CHECK enum status journal_renew(const struct journal_config *config,
+MUST_CHECK enum status journal_repair(const struct journal_config *config,
     uint64_t slot, const struct hash *hash, bool may_vote,
     struct reason *reason);
 
@@ -163,7 +163,7 @@ MUST_CHECK enum status journal_end_segment(struct journal *journal,
 
 /*
  * Read the value of a chosen slot and verify its hash. Any thread.
- * @return OK; ERR_NOT_FOUND: purged, skipped, or not yet known to be chosen;
+ * @return OK; ERR_NOT_FOUND: pruned, skipped, or not yet known to be chosen;
  * ERR_CORRUPT; ERR_IO; ERR_BUSY, ERR_FULL (archived segments are decompressed
  * to disk): retry later.
  */
@@ -201,13 +201,13 @@ MUST_CHECK enum status journal_prepend(struct journal *journal, uint64_t first,
  * Compress the oldest segment into the archive, if the store has all its slots.
  * One other thread may call this while the engine thread appends. Invariant:
  * J6.
- * @param stored_slot the last slot that the store has. @param keep_len bytes of
- * newer segments that stay uncompressed.
+ * @param stored_slot the last slot that the store has. @param live_min_len
+ * bytes of newer segments that stay uncompressed.
  * @return OK: call again, there may be more; ERR_NOT_FOUND: nothing to do;
  * ERR_IO, ERR_FULL, ERR_BUSY, ERR_CORRUPT with reason: nothing was removed.
  */
 MUST_CHECK enum status journal_archive(struct journal *journal,
-    uint64_t stored_slot, uint64_t keep_len, struct reason *reason);
+    uint64_t stored_slot, uint64_t live_min_len, struct reason *reason);
 
 /*
  * Delete the oldest segment or chunk if the archive is too large. Call it on
@@ -234,7 +234,7 @@ MUST_CHECK enum status journal_verify(struct journal *journal, uint32_t *number,
 /*
  * The same for slots that journal_prepend has added.
  * @param slot in: read the newest chunk up to this slot. out: the slot before
- * that chunk; its last slot if it is damaged.
+ * that chunk; its last slot if it is corrupt.
  */
 MUST_CHECK enum status journal_verify_chunk(struct journal *journal,
     uint64_t *slot, struct reason *reason);
@@ -265,7 +265,7 @@ bool journal_segment_end(struct journal *journal, uint32_t number,
 MUST_CHECK enum status journal_discard(struct journal *journal, uint32_t number,
     struct reason *reason);
 
-/* Delete the files that journal_renew saved before this Unix time. Any
+/* Delete the files that journal_repair saved before this Unix time. Any
  * thread. */
 void journal_remove_corrupt(struct journal *journal, uint64_t before_ms);
 

@@ -1,5 +1,5 @@
 /*
- * Encodes and decodes blocks, records and entries. Bytes that were read from a
+ * Encodes and decodes headers, records and entries. Bytes that were read from a
  * disk are checked, never asserted.
  */
 #include "storage/journal/layout.h"
@@ -12,20 +12,20 @@
 enum {
 	MAGIC_LEN = 8,
 	BALLOT_LEN = 12,
-	BLOCK_HELD_AT = 216, /* offset of the fields that only a mark has */
-	BLOCK_USED = 252,    /* bytes before the zeroes */
+	HEADER_HELD_AT = 216, /* offset of the fields that only a mark has */
+	HEADER_USED = 252,    /* bytes before the zeroes */
 	/* values of the field at 116 */
-	BLOCK_ACCEPTED = 1,
-	BLOCK_BEGINNING = 2,
+	HEADER_ACCEPTED = 1,
+	HEADER_BEGINNING = 2,
 };
 
-static_assert((int)BLOCK_CHECKSUM_AT + (int)HASH_LEN == (int)BLOCK_LEN,
-    "the checksum ends the block");
-static_assert((int)BLOCK_USED < (int)BLOCK_CHECKSUM_AT, "block too small");
+static_assert((int)HEADER_CHECKSUM_AT + (int)HASH_LEN == (int)HEADER_LEN,
+    "the checksum ends the header");
+static_assert((int)HEADER_USED < (int)HEADER_CHECKSUM_AT, "header too small");
 
 static const char *const magics[] = {
-	[BLOCK_SEGMENT] = "e164djnl",
-	[BLOCK_MARK] = "e164dmrk",
+	[HEADER_SEGMENT] = "e164djnl",
+	[HEADER_MARK] = "e164dmrk",
 };
 
 bool
@@ -65,26 +65,26 @@ read_hash(struct reader *r, struct hash *hash)
 }
 
 void
-block_encode(uint8_t *out, struct block *block, const struct hash_ops *hash)
+header_encode(uint8_t *out, struct header *header, const struct hash_ops *hash)
 {
-	const struct journal_state *state = &block->state;
-	struct writer w = writer_make(out, BLOCK_LEN);
+	const struct journal_state *state = &header->state;
+	struct writer w = writer_make(out, HEADER_LEN);
 
-	memset(out, 0, BLOCK_LEN);
-	write_bytes(&w, magics[block->kind], MAGIC_LEN);
+	memset(out, 0, HEADER_LEN);
+	write_bytes(&w, magics[header->kind], MAGIC_LEN);
 	write_u32(&w, JOURNAL_FORMAT);
-	write_u32(&w, block->registrar);
-	write_u32(&w, block->segment);
-	write_u32(&w, block->segment_len);
+	write_u32(&w, header->registrar);
+	write_u32(&w, header->segment);
+	write_u32(&w, header->segment_len);
 	write_u64(&w, state->sequence);
 	write_hash(&w, &state->chain);
-	write_hash(&w, &block->previous);
+	write_hash(&w, &header->previous);
 	write_u64(&w, state->incarnation);
 	write_ballot(&w, state->promised);
 	write_u32(&w,
-	    state->is_accepted      ? BLOCK_ACCEPTED :
-		block->is_beginning ? BLOCK_BEGINNING :
-				      0);
+	    state->is_accepted       ? HEADER_ACCEPTED :
+		header->is_beginning ? HEADER_BEGINNING :
+				       0);
 	write_u64(&w, state->applied_slot);
 	write_hash(&w, &state->applied_hash);
 	if (state->is_accepted) {
@@ -93,28 +93,28 @@ block_encode(uint8_t *out, struct block *block, const struct hash_ops *hash)
 		write_u32(&w, state->accepted_at.offset);
 		write_u32(&w, state->accepted_at.len);
 		write_hash(&w, &state->accepted_hash);
-		ensure(writer_len(&w) == BLOCK_HELD_AT);
+		ensure(writer_len(&w) == HEADER_HELD_AT);
 	}
-	w = writer_make(out + BLOCK_HELD_AT, BLOCK_USED - BLOCK_HELD_AT);
-	write_u32(&w, block->held_len);
-	write_hash(&w, &block->before);
-	hash->blake2b(&block->checksum, out, BLOCK_CHECKSUM_AT);
-	memcpy(out + BLOCK_CHECKSUM_AT, block->checksum.bytes, HASH_LEN);
+	w = writer_make(out + HEADER_HELD_AT, HEADER_USED - HEADER_HELD_AT);
+	write_u32(&w, header->held_len);
+	write_hash(&w, &header->before);
+	hash->blake2b(&header->checksum, out, HEADER_CHECKSUM_AT);
+	memcpy(out + HEADER_CHECKSUM_AT, header->checksum.bytes, HASH_LEN);
 }
 
 static void
-read_state(struct reader *r, struct block *block)
+read_state(struct reader *r, struct header *header)
 {
-	struct journal_state *state = &block->state;
+	struct journal_state *state = &header->state;
 
 	state->sequence = read_u64(r);
 	read_hash(r, &state->chain);
-	read_hash(r, &block->previous);
+	read_hash(r, &header->previous);
 	state->incarnation = read_u64(r);
 	state->promised = read_ballot(r);
 	uint32_t kind = read_u32(r);
-	state->is_accepted = kind == BLOCK_ACCEPTED;
-	block->is_beginning = kind == BLOCK_BEGINNING;
+	state->is_accepted = kind == HEADER_ACCEPTED;
+	header->is_beginning = kind == HEADER_BEGINNING;
 	state->applied_slot = read_u64(r);
 	read_hash(r, &state->applied_hash);
 	state->accepted_ballot = read_ballot(r);
@@ -122,8 +122,8 @@ read_state(struct reader *r, struct block *block)
 	state->accepted_at.offset = read_u32(r);
 	state->accepted_at.len = read_u32(r);
 	read_hash(r, &state->accepted_hash);
-	block->held_len = read_u32(r);
-	read_hash(r, &block->before);
+	header->held_len = read_u32(r);
+	read_hash(r, &header->before);
 }
 
 /* A counter at its maximum would overflow. We never get that far, so we did not
@@ -137,7 +137,7 @@ is_at_end(const struct journal_state *state)
 }
 
 void
-block_explain_format(struct reason *reason, const char *path,
+header_explain_format(struct reason *reason, const char *path,
     const uint8_t *data)
 {
 	reason_set_format(reason, path, get_u32(data + MAGIC_LEN),
@@ -145,31 +145,31 @@ block_explain_format(struct reason *reason, const char *path,
 }
 
 enum status
-block_decode(struct block *out, const uint8_t *data, enum block_kind kind,
+header_decode(struct header *out, const uint8_t *data, enum header_kind kind,
     uint32_t registrar, const struct hash_ops *hash)
 {
-	struct reader r = reader_make(data, BLOCK_CHECKSUM_AT);
-	struct block block = { .kind = kind };
+	struct reader r = reader_make(data, HEADER_CHECKSUM_AT);
+	struct header header = { .kind = kind };
 
-	if (is_zero(data, BLOCK_LEN))
+	if (is_zero(data, HEADER_LEN))
 		return ERR_NOT_FOUND;
-	hash->blake2b(&block.checksum, data, BLOCK_CHECKSUM_AT);
-	if (memcmp(block.checksum.bytes, data + BLOCK_CHECKSUM_AT, HASH_LEN) !=
-	    0)
+	hash->blake2b(&header.checksum, data, HEADER_CHECKSUM_AT);
+	if (memcmp(header.checksum.bytes, data + HEADER_CHECKSUM_AT,
+		HASH_LEN) != 0)
 		return ERR_CORRUPT;
 	if (memcmp(reader_advance(&r, MAGIC_LEN), magics[kind], MAGIC_LEN) != 0)
 		return ERR_CORRUPT;
 	if (read_u32(&r) != JOURNAL_FORMAT)
 		return ERR_NEWER;
-	block.registrar = read_u32(&r);
-	block.segment = read_u32(&r);
-	block.segment_len = read_u32(&r);
-	read_state(&r, &block);
-	if (block.registrar != registrar)
+	header.registrar = read_u32(&r);
+	header.segment = read_u32(&r);
+	header.segment_len = read_u32(&r);
+	read_state(&r, &header);
+	if (header.registrar != registrar)
 		return ERR_FOREIGN;
-	if (is_at_end(&block.state))
+	if (is_at_end(&header.state))
 		return ERR_CORRUPT;
-	*out = block;
+	*out = header;
 	return OK;
 }
 

@@ -1,7 +1,7 @@
 /*
  * The journal's bytes on the disk. All numbers are in network order.
  *
- * Block: the state of the journal at one point. Every segment and both halves
+ * Header: the state of the journal at one point. Every segment and both halves
  * of the mark begin with one.
  *
  *	   0   8  "e164djnl" in a segment, "e164dmrk" in the mark
@@ -11,12 +11,12 @@
  *	  20   4  length of the segment, bytes
  *	  24   8  sequence number of the last record so far, 0: none
  *	  32  32  chain of that record, zeroes: none
- *	  64  32  checksum of the block of the segment before, zeroes: none
+ *	  64  32  checksum of the header of the segment before, zeroes: none
  *	  96   8  incarnation
  *	 104   8  promised ballot: round
  *	 112   4                   registrar
  *	 116   4  1: a value is accepted for the slot after the applied one;
- *	          2: the journal begins here, behind the applied slot
+ *	          2: the journal begins here, after the applied slot
  *	 120   8  applied slot (last known to be chosen)
  *	 128  32  its hash
  *	 160   8  accepted ballot: round       (zeroes to 216 if none)
@@ -25,12 +25,12 @@
  *	 176   4                      offset in it
  *	 180   4                      length, bytes
  *	 184  32  its hash
- *	 216   4  in the mark: length of the record behind this block, 0: none
+ *	 216   4  in the mark: length of the record after this header, 0: none
  *	 220  32                chain of the record before that one
  *	 252      zeroes
  *	4064  32  BLAKE2b of the 4064 bytes before (here in all versions)
  *
- * Record: the writes of one step. Records follow the block, each at a multiple
+ * Record: the writes of one step. Records follow the header, each at a multiple
  * of 8.
  *
  *	   0  32  chain: BLAKE2b of this record, computed with the chain of
@@ -69,9 +69,9 @@
 
 enum {
 	JOURNAL_FORMAT = 2,
-	BLOCK_LEN = 4096,         /* bytes */
-	BLOCK_CHECKSUM_AT = 4064, /* offset */
-	RECORD_HEAD_LEN = 48,     /* bytes */
+	HEADER_LEN = 4096,         /* bytes */
+	HEADER_CHECKSUM_AT = 4064, /* offset */
+	RECORD_HEAD_LEN = 48,      /* bytes */
 	RECORD_ENTRIES_MAX = 8,
 	ENTRY_HEAD_LEN = 8, /* bytes */
 	RECORD_ALIGN = 8,
@@ -98,16 +98,16 @@ struct journal_state {
 	struct location accepted_at;
 };
 
-enum block_kind { BLOCK_SEGMENT, BLOCK_MARK };
+enum header_kind { HEADER_SEGMENT, HEADER_MARK };
 
-struct block {
-	enum block_kind kind;
+struct header {
+	enum header_kind kind;
 	uint32_t registrar;
 	uint32_t segment;
 	uint32_t segment_len;
 	bool is_beginning; /* the journal begins here */
 	struct hash previous;
-	struct hash checksum; /* set by block_encode and block_decode */
+	struct hash checksum; /* set by header_encode and header_decode */
 	struct journal_state state;
 	/* only in the mark */
 	uint32_t held_len;   /* bytes of the record that follows; 0: none */
@@ -131,20 +131,21 @@ struct entry {
 	struct blob value;
 };
 
-/* Encode a block. @param out BLOCK_LEN bytes. */
-void block_encode(uint8_t *out, struct block *block,
+/* Encode a header. @param out HEADER_LEN bytes. */
+void header_encode(uint8_t *out, struct header *header,
     const struct hash_ops *hash);
 
 /*
- * Decode and check BLOCK_LEN bytes.
+ * Decode and check HEADER_LEN bytes.
  * @return OK; ERR_NOT_FOUND: only zeroes; ERR_CORRUPT; ERR_NEWER: of another
  * format; ERR_FOREIGN: of another registrar.
  */
-MUST_CHECK enum status block_decode(struct block *out, const uint8_t *data,
-    enum block_kind kind, uint32_t registrar, const struct hash_ops *hash);
+MUST_CHECK enum status header_decode(struct header *out, const uint8_t *data,
+    enum header_kind kind, uint32_t registrar, const struct hash_ops *hash);
 
-/* Explain why block_decode has returned ERR_NEWER for these bytes of a file. */
-void block_explain_format(struct reason *reason, const char *path,
+/* Explain why header_decode has returned ERR_NEWER for these bytes of a
+ * file. */
+void header_explain_format(struct reason *reason, const char *path,
     const uint8_t *data);
 
 /* Bytes of a record of these entries, without padding. */

@@ -59,7 +59,7 @@ explain(const struct journal_config *config, const enum status found[2],
 
 	mark_path(path, config);
 	if (found[0] == ERR_NEWER || found[1] == ERR_NEWER) {
-		block_explain_format(reason, path,
+		header_explain_format(reason, path,
 		    found[0] == ERR_NEWER ? halves : halves + MARK_HALF);
 		return ERR_NEWER;
 	}
@@ -68,7 +68,7 @@ explain(const struct journal_config *config, const enum status found[2],
 		return ERR_FOREIGN;
 	}
 	reason_set(reason,
-	    "both halves of %s are damaged: nothing says how far the journal "
+	    "both halves of %s are corrupt: nothing says how far the journal "
 	    "must reach, so this registrar's state counts as lost",
 	    path);
 	return ERR_STATE_LOST;
@@ -76,56 +76,56 @@ explain(const struct journal_config *config, const enum status found[2],
 
 /* Whether the record in a half is complete, rather than torn. */
 static bool
-is_whole(const struct block *block, uint8_t *record,
+is_complete(const struct header *header, uint8_t *record,
     const struct hash_ops *hash)
 {
 	struct hash chain;
 
-	if (block->held_len == 0)
+	if (header->held_len == 0)
 		return true;
-	if (block->held_len > MARK_HELD_MAX ||
-	    record_peek(record, block->state.sequence) != block->held_len)
+	if (header->held_len > MARK_HELD_MAX ||
+	    record_peek(record, header->state.sequence) != header->held_len)
 		return false;
-	return record_check(record, block->held_len, &block->before, &chain,
+	return record_check(record, header->held_len, &header->before, &chain,
 		   hash) &&
-	    memcmp(&chain, &block->state.chain, sizeof chain) == 0;
+	    memcmp(&chain, &header->state.chain, sizeof chain) == 0;
 }
 
 /* Choose the newer half. */
 static enum status
-choose(struct block *out, uint8_t **held, uint8_t *halves,
+choose(struct header *out, uint8_t **held, uint8_t *halves,
     const struct journal_config *config, struct reason *reason)
 {
-	struct block blocks[2];
+	struct header headers[2];
 	enum status found[2];
 	int newest = -1;
 
 	for (int i = 0; i < 2; i++) {
 		uint8_t *half = halves + i * MARK_HALF;
-		found[i] = block_decode(&blocks[i], half, BLOCK_MARK,
+		found[i] = header_decode(&headers[i], half, HEADER_MARK,
 		    config->registrar, config->hash);
 		if (found[i] == OK &&
-		    !is_whole(&blocks[i], half + BLOCK_LEN, config->hash))
+		    !is_complete(&headers[i], half + HEADER_LEN, config->hash))
 			found[i] = ERR_CORRUPT;
 		if (found[i] == OK &&
 		    (newest < 0 ||
-			blocks[i].state.sequence >
-			    blocks[newest].state.sequence))
+			headers[i].state.sequence >
+			    headers[newest].state.sequence))
 			newest = i;
 	}
 	if (newest < 0 || found[0] == ERR_NEWER || found[1] == ERR_NEWER)
 		return explain(config, found, halves, reason);
-	*out = blocks[newest];
+	*out = headers[newest];
 	out->is_other_valid = found[1 - newest] == OK;
 	if (out->held_len == 0)
 		return OK;
 	*held = xmalloc(out->held_len);
-	memcpy(*held, halves + newest * MARK_HALF + BLOCK_LEN, out->held_len);
+	memcpy(*held, halves + newest * MARK_HALF + HEADER_LEN, out->held_len);
 	return OK;
 }
 
 enum status
-mark_load(struct block *out, uint8_t **held,
+mark_load(struct header *out, uint8_t **held,
     const struct journal_config *config, struct reason *reason)
 {
 	uint8_t *halves = xmalloc(MARK_LEN);
@@ -139,16 +139,16 @@ mark_load(struct block *out, uint8_t **held,
 }
 
 enum status
-mark_create(const struct journal_config *config, const struct block *block,
+mark_create(const struct journal_config *config, const struct header *header,
     struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
-	struct block copy = *block;
+	struct header copy = *header;
 	uint8_t *halves = xmalloc(MARK_LEN);
 
 	memset(halves, 0, MARK_LEN);
-	block_encode(halves, &copy, config->hash);
-	memcpy(halves + MARK_HALF, halves, BLOCK_LEN);
+	header_encode(halves, &copy, config->hash);
+	memcpy(halves + MARK_HALF, halves, HEADER_LEN);
 	enum status status = file_replace(config->files,
 	    mark_path(path, config), halves, MARK_LEN, 0600, reason);
 	free(halves);
@@ -170,40 +170,42 @@ mark_open(int *fd, const struct journal_config *config, struct reason *reason)
 }
 
 enum status
-mark_put(int fd, const struct journal_config *config, const struct block *block,
-    const uint8_t *record, uint8_t *space, struct reason *reason)
+mark_put(int fd, const struct journal_config *config,
+    const struct header *header, const uint8_t *record, uint8_t *buffer,
+    struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
-	struct block copy = *block;
-	uint64_t half = block->state.sequence & 1;
+	struct header copy = *header;
+	uint64_t half = header->state.sequence & 1;
 
-	require(block->held_len <= MARK_HELD_MAX);
-	block_encode(space, &copy, config->hash);
-	if (block->held_len > 0)
-		memcpy(space + BLOCK_LEN, record, block->held_len);
-	return file_write_at(config->files, fd, mark_path(path, config), space,
-	    BLOCK_LEN + block->held_len, half * MARK_HALF, reason);
+	require(header->held_len <= MARK_HELD_MAX);
+	header_encode(buffer, &copy, config->hash);
+	if (header->held_len > 0)
+		memcpy(buffer + HEADER_LEN, record, header->held_len);
+	return file_write_at(config->files, fd, mark_path(path, config), buffer,
+	    HEADER_LEN + header->held_len, half * MARK_HALF, reason);
 }
 
 enum status
 mark_wipe(int fd, const struct journal_config *config, uint64_t sequence,
-    uint8_t *space, struct reason *reason)
+    uint8_t *buffer, struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
 
-	memset(space, 0, MARK_HELD_MAX);
-	return file_write_at(config->files, fd, mark_path(path, config), space,
-	    MARK_HELD_MAX, (sequence & 1) * MARK_HALF + BLOCK_LEN, reason);
+	memset(buffer, 0, MARK_HELD_MAX);
+	return file_write_at(config->files, fd, mark_path(path, config), buffer,
+	    MARK_HELD_MAX, (sequence & 1) * MARK_HALF + HEADER_LEN, reason);
 }
 
 enum status
 mark_write(int fd, const struct journal_config *config,
-    const struct block *block, const uint8_t *record, uint8_t *space,
+    const struct header *header, const uint8_t *record, uint8_t *buffer,
     struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
 
-	enum status status = mark_put(fd, config, block, record, space, reason);
+	enum status status = mark_put(fd, config, header, record, buffer,
+	    reason);
 	if (status != OK)
 		return status;
 	return file_sync(config->files, fd, mark_path(path, config), reason) ==

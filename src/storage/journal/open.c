@@ -21,7 +21,7 @@
 /* --- 5 restore the last record */
 
 static enum status
-put_back(const struct recovery *o, struct reason *reason)
+restore_last_record(const struct recovery *o, struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
 	const struct scan *scan = &o->scan;
@@ -63,7 +63,7 @@ compare_with_store(const struct recovery *o, struct reason *reason)
 		return OK;
 	if (o->from_slot + 1 < o->index.first_slot) {
 		reason_set(reason,
-		    "the journal begins behind slot %llu, the store is at slot "
+		    "the journal begins after slot %llu, the store is at slot "
 		    "%llu",
 		    (unsigned long long)o->index.first_slot - 1,
 		    (unsigned long long)o->from_slot);
@@ -126,9 +126,9 @@ add_archived(struct journal *journal, struct reason *reason)
 
 	while (!rows[0].is_beginning && rows[0].number > FIRST_SEGMENT) {
 		struct reason why;
-		struct block block;
+		struct header header;
 		uint64_t len = 0;
-		enum status status = archive_block(&block, &len,
+		enum status status = archive_header(&header, &len,
 		    &journal->config, rows[0].number - 1, &why);
 		if (status == ERR_NOT_FOUND)
 			return OK;
@@ -136,11 +136,11 @@ add_archived(struct journal *journal, struct reason *reason)
 			*reason = why;
 			return status;
 		}
-		if (memcmp(&block.checksum, &rows[0].previous, HASH_LEN) != 0)
+		if (memcmp(&header.checksum, &rows[0].previous, HASH_LEN) != 0)
 			return OK;
 		rows = xrealloc(rows, (journal->n_segments + 1) * sizeof *rows);
 		memmove(rows + 1, rows, journal->n_segments++ * sizeof *rows);
-		rows[0] = segment_of_block(&block, len);
+		rows[0] = segment_of_header(&header, len);
 		journal->segments = rows;
 	}
 	return OK;
@@ -148,7 +148,8 @@ add_archived(struct journal *journal, struct reason *reason)
 
 /* Move the results of recovery into the journal, and open its files. */
 static enum status
-take_over(struct journal *journal, struct recovery *o, struct reason *reason)
+adopt_recovery(struct journal *journal, struct recovery *o,
+    struct reason *reason)
 {
 	journal->segments = o->segments;
 	o->segments = NULL;
@@ -170,7 +171,7 @@ take_over(struct journal *journal, struct recovery *o, struct reason *reason)
 /* --- 7 repair */
 
 static enum status
-cut_tail(const struct journal *journal, struct reason *reason)
+erase_tail(const struct journal *journal, struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
 	size_t left = journal->current.len - journal->offset;
@@ -193,15 +194,15 @@ cut_tail(const struct journal *journal, struct reason *reason)
  * @param last_at offset of the last record; 0: none.
  */
 static enum status
-write_again(const struct journal *journal, uint64_t last_at,
+rewrite_last_record(const struct journal *journal, uint64_t last_at,
     struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
 	const struct file_ops *files = journal->config.files;
 	size_t got = 0;
 
-	/* the first record of a segment was written together with the block */
-	uint64_t from = last_at <= BLOCK_LEN ? 0 : last_at;
+	/* the first record of a segment was written together with the header */
+	uint64_t from = last_at <= HEADER_LEN ? 0 : last_at;
 	size_t len = (size_t)(journal->offset - from);
 	segment_path(path, &journal->config, journal->current.number, "");
 	uint8_t *data = xmalloc(len);
@@ -227,9 +228,9 @@ repair(const struct journal *journal, const struct recovery *o,
 	enum status status = OK;
 
 	if (o->is_tail_torn)
-		status = cut_tail(journal, reason);
+		status = erase_tail(journal, reason);
 	if (status == OK)
-		status = write_again(journal, o->scan.last_at, reason);
+		status = rewrite_last_record(journal, o->scan.last_at, reason);
 	snprintf(path, sizeof path, "%s/journal", o->config->directory);
 	if (status == OK)
 		status = file_sync_directory(o->config->files, path, reason);
@@ -239,16 +240,16 @@ repair(const struct journal *journal, const struct recovery *o,
 	 * identical bytes means that a crash cannot corrupt it. */
 	if (o->mark.state.sequence == journal->state.sequence)
 		return mark_write(journal->mark_fd, o->config, &o->mark,
-		    o->held, journal->mark_space, reason);
-	struct block mark = {
-		.kind = BLOCK_MARK,
+		    o->held, journal->mark_buffer, reason);
+	struct header mark = {
+		.kind = HEADER_MARK,
 		.registrar = o->config->registrar,
 		.segment = journal->current.number,
 		.segment_len = journal->current.len,
 		.state = journal->state,
 	};
 	return mark_write(journal->mark_fd, o->config, &mark, NULL,
-	    journal->mark_space, reason);
+	    journal->mark_buffer, reason);
 }
 
 /* --- 8 a new incarnation */
@@ -277,12 +278,12 @@ open_all(struct journal *journal, struct recovery *o, journal_replay_fn *replay,
 	if (status == OK)
 		status = compare_with_store(o, reason);
 	if (status == OK)
-		status = put_back(o, reason);
+		status = restore_last_record(o, reason);
 	if (status == OK)
 		status = replay_slots(o, o->scan.state.applied_slot, replay,
 		    arg, reason);
 	if (status == OK)
-		status = take_over(journal, o, reason);
+		status = adopt_recovery(journal, o, reason);
 	if (status != OK)
 		return status;
 	enum status archived = add_archived(journal, reason);
@@ -294,7 +295,7 @@ open_all(struct journal *journal, struct recovery *o, journal_replay_fn *replay,
 	if (status != OK)
 		return status;
 	spare_start(&journal->spare, o->config);
-	/* If an archived segment is damaged, older ones may still be good. Keep
+	/* If an archived segment is corrupt, older ones may still be good. Keep
 	 * them. */
 	if (archived == OK)
 		archive_drop_before(&journal->config,
@@ -384,7 +385,7 @@ journal_new(const struct journal_config *config)
 	journal->config.directory = journal->directory;
 	if (config->segment_len == 0)
 		journal->config.segment_len = JOURNAL_SEGMENT_LEN;
-	journal->mark_space = xmalloc(MARK_HALF);
+	journal->mark_buffer = xmalloc(MARK_HALF);
 	arena_init(&journal->loaded.arena);
 	journal->parallel_sync = parallel_sync_create();
 	pthread_mutex_init(&journal->lock, NULL);

@@ -14,41 +14,41 @@
 #include <string.h>
 #include <unistd.h>
 
-/* --- 2 blocks */
+/* --- 2 headers */
 
 /* Whether the first live header chains to the archive. The newest archived
  * segment is its predecessor, or the same segment if that was restored. */
 static bool
-follows_archive(const struct recovery *o, const struct block *block)
+follows_archive(const struct recovery *o, const struct header *header)
 {
-	const struct block *archived = &o->archived;
+	const struct header *archived = &o->archived;
 
-	if (archived->segment == block->segment)
-		return memcmp(&archived->checksum, &block->checksum,
+	if (archived->segment == header->segment)
+		return memcmp(&archived->checksum, &header->checksum,
 			   HASH_LEN) == 0;
-	return memcmp(&archived->checksum, &block->previous, HASH_LEN) == 0 &&
-	    block->state.sequence > archived->state.sequence;
+	return memcmp(&archived->checksum, &header->previous, HASH_LEN) == 0 &&
+	    header->state.sequence > archived->state.sequence;
 }
 
 /* Whether a header chains to the previous one. */
 static bool
-follows(const struct recovery *o, uint32_t number, const struct block *block)
+follows(const struct recovery *o, uint32_t number, const struct header *header)
 {
 	struct hash before = { { 0 } };
 
-	if (block->segment != number || block->segment_len <= BLOCK_LEN)
+	if (header->segment != number || header->segment_len <= HEADER_LEN)
 		return false;
-	if (block->is_beginning)
+	if (header->is_beginning)
 		return true;
 	if (o->n == 0 && number == FIRST_SEGMENT)
-		return memcmp(&before, &block->previous, HASH_LEN) == 0 &&
-		    block->state.sequence == 0 &&
-		    block->state.applied_slot == 0;
+		return memcmp(&before, &header->previous, HASH_LEN) == 0 &&
+		    header->state.sequence == 0 &&
+		    header->state.applied_slot == 0;
 	if (o->n == 0)
-		return follows_archive(o, block);
+		return follows_archive(o, header);
 	before = o->segments[o->n - 1].checksum;
-	return memcmp(&before, &block->previous, HASH_LEN) == 0 &&
-	    block->state.sequence > o->segments[o->n - 1].sequence;
+	return memcmp(&before, &header->previous, HASH_LEN) == 0 &&
+	    header->state.sequence > o->segments[o->n - 1].sequence;
 }
 
 /* Check that the segment before this one exists, in the directory or in the
@@ -63,7 +63,7 @@ check_gap(struct recovery *o, uint32_t number, struct reason *reason)
 		       number == FIRST_SEGMENT)
 		return OK;
 	for (uint32_t i = number - 1; i <= number && o->n == 0; i++) {
-		enum status status = archive_block(&o->archived, NULL,
+		enum status status = archive_header(&o->archived, NULL,
 		    o->config, i, &why);
 		if (status == OK)
 			return OK;
@@ -80,22 +80,22 @@ check_gap(struct recovery *o, uint32_t number, struct reason *reason)
 
 /* Add a segment to the list. @param found the result of reading its header. */
 static enum status
-take_segment(struct recovery *o, uint32_t number, enum status found,
-    const struct block *block, struct reason *reason)
+add_segment(struct recovery *o, uint32_t number, enum status found,
+    const struct header *header, struct reason *reason)
 {
 	char name[SEGMENT_NAME_CAP];
 
 	/* The corrupt header may have had is_beginning set. */
 	if (found == ERR_CORRUPT && o->n == 0)
 		return found;
-	if (found != OK || !block->is_beginning) {
+	if (found != OK || !header->is_beginning) {
 		enum status status = check_gap(o, number, reason);
 		if (status != OK)
 			return status;
 	}
-	if (found == OK && follows(o, number, block)) {
-		o->segments[o->n] = segment_of_block(block, 0);
-		o->states[o->n++] = block->state;
+	if (found == OK && follows(o, number, header)) {
+		o->segments[o->n] = segment_of_header(header, 0);
+		o->states[o->n++] = header->state;
 		return OK;
 	}
 	if (found == OK) {
@@ -117,7 +117,7 @@ take_segment(struct recovery *o, uint32_t number, enum status found,
 }
 
 static enum status
-read_blocks(struct recovery *o, const uint32_t *numbers, size_t n,
+read_headers(struct recovery *o, const uint32_t *numbers, size_t n,
     struct reason *reason)
 {
 	enum status status = OK;
@@ -126,18 +126,18 @@ read_blocks(struct recovery *o, const uint32_t *numbers, size_t n,
 	o->states = xmalloc(n * sizeof *o->states);
 	o->last_number = numbers[n - 1];
 	for (size_t i = 0; i < n; i++) {
-		struct block block;
+		struct header header;
 		struct reason why = { "" };
-		enum status found = segment_block(&block, o->config, numbers[i],
-		    &why);
-		if (found == OK && block.is_beginning) {
+		enum status found = segment_header(&header, o->config,
+		    numbers[i], &why);
+		if (found == OK && header.is_beginning) {
 			/* earlier segments and their errors no longer matter */
 			o->n = 0;
 			status = OK;
 		}
 		if (status != OK)
 			continue;
-		status = take_segment(o, numbers[i], found, &block, &why);
+		status = add_segment(o, numbers[i], found, &header, &why);
 		*reason = why;
 	}
 	return status;
@@ -149,7 +149,7 @@ static enum status
 check_spare(struct recovery *o, struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
-	size_t len = BLOCK_LEN + (size_t)JOURNAL_RECORD_MAX;
+	size_t len = HEADER_LEN + (size_t)JOURNAL_RECORD_MAX;
 	size_t got = 0;
 	int fd = -1;
 
@@ -192,7 +192,7 @@ corrupt(const struct recovery *o, struct reason *reason)
 	char name[SEGMENT_NAME_CAP];
 
 	reason_set(reason,
-	    "the journal is damaged in segment %s at offset %llu: record %llu "
+	    "the journal is corrupt in segment %s at offset %llu: record %llu "
 	    "cannot be read, and it is not the last one",
 	    segment_name(name, o->scan.segment),
 	    (unsigned long long)o->scan.offset,
@@ -325,7 +325,7 @@ recovery_scan(struct recovery *o, struct reason *reason)
 						  ERR_STATE_LOST;
 	}
 	if (status == OK)
-		status = read_blocks(o, numbers, n, reason);
+		status = read_headers(o, numbers, n, reason);
 	if (status == OK)
 		status = read_records(o, reason);
 	if (status == OK)

@@ -50,15 +50,15 @@ scan_file(struct scan *scan, const struct segment *segment, int fd)
 	close_segment(scan);
 	size_t cap = segment->len < JOURNAL_RECORD_MAX ? segment->len :
 							 JOURNAL_RECORD_MAX;
-	if (cap > scan->space_cap) {
-		scan->space = xrealloc(scan->space, cap);
-		scan->space_cap = cap;
+	if (cap > scan->buffer_cap) {
+		scan->buffer = xrealloc(scan->buffer, cap);
+		scan->buffer_cap = cap;
 	}
 	scan->segment = segment->number;
 	scan->len = segment->len;
-	scan->offset = BLOCK_LEN;
+	scan->offset = HEADER_LEN;
 	scan->last_at = 0;
-	scan->space_len = 0;
+	scan->buffer_len = 0;
 	scan->fd = fd;
 	watch(scan);
 }
@@ -85,23 +85,23 @@ read_window(struct scan *scan, uint64_t offset, size_t len, uint8_t **data,
 	char path[JOURNAL_PATH_CAP];
 	size_t got = 0;
 
-	if (scan->space_len > 0 && offset >= scan->space_at &&
-	    offset + len <= scan->space_at + scan->space_len) {
-		*data = scan->space + (offset - scan->space_at);
+	if (scan->buffer_len > 0 && offset >= scan->buffer_at &&
+	    offset + len <= scan->buffer_at + scan->buffer_len) {
+		*data = scan->buffer + (offset - scan->buffer_at);
 		return OK;
 	}
 	size_t want = len > READ_LEN ? len : READ_LEN;
 	if (want > scan->len - offset)
 		want = scan->len - offset;
 	enum status status = file_read_at(scan->config->files, scan->fd,
-	    segment_path(path, scan->config, scan->segment, ""), scan->space,
+	    segment_path(path, scan->config, scan->segment, ""), scan->buffer,
 	    want, offset, &got, reason);
 	if (status != OK)
 		return status;
-	memset(scan->space + got, 0, want - got);
-	scan->space_at = offset;
-	scan->space_len = want;
-	*data = scan->space;
+	memset(scan->buffer + got, 0, want - got);
+	scan->buffer_at = offset;
+	scan->buffer_len = want;
+	*data = scan->buffer;
 	return OK;
 }
 
@@ -176,7 +176,8 @@ read_record(struct scan *scan, uint8_t **data, size_t *len, struct hash *chain,
 /* Use the mark's copy of the last record, if that is the next record.
  * @return as read_record. */
 static enum status
-take_held(struct scan *scan, uint8_t **data, size_t *len, struct hash *chain)
+read_from_mark(struct scan *scan, uint8_t **data, size_t *len,
+    struct hash *chain)
 {
 	if (scan->held == NULL || scan->held_segment != scan->segment ||
 	    scan->held_sequence != scan->state.sequence + 1 ||
@@ -201,7 +202,7 @@ next_record(struct scan *scan, struct reason *reason)
 
 	enum status status = read_record(scan, &data, &len, &chain, reason);
 	if (status == ERR_NOT_FOUND)
-		status = take_held(scan, &data, &len, &chain);
+		status = read_from_mark(scan, &data, &len, &chain);
 	if (status != OK)
 		return status;
 	scan->state.sequence++;
@@ -254,7 +255,7 @@ scan_tail(struct scan *scan, struct reason *reason)
 	bool is_torn = false;
 	uint64_t at = scan->offset;
 
-	scan->space_len = 0;
+	scan->buffer_len = 0;
 	while (at < scan->len) {
 		uint8_t *data = NULL;
 		size_t len = scan->len - at;
@@ -279,8 +280,8 @@ void
 scan_fini(struct scan *scan)
 {
 	close_segment(scan);
-	free(scan->space);
-	scan->space = NULL;
+	free(scan->buffer);
+	scan->buffer = NULL;
 }
 
 /* --- scrubbing: find corruption while other registrars still have the slots */
@@ -303,16 +304,16 @@ find_before(struct journal *journal, uint32_t number, struct segment *out,
 }
 
 static enum status
-check_block(const struct journal_config *config, const struct segment *segment,
-    struct block *block, struct reason *reason)
+check_header(const struct journal_config *config, const struct segment *segment,
+    struct header *header, struct reason *reason)
 {
 	char name[SEGMENT_NAME_CAP];
 
 	enum status status = segment->zstd_file_len == 0 ?
-	    segment_block(block, config, segment->number, reason) :
-	    archive_block(block, NULL, config, segment->number, reason);
+	    segment_header(header, config, segment->number, reason) :
+	    archive_header(header, NULL, config, segment->number, reason);
 	if (status != OK ||
-	    memcmp(&block->checksum, &segment->checksum, HASH_LEN) == 0)
+	    memcmp(&header->checksum, &segment->checksum, HASH_LEN) == 0)
 		return status;
 	reason_set(reason, "segment %s of the journal was replaced",
 	    segment_name(name, segment->number));
@@ -325,11 +326,11 @@ verify_segment(const struct journal_config *config,
 {
 	struct slot_index index = { 0 };
 	char name[SEGMENT_NAME_CAP];
-	struct block block;
+	struct header header;
 	struct scan scan;
 	int fd = -1;
 
-	enum status status = check_block(config, segment, &block, reason);
+	enum status status = check_header(config, segment, &header, reason);
 	if (status == OK)
 		status = segment->zstd_file_len == 0 ?
 		    segment_open(&fd, config, segment->number, reason) :
@@ -337,12 +338,12 @@ verify_segment(const struct journal_config *config,
 			reason);
 	if (status != OK)
 		return status;
-	scan_init(&scan, config, &block.state, &index);
+	scan_init(&scan, config, &header.state, &index);
 	scan_file(&scan, segment, fd);
 	status = scan_records(&scan, reason);
 	if (status == OK && scan.state.sequence < sequence) {
 		reason_set(reason,
-		    "the journal is damaged in segment %s at offset %llu",
+		    "the journal is corrupt in segment %s at offset %llu",
 		    segment_name(name, segment->number),
 		    (unsigned long long)scan.offset);
 		status = ERR_CORRUPT;
@@ -357,14 +358,14 @@ verify_segment(const struct journal_config *config,
 /* A live segment may also have an archived copy, whose header recovery needs.
  * Rewrite the copy if it is corrupt. @param reason also set after a repair. */
 static enum status
-mend_copy(const struct journal_config *config, const struct segment *segment,
-    struct reason *reason)
+repair_archived(const struct journal_config *config,
+    const struct segment *segment, struct reason *reason)
 {
 	struct reason why = { "" };
-	struct block block;
+	struct header header;
 	uint64_t len;
 
-	enum status status = archive_block(&block, NULL, config,
+	enum status status = archive_header(&header, NULL, config,
 	    segment->number, &why);
 	if (status != ERR_CORRUPT && status != ERR_NEWER)
 		return OK;
@@ -386,7 +387,7 @@ journal_verify(struct journal *journal, uint32_t *number, struct reason *reason)
 	if (status == OK)
 		reason->text[0] = '\0';
 	if (status == OK && segment.zstd_file_len == 0)
-		status = mend_copy(&journal->config, &segment, reason);
+		status = repair_archived(&journal->config, &segment, reason);
 	return status == OK || status == ERR_BUSY || status == ERR_FULL ?
 	    status :
 	    ERR_CORRUPT;
@@ -397,13 +398,13 @@ journal_blocks_are_intact(struct journal *journal)
 {
 	struct segment segment = { .number = UINT32_MAX };
 	struct reason unused;
-	struct block block;
+	struct header header;
 	uint64_t sequence;
 
 	while (segment.zstd_file_len == 0 &&
 	    find_before(journal, segment.number, &segment, &sequence)) {
-		if (check_block(&journal->config, &segment, &block, &unused) !=
-		    OK)
+		if (check_header(&journal->config, &segment, &header,
+			&unused) != OK)
 			return false;
 	}
 	return true;

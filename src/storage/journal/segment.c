@@ -132,11 +132,11 @@ segment_make(const struct journal_config *config, uint32_t number,
 }
 
 enum status
-segment_block(struct block *out, const struct journal_config *config,
+segment_header(struct header *out, const struct journal_config *config,
     uint32_t number, struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
-	uint8_t data[BLOCK_LEN] = { 0 };
+	uint8_t data[HEADER_LEN] = { 0 };
 	size_t got = 0;
 	int fd = -1;
 
@@ -149,38 +149,38 @@ segment_block(struct block *out, const struct journal_config *config,
 	(void)config->files->close(fd);
 	if (status != OK)
 		return status;
-	status = block_decode(out, data, BLOCK_SEGMENT, config->registrar,
+	status = header_decode(out, data, HEADER_SEGMENT, config->registrar,
 	    config->hash);
 	if (status == ERR_NEWER)
-		block_explain_format(reason, path, data);
+		header_explain_format(reason, path, data);
 	else if (status != OK)
-		reason_set(reason, "the first %d bytes of %s: %s", BLOCK_LEN,
+		reason_set(reason, "the first %d bytes of %s: %s", HEADER_LEN,
 		    path, status_text(status));
 	return status;
 }
 
 struct segment
-segment_of_block(const struct block *block, uint64_t zstd_file_len)
+segment_of_header(const struct header *header, uint64_t zstd_file_len)
 {
 	return (struct segment){
-		.number = block->segment,
-		.len = block->segment_len,
-		.sequence = block->state.sequence,
-		.applied_slot = block->state.applied_slot,
-		.after_slot = block->state.applied_slot +
-		    (block->state.is_accepted ? 1 : 0),
-		.checksum = block->checksum,
-		.previous = block->previous,
-		.is_beginning = block->is_beginning,
+		.number = header->segment,
+		.len = header->segment_len,
+		.sequence = header->state.sequence,
+		.applied_slot = header->state.applied_slot,
+		.after_slot = header->state.applied_slot +
+		    (header->state.is_accepted ? 1 : 0),
+		.checksum = header->checksum,
+		.previous = header->previous,
+		.is_beginning = header->is_beginning,
 		.zstd_file_len = zstd_file_len,
 	};
 }
 
 /* Parse a segment's file name. @return false: it is not a segment. */
 static bool
-parse_name(const char *name, enum segment_place place, uint32_t *number)
+parse_name(const char *name, enum segment_area area, uint32_t *number)
 {
-	const char *suffix = place == SEGMENT_LIVE ? "" : ".zst";
+	const char *suffix = area == SEGMENT_LIVE ? "" : ".zst";
 	char same[SEGMENT_NAME_CAP + 4];
 
 	if (strspn(name, "0123456789abcdef") != NAME_DIGITS)
@@ -204,21 +204,21 @@ compare_numbers(const void *a, const void *b)
 
 enum status
 segment_list(uint32_t **out, size_t *n, const struct journal_config *config,
-    enum segment_place place, struct reason *reason)
+    enum segment_area area, struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
 	uint32_t *numbers = NULL;
 	size_t count = 0;
 
 	snprintf(path, sizeof path, "%s/%s", config->directory,
-	    place == SEGMENT_LIVE ? "journal" : "journal/archive");
+	    area == SEGMENT_LIVE ? "journal" : "journal/archive");
 	DIR *directory = opendir(path);
 	if (directory == NULL)
 		return file_open_error(reason, path);
 	for (struct dirent *e = readdir(directory); e != NULL;
 	     e = readdir(directory)) {
 		uint32_t number = 0;
-		if (!parse_name(e->d_name, place, &number))
+		if (!parse_name(e->d_name, area, &number))
 			continue;
 		numbers = xrealloc(numbers, (count + 1) * sizeof *numbers);
 		numbers[count++] = number;
@@ -305,14 +305,14 @@ spare_have(struct spare *spare, uint32_t number)
 }
 
 size_t
-spare_lacks(struct spare *spare, uint32_t number)
+spare_remaining(struct spare *spare, uint32_t number)
 {
 	pthread_mutex_lock(&spare->lock);
-	size_t lacks = spare->ready == number ?
+	size_t remaining = spare->ready == number ?
 	    0 :
 	    spare->config->segment_len - spare->made_len;
 	pthread_mutex_unlock(&spare->lock);
-	return lacks;
+	return remaining;
 }
 
 enum status

@@ -16,10 +16,10 @@ value_read_from(int fd, const struct journal_config *config, struct location at,
 	size_t got = 0;
 	size_t len = HASH_LEN + (size_t)at.len;
 
-	if (at.offset < BLOCK_LEN + RECORD_HEAD_LEN + HASH_LEN ||
+	if (at.offset < HEADER_LEN + RECORD_HEAD_LEN + HASH_LEN ||
 	    at.len > JOURNAL_RECORD_MAX) {
 		reason_set(reason,
-		    "the journal names an impossible place for a value");
+		    "the journal names an invalid location for a value");
 		return ERR_CORRUPT;
 	}
 	uint8_t *data = arena_alloc(arena, len);
@@ -31,7 +31,7 @@ value_read_from(int fd, const struct journal_config *config, struct location at,
 	config->hash->blake2b(hash, data + HASH_LEN, at.len);
 	if (got != len || memcmp(hash->bytes, data, HASH_LEN) != 0 ||
 	    (want != NULL && memcmp(hash, want, sizeof *hash) != 0)) {
-		reason_set(reason, "%s is damaged at offset %lu", path,
+		reason_set(reason, "%s is corrupt at offset %lu", path,
 		    (unsigned long)at.offset);
 		return ERR_CORRUPT;
 	}
@@ -122,8 +122,8 @@ load_index(struct journal *journal, const struct segment *segment,
 {
 	const struct journal_config *config = &journal->config;
 	char path[JOURNAL_PATH_CAP];
-	uint8_t data[BLOCK_LEN];
-	struct block block;
+	uint8_t data[HEADER_LEN];
+	struct header header;
 	struct scan scan;
 	size_t got = 0;
 	int fd = -1;
@@ -136,17 +136,17 @@ load_index(struct journal *journal, const struct segment *segment,
 	    &got, reason);
 	if (status == OK &&
 	    (got != sizeof data ||
-		block_decode(&block, data, BLOCK_SEGMENT, config->registrar,
+		header_decode(&header, data, HEADER_SEGMENT, config->registrar,
 		    config->hash) != OK)) {
-		reason_set(reason, "%s is damaged at its beginning", path);
+		reason_set(reason, "%s has a corrupt header", path);
 		status = ERR_CORRUPT;
 	}
 	if (status != OK) {
 		(void)config->files->close(fd);
 		return status;
 	}
-	slot_index_reset(index, block.state.applied_slot + 1);
-	scan_init(&scan, config, &block.state, index);
+	slot_index_reset(index, header.state.applied_slot + 1);
+	scan_init(&scan, config, &header.state, index);
 	scan_file(&scan, segment, fd);
 	status = scan_records(&scan, reason);
 	scan_fini(&scan);
@@ -182,7 +182,7 @@ cached_find(struct journal *journal, const struct segment *segment,
 	const struct location *found = slot_index_find(&cached->index, slot);
 	if (found == NULL) {
 		reason_set(reason,
-		    "segment %08x of the journal is damaged before slot %llu",
+		    "segment %08x of the journal is corrupt before slot %llu",
 		    (unsigned)segment->number, (unsigned long long)slot);
 		return ERR_CORRUPT;
 	}
@@ -214,14 +214,14 @@ locate(struct journal *journal, uint64_t slot, struct location *at,
     struct reason *reason)
 {
 	pthread_mutex_lock(&journal->lock);
-	bool is_kept = slot > journal->segments[0].after_slot &&
+	bool is_retained = slot > journal->segments[0].after_slot &&
 	    slot <= journal->applied_slot;
 	const struct location *found = slot_index_find(&journal->index, slot);
 	if (found != NULL)
 		*at = *found;
 	struct segment segment = *segment_of(journal, slot);
 	pthread_mutex_unlock(&journal->lock);
-	if (!is_kept)
+	if (!is_retained)
 		return ERR_NOT_FOUND;
 	if (found != NULL)
 		return OK;

@@ -37,10 +37,10 @@ struct zstd_file_reader {
 	const struct file_ops *files;
 	ZSTD_DCtx *zstd;
 	int fd;
-	uint64_t at;     /* bytes of the file read so far */
-	uint64_t marked; /* end of the last complete frame read */
-	bool is_begun;   /* inside a frame */
-	bool is_full;    /* the last output was full: zstd may have more */
+	uint64_t at;        /* bytes of the file read so far */
+	uint64_t frame_end; /* end of the last complete frame read */
+	bool in_frame;      /* inside a frame */
+	bool is_full;       /* the last output was full: zstd may have more */
 	ZSTD_inBuffer in;
 	char path[JOURNAL_PATH_CAP + 4];
 	uint8_t piece[PIECE_LEN];
@@ -106,7 +106,7 @@ zstd_file_create(struct zstd_file_writer **out, const struct file_ops *files,
 
 /* Find the end of the last complete frame of an unfinished file; 0: none. */
 static uint64_t
-find_mark(const struct zstd_file_writer *file)
+find_resume_offset(const struct zstd_file_writer *file)
 {
 	struct zstd_file_reader *reader = NULL;
 	struct reason unused;
@@ -119,9 +119,9 @@ find_mark(const struct zstd_file_writer *file)
 	while (got == sizeof data &&
 	    zstd_file_read(reader, data, sizeof data, &got, &unused) == OK)
 		continue;
-	uint64_t marked = reader->marked;
+	uint64_t frame_end = reader->frame_end;
 	zstd_file_close(reader);
-	return marked;
+	return frame_end;
 }
 
 enum status
@@ -134,15 +134,15 @@ zstd_file_resume(struct zstd_file_writer **out, const struct file_ops *files,
 	    reason);
 	if (status != OK)
 		return status;
-	file->len = find_mark(file);
+	file->len = find_resume_offset(file);
 	if (file->len == 0) {
-		reason_set(reason, "there is nothing to go on with");
+		reason_set(reason, "there is nothing to resume");
 		writer_free(file);
 		return ERR_NOT_FOUND;
 	}
 	file->fd = files->open(file->temporary, O_WRONLY, 0);
 	if (file->fd < 0 || files->ftruncate(file->fd, (off_t)file->len) != 0) {
-		status = file_error(reason, "go on with", file->temporary);
+		status = file_error(reason, "resume", file->temporary);
 		zstd_file_suspend(file);
 		return status;
 	}
@@ -195,7 +195,7 @@ zstd_file_discard(struct zstd_file_writer *file)
 }
 
 enum status
-zstd_file_mark(struct zstd_file_writer *file, struct reason *reason)
+zstd_file_flush(struct zstd_file_writer *file, struct reason *reason)
 {
 	ZSTD_inBuffer in = { "", 0, 0 };
 
@@ -227,7 +227,7 @@ zstd_file_finish(struct zstd_file_writer *file, const void *label,
 	uint8_t skip[SKIP_LEN];
 
 	make_skip(skip, file->label_len);
-	enum status status = zstd_file_mark(file, reason);
+	enum status status = zstd_file_flush(file, reason);
 	if (status == OK)
 		status = file_write_at(files, file->fd, file->temporary, skip,
 		    sizeof skip, 0, reason);
@@ -269,7 +269,7 @@ zstd_file_label(const struct file_ops *files, const char *path, void *label,
 	(void)files->close(fd);
 	if (status != OK || (is_good && got == len))
 		return status;
-	reason_set(reason, "%s is damaged at its beginning", path);
+	reason_set(reason, "%s has a corrupt header", path);
 	return ERR_CORRUPT;
 }
 
@@ -286,8 +286,8 @@ open_at(struct zstd_file_reader **out, const struct file_ops *files,
 	file->files = files;
 	file->fd = fd;
 	file->at = at;
-	file->marked = 0;
-	file->is_begun = true;
+	file->frame_end = 0;
+	file->in_frame = true;
 	file->is_full = false;
 	file->in = (ZSTD_inBuffer){ file->piece, 0, 0 };
 	snprintf(file->path, sizeof file->path, "%s", path);
@@ -346,24 +346,24 @@ zstd_file_read(struct zstd_file_reader *file, void *data, size_t len,
 		/* After the end of a frame, zstd would treat empty input as the
 		 * start of another one. */
 		if (file->in.pos == file->in.size &&
-		    !(file->is_full && file->is_begun))
+		    !(file->is_full && file->in_frame))
 			status = read_piece(file, reason);
 		if (status != OK)
 			break;
 		size_t left = ZSTD_decompressStream(file->zstd, &out,
 		    &file->in);
-		file->is_begun = left != 0;
-		if (!file->is_begun)
-			file->marked = file->at -
+		file->in_frame = left != 0;
+		if (!file->in_frame)
+			file->frame_end = file->at -
 			    (file->in.size - file->in.pos);
 		file->is_full = out.pos == out.size;
 		if (ZSTD_isError(left)) {
-			reason_set(reason, "%s is damaged: %s", file->path,
+			reason_set(reason, "%s is corrupt: %s", file->path,
 			    ZSTD_getErrorName(left));
 			return ERR_CORRUPT;
 		}
 	}
-	if (status == ERR_NOT_FOUND && file->is_begun) {
+	if (status == ERR_NOT_FOUND && file->in_frame) {
 		reason_set(reason, "%s is too short", file->path);
 		return ERR_CORRUPT;
 	}
@@ -389,7 +389,7 @@ zstd_file_compress(void *out, size_t cap, size_t *len, struct blob data)
 }
 
 bool
-zstd_file_expand(void *out, size_t cap, size_t *len, struct blob data)
+zstd_file_decompress(void *out, size_t cap, size_t *len, struct blob data)
 {
 	*len = ZSTD_decompress(out, cap, data.data, data.len);
 	return !ZSTD_isError(*len);

@@ -49,7 +49,7 @@ void zstd_file_discard(struct zstd_file_writer *file);
 
 /* End the current zstd frame, so that zstd_file_resume can continue from here.
  * @return as zstd_file_write. */
-MUST_CHECK enum status zstd_file_mark(struct zstd_file_writer *file,
+MUST_CHECK enum status zstd_file_flush(struct zstd_file_writer *file,
     struct reason *reason);
 
 /* Keep the unfinished file for zstd_file_resume, and free `file`. */
@@ -102,7 +102,7 @@ MUST_CHECK bool zstd_file_compress(void *out, size_t cap, size_t *len,
 
 /* Decompress data in memory. @return as zstd_file_compress; also false for
  * corrupt data. */
-MUST_CHECK bool zstd_file_expand(void *out, size_t cap, size_t *len,
+MUST_CHECK bool zstd_file_decompress(void *out, size_t cap, size_t *len,
     struct blob data);
 
 #endif

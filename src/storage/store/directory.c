@@ -68,7 +68,7 @@ check_empty(struct store *store, struct reason *reason)
 			continue;
 		reason_set(reason,
 		    "%s is not a store of this program: it has a file %s, but "
-		    "no file FORMAT; move it away, and the store is made again "
+		    "no file FORMAT; move it away, and the store is rebuilt "
 		    "from the journal",
 		    store->directory, e->d_name);
 		status = ERR_FOREIGN;
@@ -89,7 +89,7 @@ check_format(const char *path, const char *text, struct reason *reason)
 	}
 	unsigned long version = strtoul(text + prefix, &end, 10);
 	if (end == text + prefix || strcmp(end, "\n") != 0 || version == 0) {
-		reason_set(reason, "%s is damaged", path);
+		reason_set(reason, "%s is corrupt", path);
 		return ERR_CORRUPT;
 	}
 	if (version != STORE_FORMAT) {
@@ -156,7 +156,7 @@ directory_mark_closed(const struct store *store)
 }
 
 enum status
-directory_unmark_closed(bool *is_whole, const struct store *store,
+directory_unmark_closed(bool *is_complete, const struct store *store,
     struct reason *reason)
 {
 	char path[FILE_PATH_CAP];
@@ -166,7 +166,7 @@ directory_unmark_closed(bool *is_whole, const struct store *store,
 
 	enum status status = file_load(file_path(path, store, closed_name),
 	    text, sizeof text - 1, &len, reason);
-	*is_whole = status == OK && describe(wanted, store) &&
+	*is_complete = status == OK && describe(wanted, store) &&
 	    strcmp(text, wanted) == 0;
 	if (status == ERR_NOT_FOUND)
 		return OK;
@@ -195,7 +195,7 @@ remove_databases(struct store *store, struct reason *reason)
 	char path[FILE_PATH_CAP];
 	int error = 0;
 
-	store->is_whole = false;
+	store->is_complete = false;
 	DIR *directory = opendir(store->directory);
 	if (directory == NULL)
 		error = errno;
@@ -241,7 +241,7 @@ directory_reset_broken(struct store *store, struct reason *reason)
 	if (file_is_missing(file_path(path, store, broken_name)))
 		return OK;
 	return directory_reset(store,
-	    "the previous run found the store damaged, or failed to write it",
+	    "the previous run found the store corrupt, or failed to write it",
 	    reason);
 }
 

@@ -60,7 +60,7 @@ on_event(DB_ENV *env, uint32_t event, void *info)
 		    info != NULL && is_disk_error(*(int *)info) ?
 			*(int *)info :
 			DB_RUNRECOVERY,
-		    "go on");
+		    "continue");
 	if (event == DB_EVENT_WRITE_FAILED)
 		env_fail(store, EIO, "write");
 }
@@ -120,7 +120,7 @@ env_fail(struct store *store, int error, const char *doing)
 	if (status == OK)
 		reason_set(&reason, "store: cannot %s", doing);
 	if (!store->has_failed &&
-	    !(store->outlives_disk && is_disk_error(error))) {
+	    !(store->tolerates_disk_errors && is_disk_error(error))) {
 		store->config.fatal(store->config.arg, reason.text);
 		never("fatal returned");
 	}
@@ -136,7 +136,8 @@ enum status
 env_read_status(struct store *store, int error, const char *doing,
     struct reason *reason)
 {
-	if (store->outlives_disk && is_disk_error(error) && error != ENOMEM)
+	if (store->tolerates_disk_errors && is_disk_error(error) &&
+	    error != ENOMEM)
 		env_fail(store, error, doing);
 	return env_status(store, error, doing, reason);
 }
@@ -144,7 +145,7 @@ env_read_status(struct store *store, int error, const char *doing,
 void
 store_outlive_disk(struct store *store)
 {
-	store->outlives_disk = true;
+	store->tolerates_disk_errors = true;
 }
 
 bool

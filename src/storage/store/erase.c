@@ -43,7 +43,7 @@ int __memp_fget(DB_MPOOLFILE *file, db_pgno_t *number, DB_THREAD_INFO *thread,
 
 /* Find the unused bytes of a page. @return false: they are all zero. */
 static bool
-find_remains(const uint8_t *page, size_t len, size_t *from, size_t *to)
+find_residue(const uint8_t *page, size_t len, size_t *from, size_t *to)
 {
 	const uint8_t type = page[PAGE_TYPE_AT];
 	uint16_t n_items;
@@ -81,9 +81,9 @@ clear_page(DB *db, db_pgno_t number)
 		error = file->get(file, &number, NULL, 0, &page);
 	if (error != 0)
 		return error;
-	const bool has_remains = find_remains(page, len, &from, &to);
+	const bool has_residue = find_residue(page, len, &from, &to);
 	error = file->put(file, page, DB_PRIORITY_UNCHANGED, 0);
-	if (error != 0 || !has_remains)
+	if (error != 0 || !has_residue)
 		return error;
 	error = __memp_fget(file, &number, NULL, NULL, DB_MPOOL_DIRTY, &page);
 	if (error != 0)
@@ -141,7 +141,7 @@ store_erase_remains(struct store *store, bool (*should_stop)(void *arg),
 	size_t i = 0;
 	int error = 0;
 
-	writer_count_copy(store, 1);
+	writer_count_dump(store, 1);
 	while (i < n && error == 0 && !store->has_failed && !should_stop(arg)) {
 		error = clear_some(store, all[i], page);
 		page += PAGES_AT_ONCE;
@@ -151,7 +151,7 @@ store_erase_remains(struct store *store, bool (*should_stop)(void *arg),
 			i++;
 		}
 	}
-	writer_count_copy(store, -1);
+	writer_count_dump(store, -1);
 	if (i == n)
 		error = clear_log(store);
 	if (error != 0)

@@ -26,7 +26,7 @@ static char head_name[] = "events";
 /* Append the pending entries, starting at index `at` of a slot. Under
  * `lock`. */
 static int
-read_waiting(struct history_row *row, struct arena *arena,
+read_pending(struct history_row *row, struct arena *arena,
     const struct batch *batch, uint64_t slot, uint16_t at)
 {
 	size_t low = 0;
@@ -66,9 +66,9 @@ read_row(struct history_row *row, struct arena *arena, struct store *store,
 	int error = history_rows_read(row, arena, store->events, slot, at);
 	if (error == DB_NOTFOUND) {
 		pthread_mutex_lock(&store->lock);
-		error = read_waiting(row, arena, store->writing, slot, at);
+		error = read_pending(row, arena, store->writing, slot, at);
 		if (error == DB_NOTFOUND)
-			error = read_waiting(row, arena, store->filling, slot,
+			error = read_pending(row, arena, store->filling, slot,
 			    at);
 		pthread_mutex_unlock(&store->lock);
 	}
@@ -80,7 +80,7 @@ read_row(struct history_row *row, struct arena *arena, struct store *store,
  * lock, so it may be slow. */
 static int
 read_slots(struct store *store, uint64_t first, uint64_t last,
-    history_visit_fn *take, void *arg)
+    history_visit_fn *visit, void *arg)
 {
 	struct history_row *row = xmalloc(sizeof *row);
 	uint64_t slot = first;
@@ -95,7 +95,7 @@ read_slots(struct store *store, uint64_t first, uint64_t last,
 		for (unsigned i = 0; error == 0 && i < row->n; i++) {
 			slot = row->entries[i].slot;
 			at = (uint16_t)(row->entries[i].at + 1);
-			if (slot > last || !take(arg, &row->entries[i]))
+			if (slot > last || !visit(arg, &row->entries[i]))
 				error = DB_NOTFOUND;
 		}
 	}
@@ -125,20 +125,20 @@ store_last_slot(struct store *store)
 }
 
 enum status
-store_events_after(struct store *store, uint64_t slot, history_visit_fn *take,
+store_events_after(struct store *store, uint64_t slot, history_visit_fn *visit,
     void *arg)
 {
 	const uint64_t last = store_last_slot(store);
 	struct reason unused;
 
 	return read_status(store,
-	    slot < last ? read_slots(store, slot + 1, last, take, arg) : 0,
+	    slot < last ? read_slots(store, slot + 1, last, visit, arg) : 0,
 	    &unused);
 }
 
 enum status
 store_events_of_number(struct store *store, struct tn number, bool is_block,
-    const char *ocn, history_visit_fn *take, void *arg)
+    const char *ocn, history_visit_fn *visit, void *arg)
 {
 	struct history_search search = history_search_begin(number, is_block,
 	    ocn);
@@ -147,16 +147,16 @@ store_events_of_number(struct store *store, struct tn number, bool is_block,
 
 	pthread_rwlock_rdlock(&store->pages);
 	int error = history_search_runs(&search, &store->index, store->runs);
-	history_search_waiting(&search, &store->index);
+	history_search_pending(&search, &store->index);
 	pthread_mutex_lock(&store->lock);
 	if (store->writing != NULL)
-		history_search_waiting(&search, &store->writing->index);
-	history_search_waiting(&search, &store->filling->index);
+		history_search_pending(&search, &store->writing->index);
+	history_search_pending(&search, &store->filling->index);
 	pthread_mutex_unlock(&store->lock);
 	pthread_rwlock_unlock(&store->pages);
 	uint64_t *slots = history_search_end(&search, &n);
 	for (size_t i = 0; i < n && error == 0; i++)
-		error = read_slots(store, slots[i], slots[i], take, arg);
+		error = read_slots(store, slots[i], slots[i], visit, arg);
 	free(slots);
 	return read_status(store, error, &unused);
 }
@@ -172,11 +172,11 @@ store_find_slots(struct store *store, const struct history_query *query)
 	uint32_t run = store->index.n_runs;
 	scan.unknown = store->index.last_slot;
 	int error = history_scan_run(&scan, store->runs, 0);
-	history_scan_waiting(&scan, &store->index);
+	history_scan_pending(&scan, &store->index);
 	pthread_mutex_lock(&store->lock);
 	if (store->writing != NULL)
-		history_scan_waiting(&scan, &store->writing->index);
-	history_scan_waiting(&scan, &store->filling->index);
+		history_scan_pending(&scan, &store->writing->index);
+	history_scan_pending(&scan, &store->filling->index);
 	pthread_mutex_unlock(&store->lock);
 	pthread_rwlock_unlock(&store->pages);
 	for (; error == 0 && scan.n_rows <= scan.rows_max; run--) {

@@ -20,7 +20,7 @@ struct store_fill {
 	struct store *store;
 	struct arena arena;  /* of one node */
 	struct batch *batch; /* events that are not written yet */
-	uint32_t *space;
+	uint32_t *buffer;
 	size_t cap;  /* bytes */
 	size_t used; /* upper bound of the bytes in `buffer` */
 	DBT bulk;
@@ -28,15 +28,15 @@ struct store_fill {
 };
 
 static void
-set_space(struct store_fill *fill, size_t len)
+resize_buffer(struct store_fill *fill, size_t len)
 {
 	if (len > fill->cap) {
-		free(fill->space);
+		free(fill->buffer);
 		fill->cap = (len + 3) / 4 * 4;
-		fill->space = xmalloc(fill->cap);
+		fill->buffer = xmalloc(fill->cap);
 	}
 	fill->used = 0;
-	fill->bulk = (DBT){ .data = fill->space,
+	fill->bulk = (DBT){ .data = fill->buffer,
 		.ulen = (uint32_t)fill->cap,
 		.flags = DB_DBT_USERMEM | DB_DBT_BULK };
 	DB_MULTIPLE_WRITE_INIT(fill->at, &fill->bulk);
@@ -52,7 +52,7 @@ put_all(struct store_fill *fill)
 	if (fill->used == 0)
 		return;
 	pthread_rwlock_wrlock(&store->pages);
-	gaps_forget(store);
+	gaps_invalidate(store);
 	/* new pages are not logged, but synced when the transaction commits */
 	int error = store->env->txn_begin(store->env, NULL, &txn, DB_TXN_BULK);
 	if (error == 0)
@@ -75,7 +75,7 @@ store_fill_begin(struct store *store)
 	fill->store = store;
 	fill->batch = batch_create();
 	arena_init(&fill->arena);
-	set_space(fill, FILL_LEN);
+	resize_buffer(fill, FILL_LEN);
 	return fill;
 }
 
@@ -91,7 +91,7 @@ store_fill(struct store_fill *fill, struct blob owner, const struct node *node)
 	size_t len = owner.len + value.len + FILL_EXTRA;
 	if (fill->used + len > fill->cap) {
 		put_all(fill);
-		set_space(fill, len);
+		resize_buffer(fill, len);
 	}
 	DB_MULTIPLE_KEY_RESERVE_NEXT(fill->at, &fill->bulk, key, owner.len,
 	    data, value.len);
@@ -131,7 +131,7 @@ store_fill_end(struct store_fill *fill, const struct store_position *position)
 	struct batch *slot = fill->batch;
 
 	put_all(fill);
-	free(fill->space);
+	free(fill->buffer);
 	arena_fini(&fill->arena);
 	free(fill);
 	batch_add_slot(slot,

@@ -71,13 +71,13 @@ sort(struct history_index_entries *list)
 }
 
 static DBT
-make_key(uint8_t space[KEY_LEN], uint32_t run, struct history_index_entry item)
+make_key(uint8_t buffer[KEY_LEN], uint32_t run, struct history_index_entry item)
 {
-	put_u32(space, run);
-	put_u64(space + 4, item.number);
-	put_u32(space + 12, item.carrier);
-	put_u64(space + 16, item.mark);
-	return (DBT){ .data = space,
+	put_u32(buffer, run);
+	put_u64(buffer + 4, item.number);
+	put_u32(buffer + 12, item.carrier);
+	put_u64(buffer + 16, item.mark);
+	return (DBT){ .data = buffer,
 		.size = KEY_LEN,
 		.ulen = KEY_LEN,
 		.flags = DB_DBT_USERMEM };
@@ -137,7 +137,7 @@ write_run(const struct history_index_entries *waiting, uint32_t run, DB *db,
     DB_TXN *txn, pthread_rwlock_t *lock)
 {
 	struct history_index_entries list = { .n = 0 };
-	uint8_t space[KEY_LEN];
+	uint8_t buffer[KEY_LEN];
 	uint8_t row[ROW_LEN];
 	int error = 0;
 
@@ -153,7 +153,7 @@ write_run(const struct history_index_entries *waiting, uint32_t run, DB *db,
 			last = list.at[i++];
 		} while (run > 0 && i < list.n &&
 		    writer_len(&w) + 3 * VARINT_MAX <= sizeof row);
-		DBT key = make_key(space, run, last);
+		DBT key = make_key(buffer, run, last);
 		DBT value = { .data = row, .size = (uint32_t)writer_len(&w) };
 		pthread_rwlock_wrlock(lock);
 		error = db->put(db, txn, &key, &value, 0);
@@ -197,8 +197,8 @@ history_index_clear(struct history_index *index)
 int
 history_index_check(const struct history_index *index, DB *db)
 {
-	uint8_t space[KEY_LEN];
-	DBT key = make_key(space, 0, (struct history_index_entry){ 0 });
+	uint8_t buffer[KEY_LEN];
+	DBT key = make_key(buffer, 0, (struct history_index_entry){ 0 });
 	DBT nothing = { .flags = DB_DBT_USERMEM | DB_DBT_PARTIAL };
 	DBC *cursor;
 
@@ -209,8 +209,8 @@ history_index_check(const struct history_index *index, DB *db)
 	(void)cursor->close(cursor);
 	if (error == DB_NOTFOUND)
 		return index->last_slot == 0 ? 0 : DB_VERIFY_BAD;
-	return error == 0 && get_u32(space) != index->n_runs ? DB_VERIFY_BAD :
-							       error;
+	return error == 0 && get_u32(buffer) != index->n_runs ? DB_VERIFY_BAD :
+								error;
 }
 
 /* Add an entry if it has the wanted number and carrier; carrier 0: any. */
@@ -238,15 +238,15 @@ static int
 find_in_run(struct history_index_entries *found, DBC *cursor, uint32_t run,
     struct history_index_entry wanted)
 {
-	uint8_t space[KEY_LEN];
+	uint8_t buffer[KEY_LEN];
 	uint8_t row[ROW_LEN];
-	DBT key = make_key(space, run, wanted);
+	DBT key = make_key(buffer, run, wanted);
 	DBT value = {
 		.data = row, .ulen = sizeof row, .flags = DB_DBT_USERMEM
 	};
 
 	int error = cursor->get(cursor, &key, &value, DB_SET_RANGE);
-	while (error == 0 && get_u32(space) == run) {
+	while (error == 0 && get_u32(buffer) == run) {
 		struct reader r = reader_make(row, value.size);
 		struct history_index_entry item = { 0 };
 		while (reader_left(&r) > 0) {
@@ -316,7 +316,7 @@ history_search_runs(struct history_search *search,
 }
 
 void
-history_search_waiting(struct history_search *search,
+history_search_pending(struct history_search *search,
     const struct history_index *index)
 {
 	const struct history_index_entries *waiting = search->is_block ?
@@ -383,7 +383,7 @@ history_scan_begin(struct history_scan *scan, const struct history_query *query)
 	*scan = (struct history_scan){ .ranges = ranges,
 		.after = query->after,
 		.unknown = UINT64_MAX,
-		.taken = UINT64_MAX,
+		.reported = UINT64_MAX,
 		.rows_max = query->rows_max };
 	for (size_t i = 0; i < n; i++) { /* merge those that overlap */
 		const size_t end = scan->n_ranges;
@@ -425,7 +425,7 @@ scan_entry(struct history_scan *scan, struct history_index_entry item)
 }
 
 void
-history_scan_waiting(struct history_scan *scan,
+history_scan_pending(struct history_scan *scan,
     const struct history_index *index)
 {
 	const struct history_index_entries *lists[] = { &index->numbers,
@@ -457,7 +457,7 @@ history_scan_waiting(struct history_scan *scan,
 int
 history_scan_run(struct history_scan *scan, DB *db, uint32_t run)
 {
-	uint8_t space[KEY_LEN];
+	uint8_t buffer[KEY_LEN];
 	uint8_t row[ROW_LEN];
 	DBT value = {
 		.data = row, .ulen = sizeof row, .flags = DB_DBT_USERMEM
@@ -470,11 +470,11 @@ history_scan_run(struct history_scan *scan, DB *db, uint32_t run)
 	while (error == 0 && at < scan->n_ranges &&
 	    ++scan->n_rows <= scan->rows_max) {
 		const uint64_t low = scan->ranges[at].low;
-		DBT key = make_key(space, run,
+		DBT key = make_key(buffer, run,
 		    (struct history_index_entry){ .number = low });
 		error = cursor->get(cursor, &key, &value,
 		    item.number < low ? DB_SET_RANGE : DB_NEXT);
-		if (error != 0 || get_u32(space) != run)
+		if (error != 0 || get_u32(buffer) != run)
 			break;
 		struct reader r = reader_make(row, value.size);
 		item = (struct history_index_entry){ 0 };
@@ -502,9 +502,9 @@ history_scan_report(struct history_scan *scan,
 	while (found->n > 0 && found->at[found->n - 1].mark > scan->unknown) {
 		const uint64_t slot = found->at[--found->n].mark;
 		/* a batch that is being written may be in a run already */
-		if (slot >= scan->taken)
+		if (slot >= scan->reported)
 			continue;
-		scan->taken = slot;
+		scan->reported = slot;
 		if (!query->take(query->arg, slot))
 			return false;
 	}

@@ -89,7 +89,7 @@ struct history_search history_search_begin(struct tn number, bool is_block,
  * twice. */
 int history_search_runs(struct history_search *search,
     const struct history_index *index, DB *db);
-void history_search_waiting(struct history_search *search,
+void history_search_pending(struct history_search *search,
     const struct history_index *index);
 
 /*
@@ -107,10 +107,10 @@ struct history_scan {
 		uint64_t high;
 	} * ranges; /* of numbers, sorted by `low` */
 	size_t n_ranges;
-	uint64_t after;   /* as in the query */
-	uint64_t unknown; /* the unread runs have no later slot */
-	uint64_t taken;   /* the last slot that was returned */
-	size_t n_rows;    /* read so far */
+	uint64_t after;    /* as in the query */
+	uint64_t unknown;  /* the unread runs have no later slot */
+	uint64_t reported; /* the last slot that was returned */
+	size_t n_rows;     /* read so far */
 	size_t rows_max;
 	struct history_index_entries found;
 };
@@ -121,7 +121,7 @@ void history_scan_begin(struct history_scan *scan,
 void history_scan_end(struct history_scan *scan);
 
 /* Search the pending entries of an index. */
-void history_scan_waiting(struct history_scan *scan,
+void history_scan_pending(struct history_scan *scan,
     const struct history_index *index);
 
 /* Search a run. It stops early if n_rows exceeds rows_max. */

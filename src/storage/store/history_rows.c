@@ -13,7 +13,7 @@ enum {
 	LAYOUT_LONG = 0,
 	LAYOUT_PACKED = 1,
 	ROW_LEN = 980,    /* bytes: four rows fill a page of 4 KiB */
-	PART_LEN = 900,   /* bytes: a longer entry gets its own row */
+	ENTRY_LEN = 900,  /* bytes: a longer entry gets its own row */
 	TIME_LEN = 8,     /* bytes at the start of an encoded entry */
 	COMPARED_MAX = 8, /* earlier entries tried for a shared prefix */
 };
@@ -236,7 +236,7 @@ pack_entry(struct row *row, const struct item *item)
 	write_varint(&w, n_own);
 	write_bytes(&w, item->bytes.data + TIME_LEN + n_shared, n_own);
 	if (w.bad || row->n == HISTORY_ROW_ENTRIES ||
-	    item->bytes.len > PART_LEN)
+	    item->bytes.len > ENTRY_LEN)
 		return false;
 	row->len += writer_len(&w);
 	row->items[row->n++] = *item;
@@ -250,7 +250,7 @@ put_row(DB *db, DB_TXN *txn, struct row *row, struct arena *arena)
 	DBT key = { .data = row->key, .size = sizeof row->key };
 	DBT value = { .data = row->packed, .size = (uint32_t)row->len };
 
-	if (first.len > PART_LEN) {
+	if (first.len > ENTRY_LEN) {
 		uint8_t *bytes = arena_alloc(arena, 1 + first.len);
 		bytes[0] = LAYOUT_LONG;
 		memcpy(bytes + 1, first.data, first.len);

@@ -44,9 +44,9 @@ enum {
 	TRICKLE_PERCENT = 20,             /* of the cache to keep clean */
 	CHECKPOINTER_MS = 500, /* between two rounds of the checkpointer */
 	PUTS_AT_ONCE = 32,     /* names written per hold of `pages` */
-	COPY_MS = 200,   /* max pause for dumps between two batches */
-	GAPS_MAX = 8,    /* see node_read.c */
-	ERROR_CAP = 256, /* bytes with NUL */
+	DUMP_MS = 200,         /* max pause for dumps between two batches */
+	GAPS_MAX = 8,          /* see node_read.c */
+	ERROR_CAP = 256,       /* bytes with NUL */
 };
 
 /* A pending change to a name. */
@@ -101,7 +101,7 @@ struct batch {
 struct load {
 	uint64_t sum;      /* of these nodes as they are now */
 	struct owner last; /* name of the last one */
-	bool is_right;     /* the final sum matched the store's */
+	bool is_valid;     /* the final sum matched the store's */
 };
 
 /* A negative cache entry: a range of owners in which records.db has no whois or
@@ -132,7 +132,7 @@ struct store {
 	struct history_index index; /* under `pages` */
 	uint64_t sum;      /* of all nodes; the writer owns it once open */
 	struct load *load; /* of a running store_load, or NULL; under `pages` */
-	bool is_whole;     /* as store_is_complete returns */
+	bool is_complete;  /* as store_is_complete returns */
 	bool is_open;      /* errors are fatal from here on */
 	pthread_rwlock_t pages;
 
@@ -145,7 +145,7 @@ struct store {
 	struct store_position submitted;
 	struct store_position applied;
 	uint64_t wanted_slot; /* a thread is waiting for this slot */
-	unsigned n_copies;    /* dumps in progress */
+	unsigned n_dumps;     /* dumps in progress */
 	unsigned n_pauses;    /* threads that have paused the writer */
 	bool is_due;          /* the writer is waiting: no new pauses */
 	uint64_t seed;        /* for the hashes of names */
@@ -154,9 +154,9 @@ struct store {
 	pthread_t writer;
 	struct checkpointer checkpointer;
 
-	atomic_bool outlives_disk; /* since store_outlive_disk */
-	atomic_bool has_failed;    /* set under `lock`, never cleared */
-	struct reason failure;     /* does not change after has_failed */
+	atomic_bool tolerates_disk_errors; /* since store_outlive_disk */
+	atomic_bool has_failed;            /* set under `lock`, never cleared */
+	struct reason failure; /* does not change after has_failed */
 
 	pthread_mutex_t error_lock;
 	char error[ERROR_CAP]; /* first message from Berkeley DB; "": none */
@@ -199,10 +199,10 @@ void directory_mark_closed(const struct store *store);
 
 /*
  * Remove CLOSED, before the databases are opened.
- * @param is_whole out: it existed, and described exactly these files.
+ * @param is_complete out: it existed, and described exactly these files.
  * @return OK; ERR_IO with reason.
  */
-MUST_CHECK enum status directory_unmark_closed(bool *is_whole,
+MUST_CHECK enum status directory_unmark_closed(bool *is_complete,
     const struct store *store, struct reason *reason);
 
 /* Unlock the directory. */
@@ -213,7 +213,7 @@ void directory_release(struct store *store);
 /* Open the environment and the databases. @return as store_open. */
 MUST_CHECK enum status env_open(struct store *store, struct reason *reason);
 
-/* Close them. @return 0 or an error of Berkeley DB. */
+/* Close them. @return 0 or a Berkeley DB error. */
 int env_close(struct store *store);
 
 /*
@@ -237,14 +237,14 @@ enum status env_read_status(struct store *store, int error, const char *doing,
 /* --- events.c */
 
 /* Check that the event databases match meta.db, and rebuild the index entries
- * that are in no run. @return 0 or an error of Berkeley DB. */
+ * that are in no run. @return 0 or a Berkeley DB error. */
 int events_open(struct store *store);
 
 /* Add a history entry to a batch. @param entry copied. */
 void batch_add_events(struct batch *batch, const struct history_entry *entry);
 
 /* Write the events of a batch, which has whole slots. Not under `pages`.
- * @return 0 or an error of Berkeley DB. */
+ * @return 0 or a Berkeley DB error. */
 int events_write(struct store *store, DB_TXN *txn, const struct batch *batch);
 
 /* Read all pages of both databases. @return as store_walk. */
@@ -293,12 +293,12 @@ MUST_CHECK enum status pending_apply(const struct pending_name *name,
 /* Start the writer's thread. @return 0 or errno. */
 int writer_start(struct store *store);
 
-/* Write a batch in one transaction. @return 0 or an error of Berkeley DB. */
+/* Write a batch in one transaction. @return 0 or a Berkeley DB error. */
 int writer_write(struct store *store, struct batch *batch);
 
 /* Adjust the count of dumps in progress. While there are any, the writer pauses
  * between batches. @param more 1 or -1. */
-void writer_count_copy(struct store *store, int more);
+void writer_count_dump(struct store *store, int more);
 
 /* Wait for the current batch, and block the next one until writer_resume.
  * @param at out: the position of the databases. */
@@ -316,14 +316,14 @@ void checkpointer_start(struct store *store);
  * Read the node of a name from the database. Under `pages`.
  * @param cursor a bulk cursor, which tries its current page first.
  * @param out in `arena`; rrsets.len 0: no records.
- * @return 0 or an error of Berkeley DB.
+ * @return 0 or a Berkeley DB error.
  */
 int cursor_get(DBC *cursor, struct blob owner, struct arena *arena,
     struct node *out);
 
 /* Invalidate the cached gaps, because a whois or private name is being written.
  * The caller holds `pages` for writing, but not `lock`. */
-void gaps_forget(struct store *store);
+void gaps_invalidate(struct store *store);
 
 /* --- node_value.c */
 
@@ -337,7 +337,7 @@ int value_decode(struct blob value, struct arena *arena, struct node *out);
 /* --- space.c */
 
 /* Install I/O functions in Berkeley DB that can wait for disk space. Call this
- * before creating an environment. @return 0 or an error of Berkeley DB. */
+ * before creating an environment. @return 0 or a Berkeley DB error. */
 int space_init(void);
 
 /* Enable or disable waiting for disk space. Calls are counted per store; while
@@ -375,7 +375,7 @@ void running_end_write(size_t len, bool is_complete);
 /* --- slots.c */
 
 /* Add a slot to the indices of times and serials. Under `pages`. @return 0
- * or an error of Berkeley DB. */
+ * or a Berkeley DB error. */
 int slot_put(struct store *store, DB_TXN *txn, const struct pending_slot *slot);
 
 /* --- position.c */

@@ -124,7 +124,7 @@ store_read_end(struct store_reader *reader)
 /* --- one node */
 
 void
-gaps_forget(struct store *store)
+gaps_invalidate(struct store *store)
 {
 	pthread_mutex_lock(&store->lock);
 	store->n_gaps = 0;
@@ -142,7 +142,7 @@ gap_has(const struct gap *gap, struct blob owner)
 /* Whether a batch changes a whois or private name. Under lock.
  * @param batch may be NULL. */
 static bool
-is_waiting(const struct store *store, const struct batch *batch,
+is_pending(const struct store *store, const struct batch *batch,
     struct blob owner)
 {
 	return batch != NULL && batch->has_private &&
@@ -159,8 +159,8 @@ is_known_absent(struct store *store, struct blob owner)
 	for (unsigned i = 0; i < store->n_gaps && !is_absent; i++)
 		is_absent = gap_has(&store->gaps[i], owner);
 	is_absent = is_absent && !store->has_failed &&
-	    !is_waiting(store, store->filling, owner) &&
-	    !is_waiting(store, store->writing, owner);
+	    !is_pending(store, store->filling, owner) &&
+	    !is_pending(store, store->writing, owner);
 	pthread_mutex_unlock(&store->lock);
 	return is_absent;
 }

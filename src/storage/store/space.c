@@ -22,8 +22,8 @@ enum {
 };
 
 /* Berkeley DB's I/O hooks are process-wide. */
-static atomic_int n_patient; /* stores whose writes may wait */
-static atomic_int n_waiting; /* writes that wait now */
+static atomic_int n_may_wait; /* stores whose writes may wait */
+static atomic_int n_waiting;  /* writes that wait now */
 
 static void
 pause_for_space(void)
@@ -40,14 +40,14 @@ wait_for_space(void)
 {
 	if ((errno != ENOSPC && errno != EDQUOT && errno != EMFILE &&
 		errno != ENFILE) ||
-	    atomic_load(&n_patient) == 0)
+	    atomic_load(&n_may_wait) == 0)
 		return false;
 	pause_for_space();
 	return true;
 }
 
 static int
-patient_open(const char *path, int flags, ...)
+blocking_open(const char *path, int flags, ...)
 {
 	va_list args;
 	int fd;
@@ -63,7 +63,7 @@ patient_open(const char *path, int flags, ...)
 }
 
 static ssize_t
-patient_write(int fd, const void *data, size_t len)
+blocking_write(int fd, const void *data, size_t len)
 {
 	ssize_t n;
 
@@ -76,7 +76,7 @@ patient_write(int fd, const void *data, size_t len)
 }
 
 static ssize_t
-patient_pwrite(int fd, const void *data, size_t len, off_t offset)
+blocking_pwrite(int fd, const void *data, size_t len, off_t offset)
 {
 	struct stat info;
 	ssize_t n;
@@ -99,17 +99,17 @@ patient_pwrite(int fd, const void *data, size_t len, off_t offset)
 int
 space_init(void)
 {
-	int error = db_env_set_func_open(patient_open);
+	int error = db_env_set_func_open(blocking_open);
 
 	if (error == 0)
-		error = db_env_set_func_write(patient_write);
-	return error != 0 ? error : db_env_set_func_pwrite(patient_pwrite);
+		error = db_env_set_func_write(blocking_write);
+	return error != 0 ? error : db_env_set_func_pwrite(blocking_pwrite);
 }
 
 void
 space_let_wait(bool may_wait)
 {
-	atomic_fetch_add(&n_patient, may_wait ? 1 : -1);
+	atomic_fetch_add(&n_may_wait, may_wait ? 1 : -1);
 }
 
 bool
@@ -124,7 +124,7 @@ space_wait(const struct store *store)
 	struct statvfs disk;
 
 	/* an unlimited file system reports 0 blocks */
-	while (atomic_load(&n_patient) > 0 &&
+	while (atomic_load(&n_may_wait) > 0 &&
 	    statvfs(store->directory, &disk) == 0 && disk.f_blocks > 0 &&
 	    (uint64_t)disk.f_bavail * disk.f_frsize < WRITE_SPACE)
 		pause_for_space();

@@ -13,7 +13,7 @@
 #include <string.h>
 #include <sys/random.h>
 
-enum { LOOK_MS = 500 }; /* between checks for a full disk */
+enum { POLL_MS = 500 }; /* between checks for a full disk */
 
 static struct store *
 store_create(const struct store_config *config)
@@ -107,7 +107,7 @@ open_databases(struct store *store, struct reason *reason)
 	if (status != OK)
 		return status;
 	/* Verify first: corruption found after opening ends the process. */
-	if (!store->is_whole)
+	if (!store->is_complete)
 		status = store_verify(store, NULL, NULL, reason);
 	if (status != ERR_CORRUPT)
 		status = open_once(store, reason);
@@ -129,10 +129,11 @@ store_open(struct store **out, const struct store_config *config,
 	require(config->fatal != NULL && config->remove != NULL);
 	enum status status = directory_open(store, reason);
 	if (status == OK)
-		status = directory_unmark_closed(&store->is_whole, store,
+		status = directory_unmark_closed(&store->is_complete, store,
 		    reason);
 	if (status == OK) {
-		store->is_whole = store->is_whole || running_is_marked(store);
+		store->is_complete = store->is_complete ||
+		    running_is_marked(store);
 		running_unmark(store);
 		status = open_databases(store, reason);
 	}
@@ -155,7 +156,7 @@ store_open(struct store **out, const struct store_config *config,
 		return status;
 	}
 	checkpointer_start(store);
-	if (store->is_whole)
+	if (store->is_complete)
 		running_mark(store);
 	*out = store;
 	return OK;
@@ -170,7 +171,7 @@ store_close(struct store *store)
 	if (!stop_threads(store))
 		return;
 	space_let_wait(false);
-	store->outlives_disk = false;
+	store->tolerates_disk_errors = false;
 	if (store->has_failed || !space_is_enough(store)) {
 		directory_release(store);
 		return;
@@ -183,7 +184,7 @@ store_close(struct store *store)
 	}
 	if (error != 0)
 		env_fail(store, error, "close");
-	if (store->is_whole)
+	if (store->is_complete)
 		directory_mark_closed(store);
 	store_destroy(store);
 }
@@ -191,7 +192,7 @@ store_close(struct store *store)
 bool
 store_is_complete(const struct store *store)
 {
-	return store->is_whole;
+	return store->is_complete;
 }
 
 void
@@ -210,7 +211,7 @@ store_position(struct store *store)
 }
 
 static size_t
-waiting_len(const struct store *store)
+pending_len(const struct store *store)
 {
 	size_t len = store->filling->len;
 
@@ -224,7 +225,7 @@ store_submit(struct store *store, const struct store_position *position,
 	pthread_mutex_lock(&store->lock);
 	require(position->slot == store->submitted.slot + 1 ||
 	    (position->slot > store->submitted.slot && n_transactions == 0));
-	while (waiting_len(store) > store->config.lag_max && !store->has_failed)
+	while (pending_len(store) > store->config.lag_max && !store->has_failed)
 		pthread_cond_wait(&store->changed, &store->lock);
 	for (size_t i = 0; i < n_transactions; i++) {
 		struct history_entry events;
@@ -257,7 +258,7 @@ size_t
 store_waiting(struct store *store)
 {
 	pthread_mutex_lock(&store->lock);
-	size_t len = waiting_len(store);
+	size_t len = pending_len(store);
 	pthread_mutex_unlock(&store->lock);
 	return len;
 }
@@ -266,7 +267,7 @@ bool
 store_is_behind(struct store *store)
 {
 	pthread_mutex_lock(&store->lock);
-	bool is_behind = waiting_len(store) > STORE_BEHIND;
+	bool is_behind = pending_len(store) > STORE_BEHIND;
 	pthread_mutex_unlock(&store->lock);
 	return is_behind;
 }
@@ -275,10 +276,10 @@ bool
 store_has_bulk_waiting(struct store *store)
 {
 	pthread_mutex_lock(&store->lock);
-	bool is_waiting = store->filling->n_dense >= BATCH_DENSE ||
-	    waiting_len(store) > STORE_BULK;
+	bool is_pending = store->filling->n_dense >= BATCH_DENSE ||
+	    pending_len(store) > STORE_BULK;
 	pthread_mutex_unlock(&store->lock);
-	return is_waiting;
+	return is_pending;
 }
 
 enum status
@@ -293,7 +294,7 @@ store_wait_briefly(struct store *store, uint64_t slot)
 	}
 	while (store->applied.slot < slot && !is_lacking &&
 	    !store->has_failed) {
-		const struct timespec until = span_end(LOOK_MS);
+		const struct timespec until = span_end(POLL_MS);
 		is_lacking = pthread_cond_timedwait(&store->changed,
 				 &store->lock, &until) != 0 &&
 		    space_is_lacking();

@@ -33,7 +33,7 @@ struct store_reader;
 struct store_fill;
 
 /* A transaction with this many changes, as in an import, counts as bulk. */
-enum { PART_BULK = 256 };
+enum { TRANSACTION_BULK = 256 };
 
 struct store_config {
 	const char *directory; /* <state>/store; created if missing */
@@ -145,14 +145,14 @@ MUST_CHECK enum status store_walk(struct store *store, struct blob top,
  * thread.
  * @param out in `arena`. @return how many.
  */
-size_t store_waiting_below(struct store *store, struct blob top,
+size_t store_pending_below(struct store *store, struct blob top,
     struct arena *arena, struct blob **out);
 
 /* Called before the nodes of a piece, with its position. Anything but OK aborts
  * the dump with that status. */
 typedef enum status store_piece_fn(void *arg, const struct store_position *at);
 
-struct store_copy {
+struct store_dump {
 	const struct owner *after; /* start after this name; NULL: all */
 	store_piece_fn *piece;
 	store_walk_fn *each;
@@ -167,8 +167,8 @@ struct store_copy {
  * remaining names. Any thread.
  * @return as store_walk; what the callbacks returned.
  */
-MUST_CHECK enum status store_copy(struct store *store,
-    const struct store_copy *copy, struct reason *reason);
+MUST_CHECK enum status store_dump(struct store *store,
+    const struct store_dump *dump, struct reason *reason);
 
 /*
  * Fill an empty store from a snapshot: store_fill_begin; store_fill for each
@@ -233,7 +233,7 @@ uint64_t store_last_slot(struct store *store);
  * @return OK; ERR_IO; ERR_CORRUPT: the next store_open empties the store.
  */
 MUST_CHECK enum status store_events_after(struct store *store, uint64_t slot,
-    history_visit_fn *take, void *arg);
+    history_visit_fn *visit, void *arg);
 
 /*
  * Read the history entries with events for a number or block, oldest first.
@@ -244,7 +244,7 @@ MUST_CHECK enum status store_events_after(struct store *store, uint64_t slot,
  * @return OK, also if there are none; as store_events_after.
  */
 MUST_CHECK enum status store_events_of_number(struct store *store,
-    struct tn number, bool is_block, const char *ocn, history_visit_fn *take,
+    struct tn number, bool is_block, const char *ocn, history_visit_fn *visit,
     void *arg);
 
 /*

@@ -61,7 +61,7 @@ verify_page(int fd, const char *path, uint64_t at, size_t len,
 		if (at == 0 ? has_right_sum(page, META_LEN, META_SUM_AT) :
 			      has_right_sum(page, len, PAGE_SUM_AT))
 			return OK;
-		reason_set(reason, "%.300s is damaged at offset %llu", path,
+		reason_set(reason, "%.300s is corrupt at offset %llu", path,
 		    (unsigned long long)at);
 	}
 	return ERR_CORRUPT;

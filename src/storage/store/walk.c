@@ -26,21 +26,21 @@ struct walk {
 	struct blob top;
 	struct owner next;  /* where the next bulk read begins */
 	uint8_t next_extra; /* 1: after that name, 0: at it */
-	void *space;
-	uint32_t space_len;
+	void *buffer;
+	uint32_t buffer_len;
 	struct arena arena;
 	struct found *found; /* nodes of the last bulk read */
 	bool is_over;
-	store_piece_fn *piece; /* for store_copy; NULL: no pieces */
+	store_piece_fn *piece; /* for store_dump; NULL: no pieces */
 	struct load *load;     /* for store_load; NULL: no sum */
 };
 
 static void
-set_space(struct walk *walk, uint32_t len)
+resize_buffer(struct walk *walk, uint32_t len)
 {
-	free(walk->space);
-	walk->space = xmalloc(len);
-	walk->space_len = len;
+	free(walk->buffer);
+	walk->buffer = xmalloc(len);
+	walk->buffer_len = len;
 }
 
 /* Read nodes from walk->next on. */
@@ -60,8 +60,8 @@ read_bulk(struct walk *walk, DBT *value)
 		.flags = DB_DBT_USERMEM,
 	};
 	*value = (DBT){
-		.data = walk->space,
-		.ulen = walk->space_len,
+		.data = walk->buffer,
+		.ulen = walk->buffer_len,
 		.flags = DB_DBT_USERMEM,
 	};
 	int error = db->cursor(db, NULL, &cursor, DB_CURSOR_BULK);
@@ -116,7 +116,7 @@ load_piece(struct walk *walk, int error)
 	struct load *load = walk->load;
 
 	if (error == DB_NOTFOUND)
-		load->is_right = load->sum == walk->store->sum;
+		load->is_valid = load->sum == walk->store->sum;
 	if (error != 0)
 		return;
 	for (const struct found *at = walk->found; at != NULL; at = at->next)
@@ -157,12 +157,12 @@ walk_all(struct walk *walk, store_walk_fn *each, void *arg,
 	enum status status = OK;
 
 	arena_init(&walk->arena);
-	set_space(walk, BULK_LEN);
+	resize_buffer(walk, BULK_LEN);
 	while (status == OK && !walk->is_over) {
 		struct store_position at;
 		int error = read_piece(walk, &at);
-		if (error == DB_BUFFER_SMALL && walk->space_len < BULK_MAX) {
-			set_space(walk, walk->space_len * 2);
+		if (error == DB_BUFFER_SMALL && walk->buffer_len < BULK_MAX) {
+			resize_buffer(walk, walk->buffer_len * 2);
 			continue;
 		}
 		if (error == DB_NOTFOUND && !store->has_failed)
@@ -179,7 +179,7 @@ walk_all(struct walk *walk, store_walk_fn *each, void *arg,
 			status = each(arg, found->owner, &found->node);
 	}
 	arena_fini(&walk->arena);
-	free(walk->space);
+	free(walk->buffer);
 	return status;
 }
 
@@ -194,7 +194,7 @@ store_walk(struct store *store, struct blob top, store_walk_fn *each, void *arg,
 }
 
 size_t
-store_waiting_below(struct store *store, struct blob top, struct arena *arena,
+store_pending_below(struct store *store, struct blob top, struct arena *arena,
     struct blob **out)
 {
 	pthread_mutex_lock(&store->lock);
@@ -216,18 +216,18 @@ store_waiting_below(struct store *store, struct blob top, struct arena *arena,
 }
 
 enum status
-store_copy(struct store *store, const struct store_copy *copy,
+store_dump(struct store *store, const struct store_dump *dump,
     struct reason *reason)
 {
-	struct walk walk = { .store = store, .piece = copy->piece };
+	struct walk walk = { .store = store, .piece = dump->piece };
 
-	if (copy->after != NULL) {
-		walk.next = *copy->after;
+	if (dump->after != NULL) {
+		walk.next = *dump->after;
 		walk.next_extra = 1;
 	}
-	writer_count_copy(store, 1);
-	enum status status = walk_all(&walk, copy->each, copy->arg, reason);
-	writer_count_copy(store, -1);
+	writer_count_dump(store, 1);
+	enum status status = walk_all(&walk, dump->each, dump->arg, reason);
+	writer_count_dump(store, -1);
 	return status;
 }
 
@@ -242,7 +242,7 @@ store_load(struct store *store, store_walk_fn *each, void *arg,
 	pthread_rwlock_rdlock(&store->pages);
 	store->load = NULL;
 	pthread_rwlock_unlock(&store->pages);
-	if (status == OK && !load.is_right) {
+	if (status == OK && !load.is_valid) {
 		reason_set(reason,
 		    "store %.300s: records.db and meta.db do not belong "
 		    "together",
@@ -253,8 +253,8 @@ store_load(struct store *store, store_walk_fn *each, void *arg,
 		directory_mark_broken(store);
 	if (status == OK)
 		status = events_check_pages(store, reason);
-	if (status == OK && !store->is_whole) {
-		store->is_whole = true;
+	if (status == OK && !store->is_complete) {
+		store->is_complete = true;
 		running_mark(store);
 	}
 	return status;

@@ -194,7 +194,7 @@ is_dense(const struct transaction *transaction)
 {
 	size_t n_neighbours = 0;
 
-	if (transaction->n_changes < PART_BULK)
+	if (transaction->n_changes < TRANSACTION_BULK)
 		return false;
 	for (size_t i = 1; i < transaction->n_changes; i++) {
 		struct blob hundred = transaction->changes[i - 1].owner;
@@ -265,7 +265,7 @@ is_first_turn(size_t i)
  * in between.
  */
 static void
-take_turns(struct batch *batch)
+interleave(struct batch *batch)
 {
 	size_t n = batch->n_names;
 	struct pending_name **sorted = arena_alloc(&batch->arena,
@@ -301,7 +301,7 @@ batch_sort(struct batch *batch)
 	if (n_sorted < batch->n_names)
 		qsort(batch->names, batch->n_names,
 		    sizeof(struct pending_name *), compare_names);
-	take_turns(batch);
+	interleave(batch);
 }
 
 enum status

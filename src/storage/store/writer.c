@@ -20,7 +20,7 @@ enum {
 	GATHER_S = 10, /* max seconds that a change waits for others */
 };
 
-/* Apply the changes of one name. @return 0 or an error of Berkeley DB. */
+/* Apply the changes of one name. @return 0 or a Berkeley DB error. */
 static int
 write_name(struct store *store, DBC *cursor, struct pending_name *name,
     struct arena *arena)
@@ -31,7 +31,7 @@ write_name(struct store *store, DBC *cursor, struct pending_name *name,
 	if (error != 0)
 		return error;
 	if (owner_scope(name->owner) != SCOPE_PUBLIC)
-		gaps_forget(store);
+		gaps_invalidate(store);
 	const bool was_stored = node.rrsets.len > 0;
 	uint64_t before = node_sum(name->owner, &node);
 	if (pending_apply(name, arena, &node) != OK) {
@@ -77,7 +77,7 @@ write_some(struct store *store, DB_TXN *txn, struct batch *batch, size_t from,
 /* Reduce the backlog by the names just written, so that store_submit can add
  * more. @param n names written. @param of names that were left before. */
 static void
-make_space(struct store *store, struct batch *batch, size_t n, size_t of)
+reduce_backlog(struct store *store, struct batch *batch, size_t n, size_t of)
 {
 	pthread_mutex_lock(&store->lock);
 	batch->len -= batch->len / of * n;
@@ -102,7 +102,7 @@ write_names(struct store *store, DB_TXN *txn, struct batch *batch)
 		error = write_some(store, txn, batch, from, end, &arena);
 		pthread_rwlock_unlock(&store->pages);
 		arena_reset(&arena);
-		make_space(store, batch, end - from, batch->n_names - from);
+		reduce_backlog(store, batch, end - from, batch->n_names - from);
 		from = end;
 	}
 	arena_fini(&arena);
@@ -163,12 +163,12 @@ gather(struct store *store)
 /* Give dumps time to read between two batches, unless a thread is waiting for a
  * slot. Under lock. */
 static void
-wait_for_copies(struct store *store)
+wait_for_dumps(struct store *store)
 {
-	const struct timespec until = span_end(COPY_MS);
+	const struct timespec until = span_end(DUMP_MS);
 	int error = 0;
 
-	while (error == 0 && store->n_copies > 0 && !store->is_stopping &&
+	while (error == 0 && store->n_dumps > 0 && !store->is_stopping &&
 	    store->wanted_slot <= store->applied.slot)
 		error = pthread_cond_timedwait(&store->changed, &store->lock,
 		    &until);
@@ -179,10 +179,10 @@ wait_for_copies(struct store *store)
 }
 
 void
-writer_count_copy(struct store *store, int more)
+writer_count_dump(struct store *store, int more)
 {
 	pthread_mutex_lock(&store->lock);
-	store->n_copies += (unsigned)more;
+	store->n_dumps += (unsigned)more;
 	pthread_cond_broadcast(&store->changed);
 	pthread_mutex_unlock(&store->lock);
 }
@@ -209,13 +209,13 @@ writer_resume(struct store *store)
 
 /* Wait for a batch, and swap in the idle one. @return NULL: stop. */
 static struct batch *
-take_batch(struct store *store)
+next_batch(struct store *store)
 {
 	pthread_mutex_lock(&store->lock);
 	while (store->filling->n_slots == 0 && !store->is_stopping)
 		pthread_cond_wait(&store->changed, &store->lock);
 	gather(store);
-	wait_for_copies(store);
+	wait_for_dumps(store);
 	struct batch *batch = NULL;
 	if (store->filling->n_slots > 0) {
 		batch = store->filling;
@@ -235,7 +235,7 @@ run(void *arg)
 	/* Run at low priority. Other threads wait for this one only under
 	 * backpressure (store_is_behind, store_has_bulk_waiting). */
 	priority_lower();
-	struct batch *batch = take_batch(store);
+	struct batch *batch = next_batch(store);
 
 	while (batch != NULL && !store->has_failed) {
 		int error = writer_write(store, batch);
@@ -259,7 +259,7 @@ run(void *arg)
 		pthread_mutex_lock(&store->lock);
 		store->idle = batch;
 		pthread_mutex_unlock(&store->lock);
-		batch = take_batch(store);
+		batch = next_batch(store);
 	}
 	return NULL;
 }

@@ -153,7 +153,7 @@ backup_file_read__right_key__same_state(void **state)
 
 /* Rule: each block is needed once, unchanged, and in its place. */
 static void
-backup_file_read__blocks_changed__damaged(void **state)
+backup_file_read__blocks_changed__corrupt(void **state)
 {
 	const struct pieces other = encrypt_to(key.public_key);
 	const size_t n_blocks = good.n - 1;
@@ -186,11 +186,11 @@ backup_file_read__blocks_changed__damaged(void **state)
 	}
 }
 
-/* Rule: an old backup cannot pose as a new one, nor a stranger's as ours. */
+/* Rule: an old backup cannot pose as a new one, nor a foreign one as ours. */
 static void
-backup_file_read__label_changed__damaged(void **state)
+backup_file_read__label_changed__corrupt(void **state)
 {
-	const uint8_t stranger[ENVELOPE_KEY_LEN] = { 9 };
+	const uint8_t foreign_key[ENVELOPE_KEY_LEN] = { 9 };
 
 	(void)state;
 	store(&good);
@@ -200,7 +200,7 @@ backup_file_read__label_changed__damaged(void **state)
 	assert_forgery_found(good, later);
 	higher.at.slot++;
 	assert_forgery_found(good, higher);
-	const struct pieces foreign = encrypt_to(stranger);
+	const struct pieces foreign = encrypt_to(foreign_key);
 	assert_forgery_found(foreign, label);
 	store(&foreign);
 	assert_int_equal(backup_file_read(path, &key, NULL, &reason),
@@ -222,7 +222,7 @@ backup_sender_create__key_of_low_order__bad_value(void **state)
 
 /* Rule: a key that was copied wrongly is not mistaken for another key. */
 static void
-envelope_key_load__typing_error__damaged_or_same(void **state)
+envelope_key_load__typing_error__corrupt_or_same(void **state)
 {
 	struct envelope_key loaded;
 	char text[256];
@@ -270,14 +270,14 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(backup_file_read__right_key__same_state),
 		cmocka_unit_test(semantic_check__backup_key_removed__fault),
-		cmocka_unit_test(backup_file_read__blocks_changed__damaged),
-		cmocka_unit_test(backup_file_read__label_changed__damaged),
+		cmocka_unit_test(backup_file_read__blocks_changed__corrupt),
+		cmocka_unit_test(backup_file_read__label_changed__corrupt),
 		cmocka_unit_test(
 		    backup_sender_create__key_of_low_order__bad_value),
 		cmocka_unit_test(
-		    envelope_key_load__typing_error__damaged_or_same),
+		    envelope_key_load__typing_error__corrupt_or_same),
 	};
 
-	return cmocka_run_group_tests_name("state/backup_file", tests, setup,
+	return cmocka_run_group_tests_name("storage/backup_file", tests, setup,
 	    teardown);
 }

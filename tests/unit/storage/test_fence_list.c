@@ -11,7 +11,7 @@ static const struct registrar_table members = {
 	.rows = { { .record.id = 2 }, { .record.id = 3 }, { .record.id = 44 } },
 };
 
-/* Rule: a registrar that is cut off stays so after a restart, until that is
+/* Rule: a registrar that is fenced stays so after a restart, until that is
  * undone or it leaves the cluster. */
 static void
 fence_list_save__loaded__same(void **state)
@@ -38,9 +38,9 @@ fence_list_save__loaded__same(void **state)
 	temp_dir_remove(&temp);
 }
 
-/* Rule: no file means none; a damaged one is not taken for none. */
+/* Rule: no file means none; a corrupt one is not taken for none. */
 static void
-fence_list_load__damaged__said(void **state)
+fence_list_load__corrupt__said(void **state)
 {
 	static const char *const texts[] = { "3", "0\n", "3\n\n", "x\n",
 		"4294967296\n" };
@@ -71,7 +71,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(fence_list_save__loaded__same),
-		cmocka_unit_test(fence_list_load__damaged__said),
+		cmocka_unit_test(fence_list_load__corrupt__said),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -63,7 +63,7 @@ visit(void *arg, struct blob owner)
 	assert_int_equal(owner.data[0], 1);
 	visits->n_given++;
 	for (int i = 0; i < 10; i++)
-		overlay_keep(visits->overlay, visits->arena,
+		overlay_cache(visits->overlay, visits->arena,
 		    name(text, visits->n_kept++), &node);
 	return OK;
 }

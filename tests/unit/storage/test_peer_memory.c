@@ -10,7 +10,7 @@
 
 /* Rule: what was saved is loaded; a file with one wrong byte is ignored. */
 static void
-peer_memory_load__saved_or_damaged__all_or_nothing(void **state)
+peer_memory_load__saved_or_corrupt__all_or_nothing(void **state)
 {
 	struct peer_memory in = { .quorum_ms = 77,
 		.n = 2,
@@ -62,7 +62,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(
-		    peer_memory_load__saved_or_damaged__all_or_nothing),
+		    peer_memory_load__saved_or_corrupt__all_or_nothing),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

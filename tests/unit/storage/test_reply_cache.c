@@ -1,5 +1,5 @@
 /*
- * state/receipts: the tables that find repeated requests.
+ * storage/reply_cache: the tables that find repeated requests.
  */
 #include "unit/unit.h"
 
@@ -28,7 +28,7 @@ teardown(void **state)
 	return 0;
 }
 
-/* Receipt number i of a second. */
+/* Cached reply number i of a second. */
 static struct cached_reply
 make(uint32_t i, uint64_t second)
 {
@@ -66,7 +66,8 @@ add(uint32_t i, uint64_t second, uint64_t slot)
 	reply_cache_add(&reply_cache, &cached_reply, NULL, slot);
 }
 
-/* Rule: a receipt is found with its result and slot; nothing else is found. */
+/* Rule: a cached reply is found with its result and slot; nothing else is
+ * found. */
 static void
 reply_cache_find__many__each_found(void **state)
 {
@@ -83,7 +84,7 @@ reply_cache_find__many__each_found(void **state)
 	}
 }
 
-/* Rule: a receipt is kept until 360 s of slot time after the time signed,
+/* Rule: a cached reply is kept until 360 s of slot time after the time signed,
  * whatever the fudge. */
 static void
 reply_cache_advance__360_s_later__forgotten(void **state)
@@ -104,9 +105,9 @@ reply_cache_advance__360_s_later__forgotten(void **state)
 }
 
 /* Rule: a small step back is ignored; a jump ahead forgets everything; after a
- * jump back, receipts are kept again, and the gap is known. */
+ * jump back, cached replies are kept again, and the gap is known. */
 static void
-reply_cache_advance__jumps__sound(void **state)
+reply_cache_advance__jumps__consistent(void **state)
 {
 	(void)state;
 	add(1, NOW_S, 5);
@@ -123,7 +124,7 @@ reply_cache_advance__jumps__sound(void **state)
 	assert_true(reply_cache.has_gap);
 }
 
-/* Rule: no receipt is kept of a request that was not signed, or is too old
+/* Rule: no cached reply is kept of a request that was not signed, or is too old
  * or too far ahead. */
 static void
 reply_cache_add__outside_of_the_window__not_kept(void **state)
@@ -138,7 +139,7 @@ reply_cache_add__outside_of_the_window__not_kept(void **state)
 	assert_int_equal(reply_cache.n, 2);
 }
 
-/* Rule: when a batch is dropped, its receipts go, and others stay. */
+/* Rule: when a batch is dropped, its cached replies go, and others stay. */
 static void
 reply_cache_remove__half__other_half_stays(void **state)
 {
@@ -162,8 +163,8 @@ reply_cache_remove__half__other_half_stays(void **state)
 		assert_true(has(i, NOW_S, i));
 }
 
-/* Rule: at 20,000 requests a second of one carrier, a receipt takes at most
- * 24 bytes once its second is over. */
+/* Rule: at 20,000 requests a second of one carrier, a cached reply takes at
+ * most 24 bytes once its second is over. */
 static void
 reply_cache__20000_a_second__memory_bounded(void **state)
 {
@@ -184,16 +185,16 @@ reply_cache__20000_a_second__memory_bounded(void **state)
 	assert_int_equal(reply_cache.n, 361 * RATE);
 	assert_true(reply_cache.bytes <= reply_cache.n * 24);
 	assert_true(reply_cache_has_space(&reply_cache, &carrier));
-	print_message("%zu receipts in %zu MB\n", reply_cache.n,
+	print_message("%zu replies in %zu MB\n", reply_cache.n,
 	    reply_cache.bytes / 1000000);
 	assert_true(has(i - 1, NOW_S + SECONDS - 1, SECONDS - 1));
 	assert_true(has(i - 361 * RATE, NOW_S + SECONDS - 361, SECONDS - 361));
 	assert_false(has(i - 361 * RATE - 1, NOW_S + SECONDS - 362, 0));
 }
 
-/* Rule: a carrier that signs 300 s ahead leaves receipts for eleven minutes.
- * At 26,000 a second (scaled down by 1,000 here) they would fill the tables;
- * others still have space, and later this carrier has, too. */
+/* Rule: a carrier that signs 300 s ahead leaves cached replies for eleven
+ * minutes. At 26,000 a second (scaled down by 1,000 here) they would fill the
+ * tables; others still have space, and later this carrier has, too. */
 static void
 reply_cache_has_space__one_ocn_floods__space_for_others(void **state)
 {
@@ -219,7 +220,7 @@ reply_cache_has_space__one_ocn_floods__space_for_others(void **state)
 	}
 	assert_in_range(reply_cache.n, reply_cache.max * 3 / 4,
 	    reply_cache.max * 4 / 5 + 1);
-	/* removed and expired receipts give their space back */
+	/* removed and expired cached replies give their space back */
 	while (reply_cache_has_space(&reply_cache, &one)) {
 		struct cached_reply cached_reply = make(i++, NOW_S + SECONDS);
 		reply_cache_add(&reply_cache, &cached_reply, &one, 1);
@@ -244,7 +245,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(reply_cache_find__many__each_found),
 		TEST(reply_cache_advance__360_s_later__forgotten),
-		TEST(reply_cache_advance__jumps__sound),
+		TEST(reply_cache_advance__jumps__consistent),
 		TEST(reply_cache_add__outside_of_the_window__not_kept),
 		TEST(reply_cache_remove__half__other_half_stays),
 		TEST(reply_cache__20000_a_second__memory_bounded),

@@ -100,7 +100,7 @@ bring_one_frame(struct store *store, struct pull *rest)
 /* Rule: what has come is not sent again, and all of it is one state in the
  * end. */
 static void
-snapshot_send__one_frame_each_time__whole_state(void **state)
+snapshot_send__one_frame_each_time__complete(void **state)
 {
 	static const char *const names[NAMES] = { "b", "d", "f", "h", "j" };
 	static const char *const more[] = { "a", "c", "e", "g", "i", "k" };
@@ -130,7 +130,7 @@ snapshot_send__one_frame_each_time__whole_state(void **state)
 
 /* A slot has more than a third of a frame of them, so a frame fills up in the
  * middle of a slot. */
-enum { EVENT_SLOTS = 12, EVENT_PARTS = 2000 };
+enum { EVENT_SLOTS = 12, EVENT_ENTRIES = 2000 };
 
 static enum status
 refuse_removal(void *arg, const char *why, struct reason *out)
@@ -160,14 +160,14 @@ open_store(const char *name)
 static void
 add_events(struct store *store, struct store_position *at)
 {
-	static struct transaction transactions[EVENT_PARTS];
+	static struct transaction transactions[EVENT_ENTRIES];
 	const struct changeset_header header = { .slot = ++at->slot,
 		.time_ms = ++at->time_ms,
 		.previous = at->hash };
 	struct blob *value = &slots[at->slot];
 	char detail[32];
 
-	for (unsigned i = 0; i < EVENT_PARTS; i++) {
+	for (unsigned i = 0; i < EVENT_ENTRIES; i++) {
 		snprintf(detail, sizeof detail, "key.%u.%u.example",
 		    (unsigned)at->slot, i);
 		const struct history_event event = { .kind = EVENT_KEY_MADE,
@@ -176,14 +176,14 @@ add_events(struct store *store, struct store_position *at)
 		transactions[i].events = events_encode(&arena, &event, 1);
 	}
 	assert_int_equal(changeset_encode(&arena, value, &header, transactions,
-			     EVENT_PARTS),
+			     EVENT_ENTRIES),
 	    OK);
 	hash_ops_sodium.blake2b(&at->hash, value->data, value->len);
-	store_submit(store, at, transactions, EVENT_PARTS);
+	store_submit(store, at, transactions, EVENT_ENTRIES);
 }
 
 static bool
-append_part(void *arg, const struct history_entry *entry)
+append_entry(void *arg, const struct history_entry *entry)
 {
 	snapshot_event_write(arg, entry, history_entry_encode(&arena, entry));
 	return true;
@@ -195,7 +195,7 @@ all_events(struct store *store)
 	const size_t cap = 8 << 20;
 	struct writer w = writer_make(arena_alloc(&arena, cap), cap);
 
-	assert_int_equal(store_events_after(store, 0, append_part, &w), OK);
+	assert_int_equal(store_events_after(store, 0, append_entry, &w), OK);
 	return (struct blob){ w.start, writer_len(&w) };
 }
 
@@ -276,7 +276,7 @@ main(void)
 		    snapshot_send__one_frame_each_time__same_events, setup,
 		    teardown),
 		cmocka_unit_test_setup_teardown(
-		    snapshot_send__one_frame_each_time__whole_state, setup,
+		    snapshot_send__one_frame_each_time__complete, setup,
 		    teardown),
 		cmocka_unit_test_setup_teardown(
 		    snapshot_file_resume__all_but_its_name__whole, setup,
@@ -285,5 +285,6 @@ main(void)
 		    snapshot_send__other_has_more__busy, setup, teardown),
 	};
 
-	return cmocka_run_group_tests_name("state/snapshot", tests, NULL, NULL);
+	return cmocka_run_group_tests_name("storage/snapshot", tests, NULL,
+	    NULL);
 }

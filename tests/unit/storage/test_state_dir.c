@@ -1,6 +1,6 @@
 /*
  * state/state_dir: a directory that belongs to another program or registrar, is
- * locked, damaged, or has another format is refused and not changed.
+ * locked, corrupt, or has another format is refused and not changed.
  */
 #include "unit/unit.h"
 
@@ -235,7 +235,7 @@ make_file(const char *name)
 /* Rule: an unfinished directory can be resumed with the same identity, and
  * keeps only the named files. A finished one cannot. */
 static void
-state_dir_resume__cut_off__named_files_there(void **state)
+state_dir_resume__interrupted__named_files_there(void **state)
 {
 	static const char *const kept[] = { "key", "part", NULL };
 	struct identity identity = some_identity();
@@ -348,7 +348,7 @@ state_dir_discard__made__empty(void **state)
 	make();
 }
 
-/* Rule: the identity has to be that of the registrar in the settings. */
+/* Rule: the identity has to be that of the registrar in the configuration. */
 static void
 state_dir_open__other_registrar__foreign(void **state)
 {
@@ -452,7 +452,7 @@ main(void)
 		CASE(state_dir_open__other_files__foreign_untouched),
 		CASE(state_dir_create__registrar_there__exists),
 		CASE(state_dir_open__unfinished__refused_until_made_again),
-		CASE(state_dir_resume__cut_off__named_files_there),
+		CASE(state_dir_resume__interrupted__named_files_there),
 		CASE(state_dir_create__finished_meanwhile__state_stays),
 		CASE(state_dir_create__made_meanwhile__state_stays),
 		CASE(state_dir_discard__made__empty),

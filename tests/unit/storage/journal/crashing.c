@@ -119,7 +119,7 @@ remember(int fd, size_t len, off_t offset)
 
 /* A page that is written to again will be written by the next sync. */
 static void
-take_back(int fd, size_t len, off_t offset)
+roll_back(int fd, size_t len, off_t offset)
 {
 	off_t begin = offset / PAGE * PAGE;
 	off_t end = (offset + (off_t)len + PAGE - 1) / PAGE * PAGE;
@@ -152,7 +152,7 @@ crash_pwrite(int fd, const void *data, size_t len, off_t offset)
 	if (is_cut && calls == fail_at)
 		len = first_pages(len, offset);
 	if (!is_cut || (calls == fail_at && len > 0)) {
-		take_back(fd, len, offset);
+		roll_back(fd, len, offset);
 		remember(fd, len, offset);
 		n = pwrite(fd, data, len, offset);
 	}

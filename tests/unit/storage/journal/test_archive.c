@@ -1,6 +1,6 @@
 /*
  * journal: old segments are archived and brought back; a journal begins anew
- * behind a fetched state. If the process is killed meanwhile, nothing that is
+ * after a fetched snapshot. If the process is killed meanwhile, nothing that is
  * still needed is missing afterwards.
  */
 #include "fixture.h"
@@ -95,12 +95,12 @@ journal_archive__needed_or_kept__stays(void **state)
 	fixture_close(f);
 	/* an opening never replays less than it is asked for */
 	assert_int_equal(fixture_open(f, 0), ERR_STATE_LOST);
-	assert_non_null(strstr(f->reason.text, "begins behind slot"));
+	assert_non_null(strstr(f->reason.text, "begins after slot"));
 }
 
-/* Rule: when a store is made again, archived slots are replayed. */
+/* Rule: when a store is rebuilt, archived slots are replayed. */
 static void
-journal_reach__archived__replayed(void **state)
+journal_unarchive__archived__replayed(void **state)
 {
 	struct fixture *f = *state;
 
@@ -108,15 +108,16 @@ journal_reach__archived__replayed(void **state)
 	uint64_t last = f->journal->applied_slot;
 	archive_all(f, last, 0);
 	fixture_close(f);
-	assert_int_equal(journal_reach(&f->config, last, &f->reason), OK);
+	assert_int_equal(journal_unarchive(&f->config, last, &f->reason), OK);
 	assert_in_range(count_live(f), 2, 4);
-	assert_int_equal(journal_reach(&f->config, 0, &f->reason), OK);
+	assert_int_equal(journal_unarchive(&f->config, 0, &f->reason), OK);
 	assert_int_equal(journal_check(&f->config, 0, &f->reason), OK);
 	assert_int_equal(fixture_open(f, 0), OK);
 	assert_int_equal(f->n_replayed, f->durable.applied_slot);
 }
 
-/* J6: the archive has a limit, but only slots that a copy has are removed. */
+/* J6: the archive has a limit, but only slots that a snapshot has are
+ * removed. */
 static void
 journal_forget__copied__gone_and_said(void **state)
 {
@@ -141,9 +142,10 @@ journal_forget__copied__gone_and_said(void **state)
 	    ERR_NOT_FOUND);
 	arena_fini(&arena);
 	fixture_close(f);
-	assert_int_equal(journal_reach(&f->config, 0, &f->reason),
+	assert_int_equal(journal_unarchive(&f->config, 0, &f->reason),
 	    ERR_NOT_FOUND);
-	assert_int_equal(journal_reach(&f->config, last / 2, &f->reason), OK);
+	assert_int_equal(journal_unarchive(&f->config, last / 2, &f->reason),
+	    OK);
 	assert_int_equal(fixture_open(f, last / 2), OK);
 	assert_int_equal(first_slot(f), first);
 }
@@ -168,7 +170,7 @@ journal_open__archived_segment_gone__refused(void **state)
 
 /* Rule: a changed bit in the archive is an error, never another value. */
 static void
-journal_read__archive_damaged__said(void **state)
+journal_read__archive_corrupt__said(void **state)
 {
 	struct fixture *f = *state;
 	struct arena arena;
@@ -213,7 +215,7 @@ journal_open__archive_unreadable__refused_and_there(void **state)
 		unreadable = parts[i];
 		assert_int_equal(fixture_open(f, last), ERR_BUSY);
 		assert_non_null(strstr(f->reason.text, "archive"));
-		assert_int_equal(journal_reach(&f->config, 0, &f->reason),
+		assert_int_equal(journal_unarchive(&f->config, 0, &f->reason),
 		    ERR_BUSY);
 		assert_non_null(strstr(f->reason.text, "archive"));
 	}
@@ -266,9 +268,9 @@ journal_read__no_descriptors__busy(void **state)
 	assert_int_equal(n, last);
 }
 
-/* J6: a damaged archived segment does not make older ones stale. */
+/* J6: a corrupt archived segment does not make older ones stale. */
 static void
-journal_open__archived_block_damaged__older_stay(void **state)
+journal_open__archived_header_corrupt__older_stay(void **state)
 {
 	struct fixture *f = *state;
 
@@ -321,7 +323,7 @@ journal_archive__dead_at_each_call__nothing_missing(void **state)
 	expect_slots(f, 1, last);
 }
 
-/* J7, P1: a journal that begins anew behind a fetched state keeps what was
+/* J7, P1: a journal that begins anew after a fetched snapshot keeps what was
  * promised. */
 static void
 journal_reset__behind__begins_there(void **state)
@@ -354,15 +356,15 @@ journal_reset__behind__begins_there(void **state)
 	archive_all(f, last, 0);
 	expect_slots(f, slot + 1, last);
 	fixture_close(f);
-	assert_int_equal(journal_reach(&f->config, slot - 1, &f->reason),
+	assert_int_equal(journal_unarchive(&f->config, slot - 1, &f->reason),
 	    ERR_NOT_FOUND);
-	assert_int_equal(journal_reach(&f->config, slot, &f->reason), OK);
+	assert_int_equal(journal_unarchive(&f->config, slot, &f->reason), OK);
 	assert_int_equal(fixture_open(f, slot), OK);
 	assert_int_equal(f->n_replayed, f->durable.applied_slot - slot);
 }
 
 /* J7: the process is killed at each call in turn: the journal is where it
- * was, or behind the fetched state. */
+ * was, or after the fetched state. */
 static void
 journal_reset__dead_at_each_call__before_or_after(void **state)
 {
@@ -496,12 +498,12 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(journal_archive__all_that_may__still_read),
 		TEST(journal_archive__needed_or_kept__stays),
-		TEST(journal_reach__archived__replayed),
+		TEST(journal_unarchive__archived__replayed),
 		TEST(journal_forget__copied__gone_and_said),
 		TEST(journal_open__archived_segment_gone__refused),
 		TEST(journal_open__archive_unreadable__refused_and_there),
-		TEST(journal_open__archived_block_damaged__older_stay),
-		TEST(journal_read__archive_damaged__said),
+		TEST(journal_open__archived_header_corrupt__older_stay),
+		TEST(journal_read__archive_corrupt__said),
 		TEST(journal_read__no_descriptors__busy),
 		TEST(journal_archive__dead_at_each_call__nothing_missing),
 		TEST(zstd_file_read__any_length__as_written),

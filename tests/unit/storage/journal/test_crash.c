@@ -188,14 +188,14 @@ journal_open__power_lost_after_failed_sync__record_is_there(void **state)
 	}
 }
 
-/* J4: a write that was cut off behind the block of a new segment left the block
- * alone, and a sync that failed has it in memory only: the next opening goes on
- * behind it, so it has to write it again, too. */
+/* J4: a write that was cut off after the header of a new segment left the
+ * header alone, and a sync that failed has it in memory only: the next opening
+ * goes on after it, so it has to write it again, too. */
 static void
-journal_open__power_lost_after_block_alone__record_is_there(void **state)
+journal_open__power_lost_after_header__record_is_there(void **state)
 {
 	const struct file_ops *files = &crashing_files;
-	const uint8_t zeroes[TEST_SEGMENT_LEN - BLOCK_LEN] = { 0 };
+	const uint8_t zeroes[TEST_SEGMENT_LEN - HEADER_LEN] = { 0 };
 	const struct hash hash = { { 1 } };
 	struct fixture *f = *state;
 	char path[JOURNAL_PATH_CAP];
@@ -213,7 +213,7 @@ journal_open__power_lost_after_block_alone__record_is_there(void **state)
 	fixture_close(f);
 	crashing_die_at(0);
 	int fd = files->open(path, O_WRONLY, 0);
-	assert_int_equal(files->pwrite(fd, zeroes, sizeof zeroes, BLOCK_LEN),
+	assert_int_equal(files->pwrite(fd, zeroes, sizeof zeroes, HEADER_LEN),
 	    sizeof zeroes);
 	assert_int_equal(files->close(fd), 0);
 	assert_int_equal(fixture_open(f, UINT64_MAX), OK);
@@ -260,8 +260,7 @@ main(void)
 		TEST(journal_open__power_lost_after_kill__mark_not_ahead),
 		TEST(
 		    journal_open__power_lost_after_failed_sync__record_is_there),
-		TEST(
-		    journal_open__power_lost_after_block_alone__record_is_there),
+		TEST(journal_open__power_lost_after_header__record_is_there),
 		TEST(journal_append__failed_sync__final),
 	};
 

@@ -1,6 +1,6 @@
 /*
- * journal: damage and loss. A record that was being written is removed. What
- * was acknowledged is found, or the opening says that it is lost (J4). An
+ * journal: corruption and loss. A record that was being written is removed.
+ * What was acknowledged is found, or the opening says that it is lost (J4). An
  * opening that fails changes nothing (J5).
  */
 #include "fixture.h"
@@ -146,7 +146,7 @@ journal_open__acknowledged_first_record_cut__state_lost(void **state)
 	struct fixture *f = *state;
 	struct last_record r = fill_and_note(f, SLOTS, true);
 
-	for (uint64_t at = BLOCK_LEN; at < r.end; at += 5) {
+	for (uint64_t at = HEADER_LEN; at < r.end; at += 5) {
 		if (is_zero(r.segment.data + at, (size_t)(r.end - at)))
 			continue; /* padding */
 		put_back(f, &r, true);
@@ -227,7 +227,7 @@ journal_open__learnt_slot_cut__put_back_and_replayed(void **state)
 	fixture_expect_slot(f, 6);
 }
 
-/* Rule: a damaged last record that the mark does not name is removed. */
+/* Rule: a corrupt last record that the mark does not name is removed. */
 static void
 cut_everywhere(struct fixture *f, struct last_record *r)
 {
@@ -235,14 +235,14 @@ cut_everywhere(struct fixture *f, struct last_record *r)
 	uint64_t step = r->begin == 0 ? 61 : 1;
 
 	for (uint64_t at = r->begin; at <= r->end; at += step) {
-		bool is_whole = at > r->end - 8 &&
+		bool is_complete = at > r->end - 8 &&
 		    is_zero(r->segment.data + at, (size_t)(r->end - at));
 		put_back(f, r, false);
 		cut_from(f, r, at);
 		arena_reset(&f->arena);
 		assert_int_equal(fixture_open(f, 0), OK);
 		assert_int_equal(f->durable.accepted.slot,
-		    is_whole ? last : last - 1);
+		    is_complete ? last : last - 1);
 		assert_int_equal(f->n_replayed, f->durable.accepted.slot - 1);
 		/* and it goes on from there */
 		if (at % 7 == 0) {
@@ -269,7 +269,7 @@ journal_open__unacknowledged_record_cut_everywhere__cut(void **state)
 	free_note(&r);
 }
 
-/* Rule: the same if that record begins a segment, with its block. */
+/* Rule: the same if that record begins a segment, with its header. */
 static void
 journal_open__first_record_of_segment_cut__cut(void **state)
 {
@@ -330,7 +330,7 @@ journal_open__flip_in_middle__refused(void **state)
 	assert_true(f->journal->n_segments >= 3);
 	fixture_close(f);
 	for (size_t i = 0; i < 2; i++) {
-		for (uint64_t at = BLOCK_LEN; at < 15000; at += 331) {
+		for (uint64_t at = HEADER_LEN; at < 15000; at += 331) {
 			struct image_file file = image_file_load(f, names[i]);
 			bool is_padding = file.data[at] == 0;
 			if (!is_padding) {
@@ -345,15 +345,15 @@ journal_open__flip_in_middle__refused(void **state)
 	assert_int_equal(fixture_open(f, 0), OK);
 }
 
-/* Rule: a changed bit in the block of a segment is noticed. */
+/* Rule: a changed bit in the header of a segment is noticed. */
 static void
-journal_open__flip_in_block__damaged(void **state)
+journal_open__flip_in_header__corrupt(void **state)
 {
 	struct fixture *f = *state;
 
 	fixture_fill(f, SLOTS);
 	fixture_close(f);
-	for (uint64_t at = 0; at < BLOCK_LEN; at += 127) {
+	for (uint64_t at = 0; at < HEADER_LEN; at += 127) {
 		file_flip(f, "journal/00000002.seg", at);
 		expect_refused(f, ERR_CORRUPT, ERR_CORRUPT, "00000002.seg");
 		file_flip(f, "journal/00000002.seg", at);
@@ -362,9 +362,9 @@ journal_open__flip_in_block__damaged(void **state)
 	expect_refused(f, ERR_CORRUPT, ERR_CORRUPT, "00000001.seg");
 }
 
-/* Rule: damage in an old segment is found when its slots are read. */
+/* Rule: corruption in an old segment is found when its slots are read. */
 static void
-journal_read__flip_in_old_segment__damaged(void **state)
+journal_read__flip_in_old_segment__corrupt(void **state)
 {
 	struct fixture *f = *state;
 	struct blob value;
@@ -383,9 +383,9 @@ journal_read__flip_in_old_segment__damaged(void **state)
 	assert_in_range(n_bad, 1, SLOTS / 2);
 }
 
-/* Rule: with an old mark, a damaged record in the middle is not removed. */
+/* Rule: with an old mark, a corrupt record in the middle is not removed. */
 static void
-journal_open__later_records_behind_damage__damaged(void **state)
+journal_open__later_records_behind_corruption__corrupt(void **state)
 {
 	struct fixture *f = *state;
 
@@ -433,7 +433,7 @@ journal_open__segment_deleted__refused(void **state)
 	assert_int_equal(fixture_open(f, 0), OK);
 }
 
-/* Rule: a file that is too short is noticed; the next segment is made again. */
+/* Rule: a file that is too short is noticed; the next segment is rebuilt. */
 static void
 journal_open__file_cut_short__refused_or_made_again(void **state)
 {
@@ -453,7 +453,7 @@ journal_open__file_cut_short__refused_or_made_again(void **state)
 	(void)path;
 }
 
-/* Rule: a mark that is missing, damaged, old, or of another format. */
+/* Rule: a mark that is missing, corrupt, old, or of another format. */
 static void
 journal_open__mark_missing__state_lost(void **state)
 {
@@ -474,7 +474,7 @@ journal_open__one_half_bad__the_other_counts(void **state)
 	fixture_close(f);
 	struct image_file mark = image_file_load(f, "mark");
 	for (uint64_t half = 0; half < 2; half++) {
-		for (uint64_t at = 0; at < BLOCK_LEN + 400; at += 99) {
+		for (uint64_t at = 0; at < HEADER_LEN + 400; at += 99) {
 			image_file_restore(&mark);
 			file_flip(f, "mark", half * MARK_HALF + at);
 			arena_reset(&f->arena);
@@ -547,7 +547,7 @@ journal_open__journal_older_than_mark__state_lost(void **state)
 
 /* J1: the record that the mark names must be the same one. */
 static void
-journal_open__another_history__damaged(void **state)
+journal_open__another_history__corrupt(void **state)
 {
 	struct fixture *f = *state;
 
@@ -579,18 +579,18 @@ journal_open__wrong_registrar__foreign(void **state)
 	expect_refused(f, ERR_FOREIGN, ERR_FOREIGN, "another registrar");
 }
 
-/* Write another version number into a block, and correct its checksum. */
+/* Write another version number into a header, and correct its checksum. */
 static void
 set_format(struct fixture *f, const char *name, uint32_t format)
 {
-	uint8_t data[BLOCK_LEN];
+	uint8_t data[HEADER_LEN];
 	struct image_file file = image_file_load(f, name);
 	struct hash hash;
 
-	memcpy(data, file.data, BLOCK_LEN);
+	memcpy(data, file.data, HEADER_LEN);
 	put_u32(data + 8, format);
-	f->config.hash->blake2b(&hash, data, BLOCK_CHECKSUM_AT);
-	memcpy(data + BLOCK_CHECKSUM_AT, &hash, HASH_LEN);
+	f->config.hash->blake2b(&hash, data, HEADER_CHECKSUM_AT);
+	memcpy(data + HEADER_CHECKSUM_AT, &hash, HASH_LEN);
 	file_put(f, name, 0, data, sizeof data);
 	image_file_free(&file);
 }
@@ -616,7 +616,7 @@ journal_open__other_format__refused(void **state)
 /* Rule: a record with the right checksum that contradicts the ones before it is
  * refused. */
 static void
-journal_open__impossible_records__damaged(void **state)
+journal_open__impossible_records__corrupt(void **state)
 {
 	struct fixture *f = *state;
 	const struct entry bad[] = {
@@ -643,41 +643,41 @@ journal_open__impossible_records__damaged(void **state)
 	}
 }
 
-/* Write a block with the right checksum. */
+/* Write a header with the right checksum. */
 static void
-put_block(const struct fixture *f, const char *name, struct block *block)
+put_header(const struct fixture *f, const char *name, struct header *header)
 {
-	uint8_t data[BLOCK_LEN];
+	uint8_t data[HEADER_LEN];
 
-	block_encode(data, block, f->config.hash);
+	header_encode(data, header, f->config.hash);
 	file_put(f, name, 0, data, sizeof data);
 }
 
-/* Rule: the first segment begins with an empty state; a block that says
+/* Rule: the first segment begins with an empty state; a header that says
  * otherwise is refused. */
 static void
-journal_open__first_segment_begins_late__damaged(void **state)
+journal_open__first_segment_begins_late__corrupt(void **state)
 {
 	struct fixture *f = *state;
-	struct block block = { .kind = BLOCK_SEGMENT,
+	struct header header = { .kind = HEADER_SEGMENT,
 		.registrar = TEST_REGISTRAR,
 		.segment = FIRST_SEGMENT,
 		.segment_len = TEST_SEGMENT_LEN,
 		.state = { .applied_slot = 9 } };
-	struct block mark = { .kind = BLOCK_MARK,
+	struct header mark = { .kind = HEADER_MARK,
 		.registrar = TEST_REGISTRAR,
 		.segment = FIRST_SEGMENT,
 		.segment_len = TEST_SEGMENT_LEN };
 
-	put_block(f, "journal/00000001.seg", &block);
-	put_block(f, "mark", &mark);
+	put_header(f, "journal/00000001.seg", &header);
+	put_header(f, "mark", &mark);
 	expect_refused(f, ERR_CORRUPT, ERR_CORRUPT, "does not follow");
 }
 
 /* Rule: an entry with the largest number is refused: nothing could follow
  * it. */
 static void
-state_apply__largest_number__damaged(void **state)
+state_apply__largest_number__corrupt(void **state)
 {
 	struct journal_state at_start = { .applied_slot = UINT64_MAX - 1 };
 	const struct entry incarnation = { .kind = ENTRY_INCARNATION,
@@ -697,44 +697,45 @@ state_apply__largest_number__damaged(void **state)
 	assert_int_equal(state_apply(&at_start, &chosen, at, &at), ERR_CORRUPT);
 }
 
-/* Rule: the same in a block. */
+/* Rule: the same in a header. */
 static void
-block_decode__largest_number__damaged(void **state)
+header_decode__largest_number__corrupt(void **state)
 {
 	const struct fixture *f = *state;
-	uint8_t data[BLOCK_LEN];
-	struct block blocks[3] = {
-		{ .kind = BLOCK_MARK, .state = { .incarnation = UINT64_MAX } },
-		{ .kind = BLOCK_MARK, .state = { .applied_slot = UINT64_MAX } },
-		{ .kind = BLOCK_MARK, .state = { .sequence = UINT64_MAX } },
+	uint8_t data[HEADER_LEN];
+	struct header headers[3] = {
+		{ .kind = HEADER_MARK, .state = { .incarnation = UINT64_MAX } },
+		{ .kind = HEADER_MARK,
+		    .state = { .applied_slot = UINT64_MAX } },
+		{ .kind = HEADER_MARK, .state = { .sequence = UINT64_MAX } },
 	};
-	struct block out;
+	struct header out;
 
 	for (size_t i = 0; i < 3; i++) {
-		blocks[i].registrar = TEST_REGISTRAR;
-		block_encode(data, &blocks[i], f->config.hash);
-		assert_int_equal(block_decode(&out, data, BLOCK_MARK,
+		headers[i].registrar = TEST_REGISTRAR;
+		header_encode(data, &headers[i], f->config.hash);
+		assert_int_equal(header_decode(&out, data, HEADER_MARK,
 				     TEST_REGISTRAR, f->config.hash),
 		    ERR_CORRUPT);
 	}
 }
 
-/* Rule: a block and the records before it must agree about the accepted value.
+/* Rule: a header and the records before it must agree about the accepted value.
  * Otherwise the result would depend on where reading begins. */
 static void
-journal_open__block_tells_other_value__damaged(void **state)
+journal_open__header_tells_other_value__corrupt(void **state)
 {
 	struct fixture *f = *state;
 	struct last_record last = fill_and_note(f, SLOTS, true);
-	struct block block;
+	struct header header;
 
-	assert_int_equal(block_decode(&block, last.segment.data, BLOCK_SEGMENT,
-			     TEST_REGISTRAR, f->config.hash),
+	assert_int_equal(header_decode(&header, last.segment.data,
+			     HEADER_SEGMENT, TEST_REGISTRAR, f->config.hash),
 	    OK);
-	assert_true(block.state.is_accepted);
-	block.state.accepted_at.offset ^= 8;
-	put_block(f, last.name, &block);
-	expect_refused(f, ERR_CORRUPT, ERR_CORRUPT, "damaged");
+	assert_true(header.state.is_accepted);
+	header.state.accepted_at.offset ^= 8;
+	put_header(f, last.name, &header);
+	expect_refused(f, ERR_CORRUPT, ERR_CORRUPT, "corrupt");
 	free_note(&last);
 }
 
@@ -755,9 +756,9 @@ main(void)
 		TEST(journal_open__hole_in_unacknowledged_record__cut),
 		TEST(journal_open__flip_in_last_record__put_back),
 		TEST(journal_open__flip_in_middle__refused),
-		TEST(journal_open__flip_in_block__damaged),
-		TEST(journal_read__flip_in_old_segment__damaged),
-		TEST(journal_open__later_records_behind_damage__damaged),
+		TEST(journal_open__flip_in_header__corrupt),
+		TEST(journal_read__flip_in_old_segment__corrupt),
+		TEST(journal_open__later_records_behind_corruption__corrupt),
 		TEST(journal_open__segment_deleted__refused),
 		TEST(journal_open__file_cut_short__refused_or_made_again),
 		TEST(journal_open__mark_missing__state_lost),
@@ -765,14 +766,14 @@ main(void)
 		TEST(journal_open__both_halves_bad__state_lost),
 		TEST(journal_open__mark_older__one_record_only),
 		TEST(journal_open__journal_older_than_mark__state_lost),
-		TEST(journal_open__another_history__damaged),
+		TEST(journal_open__another_history__corrupt),
 		TEST(journal_open__wrong_registrar__foreign),
 		TEST(journal_open__other_format__refused),
-		TEST(journal_open__impossible_records__damaged),
-		TEST(journal_open__first_segment_begins_late__damaged),
-		TEST(journal_open__block_tells_other_value__damaged),
-		TEST(state_apply__largest_number__damaged),
-		TEST(block_decode__largest_number__damaged),
+		TEST(journal_open__impossible_records__corrupt),
+		TEST(journal_open__first_segment_begins_late__corrupt),
+		TEST(journal_open__header_tells_other_value__corrupt),
+		TEST(state_apply__largest_number__corrupt),
+		TEST(header_decode__largest_number__corrupt),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

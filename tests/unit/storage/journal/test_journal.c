@@ -305,7 +305,7 @@ journal_append__every_length__read_back(void **state)
 {
 	struct fixture *f = *state;
 	static uint8_t bytes[TEST_SEGMENT_LEN];
-	size_t max = TEST_SEGMENT_LEN - BLOCK_LEN - 256;
+	size_t max = TEST_SEGMENT_LEN - HEADER_LEN - 256;
 	struct paxos_durable *durable = &f->durable;
 	uint64_t slot = 0;
 

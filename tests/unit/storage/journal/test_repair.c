@@ -1,6 +1,6 @@
 /*
- * journal: a scrub finds damage, a damaged segment is discarded, and a damaged
- * journal is replaced without losing a promise or a vote.
+ * journal: a scrub finds corruption, a corrupt segment is discarded, and a
+ * corrupt journal is replaced without losing a promise or a vote.
  */
 #include "fixture.h"
 
@@ -19,7 +19,7 @@ flip_segment(const struct fixture *f, uint32_t number, uint64_t offset)
 	file_flip(f, name, offset);
 }
 
-/* @return the newest damaged segment; 0: none. */
+/* @return the newest corrupt segment; 0: none. */
 static uint32_t
 scrub(struct fixture *f)
 {
@@ -32,7 +32,7 @@ scrub(struct fixture *f)
 	return status == ERR_CORRUPT ? number : 0;
 }
 
-/* Rule: a scrub finds a flipped bit in any block or record, also in the last
+/* Rule: a scrub finds a flipped bit in any header or record, also in the last
  * one, and in the archive. */
 static void
 journal_verify__flipped_bit__found(void **state)
@@ -43,28 +43,28 @@ journal_verify__flipped_bit__found(void **state)
 	const uint32_t current = f->journal->current.number;
 	const struct location last = f->journal->state.accepted_at;
 	const struct location places[] = { { 1, 40, 0 },
-		{ 2, BLOCK_LEN + 33, 0 }, { current - 1, BLOCK_LEN + 60, 0 },
+		{ 2, HEADER_LEN + 33, 0 }, { current - 1, HEADER_LEN + 60, 0 },
 		last };
 	for (size_t i = 0; i < sizeof places / sizeof places[0]; i++) {
 		assert_int_equal(scrub(f), 0);
 		flip_segment(f, places[i].segment, places[i].offset);
 		assert_int_equal(scrub(f), places[i].segment);
 		assert_int_equal(journal_blocks_are_intact(f->journal),
-		    places[i].offset >= BLOCK_LEN);
+		    places[i].offset >= HEADER_LEN);
 		flip_segment(f, places[i].segment, places[i].offset);
 	}
-	flip_segment(f, 1, BLOCK_LEN + 60);
+	flip_segment(f, 1, HEADER_LEN + 60);
 	while (journal_archive(f->journal, SLOTS - 1, 0, &f->reason) == OK)
 		continue;
 	assert_int_equal(scrub(f), 1);
-	file_flip(f, "journal/archive/00000002.seg.zst", 8 + BLOCK_LEN + 50);
+	file_flip(f, "journal/archive/00000002.seg.zst", 8 + HEADER_LEN + 50);
 	assert_int_equal(scrub(f), 2);
 }
 
 /* Rule: after a discard the journal opens, has all later slots, and is
  * clean. */
 static void
-journal_discard__damaged_segment__rest_stays(void **state)
+journal_discard__corrupt_segment__rest_stays(void **state)
 {
 	struct fixture *f = *state;
 	struct journal_span span;
@@ -90,7 +90,7 @@ journal_discard__damaged_segment__rest_stays(void **state)
 /* Rule: the opening needs the archived copy that a discard leaves of the oldest
  * segment, so a scrub repairs that, too. */
 static void
-journal_verify__damaged_copy__written_again(void **state)
+journal_verify__corrupt_copy__written_again(void **state)
 {
 	struct fixture *f = *state;
 	uint64_t end = 0;
@@ -112,7 +112,7 @@ promise_again(struct fixture *f)
 }
 
 /* Fill the journal, end with a promise above the last vote, close it, and
- * damage a record before the last. @return what it had. */
+ * corruption a record before the last. @return what it had. */
 static struct journal_state
 fill_and_damage(struct fixture *f)
 {
@@ -121,7 +121,7 @@ fill_and_damage(struct fixture *f)
 	const struct journal_state had = f->journal->state;
 	const uint32_t current = f->journal->current.number;
 	fixture_close(f);
-	flip_segment(f, current, BLOCK_LEN + 1);
+	flip_segment(f, current, HEADER_LEN + 1);
 	assert_int_not_equal(fixture_open(f, had.applied_slot), OK);
 	assert_true(had.is_accepted);
 	return had;
@@ -133,13 +133,13 @@ renew(struct fixture *f, uint64_t slot, bool may_vote)
 	struct hash hash;
 
 	(void)slot_value(slot, &hash);
-	return journal_renew(&f->config, slot, &hash, may_vote, &f->reason);
+	return journal_repair(&f->config, slot, &hash, may_vote, &f->reason);
 }
 
 /* J8: the new journal keeps the promise, and the vote for an undecided slot. It
  * does not begin before a slot that was decided here. */
 static void
-journal_renew__records_damaged__promise_and_vote_kept(void **state)
+journal_repair__records_corrupt__promise_and_vote_kept(void **state)
 {
 	struct fixture *f = *state;
 	const struct journal_state had = fill_and_damage(f);
@@ -166,7 +166,7 @@ journal_renew__records_damaged__promise_and_vote_kept(void **state)
 /* J8: an accepted value that cannot be read costs the vote, unless its slot is
  * decided. */
 static void
-journal_renew__accepted_value_damaged__state_lost(void **state)
+journal_repair__accepted_value_corrupt__state_lost(void **state)
 {
 	struct fixture *f = *state;
 	const struct journal_state had = fill_and_damage(f);
@@ -184,7 +184,7 @@ journal_renew__accepted_value_damaged__state_lost(void **state)
 
 /* J8: so does a mark that may not name the last acknowledged record. */
 static void
-journal_renew__mark_damaged_too__state_lost(void **state)
+journal_repair__mark_corrupt_too__state_lost(void **state)
 {
 	struct fixture *f = *state;
 	const struct journal_state had = fill_and_damage(f);
@@ -197,9 +197,9 @@ journal_renew__mark_damaged_too__state_lost(void **state)
 	assert_int_equal(fixture_open(f, SLOTS + 5), OK);
 }
 
-/* J8: and an old mark, also if damage ends the records before it shows. */
+/* J8: and an old mark, also if corruption ends the records before it shows. */
 static void
-journal_renew__old_mark__state_lost(void **state)
+journal_repair__old_mark__state_lost(void **state)
 {
 	struct fixture *f = *state;
 
@@ -211,7 +211,7 @@ journal_renew__old_mark__state_lost(void **state)
 	image_file_restore(&mark);
 	image_file_free(&mark);
 	assert_int_equal(renew(f, 5, true), ERR_STATE_LOST);
-	flip_segment(f, 1, BLOCK_LEN + 1);
+	flip_segment(f, 1, HEADER_LEN + 1);
 	assert_int_equal(renew(f, 5, true), ERR_STATE_LOST);
 }
 
@@ -223,12 +223,12 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(journal_verify__flipped_bit__found),
-		TEST(journal_discard__damaged_segment__rest_stays),
-		TEST(journal_verify__damaged_copy__written_again),
-		TEST(journal_renew__records_damaged__promise_and_vote_kept),
-		TEST(journal_renew__accepted_value_damaged__state_lost),
-		TEST(journal_renew__mark_damaged_too__state_lost),
-		TEST(journal_renew__old_mark__state_lost),
+		TEST(journal_discard__corrupt_segment__rest_stays),
+		TEST(journal_verify__corrupt_copy__written_again),
+		TEST(journal_repair__records_corrupt__promise_and_vote_kept),
+		TEST(journal_repair__accepted_value_corrupt__state_lost),
+		TEST(journal_repair__mark_corrupt_too__state_lost),
+		TEST(journal_repair__old_mark__state_lost),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -79,7 +79,7 @@ static const struct file_ops files = { .open = fake_open,
 
 /* Rule: the number falls with every slice that is written. */
 static void
-spare_lacks__while_it_is_made__less_and_less(void **state)
+spare_remaining__while_it_is_made__less_and_less(void **state)
 {
 	const struct journal_config config = { .directory = "/nowhere",
 		.files = &files,
@@ -91,19 +91,20 @@ spare_lacks__while_it_is_made__less_and_less(void **state)
 	sem_init(&arrived, 0, 0);
 	sem_init(&goes, 0, 0);
 	spare_start(&spare, &config);
-	assert_int_equal(spare_lacks(&spare, NUMBER), config.segment_len);
+	assert_int_equal(spare_remaining(&spare, NUMBER), config.segment_len);
 	spare_want(&spare, NUMBER);
 	for (size_t i = 0; i < SLICES; i++) {
 		sem_wait(&arrived);
-		assert_int_equal(spare_lacks(&spare, NUMBER),
+		assert_int_equal(spare_remaining(&spare, NUMBER),
 		    (SLICES - i) * SLICE_LEN);
 		sem_post(&goes);
 	}
 	sem_post(&goes); /* the whole file is synced once more */
 	assert_int_equal(spare_claim(&spare, NUMBER, &reason), OK);
-	assert_int_equal(spare_lacks(&spare, NUMBER), 0);
+	assert_int_equal(spare_remaining(&spare, NUMBER), 0);
 	/* the one after it has not been begun */
-	assert_int_equal(spare_lacks(&spare, NUMBER + 1), config.segment_len);
+	assert_int_equal(spare_remaining(&spare, NUMBER + 1),
+	    config.segment_len);
 	spare_stop(&spare);
 }
 
@@ -111,7 +112,8 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(spare_lacks__while_it_is_made__less_and_less),
+		cmocka_unit_test(
+		    spare_remaining__while_it_is_made__less_and_less),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,5 +1,5 @@
 /*
- * journal/packed: an unfinished file is continued behind its last mark,
+ * zstd_file: an unfinished file is continued after its last flush,
  * wherever a crash has cut it.
  */
 #include "unit/unit.h"
@@ -49,7 +49,7 @@ length(void)
 	return info.st_size;
 }
 
-/* Write a file with a mark behind each piece. @param ends out: offsets of the
+/* Write a file with a flush after each piece. @param ends out: offsets of the
  * marks. */
 static void
 write_pieces(off_t ends[PIECES])
@@ -63,7 +63,7 @@ write_pieces(off_t ends[PIECES])
 		assert_int_equal(zstd_file_write(file, data + i * PIECE_LEN,
 				     PIECE_LEN, &reason),
 		    OK);
-		assert_int_equal(zstd_file_mark(file, &reason), OK);
+		assert_int_equal(zstd_file_flush(file, &reason), OK);
 		ends[i] = length();
 	}
 	zstd_file_suspend(file);
@@ -120,9 +120,9 @@ finish(struct zstd_file_writer *file, int n)
 	assert_memory_equal(got, data, sizeof data);
 }
 
-/* Rule: all pieces before a mark are kept, whatever follows it. */
+/* Rule: all pieces before a flush are kept, whatever follows it. */
 static void
-zstd_file_resume__cut_anywhere__last_mark(void **state)
+zstd_file_resume__truncated__last_flush(void **state)
 {
 	off_t ends[PIECES];
 
@@ -141,7 +141,7 @@ zstd_file_resume__cut_anywhere__last_mark(void **state)
 	}
 }
 
-/* Rule: the same if a power failure has damaged the rest. */
+/* Rule: the same if a power failure has corrupt the rest. */
 static void
 zstd_file_resume__zeroes_in_a_piece__piece_before(void **state)
 {
@@ -168,11 +168,12 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(
-		    zstd_file_resume__cut_anywhere__last_mark, setup, teardown),
+		    zstd_file_resume__truncated__last_flush, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 		    zstd_file_resume__zeroes_in_a_piece__piece_before, setup,
 		    teardown),
 	};
 
-	return cmocka_run_group_tests_name("journal/packed", tests, NULL, NULL);
+	return cmocka_run_group_tests_name("storage/zstd_file", tests, NULL,
+	    NULL);
 }

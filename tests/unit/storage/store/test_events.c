@@ -20,7 +20,7 @@ struct fixture {
 	struct store *store;
 	unsigned n_removals;
 	struct arena arena;
-	char found[512]; /* "slot.place " of each part that was read */
+	char found[512]; /* "slot.index " of each entry that was read */
 };
 
 static enum status
@@ -59,7 +59,7 @@ open_store(struct fixture *f)
 #endif
 }
 
-/* Submit a slot whose parts have these events, from the carrier 1510. */
+/* Submit a slot whose transactions have these events, from the carrier 1510. */
 static void
 submit(struct fixture *f, uint64_t slot, const struct blob *events, size_t n)
 {
@@ -138,7 +138,7 @@ add(struct fixture *f, uint64_t slot, const char *first, const char *second)
 }
 
 static bool
-take(void *arg, const struct history_entry *entry)
+visit(void *arg, const struct history_entry *entry)
 {
 	struct fixture *f = arg;
 	char text[32];
@@ -155,7 +155,7 @@ of_number(struct fixture *f, const char *digits, bool is_block)
 {
 	f->found[0] = '\0';
 	assert_int_equal(store_events_of_number(f->store, number(digits),
-			     is_block, "", take, f),
+			     is_block, "", visit, f),
 	    OK);
 	return f->found;
 }
@@ -164,7 +164,7 @@ static const char *
 after(struct fixture *f, uint64_t slot)
 {
 	f->found[0] = '\0';
-	assert_int_equal(store_events_after(f->store, slot, take, f), OK);
+	assert_int_equal(store_events_after(f->store, slot, visit, f), OK);
 	return f->found;
 }
 
@@ -181,7 +181,7 @@ add_some(struct fixture *f)
 static void
 expect_some(struct fixture *f)
 {
-	/* a part in slot 3 about another name comes, too */
+	/* an entry in slot 3 about another name comes, too */
 	assert_string_equal(of_number(f, "12015550001", false),
 	    "3.0 3.1 4.0 900.0 ");
 	assert_string_equal(of_number(f, "12015550002", false), "4.0 ");
@@ -214,13 +214,13 @@ read__written_or_waiting__slots_in_order(void **state)
 	expect_some(f);
 }
 
-enum { MANY = 6000, LONG_PART = 2000 };
+enum { MANY = 6000, LONG_ENTRY = 2000 };
 
-/* Three parts a slot. Each 30th one is long, each 7th is about blocks. */
+/* Three entries a slot. Each 30th one is long, each 7th is about blocks. */
 static struct history_entry
-nth_part(struct arena *arena, unsigned i)
+nth_entry(struct arena *arena, unsigned i)
 {
-	size_t n = i % 30 == 0 ? LONG_PART : 1;
+	size_t n = i % 30 == 0 ? LONG_ENTRY : 1;
 	struct history_event *events = arena_alloc(arena, n * sizeof *events);
 	char digits[16];
 
@@ -241,13 +241,13 @@ nth_part(struct arena *arena, unsigned i)
 }
 
 static bool
-take_nth(void *arg, const struct history_entry *entry)
+visit_nth(void *arg, const struct history_entry *entry)
 {
 	unsigned *i = arg;
 	struct arena arena;
 
 	arena_init(&arena);
-	struct history_entry wanted = nth_part(&arena, (*i)++);
+	struct history_entry wanted = nth_entry(&arena, (*i)++);
 	assert_true(entry->slot == wanted.slot && entry->at == wanted.at);
 	assert_true(blob_equal(history_entry_encode(&arena, entry),
 	    history_entry_encode(&arena, &wanted)));
@@ -255,31 +255,32 @@ take_nth(void *arg, const struct history_entry *entry)
 	return true;
 }
 
-/* Rows end anywhere, also inside a slot; each part is read once. */
+/* Rows end anywhere, also inside a slot; each entry is read once. */
 static void
 add__several_runs__all_found(void **state)
 {
 	struct fixture *f = *state;
 	unsigned n_read = 0;
 
-	_Static_assert(MANY / 30 * LONG_PART > 3 * HISTORY_RUN, "several runs");
+	_Static_assert(MANY / 30 * LONG_ENTRY > 3 * HISTORY_RUN,
+	    "several runs");
 	for (unsigned i = 0; i < MANY; i += 3) {
 		struct blob events[3];
 		for (unsigned k = 0; k < 3; k++)
-			events[k] = nth_part(&f->arena, i + k).events;
+			events[k] = nth_entry(&f->arena, i + k).events;
 		submit(f, 1 + i / 3, events, 3);
 		if (i % 150 == 0)
 			store_wait(f->store, 1 + i / 3);
 		arena_reset(&f->arena);
 	}
-	assert_int_equal(store_events_after(f->store, 0, take_nth, &n_read),
+	assert_int_equal(store_events_after(f->store, 0, visit_nth, &n_read),
 	    OK);
 	assert_int_equal(n_read, MANY);
 	store_close(f->store);
 	open_store(f);
 	assert_in_range(f->store->index.n_runs, 2, 3);
 	n_read = 0;
-	assert_int_equal(store_events_after(f->store, 0, take_nth, &n_read),
+	assert_int_equal(store_events_after(f->store, 0, visit_nth, &n_read),
 	    OK);
 	assert_int_equal(n_read, MANY);
 	for (unsigned k = 0; k < 2 * 999; k += 5) {
@@ -332,15 +333,15 @@ add_event(struct fixture *f, uint64_t slot, struct history_event event)
 static void
 fill_run(struct fixture *f, uint64_t slot)
 {
-	for (unsigned i = 0; i <= HISTORY_RUN / LONG_PART; i++) {
-		const struct history_entry entry = nth_part(&f->arena, 30 * i);
+	for (unsigned i = 0; i <= HISTORY_RUN / LONG_ENTRY; i++) {
+		const struct history_entry entry = nth_entry(&f->arena, 30 * i);
 		submit(f, slot + i, &entry.events, 1);
 	}
 	store_wait(f->store, store_last_slot(f->store));
 }
 
 static bool
-take_slot(void *arg, uint64_t slot)
+visit_slot(void *arg, uint64_t slot)
 {
 	struct fixture *f = arg;
 	char text[32];
@@ -357,7 +358,7 @@ slots_of(struct fixture *f, const char *digits, struct history_query query)
 
 	query.numbers = numbers;
 	query.n_numbers = 2;
-	query.take = take_slot;
+	query.take = visit_slot;
 	query.arg = f;
 	f->found[0] = '\0';
 	return store_find_slots(f->store, &query) == OK ? f->found : "failed";
@@ -405,7 +406,7 @@ find_slots__runs_and_waiting__newest_first(void **state)
 }
 
 static unsigned
-parts_read(struct fixture *f, bool is_block, const char *ocn)
+entries_read(struct fixture *f, bool is_block, const char *ocn)
 {
 	unsigned n = 0;
 
@@ -444,10 +445,10 @@ of_number__events_of_others__not_read(void **state)
 	for (unsigned i = 0; i < 4; i++) {
 		if (i == 2)
 			fill_run(f, slot);
-		assert_int_equal(parts_read(f, i % 2, "5678"), 0);
-		assert_int_equal(parts_read(f, i % 2, "ZZZZ"), 92);
-		assert_int_equal(parts_read(f, i % 2, "0000"), 72);
-		assert_int_equal(parts_read(f, i % 2, ""), 164);
+		assert_int_equal(entries_read(f, i % 2, "5678"), 0);
+		assert_int_equal(entries_read(f, i % 2, "ZZZZ"), 92);
+		assert_int_equal(entries_read(f, i % 2, "0000"), 72);
+		assert_int_equal(entries_read(f, i % 2, ""), 164);
 	}
 }
 
@@ -490,7 +491,7 @@ fill__several_runs__all_found(void **state)
 	unsigned n_read = 0;
 
 	for (unsigned i = 0; i < MANY; i++) {
-		const struct history_entry entry = nth_part(&f->arena, i);
+		const struct history_entry entry = nth_entry(&f->arena, i);
 		store_fill_events(fill, &entry);
 		arena_reset(&f->arena);
 	}
@@ -498,7 +499,7 @@ fill__several_runs__all_found(void **state)
 	store_fill_finish(f->store);
 	store_close(f->store);
 	open_store(f);
-	assert_int_equal(store_events_after(f->store, 0, take_nth, &n_read),
+	assert_int_equal(store_events_after(f->store, 0, visit_nth, &n_read),
 	    OK);
 	assert_int_equal(n_read, MANY);
 	assert_string_equal(of_number(f, "10300007", false), "11.0 11.1 11.2 ");
@@ -511,7 +512,7 @@ open__events_behind_position__store_emptied(void **state)
 {
 	struct fixture *f = *state;
 	struct store_fill *fill = store_fill_begin(f->store);
-	const struct history_entry entry = nth_part(&f->arena, 3);
+	const struct history_entry entry = nth_entry(&f->arena, 3);
 
 	store_fill_events(fill, &entry);
 	store_fill_end(fill,
@@ -526,11 +527,11 @@ open__events_behind_position__store_emptied(void **state)
 /* Rule: each entry that a snapshot may have can be read again. Its time must
  * not be taken for the layout of a row. */
 static void
-fill__long_part_of_any_time__read_again(void **state)
+fill__long_entry_of_any_time__read_again(void **state)
 {
 	struct fixture *f = *state;
 	struct store_fill *fill = store_fill_begin(f->store);
-	struct history_entry entry = nth_part(&f->arena, 0);
+	struct history_entry entry = nth_entry(&f->arena, 0);
 	unsigned n = 0;
 
 	for (uint64_t byte = 0; byte < 3; byte++) {
@@ -557,7 +558,7 @@ main(void)
 		TEST(open__file_lost_or_old__store_emptied),
 		TEST(fill__several_runs__all_found),
 		TEST(open__events_behind_position__store_emptied),
-		TEST(fill__long_part_of_any_time__read_again),
+		TEST(fill__long_entry_of_any_time__read_again),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -328,7 +328,7 @@ store_read__submitted_meanwhile__seen(void **state)
 
 /* Rule: several changes of one name are applied in order. */
 static void
-store_submit__several_parts__in_order(void **state)
+store_submit__several_transactions__in_order(void **state)
 {
 	struct fixture *f = *state;
 	struct blob owner = name(f, NULL, 1);
@@ -462,7 +462,7 @@ store_walk__tops__exactly_those_below(void **state)
 /* Rule: names with changes that wait can be listed. That list and a later
  * walk have every name. */
 static void
-store_waiting_below__written_meanwhile__none_missed(void **state)
+store_pending_below__written_meanwhile__none_missed(void **state)
 {
 	enum { ROUNDS = 500 };
 	struct fixture *f = *state;
@@ -476,7 +476,7 @@ store_waiting_below__written_meanwhile__none_missed(void **state)
 		struct blob *waiting = NULL;
 		change(f, name(f, "a", round), nothing, txt(f, round, 20));
 		change(f, name(f, "b", round), nothing, txt(f, round, 20));
-		size_t n = store_waiting_below(f->store, owner_blob(&top),
+		size_t n = store_pending_below(f->store, owner_blob(&top),
 		    &f->arena, &waiting);
 		for (size_t i = 0; i < n; i++)
 			assert_true(owner_is_at_or_below(waiting[i],
@@ -488,7 +488,7 @@ store_waiting_below__written_meanwhile__none_missed(void **state)
 	}
 	store_wait(f->store, f->at.slot);
 	struct blob *none = NULL;
-	assert_int_equal(store_waiting_below(f->store, owner_blob(&top),
+	assert_int_equal(store_pending_below(f->store, owner_blob(&top),
 			     &f->arena, &none),
 	    0);
 }
@@ -610,21 +610,21 @@ add_numbers(struct fixture *f, unsigned first, unsigned step, size_t n)
 		submit(f, changes + i, n);
 }
 
-/* Rule: few neighbours in bulk parts make a batch, and no more may wait.
- * Scattered names and small parts gather for longer. */
+/* Rule: few neighbours in bulk transactions make a batch, and no more may wait.
+ * Scattered names and small transactions gather for longer. */
 static void
-store_has_bulk_waiting__dense_parts__after_a_small_batch(void **state)
+store_has_bulk_waiting__dense__after_a_small_batch(void **state)
 {
 	struct fixture *f = *state;
 	struct store_position unused;
 
 	assert_int_equal(open_it(f), OK);
 	writer_pause(f->store, &unused);
-	add_numbers(f, 10000000, 100, PART_BULK);
-	add_numbers(f, 20000000, 1, PART_BULK / 2);
+	add_numbers(f, 10000000, 100, TRANSACTION_BULK);
+	add_numbers(f, 20000000, 1, TRANSACTION_BULK / 2);
 	const bool is_early = store_has_bulk_waiting(f->store) ||
 	    batch_is_large(f->store, f->store->filling);
-	add_numbers(f, 30000000, 1, PART_BULK);
+	add_numbers(f, 30000000, 1, TRANSACTION_BULK);
 	const bool is_due = store_has_bulk_waiting(f->store) &&
 	    batch_is_large(f->store, f->store->filling) &&
 	    !store_is_behind(f->store);
@@ -635,16 +635,16 @@ store_has_bulk_waiting__dense_parts__after_a_small_batch(void **state)
 	assert_false(store_has_bulk_waiting(f->store));
 }
 
-/* Rule: a checkpoint follows a batch of dense parts, so that recovery need not
- * read its log. */
+/* Rule: a checkpoint follows a batch of dense transactions, so that recovery
+ * need not read its log. */
 static void
-store_submit__dense_parts__checkpoint_follows(void **state)
+store_submit__dense__checkpoint_follows(void **state)
 {
 	struct fixture *f = *state;
 	DB_LOG_STAT *log;
 
 	assert_int_equal(open_it(f), OK);
-	add_numbers(f, 10000000, 1, PART_BULK);
+	add_numbers(f, 10000000, 1, TRANSACTION_BULK);
 	store_wait(f->store, f->at.slot);
 	change(f, name(f, NULL, 1), nothing, txt(f, 1, 20));
 	store_wait(f->store, f->at.slot);
@@ -677,7 +677,7 @@ writer_write__some_names__wait_no_more(void **state)
 	batch_destroy(batch);
 }
 
-/* --- damaged files, and files of others */
+/* --- corrupt files, and files of others */
 
 static void
 put_file(const char *directory, const char *file, const char *text)
@@ -761,10 +761,10 @@ store_open__in_use__locked(void **state)
 	assert_int_equal(open_it(f), OK);
 }
 
-/* Rule: a damaged page is found without ending the process, also if the cache
+/* Rule: a corrupt page is found without ending the process, also if the cache
  * has a good copy, and the next opening begins again. */
 static void
-store_open__damaged_page__told(void **state)
+store_open__corrupt_page__told(void **state)
 {
 	struct fixture *f = *state;
 	char path[COMMAND_CAP];
@@ -910,9 +910,9 @@ store_open__removal_refused__untouched(void **state)
 	assert_int_equal(f->at.slot, 0);
 }
 
-/* Rule: an undamaged file from an older backup is not used with the others. */
+/* Rule: an intact file from an older backup is not used with the others. */
 static void
-store_load__older_records__damaged(void **state)
+store_load__older_records__corrupt(void **state)
 {
 	char command[COMMAND_CAP];
 	struct fixture *f = *state;
@@ -985,7 +985,7 @@ load(struct fixture *f)
 
 /* Open the store, call store_is_complete, and close it. */
 static bool
-is_whole(struct fixture *f)
+is_complete(struct fixture *f)
 {
 	assert_int_equal(open_it(f), OK);
 	bool result = store_is_complete(f->store);
@@ -1003,23 +1003,23 @@ store_is_complete__closed_by_who_knew__until_touched(void **state)
 	char command[COMMAND_CAP];
 
 	fill(f);
-	assert_false(is_whole(f));
+	assert_false(is_complete(f));
 	assert_int_equal(open_it(f), OK);
 	assert_int_equal(load(f), OK);
 	assert_true(store_is_complete(f->store));
 	change(f, name(f, NULL, 7), txt(f, 7, 200), txt(f, 8, 200));
 	close_it(f);
 	for (unsigned i = 0; i < sizeof names / sizeof names[0]; i++) {
-		assert_true(is_whole(f));
-		assert_true(is_whole(f));
+		assert_true(is_complete(f));
+		assert_true(is_complete(f));
 		/* another file, even with the same bytes */
 		snprintf(command, sizeof command,
 		    "cd %s && cp %s new && "
 		    "mv new %s",
 		    f->path, names[i], names[i]);
 		assert_int_equal(system(command), 0);
-		assert_false(is_whole(f));
-		assert_false(is_whole(f));
+		assert_false(is_complete(f));
+		assert_false(is_complete(f));
 		assert_int_equal(open_it(f), OK);
 		assert_int_equal(load(f), OK);
 		close_it(f);
@@ -1080,10 +1080,10 @@ store_is_complete__killed__as_the_process_knew(void **state)
 
 	fill(f);
 	die_with_store(f, do_nothing);
-	assert_false(is_whole(f));
+	assert_false(is_complete(f));
 	die_with_store(f, load_and_write);
 	die_with_store(f, do_nothing);
-	assert_true(is_whole(f));
+	assert_true(is_complete(f));
 }
 
 /* E11: that ends with the run of the system, and when somebody else touches a
@@ -1109,7 +1109,7 @@ store_is_complete__killed_then_touched_or_booted__not(void **state)
 		snprintf(command, sizeof command, "cd %s && %s", f->path,
 		    events[i]);
 		assert_int_equal(system(command), 0);
-		assert_false(is_whole(f));
+		assert_false(is_complete(f));
 	}
 }
 
@@ -1141,9 +1141,9 @@ store_is_complete__killed_in_a_write__not(void **state)
 
 	fill(f);
 	die_with_store(f, stay_in_write);
-	assert_false(is_whole(f));
+	assert_false(is_complete(f));
 	die_with_store(f, write_a_part);
-	assert_false(is_whole(f));
+	assert_false(is_complete(f));
 }
 
 static void
@@ -1161,7 +1161,7 @@ store_is_complete__killed_in_a_write_to_the_log__still(void **state)
 
 	fill(f);
 	die_with_store(f, stay_in_log_write);
-	assert_true(is_whole(f));
+	assert_true(is_complete(f));
 }
 
 /* Rule: a change that does not fit the stored records ends the process. */
@@ -1336,7 +1336,7 @@ store_submit__disk_full__waits_for_space(void **state)
 /* Rule: a process can end although the disk is full. The next one finds a sound
  * store, with some of the slots. */
 static void
-store_close__disk_full__sound_afterwards(void **state)
+store_close__disk_full__valid_afterwards(void **state)
 {
 	struct fixture *f = *state;
 	int exit_code = -1;
@@ -1370,7 +1370,7 @@ store_close__disk_full__sound_afterwards(void **state)
 enum { MANY = 8000, CHANGING = 16, STRIDE = MANY / CHANGING };
 
 /* Receives a copy, and changes some names after each piece. */
-struct copy {
+struct dump {
 	struct fixture *f;
 	struct store_fill *fill; /* NULL: none */
 	uint64_t slot;           /* of the piece */
@@ -1382,15 +1382,15 @@ struct copy {
 };
 
 static void
-change_some(struct copy *copy)
+change_some(struct dump *dump)
 {
-	struct fixture *f = copy->f;
+	struct fixture *f = dump->f;
 
 	for (unsigned i = 0; i < CHANGING; i++) {
 		uint64_t slot = f->at.slot + 1;
-		change(f, name(f, NULL, i * STRIDE), txt(f, copy->now[i], 250),
+		change(f, name(f, NULL, i * STRIDE), txt(f, dump->now[i], 250),
 		    txt(f, slot, 250));
-		copy->now[i] = slot;
+		dump->now[i] = slot;
 	}
 	store_wait(f->store, f->at.slot);
 }
@@ -1398,27 +1398,27 @@ change_some(struct copy *copy)
 static enum status
 on_piece(void *arg, const struct store_position *at)
 {
-	struct copy *copy = arg;
+	struct dump *dump = arg;
 
-	assert_true(at->slot >= copy->slot);
-	copy->slot = at->slot;
-	copy->n_pieces++;
-	memcpy(copy->shown, copy->now, sizeof copy->now);
-	if (copy->is_changing)
-		change_some(copy);
+	assert_true(at->slot >= dump->slot);
+	dump->slot = at->slot;
+	dump->n_pieces++;
+	memcpy(dump->shown, dump->now, sizeof dump->now);
+	if (dump->is_changing)
+		change_some(dump);
 	return OK;
 }
 
 static enum status
-on_copied(void *arg, struct blob owner, const struct node *node)
+on_dumped(void *arg, struct blob owner, const struct node *node)
 {
-	struct copy *copy = arg;
+	struct dump *dump = arg;
 	uint64_t slot = 0;
 
-	copy->n_names++;
-	if (copy->fill != NULL)
-		store_fill(copy->fill, owner, node);
-	if (!copy->is_changing)
+	dump->n_names++;
+	if (dump->fill != NULL)
+		store_fill(dump->fill, owner, node);
+	if (!dump->is_changing)
 		return OK;
 	char digits[16] = "";
 	memcpy(digits, owner.data + 2, owner.len - 2);
@@ -1426,46 +1426,46 @@ on_copied(void *arg, struct blob owner, const struct node *node)
 	/* behind the heads of RRset and record and the length of the text */
 	memcpy(&slot, node->rrsets.data + 11, sizeof slot);
 	if (number % STRIDE == 0)
-		assert_int_equal(slot, copy->shown[number / STRIDE]);
+		assert_int_equal(slot, dump->shown[number / STRIDE]);
 	return OK;
 }
 
 /* Rule: all nodes of a piece are of one slot, although changes go on. */
 static void
-store_copy__while_it_is_written__pieces_of_one_slot(void **state)
+store_dump__while_it_is_written__pieces_of_one_slot(void **state)
 {
 	struct fixture *f = *state;
-	struct copy copy = { .f = f, .is_changing = true };
+	struct dump dump = { .f = f, .is_changing = true };
 
 	assert_int_equal(open_it(f), OK);
 	for (unsigned i = 0; i < MANY; i++) {
 		if (i % STRIDE == 0)
-			copy.now[i / STRIDE] = f->at.slot + 1;
+			dump.now[i / STRIDE] = f->at.slot + 1;
 		change(f, name(f, NULL, i), nothing,
 		    txt(f, f->at.slot + 1, 250));
 	}
 	store_wait(f->store, f->at.slot);
-	assert_int_equal(store_copy(f->store,
-			     &(struct store_copy){ .piece = on_piece,
-				 .each = on_copied,
-				 .arg = &copy },
+	assert_int_equal(store_dump(f->store,
+			     &(struct store_dump){ .piece = on_piece,
+				 .each = on_dumped,
+				 .arg = &dump },
 			     &f->reason),
 	    OK);
-	assert_int_equal(copy.n_names, MANY);
-	assert_true(copy.n_pieces >= 3);
+	assert_int_equal(dump.n_names, MANY);
+	assert_true(dump.n_pieces >= 3);
 	/* and on from any name */
 	struct owner after;
 	owner_set(&after, name(f, NULL, 0));
-	copy.n_names = 0;
-	copy.is_changing = false;
-	assert_int_equal(store_copy(f->store,
-			     &(struct store_copy){ .after = &after,
+	dump.n_names = 0;
+	dump.is_changing = false;
+	assert_int_equal(store_dump(f->store,
+			     &(struct store_dump){ .after = &after,
 				 .piece = on_piece,
-				 .each = on_copied,
-				 .arg = &copy },
+				 .each = on_dumped,
+				 .arg = &dump },
 			     &f->reason),
 	    OK);
-	assert_int_equal(copy.n_names, MANY - 1);
+	assert_int_equal(dump.n_names, MANY - 1);
 }
 
 /* Change a store while it is read: before and behind the name that was read
@@ -1514,7 +1514,7 @@ store_load__while_it_is_written__adds_up(void **state)
 			     &f->reason),
 	    OK);
 	close_it(f);
-	assert_true(is_whole(f));
+	assert_true(is_complete(f));
 	snprintf(command, sizeof command, "cp %s/old %s/records.db",
 	    f->dir.path, f->path);
 	assert_int_equal(system(command), 0);
@@ -1524,14 +1524,14 @@ store_load__while_it_is_written__adds_up(void **state)
 	    ERR_CORRUPT);
 }
 
-/* Rule: a store that was filled from a copy has the same nodes, and takes
+/* Rule: a store that was filled from a dump has the same nodes, and takes
  * further slots. */
 static void
-store_fill__copy_of_another__same(void **state)
+store_fill__dump_of_another__same(void **state)
 {
 	struct fixture *f = *state;
 	struct fixture other = *f;
-	struct copy copy = { .f = f };
+	struct dump dump = { .f = f };
 	const struct blob v1 = txt(f, 1, 200);
 	const struct blob v2 = txt(f, 2, 200);
 
@@ -1542,14 +1542,14 @@ store_fill__copy_of_another__same(void **state)
 	other.config.directory = temp_dir_file(other.path, &f->dir, "other");
 	arena_init(&other.arena);
 	assert_int_equal(open_it(&other), OK);
-	copy.fill = store_fill_begin(other.store);
-	assert_int_equal(store_copy(f->store,
-			     &(struct store_copy){ .piece = on_piece,
-				 .each = on_copied,
-				 .arg = &copy },
+	dump.fill = store_fill_begin(other.store);
+	assert_int_equal(store_dump(f->store,
+			     &(struct store_dump){ .piece = on_piece,
+				 .each = on_dumped,
+				 .arg = &dump },
 			     &f->reason),
 	    OK);
-	store_fill_end(copy.fill, &f->at);
+	store_fill_end(dump.fill, &f->at);
 	other.at = f->at;
 	change(&other, name(f, NULL, 3), v1, v2);
 	store_fill_finish(other.store);
@@ -1558,8 +1558,8 @@ store_fill__copy_of_another__same(void **state)
 	assert_int_equal(other.at.slot, NAMES + 1);
 	expect(&other, name(f, NULL, 2), v1);
 	expect(&other, name(f, NULL, 3), v2);
-	copy.fill = NULL;
-	assert_int_equal(store_load(other.store, on_copied, &copy, &f->reason),
+	dump.fill = NULL;
+	assert_int_equal(store_load(other.store, on_dumped, &dump, &f->reason),
 	    OK);
 	close_it(&other);
 	arena_fini(&other.arena);
@@ -1632,7 +1632,7 @@ value_make__ported_number__abbreviated(void **state)
 	}
 }
 
-/* Rule: a value without records, or of an unknown form, is damage. */
+/* Rule: a value without records, or of an unknown form, is corruption. */
 static void
 value_decode__malformed__refused(void **state)
 {
@@ -1792,7 +1792,7 @@ write_meanwhile(void *arg)
 }
 
 static enum status
-take_any(void *arg, struct blob owner, const struct node *node)
+visit_any(void *arg, struct blob owner, const struct node *node)
 {
 	(void)arg;
 	(void)owner;
@@ -1826,7 +1826,7 @@ store_erase_remains__while_it_is_written__no_remains(void **state)
 	close_it(f);
 	assert_false(has_anywhere(f, FORMER));
 	assert_int_equal(open_it(f), OK);
-	assert_int_equal(store_load(f->store, take_any, NULL, &f->reason), OK);
+	assert_int_equal(store_load(f->store, visit_any, NULL, &f->reason), OK);
 	assert_int_equal(n_removals, 0);
 }
 
@@ -1841,27 +1841,27 @@ main(void)
 		TEST(store_get__while_writing__never_behind),
 		TEST(store_read__any_order__as_store_get),
 		TEST(store_read__submitted_meanwhile__seen),
-		TEST(store_submit__several_parts__in_order),
+		TEST(store_submit__several_transactions__in_order),
 		TEST(store_get__apex__kept),
 		TEST(store_get__large_node__whole),
 		TEST(store_walk__tops__exactly_those_below),
-		TEST(store_waiting_below__written_meanwhile__none_missed),
+		TEST(store_pending_below__written_meanwhile__none_missed),
 		TEST(store_slot_at__pending_and_written__found),
 		TEST(store_slot_at__time_went_back__slots_in_order),
 		TEST(store_submit__more_than_lag__waits),
 		TEST(store_submit__few_changes__gather_until_waited_for),
-		TEST(store_has_bulk_waiting__dense_parts__after_a_small_batch),
-		TEST(store_submit__dense_parts__checkpoint_follows),
+		TEST(store_has_bulk_waiting__dense__after_a_small_batch),
+		TEST(store_submit__dense__checkpoint_follows),
 		TEST(writer_write__some_names__wait_no_more),
 		TEST(store_open__foreign_directory__untouched),
 		TEST(store_open__other_format__refused),
 		TEST(store_open__no_directory__io),
 		TEST(store_open__in_use__locked),
-		TEST(store_open__damaged_page__told),
+		TEST(store_open__corrupt_page__told),
 		TEST(store_open__short_log__begins_again),
 		TEST(store_open__database_missing__begins_again),
 		TEST(store_open__removal_refused__untouched),
-		TEST(store_load__older_records__damaged),
+		TEST(store_load__older_records__corrupt),
 		TEST(store_submit__come_and_go_together__what_is_left),
 		TEST(store_load__while_it_is_written__adds_up),
 		TEST(store_is_complete__closed_by_who_knew__until_touched),
@@ -1873,10 +1873,10 @@ main(void)
 		TEST(store_submit__does_not_fit__fatal),
 		TEST(store_open__killed_anywhere__consistent),
 		TEST(store_submit__disk_full__waits_for_space),
-		TEST(store_close__disk_full__sound_afterwards),
-		TEST(store_copy__while_it_is_written__pieces_of_one_slot),
+		TEST(store_close__disk_full__valid_afterwards),
+		TEST(store_dump__while_it_is_written__pieces_of_one_slot),
 		TEST(store_erase_remains__while_it_is_written__no_remains),
-		TEST(store_fill__copy_of_another__same),
+		TEST(store_fill__dump_of_another__same),
 		TEST(store_fill__not_finished__begins_again),
 		TEST(value_make__ported_number__abbreviated),
 		TEST(value_decode__malformed__refused),

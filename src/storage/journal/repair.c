@@ -22,10 +22,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-struct renewal {
+struct repair {
 	struct journal_config config;
-	struct block mark; /* zeroed if it cannot be read */
-	bool is_trusted;   /* the mark names the last acknowledged record */
+	struct header mark; /* zeroed if it cannot be read */
+	bool is_trusted;    /* the mark names the last acknowledged record */
 	struct arena arena;
 	struct blob accepted; /* the mark's value; len 0: none, or unreadable */
 };
@@ -63,7 +63,7 @@ journal_remove_corrupt(struct journal *journal, uint64_t before_ms)
 		remove_corrupt(&journal->config);
 }
 
-/* Hard-link the files of a directory into journal/damaged/. The next open
+/* Hard-link the files of a directory into journal/corrupt/. The next open
  * removes their old names. */
 static void
 set_aside(const struct journal_config *config, const char *name)
@@ -87,7 +87,7 @@ set_aside(const struct journal_config *config, const char *name)
 /* Search a segment for a record so new that the mark should have named it (J3).
  * That record's head may be corrupt, so look for its successor too. */
 static enum status
-search_segment(struct renewal *r, uint32_t number, struct reason *reason)
+search_segment(struct repair *r, uint32_t number, struct reason *reason)
 {
 	const uint64_t sequence = r->mark.state.sequence + 2;
 	const size_t len = SLICE_LEN + RECORD_HEAD_LEN;
@@ -121,7 +121,7 @@ search_segment(struct renewal *r, uint32_t number, struct reason *reason)
  * the spare follows.
  */
 static enum status
-look_beyond_corruption(struct renewal *r, struct reason *reason)
+look_beyond_corruption(struct repair *r, struct reason *reason)
 {
 	uint32_t *numbers = NULL;
 	size_t n = 0;
@@ -142,7 +142,7 @@ look_beyond_corruption(struct renewal *r, struct reason *reason)
 
 /* Read the mark, and the accepted value that it names. */
 static enum status
-read_remains(struct renewal *r, struct reason *reason)
+salvage_mark(struct repair *r, struct reason *reason)
 {
 	struct recovery o = { .config = &r->config, .from_slot = UINT64_MAX };
 	const struct journal_state *state = &r->mark.state;
@@ -172,16 +172,16 @@ read_remains(struct renewal *r, struct reason *reason)
 
 /* Choose a number above that of every segment. */
 static enum status
-next_number(const struct renewal *r, uint32_t *out, struct reason *reason)
+next_number(const struct repair *r, uint32_t *out, struct reason *reason)
 {
 	enum status status = OK;
 
 	*out = r->mark.segment + 1;
-	for (int place = SEGMENT_LIVE; place <= SEGMENT_ARCHIVED; place++) {
+	for (int area = SEGMENT_LIVE; area <= SEGMENT_ARCHIVED; area++) {
 		uint32_t *numbers = NULL;
 		size_t n = 0;
 		status = segment_list(&numbers, &n, &r->config,
-		    (enum segment_place)place, reason);
+		    (enum segment_area)area, reason);
 		if (status == OK && numbers[n - 1] >= *out)
 			*out = numbers[n - 1] + 1;
 		free(numbers);
@@ -193,32 +193,32 @@ next_number(const struct renewal *r, uint32_t *out, struct reason *reason)
 
 /* Write a segment with a header and one record. */
 static enum status
-install(const struct journal_config *config, struct block *block,
+install(const struct journal_config *config, struct header *header,
     const struct entry *entries, unsigned n, struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
-	const size_t len = BLOCK_LEN + record_padded(record_len(entries, n));
+	const size_t len = HEADER_LEN + record_padded(record_len(entries, n));
 	struct hash chain;
 
-	if (block->segment_len < len)
-		block->segment_len = (uint32_t)len;
-	uint8_t *data = xcalloc(1, block->segment_len);
-	block_encode(data, block, config->hash);
-	record_encode(data + BLOCK_LEN, entries, n, block->state.sequence + 1,
-	    &block->state.chain, &chain, config->hash);
+	if (header->segment_len < len)
+		header->segment_len = (uint32_t)len;
+	uint8_t *data = xcalloc(1, header->segment_len);
+	header_encode(data, header, config->hash);
+	record_encode(data + HEADER_LEN, entries, n, header->state.sequence + 1,
+	    &header->state.chain, &chain, config->hash);
 	enum status status = file_replace(config->files,
-	    segment_path(path, config, block->segment, ""), data,
-	    block->segment_len, 0600, reason);
+	    segment_path(path, config, header->segment, ""), data,
+	    header->segment_len, 0600, reason);
 	free(data);
 	return status;
 }
 
 static enum status
-begin_again(const struct renewal *r, uint64_t slot, const struct hash *hash,
-    struct reason *reason)
+write_new_journal(const struct repair *r, uint64_t slot,
+    const struct hash *hash, struct reason *reason)
 {
 	const struct journal_state *old = &r->mark.state;
-	struct block block = { .kind = BLOCK_MARK,
+	struct header header = { .kind = HEADER_MARK,
 		.registrar = r->config.registrar,
 		.segment_len = (uint32_t)r->config.segment_len,
 		.state = *old };
@@ -226,12 +226,12 @@ begin_again(const struct renewal *r, uint64_t slot, const struct hash *hash,
 	    .incarnation = old->incarnation + 1 } };
 	unsigned n = 1;
 
-	block.state.is_accepted = false;
-	block.state.applied_slot = slot;
-	block.state.applied_hash = *hash;
+	header.state.is_accepted = false;
+	header.state.applied_slot = slot;
+	header.state.applied_hash = *hash;
 	/* Keep the vote for the undecided slot, and the promise made since. */
 	if (r->accepted.len > 0 && slot == old->applied_slot) {
-		block.state.promised = old->accepted_ballot;
+		header.state.promised = old->accepted_ballot;
 		entries[n++] = (struct entry){ .kind = ENTRY_ACCEPTED,
 			.slot = slot + 1,
 			.ballot = old->accepted_ballot,
@@ -243,22 +243,22 @@ begin_again(const struct renewal *r, uint64_t slot, const struct hash *hash,
 	}
 	enum status status = subdirectory_make(&r->config, "journal", reason);
 	if (status == OK)
-		status = next_number(r, &block.segment, reason);
+		status = next_number(r, &header.segment, reason);
 	if (status == OK && !r->is_trusted)
-		status = mark_create(&r->config, &block, reason);
+		status = mark_create(&r->config, &header, reason);
 	if (status != OK)
 		return status;
 	remove_corrupt(&r->config);
 	set_aside(&r->config, "journal");
 	set_aside(&r->config, "journal/archive");
 	set_aside(&r->config, "journal/chunks");
-	block.kind = BLOCK_SEGMENT;
-	block.is_beginning = true;
-	return install(&r->config, &block, entries, n, reason);
+	header.kind = HEADER_SEGMENT;
+	header.is_beginning = true;
+	return install(&r->config, &header, entries, n, reason);
 }
 
 static enum status
-renew(const struct renewal *r, uint64_t slot, const struct hash *hash,
+replace_journal(const struct repair *r, uint64_t slot, const struct hash *hash,
     bool may_vote, struct reason *reason)
 {
 	const struct journal_state *old = &r->mark.state;
@@ -274,25 +274,25 @@ renew(const struct renewal *r, uint64_t slot, const struct hash *hash,
 	if (may_vote &&
 	    (!r->is_trusted ||
 		(is_same_slot && old->is_accepted && r->accepted.len == 0))) {
-		reason_set(reason, "the damage may hide a promise or a vote");
+		reason_set(reason, "a promise or a vote may have been lost");
 		return ERR_STATE_LOST;
 	}
-	return begin_again(r, slot, hash, reason);
+	return write_new_journal(r, slot, hash, reason);
 }
 
 enum status
-journal_renew(const struct journal_config *config, uint64_t slot,
+journal_repair(const struct journal_config *config, uint64_t slot,
     const struct hash *hash, bool may_vote, struct reason *reason)
 {
-	struct renewal r = { .config = *config };
+	struct repair r = { .config = *config };
 
 	require(config->registrar != 0);
 	if (r.config.segment_len == 0)
 		r.config.segment_len = JOURNAL_SEGMENT_LEN;
 	arena_init(&r.arena);
-	enum status status = read_remains(&r, reason);
+	enum status status = salvage_mark(&r, reason);
 	if (status == OK)
-		status = renew(&r, slot, hash, may_vote, reason);
+		status = replace_journal(&r, slot, hash, may_vote, reason);
 	arena_fini(&r.arena);
 	return status;
 }
