@@ -22,8 +22,8 @@ aging_records(struct write_set_name **out, struct validation *validation,
 	if (date.len != DATE_LEN) /* stored before dates were checked */
 		return validation_refuse_name(validation, name->change,
 		    ERROR_CODE_AGING, name->owner,
-		    "its aging-until= is no day; the authority can delete "
-		    "that");
+		    "its aging-until= is not a date; the authority can delete "
+		    "it");
 	aging_owner(&owner, name->owner, date);
 	return write_set_get(out, &validation->write_set, owner_blob(&owner));
 }
@@ -53,7 +53,7 @@ enum status
 aging_begin(struct validation *validation, struct write_set_name *name,
     struct blob ocn, struct blob date)
 {
-	struct write_set_name *kept;
+	struct write_set_name *saved;
 	struct blob value;
 
 	/* only a dishonest registrar writes aging-until= beside a holder */
@@ -61,21 +61,20 @@ aging_begin(struct validation *validation, struct write_set_name *name,
 		return validation_refuse_name(validation, name->change,
 		    ERROR_CODE_AGING, name->owner,
 		    "it has a holder and aging-until=; the authority can "
-		    "delete "
-		    "that");
-	enum status status = aging_records(&kept, validation, name, date);
+		    "delete the latter");
+	enum status status = aging_records(&saved, validation, name, date);
 	if (status != OK)
 		return status;
 	write_set_decode(&validation->write_set, name);
-	write_set_decode(&validation->write_set, kept);
-	kept->sets = name->sets;
-	kept->is_written = true;
+	write_set_decode(&validation->write_set, saved);
+	saved->sets = name->sets;
+	saved->is_written = true;
 	name->sets = NULL;
 	name->is_written = true;
-	if (ocn.len > 0 && !attribute_now(kept, ATTRIBUTE_OCN, &value))
-		status = put_attribute(validation, kept, ATTRIBUTE_OCN, ocn);
-	else if (kept->sets == NULL) /* the leader must be able to find it */
-		status = put_attribute(validation, kept, ATTRIBUTE_AGING_UNTIL,
+	if (ocn.len > 0 && !attribute_now(saved, ATTRIBUTE_OCN, &value))
+		status = put_attribute(validation, saved, ATTRIBUTE_OCN, ocn);
+	else if (saved->sets == NULL) /* the leader must be able to find it */
+		status = put_attribute(validation, saved, ATTRIBUTE_AGING_UNTIL,
 		    date);
 	return status != OK ?
 	    status :
@@ -107,21 +106,21 @@ mark_old(struct write_set_name *name)
 enum status
 aging_cancel(struct validation *validation, struct write_set_name *name)
 {
-	struct write_set_name *kept;
+	struct write_set_name *saved;
 	struct blob date;
 
 	bool ages = attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date);
 	require(ages);
-	enum status status = aging_records(&kept, validation, name, date);
+	enum status status = aging_records(&saved, validation, name, date);
 	if (status != OK)
 		return status;
 	write_set_decode(&validation->write_set, name);
-	write_set_decode(&validation->write_set, kept);
-	name->sets = kept->sets;
+	write_set_decode(&validation->write_set, saved);
+	name->sets = saved->sets;
 	name->is_written = true;
-	name->aged = kept->before.rrsets;
-	kept->sets = NULL;
-	kept->is_written = true;
+	name->aged = saved->before.rrsets;
+	saved->sets = NULL;
+	saved->is_written = true;
 	mark_old(name);
 	return OK;
 }
@@ -130,22 +129,22 @@ enum status
 aging_find_last(struct holder *holder, struct validation *validation,
     struct write_set_name *name)
 {
-	struct write_set_name *kept;
+	struct write_set_name *saved;
 	struct blob date;
 
 	if (!holder->ages || !holder->is_own ||
 	    !attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date))
 		return OK;
-	enum status status = aging_records(&kept, validation, name, date);
+	enum status status = aging_records(&saved, validation, name, date);
 	if (status == OK)
-		(void)attribute_now(kept, ATTRIBUTE_OCN, &holder->ocn);
+		(void)attribute_now(saved, ATTRIBUTE_OCN, &holder->ocn);
 	return status;
 }
 
 enum status
 aging_drop(struct validation *validation, struct write_set_name *name)
 {
-	struct write_set_name *kept;
+	struct write_set_name *saved;
 	struct blob date;
 
 	if (!attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date))
@@ -153,9 +152,9 @@ aging_drop(struct validation *validation, struct write_set_name *name)
 	write_set_clear(&validation->write_set, name);
 	if (date.len != DATE_LEN)
 		return OK; /* no records were saved */
-	enum status status = aging_records(&kept, validation, name, date);
+	enum status status = aging_records(&saved, validation, name, date);
 	if (status == OK)
-		write_set_clear(&validation->write_set, kept);
+		write_set_clear(&validation->write_set, saved);
 	return status;
 }
 
@@ -173,8 +172,8 @@ aging_refuse(struct validation *validation, size_t at, struct blob owner)
 		return validation_refuse_name(validation, at, ERROR_CODE_AGING,
 		    owner, "%s", error_code_text(ERROR_CODE_AGING));
 	return validation_refuse_name(validation, at, ERROR_CODE_AGING, owner,
-	    "%s was released, and rests until %.*s; its last holder can "
-	    "restore it",
+	    "%s was released, and is aging until %.*s; its last holder can "
+	    "reinstate it",
 	    holder.is_own ? "it" :
 			    validation_name(validation, holder.by->owner),
 	    (int)date.len, (const char *)date.data);
@@ -193,11 +192,11 @@ aging_permit(struct validation *validation, struct write_set_name *name,
 	    NOW);
 	if (status != OK || !holder.ages)
 		return status;
-	bool may_take = is_ocn &&
+	bool may_port = is_ocn &&
 	    (validation_forces(validation) ||
 		(holder.is_own &&
 		    validation_verdict(validation, name->owner) != NULL));
-	if (!may_take)
+	if (!may_port)
 		return aging_refuse(validation, name->change, name->owner);
 	return holder.is_own ? aging_cancel(validation, name) : OK;
 }

@@ -123,7 +123,7 @@ put_guesses(struct validation *validation, struct write_set_name *name,
 
 /* Commit the counters at a name even if the request is refused. */
 static enum status
-keep(struct validation *validation, struct write_set_name *name)
+commit_counters(struct validation *validation, struct write_set_name *name)
 {
 	struct kept_attempts **at = &validation->kept_attempts;
 
@@ -159,7 +159,8 @@ seconds_until(const struct validation *validation, uint64_t until_ms)
 /* Refuse if the OCN is in backoff for its failed attempts across all
  * numbers. */
 static enum status
-wait_for_all(struct validation *validation, const struct pin_verdict *verdict)
+check_ocn_backoff(struct validation *validation,
+    const struct pin_verdict *verdict)
 {
 	const char *ocn = validation->request->actor.ocn;
 	struct guesses_record record;
@@ -183,7 +184,7 @@ wait_for_all(struct validation *validation, const struct pin_verdict *verdict)
 }
 
 enum status
-attempts_rule_wait(struct validation *validation,
+attempts_rule_backoff(struct validation *validation,
     const struct pin_verdict *verdict, struct write_set_name *attempts)
 {
 	struct attempts_record record;
@@ -201,14 +202,14 @@ attempts_rule_wait(struct validation *validation,
 		return must_wait ? attempts_rule_refuse(validation, verdict) :
 				   OK;
 	if (!must_wait)
-		return wait_for_all(validation, verdict);
+		return check_ocn_backoff(validation, verdict);
 	return validation_refuse_name(validation, 0, ERROR_CODE_PIN_LOCKED,
 	    verdict->number, "%u wrong PINs; try again in %llu s",
 	    (unsigned)record.wrong, seconds_until(validation, until_ms));
 }
 
 enum status
-attempts_rule_had_to_wait(bool *out, struct validation *validation,
+attempts_rule_was_in_backoff(bool *out, struct validation *validation,
     struct blob number)
 {
 	uint64_t now_ms = validation->env->now_ms;
@@ -270,7 +271,7 @@ count_guess(struct validation *validation)
 	if (guesses_is_mark(&record, limit_of(validation)))
 		out->guesses = record;
 	status = put_guesses(validation, name, &record);
-	return status == OK ? keep(validation, name) : status;
+	return status == OK ? commit_counters(validation, name) : status;
 }
 
 enum status
@@ -289,7 +290,7 @@ attempts_rule_wrong(struct validation *validation,
 	record.last_ms = validation->env->now_ms;
 	status = put_attempts(validation, attempts, &record);
 	if (status == OK)
-		status = keep(validation, attempts);
+		status = commit_counters(validation, attempts);
 	if (status == OK && verdict->finding != PIN_IS_CODE)
 		status = count_guess(validation);
 	if (status == OK && verdict->finding != PIN_IS_CODE &&
@@ -301,7 +302,7 @@ attempts_rule_wrong(struct validation *validation,
 }
 
 enum status
-attempts_rule_outside(struct validation *validation,
+attempts_rule_unauthenticated(struct validation *validation,
     const struct pin_verdict *verdict, struct write_set_name *attempts)
 {
 	uint64_t now_ms = validation->env->now_ms;
@@ -319,7 +320,7 @@ attempts_rule_outside(struct validation *validation,
 	record.last_ms = now_ms;
 	status = put_attempts(validation, attempts, &record);
 	if (status == OK)
-		status = keep(validation, attempts);
+		status = commit_counters(validation, attempts);
 	if (status == OK)
 		status = events_wrong_pin(validation, verdict->number,
 		    record.wrong);

@@ -22,7 +22,7 @@
  * @param attempts the name with the counters of the number or of its port code.
  * @return see validation.h.
  */
-MUST_CHECK enum status attempts_rule_wait(struct validation *validation,
+MUST_CHECK enum status attempts_rule_backoff(struct validation *validation,
     const struct pin_verdict *verdict, struct write_set_name *attempts);
 
 /* The PIN or port code is correct: reset the OCN's counter at this number.
@@ -41,7 +41,8 @@ MUST_CHECK enum status attempts_rule_wrong(struct validation *validation,
  * backoff here, because the handlers count per client (subscriber_queue.h).
  * @return ERR_REFUSED; see validation.h.
  */
-MUST_CHECK enum status attempts_rule_outside(struct validation *validation,
+MUST_CHECK enum status attempts_rule_unauthenticated(struct validation
+							 *validation,
     const struct pin_verdict *verdict, struct write_set_name *attempts);
 
 /*
@@ -55,7 +56,7 @@ MUST_CHECK enum status attempts_rule_port(struct validation *validation,
 
 /* Whether the OCN was already in backoff for this number's PIN before the
  * request. @return see validation.h. */
-MUST_CHECK enum status attempts_rule_had_to_wait(bool *out,
+MUST_CHECK enum status attempts_rule_was_in_backoff(bool *out,
     struct validation *validation, struct blob number);
 
 /* Refuse a wrong PIN or port code. @return ERR_REFUSED. */

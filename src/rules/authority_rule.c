@@ -21,7 +21,7 @@ check_carrier(struct validation *validation, const struct write_set_name *name,
 	    owner_blob(&owner));
 	if (status != OK || write_set_has_explicit(carrier))
 		return status;
-	return validation_object(validation, name->change,
+	return validation_violation(validation, name->change,
 	    ERROR_CODE_UNKNOWN_OCN, name->owner,
 	    "no carrier has the OCN %.*s; 'e164ctl key add --ocn' and an "
 	    "import make one",
@@ -41,9 +41,9 @@ check_given(struct validation *validation, struct write_set_name *name)
 	if (status != OK || blob_equal(before.ocn, ocn))
 		return status;
 	if (before.ocn.len > 0 && !name->is_holder_known)
-		return validation_object(validation, name->change,
+		return validation_violation(validation, name->change,
 		    ERROR_CODE_NOT_HOLDER, name->owner,
-		    "%.*s holds it: to take it from there say so (the "
+		    "%.*s holds it: to port it, name the holder (the "
 		    "prerequisite _has; in an import the column 'from', or "
 		    "--take-over)",
 		    (int)before.ocn.len, (const char *)before.ocn.data);

@@ -34,7 +34,7 @@ struct search {
 };
 
 /* The range of values that a name occupies. */
-struct taken {
+struct occupied {
 	uint64_t low;
 	uint64_t high;
 	size_t top_len; /* owner bytes; skip all names below these */
@@ -114,7 +114,7 @@ is_closed_at(bool *out, struct search *search, struct blob owner)
 	enum status status = look_at(&node, search, owner);
 	if (status != OK)
 		return status;
-	*out = holder_is_said_in(node.rrsets) ||
+	*out = holder_is_explicit_in(node.rrsets) ||
 	    (kind == NAME_NUMBER && rrsets_have_cut(node.rrsets));
 	return OK;
 }
@@ -138,7 +138,7 @@ is_open_pool(bool *out, struct search *search, struct blob owner)
  * @param out false: none.
  */
 static enum status
-taken_by(bool *out, struct taken *taken, struct search *search,
+occupied_by(bool *out, struct occupied *occupied, struct search *search,
     struct blob owner)
 {
 	struct tn tn;
@@ -158,10 +158,10 @@ taken_by(bool *out, struct taken *taken, struct search *search,
 	    view->is_full != NULL &&
 	    view->is_full(view->arg, tn_prefix(tn, search->digits - 3)))
 		tn = tn_prefix(tn, search->digits - 3);
-	taken->low = value_low(tn, search->digits);
-	taken->high = value_high(tn, search->digits);
-	ensure(taken->low <= taken->high);
-	taken->top_len = *out ? 2 * (size_t)tn_count(tn) : used;
+	occupied->low = value_low(tn, search->digits);
+	occupied->high = value_high(tn, search->digits);
+	ensure(occupied->low <= occupied->high);
+	occupied->top_len = *out ? 2 * (size_t)tn_count(tn) : used;
 	return status;
 }
 
@@ -219,17 +219,18 @@ search_below(struct search *search, struct tn prefix)
 	while (search->out->n < search->count &&
 	    view->next_below(view->arg, owner_blob(&top), owner_blob(&at),
 		&at)) {
-		struct taken taken;
-		bool is_taken = false;
-		status = taken_by(&is_taken, &taken, search, owner_blob(&at));
+		struct occupied occupied;
+		bool is_occupied = false;
+		status = occupied_by(&is_occupied, &occupied, search,
+		    owner_blob(&at));
 		if (status != OK)
 			return status;
-		if (!is_taken)
+		if (!is_occupied)
 			continue;
-		find_up_to(search, taken.low);
-		if (search->next <= taken.high)
-			search->next = taken.high + 1;
-		owner_pass(&at, taken.top_len);
+		find_up_to(search, occupied.low);
+		if (search->next <= occupied.high)
+			search->next = occupied.high + 1;
+		owner_pass(&at, occupied.top_len);
 	}
 	find_up_to(search, value_high(prefix, search->digits) + 1);
 	return OK;
@@ -273,7 +274,7 @@ country_digits(struct tn prefix)
 
 /* Find the digits= that applies to a pool; out->max is 0 if there is none. */
 static enum status
-said_digits(struct digits_range *out, struct search *search, struct tn pool)
+declared_digits(struct digits_range *out, struct search *search, struct tn pool)
 {
 	*out = (struct digits_range){ 0, 0 };
 	for (unsigned n = tn_count(pool); n > 0 && out->max == 0; n--) {
@@ -419,8 +420,8 @@ explain_none(struct search *search, const struct available_numbers_query *query,
 		    prefix);
 	else if (is_closed)
 		reason_set(reason,
-		    "%s is taken: it, or a block around it, has a "
-		    "holder, rests or is delegated",
+		    "%s is unavailable: it or an enclosing block is held, "
+		    "aging or delegated",
 		    prefix);
 	else if (n_unknown > 0)
 		reason_set(reason,
@@ -429,12 +430,12 @@ explain_none(struct search *search, const struct available_numbers_query *query,
 		    prefix);
 	else if (search->out->is_cut)
 		reason_set(reason,
-		    "no number is free in %d open pools at %s, "
-		    "and there are more: ask for a longer prefix",
+		    "no number is available in %d open pools at %s, and there "
+		    "are more: ask for a longer prefix",
 		    AVAILABLE_POOLS_MAX, prefix);
 	else
-		reason_set(reason, "no number is free in the open pools at %s",
-		    prefix);
+		reason_set(reason,
+		    "no number is available in the open pools at %s", prefix);
 	return ERR_NOT_FOUND;
 }
 
@@ -463,18 +464,18 @@ available_numbers_find(struct available_numbers *out, struct arena *arena,
 	out->n_pools = n_pools;
 	for (size_t i = 0; i < n_pools && status == OK && out->n < query->count;
 	     i++) {
-		struct digits_range said;
-		status = said_digits(&said, &search, pools[i]);
+		struct digits_range declared;
+		status = declared_digits(&declared, &search, pools[i]);
 		if (status != OK)
 			break;
 		search.digits = query->digits;
-		if (search.digits == 0 && said.min != said.max)
+		if (search.digits == 0 && declared.min != declared.max)
 			search.digits = usual_digits(view, pools[i]);
 		if (search.digits == 0)
-			search.digits = said.max;
+			search.digits = declared.max;
 		if (search.digits == 0)
 			search.digits = digits_of_pool(view, pools[i]);
-		if (n_pools == 1 && said.min != search.digits)
+		if (n_pools == 1 && declared.min != search.digits)
 			out->sampled_digits = search.digits;
 		n_unknown += search.digits == 0;
 		if (search.digits >= tn_count(pools[i]))

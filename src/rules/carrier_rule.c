@@ -135,7 +135,7 @@ carrier_permit(struct validation *validation)
 {
 	const struct request *request = validation->request;
 
-	if (validation_overrules(validation))
+	if (validation_is_privileged(validation))
 		return OK;
 	if (subscriber_rule_is_subscriber(validation))
 		return subscriber_rule_permit(validation);
@@ -155,7 +155,8 @@ refuse_overlap(struct validation *validation, const struct write_set_name *name,
 {
 	if (ocn.len == 0)
 		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_OVERLAP, name->owner, "the authority keeps %s",
+		    ERROR_CODE_OVERLAP, name->owner,
+		    "the authority has records at %s",
 		    validation_name(validation, other));
 	return validation_refuse_name(validation, name->change,
 	    ERROR_CODE_OVERLAP, name->owner, "%.*s holds %s", (int)ocn.len,
@@ -328,7 +329,7 @@ check_allocation(struct validation *validation, struct write_set_name *name,
 	if (name->before.rrsets.len > 0)
 		return validation_refuse_name(validation, name->change,
 		    ERROR_CODE_NOT_ALLOCATED, name->owner,
-		    "the authority keeps records there");
+		    "the authority has records there");
 	enum status status = pool_rule_allocate(validation, name);
 	return status == OK ? carrier_check_overlap(validation, name) : status;
 }
@@ -347,7 +348,7 @@ check_own(struct validation *validation, struct write_set_name *name)
 	if (name->before.rrsets.len == 0)
 		status = check_above(validation, name,
 		    validation_ocn(validation));
-	if (status != OK || holder_is_said_now(name))
+	if (status != OK || holder_is_explicit_now(name))
 		return status;
 	/* the request may have released the block that gave the holder */
 	status = holder_find(&holder, &validation->write_set, name, NOW);
@@ -553,7 +554,7 @@ check_name(struct validation *validation, struct write_set_name *name)
 enum status
 carrier_check(struct validation *validation)
 {
-	if (validation_overrules(validation))
+	if (validation_is_privileged(validation))
 		return OK;
 	/* Names loaded during the loop are prepended, so it skips them. No
 	 * change targets them. */

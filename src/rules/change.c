@@ -44,7 +44,7 @@ put(struct validation *validation, struct write_set_name *name, size_t at,
 	if (rr.ttl > TTL_MAX)
 		rr.ttl = 0; /* RFC 2181 8 */
 	const char *limit = ttl_lower(validation->arena, &rr);
-	if (limit != NULL && !validation_overrules(validation))
+	if (limit != NULL && !validation_is_privileged(validation))
 		return validation_refuse_name(validation, at,
 		    ERROR_CODE_INVALID_VALUE, rr.owner, "%s", limit);
 	if (limit != NULL)
@@ -123,7 +123,7 @@ is_number_or_block(struct write_set_name *name)
 /* Apply an attribute that has side effects on a number or block.
  * @param is_done out: true if the caller must not store the record. */
 static enum status
-take_holder(bool *is_done, struct validation *validation,
+apply_side_effects(bool *is_done, struct validation *validation,
     struct write_set_name *name, const struct attribute *attribute)
 {
 	*is_done = true;
@@ -154,7 +154,7 @@ add_text(struct validation *validation, struct write_set_name *name, size_t at)
 		return status;
 	if (attribute_read(&attribute, rr->rdata)) {
 		if (is_number_or_block(name))
-			status = take_holder(&is_done, validation, name,
+			status = apply_side_effects(&is_done, validation, name,
 			    &attribute);
 		else if (attribute.id == ATTRIBUTE_LOCK)
 			status = lock_rule_add(validation, name, at,
@@ -220,7 +220,7 @@ add(struct validation *validation, struct write_set_name *name, size_t at)
  * for a carrier.
  */
 static bool
-is_kept(const struct validation *validation, struct write_set_name *name,
+is_protected(const struct validation *validation, struct write_set_name *name,
     uint16_t type, struct blob rdata)
 {
 	enum name_kind kind = write_set_class(name)->kind;
@@ -230,7 +230,7 @@ is_kept(const struct validation *validation, struct write_set_name *name,
 		return false;
 	if (kind == NAME_NUMBER || kind == NAME_BLOCK)
 		return attribute_is(rdata, ATTRIBUTE_OCN, &value);
-	return kind == NAME_OCN && !validation_overrules(validation) &&
+	return kind == NAME_OCN && !validation_is_privileged(validation) &&
 	    (attribute_is(rdata, ATTRIBUTE_QUOTA, &value) ||
 		attribute_is(rdata, ATTRIBUTE_GUESSES, &value) ||
 		attribute_is(rdata, ATTRIBUTE_LOCK, &value) ||
@@ -256,7 +256,7 @@ delete_type(struct validation *validation, struct write_set_name *name,
 	if (set == NULL)
 		return;
 	for (struct write_set_record **at = &set->records; *at != NULL;) {
-		if (is_kept(validation, name, type, (*at)->rdata) ||
+		if (is_protected(validation, name, type, (*at)->rdata) ||
 		    lock_rule_is_lock(type, (*at)->rdata))
 			at = &(*at)->next;
 		else
@@ -285,7 +285,7 @@ delete_record(struct validation *validation, struct write_set_name *name,
 	bool is_apex = name->owner.len == 0;
 
 	if (rr->type == TYPE_SOA ||
-	    is_kept(validation, name, rr->type, rr->rdata))
+	    is_protected(validation, name, rr->type, rr->rdata))
 		return;
 	if (is_apex && rr->type == TYPE_NS) {
 		struct write_set_rrset *set =
@@ -311,7 +311,8 @@ is_released(const struct write_set_name *name)
 }
 
 static enum status
-take_away(struct validation *validation, struct write_set_name *name, size_t at)
+apply_delete(struct validation *validation, struct write_set_name *name,
+    size_t at)
 {
 	const struct request_rr *rr = &validation->request->changes[at];
 	struct blob date;
@@ -354,7 +355,7 @@ apply_one(struct validation *validation, size_t at)
 	if (rr->rclass == CLASS_IN)
 		return add(validation, name, at);
 	ensure(rr->rclass == CLASS_NONE || rr->rclass == CLASS_ANY);
-	return take_away(validation, name, at);
+	return apply_delete(validation, name, at);
 }
 
 /* Whether a change decides who holds a number or block. */

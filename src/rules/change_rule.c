@@ -52,7 +52,7 @@ check_naptr(struct validation *validation, struct write_set_name *name,
 	require(class->kind == NAME_BLOCK || class->kind == NAME_NUMBER);
 	if (class->kind == NAME_NUMBER &&
 	    naptr_check_number(rr->rdata, class->tn, &reason) != OK)
-		return validation_object(validation, at,
+		return validation_violation(validation, at,
 		    ERROR_CODE_INVALID_VALUE, rr->owner, "NAPTR: %s",
 		    reason.text);
 	enum status status = pool_rule_has_inside(&has_inside, validation,
@@ -64,7 +64,7 @@ check_naptr(struct validation *validation, struct write_set_name *name,
 	status = validation_charge(validation, at, steps / WORK_PATTERN_STEPS);
 	if (status != OK || is_good)
 		return status;
-	return validation_object(validation, at, ERROR_CODE_INVALID_VALUE,
+	return validation_violation(validation, at, ERROR_CODE_INVALID_VALUE,
 	    rr->owner, "NAPTR%s: %s",
 	    class->kind == NAME_NUMBER ? ", for its extensions" : "",
 	    reason.text);
@@ -92,14 +92,14 @@ change_rule_type(struct validation *validation, struct write_set_name *name,
 			    check_naptr(validation, name, at) :
 			    OK;
 	}
-	if (validation_overrules(validation) && is_elsewhere(rr->type)) {
+	if (validation_is_privileged(validation) && is_elsewhere(rr->type)) {
 		validation_warn(validation, at, rr->owner,
 		    "%s: others answer for this name, or another name does",
 		    type_name(rr->type));
 		return OK;
 	}
-	return validation_object(validation, at, ERROR_CODE_TYPE_NOT_ALLOWED,
-	    rr->owner, "%s is not kept at such a name", type_name(rr->type));
+	return validation_violation(validation, at, ERROR_CODE_TYPE_NOT_ALLOWED,
+	    rr->owner, "%s is not allowed at such a name", type_name(rr->type));
 }
 
 enum status
@@ -113,22 +113,22 @@ change_rule_text(struct validation *validation, struct write_set_name *name,
 
 	require(rr->type == TYPE_TXT);
 	if (!attribute_read(&attribute, rr->rdata))
-		return validation_object(validation, at,
+		return validation_violation(validation, at,
 		    ERROR_CODE_UNKNOWN_ATTRIBUTE, rr->owner,
 		    "TXT is one string attribute=value");
 	enum status status = attribute_check(&attribute,
 	    write_set_class(name)->kind, &error_code, &reason);
 	if (status != OK)
-		return validation_object(validation, at, error_code, rr->owner,
-		    "%s", reason.text);
+		return validation_violation(validation, at, error_code,
+		    rr->owner, "%s", reason.text);
 	if ((attribute.id == ATTRIBUTE_QUOTA ||
 		attribute.id == ATTRIBUTE_GUESSES) &&
-	    !validation_overrules(validation))
+	    !validation_is_privileged(validation))
 		return validation_refuse_name(validation, at,
 		    ERROR_CODE_NOT_AUTHORISED, rr->owner,
 		    "only the authority sets a carrier's quota= and guesses=");
 	if (attribute.id == ATTRIBUTE_SUCCESSOR &&
-	    !validation_overrules(validation))
+	    !validation_is_privileged(validation))
 		return validation_refuse_name(validation, at,
 		    ERROR_CODE_NOT_AUTHORISED, rr->owner,
 		    "only the authority names a carrier's successor");

@@ -40,7 +40,7 @@ check_request(struct validation *validation, const struct write_set_name *cut)
 	for (const struct write_set_name *name = validation->write_set.names;
 	     name != NULL; name = name->next) {
 		if (owner_is_at_or_below(name->owner, cut->owner) &&
-		    holder_is_said_now(name))
+		    holder_is_explicit_now(name))
 			return refuse_held(validation, cut, name->owner);
 	}
 	return OK;
@@ -64,7 +64,7 @@ check_below(struct validation *validation, const struct write_set_name *cut)
 			continue;
 		status = view->get(view->arg, owner_blob(&at),
 		    validation->arena, &node);
-		if (status == OK && holder_is_said_in(node.rrsets))
+		if (status == OK && holder_is_explicit_in(node.rrsets))
 			return refuse_held(validation, cut, owner_blob(&at));
 	}
 	return status;
@@ -116,12 +116,12 @@ check_name(struct validation *validation, struct write_set_name *name)
 		return OK;
 	/* only the authority changes a delegation, even inside a carrier's
 	 * block */
-	if (had_cut(name) && !validation_overrules(validation))
+	if (had_cut(name) && !validation_is_privileged(validation))
 		return refuse_delegated(validation, name);
 	if (has_cut(name) && !had_cut(name))
 		return check_below(validation, name);
-	bool is_new = holder_is_said_now(name) &&
-	    !holder_is_said_in(name->before.rrsets);
+	bool is_new = holder_is_explicit_now(name) &&
+	    !holder_is_explicit_in(name->before.rrsets);
 	return is_new ? check_above(validation, name) : OK;
 }
 

@@ -17,14 +17,9 @@
 MUST_CHECK enum status delegation_check(struct validation *validation);
 
 /*
- * DNAME records (RFC 6672) redirect all names below their owner to another
- * name: area codes move this way. Nothing may exist below such an owner (2.4),
- * and Knot refuses a zone that has something there. This binds the authority,
- * too. The engine thread calls this.
- */
-
-/*
- * Check every name that the request changes, by the net effect.
+ * Check the DNAME rules for every name that the request changes. A DNAME (RFC
+ * 6672) redirects all names below its owner, which is how area codes move.
+ * Nothing may exist below the owner (2.4); Knot refuses such a zone.
  * @return see validation.h.
  */
 MUST_CHECK enum status dname_rule_check(struct validation *validation);

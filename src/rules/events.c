@@ -24,14 +24,14 @@ enum {
 };
 
 /* An event in a list that is not sorted yet. */
-struct happened {
-	struct happened *next;
+struct event_node {
+	struct event_node *next;
 	struct history_event event;
 };
 
 struct deriving {
 	struct write_set *write_set;
-	struct happened *happened;
+	struct event_node *list;
 };
 
 static void
@@ -49,19 +49,19 @@ static struct history_event *
 add(struct deriving *deriving, enum event_kind kind,
     const struct name_class *class, struct blob to)
 {
-	struct happened *happened = arena_alloc(deriving->write_set->arena,
-	    sizeof *happened);
+	struct event_node *node = arena_alloc(deriving->write_set->arena,
+	    sizeof *node);
 
-	*happened = (struct happened){ .next = deriving->happened,
+	*node = (struct event_node){ .next = deriving->list,
 		.event = { .kind = kind } };
 	if (class != NULL) {
-		happened->event.number = class->tn;
-		happened->event.is_block = class->kind == NAME_BLOCK ||
+		node->event.number = class->tn;
+		node->event.is_block = class->kind == NAME_BLOCK ||
 		    class->kind == NAME_WHOIS_BLOCK;
 	}
-	set_ocn(happened->event.to, to);
-	deriving->happened = happened;
-	return &happened->event;
+	set_ocn(node->event.to, to);
+	deriving->list = node;
+	return &node->event;
 }
 
 /* --- changed attributes and types */
@@ -214,9 +214,9 @@ add_locks(struct deriving *deriving, struct write_set_name *name,
  */
 static void
 add_changes(struct deriving *deriving, struct write_set_name *name,
-    struct blob ocn, bool must_tell)
+    struct blob ocn, bool must_report)
 {
-	const struct happened *last = deriving->happened;
+	const struct event_node *last = deriving->list;
 	struct arena *arena = deriving->write_set->arena;
 	struct words words = words_begin(arena);
 	struct blob removed;
@@ -229,7 +229,7 @@ add_changes(struct deriving *deriving, struct write_set_name *name,
 	add_locks(deriving, name, ocn, EVENT_LOCKED, &name->now, &name->before);
 	add_differences(&words, removed);
 	add_differences(&words, added);
-	if (must_tell && words.len == 0 && deriving->happened == last) {
+	if (must_report && words.len == 0 && deriving->list == last) {
 		bool is_ttl = removed.len > 0 && added.len > 0 &&
 		    blob_equal(rdatas_of(&name->before, TYPE_TXT),
 			rdatas_of(&name->now, TYPE_TXT));
@@ -254,10 +254,10 @@ can_be_held(const struct name_class *class)
  * a dishonest leader has put aging-until= beside it.
  */
 static enum status
-find_rested(struct blob *out, struct write_set *write_set,
+find_aged(struct blob *out, struct write_set *write_set,
     const struct write_set_name *name)
 {
-	struct write_set_name *kept;
+	struct write_set_name *saved;
 	struct owner owner;
 	struct blob date;
 	struct blob ocn;
@@ -267,10 +267,10 @@ find_rested(struct blob *out, struct write_set *write_set,
 	    date.len != DATE_LEN)
 		return OK;
 	aging_owner(&owner, name->owner, date);
-	enum status status = write_set_get(&kept, write_set,
+	enum status status = write_set_get(&saved, write_set,
 	    owner_blob(&owner));
 	if (status == OK)
-		*out = kept->before.rrsets;
+		*out = saved->before.rrsets;
 	return status;
 }
 
@@ -280,7 +280,7 @@ find_rested(struct blob *out, struct write_set *write_set,
  * is ported.
  */
 static bool
-is_taken(const struct write_set_name *name)
+counts_as_allocated(const struct write_set_name *name)
 {
 	const struct blob before = name->before.rrsets;
 	struct blob value;
@@ -305,8 +305,9 @@ derive_number(struct deriving *deriving, struct write_set_name *name)
 		return status;
 	bool is_given_up = before.is_own && !now.is_own;
 	if (holder_same(&before, &now) && !is_given_up) {
-		add_changes(deriving, name, now.ocn, !is_taken(name));
-		if (!is_taken(name))
+		add_changes(deriving, name, now.ocn,
+		    !counts_as_allocated(name));
+		if (!counts_as_allocated(name))
 			return OK;
 	} else if (before.ocn.len > 0 || !now.is_own) {
 		/* the end of aging is a release too, to the enclosing block */
@@ -334,7 +335,7 @@ derive_number(struct deriving *deriving, struct write_set_name *name)
  * Otherwise the event about the holder explains why records are gone.
  */
 static enum status
-find_told(struct blob *ocn, bool *is_steady, struct write_set *write_set,
+find_recipient(struct blob *ocn, bool *is_steady, struct write_set *write_set,
     struct blob number)
 {
 	struct blob aged = { .data = NULL };
@@ -345,7 +346,7 @@ find_told(struct blob *ocn, bool *is_steady, struct write_set *write_set,
 	if (status == OK)
 		status = holder_find_at(&now, write_set, number, NOW);
 	if (status == OK && now.ages && now.is_own)
-		status = find_rested(&aged, write_set, now.by);
+		status = find_aged(&aged, write_set, now.by);
 	if (status != OK)
 		return status;
 	*ocn = now.ocn;
@@ -362,8 +363,8 @@ derive_whois(struct deriving *deriving, struct write_set_name *name)
 	struct blob ocn;
 	bool is_steady;
 
-	enum status status = find_told(&ocn, &is_steady, deriving->write_set,
-	    subject);
+	enum status status = find_recipient(&ocn, &is_steady,
+	    deriving->write_set, subject);
 	if (status == OK && is_steady)
 		add_changes(deriving, name, ocn, false);
 	return status;
@@ -375,7 +376,7 @@ derive_whois(struct deriving *deriving, struct write_set_name *name)
  * until now.
  */
 static enum status
-derive_rested(struct deriving *deriving, const struct write_set_name *kept,
+derive_aged(struct deriving *deriving, const struct write_set_name *saved,
     struct blob number)
 {
 	struct blob ocn = { .data = NULL };
@@ -386,7 +387,7 @@ derive_rested(struct deriving *deriving, const struct write_set_name *kept,
 	if (status == OK && can_be_held(write_set_class(name)) &&
 	    attribute_in(name->before.rrsets, ATTRIBUTE_AGING_UNTIL, &date) &&
 	    attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date) &&
-	    attribute_before(kept, ATTRIBUTE_OCN, &ocn))
+	    attribute_before(saved, ATTRIBUTE_OCN, &ocn))
 		add(deriving, EVENT_CHANGED, write_set_class(name), ocn)
 		    ->detail = blob_of_text("aging");
 	return status;
@@ -412,7 +413,7 @@ derive_secrets(struct deriving *deriving, const struct write_set_name *name,
 		bool is_steady;
 		if (blob_equal(now, rdatas_of(&name->before, secrets[i].type)))
 			continue;
-		enum status status = find_told(&ocn, &is_steady,
+		enum status status = find_recipient(&ocn, &is_steady,
 		    deriving->write_set, number);
 		if (status != OK)
 			return status;
@@ -458,12 +459,13 @@ static void
 derive_low_pool(struct deriving *deriving, const struct write_set_name *name)
 {
 	struct name_class pool = { .kind = NAME_POOL };
-	struct blob n_free;
+	struct blob n_available;
 
 	if (name->before.rrsets.len == 0 &&
-	    low_pool_read(&pool.tn, &n_free, name->owner, name->now.rrsets))
+	    low_pool_read(&pool.tn, &n_available, name->owner,
+		name->now.rrsets))
 		add(deriving, EVENT_POOL_LOW, &pool, blob_of_text(""))
-		    ->detail = n_free;
+		    ->detail = n_available;
 }
 
 /* --- the whole transaction */
@@ -472,8 +474,8 @@ derive_low_pool(struct deriving *deriving, const struct write_set_name *name)
 static int
 compare(const void *a, const void *b)
 {
-	const struct history_event *x = &((const struct happened *)a)->event;
-	const struct history_event *y = &((const struct happened *)b)->event;
+	const struct history_event *x = &((const struct event_node *)a)->event;
+	const struct history_event *y = &((const struct event_node *)b)->event;
 	int order = tn_compare(x->number, y->number);
 
 	if (order == 0)
@@ -546,17 +548,16 @@ append(struct arena *arena, struct history_event *events, size_t n,
 }
 
 static struct history_events
-sort_events(struct arena *arena, struct happened *happened)
+sort_events(struct arena *arena, struct event_node *node)
 {
 	struct history_events list = { .n = 0 };
 	size_t n = 0;
 
-	happened = list_sort(happened, offsetof(struct happened, next),
-	    compare);
-	for (const struct happened *at = happened; at != NULL; at = at->next)
+	node = list_sort(node, offsetof(struct event_node, next), compare);
+	for (const struct event_node *at = node; at != NULL; at = at->next)
 		n++;
 	list.all = arena_alloc(arena, n * sizeof *list.all);
-	for (const struct happened *at = happened; at != NULL; at = at->next)
+	for (const struct event_node *at = node; at != NULL; at = at->next)
 		list.n = append(arena, list.all, list.n, &at->event);
 	return list;
 }
@@ -575,7 +576,7 @@ prepare(struct write_set *write_set, struct write_set_name *name)
 	if (!can_be_held(class) || !attribute_now(name, ATTRIBUTE_OCN, &ocn))
 		return OK;
 	/* an aging name that gets an ocn= comes from its last holder */
-	return find_rested(&name->aged, write_set, name);
+	return find_aged(&name->aged, write_set, name);
 }
 
 static enum status
@@ -591,7 +592,7 @@ derive_name(struct deriving *deriving, struct write_set_name *name)
 	if (class->kind == NAME_WHOIS_NUMBER || class->kind == NAME_WHOIS_BLOCK)
 		return derive_whois(deriving, name);
 	if (aging_read(&aged, &date, name->owner))
-		return derive_rested(deriving, name, owner_blob(&aged));
+		return derive_aged(deriving, name, owner_blob(&aged));
 	if (pin_number(&number, name->owner))
 		return derive_secrets(deriving, name, number);
 	if (owner_is_at_or_below(name->owner, key_top()))
@@ -612,7 +613,7 @@ events_derive(struct history_events *out, struct write_set *write_set,
 		status = prepare(write_set, changed[i]);
 	for (size_t i = 0; i < n_changed && status == OK; i++)
 		status = derive_name(&deriving, changed[i]);
-	*out = sort_events(write_set->arena, deriving.happened);
+	*out = sort_events(write_set->arena, deriving.list);
 	return status;
 }
 
@@ -634,7 +635,7 @@ events_wrong_pin(struct validation *validation, struct blob number,
 		return status;
 	add(&deriving, EVENT_PIN_WRONG, &class, holder.ocn)
 	    ->detail = digits_of_number(digits, attempts);
-	validation->wrong_pins = deriving.happened;
+	validation->wrong_pins = deriving.list;
 	return OK;
 }
 
@@ -652,7 +653,7 @@ proof_of(struct validation *validation, const struct history_event *event)
 	ensure(name != NULL);
 	if (name->is_reverted)
 		return "undo";
-	if (validation_overrules(validation))
+	if (validation_is_privileged(validation))
 		return "authority";
 	if (name->ported_with != NULL)
 		name = name->ported_with;
@@ -717,8 +718,8 @@ events_permit(struct validation *validation)
 			return validation_refuse(validation, 0,
 			    ERROR_CODE_NOT_AUTHORISED,
 			    "this key changes numbers; it sets a PIN only when "
-			    "it allocates a free one, because a PIN ports the "
-			    "number");
+			    "it allocates an available one, because a PIN "
+			    "ports the number");
 		case EVENT_PORTED:
 		case EVENT_RELEASED:
 		case EVENT_CODE_GIVEN:

@@ -39,7 +39,7 @@ attribute_now(const struct write_set_name *name, enum attribute_id id,
 }
 
 bool
-holder_is_said_in(struct blob rrsets)
+holder_is_explicit_in(struct blob rrsets)
 {
 	struct blob value;
 
@@ -48,7 +48,7 @@ holder_is_said_in(struct blob rrsets)
 }
 
 bool
-holder_is_said_now(const struct write_set_name *name)
+holder_is_explicit_now(const struct write_set_name *name)
 {
 	struct blob value;
 
@@ -59,7 +59,7 @@ holder_is_said_now(const struct write_set_name *name)
 /* Whether the name has an explicit holder: a carrier, or nobody because it is
  * aging. */
 static bool
-says_holder(struct holder *out, const struct write_set_name *name,
+read_explicit_holder(struct holder *out, const struct write_set_name *name,
     enum moment moment)
 {
 	bool (*find)(const struct write_set_name *name, enum attribute_id id,
@@ -87,7 +87,7 @@ ask_prefix(struct holder *out, struct write_set *write_set, struct blob digits,
 	owner[digits.len + 1] = '*';
 	enum status status = write_set_get(&name, write_set,
 	    (struct blob){ owner, digits.len + (is_block ? 2 : 0) });
-	if (status == OK && says_holder(out, name, moment)) {
+	if (status == OK && read_explicit_holder(out, name, moment)) {
 		out->by = name;
 		out->prefix_len = digits.len;
 	}
@@ -105,7 +105,7 @@ holder_find(struct holder *out, struct write_set *write_set,
 	if (kind == NAME_BLOCK)
 		digits.len -= 2; /* without the asterisk */
 	*out = (struct holder){ .ocn = { .data = NULL } };
-	if (says_holder(out, name, moment)) {
+	if (read_explicit_holder(out, name, moment)) {
 		out->is_own = true;
 		out->by = name;
 		out->prefix_len = digits.len;

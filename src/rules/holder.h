@@ -18,7 +18,7 @@ struct holder {
 	/* no holder, because it or an enclosing block is aging
 	 * (aging_rule.h) */
 	bool ages;
-	bool is_own;     /* explicit at the name, not inherited */
+	bool is_own;               /* explicit at the name, not inherited */
 	struct write_set_name *by; /* the determining name, or NULL */
 	size_t prefix_len;         /* owner bytes of that name's digits */
 };
@@ -37,10 +37,10 @@ bool attribute_before(const struct write_set_name *name, enum attribute_id id,
 
 /* Whether the records have ocn= or aging-until=, which make a number or block
  * unavailable. Any thread may call it. */
-bool holder_is_said_in(struct blob rrsets);
+bool holder_is_explicit_in(struct blob rrsets);
 
 /* The same for a name as it is now. */
-bool holder_is_said_now(const struct write_set_name *name);
+bool holder_is_explicit_now(const struct write_set_name *name);
 
 /*
  * Find the holder of a number or block: its own ocn=, else that of the

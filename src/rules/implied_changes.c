@@ -124,7 +124,7 @@ check_name(struct validation *validation, struct write_set_name *name)
 	return validation_refuse_name(validation, name->change,
 	    ERROR_CODE_INVALID_VALUE, name->owner,
 	    "a NAPTR with order %u and preference %u would hide the call route "
-	    "of its block: choose another preference, or insist (--force)",
+	    "of its block: choose another preference, or use --force",
 	    rank >> 16, rank & 0xffffu);
 }
 
@@ -244,7 +244,7 @@ follow_block(struct validation *validation, struct write_set_name *name)
 	struct blob ocn;
 
 	if (write_set_class(name)->kind == NAME_BLOCK &&
-	    validation_overrules(validation))
+	    validation_is_privileged(validation))
 		return OK;
 	const struct write_set_rrset *added = added_set(name);
 	if (added == NULL || attribute_now(name, ATTRIBUTE_OCN, &ocn) ||
@@ -287,7 +287,7 @@ check_naptr_set(struct validation *validation, struct write_set_name *name)
 	size_t name_len = name->owner.len + validation->env->apex->len;
 	if (!is_added || naptr_check_set(rdatas, n, name_len, &reason) == OK)
 		return OK;
-	return validation_object(validation, name->change,
+	return validation_violation(validation, name->change,
 	    ERROR_CODE_INVALID_VALUE, name->owner, "%s", reason.text);
 }
 

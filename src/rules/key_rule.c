@@ -43,7 +43,7 @@ key_rule_actor(struct validation *validation)
 		return OK;
 	}
 	return validation_refuse(validation, 0, ERROR_CODE_KEY_UNKNOWN,
-	    "the key is not in force as it was when the request came");
+	    "the key is not active, or has changed since the request");
 }
 
 /* Bytes before the key's name in an owner: labels _ocn, the OCN and _key. */
@@ -173,7 +173,7 @@ list_name(struct validation *validation, size_t at, const char *ocn,
 	if (status != ERR_FULL)
 		return status;
 	return validation_refuse(validation, at, ERROR_CODE_LIMIT,
-	    "%s has given %d keys a name: use that of a revoked one again", ocn,
+	    "%s has used %d key names: reuse the name of a revoked key", ocn,
 	    RRSET_RECORDS_MAX);
 }
 
@@ -313,23 +313,23 @@ key_rule_change(struct validation *validation, size_t at)
 	bool is_there = read_now(&old, validation, name) == OK;
 	bool is_its = is_there && old.role == ROLE_CARRIER &&
 	    strcmp(old.ocn, class.ocn) == 0;
-	bool is_in_force = is_there && old.state == KEY_IN_FORCE;
+	bool is_active = is_there && old.state == KEY_IN_FORCE;
 	if (rr->rclass != CLASS_IN)
-		return is_in_force && is_its ?
+		return is_active && is_its ?
 		    change_delete(validation, at, name, &old) :
 		    validation_refuse(validation, at, ERROR_CODE_KEY_UNKNOWN,
-			"%s has no such key in force", class.ocn);
+			"%s has no such active key", class.ocn);
 	if (rr->type == TYPE_TXT)
-		return is_in_force && is_its && name->is_written ?
+		return is_active && is_its && name->is_written ?
 		    change_limit(validation, at, name, &old) :
 		    validation_refuse(validation, at, ERROR_CODE_INVALID_VALUE,
 			"may= and until= follow the key's new secret in the "
 			"same message");
 	/* a name stays with its first OCN: another carrier's key must not come
 	 * back as ours */
-	if (is_in_force || (is_there && !is_its) || old.version == UINT32_MAX)
+	if (is_active || (is_there && !is_its) || old.version == UINT32_MAX)
 		return validation_refuse(validation, at, ERROR_CODE_KEY_EXISTS,
-		    "there is a key of that name, or was one of another");
+		    "a key of that name exists, or had another owner");
 	if (!is_there && !ends_in_ocn(rr->owner, class.ocn))
 		return validation_refuse(validation, at,
 		    ERROR_CODE_NOT_AUTHORISED,

@@ -68,7 +68,7 @@ lock_rule_add(struct validation *validation, struct write_set_name *name,
 		return validation_refuse_name(validation, at,
 		    ERROR_CODE_INVALID_VALUE, name->owner,
 		    "lock=port is for numbers, not for blocks");
-	if (validation_overrules(validation))
+	if (validation_is_privileged(validation))
 		return OK;
 	if (!blob_is(value, "port"))
 		return refuse(validation, at, name->owner,
@@ -76,7 +76,7 @@ lock_rule_add(struct validation *validation, struct write_set_name *name,
 	if (validation_has_pin(validation, name->owner))
 		return OK;
 	return refuse(validation, at, name->owner,
-	    "its user locks it: show the PIN as a prerequisite");
+	    "its subscriber locks it: show the PIN as a prerequisite");
 }
 
 static enum status
@@ -169,7 +169,7 @@ lock_rule_check(struct validation *validation)
 {
 	const struct request *request = validation->request;
 
-	if (validation_overrules(validation))
+	if (validation_is_privileged(validation))
 		return OK;
 	for (size_t i = 0; i < request->n_changes; i++) {
 		struct blob owner = request->changes[i].owner;
@@ -244,6 +244,6 @@ lock_rule_port(struct validation *validation,
 	    code_read(&code, pin->before.rrsets) == OK && !code.is_from_pin)
 		return OK;
 	return refuse(validation, ported->change, name->owner,
-	    "it is locked: it moves only with a port code that its holder "
+	    "it is locked: it ports only with a port code that its holder "
 	    "gives out for this number");
 }

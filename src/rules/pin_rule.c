@@ -50,7 +50,7 @@ check_stale(struct validation *validation, const struct pin_verdict *verdict)
 	if (status == OK && pin_read(&pin, name->before.rrsets) == OK)
 		id = pin_id(&pin);
 	if (status == OK && verdict->finding == PIN_NOT_CHECKED)
-		status = attempts_rule_had_to_wait(&is_good, validation,
+		status = attempts_rule_was_in_backoff(&is_good, validation,
 		    verdict->number);
 	if (status != OK || (is_good && id == verdict->verifier))
 		return status;
@@ -115,16 +115,16 @@ check_verdict(struct validation *validation, const struct pin_verdict *verdict)
 	if (status != OK)
 		return status;
 	/* the authority needs no PIN, and its wrong ones are not counted */
-	if (validation_overrules(validation))
+	if (validation_is_privileged(validation))
 		return test.is_good ? OK :
 				      attempts_rule_refuse(validation, verdict);
 	if (!test.counts)
 		return attempts_rule_refuse(validation, verdict);
 	if (subscriber_rule_is_subscriber(validation))
-		return test.is_good ?
-		    OK :
-		    attempts_rule_outside(validation, verdict, test.attempts);
-	status = attempts_rule_wait(validation, verdict, test.attempts);
+		return test.is_good ? OK :
+				      attempts_rule_unauthenticated(validation,
+					  verdict, test.attempts);
+	status = attempts_rule_backoff(validation, verdict, test.attempts);
 	if (status != OK)
 		return status;
 	return test.is_good ?
@@ -283,7 +283,7 @@ check_change(struct validation *validation, const struct pin_change *change)
 		return validation_refuse_name(validation, change->at,
 		    ERROR_CODE_LOCKED, change->number,
 		    "while it is locked its carrier gives out port codes");
-	if (!validation_overrules(validation) && !is_subscriber &&
+	if (!validation_is_privileged(validation) && !is_subscriber &&
 	    !validation_acts_for(validation, holder.ocn))
 		return validation_refuse_name(validation, change->at,
 		    ERROR_CODE_NOT_HOLDER, change->number,
@@ -371,7 +371,7 @@ pin_rule_port(struct validation *validation, struct blob number)
 	enum status status = pin_rule_void(validation, number);
 	if (status != OK || verdict == NULL ||
 	    verdict->finding != PIN_IS_RIGHT ||
-	    validation_overrules(validation))
+	    validation_is_privileged(validation))
 		return status;
 	return attempts_rule_port(validation, number);
 }

@@ -218,7 +218,8 @@ pool_rule_length(struct validation *validation, size_t at, struct blob owner)
 	struct write_set_name *name;
 	struct digits_range digits;
 
-	if (validation_overrules(validation) && validation_forces(validation))
+	if (validation_is_privileged(validation) &&
+	    validation_forces(validation))
 		return OK;
 	enum status status = write_set_get(&name, &validation->write_set,
 	    owner);
@@ -237,9 +238,9 @@ pool_rule_length(struct validation *validation, size_t at, struct blob owner)
 		count >= digits.min && count <= digits.max)
 		return OK;
 	if (digits.min == digits.max)
-		return validation_object(validation, at, ERROR_CODE_LENGTH,
+		return validation_violation(validation, at, ERROR_CODE_LENGTH,
 		    owner, "numbers there have %u digits", digits.max);
-	return validation_object(validation, at, ERROR_CODE_LENGTH, owner,
+	return validation_violation(validation, at, ERROR_CODE_LENGTH, owner,
 	    "numbers there have %u to %u digits", digits.min, digits.max);
 }
 

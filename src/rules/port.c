@@ -16,10 +16,10 @@
 #include "rules/release.h"
 
 /* A name that is ported with the enclosing number or block. */
-struct passenger {
-	struct passenger *next;
+struct inner_name {
+	struct inner_name *next;
 	struct write_set_name *name;
-	struct write_set_name *records; /* see hand_over */
+	struct write_set_name *records; /* see remove_old_holder */
 };
 
 /* One number or block that changes holder. */
@@ -28,8 +28,8 @@ struct port {
 	struct write_set_name *top;
 	struct blob from;
 	bool is_renaming; /* a successor writes its own OCN */
-	struct passenger *passengers;
-	size_t n_passengers;
+	struct inner_name *inner;
+	size_t n_inner;
 };
 
 /* --- one name */
@@ -88,7 +88,7 @@ ocn_record(struct validation *validation, struct write_set_name *name)
  * records.
  */
 static enum status
-hand_over(const struct port *port, struct write_set_name *name,
+remove_old_holder(const struct port *port, struct write_set_name *name,
     struct write_set_name *records)
 {
 	struct validation *validation = port->validation;
@@ -116,7 +116,7 @@ hand_over(const struct port *port, struct write_set_name *name,
 static enum status
 check_locks(const struct port *port, const struct write_set_name *name)
 {
-	if (validation_overrules(port->validation))
+	if (validation_is_privileged(port->validation))
 		return OK;
 	if (port->is_renaming)
 		return lock_rule_frozen(port->validation, port->top->change,
@@ -129,7 +129,7 @@ check_locks(const struct port *port, const struct write_set_name *name)
  * @param stays out: neither the name nor anything inside it is ported.
  */
 static enum status
-take_along(bool *stays, struct port *port, struct write_set_name *name)
+port_inner_name(bool *stays, struct port *port, struct write_set_name *name)
 {
 	struct validation *validation = port->validation;
 	struct write_set_name *records = name;
@@ -154,8 +154,7 @@ take_along(bool *stays, struct port *port, struct write_set_name *name)
 	    validation->request->channel == CHANNEL_CONTROL) {
 		validation_warn(validation, port->top->change, name->owner,
 		    "it stays with %.*s and gets nothing from %s any more, "
-		    "unless "
-		    "the file moves it, too",
+		    "unless the file ports it, too",
 		    (int)ocn.len, (const char *)ocn.data,
 		    validation_name(validation, port->top->owner));
 		return OK;
@@ -170,22 +169,22 @@ take_along(bool *stays, struct port *port, struct write_set_name *name)
 		record->rdata = new_holder->rdata;
 		records->is_written = true;
 	}
-	if (++port->n_passengers > PORT_INSIDE_MAX)
+	if (++port->n_inner > PORT_INSIDE_MAX)
 		return validation_refuse_name(validation, name->change,
 		    ERROR_CODE_TOO_LARGE, port->top->owner,
 		    "it has more than %d edited numbers, too many for one "
-		    "port: "
-		    "port smaller blocks inside it first, one after the other",
+		    "port: port smaller blocks inside it first, one after the "
+		    "other",
 		    PORT_INSIDE_MAX);
-	struct passenger *passenger = arena_alloc(validation->arena,
-	    sizeof *passenger);
-	*passenger = (struct passenger){ port->passengers, name, records };
-	port->passengers = passenger;
+	struct inner_name *inner_name = arena_alloc(validation->arena,
+	    sizeof *inner_name);
+	*inner_name = (struct inner_name){ port->inner, name, records };
+	port->inner = inner_name;
 	return validation_charge(validation, name->change, WORK_PRIVATE_NAME);
 }
 
 static enum status
-take_inside(struct port *port)
+port_inner_names(struct port *port)
 {
 	struct validation *validation = port->validation;
 	const struct view *view = validation->env->view;
@@ -206,7 +205,7 @@ take_inside(struct port *port)
 		    owner_blob(&at));
 		if (status == OK && name != port->top &&
 		    write_set_has_explicit(name))
-			status = take_along(&stays, port, name);
+			status = port_inner_name(&stays, port, name);
 		if (status == OK && stays)
 			status = pool_rule_has_inside(&has_inside, validation,
 			    name);
@@ -214,9 +213,9 @@ take_inside(struct port *port)
 			owner_pass(&at, write_set_digits(name).len);
 	}
 	/* This reads the store, so do it after all checks that may refuse. */
-	for (const struct passenger *one = port->passengers;
+	for (const struct inner_name *one = port->inner;
 	     one != NULL && status == OK; one = one->next)
-		status = hand_over(port, one->name, one->records);
+		status = remove_old_holder(port, one->name, one->records);
 	return status;
 }
 
@@ -246,15 +245,15 @@ follow_holder(struct validation *validation, struct write_set_name *name)
 		    OK :
 		    pin_rule_void(validation, name->owner);
 	/* the authority may have imported a file that is older than a port */
-	if (validation_overrules(validation) && name->before.rrsets.len > 0)
+	if (validation_is_privileged(validation) && name->before.rrsets.len > 0)
 		validation_warn(validation, name->change, name->owner,
 		    "%.*s held it: it goes to another carrier, and its PIN is "
 		    "void",
 		    (int)before.ocn.len, (const char *)before.ocn.data);
-	status = hand_over(&port, name, name);
+	status = remove_old_holder(&port, name, name);
 	if (status == OK)
 		status = pool_rule_has_inside(&has_inside, validation, name);
-	return status == OK && has_inside ? take_inside(&port) : status;
+	return status == OK && has_inside ? port_inner_names(&port) : status;
 }
 
 enum status

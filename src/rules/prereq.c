@@ -34,11 +34,13 @@ prereq_permit(struct validation *validation)
 	for (size_t i = 0; i < request->n_prereqs; i++) {
 		struct blob owner = request->prereqs[i].owner;
 		enum scope scope = owner_scope(owner);
-		if (scope == SCOPE_PRIVATE && !validation_is_inside(validation))
+		if (scope == SCOPE_PRIVATE &&
+		    !validation_is_internal(validation))
 			return validation_refuse_name(validation, i,
 			    ERROR_CODE_RESERVED_NAME, owner,
 			    "only the registry itself tests this name");
-		if (scope != SCOPE_WHOIS || validation_overrules(validation))
+		if (scope != SCOPE_WHOIS ||
+		    validation_is_privileged(validation))
 			continue;
 		enum status status = carrier_may_test(validation, i);
 		if (status != OK)
@@ -303,12 +305,12 @@ prereq_check(struct validation *validation)
 
 	/* RFC 2136 3.2.5 tests those without a value first */
 	for (size_t i = 0; i < request->n_prereqs; i++) {
-		const char *fault = request_rr_error(&request->prereqs[i],
+		const char *error = request_rr_error(&request->prereqs[i],
 		    SECTION_PREREQ);
-		if (fault != NULL)
+		if (error != NULL)
 			return validation_refuse(validation, i,
 			    ERROR_CODE_FORMAT, "prerequisite %zu: %s", i + 1,
-			    fault);
+			    error);
 		if (request->prereqs[i].rclass == CLASS_IN)
 			continue;
 		enum status status = check_presence(validation, i);

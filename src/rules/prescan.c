@@ -41,25 +41,25 @@ check_type(struct validation *validation, size_t at)
 	if (rr->rdata.len > RDATA_SENT_MAX)
 		return validation_refuse_name(validation, at, ERROR_CODE_LIMIT,
 		    rr->owner,
-		    "a record of %zu bytes, no message has space for it",
+		    "a record of %zu bytes does not fit into any message",
 		    rr->rdata.len);
-	const char *fault = type_error(rr->type);
-	if (fault != NULL)
+	const char *error = type_error(rr->type);
+	if (error != NULL)
 		return validation_refuse_name(validation, at,
-		    ERROR_CODE_TYPE_NOT_ALLOWED, rr->owner, "%s", fault);
-	fault = transfer_rule_error(rr->type, rr->rdata);
+		    ERROR_CODE_TYPE_NOT_ALLOWED, rr->owner, "%s", error);
+	error = transfer_rule_error(rr->type, rr->rdata);
 	/* change_rule.c refuses it at a block, with advice */
 	if (rr->type == TYPE_NS && rr->owner.len > 0 &&
 	    name_classify(rr->owner).kind != NAME_BLOCK &&
 	    blob_is(owner_last_label(rr->owner), "*"))
-		fault = "not at a wildcard (RFC 4592 4.2)";
-	if (fault == NULL)
+		error = "not at a wildcard (RFC 4592 4.2)";
+	if (error == NULL)
 		return OK;
 	return validation_refuse_name(validation, at, ERROR_CODE_INVALID_VALUE,
 	    rr->owner, "%s: %s; a secondary would refuse the whole zone",
 	    rdata_mnemonic(rr->type) != NULL ? rdata_mnemonic(rr->type) :
 					       "record",
-	    fault);
+	    error);
 }
 
 /* Whether the change deletes a PIN, code or key without naming it. */
@@ -182,8 +182,8 @@ check_name(struct validation *validation, size_t at)
 		/* everybody could read the secret there */
 		return validation_refuse_name(validation, at,
 		    ERROR_CODE_RESERVED_NAME, owner,
-		    "no PIN or key is kept at such a name: look at the number "
-		    "or OCN in it");
+		    "no PIN or key belongs at such a name: check the number or "
+		    "OCN in it");
 	case SCOPE_WHOIS:
 		if (name_classify(owner).kind != NAME_OTHER)
 			return OK;
@@ -191,7 +191,7 @@ check_name(struct validation *validation, size_t at)
 		    ERROR_CODE_RESERVED_NAME, owner,
 		    "below w there are only numbers and blocks");
 	case SCOPE_PRIVATE:
-		if (validation_is_inside(validation))
+		if (validation_is_internal(validation))
 			return OK;
 		return validation_refuse_name(validation, at,
 		    ERROR_CODE_RESERVED_NAME, owner,
@@ -207,7 +207,7 @@ check_name(struct validation *validation, size_t at)
 			return check_undo(validation, at);
 		return validation_refuse_name(validation, at,
 		    ERROR_CODE_RESERVED_NAME, owner,
-		    "nothing is kept at such a name");
+		    "nothing is stored at such a name");
 	}
 	never("a scope without a rule");
 }
@@ -218,11 +218,11 @@ prescan_check(struct validation *validation)
 	const struct request *request = validation->request;
 
 	for (size_t i = 0; i < request->n_changes; i++) {
-		const char *fault = request_rr_error(&request->changes[i],
+		const char *error = request_rr_error(&request->changes[i],
 		    SECTION_UPDATE);
-		if (fault != NULL)
+		if (error != NULL)
 			return validation_refuse(validation, i,
-			    ERROR_CODE_FORMAT, "change %zu: %s", i + 1, fault);
+			    ERROR_CODE_FORMAT, "change %zu: %s", i + 1, error);
 		enum status status = check_type(validation, i);
 		if (status == OK)
 			status = check_digits(validation, i);

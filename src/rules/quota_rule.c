@@ -138,47 +138,47 @@ struct growth {
  * @param whole what `quota=` is a percentage of. */
 static enum status
 check_quota(struct validation *validation, const char *ocn,
-    const struct growth *growth, const char *what, uint64_t taken, uint64_t max,
+    const struct growth *growth, const char *what, uint64_t used, uint64_t max,
     uint64_t whole)
 {
 	unsigned percent;
 
 	/* such low usage is within any quota */
-	if (taken <= max && taken <= whole / 100)
+	if (used <= max && used <= whole / 100)
 		return OK;
 	enum status status = find_quota(&percent, validation, ocn);
 	if (status != OK)
 		return status;
 	if (percent > 0)
 		max = whole / 100 * percent;
-	if (taken / (growth->bytes > 0 ? 1 : QUOTA_REPLACE) <= max)
+	if (used / (growth->bytes > 0 ? 1 : QUOTA_REPLACE) <= max)
 		return OK;
 	return validation_refuse(validation, growth->at, ERROR_CODE_QUOTA,
-	    "the records of %s take %llu MiB of %s, and the rest is for "
-	    "others; delete something, or ask the authority for a larger share "
-	    "(released numbers count until their rest is over)",
-	    ocn, (unsigned long long)(taken >> 20), what);
+	    "the records of %s use %llu MiB of %s, which exceeds its quota; "
+	    "delete something, or ask the authority for a larger quota "
+	    "(released numbers count while they are aging)",
+	    ocn, (unsigned long long)(used >> 20), what);
 }
 
 /* Refuse if the carrier's recent changes exceed its history quota. */
 static enum status
 check_history(struct validation *validation, const char *ocn, size_t at,
-    const struct carrier_usage *use)
+    const struct carrier_usage *usage)
 {
 	unsigned percent;
 
-	if (use->history_bytes <= use->disk_free / 100)
+	if (usage->history_bytes <= usage->disk_free / 100)
 		return OK;
 	enum status status = find_quota(&percent, validation, ocn);
-	uint64_t max = percent > 0 ? use->disk_free / 100 * percent :
-				     use->disk_free / QUOTA_HISTORY;
-	if (status != OK || use->history_bytes <= max)
+	uint64_t max = percent > 0 ? usage->disk_free / 100 * percent :
+				     usage->disk_free / QUOTA_HISTORY;
+	if (status != OK || usage->history_bytes <= max)
 		return status;
 	return validation_refuse(validation, at, ERROR_CODE_QUOTA,
 	    "the changes of %s have added %llu KiB to the history in a day, "
-	    "and the rest is for others; wait for an hour, or ask the "
-	    "authority for a larger share",
-	    ocn, (unsigned long long)(use->history_bytes >> 10));
+	    "which exceeds its quota; wait for an hour, or ask the authority "
+	    "for a larger quota",
+	    ocn, (unsigned long long)(usage->history_bytes >> 10));
 }
 
 static enum status
@@ -186,31 +186,31 @@ check_growth(struct validation *validation, const char *ocn,
     const struct growth *public, const struct growth *private)
 {
 	const struct quotas_view *quotas = &validation->env->quotas;
-	struct carrier_usage use;
+	struct carrier_usage usage;
 	enum status status = OK;
 
 	if (quotas->find == NULL ||
 	    validation->request->actor.role != ROLE_CARRIER ||
 	    (!public->is_added && !private->is_added))
 		return OK;
-	quotas->find(quotas->arg, ocn, &use);
+	quotas->find(quotas->arg, ocn, &usage);
 	/* the disk has the public records, too */
 	const struct growth both = { .bytes = public->bytes + private->bytes,
 		.at = private->is_added ? private->at : public->at };
 	if (public->is_added)
 		status = check_quota(validation, ocn, public, "memory",
-		    use.image_bytes, use.image_free * QUOTA_IMAGE,
-		    use.image_max);
+		    usage.image_bytes, usage.image_free * QUOTA_IMAGE,
+		    usage.image_max);
 	if (status != OK)
 		return status;
-	status = check_quota(validation, ocn, &both, "disk", use.disk_bytes,
-	    use.disk_free / QUOTA_DISK, use.disk_free);
+	status = check_quota(validation, ocn, &both, "disk", usage.disk_bytes,
+	    usage.disk_free / QUOTA_DISK, usage.disk_free);
 	if (status == OK)
-		status = check_history(validation, ocn, both.at, &use);
-	if (status == ERR_REFUSED && use.disk_of != NULL) {
+		status = check_history(validation, ocn, both.at, &usage);
+	if (status == ERR_REFUSED && usage.disk_of != NULL) {
 		const struct reason reason = validation->out->reason;
 		reason_set(&validation->out->reason,
-		    "registrar %s has little disk space: %s", use.disk_of,
+		    "registrar %s has little disk space: %s", usage.disk_of,
 		    reason.text);
 	}
 	return status;
@@ -264,15 +264,15 @@ quota_rule_apply(struct validation *validation)
 		    OK;
 		if (status != OK)
 			return status;
-		if (validation_overrules(validation))
+		if (validation_is_privileged(validation))
 			continue;
 		bool is_added;
 		size_t len = data_len(name, &is_added);
 		if (name->is_named && is_added && len > data_max(kind))
 			return validation_refuse_name(validation, name->change,
 			    ERROR_CODE_LIMIT, name->owner,
-			    "%zu bytes of data, but %zu is the most there", len,
-			    data_max(kind));
+			    "%zu bytes of data, but the limit there is %zu",
+			    len, data_max(kind));
 		struct growth *growth = is_whois ? &private : &public;
 		growth->bytes += (int64_t)len - (int64_t)data_len_before(name);
 		growth->is_added = growth->is_added || is_added ||

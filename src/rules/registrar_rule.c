@@ -92,13 +92,13 @@ step_error(const struct registrar_table *table,
 	if (now->state != REGISTRAR_INVITED && now->id != old->id)
 		return "another registrar has that name now";
 	if (is_other_newcomer(old, now))
-		return "it was let in with another key";
+		return "it joined with another key";
 	if (now->state == REGISTRAR_INVITED && now->id <= table->last_id)
 		return "no id of a registrar is used twice";
 	if (old->state == REGISTRAR_REMOVED && table->n == REGISTRARS_MAX)
 		return "the cluster has as many registrars as it can have";
 	if (was_voter && !is_voter && voters == 1)
-		return "the last voter cannot go";
+		return "the last voter cannot be removed";
 	/* or it would fetch a snapshot and then wait forever */
 	if (old->state == REGISTRAR_INVITED &&
 	    now->state == REGISTRAR_JOINING &&
@@ -124,8 +124,8 @@ check_step(struct validation *validation, const struct write_set_name *name,
 	if (name->before.rrsets.len > 0 &&
 	    registrar_read(&old, name->before.rrsets) != OK)
 		return ERR_CORRUPT;
-	const char *fault = step_error(table, &old, now);
-	return fault == NULL ? OK : refuse(validation, name, fault);
+	const char *error = step_error(table, &old, now);
+	return error == NULL ? OK : refuse(validation, name, error);
 }
 
 enum status

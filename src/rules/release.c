@@ -1,4 +1,8 @@
-/* The rules of release.h. The engine thread calls this. */
+/*
+ * Releases and reinstates numbers and blocks, and ends their aging. A release
+ * is refused while other numbers depend on the name. The engine thread calls
+ * this.
+ */
 #include "rules/release.h"
 
 #include "base/check.h"
@@ -12,8 +16,6 @@
 #include "rules/pool_rule.h"
 
 #include <string.h>
-
-/* The rules of release.h. The engine thread calls this. */
 
 static enum status
 refuse_for(struct validation *validation, size_t at, struct blob number,
@@ -36,7 +38,7 @@ look_inside(bool *needs, bool *is_apart, struct validation *validation,
 	struct blob ocn = { .len = 0 };
 	struct node answer = { 0 };
 
-	if (!holder_is_said_now(name)) {
+	if (!holder_is_explicit_now(name)) {
 		/* the authority's data at a smaller block need no holder, nor
 		 * does a delegation */
 		*needs = write_set_class(name)->kind == NAME_NUMBER &&
@@ -134,8 +136,8 @@ release_rule_check(struct validation *validation, struct write_set_name *name,
 	if (write_set_class(name)->kind == NAME_BLOCK &&
 	    write_set_has_type(name, TYPE_NAPTR) && !validation->forces)
 		return refuse_for(validation, name->change, name->owner,
-		    "it routes calls: insist if that is meant (--force, or the "
-		    "prerequisite _force)");
+		    "it routes calls: force the release if intended (--force, "
+		    "or the prerequisite _force)");
 	status = check_records(validation, name, holder);
 	if (status == OK)
 		status = private_names_each_whois(validation, name,
@@ -242,8 +244,8 @@ forget(struct validation *validation, struct write_set_name *name)
 
 /* Whether the name is a smaller block inside a block of its holder. */
 static enum status
-is_part(bool *out, struct validation *validation, struct write_set_name *name,
-    const struct holder *holder)
+is_inner_block(bool *out, struct validation *validation,
+    struct write_set_name *name, const struct holder *holder)
 {
 	struct holder around;
 
@@ -268,7 +270,7 @@ release(struct validation *validation, struct write_set_name *name,
 	enum status status = pool_rule_length(validation, name->change,
 	    name->owner);
 	if (status == OK)
-		status = is_part(&is_smaller, validation, name, holder);
+		status = is_inner_block(&is_smaller, validation, name, holder);
 	if (status != OK)
 		return status;
 	if (is_smaller) { /* the larger block covers it again */
@@ -303,7 +305,7 @@ release_apply(struct validation *validation, struct write_set_name *name)
 		return status;
 	if (now.ages)
 		return aging_refuse(validation, name->change, name->owner);
-	bool is_its = validation_overrules(validation) ||
+	bool is_its = validation_is_privileged(validation) ||
 	    validation_acts_for(validation, before.ocn);
 	if (!is_its) {
 		/* Delete nothing below a name that the carrier did not hold.
@@ -331,11 +333,11 @@ release_reinstate(struct validation *validation, struct write_set_name *name)
 	if (!last.ages || !last.is_own)
 		return validation_refuse_name(validation, name->change,
 		    ERROR_CODE_NOT_ALLOCATED, name->owner,
-		    "it does not rest, so there is nothing to restore");
+		    "it is not aging, so there is nothing to reinstate");
 	status = aging_find_last(&last, validation, name);
 	if (status != OK)
 		return status;
-	if (!validation_overrules(validation) &&
+	if (!validation_is_privileged(validation) &&
 	    !validation_acts_for(validation, last.ocn))
 		return aging_refuse(validation, name->change, name->owner);
 	return aging_cancel(validation, name);
@@ -351,13 +353,13 @@ release_import_aging(struct validation *validation, struct write_set_name *name,
 	if (!date_is_valid(date)) /* the aging would never end */
 		return validation_refuse_name(validation, name->change,
 		    ERROR_CODE_INVALID_VALUE, name->owner,
-		    "aging-until= has the day on which the rest is over, such "
-		    "as "
+		    "aging-until= is the day on which aging ends, such as "
 		    "2027-02-18");
 	if (attribute_now(name, ATTRIBUTE_AGING_UNTIL, &until) &&
 	    blob_equal(until, date))
 		return OK;
-	if (validation_overrules(validation) && !write_set_has_explicit(name))
+	if (validation_is_privileged(validation) &&
+	    !write_set_has_explicit(name))
 		return aging_begin(validation, name, nobody, date);
 	return validation_refuse_name(validation, name->change,
 	    ERROR_CODE_AGING, name->owner,
@@ -378,7 +380,7 @@ release_end_aging(struct validation *validation, struct write_set_name *name,
 		return OK; /* deleting what is absent succeeds */
 	bool is_over = !date_is_valid(date) ||
 	    memcmp(date.data, today, DATE_LEN) <= 0;
-	if (!validation_overrules(validation) ||
+	if (!validation_is_privileged(validation) ||
 	    (!is_over && !validation->forces))
 		return aging_refuse(validation, at, name->owner);
 	enum status status = aging_drop(validation, name);

@@ -121,8 +121,8 @@ check_rrsets(struct validation *validation, const struct write_set_name *name)
 			continue;
 		return validation_refuse_name(validation, name->change,
 		    ERROR_CODE_LIMIT, name->owner,
-		    "%zu bytes of records of one type, but a message has space "
-		    "for %d",
+		    "%zu bytes of records of one type, but a message holds at "
+		    "most %d",
 		    len, RRSET_SENT_MAX);
 	}
 	return OK;
@@ -174,11 +174,11 @@ check_semantics(struct validation *validation)
 	     name != NULL; name = name->next) {
 		if (!is_changed(name))
 			continue;
-		const char *fault = semantic_check(name->owner, &name->before,
+		const char *error = semantic_check(name->owner, &name->before,
 		    &name->now);
-		if (fault != NULL)
+		if (error != NULL)
 			return validation_refuse_name(validation, name->change,
-			    ERROR_CODE_INVALID_VALUE, name->owner, "%s", fault);
+			    ERROR_CODE_INVALID_VALUE, name->owner, "%s", error);
 	}
 	return OK;
 }
@@ -273,11 +273,11 @@ transaction_reduce(struct validation *validation)
 /* --- one request */
 
 /*
- * Check these rules after each step:
- * - A request goes on as long as no step has said anything against it, and
- *   within the work that it may cause (M12).
- * - One that ends here has a result that no client takes for success, unless
- *   its first copy was done (R1, R7).
+ * Check after each step, in release builds too:
+ * - Validation continues only if no step has refused the request, and only
+ *   within the work budget (M12).
+ * - A refusal never looks like success to the client, unless it is the
+ *   retransmission of an accepted request (R1, R7).
  */
 static void
 ensure_between_steps(const struct validation *validation, enum status status)
@@ -345,6 +345,48 @@ validate(struct validation *validation)
 	return validation->out->is_dry ? OK : transaction_fill(validation);
 }
 
+void
+outcome_check_invariants(const struct outcome *out,
+    const struct request *request)
+{
+	const struct transaction *transaction = &out->transaction;
+	const bool is_refused = out->error_code != ERROR_CODE_NONE;
+	bool is_public = out->serial_wanted != 0;
+
+	/* 1, 2 */
+	ensure(out->validated == VALIDATED_REPEAT ||
+	    is_refused == (out->rcode != 0));
+	ensure(transaction->cached_reply.rcode == out->rcode);
+	ensure(transaction->cached_reply.error_code ==
+	    (uint16_t)out->error_code);
+	/* 3 */
+	if (out->is_dry || out->validated != VALIDATED)
+		ensure(transaction->n_changes == 0 && out->serial_wanted == 0);
+	/* 4 */
+	if (is_refused) {
+		ensure(transaction->n_changes == 0 || request->n_verdicts > 0);
+		ensure(!out->is_dry && out->serial_wanted == 0);
+	}
+	for (size_t i = 0; i < transaction->n_changes; i++) {
+		const struct name_change *change = &transaction->changes[i];
+		const enum scope scope = owner_scope(change->owner);
+		ensure(!is_refused || scope == SCOPE_PRIVATE);
+		/* 5 */
+		ensure(i == 0 ||
+		    owner_compare(change[-1].owner, change->owner) < 0);
+		ensure(change->removed.len + change->added.len > 0);
+		if (scope == SCOPE_PUBLIC ||
+		    blob_equal(change->owner, signing_owner))
+			is_public = true;
+	}
+	ensure(out->is_public == is_public); /* 6 */
+	/* 7 */
+	ensure(out->at == 0 || out->at < request->n_prereqs ||
+	    out->at < request->n_changes);
+	for (size_t i = 0; i < out->n_warnings && i < OUTCOME_WARNINGS_MAX; i++)
+		ensure(out->warnings[i].change < request->n_changes);
+}
+
 enum status
 rules_validate(struct arena *arena, const struct rules_env *env,
     const struct request *request, struct outcome *out)
@@ -366,6 +408,8 @@ rules_validate(struct arena *arena, const struct rules_env *env,
 	write_set_init(&validation.write_set, arena, env->view,
 	    request->n_changes + request->n_prereqs);
 	enum status status = validate(&validation);
+	if (status == OK || status == ERR_REFUSED)
+		debug_check(validation_check_invariants(&validation));
 	if (status == ERR_REFUSED) {
 		transaction_reduce(&validation);
 		status = OK;
@@ -379,6 +423,8 @@ rules_validate(struct arena *arena, const struct rules_env *env,
 	    validation.write_set.n_names + validation.work;
 	out->transaction.cached_reply.rcode = out->rcode;
 	out->transaction.cached_reply.error_code = (uint16_t)out->error_code;
+	if (status == OK)
+		debug_check(outcome_check_invariants(out, request));
 	return status;
 }
 

@@ -139,10 +139,10 @@ enum {
 
 /* What the engine does with a validated request. */
 enum validated {
-	VALIDATED, /* add its transaction to the slot, even if refused */
+	VALIDATED,        /* add its transaction to the slot, even if refused */
 	VALIDATED_REPEAT, /* a retransmission: send the cached reply */
 	VALIDATED_LATE,   /* answer BADTIME; nothing is recorded */
-	VALIDATED_STALE, /* a PIN has changed: the handler must recheck it */
+	VALIDATED_STALE,  /* a PIN has changed: the handler must recheck it */
 };
 
 struct warning {
@@ -150,11 +150,25 @@ struct warning {
 	struct reason reason;
 };
 
+/*
+ * The result of validating one request. Invariants:
+ * 1. The rcode is 0 exactly if there is no error code. A retransmission is
+ *    exempt, because its result comes from the reply cache.
+ * 2. The transaction's cached reply has this rcode and error code.
+ * 3. A dry run changes nothing, nor does any outcome other than VALIDATED.
+ * 4. A refused request changes only private names, and only if it presented a
+ *    PIN or port code (R1). It is not a dry run and sets no serial.
+ * 5. The changes are in owner order without duplicates, and none is empty (M5).
+ * 6. is_public is set exactly if a public name, the signing state or the serial
+ *    changes (R3).
+ * 7. `at` is 0 or an index into the request, and each stored warning refers to
+ *    one of its changes.
+ */
 struct outcome {
 	enum validated validated;
-	uint64_t slot;  /* of the original, for VALIDATED_REPEAT */
-	bool is_dry;    /* an accepted dry run: nothing changes */
-	uint16_t rcode; /* RFC 1035 4.1.1, RFC 2136 2.2 */
+	uint64_t slot;              /* of the original, for VALIDATED_REPEAT */
+	bool is_dry;                /* an accepted dry run: nothing changes */
+	uint16_t rcode;             /* RFC 1035 4.1.1, RFC 2136 2.2 */
 	enum error_code error_code; /* ERROR_CODE_NONE if accepted */
 	size_t at;            /* index of the refused prerequisite or change */
 	struct reason reason; /* error text; if accepted, "" or a remark */
@@ -182,6 +196,10 @@ struct outcome {
 MUST_CHECK enum status rules_validate(struct arena *arena,
     const struct rules_env *env, const struct request *request,
     struct outcome *out);
+
+/* Assert the invariants of an outcome for which rules_validate returned OK. */
+void outcome_check_invariants(const struct outcome *out,
+    const struct request *request);
 
 /*
  * Wire format of reasons and warnings, for clients of the control socket and

@@ -51,7 +51,8 @@ ds_error(struct validation *validation, struct write_set_name *name)
 		return "DS: the answers below this name are not signed";
 	if (!write_set_has_type(name, TYPE_NS) &&
 	    (is_added || had_type(name, TYPE_NS)))
-		return "DS stands only beside NS: add and delete them together";
+		return "DS is allowed only beside NS: add and delete them "
+		       "together";
 	return NULL;
 }
 
@@ -127,7 +128,7 @@ publish_keys(struct validation *validation, const struct signing *signing)
 
 /* Execute the request's order, and replace it with the new signing state. */
 static enum status
-obey(struct validation *validation, struct write_set_name *name,
+execute_order(struct validation *validation, struct write_set_name *name,
     struct signing *signing)
 {
 	const struct request_rr *rr = &validation->request->changes[0];
@@ -167,11 +168,11 @@ signing_rule_apply(struct validation *validation)
 
 	for (name = validation->write_set.names; name != NULL;
 	     name = name->next) {
-		const char *fault = ds_error(validation, name);
-		if (fault != NULL)
+		const char *error = ds_error(validation, name);
+		if (error != NULL)
 			return validation_refuse_name(validation, name->change,
 			    ERROR_CODE_TYPE_NOT_ALLOWED, name->owner, "%s",
-			    fault);
+			    error);
 		if (name->is_named &&
 		    (name->owner.len == 0 ||
 			blob_equal(name->owner, signing_owner)))
@@ -190,7 +191,7 @@ signing_rule_apply(struct validation *validation)
 	if (!signing_read(&signing, name->before.rrsets))
 		return ERR_CORRUPT; /* the semantic check rules this out */
 	if (name->is_named)
-		status = obey(validation, name, &signing);
+		status = execute_order(validation, name, &signing);
 	else if (signing.n_keys == 0)
 		return OK;
 	else if (loses_cut)

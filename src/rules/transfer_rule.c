@@ -27,7 +27,7 @@ ds_error(struct blob rdata)
 	require(rdata.len >= 4);
 	return digest_fits(lens, sizeof lens, rdata.data[3], rdata.len - 4) ?
 	    NULL :
-	    "the digest has not the length of its type";
+	    "the digest has the wrong length for its type";
 }
 
 /* RFC 4255 3.1, 6594: SHA-1, SHA-256. */
@@ -39,7 +39,7 @@ sshfp_error(struct blob rdata)
 	require(rdata.len >= 2);
 	return digest_fits(lens, sizeof lens, rdata.data[1], rdata.len - 2) ?
 	    NULL :
-	    "the fingerprint has not the length of its type";
+	    "the fingerprint has the wrong length for its type";
 }
 
 static const char *
@@ -83,7 +83,7 @@ loc_error(struct blob rdata)
 /* Split off the text before the next unescaped delimiter, and skip the
  * delimiter. @return false: there is none. */
 static bool
-take_part(struct blob *out, struct blob *rest, uint8_t delimiter)
+next_field(struct blob *out, struct blob *rest, uint8_t delimiter)
 {
 	for (size_t i = 0; i < rest->len; i++) {
 		if (rest->data[i] == delimiter) {
@@ -135,12 +135,12 @@ naptr_error(struct blob rdata)
 	if ((delimiter >= '0' && delimiter <= '9') || delimiter == '\\' ||
 	    delimiter == 'i')
 		return "a digit, \\ or i as delimiter of the regexp";
-	if (!take_part(&pattern, &rest, delimiter) ||
-	    !take_part(&replacement, &rest, delimiter))
-		return "the regexp has not 3 delimiters";
+	if (!next_field(&pattern, &rest, delimiter) ||
+	    !next_field(&replacement, &rest, delimiter))
+		return "the regexp needs 3 delimiters";
 	for (size_t i = 0; i < rest.len; i++) {
 		if (rest.data[i] != 'i')
-			return "another flag than i behind the regexp";
+			return "a flag other than i after the regexp";
 	}
 	/* An escaped delimiter stands for itself. BIND keeps the backslash,
 	 * and so reads another pattern if the delimiter is an operator. */
@@ -160,9 +160,9 @@ naptr_error(struct blob rdata)
 	}
 	if (len == 0 ||
 	    ere_compile(&ere, (struct blob){ text, len }, NULL) != OK)
-		return "the pattern is no regular expression";
+		return "the pattern is not a regular expression";
 	return highest_reference(replacement) > ere.n_groups ?
-	    "the replacement refers to a group that the pattern has not" :
+	    "the replacement refers to a group that the pattern lacks" :
 	    NULL;
 }
 
@@ -183,7 +183,7 @@ enum svc_key {
 
 /* Read the next parameter. @return false: there are no more. */
 static bool
-take_param(struct reader *r, uint16_t *key, struct blob *value)
+next_param(struct reader *r, uint16_t *key, struct blob *value)
 {
 	*key = read_u16(r);
 	value->len = read_u16(r);
@@ -198,7 +198,7 @@ has_param(struct blob params, uint16_t wanted)
 	struct blob value;
 	uint16_t key;
 
-	while (take_param(&r, &key, &value)) {
+	while (next_param(&r, &key, &value)) {
 		if (key == wanted)
 			return true;
 	}
@@ -297,7 +297,7 @@ svcb_error(struct blob rdata)
 	/* 2.4.2: priority 0 is an alias */
 	if (get_u16(rdata.data) == 0 && params.len > 0)
 		return "parameters beside priority 0";
-	while (take_param(&r, &key, &value)) {
+	while (next_param(&r, &key, &value)) {
 		if (!param_is_good(key, value, params))
 			return "a parameter with a bad value";
 	}

@@ -89,7 +89,7 @@ undo_subject(struct owner *space, struct blob owner)
 
 /* Whether a subject is this number or block, or inside it. */
 static bool
-is_behind(struct blob subject, struct blob top)
+is_at_or_inside(struct blob subject, struct blob top)
 {
 	struct blob digits = top;
 
@@ -111,7 +111,7 @@ static enum status
 refuse_unknown(struct undo *undo)
 {
 	return validation_refuse(undo->validation, 0, ERROR_CODE_UNDO, "%s",
-	    validation_overrules(undo->validation) ?
+	    validation_is_privileged(undo->validation) ?
 		"there is no such change" :
 		"there is no such change, or somebody else made it; the "
 		"authority can undo what others did");
@@ -154,7 +154,7 @@ find_holder(struct holder *out, struct undo *undo, struct blob subject)
 	    subject, BEFORE);
 
 	if (status == OK && out->ocn.len == 0 &&
-	    validation_overrules(undo->validation))
+	    validation_is_privileged(undo->validation))
 		undo->is_indexed = false;
 	return status;
 }
@@ -171,7 +171,8 @@ match_slot(struct undo_walk *walk, const struct transaction *transactions,
 								.changes[k];
 			walk->is_found = walk->is_found ||
 			    (is_explicit(change) &&
-				is_behind(undo_subject(&space, change->owner),
+				is_at_or_inside(undo_subject(&space,
+						    change->owner),
 				    walk->top));
 		}
 	}
@@ -189,14 +190,14 @@ find_last(struct undo *undo, struct blob top)
 	struct holder holder;
 
 	/* the authority also writes names below a number, without events */
-	if (validation_overrules(undo->validation))
+	if (validation_is_privileged(undo->validation))
 		undo->is_indexed = false;
 	/* the search time would reveal the age of the change */
 	enum status status = holder_find_at(&holder,
 	    &undo->validation->write_set, top, BEFORE);
 	if (status != OK)
 		return status;
-	if (holder.ocn.len > 0 && !validation_overrules(undo->validation) &&
+	if (holder.ocn.len > 0 && !validation_is_privileged(undo->validation) &&
 	    !validation_acts_for(undo->validation, holder.ocn))
 		return refuse_unknown(undo);
 	status = undo_walk_back(&walk, &number, 1);
@@ -243,7 +244,7 @@ read_text(struct undo *undo, const struct request_rr *rr)
 static bool
 may_undo(const struct undo *undo, const struct transaction *transaction)
 {
-	return validation_overrules(undo->validation) ||
+	return validation_is_privileged(undo->validation) ||
 	    (transaction->actor.role == ROLE_CARRIER &&
 		validation_acts_for(undo->validation,
 		    blob_of_text(transaction->actor.ocn)));
@@ -253,7 +254,7 @@ may_undo(const struct undo *undo, const struct transaction *transaction)
 
 /* Add a name to those that are undone, once. */
 static enum status
-take_name(struct undone **out, struct undo *undo, struct blob owner, size_t at)
+add_name(struct undone **out, struct undo *undo, struct blob owner, size_t at)
 {
 	struct validation *validation = undo->validation;
 	struct write_set_name *name;
@@ -292,7 +293,7 @@ is_meant(const struct undo *undo, const struct transaction *transaction)
 /* Add the subjects changed at or inside `top`; for a whole slot, all of
  * them. */
 static enum status
-take_names(struct undo *undo, struct blob top, size_t at)
+add_names(struct undo *undo, struct blob top, size_t at)
 {
 	bool is_found = false;
 	struct owner space;
@@ -311,9 +312,10 @@ take_names(struct undo *undo, struct blob top, size_t at)
 			struct undone *undone;
 			if (subject.len == 0 ||
 			    !is_explicit(&transaction->changes[k]) ||
-			    (!undo->is_whole_slot && !is_behind(subject, top)))
+			    (!undo->is_whole_slot &&
+				!is_at_or_inside(subject, top)))
 				continue;
-			status = take_name(&undone, undo, subject, at);
+			status = add_name(&undone, undo, subject, at);
 			if (status != OK)
 				return status;
 			undone->subject = undone;
@@ -352,7 +354,7 @@ revert(struct undo *undo, const struct transaction *transaction,
 
 	if (subject == NULL)
 		return OK;
-	enum status status = take_name(&undone, undo, change->owner,
+	enum status status = add_name(&undone, undo, change->owner,
 	    subject->name->change);
 	if (status != OK)
 		return status;
@@ -564,7 +566,7 @@ decide(struct undo *undo, struct undone *subject)
 	bool is_allocation = subject->node.rrsets.len == 0 &&
 	    attribute_before(name, ATTRIBUTE_OCN, &ocn) && around.ocn.len == 0;
 	subject->fate = is_allocation ? RELEASED : REVERTED;
-	return validation_overrules(validation) ?
+	return validation_is_privileged(validation) ?
 	    OK :
 	    check_holder(validation, subject);
 }
@@ -693,11 +695,11 @@ undo_apply(struct validation *validation)
 	const struct request *request = validation->request;
 	const struct request_rr *first = &request->changes[0];
 	struct undo undo = { .validation = validation,
-		.bytes_left = validation_overrules(validation) ?
+		.bytes_left = validation_is_privileged(validation) ?
 		    UNDO_BYTES_MAX :
 		    UNDO_CARRIER_BYTES_MAX,
 		/* a forced undo must also revert changes without events */
-		.is_indexed = !validation_overrules(validation) ||
+		.is_indexed = !validation_is_privileged(validation) ||
 		    !validation_forces(validation),
 		.is_whole_slot = tn_count(name_classify(first->owner).tn) ==
 		    0 };
@@ -705,7 +707,7 @@ undo_apply(struct validation *validation)
 	require(undo_is_wanted(request));
 	if (validation->env->history.changeset == NULL)
 		return validation_refuse(validation, 0, ERROR_CODE_UNDO,
-		    "the past is not known here");
+		    "no history is available here");
 	for (size_t i = 1; i < request->n_changes; i++) {
 		const struct request_rr *rr = &request->changes[i];
 		if (undo.is_whole_slot ||
@@ -720,7 +722,7 @@ undo_apply(struct validation *validation)
 		status = undo_read_slot(&undo, undo.slot, validation->arena,
 		    &undo.transactions, &undo.n_transactions);
 	for (size_t i = 0; i < request->n_changes && status == OK; i++)
-		status = take_names(&undo,
+		status = add_names(&undo,
 		    undo.is_whole_slot ?
 			(struct blob){ .data = NULL } :
 			owner_parent(request->changes[i].owner),

@@ -41,7 +41,7 @@ undo_read_slot(struct undo *undo, uint64_t slot, struct arena *arena,
 		    "anything, is lost");
 	if (status == ERR_NOT_FOUND)
 		return undo_refuse(undo,
-		    "it is too long ago, and not kept any more");
+		    "it is older than the retention period");
 	if (status == ERR_STALE)
 		return undo_refuse(undo,
 		    "the leader is still fetching older changes from the "
@@ -60,7 +60,7 @@ undo_read_slot(struct undo *undo, uint64_t slot, struct arena *arena,
 	for (size_t i = 0; i < *n_transactions; i++)
 		cost += NAME_BYTES * (*transactions)[i].n_changes;
 	/* the authority may keep others waiting */
-	if (cost < value.len || validation_overrules(undo->validation))
+	if (cost < value.len || validation_is_privileged(undo->validation))
 		cost = value.len;
 	if (cost > undo->bytes_left)
 		return undo_refuse(undo, "too much has changed since");

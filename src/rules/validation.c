@@ -91,23 +91,24 @@ validation_warn(struct validation *validation, size_t at, struct blob name,
 }
 
 enum status
-validation_object(struct validation *validation, size_t at,
+validation_violation(struct validation *validation, size_t at,
     enum error_code error_code, struct blob name, const char *format, ...)
 {
 	enum status status = OK;
 	va_list args;
 
 	va_start(args, format);
-	if (validation_overrules(validation) && validation_forces(validation))
+	if (validation_is_privileged(validation) &&
+	    validation_forces(validation))
 		warn(validation, at, name, format, args);
 	else
 		status = refuse(validation, at, error_code, &name, format,
 		    args);
 	va_end(args);
-	if (status != OK && validation_overrules(validation)) {
+	if (status != OK && validation_is_privileged(validation)) {
 		struct reason why = validation->out->reason;
 		reason_set(&validation->out->reason,
-		    "%s; the authority may insist (--force)", why.text);
+		    "%s; the authority can use --force", why.text);
 	}
 	return status;
 }
@@ -192,4 +193,48 @@ bool
 validation_has_code(const struct validation *validation, struct blob number)
 {
 	return has_verdict(validation, number, true);
+}
+
+static bool
+has_private_name(const struct write_set *write_set,
+    const struct write_set_name *name)
+{
+	return owner_scope(name->owner) == SCOPE_PRIVATE &&
+	    write_set_peek(write_set, name->owner) == name;
+}
+
+void
+validation_check_invariants(const struct validation *validation)
+{
+	const struct write_set *write_set = &validation->write_set;
+	const struct outcome *out = validation->out;
+	const size_t n_changes = validation->request->n_changes;
+
+	write_set_check_invariants(write_set); /* 1 */
+	/* 2 */
+	ensure(validation->work <= WORK_MAX ||
+	    out->error_code != ERROR_CODE_NONE);
+	/* 3 */
+	ensure(validation->serial ==
+	    (out->serial_wanted != 0 ? out->serial_wanted :
+				       validation->env->view->serial));
+	/* 4 */
+	for (const struct write_set_name *name = write_set->names; name != NULL;
+	     name = name->next)
+		ensure(name->change == 0 || name->change < n_changes);
+	/* 5 */
+	for (const struct pin_change *change = validation->pins; change != NULL;
+	     change = change->next) {
+		ensure(change->at < n_changes);
+		ensure(has_private_name(write_set, change->pin));
+	}
+	/* 6 */
+	for (const struct kept_attempts *kept = validation->kept_attempts;
+	     kept != NULL; kept = kept->next) {
+		const struct write_set_name *name = kept->attempts;
+		ensure(name->is_written && has_private_name(write_set, name));
+		ensure(kept->next == NULL ||
+		    owner_compare(name->owner, kept->next->attempts->owner) <
+			0);
+	}
 }

@@ -43,6 +43,17 @@ struct kept_attempts {
 	struct node node; /* the name's new records */
 };
 
+/*
+ * Invariants, between any two steps:
+ * 1. The invariants of the write set hold.
+ * 2. Unless the request is refused, `work` is at most WORK_MAX (M12).
+ * 3. `serial` is the one that the outcome asks for, or else the zone's.
+ * 4. The `change` of each name is 0 or the index of a change of the request.
+ * 5. Each entry of `pins` refers to a change of the request and to a private
+ *    name in the write set.
+ * 6. `kept_attempts` lists written private names of the write set, in owner
+ *    order and without duplicates (R1).
+ */
 struct validation {
 	struct arena *arena;
 	const struct rules_env *env;
@@ -56,8 +67,8 @@ struct validation {
 	const char
 	    *predecessor; /* another OCN that the key acted for, or NULL */
 	struct pin_change *pins;
-	struct history_events events; /* set by events_collect */
-	struct happened *wrong_pins;  /* their events, owned by events.c */
+	struct history_events events;  /* set by events_collect */
+	struct event_node *wrong_pins; /* their events, owned by events.c */
 	struct kept_attempts *kept_attempts; /* in owner order */
 	size_t work;                         /* done so far, at most WORK_MAX */
 };
@@ -82,7 +93,7 @@ MUST_CHECK enum status validation_refuse_name(struct validation *validation,
  * the request, but only warns if the authority forces it.
  * @return OK if validation continues; ERR_REFUSED.
  */
-MUST_CHECK enum status validation_object(struct validation *validation,
+MUST_CHECK enum status validation_violation(struct validation *validation,
     size_t at, enum error_code error_code, struct blob name, const char *format,
     ...) __attribute__((format(printf, 5, 6)));
 
@@ -102,7 +113,7 @@ MUST_CHECK enum status validation_charge(struct validation *validation,
 /* Whether the actor is the authority or the registry itself. They are exempt
  * from the rules for carriers. */
 static inline bool
-validation_overrules(const struct validation *validation)
+validation_is_privileged(const struct validation *validation)
 {
 	enum role role = validation->request->actor.role;
 
@@ -136,11 +147,11 @@ bool validation_acts_for(struct validation *validation, struct blob ocn);
 
 /* Whether the request may access names below _registry. */
 static inline bool
-validation_is_inside(const struct validation *validation)
+validation_is_internal(const struct validation *validation)
 {
 	enum channel channel = validation->request->channel;
 
-	return validation_overrules(validation) &&
+	return validation_is_privileged(validation) &&
 	    (channel == CHANNEL_CONTROL || channel == CHANNEL_BOOTSTRAP);
 }
 
@@ -162,5 +173,9 @@ bool validation_has_code(const struct validation *validation,
 /* Format a name for an error text, in the arena. Numbers and blocks appear as
  * people write them: +12015550123, +1201555*. */
 const char *validation_name(struct validation *validation, struct blob owner);
+
+/* Assert the invariants of a validation, in time proportional to its write
+ * set. */
+void validation_check_invariants(const struct validation *validation);
 
 #endif

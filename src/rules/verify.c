@@ -4,6 +4,7 @@
  */
 #include "rules/verify.h"
 
+#include "base/check.h"
 #include "model/semantic_check.h"
 #include "rules/events.h"
 #include "rules/pool_rule.h"
@@ -65,10 +66,10 @@ verify_transaction(struct write_set *write_set,
 			name->before.rrsets, change->removed,
 			change->added) != OK)
 			return "a change does not fit the records";
-		const char *fault = semantic_check(name->owner, &name->before,
+		const char *error = semantic_check(name->owner, &name->before,
 		    &name->now);
-		if (fault != NULL)
-			return fault;
+		if (error != NULL)
+			return error;
 		if (registrars != NULL &&
 		    owner_is_at_or_below(name->owner, registrar_top()) &&
 		    !registrar_table_step(registrars, name->owner,
@@ -94,7 +95,7 @@ verify_transactions(struct arena *arena, const struct verify_env *env,
     const struct transaction *transactions, size_t n_transactions)
 {
 	struct registrar_table *registrars = NULL;
-	const char *fault = NULL;
+	const char *error = NULL;
 	struct write_set write_set;
 	size_t n_changes = 0;
 
@@ -102,14 +103,16 @@ verify_transactions(struct arena *arena, const struct verify_env *env,
 		n_changes += transactions[i].n_changes;
 	write_set_init(&write_set, arena, env->view, n_changes);
 	lengths_begin(&write_set, &(struct request){ .n_changes = 0 });
-	for (size_t i = 0; i < n_transactions && fault == NULL; i++) {
+	for (size_t i = 0; i < n_transactions && error == NULL; i++) {
 		if (registrars == NULL && env->registrars != NULL &&
 		    transaction_changes_below(&transactions[i],
 			registrar_top()))
 			registrars = arena_copy(arena, env->registrars,
 			    sizeof *registrars);
-		fault = verify_transaction(&write_set, registrars, env->slot,
+		error = verify_transaction(&write_set, registrars, env->slot,
 		    &transactions[i]);
 	}
-	return fault;
+	if (error == NULL)
+		debug_check(write_set_check_invariants(&write_set));
+	return error;
 }

@@ -262,8 +262,7 @@ set_count(const struct write_set_name *name)
 	return n;
 }
 
-/* Check invariants 3 and 4 for one name. It is cheap enough to run after each
- * change of its records. */
+/* The cheap part of invariants 3 and 4, checked after each change. */
 static void
 check_name(const struct write_set_name *name)
 {
@@ -436,4 +435,52 @@ write_set_digits(struct write_set_name *name)
 
 	require(kind == NAME_NUMBER || kind == NAME_BLOCK);
 	return kind == NAME_BLOCK ? owner_parent(name->owner) : name->owner;
+}
+
+/* Invariants 3 and 4. */
+static void
+check_sets(const struct write_set_name *name)
+{
+	ensure(set_count(name) <= NODE_TYPES_MAX);
+	for (const struct write_set_rrset *set = name->sets; set != NULL;
+	     set = set->next) {
+		size_t n = 0;
+		for (const struct write_set_record *record = set->records;
+		     record != NULL; record = record->next)
+			n++;
+		ensure(set_find(name, set->type) == set);
+		ensure(n == set->count && n > 0 && n <= RRSET_RECORDS_MAX);
+	}
+}
+
+void
+write_set_check_invariants(const struct write_set *write_set)
+{
+	const size_t n_buckets = write_set->n_buckets;
+	size_t n_names = 0;
+
+	ensure(n_buckets > 0 && (n_buckets & (n_buckets - 1)) == 0); /* 1 */
+	for (const struct write_set_name *name = write_set->names; name != NULL;
+	     name = name->next) {
+		n_names++;
+		/* 2 */
+		ensure(n_names <= write_set->n_names);
+		ensure(write_set_peek(write_set, name->owner) == name);
+		ensure(owner_scope(name->owner) != SCOPE_PSEUDO);
+		if (name->is_decoded)
+			check_sets(name);
+		/* 5 */
+		ensure(name->is_written ||
+		    blob_equal(name->now.rrsets, name->before.rrsets));
+	}
+	ensure(n_names == write_set->n_names);
+	/* 6 */
+	for (unsigned n = 0; n <= TN_DIGITS_MAX; n++) {
+		const struct write_set_pool *pool = &write_set->pools[n];
+		if (pool->name == NULL)
+			continue;
+		ensure(tn_count(pool->prefix) == n);
+		ensure(write_set_peek(write_set, pool->name->owner) ==
+		    pool->name);
+	}
 }

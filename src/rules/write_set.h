@@ -48,7 +48,7 @@ struct write_set_name {
 	struct write_set_name *next;  /* next of all names */
 	struct blob owner;
 	uint64_t hash;
-	struct node before;           /* the records in the view */
+	struct node before; /* the records in the view */
 	/* equals before until write_set_encode_all */
 	struct node now;
 	struct write_set_rrset *sets; /* explicit records, if is_decoded */
@@ -57,7 +57,7 @@ struct write_set_name {
 	struct blob aged;
 	/* RRsets named by prerequisites; owned by prereq.c */
 	struct prereq_set *prereqs;
-	struct undone *undone;      /* owned by undo.c */
+	struct undone *undone; /* owned by undo.c */
 	/* the enclosing block or number that this name is ported with, or
 	 * NULL */
 	const struct write_set_name *ported_with;
@@ -80,6 +80,17 @@ struct write_set_pool {
 	struct digits_range digits; /* max 0: it has no digits= */
 };
 
+/*
+ * Invariants:
+ * 1. n_buckets is a power of two.
+ * 2. `names` lists exactly n_names names. The hash table finds each of them by
+ *    its owner, so no owner occurs twice. None is a pseudo-name (M5).
+ * 3. A decoded name has at most NODE_TYPES_MAX RRsets, all of different types.
+ * 4. Each RRset has exactly `count` records, from 1 to RRSET_RECORDS_MAX.
+ * 5. If a name is not written, `now` equals `before`.
+ * 6. pools[n] is empty, or caches a name of this write set for a prefix of n
+ *    digits.
+ */
 struct write_set {
 	struct arena *arena;
 	const struct view *view;
@@ -192,5 +203,8 @@ struct write_set_name *write_set_sort(struct write_set_name *names);
 
 /* The digits of a number, or of the prefix of a block, in owner bytes. */
 struct blob write_set_digits(struct write_set_name *name);
+
+/* Assert the invariants of a write set, in time proportional to its size. */
+void write_set_check_invariants(const struct write_set *write_set);
 
 #endif

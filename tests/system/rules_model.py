@@ -456,7 +456,7 @@ class Registry:
                    for length in range(1, len(digits) + 1)):
             refuse("in no open pool")
         if name in self.records:
-            refuse("the authority keeps records there")
+            refuse("the authority has records there")
         if (is_block(name) or self.said(name, "digits") is None) and \
                 len(digits) < (self.said(name, "block") or BLOCK_DEFAULT):
             refuse("larger than carriers may take there")

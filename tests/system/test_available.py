@@ -59,7 +59,7 @@ class Free(unittest.TestCase):
                          ["+" + number for number in HOLES])
         self.assertEqual(self.available("1301503", "--json").stdout,
                          '{\n  "numbers": [\n    "+13015031415"\n  ]\n}\n')
-        self.assertIn("no number is free",
+        self.assertIn("no number is available",
                       self.available("1301504", expect=1).stderr)
 
     def remote(self, *words, expect=0):

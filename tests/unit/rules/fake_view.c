@@ -65,7 +65,7 @@ get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 
 /* Make the same change in the image, if there is one. */
 static void
-learner(struct fake_view *fake, struct blob owner, struct blob before,
+apply_to_image(struct fake_view *fake, struct blob owner, struct blob before,
     struct blob after)
 {
 	const struct name_change change = { owner, before, after };
@@ -84,7 +84,7 @@ version_of(struct fake_view *fake)
 		    OK);
 		image_begin(fake->image);
 		for (size_t i = 0; i < fake->n; i++)
-			learner(fake, fake->names[i].owner,
+			apply_to_image(fake, fake->names[i].owner,
 			    (struct blob){ .data = NULL },
 			    fake->names[i].node.rrsets);
 	}
@@ -236,7 +236,8 @@ fake_view_put(struct fake_view *fake, struct blob owner,
 	size_t at = lower_bound(fake, owner);
 	bool is_there = is_at(fake, at, owner);
 
-	learner(fake, owner, fake_view_get(fake, owner).rrsets, node->rrsets);
+	apply_to_image(fake, owner, fake_view_get(fake, owner).rrsets,
+	    node->rrsets);
 	if (node->rrsets.len == 0) {
 		if (!is_there)
 			return;

@@ -17,9 +17,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Act by a key, and have it in force. */
+/* Activate a key, and sign the following requests with it. */
 void
-scene_take_key(struct scene *scene, const char *name, enum role role,
+scene_use_key(struct scene *scene, const char *name, enum role role,
     const char *ocn)
 {
 	struct actor *actor = &scene->request.actor;
@@ -116,7 +116,7 @@ scene_teardown(void **state)
 void
 scene_as_authority(struct scene *scene)
 {
-	scene_take_key(scene, "authority.", ROLE_AUTHORITY, "");
+	scene_use_key(scene, "authority.", ROLE_AUTHORITY, "");
 }
 
 void
@@ -125,7 +125,7 @@ scene_as(struct scene *scene, const char *ocn)
 	char name[16];
 
 	snprintf(name, sizeof name, "admin.%s.", ocn);
-	scene_take_key(scene, name, ROLE_CARRIER, ocn);
+	scene_use_key(scene, name, ROLE_CARRIER, ocn);
 }
 
 static struct node
@@ -474,7 +474,7 @@ has_event_for(struct blob events, const struct history_query *query)
 	return false;
 }
 
-/* The index of events. A slot that a test has damaged always matches. */
+/* The event index. A slot that a test has corrupted always matches. */
 static enum status
 find_slots(void *arg, const struct history_query *query)
 {
@@ -507,14 +507,13 @@ retain_history(struct scene *scene)
 		    &scene->out.transaction, 1) == OK);
 }
 
-/* The authority may do what it likes in these tests, but for those about
- * that. */
+/* The authority forces its requests, except in the tests about forcing. */
 static void
-insist(struct scene *scene)
+force(struct scene *scene)
 {
 	struct request *request = &scene->request;
 
-	if (request->actor.role != ROLE_AUTHORITY || scene->is_modest ||
+	if (request->actor.role != ROLE_AUTHORITY || scene->is_unforced ||
 	    request->prereqs != scene->prereqs) /* made by the program */
 		return;
 	for (size_t i = 0; i < request->n_prereqs; i++) {
@@ -528,7 +527,7 @@ insist(struct scene *scene)
 uint16_t
 scene_send(struct scene *scene)
 {
-	insist(scene);
+	force(scene);
 	struct registrar_table registrars = { .n = 0 };
 	const struct rules_env env = { .view = &scene->fake.view,
 		.apex = &scene->apex,
@@ -550,17 +549,12 @@ scene_send(struct scene *scene)
 
 	require(rules_validate(&scene->arena, &env, &scene->request,
 		    &scene->out) == OK);
-	require(scene->out.transaction.cached_reply.rcode == scene->out.rcode);
-	require((scene->out.rcode == 0) ==
-	    (scene->out.error_code == ERROR_CODE_NONE));
-	require(scene->out.rcode == 0 ||
-	    scene->out.transaction.n_changes == 0 ||
-	    scene->request.n_verdicts > 0);
-	/* the other registrars accept whatever the judge makes */
-	const char *fault = verify_transactions(&scene->arena,
+	outcome_check_invariants(&scene->out, &scene->request);
+	/* the other registrars accept whatever the rules produce */
+	const char *error = verify_transactions(&scene->arena,
 	    &(struct verify_env){ .view = &scene->fake.view },
 	    &scene->out.transaction, 1);
-	require(fault == NULL);
+	require(error == NULL);
 	retain_history(scene);
 	fake_view_apply(&scene->fake, &scene->out.transaction);
 	if (scene->out.serial_wanted != 0)
@@ -577,7 +571,7 @@ scene_expect(struct scene *scene, int rcode, enum error_code error_code)
 	int got = scene_send(scene);
 
 	if (got != rcode || scene->out.error_code != error_code)
-		fail_msg("rcode %d cause %s (%s), not %d %s", got,
+		fail_msg("rcode %d error code %s (%s), not %d %s", got,
 		    error_code_id(scene->out.error_code),
 		    scene->out.reason.text, rcode, error_code_id(error_code));
 }

@@ -1,7 +1,7 @@
 /*
- * Shared by the tests of the rules: a zone (fake view), a request that is built
- * line by line as nsupdate would write it, and its outcome. Names are text in
- * the zone e164.example., relative or with a final dot.
+ * The fixture of the rules' tests: a zone (fake view), a request that is built
+ * line by line as in nsupdate, and its outcome. Names are text in the zone
+ * e164.example., relative or with a final dot.
  */
 #ifndef UNIT_RULES_SCENE_H
 #define UNIT_RULES_SCENE_H
@@ -35,14 +35,13 @@ struct scene {
 	struct request request;
 	uint64_t now_ms; /* slot time of the next request */
 	struct reply_cache_view reply_cache;
-	/* of every carrier; is_used: enforce quotas */
-	struct carrier_usage use;
+	struct carrier_usage use; /* of every carrier; applies if is_used */
 	bool is_used;
 	struct request_rr prereqs[SCENE_LINES_MAX];
 	struct request_rr changes[SCENE_LINES_MAX];
 	struct pin_verdict verdicts[REQUEST_VERDICTS_MAX];
 	struct outcome out;
-	bool is_modest;       /* the authority does not add _force by itself */
+	bool is_unforced;     /* the authority does not force by default */
 	struct arena history; /* of the changesets */
 	struct blob *slots;   /* [n]: the value of slot n + 1 */
 	size_t n_slots;
@@ -65,7 +64,7 @@ int scene_teardown(void **state);
 /* From now on as the authority, or as a carrier's administrator. */
 void scene_as_authority(struct scene *scene);
 void scene_as(struct scene *scene, const char *ocn);
-void scene_take_key(struct scene *scene, const char *name, enum role role,
+void scene_use_key(struct scene *scene, const char *name, enum role role,
     const char *ocn);
 
 /* The PIN of a number, right or wrong, against the verifier that is there. */
@@ -122,8 +121,8 @@ void scene_delete_type(struct scene *scene, const char *name, uint16_t type);
 void scene_delete(struct scene *scene, const char *name, uint16_t type,
     struct blob rdata);
 
-/* Validate the request, apply it if accepted (serial too), and begin the next.
- * @return rcode. */
+/* Validate, apply (with the serial), and begin the next request. @return
+ * rcode. */
 uint16_t scene_send(struct scene *scene);
 
 /* Send, and fail the test unless it ends like this, or is done. */

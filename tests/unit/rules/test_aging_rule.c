@@ -1,6 +1,6 @@
 /*
- * A released number rests: nobody else gets it, and it can be taken back as it
- * was, or taken along by its user.
+ * A released number ages: nobody else can allocate it, but its last holder can
+ * reinstate it and its subscriber can port it.
  */
 #include "unit/unit.h"
 
@@ -15,7 +15,7 @@
 enum { CODE = 77, HOUR = 3600 };
 static const uint64_t day_ms = 86400000;
 
-/* As scene_setup_carriers, but numbers rest for as long as usual. */
+/* As scene_setup_carriers, but with the default aging period. */
 static int
 setup(void **state)
 {
@@ -37,9 +37,9 @@ release(struct scene *scene, const char *name)
 	scene_done(scene);
 }
 
-/* Whether anything is kept of a rest until UNTIL. */
+/* Whether the name has saved records for aging until UNTIL. */
 static bool
-is_kept(struct scene *scene, const char *name)
+has_saved_records(struct scene *scene, const char *name)
 {
 	struct owner owner;
 
@@ -47,7 +47,7 @@ is_kept(struct scene *scene, const char *name)
 	return fake_view_get(&scene->fake, owner_blob(&owner)).rrsets.len > 0;
 }
 
-/* Send the request with which the leader ends a rest. */
+/* Send the request with which the leader ends an aging period. */
 static void
 end_aging(struct scene *scene, const char *name, const char *text)
 {
@@ -63,7 +63,7 @@ end_aging(struct scene *scene, const char *name, const char *text)
 
 /* The zone shows the day and nothing else; PIN and whois data stay. */
 static void
-release__number__rests(void **state)
+release__number__ages(void **state)
 {
 	struct scene *scene = *state;
 
@@ -73,7 +73,7 @@ release__number__rests(void **state)
 	assert_int_equal(scene_count(scene, "3.2.1", TYPE_NAPTR), 0);
 	assert_true(scene_has_pin(scene, "3.2.1"));
 	assert_false(scene_is_empty(scene, "3.2.1.w"));
-	assert_true(is_kept(scene, "3.2.1"));
+	assert_true(has_saved_records(scene, "3.2.1"));
 	/* a second time is a slip */
 	scene_add_txt(scene, "3.2.1", "status=released");
 	scene_expect(scene, REFUSED, ERROR_CODE_AGING);
@@ -103,9 +103,9 @@ release__pools_say_how_long__innermost_counts(void **state)
 	    1);
 }
 
-/* All is as it was. Others, and a number that does not rest: refused. */
+/* All is as it was. Refused for others, and for a number that is not aging. */
 static void
-restore__by_the_last_holder__as_it_was(void **state)
+reinstate__by_the_last_holder__as_it_was(void **state)
 {
 	struct scene *scene = *state;
 
@@ -120,7 +120,7 @@ restore__by_the_last_holder__as_it_was(void **state)
 	assert_true(scene_has_txt(scene, "3.2.1", "cnam=ACME"));
 	assert_int_equal(scene_count(scene, "3.2.1", TYPE_TXT), 2);
 	assert_int_equal(scene_count(scene, "3.2.1", TYPE_NAPTR), 1);
-	assert_false(is_kept(scene, "3.2.1"));
+	assert_false(has_saved_records(scene, "3.2.1"));
 	assert_true(scene_has_pin(scene, "3.2.1"));
 	scene_add_txt(scene, "3.2.1", "status=reinstated");
 	scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
@@ -131,8 +131,8 @@ restore__by_the_last_holder__as_it_was(void **state)
 	assert_int_equal(scene->out.transaction.n_changes, 0);
 }
 
-/* The old user's callers do not meet a new one, whoever asks: its last holder,
- * another carrier, or the authority by mistake. */
+/* The old subscriber's callers do not reach a new one, whoever asks: its last
+ * holder, another carrier, or the authority by mistake. */
 static void
 aging__changes__refused(void **state)
 {
@@ -141,7 +141,7 @@ aging__changes__refused(void **state)
 	static const char *const ocns[] = { "1510", "5678", "" };
 	struct scene *scene = *state;
 
-	scene->is_modest = true;
+	scene->is_unforced = true;
 	release(scene, "3.2.1");
 	for (size_t i = 0; i < 3; i++) {
 		if (ocns[i][0] == '\0')
@@ -162,7 +162,7 @@ aging__changes__refused(void **state)
 		scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 	}
 	assert_true(scene_has_txt(scene, "3.2.1", "aging-until=" UNTIL));
-	/* the authority may insist */
+	/* the authority may force it */
 	scene_force(scene);
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
 	scene_done(scene);
@@ -172,7 +172,7 @@ aging__changes__refused(void **state)
 	assert_false(scene_has_pin(scene, "3.2.1"));
 }
 
-/* `prereq nxdomain` asks whether something is written there: a rest does not
+/* `prereq nxdomain` asks whether something is written there. Aging does not
  * count, so the answer is REFUSED, not YXDOMAIN. */
 static void
 aging__prerequisites__nothing_is_there(void **state)
@@ -188,7 +188,7 @@ aging__prerequisites__nothing_is_there(void **state)
 	scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 }
 
-/* The user has left the carrier, and takes the number along with the PIN. */
+/* The subscriber has left the carrier, and ports the number with the PIN. */
 static void
 aging__port_with_pin__as_if_in_use(void **state)
 {
@@ -210,7 +210,7 @@ aging__port_with_pin__as_if_in_use(void **state)
 	assert_int_equal(scene_count(scene, "3.2.1", TYPE_TXT), 2);
 	assert_int_equal(scene_count(scene, "3.2.1", TYPE_NAPTR), 1);
 	assert_false(scene_has_pin(scene, "3.2.1"));
-	assert_false(is_kept(scene, "3.2.1"));
+	assert_false(has_saved_records(scene, "3.2.1"));
 }
 
 /* Or with a code of the last holder; nobody else gives one out. */
@@ -255,14 +255,14 @@ aging__in_a_block__then_the_blocks(void **state)
 	end_aging(scene, "1.5.2.1", "aging-until=" UNTIL);
 	assert_true(scene_is_empty(scene, "1.5.2.1"));
 	assert_false(scene_has_pin(scene, "1.5.2.1"));
-	assert_false(is_kept(scene, "1.5.2.1"));
+	assert_false(has_saved_records(scene, "1.5.2.1"));
 	scene_add_txt(scene, "1.5.2.1", "cnam=NEW");
 	scene_done(scene);
 	assert_true(scene_has_txt(scene, "1.5.2.1", "ocn=1510"));
 }
 
-/* The leader ends a rest on its day, not before, whatever its clock says, and
- * only the rest that it has seen. */
+/* The leader ends an aging period on its day, not before, whatever its clock
+ * says, and only the one that it has seen. */
 static void
 end__on_the_day__all_goes(void **state)
 {
@@ -281,7 +281,7 @@ end__on_the_day__all_goes(void **state)
 	assert_true(scene_is_empty(scene, "3.2.1"));
 	assert_true(scene_is_empty(scene, "3.2.1.w"));
 	assert_false(scene_has_pin(scene, "3.2.1"));
-	assert_false(is_kept(scene, "3.2.1"));
+	assert_false(has_saved_records(scene, "3.2.1"));
 	end_aging(scene, "3.2.1",
 	    "aging-until=" UNTIL); /* again: nothing to do */
 	assert_int_equal(scene->out.rcode, NOERROR);
@@ -290,9 +290,9 @@ end__on_the_day__all_goes(void **state)
 	scene_done(scene);
 }
 
-/* The authority may free a number before its day. */
+/* The authority may end the aging period early. */
 static void
-end__early__authority_insists(void **state)
+end__early__authority_forces(void **state)
 {
 	struct scene *scene = *state;
 
@@ -305,14 +305,14 @@ end__early__authority_insists(void **state)
 	assert_true(scene_is_empty(scene, "3.2.1"));
 }
 
-/* Nobody takes a number of a aging block, its last holder neither; and nobody
- * but its last holder takes a block around what rests. */
+/* Nobody allocates a number of an aging block, not even its last holder. Only
+ * the last holder allocates a block around an aging name. */
 static void
 aging__block__numbers_inside_and_blocks_around(void **state)
 {
 	struct scene *scene = *state;
 
-	scene->is_modest = true;
+	scene->is_unforced = true;
 	release(scene, "*.5.2.1");
 	assert_true(scene_has_txt(scene, "*.5.2.1", "aging-until=" UNTIL));
 	for (unsigned i = 0; i < 2; i++) {
@@ -344,8 +344,8 @@ aging__block__numbers_inside_and_blocks_around(void **state)
 	scene_done(scene);
 }
 
-/* A block that routes calls is in use: its holder has to insist. It cannot
- * insist while numbers live by the block. */
+/* A block that routes calls is in use: its holder has to force the release.
+ * Even that fails while numbers depend on the block. */
 static void
 release__block_in_use__refused(void **state)
 {
@@ -394,7 +394,7 @@ release__number_with_extensions__refused(void **state)
 	scene_done(scene);
 }
 
-/* A smaller block in a block of its holder does not rest. */
+/* A smaller block in a block of its holder does not age. */
 static void
 release__smaller_block__larger_one_answers(void **state)
 {
@@ -442,10 +442,10 @@ aging__block_ported__last_holder_follows(void **state)
 	assert_true(scene_has_txt(scene, "1.5.2.1", "cnam=ONE"));
 }
 
-/* The authority imports the zone of another registry: what rests there rests
- * here, and goes on the same day. Nobody else writes aging-until=. */
+/* The authority imports the zone of another registry: what is aging there ages
+ * here, until the same day. Nobody else writes aging-until=. */
 static void
-aging__imported__rests(void **state)
+aging__imported__ages(void **state)
 {
 	struct scene *scene = *state;
 
@@ -457,7 +457,7 @@ aging__imported__rests(void **state)
 	for (unsigned i = 0; i < 2; i++) { /* the second changes nothing */
 		scene_add_txt(scene, "9.2.1", "aging-until=" UNTIL);
 		scene_done(scene);
-		assert_true(is_kept(scene, "9.2.1"));
+		assert_true(has_saved_records(scene, "9.2.1"));
 	}
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "9.2.1", "ocn=1510");
@@ -467,10 +467,10 @@ aging__imported__rests(void **state)
 	scene->now_ms = 45 * day_ms;
 	end_aging(scene, "9.2.1", "aging-until=" UNTIL);
 	assert_true(scene_is_empty(scene, "9.2.1"));
-	assert_false(is_kept(scene, "9.2.1"));
+	assert_false(has_saved_records(scene, "9.2.1"));
 }
 
-/* The registry finds a rest by its day, and ends it then. */
+/* The registry finds an aging name by its day, and ends the aging then. */
 static void
 aging__imported_without_a_day__refused(void **state)
 {
@@ -486,8 +486,8 @@ aging__imported_without_a_day__refused(void **state)
 	}
 }
 
-/* A user has taken a number out of 1510's block, and may use longer numbers
- * behind it: 1510 gets none of them, by whatever it writes there. */
+/* A subscriber has ported a number out of 1510's block, and may use its
+ * extensions: 1510 gets none of them, whatever it writes there. */
 static void
 release__behind_a_ported_number__refused(void **state)
 {
@@ -506,13 +506,13 @@ release__behind_a_ported_number__refused(void **state)
 	scene_add_txt(scene, "2.1.5.2.1", "status=released");
 	scene_add_txt(scene, "2.1.5.2.1", "status=reinstated");
 	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
-	/* as the user of such a number */
+	/* as the subscriber of such a number */
 	scene->request.actor = (struct actor){ .role = ROLE_NONE };
 	scene_pin(scene, "2.1.5.2.1", true);
 	scene_add_txt(scene, "2.1.5.2.1", "lock=port");
 	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 	assert_true(scene_is_empty(scene, "2.1.5.2.1"));
-	/* nor when the ported number rests */
+	/* nor when the ported number is aging */
 	scene_as(scene, "5678");
 	release(scene, "1.5.2.1");
 	scene->request.actor = (struct actor){ .role = ROLE_NONE };
@@ -532,7 +532,7 @@ release__behind_a_ported_number__refused(void **state)
 
 /* Scripts delete what is at a name before they write there. */
 static void
-release__with_deletes__rests(void **state)
+release__with_deletes__ages(void **state)
 {
 	struct scene *scene = *state;
 
@@ -542,7 +542,7 @@ release__with_deletes__rests(void **state)
 	scene_delete_type(scene, "3.2.1", TYPE_NAPTR);
 	scene_done(scene);
 	assert_true(scene_has_txt(scene, "3.2.1", "aging-until=" UNTIL));
-	assert_true(is_kept(scene, "3.2.1"));
+	assert_true(has_saved_records(scene, "3.2.1"));
 	scene_delete_name(scene, "3.2.1"); /* in the next one */
 	scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 }
@@ -576,7 +576,7 @@ aging__stored_without_a_day__can_be_deleted(void **state)
 
 /* aging-until= is plain text at a name that is neither number nor block. */
 static void
-rest__text_at_another_name__means_nothing(void **state)
+aging__text_at_another_name__means_nothing(void **state)
 {
 	struct scene *scene = *state;
 
@@ -614,27 +614,27 @@ main(void)
 {
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, scene_teardown)
 	const struct CMUnitTest tests[] = {
-		TEST(release__number__rests),
+		TEST(release__number__ages),
 		TEST(release__pools_say_how_long__innermost_counts),
-		TEST(restore__by_the_last_holder__as_it_was),
+		TEST(reinstate__by_the_last_holder__as_it_was),
 		TEST(aging__changes__refused),
 		TEST(aging__prerequisites__nothing_is_there),
 		TEST(aging__port_with_pin__as_if_in_use),
 		TEST(aging__port_with_code__by_the_last_holder),
 		TEST(aging__in_a_block__then_the_blocks),
 		TEST(end__on_the_day__all_goes),
-		TEST(end__early__authority_insists),
+		TEST(end__early__authority_forces),
 		TEST(aging__block__numbers_inside_and_blocks_around),
 		TEST(release__block_in_use__refused),
 		TEST(release__smaller_block__larger_one_answers),
 		TEST(release__number_with_extensions__refused),
 		TEST(aging__block_ported__last_holder_follows),
-		TEST(aging__imported__rests),
+		TEST(aging__imported__ages),
 		TEST(aging__imported_without_a_day__refused),
 		TEST(release__behind_a_ported_number__refused),
-		TEST(release__with_deletes__rests),
+		TEST(release__with_deletes__ages),
 		TEST(aging__stored_without_a_day__can_be_deleted),
-		TEST(rest__text_at_another_name__means_nothing),
+		TEST(aging__text_at_another_name__means_nothing),
 		TEST(release__holder_and_aging__refused),
 	};
 #undef TEST

@@ -1,5 +1,5 @@
 /*
- * Whether a request changes nothing: yes is said only where the judge agrees.
+ * Whether a request changes nothing: the answer is yes only if the rules agree.
  */
 #include "unit/unit.h"
 
@@ -29,7 +29,7 @@ setup(void **state)
 	return 0;
 }
 
-/* The answer for the request that has been built. The judge must agree. */
+/* The answer for the request that has been built. The rules must agree. */
 static bool
 is_there(struct scene *scene)
 {
@@ -135,7 +135,7 @@ request_is_already_present__number_without_holder__no(void **state)
 	assert_true(is_there(scene));
 }
 
-/* Requests that do more than add records are left to the judge. */
+/* Requests that do more than add records are left to the rules. */
 static void
 request_is_already_present__no_plain_add__no(void **state)
 {

@@ -1,5 +1,5 @@
 /*
- * The authority's changes are checked like everyone's, unless it insists.
+ * The authority's changes are validated like everyone's, unless it forces them.
  */
 #include "unit/unit.h"
 
@@ -10,13 +10,13 @@ setup(void **state)
 {
 	int failed = scene_setup_carriers(state);
 
-	((struct scene *)*state)->is_modest = true;
+	((struct scene *)*state)->is_unforced = true;
 	scene_as_authority(*state);
 	return failed;
 }
 
 static void
-insist(struct scene *scene)
+force(struct scene *scene)
 {
 	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT,
 	    scene_txt(scene, "1"));
@@ -24,7 +24,7 @@ insist(struct scene *scene)
 
 /* The checks for mistakes of carriers apply to the authority, too. */
 static void
-authority__mistakes__refused_unless_it_insists(void **state)
+authority__mistakes__refused_unless_forced(void **state)
 {
 	static const char *const texts[] = { "status=sold", "lrn=abc",
 		"ocn=Deutsche Telekom AG", "colour=red", "no attribute" };
@@ -33,9 +33,9 @@ authority__mistakes__refused_unless_it_insists(void **state)
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		scene_add_txt(scene, "3.2.1", texts[i]);
 		if (scene_send(scene) != REFUSED)
-			fail_msg("taken: %s", texts[i]);
+			fail_msg("accepted: %s", texts[i]);
 		assert_non_null(strstr(scene->out.reason.text, "--force"));
-		insist(scene);
+		force(scene);
 		scene_add_txt(scene, "3.2.1", texts[i]);
 		scene_done(scene);
 		assert_true(scene->out.n_warnings > 0);
@@ -55,10 +55,10 @@ authority__unknown_ocn__refused(void **state)
 	scene_done(scene);
 }
 
-/* It names whom it takes a number from. In a block that is the block's
- * holder. */
+/* It names the holder that it ports a number from. In a block that is the
+ * block's holder. */
 static void
-authority__takes_a_number__names_its_holder(void **state)
+authority__ports_a_number__names_its_holder(void **state)
 {
 	struct scene *scene = *state;
 
@@ -78,15 +78,14 @@ authority__takes_a_number__names_its_holder(void **state)
 	    scene_txt(scene, "ocn=1510"));
 	scene_add_txt(scene, "7.5.2.1", "ocn=5678");
 	scene_done(scene);
-	insist(scene);
+	force(scene);
 	scene_add_txt(scene, "3.2.1", "ocn=1510");
 	scene_done(scene);
 }
 
-/* `_force.N` names whom N may be taken from. It holds as well if nobody has
- * N. */
+/* `_force.N` names whom N may be ported from. It also holds if nobody has N. */
 static void
-authority__force_at_a_number__taken_from_this_holder_alone(void **state)
+authority__force_at_a_number__only_from_this_holder(void **state)
 {
 	static const struct {
 		const char *name;
@@ -114,8 +113,8 @@ authority__force_at_a_number__taken_from_this_holder_alone(void **state)
 	}
 }
 
-/* Rule: whatever can affect a number's route has a TTL of 900 s at most, also
- * if the authority insists. Delegations and glue keep theirs. */
+/* Rule: whatever can affect a number's route has a TTL of 900 s at most, even
+ * with force. Delegations and glue keep theirs. */
 static void
 ttl__above_its_limit__lowered(void **state)
 {
@@ -149,7 +148,7 @@ ttl__above_its_limit__lowered(void **state)
 		else if (type != TYPE_DS && type != TYPE_A)
 			rdata = scene_name(scene, rows[i].text);
 		if (i > 0)
-			insist(scene);
+			force(scene);
 		scene_change(scene, rows[i].name, CLASS_IN, type, WEEK, rdata);
 		scene_done(scene);
 		assert_int_equal(scene_ttl(scene, rows[i].name, type),
@@ -165,11 +164,10 @@ main(void)
 {
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, scene_teardown)
 	const struct CMUnitTest tests[] = {
-		TEST(authority__mistakes__refused_unless_it_insists),
+		TEST(authority__mistakes__refused_unless_forced),
 		TEST(authority__unknown_ocn__refused),
-		TEST(authority__takes_a_number__names_its_holder),
-		TEST(
-		    authority__force_at_a_number__taken_from_this_holder_alone),
+		TEST(authority__ports_a_number__names_its_holder),
+		TEST(authority__force_at_a_number__only_from_this_holder),
 		TEST(ttl__above_its_limit__lowered),
 	};
 #undef TEST

@@ -1,5 +1,6 @@
 /*
- * Free numbers: what takes a number is what would refuse its allocation.
+ * Available numbers: a number is unavailable if its allocation would be
+ * refused.
  */
 #include "unit/unit.h"
 
@@ -66,8 +67,7 @@ put(struct scene *scene, const char *name, const char *text)
 	assert_int_equal(scene_send(scene), NOERROR);
 }
 
-/* A released number is not offered while it rests, nor one in a block that
- * does. */
+/* A released number is not offered while it ages, nor one in an aging block. */
 static void
 available_numbers_find__aging__passed(void **state)
 {
@@ -88,7 +88,8 @@ available_numbers_find__empty_pool__lowest(void **state)
 	expect(*state, "12", 2, 100, "12");
 }
 
-/* A number with any record is taken, also by the authority alone. */
+/* A number with any record is unavailable, even if it is only the
+ * authority's. */
 static void
 available_numbers_find__numbers__between_them(void **state)
 {
@@ -102,7 +103,7 @@ available_numbers_find__numbers__between_them(void **state)
 	expect(scene, "12", 0, 100, "121 122 125 126 127 128");
 }
 
-/* Inside a block with a holder nothing is free, wherever the search begins. */
+/* Nothing is available inside a held block, wherever the search begins. */
 static void
 available_numbers_find__block_with_holder__passed(void **state)
 {
@@ -114,16 +115,16 @@ available_numbers_find__block_with_holder__passed(void **state)
 	    "1200 1201 1202 1203 1204 1205 1206 1207 "
 	    "1208 1209 1220 1221");
 	expect(scene, "121", 4, 5,
-	    "+121 is taken: it, or a block around it, has a "
-	    "holder, rests or is delegated");
+	    "+121 is unavailable: it or an enclosing block is held, aging or "
+	    "delegated");
 	expect(scene, "1213", 5, 5,
-	    "+1213 is taken: it, or a block around it, has a "
-	    "holder, rests or is delegated");
+	    "+1213 is unavailable: it or an enclosing block is held, aging or "
+	    "delegated");
 }
 
-/* A block that nobody holds (a location) takes nothing. */
+/* A block that nobody holds (a location) occupies nothing. */
 static void
-available_numbers_find__block_without_holder__counts_not(void **state)
+available_numbers_find__unheld_block__ignored(void **state)
 {
 	struct scene *scene = *state;
 
@@ -155,11 +156,11 @@ available_numbers_find__shorter_number_held__passed(void **state)
 	put(scene, "1.2.1", "status=reserved");
 	expect(scene, "12", 4, 2, "1210 1211");
 	expect(scene, "120", 5, 2,
-	    "+120 is taken: it, or a block around it, has a "
-	    "holder, rests or is delegated");
+	    "+120 is unavailable: it or an enclosing block is held, aging or "
+	    "delegated");
 }
 
-/* Delegated numbers are not free. */
+/* Delegated numbers are not available. */
 static void
 available_numbers_find__delegated__passed(void **state)
 {
@@ -169,8 +170,8 @@ available_numbers_find__delegated__passed(void **state)
 	assert_int_equal(scene_send(scene), NOERROR);
 	expect(scene, "12", 4, 2, "1210 1211");
 	expect(scene, "1205", 5, 2,
-	    "+1205 is taken: it, or a block around it, has a "
-	    "holder, rests or is delegated");
+	    "+1205 is unavailable: it or an enclosing block is held, aging or "
+	    "delegated");
 }
 
 /* Inside a pool, around one, around several, and where there is none. */
@@ -229,8 +230,7 @@ available_numbers_find__pool_says_16_digits__ignored(void **state)
 
 /* An empty pool is like its neighbours, but not like another country. */
 static void
-available_numbers_find__digits_not_given_and_pool_empty__as_near_it(void *
-	*state)
+available_numbers_find__empty_pool__length_of_neighbors(void **state)
 {
 	struct scene *scene = *state;
 
@@ -259,10 +259,11 @@ available_numbers_find__full__said(void **state)
 		name[0] = d;
 		put(scene, name, "ocn=1510");
 	}
-	expect(scene, "12", 0, 1, "no number is free in the open pools at +12");
+	expect(scene, "12", 0, 1,
+	    "no number is available in the open pools at +12");
 	expect(scene, "125", 3, 1,
-	    "+125 is taken: it, or a block around it, has a "
-	    "holder, rests or is delegated");
+	    "+125 is unavailable: it or an enclosing block is held, aging or "
+	    "delegated");
 }
 
 /* Numbers of 15 digits, the most there are. */
@@ -322,7 +323,7 @@ available_numbers_find__view_fails__its_status(void **state)
 
 /* More pools than are looked at: said, with and without numbers. */
 static void
-available_numbers_find__many_pools__cut_and_said(void **state)
+available_numbers_find__many_pools__truncated(void **state)
 {
 	struct scene *scene = *state;
 	const struct available_numbers_query order = {
@@ -347,7 +348,7 @@ available_numbers_find__many_pools__cut_and_said(void **state)
 	}
 	arena_fini(&work);
 	expect(scene, "9", 4, 10,
-	    "no number is free in 1000 open pools at +9, "
+	    "no number is available in 1000 open pools at +9, "
 	    "and there are more: ask for a longer prefix");
 }
 
@@ -360,17 +361,16 @@ main(void)
 		TEST(available_numbers_find__empty_pool__lowest),
 		TEST(available_numbers_find__numbers__between_them),
 		TEST(available_numbers_find__block_with_holder__passed),
-		TEST(available_numbers_find__block_without_holder__counts_not),
+		TEST(available_numbers_find__unheld_block__ignored),
 		TEST(available_numbers_find__longer_names__not_offered),
 		TEST(available_numbers_find__shorter_number_held__passed),
 		TEST(available_numbers_find__delegated__passed),
 		TEST(available_numbers_find__pools__at_around_below),
 		TEST(available_numbers_find__digits_not_given__as_in_the_pool),
 		TEST(available_numbers_find__pool_says_16_digits__ignored),
-		TEST(
-		    available_numbers_find__digits_not_given_and_pool_empty__as_near_it),
+		TEST(available_numbers_find__empty_pool__length_of_neighbors),
 		TEST(available_numbers_find__full__said),
-		TEST(available_numbers_find__many_pools__cut_and_said),
+		TEST(available_numbers_find__many_pools__truncated),
 		TEST(available_numbers_find__15_digits__found),
 		TEST(available_numbers_find__out_of_range__refused),
 		TEST(available_numbers_find__view_fails__its_status),

@@ -9,7 +9,7 @@
 
 /* "allocate": prereq nxdomain N.Z / add ocn=. */
 static void
-allocate__free_number_in_pool__held(void **state)
+allocate__available_number_in_pool__held(void **state)
 {
 	struct scene *scene = *state;
 
@@ -25,9 +25,9 @@ allocate__free_number_in_pool__held(void **state)
 	scene_done(scene);
 }
 
-/* "[YXDOMAIN] taken", also by oneself. */
+/* "[YXDOMAIN] allocated", even by the same carrier. */
 static void
-allocate__taken__yxdomain(void **state)
+allocate__allocated__yxdomain(void **state)
 {
 	struct scene *scene = *state;
 
@@ -56,8 +56,8 @@ refused__anothers__said_in_numbers(void **state)
 	assert_string_equal(scene->out.reason.text, "+124: 5678 holds it");
 }
 
-/* Pools say how many digits numbers have and how large blocks may be, so that
- * nobody takes a whole pool with one name. The longest prefix counts. */
+/* Pools limit number lengths and block sizes, so that nobody allocates a whole
+ * pool with one name. The longest prefix wins. */
 static void
 allocate__digits_and_block_of_the_pool__kept(void **state)
 {
@@ -148,7 +148,8 @@ allocate__outside_of_pools__refused(void **state)
 	scene_expect(scene, REFUSED, ERROR_CODE_NO_POOL);
 }
 
-/* "[REFUSED] inside another OCN's block", and taken without a prerequisite. */
+/* "[REFUSED] inside another OCN's block", and allocated without a
+ * prerequisite. */
 static void
 allocate__anothers__refused(void **state)
 {
@@ -161,7 +162,7 @@ allocate__anothers__refused(void **state)
 	assert_true(scene_has_txt(scene, "4.2.1", "ocn=5678"));
 }
 
-/* A caller who dials 12345 has dialled 1234 on the way. So neither is free
+/* A caller who dials 12345 has dialed 1234 on the way. So neither is available
  * while another carrier holds the other. */
 static void
 allocate__overlap_of_numbers__refused(void **state)
@@ -207,9 +208,9 @@ allocate__for_another__refused(void **state)
 	scene_expect(scene, REFUSED, ERROR_CODE_FOREIGN_OCN);
 }
 
-/* Records without ocn= at a free number allocate nothing. */
+/* Records without ocn= at an available number allocate nothing. */
 static void
-free_number__without_ocn__refused(void **state)
+available_number__without_ocn__refused(void **state)
 {
 	struct scene *scene = *state;
 
@@ -223,7 +224,7 @@ free_number__without_ocn__refused(void **state)
 	scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
 }
 
-/* A number at which the authority keeps records is not free. */
+/* A number with records of the authority is not available. */
 static void
 allocate__authoritys_records__refused(void **state)
 {
@@ -239,7 +240,7 @@ allocate__authoritys_records__refused(void **state)
 
 /* "allocate block". */
 static void
-allocate_block__free__held(void **state)
+allocate_block__available__held(void **state)
 {
 	struct scene *scene = *state;
 
@@ -401,7 +402,7 @@ attribute__holder__changed(void **state)
 	assert_true(scene_has_txt(scene, "3.2.1", "cnam=NEW"));
 	assert_false(scene_has_txt(scene, "3.2.1", "cnam=ACME"));
 	assert_int_equal(scene_count(scene, "3.2.1", TYPE_NAPTR), 1);
-	/* no form of delete takes the holder away, silently */
+	/* no form of delete silently removes the holder */
 	scene_delete_name(scene, "3.2.1");
 	scene_delete(scene, "3.2.1", TYPE_TXT, scene_txt(scene, "ocn=1510"));
 	scene_done(scene);
@@ -638,7 +639,7 @@ keys__of_others__refused(void **state)
 	scene_add_key(scene, "second.5678", "5678");
 	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 	/* the authority has given 5678 a key of this name */
-	scene_take_key(scene, "second.1510", ROLE_CARRIER, "5678");
+	scene_use_key(scene, "second.1510", ROLE_CARRIER, "5678");
 	scene_as(scene, "1510");
 	scene_delete_name(scene, "second.1510._key.1510._ocn");
 	scene_expect(scene, REFUSED, ERROR_CODE_KEY_UNKNOWN);
@@ -681,7 +682,7 @@ keys__name_without_own_ocn__refused(void **state)
 	scene_add_key(scene, "a.long.name.1510", "1510");
 	scene_done(scene);
 	/* a name from the authority can get another secret */
-	scene_take_key(scene, "clerk", ROLE_CARRIER, "1510");
+	scene_use_key(scene, "clerk", ROLE_CARRIER, "1510");
 	scene_delete_name(scene, "clerk._key.1510._ocn");
 	scene_add_key(scene, "clerk", "1510");
 	scene_done(scene);
@@ -711,7 +712,7 @@ bulk__one_refused__nothing_done(void **state)
 	assert_int_equal(scene->out.transaction.n_changes, 1000);
 }
 
-/* A dry run is judged like the real one, and changes nothing. */
+/* A dry run is validated like a real request, and changes nothing. */
 static void
 dry_run__validated__nothing_changed(void **state)
 {
@@ -742,7 +743,7 @@ dry_run__validated__nothing_changed(void **state)
 	assert_int_equal(scene->fake.view.serial, serial);
 }
 
-/* Everybody may insist; that gives a carrier no rights. */
+/* Everybody may send _force; it gives a carrier no rights. */
 static void
 force__by_a_carrier__overrules_nothing(void **state)
 {
@@ -806,7 +807,7 @@ allocate__number_above_others__refused(void **state)
 	scene_done(scene);
 }
 
-/* A number that the authority keeps is not taken by a block around it. */
+/* A block cannot be allocated around a number with records of the authority. */
 static void
 allocate_block__around_authoritys_number__refused(void **state)
 {
@@ -822,7 +823,7 @@ allocate_block__around_authoritys_number__refused(void **state)
 	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 	scene_add_txt(scene, "9.2.1", "ocn=1510");
 	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
-	/* where a place is told about numbers, they are free */
+	/* numbers with only a location are available */
 	scene_add_txt(scene, "*.8.2.1", "ocn=1510");
 	scene_done(scene);
 }
@@ -882,7 +883,7 @@ block_in_own_block__gets_ocn(void **state)
 	scene_done(scene);
 	struct node node = fake_view_get(&scene->fake,
 	    scene_owner(scene, "*.2.5.2.1"));
-	assert_false(holder_is_said_in(node.rrsets));
+	assert_false(holder_is_explicit_in(node.rrsets));
 }
 
 /* ocn= names no holder among whois data, where the authority can force it. */
@@ -905,17 +906,17 @@ main(void)
 #define TEST(f)                                                                \
 	cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
 	const struct CMUnitTest tests[] = {
-		TEST(allocate__free_number_in_pool__held),
-		TEST(allocate__taken__yxdomain),
+		TEST(allocate__available_number_in_pool__held),
+		TEST(allocate__allocated__yxdomain),
 		TEST(refused__anothers__said_in_numbers),
 		TEST(allocate__digits_and_block_of_the_pool__kept),
 		TEST(allocate__outside_of_pools__refused),
 		TEST(allocate__anothers__refused),
 		TEST(allocate__overlap_of_numbers__refused),
 		TEST(allocate__for_another__refused),
-		TEST(free_number__without_ocn__refused),
+		TEST(available_number__without_ocn__refused),
 		TEST(allocate__authoritys_records__refused),
-		TEST(allocate_block__free__held),
+		TEST(allocate_block__available__held),
 		TEST(allocate_block__overlap__refused),
 		TEST(allocate_block__over_anothers_block__refused),
 		TEST(allocate_block__inside_own_over_ported__done),

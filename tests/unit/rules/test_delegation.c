@@ -1,6 +1,5 @@
 /*
- * judge/delegation: prefixes that belong to another registry:
- * NS at P.Z.
+ * Prefixes that are delegated to another registry: NS at P.Z.
  */
 #include "unit/unit.h"
 
@@ -114,7 +113,7 @@ delegated__inside_a_block__holder_refused(void **state)
 
 #define CASE(f) cmocka_unit_test_setup_teardown(f, setup, scene_teardown)
 
-/* A rest keeps a place for its last holder, so there is none, either. */
+/* Aging reserves a number for its last holder, so it is not allowed either. */
 static void
 release__below_a_delegation__refused(void **state)
 {

@@ -1,6 +1,5 @@
 /*
- * judge/dname_rule: DNAME records, which redirect all names below them (RFC
- * 6672).
+ * DNAME records, which redirect all names below them (RFC 6672).
  */
 #include "unit/unit.h"
 

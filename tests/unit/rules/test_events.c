@@ -1,5 +1,5 @@
 /*
- * Events: what the judge says a request has done, to whom, and by which proof.
+ * Events: what a request has done, to whom, and by which proof.
  */
 #include "unit/unit.h"
 
@@ -90,7 +90,7 @@ number__life__told_to_both(void **state)
 	expect(scene, "released 127 from=5678");
 }
 
-/* The judge alone knows who loses a number that had no records of its own. */
+/* Only the rules know who loses a number that had no records of its own. */
 static void
 number__ported_out_of_block__block_holder_is_from(void **state)
 {
@@ -204,9 +204,9 @@ verify(struct scene *scene, const struct transaction *transactions, size_t n)
 	    &(struct verify_env){ .view = &scene->fake.view }, transactions, n);
 }
 
-/* The part that gives a name one more record, with these events. */
+/* A transaction that adds one record to a name, with these events. */
 static struct transaction
-part_adding(struct scene *scene, const char *name, const char *text,
+transaction_adding(struct scene *scene, const char *name, const char *text,
     const struct history_event *events, size_t n)
 {
 	const struct record record = {
@@ -259,16 +259,16 @@ verify__events_differ__fault(void **state)
 	};
 
 	for (size_t i = 0; i < sizeof table / sizeof table[0]; i++) {
-		const struct transaction transaction = part_adding(scene,
+		const struct transaction transaction = transaction_adding(scene,
 		    "1.5.2.1", "ocn=5678", table[i].events, table[i].n);
 		assert_int_equal(verify(scene, &transaction, 1) == NULL,
 		    table[i].is_good);
 	}
 }
 
-/* A part is compared with the state that the parts before it leave. */
+/* A transaction is compared with the state that its predecessors leave. */
 static void
-verify__block_of_an_earlier_part__has_a_holder(void **state)
+verify__block_of_an_earlier_transaction__has_a_holder(void **state)
 {
 	struct scene *scene = *state;
 	const struct history_event block = { EVENT_ALLOCATED,
@@ -276,8 +276,8 @@ verify__block_of_an_earlier_part__has_a_holder(void **state)
 	const struct history_event number = { EVENT_PORTED,
 		tn_at(scene, "1.8.2.1"), .from = "1510", .to = "5678" };
 	const struct transaction transactions[] = {
-		part_adding(scene, "*.8.2.1", "ocn=1510", &block, 1),
-		part_adding(scene, "1.8.2.1", "ocn=5678", &number, 1),
+		transaction_adding(scene, "*.8.2.1", "ocn=1510", &block, 1),
+		transaction_adding(scene, "1.8.2.1", "ocn=5678", &number, 1),
 	};
 
 	assert_null(verify(scene, transactions, 2));
@@ -311,13 +311,13 @@ verify__odd_record_without_event__fault(void **state)
 	struct scene *scene = *state;
 
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
-		const struct transaction transaction = part_adding(scene,
+		const struct transaction transaction = transaction_adding(scene,
 		    "3.2.1", texts[i], NULL, 0);
 		assert_non_null(verify(scene, &transaction, 1));
 	}
 }
 
-/* The judge ignores the case of an attribute's name, so events do, too. */
+/* The rules ignore the case of an attribute's name, so events do too. */
 static void
 verify__lock_in_capitals__locked(void **state)
 {
@@ -325,15 +325,16 @@ verify__lock_in_capitals__locked(void **state)
 	const struct history_event locked = { EVENT_LOCKED,
 		tn_at(scene, "3.2.1"), .to = "1510",
 		.detail = blob_of_text("all") };
-	const struct transaction transaction = part_adding(scene, "3.2.1",
-	    "LOCK=all", &locked, 1);
+	const struct transaction transaction = transaction_adding(scene,
+	    "3.2.1", "LOCK=all", &locked, 1);
 
 	assert_null(verify(scene, &transaction, 1));
 }
 
-/* A forged rest beside a holder must not pass a port off as a restore. */
+/* A forged aging-until= beside a holder must not disguise a port as a
+ * reinstatement. */
 static void
-verify__forged_rest__still_ported(void **state)
+verify__forged_aging__still_ported(void **state)
 {
 	struct scene *scene = *state;
 	const struct history_event ported = { EVENT_PORTED,
@@ -341,8 +342,8 @@ verify__forged_rest__still_ported(void **state)
 
 	plant(scene, "8.2.1", "ocn=5678", "aging-until=2030-01-01");
 	plant(scene, "128.2030-01-01._aging._registry", "ocn=1510", NULL);
-	const struct transaction transaction = part_adding(scene, "8.2.1",
-	    "ocn=1510", &ported, 1);
+	const struct transaction transaction = transaction_adding(scene,
+	    "8.2.1", "ocn=1510", &ported, 1);
 	assert_null(verify(scene, &transaction, 1));
 }
 
@@ -449,10 +450,10 @@ main(void)
 		TEST(lock__stored_with_odd_bytes__printable),
 		TEST(undo__old_pin_comes_back__pin_set),
 		TEST(verify__events_differ__fault),
-		TEST(verify__block_of_an_earlier_part__has_a_holder),
+		TEST(verify__block_of_an_earlier_transaction__has_a_holder),
 		TEST(verify__odd_record_without_event__fault),
 		TEST(verify__lock_in_capitals__locked),
-		TEST(verify__forged_rest__still_ported),
+		TEST(verify__forged_aging__still_ported),
 		TEST(lock__other_ttl__not_unlocked),
 		TEST(lock__removed_by_limited_key__refused),
 		TEST(lock__undone_by_limited_key__refused),

@@ -97,10 +97,10 @@ inherit__route_own__no_route(void **state)
 	assert_true(scene_has_txt(scene, number, "x-site=1"));
 }
 
-/* Rule: editing a number does not cut off its calls by accident. If the client
- * insists, its own NAPTR wins. */
+/* Rule: editing a number does not break its call routing by accident. If the
+ * client forces it, its own NAPTR wins. */
 static void
-inherit__own_naptr_hides_call_route__must_insist(void **state)
+inherit__own_naptr_hides_call_route__needs_force(void **state)
 {
 	struct scene *scene = *state;
 	static const char *const names[] = { number, "1.0.0.7.6.5.5.1.0.2.1" };
@@ -127,7 +127,7 @@ inherit__own_naptr_hides_call_route__must_insist(void **state)
 /* Rule: the same holds if the number gives up its own route, and for the route
  * of a block that names no holder. */
 static void
-inherit__route_hidden_indirectly__must_insist(void **state)
+inherit__route_hidden_indirectly__needs_force(void **state)
 {
 	struct scene *scene = *state;
 
@@ -347,8 +347,8 @@ main(void)
 		TEST(inherit__other_subject__block_answers),
 		TEST(inherit__own_route__replaces_calls_only),
 		TEST(inherit__route_own__no_route),
-		TEST(inherit__own_naptr_hides_call_route__must_insist),
-		TEST(inherit__route_hidden_indirectly__must_insist),
+		TEST(inherit__own_naptr_hides_call_route__needs_force),
+		TEST(inherit__route_hidden_indirectly__needs_force),
 		TEST(inherit__same_preference__own_wins),
 		TEST(inherit__block_has_lower_ttl__served_with_it),
 		TEST(inherit__behind_a_number__by_length),

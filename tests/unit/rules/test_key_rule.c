@@ -79,7 +79,7 @@ add_key(struct scene *scene, const struct dname *key_name,
 /* A key record that was written can be read; shorter, longer and odd ones
  * cannot. */
 static void
-key_decode__round_trip_and_damage__checked(void **state)
+key_decode__round_trip_and_corruption__checked(void **state)
 {
 	uint8_t rdata[KEY_RDATA_MAX];
 	struct key_record key = carrier();
@@ -150,7 +150,7 @@ key_owner__name__both_ways(void **state)
 	assert_int_equal(key_owner(&a, &root), ERR_BAD_VALUE);
 }
 
-/* R5: In force, revoked, in force again with the next version. */
+/* R5: Active, revoked, active again with the next version. */
 static void
 key__life__versions_only_go_up(void **state)
 {
@@ -256,10 +256,10 @@ key__deleted_or_mixed__refused(void **state)
 	assert_int_equal(scene_send(scene), REFUSED);
 }
 
-/* A key in force gets another secret: the next version, at once, and the
- * version before it is nobody's any more; role and OCN stay. */
+/* An active key gets a new secret and the next version at once. The previous
+ * version stops working; role and OCN stay. */
 static void
-key_rotate_request__in_force__next_version(void **state)
+key_rotate_request__active__next_version(void **state)
 {
 	struct scene *scene = *state;
 	struct dname key_name = name("admin.1510.");
@@ -288,9 +288,9 @@ key_rotate_request__in_force__next_version(void **state)
 	assert_int_equal(key.sealed.len, 3);
 }
 
-/* Another role or OCN under a name that is in force: never. */
+/* An active key never changes its role or OCN. */
 static void
-key__other_owner_while_in_force__refused(void **state)
+key__other_owner_while_active__refused(void **state)
 {
 	struct scene *scene = *state;
 	struct dname key_name = name("admin.");
@@ -312,7 +312,7 @@ key__other_owner_while_in_force__refused(void **state)
 
 /* Values that are no key. */
 static void
-key_add_request__unsound__bad_value(void **state)
+key_add_request__invalid__bad_value(void **state)
 {
 	struct scene *scene = *state;
 	struct dname key_name = name("admin.");
@@ -349,7 +349,7 @@ key_of(struct scene *scene, const char *text)
 }
 
 static bool
-is_in_force(struct scene *scene, const char *text)
+is_active(struct scene *scene, const char *text)
 {
 	return key_of(scene, text).state == KEY_IN_FORCE;
 }
@@ -401,7 +401,7 @@ setup_family(void **state)
 {
 	struct scene *scene = scene_create();
 
-	scene_take_key(scene, "admin.1510", ROLE_CARRIER, "1510");
+	scene_use_key(scene, "admin.1510", ROLE_CARRIER, "1510");
 	make(scene, "admin.1510", "other.1510", NULL);
 	make(scene, "admin.1510", "intern.1510", "until=1970-01-11");
 	make(scene, "intern.1510", "billing.1510", NULL);
@@ -449,9 +449,9 @@ revoke__a_key__its_descendants_too(void **state)
 	scene_done(scene);
 	assert_string_equal(scene->out.reason.text,
 	    "also revoked: billing.1510, robot.1510");
-	assert_false(is_in_force(scene, "billing.1510"));
-	assert_false(is_in_force(scene, "robot.1510"));
-	assert_true(is_in_force(scene, "other.1510"));
+	assert_false(is_active(scene, "billing.1510"));
+	assert_false(is_active(scene, "robot.1510"));
+	assert_true(is_active(scene, "other.1510"));
 }
 
 /* The longest chain, against the order of the list. */
@@ -472,7 +472,7 @@ revoke__a_long_chain__all_of_it(void **state)
 	sign_with(scene, "admin.1510");
 	line(scene, "other.1510", NULL);
 	scene_done(scene);
-	assert_false(is_in_force(scene, key));
+	assert_false(is_active(scene, key));
 	assert_non_null(strstr(scene->out.reason.text, ".1510, ..."));
 }
 
@@ -515,7 +515,7 @@ revoke__itself_with_descendants__only_if_forced(void **state)
 	scene_force(scene);
 	line(scene, "admin.1510", NULL);
 	scene_done(scene);
-	assert_false(is_in_force(scene, "robot.1510"));
+	assert_false(is_active(scene, "robot.1510"));
 }
 
 static void
@@ -526,7 +526,7 @@ rotate__a_key__keeps_creator_limits_and_descendants(void **state)
 	rotate(scene, "intern.1510");
 	rotate(scene, "robot.1510");
 	scene_done(scene);
-	assert_true(is_in_force(scene, "billing.1510"));
+	assert_true(is_active(scene, "billing.1510"));
 	assert_int_equal(key_of(scene, "intern.1510").until_ms, 10 * DAY_MS);
 	assert_int_equal(key_of(scene, "robot.1510").may, KEY_MAY_CHANGE);
 	sign_with(scene, "billing.1510");
@@ -535,7 +535,7 @@ rotate__a_key__keeps_creator_limits_and_descendants(void **state)
 	sign_with(scene, "admin.1510");
 	line(scene, "intern.1510", NULL);
 	scene_done(scene);
-	assert_false(is_in_force(scene, "robot.1510"));
+	assert_false(is_active(scene, "robot.1510"));
 }
 
 static void
@@ -571,19 +571,19 @@ revoke__a_reused_name__only_its_new_descendants(void **state)
 	make(scene, "other.1510", "robot.1510", NULL);
 	make(scene, "robot.1510", "intern.1510", NULL);
 	assert_int_equal(key_of(scene, "intern.1510").until_ms, 0);
-	assert_false(is_in_force(scene, "billing.1510"));
+	assert_false(is_active(scene, "billing.1510"));
 	line(scene, "intern.1510", NULL);
 	scene_done(scene);
-	assert_true(is_in_force(scene, "robot.1510"));
+	assert_true(is_active(scene, "robot.1510"));
 	/* also a name that the authority used first */
-	scene_take_key(scene, "first.1510", ROLE_CARRIER, "1510");
+	scene_use_key(scene, "first.1510", ROLE_CARRIER, "1510");
 	line(scene, "first.1510", NULL);
 	scene_done(scene);
 	make(scene, "robot.1510", "first.1510", NULL);
 	scene_force(scene);
 	line(scene, "robot.1510", NULL);
 	scene_done(scene);
-	assert_false(is_in_force(scene, "first.1510"));
+	assert_false(is_active(scene, "first.1510"));
 }
 
 static void
@@ -608,7 +608,7 @@ carrier_key__made_by_the_authority__outlives_its_key(void **state)
 			     records_of(scene, &key_name)),
 	    OK);
 	assert_int_equal(send_lines(scene, &lines), NOERROR);
-	assert_true(is_in_force(scene, "admin.1510"));
+	assert_true(is_active(scene, "admin.1510"));
 	assert_int_equal(key_of(scene, "admin.1510").until_ms, 0);
 }
 
@@ -696,7 +696,7 @@ bootstrap_request__bad_options__bad_value(void **state)
 		reason.text[0] = '\0';
 		if (bootstrap_request(&scene->arena, &out, &bootstrap,
 			&reason) != ERR_BAD_VALUE)
-			fail_msg("taken: %s", names[i]);
+			fail_msg("accepted: %s", names[i]);
 		assert_string_not_equal(reason.text, "");
 	}
 	one = server("ns1.e164.example.", "abcd", 4);
@@ -728,15 +728,16 @@ main(void)
 #define FAMILY(f)                                                              \
 	cmocka_unit_test_setup_teardown(f, setup_family, scene_teardown)
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(key_decode__round_trip_and_damage__checked),
+		cmocka_unit_test(
+		    key_decode__round_trip_and_corruption__checked),
 		cmocka_unit_test(key_owner__name__both_ways),
 		TEST(key__life__versions_only_go_up),
 		TEST(key__two_adds__one_wins),
 		TEST(key__version_skipped__refused),
 		TEST(key__deleted_or_mixed__refused),
-		TEST(key_rotate_request__in_force__next_version),
-		TEST(key__other_owner_while_in_force__refused),
-		TEST(key_add_request__unsound__bad_value),
+		TEST(key_rotate_request__active__next_version),
+		TEST(key__other_owner_while_active__refused),
+		TEST(key_add_request__invalid__bad_value),
 		FAMILY(limits__of_a_new_key__within_its_creators),
 		FAMILY(revoke__a_key__its_descendants_too),
 		FAMILY(revoke__a_long_chain__all_of_it),

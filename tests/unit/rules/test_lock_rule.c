@@ -62,7 +62,7 @@ lock_port__port__by_code_only(void **state)
 	assert_true(scene_has_txt(scene, "3.2.1", "lock=port"));
 }
 
-/* While the number rests, its user takes it along with the PIN alone. */
+/* While the number ages, its subscriber ports it with the PIN alone. */
 static void
 lock_port__aging__pin_ports(void **state)
 {

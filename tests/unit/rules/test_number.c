@@ -229,8 +229,8 @@ holder__every_delete__stays(void **state)
 	assert_true(scene_has_txt(scene, "3.2.1", "ocn=1511"));
 }
 
-/* At other names nothing is held by it: what the authority put there by mistake
- * can be taken away. */
+/* At other names it holds nothing, so the authority can delete one that it put
+ * there by mistake. */
 static void
 ocn__at_no_number__deleted(void **state)
 {
@@ -274,8 +274,8 @@ release__number__all_that_belongs_to_it(void **state)
 	assert_true(scene_has_txt(scene, "4.3.2.1", "ocn=1511"));
 	assert_true(scene_has_txt(scene, "_x.4.3.2.1", "hello"));
 	assert_true(scene_has_txt(scene, "*.5.3.2.1", "ocn=1512"));
-	scene->is_modest = true;
-	/* nobody's number: a slip, unless the authority insists */
+	scene->is_unforced = true;
+	/* nobody's number: a mistake, unless the authority forces it */
 	scene_add_txt(scene, "9.9.9", "status=released");
 	scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
 	scene_force(scene);
@@ -305,8 +305,8 @@ release__block__numbers_stay(void **state)
 	assert_true(scene_has_txt(scene, "4.3.2.1", "ocn=1511"));
 }
 
-/* Released and taken anew in one message: only the new is there. Whose the name
- * is counts first, wherever it stands. */
+/* Released and reallocated in one message: only the new records remain. Changes
+ * of the holder come first, wherever they are in the message. */
 static void
 release__then_add__only_the_new(void **state)
 {
@@ -363,7 +363,7 @@ port__ocn_changes__routing_of_the_loser_goes(void **state)
 	assert_int_equal(scene_count(scene, "3.2.1", TYPE_NAPTR), 1);
 }
 
-/* lrn= makes its NAPTR, changes it, keeps it, and takes it away. */
+/* The NAPTR of lrn= is added, changed, preserved and removed with it. */
 static void
 lrn__comes_changes_goes__naptr_follows(void **state)
 {
@@ -409,7 +409,7 @@ lrn__naptr_deleted_inside_block__no_ocn(void **state)
 	assert_int_equal(scene_count(scene, "3.2.1", TYPE_NAPTR), 1);
 	struct node node = fake_view_get(&scene->fake,
 	    scene_owner(scene, "3.2.1"));
-	assert_false(holder_is_said_in(node.rrsets));
+	assert_false(holder_is_explicit_in(node.rrsets));
 }
 
 /* A number inside a block that gets records gets the ocn= too. */

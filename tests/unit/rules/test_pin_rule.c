@@ -1,7 +1,7 @@
 /*
- * PINs in the judge: who sets one, what a port does, what guessing costs; and
- * port codes, which travel in the clear in place of a PIN. A code is its id
- * here (crypto/pin_hash.h), which has the gaining OCN in it.
+ * The rules for PINs: who sets one, what a port does, what guessing costs; and
+ * port codes, which travel in the clear in place of a PIN. Here a code is its
+ * id (crypto/pin_hash.h), which includes the gaining OCN.
  */
 #include "unit/unit.h"
 
@@ -43,7 +43,7 @@ pin__set__holder_only(void **state)
 /* A PIN belongs to a holder: not even the authority leaves one at a number
  * that nobody holds. */
 static void
-pin__authority_at_free_number__refused(void **state)
+pin__authority_at_available_number__refused(void **state)
 {
 	struct scene *scene = *state;
 
@@ -178,9 +178,10 @@ attempts__pause__doubles(void **state)
 	assert_int_equal(scene_attempts(scene, "3.2.1", "5678"), 0);
 }
 
-/* After the free ones a right PIN is taken, and forgets the wrong ones. */
+/* At the end of the allowance a correct PIN is accepted and resets the
+ * counter. */
 static void
-attempts__right_after_five__taken(void **state)
+attempts__right_after_five__accepted(void **state)
 {
 	struct scene *scene = *state;
 
@@ -301,8 +302,8 @@ guesses__limit_of_the_carrier__counts(void **state)
 	assert_true(scene_has_txt(scene, "5678._ocn", "guesses=1000"));
 }
 
-/* A port earns no guesses. It only takes back a wrong PIN at its own number, so
- * corrected typos bring no pause. */
+/* A port earns no guesses. It only refunds a wrong PIN at its own number, so
+ * corrected typos cause no backoff. */
 static void
 guesses__many_ports__earn_nothing(void **state)
 {
@@ -390,7 +391,7 @@ attempts__many_in_one_message__all_count(void **state)
 /* A number that nobody holds has no PIN, and whoever guesses leaves nothing in
  * the state: there are 10^15 of them. */
 static void
-attempts__free_number__not_counted(void **state)
+attempts__available_number__not_counted(void **state)
 {
 	struct scene *scene = *state;
 
@@ -687,20 +688,20 @@ main(void)
 #define CODE(f) cmocka_unit_test_setup_teardown(f, setup_codes, scene_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(pin__set__holder_only),
-		TEST(pin__authority_at_free_number__refused),
+		TEST(pin__authority_at_available_number__refused),
 		TEST(port__pin_shown__number_moves),
 		TEST(port__with_new_naptr_and_pin__kept),
 		TEST(port__out_of_block__number_moves),
 		TEST(port__wrong_or_no_pin__refused),
 		TEST(attempts__pause__doubles),
-		TEST(attempts__right_after_five__taken),
+		TEST(attempts__right_after_five__accepted),
 		TEST(attempts__of_others__nobody_waits),
 		TEST(guesses__at_many_numbers__pause),
 		TEST(guesses__limit_of_the_carrier__counts),
 		TEST(guesses__many_ports__earn_nothing),
 		TEST(attempts__new_pin__forgotten),
 		TEST(attempts__many_in_one_message__all_count),
-		TEST(attempts__free_number__not_counted),
+		TEST(attempts__available_number__not_counted),
 		TEST(verdict__not_checked__waits_or_again),
 		TEST(verdict__stale__checked_again),
 		TEST(port__block_by_the_authority__pins_void),

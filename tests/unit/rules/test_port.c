@@ -44,7 +44,7 @@ port_range(struct scene *scene)
 /* The loser's numbers go along without its routes and PINs; those of others
  * stay. The message may give them new routes. */
 static void
-port__range__takes_numbers_along(void **state)
+port__range__includes_its_numbers(void **state)
 {
 	struct scene *scene = *state;
 
@@ -103,9 +103,9 @@ port__number__extensions_go_along(void **state)
 	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 }
 
-/* A port of the new number would take the other one along. */
+/* A port of the new number would port the other one too. */
 static void
-allocate__in_front_of_a_number__only_if_holder_insists(void **state)
+allocate__in_front_of_a_number__only_if_holder_forces(void **state)
 {
 	struct scene *scene = *state;
 
@@ -158,11 +158,11 @@ main(void)
 {
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, scene_teardown)
 	const struct CMUnitTest tests[] = {
-		TEST(port__range__takes_numbers_along),
+		TEST(port__range__includes_its_numbers),
 		TEST(port__range_and_more__refused),
 		TEST(port__frozen_number_inside__refused),
 		TEST(port__number__extensions_go_along),
-		TEST(allocate__in_front_of_a_number__only_if_holder_insists),
+		TEST(allocate__in_front_of_a_number__only_if_holder_forces),
 		TEST(port__by_import__warns_of_numbers_that_stay),
 		TEST(successor__writes_its_ocn__all_else_stays),
 	};

@@ -1,6 +1,6 @@
 /*
- * Shares (rules/quota_rule.h): how much a name may have, who pays for whois
- * data, and who is refused when space gets scarce.
+ * Quotas (rules/quota_rule.h): the size limits of a name, the account of whois
+ * data, and who is refused when space runs low.
  */
 #include "unit/unit.h"
 
@@ -91,8 +91,8 @@ assert_account(struct scene *scene, const char *name, const char *ocn)
 	assert_true(blob_equal(account, blob_of_text(ocn)));
 }
 
-/* The holder pays for whois data, whoever writes them, and from a port on the
- * new one. */
+/* Whois data are charged to the holder, whoever writes them, and after a port
+ * to the new holder. */
 static void
 account__whois__holder_pays(void **state)
 {
@@ -118,10 +118,10 @@ account__whois__holder_pays(void **state)
 	assert_true(scene_is_empty(scene, "3.2.1.w"));
 }
 
-/* A aging number counts for its last holder. Otherwise a carrier could take
- * and release numbers until nothing is free. */
+/* An aging number is charged to its last holder. Otherwise a carrier could
+ * allocate and release numbers until no space is left. */
 static void
-account__rest__last_holder_pays(void **state)
+account__aging__last_holder_pays(void **state)
 {
 	struct scene *scene = *state;
 	unsigned n = 0;
@@ -144,8 +144,8 @@ account__rest__last_holder_pays(void **state)
 	assert_int_equal(n, 1);
 }
 
-/* A carrier that takes too much memory adds nothing more, but can delete,
- * release and replace; whois data are on disk, and not affected. */
+/* A carrier over its memory quota cannot add, but can delete, release and
+ * replace. Whois data are on disk, and not affected. */
 static void
 quota__memory_used_up__nothing_more(void **state)
 {
@@ -176,7 +176,8 @@ quota__memory_used_up__nothing_more(void **state)
 	scene_done(scene);
 }
 
-/* The same for the disk, which has whois data, public records and rests. */
+/* The same for the disk, which has whois data, public records and aging
+ * names. */
 static void
 quota__disk_used_up__no_more_whois_data(void **state)
 {
@@ -254,7 +255,7 @@ quota__given_by_the_authority__counts(void **state)
 	assert_true(scene_has_txt(scene, "1510._ocn", "quota=5"));
 }
 
-/* Let numbers rest, and let 1510 be just above its share of the memory. */
+/* Enable aging, and put 1510 just above its memory quota. */
 static void
 use_up(struct scene *scene)
 {
@@ -360,7 +361,7 @@ main(void)
 		TEST(limit__number_and_whois__four_kib),
 		TEST(limit__too_much_from_before__can_be_deleted),
 		TEST(account__whois__holder_pays),
-		TEST(account__rest__last_holder_pays),
+		TEST(account__aging__last_holder_pays),
 		TEST(quota__memory_used_up__nothing_more),
 		TEST(quota__disk_used_up__no_more_whois_data),
 		TEST(quota__much_history__has_to_wait),

@@ -115,9 +115,9 @@ begin_cluster(struct scene *scene)
 	assert_int_equal(scene_send(scene), 0);
 }
 
-/* Records read back; damage does not. */
+/* Records read back; corrupt ones do not. */
 static void
-registrar_decode__round_trip_and_damage__checked(void **state)
+registrar_decode__round_trip_and_corruption__checked(void **state)
 {
 	uint8_t rdata[REGISTRAR_RDATA_MAX + 1] = { 0 };
 	struct registrar_record in = record(2, REGISTRAR_LEARNER);
@@ -336,7 +336,7 @@ main(void)
 #define TEST(f) cmocka_unit_test_setup_teardown(f, scene_setup, scene_teardown)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(
-		    registrar_decode__round_trip_and_damage__checked),
+		    registrar_decode__round_trip_and_corruption__checked),
 		cmocka_unit_test(
 		    registrar_address_equal__unused_bytes_differ__equal),
 		TEST(registrar_request__life__zone_follows),

@@ -37,8 +37,8 @@ fill(struct scene *scene, unsigned n)
 	scene_as(scene, "1510");
 }
 
-/* M12. The holder is judged before the work. Lines that can only be
- * refused cost no walk, however many they are and whatever lies below. */
+/* M12. The holder is checked before the work. Lines that can only be refused
+ * cost no walk, however many they are and whatever lies below. */
 static void
 foreign_names__many_lines__no_walk(void **state)
 {
@@ -99,8 +99,8 @@ port__too_many_inside__refused_at_once(void **state)
 	assert_true(scene_has_txt(scene, "9.9.9.4.2.6.2.1", "ocn=1510"));
 }
 
-/* Longer numbers and blocks are things of their own, with ocn= or without: a
- * short number that is released takes none of them along. */
+/* Longer numbers and blocks are independent, with or without ocn=: releasing a
+ * short number releases none of them. */
 static void
 release__short_number__longer_ones_stay(void **state)
 {
@@ -268,8 +268,8 @@ release__block_with_new_names_inside__refused(void **state)
 	}
 }
 
-/* M12. One request looks at so many names and no more: a block that is released
- * over and over ends the message, not the patience of others. */
+/* M12. A request's work is bounded: one that releases a block over and over is
+ * refused before it stalls the others. */
 static void
 release__own_block_again_and_again__too_large(void **state)
 {
@@ -390,7 +390,7 @@ release__number__nothing_left(void **state)
 	assert_true(scene_is_empty(scene, "3.2.1.w"));
 	assert_false(scene_has_pin(scene, "3.2.1"));
 	assert_int_equal(scene_attempts(scene, "3.2.1", "5678"), 0);
-	/* free again, and without the old PIN */
+	/* available again, and without the old PIN */
 	scene_as(scene, "5678");
 	scene_prereq(scene, "3.2.1", CLASS_NONE, TYPE_ANY, none);
 	scene_add_txt(scene, "3.2.1", "ocn=5678");

@@ -1,6 +1,6 @@
 /*
- * RFC 2136 as the judge does it for the authority, section by section; who may
- * ask; limits; what a part says.
+ * RFC 2136 as the rules apply it to the authority, section by section; who may
+ * ask; limits; the content of a transaction.
  */
 #include "unit/unit.h"
 
@@ -230,7 +230,7 @@ prescan__forms__table_of_3_4_1(void **state)
 
 /* Nobody may add signatures and denial: the signer makes them. */
 static void
-prescan__types_not_taken__refused_with_reason(void **state)
+prescan__types_not_allowed__refused_with_reason(void **state)
 {
 	static const uint16_t types[] = { TYPE_RRSIG, TYPE_NSEC, TYPE_NSEC3,
 		TYPE_NSEC3PARAM };
@@ -276,7 +276,7 @@ prescan__reserved_names__refused(void **state)
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
 		scene_add_txt(scene, names[i], "x-a=b");
 		if (scene_send(scene) != REFUSED)
-			fail_msg("taken: %s", names[i]);
+			fail_msg("accepted: %s", names[i]);
 		assert_int_equal(scene->out.error_code,
 		    ERROR_CODE_RESERVED_NAME);
 	}
@@ -308,7 +308,7 @@ update__add_equal__ttl_of_the_rrset(void **state)
 	assert_int_equal(scene_ttl(scene, "ns1", TYPE_A), 0);
 }
 
-/* R3: Nothing changes: no change in the part, and secondaries stay. */
+/* R3: Nothing changes: the transaction is empty, and the serial stays. */
 static void
 update__no_effect__serial_stays(void **state)
 {
@@ -479,7 +479,7 @@ rules_validate__role__others_refused(void **state)
 {
 	struct scene *scene = *state;
 
-	scene_take_key(scene, "transfer.", ROLE_TRANSFER, "");
+	scene_use_key(scene, "transfer.", ROLE_TRANSFER, "");
 	scene_add_txt(scene, "4.2.1", "ocn=1510");
 	assert_int_equal(scene_send(scene), REFUSED);
 	assert_int_equal(scene->out.error_code, ERROR_CODE_NOT_AUTHORISED);
@@ -490,9 +490,9 @@ rules_validate__role__others_refused(void **state)
 	assert_int_equal(scene->out.error_code, ERROR_CODE_NOT_AUTHORISED);
 }
 
-/* The key is still in force at that version, with that role. */
+/* The key is still active at that version, with that role. */
 static void
-rules_validate__key_not_in_force__refused(void **state)
+rules_validate__key_not_active__refused(void **state)
 {
 	struct scene *scene = *state;
 	struct actor *actor = &scene->request.actor;
@@ -586,7 +586,7 @@ rules_validate__name_too_long__refused(void **state)
 	assert_int_equal(scene_send(scene), NOERROR);
 }
 
-/* Rule: each RRset fits into an answer. BIND as a secondary takes no change
+/* Rule: each RRset fits into an answer. A BIND secondary accepts no change
  * after a larger one. */
 static void
 rules_validate__rrset_too_long__refused(void **state)
@@ -622,9 +622,10 @@ rules_validate__changes_too_large__refused(void **state)
 	assert_false(scene->out.is_public);
 }
 
-/* M5: The part: owner order, whole RRsets when the TTL changes, receipt. */
+/* M5: The transaction: owner order, whole RRsets when the TTL changes, cached
+ * reply. */
 static void
-rules_validate__part__owner_order_and_cached_reply(void **state)
+rules_validate__transaction__owner_order_and_cached_reply(void **state)
 {
 	struct scene *scene = *state;
 
@@ -764,7 +765,7 @@ rules_validate__bulk__all_or_nothing(void **state)
 /* A refusal says which name it is about, also after more warnings than are
  * kept. */
 static void
-rules_validate__refused_after_many_warnings__names_its_number(void **state)
+rules_validate__refused_after_warnings__names_number(void **state)
 {
 	struct scene *scene = *state;
 	char name[16];
@@ -809,7 +810,7 @@ main(void)
 		TEST(prereq__has__one_string_of_the_number),
 		TEST(prereq__ttl_or_rdata__formerr),
 		TEST(prescan__forms__table_of_3_4_1),
-		TEST(prescan__types_not_taken__refused_with_reason),
+		TEST(prescan__types_not_allowed__refused_with_reason),
 		TEST(prescan__record_longer_than_messages__refused),
 		TEST(prescan__reserved_names__refused),
 		TEST(update__add_equal__ttl_of_the_rrset),
@@ -821,19 +822,18 @@ main(void)
 		TEST(update__delete_apex__soa_and_ns_stay),
 		TEST(update__deletes__name_rrset_record),
 		TEST(rules_validate__role__others_refused),
-		TEST(rules_validate__key_not_in_force__refused),
+		TEST(rules_validate__key_not_active__refused),
 		TEST(rules_validate__view_fails__status_passed_on),
 		TEST(rules_validate__101_records__refused),
 		TEST(rules_validate__101_types__refused),
 		TEST(rules_validate__name_too_long__refused),
 		TEST(rules_validate__rrset_too_long__refused),
 		TEST(rules_validate__changes_too_large__refused),
-		TEST(rules_validate__part__owner_order_and_cached_reply),
+		TEST(rules_validate__transaction__owner_order_and_cached_reply),
 		TEST(rules_validate__time_signed__within_fudge),
 		TEST(rules_validate__repeat__first_result),
 		TEST(rules_validate__bulk__all_or_nothing),
-		TEST(
-		    rules_validate__refused_after_many_warnings__names_its_number),
+		TEST(rules_validate__refused_after_warnings__names_number),
 		cmocka_unit_test(serial__arithmetic__rfc1982),
 	};
 #undef TEST

@@ -1,5 +1,5 @@
 /*
- * judge/secrets_rule: what a registrar that lags may not get decided.
+ * Requests that a lagging registrar built from stale secrets are refused.
  */
 #include "unit/unit.h"
 

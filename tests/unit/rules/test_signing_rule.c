@@ -1,6 +1,6 @@
 /*
- * judge/signing_rule: only orders change the keys of DNSSEC, and DS stands only
- * at a delegation.
+ * Only signing orders change the DNSSEC keys, and DS is allowed only at a
+ * delegation.
  */
 #include "unit/unit.h"
 

@@ -1,6 +1,6 @@
 /*
- * A user without a key, who shows the PIN of a number, does what is said in
- * subscriber_rule.h there, and nothing else.
+ * A subscriber without a key, who presents the PIN of a number, may do there
+ * what subscriber_rule.h lists, and nothing else.
  */
 #include "unit/unit.h"
 
@@ -125,7 +125,7 @@ code__number_reinstated__void(void **state)
 	}
 }
 
-/* A code that was made with the PIN takes no locked extension along. */
+/* A code that was created with the PIN ports no locked extension. */
 static void
 code__locked_extension__refused(void **state)
 {
@@ -146,7 +146,7 @@ code__locked_extension__refused(void **state)
 /* The subscriber can neither see nor cancel the code of a block, so a locked
  * number in it needs a code of its own. */
 static void
-code__of_a_block__takes_no_locked_number(void **state)
+code__of_a_block__ports_no_locked_number(void **state)
 {
 	struct scene *scene = *state;
 
@@ -226,7 +226,7 @@ subscriber__anything_else__refused(void **state)
 	scene_pin(scene, "3.2.1", false);
 	scene_add_txt(scene, "3.2.1", "lock=port");
 	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
-	assert_int_equal(scene_attempts(scene, "3.2.1", "user"), 1);
+	assert_int_equal(scene_attempts(scene, "3.2.1", "anon"), 1);
 	static const char *const lines[][2] = {
 		{ "3.2.1", "cnam=MINE" },
 		{ "3.2.1", "ocn=1510" },
@@ -251,8 +251,8 @@ subscriber__anything_else__refused(void **state)
 	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 }
 
-/* A user whose carrier has released the number gets a code and takes it
- * along. */
+/* A subscriber whose carrier has released the number gets a code and ports
+ * it. */
 static void
 subscriber__aging__gets_a_code(void **state)
 {
@@ -292,7 +292,8 @@ subscriber__tests_whois_data__refused(void **state)
 	}
 }
 
-/* Strangers cannot lock the user out, and write to the state once an hour. */
+/* Unauthenticated clients cannot lock the subscriber out, and write to the
+ * state only once an hour. */
 static void
 subscriber__after_wrong_pins__does_not_wait(void **state)
 {
@@ -305,7 +306,7 @@ subscriber__after_wrong_pins__does_not_wait(void **state)
 	scene_pin(scene, "3.2.1", true);
 	scene_add_txt(scene, "3.2.1", "lock=port");
 	scene_done(scene);
-	assert_int_equal(scene_attempts(scene, "3.2.1", "user"), 1);
+	assert_int_equal(scene_attempts(scene, "3.2.1", "anon"), 1);
 }
 
 int
@@ -318,7 +319,7 @@ main(void)
 		TEST(code__of_the_carrier__stays_until_cancelled),
 		TEST(code__number_reinstated__void),
 		TEST(code__locked_extension__refused),
-		TEST(code__of_a_block__takes_no_locked_number),
+		TEST(code__of_a_block__ports_no_locked_number),
 		TEST(pin__replaced_since__undo_does_not_revive_it),
 		TEST(subscriber__locked__no_code_and_no_unlock),
 		TEST(subscriber__anything_else__refused),

@@ -1,6 +1,6 @@
 /*
- * judge/transfer_rule: records that a stock secondary refuses. The system test
- * test_odd_records.py has many more and asks the secondaries.
+ * Records that a common secondary refuses. The system test test_odd_records.py
+ * has many more and asks the secondaries.
  */
 #include "unit/unit.h"
 

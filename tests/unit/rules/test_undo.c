@@ -15,7 +15,7 @@ setup(void **state)
 	scene_add_txt(scene, "12._pool", "aging=45");
 	scene_done(scene);
 	scene_as(scene, "1510");
-	scene->is_modest = true;
+	scene->is_unforced = true;
 	return failed;
 }
 
@@ -75,7 +75,7 @@ undo__last__found(void **state)
 	assert_true(scene_has_txt(scene, "4.2.1", "cnam=OTHER"));
 }
 
-/* Later work is not lost by mistake. If the authority insists, it is gone. */
+/* Later work is not lost by mistake, only if the authority forces the undo. */
 static void
 undo__changed_since__refused_unless_forced(void **state)
 {
@@ -97,7 +97,7 @@ undo__changed_since__refused_unless_forced(void **state)
 	assert_false(scene_has_txt(scene, "3.2.1", "x-note=later"));
 }
 
-/* Nobody takes back what another did, or sends a past of its own. */
+/* Nobody undoes another's change, or supplies a history of its own. */
 static void
 undo__anothers__refused(void **state)
 {
@@ -117,8 +117,8 @@ undo__anothers__refused(void **state)
 	scene_expect(scene, REFUSED, ERROR_CODE_UNDO);
 }
 
-/* The authority takes a port back: the route and data of before, not the PIN,
- * which the thief knows. */
+/* The authority undoes a port: the earlier route and data return, but not the
+ * PIN, which the thief knows. */
 static void
 undo__port__holder_and_route_as_before(void **state)
 {
@@ -196,7 +196,7 @@ undo__whole_slot__own_changes_that_stand(void **state)
 }
 
 /* The number goes back to its block, after an edit and after a port. It does
- * not rest. */
+ * not age. */
 static void
 undo__number_in_block__stays_reachable(void **state)
 {
@@ -217,9 +217,9 @@ undo__number_in_block__stays_reachable(void **state)
 	assert_true(scene_is_empty(scene, "7.5.2.1"));
 }
 
-/* The number rests again, with its records. */
+/* The number is aging again, with its records. */
 static void
-undo__restore__can_be_restored_again(void **state)
+undo__reinstate__can_be_reinstated_again(void **state)
 {
 	struct scene *scene = *state;
 
@@ -233,7 +233,7 @@ undo__restore__can_be_restored_again(void **state)
 
 /* A later change that was undone is no obstacle. */
 static void
-undo__two_slots__both_taken_back(void **state)
+undo__two_slots__both_reverted(void **state)
 {
 	struct scene *scene = *state;
 
@@ -296,9 +296,9 @@ undo__many_lines_for_a_large_slot__refused(void **state)
 	assert_int_equal(scene_send(scene), REFUSED);
 }
 
-/* Rule: a journal that the disk has damaged stops an undo, not the leader. */
+/* Rule: a corrupt journal stops an undo, not the leader. */
 static void
-undo__slot_is_damaged__refused(void **state)
+undo__slot_is_corrupt__refused(void **state)
 {
 	struct scene *scene = *state;
 
@@ -368,8 +368,8 @@ undo__last__only_ttl_changed(void **state)
 	assert_int_equal(scene_ttl(scene, "7.5.2.1", TYPE_TXT), 300);
 }
 
-/* Rule: an attribute whose name does not fit in an event still has an event,
- * or the undo would take back the change before it. */
+/* Rule: an attribute whose name does not fit in an event still has an event, or
+ * the undo would revert the change before it. */
 static void
 undo__last__odd_attribute_name(void **state)
 {
@@ -415,12 +415,12 @@ main(void)
 		TEST(undo__block__numbers_inside_too),
 		TEST(undo__whole_slot__own_changes_that_stand),
 		TEST(undo__number_in_block__stays_reachable),
-		TEST(undo__restore__can_be_restored_again),
-		TEST(undo__two_slots__both_taken_back),
+		TEST(undo__reinstate__can_be_reinstated_again),
+		TEST(undo__two_slots__both_reverted),
 		TEST(undo__in_frozen_block__refused),
 		TEST(undo__last__passes_over_inherited_changes),
 		TEST(undo__many_lines_for_a_large_slot__refused),
-		TEST(undo__slot_is_damaged__refused),
+		TEST(undo__slot_is_corrupt__refused),
 		TEST(undo__slots_do_not_fit__refused),
 	};
 #undef TEST

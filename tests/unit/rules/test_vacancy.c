@@ -1,5 +1,5 @@
 /*
- * judge/vacancy: it promises success only where the rules agree.
+ * The vacancy check promises success only where the rules agree.
  */
 #include "unit/unit.h"
 
@@ -36,7 +36,7 @@ setup(void **state)
 	scene_add_txt(scene, "2.2", "status=released");
 	scene_add_txt(scene, "2.1.4", "status=released");
 	scene_done(scene);
-	scene->is_modest = true;
+	scene->is_unforced = true;
 	*state = scene;
 	return 0;
 }
@@ -58,7 +58,7 @@ find(struct scene *scene, const char *number)
 }
 
 /* Give a number to 5678 in a dry run, as an import does. @param holder the
- * carrier that it may be taken from. @return the RCODE. */
+ * carrier that it may be ported from. @return the RCODE. */
 static uint16_t
 rehearse(struct scene *scene, const char *number, struct blob holder)
 {
