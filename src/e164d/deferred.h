@@ -1,7 +1,7 @@
 /*
- * A message that a handler answers later. The handler passes it to net_defer or
- * net_detach, and makes it the first member of a struct of its own. When the
- * handler has called net_post, the query thread that took the message calls
+ * A message that a handler answers later. The handler embeds this struct as the
+ * first member of its own, and passes it to net_defer or net_detach. After the
+ * handler calls net_post, the query thread that received the message calls
  * resume().
  */
 #ifndef E164D_DEFERRED_H

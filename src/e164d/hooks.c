@@ -1,7 +1,7 @@
 /*
- * The engine's callbacks. Each passes a call on to another part of the server.
- * They run on the engine thread, but on the main thread while the engine opens.
- * server->service.writer is NULL until it is open.
+ * The engine's callbacks. Each forwards the call to another component of the
+ * server. They run on the engine thread, except while the engine opens: then
+ * they run on the main thread, and server->service.writer is NULL.
  */
 #include "e164d/hooks.h"
 
@@ -144,7 +144,7 @@ on_progress(void *arg, const char *what)
 	systemd_tell(line);
 }
 
-/* Open the engine. If the state is damaged, repair it from a peer first. */
+/* Open the engine. If the state is corrupt, repair it from a peer first. */
 static enum status
 open_repaired(struct server *server, struct engine_config config,
     struct reason *reason)

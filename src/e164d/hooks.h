@@ -1,6 +1,6 @@
 /*
- * The functions that the engine calls: to publish a version, to send messages
- * to other registrars, or to end the process.
+ * Opens the engine with the callbacks through which it publishes versions,
+ * sends messages to other registrars, and terminates the process.
  */
 #ifndef E164D_HOOKS_H
 #define E164D_HOOKS_H
@@ -10,7 +10,7 @@
 
 struct server;
 
-/* Open the engine with these functions, and publish its state.
+/* Open the engine, and publish its state.
  * @return as engine_open. */
 MUST_CHECK enum status hooks_open(struct server *server, struct reason *reason);
 

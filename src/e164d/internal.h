@@ -1,6 +1,6 @@
 /*
- * All objects of the running server. server.c starts and stops them; the other
- * files of this folder connect them with each other.
+ * The objects of the running server. server.c starts and stops them; the other
+ * files in this folder wire them together.
  */
 #ifndef E164D_INTERNAL_H
 #define E164D_INTERNAL_H
@@ -31,18 +31,20 @@ struct query_thread {
 	struct thread_stats *stats; /* in service.threads */
 	struct update_handler *update;
 	struct query_client client;
-	const struct net_origin *origin; /* of the message in hand */
+	const struct net_origin *origin; /* of the current message */
 	struct cookie_keys cookie_keys;
-	uint32_t cookie_day; /* the last one that has a key there */
-	const struct cluster_secrets *cookie_secrets; /* that made the keys */
+	uint32_t cookie_day; /* the last day that has a key there */
+	/* the source of these keys */
+	const struct cluster_secrets *cookie_secrets;
 	unsigned n_batches;
 	uint64_t began_us;       /* of this batch; 0: it is not timed */
 	uint64_t n_earlier;      /* queries before this batch */
 	unsigned n_in_turn;      /* messages in this batch */
-	uint64_t turn_us;        /* its first look at the clock; 0: none yet */
-	uint64_t n_signed;       /* signatures made up to the last look */
-	uint64_t limited_s;      /* when it last logged a limited client */
-	unsigned limits_version; /* that it has adopted */
+	/* first clock reading of this batch; 0: none yet */
+	uint64_t turn_us;
+	uint64_t n_signed;       /* signatures made up to the last reading */
+	uint64_t limited_s;      /* when it last logged a rate-limited client */
+	unsigned limits_version; /* last applied by this thread */
 	struct network_acl allow_query;
 	struct realtime realtime;
 	struct proof proof;
@@ -57,25 +59,25 @@ struct server {
 	struct query_env query_env;
 	struct update_env update_env;
 	struct rate_limit *rate_limit;
-	_Atomic unsigned limits_version; /* grows at each reload */
+	_Atomic unsigned limits_version; /* incremented by each reload */
 	pthread_mutex_t allow_query_mutex;
 	struct network_acl allow_query; /* query threads copy it */
 	struct whois_handler *whois;
 	struct whois_handler *pasts;  /* history of numbers */
-	struct whois_handler *frees;  /* free numbers, public tables */
-	struct whois_handler *tables; /* for keys */
+	struct whois_handler *frees;  /* available numbers, public tables */
+	struct whois_handler *tables; /* tables for clients with a key */
 	struct xfr_handler *xfr;
 	struct trim_job *trim_job;
 	struct pool_watch *pool_watch;
 	struct subscriber_worker *subscribers;
 	struct hasher *subscriber_hasher;
 	struct hasher *hasher;
-	struct work_queue *reader; /* of long UPDATE messages */
+	struct work_queue *reader; /* parses long UPDATE messages */
 	struct pin_worker *pins;
 	struct work_queue *key_use_queue;
 	struct work_item key_use_job;
 	int signals;                        /* a signalfd */
-	struct query_thread *query_threads; /* settings->threads entries */
+	struct query_thread *query_threads; /* conf->threads entries */
 };
 
 #endif

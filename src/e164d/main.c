@@ -1,5 +1,6 @@
 /*
- * The program e164d: reads arguments and settings, and runs the server.
+ * The e164d program: parses the command line, loads the configuration, and runs
+ * the server.
  */
 #include "base/xalloc.h"
 #include "base/sys/clock.h"
@@ -18,7 +19,7 @@
 
 enum { EXIT_USAGE = 2 };
 
-/* Takes the time in use through start_again, as for clock_pin. */
+/* Carries the clock offset across start_again; see clock_pin. */
 #define CLOCK_VARIABLE "E164D_CLOCK_OFFSET"
 
 static const char usage_text[] =
@@ -34,8 +35,8 @@ static const char usage_text[] =
     "\n"
     "Make a new registrar with 'e164ctl --config FILE init --zone ZONE'.\n";
 
-/* Refuse a state directory of another user: files that this process made in it
- * could not be read by that user later. */
+/* Refuse a state directory that belongs to another Unix user, who could not
+ * read the files that this process creates in it. */
 static enum status
 check_subscriber(const struct conf *conf, struct reason *reason)
 {
@@ -50,8 +51,8 @@ check_subscriber(const struct conf *conf, struct reason *reason)
 	return status;
 }
 
-/* Restart with the state that was fetched. This executes the program anew,
- * because threads that wait for disk space may never end. */
+/* Restart with the fetched state. This re-executes the program, because threads
+ * that are waiting for disk space may never exit. */
 static int
 start_again(char **argv)
 {
@@ -65,9 +66,11 @@ start_again(char **argv)
 	return EXIT_FAILURE;
 }
 
-/* Check the files that the settings name. An expired certificate is only a
- * warning: it must not keep the registrar from starting. @return the exit
- * code. */
+/*
+ * Check the files named in the configuration. An expired certificate is only a
+ * warning, because it must not prevent the registrar from starting.
+ * @return the exit code.
+ */
 static int
 check_files(const struct conf *conf, const char *config)
 {

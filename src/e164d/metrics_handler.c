@@ -1,5 +1,5 @@
 /*
- * The jobs that answer queries for metrics.
+ * Gathers metrics on a worker, and sends them from the query thread.
  */
 #include "e164d/metrics_handler.h"
 
@@ -10,7 +10,7 @@
 
 #include <stdlib.h>
 
-enum { JOBS_MAX = 64 }; /* about so many may wait */
+enum { JOBS_MAX = 64 }; /* approximate limit of the queue */
 
 struct job {
 	struct deferred deferred; /* first member */

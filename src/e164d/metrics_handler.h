@@ -1,7 +1,7 @@
 /*
- * Answers the query of e164-web for metrics (api/metrics.h). They
- * are read under locks and from files, so a worker gathers them. The handler
- * also answers while the zone is not served.
+ * Answers e164-web's query for metrics (api/metrics.h). Gathering them involves
+ * locks and file reads, so a worker does it. The handler answers even while the
+ * zone is not being served.
  */
 #ifndef E164D_METRICS_HANDLER_H
 #define E164D_METRICS_HANDLER_H
@@ -19,9 +19,10 @@ struct metrics_handler *metrics_handler_start(struct service *service,
 void metrics_handler_stop(struct metrics_handler *handler);
 
 /*
- * Answer a message later. Called by the query thread that has it.
- * @return false: it is another message, its sender may not ask, or too many
- * wait. Treat it as any other query.
+ * Accept a metrics query, to be answered later. Called by the query thread that
+ * received it.
+ * @return false if it is not a metrics query, the sender is not allowed, or the
+ * queue is full. Treat it as an ordinary query then.
  */
 bool metrics_handler_accept(struct metrics_handler *handler,
     const struct net_origin *origin, struct blob in);

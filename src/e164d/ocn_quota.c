@@ -1,6 +1,6 @@
 /*
- * One counter for each possible OCN, 36^4 of them. The kernel provides memory
- * only for the pages that are used.
+ * Tracks usage in a flat array with one counter for each of the 36^4 possible
+ * OCNs. The kernel backs only the pages that are touched.
  */
 #include "e164d/ocn_quota.h"
 
@@ -19,7 +19,7 @@ struct quota {
 
 struct ocn_quotas {
 	struct quota free;
-	struct quota *of; /* OCNS: what each has taken */
+	struct quota *of; /* usage, indexed by OCN */
 };
 
 struct ocn_quotas *
@@ -43,8 +43,9 @@ ocn_quotas_destroy(struct ocn_quotas *quotas)
 	free(quotas);
 }
 
-/* Find the counter of an actor. All users share one: without a key, they look
- * like any stranger. NULL: the actor has none. */
+/* Find an actor's counter. All subscribers share one, because unauthenticated
+ * clients cannot be told apart.
+ * @return NULL if the actor has no quota. */
 static struct quota *
 quota_of(struct ocn_quotas *quotas, const struct actor *actor)
 {

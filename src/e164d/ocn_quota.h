@@ -1,7 +1,7 @@
 /*
- * Shares the space of a handler among the OCNs. An OCN may use as much as half
- * of what is free. So there is always space for another one, however many
- * carriers send without end: four of them leave a third free (Choudhury, Hahne:
+ * Divides a handler's capacity among the OCNs. An OCN may use up to half as
+ * much as is currently free, so there is always space for one more carrier,
+ * however many are flooding: four of them leave a third free (Choudhury, Hahne:
  * "Dynamic queue length thresholds", 1998). The caller does the locking.
  */
 #ifndef E164D_OCN_QUOTA_H
@@ -15,20 +15,20 @@
 
 struct ocn_quotas;
 
-/* @param messages, bytes the space for all together. @return never NULL. */
+/* @param messages, bytes the total capacity. @return never NULL. */
 struct ocn_quotas *ocn_quotas_create(size_t messages, size_t bytes);
 
-/* All space must have been given back. NULL is allowed. */
+/* All reservations must have been released. NULL is allowed. */
 void ocn_quotas_destroy(struct ocn_quotas *quotas);
 
 /*
- * Take space for a message. Actors without an OCN may use all that is free.
- * @return false if there is too little; nothing is taken.
+ * Reserve space for a message. Actors without an OCN may use all free space.
+ * @return false, with nothing reserved, if there is not enough.
  */
 bool ocn_quotas_acquire(struct ocn_quotas *quotas, const struct actor *actor,
     size_t bytes);
 
-/* Give the space of a message back. @param bytes as in ocn_quotas_acquire. */
+/* Release a message's reservation. @param bytes as in ocn_quotas_acquire. */
 void ocn_quotas_release(struct ocn_quotas *quotas, const struct actor *actor,
     size_t bytes);
 

@@ -1,6 +1,7 @@
 /*
- * Calls trim_step again and again: at once while there is work, else every few
- * seconds.
+ * Two periodic jobs, each on its own background work queue. The trim job calls
+ * trim_step continuously while there is work, and every few seconds otherwise.
+ * The pool watch follows it in this file.
  */
 #include "e164d/periodic_jobs.h"
 
@@ -19,8 +20,8 @@
 #include <string.h>
 
 enum {
-	IDLE_S = 5,   /* pause if there was nothing to do */
-	RETRY_S = 60, /* pause after a failure */
+	IDLE_S = 5,   /* delay if there was nothing to do */
+	RETRY_S = 60, /* delay after a failure */
 };
 
 struct trim_job {
@@ -110,13 +111,14 @@ trim_job_stop(struct trim_job *job)
 }
 
 /*
- * Compares the rows of a report (replica/service/utilization.h) with the marks,
- * and submits the differences as one request.
+ * The pool watch compares the rows of a utilization report
+ * (replica/service/utilization.h) with the marks, and submits the differences
+ * as one request.
  */
 
 enum {
 	PAUSE_MS = 2000,
-	PAUSE_FACTOR = 200, /* and so many times the CPU time of a count */
+	PAUSE_FACTOR = 200, /* plus this multiple of a count's CPU time */
 	MARKS_MAX = 500,    /* in one request */
 };
 
@@ -125,9 +127,10 @@ struct pool_watch {
 	unsigned percent;
 	struct work_queue *queue;
 	struct work_item job;
-	uint64_t counted_slot;         /* the marks are right for this one */
-	struct submission *submission; /* that the present count fills */
-	struct request_rr *changes;    /* its MARKS_MAX */
+	/* the marks are current as of this slot */
+	uint64_t counted_slot;
+	struct submission *submission; /* filled by the count in progress */
+	struct request_rr *changes;    /* MARKS_MAX entries */
 };
 
 static bool
@@ -178,7 +181,7 @@ on_row(void *arg, const struct utilization_row *row)
 	return OK;
 }
 
-/* Count the pools. @return true if all marks are right already. */
+/* Count the pools. @return true if all marks are already correct. */
 static bool
 count_pools(struct pool_watch *watch, const struct engine_status *now)
 {

@@ -1,8 +1,10 @@
 /*
- * A periodic job that compresses and deletes old changesets, as the settings
- * `journal`, `archive` and `retention` say (replica/trim.h). It runs at low
- * priority. First it checks the store, unless the start has done that. It also
- * runs the steps of scrubs (replica/service/scrubber.h).
+ * The server's periodic background jobs: journal trimming and the pool watch.
+ *
+ * The trim job compresses and deletes old changesets according to the settings
+ * `journal`, `archive` and `retention` (replica/trim.h). It runs at low
+ * priority. It first checks the store, unless startup has already done so, and
+ * it also runs the steps of scrubs (replica/service/scrubber.h).
  */
 #ifndef E164D_PERIODIC_JOBS_H
 #define E164D_PERIODIC_JOBS_H
@@ -16,15 +18,15 @@ struct trim_job;
 struct trim_job *trim_job_start(struct service *service,
     const struct conf *conf);
 
-/* Stop the job. Returns soon: long work is given up. NULL is allowed. */
+/* Stop the job promptly, aborting long work. NULL is allowed. */
 void trim_job_stop(struct trim_job *job);
 
 /*
- * A periodic job that warns the authority when a pool has few free numbers
- * left. Counting them takes too long for the judge to do it at each allocation.
- * So the leader counts here, some seconds after changes, and marks a low pool
- * (model/low_pool.h). It removes the mark only when twice the limit is free
- * again, so that a pool near the limit is reported once.
+ * The pool watch warns the authority when a pool is running out of available
+ * numbers. Counting them is too slow to do at each allocation, so the leader
+ * counts here, a few seconds after changes, and marks a low pool
+ * (model/low_pool.h). It removes the mark only when twice the limit is
+ * available again; this hysteresis reports a pool near the limit only once.
  */
 
 struct pool_watch;
@@ -32,7 +34,7 @@ struct pool_watch;
 /*
  * Start the job.
  * @param service must outlive it.
- * @param percent a pool is low if less than this part of it is free.
+ * @param percent a pool is low if less than this percentage is available.
  */
 struct pool_watch *pool_watch_start(struct service *service, unsigned percent);
 

@@ -1,5 +1,6 @@
 /*
- * The jobs that check PINs.
+ * Replaces the clear-text PINs, port codes and key secrets of an UPDATE with
+ * verdicts and records, then submits its request. Runs on the "pin" work queue.
  */
 #include "e164d/pin_worker.h"
 
@@ -19,12 +20,13 @@
 #include <string.h>
 
 enum {
-	/* Wait so long after a request that was not checked. Such requests come
-	 * by the thousand, and each would cost a sync of its own if it did not
-	 * share a batch with others. */
+	/* Delay after a request that was not checked. Such requests arrive by
+	 * the thousand, and each would cost its own sync unless it shared a
+	 * batch with others. */
 	BATCH_MS = 20,
-	/* Time for one PIN. A message that has less time left is given up
-	 * unchecked: otherwise, in a flood, every check would end too late. */
+	/* Time budget for one PIN. A message with less time left is dropped
+	 * unchecked; otherwise every check would finish too late during a
+	 * flood. */
 	CHECK_MS = 200,
 };
 
@@ -39,9 +41,9 @@ struct pin_worker {
 /* --- checking PINs */
 
 /*
- * Tell whether the OCN has to wait before it may try another PIN, at a number
- * or at all. The judge decides that again, by its own clock. If the OCN need
- * not wait any more then, the request comes back as stale.
+ * Whether the OCN is in backoff, for this number or for all numbers. Validation
+ * repeats the test with the leader's clock. If the backoff has ended by then,
+ * the request comes back as stale.
  */
 static enum status
 is_locked_out(bool *out, struct pin_worker *worker,
@@ -56,7 +58,7 @@ is_locked_out(bool *out, struct pin_worker *worker,
 
 	*out = false;
 	if (actor->role != ROLE_CARRIER)
-		return OK; /* the tries of others are not counted */
+		return OK; /* only carriers' attempts are counted */
 	attempts_owner(&owner, number);
 	enum status status = service_get(worker->service, owner_blob(&owner),
 	    &submission->arena, &node);
@@ -100,8 +102,8 @@ check_pin(struct pin_worker *worker, const struct pin_job *job,
 	bool has_pin = pin_read(&verifier, node.rrsets) == OK;
 	verdict->verifier = has_pin ? pin_id(&verifier) : 0;
 	verdict->finding = PIN_IS_WRONG;
-	/* In later rounds the judge has already found that the OCN need not
-	 * wait, whatever our clock says. */
+	/* In later rounds, validation has already found that the backoff is
+	 * over, whatever our clock says. */
 	if (job->rounds == 1)
 		status = is_locked_out(&is_locked, worker, submission,
 		    verdict->number);
@@ -122,7 +124,7 @@ check_pin(struct pin_worker *worker, const struct pin_job *job,
 
 /* --- new PINs, keys and port codes */
 
-/* Encrypt the secret of a new key. The judge sets version, role and OCN. */
+/* Encrypt the secret of a new key. The rules set its version, role and OCN. */
 static enum status
 seal_key(struct pin_worker *worker, struct submission *submission,
     const struct update_pin *pin)
@@ -136,7 +138,7 @@ seal_key(struct pin_worker *worker, struct submission *submission,
 	memcpy(key.ocn, pin->class.ocn, sizeof key.ocn);
 	enum status status = key_secret_parse(&file,
 	    (const char *)pin->pin.data, pin->pin.len);
-	/* checked here because the judge does not know the settings */
+	/* checked here because the rules cannot see the configuration */
 	if (status == OK && file.algorithm == MAC_SHA1 &&
 	    !worker->conf->is_sha1_allowed)
 		status = ERR_REFUSED;
@@ -174,8 +176,8 @@ make_record(struct pin_worker *worker, struct submission *submission,
 	return OK;
 }
 
-/* Replace a port code by its id, which the judge compares. A code keeps the
- * pepper that it was made with. */
+/* Replace a port code with its id, which the rules compare. A code keeps the
+ * pepper that it was created with. */
 static enum status
 identify_code(struct pin_worker *worker, struct submission *submission,
     const struct update_pin *pin)
@@ -211,7 +213,7 @@ identify_code(struct pin_worker *worker, struct submission *submission,
 
 /* --- the job */
 
-/* Tell whether the client will have got SERVFAIL in so many milliseconds. */
+/* Whether the client will have received SERVFAIL in_ms from now. */
 static bool
 is_too_late(const struct pin_job *job, uint64_t in_ms)
 {
@@ -234,13 +236,12 @@ process_next(struct pin_worker *worker, struct pin_job *job)
 	else
 		status = make_record(worker, job->submission, pin);
 	job->n_done++;
-	/* a client that was told SERVFAIL must not find the change made later
-	 * */
+	/* after a SERVFAIL, the change must not be applied later */
 	return status == OK && is_too_late(job, 0) ? ERR_BUSY : status;
 }
 
-/* Return a message that is not submitted. A key that is malformed or not
- * allowed is refused; everything else is answered with SERVFAIL. */
+/* Complete a message without submitting it. A malformed or disallowed key is
+ * refused; any other failure is answered with SERVFAIL. */
 static void
 return_unsubmitted(struct submission *submission, enum status status)
 {
@@ -267,7 +268,7 @@ return_unsubmitted(struct submission *submission, enum status status)
 	submission->done(submission);
 }
 
-/* One turn of a job: check one PIN. After the last, submit the request. */
+/* Run one step of a job: check one PIN. After the last, submit the request. */
 static void
 run_turn(void *arg)
 {
@@ -275,7 +276,7 @@ run_turn(void *arg)
 	struct pin_worker *worker = job->worker;
 	enum status status = process_next(worker, job);
 
-	/* a port code takes microseconds, and needs no turn of its own */
+	/* a port code costs microseconds, so do not yield for it */
 	while (status == OK && job->n_done < job->pins->n &&
 	    job->pins->pins[job->n_done].class.kind == NAME_CODE)
 		status = process_next(worker, job);

@@ -1,16 +1,16 @@
 /*
- * Checks and hashes PINs outside the query threads. One Argon2id hash takes
- * about 20 ms and 19 MiB, in a process of its own (crypto/hasher.h). One work
- * queue serves all query threads, and the OCNs take turns in it, one PIN each.
+ * Verifies and hashes PINs off the query threads. One Argon2id hash costs about
+ * 20 ms and 19 MiB, in a separate process (crypto/hasher.h). One work queue
+ * serves all query threads, round-robin by OCN, one PIN at a time.
  *
- * An OCN that has to wait after wrong PINs gets no hash: the request is passed
- * on as not checked, and the judge refuses it. A message that has waited for
- * PIN_WAIT_MS is given up, and nothing of it is done. Port codes and new keys
- * take the same way, but cost next to nothing.
+ * The PINs of an OCN in backoff are not hashed: the request is passed on as not
+ * checked, and validation refuses it. A message that has waited for PIN_WAIT_MS
+ * is dropped without any effect. Port codes and new keys follow the same path,
+ * but cost almost nothing.
  *
- *	query thread                worker                        engine thread
- *	pin_worker_submit -> reads verifiers and counts of tries,
- *	                   fills in verdicts, submits ----------> judge
+ *	query thread         worker                           engine thread
+ *	pin_worker_submit -> reads verifiers, failed attempts,
+ *	                     fills in verdicts, submits ----> validation
  *	                          ^---- ERR_STALE: pin_worker_again --'
  *
  * Any thread may call the functions.
@@ -30,8 +30,8 @@ enum {
 	PIN_WAIT_MS = 1400, /* less than UPDATE_HELD_MS */
 };
 
-/* A message with PINs. Belongs to the PIN worker from pin_worker_submit until
- * its submission's done(). */
+/* A message with PINs. The PIN worker owns it from pin_worker_submit until its
+ * submission's done() is called. */
 struct pin_job {
 	struct work_item queued;
 	struct pin_worker *worker;
@@ -44,9 +44,9 @@ struct pin_job {
 
 /*
  * Create the worker. All pointers must outlive it.
- * @param service get and submit are used.
- * @param settings tell whether carriers may make keys for hmac-sha1.
- * @param hasher used by this worker alone; NULL: it hashes in this process.
+ * @param service used to read records and to submit requests.
+ * @param conf says whether carriers may create hmac-sha1 keys.
+ * @param hasher used only by this worker; NULL: hash in this process.
  */
 struct pin_worker *pin_worker_start(struct service *service,
     const struct cluster_secrets *secrets, const struct conf *conf,
@@ -57,14 +57,14 @@ void pin_worker_stop(struct pin_worker *worker);
 
 /*
  * Check the PINs of a message, then submit its request.
- * @param job submission, pins and since_ms are set. n_done counts PINs that
- * are checked already; at least one is left.
+ * @param job submission, pins and since_ms are set. n_done counts the PINs that
+ * are already checked; at least one must remain.
  */
 void pin_worker_submit(struct pin_worker *worker, struct pin_job *job);
 
 /*
- * Check the PINs again, after the request came back with ERR_STALE: a PIN had
- * changed between the check and the validation.
+ * Check the PINs again after the request came back with ERR_STALE, which means
+ * that a PIN changed between the check and validation.
  * @return false if that has happened PIN_ROUNDS_MAX times.
  */
 bool pin_worker_again(struct pin_worker *worker, struct pin_job *job);

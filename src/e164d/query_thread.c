@@ -1,7 +1,8 @@
 /*
- * Answers queries at once. UPDATEs, transfers and whois queries take longer:
- * they go to their handlers, which answer later. All functions but
- * query_thread_configure run on a query thread.
+ * Dispatches each incoming message. Ordinary queries are answered immediately.
+ * UPDATEs, transfers and whois queries are slower, so they go to their
+ * handlers, which answer later. All functions except query_thread_configure run
+ * on a query thread.
  */
 #include "e164d/query_thread.h"
 
@@ -19,13 +20,13 @@
 #include "nameserver/query_counters.h"
 #include "nameserver/whois.h"
 
-/* One batch of so many is timed, because a look at the clock costs a tenth of
- * an answer. A prime, so that no rhythm of the clients hides from it. */
+/* Only one batch in this many is timed, because reading the clock costs a tenth
+ * of an answer. It is prime to avoid aliasing with periodic clients. */
 enum { TIMED_BATCHES = 17 };
 
 enum {
-	TURN_US = 500,  /* a batch that takes so long ends its turn */
-	TURN_LOOK = 16, /* cheap messages between two looks at the clock */
+	TURN_US = 500,  /* a batch yields after this time */
+	TURN_LOOK = 16, /* cheap messages between two clock readings */
 };
 
 /* Only a query with a cookie needs the address. */
@@ -38,8 +39,8 @@ client_address(void *arg, uint8_t out[QUERY_ADDRESS_MAX])
 	return net_origin_host(own->origin, out);
 }
 
-/* Name a client that is limited. Each thread does that once a second at most,
- * so that a flood does not contend for the log's mutex. */
+/* Log a rate-limited client. Each thread does so at most once a second, so that
+ * a flood does not contend for the log's mutex. */
 static void
 log_limited(struct query_thread *own, enum log_id event)
 {
@@ -114,7 +115,7 @@ query_thread_configure(struct server *server, const struct conf *conf)
 	server->limits_version++;
 }
 
-/* Adopt what query_thread_configure has set. */
+/* Apply the limits that query_thread_configure has set. */
 static void
 adopt_limits(struct query_thread *own)
 {
@@ -148,7 +149,7 @@ thread_start(void *arg, unsigned thread)
 		.arg = own };
 	own->cookie_day = UINT32_MAX;
 	own->reader = publish_register(own->server->service.publish);
-	/* the settings allow fewer threads than PUBLISH_READERS_MAX */
+	/* the configuration allows fewer threads than PUBLISH_READERS_MAX */
 	ensure(own->reader != NULL);
 	return own;
 }
@@ -212,7 +213,7 @@ batch_end_reading(void *thread_arg)
 
 	own->view = (struct query_view){ .version = NULL };
 	publish_release(own->reader);
-	/* Each answer takes as long as its batch: they leave together. */
+	/* Answers are sent together, so each has the latency of its batch. */
 	if (own->began_us != 0)
 		histogram_add(&own->stats->answer_us,
 		    clock_mono_us() - own->began_us,
@@ -261,7 +262,8 @@ transport_of(const struct net_origin *origin)
 	return net_origin_is_tls(origin) ? QUERY_TLS : QUERY_TCP;
 }
 
-/* A table for a key may take seconds, so the public's tables go another way. */
+/* A table for a client with a key may take seconds to build, so public tables
+ * use a different queue. */
 static struct whois_handler *
 handler_for(const struct server *server, const struct query_result *wanted)
 {
@@ -313,7 +315,7 @@ log_refused_transfer(const struct net_origin *origin, uint16_t rcode)
 	log_event(LOG_TRANSFER_REFUSED, LOG_FIELDS(fields));
 }
 
-/* Look ahead at a batch of queries, to load their data into the cache. */
+/* Prefetch the data for a batch of queries into the CPU cache. */
 static void
 expect(void *thread_arg, const struct blob *messages, size_t n)
 {
@@ -322,8 +324,11 @@ expect(void *thread_arg, const struct blob *messages, size_t n)
 	query_prefetch(&own->view, messages, n);
 }
 
-/* An UPDATE that is answered at once was refused, and anybody can cause that
- * with a forged address. So its answer counts against the rate limit. */
+/*
+ * An UPDATE that is answered immediately was refused, and anybody can trigger
+ * that from a spoofed address. The answer therefore counts against the rate
+ * limit.
+ */
 static size_t
 answer_update(struct query_thread *own, const uint8_t *in, size_t in_len,
     uint8_t *out, size_t cap)

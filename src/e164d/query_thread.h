@@ -1,5 +1,5 @@
 /*
- * The functions that net calls on the query threads (net/net.h).
+ * The callbacks that net runs on the query threads (net/net.h).
  */
 #ifndef E164D_QUERY_THREAD_H
 #define E164D_QUERY_THREAD_H
@@ -9,8 +9,9 @@
 struct server;
 struct conf;
 
-/* Make the functions that net calls on the query threads. @param server must
- * outlive them, and must have its query_threads before net_start. */
+/* Get the callbacks for net_start.
+ * @param server must outlive them; its query_threads must be allocated before
+ * net_start. */
 struct net_service query_thread_service(struct server *server);
 
 /* Pass allow-query and the rate limits on to the query threads, which apply

@@ -1,14 +1,15 @@
 /*
- * A table of counts. Each is one word, so that one atomic operation changes it:
- * the second in its upper half, the answers of that second in the lower.
+ * The lock-free tables of the rate limit. Each counter is one word, so that one
+ * atomic operation updates it: the second is in the upper half, and the number
+ * of answers in that second is in the lower half.
  *
- * A budget of DNSSEC signatures is one word too: the time up to which it is
+ * A budget of DNSSEC signatures is also one word: the time up to which it is
  * spent, in units of one signature (the generic cell rate algorithm).
  *
- * The TSIG signatures that were seen are in Bloom filters, one for each span of
- * their Time Signed. All bits of a signature are in one word. The top of the
- * word says in which cycle through the filters they were set, so nothing needs
- * clearing.
+ * Bloom filters remember the TSIG signatures seen, one filter for each interval
+ * of Time Signed. All bits of a signature are in one word. The top of the word
+ * identifies the cycle through the filters in which they were set, so nothing
+ * needs clearing.
  */
 #include "e164d/rate_limit.h"
 
@@ -28,7 +29,7 @@ enum {
 	FILTERS = 16,
 	FILTER_WORDS = 1 << 15, /* 4 MiB in all, touched only by signatures */
 	WORD_BITS = 48,         /* below the cycle */
-	MAC_BITS = 4,           /* that one signature sets */
+	MAC_BITS = 4,           /* bits set per signature */
 };
 
 _Static_assert((FILTERS - 1) * SPAN_S > 2 * TSIG_FUDGE_S,
@@ -96,13 +97,13 @@ rate_limit_exempt(struct rate_limit *limit, const struct tsig_state *tsig)
 	return next != old;
 }
 
-/* Add one to a count. @return the answers of this second, with this one. */
+/* Increment a counter. @return this second's answers, including this one. */
 static uint32_t
 count_up(_Atomic uint64_t *count, uint32_t second)
 {
 	uint64_t old = atomic_load_explicit(count, memory_order_relaxed);
 
-	/* Another thread may be in the next second already. Its count stays. */
+	/* Another thread may already be in the next second; keep its count. */
 	if ((uint32_t)(old >> 32) - second > 1 &&
 	    atomic_compare_exchange_strong(count, &old,
 		(uint64_t)second << 32 | 1))
@@ -128,7 +129,7 @@ rate_limit_count(struct rate_limit *limit, const struct client_key *client,
 							   PACE_DROP;
 }
 
-/* Take one from a budget that refills at `rate` a second. */
+/* Spend one token of a budget that refills at `rate` per second. */
 static bool
 spend(_Atomic uint64_t *budget, uint64_t rate, uint64_t now_s)
 {

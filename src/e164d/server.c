@@ -1,6 +1,6 @@
 /*
- * Starts and stops the objects of the server in order, and in between waits for
- * signals and for clients of the control sockets. Runs on the main thread.
+ * Starts and stops the server's objects in order. In between, it waits for
+ * signals and accepts clients on the control sockets. Runs on the main thread.
  */
 #include "e164d/server.h"
 
@@ -26,7 +26,7 @@
 #include <sys/signalfd.h>
 #include <unistd.h>
 
-enum { TICK_MS = 1000 }; /* for flushing the log and saving the use of keys */
+enum { TICK_MS = 1000 }; /* for flushing the log and saving key usage */
 
 /* Start the engine thread and the connections to other registrars. */
 static enum status
@@ -131,7 +131,7 @@ log_ready(const struct server *server)
 	systemd_tell("READY=1\nSTATUS=running");
 }
 
-/* A reload has changed the settings. */
+/* Apply a reloaded configuration. */
 static void
 on_conf(void *arg, const struct conf *conf)
 {
@@ -143,7 +143,7 @@ on_conf(void *arg, const struct conf *conf)
 	net_trust(server->service.net, conf->secondaries, conf->n_secondaries);
 }
 
-/* Set what the threads that answer queries read. */
+/* Fill in the environment that the query threads read. */
 static void
 fill_query_env(struct server *server)
 {
@@ -175,7 +175,7 @@ start_transfers(struct server *server)
 	    server->service.publish);
 }
 
-/* Start the parts that do slow work for the query threads. */
+/* Start the workers that do slow jobs for the query threads. */
 static void
 start_work_queues(struct server *server)
 {
@@ -243,7 +243,7 @@ start_all(struct server *server, const char *config, struct reason *reason)
 	if (status == OK)
 		status = tls_port_start(&server->service.tls,
 		    server->service.net, server->conf, reason);
-	/* DNS is served now, and no reload can change the settings yet. */
+	/* DNS is being served, and no reload can happen yet. */
 	if (status == OK)
 		notifier_configure(server->service.notifier, server->conf);
 	const struct reload reload = {
@@ -342,8 +342,8 @@ server_block_signals(void)
 	signal(SIGXFSZ, SIG_IGN); /* the write fails with EFBIG instead */
 }
 
-/* Accept clients of the control sockets until a signal ends the server, and
- * return that signal. Reloads the settings at SIGHUP. */
+/* Accept clients on the control sockets until a signal stops the server, and
+ * return that signal. SIGHUP reloads the configuration. */
 static int
 wait_for_signal(struct server *server)
 {

@@ -17,12 +17,13 @@
 
 /*
  * Serve until SIGTERM, SIGINT or `e164ctl stop`. SIGHUP and `e164ctl reload`
- * read the settings again. Call server_block_signals before any thread is made.
- * @param settings changed by a reload.
- * @param config path of the settings file.
- * @param must_restart out: true if the server stopped only because the state
- * was fetched from another registrar: start the program again.
- * @return OK after a clean stop; else the reason why it could not start.
+ * reload the configuration. Call server_block_signals before creating any
+ * thread.
+ * @param conf modified by a reload.
+ * @param config path of the configuration file.
+ * @param must_restart out: true if the server stopped only because it fetched
+ * the state from another registrar; the caller restarts the program.
+ * @return OK after a clean stop; otherwise the reason why it could not start.
  */
 MUST_CHECK enum status server_run(struct conf *conf, const char *config,
     bool *must_restart, struct reason *reason);

@@ -1,6 +1,6 @@
 /*
- * A list of jobs, and a table of counts. A key has WAYS places in the table,
- * as in the cache of a processor.
+ * Implements the queue as a list of jobs and a table of counters. The table is
+ * set-associative, like a CPU cache, with WAYS entries per set.
  */
 #include "e164d/subscriber_queue.h"
 
@@ -17,7 +17,7 @@ enum {
 	WAYS = 8,
 	MINUTE_MS = 60 * 1000,
 	DAY_MS = 24 * 60 * MINUTE_MS,
-	FORGIVE_DAYS = 5, /* for all free tries */
+	FORGIVE_DAYS = 5, /* to refill the whole allowance */
 	LEVELS = 2,
 };
 
@@ -31,11 +31,11 @@ static const struct {
 
 struct count {
 	uint64_t key;      /* of a client, a network or a verifier; 0: free */
-	uint64_t until_ms; /* end of the pause */
+	uint64_t until_ms; /* end of the backoff */
 	uint32_t wrong;
-	uint32_t day;    /* days before this one have forgiven their part */
-	uint32_t minute; /* of the last try */
-	uint32_t recent; /* tries in that minute */
+	uint32_t day;    /* of the last refill */
+	uint32_t minute; /* of the last attempt */
+	uint32_t recent; /* attempts in that minute */
 };
 
 TAILQ_HEAD(subscriber_jobs, subscriber_job);
@@ -73,7 +73,7 @@ key_of(const struct client_key *client, unsigned level)
 	    levels[level].ipv6_len);
 }
 
-/* The count of a key, or else the one that would make space for it. */
+/* Find the counter of a key, or else the one to evict for it. */
 static struct count *
 find_place(struct subscriber_queue *queue, uint64_t key)
 {
@@ -166,7 +166,7 @@ subscriber_queue_ask(struct subscriber_queue *queue,
 	return SUBSCRIBER_WAITS;
 }
 
-/* Remove a job. It is SUBSCRIBER_BUSY unless somebody checks it. */
+/* Remove a job. Its result is SUBSCRIBER_BUSY until it is checked. */
 static struct subscriber_job *
 take(struct subscriber_queue *queue, struct subscriber_job *job)
 {

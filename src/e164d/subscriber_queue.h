@@ -1,20 +1,20 @@
 /*
- * Decides which PINs of clients without a key are checked, and in which order.
- * Everybody can send such PINs, so guessing must neither succeed nor stop
- * others.
+ * Decides which PINs from unauthenticated clients are checked, and in which
+ * order. Anybody can send such PINs, so guessing must neither succeed nor deny
+ * service to others.
  *
- * Wrong tries count for the client, never for the number: otherwise a stranger
- * could lock its user out. An IPv4 address or IPv6 /56 has SUBSCRIBER_ATTEMPTS,
- * its /24 or /48 ten times as many. Then each try brings a pause that doubles
- * from a minute to a day. Each day forgives a fifth of the free tries. Only a
- * PIN that was checked and found wrong counts, so a subscriber whose request is
- * dropped in a flood loses nothing.
+ * Failed attempts count against the client, never against the number; otherwise
+ * an attacker could lock the subscriber out. An IPv4 address or IPv6 /56 has an
+ * allowance of SUBSCRIBER_ATTEMPTS, and its /24 or /48 ten times that. After
+ * that, the backoff doubles with each attempt, from a minute up to a day. The
+ * allowance refills by 20% a day. Only a PIN that was checked and found wrong
+ * counts, so a subscriber whose request is dropped in a flood loses nothing.
  *
- * The newest job comes first: in a flood the oldest ones are given up anyway.
- * A network that keeps sending PINs would always have the newest, so it
- * goes last after SUBSCRIBER_EAGER tries in a minute.
+ * The queue is LIFO, because in a flood the oldest jobs time out anyway. A
+ * network that keeps sending PINs would always have the newest job, so its jobs
+ * go to the back after SUBSCRIBER_EAGER attempts in a minute.
  *
- * The counts have bounded memory; the lowest ones make space. All times are
+ * The counters use bounded memory; the lowest are evicted first. All times are
  * monotonic. The caller does the locking.
  */
 #ifndef E164D_SUBSCRIBER_QUEUE_H
@@ -31,16 +31,16 @@ enum {
 	SUBSCRIBER_NETWORK_ATTEMPTS = 50,
 	SUBSCRIBER_EAGER = 20,
 	SUBSCRIBER_WAIT_MS =
-	    1000, /* then a job is dropped: an UPDATE has more to do */
-	SUBSCRIBER_JOBS_MAX = 64, /* that wait; one of each client */
+	    1000, /* then a job is dropped, to leave an UPDATE time to finish */
+	SUBSCRIBER_JOBS_MAX = 64, /* queued jobs; at most one per client */
 };
 
 enum subscriber_result {
 	SUBSCRIBER_WAITS, /* no result yet */
 	SUBSCRIBER_RIGHT,
 	SUBSCRIBER_WRONG,  /* or the number has no PIN */
-	SUBSCRIBER_PAUSED, /* not checked: the client gave too many wrong ones */
-	SUBSCRIBER_BUSY,   /* not checked: the client may ask again */
+	SUBSCRIBER_PAUSED, /* not checked: the client is in backoff */
+	SUBSCRIBER_BUSY,   /* not checked: the client may retry */
 };
 
 /* A PIN to check. */
@@ -53,8 +53,8 @@ struct subscriber_job {
 	void *arg;
 	/* Results: */
 	enum subscriber_result result;
-	uint64_t verifier; /* id of the one that the PIN was checked with */
-	/* The queue's: */
+	uint64_t verifier; /* id of the verifier that was used */
+	/* Private to the queue: */
 	uint64_t since_ms;
 	TAILQ_ENTRY(subscriber_job) entry;
 };
@@ -68,23 +68,29 @@ struct subscriber_queue *subscriber_queue_create(uint64_t seed);
 /* Free a queue that has no jobs. */
 void subscriber_queue_destroy(struct subscriber_queue *queue);
 
-/* Tell whether a job of this client would enter. @return SUBSCRIBER_WAITS: it
- * would; SUBSCRIBER_PAUSED; SUBSCRIBER_BUSY: another job of the client
- * waits. */
+/*
+ * Test whether a job from this client would be admitted.
+ * @return SUBSCRIBER_WAITS if so; SUBSCRIBER_PAUSED; SUBSCRIBER_BUSY: the
+ * client already has a job in the queue.
+ */
 enum subscriber_result subscriber_queue_ask(struct subscriber_queue *queue,
     const struct client_key *client, uint64_t now_ms);
 
-/* Add a job. @return a job that has no place, this one or
- * another, with its result set; NULL: none. */
+/* Add a job.
+ * @return the job that was rejected or evicted, which may be this one, with its
+ * result set; NULL if there is none. */
 struct subscriber_job *subscriber_queue_add(struct subscriber_queue *queue,
     struct subscriber_job *job, uint64_t now_ms);
 
-/* Remove the job whose turn it is. @return NULL: the queue is empty. */
+/* Dequeue the next job to check. @return NULL if the queue is empty. */
 struct subscriber_job *subscriber_queue_next(struct subscriber_queue *queue);
 
-/* Remove a job that must not be checked: it has waited for SUBSCRIBER_WAIT_MS,
- * or a pause has begun meanwhile. Call this before subscriber_queue_next.
- * @return the job, with its result set; NULL: there is none. */
+/*
+ * Dequeue a job that must not be checked, because it has waited for
+ * SUBSCRIBER_WAIT_MS or its client has entered backoff. Call this before
+ * subscriber_queue_next.
+ * @return the job, with its result set; NULL if there is none.
+ */
 struct subscriber_job *subscriber_queue_unchecked(struct subscriber_queue
 						      *queue,
     uint64_t now_ms);
@@ -94,9 +100,9 @@ void subscriber_queue_charge(struct subscriber_queue *queue,
     const struct client_key *client, uint64_t now_ms);
 
 /*
- * Note a wrong PIN for the holder, who hears of them once an hour.
+ * Record a wrong PIN for the hourly report to the holder.
  * @param verifier id of the number's verifier.
- * @return wrong PINs to report now; 0: it is too early.
+ * @return the number of wrong PINs to report now; 0: it is too early.
  */
 unsigned subscriber_queue_wrong(struct subscriber_queue *queue,
     uint64_t verifier, uint64_t now_ms);

@@ -1,6 +1,6 @@
 /*
- * Checks the PINs of users. They wait in a subscriber_queue, which has its own
- * order; one job of the work queue takes them from there.
+ * Checks subscribers' PINs at a fixed rate. They wait in a subscriber_queue,
+ * which decides their order; a single work item drains it.
  */
 #include "e164d/subscriber_worker.h"
 
@@ -65,8 +65,8 @@ check_pin(struct subscriber_worker *worker, struct subscriber_job *job)
 	return is_right ? SUBSCRIBER_RIGHT : SUBSCRIBER_WRONG;
 }
 
-/* Make a request that has nothing but wrong PINs. The judge refuses it, and
- * makes the event pin-wrong of them. */
+/* Build a request that contains only wrong PINs. Validation refuses it and
+ * generates the event pin-wrong. */
 static struct submission *
 make_report(const struct subscriber_job *job, size_t n_wrong)
 {

@@ -1,12 +1,13 @@
 /*
- * Checks the PINs of clients without a key, for queries and UPDATEs. It has a
- * queue (e164d/subscriber_queue.h) and a hashing process of its own, so that
- * strangers delay no carrier. It checks ten PINs a second: at that rate three
- * registrars let through one random PIN of 10 digits in ten years.
+ * Checks the PINs of unauthenticated clients, for queries and UPDATEs. It has
+ * its own queue (e164d/subscriber_queue.h) and hashing process, so that these
+ * clients cannot delay a carrier. It checks ten PINs a second; at that rate,
+ * brute force against three registrars finds one random 10-digit PIN in ten
+ * years.
  *
- * A wrong PIN, a number without a PIN and a number that does not exist cost one
- * hash each and have the same result. The cluster hears of wrong PINs only
- * after the client has its result, and once an hour for a number.
+ * A wrong PIN, a number without a PIN and a nonexistent number each cost one
+ * hash and have the same result. Wrong PINs are reported to the cluster only
+ * after the client has its result, and once an hour per number.
  *
  * Any thread may call the functions.
  */
@@ -22,8 +23,8 @@ struct subscriber_worker;
 
 /*
  * Create the worker. All pointers must outlive it.
- * @param service get and submit are used.
- * @param hasher used by this worker alone; NULL: it hashes in this process.
+ * @param service used to read records and to submit requests.
+ * @param hasher used only by this worker; NULL: hash in this process.
  */
 struct subscriber_worker *subscriber_worker_start(struct service *service,
     const struct cluster_secrets *secrets, struct hasher *hasher);
@@ -31,8 +32,8 @@ struct subscriber_worker *subscriber_worker_start(struct service *service,
 /* Stop the worker. It must have no jobs. NULL is allowed. */
 void subscriber_worker_stop(struct subscriber_worker *worker);
 
-/* As subscriber_queue_ask. Handlers ask first, so that a flood takes no space
- * in them. */
+/* As subscriber_queue_ask. Handlers call this first, so that a flood does not
+ * use up their capacity. */
 enum subscriber_result subscriber_worker_ask(struct subscriber_worker *worker,
     const struct client_key *client);
 
@@ -41,8 +42,8 @@ enum subscriber_result subscriber_worker_ask(struct subscriber_worker *worker,
 void subscriber_worker_submit(struct subscriber_worker *worker,
     struct subscriber_job *job);
 
-/* Tell whether the number of a finished job still has the same PIN. Query
- * threads must not call it: it reads the store. */
+/* Whether the number of a finished job still has the same PIN. This reads the
+ * store, so query threads must not call it. */
 bool subscriber_worker_is_current(const struct subscriber_worker *worker,
     const struct subscriber_job *job);
 

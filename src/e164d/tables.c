@@ -1,6 +1,6 @@
 /*
- * The tables of tables.h: a function for each. The thread of a whois handler
- * calls this.
+ * Builds the CHAOS TXT tables, one function for each, from the zone, the store,
+ * the history and the cluster status. Runs on the worker of a whois handler.
  */
 #include "e164d/tables.h"
 
@@ -18,13 +18,13 @@
 #include <string.h>
 
 enum {
-	PAGE_LEN = 48000,   /* bytes of a message after which no row begins */
+	PAGE_LEN = 48000,   /* no row starts beyond this message length */
 	ROW_LEN_MAX = 4096, /* bytes: 16 fields */
-	ROW_HEAD_LEN = 10,  /* bytes that a record has more in a message */
-	VALUES_MAX = 10,    /* changes of a number whose values are told */
+	ROW_HEAD_LEN = 10,  /* per-record overhead in a message, bytes */
+	VALUES_MAX = 10,    /* changes of a number whose values are listed */
 };
 
-/* A table that is being made. */
+/* A table under construction. */
 struct table {
 	struct service *service;
 	const struct image_version *version;
@@ -102,8 +102,8 @@ put_attribute(struct table *table, const char *name, struct blob records,
 		put(table, name, value);
 }
 
-/* Begin a row. The caller gives it a field at least.
- * @return false: it belongs to another page. */
+/* Start a row, to which the caller must add at least one field.
+ * @return false if the row belongs to another page. */
 static bool
 begin_row(struct table *table)
 {
@@ -135,7 +135,7 @@ records_at(struct table *table, const struct owner *owner)
 	return node.rrsets;
 }
 
-/* The records of the block of the first n digits of a number. */
+/* The records of the block whose prefix is the first n digits of number. */
 static struct blob
 block_records(struct table *table, struct tn number, unsigned n)
 {
@@ -195,8 +195,8 @@ make_pools(struct table *table)
 	return OK;
 }
 
-/* A query for a wildcard cannot tell a block from the records derived from a
- * larger one. */
+/* List the enclosing blocks. A wildcard query cannot distinguish a block from
+ * the records derived from a larger one. */
 static enum status
 make_blocks(struct table *table)
 {
@@ -251,7 +251,7 @@ on_key(void *arg, struct blob owner, const struct node *node)
 	put_day(table, "made=", key.made_ms);
 	put_day(table, "until=", key.until_ms);
 	unsigned day = key_use_day(table->key_use, &name);
-	/* an earlier day is about an earlier secret */
+	/* an earlier day refers to a previous secret */
 	if (day >= key.made_ms / DAY_MS)
 		put_day(table, "used=", day * DAY_MS);
 	if (key_name(&name, key.creator)) {
@@ -294,7 +294,7 @@ make_aging(struct table *table)
 	return walk(table, aging_top, on_aging);
 }
 
-/* --- the use of numbers */
+/* --- utilization */
 
 static enum status
 on_utilization(void *arg, const struct utilization_row *row)
@@ -351,8 +351,8 @@ take_time(void *arg, const struct history_entry *entry)
 	return false;
 }
 
-/* Search the slot after which the events of a day begin. The events are
- * searched, because the journal may not reach back so far. */
+/* Binary search for the slot after which a day's events begin. This searches
+ * the history, because the journal may not reach back far enough. */
 static enum status
 make_slot(struct table *table)
 {
@@ -382,8 +382,8 @@ make_slot(struct table *table)
 	return OK;
 }
 
-/* The newest requests that changed a number since it last changed hands, as a
- * ring. Earlier values may be those of another user. */
+/* A ring buffer of the latest requests that changed a number since its holder
+ * last changed. Earlier values may belong to another subscriber. */
 struct edits {
 	const struct table *table;
 	uint64_t slots[VALUES_MAX];
@@ -472,8 +472,8 @@ put_edit(struct table *table, uint64_t slot,
 	}
 }
 
-/* Events have no values, because they are kept for ever. The journal has them
- * for a while. */
+/* Events contain no values, because they are stored forever. The values come
+ * from the journal, for as long as it retains them. */
 static enum status
 make_values(struct table *table)
 {
@@ -509,7 +509,7 @@ make_values(struct table *table)
 
 /* --- the cluster */
 
-/* Whether the reader can change something now. */
+/* Whether the reader can make changes now. */
 static const char *
 changes_text(struct table *table, const struct engine_status *status)
 {

@@ -1,7 +1,8 @@
 /*
- * DNS over TLS uses the same key as the connections to other registrars, and
- * clients pin it (RFC 7858 4.2). The log has the pin. The operator may add a
- * certificate chain for clients that authenticate by name (RFC 8310 8.1).
+ * DNS over TLS uses the same key as the connections to other registrars.
+ * Clients pin it (RFC 7858 4.2), and the pin is logged at startup. The operator
+ * may add a certificate chain for clients that authenticate by name (RFC 8310
+ * 8.1).
  */
 #include "e164d/tls_port.h"
 

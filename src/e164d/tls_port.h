@@ -1,6 +1,6 @@
 /*
- * DNS over TLS (RFC 7858) at the setting listen.tls. The main thread calls
- * these functions.
+ * The listener for DNS over TLS (RFC 7858), at the addresses in listen.tls. The
+ * main thread calls these functions.
  */
 #ifndef E164D_TLS_PORT_H
 #define E164D_TLS_PORT_H
@@ -12,17 +12,17 @@
 #include "net/net.h"
 
 /*
- * Load the registrar's key, or make one, and the operator's chain. Does nothing
- * without listen.tls.
- * @param tls zero at first; to be given to tls_port_close after net_stop.
+ * Load or generate the registrar's key, and load the operator's certificate
+ * chain. Does nothing without listen.tls.
+ * @param tls initially zeroed; pass it to tls_port_close after net_stop.
  * @return OK; as tls_file_make, tls_open and tls_chain_load, with reason.
  */
 MUST_CHECK enum status tls_port_open(struct tls *tls, const struct conf *conf,
     struct reason *reason);
 void tls_port_close(struct tls *tls);
 
-/* Start to listen. Does nothing without listen.tls. @return as net_start_tls.
- * */
+/* Start listening. Does nothing without listen.tls.
+ * @return as net_start_tls. */
 MUST_CHECK enum status tls_port_start(const struct tls *tls, struct net *net,
     const struct conf *conf, struct reason *reason);
 

@@ -1,20 +1,21 @@
 /*
- * The life of a DNS UPDATE. Read the functions from "a message arrives" to "the
- * answer": they stand in the order in which a message meets them.
+ * The life of a DNS UPDATE. From "a message arrives" to "the answer", the
+ * functions appear in the order in which a message passes through them.
  *
- *	update_handler_accept   parse the message
- *	on_signed          check its signature
- *	on_unsigned        refuse it, unless the user of a number shows a PIN
- *	on_verified        take space for it, and have it read
- *	on_read            a long message was read by another thread
- *	on_subscriber_checked    another thread has checked the PIN of a user
- *	submit_update      pass the request to the engine thread
- *	on_decided         the engine thread returns it
- *	resume             the query thread answers
+ *	update_handler_accept  parse the message
+ *	on_signed              verify its signature
+ *	on_unsigned            refuse it, unless a subscriber presents a PIN
+ *	on_verified            reserve space, and convert it to a request
+ *	on_read                a worker has converted a long message
+ *	on_subscriber_checked  a worker has checked a subscriber's PIN
+ *	submit_update          pass the request to the engine thread
+ *	on_decided             the engine thread returns it
+ *	resume                 the query thread answers
  *
- * Undecided updates are bounded, and the OCNs share the space. Messages with
- * PINs take long, so they have a smaller space besides. An update without space
- * gets SERVFAIL at once. All of it runs on the query thread, except on_decided.
+ * The number of undecided updates is bounded, with a quota per OCN. Messages
+ * with PINs are slow, so they also count against a second, smaller quota. An
+ * update over quota gets SERVFAIL immediately. Everything except on_decided
+ * runs on the query thread.
  *
  * The file is long because it follows one message from its start to its end.
  */
@@ -40,7 +41,7 @@
 #include <sys/queue.h>
 
 enum {
-	SPARES_MAX = 128, /* kept for later updates */
+	SPARES_MAX = 128, /* size of the free list */
 	LOG_MAX = 2000,   /* refusals that a handler logs in LOG_SPAN_S */
 };
 
@@ -52,7 +53,7 @@ struct update {
 	struct net_ticket *ticket;
 	TAILQ_ENTRY(update) entry; /* in unanswered or spares */
 	uint64_t since_ms;
-	size_t bytes; /* of space that it has; 0: none */
+	size_t bytes; /* reserved in the quota; 0: none */
 	bool has_pin_space;
 	bool is_answered;
 	struct update_reading reading; /* the answer needs its message, too */
@@ -193,8 +194,7 @@ update_destroy(struct update *update)
 
 /* --- log */
 
-/* Log a refusal. @param key name of the key; NULL: the message is not signed.
- * */
+/* Log a refusal. @param key the key name; NULL for an unsigned message. */
 static void
 log_refusal(enum log_id id, const struct dname *key, const char *client,
     enum error_code error_code, const char *text)
@@ -211,8 +211,8 @@ log_refusal(enum log_id id, const struct dname *key, const char *client,
 	log_event(id, LOG_FIELDS(fields));
 }
 
-/* Log a refusal of a known key. Above LOG_MAX, refusals are only counted: a
- * program that runs wild must not fill the disk. */
+/* Log a refusal for a known key. Above LOG_MAX, refusals are only counted, so
+ * that a runaway client cannot fill the disk. */
 static void
 log_refused(struct update_handler *handler, const struct dname *key,
     const char *client, enum error_code error_code, const char *text)
@@ -249,8 +249,10 @@ log_refused_update(const struct update *update, enum error_code error_code,
 
 /* --- writing answers */
 
-/* Write an answer to m. @param tsig signs it; NULL: the MAC of the request was
- * not good, so the answer is not signed. @return its length. */
+/* Write an answer to m.
+ * @param tsig signs it; NULL: the request's MAC was not valid, so the answer is
+ * unsigned.
+ * @return its length. */
 static size_t
 write_answer(const struct update_env *env, const struct message *m,
     struct tsig_state *tsig, struct update_answer answer, uint8_t *out,
@@ -268,9 +270,11 @@ write_answer(const struct update_env *env, const struct message *m,
 	return writer_len(&w);
 }
 
-/* Refuse an arrival whose sender is not known. It is logged all the same: a
- * carrier with a wrong key or program will ask. The log itself limits how many
- * lines strangers can cause. */
+/*
+ * Refuse a message from an unauthenticated sender. Log it anyway, because a
+ * carrier with a wrong key or a broken client will ask why. The log rate-limits
+ * such lines itself.
+ */
 static struct update_answer
 refuse_unverified(struct update_handler *handler, const struct arrival *arrival,
     const struct dname *key, enum error_code error_code, const char *text)
@@ -326,7 +330,7 @@ on_unsigned(struct update_handler *handler, const struct arrival *arrival)
 	const struct message *m = &arrival->message;
 	struct update_answer answer = bad_version;
 
-	/* the user of a number has no key; a PIN never comes in clear text */
+	/* subscribers have no key; a PIN is never accepted in clear text */
 	if (m->edns.version <= EDNS_VERSION && m->len <= UPDATE_SHORT_MAX &&
 	    m->counts[SECTION_ANSWER] > 0 &&
 	    net_origin_is_private(arrival->origin))
@@ -345,9 +349,9 @@ on_unsigned(struct update_handler *handler, const struct arrival *arrival)
 }
 
 /*
- * Check the signature. RFC 8945 5.2 demands this order: key, MAC, time, and
- * truncation last. The time of a message that is otherwise good is checked by
- * the judge: a repeated message gets its first result, however late it comes.
+ * Verify the signature. RFC 8945 5.2 requires this order: key, MAC, time,
+ * truncation. If the message is otherwise valid, the rules check its time, so
+ * that a retransmission gets the cached reply however late it arrives.
  */
 static size_t
 on_signed(struct update_handler *handler, const struct keyring *keyring,
@@ -389,7 +393,7 @@ on_signed(struct update_handler *handler, const struct keyring *keyring,
 		return writer_len(&w);
 	}
 	signer = &state;
-	/* the judge takes a time of 0 for "not signed": refuse it here */
+	/* the rules read a time of 0 as "not signed", so refuse it here */
 	if (state.error == RCODE_BADTRUNC || state.time_signed_s == 0) {
 		bool is_late = !tsig_check_time(&state, clock_wall_ms() / 1000);
 		answer = refuse_unverified(handler, arrival, &tsig.key,
@@ -408,8 +412,8 @@ refused:
 }
 
 /*
- * Set the id by which the cluster recognises a repeated message. It is made
- * from the whole MAC, so it does not depend on how much of the MAC was sent.
+ * Set the id by which the cluster recognises a retransmission. It is derived
+ * from the full MAC, so MAC truncation does not affect it.
  */
 static void
 set_request_id(struct hash *out, const struct update_env *env,
@@ -425,8 +429,8 @@ set_request_id(struct hash *out, const struct update_env *env,
 	env->hash->blake2b(out, bytes, writer_len(&w));
 }
 
-/* Keep the message and its key, for the reader and for the answer. @param tsig
- * NULL: it is not signed. */
+/* Copy the message and its key, for the reader and for the answer.
+ * @param tsig NULL if the message is unsigned. */
 static void
 keep_message(struct update *update, const struct arrival *arrival,
     const struct tsig_state *tsig)
@@ -451,9 +455,11 @@ keep_message(struct update *update, const struct arrival *arrival,
 	update->tsig.key = &update->key;
 }
 
-/* Take space for a message, before any work is done for it. update_destroy
- * gives the space back. @return false if too many updates are undecided, in all
- * or of this OCN. */
+/*
+ * Reserve space for a message before doing any work on it. update_destroy
+ * releases the space.
+ * @return false if too many updates are undecided, in total or for this OCN.
+ */
 static bool
 take_space(struct update *update, const struct message *m)
 {
@@ -466,7 +472,7 @@ take_space(struct update *update, const struct message *m)
 	return true;
 }
 
-/* The same for a message that has PINs; others need no such space. */
+/* Likewise in the PIN quota, if the message has PINs. */
 static bool
 take_pin_space(struct update *update)
 {
@@ -514,7 +520,7 @@ static const struct update_refusal read_only = {
 	.reason = { "this key may only read" }
 };
 
-/* The refusal for a user's PIN. NULL: there is none. */
+/* The refusal for the result of a subscriber's PIN check, or NULL. */
 static const struct update_refusal *
 subscriber_refusal(enum subscriber_result result)
 {
@@ -540,8 +546,8 @@ post_subscriber(struct subscriber_job *job)
 	net_post(job->arg);
 }
 
-/* Have the PIN of a user checked, and go on in on_subscriber_checked. @return
- * as read_now. */
+/* Queue a subscriber's PIN for checking; on_subscriber_checked continues.
+ * @return as read_now. */
 static const struct update_refusal *
 check_subscriber(struct update *update, const struct net_origin *origin)
 {
@@ -566,8 +572,8 @@ check_subscriber(struct update *update, const struct net_origin *origin)
 	return NULL;
 }
 
-/* Read a message and submit its request. @return NULL: resume() answers; or why
- * it is refused. */
+/* Read a message and submit its request.
+ * @return NULL if resume() will answer; otherwise the refusal. */
 static const struct update_refusal *
 read_now(struct update *update, const struct net_origin *origin)
 {
@@ -582,8 +588,8 @@ read_now(struct update *update, const struct net_origin *origin)
 	return NULL;
 }
 
-/* Have another thread read a message, and go on in on_read. @return as
- * read_now. */
+/* Queue a message for the reader thread; on_read continues.
+ * @return as read_now. */
 static const struct update_refusal *
 read_later(struct update *update, const struct net_origin *origin)
 {
@@ -595,8 +601,9 @@ read_later(struct update *update, const struct net_origin *origin)
 	return NULL;
 }
 
-/* Make a request of a message with a good signature, and submit it. @param
- * tsig, key NULL: the user of a number may have sent it. */
+/* Convert a message with a valid signature to a request, and submit it.
+ * @param tsig, key NULL for an unsigned message, which may be a
+ * subscriber's. */
 static size_t
 on_verified(struct update_handler *handler, const struct arrival *arrival,
     struct tsig_state *tsig, const struct keyring_key *key)
@@ -619,7 +626,7 @@ on_verified(struct update_handler *handler, const struct arrival *arrival,
 		sec_random(&request->id, sizeof request->id);
 	}
 	if (key != NULL && key->only_reads) {
-		refusal = &read_only; /* it would take space, and a slot */
+		refusal = &read_only; /* it would waste quota and a slot */
 	} else if (take_space(update, m)) {
 		keep_message(update, arrival, tsig);
 		refusal = m->len > UPDATE_SHORT_MAX ?
@@ -667,8 +674,8 @@ submit_update(struct update *update)
 	pin_worker_submit(handler->env->pins, pins);
 }
 
-/* The request comes back, on the thread that has decided it: only pass it on to
- * the query thread. */
+/* Called on the thread that decided the request. It only hands the request back
+ * to the query thread. */
 static void
 on_decided(struct submission *submission)
 {
@@ -685,7 +692,7 @@ on_decided(struct submission *submission)
 
 /* --- the answer */
 
-/* Make the answer of a request that came back; count and log it. */
+/* Build the answer to a completed request; count and log it. */
 static struct update_answer
 make_answer(struct update *update)
 {
@@ -696,8 +703,8 @@ make_answer(struct update *update)
 		outcome->reason.text };
 
 	if (submission->status != OK) {
-		/* The reason may name a path: it is for the log. The client
-		 * gets a general text. */
+		/* The reason may contain a path, so it is only logged. The
+		 * client gets a generic text. */
 		const char *general = status_text(submission->status);
 		counter_add(&handler->counters->undecided, 1);
 		log_refused_update(update, ERROR_CODE_NOT_DECIDED,
@@ -709,7 +716,7 @@ make_answer(struct update *update)
 		counter_add(&handler->counters->repeated, 1);
 	if (outcome->rcode == RCODE_NOERROR) {
 		counter_add(&handler->counters->done, 1);
-		/* The words of an undo sum up its warnings. */
+		/* The text of an undo already summarizes its warnings. */
 		if (outcome->n_warnings == 0 || answer.words[0] != '\0' ||
 		    submission->request.actor.role != ROLE_AUTHORITY)
 			return answer;
@@ -718,7 +725,7 @@ make_answer(struct update *update)
 			log_text("warning", answer.words),
 			log_number("count", outcome->n_warnings),
 		};
-		if (!outcome->is_dry) /* nsupdate does not show the words */
+		if (!outcome->is_dry) /* nsupdate does not show the text */
 			log_event(LOG_UPDATE_WARNING, LOG_FIELDS(fields));
 		return answer;
 	}
@@ -747,15 +754,14 @@ send_answer(struct update *update, struct update_answer answer)
 	net_reply(update->ticket, handler->out, len);
 }
 
-/* Another thread is done with a message: submit it, or refuse it. */
+/* A worker has finished with a message: submit it or refuse it. */
 static void
 on_read(struct deferred *deferred)
 {
 	struct update *update = (struct update *)deferred;
 	const struct update_refusal *refusal = &update->reading.refusal;
 
-	/* a client that was told SERVFAIL must not find the change made later
-	 */
+	/* after a SERVFAIL, the change must not be applied later */
 	if (!update->is_answered && refusal->error_code == ERROR_CODE_NONE) {
 		if (take_pin_space(update)) {
 			submit_update(update);

@@ -1,13 +1,13 @@
 /*
- * DNS UPDATE (RFC 2136, RFC 8945 5.2). Checks the signature of a message, turns
- * the message into a request, submits it, and answers when the cluster has
- * decided it. The handler itself refuses a message that is wrong whatever the
- * zone holds. Each query thread has a handler of its own.
+ * Handles DNS UPDATE (RFC 2136, RFC 8945 5.2): verifies a message's signature,
+ * converts the message to a request, submits it, and answers once the cluster
+ * has decided. The handler itself refuses messages that are invalid regardless
+ * of the zone's contents. Each query thread has its own handler.
  *
  *	query thread                                   engine thread
- *	update_handler_accept: parse, TSIG, space,
+ *	update_handler_accept: parse, TSIG, quota,
  *	    read (e164d/update_reader.h),
- *	    net_defer, submit ---------------------->  judge, slot durable
+ *	    net_defer, submit ---------------------->  validate, commit slot
  *	              '--> e164d/pin_worker.h --^
  *	resume (e164d/deferred.h) <-- net_post --------  done
  *	    reply, sign, net_reply
@@ -27,11 +27,11 @@
 
 enum {
 	UPDATE_HELD_MS = 1500, /* then SERVFAIL: clients give up after 2 s */
-	/* space for undecided requests at one query thread; the OCNs share it
-	 * (e164d/ocn_quota.h) */
+	/* capacity of one query thread for undecided requests, divided among
+	 * the OCNs (e164d/ocn_quota.h) */
 	UPDATE_MESSAGES_MAX = NET_TICKETS_MAX,
 	UPDATE_BYTES_MAX = 64 * 1024 * 1024,
-	/* of them, messages with PINs: more cannot be checked in time */
+	/* how many of them may have PINs; more cannot be checked in time */
 	UPDATE_PIN_MESSAGES_MAX = 256,
 };
 
@@ -39,13 +39,13 @@ struct pin_worker;
 struct subscriber_worker;
 struct work_queue;
 
-/* Shared by the handlers of all query threads; does not change. */
+/* Shared by the handlers of all query threads; immutable. */
 struct update_env {
 	struct dname apex;
 	struct tsig_env tsig;
 	const struct hash_ops *hash;
 	struct engine_thread *writer;
-	struct work_queue *reader; /* of long messages */
+	struct work_queue *reader; /* parses long messages */
 	struct pin_worker *pins;   /* NULL: messages with PINs are refused */
 	struct subscriber_worker *subscribers; /* set if pins is */
 };
@@ -61,14 +61,13 @@ struct update_handler *update_handler_create(const struct update_env *env,
 void update_handler_destroy(struct update_handler *handler);
 
 /*
- * Process a message of opcode UPDATE, on the query thread of the handler.
- * @param keyring the keys in force; NULL: none.
+ * Process an UPDATE message, on the handler's query thread.
+ * @param keyring the active keys; NULL: none.
  * @param in in_len bytes.
- * @param out space for an answer, cap bytes, at least UPDATE_REPLY_MAX.
+ * @param out buffer for an answer, cap bytes, at least UPDATE_REPLY_MAX.
  * @param tsig out: its error is RCODE_NOERROR if the message has a correct MAC.
  * The time is not checked.
- * @return length of the answer; 0 if it comes later, or if the message gets
- * none.
+ * @return length of the answer; 0 if the answer is deferred or there is none.
  */
 size_t update_handler_accept(struct update_handler *handler,
     const struct keyring *keyring, const struct net_origin *origin,

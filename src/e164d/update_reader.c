@@ -1,5 +1,7 @@
 /*
- * Reads UPDATE messages, long ones on a worker.
+ * Converts an UPDATE message to a request, extracts its PINs, and refuses what
+ * the sender's role or the transport does not allow. Long messages are read on
+ * a worker, short ones on the query thread.
  */
 #include "e164d/update_reader.h"
 
@@ -12,7 +14,7 @@
 
 enum { SUBSCRIBER_SECRETS_MAX = 3 }; /* the PIN, a new one, and a port code */
 
-/* Whether a request without a key has only lines that a user may send. */
+/* Whether an unsigned request has only records that a subscriber may send. */
 static bool
 is_for_subscribers(const struct request *request,
     const struct update_pins *pins)
@@ -34,7 +36,7 @@ is_for_subscribers(const struct request *request,
 	return true;
 }
 
-/* Whether the user sets a PIN that would not work without a key. */
+/* Whether the subscriber sets a PIN too short to be used without a key. */
 static bool
 sets_short_pin(const struct update_pins *pins)
 {
@@ -45,8 +47,8 @@ sets_short_pin(const struct update_pins *pins)
 	return false;
 }
 
-/* Check a message without a signature. If it cannot succeed, refuse it before
- * its PIN costs a hash. */
+/* Check an unsigned message. If it cannot succeed, refuse it before its PIN
+ * costs a hash. */
 static enum status
 check_subscriber(struct update_reading *reading)
 {

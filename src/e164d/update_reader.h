@@ -1,7 +1,7 @@
 /*
- * Turns UPDATE messages into requests. A message of 64 KB can hold 4,500 names,
- * and takes as long as a thousand queries. So long messages are read by a
- * worker, and the OCNs take turns.
+ * Converts UPDATE messages to requests. A 64 KB message can hold 4,500 names
+ * and costs as much as a thousand queries, so a worker reads long messages,
+ * round-robin by OCN.
  */
 #ifndef E164D_UPDATE_READER_H
 #define E164D_UPDATE_READER_H
@@ -15,18 +15,18 @@
 
 enum { UPDATE_SHORT_MAX = 2048 }; /* bytes; longer messages are "long" */
 
-/* A message with a good signature. */
+/* A message with a valid signature, and the result of reading it. */
 struct update_reading {
 	/* Set by the caller: */
 	struct pin_job pins;    /* its submission, with the actor */
 	struct message message; /* in the arena of the submission */
 	const struct dname *apex;
-	bool is_private;           /* nobody else can have read the message */
+	bool is_private;           /* it arrived over TLS or loopback */
 	bool can_check_pins;       /* there is a PIN worker */
 	struct net_ticket *ticket; /* of a long message */
 	/* Set by the reader: the request of the submission, pins.pins, and: */
 	struct update_refusal
-	    refusal; /* cause is ERROR_CODE_NONE: it is good */
+	    refusal; /* ERROR_CODE_NONE: the message is valid */
 };
 
 /* Read a message now. Any thread. */

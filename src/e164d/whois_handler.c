@@ -1,5 +1,6 @@
 /*
- * The jobs that look up the data of whois queries.
+ * Looks up the data for a slow query on a worker, then answers the query again
+ * on its query thread, this time with the data.
  */
 #include "e164d/whois_handler.h"
 
@@ -144,7 +145,7 @@ look_up(void *arg)
 	job->status = find(job);
 	job->whois.is_for_subscriber = job->subscriber.result ==
 	    SUBSCRIBER_RIGHT;
-	/* with another PIN the data may be those of the next user */
+	/* if the PIN has changed, the data may be the next subscriber's */
 	if (job->whois.is_for_subscriber &&
 	    !subscriber_worker_is_current(job->requester.subscribers,
 		&job->subscriber))
@@ -154,7 +155,7 @@ look_up(void *arg)
 
 /* --- any thread */
 
-/* The answer for a PIN that is not right. @return ERR_BUSY: SERVFAIL. */
+/* The answer for a PIN that was not accepted. @return ERR_BUSY: SERVFAIL. */
 static enum status
 refuse_subscriber(struct whois *out, enum subscriber_result result)
 {

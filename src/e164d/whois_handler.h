@@ -1,16 +1,15 @@
 /*
- * Queries that take longer: for whois data, for the history of a number, for
- * free numbers and for tables. They read the disk or search. So a query thread
- * does not answer them itself: it passes the query to a worker, and answers
- * when the data come back. There is a handler with a work queue for each of the
- * four kinds, so that no kind waits for the others. If too many queries wait
- * there, the answer is SERVFAIL. The OCNs share the space and take turns; all
- * queries without a key count as one more. A query with a PIN enters only after
- * e164d/subscriber_worker.h has found the PIN right.
+ * Handles slow queries: whois data, the history of a number, available numbers,
+ * and tables. These read the disk or search, so the query thread passes them to
+ * a worker and answers when the data comes back. Each of the four kinds has its
+ * own handler and work queue, so that none waits for another. If a queue is
+ * full, the answer is SERVFAIL. Each OCN has a quota and is served round-robin;
+ * all unauthenticated clients together count as one more OCN. A query with a
+ * PIN is queued only after e164d/subscriber_worker.h has verified the PIN.
  *
- *	query thread                               worker
+ *	query thread                                  worker
  *	query_answer: wants_whois
- *	whois_handler_accept: net_defer, queue -------> whois_find: store, image
+ *	whois_handler_accept: net_defer, queue -----> whois_find: store, image
  *	resume (e164d/deferred.h) <-- net_post -----
  *	    query_answer with the data, net_reply
  */
@@ -31,7 +30,7 @@ enum { WHOIS_JOBS_MAX = 1024 }; /* unanswered queries of a handler */
 struct subscriber_worker;
 struct whois_handler;
 
-/* The parts of the query thread that the answer needs; they must outlive it. */
+/* The query thread's state that the answer needs; it must outlive the query. */
 struct whois_requester {
 	const struct query_view *view; /* set while resume() runs */
 	struct query_counters *counters;
@@ -51,7 +50,8 @@ struct whois_handler *whois_handler_start(const char *name,
 void whois_handler_stop(struct whois_handler *handler);
 
 /*
- * Answer a query later. Called by the query thread that has it.
+ * Accept a query, to be answered later. Called by the query thread that
+ * received it.
  * @param in the query; copied.
  * @param wanted the result of query_answer.
  * @param refusal out, with ERR_REFUSED: the data for query_answer.

@@ -1,6 +1,6 @@
 /*
- * One job runs while there are transfers. It gives each a turn, then waits
- * until one of them can go on.
+ * Multiplexes all outgoing transfers in one job, which runs while any exist. It
+ * advances each transfer by one buffer, then polls until one can continue.
  */
 #include "e164d/xfr_handler.h"
 
@@ -48,12 +48,12 @@ struct transfer {
 	/* used by the job alone: */
 	int fd;
 	struct xfr *xfr;                     /* NULL: not begun yet */
-	const struct image_version *version; /* pinned; NULL: released */
+	const struct image_version *version; /* acquired; NULL: released */
 	size_t used;     /* bytes of the image at the beginning */
 	uint8_t *buffer; /* BUFFER bytes */
 	size_t start;    /* of the bytes that are not sent yet */
 	size_t end;
-	bool is_filled;     /* the buffer is being sent, else filled */
+	bool is_filled;     /* false: filling the buffer; true: sending it */
 	bool is_last;       /* the buffer ends the transfer */
 	bool is_waiting;    /* until the client reads */
 	uint64_t moved_ms;  /* when the client last read something */
@@ -73,14 +73,14 @@ struct xfr_handler {
 	/* used by the job alone: */
 	struct transfer_list transfers;
 	struct diffs diffs;
-	bool is_crowded; /* some transfers wait for a place */
+	bool is_crowded; /* some transfers are queued behind the active ones */
 	pthread_mutex_t mutex;
 	/* under the mutex: */
 	struct transfer_list queue; /* new ones */
 	unsigned n;                 /* all transfers */
 	struct ocn_quotas *quotas;  /* those of carriers */
 	uint32_t write_ms;          /* tcp.write */
-	uint64_t end_ms;            /* when all transfers are cut off */
+	uint64_t end_ms;            /* when all transfers are aborted */
 };
 
 /* Time and limits of one turn. */
@@ -146,7 +146,7 @@ fill(struct transfer *transfer, const struct turn *turn)
 	uint8_t *to = transfer->buffer + transfer->end;
 	size_t len = 0;
 
-	/* The pinned version keeps old data alive while the zone changes. */
+	/* The acquired version keeps old data alive while the zone changes. */
 	if (transfer->version != NULL && transfer->end == 0 &&
 	    image_used(transfer->handler) > transfer->used + XFR_HELD_MAX)
 		return CUT_OFF;
@@ -166,7 +166,7 @@ fill(struct transfer *transfer, const struct turn *turn)
 	return MADE_MESSAGE;
 }
 
-/* Tell whether the client reads too slowly. The limits are those of other
+/* Whether the client reads too slowly. The timeouts are the same as for other
  * answers over TCP (net/tcp.h). */
 static bool
 is_too_slow(const struct transfer *transfer, const struct turn *turn)
@@ -199,7 +199,7 @@ send_some(struct transfer *transfer, const struct turn *turn)
 	return transfer->is_last ? DONE : GOES_ON;
 }
 
-/* Give a transfer its turn. */
+/* Advance a transfer by at most one buffer. */
 static enum progress
 take_turn(struct transfer *transfer, const struct turn *turn)
 {
@@ -273,7 +273,7 @@ finish(struct transfer *transfer, enum progress progress)
 	net_post(transfer->ticket);
 }
 
-/* --- all of them */
+/* --- all transfers */
 
 /* Fetch new transfers and limits. */
 static void
@@ -289,8 +289,9 @@ prepare_turn(struct xfr_handler *handler, struct turn *turn)
 		turn->write_ms = XFR_CROWDED_MS;
 }
 
-/* Give a turn to the first XFR_ACTIVE_MAX transfers. One that ends in its turn
- * leaves its place to the next. @return true if one can go on at once. */
+/* Advance the first XFR_ACTIVE_MAX transfers. One that finishes makes way for
+ * the next.
+ * @return true if any can continue immediately. */
 static bool
 take_turns(struct xfr_handler *handler, const struct turn *turn)
 {
@@ -314,8 +315,9 @@ take_turns(struct xfr_handler *handler, const struct turn *turn)
 	return is_ready;
 }
 
-/* Wait until a client reads, a transfer is queued, or limits are to be checked.
- * @param is_ready do not wait, only look. */
+/* Wait until a client reads, a transfer is queued, or timeouts are due to be
+ * checked.
+ * @param is_ready poll without blocking. */
 static void
 wait_for_clients(const struct xfr_handler *handler, bool is_ready)
 {
@@ -397,7 +399,7 @@ resume(struct deferred *deferred)
 	work_queue_add(handler->work, &handler->job);
 }
 
-/* Keep the query, and the key that signs the transfer. */
+/* Copy the query, and the key that signs the transfer. */
 static void
 keep_query(struct transfer *transfer, const struct query_view *view,
     struct blob in, const struct query_result *wanted)

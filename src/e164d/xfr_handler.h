@@ -1,18 +1,18 @@
 /*
- * Zone transfers to secondaries (AXFR, RFC 5936; IXFR, RFC 1995). A query
- * thread lends the connection. One worker serves all transfers in turn, 64 KiB
+ * Outgoing zone transfers (AXFR, RFC 5936; IXFR, RFC 1995). The query thread
+ * detaches the connection. One worker serves all transfers round-robin, 64 KiB
  * at a time, so a slow secondary delays no other.
  *
- * A transfer is cut off if the secondary reads nothing for the time that the
- * setting tcp.write allows, or takes eight times that for 64 KiB, or if the
- * transfer keeps more than XFR_HELD_MAX bytes of old versions from being freed.
- * While other transfers wait for a place, the time is at most XFR_CROWDED_MS.
+ * A transfer is aborted if the secondary reads nothing within the tcp.write
+ * timeout, or needs eight times that for 64 KiB, or if the transfer prevents
+ * more than XFR_HELD_MAX bytes of old versions from being freed. While other
+ * transfers are queued, the timeout is at most XFR_CROWDED_MS.
  *
  *	query thread                                worker
  *	query_answer: wants_transfer
  *	xfr_handler_accept: net_detach
- *	resume: the connection is free, queue ----> xfr_step, send, ... in turn
- *	resume: net_release <-- net_post -----------  done, or cut off
+ *	resume: the connection is idle, queue ----> xfr_step, send, ... in turn
+ *	resume: net_release <-- net_post ---------- done or aborted
  */
 #ifndef E164D_XFR_HANDLER_H
 #define E164D_XFR_HANDLER_H
@@ -29,10 +29,10 @@
 
 enum {
 	XFR_ACTIVE_MAX = 256,  /* transfers that are being sent */
-	XFR_QUEUE_MAX = 4096,  /* these, and those that wait for a place */
-	XFR_CROWDED_MS = 1000, /* for tcp.write while others wait */
-	XFR_END_MS = 500,      /* left for transfers when e164d stops */
-	/* carriers share so many, and leave the other places to secondaries */
+	XFR_QUEUE_MAX = 4096,  /* active and queued transfers */
+	XFR_CROWDED_MS = 1000, /* write timeout while others are queued */
+	XFR_END_MS = 500,      /* grace period when e164d stops */
+	/* limit for all carriers; the remainder is reserved for secondaries */
 	XFR_CARRIERS_MAX = XFR_ACTIVE_MAX * 3 / 4,
 	/* growth of the image that one transfer may cause */
 	XFR_HELD_MAX = 512 * 1024 * 1024,
@@ -53,19 +53,19 @@ MUST_CHECK enum status xfr_handler_start(struct xfr_handler **out,
 void xfr_handler_limit(struct xfr_handler *handler,
     const struct net_limits *limits);
 
-/* Cut off all transfers that are not done in XFR_END_MS, and all later ones.
- * Any thread may call it. NULL is allowed. */
+/* Abort all transfers that do not finish within XFR_END_MS, and all later ones.
+ * Any thread may call this. NULL is allowed. */
 void xfr_handler_end(struct xfr_handler *handler);
 
 /* Free the handler. All transfers must have ended. NULL is allowed. */
 void xfr_handler_stop(struct xfr_handler *handler);
 
 /*
- * Start a transfer. Called by the query thread that has the query.
+ * Start a transfer. Called by the query thread that received the query.
  * @param in the query; copied.
  * @param wanted the result of query_answer.
- * @return false if there are XFR_QUEUE_MAX transfers already, or if the
- * client asks for events after a slot that this registrar does not have.
+ * @return false if there are already XFR_QUEUE_MAX transfers, or if the client
+ * asks for events after a slot that this registrar does not have.
  */
 MUST_CHECK bool xfr_handler_accept(struct xfr_handler *handler,
     const struct query_view *view, const struct net_origin *origin,

@@ -1,4 +1,4 @@
-/* The account of a private name. */
+/* Finds the record that names an account, and hides it from clients. */
 #include "model/account.h"
 
 #include "dns/rdata.h"
@@ -27,7 +27,7 @@ struct blob
 account_hide(struct blob rrsets)
 {
 	struct blob rest = rrsets;
-	size_t len = 0; /* of the RRsets in front of it */
+	size_t len = 0; /* of the preceding RRsets */
 	struct rrset rrset;
 
 	while (rrset_next(&rest, &rrset)) {

@@ -1,11 +1,11 @@
 /*
- * The account of a private name: the carrier for whose share of the disk its
- * records count (rules/quota_rule.h). Whois data and port codes have a record
- * that names it, which nobody outside the registry sees:
+ * The account of a private name: the carrier whose disk quota its records count
+ * against (rules/quota_rule.h). Whois data and port codes name their account in
+ * a record that clients never see:
  *
  *	0 4  OCN
  *
- * Other private names that keep a carrier's records have its ocn= among them.
+ * Other private names that hold a carrier's records include its ocn= attribute.
  * Any thread may call these functions.
  */
 #ifndef MODEL_ACCOUNT_H
@@ -15,18 +15,18 @@
 
 #include <stdbool.h>
 
-/* Private use, RFC 6895 3.1. Higher than all types that clients can write at
- * whois names, so that it comes last. */
+/* Private use, RFC 6895 3.1. Higher than any type that clients can write at
+ * whois names, so it sorts last. */
 enum { TYPE_ACCOUNT_RECORD = 65287 };
 
 /*
  * Find the account of a name.
  * @param ocn out: OCN_LEN characters.
- * @return false: its records count for nobody.
+ * @return false if the records are charged to no account.
  */
 bool account_find(struct blob *ocn, struct blob rrsets);
 
-/* The records without the one that names the account. */
+/* The RRsets without the account record. */
 struct blob account_hide(struct blob rrsets);
 
 #endif

@@ -1,4 +1,4 @@
-/* Names of rests. */
+/* Builds and parses the private names of aging numbers and blocks. */
 #include "model/aging.h"
 
 #include "base/check.h"

@@ -1,5 +1,5 @@
 /*
- * The table of attributes and the functions that read it.
+ * Parses and validates attributes, driven by the table in attribute.def.
  */
 #include "model/attribute.h"
 
@@ -20,7 +20,7 @@ enum value_kind {
 	VALUE_OPEN,   /* "open" */
 	VALUE_OWN,    /* "own" */
 	VALUE_LENGTH, /* a number of digits */
-	VALUE_RANGE,  /* the same, or from one to another */
+	VALUE_RANGE,  /* the same, or a range "N-M" */
 	VALUE_PERCENT,
 	VALUE_GUESSES,
 	VALUE_DAYS, /* 0 to AGING_DAYS_MAX */
@@ -204,7 +204,7 @@ pool_is_open(struct blob value)
 	return blob_is(value, "open");
 }
 
-/* Take a number from 1 to 16 from the start of value. @return 0: none. */
+/* Consume a number from 1 to 16 at the start of value. @return 0: none. */
 static unsigned
 take_length(struct blob *value)
 {
@@ -291,7 +291,7 @@ is_status(struct blob value)
 	return blob_is(value, released) || blob_is(value, reinstated);
 }
 
-/* @return NULL: the value is good; else what a good one looks like. */
+/* @return NULL if the value is valid; otherwise a description of valid ones. */
 static const char *
 value_error(enum value_kind kind, struct blob value)
 {

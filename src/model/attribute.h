@@ -1,7 +1,7 @@
 /*
- * Attributes: TXT records `attribute=value` at names of the registry. The table
- * is model/attribute.def. Names of attributes have no case, as in RFC 1464 2;
- * unlike there, a record is one string, without quoting. Any thread may call
+ * Attributes are TXT records of the form `attribute=value`; model/attribute.def
+ * lists them. Attribute names are case-insensitive, as in RFC 1464 2. Unlike
+ * RFC 1464, a record is a single string and has no quoting. Any thread may call
  * these functions.
  */
 #ifndef MODEL_ATTRIBUTE_H
@@ -18,7 +18,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Kinds of names where an attribute is allowed; bits. */
+/* Bit mask of the kinds of names where an attribute is allowed. */
 enum attribute_place {
 	AT_NUMBER = 0x01,
 	AT_BLOCK = 0x02,
@@ -36,7 +36,7 @@ enum attribute_id {
 	ATTRIBUTE_COUNT, /* also means: no such attribute */
 };
 
-/* A TXT record taken apart. Points into its rdata. */
+/* A parsed TXT record. Points into its rdata. */
 struct attribute {
 	enum attribute_id id; /* ATTRIBUTE_COUNT: not in the table */
 	struct blob name;
@@ -49,13 +49,13 @@ struct attribute {
  */
 bool attribute_is_kept_at(enum name_kind kind);
 
-/* Whether a name has one value of it, so that a new one replaces the old. */
+/* Whether the attribute is single-valued: a new value replaces the old one. */
 bool attribute_is_single(enum attribute_id id);
 
 /*
- * Take the rdata of a TXT record apart.
+ * Parse the rdata of a TXT record.
  * @param rdata well formed.
- * @return false: it is not one string `attribute=value`.
+ * @return false unless it is a single string `attribute=value`.
  */
 bool attribute_read(struct attribute *out, struct blob rdata);
 
@@ -72,17 +72,18 @@ bool attribute_same_name(const struct attribute *a, const struct attribute *b);
 bool attribute_equal(struct blob rdata_a, struct blob rdata_b);
 
 /*
- * The rdata as the state keeps it: the name of a known attribute in lower case,
- * so that records can be compared byte for byte.
+ * Canonicalize rdata for storage: convert the name of a known attribute to
+ * lower case, so that records can be compared byte for byte.
  * @return rdata itself, or a copy in arena.
  */
 struct blob attribute_normalise(struct arena *arena, struct blob rdata);
 
 /*
- * Check whether an attribute is allowed at names of a kind, and its value.
- * @param cause out: ERROR_CODE_UNKNOWN_ATTRIBUTE, ERROR_CODE_INVALID_VALUE or
- * ERROR_CODE_NONE.
- * @param reason out: the fault; with OK, a warning for the operator.
+ * Check that an attribute is allowed at names of this kind and that its value
+ * is valid.
+ * @param error_code out: ERROR_CODE_UNKNOWN_ATTRIBUTE, ERROR_CODE_INVALID_VALUE
+ * or ERROR_CODE_NONE.
+ * @param reason out: the error; with OK, possibly a warning for the operator.
  * @return OK; ERR_BAD_VALUE.
  */
 MUST_CHECK enum status attribute_check(const struct attribute *attribute,
@@ -91,41 +92,41 @@ MUST_CHECK enum status attribute_check(const struct attribute *attribute,
 /* Whether it is `status=released`, which releases a number; never stored. */
 bool attribute_is_release(const struct attribute *attribute);
 
-/* Whether it is `status=reinstated`, which takes it back; never stored. */
+/* Whether it is `status=reinstated`, which reverses a release; never stored. */
 bool attribute_is_reinstate(const struct attribute *attribute);
 
 /* Whether `pool=value` opens the pool. The authority may store other values. */
 bool pool_is_open(struct blob value);
 
-/* How many digits numbers have. */
+/* Minimum and maximum length of a number, in digits. */
 struct digits_range {
 	unsigned min;
 	unsigned max;
 };
 
 /*
- * Read the value of digits= or block=: "N", or "N-M" with N <= M, from 1 to 16.
- * 16 is longer than any number.
- * @return false, with out unchanged, if it is something else.
+ * Parse the value of digits= or block=: "N", or "N-M" with N <= M, from 1 to
+ * 16. 16 is longer than any number.
+ * @return false, with out unchanged, if the value is invalid.
  */
 bool digits_range_read(struct digits_range *out, struct blob value);
 
 /*
- * Read the value of digits=, which is at most 15. The authority may store other
- * values; the caller ignores them.
- * @return false, with out unchanged, if it is something else.
+ * Parse the value of digits=, which is at most 15. The authority may store
+ * other values; the caller ignores them.
+ * @return false, with out unchanged, if the value is invalid.
  */
 bool pool_digits_read(struct digits_range *out, struct blob value);
 
 /*
- * Read the value of quota=, which is 1 to 100.
- * @return false, with percent unchanged, if it is something else.
+ * Parse the value of quota=, which is 1 to 100.
+ * @return false, with percent unchanged, if the value is invalid.
  */
 bool quota_read(unsigned *percent, struct blob value);
 
 /*
- * Read the value of guesses=: a carrier's wrong PINs a day without a pause.
- * @return false, with out unchanged, if it is something else.
+ * Parse the value of guesses=: a carrier's daily allowance of wrong PINs.
+ * @return false, with out unchanged, if the value is invalid.
  */
 bool guesses_read(unsigned *out, struct blob value);
 
@@ -135,8 +136,8 @@ enum {
 };
 
 /*
- * Read the value of aging=: how many days released numbers rest.
- * @return false, with out unchanged, if it is something else.
+ * Parse the value of aging=: the aging period of released numbers, in days.
+ * @return false, with out unchanged, if the value is invalid.
  */
 bool aging_days_read(unsigned *out, struct blob value);
 
@@ -147,8 +148,10 @@ enum { ATTRIBUTE_RDATA_MAX = 256 }; /* bytes */
 
 /*
  * Write TXT rdata `name=value`.
- * @param out ATTRIBUTE_RDATA_MAX bytes. @param id not ATTRIBUTE_OWN.
- * @param value name, sign and value have at most 255 bytes. @return length.
+ * @param out ATTRIBUTE_RDATA_MAX bytes.
+ * @param id not ATTRIBUTE_OWN.
+ * @param value `name=value` must fit into 255 bytes.
+ * @return length in bytes.
  */
 size_t attribute_write(uint8_t *out, enum attribute_id id, struct blob value);
 

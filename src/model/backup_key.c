@@ -1,4 +1,4 @@
-/* The record that backup_key.h describes. */
+/* Reads and writes the record that holds the public key for backups. */
 #include "model/backup_key.h"
 
 #include "dns/rdata.h"

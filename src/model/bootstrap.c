@@ -1,5 +1,5 @@
 /*
- * Makes the records of a new zone.
+ * Builds the initial records of a new zone.
  */
 #include "model/bootstrap.h"
 
@@ -69,7 +69,7 @@ bootstrap_server_lines(struct request_rr out[BOOTSTRAP_SERVER_LINES],
     struct arena *arena, const struct dname *apex,
     const struct bootstrap_server *server)
 {
-	/* zones of their own, whose answers only registrars can make */
+	/* delegated subzones, which only registrars can answer for */
 	static const uint8_t *const cuts[] = { (const uint8_t *)"\1w",
 		(const uint8_t *)"\1h", (const uint8_t *)"\4free" };
 	static const uint8_t update[] = "\6update";
@@ -181,7 +181,7 @@ add_registrar(struct builder *b)
 	return OK;
 }
 
-/* Set the reason if a part failed. */
+/* Set the reason if a step failed. */
 static enum status
 explain(enum status status, const char *what, struct reason *reason)
 {

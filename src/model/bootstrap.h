@@ -1,14 +1,14 @@
 /*
- * The first request of a zone, which `e164ctl init` makes. The judge decides it
- * like every later one.
+ * The request that bootstraps a zone. `e164ctl init` builds it, and the rules
+ * validate it like any later request. It creates:
  *
- * 	Z          SOA (MNAME update.Z), NS of all servers
- * 	<server>   A, AAAA, if the name is in the zone
- * 	update.Z   A, AAAA of all servers: clients send changes there
- * 	w.Z        NS of all servers, which delegate the whois data
- * 	<key>._key._registry        the authority's key
- * 	<name>._registrar._registry the first registrar
- * 	_backup._registry           the public key for backups
+ *	Z          SOA (MNAME update.Z), NS of all servers
+ *	<server>   A, AAAA, if the name is in the zone
+ *	update.Z   A, AAAA of all servers: clients send updates there
+ *	w.Z        NS of all servers, which delegate the whois data
+ *	<key>._key._registry        the authority's key
+ *	<name>._registrar._registry the first registrar
+ *	_backup._registry           the public key for backups
  */
 #ifndef MODEL_BOOTSTRAP_H
 #define MODEL_BOOTSTRAP_H
@@ -55,9 +55,11 @@ struct bootstrap {
 };
 
 /*
- * Make the records of a name server: NS at the apex and at w, h and free, its
- * address at its name if that is in the zone, and last, its address at update.
- * @param out in arena. @return how many records.
+ * Build the records of a name server, in this order: NS at the apex and at w, h
+ * and free; its address at its own name, if that is in the zone; and last, its
+ * address at update.
+ * @param out rdata is allocated in arena.
+ * @return the number of records.
  */
 size_t bootstrap_server_lines(struct request_rr out[BOOTSTRAP_SERVER_LINES],
     struct arena *arena, const struct dname *apex,
@@ -69,12 +71,11 @@ MUST_CHECK enum status bootstrap_check_server(const struct dname *apex,
     const struct bootstrap_server *server, struct reason *reason);
 
 /*
- * Make the request, except for its id.
+ * Build the request, except for its id.
  * @param out in arena.
- * @return OK; ERR_BAD_VALUE: serial 0, no server, a server's name that the
- * registry needs itself, a bad address or registrar's name; ERR_TOO_LONG: a
- * name does not fit below this apex, or the key's name is too long; with
- * reason.
+ * @return OK; ERR_BAD_VALUE: serial 0, no server, a reserved server name, an
+ * invalid address or registrar name; ERR_TOO_LONG: a name does not fit below
+ * this apex, or the key name is too long. Errors set reason.
  */
 MUST_CHECK enum status bootstrap_request(struct arena *arena,
     struct request *out, const struct bootstrap *bootstrap,

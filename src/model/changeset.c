@@ -1,7 +1,8 @@
 /*
- * Encoding of changesets (doc/disk-format.md "Changeset" draws it). Decoding
- * checks everything that the bytes alone can show: lengths, names, records and
- * their order. Whether the changes fit the state shows when they are applied.
+ * Encodes and decodes changesets (doc/disk-format.md "Changeset"), and
+ * maintains the digest of the state. The decoder checks everything that needs
+ * no state: lengths, names, records and their order. Whether the changes fit
+ * the state is checked when they are applied.
  */
 #include "model/changeset.h"
 
@@ -27,7 +28,7 @@ enum {
 	AT_BEFORE = AT_PREVIOUS + HASH_LEN,
 	DIGEST_LEN = 4 * 8,
 	CACHED_REPLY_LEN = HASH_LEN + 8 + 2 + 2,
-	/* length, channel, receipt, count of changes; the actor is between */
+	/* length, channel, cached reply, count of changes; without the actor */
 	TRANSACTION_FIXED_LEN = 4 + 1 + CACHED_REPLY_LEN + 4,
 	TRANSACTION_LEN_MIN = TRANSACTION_FIXED_LEN + ACTOR_LEN_MIN,
 	CHANGE_LEN_MIN = 1 + 4 + 4, /* three lengths */
@@ -87,8 +88,8 @@ write_header(struct writer *w, const struct changeset_header *header,
 	actor_write_registrar(w, header->proposer);
 }
 
-/* A change must have an effect, and owners ascend. Names that have a meaning
- * only in an UPDATE are never stored. */
+/* A change must have an effect, and owners must ascend. Pseudo names, which
+ * only mean something in an UPDATE, are never stored. */
 static bool
 change_is_in_place(const struct name_change *change,
     const struct name_change *last)
@@ -156,7 +157,7 @@ changeset_encode(struct arena *arena, struct blob *out,
 	return OK;
 }
 
-/* The caller checks the count of parts. */
+/* The caller checks the number of transactions. */
 static enum status
 read_header(struct reader *r, struct changeset_header *header,
     size_t *n_transactions)
@@ -278,14 +279,14 @@ changeset_decode(struct arena *arena, struct changeset_header *header,
 }
 
 /*
- * Digest of a state: the sum of one hash for each record. Input of each hash:
+ * The digest. Each record is hashed in this form:
  *
- * 	0  1  length of owner
- * 	1  n  owner
- * 	   2  type
- * 	   4  TTL
- * 	   2  length of rdata
- * 	   n  rdata, or its BLAKE2b if it is longer than RDATA_INLINE_MAX
+ *	0  1  length of owner
+ *	1  n  owner
+ *	   2  type
+ *	   4  TTL
+ *	   2  length of rdata
+ *	   n  rdata, or its BLAKE2b if it is longer than RDATA_INLINE_MAX
  */
 
 enum {
@@ -324,7 +325,7 @@ take_record(struct digest *digest, struct input *input, enum sign sign,
 	struct blob tail = record->rdata;
 	struct hash hash;
 
-	require(tail.len <= UINT16_MAX); /* or two records had one hash */
+	require(tail.len <= UINT16_MAX); /* or two records could collide */
 	put_u16(p, record->type);
 	put_u32(p + 2, record->ttl);
 	put_u16(p + 6, (uint16_t)record->rdata.len);

@@ -1,8 +1,8 @@
 /*
- * Changeset: the value of a slot, the entry of the journal, and what registrars
- * send each other, all in one encoding (doc/disk-format.md draws it). It has a
- * header and one part for each request that the slot decided. Any thread may
- * call these functions, each with an arena of its own.
+ * A changeset is the value of a slot. The journal stores it and registrars
+ * exchange it in the same encoding (doc/disk-format.md). It consists of a
+ * header and one transaction for each request that the slot decided. Any thread
+ * may call these functions, each with its own arena.
  */
 #ifndef MODEL_CHANGESET_H
 #define MODEL_CHANGESET_H
@@ -20,30 +20,29 @@
 enum {
 	CHANGESET_MAX = 4 * 1024 * 1024, /* bytes encoded */
 	CHANGESET_TRANSACTIONS_MAX = 4096,
-	/* bytes in front of the first part, without and with the longest name
-	 * of a proposer */
+	/* header length with an empty and with the longest proposer name */
 	CHANGESET_HEADER_LEN = 89,
 	CHANGESET_HEADER_MAX = CHANGESET_HEADER_LEN + REGISTRAR_NAME_MAX,
 };
 
 /*
- * Digest of a whole state: the sum of one hash for each record, in four 64-bit
- * lanes. Applying a change costs only the hashes of the records that it removes
- * and adds. It finds registrars whose states differ; it does not withstand a
- * forger.
+ * Digest of the entire state: the sum of the hashes of all records, in four
+ * 64-bit lanes. Applying a change only hashes the records that it removes and
+ * adds. The digest detects diverged registrars, but is not secure against
+ * forgery.
  */
 struct digest {
 	uint64_t lane[4];
 };
 
-/* Change of the records at one name, as rrsets_diff makes it. */
+/* The diff of the records at one name, as computed by rrsets_diff. */
 struct name_change {
 	struct blob owner;
 	struct blob removed;
 	struct blob added;
 };
 
-/* The result of a request. */
+/* The result of a request, cached to answer its retransmissions. */
 struct cached_reply {
 	struct hash id; /* of the request */
 	uint64_t time_signed_s;
@@ -57,21 +56,21 @@ struct transaction {
 	struct cached_reply cached_reply;
 	const struct name_change *changes; /* owners strictly ascend */
 	size_t n_changes;
-	/* what it did, in the words of model/event.h; len 0: nothing that
-	 * concerns a carrier */
+	/* what the request did, encoded as in model/event.h; len 0: nothing
+	 * that concerns a carrier */
 	struct blob events;
-	/* that of the changeset, for the history; not encoded with the part */
+	/* copied from the header for the history; not encoded here */
 	struct blob proposer;
 };
 
 struct changeset_header {
 	uint64_t slot;
-	uint64_t time_ms;     /* leader's clock; it may fall (cluster_time.c) */
+	uint64_t time_ms;     /* leader's clock; may go back (cluster_time.c) */
 	uint32_t serial;      /* of the state after this slot */
 	struct hash previous; /* BLAKE2b of the last changeset; 0 in slot 1 */
 	struct digest before; /* of the state that it is applied to */
-	/* Name of the leader that made the value. It stays if another leader
-	 * has to propose the value again. */
+	/* Name of the leader that created the value. It is preserved if another
+	 * leader has to propose the value again. */
 	struct blob proposer;
 };
 
@@ -85,8 +84,8 @@ MUST_CHECK enum status changeset_encode(struct arena *arena, struct blob *out,
     const struct transaction *transactions, size_t n_transactions);
 
 /*
- * Decode and check bytes from a disk or a peer. Blobs point into data.
- * @param parts, n_transactions out, array in arena.
+ * Decode and validate bytes from a disk or a peer. Blobs point into data.
+ * @param transactions, n_transactions out; the array is in arena.
  * @return OK; ERR_MALFORMED; ERR_NEWER: another format version.
  */
 MUST_CHECK enum status changeset_decode(struct arena *arena,
@@ -94,20 +93,20 @@ MUST_CHECK enum status changeset_decode(struct arena *arena,
     size_t *n_transactions, struct blob data);
 
 /*
- * Decode only the header, whose proposer points into data. The rest is not
- * checked.
+ * Decode only the header, whose proposer points into data. The transactions are
+ * not checked.
  * @return as changeset_decode.
  */
 MUST_CHECK enum status changeset_peek(struct changeset_header *header,
     struct blob data);
 
 /*
- * Encoded length of a part, bytes. A changeset has CHANGESET_HEADER_LEN, the
- * proposer's name and the lengths of its parts.
+ * Encoded length of a transaction in bytes. A changeset is as long as its
+ * transactions plus CHANGESET_HEADER_LEN and the proposer's name.
  */
 size_t transaction_len(const struct transaction *transaction);
 
-/* Whether a part changes a name at or below top. */
+/* Whether a transaction changes a name at or below top. */
 bool transaction_changes_below(const struct transaction *transaction,
     struct blob top);
 
@@ -121,7 +120,7 @@ size_t name_change_len(const struct name_change *change);
 void digest_change(struct digest *digest, const struct hash_ops *hash,
     const struct name_change *change);
 
-/* Add a whole node, to compute a digest from nothing. */
+/* Add all records of a node, to compute a digest from scratch. */
 void digest_node(struct digest *digest, const struct hash_ops *hash,
     struct blob owner, const struct node *node);
 

@@ -1,5 +1,6 @@
 /*
- * Enumservices and their URIs. RFC 6118, 3986, 3966, 3261 19.1, 4694.
+ * Looks up enumservices and validates their URIs, scheme by scheme. See RFC
+ * 6118, 3986, 3966, 3261 19.1 and 4694.
  */
 #include "model/enum_uri.h"
 
@@ -63,7 +64,7 @@ is_one_of(uint8_t c, const char *set)
 	return *set != '\0';
 }
 
-/* Take the front of rest up to a byte of `ends`, or all of it. */
+/* Consume and return the bytes before the first one in `ends`, or all. */
 static struct blob
 take_until(struct blob *rest, const char *ends)
 {
@@ -204,8 +205,8 @@ portability_error(struct blob parameters)
 	return n_rn == 1 ? rn_error(rn, has_context) : NULL;
 }
 
-/* Check number and parameters behind "tel:". RFC 3966 5.1.1 allows separators
- * between the digits. */
+/* Check the number and parameters after "tel:". RFC 3966 5.1.1 allows
+ * separators between the digits. */
 static const char *
 tel_error(struct blob rest, bool is_pstn, struct tn number)
 {
@@ -281,7 +282,7 @@ authority_error(struct blob rest)
 	return is_host_port(host) ? NULL : "no host after //";
 }
 
-/* Whether dial plans put URIs of the scheme into their own commands. */
+/* Whether dial plans interpolate URIs of this scheme into their commands. */
 static bool
 is_dialled(struct blob scheme)
 {
@@ -290,8 +291,8 @@ is_dialled(struct blob scheme)
 	    blob_is(scheme, "h323");
 }
 
-/* In a dial plan , and & begin a second call (FreeSWITCH, Asterisk), and $ a
- * variable. */
+/* In a dial plan, ',' and '&' start a second call (FreeSWITCH, Asterisk), and
+ * '$' starts a variable. */
 static bool
 is_safe_to_dial(struct blob rest)
 {

@@ -1,7 +1,7 @@
 /*
- * Check of a URI that an ENUM rule gives: its characters (RFC 3986), and for
- * the schemes of enumservice.def the parts that callers need. This is no full
- * parser of any scheme. Any thread may call these functions.
+ * Validates the URI that an ENUM rule produces: its characters (RFC 3986) and,
+ * for the schemes in enumservice.def, the components needed to place a call.
+ * This is not a full parser of any scheme. Any thread may call these functions.
  */
 #ifndef MODEL_ENUM_URI_H
 #define MODEL_ENUM_URI_H
@@ -12,8 +12,9 @@
 #include "dns/tn.h"
 
 /*
- * Find an enumservice. @param service text behind "E2U+", in lower case.
- * @param schemes out: schemes that its URIs may have, separated by spaces;
+ * Look up an enumservice.
+ * @param service the text after "E2U+", in lower case.
+ * @param schemes out: the URI schemes that it allows, separated by spaces;
  * NULL: any.
  * @return OK; ERR_UNSUPPORTED with reason: it is not registered.
  */

@@ -1,8 +1,9 @@
 /*
- * Compiles a pattern in one pass and without recursion. Open groups are on a
- * stack. An alternative or repetition moves the steps that it governs up by one
- * to make space for a split in front of them; jumps are relative, so they stay
- * right.
+ * Compiles regular expressions to instructions for a Pike VM, and runs them.
+ *
+ * The compiler makes one pass without recursion, with open groups on a stack.
+ * An alternation or repetition shifts its operand up by one step to insert a
+ * split before it. Jumps are relative, so they remain valid.
  */
 #include "model/ere.h"
 
@@ -31,7 +32,7 @@ struct compiler {
 	struct reason *reason;
 	struct level levels[DEPTH_MAX];
 	size_t depth;
-	int16_t atom; /* first step of what a repetition governs, or NOTHING */
+	int16_t atom; /* first step of a repetition's operand, or NOTHING */
 };
 
 static enum status
@@ -53,7 +54,7 @@ emit(struct compiler *c, enum ere_op op, uint8_t arg)
 	return OK;
 }
 
-/* Make space for one step at `at`. */
+/* Insert an empty step at `at`. */
 static enum status
 open_at(struct compiler *c, int16_t at)
 {
@@ -75,7 +76,7 @@ set_split(struct compiler *c, int16_t at, int first, int second)
 		.second = (int16_t)second };
 }
 
-/* Emit a step that a repetition may govern. */
+/* Emit a step that can be repeated. */
 static enum status
 emit_atom(struct compiler *c, enum ere_op op, uint8_t arg)
 {
@@ -101,8 +102,8 @@ group_open(struct compiler *c)
 	return status;
 }
 
-/* `|`: put a split to this alternative and the next in front of this one, and a
- * jump to the end of the group behind it. */
+/* `|`: insert a split before this alternative that leads to it and to the next
+ * one, and append a jump to the end of the group. */
 static enum status
 branch_end(struct compiler *c)
 {
@@ -126,7 +127,7 @@ branch_end(struct compiler *c)
 	return OK;
 }
 
-/* End the last alternative: let the jumps of the others lead here. */
+/* End the last alternative: patch the jumps of the others to point here. */
 static enum status
 group_ends(struct compiler *c)
 {
@@ -171,7 +172,7 @@ copy(struct compiler *c, int16_t from, int len)
 	return OK;
 }
 
-/* Make atom* of the atom in the last len steps. */
+/* Turn the atom in the last len steps into atom*. */
 static enum status
 make_star(struct compiler *c, int len)
 {
@@ -187,7 +188,7 @@ make_star(struct compiler *c, int len)
 	return OK;
 }
 
-/* Make atom+ of it. */
+/* Turn it into atom+. */
 static enum status
 make_plus(struct compiler *c, int len)
 {
@@ -198,7 +199,7 @@ make_plus(struct compiler *c, int len)
 	return status;
 }
 
-/* Make (atom(atom(...)?)?)? of it, n times. */
+/* Turn it into (atom(atom(...)?)?)?, nested n times. */
 static enum status
 make_optional(struct compiler *c, int len, int n)
 {
@@ -476,9 +477,9 @@ ere_compile(struct ere *out, struct blob pattern, struct reason *reason)
 }
 
 /*
- * Runs a compiled pattern. At each character there is a list of the ways
- * through the pattern that are possible there, the preferred one first, at most
- * one for each step. The next character makes the next list of it.
+ * The matcher. For each character it keeps a list of the live paths through the
+ * pattern, in order of preference and at most one per step. Consuming the
+ * character produces the next list.
  */
 
 enum { SLOTS = 2 * ERE_GROUPS };
@@ -497,15 +498,18 @@ struct search {
 	const struct ere *ere;
 	struct blob subject;
 	struct ways lists[2];
-	struct way stack[ERE_PROGRAM_MAX + 1]; /* ways still to be followed */
+	struct way stack[ERE_PROGRAM_MAX + 1]; /* paths still to follow */
 	uint8_t seen[ERE_PROGRAM_MAX]; /* steps reached at this character */
 	bool is_found;
 	struct ere_match best;
 };
 
-/* Follow a way through the steps that take no character, preferred branches
- * first, and list the steps where it then waits for one. Each step is visited
- * once and only a split adds a way, so the stack has space. */
+/*
+ * Follow a path through the steps that consume no input (the epsilon closure),
+ * preferred branches first, and list the steps that wait for a character. Each
+ * step is visited once and only a split adds a path, so the stack cannot
+ * overflow.
+ */
 static void
 follow(struct search *s, struct ways *ways, const struct way *start, size_t pos)
 {
@@ -575,8 +579,8 @@ takes(const struct ere *ere, const struct ere_step *step, uint8_t byte)
 	return false;
 }
 
-/* A way is at the end of the pattern. Keep it if it begins earlier than the
- * best one, or begins there and is longer. */
+/* A path has reached the end of the pattern. It becomes the best match if it
+ * starts earlier, or at the same offset and is longer. */
 static void
 arrive(struct search *s, const struct way *way, size_t pos)
 {

@@ -1,20 +1,21 @@
 /*
- * POSIX extended regular expressions (IEEE 1003.1, 9.4) for NAPTR rules, small
- * and bounded. Nothing is allocated, and a match takes at most instructions
- * times characters steps whatever the pattern is, because all ways through it
- * are followed side by side (Thompson 1968, Pike). The leftmost match counts,
- * of those the longest; groups are set as on the first way of that length.
+ * A small, bounded matcher of POSIX extended regular expressions (IEEE 1003.1,
+ * 9.4) for NAPTR rules. It allocates nothing. It simulates all paths through
+ * the NFA in parallel (Thompson 1968, Pike), so a match costs at most
+ * instructions times characters steps, whatever the pattern. The leftmost
+ * longest match wins; groups are captured as on the first path of that length.
  * Bytes are ASCII.
  *
- * Refused, because SIP servers differ or the standard leaves it open: empty
- * alternatives and groups, a repetition of nothing or of a repetition, escapes
- * of ordinary characters, back references in a pattern, collating symbols.
+ * These are rejected, because SIP servers differ or the standard leaves them
+ * undefined: empty alternatives and groups, a repetition of nothing or of a
+ * repetition, escaped ordinary characters, back references in a pattern, and
+ * collating symbols.
  *
- * The C library's regcomp was measured and not taken. It needs 10 to 30 times
- * as long for a record, and 3 s and 117 MB for ((((1{60}){60}){60})+); some of
- * its matches are wrong (tests/fuzz/fuzz_naptr.c names one); and registrars
- * with other versions of it would accept other records. Any thread may call
- * these functions.
+ * We measured the C library's regcomp and rejected it. It is 10 to 30 times
+ * slower per record, and needs 3 s and 117 MB for ((((1{60}){60}){60})+). Some
+ * of its matches are wrong (tests/fuzz/fuzz_naptr.c has an example), and
+ * registrars with different library versions would accept different records.
+ * Any thread may call these functions.
  */
 #ifndef MODEL_ERE_H
 #define MODEL_ERE_H
@@ -31,26 +32,26 @@ enum {
 	ERE_PROGRAM_MAX = 128, /* instructions */
 	ERE_SETS_MAX = 8,      /* bracket expressions */
 	ERE_REPEAT_MAX = 64,   /* highest number in {m,n} */
-	ERE_SUBJECT_MAX = 64,  /* bytes that are matched against */
-	ERE_UNSET = 0xff,      /* a group that took no part */
+	ERE_SUBJECT_MAX = 64,  /* maximum length of the input, bytes */
+	ERE_UNSET = 0xff,      /* a group that did not participate */
 };
 
 enum ere_op {
-	ERE_BYTE,  /* take the byte arg */
-	ERE_ANY,   /* take any byte */
-	ERE_SET,   /* take a byte of set arg */
-	ERE_BEGIN, /* go on only at the beginning of the subject */
-	ERE_END,   /* go on only at its end */
+	ERE_BYTE,  /* match the byte arg */
+	ERE_ANY,   /* match any byte */
+	ERE_SET,   /* match a byte in set arg */
+	ERE_BEGIN, /* assert the beginning of the subject */
+	ERE_END,   /* assert its end */
 	ERE_SAVE,  /* store the position in slot arg */
-	ERE_JUMP,  /* go on at first */
-	ERE_SPLIT, /* go on at first, and at second */
+	ERE_JUMP,  /* continue at first */
+	ERE_SPLIT, /* continue at both first and second */
 	ERE_DONE,  /* a match */
 };
 
 struct ere_step {
 	uint8_t op;
 	uint8_t arg;   /* byte, set or slot */
-	int16_t first; /* relative to this step; the preferred way */
+	int16_t first; /* relative to this step; the preferred branch */
 	int16_t second;
 };
 

@@ -1,6 +1,6 @@
 /*
- * The columns of model/error_code.def by number. A number may come from a newer
- * registrar, so unknown ones have a text, too.
+ * Looks up error codes in model/error_code.def. A code may come from a newer
+ * registrar, so unknown codes have a message too.
  */
 #include "model/error_code.h"
 
@@ -20,7 +20,7 @@ _Static_assert(sizeof rows / sizeof rows[0] == ERROR_CODE_COUNT,
     "a row for each cause");
 _Static_assert(ERROR_CODE_NONE == 0, "a receipt with cause 0 means success");
 
-/* Stands for numbers that are not in the table. RCODE 5 is REFUSED. */
+/* The row for codes that are not in the table. RCODE 5 is REFUSED. */
 static const struct error_code_row unknown = { "unknown",
 	"a cause that this version does not know", 5 };
 

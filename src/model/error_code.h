@@ -1,7 +1,7 @@
 /*
- * Why requests are refused: one table, model/error_code.def. Receipts on disk
- * hold the number of a row, so new rows go at the end. Any thread may call
- * these functions.
+ * Error codes say why a request was refused; model/error_code.def lists them.
+ * Cached replies store the row number on disk, so add new rows at the end. Any
+ * thread may call these functions.
  */
 #ifndef MODEL_ERROR_CODE_H
 #define MODEL_ERROR_CODE_H
@@ -18,10 +18,10 @@ enum error_code {
 /* The RCODE that the client gets. */
 uint16_t error_code_rcode(enum error_code error_code);
 
-/* A text for people, for any number. A static string. */
+/* A static, human-readable message. Accepts unknown codes. */
 const char *error_code_text(enum error_code error_code);
 
-/* The id that logs show and `e164ctl explain` takes: "not-authorised". */
+/* The id in logs and for `e164ctl explain`, such as "not-authorised". */
 const char *error_code_id(enum error_code error_code);
 
 #endif

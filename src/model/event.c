@@ -1,4 +1,4 @@
-/* The encoding that event.h draws. */
+/* Encodes and decodes events, with prefix compression of their numbers. */
 #include "model/event.h"
 
 #include "base/check.h"

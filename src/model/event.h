@@ -1,23 +1,23 @@
 /*
- * Events: what a request did, in words of the registry. They follow from
- * the change of the records (rules/events.h). They are a piece of the request's
- * part of the changeset (model/changeset.h), and the store keeps them for ever
- * (storage/store/events.c).
+ * Events describe what a request did in the registry's terms: allocated,
+ * ported, released and so on. They are derived from the changed records
+ * (rules/events.h), travel in the request's transaction (model/changeset.h),
+ * and stay in the history forever (storage/store/events.c).
  *
- * An event has no values: no PIN, no code, no data of a person.
+ * An event never contains values: no PIN, port code or personal data.
  *
- * Neighbours that differ only in their numbers are encoded once, with a list of
- * numbers. So an import costs two or three bytes a number:
+ * A run of events that differ only in their numbers is encoded once, followed
+ * by the list of numbers, so an import costs two or three bytes per number:
  *
  *	0  1  kind, the row of event.def counted from 0
  *	1  1  flags: 1 has from, 2 has to, 4 the numbers are prefixes of blocks
- *	   4  from, if there: an OCN
- *	   4  to, if there: an OCN
+ *	   4  from, if present: an OCN
+ *	   4  to, if present: an OCN
  *	   1  length of the detail, and the detail, printable ASCII
  *	   2  count of numbers, at least 1, and for each of them:
- *	      1  how many digits are those of the number before (high 4 bits),
- *	         and how many follow (low 4 bits)
- *	         these digits, two a byte, the first one in the high 4 bits
+ *	      1  digits shared with the previous number (high 4 bits),
+ *	         and digits that follow (low 4 bits)
+ *	         these digits, two per byte, the first in the high 4 bits
  *
  * Any thread may call these functions.
  */
@@ -41,12 +41,12 @@ enum event_kind {
 };
 
 /*
- * An event concerns the carriers `from` and `to`, and nobody else but the
- * authority. If a number only changes, `to` is its holder.
+ * An event concerns only the carriers `from` and `to`, and the authority. If
+ * the holder does not change, `to` is the holder.
  */
 struct history_event {
 	enum event_kind kind;
-	struct tn number;    /* without digits: none, as for keys */
+	struct tn number;    /* no digits: none, as for key events */
 	bool is_block;       /* number is the prefix of a block */
 	char from[OCN_TEXT]; /* "": nobody */
 	char to[OCN_TEXT];   /* "": nobody */
@@ -58,11 +58,11 @@ struct history_events {
 	size_t n;
 };
 
-/* How much the reader of a history would miss an event. */
+/* An event's priority when a long history has to be truncated. */
 enum event_weight {
 	WEIGHT_LOW, /* changed, pin-wrong */
 	WEIGHT_MIDDLE,
-	WEIGHT_HOLDER, /* allocated, ported, released: never left out */
+	WEIGHT_HOLDER, /* allocated, ported, released: never omitted */
 };
 
 enum { EVENTS_MINOR_MAX = 100 }; /* in a history, below WEIGHT_HOLDER */
@@ -83,7 +83,7 @@ struct blob events_encode(struct arena *arena,
 struct event_reader {
 	struct reader r;
 	struct history_event event; /* the last one */
-	unsigned n_left;            /* numbers that are left of its list */
+	unsigned n_left;            /* numbers left in its run */
 };
 
 /* Begin at the first event. */
@@ -96,16 +96,18 @@ void events_begin(struct event_reader *reader, struct blob events);
  */
 bool events_next(struct event_reader *reader, struct history_event *out);
 
-/* Skip the next events of the same list: they differ from the last one only
- * in their numbers. Quicker than events_next, and checks as much. */
+/* Skip the remaining events of the current run, which differ only in their
+ * numbers. Faster than events_next, with the same checks. */
 void events_skip_alike(struct event_reader *reader);
 
-/* Whether the event allocates a number that nobody held. If a carrier takes one
- * of its own block or restores one, it is `from`, too, and the number may have
- * a user. */
+/*
+ * Whether the event allocates a number that nobody held. If a carrier allocates
+ * a number from its own block or reinstates one, it is also `from`, and the
+ * number may have a subscriber.
+ */
 bool history_event_was_available(const struct history_event *event);
 
-/* Whether bytes from a disk or a peer are events, at least one. */
+/* Whether bytes from a disk or a peer encode one or more valid events. */
 bool events_check(struct blob events);
 
 /* Whether the event concerns the carrier with this OCN. */

@@ -1,5 +1,6 @@
 /*
- * Encoding of the counts, their owners, and the length of a pause.
+ * Encodes the counters of failed attempts, and computes the exponential
+ * backoff.
  */
 #include "model/failed_attempts.h"
 
@@ -15,7 +16,7 @@ enum {
 	MINUTE_MS = 60 * 1000,
 	HOUR_MS = 60 * MINUTE_MS,
 	DAY_MS = 24 * HOUR_MS,
-	FORGET_DAYS = 30, /* after these a wrong PIN does not count any more */
+	FORGET_DAYS = 30, /* failed attempts expire after this */
 	MARK_STEP = 10,
 };
 _Static_assert(ATTEMPTS_RDATA_LEN == 1 + OCN_LEN + 4 + 8, "as drawn");

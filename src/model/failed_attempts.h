@@ -1,25 +1,25 @@
 /*
- * Counts of wrong PINs and port codes, at private names, and the pauses that
- * follow from them. Both counts are of one OCN, so a carrier that guesses makes
- * nobody wait but itself. Any thread may call these functions.
+ * Counts failed attempts (wrong PINs and port codes) at private names, and
+ * computes the resulting backoff. Both counters are per OCN, so a carrier that
+ * guesses locks out only itself. Any thread may call these functions.
  *
- * At one number, at <digits>._attempts._registry (of codes: at the code's own
- * name), one record for each OCN:
+ * Per number, at <digits>._attempts._registry (for port codes: at the code's
+ * own name), one record for each OCN:
  *
- * 	 0  1  layout, 1
- * 	 1  4  OCN
- * 	 5  4  wrong ones since the last right one
- * 	 9  8  time of the last wrong one, ms since 1970
+ *	 0  1  layout, 1
+ *	 1  4  OCN
+ *	 5  4  failed attempts since the last success
+ *	 9  8  time of the last failed attempt, ms since 1970
  *
- * A record with "anon" as its OCN brings no pause. It says when the holder last
- * heard of wrong PINs from clients without a key.
+ * A record with the OCN "anon" causes no backoff. It records when wrong PINs
+ * from unauthenticated clients were last reported to the holder.
  *
- * At all numbers together, at <ocn>._guesses._registry, one record:
+ * Across all numbers, at <ocn>._guesses._registry, one record:
  *
- * 	 0  1  layout, 2
- * 	 1  4  day, since 1970, in UTC: the count is about this day alone
- * 	 5  4  wrong PINs
- * 	 9  8  time of the last wrong PIN, ms since 1970
+ *	 0  1  layout, 2
+ *	 1  4  day since 1970, UTC; the count covers only this day
+ *	 5  4  wrong PINs
+ *	 9  8  time of the last wrong PIN, ms since 1970
  */
 #ifndef MODEL_FAILED_ATTEMPTS_H
 #define MODEL_FAILED_ATTEMPTS_H
@@ -38,9 +38,10 @@ enum {
 	ATTEMPTS_RDATA_LEN = 17,
 	GUESSES_RDATA_LEN = 17,
 	ATTEMPTS_ALLOWANCE =
-	    5, /* wrong PINs at one number before the first pause */
+	    5, /* wrong PINs at one number before the backoff starts */
 	GUESSES_ALLOWANCE = 100,
-	/* between two events of a number about wrong PINs without a key */
+	/* minimum interval between a number's events for unauthenticated
+	 * attempts */
 	ATTEMPTS_REPORT_MS = 3600 * 1000,
 };
 
@@ -57,7 +58,7 @@ struct guesses_record {
 };
 
 /*
- * Get the private owner that has the counts of a number.
+ * Get the private owner that holds the counters of a number.
  * @param number owner of kind NAME_NUMBER.
  */
 void attempts_owner(struct owner *out, struct blob number);
@@ -81,55 +82,59 @@ MUST_CHECK enum status guesses_decode(struct guesses_record *out,
     struct blob rdata);
 
 /*
- * Find the count of an OCN at a number. It is 0 if there is none, or if the
- * last wrong PIN is old.
+ * Find an OCN's count at a number. It is 0 if there is no record, or if the
+ * record has expired.
  * @param rrsets records at attempts_owner.
  */
 void attempts_find(struct attempts_record *out, struct blob rrsets,
     const char *ocn, uint64_t now_ms);
 
-/* Find today's counts of an OCN at all numbers.
+/* Find an OCN's count for today, across all numbers.
  * @param rrsets records at guesses_owner. */
 void guesses_find(struct guesses_record *out, struct blob rrsets,
     uint64_t now_ms);
 
-/* Whether the last wrong PIN is more than 30 days ago and does not count.
- * Nor does one that a wrong clock has dated more than an hour ahead. */
+/* Whether the record has expired: its last wrong PIN is more than 30 days old
+ * or, because of a wrong clock, more than an hour in the future. */
 bool attempts_is_old(const struct attempts_record *attempts, uint64_t now_ms);
 
-/* The pause after so many wrong PINs too many, at least 1: a minute, then twice
- * as long after each, up to max_ms. */
+/* The backoff after exceeding an allowance by too_many, which is at least 1. It
+ * starts at one minute and doubles with each attempt, up to max_ms. */
 uint64_t attempts_pause_ms(uint32_t too_many, uint64_t max_ms);
 
 /*
- * When the OCN may try a PIN of this number again. After ATTEMPTS_ALLOWANCE
- * wrong ones there is a pause of a minute; each further one doubles it, up to
- * 24 hours.
+ * When the OCN may next try a PIN for this number. After ATTEMPTS_ALLOWANCE
+ * failed attempts the backoff is one minute, and it doubles with each further
+ * one, up to 24 hours.
  * @return ms since 1970; 0: now.
  */
 uint64_t attempts_until_ms(const struct attempts_record *attempts);
 
-/* How many wrong PINs a day bring an OCN no pause: its guesses=, or else
- * GUESSES_ALLOWANCE. @param carrier the records at <ocn>._ocn. */
+/* An OCN's daily allowance of wrong PINs: its guesses= attribute, by default
+ * GUESSES_ALLOWANCE.
+ * @param carrier the records at <ocn>._ocn. */
 unsigned guesses_limit(struct blob carrier);
 
 /*
- * When the OCN may try a PIN of any number again. There is a pause of a minute
- * after a wrong PIN that is one too many; each further one doubles it, up to an
- * hour. All pauses end at midnight, UTC.
+ * When the OCN may next try a PIN for any number. Beyond the daily allowance
+ * the backoff is one minute, and it doubles with each further wrong PIN, up to
+ * an hour. Any backoff ends at midnight UTC.
  * @param limit from guesses_limit.
  * @return ms since 1970; 0: now.
  */
 uint64_t guesses_until_ms(const struct guesses_record *guesses, unsigned limit);
 
-/* The OCN has ported a number with its PIN: take back its last wrong PIN at
- * that number, if that counted today. So a corrected typo costs nothing, and a
- * port earns nothing. @return false: there is nothing to take back. */
+/*
+ * After the OCN has ported a number with its PIN, refund its last wrong PIN at
+ * that number if it was counted today. A corrected typo thus costs nothing, and
+ * a port earns nothing.
+ * @return false if there is nothing to refund.
+ */
 bool guesses_refund(struct guesses_record *guesses,
     const struct attempts_record *attempts);
 
-/* Whether the authority should hear of the last wrong PIN: it was the last free
- * one of the day, or ten times as many, and so on. */
+/* Whether to report the last wrong PIN to the authority: the count has just
+ * reached the daily allowance, or 10, 100, ... times that. */
 bool guesses_is_mark(const struct guesses_record *guesses, unsigned limit);
 
 #endif

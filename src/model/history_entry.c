@@ -1,4 +1,4 @@
-/* The encoding that history_entry.h draws, and events as text. */
+/* Encodes and decodes history entries, and formats events as TXT records. */
 #include "model/history_entry.h"
 
 #include "base/check.h"
@@ -83,7 +83,7 @@ static const struct {
 #undef EVENT
 };
 
-/* Append the string `name=value`; one that is too long is cut. */
+/* Append the string `name=value`, truncated if it is too long. */
 static void
 put(struct writer *w, const char *name, struct blob value)
 {
@@ -125,15 +125,15 @@ put_number(struct writer *w, const struct history_event *event)
 	put_text(w, event->kind == EVENT_POOL_LOW ? "pool" : "number", digits);
 }
 
-/* Name the actor. A client without a key is the user if it knew the PIN, and an
- * outsider if not. */
+/* Name the actor. An unauthenticated client is the subscriber if it knew the
+ * PIN, and an outsider otherwise. */
 static const char *
 name_actor(const struct history_entry *entry, enum event_kind kind)
 {
 	if (entry->role == ROLE_NONE)
 		return kind == EVENT_PIN_WRONG ? "outside" : "subscriber";
 	if (entry->role == ROLE_REGISTRAR)
-		return "registry"; /* a rest is over */
+		return "registry"; /* an aging period has ended */
 	return entry->ocn[0] != '\0' ? entry->ocn : "authority";
 }
 

@@ -1,12 +1,12 @@
 /*
- * One request in the history (storage/store/store.h): the events of its part of
- * the changeset, and its sender. Registrars send each other the same bytes.
+ * A history entry records one request (storage/store/store.h): its sender and
+ * the events of its transaction. Registrars store and exchange it in this form:
  *
  *	0  8  time of the slot, ms since 1970
  *	8  1  role of the actor, enum role
  *	9  1  length of its OCN: 4 for a carrier, else 0; then the OCN
- *	   1  length of its key's name, 0 or 1..255; then that, in wire form
- *	   1  length of the proposer's name, 0..63; then that
+ *	   1  length of its key name, 0 or 1..255; then the name in wire form
+ *	   1  length of the proposer's name, 0..63; then the name
  *	      events, up to the end (model/event.h)
  *
  * Any thread may call these functions.
@@ -24,7 +24,7 @@
 
 struct history_entry {
 	uint64_t slot;
-	uint16_t at; /* place of the part in the slot */
+	uint16_t at; /* index of the transaction in the slot */
 	uint64_t time_ms;
 	enum role role;       /* of the actor */
 	char ocn[OCN_TEXT];   /* of the actor; "": no carrier */
@@ -33,50 +33,53 @@ struct history_entry {
 	struct blob events;
 };
 
-/* Takes a entry; its blobs are valid until it returns. @return false: stop. */
+/* Visits an entry, whose blobs are valid only during the call.
+ * @return false to stop. */
 typedef bool history_visit_fn(void *arg, const struct history_entry *entry);
 
 /*
- * A search for the slots that may have changed some numbers or blocks: those
- * with events of the same digits, or of a prefix of them.
+ * A search for the slots that may have changed the given numbers or blocks:
+ * slots with events for the same digits or for a prefix of them.
  */
 struct history_query {
 	const struct tn *numbers;
 	size_t n_numbers;
-	bool with_longer; /* also of longer numbers that begin with them */
+	bool with_longer; /* also match longer numbers with these prefixes */
 	uint64_t after;   /* only later slots */
-	size_t rows_max;  /* of the index; each takes some microseconds */
-	/* Takes the slots, the newest first. @return false: stop. */
+	size_t rows_max;  /* index rows to scan; each costs microseconds */
+	/* Called for each slot, newest first. @return false to stop. */
 	bool (*take)(void *arg, uint64_t slot);
 	void *arg;
 };
 
-/* Take what the store keeps of a part. @param out points into `part`. */
+/* Build the history entry of a transaction.
+ * @param out points into the transaction. */
 void history_entry_make(struct history_entry *out, uint64_t slot,
     uint64_t time_ms, const struct transaction *transaction, size_t at);
 
-/* Encode all but slot and place. @return bytes in arena. */
+/* Encode all fields except `slot` and `at`. @return bytes in arena. */
 struct blob history_entry_encode(struct arena *arena,
     const struct history_entry *entry);
 
-/* Decode and check them. @param out its blobs point into data; slot and place
- * are not set. @return false: malformed. */
+/* Decode and validate an entry.
+ * @param out its blobs point into data; `slot` and `at` are not set.
+ * @return false if it is malformed. */
 bool history_entry_decode(struct history_entry *out, struct blob data);
 
-/* The reader of an event. Its text tells each reader only what it may know. */
+/* Who reads an event. The text omits what the reader may not see. */
 struct history_reader {
 	bool is_authority;
-	char ocn[OCN_TEXT]; /* "": no carrier, but the user of the number */
+	char ocn[OCN_TEXT]; /* "": the number's subscriber */
 	bool wants_holder;  /* holder= in events without from= and to= */
 };
 
 enum { EVENT_TXT_MAX = 1024 }; /* bytes */
 
 /*
- * Write an event as the rdata of a TXT record: a string for each field, such as
- * "event=ported". The key is told to its own carrier and the authority only,
- * as keys are often named after people.
- * @return length, bytes.
+ * Format an event as TXT rdata with one string per field, such as
+ * "event=ported". Only the key's own carrier and the authority see the key
+ * name, because keys are often named after people.
+ * @return length in bytes.
  */
 size_t history_event_txt(uint8_t out[EVENT_TXT_MAX],
     const struct history_entry *entry, const struct history_event *event,

@@ -11,7 +11,7 @@
 
 #include <string.h>
 
-/* FNV-1a of a type and a text, without regard to case. */
+/* Case-insensitive FNV-1a of a type and a text. */
 static uint64_t
 hash_of(uint16_t type, struct blob text)
 {

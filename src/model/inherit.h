@@ -1,16 +1,17 @@
 /*
- * Subjects: the unit in which a name overrides the block or number around it.
- * A name that has a record of its own on a subject inherits none on that
- * subject (zone/inheritance.h).
+ * A name overrides its enclosing block or number subject by subject: if it has
+ * its own record for a subject, it inherits no records for that subject
+ * (zone/inheritance.h).
  *
  *	subject        records
  *	calls          NAPTR sip, pstn:*, voice:*, h323, iax; TXT lrn=
  *	a service      other NAPTR, by the name before the colon
- *	an attribute   TXT attribute=value; each lock= is one of its own
+ *	an attribute   TXT attribute=value; each lock= value separately
  *	a type         all others: CERT, URI, LOC
  *
- * So an own sms:tel leaves the block's call route in force, and an own cnam=
- * the block's x-site=. Any thread may call these functions.
+ * For example, a number with its own sms:tel still inherits the block's call
+ * route, and one with its own cnam= still inherits x-site=. Any thread may call
+ * these functions.
  */
 #ifndef MODEL_INHERIT_H
 #define MODEL_INHERIT_H

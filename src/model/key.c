@@ -1,5 +1,6 @@
 /*
- * Encoding of key records, their owners, and the requests that change them.
+ * Encodes key records, builds the requests that add, rotate and revoke keys,
+ * and implements the keyring.
  */
 #include "model/key.h"
 
@@ -363,11 +364,9 @@ key_is_resealed(const struct key_record *old, const struct key_record *now)
 	    (struct blob){ is, key_encode(is, now) });
 }
 
-/*
- * A sorted table of keys in an arena of its own.
- */
+/* --- the keyring: a sorted array of keys in its own arena */
 
-enum { KEYRING_FIRST = 16 }; /* space of a new table, in keys */
+enum { KEYRING_FIRST = 16 }; /* initial capacity, in keys */
 
 struct keyring {
 	struct arena arena; /* also holds this struct */
@@ -377,7 +376,7 @@ struct keyring {
 	size_t space;
 };
 
-/* Order of the table: by length, then by bytes, without case. */
+/* Sort order: by length, then by bytes, ignoring case. */
 static int
 compare(const struct dname *a, const struct dname *b)
 {
@@ -392,7 +391,7 @@ compare(const struct dname *a, const struct dname *b)
 	return 0;
 }
 
-/* Find a name, or the place to insert it. @return true: it is there. */
+/* Find a name or its insertion point. @return true if it was found. */
 static bool
 search(const struct keyring *keyring, const struct dname *name, size_t *at)
 {

@@ -1,23 +1,25 @@
 /*
- * Key records: the TSIG keys of administrators. They are private records below
- * _key._registry; their names are the key names, relative to the root. A
- * revoked key stays as a record without a secret, so that its version is not
- * used again. A new secret gets a new version. The secret is sealed with the
- * cluster's key (crypto/seal.h); this folder never sees it in clear text. Any
- * thread may call these functions.
+ * The TSIG keys of administrators: their records in the state, and the keyring
+ * that query threads use to verify signatures.
  *
- * 	 0  1  layout, 1
- * 	 1  4  version, 1..
- * 	 5  1  state, enum key_state
- * 	 6  1  role, enum role
- * 	 7  1  algorithm, enum mac_algorithm
- * 	 8  4  OCN of a carrier's key, else zeroes
- * 	12  8  time made, ms since 1970
- * 	20  2  length of the sealed secret, 0 if revoked
- * 	22  n  sealed secret
- * 	    1  enum key_may
- * 	    8  time when it ends, ms since 1970; 0: never
- * 	    m  owner of its creator's record; empty if the authority made it
+ * A key is a private record below _key._registry, named after the key relative
+ * to the root. Each new secret gets a new version. A revoked key remains as a
+ * record without a secret, so that its version is never reused. The secret is
+ * sealed with the cluster's key (crypto/seal.h); this folder never sees it in
+ * clear text. Any thread may call these functions.
+ *
+ *	 0  1  layout, 1
+ *	 1  4  version, 1..
+ *	 5  1  state, enum key_state
+ *	 6  1  role, enum role
+ *	 7  1  algorithm, enum mac_algorithm
+ *	 8  4  OCN of a carrier's key, else zeroes
+ *	12  8  creation time, ms since 1970
+ *	20  2  length of the sealed secret, 0 if revoked
+ *	22  n  sealed secret
+ *	    1  enum key_may
+ *	    8  expiry time, ms since 1970; 0: never
+ *	    m  owner of its creator's record; empty if the authority created it
  */
 #ifndef MODEL_KEY_H
 #define MODEL_KEY_H
@@ -47,14 +49,14 @@ enum key_state {
 	KEY_REVOKED = 2,
 };
 
-/* A key may have fewer rights than its role. Higher values allow less. */
+/* A key may have fewer permissions than its role. Higher values allow less. */
 enum key_may {
 	KEY_MAY_ALL = 0,
 	KEY_MAY_CHANGE = 1, /* no release, port, unlock, port code or key */
 	KEY_MAY_READ = 2,
 };
 
-/* The word for these rights: "all", "change" or "read". */
+/* The name of a permission level: "all", "change" or "read". */
 const char *key_may_name(enum key_may may);
 
 struct key_record {
@@ -65,7 +67,7 @@ struct key_record {
 	char ocn[OCN_TEXT]; /* of a carrier; else "" */
 	uint64_t made_ms;
 	enum key_may may;
-	uint64_t until_ms;   /* 0: it never ends */
+	uint64_t until_ms;   /* 0: it never expires */
 	struct blob sealed;  /* points into the rdata it was read from */
 	struct blob creator; /* so does this; len 0: the authority made it */
 };
@@ -100,10 +102,10 @@ bool key_name(struct dname *out, struct blob owner);
 struct blob key_top(void);
 
 /*
- * Get the owner of the list of keys that the administrators of an OCN have
- * made, revoked ones included: <ocn>._keys._registry. It has a record of type
- * TYPE_KEY_NAME_RECORD for each key: layout (1 byte, 1), owner of the key's
- * record. So an OCN has at most RRSET_RECORDS_MAX key names.
+ * Get the owner <ocn>._keys._registry, which lists the keys that an OCN's
+ * administrators have created, including revoked ones. Each key is a record of
+ * type TYPE_KEY_NAME_RECORD: the layout (1 byte, 1), then the owner of the
+ * key's record. An OCN therefore has at most RRSET_RECORDS_MAX key names.
  */
 void key_list_owner(struct owner *out, const char *ocn);
 
@@ -133,26 +135,26 @@ MUST_CHECK enum status key_decode(struct key_record *out, struct blob rdata);
 MUST_CHECK enum status key_read(struct key_record *out, struct blob rrsets);
 
 /*
- * Make a request that replaces the records in `before` by key. It has two
- * changes, and one prerequisite, which fails if they have changed meanwhile.
+ * Build a request that replaces the records in `before` with key. It has two
+ * changes, and a prerequisite that fails if the records have changed meanwhile.
  * @return as key_owner.
  */
 MUST_CHECK enum status key_replace_request(struct arena *arena,
     struct request *out, const struct dname *name, const struct key_record *key,
     struct blob before);
 
-/* Whether a key stays in force, and only newer secrets of the cluster seal
- * it. */
+/* Whether the only change is that an active key was sealed again with newer
+ * cluster secrets. */
 bool key_is_resealed(const struct key_record *old,
     const struct key_record *now);
 
 /*
- * Make prerequisites and changes of a request that puts a key in force. If two
- * such requests are made at the same time, the judge refuses one.
- * @param out its prereqs, n_prereqs, changes, n_changes are set, in arena.
- * @param key version and state are set; the caller sets the rest.
- * @param before records at the key's owner now.
- * @return OK; ERR_EXISTS: it is in force already; ERR_BAD_VALUE: a role that
+ * Build the prerequisites and changes of a request that adds a key. If two such
+ * requests race, one fails its prerequisite.
+ * @param out its prereqs, n_prereqs, changes and n_changes are set, in arena.
+ * @param key the caller sets all fields except version and state.
+ * @param before the current records at the key's owner.
+ * @return OK; ERR_EXISTS: the key is already active; ERR_BAD_VALUE: a role that
  * has no keys, a missing or malformed OCN, no secret; ERR_MALFORMED; errors of
  * key_owner.
  */
@@ -160,30 +162,30 @@ MUST_CHECK enum status key_add_request(struct arena *arena, struct request *out,
     const struct dname *name, struct key_record *key, struct blob before);
 
 /*
- * The same for a request that gives a key another secret. All else stays.
- * The old secret is invalid as soon as the request is decided.
+ * Likewise, for a request that rotates a key's secret and preserves everything
+ * else. The old secret is invalid as soon as the request is decided.
  * @param key the caller sets algorithm, made_ms and sealed.
- * @return as key_add_request; ERR_NOT_FOUND: the key is not in force.
+ * @return as key_add_request; ERR_NOT_FOUND: the key is not active.
  */
 MUST_CHECK enum status key_rotate_request(struct arena *arena,
     struct request *out, const struct dname *name, struct key_record *key,
     struct blob before);
 
 /*
- * The same for a request that revokes a key.
- * @return OK; ERR_NOT_FOUND: the key is not in force; ERR_MALFORMED; errors of
+ * Likewise, for a request that revokes a key.
+ * @return OK; ERR_NOT_FOUND: the key is not active; ERR_MALFORMED; errors of
  * key_owner.
  */
 MUST_CHECK enum status key_revoke_request(struct arena *arena,
     struct request *out, const struct dname *name, struct blob before);
 
 /*
- * The TSIG keys in force, for checking signatures. The engine thread makes a
- * new table for each change and publishes it with the image; then it does not
- * change any more and any thread may read it. The table holds a reference to
- * each key's MAC, but no secrets.
+ * The keyring holds the active TSIG keys, for verifying signatures. The engine
+ * thread builds a new one for each change and publishes it with the image. A
+ * published keyring is immutable, and any thread may read it. It holds a
+ * reference to each key's MAC, but no secrets.
  *
- * 	keyring -> [ key | key | key ... ]   pointers, sorted by name
+ *	keyring -> [ key | key | key ... ]   pointers, sorted by name
  */
 
 struct keyring;
@@ -193,33 +195,34 @@ struct keyring_key {
 	uint32_t version;
 	enum role role;
 	char ocn[OCN_TEXT]; /* of a carrier; else "" */
-	uint64_t until_s;   /* when it ends, since 1970; 0: never */
+	uint64_t until_s;   /* expiry, since 1970; 0: never */
 	bool only_reads;
 };
 
 /*
- * Make a table, empty or with the keys of another one.
- * @param mac must live longer than the table. @param from NULL: empty.
+ * Create a keyring, either empty or as a copy of another.
+ * @param mac must outlive the keyring.
+ * @param from NULL: empty.
  */
 struct keyring *keyring_create(const struct mac_ops *mac,
     const struct keyring *from);
 
-/* Free a table. NULL is allowed. */
+/* Free a keyring. NULL is allowed. */
 void keyring_destroy(struct keyring *keyring);
 
 /*
- * Add a key, or replace the one of that name. Not after publication.
- * @param key copied; the table takes over its tsig.mac.
+ * Add a key, or replace the key of that name. Only before publication.
+ * @param key copied; the keyring takes ownership of its tsig.mac.
  */
 void keyring_put(struct keyring *keyring, const struct keyring_key *key);
 
-/* Remove the key of this name if it exists. Not after publication. */
+/* Remove the key of this name, if any. Only before publication. */
 void keyring_drop(struct keyring *keyring, const struct dname *name);
 
 /*
- * Find a key by name, in any case.
+ * Find a key by name, ignoring case.
  * @param keyring NULL: no keys.
- * @return NULL: there is none; else it lives as long as the table.
+ * @return the key, which lives as long as the keyring, or NULL.
  */
 const struct keyring_key *keyring_find(const struct keyring *keyring,
     const struct dname *name);

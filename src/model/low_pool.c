@@ -1,4 +1,4 @@
-/* The marks that low_pool.h describes. */
+/* Names and parses the marks of pools that have run low. */
 #include "model/low_pool.h"
 
 #include "base/check.h"

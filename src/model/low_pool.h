@@ -1,7 +1,7 @@
 /*
- * The mark of a pool that has run low, at <prefix>._low._registry: one TXT
- * record with the count of numbers that were free then. A new mark makes the
- * event pool-low. It is part of the state, so that the next leader does not
+ * Marks a pool that has run low: one TXT record at <prefix>._low._registry,
+ * with the count of available numbers at that time. A new mark generates the
+ * event pool-low. The mark is replicated, so that the next leader does not
  * report the pool again. Any thread may call these functions.
  */
 #ifndef MODEL_LOW_POOL_H

@@ -1,11 +1,12 @@
 /*
- * The NAPTR record that an attribute `lrn=` makes (RFC 4769, RFC 4694). LRN is
- * the location routing number: it says which switch serves a ported number.
+ * The NAPTR record that is synthesized from an `lrn=` attribute (RFC 4769, RFC
+ * 4694). The location routing number (LRN) identifies the switch that serves a
+ * ported number.
  *
- * 	100 100 "u" "E2U+pstn:tel" "!^(.*)$!tel:\1;npdi;rn=+<lrn>!" .
+ *	100 100 "u" "E2U+pstn:tel" "!^(.*)$!tel:\1;npdi;rn=+<lrn>!" .
  *
- * Preference 100 puts it behind a carrier's own records, which usually begin at
- * 10. An lrn has its country code, like all numbers here.
+ * Preference 100 ranks it after a carrier's own records, which usually start at
+ * 10. Like all numbers here, an LRN includes its country code.
  */
 #ifndef MODEL_LRN_H
 #define MODEL_LRN_H
@@ -27,9 +28,10 @@ enum {
 bool lrn_is_valid(struct blob value);
 
 /*
- * Write the rdata. @param out LRN_RDATA_MAX bytes.
- * @param lrn one that lrn_is_valid takes.
- * @return length, bytes.
+ * Write the rdata.
+ * @param out LRN_RDATA_MAX bytes.
+ * @param lrn must pass lrn_is_valid.
+ * @return length in bytes.
  */
 size_t lrn_naptr(uint8_t *out, struct blob lrn);
 

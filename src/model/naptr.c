@@ -1,6 +1,7 @@
 /*
- * Taking NAPTR rules apart and applying them to numbers. RFC 3403 4.1 (fields),
- * RFC 3402 3.2 (substitution), RFC 6116 3.
+ * Parses NAPTR rules, applies them to numbers, and rejects those that a common
+ * SIP server would misread (naptr.h lists the restrictions). See RFC 3403 4.1
+ * (fields), RFC 3402 3.2 (substitution) and RFC 6116 3.
  */
 #include "model/naptr.h"
 
@@ -33,8 +34,8 @@ naptr_read(struct naptr *out, struct blob rdata)
 	return !r.bad && out->replacement.len > 0;
 }
 
-/* Take the front of rest up to the next delimiter that is not escaped, and the
- * delimiter. @return false: there is none. */
+/* Consume the text up to and including the next unescaped delimiter.
+ * @return false if there is none. */
 static bool
 take_part(struct blob *out, struct blob *rest)
 {
@@ -203,15 +204,12 @@ naptr_uri(char out[NAPTR_URI_MAX + 1], const struct naptr *naptr,
 	return true;
 }
 
-/*
- * The check of NAPTR records (model/naptr.h has the rules). Each refusal names
- * what some SIP server would not understand.
- */
+/* --- validation */
 
 enum {
-	NUMBERS_TRIED = 3, /* of each length that a block may have */
-	GROUPS_MAX = 6,    /* that Kamailio takes in a pattern */
-	REFERENCE_MAX = 5, /* the highest that Kamailio knows */
+	NUMBERS_TRIED = 3, /* per possible length of a block's numbers */
+	GROUPS_MAX = 6,    /* Kamailio's limit for a pattern */
+	REFERENCE_MAX = 5, /* the highest that Kamailio supports */
 };
 
 static bool
@@ -230,7 +228,7 @@ has(struct blob text, char c)
 	return memchr(text.data, c, text.len) != NULL;
 }
 
-/* Check the fields by themselves. @return NULL: they are good. */
+/* Check each field in isolation. @return the error, or NULL. */
 static const char *
 field_error(const struct naptr *naptr)
 {
@@ -255,7 +253,7 @@ field_error(const struct naptr *naptr)
 	return NULL;
 }
 
-/* Find a reference that some SIP servers read otherwise. */
+/* Find a back reference that some SIP servers interpret differently. */
 static const char *
 reference_error(struct blob replacement)
 {
@@ -274,7 +272,7 @@ reference_error(struct blob replacement)
 	return NULL;
 }
 
-/* Check pattern and replacement. @return NULL: they are good. */
+/* Check the pattern and replacement. @return the error, or NULL. */
 static const char *
 rule_error(const struct naptr_rule *rule)
 {
@@ -290,10 +288,10 @@ rule_error(const struct naptr_rule *rule)
 	return reference_error(rule->replacement);
 }
 
-/* A record whose fields are right. */
+/* A record whose fields are valid. */
 struct checked {
-	struct blob service; /* behind E2U+ */
-	const char *schemes; /* that the URI may have */
+	struct blob service; /* after E2U+ */
+	const char *schemes; /* allowed for the URI */
 	struct naptr_rule rule;
 };
 
@@ -379,7 +377,7 @@ naptr_check_block(struct blob rdata, struct tn prefix, size_t *steps,
 
 	if (check_record(&checked, rdata, reason) != OK)
 		return ERR_BAD_VALUE;
-	/* a prefix of 15 digits has no longer numbers: try itself */
+	/* a 15-digit prefix has no longer numbers: try the prefix */
 	for (unsigned len = n < TN_DIGITS_MAX ? n + 1 : n; len <= TN_DIGITS_MAX;
 	     len++) {
 		enum status status = check_length(&checked, prefix, len,
@@ -394,11 +392,11 @@ naptr_check_block(struct blob rdata, struct tn prefix, size_t *steps,
 }
 
 enum {
-	ANSWER_FIXED = 12 + 4 + 11, /* header, question's rest, OPT */
+	ANSWER_FIXED = 12 + 4 + 11, /* header, QTYPE and QCLASS, OPT */
 	RECORD_FIXED = 12,          /* pointer, type, class, TTL, length */
 };
 
-/* Order and preference as one number, which sorts records. */
+/* The sort key of a record: order, then preference. */
 static uint32_t
 rank(struct blob rdata)
 {
@@ -407,8 +405,7 @@ rank(struct blob rdata)
 	return read_u32(&r);
 }
 
-/* RFC 5483 4.3: clients choose differently between records of one order and
- * preference. */
+/* RFC 5483 4.3: clients break ties in order and preference differently. */
 static bool
 has_equal_ranks(const struct blob *rdatas, size_t n, struct reason *reason)
 {
@@ -427,8 +424,8 @@ has_equal_ranks(const struct blob *rdatas, size_t n, struct reason *reason)
 	return false;
 }
 
-/* Asterisk looks only behind the colon, so it takes E2U+voicemsg:sip for
- * E2U+sip. Such a record must come after the real one. */
+/* Asterisk only looks after the colon, so it mistakes E2U+voicemsg:sip for
+ * E2U+sip. Such a record must rank after the real one. */
 static bool
 hides_sip(const struct blob *rdatas, size_t n, struct reason *reason)
 {

@@ -1,20 +1,20 @@
 /*
- * NAPTR records as ENUM uses them (RFC 6116 3, 3402, 6118), narrowed to what
+ * NAPTR records as ENUM uses them (RFC 6116 3, 3402, 6118), restricted to what
  * Kamailio, Asterisk and FreeSWITCH all understand:
  *
- * 	flags, replacement   "u" and "."
- * 	service              one, written E2U+sip; "x:sip" behind E2U+sip
- * 	regexp               7 to 255 octets, printable ASCII without space
- * 	                     and quotation marks; delimiter !, which stands
- * 	                     nowhere else; no flags behind
- * 	pattern              at most 6 groups; no | when there are references
- * 	replacement          \1 to \5, of groups that take part in the match,
- * 	                     no digit behind them
- * 	URI                  valid; no , & $ in one that is dialled
- * 	all of a name        no two of one order and preference; 1232 octets
+ *	flags, replacement   "u" and "."
+ *	service              exactly one, as in E2U+sip; "x:sip" after E2U+sip
+ *	regexp               7 to 255 octets of printable ASCII without spaces
+ *	                     or quotation marks; ! is the delimiter and occurs
+ *	                     nowhere else; no trailing flags
+ *	pattern              at most 6 groups; no | if there are references
+ *	replacement          \1 to \5, of groups that participate in the match,
+ *	                     and not followed by a digit
+ *	URI                  valid; no , & $ in one that is dialled
+ *	RRset                distinct order and preference; 1232 octets
  *
- * The rule is applied to the number and must give a valid URI. Any thread may
- * call these functions.
+ * Applying the rule to the number must produce a valid URI. Any thread may call
+ * these functions.
  */
 #ifndef MODEL_NAPTR_H
 #define MODEL_NAPTR_H
@@ -30,11 +30,11 @@
 #include <stdint.h>
 
 enum {
-	NAPTR_URI_MAX = 255,    /* octets that a rule may give */
-	NAPTR_RRSET_MAX = 1232, /* octets of an answer with all of an RRset */
+	NAPTR_URI_MAX = 255,    /* maximum output of a rule, octets */
+	NAPTR_RRSET_MAX = 1232, /* octets of an answer with the whole RRset */
 };
 
-/* A record taken apart. Points into its rdata. */
+/* A parsed record. Points into its rdata. */
 struct naptr {
 	uint16_t order;
 	uint16_t preference;
@@ -44,7 +44,7 @@ struct naptr {
 	struct blob replacement; /* wire name */
 };
 
-/* Take rdata apart. @return false: it is malformed. */
+/* Parse rdata. @return false if it is malformed. */
 bool naptr_read(struct naptr *out, struct blob rdata);
 
 /*
@@ -63,13 +63,13 @@ MUST_CHECK enum status naptr_check_number(struct blob rdata, struct tn number,
     struct reason *reason);
 
 /*
- * Check a record at a block. The registry does not know how long its numbers
- * are. So the check tries each length from one digit more than the prefix up to
- * 15, each with three numbers: the prefix followed by 0s, 9s and 5s. Where the
- * rule matches, it must give a valid URI; at one length at least it must match
- * all three.
- * @param steps in, out: grows by the cost of the check: instructions of the
- * pattern times numbers tried.
+ * Check a record at a block. The registry does not know the length of the
+ * block's numbers, so it tries each length from one digit more than the prefix
+ * up to 15, with three samples: the prefix padded with 0s, 9s and 5s. Every
+ * match must produce a valid URI, and for at least one length all three samples
+ * must match.
+ * @param steps in, out: incremented by the cost of the check, which is the
+ * pattern's instructions times the numbers tried.
  * @return OK; ERR_BAD_VALUE with reason.
  */
 MUST_CHECK enum status naptr_check_block(struct blob rdata, struct tn prefix,
@@ -86,21 +86,18 @@ MUST_CHECK enum status naptr_check_block(struct blob rdata, struct tn prefix,
 MUST_CHECK enum status naptr_check_set(const struct blob *rdatas, size_t n,
     size_t name_len, struct reason *reason);
 
-/*
- * The regexp field of a NAPTR record, taken apart and compiled: what naptr.c
- * and naptr.c share.
- */
+/* The regexp field of a NAPTR record, split and compiled. */
 
 struct naptr_rule {
 	struct blob pattern;
 	struct blob replacement;
-	unsigned n_groups;   /* that the pattern has */
+	unsigned n_groups;   /* in the pattern */
 	bool takes_all;      /* ^.*$ or ^(.*)$: nothing is compiled */
 	struct ere compiled; /* set unless takes_all */
 };
 
 /*
- * Take a regexp field apart and compile its pattern.
+ * Split a regexp field and compile its pattern.
  * @param regexp points into rdata that lives as long as the rule.
  * @return OK; ERR_BAD_VALUE with reason.
  */
@@ -108,11 +105,13 @@ MUST_CHECK enum status naptr_rule_make(struct naptr_rule *out,
     struct blob regexp, struct reason *reason);
 
 /*
- * Make the URI for a number (RFC 3402 3.2).
- * @param out NAPTR_URI_MAX bytes. @param out_len bytes written.
+ * Produce the URI for a number (RFC 3402 3.2).
+ * @param out NAPTR_URI_MAX bytes.
+ * @param out_len bytes written.
  * @return OK; ERR_NOT_FOUND: the pattern does not match the number;
- * ERR_BAD_VALUE: a reference to a group that does not exist or took no part in
- * the match, or more than NAPTR_URI_MAX bytes; with reason.
+ * ERR_BAD_VALUE: a reference to a group that does not exist or did not
+ * participate in the match, or more than NAPTR_URI_MAX bytes. Errors set
+ * reason.
  */
 MUST_CHECK enum status naptr_rule_apply(uint8_t *out, size_t *out_len,
     const struct naptr_rule *rule, struct tn number, struct reason *reason);

@@ -1,5 +1,5 @@
 /*
- * Encoding of a name with its records (model/node.h).
+ * Encodes and decodes a name with its records.
  */
 #include "model/node.h"
 

@@ -1,13 +1,13 @@
 /*
- * Names with their records, one after the other. The control socket and the
- * connection between registrars carry them in this form:
+ * Serializes a sequence of nodes (names with their records) for the control
+ * socket and for connections between registrars:
  *
- * 	0  1  length of the owner, then the owner
- * 	   4  length of the records, then the records (model/rrset.h)
+ *	0  1  length of the owner, then the owner
+ *	   4  length of the records, then the records (model/rrset.h)
  *
- * The control socket also tells what a name inherits. Its nodes go on:
+ * The control socket also reports what a name inherits, so its nodes end with:
  *
- * 	   4  length of the inherited records, then these records
+ *	   4  length of the inherited records, then these records
  */
 #ifndef MODEL_NODE_H
 #define MODEL_NODE_H

@@ -1,5 +1,5 @@
 /*
- * Encoding of PIN verifiers and port codes, and their owners.
+ * Encodes PIN verifiers and port codes, and detects weak PINs.
  */
 #include "model/pin.h"
 
@@ -42,8 +42,8 @@ repeats(struct blob pin, size_t n)
 	return true;
 }
 
-/* How many characters at the start of text also stand in a row in known,
- * forwards or backwards. Case is ignored. */
+/* The length of the longest prefix of text that occurs in known, forwards or
+ * backwards. Case is ignored. */
 static size_t
 shared_len(struct blob text, const char *known)
 {
@@ -65,13 +65,14 @@ shared_len(struct blob text, const char *known)
 	return max;
 }
 
-/* Whether pin consists of common pieces and a few other characters. */
+/* Whether pin consists of common fragments and a few other characters. */
 static bool
 is_common(struct blob pin)
 {
 	enum { PIECE_MIN = 5, OTHERS_MAX = 4 };
-	/* Runs, keyboard patterns, and words from published lists of stolen
-	 * passwords. No PIN has a space, so no piece spans two of them. */
+	/* Sequences, keyboard patterns, and words from published lists of
+	 * leaked passwords. PINs contain no spaces, so no match spans two
+	 * entries. */
 	static const char common[] =
 	    "01234567890123456789 abcdefghijklmnopqrstuvwxyz "
 	    "11223344556677889900 "
@@ -98,8 +99,8 @@ is_common(struct blob pin)
 	return others <= OTHERS_MAX && pin.len - others >= PIN_MIN;
 }
 
-/* Whether pin has PIN_MIN consecutive digits of the number, or all of a shorter
- * one, whatever stands between them. */
+/* Whether pin contains PIN_MIN consecutive digits of the number, or all digits
+ * of a shorter number, ignoring other characters between them. */
 static bool
 has_number(struct blob pin, struct tn number)
 {

@@ -1,26 +1,28 @@
 /*
- * PINs and port codes of numbers, all at private names. The user of a number
- * knows its PIN; the registry stores a verifier (a hash) of it. A port code
- * lets one OCN take the number over. model/failed_attempts.h counts wrong ones.
- * Hashes are made by crypto/pin_hash.h. Any thread may call these functions.
+ * PINs and port codes, which are stored at private names. The subscriber knows
+ * the number's PIN; the registry stores only a verifier, which is a hash made
+ * by crypto/pin_hash.h. A port code authorizes one OCN to port the number.
+ * model/failed_attempts.h counts wrong PINs and codes. Any thread may call
+ * these functions.
  *
  * Verifier, at <digits>._pin._registry, one record:
  *
- * 	 0  1  layout, 1
- * 	 1  4  memory, KiB
- * 	 5  4  passes
- * 	 9 16  salt; its first 8 bytes are the verifier's id, never 0; its
- * 	       last 4 are "long" if the PIN has PIN_SUBSCRIBER_MIN characters or more
- * 	25 32  Argon2id of PIN and pepper
- * 	57  4  version of the secrets that has this pepper
+ *	 0  1  layout, 1
+ *	 1  4  memory, KiB
+ *	 5  4  passes
+ *	 9 16  salt; its first 8 bytes are the verifier's id, never 0; its
+ *	       last 4 are "long" if the PIN has at least PIN_SUBSCRIBER_MIN
+ *	       characters
+ *	25 32  Argon2id of PIN and pepper
+ *	57  4  version of the secrets that holds this pepper
  *
  * Port code, at the same name, one record:
  *
- * 	 0  1  layout, 2
- * 	 1  8  time when it expires, ms since 1970
- * 	 9  8  id: a keyed hash of the gaining OCN and the code
- * 	17  1  1 if the subscriber made it with the PIN, else 0
- * 	18  4  version of the secrets whose pepper is the key
+ *	 0  1  layout, 2
+ *	 1  8  expiry time, ms since 1970
+ *	 9  8  id: a keyed hash of the gaining OCN and the code
+ *	17  1  1 if the subscriber created it with the PIN, else 0
+ *	18  4  version of the secrets whose pepper is the key
  */
 #ifndef MODEL_PIN_H
 #define MODEL_PIN_H
@@ -39,8 +41,8 @@ enum {
 	TYPE_CODE_RECORD = 65285,
 	PIN_MIN = 6, /* characters */
 	PIN_MAX = 64,
-	/* Shortest PIN that a user may use without a key. A thief of the state
-	 * cannot try all PINs of this length. */
+	/* The shortest PIN that a subscriber may use without a key. An attacker
+	 * who steals the state cannot brute-force PINs of this length. */
 	PIN_SUBSCRIBER_MIN = 10,
 	PIN_SALT_LEN = 16,
 	PIN_HASH_LEN = 32,
@@ -69,19 +71,21 @@ struct code_record {
 bool pin_is_valid(struct blob pin);
 
 /*
- * Check that a new PIN is not among an attacker's first guesses: it has no
- * PIN_MIN consecutive digits of its number, does not repeat itself (121212),
- * and is no common password or keyboard pattern with a few characters added
- * (Password123). A weak PIN that is already set still works.
+ * Check that a new PIN is not weak. A weak PIN contains PIN_MIN consecutive
+ * digits of its number, repeats itself (121212), or is a common password or
+ * keyboard pattern with a few characters added (Password123). A weak PIN that
+ * is already set still works.
  * @param pin valid.
- * @return NULL: it may be set; else the reason to refuse it.
+ * @return NULL if it may be set; otherwise the reason to refuse it.
  */
 const char *pin_weakness(struct blob pin, struct tn number);
 
 /*
- * Take a port code "5678:CODE" apart. CODE has CODE_MIN to PIN_MAX printable
- * ASCII characters.
- * @param ocn out. @param text in: all; out: CODE. @return false: malformed.
+ * Parse a port code "5678:CODE". CODE has CODE_MIN to PIN_MAX printable ASCII
+ * characters.
+ * @param ocn out.
+ * @param text in: the whole code; out: CODE.
+ * @return false if it is malformed.
  */
 bool code_parse(char ocn[OCN_TEXT], struct blob *text);
 
@@ -91,8 +95,9 @@ bool code_parse(char ocn[OCN_TEXT], struct blob *text);
  */
 void pin_owner(struct owner *out, struct blob number);
 
-/* The reverse. @param number out, points into owner; it may be any name.
- * @return false: the owner is not below _pin._registry. */
+/* The inverse of pin_owner.
+ * @param number out, points into owner; it may be any name.
+ * @return false if the owner is not below _pin._registry. */
 bool pin_number(struct blob *number, struct blob owner);
 
 /* Encode. @param out PIN_RDATA_LEN bytes. */

@@ -1,5 +1,6 @@
 /*
- * Encoding of registrar records, and the table of a cluster's registrars.
+ * Encodes registrar records, maintains the table of cluster members, and builds
+ * the requests that change a member's record and its name server records.
  */
 #include "model/registrar.h"
 
@@ -275,10 +276,7 @@ registrar_state_name(enum registrar_state state)
 	return "removed";
 }
 
-/*
- * Makes the requests that change a registrar's record and its records in the
- * zone.
- */
+/* --- requests */
 
 enum { CHANGES_MAX = 2 + 2 * BOOTSTRAP_SERVER_LINES };
 
@@ -303,8 +301,8 @@ is_server(const struct registrar_record *record)
 		record->state == REGISTRAR_LEARNER);
 }
 
-/* Whether the zone must keep an address because another registrar has it, too:
- * at update, or at the name that both have. */
+/* Whether another registrar shares the address, so that it must stay in the
+ * zone: at update, or at a name that both use. */
 static bool
 is_shared(const struct registrar_step *step, const struct registrar_record *old,
     bool is_at_name)
@@ -334,8 +332,8 @@ add(struct request_lines *lines, struct blob owner, uint16_t rclass,
 	};
 }
 
-/* Whether the request adds this record: a name server keeps its name when it
- * gets another address, and the other way round. */
+/* Whether the request adds this record. A name server may change its address
+ * but not its name, or vice versa. */
 static bool
 is_added(const struct request_lines *lines, const struct request_rr *rr)
 {
@@ -350,7 +348,7 @@ is_added(const struct request_lines *lines, const struct request_rr *rr)
 }
 
 /* Add the records of a name server (class IN), or delete those that no other
- * one needs (class NONE). */
+ * server needs (class NONE). */
 static void
 add_server(struct request_lines *lines, const struct registrar_record *record,
     uint16_t rclass)

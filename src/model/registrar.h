@@ -1,20 +1,20 @@
 /*
- * Registrar records: the members of the cluster, at private names
- * <name>._registrar._registry. The record of a removed registrar stays until
- * its name gets a new id, so that no id is used twice. Any thread may call
- * these functions.
+ * Cluster membership: one record per registrar, at the private name
+ * <name>._registrar._registry. The record of a removed registrar remains until
+ * its name gets a new id, so that no id is reused. Any thread may call these
+ * functions.
  *
- * 	 0  1  layout, 1
- * 	 1  1  state, enum registrar_state
- * 	 2  4  id in the cluster, 1..
- * 	 6  8  slot that made this record; the judge sets it
- * 	14  8  time of that slot, ms since 1970
- * 	22 32  hash of the key that it shows to its peers; while it is
- * 	       invited, of the secret in the invitation
- * 	54 19  address for its peers: 1 length, 16 address, 2 port
- * 	73 19  address as a name server; the port is 0
- * 	92 32  public wrapping key (model/secrets.h); never changes
- *     124  n  name as a name server, in wire form; n 0: it is none
+ *	 0  1  layout, 1
+ *	 1  1  state, enum registrar_state
+ *	 2  4  id in the cluster, 1..
+ *	 6  8  slot that wrote this record; set during validation
+ *	14  8  time of that slot, ms since 1970
+ *	22 32  hash of the key that it presents to its peers; while it is
+ *	       invited, hash of the secret in the invitation
+ *	54 19  address for its peers: 1 length, 16 address, 2 port
+ *	73 19  address as a name server; the port is 0
+ *	92 32  public wrapping key (model/secrets.h); never changes
+ *       124  n  name as a name server, in wire form; n 0: not a name server
  */
 #ifndef MODEL_REGISTRAR_H
 #define MODEL_REGISTRAR_H
@@ -42,8 +42,8 @@ enum registrar_state {
 	REGISTRAR_LEARNER = 2,
 	REGISTRAR_REMOVED = 3,
 	REGISTRAR_INVITED = 4, /* may join with the secret of its invitation */
-	REGISTRAR_JOINING = 5, /* fetches the state, then becomes a voter */
-	REGISTRAR_SYNCING = 6, /* fetches the state, then becomes a learner */
+	REGISTRAR_JOINING = 5, /* catches up, then becomes a voter */
+	REGISTRAR_SYNCING = 6, /* catches up, then becomes a learner */
 };
 
 struct registrar_address {
@@ -64,12 +64,12 @@ struct registrar_record {
 	struct dname server_name; /* len 0: none */
 };
 
-/* The owner _registrar._registry, below which all of them are. */
+/* _registrar._registry, the parent of all registrar records. */
 struct blob registrar_top(void);
 
 /*
- * Get the owner of a registrar's record. @param name C string.
- * @return OK; ERR_BAD_VALUE: it has not 1 to 63 bytes.
+ * Get the owner of a registrar's record.
+ * @return OK; ERR_BAD_VALUE: the name is not 1 to 63 bytes long.
  */
 MUST_CHECK enum status registrar_owner(struct owner *out, const char *name);
 
@@ -120,14 +120,14 @@ MUST_CHECK enum status registrar_table_take(struct registrar_table *table,
     struct blob owner, struct blob rrsets);
 
 /*
- * The same for a change that is proposed for a slot. The record must name that
- * slot, must skip no id, and must leave the cluster a voter.
- * @return false: the cluster could not go on after it; discard the table.
+ * Likewise, for a change that is proposed for a slot. The record must name that
+ * slot, skip no id, and leave the cluster at least one voter.
+ * @return false if the cluster could not continue after it; discard the table.
  */
 MUST_CHECK bool registrar_table_step(struct registrar_table *table,
     struct blob owner, struct blob rrsets, uint64_t slot);
 
-/* Find a registrar by name or id. @return NULL: it does not exist any more. */
+/* Find a registrar by name or id. @return NULL if it is not a member. */
 const struct registrar *registrar_find(const struct registrar_table *table,
     const char *name);
 const struct registrar *registrar_by_id(const struct registrar_table *table,
@@ -137,32 +137,34 @@ const struct registrar *registrar_by_id(const struct registrar_table *table,
 unsigned registrar_count(const struct registrar_table *table,
     enum registrar_state state);
 
-/* The word for a state, such as "voter". */
+/* The name of a state, such as "voter". */
 const char *registrar_state_name(enum registrar_state state);
 
 /*
- * Requests that change the state of a registrar (rules/registrar_rule.h). While
- * it serves, the zone names it: its name is among the NS records of the apex
- * and of w, its address is at that name and at update, where clients send
+ * A change of a registrar's membership state (rules/registrar_rule.h). The zone
+ * advertises each serving registrar: its name is in the NS records of the apex
+ * and of w, and its address is at that name and at update, where clients send
  * changes.
  */
 
 struct registrar_step {
 	const struct dname *apex;
-	const struct registrar_table *table; /* the cluster now */
+	const struct registrar_table *table; /* the current members */
 	const char *name;                    /* of the registrar */
 	struct blob before; /* records at its owner now; len 0: none */
 	const struct registrar_record *now; /* the record to be written */
-	/* Leave the zone as it is. A registrar that lies must not stay in the
-	 * cluster by making the judge refuse the changes of its name server. */
+	/* Leave the zone unchanged. Otherwise a malicious registrar could block
+	 * its own removal by making the changes to its name server records
+	 * invalid. */
 	bool is_record_only;
 };
 
 /*
- * Make prerequisite and changes of the request. The judge refuses it if the
- * record has changed meanwhile. The caller sets actor, channel and id.
+ * Build the prerequisite and changes of the request. The prerequisite fails if
+ * the record has changed meanwhile. The caller sets actor, channel and id.
  * @param out in arena.
- * @return OK; ERR_BAD_VALUE: a bad name; ERR_MALFORMED: bad records in before.
+ * @return OK; ERR_BAD_VALUE: an invalid name; ERR_MALFORMED: invalid records in
+ * before.
  */
 MUST_CHECK enum status registrar_request(struct arena *arena,
     struct request *out, const struct registrar_step *step);

@@ -1,7 +1,7 @@
 /*
- * Encoding of requests (doc/disk-format.md "Request" draws it). Decoding
- * refuses malformed names and data, and classes other than IN, ANY and NONE
- * (RFC 2136 2.4, 2.5).
+ * Encodes and decodes requests and their actors (doc/disk-format.md "Request").
+ * The decoder rejects malformed names and rdata, and classes other than IN, ANY
+ * and NONE (RFC 2136 2.4, 2.5).
  */
 #include "model/request.h"
 
@@ -20,7 +20,7 @@ enum {
 	REQUEST_HEAD_LEN = 1 + 1 + 8 + HASH_LEN + 2 + 2,
 	/* length of owner, type, class, TTL, length of rdata */
 	REQUEST_RR_LEN_MIN = 1 + 2 + 2 + 4 + 2,
-	/* fudge, count of verdicts; left out if both are 0 */
+	/* fudge, count of verdicts; omitted if both are 0 */
 	REQUEST_TAIL_LEN = 2 + 1,
 	/* length of owner, id of the verifier, finding */
 	VERDICT_LEN_MIN = 1 + 8 + 1,
@@ -56,7 +56,7 @@ write_rrs(struct writer *w, const struct request_rr *rrs, size_t n)
 	}
 }
 
-/* A count of verdicts from this one on follows in two more bytes. */
+/* Escape value: a count of this many verdicts or more follows in two bytes. */
 enum { VERDICTS_MANY = 255 };
 
 static bool
@@ -154,9 +154,9 @@ request_rr_error(const struct request_rr *rr, enum request_section part)
 
 	if (!has_data && rr->rclass != CLASS_ANY && rr->rclass != CLASS_NONE)
 		return "a class that is neither IN, ANY nor NONE";
-	/* RFC 2136 3.4.1.2 lets no change name a type of queries but ANY. A
-	 * prerequisite (3.2) may ask for any type, and TYPE65535 is none of
-	 * queries. */
+	/* RFC 2136 3.4.1.2 forbids query types other than ANY in a change. A
+	 * prerequisite (3.2) may test any type, and TYPE65535 is not a query
+	 * type. */
 	if (rdata_is_meta(rr->type) &&
 	    (has_data ||
 		(part == SECTION_UPDATE && rr->type != TYPE_ANY &&
@@ -238,7 +238,7 @@ read_verdict(struct reader *r, struct pin_verdict *verdict)
 	    (kind == NAME_BLOCK && finding == PIN_IS_CODE);
 }
 
-/* Read fudge and verdicts, which may be missing. */
+/* Read the optional fudge and verdicts. */
 static enum status
 read_tail(struct arena *arena, struct reader *r, struct request *out,
     struct reason *reason)
@@ -265,7 +265,7 @@ read_tail(struct arena *arena, struct reader *r, struct request *out,
 	return OK;
 }
 
-/* Read everything in front of the records. */
+/* Read everything that precedes the records. */
 static enum status
 read_head(struct reader *r, struct request *out, struct reason *reason)
 {
@@ -321,10 +321,7 @@ request_decode(struct arena *arena, struct request *out, struct blob data,
 	return OK;
 }
 
-/*
- * Encoding of an actor. Decoding refuses an unknown role, an OCN that does not
- * fit the role, and malformed names.
- */
+/* --- actors */
 
 static bool
 registrar_is_valid(const char *name, size_t len)
@@ -395,7 +392,7 @@ actor_write(struct writer *w, const struct actor *actor)
 	write_u32(w, actor->uid);
 }
 
-/* Read a string behind its length. @return false: too long, or it has a NUL. */
+/* Read a length-prefixed string. @return false if too long or it has a NUL. */
 static bool
 read_string(struct reader *r, char *out, size_t max)
 {

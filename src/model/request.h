@@ -1,8 +1,8 @@
 /*
- * Request: the one form of a change, wherever it comes from. It has an actor,
- * prerequisites and changes (RFC 2136 2.4, 2.5). Its encoding travels over the
- * control socket and from a registrar to the leader; doc/disk-format.md draws
- * it. Any thread may call these functions, each with an arena of its own.
+ * A request is the common form of every change, whichever channel it arrives
+ * on. It has an actor, prerequisites and changes (RFC 2136 2.4, 2.5). Its
+ * encoding (doc/disk-format.md) is sent over the control socket and forwarded
+ * to the leader. Any thread may call these functions, each with its own arena.
  */
 #ifndef MODEL_REQUEST_H
 #define MODEL_REQUEST_H
@@ -25,10 +25,10 @@ enum role {
 	ROLE_AUTHORITY = 1, /* may do everything */
 	ROLE_CARRIER = 2,   /* administrator of one OCN */
 	ROLE_TRANSFER = 3,  /* may transfer the zone */
-	ROLE_REGISTRAR = 4, /* the registry itself: first request, membership */
+	ROLE_REGISTRAR = 4, /* the registry itself: bootstrap, membership */
 };
 
-/* Where a request came in. */
+/* How a request arrived. */
 enum channel {
 	CHANNEL_BOOTSTRAP = 0, /* e164ctl init */
 	CHANNEL_CONTROL = 1,   /* the control socket */
@@ -54,16 +54,16 @@ struct actor {
 };
 
 /*
- * Say at which registrar a local user is, and which person that is. They share
- * a field, which every version can read. No name of a registrar has an '@'.
- * @param person "": not known. It is cut to the space that is left, and
- * characters that the field does not allow become '?'.
+ * Record a local user as "person@registrar". Both share one field, so that
+ * every version can read it. Registrar names never contain '@'.
+ * @param person "" if unknown. It is truncated to fit, and characters that the
+ * field does not allow become '?'.
  */
 void actor_set_place(struct actor *actor, const char *person,
     const char *registrar);
 
-/* One record of a prerequisite or update section. Its class says what it means:
- * IN, ANY or NONE (RFC 2136 2.4, 2.5). */
+/* One record of a prerequisite or update section. Its class (IN, ANY or NONE)
+ * determines its meaning (RFC 2136 2.4, 2.5). */
 struct request_rr {
 	struct blob owner;
 	uint16_t type;
@@ -75,23 +75,23 @@ struct request_rr {
 enum pin_finding {
 	PIN_IS_WRONG = 0,
 	PIN_IS_RIGHT = 1,
-	PIN_NOT_CHECKED = 2, /* the sender has to wait before it may try */
-	PIN_IS_CODE = 3,     /* it is a port code, which the judge compares */
+	PIN_NOT_CHECKED = 2, /* the sender is in backoff */
+	PIN_IS_CODE = 3,     /* a port code, which the rules compare */
 };
 
 /* Result of checking a PIN that came as a prerequisite. */
 struct pin_verdict {
 	struct blob number; /* owner N of the number */
-	uint64_t verifier;  /* id of the verifier that it was checked with, 0:
-	                     * the number has none (model/pin.h); of a port
-	                     * code its own id */
+	/* id of the verifier used, or 0 if the number has none (model/pin.h);
+	 * for a port code, the code's id */
+	uint64_t verifier;
 	enum pin_finding finding;
 };
 
 struct request {
 	enum channel channel;
 	struct actor actor;
-	struct hash id;         /* a repeated request has the same id */
+	struct hash id;         /* the same in a retransmission */
 	uint64_t time_signed_s; /* 0: not signed (control socket) */
 	uint16_t fudge_s;       /* as in the signature */
 	const struct request_rr *prereqs;
@@ -106,7 +106,7 @@ struct request {
 	size_t n_verdicts;
 };
 
-/* The two lists of a request. A class means different things in them. */
+/* The two sections of a request. A class has a different meaning in each. */
 enum request_section { SECTION_PREREQ, SECTION_UPDATE };
 
 /* Whether the record has data: it is added, deleted, or must exist. */
@@ -114,9 +114,9 @@ bool request_rr_has_data(const struct request_rr *rr,
     enum request_section part);
 
 /*
- * Check that class, type, TTL and length of the data fit each other (RFC 2136
- * 3.2, 3.4.1.2).
- * @return NULL: they do; else what is wrong, to be put behind "has".
+ * Check that class, type, TTL and rdata length are consistent (RFC 2136 3.2,
+ * 3.4.1.2).
+ * @return NULL if they are; otherwise an error text that completes "has ...".
  */
 const char *request_rr_error(const struct request_rr *rr,
     enum request_section part);
@@ -171,7 +171,7 @@ void actor_write(struct writer *w, const struct actor *actor);
  */
 bool actor_read(struct reader *r, struct actor *out);
 
-/* The same for the name of a registrar alone: its length, and the name.
+/* Likewise for a registrar name alone: a length byte, then the name.
  * @param out points into the bytes that r reads. */
 void actor_write_registrar(struct writer *w, struct blob name);
 bool actor_read_registrar(struct reader *r, struct blob *out);

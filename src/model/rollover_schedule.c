@@ -1,4 +1,7 @@
-/* The rules of rollover_schedule.h. */
+/*
+ * The state machine of DNSSEC keys. The first half derives the schedule from
+ * the signing state; the second half applies commands to that state.
+ */
 #include "model/rollover_schedule.h"
 
 #include "base/check.h"
@@ -82,15 +85,16 @@ rollover_is_stalled(const struct signing *signing, uint32_t now)
 	return now > signing->clock && now - signing->clock > SIGNING_VALID;
 }
 
-/* The tick at which a wait begins. A part of the present one is over. */
+/* A wait starts at the next tick, because the current one has partly
+ * elapsed. */
 static uint32_t
 wait_begins(uint32_t now)
 {
 	return now + 1;
 }
 
-/* The cluster's time has gone back, after `e164ctl clock accept`. Waits that
- * began in the future begin now. */
+/* Cluster time has moved backwards, after `e164ctl clock accept`. Restart the
+ * waits that began in what is now the future. */
 static void
 go_back(struct signing *signing, uint32_t now)
 {
@@ -108,7 +112,7 @@ go_back(struct signing *signing, uint32_t now)
 	signing->done = 0; /* the old key may sign again */
 }
 
-/* Set the clock, and take the steps that are due then. */
+/* Set the clock, and perform the transitions that are due. */
 static void
 move_clock(struct signing *signing, uint32_t clock, uint32_t now)
 {
@@ -130,7 +134,7 @@ move_clock(struct signing *signing, uint32_t clock, uint32_t now)
 		*signing = (struct signing){ .n_keys = 0 };
 }
 
-/* The functions of orders return the reason to refuse, or NULL. */
+/* Each command's function returns the reason to refuse it, or NULL. */
 
 static const char *
 tick(struct signing *signing, uint32_t n_ticks, uint32_t now)
@@ -269,7 +273,7 @@ carry_out(struct signing *signing, const struct signing_order *order,
 	never("an order without a rule");
 }
 
-/* Whether two states publish the same DNSKEY, CDS and CDNSKEY sets. No order
+/* Whether two states publish the same DNSKEY, CDS and CDNSKEY sets. No command
  * both adds and removes a key. */
 static bool
 has_same_key_sets(const struct signing *a, const struct signing *b)
@@ -283,10 +287,11 @@ has_same_key_sets(const struct signing *a, const struct signing *b)
 }
 
 /*
- * Date the signatures of the key sets. A parent ignores a CDS whose signature
- * is not newer than the last one that it saw (RFC 7344 6.2), so the inception
- * rises with every change, and at the apex's turn. It falls only if it would
- * lie in the future, where validators would reject the whole zone.
+ * Set the inception of the signatures over the key RRsets. A parent ignores a
+ * CDS whose signature is not newer than the last one it saw (RFC 7344 6.2), so
+ * the inception increases with every change and whenever the apex is re-signed.
+ * It decreases only if it would be in the future, where validators would reject
+ * the whole zone.
  */
 static void
 date_key_sets(struct signing *signing, bool is_changed)

@@ -1,16 +1,17 @@
 /*
- * The rollover schedule of DNSSEC: when a name is signed anew and with which
- * key, and what each order does to the state (model/signing.h). RFC 6781 4.1.3,
- * RFC 7583.
+ * The DNSSEC rollover schedule: when each name is re-signed and with which key,
+ * and how each command changes the signing state (model/signing.h). See RFC
+ * 6781 4.1.3 and RFC 7583.
  *
- * There are two times. The signing clock stands still without a majority, and
- * catches up later, faster than caches forget. So each wait begins at `now`,
- * the time of the slot, and is over when the clock has reached its end.
+ * Two clocks are involved. The signing clock stops while there is no quorum,
+ * and later catches up faster than caches expire. Each wait therefore starts at
+ * `now`, the time of the slot, and ends when the signing clock reaches its
+ * deadline.
  *
- *	roll      ready                 done                  the old key goes
+ *	roll      ready                 done                   old key removed
  *	 |-SPREAD-|--------ROUND---------|--------SPREAD--------|
  *	          CDS names the new key       seen |---PARENT---|
- *	          names move to it in turn
+ *	          names move to it one by one
  *
  * Any thread may call these functions.
  */
@@ -23,14 +24,14 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Bytes of an owner that choose its bucket: nine digits. A bucket's numbers lie
- * in runs, so a walk can skip the others. */
+/* The bytes of an owner that determine its bucket: nine digits. The numbers of
+ * a bucket form contiguous ranges, so a walk can skip the other buckets. */
 enum { ROLLOVER_CELL = 18 };
 
-/* The bucket of a name, below SIGNING_ROUND. Each tick signs one anew. */
+/* The bucket of a name, below SIGNING_ROUND. Each tick re-signs one bucket. */
 unsigned rollover_bucket(struct blob owner);
 
-/* The last tick at which a bucket had its turn: the time of its signatures. */
+/* The last tick at which a bucket was signed: the time of its signatures. */
 uint32_t rollover_turn(const struct signing *signing, unsigned bucket);
 
 /* The inception of signatures that are made at a tick, seconds since 1970. It
@@ -41,19 +42,19 @@ rollover_inception_s(uint32_t turn)
 	return (turn - SIGNING_BACKDATE) * SIGNING_TICK_S;
 }
 
-/* The key that makes the signatures of that tick, except those of the keys'
- * own records, which all keys make. */
+/* The key that signs at that tick. The key RRsets are an exception: all keys
+ * sign them. */
 const struct signing_key *rollover_key(const struct signing *signing,
     uint32_t turn);
 
 /* The key whose DS the parent should have now, or NULL. */
 const struct signing_key *rollover_parent_key(const struct signing *signing);
 
-/* The clock at which the new key of a rollover has signed all names. */
+/* The tick at which the new key of a rollover has signed all names. */
 uint32_t rollover_all_signed(const struct signing *signing);
 
-/* The clock at which the old key of a rollover goes, and at which a zone that
- * leaves loses its signatures. 0: it is not known yet. */
+/* The tick at which a rollover removes the old key, and the tick at which a
+ * zone that is going insecure drops its signatures. 0: not known yet. */
 uint32_t rollover_old_key_goes(const struct signing *signing);
 uint32_t rollover_signing_ends(const struct signing *signing);
 
@@ -61,7 +62,7 @@ uint32_t rollover_signing_ends(const struct signing *signing);
 bool rollover_is_stalled(const struct signing *signing, uint32_t now);
 
 /*
- * Carry out an order.
+ * Execute a signing command.
  * @param now the tick of the slot's time.
  * @return OK; ERR_REFUSED with a reason for the operator: nothing has changed.
  */

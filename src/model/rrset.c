@@ -1,6 +1,6 @@
 /*
- * Reading the records of a name: iteration, look-up, and the full check of
- * bytes from a disk or a peer. rrset_edit.c builds and compares them.
+ * Reads the records of a name: iteration, lookup, and validation of bytes from
+ * a disk or a peer. rrset_edit.c builds and compares them.
  */
 #include "model/rrset.h"
 

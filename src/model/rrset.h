@@ -1,16 +1,16 @@
 /*
- * The records of one name, in the one encoding that changesets, store and judge
- * share: RRsets in ascending order of types. Each is
+ * The records of one name, in the canonical encoding that changesets, the store
+ * and the rules share: a sequence of RRsets in ascending order of type.
  *
- * 	0  2  type
- * 	2  4  TTL, seconds (0 .. 2^31-1)
- * 	6  2  count of records, 1..RRSET_RECORDS_MAX
- * 	8  for each record: 2 length, then that many bytes of uncompressed
- * 	   rdata; in ascending order (memcmp, shorter first)
+ *	0  2  type
+ *	2  4  TTL, seconds (0 .. 2^31-1)
+ *	6  2  count of records, 1..RRSET_RECORDS_MAX
+ *	8  for each record: 2 length, then that many bytes of uncompressed
+ *	   rdata; in ascending order (memcmp, shorter first)
  *
- * An SOA has serial 0 here. Its serial belongs to the version of the zone and
- * is put in when the record is read or sent. Any thread may call these
- * functions, each with an arena of its own.
+ * An SOA is stored with serial 0. The serial belongs to the version of the zone
+ * and is filled in when the record is read or sent. Any thread may call these
+ * functions, each with its own arena.
  */
 #ifndef MODEL_RRSET_H
 #define MODEL_RRSET_H
@@ -29,20 +29,20 @@ enum {
 	    1024,               /* bytes of all records of a name, encoded */
 	RDATA_SENT_MAX = 64000, /* bytes of rdata that fit into a message, with
 	                          * names and a signature */
-	RECORD_SENT_HEAD = 12,  /* bytes in front of rdata in an answer */
+	RECORD_SENT_HEAD = 12,  /* bytes before the rdata in an answer */
 	/* bytes of an RRset in an answer: it must fit into one message, too */
 	RRSET_SENT_MAX = RECORD_SENT_HEAD + RDATA_SENT_MAX,
 	TTL_MAX = 0x7fffffff, /* seconds, RFC 2181 8 */
-	RRSET_HEAD_LEN = 8,   /* bytes in front of the first record */
-	RDATA_HEAD_LEN = 2,   /* bytes in front of rdata: its length */
+	RRSET_HEAD_LEN = 8,   /* bytes before the first record */
+	RDATA_HEAD_LEN = 2,   /* bytes before the rdata: its length */
 };
 
 /* The records of one name. */
 struct node {
-	struct blob rrsets; /* what was written at the name */
-	/* What it also serves from the block or number around it
-	 * (zone/inheritance.h). These records are never stored: only
-	 * image_get_served finds them. */
+	struct blob rrsets; /* the name's own records */
+	/* Records inherited from the enclosing block or number
+	 * (zone/inheritance.h). They are never stored; only image_get_served
+	 * returns them. */
 	struct blob inherited;
 };
 
@@ -53,7 +53,7 @@ struct rrset {
 	struct blob rdatas; /* count times length and rdata */
 };
 
-/* The bytes that an RRset takes in an answer. */
+/* The size of an RRset in an answer, in bytes. */
 static inline size_t
 rrset_sent_len(const struct rrset *rrset)
 {
@@ -62,13 +62,14 @@ rrset_sent_len(const struct rrset *rrset)
 }
 
 /*
- * Take the next RRset off the front of *rest.
- * @return false: there is none, or the bytes are malformed; then *rest is not
- * empty. Use rrsets_check first on bytes from a disk or a peer.
+ * Consume the next RRset from *rest. Call rrsets_check first on bytes from a
+ * disk or a peer.
+ * @return false at the end, or if the bytes are malformed, in which case *rest
+ * is not empty.
  */
 bool rrset_next(struct blob *rest, struct rrset *out);
 
-/* Take the next rdata off the front of *rdatas; false at the end. */
+/* Consume the next rdata from *rdatas. @return false at the end. */
 bool rrset_next_rdata(struct blob *rdatas, struct blob *rdata);
 
 /* Find the RRset of a type. @return false: there is none. */
@@ -82,13 +83,12 @@ MUST_CHECK enum status rrset_only(struct blob rrsets, uint16_t type,
 /* Whether the RRset has a record with equal rdata (rdata_equal). */
 bool rrset_has_rdata(const struct rrset *rrset, struct blob rdata);
 
-/* Whether no two records are equal (rdata_equal). They are in order. */
+/* Whether no two records are equal (rdata_equal). They must be sorted. */
 bool rrset_is_distinct(const struct rrset *rrset);
 
 /*
- * Whether DNS looks for the names below somewhere else: the name has NS records
- * (a delegation, RFC 1034 4.2.1) or a DNAME (RFC 6672). Do not ask for the
- * apex.
+ * Whether the name redirects lookups below it, with NS records (a delegation,
+ * RFC 1034 4.2.1) or a DNAME (RFC 6672). Do not call this for the apex.
  */
 bool rrsets_have_cut(struct blob rrsets);
 
@@ -107,8 +107,8 @@ struct record {
 };
 
 /*
- * Encode the records of one name. Of equal records (rdata_equal) the last one
- * stays. All records of a type get the TTL of the last one; a TTL above TTL_MAX
+ * Encode the records of one name. Of duplicates (rdata_equal), the last one
+ * wins. All records of a type get the TTL of the last one; a TTL above TTL_MAX
  * becomes 0 (RFC 2181 8). The serial of an SOA becomes 0.
  * @param records well formed (rdata_check), in any order; n may be 0.
  * @param out in arena.
@@ -126,19 +126,20 @@ MUST_CHECK enum status rrsets_build(struct arena *arena, struct blob *out,
 struct blob node_served(struct arena *arena, const struct node *node);
 
 /*
- * Apply a change: remove and add records. All lists were checked. To change a
- * TTL, the whole RRset is removed and added.
+ * Apply a diff: remove and add records. All three inputs must pass
+ * rrsets_check. A TTL change removes and adds the whole RRset.
  * @param out in arena, or `added` itself.
  * @return OK; ERR_DIVERGED: a removed record does not exist, or an added one
- * exists already; ERR_FULL as in rrsets_build.
+ * already exists; ERR_FULL as in rrsets_build.
  */
 MUST_CHECK enum status rrsets_patch(struct arena *arena, struct blob *out,
     struct blob before, struct blob removed, struct blob added);
 
 /*
- * Find what rrsets_patch needs to make `after` of `before`. Records are
- * compared byte by byte, so other upper and lower case is a change. 
- * @param before, after checked. @param removed, added out, in arena.
+ * Compute the diff with which rrsets_patch turns `before` into `after`. Records
+ * are compared byte by byte, so a difference in case is a change.
+ * @param before, after must pass rrsets_check.
+ * @param removed, added out, in arena.
  */
 void rrsets_diff(struct arena *arena, struct blob before, struct blob after,
     struct blob *removed, struct blob *added);

@@ -1,7 +1,7 @@
 /*
- * Building, patching and comparing the records of a name. All three merge
- * sorted lists. The result is written once, into space for the longest possible
- * one. RFC 2136 1.1 (duplicates), RFC 2181 5.2, 8 (TTLs).
+ * Builds, patches and diffs the records of a name. All three operations merge
+ * sorted lists and write the result once, into a buffer sized for the worst
+ * case. See RFC 2136 1.1 (duplicates) and RFC 2181 5.2, 8 (TTLs).
  */
 #include "model/rrset.h"
 
@@ -64,7 +64,7 @@ builder_add(struct builder *b, struct blob rdata)
 	b->count++;
 }
 
-/* End an RRset. One without records is taken back. */
+/* End an RRset. An empty one is discarded. */
 static void
 builder_close(struct builder *b)
 {
@@ -120,7 +120,7 @@ struct kept {
 	size_t count;
 };
 
-/* Add a record. Of equal ones the last in the caller's order stays. */
+/* Add a record. Of duplicates, the last in the caller's order wins. */
 static enum status
 keep(struct kept *kept, const struct record *record)
 {
@@ -141,7 +141,7 @@ keep(struct kept *kept, const struct record *record)
 	return OK;
 }
 
-/* Write one RRset, and take its records off the front of *items. */
+/* Write one RRset, consuming its records from *items. */
 static enum status
 build_rrset(struct builder *b, const struct item **items)
 {
@@ -276,7 +276,7 @@ cursor_make(struct blob rdatas)
 	return cursor;
 }
 
-/* Compare the next records. A list that is at its end comes last. */
+/* Compare the next records. An exhausted list sorts last. */
 static int
 cursor_compare(const struct cursor *a, const struct cursor *b)
 {

@@ -9,7 +9,7 @@
 
 #include <string.h>
 
-/* A label with its length byte, as it stands in an owner. */
+/* A label with its length byte, as it appears in an owner. */
 #define LABEL(text)                                                            \
 	{                                                                      \
 		(const uint8_t *)text, sizeof text - 1                         \
@@ -38,7 +38,7 @@ static const struct {
 
 enum { PSEUDO_COUNT = sizeof pseudo / sizeof pseudo[0] };
 
-/* Take a label off the front of rest. @return false: it begins with another. */
+/* Consume a label from rest. @return false if rest starts with another one. */
 static bool
 take_label(struct blob *rest, struct blob label)
 {
@@ -50,7 +50,7 @@ take_label(struct blob *rest, struct blob label)
 	return true;
 }
 
-/* Take the digits off the front of rest. They may be none. */
+/* Consume the leading digit labels of rest, if any. */
 static struct tn
 take_digits(struct blob *rest)
 {
@@ -65,7 +65,7 @@ take_digits(struct blob *rest)
 	return tn;
 }
 
-/* Take a pseudo label. @return its row in pseudo[]; PSEUDO_COUNT: none. */
+/* Consume a pseudo label. @return its row in pseudo[]; PSEUDO_COUNT: none. */
 static size_t
 take_pseudo(struct blob *rest)
 {
@@ -76,8 +76,8 @@ take_pseudo(struct blob *rest)
 	return row;
 }
 
-/* Numbers, blocks, the pseudo names below them, and those at the apex.
- * No pseudo name is ever public, also where it has no meaning. */
+/* Classify numbers, blocks, and the pseudo names below them and at the apex. A
+ * pseudo name is never public, even where it has no meaning. */
 static void
 classify_public(struct name_class *class, struct blob rest)
 {
@@ -111,8 +111,8 @@ classify_public(struct name_class *class, struct blob rest)
 	if (row == PSEUDO_COUNT)
 		return;
 	class->scope = SCOPE_PSEUDO;
-	/* _dryrun and _force stand at the apex, the others at a number; _undo
-	 * at both */
+	/* _dryrun and _force belong at the apex, _undo at the apex or a number,
+	 * and the others at a number */
 	enum name_kind kind = pseudo[row].kind;
 	bool is_of_apex = kind == NAME_DRY_RUN || kind == NAME_FORCE;
 	if (rest.len > 0 || (is_number == is_of_apex && kind != NAME_UNDO))
@@ -212,8 +212,7 @@ name_classify(struct blob owner)
 	return class;
 }
 
-/* A quick test that most names fail: reserved labels other than w begin with
- * '_'. */
+/* A fast filter: all reserved labels except w begin with '_'. */
 static bool
 has_underscore(struct blob owner)
 {

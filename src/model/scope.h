@@ -10,7 +10,7 @@
 #include "dns/name.h"
 #include "dns/tn.h"
 
-/* Operating company number (OCN): names a carrier, characters 0-9 and A-Z. */
+/* The operating company number (OCN) identifies a carrier: 0-9 and A-Z. */
 enum {
 	OCN_LEN = 4,
 	OCN_TEXT = OCN_LEN + 1, /* bytes with NUL */
@@ -20,9 +20,9 @@ enum scope {
 	SCOPE_PUBLIC,  /* in image and store; served and transferred */
 	SCOPE_WHOIS,   /* below w: in the store; w itself is public */
 	SCOPE_PRIVATE, /* _registry and below: in the store, never served */
-	SCOPE_PSEUDO,  /* at or below _has, _pin, _code, _dryrun, _force, _undo,
-	                * and _key below an OCN: has a meaning in an UPDATE
-	                * only */
+	/* at or below _has, _pin, _code, _dryrun, _force, _undo, and _key below
+	 * an OCN: only meaningful in an UPDATE */
+	SCOPE_PSEUDO,
 };
 
 enum name_kind {
@@ -70,14 +70,15 @@ struct name_class name_classify(struct blob owner);
 enum scope owner_scope(struct blob owner);
 
 /*
- * Whether the owner has a label _pin, _code or _key. If it is public all the
- * same, the client made a mistake, such as an OCN of five characters, and would
- * publish a secret.
+ * Whether the owner has a label _pin, _code or _key. If such a name is
+ * classified as public, the client made a mistake (a five-character OCN, for
+ * example) and would publish a secret.
  */
 bool owner_means_secret(struct blob owner);
 
-/* Write an owner for people: a number or block as +12015550123 or +1201555*,
- * also for its whois data; any other as a domain name. @return out. */
+/* Format an owner for display: a number or block, or its whois name, as
+ * +12015550123 or +1201555*; anything else as a domain name.
+ * @return out. */
 char *owner_describe(char out[NAME_TEXT_MAX], struct blob owner,
     const struct dname *apex);
 

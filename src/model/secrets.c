@@ -51,7 +51,7 @@ secrets_wrapped_owner(struct owner *out, const char *name)
 	require(status == OK);
 }
 
-/* Replace a list of n lines by a copy with one more. */
+/* Replace an array of n records with a copy that has rr appended. */
 static void
 append(struct arena *arena, const struct request_rr **rrs, size_t *n,
     struct request_rr rr)
@@ -65,8 +65,8 @@ append(struct arena *arena, const struct request_rr **rrs, size_t *n,
 	*rrs = longer;
 }
 
-/* Delete records of all types first: a thief may have left a CNAME there, which
- * would keep ours out. */
+/* Delete records of all types first: an attacker may have left a CNAME there,
+ * which would block ours. */
 static void
 replace(struct arena *arena, struct request *request, struct blob owner,
     uint16_t type, struct blob rdata)

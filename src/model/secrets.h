@@ -1,22 +1,22 @@
 /*
- * Renewed secrets of the cluster, as the state has them. Version 0 is in the
- * file <state>/secrets, which never changes. All later versions are in these
- * records, so they reach every registrar and every backup as other changes do.
- * Only a member's own private key opens them: the old secrets and a copy of the
- * state are not enough. crypto/seal.h does the cryptography.
+ * The cluster's renewed secrets, as stored in the replicated state. Version 0
+ * is in the file <state>/secrets, which never changes. All later versions are
+ * in these records, so they reach every registrar and backup like any other
+ * change. Only a member's own private key can decrypt them: the old secrets and
+ * a copy of the state are not enough. crypto/seal.h does the cryptography.
  *
  * At _secrets._registry, after the first renewal:
  *
  *	 0  1  layout, 1
  *	 1  4  newest version, 1..
- *	 5  8  slot of the last change of members before that renewal
+ *	 5  8  slot of the last membership change before that renewal
  *	13  n  list of the versions, sealed with the newest one
  *
  * At <registrar>._secrets._registry, for each member, its wrapped key:
  *
  *	 0 80  the newest seal key, encrypted to the registrar's wrapping key
  *
- * A renewal writes all wrapped keys, and a join that of the new member. Any
+ * A renewal writes all wrapped keys; a join writes that of the new member. Any
  * thread may call these functions.
  */
 #ifndef MODEL_SECRETS_H

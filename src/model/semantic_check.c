@@ -1,4 +1,7 @@
-/* The rules of semantic_check.h. */
+/*
+ * Guards the records that the cluster cannot operate without: the SOA, TSIG and
+ * DNSSEC keys, members, the backup key and the secrets.
+ */
 #include "model/semantic_check.h"
 
 #include "dns/rdata.h"
@@ -19,7 +22,7 @@ has_soa(const struct node *node)
 	return rrset_only(node->rrsets, TYPE_SOA, &soa) == OK;
 }
 
-/* A key with the highest version could never get another secret. */
+/* A key that jumped to the maximum version could never be rotated. */
 static bool
 is_next_key(const struct node *before, const struct node *now)
 {
@@ -32,8 +35,8 @@ is_next_key(const struct node *before, const struct node *now)
 	    key.version - old.version <= 1;
 }
 
-/* Another record, such as a CNAME, could make the judge refuse each change of
- * the name: nobody could replace a stolen key or remove a registrar. */
+/* An extra record, such as a CNAME, could make every change to the name
+ * invalid. Nobody could then replace a stolen key or remove a registrar. */
 static bool
 has_one_rrset(const struct node *node)
 {
@@ -55,9 +58,11 @@ is_next_renewal(const struct node *before, const struct node *now)
 	    secrets.version == old.version + 1;
 }
 
-/* A thief could put its own key there, and read the next secrets. Only a join
- * sets the key, so no record may return to the state before it, or to an
- * earlier id. */
+/*
+ * An attacker could substitute its own key and read the next secrets. Only a
+ * join sets the key, so a record must never revert to the invited state or to
+ * an earlier id.
+ */
 static bool
 swaps_wrapping_key(const struct node *before, const struct node *now)
 {

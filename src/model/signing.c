@@ -1,4 +1,6 @@
-/* The records of signing.h. */
+/*
+ * Encodes the DNSSEC state and its commands, and derives DNSKEY and DS rdata.
+ */
 #include "model/signing.h"
 
 #include "base/check.h"

@@ -1,13 +1,13 @@
 /*
- * The state of DNSSEC: the keys and the signing clock. It is one record at
- * _dnssec._registry; a zone without it is not signed. Signatures follow from
- * this record and the public ones alone, so all registrars make the same
+ * The DNSSEC state: the keys and the signing clock. It is one record at
+ * _dnssec._registry; a zone without it is unsigned. Signatures depend only on
+ * this record and the public records, so all registrars produce identical ones
  * (doc/dnssec.md).
  *
  * Times are ticks: seconds since 1970, divided by SIGNING_TICK_S.
  *
  *	0  1  layout, 2
- *	1  1  flags: 1 leaving, 2 hurried
+ *	1  1  flags: 1 leaving (going insecure), 2 emergency rollover
  *	2  4  clock
  *	6  4  none
  *	10 4  done
@@ -20,8 +20,8 @@
  *	      41  32   digest for the DS record
  *	      73  104  private key, sealed (crypto/sign.h)
  *
- * A request does not write the record. It adds an order at that name, and the
- * judge carries the order out (rules/signing_rule.h):
+ * A request never writes the record directly. It adds a command at that name,
+ * which the rules execute (rules/signing_rule.h):
  *
  *	0  1  verb
  *	1  4  ticks
@@ -57,20 +57,20 @@ enum {
 
 /* The rollover schedule, in ticks. */
 enum {
-	SIGNING_ROUND = 1008,  /* 7 days: each name is signed anew */
-	SIGNING_VALID = 4032,  /* 28 days: a signature expires */
+	SIGNING_ROUND = 1008,  /* 7 days: re-signing interval */
+	SIGNING_VALID = 4032,  /* 28 days: signature lifetime */
 	SIGNING_BACKDATE = 6,  /* 1 hour: for validators whose clock is slow */
-	SIGNING_SPREAD = 1152, /* 8 days: SOA expire, and a day in a cache */
+	SIGNING_SPREAD = 1152, /* 8 days: SOA expire plus a day in a cache */
 	SIGNING_PARENT = 288,  /* 2 days: the same for the parent's DS */
 	SIGNING_HURRY = 12,    /* 2 hours: twice the TTL of DNSKEY */
 };
 
 struct signing_key {
-	/* From this tick on the parent may have its DS, and the new key of a
-	 * rollover signs. */
+	/* From this tick on, the parent may publish its DS, and the new key of
+	 * a rollover signs. */
 	uint32_t ready;
-	uint32_t seen; /* when the parent had its DS; 0: not yet */
-	uint16_t tag;  /* RFC 4034 B; follows from the public key */
+	uint32_t seen; /* when its DS was seen at the parent; 0: not yet */
+	uint16_t tag;  /* RFC 4034 B; derived from the public key */
 	uint8_t public[SIGNING_PUBLIC_LEN];
 	uint8_t digest[SIGNING_DIGEST_LEN];
 	uint8_t sealed[SIGNING_SEALED_LEN];
@@ -81,8 +81,9 @@ struct signing {
 	bool is_leaving;   /* CDS asks the parent to delete the DS */
 	bool is_emergency; /* all names move to the new key at once */
 	uint32_t clock;    /* never ahead of the time of the slot that set it */
-	uint32_t none;     /* when the parent had no DS any more; 0: not yet */
-	uint32_t done;     /* when the new key had signed all; 0: not yet */
+	uint32_t none;     /* when the parent withdrew the DS; 0: not yet */
+	/* when the new key signed the last name; 0: not yet */
+	uint32_t done;
 	/* of the signatures of DNSKEY, CDS and CDNSKEY; seconds since 1970 */
 	uint32_t inception_s;
 	struct signing_key keys[SIGNING_KEYS_MAX]; /* the old one first */
@@ -102,7 +103,7 @@ enum signing_verb {
 
 struct signing_order {
 	enum signing_verb verb;
-	uint32_t n_ticks; /* TICK: the clock moves at most so far */
+	uint32_t n_ticks; /* TICK: maximum advance of the clock */
 	/* ENABLE, ROLL, ROLL_NOW: a new one; RESEAL: one of the zone's */
 	struct signing_key key;
 };
@@ -117,12 +118,11 @@ MUST_CHECK bool signing_read(struct signing *out, struct blob rrsets);
 /* Encode a state that has keys. @return rdata in arena. */
 struct blob signing_encode(struct arena *arena, const struct signing *signing);
 
-/* Give a request the one change that carries an order. @param arena holds
- * it. */
+/* Make a command the request's only change, allocated in arena. */
 void signing_request(struct arena *arena, struct request *request,
     const struct signing_order *order);
 
-/* Decode an order. @return false: it is malformed. */
+/* Decode a command. @return false if it is malformed. */
 MUST_CHECK bool signing_order_read(struct signing_order *out,
     struct blob rdata);
 
@@ -132,7 +132,7 @@ void signing_dnskey(uint8_t out[SIGNING_DNSKEY_LEN],
     const struct signing_key *key);
 void signing_ds(uint8_t out[SIGNING_DS_LEN], const struct signing_key *key);
 
-/* Whether the registry makes the records of this type from its keys. */
+/* Whether the registry derives records of this type from its keys. */
 bool signing_is_key_type(uint16_t type);
 
 /* The tick of a time. @param time_ms since 1970. */

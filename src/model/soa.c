@@ -22,7 +22,7 @@ serial_newer(uint32_t a, uint32_t b)
 	return ahead != 0 && ahead < 0x80000000u;
 }
 
-/* The serial stands behind the two names. */
+/* The serial follows the two names. */
 static size_t
 serial_offset(struct blob rdata)
 {

@@ -1,4 +1,6 @@
-/* Applies the limits of ttl.h to one record. */
+/*
+ * Clamps the TTL of a record, depending on its type and the kind of its name.
+ */
 #include "model/ttl.h"
 
 #include "dns/rdata.h"
@@ -41,7 +43,8 @@ ttl_lower(struct arena *arena, struct request_rr *rr)
 		return NULL;
 	const struct name_class class = name_classify(rr->owner);
 	if (class.scope == SCOPE_PSEUDO || class.scope == SCOPE_PRIVATE)
-		return NULL; /* never cached; a port code's TTL is its life */
+		/* never cached; a port code's TTL is its lifetime */
+		return NULL;
 	if ((rr->type == TYPE_A || rr->type == TYPE_AAAA) &&
 	    class.kind != NAME_NUMBER && class.kind != NAME_BLOCK)
 		return NULL;

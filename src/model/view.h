@@ -1,7 +1,7 @@
 /*
- * How the judge reads the state: functions over the next version of the image
- * (public names) and the store (whois and private names). Tests supply a small
- * state of their own. Only the engine thread uses it.
+ * The interface through which the rules read the state: the next version of the
+ * image for public names, and the store for whois and private names. Tests
+ * supply a small state of their own. Only the engine thread uses it.
  */
 #ifndef MODEL_VIEW_H
 #define MODEL_VIEW_H
@@ -19,33 +19,33 @@
 struct view {
 	void *arg;
 	/*
-	 * The records that were written at owner, of any scope.
+	 * Get the records stored at owner, in any scope.
 	 * @param out in arena, or in memory that lives as long as the view;
 	 * rrsets.len 0: there are none.
-	 * @return OK; ERR_IO, ERR_CORRUPT: the registrar cannot go on.
+	 * @return OK; ERR_IO, ERR_CORRUPT: fatal for the registrar.
 	 */
 	enum status (*get)(void *arg, struct blob owner, struct arena *arena,
 	    struct node *out);
 	/*
-	 * The records that a query for a public name gets: its own and those
-	 * that it inherits, or those of the wildcard that answers for it, as
-	 * inherited ones. NULL in views that no request is judged against.
+	 * Get the records that answer a query for a public name: its own and
+	 * inherited ones, or those of the matching wildcard, returned as
+	 * inherited. NULL in views that are not used to validate requests.
 	 * @param out in arena.
 	 */
 	void (*get_answer)(void *arg, struct blob owner, struct arena *arena,
 	    struct node *out);
 	/*
 	 * Find the next public name with records below top, in owner order.
-	 * @param after name found last, or a place made by owner_pass; len 0:
-	 * begin.
-	 * @return false: there are no more.
+	 * @param after the previous result, or a position from owner_pass; len
+	 * 0: start at the beginning.
+	 * @return false if there are no more.
 	 */
 	bool (*next_below)(void *arg, struct blob top, struct blob after,
 	    struct owner *out);
 	/*
-	 * Find the blocks around a number.
-	 * @return bit n is set if there is a public name '*' with records
-	 * directly below the first n digits.
+	 * Find the blocks that enclose a number.
+	 * @return a mask in which bit n is set if a public asterisk label with
+	 * records is directly below the first n digits.
 	 */
 	uint32_t (*wildcards)(void *arg, struct tn digits);
 	/* Whether the number, or a prefix of it, is delegated. */
@@ -59,7 +59,7 @@ struct view {
 	    enum status (*each)(void *each_arg, struct blob owner),
 	    void *each_arg);
 	/* Whether all 1,000 numbers that are three digits longer than the
-	 * prefix have records. NULL: the view has no quick way to tell. */
+	 * prefix have records. NULL if the view has no fast test. */
 	bool (*is_full)(void *arg, struct tn prefix);
 	uint32_t serial; /* SOA serial of this state */
 };
