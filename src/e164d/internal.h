@@ -37,9 +37,9 @@ struct query_thread {
 	/* the source of these keys */
 	const struct cluster_secrets *cookie_secrets;
 	unsigned n_batches;
-	uint64_t began_us;       /* of this batch; 0: it is not timed */
-	uint64_t n_earlier;      /* queries before this batch */
-	unsigned n_in_turn;      /* messages in this batch */
+	uint64_t began_us;  /* of this batch; 0: it is not timed */
+	uint64_t n_earlier; /* queries before this batch */
+	unsigned n_in_turn; /* messages in this batch */
 	/* first clock reading of this batch; 0: none yet */
 	uint64_t turn_us;
 	uint64_t n_signed;       /* signatures made up to the last reading */
@@ -63,9 +63,9 @@ struct server {
 	pthread_mutex_t allow_query_mutex;
 	struct network_acl allow_query; /* query threads copy it */
 	struct whois_handler *whois;
-	struct whois_handler *pasts;  /* history of numbers */
-	struct whois_handler *frees;  /* available numbers, public tables */
-	struct whois_handler *tables; /* tables for clients with a key */
+	struct whois_handler *history;   /* history of numbers */
+	struct whois_handler *available; /* available numbers, public tables */
+	struct whois_handler *tables;    /* tables for clients with a key */
 	struct xfr_handler *xfr;
 	struct trim_job *trim_job;
 	struct pool_watch *pool_watch;

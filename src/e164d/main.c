@@ -19,7 +19,7 @@
 
 enum { EXIT_USAGE = 2 };
 
-/* Carries the clock offset across start_again; see clock_pin. */
+/* Carries the clock offset across restart; see clock_pin. */
 #define CLOCK_VARIABLE "E164D_CLOCK_OFFSET"
 
 static const char usage_text[] =
@@ -28,8 +28,8 @@ static const char usage_text[] =
     "Registrar of telephone numbers that speaks DNS. Runs in the foreground\n"
     "and logs to stderr. Logs \"ready\" with its addresses when it serves.\n"
     "\n"
-    "  -c, --config FILE  settings (YAML)\n"
-    "      --check        check the settings and exit; 0 if they are valid\n"
+    "  -c, --config FILE  configuration file (YAML)\n"
+    "      --check        check the configuration and exit; 0 if it is valid\n"
     "      --version      print the version\n"
     "      --help         print this text\n"
     "\n"
@@ -38,7 +38,7 @@ static const char usage_text[] =
 /* Refuse a state directory that belongs to another Unix user, who could not
  * read the files that this process creates in it. */
 static enum status
-check_subscriber(const struct conf *conf, struct reason *reason)
+check_state_owner(const struct conf *conf, struct reason *reason)
 {
 	char identity[CONF_PATH_MAX + 16];
 
@@ -54,7 +54,7 @@ check_subscriber(const struct conf *conf, struct reason *reason)
 /* Restart with the fetched state. This re-executes the program, because threads
  * that are waiting for disk space may never exit. */
 static int
-start_again(char **argv)
+restart(char **argv)
 {
 	char offset_ms[24];
 
@@ -102,7 +102,7 @@ run(const char *config, int is_check, char **argv)
 	if (conf_load(conf, config, stderr) != OK) {
 		if (!is_check)
 			log_reason(LOG_START_FAILED,
-			    "the settings are not valid");
+			    "the configuration is not valid");
 		free(conf);
 		return EXIT_FAILURE;
 	}
@@ -126,7 +126,7 @@ run(const char *config, int is_check, char **argv)
 		log_text("registrar", conf->registrar),
 		log_text("config", config) };
 	log_event(LOG_STARTING, LOG_FIELDS(fields));
-	enum status status = check_subscriber(conf, &reason);
+	enum status status = check_state_owner(conf, &reason);
 	bool must_restart = false;
 	if (status == OK)
 		status = server_run(conf, config, &must_restart, &reason);
@@ -135,7 +135,7 @@ run(const char *config, int is_check, char **argv)
 		    reason.text[0] != '\0' ? reason.text : status_text(status));
 	free(conf);
 	if (status == OK && must_restart)
-		return start_again(argv);
+		return restart(argv);
 	return status == OK ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
@@ -154,7 +154,7 @@ main(int argc, char **argv)
 	int is_check = 0;
 	int opt;
 
-	/* After start_again, the kernel would call the process "exe". */
+	/* After restart, the kernel would call the process "exe". */
 	(void)prctl(PR_SET_NAME, "e164d");
 	if (!file_open_standard())
 		return EXIT_FAILURE;

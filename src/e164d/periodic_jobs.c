@@ -56,15 +56,15 @@ trim_once(struct trim_job *job)
 {
 	struct reason reason = { "" };
 	enum status status = trim_step(&job->trim, &reason);
-	unsigned pause_s = job->trim.is_waiting ? 1 : IDLE_S;
+	unsigned delay_s = job->trim.is_waiting ? 1 : IDLE_S;
 
 	if (status == OK) {
-		pause_s = 0;
+		delay_s = 0;
 	} else if (status != ERR_NOT_FOUND && status != ERR_CLOSED) {
 		log_reason(LOG_RETENTION_FAILED, reason.text);
-		pause_s = RETRY_S;
+		delay_s = RETRY_S;
 	}
-	job->trim_ms = clock_mono_ms() + pause_s * 1000;
+	job->trim_ms = clock_mono_ms() + delay_s * 1000;
 }
 
 static void
@@ -74,9 +74,9 @@ run_step(void *arg)
 
 	if (clock_mono_ms() >= job->trim_ms)
 		trim_once(job);
-	const unsigned pause_ms = scrubber_step(job->scrubber, &job->trim);
+	const unsigned delay_ms = scrubber_step(job->scrubber, &job->trim);
 	work_queue_schedule(job->queue, &job->step,
-	    clock_mono_ms() >= job->trim_ms ? 0 : pause_ms);
+	    clock_mono_ms() >= job->trim_ms ? 0 : delay_ms);
 }
 
 struct trim_job *
@@ -117,9 +117,9 @@ trim_job_stop(struct trim_job *job)
  */
 
 enum {
-	PAUSE_MS = 2000,
-	PAUSE_FACTOR = 200, /* plus this multiple of a count's CPU time */
-	MARKS_MAX = 500,    /* in one request */
+	INTERVAL_MS = 2000,
+	INTERVAL_FACTOR = 200, /* plus this multiple of a count's CPU time */
+	MARKS_MAX = 500,       /* in one request */
 };
 
 struct pool_watch {
@@ -134,7 +134,7 @@ struct pool_watch {
 };
 
 static bool
-is_over(void *arg)
+watch_should_stop(void *arg)
 {
 	struct pool_watch *watch = arg;
 
@@ -147,14 +147,15 @@ on_row(void *arg, const struct utilization_row *row)
 	struct pool_watch *watch = arg;
 	struct request *request = &watch->submission->request;
 	struct arena *arena = &watch->submission->arena;
-	uint64_t n_free = row->stats[STAT_AVAILABLE];
+	uint64_t n_available = row->stats[STAT_AVAILABLE];
 	uint8_t space[DIGITS_MAX];
 	struct node mark;
 
-	if (row->kind != UTILIZATION_POOL || n_free == UTILIZATION_UNKNOWN ||
+	if (row->kind != UTILIZATION_POOL ||
+	    n_available == UTILIZATION_UNKNOWN ||
 	    request->n_changes == MARKS_MAX)
 		return OK;
-	uint64_t percent = n_free * 100 / row->stats[STAT_SIZE];
+	uint64_t percent = n_available * 100 / row->stats[STAT_SIZE];
 	const struct owner owner = low_pool_owner(row->prefix);
 	enum status status = service_get(watch->service, owner_blob(&owner),
 	    arena, &mark);
@@ -173,7 +174,7 @@ on_row(void *arg, const struct utilization_row *row)
 	};
 	if (is_marked)
 		return OK;
-	const struct blob digits = digits_of_number(space, n_free);
+	const struct blob digits = digits_of_number(space, n_available);
 	uint8_t *txt = arena_alloc(arena, 1 + digits.len);
 	txt[0] = (uint8_t)digits.len;
 	memcpy(txt + 1, digits.data, digits.len);
@@ -186,8 +187,9 @@ static bool
 count_pools(struct pool_watch *watch, const struct engine_status *now)
 {
 	struct service *service = watch->service;
-	const struct utilization_query order = { .is_for_pools = true };
-	const struct utilization_sink sink = { watch, on_row, is_over };
+	const struct utilization_query query = { .is_for_pools = true };
+	const struct utilization_sink sink = { watch, on_row,
+		watch_should_stop };
 	const struct image_version
 	    *version = publish_acquire_shared(service->publish);
 	struct reason reason;
@@ -199,7 +201,7 @@ count_pools(struct pool_watch *watch, const struct engine_status *now)
 	watch->submission = submission;
 	watch->changes = arena_alloc(&submission->arena,
 	    MARKS_MAX * sizeof *watch->changes);
-	enum status status = utilization_report(service, version, &order, &sink,
+	enum status status = utilization_report(service, version, &query, &sink,
 	    &reason);
 	publish_release_shared(service->publish, version);
 	if (request->n_changes == 0) {
@@ -227,7 +229,7 @@ run_round(void *arg)
 		watch->counted_slot = now.slot_applied;
 	const unsigned spent_ms = (unsigned)(clock_thread_cpu_ms() - began_ms);
 	work_queue_schedule(watch->queue, &watch->job,
-	    PAUSE_MS + PAUSE_FACTOR * spent_ms);
+	    INTERVAL_MS + INTERVAL_FACTOR * spent_ms);
 }
 
 struct pool_watch *
@@ -239,7 +241,7 @@ pool_watch_start(struct service *service, unsigned percent)
 	watch->percent = percent;
 	watch->queue = work_queue_create("pool-watch", WORK_BACKGROUND);
 	watch->job = (struct work_item){ .run = run_round, .arg = watch };
-	work_queue_schedule(watch->queue, &watch->job, PAUSE_MS);
+	work_queue_schedule(watch->queue, &watch->job, INTERVAL_MS);
 	return watch;
 }
 

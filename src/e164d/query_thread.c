@@ -25,8 +25,8 @@
 enum { TIMED_BATCHES = 17 };
 
 enum {
-	TURN_US = 500,  /* a batch yields after this time */
-	TURN_LOOK = 16, /* cheap messages between two clock readings */
+	TURN_US = 500,         /* a batch yields after this time */
+	TURN_CLOCK_EVERY = 16, /* cheap messages between two clock readings */
 };
 
 /* Only a query with a cookie needs the address. */
@@ -117,7 +117,7 @@ query_thread_configure(struct server *server, const struct conf *conf)
 
 /* Apply the limits that query_thread_configure has set. */
 static void
-adopt_limits(struct query_thread *own)
+apply_limits(struct query_thread *own)
 {
 	struct server *server = own->server;
 
@@ -183,7 +183,7 @@ batch_begin_reading(void *thread_arg)
 	own->n_in_turn = 0;
 	own->turn_us = 0;
 	if (own->limits_version != own->server->limits_version)
-		adopt_limits(own);
+		apply_limits(own);
 	own->view = (struct query_view){
 		.version = publish_acquire(own->reader),
 		.keyring = publish_keyring(own->reader),
@@ -229,7 +229,8 @@ is_turn_over(void *thread_arg)
 	struct query_thread *own = thread_arg;
 	uint64_t n_signed = counter_read(&own->proof.signer.n_made);
 
-	if (++own->n_in_turn % TURN_LOOK != 0 && n_signed == own->n_signed)
+	if (++own->n_in_turn % TURN_CLOCK_EVERY != 0 &&
+	    n_signed == own->n_signed)
 		return false;
 	own->n_signed = n_signed;
 	uint64_t now_us = clock_mono_us();
@@ -268,10 +269,10 @@ static struct whois_handler *
 handler_for(const struct server *server, const struct query_result *wanted)
 {
 	if (wanted->whois_zone == QUERY_TABLES)
-		return wanted->key != NULL ? server->tables : server->frees;
+		return wanted->key != NULL ? server->tables : server->available;
 	if (wanted->whois_zone == QUERY_AVAILABLE)
-		return server->frees;
-	return wanted->whois_zone == QUERY_HISTORY ? server->pasts :
+		return server->available;
+	return wanted->whois_zone == QUERY_HISTORY ? server->history :
 						     server->whois;
 }
 

@@ -184,8 +184,8 @@ start_work_queues(struct server *server)
 	const struct cluster_secrets *secrets = engine_secrets(service->engine);
 
 	server->whois = whois_handler_start("whois", env, service);
-	server->pasts = whois_handler_start("history", env, service);
-	server->frees = whois_handler_start("available", env, service);
+	server->history = whois_handler_start("history", env, service);
+	server->available = whois_handler_start("available", env, service);
 	server->tables = whois_handler_start("tables", env, service);
 	server->metrics = metrics_handler_start(service, server->conf->state);
 	server->pins = pin_worker_start(service, secrets, server->conf,
@@ -290,8 +290,8 @@ stop_all(struct server *server)
 	subscriber_worker_stop(server->subscribers);
 	hasher_destroy(server->subscriber_hasher);
 	whois_handler_stop(server->whois);
-	whois_handler_stop(server->pasts);
-	whois_handler_stop(server->frees);
+	whois_handler_stop(server->history);
+	whois_handler_stop(server->available);
 	whois_handler_stop(server->tables);
 	for (unsigned i = 0;
 	     server->query_threads != NULL && i < server->conf->threads; i++)

@@ -17,7 +17,7 @@ enum {
 	WAYS = 8,
 	MINUTE_MS = 60 * 1000,
 	DAY_MS = 24 * 60 * MINUTE_MS,
-	FORGIVE_DAYS = 5, /* to refill the whole allowance */
+	REFILL_DAYS = 5, /* to refill the whole allowance */
 	LEVELS = 2,
 };
 
@@ -75,7 +75,7 @@ key_of(const struct client_key *client, unsigned level)
 
 /* Find the counter of a key, or else the one to evict for it. */
 static struct count *
-find_place(struct subscriber_queue *queue, uint64_t key)
+find_count(struct subscriber_queue *queue, uint64_t key)
 {
 	const struct blob bytes = { (const uint8_t *)&key, sizeof key };
 	struct count *set = queue->counts[mix_bytes(queue->seed, bytes) % SETS];
@@ -93,7 +93,7 @@ find_place(struct subscriber_queue *queue, uint64_t key)
 static struct count *
 get_count(struct subscriber_queue *queue, uint64_t key)
 {
-	struct count *count = find_place(queue, key);
+	struct count *count = find_count(queue, key);
 
 	if (count->key != key)
 		*count = (struct count){ .key = key };
@@ -109,14 +109,12 @@ subscriber_queue_charge(struct subscriber_queue *queue,
 	for (unsigned level = 0; level < LEVELS; level++) {
 		struct count *count = get_count(queue, key_of(client, level));
 		uint32_t attempts = levels[level].attempts;
-		uint32_t forgiven = (day - count->day) *
-		    (attempts / FORGIVE_DAYS);
-		count->wrong -= forgiven < count->wrong ? forgiven :
-							  count->wrong;
+		uint32_t refill = (day - count->day) * (attempts / REFILL_DAYS);
+		count->wrong -= refill < count->wrong ? refill : count->wrong;
 		count->day = day;
 		if (++count->wrong >= attempts)
 			count->until_ms = now_ms +
-			    attempts_pause_ms(count->wrong - attempts + 1,
+			    attempts_backoff_ms(count->wrong - attempts + 1,
 				DAY_MS);
 	}
 }
@@ -138,12 +136,12 @@ subscriber_queue_wrong(struct subscriber_queue *queue, uint64_t verifier,
 /* --- jobs */
 
 static bool
-is_paused(struct subscriber_queue *queue, const struct client_key *client,
+is_in_backoff(struct subscriber_queue *queue, const struct client_key *client,
     uint64_t now_ms)
 {
 	for (unsigned level = 0; level < LEVELS; level++) {
 		uint64_t key = key_of(client, level);
-		const struct count *count = find_place(queue, key);
+		const struct count *count = find_count(queue, key);
 		if (count->key == key && now_ms < count->until_ms)
 			return true;
 	}
@@ -156,8 +154,8 @@ subscriber_queue_ask(struct subscriber_queue *queue,
 {
 	const struct subscriber_job *job;
 
-	if (is_paused(queue, client, now_ms))
-		return SUBSCRIBER_PAUSED;
+	if (is_in_backoff(queue, client, now_ms))
+		return SUBSCRIBER_BACKOFF;
 	uint64_t own = key_of(client, 0);
 	TAILQ_FOREACH(job, &queue->jobs, entry) {
 		if (key_of(&job->client, 0) == own)
@@ -168,7 +166,7 @@ subscriber_queue_ask(struct subscriber_queue *queue,
 
 /* Remove a job. Its result is SUBSCRIBER_BUSY until it is checked. */
 static struct subscriber_job *
-take(struct subscriber_queue *queue, struct subscriber_job *job)
+dequeue(struct subscriber_queue *queue, struct subscriber_job *job)
 {
 	if (job == NULL)
 		return NULL;
@@ -183,7 +181,7 @@ subscriber_queue_add(struct subscriber_queue *queue, struct subscriber_job *job,
     uint64_t now_ms)
 {
 	uint32_t minute = (uint32_t)(now_ms / MINUTE_MS);
-	bool is_eager = false;
+	bool is_flooding = false;
 
 	job->result = subscriber_queue_ask(queue, &job->client, now_ms);
 	if (job->result != SUBSCRIBER_WAITS)
@@ -193,22 +191,23 @@ subscriber_queue_add(struct subscriber_queue *queue, struct subscriber_job *job,
 		    key_of(&job->client, level));
 		count->recent = count->minute == minute ? count->recent + 1 : 1;
 		count->minute = minute;
-		is_eager = is_eager || count->recent > SUBSCRIBER_EAGER;
+		is_flooding = is_flooding ||
+		    count->recent > SUBSCRIBER_FLOOD_RATE;
 	}
 	job->since_ms = now_ms;
-	if (is_eager)
+	if (is_flooding)
 		TAILQ_INSERT_TAIL(&queue->jobs, job, entry);
 	else
 		TAILQ_INSERT_HEAD(&queue->jobs, job, entry);
 	if (++queue->n_jobs <= SUBSCRIBER_JOBS_MAX)
 		return NULL;
-	return take(queue, TAILQ_LAST(&queue->jobs, subscriber_jobs));
+	return dequeue(queue, TAILQ_LAST(&queue->jobs, subscriber_jobs));
 }
 
 struct subscriber_job *
 subscriber_queue_next(struct subscriber_queue *queue)
 {
-	return take(queue, TAILQ_FIRST(&queue->jobs));
+	return dequeue(queue, TAILQ_FIRST(&queue->jobs));
 }
 
 struct subscriber_job *
@@ -218,9 +217,9 @@ subscriber_queue_unchecked(struct subscriber_queue *queue, uint64_t now_ms)
 
 	TAILQ_FOREACH(job, &queue->jobs, entry) {
 		if (job->since_ms + SUBSCRIBER_WAIT_MS < now_ms)
-			return take(queue, job);
-		if (is_paused(queue, &job->client, now_ms)) {
-			take(queue, job)->result = SUBSCRIBER_PAUSED;
+			return dequeue(queue, job);
+		if (is_in_backoff(queue, &job->client, now_ms)) {
+			dequeue(queue, job)->result = SUBSCRIBER_BACKOFF;
 			return job;
 		}
 	}

@@ -12,7 +12,7 @@
  *
  * The queue is LIFO, because in a flood the oldest jobs time out anyway. A
  * network that keeps sending PINs would always have the newest job, so its jobs
- * go to the back after SUBSCRIBER_EAGER attempts in a minute.
+ * go to the back after SUBSCRIBER_FLOOD_RATE attempts in a minute.
  *
  * The counters use bounded memory; the lowest are evicted first. All times are
  * monotonic. The caller does the locking.
@@ -29,7 +29,7 @@
 enum {
 	SUBSCRIBER_ATTEMPTS = 5,
 	SUBSCRIBER_NETWORK_ATTEMPTS = 50,
-	SUBSCRIBER_EAGER = 20,
+	SUBSCRIBER_FLOOD_RATE = 20,
 	SUBSCRIBER_WAIT_MS =
 	    1000, /* then a job is dropped, to leave an UPDATE time to finish */
 	SUBSCRIBER_JOBS_MAX = 64, /* queued jobs; at most one per client */
@@ -38,9 +38,9 @@ enum {
 enum subscriber_result {
 	SUBSCRIBER_WAITS, /* no result yet */
 	SUBSCRIBER_RIGHT,
-	SUBSCRIBER_WRONG,  /* or the number has no PIN */
-	SUBSCRIBER_PAUSED, /* not checked: the client is in backoff */
-	SUBSCRIBER_BUSY,   /* not checked: the client may retry */
+	SUBSCRIBER_WRONG,   /* or the number has no PIN */
+	SUBSCRIBER_BACKOFF, /* not checked: the client is in backoff */
+	SUBSCRIBER_BUSY,    /* not checked: the client may retry */
 };
 
 /* A PIN to check. */
@@ -70,7 +70,7 @@ void subscriber_queue_destroy(struct subscriber_queue *queue);
 
 /*
  * Test whether a job from this client would be admitted.
- * @return SUBSCRIBER_WAITS if so; SUBSCRIBER_PAUSED; SUBSCRIBER_BUSY: the
+ * @return SUBSCRIBER_WAITS if so; SUBSCRIBER_BACKOFF; SUBSCRIBER_BUSY: the
  * client already has a job in the queue.
  */
 enum subscriber_result subscriber_queue_ask(struct subscriber_queue *queue,

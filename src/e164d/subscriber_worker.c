@@ -173,7 +173,7 @@ subscriber_worker_ask(struct subscriber_worker *worker,
 	enum subscriber_result result = subscriber_queue_ask(worker->queue,
 	    client, clock_mono_ms());
 	counter_add(&worker->service->subscriber_pins.paused,
-	    result == SUBSCRIBER_PAUSED);
+	    result == SUBSCRIBER_BACKOFF);
 	pthread_mutex_unlock(&worker->mutex);
 	return result;
 }

@@ -180,17 +180,17 @@ make_pools(struct table *table)
 		if (class.kind != NAME_POOL || !begin_row(table))
 			continue;
 		struct blob records = records_at(table, &at);
-		struct blob place = { .len = 0 };
+		struct blob location = { .len = 0 };
 		put_number(table, "prefix=", class.tn, false);
 		put_attribute(table, "pool=", records, ATTRIBUTE_POOL);
 		put_attribute(table, "digits=", records, ATTRIBUTE_DIGITS);
 		put_attribute(table, "block=", records, ATTRIBUTE_BLOCK);
 		put_attribute(table, "aging=", records, ATTRIBUTE_AGING);
-		for (unsigned n = tn_count(class.tn); n > 0 && place.len == 0;
-		     n--)
+		for (unsigned n = tn_count(class.tn);
+		     n > 0 && location.len == 0; n--)
 			(void)attribute_in(block_records(table, class.tn, n),
-			    ATTRIBUTE_LOCATION, &place);
-		put(table, "location=", place);
+			    ATTRIBUTE_LOCATION, &location);
+		put(table, "location=", location);
 	}
 	return OK;
 }
@@ -330,7 +330,7 @@ is_page_full(void *arg)
 static enum status
 make_utilization(struct table *table)
 {
-	const struct utilization_query order = {
+	const struct utilization_query query = {
 		.selection.prefix = table->number,
 		.after_slot = image_slot(table->version)
 	}; /* no ports */
@@ -338,14 +338,14 @@ make_utilization(struct table *table)
 		is_page_full };
 	struct reason reason;
 
-	return utilization_report(table->service, table->version, &order, &sink,
+	return utilization_report(table->service, table->version, &query, &sink,
 	    &reason);
 }
 
 /* --- from the events */
 
 static bool
-take_time(void *arg, const struct history_entry *entry)
+on_first_entry(void *arg, const struct history_entry *entry)
 {
 	*(uint64_t *)arg = entry->time_ms;
 	return false;
@@ -367,7 +367,7 @@ make_slot(struct table *table)
 		uint64_t middle = low + (high - low) / 2;
 		uint64_t time_ms = 0;
 		enum status status = service_events_after(service, middle,
-		    take_time, &time_ms);
+		    on_first_entry, &time_ms);
 		if (status != OK)
 			return status;
 		if (time_ms != 0 &&
@@ -387,12 +387,12 @@ make_slot(struct table *table)
 struct edits {
 	const struct table *table;
 	uint64_t slots[VALUES_MAX];
-	uint16_t places[VALUES_MAX];
+	uint16_t indexes[VALUES_MAX];
 	size_t n;
 };
 
 static bool
-take_edit(void *arg, const struct history_entry *entry)
+on_edit(void *arg, const struct history_entry *entry)
 {
 	struct edits *edits = arg;
 	const struct table *table = edits->table;
@@ -412,7 +412,7 @@ take_edit(void *arg, const struct history_entry *entry)
 		if (event.kind != EVENT_CHANGED)
 			continue;
 		edits->slots[edits->n % VALUES_MAX] = entry->slot;
-		edits->places[edits->n++ % VALUES_MAX] = entry->at;
+		edits->indexes[edits->n++ % VALUES_MAX] = entry->at;
 	}
 	return true;
 }
@@ -485,13 +485,13 @@ make_values(struct table *table)
 		return OK;
 	enum status status = service_history_of_number(service, table->number,
 	    table->is_block,
-	    table->reader->is_authority ? "" : table->reader->ocn, take_edit,
+	    table->reader->is_authority ? "" : table->reader->ocn, on_edit,
 	    &edits);
 	arena_init(&arena);
 	for (size_t i = edits.n < VALUES_MAX ? 0 : edits.n - VALUES_MAX;
 	     i < edits.n; i++) {
 		uint64_t slot = edits.slots[i % VALUES_MAX];
-		uint16_t at = edits.places[i % VALUES_MAX];
+		uint16_t at = edits.indexes[i % VALUES_MAX];
 		struct changeset_header header;
 		const struct transaction *transactions;
 		struct blob value;

@@ -382,7 +382,7 @@ on_signed(struct update_handler *handler, const struct keyring *keyring,
 		answer = refuse_unverified(handler, arrival, &tsig.key,
 		    ERROR_CODE_BAD_SIGNATURE,
 		    state.error == RCODE_BADKEY ?
-			"BADKEY: no such key is in force" :
+			"BADKEY: no such key is active" :
 			"BADSIG: signed with another secret");
 		/* these answers are never signed (RFC 8945 5.3.2) */
 		size_t len = update_reply(m, &answer, arrival->out,
@@ -432,7 +432,7 @@ set_request_id(struct hash *out, const struct update_env *env,
 /* Copy the message and its key, for the reader and for the answer.
  * @param tsig NULL if the message is unsigned. */
 static void
-keep_message(struct update *update, const struct arrival *arrival,
+copy_message(struct update *update, const struct arrival *arrival,
     const struct tsig_state *tsig)
 {
 	const struct update_env *env = update->handler->env;
@@ -461,7 +461,7 @@ keep_message(struct update *update, const struct arrival *arrival,
  * @return false if too many updates are undecided, in total or for this OCN.
  */
 static bool
-take_space(struct update *update, const struct message *m)
+reserve_space(struct update *update, const struct message *m)
 {
 	size_t bytes = update_read_space(m);
 
@@ -474,7 +474,7 @@ take_space(struct update *update, const struct message *m)
 
 /* Likewise in the PIN quota, if the message has PINs. */
 static bool
-take_pin_space(struct update *update)
+reserve_pin_space(struct update *update)
 {
 	if (update->reading.pins.pins != NULL)
 		update->has_pin_space = ocn_quotas_acquire(update->handler
@@ -529,14 +529,14 @@ subscriber_refusal(enum subscriber_result result)
 		.reason = { "the PIN or port code is wrong, or none is set" }
 	};
 	static const struct update_refusal
-	    paused = { .error_code = ERROR_CODE_PIN_LOCKED,
+	    backoff = { .error_code = ERROR_CODE_PIN_LOCKED,
 		    .reason = {
 			"too many wrong PINs from this address: try later" } };
 
 	if (result == SUBSCRIBER_WRONG)
 		return &wrong;
-	if (result == SUBSCRIBER_PAUSED)
-		return &paused;
+	if (result == SUBSCRIBER_BACKOFF)
+		return &backoff;
 	return result == SUBSCRIBER_BUSY ? &no_space : NULL;
 }
 
@@ -582,7 +582,7 @@ read_now(struct update *update, const struct net_origin *origin)
 		return &update->reading.refusal;
 	if (!update->is_signed)
 		return check_subscriber(update, origin);
-	if (!take_pin_space(update) || !defer_answer(update, origin))
+	if (!reserve_pin_space(update) || !defer_answer(update, origin))
 		return &no_space;
 	submit_update(update);
 	return NULL;
@@ -627,8 +627,8 @@ on_verified(struct update_handler *handler, const struct arrival *arrival,
 	}
 	if (key != NULL && key->only_reads) {
 		refusal = &read_only; /* it would waste quota and a slot */
-	} else if (take_space(update, m)) {
-		keep_message(update, arrival, tsig);
+	} else if (reserve_space(update, m)) {
+		copy_message(update, arrival, tsig);
 		refusal = m->len > UPDATE_SHORT_MAX ?
 		    read_later(update, arrival->origin) :
 		    read_now(update, arrival->origin);
@@ -763,7 +763,7 @@ on_read(struct deferred *deferred)
 
 	/* after a SERVFAIL, the change must not be applied later */
 	if (!update->is_answered && refusal->error_code == ERROR_CODE_NONE) {
-		if (take_pin_space(update)) {
+		if (reserve_pin_space(update)) {
 			submit_update(update);
 			return;
 		}

@@ -64,7 +64,7 @@ check_subscriber(struct update_reading *reading)
 		text = SUBSCRIBER_RULE_TEXT;
 	} else if (sets_short_pin(pins)) {
 		refusal->error_code = ERROR_CODE_PIN_INVALID;
-		text = "a user's new PIN has 10 characters or more";
+		text = "a subscriber's new PIN has 10 characters or more";
 	} else if (pins->pins[0].class.kind != NAME_PIN ||
 	    pins->pins[0].pin.len == 0) {
 		refusal->error_code = ERROR_CODE_PIN_WRONG;
@@ -87,6 +87,7 @@ read_request(struct update_reading *reading)
 	    reading->apex, refusal);
 	if (status != OK)
 		return status;
+	debug_check(request_check_invariants(request));
 	bool is_subscriber = request->actor.role == ROLE_NONE;
 	if (!is_subscriber && request->actor.role != ROLE_CARRIER &&
 	    request->actor.role != ROLE_AUTHORITY) {

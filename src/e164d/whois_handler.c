@@ -33,7 +33,7 @@ struct job {
 	struct arena arena; /* holds message and data */
 	uint8_t *message;
 	size_t message_len;
-	struct actor asks;                /* only role and OCN */
+	struct actor actor;               /* only role and OCN */
 	struct subscriber_job subscriber; /* pin.len 0: the query has no PIN */
 	enum status status;
 	struct whois whois;
@@ -106,7 +106,7 @@ find_history(struct job *job)
 }
 
 static enum status
-find_free(struct job *job)
+find_available(struct job *job)
 {
 	struct service *service = job->handler->service;
 	const struct image_version
@@ -133,7 +133,7 @@ find(struct job *job)
 		    job->handler->service, owner_blob(&job->owner),
 		    &job->reader);
 	if (job->zone == QUERY_AVAILABLE)
-		return find_free(job);
+		return find_available(job);
 	return job->zone == QUERY_HISTORY ? find_history(job) : find_whois(job);
 }
 
@@ -159,7 +159,7 @@ look_up(void *arg)
 static enum status
 refuse_subscriber(struct whois *out, enum subscriber_result result)
 {
-	*out = (struct whois){ .is_paused = result == SUBSCRIBER_PAUSED };
+	*out = (struct whois){ .is_paused = result == SUBSCRIBER_BACKOFF };
 	return result == SUBSCRIBER_BUSY ? ERR_BUSY : ERR_REFUSED;
 }
 
@@ -185,7 +185,7 @@ job_destroy(struct job *job)
 	struct whois_handler *handler = job->handler;
 
 	pthread_mutex_lock(&handler->mutex);
-	ocn_quotas_release(handler->quotas, &job->asks, 0);
+	ocn_quotas_release(handler->quotas, &job->actor, 0);
 	pthread_mutex_unlock(&handler->mutex);
 	sec_wipe(job->message, job->message_len);
 	arena_fini(&job->arena);
@@ -220,24 +220,24 @@ resume(struct deferred *deferred)
 static struct job *
 job_create(struct whois_handler *handler, const struct history_reader *reader)
 {
-	struct actor asks = { .role = ROLE_NONE };
+	struct actor actor = { .role = ROLE_NONE };
 
 	if (reader->is_authority)
-		asks.role = ROLE_AUTHORITY;
+		actor.role = ROLE_AUTHORITY;
 	else if (reader->ocn[0] != '\0')
-		asks.role = ROLE_CARRIER;
-	memcpy(asks.ocn, reader->ocn, sizeof asks.ocn);
+		actor.role = ROLE_CARRIER;
+	memcpy(actor.ocn, reader->ocn, sizeof actor.ocn);
 	pthread_mutex_lock(&handler->mutex);
-	bool has_space = ocn_quotas_acquire(handler->quotas, &asks, 0);
+	bool has_space = ocn_quotas_acquire(handler->quotas, &actor, 0);
 	pthread_mutex_unlock(&handler->mutex);
 	if (!has_space)
 		return NULL;
 	struct job *job = xcalloc(1, sizeof *job);
 	job->deferred.resume = resume;
 	job->handler = handler;
-	job->asks = asks;
+	job->actor = actor;
 	job->queued = (struct work_item){
-		.run = look_up, .arg = job, .account = ocn_account(&asks)
+		.run = look_up, .arg = job, .account = ocn_account(&actor)
 	};
 	arena_init(&job->arena);
 	return job;

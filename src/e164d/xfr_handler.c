@@ -27,8 +27,8 @@
 #include <unistd.h>
 
 enum {
-	PIECE = 64 * 1024, /* bytes that are sent in one turn */
-	BUFFER = PIECE + TCP_PREFIX + MESSAGE_MAX,
+	CHUNK = 64 * 1024, /* bytes that are sent in one turn */
+	BUFFER = CHUNK + TCP_PREFIX + MESSAGE_MAX,
 	TICK_MS = 50, /* between two checks for slow clients */
 };
 
@@ -42,7 +42,7 @@ struct transfer {
 	struct xfr_config config;
 	struct message message;
 	struct tsig_key key;
-	struct actor asks;
+	struct actor actor;
 	bool has_space;
 	bool is_done;
 	/* used by the job alone: */
@@ -73,7 +73,7 @@ struct xfr_handler {
 	/* used by the job alone: */
 	struct transfer_list transfers;
 	struct diffs diffs;
-	bool is_crowded; /* some transfers are queued behind the active ones */
+	bool is_overloaded; /* some transfers are queued */
 	pthread_mutex_t mutex;
 	/* under the mutex: */
 	struct transfer_list queue; /* new ones */
@@ -92,10 +92,10 @@ struct turn {
 
 enum progress {
 	MADE_MESSAGE,
-	GOES_ON, /* at its next turn */
-	WAITS,   /* until the client reads */
+	READY,   /* at its next turn */
+	BLOCKED, /* until the client reads */
 	DONE,
-	CUT_OFF,
+	ABORTED,
 };
 
 /* --- one transfer, in the job */
@@ -148,20 +148,20 @@ fill(struct transfer *transfer, const struct turn *turn)
 
 	/* The acquired version keeps old data alive while the zone changes. */
 	if (transfer->version != NULL && transfer->end == 0 &&
-	    image_used(transfer->handler) > transfer->used + XFR_HELD_MAX)
-		return CUT_OFF;
+	    image_used(transfer->handler) > transfer->used + XFR_RETAINED_MAX)
+		return ABORTED;
 	enum xfr_result result = xfr_step(transfer->xfr, clock_wall_ms() / 1000,
 	    to + TCP_PREFIX, &len);
 	if (!xfr_is_reading(transfer->xfr))
 		release_version(transfer);
 	if (result == XFR_FAILED)
-		return CUT_OFF;
+		return ABORTED;
 	if (result == XFR_WORKING)
-		return GOES_ON;
+		return READY;
 	put_u16(to, (uint16_t)len);
 	transfer->end += TCP_PREFIX + len;
 	transfer->is_last = result == XFR_LAST;
-	transfer->is_filled = transfer->is_last || transfer->end >= PIECE;
+	transfer->is_filled = transfer->is_last || transfer->end >= CHUNK;
 	transfer->filled_ms = turn->now_ms;
 	return MADE_MESSAGE;
 }
@@ -184,31 +184,31 @@ send_some(struct transfer *transfer, const struct turn *turn)
 	    transfer->end - transfer->start, MSG_NOSIGNAL | MSG_DONTWAIT);
 
 	if (n < 0 && errno != EAGAIN && errno != EINTR)
-		return CUT_OFF;
+		return ABORTED;
 	if (n < 0)
-		return is_too_slow(transfer, turn) ? CUT_OFF : WAITS;
+		return is_too_slow(transfer, turn) ? ABORTED : BLOCKED;
 	transfer->moved_ms = turn->now_ms;
 	transfer->start += (size_t)n;
 	transfer->bytes += (uint64_t)n;
 	counter_add(&transfer->handler->service->xfr.bytes, (uint64_t)n);
 	if (transfer->start < transfer->end)
-		return is_too_slow(transfer, turn) ? CUT_OFF : WAITS;
+		return is_too_slow(transfer, turn) ? ABORTED : BLOCKED;
 	transfer->start = 0;
 	transfer->end = 0;
 	transfer->is_filled = false;
-	return transfer->is_last ? DONE : GOES_ON;
+	return transfer->is_last ? DONE : READY;
 }
 
 /* Advance a transfer by at most one buffer. */
 static enum progress
-take_turn(struct transfer *transfer, const struct turn *turn)
+advance(struct transfer *transfer, const struct turn *turn)
 {
 	if (turn->now_ms >= turn->end_ms)
-		return CUT_OFF;
+		return ABORTED;
 	if (transfer->is_waiting)
-		return is_too_slow(transfer, turn) ? CUT_OFF : WAITS;
+		return is_too_slow(transfer, turn) ? ABORTED : BLOCKED;
 	if (transfer->xfr == NULL && !begin(transfer, turn))
-		return CUT_OFF;
+		return ABORTED;
 	while (!transfer->is_filled) {
 		enum progress progress = fill(transfer, turn);
 		if (progress != MADE_MESSAGE)
@@ -228,7 +228,7 @@ log_end(const struct transfer *transfer, enum progress progress)
 		log_number("bytes", transfer->bytes),
 	};
 
-	if (progress == CUT_OFF)
+	if (progress == ABORTED)
 		log_event(LOG_TRANSFER_ABORTED, LOG_FIELDS(fields));
 	else if (xfr_kind(transfer->xfr) == XFR_FULL)
 		log_event(LOG_TRANSFER_FULL, LOG_FIELDS(fields));
@@ -258,7 +258,7 @@ finish(struct transfer *transfer, enum progress progress)
 {
 	struct xfr_handler *handler = transfer->handler;
 
-	if (progress == CUT_OFF)
+	if (progress == ABORTED)
 		counter_add(&handler->service->xfr.cut, 1);
 	else
 		counter_add(counter_of(handler, xfr_kind(transfer->xfr)), 1);
@@ -266,7 +266,7 @@ finish(struct transfer *transfer, enum progress progress)
 	release_version(transfer);
 	xfr_destroy(transfer->xfr);
 	free(transfer->buffer);
-	if (progress == CUT_OFF)
+	if (progress == ABORTED)
 		shutdown(transfer->fd, SHUT_RDWR);
 	close(transfer->fd);
 	transfer->is_done = true;
@@ -285,25 +285,25 @@ prepare_turn(struct xfr_handler *handler, struct turn *turn)
 	turn->end_ms = handler->end_ms;
 	turn->write_ms = handler->write_ms;
 	pthread_mutex_unlock(&handler->mutex);
-	if (handler->is_crowded && turn->write_ms > XFR_CROWDED_MS)
-		turn->write_ms = XFR_CROWDED_MS;
+	if (handler->is_overloaded && turn->write_ms > XFR_OVERLOAD_MS)
+		turn->write_ms = XFR_OVERLOAD_MS;
 }
 
 /* Advance the first XFR_ACTIVE_MAX transfers. One that finishes makes way for
  * the next.
  * @return true if any can continue immediately. */
 static bool
-take_turns(struct xfr_handler *handler, const struct turn *turn)
+advance_all(struct xfr_handler *handler, const struct turn *turn)
 {
 	struct transfer *transfer = TAILQ_FIRST(&handler->transfers);
 	bool is_ready = false;
 
 	for (unsigned n = 0; n < XFR_ACTIVE_MAX && transfer != NULL;) {
 		struct transfer *next = TAILQ_NEXT(transfer, entry);
-		enum progress progress = take_turn(transfer, turn);
-		transfer->is_waiting = progress == WAITS;
+		enum progress progress = advance(transfer, turn);
+		transfer->is_waiting = progress == BLOCKED;
 		is_ready = is_ready || !transfer->is_waiting;
-		if (progress == DONE || progress == CUT_OFF) {
+		if (progress == DONE || progress == ABORTED) {
 			TAILQ_REMOVE(&handler->transfers, transfer, entry);
 			finish(transfer, progress);
 		} else {
@@ -311,7 +311,7 @@ take_turns(struct xfr_handler *handler, const struct turn *turn)
 		}
 		transfer = next;
 	}
-	handler->is_crowded = transfer != NULL;
+	handler->is_overloaded = transfer != NULL;
 	return is_ready;
 }
 
@@ -350,7 +350,7 @@ send_transfers(void *arg)
 
 	for (;;) {
 		prepare_turn(handler, &turn);
-		bool is_ready = take_turns(handler, &turn);
+		bool is_ready = advance_all(handler, &turn);
 		if (TAILQ_EMPTY(&handler->transfers))
 			return;
 		wait_for_clients(handler, is_ready);
@@ -366,8 +366,8 @@ transfer_destroy(struct transfer *transfer)
 
 	pthread_mutex_lock(&handler->mutex);
 	handler->n -= transfer->has_space;
-	if (transfer->has_space && transfer->asks.role == ROLE_CARRIER)
-		ocn_quotas_release(handler->quotas, &transfer->asks, 0);
+	if (transfer->has_space && transfer->actor.role == ROLE_CARRIER)
+		ocn_quotas_release(handler->quotas, &transfer->actor, 0);
 	pthread_mutex_unlock(&handler->mutex);
 	handler->env->tsig.mac->release(transfer->key.mac);
 	arena_fini(&transfer->arena);
@@ -401,7 +401,7 @@ resume(struct deferred *deferred)
 
 /* Copy the query, and the key that signs the transfer. */
 static void
-keep_query(struct transfer *transfer, const struct query_view *view,
+copy_query(struct transfer *transfer, const struct query_view *view,
     struct blob in, const struct query_result *wanted)
 {
 	const struct query_env *env = transfer->handler->env;
@@ -413,7 +413,7 @@ keep_query(struct transfer *transfer, const struct query_view *view,
 	ensure(message_parse(m, bytes, in.len) == OK);
 	ensure(signature_check(&signature, env, view, m) == RCODE_NOERROR &&
 	    signature.kind == SIGNATURE_GOOD);
-	keyring_actor(&transfer->asks, signature.key);
+	keyring_actor(&transfer->actor, signature.key);
 	transfer->key = signature.key->tsig;
 	transfer->key.mac = env->tsig.mac->hold(signature.key->tsig.mac);
 	transfer->config = (struct xfr_config){
@@ -435,14 +435,14 @@ keep_query(struct transfer *transfer, const struct query_view *view,
 }
 
 static bool
-take_space(struct transfer *transfer)
+reserve_space(struct transfer *transfer)
 {
 	struct xfr_handler *handler = transfer->handler;
 
 	pthread_mutex_lock(&handler->mutex);
 	transfer->has_space = handler->n < XFR_QUEUE_MAX &&
-	    (transfer->asks.role != ROLE_CARRIER ||
-		ocn_quotas_acquire(handler->quotas, &transfer->asks, 0));
+	    (transfer->actor.role != ROLE_CARRIER ||
+		ocn_quotas_acquire(handler->quotas, &transfer->actor, 0));
 	handler->n += transfer->has_space;
 	pthread_mutex_unlock(&handler->mutex);
 	return transfer->has_space;
@@ -461,9 +461,9 @@ xfr_handler_accept(struct xfr_handler *handler, const struct query_view *view,
 	transfer->deferred.resume = resume;
 	transfer->handler = handler;
 	arena_init(&transfer->arena);
-	keep_query(transfer, view, in, wanted);
+	copy_query(transfer, view, in, wanted);
 	transfer->message.is_encrypted = net_origin_is_tls(origin);
-	if (take_space(transfer))
+	if (reserve_space(transfer))
 		transfer->ticket = net_detach(origin, &transfer->deferred);
 	if (transfer->ticket != NULL)
 		return true;

@@ -5,8 +5,8 @@
  *
  * A transfer is aborted if the secondary reads nothing within the tcp.write
  * timeout, or needs eight times that for 64 KiB, or if the transfer prevents
- * more than XFR_HELD_MAX bytes of old versions from being freed. While other
- * transfers are queued, the timeout is at most XFR_CROWDED_MS.
+ * more than XFR_RETAINED_MAX bytes of old versions from being freed. While
+ * other transfers are queued, the timeout is at most XFR_OVERLOAD_MS.
  *
  *	query thread                                worker
  *	query_answer: wants_transfer
@@ -28,14 +28,14 @@
 #include <stdint.h>
 
 enum {
-	XFR_ACTIVE_MAX = 256,  /* transfers that are being sent */
-	XFR_QUEUE_MAX = 4096,  /* active and queued transfers */
-	XFR_CROWDED_MS = 1000, /* write timeout while others are queued */
-	XFR_END_MS = 500,      /* grace period when e164d stops */
+	XFR_ACTIVE_MAX = 256,   /* transfers that are being sent */
+	XFR_QUEUE_MAX = 4096,   /* active and queued transfers */
+	XFR_OVERLOAD_MS = 1000, /* write timeout while others are queued */
+	XFR_END_MS = 500,       /* grace period when e164d stops */
 	/* limit for all carriers; the remainder is reserved for secondaries */
 	XFR_CARRIERS_MAX = XFR_ACTIVE_MAX * 3 / 4,
 	/* growth of the image that one transfer may cause */
-	XFR_HELD_MAX = 512 * 1024 * 1024,
+	XFR_RETAINED_MAX = 512 * 1024 * 1024,
 };
 
 struct xfr_handler;

@@ -33,7 +33,7 @@ enum valued { SINGLE, LIST };
 struct attribute_kind {
 	const char *name;
 	size_t name_len;
-	unsigned places;
+	unsigned allowed_at;
 	enum valued valued;
 	enum value_kind kind;
 	size_t min;
@@ -42,8 +42,8 @@ struct attribute_kind {
 };
 
 static const struct attribute_kind kinds[] = {
-#define ATTRIBUTE(id, name, places, valued, kind, min, max, warn)              \
-	{ name, sizeof name - 1, places, valued, kind, min, max, warn },
+#define ATTRIBUTE(id, name, allowed_at, valued, kind, min, max, warn)          \
+	{ name, sizeof name - 1, allowed_at, valued, kind, min, max, warn },
 #include "model/attribute.def"
 #undef ATTRIBUTE
 };
@@ -56,7 +56,7 @@ static const char *const statuses[] = { "available", "reserved", "assigned",
 static const char released[] = "released";
 static const char reinstated[] = "reinstated";
 
-static const unsigned places[] = {
+static const unsigned allowed_at[] = {
 	[NAME_NUMBER] = AT_NUMBER,
 	[NAME_BLOCK] = AT_BLOCK,
 	[NAME_OCN] = AT_OCN,
@@ -69,7 +69,7 @@ static const unsigned places[] = {
 bool
 attribute_is_kept_at(enum name_kind kind)
 {
-	return places[kind] != 0;
+	return allowed_at[kind] != 0;
 }
 
 bool
@@ -206,7 +206,7 @@ pool_is_open(struct blob value)
 
 /* Consume a number from 1 to 16 at the start of value. @return 0: none. */
 static unsigned
-take_length(struct blob *value)
+parse_length(struct blob *value)
 {
 	unsigned n = 0;
 
@@ -222,13 +222,13 @@ take_length(struct blob *value)
 bool
 digits_range_read(struct digits_range *out, struct blob value)
 {
-	unsigned min = take_length(&value);
+	unsigned min = parse_length(&value);
 	unsigned max = min;
 
 	if (value.len > 1 && value.data[0] == '-') {
 		value.data++;
 		value.len--;
-		max = take_length(&value);
+		max = parse_length(&value);
 	}
 	if (value.len > 0 || min == 0 || max < min)
 		return false;
@@ -364,7 +364,7 @@ attribute_check(const struct attribute *attribute, enum name_kind kind,
 	}
 	require(attribute->id < ATTRIBUTE_COUNT);
 	const struct attribute_kind *p = &kinds[attribute->id];
-	if ((p->places & places[kind]) == 0) {
+	if ((p->allowed_at & allowed_at[kind]) == 0) {
 		reason_set(reason, "attribute %s is not allowed at such a name",
 		    p->name);
 		return ERR_BAD_VALUE;
@@ -377,9 +377,9 @@ attribute_check(const struct attribute *attribute, enum name_kind kind,
 		    "ASCII without spaces");
 		return ERR_BAD_VALUE;
 	}
-	const char *fault = value_error(p->kind, attribute->value);
-	if (fault != NULL) {
-		reason_set(reason, "%.*s: %s expected", name_len, name, fault);
+	const char *error = value_error(p->kind, attribute->value);
+	if (error != NULL) {
+		reason_set(reason, "%.*s: %s expected", name_len, name, error);
 		return ERR_BAD_VALUE;
 	}
 	if (attribute->value.len < p->min || attribute->value.len > p->max) {

@@ -19,7 +19,7 @@
 #include <stdint.h>
 
 /* Bit mask of the kinds of names where an attribute is allowed. */
-enum attribute_place {
+enum attribute_location {
 	AT_NUMBER = 0x01,
 	AT_BLOCK = 0x02,
 	AT_WHOIS = 0x04, /* N.w and *.P.w */
@@ -29,7 +29,7 @@ enum attribute_place {
 };
 
 enum attribute_id {
-#define ATTRIBUTE(id, name, places, valued, kind, min, max, warn)              \
+#define ATTRIBUTE(id, name, allowed_at, valued, kind, min, max, warn)          \
 	ATTRIBUTE_##id,
 #include "model/attribute.def"
 #undef ATTRIBUTE

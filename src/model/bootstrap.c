@@ -31,7 +31,7 @@ add(struct builder *b, struct blob owner, uint16_t type, uint32_t ttl,
 }
 
 static struct blob
-keep(struct arena *arena, const void *data, size_t len)
+copy_blob(struct arena *arena, const void *data, size_t len)
 {
 	return (struct blob){ arena_copy(arena, data, len), len };
 }
@@ -60,12 +60,12 @@ add_soa(struct builder *b)
 	write_u32(&w, ZONE_MINIMUM_S);
 	ensure(!w.bad);
 	add(b, (struct blob){ .data = NULL }, TYPE_SOA, ROUTE_TTL_MAX,
-	    keep(b->arena, rdata, writer_len(&w)));
+	    copy_blob(b->arena, rdata, writer_len(&w)));
 	return OK;
 }
 
 size_t
-bootstrap_server_lines(struct request_rr out[BOOTSTRAP_SERVER_LINES],
+bootstrap_server_rrs(struct request_rr out[BOOTSTRAP_SERVER_RRS],
     struct arena *arena, const struct dname *apex,
     const struct bootstrap_server *server)
 {
@@ -76,12 +76,14 @@ bootstrap_server_lines(struct request_rr out[BOOTSTRAP_SERVER_LINES],
 	const struct request_rr ns = { .type = TYPE_NS,
 		.rclass = CLASS_IN,
 		.ttl = ZONE_TTL_S,
-		.rdata = keep(arena, server->name.bytes, server->name.len) };
+		.rdata = copy_blob(arena, server->name.bytes,
+		    server->name.len) };
 	const struct request_rr address = {
 		.type = server->address.len == 4 ? TYPE_A : TYPE_AAAA,
 		.rclass = CLASS_IN,
 		.ttl = ZONE_TTL_S,
-		.rdata = keep(arena, server->address.bytes, server->address.len)
+		.rdata = copy_blob(arena, server->address.bytes,
+		    server->address.len)
 	};
 	struct owner owner;
 	size_t n = 0;
@@ -93,7 +95,7 @@ bootstrap_server_lines(struct request_rr out[BOOTSTRAP_SERVER_LINES],
 	}
 	if (owner_from_dname(&owner, &server->name, apex) == OK) {
 		out[n] = address;
-		out[n++].owner = keep(arena, owner.bytes, owner.len);
+		out[n++].owner = copy_blob(arena, owner.bytes, owner.len);
 	}
 	out[n] = address;
 	out[n++].owner = (struct blob){ update, sizeof update - 1 };
@@ -151,15 +153,15 @@ static enum status
 add_key(struct builder *b)
 {
 	struct key_record key = b->bootstrap->key;
-	struct request lines;
+	struct request request;
 
 	key.role = ROLE_AUTHORITY;
-	enum status status = key_add_request(b->arena, &lines,
+	enum status status = key_add_request(b->arena, &request,
 	    b->bootstrap->key_name, &key, (struct blob){ .data = NULL });
 	if (status != OK)
 		return status;
-	for (size_t i = 0; i < lines.n_changes; i++)
-		b->rrs[b->n++] = lines.changes[i];
+	for (size_t i = 0; i < request.n_changes; i++)
+		b->rrs[b->n++] = request.changes[i];
 	return OK;
 }
 
@@ -176,8 +178,9 @@ add_registrar(struct builder *b)
 	member.state = REGISTRAR_VOTER;
 	member.server = b->bootstrap->servers[0].address;
 	member.server_name = b->bootstrap->servers[0].name;
-	add(b, keep(b->arena, owner.bytes, owner.len), TYPE_REGISTRAR_RECORD, 0,
-	    keep(b->arena, rdata, registrar_encode(rdata, &member)));
+	add(b, copy_blob(b->arena, owner.bytes, owner.len),
+	    TYPE_REGISTRAR_RECORD, 0,
+	    copy_blob(b->arena, rdata, registrar_encode(rdata, &member)));
 	return OK;
 }
 
@@ -201,12 +204,11 @@ bootstrap_request(struct arena *arena, struct request *out,
 		return status;
 	/* SOA, registrar, key (2), backup key, and the servers */
 	b.rrs = arena_alloc(arena,
-	    (5 + BOOTSTRAP_SERVER_LINES * bootstrap->n_servers) *
-		sizeof *b.rrs);
+	    (5 + BOOTSTRAP_SERVER_RRS * bootstrap->n_servers) * sizeof *b.rrs);
 	status = explain(add_soa(&b), "zone name", reason);
 	for (size_t i = 0; status == OK && i < bootstrap->n_servers; i++)
-		b.n += bootstrap_server_lines(&b.rrs[b.n], arena,
-		    bootstrap->apex, &bootstrap->servers[i]);
+		b.n += bootstrap_server_rrs(&b.rrs[b.n], arena, bootstrap->apex,
+		    &bootstrap->servers[i]);
 	if (status == OK)
 		status = explain(add_key(&b), "authority's key", reason);
 	if (status == OK)

@@ -32,7 +32,7 @@ enum {
 	                         * without a quorum */
 	ZONE_MINIMUM_S = 300,
 	ZONE_TTL_S = 3600, /* of name servers and their addresses */
-	BOOTSTRAP_SERVER_LINES = 6,
+	BOOTSTRAP_SERVER_RRS = 6,
 };
 
 /* A name server and one of its addresses. A name may appear several times. */
@@ -61,7 +61,7 @@ struct bootstrap {
  * @param out rdata is allocated in arena.
  * @return the number of records.
  */
-size_t bootstrap_server_lines(struct request_rr out[BOOTSTRAP_SERVER_LINES],
+size_t bootstrap_server_rrs(struct request_rr out[BOOTSTRAP_SERVER_RRS],
     struct arena *arena, const struct dname *apex,
     const struct bootstrap_server *server);
 

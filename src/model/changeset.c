@@ -91,13 +91,47 @@ write_header(struct writer *w, const struct changeset_header *header,
 /* A change must have an effect, and owners must ascend. Pseudo names, which
  * only mean something in an UPDATE, are never stored. */
 static bool
-change_is_in_place(const struct name_change *change,
+change_is_storable(const struct name_change *change,
     const struct name_change *last)
 {
 	bool has_effect = change->removed.len > 0 || change->added.len > 0;
 
 	return has_effect && owner_scope(change->owner) != SCOPE_PSEUDO &&
 	    (last == NULL || blob_compare(last->owner, change->owner) < 0);
+}
+
+void
+transaction_check_invariants(const struct transaction *transaction)
+{
+	ensure(transaction->channel <= CHANNEL_CONSOLE);
+	ensure(actor_is_valid(&transaction->actor));
+	ensure(transaction->cached_reply.rcode <= RCODE_MAX);
+	for (size_t i = 0; i < transaction->n_changes; i++) {
+		const struct name_change *change = &transaction->changes[i];
+
+		ensure(owner_is_valid(change->owner));
+		ensure(change_is_storable(change, i > 0 ? change - 1 : NULL));
+		ensure(rrsets_check(change->removed) == OK);
+		ensure(rrsets_check(change->added) == OK);
+	}
+	ensure(transaction->events.len == 0 ||
+	    events_check(transaction->events));
+}
+
+void
+changeset_check_invariants(const struct changeset_header *header,
+    const struct transaction *transactions, size_t n_transactions)
+{
+	size_t len = CHANGESET_HEADER_LEN + header->proposer.len;
+
+	ensure(n_transactions <= CHANGESET_TRANSACTIONS_MAX);
+	ensure(actor_registrar_is_valid((const char *)header->proposer.data,
+	    header->proposer.len));
+	for (size_t i = 0; i < n_transactions; i++) {
+		transaction_check_invariants(&transactions[i]);
+		len += transaction_len(&transactions[i]);
+	}
+	ensure(len <= CHANGESET_MAX);
 }
 
 static void
@@ -128,7 +162,7 @@ write_transaction(struct writer *w, const struct transaction *transaction)
 	for (size_t i = 0; i < transaction->n_changes; i++) {
 		const struct name_change *change = &transaction->changes[i];
 		/* M5: names ascend, and each change has an effect */
-		require(change_is_in_place(change, i > 0 ? change - 1 : NULL));
+		require(change_is_storable(change, i > 0 ? change - 1 : NULL));
 		write_change(w, change);
 	}
 	write_bytes(w, transaction->events.data, transaction->events.len);
@@ -201,7 +235,7 @@ read_changes(struct arena *arena, struct reader *r,
 		if (r->bad || !owner_is_valid(change->owner) ||
 		    rrsets_check(change->removed) != OK ||
 		    rrsets_check(change->added) != OK ||
-		    !change_is_in_place(change, i > 0 ? change - 1 : NULL))
+		    !change_is_storable(change, i > 0 ? change - 1 : NULL))
 			return false;
 	}
 	transaction->changes = changes;
@@ -272,6 +306,7 @@ changeset_decode(struct arena *arena, struct changeset_header *header,
 	}
 	if (!reader_done(&r))
 		return ERR_MALFORMED;
+	debug_check(changeset_check_invariants(&head, all, n));
 	*header = head;
 	*transactions = all;
 	*n_transactions = n;
@@ -318,7 +353,7 @@ input_open(struct input *input, const struct hash_ops *ops, struct blob owner)
 }
 
 static void
-take_record(struct digest *digest, struct input *input, enum sign sign,
+sum_record(struct digest *digest, struct input *input, enum sign sign,
     const struct record *record)
 {
 	uint8_t *p = input->bytes + input->owner_len;
@@ -346,7 +381,7 @@ take_record(struct digest *digest, struct input *input, enum sign sign,
 }
 
 static void
-take_rrsets(struct digest *digest, struct input *input, enum sign sign,
+sum_rrsets(struct digest *digest, struct input *input, enum sign sign,
     struct blob rrsets)
 {
 	struct rrset rrset;
@@ -354,7 +389,7 @@ take_rrsets(struct digest *digest, struct input *input, enum sign sign,
 	while (rrset_next(&rrsets, &rrset)) {
 		struct record record = { .type = rrset.type, .ttl = rrset.ttl };
 		while (rrset_next_rdata(&rrset.rdatas, &record.rdata))
-			take_record(digest, input, sign, &record);
+			sum_record(digest, input, sign, &record);
 	}
 }
 
@@ -365,8 +400,8 @@ digest_change(struct digest *digest, const struct hash_ops *hash,
 	struct input input;
 
 	input_open(&input, hash, change->owner);
-	take_rrsets(digest, &input, SIGN_OUT, change->removed);
-	take_rrsets(digest, &input, SIGN_IN, change->added);
+	sum_rrsets(digest, &input, SIGN_OUT, change->removed);
+	sum_rrsets(digest, &input, SIGN_IN, change->added);
 }
 
 void
@@ -376,7 +411,7 @@ digest_node(struct digest *digest, const struct hash_ops *hash,
 	struct input input;
 
 	input_open(&input, hash, owner);
-	take_rrsets(digest, &input, SIGN_IN, node->rrsets);
+	sum_rrsets(digest, &input, SIGN_IN, node->rrsets);
 }
 
 bool

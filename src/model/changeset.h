@@ -75,6 +75,32 @@ struct changeset_header {
 };
 
 /*
+ * Assert the invariants of a transaction:
+ *
+ * 1. Its channel and actor are valid, and its RCODE fits into 12 bits.
+ * 2. The owners of its changes are valid and strictly ascend, and none is a
+ *    pseudo name (M5).
+ * 3. Each change removes or adds something (M5).
+ * 4. The removed and added records pass rrsets_check (M2).
+ * 5. Its events are empty or pass events_check.
+ *
+ * Whether the changes fit the state is not an invariant: a peer may lie.
+ */
+void transaction_check_invariants(const struct transaction *transaction);
+
+/*
+ * Assert the invariants of a changeset. changeset_decode rejects bytes that
+ * violate them, so a leader must never propose such a value.
+ *
+ * 1. It has at most CHANGESET_TRANSACTIONS_MAX transactions.
+ * 2. The proposer's name is empty or a valid registrar name.
+ * 3. Each transaction satisfies its own invariants.
+ * 4. Its encoding has at most CHANGESET_MAX bytes.
+ */
+void changeset_check_invariants(const struct changeset_header *header,
+    const struct transaction *transactions, size_t n_transactions);
+
+/*
  * Encode a changeset. It must be one that changeset_decode accepts.
  * @param out in arena.
  * @return OK; ERR_TOO_LONG: above CHANGESET_MAX or CHANGESET_TRANSACTIONS_MAX.

@@ -66,7 +66,7 @@ is_one_of(uint8_t c, const char *set)
 
 /* Consume and return the bytes before the first one in `ends`, or all. */
 static struct blob
-take_until(struct blob *rest, const char *ends)
+consume_until(struct blob *rest, const char *ends)
 {
 	size_t n = 0;
 
@@ -87,7 +87,7 @@ begins_with(struct blob blob, const char *text)
 
 /* RFC 3986 2: characters are unreserved, reserved, or % and two hex digits. */
 static bool
-characters_are_right(struct blob uri)
+characters_are_valid(struct blob uri)
 {
 	for (size_t i = 0; i < uri.len; i++) {
 		uint8_t c = uri.data[i];
@@ -108,7 +108,7 @@ scheme_is_listed(struct blob scheme, const char *schemes)
 		return true;
 	struct blob rest = blob_of_text(schemes);
 	while (rest.len > 0) {
-		struct blob one = take_until(&rest, " ");
+		struct blob one = consume_until(&rest, " ");
 		if (blob_equal(one, scheme))
 			return true;
 		if (rest.len > 0) {
@@ -126,13 +126,13 @@ is_host_port(struct blob text)
 	struct blob rest = text;
 
 	if (begins_with(rest, "[")) {
-		take_until(&rest, "]");
+		consume_until(&rest, "]");
 		if (rest.len == 0)
 			return false;
 		rest.data++;
 		rest.len--;
 	} else {
-		struct blob host = take_until(&rest, ":");
+		struct blob host = consume_until(&rest, ":");
 		if (host.len == 0 ||
 		    !(is_digit(host.data[0]) || is_alpha(host.data[0])))
 			return false;
@@ -185,8 +185,8 @@ portability_error(struct blob parameters)
 	while (rest.len > 0) {
 		rest.data++;
 		rest.len--;
-		struct blob value = take_until(&rest, ";");
-		struct blob name = take_until(&value, "=");
+		struct blob value = consume_until(&rest, ";");
+		struct blob name = consume_until(&value, "=");
 		if (value.len > 0) {
 			value.data++;
 			value.len--;
@@ -210,7 +210,7 @@ portability_error(struct blob parameters)
 static const char *
 tel_error(struct blob rest, bool is_pstn, struct tn number)
 {
-	struct blob subscriber = take_until(&rest, ";");
+	struct blob subscriber = consume_until(&rest, ";");
 	struct tn tn = { 0 };
 
 	if (!begins_with(subscriber, "+"))
@@ -232,7 +232,7 @@ static const char *
 sip_error(struct blob rest, bool is_pstn)
 {
 	struct blob all = rest;
-	struct blob user = take_until(&rest, "@");
+	struct blob user = consume_until(&rest, "@");
 
 	if (rest.len > 0) {
 		rest.data++;
@@ -243,20 +243,20 @@ sip_error(struct blob rest, bool is_pstn)
 		rest = all;
 		user.len = 0;
 	}
-	struct blob host = take_until(&rest, ";?");
+	struct blob host = consume_until(&rest, ";?");
 	if (!is_host_port(host))
 		return "sip: no host";
 	if (!is_pstn)
 		return NULL;
-	take_until(&user, ";");
+	consume_until(&user, ";");
 	return portability_error(user);
 }
 
 static const char *
 mail_error(struct blob rest)
 {
-	struct blob address = take_until(&rest, "?");
-	struct blob local = take_until(&address, "@");
+	struct blob address = consume_until(&rest, "?");
+	struct blob local = consume_until(&address, "@");
 
 	return local.len > 0 && address.len > 1 ? NULL :
 						  "mailto: not an address";
@@ -270,9 +270,9 @@ authority_error(struct blob rest)
 		return "no // after the scheme";
 	rest.data += 2;
 	rest.len -= 2;
-	struct blob authority = take_until(&rest, "/?#");
+	struct blob authority = consume_until(&rest, "/?#");
 	struct blob host = authority;
-	take_until(&host, "@");
+	consume_until(&host, "@");
 	if (host.len > 0) {
 		host.data++;
 		host.len--;
@@ -327,24 +327,24 @@ enum_uri_check(struct blob uri, const char *schemes, struct blob service,
     struct tn number, struct reason *reason)
 {
 	struct blob rest = uri;
-	struct blob scheme = take_until(&rest, ":");
-	const char *fault = NULL;
+	struct blob scheme = consume_until(&rest, ":");
+	const char *error = NULL;
 
 	if (rest.len == 0 || scheme.len == 0 || !is_alpha(scheme.data[0])) {
-		fault = "no scheme";
-	} else if (!characters_are_right(uri)) {
-		fault = "a character that no URI has";
+		error = "no scheme";
+	} else if (!characters_are_valid(uri)) {
+		error = "a character that no URI has";
 	} else if (!scheme_is_listed(scheme, schemes)) {
-		fault = "not a scheme of this enumservice";
+		error = "not a scheme of this enumservice";
 	} else {
 		rest.data++;
 		rest.len--;
-		fault = scheme_error(scheme, rest,
+		error = scheme_error(scheme, rest,
 		    begins_with(service, "pstn:"), number);
 	}
-	if (fault == NULL)
+	if (error == NULL)
 		return OK;
 	reason_set(reason, "gives %.*s: %s", (int)uri.len,
-	    (const char *)uri.data, fault);
+	    (const char *)uri.data, error);
 	return ERR_BAD_VALUE;
 }

@@ -14,7 +14,7 @@
 enum {
 	DEPTH_MAX = ERE_GROUPS, /* the pattern itself and 9 groups */
 	NOTHING = -1,           /* nothing to repeat */
-	ONE_MORE = -1,          /* {m,} */
+	UNBOUNDED = -1,         /* {m,} */
 };
 
 /* The pattern itself, or a group that is open. */
@@ -36,7 +36,7 @@ struct compiler {
 };
 
 static enum status
-fault(struct compiler *c, enum status status, const char *what)
+fail(struct compiler *c, enum status status, const char *what)
 {
 	reason_set(c->reason, "regular expression: %s", what);
 	return status;
@@ -48,7 +48,7 @@ emit(struct compiler *c, enum ere_op op, uint8_t arg)
 	struct ere *ere = c->ere;
 
 	if (ere->n >= ERE_PROGRAM_MAX)
-		return fault(c, ERR_TOO_LONG, "too complicated");
+		return fail(c, ERR_TOO_LONG, "too complicated");
 	ere->steps[ere->n++] = (struct ere_step){ .op = (uint8_t)op,
 		.arg = arg };
 	return OK;
@@ -61,7 +61,7 @@ open_at(struct compiler *c, int16_t at)
 	struct ere *ere = c->ere;
 
 	if (ere->n >= ERE_PROGRAM_MAX)
-		return fault(c, ERR_TOO_LONG, "too complicated");
+		return fail(c, ERR_TOO_LONG, "too complicated");
 	memmove(&ere->steps[at + 1], &ere->steps[at],
 	    (size_t)(ere->n - at) * sizeof ere->steps[0]);
 	ere->n++;
@@ -90,7 +90,7 @@ group_open(struct compiler *c)
 	struct ere *ere = c->ere;
 
 	if (ere->n_groups + 1 >= ERE_GROUPS)
-		return fault(c, ERR_UNSUPPORTED, "more than 9 groups");
+		return fail(c, ERR_UNSUPPORTED, "more than 9 groups");
 	ere->n_groups++;
 	struct level *level = &c->levels[c->depth++];
 	level->start = (int16_t)ere->n;
@@ -111,7 +111,7 @@ branch_end(struct compiler *c)
 	struct ere *ere = c->ere;
 
 	if (ere->n == level->branch)
-		return fault(c, ERR_UNSUPPORTED, "empty alternative");
+		return fail(c, ERR_UNSUPPORTED, "empty alternative");
 	enum status status = open_at(c, level->branch);
 	if (status == OK)
 		status = emit(c, ERE_JUMP, 0);
@@ -135,7 +135,7 @@ group_ends(struct compiler *c)
 	struct ere *ere = c->ere;
 
 	if (ere->n == level->branch)
-		return fault(c, ERR_UNSUPPORTED, "empty alternative or group");
+		return fail(c, ERR_UNSUPPORTED, "empty alternative or group");
 	while (level->ends != NOTHING) {
 		int16_t jump = level->ends;
 		level->ends = ere->steps[jump].second;
@@ -149,7 +149,7 @@ static enum status
 group_close(struct compiler *c)
 {
 	if (c->depth == 1)
-		return fault(c, ERR_MALFORMED, "unmatched )");
+		return fail(c, ERR_MALFORMED, "unmatched )");
 	enum status status = group_ends(c);
 	if (status != OK)
 		return status;
@@ -165,7 +165,7 @@ copy(struct compiler *c, int16_t from, int len)
 	struct ere *ere = c->ere;
 
 	if (ere->n + len > ERE_PROGRAM_MAX)
-		return fault(c, ERR_TOO_LONG, "too complicated");
+		return fail(c, ERR_TOO_LONG, "too complicated");
 	memcpy(&ere->steps[ere->n], &ere->steps[from],
 	    (size_t)len * sizeof ere->steps[0]);
 	ere->n = (uint16_t)(ere->n + len);
@@ -220,7 +220,7 @@ make_optional(struct compiler *c, int len, int n)
 	return OK;
 }
 
-/* Repeat the atom min to max times; max ONE_MORE: any number of times. */
+/* Repeat the atom min to max times; max UNBOUNDED: any number of times. */
 static enum status
 repeat(struct compiler *c, int min, int max)
 {
@@ -229,7 +229,7 @@ repeat(struct compiler *c, int min, int max)
 	enum status status = OK;
 
 	if (from == NOTHING)
-		return fault(c, ERR_UNSUPPORTED, "nothing to repeat");
+		return fail(c, ERR_UNSUPPORTED, "nothing to repeat");
 	c->atom = NOTHING; /* refuse a repetition of a repetition */
 	if (max == 0) {
 		c->ere->n = (uint16_t)from;
@@ -241,7 +241,7 @@ repeat(struct compiler *c, int min, int max)
 		status = copy(c, from, len);
 	if (status != OK)
 		return status;
-	if (max == ONE_MORE)
+	if (max == UNBOUNDED)
 		return min > 0 ? make_plus(c, len) : make_star(c, len);
 	return max > min ? make_optional(c, len, max - min) : OK;
 }
@@ -270,12 +270,12 @@ interval(struct compiler *c)
 	if (min >= 0 && c->at < c->end && *c->at == ',') {
 		c->at++;
 		bool is_open = c->at < c->end && *c->at == '}';
-		max = is_open ? ONE_MORE : read_number(c);
+		max = is_open ? UNBOUNDED : read_number(c);
 		if (!is_open && max < min)
 			min = -1;
 	}
 	if (min < 0 || c->at == c->end || *c->at++ != '}')
-		return fault(c, ERR_MALFORMED, "bad {m,n}");
+		return fail(c, ERR_MALFORMED, "bad {m,n}");
 	return repeat(c, min, max);
 }
 
@@ -323,7 +323,7 @@ set_add_class(struct compiler *c, struct ere_set *set)
 			set_add_range(set, (uint8_t)r[0], (uint8_t)r[1]);
 		return OK;
 	}
-	return fault(c, ERR_UNSUPPORTED, "unknown [:class:]");
+	return fail(c, ERR_UNSUPPORTED, "unknown [:class:]");
 }
 
 /*
@@ -343,19 +343,19 @@ set_member(struct compiler *c, struct ere_set *set, bool is_first,
 
 	if (from == '-' && c->at < c->end &&
 	    (*c->at == ']' ? *is_after_range : !is_first || *c->at == '-'))
-		return fault(c, ERR_UNSUPPORTED, "- inside []");
+		return fail(c, ERR_UNSUPPORTED, "- inside []");
 
 	if (from == '[' && c->at < c->end &&
 	    (*c->at == ':' || *c->at == '.' || *c->at == '=')) {
 		if (*c->at++ != ':')
-			return fault(c, ERR_UNSUPPORTED, "[. and [=");
+			return fail(c, ERR_UNSUPPORTED, "[. and [=");
 		return set_add_class(c, set);
 	}
 	if (c->end - c->at >= 2 && c->at[0] == '-' && c->at[1] != ']') {
 		to = c->at[1];
 		c->at += 2;
 		if (to < from || from == '[' || to == '[' || to == '-')
-			return fault(c, ERR_MALFORMED, "bad range in []");
+			return fail(c, ERR_MALFORMED, "bad range in []");
 		*is_after_range = true;
 	} else if (from != '[') {
 		*is_after_range = false;
@@ -372,7 +372,7 @@ bracket(struct compiler *c)
 	bool is_after_range = false;
 
 	if (ere->n_sets >= ERE_SETS_MAX)
-		return fault(c, ERR_TOO_LONG, "too many []");
+		return fail(c, ERR_TOO_LONG, "too many []");
 	struct ere_set *set = &ere->sets[ere->n_sets];
 	*set = (struct ere_set){ { 0 } };
 	bool is_negated = c->at < c->end && *c->at == '^';
@@ -381,7 +381,7 @@ bracket(struct compiler *c)
 	/* a first ']' is a member */
 	for (bool is_first = true;; is_first = false) {
 		if (c->at == c->end)
-			return fault(c, ERR_MALFORMED, "unmatched [");
+			return fail(c, ERR_MALFORMED, "unmatched [");
 		if (*c->at == ']' && !is_first)
 			break;
 		enum status status = set_member(c, set, is_first,
@@ -399,9 +399,9 @@ static enum status
 escape(struct compiler *c)
 {
 	if (c->at == c->end)
-		return fault(c, ERR_MALFORMED, "\\ at the end");
+		return fail(c, ERR_MALFORMED, "\\ at the end");
 	if (strchr("^.[]$()|*+?{}\\", *c->at) == NULL || *c->at == '\0')
-		return fault(c, ERR_UNSUPPORTED,
+		return fail(c, ERR_UNSUPPORTED,
 		    "\\ before an ordinary character");
 	return emit_atom(c, ERE_BYTE, *c->at++);
 }
@@ -426,9 +426,9 @@ compile_next(struct compiler *c)
 	case '|':
 		return branch_end(c);
 	case '*':
-		return repeat(c, 0, ONE_MORE);
+		return repeat(c, 0, UNBOUNDED);
 	case '+':
-		return repeat(c, 1, ONE_MORE);
+		return repeat(c, 1, UNBOUNDED);
 	case '?':
 		return repeat(c, 0, 1);
 	case '{':
@@ -471,7 +471,7 @@ ere_compile(struct ere *out, struct blob pattern, struct reason *reason)
 			return status;
 	}
 	if (c.depth > 1)
-		return fault(&c, ERR_MALFORMED, "unmatched (");
+		return fail(&c, ERR_MALFORMED, "unmatched (");
 	enum status status = group_ends(&c);
 	return status != OK ? status : emit(&c, ERE_DONE, 0);
 }
@@ -484,21 +484,21 @@ ere_compile(struct ere *out, struct blob pattern, struct reason *reason)
 
 enum { SLOTS = 2 * ERE_GROUPS };
 
-struct way {
+struct path {
 	uint16_t step;
 	uint8_t at[SLOTS];
 };
 
-struct ways {
+struct paths {
 	size_t n;
-	struct way list[ERE_PROGRAM_MAX];
+	struct path list[ERE_PROGRAM_MAX];
 };
 
 struct search {
 	const struct ere *ere;
 	struct blob subject;
-	struct ways lists[2];
-	struct way stack[ERE_PROGRAM_MAX + 1]; /* paths still to follow */
+	struct paths lists[2];
+	struct path stack[ERE_PROGRAM_MAX + 1]; /* paths still to follow */
 	uint8_t seen[ERE_PROGRAM_MAX]; /* steps reached at this character */
 	bool is_found;
 	struct ere_match best;
@@ -511,54 +511,55 @@ struct search {
  * overflow.
  */
 static void
-follow(struct search *s, struct ways *ways, const struct way *start, size_t pos)
+follow(struct search *s, struct paths *paths, const struct path *start,
+    size_t pos)
 {
 	size_t n = 0;
 
 	s->stack[n++] = *start;
 	while (n > 0) {
-		struct way way = s->stack[--n];
-		const struct ere_step *step = &s->ere->steps[way.step];
-		if (s->seen[way.step])
+		struct path path = s->stack[--n];
+		const struct ere_step *step = &s->ere->steps[path.step];
+		if (s->seen[path.step])
 			continue;
-		s->seen[way.step] = 1;
+		s->seen[path.step] = 1;
 		switch ((enum ere_op)step->op) {
 		case ERE_SAVE:
-			way.at[step->arg] = (uint8_t)pos;
-			way.step++;
-			s->stack[n++] = way;
+			path.at[step->arg] = (uint8_t)pos;
+			path.step++;
+			s->stack[n++] = path;
 			break;
 		case ERE_JUMP:
-			way.step = (uint16_t)(way.step + step->first);
-			s->stack[n++] = way;
+			path.step = (uint16_t)(path.step + step->first);
+			s->stack[n++] = path;
 			break;
 		case ERE_SPLIT:
-			s->stack[n] = way;
-			s->stack[n++].step = (uint16_t)(way.step +
+			s->stack[n] = path;
+			s->stack[n++].step = (uint16_t)(path.step +
 			    step->second);
-			way.step = (uint16_t)(way.step + step->first);
-			s->stack[n++] = way;
+			path.step = (uint16_t)(path.step + step->first);
+			s->stack[n++] = path;
 			break;
 		case ERE_BEGIN:
 		case ERE_END:
 			if (pos ==
 			    (step->op == ERE_BEGIN ? 0 : s->subject.len)) {
-				way.step++;
-				s->stack[n++] = way;
+				path.step++;
+				s->stack[n++] = path;
 			}
 			break;
 		case ERE_BYTE:
 		case ERE_ANY:
 		case ERE_SET:
 		case ERE_DONE:
-			ways->list[ways->n++] = way;
+			paths->list[paths->n++] = path;
 			break;
 		}
 	}
 }
 
 static bool
-takes(const struct ere *ere, const struct ere_step *step, uint8_t byte)
+consumes(const struct ere *ere, const struct ere_step *step, uint8_t byte)
 {
 	switch ((enum ere_op)step->op) {
 	case ERE_BYTE:
@@ -582,14 +583,15 @@ takes(const struct ere *ere, const struct ere_step *step, uint8_t byte)
 /* A path has reached the end of the pattern. It becomes the best match if it
  * starts earlier, or at the same offset and is longer. */
 static void
-arrive(struct search *s, const struct way *way, size_t pos)
+accept_match(struct search *s, const struct path *path, size_t pos)
 {
 	const uint8_t *best = s->best.at;
 
 	if (s->is_found &&
-	    (way->at[0] > best[0] || (way->at[0] == best[0] && pos <= best[1])))
+	    (path->at[0] > best[0] ||
+		(path->at[0] == best[0] && pos <= best[1])))
 		return;
-	memcpy(s->best.at, way->at, SLOTS);
+	memcpy(s->best.at, path->at, SLOTS);
 	s->best.at[1] = (uint8_t)pos;
 	s->is_found = true;
 }
@@ -598,15 +600,15 @@ bool
 ere_search(struct ere_match *out, const struct ere *ere, struct blob subject)
 {
 	struct search s;
-	struct way start = { .step = 0 };
+	struct path start = { .step = 0 };
 
 	require(subject.len <= ERE_SUBJECT_MAX);
 	s.ere = ere;
 	s.subject = subject;
 	s.is_found = false;
 	memset(start.at, ERE_UNSET, SLOTS);
-	struct ways *now = &s.lists[0];
-	struct ways *next = &s.lists[1];
+	struct paths *now = &s.lists[0];
+	struct paths *next = &s.lists[1];
 	now->n = 0;
 	memset(s.seen, 0, ere->n);
 	for (size_t pos = 0; pos <= subject.len; pos++) {
@@ -617,17 +619,17 @@ ere_search(struct ere_match *out, const struct ere *ere, struct blob subject)
 		next->n = 0;
 		memset(s.seen, 0, ere->n);
 		for (size_t i = 0; i < now->n; i++) {
-			struct way *way = &now->list[i];
-			const struct ere_step *step = &ere->steps[way->step];
+			struct path *path = &now->list[i];
+			const struct ere_step *step = &ere->steps[path->step];
 			if (step->op == ERE_DONE) {
-				arrive(&s, way, pos);
+				accept_match(&s, path, pos);
 			} else if (pos < subject.len &&
-			    takes(ere, step, subject.data[pos])) {
-				way->step++;
-				follow(&s, next, way, pos + 1);
+			    consumes(ere, step, subject.data[pos])) {
+				path->step++;
+				follow(&s, next, path, pos + 1);
 			}
 		}
-		struct ways *done = now;
+		struct paths *done = now;
 		now = next;
 		next = done;
 	}

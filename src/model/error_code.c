@@ -17,12 +17,12 @@ static const struct error_code_row rows[] = {
 };
 
 _Static_assert(sizeof rows / sizeof rows[0] == ERROR_CODE_COUNT,
-    "a row for each cause");
-_Static_assert(ERROR_CODE_NONE == 0, "a receipt with cause 0 means success");
+    "a row for each error code");
+_Static_assert(ERROR_CODE_NONE == 0, "a cached error code 0 means success");
 
 /* The row for codes that are not in the table. RCODE 5 is REFUSED. */
 static const struct error_code_row unknown = { "unknown",
-	"a cause that this version does not know", 5 };
+	"an error unknown to this version", 5 };
 
 static const struct error_code_row *
 error_code_row(enum error_code error_code)

@@ -16,7 +16,7 @@ enum {
 	MINUTE_MS = 60 * 1000,
 	HOUR_MS = 60 * MINUTE_MS,
 	DAY_MS = 24 * HOUR_MS,
-	FORGET_DAYS = 30, /* failed attempts expire after this */
+	EXPIRY_DAYS = 30, /* failed attempts expire after this */
 	MARK_STEP = 10,
 };
 _Static_assert(ATTEMPTS_RDATA_LEN == 1 + OCN_LEN + 4 + 8, "as drawn");
@@ -145,19 +145,19 @@ guesses_find(struct guesses_record *out, struct blob rrsets, uint64_t now_ms)
 bool
 attempts_is_old(const struct attempts_record *attempts, uint64_t now_ms)
 {
-	return attempts->last_ms + (uint64_t)FORGET_DAYS * DAY_MS < now_ms ||
+	return attempts->last_ms + (uint64_t)EXPIRY_DAYS * DAY_MS < now_ms ||
 	    attempts->last_ms > now_ms + 60 * MINUTE_MS;
 }
 
 uint64_t
-attempts_pause_ms(uint32_t too_many, uint64_t max_ms)
+attempts_backoff_ms(uint32_t too_many, uint64_t max_ms)
 {
-	uint64_t pause = MINUTE_MS;
+	uint64_t backoff = MINUTE_MS;
 
 	require(too_many > 0);
-	for (uint32_t i = 1; i < too_many && pause < max_ms; i++)
-		pause *= 2;
-	return pause < max_ms ? pause : max_ms;
+	for (uint32_t i = 1; i < too_many && backoff < max_ms; i++)
+		backoff *= 2;
+	return backoff < max_ms ? backoff : max_ms;
 }
 
 uint64_t
@@ -166,7 +166,7 @@ attempts_until_ms(const struct attempts_record *attempts)
 	if (attempts->wrong <= ATTEMPTS_ALLOWANCE)
 		return 0;
 	return attempts->last_ms +
-	    attempts_pause_ms(attempts->wrong - ATTEMPTS_ALLOWANCE, DAY_MS);
+	    attempts_backoff_ms(attempts->wrong - ATTEMPTS_ALLOWANCE, DAY_MS);
 }
 
 unsigned
@@ -188,7 +188,7 @@ guesses_until_ms(const struct guesses_record *guesses, unsigned limit)
 	if (guesses->wrong <= limit)
 		return 0;
 	uint64_t until_ms = guesses->last_ms +
-	    attempts_pause_ms(guesses->wrong - limit, HOUR_MS);
+	    attempts_backoff_ms(guesses->wrong - limit, HOUR_MS);
 	return until_ms < midnight_ms ? until_ms : midnight_ms;
 }
 

@@ -100,7 +100,7 @@ bool attempts_is_old(const struct attempts_record *attempts, uint64_t now_ms);
 
 /* The backoff after exceeding an allowance by too_many, which is at least 1. It
  * starts at one minute and doubles with each attempt, up to max_ms. */
-uint64_t attempts_pause_ms(uint32_t too_many, uint64_t max_ms);
+uint64_t attempts_backoff_ms(uint32_t too_many, uint64_t max_ms);
 
 /*
  * When the OCN may next try a PIN for this number. After ATTEMPTS_ALLOWANCE

@@ -373,7 +373,7 @@ struct keyring {
 	const struct mac_ops *mac;
 	struct keyring_key **keys; /* sorted by name */
 	size_t n;
-	size_t space;
+	size_t capacity;
 };
 
 /* Sort order: by length, then by bytes, ignoring case. */
@@ -415,15 +415,15 @@ search(const struct keyring *keyring, const struct dname *name, size_t *at)
 }
 
 static void
-grow(struct keyring *keyring, size_t space)
+grow(struct keyring *keyring, size_t capacity)
 {
 	struct keyring_key **keys = arena_alloc(&keyring->arena,
-	    space * sizeof *keys);
+	    capacity * sizeof *keys);
 
 	if (keyring->n > 0)
 		memcpy(keys, keyring->keys, keyring->n * sizeof *keys);
 	keyring->keys = keys;
-	keyring->space = space;
+	keyring->capacity = capacity;
 }
 
 struct keyring *
@@ -472,8 +472,8 @@ keyring_put(struct keyring *keyring, const struct keyring_key *key)
 		keyring->keys[at] = copy;
 		return;
 	}
-	if (keyring->n == keyring->space)
-		grow(keyring, keyring->space * 2);
+	if (keyring->n == keyring->capacity)
+		grow(keyring, keyring->capacity * 2);
 	memmove(&keyring->keys[at + 1], &keyring->keys[at],
 	    (keyring->n - at) * sizeof *keyring->keys);
 	keyring->keys[at] = copy;

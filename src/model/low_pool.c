@@ -21,7 +21,7 @@ low_pool_owner(struct tn prefix)
 }
 
 bool
-low_pool_read(struct tn *prefix, struct blob *n_free, struct blob owner,
+low_pool_read(struct tn *prefix, struct blob *n_available, struct blob owner,
     struct blob rrsets)
 {
 	struct blob rdata;
@@ -30,7 +30,7 @@ low_pool_read(struct tn *prefix, struct blob *n_free, struct blob owner,
 	    rrset_only(rrsets, TYPE_TXT, &rdata) != OK || rdata.len == 0 ||
 	    rdata.data[0] != rdata.len - 1)
 		return false;
-	*n_free = (struct blob){ rdata.data + 1, rdata.len - 1 };
+	*n_available = (struct blob){ rdata.data + 1, rdata.len - 1 };
 	struct blob label = owner_last_label(owner);
 	*prefix = (struct tn){ 0 };
 	for (size_t i = 0; i < label.len; i++) {

@@ -37,7 +37,7 @@ naptr_read(struct naptr *out, struct blob rdata)
 /* Consume the text up to and including the next unescaped delimiter.
  * @return false if there is none. */
 static bool
-take_part(struct blob *out, struct blob *rest)
+consume_field(struct blob *out, struct blob *rest)
 {
 	for (size_t i = 0; i < rest->len; i++) {
 		if (rest->data[i] == '\\') {
@@ -58,28 +58,28 @@ enum status
 naptr_rule_make(struct naptr_rule *out, struct blob regexp,
     struct reason *reason)
 {
-	const char *fault = NULL;
+	const char *error = NULL;
 
 	if (regexp.len == 0 || regexp.data[0] != '!') {
 		reason_set(reason, "the delimiter is not !");
 		return ERR_BAD_VALUE;
 	}
 	struct blob rest = { regexp.data + 1, regexp.len - 1 };
-	if (!take_part(&out->pattern, &rest) ||
-	    !take_part(&out->replacement, &rest))
-		fault = "regexp has not 3 delimiters";
+	if (!consume_field(&out->pattern, &rest) ||
+	    !consume_field(&out->replacement, &rest))
+		error = "regexp has not 3 delimiters";
 	else if (rest.len > 0)
-		fault = "flags behind the regexp";
+		error = "flags behind the regexp";
 	else if (out->pattern.len == 0)
-		fault = "regexp has an empty pattern";
-	if (fault != NULL) {
-		reason_set(reason, "%s", fault);
+		error = "regexp has an empty pattern";
+	if (error != NULL) {
+		reason_set(reason, "%s", error);
 		return ERR_BAD_VALUE;
 	}
 	bool has_group = blob_is(out->pattern, "^(.*)$");
-	out->takes_all = has_group || blob_is(out->pattern, "^.*$");
+	out->matches_all = has_group || blob_is(out->pattern, "^.*$");
 	out->n_groups = has_group;
-	if (out->takes_all)
+	if (out->matches_all)
 		return OK;
 	if (ere_compile(&out->compiled, out->pattern, reason) != OK)
 		return ERR_BAD_VALUE;
@@ -169,7 +169,7 @@ naptr_rule_apply(uint8_t *out, size_t *out_len, const struct naptr_rule *rule,
 	struct ere_match match;
 	struct writer w = writer_make(out, NAPTR_URI_MAX);
 
-	if (rule->takes_all) { /* \1 is the whole subject */
+	if (rule->matches_all) { /* \1 is the whole subject */
 		match.at[2] = 0;
 		match.at[3] = (uint8_t)subject.len;
 	} else if (!ere_search(&match, &rule->compiled,
@@ -278,7 +278,7 @@ rule_error(const struct naptr_rule *rule)
 {
 	/* Kamailio and FreeSWITCH split there, escaped or not */
 	if (has(rule->pattern, '!') || has(rule->replacement, '!'))
-		return "the delimiter ! inside a part";
+		return "the delimiter ! inside a field";
 	if (has(rule->pattern, '|') && has(rule->replacement, '\\'))
 		return "alternatives (|) with a back reference: SIP servers "
 		       "choose differently";
@@ -300,20 +300,20 @@ check_record(struct checked *out, struct blob rdata, struct reason *reason)
 {
 	struct naptr naptr;
 
-	const char *fault = naptr_read(&naptr, rdata) ? field_error(&naptr) :
+	const char *error = naptr_read(&naptr, rdata) ? field_error(&naptr) :
 							"not a NAPTR record";
-	if (fault == NULL) {
+	if (error == NULL) {
 		out->service = (struct blob){ naptr.services.data + 4,
 			naptr.services.len - 4 };
 		if (enumservice_find(&out->schemes, out->service, reason) !=
 			OK ||
 		    naptr_rule_make(&out->rule, naptr.regexp, reason) != OK)
 			return ERR_BAD_VALUE;
-		fault = rule_error(&out->rule);
+		error = rule_error(&out->rule);
 	}
-	if (fault == NULL)
+	if (error == NULL)
 		return OK;
-	reason_set(reason, "%s", fault);
+	reason_set(reason, "%s", error);
 	return ERR_BAD_VALUE;
 }
 
@@ -382,7 +382,7 @@ naptr_check_block(struct blob rdata, struct tn prefix, size_t *steps,
 	     len++) {
 		enum status status = check_length(&checked, prefix, len,
 		    reason);
-		if (!checked.rule.takes_all)
+		if (!checked.rule.matches_all)
 			*steps += NUMBERS_TRIED * checked.rule.compiled.n;
 		if (status == ERR_BAD_VALUE)
 			return status;

@@ -92,8 +92,8 @@ struct naptr_rule {
 	struct blob pattern;
 	struct blob replacement;
 	unsigned n_groups;   /* in the pattern */
-	bool takes_all;      /* ^.*$ or ^(.*)$: nothing is compiled */
-	struct ere compiled; /* set unless takes_all */
+	bool matches_all;    /* ^.*$ or ^(.*)$: nothing is compiled */
+	struct ere compiled; /* set unless matches_all */
 };
 
 /*

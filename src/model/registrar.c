@@ -81,7 +81,7 @@ registrar_address_read(struct reader *r, struct registrar_address *out)
 }
 
 static bool
-read_aging(struct reader *r, struct registrar_record *out)
+read_fields(struct reader *r, struct registrar_record *out)
 {
 	out->slot = read_u64(r);
 	out->changed_ms = read_u64(r);
@@ -115,7 +115,7 @@ registrar_decode(struct registrar_record *out, struct blob rdata)
 	    state > REGISTRAR_SYNCING)
 		return ERR_MALFORMED;
 	record.state = (enum registrar_state)state;
-	if (!read_aging(&r, &record))
+	if (!read_fields(&r, &record))
 		return ERR_MALFORMED;
 	*out = record;
 	return OK;
@@ -278,9 +278,9 @@ registrar_state_name(enum registrar_state state)
 
 /* --- requests */
 
-enum { CHANGES_MAX = 2 + 2 * BOOTSTRAP_SERVER_LINES };
+enum { CHANGES_MAX = 2 + 2 * BOOTSTRAP_SERVER_RRS };
 
-struct request_lines {
+struct request_builder {
 	struct arena *arena;
 	const struct registrar_step *step;
 	struct request_rr *rrs;
@@ -288,7 +288,7 @@ struct request_lines {
 };
 
 static struct blob
-keep(struct arena *arena, const void *data, size_t len)
+copy_blob(struct arena *arena, const void *data, size_t len)
 {
 	return (struct blob){ arena_copy(arena, data, len), len };
 }
@@ -320,10 +320,10 @@ is_shared(const struct registrar_step *step, const struct registrar_record *old,
 }
 
 static void
-add(struct request_lines *lines, struct blob owner, uint16_t rclass,
+add(struct request_builder *builder, struct blob owner, uint16_t rclass,
     uint16_t type, struct blob rdata)
 {
-	lines->rrs[lines->n++] = (struct request_rr){
+	builder->rrs[builder->n++] = (struct request_rr){
 		.owner = owner,
 		.type = type,
 		.rclass = rclass,
@@ -335,13 +335,13 @@ add(struct request_lines *lines, struct blob owner, uint16_t rclass,
 /* Whether the request adds this record. A name server may change its address
  * but not its name, or vice versa. */
 static bool
-is_added(const struct request_lines *lines, const struct request_rr *rr)
+is_added(const struct request_builder *builder, const struct request_rr *rr)
 {
-	for (size_t i = 0; i < lines->n; i++) {
-		const struct request_rr *line = &lines->rrs[i];
-		if (line->rclass == CLASS_IN && line->type == rr->type &&
-		    blob_equal(line->owner, rr->owner) &&
-		    rdata_equal(rr->type, line->rdata, rr->rdata))
+	for (size_t i = 0; i < builder->n; i++) {
+		const struct request_rr *added = &builder->rrs[i];
+		if (added->rclass == CLASS_IN && added->type == rr->type &&
+		    blob_equal(added->owner, rr->owner) &&
+		    rdata_equal(rr->type, added->rdata, rr->rdata))
 			return true;
 	}
 	return false;
@@ -350,47 +350,48 @@ is_added(const struct request_lines *lines, const struct request_rr *rr)
 /* Add the records of a name server (class IN), or delete those that no other
  * server needs (class NONE). */
 static void
-add_server(struct request_lines *lines, const struct registrar_record *record,
-    uint16_t rclass)
+add_server(struct request_builder *builder,
+    const struct registrar_record *record, uint16_t rclass)
 {
-	const struct registrar_step *step = lines->step;
+	const struct registrar_step *step = builder->step;
 	const struct bootstrap_server server = { record->server_name,
 		record->server };
-	struct request_rr rrs[BOOTSTRAP_SERVER_LINES];
+	struct request_rr rrs[BOOTSTRAP_SERVER_RRS];
 	bool is_new = rclass == CLASS_IN;
 
-	size_t n = bootstrap_server_lines(rrs, lines->arena, step->apex,
+	size_t n = bootstrap_server_rrs(rrs, builder->arena, step->apex,
 	    &server);
 	for (size_t i = 0; i < n; i++) {
 		bool is_at_name = i < n - 1; /* the last one is at update */
 		if (is_new ||
 		    (!is_shared(step, record, is_at_name) &&
-			!is_added(lines, &rrs[i])))
-			add(lines, rrs[i].owner, rclass, rrs[i].type,
+			!is_added(builder, &rrs[i])))
+			add(builder, rrs[i].owner, rclass, rrs[i].type,
 			    rrs[i].rdata);
 	}
 }
 
 /* RFC 2136 2.4.2: exactly this record; 2.4.5: no record at the name. */
 static void
-add_prereq(struct request_lines *lines, struct blob owner, struct blob before)
+add_prereq(struct request_builder *builder, struct blob owner,
+    struct blob before)
 {
 	struct blob rdata;
 
 	if (rrset_only(before, TYPE_REGISTRAR_RECORD, &rdata) == OK)
-		add(lines, owner, CLASS_IN, TYPE_REGISTRAR_RECORD,
-		    keep(lines->arena, rdata.data, rdata.len));
+		add(builder, owner, CLASS_IN, TYPE_REGISTRAR_RECORD,
+		    copy_blob(builder->arena, rdata.data, rdata.len));
 	else
-		add(lines, owner, CLASS_NONE, TYPE_ANY,
+		add(builder, owner, CLASS_NONE, TYPE_ANY,
 		    (struct blob){ .data = NULL });
-	lines->rrs[0].ttl = 0;
+	builder->rrs[0].ttl = 0;
 }
 
 enum status
 registrar_request(struct arena *arena, struct request *out,
     const struct registrar_step *step)
 {
-	struct request_lines lines = { .arena = arena, .step = step };
+	struct request_builder builder = { .arena = arena, .step = step };
 	struct registrar_record old = { .state = REGISTRAR_REMOVED };
 	uint8_t rdata[REGISTRAR_RDATA_MAX];
 	struct owner owner;
@@ -400,13 +401,14 @@ registrar_request(struct arena *arena, struct request *out,
 		status = registrar_read(&old, step->before);
 	if (status != OK)
 		return status;
-	lines.rrs = arena_alloc(arena, (1 + CHANGES_MAX) * sizeof *lines.rrs);
-	struct blob at = keep(arena, owner.bytes, owner.len);
-	add_prereq(&lines, at, step->before);
-	add(&lines, at, CLASS_ANY, TYPE_REGISTRAR_RECORD,
+	builder.rrs = arena_alloc(arena,
+	    (1 + CHANGES_MAX) * sizeof *builder.rrs);
+	struct blob at = copy_blob(arena, owner.bytes, owner.len);
+	add_prereq(&builder, at, step->before);
+	add(&builder, at, CLASS_ANY, TYPE_REGISTRAR_RECORD,
 	    (struct blob){ .data = NULL });
-	add(&lines, at, CLASS_IN, TYPE_REGISTRAR_RECORD,
-	    keep(arena, rdata, registrar_encode(rdata, step->now)));
+	add(&builder, at, CLASS_IN, TYPE_REGISTRAR_RECORD,
+	    copy_blob(arena, rdata, registrar_encode(rdata, step->now)));
 	bool is_same = step->is_record_only ||
 	    (is_server(&old) && is_server(step->now) &&
 		registrar_address_equal(&old.server, &step->now->server) &&
@@ -414,12 +416,12 @@ registrar_request(struct arena *arena, struct request *out,
 	/* add first, then delete: RFC 2136 3.4.2.4 keeps the last NS of the
 	 * apex */
 	if (is_server(step->now) && !is_same)
-		add_server(&lines, step->now, CLASS_IN);
+		add_server(&builder, step->now, CLASS_IN);
 	if (is_server(&old) && !is_same)
-		add_server(&lines, &old, CLASS_NONE);
-	out->prereqs = lines.rrs;
+		add_server(&builder, &old, CLASS_NONE);
+	out->prereqs = builder.rrs;
 	out->n_prereqs = 1;
-	out->changes = lines.rrs + 1;
-	out->n_changes = lines.n - 1;
+	out->changes = builder.rrs + 1;
+	out->n_changes = builder.n - 1;
 	return OK;
 }

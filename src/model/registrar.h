@@ -14,7 +14,7 @@
  *	54 19  address for its peers: 1 length, 16 address, 2 port
  *	73 19  address as a name server; the port is 0
  *	92 32  public wrapping key (model/secrets.h); never changes
- *       124  n  name as a name server, in wire form; n 0: not a name server
+ *     124  n  name as a name server, in wire form; n 0: not a name server
  */
 #ifndef MODEL_REGISTRAR_H
 #define MODEL_REGISTRAR_H

@@ -140,17 +140,17 @@ request_encode(struct arena *arena, struct blob *out,
 }
 
 bool
-request_rr_has_data(const struct request_rr *rr, enum request_section part)
+request_rr_has_data(const struct request_rr *rr, enum request_section section)
 {
 	return rr->rclass == CLASS_IN ||
-	    (rr->rclass == CLASS_NONE && part == SECTION_UPDATE);
+	    (rr->rclass == CLASS_NONE && section == SECTION_UPDATE);
 }
 
 const char *
-request_rr_error(const struct request_rr *rr, enum request_section part)
+request_rr_error(const struct request_rr *rr, enum request_section section)
 {
-	bool has_data = request_rr_has_data(rr, part);
-	bool is_add = rr->rclass == CLASS_IN && part == SECTION_UPDATE;
+	bool has_data = request_rr_has_data(rr, section);
+	bool is_add = rr->rclass == CLASS_IN && section == SECTION_UPDATE;
 
 	if (!has_data && rr->rclass != CLASS_ANY && rr->rclass != CLASS_NONE)
 		return "a class that is neither IN, ANY nor NONE";
@@ -159,7 +159,7 @@ request_rr_error(const struct request_rr *rr, enum request_section part)
 	 * type. */
 	if (rdata_is_meta(rr->type) &&
 	    (has_data ||
-		(part == SECTION_UPDATE && rr->type != TYPE_ANY &&
+		(section == SECTION_UPDATE && rr->type != TYPE_ANY &&
 		    rr->type != UINT16_MAX)))
 		return "a type that no record has";
 	if (rr->ttl != 0 && !is_add)
@@ -169,22 +169,22 @@ request_rr_error(const struct request_rr *rr, enum request_section part)
 }
 
 static enum status
-check_rr(const struct request_rr *rr, enum request_section part,
+check_rr(const struct request_rr *rr, enum request_section section,
     struct reason *reason)
 {
-	const char *fault = request_rr_error(rr, part);
+	const char *error = request_rr_error(rr, section);
 
-	if (fault != NULL) {
-		reason_set(reason, "a record of the request has %s", fault);
+	if (error != NULL) {
+		reason_set(reason, "a record of the request has %s", error);
 		return ERR_MALFORMED;
 	}
-	return request_rr_has_data(rr, part) ?
+	return request_rr_has_data(rr, section) ?
 	    rdata_check(rr->type, rr->rdata, reason) :
 	    OK;
 }
 
 static enum status
-read_rr(struct reader *r, struct request_rr *rr, enum request_section part,
+read_rr(struct reader *r, struct request_rr *rr, enum request_section section,
     struct reason *reason)
 {
 	rr->owner.len = read_u8(r);
@@ -202,12 +202,12 @@ read_rr(struct reader *r, struct request_rr *rr, enum request_section part,
 		reason_set(reason, "a name in the request is malformed");
 		return ERR_MALFORMED;
 	}
-	return check_rr(rr, part, reason);
+	return check_rr(rr, section, reason);
 }
 
 static enum status
 read_rrs(struct arena *arena, struct reader *r, const struct request_rr **out,
-    size_t n, enum request_section part, struct reason *reason)
+    size_t n, enum request_section section, struct reason *reason)
 {
 	if (n > reader_left(r) / REQUEST_RR_LEN_MIN) {
 		reason_set(reason, "the request is shorter than it says");
@@ -215,7 +215,7 @@ read_rrs(struct arena *arena, struct reader *r, const struct request_rr **out,
 	}
 	struct request_rr *rrs = arena_alloc(arena, n * sizeof *rrs);
 	for (size_t i = 0; i < n; i++) {
-		enum status status = read_rr(r, &rrs[i], part, reason);
+		enum status status = read_rr(r, &rrs[i], section, reason);
 		if (status != OK)
 			return status;
 	}
@@ -224,18 +224,46 @@ read_rrs(struct arena *arena, struct reader *r, const struct request_rr **out,
 }
 
 static bool
+verdict_is_valid(const struct pin_verdict *verdict)
+{
+	if (verdict->finding > PIN_IS_CODE || !owner_is_valid(verdict->number))
+		return false;
+	enum name_kind kind = name_classify(verdict->number).kind;
+	return kind == NAME_NUMBER ||
+	    (kind == NAME_BLOCK && verdict->finding == PIN_IS_CODE);
+}
+
+static void
+check_section(const struct request_rr *rrs, size_t n,
+    enum request_section section)
+{
+	ensure(n <= REQUEST_RRS_MAX);
+	for (size_t i = 0; i < n; i++) {
+		ensure(owner_is_valid(rrs[i].owner));
+		ensure(check_rr(&rrs[i], section, NULL) == OK);
+	}
+}
+
+void
+request_check_invariants(const struct request *request)
+{
+	ensure(request->channel <= CHANNEL_CONSOLE);
+	ensure(actor_is_valid(&request->actor));
+	check_section(request->prereqs, request->n_prereqs, SECTION_PREREQ);
+	check_section(request->changes, request->n_changes, SECTION_UPDATE);
+	ensure(request->n_verdicts <= REQUEST_VERDICTS_MAX);
+	for (size_t i = 0; i < request->n_verdicts; i++)
+		ensure(verdict_is_valid(&request->verdicts[i]));
+}
+
+static bool
 read_verdict(struct reader *r, struct pin_verdict *verdict)
 {
 	verdict->number.len = read_u8(r);
 	verdict->number.data = reader_advance(r, verdict->number.len);
 	verdict->verifier = read_u64(r);
-	uint8_t finding = read_u8(r);
-	verdict->finding = (enum pin_finding)finding;
-	if (r->bad || finding > PIN_IS_CODE || !owner_is_valid(verdict->number))
-		return false;
-	enum name_kind kind = name_classify(verdict->number).kind;
-	return kind == NAME_NUMBER ||
-	    (kind == NAME_BLOCK && finding == PIN_IS_CODE);
+	verdict->finding = (enum pin_finding)read_u8(r);
+	return !r->bad && verdict_is_valid(verdict);
 }
 
 /* Read the optional fudge and verdicts. */
@@ -317,14 +345,15 @@ request_decode(struct arena *arena, struct request *out, struct blob data,
 		reason_set(reason, "the request is longer than it says");
 		return ERR_MALFORMED;
 	}
+	debug_check(request_check_invariants(&request));
 	*out = request;
 	return OK;
 }
 
 /* --- actors */
 
-static bool
-registrar_is_valid(const char *name, size_t len)
+bool
+actor_registrar_is_valid(const char *name, size_t len)
 {
 	if (len > REGISTRAR_NAME_MAX)
 		return false;
@@ -335,7 +364,7 @@ registrar_is_valid(const char *name, size_t len)
 	return true;
 }
 
-static bool
+bool
 actor_is_valid(const struct actor *actor)
 {
 	if (actor->ocn[OCN_LEN] != '\0' ||
@@ -348,7 +377,8 @@ actor_is_valid(const struct actor *actor)
 	    (actor->key.len == 0 ||
 		dname_check(actor->key.bytes, actor->key.len) ==
 		    actor->key.len) &&
-	    registrar_is_valid(actor->registrar, strlen(actor->registrar));
+	    actor_registrar_is_valid(actor->registrar,
+		strlen(actor->registrar));
 }
 
 void
@@ -359,7 +389,7 @@ actor_set_place(struct actor *actor, const char *person, const char *registrar)
 
 	require(len <= REGISTRAR_NAME_MAX);
 	for (; person[n] != '\0' && n + 1 + len < REGISTRAR_NAME_MAX; n++)
-		actor->registrar[n] = registrar_is_valid(person + n, 1) ?
+		actor->registrar[n] = actor_registrar_is_valid(person + n, 1) ?
 		    person[n] :
 		    '?';
 	if (n > 0)
@@ -435,5 +465,5 @@ actor_read_registrar(struct reader *r, struct blob *out)
 	out->len = read_u8(r);
 	out->data = reader_advance(r, out->len);
 	return !r->bad && out->len <= REGISTRAR_NAME_MAX &&
-	    registrar_is_valid((const char *)out->data, out->len);
+	    actor_registrar_is_valid((const char *)out->data, out->len);
 }

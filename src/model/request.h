@@ -111,7 +111,7 @@ enum request_section { SECTION_PREREQ, SECTION_UPDATE };
 
 /* Whether the record has data: it is added, deleted, or must exist. */
 bool request_rr_has_data(const struct request_rr *rr,
-    enum request_section part);
+    enum request_section section);
 
 /*
  * Check that class, type, TTL and rdata length are consistent (RFC 2136 3.2,
@@ -119,7 +119,19 @@ bool request_rr_has_data(const struct request_rr *rr,
  * @return NULL if they are; otherwise an error text that completes "has ...".
  */
 const char *request_rr_error(const struct request_rr *rr,
-    enum request_section part);
+    enum request_section section);
+
+/*
+ * Assert the invariants of a request that was parsed from untrusted input:
+ *
+ * 1. Its channel and actor are valid.
+ * 2. Each section has at most REQUEST_RRS_MAX records.
+ * 3. Each record has a valid owner, and passes request_rr_error.
+ * 4. Rdata, where the class allows it, is well formed for its type.
+ * 5. It has at most REQUEST_VERDICTS_MAX verdicts. Each is for a number; that
+ *    of a port code may also be for a block.
+ */
+void request_check_invariants(const struct request *request);
 
 /* Length of the encoding, bytes. It may be more than REQUEST_BYTES_MAX. */
 size_t request_len(const struct request *request);
@@ -161,6 +173,12 @@ enum {
 
 /* Length of the encoding, bytes. */
 size_t actor_len(const struct actor *actor);
+
+/* Whether the role is known, the OCN fits it, and the names are well formed. */
+bool actor_is_valid(const struct actor *actor);
+
+/* Whether a registrar name is short enough, and printable without spaces. */
+bool actor_registrar_is_valid(const char *name, size_t len);
 
 /* Append an actor. It must be one that actor_read accepts. */
 void actor_write(struct writer *w, const struct actor *actor);

@@ -68,7 +68,8 @@ rollover_old_key_goes(const struct signing *signing)
 	    signing->keys[1].seen == 0)
 		return 0;
 	uint32_t data = signing->done +
-	    (uint32_t)(signing->is_emergency ? SIGNING_HURRY : SIGNING_SPREAD);
+	    (uint32_t)(signing->is_emergency ? SIGNING_EMERGENCY :
+					       SIGNING_SPREAD);
 	uint32_t ds = signing->keys[1].seen + SIGNING_PARENT;
 	return data > ds ? data : ds;
 }
@@ -96,7 +97,7 @@ wait_begins(uint32_t now)
 /* Cluster time has moved backwards, after `e164ctl clock accept`. Restart the
  * waits that began in what is now the future. */
 static void
-go_back(struct signing *signing, uint32_t now)
+restart_waits(struct signing *signing, uint32_t now)
 {
 	uint32_t begin = wait_begins(now);
 
@@ -106,7 +107,7 @@ go_back(struct signing *signing, uint32_t now)
 		key->seen = min(key->seen, begin);
 		key->ready = min(key->ready,
 		    begin +
-			(uint32_t)(signing->is_emergency ? SIGNING_HURRY :
+			(uint32_t)(signing->is_emergency ? SIGNING_EMERGENCY :
 							   SIGNING_SPREAD));
 	}
 	signing->done = 0; /* the old key may sign again */
@@ -117,7 +118,7 @@ static void
 move_clock(struct signing *signing, uint32_t clock, uint32_t now)
 {
 	if (clock < signing->clock)
-		go_back(signing, now);
+		restart_waits(signing, now);
 	signing->clock = clock;
 	if (signing->n_keys == 2 && signing->done == 0 &&
 	    clock >= rollover_all_signed(signing))
@@ -195,7 +196,8 @@ roll(struct signing *signing, const struct signing_order *order, uint32_t now)
 		add_key(signing, &order->key,
 		    wait_begins(now) + SIGNING_SPREAD);
 	if (is_emergency)
-		new->ready = min(new->ready, wait_begins(now) + SIGNING_HURRY);
+		new->ready = min(new->ready,
+		    wait_begins(now) + SIGNING_EMERGENCY);
 	signing->is_emergency = is_emergency;
 	return NULL;
 }
@@ -239,11 +241,11 @@ reseal(struct signing *signing, const struct signing_key *key)
 }
 
 static const char *
-carry_out(struct signing *signing, const struct signing_order *order,
+execute(struct signing *signing, const struct signing_order *order,
     uint32_t now)
 {
 	static const char leaving[] = "the zone is leaving DNSSEC: 'e164ctl "
-				      "dnssec enable' takes that back";
+				      "dnssec enable' cancels that";
 
 	if (signing->n_keys == 0 && order->verb != SIGNING_ENABLE)
 		return "the zone is not signed: 'e164ctl dnssec enable' signs "
@@ -270,7 +272,7 @@ carry_out(struct signing *signing, const struct signing_order *order,
 	case SIGNING_RESEAL:
 		return reseal(signing, &order->key);
 	}
-	never("an order without a rule");
+	never("unknown signing command");
 }
 
 /* Whether two states publish the same DNSKEY, CDS and CDNSKEY sets. No command
@@ -294,7 +296,7 @@ has_same_key_sets(const struct signing *a, const struct signing *b)
  * the whole zone.
  */
 static void
-date_key_sets(struct signing *signing, bool is_changed)
+set_key_inception(struct signing *signing, bool is_changed)
 {
 	const uint32_t turn = rollover_turn(signing,
 	    rollover_bucket((struct blob){ .data = NULL }));
@@ -314,14 +316,14 @@ rollover_apply(struct signing *signing, const struct signing_order *order,
     uint32_t now, struct reason *reason)
 {
 	const struct signing before = *signing;
-	const char *refusal = carry_out(signing, order, now);
+	const char *refusal = execute(signing, order, now);
 
 	if (refusal != NULL) {
 		reason_set(reason, "%s", refusal);
 		return ERR_REFUSED;
 	}
 	if (signing->n_keys > 0)
-		date_key_sets(signing,
+		set_key_inception(signing,
 		    order->verb == SIGNING_RESIGN ||
 			!has_same_key_sets(&before, signing));
 	return OK;

@@ -4,6 +4,7 @@
  */
 #include "model/rrset.h"
 
+#include "base/check.h"
 #include "dns/rdata.h"
 #include "model/soa.h"
 
@@ -155,4 +156,32 @@ rrsets_check(struct blob rrsets)
 		last = rrset.type;
 	}
 	return rrsets.len == 0 ? OK : ERR_MALFORMED;
+}
+
+void
+rrsets_check_invariants(struct blob rrsets)
+{
+	struct rrset rrset;
+	int last_type = -1;
+	size_t n_types = 0;
+
+	while (rrset_next(&rrsets, &rrset)) {
+		struct blob last = { 0 };
+		struct blob rdata;
+
+		n_types++;
+		ensure(rrset.type > last_type && n_types <= NODE_TYPES_MAX);
+		ensure(rrset.count >= 1 && rrset.count <= RRSET_RECORDS_MAX);
+		ensure(rrset.ttl <= TTL_MAX);
+		ensure(rrset_is_distinct(&rrset));
+		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+			ensure(last.data == NULL ||
+			    blob_compare(last, rdata) < 0);
+			ensure(rrset.type != TYPE_SOA ||
+			    soa_serial(rdata) == 0);
+			last = rdata;
+		}
+		last_type = rrset.type;
+	}
+	ensure(rrsets.len == 0);
 }

@@ -99,6 +99,21 @@ bool rrsets_have_cut(struct blob rrsets);
  */
 MUST_CHECK enum status rrsets_check(struct blob rrsets);
 
+/*
+ * Assert the invariants of RRsets that this process has encoded. They make the
+ * encoding canonical (M2), so that equal sets of records have equal bytes:
+ *
+ * 1. The bytes are a sequence of complete RRsets.
+ * 2. Types strictly ascend, and there are at most NODE_TYPES_MAX.
+ * 3. An RRset has 1 to RRSET_RECORDS_MAX records and a TTL up to TTL_MAX.
+ * 4. Within an RRset, rdata strictly ascends.
+ * 5. No two records differ only in the case of a name in their rdata.
+ * 6. An SOA has serial 0.
+ *
+ * For untrusted bytes use rrsets_check, which also validates each rdata.
+ */
+void rrsets_check_invariants(struct blob rrsets);
+
 /* One record, as input of rrsets_build. */
 struct record {
 	uint16_t type;

@@ -115,29 +115,29 @@ compare_items(const void *left, const void *right)
 }
 
 /* Distinct records of one type, in order of their bytes. */
-struct kept {
+struct distinct {
 	const struct record *record[RRSET_RECORDS_MAX];
 	size_t count;
 };
 
 /* Add a record. Of duplicates, the last in the caller's order wins. */
 static enum status
-keep(struct kept *kept, const struct record *record)
+distinct_add(struct distinct *distinct, const struct record *record)
 {
-	for (size_t i = 0; i < kept->count; i++) {
-		const struct record *other = kept->record[i];
+	for (size_t i = 0; i < distinct->count; i++) {
+		const struct record *other = distinct->record[i];
 		if (!rdata_equal(record->type, other->rdata, record->rdata))
 			continue;
 		if (other > record)
 			return OK;
-		kept->count--;
-		memmove(kept->record + i, kept->record + i + 1,
-		    (kept->count - i) * sizeof kept->record[0]);
+		distinct->count--;
+		memmove(distinct->record + i, distinct->record + i + 1,
+		    (distinct->count - i) * sizeof distinct->record[0]);
 		break;
 	}
-	if (kept->count == RRSET_RECORDS_MAX)
+	if (distinct->count == RRSET_RECORDS_MAX)
 		return ERR_FULL;
-	kept->record[kept->count++] = record;
+	distinct->record[distinct->count++] = record;
 	return OK;
 }
 
@@ -145,25 +145,25 @@ keep(struct kept *kept, const struct record *record)
 static enum status
 build_rrset(struct builder *b, const struct item **items)
 {
-	struct kept kept;
+	struct distinct distinct;
 	const struct record *latest = (*items)->record;
 	uint16_t type = latest->type;
 
-	kept.count = 0;
+	distinct.count = 0;
 	while (*items != NULL && (*items)->record->type == type) {
 		const struct record *record = (*items)->record;
-		enum status status = keep(&kept, record);
+		enum status status = distinct_add(&distinct, record);
 		if (status != OK)
 			return status;
 		if (record > latest)
 			latest = record;
 		*items = (*items)->next;
 	}
-	ensure(kept.count > 0);
+	ensure(distinct.count > 0);
 	/* RFC 2181 8: a TTL with the highest bit set is 0. */
 	builder_open(b, type, latest->ttl <= TTL_MAX ? latest->ttl : 0);
-	for (size_t k = 0; k < kept.count; k++)
-		builder_add(b, kept.record[k]->rdata);
+	for (size_t k = 0; k < distinct.count; k++)
+		builder_add(b, distinct.record[k]->rdata);
 	builder_close(b);
 	return OK;
 }
@@ -204,6 +204,7 @@ rrsets_build(struct arena *arena, struct blob *out,
 	if (b.n_types > NODE_TYPES_MAX)
 		return ERR_FULL;
 	*out = builder_blob(&b);
+	debug_check(rrsets_check_invariants(*out));
 	return OK;
 }
 
@@ -341,6 +342,15 @@ patch_rrset(struct builder *b, const struct rrset *before,
 	return OK;
 }
 
+/* A patch preserves the invariants. The store does not revalidate what it reads
+ * from disk, so nothing is asserted if `before` was already corrupt. */
+static void
+check_patched(struct blob before, struct blob after)
+{
+	if (rrsets_check(before) == OK)
+		rrsets_check_invariants(after);
+}
+
 enum status
 rrsets_patch(struct arena *arena, struct blob *out, struct blob before,
     struct blob removed, struct blob added)
@@ -378,6 +388,7 @@ rrsets_patch(struct arena *arena, struct blob *out, struct blob before,
 	if (b.n_types > NODE_TYPES_MAX)
 		return ERR_FULL;
 	*out = builder_blob(&b);
+	debug_check(check_patched(before, *out));
 	return OK;
 }
 

@@ -40,7 +40,7 @@ enum { PSEUDO_COUNT = sizeof pseudo / sizeof pseudo[0] };
 
 /* Consume a label from rest. @return false if rest starts with another one. */
 static bool
-take_label(struct blob *rest, struct blob label)
+consume_label(struct blob *rest, struct blob label)
 {
 	if (rest->len < label.len ||
 	    memcmp(rest->data, label.data, label.len) != 0)
@@ -52,7 +52,7 @@ take_label(struct blob *rest, struct blob label)
 
 /* Consume the leading digit labels of rest, if any. */
 static struct tn
-take_digits(struct blob *rest)
+consume_digits(struct blob *rest)
 {
 	struct tn tn = { 0 };
 
@@ -67,11 +67,11 @@ take_digits(struct blob *rest)
 
 /* Consume a pseudo label. @return its row in pseudo[]; PSEUDO_COUNT: none. */
 static size_t
-take_pseudo(struct blob *rest)
+consume_pseudo(struct blob *rest)
 {
 	size_t row = 0;
 
-	while (row < PSEUDO_COUNT && !take_label(rest, pseudo[row].label))
+	while (row < PSEUDO_COUNT && !consume_label(rest, pseudo[row].label))
 		row++;
 	return row;
 }
@@ -81,7 +81,7 @@ take_pseudo(struct blob *rest)
 static void
 classify_public(struct name_class *class, struct blob rest)
 {
-	struct tn tn = take_digits(&rest);
+	struct tn tn = consume_digits(&rest);
 	bool is_number = tn_count(tn) > 0;
 
 	if (rest.len == 0) {
@@ -89,13 +89,13 @@ classify_public(struct name_class *class, struct blob rest)
 		class->tn = tn;
 		return;
 	}
-	if (is_number && take_label(&rest, label_wildcard)) {
+	if (is_number && consume_label(&rest, label_wildcard)) {
 		if (rest.len == 0) {
 			class->kind = NAME_BLOCK;
 			class->tn = tn;
 			return;
 		}
-		size_t row = take_pseudo(&rest);
+		size_t row = consume_pseudo(&rest);
 		if (row == PSEUDO_COUNT)
 			return;
 		class->scope = SCOPE_PSEUDO;
@@ -107,7 +107,7 @@ classify_public(struct name_class *class, struct blob rest)
 		class->tn = tn;
 		return;
 	}
-	size_t row = take_pseudo(&rest);
+	size_t row = consume_pseudo(&rest);
 	if (row == PSEUDO_COUNT)
 		return;
 	class->scope = SCOPE_PSEUDO;
@@ -125,14 +125,14 @@ classify_public(struct name_class *class, struct blob rest)
 static void
 classify_whois(struct name_class *class, struct blob rest)
 {
-	struct tn tn = take_digits(&rest);
+	struct tn tn = consume_digits(&rest);
 
 	class->scope = SCOPE_WHOIS;
 	if (tn_count(tn) == 0)
 		return;
 	if (rest.len == 0)
 		class->kind = NAME_WHOIS_NUMBER;
-	else if (take_label(&rest, label_wildcard) && rest.len == 0)
+	else if (consume_label(&rest, label_wildcard) && rest.len == 0)
 		class->kind = NAME_WHOIS_BLOCK;
 	else
 		return;
@@ -159,7 +159,7 @@ classify_ocn(struct name_class *class, struct blob rest)
 	rest.len -= 1 + OCN_LEN;
 	if (rest.len == 0) {
 		class->kind = NAME_OCN;
-	} else if (take_label(&rest, label_key)) {
+	} else if (consume_label(&rest, label_key)) {
 		class->scope = SCOPE_PSEUDO;
 		if (rest.len == 0)
 			return;
@@ -198,14 +198,14 @@ name_classify(struct blob owner)
 	else if (owner.data[0] == 1 && owner.data[1] != 'w')
 		classify_public(&class,
 		    rest); /* numbers: skip the other tests */
-	else if (take_label(&rest, whois_top)) {
+	else if (consume_label(&rest, whois_top)) {
 		if (rest.len > 0)
 			classify_whois(&class, rest);
-	} else if (take_label(&rest, label_registry))
+	} else if (consume_label(&rest, label_registry))
 		class.scope = SCOPE_PRIVATE;
-	else if (take_label(&rest, label_ocn))
+	else if (consume_label(&rest, label_ocn))
 		classify_ocn(&class, rest);
-	else if (take_label(&rest, pool_top))
+	else if (consume_label(&rest, pool_top))
 		classify_pool(&class, rest);
 	else
 		classify_public(&class, rest);
@@ -224,17 +224,18 @@ owner_scope(struct blob owner)
 {
 	struct blob rest = owner;
 
-	if (take_label(&rest, whois_top))
+	if (consume_label(&rest, whois_top))
 		return rest.len > 0 ? SCOPE_WHOIS : SCOPE_PUBLIC;
 	if (!has_underscore(owner))
 		return SCOPE_PUBLIC;
-	if (take_label(&rest, label_registry))
+	if (consume_label(&rest, label_registry))
 		return SCOPE_PRIVATE;
-	if (take_label(&rest, label_ocn))
+	if (consume_label(&rest, label_ocn))
 		return name_classify(owner).scope;
-	if (tn_count(take_digits(&rest)) > 0)
-		(void)take_label(&rest, label_wildcard);
-	return take_pseudo(&rest) < PSEUDO_COUNT ? SCOPE_PSEUDO : SCOPE_PUBLIC;
+	if (tn_count(consume_digits(&rest)) > 0)
+		(void)consume_label(&rest, label_wildcard);
+	return consume_pseudo(&rest) < PSEUDO_COUNT ? SCOPE_PSEUDO :
+						      SCOPE_PUBLIC;
 }
 
 bool
@@ -247,9 +248,9 @@ owner_means_secret(struct blob owner)
 	while (rest.len > 0) {
 		size_t len = (size_t)1 + rest.data[0];
 		require(len <= rest.len);
-		if (take_label(&rest, label_pin) ||
-		    take_label(&rest, label_code) ||
-		    take_label(&rest, label_key))
+		if (consume_label(&rest, label_pin) ||
+		    consume_label(&rest, label_code) ||
+		    consume_label(&rest, label_key))
 			return true;
 		rest.data += len;
 		rest.len -= len;

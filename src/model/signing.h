@@ -57,12 +57,12 @@ enum {
 
 /* The rollover schedule, in ticks. */
 enum {
-	SIGNING_ROUND = 1008,  /* 7 days: re-signing interval */
-	SIGNING_VALID = 4032,  /* 28 days: signature lifetime */
-	SIGNING_BACKDATE = 6,  /* 1 hour: for validators whose clock is slow */
-	SIGNING_SPREAD = 1152, /* 8 days: SOA expire plus a day in a cache */
-	SIGNING_PARENT = 288,  /* 2 days: the same for the parent's DS */
-	SIGNING_HURRY = 12,    /* 2 hours: twice the TTL of DNSKEY */
+	SIGNING_ROUND = 1008,   /* 7 days: re-signing interval */
+	SIGNING_VALID = 4032,   /* 28 days: signature lifetime */
+	SIGNING_BACKDATE = 6,   /* 1 hour: for validators whose clock is slow */
+	SIGNING_SPREAD = 1152,  /* 8 days: SOA expire plus a day in a cache */
+	SIGNING_PARENT = 288,   /* 2 days: the same for the parent's DS */
+	SIGNING_EMERGENCY = 12, /* 2 hours: twice the TTL of DNSKEY */
 };
 
 struct signing_key {

@@ -515,6 +515,9 @@ batch_encode(struct batch *batch)
 
 	enum status status = changeset_encode(&next->arena, &batch->value,
 	    &header, batch->transactions, batch->n);
+	if (status == OK)
+		debug_check(changeset_check_invariants(&header,
+		    batch->transactions, batch->n));
 	hash_ops_sodium.blake2b(&batch->hash, batch->value.data,
 	    batch->value.len);
 	batch->is_submitted = status == OK;

@@ -1,5 +1,5 @@
 /*
- * doors/ocn_quota: carriers that send without end leave space for others.
+ * e164d/ocn_quota: carriers that send without end leave space for others.
  */
 #include "unit/unit.h"
 
@@ -14,42 +14,42 @@ carrier(unsigned n)
 	return actor;
 }
 
-/* Take as much as possible for one carrier. @return messages taken. */
+/* Acquire as much as possible for one carrier. @return messages acquired. */
 static unsigned
 flood(struct ocn_quotas *quotas, unsigned n, size_t bytes)
 {
 	const struct actor actor = carrier(n);
-	unsigned taken = 0;
+	unsigned acquired = 0;
 
 	while (ocn_quotas_acquire(quotas, &actor, bytes))
-		taken++;
-	return taken;
+		acquired++;
+	return acquired;
 }
 
-/* Rule: however many OCNs take all that they get, another one gets something,
- * and the authority gets all that is left. */
+/* Rule: however many OCNs exhaust their quotas, another one gets something, and
+ * the authority gets all that is left. */
 static void
-ocn_quotas__many_ocns_flood__others_taken(void **state)
+ocn_quotas__many_ocns_flood__others_admitted(void **state)
 {
 	static const struct actor authority = { .role = ROLE_AUTHORITY };
 	struct ocn_quotas *quotas = ocn_quotas_create(4096, 1 << 26);
-	unsigned taken = 0;
+	unsigned acquired = 0;
 
 	(void)state;
 	for (unsigned n = 0; n < 20; n++) {
 		unsigned own = flood(quotas, n, 100);
 		assert_true(own > 0);
-		taken += own;
+		acquired += own;
 	}
-	assert_true(taken < 4096);
+	assert_true(acquired < 4096);
 	while (ocn_quotas_acquire(quotas, &authority, 100))
-		taken++;
-	assert_int_equal(taken, 4096);
+		acquired++;
+	assert_int_equal(acquired, 4096);
 	ocn_quotas_destroy(quotas);
 }
 
-/* Rule: long messages count by their bytes, and space that was given back can
- * be taken again. */
+/* Rule: long messages count by their bytes, and released space can be acquired
+ * again. */
 static void
 ocn_quotas__long_messages__limited_by_bytes(void **state)
 {
@@ -68,7 +68,7 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(ocn_quotas__many_ocns_flood__others_taken),
+		cmocka_unit_test(ocn_quotas__many_ocns_flood__others_admitted),
 		cmocka_unit_test(ocn_quotas__long_messages__limited_by_bytes),
 	};
 

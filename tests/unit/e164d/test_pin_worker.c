@@ -1,5 +1,5 @@
 /*
- * doors/pin_worker, with a disk that is as slow as a test wants.
+ * e164d/pin_worker, with a disk that is as slow as a test wants.
  */
 #include "unit/unit.h"
 
@@ -24,7 +24,7 @@ static uint64_t slow_ms; /* time that each read takes */
 enum status __wrap_service_get(struct service *arg, struct blob owner,
     struct arena *arena, struct node *out);
 
-/* The number has no PIN, but a count of wrong tries. */
+/* The number has no PIN, but a count of failed attempts. */
 enum status
 __wrap_service_get(struct service *arg, struct blob owner, struct arena *arena,
     struct node *out)
@@ -132,9 +132,11 @@ teardown(void **state)
 	return 0;
 }
 
-/* Rule: while an OCN has to wait, its PINs are not hashed. The judge decides
- * whether it still has to wait. If not, as our clock was behind, the request
- * comes back as stale, and the PIN is checked after all. */
+/*
+ * Rule: while an OCN is in backoff, its PINs are not hashed. Validation has the
+ * last word. If the backoff is over because our clock was behind, the request
+ * comes back as stale, and the PIN is checked after all.
+ */
 static void
 pin_worker_again__clock_is_behind__checked(void **state)
 {

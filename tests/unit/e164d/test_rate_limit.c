@@ -1,5 +1,5 @@
 /*
- * doors/rate_limit: who counts together, and what happens above the limit.
+ * e164d/rate_limit: who counts together, and what happens above the limit.
  */
 #include "unit/unit.h"
 

@@ -1,5 +1,5 @@
 /*
- * A client that guesses PINs has few tries, and stops only itself.
+ * A client that guesses PINs has few attempts, and locks out only itself.
  */
 #include "unit/unit.h"
 
@@ -57,7 +57,7 @@ try_pin(struct client_key key, bool is_right, uint64_t now_ms)
 
 /* The right PIN of an own number buys no guesses, and costs none. */
 static void
-subscriber_queue__wrong_pins__pauses_double(void **state)
+subscriber_queue__wrong_pins__backoff_doubles(void **state)
 {
 	const struct client_key key = client("192.0.2.", 1, "");
 
@@ -76,7 +76,7 @@ subscriber_queue__wrong_pins__pauses_double(void **state)
 		assert_true(try_pin(key, false, 7 * DAY));
 }
 
-/* More addresses of one network give a bounded number of tries. */
+/* More addresses in one network give a bounded number of attempts. */
 static void
 subscriber_queue__one_network__counted_together(void **state)
 {
@@ -120,7 +120,7 @@ subscriber_queue__flood__newest_first(void **state)
 
 /* A PIN that was dropped unchecked does not count. */
 static void
-subscriber_queue__dropped_unchecked__no_pause(void **state)
+subscriber_queue__dropped_unchecked__no_backoff(void **state)
 {
 	struct subscriber_job job = { .client = client("10.0.", 1, ".1") };
 	uint64_t now_ms = 0;
@@ -137,9 +137,9 @@ subscriber_queue__dropped_unchecked__no_pause(void **state)
 		assert_true(try_pin(job.client, false, now_ms));
 }
 
-/* Guesses that are queued before a pause begins do not escape it. */
+/* Guesses that are queued before a backoff begins do not escape it. */
 static void
-subscriber_queue__pause_begins__waiting_job_not_checked(void **state)
+subscriber_queue__backoff_begins__waiting_job_not_checked(void **state)
 {
 	struct subscriber_job job = { .client = client("10.0.0.", 200, "") };
 
@@ -151,10 +151,10 @@ subscriber_queue__pause_begins__waiting_job_not_checked(void **state)
 		subscriber_queue_charge(queue, &other, 0);
 	}
 	assert_ptr_equal(subscriber_queue_unchecked(queue, 0), &job);
-	assert_int_equal(job.result, SUBSCRIBER_PAUSED);
+	assert_int_equal(job.result, SUBSCRIBER_BACKOFF);
 }
 
-/* A client cannot take every turn with the right PIN of its own number. */
+/* A client cannot monopolize the queue with the right PIN of its own number. */
 static void
 subscriber_queue__many_right_pins__others_first(void **state)
 {
@@ -162,7 +162,7 @@ subscriber_queue__many_right_pins__others_first(void **state)
 	struct subscriber_job other = { .client = client("10.0.", 2, ".1") };
 
 	(void)state;
-	for (unsigned i = 0; i < SUBSCRIBER_EAGER; i++)
+	for (unsigned i = 0; i < SUBSCRIBER_FLOOD_RATE; i++)
 		assert_true(try_pin(eager.client, true, 0));
 	assert_null(subscriber_queue_add(queue, &other, 1));
 	assert_null(subscriber_queue_add(queue, &eager, 2));
@@ -186,11 +186,11 @@ main(void)
 {
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 	const struct CMUnitTest tests[] = {
-		TEST(subscriber_queue__wrong_pins__pauses_double),
+		TEST(subscriber_queue__wrong_pins__backoff_doubles),
 		TEST(subscriber_queue__one_network__counted_together),
 		TEST(subscriber_queue__flood__newest_first),
-		TEST(subscriber_queue__dropped_unchecked__no_pause),
-		TEST(subscriber_queue__pause_begins__waiting_job_not_checked),
+		TEST(subscriber_queue__dropped_unchecked__no_backoff),
+		TEST(subscriber_queue__backoff_begins__waiting_job_not_checked),
 		TEST(subscriber_queue__many_right_pins__others_first),
 		TEST(subscriber_queue_wrong__many__once_an_hour),
 	};

@@ -1,5 +1,5 @@
 /*
- * doors/update_handler, between a real query thread and a fake engine thread.
+ * e164d/update_handler, between a real query thread and a fake engine thread.
  */
 #include "unit/unit.h"
 
@@ -327,7 +327,7 @@ update_handler__refused__rcode_and_words(void **state)
 	assert_true(has_words(expect(RCODE_YXDOMAIN, 0), writer.reason));
 }
 
-/* Rule: a repeated message gets the cause of its first result, without the
+/* Rule: a retransmission gets the error code of its first result, without the
  * reason, which is not stored. */
 static void
 update_handler__repeat__first_result(void **state)
@@ -356,8 +356,8 @@ update_handler__late__badtime(void **state)
 	expect(RCODE_NOTAUTH, RCODE_BADTIME);
 }
 
-/* Rule: a message signed at time 0 is refused with BADTIME. The judge takes 0
- * for "not signed", and would accept the message at any time. */
+/* Rule: a message signed at time 0 is refused with BADTIME. The rules read 0 as
+ * "not signed", and would accept the message at any time. */
 static void
 update_handler__signed_at_0__badtime(void **state)
 {
@@ -482,7 +482,7 @@ update_handler__bad_signature__not_handed_in(void **state)
 
 #define CASE(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
-/* Rule: a key that only reads has no share, so it gets no space at all. */
+/* Rule: a read-only key has no quota, so it gets no space at all. */
 static void
 update_handler__key_only_reads__not_submitted(void **state)
 {

@@ -1,5 +1,5 @@
 /*
- * record/attribute: which values an attribute may have, and at which names.
+ * model/attribute: which values an attribute may have, and at which names.
  * A new attribute gets its rows here.
  */
 #include "unit/unit.h"
@@ -59,7 +59,7 @@ attribute_check__every_kind_of_value__as_in_the_table(void **state)
 		    &error_code, &reason);
 		if ((status == OK) != (row->error_code == ERROR_CODE_NONE) ||
 		    (status != OK && error_code != row->error_code))
-			fail_msg("%s: status %d, cause %d: %s", row->text,
+			fail_msg("%s: status %d, error code %d: %s", row->text,
 			    status, error_code, reason.text);
 	}
 }

@@ -1,5 +1,5 @@
 /*
- * record/changeset: encoding of slots.
+ * model/changeset: encoding of slots.
  */
 #include "unit/unit.h"
 
@@ -8,6 +8,7 @@
 #include "model/changeset.h"
 #include "model/event.h"
 #include "unit/blob.h"
+#include "unit/model/broken.h"
 
 #define TXT_A BYTES("\0\20\0\0\0\74\0\1\0\2\1a")
 #define TXT_B BYTES("\0\20\0\0\0\74\0\1\0\2\1b")
@@ -22,8 +23,8 @@
 
 /* Where things are in the sample's encoding. */
 enum {
-	PART_AT = CHANGESET_HEADER_LEN,
-	TRANSACTION_CHANNEL_AT = PART_AT + 4,
+	TRANSACTION_AT = CHANGESET_HEADER_LEN,
+	TRANSACTION_CHANNEL_AT = TRANSACTION_AT + 4,
 };
 
 static const struct changeset_header sample_header = {
@@ -85,6 +86,8 @@ encode(void **state, const struct transaction *transactions,
 {
 	struct blob out = { 0 };
 
+	changeset_check_invariants(&sample_header, transactions,
+	    n_transactions);
 	assert_int_equal(changeset_encode(*state, &out, &sample_header,
 			     transactions, n_transactions),
 	    OK);
@@ -185,9 +188,9 @@ changeset_encode__header__as_drawn(void **state)
 	assert_int_equal(decode(state, data), OK);
 }
 
-/* Rule: a part is as doc/disk-format.md draws it. */
+/* Rule: a transaction is encoded as doc/disk-format.md draws it. */
 static void
-changeset_encode__part__as_drawn(void **state)
+changeset_encode__transaction__as_drawn(void **state)
 {
 	static const struct name_change change = { OWNER_12, TXT_A, BYTES("") };
 	struct transaction transaction = sample_transactions[0];
@@ -197,9 +200,10 @@ changeset_encode__part__as_drawn(void **state)
 	strcpy(transaction.actor.registrar, "r2");
 	transaction.actor.uid = 258;
 	struct blob data = encode(state, &transaction, 1);
-	assert_int_equal(data.len, PART_AT + transaction_len(&transaction));
-	data.data += PART_AT;
-	data.len -= PART_AT;
+	assert_int_equal(data.len,
+	    TRANSACTION_AT + transaction_len(&transaction));
+	data.data += TRANSACTION_AT;
+	data.len -= TRANSACTION_AT;
 	assert_blob(data,
 	    BLOB("\0\0\0\x61"
 		 "\2"
@@ -211,7 +215,7 @@ changeset_encode__part__as_drawn(void **state)
 		 "\0\0\0\7"
 		 "\2r2"
 		 "\0\0\1\2"
-		 /* receipt */
+		 /* cached reply */
 		 "\x41\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0"
 		 "\0\0\0"
 		 "\0\0\0\0\0\0\0\x63"
@@ -227,7 +231,7 @@ changeset_encode__part__as_drawn(void **state)
 		 "\0\0\0\0"));
 }
 
-/* A part with three events, two of which differ only in their
+/* A transaction with three events, two of which differ only in their
  * numbers. */
 static struct transaction
 eventful_transaction(void **state)
@@ -252,8 +256,8 @@ eventful_transaction(void **state)
 	return transaction;
 }
 
-/* Rule: events stand at the end of a part, as doc/disk-format.md draws them,
- * and numbers say only how they differ from the one before. */
+/* Rule: events come last in a transaction, as doc/disk-format.md draws them,
+ * and their numbers are prefix-compressed. */
 static void
 changeset_encode__events__as_drawn(void **state)
 {
@@ -266,7 +270,8 @@ changeset_encode__events__as_drawn(void **state)
 	size_t n_transactions = 0;
 
 	assert_int_equal(data.data[1], 5); /* version */
-	assert_int_equal(data.len, PART_AT + transaction_len(&transaction));
+	assert_int_equal(data.len,
+	    TRANSACTION_AT + transaction_len(&transaction));
 	assert_int_equal(changeset_decode(*state, &header, &transactions,
 			     &n_transactions, data),
 	    OK);
@@ -291,14 +296,14 @@ changeset_encode__events__as_drawn(void **state)
 
 /* Rule: transaction_len and name_change_len are exact. */
 static void
-transaction_len__any_part__exact(void **state)
+transaction_len__any_transaction__exact(void **state)
 {
 	struct blob one = encode(state, sample_transactions, 1);
 	struct blob both = encode(state, sample_transactions, 2);
 	struct transaction transaction = sample_transactions[0];
 
 	assert_int_equal(one.len,
-	    PART_AT + transaction_len(&sample_transactions[0]));
+	    TRANSACTION_AT + transaction_len(&sample_transactions[0]));
 	assert_int_equal(both.len,
 	    one.len + transaction_len(&sample_transactions[1]));
 	transaction.n_changes--;
@@ -367,7 +372,7 @@ changeset_decode__each_bit_flipped__refused_or_canonical(void **state)
 	flip_bits(state, &eventful, 1);
 }
 
-/* Rule: another version, older or newer, is not reported as damage. */
+/* Rule: another version, older or newer, is not reported as corruption. */
 static void
 changeset_decode__other_version__refused(void **state)
 {
@@ -394,8 +399,8 @@ struct patch {
 		at, text, sizeof text - 1                                      \
 	}
 
-/* Rule: values that no judge makes are refused. Offsets in a changeset of one
- * part with a change at 1 and one at 1.2, see the part as drawn. */
+/* Rule: values that validation never produces are refused. The offsets are
+ * those of a changeset with one transaction, which changes 1 and 1.2. */
 static void
 changeset_decode__bad_values__malformed(void **state)
 {
@@ -411,7 +416,7 @@ changeset_decode__bad_values__malformed(void **state)
 		SECOND = FIRST + 1 + 2 + 4 + 4 + 12,
 	};
 	static const struct patch patches[] = {
-		PATCH(TRANSACTION_CHANNEL_AT, "\4"), /* no such handler */
+		PATCH(TRANSACTION_CHANNEL_AT, "\4"), /* no such channel */
 		PATCH(ACTOR, "\5"),                  /* no such role */
 		PATCH(ACTOR, "\1"),    /* an OCN, but no carrier */
 		PATCH(ACTOR + 2, "a"), /* lower case */
@@ -449,16 +454,16 @@ changeset_decode__bad_values__malformed(void **state)
 	}
 }
 
-/* Bytes of a changeset with one more part behind the others. */
+/* The bytes of a changeset with one more transaction appended. */
 static struct blob
 with_one_more_transaction(void **state, struct blob data)
 {
 	struct blob one = encode(state, &sample_transactions[1], 1);
-	size_t transaction = one.len - PART_AT;
+	size_t transaction = one.len - TRANSACTION_AT;
 	uint8_t *bytes = arena_alloc(*state, data.len + transaction);
 
 	memcpy(bytes, data.data, data.len);
-	memcpy(bytes + data.len, one.data + PART_AT, transaction);
+	memcpy(bytes + data.len, one.data + TRANSACTION_AT, transaction);
 	put_u16(bytes + 2, (uint16_t)((bytes[2] << 8 | bytes[3]) + 1));
 	return (struct blob){ bytes, data.len + transaction };
 }
@@ -502,7 +507,7 @@ changeset_decode__pseudo_name__malformed(void **state)
 	assert_int_equal(decode_with_owner(state, "\4_pix", 5), OK);
 }
 
-/* Rule: 4 MiB and 4,096 parts. */
+/* Rule: 4 MiB and 4,096 transactions. */
 static void
 changeset_encode__limits__too_long_above(void **state)
 {
@@ -549,7 +554,8 @@ changeset_encode__4_mib__ok_one_more_too_long(void **state)
 	}
 	transaction.changes = changes;
 	transaction.n_changes = N + 1;
-	size_t over = PART_AT + transaction_len(&transaction) - CHANGESET_MAX;
+	size_t over = TRANSACTION_AT + transaction_len(&transaction) -
+	    CHANGESET_MAX;
 	uint8_t *last = arena_copy(arena, changes[N].added.data, FULL);
 	for (size_t more = 0; more < 2; more++) {
 		size_t len = RDATA_MAX - over + more;
@@ -565,6 +571,41 @@ changeset_encode__4_mib__ok_one_more_too_long(void **state)
 	    ERR_MALFORMED);
 }
 
+static void
+assert_transaction_broken(struct transaction transaction)
+{
+	ASSERT_BROKEN(changeset_check_invariants(&sample_header, &transaction,
+	    1));
+}
+
+/* Rule: the invariants in changeset.h are asserted. */
+static void
+changeset_check_invariants__each_broken__fails(void **state)
+{
+	static const struct name_change changes[][2] = {
+		{ { OWNER_12, TXT_A, TXT_B }, { OWNER_1, TXT_A, TXT_B } },
+		{ { BYTES("\4_pin"), TXT_A, TXT_B },
+		    { BYTES("\4_pix"), TXT_A, TXT_B } },
+		{ { OWNER_1, TXT_A, TXT_B },
+		    { OWNER_12, BYTES(""), BYTES("") } },
+		{ { OWNER_1, TXT_A, TXT_B }, { OWNER_12, TXT_A, BYTES("x") } },
+	};
+	static const struct changeset_header header = {
+		.proposer = BYTES("r 1")
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof changes / sizeof changes[0]; i++)
+		assert_transaction_broken((struct transaction){
+		    .changes = changes[i], .n_changes = 2 });
+	assert_transaction_broken((struct transaction){
+	    .actor.role = ROLE_CARRIER });
+	assert_transaction_broken((struct transaction){
+	    .cached_reply.rcode = 4096 });
+	assert_transaction_broken((struct transaction){ .events = BYTES("x") });
+	ASSERT_BROKEN(changeset_check_invariants(&header, NULL, 0));
+}
+
 #define FIXTURE(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
 
 int
@@ -573,9 +614,9 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		FIXTURE(changeset_decode__encoded__same_fields),
 		FIXTURE(changeset_encode__header__as_drawn),
-		FIXTURE(changeset_encode__part__as_drawn),
+		FIXTURE(changeset_encode__transaction__as_drawn),
 		FIXTURE(changeset_encode__events__as_drawn),
-		FIXTURE(transaction_len__any_part__exact),
+		FIXTURE(transaction_len__any_transaction__exact),
 		FIXTURE(changeset_decode__each_truncation__malformed),
 		FIXTURE(
 		    changeset_decode__each_bit_flipped__refused_or_canonical),
@@ -584,6 +625,7 @@ main(void)
 		FIXTURE(changeset_decode__pseudo_name__malformed),
 		FIXTURE(changeset_encode__limits__too_long_above),
 		FIXTURE(changeset_encode__4_mib__ok_one_more_too_long),
+		FIXTURE(changeset_check_invariants__each_broken__fails),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

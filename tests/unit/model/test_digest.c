@@ -1,5 +1,5 @@
 /*
- * record/digest: one number that stands for a whole state.
+ * model/changeset: one number that stands for a whole state.
  */
 #include "unit/unit.h"
 

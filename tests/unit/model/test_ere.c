@@ -1,5 +1,5 @@
 /*
- * IEEE 1003.1 9.4 as far as ere.h takes it: leftmost, then longest.
+ * The subset of IEEE 1003.1 9.4 that ere.h supports: leftmost, then longest.
  */
 #include "unit/unit.h"
 
@@ -97,7 +97,7 @@ ere_compile__doubtful_pattern__refused(void **state)
 	for (size_t i = 0; i < sizeof patterns / sizeof patterns[0]; i++) {
 		reason.text[0] = '\0';
 		if (ere_compile(&ere, blob(patterns[i]), &reason) == OK)
-			fail_msg("taken: %s", patterns[i]);
+			fail_msg("accepted: %s", patterns[i]);
 		assert_string_not_equal(reason.text, "");
 	}
 }

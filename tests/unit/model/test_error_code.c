@@ -1,5 +1,5 @@
 /*
- * record/cause: the table of causes.
+ * model/error_code: the table of error codes.
  */
 #include "unit/unit.h"
 

@@ -1,5 +1,5 @@
 /*
- * Counts of wrong PINs, and the pauses that follow (model/failed_attempts.h).
+ * Counts of wrong PINs, and the resulting backoff (model/failed_attempts.h).
  */
 #include "unit/unit.h"
 
@@ -39,8 +39,8 @@ attempts_decode__foreign_bytes__checked(void **state)
 
 static const unsigned usual = GUESSES_ALLOWANCE;
 
-/* Five wrong PINs are free, then the pause is a minute and doubles, up to 24
- * hours. */
+/* The allowance is five wrong PINs. Then the backoff is a minute and doubles,
+ * up to 24 hours. */
 static void
 attempts_until_ms__more_and_more__doubles(void **state)
 {
@@ -62,11 +62,10 @@ attempts_until_ms__more_and_more__doubles(void **state)
 	    1000 + UINT64_C(1440) * 60000);
 }
 
-/* As many wrong PINs a day as an honest carrier has are free: 100.
- * Then there are pauses of up to an hour, which
- * end with the day. */
+/* The daily allowance is what an honest carrier needs: 100 wrong PINs. Beyond
+ * it the backoff grows to an hour, and ends with the day. */
 static void
-guesses_until_ms__too_many__pauses(void **state)
+guesses_until_ms__too_many__backoff(void **state)
 {
 	static const uint64_t minutes[] = { 1, 2, 4, 8, 16, 32, 60, 60 };
 	struct guesses_record guesses = { .day = 2, .last_ms = 2 * DAY_MS };
@@ -83,7 +82,7 @@ guesses_until_ms__too_many__pauses(void **state)
 	assert_true(guesses_until_ms(&guesses, usual) == 3 * (uint64_t)DAY_MS);
 }
 
-/* A port takes back one wrong PIN of today at its number, and nothing else. */
+/* A port refunds one of today's wrong PINs at its number, and nothing else. */
 static void
 guesses_refund__wrong_pin_of_today__one_back(void **state)
 {
@@ -201,7 +200,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(attempts_decode__foreign_bytes__checked),
 		cmocka_unit_test(attempts_until_ms__more_and_more__doubles),
-		cmocka_unit_test(guesses_until_ms__too_many__pauses),
+		cmocka_unit_test(guesses_until_ms__too_many__backoff),
 		cmocka_unit_test(guesses_refund__wrong_pin_of_today__one_back),
 		cmocka_unit_test(guesses_find__another_day__none),
 		cmocka_unit_test(guesses_is_mark__powers_of_ten__yes),

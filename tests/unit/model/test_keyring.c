@@ -1,5 +1,5 @@
 /*
- * registry/keyring: the keys in force, by name. A keyring does not
+ * The keyring: the active keys, by name. A keyring does not
  * change once others read it, so a change makes another one.
  */
 #include "unit/unit.h"
@@ -102,7 +102,7 @@ keyring_find__many__each_found(void **state)
 		assert_int_equal(macs[i].holders, 0);
 }
 
-/* A key of the same name takes the place of the old one. */
+/* A key with the same name replaces the old one. */
 static void
 keyring_put__same_name__replaced(void **state)
 {
@@ -158,7 +158,7 @@ keyring_find__no_keyring__none(void **state)
 	keyring_destroy(NULL);
 }
 
-/* The actor has everything that the judge checks again: name, version, role,
+/* The actor has everything that validation checks again: name, version, role,
  * OCN. */
 static void
 keyring_actor__carrier__all_of_it(void **state)

@@ -142,7 +142,7 @@ naptr_check_number__bad__refused_with_reason(void **state)
 		if (naptr_check_number(naptr(100, 10, "u", rows[i].services,
 					   rows[i].regexp, ""),
 			number("+12025550123"), &reason) != ERR_BAD_VALUE)
-			fail_msg("taken: %s %s", rows[i].services,
+			fail_msg("accepted: %s %s", rows[i].services,
 			    rows[i].regexp);
 		assert_string_not_equal(reason.text, "");
 	}
@@ -167,7 +167,7 @@ naptr_check_number__reader_trips__told_why(void **state)
 		/* Kamailio: begins with !, split at the next two, escaped or
 		 * not */
 		{ "u", "E2U+sip", "/^.*$/sip:a@b.c/", "delimiter is not !" },
-		{ "u", "E2U+sip", "!^.*$!sip:a\\!b@c!", "! inside a part" },
+		{ "u", "E2U+sip", "!^.*$!sip:a\\!b@c!", "! inside a field" },
 		/* Kamailio: 6 groups, of which \0 to \5 are kept */
 		{ "u", "E2U+sip", "!^(.)(.)(.)(.)(.)(.)(.*)$!sip:\\1@b.c!",
 		    "more than 6 groups" },
@@ -226,7 +226,7 @@ naptr_check_number__reader_trips__told_why(void **state)
 /* Rule: the profile does not forbid more than it must: , & $ in a URI that is
  * not dialled, and alternatives without references, are allowed. */
 static void
-naptr_check_number__nobody_trips__taken(void **state)
+naptr_check_number__nobody_trips__accepted(void **state)
 {
 	static const struct row cases[] = {
 		{ "E2U+web:https", "!^.*$!https://b.c/?a=1&b=$2,3!" },
@@ -422,7 +422,7 @@ main(void)
 		cmocka_unit_test(naptr_check_number__good__ok),
 		cmocka_unit_test(naptr_check_number__bad__refused_with_reason),
 		cmocka_unit_test(naptr_check_number__reader_trips__told_why),
-		cmocka_unit_test(naptr_check_number__nobody_trips__taken),
+		cmocka_unit_test(naptr_check_number__nobody_trips__accepted),
 		cmocka_unit_test(naptr_check_number__non_terminal__refused),
 		cmocka_unit_test(naptr_rule_apply__expansion_too_long__refused),
 		cmocka_unit_test(

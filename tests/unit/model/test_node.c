@@ -1,5 +1,5 @@
 /*
- * record/node: names with their records, one after the other.
+ * model/node: names with their records, one after the other.
  */
 #include "unit/unit.h"
 
@@ -84,7 +84,7 @@ expect_malformed(struct blob data)
 	assert_int_equal(node_served_read(&r, &owner, &node), ERR_MALFORMED);
 }
 
-/* Rule: a node that is cut off or damaged anywhere is refused. */
+/* Rule: a node that is truncated or corrupt anywhere is refused. */
 static void
 node_served_read__hostile_bytes__malformed(void **state)
 {

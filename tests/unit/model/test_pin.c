@@ -1,5 +1,5 @@
 /*
- * registry/pin: verifiers and tries as bytes, pauses.
+ * model/pin: encoding of verifiers and port codes; weak PINs.
  */
 #include "unit/unit.h"
 
@@ -72,7 +72,7 @@ pin_decode__foreign_bytes__checked(void **state)
 
 /* A port code is "OCN:CODE". */
 static void
-code_parse__forms__taken_apart(void **state)
+code_parse__forms__parsed(void **state)
 {
 	static const char *const bad[] = { "", "5678", "5678:",
 		"5678:1234567890"
@@ -93,7 +93,7 @@ code_parse__forms__taken_apart(void **state)
 	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
 		text = (struct blob){ (const uint8_t *)bad[i], strlen(bad[i]) };
 		if (code_parse(ocn, &text))
-			fail_msg("taken: %s", bad[i]);
+			fail_msg("accepted: %s", bad[i]);
 	}
 }
 
@@ -185,7 +185,7 @@ main(void)
 		cmocka_unit_test(
 		    pin_weakness__common_or_with_the_number__refused),
 		cmocka_unit_test(pin_decode__foreign_bytes__checked),
-		cmocka_unit_test(code_parse__forms__taken_apart),
+		cmocka_unit_test(code_parse__forms__parsed),
 		cmocka_unit_test(code_decode__foreign_bytes__checked),
 		cmocka_unit_test(pin_owner__15_digits__fits),
 	};

@@ -1,5 +1,5 @@
 /*
- * record/request: encoding of requests.
+ * model/request: encoding of requests.
  */
 #include "unit/unit.h"
 
@@ -7,6 +7,7 @@
 #include "dns/rdata.h"
 #include "model/request.h"
 #include "unit/blob.h"
+#include "unit/model/broken.h"
 
 #define OWNER_12                                                               \
 	BYTES("\1"                                                             \
@@ -361,6 +362,31 @@ request_encode__2_mib__ok_one_more_too_long(void **state)
 	assert_int_equal(decode(state, out), ERR_TOO_LONG);
 }
 
+/* Rule: the invariants in request.h are asserted. */
+static void
+request_check_invariants__each_broken__fails(void **state)
+{
+	static const struct request_rr rrs[] = {
+		{ BYTES("\5x"), TYPE_TXT, CLASS_IN, 0, BYTES("\1x") },
+		{ OWNER_12, TYPE_TXT, CLASS_ANY, 300, BYTES("") },
+		{ OWNER_12, TYPE_A, CLASS_IN, 300, BYTES("x") },
+	};
+	static const struct pin_verdict verdict = { OWNER_HAS, 1,
+		PIN_IS_RIGHT };
+	static const struct request broken[] = {
+		{ .actor.role = ROLE_CARRIER },
+		{ .prereqs = &rrs[0], .n_prereqs = 1 },
+		{ .changes = &rrs[1], .n_changes = 1 },
+		{ .changes = &rrs[2], .n_changes = 1 },
+		{ .verdicts = &verdict, .n_verdicts = 1 },
+	};
+
+	(void)state;
+	request_check_invariants(&sample);
+	for (volatile size_t i = 0; i < sizeof broken / sizeof broken[0]; i++)
+		ASSERT_BROKEN(request_check_invariants(&broken[i]));
+}
+
 #define FIXTURE(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
 
 int
@@ -376,6 +402,7 @@ main(void)
 		FIXTURE(request_decode__bad_head__malformed),
 		FIXTURE(request_encode__lines__65535_ok_more_too_long),
 		FIXTURE(request_encode__2_mib__ok_one_more_too_long),
+		FIXTURE(request_check_invariants__each_broken__fails),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,5 +1,5 @@
 /*
- * registry/rollover schedule: no resolver ever holds a chain of trust that is
+ * model/rollover_schedule: no resolver ever holds a chain of trust that is
  * broken.
  */
 #include "unit/unit.h"
@@ -126,10 +126,13 @@ turn__any_bucket__within_the_last_round(void **state)
 	}
 }
 
-/* Rule: after 2 hours a hurried key signs all names, also if its rollover began
- * as a slow one. The old key waits for the parent. */
+/*
+ * Rule: in an emergency rollover the new key signs all names after 2 hours,
+ * even if the rollover began as a regular one. The old key waits for the
+ * parent.
+ */
 static void
-roll_now__rollover_under_way__hurries_it(void **state)
+roll_now__rollover_under_way__becomes_emergency(void **state)
 {
 	(void)state;
 	assert_int_equal(give(SIGNING_ROLL, START), OK);
@@ -165,7 +168,7 @@ tick__time_jumps__stalls_or_goes_back(void **state)
 	assert_int_equal(signing.keys[1].ready, START + 1 + ZONE_AGE);
 }
 
-/* Rule: `enable` takes `disable` back, with the same key. */
+/* Rule: `enable` cancels `disable`, and keeps the key. */
 static void
 enable__while_leaving__stays_signed(void **state)
 {
@@ -228,7 +231,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		CASE(roll__outages_and_old_caches__chain_whole),
 		CASE(turn__any_bucket__within_the_last_round),
-		CASE(roll_now__rollover_under_way__hurries_it),
+		CASE(roll_now__rollover_under_way__becomes_emergency),
 		CASE(tick__time_jumps__stalls_or_goes_back),
 		CASE(enable__while_leaving__stays_signed),
 		CASE(inception__key_sets_change__rises),

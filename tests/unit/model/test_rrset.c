@@ -1,11 +1,12 @@
 /*
- * record/rrset: the records of one name.
+ * model/rrset: the records of one name.
  */
 #include "unit/unit.h"
 
 #include "dns/rdata.h"
 #include "model/rrset.h"
 #include "unit/blob.h"
+#include "unit/model/broken.h"
 #include "unit/random.h"
 
 struct fixture {
@@ -40,6 +41,7 @@ build(void **state, const struct record *records, size_t n)
 
 	assert_int_equal(rrsets_build(&f->arena, &out, records, n), OK);
 	assert_int_equal(rrsets_check(out), OK);
+	rrsets_check_invariants(out);
 	return out;
 }
 
@@ -439,7 +441,7 @@ rrsets_diff__random_sets__patch_gives_after(void **state)
 /* Rule: a registrar that lies may send any lists. They are refused, or the
  * result is in the encoding. */
 static void
-rrsets_patch__random_lists__refused_or_sound(void **state)
+rrsets_patch__random_lists__refused_or_valid(void **state)
 {
 	struct fixture *f = *state;
 	struct random random = random_make(12);
@@ -629,6 +631,31 @@ node_served__own_and_inherited__merged(void **state)
 	}
 }
 
+/* Rule: each invariant in rrset.h is asserted. */
+static void
+rrsets_check_invariants__each_broken__fails(void **state)
+{
+	static const struct blob broken[] = {
+		/* 1: truncated */
+		BYTES("\0\20\0\0\0\1\0\1\0\2\1"),
+		/* 2: a type twice */
+		BYTES("\0\20\0\0\0\1\0\1\0\2\1x\0\20\0\0\0\1\0\1\0\2\1y"),
+		/* 3: no record; TTL 2^31 */
+		BYTES("\0\20\0\0\0\1\0\0"),
+		BYTES("\0\20\200\0\0\0\0\1\0\2\1x"),
+		/* 4: descending */
+		BYTES("\0\20\0\0\0\1\0\2\0\2\1y\0\2\1x"),
+		/* 5: NS X. and x. */
+		BYTES("\0\2\0\0\0\1\0\2\0\3\1X\0\0\3\1x\0"),
+		/* 6: serial 1 */
+		BYTES("\0\6\0\0\0\1\0\1\0\26\0\0\0\0\0\1" SOA_REST),
+	};
+
+	(void)state;
+	for (volatile size_t i = 0; i < sizeof broken / sizeof broken[0]; i++)
+		ASSERT_BROKEN(rrsets_check_invariants(broken[i]));
+}
+
 #define FIXTURE(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
 
 int
@@ -653,8 +680,9 @@ main(void)
 		FIXTURE(rrsets_patch__state_differs__diverged),
 		FIXTURE(rrsets_patch__whole_sets__replaced),
 		FIXTURE(rrsets_patch__caps__full),
-		FIXTURE(rrsets_patch__random_lists__refused_or_sound),
+		FIXTURE(rrsets_patch__random_lists__refused_or_valid),
 		FIXTURE(node_served__own_and_inherited__merged),
+		FIXTURE(rrsets_check_invariants__each_broken__fails),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

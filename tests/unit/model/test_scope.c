@@ -1,5 +1,5 @@
 /*
- * record/scope: every row of the table "the state is a zone".
+ * model/scope: every row of the table "the state is a zone".
  */
 #include "unit/unit.h"
 
