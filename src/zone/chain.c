@@ -1,7 +1,8 @@
 /*
- * Canonical order from an index in owner order. Both agree among labels of one
- * length. So the child next to a label is the nearest of these: a digit, '*',
- * and one label of each length in the trie. Any thread may call this.
+ * Derives canonical order from an index in owner order. The two agree among
+ * labels of equal length. So the neighbor of a label is the nearest of these: a
+ * digit, '*', and one label of each length in the trie. Any thread may call
+ * this.
  */
 #include "zone/chain.h"
 
@@ -13,25 +14,25 @@
 
 #include <string.h>
 
-enum way { BACKWARD = -1, FORWARD = 1 };
+enum direction { BACKWARD = -1, FORWARD = 1 };
 
-enum { BEHIND = LABEL_MAX + 1 }; /* above the length of any label */
+enum { AFTER_LABELS = LABEL_MAX + 1 }; /* above the length of any label */
 
-/* The search for the child of a name that is next to a label. */
+/* A search among the children of a name for the neighbor of a label. */
 struct search {
 	const struct image_version *version;
-	enum way way;
+	enum direction direction;
 	struct blob from; /* len 0: from the edge */
 	struct blob best; /* len 0: none yet */
 };
 
-/* Whether label a comes before b on the way. */
+/* Whether label a comes before b in the direction of the search. */
 static bool
 is_before(const struct search *search, struct blob a, struct blob b)
 {
 	int order = blob_compare(a, b);
 
-	return search->way == FORWARD ? order < 0 : order > 0;
+	return search->direction == FORWARD ? order < 0 : order > 0;
 }
 
 static bool
@@ -42,8 +43,8 @@ is_better(const struct search *search, struct blob label)
 	    (search->best.len == 0 || is_before(search, label, search->best));
 }
 
-/* Find the leaf next to the place that `from` has among the labels of one
- * length below top. */
+/* Find the leaf next to where `from` would sort among the labels of one length
+ * below top. */
 static const struct leaf *
 leaf_beside(const struct search *search, uint32_t trie, struct blob top,
     size_t len)
@@ -58,12 +59,12 @@ leaf_beside(const struct search *search, uint32_t trie, struct blob top,
 		memcpy(bytes, top.data, top.len);
 	bytes[top.len] = (uint8_t)len;
 	memset(bytes + top.len + 1,
-	    is_edge && search->way == BACKWARD ? 0xff : 0, len);
+	    is_edge && search->direction == BACKWARD ? 0xff : 0, len);
 	if (!is_edge)
 		memcpy(bytes + top.len + 1, from.data,
 		    from.len < len ? from.len : len);
-	bytes[key.len] = BEHIND;
-	if (search->way == BACKWARD) {
+	bytes[key.len] = AFTER_LABELS;
+	if (search->direction == BACKWARD) {
 		key.len += is_edge || len < from.len;
 		return trie_previous(base, trie, key);
 	}
@@ -78,7 +79,7 @@ leaf_beside(const struct search *search, uint32_t trie, struct blob top,
 static void
 search_trie(struct search *search, uint32_t trie, struct blob top)
 {
-	int len = search->way == FORWARD ? 1 : LABEL_MAX;
+	int len = search->direction == FORWARD ? 1 : LABEL_MAX;
 
 	while (trie != 0 && len >= 1 && len <= LABEL_MAX) {
 		const struct leaf *leaf = leaf_beside(search, trie, top,
@@ -89,16 +90,16 @@ search_trie(struct search *search, uint32_t trie, struct blob top)
 		const struct blob label = { leaf->key + top.len + 1,
 			leaf->key[top.len] };
 		if ((int)label.len != len) {
-			len = (int)label.len; /* no label has those between */
+			len = (int)label.len; /* skip unused lengths */
 			continue;
 		}
 		if (is_better(search, label))
 			search->best = label;
-		len += search->way;
+		len += search->direction;
 	}
 }
 
-/* Whether a name has records, written or derived. */
+/* Whether a name has records, stored or derived. */
 static bool
 is_served(const struct image_version *version, struct blob owner)
 {
@@ -139,7 +140,7 @@ search_below(struct search *search, struct blob top, bool with_digits)
 		search->best = asterisk;
 	const unsigned digits = prefix_digits(node, tn, tn_count(tn));
 	for (unsigned i = 0; i < 10; i++) {
-		unsigned digit = search->way == FORWARD ? i : 9 - i;
+		unsigned digit = search->direction == FORWARD ? i : 9 - i;
 		const struct blob label = { labels + 1 + digit, 1 };
 		if ((digits >> digit & 1) != 0 && is_better(search, label)) {
 			search->best = label;
@@ -156,9 +157,11 @@ search_below(struct search *search, struct blob top, bool with_digits)
  */
 static bool
 step_down(const struct image_version *version, const struct dname *apex,
-    struct owner *name, enum way way, struct blob from)
+    struct owner *name, enum direction direction, struct blob from)
 {
-	struct search search = { .version = version, .way = way, .from = from };
+	struct search search = {
+		.version = version, .direction = direction, .from = from
+	};
 	bool has_prefix = name->len == 0 && apex->n_digits > 0;
 
 	search_below(&search, owner_blob(name), !has_prefix);
@@ -176,7 +179,7 @@ step_down(const struct image_version *version, const struct dname *apex,
 	return true;
 }
 
-/* Go to the parent. @param label out: the one that was taken off. */
+/* Go to the parent. @param label out: the label that was removed. */
 static void
 step_up(const struct dname *apex, struct owner *name, struct owner *label)
 {
@@ -248,7 +251,7 @@ chain_previous(const struct image_version *version, const struct dname *apex,
 }
 
 bool
-chain_may_hide(struct blob owner)
+chain_may_occlude(struct blob owner)
 {
 	return owner.len > 0 && !blob_is(owner_last_label(owner), "*");
 }
@@ -261,11 +264,11 @@ chain_is_cut(const struct image_version *version, struct blob owner)
 	place_of(&place, owner);
 	return data_has_cut(version_base(version),
 		   place_data(version, &place)) &&
-	    chain_may_hide(owner);
+	    chain_may_occlude(owner);
 }
 
 bool
-chain_is_hidden(const struct image_version *version, struct blob owner)
+chain_is_occluded(const struct image_version *version, struct blob owner)
 {
 	struct tn tn = { 0 };
 

@@ -1,8 +1,8 @@
 /*
- * The names of a version in the canonical order of RFC 4034 6.1, which NSEC
- * records follow. It differs from owner order, where a shorter label comes
- * first: w < ns1 < _ocn there, and _ocn < ns1 < w here. The chain has the names
- * with records, but none that a zone cut or a DNAME hides. Any thread may call
+ * The NSEC chain: the names of a version in the canonical order of RFC 4034
+ * 6.1. It differs from owner order, where a shorter label comes first: w < ns1
+ * < _ocn there, and _ocn < ns1 < w here. The chain contains every name with
+ * records that is not occluded by a zone cut or a DNAME. Any thread may call
  * these functions; they allocate nothing.
  */
 #ifndef ZONE_CHAIN_H
@@ -18,25 +18,24 @@ int chain_compare(const struct dname *apex, struct blob a, struct blob b);
 
 /*
  * Find the first name with records after a name, which need not exist.
- * @param skips_below leave out the names below it: for the chain, if it is a
- * cut.
+ * @param skips_below skip the names below it, as the chain does at a zone cut.
  * @param out the apex if there is none.
  */
 void chain_next(const struct image_version *version, const struct dname *apex,
     struct blob owner, bool skips_below, struct owner *out);
 
 /* Find the last name of the chain before a name, which need not exist.
- * @param owner neither the apex nor hidden. */
+ * @param owner neither the apex nor occluded. */
 void chain_previous(const struct image_version *version,
     const struct dname *apex, struct blob owner, struct owner *out);
 
-/* Whether NS or DNAME at this name would hide the names below it. */
-bool chain_may_hide(struct blob owner);
+/* Whether NS or DNAME at this name would occlude the names below it. */
+bool chain_may_occlude(struct blob owner);
 
-/* Whether the name has NS or DNAME that hide the names below it. */
+/* Whether the name has NS or DNAME that occlude the names below it. */
 bool chain_is_cut(const struct image_version *version, struct blob owner);
 
 /* Whether the name is below such a name. */
-bool chain_is_hidden(const struct image_version *version, struct blob owner);
+bool chain_is_occluded(const struct image_version *version, struct blob owner);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * Reading and changing one decimal node (decimal.h). patch.c changes the path
- * of nodes above it.
+ * Reads and modifies a single decimal node. patch.c maintains the path of nodes
+ * above it.
  */
 #include "zone/decimal.h"
 
@@ -51,6 +51,14 @@ static unsigned
 group_n_words(enum group group)
 {
 	return group < GROUP_FAR ? NEAR_WORDS : FAR_WORDS;
+}
+
+static unsigned
+group_n_keys(enum group group)
+{
+	if (group >= GROUP_FAR)
+		return GROUP_ENTRIES_MAX;
+	return group == GROUP_NEAR ? KEY_SELF : KEY_SELF + 1;
 }
 
 static const uint64_t *
@@ -238,26 +246,26 @@ decimal_drop(struct region *region, uint32_t ref)
 		region_retire(region, ref, bytes);
 }
 
-/* Give a group so many words, and move the groups behind it. The node's block
- * must have space. */
+/* Resize a group and move the groups after it. The node's block must be large
+ * enough. */
 static void
 resize(struct decimal *node, enum group group, unsigned units)
 {
-	unsigned behind = group + 1 < GROUP_COUNT ? node->at[group + 1] :
-						    node->end;
+	unsigned next = group + 1 < GROUP_COUNT ? node->at[group + 1] :
+						  node->end;
 	uint64_t *words = (uint64_t *)(void *)node;
 
-	memmove(words + node->at[group] + units, words + behind,
-	    (size_t)(node->end - behind) * 8);
-	unsigned old = behind - node->at[group];
+	memmove(words + node->at[group] + units, words + next,
+	    (size_t)(node->end - next) * 8);
+	unsigned old = next - node->at[group];
 	for (enum group g = group + 1; g < GROUP_COUNT; g++)
 		node->at[g] = (uint16_t)(node->at[g] - old + units);
 	node->end = (uint16_t)(node->end - old + units);
 	ensure(node->end <= NODE_UNITS_MAX);
 }
 
-/* Move the node to a block of another size if it needs that for so many words.
- * Its contents stay the same. */
+/* Move the node to a block of another size class if `units` words need one. Its
+ * contents stay the same. */
 static enum status
 refit(struct region *region, uint32_t *ref, unsigned units)
 {
@@ -396,6 +404,7 @@ decimal_put(struct region *region, uint32_t *ref, enum group group,
 	struct decimal *node = region_at(region, *ref);
 
 	require(value != 0 && decimal_is_own(region, node));
+	require(key < group_n_keys(group));
 	if (overwrite(node, group, key, value))
 		return OK;
 	unsigned count = node->count[group];
@@ -425,8 +434,8 @@ decimal_put(struct region *region, uint32_t *ref, enum group group,
 }
 
 static void
-take_out(struct decimal *node, enum group group, unsigned key, unsigned count,
-    unsigned units)
+erase_entry(struct decimal *node, enum group group, unsigned key,
+    unsigned count, unsigned units)
 {
 	if (is_sparse(group, count) || is_sparse(group, count - 1)) {
 		struct entries entries;
@@ -472,7 +481,7 @@ decimal_remove(struct region *region, uint32_t *ref, enum group group,
 		if (made == 0)
 			return ERR_FULL;
 	}
-	take_out(node, group, key, count, units);
+	erase_entry(node, group, key, count, units);
 	node->count[group]--;
 	if (made != 0) {
 		memcpy(region_at(region, made), node, wanted);
@@ -530,49 +539,43 @@ decimal_entries(const struct decimal *node, enum group group,
 	return (const uint32_t *)words;
 }
 
-static bool
-group_is_valid(const struct decimal *node, enum group group)
+static void
+check_keys(const struct decimal *node, enum group group)
 {
-	unsigned count = node->count[group];
+	const unsigned count = node->count[group];
 	const uint64_t *words = const_words(node, group);
-	unsigned limit = group < GROUP_FAR ? KEY_SELF + 1 : 1000;
+	const unsigned limit = group_n_keys(group);
 
-	if (group == GROUP_NEAR)
-		limit = KEY_SELF;
-	if (count > limit)
-		return false;
-	if (count == 0)
-		return true;
 	if (is_sparse(group, count)) {
 		const uint16_t *keys = (const uint16_t *)words;
-		for (unsigned i = 0; i < count; i++)
-			if (keys[i] >= limit ||
-			    (i > 0 && keys[i] <= keys[i - 1]))
-				return false;
-		return true;
+		ensure(keys[count - 1] < limit);
+		for (unsigned i = 1; i < count; i++)
+			ensure(keys[i - 1] < keys[i]);
+		return;
 	}
+	const uint16_t *ranks = (const uint16_t *)(words +
+	    group_n_words(group));
+	const unsigned last = group_n_words(group) - 1;
 	unsigned sum = 0;
-	for (unsigned w = 0; w < group_n_words(group); w++) {
-		if (group >= GROUP_FAR &&
-		    ((const uint16_t *)(words + FAR_WORDS))[w] != sum)
-			return false;
+	for (unsigned w = 0; w <= last; w++) {
+		ensure(group < GROUP_FAR || ranks[w] == sum);
 		sum += bits_count(words[w]);
 	}
-	unsigned last = group_n_words(group) - 1;
-	return sum == count && words[last] >> (limit - last * 64) == 0;
+	ensure(sum == count);
+	ensure(words[last] >> (limit - last * 64) == 0);
 }
 
-bool
-decimal_is_valid(const struct decimal *node)
+void
+decimal_check_invariants(const struct decimal *node)
 {
 	unsigned at = sizeof *node / 8;
 
 	for (enum group g = 0; g < GROUP_COUNT; g++) {
-		if (node->at[g] != at)
-			return false;
+		ensure(node->at[g] == at);
 		at += group_units(g, node->count[g]);
-		if (at > node->end || !group_is_valid(node, g))
-			return false;
+		ensure(at <= node->end);
+		if (node->count[g] > 0)
+			check_keys(node, g);
 	}
-	return at == node->end;
+	ensure(at == node->end);
 }

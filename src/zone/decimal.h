@@ -1,7 +1,7 @@
 /*
- * Decimal nodes: a tree over the digits of numbers, three digits a level. A
- * node stands for a prefix of 0, 3, 6, 9 or 12 digits, or 15, and holds what is
- * at the prefixes up to three digits longer. It has five groups of references:
+ * Decimal nodes: a radix-1000 trie over the digits of numbers. A node
+ * represents a prefix of 0, 3, 6, 9, 12 or 15 digits, and holds the names that
+ * are up to three digits longer. It has five groups of references:
  *
  *	group      keys                           refers to
  *	NEAR       0..9 one digit more, 10..109   data of the name
@@ -13,19 +13,19 @@
  *	CHILDREN   the same                       node, never an empty one
  *
  *	head | group | group | ...    in this order, each of whole 8-byte
- *	                              words; an empty group takes none
+ *	                              words; an empty group has none
  *
- *	NEAR, WILDCARDS, TRIES   2 words of bits, references by rank
+ *	NEAR, WILDCARDS, TRIES   2 words of bitmap, references by rank
  *	FAR, CHILDREN up to 16   keys ascending (16 bits), references
- *	         more            16 words of bits, 16 ranks (16 bits),
+ *	         more            16 words of bitmap, 16 ranks (16 bits),
  *	                         references
  *
  * The rank of a key is the number of bits set before its own. 1,000 numbers
- * below one prefix take 40 + 160 + 4,000 bytes, and a few words tell whether
- * anything exists below one or two digits.
+ * below one prefix occupy 40 + 160 + 4,000 bytes, and testing a few words shows
+ * whether anything exists below one or two more digits.
  *
- * Any thread may read a node. The engine thread changes it while it belongs to
- * the candidate alone.
+ * Any thread may read a node. The engine thread modifies it only while it is
+ * private to the candidate.
  */
 #ifndef ZONE_DECIMAL_H
 #define ZONE_DECIMAL_H
@@ -57,6 +57,16 @@ enum {
 	RANK_WORDS = FAR_WORDS * 2 / 8, /* words for the ranks */
 };
 
+/*
+ * Invariants, checked by decimal_check_invariants:
+ *
+ * 1. The groups follow the head without gaps, and the last one ends at `end`.
+ *    The size of a group follows from its count.
+ * 2. Every key is within the range of its group.
+ * 3. The keys of a sparse group are strictly ascending.
+ * 4. A bitmap has count[group] bits set, and each of its ranks is the number of
+ *    bits set in the words before.
+ */
 struct decimal {
 	uint32_t generation_low;
 	uint16_t generation_high;
@@ -72,7 +82,8 @@ struct decimal {
 
 _Static_assert(sizeof(struct decimal) == 40, "layout");
 
-/* Count bits. The compiler's own version is a call unless it knows the CPU. */
+/* Population count. The compiler's builtin is a function call unless it targets
+ * a specific CPU. */
 static inline unsigned
 bits_count(uint64_t v)
 {
@@ -93,7 +104,7 @@ tn_triple(struct tn tn, unsigned i)
 
 /*
  * The key in NEAR, WILDCARDS or TRIES.
- * @param used digits for which the node stands.
+ * @param used length of the node's prefix.
  * @param depth 0 to 2 digits more.
  */
 static inline unsigned
@@ -106,7 +117,7 @@ near_key(struct tn tn, unsigned used, unsigned depth)
 	return 10 + tn_digit(tn, used) * 10 + tn_digit(tn, used + 1);
 }
 
-/* Where the reference at a key stands; NULL: there is none. */
+/* The address of the reference at a key, or NULL. */
 static inline const uint32_t *
 decimal_find(const struct decimal *node, enum group group, unsigned key)
 {
@@ -152,7 +163,7 @@ decimal_get(const struct decimal *node, enum group group, unsigned key)
 
 /*
  * Find the keys along a number in NEAR, WILDCARDS or TRIES.
- * @param used digits for which the node stands.
+ * @param used length of the node's prefix.
  * @return bit d is set if the group has near_key(tn, used, d).
  */
 static inline unsigned
@@ -172,18 +183,18 @@ decimal_near_path(const struct decimal *node, enum group group, struct tn tn,
 }
 
 /*
- * Whether a prefix exists, by itself or by something below it.
+ * Whether a prefix exists, with records or as an empty non-terminal.
  * @param depth 1 to 3, the digits after the node's own.
- * @param digits these as 0..9, 0..99 or 0..999.
+ * @param digits their value: 0..9, 0..99 or 0..999.
  */
 bool decimal_exists(const struct decimal *node, unsigned depth,
     unsigned digits);
 
 /*
- * Find the prefixes that exist one digit below another.
- * @param depth 0 to 2, the digits of that one after the node's own.
- * @param digits these as 0, 0..9 or 0..99.
- * @return bit d is set if it exists with digit d appended.
+ * Find the children of a prefix.
+ * @param depth 0 to 2, the digits of the prefix after the node's own.
+ * @param digits their value: 0, 0..9 or 0..99.
+ * @return bit d is set if the prefix exists with digit d appended.
  */
 unsigned decimal_digits(const struct decimal *node, unsigned depth,
     unsigned digits);
@@ -191,7 +202,7 @@ unsigned decimal_digits(const struct decimal *node, unsigned depth,
 /* Whether all groups are empty. */
 bool decimal_is_empty(const struct decimal *node);
 
-/* Whether the node belongs to the candidate alone, so that it may change. */
+/* Whether the node is private to the candidate, and so may be modified. */
 bool decimal_is_own(const struct region *region, const struct decimal *node);
 
 /*
@@ -206,8 +217,7 @@ uint32_t decimal_create(struct region *region);
  */
 uint32_t decimal_copy(struct region *region, uint32_t ref);
 
-/* Free a node that the candidate no longer shows, but nothing to which it
- * refers. */
+/* Free an empty node that the candidate no longer uses. */
 void decimal_drop(struct region *region, uint32_t ref);
 
 /*
@@ -242,7 +252,7 @@ bool decimal_entry(const struct decimal *node, enum group group, unsigned i,
 const uint32_t *decimal_entries(const struct decimal *node, enum group group,
     uint16_t keys[GROUP_ENTRIES_MAX]);
 
-/* Whether bitmaps, ranks and offsets agree with the counts. */
-bool decimal_is_valid(const struct decimal *node);
+/* Assert the invariants of struct decimal, in constant time. */
+void decimal_check_invariants(const struct decimal *node);
 
 #endif

@@ -1,16 +1,16 @@
 /*
- * Reading the records of a name: RRset by RRset into an answer, or all of them
- * in the shared encoding. This is where own and inherited records are merged
- * (inheritance.h says which names take part). Going inward from the outermost
- * block, each name overrides what has been collected so far:
+ * Reads the records of a name, either one RRset at a time in wire format, or
+ * all at once in the shared encoding. Own and inherited records are merged
+ * here; inheritance.h selects the sources. Starting at the outermost block,
+ * each name overrides the following among the records collected so far:
  *
- * - the records on a subject for which it has records itself (model/inherit.h);
+ * - the records on a subject for which it has its own (model/inherit.h);
  * - with route=own, all NAPTR records and lrn=;
  * - a NAPTR with the order and preference of one of its own, because a client
  *   would pick either;
- * - a whole type, if the RRset would exceed the limits of stock secondaries.
+ * - a whole type, if the RRset would exceed the limits of standard secondaries.
  *
- * The RRset is served with the lower TTL. Any thread may call this.
+ * The merged RRset gets the lowest TTL. Any thread may call this.
  */
 #include "zone/image.h"
 
@@ -22,7 +22,7 @@
 
 #include <string.h>
 
-_Static_assert(RRSET_RECORDS_MAX <= 128, "image_part.hidden");
+_Static_assert(RRSET_RECORDS_MAX <= 128, "image_part.overridden");
 
 uint64_t
 image_slot(const struct image_version *version)
@@ -57,12 +57,12 @@ entry_find(const struct template *template, uint16_t type)
 }
 
 static bool
-is_hidden(const struct image_part *part, unsigned i)
+is_overridden(const struct image_part *part, unsigned i)
 {
-	return (part->hidden[i / 64] >> i % 64 & 1) != 0;
+	return (part->overridden[i / 64] >> i % 64 & 1) != 0;
 }
 
-/* The bytes that the records of a part take in an answer. */
+/* The length of a part's records in wire format. */
 static size_t
 part_sent_len(const struct image_part *part)
 {
@@ -70,7 +70,7 @@ part_sent_len(const struct image_part *part)
 	const uint8_t *values = part->values;
 	size_t len = 0;
 
-	if ((part->hidden[0] | part->hidden[1]) == 0)
+	if ((part->overridden[0] | part->overridden[1]) == 0)
 		return entry->fixed +
 		    (entry->values != 0 ?
 			    template_values_len(values, entry->values) :
@@ -78,7 +78,7 @@ part_sent_len(const struct image_part *part)
 	const uint8_t *step = (const uint8_t *)entry + entry->program;
 	for (unsigned i = 0; i < entry->count; i++) {
 		size_t rdata_len = template_skip(&step, &values);
-		if (!is_hidden(part, i))
+		if (!is_overridden(part, i))
 			len += TEMPLATE_RECORD_HEAD + rdata_len;
 	}
 	return len;
@@ -116,9 +116,9 @@ overrides(const struct template *name, const struct template_rrset *own,
 	return false;
 }
 
-/* Hide the collected records that a name overrides. */
+/* Mark the collected records that a name overrides. */
 static void
-hide_overridden(struct image_rrset *rrset, const struct template *name,
+mark_overridden(struct image_rrset *rrset, const struct template *name,
     const struct template_rrset *own)
 {
 	if (!template_has_keys(rrset->type)) {
@@ -130,10 +130,10 @@ hide_overridden(struct image_rrset *rrset, const struct template *name,
 		struct image_part *part = &rrset->parts[k];
 		const struct template_key *keys = template_keys(part->entry);
 		for (unsigned i = 0; i < part->entry->count; i++) {
-			if (is_hidden(part, i) ||
+			if (is_overridden(part, i) ||
 			    !overrides(name, own, &keys[i]))
 				continue;
-			part->hidden[i / 64] |= (uint64_t)1 << i % 64;
+			part->overridden[i / 64] |= (uint64_t)1 << i % 64;
 			rrset->count--;
 		}
 	}
@@ -174,7 +174,7 @@ image_rrset(const struct image_node *node, uint16_t type,
 		const struct image_data *data = &node->data[i];
 		entry = entry_find(data->template, type);
 		if (out->count > 0)
-			hide_overridden(out, data->template, entry);
+			mark_overridden(out, data->template, entry);
 		if (entry != NULL)
 			add_part(out, entry, data->values);
 	}
@@ -225,7 +225,7 @@ part_emit(const struct image_part *part, struct tn tn,
 	if (entry->digits != 0)
 		template_digits_set(&digits, tn);
 	for (unsigned i = 0; i < entry->count; i++) {
-		if (is_hidden(part, i)) {
+		if (is_overridden(part, i)) {
 			(void)template_skip(&step, &values);
 			continue;
 		}
@@ -257,8 +257,7 @@ image_emit(const struct image_rrset *rrset, uint16_t owner_offset, uint8_t *out,
 	return (size_t)(p - out);
 }
 
-/* Encode the records that a node inherits from several names, or beside its
- * own. */
+/* Encode the inherited records of a node that has several sources. */
 static struct blob
 read_inherited(const struct image_node *node, struct arena *arena)
 {

@@ -1,9 +1,9 @@
 /*
- * Look-up of a name (RFC 1034 4.3.2 step 3, RFC 4592 3.3). It reads at most six
- * decimal nodes and, for a name with other labels than digits, walks one trie:
- * once, or once for each label if there are delegations. It first finds what
- * was written, and then goes down the same nodes once more for what the name
- * inherits (inheritance.h). Any thread may call this.
+ * Looks up a name (RFC 1034 4.3.2 step 3, RFC 4592 3.3). It reads at most six
+ * decimal nodes and, for a name with non-digit labels, searches one trie: once,
+ * or once per label if there are delegations. The first pass finds the stored
+ * records; a second pass over the same nodes finds what the name inherits
+ * (inheritance.h). Any thread may call this.
  */
 #include "zone/image.h"
 
@@ -17,15 +17,15 @@
 
 #include <string.h>
 
-/* A look-up that has reached a node. */
+/* The state of a look-up. */
 struct finder {
 	const uint8_t *base;
 	const struct qname *qname;
 	struct image_match *out;
 	const struct decimal *node;
-	unsigned used; /* digits for which the node stands */
-	uint32_t data; /* written at the name that was found; 0: none */
-	/* the nodes on the way; NULL behind the last */
+	unsigned used; /* length of the node's prefix */
+	uint32_t data; /* stored at the name that was found; 0: none */
+	/* the nodes visited; NULL after the last */
 	const struct decimal *path[DECIMAL_LEVELS];
 };
 
@@ -42,7 +42,7 @@ set(struct finder *f, enum image_match_kind kind, uint32_t data,
 
 /* The next 1, 2 or 3 digits after the node's own, as a number. */
 static unsigned
-digits_behind(const struct finder *f, unsigned depth)
+next_digits(const struct finder *f, unsigned depth)
 {
 	return tn_triple(f->qname->tn, f->used) /
 	    (depth == 1        ? 100u :
@@ -57,7 +57,7 @@ find_cut(struct finder *f, unsigned n)
 	for (unsigned depth = 1; depth <= n; depth++) {
 		enum group group = depth == 3 ? GROUP_FAR : GROUP_NEAR;
 		unsigned key = depth == 3 ?
-		    digits_behind(f, 3) :
+		    next_digits(f, 3) :
 		    near_key(f->qname->tn, f->used, depth);
 		uint32_t data = decimal_get(f->node, group, key);
 		if (!data_has_cut(f->base, data))
@@ -79,7 +79,7 @@ find_wildcard(struct finder *f, unsigned deepest)
 	unsigned depth = deepest;
 
 	while (depth > 0 &&
-	    !decimal_exists(f->node, depth, digits_behind(f, depth)))
+	    !decimal_exists(f->node, depth, next_digits(f, depth)))
 		depth--;
 	size_t labels = f->used + depth;
 	if (depth == DECIMAL_SPAN) {
@@ -109,13 +109,13 @@ static void
 find_number(struct finder *f, unsigned depth)
 {
 	enum group group = depth == 3 ? GROUP_FAR : GROUP_NEAR;
-	unsigned key = depth == 3 ? digits_behind(f, 3) :
+	unsigned key = depth == 3 ? next_digits(f, 3) :
 				    near_key(f->qname->tn, f->used, depth);
 	uint32_t data = decimal_get(f->node, group, key);
 
 	if (data != 0) {
 		set(f, MATCH_EXACT, data, f->qname->n_labels);
-	} else if (decimal_exists(f->node, depth, digits_behind(f, depth))) {
+	} else if (decimal_exists(f->node, depth, next_digits(f, depth))) {
 		set(f, MATCH_EMPTY, 0, f->qname->n_labels);
 	} else {
 		find_wildcard(f, depth - 1);
@@ -157,8 +157,8 @@ find_other_cut(struct finder *f, uint32_t trie, struct blob known)
 	return false;
 }
 
-/* The name does not exist, and its closest encloser has other labels than
- * digits: find the wildcard below that. */
+/* The name does not exist, and its closest encloser has non-digit labels: find
+ * the wildcard below that. */
 static void
 find_other_wildcard(struct finder *f, uint32_t trie, struct blob encloser)
 {
@@ -212,9 +212,9 @@ find_other(struct finder *f, unsigned depth)
 	}
 }
 
-/* Look up a name among those that were written. */
+/* Look up a name among the stored ones. */
 static void
-find_written(struct finder *f, const struct image_version *version)
+find_stored(struct finder *f, const struct image_version *version)
 {
 	const struct qname *qname = f->qname;
 	bool is_other = qname->owner.len > 2 * (size_t)qname->n_digits;
@@ -255,7 +255,7 @@ find_written(struct finder *f, const struct image_version *version)
 
 /* --- what is served */
 
-/* The digits= of the innermost pool around the first n digits of tn. */
+/* The digits= of the innermost pool that covers the first n digits of tn. */
 static struct digits_range
 find_digits(const struct image_version *version, struct tn tn, unsigned n)
 {
@@ -273,26 +273,26 @@ find_digits(const struct image_version *version, struct tn tn, unsigned n)
  * @return as inheritance_asterisk. */
 static inline struct inheritance
 serve_asterisk(const struct image_version *version,
-    const struct decimal *const *path, struct inheritance around,
+    const struct decimal *const *path, struct inheritance outer,
     struct image_node *node, unsigned n)
 {
 	const uint8_t *base = version_base(version);
 	const uint32_t number = prefix_number(path[(n - 1) / DECIMAL_SPAN],
 	    node->tn, n);
-	struct written written = { .number = data_at(base, number),
+	struct stored stored = { .number = data_at(base, number),
 		.block = data_at(base,
 		    prefix_get(path[n / DECIMAL_SPAN], GROUP_WILDCARDS,
 			node->tn, n)) };
 
 	if (number != 0)
-		written.digits = find_digits(version, node->tn, n);
-	return inheritance_asterisk(around, node, &written, n);
+		stored.digits = find_digits(version, node->tn, n);
+	return inheritance_asterisk(outer, node, &stored, n);
 }
 
-/* Bit i is set if a number or block was written at the first i digits of tn,
- * for 0 < i < n. @param path the nodes along tn. */
+/* Bit i is set if a number or block is stored at the first i digits of tn, for
+ * 0 < i < n. @param path the nodes along tn. */
 static unsigned
-find_written_above(const struct decimal *const *path, struct tn tn, unsigned n)
+find_stored_above(const struct decimal *const *path, struct tn tn, unsigned n)
 {
 	unsigned found = 0;
 
@@ -321,26 +321,26 @@ static bool
 serve(const struct image_version *version, const struct decimal *const *path,
     struct image_node *node, unsigned n, bool is_asterisk)
 {
-	struct inheritance around = { 0 };
+	struct inheritance outer = { 0 };
 
-	for (unsigned above = find_written_above(path, node->tn, n); above != 0;
+	for (unsigned above = find_stored_above(path, node->tn, n); above != 0;
 	     above &= above - 1)
-		around = serve_asterisk(version, path, around, node,
+		outer = serve_asterisk(version, path, outer, node,
 		    (unsigned)__builtin_ctz(above));
 	if (is_asterisk) {
-		(void)serve_asterisk(version, path, around, node, n);
+		(void)serve_asterisk(version, path, outer, node, n);
 		return node->first < node->end;
 	}
-	struct written written = {
+	struct stored stored = {
 		.number = data_at(version_base(version),
 		    prefix_number(path[(n - 1) / DECIMAL_SPAN], node->tn, n))
 	};
-	if (written.number.template == NULL && around.first < around.end)
-		written.digits = find_digits(version, node->tn, n);
-	return inheritance_number(around, node, &written, n);
+	if (stored.number.template == NULL && outer.first < outer.end)
+		stored.digits = find_digits(version, node->tn, n);
+	return inheritance_number(outer, node, &stored, n);
 }
 
-/* Let node show the records of a name that inherits nothing.
+/* Set node to the records of a name that inherits nothing.
  * @param data 0: none. */
 static void
 serve_alone(const struct image_version *version, struct image_node *node,
@@ -362,7 +362,7 @@ image_find(const struct image_version *version, const struct qname *qname,
 
 	out->node.tn = qname->tn;
 	out->node.serial = version->serial;
-	find_written(&f, version);
+	find_stored(&f, version);
 	/* Only digits and their '*' inherit. Are they the closest encloser? */
 	const unsigned n = out->encloser_labels < qname->n_digits ?
 	    out->encloser_labels :

@@ -1,4 +1,4 @@
-/* The counts of holdings.h. */
+/* A hash table of memory usage by OCN, allocated in the region. */
 #include "zone/holdings.h"
 
 #include "base/check.h"
@@ -52,7 +52,7 @@ holdings_get(struct holdings *holdings, struct region *region, const char *ocn)
 
 	if (ref != 0)
 		return ref;
-	ref = region_alloc_kept(region, sizeof(struct holding));
+	ref = region_alloc_unlogged(region, sizeof(struct holding));
 	if (ref == 0)
 		return 0;
 	struct holding *holding = region_at(region, ref);

@@ -1,6 +1,6 @@
 /*
- * Versions of the image, from image_begin to image_release. patch.c changes
- * names. The engine thread calls this.
+ * The life cycle of versions, from image_begin to image_release, and usage
+ * statistics. patch.c changes names. Engine thread only.
  */
 #include "zone/image.h"
 
@@ -16,19 +16,53 @@ version_at(struct image *image, uint32_t ref)
 	return region_at(&image->region, ref);
 }
 
-/* Check the invariants that hold while no candidate is open. */
+/* The invariants that are cheap enough for release builds. */
 static void
-check_versions(struct image *image)
+check_versions(const struct image *image)
 {
-	const struct image_version *oldest = version_at(image, image->oldest);
-	const struct image_version *current = version_at(image, image->current);
+	const struct image_version *current = image_current(image);
+	const struct image_version *oldest = ref_at((const uint8_t *)image,
+	    image->oldest);
 
-	ensure(!image->region.is_open && image->candidate == 0);
+	ensure(image->region.is_open || image->candidate == 0);
 	ensure(current->self == image->current);
 	ensure(oldest->self == image->oldest && oldest->slot <= current->slot);
-	/* each number is a name, and each name has a record */
 	ensure(current->numbers <= current->names);
 	ensure(current->names <= current->records);
+}
+
+void
+image_check_invariants(const struct image *image)
+{
+	enum { VERSIONS_MAX = 16 }; /* a slow reader may hold thousands */
+	const uint8_t *base = (const uint8_t *)image;
+	const struct region *region = &image->region;
+	const struct image_version *current = image_current(image);
+	const struct image_version *version = ref_at(base, image->oldest);
+
+	region_check_invariants(region);
+	check_versions(image);
+	ensure(!region->is_open || image->candidate != 0 || region->is_full);
+	for (unsigned i = 0; i < VERSIONS_MAX && version != current; i++) {
+		ensure(version->next != 0 && version->next < region->top);
+		const struct image_version *next = ref_at(base, version->next);
+		ensure(next->self == version->next);
+		ensure(next->slot >= version->slot);
+		version = next;
+	}
+	ensure(current->next == 0 && current->retired.first == 0);
+	if (current->root != 0) {
+		const struct decimal *root = ref_at(base, current->root);
+		decimal_check_invariants(root);
+		ensure(!region->is_open || !decimal_is_own(region, root));
+	}
+	if (image->candidate != 0) {
+		version = ref_at(base, image->candidate);
+		ensure(version->self == image->candidate);
+		ensure((current->pool_lengths & ~version->pool_lengths) == 0);
+	}
+	ensure((image->intern.templates == 0) == (image->holdings.bytes == 0));
+	ensure(current->names == 0 || image->intern.templates > 0);
 }
 
 _Static_assert(IMAGE_MAX == (uint64_t)REF_UNITS_MAX * REGION_UNIT,
@@ -45,7 +79,7 @@ image_create(struct image **out, void *region, size_t cap)
 	region_init(&image->region, sizeof *image, cap);
 	image->holdings = (struct holdings){ .bytes = 0 };
 	image->candidate = 0;
-	uint32_t ref = region_alloc_kept(&image->region,
+	uint32_t ref = region_alloc_unlogged(&image->region,
 	    sizeof(struct image_version));
 	if (ref == 0 || intern_init(&image->intern, &image->region) != OK)
 		return ERR_NO_SPACE;
@@ -70,8 +104,7 @@ image_memory(const struct image *image)
 uint32_t
 image_layout(void)
 {
-	static const uint16_t ORDER = 1; /* shows the byte order of the
-					  * machine */
+	static const uint16_t ORDER = 1; /* reveals the byte order */
 	static const size_t SIZES[] = { IMAGE_LAYOUT, sizeof(struct image),
 		sizeof(struct image_version), sizeof(struct decimal),
 		TEMPLATE_HEAD };
@@ -115,7 +148,7 @@ image_begin(struct image *image)
 	require(image->candidate == 0);
 	region_open(&image->region);
 	const struct image_version *current = image_current(image);
-	uint32_t ref = region_alloc_kept(&image->region,
+	uint32_t ref = region_alloc_unlogged(&image->region,
 	    sizeof(struct image_version));
 	if (ref == 0)
 		return; /* region.is_full is set, and the first change reports
@@ -133,6 +166,7 @@ image_begin(struct image *image)
 		.pool_lengths = current->pool_lengths,
 	};
 	image->candidate = ref;
+	debug_check(image_check_invariants(image));
 }
 
 const struct image_version *
@@ -160,6 +194,7 @@ image_commit(struct image *image, uint64_t slot, uint32_t serial)
 	image->candidate = 0;
 	arena_reset(&image->scratch);
 	check_versions(image);
+	debug_check(image_check_invariants(image));
 	return candidate;
 }
 
@@ -171,7 +206,7 @@ image_abort(struct image *image)
 	require(region->is_open);
 	bool is_bulk = region->is_bulk != 0;
 	if (!is_bulk) {
-		/* take back its uses of templates that others use, too */
+		/* drop its references to templates, which may be shared */
 		struct ref_entry entry = { 0 };
 		while (ref_list_next(region, &region->log, &entry))
 			if (entry.kind == REF_DATA)
@@ -188,6 +223,7 @@ image_abort(struct image *image)
 	image->candidate = 0;
 	arena_reset(&image->scratch);
 	check_versions(image);
+	debug_check(image_check_invariants(image));
 }
 
 static void
@@ -210,7 +246,7 @@ release_list(struct image *image, struct ref_list *list)
 void
 image_release(struct image *image, uint64_t oldest_slot_in_use)
 {
-	/* an abort needs the templates that the candidate's log names */
+	/* an abort needs the templates in the candidate's log */
 	if (image->region.is_open)
 		return;
 	while (image->oldest != image->current) {
@@ -242,10 +278,10 @@ image_usage(const struct image *image)
 	};
 }
 
-/* Scale a carrier's count to the memory that is really in use. The counts leave
- * out the tree's inner nodes, which many carriers share. */
+/* Scale a carrier's total to the memory actually in use. The totals omit the
+ * tree's inner nodes, which many carriers share. */
 static size_t
-part_of(const struct image *image, uint64_t bytes)
+scale_to_usage(const struct image *image, uint64_t bytes)
 {
 	const struct image_usage usage = image_usage(image);
 
@@ -259,7 +295,7 @@ static struct image_carrier
 describe(const struct image *image, const struct holding *holding)
 {
 	struct image_carrier out = {
-		.bytes = part_of(image,
+		.bytes = scale_to_usage(image,
 		    holding->bytes + holding->n_aging * HOLDING_AGING_BYTES),
 		.private_bytes = holding->private_bytes,
 	};
@@ -298,7 +334,7 @@ image_count_private(struct image *image, struct blob ocn, int64_t bytes,
 	if (ref == 0)
 		return ERR_FULL;
 	struct holding *holding = region_at(&image->region, ref);
-	/* one that was added while the image was full has not been counted */
+	/* records added while the image was full were never counted */
 	if (bytes < 0 && (uint64_t)-bytes > holding->private_bytes)
 		holding->private_bytes = 0;
 	else

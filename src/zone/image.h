@@ -1,10 +1,10 @@
 /*
  * The image: the public zone in memory, as queries read it.
  *
- * It has versions, and a version never changes. Readers use one without a lock
- * or memory allocation. Meanwhile the engine thread prepares the next version,
- * the candidate: it copies the nodes on the path to each change and shares all
- * others with the version before. Any number of threads may read.
+ * It is a sequence of immutable versions, which any number of threads read
+ * without locking or allocating. Meanwhile the engine thread prepares the next
+ * version, the candidate, by copy-on-write: it copies the nodes on the path to
+ * each change and shares the others with the previous version.
  *
  *	version -> decimal node: three digits a level        decimal.h
  *	               |-- child nodes: more digits below
@@ -14,11 +14,12 @@
  *	data of a name -> template, shared by many names     template.h
  *	                  and the values in which names differ
  *
- * The image holds only what was written. What a name inherits, and the derived
- * names that keep blocks whole, are computed while it is read (inheritance.h).
+ * The image stores only the records that updates added. Inherited records, and
+ * the derived names that keep a block's wildcard effective, are computed at
+ * read time (inheritance.h).
  *
- * Everything lies in one region of memory that the caller supplies (region.h).
- * References are offsets in it, so it can be written to a file and mapped at
+ * Everything lives in one region of memory that the caller supplies (region.h).
+ * References are offsets into it, so it can be written to a file and mapped at
  * another address.
  */
 #ifndef ZONE_IMAGE_H
@@ -38,38 +39,39 @@
 #include <stddef.h>
 #include <stdint.h>
 
-struct image;         /* the writer's side, for the engine thread only */
-struct image_version; /* lies in the region */
+struct image;         /* the writer's handle; engine thread only */
+struct image_version; /* lives in the region */
 
 /* --- writing (engine thread) */
 
-/* Largest region in bytes, as far as references reach. */
+/* Maximum size of a region in bytes: the range of a reference. */
 #define IMAGE_MAX (UINT64_C(16) << 30)
 
 /*
- * Start an empty image.
- * @param out the image; give it to image_destroy.
- * @param region cap bytes, 8-byte aligned, which the image uses until then.
- * Pages that it never touches need no memory, so cap may be far above the need.
- * @return OK; ERR_NO_SPACE if cap is too small to begin with.
+ * Create an empty image.
+ * @param out the image; free it with image_destroy.
+ * @param region cap bytes, 8-byte aligned, used until image_destroy. Untouched
+ * pages cost no memory, so cap may be generous.
+ * @return OK; ERR_NO_SPACE if cap is too small for an empty image.
  */
 MUST_CHECK enum status image_create(struct image **out, void *region,
     size_t cap);
 void image_destroy(struct image *image);
 
-/* The image as bytes, to be kept in a file. No candidate may be open. Valid
+/* The bytes of the image, for the zone cache. No candidate may be open. Valid
  * until the next image_begin. */
 struct blob image_memory(const struct image *image);
 
-/* A number for the format of these bytes. It differs between programs that lay
- * an image out differently. */
+/* A fingerprint of the format of these bytes. It differs between builds with
+ * different layouts. */
 uint32_t image_layout(void);
 
 /*
- * Continue with an image from image_memory. No older version may be in use.
+ * Resume an image that was saved from image_memory. No older version may be in
+ * use.
  * @param region see image_create; its first len bytes are the image. The caller
- * vouches for them: they are not checked.
- * @return OK; ERR_MALFORMED if they do not begin like an image of that length.
+ * must verify them: only the header is checked here.
+ * @return OK; ERR_MALFORMED if the header is not that of an image of len bytes.
  */
 MUST_CHECK enum status image_adopt(struct image **out, void *region, size_t cap,
     size_t len);
@@ -77,19 +79,22 @@ MUST_CHECK enum status image_adopt(struct image **out, void *region, size_t cap,
 /* The last committed version; an empty one at first. */
 const struct image_version *image_current(const struct image *image);
 
-/* Open the candidate, the next version. Only one can be open. image_candidate
- * shows changes to it at once, readers of other versions see nothing. */
+/*
+ * Open the candidate, the next version. Only one can be open at a time. Changes
+ * are visible through image_candidate at once, and invisible to readers of
+ * other versions.
+ */
 void image_begin(struct image *image);
 
-/* The candidate, for the judge's view. Valid until the next image_apply,
- * image_commit or image_abort. */
+/* The candidate, for validation. Valid until the next image_apply, image_commit
+ * or image_abort. */
 const struct image_version *image_candidate(const struct image *image);
 
 /*
  * Apply the change of one public name to the candidate.
- * @return OK; ERR_DIVERGED if the records before are not those that the change
- * expects: abort, and end the process; ERR_FULL if the region or a name has no
- * space: abort, and refuse the request.
+ * @return OK; ERR_DIVERGED if the current records are not those that the change
+ * expects: abort and exit; ERR_FULL if the region or the name is full: abort
+ * and refuse the request.
  */
 MUST_CHECK enum status image_apply(struct image *image,
     const struct name_change *change);
@@ -106,9 +111,10 @@ MUST_CHECK enum status image_load(struct image *image, struct blob owner,
 
 /*
  * Make the candidate the current version. Not allowed after ERR_FULL.
- * @param slot of the state that it shows; not below that of the version before.
- * @param serial SOA serial of that state.
- * @return the new version. The one before can be read until image_release.
+ * @param slot the last slot applied to it; not below that of the previous
+ * version.
+ * @param serial SOA serial at that slot.
+ * @return the new version. The previous one stays readable until image_release.
  */
 const struct image_version *image_commit(struct image *image, uint64_t slot,
     uint32_t serial);
@@ -122,38 +128,38 @@ void image_release(struct image *image, uint64_t oldest_slot_in_use);
 
 struct image_usage {
 	size_t used;      /* bytes in use, without free blocks */
-	size_t reserved;  /* bytes ever touched */
-	size_t max;       /* bytes of the region */
+	size_t reserved;  /* high-water mark, bytes */
+	size_t max;       /* size of the region, bytes */
 	uint64_t numbers; /* names that are numbers */
-	uint64_t names;   /* names at which records were written */
-	uint64_t records; /* written ones, not inherited or derived ones */
+	uint64_t names;   /* names with stored records */
+	uint64_t records; /* stored ones, not inherited or derived ones */
 };
-/* Count what the current version takes. The engine thread calls this. */
+/* Memory usage and counts of the current version. Engine thread only. */
 struct image_usage image_usage(const struct image *image);
 
-/* Memory and disk space that a carrier's records take, in bytes. */
+/* Memory and disk usage of a carrier's records, in bytes. */
 struct image_carrier {
-	char ocn[OCN_TEXT]; /* "": nobody holds anything */
-	/* Its part of image_usage.used: records at names with its ocn=, and
-	 * names that rest since it released them. It differs a little between
-	 * registrars while old versions are still read. */
+	char ocn[OCN_TEXT]; /* "": there is no such carrier */
+	/* Its portion of image_usage.used: names with its ocn=, and aging names
+	 * that it released. It varies slightly between registrars while old
+	 * versions are still in use. */
 	size_t bytes;
 	uint64_t private_bytes; /* image_count_private */
 };
 
-/* Get a carrier. The engine thread calls this.
+/* Get the usage of a carrier. Engine thread only.
  * @param ocn OCN_LEN characters. */
 struct image_carrier image_carrier(const struct image *image, const char *ocn);
 
-/* The carrier whose records take most. The engine thread calls this. */
+/* The carrier with the highest usage. Engine thread only. */
 struct image_carrier image_largest_carrier(const struct image *image);
 
 /*
- * Count private records for a carrier. They are not in the image, but their
- * count is kept with it.
- * @param bytes below 0: records were removed.
- * @param aging 1: they are those of a name that rests now; -1: it rests no
- * more; 0: of something else.
+ * Charge private records to a carrier. They are not in the image, but their
+ * total is saved with it.
+ * @param bytes negative if records were removed.
+ * @param aging 1: they belong to a name that starts aging; -1: that stops
+ * aging; 0: neither.
  * @return OK; ERR_FULL, with nothing counted.
  */
 enum status image_count_private(struct image *image, struct blob ocn,
@@ -165,7 +171,7 @@ enum status image_count_private(struct image *image, struct blob ocn,
 uint64_t image_slot(const struct image_version *version);
 uint32_t image_serial(const struct image_version *version);
 
-/* The number of records that were written. */
+/* The number of stored records. */
 uint64_t image_records(const struct image_version *version);
 
 /* A query name at or below the apex (nameserver/qname.h makes it). */
@@ -176,7 +182,7 @@ struct qname {
 	uint8_t n_labels;
 };
 
-/* The records that were written at one name (template.h). */
+/* The records stored at one name (template.h). */
 struct image_data {
 	const struct template *template; /* NULL: there are none */
 	const uint8_t *values;
@@ -188,14 +194,14 @@ enum { IMAGE_DEPTH_MAX = 2 * (TN_DIGITS_MAX + 1) + 1 };
 /*
  * The records that a name serves: those of data[first] to data[end - 1], from
  * the outermost block that it inherits from to the name itself. Valid as long
- * as its version. Its members belong to the image.
+ * as its version. The members are private.
  */
 struct image_node {
 	struct tn tn; /* the leading digits of the name */
 	uint32_t serial;
 	uint8_t first;
 	uint8_t end;
-	bool is_derived; /* the name itself has no records among them */
+	bool is_derived; /* all its records are inherited */
 	struct image_data data[IMAGE_DEPTH_MAX];
 };
 
@@ -219,18 +225,18 @@ struct image_match {
 };
 
 /*
- * Look up a name as RFC 1034 4.3.2 (step 3) and RFC 4592 3.3 demand: a zone cut
- * on the way down wins, then the name itself, then the wildcard below its
- * closest encloser. The apex is no cut. Derived names count as any other.
- * At most 6 decimal nodes are read.
+ * Look up a name according to RFC 1034 4.3.2 (step 3) and RFC 4592 3.3: a zone
+ * cut on the way down wins, then the name itself, then the wildcard below its
+ * closest encloser. The apex is not a cut. Derived names are treated like
+ * stored ones. Reads at most 6 decimal nodes.
  */
 void image_find(const struct image_version *version, const struct qname *qname,
     struct image_match *out);
 
 /*
- * Find the records that are served at exactly this name, below zone cuts, too,
- * and without wildcards: addresses of name servers (RFC 1034 4.3.2 step 3b).
- * @return false if there are none; out is empty then.
+ * Find the records served at exactly this name, ignoring zone cuts and
+ * wildcards, as needed for glue (RFC 1034 4.3.2 step 3b).
+ * @return false if there are none; out is then empty.
  */
 bool image_find_exact(const struct image_version *version, struct blob owner,
     struct image_node *out);
@@ -241,7 +247,7 @@ bool image_find_exact(const struct image_version *version, struct blob owner,
  */
 uint32_t image_wildcards(const struct image_version *version, struct tn tn);
 
-/* Whether the number, or a number with which it begins, is delegated. */
+/* Whether the number, or one of its prefixes, is delegated. */
 bool image_is_delegated(const struct image_version *version, struct tn tn);
 
 /* Whether all 1,000 numbers that are three digits longer than the prefix have
@@ -252,7 +258,7 @@ bool image_is_full(const struct image_version *version, struct tn prefix);
 struct image_part {
 	const struct template_rrset *entry;
 	const uint8_t *values;
-	uint64_t hidden[2]; /* bit i: record i is overridden */
+	uint64_t overridden[2]; /* bit i: record i is overridden */
 };
 
 /* One RRset of a node, own and inherited records. Valid as long as its
@@ -262,7 +268,7 @@ struct image_rrset {
 	uint16_t count;
 	uint16_t n_own; /* the first records; the others are inherited */
 	uint32_t ttl;
-	/* the others belong to the image: */
+	/* private: */
 	uint32_t serial;
 	struct tn tn;
 	unsigned n_parts;
@@ -288,10 +294,10 @@ bool image_rrset_next(const struct image_node *node, uint32_t *cursor,
 bool image_soa(const struct image_version *version, struct image_rrset *out);
 
 /*
- * Write the records of an RRset as an answer has them: for each a compressed
- * owner (0xC000 | owner_offset), TYPE, CLASS, TTL, RDLENGTH, and the rdata with
- * its names uncompressed (RFC 1035 4.1.3).
- * @return bytes written; 0 if cap bytes have no space for all.
+ * Write an RRset in wire format. Each record has a compressed owner (0xC000 |
+ * owner_offset), TYPE, CLASS, TTL, RDLENGTH, and rdata with uncompressed names
+ * (RFC 1035 4.1.3).
+ * @return bytes written; 0 if the RRset does not fit into cap bytes.
  */
 size_t image_emit(const struct image_rrset *rrset, uint16_t owner_offset,
     uint8_t *out, size_t cap);
@@ -305,24 +311,29 @@ void image_node_read(const struct image_node *node, struct arena *arena,
     struct node *out);
 
 /*
- * Read the records that were written at a name, as image_node_read does.
+ * Read the records stored at a name, as image_node_read does.
  * @param out empty if the name has none.
  */
 void image_get(const struct image_version *version, struct blob owner,
     struct arena *arena, struct node *out);
 
-/* The same with what the name inherits. A derived name has only that. */
+/* The same, plus inherited records. A derived name has only those. */
 void image_get_served(const struct image_version *version, struct blob owner,
     struct arena *arena, struct node *out);
 
-/* The same for what a query gets. If a wildcard answers for the name, all its
- * records count as inherited. Below a zone cut only the name's own count. */
+/*
+ * The same, as a query would see them. If a wildcard matches the name, all its
+ * records count as inherited. Below a zone cut only the name's own records
+ * count.
+ */
 void image_get_answer(const struct image_version *version, struct blob owner,
     struct arena *arena, struct node *out);
 
-/* Find the first name with written records strictly below top and after `after`
+/*
+ * Find the first name with stored records strictly below top and after `after`
  * in owner order. If after.len is 0, find the first one below top. To visit
- * many names, or the derived ones, use walk.h. */
+ * many names, or derived ones, use walk.h.
+ */
 bool image_next_below(const struct image_version *version, struct blob top,
     struct blob after, struct owner *out);
 

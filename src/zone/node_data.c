@@ -1,6 +1,7 @@
 /*
- * The data of a name: a template and the values for it. The engine thread makes
- * and frees data; any thread may expand them.
+ * The data of a name: a reference to a template, and the values for it. This
+ * file maintains the reference counts of templates and the carriers' totals.
+ * The engine thread creates and frees data; any thread may expand them.
  */
 #include "zone/region_layout.h"
 
@@ -10,13 +11,13 @@
 #include <string.h>
 
 static void
-template_unuse(struct image *image, uint32_t ref, bool is_undone)
+template_unref(struct image *image, uint32_t ref, bool is_undone)
 {
 	struct template *template = region_at(&image->region, ref);
 
-	ensure(template->users > 0);
-	template->users--;
-	if (template->users > 0)
+	ensure(template->refcount > 0);
+	template->refcount--;
+	if (template->refcount > 0)
 		return;
 	holdings_subtract(&image->holdings, &image->region, template->holding,
 	    TEMPLATE_HEAD + template->len);
@@ -60,7 +61,7 @@ data_create(struct image *image, uint32_t *out, struct blob rrsets,
 		return ERR_FULL;
 	struct template *template = region_at(region, ref);
 	uint32_t data = ref;
-	if (template->users == 0 &&
+	if (template->refcount == 0 &&
 	    !template_find_holding(image, template, &parts))
 		goto full;
 	if (parts.n_values > 0) {
@@ -74,7 +75,7 @@ data_create(struct image *image, uint32_t *out, struct blob rrsets,
 	if (!region->is_bulk &&
 	    !ref_list_push(region, &region->log, REF_DATA, data, 0))
 		goto full;
-	if (template->users++ == 0) {
+	if (template->refcount++ == 0) {
 		template->values = parts.n_values; /* a new template, which
 						   * nobody reads yet */
 		holdings_add(&image->holdings, region, template->holding,
@@ -82,10 +83,12 @@ data_create(struct image *image, uint32_t *out, struct blob rrsets,
 	}
 	holdings_add(&image->holdings, region, template->holding,
 	    data_cost((const uint8_t *)region, data));
+	debug_check(template_check_invariants((const uint8_t *)region,
+	    template));
 	*out = data;
 	return OK;
 full:
-	if (template->users == 0)
+	if (template->refcount == 0)
 		intern_unlink(&image->intern, region, ref);
 	return ERR_FULL;
 }
@@ -146,14 +149,14 @@ data_drop(struct image *image, uint32_t data)
 	data_uncount(image, data);
 	if (len > 0)
 		region_free(&image->region, data, len);
-	template_unuse(image, template, false);
+	template_unref(image, template, false);
 }
 
 void
 data_undo(struct image *image, uint32_t data)
 {
 	data_uncount(image, data);
-	template_unuse(image, template_ref((const uint8_t *)image, data), true);
+	template_unref(image, template_ref((const uint8_t *)image, data), true);
 }
 
 /* Upper bound for the length of the records in the encoding of model/rrset.h.

@@ -1,4 +1,4 @@
-/* The records of nsec.h. */
+/* Encodes NSEC rdata and its type bitmap (RFC 4034 4.1). */
 #include "zone/nsec.h"
 
 #include "base/check.h"

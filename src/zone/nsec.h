@@ -1,6 +1,6 @@
 /*
- * NSEC records (RFC 4034 4): each name of the chain says which types it has and
- * which name is next. Any thread may call these functions.
+ * NSEC records (RFC 4034 4): the type bitmap of a name and the next name in the
+ * chain. Any thread may call these functions.
  */
 #ifndef ZONE_NSEC_H
 #define ZONE_NSEC_H

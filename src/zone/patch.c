@@ -1,8 +1,8 @@
 /*
- * Changing the candidate. The nodes from the root to a name are copied, unless
- * the candidate has done so before, and the last one gets the change. That is
- * at most six nodes and one path of a trie, however large the zone is. The
- * engine thread calls this.
+ * Applies changes to the candidate by path copying. The nodes from the root to
+ * a name are copied, unless the candidate already has, and the last one is
+ * modified. That is at most six nodes and one path of a trie, however large the
+ * zone is. Engine thread only.
  */
 #include "zone/image.h"
 
@@ -21,7 +21,7 @@ struct path {
 	uint32_t ref[DECIMAL_LEVELS];
 };
 
-/* Let the node above refer to the node of this level, which has moved. */
+/* Update the parent's reference after the node of this level has moved. */
 static enum status
 path_link(struct path *path, unsigned level)
 {
@@ -41,8 +41,7 @@ path_link(struct path *path, unsigned level)
 	return OK;
 }
 
-/* Copy the nodes down to the last level for the candidate, and make those that
- * do not exist. */
+/* Copy the nodes on the path for the candidate, and create missing ones. */
 static enum status
 path_own(struct path *path)
 {
@@ -69,7 +68,7 @@ path_own(struct path *path)
 	return OK;
 }
 
-/* Note in all nodes of the path that the holder of the data is below them. */
+/* Add the holder of the data to the Bloom filters of all nodes on the path. */
 static void
 path_add_holder(struct path *path, uint32_t data)
 {
@@ -142,7 +141,7 @@ path_set(struct path *path, const struct place *place, uint32_t data)
 
 /*
  * Add a name to the version's counts.
- * @param sign 1, or -1 to take it out.
+ * @param sign 1, or -1 to subtract it.
  */
 static void
 count_name(struct image *image, const struct place *place, uint32_t data,
@@ -163,7 +162,7 @@ count_name(struct image *image, const struct place *place, uint32_t data,
 		version->numbers += step;
 }
 
-/* Note the length of a pool's prefix, so that readers look for the pool. */
+/* Record the length of a pool's prefix, so that readers look for the pool. */
 static void
 note_pool(struct image_version *version, const struct place *place,
     uint32_t data)
@@ -175,6 +174,26 @@ note_pool(struct image_version *version, const struct place *place,
 	const struct name_class class = name_classify(place->rest);
 	if (class.kind == NAME_POOL)
 		version->pool_lengths |= 1u << tn_count(class.tn);
+}
+
+/* Assert invariants 8 and 9 of struct image, and those of the path's nodes.
+ * @param data of the name after the change. */
+static void
+path_check_invariants(const struct path *path, uint32_t data)
+{
+	const char *holder = data_holder((const uint8_t *)path->image, data);
+	const uint64_t bits = holder != NULL ? holdings_bits(holder) : 0;
+
+	for (unsigned level = 0; level <= path->level; level++) {
+		const struct decimal *node = place_node(path->version, path->tn,
+		    level);
+		if (node == NULL) /* pruned */
+			break;
+		decimal_check_invariants(node);
+		ensure(decimal_is_own(&path->image->region, node));
+		ensure(level == 0 || !decimal_is_empty(node));
+		ensure((node->holders & bits) == bits);
+	}
 }
 
 /* Replace the data of a name. 0 means no data, before or after. */
@@ -210,6 +229,7 @@ replace(struct image *image, const struct place *place, uint32_t before,
 			status = path_link(&path, path.level);
 		if (status != OK)
 			return status;
+		debug_check(path_check_invariants(&path, after));
 	}
 	ensure(place_data(image_candidate(image), place) == after);
 	count_name(image, place, before, -1);

@@ -1,4 +1,4 @@
-/* From owner names to places (place.h). Any thread may call this. */
+/* Maps owner names to positions in the tree. Any thread may call this. */
 #include "zone/place.h"
 
 #include "base/check.h"

@@ -1,6 +1,6 @@
 /*
- * Where a name stands in the tree. Its leading digits lead to a decimal node
- * and a key there; the labels that are left lead to a leaf of a trie.
+ * The place of a name: its position in the tree. Its leading digits select a
+ * decimal node and a key in it; any remaining labels select a leaf of a trie.
  *
  *	owner               digits  group, digits in the node      rest
  *	(apex)              0       the version's apex
@@ -8,7 +8,7 @@
  *	1.2.0.1.5.6         6       FAR of the node at 3           -
  *	1.2.0.1.*           4       WILDCARDS, 1 of the node at 3  -
  *	1.2.0.1._tcp._sip   4       TRIES, 1 of the node at 3      _tcp._sip
- *	_ocn.1510           0       TRIES of the first node        _ocn.1510
+ *	_ocn.1510           0       TRIES of the root node         _ocn.1510
  *
  * Digits after the 15th count as other labels. Any thread may call this.
  */
@@ -31,7 +31,7 @@ struct place {
 	struct tn tn;
 	unsigned digits;  /* in tn */
 	struct blob rest; /* the owner after its digits */
-	unsigned level;   /* of the node, which stands for 3 * level digits */
+	unsigned level;   /* of the node, whose prefix has 3 * level digits */
 	enum group group;
 	unsigned key;
 };
@@ -64,7 +64,7 @@ uint32_t place_data(const struct image_version *version,
 struct image_data place_pool(const struct image_version *version,
     struct tn prefix);
 
-/* Take the digits= of a pool. *digits stays if it has none. */
+/* Copy the digits= of a pool. *digits is unchanged if it has none. */
 static inline void
 pool_digits_set(struct digits_range *digits, struct image_data pool)
 {
@@ -74,8 +74,8 @@ pool_digits_set(struct digits_range *digits, struct image_data pool)
 }
 
 /*
- * A descent, one digit at a time. The prefix is the first n digits of tn. Its
- * node is the one that has what is below it; NULL if there is none.
+ * Helpers for descending one digit at a time. The prefix is the first n digits
+ * of tn. Its node is the one that holds its children; NULL if there is none.
  */
 
 /* The node of a prefix. @param above that of its parent. */
@@ -129,7 +129,7 @@ prefix_digits(const struct decimal *node, struct tn tn, unsigned n)
 	    depth == 0 ? 0 : key - (depth == 2 ? 10 : 0));
 }
 
-/* The number whose name this is, or an empty one. */
+/* The number at a place; empty if the name is not a number. */
 static inline struct tn
 place_number(const struct place *place)
 {

@@ -4,9 +4,9 @@
  *
  *	node -> reference -> node ... -> reference -> data -> template
  *
- * Each step is taken for the whole batch before the next one, so that the
- * misses of different look-ups overlap. Prefetching the data of blocks gained
- * nothing: a country has few different ones.
+ * Each step runs for the whole batch before the next one, so that the misses of
+ * different look-ups overlap. Prefetching the data of blocks gained nothing: a
+ * country has few distinct ones.
  *
  * Any thread may call this.
  */
@@ -30,7 +30,7 @@ fetch(const void *p, unsigned lines)
 		__builtin_prefetch((const uint8_t *)p + i * CACHE_LINE);
 }
 
-/* The digits for which the last node of a number stands. */
+/* The prefix length of the last node on a number's path. */
 static unsigned
 last_used(struct tn tn)
 {
@@ -39,12 +39,12 @@ last_used(struct tn tn)
 
 /* Whether the look-up is at a node, and its number lies further down. */
 static bool
-goes_on(const struct image_prefetch *p, unsigned used)
+goes_deeper(const struct image_prefetch *p, unsigned used)
 {
 	return p->at != NULL && used + DECIMAL_SPAN < tn_count(p->number);
 }
 
-/* Go one level down, from the nodes that stand for `used` digits.
+/* Descend one level from the nodes with a prefix of `used` digits.
  * @return false: no look-up went further. */
 static bool
 descend(const uint8_t *base, struct image_prefetch *batch, size_t n,
@@ -55,17 +55,17 @@ descend(const uint8_t *base, struct image_prefetch *batch, size_t n,
 	bool has_moved = false;
 
 	for (p = batch; p < end; p++) {
-		if (!goes_on(p, used))
+		if (!goes_deeper(p, used))
 			continue;
 		p->at = decimal_find(p->at, GROUP_CHILDREN,
 		    tn_triple(p->number, used));
 		fetch(p->at, 1);
 	}
 	for (p = batch; p < end; p++) {
-		if (!goes_on(p, used))
+		if (!goes_deeper(p, used))
 			continue;
 		p->at = ref_at(base, *(const uint32_t *)p->at);
-		if (goes_on(p, used + DECIMAL_SPAN))
+		if (goes_deeper(p, used + DECIMAL_SPAN))
 			fetch(p->at, INNER_LINES);
 		else
 			fetch(p->at, LAST_LINES);
@@ -74,7 +74,7 @@ descend(const uint8_t *base, struct image_prefetch *batch, size_t n,
 	return has_moved;
 }
 
-/* Where the reference to a number's data stands in its last node, or NULL. */
+/* The address of the reference to a number's data in its last node, or NULL. */
 static const uint32_t *
 find_data(const struct decimal *node, struct tn tn)
 {
@@ -111,7 +111,8 @@ image_prefetch(const struct image_version *version,
 		fetch(p->at, DATA_LINES);
 	}
 	for (p = batch; p < end; p++) {
-		const uint32_t *template = p->at; /* 0: the data are one */
+		/* 0: the data are a template */
+		const uint32_t *template = p->at;
 		if (template != NULL)
 			fetch(*template != 0 ? ref_at(base, *template) : p->at,
 			    TEMPLATE_LINES);

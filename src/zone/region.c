@@ -1,4 +1,4 @@
-/* Allocation in the region (region.h). The engine thread calls this. */
+/* The region's size-class allocator and its undo lists. Engine thread only. */
 #include "zone/region.h"
 
 #include "base/check.h"
@@ -46,14 +46,33 @@ cap_units(size_t cap)
 	return units < REF_UNITS_MAX ? (uint32_t)units : REF_UNITS_MAX;
 }
 
-/* Check a region whenever a candidate begins or ends: all blocks are inside it,
- * and no more are free than were ever handed out. */
+/* Invariant 1, which is cheap enough for release builds. */
 static void
-check_region(const struct region *region)
+check_bounds(const struct region *region)
 {
 	ensure(region->top <= region->cap);
 	ensure(region->empty_top <= region->top);
 	ensure(region->free_units <= region->top);
+}
+
+void
+region_check_invariants(const struct region *region)
+{
+	const bool has_lists = region->is_open && !region->is_bulk;
+	bool has_free = false;
+
+	check_bounds(region);
+	for (unsigned i = 0; i < REGION_CLASSES; i++) {
+		ensure(region->free[i] < region->top);
+		ensure(region->own_free[i] < region->top);
+		ensure(has_lists || region->own_free[i] == 0);
+		has_free |= region->free[i] != 0;
+	}
+	ensure(has_free == (region->free_units > 0));
+	ensure(has_lists || region->log.first == 0);
+	ensure(has_lists || region->retired.first == 0);
+	ensure((region->log.first == 0) == (region->log.last == 0));
+	ensure((region->retired.first == 0) == (region->retired.last == 0));
 }
 
 bool
@@ -93,7 +112,7 @@ push(struct region *region, uint32_t *list, uint32_t ref)
 }
 
 static uint32_t
-take(struct region *region, unsigned class)
+block_alloc(struct region *region, unsigned class)
 {
 	if (class >= REGION_CLASSES) {
 		region->is_full = 1;
@@ -116,10 +135,11 @@ take(struct region *region, unsigned class)
 }
 
 static void
-give(struct region *region, uint32_t ref, unsigned class)
+block_free(struct region *region, uint32_t ref, unsigned class)
 {
 	require(ref > 0 && ref < region->top);
-	/* The region is written to a file, which must not keep old records. */
+	/* The region is saved to a file, which must not leak deleted
+	 * records. */
 	memset(region_at(region, ref), 0,
 	    (size_t)region_class_units(class) * REGION_UNIT);
 	push(region, &region->free[class], ref);
@@ -127,9 +147,9 @@ give(struct region *region, uint32_t ref, unsigned class)
 }
 
 uint32_t
-region_alloc_kept(struct region *region, size_t bytes)
+region_alloc_unlogged(struct region *region, size_t bytes)
 {
-	return take(region, region_class(bytes));
+	return block_alloc(region, region_class(bytes));
 }
 
 uint32_t
@@ -139,17 +159,17 @@ region_alloc(struct region *region, size_t bytes)
 
 	require(region->is_open);
 	if (region->is_bulk)
-		return take(region, class);
+		return block_alloc(region, class);
 	uint32_t ref = class < REGION_CLASSES ?
 	    pop(region, &region->own_free[class]) :
 	    0;
 	if (ref != 0)
 		return ref; /* it is in the log already */
-	ref = take(region, class);
+	ref = block_alloc(region, class);
 	if (ref == 0)
 		return 0;
 	if (!ref_list_push(region, &region->log, REF_BLOCK, ref, class)) {
-		give(region, ref, class);
+		block_free(region, ref, class);
 		return 0;
 	}
 	return ref;
@@ -158,7 +178,7 @@ region_alloc(struct region *region, size_t bytes)
 void
 region_free(struct region *region, uint32_t ref, size_t bytes)
 {
-	give(region, ref & ~REF_MARK, region_class(bytes));
+	block_free(region, ref & ~REF_MARK, region_class(bytes));
 }
 
 void
@@ -166,8 +186,9 @@ region_free_own(struct region *region, uint32_t ref, size_t bytes)
 {
 	unsigned class = region_class(bytes);
 
+	require(region->is_open);
 	if (region->is_bulk)
-		give(region, ref & ~REF_MARK, class);
+		block_free(region, ref & ~REF_MARK, class);
 	else
 		push(region, &region->own_free[class], ref & ~REF_MARK);
 }
@@ -177,8 +198,9 @@ region_retire(struct region *region, uint32_t ref, size_t bytes)
 {
 	unsigned class = region_class(bytes);
 
+	require(region->is_open);
 	if (region->is_bulk)
-		give(region, ref & ~REF_MARK, class);
+		block_free(region, ref & ~REF_MARK, class);
 	else
 		(void)ref_list_push(region, &region->retired, REF_BLOCK, ref,
 		    class);
@@ -192,7 +214,7 @@ ref_list_push(struct region *region, struct ref_list *list, enum ref_kind kind,
 
 	require((ref & ~REF_MARK) > 0);
 	if (list->last == 0 || chunk->n == REF_LIST_CHUNK) {
-		uint32_t fresh = region_alloc_kept(region, sizeof *chunk);
+		uint32_t fresh = region_alloc_unlogged(region, sizeof *chunk);
 		if (fresh == 0)
 			return false;
 		if (list->last == 0)
@@ -254,7 +276,7 @@ void
 region_open(struct region *region)
 {
 	require(!region->is_open);
-	check_region(region);
+	check_bounds(region);
 	region->is_open = 1;
 	region->is_bulk = region->top == region->empty_top &&
 	    region->free_units == 0;
@@ -262,14 +284,14 @@ region_open(struct region *region)
 	region->generation++;
 }
 
-/* Make the candidate's free blocks free for all. */
+/* Move the candidate's free blocks to the shared free lists. */
 static void
 own_free_join(struct region *region)
 {
 	for (unsigned class = 0; class < REGION_CLASSES; class ++) {
 		uint32_t ref = pop(region, &region->own_free[class]);
 		for (; ref != 0; ref = pop(region, &region->own_free[class]))
-			give(region, ref, class);
+			block_free(region, ref, class);
 	}
 }
 
@@ -282,7 +304,7 @@ region_commit(struct region *region, struct ref_list *retired)
 	*retired = region->retired;
 	region->retired = (struct ref_list){ 0 };
 	region->is_open = 0;
-	check_region(region);
+	check_bounds(region);
 }
 
 void
@@ -302,11 +324,11 @@ region_abort(struct region *region)
 		memset(region->own_free, 0, sizeof region->own_free);
 		while (ref_list_next(region, &region->log, &entry))
 			if (entry.kind == REF_BLOCK)
-				give(region, entry.ref, entry.class);
+				block_free(region, entry.ref, entry.class);
 		ref_list_clear(region, &region->log);
 		ref_list_clear(region, &region->retired);
 	}
 	region->is_open = 0;
 	region->is_full = 0;
-	check_region(region);
+	check_bounds(region);
 }

@@ -1,28 +1,28 @@
 /*
- * The region: the memory of the image. Blocks are allocated from it in units of
- * 8 bytes, and referred to by the number of their first unit, never by address.
- * So the region can be moved.
+ * The region: the image's relocatable heap. Blocks are allocated in units of 8
+ * bytes and referenced by the index of their first unit, never by address.
  *
- *	0        struct region, and the rest of struct image
+ *	0        struct region, and the remainder of struct image
  *	...      blocks, each of one size class
  *	top      memory that was never used
  *
  * There is a class for each multiple of 8 bytes up to 512, then eight for each
- * doubling. A free block holds the reference to the next one of its class.
- * Blocks are neither split nor joined: sizes repeat, so the next name takes
- * what another gave back.
+ * doubling. Each class has a free list, linked through the blocks. Blocks are
+ * never split or coalesced: sizes repeat, so new names reuse the blocks of
+ * deleted ones.
  *
  * While a candidate is open, three lists make it possible to abort it:
  *
- *	log       what it allocated: freed by an abort
- *	own_free  what it allocated and no longer needs: used first by its
- *	          next allocations; free for all after the commit
- *	retired   what older versions still show: freed by image_release
+ *	log       blocks that it allocated: freed by an abort
+ *	own_free  blocks that it allocated and no longer needs: reused
+ *	          by it first; moved to the free lists by the commit
+ *	retired   blocks that only older versions use: freed by
+ *	          image_release
  *
- * The first candidate of an empty image ("bulk") needs no lists: what it no
- * longer needs is free at once, and an abort empties the region.
+ * The first candidate of an empty image (a bulk load) needs no lists: it frees
+ * blocks immediately, and an abort empties the region.
  *
- * The engine thread calls this; any thread may follow references.
+ * Only the engine thread allocates; any thread may follow references.
  */
 #ifndef ZONE_REGION_H
 #define ZONE_REGION_H
@@ -41,32 +41,43 @@ enum {
 	REF_LIST_BYTES = 256,      /* of a chunk */
 };
 
-/* A reference has 31 bits, which reach 16 GiB. The highest bit marks a leaf
+/* A reference has 31 bits, enough for 16 GiB. The highest bit marks a leaf
  * (trie.h). */
 #define REF_MARK 0x80000000u
 #define REF_UNITS_MAX 0x80000000u
 
 enum ref_kind {
 	REF_BLOCK, /* a block of memory */
-	REF_DATA,  /* one use of a name's data */
+	REF_DATA,  /* one reference to a name's data */
 };
 
-/* Things to free later, in chunks that the region itself supplies. */
+/* A list of things to free later, in chunks allocated from the region. */
 struct ref_list {
 	uint32_t first;
 	uint32_t last;
 };
 
+/*
+ * Invariants, checked by region_check_invariants:
+ *
+ * 1. empty_top <= top <= cap, and free_units <= top.
+ * 2. Every free list starts below top.
+ * 3. free_units is 0 exactly if all lists in `free` are empty.
+ * 4. log, retired and own_free are empty unless a candidate is open that is
+ *    not a bulk load.
+ * 5. log and retired each have both a first and a last chunk, or neither.
+ */
 struct region {
 	uint64_t magic;
-	uint32_t cap;        /* units */
-	uint32_t top;        /* units ever used */
-	uint32_t empty_top;  /* top of an empty image */
-	uint32_t is_open;    /* a candidate is open */
-	uint32_t is_bulk;    /* it is the first one of an empty image */
-	uint32_t is_full;    /* it ran out of space and can only be aborted */
-	uint64_t generation; /* of the candidate; it may change nodes that have
-			      * the same */
+	uint32_t cap;       /* units */
+	uint32_t top;       /* high-water mark, units */
+	uint32_t empty_top; /* top of an empty image */
+	uint32_t is_open;   /* a candidate is open */
+	uint32_t is_bulk;   /* it is the first one of an empty image */
+	uint32_t is_full;   /* it ran out of space and can only be aborted */
+	/* of the candidate, which may modify nodes of this generation in
+	 * place */
+	uint64_t generation;
 	uint64_t free_units; /* in the lists below */
 	struct ref_list log;
 	struct ref_list retired;
@@ -89,24 +100,24 @@ ref_at(const uint8_t *base, uint32_t ref)
 }
 
 /*
- * Start with nothing allocated.
+ * Initialize an empty region.
  * @param head bytes at the start that are never allocated.
- * @param cap bytes of the region.
+ * @param cap size of the region, bytes.
  */
 void region_init(struct region *region, size_t head, size_t cap);
 
 /*
- * Continue with a region that was copied here.
+ * Resume a region that was copied here.
  * @param len bytes copied.
- * @return false if they do not begin like a region of that length without an
+ * @return false unless the header describes a region of that length with no
  * open candidate.
  */
 bool region_adopt(struct region *region, size_t cap, size_t len);
 
-/* The size class of so many bytes. */
+/* The size class for an allocation. */
 unsigned region_class(size_t bytes);
 
-/* The units of a block of a class. */
+/* The block size of a class, in units. */
 uint32_t region_class_units(unsigned class);
 
 /*
@@ -116,15 +127,15 @@ uint32_t region_class_units(unsigned class);
 uint32_t region_alloc(struct region *region, size_t bytes);
 
 /* The same, but the block survives an abort. */
-uint32_t region_alloc_kept(struct region *region, size_t bytes);
+uint32_t region_alloc_unlogged(struct region *region, size_t bytes);
 
-/* Free a block that no version shows and that is not in the log. */
+/* Free a block that no version uses and that is not in the log. */
 void region_free(struct region *region, uint32_t ref, size_t bytes);
 
 /* Free a block that the open candidate allocated. */
 void region_free_own(struct region *region, uint32_t ref, size_t bytes);
 
-/* Free a block as soon as nobody reads the versions before the candidate. */
+/* Free a block once the versions before the candidate have been released. */
 void region_retire(struct region *region, uint32_t ref, size_t bytes);
 
 /*
@@ -135,8 +146,8 @@ bool ref_list_push(struct region *region, struct ref_list *list,
     enum ref_kind kind, uint32_t ref, unsigned class);
 
 /*
- * Read a list.
- * @param entry zeroed at the start.
+ * Iterate over a list.
+ * @param entry zeroed before the first call.
  * @return false at the end.
  */
 struct ref_entry {
@@ -149,18 +160,22 @@ struct ref_entry {
 bool ref_list_next(const struct region *region, const struct ref_list *list,
     struct ref_entry *entry);
 
-/* Free the list, but not what it names. */
+/* Free the list's chunks, but not the blocks that it refers to. */
 void ref_list_clear(struct region *region, struct ref_list *list);
+
+/* Assert the invariants of struct region, in constant time. */
+void region_check_invariants(const struct region *region);
 
 /* Open a candidate. */
 void region_open(struct region *region);
 /*
- * Close it with its changes.
+ * Commit the candidate.
  * @param retired out: what to free with the version that it replaces.
  */
 void region_commit(struct region *region, struct ref_list *retired);
 /*
- * Close it, and free what it allocated. Its uses of data must be undone before.
+ * Abort the candidate and free its blocks. The caller must first undo its
+ * references to data (data_undo).
  */
 void region_abort(struct region *region);
 

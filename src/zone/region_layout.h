@@ -1,14 +1,15 @@
 /*
- * The private side of image.h: what lies in the region, and the data of names.
+ * The internals of image.h: the structures in the region, and access to the
+ * data of names.
  *
  *	struct image (at offset 0) --> current, candidate: struct image_version
  *	                           --> oldest -> next -> ... -> current
  *
  *	version -- root ----> struct decimal (decimal.h)
  *	        -- apex ----> data of the apex
- *	        -- retired -> blocks to free when nobody reads it any more
+ *	        -- retired -> blocks to free when it is released
  *
- * A reference to data is 0 if there are none.
+ * A reference to data is 0 if the name has no records.
  */
 #ifndef ZONE_REGION_LAYOUT_H
 #define ZONE_REGION_LAYOUT_H
@@ -21,12 +22,11 @@
 
 #include <stdint.h>
 
-/* Raise this when the bytes of an image change their meaning. */
+/* Increment this whenever the format of the image changes. */
 enum { IMAGE_LAYOUT = 6 };
 
 struct image_version {
-	uint32_t self; /* reference to itself, which leads to the start of the
-		        * region */
+	uint32_t self; /* reference to itself, for version_base */
 	uint32_t root;
 	uint64_t slot;
 	uint32_t serial;
@@ -41,6 +41,28 @@ struct image_version {
 	struct ref_list retired;
 };
 
+/*
+ * Invariants, checked by image_check_invariants:
+ *
+ * 1. A candidate exists only while the region is open. An open region lacks
+ *    one only if it had no space for it.
+ * 2. `next` leads from `oldest` to `current`, and slots never decrease on the
+ *    way. Each version's `self` refers to it.
+ * 3. The current version has no successor and no retired blocks.
+ * 4. In the current version, numbers <= names <= records.
+ * 5. The candidate may not modify the root of the current version.
+ * 6. The candidate has all the pool_lengths of the current version.
+ * 7. Memory is charged to holdings exactly if there are templates, and there
+ *    are templates if there are names.
+ *
+ * For the path of each change, checked in patch.c:
+ *
+ * 8. Its nodes are private to the candidate, and only the root may be empty.
+ * 9. Their Bloom filters contain the holder of the name.
+ *
+ * V2 and V3 in doc/invariants.md need a walk of the whole region, so only the
+ * tests check them (tests/unit/zone/verify.c).
+ */
 struct image {
 	struct region region; /* first, so that both have the same address */
 	struct intern intern;
@@ -51,7 +73,11 @@ struct image {
 	struct arena scratch; /* for one call; not part of the image */
 };
 
-/* The start of the region in which a version lies. */
+/* Assert the invariants of struct image, of its region and of its root node, in
+ * constant time. Engine thread only. */
+void image_check_invariants(const struct image *image);
+
+/* The start of the region that contains a version. */
 static inline const uint8_t *
 version_base(const struct image_version *version)
 {
@@ -75,7 +101,7 @@ data_template(const uint8_t *base, uint32_t data, const uint8_t **values)
 	return ref_at(base, block[0]);
 }
 
-/* The same as one value. @param data 0 gives an empty one. */
+/* The same as a struct, which is empty if data is 0. */
 static inline struct image_data
 data_at(const uint8_t *base, uint32_t data)
 {
@@ -99,7 +125,7 @@ data_holder(const uint8_t *base, uint32_t data)
 	return ref == 0 ? NULL : holding->ocn;
 }
 
-/* Whether the data have NS or DNAME: DNS looks for names below elsewhere. */
+/* Whether the data have NS or DNAME, which redirect the names below. */
 static inline bool
 data_has_cut(const uint8_t *base, uint32_t data)
 {
@@ -117,10 +143,10 @@ data_has_cut(const uint8_t *base, uint32_t data)
 MUST_CHECK enum status data_create(struct image *image, uint32_t *out,
     struct blob rrsets, struct tn tn);
 
-/* Drop data from the candidate; older versions may still show them. */
+/* Remove data from the candidate; older versions may still use them. */
 void data_retire(struct image *image, uint32_t data);
 
-/* Free data that no version shows. */
+/* Free data that no version uses. */
 void data_drop(struct image *image, uint32_t data);
 
 /* Undo data_create when the candidate is aborted. region_abort frees the
@@ -141,7 +167,7 @@ struct blob data_expand(struct image_data data, struct tn tn,
 struct place;
 
 /*
- * Replace the records at a place of the candidate.
+ * Replace the records of a name in the candidate.
  * @param rrsets may be empty: the name stays, with an empty template. Only the
  * overlay of rewind.c has such names.
  * @return OK; ERR_MALFORMED; ERR_FULL.

@@ -1,12 +1,13 @@
 /*
- * The earlier records of changed names go into a small image of their own, the
- * overlay. A name that had none gets an empty template there. The earlier state
- * is the overlay, and the version wherever the overlay has nothing.
+ * Reconstructs an earlier state and compares it with a version. The earlier
+ * records of changed names go into a small separate image, the overlay; a name
+ * that had none gets an empty template there. The earlier state is the overlay
+ * on top of the version.
  *
  * The comparison descends both states at once, each with its inheritance
  * (inheritance.h). It enters a prefix only if the overlay has something there,
- * or if the two heritages differ. It compares a prefix and its '*' on the way
- * back up, because only then is it known whether anything was below them.
+ * or if the two inheritances differ. It compares a prefix and its '*' on the
+ * way back up, because only then is it known whether anything was below them.
  */
 #include "zone/rewind.h"
 
@@ -21,7 +22,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { STEPS_MAX = 4096 }; /* between two pauses; a name takes about four */
+enum { STEPS_MAX = 4096 }; /* between two pauses; a name needs about four */
 
 enum side { BEFORE, AFTER, SIDES };
 
@@ -36,10 +37,10 @@ enum stage {
 
 /* A prefix in one of the two states. */
 struct prefix {
-	struct written written;
-	struct inheritance around;
+	struct stored stored;
+	struct inheritance outer;
 	struct inheritance inner;
-	bool has_child; /* before: as far as the comparison has come */
+	bool has_child; /* for BEFORE: as far as is known yet */
 };
 
 struct level {
@@ -66,7 +67,7 @@ struct rewind *
 rewind_create(const struct image_version *version, size_t cap,
     const char *holder)
 {
-	/* malloc: pages that the overlay does not touch take no memory */
+	/* malloc: untouched pages of the overlay cost no memory */
 	struct rewind *rewind = malloc(sizeof *rewind + cap);
 
 	if (rewind == NULL)
@@ -117,10 +118,10 @@ place_before(const struct rewind *rewind, const struct place *place)
 		place_data(rewind->version, place)));
 }
 
-/* --- taking changes back */
+/* --- reverting changes */
 
 static enum status
-take_back(struct rewind *rewind, const struct name_change *change)
+revert_change(struct rewind *rewind, const struct name_change *change)
 {
 	struct arena *scratch = &rewind->overlay->scratch;
 	struct place place;
@@ -142,7 +143,7 @@ rewind_change(struct rewind *rewind, const struct name_change *change)
 	struct owner asterisk;
 
 	require(!rewind->is_comparing);
-	enum status status = take_back(rewind, change);
+	enum status status = revert_change(rewind, change);
 	if (status != OK || !owner_is_at_or_below(change->owner, pool_top))
 		return status;
 	const struct name_class class = name_classify(change->owner);
@@ -150,11 +151,11 @@ rewind_change(struct rewind *rewind, const struct name_change *change)
 	    (!attribute_in(change->removed, ATTRIBUTE_DIGITS, &value) &&
 		!attribute_in(change->added, ATTRIBUTE_DIGITS, &value)))
 		return OK;
-	/* The pool's digits= affects all below its prefix. An entry there leads
-	 * the comparison to it. */
+	/* The pool's digits= affects everything below its prefix. An overlay
+	 * entry there makes the comparison visit it. */
 	asterisk.len = (uint8_t)e164_name_write(asterisk.bytes, class.tn);
 	ensure(owner_push(&asterisk, "*", 1) == OK);
-	return take_back(rewind,
+	return revert_change(rewind,
 	    &(struct name_change){ .owner = owner_blob(&asterisk) });
 }
 
@@ -183,8 +184,8 @@ is_same_below(const struct rewind *rewind, const struct level *level)
 	return is_same_range(rewind, a->inner, b->inner) &&
 	    a->inner.holder == b->inner.holder &&
 	    a->inner.is_cut == b->inner.is_cut &&
-	    a->written.digits.min == b->written.digits.min &&
-	    a->written.digits.max == b->written.digits.max;
+	    a->stored.digits.min == b->stored.digits.min &&
+	    a->stored.digits.max == b->stored.digits.max;
 }
 
 /* Whether a trie of the version has a name that no change has touched. */
@@ -211,15 +212,15 @@ open_level(struct rewind *rewind, struct level *level)
 	struct prefix *before = &level->sides[BEFORE];
 	struct prefix *after = &level->sides[AFTER];
 
-	after->written.block = data_at(version_base(rewind->version),
+	after->stored.block = data_at(version_base(rewind->version),
 	    prefix_get(level->node, GROUP_WILDCARDS, tn, n));
-	before->written.block = data_before(rewind,
+	before->stored.block = data_before(rewind,
 	    prefix_get(level->overlay_node, GROUP_WILDCARDS, tn, n),
-	    after->written.block);
+	    after->stored.block);
 	for (enum side side = 0; side < SIDES; side++) {
 		struct prefix *prefix = &level->sides[side];
-		prefix->inner = inheritance_asterisk(prefix->around,
-		    &rewind->nodes[side], &prefix->written, n);
+		prefix->inner = inheritance_asterisk(prefix->outer,
+		    &rewind->nodes[side], &prefix->stored, n);
 	}
 	const unsigned digits = prefix_digits(level->node, tn, n);
 	const uint32_t trie = prefix_get(level->node, GROUP_TRIES, tn, n);
@@ -231,9 +232,9 @@ open_level(struct rewind *rewind, struct level *level)
 	level->digits = prefix_digits(level->overlay_node, tn, n);
 	if (!is_same_below(rewind, level))
 		level->digits |= digits;
-	after->has_child = after->written.block.template != NULL ||
+	after->has_child = after->stored.block.template != NULL ||
 	    digits != 0 || trie != 0;
-	before->has_child = before->written.block.template != NULL ||
+	before->has_child = before->stored.block.template != NULL ||
 	    (digits & ~level->digits) != 0 ||
 	    has_unchanged(rewind, trie, changed);
 }
@@ -250,8 +251,8 @@ descend(struct rewind *rewind, unsigned digit)
 	const struct tn tn = rewind->tn;
 	const unsigned n = tn_count(tn);
 	struct level *level = &rewind->levels[n];
-	struct written *before = &level->sides[BEFORE].written;
-	struct written *after = &level->sides[AFTER].written;
+	struct stored *before = &level->sides[BEFORE].stored;
+	struct stored *after = &level->sides[AFTER].stored;
 	level->node = prefix_node(base, above->node, tn, n);
 	level->overlay_node = prefix_node(version_base(overlay),
 	    above->overlay_node, tn, n);
@@ -259,9 +260,9 @@ descend(struct rewind *rewind, unsigned digit)
 	before->number = data_before(rewind,
 	    prefix_number(above->overlay_node, tn, n), after->number);
 	for (enum side side = 0; side < SIDES; side++) {
-		level->sides[side].around = above->sides[side].inner;
-		level->sides[side].written.digits = above->sides[side]
-							.written.digits;
+		level->sides[side].outer = above->sides[side].inner;
+		level->sides[side].stored.digits = above->sides[side]
+						       .stored.digits;
 	}
 	if (((rewind->version->pool_lengths | overlay->pool_lengths) >> n &
 		1) != 0) {
@@ -278,12 +279,13 @@ descend(struct rewind *rewind, unsigned digit)
 static bool
 exists(const struct prefix *prefix)
 {
-	return prefix->has_child || prefix->written.number.template != NULL;
+	return prefix->has_child || prefix->stored.number.template != NULL;
 }
 
-/* Let the nodes show the current prefix, or its '*', in both states. */
+/* Set both nodes to the current prefix, or to its '*'. */
 static void
-show_prefix(struct rewind *rewind, const struct level *level, bool is_asterisk)
+select_prefix(struct rewind *rewind, const struct level *level,
+    bool is_asterisk)
 {
 	const unsigned n = tn_count(rewind->tn);
 
@@ -293,17 +295,17 @@ show_prefix(struct rewind *rewind, const struct level *level, bool is_asterisk)
 		if (!exists(prefix))
 			node->first = node->end;
 		else if (is_asterisk)
-			(void)inheritance_asterisk(prefix->around, node,
-			    &prefix->written, n);
+			(void)inheritance_asterisk(prefix->outer, node,
+			    &prefix->stored, n);
 		else
-			(void)inheritance_number(prefix->around, node,
-			    &prefix->written, n);
+			(void)inheritance_number(prefix->outer, node,
+			    &prefix->stored, n);
 	}
 }
 
-/* Let the nodes show the next changed name with other labels than digits. */
+/* Set both nodes to the next changed name with non-digit labels. */
 static struct blob
-show_leaf(struct rewind *rewind, struct level *level)
+select_leaf(struct rewind *rewind, struct level *level)
 {
 	const uint8_t *base = version_base(rewind->version);
 	const unsigned n = tn_count(rewind->tn);
@@ -327,7 +329,7 @@ show_leaf(struct rewind *rewind, struct level *level)
 	return key;
 }
 
-/* Whether the caller wants the name that the nodes show. */
+/* Whether the name in the nodes is to be reported. */
 static bool
 is_wanted(const struct rewind *rewind)
 {
@@ -343,7 +345,7 @@ is_wanted(const struct rewind *rewind)
 			rewind->holder)
 			is_held = true;
 	}
-	/* a block may have the very records that its name derived before */
+	/* a new block may have exactly the records that were derived before */
 	return is_held &&
 	    (!is_same_range(rewind, ranges[BEFORE], ranges[AFTER]) ||
 		(ranges[AFTER].first < ranges[AFTER].end &&
@@ -353,8 +355,8 @@ is_wanted(const struct rewind *rewind)
 
 /*
  * Do one step of the comparison.
- * @param rest out: the labels below the current prefix of the name shown.
- * @return whether the nodes show a name.
+ * @param rest out: the name's labels below the current prefix.
+ * @return whether the nodes were set to a name.
  */
 static bool
 step(struct rewind *rewind, struct blob *rest)
@@ -366,7 +368,7 @@ step(struct rewind *rewind, struct blob *rest)
 	case STAGE_TRIE:
 		if (level->leaf == NULL)
 			break;
-		*rest = show_leaf(rewind, level);
+		*rest = select_leaf(rewind, level);
 		return true;
 	case STAGE_DIGITS:
 		if (level->digits == 0)
@@ -378,7 +380,7 @@ step(struct rewind *rewind, struct blob *rest)
 	case STAGE_NUMBER:
 		*rest = blob_of_text(level->stage == STAGE_ASTERISK ? "\1*" :
 								      "");
-		show_prefix(rewind, level, rest->len > 0);
+		select_prefix(rewind, level, rest->len > 0);
 		level->stage++;
 		return true;
 	case STAGE_DONE:
@@ -391,13 +393,13 @@ step(struct rewind *rewind, struct blob *rest)
 	return false;
 }
 
-/* Begin the comparison at the apex, which passes nothing on. */
+/* Begin the comparison at the apex, from which nothing is inherited. */
 static void
 begin(struct rewind *rewind)
 {
 	const struct image_version *overlay = image_candidate(rewind->overlay);
 	struct level *level = &rewind->levels[0];
-	struct written *after = &level->sides[AFTER].written;
+	struct stored *after = &level->sides[AFTER].stored;
 
 	rewind->is_comparing = true;
 	level->node = place_node(rewind->version, rewind->tn, 0);
@@ -405,7 +407,7 @@ begin(struct rewind *rewind)
 	open_level(rewind, level);
 	after->number = data_at(version_base(rewind->version),
 	    rewind->version->apex);
-	level->sides[BEFORE].written.number = data_before(rewind, overlay->apex,
+	level->sides[BEFORE].stored.number = data_before(rewind, overlay->apex,
 	    after->number);
 }
 

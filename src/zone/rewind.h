@@ -1,10 +1,10 @@
 /*
- * The difference between what a version serves and what an earlier state
- * served, for IXFR. Changesets hold only what was written, and one change can
- * alter the inherited and derived records of many names. So the caller takes
- * the changes back, newest first, and then reads the names that differ. The
- * work follows the number of names that the changes affect, not the size of the
- * zone. One thread at a time for each rewind.
+ * The diff between what a version serves and what an earlier state served, for
+ * IXFR. Changesets contain only stored records, but one change can alter the
+ * inherited and derived records of many names. So the caller reverts the
+ * changes, newest first, and then reads the names that differ. The cost is
+ * proportional to the number of affected names, not to the size of the zone.
+ * Only one thread at a time may use a rewind.
  */
 #ifndef ZONE_REWIND_H
 #define ZONE_REWIND_H
@@ -35,9 +35,9 @@ void rewind_destroy(struct rewind *rewind);
 size_t rewind_bytes(const struct rewind *rewind);
 
 /*
- * Take back the change of a public name. Not allowed after rewind_next.
- * @return OK; ERR_FULL: cap is used up; ERR_DIVERGED: the change did not lead
- * to the present records. After an error only rewind_destroy is allowed.
+ * Revert the change of a public name. Not allowed after rewind_next.
+ * @return OK; ERR_FULL: cap is exhausted; ERR_DIVERGED: the change does not
+ * match the current records. After an error only rewind_destroy is allowed.
  */
 MUST_CHECK enum status rewind_change(struct rewind *rewind,
     const struct name_change *change);
@@ -51,13 +51,13 @@ struct rewind_name {
 
 enum rewind_result {
 	REWIND_FOUND,
-	REWIND_PAUSE, /* enough for one slice: the caller may do other work */
+	REWIND_PAUSE, /* nothing yet: the caller may do other work first */
 	REWIND_END,
 };
 
 /*
- * Find the next name. Each comes once, after the names below it; every name
- * that is served differently is among them.
+ * Find the next name. Each is reported once, after the names below it. Every
+ * name that is served differently is reported.
  * @param out set with REWIND_FOUND; its records are in arena.
  */
 enum rewind_result rewind_next(struct rewind *rewind, struct arena *arena,

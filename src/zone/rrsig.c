@@ -1,4 +1,4 @@
-/* The data of rrsig.h. */
+/* Builds the canonical input of an RRSIG (RFC 4034 3.1.8.1). */
 #include "zone/rrsig.h"
 
 #include "base/check.h"
@@ -57,7 +57,7 @@ rrsig_lower(uint16_t type, uint8_t *rdata, size_t len)
 void
 rrsig_sort(struct rrsig_set *set)
 {
-	/* by insertion: they are few, and nearly always in order */
+	/* insertion sort: they are few, and nearly always in order */
 	for (size_t i = 1; i < set->n; i++) {
 		const struct blob rdata = set->rdatas[i];
 		size_t at = i;

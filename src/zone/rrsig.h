@@ -1,7 +1,8 @@
 /*
  * The data that a signature covers (RFC 4034 3.1.8.1), in canonical form and
- * order (6.2, 6.3). We put the public key in front: then equal bytes mean an
- * equal signature, and transfers and the cache need not make it to know that.
+ * order (6.2, 6.3). We prepend the public key, so that equal bytes imply an
+ * equal signature: transfers and the cache can then compare signatures without
+ * computing them.
  *
  *	0   32  public key
  *	32  18  RRSIG rdata: type, algorithm, labels, TTL, expiration,
@@ -32,7 +33,7 @@ enum {
 
 /* An RRset to be signed. */
 struct rrsig_set {
-	struct blob owner; /* for an answer of a wildcard, the wildcard */
+	struct blob owner; /* for a wildcard answer, the wildcard */
 	uint16_t type;
 	uint32_t ttl;
 	struct blob *rdatas; /* see rrsig_sort */
@@ -47,7 +48,7 @@ struct rrsig_plan {
 	uint32_t expiration_s;
 };
 
-/* Find out how an RRset is signed. @param signing has keys. */
+/* Choose the keys and validity period for an RRset. @param signing has keys. */
 struct rrsig_plan rrsig_plan(const struct signing *signing,
     const struct rrsig_set *set);
 
@@ -55,7 +56,7 @@ struct rrsig_plan rrsig_plan(const struct signing *signing,
 size_t rrsig_name(uint8_t out[RRSIG_NAME_MAX], const struct dname *apex,
     struct blob owner);
 
-/* Put the names in well-formed rdata into lower case. */
+/* Convert the names in well-formed rdata to lower case. */
 void rrsig_lower(uint16_t type, uint8_t *rdata, size_t len);
 
 /* Sort the records, after rrsig_lower. */

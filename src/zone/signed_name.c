@@ -1,4 +1,4 @@
-/* The lists of signed_name.h. */
+/* Lists the records of a signed name, and computes the diff of two lists. */
 #include "zone/signed_name.h"
 
 #include "base/check.h"
@@ -109,10 +109,10 @@ signed_name_list(struct arena *arena, const struct signed_zone *zone,
 	for (struct blob rest = name->rrsets; rrset_next(&rest, &rrset);) {
 		nsec_types_add(&types, rrset.type);
 		append_rrset(&lister, rrset,
-		    !name->is_hidden &&
+		    !name->is_occluded &&
 			(!is_delegation || rrset.type == TYPE_DS));
 	}
-	if (name->rrsets.len > 0 && !name->is_hidden)
+	if (name->rrsets.len > 0 && !name->is_occluded)
 		append_nsec(&lister, name->next, &types);
 	return list;
 }

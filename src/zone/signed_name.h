@@ -1,7 +1,8 @@
 /*
- * All records of one name of a signed zone, for transfers: its own, NSEC and
- * RRSIGs (RFC 4035 2). The signatures are still to be made, so the caller can
- * compare two versions of a name first. One thread at a time for each arena.
+ * All records of one name in a signed zone, for transfers: its RRsets, NSEC and
+ * RRSIGs (RFC 4035 2). Signatures are not computed yet, so the caller can
+ * compare two versions of a name and sign only what differs. One thread at a
+ * time for each arena.
  */
 #ifndef ZONE_SIGNED_NAME_H
 #define ZONE_SIGNED_NAME_H
@@ -13,7 +14,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* The things that all names of a version of the zone share. */
+/* Parameters common to all names of a version. */
 struct signed_zone {
 	const struct dname *apex;
 	struct signing signing; /* has keys */
@@ -24,9 +25,9 @@ struct signed_zone {
 struct signed_name {
 	struct blob owner;
 	struct blob rrsets; /* as stored (model/rrset.h); may be empty */
-	bool is_hidden;     /* below a cut: it has neither NSEC nor RRSIG */
+	bool is_occluded;   /* below a cut: it has neither NSEC nor RRSIG */
 	bool is_cut;        /* see chain_is_cut */
-	struct blob next;   /* in the chain, unless it is hidden */
+	struct blob next;   /* in the chain, unless it is occluded */
 };
 
 struct signed_record {
@@ -44,8 +45,8 @@ struct signed_record {
 struct signed_record *signed_name_list(struct arena *arena,
     const struct signed_zone *zone, const struct signed_name *name);
 
-/* The records of a list that another list of that name does not have. Uses both
- * up. */
+/* The records in `list` that are not in `other`, a list of the same name.
+ * Consumes both. */
 struct signed_record *signed_name_subtract(struct signed_record *list,
     struct signed_record *other);
 

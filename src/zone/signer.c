@@ -1,10 +1,9 @@
-/* The signer of signer.h. */
+/* The lock-free signature cache, and batches of signatures on top of it. */
 #include "zone/signer.h"
 
 #include <string.h>
 
-/* The cache of signer.h. No access needs an order: the check tells
- * whether the words belong together. */
+/* Relaxed ordering is enough: the check detects torn entries. */
 
 #define LOAD(word) atomic_load_explicit(&(word), memory_order_relaxed)
 #define STORE(word, v) atomic_store_explicit(&(word), v, memory_order_relaxed)
@@ -66,8 +65,8 @@ signature_cache_put(struct signature_cache *cache, const struct hash *hash,
 	while (way < SIGNATURE_WAYS && LOAD(set->hints[way]) != 0 &&
 	    LOAD(set->hints[way]) != key.hint)
 		way++;
-	/* The victim changes, so that two busy signatures do not drive each
-	 * other out for ever. */
+	/* Rotate the victim, so that two hot signatures do not evict each other
+	 * forever. */
 	if (way == SIGNATURE_WAYS)
 		way = (unsigned)(atomic_fetch_add(&cache->n_replaced, 1) %
 		    SIGNATURE_WAYS);
@@ -121,7 +120,7 @@ signer_end(struct signer *signer, struct sign_batch *batch)
 	if (!is_made)
 		return false;
 	counter_add(&signer->n_made, due.n);
-	for (size_t i = 0; i < due.n && due.keeps; i++)
+	for (size_t i = 0; i < due.n && due.should_cache; i++)
 		signature_cache_put(signer->cache, &due.jobs[i].hash,
 		    due.jobs[i].signature);
 	return true;

@@ -1,6 +1,6 @@
 /*
- * Gets signatures: from the cache, or by having them made. Each thread that
- * signs has a signer of its own; all share the cache.
+ * Online DNSSEC signing with a signature cache. Each signing thread has its own
+ * signer; all share the cache.
  */
 #ifndef ZONE_SIGNER_H
 #define ZONE_SIGNER_H
@@ -16,16 +16,15 @@
 #include <stdint.h>
 
 /*
- * Signatures that were made, by a hash of their key and data. So an entry is
- * never stale, and losing it costs only time. All threads read and write at
- * once, without a lock.
+ * The signature cache is set-associative, and keyed by a hash of the key and
+ * the signed data. So an entry is never stale, and losing it costs only time.
+ * All threads read and write concurrently, without a lock.
  *
  *	hash -> set: 8 hints -> 8 entries: check, signature
  *
- * The check is the hash, XORed with the words of the signature. It does not fit
- * if a reader meets a writer, or two writers meet, and the entry counts as
- * missing (Hyatt and Mann, "A lockless transposition-table implementation",
- * 2002).
+ * The check is the hash XORed with the words of the signature. A torn read or
+ * write fails the check and counts as a miss (Hyatt and Mann, "A lockless
+ * transposition-table implementation", 2002).
  */
 
 enum {
@@ -35,7 +34,7 @@ enum {
 };
 
 struct signature_set {
-	_Atomic uint32_t hints[SIGNATURE_WAYS]; /* of the hash; 0: free */
+	_Atomic uint32_t hints[SIGNATURE_WAYS]; /* of the hash; 0: empty */
 	struct {
 		_Atomic uint64_t check[2];
 		_Atomic uint64_t words[SIGNATURE_WORDS];
@@ -43,39 +42,39 @@ struct signature_set {
 };
 
 struct signature_cache {
-	struct signature_set *sets; /* the owner's; all zeroes at first */
+	struct signature_set *sets; /* the caller's; initially all zeroes */
 	size_t n_sets;
 	_Atomic uint64_t n_entries; /* in use */
 	_Atomic uint64_t n_replaced;
 };
 
-/* Look a signature up. @return false: it is not there. */
+/* Look up a signature. @return false on a miss. */
 bool signature_cache_get(const struct signature_cache *cache,
     const struct hash *hash, uint8_t out[RRSIG_SIGNATURE]);
 
-/* Keep a signature. In a full set it replaces another one. */
+/* Insert a signature, evicting another one if its set is full. */
 void signature_cache_put(struct signature_cache *cache, const struct hash *hash,
     const uint8_t signature[RRSIG_SIGNATURE]);
 
-/* One signature that is wanted. */
+/* A request for one signature. */
 struct sign_job {
 	const struct signing_key *key;
 	struct blob data;   /* of zone/rrsig.h, with the public key */
 	uint8_t *signature; /* out: RRSIG_SIGNATURE bytes */
-	struct hash hash;   /* the signer's */
+	struct hash hash;   /* private */
 };
 
-/* Ed25519 for the pure folders. The program fills it from libsodium
- * (crypto/sign.h); tests may use their own. */
+/* Ed25519 for code that may not link libraries. The daemon uses libsodium
+ * (crypto/sign.h); tests may supply their own. */
 struct sign_ops {
 	void *arg;
 	/* Make the signatures. Any thread may call it.
 	 * @return false: a private key cannot be opened. */
 	bool (*sign)(void *arg, const struct sign_job *jobs, size_t n);
-	/* Let other threads begin to make them. May be NULL.
-	 * @return the work, for `end`; NULL: none has begun, use `sign`. */
+	/* Start signing on worker threads. May be NULL.
+	 * @return the work, for `end`; NULL: not started, use `sign`. */
 	void *(*begin)(void *arg, const struct sign_job *jobs, size_t n);
-	/* Help with the rest of the work, and free it. @return as `sign`. */
+	/* Help to finish the work, then free it. @return as `sign`. */
 	bool (*end)(void *work);
 };
 
@@ -87,19 +86,19 @@ struct signer {
 	struct counter n_cached; /* found in the cache */
 };
 
-/* Signatures that are wanted: signer_look_up, perhaps signer_begin, then
+/* A batch of requests. Call signer_look_up, optionally signer_begin, then
  * signer_end. The jobs are overwritten. */
 struct sign_batch {
 	struct sign_job *jobs; /* they and their data live until signer_end */
 	size_t n;
-	bool keeps; /* put new signatures into the cache */
-	void *work; /* the signer's; NULL at first */
+	bool should_cache; /* put new signatures into the cache */
+	void *work;        /* private; initially NULL */
 };
 
-/* Take signatures from the cache. Only the other jobs stay in the batch. */
+/* Serve jobs from the cache. Only the misses stay in the batch. */
 void signer_look_up(struct signer *signer, struct sign_batch *batch);
 
-/* Let other threads begin with the batch. signer_end must follow. */
+/* Start signing the batch on worker threads. signer_end must follow. */
 void signer_begin(struct signer *signer, struct sign_batch *batch);
 
 /* Make the signatures that are still missing, and empty the batch.

@@ -1,6 +1,7 @@
 /*
- * Splitting records into templates and values, and putting them together again,
- * byte for byte. The engine thread splits; any thread may write.
+ * Splits records into templates and values, reassembles them byte for byte, and
+ * interns the templates. The engine thread splits and interns; any thread may
+ * reassemble.
  */
 #include "zone/template.h"
 
@@ -10,6 +11,7 @@
 #include "model/inherit.h"
 #include "model/rrset.h"
 #include "model/scope.h"
+#include "zone/holdings.h"
 
 #include <string.h>
 
@@ -20,7 +22,7 @@ enum {
 	STEP_DIGITS = 3,
 	STEP_STRING = 4,
 	STEP_VALUE = 5,
-	DIGITS_MIN = 7,     /* fewer digits in common may be chance */
+	DIGITS_MIN = 7,     /* a shorter match may be a coincidence */
 	NUMBER_MIN = 4,     /* do not look for shorter numbers */
 	ATTRIBUTE_MAX = 32, /* bytes before '=' */
 	VALUE_NARROW = 128, /* in a value's first byte: six bits for each
@@ -38,7 +40,7 @@ _Static_assert(NARROW_LAST - NARROW_FIRST + 1 == 1 << NARROW_BITS, "range");
 static const char *const SHARED_ATTRIBUTES[] = { "ocn", "lrn", "status", "pool",
 	"location" };
 
-/* Types without text: hardly two numbers have the same rdata. */
+/* Binary types, whose rdata two numbers rarely share. */
 static const uint16_t OPAQUE_TYPES[] = { TYPE_A, TYPE_AAAA, TYPE_LOC, TYPE_CERT,
 	TYPE_DS, TYPE_SSHFP, TYPE_DNSKEY, TYPE_TLSA, TYPE_OPENPGPKEY };
 
@@ -120,7 +122,7 @@ static void
 put_narrow(struct writer *w, const uint8_t *data, size_t len)
 {
 	uint32_t bits = 0;
-	unsigned n = 0; /* bits that are not written yet */
+	unsigned n = 0; /* pending bits */
 
 	require(VALUE_NARROW + len < VALUE_LONG);
 	for (size_t i = 0; i < len; i++) {
@@ -156,7 +158,7 @@ put_value(struct splitter *s, const uint8_t *data, size_t len)
 	s->entry.values++;
 }
 
-/* How many digits before `end` are also the last ones of the number. */
+/* The length of the common suffix of the number and the digits before `end`. */
 static size_t
 common_digits(const struct splitter *s, const uint8_t *data, size_t end)
 {
@@ -214,7 +216,7 @@ attribute_len(struct blob rdata)
 	return (size_t)(equals - name) + 1;
 }
 
-/* Note the attributes that decide what a name inherits and passes on. */
+/* Record the attributes that control inheritance. */
 static void
 note_attribute(struct splitter *s, struct blob rdata)
 {
@@ -283,6 +285,14 @@ put_rdata(struct splitter *s, uint16_t type, struct blob rdata)
 	write_u8(&s->body, STEP_END);
 }
 
+static uint16_t
+type_flags(uint16_t type)
+{
+	if (type == TYPE_NS || type == TYPE_DNAME)
+		return TEMPLATE_HAS_CUT;
+	return type == TYPE_CNAME ? TEMPLATE_IS_ALIAS : 0;
+}
+
 /* Count types, records and keys. */
 static enum status
 count(struct blob rrsets, struct template *head, size_t *n_keys)
@@ -297,10 +307,7 @@ count(struct blob rrsets, struct template *head, size_t *n_keys)
 		head->n_records = (uint16_t)(head->n_records + rrset.count);
 		if (template_has_keys(rrset.type))
 			*n_keys += rrset.count;
-		if (rrset.type == TYPE_NS || rrset.type == TYPE_DNAME)
-			head->flags |= TEMPLATE_HAS_CUT;
-		if (rrset.type == TYPE_CNAME)
-			head->flags |= TEMPLATE_IS_ALIAS;
+		head->flags |= type_flags(rrset.type);
 	}
 	return rrsets.len == 0 ? OK : ERR_MALFORMED;
 }
@@ -359,8 +366,8 @@ template_split(struct arena *arena, struct template_parts *out,
 /* A value in the data of a name. */
 struct value {
 	const uint8_t *bytes;
-	size_t kept; /* bytes here */
-	size_t len;  /* bytes in an answer */
+	size_t stored_len; /* bytes in the image */
+	size_t len;        /* bytes in an answer */
 	bool is_narrow;
 };
 
@@ -385,7 +392,7 @@ template_skip_values(const uint8_t *values, size_t n)
 {
 	for (; n > 0; n--) {
 		const struct value value = value_at(values);
-		values = value.bytes + value.kept;
+		values = value.bytes + value.stored_len;
 	}
 	return values;
 }
@@ -398,12 +405,12 @@ template_values_len(const uint8_t *values, size_t n)
 	for (; n > 0; n--) {
 		const struct value value = value_at(values);
 		sum += value.len;
-		values = value.bytes + value.kept;
+		values = value.bytes + value.stored_len;
 	}
 	return sum;
 }
 
-/* Copy a short piece. memcpy would be a call. */
+/* Copy a few bytes without the cost of calling memcpy. */
 static inline uint8_t *
 copy(uint8_t *out, const uint8_t *data, size_t len)
 {
@@ -430,7 +437,7 @@ static uint8_t *
 widen(uint8_t *out, const uint8_t *bytes, size_t len)
 {
 	uint32_t bits = 0;
-	unsigned n = 0; /* bits that are not used yet */
+	unsigned n = 0; /* pending bits */
 
 	for (size_t i = 0; i < len; i++) {
 		if (n < NARROW_BITS) {
@@ -449,7 +456,7 @@ copy_value(uint8_t *out, const uint8_t **values)
 {
 	const struct value value = value_at(*values);
 
-	*values = value.bytes + value.kept;
+	*values = value.bytes + value.stored_len;
 	return value.is_narrow ? widen(out, value.bytes, value.len) :
 				 copy(out, value.bytes, value.len);
 }
@@ -511,17 +518,14 @@ template_skip(const uint8_t **step, const uint8_t **values)
 		if (kind == STEP_STRING || kind == STEP_VALUE) {
 			const struct value value = value_at(*values);
 			len += value.len;
-			*values = value.bytes + value.kept;
+			*values = value.bytes + value.stored_len;
 		}
 	}
 	*step = p;
 	return len;
 }
 
-/*
- * The hash table of template.h. node_data.c counts the users of templates. The
- * engine thread calls this.
- */
+/* --- interning (node_data.c maintains the reference counts) */
 
 static uint32_t
 hash_bytes(struct blob body)
@@ -588,7 +592,7 @@ intern_init(struct intern *intern, struct region *region)
 {
 	memset(intern, 0, sizeof *intern);
 	size_t bytes = INTERN_FIRST * sizeof(uint32_t);
-	intern->segment[0] = region_alloc_kept(region, bytes);
+	intern->segment[0] = region_alloc_unlogged(region, bytes);
 	if (intern->segment[0] == 0)
 		return ERR_FULL;
 	intern_reset(intern, region);
@@ -605,7 +609,7 @@ intern_reset(struct intern *intern, struct region *region)
 	memset(region_at(region, first), 0, INTERN_FIRST * sizeof(uint32_t));
 }
 
-/* Add a bucket, and move its share of an older bucket into it. */
+/* Add a bucket by splitting an older one. */
 static void
 grow(struct intern *intern, struct region *region)
 {
@@ -616,7 +620,7 @@ grow(struct intern *intern, struct region *region)
 	if (segment >= INTERN_SEGMENTS)
 		return;
 	if (bucket == first && intern->segment[segment] == 0) {
-		uint32_t ref = region_alloc_kept(region,
+		uint32_t ref = region_alloc_unlogged(region,
 		    (size_t)first * sizeof(uint32_t));
 		if (ref == 0)
 			return; /* the table still works with fewer buckets */
@@ -657,7 +661,7 @@ intern_get(struct intern *intern, struct region *region, struct blob body)
 		return 0;
 	struct template *template = region_at(region, made);
 	template->zero = 0;
-	template->users = 0;
+	template->refcount = 0;
 	template->next = *head;
 	template->hash = hash;
 	template->len = (uint32_t)body.len;
@@ -675,7 +679,7 @@ intern_unlink(struct intern *intern, struct region *region, uint32_t ref)
 {
 	const struct template *template = region_at(region, ref);
 
-	require(template->users == 0);
+	require(template->refcount == 0);
 	uint32_t *link = bucket_at(intern, region,
 	    bucket_of(intern, template->hash));
 
@@ -699,4 +703,58 @@ intern_bucket(const struct intern *intern, const struct region *region,
 	const uint32_t *buckets = ref_at(base, intern->segment[segment]);
 
 	return buckets[i - first];
+}
+
+/* --- invariants */
+
+/* Invariants 2 to 4. */
+static void
+check_entries(const struct template *template)
+{
+	const struct template_rrset *entry = template_rrsets(template);
+	const size_t end = TEMPLATE_HEAD + (size_t) template->len;
+	size_t entry_at = sizeof *template;
+	size_t key_at = entry_at + template->n_rrsets * sizeof *entry;
+	size_t program_at = 0;
+	unsigned n_records = 0;
+	unsigned n_values = 0;
+	unsigned flags = 0;
+
+	ensure(key_at <= end);
+	for (unsigned i = 0; i < template->n_rrsets; i++) {
+		ensure(entry[i].count > 0 && entry[i].before == n_values);
+		ensure(entry_at + entry[i].keys == key_at);
+		ensure(entry_at + entry[i].program > program_at);
+		program_at = entry_at + entry[i].program;
+		if (template_has_keys(entry[i].type))
+			key_at += entry[i].count * sizeof(struct template_key);
+		n_records += entry[i].count;
+		n_values += entry[i].values;
+		flags |= type_flags(entry[i].type);
+		entry_at += sizeof *entry;
+	}
+	ensure(template->n_rrsets == 0 ||
+	    sizeof *template + entry->program == key_at);
+	ensure(program_at < end);
+	ensure(template->n_records == n_records);
+	ensure(template->values == n_values);
+	ensure((template->flags & (TEMPLATE_HAS_CUT | TEMPLATE_IS_ALIAS)) ==
+	    (int)flags);
+}
+
+void
+template_check_invariants(const uint8_t *base, const struct template *template)
+{
+	const struct blob body = { (const uint8_t *)template + TEMPLATE_HEAD,
+		template->len };
+	const struct holding *holding = ref_at(base, template->holding);
+
+	ensure(template->zero == 0 && template->refcount > 0);
+	ensure(template->hash == hash_bytes(body));
+	check_entries(template);
+	if (template->holder == 0 || template->holder == TEMPLATE_NOBODY)
+		ensure(template->holding == 0);
+	else
+		ensure(template->holding != 0 &&
+		    memcmp(holding->ocn, &template->holder, OCN_LEN) == 0);
 }

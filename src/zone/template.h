@@ -1,17 +1,17 @@
 /*
- * Templates: what the records of many names have in common. Numbers of one
- * carrier differ only in the number itself and in a few values. The rest is
- * kept once (template.h), and each name has a reference to it and its own
- * values.
+ * Templates: the part of their records that many names have in common. The
+ * numbers of one carrier differ only in the number itself and in a few values.
+ * Everything else is stored once, and each name has a reference to that
+ * template and its own values.
  *
  *	template                         data of a name
  *	0  4  0: this is a template      0  4  reference to its template
- *	4  4  users                      4     its values
+ *	4  4  reference count            4     its values
  *	8  4  next in the hash chain
  *	12 4  hash of the body           A name without values refers to the
  *	16 4  length of the body         template itself.
  *	20 4  values that it needs
- *	24 4  the carrier in its ocn= (holdings.h); 0: nobody's
+ *	24 4  the carrier in its ocn= (holdings.h); 0: none
  *	28    body:
  *	      0  2 RRsets, 2 records, 2 flags, 2 digits=, 4 holder
  *	      12 struct template_rrset of each, ascending types
@@ -19,7 +19,7 @@
  *	         programs: steps that write the rdata of each record
  *
  *	step  0                end of the record
- *	      1 n bytes        n bytes as they are
+ *	      1 n bytes        n literal bytes
  *	      2 nn bytes       the same, two bytes of length (native order)
  *	      3 skip n         n digits of the name's number, from digit skip
  *	      4 n bytes        a character-string: these bytes, then a value
@@ -27,22 +27,22 @@
  *
  *	value n bytes          0 <= n < 128
  *	      128+n bits       0 <= n < 127: six bits for each of n characters
- *	                       from space to '_', highest first: callers' names
+ *	                       from space to '_', highest first: caller names
  *	                       are in capitals
  *	      255 nn bytes     two bytes of length (native order)
  *
- * These are values, and not part of the template:
+ * The following are values, and not part of the template:
  *
  * - the number itself: a run of digits that ends in the last seven or more
  *   digits of the number, or in all of a number of four to six;
  * - the value in a TXT record `attribute=value`, unless many numbers share it
  *   (ocn, lrn, status, pool, location);
- * - the rdata of types without text: addresses, positions, keys, certificates,
+ * - the rdata of binary types: addresses, positions, keys, certificates,
  *   digests.
  *
- * Names that are no numbers have no values.
+ * Only numbers have values.
  *
- * The engine thread makes templates; any thread may read them.
+ * The engine thread creates templates; any thread may read them.
  */
 #ifndef ZONE_TEMPLATE_H
 #define ZONE_TEMPLATE_H
@@ -73,12 +73,23 @@ enum {
 	TEMPLATE_OWN_ROUTE = 0x08, /* it has route= */
 };
 
-enum { TEMPLATE_NOBODY = 1 }; /* the holder of a name that rests */
+enum { TEMPLATE_NOBODY = 1 }; /* the holder of an aging name */
 
+/*
+ * Invariants of a template in use, checked by template_check_invariants:
+ *
+ * 1. `zero` is 0, `refcount` is positive, and `hash` is that of the body.
+ * 2. The body has the entries, then the keys, then the programs. Each entry
+ *    refers to its own keys and program, in the order of the entries.
+ * 3. No RRset is empty. n_records and `values` are the sums over all entries,
+ *    and `before` is the sum of the values of the earlier ones.
+ * 4. TEMPLATE_HAS_CUT and TEMPLATE_IS_ALIAS agree with the types.
+ * 5. `holding` is set exactly if `holder` is an OCN, and belongs to that OCN.
+ */
 struct template
 {
 	uint32_t zero;
-	uint32_t users;
+	uint32_t refcount;
 	uint32_t next;
 	uint32_t hash;
 	uint32_t len;    /* bytes of the body */
@@ -89,7 +100,7 @@ struct template
 	uint16_t flags;
 	uint8_t min; /* of its digits=; 0: it has none */
 	uint8_t max;
-	/* the characters of its ocn=, or TEMPLATE_NOBODY; 0: it does not say */
+	/* the characters of its ocn=, or TEMPLATE_NOBODY; 0: unspecified */
 	uint32_t holder;
 };
 
@@ -124,7 +135,7 @@ struct template_parts {
 
 /*
  * Split records into a template and values.
- * @param tn the number whose name it is; empty: use no values.
+ * @param tn the number that owns them; empty: use no values.
  * @return OK; ERR_MALFORMED if rrsets is not in the shared encoding.
  */
 MUST_CHECK enum status template_split(struct arena *arena,
@@ -137,7 +148,8 @@ template_rrsets(const struct template *template)
 	return (const struct template_rrset *)(const void *)(template + 1);
 }
 
-/* Whether records of a type have keys. Other types are one subject each. */
+/* Whether records of a type have keys. Other types are overridden as a
+ * whole. */
 static inline bool
 template_has_keys(uint16_t type)
 {
@@ -163,7 +175,7 @@ template_subject(const struct template_key *key)
 /* Skip n values. */
 const uint8_t *template_skip_values(const uint8_t *values, size_t n);
 
-/* The bytes that n values take in an answer. */
+/* The length of n values in wire format. */
 size_t template_values_len(const uint8_t *values, size_t n);
 
 /* The ASCII digits of a number, then zeros, for template_write. */
@@ -182,18 +194,24 @@ void template_digits_set(struct template_digits *digits, struct tn tn);
 uint8_t *template_write(const uint8_t **step, const uint8_t **values,
     const struct template_digits *digits, uint8_t *out);
 
-/* Pass one record as template_write does. @return the bytes of its rdata. */
+/* Skip one record, advancing as template_write does. @return its rdata
+ * length. */
 size_t template_skip(const uint8_t **step, const uint8_t **values);
 
+/* Assert the invariants of struct template, in time proportional to its size.
+ * @param base the start of its region. */
+void template_check_invariants(const uint8_t *base,
+    const struct template *template);
+
 /*
- * Interning: each template in use is kept once. The hash table grows by one
- * bucket with each template (linear hashing, Litwin 1980), so no change waits
- * for all to be hashed again.
+ * Interning: a hash table stores each distinct template once. It grows by one
+ * bucket with each template (linear hashing, Litwin 1980), so no update waits
+ * for a full rehash.
  *
  *	segment 0: buckets 0..255   1: 256..511   2: 512..1023 ...
  *	bucket -> template -> template -> 0
  *
- * A template is freed when no name uses it. The engine thread calls this.
+ * A template is freed when its reference count drops to 0. Engine thread only.
  */
 
 enum {
@@ -214,21 +232,21 @@ struct intern {
 MUST_CHECK enum status intern_init(struct intern *intern,
     struct region *region);
 
-/* Forget all templates, after the region was emptied. */
+/* Empty the table, after the region was emptied. */
 void intern_reset(struct intern *intern, struct region *region);
 
 /*
- * Find the template with this body, or add it with no users.
+ * Find the template with this body, or add it with a reference count of 0.
  * @return 0 if the region is full.
  */
 uint32_t intern_get(struct intern *intern, struct region *region,
     struct blob body);
 
-/* Remove a template without users from the table. Its memory stays. */
+/* Remove an unreferenced template from the table, without freeing it. */
 void intern_unlink(struct intern *intern, struct region *region,
     uint32_t template);
 
-/* The first template of bucket i, for tests. */
+/* The first template of bucket i, for the invariant checks. */
 uint32_t intern_bucket(const struct intern *intern, const struct region *region,
     uint32_t i);
 

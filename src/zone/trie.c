@@ -1,6 +1,6 @@
 /*
- * The tries of trie.h. A change copies the forks from the root down to it,
- * unless the candidate has done so before. The engine thread writes; any thread
+ * Copy-on-write PATRICIA tries. A change copies the forks from the root down to
+ * it, unless the candidate already has. The engine thread writes; any thread
  * may read.
  */
 #include "zone/trie.h"
@@ -23,9 +23,7 @@ key_bit(struct blob key, unsigned bit)
 	return at < key.len ? (unsigned)key.data[at] >> (7 - bit % 8) & 1u : 0;
 }
 
-/*
- * The leaf that shares the most bits with key, if any leaf does. root is not 0.
- */
+/* The leaf that shares the longest prefix with key. root is not 0. */
 static const struct leaf *
 nearest(const uint8_t *base, uint32_t root, struct blob key)
 {
@@ -102,9 +100,10 @@ edge_leaf(const uint8_t *base, uint32_t root, unsigned side)
 	return root == 0 ? NULL : ref_at(base, root);
 }
 
-/* @param way 1: the first leaf after key; 0: the last one before it. */
+/* @param direction 1: the first leaf after key; 0: the last one before it. */
 static const struct leaf *
-neighbour(const uint8_t *base, uint32_t root, struct blob key, unsigned way)
+neighbor(const uint8_t *base, uint32_t root, struct blob key,
+    unsigned direction)
 {
 	const struct leaf *leaf = nearest(base, root, key);
 	bool is_same = key_equal(leaf, key);
@@ -117,14 +116,14 @@ neighbour(const uint8_t *base, uint32_t root, struct blob key, unsigned way)
 		if (fork->bit > differs)
 			break;
 		unsigned side = key_bit(key, fork->bit);
-		if (side != way)
-			beyond = fork->child[way];
+		if (side != direction)
+			beyond = fork->child[direction];
 		root = fork->child[side];
 	}
-	/* all below root differ from key in the same bit */
-	if (!is_same && key_bit(key, differs) != way)
+	/* all leaves below root first differ from key in the same bit */
+	if (!is_same && key_bit(key, differs) != direction)
 		beyond = root;
-	return edge_leaf(base, beyond, 1 - way);
+	return edge_leaf(base, beyond, 1 - direction);
 }
 
 const struct leaf *
@@ -132,14 +131,14 @@ trie_next(const uint8_t *base, uint32_t root, struct blob key)
 {
 	if (root == 0 || key.len == 0)
 		return edge_leaf(base, root, 0);
-	return neighbour(base, root, key, 1);
+	return neighbor(base, root, key, 1);
 }
 
 const struct leaf *
 trie_previous(const uint8_t *base, uint32_t root, struct blob key)
 {
 	require(key.len > 0);
-	return root == 0 ? NULL : neighbour(base, root, key, 0);
+	return root == 0 ? NULL : neighbor(base, root, key, 0);
 }
 
 static void
@@ -195,9 +194,9 @@ leaf_retire(struct region *region, uint32_t ref)
 }
 
 /*
- * Walk along key to the leaf, or to the first fork behind `bit`, and copy the
- * forks on the way.
- * @return where the reference to it is; NULL: full.
+ * Follow key to a leaf, or to the first fork beyond `bit`, copying the forks on
+ * the way.
+ * @return the address of the reference to it; NULL: the region is full.
  */
 static uint32_t *
 own_path(struct region *region, uint32_t *link, struct blob key, unsigned bit)
@@ -256,8 +255,7 @@ trie_put(struct region *region, uint32_t *root, struct blob key, uint32_t data)
 enum status
 trie_remove(struct region *region, uint32_t *root, struct blob key)
 {
-	uint32_t *above = NULL; /* where the reference to the fork above the
-				 * leaf is */
+	uint32_t *above = NULL; /* the reference to the leaf's parent */
 	uint32_t *link = root;
 	struct fork *fork = NULL;
 

@@ -1,15 +1,15 @@
 /*
- * Names with other labels than digits: below each prefix of digits that has
- * some, a PATRICIA trie (Morrison 1968) of the owner bytes after the prefix. A
- * look-up takes about log n steps and one comparison.
+ * Names with non-digit labels. Each prefix of digits that has such names below
+ * it has a PATRICIA trie (Morrison 1968), keyed by the owner bytes after the
+ * prefix. A look-up needs about log n steps and one comparison.
  *
  *	root -> fork: bit 4 -- 0 -> leaf "03 ns1"
  *	                    \- 1 -> fork: bit 19 ...
  *
  * Keys are compared as if a 0 byte followed them. No label has length 0, so no
- * key is the start of another, and leaves are in owner order. A name shares its
- * first labels with the names below it, so the longest start that a name has in
- * common with any key is its closest encloser.
+ * key is a prefix of another, and leaves are in owner order. A name shares its
+ * first labels with the names below it, so its longest common prefix with any
+ * key is its closest encloser.
  *
  * References to leaves have REF_MARK set. Any thread may read; the engine
  * thread writes.
@@ -39,7 +39,7 @@ struct leaf {
 
 enum {
 	LEAF_HEAD = 5,      /* bytes before the key */
-	TRIE_BITS = 8 * 256 /* the longest walk */
+	TRIE_BITS = 8 * 256 /* maximum depth */
 };
 
 /*

@@ -1,7 +1,7 @@
 /*
- * Walks the tree depth first. Below each prefix of digits three sequences meet:
- * '*', the names with other labels, and the ten longer prefixes. The next name
- * is the smallest of these. Any thread may call this.
+ * Depth-first walks of the tree. Below each prefix of digits a walk merges
+ * three sequences: '*', the names with non-digit labels, and the ten longer
+ * prefixes. Any thread may call this.
  */
 #include "zone/walk.h"
 
@@ -17,8 +17,8 @@
 
 static const struct blob ASTERISK = { (const uint8_t *)"\1*", 2 };
 
-/* Go down to the prefix that is one digit longer.
- * @return whether records were written there. */
+/* Descend to the prefix that is one digit longer.
+ * @return whether it has stored records. */
 static bool
 descend(struct image_walk *walk, unsigned digit)
 {
@@ -37,18 +37,18 @@ descend(struct image_walk *walk, unsigned digit)
 	level->after.len = 0;
 	level->is_open = false;
 	if (walk->names == WALK_SERVED) {
-		level->around = above->inner;
-		level->written.number = data_at(base, number);
-		level->written.digits = above->written.digits;
+		level->outer = above->inner;
+		level->stored.number = data_at(base, number);
+		level->stored.digits = above->stored.digits;
 		if ((walk->version->pool_lengths >> (n + 1) & 1) != 0)
-			pool_digits_set(&level->written.digits,
+			pool_digits_set(&level->stored.digits,
 			    place_pool(walk->version, tn));
 	}
 	return number != 0;
 }
 
 /* Find what '*' below the current prefix serves, and what longer ones inherit.
- * @return the data written at '*'; 0: none. */
+ * @return the data stored at '*'; 0: none. */
 static uint32_t
 find_asterisk(struct image_walk *walk)
 {
@@ -59,9 +59,9 @@ find_asterisk(struct image_walk *walk)
 
 	if (walk->names == WALK_STORED)
 		return block;
-	level->written.block = data_at(version_base(walk->version), block);
-	level->inner = inheritance_asterisk(level->around, &walk->node,
-	    &level->written, n);
+	level->stored.block = data_at(version_base(walk->version), block);
+	level->inner = inheritance_asterisk(level->outer, &walk->node,
+	    &level->stored, n);
 	level->asterisk = (struct inheritance){ .first = walk->node.first,
 		.end = walk->node.end };
 	return block;
@@ -69,7 +69,7 @@ find_asterisk(struct image_walk *walk)
 
 /* The first digit whose label comes after the labels of rest. */
 static unsigned
-first_digit_behind(struct blob rest)
+first_digit_after(struct blob rest)
 {
 	if (rest.len == 0)
 		return 0;
@@ -97,9 +97,9 @@ open_level(struct image_walk *walk, struct walk_level *level)
 	    level->asterisk.first < level->asterisk.end)
 		level->has_asterisk = level->has_asterisk ||
 		    level->digits != 0 || level->trie != 0 ||
-		    level->written.number.template != NULL;
+		    level->stored.number.template != NULL;
 	if (level->after.len > 0) {
-		level->digits &= ~0u << first_digit_behind(level->after);
+		level->digits &= ~0u << first_digit_after(level->after);
 		if (owner_compare(ASTERISK, level->after) <= 0)
 			level->has_asterisk = false;
 	}
@@ -119,10 +119,10 @@ is_leaf_next(const struct walk_level *level)
 		   (struct blob){ label, sizeof label }) < 0;
 }
 
-/* Name the labels below the current prefix. @return whether that is below the
- * top. */
+/* Set the current name to the current prefix plus `rest`. @return whether it is
+ * below top. */
 static bool
-arrive(struct image_walk *walk, struct blob rest)
+set_name(struct image_walk *walk, struct blob rest)
 {
 	size_t len = 2 * (size_t)tn_count(walk->node.tn);
 
@@ -154,14 +154,14 @@ image_walk_next(struct image_walk *walk)
 			if (is_served)
 				inheritance_alone(level->inner, node,
 				    data_at(base, leaf->data));
-			return arrive(walk, leaf_key(leaf));
+			return set_name(walk, leaf_key(leaf));
 		}
 		if (level->has_asterisk) {
 			level->has_asterisk = false;
 			if (is_served)
-				(void)inheritance_show(level->asterisk, node,
-				    level->written.block.template == NULL);
-			return arrive(walk, ASTERISK);
+				(void)inheritance_select(level->asterisk, node,
+				    level->stored.block.template == NULL);
+			return set_name(walk, ASTERISK);
 		}
 		if (level->digits == 0) {
 			if (n == walk->top_digits)
@@ -173,10 +173,10 @@ image_walk_next(struct image_walk *walk)
 		level->digits &= level->digits - 1;
 		bool has_records = descend(walk, digit);
 		if (is_served)
-			has_records = inheritance_number(level[1].around, node,
-			    &level[1].written, n + 1);
+			has_records = inheritance_number(level[1].outer, node,
+			    &level[1].stored, n + 1);
 		if (has_records)
-			return arrive(walk, (struct blob){ .data = NULL });
+			return set_name(walk, (struct blob){ .data = NULL });
 	}
 }
 
@@ -229,9 +229,11 @@ image_next_below(const struct image_version *version, struct blob top,
 }
 
 /*
- * When the walk enters a node, it reads each group from end to end and sets a
- * bit for each entry that it has to visit. The position of that bit puts the
- * entries of all groups into owner order:
+ * --- numbers and blocks
+ *
+ * When the walk enters a node, it scans each group and sets a bit for each
+ * entry to visit. The position of that bit puts the entries of all groups into
+ * owner order:
  *
  *	position = 2 * (digits after the node's, in base 11) + is_below
  *
@@ -257,7 +259,8 @@ position_of(enum group group, unsigned key)
 	    (group == GROUP_WILDCARDS || group == GROUP_CHILDREN);
 }
 
-/* Whether an entry is of the wanted holder, or a child that may have some. */
+/* Whether an entry has the selected holder, or is a child that may contain
+ * it. */
 static bool
 is_wanted(const struct numbers_walk *walk, enum group group, uint32_t ref)
 {
@@ -296,9 +299,9 @@ enter(struct numbers_walk *walk, uint32_t ref, struct tn tn)
 	}
 }
 
-/* Take the next entry to visit. @return its reference; 0: there is none. */
+/* Pop the next entry to visit. @return its reference; 0: there is none. */
 static uint32_t
-take_entry(const uint8_t *base, struct numbers_level *level, enum group *group,
+pop_entry(const uint8_t *base, struct numbers_level *level, enum group *group,
     struct tn *tn)
 {
 	while (level->word < NUMBERS_WORDS && level->to_visit[level->word] == 0)
@@ -350,7 +353,7 @@ numbers_next(struct numbers_walk *walk, struct image_number *out)
 			walk->n_read = 0;
 			return NUMBERS_PAUSE;
 		}
-		uint32_t ref = take_entry(walk->base,
+		uint32_t ref = pop_entry(walk->base,
 		    &walk->levels[walk->n_levels - 1], &group, &tn);
 		if (ref == 0) {
 			walk->n_levels--;

@@ -1,7 +1,8 @@
 /*
- * A cursor over the names of a version, in owner order. It keeps its place in
- * the tree, so a step costs the same however long the names are. One thread at
- * a time for each walk.
+ * Two iterators over a version, both in owner order: image_walk visits all
+ * names, numbers_walk only numbers and blocks. They remember their position in
+ * the tree, so the cost of a step does not depend on the length of the names.
+ * Only one thread at a time may use a walk.
  */
 #ifndef ZONE_WALK_H
 #define ZONE_WALK_H
@@ -10,17 +11,17 @@
 #include "zone/inheritance.h"
 
 enum walk_names {
-	WALK_STORED, /* names at which records were written */
+	WALK_STORED, /* names with stored records */
 	WALK_SERVED, /* those, and names with derived records */
 };
 
-/* The place of a walk at one prefix of the current name. */
+/* The state of a walk at one prefix of the current name. */
 struct walk_level {
-	const struct decimal *node; /* has what is below it; NULL: nothing is */
-	struct written written;
-	struct inheritance around;
+	const struct decimal *node; /* holds its children; NULL: it has none */
+	struct stored stored;
+	struct inheritance outer;
 	struct inheritance inner;
-	struct blob after; /* labels below it that are passed already */
+	struct blob after; /* the walk resumes after these labels */
 	bool is_open;      /* the members below are set */
 	/* still to be visited: */
 	bool has_asterisk;
@@ -33,11 +34,11 @@ struct walk_level {
 struct image_walk {
 	struct owner owner;     /* the current name */
 	struct image_node node; /* its records, with WALK_SERVED */
-	/* the others belong to walk.c: */
+	/* private: */
 	const struct image_version *version;
 	enum walk_names names;
 	struct owner start;
-	size_t top_len; /* the top is the first bytes of `start` */
+	size_t top_len; /* top is the first top_len bytes of `start` */
 	unsigned top_digits;
 	struct walk_level levels[TN_DIGITS_MAX + 1];
 };
@@ -46,8 +47,8 @@ struct image_walk {
  * Begin a walk over the names strictly below top. The walk must not be moved in
  * memory afterwards.
  * @param version must live as long as the walk.
- * @param after a name that need not exist, or a place made by owner_pass: the
- * walk begins behind it. Empty: it begins with the first name.
+ * @param after the walk begins after this name, which need not exist, or after
+ * a key made by owner_pass. Empty: it begins with the first name.
  */
 void image_walk_begin(struct image_walk *walk,
     const struct image_version *version, enum walk_names names, struct blob top,
@@ -57,20 +58,19 @@ void image_walk_begin(struct image_walk *walk,
 bool image_walk_next(struct image_walk *walk);
 
 /*
- * A walk over the numbers and blocks of a version, in owner order: all of them,
- * or those of one carrier. It does not enter nodes
- * below which the carrier has nothing (struct decimal, holders), so a small
- * carrier's walk is short in a large zone. One thread at a time for each walk.
+ * A walk over numbers and blocks: all, or those of one carrier. It skips
+ * subtrees in which the carrier has nothing (decimal.holders), so a small
+ * carrier's walk is short even in a large zone.
  */
 
 enum {
 	NUMBERS_LEVELS = TN_DIGITS_MAX / 3 + 1,
 	/* a bit for each position in a node (walk.c) */
 	NUMBERS_WORDS = 2 * 11 * 11 * 11 / 64 + 1,
-	NUMBERS_STEP = 20000, /* names that a walk reads between two pauses */
+	NUMBERS_STEP = 20000, /* names read between two pauses */
 };
 
-/* A choice of numbers and blocks. */
+/* A filter for numbers and blocks. */
 struct selection {
 	char holder[OCN_TEXT]; /* the OCN in their ocn=; "": any, or none */
 	struct tn prefix;      /* they begin with it; may be empty */
@@ -83,7 +83,7 @@ struct image_number {
 	const char *holder; /* OCN_LEN characters, no NUL; NULL: no ocn= */
 };
 
-/* The position of a walk. Its members belong to walk.c. */
+/* The position of a walk. The members are private. */
 struct numbers_walk {
 	const uint8_t *base;
 	struct selection selection;
@@ -92,7 +92,7 @@ struct numbers_walk {
 	unsigned n_levels;
 	struct numbers_level {
 		uint32_t node;
-		struct tn tn;  /* for which the node stands */
+		struct tn tn;  /* the node's prefix */
 		unsigned word; /* the words before it are 0 */
 		uint64_t to_visit[NUMBERS_WORDS];
 	} levels[NUMBERS_LEVELS];

@@ -64,7 +64,7 @@ digits_at(const struct model *m, struct blob prefix)
 	return digits;
 }
 
-/* --- holders: an OCN, "-" for a rest, or nothing */
+/* --- holders: an OCN, "-" for aging, or nothing */
 
 static bool
 says_holder(struct blob rrsets, struct blob *out)

@@ -1,5 +1,5 @@
 /*
- * image/chain: canonical order (RFC 4034 6.1), compared with a sorted list.
+ * zone/chain: canonical order (RFC 4034 6.1), compared with a sorted list.
  */
 #include "unit/unit.h"
 
@@ -58,12 +58,12 @@ random_name(struct random *random, struct blob alphabet, unsigned depth)
 	name.owner = name.plain;
 	name.owner.len = (uint8_t)owner_add_digits(name.owner.bytes,
 	    name.owner.len, &apex);
-	name.is_cut = name.is_cut && chain_may_hide(owner_blob(&name.plain));
+	name.is_cut = name.is_cut && chain_may_occlude(owner_blob(&name.plain));
 	return name;
 }
 
 static bool
-is_hidden(const struct name *name)
+is_occluded(const struct name *name)
 {
 	for (size_t i = 0; i < n_names; i++) {
 		if (names[i].is_cut && names[i].plain.len < name->plain.len &&
@@ -83,17 +83,17 @@ check_name(const struct image_version *version, const struct name *name,
 	struct blob next = { .data = NULL };
 	struct owner found;
 
-	assert_int_equal(chain_is_hidden(version, owner), is_hidden(name));
-	if (is_hidden(name))
+	assert_int_equal(chain_is_occluded(version, owner), is_occluded(name));
+	if (is_occluded(name))
 		return;
 	for (size_t i = 0; i < n_names; i++) {
 		const struct blob other = owner_blob(&names[i].owner);
 		int order = compare(&names[i], name);
 		assert_int_equal(chain_compare(&apex, other, owner) < 0,
 		    order < 0);
-		if (order < 0 && !is_hidden(&names[i]))
+		if (order < 0 && !is_occluded(&names[i]))
 			previous = other;
-		if (order > 0 && !is_hidden(&names[i]) && next.len == 0)
+		if (order > 0 && !is_occluded(&names[i]) && next.len == 0)
 			next = other;
 	}
 	chain_previous(version, &apex, owner, &found);
@@ -108,7 +108,7 @@ load(struct image *image, struct arena *arena, const struct name *name)
 	/* A block with NS passes nothing on: test_derived.c has derived
 	 * names. */
 	const bool has_ns = name->is_cut ||
-	    !chain_may_hide(owner_blob(&name->owner));
+	    !chain_may_occlude(owner_blob(&name->owner));
 	const struct record record = { has_ns ? TYPE_NS : TYPE_TXT, 60,
 		BLOB("\0") };
 	struct node node = { 0 };

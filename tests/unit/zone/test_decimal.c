@@ -1,5 +1,5 @@
 /*
- * image/decimal and region: one node through all its forms; size classes.
+ * zone/decimal and region: one node through all its forms; size classes.
  */
 #include "unit/unit.h"
 
@@ -8,12 +8,12 @@
 
 #include <stdlib.h>
 
-enum { CAP = 1024 * 1024, PLACES = 1000 };
+enum { CAP = 1024 * 1024, KEYS = 1000 };
 
 struct fixture {
 	struct region *region;
 	uint32_t node;
-	uint32_t want[GROUP_COUNT][PLACES];
+	uint32_t want[GROUP_COUNT][KEYS];
 };
 
 static void
@@ -36,11 +36,11 @@ node_of(const struct fixture *f)
 }
 
 static unsigned
-places(enum group group)
+n_keys(enum group group)
 {
 	return group == GROUP_NEAR ? KEY_SELF :
 	    group < GROUP_FAR      ? KEY_SELF + 1 :
-				     PLACES;
+				     KEYS;
 }
 
 static void
@@ -48,9 +48,10 @@ assert_as_wanted(const struct fixture *f)
 {
 	const struct decimal *node = node_of(f);
 
-	assert_true(decimal_is_valid(node));
+	decimal_check_invariants(node);
+	region_check_invariants(f->region);
 	for (enum group g = 0; g < GROUP_COUNT; g++)
-		for (unsigned key = 0; key < places(g); key++)
+		for (unsigned key = 0; key < n_keys(g); key++)
 			assert_int_equal(decimal_get(node, g, key),
 			    f->want[g][key]);
 }
@@ -107,16 +108,16 @@ put(struct fixture *f, enum group group, unsigned key, uint32_t value)
 }
 
 static void
-take(struct fixture *f, enum group group, unsigned key)
+erase(struct fixture *f, enum group group, unsigned key)
 {
 	assert_int_equal(decimal_remove(f->region, &f->node, group, key), OK);
 	f->want[group][key] = 0;
 }
 
-/* Rule: each group holds what was put there while it grows to all its places
+/* Rule: each group holds what was put there while it grows to all its keys
  * and shrinks to none, whatever the others hold. */
 static void
-decimal_put__all_places_of_a_group__found(void **state)
+decimal_put__all_keys_of_a_group__found(void **state)
 {
 	struct fixture f;
 
@@ -125,7 +126,7 @@ decimal_put__all_places_of_a_group__found(void **state)
 	for (enum group g = 0; g < GROUP_COUNT; g++)
 		put(&f, g, 7, 1000 + g);
 	for (enum group g = 0; g < GROUP_COUNT; g++) {
-		unsigned n = places(g);
+		unsigned n = n_keys(g);
 		for (unsigned i = 0; i < n; i++) {
 			put(&f, g, i * 7 % n, 1 + i);
 			if (i < 40 || i + 3 > n)
@@ -133,7 +134,7 @@ decimal_put__all_places_of_a_group__found(void **state)
 		}
 		assert_exists_as_wanted(&f);
 		for (unsigned i = 0; i < n - 1; i++) {
-			take(&f, g, i * 13 % n);
+			erase(&f, g, i * 13 % n);
 			if (i < 3 || i + 40 > n)
 				assert_as_wanted(&f);
 		}
@@ -142,19 +143,19 @@ decimal_put__all_places_of_a_group__found(void **state)
 	free(f.region);
 }
 
-/* Rule: names exist by what is below them: every single place. */
+/* Rule: names exist by what is below them: every single key. */
 static void
-decimal_exists__one_place__all_above_it(void **state)
+decimal_exists__one_key__all_above_it(void **state)
 {
 	struct fixture f;
 
 	(void)state;
 	start(&f);
 	for (enum group g = 0; g < GROUP_COUNT; g++) {
-		for (unsigned key = 0; key < places(g); key += 3) {
+		for (unsigned key = 0; key < n_keys(g); key += 3) {
 			put(&f, g, key, 5);
 			assert_exists_as_wanted(&f);
-			take(&f, g, key);
+			erase(&f, g, key);
 		}
 	}
 	assert_true(decimal_is_empty(node_of(&f)));
@@ -169,7 +170,7 @@ decimal_put__thousand_numbers__four_bytes_each(void **state)
 
 	(void)state;
 	start(&f);
-	for (unsigned key = 0; key < PLACES; key++)
+	for (unsigned key = 0; key < KEYS; key++)
 		put(&f, GROUP_FAR, key, 1 + key);
 	assert_in_range(node_of(&f)->end * 8u, 4000, 4200);
 	free(f.region);
@@ -202,8 +203,8 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(decimal_put__all_places_of_a_group__found),
-		cmocka_unit_test(decimal_exists__one_place__all_above_it),
+		cmocka_unit_test(decimal_put__all_keys_of_a_group__found),
+		cmocka_unit_test(decimal_exists__one_key__all_above_it),
 		cmocka_unit_test(
 		    decimal_put__thousand_numbers__four_bytes_each),
 		cmocka_unit_test(region_class__all_sizes__fit),

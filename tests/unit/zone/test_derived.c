@@ -219,12 +219,12 @@ check_chain(struct fixture *f, const struct zone *served, struct blob owner)
 	struct blob next = { .data = NULL };
 	struct owner found;
 
-	if (owner.len == 0 || chain_is_hidden(version, owner))
+	if (owner.len == 0 || chain_is_occluded(version, owner))
 		return;
 	for (size_t i = 0; i < served->n; i++) {
 		const struct blob other = owner_blob(&served->names[i].owner);
 		const int order = chain_compare(&apex, other, owner);
-		if (chain_is_hidden(version, other))
+		if (chain_is_occluded(version, other))
 			continue;
 		if (order < 0 && chain_compare(&apex, other, previous) > 0)
 			previous = other;

@@ -1,5 +1,5 @@
 /*
- * image/find, read: look-up as the RFCs have it, and records byte for byte.
+ * zone/find, read: look-up as the RFCs have it, and records byte for byte.
  */
 #include "zone.h"
 

@@ -1,8 +1,9 @@
 /*
- * image/image, patch, region: versions, against a plain model of the zone.
+ * zone/image, patch, region: versions, against a plain model of the zone.
  */
 #include "zone.h"
 
+#include "base/check.h"
 #include "base/reason.h"
 #include "zone/decimal.h"
 #include "zone/region_layout.h"
@@ -13,7 +14,7 @@
 
 enum {
 	CAP = 8 * 1024 * 1024,
-	PINS = 4, /* older versions kept readable */
+	HELD = 4, /* older versions kept readable */
 };
 
 struct fixture {
@@ -124,7 +125,7 @@ random_change(struct fixture *f)
 	return status;
 }
 
-struct pin {
+struct held_version {
 	const struct image_version *version;
 	struct zone zone;
 };
@@ -156,17 +157,17 @@ random_candidate(struct fixture *f, unsigned round)
 /* Pin the current version, or let go of the oldest pin and release what
  * nobody uses then. @return count of pins. */
 static unsigned
-random_pins(struct fixture *f, struct pin *pins, unsigned n)
+random_pins(struct fixture *f, struct held_version *held, unsigned n)
 {
-	if (n < PINS && dice(&f->seed, 2) == 0) {
-		pins[n].version = image_current(f->image);
-		zone_copy(&pins[n++].zone, &f->zone);
+	if (n < HELD && dice(&f->seed, 2) == 0) {
+		held[n].version = image_current(f->image);
+		zone_copy(&held[n++].zone, &f->zone);
 	} else if (n > 0 && dice(&f->seed, 3) == 0) {
-		zone_fini(&pins[0].zone);
+		zone_fini(&held[0].zone);
 		n--;
-		memmove(pins, pins + 1, n * sizeof *pins);
+		memmove(held, held + 1, n * sizeof *held);
 	}
-	image_release(f->image, n > 0 ? pins[0].zone.slot : f->zone.slot);
+	image_release(f->image, n > 0 ? held[0].zone.slot : f->zone.slot);
 	return n;
 }
 
@@ -177,7 +178,7 @@ static void
 image__random_changes__as_the_model(void **state)
 {
 	struct fixture f = start(CAP);
-	struct pin pins[PINS];
+	struct held_version held[HELD];
 	unsigned n_pins = 0;
 	/* the zone grows, so twice the rounds take four times as long */
 	const unsigned n_rounds = is_thorough() ? 300 : 100;
@@ -192,15 +193,15 @@ image__random_changes__as_the_model(void **state)
 			assert_finds(image_current(f.image), &f.zone,
 			    owner_blob(&owner));
 		}
-		n_pins = random_pins(&f, pins, n_pins);
+		n_pins = random_pins(&f, held, n_pins);
 		for (unsigned i = 0; i < n_pins; i++) {
-			assert_valid(f.image, pins[i].version);
-			assert_shows(pins[i].version, &pins[i].zone);
+			assert_valid(f.image, held[i].version);
+			assert_shows(held[i].version, &held[i].zone);
 		}
 		assert_valid(f.image, image_current(f.image));
 	}
 	for (unsigned i = 0; i < n_pins; i++)
-		zone_fini(&pins[i].zone);
+		zone_fini(&held[i].zone);
 	stop(&f);
 }
 
@@ -292,10 +293,10 @@ image_next_below__random_tops__as_the_model(void **state)
 	stop(&f);
 }
 
-/* Rule: a carrier's part of the memory grows with its names, also those that
- * rest since it released them, and goes with them. */
+/* Rule: a carrier's memory usage grows with its names, also those that
+ * age since it released them, and goes with them. */
 static void
-image_carrier__names_and_rests__counted(void **state)
+image_carrier__names_and_aging__counted(void **state)
 {
 	const struct blob ocn = { (const uint8_t *)"1510", 4 };
 	struct fixture f = start(CAP);
@@ -324,7 +325,7 @@ image_carrier__names_and_rests__counted(void **state)
 	stop(&f);
 }
 
-/* V6: what a change takes does not depend on how many names there are. */
+/* V6: the cost of a change does not depend on how many names there are. */
 static void
 image_apply__small_and_large_zone__same_cost(void **state)
 {
@@ -585,7 +586,7 @@ image_release__candidate_open__later(void **state)
 }
 
 static void
-assert_damaged(struct fixture *f, const char *what)
+assert_corrupt(struct fixture *f, const char *what)
 {
 	struct reason reason = { 0 };
 
@@ -598,7 +599,7 @@ assert_damaged(struct fixture *f, const char *what)
 
 /* V2: the check of the tests above does see what is wrong. */
 static void
-image_verify__something_wrong__said(void **state)
+image_verify__corruption__reported(void **state)
 {
 	struct fixture f = start(CAP);
 
@@ -612,14 +613,11 @@ image_verify__something_wrong__said(void **state)
 	struct decimal *root = region_at(region, version->root);
 
 	version->names++;
-	assert_damaged(&f, "counts");
+	assert_corrupt(&f, "counts");
 	version->names--;
 	root->cuts++;
-	assert_damaged(&f, "delegations");
+	assert_corrupt(&f, "delegations");
 	root->cuts--;
-	root->count[GROUP_CHILDREN]--;
-	assert_damaged(&f, "node not sound");
-	root->count[GROUP_CHILDREN]++;
 	unsigned key = 0;
 	uint32_t value = 0;
 	assert_true(decimal_entry(root, GROUP_NEAR, 0, &key, &value));
@@ -629,17 +627,77 @@ image_verify__something_wrong__said(void **state)
 	uint32_t template_ref = (uint32_t)(((const uint8_t *)form -
 					       version_base(version)) /
 	    REGION_UNIT);
-	((struct template *)region_at(region, template_ref))->users++;
-	assert_damaged(&f, "users of template");
-	((struct template *)region_at(region, template_ref))->users--;
+	((struct template *)region_at(region, template_ref))->refcount++;
+	assert_corrupt(&f, "users of template");
+	((struct template *)region_at(region, template_ref))->refcount--;
 	region->top++;
-	assert_damaged(&f, "unit without use");
+	assert_corrupt(&f, "unit without use");
 	region->top--;
 	uint32_t free_was = region->free[3];
 	region->free[3] = f.image->current;
-	assert_damaged(&f, "free block");
+	assert_corrupt(&f, "free block");
 	region->free[3] = free_was;
 	assert_valid(f.image, image_current(f.image));
+	stop(&f);
+}
+
+static jmp_buf *on_check_fail; /* NULL: no failure is expected */
+
+void
+check_fail(const char *kind, const char *what, const char *file, int line)
+{
+	if (on_check_fail != NULL)
+		longjmp(*on_check_fail, 1);
+	fprintf(stderr, "%s failed: %s (%s:%d)\n", kind, what, file, line);
+	abort();
+}
+
+static bool
+invariants_hold(const struct image *image, const struct template *template)
+{
+	jmp_buf here;
+
+	on_check_fail = &here;
+	if (setjmp(here) != 0) {
+		on_check_fail = NULL;
+		return false;
+	}
+	image_check_invariants(image);
+	template_check_invariants((const uint8_t *)image, template);
+	on_check_fail = NULL;
+	return true;
+}
+
+/* Rule: the checks notice a wrong field in each of the central structures. */
+static void
+image_check_invariants__corrupt_field__fails(void **state)
+{
+	struct fixture f = start(CAP);
+	const struct owner owner = owner_of("1");
+	const struct node node = node_txt(&f.arena, "ocn=1000");
+
+	(void)state;
+	image_begin(f.image);
+	assert_int_equal(image_load(f.image, owner_blob(&owner), &node), OK);
+	image_commit(f.image, 1, 1);
+	struct region *region = &f.image->region;
+	struct image_version *version = region_at(region, f.image->current);
+	struct decimal *root = region_at(region, version->root);
+	struct template *template = region_at(region,
+	    decimal_get(root, GROUP_NEAR, 1));
+	struct holding *holding = region_at(region, template->holding);
+	void *const fields[] = { &region->log.first, &region->own_free[3],
+		&f.image->candidate, &version->self, &version->next,
+		&root->count[GROUP_NEAR], &root->at[GROUP_FAR], &root->end,
+		(uint64_t *)root + root->at[GROUP_NEAR], &template->hash,
+		&template->values, holding->ocn };
+
+	for (size_t i = 0; i < sizeof fields / sizeof fields[0]; i++) {
+		assert_true(invariants_hold(f.image, template));
+		*(uint8_t *)fields[i] ^= 1;
+		assert_false(invariants_hold(f.image, template));
+		*(uint8_t *)fields[i] ^= 1;
+	}
 	stop(&f);
 }
 
@@ -696,7 +754,7 @@ main(void)
 		cmocka_unit_test(image_adopt__copied_memory__goes_on),
 		cmocka_unit_test(image_adopt__something_else__malformed),
 		cmocka_unit_test(image_next_below__random_tops__as_the_model),
-		cmocka_unit_test(image_carrier__names_and_rests__counted),
+		cmocka_unit_test(image_carrier__names_and_aging__counted),
 		cmocka_unit_test(image_apply__small_and_large_zone__same_cost),
 		cmocka_unit_test(image_release__all_names_removed__memory_back),
 		cmocka_unit_test(image_abort__first_candidate__pristine),
@@ -705,7 +763,8 @@ main(void)
 		cmocka_unit_test(image_apply__region_full__as_before),
 		cmocka_unit_test(image_release__same_slot_twice__kept),
 		cmocka_unit_test(image_release__candidate_open__later),
-		cmocka_unit_test(image_verify__something_wrong__said),
+		cmocka_unit_test(image_verify__corruption__reported),
+		cmocka_unit_test(image_check_invariants__corrupt_field__fails),
 		cmocka_unit_test(image_apply__random_replacing__bounded),
 	};
 

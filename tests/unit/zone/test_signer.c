@@ -34,7 +34,7 @@ setup(void **state)
 
 /* Sign the numbers from `first` on. */
 static bool
-sign(unsigned first, unsigned n, bool keeps)
+sign(unsigned first, unsigned n, bool should_cache)
 {
 	static uint8_t data[JOBS][DATA_LEN];
 	struct sign_job jobs[JOBS];
@@ -47,7 +47,9 @@ sign(unsigned first, unsigned n, bool keeps)
 			.signature = signatures[i] };
 	}
 	memset(signatures, 0, sizeof signatures);
-	struct sign_batch batch = { .jobs = jobs, .n = n, .keeps = keeps };
+	struct sign_batch batch = {
+		.jobs = jobs, .n = n, .should_cache = should_cache
+	};
 	signer_look_up(&signer, &batch);
 	if (n == 1)
 		return signer_end(&signer, &batch);

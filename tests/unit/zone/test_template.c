@@ -1,5 +1,5 @@
 /*
- * image/template: what numbers share and what is left out of a form.
+ * zone/template: what numbers share and what is left out of a template.
  */
 #include "zone.h"
 
@@ -32,14 +32,14 @@ split(struct arena *arena, uint64_t n, const char *regexp, const char *text)
 }
 
 static bool
-same_form(struct template_parts a, struct template_parts b)
+same_template(struct template_parts a, struct template_parts b)
 {
 	return a.body.len == b.body.len &&
 	    memcmp(a.body.data, b.body.data, a.body.len) == 0;
 }
 
 /* Rule: numbers that differ in the number itself, whole or national, and in
- * values of attributes share a form. */
+ * values of attributes share a template. */
 static void
 template_split__number_and_value__shared(void **state)
 {
@@ -51,15 +51,15 @@ template_split__number_and_value__shared(void **state)
 	    "!^.*$!sip:+12015550123;n=2015550123@c!", "cnam=ALICE");
 	struct template_parts b = split(&arena, 12015559876,
 	    "!^.*$!sip:+12015559876;n=2015559876@c!", "cnam=BOB BROWN");
-	assert_true(same_form(a, b));
+	assert_true(same_template(a, b));
 	assert_int_equal(a.n_values, 1);
 	assert_int_equal(template_values_len(a.values.data, 1),
 	    strlen("ALICE"));
 	arena_fini(&arena);
 }
 
-/* Rule: what is part of the form differs: host, shared attributes, fewer than
- * seven digits of the number, and values of names that are no number. */
+/* Rule: what is part of the template differs: host, shared attributes, fewer
+ * than seven digits of the number, and values of names that are no number. */
 static void
 template_split__other_differences__apart(void **state)
 {
@@ -70,21 +70,21 @@ template_split__other_differences__apart(void **state)
 	struct template_parts a = split(&arena, 12015550123,
 	    "!^.*$!sip:+12015550123@c!", "ocn=1510");
 	assert_int_equal(a.n_values, 0);
-	assert_false(same_form(a,
+	assert_false(same_template(a,
 	    split(&arena, 12015550123, "!^.*$!sip:+12015550123@d!",
 		"ocn=1510")));
-	assert_false(same_form(a,
+	assert_false(same_template(a,
 	    split(&arena, 12015550123, "!^.*$!sip:+12015550123@c!",
 		"ocn=1511")));
-	assert_false(same_form(split(&arena, 12015550123, "!^.*$!sip:550123@c!",
-				   "a=b"),
+	assert_false(same_template(split(&arena, 12015550123,
+				       "!^.*$!sip:550123@c!", "a=b"),
 	    split(&arena, 12015550124, "!^.*$!sip:550124@c!", "a=b")));
-	assert_true(same_form(split(&arena, 12015550123, "!^.*$!sip:5550123@c!",
-				  "a=b"),
+	assert_true(same_template(split(&arena, 12015550123,
+				      "!^.*$!sip:5550123@c!", "a=b"),
 	    split(&arena, 12015550124, "!^.*$!sip:5550124@c!", "a=b")));
-	assert_true(same_form(split(&arena, 1234, "!^.*$!sip:1234!", "a=b"),
+	assert_true(same_template(split(&arena, 1234, "!^.*$!sip:1234!", "a=b"),
 	    split(&arena, 1235, "!^.*$!sip:1235!", "a=c")));
-	assert_false(same_form(split(&arena, 123, "!^.*$!sip:123!", "a=b"),
+	assert_false(same_template(split(&arena, 123, "!^.*$!sip:123!", "a=b"),
 	    split(&arena, 124, "!^.*$!sip:124!", "a=b")));
 	arena_fini(&arena);
 }

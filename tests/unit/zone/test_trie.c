@@ -1,5 +1,5 @@
 /*
- * image/trie: tries of owner bytes against a sorted array.
+ * zone/trie: tries of owner bytes against a sorted array.
  */
 #include "zone.h"
 
@@ -75,7 +75,7 @@ assert_holds(const struct fixture *f, const struct owner *keys, size_t n)
 	assert_null(leaf);
 }
 
-/* Rule: keys come out in owner order, each by its own name, until taken out;
+/* Rule: keys come out in owner order, each by its own name, until removed;
  * the first behind any bytes and the existing part of any name are right. */
 static void
 other__random_keys__as_sorted_array(void **state)

@@ -1,5 +1,5 @@
 /*
- * Nodes are sound, tries are in order, counts are
+ * Nodes are valid, tries are in order, counts are
  * right, and no reference leaves the region.
  *
  * If the version is current and no candidate is open, the region's books are
@@ -24,9 +24,9 @@ struct checker {
 	struct reason *reason;
 	bool is_bad;
 	bool is_accounting;
-	uint8_t *used;   /* uses of each unit */
-	uint32_t *users; /* of the template at each unit */
-	uint64_t *bytes; /* of the carrier at each unit */
+	uint8_t *used;      /* uses of each unit */
+	uint32_t *refcount; /* of the template at each unit */
+	uint64_t *bytes;    /* of the carrier at each unit */
 	uint64_t all_bytes;
 	uint64_t numbers;
 	uint64_t names;
@@ -97,7 +97,7 @@ check_data(struct checker *c, uint32_t ref)
 	if (!c->is_accounting)
 		return;
 	uint32_t form = template == 0 ? start : template;
-	c->users[form]++;
+	c->refcount[form]++;
 	count_bytes(c, form, HOLDING_NAME_BYTES + len);
 }
 
@@ -109,6 +109,8 @@ check_name(struct checker *c, uint32_t ref, bool is_number)
 	check_data(c, ref);
 	if (c->is_bad)
 		return;
+	template_check_invariants(c->base,
+	    data_template(c->base, ref, &values));
 	c->names++;
 	c->records += data_template(c->base, ref, &values)->n_records;
 	if (is_number)
@@ -208,8 +210,9 @@ check_node(struct checker *c, uint32_t ref, unsigned level)
 		bad(c, "node too deep", ref);
 		return;
 	}
-	if (!decimal_is_valid(node) || (level > 0 && decimal_is_empty(node))) {
-		bad(c, "node not sound", ref);
+	decimal_check_invariants(node);
+	if (level > 0 && decimal_is_empty(node)) {
+		bad(c, "empty node", ref);
 		return;
 	}
 	if (!claim(c, ref, (size_t)node->end * 8, "node"))
@@ -299,7 +302,7 @@ check_templates(struct checker *c)
 		size_t buckets = i == 0 ? INTERN_FIRST : 128u << i;
 		if (intern->segment[i] != 0)
 			claim(c, intern->segment[i], buckets * sizeof(uint32_t),
-			    "segment of forms");
+			    "segment of templates");
 	}
 	for (uint32_t i = 0; !c->is_bad && i < intern->buckets; i++) {
 		uint32_t ref = intern_bucket(intern, &image->region, i);
@@ -308,7 +311,8 @@ check_templates(struct checker *c)
 			n++;
 			claim(c, ref, TEMPLATE_HEAD + (size_t) template->len,
 			    "template");
-			if (!c->is_bad && template->users != c->users[ref])
+			if (!c->is_bad &&
+			    template->refcount != c->refcount[ref])
 				bad(c, "count of users of template", ref);
 			if (!c->is_bad)
 				count_bytes(c, ref,
@@ -317,7 +321,7 @@ check_templates(struct checker *c)
 		}
 	}
 	if (!c->is_bad && n != intern->templates)
-		bad(c, "count of forms", 0);
+		bad(c, "count of templates", 0);
 }
 
 /* Check the counts of the carriers, after everything was counted. */
@@ -376,7 +380,7 @@ image_verify(const struct image *image, const struct image_version *version,
 	arena_init(&arena);
 	if (c.is_accounting) {
 		c.used = arena_alloc(&arena, c.top);
-		c.users = arena_alloc(&arena, c.top * sizeof *c.users);
+		c.refcount = arena_alloc(&arena, c.top * sizeof *c.refcount);
 		c.bytes = arena_alloc(&arena, c.top * sizeof *c.bytes);
 	}
 	if (c.base != (const uint8_t *)image)

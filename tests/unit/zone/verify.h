@@ -1,5 +1,5 @@
 /*
- * A complete check of an image. It knows the private side of src/image.
+ * A complete check of an image. It knows the private side of src/zone.
  */
 #ifndef UNIT_ZONE_VERIFY_H
 #define UNIT_ZONE_VERIFY_H

@@ -4,6 +4,7 @@
 #include "zone.h"
 #include "unit/zone/model.h"
 #include "unit/zone/verify.h"
+#include "zone/region_layout.h"
 
 #include "base/reason.h"
 #include "unit/qname.h"
@@ -452,6 +453,7 @@ assert_valid(const struct image *image, const struct image_version *version)
 {
 	struct reason reason = { 0 };
 
+	image_check_invariants(image);
 	if (image_verify(image, version, &reason) != OK)
 		fail_msg("%s", reason.text);
 }
