@@ -1,5 +1,5 @@
 /*
- * Cookies and the rate limit of one query. See admission.h.
+ * Applies DNS cookies (RFC 7873) and the response rate limit to one query.
  */
 #include "nameserver/admission.h"
 
@@ -39,26 +39,26 @@ admission_decide(const struct query_view *view, enum query_transport transport,
 			pace = client->pace(client->arg, tsig);
 	}
 	if (pace == PACE_DROP)
-		return NOT_ANSWERED;
+		return ADMISSION_DROPPED;
 	bool has_cookie = cookie->kind >= COOKIE_FIRST;
 	if (has_cookie)
 		reply_set_cookie(reply, cookie->bytes);
 	/* An error has no records, so it is as short as a slip. */
 	if (*rcode != RCODE_NOERROR)
-		return ADMITTED;
+		return ADMISSION_ACCEPTED;
 	if (cookie->kind == COOKIE_MALFORMED) {
 		*rcode = RCODE_FORMERR;
-		return TURNED_AWAY;
+		return ADMISSION_REJECTED;
 	}
-	/* 5.2.3: the client asks again with the cookie of this answer. 5.4: a
+	/* 5.2.3: the client retries with the cookie of this answer. 5.4: a
 	 * query without a question learns whether its cookie is valid. */
 	if ((has_cookie && pace == PACE_SLIP) ||
 	    (cookie->kind == COOKIE_INVALID && reply->query->qname_len == 0)) {
 		*rcode = RCODE_BADCOOKIE;
-		return TURNED_AWAY;
+		return ADMISSION_REJECTED;
 	}
 	if (pace == PACE_ANSWER)
-		return ADMITTED;
+		return ADMISSION_ACCEPTED;
 	reply_truncate(reply);
-	return TURNED_AWAY;
+	return ADMISSION_REJECTED;
 }

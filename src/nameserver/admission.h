@@ -1,8 +1,8 @@
 /*
- * Whether a query gets its answer: cookies (RFC 7873 5.2) and the response rate
- * limit. An attacker who forges the address of a victim makes us send it
- * answers that are longer than the queries. So a client that has not proved its
- * address, by TCP or by a cookie, gets only so many. Query threads.
+ * Admission control for queries: DNS cookies (RFC 7873 5.2) and response rate
+ * limiting. Both defend against reflection attacks with spoofed source
+ * addresses: a client that has not proved its address, by TCP or by a cookie,
+ * is rate limited. Query threads call this.
  */
 #ifndef NAMESERVER_ADMISSION_H
 #define NAMESERVER_ADMISSION_H
@@ -11,19 +11,19 @@
 #include "nameserver/query.h"
 
 enum admission {
-	ADMITTED,     /* answer as usual */
-	TURNED_AWAY,  /* answer with *rcode and no records */
-	NOT_ANSWERED, /* send nothing */
+	ADMISSION_ACCEPTED, /* answer as usual */
+	ADMISSION_REJECTED, /* answer with *rcode and no records */
+	ADMISSION_DROPPED,  /* send nothing */
 };
 
 /*
- * Check the cookie of a query, give the answer one, and count the answer
- * against the limit. Call it before the name is looked up.
+ * Check the cookie of a query, add one to the answer, and apply the rate limit.
+ * Call it before the name is looked up.
  * @param reply has no records yet; may get TC.
  * @param is_parsed false: the message is malformed, so its cookie is ignored.
  * @param tsig the valid signature of the query, or NULL.
  * @param cookie out; must live until the reply is finished.
- * @param rcode in: that of the answer so far; out: with TURNED_AWAY.
+ * @param rcode in: the RCODE so far; out: set with ADMISSION_REJECTED.
  */
 enum admission admission_decide(const struct query_view *view,
     enum query_transport transport, struct reply *reply, bool is_parsed,

@@ -1,10 +1,10 @@
 /*
- * The look-up: RFC 1034 4.3.2 with the wildcards of RFC 4592, the negative
- * answers of RFC 2308 and the short ANY of RFC 8482. With DO, each step says
- * which signatures and NSEC records prove it (RFC 4035 3.1, dnssec_proof.h).
+ * The look-up algorithm of RFC 1034 4.3.2, with wildcards (RFC 4592), negative
+ * answers (RFC 2308) and minimal ANY responses (RFC 8482). With DO, each step
+ * also adds its signatures and NSEC records (RFC 4035 3.1, dnssec_proof.h).
  *
- * Owners of records are always pointers: to the question's name (also for the
- * answer of a wildcard, so its case is kept), to the apex in it (SOA), to the
+ * Owner names are always compression pointers: to QNAME (also in a wildcard
+ * answer, which preserves its case), to the apex within it (SOA), or to the
  * rdata of a CNAME (its target) or of an NS (addresses).
  */
 #include "nameserver/answer.h"
@@ -52,7 +52,7 @@ wildcard_of(struct owner *out, const struct answer *a,
     const struct image_match *match)
 {
 	const struct qname *qname = &a->name.qname;
-	/* labels of the apex that the owner has, too (dns/name.h) */
+	/* apex labels that are also part of the owner (dns/name.h) */
 	unsigned n_prefix = (unsigned)(qname->n_labels - a->name.n_below);
 	bool is_at_apex = match->encloser_labels <= n_prefix;
 
@@ -129,7 +129,7 @@ put_absent(struct answer *a, const struct image_match *match)
 		return;
 	proof_note_absent(a->proof, a->name.qname.owner);
 	if (match->encloser_labels == a->name.qname.n_labels)
-		return; /* it exists, for the names below it */
+		return; /* an empty non-terminal */
 	wildcard_of(&wildcard, a, match);
 	proof_note_absent(a->proof, owner_blob(&wildcard));
 }
@@ -222,8 +222,8 @@ follow(struct answer *a, size_t start)
 }
 
 /*
- * RFC 6672 3.2, 3c: the name is below a DNAME. Write the DNAME and a CNAME that
- * is made of it, and look up the CNAME's target next.
+ * RFC 6672 3.2, 3c: the name is below a DNAME. Write the DNAME and a
+ * synthesized CNAME, and look up the CNAME's target next.
  */
 static enum step
 redirect(struct answer *a, const struct image_match *match,
@@ -353,7 +353,8 @@ answer_step(struct answer *a)
 	case MATCH_WILDCARD:
 		return answer_node(a, &match);
 	case MATCH_NONE:
-		/* RFC 6604 3: behind CNAMEs it is the RCODE of the last name */
+		/* RFC 6604 3: after CNAMEs, the RCODE is that of the last
+		 * name */
 		a->rcode = RCODE_NXDOMAIN;
 		put_absent(a, &match);
 		return STEP_DONE;
@@ -365,7 +366,7 @@ answer_step(struct answer *a)
 			answer_cut(a, &match);
 			return STEP_DONE;
 		}
-		/* RFC 6672 2.3: a DNAME leaves its own name alone */
+		/* RFC 6672 2.3: a DNAME does not redirect its own name */
 		return match.encloser_labels == a->name.qname.n_labels ?
 		    answer_node(a, &match) :
 		    redirect(a, &match, &dname);
@@ -373,7 +374,7 @@ answer_step(struct answer *a)
 	return STEP_DONE;
 }
 
-/* Write the NSEC records that are still due. */
+/* Write the queued NSEC records. */
 static void
 finish_proof(struct answer *a)
 {

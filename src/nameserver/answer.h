@@ -1,5 +1,6 @@
 /*
- * The look-up of a query in an image (RFC 1034 4.3.2). Query threads call it.
+ * Builds the answer to a query from the image (RFC 1034 4.3.2). Query threads
+ * call this.
  */
 #ifndef NAMESERVER_ANSWER_H
 #define NAMESERVER_ANSWER_H
@@ -34,9 +35,11 @@ struct answer {
 	uint16_t chain[ANSWER_CHAIN_MAX]; /* offsets of earlier names */
 };
 
-/* Decide which records of DNSSEC the answer gets, after apex, version and reply
- * are set. @param signing NULL: the zone is not signed.
- * @return whether the proof was begun. */
+/*
+ * Decide which DNSSEC records the answer gets. Set apex, version and reply
+ * first. @param signing NULL: the zone is not signed.
+ * @return whether the proof was begun.
+ */
 static inline bool
 answer_prepare(struct answer *answer, const struct signing *signing,
     struct proof *proof)

@@ -1,6 +1,7 @@
 /*
- * Looks at the whole prefix first. If that has too many free numbers, or too
- * many names, it goes on with random longer prefixes.
+ * Searches for available numbers with bounded work. It scans the whole prefix
+ * first. If that has too many available numbers, or too many names, it samples
+ * random longer prefixes.
  */
 #include "nameserver/available.h"
 
@@ -16,7 +17,7 @@ enum {
 	STEP_WORK = AVAILABLE_WORK / 2 / STEPS_MAX, /* names for each of them */
 };
 
-struct looking {
+struct search {
 	struct arena *arena;
 	const struct image_version *version;
 	size_t max;
@@ -36,65 +37,65 @@ is_used_up(void *arg)
 	return false;
 }
 
-/* Find numbers below a prefix. @param work names that may be looked at.
+/* Find numbers below a prefix. @param work how many names may be examined.
  * @return ERR_CLOSED: that was not enough; as available_numbers_find. */
 static enum status
-look_below(struct looking *looking, struct available_numbers *out,
+search_below(struct search *search, struct available_numbers *out,
     struct tn prefix, size_t work)
 {
 	const struct available_numbers_query query = { .prefix = prefix,
-		.digits = looking->digits,
-		.count = looking->max + 1 };
+		.digits = search->digits,
+		.count = search->max + 1 };
 	size_t n_checks = 1 + work / 256;
 	struct image_view view;
 	struct reason unused;
-	struct arena space;
+	struct arena scratch;
 
-	arena_init(&space);
-	image_view_init(&view, looking->version, is_used_up, &n_checks);
-	enum status status = available_numbers_find(out, looking->arena, &space,
-	    &view.view, &query, &unused);
-	arena_fini(&space);
+	arena_init(&scratch);
+	image_view_init(&view, search->version, is_used_up, &n_checks);
+	enum status status = available_numbers_find(out, search->arena,
+	    &scratch, &view.view, &query, &unused);
+	arena_fini(&scratch);
 	return view.is_cancelled ? ERR_CLOSED : status;
 }
 
-/* Go on with longer prefixes as long as they have enough free numbers. */
+/* Try longer prefixes as long as they have enough available numbers. */
 static void
-look_at_random(struct looking *looking, struct tn prefix, uint64_t random)
+search_at_random(struct search *search, struct tn prefix, uint64_t random)
 {
 	for (unsigned i = 0; i < STEPS_MAX; i++, random /= 10) {
 		struct tn longer = prefix;
 		struct available_numbers found;
 		if (!tn_push(&longer, (unsigned)(random % 10)))
 			return;
-		enum status status = look_below(looking, &found, longer,
+		enum status status = search_below(search, &found, longer,
 		    STEP_WORK);
-		/* too many names: that says nothing about free numbers */
+		/* too many names: numbers may still be available */
 		if (status == ERR_CLOSED) {
 			prefix = longer;
 			continue;
 		}
 		if (status != OK ||
-		    (found.n < looking->max && looking->found.n > 0))
+		    (found.n < search->max && search->found.n > 0))
 			continue; /* another digit */
-		looking->found = found;
+		search->found = found;
 		prefix = longer;
 	}
 }
 
 static struct blob
-make_txts(struct looking *looking)
+make_txts(struct search *search)
 {
-	const struct available_numbers *found = &looking->found;
-	size_t n = found->n < looking->max ? found->n : looking->max;
-	size_t count = n + looking->has_more;
+	const struct available_numbers *found = &search->found;
+	size_t n = found->n < search->max ? found->n : search->max;
+	size_t count = n + search->has_more;
 	size_t len = RRSET_HEAD_LEN +
 	    count * (RDATA_HEAD_LEN + 1 + TN_DIGITS_MAX);
 	char text[TN_DIGITS_MAX + 1];
 
 	if (count == 0)
 		return (struct blob){ .data = NULL };
-	struct writer w = writer_make(arena_alloc(looking->arena, len), len);
+	struct writer w = writer_make(arena_alloc(search->arena, len), len);
 	write_u16(&w, TYPE_TXT);
 	write_u32(&w, 0); /* TTL */
 	write_u16(&w, (uint16_t)count);
@@ -112,7 +113,7 @@ make_txts(struct looking *looking)
 	return (struct blob){ w.start, writer_len(&w) };
 }
 
-/* Read the prefix: one label of digits. @return false: it is none. */
+/* Read the prefix: one label of digits. @return false: malformed. */
 static bool
 read_prefix(struct tn *out, struct blob owner)
 {
@@ -135,7 +136,7 @@ available_find(struct whois *out, struct arena *arena,
     const struct image_version *version, struct blob owner, size_t max,
     uint64_t random)
 {
-	struct looking looking = {
+	struct search search = {
 		.arena = arena, .version = version, .max = max
 	};
 	struct tn prefix;
@@ -143,18 +144,18 @@ available_find(struct whois *out, struct arena *arena,
 	*out = (struct whois){ .is_made = true };
 	if (!read_prefix(&prefix, owner))
 		return;
-	enum status status = look_below(&looking, &looking.found, prefix,
+	enum status status = search_below(&search, &search.found, prefix,
 	    AVAILABLE_WORK / 2);
 	if (status == ERR_CLOSED)
-		looking.found.n = 0;
-	looking.digits = looking.found.sampled_digits;
-	out->exists = status == ERR_CLOSED || looking.found.n_pools > 0;
-	looking.has_more = status == ERR_CLOSED || looking.found.n > max ||
-	    looking.found.is_cut;
-	if (looking.found.n_pools > 0)
-		prefix = looking.found
-			     .pools[(random >> 40) % looking.found.n_pools];
-	if (looking.has_more)
-		look_at_random(&looking, prefix, random);
-	out->rrsets = make_txts(&looking);
+		search.found.n = 0;
+	search.digits = search.found.sampled_digits;
+	out->exists = status == ERR_CLOSED || search.found.n_pools > 0;
+	search.has_more = status == ERR_CLOSED || search.found.n > max ||
+	    search.found.is_cut;
+	if (search.found.n_pools > 0)
+		prefix = search.found
+			     .pools[(random >> 40) % search.found.n_pools];
+	if (search.has_more)
+		search_at_random(&search, prefix, random);
+	out->rrsets = make_txts(&search);
 }

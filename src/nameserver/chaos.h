@@ -1,8 +1,8 @@
 /*
- * Class CHAOS: which server answers, and its version (RFC 4892: id.server,
- * hostname.bind, version.bind), if the settings allow that. whoami.e164d tells
- * everybody the zone, and the holder of a key its role and OCN. Query threads
- * call it.
+ * Class CHAOS: the server's identity and version (RFC 4892: id.server,
+ * hostname.bind, version.bind), if configured. whoami.e164d returns the zone
+ * name and, for a signed query, the key's role and OCN. Query threads call
+ * this.
  */
 #ifndef NAMESERVER_CHAOS_H
 #define NAMESERVER_CHAOS_H

@@ -1,4 +1,4 @@
-/* Writes the records of dnssec_proof.h. */
+/* Synthesizes the RRSIG and NSEC records of an answer (RFC 4035 3.1). */
 #include "nameserver/dnssec_proof.h"
 
 #include "base/check.h"
@@ -10,7 +10,7 @@
 enum { POINTER = 0xc000 };
 
 /* Where and how records are written. */
-struct spot {
+struct placement {
 	enum message_section section;
 	struct blob labels; /* of the owner, in front of a pointer */
 	uint16_t offset;    /* for that pointer */
@@ -33,7 +33,7 @@ proof_begin(struct proof *proof, const struct dname *apex,
 }
 
 static bool
-is_over(const struct proof *proof)
+is_stopped(const struct proof *proof)
 {
 	return proof->has_failed || (proof->reply->flags & FLAG_TC) != 0;
 }
@@ -47,28 +47,29 @@ apex_offset(const struct proof *proof)
 
 /*
  * Add a record whose rdata begins with `front`.
- * @param n_more bytes of rdata that the caller writes behind it.
- * @return where these are; NULL: there is no space.
+ * @param n_more bytes of rdata that the caller writes after it.
+ * @return where to write them; NULL: there is no space.
  */
 static uint8_t *
-put_record(struct proof *proof, const struct spot *spot, uint16_t type,
-    struct blob front, size_t n_more)
+put_record(struct proof *proof, const struct placement *placement,
+    uint16_t type, struct blob front, size_t n_more)
 {
 	struct reply *reply = proof->reply;
 	struct writer w = writer_make(reply_tail(reply),
 	    reply_space(reply, type));
 
-	write_bytes(&w, spot->labels.data, spot->labels.len);
-	write_u16(&w, (uint16_t)(POINTER | spot->offset));
+	write_bytes(&w, placement->labels.data, placement->labels.len);
+	write_u16(&w, (uint16_t)(POINTER | placement->offset));
 	write_u16(&w, type);
 	write_u16(&w, CLASS_IN);
-	write_u32(&w, spot->ttl);
+	write_u32(&w, placement->ttl);
 	write_u16(&w, (uint16_t)(front.len + n_more));
 	write_bytes(&w, front.data, front.len);
 	uint8_t *more = writer_advance(&w, n_more);
-	if (!w.bad && reply_take(reply, spot->section, type, 1, writer_len(&w)))
+	if (!w.bad &&
+	    reply_take(reply, placement->section, type, 1, writer_len(&w)))
 		return more;
-	if (spot->section != SECTION_ADDITIONAL)
+	if (placement->section != SECTION_ADDITIONAL)
 		reply_truncate(reply);
 	return NULL;
 }
@@ -88,22 +89,23 @@ charge(struct proof *proof)
 }
 
 static void
-put_rrsigs(struct proof *proof, const struct spot *spot, struct rrsig_set *set)
+put_rrsigs(struct proof *proof, const struct placement *placement,
+    struct rrsig_set *set)
 {
 	const struct rrsig_plan plan = rrsig_plan(proof->signing, set);
 
 	ensure(rrsig_data_len(proof->apex, set) <= sizeof proof->data);
 	rrsig_sort(set);
-	for (unsigned i = 0; i < plan.n_keys && !is_over(proof); i++) {
+	for (unsigned i = 0; i < plan.n_keys && !is_stopped(proof); i++) {
 		struct sign_job job = { .key = &plan.keys[i] };
 		job.data = rrsig_data_write(proof->data, proof->apex, set,
 		    &plan, i);
-		job.signature = put_record(proof, spot, TYPE_RRSIG,
+		job.signature = put_record(proof, placement, TYPE_RRSIG,
 		    rrsig_front(job.data, proof->apex), RRSIG_SIGNATURE);
 		if (job.signature == NULL)
 			return;
 		struct sign_batch batch = {
-			.jobs = &job, .n = 1, .keeps = true
+			.jobs = &job, .n = 1, .should_cache = true
 		};
 		signer_look_up(&proof->signer, &batch);
 		if (batch.n > 0 && charge(proof) &&
@@ -140,14 +142,14 @@ proof_sign(struct proof *proof, enum message_section section, struct blob owner,
 {
 	struct blob rdatas[RRSIG_SET_MAX] UNINITIALIZED;
 	struct rrsig_set set = { .owner = owner, .rdatas = rdatas };
-	const struct spot spot = {
+	const struct placement placement = {
 		.section = section, .offset = offset, .ttl = rrset->ttl
 	};
 
-	if (is_over(proof))
+	if (is_stopped(proof))
 		return;
 	if (read_rrset(proof, &set, rrset))
-		put_rrsigs(proof, &spot, &set);
+		put_rrsigs(proof, &placement, &set);
 	else
 		proof->has_failed = true;
 }
@@ -171,11 +173,11 @@ proof_sign_negative(struct proof *proof)
 {
 	struct rrsig_set set;
 	struct blob rdata;
-	const struct spot spot = { .section = SECTION_AUTHORITY,
+	const struct placement placement = { .section = SECTION_AUTHORITY,
 		.offset = apex_offset(proof),
 		.ttl = read_soa(proof, &set, &rdata) };
 
-	put_rrsigs(proof, &spot, &set);
+	put_rrsigs(proof, &placement, &set);
 }
 
 void
@@ -221,32 +223,33 @@ make_nsec(struct proof *proof, struct blob owner)
 
 /* @param spot without its TTL. */
 static void
-put_nsec(struct proof *proof, struct spot spot, struct blob owner)
+put_nsec(struct proof *proof, struct placement placement, struct blob owner)
 {
 	size_t start = proof->reply->len;
 	struct rrsig_set set;
 	struct blob rdata;
 
-	spot.ttl = read_soa(proof, &set, &rdata);
-	if (is_over(proof))
+	placement.ttl = read_soa(proof, &set, &rdata);
+	if (is_stopped(proof))
 		return;
 	rdata = make_nsec(proof, owner);
-	if (put_record(proof, &spot, TYPE_NSEC, rdata, 0) == NULL)
+	if (put_record(proof, &placement, TYPE_NSEC, rdata, 0) == NULL)
 		return;
 	if ((proof->reply->query->edns.flags & EDNS_FLAG_DO) == 0) {
-		(void)charge(proof); /* or a walk without DO would be free */
+		/* or zone walking without DO would cost nothing */
+		(void)charge(proof);
 		return;
 	}
-	if (spot.labels.len > 0 && start <= REPLY_POINTER_MAX) {
-		spot.labels.len = 0;
-		spot.offset = (uint16_t)start;
+	if (placement.labels.len > 0 && start <= REPLY_POINTER_MAX) {
+		placement.labels.len = 0;
+		placement.offset = (uint16_t)start;
 	}
 	set = (struct rrsig_set){ .owner = owner,
 		.type = TYPE_NSEC,
-		.ttl = spot.ttl,
+		.ttl = placement.ttl,
 		.rdatas = &rdata,
 		.n = 1 };
-	put_rrsigs(proof, &spot, &set);
+	put_rrsigs(proof, &placement, &set);
 }
 
 void
@@ -257,10 +260,12 @@ proof_flush(struct proof *proof)
 	for (unsigned i = 0; i < proof->n_nsecs; i++) {
 		const struct blob owner = owner_blob(&proof->nsecs[i]);
 		size_t len = rrsig_name(name, proof->apex, owner);
-		const struct spot spot = { .section = SECTION_AUTHORITY,
+		const struct placement placement = {
+			.section = SECTION_AUTHORITY,
 			.labels = { name, len - proof->apex->len },
-			.offset = apex_offset(proof) };
-		put_nsec(proof, spot, owner);
+			.offset = apex_offset(proof)
+		};
+		put_nsec(proof, placement, owner);
 	}
 	proof->n_nsecs = 0;
 }
@@ -269,6 +274,6 @@ void
 proof_answer_nsec(struct proof *proof, struct blob owner, uint16_t offset)
 {
 	put_nsec(proof,
-	    (struct spot){ .section = SECTION_ANSWER, .offset = offset },
+	    (struct placement){ .section = SECTION_ANSWER, .offset = offset },
 	    owner);
 }

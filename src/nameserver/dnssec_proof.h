@@ -1,10 +1,10 @@
 /*
- * The records of DNSSEC in an answer (RFC 4035 3.1): an RRSIG behind each
- * RRset, and the NSEC records that prove what does not exist. Those belong in
- * the authority section, so they are noted during the look-up and written after
- * it. Query threads call this. It allocates nothing.
+ * The DNSSEC records in an answer (RFC 4035 3.1): an RRSIG after each RRset,
+ * and NSEC records for authenticated denial of existence. The NSEC records
+ * belong in the authority section, so they are collected during the look-up and
+ * written afterwards. Query threads call this. It allocates nothing.
  *
- * A function that finds no space truncates the reply, and later ones do
+ * A function that runs out of space truncates the reply; later calls then do
  * nothing.
  */
 #ifndef NAMESERVER_DNSSEC_PROOF_H
@@ -24,15 +24,16 @@ enum { PROOF_NSECS_MAX = 20 }; /* one for each CNAME, and two at the end */
 /* One for each query thread. */
 struct proof {
 	struct signer signer;
-	/* of the answer that is being made; proof_begin sets them */
+	/* of the current answer; proof_begin sets them */
 	const struct dname *apex;
 	const struct image_version *version;
 	const struct signing *signing;
 	struct reply *reply;
 	bool has_failed; /* a signature cannot be made: answer SERVFAIL */
-	const struct query_client *account; /* of new signatures; NULL: free */
-	bool is_proven;                     /* the account's address */
-	bool is_over_budget;                /* that is why it has failed */
+	/* is charged for new signatures; may be NULL */
+	const struct query_client *account;
+	bool is_proven;      /* its address is verified */
+	bool is_over_budget; /* the cause of has_failed */
 	unsigned n_nsecs;
 	struct owner nsecs[PROOF_NSECS_MAX];
 	/* space for an RRset, and for the data that its signature covers */
@@ -46,10 +47,11 @@ void proof_begin(struct proof *proof, const struct dname *apex,
     struct reply *reply);
 
 /*
- * Add the RRSIGs of an RRset. In the additional section they are left out if
- * there is no space.
- * @param owner the name that has the records: for a wildcard its own.
- * @param tn, offset as for section_put.
+ * Add the RRSIGs of an RRset. In the additional section they are omitted if
+ * they do not fit.
+ * @param owner the name that has the records; for a wildcard answer, the
+ * wildcard.
+ * @param offset of the owner's name in the reply.
  */
 void proof_sign(struct proof *proof, enum message_section section,
     struct blob owner, const struct image_rrset *rrset, uint16_t offset);
@@ -57,13 +59,13 @@ void proof_sign(struct proof *proof, enum message_section section,
 /* Add the RRSIG of the SOA in a negative answer, with the SOA's lowered TTL. */
 void proof_sign_negative(struct proof *proof);
 
-/* Note the NSEC of a name that has records. */
+/* Queue the NSEC of a name that has records. */
 void proof_note(struct proof *proof, struct blob owner);
 
-/* Note the NSEC that covers a name without records. */
+/* Queue the NSEC that covers a name without records. */
 void proof_note_absent(struct proof *proof, struct blob owner);
 
-/* Add the noted NSEC records and their RRSIGs to the authority section. */
+/* Add the queued NSEC records and their RRSIGs to the authority section. */
 void proof_flush(struct proof *proof);
 
 /* Answer with the NSEC of a name, and with its RRSIG if the query has DO.

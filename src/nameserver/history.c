@@ -1,4 +1,7 @@
-/* Collects events, and leaves out the least important ones if they are many. */
+/*
+ * Collects the events that a reader may see, and drops the least important ones
+ * if there are too many.
+ */
 #include "nameserver/history.h"
 
 #include "base/list_sort.h"
@@ -16,13 +19,13 @@ struct item {
 	struct item *next;
 	uint64_t slot;
 	uint16_t at;
-	unsigned order; /* of events in one part */
+	unsigned order; /* of events in one entry */
 	enum event_kind kind;
 	uint64_t code_until_ms; /* latest end of a carrier's code; else 0 */
 	struct blob txt;
 };
 
-struct collecting {
+struct collector {
 	struct arena *arena;
 	const struct history_reader *reader;
 	struct tn number; /* whose events are read now */
@@ -37,7 +40,7 @@ is_subscriber(const struct history_reader *reader)
 	return !reader->is_authority && reader->ocn[0] == '\0';
 }
 
-/* Whether the number may have another user after this event. */
+/* Whether the number may have another subscriber after this event. */
 static bool
 begins_subscriber(const struct history_entry *entry,
     const struct history_event *event)
@@ -47,58 +50,57 @@ begins_subscriber(const struct history_entry *entry,
 	    (event->kind == EVENT_PIN_SET && entry->role != ROLE_NONE);
 }
 
-/* Forget the events of the entries before this one. A carrier's port code
+/* Drop the events of the entries before this one. A carrier's port code
  * outlives a new PIN, so its event stays while the code may be valid. */
 static void
-forget_before(struct collecting *collecting, const struct history_entry *entry,
+drop_before(struct collector *collector, const struct history_entry *entry,
     bool keeps_code)
 {
-	for (struct item **at = &collecting->items; *at != NULL;) {
+	for (struct item **at = &collector->items; *at != NULL;) {
 		if (((*at)->slot == entry->slot && (*at)->at == entry->at) ||
 		    (keeps_code && entry->time_ms < (*at)->code_until_ms)) {
 			at = &(*at)->next;
 			continue;
 		}
 		*at = (*at)->next;
-		collecting->n--;
+		collector->n--;
 	}
 }
 
 static bool
-take_part(void *arg, const struct history_entry *entry)
+visit_entry(void *arg, const struct history_entry *entry)
 {
-	struct collecting *collecting = arg;
-	const struct history_reader *reader = collecting->reader;
+	struct collector *collector = arg;
+	const struct history_reader *reader = collector->reader;
 	struct event_reader events;
 	struct history_event event;
 	uint8_t txt[EVENT_TXT_MAX];
 
 	events_begin(&events, entry->events);
 	for (unsigned order = 0; events_next(&events, &event); order++) {
-		if (event.is_block != collecting->is_block ||
-		    tn_compare(event.number, collecting->number) != 0 ||
+		if (event.is_block != collector->is_block ||
+		    tn_compare(event.number, collector->number) != 0 ||
 		    event.kind >= EVENT_KINDS ||
 		    (!reader->is_authority && !is_subscriber(reader) &&
 			!history_event_concerns(&event, reader->ocn)))
 			continue;
 		if (is_subscriber(reader) && begins_subscriber(entry, &event))
-			forget_before(collecting, entry,
+			drop_before(collector, entry,
 			    event.kind == EVENT_PIN_SET);
 		size_t len = history_event_txt(txt, entry, &event, reader);
-		struct item *item = arena_alloc(collecting->arena,
-		    sizeof *item);
-		*item = (struct item){ .next = collecting->items,
+		struct item *item = arena_alloc(collector->arena, sizeof *item);
+		*item = (struct item){ .next = collector->items,
 			.slot = entry->slot,
 			.at = entry->at,
 			.order = order,
 			.kind = event.kind,
 			.txt = {
-			    arena_copy(collecting->arena, txt, len), len } };
+			    arena_copy(collector->arena, txt, len), len } };
 		if (event.kind == EVENT_CODE_GIVEN && entry->role != ROLE_NONE)
 			item->code_until_ms = entry->time_ms +
 			    CODE_TTL_MAX * UINT64_C(1000);
-		collecting->items = item;
-		collecting->n++;
+		collector->items = item;
+		collector->n++;
 	}
 	return true;
 }
@@ -116,24 +118,24 @@ compare(const void *a, const void *b)
 	return (int)x->order - (int)y->order;
 }
 
-/* Leave out the oldest events of a weight, until at most EVENTS_MINOR_MAX of
- * the lighter ones are left. */
+/* Drop the oldest events of one weight, until at most EVENTS_MINOR_MAX minor
+ * events are left. */
 static void
-thin_out(struct collecting *collecting, enum event_weight lightest)
+thin_out(struct collector *collector, enum event_weight lightest)
 {
 	size_t n_minor = 0;
 
-	for (const struct item *item = collecting->items; item != NULL;
+	for (const struct item *item = collector->items; item != NULL;
 	     item = item->next)
 		n_minor += history_event_weight(item->kind) < WEIGHT_HOLDER;
-	for (struct item **at = &collecting->items;
+	for (struct item **at = &collector->items;
 	     *at != NULL && n_minor > EVENTS_MINOR_MAX;) {
 		if (history_event_weight((*at)->kind) != lightest) {
 			at = &(*at)->next;
 			continue;
 		}
 		*at = (*at)->next;
-		collecting->n--;
+		collector->n--;
 		n_minor--;
 	}
 }
@@ -143,34 +145,34 @@ history_list(struct arena *arena, struct blob **out, size_t *n,
     const struct history_source *source, const struct name_class *name,
     const struct history_reader *reader)
 {
-	struct collecting collecting = { .arena = arena, .reader = reader };
+	struct collector collector = { .arena = arena, .reader = reader };
 	const char *ocn = reader->is_authority ? "" : reader->ocn;
 	unsigned n_digits = tn_count(name->tn);
 	enum status status = OK;
 
 	if (name->kind == NAME_NUMBER) {
-		collecting.number = name->tn;
+		collector.number = name->tn;
 		status = source->of_number(source->arg, name->tn, false, ocn,
-		    take_part, &collecting);
+		    visit_entry, &collector);
 		n_digits--; /* a block is longer than its prefix */
 	}
 	if (is_subscriber(reader))
-		n_digits = 0; /* blocks are the business of carriers */
-	collecting.is_block = true;
+		n_digits = 0; /* only carriers see the events of blocks */
+	collector.is_block = true;
 	for (unsigned i = 1; i <= n_digits && status == OK; i++) {
-		collecting.number = tn_prefix(name->tn, i);
-		status = source->of_number(source->arg, collecting.number, true,
-		    ocn, take_part, &collecting);
+		collector.number = tn_prefix(name->tn, i);
+		status = source->of_number(source->arg, collector.number, true,
+		    ocn, visit_entry, &collector);
 	}
 	if (status != OK)
 		return status;
-	collecting.items = list_sort(collecting.items,
+	collector.items = list_sort(collector.items,
 	    offsetof(struct item, next), compare);
-	thin_out(&collecting, WEIGHT_LOW);
-	thin_out(&collecting, WEIGHT_MIDDLE);
-	*out = arena_alloc(arena, collecting.n * sizeof **out);
+	thin_out(&collector, WEIGHT_LOW);
+	thin_out(&collector, WEIGHT_MIDDLE);
+	*out = arena_alloc(arena, collector.n * sizeof **out);
 	*n = 0;
-	for (const struct item *item = collecting.items; item != NULL;
+	for (const struct item *item = collector.items; item != NULL;
 	     item = item->next)
 		(*out)[(*n)++] = item->txt;
 	return OK;
@@ -202,7 +204,7 @@ make_rrset(struct arena *arena, const struct blob *txts, size_t n)
 	return (struct blob){ w.start, writer_len(&w) };
 }
 
-/* Answer for the zone of events of an OCN: with its SOA only. */
+/* Answer a query for an OCN's event feed, which has only an SOA. */
 static enum status
 find_feed(struct whois *out, struct arena *arena,
     const struct history_source *source)

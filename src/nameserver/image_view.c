@@ -1,4 +1,4 @@
-/* Passes the calls of a view on to a version of the image. */
+/* Implements the callbacks of a view on a version of the image. */
 #include "nameserver/image_view.h"
 
 enum { NAMES_PER_CHECK = 256 };
@@ -7,7 +7,7 @@ static bool
 is_cancelled(struct image_view *view)
 {
 	if (!view->is_cancelled && view->n_names++ % NAMES_PER_CHECK == 0)
-		view->is_cancelled = view->is_over(view->arg);
+		view->is_cancelled = view->should_stop(view->arg);
 	return view->is_cancelled;
 }
 
@@ -57,7 +57,7 @@ is_full(void *arg, struct tn prefix)
 
 void
 image_view_init(struct image_view *out, const struct image_version *version,
-    bool (*is_over)(void *arg), void *arg)
+    bool (*should_stop)(void *arg), void *arg)
 {
 	*out = (struct image_view){
 		.view = { .arg = out,
@@ -68,7 +68,7 @@ image_view_init(struct image_view *out, const struct image_version *version,
 		    .is_full = is_full,
 		    .serial = image_serial(version) },
 		.version = version,
-		.is_over = is_over,
+		.should_stop = should_stop,
 		.arg = arg,
 	};
 }

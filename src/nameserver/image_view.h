@@ -1,7 +1,7 @@
 /*
- * A version of the image as the judge's functions read it (model/view.h): only
- * public names. The reader can be stopped on the way, because there may be
- * millions. One thread at a time.
+ * Presents a version of the image as a view (model/view.h), so that the rules
+ * can read it. It has only public names. A scan can be cancelled, because there
+ * may be millions of them. One thread at a time.
  */
 #ifndef NAMESERVER_IMAGE_VIEW_H
 #define NAMESERVER_IMAGE_VIEW_H
@@ -12,17 +12,18 @@
 #include <stdbool.h>
 
 struct image_view {
-	struct view view; /* hand this to the judge; its arg is the struct */
+	struct view view; /* pass this to the rules; its arg is the struct */
 	const struct image_version *version;
-	/* Asked every few hundred names whether to give up. From then on the
-	 * view shows no more names, so what was found is wrong. */
-	bool (*is_over)(void *arg);
+	/* Polled every few hundred names. Once it returns true the view yields
+	 * no more names, so the result must be discarded. */
+	bool (*should_stop)(void *arg);
 	void *arg;
 	unsigned n_names;
-	bool is_cancelled; /* is_over has said so */
+	bool is_cancelled; /* should_stop has returned true */
 };
 
 void image_view_init(struct image_view *out,
-    const struct image_version *version, bool (*is_over)(void *arg), void *arg);
+    const struct image_version *version, bool (*should_stop)(void *arg),
+    void *arg);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * Makes names ready for look-up: labels in reverse order and lower case. It
- * runs for each query.
+ * Converts query names to owner form: labels in reverse order and lower case.
+ * This runs for every query.
  */
 #include "nameserver/qname.h"
 
@@ -9,7 +9,7 @@
 
 #include <string.h>
 
-/* Whether the bytes are the apex, without case. */
+/* Whether the bytes equal the apex, ignoring case. */
 static bool
 ends_with_apex(const uint8_t *tail, const struct dname *apex)
 {
@@ -21,7 +21,7 @@ ends_with_apex(const uint8_t *tail, const struct dname *apex)
 /* Copy labels in reverse order and lower case.
  * @return their count; 0: owner_len is not at the end of a label. */
 static unsigned
-turn_labels(uint8_t *owner, const uint8_t *wire, size_t owner_len)
+reverse_labels(uint8_t *owner, const uint8_t *wire, size_t owner_len)
 {
 	size_t at = owner_len;
 	unsigned n = 0;
@@ -41,7 +41,7 @@ turn_labels(uint8_t *owner, const uint8_t *wire, size_t owner_len)
 }
 
 /* The fast path of query_name_make, for a name that is a number, as nearly all
- * are. @return false: it is none. */
+ * are. @return false: it is not a number. */
 static bool
 make_number(struct query_name *out, const uint8_t *wire, size_t owner_len)
 {
@@ -74,7 +74,7 @@ query_name_make(struct query_name *out, const uint8_t *wire, size_t len,
 	size_t owner_len = len - apex->len;
 	if (apex->n_digits == 0 && make_number(out, wire, owner_len))
 		return true;
-	unsigned n_labels = turn_labels(out->owner, wire, owner_len);
+	unsigned n_labels = reverse_labels(out->owner, wire, owner_len);
 	if (owner_len > 0 && n_labels == 0)
 		return false;
 	out->n_below = (uint8_t)n_labels;

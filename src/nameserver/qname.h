@@ -1,6 +1,6 @@
 /*
- * Names of a message, ready for look-up: whether a name is in the zone, its
- * owner form, and the number in it.
+ * Prepares a name from a message for look-up: checks that it is in the zone,
+ * converts it to owner form, and extracts the number.
  */
 #ifndef NAMESERVER_QNAME_H
 #define NAMESERVER_QNAME_H
@@ -14,7 +14,7 @@
 /* It points into itself, so it must not be copied. */
 struct query_name {
 	struct qname qname;
-	uint8_t n_below; /* labels below the apex, as the message has them */
+	uint8_t n_below; /* labels below the apex, as in the message */
 	uint8_t owner[OWNER_MAX];
 };
 
@@ -26,8 +26,8 @@ struct query_name {
 bool query_name_make(struct query_name *out, const uint8_t *wire, size_t len,
     const struct dname *apex);
 
-/* Delegated zones: secondaries refer queries for them to the registrars. Their
- * answers are made when somebody asks. */
+/* The zone and its delegated subzones. Secondaries refer queries for the
+ * subzones to the registrars, which synthesize the answers on demand. */
 enum query_zone {
 	QUERY_ZONE,      /* the public zone itself */
 	QUERY_WHOIS,     /* at or below w.<apex> */
@@ -36,7 +36,7 @@ enum query_zone {
 	QUERY_TABLES,    /* e164d, in class CHAOS (e164d/tables.h) */
 };
 
-/* The one that has the name. */
+/* The zone that contains the name. */
 enum query_zone query_name_zone(const struct query_name *name);
 
 #endif

@@ -1,11 +1,11 @@
 /*
- * Answers one message: a straight line of refusals, then one look-up. Nothing
- * is allocated here or below: the answer grows in the caller's buffer, records
- * are copied into it from the image, and names are kept as offsets. (OpenSSL
+ * Answers one message: a sequence of checks, then one look-up. Nothing is
+ * allocated here or below: the answer is built in the caller's buffer, records
+ * are copied into it from the image, and names are stored as offsets. (OpenSSL
  * allocates when it checks a signature with a known key.)
  *
  * A message gets no answer if it is shorter than a header or is a response:
- * otherwise two servers could answer each other for ever.
+ * otherwise two servers could answer each other forever.
  */
 #include "nameserver/query.h"
 
@@ -61,7 +61,7 @@ has_records(const struct message *m)
 	    m->counts[SECTION_AUTHORITY] > authority_max;
 }
 
-/* Refuse QTYPEs that are no types of records. */
+/* Refuse meta-types that we do not serve. */
 static struct verdict
 classify_type(uint16_t qtype)
 {
@@ -83,7 +83,7 @@ classify_type(uint16_t qtype)
 	}
 }
 
-/* The signature comes before everything that it covers (RFC 8945 5.1). */
+/* TSIG is checked before everything that it covers (RFC 8945 5.1). */
 static struct verdict
 classify_message(const struct query_env *env, const struct query_view *view,
     const struct message *m, struct signature *signature)
@@ -120,7 +120,8 @@ struct exchange {
 	enum query_transport transport;
 };
 
-/* Whether allow-query shuts the client out. A deferred query has passed. */
+/* Whether allow-query denies the client. A deferred query was already
+ * checked. */
 static bool
 is_denied(const struct exchange *exchange)
 {
@@ -149,7 +150,7 @@ is_exempt(const struct query_env *env, const struct message *m)
 	    (zone == QUERY_WHOIS || zone == QUERY_HISTORY);
 }
 
-/* Say what the caller has to look up, and for whom. */
+/* Defer the query: record what the caller must look up, and for whom. */
 static void
 want_whois(struct query_result *result, const struct query_name *name,
     enum query_zone zone, const struct keyring_key *key)
@@ -163,7 +164,7 @@ want_whois(struct query_result *result, const struct query_name *name,
 		memcpy(result->reader.ocn, key->ocn, sizeof key->ocn);
 }
 
-/* The PIN of a query without a key; len 0: it has none that can be right. */
+/* The PIN of an unsigned query; len 0: absent, or cannot be valid. */
 static struct blob
 find_pin(const struct message *m, struct blob owner)
 {
@@ -176,7 +177,7 @@ find_pin(const struct message *m, struct blob owner)
 }
 
 /* Answer below w.<apex> or h.<apex>, for a key or a PIN, or below free.<apex>.
- * The first time say what the caller has to look up. */
+ * The first call defers the query. */
 static struct verdict
 answer_whois(struct exchange *exchange, const struct query_name *name,
     enum query_zone zone_kind)
@@ -213,8 +214,8 @@ answer_whois(struct exchange *exchange, const struct query_name *name,
 	return refuse(rcode, EDNS_ERROR_NONE);
 }
 
-/* Answer in class CHAOS: at once, or with a table that the caller makes. Tables
- * are long and cost work, so UDP is told to ask over TCP. */
+/* Answer in class CHAOS: immediately, or with a table that the caller builds.
+ * Tables are long and expensive, so UDP clients get TC. */
 static struct verdict
 answer_chaos(struct exchange *exchange)
 {
@@ -254,8 +255,8 @@ answer_chaos(struct exchange *exchange)
 	return refuse(RCODE_NOERROR, EDNS_ERROR_NONE);
 }
 
-/* The client's budget of signatures is spent. If its address may be forged, it
- * is told to prove it, and then has another budget. */
+/* The client has exhausted its budget of signatures. If its address may be
+ * spoofed, ask it to prove the address; it then gets a separate budget. */
 static struct verdict
 refuse_signing(struct exchange *exchange, bool is_proven)
 {
@@ -286,7 +287,8 @@ answer_zone(struct exchange *exchange)
 	answer.apex = &env->apex;
 	answer.version = exchange->view->version;
 	answer.reply = exchange->reply;
-	/* RFC 1995 2: over UDP the SOA says whether to ask over TCP */
+	/* RFC 1995 2: over UDP the SOA tells the client whether to retry over
+	 * TCP */
 	answer.qtype = m->qtype == TYPE_IXFR ? TYPE_SOA : m->qtype;
 	answer.rcode = RCODE_NOERROR;
 	answer.owner = MESSAGE_HEADER;
@@ -336,7 +338,7 @@ answer_notify(struct exchange *exchange)
 	return refuse(RCODE_NOERROR, EDNS_ERROR_NONE);
 }
 
-/* Let the caller start a transfer if the client may have it. Over UDP answer
+/* Have the caller start a transfer if the client is authorized. Over UDP answer
  * with our SOA. */
 static struct verdict
 answer_transfer(struct exchange *exchange)
@@ -356,8 +358,8 @@ answer_transfer(struct exchange *exchange)
 	return answer_zone(exchange);
 }
 
-/* Judge a message that message_parse has refused. @param is_parsed out: set if
- * the message only asks for a cookie. */
+/* Classify a message that message_parse has rejected. @param is_parsed out: set
+ * if the message only asks for a cookie. */
 static struct verdict
 classify_malformed(const struct query_view *view, struct message *m,
     bool *is_parsed)
@@ -414,9 +416,9 @@ query_answer(const struct query_env *env, const struct query_view *view,
 		    &reply, is_parsed,
 		    signature.kind == SIGNATURE_GOOD ? &signature.state : NULL,
 		    &result->cookie, &rcode);
-		if (admission == NOT_ANSWERED)
+		if (admission == ADMISSION_DROPPED)
 			return 0;
-		if (admission == TURNED_AWAY)
+		if (admission == ADMISSION_REJECTED)
 			verdict = refuse(rcode, EDNS_ERROR_NONE);
 		if (view->is_guarded && verdict.answer == ANSWER_ZONE &&
 		    !is_exempt(env, &m) && is_denied(&exchange))
@@ -442,16 +444,15 @@ query_answer(const struct query_env *env, const struct query_view *view,
 	return signature_finish(&signature, env, view, &reply, len);
 }
 
+/* --- prefetching for a batch of messages */
+
+enum { BATCH_MAX = 64 }; /* further messages are not prefetched */
+
 /*
- * Finds the numbers that a batch of messages asks for, so that the image can
- * load their memory in parallel.
+ * Read the single-digit labels at the start of QNAME; the last one is the
+ * number's first digit. The message is not validated: a wrong number only
+ * prefetches the wrong memory.
  */
-
-enum { BATCH_MAX = 64 }; /* further messages are left out */
-
-/* Read the labels of one digit at the start of the question's name; the last
- * one is the number's first digit. The message is not checked: a wrong number
- * only loads the wrong memory. */
 static struct tn
 number_of(struct blob message)
 {

@@ -1,8 +1,8 @@
 /*
- * Queries: one DNS message in, one out; the whole server without a socket. It
- * uses no lock, no allocated memory and no clock. RFC 1034 4.3.2, 1035, 2181,
- * 2308, 4592, 6891, 8482, 8945. Query threads call it while they may read the
- * view (zone/image.h).
+ * Query processing: one DNS message in, one out. This is the whole name server
+ * except for the sockets. It uses no locks, no allocation and no clock. RFC
+ * 1034 4.3.2, 1035, 2181, 2308, 4592, 6891, 8482, 8945. Query threads call it
+ * while they hold the view's version (zone/image.h).
  */
 #ifndef NAMESERVER_QUERY_H
 #define NAMESERVER_QUERY_H
@@ -20,7 +20,7 @@
 #include <stdint.h>
 
 enum {
-	QUERY_UDP_MAX = 1232,   /* bytes of an answer over UDP at most */
+	QUERY_UDP_MAX = 1232,   /* maximum bytes of an answer over UDP */
 	QUERY_TCP_MAX = 65535,  /* bytes over TCP */
 	QUERY_TEXT_MAX = 255,   /* bytes of version.bind and id.server */
 	QUERY_ADDRESS_MAX = 16, /* bytes of an IP address */
@@ -28,7 +28,7 @@ enum {
 
 enum query_transport { QUERY_UDP, QUERY_TCP, QUERY_TLS };
 
-/* Settings that do not change while threads read them. */
+/* Configuration that is constant while threads read it. */
 struct query_env {
 	struct dname apex;
 	char version_bind[QUERY_TEXT_MAX + 1]; /* "": REFUSED */
@@ -36,20 +36,20 @@ struct query_env {
 	struct tsig_env tsig;
 };
 
-/* The decision of the rate limit about one answer. */
+/* What response rate limiting (RRL) does with one answer. */
 enum query_pace {
 	PACE_ANSWER,
 	PACE_SLIP, /* no records: a real client then proves its address */
 	PACE_DROP,
 };
 
-/* The sender of the query in hand. Only queries with a cookie, under a limit
- * or with new signatures cause a call. */
+/* The sender of the current query. The callbacks run only for queries that have
+ * a cookie, are subject to a limit or need new signatures. */
 struct query_client {
 	const struct cookie_keys *keys; /* for view.now_s */
 	/* Get its IP address. @return bytes. */
 	size_t (*address)(void *arg, uint8_t out[QUERY_ADDRESS_MAX]);
-	/* Count an answer to it. NULL: there is no limit.
+	/* Count an answer against its rate limit. NULL: there is no limit.
 	 * @param tsig the valid signature of the query, or NULL. */
 	enum query_pace (*pace)(void *arg, const struct tsig_state *tsig);
 	/* Whether it may query without a key. NULL: everybody may. */
@@ -74,9 +74,9 @@ struct query_view {
 	const struct whois *whois; /* data that wants_whois asked for; NULL:
 	                            * not looked up yet */
 	const struct query_client *client; /* NULL: no cookies, no limit */
-	bool is_guarded; /* the client has pace or is_allowed */
-	/* result.cookie of the first call, if this is the second one for the
-	 * query; else NULL. The client is not asked again. */
+	bool is_guarded; /* the client has a rate limit or an access list */
+	/* For the second call on a deferred query, result.cookie of the first
+	 * call; else NULL. Admission is not repeated. */
 	const struct cookie *admitted;
 	const struct signing *signing; /* of the version; NULL: not signed */
 	struct proof *proof;           /* the thread's, for a signed zone */
@@ -88,22 +88,22 @@ struct query_result {
 	uint16_t qtype; /* 0: no question */
 	bool is_truncated;
 	const struct keyring_key *key; /* that signed it; NULL: none */
-	/* There is no answer yet: look whois_owner up (nameserver/whois.h,
-	 * nameserver/history.h), then call query_answer again with what was
-	 * found. */
+	/* The query is deferred: look up whois_owner (nameserver/whois.h,
+	 * nameserver/history.h), then call query_answer again with the
+	 * result. */
 	bool wants_whois;
 	enum query_zone whois_zone;
 	struct owner whois_owner;
 	struct history_reader reader; /* the key's role and OCN */
-	/* In the query; len 0: none. The caller looks nothing up unless this is
-	 * the PIN of the number. */
+	/* Points into the query; len 0: none. The caller must verify it as the
+	 * number's PIN before looking anything up. */
 	struct blob pin;
 	/* There is no answer: start a transfer (nameserver/xfr/xfr.h). */
 	bool wants_transfer;
 	char holder[OCN_TEXT];  /* only numbers of this OCN; "": the zone */
 	struct tn prefix;       /* only those that begin with it */
 	bool is_apart;          /* inherited records get names of their own */
-	bool is_feed;           /* its events instead, or all events */
+	bool is_feed;           /* the OCN's events, or all events */
 	bool is_incremental;    /* IXFR */
 	uint32_t client_serial; /* of IXFR */
 	struct cookie cookie;
@@ -123,8 +123,8 @@ size_t query_answer(const struct query_env *env, const struct query_view *view,
     enum query_transport transport, const uint8_t *in, size_t in_len,
     uint8_t *out, size_t cap, struct query_result *result);
 
-/* Load the memory that the answers to these messages will need. This changes no
- * answer. */
+/* Prefetch the memory that the answers to these messages will need. This
+ * affects only speed. */
 void query_prefetch(const struct query_view *view, const struct blob *messages,
     size_t n);
 

@@ -1,5 +1,5 @@
 /*
- * Counts queries: four additions for each.
+ * Counts queries by transport, RCODE and type: at most four increments each.
  */
 #include "nameserver/query_counters.h"
 

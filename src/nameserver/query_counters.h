@@ -1,6 +1,6 @@
 /*
- * Counters of queries; the table is nameserver/query.def. Each query thread has
- * its own, and a reader adds them up.
+ * Query statistics, listed in nameserver/query.def. Each query thread has its
+ * own counters, and a reader sums them.
  */
 #ifndef NAMESERVER_QUERY_COUNTERS_H
 #define NAMESERVER_QUERY_COUNTERS_H
@@ -17,7 +17,7 @@ enum query_counter {
 	QUERY_COUNTERS
 };
 
-/* Zero when it begins. */
+/* Initially all zeroes. */
 struct query_counters {
 	struct counter counters[QUERY_COUNTERS];
 };

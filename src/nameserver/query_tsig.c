@@ -1,5 +1,6 @@
 /*
- * Checks signatures of queries and signs answers, in the order of RFC 8945 5.2.
+ * Verifies the TSIG of queries, in the order of RFC 8945 5.2, and signs
+ * answers.
  */
 #include "nameserver/query_tsig.h"
 
@@ -25,13 +26,13 @@ signature_check(struct signature *out, const struct query_env *env,
 		return RCODE_FORMERR;
 	if (out->state.error == RCODE_BADKEY ||
 	    out->state.error == TSIG_BADSIG) {
-		out->kind = SIGNATURE_UNKNOWN;
+		out->kind = SIGNATURE_BADKEY;
 		return RCODE_NOTAUTH;
 	}
 	/* 5.2.3 time check; 5.2.4 truncation comes after it */
 	if (!tsig_check_time(&out->state, view->now_s) ||
 	    out->state.error != RCODE_NOERROR) {
-		out->kind = SIGNATURE_LATE;
+		out->kind = SIGNATURE_BADTIME;
 		return RCODE_NOTAUTH;
 	}
 	out->kind = SIGNATURE_GOOD;
@@ -44,7 +45,7 @@ signature_reserve(const struct signature *signature, struct reply *reply)
 {
 	if (signature->kind == SIGNATURE_NONE)
 		return;
-	if (signature->kind == SIGNATURE_UNKNOWN) { /* sent only if it fits */
+	if (signature->kind == SIGNATURE_BADKEY) { /* sent only if it fits */
 		reply->tsig_len = (uint16_t)tsig_error_space(&signature->tsig);
 		return;
 	}
@@ -54,8 +55,8 @@ signature_reserve(const struct signature *signature, struct reply *reply)
 	reply->limit = limit > reply->len ? limit : reply->len;
 }
 
-/* 5.3.2: an unsigned TSIG record says what was wrong. With two names of 255
- * bytes it may not fit; then the client gets only the RCODE. */
+/* 5.3.2: an unsigned TSIG record reports the error. With two names of 255 bytes
+ * it may not fit; then the client gets only the RCODE. */
 static size_t
 write_error(const struct signature *signature, const struct reply *reply,
     size_t len)
@@ -79,10 +80,10 @@ signature_finish(struct signature *signature, const struct query_env *env,
 	switch (signature->kind) {
 	case SIGNATURE_NONE:
 		return len;
-	case SIGNATURE_UNKNOWN:
+	case SIGNATURE_BADKEY:
 		return write_error(signature, reply, len);
 	case SIGNATURE_GOOD:
-	case SIGNATURE_LATE:
+	case SIGNATURE_BADTIME:
 		break;
 	}
 	w.pos += len;

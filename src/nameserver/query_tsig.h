@@ -1,6 +1,5 @@
 /*
- * The signature of a query and of its answer (RFC 8945 5.2, 5.3). Query threads
- * call it.
+ * TSIG for a query and its answer (RFC 8945 5.2, 5.3). Query threads call this.
  */
 #ifndef NAMESERVER_QUERY_TSIG_H
 #define NAMESERVER_QUERY_TSIG_H
@@ -15,8 +14,8 @@
 enum signature_kind {
 	SIGNATURE_NONE,
 	SIGNATURE_GOOD,    /* the answer is signed */
-	SIGNATURE_LATE,    /* BADTIME, BADTRUNC: the error is signed, too */
-	SIGNATURE_UNKNOWN, /* BADKEY, BADSIG: the error is not signed */
+	SIGNATURE_BADTIME, /* or BADTRUNC: the error is signed, too */
+	SIGNATURE_BADKEY,  /* or BADSIG: the error is not signed */
 };
 
 struct signature {

@@ -17,7 +17,8 @@ enum {
 	RECORD_TTL = 6,       /* offset in a record with a pointer as owner */
 };
 
-/* Write an RRset behind the reply. @return its length; 0: it does not fit. */
+/* Write an RRset at the end of the reply. @return its length; 0: it does not
+ * fit. */
 static size_t
 emit(struct reply *reply, const struct image_rrset *rrset, uint16_t owner)
 {
@@ -65,7 +66,7 @@ put_address(struct reply *reply, const struct image_version *version,
 	if (!image_find_exact(version, target->owner, &node))
 		return true;
 	if (proof != NULL &&
-	    (chain_is_hidden(version, target->owner) ||
+	    (chain_is_occluded(version, target->owner) ||
 		chain_is_cut(version, target->owner)))
 		proof = NULL; /* glue */
 	for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {

@@ -17,18 +17,17 @@ struct proof;
 
 /*
  * Add an RRset.
- *  @param owner offset of the
- * owner's name in the reply.
+ * @param owner offset of the owner's name in the reply.
  * @return false: it does not fit; nothing was added.
  */
 MUST_CHECK bool section_put(struct reply *reply, enum message_section section,
     const struct image_rrset *rrset, uint16_t owner);
 
 /*
- * Add the SOA of a negative answer. RFC 2308 3: its TTL is the smaller one of
- * its own and MINIMUM.
+ * Add the SOA of a negative answer. RFC 2308 3: its TTL is the minimum of its
+ * own TTL and its MINIMUM field.
  * @param owner offset of the zone's name: the apex or the whois zone.
- * @param ttl_max the TTL is at most so long, seconds.
+ * @param ttl_max upper limit of the TTL, seconds.
  * @return OK; ERR_NO_SPACE: it does not fit, set TC; ERR_NOT_FOUND: the image
  * has no SOA, answer SERVFAIL.
  */
@@ -36,14 +35,14 @@ MUST_CHECK enum status section_put_negative(struct reply *reply,
     const struct image_version *version, uint16_t owner, uint32_t ttl_max);
 
 /*
- * Add the addresses of name servers: first of all names at or below `cut` (RFC
- * 9471), then of others, up to ANSWER_ADDITIONAL_MAX names.
- * @param start offset of the first NS record in the reply. @param count of
- * them.
+ * Add the addresses of name servers: first all in-domain glue (RFC 9471), then
+ * others, up to ANSWER_ADDITIONAL_MAX names.
+ * @param start offset of the first NS record in the reply.
+ * @param count number of NS records.
  * @param cut owner of the delegated zone; NULL: no delegation.
- * @param proof signs the addresses that no cut hides; NULL: none.
- * @return false: an address below the cut does not fit, set TC (RFC 9471 3.1).
- * Other addresses that do not fit are left out.
+ * @param proof signs the addresses that are not glue; NULL: none.
+ * @return false: in-domain glue does not fit, set TC (RFC 9471 3.1). Other
+ * addresses that do not fit are omitted.
  */
 MUST_CHECK bool section_put_addresses(struct reply *reply,
     const struct image_version *version, const struct dname *apex, size_t start,

@@ -1,5 +1,5 @@
 /*
- * Decides whether a client may have a transfer, and of what.
+ * Determines what a transfer query asks for, and whether its key may have it.
  */
 #include "nameserver/transfer.h"
 

@@ -1,13 +1,13 @@
 /*
- * Queries for a transfer. src/nameserver/xfr makes the transfer itself. RFC
- * 5936 2.1, 4.2; RFC 1995 2, 3. Query threads call it.
+ * Validates and authorizes AXFR and IXFR queries (RFC 5936 2.1, 4.2; RFC 1995
+ * 2, 3). nameserver/xfr performs the transfer itself. Query threads call this.
  *
- * 	QNAME                key
- * 	the apex             transfer, authority: the whole zone
- * 	<ocn>._ocn.<apex>    also keys of that OCN: its numbers
- * 	<digits>.<ocn>._ocn  the same, only those that begin with the digits
- * 	<ocn>.h.<apex>       keys of that OCN, authority: its events
- * 	all.h.<apex>         authority: all events
+ *	QNAME                key
+ *	the apex             transfer, authority: the whole zone
+ *	<ocn>._ocn.<apex>    also keys of that OCN: its numbers
+ *	<digits>.<ocn>._ocn  the same, only those that begin with the digits
+ *	<ocn>.h.<apex>       keys of that OCN, authority: its events
+ *	all.h.<apex>         authority: all events
  */
 #ifndef NAMESERVER_TRANSFER_H
 #define NAMESERVER_TRANSFER_H
@@ -20,8 +20,9 @@
 #include <stdint.h>
 
 /*
- * Decide a well-formed query with QTYPE AXFR or IXFR.
- * @param key that signed it; NULL: none. @param error out: goes with the RCODE.
+ * Classify a well-formed query with QTYPE AXFR or IXFR.
+ * @param key that signed it; NULL: none.
+ * @param error out: the extended error for the RCODE.
  * @param result out: wants_transfer and its fields.
  * @return RCODE_NOERROR: start the transfer if result->wants_transfer is set,
  * else answer with our SOA (IXFR over UDP); any other RCODE: refuse.
@@ -32,7 +33,7 @@ uint16_t transfer_classify(const struct message *m, const struct dname *apex,
     struct query_result *result);
 
 /*
- * Whether an owner is a zone of events: that of an OCN, or of all. Any thread.
+ * Whether an owner names an event feed, of one OCN or of all. Any thread.
  * @param ocn out: "" for all.
  */
 bool transfer_is_feed(char ocn[OCN_TEXT], struct blob owner);

@@ -1,8 +1,8 @@
 /*
- * Makes a request of an UPDATE message. It refuses what is wrong whatever the
- * state is, in the order of RFC 2136 3.1, 3.2, 3.4.1 (FORMERR, NOTAUTH,
- * NOTZONE). The judge decides what depends on the state. A query thread runs
- * it.
+ * Converts an UPDATE message into a request, and writes the response. It
+ * refuses what is invalid in any state, in the order of RFC 2136 3.1, 3.2,
+ * 3.4.1 (FORMERR, NOTAUTH, NOTZONE). The rules check what depends on the state.
+ * Runs on a query thread.
  */
 #include "nameserver/update.h"
 
@@ -16,7 +16,7 @@ enum {
 };
 
 /* A message that is being read. */
-struct reading {
+struct parser {
 	struct arena *arena;
 	const struct message *m;
 	const struct dname *apex;
@@ -25,15 +25,15 @@ struct reading {
 	struct blob owner; /* of the last record */
 };
 
-static const char *const part_words[] = { "prerequisite", "change" };
+static const char *const section_names[] = { "prerequisite", "change" };
 
 static enum status
-refuse(struct reading *reading, enum error_code error_code,
-    enum request_section part, size_t at, const char *what)
+refuse(struct parser *parser, enum error_code error_code,
+    enum request_section section, size_t at, const char *what)
 {
-	reading->refusal->error_code = error_code;
-	reason_set(&reading->refusal->reason, "%s %zu: %s", part_words[part],
-	    at + 1, what);
+	parser->refusal->error_code = error_code;
+	reason_set(&parser->refusal->reason, "%s %zu: %s",
+	    section_names[section], at + 1, what);
 	return ERR_REFUSED;
 }
 
@@ -84,38 +84,38 @@ update_check_zone(const struct message *m, const struct dname *apex,
 
 /* --- names and data */
 
-/* Read an owner. Records in a row with the same owner share one copy. */
+/* Read an owner. Consecutive records with the same owner share one copy. */
 static enum status
-read_owner(struct reading *reading, const struct message_rr *from,
-    enum request_section part, size_t at, struct blob *out)
+read_owner(struct parser *parser, const struct message_rr *from,
+    enum request_section section, size_t at, struct blob *out)
 {
-	const struct message *m = reading->m;
+	const struct message *m = parser->m;
 	struct dname name;
 	struct owner owner;
 	size_t offset = from->owner;
 
 	if (dname_read(&name, m->bytes, m->len, &offset) != OK)
-		return refuse(reading, ERROR_CODE_FORMAT, part, at,
+		return refuse(parser, ERROR_CODE_FORMAT, section, at,
 		    "a malformed name");
-	if (owner_from_dname(&owner, &name, reading->apex) != OK ||
-	    !owner_is_at_or_below(owner_blob(&owner), reading->top))
-		return refuse(reading, ERROR_CODE_OUTSIDE_ZONE, part, at,
+	if (owner_from_dname(&owner, &name, parser->apex) != OK ||
+	    !owner_is_at_or_below(owner_blob(&owner), parser->top))
+		return refuse(parser, ERROR_CODE_OUTSIDE_ZONE, section, at,
 		    "a name outside the zone");
-	if (!blob_equal(owner_blob(&owner), reading->owner) ||
-	    reading->owner.data == NULL)
-		reading->owner = (struct blob){ arena_copy(reading->arena,
-						    owner.bytes, owner.len),
+	if (!blob_equal(owner_blob(&owner), parser->owner) ||
+	    parser->owner.data == NULL)
+		parser->owner = (struct blob){ arena_copy(parser->arena,
+						   owner.bytes, owner.len),
 			owner.len };
-	*out = reading->owner;
+	*out = parser->owner;
 	return OK;
 }
 
-/* Read rdata without compression, and check it. */
+/* Decompress and validate rdata. */
 static enum status
-read_rdata(struct reading *reading, const struct message_rr *from,
-    enum request_section part, size_t at, struct blob *out)
+read_rdata(struct parser *parser, const struct message_rr *from,
+    enum request_section section, size_t at, struct blob *out)
 {
-	const struct message *m = reading->m;
+	const struct message *m = parser->m;
 	struct blob rdata = { m->bytes + from->rdata, from->rdlen };
 
 	if (!rdata_has_names(from->type)) {
@@ -124,55 +124,54 @@ read_rdata(struct reading *reading, const struct message_rr *from,
 			return OK;
 	} else {
 		size_t cap = (size_t)from->rdlen + EXPANDED_MAX;
-		uint8_t *to = arena_alloc(reading->arena, cap);
+		uint8_t *to = arena_alloc(parser->arena, cap);
 		out->data = to;
 		if (rdata_read(to, cap, &out->len, from->type, m->bytes, m->len,
 			from->rdata, from->rdlen) == OK)
 			return OK;
 	}
-	return refuse(reading, ERROR_CODE_FORMAT, part, at,
-	    "data that is not what its type asks for");
+	return refuse(parser, ERROR_CODE_FORMAT, section, at,
+	    "rdata that is invalid for its type");
 }
 
 /* --- 3.2, 3.4.1 one record */
 
 static enum status
-read_rr(struct reading *reading, const struct message_rr *from,
-    enum request_section part, size_t at, struct request_rr *out)
+read_rr(struct parser *parser, const struct message_rr *from,
+    enum request_section section, size_t at, struct request_rr *out)
 {
-	enum status status = read_owner(reading, from, part, at, &out->owner);
+	enum status status = read_owner(parser, from, section, at, &out->owner);
 	if (status != OK)
 		return status;
 	out->type = from->type;
 	out->rclass = from->rclass;
 	out->ttl = from->ttl;
-	out->rdata = (struct blob){ reading->m->bytes + from->rdata,
+	out->rdata = (struct blob){ parser->m->bytes + from->rdata,
 		from->rdlen };
-	const char *fault = request_rr_error(out, part);
-	if (fault != NULL)
-		return refuse(reading, ERROR_CODE_FORMAT, part, at, fault);
-	/* update_extract_pins makes records of other types there, clients may
-	 * not */
+	const char *error = request_rr_error(out, section);
+	if (error != NULL)
+		return refuse(parser, ERROR_CODE_FORMAT, section, at, error);
+	/* only update_extract_pins may put other types there, not clients */
 	if (from->type != TYPE_TXT && from->type != TYPE_ANY &&
 	    owner_scope(out->owner) == SCOPE_PSEUDO)
-		return refuse(reading, ERROR_CODE_RESERVED_NAME, part, at,
+		return refuse(parser, ERROR_CODE_RESERVED_NAME, section, at,
 		    "only TXT at _has, _pin and _code");
-	return request_rr_has_data(out, part) ?
-	    read_rdata(reading, from, part, at, &out->rdata) :
+	return request_rr_has_data(out, section) ?
+	    read_rdata(parser, from, section, at, &out->rdata) :
 	    OK;
 }
 
-/* Read a section. @param offset in: its first record; out: behind the last. */
+/* Read a section. @param offset in: its first record; out: after the last. */
 static enum status
-read_rrs(struct reading *reading, enum request_section part, size_t *offset,
+read_rrs(struct parser *parser, enum request_section section, size_t *offset,
     const struct request_rr **out, size_t n)
 {
-	struct request_rr *rrs = arena_alloc(reading->arena, n * sizeof *rrs);
+	struct request_rr *rrs = arena_alloc(parser->arena, n * sizeof *rrs);
 
 	for (size_t i = 0; i < n; i++) {
 		struct message_rr rr;
-		*offset = message_rr_at(reading->m, *offset, &rr);
-		enum status status = read_rr(reading, &rr, part, i, &rrs[i]);
+		*offset = message_rr_at(parser->m, *offset, &rr);
+		enum status status = read_rr(parser, &rr, section, i, &rrs[i]);
 		if (status != OK)
 			return status;
 	}
@@ -194,7 +193,7 @@ enum status
 update_read(struct arena *arena, struct request *out, const struct message *m,
     const struct dname *apex, struct update_refusal *refusal)
 {
-	struct reading reading = {
+	struct parser parser = {
 		.arena = arena, .m = m, .apex = apex, .refusal = refusal
 	};
 	struct owner top;
@@ -203,18 +202,18 @@ update_read(struct arena *arena, struct request *out, const struct message *m,
 	enum status status = check_zone(m, apex, &top, refusal);
 	if (status != OK)
 		return status;
-	reading.top = owner_blob(&top);
+	parser.top = owner_blob(&top);
 	out->n_prereqs = m->counts[SECTION_ANSWER];
 	out->n_changes = m->counts[SECTION_AUTHORITY];
 	if (out->n_prereqs + out->n_changes == 0)
 		return OK;
 	size_t offset = message_records(m);
 	/* 3.2 Prerequisites */
-	status = read_rrs(&reading, SECTION_PREREQ, &offset, &out->prereqs,
+	status = read_rrs(&parser, SECTION_PREREQ, &offset, &out->prereqs,
 	    out->n_prereqs);
 	/* 3.4.1 Prescan */
 	if (status == OK)
-		status = read_rrs(&reading, SECTION_UPDATE, &offset,
+		status = read_rrs(&parser, SECTION_UPDATE, &offset,
 		    &out->changes, out->n_changes);
 	if (status != OK || request_len(out) <= REQUEST_BYTES_MAX)
 		return status;
@@ -225,10 +224,7 @@ update_read(struct arena *arena, struct request *out, const struct message *m,
 	return ERR_REFUSED;
 }
 
-/*
- * The answer to an UPDATE. It has no records, so it is short and never
- * truncated.
- */
+/* --- 3.8 the response, which has no records and is never truncated */
 
 /* The extended error of an answer (RFC 8914 4). NOTAUTH means another zone (RFC
  * 2136 2.2) or a bad signature (RFC 8945 3). */

@@ -1,10 +1,10 @@
 /*
- * DNS UPDATE (RFC 2136), the part that needs no state: it makes a request of a
- * message, or refuses it, and makes an answer of the result. The caller has
- * checked the signature. Any thread may call these functions.
+ * The stateless part of DNS UPDATE (RFC 2136): converts a message into a
+ * request or refuses it, and converts the result into a response. The caller
+ * has verified the signature. Any thread may call these functions.
  *
- * 	message -> update_read -> struct request -> (judge) -> update_reply
- * 	              '-> struct update_refusal ------------------^
+ *	message -> update_read -> struct request -> (rules) -> update_reply
+ *	              '-> struct update_refusal ------------------^
  */
 #ifndef NAMESERVER_UPDATE_H
 #define NAMESERVER_UPDATE_H
@@ -22,7 +22,7 @@
 
 enum { UPDATE_REPLY_MAX = 2048 }; /* bytes of an answer, with its TSIG */
 
-/* Why there is no request. */
+/* Why a message was refused. */
 struct update_refusal {
 	enum error_code error_code;
 	struct reason reason;
@@ -37,8 +37,8 @@ struct update_refusal {
 MUST_CHECK enum status update_check_zone(const struct message *m,
     const struct dname *apex, struct update_refusal *refusal);
 
-/* Upper bound of the memory for an update: the message, and what update_read
- * takes from the arena.
+/* Upper bound of the memory for an update: the message, plus what update_read
+ * allocates from the arena.
  * @param m well formed. */
 size_t update_read_space(const struct message *m);
 
@@ -63,12 +63,12 @@ struct update_answer {
 };
 
 /*
- * Write the answer (3.8): ID, opcode and zone section of the request. A client
- * that sent EDNS also gets the reason for a refusal (RFC 8914).
+ * Write the response (3.8): ID, opcode and zone section of the request. A
+ * client that sent EDNS also gets the reason for a refusal (RFC 8914).
  * @param m the request; only header, question and EDNS are used.
- * @param out cap bytes, at least 512. @param space bytes to leave free behind
- * the answer, for its TSIG.
- * @return length of the answer, bytes.
+ * @param out cap bytes, at least 512.
+ * @param space bytes to reserve after the response for its TSIG.
+ * @return length of the response, bytes.
  */
 size_t update_reply(const struct message *m, const struct update_answer *answer,
     uint8_t *out, size_t cap, size_t space);

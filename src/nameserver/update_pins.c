@@ -1,6 +1,6 @@
 /*
- * Takes secrets out of an UPDATE: TXT records with data at _pin.N, at _code.N
- * and below _key of an OCN. The limits of a key are no secrets, and stay.
+ * Extracts secrets from an UPDATE: TXT records with data at _pin.N, at _code.N
+ * and below _key of an OCN. The limits of a key are not secret, and stay.
  */
 #include "nameserver/update_pins.h"
 
@@ -48,10 +48,10 @@ string_of(const struct request_rr *rr)
 
 static enum status
 refuse(struct update_refusal *refusal, enum error_code error_code,
-    const char *words)
+    const char *text)
 {
 	refusal->error_code = error_code;
-	reason_set(&refusal->reason, "%s", words);
+	reason_set(&refusal->reason, "%s", text);
 	return ERR_REFUSED;
 }
 
@@ -81,7 +81,7 @@ append(struct update_pins *out, const struct update_pin *pin)
 /* Replace each PIN among the prerequisites by a verdict, still to be filled
  * in. */
 static void
-take_checks(struct arena *arena, struct request *request, size_t n_checks,
+extract_checks(struct arena *arena, struct request *request, size_t n_checks,
     struct update_pins *out)
 {
 	const struct request_rr *from = request->prereqs;
@@ -139,8 +139,8 @@ read_new(struct update_pin *out, const struct request_rr *rr)
 /* Replace each new secret among the changes by the record that is stored for
  * it, still without data. */
 static enum status
-take_new(struct arena *arena, struct request *request, struct update_pins *out,
-    struct update_refusal *refusal)
+extract_new(struct arena *arena, struct request *request,
+    struct update_pins *out, struct update_refusal *refusal)
 {
 	if (request->n_changes == 0)
 		return OK;
@@ -190,6 +190,6 @@ update_extract_pins(struct arena *arena, struct request *request,
 	*out = arena_alloc(arena, sizeof **out);
 	(*out)->pins = arena_alloc(arena,
 	    (n_checks + n_new) * sizeof *(*out)->pins);
-	take_checks(arena, request, n_checks, *out);
-	return take_new(arena, request, *out, refusal);
+	extract_checks(arena, request, n_checks, *out);
+	return extract_new(arena, request, *out, refusal);
 }

@@ -1,9 +1,8 @@
 /*
- * PINs, port codes and new keys of an UPDATE. They are in clear text only here,
- * and are taken out of the request before the judge sees it. One in a
- * prerequisite becomes a verdict, a new one becomes the record that is stored
- * for it; a thread that hashes and seals fills both in. Any thread may call
- * these functions.
+ * Extracts PINs, port codes and new keys from an UPDATE, so that validation
+ * never sees them in clear text. A secret in a prerequisite becomes a verdict,
+ * and a new secret becomes the record that is stored for it; a worker thread
+ * that hashes and encrypts fills in both. Any thread may call these functions.
  */
 #ifndef NAMESERVER_UPDATE_PINS_H
 #define NAMESERVER_UPDATE_PINS_H
@@ -16,14 +15,16 @@
 #include <stdbool.h>
 
 enum {
-	/* PINs and keys that a message shows, and that it sets. Port codes need
-	 * no slow hash: REQUEST_VERDICTS_MAX is their limit. */
+	/* Limit on the PINs and keys that a message presents, and on those that
+	 * it sets. Port codes need no slow hash: their limit is
+	 * REQUEST_VERDICTS_MAX. */
 	UPDATE_PINS_MAX = 16,
 };
 
 struct update_pin {
-	struct blob pin; /* or port code, or text of a key; len 0: malformed,
-	                  * so it is wrong */
+	/* or port code, or text of a key; len 0: malformed, so it never
+	 * matches */
+	struct blob pin;
 	/* one of these is set, and has to be filled in: */
 	struct pin_verdict *verdict; /* number is set */
 	struct request_rr *change;   /* rdata is empty */
@@ -35,15 +36,16 @@ struct update_pin {
 struct update_pins {
 	struct update_pin *pins;
 	size_t n;
-	bool is_private; /* has PINs or keys, which must come over TLS or
-	                  * loopback; port codes need not */
+	/* has PINs or keys, which require TLS or loopback; port codes do not */
+	bool is_private;
 };
 
 /*
- * Take the secrets out of a request.
+ * Extract the secrets from a request.
  * @param request its prereqs, changes and verdicts may be replaced, in arena.
  * @param out in arena, points into the message; NULL: there are no secrets.
- * @return OK; ERR_REFUSED with refusal: a malformed new one, or too many.
+ * @return OK; ERR_REFUSED with refusal: a new secret is malformed, or there are
+ * too many.
  */
 MUST_CHECK enum status update_extract_pins(struct arena *arena,
     struct request *request, struct update_pins **out,

@@ -1,7 +1,7 @@
 /*
- * Look-up and answer of whois data. The holder is the number's own ocn=, else
- * that of the innermost explicit block around it that has one. While a number
- * or block rests, it is the last holder.
+ * Looks up whois data and writes the answer. The holder is the number's own
+ * ocn=, else that of the innermost explicit enclosing block that has one. While
+ * a number or block is aging, it is the last holder.
  */
 #include "nameserver/whois.h"
 
@@ -21,15 +21,15 @@ enum {
 	ATTEMPTS_MAX = 3, /* if the holder changes during the look-up */
 };
 
-/* ------------------------------------------------------------------ finding */
+/* --- look-up */
 
 /*
- * Get the ocn= at a public name, or the last one if the name rests. An
- * inherited ocn= counts: it tells who holds extensions.
- * @param is_over out: the name says who holds it, or that it rests.
+ * Get the ocn= at a public name, or the last one if the name is aging. An
+ * inherited ocn= counts: it identifies the holder of extensions.
+ * @param is_final out: the name has a holder or is aging, so the search ends.
  */
 static enum status
-holder_at(char holder[OCN_TEXT], bool *is_over, struct arena *arena,
+holder_at(char holder[OCN_TEXT], bool *is_final, struct arena *arena,
     const struct whois_source *source, struct blob owner)
 {
 	struct node node = { 0 };
@@ -40,11 +40,11 @@ holder_at(char holder[OCN_TEXT], bool *is_over, struct arena *arena,
 	if (status == OK &&
 	    attribute_in(records, ATTRIBUTE_AGING_UNTIL, &value) &&
 	    date_is_valid(value)) {
-		struct owner kept;
-		*is_over = true;
-		aging_owner(&kept, owner, value);
+		struct owner aging;
+		*is_final = true;
+		aging_owner(&aging, owner, value);
 		node = (struct node){ 0 };
-		status = source->get(source->arg, owner_blob(&kept), arena,
+		status = source->get(source->arg, owner_blob(&aging), arena,
 		    &node);
 		records = node.rrsets;
 	} else if (!attribute_in(records, ATTRIBUTE_OCN, &value)) {
@@ -53,13 +53,13 @@ holder_at(char holder[OCN_TEXT], bool *is_over, struct arena *arena,
 	if (status != OK || !attribute_in(records, ATTRIBUTE_OCN, &value) ||
 	    !ocn_is_valid(value))
 		return status;
-	*is_over = true;
+	*is_final = true;
 	memcpy(holder, value.data, OCN_LEN);
 	holder[OCN_LEN] = '\0';
 	return OK;
 }
 
-/* Try the number or block itself, then the blocks around it. */
+/* Try the number or block itself, then the enclosing blocks. */
 static enum status
 find_holder(char holder[OCN_TEXT], struct arena *arena,
     const struct whois_source *source, struct blob owner)
@@ -68,27 +68,28 @@ find_holder(char holder[OCN_TEXT], struct arena *arena,
 	struct blob public = { owner.data + whois_top.len,
 		owner.len - whois_top.len };
 	struct owner block;
-	bool is_over = false;
+	bool is_final = false;
 
 	if (class_.kind != NAME_WHOIS_NUMBER && class_.kind != NAME_WHOIS_BLOCK)
 		return OK;
-	enum status status = holder_at(holder, &is_over, arena, source, public);
+	enum status status = holder_at(holder, &is_final, arena, source,
+	    public);
 	if (class_.kind == NAME_WHOIS_BLOCK)
 	public = owner_parent(public); /* its prefix */
 	/* at most 15 times: one digit less each */
-	while (status == OK && !is_over && public.len > 2) {
+	while (status == OK && !is_final && public.len > 2) {
 		public = owner_parent(public);
 		owner_set(&block, public);
 		status = owner_push(&block, "*", 1);
 		if (status == OK)
-			status = holder_at(holder, &is_over, arena, source,
+			status = holder_at(holder, &is_final, arena, source,
 			    owner_blob(&block));
 	}
 	return status;
 }
 
-/* Find the innermost block around the number that has whois data. It answers
- * for the number if both have the same holder. */
+/* Find the innermost enclosing block that has whois data. It answers for the
+ * number if both have the same holder. */
 static enum status
 find_block(struct whois *out, struct arena *arena,
     const struct whois_source *source, struct blob owner)
@@ -190,7 +191,7 @@ whois_may_read(const struct keyring_key *key, const struct whois *whois)
 	return false;
 }
 
-/* ---------------------------------------------------------------- answering */
+/* --- answer */
 
 /* Write an RRset at the question's name. */
 static bool
@@ -233,7 +234,8 @@ whois_answer(struct reply *reply, const struct whois *whois,
     const struct image_version *version, uint16_t zone)
 {
 	struct rrset rrset;
-	/* RFC 1995 2: over UDP the SOA says whether to ask over TCP */
+	/* RFC 1995 2: over UDP the SOA tells the client whether to retry over
+	 * TCP */
 	uint16_t qtype = reply->query->qtype == TYPE_IXFR ? TYPE_SOA :
 							    reply->query->qtype;
 
@@ -251,7 +253,7 @@ whois_answer(struct reply *reply, const struct whois *whois,
 	return whois->exists ? RCODE_NOERROR : RCODE_NXDOMAIN;
 }
 
-/* Reads successor= in the image. */
+/* --- successors */
 
 bool
 successor_has_key(const struct image_version *version, const char *ocn,

@@ -1,7 +1,7 @@
 /*
- * Whois data: the records at a name below w.<apex>, the holder of the number,
- * and the answer made of them. The data is not in the image but in the store,
- * so it is looked up by another thread than the query thread.
+ * Whois data: the private subscriber records below w.<apex>, who may read them,
+ * and the answer. They are in the store rather than the image, so a worker
+ * thread looks them up, not the query thread.
  */
 #ifndef NAMESERVER_WHOIS_H
 #define NAMESERVER_WHOIS_H
@@ -29,8 +29,8 @@ struct whois_source {
 	/* Find out whether there are records at or below a whois name.
 	 * @return OK, ERR_IO, ERR_CORRUPT. */
 	enum status (*exists)(void *arg, struct blob owner, bool *out);
-	/* Look only at the name itself. The data of a block around it and of
-	 * longer numbers are those of other people. */
+	/* Look only at the name itself. The data of an enclosing block and of
+	 * longer numbers belong to other people. */
 	bool is_for_subscriber;
 };
 
@@ -38,11 +38,11 @@ struct whois {
 	bool exists;           /* false: NXDOMAIN */
 	struct blob rrsets;    /* of the name or its block; empty: NODATA */
 	char holder[OCN_TEXT]; /* of the number or block; "": none */
-	/* The records were made for this question: they have only what the
-	 * reader may see, and nobody may cache them. */
+	/* The records were synthesized for this query: they contain only what
+	 * the reader may see, and must not be cached. */
 	bool is_made;
 	bool is_refused;        /* the reader may not ask for that name */
-	bool is_paused;         /* because it gave too many wrong PINs */
+	bool is_paused;         /* because of too many failed PIN attempts */
 	bool is_for_subscriber; /* the reader gave the right PIN */
 };
 
@@ -50,9 +50,9 @@ struct whois {
 struct blob whois_subject(struct blob owner);
 
 /*
- * Look up whois data and the holder it belongs to. A number without data of its
- * own has that of the innermost block around it that has any, unless another
- * OCN holds the number. Query threads must not call it: it reads the store.
+ * Look up whois data and their holder. A number without data of its own gets
+ * those of the innermost enclosing block that has any, unless another OCN holds
+ * the number. Query threads must not call it: it reads the store.
  * @param out in arena. @param owner of scope WHOIS.
  * @return OK; ERR_IO, ERR_CORRUPT; ERR_BUSY: the holder kept changing.
  */
@@ -65,21 +65,16 @@ bool whois_may_read(const struct keyring_key *key, const struct whois *whois);
 
 /*
  * Write the answer.
- * @param zone offset of the name w.<apex>, or of another zone of its own, in
- * the reply.
+ * @param zone offset in the reply of w.<apex>, or of another subzone's name.
  * @return the RCODE.
  */
 uint16_t whois_answer(struct reply *reply, const struct whois *whois,
     const struct image_version *version, uint16_t zone);
 
 /*
- * A carrier reads the whois data, the list of numbers and the events of an OCN
- * that has it as successor=. Any thread may call this.
- */
-
-/*
- * Whether a key belongs to the successor of an OCN. It allocates memory, so ask
- * only before a refusal.
+ * Whether a key belongs to the carrier named in an OCN's successor=. A
+ * successor may read that OCN's whois data, numbers and events. This allocates
+ * memory, so call it only before refusing a query. Any thread may call it.
  * @param version, key may be NULL. @param ocn may be "".
  */
 bool successor_has_key(const struct image_version *version, const char *ocn,

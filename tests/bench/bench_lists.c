@@ -113,7 +113,7 @@ list(const struct image_version *version, const struct selection *selection)
 	const struct zone_soa soa = { .len = 2 + SOA_TAIL_LEN };
 	struct pack pack = { .len = 0 };
 	struct message question;
-	struct full full;
+	struct axfr axfr;
 	unsigned n_records = 0;
 
 	ensure(message_parse(&question, query, sizeof query - 1) == OK);
@@ -121,11 +121,11 @@ list(const struct image_version *version, const struct selection *selection)
 	for (unsigned lap = 0; lap < LAPS; lap++) {
 		const double start_ms = cpu_ms();
 		enum fill fill = FILL_FULL;
-		full_init(&full, version, &soa, selection, &arena);
+		axfr_init(&axfr, version, &soa, selection, &arena);
 		for (n_records = 0; fill == FILL_FULL;
 		     n_records += pack.n_records) {
 			pack_begin(&pack, &question, 0, 0, out, sizeof out);
-			while ((fill = full_fill(&full, &pack)) == FILL_LATER)
+			while ((fill = axfr_fill(&axfr, &pack)) == FILL_LATER)
 				continue;
 		}
 		printf(" %.2f", cpu_ms() - start_ms);

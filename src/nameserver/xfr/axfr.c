@@ -1,6 +1,6 @@
 /*
- * Walks through a version of the zone. RRsets go from the image straight into
- * the message.
+ * Sends a whole zone or list by walking a version. RRsets are copied from the
+ * image directly into the message.
  */
 #include "nameserver/xfr/axfr.h"
 
@@ -8,77 +8,77 @@
 #include "model/rrset.h"
 
 void
-full_init(struct full *full, const struct image_version *version,
+axfr_init(struct axfr *axfr, const struct image_version *version,
     const struct zone_soa *soa, const struct selection *selection,
     struct arena *arena)
 {
 	const struct blob apex = { .data = NULL };
 
-	*full = (struct full){ .version = version,
+	*axfr = (struct axfr){ .version = version,
 		.soa = *soa,
 		.arena = arena,
 		.is_list = selection->holder[0] != '\0' };
-	if (full->is_list) {
-		numbers_begin(&full->list, version, selection);
+	if (axfr->is_list) {
+		numbers_begin(&axfr->list, version, selection);
 		return;
 	}
-	image_walk_begin(&full->walk, version, WALK_SERVED, apex, apex);
-	ensure(image_find_exact(version, apex, &full->walk.node));
+	image_walk_begin(&axfr->walk, version, WALK_SERVED, apex, apex);
+	ensure(image_find_exact(version, apex, &axfr->walk.node));
 }
 
 /* Go to the next name. @return false: there is none, or the walk pauses. */
 static bool
-take_name(struct full *full)
+next_name(struct axfr *axfr)
 {
 	struct image_number number;
 
-	if (!full->is_list) {
-		full->has_ended = !image_walk_next(&full->walk);
-		return !full->has_ended;
+	if (!axfr->is_list) {
+		axfr->has_ended = !image_walk_next(&axfr->walk);
+		return !axfr->has_ended;
 	}
-	enum numbers_result result = numbers_next(&full->list, &number);
-	full->has_ended = result == NUMBERS_END;
+	enum numbers_result result = numbers_next(&axfr->list, &number);
+	axfr->has_ended = result == NUMBERS_END;
 	if (result != NUMBERS_FOUND)
 		return false;
-	full->walk.owner = numbers_owner(number.tn, number.is_block);
-	return image_find_exact(full->version, owner_blob(&full->walk.owner),
-	    &full->walk.node);
+	axfr->walk.owner = numbers_owner(number.tn, number.is_block);
+	return image_find_exact(axfr->version, owner_blob(&axfr->walk.owner),
+	    &axfr->walk.node);
 }
 
-/* Go to the next RRset, except for the apex's SOA. @return as take_name. */
+/* Go to the next RRset, except for the apex's SOA. @return as next_name. */
 static bool
-take_rrset(struct full *full)
+next_rrset(struct axfr *axfr)
 {
 	do {
-		while (!image_rrset_next(&full->walk.node, &full->cursor,
-		    &full->rrset)) {
-			if (!take_name(full))
+		while (!image_rrset_next(&axfr->walk.node, &axfr->cursor,
+		    &axfr->rrset)) {
+			if (!next_name(axfr))
 				return false;
-			full->cursor = 0;
+			axfr->cursor = 0;
 		}
-	} while (full->walk.owner.len == 0 && full->rrset.type == TYPE_SOA);
-	full->has_rrset = true;
+	} while (axfr->walk.owner.len == 0 && axfr->rrset.type == TYPE_SOA);
+	axfr->has_rrset = true;
 	return true;
 }
 
 /* Write the records of the current RRset that are among rrsets.
  * @param n in, out: how many of its records came before these. */
 static bool
-put_records(struct full *full, struct pack *pack, struct blob owner,
+put_records(struct axfr *axfr, struct pack *pack, struct blob owner,
     struct blob rrsets, unsigned *n)
 {
 	struct rrset rrset;
 	struct blob rdata;
 
-	if (!rrset_find(rrsets, full->rrset.type, &rrset))
+	if (!rrset_find(rrsets, axfr->rrset.type, &rrset))
 		return true;
 	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-		if ((*n)++ < full->n_sent)
+		if ((*n)++ < axfr->n_sent)
 			continue;
 		if (!pack_record(pack, owner, rrset.type,
-			full->is_apart ? rrset.ttl : full->rrset.ttl, rdata))
+			axfr->is_apart ? rrset.ttl : axfr->rrset.ttl, rdata))
 			return false;
-		full->n_sent++;
+		axfr->n_sent++;
 	}
 	return true;
 }
@@ -86,47 +86,47 @@ put_records(struct full *full, struct pack *pack, struct blob owner,
 /* Write the rest of an RRset record by record: own ones, then inherited
  * ones. */
 static bool
-put_one_by_one(struct full *full, struct pack *pack)
+put_one_by_one(struct axfr *axfr, struct pack *pack)
 {
-	struct owner owner = full->walk.owner;
+	struct owner owner = axfr->walk.owner;
 	struct node node;
 	unsigned n = 0;
 
-	arena_reset(full->arena);
-	image_node_read(&full->walk.node, full->arena, &node);
-	if (!put_records(full, pack, owner_blob(&owner), node.rrsets, &n))
+	arena_reset(axfr->arena);
+	image_node_read(&axfr->walk.node, axfr->arena, &node);
+	if (!put_records(axfr, pack, owner_blob(&owner), node.rrsets, &n))
 		return false;
-	if (full->is_apart && owner_push(&owner, "_inherited", 10) != OK)
+	if (axfr->is_apart && owner_push(&owner, "_inherited", 10) != OK)
 		never("the name of a number is short");
-	if (!put_records(full, pack, owner_blob(&owner), node.inherited, &n))
+	if (!put_records(axfr, pack, owner_blob(&owner), node.inherited, &n))
 		return false;
-	full->n_sent = 0;
+	axfr->n_sent = 0;
 	return true;
 }
 
 enum fill
-full_fill(struct full *full, struct pack *pack)
+axfr_fill(struct axfr *axfr, struct pack *pack)
 {
-	if (!full->is_begun) {
-		if (!pack_soa(pack, &full->soa, image_serial(full->version)))
+	if (!axfr->is_begun) {
+		if (!pack_soa(pack, &axfr->soa, image_serial(axfr->version)))
 			return FILL_FAILED;
-		full->is_begun = true;
+		axfr->is_begun = true;
 	}
-	while (!full->has_ended && (full->has_rrset || take_rrset(full))) {
-		bool is_whole = full->n_sent == 0 && !full->is_apart;
+	while (!axfr->has_ended && (axfr->has_rrset || next_rrset(axfr))) {
+		bool is_whole = axfr->n_sent == 0 && !axfr->is_apart;
 		bool is_written = is_whole &&
-		    pack_rrset(pack, owner_blob(&full->walk.owner),
-			&full->rrset);
+		    pack_rrset(pack, owner_blob(&axfr->walk.owner),
+			&axfr->rrset);
 		/* do not send an SOA alone: in IXFR it means "no changes" */
 		if (!is_written && pack->n_records > 1 && is_whole)
 			return FILL_FULL;
-		if (!is_written && !put_one_by_one(full, pack))
+		if (!is_written && !put_one_by_one(axfr, pack))
 			return pack->n_records > 0 ? FILL_FULL : FILL_FAILED;
-		full->has_rrset = false;
+		axfr->has_rrset = false;
 	}
-	if (!full->has_ended)
+	if (!axfr->has_ended)
 		return FILL_LATER;
-	if (!pack_soa(pack, &full->soa, image_serial(full->version)))
+	if (!pack_soa(pack, &axfr->soa, image_serial(axfr->version)))
 		return FILL_FULL;
 	return FILL_DONE;
 }

@@ -1,9 +1,9 @@
 /*
- * The whole zone, message by message: SOA, the apex, all other names in owner
- * order, SOA (RFC 5936 2.2). Derived names, glue and names below a delegation
- * are included (3.5); private names and names below w are in no version of the
- * image. The same code sends the numbers and blocks of one OCN: the names that
- * have its ocn=. One thread at a time.
+ * Full zone transfer, one message at a time: SOA, the apex, all other names in
+ * owner order, SOA (RFC 5936 2.2). It includes derived names, glue and occluded
+ * names (3.5); private names and names below w are never in the image. The same
+ * code sends a carrier's list: the numbers and blocks that have its ocn=. One
+ * thread at a time.
  */
 #ifndef NAMESERVER_XFR_AXFR_H
 #define NAMESERVER_XFR_AXFR_H
@@ -16,13 +16,13 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Position in the zone. It must not be moved in memory. */
-struct full {
+/* The state of a transfer. It must not be moved in memory. */
+struct axfr {
 	const struct image_version *version; /* must live until FILL_DONE */
 	struct zone_soa soa;
 	struct arena *arena;      /* for the records of one name */
 	bool is_list;             /* of a carrier; else the whole zone */
-	bool is_apart;            /* inherited records stand at _inherited.N */
+	bool is_apart;            /* send inherited records at _inherited.N */
 	struct numbers_walk list; /* over that list */
 	bool is_begun;
 	bool has_ended; /* all names were sent */
@@ -34,14 +34,14 @@ struct full {
 	unsigned n_sent; /* of its records, if they go one by one */
 };
 
-/* Begin. @param version has an SOA. @param selection no holder: the whole
- * zone. */
-void full_init(struct full *full, const struct image_version *version,
+/* Begin a transfer. @param version has an SOA. @param selection no holder: the
+ * whole zone. */
+void axfr_init(struct axfr *axfr, const struct image_version *version,
     const struct zone_soa *soa, const struct selection *selection,
     struct arena *arena);
 
 /* Fill a message. @return FILL_LATER: it skipped many names, call it again;
  * FILL_FAILED: a record is longer than any message. */
-enum fill full_fill(struct full *full, struct pack *pack);
+enum fill axfr_fill(struct axfr *axfr, struct pack *pack);
 
 #endif

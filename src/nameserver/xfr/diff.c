@@ -1,6 +1,5 @@
 /*
- * Computes the differences of diff.h slice by slice, and shares them
- * between transfers.
+ * Computes diffs for IXFR in bounded steps, and shares them between transfers.
  */
 #include "nameserver/xfr/diff.h"
 
@@ -20,10 +19,10 @@ is_list(const struct diff_range *range)
 	return range->selection.holder[0] != '\0';
 }
 
-/* --- taking the changesets back */
+/* --- reverting changesets */
 
 static enum status
-take_back(struct diff *diff, const struct name_change *change)
+revert_change(struct diff *diff, const struct name_change *change)
 {
 	if (owner_scope(change->owner) == SCOPE_PUBLIC)
 		return rewind_change(diff->rewind, change);
@@ -59,12 +58,12 @@ revert_slot(struct diff *diff, struct arena *scratch)
 		    *transaction = &transactions[--n_transactions];
 		for (size_t i = 0; i < transaction->n_changes && status == OK;
 		     i++)
-			status = take_back(diff, &transaction->changes[i]);
+			status = revert_change(diff, &transaction->changes[i]);
 	}
 	return status;
 }
 
-/* @return OK: all are taken back; ERR_BUSY: there are more; an error. */
+/* @return OK: all are reverted; ERR_BUSY: there are more; an error. */
 static enum status
 revert_slots(struct diff *diff, struct arena *scratch)
 {
@@ -101,7 +100,7 @@ compare_names(const void *left, const void *right)
 		(b->before.data == b->after.data);
 }
 
-/* @param before, after in the difference's arena. */
+/* @param before, after in the diff's arena. */
 static void
 add_name(struct diff *diff, struct blob owner, struct blob before,
     struct blob after)
@@ -122,10 +121,10 @@ add_name(struct diff *diff, struct blob owner, struct blob before,
 	}
 }
 
-/* Copy records for the result. Runs of names have the same ones.
- * @param last in, out: those that were kept last on the same side. */
+/* Copy records for the result. Consecutive names often have the same ones.
+ * @param last in, out: the previous records on the same side. */
 static struct blob
-keep_records(struct diff *diff, struct blob records, struct blob *last)
+copy_records(struct diff *diff, struct blob records, struct blob *last)
 {
 	if (records.len == 0)
 		return (struct blob){ .data = NULL };
@@ -141,8 +140,8 @@ add_unchanged(struct diff *diff, struct blob owner, struct arena *scratch)
 	struct node node;
 
 	image_get_served(diff->range.version, owner, scratch, &node);
-	const struct blob records = keep_records(diff,
-	    node_served(scratch, &node), &diff->kept[1]);
+	const struct blob records = copy_records(diff,
+	    node_served(scratch, &node), &diff->previous[1]);
 	add_name(diff, owner, records, records);
 }
 
@@ -155,7 +154,7 @@ add_neighbors(struct diff *diff, struct blob owner, struct blob before,
 	struct image_walk walk UNINITIALIZED;
 	struct owner previous;
 
-	if (chain_may_hide(owner) &&
+	if (chain_may_occlude(owner) &&
 	    rrsets_have_cut(before) != rrsets_have_cut(after)) {
 		diff->has_other_cuts = true;
 		image_walk_begin(&walk, version, WALK_SERVED, owner, owner);
@@ -166,7 +165,7 @@ add_neighbors(struct diff *diff, struct blob owner, struct blob before,
 		}
 	}
 	if ((before.len > 0) == (after.len > 0) || owner.len == 0 ||
-	    chain_is_hidden(version, owner))
+	    chain_is_occluded(version, owner))
 		return;
 	chain_previous(version, diff->range.apex, owner, &previous);
 	add_unchanged(diff, owner_blob(&previous), scratch);
@@ -203,8 +202,8 @@ add_changed(struct diff *diff, const struct rewind_name *name,
 		return;
 	if (!diff->is_signed && before.len > 0 && after.len > 0)
 		rrsets_diff(scratch, before, after, &before, &after);
-	before = keep_records(diff, before, &diff->kept[0]);
-	after = keep_records(diff, after, &diff->kept[1]);
+	before = copy_records(diff, before, &diff->previous[0]);
+	after = copy_records(diff, after, &diff->previous[1]);
 	if (owner.len == 0)
 		diff->apex_before = before;
 	add_name(diff, owner, before, after);
@@ -251,8 +250,8 @@ list_names(struct diff *diff, struct arena *scratch)
 
 /* --- sharing */
 
-/* Whether a difference takes more memory than it may. Carriers' lists have
- * limits of their own, so that they take nothing from secondaries. */
+/* Whether a diff exceeds its memory limit. Carriers' lists have separate
+ * limits, so that they cannot starve secondaries. */
 static bool
 is_too_large(const struct diffs *all, const struct diff *diff)
 {
@@ -317,7 +316,7 @@ diff_create(const struct diff_range *range)
 	diff->status = diff->rewind != NULL ? ERR_BUSY : ERR_FULL;
 	arena_init(&diff->arena);
 	arena_init(&scratch);
-	/* the SOA's RRSIG covers the serial, which no change has */
+	/* the SOA's RRSIG covers the serial, which is in no changeset */
 	if (diff->is_signed)
 		add_unchanged(diff, (struct blob){ .data = NULL }, &scratch);
 	arena_fini(&scratch);
@@ -351,7 +350,7 @@ diff_acquire(struct diffs *all, const struct diff_range *range)
 	return diff;
 }
 
-/* Free the difference at a link of the list. */
+/* Unlink and free a diff. */
 static void
 drop(struct diff **link)
 {
@@ -369,12 +368,12 @@ diff_release(struct diffs *all, struct diff *diff)
 {
 	if (diff == NULL || --diff->n_users > 0)
 		return;
-	const bool is_kept = diff->status == OK && !is_list(&diff->range) &&
-	    diff->arena.total <= DIFF_KEPT_MAX;
-	/* it goes, or takes the place of the one that was kept */
+	const bool is_cached = diff->status == OK && !is_list(&diff->range) &&
+	    diff->arena.total <= DIFF_CACHED_MAX;
+	/* free it, or the cached one that it replaces */
 	for (struct diff **link = &all->first; *link != NULL;
 	     link = &(*link)->next) {
-		if ((*link)->n_users == 0 && (*link == diff) != is_kept) {
+		if ((*link)->n_users == 0 && (*link == diff) != is_cached) {
 			drop(link);
 			return;
 		}

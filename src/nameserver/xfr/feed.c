@@ -1,4 +1,7 @@
-/* Reads some events, packs them, and reads on. */
+/*
+ * Sends an event feed: reads history entries in bounded steps, and packs their
+ * events as TXT records.
+ */
 #include "nameserver/xfr/feed.h"
 
 #include "base/check.h"
@@ -9,7 +12,7 @@
 #include <string.h>
 
 enum {
-	STEP_PARTS = 1000,       /* read in one step */
+	STEP_ENTRIES = 1000,     /* read in one step */
 	STEP_BYTES = 128 * 1024, /* of records in one step; one slot may have
 	                          * more */
 };
@@ -80,7 +83,7 @@ add_record(struct feed *feed, const struct history_entry *entry,
 }
 
 static bool
-take_part(void *arg, const struct history_entry *entry)
+visit_entry(void *arg, const struct history_entry *entry)
 {
 	struct feed *feed = arg;
 	struct event_reader events;
@@ -92,7 +95,7 @@ take_part(void *arg, const struct history_entry *entry)
 	}
 	if (entry->slot != feed->slot) {
 		/* end the step between two slots */
-		if (feed->n_entries >= STEP_PARTS || feed->len >= STEP_BYTES)
+		if (feed->n_entries >= STEP_ENTRIES || feed->len >= STEP_BYTES)
 			return false;
 		feed->slot = entry->slot;
 		feed->n_in_slot = 0;
@@ -120,10 +123,10 @@ read_some(struct feed *feed)
 	feed->n_entries = 0;
 	feed->len = 0;
 	uint64_t before = feed->slot;
-	enum status status = source->after(source->arg, feed->slot, take_part,
+	enum status status = source->after(source->arg, feed->slot, visit_entry,
 	    feed);
-	/* no part is left, or this step has not come to its end */
-	if (feed->n_entries < STEP_PARTS && feed->len < STEP_BYTES)
+	/* the entries ran out before the step reached its limits */
+	if (feed->n_entries < STEP_ENTRIES && feed->len < STEP_BYTES)
 		feed->is_read = true;
 	ensure(status != OK || feed->is_read || feed->slot > before);
 	return status;
@@ -141,7 +144,7 @@ put_soa(const struct feed *feed, struct pack *pack, uint32_t serial)
 	return true;
 }
 
-/* The zone's name server is the SOA's first name: all registrars. */
+/* The zone's name server is the SOA's MNAME, which names all registrars. */
 static bool
 put_servers(const struct feed *feed, struct pack *pack)
 {

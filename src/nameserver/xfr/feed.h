@@ -1,15 +1,15 @@
 /*
- * The events of a carrier as a zone, 1510.h.<apex>, so that every DNS client
- * can follow them by IXFR. Its serial is the slot to ask from next, so it rises
- * even if nothing has happened to this carrier. Events are only added:
+ * The event feed: a carrier's events presented as a zone, such as
+ * 1510.h.<apex>, so that any DNS client can follow them by IXFR. Its serial is
+ * the slot to resume from, so it advances even without events for this carrier.
+ * Events are only ever added:
  *
  *	SOA 900 | SOA 812, SOA 900, events of slots 813 to 900 | SOA 900
  *
- * Each event is a TXT record at a name of its own, SLOT-K.1510.h.<apex>. K
- * counts the carrier's events in the slot, not all events: otherwise it would
- * learn that something happened to others. A transfer of the whole zone has all
- * events since the registry began. The authority follows all carriers at
- * all.h.<apex>. One thread at a time.
+ * Each event is a TXT record at its own name, SLOT-K.1510.h.<apex>. K counts
+ * only the carrier's events in the slot, so that it reveals nothing about other
+ * carriers. An AXFR returns all events since the registry began. The authority
+ * follows all carriers at all.h.<apex>. One thread at a time.
  */
 #ifndef NAMESERVER_XFR_FEED_H
 #define NAMESERVER_XFR_FEED_H
@@ -24,10 +24,10 @@
 /* Access to the events (storage/store/store.h). */
 struct feed_source {
 	void *arg;
-	/* The last slot whose events are there. */
+	/* The last slot whose events can be read. */
 	uint64_t (*last)(void *arg);
-	enum status (*after)(void *arg, uint64_t slot, history_visit_fn *take,
-	    void *take_arg);
+	enum status (*after)(void *arg, uint64_t slot, history_visit_fn *visit,
+	    void *visit_arg);
 };
 
 enum feed_stage {
@@ -52,25 +52,25 @@ struct feed {
 	struct owner top; /* the zone's name */
 	struct zone_soa soa;
 	bool is_incremental;
-	bool is_current;    /* the client has everything: one SOA */
+	bool is_current;    /* the client is up to date: one SOA */
 	uint32_t serial;    /* of the client */
-	uint64_t last_slot; /* that is sent */
+	uint64_t last_slot; /* the last one to send */
 	enum feed_stage stage;
 	uint64_t slot; /* the last one whose events were read */
 	unsigned n_in_slot;
 	unsigned n_entries; /* read in this step */
 	size_t len;         /* bytes of the records that were read */
-	bool is_read;       /* all events were */
+	bool is_read;       /* all events were read */
 	struct feed_record *first;
 	struct feed_record **end;
 };
 
-/* Whether a client's serial stands for a slot after the last one. The caller
- * refuses it: "nothing new" would make the client skip the events up to it. */
+/* Whether a client's serial is beyond the last slot. The caller must refuse it:
+ * "up to date" would make the client skip the events up to that serial. */
 bool feed_is_beyond(uint64_t last_slot, uint32_t serial);
 
 /*
- * Begin.
+ * Begin a transfer.
  * @param ocn of the carrier; "": all, for the authority.
  * @param soa of the zone. @param serial of the client; NULL: send everything.
  */
@@ -78,8 +78,8 @@ void feed_init(struct feed *feed, const struct feed_source *source,
     struct arena *arena, const char *ocn, const struct zone_soa *soa,
     const uint32_t *serial);
 
-/* Fill a message. @return FILL_LATER: it passed many events of others, call it
- * again; FILL_FAILED: the events cannot be read. */
+/* Fill a message. @return FILL_LATER: it skipped many events of other carriers,
+ * call it again; FILL_FAILED: the events cannot be read. */
 enum fill feed_fill(struct feed *feed, struct pack *pack);
 
 #endif

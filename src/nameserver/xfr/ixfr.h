@@ -15,27 +15,27 @@
 #include <stdint.h>
 
 /* The next thing to send. */
-enum changes_stage {
+enum ixfr_stage {
 	STAGE_BEGIN, /* the first SOA */
-	STAGE_OLD,   /* SOA before the difference */
+	STAGE_OLD,   /* the old SOA */
 	STAGE_REMOVED,
-	STAGE_NEW, /* SOA after it */
+	STAGE_NEW, /* the new SOA */
 	STAGE_ADDED,
 	STAGE_END, /* the last SOA */
 };
 
 /* The caller sets the first four members, and the others to zero. */
-struct changes {
+struct ixfr {
 	const struct diff *diff;    /* complete */
 	const struct zone_soa *soa; /* of to_serial */
 	uint32_t from_serial;
 	uint32_t to_serial;
-	enum changes_stage stage;
+	enum ixfr_stage stage;
 	const struct diff_name *at;
 	unsigned n_sent; /* of its records */
 };
 
 /* Fill a message. @return FILL_FAILED: a record is longer than any message. */
-enum fill changes_fill(struct changes *changes, struct pack *pack);
+enum fill ixfr_fill(struct ixfr *ixfr, struct pack *pack);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * Writes NOTIFY messages and recognises their answers.
+ * Writes NOTIFY messages, recognizes their answers, and finds the notify set.
  */
 #include "nameserver/xfr/notify.h"
 
@@ -52,9 +52,7 @@ notify_is_answer(uint16_t *rcode, const uint8_t *bytes, size_t len, uint16_t id,
 	    tsig_check_reply(state, env, &m, &tsig, now_s) == OK;
 }
 
-/*
- * Finds the addresses of the zone's name servers.
- */
+/* --- the notify set */
 
 struct addresses {
 	struct ns_address *list;

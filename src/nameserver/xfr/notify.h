@@ -40,12 +40,7 @@ bool notify_is_answer(uint16_t *rcode, const uint8_t *message, size_t len,
     uint16_t id, const struct tsig_env *env, struct tsig_state *state,
     uint64_t now_s);
 
-/*
- * The addresses of the zone's other name servers, which get a NOTIFY (the
- * notify set of RFC 1996 2.1). Name servers outside of the zone have no
- * addresses here and are left out. So are the addresses of the SOA's MNAME:
- * they are the registrars. Any thread may call it.
- */
+/* --- the notify set */
 
 struct ns_address {
 	uint8_t len; /* 4 or 16 */
@@ -53,9 +48,13 @@ struct ns_address {
 };
 
 /*
- * Find them.
- * @param out space for cap addresses; more are left out. @param arena for
- * temporary data. @return how many were written; all are different.
+ * Find the addresses of the zone's other name servers (the notify set of RFC
+ * 1996 2.1). Out-of-zone servers are omitted, because we have no addresses for
+ * them. So are the addresses of the SOA's MNAME, which are the registrars. Any
+ * thread may call it.
+ * @param out space for cap addresses; further ones are omitted.
+ * @param arena for temporary data.
+ * @return the number of addresses, all distinct.
  */
 size_t name_servers_find(struct ns_address *out, size_t cap,
     const struct image_version *version, const struct dname *apex,

@@ -68,8 +68,8 @@ shared_labels(const struct pack *pack, struct blob owner)
 }
 
 /*
- * Write the labels that the last name did not have, the deepest first. The
- * caller writes the pointer behind them.
+ * Write the labels that the previous name did not have, the deepest first. The
+ * caller writes the pointer after them.
  * @param parent out: offset for that pointer.
  * @return false: no space; nothing has changed.
  */
@@ -100,7 +100,7 @@ put_labels(struct pack *pack, struct blob owner, uint16_t *parent)
 	return true;
 }
 
-/* Take a name back because its records did not fit. */
+/* Undo put_labels because the name's records did not fit. */
 static void
 undo_labels(struct pack *pack, size_t len)
 {

@@ -1,15 +1,15 @@
 /*
- * Fills one message of a transfer. Names come in owner order, so a name shares
- * its end with the last one, and is written as its own first labels and a
- * pointer (RFC 1035 4.1.4):
+ * Builds one message of a transfer, with name compression. Names arrive in
+ * owner order, so each shares a suffix with the previous one, and is written as
+ * its own first labels and a pointer (RFC 1035 4.1.4):
  *
- * 	12  question     04 'e164' 07 'example' 00        <- offsets[0]
- * 	    first name   01 '3' 01 '2' 01 '1' C0 0C       2.1 <- offsets[2]
- * 	    the next     01 '4' C0 (offsets[2])
+ *	12  question     04 'e164' 07 'example' 00        <- offsets[0]
+ *	    first name   01 '3' 01 '2' 01 '1' C0 0C       2.1 <- offsets[2]
+ *	    the next     01 '4' C0 (offsets[2])
  *
- * Pointers reach 16 KiB, so new names are written only up to there; the last
- * one may use the space up to 64 KiB. Beyond that every name would be written
- * in full. One thread at a time.
+ * Pointers reach only 16 KiB, and names beyond that could not be compressed. So
+ * no new name starts there, but the records of the last one may fill the
+ * message up to 64 KiB. One thread at a time.
  */
 #ifndef NAMESERVER_XFR_PACK_H
 #define NAMESERVER_XFR_PACK_H
@@ -28,7 +28,7 @@ enum fill {
 	FILL_FULL,   /* send it; there are more records */
 	FILL_DONE,   /* send it; it is the last one */
 	FILL_LATER,  /* not full yet: call again later */
-	FILL_FAILED, /* the transfer cannot go on */
+	FILL_FAILED, /* the transfer must be aborted */
 };
 
 /* The zone's SOA record, without its serial. */
@@ -75,8 +75,8 @@ MUST_CHECK bool pack_record(struct pack *pack, struct blob owner, uint16_t type,
 MUST_CHECK bool pack_soa(struct pack *pack, const struct zone_soa *soa,
     uint32_t serial);
 
-/* Take the SOA out of the records of the apex. @return false: they have none,
- * and *soa is unchanged. */
+/* Copy the SOA from the records of the apex. @return false: they have none, and
+ * *soa is unchanged. */
 bool zone_soa_read(struct zone_soa *soa, struct blob rrsets);
 
 #endif

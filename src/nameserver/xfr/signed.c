@@ -1,4 +1,7 @@
-/* Makes the transfers of signed.h. */
+/*
+ * Sends AXFR and IXFR of a signed zone, computing its RRSIG and NSEC records on
+ * the fly.
+ */
 #include "nameserver/xfr/signed.h"
 
 #include "base/check.h"
@@ -6,27 +9,27 @@
 #include "zone/chain.h"
 #include "zone/nsec.h"
 
-/* Finds the earlier zone cuts and next names among the listed names. */
+/* --- the old zone: its zone cuts and NSEC chain */
 
-/* Whether a name with these records hides those below it. */
+/* Whether a name with these records occludes those below it. */
 static bool
-hides(struct blob owner, struct blob rrsets)
+occludes(struct blob owner, struct blob rrsets)
 {
-	return rrsets_have_cut(rrsets) && chain_may_hide(owner);
+	return rrsets_have_cut(rrsets) && chain_may_occlude(owner);
 }
 
 static const struct diff_name *
-find(const struct earlier *earlier, struct blob owner)
+find(const struct old_zone *old_zone, struct blob owner)
 {
 	size_t low = 0;
-	size_t high = earlier->diff->n_sorted;
+	size_t high = old_zone->diff->n_sorted;
 
 	while (low < high) {
 		size_t middle = low + (high - low) / 2;
-		int order = chain_compare(earlier->zone.apex,
-		    earlier->diff->sorted[middle]->owner, owner);
+		int order = chain_compare(old_zone->zone.apex,
+		    old_zone->diff->sorted[middle]->owner, owner);
 		if (order == 0)
-			return earlier->diff->sorted[middle];
+			return old_zone->diff->sorted[middle];
 		if (order < 0)
 			low = middle + 1;
 		else
@@ -36,60 +39,60 @@ find(const struct earlier *earlier, struct blob owner)
 }
 
 bool
-earlier_has(const struct earlier *earlier, struct blob owner)
+old_zone_has(const struct old_zone *old_zone, struct blob owner)
 {
-	return find(earlier, owner) != NULL;
+	return find(old_zone, owner) != NULL;
 }
 
 static bool
-was_hidden(const struct earlier *earlier, struct blob owner)
+was_occluded(const struct old_zone *old_zone, struct blob owner)
 {
 	const size_t prefix_len = owner.len -
-	    owner_below_apex(owner, earlier->zone.apex->n_digits).len;
+	    owner_below_apex(owner, old_zone->zone.apex->n_digits).len;
 
-	if (!earlier->diff->has_other_cuts || owner.len == 0)
-		return chain_is_hidden(earlier->version, owner);
+	if (!old_zone->diff->has_other_cuts || owner.len == 0)
+		return chain_is_occluded(old_zone->version, owner);
 	for (owner = owner_parent(owner); owner.len > prefix_len;
 	     owner = owner_parent(owner)) {
-		const struct diff_name *above = find(earlier, owner);
-		if (above != NULL ? hides(owner, above->before) :
-				    chain_is_cut(earlier->version, owner))
+		const struct diff_name *above = find(old_zone, owner);
+		if (above != NULL ? occludes(owner, above->before) :
+				    chain_is_cut(old_zone->version, owner))
 			return true;
 	}
 	return false;
 }
 
-/* The next name was the next listed one that existed, or one before that in the
- * version that is not listed. */
+/* Find the successor of a name in the old chain. It is the next listed name
+ * that existed, unless an unlisted name of the version comes first. */
 static void
-find_next(const struct earlier *earlier, size_t i, bool is_cut,
+find_next(const struct old_zone *old_zone, size_t i, bool is_cut,
     struct owner *out)
 {
-	const struct dname *apex = earlier->zone.apex;
-	const struct blob owner = earlier->diff->sorted[i]->owner;
+	const struct dname *apex = old_zone->zone.apex;
+	const struct blob owner = old_zone->diff->sorted[i]->owner;
 	const struct diff_name *listed = NULL;
 	struct blob last_new = owner;
 
-	while (listed == NULL && ++i < earlier->diff->n_sorted) {
-		const struct diff_name *name = earlier->diff->sorted[i];
+	while (listed == NULL && ++i < old_zone->diff->n_sorted) {
+		const struct diff_name *name = old_zone->diff->sorted[i];
 		if (name->before.len > 0 &&
 		    !(is_cut && owner_is_at_or_below(name->owner, owner)))
 			listed = name;
 		else if (name->after.len > 0)
 			last_new = name->owner;
 	}
-	/* The name before each new one is listed, so no other lies between. */
-	if (is_cut || earlier->diff->has_other_cuts ||
-	    chain_is_hidden(earlier->version, last_new))
+	/* The predecessor of each new name is listed, so none lies between. */
+	if (is_cut || old_zone->diff->has_other_cuts ||
+	    chain_is_occluded(old_zone->version, last_new))
 		last_new = owner;
-	chain_next(earlier->version, apex, last_new, is_cut, out);
+	chain_next(old_zone->version, apex, last_new, is_cut, out);
 	while (out->len > 0 &&
 	    (listed == NULL ||
 		chain_compare(apex, owner_blob(out), listed->owner) < 0)) {
-		if (!earlier_has(earlier, owner_blob(out)))
+		if (!old_zone_has(old_zone, owner_blob(out)))
 			return;
 		const struct owner new = *out;
-		chain_next(earlier->version, apex, owner_blob(&new), false,
+		chain_next(old_zone->version, apex, owner_blob(&new), false,
 		    out);
 	}
 	if (listed != NULL)
@@ -97,21 +100,21 @@ find_next(const struct earlier *earlier, size_t i, bool is_cut,
 }
 
 void
-earlier_describe(const struct earlier *earlier, size_t i,
+old_zone_describe(const struct old_zone *old_zone, size_t i,
     struct signed_name *out, struct owner *next)
 {
-	require(i < earlier->diff->n_sorted);
-	const struct diff_name *name = earlier->diff->sorted[i];
+	require(i < old_zone->diff->n_sorted);
+	const struct diff_name *name = old_zone->diff->sorted[i];
 
 	*out = (struct signed_name){ .owner = name->owner,
 		.rrsets = name->before };
 	if (name->before.len == 0)
 		return;
-	out->is_cut = hides(name->owner, name->before);
-	out->is_hidden = was_hidden(earlier, name->owner);
-	if (out->is_hidden)
+	out->is_cut = occludes(name->owner, name->before);
+	out->is_occluded = was_occluded(old_zone, name->owner);
+	if (out->is_occluded)
 		return;
-	find_next(earlier, i, out->is_cut, next);
+	find_next(old_zone, i, out->is_cut, next);
 	out->next = owner_blob(next);
 }
 
@@ -119,7 +122,7 @@ earlier_describe(const struct earlier *earlier, size_t i,
 enum {
 	BATCH_SIGNATURES = 512,
 	BATCH_BYTES = 1024 * 1024,
-	BATCH_LOOKS = 8192, /* at names, also at those that are passed */
+	BATCH_NAMES = 8192, /* names examined, including skipped ones */
 };
 
 static uint32_t
@@ -158,31 +161,32 @@ signed_since(struct signed_xfr *xfr, const struct diff *diff, uint32_t serial)
 	const struct signing *old = &diff->signing;
 	const struct signing *new = &xfr->zone.signing;
 
-	xfr->earlier_soa = xfr->soa;
-	(void)zone_soa_read(&xfr->earlier_soa, diff->apex_before);
-	/* what differs at all names: the TTL of NSEC, the turns of buckets */
-	if (ttl_of_nsec(&xfr->earlier_soa) != xfr->zone.nsec_ttl)
+	xfr->old_soa = xfr->soa;
+	(void)zone_soa_read(&xfr->old_soa, diff->apex_before);
+	/* changes that affect unlisted names: the NSEC TTL, re-signed
+	 * buckets */
+	if (ttl_of_nsec(&xfr->old_soa) != xfr->zone.nsec_ttl)
 		return false;
 	for (unsigned bucket = 0; bucket < SIGNING_ROUND; bucket++) {
 		uint32_t turn = rollover_turn(new, bucket);
-		xfr->is_turned[bucket] = turn != rollover_turn(old, bucket) ||
+		xfr->is_resigned[bucket] = turn != rollover_turn(old, bucket) ||
 		    memcmp(rollover_key(old, turn)->public,
 			rollover_key(new, turn)->public,
 			SIGNING_PUBLIC_LEN) != 0;
-		xfr->n_turned += xfr->is_turned[bucket];
+		xfr->n_resigned += xfr->is_resigned[bucket];
 	}
-	if (xfr->n_turned >= SIGNING_ROUND / 2)
+	if (xfr->n_resigned >= SIGNING_ROUND / 2)
 		return false;
-	xfr->earlier = (struct earlier){ xfr->version, diff, xfr->zone };
-	xfr->earlier.zone.signing = *old;
-	xfr->earlier.zone.serial = serial;
+	xfr->old_zone = (struct old_zone){ xfr->version, diff, xfr->zone };
+	xfr->old_zone.zone.signing = *old;
+	xfr->old_zone.zone.serial = serial;
 	return true;
 }
 
 static bool
 is_incremental(const struct signed_xfr *xfr)
 {
-	return xfr->earlier.diff != NULL;
+	return xfr->old_zone.diff != NULL;
 }
 
 /* --- a pass */
@@ -198,14 +202,14 @@ describe(struct signed_xfr *xfr, struct blob owner, struct signed_name *out,
 	*out = (struct signed_name){ .owner = owner,
 		.rrsets = node_served(&xfr->arena, &node),
 		.is_cut = chain_is_cut(xfr->version, owner),
-		.is_hidden = chain_is_hidden(xfr->version, owner) };
-	if (out->rrsets.len == 0 || out->is_hidden)
+		.is_occluded = chain_is_occluded(xfr->version, owner) };
+	if (out->rrsets.len == 0 || out->is_occluded)
 		return;
 	chain_next(xfr->version, xfr->zone.apex, owner, out->is_cut, next);
 	out->next = owner_blob(next);
 }
 
-/* Move the walk on by one look. @return true: it is at a name of the pass. */
+/* Advance the walk by one name. @return true: the name belongs to the pass. */
 static bool
 walk(struct signed_xfr *xfr)
 {
@@ -215,7 +219,7 @@ walk(struct signed_xfr *xfr)
 		xfr->is_walking = true;
 		image_walk_begin(&xfr->walk, xfr->version, WALK_SERVED, apex,
 		    apex);
-		xfr->is_walked = is_incremental(xfr) && xfr->n_turned == 0;
+		xfr->is_walked = is_incremental(xfr) && xfr->n_resigned == 0;
 		return !is_incremental(xfr); /* else the apex is listed */
 	}
 	if (!image_walk_next(&xfr->walk)) {
@@ -225,9 +229,9 @@ walk(struct signed_xfr *xfr)
 	const struct blob owner = owner_blob(&xfr->walk.owner);
 	if (!is_incremental(xfr))
 		return true;
-	if (xfr->is_turned[rollover_bucket(owner)])
-		return !earlier_has(&xfr->earlier, owner);
-	/* all below the label in which the cell ends have the same bucket */
+	if (xfr->is_resigned[rollover_bucket(owner)])
+		return !old_zone_has(&xfr->old_zone, owner);
+	/* skip the subtree: all names in a cell have the same bucket */
 	size_t len = 0;
 	while (len < owner.len && len < ROLLOVER_CELL)
 		len += 1u + owner.data[len];
@@ -240,17 +244,17 @@ walk(struct signed_xfr *xfr)
 	return false;
 }
 
-/* Look at the next name of the pass. @return its records to be sent. */
+/* Examine the next name of the pass. @return its records to be sent. */
 static struct signed_record *
-look(struct signed_xfr *xfr)
+next_records(struct signed_xfr *xfr)
 {
 	struct signed_name before;
 	struct signed_name now;
 	struct owner nexts[2];
 
 	if (is_incremental(xfr) &&
-	    xfr->n_listed < xfr->earlier.diff->n_sorted) {
-		earlier_describe(&xfr->earlier, xfr->n_listed++, &before,
+	    xfr->n_listed < xfr->old_zone.diff->n_sorted) {
+		old_zone_describe(&xfr->old_zone, xfr->n_listed++, &before,
 		    &nexts[0]);
 		describe(xfr, before.owner, &now, &nexts[1]);
 	} else if (walk(xfr)) {
@@ -266,7 +270,7 @@ look(struct signed_xfr *xfr)
 	if (!is_incremental(xfr))
 		return new;
 	struct signed_record *old = signed_name_list(&xfr->arena,
-	    &xfr->earlier.zone, &before);
+	    &xfr->old_zone.zone, &before);
 	return xfr->stage == SIGNED_REMOVED ? signed_name_subtract(old, new) :
 					      signed_name_subtract(new, old);
 }
@@ -294,15 +298,17 @@ list_jobs(struct signed_xfr *xfr, struct signed_record *batch, size_t n)
 		record->data = (struct blob){ rdata,
 			front.len + RRSIG_SIGNATURE };
 	}
-	/* The next secondary wants the same signatures. But those of a large
-	 * zone would only drive out the ones that queries need. */
-	bool keeps = is_incremental(xfr) ||
+	/* The next secondary needs the same signatures. But those of a large
+	 * zone would only evict the ones that queries need. */
+	bool should_cache = is_incremental(xfr) ||
 	    image_records(xfr->version) < cache->n_sets * SIGNATURE_WAYS / 2;
-	return (struct sign_batch){ .jobs = jobs, .n = n, .keeps = keeps };
+	return (struct sign_batch){
+		.jobs = jobs, .n = n, .should_cache = should_cache
+	};
 }
 
-/* Make a batch, which may be empty. It goes ahead, and the one that was ahead
- * is ready to be sent. @return false: a signature cannot be made. */
+/* Advance the pipeline: start signing a new batch, which may be empty, and make
+ * the previous one ready to send. @return false: signing failed. */
 static bool
 advance(struct signed_xfr *xfr)
 {
@@ -312,10 +318,11 @@ advance(struct signed_xfr *xfr)
 
 	require(xfr->batch == NULL);
 	arena_reset(&xfr->arena);
-	for (unsigned n = 0; n < BATCH_LOOKS && !xfr->is_walked &&
+	for (unsigned n = 0; n < BATCH_NAMES && !xfr->is_walked &&
 	     n_signatures < BATCH_SIGNATURES && xfr->arena.total < BATCH_BYTES;
 	     n++) {
-		for (*end = look(xfr); *end != NULL; end = &(*end)->next)
+		for (*end = next_records(xfr); *end != NULL;
+		     end = &(*end)->next)
 			n_signatures += (*end)->key != NULL;
 	}
 	struct sign_batch jobs = list_jobs(xfr, new, n_signatures);
@@ -332,7 +339,7 @@ advance(struct signed_xfr *xfr)
 	return true;
 }
 
-/* Go on with the pass. @return FILL_DONE at its end. */
+/* Continue the pass. @return FILL_DONE at its end. */
 static enum fill
 fill_pass(struct signed_xfr *xfr, struct pack *pack)
 {
@@ -359,7 +366,7 @@ fill_stage(struct signed_xfr *xfr, struct pack *pack)
 	if (xfr->stage == SIGNED_REMOVED || xfr->stage == SIGNED_ADDED)
 		return fill_pass(xfr, pack);
 	bool is_written = xfr->stage == SIGNED_OLD ?
-	    pack_soa(pack, &xfr->earlier_soa, xfr->earlier.zone.serial) :
+	    pack_soa(pack, &xfr->old_soa, xfr->old_zone.zone.serial) :
 	    pack_soa(pack, &xfr->soa, xfr->zone.serial);
 	return is_written ? FILL_DONE : FILL_FULL;
 }

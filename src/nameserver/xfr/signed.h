@@ -1,15 +1,15 @@
 /*
- * Transfers of a signed zone, message by message. An IXFR has one difference,
- * from the client's serial to the version. An AXFR is the difference from
- * nothing.
+ * Transfers of a signed zone, one message at a time. An IXFR sends one diff,
+ * from the client's serial to the version. An AXFR is the diff from an empty
+ * zone.
  *
  *	IXFR   SOA new | SOA old, removed.., SOA new, added.. | SOA new
  *	AXFR   SOA     |                              added.. | SOA
  *
- * A pass goes over the names that the difference lists, and then over those in
- * buckets that have had their turn. It signs only what it sends, in batches.
- * While the signer's threads work on one batch, the caller's thread sends the
- * one before it and makes the one after it. One thread at a time may call.
+ * A pass visits the names that the diff lists, then those in buckets that have
+ * been re-signed since. It signs only what it sends, in pipelined batches:
+ * while the signer's threads work on one batch, the caller's thread sends the
+ * previous one and prepares the next. One thread at a time may call.
  */
 #ifndef NAMESERVER_XFR_SIGNED_H
 #define NAMESERVER_XFR_SIGNED_H
@@ -27,32 +27,31 @@
 #include <stdint.h>
 
 /*
- * A signed zone as it was at an earlier serial. An IXFR has to remove exactly
- * the old RRSIG and NSEC records, which are stored nowhere. So it makes them
- * again, from the version that is served and its difference to that serial.
- * Names that the difference does not list have the same records and NSEC in
- * both zones. One thread at a time.
+ * A signed zone as it was at an earlier serial. An IXFR must remove exactly the
+ * old RRSIG and NSEC records, which are not stored. So it recomputes them from
+ * the current version and the diff. Names that the diff does not list have the
+ * same records and NSEC in both zones. One thread at a time.
  */
 
-struct earlier {
+struct old_zone {
 	const struct image_version *version;
 	const struct diff *diff; /* complete; NULL: an AXFR */
 	struct signed_zone zone; /* at the earlier serial */
 };
 
-/* Whether a name is listed. */
-bool earlier_has(const struct earlier *earlier, struct blob owner);
+/* Whether the diff lists a name. */
+bool old_zone_has(const struct old_zone *old_zone, struct blob owner);
 
-/* Describe listed name number i as it was. @param next space for out->next. */
-void earlier_describe(const struct earlier *earlier, size_t i,
+/* Describe the diff's name i as it was. @param next space for out->next. */
+void old_zone_describe(const struct old_zone *old_zone, size_t i,
     struct signed_name *out, struct owner *next);
 
 /* The next thing to send. */
 enum signed_stage {
 	SIGNED_BEGIN, /* the first SOA */
-	SIGNED_OLD,   /* SOA before the difference */
+	SIGNED_OLD,   /* the old SOA */
 	SIGNED_REMOVED,
-	SIGNED_NEW, /* SOA after it */
+	SIGNED_NEW, /* the new SOA */
 	SIGNED_ADDED,
 	SIGNED_END, /* the last SOA */
 };
@@ -62,10 +61,10 @@ struct signed_xfr {
 	struct signer *signer;
 	struct signed_zone zone;
 	struct zone_soa soa;
-	struct earlier earlier;
-	struct zone_soa earlier_soa;
-	bool is_turned[SIGNING_ROUND]; /* signatures of the bucket differ */
-	unsigned n_turned;
+	struct old_zone old_zone;
+	struct zone_soa old_soa;
+	bool is_resigned[SIGNING_ROUND]; /* by bucket */
+	unsigned n_resigned;
 	enum signed_stage stage;
 	/* the pass: */
 	size_t n_listed;             /* names that are done */
@@ -79,14 +78,14 @@ struct signed_xfr {
 	struct arena ahead_arena;
 };
 
-/* Begin an AXFR, and end any transfer. @param config has a signing. */
+/* Begin an AXFR. signed_fini ends any transfer. @param config has a signing. */
 void signed_init(struct signed_xfr *xfr, const struct xfr_config *config,
     const struct zone_soa *soa);
 void signed_fini(struct signed_xfr *xfr);
 
 /*
- * Make it an IXFR, if that is shorter.
- * @param difference complete; it must live as long as the transfer.
+ * Turn the transfer into an IXFR, if that is shorter.
+ * @param diff complete; it must live as long as the transfer.
  * @param serial of the client.
  * @return false: it stays an AXFR.
  */

@@ -1,6 +1,6 @@
 /*
- * One transfer: decides what is sent, and makes the frame of each message:
- * header, question, OPT, signature.
+ * Drives one transfer: chooses what to send, and frames each message with
+ * header, question, OPT and TSIG.
  */
 #include "nameserver/xfr/xfr.h"
 
@@ -17,26 +17,25 @@
 enum { COUNT_ADDITIONAL = 10 }; /* offset in the header */
 
 struct xfr {
-	struct message
-	    message; /* the query; of its bytes header and question */
+	struct message message; /* the query: only header and question */
 	const struct tsig_env *env;
 	struct tsig_state tsig;
 	const struct image_version *version;
 	enum xfr_kind kind;
-	bool is_open;  /* a message has been begun */
-	bool is_later; /* the first message was sent */
+	bool is_open;        /* a message has been begun */
+	bool has_sent_first; /* the first message was sent */
 	struct pack pack;
-	struct arena arena; /* of full or feed */
+	struct arena arena; /* of axfr or feed */
 	struct zone_soa soa;
 	uint32_t serial; /* of version */
 	size_t in_front; /* bytes of the question's name before the apex */
-	struct full full;
+	struct axfr axfr;
 	struct diffs *diffs;
 	struct diff *diff; /* of an IXFR; else NULL */
 	bool is_comparing; /* it is not complete yet */
-	struct changes changes;
+	struct ixfr ixfr;
 	struct feed feed;
-	struct signed_xfr *signed_xfr; /* sends instead of full and changes */
+	struct signed_xfr *signed_xfr; /* replaces axfr and ixfr */
 };
 
 static bool
@@ -73,7 +72,7 @@ choose_kind(struct xfr *xfr, const struct xfr_config *config,
 	xfr->diffs = config->diffs;
 	xfr->diff = diff_acquire(xfr->diffs, &range);
 	xfr->is_comparing = true;
-	xfr->changes = (struct changes){ .diff = xfr->diff,
+	xfr->ixfr = (struct ixfr){ .diff = xfr->diff,
 		.soa = &xfr->soa,
 		.from_serial = config->serial,
 		.to_serial = xfr->serial };
@@ -109,9 +108,9 @@ xfr_create(struct arena *arena, const struct xfr_config *config)
 	}
 	struct selection selection = { .prefix = config->prefix };
 	memcpy(selection.holder, config->holder, sizeof selection.holder);
-	full_init(&xfr->full, xfr->version, &xfr->soa, &selection, &xfr->arena);
-	xfr->full.is_apart = config->is_apart;
-	if (config->signing != NULL && !xfr->full.is_list) {
+	axfr_init(&xfr->axfr, xfr->version, &xfr->soa, &selection, &xfr->arena);
+	xfr->axfr.is_apart = config->is_apart;
+	if (config->signing != NULL && !xfr->axfr.is_list) {
 		xfr->signed_xfr = arena_alloc(arena, sizeof *xfr->signed_xfr);
 		signed_init(xfr->signed_xfr, config, &xfr->soa);
 	}
@@ -136,8 +135,8 @@ xfr_destroy(struct xfr *xfr)
 static bool
 has_opt(const struct xfr *xfr)
 {
-	return xfr->is_later ? message_wants_padding(&xfr->message) :
-			       xfr->message.edns.is_present;
+	return xfr->has_sent_first ? message_wants_padding(&xfr->message) :
+				     xfr->message.edns.is_present;
 }
 
 static void
@@ -174,17 +173,17 @@ finish_message(struct xfr *xfr, uint64_t now_s)
 		w.pos = opt.pos;
 		put_u16(xfr->pack.bytes + COUNT_ADDITIONAL, 1);
 	}
-	if (xfr->is_later)
+	if (xfr->has_sent_first)
 		status = tsig_sign_next(&w, xfr->env, &xfr->tsig, now_s);
 	else
 		status = tsig_sign_reply(&w, xfr->env, &xfr->tsig, now_s);
 	ensure(status == OK); /* begin_message has reserved the space */
-	xfr->is_later = true;
+	xfr->has_sent_first = true;
 	xfr->is_open = false;
 	return writer_len(&w);
 }
 
-/* Compute a slice of the difference. If it cannot be sent, send everything. */
+/* Compute a step of the diff. If it fails, fall back to a full transfer. */
 static void
 compare(struct xfr *xfr)
 {
@@ -196,7 +195,7 @@ compare(struct xfr *xfr)
 	if (status == OK &&
 	    (xfr->signed_xfr == NULL ||
 		signed_since(xfr->signed_xfr, xfr->diff,
-		    xfr->changes.from_serial))) {
+		    xfr->ixfr.from_serial))) {
 		xfr->kind = XFR_CHANGES;
 		return;
 	}
@@ -215,14 +214,14 @@ fill(struct xfr *xfr)
 		    FILL_DONE :
 		    FILL_FAILED;
 	case XFR_CHANGES:
-		return changes_fill(&xfr->changes, &xfr->pack);
+		return ixfr_fill(&xfr->ixfr, &xfr->pack);
 	case XFR_EVENTS:
 		return feed_fill(&xfr->feed, &xfr->pack);
 	case XFR_FULL:
 	case XFR_HELD:
 		break;
 	}
-	return full_fill(&xfr->full, &xfr->pack);
+	return axfr_fill(&xfr->axfr, &xfr->pack);
 }
 
 enum xfr_result

@@ -1,14 +1,14 @@
 /*
- * Zone transfers: one query in, messages out, one at each step, in bounded
- * memory and bounded time a step. AXFR (RFC 5936), IXFR (RFC 1995), each
- * message signed (RFC 8945 5.3.1). One thread at a time for each transfer.
+ * Outgoing zone transfers: AXFR (RFC 5936) and IXFR (RFC 1995), with TSIG on
+ * every message (RFC 8945 5.3.1). Each step produces at most one message, in
+ * bounded time and memory. One thread at a time for each transfer.
  *
- * 	client's serial            answer to IXFR
- * 	ours, or newer             our SOA
- * 	older, slots still there   one difference for all serials since
- * 	all else                   the whole zone: never an error
+ *	client's serial            answer to IXFR
+ *	ours, or newer             our SOA
+ *	older, slots retained      one diff for all serials since
+ *	anything else              the whole zone: never an error
  *
- * Carriers get the names that they hold, one difference of that list
+ * Carriers get the list of names that they hold, a diff of that list
  * (nameserver/xfr/diff.h), or their events (nameserver/xfr/feed.h).
  */
 #ifndef NAMESERVER_XFR_XFR_H
@@ -29,10 +29,10 @@
 #include <stdint.h>
 
 struct xfr_config {
-	const struct message *message; /* the query; not kept */
+	const struct message *message; /* the query; it is copied */
 	char holder[OCN_TEXT]; /* only its numbers; "": the whole zone */
 	struct tn prefix;      /* only those of them that begin with it */
-	bool is_apart;         /* inherited records stand at _inherited.N */
+	bool is_apart;         /* send inherited records at _inherited.N */
 	/* Send the events of the holder, or of all; NULL: numbers. */
 	const struct feed_source *feed;
 	const struct dname *apex; /* must live as long as the transfer */

@@ -840,7 +840,7 @@ ask_chaos(const char *name, unsigned type)
 	return send_over(QUERY_UDP);
 }
 
-/* RFC 4892: name and version of the server, if the settings allow it. */
+/* RFC 4892: name and version of the server, if configured. */
 static void
 query_answer__chaos__by_setting(void **state)
 {

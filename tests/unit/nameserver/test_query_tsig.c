@@ -147,7 +147,7 @@ query_answer__signed__answer_signed(void **state)
 	assert_int_equal(result.rcode, RCODE_REFUSED);
 }
 
-/* 5.2.1: a key that is not in force; 5.2.2: a MAC that is wrong. Neither
+/* 5.2.1: a key that is not active; 5.2.2: a MAC that is wrong. Neither
  * answer is signed (5.3.2). */
 static void
 query_answer__bad_key_or_mac__unsigned(void **state)

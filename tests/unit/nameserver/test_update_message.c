@@ -116,7 +116,7 @@ update_read__zone_not_ours__notauth(void **state)
 /* The zone and the whois zone are accepted, in any case; also without
  * records. */
 static void
-update_read__our_zones__taken(void **state)
+update_read__our_zones__accepted(void **state)
 {
 	static const char *const zones[] = { "e164.example.", "E164.Example.",
 		"w.e164.example.", "W.E164.EXAMPLE." };
@@ -150,7 +150,7 @@ update_read__name_outside__notzone(void **state)
 	    RCODE_NOTZONE);
 }
 
-/* Zone Z takes the names below w too; owners are in lower case. */
+/* Zone Z accepts the names below w too; owners are in lower case. */
 static void
 update_read__names__owners_in_lower_case(void **state)
 {
@@ -363,7 +363,7 @@ update_reply__refused__reason_for_edns(void **state)
 /* RFC 6891 6.2.3: with its signature the answer is not longer than the client's
  * limit; the text is cut between two characters. */
 static void
-update_reply__small_client__words_cut(void **state)
+update_reply__small_client__text_truncated(void **state)
 {
 	char words[600];
 	const struct update_answer answer = { RCODE_SERVFAIL,
@@ -393,7 +393,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		CASE(update_read__zone_type_not_soa__formerr),
 		CASE(update_read__zone_not_ours__notauth),
-		CASE(update_read__our_zones__taken),
+		CASE(update_read__our_zones__accepted),
 		CASE(update_read__name_outside__notzone),
 		CASE(update_read__names__owners_in_lower_case),
 		CASE(update_read__records__in_order_and_whole),
@@ -402,7 +402,7 @@ main(void)
 		CASE(update_read__pseudo_name_not_text__refused),
 		CASE(update_read__expands_without_end__refused),
 		CASE(update_reply__refused__reason_for_edns),
-		CASE(update_reply__small_client__words_cut),
+		CASE(update_reply__small_client__text_truncated),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -109,7 +109,7 @@ update_extract_pins__prerequisite__becomes_verdict(void **state)
 	assert_int_equal(request.verdicts[0].finding, PIN_IS_WRONG);
 	assert_true(blob_equal(pins->pins[0].pin, BLOB("493821")));
 	assert_true(pins->is_private);
-	/* without a key it is too short: strangers could guess it */
+	/* without a key it is too short: anybody could guess it */
 	struct request of_subscriber = { .prereqs = rrs, .n_prereqs = 1 };
 	struct update_pins *short_ones = NULL;
 	assert_int_equal(update_extract_pins(&arena, &of_subscriber,
@@ -151,7 +151,7 @@ update_extract_pins__change__becomes_record(void **state)
 	assert_string_equal(pins->pins[1].class.ocn, "1510");
 }
 
-/* M11: a port code is taken out as a PIN is, with the OCN that uses it or that
+/* M11: a port code is extracted as a PIN is, with the OCN that uses it or that
  * the holder names. Only port codes may be sent in clear text. */
 static void
 update_extract_pins__port_code__with_its_ocn(void **state)

@@ -24,7 +24,7 @@ static const struct line lines[] = {
 	{ "1 9 1 5", "ocn=1510", false }, /* ported out of 1 9 * */
 	{ "1 9 6 *", "ocn=3000", false },
 	{ "1 9 4", "aging-until=2027-02-18", false },
-	{ "_registry _rest 2027-02-18 194", "ocn=4000", false },
+	{ "_registry _aging 2027-02-18 194", "ocn=4000", false },
 	{ "w 1 5 5", "zip=07605", false },
 	{ "w 1 9 4", "zip=4", false },
 	{ "w 1 9 *", "zip=1", false },
@@ -162,7 +162,7 @@ whois_find__anothers_number_in_block__nothing(void **state)
 	assert_string_equal(whois.holder, "3000");
 }
 
-/* The data of a released number are its last holder's while it rests, and not
+/* The data of a released number are its last holder's while it ages, and not
  * those of the holder of a block around it. */
 static void
 whois_find__aging__last_holder(void **state)

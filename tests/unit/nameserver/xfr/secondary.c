@@ -10,7 +10,7 @@
 #include <stdlib.h>
 
 static void
-push(struct kept_list *list, struct kept kept)
+push(struct entry_list *list, struct entry entry)
 {
 	if (list->n == list->cap) {
 		list->cap = list->cap == 0 ? 64 : 2 * list->cap;
@@ -18,16 +18,16 @@ push(struct kept_list *list, struct kept kept)
 		    list->cap * sizeof *list->list);
 		assert_non_null(list->list);
 	}
-	list->list[list->n++] = kept;
+	list->list[list->n++] = entry;
 }
 
 static void
-clear(struct kept_list *list)
+clear(struct entry_list *list)
 {
 	for (size_t i = 0; i < list->n; i++)
 		free(list->list[i].bytes);
 	free(list->list);
-	*list = (struct kept_list){ 0 };
+	*list = (struct entry_list){ 0 };
 }
 
 void
@@ -37,7 +37,7 @@ secondary_fini(struct secondary *secondary)
 	clear(&secondary->stream);
 }
 
-static struct kept
+static struct entry
 read_record(const uint8_t *message, size_t len, struct message_rr *rr)
 {
 	static uint8_t rdata[RDATA_MAX];
@@ -49,24 +49,24 @@ read_record(const uint8_t *message, size_t len, struct message_rr *rr)
 	assert_int_equal(rdata_read(rdata, sizeof rdata, &n, rr->type, message,
 			     len, rr->rdata, rr->rdlen),
 	    OK);
-	struct kept kept = { .len = owner.len + 6 + n,
+	struct entry entry = { .len = owner.len + 6 + n,
 		.is_soa = rr->type == TYPE_SOA };
-	kept.bytes = malloc(kept.len);
-	assert_non_null(kept.bytes);
-	struct writer w = writer_make(kept.bytes, kept.len);
+	entry.bytes = malloc(entry.len);
+	assert_non_null(entry.bytes);
+	struct writer w = writer_make(entry.bytes, entry.len);
 	write_bytes(&w, owner.bytes, owner.len);
 	write_u16(&w, rr->type);
 	write_u32(&w, rr->ttl);
 	write_bytes(&w, rdata, n);
-	if (kept.is_soa) {
+	if (entry.is_soa) {
 		struct reader r = reader_make(rdata + n - SOA_TAIL_LEN, 4);
-		kept.serial = read_u32(&r);
+		entry.serial = read_u32(&r);
 	}
-	return kept;
+	return entry;
 }
 
 void
-secondary_take(struct secondary *secondary, const uint8_t *bytes, size_t len)
+secondary_receive(struct secondary *secondary, const uint8_t *bytes, size_t len)
 {
 	struct message m;
 	struct message_rr rr;
@@ -88,8 +88,8 @@ secondary_take(struct secondary *secondary, const uint8_t *bytes, size_t len)
 static int
 compare(const void *a, const void *b)
 {
-	const struct kept *x = a;
-	const struct kept *y = b;
+	const struct entry *x = a;
+	const struct entry *y = b;
 	size_t common = x->len < y->len ? x->len : y->len;
 	int order = memcmp(x->bytes, y->bytes, common);
 
@@ -97,26 +97,26 @@ compare(const void *a, const void *b)
 }
 
 static void
-add(struct secondary *secondary, const struct kept *kept)
+add(struct secondary *secondary, const struct entry *entry)
 {
-	struct kept copy = *kept;
+	struct entry copy = *entry;
 
 	for (size_t i = 0; i < secondary->zone.n; i++)
-		assert_int_not_equal(compare(&secondary->zone.list[i], kept),
+		assert_int_not_equal(compare(&secondary->zone.list[i], entry),
 		    0);
 	copy.bytes = malloc(copy.len);
 	assert_non_null(copy.bytes);
-	memcpy(copy.bytes, kept->bytes, copy.len);
+	memcpy(copy.bytes, entry->bytes, copy.len);
 	push(&secondary->zone, copy);
 }
 
 static void
-drop(struct secondary *secondary, const struct kept *kept)
+drop(struct secondary *secondary, const struct entry *entry)
 {
-	struct kept_list *zone = &secondary->zone;
+	struct entry_list *zone = &secondary->zone;
 
 	for (size_t i = 0; i < zone->n; i++) {
-		if (compare(&zone->list[i], kept) == 0) {
+		if (compare(&zone->list[i], entry) == 0) {
 			free(zone->list[i].bytes);
 			zone->list[i] = zone->list[--zone->n];
 			return;
@@ -129,7 +129,7 @@ drop(struct secondary *secondary, const struct kept *kept)
 static void
 apply_full(struct secondary *secondary)
 {
-	const struct kept_list *stream = &secondary->stream;
+	const struct entry_list *stream = &secondary->stream;
 	size_t last = stream->n - 1;
 
 	secondary->was_full = true;
@@ -146,7 +146,7 @@ apply_full(struct secondary *secondary)
 static void
 apply_changes(struct secondary *secondary)
 {
-	const struct kept_list *stream = &secondary->stream;
+	const struct entry_list *stream = &secondary->stream;
 	size_t last = stream->n - 1;
 	size_t i = 1;
 
@@ -170,7 +170,7 @@ apply_changes(struct secondary *secondary)
 void
 secondary_apply(struct secondary *secondary)
 {
-	const struct kept_list *stream = &secondary->stream;
+	const struct entry_list *stream = &secondary->stream;
 
 	secondary->was_full = false;
 	secondary->n_differences = 0;

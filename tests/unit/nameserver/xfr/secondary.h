@@ -11,23 +11,23 @@
 #include <stdbool.h>
 
 /* A record as bytes: owner, type, TTL, rdata; the SOA's serial as it came. */
-struct kept {
+struct entry {
 	size_t len;
 	uint8_t *bytes;
 	bool is_soa;
 	uint32_t serial; /* of a SOA */
 };
 
-struct kept_list {
-	struct kept *list;
+struct entry_list {
+	struct entry *list;
 	size_t n;
 	size_t cap;
 };
 
 struct secondary {
-	struct kept_list zone; /* without a serial: 0, when empty */
+	struct entry_list zone; /* without a serial: 0, when empty */
 	uint32_t serial;
-	struct kept_list stream; /* records of the transfer that comes in */
+	struct entry_list stream; /* records of the transfer that comes in */
 	unsigned n_messages;
 	unsigned n_differences; /* in the last transfer */
 	bool was_full;          /* the last transfer was the whole zone */
@@ -36,7 +36,7 @@ struct secondary {
 void secondary_fini(struct secondary *secondary);
 
 /* One message comes in. */
-void secondary_take(struct secondary *secondary, const uint8_t *message,
+void secondary_receive(struct secondary *secondary, const uint8_t *message,
     size_t len);
 
 /* That was the last one: apply them. */

@@ -1,7 +1,7 @@
 /*
  * xfr/signed, xfr/earlier: transfers of a signed zone, as a strict secondary
- * takes them. A hash stands for the signature; tests/system/test_dnssec.py has
- * real ones checked.
+ * receives them. A hash stands for the signature; tests/system/test_dnssec.py
+ * has real ones checked.
  */
 #include "unit/unit.h"
 
@@ -73,7 +73,7 @@ transfer(struct secondary *to, uint16_t type)
 		assert_true(signing.n_keys == 0 || xfr_is_reading(xfr));
 		result = xfr_step(xfr, 1700000000, out, &len);
 		if (result == XFR_MESSAGE || result == XFR_LAST)
-			secondary_take(to, out, len);
+			secondary_receive(to, out, len);
 	}
 	xfr_destroy(xfr);
 	arena_fini(&arena);

@@ -1,6 +1,6 @@
 /*
- * xfr: transfers as a strict secondary takes them. RFC 5936, RFC 1995, RFC 8945
- * 5.3.1.
+ * xfr: transfers as a strict secondary receives them. RFC 5936, RFC 1995, RFC
+ * 8945 5.3.1.
  */
 #include "unit/unit.h"
 
@@ -75,7 +75,7 @@ has_secret(const uint8_t *bytes, size_t len)
 	return false;
 }
 
-/* Take a transfer until it ends. @return how it ended. */
+/* Run a transfer until it ends. @return how it ended. */
 static enum xfr_result
 transfer(struct secondary *to, uint16_t type)
 {
@@ -120,7 +120,7 @@ transfer(struct secondary *to, uint16_t type)
 		n_pauses += result == XFR_WORKING;
 		if (result == XFR_WORKING || result == XFR_FAILED)
 			continue;
-		secondary_take(to, out, len);
+		secondary_receive(to, out, len);
 		if (is_padded && len < MESSAGE_MAX)
 			assert_int_equal(len % EDNS_PAD_BLOCK, 0);
 		assert_false(has_secret(out, len));
@@ -215,7 +215,7 @@ static void
 axfr__of_a_holder__its_numbers(void **state)
 {
 	static const uint8_t block[] = "\0019\1*";
-	struct kept *kept;
+	struct entry *entry;
 
 	(void)state;
 	put_numbers(NUMBERS_STEP + 1000, 5);
@@ -228,8 +228,8 @@ axfr__of_a_holder__its_numbers(void **state)
 	assert_int_equal(n_pauses, 0);
 	assert_int_equal(kind, XFR_HELD);
 	assert_int_equal(secondary.zone.n, 3); /* with the SOA */
-	kept = &secondary.zone.list[1];
-	assert_memory_equal(kept->bytes, "\0019\4e164\7example", 16);
+	entry = &secondary.zone.list[1];
+	assert_memory_equal(entry->bytes, "\0019\4e164\7example", 16);
 	holder = "9ABC";
 	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
 	assert_int_equal(secondary.zone.n, 1);
