@@ -161,7 +161,7 @@ owners__longest__fit(void **state)
 		digits[i + 1] = '7';
 	}
 	attempts_owner(&owner, (struct blob){ digits, sizeof digits });
-	assert_int_equal(owner.len, 17 + 30);
+	assert_int_equal(owner.len, 20 + 30);
 	assert_true(owner_is_valid(owner_blob(&owner)));
 	assert_int_equal(owner_scope(owner_blob(&owner)), SCOPE_PRIVATE);
 	guesses_owner(&owner, "15AB");
