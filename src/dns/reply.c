@@ -261,7 +261,7 @@ compress_records(struct reply *reply, uint16_t type, uint16_t count)
 }
 
 bool
-reply_take(struct reply *reply, enum message_section section, uint16_t type,
+reply_commit(struct reply *reply, enum message_section section, uint16_t type,
     uint16_t count, size_t len)
 {
 	uint16_t n_names = reply->names.n;

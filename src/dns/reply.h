@@ -77,7 +77,7 @@ size_t reply_space(const struct reply *reply, uint16_t type);
  * to a section. Sections must be filled in order.
  * @return false if they do not fit; they are not in the answer then.
  */
-MUST_CHECK bool reply_take(struct reply *reply, enum message_section section,
+MUST_CHECK bool reply_commit(struct reply *reply, enum message_section section,
     uint16_t type, uint16_t count, size_t len);
 
 /* Remove all records but OPT and set TC (RFC 2181 9). */

@@ -128,7 +128,7 @@ chaos_answer(const struct query_env *env, uint64_t slot,
 	if (rdlen != NULL)
 		put_u16(rdlen, (uint16_t)len);
 	if (w.bad ||
-	    !reply_take(reply, SECTION_ANSWER, TYPE_TXT, 1, writer_len(&w)))
+	    !reply_commit(reply, SECTION_ANSWER, TYPE_TXT, 1, writer_len(&w)))
 		reply_truncate(reply);
 	return RCODE_NOERROR;
 }

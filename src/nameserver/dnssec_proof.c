@@ -67,7 +67,7 @@ put_record(struct proof *proof, const struct placement *placement,
 	write_bytes(&w, front.data, front.len);
 	uint8_t *more = writer_advance(&w, n_more);
 	if (!w.bad &&
-	    reply_take(reply, placement->section, type, 1, writer_len(&w)))
+	    reply_commit(reply, placement->section, type, 1, writer_len(&w)))
 		return more;
 	if (placement->section != SECTION_ADDITIONAL)
 		reply_truncate(reply);

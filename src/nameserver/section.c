@@ -32,7 +32,7 @@ section_put(struct reply *reply, enum message_section section,
 {
 	size_t len = emit(reply, rrset, owner);
 
-	return reply_take(reply, section, rrset->type, rrset->count, len);
+	return reply_commit(reply, section, rrset->type, rrset->count, len);
 }
 
 enum status
@@ -50,7 +50,7 @@ section_put_negative(struct reply *reply, const struct image_version *version,
 		uint32_t ttl = minimum < soa.ttl ? minimum : soa.ttl;
 		put_u32(tail + RECORD_TTL, ttl < ttl_max ? ttl : ttl_max);
 	}
-	return reply_take(reply, SECTION_AUTHORITY, TYPE_SOA, 1, len) ?
+	return reply_commit(reply, SECTION_AUTHORITY, TYPE_SOA, 1, len) ?
 	    OK :
 	    ERR_NO_SPACE;
 }

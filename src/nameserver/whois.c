@@ -212,7 +212,7 @@ put_rrset(struct reply *reply, const struct rrset *rrset)
 		write_bytes(&w, rdata.data, rdata.len);
 	}
 	return !w.bad &&
-	    reply_take(reply, SECTION_ANSWER, rrset->type, rrset->count,
+	    reply_commit(reply, SECTION_ANSWER, rrset->type, rrset->count,
 		writer_len(&w));
 }
 

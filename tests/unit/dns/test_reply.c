@@ -65,7 +65,7 @@ reply_init__flags__rd_and_cd_only(void **state)
 /* RFC 1035 4.1.4: names in NS are compressed, against the question and
  * against each other, without regard to case. */
 static void
-reply_take__ns_records__compressed(void **state)
+reply_commit__ns_records__compressed(void **state)
 {
 	(void)state;
 	packet_query(&query, "e164.EXAMPLE.", NS);
@@ -75,7 +75,7 @@ reply_take__ns_records__compressed(void **state)
 	len += put_ns((unsigned)len, "ns1.other.example.");
 	len += put_ns((unsigned)len, "e164.example.");
 	len += put_ns((unsigned)len, "a.ns1.other.example.");
-	assert_true(reply_take(&r, SECTION_ANSWER, NS, 4, len));
+	assert_true(reply_commit(&r, SECTION_ANSWER, NS, 4, len));
 	const uint8_t *p = out + start;
 	assert_memory_equal(p + 10, "\0\6\3ns1\xc0\x0c", 8);
 	p += 18;
@@ -92,7 +92,7 @@ reply_take__ns_records__compressed(void **state)
 
 /* RFC 1035 3.3.13: both names of SOA; the five numbers stay. */
 static void
-reply_take__soa__both_names(void **state)
+reply_commit__soa__both_names(void **state)
 {
 	static struct packet rdata;
 
@@ -105,7 +105,7 @@ reply_take__soa__both_names(void **state)
 	packet_name(&rdata, "hostmaster.e164.example.");
 	packet_put(&rdata, "SERLREFRRETREXPIMINI", 20);
 	size_t len = put(0, SOA, &rdata);
-	assert_true(reply_take(&r, SECTION_ANSWER, SOA, 1, len));
+	assert_true(reply_commit(&r, SECTION_ANSWER, SOA, 1, len));
 	assert_memory_equal(out + start + 10,
 	    "\0\52\6update\xc0\x0c\12hostmaster\xc0\x0cSERLREFRRETREXPIMINI",
 	    44);
@@ -113,7 +113,7 @@ reply_take__soa__both_names(void **state)
 
 /* RFC 3597 4: no other type is touched. */
 static void
-reply_take__txt__as_it_is(void **state)
+reply_commit__txt__as_it_is(void **state)
 {
 	static struct packet rdata;
 
@@ -124,7 +124,7 @@ reply_take__txt__as_it_is(void **state)
 	rdata.len = 0;
 	packet_name(&rdata, "e164.example.");
 	size_t len = put(0, TXT, &rdata);
-	assert_true(reply_take(&r, SECTION_ANSWER, TXT, 1, len));
+	assert_true(reply_commit(&r, SECTION_ANSWER, TXT, 1, len));
 	assert_int_equal(r.len, start + 12 + rdata.len);
 	assert_memory_equal(out + start + 12, rdata.bytes, rdata.len);
 }
@@ -132,7 +132,7 @@ reply_take__txt__as_it_is(void **state)
 /* Rule: records count as they are sent, after compression; what does not fit
  * leaves no trace, not in the names to point to either. */
 static void
-reply_take__over_the_limit__nothing_added(void **state)
+reply_commit__over_the_limit__nothing_added(void **state)
 {
 	(void)state;
 	packet_query(&query, "e164.example.", NS);
@@ -142,18 +142,18 @@ reply_take__over_the_limit__nothing_added(void **state)
 	assert_true(reply_space(&r, NS) > 1000);
 	assert_int_equal(reply_space(&r, TXT), 18);
 	size_t len = put_ns(0, "ns12.e164.example.");
-	assert_false(reply_take(&r, SECTION_ANSWER, NS, 1, len));
+	assert_false(reply_commit(&r, SECTION_ANSWER, NS, 1, len));
 	assert_int_equal(r.len, before);
 	assert_int_equal(r.names.n, 0);
 	assert_int_equal(r.counts[SECTION_ANSWER], 0);
 	len = put_ns(0, "ns1.e164.example.");
-	assert_true(reply_take(&r, SECTION_ANSWER, NS, 1, len));
+	assert_true(reply_commit(&r, SECTION_ANSWER, NS, 1, len));
 	assert_int_equal(r.len, r.limit);
 }
 
 /* RFC 1035 4.1.4: no pointer reaches beyond 16,383. */
 static void
-reply_take__behind_16k__no_pointer_to_it(void **state)
+reply_commit__behind_16k__no_pointer_to_it(void **state)
 {
 	static uint8_t large[65535];
 
@@ -166,7 +166,7 @@ reply_take__behind_16k__no_pointer_to_it(void **state)
 	size_t len = put_ns(0, "x.y.");
 	len += put_ns((unsigned)len, "x.y.");
 	len += put_ns((unsigned)len, "y.");
-	assert_true(reply_take(&r, SECTION_ANSWER, NS, 3, len));
+	assert_true(reply_commit(&r, SECTION_ANSWER, NS, 3, len));
 	assert_memory_equal(large + 0x3ffe, "\1x\1y", 5);
 	assert_memory_equal(large + 0x3ffe + 5 + 10, "\0\2\xff\xfe", 4);
 	assert_memory_equal(large + 0x3ffe + 5 + 14 + 10, "\0\3\1y", 5);
@@ -181,7 +181,7 @@ reply_truncate__after_records__question_and_opt(void **state)
 	packet_opt(&query, 1232, 0, NULL, 0);
 	begin(512);
 	size_t len = put_ns(0, "ns1.e164.example.");
-	assert_true(reply_take(&r, SECTION_ANSWER, NS, 1, len));
+	assert_true(reply_commit(&r, SECTION_ANSWER, NS, 1, len));
 	reply_truncate(&r);
 	len = reply_finish(&r, RCODE_NOERROR, EDNS_ERROR_NONE);
 	assert_int_equal(len, 12 + 14 + 4 + EDNS_LEN);
@@ -197,7 +197,7 @@ reply_suffix__compressed_name__follows(void **state)
 	begin(512);
 	size_t target = r.len + 12;
 	size_t len = put_ns(0, "a.b.e164.example.");
-	assert_true(reply_take(&r, SECTION_ANSWER, NS, 1, len));
+	assert_true(reply_commit(&r, SECTION_ANSWER, NS, 1, len));
 	assert_int_equal(reply_suffix(&r, target, 0), target);
 	assert_int_equal(reply_suffix(&r, target, 1), target + 2);
 	assert_int_equal(reply_suffix(&r, target, 2), QUESTION);
@@ -220,7 +220,7 @@ reply_finish__full_answer__opt_without_error(void **state)
 	begin(512);
 	rdata.len = reply_space(&r, TXT) - 12;
 	size_t len = put(0, TXT, &rdata);
-	assert_true(reply_take(&r, SECTION_ANSWER, TXT, 1, len));
+	assert_true(reply_commit(&r, SECTION_ANSWER, TXT, 1, len));
 	len = reply_finish(&r, RCODE_NOERROR, EDNS_ERROR_PROHIBITED);
 	assert_int_equal(len, 512);
 	assert_memory_equal(out + 512 - EDNS_LEN, "\0\0\51\4\320\0\0\0\0\0\0",
@@ -232,11 +232,11 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(reply_init__flags__rd_and_cd_only),
-		cmocka_unit_test(reply_take__ns_records__compressed),
-		cmocka_unit_test(reply_take__soa__both_names),
-		cmocka_unit_test(reply_take__txt__as_it_is),
-		cmocka_unit_test(reply_take__over_the_limit__nothing_added),
-		cmocka_unit_test(reply_take__behind_16k__no_pointer_to_it),
+		cmocka_unit_test(reply_commit__ns_records__compressed),
+		cmocka_unit_test(reply_commit__soa__both_names),
+		cmocka_unit_test(reply_commit__txt__as_it_is),
+		cmocka_unit_test(reply_commit__over_the_limit__nothing_added),
+		cmocka_unit_test(reply_commit__behind_16k__no_pointer_to_it),
 		cmocka_unit_test(
 		    reply_truncate__after_records__question_and_opt),
 		cmocka_unit_test(reply_suffix__compressed_name__follows),
