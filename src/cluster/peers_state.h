@@ -32,7 +32,7 @@ enum {
 /* How an address of a registrar was learned. */
 enum address_source {
 	BY_CLUSTER,  /* the cluster's state */
-	BY_OPERATOR, /* peers_locate */
+	BY_OPERATOR, /* peers_set_address */
 	BY_INBOUND,  /* source of an authenticated connection */
 	ADDRESS_SOURCES
 };

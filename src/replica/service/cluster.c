@@ -375,7 +375,7 @@ update_peers(struct cluster *cluster)
 	for (unsigned i = 0; i < cluster->n_removed; i++)
 		n += add_entry(cluster, &entries[n],
 		    &cluster->removed[i].registrar);
-	peers_follow(cluster->peers, entries, n);
+	peers_set_members(cluster->peers, entries, n);
 }
 
 void
@@ -536,7 +536,7 @@ cluster_locate(struct cluster *cluster, uint32_t registrar,
 {
 	return cluster == NULL ?
 	    ERR_NOT_FOUND :
-	    peers_locate(cluster->peers, registrar, address);
+	    peers_set_address(cluster->peers, registrar, address);
 }
 
 bool
@@ -544,7 +544,7 @@ cluster_address(struct cluster *cluster, uint32_t registrar,
     struct net_address *out)
 {
 	return cluster != NULL &&
-	    peers_address_source(cluster->peers, registrar, out);
+	    peers_address(cluster->peers, registrar, out);
 }
 
 struct software

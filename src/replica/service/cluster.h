@@ -59,7 +59,7 @@ void cluster_fetch(struct cluster *cluster, uint32_t from, uint64_t after_slot);
 void cluster_set_members(struct cluster *cluster,
     const struct registrar_table *members);
 
-/* As peers_locate, peers_address_source and peers_software. Any thread may call
+/* As peers_set_address, peers_address and peers_software. Any thread may call
  * them. If cluster is NULL, no registrar is known. */
 MUST_CHECK enum status cluster_locate(struct cluster *cluster,
     uint32_t registrar, const struct net_address *address);
