@@ -114,7 +114,7 @@ measure_peers(struct peer_end *ends, double *us)
 	ends[1].echoes = TURNS;
 	for (unsigned i = 0; i < TURNS; i++) {
 		double begin = now_us();
-		if (peers_send(ends[0].peers, 2, PEER_PAXOS, body, PEER_ONCE) !=
+		if (peers_send(ends[0].peers, 2, PEER_PAXOS, body, PEER_IMPORTANT) !=
 		    OK)
 			never("a connection");
 		peer_end_wait(&ends[0], &ends[0].n_received, i + 1);
@@ -133,7 +133,7 @@ measure_threads(struct peer_end *ends)
 	ends[0].n_received = 0;
 	double begin = now_us();
 	if (peers_send(ends[0].peers, 2, PEER_PAXOS,
-		(struct blob){ data, sizeof data }, PEER_ONCE) != OK)
+		(struct blob){ data, sizeof data }, PEER_IMPORTANT) != OK)
 		never("a connection");
 	peer_end_wait(&ends[0], &ends[0].n_received, TURNS);
 	printf("%-36s mean %5.1f us\n", "receive to receive and back",

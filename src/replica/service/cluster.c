@@ -68,7 +68,7 @@ on_forwarded_decided(struct submission *submission)
 	/* If the result is lost, the peer forwards the request again and gets
 	 * the same result from the reply cache. */
 	(void)!peers_send(forwarded->cluster->peers, forwarded->from,
-	    PEER_RESULT, (struct blob){ body, writer_len(&w) }, PEER_ONCE);
+	    PEER_RESULT, (struct blob){ body, writer_len(&w) }, PEER_IMPORTANT);
 	arena_fini(&submission->arena);
 	free(forwarded);
 }
@@ -285,7 +285,7 @@ cluster_send(struct cluster *cluster, uint32_t to,
 	/* Paxos retransmits a lost message if it still matters */
 	(void)!peers_send(cluster->peers, to, PEER_PAXOS,
 	    (struct blob){ body, writer_len(&w) },
-	    is_steady ? PEER_STEADY : PEER_ONCE);
+	    is_steady ? PEER_DROPPABLE : PEER_IMPORTANT);
 	free(body);
 }
 
@@ -301,7 +301,7 @@ cluster_send_disk(struct cluster *cluster, uint64_t free_bytes)
 	for (unsigned i = 0; i < cluster->members.n; i++)
 		(void)!peers_send(cluster->peers,
 		    cluster->members.rows[i].record.id, PEER_DISK,
-		    (struct blob){ body, sizeof body }, PEER_STEADY);
+		    (struct blob){ body, sizeof body }, PEER_DROPPABLE);
 }
 
 enum status
@@ -317,7 +317,7 @@ cluster_forward(struct cluster *cluster, uint32_t to, uint64_t tag,
 	enum status status = forward_write(&arena, &body, tag, request);
 	if (status == OK)
 		status = peers_send(cluster->peers, to, PEER_REQUEST, body,
-		    PEER_ONCE);
+		    PEER_IMPORTANT);
 	arena_fini(&arena);
 	return status;
 }

@@ -152,7 +152,7 @@ peers_close__serving__ends(void **state)
 	    OK);
 	peer_end_wait(&ends[0], &seen.n_done, 1);
 	assert_int_equal(peers_send(ends[1].peers, 1, PEER_PAXOS, BLOB("x"),
-			     PEER_STEADY),
+			     PEER_DROPPABLE),
 	    OK);
 	peer_end_wait(&ends[0], &ends[0].n_received, 1);
 	peer_end_stop(&ends[1]);
