@@ -169,13 +169,13 @@ handshake(struct connection *connection)
 }
 
 /* Read one TLS record. */
-static enum tls_turn
+static enum tls_result
 read_record(struct connection *connection)
 {
 	struct link *link = &connection->link;
 
 	lock(connection);
-	enum tls_turn turn = link_fill(link);
+	enum tls_result turn = link_fill(link);
 	connection->has_more = link->tls->ops->has_more(link->session);
 	unlock(connection);
 	connection->records_left--;

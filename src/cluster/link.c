@@ -91,12 +91,12 @@ link_put(struct link *link, enum peer_frame type, struct blob body)
 	link->out.end += PEER_HEAD + body.len;
 }
 
-enum tls_turn
+enum tls_result
 link_flush(struct link *link)
 {
 	while (link_queued(link) > 0) {
 		size_t put = 0;
-		enum tls_turn turn = link->tls->ops->write(link->session,
+		enum tls_result turn = link->tls->ops->write(link->session,
 		    link->out.data + link->out.start, link_queued(link), &put);
 		if (turn != TLS_DONE)
 			return turn;
@@ -105,7 +105,7 @@ link_flush(struct link *link)
 	return TLS_DONE;
 }
 
-enum tls_turn
+enum tls_result
 link_fill(struct link *link)
 {
 	size_t got = 0;
@@ -113,7 +113,7 @@ link_fill(struct link *link)
 	consume(&link->in, 0); /* free the frame from link_next */
 	uint8_t *p = reserve(&link->in, RECORD_MAX);
 
-	enum tls_turn turn = link->tls->ops->read(link->session, p, RECORD_MAX,
+	enum tls_result turn = link->tls->ops->read(link->session, p, RECORD_MAX,
 	    &got);
 	if (turn == TLS_DONE)
 		link->in.end += got;

@@ -78,10 +78,10 @@ link_queued(const struct link *link)
 void link_put(struct link *link, enum peer_frame type, struct blob body);
 
 /* Send queued frames. @return TLS_DONE: all are sent. */
-enum tls_turn link_flush(struct link *link);
+enum tls_result link_flush(struct link *link);
 
 /* Receive one TLS record. @return TLS_DONE: link_next may have a frame. */
-enum tls_turn link_fill(struct link *link);
+enum tls_result link_fill(struct link *link);
 
 /*
  * Dequeue the next complete frame.

@@ -114,7 +114,7 @@ session_close(struct tls_session *session)
 }
 
 /* Translate the result of a call that did not succeed. */
-static enum tls_turn
+static enum tls_result
 turn_of(struct tls_session *session, int rc)
 {
 	switch (SSL_get_error(ssl_of(session), rc)) {
@@ -130,7 +130,7 @@ turn_of(struct tls_session *session, int rc)
 	}
 }
 
-static enum tls_turn
+static enum tls_result
 session_handshake(struct tls_session *session)
 {
 	ERR_clear_error();
@@ -138,7 +138,7 @@ session_handshake(struct tls_session *session)
 	return rc == 1 ? TLS_DONE : turn_of(session, rc);
 }
 
-static enum tls_turn
+static enum tls_result
 session_read(struct tls_session *session, void *data, size_t cap, size_t *got)
 {
 	ERR_clear_error();
@@ -146,7 +146,7 @@ session_read(struct tls_session *session, void *data, size_t cap, size_t *got)
 	return rc == 1 ? TLS_DONE : turn_of(session, rc);
 }
 
-static enum tls_turn
+static enum tls_result
 session_write(struct tls_session *session, const void *data, size_t len,
     size_t *put)
 {

@@ -49,7 +49,7 @@ open_socket(const struct exchange_server *server)
 
 /* @return false if the connection has ended or the deadline has passed. */
 static bool
-tls_wait(const struct connection *connection, enum tls_turn turn)
+tls_wait(const struct connection *connection, enum tls_result turn)
 {
 	return tls_await(connection->fd, -1, turn, connection->deadline_ms) ==
 	    OK;
@@ -112,7 +112,7 @@ begin_tls(struct connection *connection, const struct exchange_server *server,
 	const int at_once = 1;
 	char text[NET_ADDRESS_TEXT];
 	char pins[2][TLS_PIN_TEXT];
-	enum tls_turn turn;
+	enum tls_result turn;
 	struct hash key;
 
 	(void)setsockopt(connection->fd, IPPROTO_TCP, TCP_NODELAY, &at_once,

@@ -23,7 +23,7 @@ struct tls_session {
 	bool is_full;  /* every other time it accepts no more */
 };
 
-static enum tls_turn
+static enum tls_result
 read_piece(struct tls_session *session, void *data, size_t cap, size_t *got)
 {
 	size_t len = session->len - session->at;
@@ -40,7 +40,7 @@ read_piece(struct tls_session *session, void *data, size_t cap, size_t *got)
 	return TLS_DONE;
 }
 
-static enum tls_turn
+static enum tls_result
 write_piece(struct tls_session *session, const void *data, size_t len,
     size_t *put)
 {

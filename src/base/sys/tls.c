@@ -30,7 +30,7 @@ await(int fd, int stop, short events, uint64_t deadline_ms)
 }
 
 enum status
-tls_await(int fd, int stop, enum tls_turn turn, uint64_t deadline_ms)
+tls_await(int fd, int stop, enum tls_result turn, uint64_t deadline_ms)
 {
 	switch (turn) {
 	case TLS_DONE:

@@ -18,7 +18,7 @@
 enum tls_side { TLS_CLIENT, TLS_SERVER };
 
 /* Result of a call. No call blocks. */
-enum tls_turn {
+enum tls_result {
 	TLS_DONE,
 	TLS_WANT_READ,  /* retry when the socket is readable */
 	TLS_WANT_WRITE, /* retry with the same bytes when writable */
@@ -35,12 +35,12 @@ struct tls_ops {
 	struct tls_session *(*open)(void *context, int fd, enum tls_side side);
 	void (*close)(struct tls_session *session);
 	/* Continue the handshake. Repeat until TLS_DONE. */
-	enum tls_turn (*handshake)(struct tls_session *session);
+	enum tls_result (*handshake)(struct tls_session *session);
 	/* TLS_DONE: 1 to `cap` bytes were read. */
-	enum tls_turn (*read)(struct tls_session *session, void *data,
+	enum tls_result (*read)(struct tls_session *session, void *data,
 	    size_t cap, size_t *got);
 	/* TLS_DONE: the first 1 to `len` bytes were written. */
-	enum tls_turn (*write)(struct tls_session *session, const void *data,
+	enum tls_result (*write)(struct tls_session *session, const void *data,
 	    size_t len, size_t *put);
 	/* Whether the session has buffered input. If so, do not poll the socket
 	 * before reading. */
@@ -72,7 +72,7 @@ struct tls {
  * @return OK: retry the call, or continue after TLS_DONE; ERR_CLOSED (the
  * session is over, or `stop` is readable), ERR_TIMED_OUT, ERR_IO.
  */
-MUST_CHECK enum status tls_await(int fd, int stop, enum tls_turn turn,
+MUST_CHECK enum status tls_await(int fd, int stop, enum tls_result turn,
     uint64_t deadline_ms);
 
 #endif

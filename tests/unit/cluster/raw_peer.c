@@ -22,7 +22,7 @@ await(struct link *link, short events)
 
 /* @return false: the call need not be repeated. */
 static bool
-await_turn(struct link *link, enum tls_turn turn)
+await_turn(struct link *link, enum tls_result turn)
 {
 	if (turn == TLS_WANT_READ)
 		await(link, POLLIN);
@@ -50,7 +50,7 @@ raw_peer_begin(struct link *link, const struct tls *tls,
 bool
 raw_peer_handshake(struct link *link)
 {
-	enum tls_turn turn = link->tls->ops->handshake(link->session);
+	enum tls_result turn = link->tls->ops->handshake(link->session);
 
 	while (await_turn(link, turn))
 		turn = link->tls->ops->handshake(link->session);
@@ -69,7 +69,7 @@ bool
 raw_peer_send(struct link *link, const void *data, size_t len)
 {
 	const uint8_t *at = data;
-	enum tls_turn turn = TLS_DONE;
+	enum tls_result turn = TLS_DONE;
 
 	while (len > 0) {
 		size_t put = 0;
@@ -89,7 +89,7 @@ raw_peer_read(struct link *link, void *data, size_t len)
 
 	while (len > 0) {
 		size_t got = 0;
-		enum tls_turn turn = link->tls->ops->read(link->session, at,
+		enum tls_result turn = link->tls->ops->read(link->session, at,
 		    len, &got);
 		at += got;
 		len -= got;
@@ -119,7 +119,7 @@ raw_peer_receive(struct link *link, enum peer_frame *type, struct blob *body)
 		enum status status = link_next(link, type, body);
 		if (status != ERR_NOT_FOUND)
 			return status;
-		enum tls_turn turn = link_fill(link);
+		enum tls_result turn = link_fill(link);
 		if (turn != TLS_DONE && !await_turn(link, turn))
 			return ERR_CLOSED;
 	}

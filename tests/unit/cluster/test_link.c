@@ -39,7 +39,7 @@ __wrap_realloc(void *data, size_t len)
 	return __real_realloc(data, len);
 }
 
-static enum tls_turn
+static enum tls_result
 write_all(struct tls_session *session, const void *data, size_t len,
     size_t *put)
 {

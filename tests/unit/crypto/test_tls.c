@@ -94,7 +94,7 @@ tls_open__bad_file__refused(void **state)
 static bool
 handshake(const struct tls *tls, struct tls_session *sessions[2])
 {
-	enum tls_turn turns[2] = { TLS_WANT_WRITE, TLS_WANT_READ };
+	enum tls_result turns[2] = { TLS_WANT_WRITE, TLS_WANT_READ };
 
 	while (turns[0] != TLS_DONE || turns[1] != TLS_DONE) {
 		for (int i = 0; i < 2; i++)
