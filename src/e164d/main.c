@@ -120,7 +120,7 @@ run(const char *config, int is_check, char **argv)
 	if (offset_ms != NULL)
 		clock_pin(strtoll(offset_ms, NULL, 10));
 	server_block_signals();
-	log_choose(conf->log_format, conf->log_level);
+	log_configure(conf->log_format, conf->log_level);
 	const struct log_field fields[] = { log_text("version",
 						PACKAGE_VERSION),
 		log_text("registrar", conf->registrar),

@@ -42,7 +42,7 @@
 
 enum {
 	SPARES_MAX = 128, /* size of the free list */
-	LOG_MAX = 2000,   /* refusals that a handler logs in LOG_SPAN_S */
+	LOG_MAX = 2000,   /* refusals that a handler logs in LOG_WINDOW_S */
 };
 
 /* An update that the cluster has not decided yet. */
@@ -224,7 +224,7 @@ log_refused(struct update_handler *handler, const struct dname *key,
 		const struct log_field fields[] = {
 			log_number("count", n_dropped),
 			log_text("of", "update-refused"),
-			log_number("seconds", LOG_SPAN_S),
+			log_number("seconds", LOG_WINDOW_S),
 		};
 		log_event(LOG_REPEATED, LOG_FIELDS(fields));
 	}

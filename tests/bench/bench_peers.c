@@ -189,7 +189,7 @@ main(void)
 	static double us[TURNS];
 	struct peer_end ends[2];
 
-	log_choose(LOG_FORMAT_TEXT, LOG_LEVEL_ERROR);
+	log_configure(LOG_FORMAT_TEXT, LOG_LEVEL_ERROR);
 	measure_plain(us);
 	report("bare TCP, 300 bytes there and back", us, TURNS);
 	peer_ends_open(ends, 2);

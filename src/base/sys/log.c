@@ -39,7 +39,7 @@ _Static_assert(sizeof rows / sizeof rows[0] == LOG_IDS, "a row for each event");
 
 static struct {
 	pthread_mutex_t mutex; /* guards the other members and stderr */
-	struct log_look style; /* AUTO until stderr is examined */
+	struct log_style style; /* AUTO until stderr is examined */
 	enum log_level level;
 	struct log_limit limits[LOG_IDS];
 	uint64_t n_dropped; /* lines, since the last report */
@@ -71,7 +71,7 @@ is_journal(void)
 	}
 }
 
-static struct log_look
+static struct log_style
 style_of(enum log_format format)
 {
 	const char *no_colour = getenv("NO_COLOR");
@@ -79,7 +79,7 @@ style_of(enum log_format format)
 
 	if (format == LOG_FORMAT_AUTO)
 		format = is_terminal ? LOG_FORMAT_TEXT : LOG_FORMAT_KEYVALUE;
-	return (struct log_look){
+	return (struct log_style){
 		.format = format,
 		.has_colour = is_terminal &&
 		    (no_colour == NULL || no_colour[0] == '\0'),
@@ -89,7 +89,7 @@ style_of(enum log_format format)
 
 /* Under state.mutex. */
 static void
-set_style(struct log_look style)
+set_style(struct log_style style)
 {
 	state.style = style;
 	if (state.fd != STDERR_FILENO || isatty(STDERR_FILENO) != 1)
@@ -104,9 +104,9 @@ set_style(struct log_look style)
 }
 
 void
-log_choose(enum log_format format, enum log_level level)
+log_configure(enum log_format format, enum log_level level)
 {
-	struct log_look style = style_of(format);
+	struct log_style style = style_of(format);
 
 	pthread_mutex_lock(&state.mutex);
 	set_style(style);
@@ -164,7 +164,7 @@ report_limited(enum log_id id, uint64_t now_ms)
 	uint64_t n_suppressed = log_limit_end(&state.limits[id], now_ms);
 	const struct log_field fields[] = { log_number("count", n_suppressed),
 		log_text("of", rows[id].id),
-		log_number("seconds", LOG_SPAN_S) };
+		log_number("seconds", LOG_WINDOW_S) };
 
 	if (n_suppressed > 0)
 		write_line(LOG_REPEATED, LOG_FIELDS(fields));

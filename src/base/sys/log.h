@@ -58,12 +58,12 @@ log_number(const char *key, uint64_t number)
 
 enum {
 	LOG_BURST = 10,  /* lines of one rate-limited event ... */
-	LOG_SPAN_S = 10, /* ... per window of this many seconds */
+	LOG_WINDOW_S = 10, /* ... per window of this many seconds */
 };
 
 /*
  * Log an event, unless its level is filtered out. Events that unauthenticated
- * clients can trigger are limited to LOG_BURST lines in LOG_SPAN_S seconds, and
+ * clients can trigger are limited to LOG_BURST lines in LOG_WINDOW_S seconds, and
  * the excess is counted. If the log's reader stalls, lines are dropped and
  * counted.
  * @param fields those that the event's text names, and any others that help.
@@ -84,7 +84,7 @@ void log_finish(void);
  * environment controls color (NO_COLOR) and priority prefixes for journald
  * (JOURNAL_STREAM).
  */
-void log_choose(enum log_format format, enum log_level level);
+void log_configure(enum log_format format, enum log_level level);
 
 /* The names used in the configuration, such as "keyvalue" and "warning". NULL
  * if the value is out of range. */

@@ -1,6 +1,6 @@
 /*
  * Rate limit for one log event: a fixed number of lines per window of
- * LOG_SPAN_S seconds. Further lines are only counted. The caller provides
+ * LOG_WINDOW_S seconds. Further lines are only counted. The caller provides
  * locking.
  */
 #ifndef BASE_SYS_LOG_LIMIT_H
@@ -40,7 +40,7 @@ log_limit_end(struct log_limit *limit, uint64_t now_ms)
 	uint64_t n_suppressed = limit->n_suppressed;
 
 	if (limit->n == 0 ||
-	    now_ms - limit->began_ms < UINT64_C(1000) * LOG_SPAN_S)
+	    now_ms - limit->began_ms < UINT64_C(1000) * LOG_WINDOW_S)
 		return 0;
 	*limit = (struct log_limit){ 0 };
 	return n_suppressed;

@@ -151,7 +151,7 @@ put_sentence(struct buffer *out, const struct log_line *line, bool is_quoted)
 
 static void
 put_text(struct buffer *out, const struct log_line *line,
-    const struct log_look *style)
+    const struct log_style *style)
 {
 	static const char *const colours[LOG_LEVELS] = { "\033[1;31m",
 		"\033[33m", "\033[32m", "\033[36m" };
@@ -218,7 +218,7 @@ put_field(struct buffer *out, const struct log_field *field, bool is_json)
 
 static void
 put_fields(struct buffer *out, const struct log_line *line,
-    const struct log_look *style)
+    const struct log_style *style)
 {
 	bool is_json = style->format == LOG_FORMAT_JSON;
 	const struct log_field event = log_text("event", line->id);
@@ -246,7 +246,7 @@ put_fields(struct buffer *out, const struct log_line *line,
 
 size_t
 log_line_write(char out[LOG_LINE_CAP], const struct log_line *line,
-    const struct log_look *style)
+    const struct log_style *style)
 {
 	/* syslog priority prefixes, see sd-daemon(3) */
 	static const char *const priorities[LOG_LEVELS] = { "<3>", "<4>", "<6>",

@@ -27,7 +27,7 @@ struct log_line {
 };
 
 /* How a line is formatted. */
-struct log_look {
+struct log_style {
 	enum log_format format; /* not AUTO */
 	bool has_colour;        /* in format TEXT */
 	/* For systemd: the line begins with its priority, <N>, and has no time,
@@ -42,6 +42,6 @@ struct log_look {
  * @return bytes written, at most LOG_LINE_CAP.
  */
 size_t log_line_write(char out[LOG_LINE_CAP], const struct log_line *line,
-    const struct log_look *style);
+    const struct log_style *style);
 
 #endif

@@ -81,10 +81,10 @@ realtime_decide(struct realtime *realtime, uint64_t now_ms, uint64_t cpu_ms)
 	const uint64_t all_ms = realtime->n_sharing *
 	    (cpu_ms - realtime->cpu_ms);
 
-	if (3 * all_ms > 2 * (now_ms - realtime->look_ms))
+	if (3 * all_ms > 2 * (now_ms - realtime->sample_ms))
 		realtime->pause_end_ms = now_ms +
 		    (uint64_t)realtime->n_sharing * REALTIME_PAUSE_MS;
-	realtime->look_ms = now_ms;
+	realtime->sample_ms = now_ms;
 	realtime->cpu_ms = cpu_ms;
 	return now_ms >= realtime->pause_end_ms;
 }
@@ -95,7 +95,7 @@ realtime_update(struct realtime *realtime)
 	if (!realtime->is_allowed)
 		return;
 	const uint64_t now_ms = clock_mono_ms();
-	if (now_ms - realtime->look_ms < REALTIME_LOOK_MS)
+	if (now_ms - realtime->sample_ms < REALTIME_SAMPLE_MS)
 		return;
 	const bool is_on = realtime_decide(realtime, now_ms,
 	    clock_thread_cpu_ms());

@@ -22,7 +22,7 @@ MUST_CHECK int thread_spawn(pthread_t *out, const char *name,
 /* Scheduling priority. On Linux these calls affect only the calling thread. */
 
 enum {
-	REALTIME_LOOK_MS = 100, /* interval between samples of the CPU load */
+	REALTIME_SAMPLE_MS = 100, /* interval between samples of the CPU load */
 	/* Time at normal priority after a high load, per thread that shares the
 	 * CPU: each of them may have hogged it for one sample interval. */
 	REALTIME_PAUSE_MS = 1000,
@@ -42,7 +42,7 @@ struct realtime {
 	bool is_allowed;
 	bool is_on;
 	unsigned n_sharing;    /* realtime threads per CPU */
-	uint64_t look_ms;      /* time of last sample; monotonic */
+	uint64_t sample_ms;      /* time of last sample; monotonic */
 	uint64_t cpu_ms;       /* the thread's CPU time then */
 	uint64_t pause_end_ms; /* normal priority until then */
 };

@@ -245,6 +245,6 @@ main(void)
 		cmocka_unit_test(peers_call__too_many__busy),
 	};
 
-	log_choose(LOG_FORMAT_TEXT, LOG_LEVEL_ERROR);
+	log_configure(LOG_FORMAT_TEXT, LOG_LEVEL_ERROR);
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -85,6 +85,6 @@ main(void)
 		cmocka_unit_test(stream_open__wrong_one__refused),
 	};
 
-	log_choose(LOG_FORMAT_TEXT, LOG_LEVEL_ERROR);
+	log_configure(LOG_FORMAT_TEXT, LOG_LEVEL_ERROR);
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

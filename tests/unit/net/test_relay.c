@@ -340,6 +340,6 @@ main(void)
 		cmocka_unit_test(net_start_tls__many_refused__few_descriptors),
 	};
 
-	log_choose(LOG_FORMAT_TEXT, LOG_LEVEL_ERROR);
+	log_configure(LOG_FORMAT_TEXT, LOG_LEVEL_ERROR);
 	return cmocka_run_group_tests(tests, set_up, tear_down);
 }

@@ -13,17 +13,17 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-static const struct log_look text = { .format = LOG_FORMAT_TEXT };
-static const struct log_look colour = { .format = LOG_FORMAT_TEXT,
+static const struct log_style text = { .format = LOG_FORMAT_TEXT };
+static const struct log_style colour = { .format = LOG_FORMAT_TEXT,
 	.has_colour = true };
-static const struct log_look keyvalue = { .format = LOG_FORMAT_KEYVALUE };
-static const struct log_look json = { .format = LOG_FORMAT_JSON };
-static const struct log_look journal = { .format = LOG_FORMAT_KEYVALUE,
+static const struct log_style keyvalue = { .format = LOG_FORMAT_KEYVALUE };
+static const struct log_style json = { .format = LOG_FORMAT_JSON };
+static const struct log_style journal = { .format = LOG_FORMAT_KEYVALUE,
 	.has_priority = true };
 
 /* The line for "a {word} and {n}" at 1.5 s after 1970. */
 static const char *
-line_of(const char *word, const struct log_look *style)
+line_of(const char *word, const struct log_style *style)
 {
 	static char out[LOG_LINE_CAP + 1];
 	const struct log_field fields[] = { log_text("word", word),
@@ -94,7 +94,7 @@ log_line_write__journal__priority_and_no_time(void **state)
 static void
 log_line_write__control_characters__question_marks(void **state)
 {
-	static const struct log_look *const looks[] = { &text, &keyvalue,
+	static const struct log_style *const looks[] = { &text, &keyvalue,
 		&json };
 
 	(void)state;
@@ -139,7 +139,7 @@ static void
 log_line_write__long_value__truncated(void **state)
 {
 	static char quotes[6000];
-	static const struct log_look *const looks[] = { &text, &colour,
+	static const struct log_style *const looks[] = { &text, &colour,
 		&keyvalue, &json, &journal };
 
 	(void)state;
@@ -162,7 +162,7 @@ log_line_write__many_fields__within_the_cap(void **state)
 	static char value[3000];
 	char out[LOG_LINE_CAP];
 	struct log_field fields[40];
-	static const struct log_look *const looks[] = { &keyvalue, &json };
+	static const struct log_style *const looks[] = { &keyvalue, &json };
 
 	(void)state;
 	memset(value, 'x', sizeof value - 1);
@@ -193,11 +193,11 @@ log_limit__many__burst_then_counted(void **state)
 		assert_true(log_limit_admit(&limit, 9, 5000));
 	for (unsigned i = 0; i < 7; i++)
 		assert_false(log_limit_admit(&limit, 9, 5001));
-	assert_int_equal(log_limit_end(&limit, 5000 + LOG_SPAN_S * 1000 - 1),
+	assert_int_equal(log_limit_end(&limit, 5000 + LOG_WINDOW_S * 1000 - 1),
 	    0);
-	assert_int_equal(log_limit_end(&limit, 5000 + LOG_SPAN_S * 1000), 7);
-	assert_int_equal(log_limit_end(&limit, 5000 + LOG_SPAN_S * 1000), 0);
-	assert_true(log_limit_admit(&limit, 9, 5000 + LOG_SPAN_S * 1000));
+	assert_int_equal(log_limit_end(&limit, 5000 + LOG_WINDOW_S * 1000), 7);
+	assert_int_equal(log_limit_end(&limit, 5000 + LOG_WINDOW_S * 1000), 0);
+	assert_true(log_limit_admit(&limit, 9, 5000 + LOG_WINDOW_S * 1000));
 }
 
 /* Rule: each format and level has the name used in the configuration. */
@@ -245,7 +245,7 @@ log_event__nobody_reads__dropped_and_counted(void **state)
 	(void)state;
 	assert_int_equal(pipe(ends), 0);
 	assert_int_equal(dup2(ends[1], STDERR_FILENO), STDERR_FILENO);
-	log_choose(LOG_FORMAT_TEXT, LOG_LEVEL_INFO);
+	log_configure(LOG_FORMAT_TEXT, LOG_LEVEL_INFO);
 	(void)alarm(60); /* ends the test if it blocks */
 	for (int i = 0; i < LINES; i++) {
 		const struct log_field fields[] = { log_number("what", 1) };
@@ -282,7 +282,7 @@ log_event__terminal_stopped__does_not_wait(void **state)
 		int fd = open(ptsname(terminal), O_RDWR | O_NOCTTY);
 		if (fd < 0 || dup2(fd, STDERR_FILENO) != STDERR_FILENO)
 			_exit(1);
-		log_choose(LOG_FORMAT_TEXT, LOG_LEVEL_INFO);
+		log_configure(LOG_FORMAT_TEXT, LOG_LEVEL_INFO);
 		for (int i = 0; i < LINES; i++)
 			log_event(LOG_PROGRESS, NULL, 0);
 		_exit(0);
