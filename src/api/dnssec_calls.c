@@ -176,7 +176,7 @@ find_long_ttl(const struct image_version *version, struct owner *out)
 				return true;
 		}
 		if (name_classify(owner_blob(out)).kind == NAME_NUMBER)
-			owner_pass(out, 2);
+			owner_subtree_end(out, 2);
 		if (!image_next_below(version, apex, owner_blob(out), out))
 			break;
 	}

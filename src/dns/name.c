@@ -471,7 +471,7 @@ owner_compare(struct blob a, struct blob b)
 }
 
 void
-owner_pass(struct owner *owner, size_t len)
+owner_subtree_end(struct owner *owner, size_t len)
 {
 	require(len <= owner->len && len < OWNER_MAX);
 	owner->bytes[len] = LABEL_MAX + 1; /* above the length of any label */

@@ -180,7 +180,7 @@ int owner_compare(struct blob a, struct blob b);
  * key is not a valid name; an iterator seeks to it to skip the subtree.
  * @param len of whole labels, less than OWNER_MAX.
  */
-void owner_pass(struct owner *owner, size_t len);
+void owner_subtree_end(struct owner *owner, size_t len);
 
 /*
  * Append a label in lower case.

@@ -230,7 +230,7 @@ search_below(struct search *search, struct tn prefix)
 		find_up_to(search, occupied.low);
 		if (search->next <= occupied.high)
 			search->next = occupied.high + 1;
-		owner_pass(&at, occupied.top_len);
+		owner_subtree_end(&at, occupied.top_len);
 	}
 	find_up_to(search, value_high(prefix, search->digits) + 1);
 	return OK;

@@ -210,7 +210,7 @@ port_inner_names(struct port *port)
 			status = pool_rule_has_inside(&has_inside, validation,
 			    name);
 		if (has_inside)
-			owner_pass(&at, write_set_digits(name).len);
+			owner_subtree_end(&at, write_set_digits(name).len);
 	}
 	/* This reads the store, so do it after all checks that may refuse. */
 	for (const struct inner_name *one = port->inner;

@@ -82,7 +82,7 @@ check_records(struct validation *validation, struct write_set_name *top,
 			    "needs the block or number around it: release it "
 			    "first");
 		if (is_apart)
-			owner_pass(&at, write_set_digits(name).len);
+			owner_subtree_end(&at, write_set_digits(name).len);
 	}
 	return status;
 }
@@ -184,7 +184,7 @@ release_each_below(struct validation *validation, struct write_set_name *name,
 		if (status != OK)
 			return status;
 		if (is_apart(name, owner_blob(&at))) {
-			owner_pass(&at, name->owner.len + LABEL_ONE);
+			owner_subtree_end(&at, name->owner.len + LABEL_ONE);
 			continue;
 		}
 		status = write_set_get(&below, &validation->write_set,

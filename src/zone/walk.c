@@ -190,7 +190,7 @@ image_walk_begin(struct image_walk *walk, const struct image_version *version,
 	if (owner_is_at_or_below(after, top))
 		owner_set(&walk->start, after);
 	else if (owner_compare(after, top) > 0)
-		owner_pass(&walk->start, top.len);
+		owner_subtree_end(&walk->start, top.len);
 	walk->owner.len = 0;
 	walk->version = version;
 	walk->names = names;

@@ -48,7 +48,7 @@ struct image_walk {
  * memory afterwards.
  * @param version must live as long as the walk.
  * @param after the walk begins after this name, which need not exist, or after
- * a key made by owner_pass. Empty: it begins with the first name.
+ * a key made by owner_subtree_end. Empty: it begins with the first name.
  */
 void image_walk_begin(struct image_walk *walk,
     const struct image_version *version, enum walk_names names, struct blob top,

@@ -237,7 +237,7 @@ walk(struct signed_xfr *xfr)
 		len += 1u + owner.data[len];
 	if (len >= ROLLOVER_CELL && len < OWNER_MAX) {
 		struct owner after = xfr->walk.owner;
-		owner_pass(&after, len);
+		owner_subtree_end(&after, len);
 		image_walk_begin(&xfr->walk, xfr->version, WALK_SERVED, apex,
 		    owner_blob(&after));
 	}

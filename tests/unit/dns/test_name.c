@@ -473,7 +473,7 @@ owner_to_dname__too_long_for_the_apex__too_long(void **state)
 
 /* Behind everything below a name, before whatever else follows. */
 static void
-owner_pass__name__behind_all_below_it(void **state)
+owner_subtree_end__name__behind_all_below_it(void **state)
 {
 	uint8_t highest[LABEL_MAX];
 	struct owner top = owner_of("2.e164.example.");
@@ -485,7 +485,7 @@ owner_pass__name__behind_all_below_it(void **state)
 	assert_int_equal(owner_push(&below, highest, LABEL_MAX), OK);
 	assert_int_equal(owner_push(&below, highest, LABEL_MAX), OK);
 	struct owner key = below;
-	owner_pass(&key, top.len);
+	owner_subtree_end(&key, top.len);
 	assert_true(owner_compare(owner_blob(&below), owner_blob(&key)) < 0);
 	assert_true(owner_compare(owner_blob(&key), owner_blob(&next)) < 0);
 }
@@ -806,7 +806,7 @@ main(void)
 		    owner_to_dname__random_names__lower_case_of_it),
 		cmocka_unit_test(
 		    owner_to_dname__too_long_for_the_apex__too_long),
-		cmocka_unit_test(owner_pass__name__behind_all_below_it),
+		cmocka_unit_test(owner_subtree_end__name__behind_all_below_it),
 		cmocka_unit_test(owner_is_valid__foreign_bytes__checked),
 		cmocka_unit_test(
 		    owner_is_at_or_below__random_pairs__as_by_labels),
