@@ -203,7 +203,7 @@ election_on_timeout(struct step *step)
 		return;
 	}
 	if (px->role == PAXOS_PREPARING &&
-	    px->now_ms < px->prepared_ms + peer_window_ms(px)) {
+	    px->now_ms < px->prepared_ms + peer_timeout_ms(px)) {
 		/* promises are still arriving: retransmit the PREPARE */
 		px->next_ms = px->now_ms + PAXOS_HEARTBEAT_MS;
 		proposer_send_prepare(step);

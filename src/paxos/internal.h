@@ -58,7 +58,7 @@ struct paxos_peer *peer_find_or_add(struct paxos *px, uint32_t registrar);
 const struct paxos_peer *peer_ahead(const struct paxos *px);
 
 /* How long to wait for answers: T, or 2 T if disks are slow. */
-uint64_t peer_window_ms(const struct paxos *px);
+uint64_t peer_timeout_ms(const struct paxos *px);
 
 /* Has this voter answered us within that time? */
 voter_test peer_answers;

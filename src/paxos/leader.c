@@ -17,7 +17,7 @@ leader_ban(struct paxos *px)
 {
 	require(px->leader != 0 && px->role < PAXOS_PREPARING);
 	px->banned = px->leader;
-	px->banned_ms = px->now_ms + (uint64_t)2 * PAXOS_WINDOW_MS;
+	px->banned_ms = px->now_ms + (uint64_t)2 * PAXOS_ELECTION_MS;
 	px->leader = 0;
 }
 
@@ -54,8 +54,8 @@ leader_step_down(struct step *step)
 	px->is_undecided = false;
 	/* The election timeout is randomized, so that candidates do not keep
 	 * colliding. */
-	px->next_ms = px->now_ms + PAXOS_WINDOW_MS +
-	    step->entropy % (PAXOS_WINDOW_MS / 3);
+	px->next_ms = px->now_ms + PAXOS_ELECTION_MS +
+	    step->entropy % (PAXOS_ELECTION_MS / 3);
 }
 
 void
@@ -151,5 +151,5 @@ leader_transfer(struct step *step, uint32_t successor)
 	leader_step_down(step);
 	/* Give the others time to elect a leader, even if the message is lost
 	 * and they wait for the full timeout. */
-	px->next_ms += (uint64_t)2 * PAXOS_WINDOW_MS;
+	px->next_ms += (uint64_t)2 * PAXOS_ELECTION_MS;
 }

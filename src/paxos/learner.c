@@ -48,7 +48,7 @@ learner_choose_accepted(struct step *step)
 	ensure(accepted->is_set && accepted->slot == px->state.slot + 1);
 	ensure(!px->is_chosen_unwritten); /* accepting has written it */
 	px->is_chosen_unwritten = true;
-	px->quiet_ms = px->now_ms + PAXOS_QUIET_MS;
+	px->flush_ms = px->now_ms + PAXOS_FLUSH_DELAY_MS;
 	deliver(step, accepted->slot, &accepted->hash, accepted->value);
 }
 

@@ -183,7 +183,7 @@ leader_is_live(const struct paxos *px, uint32_t except)
 	if (px->role == PAXOS_LEADER)
 		return true;
 	return px->leader != 0 && px->leader != except &&
-	    px->now_ms < px->leader_ms + PAXOS_WINDOW_MS;
+	    px->now_ms < px->leader_ms + PAXOS_ELECTION_MS;
 }
 
 /* Any registrar can claim slots that do not exist. A live leader knows all that
@@ -213,11 +213,11 @@ peer_ahead(const struct paxos *px)
 }
 
 uint64_t
-peer_window_ms(const struct paxos *px)
+peer_timeout_ms(const struct paxos *px)
 {
 	/* if our disk is slow, those of the others probably are, too */
-	return paxos_is_slow(px) ? (uint64_t)2 * PAXOS_WINDOW_MS :
-				   PAXOS_WINDOW_MS;
+	return paxos_is_slow(px) ? (uint64_t)2 * PAXOS_ELECTION_MS :
+				   PAXOS_ELECTION_MS;
 }
 
 bool
@@ -225,7 +225,7 @@ peer_answers(const struct paxos *px, const struct paxos_peer *peer)
 {
 	return peer == NULL ||
 	    (peer->has_answered &&
-		px->now_ms < peer->answered_ms + peer_window_ms(px));
+		px->now_ms < peer->answered_ms + peer_timeout_ms(px));
 }
 
 bool

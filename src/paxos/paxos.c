@@ -227,7 +227,7 @@ on_timeout(struct step *step)
 {
 	const struct paxos *px = step->px;
 
-	if (px->is_chosen_unwritten && px->now_ms >= px->quiet_ms)
+	if (px->is_chosen_unwritten && px->now_ms >= px->flush_ms)
 		learner_write_chosen(step);
 	handshake_on_timeout(step);
 	election_on_timeout(step);
@@ -369,8 +369,8 @@ paxos_step(struct paxos *px, const struct paxos_event *event,
 	output->pull_from = ahead == NULL ? 0 : ahead->registrar;
 	output->deadline_ms = px->next_ms < px->hello_ms ? px->next_ms :
 							   px->hello_ms;
-	if (px->is_chosen_unwritten && px->quiet_ms < output->deadline_ms)
-		output->deadline_ms = px->quiet_ms;
+	if (px->is_chosen_unwritten && px->flush_ms < output->deadline_ms)
+		output->deadline_ms = px->flush_ms;
 	output->fault = px->fault;
 	return status;
 }

@@ -305,7 +305,7 @@ proposer_on_refused(struct step *step, const struct paxos_message *m)
 	 * candidate has claimed leadership, a quorum has promised it and we are
 	 * deposed. Otherwise it has failed or is partitioned, so raise our
 	 * ballot at once. */
-	bool is_replaced = px->now_ms < px->claimed_ms + PAXOS_WINDOW_MS &&
+	bool is_replaced = px->now_ms < px->claimed_ms + PAXOS_ELECTION_MS &&
 	    ballot_compare(px->claimed, m->ballot) >= 0;
 	if (px->role == PAXOS_LEADER && registrar_may_lead(px) &&
 	    !is_replaced) {

@@ -16,7 +16,7 @@
 enum {
 	RETRY_MS = 1000, /* after a write that found no space */
 	/* how long a refused pre-vote implies that others have a leader */
-	REFUSED_MS = 2 * PAXOS_WINDOW_MS,
+	REFUSED_MS = 2 * PAXOS_ELECTION_MS,
 };
 
 struct paxos_event

@@ -33,7 +33,7 @@ enum {
 	/* A batch is closed when its transactions reach this size, ... */
 	ENGINE_BATCH_BYTES = 1024 * 1024,
 	/* ... or this much outcome.work, about 100 ms. The others elect a new
-	 * leader after PAXOS_WINDOW_MS of silence. */
+	 * leader after PAXOS_ELECTION_MS of silence. */
 	ENGINE_BATCH_WORK = 1 << 15,
 	/* Request timeouts, without a leader and with one. */
 	ENGINE_LEADERLESS_MS = 1500,

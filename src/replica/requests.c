@@ -130,7 +130,7 @@ replicating_due_ms(const struct requests *requests)
 {
 	const struct submission *first = requests->replicating.first;
 
-	return first == NULL ? UINT64_MAX : first->since_ms + PAXOS_WINDOW_MS;
+	return first == NULL ? UINT64_MAX : first->since_ms + PAXOS_ELECTION_MS;
 }
 
 void

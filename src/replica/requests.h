@@ -87,7 +87,7 @@ void requests_on_applied(struct requests *requests, uint64_t applied_slot);
 /*
  * Answer a request that was decided here. The reply to a TSIG key change is
  * delayed until all connected registrars have applied it, for at most
- * PAXOS_WINDOW_MS, so that a new key then works everywhere and a revoked one
+ * PAXOS_ELECTION_MS, so that a new key then works everywhere and a revoked one
  * nowhere.
  */
 void requests_answer(struct requests *requests, struct submission *submission,

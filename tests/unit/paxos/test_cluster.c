@@ -143,7 +143,7 @@ paxos_step__leader_names_successor__it_leads(void **state)
 	assert_true(paxos_ready(&cluster.registrars[2].px));
 	cluster_stop(&cluster, 5);
 	cluster_yield(&cluster, 2, 5);
-	cluster_run(&cluster, 2 * PAXOS_WINDOW_MS);
+	cluster_run(&cluster, 2 * PAXOS_ELECTION_MS);
 	assert_int_not_equal(paxos_leader(&cluster.registrars[2].px), 0);
 }
 
@@ -422,7 +422,7 @@ paxos_step__old_promises_after_a_change__do_not_lead(void **state)
 	    "4 to 1: REFUSED 2.3\n"
 	    "4 writes: accepted slot 3 \"alpha\" in 2.3\n"
 	    "4 to 3: ACCEPTED 2.3, slot 3\n");
-	cluster_run(&cluster, PAXOS_WINDOW_MS);
+	cluster_run(&cluster, PAXOS_ELECTION_MS);
 	cluster_forget(&cluster);
 	cluster_run_until_ready(&cluster, 1);
 	cluster_expect(&cluster,

@@ -119,9 +119,9 @@ paxos_step__slow_disks__promise_after_t_counts(void **state)
 {
 	(void)state;
 	hold_prevote();
-	at.now_ms += PAXOS_WINDOW_MS + 200;
+	at.now_ms += PAXOS_ELECTION_MS + 200;
 	persist();
-	at.now_ms += PAXOS_WINDOW_MS + 200;
+	at.now_ms += PAXOS_ELECTION_MS + 200;
 	time_out();
 	promise();
 }
@@ -218,7 +218,7 @@ paxos_step__leader_steps_down__others_come_first(void **state)
 	assert_int_equal(step(yield), OK);
 	assert_int_equal(paxos_leader(&at.px), 0);
 	assert_true(at.out.deadline_ms >=
-	    at.now_ms + (uint64_t)3 * PAXOS_WINDOW_MS);
+	    at.now_ms + (uint64_t)3 * PAXOS_ELECTION_MS);
 	set_up(state);
 	start_in(&alone, &disk);
 	persist();
@@ -274,7 +274,7 @@ paxos_step__disk_was_slow__patient_leader(void **state)
 	(void)state;
 	lead();
 	propose("a");
-	at.now_ms += PAXOS_WINDOW_MS / 2;
+	at.now_ms += PAXOS_ELECTION_MS / 2;
 	persist();
 	answer(2, PAXOS_ACCEPTED);
 	answer(3, PAXOS_ACCEPTED);
@@ -284,7 +284,7 @@ paxos_step__disk_was_slow__patient_leader(void **state)
 	propose("b");
 	assert_int_equal(waits_for(PAXOS_HEARTBEAT), 0);
 	assert_int_equal(waits_for(PAXOS_ACCEPT), at.px.last_token);
-	at.now_ms += (uint64_t)2 * PAXOS_WINDOW_MS - 1;
+	at.now_ms += (uint64_t)2 * PAXOS_ELECTION_MS - 1;
 	time_out();
 	assert_int_equal(at.px.role, PAXOS_LEADER);
 	at.now_ms = at.px.next_ms;
@@ -308,12 +308,12 @@ paxos_step__busy_for_long__leads_on(void **state)
 		assert_int_equal(step(busy), OK);
 		assert_int_equal(waits_for(PAXOS_HEARTBEAT), 0);
 	}
-	at.now_ms += (uint64_t)2 * PAXOS_WINDOW_MS;
+	at.now_ms += (uint64_t)2 * PAXOS_ELECTION_MS;
 	assert_int_equal(step(busy), OK);
 	propose("a");
 	set_up(state);
 	lead();
-	at.now_ms += PAXOS_WINDOW_MS;
+	at.now_ms += PAXOS_ELECTION_MS;
 	assert_int_equal(receive((struct paxos_message){
 			     .from = 4, .kind = PAXOS_PREVOTE }),
 	    OK);
@@ -332,7 +332,7 @@ paxos_step__slow_promise__others_have_a_window(void **state)
 			     .kind = PAXOS_REFUSED,
 			     .ballot = { 40, 3 } }),
 	    OK);
-	at.now_ms += PAXOS_WINDOW_MS;
+	at.now_ms += PAXOS_ELECTION_MS;
 	persist();
 	time_out();
 	assert_int_equal(at.px.role, PAXOS_PREPARING);
@@ -408,7 +408,7 @@ paxos_step__another_claims_to_lead__not_followed(void **state)
 	assert_int_equal(hear(5, 11), OK);
 	assert_int_equal(hear(4, 12), OK);
 	assert_int_equal(paxos_leader(&at.px), 5);
-	at.now_ms += PAXOS_WINDOW_MS; /* 5 is silent, and 4 a candidate */
+	at.now_ms += PAXOS_ELECTION_MS; /* 5 is silent, and 4 a candidate */
 	assert_int_equal(receive((struct paxos_message){ .from = 4,
 			     .kind = PAXOS_PREPARE,
 			     .ballot = { 13, 4 },
@@ -425,7 +425,7 @@ paxos_step__another_claims_to_lead__not_followed(void **state)
 	lead();
 	assert_int_equal(hear(5, 99), OK);
 	assert_int_equal(at.px.role, PAXOS_LEADER);
-	at.now_ms += PAXOS_WINDOW_MS; /* it has none */
+	at.now_ms += PAXOS_ELECTION_MS; /* it has none */
 	assert_int_equal(hear(5, 99), OK);
 	assert_int_equal(at.px.role, PAXOS_FOLLOWER);
 }
@@ -670,7 +670,7 @@ paxos_step__no_quorum_heard__value_refused(void **state)
 
 	(void)state;
 	lead();
-	at.now_ms += PAXOS_WINDOW_MS - 1;
+	at.now_ms += PAXOS_ELECTION_MS - 1;
 	time_out();
 	assert_true(paxos_ready(&at.px));
 	at.now_ms++;
@@ -697,7 +697,7 @@ paxos_may_change__quorum_of_the_new_one__within_a_window(void **state)
 	assert_false(paxos_may_change(&at.px, &next));
 	answer(6, PAXOS_HEARD);
 	assert_true(paxos_may_change(&at.px, &next));
-	at.now_ms += PAXOS_WINDOW_MS;
+	at.now_ms += PAXOS_ELECTION_MS;
 	answer(6, PAXOS_HEARD);
 	assert_false(paxos_may_change(&at.px, &next));
 }

@@ -161,8 +161,8 @@ paxos_step__first_run__golden(void **state)
 	assert_int_equal(persisted(&story, 2), OK);
 	assert_int_equal(submit(&story, "beta"), OK);
 	assert_int_equal(persisted(&story, 4), OK);
-	assert_int_equal(story.out.deadline_ms, 3000 + PAXOS_QUIET_MS);
-	assert_int_equal(timeout(&story, 3000 + PAXOS_QUIET_MS), OK);
+	assert_int_equal(story.out.deadline_ms, 3000 + PAXOS_FLUSH_DELAY_MS);
+	assert_int_equal(timeout(&story, 3000 + PAXOS_FLUSH_DELAY_MS), OK);
 	assert_int_equal(story.out.deadline_ms, UINT64_MAX);
 	assert_string_equal(story.text,
 	    "start -> promise 1.7; preparing\n"

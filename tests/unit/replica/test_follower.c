@@ -517,7 +517,7 @@ engine_tick__own_clock_jumps__cluster_time_stays(void **state)
 	fake_wall_off_ms = hour_ms;
 	clock_guard_accept(&r2.engine->clock_guard);
 	engine_tick(r2.engine);
-	clock_pass(2 * PAXOS_WINDOW_MS); /* the leader is silent */
+	clock_pass(2 * PAXOS_ELECTION_MS); /* the leader is silent */
 	engine_run(r2.engine);
 	engine_tick(r2.engine);
 	fake_wall_off_ms = 0;
@@ -814,7 +814,7 @@ meet_three(void)
 	for (uint32_t id = 3; id <= 4; id++)
 		(void)answer_to((struct paxos_message){
 		    .from = id, .kind = PAXOS_REMEMBER, .nonce = r2_nonce });
-	clock_pass(PAXOS_WINDOW_MS); /* it hears r1 no more */
+	clock_pass(PAXOS_ELECTION_MS); /* it hears r1 no more */
 }
 
 /* E12: a value that does not fit the state that it names was made by a
@@ -949,7 +949,7 @@ engine_on_message__promise_of_such_a_value__not_counted(void **state)
 	(void)state;
 	meet_three();
 	r2.n_mail = 0;
-	clock_pass((uint64_t)2 * PAXOS_WINDOW_MS);
+	clock_pass((uint64_t)2 * PAXOS_ELECTION_MS);
 	engine_run(r2.engine);
 	m.nonce = word_of_r2(PAXOS_PREVOTE).nonce;
 	(void)answer_to(m);
@@ -1132,7 +1132,7 @@ engine_status__prevote_refused__names_the_leader(void **state)
 	(void)state;
 	meet_three();
 	r2.n_mail = 0;
-	clock_pass((uint64_t)2 * PAXOS_WINDOW_MS);
+	clock_pass((uint64_t)2 * PAXOS_ELECTION_MS);
 	engine_run(r2.engine);
 	assert_string_equal(status_of(r2.engine).unheard_leader, "");
 	(void)answer_to((struct paxos_message){ .kind = PAXOS_REFUSED,
@@ -1140,7 +1140,7 @@ engine_status__prevote_refused__names_the_leader(void **state)
 	    .ballot = { 100, 3 },
 	    .nonce = word_of_r2(PAXOS_PREVOTE).nonce });
 	assert_string_equal(status_of(r2.engine).unheard_leader, "r3");
-	clock_pass((uint64_t)2 * PAXOS_WINDOW_MS);
+	clock_pass((uint64_t)2 * PAXOS_ELECTION_MS);
 	engine_run(r2.engine);
 	assert_string_equal(status_of(r2.engine).unheard_leader, "");
 }
@@ -1285,7 +1285,7 @@ engine_tick__alone_and_clock_jumps__serves_a_week(void **state)
 	(void)state;
 	join();
 	engine_tick(r2.engine);
-	clock_pass(2 * PAXOS_WINDOW_MS);
+	clock_pass(2 * PAXOS_ELECTION_MS);
 	engine_run(r2.engine);
 	assert_false(engine_has_leader(r2.engine));
 	fake_wall_off_ms = 365 * day_ms;
@@ -1444,7 +1444,7 @@ engine_run__key_added_and_other_silent__answered_in_time(void **state)
 	assert_ptr_equal(down->arg, down);
 	engine_on_connect(r1.engine, 2);
 	struct submission *silent = add_key("k2.");
-	clock_pass(PAXOS_WINDOW_MS - 1);
+	clock_pass(PAXOS_ELECTION_MS - 1);
 	engine_run(r1.engine);
 	assert_null(silent->arg);
 	assert_true(engine_deadline(r1.engine) <= clock_mono_ms() + 1);
