@@ -2,7 +2,7 @@
  * engine: a request becomes a durable, visible change, also after a restart.
  * Uses real files in a temporary directory.
  */
-#include "unit/insist.h"
+#include "unit/force.h"
 #include "unit/replica/home.h"
 
 #include "replica/internal.h"
@@ -134,7 +134,7 @@ make_add(struct submission *submission, const char *digits, const char *text)
 		.changes = arena_copy(&submission->arena, &rr, sizeof rr),
 		.n_changes = 1,
 	};
-	insist(&submission->request);
+	force_request(&submission->request);
 	submission->done = on_done;
 }
 

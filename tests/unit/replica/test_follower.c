@@ -2,7 +2,7 @@
  * engine: a follower. r1 starts as the sole leader; r2 joins, follows and
  * forwards. The test carries their messages, so it can stop at any moment.
  */
-#include "unit/insist.h"
+#include "unit/force.h"
 #include "unit/replica/home.h"
 
 #include "replica/internal.h"
@@ -333,7 +333,7 @@ add_number(void)
 		.actor = { .role = ROLE_AUTHORITY, .registrar = "r2" },
 		.changes = &rr,
 		.n_changes = 1 };
-	insist(&request);
+	force_request(&request);
 	return request;
 }
 

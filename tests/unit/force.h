@@ -2,15 +2,15 @@
  * The prerequisite _force. With it the authority forces a change, so a test
  * needs no carrier and pool records (rules/authority_rule.h).
  */
-#ifndef UNIT_INSIST_H
-#define UNIT_INSIST_H
+#ifndef UNIT_FORCE_H
+#define UNIT_FORCE_H
 
 #include "dns/rdata.h"
 #include "model/request.h"
 
 /* Make it the only prerequisite of a request. */
 static inline void
-insist(struct request *request)
+force_request(struct request *request)
 {
 	static const struct request_rr force = {
 		.owner = { (const uint8_t *)"\6_force", 7 },
