@@ -259,7 +259,7 @@ finish(struct transfer *transfer, enum progress progress)
 	struct xfr_handler *handler = transfer->handler;
 
 	if (progress == ABORTED)
-		counter_add(&handler->service->xfr.cut, 1);
+		counter_add(&handler->service->xfr.aborted, 1);
 	else
 		counter_add(counter_of(handler, xfr_kind(transfer->xfr)), 1);
 	log_end(transfer, progress);

@@ -181,7 +181,7 @@ class Transfers(unittest.TestCase):
         self.assertGreater(len(stream(self.address, data)), 2000000)
         self.update("ocn=1510")
         bed.until("all are cut off", lambda:
-                  self.registrar.status()["xfr_cut"] == 50)
+                  self.registrar.status()["xfr_aborted"] == 50)
         self.assertGreater(time.monotonic() - began, 0.9)
         for connection in stalled:
             connection.close()
@@ -221,7 +221,7 @@ class Transfers(unittest.TestCase):
             for client in clients:
                 self.assertIsNotNone(client.recv())
                 client.close()
-        self.assertEqual(self.registrar.status()["xfr_cut"], 0)
+        self.assertEqual(self.registrar.status()["xfr_aborted"], 0)
         paused.close()
 
     @bed.slow
