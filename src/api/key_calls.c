@@ -64,7 +64,7 @@ on_key(void *arg, struct blob owner, const struct node *node)
 	char text[NAME_TEXT_MAX];
 
 	if (!key_name(&name, owner) || key_read(&key, node->rrsets) != OK ||
-	    key.state != KEY_IN_FORCE)
+	    key.state != KEY_ACTIVE)
 		return OK;
 	struct json_message *message = message_create();
 	message_set_text(message, "name",

@@ -93,7 +93,7 @@ on_name(void *arg, struct blob owner, const struct node *node)
 		fprintf(job->to_check, "backup key %016" PRIx64 "\n",
 		    envelope_key_id(backup_key));
 	if (!key_name(&name, owner) || key_read(&key, node->rrsets) != OK ||
-	    key.state != KEY_IN_FORCE)
+	    key.state != KEY_ACTIVE)
 		return;
 	fprintf(job->to_check, "key %s %s%s%s, made %s\n",
 	    dname_format(text, sizeof text, &name), key_role_name(&key),

@@ -132,7 +132,7 @@ seal_key(struct pin_worker *worker, struct submission *submission,
 	uint8_t sealed[KEY_SECRET_MAX + SEAL_EXTRA];
 	struct key_file file = { .len = 0 };
 	struct key_record key = {
-		.version = 1, .state = KEY_IN_FORCE, .role = ROLE_CARRIER
+		.version = 1, .state = KEY_ACTIVE, .role = ROLE_CARRIER
 	};
 
 	memcpy(key.ocn, pin->class.ocn, sizeof key.ocn);

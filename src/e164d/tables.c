@@ -240,7 +240,7 @@ on_key(void *arg, struct blob owner, const struct node *node)
 	char text[NAME_TEXT_MAX];
 
 	if (!key_name(&name, owner) || key_read(&key, node->rrsets) != OK ||
-	    key.state != KEY_IN_FORCE ||
+	    key.state != KEY_ACTIVE ||
 	    !may_read(table, blob_of_text(key.ocn)) || !begin_row(table))
 		return table->is_full ? ERR_FULL : OK;
 	dname_format(text, sizeof text, &name);

@@ -100,7 +100,7 @@ key_name(struct dname *out, struct blob owner)
 static bool
 state_is_known(unsigned state)
 {
-	return state == KEY_IN_FORCE || state == KEY_REVOKED;
+	return state == KEY_ACTIVE || state == KEY_REVOKED;
 }
 
 static bool
@@ -121,7 +121,7 @@ is_valid(const struct key_record *key)
 	return key->version > 0 && state_is_known(key->state) &&
 	    role_has_key(key->role) && ocn_fits && key->may <= KEY_MAY_READ &&
 	    mac_len(key->algorithm) > 0 && key->sealed.len <= KEY_SEALED_MAX &&
-	    (key->sealed.len > 0) == (key->state == KEY_IN_FORCE) &&
+	    (key->sealed.len > 0) == (key->state == KEY_ACTIVE) &&
 	    (key->creator.len == 0 || is_key_owner(key->creator));
 }
 
@@ -235,12 +235,12 @@ key_add_request(struct arena *arena, struct request *out,
 	struct key_record old;
 
 	key->version = 1;
-	key->state = KEY_IN_FORCE;
+	key->state = KEY_ACTIVE;
 	if (before.len > 0) {
 		enum status status = key_read(&old, before);
 		if (status != OK)
 			return status;
-		if (old.state == KEY_IN_FORCE)
+		if (old.state == KEY_ACTIVE)
 			return ERR_EXISTS;
 		if (old.version == UINT32_MAX)
 			return ERR_BAD_VALUE;
@@ -260,12 +260,12 @@ key_rotate_request(struct arena *arena, struct request *out,
 	enum status status = key_read(&old, before);
 	if (status != OK)
 		return status;
-	if (old.state != KEY_IN_FORCE)
+	if (old.state != KEY_ACTIVE)
 		return ERR_NOT_FOUND;
 	if (old.version == UINT32_MAX)
 		return ERR_BAD_VALUE;
 	key->version = old.version + 1;
-	key->state = KEY_IN_FORCE;
+	key->state = KEY_ACTIVE;
 	key->role = old.role;
 	memcpy(key->ocn, old.ocn, sizeof key->ocn);
 	key->may = old.may;
@@ -285,7 +285,7 @@ key_revoke_request(struct arena *arena, struct request *out,
 	enum status status = key_read(&key, before);
 	if (status != OK)
 		return status;
-	if (key.state != KEY_IN_FORCE)
+	if (key.state != KEY_ACTIVE)
 		return ERR_NOT_FOUND;
 	key.state = KEY_REVOKED;
 	key.sealed = (struct blob){ .data = NULL };
@@ -356,7 +356,7 @@ key_is_resealed(const struct key_record *old, const struct key_record *now)
 	uint8_t is[KEY_RDATA_MAX];
 	struct key_record same = *old;
 
-	if (old->state != KEY_IN_FORCE ||
+	if (old->state != KEY_ACTIVE ||
 	    secrets_version_of(now->sealed) <= secrets_version_of(old->sealed))
 		return false;
 	same.sealed = now->sealed;

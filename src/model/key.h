@@ -45,7 +45,7 @@ enum {
 };
 
 enum key_state {
-	KEY_IN_FORCE = 1,
+	KEY_ACTIVE = 1,
 	KEY_REVOKED = 2,
 };
 

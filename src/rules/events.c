@@ -443,12 +443,12 @@ derive_key(struct deriving *deriving, const struct write_set_name *name)
 		arena_copy(deriving->write_set->arena, text, len), len
 	};
 	const bool was_there = key_read(&before, name->before.rrsets) == OK;
-	enum event_kind kind = now.state == KEY_IN_FORCE ? EVENT_KEY_MADE :
+	enum event_kind kind = now.state == KEY_ACTIVE ? EVENT_KEY_MADE :
 							   EVENT_KEY_REVOKED;
 	if (was_there && key_is_resealed(&before, &now))
 		kind = EVENT_KEY_RESEALED;
 	add(deriving, kind, NULL, blob_of_text(now.ocn))->detail = detail;
-	if (was_there && before.state == KEY_IN_FORCE &&
+	if (was_there && before.state == KEY_ACTIVE &&
 	    strcmp(before.ocn, now.ocn) != 0)
 		add(deriving, EVENT_KEY_REVOKED, NULL, blob_of_text(before.ocn))
 		    ->detail = detail;

@@ -35,7 +35,7 @@ key_rule_actor(struct validation *validation)
 	if (status != OK)
 		return status;
 	if (key_read(&key, name->before.rrsets) == OK &&
-	    key.state == KEY_IN_FORCE && key.version == actor->key_version &&
+	    key.state == KEY_ACTIVE && key.version == actor->key_version &&
 	    key.role == actor->role && strcmp(key.ocn, actor->ocn) == 0 &&
 	    (key.until_ms == 0 || validation->env->now_ms < key.until_ms)) {
 		validation->may = key.may;
@@ -252,7 +252,7 @@ change_add(struct validation *validation, size_t at,
 		return validation_refuse(validation, at,
 		    ERROR_CODE_INVALID_VALUE, "no key");
 	if (key_read(&old, name->before.rrsets) == OK &&
-	    old.state == KEY_IN_FORCE) {
+	    old.state == KEY_ACTIVE) {
 		from = old;
 		status = permit_rotation(validation, at, name);
 	} else {
@@ -313,7 +313,7 @@ key_rule_change(struct validation *validation, size_t at)
 	bool is_there = read_now(&old, validation, name) == OK;
 	bool is_its = is_there && old.role == ROLE_CARRIER &&
 	    strcmp(old.ocn, class.ocn) == 0;
-	bool is_active = is_there && old.state == KEY_IN_FORCE;
+	bool is_active = is_there && old.state == KEY_ACTIVE;
 	if (rr->rclass != CLASS_IN)
 		return is_active && is_its ?
 		    change_delete(validation, at, name, &old) :
@@ -375,13 +375,13 @@ follow_creator(size_t *n_revoked, struct validation *validation, size_t at,
 	enum status status = write_set_get(&name, &validation->write_set,
 	    owner);
 	if (status != OK || read_now(&key, validation, name) != OK ||
-	    key.state != KEY_IN_FORCE || key.creator.len == 0)
+	    key.state != KEY_ACTIVE || key.creator.len == 0)
 		return status;
 	status = write_set_get(&creator_name, &validation->write_set,
 	    key.creator);
 	if (status != OK || read_now(&creator, validation, creator_name) != OK)
 		return status;
-	if (creator.state == KEY_IN_FORCE)
+	if (creator.state == KEY_ACTIVE)
 		return key_is_within(&key, &creator) ?
 		    OK :
 		    validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
@@ -467,10 +467,10 @@ is_step(const struct write_set_name *name, const struct key_record *now)
 	struct key_record old;
 
 	if (name->before.rrsets.len == 0)
-		return now->state == KEY_IN_FORCE && now->version == 1;
+		return now->state == KEY_ACTIVE && now->version == 1;
 	if (key_read(&old, name->before.rrsets) != OK)
 		return false;
-	bool is_next = now->state == KEY_IN_FORCE && old.version < UINT32_MAX &&
+	bool is_next = now->state == KEY_ACTIVE && old.version < UINT32_MAX &&
 	    now->version == old.version + 1;
 	if (old.state == KEY_REVOKED)
 		return is_next;

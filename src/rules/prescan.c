@@ -129,7 +129,7 @@ check_key(struct validation *validation, size_t at)
 	struct key_record key;
 
 	if (rr->rclass == CLASS_IN && rr->type == TYPE_KEY_RECORD &&
-	    key_decode(&key, rr->rdata) == OK && key.state == KEY_IN_FORCE)
+	    key_decode(&key, rr->rdata) == OK && key.state == KEY_ACTIVE)
 		return OK;
 	if (rr->rclass == CLASS_IN && rr->type == TYPE_TXT &&
 	    key_is_limit(rr->rdata))

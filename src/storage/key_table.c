@@ -72,7 +72,7 @@ update_key(const struct key_table *table, struct keyring *keyring,
 	if (status != OK && status != ERR_NOT_FOUND)
 		log_unusable(&entry.tsig.name,
 		    "has a record that cannot be read: it is not used");
-	if (status != OK || key.state != KEY_IN_FORCE)
+	if (status != OK || key.state != KEY_ACTIVE)
 		return;
 	size_t len = open_secret(table, &entry.tsig.name, &key, secret);
 	if (len == 0)

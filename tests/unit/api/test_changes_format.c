@@ -115,7 +115,7 @@ key_records(enum key_state state)
 		.role = ROLE_TRANSFER,
 		.algorithm = MAC_SHA256,
 		.sealed = {
-		    (const uint8_t *)"hush", state == KEY_IN_FORCE ? 4 : 0 } };
+		    (const uint8_t *)"hush", state == KEY_ACTIVE ? 4 : 0 } };
 	const struct record record = { .type = TYPE_KEY_RECORD,
 		.rdata = { rdata, key_encode(rdata, &key) } };
 	struct blob out;
@@ -131,7 +131,7 @@ changes_format__key_revoked__gone(void **state)
 	const struct changeset_header header = { .slot = 7 };
 	struct transaction in = transaction();
 	struct name_change revoked = { .owner = in.changes[1].owner,
-		.removed = key_records(KEY_IN_FORCE),
+		.removed = key_records(KEY_ACTIVE),
 		.added = key_records(KEY_REVOKED) };
 	struct changes_name names[4];
 	struct blob out;

@@ -1608,7 +1608,7 @@ static bool
 accepts_key(uint32_t version, bool has_alias)
 {
 	const struct key_record key = { .version = version,
-		.state = KEY_IN_FORCE,
+		.state = KEY_ACTIVE,
 		.role = ROLE_AUTHORITY,
 		.algorithm = MAC_SHA256,
 		.sealed = blob_of_text("sealed") };

@@ -27,7 +27,7 @@ scene_use_key(struct scene *scene, const char *name, enum role role,
 	struct owner owner;
 	struct node node = { 0 };
 	struct key_record key = { .version = 1,
-		.state = KEY_IN_FORCE,
+		.state = KEY_ACTIVE,
 		.role = role,
 		.algorithm = MAC_SHA256,
 		.sealed = { (const uint8_t *)"sealed", 6 } };
@@ -202,7 +202,7 @@ void
 scene_add_key(struct scene *scene, const char *name, const char *ocn)
 {
 	struct key_record key = { .version = 1,
-		.state = KEY_IN_FORCE,
+		.state = KEY_ACTIVE,
 		.role = ROLE_CARRIER,
 		.algorithm = MAC_SHA256,
 		.sealed = { (const uint8_t *)"sealed", 6 } };
@@ -227,7 +227,7 @@ scene_has_key(struct scene *scene, const char *name, const char *ocn,
 	require(key_owner(&owner, &dname) == OK);
 	struct node node = fake_view_get(&scene->fake, owner_blob(&owner));
 	return key_read(&key, node.rrsets) == OK && key.version == version &&
-	    key.state == KEY_IN_FORCE && key.role == ROLE_CARRIER &&
+	    key.state == KEY_ACTIVE && key.role == ROLE_CARRIER &&
 	    strcmp(key.ocn, ocn) == 0;
 }
 

@@ -87,7 +87,7 @@ key_decode__round_trip_and_corruption__checked(void **state)
 
 	(void)state;
 	key.version = 3;
-	key.state = KEY_IN_FORCE;
+	key.state = KEY_ACTIVE;
 	size_t len = key_encode(rdata, &key);
 	assert_int_equal(key_decode(&out, (struct blob){ rdata, len }), OK);
 	assert_int_equal(out.version, 3);
@@ -229,7 +229,7 @@ key__version_skipped__refused(void **state)
 	static const uint32_t versions[] = { 1, 3, 2 };
 	for (size_t i = 0; i < 3; i++) {
 		key.version = versions[i];
-		key.state = KEY_IN_FORCE;
+		key.state = KEY_ACTIVE;
 		written.len = key_encode(rdata, &key);
 		scene_delete_type(scene, "admin._key._registry",
 		    TYPE_KEY_RECORD);
@@ -281,7 +281,7 @@ key_rotate_request__active__next_version(void **state)
 	assert_int_equal(send_lines(scene, &lines), NXRRSET); /* not twice */
 	assert_int_equal(key_read(&key, records_of(scene, &key_name)), OK);
 	assert_int_equal(key.version, 2);
-	assert_int_equal(key.state, KEY_IN_FORCE);
+	assert_int_equal(key.state, KEY_ACTIVE);
 	assert_int_equal(key.role, ROLE_CARRIER);
 	assert_string_equal(key.ocn, "1510");
 	assert_int_equal(key.algorithm, MAC_SHA512);
@@ -300,7 +300,7 @@ key__other_owner_while_active__refused(void **state)
 
 	add_key(scene, &key_name, &key);
 	key.version = 2;
-	key.state = KEY_IN_FORCE;
+	key.state = KEY_ACTIVE;
 	memcpy(key.ocn, "5678", 5);
 	written.len = key_encode(rdata, &key);
 	scene_delete_type(scene, "admin._key._registry", TYPE_KEY_RECORD);
@@ -351,7 +351,7 @@ key_of(struct scene *scene, const char *text)
 static bool
 is_active(struct scene *scene, const char *text)
 {
-	return key_of(scene, text).state == KEY_IN_FORCE;
+	return key_of(scene, text).state == KEY_ACTIVE;
 }
 
 static void

@@ -60,7 +60,7 @@ put_key(struct scene *scene, uint32_t version, uint8_t sealed_with,
 {
 	const uint8_t sealed[] = { 0, 0, 0, sealed_with };
 	const struct key_record key = { .version = version,
-		.state = KEY_IN_FORCE,
+		.state = KEY_ACTIVE,
 		.role = ROLE_TRANSFER,
 		.algorithm = MAC_SHA256,
 		.sealed = { sealed, sizeof sealed } };
