@@ -252,7 +252,7 @@ give_order(struct session *session, enum signing_verb verb,
 	struct service *service = session->control->service;
 	struct pending *pending = pending_create();
 	struct request *request = &pending->submission.request;
-	struct signing_order order = { .verb = verb };
+	struct signing_command order = { .verb = verb };
 
 	if (verb == SIGNING_ENABLE || verb == SIGNING_ROLL ||
 	    verb == SIGNING_ROLL_NOW)

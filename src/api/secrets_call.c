@@ -190,7 +190,7 @@ reseal_dnssec_keys(struct renewal *renewal)
 	for (unsigned i = 0; i < now.signing.n_keys; i++) {
 		struct submission *submission = &renewal->pending->submission;
 		const struct signing_key *key = &now.signing.keys[i];
-		struct signing_order order = { .verb = SIGNING_RESEAL,
+		struct signing_command order = { .verb = SIGNING_RESEAL,
 			.key = *key };
 		if (!secret_reseal(order.key.sealed,
 			(struct blob){ key->sealed, sizeof key->sealed },

@@ -181,19 +181,19 @@ enable(struct signing *signing, const struct signing_key *key, uint32_t now)
 }
 
 static const char *
-roll(struct signing *signing, const struct signing_order *order, uint32_t now)
+roll(struct signing *signing, const struct signing_command *command, uint32_t now)
 {
-	bool is_emergency = order->verb == SIGNING_ROLL_NOW;
+	bool is_emergency = command->verb == SIGNING_ROLL_NOW;
 	struct signing_key *new = &signing->keys[1];
 
 	if (signing->n_keys == 2 && (!is_emergency || signing->is_emergency))
 		return "a rollover is under way: 'e164ctl dnssec status' says "
 		       "when it ends";
-	if (signing->n_keys == 1 && order->key.tag == signing->keys[0].tag)
+	if (signing->n_keys == 1 && command->key.tag == signing->keys[0].tag)
 		return "by chance the new key has the tag of the old one: give "
 		       "the command again";
 	if (signing->n_keys == 1)
-		add_key(signing, &order->key,
+		add_key(signing, &command->key,
 		    wait_begins(now) + SIGNING_SPREAD);
 	if (is_emergency)
 		new->ready = min(new->ready,
@@ -241,27 +241,27 @@ reseal(struct signing *signing, const struct signing_key *key)
 }
 
 static const char *
-execute(struct signing *signing, const struct signing_order *order,
+execute(struct signing *signing, const struct signing_command *command,
     uint32_t now)
 {
 	static const char leaving[] = "the zone is leaving DNSSEC: 'e164ctl "
 				      "dnssec enable' cancels that";
 
-	if (signing->n_keys == 0 && order->verb != SIGNING_ENABLE)
+	if (signing->n_keys == 0 && command->verb != SIGNING_ENABLE)
 		return "the zone is not signed: 'e164ctl dnssec enable' signs "
 		       "it";
-	switch (order->verb) {
+	switch (command->verb) {
 	case SIGNING_TICK:
-		return tick(signing, order->n_ticks, now);
+		return tick(signing, command->n_ticks, now);
 	case SIGNING_RESIGN:
 		move_clock(signing, now, now);
 		return NULL;
 	case SIGNING_ENABLE:
-		return enable(signing, &order->key, now);
+		return enable(signing, &command->key, now);
 	case SIGNING_ROLL:
 	case SIGNING_ROLL_NOW:
 		return signing->is_leaving ? leaving :
-					     roll(signing, order, now);
+					     roll(signing, command, now);
 	case SIGNING_DS_SEEN:
 		return signing->is_leaving ? leaving : ds_seen(signing, now);
 	case SIGNING_DISABLE:
@@ -270,7 +270,7 @@ execute(struct signing *signing, const struct signing_order *order,
 	case SIGNING_DS_NONE:
 		return ds_none(signing, now);
 	case SIGNING_RESEAL:
-		return reseal(signing, &order->key);
+		return reseal(signing, &command->key);
 	}
 	never("unknown signing command");
 }
@@ -312,11 +312,11 @@ set_key_inception(struct signing *signing, bool is_changed)
 }
 
 enum status
-rollover_apply(struct signing *signing, const struct signing_order *order,
+rollover_apply(struct signing *signing, const struct signing_command *command,
     uint32_t now, struct reason *reason)
 {
 	const struct signing before = *signing;
-	const char *refusal = execute(signing, order, now);
+	const char *refusal = execute(signing, command, now);
 
 	if (refusal != NULL) {
 		reason_set(reason, "%s", refusal);
@@ -324,7 +324,7 @@ rollover_apply(struct signing *signing, const struct signing_order *order,
 	}
 	if (signing->n_keys > 0)
 		set_key_inception(signing,
-		    order->verb == SIGNING_RESIGN ||
+		    command->verb == SIGNING_RESIGN ||
 			!has_same_key_sets(&before, signing));
 	return OK;
 }

@@ -67,6 +67,6 @@ bool rollover_is_stalled(const struct signing *signing, uint32_t now);
  * @return OK; ERR_REFUSED with a reason for the operator: nothing has changed.
  */
 MUST_CHECK enum status rollover_apply(struct signing *signing,
-    const struct signing_order *order, uint32_t now, struct reason *reason);
+    const struct signing_command *command, uint32_t now, struct reason *reason);
 
 #endif

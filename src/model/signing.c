@@ -12,7 +12,7 @@ enum {
 	FLAG_LEAVING = 1,
 	FLAG_EMERGENCY = 2,
 	HEAD_LEN = 18,
-	ORDER_HEAD_LEN = 5,
+	COMMAND_HEAD_LEN = 5,
 	KEY_LEN = 9 + SIGNING_PUBLIC_LEN + SIGNING_DIGEST_LEN +
 	    SIGNING_SEALED_LEN,
 	DNSKEY_FLAGS = 257, /* zone key and secure entry point */
@@ -128,17 +128,17 @@ signing_encode(struct arena *arena, const struct signing *signing)
 
 void
 signing_request(struct arena *arena, struct request *request,
-    const struct signing_order *order)
+    const struct signing_command *command)
 {
-	const size_t len = ORDER_HEAD_LEN + KEY_LEN;
+	const size_t len = COMMAND_HEAD_LEN + KEY_LEN;
 	struct writer w = writer_make(arena_alloc(arena, len), len);
 	struct request_rr *change = arena_alloc(arena, sizeof *change);
 
-	write_u8(&w, (uint8_t)order->verb);
-	write_u32(&w, order->n_ticks);
-	key_write(&w, &order->key);
+	write_u8(&w, (uint8_t)command->verb);
+	write_u32(&w, command->n_ticks);
+	key_write(&w, &command->key);
 	*change = (struct request_rr){ .owner = signing_owner,
-		.type = TYPE_SIGNING_ORDER,
+		.type = TYPE_SIGNING_COMMAND,
 		.rclass = CLASS_IN,
 		.rdata = { w.start, len } };
 	request->changes = change;
@@ -146,7 +146,7 @@ signing_request(struct arena *arena, struct request *request,
 }
 
 bool
-signing_order_read(struct signing_order *out, struct blob rdata)
+signing_command_read(struct signing_command *out, struct blob rdata)
 {
 	struct reader r = reader_make(rdata.data, rdata.len);
 	uint8_t verb = read_u8(&r);

@@ -43,7 +43,7 @@
 
 enum {
 	TYPE_SIGNING_RECORD = 65292, /* private use, RFC 6895 3.1 */
-	TYPE_SIGNING_ORDER = 65293,
+	TYPE_SIGNING_COMMAND = 65293,
 	SIGNING_ALGORITHM = 15, /* Ed25519, RFC 8080 */
 	SIGNING_PUBLIC_LEN = 32,
 	SIGNING_DIGEST_LEN = 32, /* SHA-256, RFC 4509 */
@@ -101,7 +101,7 @@ enum signing_verb {
 	SIGNING_RESEAL = 9,
 };
 
-struct signing_order {
+struct signing_command {
 	enum signing_verb verb;
 	uint32_t n_ticks; /* TICK: maximum advance of the clock */
 	/* ENABLE, ROLL, ROLL_NOW: a new one; RESEAL: one of the zone's */
@@ -120,10 +120,10 @@ struct blob signing_encode(struct arena *arena, const struct signing *signing);
 
 /* Make a command the request's only change, allocated in arena. */
 void signing_request(struct arena *arena, struct request *request,
-    const struct signing_order *order);
+    const struct signing_command *command);
 
 /* Decode a command. @return false if it is malformed. */
-MUST_CHECK bool signing_order_read(struct signing_order *out,
+MUST_CHECK bool signing_command_read(struct signing_command *out,
     struct blob rdata);
 
 /* Write the rdata of a key's DNSKEY record (RFC 4034 2.1), and of its DS

@@ -46,7 +46,7 @@ signing_clock_next(struct signing_clock *clock, const struct replica *replica,
 		}
 		return NULL;
 	}
-	const struct signing_order order = { .verb = SIGNING_TICK,
+	const struct signing_command order = { .verb = SIGNING_TICK,
 		.n_ticks = 1 +
 		    (uint32_t)((uint64_t)STEP_NAMES * SIGNING_ROUND /
 			(image_usage(replica->image).names + 1)) };

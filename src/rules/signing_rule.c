@@ -132,12 +132,12 @@ execute_order(struct validation *validation, struct write_set_name *name,
     struct signing *signing)
 {
 	const struct request_rr *rr = &validation->request->changes[0];
-	struct signing_order order;
+	struct signing_command order;
 	struct reason reason;
 
 	if (validation->request->n_changes != 1 || rr->rclass != CLASS_IN ||
-	    rr->type != TYPE_SIGNING_ORDER ||
-	    !signing_order_read(&order, rr->rdata))
+	    rr->type != TYPE_SIGNING_COMMAND ||
+	    !signing_command_read(&order, rr->rdata))
 		return validation_refuse(validation, name->change,
 		    ERROR_CODE_DNSSEC,
 		    "only 'e164ctl dnssec' changes the keys of the zone");

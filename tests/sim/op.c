@@ -68,7 +68,7 @@ make_names(void)
 static struct blob
 order_of(enum signing_verb verb)
 {
-	const struct signing_order order = { .verb = verb, .n_ticks = 1 };
+	const struct signing_command order = { .verb = verb, .n_ticks = 1 };
 	struct request request;
 
 	signing_request(&fixed.scene->arena, &request, &order);
@@ -87,7 +87,7 @@ sign_zone(void)
 	for (size_t i = 0; i < sizeof cuts / sizeof cuts[0]; i++)
 		scene_add(scene, cuts[i], TYPE_NS, scene_name(scene, "ns"));
 	require(scene_send(scene) == 0);
-	scene_change(scene, "_dnssec._registry", CLASS_IN, TYPE_SIGNING_ORDER,
+	scene_change(scene, "_dnssec._registry", CLASS_IN, TYPE_SIGNING_COMMAND,
 	    0, order_of(SIGNING_ENABLE));
 	require(scene_send(scene) == 0);
 	scene->request.channel = channel;
@@ -222,7 +222,7 @@ make_lines(const struct op *op, struct arena *arena,
 		line(changes, number, CLASS_IN, TYPE_TXT, ocn);
 		return;
 	case OP_TICK:
-		line(changes, signing_owner, CLASS_IN, TYPE_SIGNING_ORDER,
+		line(changes, signing_owner, CLASS_IN, TYPE_SIGNING_COMMAND,
 		    fixed.tick);
 		return;
 	case OP_INVITE:

@@ -22,7 +22,7 @@ static uint16_t last_tag;
 static enum status
 give(enum signing_verb verb, uint32_t now)
 {
-	struct signing_order order = { .verb = verb, .n_ticks = 1 };
+	struct signing_command order = { .verb = verb, .n_ticks = 1 };
 
 	order.key.tag = last_tag + 1;
 	enum status status = rollover_apply(&signing, &order, now, NULL);

@@ -77,7 +77,7 @@ static void
 order(struct scene *scene, enum signing_verb verb, uint8_t sealed_with,
     enum error_code error_code)
 {
-	const struct signing_order order = { .verb = verb,
+	const struct signing_command order = { .verb = verb,
 		.key.sealed = { 0, 0, 0, sealed_with } };
 	struct request made;
 

@@ -16,12 +16,12 @@ static const char *const cuts[] = { "w", "h", "free" };
 static uint16_t
 give(struct scene *scene, enum signing_verb verb)
 {
-	struct signing_order order = { .verb = verb, .n_ticks = 1 };
+	struct signing_command order = { .verb = verb, .n_ticks = 1 };
 	struct request made;
 
 	order.key.public[0] = (uint8_t)verb;
 	signing_request(&scene->arena, &made, &order);
-	scene_change(scene, "_dnssec._registry", CLASS_IN, TYPE_SIGNING_ORDER,
+	scene_change(scene, "_dnssec._registry", CLASS_IN, TYPE_SIGNING_COMMAND,
 	    0, made.changes[0].rdata);
 	return scene_send(scene);
 }

@@ -114,7 +114,7 @@ static void
 give_order(enum signing_verb verb, uint32_t n_ticks)
 {
 	struct name_change *change = arena_alloc(&world.arena, sizeof *change);
-	struct signing_order order = { .verb = verb, .n_ticks = n_ticks };
+	struct signing_command order = { .verb = verb, .n_ticks = n_ticks };
 	const struct blob before = signing_records();
 
 	put_u32(order.key.public, (uint32_t)world.slot);
