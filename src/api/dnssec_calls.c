@@ -128,7 +128,7 @@ set_steps(struct json_message *out, const struct signing *signing)
 		set_next(out, rollover_all_signed(signing),
 		    "the new key has signed all names");
 	else if (is_rolling)
-		set_next(out, rollover_old_key_goes(signing),
+		set_next(out, rollover_old_key_removal(signing),
 		    "the old key goes");
 	if (key->seen == 0)
 		message_set_text(out, "todo",

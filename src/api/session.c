@@ -118,7 +118,7 @@ submit(struct session *session, struct pending *pending)
 	request->time_signed_s = 0;
 	request->actor = (struct actor){ .role = ROLE_AUTHORITY,
 		.uid = session->uid };
-	actor_set_place(&request->actor, session->person,
+	actor_set_local_user(&request->actor, session->person,
 	    control->conf->registrar);
 	pending->session = session;
 	pending->submission.done = on_decided;

@@ -27,7 +27,7 @@
 
 enum {
 	PIN_ROUNDS_MAX = 3, /* after that, a stale request fails */
-	PIN_WAIT_MS = 1400, /* less than UPDATE_HELD_MS */
+	PIN_WAIT_MS = 1400, /* less than UPDATE_TIMEOUT_MS */
 };
 
 /* A message with PINs. The PIN worker owns it from pin_worker_submit until its

@@ -816,7 +816,7 @@ update_handler_tick(struct update_handler *handler)
 	struct update *update;
 
 	while ((update = TAILQ_FIRST(&handler->unanswered)) != NULL &&
-	    now_ms - update->since_ms >= UPDATE_HELD_MS) {
+	    now_ms - update->since_ms >= UPDATE_TIMEOUT_MS) {
 		counter_add(&handler->counters->undecided, 1);
 		log_refused_update(update, ERROR_CODE_NOT_DECIDED, text);
 		send_answer(update,

@@ -26,7 +26,7 @@
 #include <stdint.h>
 
 enum {
-	UPDATE_HELD_MS = 1500, /* then SERVFAIL: clients give up after 2 s */
+	UPDATE_TIMEOUT_MS = 1500, /* then SERVFAIL: clients give up after 2 s */
 	/* capacity of one query thread for undecided requests, divided among
 	 * the OCNs (e164d/ocn_quota.h) */
 	UPDATE_MESSAGES_MAX = NET_TICKETS_MAX,
@@ -74,7 +74,7 @@ size_t update_handler_accept(struct update_handler *handler,
     const uint8_t *in, size_t in_len, uint8_t *out, size_t cap,
     struct tsig_state *tsig);
 
-/* Answer SERVFAIL to updates that have waited for UPDATE_HELD_MS. The query
+/* Answer SERVFAIL to updates that have waited for UPDATE_TIMEOUT_MS. The query
  * thread calls this several times a second while it has tickets. */
 void update_handler_tick(struct update_handler *handler);
 

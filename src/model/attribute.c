@@ -67,7 +67,7 @@ static const unsigned allowed_at[] = {
 };
 
 bool
-attribute_is_kept_at(enum name_kind kind)
+attribute_is_required_at(enum name_kind kind)
 {
 	return allowed_at[kind] != 0;
 }

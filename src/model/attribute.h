@@ -47,7 +47,7 @@ struct attribute {
  * Whether TXT records at names of this kind must be attributes: numbers,
  * blocks, OCNs, pools and whois names.
  */
-bool attribute_is_kept_at(enum name_kind kind);
+bool attribute_is_required_at(enum name_kind kind);
 
 /* Whether the attribute is single-valued: a new value replaces the old one. */
 bool attribute_is_single(enum attribute_id id);

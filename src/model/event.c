@@ -26,7 +26,7 @@ is_printable(uint8_t c)
 /* --- writing */
 
 bool
-history_event_is_alike(const struct history_event *a,
+history_event_same_run(const struct history_event *a,
     const struct history_event *b)
 {
 	return a->kind == b->kind && a->is_block == b->is_block &&
@@ -91,7 +91,7 @@ events_encode(struct arena *arena, const struct history_event *events, size_t n)
 		struct tn before = { 0 };
 		end = i + 1;
 		while (end < n && end - i < UINT16_MAX &&
-		    history_event_is_alike(&events[i], &events[end]))
+		    history_event_same_run(&events[i], &events[end]))
 			end++;
 		write_head(&w, &events[i], end - i);
 		for (size_t k = i; k < end; k++) {
@@ -190,7 +190,7 @@ events_next(struct event_reader *reader, struct history_event *out)
 }
 
 void
-events_skip_alike(struct event_reader *reader)
+events_skip_run(struct event_reader *reader)
 {
 	for (; reader->n_left > 0 && !reader->r.bad; reader->n_left--) {
 		if (!read_number(&reader->r, &reader->event.number))
@@ -206,7 +206,7 @@ events_check(struct blob events)
 
 	events_begin(&reader, events);
 	while (events_next(&reader, &event))
-		events_skip_alike(&reader);
+		events_skip_run(&reader);
 	return events.len > 0 && !reader.r.bad;
 }
 

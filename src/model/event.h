@@ -72,7 +72,7 @@ enum { EVENTS_MINOR_MAX = 100 }; /* in a history, below WEIGHT_HOLDER */
 enum event_weight history_event_weight(enum event_kind kind);
 
 /* Whether two events differ at most in their numbers. */
-bool history_event_is_alike(const struct history_event *a,
+bool history_event_same_run(const struct history_event *a,
     const struct history_event *b);
 
 /* Encode events. @return bytes in arena; len 0 if n is 0. */
@@ -98,7 +98,7 @@ bool events_next(struct event_reader *reader, struct history_event *out);
 
 /* Skip the remaining events of the current run, which differ only in their
  * numbers. Faster than events_next, with the same checks. */
-void events_skip_alike(struct event_reader *reader);
+void events_skip_run(struct event_reader *reader);
 
 /*
  * Whether the event allocates a number that nobody held. If a carrier allocates

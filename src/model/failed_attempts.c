@@ -204,7 +204,7 @@ guesses_refund(struct guesses_record *guesses,
 }
 
 bool
-guesses_is_mark(const struct guesses_record *guesses, unsigned limit)
+guesses_should_report(const struct guesses_record *guesses, unsigned limit)
 {
 	uint64_t mark = limit;
 

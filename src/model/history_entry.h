@@ -48,7 +48,7 @@ struct history_query {
 	uint64_t after;   /* only later slots */
 	size_t rows_max;  /* index rows to scan; each costs microseconds */
 	/* Called for each slot, newest first. @return false to stop. */
-	bool (*take)(void *arg, uint64_t slot);
+	bool (*visit)(void *arg, uint64_t slot);
 	void *arg;
 };
 

@@ -211,7 +211,7 @@ insert(struct registrar_table *table, const struct registrar *row)
 }
 
 enum status
-registrar_table_take(struct registrar_table *table, struct blob owner,
+registrar_table_apply(struct registrar_table *table, struct blob owner,
     struct blob rrsets)
 {
 	struct registrar row = { .name = "" };
@@ -252,7 +252,7 @@ registrar_table_step(struct registrar_table *table, struct blob owner,
 
 	return registrar_read(&record, rrsets) == OK && record.slot == slot &&
 	    record.id - 1 <= last_id &&
-	    registrar_table_take(table, owner, rrsets) == OK &&
+	    registrar_table_apply(table, owner, rrsets) == OK &&
 	    registrar_count(table, REGISTRAR_VOTER) > 0;
 }
 

@@ -116,7 +116,7 @@ struct registrar_table {
  * @return as registrar_read; ERR_MALFORMED also if another registrar has the
  * id; ERR_FULL: more than REGISTRARS_MAX or REGISTRAR_VOTERS_MAX.
  */
-MUST_CHECK enum status registrar_table_take(struct registrar_table *table,
+MUST_CHECK enum status registrar_table_apply(struct registrar_table *table,
     struct blob owner, struct blob rrsets);
 
 /*

@@ -59,7 +59,7 @@ struct actor {
  * @param person "" if unknown. It is truncated to fit, and characters that the
  * field does not allow become '?'.
  */
-void actor_set_place(struct actor *actor, const char *person,
+void actor_set_local_user(struct actor *actor, const char *person,
     const char *registrar);
 
 /* One record of a prerequisite or update section. Its class (IN, ANY or NONE)

@@ -62,7 +62,7 @@ rollover_all_signed(const struct signing *signing)
 }
 
 uint32_t
-rollover_old_key_goes(const struct signing *signing)
+rollover_old_key_removal(const struct signing *signing)
 {
 	if (signing->n_keys < 2 || signing->done == 0 ||
 	    signing->keys[1].seen == 0)
@@ -123,7 +123,7 @@ move_clock(struct signing *signing, uint32_t clock, uint32_t now)
 	if (signing->n_keys == 2 && signing->done == 0 &&
 	    clock >= rollover_all_signed(signing))
 		signing->done = wait_begins(now);
-	uint32_t goes = rollover_old_key_goes(signing);
+	uint32_t goes = rollover_old_key_removal(signing);
 	if (goes != 0 && clock >= goes) {
 		signing->keys[0] = signing->keys[1];
 		signing->n_keys = 1;

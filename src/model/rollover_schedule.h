@@ -55,7 +55,7 @@ uint32_t rollover_all_signed(const struct signing *signing);
 
 /* The tick at which a rollover removes the old key, and the tick at which a
  * zone that is going insecure drops its signatures. 0: not known yet. */
-uint32_t rollover_old_key_goes(const struct signing *signing);
+uint32_t rollover_old_key_removal(const struct signing *signing);
 uint32_t rollover_signing_ends(const struct signing *signing);
 
 /* Whether the clock is so far behind that only SIGNING_RESIGN moves it. */

@@ -32,7 +32,7 @@ enum {
 	FAIR_SHARE_BURST_MS = 1000,   /* debt allowed without yielding */
 	FAIR_SHARE_DEBT_MS = 10000,   /* maximum debt */
 	FAIR_SHARE_SLOW_MS = 25,      /* a request that others notice */
-	FAIR_SHARE_PAUSE_MS = 750,    /* at most: half of UPDATE_HELD_MS */
+	FAIR_SHARE_PAUSE_MS = 750,    /* at most: half of UPDATE_TIMEOUT_MS */
 	FAIR_SHARE_OTHERS_MS = 2000,  /* another client counts as active */
 	FAIR_SHARE_CARRIERS_MAX = 16, /* the lowest debt is evicted */
 };

@@ -268,7 +268,7 @@ count_guess(struct validation *validation)
 	guesses_find(&record, records, validation->env->now_ms);
 	record.wrong += record.wrong < UINT32_MAX;
 	record.last_ms = validation->env->now_ms;
-	if (guesses_is_mark(&record, limit_of(validation)))
+	if (guesses_should_report(&record, limit_of(validation)))
 		out->guesses = record;
 	status = put_guesses(validation, name, &record);
 	return status == OK ? commit_counters(validation, name) : status;

@@ -209,7 +209,7 @@ add(struct validation *validation, struct write_set_name *name, size_t at)
 	if (rr->type == TYPE_DNAME) /* RFC 6672 5.2: it replaces a DNAME */
 		write_set_remove_type(&validation->write_set, name, TYPE_DNAME);
 	if (rr->type == TYPE_TXT &&
-	    attribute_is_kept_at(write_set_class(name)->kind))
+	    attribute_is_required_at(write_set_class(name)->kind))
 		return add_text(validation, name, at);
 	return put(validation, name, at, rr->rdata);
 }
@@ -294,7 +294,7 @@ delete_record(struct validation *validation, struct write_set_name *name,
 			return;
 	}
 	bool is_attribute = rr->type == TYPE_TXT &&
-	    attribute_is_kept_at(write_set_class(name)->kind);
+	    attribute_is_required_at(write_set_class(name)->kind);
 	write_set_remove(&validation->write_set, name, rr->type,
 	    is_attribute ? attribute_normalise(validation->arena, rr->rdata) :
 			   rr->rdata);

@@ -77,7 +77,7 @@ change_rule_type(struct validation *validation, struct write_set_name *name,
 	const struct request_rr *rr = &validation->request->changes[at];
 	enum name_kind kind = write_set_class(name)->kind;
 
-	if (!attribute_is_kept_at(kind))
+	if (!attribute_is_required_at(kind))
 		return OK;
 	/* RFC 4592 4.2 leaves a wildcard NS undefined, and the records derived
 	 * from it would delegate numbers inside the block. */

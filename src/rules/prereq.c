@@ -281,7 +281,7 @@ check_value(struct validation *validation, size_t at)
 	if (rr->type == TYPE_SOA)
 		wanted = soa_without_serial(validation->arena, wanted);
 	else if (rr->type == TYPE_TXT &&
-	    attribute_is_kept_at(write_set_class(name)->kind))
+	    attribute_is_required_at(write_set_class(name)->kind))
 		wanted = attribute_normalise(validation->arena, wanted);
 	struct blob rdata;
 	for (unsigned i = 0; rrset_next_rdata(&rest, &rdata); i++) {

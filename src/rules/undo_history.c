@@ -96,7 +96,7 @@ undo_walk_back(struct undo_walk *walk, const struct tn *numbers,
 		.with_longer = walk->top.len > 0,
 		.after = undo->slot,
 		.rows_max = undo->bytes_left / ROW_BYTES,
-		.take = walk_slot,
+		.visit = walk_slot,
 		.arg = walk };
 	enum status status = OK;
 

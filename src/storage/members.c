@@ -24,7 +24,7 @@ load_node(void *arg, struct blob owner, const struct node *node)
 {
 	const struct load *load = arg;
 
-	enum status status = registrar_table_take(load->table, owner,
+	enum status status = registrar_table_apply(load->table, owner,
 	    node->rrsets);
 	if (status != OK)
 		reason_set(load->reason,
@@ -60,7 +60,7 @@ members_follow(struct registrar_table *table,
 			is_changed = true;
 			ensure(overlay_get(overlay, owner, &node));
 			/* the rules have validated the record */
-			ensure(registrar_table_take(table, owner,
+			ensure(registrar_table_apply(table, owner,
 				   node.rrsets) == OK);
 		}
 	}

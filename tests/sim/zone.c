@@ -89,7 +89,7 @@ zone_registrars(const struct zone *zone, struct registrar_table *out)
 	for (size_t i = 0; i < zone->fake.n; i++) {
 		const struct fake_name *name = &zone->fake.names[i];
 		if (owner_is_at_or_below(name->owner, registrar_top()))
-			require(registrar_table_take(out, name->owner,
+			require(registrar_table_apply(out, name->owner,
 				    name->node.rrsets) == OK);
 	}
 }

@@ -453,7 +453,7 @@ count_ports(void *arg, const struct history_entry *entry)
 	while (entry->time_ms >= query->since_ms &&
 	    events_next(&events, &event)) {
 		if (event.kind != EVENT_PORTED)
-			events_skip_alike(&events);
+			events_skip_run(&events);
 		else if (tn_is_prefix(query->selection.prefix, event.number))
 			count_port(utilization, &event);
 	}

@@ -505,7 +505,7 @@ history_scan_report(struct history_scan *scan,
 		if (slot >= scan->reported)
 			continue;
 		scan->reported = slot;
-		if (!query->take(query->arg, slot))
+		if (!query->visit(query->arg, slot))
 			return false;
 	}
 	return true;

@@ -397,7 +397,7 @@ update_handler__writer_stands_still__servfail_in_time(void **state)
 	uint64_t begin_ms = clock_mono_ms();
 	send_update();
 	expect(RCODE_SERVFAIL, 0);
-	assert_true(clock_mono_ms() - begin_ms >= UPDATE_HELD_MS);
+	assert_true(clock_mono_ms() - begin_ms >= UPDATE_TIMEOUT_MS);
 	release_kept();
 	writer.status = OK;
 	send_update();

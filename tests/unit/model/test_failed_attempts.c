@@ -134,17 +134,17 @@ guesses_find__another_day__none(void **state)
 
 /* The authority hears of the 100th, the 1000th and so on. */
 static void
-guesses_is_mark__powers_of_ten__yes(void **state)
+guesses_should_report__powers_of_ten__yes(void **state)
 {
 	static const uint32_t no[] = { 0, 1, 10, 99, 101, 110, 200, 1100 };
 	struct guesses_record guesses = { .wrong = 100 };
 
 	(void)state;
 	for (; guesses.wrong <= 1000000; guesses.wrong *= 10)
-		assert_true(guesses_is_mark(&guesses, usual));
+		assert_true(guesses_should_report(&guesses, usual));
 	for (size_t i = 0; i < sizeof no / sizeof no[0]; i++) {
 		guesses.wrong = no[i];
-		assert_false(guesses_is_mark(&guesses, usual));
+		assert_false(guesses_should_report(&guesses, usual));
 	}
 }
 
@@ -177,7 +177,7 @@ guesses_until_ms__limit_set__counts(void **state)
 	struct guesses_record guesses = { .wrong = 3 };
 
 	(void)state;
-	assert_true(guesses_is_mark(&guesses, limit));
+	assert_true(guesses_should_report(&guesses, limit));
 	assert_true(guesses_until_ms(&guesses, limit) == 0);
 	guesses.wrong++;
 	assert_true(guesses_until_ms(&guesses, limit) > 0);
@@ -203,7 +203,7 @@ main(void)
 		cmocka_unit_test(guesses_until_ms__too_many__backoff),
 		cmocka_unit_test(guesses_refund__wrong_pin_of_today__one_back),
 		cmocka_unit_test(guesses_find__another_day__none),
-		cmocka_unit_test(guesses_is_mark__powers_of_ten__yes),
+		cmocka_unit_test(guesses_should_report__powers_of_ten__yes),
 		cmocka_unit_test(attempts_is_old__dated_far_ahead__yes),
 		cmocka_unit_test(owners__longest__fit),
 		cmocka_unit_test(guesses_until_ms__limit_set__counts),

@@ -487,7 +487,7 @@ find_slots(void *arg, const struct history_query *query)
 		if ((changeset_decode(&scene->arena, &header, &transactions,
 			 &n_transactions, scene->slots[slot - 1]) != OK ||
 			has_event_for(transactions[0].events, query)) &&
-		    !query->take(query->arg, slot))
+		    !query->visit(query->arg, slot))
 			break;
 	}
 	return OK;
@@ -543,7 +543,7 @@ scene_send(struct scene *scene)
 	for (size_t i = 0; i < scene->fake.n; i++) {
 		const struct fake_name *name = &scene->fake.names[i];
 		if (owner_is_at_or_below(name->owner, registrar_top()))
-			require(registrar_table_take(&registrars, name->owner,
+			require(registrar_table_apply(&registrars, name->owner,
 				    name->node.rrsets) == OK);
 	}
 

@@ -74,7 +74,7 @@ table_of(struct scene *scene)
 		struct node node = node_of(scene, name);
 		assert_int_equal(registrar_owner(&owner, name), OK);
 		if (node.rrsets.len > 0)
-			assert_int_equal(registrar_table_take(&table,
+			assert_int_equal(registrar_table_apply(&table,
 					     owner_blob(&owner), node.rrsets),
 			    OK);
 	}

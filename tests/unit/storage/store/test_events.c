@@ -358,7 +358,7 @@ slots_of(struct fixture *f, const char *digits, struct history_query query)
 
 	query.numbers = numbers;
 	query.n_numbers = 2;
-	query.take = visit_slot;
+	query.visit = visit_slot;
 	query.arg = f;
 	f->found[0] = '\0';
 	return store_find_slots(f->store, &query) == OK ? f->found : "failed";
