@@ -171,7 +171,7 @@ export async function carriers(query) {
 			html`<p class="back"><a href="#/carriers">Carriers</a></p>
 				<h1><bdi>${one.name}</bdi> <span class="code">${one.ocn}</span></h1>`,
 		);
-	const used = new Map((await registry.readTable('use')).map(row => [row.ocn, countOf(row)]));
+	const used = new Map((await registry.readTable('utilization')).map(row => [row.ocn, countOf(row)]));
 	const cells = row => [
 		html`<span class="code">${row.ocn}</span>`,
 		html`<bdi>${row.name}</bdi>`,

@@ -111,7 +111,7 @@ const switcher = (prefix, isOpen) =>
 
 // The figures of one pool, and of the carriers in it. The registrar sums up open pools only.
 async function utilizationOf(prefix) {
-	const rows = await registry.readTable(`${prefix}.use`);
+	const rows = await registry.readTable(`${prefix}.utilization`);
 	const holders = rows.filter(row => row.ocn);
 	const [used, aging] = ['used', 'aging'].map(name =>
 		holders.reduce((sum, row) => sum + Number(row[name]), 0),
@@ -123,7 +123,7 @@ async function utilizationOf(prefix) {
 
 export async function pools() {
 	const all = await registry.readPools();
-	const [rows, perDay] = await Promise.all([registry.readTable('use'), trends(all)]);
+	const [rows, perDay] = await Promise.all([registry.readTable('utilization'), trends(all)]);
 	const utilization = new Map(rows.map(row => [row.prefix, row]));
 	for (const { prefix } of all)
 		if (!utilization.has(prefix)) utilization.set(prefix, await utilizationOf(prefix));

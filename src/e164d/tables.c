@@ -586,7 +586,7 @@ static const struct {
 	{ "aging", FOR_KEYS, make_aging },
 	{ "slot", FOR_KEYS, make_slot },
 	{ "values", FOR_KEYS, make_values },
-	{ "use", FOR_AUTHORITY, make_utilization },
+	{ "utilization", FOR_AUTHORITY, make_utilization },
 	{ "registrars", FOR_AUTHORITY, make_registrars },
 };
 

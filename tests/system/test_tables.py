@@ -49,7 +49,7 @@ class Tables(unittest.TestCase):
     def test_readers(self):
         for key in (None, "transfer", "1510"):
             self.assertEqual(self.table("cluster", key), ["changes=yes"])
-            for name in ("registrars", "use"):
+            for name in ("registrars", "utilization"):
                 self.assertEqual(self.table(name, key), "REFUSED")
         for key in (None, "transfer"):
             for name in ("keys", "aging", "1.values", "2020-01-01.slot"):
