@@ -25,7 +25,7 @@ read_cluster(const struct session *session)
 	struct service *service = session->control->service;
 	struct engine_cluster *cluster = xcalloc(1, sizeof *cluster);
 
-	engine_thread_cluster(service->writer, cluster);
+	engine_thread_cluster(service->engine_thread, cluster);
 	return cluster;
 }
 

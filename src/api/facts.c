@@ -98,7 +98,7 @@ facts_gather(struct service *service, const char *state)
 	facts->mono_ms = clock_mono_ms();
 	service_status(service, &facts->status);
 	facts->conf = conf_fingerprint(service->conf);
-	engine_thread_cluster(service->writer, &facts->cluster);
+	engine_thread_cluster(service->engine_thread, &facts->cluster);
 	for (unsigned i = 0; i < facts->cluster.members.n; i++)
 		facts->software[i] = cluster_software(service->cluster,
 		    facts->cluster.members.rows[i].record.id);

@@ -112,7 +112,7 @@ hand_out(struct renewal *renewal)
 		status = ERR_CORRUPT;
 	if (status != OK)
 		return fail(renewal, status, status_text(status));
-	engine_thread_cluster(renewal->service->writer, cluster);
+	engine_thread_cluster(renewal->service->engine_thread, cluster);
 	if (!check_own_key(renewal, &cluster->members))
 		return false;
 	secrets_generate(&fresh);

@@ -1,7 +1,7 @@
 /*
  * The engine's callbacks. Each forwards the call to another component of the
  * server. They run on the engine thread, except while the engine opens: then
- * they run on the main thread, and server->service.writer is NULL.
+ * they run on the main thread, and server->service.engine_thread is NULL.
  */
 #include "e164d/hooks.h"
 
@@ -20,8 +20,8 @@ on_publish(void *arg, const struct image_version *version,
 	struct server *server = arg;
 
 	publish_set(server->service.publish, version, keyring);
-	if (server->service.writer != NULL)
-		engine_thread_refresh(server->service.writer);
+	if (server->service.engine_thread != NULL)
+		engine_thread_refresh(server->service.engine_thread);
 	notifier_on_publish(server->service.notifier, image_serial(version));
 }
 
@@ -126,8 +126,8 @@ on_busy(void *arg)
 {
 	struct server *server = arg;
 
-	if (server->service.writer != NULL)
-		engine_thread_feed_watchdog(server->service.writer);
+	if (server->service.engine_thread != NULL)
+		engine_thread_feed_watchdog(server->service.engine_thread);
 }
 
 static void
@@ -138,7 +138,7 @@ on_progress(void *arg, const char *what)
 	char line[256];
 
 	log_event(LOG_PROGRESS, LOG_FIELDS(fields));
-	if (server->service.writer != NULL)
+	if (server->service.engine_thread != NULL)
 		return; /* systemd shows "running" */
 	snprintf(line, sizeof line, "STATUS=%s", what);
 	systemd_tell(line);

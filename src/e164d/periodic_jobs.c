@@ -212,7 +212,7 @@ count_pools(struct pool_watch *watch, const struct engine_status *now)
 	request->actor.role = ROLE_REGISTRAR;
 	memcpy(request->actor.registrar, now->registrar, sizeof now->registrar);
 	request->changes = watch->changes;
-	engine_thread_submit(service->writer, submission);
+	engine_thread_submit(service->engine_thread, submission);
 	return false;
 }
 

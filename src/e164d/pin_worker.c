@@ -293,7 +293,7 @@ run_turn(void *arg)
 	bool must_wait = last != NULL && last->finding == PIN_NOT_CHECKED &&
 	    work_queue_length(worker->queue) == 1;
 	/* the job may be gone after this call */
-	engine_thread_submit(worker->service->writer, job->submission);
+	engine_thread_submit(worker->service->engine_thread, job->submission);
 	if (must_wait)
 		span_sleep(BATCH_MS);
 }

@@ -32,11 +32,11 @@ enum { TICK_MS = 1000 }; /* for flushing the log and saving key usage */
 static enum status
 start_writer(struct server *server, struct reason *reason)
 {
-	server->service.writer = engine_thread_create(server->service.engine);
+	server->service.engine_thread = engine_thread_create(server->service.engine);
 
 	enum status status = cluster_open(&server->service.cluster,
 	    &server->service, reason);
-	return status == OK ? engine_thread_start(server->service.writer) :
+	return status == OK ? engine_thread_start(server->service.engine_thread) :
 			      status;
 }
 
@@ -91,7 +91,7 @@ start_net(struct server *server, struct reason *reason)
 		.apex = engine_identity(server->service.engine)->zone,
 		.tsig = tsig_env(conf),
 		.hash = &hash_ops_sodium,
-		.writer = server->service.writer,
+		.writer = server->service.engine_thread,
 		.reader = server->reader,
 		.pins = server->pins,
 		.subscribers = server->subscribers,
@@ -118,7 +118,7 @@ log_ready(const struct server *server)
 	char list[NET_ADDRESSES_TEXT];
 	struct engine_status status;
 
-	engine_thread_status(server->service.writer, &status);
+	engine_thread_status(server->service.engine_thread, &status);
 	const struct log_field fields[] = { log_text("dns",
 						net_addresses_format(list,
 						    server->conf->dns,
@@ -300,13 +300,13 @@ stop_all(struct server *server)
 	free(server->service.threads);
 	rate_limit_destroy(server->rate_limit);
 	free(server->service.signatures.sets);
-	if (server->service.writer != NULL)
-		engine_thread_stop(server->service.writer);
+	if (server->service.engine_thread != NULL)
+		engine_thread_stop(server->service.engine_thread);
 	notifier_stop(server->service.notifier);
 	cluster_close(server->service.cluster);
 	scrubber_destroy(server->service.scrubber);
-	if (server->service.writer != NULL)
-		engine_thread_destroy(server->service.writer);
+	if (server->service.engine_thread != NULL)
+		engine_thread_destroy(server->service.engine_thread);
 	if (server->service.engine != NULL)
 		engine_close(server->service.engine);
 	key_use_close(server->service.key_use);

@@ -109,7 +109,7 @@ run_job(struct subscriber_worker *worker, struct subscriber_job *job)
 						  NULL;
 	job->done(job);
 	if (report != NULL)
-		engine_thread_submit(worker->service->writer, report);
+		engine_thread_submit(worker->service->engine_thread, report);
 }
 
 static void

@@ -553,7 +553,7 @@ make_registrars(struct table *table)
 	    sizeof *cluster);
 
 	memset(cluster, 0, sizeof *cluster);
-	engine_thread_cluster(table->service->writer, cluster);
+	engine_thread_cluster(table->service->engine_thread, cluster);
 	for (unsigned i = 0; i < cluster->members.n; i++) {
 		const struct registrar *row = &cluster->members.rows[i];
 		const struct engine_peer *peer = &cluster->peers[i];

@@ -71,7 +71,7 @@ service_backup(struct service *service, const struct backup_order *order,
 	struct backup_sender *sender = NULL;
 	struct engine_status now;
 
-	engine_thread_status(service->writer, &now);
+	engine_thread_status(service->engine_thread, &now);
 	if (now.role != NULL && strcmp(now.role, "removed") == 0) {
 		reason_set(reason,
 		    "this registrar was removed from its cluster, so its state "

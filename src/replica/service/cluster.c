@@ -197,7 +197,7 @@ on_receive(void *arg, uint32_t from, enum peer_frame type, struct blob body)
 	struct peer_message *message = peer_message_create(cluster, from, type,
 	    body);
 	message->task.run = on_message;
-	engine_thread_post(cluster->service->writer, &message->task);
+	engine_thread_post(cluster->service->engine_thread, &message->task);
 }
 
 struct peer_event {
@@ -225,7 +225,7 @@ post_event(struct cluster *cluster, uint32_t registrar,
 
 	*event = (struct peer_event){ { .run = run_event }, handler,
 		registrar };
-	engine_thread_post(cluster->service->writer, &event->task);
+	engine_thread_post(cluster->service->engine_thread, &event->task);
 }
 
 static void

@@ -227,7 +227,7 @@ run_job(void *arg)
 	struct engine_status now;
 	unsigned peer;
 
-	engine_thread_status(cluster->service->writer, &now);
+	engine_thread_status(cluster->service->engine_thread, &now);
 	pthread_mutex_lock(&cluster->mutex);
 	/* the clock was ahead when it reached the limit */
 	if (expired_ms < state->expired_ms)

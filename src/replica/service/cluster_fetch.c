@@ -152,7 +152,7 @@ queue_changeset(struct cluster *cluster, uint32_t from, struct blob value)
 		pthread_cond_wait(&cluster->drained, &cluster->mutex);
 	cluster->fetched_bytes += message->len;
 	pthread_mutex_unlock(&cluster->mutex);
-	engine_thread_post(cluster->service->writer, &message->task);
+	engine_thread_post(cluster->service->engine_thread, &message->task);
 }
 
 /*
@@ -227,7 +227,7 @@ receive_changesets(void *arg, enum status status, struct stream *stream,
 	if (must_fetch_snapshot(fetch, status == OK, has_received, last.status))
 		cluster_fetch_snapshot(cluster, stream);
 	fetch->last_slot = last.chosen_slot;
-	engine_thread_post(cluster->service->writer, &fetch->end);
+	engine_thread_post(cluster->service->engine_thread, &fetch->end);
 }
 
 void

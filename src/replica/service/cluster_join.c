@@ -29,7 +29,7 @@ read_state(struct service *service, struct present_state *now, const char *name,
 	struct engine_cluster *cluster = arena_alloc(arena, sizeof *cluster);
 	struct owner owner;
 
-	engine_thread_cluster(service->writer, cluster);
+	engine_thread_cluster(service->engine_thread, cluster);
 	now->table = cluster->members;
 	now->row = registrar_find(&now->table, name);
 	enum status status = registrar_owner(&owner, name);
@@ -175,7 +175,7 @@ decide_join(struct cluster *cluster, const struct join *join,
 	sec_random(&request->id, sizeof request->id);
 	sem_init(&own->is_done, 0, 0);
 	submission->done = on_decided;
-	engine_thread_submit(service->writer, submission);
+	engine_thread_submit(service->engine_thread, submission);
 	cluster_wait(&own->is_done);
 	return submission->status;
 }

@@ -101,7 +101,7 @@ cluster_read_reply_cache(void *arg, unsigned *at, struct arena *arena,
 		.out = out };
 
 	sem_init(&own.is_done, 0, 0);
-	engine_thread_post(service->writer, &own.task);
+	engine_thread_post(service->engine_thread, &own.task);
 	cluster_wait(&own.is_done);
 	return own.status;
 }
@@ -136,7 +136,7 @@ cluster_serve_pull(struct cluster *cluster, struct stream *stream,
 	enum status status = pull_read(&pull, request);
 	if (status != OK)
 		return status;
-	engine_thread_status(cluster->service->writer, &now);
+	engine_thread_status(cluster->service->engine_thread, &now);
 	if (pull.kind == PULL_STATE)
 		return send_snapshot(cluster, stream, &pull, &now);
 

@@ -106,7 +106,7 @@ hand_over(struct service *service, uint32_t wanted, struct reason *reason)
 {
 	struct engine_status now;
 
-	engine_thread_status(service->writer, &now);
+	engine_thread_status(service->engine_thread, &now);
 	if (strcmp(now.leader, now.registrar) != 0)
 		return ERR_BUSY;
 	if (wanted == engine_identity(service->engine)->id)
@@ -114,14 +114,14 @@ hand_over(struct service *service, uint32_t wanted, struct reason *reason)
 	if (now.voters > 1 && clock_mono_ms() < now.elected_ms + TENURE_MS)
 		return ERR_BUSY;
 	struct engine_cluster *view = xcalloc(1, sizeof *view);
-	engine_thread_cluster(service->writer, view);
+	engine_thread_cluster(service->engine_thread, view);
 	uint32_t successor = choose_successor(view, wanted, reason);
 	free(view);
 	if (successor == 0)
 		return ERR_REFUSED;
 	struct step_down_task *task = xmalloc(sizeof *task);
 	*task = (struct step_down_task){ { .run = step_down }, successor };
-	engine_thread_post(service->writer, &task->task);
+	engine_thread_post(service->engine_thread, &task->task);
 	return ERR_BUSY;
 }
 
@@ -193,7 +193,7 @@ cluster_transfer(struct service *service, const struct registrar_table *members,
 	uint32_t first = 0; /* the leader when the command began */
 
 	do {
-		engine_thread_status(service->writer, &now);
+		engine_thread_status(service->engine_thread, &now);
 		const struct registrar *row = registrar_find(members,
 		    now.leader);
 		if (row != NULL) {

@@ -80,7 +80,7 @@ service_status(struct service *service, struct engine_status *out)
 {
 	struct journal_span span;
 
-	engine_thread_status(service->writer, out);
+	engine_thread_status(service->engine_thread, out);
 	out->slot_stored = store_position(engine_store(service->engine)).slot;
 	out->is_backfilling = cluster_is_backfilling(service->cluster);
 	journal_span(engine_journal(service->engine), 0, &span);

@@ -60,7 +60,7 @@ struct service {
 	struct reload reload;
 	/* Only the functions that replica/engine.h allows to any thread. */
 	struct engine *engine;
-	struct engine_thread *writer;
+	struct engine_thread *engine_thread;
 	struct publish *publish;
 	struct changeset_source changesets;
 	struct xfr_source source; /* reads changesets */

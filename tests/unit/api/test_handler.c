@@ -52,7 +52,7 @@ setup(void **state)
 	struct service *service = &scene->service;
 	service->conf = &conf;
 	service->engine = engine;
-	service->writer = engine_thread_create(service->engine);
+	service->engine_thread = engine_thread_create(service->engine);
 	service->publish = publish_create();
 	arena_init(&scene->arena);
 	snprintf(conf.control, sizeof conf.control, "%s/made/c.sock", dir.path);
@@ -78,8 +78,8 @@ teardown(void **state)
 		control_stop(scene->handler);
 	held_fini(&scene->held);
 	publish_destroy(scene->service.publish);
-	engine_thread_stop(scene->service.writer);
-	engine_thread_destroy(scene->service.writer);
+	engine_thread_stop(scene->service.engine_thread);
+	engine_thread_destroy(scene->service.engine_thread);
 	if (scene->image != NULL)
 		image_destroy(scene->image);
 	free(scene->region);
