@@ -409,7 +409,7 @@ join(const struct tool *tool, struct join_options *options)
 	dname_format(zone, sizeof zone, &options->invitation.zone);
 	progress_start(&join_view.progress, "names");
 	options->progress = on_progress;
-	options->tell = on_message;
+	options->on_step = on_message;
 	options->arg = &join_view;
 	enum status status = file_check_owner(tool->conf->state, &reason);
 	if (status == OK)

@@ -141,7 +141,7 @@ on_progress(void *arg, const char *what)
 	if (server->service.engine_thread != NULL)
 		return; /* systemd shows "running" */
 	snprintf(line, sizeof line, "STATUS=%s", what);
-	systemd_tell(line);
+	systemd_notify(line);
 }
 
 /* Open the engine. If the state is corrupt, repair it from a peer first. */

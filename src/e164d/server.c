@@ -128,7 +128,7 @@ log_ready(const struct server *server)
 		log_number("serial", status.serial),
 		log_number("numbers", status.usage.numbers) };
 	log_event(LOG_READY, LOG_FIELDS(fields));
-	systemd_tell("READY=1\nSTATUS=running");
+	systemd_notify("READY=1\nSTATUS=running");
 }
 
 /* Apply a reloaded configuration. */
@@ -407,7 +407,7 @@ server_run(struct conf *conf, const char *config, bool *must_restart,
 			"to restart with a fetched or repaired state" :
 			strsignal(number)) };
 		began_ms = clock_mono_ms();
-		systemd_tell(*must_restart ?
+		systemd_notify(*must_restart ?
 			"STATUS=restarting" :
 			"STOPPING=1\nSTATUS=finishing requests");
 		log_event(LOG_STOPPING, LOG_FIELDS(fields));

@@ -201,14 +201,14 @@ reload_run(struct reload *reload, char **text)
 	    "RELOADING=1\nMONOTONIC_USEC=%" PRIu64
 	    "\nSTATUS=reloading the configuration",
 	    clock_mono_ms() * 1000);
-	systemd_tell(line);
+	systemd_notify(line);
 	FILE *out = open_memstream(text, &len);
 	if (out != NULL) {
 		status = reload_into(reload, out, text);
 		if (fclose(out) != 0)
 			status = ERR_FULL;
 	}
-	systemd_tell("READY=1\nSTATUS=running");
+	systemd_notify("READY=1\nSTATUS=running");
 	pthread_mutex_unlock(&reload->mutex);
 	return status;
 }

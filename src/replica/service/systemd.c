@@ -36,7 +36,7 @@ send_lines(const char *lines, int flags)
 }
 
 void
-systemd_tell(const char *lines)
+systemd_notify(const char *lines)
 {
 	send_lines(lines, 0);
 }

@@ -10,7 +10,7 @@
 
 /* Send lines such as "READY=1" or "STATUS=loading". Errors are ignored: systemd
  * has time-outs of its own. */
-void systemd_tell(const char *lines);
+void systemd_notify(const char *lines);
 
 /* Whether systemd expects "WATCHDOG=1" from this process (WATCHDOG_USEC,
  * WATCHDOG_PID). */

@@ -45,12 +45,12 @@ struct joining {
 };
 
 static void
-tell(const struct joining *joining, const char *what)
+on_step(const struct joining *joining, const char *what)
 {
 	const struct join_options *options = joining->options;
 
-	if (options->tell != NULL)
-		options->tell(options->arg, what);
+	if (options->on_step != NULL)
+		options->on_step(options->arg, what);
 }
 
 static enum status
@@ -325,7 +325,7 @@ fetch_snapshot(struct joining *joining, struct reason *reason)
 			return status;
 		snprintf(line, sizeof line, "%s; %s", reason->text,
 		    status == ERR_NOT_FOUND ? "starting again" : "continuing");
-		tell(joining, line);
+		on_step(joining, line);
 		span_sleep(RETRY_S * 1000);
 	}
 }
@@ -392,7 +392,7 @@ join_in_directory(struct joining *joining, struct reason *reason)
 		return status;
 	stream_close(joining->stream); /* unblock other joins */
 	joining->stream = NULL;
-	tell(joining,
+	on_step(joining,
 	    "snapshot received; building the store and image from it");
 	status = make_files(joining, reason);
 	if (status == OK)

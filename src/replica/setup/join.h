@@ -24,7 +24,7 @@ struct join_options {
 	 * start. May be NULL. */
 	void (*progress)(void *arg, uint64_t n, uint64_t of);
 	/* Reports the current step to the operator. May be NULL. */
-	void (*tell)(void *arg, const char *what);
+	void (*on_step)(void *arg, const char *what);
 	void *arg; /* of both */
 };
 
