@@ -29,7 +29,7 @@ accept_one(struct listener *listener)
 		event_add(&listener->resuming, &pause);
 	}
 	if (fd >= 0)
-		listener->take(listener->arg, fd, &client);
+		listener->on_accept(listener->arg, fd, &client);
 	return fd >= 0;
 }
 

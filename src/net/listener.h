@@ -19,7 +19,7 @@ struct listener {
 	struct fd_exhaustion exhaustion; /* for the log */
 	/* Called for each new connection. @param fd non-blocking; the callee
 	 * closes it. */
-	void (*take)(void *arg, int fd, const struct net_address *client);
+	void (*on_accept)(void *arg, int fd, const struct net_address *client);
 	void *arg;
 };
 

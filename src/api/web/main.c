@@ -248,7 +248,7 @@ begin_listening(struct program *program, struct reason *reason)
 
 	for (unsigned i = 0; i < program->n_listen; i++) {
 		struct listener *listener = &program->listeners[i];
-		listener->take = http_server_accept;
+		listener->on_accept = http_server_accept;
 		listener->arg = &program->web;
 		listener->exhaustion.listener = "web";
 		enum status status = listener_open(listener, program->web.base,
