@@ -192,7 +192,7 @@ static void
 enter(struct connection *unauth, enum unauth_class class_)
 {
 	struct unauth_table *unauth_table = &unauth->peers->unauth_table;
-	struct unauth_conn *replaced = unauth_table_replaced(unauth_table,
+	struct unauth_conn *replaced = unauth_table_victim(unauth_table,
 	    class_);
 
 	if (replaced != NULL)

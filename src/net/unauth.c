@@ -38,7 +38,7 @@ site_of(const struct unauth_conn *unauth)
 }
 
 struct unauth_conn *
-unauth_table_replaced(const struct unauth_table *unauth_table,
+unauth_table_victim(const struct unauth_table *unauth_table,
     enum unauth_class class_)
 {
 	const struct unauth_list *list = &unauth_table->list[class_];
@@ -90,7 +90,7 @@ unauth_table_may_handshake(struct unauth_table *unauth_table,
 		*handshakes = (struct unauth_handshakes){ .second = now_ms /
 			    1000 };
 	const bool is_modest = *of_site < factor * UNAUTH_SITE_HANDSHAKES;
-	if (handshakes->n >= factor * UNAUTH_SHAKES * (is_modest ? 2 : 1))
+	if (handshakes->n >= factor * UNAUTH_HANDSHAKES * (is_modest ? 2 : 1))
 		return false;
 	handshakes->n++;
 	(*of_site)++;

@@ -253,11 +253,11 @@ net_start_tls__many_handshakes__only_unknown_refused(void **state)
 	struct link link;
 
 	(void)state;
-	for (int i = 0; i <= UNAUTH_SHAKES + 1; i++) {
-		if (i > UNAUTH_SHAKES)
+	for (int i = 0; i <= UNAUTH_HANDSHAKES + 1; i++) {
+		if (i > UNAUTH_HANDSHAKES)
 			net_trust(net, &address, 1);
 		raw_peer_begin(&link, &tls, &address);
-		assert_int_equal(raw_peer_handshake(&link), i != UNAUTH_SHAKES);
+		assert_int_equal(raw_peer_handshake(&link), i != UNAUTH_HANDSHAKES);
 		link_close(&link);
 	}
 	net_stop(net);

@@ -17,27 +17,27 @@ enter(struct unauth_conn *unauth, uint8_t network, enum unauth_class class_)
 
 /* Rule: no connection is evicted while there are free slots. */
 static void
-unauth_table_replaced__slots_left__none(void **state)
+unauth_table_victim__slots_left__none(void **state)
 {
 	(void)state;
 	unauth_table_init(&unauth_table);
 	for (unsigned i = 0; i < UNAUTH_MAX; i++) {
-		assert_null(unauth_table_replaced(&unauth_table,
+		assert_null(unauth_table_victim(&unauth_table,
 		    UNAUTH_SILENT));
 		enter(&one[i], 1, UNAUTH_SILENT);
 	}
-	assert_ptr_equal(unauth_table_replaced(&unauth_table, UNAUTH_SILENT),
+	assert_ptr_equal(unauth_table_victim(&unauth_table, UNAUTH_SILENT),
 	    &one[0]);
 	/* silent connections use no slots of those that have sent data */
-	assert_null(unauth_table_replaced(&unauth_table, UNAUTH_SPEAKING));
+	assert_null(unauth_table_victim(&unauth_table, UNAUTH_SPEAKING));
 	unauth_table_leave(&unauth_table, &one[7]);
-	assert_null(unauth_table_replaced(&unauth_table, UNAUTH_SILENT));
+	assert_null(unauth_table_victim(&unauth_table, UNAUTH_SILENT));
 }
 
 /* Rule: the network with the most slots loses its oldest, even if another
  * network has an older one. */
 static void
-unauth_table_replaced__one_network_has_most__its_oldest(void **state)
+unauth_table_victim__one_network_has_most__its_oldest(void **state)
 {
 	(void)state;
 	unauth_table_init(&unauth_table);
@@ -45,13 +45,13 @@ unauth_table_replaced__one_network_has_most__its_oldest(void **state)
 	enter(&one[1], 2, UNAUTH_SPEAKING);
 	for (unsigned i = 2; i < UNAUTH_MAX; i++)
 		enter(&one[i], 3, UNAUTH_SPEAKING);
-	assert_ptr_equal(unauth_table_replaced(&unauth_table, UNAUTH_SPEAKING),
+	assert_ptr_equal(unauth_table_victim(&unauth_table, UNAUTH_SPEAKING),
 	    &one[2]);
 }
 
 /* Rule: an attacker gains nothing by using another /64 of its /48 each time. */
 static void
-unauth_table_replaced__many_networks_of_one_site__its_oldest(void **state)
+unauth_table_victim__many_networks_of_one_site__its_oldest(void **state)
 {
 	(void)state;
 	unauth_table_init(&unauth_table);
@@ -61,7 +61,7 @@ unauth_table_replaced__many_networks_of_one_site__its_oldest(void **state)
 		enter(&one[i], 3, UNAUTH_SPEAKING);
 		one[i].key.bytes[6] = (uint8_t)i;
 	}
-	assert_ptr_equal(unauth_table_replaced(&unauth_table, UNAUTH_SPEAKING),
+	assert_ptr_equal(unauth_table_victim(&unauth_table, UNAUTH_SPEAKING),
 	    &one[2]);
 }
 
@@ -89,11 +89,11 @@ unauth_table_may_handshake__one_network_floods__others_served(void **state)
 	(void)state;
 	unauth_table_init(&unauth_table);
 	assert_int_equal(handshake(1, UNAUTH_SPEAKING, 5000, 9999),
-	    UNAUTH_SHAKES);
+	    UNAUTH_HANDSHAKES);
 	assert_int_equal(handshake(2, UNAUTH_SPEAKING, 5999, 99),
 	    UNAUTH_SITE_HANDSHAKES);
 	assert_int_equal(handshake(1, UNAUTH_SPEAKING, 6000, 9999),
-	    UNAUTH_SHAKES);
+	    UNAUTH_HANDSHAKES);
 }
 
 /* Rule: unknown clients share one limit, and expected clients have their
@@ -107,24 +107,24 @@ unauth_table_may_handshake__many_networks_flood__expected_served(void **state)
 	unauth_table_init(&unauth_table);
 	for (uint8_t site = 1; site < 200; site++)
 		n += handshake(site, UNAUTH_SPEAKING, 5000, 10);
-	assert_int_equal(n, 2 * UNAUTH_SHAKES);
+	assert_int_equal(n, 2 * UNAUTH_HANDSHAKES);
 	assert_int_equal(handshake(1, UNAUTH_EXPECTED, 5000, 9999),
-	    UNAUTH_EXPECTED_FACTOR * UNAUTH_SHAKES);
+	    UNAUTH_EXPECTED_FACTOR * UNAUTH_HANDSHAKES);
 }
 
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(unauth_table_replaced__slots_left__none),
+		cmocka_unit_test(unauth_table_victim__slots_left__none),
 		cmocka_unit_test(
 		    unauth_table_may_handshake__one_network_floods__others_served),
 		cmocka_unit_test(
 		    unauth_table_may_handshake__many_networks_flood__expected_served),
 		cmocka_unit_test(
-		    unauth_table_replaced__one_network_has_most__its_oldest),
+		    unauth_table_victim__one_network_has_most__its_oldest),
 		cmocka_unit_test(
-		    unauth_table_replaced__many_networks_of_one_site__its_oldest),
+		    unauth_table_victim__many_networks_of_one_site__its_oldest),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
