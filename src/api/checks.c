@@ -145,7 +145,7 @@ check_forwarding(const struct facts *f, struct reason *text)
 static enum health_level
 check_changes(const struct facts *f, struct reason *text)
 {
-	uint64_t stalled_ms = facts_since_ms(f, f->status.copied_ms);
+	uint64_t stalled_ms = facts_since_ms(f, f->status.sampled_ms);
 
 	if (f->status.problem[0] != '\0' && !f->status.is_disk_full) {
 		reason_set(text, "%s (see the log, and 'e164ctl explain')",

@@ -74,7 +74,7 @@ call_peers(struct session *session, const struct json_message *message)
 		set_version(item, service, row,
 		    session->control->conf->registrar);
 		message_set_flag(item, "leader", peer->is_leader);
-		message_set_flag(item, "connected", peer->is_near);
+		message_set_flag(item, "connected", peer->is_connected);
 		message_set_flag(item, "fenced",
 
 		    cluster_is_fenced(service->cluster, row->record.id));

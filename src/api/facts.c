@@ -134,6 +134,6 @@ facts_is_active(const struct facts *facts, unsigned i)
 bool
 facts_is_up(const struct facts *facts, unsigned i)
 {
-	return facts->cluster.peers[i].is_near &&
+	return facts->cluster.peers[i].is_connected &&
 	    facts->cluster.peers[i].silent_ms <= SILENT_MS;
 }

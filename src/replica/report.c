@@ -155,7 +155,7 @@ engine_cluster(const struct engine *engine, struct engine_cluster *out)
 			.is_leader = is_leader,
 			.is_current = is_leader || id == self ||
 			    consensus->px.role == PAXOS_LEADER,
-			.is_near = id == self ||
+			.is_connected = id == self ||
 			    consensus_is_connected(consensus, id),
 		};
 		if (id == self)

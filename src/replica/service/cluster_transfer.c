@@ -56,7 +56,7 @@ can_lead(const struct engine_cluster *view, unsigned i, struct reason *reason)
 	if (row->record.state != REGISTRAR_VOTER)
 		reason_set(reason, "%s is not a voter, so it cannot lead",
 		    row->name);
-	else if (!peer->is_near || peer->silent_ms >= PAXOS_ELECTION_MS)
+	else if (!peer->is_connected || peer->silent_ms >= PAXOS_ELECTION_MS)
 		reason_set(reason,
 		    "%s does not answer the leader: run 'e164ctl check' there",
 		    row->name);

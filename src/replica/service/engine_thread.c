@@ -84,7 +84,7 @@ engine_thread_refresh(struct engine_thread *thread)
 	struct engine_status status;
 
 	engine_status(thread->engine, &status);
-	status.copied_ms = clock_mono_ms();
+	status.sampled_ms = clock_mono_ms();
 	pthread_mutex_lock(&thread->mutex);
 	thread->status = status;
 	engine_cluster(thread->engine, &thread->cluster);

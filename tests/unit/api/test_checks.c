@@ -22,7 +22,7 @@ set_up(void **state)
 		.role = "voter",
 		.has_quorum = true,
 		.can_write = true,
-		.copied_ms = f.mono_ms,
+		.sampled_ms = f.mono_ms,
 		.usage.max = 1000,
 		.reply_cache_max = 100 };
 	f.cluster.members.n = 3;
@@ -30,7 +30,7 @@ set_up(void **state)
 		struct registrar *row = &f.cluster.members.rows[i];
 		snprintf(row->name, sizeof row->name, "r%u", i + 1);
 		row->record.state = REGISTRAR_VOTER;
-		f.cluster.peers[i].is_near = f.cluster.peers[i]
+		f.cluster.peers[i].is_connected = f.cluster.peers[i]
 						 .is_current = true;
 		if (i > 0)
 			f.software[i] = (struct software){
@@ -61,7 +61,7 @@ health_evaluate__not_serving__critical(void **state)
 	f.status.is_expired = true;
 	assert_only(HEALTH_CHECK_serving, HEALTH_CRITICAL, "expired");
 	f.status.role = "removed";
-	f.status.has_quorum = f.cluster.peers[1].is_near = false;
+	f.status.has_quorum = f.cluster.peers[1].is_connected = false;
 	assert_only(HEALTH_CHECK_serving, HEALTH_CRITICAL, "removed");
 }
 
@@ -101,7 +101,7 @@ health_evaluate__no_voter_to_spare__says_so(void **state)
 	(void)state;
 	f.status.voters = 3;
 	f.status.quorum = 2;
-	f.cluster.peers[1].is_near = false;
+	f.cluster.peers[1].is_connected = false;
 	assert_only(HEALTH_CHECK_registrars, HEALTH_WARNING, "next loss");
 	f.status.voters = 20;
 	f.status.quorum = 11;
@@ -110,7 +110,7 @@ health_evaluate__no_voter_to_spare__says_so(void **state)
 		f.cluster.members.rows[i].record.state = i < 20 ?
 		    REGISTRAR_VOTER :
 		    REGISTRAR_LEARNER;
-		f.cluster.peers[i].is_near = i < 13;
+		f.cluster.peers[i].is_connected = i < 13;
 	}
 	assert_only(HEALTH_CHECK_registrars, HEALTH_WARNING, "no answer");
 	assert_null(strstr(findings[HEALTH_CHECK_registrars].text.text,
@@ -210,7 +210,7 @@ health_evaluate__other_registrars__named(void **state)
 	f.cluster.peers[1].lag_ms = 5000;
 	assert_only(HEALTH_CHECK_registrars, HEALTH_WARNING,
 	    "r2 is 5 s behind:");
-	f.cluster.peers[1].is_current = f.cluster.peers[2].is_near = false;
+	f.cluster.peers[1].is_current = f.cluster.peers[2].is_connected = false;
 	f.cluster.members.rows[2].record.state = REGISTRAR_INVITED;
 	assert_only(HEALTH_CHECK_registrars, HEALTH_OK, "");
 	f.software[1] = (struct software){ .version = "99.0" };
