@@ -94,17 +94,17 @@ print_limits(const struct option *option)
 static void
 print_default(const struct option *option)
 {
-	if (option->fallback == NULL) {
+	if (option->default_text == NULL) {
 		puts("Required.");
 		return;
 	}
-	if (option->fallback[0] == '\0') {
+	if (option->default_text[0] == '\0') {
 		puts("Not set by default.");
 		return;
 	}
 	fputs("Default:\n.Ql ", stdout);
-	mdoc_characters(option->fallback, strlen(option->fallback));
-	if (strcmp(option->fallback, "cores") == 0)
+	mdoc_characters(option->default_text, strlen(option->default_text));
+	if (strcmp(option->default_text, "cores") == 0)
 		puts(" ,\none for each core that the process may use.");
 	else
 		puts(" .");

@@ -39,7 +39,7 @@ struct option {
 	enum option_kind kind;
 	size_t offset;        /* of the field in struct conf */
 	size_t companion;     /* of its length or flag; else as offset */
-	const char *fallback; /* default; NULL: required; "": unset */
+	const char *default_text; /* default; NULL: required; "": unset */
 	uint64_t min;
 	uint64_t max;
 	enum option_when when;

@@ -369,13 +369,13 @@ value_set_defaults(struct conf *out)
 	memset(out, 0, sizeof *out);
 	for (size_t i = 0; i < option_table_len; i++) {
 		const struct option *option = &option_table[i];
-		if (option->fallback == NULL || option->fallback[0] == '\0')
+		if (option->default_text == NULL || option->default_text[0] == '\0')
 			continue;
-		if (strcmp(option->fallback, "cores") == 0) {
+		if (strcmp(option->default_text, "cores") == 0) {
 			out->threads = conf_cores();
 			continue;
 		}
-		enum status status = value_set(out, option, option->fallback,
+		enum status status = value_set(out, option, option->default_text,
 		    NULL);
 		ensure(status == OK);
 	}
