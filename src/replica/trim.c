@@ -109,7 +109,7 @@ limit_size(struct trim *trim, struct reason *reason)
 		return trim_write_snapshot(trim, NULL, NULL, reason);
 	/* The next start loads the reply cache from the journal. */
 	uint64_t needed = reply_cache_first_slot(store, at.time_ms);
-	return journal_forget(journal,
+	return journal_prune(journal,
 	    needed <= trim->snapshot_slot ? needed - 1 : trim->snapshot_slot,
 	    trim->archive_bytes, reason);
 }
@@ -227,7 +227,7 @@ remove_expired(struct trim *trim, const struct journal_span *span,
 	trim->is_waiting = engine->is_zone_cache_expired;
 	if (trim->is_waiting)
 		return ERR_NOT_FOUND;
-	enum status status = journal_forget(journal, span->oldest_end, 0,
+	enum status status = journal_prune(journal, span->oldest_end, 0,
 	    reason);
 	if (status != ERR_NOT_FOUND)
 		return status;
@@ -253,7 +253,7 @@ remove_set_aside(const struct trim *trim, const struct journal_span *span)
 	    SET_ASIDE_MS;
 	uint64_t before_ms = now_ms > age_ms ? now_ms - age_ms : 0;
 
-	if (span->first_slot == 1 || span->forgotten_slot != 0 ||
+	if (span->first_slot == 1 || span->pruned_slot != 0 ||
 	    is_older(trim, span->first_slot, trim->retention_ms))
 		before_ms = UINT64_MAX;
 	journal_remove_corrupt(trim->engine->consensus.journal, before_ms);

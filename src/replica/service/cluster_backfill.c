@@ -45,7 +45,7 @@ find_missing(struct cluster *cluster, unsigned *peer)
 	journal_span(engine_journal(engine), 0, &span);
 	const uint64_t slot = span.first_slot - 1;
 	*peer = REGISTRARS_MAX;
-	if (slot <= span.forgotten_slot || slot <= state->limit_slot)
+	if (slot <= span.pruned_slot || slot <= state->limit_slot)
 		return 0;
 	for (unsigned k = 0; k < cluster->members.n; k++) {
 		const unsigned i = (state->peer + 1 + k) % cluster->members.n;

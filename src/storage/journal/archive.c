@@ -350,7 +350,7 @@ drop_unpacked(struct journal *journal, uint32_t number)
 }
 
 enum status
-journal_forget(struct journal *journal, uint64_t copied_slot,
+journal_prune(struct journal *journal, uint64_t copied_slot,
     uint64_t archive_len, struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
@@ -369,7 +369,7 @@ journal_forget(struct journal *journal, uint64_t copied_slot,
 		const bool is_due = len > archive_len &&
 		    chunk_top(oldest) <= copied_slot;
 		if (is_due)
-			journal->forgotten_slot = last;
+			journal->pruned_slot = last;
 		pthread_mutex_unlock(&journal->lock);
 		return is_due ? journal_discard_chunks(journal, last, reason) :
 				ERR_NOT_FOUND;
@@ -382,7 +382,7 @@ journal_forget(struct journal *journal, uint64_t copied_slot,
 	uint32_t number = rows[0].number;
 	if (is_eligible) {
 		memmove(rows, rows + 1, --journal->n_segments * sizeof *rows);
-		journal->forgotten_slot = rows[0].after_slot;
+		journal->pruned_slot = rows[0].after_slot;
 	}
 	pthread_mutex_unlock(&journal->lock);
 	if (!is_eligible)
@@ -444,7 +444,7 @@ journal_span(struct journal *journal, uint64_t copied_slot,
 	const size_t n = journal->n_segments;
 	*out = (struct journal_span){
 		.first_slot = chunks_first_slot(journal),
-		.forgotten_slot = journal->forgotten_slot,
+		.pruned_slot = journal->pruned_slot,
 		.live_len = journal->segments[n - 1].len,
 		.segment = journal->segments[n - 1].number,
 		.segment_first = journal->segments[n - 1].after_slot + 1,

@@ -271,7 +271,7 @@ journal_prepend(struct journal *journal, uint64_t first, uint64_t last,
 		return status;
 	pthread_mutex_lock(&journal->lock);
 	const bool is_next = last + 1 == chunks_first_slot(journal) &&
-	    chunk.first > journal->forgotten_slot;
+	    chunk.first > journal->pruned_slot;
 	if (is_next)
 		add(journal, chunk);
 	pthread_mutex_unlock(&journal->lock);

@@ -216,7 +216,7 @@ MUST_CHECK enum status journal_archive(struct journal *journal,
  * @param archive_len size limit of the archive, in bytes.
  * @return as journal_archive.
  */
-MUST_CHECK enum status journal_forget(struct journal *journal,
+MUST_CHECK enum status journal_prune(struct journal *journal,
     uint64_t copied_slot, uint64_t archive_len, struct reason *reason);
 
 /*
@@ -272,8 +272,8 @@ void journal_remove_corrupt(struct journal *journal, uint64_t before_ms);
 /* The extent of the journal, including its archive. */
 struct journal_span {
 	uint64_t first_slot;
-	/* The last slot that journal_forget has deleted since journal_open. */
-	uint64_t forgotten_slot;
+	/* The last slot that journal_prune has deleted since journal_open. */
+	uint64_t pruned_slot;
 	uint64_t live_len;     /* bytes of the segments that are not archived */
 	uint64_t archived_len; /* bytes of the archive on the disk */
 	uint64_t uncopied_len; /* bytes, uncompressed, of archived segments

@@ -157,20 +157,20 @@ backfill_add__limits__stops(void **state)
 
 /* Rule: chunks expire one by one, and a fetch under way brings none back. */
 static void
-journal_forget__chunks__oldest_go_for_good(void **state)
+journal_prune__chunks__oldest_go_for_good(void **state)
 {
 	struct fixture *f = *state;
 	char path[JOURNAL_PATH_CAP];
 
 	fill(f);
-	assert_int_equal(journal_forget(f->journal, LAST, 1 << 20, &f->reason),
+	assert_int_equal(journal_prune(f->journal, LAST, 1 << 20, &f->reason),
 	    ERR_NOT_FOUND);
 	for (uint64_t last = 10; last <= 20; last += 10) {
 		assert_int_equal(span_of(f).oldest_end, last);
-		assert_int_equal(journal_forget(f->journal, last, 0,
+		assert_int_equal(journal_prune(f->journal, last, 0,
 				     &f->reason),
 		    OK);
-		assert_int_equal(span_of(f).forgotten_slot, last);
+		assert_int_equal(span_of(f).pruned_slot, last);
 	}
 	struct backfill backfill = begin(f);
 	assert_int_equal(run(f, &backfill), ERR_STALE);
@@ -289,12 +289,12 @@ journal_reset__same_hash__old_slots_stay(void **state)
 	}
 	for (uint64_t last = 10; last <= LAST; last += 10) {
 		assert_int_equal(span_of(f).oldest_end, last);
-		assert_int_equal(journal_forget(f->journal, last, 0,
+		assert_int_equal(journal_prune(f->journal, last, 0,
 				     &f->reason),
 		    OK);
 	}
 	assert_int_equal(span_of(f).first_slot, SKIP_TO + 2);
-	assert_int_equal(span_of(f).forgotten_slot, SKIP_TO + 1);
+	assert_int_equal(span_of(f).pruned_slot, SKIP_TO + 1);
 }
 
 /* Rule: a power failure at any call of a skip loses no old slot: neither an
@@ -395,7 +395,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(backfill_add__forged_or_misplaced__refused),
 		TEST(backfill_add__limits__stops),
-		TEST(journal_forget__chunks__oldest_go_for_good),
+		TEST(journal_prune__chunks__oldest_go_for_good),
 		TEST(journal_read__corrupt_chunk__nothing_deleted),
 		TEST(journal_reset__chunks__deleted),
 		TEST(backfill_add__dead_at_each_call__continues),

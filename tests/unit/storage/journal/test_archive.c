@@ -119,7 +119,7 @@ journal_unarchive__archived__replayed(void **state)
 /* J6: the archive has a limit, but only slots that a snapshot has are
  * removed. */
 static void
-journal_forget__copied__gone_and_said(void **state)
+journal_prune__copied__gone_and_said(void **state)
 {
 	struct fixture *f = *state;
 	struct arena arena;
@@ -128,11 +128,11 @@ journal_forget__copied__gone_and_said(void **state)
 	fixture_fill(f, SLOTS);
 	uint64_t last = f->journal->applied_slot;
 	archive_all(f, last, 0);
-	assert_int_equal(journal_forget(f->journal, 0, 0, &f->reason),
+	assert_int_equal(journal_prune(f->journal, 0, 0, &f->reason),
 	    ERR_NOT_FOUND);
-	assert_int_equal(journal_forget(f->journal, last, 1 << 30, &f->reason),
+	assert_int_equal(journal_prune(f->journal, last, 1 << 30, &f->reason),
 	    ERR_NOT_FOUND);
-	while (journal_forget(f->journal, last / 2, 0, &f->reason) == OK)
+	while (journal_prune(f->journal, last / 2, 0, &f->reason) == OK)
 		continue;
 	uint64_t first = first_slot(f);
 	assert_in_range(first, 2, last / 2 + 1);
@@ -499,7 +499,7 @@ main(void)
 		TEST(journal_archive__all_that_may__still_read),
 		TEST(journal_archive__needed_or_kept__stays),
 		TEST(journal_unarchive__archived__replayed),
-		TEST(journal_forget__copied__gone_and_said),
+		TEST(journal_prune__copied__gone_and_said),
 		TEST(journal_open__archived_segment_gone__refused),
 		TEST(journal_open__archive_unreadable__refused_and_there),
 		TEST(journal_open__archived_header_corrupt__older_stay),
