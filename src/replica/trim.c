@@ -79,9 +79,9 @@ static bool
 is_snapshot_due(const struct trim *trim, const struct journal_span *span)
 {
 	if (span->archived_len > trim->archive_bytes)
-		return span->uncopied_len >
+		return span->since_snapshot_len >
 		    SNAPSHOT_AFTER_FULL * trim->snapshot_len;
-	return span->uncopied_len >
+	return span->since_snapshot_len >
 	    trim->journal_bytes + SNAPSHOT_AFTER * trim->snapshot_len;
 }
 

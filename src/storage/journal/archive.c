@@ -350,7 +350,7 @@ drop_unpacked(struct journal *journal, uint32_t number)
 }
 
 enum status
-journal_prune(struct journal *journal, uint64_t copied_slot,
+journal_prune(struct journal *journal, uint64_t snapshot_slot,
     uint64_t archive_len, struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
@@ -367,7 +367,7 @@ journal_prune(struct journal *journal, uint64_t copied_slot,
 		    *oldest = &journal->chunks[journal->n_chunks - 1];
 		const uint64_t last = oldest->last;
 		const bool is_due = len > archive_len &&
-		    chunk_top(oldest) <= copied_slot;
+		    chunk_top(oldest) <= snapshot_slot;
 		if (is_due)
 			journal->pruned_slot = last;
 		pthread_mutex_unlock(&journal->lock);
@@ -378,7 +378,7 @@ journal_prune(struct journal *journal, uint64_t copied_slot,
 	 * segment is missing before the first live one. */
 	bool is_eligible = journal->n_segments > 2 && len > archive_len &&
 	    rows[0].zstd_file_len != 0 && rows[1].zstd_file_len != 0 &&
-	    rows[1].after_slot <= copied_slot;
+	    rows[1].after_slot <= snapshot_slot;
 	uint32_t number = rows[0].number;
 	if (is_eligible) {
 		memmove(rows, rows + 1, --journal->n_segments * sizeof *rows);
@@ -437,7 +437,7 @@ journal_discard(struct journal *journal, uint32_t number, struct reason *reason)
 }
 
 void
-journal_span(struct journal *journal, uint64_t copied_slot,
+journal_span(struct journal *journal, uint64_t snapshot_slot,
     struct journal_span *out)
 {
 	pthread_mutex_lock(&journal->lock);
@@ -464,8 +464,8 @@ journal_span(struct journal *journal, uint64_t copied_slot,
 		if (segment->zstd_file_len == 0)
 			out->live_len += segment->len;
 		if (segment->zstd_file_len != 0 &&
-		    segment[1].applied_slot > copied_slot)
-			out->uncopied_len += segment->len;
+		    segment[1].applied_slot > snapshot_slot)
+			out->since_snapshot_len += segment->len;
 	}
 	pthread_mutex_unlock(&journal->lock);
 }

@@ -212,12 +212,12 @@ MUST_CHECK enum status journal_archive(struct journal *journal,
 /*
  * Delete the oldest segment or chunk if the archive is too large. Call it on
  * the same thread as journal_archive.
- * @param copied_slot the slot of a durable snapshot.
+ * @param snapshot_slot the slot of a durable snapshot.
  * @param archive_len size limit of the archive, in bytes.
  * @return as journal_archive.
  */
 MUST_CHECK enum status journal_prune(struct journal *journal,
-    uint64_t copied_slot, uint64_t archive_len, struct reason *reason);
+    uint64_t snapshot_slot, uint64_t archive_len, struct reason *reason);
 
 /*
  * Read one segment and verify all its records. Call it on the same thread as
@@ -276,8 +276,8 @@ struct journal_span {
 	uint64_t pruned_slot;
 	uint64_t live_len;     /* bytes of the segments that are not archived */
 	uint64_t archived_len; /* bytes of the archive on the disk */
-	uint64_t uncopied_len; /* bytes, uncompressed, of archived segments
-	                        * with slots after copied_slot */
+	uint64_t since_snapshot_len; /* bytes, uncompressed, of archived segments
+	                        * with slots after snapshot_slot */
 	/* The last slot in the segment or chunk that has first_slot; 0 if that
 	 * is the current segment. */
 	uint64_t oldest_end;
@@ -288,7 +288,7 @@ struct journal_span {
 };
 
 /* Any thread. */
-void journal_span(struct journal *journal, uint64_t copied_slot,
+void journal_span(struct journal *journal, uint64_t snapshot_slot,
     struct journal_span *out);
 
 /* Disk space, in bytes, that preallocating the next segment still needs. */
