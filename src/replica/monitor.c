@@ -38,7 +38,7 @@ static uint64_t
 needed_bytes(const struct monitor *monitor)
 {
 	uint64_t low = monitor->low_disk_bytes;
-	uint64_t more = journal_wants(monitor->consensus->journal) +
+	uint64_t more = journal_bytes_needed(monitor->consensus->journal) +
 	    STORE_WRITES * (uint64_t)store_waiting(monitor->replica->store) +
 	    monitor->cache_bytes;
 

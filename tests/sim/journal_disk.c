@@ -96,7 +96,7 @@ wait_for_spare(struct journal_disk *disk)
 {
 	struct reason reason;
 
-	if (journal_wants(disk->journal) == 0)
+	if (journal_bytes_needed(disk->journal) == 0)
 		return;
 	require(spare_claim(&disk->journal->spare,
 		    disk->journal->current.number + 1, &reason) == OK);

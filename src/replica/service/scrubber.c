@@ -261,7 +261,7 @@ replace_store(struct scrubber *scrubber)
 	service_status(scrubber->service, &now);
 	if ((pass->is_snapshot_corrupt ||
 		(pass->segment != 0 && pass->segment != scrubber->bypassed) ||
-		!journal_blocks_are_intact(engine_journal(scrubber->service
+		!journal_headers_are_intact(engine_journal(scrubber->service
 							      ->engine))) &&
 	    (now.voters < 2 || !now.has_quorum))
 		return finish(scrubber, SCRUB_AT_RISK,
@@ -393,7 +393,7 @@ ask_peers(struct scrubber *scrubber, struct trim *trim)
 	if (cluster_probe(service->cluster, pass->n_asked++, first,
 		pass->last_slot, &scrubber->offered))
 		return WAIT_MS;
-	if (!journal_blocks_are_intact(journal))
+	if (!journal_headers_are_intact(journal))
 		return finish(scrubber, SCRUB_AT_RISK,
 		    "no peer has these slots, and the next start will need a "
 		    "repair: run 'e164ctl backup' now, then see 'e164ctl "

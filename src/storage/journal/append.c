@@ -282,7 +282,7 @@ journal_end_segment(struct journal *journal, uint32_t segment,
 
 	if (segment != journal->current.number)
 		return OK;
-	if (journal_wants(journal) > 0) {
+	if (journal_bytes_needed(journal) > 0) {
 		spare_want(&journal->spare, segment + 1);
 		reason_set(reason, "the next segment is not ready");
 		return ERR_BUSY;
@@ -322,7 +322,7 @@ journal_append(struct journal *journal, const struct paxos_write *writes,
 }
 
 uint64_t
-journal_wants(struct journal *journal)
+journal_bytes_needed(struct journal *journal)
 {
 	return spare_remaining(&journal->spare, journal->current.number + 1);
 }

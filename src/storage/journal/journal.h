@@ -249,7 +249,7 @@ MUST_CHECK enum status journal_discard_chunks(struct journal *journal,
 
 /* Verify the headers that journal_open needs: those of the live segments and of
  * the newest archived one. Call it on the same thread as journal_archive. */
-bool journal_blocks_are_intact(struct journal *journal);
+bool journal_headers_are_intact(struct journal *journal);
 
 /* Find the last slot whose value may be in a segment. Any thread.
  * @return false: no segment follows it. */
@@ -292,7 +292,7 @@ void journal_span(struct journal *journal, uint64_t snapshot_slot,
     struct journal_span *out);
 
 /* Disk space, in bytes, that preallocating the next segment still needs. */
-uint64_t journal_wants(struct journal *journal);
+uint64_t journal_bytes_needed(struct journal *journal);
 
 /* Close the journal. Everything appended is already durable. */
 void journal_close(struct journal *journal);

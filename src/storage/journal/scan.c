@@ -394,7 +394,7 @@ journal_verify(struct journal *journal, uint32_t *number, struct reason *reason)
 }
 
 bool
-journal_blocks_are_intact(struct journal *journal)
+journal_headers_are_intact(struct journal *journal)
 {
 	struct segment segment = { .number = UINT32_MAX };
 	struct reason unused;

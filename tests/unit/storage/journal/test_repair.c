@@ -49,7 +49,7 @@ journal_verify__flipped_bit__found(void **state)
 		assert_int_equal(scrub(f), 0);
 		flip_segment(f, places[i].segment, places[i].offset);
 		assert_int_equal(scrub(f), places[i].segment);
-		assert_int_equal(journal_blocks_are_intact(f->journal),
+		assert_int_equal(journal_headers_are_intact(f->journal),
 		    places[i].offset >= HEADER_LEN);
 		flip_segment(f, places[i].segment, places[i].offset);
 	}
