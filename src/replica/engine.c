@@ -117,7 +117,7 @@ engine_run(struct engine *engine)
 	/* Check the store first. Only this thread can make it fall behind, but
 	 * its writer may catch up between two checks. */
 	if (engine->requests.waiting.first != NULL &&
-	    (store_is_behind(store) || store_has_bulk_waiting(store)))
+	    (store_is_behind(store) || store_has_bulk_pending(store)))
 		engine->retry_ms = clock_mono_ms() + STORE_RETRY_MS;
 	const uint64_t resume_ms = ready_ms(engine); /* of a paused carrier */
 	if (resume_ms > clock_mono_ms() && resume_ms < engine->retry_ms)
@@ -139,7 +139,7 @@ ready_ms(const struct engine *engine)
 {
 	return requests_ready_ms(&engine->requests, &engine->batch.fair_share,
 	    engine->requests.waiting.first != NULL &&
-		store_has_bulk_waiting(engine->replica.store));
+		store_has_bulk_pending(engine->replica.store));
 }
 
 /* Requests wait while the store has a write backlog. If the engine itself
@@ -164,7 +164,7 @@ decide_batch(struct engine *engine)
 	struct queue paused = { .first = NULL };
 	struct reason reason = { "" };
 
-	if (store_has_bulk_waiting(engine->replica.store))
+	if (store_has_bulk_pending(engine->replica.store))
 		requests_pause(&engine->requests, &paused);
 	engine_prepare(engine);
 	enum status status = batch_fill(&engine->batch, waiting, &reason);

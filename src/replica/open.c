@@ -432,7 +432,7 @@ engine_load_reply_cache(struct engine *engine, struct reason *reason)
 	struct reason why = { "" };
 
 	require(!replica->next.is_open);
-	store_outlive_disk(replica->store);
+	store_tolerate_disk_errors(replica->store);
 	engine_prepare(engine);
 	reply_cache_advance(&replica->reply_cache, now_ms);
 	replica->reply_cache.has_gap = false;

@@ -185,7 +185,7 @@ purge(struct trim *trim, struct reason *reason)
 
 	enum status status = trim_write_snapshot(trim, NULL, NULL, reason);
 	if (status == OK)
-		status = store_erase_remains(engine->replica.store,
+		status = store_secure_erase(engine->replica.store,
 		    trim->should_stop, trim->arg, reason);
 	if (status != OK)
 		return status;
@@ -330,7 +330,7 @@ trim_when_quiet(struct engine *engine)
 	const struct replica *replica = &engine->replica;
 
 	if (engine->ticked_slot != replica->at.slot ||
-	    store_waiting(replica->store) != 0 || replica->next.is_open ||
+	    store_pending_len(replica->store) != 0 || replica->next.is_open ||
 	    engine->trimmed_slot == replica->at.slot)
 		return;
 	memory_trim();

@@ -297,7 +297,7 @@ rebuild_store(struct rebuild *rebuild, struct reason *reason)
 		/* The journal starts after the store's slot, so a snapshot was
 		 * installed. Start over with an empty store. */
 		rebuild->is_superseded = true;
-		store_reject(replica->store);
+		store_invalidate(replica->store);
 		store_close(replica->store);
 		replica->store = NULL;
 		status = open_store(rebuild, reason);

@@ -268,7 +268,7 @@ replace_store(struct scrubber *scrubber)
 		    "the store is corrupt, too, and no peer can repair it: do "
 		    "not stop e164d; run 'e164ctl export' and 'e164ctl backup' "
 		    "now, then see 'e164ctl explain corruption-found'");
-	store_reject(engine_store(scrubber->service->engine));
+	store_invalidate(engine_store(scrubber->service->engine));
 	service_restart();
 	return enter(pass, PHASE_RESTART);
 }

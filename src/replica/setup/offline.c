@@ -54,7 +54,7 @@ await_store(struct engine *engine, struct reason *reason)
 	struct store *store = engine_store(engine);
 	struct engine_status now;
 
-	if (!store_is_behind(store) && !store_has_bulk_waiting(store))
+	if (!store_is_behind(store) && !store_has_bulk_pending(store))
 		return OK;
 	engine_status(engine, &now);
 	enum status status = store_wait_briefly(store, now.slot_applied);

@@ -143,7 +143,7 @@ env_read_status(struct store *store, int error, const char *doing,
 }
 
 void
-store_outlive_disk(struct store *store)
+store_tolerate_disk_errors(struct store *store)
 {
 	store->tolerates_disk_errors = true;
 }

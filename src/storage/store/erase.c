@@ -130,7 +130,7 @@ clear_log(struct store *store)
 }
 
 enum status
-store_erase_remains(struct store *store, bool (*should_stop)(void *arg),
+store_secure_erase(struct store *store, bool (*should_stop)(void *arg),
     void *arg, struct reason *reason)
 {
 	/* Even a new index page inherits the old content of its buffer. */

@@ -33,7 +33,7 @@ enum {
 	STORE_CACHE = 48 * 1024 * 1024,  /* bytes */
 	STORE_LAG = 64 * 1024 * 1024,    /* bytes */
 	STORE_BEHIND = 48 * 1024 * 1024, /* bytes; see store_is_behind */
-	STORE_BULK = 40 * 1024 * 1024,   /* bytes; see store_has_bulk_waiting */
+	STORE_BULK = 40 * 1024 * 1024,   /* bytes; see store_has_bulk_pending */
 	BATCH_DENSE = 16 * 1024,         /* max dense changes per batch */
 	STORE_PAGE = 8192,               /* bytes of a page of records */
 	INDEX_PAGE = 4096, /* bytes of a page of meta and indices */
@@ -154,7 +154,7 @@ struct store {
 	pthread_t writer;
 	struct checkpointer checkpointer;
 
-	atomic_bool tolerates_disk_errors; /* since store_outlive_disk */
+	atomic_bool tolerates_disk_errors; /* since store_tolerate_disk_errors */
 	atomic_bool has_failed;            /* set under `lock`, never cleared */
 	struct reason failure; /* does not change after has_failed */
 
@@ -225,7 +225,7 @@ int env_close(struct store *store);
 enum status env_status(struct store *store, int error, const char *doing,
     struct reason *reason);
 
-/* Handle a failed write: end the process, or after store_outlive_disk just set
+/* Handle a failed write: end the process, or after store_tolerate_disk_errors just set
  * has_failed. Parameters as env_status. Not under `lock`. */
 void env_fail(struct store *store, int error, const char *doing);
 

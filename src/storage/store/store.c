@@ -196,7 +196,7 @@ store_is_complete(const struct store *store)
 }
 
 void
-store_reject(struct store *store)
+store_invalidate(struct store *store)
 {
 	directory_mark_broken(store);
 }
@@ -255,7 +255,7 @@ store_submit(struct store *store, const struct store_position *position,
 }
 
 size_t
-store_waiting(struct store *store)
+store_pending_len(struct store *store)
 {
 	pthread_mutex_lock(&store->lock);
 	size_t len = pending_len(store);
@@ -273,7 +273,7 @@ store_is_behind(struct store *store)
 }
 
 bool
-store_has_bulk_waiting(struct store *store)
+store_has_bulk_pending(struct store *store)
 {
 	pthread_mutex_lock(&store->lock);
 	bool is_pending = store->filling->n_dense >= BATCH_DENSE ||

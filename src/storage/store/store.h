@@ -12,7 +12,7 @@
  *
  * The engine thread calls store_submit; functions that any thread may call say
  * so. A write error in the background ends the process through the `fatal`
- * callback, except after store_outlive_disk.
+ * callback, except after store_tolerate_disk_errors.
  */
 #ifndef STORAGE_STORE_STORE_H
 #define STORAGE_STORE_STORE_H
@@ -80,13 +80,13 @@ void store_close(struct store *store);
  * empties it. Call this once the registrar can answer queries without the
  * store. Do not call store_fill_begin afterwards.
  */
-void store_outlive_disk(struct store *store);
+void store_tolerate_disk_errors(struct store *store);
 
 /* Whether a disk error has failed the store, with reason. Any thread. */
 bool store_has_failed(const struct store *store, struct reason *reason);
 
 /* Invalidate the content: the next store_open empties the store. */
-void store_reject(struct store *store);
+void store_invalidate(struct store *store);
 
 /* The position written to the databases so far. Any thread. */
 struct store_position store_position(struct store *store);
@@ -220,7 +220,7 @@ MUST_CHECK enum status store_verify(const struct store *store,
  * continue. Any thread, one at a time.
  * @return OK; ERR_CLOSED: should_stop returned true; ERR_IO with reason.
  */
-MUST_CHECK enum status store_erase_remains(struct store *store,
+MUST_CHECK enum status store_secure_erase(struct store *store,
     bool (*should_stop)(void *arg), void *arg, struct reason *reason);
 
 /* The last slot that was submitted. Any thread. */
@@ -256,7 +256,7 @@ MUST_CHECK enum status store_find_slots(struct store *store,
     const struct history_query *query);
 
 /* Bytes of pending changes. Any thread. */
-size_t store_waiting(struct store *store);
+size_t store_pending_len(struct store *store);
 
 /* Backpressure: whether the caller should hold off changes, because
  * store_submit would soon block. Any thread. */
@@ -267,7 +267,7 @@ bool store_is_behind(struct store *store);
  * which keeps crash recovery short and leaves headroom for other changes. Any
  * thread.
  */
-bool store_has_bulk_waiting(struct store *store);
+bool store_has_bulk_pending(struct store *store);
 
 /* Wait until this slot is written, even if the disk is full. Returns early if
  * the store fails. Any thread. */

@@ -233,7 +233,7 @@ run(void *arg)
 	struct store *store = arg;
 
 	/* Run at low priority. Other threads wait for this one only under
-	 * backpressure (store_is_behind, store_has_bulk_waiting). */
+	 * backpressure (store_is_behind, store_has_bulk_pending). */
 	priority_lower();
 	struct batch *batch = next_batch(store);
 

@@ -28,8 +28,8 @@ static bool is_bulk_waiting;
 
 bool __real_store_is_behind(struct store *store);
 bool __wrap_store_is_behind(struct store *store);
-bool __real_store_has_bulk_waiting(struct store *store);
-bool __wrap_store_has_bulk_waiting(struct store *store);
+bool __real_store_has_bulk_pending(struct store *store);
+bool __wrap_store_has_bulk_pending(struct store *store);
 
 bool
 __wrap_store_is_behind(struct store *store)
@@ -41,9 +41,9 @@ __wrap_store_is_behind(struct store *store)
 }
 
 bool
-__wrap_store_has_bulk_waiting(struct store *store)
+__wrap_store_has_bulk_pending(struct store *store)
 {
-	return is_bulk_waiting || __real_store_has_bulk_waiting(store);
+	return is_bulk_waiting || __real_store_has_bulk_pending(store);
 }
 
 static int

@@ -580,10 +580,10 @@ store_submit__few_changes__gather_until_waited_for(void **state)
 	assert_int_equal(open_it(f), OK);
 	for (unsigned i = 0; i < 100; i++)
 		change(f, name(f, NULL, i), nothing, txt(f, i, 20));
-	assert_true(store_waiting(f->store) > 0);
+	assert_true(store_pending_len(f->store) > 0);
 	store_wait(f->store, 1);
 	assert_int_equal(store_position(f->store).slot, 100);
-	assert_int_equal(store_waiting(f->store), 0);
+	assert_int_equal(store_pending_len(f->store), 0);
 }
 
 /* Add BATCH_DENSE numbers of 8 digits, `step` apart, in slots of `n` each. */
@@ -613,7 +613,7 @@ add_numbers(struct fixture *f, unsigned first, unsigned step, size_t n)
 /* Rule: few neighbours in bulk transactions make a batch, and no more may wait.
  * Scattered names and small transactions gather for longer. */
 static void
-store_has_bulk_waiting__dense__after_a_small_batch(void **state)
+store_has_bulk_pending__dense__after_a_small_batch(void **state)
 {
 	struct fixture *f = *state;
 	struct store_position unused;
@@ -622,17 +622,17 @@ store_has_bulk_waiting__dense__after_a_small_batch(void **state)
 	writer_pause(f->store, &unused);
 	add_numbers(f, 10000000, 100, TRANSACTION_BULK);
 	add_numbers(f, 20000000, 1, TRANSACTION_BULK / 2);
-	const bool is_early = store_has_bulk_waiting(f->store) ||
+	const bool is_early = store_has_bulk_pending(f->store) ||
 	    batch_is_large(f->store, f->store->filling);
 	add_numbers(f, 30000000, 1, TRANSACTION_BULK);
-	const bool is_due = store_has_bulk_waiting(f->store) &&
+	const bool is_due = store_has_bulk_pending(f->store) &&
 	    batch_is_large(f->store, f->store->filling) &&
 	    !store_is_behind(f->store);
 	writer_resume(f->store);
 	assert_false(is_early);
 	assert_true(is_due);
 	store_wait(f->store, f->at.slot);
-	assert_false(store_has_bulk_waiting(f->store));
+	assert_false(store_has_bulk_pending(f->store));
 }
 
 /* Rule: a checkpoint follows a batch of dense transactions, so that recovery
@@ -1067,7 +1067,7 @@ load_and_write(struct fixture *f)
 
 	snprintf(path, sizeof path, "%s/RUNNING", f->path);
 	if (load(f) != OK || utimensat(AT_FDCWD, path, long_ago, 0) != 0 ||
-	    store_erase_remains(f->store, never_end, NULL, &f->reason) != OK)
+	    store_secure_erase(f->store, never_end, NULL, &f->reason) != OK)
 		_exit(1);
 }
 
@@ -1748,7 +1748,7 @@ store_get__failed_store_in_a_known_gap__io(void **state)
 #ifdef __SANITIZE_ADDRESS__
 	__lsan_enable();
 #endif
-	store_outlive_disk(f->store);
+	store_tolerate_disk_errors(f->store);
 	env_fail(f->store, EIO, "write");
 	assert_int_equal(store_get(f->store, name(f, "w", 1), &f->arena, &node),
 	    ERR_IO);
@@ -1803,7 +1803,7 @@ visit_any(void *arg, struct blob owner, const struct node *node)
 /* Rule: after an erasure no file has deleted or replaced records, and all
  * others are as they were. */
 static void
-store_erase_remains__while_it_is_written__no_remains(void **state)
+store_secure_erase__while_it_is_written__no_remains(void **state)
 {
 	struct fixture *f = *state;
 
@@ -1818,7 +1818,7 @@ store_erase_remains__while_it_is_written__no_remains(void **state)
 		    i % 3 == 0 && i % 1000 < 500 ? txt(f, 1, 50) : nothing);
 	store_wait(f->store, f->at.slot);
 	assert_true(has_anywhere(f, FORMER));
-	assert_int_equal(store_erase_remains(f->store, write_meanwhile, f,
+	assert_int_equal(store_secure_erase(f->store, write_meanwhile, f,
 			     &f->reason),
 	    OK);
 	assert_false(has_anywhere(f, FORMER));
@@ -1850,7 +1850,7 @@ main(void)
 		TEST(store_slot_at__time_went_back__slots_in_order),
 		TEST(store_submit__more_than_lag__waits),
 		TEST(store_submit__few_changes__gather_until_waited_for),
-		TEST(store_has_bulk_waiting__dense__after_a_small_batch),
+		TEST(store_has_bulk_pending__dense__after_a_small_batch),
 		TEST(store_submit__dense__checkpoint_follows),
 		TEST(writer_write__some_names__wait_no_more),
 		TEST(store_open__foreign_directory__untouched),
@@ -1875,7 +1875,7 @@ main(void)
 		TEST(store_submit__disk_full__waits_for_space),
 		TEST(store_close__disk_full__valid_afterwards),
 		TEST(store_dump__while_it_is_written__pieces_of_one_slot),
-		TEST(store_erase_remains__while_it_is_written__no_remains),
+		TEST(store_secure_erase__while_it_is_written__no_remains),
 		TEST(store_fill__dump_of_another__same),
 		TEST(store_fill__not_finished__begins_again),
 		TEST(value_make__ported_number__abbreviated),
