@@ -487,7 +487,7 @@ reply_backup(struct session *session, uint64_t made_s)
 {
 	struct service *service = session->control->service;
 	struct long_reply reply;
-	const struct backup_order order = {
+	const struct backup_output order = {
 		.made_s = made_s, .put = put_backup, .arg = &reply
 	};
 

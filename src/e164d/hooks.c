@@ -154,7 +154,7 @@ open_repaired(struct server *server, struct engine_config config,
 	enum status status = ERR_CORRUPT;
 
 	config.corruption = &corruption;
-	if (!repair_take_request(config.state, reason)) {
+	if (!repair_consume_request(config.state, reason)) {
 		corruption.needs_peer = false;
 		status = engine_open(&service->engine, &config, reason);
 	}

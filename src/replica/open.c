@@ -383,13 +383,13 @@ load_fetched_reply_cache(struct engine *engine, struct reason *reason)
 	if (status == ERR_NOT_FOUND || status == ERR_CORRUPT)
 		return OK;
 	if (status != OK || label.n_cached_replies == 0 ||
-	    !reply_cache_is_kept(label.at.time_ms, replica->at.time_ms))
+	    !reply_cache_is_retained(label.at.time_ms, replica->at.time_ms))
 		return status;
 	status = snapshot_file_read_reply_cache(path, &replica->reply_cache,
 	    reason);
 	/* Slot time stands still in an idle cluster, but signatures expire. */
 	return status == ERR_CORRUPT &&
-		!reply_cache_is_kept(label.at.time_ms, clock_wall_ms()) ?
+		!reply_cache_is_retained(label.at.time_ms, clock_wall_ms()) ?
 	    OK :
 	    status;
 }
@@ -413,7 +413,7 @@ first_cached_reply_slot(struct engine *engine, uint64_t now_ms)
 	    journal_read(engine->consensus.journal, slot - 1, &arena, &value) ==
 		OK &&
 	    changeset_peek(&header, value) == OK &&
-	    reply_cache_is_kept(header.time_ms, now_ms)) {
+	    reply_cache_is_retained(header.time_ms, now_ms)) {
 		engine->config.busy(engine->config.arg);
 		arena_reset(&arena);
 		slot--;
@@ -445,7 +445,7 @@ engine_load_reply_cache(struct engine *engine, struct reason *reason)
 	 * requests are validated, so the cache is not needed. */
 	engine->is_started = status == OK ||
 	    (status == ERR_CORRUPT &&
-		!reply_cache_is_kept(at->time_ms, clock_wall_ms())) ||
+		!reply_cache_is_retained(at->time_ms, clock_wall_ms())) ||
 	    store_has_failed(replica->store, &why);
 	if (engine->is_started)
 		return OK;

@@ -105,7 +105,7 @@ limit_size(struct trim *trim, struct reason *reason)
 	 * slot. */
 	if (is_snapshot_due(trim, &span) &&
 	    (trim->reply_cache_ms > at.time_ms ||
-		!reply_cache_is_kept(trim->reply_cache_ms, at.time_ms)))
+		!reply_cache_is_retained(trim->reply_cache_ms, at.time_ms)))
 		return trim_write_snapshot(trim, NULL, NULL, reason);
 	/* The next start loads the reply cache from the journal. */
 	uint64_t needed = reply_cache_first_slot(store, at.time_ms);

@@ -35,7 +35,7 @@ checksum_add(struct hash *checksum, struct blob block)
 /* --- sending */
 
 struct backup_sender {
-	struct backup_order order;
+	struct backup_output order;
 	struct envelope *envelope;
 	struct snapshot_file *frames;
 	uint64_t key_id;
@@ -68,7 +68,7 @@ send_message(struct backup_sender *sender, size_t len, bool is_last)
 
 enum status
 backup_sender_create(struct backup_sender **out,
-    const struct backup_order *order,
+    const struct backup_output *order,
     const uint8_t public_key[ENVELOPE_KEY_LEN], struct reason *reason)
 {
 	struct backup_sender *sender = xcalloc(1, sizeof *sender);

@@ -21,7 +21,7 @@
 
 /* --- the registrar */
 
-struct backup_order {
+struct backup_output {
 	uint64_t made_s; /* for the label */
 	/* Receives each piece for backup_file_put. Anything but OK aborts the
 	 * backup. */
@@ -35,7 +35,7 @@ struct backup_sender;
  * @return OK; ERR_BAD_VALUE with reason: the key is not valid; what put
  * returned. */
 MUST_CHECK enum status backup_sender_create(struct backup_sender **out,
-    const struct backup_order *order,
+    const struct backup_output *order,
     const uint8_t public_key[ENVELOPE_KEY_LEN], struct reason *reason);
 
 /* Verify, encrypt and send the next frame. A snapshot_put_fn whose arg is the

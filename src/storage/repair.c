@@ -57,7 +57,7 @@ repair_request(const char *state, const struct reason *corruption)
 }
 
 bool
-repair_take_request(const char *state, struct reason *corruption)
+repair_consume_request(const char *state, struct reason *corruption)
 {
 	char path[STATE_FILE_MAX];
 	struct reason unused;
@@ -255,7 +255,7 @@ adopt_store(struct store *store, const struct state_dir *dir,
 		return ERR_CORRUPT;
 	}
 	/* Only the journal has the cached replies. */
-	if (reply_cache_is_kept(at.time_ms, clock_wall_ms())) {
+	if (reply_cache_is_retained(at.time_ms, clock_wall_ms())) {
 		reason_set(reason,
 		    "signed requests could still be repeated; run this again "
 		    "12 minutes after the last change");

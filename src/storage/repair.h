@@ -46,6 +46,6 @@ MUST_CHECK enum status repair_from_store(const struct state_dir *dir,
 bool repair_request(const char *state, const struct reason *corruption);
 
 /* Read and delete that request. @return whether there was one. */
-bool repair_take_request(const char *state, struct reason *corruption);
+bool repair_consume_request(const char *state, struct reason *corruption);
 
 #endif

@@ -320,7 +320,7 @@ reply_cache_first_slot(struct store *store, uint64_t now_ms)
 }
 
 bool
-reply_cache_is_kept(uint64_t slot_ms, uint64_t now_ms)
+reply_cache_is_retained(uint64_t slot_ms, uint64_t now_ms)
 {
 	return slot_ms != 0 && slot_ms + RETAINED_MS >= now_ms;
 }

@@ -121,6 +121,6 @@ uint64_t reply_cache_first_slot(struct store *store, uint64_t now_ms);
 
 /* Whether the replies of a slot dated slot_ms may still be cached at now_ms.
  * Any thread. */
-bool reply_cache_is_kept(uint64_t slot_ms, uint64_t now_ms);
+bool reply_cache_is_retained(uint64_t slot_ms, uint64_t now_ms);
 
 #endif

@@ -575,7 +575,7 @@ snapshot_fetch(struct snapshot_fetch *fetch, struct reason *reason)
 }
 
 void
-snapshot_fetch_forget(const char *state)
+snapshot_fetch_discard(const char *state)
 {
 	char path[STATE_FILE_MAX];
 

@@ -186,6 +186,6 @@ MUST_CHECK enum status snapshot_fetch(struct snapshot_fetch *fetch,
     struct reason *reason);
 
 /* Delete the partial file of an unfinished fetch. */
-void snapshot_fetch_forget(const char *state);
+void snapshot_fetch_discard(const char *state);
 
 #endif

@@ -43,7 +43,7 @@ send_files(const char *state, struct backup_sender *sender,
 
 static enum status
 create_sender(struct backup_sender **out, struct service *service,
-    const struct backup_order *order, struct reason *reason)
+    const struct backup_output *order, struct reason *reason)
 {
 	struct arena arena;
 	struct node node;
@@ -65,7 +65,7 @@ create_sender(struct backup_sender **out, struct service *service,
 }
 
 enum status
-service_backup(struct service *service, const struct backup_order *order,
+service_backup(struct service *service, const struct backup_output *order,
     struct reason *reason)
 {
 	struct backup_sender *sender = NULL;

@@ -174,7 +174,7 @@ must_fetch_snapshot(const struct changes_fetch *fetch, bool is_connected,
 		cluster->n_not_retained++;
 	/* changesets are arriving again, so a partial snapshot is useless */
 	if (has_received && !cluster->is_fetching_snapshot)
-		snapshot_fetch_forget(cluster->service->conf->state);
+		snapshot_fetch_discard(cluster->service->conf->state);
 	/* If several changesets in a row do not follow from our state, our last
 	 * slot is wrong: it came from a peer with corrupt memory. */
 	bool is_wrong = is_connected && cluster->n_diverged >= DIVERGED_MAX;

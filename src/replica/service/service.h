@@ -121,7 +121,7 @@ struct feed_source service_feed(struct service *service);
 /* Send a backup, encrypted to the cluster's public key.
  * @return OK; what order->put returned; others with reason. */
 MUST_CHECK enum status service_backup(struct service *service,
-    const struct backup_order *order, struct reason *reason);
+    const struct backup_output *order, struct reason *reason);
 
 /* Get the status as of the last decision. */
 void service_status(struct service *service, struct engine_status *out);

@@ -44,7 +44,7 @@ encrypt_to(const uint8_t public_key[ENVELOPE_KEY_LEN])
 	const struct snapshot_source source = { .store = engine_store(engine),
 		.slot = 1 };
 	struct pieces pieces = { .n = 0 };
-	const struct backup_order order = { .put = on_piece, .arg = &pieces };
+	const struct backup_output order = { .put = on_piece, .arg = &pieces };
 	struct backup_sender *sender = NULL;
 
 	assert_int_equal(backup_sender_create(&sender, &order, public_key,
@@ -212,7 +212,7 @@ static void
 backup_sender_create__key_of_low_order__bad_value(void **state)
 {
 	const uint8_t zeros[ENVELOPE_KEY_LEN] = { 0 };
-	const struct backup_order order = { .put = NULL };
+	const struct backup_output order = { .put = NULL };
 	struct backup_sender *sender = NULL;
 
 	(void)state;
