@@ -54,25 +54,25 @@ log_limited(struct query_thread *own, enum log_id event)
 	log_event(event, LOG_FIELDS(fields));
 }
 
-static enum query_pace
-client_pace(void *arg, const struct tsig_state *tsig)
+static enum rrl_action
+client_rrl(void *arg, const struct tsig_state *tsig)
 {
 	struct query_thread *own = arg;
 	struct rate_limit *limit = own->server->rate_limit;
 
 	if (tsig != NULL && rate_limit_exempt(limit, tsig))
-		return PACE_ANSWER;
+		return RRL_PASS;
 	const struct client_key client = net_origin_client(own->origin);
-	enum query_pace pace = rate_limit_count(limit, &client,
+	enum rrl_action rrl = rate_limit_count(limit, &client,
 	    own->view.now_s);
-	if (pace == PACE_ANSWER)
-		return pace;
+	if (rrl == RRL_PASS)
+		return rrl;
 	counter_add(&own->stats->queries
-			 .counters[pace == PACE_SLIP ? QUERY_COUNTER_slipped :
+			 .counters[rrl == RRL_SLIP ? QUERY_COUNTER_slipped :
 						       QUERY_COUNTER_dropped],
 	    1);
 	log_limited(own, LOG_RATE_LIMITED);
-	return pace;
+	return rrl;
 }
 
 static bool
@@ -127,7 +127,7 @@ apply_limits(struct query_thread *own)
 	pthread_mutex_unlock(&server->allow_query_mutex);
 	own->client.is_allowed = own->allow_query.is_set ? client_is_allowed :
 							   NULL;
-	own->client.pace = rate_limit_is_on(server->rate_limit) ? client_pace :
+	own->client.rrl = rate_limit_is_on(server->rate_limit) ? client_rrl :
 								  NULL;
 }
 
@@ -189,7 +189,7 @@ batch_begin_reading(void *thread_arg)
 		.keyring = publish_keyring(own->reader),
 		.now_s = clock_wall_ms() / 1000,
 		.client = &own->client,
-		.is_guarded = own->client.pace != NULL ||
+		.is_guarded = own->client.rrl != NULL ||
 		    own->client.is_allowed != NULL,
 		.proof = &own->proof,
 	};
@@ -338,12 +338,12 @@ answer_update(struct query_thread *own, const uint8_t *in, size_t in_len,
 	size_t len = update_handler_accept(own->update, own->view.keyring,
 	    own->origin, in, in_len, out, cap, &tsig);
 
-	if (len == 0 || own->client.pace == NULL ||
+	if (len == 0 || own->client.rrl == NULL ||
 	    net_origin_transport(own->origin) != NET_UDP)
 		return len;
 	bool is_valid = tsig.error == RCODE_NOERROR &&
 	    tsig_check_time(&tsig, own->view.now_s);
-	return client_pace(own, is_valid ? &tsig : NULL) == PACE_DROP ? 0 : len;
+	return client_rrl(own, is_valid ? &tsig : NULL) == RRL_DROP ? 0 : len;
 }
 
 static size_t

@@ -111,7 +111,7 @@ count_up(_Atomic uint64_t *count, uint32_t second)
 	return (uint32_t)atomic_fetch_add(count, 1) + 1;
 }
 
-enum query_pace
+enum rrl_action
 rate_limit_count(struct rate_limit *limit, const struct client_key *client,
     uint64_t now_s)
 {
@@ -124,9 +124,9 @@ rate_limit_count(struct rate_limit *limit, const struct client_key *client,
 	uint32_t n = count_up(&limit->counts[hash >> (64 - TABLE_BITS)],
 	    (uint32_t)now_s);
 	if (answers == 0 || n <= answers)
-		return PACE_ANSWER;
-	return slip > 0 && (n - answers - 1) % slip == 0 ? PACE_SLIP :
-							   PACE_DROP;
+		return RRL_PASS;
+	return slip > 0 && (n - answers - 1) % slip == 0 ? RRL_SLIP :
+							   RRL_DROP;
 }
 
 /* Spend one token of a budget that refills at `rate` per second. */

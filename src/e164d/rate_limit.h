@@ -50,7 +50,7 @@ bool rate_limit_is_on(const struct rate_limit *limit);
 bool rate_limit_exempt(struct rate_limit *limit, const struct tsig_state *tsig);
 
 /* Count one answer to a client. @param now_s seconds of any clock. */
-enum query_pace rate_limit_count(struct rate_limit *limit,
+enum rrl_action rate_limit_count(struct rate_limit *limit,
     const struct client_key *client, uint64_t now_s);
 
 /*

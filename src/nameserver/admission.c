@@ -27,18 +27,18 @@ admission_decide(const struct query_view *view, enum query_transport transport,
     struct cookie *cookie, uint16_t *rcode)
 {
 	const struct query_client *client = view->client;
-	enum query_pace pace = PACE_ANSWER;
+	enum rrl_action rrl = RRL_PASS;
 
 	if (view->admitted != NULL) {
 		*cookie = *view->admitted;
 	} else if (client != NULL) {
 		if (is_parsed)
 			read_cookie(cookie, view, &reply->query->edns);
-		if (client->pace != NULL && transport == QUERY_UDP &&
+		if (client->rrl != NULL && transport == QUERY_UDP &&
 		    cookie->kind != COOKIE_VALID)
-			pace = client->pace(client->arg, tsig);
+			rrl = client->rrl(client->arg, tsig);
 	}
-	if (pace == PACE_DROP)
+	if (rrl == RRL_DROP)
 		return ADMISSION_DROPPED;
 	bool has_cookie = cookie->kind >= COOKIE_FIRST;
 	if (has_cookie)
@@ -52,12 +52,12 @@ admission_decide(const struct query_view *view, enum query_transport transport,
 	}
 	/* 5.2.3: the client retries with the cookie of this answer. 5.4: a
 	 * query without a question learns whether its cookie is valid. */
-	if ((has_cookie && pace == PACE_SLIP) ||
+	if ((has_cookie && rrl == RRL_SLIP) ||
 	    (cookie->kind == COOKIE_INVALID && reply->query->qname_len == 0)) {
 		*rcode = RCODE_BADCOOKIE;
 		return ADMISSION_REJECTED;
 	}
-	if (pace == PACE_ANSWER)
+	if (rrl == RRL_PASS)
 		return ADMISSION_ACCEPTED;
 	reply_truncate(reply);
 	return ADMISSION_REJECTED;

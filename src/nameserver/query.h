@@ -37,10 +37,10 @@ struct query_env {
 };
 
 /* What response rate limiting (RRL) does with one answer. */
-enum query_pace {
-	PACE_ANSWER,
-	PACE_SLIP, /* no records: a real client then proves its address */
-	PACE_DROP,
+enum rrl_action {
+	RRL_PASS,
+	RRL_SLIP, /* no records: a real client then proves its address */
+	RRL_DROP,
 };
 
 /* The sender of the current query. The callbacks run only for queries that have
@@ -51,7 +51,7 @@ struct query_client {
 	size_t (*address)(void *arg, uint8_t out[QUERY_ADDRESS_MAX]);
 	/* Count an answer against its rate limit. NULL: there is no limit.
 	 * @param tsig the valid signature of the query, or NULL. */
-	enum query_pace (*pace)(void *arg, const struct tsig_state *tsig);
+	enum rrl_action (*rrl)(void *arg, const struct tsig_state *tsig);
 	/* Whether it may query without a key. NULL: everybody may. */
 	bool (*is_allowed)(void *arg);
 	/* Charge it for a new DNSSEC signature. NULL: there is no budget.

@@ -58,12 +58,12 @@ client_address(void *arg, uint8_t out[QUERY_ADDRESS_MAX])
 	return QUERY_ADDRESS_MAX;
 }
 
-static enum query_pace
+static enum rrl_action
 client_slips(void *arg, const struct tsig_state *tsig)
 {
 	(void)tsig;
 	(void)arg;
-	return PACE_SLIP;
+	return RRL_SLIP;
 }
 
 /* A hash that the fuzzer can guess. */
@@ -131,10 +131,10 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	static const struct cookie_keys keys = { .siphash = zero_hash };
 	const struct query_client client = { .keys = &keys,
 		.address = client_address,
-		.pace = (data[0] & 64) != 0 ? client_slips : NULL };
+		.rrl = (data[0] & 64) != 0 ? client_slips : NULL };
 	struct query_view view = {
 		.client = &client,
-		.is_guarded = client.pace != NULL,
+		.is_guarded = client.rrl != NULL,
 		.keyring = (data[0] & 16) != 0 ? scene_keyring() : NULL,
 		.now_s = SCENE_NOW_S,
 		.version = (data[0] & 4) != 0 ? NULL :
