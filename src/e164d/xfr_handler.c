@@ -242,7 +242,7 @@ counter_of(struct xfr_handler *handler, enum xfr_kind kind)
 		return &handler->service->xfr.current;
 	case XFR_CHANGES:
 		return &handler->service->xfr.incremental;
-	case XFR_HELD:
+	case XFR_LIST:
 		return &handler->service->xfr.held;
 	case XFR_EVENTS:
 		return &handler->service->xfr.events;

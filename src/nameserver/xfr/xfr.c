@@ -99,7 +99,7 @@ xfr_create(struct arena *arena, const struct xfr_config *config)
 	xfr->pack.n_digits = config->apex->n_digits;
 	xfr->in_front = config->message->qname_len - config->apex->len;
 	if (config->holder[0] != '\0')
-		xfr->kind = XFR_HELD;
+		xfr->kind = XFR_LIST;
 	if (config->feed != NULL) {
 		xfr->kind = XFR_EVENTS;
 		feed_init(&xfr->feed, config->feed, &xfr->arena, config->holder,
@@ -218,7 +218,7 @@ fill(struct xfr *xfr)
 	case XFR_EVENTS:
 		return feed_fill(&xfr->feed, &xfr->pack);
 	case XFR_FULL:
-	case XFR_HELD:
+	case XFR_LIST:
 		break;
 	}
 	return axfr_fill(&xfr->axfr, &xfr->pack);
@@ -245,7 +245,7 @@ xfr_step(struct xfr *xfr, uint64_t now_s, uint8_t *out, size_t *len)
 bool
 xfr_is_reading(const struct xfr *xfr)
 {
-	return xfr->kind == XFR_FULL || xfr->kind == XFR_HELD ||
+	return xfr->kind == XFR_FULL || xfr->kind == XFR_LIST ||
 	    xfr->signed_xfr != NULL;
 }
 

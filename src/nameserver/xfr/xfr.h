@@ -80,7 +80,7 @@ enum xfr_result xfr_step(struct xfr *xfr, uint64_t now_s, uint8_t *out,
 bool xfr_is_reading(const struct xfr *xfr);
 
 /* Kind of answer, for the log and counters. */
-enum xfr_kind { XFR_CURRENT, XFR_CHANGES, XFR_FULL, XFR_HELD, XFR_EVENTS };
+enum xfr_kind { XFR_CURRENT, XFR_CHANGES, XFR_FULL, XFR_LIST, XFR_EVENTS };
 enum xfr_kind xfr_kind(const struct xfr *xfr);
 
 #endif

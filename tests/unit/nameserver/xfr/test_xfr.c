@@ -226,7 +226,7 @@ axfr__of_a_holder__its_numbers(void **state)
 	holder = "1510";
 	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
 	assert_int_equal(n_pauses, 0);
-	assert_int_equal(kind, XFR_HELD);
+	assert_int_equal(kind, XFR_LIST);
 	assert_int_equal(secondary.zone.n, 3); /* with the SOA */
 	entry = &secondary.zone.list[1];
 	assert_memory_equal(entry->bytes, "\0019\4e164\7example", 16);
@@ -691,7 +691,7 @@ ixfr__of_a_holder__same_content(void **state)
 		if (is_trimmed)
 			world.values[world.slot].len = 0;
 		assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
-		assert_int_equal(kind, is_trimmed ? XFR_HELD : XFR_CHANGES);
+		assert_int_equal(kind, is_trimmed ? XFR_LIST : XFR_CHANGES);
 		check_content();
 		check_walk();
 	}
