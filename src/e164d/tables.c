@@ -649,7 +649,7 @@ tables_find(struct whois *out, struct arena *arena, struct service *service,
 
 	while (i < TABLES && !blob_is(name, tables[i].name))
 		i++;
-	*out = (struct whois){ .is_made = true, .exists = true };
+	*out = (struct whois){ .is_synthesized = true, .exists = true };
 	out->is_refused = i == TABLES ||
 	    (!reader->is_authority && rank < tables[i].readers);
 	if (out->is_refused)

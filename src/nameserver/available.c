@@ -141,7 +141,7 @@ available_find(struct whois *out, struct arena *arena,
 	};
 	struct tn prefix;
 
-	*out = (struct whois){ .is_made = true };
+	*out = (struct whois){ .is_synthesized = true };
 	if (!read_prefix(&prefix, owner))
 		return;
 	enum status status = search_below(&search, &search.found, prefix,

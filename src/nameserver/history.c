@@ -242,7 +242,7 @@ history_find(struct whois *out, struct arena *arena,
 	char ocn[OCN_TEXT];
 	size_t n = 0;
 
-	*out = (struct whois){ .is_made = true };
+	*out = (struct whois){ .is_synthesized = true };
 	if (transfer_is_feed(ocn, owner)) {
 		out->is_refused = !reader->is_authority &&
 		    strcmp(ocn, reader->ocn) != 0;

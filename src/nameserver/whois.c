@@ -173,7 +173,7 @@ whois_subject(struct blob owner)
 bool
 whois_may_read(const struct keyring_key *key, const struct whois *whois)
 {
-	if (whois->is_made)
+	if (whois->is_synthesized)
 		return !whois->is_refused;
 	if (key == NULL)
 		return whois->is_for_subscriber;
@@ -245,7 +245,7 @@ whois_answer(struct reply *reply, const struct whois *whois,
 		return RCODE_NOERROR;
 	}
 	enum status status = section_put_negative(reply, version, zone,
-	    whois->is_made ? 0 : TTL_MAX);
+	    whois->is_synthesized ? 0 : TTL_MAX);
 	if (status == ERR_NOT_FOUND)
 		return RCODE_SERVFAIL;
 	if (status != OK)

@@ -40,7 +40,7 @@ struct whois {
 	char holder[OCN_TEXT]; /* of the number or block; "": none */
 	/* The records were synthesized for this query: they contain only what
 	 * the reader may see, and must not be cached. */
-	bool is_made;
+	bool is_synthesized;
 	bool is_refused;        /* the reader may not ask for that name */
 	bool is_paused;         /* because of too many failed PIN attempts */
 	bool is_for_subscriber; /* the reader gave the right PIN */
