@@ -159,7 +159,7 @@ look_up(void *arg)
 static enum status
 refuse_subscriber(struct whois *out, enum subscriber_result result)
 {
-	*out = (struct whois){ .is_paused = result == SUBSCRIBER_BACKOFF };
+	*out = (struct whois){ .is_in_backoff = result == SUBSCRIBER_BACKOFF };
 	return result == SUBSCRIBER_BUSY ? ERR_BUSY : ERR_REFUSED;
 }
 

@@ -204,7 +204,7 @@ answer_whois(struct exchange *exchange, const struct query_name *name,
 	if (!whois_may_read(key, whois) &&
 	    !successor_has_key(exchange->view->version, whois->holder, key))
 		return refuse(RCODE_REFUSED,
-		    whois->is_paused ? EDNS_ERROR_BLOCKED :
+		    whois->is_in_backoff ? EDNS_ERROR_BLOCKED :
 				       EDNS_ERROR_PROHIBITED);
 	if (reply->query->qclass == CLASS_IN)
 		reply->flags |= FLAG_AA;
