@@ -321,7 +321,7 @@ update_handler_accept(struct update_handler *handler,
 }
 
 static const struct update_answer bad_version = { .rcode = RCODE_BADVERS,
-	.words = "" };
+	.text = "" };
 
 static size_t
 on_unsigned(struct update_handler *handler, const struct arrival *arrival)
@@ -643,7 +643,7 @@ on_verified(struct update_handler *handler, const struct arrival *arrival,
 		answer = refuse(handler, refusal);
 		log_refused(handler, &tsig->key->name,
 		    net_origin_format(client, sizeof client, arrival->origin),
-		    answer.error_code, answer.words);
+		    answer.error_code, answer.text);
 	}
 	size_t len = write_answer(handler->env, m, tsig, answer, arrival->out,
 	    arrival->cap);
@@ -708,7 +708,7 @@ make_answer(struct update *update)
 		const char *general = status_text(submission->status);
 		counter_add(&handler->counters->undecided, 1);
 		log_refused_update(update, ERROR_CODE_NOT_DECIDED,
-		    answer.words[0] != '\0' ? answer.words : general);
+		    answer.text[0] != '\0' ? answer.text : general);
 		return (struct update_answer){ RCODE_SERVFAIL,
 			ERROR_CODE_NOT_DECIDED, general };
 	}
@@ -717,12 +717,12 @@ make_answer(struct update *update)
 	if (outcome->rcode == RCODE_NOERROR) {
 		counter_add(&handler->counters->done, 1);
 		/* The text of an undo already summarizes its warnings. */
-		if (outcome->n_warnings == 0 || answer.words[0] != '\0' ||
+		if (outcome->n_warnings == 0 || answer.text[0] != '\0' ||
 		    submission->request.actor.role != ROLE_AUTHORITY)
 			return answer;
-		answer.words = outcome->warnings[0].reason.text;
+		answer.text = outcome->warnings[0].reason.text;
 		const struct log_field fields[] = {
-			log_text("warning", answer.words),
+			log_text("warning", answer.text),
 			log_number("count", outcome->n_warnings),
 		};
 		if (!outcome->is_dry) /* nsupdate does not show the text */
@@ -733,11 +733,11 @@ make_answer(struct update *update)
 	/* RFC 8945 5.2.3: BADTIME tells the client the server's time */
 	if (outcome->error_code == ERROR_CODE_BAD_TIME)
 		update->tsig.error = RCODE_BADTIME;
-	if (answer.words[0] == '\0')
-		answer.words = error_code_text(outcome->error_code);
+	if (answer.text[0] == '\0')
+		answer.text = error_code_text(outcome->error_code);
 	if (outcome->validated !=
 	    VALIDATED_REPEAT) /* else it was logged before */
-		log_refused_update(update, outcome->error_code, answer.words);
+		log_refused_update(update, outcome->error_code, answer.text);
 	return answer;
 }
 
@@ -771,7 +771,7 @@ on_read(struct deferred *deferred)
 	}
 	if (!update->is_answered) {
 		struct update_answer answer = refuse(update->handler, refusal);
-		log_refused_update(update, answer.error_code, answer.words);
+		log_refused_update(update, answer.error_code, answer.text);
 		send_answer(update, answer);
 	}
 	net_release(update->ticket);

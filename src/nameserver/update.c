@@ -235,7 +235,7 @@ error_of(const struct update_answer *answer)
 		return EDNS_ERROR_NOT_AUTHORITATIVE;
 	switch (answer->rcode) {
 	case RCODE_NOERROR:
-		return answer->words[0] != '\0' ? EDNS_ERROR_OTHER :
+		return answer->text[0] != '\0' ? EDNS_ERROR_OTHER :
 						  EDNS_ERROR_NONE;
 	case RCODE_BADVERS:
 		return EDNS_ERROR_NONE;
@@ -261,5 +261,5 @@ update_reply(const struct message *m, const struct update_answer *answer,
 	if (limit < reply.limit && !m->is_encrypted)
 		reply.limit = limit > reply.len ? limit : reply.len;
 	return reply_finish_with_text(&reply, answer->rcode, error_of(answer),
-	    answer->words);
+	    answer->text);
 }

@@ -59,7 +59,7 @@ MUST_CHECK enum status update_read(struct arena *arena, struct request *out,
 struct update_answer {
 	uint16_t rcode; /* may be above 15 (RFC 6891) */
 	enum error_code error_code;
-	const char *words; /* why it was refused; "": no text */
+	const char *text; /* why it was refused; "": no text */
 };
 
 /*

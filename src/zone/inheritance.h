@@ -141,7 +141,7 @@ inheritance_number(struct inheritance outer, struct image_node *node,
 
 /* The inheritance of the names below a number, by the table above. */
 static inline struct inheritance
-inheritance_behind(struct inheritance outer, struct image_node *node,
+inheritance_below_number(struct inheritance outer, struct image_node *node,
     const struct stored *stored, unsigned n)
 {
 	struct inheritance number = inheritance_add(outer, node,
@@ -175,7 +175,7 @@ inheritance_asterisk(struct inheritance outer, struct image_node *node,
     const struct stored *stored, unsigned n)
 {
 	if (stored->number.template != NULL)
-		outer = inheritance_behind(outer, node, stored, n);
+		outer = inheritance_below_number(outer, node, stored, n);
 	if (stored->block.template == NULL) {
 		if (n == TN_DIGITS_MAX)
 			outer = inheritance_none(outer);

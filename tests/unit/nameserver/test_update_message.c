@@ -329,10 +329,10 @@ update_read__expands_without_end__refused(void **state)
 static void
 update_reply__refused__reason_for_edns(void **state)
 {
-	static const char words[] = "not the holder";
+	static const char text[] = "not the holder";
 	static const struct update_answer refused = { RCODE_REFUSED,
-		ERROR_CODE_NOT_HOLDER, words };
-	static const struct update_answer done = { .words = "" };
+		ERROR_CODE_NOT_HOLDER, text };
+	static const struct update_answer done = { .text = "" };
 	uint8_t out[UPDATE_REPLY_MAX];
 	struct message m;
 	struct message reply;
@@ -352,10 +352,10 @@ update_reply__refused__reason_for_edns(void **state)
 	assert_int_equal(message_parse(&m, packet.bytes, packet.len), OK);
 	size_t len = update_reply(&m, &refused, out, sizeof out, 100);
 	assert_int_equal(len,
-	    plain + EDNS_LEN + EDNS_ERROR_LEN + sizeof words - 1);
-	assert_memory_equal(out + len - sizeof words + 1, words,
-	    sizeof words - 1);
-	assert_int_equal(out[len - sizeof words], EDNS_ERROR_PROHIBITED);
+	    plain + EDNS_LEN + EDNS_ERROR_LEN + sizeof text - 1);
+	assert_memory_equal(out + len - sizeof text + 1, text,
+	    sizeof text - 1);
+	assert_int_equal(out[len - sizeof text], EDNS_ERROR_PROHIBITED);
 	len = update_reply(&m, &done, out, sizeof out, 100);
 	assert_int_equal(len, plain + EDNS_LEN);
 }
@@ -365,15 +365,15 @@ update_reply__refused__reason_for_edns(void **state)
 static void
 update_reply__small_client__text_truncated(void **state)
 {
-	char words[600];
+	char text[600];
 	const struct update_answer answer = { RCODE_SERVFAIL,
-		ERROR_CODE_NOT_DECIDED, words };
+		ERROR_CODE_NOT_DECIDED, text };
 	uint8_t out[UPDATE_REPLY_MAX];
 	struct message m;
 
 	(void)state;
-	for (size_t i = 0; i + 2 < sizeof words; i += 2)
-		memcpy(words + i, "\303\244", 3);
+	for (size_t i = 0; i + 2 < sizeof text; i += 2)
+		memcpy(text + i, "\303\244", 3);
 	begin_plain();
 	packet_opt(&packet, 512, 0, NULL, 0);
 	assert_int_equal(message_parse(&m, packet.bytes, packet.len), OK);
