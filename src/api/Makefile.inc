@@ -1,3 +1,5 @@
+EXTRA_DIST += src/api/README.md
+
 noinst_LIBRARIES += src/libapi.a
 src_libapi_a_SOURCES = \
 	src/api/calls.c \
@@ -102,7 +104,7 @@ CONSOLE = \
 	src/console/steps.js \
 	src/console/tel.js \
 	src/console/values.js
-EXTRA_DIST += $(CONSOLE) src/console/.prettierrc
+EXTRA_DIST += $(CONSOLE) src/console/.prettierrc src/console/README.md
 src/api/web/site.$(OBJEXT): $(CONSOLE)
 
 sbin_PROGRAMS += e164-web

@@ -1,3 +1,5 @@
+EXTRA_DIST += src/base/README.md
+
 noinst_LIBRARIES += src/libbase.a
 src_libbase_a_SOURCES = \
 	src/base/arena.c \

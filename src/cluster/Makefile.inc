@@ -1,3 +1,5 @@
+EXTRA_DIST += src/cluster/README.md
+
 noinst_LIBRARIES += src/libwire.a
 src_libwire_a_SOURCES = \
 	src/cluster/wire/forward.c \

@@ -1,3 +1,5 @@
+EXTRA_DIST += src/crypto/README.md
+
 noinst_LIBRARIES += src/libcrypto.a
 src_libcrypto_a_SOURCES = \
 	src/crypto/crypto.c \

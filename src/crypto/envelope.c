@@ -42,10 +42,10 @@ uint64_t
 envelope_key_id(const uint8_t public_key[ENVELOPE_KEY_LEN])
 {
 	uint8_t hash[crypto_generichash_BYTES];
-	struct reader r = reader_make(hash, sizeof hash);
 
 	crypto_generichash(hash, sizeof hash, public_key, ENVELOPE_KEY_LEN,
 	    NULL, 0);
+	struct reader r = reader_make(hash, sizeof hash);
 	return read_u64(&r);
 }
 

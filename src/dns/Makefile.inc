@@ -1,3 +1,5 @@
+EXTRA_DIST += src/dns/README.md
+
 noinst_LIBRARIES += src/libdns.a
 src_libdns_a_SOURCES = \
 	src/dns/cookie.c \

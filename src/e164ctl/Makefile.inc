@@ -1,3 +1,5 @@
+EXTRA_DIST += src/e164ctl/README.md
+
 noinst_LIBRARIES += src/libzonefile.a
 src_libzonefile_a_SOURCES = \
 	src/e164ctl/zonefile/carriers.c \

@@ -1,3 +1,5 @@
+EXTRA_DIST += src/e164d/README.md
+
 noinst_LIBRARIES += src/libe164d.a
 src_libe164d_a_SOURCES = \
 	src/e164d/deferred.h \

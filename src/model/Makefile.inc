@@ -1,3 +1,5 @@
+EXTRA_DIST += src/model/README.md
+
 noinst_LIBRARIES += src/libmodel.a
 src_libmodel_a_SOURCES = \
 	src/model/account.c \

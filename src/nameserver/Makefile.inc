@@ -1,3 +1,5 @@
+EXTRA_DIST += src/nameserver/README.md
+
 noinst_LIBRARIES += src/libnameserver.a
 src_libnameserver_a_SOURCES = \
 	src/nameserver/admission.c \

@@ -1,3 +1,5 @@
+EXTRA_DIST += src/net/README.md
+
 noinst_LIBRARIES += src/libnet.a
 src_libnet_a_SOURCES = \
 	src/net/address.c \

@@ -1,3 +1,5 @@
+EXTRA_DIST += src/paxos/README.md
+
 noinst_LIBRARIES += src/libpaxos.a
 src_libpaxos_a_SOURCES = \
 	src/paxos/acceptor.c \

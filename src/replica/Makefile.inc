@@ -1,3 +1,5 @@
+EXTRA_DIST += src/replica/README.md
+
 noinst_LIBRARIES += src/libreplica.a
 src_libreplica_a_SOURCES = \
 	src/replica/aging_expiry.c \

@@ -198,7 +198,7 @@ monitor_check(struct monitor *monitor, bool is_member)
 		    usage.max / IMAGE_SPARE_DIVISOR))) {
 		const struct log_field fields[] = {
 			log_number("used", usage.used >> 20),
-			log_number("most", usage.max >> 20),
+			log_number("max", usage.max >> 20),
 		};
 		log_event(LOG_IMAGE_LOW, LOG_FIELDS(fields));
 	}

@@ -1,3 +1,5 @@
+EXTRA_DIST += src/rules/README.md
+
 noinst_LIBRARIES += src/librules.a
 src_librules_a_SOURCES = \
 	src/rules/aging_rule.c \

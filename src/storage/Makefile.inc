@@ -1,3 +1,5 @@
+EXTRA_DIST += src/storage/README.md
+
 noinst_LIBRARIES += src/libjournal.a
 src_libjournal_a_SOURCES = \
 	src/storage/journal/append.c \

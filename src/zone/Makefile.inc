@@ -1,3 +1,5 @@
+EXTRA_DIST += src/zone/README.md
+
 noinst_LIBRARIES += src/libzone.a
 src_libzone_a_SOURCES = \
 	src/zone/chain.c \
