@@ -127,7 +127,8 @@ submit(struct session *session, struct pending *pending)
 	pthread_mutex_lock(&control->mutex);
 	control->bytes_in_flight += pending->len;
 	pthread_mutex_unlock(&control->mutex);
-	engine_thread_submit(control->service->engine_thread, &pending->submission);
+	engine_thread_submit(control->service->engine_thread,
+	    &pending->submission);
 }
 
 /* Remove the oldest returned request from the queue. NULL: it is empty. */

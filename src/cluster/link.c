@@ -113,8 +113,8 @@ link_fill(struct link *link)
 	consume(&link->in, 0); /* free the frame from link_next */
 	uint8_t *p = reserve(&link->in, RECORD_MAX);
 
-	enum tls_result turn = link->tls->ops->read(link->session, p, RECORD_MAX,
-	    &got);
+	enum tls_result turn = link->tls->ops->read(link->session, p,
+	    RECORD_MAX, &got);
 	if (turn == TLS_DONE)
 		link->in.end += got;
 	return turn;

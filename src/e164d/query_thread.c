@@ -63,13 +63,12 @@ client_rrl(void *arg, const struct tsig_state *tsig)
 	if (tsig != NULL && rate_limit_exempt(limit, tsig))
 		return RRL_PASS;
 	const struct client_key client = net_origin_client(own->origin);
-	enum rrl_action rrl = rate_limit_count(limit, &client,
-	    own->view.now_s);
+	enum rrl_action rrl = rate_limit_count(limit, &client, own->view.now_s);
 	if (rrl == RRL_PASS)
 		return rrl;
 	counter_add(&own->stats->queries
 			 .counters[rrl == RRL_SLIP ? QUERY_COUNTER_slipped :
-						       QUERY_COUNTER_dropped],
+						     QUERY_COUNTER_dropped],
 	    1);
 	log_limited(own, LOG_RATE_LIMITED);
 	return rrl;
@@ -128,7 +127,7 @@ apply_limits(struct query_thread *own)
 	own->client.is_allowed = own->allow_query.is_set ? client_is_allowed :
 							   NULL;
 	own->client.rrl = rate_limit_is_on(server->rate_limit) ? client_rrl :
-								  NULL;
+								 NULL;
 }
 
 static void *

@@ -125,8 +125,7 @@ rate_limit_count(struct rate_limit *limit, const struct client_key *client,
 	    (uint32_t)now_s);
 	if (answers == 0 || n <= answers)
 		return RRL_PASS;
-	return slip > 0 && (n - answers - 1) % slip == 0 ? RRL_SLIP :
-							   RRL_DROP;
+	return slip > 0 && (n - answers - 1) % slip == 0 ? RRL_SLIP : RRL_DROP;
 }
 
 /* Spend one token of a budget that refills at `rate` per second. */

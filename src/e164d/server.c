@@ -32,12 +32,14 @@ enum { TICK_MS = 1000 }; /* for flushing the log and saving key usage */
 static enum status
 start_writer(struct server *server, struct reason *reason)
 {
-	server->service.engine_thread = engine_thread_create(server->service.engine);
+	server->service
+	    .engine_thread = engine_thread_create(server->service.engine);
 
 	enum status status = cluster_open(&server->service.cluster,
 	    &server->service, reason);
-	return status == OK ? engine_thread_start(server->service.engine_thread) :
-			      status;
+	return status == OK ?
+	    engine_thread_start(server->service.engine_thread) :
+	    status;
 }
 
 static struct tsig_env

@@ -562,7 +562,8 @@ make_registrars(struct table *table)
 		put_text(table, "name=", row->name);
 		put_text(table,
 		    "state=", registrar_state_name(row->record.state));
-		put_text(table, "connected=", peer->is_connected ? "yes" : "no");
+		put_text(table,
+		    "connected=", peer->is_connected ? "yes" : "no");
 		if (peer->is_connected && peer->is_current)
 			put_count(table, "lag=", peer->lag);
 	}

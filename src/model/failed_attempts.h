@@ -135,6 +135,7 @@ bool guesses_refund(struct guesses_record *guesses,
 
 /* Whether to report the last wrong PIN to the authority: the count has just
  * reached the daily allowance, or 10, 100, ... times that. */
-bool guesses_should_report(const struct guesses_record *guesses, unsigned limit);
+bool guesses_should_report(const struct guesses_record *guesses,
+    unsigned limit);
 
 #endif

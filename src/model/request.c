@@ -382,7 +382,8 @@ actor_is_valid(const struct actor *actor)
 }
 
 void
-actor_set_local_user(struct actor *actor, const char *person, const char *registrar)
+actor_set_local_user(struct actor *actor, const char *person,
+    const char *registrar)
 {
 	size_t len = strlen(registrar);
 	size_t n = 0;

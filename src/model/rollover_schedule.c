@@ -181,7 +181,8 @@ enable(struct signing *signing, const struct signing_key *key, uint32_t now)
 }
 
 static const char *
-roll(struct signing *signing, const struct signing_command *command, uint32_t now)
+roll(struct signing *signing, const struct signing_command *command,
+    uint32_t now)
 {
 	bool is_emergency = command->verb == SIGNING_ROLL_NOW;
 	struct signing_key *new = &signing->keys[1];

@@ -36,8 +36,8 @@ struct view {
 	    struct node *out);
 	/*
 	 * Find the next public name with records below top, in owner order.
-	 * @param after the previous result, or a position from owner_subtree_end; len
-	 * 0: start at the beginning.
+	 * @param after the previous result, or a position from
+	 * owner_subtree_end; len 0: start at the beginning.
 	 * @return false if there are no more.
 	 */
 	bool (*next_below)(void *arg, struct blob top, struct blob after,

@@ -262,7 +262,8 @@ redirect(struct answer *a, const struct image_match *match,
 	write_bytes(&w, name.bytes, front);
 	write_bytes(&w, target.bytes, target.len);
 	if (w.bad ||
-	    !reply_commit(reply, SECTION_ANSWER, TYPE_CNAME, 1, writer_len(&w))) {
+	    !reply_commit(reply, SECTION_ANSWER, TYPE_CNAME, 1,
+		writer_len(&w))) {
 		reply_truncate(reply);
 		return STEP_DONE;
 	}

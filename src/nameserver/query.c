@@ -205,7 +205,7 @@ answer_whois(struct exchange *exchange, const struct query_name *name,
 	    !successor_has_key(exchange->view->version, whois->holder, key))
 		return refuse(RCODE_REFUSED,
 		    whois->is_in_backoff ? EDNS_ERROR_BLOCKED :
-				       EDNS_ERROR_PROHIBITED);
+					   EDNS_ERROR_PROHIBITED);
 	if (reply->query->qclass == CLASS_IN)
 		reply->flags |= FLAG_AA;
 	size_t zone = reply_suffix(reply, MESSAGE_HEADER, name->n_below - 1u);

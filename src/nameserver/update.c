@@ -236,7 +236,7 @@ error_of(const struct update_answer *answer)
 	switch (answer->rcode) {
 	case RCODE_NOERROR:
 		return answer->text[0] != '\0' ? EDNS_ERROR_OTHER :
-						  EDNS_ERROR_NONE;
+						 EDNS_ERROR_NONE;
 	case RCODE_BADVERS:
 		return EDNS_ERROR_NONE;
 	case RCODE_REFUSED:

@@ -42,7 +42,7 @@ struct whois {
 	 * the reader may see, and must not be cached. */
 	bool is_synthesized;
 	bool is_refused;        /* the reader may not ask for that name */
-	bool is_in_backoff;         /* because of too many failed PIN attempts */
+	bool is_in_backoff;     /* because of too many failed PIN attempts */
 	bool is_for_subscriber; /* the reader gave the right PIN */
 };
 

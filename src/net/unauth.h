@@ -16,7 +16,8 @@
 enum {
 	UNAUTH_MAX = 100,      /* of a class; net/sockets.c counts them */
 	UNAUTH_BUCKETS = 1024, /* networks that collide count together */
-	UNAUTH_HANDSHAKES = 100,   /* per second; see unauth_table_may_handshake */
+	UNAUTH_HANDSHAKES =
+	    100, /* per second; see unauth_table_may_handshake */
 	UNAUTH_SITE_HANDSHAKES = 5, /* the same */
 	UNAUTH_EXPECTED_FACTOR = 5, /* multiplies both, for UNAUTH_EXPECTED */
 };
@@ -59,8 +60,7 @@ void unauth_table_init(struct unauth_table *unauth_table);
 
 /* The connection that the caller must close before adding one.
  * @return NULL: none. */
-struct unauth_conn *unauth_table_victim(const struct unauth_table
-					      *unauth_table,
+struct unauth_conn *unauth_table_victim(const struct unauth_table *unauth_table,
     enum unauth_class class_);
 
 /* Add a connection whose key and owner are set. */

@@ -40,7 +40,8 @@ batch_fini(struct batch *batch)
 /* --- the view of the state that the rules read */
 
 /* Send a heartbeat if one is due. Followers elect a new leader after
- * PAXOS_ELECTION_MS of silence, and a single request can run longer than that. */
+ * PAXOS_ELECTION_MS of silence, and a single request can run longer than
+ * that. */
 static void
 stay_alive(struct batch *batch)
 {

@@ -39,7 +39,8 @@ needed_bytes(const struct monitor *monitor)
 {
 	uint64_t low = monitor->low_disk_bytes;
 	uint64_t more = journal_bytes_needed(monitor->consensus->journal) +
-	    STORE_WRITES * (uint64_t)store_pending_len(monitor->replica->store) +
+	    STORE_WRITES *
+		(uint64_t)store_pending_len(monitor->replica->store) +
 	    monitor->cache_bytes;
 
 	return more < UINT64_MAX - low ? low + more : UINT64_MAX;

@@ -97,7 +97,7 @@ struct engine_peer {
 	uint64_t lag;          /* chosen slots that it has not applied */
 	uint64_t lag_ms;       /* age of the oldest of these */
 	bool is_leader;
-	bool is_connected;       /* connected, or this registrar itself */
+	bool is_connected;  /* connected, or this registrar itself */
 	bool is_current;    /* applied_slot is recent: the leader hears from all
 	                  * registrars, the others only from the leader */
 	uint64_t silent_ms; /* since its last answer; 0 on a follower */

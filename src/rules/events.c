@@ -444,7 +444,7 @@ derive_key(struct deriving *deriving, const struct write_set_name *name)
 	};
 	const bool was_there = key_read(&before, name->before.rrsets) == OK;
 	enum event_kind kind = now.state == KEY_ACTIVE ? EVENT_KEY_MADE :
-							   EVENT_KEY_REVOKED;
+							 EVENT_KEY_REVOKED;
 	if (was_there && key_is_resealed(&before, &now))
 		kind = EVENT_KEY_RESEALED;
 	add(deriving, kind, NULL, blob_of_text(now.ocn))->detail = detail;

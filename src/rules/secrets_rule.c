@@ -56,8 +56,7 @@ check_tsig_key(struct validation *validation, const struct write_set_name *name)
 	struct key_record old;
 	struct key_record now;
 
-	if (key_read(&now, name->now.rrsets) != OK ||
-	    now.state != KEY_ACTIVE ||
+	if (key_read(&now, name->now.rrsets) != OK || now.state != KEY_ACTIVE ||
 	    (key_read(&old, name->before.rrsets) == OK &&
 		blob_equal(old.sealed, now.sealed)))
 		return OK;

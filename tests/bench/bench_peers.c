@@ -114,8 +114,8 @@ measure_peers(struct peer_end *ends, double *us)
 	ends[1].echoes = TURNS;
 	for (unsigned i = 0; i < TURNS; i++) {
 		double begin = now_us();
-		if (peers_send(ends[0].peers, 2, PEER_PAXOS, body, PEER_IMPORTANT) !=
-		    OK)
+		if (peers_send(ends[0].peers, 2, PEER_PAXOS, body,
+			PEER_IMPORTANT) != OK)
 			never("a connection");
 		peer_end_wait(&ends[0], &ends[0].n_received, i + 1);
 		us[i] = now_us() - begin;

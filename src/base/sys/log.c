@@ -38,7 +38,7 @@ static const struct {
 _Static_assert(sizeof rows / sizeof rows[0] == LOG_IDS, "a row for each event");
 
 static struct {
-	pthread_mutex_t mutex; /* guards the other members and stderr */
+	pthread_mutex_t mutex;  /* guards the other members and stderr */
 	struct log_style style; /* AUTO until stderr is examined */
 	enum log_level level;
 	struct log_limit limits[LOG_IDS];

@@ -57,14 +57,14 @@ log_number(const char *key, uint64_t number)
 #define LOG_FIELDS(fields) (fields), sizeof(fields) / sizeof((fields)[0])
 
 enum {
-	LOG_BURST = 10,  /* lines of one rate-limited event ... */
+	LOG_BURST = 10,    /* lines of one rate-limited event ... */
 	LOG_WINDOW_S = 10, /* ... per window of this many seconds */
 };
 
 /*
  * Log an event, unless its level is filtered out. Events that unauthenticated
- * clients can trigger are limited to LOG_BURST lines in LOG_WINDOW_S seconds, and
- * the excess is counted. If the log's reader stalls, lines are dropped and
+ * clients can trigger are limited to LOG_BURST lines in LOG_WINDOW_S seconds,
+ * and the excess is counted. If the log's reader stalls, lines are dropped and
  * counted.
  * @param fields those that the event's text names, and any others that help.
  */

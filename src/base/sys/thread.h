@@ -42,7 +42,7 @@ struct realtime {
 	bool is_allowed;
 	bool is_on;
 	unsigned n_sharing;    /* realtime threads per CPU */
-	uint64_t sample_ms;      /* time of last sample; monotonic */
+	uint64_t sample_ms;    /* time of last sample; monotonic */
 	uint64_t cpu_ms;       /* the thread's CPU time then */
 	uint64_t pause_end_ms; /* normal priority until then */
 };

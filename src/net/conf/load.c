@@ -210,7 +210,8 @@ check_required(struct loader *loader)
 	const struct location whole = { 0 };
 
 	for (size_t i = 0; i < option_table_len; i++) {
-		if (option_table[i].default_text == NULL && loader->seen[i] == 0)
+		if (option_table[i].default_text == NULL &&
+		    loader->seen[i] == 0)
 			diagnostic_print(&loader->diagnostics, whole,
 			    "'%s' is missing: %s", option_table[i].path,
 			    option_table[i].help);

@@ -13,9 +13,10 @@
 #define SIZE_LIMIT (UINT64_C(1) << 46)
 
 const struct option option_table[] = {
-#define OPTION(path, kind, field, companion, default_text, min, max, when, help)   \
+#define OPTION(path, kind, field, companion, default_text, min, max, when,     \
+    help)                                                                      \
 	{ path, KIND_##kind, offsetof(struct conf, field),                     \
-		offsetof(struct conf, companion), default_text, min, max,          \
+		offsetof(struct conf, companion), default_text, min, max,      \
 		AT_##when, help },
 #include "net/conf/conf.def"
 #undef OPTION

@@ -37,8 +37,8 @@ enum { OPTION_PATH_MAX = 64 }; /* bytes of a path with its NUL */
 struct option {
 	const char *path; /* "listen.dns" */
 	enum option_kind kind;
-	size_t offset;        /* of the field in struct conf */
-	size_t companion;     /* of its length or flag; else as offset */
+	size_t offset;            /* of the field in struct conf */
+	size_t companion;         /* of its length or flag; else as offset */
 	const char *default_text; /* default; NULL: required; "": unset */
 	uint64_t min;
 	uint64_t max;

@@ -369,14 +369,15 @@ value_set_defaults(struct conf *out)
 	memset(out, 0, sizeof *out);
 	for (size_t i = 0; i < option_table_len; i++) {
 		const struct option *option = &option_table[i];
-		if (option->default_text == NULL || option->default_text[0] == '\0')
+		if (option->default_text == NULL ||
+		    option->default_text[0] == '\0')
 			continue;
 		if (strcmp(option->default_text, "cores") == 0) {
 			out->threads = conf_cores();
 			continue;
 		}
-		enum status status = value_set(out, option, option->default_text,
-		    NULL);
+		enum status status = value_set(out, option,
+		    option->default_text, NULL);
 		ensure(status == OK);
 	}
 }

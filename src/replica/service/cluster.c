@@ -543,8 +543,7 @@ bool
 cluster_address(struct cluster *cluster, uint32_t registrar,
     struct net_address *out)
 {
-	return cluster != NULL &&
-	    peers_address(cluster->peers, registrar, out);
+	return cluster != NULL && peers_address(cluster->peers, registrar, out);
 }
 
 struct software

@@ -181,7 +181,8 @@ reload_into(struct reload *reload, FILE *out, char **text)
 		if (tls_expiry_s(reload->tls) != expiry_s)
 			applied.paths[applied.n++] = "the certificate";
 		report_changes(out, &applied, &waiting);
-		log_configure(reload->conf->log_format, reload->conf->log_level);
+		log_configure(reload->conf->log_format,
+		    reload->conf->log_level);
 		reload->on_change(reload->arg, reload->conf);
 	}
 	free(loaded);

@@ -262,7 +262,7 @@ replace_store(struct scrubber *scrubber)
 	if ((pass->is_snapshot_corrupt ||
 		(pass->segment != 0 && pass->segment != scrubber->bypassed) ||
 		!journal_headers_are_intact(engine_journal(scrubber->service
-							      ->engine))) &&
+							       ->engine))) &&
 	    (now.voters < 2 || !now.has_quorum))
 		return finish(scrubber, SCRUB_AT_RISK,
 		    "the store is corrupt, too, and no peer can repair it: do "

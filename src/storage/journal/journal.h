@@ -276,7 +276,8 @@ struct journal_span {
 	uint64_t pruned_slot;
 	uint64_t live_len;     /* bytes of the segments that are not archived */
 	uint64_t archived_len; /* bytes of the archive on the disk */
-	uint64_t since_snapshot_len; /* bytes, uncompressed, of archived segments
+	uint64_t
+	    since_snapshot_len; /* bytes, uncompressed, of archived segments
 	                        * with slots after snapshot_slot */
 	/* The last slot in the segment or chunk that has first_slot; 0 if that
 	 * is the current segment. */

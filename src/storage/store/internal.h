@@ -154,9 +154,10 @@ struct store {
 	pthread_t writer;
 	struct checkpointer checkpointer;
 
-	atomic_bool tolerates_disk_errors; /* since store_tolerate_disk_errors */
-	atomic_bool has_failed;            /* set under `lock`, never cleared */
-	struct reason failure; /* does not change after has_failed */
+	atomic_bool
+	    tolerates_disk_errors; /* since store_tolerate_disk_errors */
+	atomic_bool has_failed;    /* set under `lock`, never cleared */
+	struct reason failure;     /* does not change after has_failed */
 
 	pthread_mutex_t error_lock;
 	char error[ERROR_CAP]; /* first message from Berkeley DB; "": none */
@@ -225,8 +226,8 @@ int env_close(struct store *store);
 enum status env_status(struct store *store, int error, const char *doing,
     struct reason *reason);
 
-/* Handle a failed write: end the process, or after store_tolerate_disk_errors just set
- * has_failed. Parameters as env_status. Not under `lock`. */
+/* Handle a failed write: end the process, or after store_tolerate_disk_errors
+ * just set has_failed. Parameters as env_status. Not under `lock`. */
 void env_fail(struct store *store, int error, const char *doing);
 
 /* env_status for reads. A disk error fails the store, because a registrar that

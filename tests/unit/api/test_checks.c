@@ -31,7 +31,7 @@ set_up(void **state)
 		snprintf(row->name, sizeof row->name, "r%u", i + 1);
 		row->record.state = REGISTRAR_VOTER;
 		f.cluster.peers[i].is_connected = f.cluster.peers[i]
-						 .is_current = true;
+						      .is_current = true;
 		if (i > 0)
 			f.software[i] = (struct software){
 				.version = PACKAGE_VERSION

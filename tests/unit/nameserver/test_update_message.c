@@ -353,8 +353,7 @@ update_reply__refused__reason_for_edns(void **state)
 	size_t len = update_reply(&m, &refused, out, sizeof out, 100);
 	assert_int_equal(len,
 	    plain + EDNS_LEN + EDNS_ERROR_LEN + sizeof text - 1);
-	assert_memory_equal(out + len - sizeof text + 1, text,
-	    sizeof text - 1);
+	assert_memory_equal(out + len - sizeof text + 1, text, sizeof text - 1);
 	assert_int_equal(out[len - sizeof text], EDNS_ERROR_PROHIBITED);
 	len = update_reply(&m, &done, out, sizeof out, 100);
 	assert_int_equal(len, plain + EDNS_LEN);

@@ -257,7 +257,8 @@ net_start_tls__many_handshakes__only_unknown_refused(void **state)
 		if (i > UNAUTH_HANDSHAKES)
 			net_trust(net, &address, 1);
 		raw_peer_begin(&link, &tls, &address);
-		assert_int_equal(raw_peer_handshake(&link), i != UNAUTH_HANDSHAKES);
+		assert_int_equal(raw_peer_handshake(&link),
+		    i != UNAUTH_HANDSHAKES);
 		link_close(&link);
 	}
 	net_stop(net);

@@ -22,8 +22,7 @@ unauth_table_victim__slots_left__none(void **state)
 	(void)state;
 	unauth_table_init(&unauth_table);
 	for (unsigned i = 0; i < UNAUTH_MAX; i++) {
-		assert_null(unauth_table_victim(&unauth_table,
-		    UNAUTH_SILENT));
+		assert_null(unauth_table_victim(&unauth_table, UNAUTH_SILENT));
 		enter(&one[i], 1, UNAUTH_SILENT);
 	}
 	assert_ptr_equal(unauth_table_victim(&unauth_table, UNAUTH_SILENT),

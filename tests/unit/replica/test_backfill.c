@@ -167,8 +167,7 @@ journal_prune__chunks__oldest_go_for_good(void **state)
 	    ERR_NOT_FOUND);
 	for (uint64_t last = 10; last <= 20; last += 10) {
 		assert_int_equal(span_of(f).oldest_end, last);
-		assert_int_equal(journal_prune(f->journal, last, 0,
-				     &f->reason),
+		assert_int_equal(journal_prune(f->journal, last, 0, &f->reason),
 		    OK);
 		assert_int_equal(span_of(f).pruned_slot, last);
 	}
@@ -289,8 +288,7 @@ journal_reset__same_hash__old_slots_stay(void **state)
 	}
 	for (uint64_t last = 10; last <= LAST; last += 10) {
 		assert_int_equal(span_of(f).oldest_end, last);
-		assert_int_equal(journal_prune(f->journal, last, 0,
-				     &f->reason),
+		assert_int_equal(journal_prune(f->journal, last, 0, &f->reason),
 		    OK);
 	}
 	assert_int_equal(span_of(f).first_slot, SKIP_TO + 2);
