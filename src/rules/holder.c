@@ -186,7 +186,7 @@ struct private_names_walk {
 	const struct write_set_name *around; /* the block or number */
 	size_t top_len;                      /* owner bytes before the digits */
 	size_t prefix_len; /* owner bytes of the block's prefix */
-	private_names_visitor *visit;
+	private_name_fn *visit;
 };
 
 static enum status
@@ -224,7 +224,7 @@ visit_owner(void *arg, struct blob owner)
 /* @param top whois_top or pin_top. */
 static enum status
 visit_below(struct validation *validation, struct write_set_name *block,
-    struct blob top, private_names_visitor *visit)
+    struct blob top, private_name_fn *visit)
 {
 	const struct view *view = validation->env->view;
 	struct private_names_walk walk = { .validation = validation,
@@ -243,14 +243,14 @@ visit_below(struct validation *validation, struct write_set_name *block,
 
 enum status
 private_names_each_whois(struct validation *validation,
-    struct write_set_name *block, private_names_visitor *visit)
+    struct write_set_name *block, private_name_fn *visit)
 {
 	return visit_below(validation, block, whois_top, visit);
 }
 
 enum status
 private_names_each_pin(struct validation *validation,
-    struct write_set_name *block, private_names_visitor *visit)
+    struct write_set_name *block, private_name_fn *visit)
 {
 	return visit_below(validation, block, pin_top, visit);
 }

@@ -82,7 +82,7 @@ struct owner ocn_owner(struct blob ocn);
 
 /* @param number owner of a number or smaller block. @return see
  * validation.h. */
-typedef enum status private_names_visitor(struct validation *validation,
+typedef enum status private_name_fn(struct validation *validation,
     struct blob number);
 
 /*
@@ -93,7 +93,7 @@ typedef enum status private_names_visitor(struct validation *validation,
  * @return see validation.h; or what visit returned.
  */
 MUST_CHECK enum status private_names_each_whois(struct validation *validation,
-    struct write_set_name *block, private_names_visitor *visit);
+    struct write_set_name *block, private_name_fn *visit);
 
 /*
  * The same for numbers with a PIN or port code. Failed-attempt counters at
@@ -102,6 +102,6 @@ MUST_CHECK enum status private_names_each_whois(struct validation *validation,
  * them.
  */
 MUST_CHECK enum status private_names_each_pin(struct validation *validation,
-    struct write_set_name *block, private_names_visitor *visit);
+    struct write_set_name *block, private_name_fn *visit);
 
 #endif

@@ -75,7 +75,7 @@ bench-query: tests/bench/bench_query
 EXTRA_PROGRAMS += tests/bench/bench_journal
 tests_bench_bench_journal_SOURCES = tests/bench/bench_journal.c
 
-# The cost of judging alone.
+# The cost of validation alone.
 EXTRA_PROGRAMS += tests/bench/bench_rules
 tests_bench_bench_rules_SOURCES = tests/bench/bench_rules.c \
 	tests/unit/rules/fake_view.c tests/unit/rules/fake_view.h \

@@ -1,4 +1,4 @@
-"""A group of three with carriers and numbers, e164-web, and a browser."""
+"""A cluster of three with carriers and numbers, e164-web, and a browser."""
 
 import os
 import pathlib

@@ -556,7 +556,7 @@ class Latecomer(unittest.TestCase):
         first.stop()
         fourth.stop()
         third.launch()
-        bed.until("the whole state",
+        bed.until("the snapshot",
                   lambda: "event=snapshot-received" in third.log_text())
         bed.until("the start after it", lambda: "event=ready" in
                   third.log_text().partition("to restart with")[2])

@@ -135,7 +135,7 @@ class Past(unittest.TestCase):
     def test_3_partitioned_comes_back(self):
         """Nobody has the changes that it lacks: it gets the state."""
         self.cluster.heal()
-        bed.until("the whole state",
+        bed.until("the snapshot",
                   lambda: "event=snapshot-received" in self.late.log_text())
         self.late.ctl("wait")
         self.cluster.settle()

@@ -67,7 +67,7 @@ class Case(unittest.TestCase):
 
 @bed.slow
 class Broken(Case):
-    """doc/peer-protocol.md "Whole states": what came is not sent again."""
+    """doc/peer-protocol.md "Snapshots": what was received is not sent again."""
 
     def test_line_that_never_lasts(self):
         """Begun anew it would never end: each connection brings a quarter."""

@@ -1019,7 +1019,7 @@ class FullDisk(Small):
         leader = self.cluster.leader()
         others = [one for one in self.cluster.members if one is not leader]
         bed.leave_space(leader.directory, 20 << 20)
-        bed.until("another leads",
+        bed.until("a new leader",
                   lambda: others[0].status()["leader"] in
                   [one.name for one in others], 10)
         for _ in range(10):

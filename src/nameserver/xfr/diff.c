@@ -261,7 +261,7 @@ is_too_large(const struct diffs *all, const struct diff *diff)
 		return diff->arena.total > DIFF_LIST_MAX;
 	for (const struct diff *one = all->first; one != NULL;
 	     one = one->next) {
-		if (!is_list(&one->range) && one->n_users > 0)
+		if (!is_list(&one->range) && one->refcount > 0)
 			bytes += one->arena.total +
 			    (one->rewind != NULL ? rewind_bytes(one->rewind) :
 						   0);
@@ -346,7 +346,7 @@ diff_acquire(struct diffs *all, const struct diff_range *range)
 		diff->next = all->first;
 		all->first = diff;
 	}
-	diff->n_users++;
+	diff->refcount++;
 	return diff;
 }
 
@@ -356,7 +356,7 @@ drop(struct diff **link)
 {
 	struct diff *diff = *link;
 
-	require(diff->n_users == 0);
+	require(diff->refcount == 0);
 	*link = diff->next;
 	rewind_destroy(diff->rewind);
 	arena_fini(&diff->arena);
@@ -366,14 +366,14 @@ drop(struct diff **link)
 void
 diff_release(struct diffs *all, struct diff *diff)
 {
-	if (diff == NULL || --diff->n_users > 0)
+	if (diff == NULL || --diff->refcount > 0)
 		return;
 	const bool is_cached = diff->status == OK && !is_list(&diff->range) &&
 	    diff->arena.total <= DIFF_CACHED_MAX;
 	/* free it, or the cached one that it replaces */
 	for (struct diff **link = &all->first; *link != NULL;
 	     link = &(*link)->next) {
-		if ((*link)->n_users == 0 && (*link == diff) != is_cached) {
+		if ((*link)->refcount == 0 && (*link == diff) != is_cached) {
 			drop(link);
 			return;
 		}

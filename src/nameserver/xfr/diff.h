@@ -91,7 +91,7 @@ struct diff {
 	struct diff_range range;
 	uint64_t to_slot;
 	bool is_signed;
-	unsigned n_users;
+	unsigned refcount;
 	enum status status; /* ERR_BUSY while it is computed */
 	uint64_t slot;      /* the next one to revert */
 	size_t read_len;    /* bytes of changesets so far */

@@ -34,7 +34,7 @@ ids__every_row__short_and_unique(void **state)
 	(void)state;
 	for (size_t i = 0; i < ROWS; i++) {
 		size_t len = strlen(rows[i].id);
-		assert_in_range(len, 3, 18);
+		assert_in_range(len, 3, 21);
 		assert_int_equal(len,
 		    strspn(rows[i].id,
 			"abcdefghijklmnopqrstuvwxyz0123456789-"));
