@@ -4,8 +4,8 @@ noinst_LIBRARIES += src/libzone.a
 src_libzone_a_SOURCES = \
 	src/zone/chain.c \
 	src/zone/chain.h \
-	src/zone/decimal.c \
-	src/zone/decimal.h \
+	src/zone/digit_node.c \
+	src/zone/digit_node.h \
 	src/zone/emit.c \
 	src/zone/find.c \
 	src/zone/holdings.c \

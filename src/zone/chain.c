@@ -126,8 +126,8 @@ search_below(struct search *search, struct blob top, bool with_digits)
 	static const uint8_t labels[] = "*0123456789";
 	struct tn tn = { 0 };
 	size_t used = top.len > 0 ? e164_name_read(&tn, top.data, top.len) : 0;
-	const struct decimal *node = place_node(search->version, tn,
-	    tn_count(tn) / DECIMAL_SPAN);
+	const struct digit_node *node = place_node(search->version, tn,
+	    tn_count(tn) / DIGIT_NODE_SPAN);
 	struct blob rest = { top.len > 0 ? top.data + used : NULL,
 		top.len - used };
 

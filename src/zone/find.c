@@ -1,6 +1,6 @@
 /*
  * Looks up a name (RFC 1034 4.3.2 step 3, RFC 4592 3.3). It reads at most six
- * decimal nodes and, for a name with non-digit labels, searches one trie: once,
+ * digit nodes and, for a name with non-digit labels, searches one trie: once,
  * or once per label if there are delegations. The first pass finds the stored
  * records; a second pass over the same nodes finds what the name inherits
  * (inheritance.h). Any thread may call this.
@@ -9,7 +9,7 @@
 
 #include "base/compiler.h"
 #include "dns/tn.h"
-#include "zone/decimal.h"
+#include "zone/digit_node.h"
 #include "zone/inheritance.h"
 #include "zone/place.h"
 #include "zone/region_layout.h"
@@ -22,11 +22,11 @@ struct finder {
 	const uint8_t *base;
 	const struct qname *qname;
 	struct image_match *out;
-	const struct decimal *node;
+	const struct digit_node *node;
 	unsigned used; /* length of the node's prefix */
 	uint32_t data; /* stored at the name that was found; 0: none */
 	/* the nodes visited; NULL after the last */
-	const struct decimal *path[DECIMAL_LEVELS];
+	const struct digit_node *path[DIGIT_NODE_LEVELS];
 };
 
 static void
@@ -59,7 +59,7 @@ find_cut(struct finder *f, unsigned n)
 		unsigned key = depth == 3 ?
 		    next_digits(f, 3) :
 		    near_key(f->qname->tn, f->used, depth);
-		uint32_t data = decimal_get(f->node, group, key);
+		uint32_t data = digit_node_get(f->node, group, key);
 		if (!data_has_cut(f->base, data))
 			continue;
 		set(f, MATCH_CUT, data, f->used + depth);
@@ -79,16 +79,16 @@ find_wildcard(struct finder *f, unsigned deepest)
 	unsigned depth = deepest;
 
 	while (depth > 0 &&
-	    !decimal_exists(f->node, depth, next_digits(f, depth)))
+	    !digit_node_exists(f->node, depth, next_digits(f, depth)))
 		depth--;
 	size_t labels = f->used + depth;
-	if (depth == DECIMAL_SPAN) {
+	if (depth == DIGIT_NODE_SPAN) {
 		/* a '*' below it would be in a child, and there is none */
 		set(f, MATCH_NONE, 0, labels);
 		return;
 	}
 	unsigned key = near_key(f->qname->tn, f->used, depth);
-	uint32_t asterisk = decimal_get(f->node, GROUP_WILDCARDS, key);
+	uint32_t asterisk = digit_node_get(f->node, GROUP_WILDCARDS, key);
 	if (asterisk != 0) {
 		set(f, MATCH_WILDCARD, asterisk, labels);
 		return;
@@ -97,7 +97,7 @@ find_wildcard(struct finder *f, unsigned deepest)
 	 * records */
 	static const uint8_t ASTERISK[] = { 1, '*' };
 	const struct leaf *exact = NULL;
-	uint32_t trie = decimal_get(f->node, GROUP_TRIES, key);
+	uint32_t trie = digit_node_get(f->node, GROUP_TRIES, key);
 	bool is_empty = trie_encloser(f->base, trie,
 			    (struct blob){ ASTERISK, sizeof ASTERISK },
 			    &exact) != 0;
@@ -111,11 +111,11 @@ find_number(struct finder *f, unsigned depth)
 	enum group group = depth == 3 ? GROUP_FAR : GROUP_NEAR;
 	unsigned key = depth == 3 ? next_digits(f, 3) :
 				    near_key(f->qname->tn, f->used, depth);
-	uint32_t data = decimal_get(f->node, group, key);
+	uint32_t data = digit_node_get(f->node, group, key);
 
 	if (data != 0) {
 		set(f, MATCH_EXACT, data, f->qname->n_labels);
-	} else if (decimal_exists(f->node, depth, next_digits(f, depth))) {
+	} else if (digit_node_exists(f->node, depth, next_digits(f, depth))) {
 		set(f, MATCH_EMPTY, 0, f->qname->n_labels);
 	} else {
 		find_wildcard(f, depth - 1);
@@ -188,8 +188,8 @@ find_other(struct finder *f, unsigned depth)
 	struct blob owner = f->qname->owner;
 	struct blob rest = { owner.data + digits_len, owner.len - digits_len };
 	unsigned key = near_key(f->qname->tn, f->used, depth);
-	uint32_t trie = decimal_get(f->node, GROUP_TRIES, key);
-	uint32_t asterisk = decimal_get(f->node, GROUP_WILDCARDS, key);
+	uint32_t trie = digit_node_get(f->node, GROUP_TRIES, key);
+	uint32_t asterisk = digit_node_get(f->node, GROUP_WILDCARDS, key);
 	const struct leaf *exact = NULL;
 	size_t known = trie_encloser(f->base, trie, rest, &exact);
 
@@ -231,25 +231,26 @@ find_stored(struct finder *f, const struct image_version *version)
 	}
 	for (;;) {
 		f->node = ref_at(f->base, ref);
-		f->path[f->used / DECIMAL_SPAN] = f->node;
+		f->path[f->used / DIGIT_NODE_SPAN] = f->node;
 		unsigned left = qname->n_digits - f->used;
 		if (f->node->cuts != 0 &&
-		    find_cut(f, left < DECIMAL_SPAN ? left : DECIMAL_SPAN))
+		    find_cut(f,
+			left < DIGIT_NODE_SPAN ? left : DIGIT_NODE_SPAN))
 			return;
-		if (left < DECIMAL_SPAN + (is_other ? 0u : 1u)) {
+		if (left < DIGIT_NODE_SPAN + (is_other ? 0u : 1u)) {
 			if (is_other)
 				find_other(f, left);
 			else
 				find_number(f, left);
 			return;
 		}
-		ref = decimal_get(f->node, GROUP_CHILDREN,
+		ref = digit_node_get(f->node, GROUP_CHILDREN,
 		    tn_triple(qname->tn, f->used));
 		if (ref == 0) {
-			find_wildcard(f, DECIMAL_SPAN);
+			find_wildcard(f, DIGIT_NODE_SPAN);
 			return;
 		}
-		f->used += DECIMAL_SPAN;
+		f->used += DIGIT_NODE_SPAN;
 	}
 }
 
@@ -273,15 +274,15 @@ find_digits(const struct image_version *version, struct tn tn, unsigned n)
  * @return as inheritance_asterisk. */
 static inline struct inheritance
 serve_asterisk(const struct image_version *version,
-    const struct decimal *const *path, struct inheritance outer,
+    const struct digit_node *const *path, struct inheritance outer,
     struct image_node *node, unsigned n)
 {
 	const uint8_t *base = version_base(version);
-	const uint32_t number = prefix_number(path[(n - 1) / DECIMAL_SPAN],
+	const uint32_t number = prefix_number(path[(n - 1) / DIGIT_NODE_SPAN],
 	    node->tn, n);
 	struct stored stored = { .number = data_at(base, number),
 		.block = data_at(base,
-		    prefix_get(path[n / DECIMAL_SPAN], GROUP_WILDCARDS,
+		    prefix_get(path[n / DIGIT_NODE_SPAN], GROUP_WILDCARDS,
 			node->tn, n)) };
 
 	if (number != 0)
@@ -292,21 +293,23 @@ serve_asterisk(const struct image_version *version,
 /* Bit i is set if a number or block is stored at the first i digits of tn, for
  * 0 < i < n. @param path the nodes along tn. */
 static unsigned
-find_stored_above(const struct decimal *const *path, struct tn tn, unsigned n)
+find_stored_above(const struct digit_node *const *path, struct tn tn,
+    unsigned n)
 {
 	unsigned found = 0;
 
-	for (unsigned used = 0; used < n; used += DECIMAL_SPAN) {
-		const struct decimal *node = *path++;
+	for (unsigned used = 0; used < n; used += DIGIT_NODE_SPAN) {
+		const struct digit_node *node = *path++;
 		/* most nodes on the way have neither */
 		if ((node->count[GROUP_WILDCARDS] | node->count[GROUP_NEAR] |
 			node->count[GROUP_FAR]) == 0)
 			continue;
-		unsigned here = decimal_near_path(node, GROUP_WILDCARDS, tn,
+		unsigned here = digit_node_near_path(node, GROUP_WILDCARDS, tn,
 				    used) |
-		    decimal_near_path(node, GROUP_NEAR, tn, used);
-		if (decimal_find(node, GROUP_FAR, tn_triple(tn, used)) != NULL)
-			here |= 1u << DECIMAL_SPAN;
+		    digit_node_near_path(node, GROUP_NEAR, tn, used);
+		if (digit_node_find(node, GROUP_FAR, tn_triple(tn, used)) !=
+		    NULL)
+			here |= 1u << DIGIT_NODE_SPAN;
 		found |= here << used;
 	}
 	return found & ((1u << n) - 2);
@@ -318,7 +321,7 @@ find_stored_above(const struct decimal *const *path, struct tn tn, unsigned n)
  * @return false if there are none.
  */
 static bool
-serve(const struct image_version *version, const struct decimal *const *path,
+serve(const struct image_version *version, const struct digit_node *const *path,
     struct image_node *node, unsigned n, bool is_asterisk)
 {
 	struct inheritance outer = { 0 };
@@ -333,7 +336,7 @@ serve(const struct image_version *version, const struct decimal *const *path,
 	}
 	struct stored stored = {
 		.number = data_at(version_base(version),
-		    prefix_number(path[(n - 1) / DECIMAL_SPAN], node->tn, n))
+		    prefix_number(path[(n - 1) / DIGIT_NODE_SPAN], node->tn, n))
 	};
 	if (stored.number.template == NULL && outer.first < outer.end)
 		stored.digits = find_digits(version, node->tn, n);
@@ -389,7 +392,7 @@ bool
 image_find_exact(const struct image_version *version, struct blob owner,
     struct image_node *out)
 {
-	const struct decimal *path[DECIMAL_LEVELS] = { NULL };
+	const struct digit_node *path[DIGIT_NODE_LEVELS] = { NULL };
 	struct place place;
 
 	place_of(&place, owner);
@@ -401,10 +404,10 @@ image_find_exact(const struct image_version *version, struct blob owner,
 		return out->first < out->end;
 	}
 	path[0] = place_node(version, place.tn, 0);
-	for (unsigned i = 1; i <= n / DECIMAL_SPAN; i++)
+	for (unsigned i = 1; i <= n / DIGIT_NODE_SPAN; i++)
 		path[i] = prefix_node(version_base(version), path[i - 1],
-		    place.tn, i * DECIMAL_SPAN);
-	const unsigned siblings = prefix_digits(path[(n - 1) / DECIMAL_SPAN],
+		    place.tn, i * DIGIT_NODE_SPAN);
+	const unsigned siblings = prefix_digits(path[(n - 1) / DIGIT_NODE_SPAN],
 	    place.tn, n - 1);
 	if ((siblings >> tn_digit(place.tn, n - 1) & 1) != 0)
 		return serve(version, path, out, n, place.rest.len > 0);
@@ -473,17 +476,18 @@ image_wildcards(const struct image_version *version, struct tn tn)
 	uint32_t out = 0;
 
 	for (unsigned used = 0; ref != 0 && used <= count;
-	     used += DECIMAL_SPAN) {
-		const struct decimal *node = ref_at(base, ref);
+	     used += DIGIT_NODE_SPAN) {
+		const struct digit_node *node = ref_at(base, ref);
 		for (unsigned depth = 0;
-		     depth < DECIMAL_SPAN && used + depth <= count; depth++) {
+		     depth < DIGIT_NODE_SPAN && used + depth <= count;
+		     depth++) {
 			unsigned key = near_key(tn, used, depth);
-			if (decimal_get(node, GROUP_WILDCARDS, key) != 0)
+			if (digit_node_get(node, GROUP_WILDCARDS, key) != 0)
 				out |= 1u << (used + depth);
 		}
-		ref = used + DECIMAL_SPAN > count ?
+		ref = used + DIGIT_NODE_SPAN > count ?
 		    0 :
-		    decimal_get(node, GROUP_CHILDREN, tn_triple(tn, used));
+		    digit_node_get(node, GROUP_CHILDREN, tn_triple(tn, used));
 	}
 	return out;
 }
@@ -496,21 +500,22 @@ image_is_delegated(const struct image_version *version, struct tn tn)
 	uint32_t ref = version->root;
 
 	for (unsigned used = 0; ref != 0 && used < count;
-	     used += DECIMAL_SPAN) {
-		const struct decimal *node = ref_at(base, ref);
+	     used += DIGIT_NODE_SPAN) {
+		const struct digit_node *node = ref_at(base, ref);
 		for (unsigned depth = 1; node->cuts != 0 &&
-		     depth <= DECIMAL_SPAN && used + depth <= count;
+		     depth <= DIGIT_NODE_SPAN && used + depth <= count;
 		     depth++) {
-			uint32_t data = depth == DECIMAL_SPAN ?
-			    decimal_get(node, GROUP_FAR, tn_triple(tn, used)) :
-			    decimal_get(node, GROUP_NEAR,
+			uint32_t data = depth == DIGIT_NODE_SPAN ?
+			    digit_node_get(node, GROUP_FAR,
+				tn_triple(tn, used)) :
+			    digit_node_get(node, GROUP_NEAR,
 				near_key(tn, used, depth));
 			if (data_has_cut(base, data))
 				return true;
 		}
-		ref = used + DECIMAL_SPAN > count ?
+		ref = used + DIGIT_NODE_SPAN > count ?
 		    0 :
-		    decimal_get(node, GROUP_CHILDREN, tn_triple(tn, used));
+		    digit_node_get(node, GROUP_CHILDREN, tn_triple(tn, used));
 	}
 	return false;
 }
@@ -519,29 +524,29 @@ bool
 image_is_full(const struct image_version *version, struct tn prefix)
 {
 	const uint8_t *base = version_base(version);
-	unsigned depth = tn_count(prefix) % DECIMAL_SPAN;
+	unsigned depth = tn_count(prefix) % DIGIT_NODE_SPAN;
 	unsigned used = tn_count(prefix) - depth;
 	uint32_t ref = version->root;
 
-	for (unsigned i = 0; i < used && ref != 0; i += DECIMAL_SPAN)
-		ref = decimal_get(ref_at(base, ref), GROUP_CHILDREN,
+	for (unsigned i = 0; i < used && ref != 0; i += DIGIT_NODE_SPAN)
+		ref = digit_node_get(ref_at(base, ref), GROUP_CHILDREN,
 		    tn_triple(prefix, i));
 	if (ref == 0)
 		return false;
-	const struct decimal *node = ref_at(base, ref);
+	const struct digit_node *node = ref_at(base, ref);
 	if (depth == 0)
 		return node->count[GROUP_FAR] == GROUP_ENTRIES_MAX;
 	/* they are in NEAR: 10 in each of 100 children, or 100 in each of 10 */
 	unsigned n_each = depth == 1 ? 10 : 100;
 	unsigned first_key = depth == 1 ? 0 : 10;
 	for (unsigned i = 0; i < GROUP_ENTRIES_MAX / n_each; i++) {
-		ref = decimal_get(node, GROUP_CHILDREN,
+		ref = digit_node_get(node, GROUP_CHILDREN,
 		    tn_triple(prefix, used) + i);
 		for (unsigned key = first_key; key < first_key + n_each;
 		     key++) {
 			if (ref == 0 ||
-			    decimal_get(ref_at(base, ref), GROUP_NEAR, key) ==
-				0)
+			    digit_node_get(ref_at(base, ref), GROUP_NEAR,
+				key) == 0)
 				return false;
 		}
 	}

@@ -5,7 +5,7 @@
 #include "zone/image.h"
 
 #include "base/check.h"
-#include "zone/decimal.h"
+#include "zone/digit_node.h"
 #include "zone/region_layout.h"
 
 #include <string.h>
@@ -52,9 +52,9 @@ image_check_invariants(const struct image *image)
 	}
 	ensure(current->next == 0 && current->retired.first == 0);
 	if (current->root != 0) {
-		const struct decimal *root = ref_at(base, current->root);
-		decimal_check_invariants(root);
-		ensure(!region->is_open || !decimal_is_own(region, root));
+		const struct digit_node *root = ref_at(base, current->root);
+		digit_node_check_invariants(root);
+		ensure(!region->is_open || !digit_node_is_own(region, root));
 	}
 	if (image->candidate != 0) {
 		version = ref_at(base, image->candidate);
@@ -106,7 +106,7 @@ image_layout(void)
 {
 	static const uint16_t ORDER = 1; /* reveals the byte order */
 	static const size_t SIZES[] = { IMAGE_LAYOUT, sizeof(struct image),
-		sizeof(struct image_version), sizeof(struct decimal),
+		sizeof(struct image_version), sizeof(struct digit_node),
 		TEMPLATE_HEAD };
 	uint32_t out = *(const uint8_t *)&ORDER;
 

@@ -6,7 +6,7 @@
  * version, the candidate, by copy-on-write: it copies the nodes on the path to
  * each change and shares the others with the previous version.
  *
- *	version -> decimal node: three digits a level        decimal.h
+ *	version -> digit node: three digits a level        digit_node.h
  *	               |-- child nodes: more digits below
  *	               |-- data of names at 1, 2 and 3 digits, and of '*'
  *	               |   below them
@@ -228,7 +228,7 @@ struct image_match {
  * Look up a name according to RFC 1034 4.3.2 (step 3) and RFC 4592 3.3: a zone
  * cut on the way down wins, then the name itself, then the wildcard below its
  * closest encloser. The apex is not a cut. Derived names are treated like
- * stored ones. Reads at most 6 decimal nodes.
+ * stored ones. Reads at most 6 digit nodes.
  */
 void image_find(const struct image_version *version, const struct qname *qname,
     struct image_match *out);

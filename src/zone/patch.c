@@ -7,7 +7,7 @@
 #include "zone/image.h"
 
 #include "base/check.h"
-#include "zone/decimal.h"
+#include "zone/digit_node.h"
 #include "zone/place.h"
 #include "zone/region_layout.h"
 #include "zone/trie.h"
@@ -18,7 +18,7 @@ struct path {
 	struct image_version *version;
 	struct tn tn;
 	unsigned level; /* of the last node */
-	uint32_t ref[DECIMAL_LEVELS];
+	uint32_t ref[DIGIT_NODE_LEVELS];
 };
 
 /* Update the parent's reference after the node of this level has moved. */
@@ -29,9 +29,11 @@ path_link(struct path *path, unsigned level)
 
 	for (; level > 0; level--) {
 		uint32_t before = path->ref[level - 1];
-		unsigned key = tn_triple(path->tn, (level - 1) * DECIMAL_SPAN);
-		enum status status = decimal_put(region, &path->ref[level - 1],
-		    GROUP_CHILDREN, key, path->ref[level]);
+		unsigned key = tn_triple(path->tn,
+		    (level - 1) * DIGIT_NODE_SPAN);
+		enum status status = digit_node_put(region,
+		    &path->ref[level - 1], GROUP_CHILDREN, key,
+		    path->ref[level]);
 		if (status != OK)
 			return status;
 		if (path->ref[level - 1] == before)
@@ -47,18 +49,19 @@ path_own(struct path *path)
 {
 	struct region *region = &path->image->region;
 
-	require(path->level < DECIMAL_LEVELS);
+	require(path->level < DIGIT_NODE_LEVELS);
 	for (unsigned i = 0; i <= path->level; i++) {
 		uint32_t ref = i == 0 ?
 		    path->version->root :
-		    decimal_get(region_at(region, path->ref[i - 1]),
+		    digit_node_get(region_at(region, path->ref[i - 1]),
 			GROUP_CHILDREN,
-			tn_triple(path->tn, (i - 1) * DECIMAL_SPAN));
+			tn_triple(path->tn, (i - 1) * DIGIT_NODE_SPAN));
 		path->ref[i] = ref;
-		if (ref != 0 && decimal_is_own(region, region_at(region, ref)))
+		if (ref != 0 &&
+		    digit_node_is_own(region, region_at(region, ref)))
 			continue;
-		path->ref[i] = ref == 0 ? decimal_create(region) :
-					  decimal_copy(region, ref);
+		path->ref[i] = ref == 0 ? digit_node_create(region) :
+					  digit_node_copy(region, ref);
 		if (path->ref[i] == 0)
 			return ERR_FULL;
 		enum status status = path_link(path, i);
@@ -76,7 +79,7 @@ path_add_holder(struct path *path, uint32_t data)
 	const uint64_t bits = holder != NULL ? holdings_bits(holder) : 0;
 
 	for (unsigned i = 0; i <= path->level; i++) {
-		struct decimal *node = region_at(&path->image->region,
+		struct digit_node *node = region_at(&path->image->region,
 		    path->ref[i]);
 		node->holders |= bits;
 	}
@@ -90,11 +93,12 @@ path_prune(struct path *path)
 	unsigned level = path->level;
 
 	for (; level > 0; level--) {
-		if (!decimal_is_empty(region_at(region, path->ref[level])))
+		if (!digit_node_is_empty(region_at(region, path->ref[level])))
 			break;
-		decimal_drop(region, path->ref[level]);
-		unsigned key = tn_triple(path->tn, (level - 1) * DECIMAL_SPAN);
-		enum status status = decimal_remove(region,
+		digit_node_drop(region, path->ref[level]);
+		unsigned key = tn_triple(path->tn,
+		    (level - 1) * DIGIT_NODE_SPAN);
+		enum status status = digit_node_remove(region,
 		    &path->ref[level - 1], GROUP_CHILDREN, key);
 		if (status != OK)
 			return status;
@@ -126,7 +130,7 @@ path_set(struct path *path, const struct place *place, uint32_t data)
 	uint32_t value = data;
 
 	if (place->kind == PLACE_LEAF) {
-		value = decimal_get(region_at(region, *ref), place->group,
+		value = digit_node_get(region_at(region, *ref), place->group,
 		    place->key);
 		enum status status = data != 0 ?
 		    trie_put(region, &value, place->rest, data) :
@@ -135,8 +139,8 @@ path_set(struct path *path, const struct place *place, uint32_t data)
 			return status;
 	}
 	if (value == 0)
-		return decimal_remove(region, ref, place->group, place->key);
-	return decimal_put(region, ref, place->group, place->key, value);
+		return digit_node_remove(region, ref, place->group, place->key);
+	return digit_node_put(region, ref, place->group, place->key, value);
 }
 
 /*
@@ -185,13 +189,13 @@ path_check_invariants(const struct path *path, uint32_t data)
 	const uint64_t bits = holder != NULL ? holdings_bits(holder) : 0;
 
 	for (unsigned level = 0; level <= path->level; level++) {
-		const struct decimal *node = place_node(path->version, path->tn,
-		    level);
+		const struct digit_node *node = place_node(path->version,
+		    path->tn, level);
 		if (node == NULL) /* pruned */
 			break;
-		decimal_check_invariants(node);
-		ensure(decimal_is_own(&path->image->region, node));
-		ensure(level == 0 || !decimal_is_empty(node));
+		digit_node_check_invariants(node);
+		ensure(digit_node_is_own(&path->image->region, node));
+		ensure(level == 0 || !digit_node_is_empty(node));
 		ensure((node->holders & bits) == bits);
 	}
 }
@@ -220,10 +224,10 @@ replace(struct image *image, const struct place *place, uint32_t before,
 		status = path_set(&path, place, after);
 		if (status != OK)
 			return status;
-		struct decimal *node = region_at(&image->region,
+		struct digit_node *node = region_at(&image->region,
 		    path.ref[path.level]);
 		node->cuts += cuts;
-		if (decimal_is_empty(node))
+		if (digit_node_is_empty(node))
 			status = path_prune(&path);
 		else if (path.ref[path.level] != own)
 			status = path_link(&path, path.level);

@@ -15,9 +15,9 @@ place_of(struct place *out, struct blob owner)
 	out->digits = tn_count(out->tn);
 	out->rest = (struct blob){ owner.data + used, owner.len - used };
 	out->kind = PLACE_SLOT;
-	unsigned depth = out->digits % DECIMAL_SPAN;
+	unsigned depth = out->digits % DIGIT_NODE_SPAN;
 	if (out->rest.len > 0) {
-		out->level = out->digits / DECIMAL_SPAN;
+		out->level = out->digits / DIGIT_NODE_SPAN;
 		if (is_asterisk(out->rest)) {
 			out->group = GROUP_WILDCARDS;
 		} else {
@@ -25,27 +25,27 @@ place_of(struct place *out, struct blob owner)
 			out->group = GROUP_TRIES;
 		}
 	} else if (depth == 0) {
-		out->level = out->digits / DECIMAL_SPAN - 1;
+		out->level = out->digits / DIGIT_NODE_SPAN - 1;
 		out->group = GROUP_FAR;
-		out->key = tn_triple(out->tn, out->level * DECIMAL_SPAN);
+		out->key = tn_triple(out->tn, out->level * DIGIT_NODE_SPAN);
 		return;
 	} else {
-		out->level = out->digits / DECIMAL_SPAN;
+		out->level = out->digits / DIGIT_NODE_SPAN;
 		out->group = GROUP_NEAR;
 	}
-	out->key = near_key(out->tn, out->level * DECIMAL_SPAN, depth);
+	out->key = near_key(out->tn, out->level * DIGIT_NODE_SPAN, depth);
 }
 
-const struct decimal *
+const struct digit_node *
 place_node(const struct image_version *version, struct tn tn, unsigned level)
 {
 	const uint8_t *base = version_base(version);
 	uint32_t ref = version->root;
 
-	require(level * DECIMAL_SPAN <= tn_count(tn));
+	require(level * DIGIT_NODE_SPAN <= tn_count(tn));
 	for (unsigned i = 0; ref != 0 && i < level; i++)
-		ref = decimal_get(ref_at(base, ref), GROUP_CHILDREN,
-		    tn_triple(tn, i * DECIMAL_SPAN));
+		ref = digit_node_get(ref_at(base, ref), GROUP_CHILDREN,
+		    tn_triple(tn, i * DIGIT_NODE_SPAN));
 	return ref == 0 ? NULL : ref_at(base, ref);
 }
 
@@ -54,11 +54,11 @@ place_data(const struct image_version *version, const struct place *place)
 {
 	if (place->kind == PLACE_APEX)
 		return version->apex;
-	const struct decimal *node = place_node(version, place->tn,
+	const struct digit_node *node = place_node(version, place->tn,
 	    place->level);
 	if (node == NULL)
 		return 0;
-	uint32_t ref = decimal_get(node, place->group, place->key);
+	uint32_t ref = digit_node_get(node, place->group, place->key);
 	if (place->kind == PLACE_SLOT)
 		return ref;
 	const struct leaf *leaf = trie_get(version_base(version), ref,

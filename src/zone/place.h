@@ -1,6 +1,6 @@
 /*
  * The place of a name: its position in the tree. Its leading digits select a
- * decimal node and a key in it; any remaining labels select a leaf of a trie.
+ * digit node and a key in it; any remaining labels select a leaf of a trie.
  *
  *	owner               digits  group, digits in the node      rest
  *	(apex)              0       the version's apex
@@ -18,7 +18,7 @@
 #include "base/bytes.h"
 #include "dns/tn.h"
 #include "model/attribute.h"
-#include "zone/decimal.h"
+#include "zone/digit_node.h"
 #include "zone/region_layout.h"
 
 #include <stdbool.h>
@@ -53,7 +53,7 @@ is_asterisk(struct blob rest)
 void place_of(struct place *out, struct blob owner);
 
 /* The node of a level along the digits of tn, or NULL. */
-const struct decimal *place_node(const struct image_version *version,
+const struct digit_node *place_node(const struct image_version *version,
     struct tn tn, unsigned level);
 
 /* The data at a place; 0: none. */
@@ -79,53 +79,54 @@ pool_digits_set(struct digits_range *digits, struct image_data pool)
  */
 
 /* The node of a prefix. @param above that of its parent. */
-static inline const struct decimal *
-prefix_node(const uint8_t *base, const struct decimal *above, struct tn tn,
+static inline const struct digit_node *
+prefix_node(const uint8_t *base, const struct digit_node *above, struct tn tn,
     unsigned n)
 {
-	if (above == NULL || n % DECIMAL_SPAN != 0)
+	if (above == NULL || n % DIGIT_NODE_SPAN != 0)
 		return above;
-	uint32_t ref = decimal_get(above, GROUP_CHILDREN,
-	    tn_triple(tn, n - DECIMAL_SPAN));
+	uint32_t ref = digit_node_get(above, GROUP_CHILDREN,
+	    tn_triple(tn, n - DIGIT_NODE_SPAN));
 	return ref != 0 ? ref_at(base, ref) : NULL;
 }
 
 /* The data at a prefix; 0: none. @param above the node of its parent. */
 static inline uint32_t
-prefix_number(const struct decimal *above, struct tn tn, unsigned n)
+prefix_number(const struct digit_node *above, struct tn tn, unsigned n)
 {
-	const unsigned depth = n % DECIMAL_SPAN;
+	const unsigned depth = n % DIGIT_NODE_SPAN;
 
 	if (above == NULL)
 		return 0;
 	if (depth == 0)
-		return decimal_get(above, GROUP_FAR,
-		    tn_triple(tn, n - DECIMAL_SPAN));
-	return decimal_get(above, GROUP_NEAR, near_key(tn, n - depth, depth));
+		return digit_node_get(above, GROUP_FAR,
+		    tn_triple(tn, n - DIGIT_NODE_SPAN));
+	return digit_node_get(above, GROUP_NEAR,
+	    near_key(tn, n - depth, depth));
 }
 
 /* What a prefix has in WILDCARDS or TRIES of its node; 0: nothing. */
 static inline uint32_t
-prefix_get(const struct decimal *node, enum group group, struct tn tn,
+prefix_get(const struct digit_node *node, enum group group, struct tn tn,
     unsigned n)
 {
-	const unsigned depth = n % DECIMAL_SPAN;
+	const unsigned depth = n % DIGIT_NODE_SPAN;
 
 	return node == NULL || node->count[group] == 0 ?
 	    0 :
-	    decimal_get(node, group, near_key(tn, n - depth, depth));
+	    digit_node_get(node, group, near_key(tn, n - depth, depth));
 }
 
 /* Bit d is set if the prefix that is longer by digit d exists. */
 static inline unsigned
-prefix_digits(const struct decimal *node, struct tn tn, unsigned n)
+prefix_digits(const struct digit_node *node, struct tn tn, unsigned n)
 {
-	const unsigned depth = n % DECIMAL_SPAN;
+	const unsigned depth = n % DIGIT_NODE_SPAN;
 	const unsigned key = near_key(tn, n - depth, depth);
 
 	if (node == NULL)
 		return 0;
-	return decimal_digits(node, depth,
+	return digit_node_digits(node, depth,
 	    depth == 0 ? 0 : key - (depth == 2 ? 10 : 0));
 }
 

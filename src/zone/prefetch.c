@@ -12,7 +12,7 @@
  */
 #include "zone/prefetch.h"
 
-#include "zone/decimal.h"
+#include "zone/digit_node.h"
 #include "zone/region_layout.h"
 
 enum {
@@ -34,14 +34,14 @@ fetch(const void *p, unsigned lines)
 static unsigned
 last_used(struct tn tn)
 {
-	return (tn_count(tn) - 1) / DECIMAL_SPAN * DECIMAL_SPAN;
+	return (tn_count(tn) - 1) / DIGIT_NODE_SPAN * DIGIT_NODE_SPAN;
 }
 
 /* Whether the look-up is at a node, and its number lies further down. */
 static bool
 goes_deeper(const struct image_prefetch *p, unsigned used)
 {
-	return p->at != NULL && used + DECIMAL_SPAN < tn_count(p->number);
+	return p->at != NULL && used + DIGIT_NODE_SPAN < tn_count(p->number);
 }
 
 /* Descend one level from the nodes with a prefix of `used` digits.
@@ -57,7 +57,7 @@ descend(const uint8_t *base, struct image_prefetch *batch, size_t n,
 	for (p = batch; p < end; p++) {
 		if (!goes_deeper(p, used))
 			continue;
-		p->at = decimal_find(p->at, GROUP_CHILDREN,
+		p->at = digit_node_find(p->at, GROUP_CHILDREN,
 		    tn_triple(p->number, used));
 		fetch(p->at, 1);
 	}
@@ -65,7 +65,7 @@ descend(const uint8_t *base, struct image_prefetch *batch, size_t n,
 		if (!goes_deeper(p, used))
 			continue;
 		p->at = ref_at(base, *(const uint32_t *)p->at);
-		if (goes_deeper(p, used + DECIMAL_SPAN))
+		if (goes_deeper(p, used + DIGIT_NODE_SPAN))
 			fetch(p->at, INNER_LINES);
 		else
 			fetch(p->at, LAST_LINES);
@@ -76,14 +76,14 @@ descend(const uint8_t *base, struct image_prefetch *batch, size_t n,
 
 /* The address of the reference to a number's data in its last node, or NULL. */
 static const uint32_t *
-find_data(const struct decimal *node, struct tn tn)
+find_data(const struct digit_node *node, struct tn tn)
 {
 	unsigned used = last_used(tn);
 	unsigned left = tn_count(tn) - used;
 
-	if (left == DECIMAL_SPAN)
-		return decimal_find(node, GROUP_FAR, tn_triple(tn, used));
-	return decimal_find(node, GROUP_NEAR, near_key(tn, used, left));
+	if (left == DIGIT_NODE_SPAN)
+		return digit_node_find(node, GROUP_FAR, tn_triple(tn, used));
+	return digit_node_find(node, GROUP_NEAR, near_key(tn, used, left));
 }
 
 void
@@ -99,7 +99,7 @@ image_prefetch(const struct image_version *version,
 	for (p = batch; p < end; p++)
 		p->at = tn_count(p->number) > 0 ? root : NULL;
 	for (unsigned used = 0; descend(base, batch, n, used);)
-		used += DECIMAL_SPAN;
+		used += DIGIT_NODE_SPAN;
 	for (p = batch; p < end; p++) {
 		if (p->at != NULL)
 			p->at = find_data(p->at, p->number);

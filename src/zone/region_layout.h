@@ -5,7 +5,7 @@
  *	struct image (at offset 0) --> current, candidate: struct image_version
  *	                           --> oldest -> next -> ... -> current
  *
- *	version -- root ----> struct decimal (decimal.h)
+ *	version -- root ----> struct digit_node (digit_node.h)
  *	        -- apex ----> data of the apex
  *	        -- retired -> blocks to free when it is released
  *

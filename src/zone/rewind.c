@@ -13,7 +13,7 @@
 
 #include "base/check.h"
 #include "dns/tn.h"
-#include "zone/decimal.h"
+#include "zone/digit_node.h"
 #include "zone/inheritance.h"
 #include "zone/place.h"
 #include "zone/region_layout.h"
@@ -44,8 +44,8 @@ struct prefix {
 };
 
 struct level {
-	const struct decimal *node;         /* of the version, or NULL */
-	const struct decimal *overlay_node; /* the same in the overlay */
+	const struct digit_node *node;         /* of the version, or NULL */
+	const struct digit_node *overlay_node; /* the same in the overlay */
 	struct prefix sides[SIDES];
 	enum stage stage;
 	const struct leaf *leaf; /* the next one in the overlay's trie */

@@ -8,7 +8,7 @@
 #include "base/check.h"
 #include "base/compiler.h"
 #include "dns/tn.h"
-#include "zone/decimal.h"
+#include "zone/digit_node.h"
 #include "zone/place.h"
 #include "zone/region_layout.h"
 #include "zone/trie.h"
@@ -241,7 +241,7 @@ image_next_below(const struct image_version *version, struct blob top,
  * what follows the number itself: its '*', or after three digits its child.
  */
 
-_Static_assert((int)NUMBERS_LEVELS == (int)DECIMAL_LEVELS, "one for a node");
+_Static_assert((int)NUMBERS_LEVELS == (int)DIGIT_NODE_LEVELS, "one for a node");
 
 static unsigned
 position_of(enum group group, unsigned key)
@@ -265,7 +265,7 @@ static bool
 is_wanted(const struct numbers_walk *walk, enum group group, uint32_t ref)
 {
 	if (group == GROUP_CHILDREN) {
-		const struct decimal *child = ref_at(walk->base, ref);
+		const struct digit_node *child = ref_at(walk->base, ref);
 		return (child->holders & walk->bits) == walk->bits;
 	}
 	if (walk->bits == 0)
@@ -278,7 +278,7 @@ is_wanted(const struct numbers_walk *walk, enum group group, uint32_t ref)
 static void
 enter(struct numbers_walk *walk, uint32_t ref, struct tn tn)
 {
-	const struct decimal *node = ref_at(walk->base, ref);
+	const struct digit_node *node = ref_at(walk->base, ref);
 	struct numbers_level *level = &walk->levels[walk->n_levels++];
 	uint16_t keys[GROUP_ENTRIES_MAX];
 
@@ -286,7 +286,7 @@ enter(struct numbers_walk *walk, uint32_t ref, struct tn tn)
 	for (enum group group = 0; group < GROUP_COUNT; group++) {
 		if (group == GROUP_TRIES || node->count[group] == 0)
 			continue;
-		const uint32_t *refs = decimal_entries(node, group, keys);
+		const uint32_t *refs = digit_node_entries(node, group, keys);
 		for (unsigned i = 0; i < node->count[group]; i++)
 			__builtin_prefetch(ref_at(walk->base, refs[i]));
 		for (unsigned i = 0; i < node->count[group]; i++) {
@@ -314,19 +314,19 @@ pop_entry(const uint8_t *base, struct numbers_level *level, enum group *group,
 
 	const unsigned digits[] = { at / 2 / 121, at / 2 / 11 % 11,
 		at / 2 % 11 };
-	const struct decimal *node = ref_at(base, level->node);
+	const struct digit_node *node = ref_at(base, level->node);
 	const unsigned used = tn_count(level->tn);
 	const bool is_below = at % 2 == 1;
 	unsigned depth = 0;
 	*tn = level->tn;
-	while (depth < DECIMAL_SPAN && digits[depth] != 0)
+	while (depth < DIGIT_NODE_SPAN && digits[depth] != 0)
 		(void)tn_push(tn, digits[depth++] - 1);
-	if (depth == DECIMAL_SPAN) {
+	if (depth == DIGIT_NODE_SPAN) {
 		*group = is_below ? GROUP_CHILDREN : GROUP_FAR;
-		return decimal_get(node, *group, tn_triple(*tn, used));
+		return digit_node_get(node, *group, tn_triple(*tn, used));
 	}
 	*group = is_below ? GROUP_WILDCARDS : GROUP_NEAR;
-	return decimal_get(node, *group, near_key(*tn, used, depth));
+	return digit_node_get(node, *group, near_key(*tn, used, depth));
 }
 
 void

@@ -17,7 +17,8 @@ enum walk_names {
 
 /* The state of a walk at one prefix of the current name. */
 struct walk_level {
-	const struct decimal *node; /* holds its children; NULL: it has none */
+	const struct digit_node
+	    *node; /* holds its children; NULL: it has none */
 	struct stored stored;
 	struct inheritance outer;
 	struct inheritance inner;
@@ -59,7 +60,7 @@ bool image_walk_next(struct image_walk *walk);
 
 /*
  * A walk over numbers and blocks: all, or those of one carrier. It skips
- * subtrees in which the carrier has nothing (decimal.holders), so a small
+ * subtrees in which the carrier has nothing (digit_node.holders), so a small
  * carrier's walk is short even in a large zone.
  */
 

@@ -5,7 +5,7 @@
 
 #include "base/check.h"
 #include "base/reason.h"
-#include "zone/decimal.h"
+#include "zone/digit_node.h"
 #include "zone/region_layout.h"
 #include "thorough.h"
 #include "unit/zone/verify.h"
@@ -610,7 +610,7 @@ image_verify__corruption__reported(void **state)
 	image_commit(f.image, 1, 1);
 	struct region *region = &f.image->region;
 	struct image_version *version = region_at(region, f.image->current);
-	struct decimal *root = region_at(region, version->root);
+	struct digit_node *root = region_at(region, version->root);
 
 	version->names++;
 	assert_corrupt(&f, "counts");
@@ -620,7 +620,7 @@ image_verify__corruption__reported(void **state)
 	root->cuts--;
 	unsigned key = 0;
 	uint32_t value = 0;
-	assert_true(decimal_entry(root, GROUP_NEAR, 0, &key, &value));
+	assert_true(digit_node_entry(root, GROUP_NEAR, 0, &key, &value));
 	const uint8_t *values = NULL;
 	const struct template *form = data_template(version_base(version),
 	    value, &values);
@@ -682,9 +682,9 @@ image_check_invariants__corrupt_field__fails(void **state)
 	image_commit(f.image, 1, 1);
 	struct region *region = &f.image->region;
 	struct image_version *version = region_at(region, f.image->current);
-	struct decimal *root = region_at(region, version->root);
+	struct digit_node *root = region_at(region, version->root);
 	struct template *template = region_at(region,
-	    decimal_get(root, GROUP_NEAR, 1));
+	    digit_node_get(root, GROUP_NEAR, 1));
 	struct holding *holding = region_at(region, template->holding);
 	void *const fields[] = { &region->log.first, &region->own_free[3],
 		&f.image->candidate, &version->self, &version->next,

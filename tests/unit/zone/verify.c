@@ -9,7 +9,7 @@
  */
 #include "unit/zone/verify.h"
 
-#include "zone/decimal.h"
+#include "zone/digit_node.h"
 #include "zone/trie.h"
 #include "zone/place.h"
 #include "zone/region_layout.h"
@@ -198,20 +198,20 @@ check_entry(struct checker *c, enum group group, uint32_t value, unsigned level)
 	return !c->is_bad && is_number && data_has_cut(c->base, value);
 }
 
-/* Check a node and what is below it. The recursion is at most DECIMAL_LEVELS
+/* Check a node and what is below it. The recursion is at most DIGIT_NODE_LEVELS
  * deep. */
 static void
 check_node(struct checker *c, uint32_t ref, unsigned level)
 {
-	const struct decimal *node = ref_at(c->base, ref);
+	const struct digit_node *node = ref_at(c->base, ref);
 	uint32_t cuts = 0;
 
-	if (level >= DECIMAL_LEVELS) {
+	if (level >= DIGIT_NODE_LEVELS) {
 		bad(c, "node too deep", ref);
 		return;
 	}
-	decimal_check_invariants(node);
-	if (level > 0 && decimal_is_empty(node)) {
+	digit_node_check_invariants(node);
+	if (level > 0 && digit_node_is_empty(node)) {
 		bad(c, "empty node", ref);
 		return;
 	}
@@ -221,9 +221,9 @@ check_node(struct checker *c, uint32_t ref, unsigned level)
 		unsigned key = 0;
 		uint32_t value = 0;
 		for (unsigned i = 0;
-		     !c->is_bad && decimal_entry(node, g, i, &key, &value);
+		     !c->is_bad && digit_node_entry(node, g, i, &key, &value);
 		     i++) {
-			if (decimal_get(node, g, key) != value)
+			if (digit_node_get(node, g, key) != value)
 				bad(c, "entry not found by its key", ref);
 			else
 				cuts += check_entry(c, g, value, level);

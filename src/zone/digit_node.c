@@ -1,8 +1,8 @@
 /*
- * Reads and modifies a single decimal node. patch.c maintains the path of nodes
+ * Reads and modifies a single digit node. patch.c maintains the path of nodes
  * above it.
  */
-#include "zone/decimal.h"
+#include "zone/digit_node.h"
 
 #include "base/check.h"
 
@@ -10,7 +10,7 @@
 
 enum { NODE_UNITS_MAX = 1400 }; /* words, if all groups are full */
 
-_Static_assert(sizeof(struct decimal) / 8 + 3 * (NEAR_WORDS + 112 / 2) +
+_Static_assert(sizeof(struct digit_node) / 8 + 3 * (NEAR_WORDS + 112 / 2) +
 	    2 * (FAR_WORDS + RANK_WORDS + 1000 / 2) <=
 	NODE_UNITS_MAX,
     "largest node");
@@ -42,7 +42,7 @@ is_sparse(enum group group, unsigned count)
 }
 
 static uint64_t *
-group_words(struct decimal *node, enum group group)
+group_words(struct digit_node *node, enum group group)
 {
 	return (uint64_t *)(void *)node + node->at[group];
 }
@@ -62,14 +62,14 @@ group_n_keys(enum group group)
 }
 
 static const uint64_t *
-const_words(const struct decimal *node, enum group group)
+const_words(const struct digit_node *node, enum group group)
 {
 	return (const uint64_t *)(const void *)node + node->at[group];
 }
 
 /* Whether the group has a key from first to last. */
 static bool
-any_in(const struct decimal *node, enum group group, unsigned first,
+any_in(const struct digit_node *node, enum group group, unsigned first,
     unsigned last)
 {
 	unsigned count = node->count[group];
@@ -97,7 +97,7 @@ any_in(const struct decimal *node, enum group group, unsigned first,
 }
 
 static bool
-any_near(const struct decimal *node, unsigned first, unsigned last)
+any_near(const struct digit_node *node, unsigned first, unsigned last)
 {
 	return any_in(node, GROUP_NEAR, first, last) ||
 	    any_in(node, GROUP_WILDCARDS, first, last) ||
@@ -105,14 +105,15 @@ any_near(const struct decimal *node, unsigned first, unsigned last)
 }
 
 static bool
-any_far(const struct decimal *node, unsigned first, unsigned last)
+any_far(const struct digit_node *node, unsigned first, unsigned last)
 {
 	return any_in(node, GROUP_CHILDREN, first, last) ||
 	    any_in(node, GROUP_FAR, first, last);
 }
 
 bool
-decimal_exists(const struct decimal *node, unsigned depth, unsigned digits)
+digit_node_exists(const struct digit_node *node, unsigned depth,
+    unsigned digits)
 {
 	if (depth == 3)
 		return any_far(node, digits, digits);
@@ -127,7 +128,7 @@ decimal_exists(const struct decimal *node, unsigned depth, unsigned digits)
 /* Divide the keys from `first` on into ten ranges of `width`.
  * @return bit d is set if the group has a key in range d. */
 static unsigned
-ranges_in(const struct decimal *node, enum group group, unsigned first,
+ranges_in(const struct digit_node *node, enum group group, unsigned first,
     unsigned width)
 {
 	const unsigned count = node->count[group];
@@ -157,7 +158,8 @@ ranges_in(const struct decimal *node, enum group group, unsigned first,
 }
 
 unsigned
-decimal_digits(const struct decimal *node, unsigned depth, unsigned digits)
+digit_node_digits(const struct digit_node *node, unsigned depth,
+    unsigned digits)
 {
 	const unsigned width = depth == 0 ? 100 : depth == 1 ? 10 : 1;
 	unsigned out = 0;
@@ -178,7 +180,7 @@ decimal_digits(const struct decimal *node, unsigned depth, unsigned digits)
 }
 
 bool
-decimal_is_empty(const struct decimal *node)
+digit_node_is_empty(const struct digit_node *node)
 {
 	for (enum group g = 0; g < GROUP_COUNT; g++)
 		if (node->count[g] != 0)
@@ -187,27 +189,27 @@ decimal_is_empty(const struct decimal *node)
 }
 
 bool
-decimal_is_own(const struct region *region, const struct decimal *node)
+digit_node_is_own(const struct region *region, const struct digit_node *node)
 {
 	return ((uint64_t)node->generation_high << 32 | node->generation_low) ==
 	    region->generation;
 }
 
 static void
-stamp(const struct region *region, struct decimal *node)
+stamp(const struct region *region, struct digit_node *node)
 {
 	node->generation_low = (uint32_t)region->generation;
 	node->generation_high = (uint16_t)(region->generation >> 32);
 }
 
 uint32_t
-decimal_create(struct region *region)
+digit_node_create(struct region *region)
 {
-	uint32_t ref = region_alloc(region, sizeof(struct decimal));
+	uint32_t ref = region_alloc(region, sizeof(struct digit_node));
 
 	if (ref == 0)
 		return 0;
-	struct decimal *node = region_at(region, ref);
+	struct digit_node *node = region_at(region, ref);
 	memset(node, 0, sizeof *node);
 	stamp(region, node);
 	node->end = sizeof *node / 8;
@@ -217,16 +219,16 @@ decimal_create(struct region *region)
 }
 
 uint32_t
-decimal_copy(struct region *region, uint32_t ref)
+digit_node_copy(struct region *region, uint32_t ref)
 {
-	const struct decimal *old = region_at(region, ref);
+	const struct digit_node *old = region_at(region, ref);
 	size_t bytes = (size_t)old->end * 8;
 
-	require(!decimal_is_own(region, old));
+	require(!digit_node_is_own(region, old));
 	uint32_t made = region_alloc(region, bytes);
 	if (made == 0)
 		return 0;
-	struct decimal *node = region_at(region, made);
+	struct digit_node *node = region_at(region, made);
 	memcpy(node, old, bytes);
 	stamp(region, node);
 	region_retire(region, ref, bytes);
@@ -234,13 +236,13 @@ decimal_copy(struct region *region, uint32_t ref)
 }
 
 void
-decimal_drop(struct region *region, uint32_t ref)
+digit_node_drop(struct region *region, uint32_t ref)
 {
-	const struct decimal *node = region_at(region, ref);
+	const struct digit_node *node = region_at(region, ref);
 	size_t bytes = (size_t)node->end * 8;
 
-	require(decimal_is_empty(node)); /* or names would be lost */
-	if (decimal_is_own(region, node))
+	require(digit_node_is_empty(node)); /* or names would be lost */
+	if (digit_node_is_own(region, node))
 		region_free_own(region, ref, bytes);
 	else
 		region_retire(region, ref, bytes);
@@ -249,7 +251,7 @@ decimal_drop(struct region *region, uint32_t ref)
 /* Resize a group and move the groups after it. The node's block must be large
  * enough. */
 static void
-resize(struct decimal *node, enum group group, unsigned units)
+resize(struct digit_node *node, enum group group, unsigned units)
 {
 	unsigned next = group + 1 < GROUP_COUNT ? node->at[group + 1] :
 						  node->end;
@@ -269,7 +271,7 @@ resize(struct decimal *node, enum group group, unsigned units)
 static enum status
 refit(struct region *region, uint32_t *ref, unsigned units)
 {
-	const struct decimal *node = region_at(region, *ref);
+	const struct digit_node *node = region_at(region, *ref);
 	size_t bytes = (size_t)node->end * 8;
 	size_t wanted = (size_t)units * 8;
 
@@ -292,18 +294,18 @@ struct entries {
 };
 
 static void
-unpack(const struct decimal *node, enum group group, struct entries *out)
+unpack(const struct digit_node *node, enum group group, struct entries *out)
 {
 	unsigned key = 0;
 
 	out->n = 0;
 	while (out->n <= SPARSE_MAX &&
-	    decimal_entry(node, group, out->n, &key, &out->value[out->n]))
+	    digit_node_entry(node, group, out->n, &key, &out->value[out->n]))
 		out->key[out->n++] = (uint16_t)key;
 }
 
 static void
-pack(struct decimal *node, enum group group, const struct entries *in)
+pack(struct digit_node *node, enum group group, const struct entries *in)
 {
 	uint64_t *words = group_words(node, group);
 
@@ -328,7 +330,7 @@ pack(struct decimal *node, enum group group, const struct entries *in)
 
 /* The references of a group with a bitmap, and the rank of a key in it. */
 static uint32_t *
-bitmap_refs(struct decimal *node, enum group group, unsigned key,
+bitmap_refs(struct digit_node *node, enum group group, unsigned key,
     unsigned *rank)
 {
 	uint64_t *words = group_words(node, group);
@@ -345,7 +347,7 @@ bitmap_refs(struct decimal *node, enum group group, unsigned key,
 }
 
 static void
-ranks_add(struct decimal *node, enum group group, unsigned key, int n)
+ranks_add(struct digit_node *node, enum group group, unsigned key, int n)
 {
 	if (group < GROUP_FAR)
 		return;
@@ -355,7 +357,8 @@ ranks_add(struct decimal *node, enum group group, unsigned key, int n)
 }
 
 static bool
-overwrite(struct decimal *node, enum group group, unsigned key, uint32_t value)
+overwrite(struct digit_node *node, enum group group, unsigned key,
+    uint32_t value)
 {
 	unsigned count = node->count[group];
 	unsigned rank = 0;
@@ -379,7 +382,7 @@ overwrite(struct decimal *node, enum group group, unsigned key, uint32_t value)
 }
 
 static void
-sparse_insert(struct decimal *node, enum group group, unsigned key,
+sparse_insert(struct digit_node *node, enum group group, unsigned key,
     uint32_t value, unsigned units)
 {
 	struct entries entries;
@@ -398,12 +401,12 @@ sparse_insert(struct decimal *node, enum group group, unsigned key,
 }
 
 enum status
-decimal_put(struct region *region, uint32_t *ref, enum group group,
+digit_node_put(struct region *region, uint32_t *ref, enum group group,
     unsigned key, uint32_t value)
 {
-	struct decimal *node = region_at(region, *ref);
+	struct digit_node *node = region_at(region, *ref);
 
-	require(value != 0 && decimal_is_own(region, node));
+	require(value != 0 && digit_node_is_own(region, node));
 	require(key < group_n_keys(group));
 	if (overwrite(node, group, key, value))
 		return OK;
@@ -434,7 +437,7 @@ decimal_put(struct region *region, uint32_t *ref, enum group group,
 }
 
 static void
-erase_entry(struct decimal *node, enum group group, unsigned key,
+erase_entry(struct digit_node *node, enum group group, unsigned key,
     unsigned count, unsigned units)
 {
 	if (is_sparse(group, count) || is_sparse(group, count - 1)) {
@@ -464,14 +467,14 @@ erase_entry(struct decimal *node, enum group group, unsigned key,
 }
 
 enum status
-decimal_remove(struct region *region, uint32_t *ref, enum group group,
+digit_node_remove(struct region *region, uint32_t *ref, enum group group,
     unsigned key)
 {
-	struct decimal *node = region_at(region, *ref);
+	struct digit_node *node = region_at(region, *ref);
 	unsigned count = node->count[group];
 
-	require(decimal_is_own(region, node) &&
-	    decimal_get(node, group, key) != 0);
+	require(digit_node_is_own(region, node) &&
+	    digit_node_get(node, group, key) != 0);
 	unsigned units = group_units(group, count - 1);
 	size_t bytes = (size_t)node->end * 8;
 	size_t wanted = bytes - (size_t)(group_units(group, count) - units) * 8;
@@ -492,7 +495,7 @@ decimal_remove(struct region *region, uint32_t *ref, enum group group,
 }
 
 bool
-decimal_entry(const struct decimal *node, enum group group, unsigned i,
+digit_node_entry(const struct digit_node *node, enum group group, unsigned i,
     unsigned *key, uint32_t *value)
 {
 	unsigned count = node->count[group];
@@ -520,7 +523,7 @@ decimal_entry(const struct decimal *node, enum group group, unsigned i,
 }
 
 const uint32_t *
-decimal_entries(const struct decimal *node, enum group group,
+digit_node_entries(const struct digit_node *node, enum group group,
     uint16_t keys[GROUP_ENTRIES_MAX])
 {
 	const uint64_t *words = const_words(node, group);
@@ -540,7 +543,7 @@ decimal_entries(const struct decimal *node, enum group group,
 }
 
 static void
-check_keys(const struct decimal *node, enum group group)
+check_keys(const struct digit_node *node, enum group group)
 {
 	const unsigned count = node->count[group];
 	const uint64_t *words = const_words(node, group);
@@ -566,7 +569,7 @@ check_keys(const struct decimal *node, enum group group)
 }
 
 void
-decimal_check_invariants(const struct decimal *node)
+digit_node_check_invariants(const struct digit_node *node)
 {
 	unsigned at = sizeof *node / 8;
 

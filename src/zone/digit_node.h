@@ -1,5 +1,5 @@
 /*
- * Decimal nodes: a radix-1000 trie over the digits of numbers. A node
+ * Digit nodes: a radix-1000 trie over the digits of numbers. A node
  * represents a prefix of 0, 3, 6, 9, 12 or 15 digits, and holds the names that
  * are up to three digits longer. It has five groups of references:
  *
@@ -27,8 +27,8 @@
  * Any thread may read a node. The engine thread modifies it only while it is
  * private to the candidate.
  */
-#ifndef ZONE_DECIMAL_H
-#define ZONE_DECIMAL_H
+#ifndef ZONE_DIGIT_NODE_H
+#define ZONE_DIGIT_NODE_H
 
 #include "base/status.h"
 #include "dns/tn.h"
@@ -47,10 +47,10 @@ enum group {
 };
 
 enum {
-	DECIMAL_SPAN = 3,   /* digits a level */
-	DECIMAL_LEVELS = 6, /* nodes on the longest path */
-	KEY_SELF = 110,     /* the node's own prefix, in WILDCARDS and TRIES */
-	SPARSE_MAX = 16,    /* more entries get a bitmap */
+	DIGIT_NODE_SPAN = 3,   /* digits a level */
+	DIGIT_NODE_LEVELS = 6, /* nodes on the longest path */
+	KEY_SELF = 110,  /* the node's own prefix, in WILDCARDS and TRIES */
+	SPARSE_MAX = 16, /* more entries get a bitmap */
 	GROUP_ENTRIES_MAX = 1000,
 	NEAR_WORDS = 2,
 	FAR_WORDS = 16,
@@ -58,7 +58,7 @@ enum {
 };
 
 /*
- * Invariants, checked by decimal_check_invariants:
+ * Invariants, checked by digit_node_check_invariants:
  *
  * 1. The groups follow the head without gaps, and the last one ends at `end`.
  *    The size of a group follows from its count.
@@ -67,7 +67,7 @@ enum {
  * 4. A bitmap has count[group] bits set, and each of its ranks is the number of
  *    bits set in the words before.
  */
-struct decimal {
+struct digit_node {
 	uint32_t generation_low;
 	uint16_t generation_high;
 	uint16_t count[GROUP_COUNT];
@@ -80,7 +80,7 @@ struct decimal {
 	uint64_t holders;
 };
 
-_Static_assert(sizeof(struct decimal) == 40, "layout");
+_Static_assert(sizeof(struct digit_node) == 40, "layout");
 
 /* Population count. The compiler's builtin is a function call unless it targets
  * a specific CPU. */
@@ -119,7 +119,7 @@ near_key(struct tn tn, unsigned used, unsigned depth)
 
 /* The address of the reference at a key, or NULL. */
 static inline const uint32_t *
-decimal_find(const struct decimal *node, enum group group, unsigned key)
+digit_node_find(const struct digit_node *node, enum group group, unsigned key)
 {
 	unsigned count = node->count[group];
 
@@ -154,9 +154,9 @@ decimal_find(const struct decimal *node, enum group group, unsigned key)
 
 /* The reference at a key; 0: none. */
 static inline uint32_t
-decimal_get(const struct decimal *node, enum group group, unsigned key)
+digit_node_get(const struct digit_node *node, enum group group, unsigned key)
 {
-	const uint32_t *ref = decimal_find(node, group, key);
+	const uint32_t *ref = digit_node_find(node, group, key);
 
 	return ref != NULL ? *ref : 0;
 }
@@ -167,8 +167,8 @@ decimal_get(const struct decimal *node, enum group group, unsigned key)
  * @return bit d is set if the group has near_key(tn, used, d).
  */
 static inline unsigned
-decimal_near_path(const struct decimal *node, enum group group, struct tn tn,
-    unsigned used)
+digit_node_near_path(const struct digit_node *node, enum group group,
+    struct tn tn, unsigned used)
 {
 	const uint64_t *words = (const uint64_t *)(const void *)node +
 	    node->at[group];
@@ -187,7 +187,7 @@ decimal_near_path(const struct decimal *node, enum group group, struct tn tn,
  * @param depth 1 to 3, the digits after the node's own.
  * @param digits their value: 0..9, 0..99 or 0..999.
  */
-bool decimal_exists(const struct decimal *node, unsigned depth,
+bool digit_node_exists(const struct digit_node *node, unsigned depth,
     unsigned digits);
 
 /*
@@ -196,29 +196,30 @@ bool decimal_exists(const struct decimal *node, unsigned depth,
  * @param digits their value: 0, 0..9 or 0..99.
  * @return bit d is set if the prefix exists with digit d appended.
  */
-unsigned decimal_digits(const struct decimal *node, unsigned depth,
+unsigned digit_node_digits(const struct digit_node *node, unsigned depth,
     unsigned digits);
 
 /* Whether all groups are empty. */
-bool decimal_is_empty(const struct decimal *node);
+bool digit_node_is_empty(const struct digit_node *node);
 
 /* Whether the node is private to the candidate, and so may be modified. */
-bool decimal_is_own(const struct region *region, const struct decimal *node);
+bool digit_node_is_own(const struct region *region,
+    const struct digit_node *node);
 
 /*
  * Make an empty node.
  * @return 0 if the region is full.
  */
-uint32_t decimal_create(struct region *region);
+uint32_t digit_node_create(struct region *region);
 
 /*
  * Copy a node for the candidate, and retire the old one.
  * @return 0 if the region is full.
  */
-uint32_t decimal_copy(struct region *region, uint32_t ref);
+uint32_t digit_node_copy(struct region *region, uint32_t ref);
 
 /* Free an empty node that the candidate no longer uses. */
-void decimal_drop(struct region *region, uint32_t ref);
+void digit_node_drop(struct region *region, uint32_t ref);
 
 /*
  * Set a reference in a node of the candidate.
@@ -226,7 +227,7 @@ void decimal_drop(struct region *region, uint32_t ref);
  * @param value not 0.
  * @return OK; ERR_FULL.
  */
-MUST_CHECK enum status decimal_put(struct region *region, uint32_t *ref,
+MUST_CHECK enum status digit_node_put(struct region *region, uint32_t *ref,
     enum group group, unsigned key, uint32_t value);
 
 /*
@@ -234,25 +235,25 @@ MUST_CHECK enum status decimal_put(struct region *region, uint32_t *ref,
  * @param ref in, out: the node, as it may move.
  * @return OK; ERR_FULL.
  */
-MUST_CHECK enum status decimal_remove(struct region *region, uint32_t *ref,
+MUST_CHECK enum status digit_node_remove(struct region *region, uint32_t *ref,
     enum group group, unsigned key);
 
 /*
  * Read entry i of a group, in ascending order of keys.
  * @return false after the last.
  */
-bool decimal_entry(const struct decimal *node, enum group group, unsigned i,
-    unsigned *key, uint32_t *value);
+bool digit_node_entry(const struct digit_node *node, enum group group,
+    unsigned i, unsigned *key, uint32_t *value);
 
 /*
  * Read all entries of a group that is not empty.
  * @param keys out: node->count[group] of them, ascending.
  * @return their references, in the node.
  */
-const uint32_t *decimal_entries(const struct decimal *node, enum group group,
-    uint16_t keys[GROUP_ENTRIES_MAX]);
+const uint32_t *digit_node_entries(const struct digit_node *node,
+    enum group group, uint16_t keys[GROUP_ENTRIES_MAX]);
 
-/* Assert the invariants of struct decimal, in constant time. */
-void decimal_check_invariants(const struct decimal *node);
+/* Assert the invariants of struct digit_node, in constant time. */
+void digit_node_check_invariants(const struct digit_node *node);
 
 #endif

@@ -1,9 +1,9 @@
 /*
- * zone/decimal and region: one node through all its forms; size classes.
+ * zone/digit_node and region: one node through all its forms; size classes.
  */
 #include "unit/unit.h"
 
-#include "zone/decimal.h"
+#include "zone/digit_node.h"
 #include "zone/region.h"
 
 #include <stdlib.h>
@@ -25,11 +25,11 @@ start(struct fixture *f)
 	region_init(f->region, sizeof *f->region, CAP);
 	f->region->empty_top = f->region->top;
 	region_open(f->region);
-	f->node = decimal_create(f->region);
+	f->node = digit_node_create(f->region);
 	assert_int_not_equal(f->node, 0);
 }
 
-static const struct decimal *
+static const struct digit_node *
 node_of(const struct fixture *f)
 {
 	return region_at(f->region, f->node);
@@ -46,13 +46,13 @@ n_keys(enum group group)
 static void
 assert_as_wanted(const struct fixture *f)
 {
-	const struct decimal *node = node_of(f);
+	const struct digit_node *node = node_of(f);
 
-	decimal_check_invariants(node);
+	digit_node_check_invariants(node);
 	region_check_invariants(f->region);
 	for (enum group g = 0; g < GROUP_COUNT; g++)
 		for (unsigned key = 0; key < n_keys(g); key++)
-			assert_int_equal(decimal_get(node, g, key),
+			assert_int_equal(digit_node_get(node, g, key),
 			    f->want[g][key]);
 }
 
@@ -83,17 +83,17 @@ wanted_far(const struct fixture *f, unsigned first, unsigned last)
 static void
 assert_exists_as_wanted(const struct fixture *f)
 {
-	const struct decimal *node = node_of(f);
+	const struct digit_node *node = node_of(f);
 
 	for (unsigned d = 0; d < 1000; d++)
-		assert_int_equal(decimal_exists(node, 3, d),
+		assert_int_equal(digit_node_exists(node, 3, d),
 		    wanted_far(f, d, d));
 	for (unsigned d = 0; d < 100; d++)
-		assert_int_equal(decimal_exists(node, 2, d),
+		assert_int_equal(digit_node_exists(node, 2, d),
 		    wanted_near(f, 10 + d, 10 + d) ||
 			wanted_far(f, 10 * d, 10 * d + 9));
 	for (unsigned d = 0; d < 10; d++)
-		assert_int_equal(decimal_exists(node, 1, d),
+		assert_int_equal(digit_node_exists(node, 1, d),
 		    wanted_near(f, d, d) ||
 			wanted_near(f, 10 + 10 * d, 19 + 10 * d) ||
 			wanted_far(f, 100 * d, 100 * d + 99));
@@ -102,7 +102,7 @@ assert_exists_as_wanted(const struct fixture *f)
 static void
 put(struct fixture *f, enum group group, unsigned key, uint32_t value)
 {
-	assert_int_equal(decimal_put(f->region, &f->node, group, key, value),
+	assert_int_equal(digit_node_put(f->region, &f->node, group, key, value),
 	    OK);
 	f->want[group][key] = value;
 }
@@ -110,14 +110,15 @@ put(struct fixture *f, enum group group, unsigned key, uint32_t value)
 static void
 erase(struct fixture *f, enum group group, unsigned key)
 {
-	assert_int_equal(decimal_remove(f->region, &f->node, group, key), OK);
+	assert_int_equal(digit_node_remove(f->region, &f->node, group, key),
+	    OK);
 	f->want[group][key] = 0;
 }
 
 /* Rule: each group holds what was put there while it grows to all its keys
  * and shrinks to none, whatever the others hold. */
 static void
-decimal_put__all_keys_of_a_group__found(void **state)
+digit_node_put__all_keys_of_a_group__found(void **state)
 {
 	struct fixture f;
 
@@ -145,7 +146,7 @@ decimal_put__all_keys_of_a_group__found(void **state)
 
 /* Rule: names exist by what is below them: every single key. */
 static void
-decimal_exists__one_key__all_above_it(void **state)
+digit_node_exists__one_key__all_above_it(void **state)
 {
 	struct fixture f;
 
@@ -158,13 +159,13 @@ decimal_exists__one_key__all_above_it(void **state)
 			erase(&f, g, key);
 		}
 	}
-	assert_true(decimal_is_empty(node_of(&f)));
+	assert_true(digit_node_is_empty(node_of(&f)));
 	free(f.region);
 }
 
 /* Rule: 1,000 numbers of a prefix take little more than four bytes each. */
 static void
-decimal_put__thousand_numbers__four_bytes_each(void **state)
+digit_node_put__thousand_numbers__four_bytes_each(void **state)
 {
 	struct fixture f;
 
@@ -203,10 +204,10 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(decimal_put__all_keys_of_a_group__found),
-		cmocka_unit_test(decimal_exists__one_key__all_above_it),
+		cmocka_unit_test(digit_node_put__all_keys_of_a_group__found),
+		cmocka_unit_test(digit_node_exists__one_key__all_above_it),
 		cmocka_unit_test(
-		    decimal_put__thousand_numbers__four_bytes_each),
+		    digit_node_put__thousand_numbers__four_bytes_each),
 		cmocka_unit_test(region_class__all_sizes__fit),
 	};
 
