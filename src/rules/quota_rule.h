@@ -19,9 +19,9 @@
  * percent of each. The disk that counts is the smallest among the voters
  * (replica/voter_disks.h).
  *
- * Each registrar tracks the usage (zone/holdings.h). For that purpose, whois
- * data name the account that they are charged to (model/account.h). The engine
- * thread calls this.
+ * Each registrar tracks the usage (zone/carrier_usage.h). For that purpose,
+ * whois data name the account that they are charged to (model/account.h). The
+ * engine thread calls this.
  */
 #ifndef RULES_QUOTA_RULE_H
 #define RULES_QUOTA_RULE_H

@@ -2,14 +2,14 @@ EXTRA_DIST += src/zone/README.md
 
 noinst_LIBRARIES += src/libzone.a
 src_libzone_a_SOURCES = \
+	src/zone/carrier_usage.c \
+	src/zone/carrier_usage.h \
 	src/zone/chain.c \
 	src/zone/chain.h \
 	src/zone/digit_node.c \
 	src/zone/digit_node.h \
 	src/zone/emit.c \
 	src/zone/find.c \
-	src/zone/holdings.c \
-	src/zone/holdings.h \
 	src/zone/image.c \
 	src/zone/image.h \
 	src/zone/inheritance.h \

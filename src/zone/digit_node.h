@@ -76,7 +76,7 @@ struct digit_node {
 	uint32_t cuts; /* delegations in its groups and tries, not in its
 		        * children */
 	/* A Bloom filter of the carriers that hold names in or below the node
-	 * (holdings_bits). The bits of a carrier that has left stay set. */
+	 * (holder_bloom_bits). The bits of a carrier that has left stay set. */
 	uint64_t holders;
 };
 

@@ -61,7 +61,8 @@ image_check_invariants(const struct image *image)
 		ensure(version->self == image->candidate);
 		ensure((current->pool_lengths & ~version->pool_lengths) == 0);
 	}
-	ensure((image->intern.templates == 0) == (image->holdings.bytes == 0));
+	ensure((image->intern.templates == 0) ==
+	    (image->usage_table.bytes == 0));
 	ensure(current->names == 0 || image->intern.templates > 0);
 }
 
@@ -77,7 +78,7 @@ image_create(struct image **out, void *region, size_t cap)
 	if (cap < sizeof *image)
 		return ERR_NO_SPACE;
 	region_init(&image->region, sizeof *image, cap);
-	image->holdings = (struct holdings){ .bytes = 0 };
+	image->usage_table = (struct usage_table){ .bytes = 0 };
 	image->candidate = 0;
 	uint32_t ref = region_alloc_unlogged(&image->region,
 	    sizeof(struct image_version));
@@ -218,7 +219,7 @@ image_abort(struct image *image)
 	region_abort(region);
 	if (is_bulk) {
 		intern_reset(&image->intern, region);
-		image->holdings = (struct holdings){ .bytes = 0 };
+		image->usage_table = (struct usage_table){ .bytes = 0 };
 	}
 	image->candidate = 0;
 	arena_reset(&image->scratch);
@@ -285,22 +286,22 @@ scale_to_usage(const struct image *image, uint64_t bytes)
 {
 	const struct image_usage usage = image_usage(image);
 
-	if (bytes == 0 || image->holdings.bytes == 0)
+	if (bytes == 0 || image->usage_table.bytes == 0)
 		return 0;
 	return (size_t)((double)usage.used * (double)bytes /
-	    (double)image->holdings.bytes);
+	    (double)image->usage_table.bytes);
 }
 
 static struct image_carrier
-describe(const struct image *image, const struct holding *holding)
+describe(const struct image *image, const struct carrier_usage *usage)
 {
 	struct image_carrier out = {
 		.bytes = scale_to_usage(image,
-		    holding->bytes + holding->n_aging * HOLDING_AGING_BYTES),
-		.private_bytes = holding->private_bytes,
+		    usage->bytes + usage->n_aging * USAGE_AGING_BYTES),
+		.private_bytes = usage->private_bytes,
 	};
 
-	memcpy(out.ocn, holding->ocn, OCN_LEN);
+	memcpy(out.ocn, usage->ocn, OCN_LEN);
 	return out;
 }
 
@@ -308,7 +309,7 @@ struct image_carrier
 image_carrier(const struct image *image, const char *ocn)
 {
 	const uint8_t *base = (const uint8_t *)image;
-	uint32_t ref = holdings_find(&image->holdings, base, ocn);
+	uint32_t ref = usage_table_find(&image->usage_table, base, ocn);
 
 	return ref == 0 ? (struct image_carrier){ .bytes = 0 } :
 			  describe(image, ref_at(base, ref));
@@ -317,11 +318,11 @@ image_carrier(const struct image *image, const char *ocn)
 struct image_carrier
 image_largest_carrier(const struct image *image)
 {
-	const struct holding *holding = holdings_largest(&image->holdings,
-	    (const uint8_t *)image);
+	const struct carrier_usage *usage =
+	    usage_table_largest(&image->usage_table, (const uint8_t *)image);
 
-	return holding == NULL ? (struct image_carrier){ .bytes = 0 } :
-				 describe(image, holding);
+	return usage == NULL ? (struct image_carrier){ .bytes = 0 } :
+			       describe(image, usage);
 }
 
 enum status
@@ -329,17 +330,17 @@ image_count_private(struct image *image, struct blob ocn, int64_t bytes,
     int aging)
 {
 	require(ocn.len == OCN_LEN);
-	uint32_t ref = holdings_get(&image->holdings, &image->region,
+	uint32_t ref = usage_table_get(&image->usage_table, &image->region,
 	    (const char *)ocn.data);
 	if (ref == 0)
 		return ERR_FULL;
-	struct holding *holding = region_at(&image->region, ref);
+	struct carrier_usage *usage = region_at(&image->region, ref);
 	/* records added while the image was full were never counted */
-	if (bytes < 0 && (uint64_t)-bytes > holding->private_bytes)
-		holding->private_bytes = 0;
+	if (bytes < 0 && (uint64_t)-bytes > usage->private_bytes)
+		usage->private_bytes = 0;
 	else
-		holding->private_bytes += (uint64_t)bytes;
-	if (aging > 0 || holding->n_aging > 0)
-		holding->n_aging += (uint64_t)(int64_t)aging;
+		usage->private_bytes += (uint64_t)bytes;
+	if (aging > 0 || usage->n_aging > 0)
+		usage->n_aging += (uint64_t)(int64_t)aging;
 	return OK;
 }

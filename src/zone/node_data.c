@@ -19,8 +19,8 @@ template_unref(struct image *image, uint32_t ref, bool is_undone)
 	template->refcount--;
 	if (template->refcount > 0)
 		return;
-	holdings_subtract(&image->holdings, &image->region, template->holding,
-	    TEMPLATE_HEAD + template->len);
+	usage_table_subtract(&image->usage_table, &image->region,
+	    template->usage, TEMPLATE_HEAD + template->len);
 	intern_unlink(&image->intern, &image->region, ref);
 	if (!is_undone)
 		region_free(&image->region, ref, TEMPLATE_HEAD + template->len);
@@ -28,21 +28,21 @@ template_unref(struct image *image, uint32_t ref, bool is_undone)
 
 /* Set the carrier of a new template. @return false if the region is full. */
 static bool
-template_find_holding(struct image *image, struct template *template,
+template_set_carrier(struct image *image, struct template *template,
     const struct template_parts *parts)
 {
-	template->holding = parts->ocn.len == 0 ?
+	template->usage = parts->ocn.len == 0 ?
 	    0 :
-	    holdings_get(&image->holdings, &image->region,
+	    usage_table_get(&image->usage_table, &image->region,
 		(const char *)parts->ocn.data);
-	return parts->ocn.len == 0 || template->holding != 0;
+	return parts->ocn.len == 0 || template->usage != 0;
 }
 
 /* Bytes that a carrier is charged for a name, without the template. */
 static size_t
 data_cost(const uint8_t *base, uint32_t data)
 {
-	return HOLDING_NAME_BYTES + data_len(base, data);
+	return USAGE_NAME_BYTES + data_len(base, data);
 }
 
 enum status
@@ -62,7 +62,7 @@ data_create(struct image *image, uint32_t *out, struct blob rrsets,
 	struct template *template = region_at(region, ref);
 	uint32_t data = ref;
 	if (template->refcount == 0 &&
-	    !template_find_holding(image, template, &parts))
+	    !template_set_carrier(image, template, &parts))
 		goto full;
 	if (parts.n_values > 0) {
 		data = region_alloc(region, sizeof ref + parts.values.len);
@@ -78,10 +78,10 @@ data_create(struct image *image, uint32_t *out, struct blob rrsets,
 	if (template->refcount++ == 0) {
 		template->values = parts.n_values; /* a new template, which
 						   * nobody reads yet */
-		holdings_add(&image->holdings, region, template->holding,
+		usage_table_add(&image->usage_table, region, template->usage,
 		    TEMPLATE_HEAD + template->len);
 	}
-	holdings_add(&image->holdings, region, template->holding,
+	usage_table_add(&image->usage_table, region, template->usage,
 	    data_cost((const uint8_t *)region, data));
 	debug_check(template_check_invariants((const uint8_t *)region,
 	    template));
@@ -133,8 +133,8 @@ data_uncount(struct image *image, uint32_t data)
 	const uint8_t *base = (const uint8_t *)image;
 	const uint8_t *values = NULL;
 
-	holdings_subtract(&image->holdings, &image->region,
-	    data_template(base, data, &values)->holding, data_cost(base, data));
+	usage_table_subtract(&image->usage_table, &image->region,
+	    data_template(base, data, &values)->usage, data_cost(base, data));
 }
 
 void

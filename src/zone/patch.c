@@ -76,7 +76,7 @@ static void
 path_add_holder(struct path *path, uint32_t data)
 {
 	const char *holder = data_holder((const uint8_t *)path->image, data);
-	const uint64_t bits = holder != NULL ? holdings_bits(holder) : 0;
+	const uint64_t bits = holder != NULL ? holder_bloom_bits(holder) : 0;
 
 	for (unsigned i = 0; i <= path->level; i++) {
 		struct digit_node *node = region_at(&path->image->region,
@@ -186,7 +186,7 @@ static void
 path_check_invariants(const struct path *path, uint32_t data)
 {
 	const char *holder = data_holder((const uint8_t *)path->image, data);
-	const uint64_t bits = holder != NULL ? holdings_bits(holder) : 0;
+	const uint64_t bits = holder != NULL ? holder_bloom_bits(holder) : 0;
 
 	for (unsigned level = 0; level <= path->level; level++) {
 		const struct digit_node *node = place_node(path->version,

@@ -15,7 +15,7 @@
 #define ZONE_REGION_LAYOUT_H
 
 #include "base/arena.h"
-#include "zone/holdings.h"
+#include "zone/carrier_usage.h"
 #include "zone/image.h"
 #include "zone/region.h"
 #include "zone/template.h"
@@ -52,7 +52,7 @@ struct image_version {
  * 4. In the current version, numbers <= names <= records.
  * 5. The candidate may not modify the root of the current version.
  * 6. The candidate has all the pool_lengths of the current version.
- * 7. Memory is charged to holdings exactly if there are templates, and there
+ * 7. Memory is charged to usage_table exactly if there are templates, and there
  *    are templates if there are names.
  *
  * For the path of each change, checked in patch.c:
@@ -66,7 +66,7 @@ struct image_version {
 struct image {
 	struct region region; /* first, so that both have the same address */
 	struct intern intern;
-	struct holdings holdings;
+	struct usage_table usage_table;
 	uint32_t current;
 	uint32_t candidate; /* 0: none is open */
 	uint32_t oldest;
@@ -120,9 +120,9 @@ data_holder(const uint8_t *base, uint32_t data)
 
 	if (data == 0)
 		return NULL;
-	uint32_t ref = data_template(base, data, &values)->holding;
-	const struct holding *holding = ref_at(base, ref);
-	return ref == 0 ? NULL : holding->ocn;
+	uint32_t ref = data_template(base, data, &values)->usage;
+	const struct carrier_usage *usage = ref_at(base, ref);
+	return ref == 0 ? NULL : usage->ocn;
 }
 
 /* Whether the data have NS or DNAME, which redirect the names below. */

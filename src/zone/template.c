@@ -11,7 +11,7 @@
 #include "model/inherit.h"
 #include "model/rrset.h"
 #include "model/scope.h"
-#include "zone/holdings.h"
+#include "zone/carrier_usage.h"
 
 #include <string.h>
 
@@ -747,14 +747,14 @@ template_check_invariants(const uint8_t *base, const struct template *template)
 {
 	const struct blob body = { (const uint8_t *)template + TEMPLATE_HEAD,
 		template->len };
-	const struct holding *holding = ref_at(base, template->holding);
+	const struct carrier_usage *usage = ref_at(base, template->usage);
 
 	ensure(template->zero == 0 && template->refcount > 0);
 	ensure(template->hash == hash_bytes(body));
 	check_entries(template);
 	if (template->holder == 0 || template->holder == TEMPLATE_NOBODY)
-		ensure(template->holding == 0);
+		ensure(template->usage == 0);
 	else
-		ensure(template->holding != 0 &&
-		    memcmp(holding->ocn, &template->holder, OCN_LEN) == 0);
+		ensure(template->usage != 0 &&
+		    memcmp(usage->ocn, &template->holder, OCN_LEN) == 0);
 }

@@ -11,7 +11,7 @@
  *	12 4  hash of the body           A name without values refers to the
  *	16 4  length of the body         template itself.
  *	20 4  values that it needs
- *	24 4  the carrier in its ocn= (holdings.h); 0: none
+ *	24 4  the carrier in its ocn= (carrier_usage.h); 0: none
  *	28    body:
  *	      0  2 RRsets, 2 records, 2 flags, 2 digits=, 4 holder
  *	      12 struct template_rrset of each, ascending types
@@ -84,7 +84,7 @@ enum { TEMPLATE_NOBODY = 1 }; /* the holder of an aging name */
  * 3. No RRset is empty. n_records and `values` are the sums over all entries,
  *    and `before` is the sum of the values of the earlier ones.
  * 4. TEMPLATE_HAS_CUT and TEMPLATE_IS_ALIAS agree with the types.
- * 5. `holding` is set exactly if `holder` is an OCN, and belongs to that OCN.
+ * 5. `usage` is set exactly if `holder` is an OCN, and belongs to that OCN.
  */
 struct template
 {
@@ -94,7 +94,7 @@ struct template
 	uint32_t hash;
 	uint32_t len;    /* bytes of the body */
 	uint32_t values; /* that it needs, for all RRsets */
-	uint32_t holding;
+	uint32_t usage;
 	uint16_t n_rrsets;
 	uint16_t n_records;
 	uint16_t flags;

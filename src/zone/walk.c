@@ -336,7 +336,7 @@ numbers_begin(struct numbers_walk *walk, const struct image_version *version,
 	*walk = (struct numbers_walk){ .base = version_base(version),
 		.selection = *selection };
 	if (selection->holder[0] != '\0')
-		walk->bits = holdings_bits(selection->holder);
+		walk->bits = holder_bloom_bits(selection->holder);
 	if (version->root != 0)
 		enter(walk, version->root, (struct tn){ 0 });
 }

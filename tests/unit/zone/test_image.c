@@ -685,12 +685,12 @@ image_check_invariants__corrupt_field__fails(void **state)
 	struct digit_node *root = region_at(region, version->root);
 	struct template *template = region_at(region,
 	    digit_node_get(root, GROUP_NEAR, 1));
-	struct holding *holding = region_at(region, template->holding);
+	struct carrier_usage *usage = region_at(region, template->usage);
 	void *const fields[] = { &region->log.first, &region->own_free[3],
 		&f.image->candidate, &version->self, &version->next,
 		&root->count[GROUP_NEAR], &root->at[GROUP_FAR], &root->end,
 		(uint64_t *)root + root->at[GROUP_NEAR], &template->hash,
-		&template->values, holding->ocn };
+		&template->values, usage->ocn };
 
 	for (size_t i = 0; i < sizeof fields / sizeof fields[0]; i++) {
 		assert_true(invariants_hold(f.image, template));

@@ -69,11 +69,11 @@ count_bytes(struct checker *c, uint32_t form, size_t len)
 {
 	const struct template *template = ref_at(c->base, form);
 
-	if (template->holding >= c->top) {
+	if (template->usage >= c->top) {
 		bad(c, "carrier out of the region", form);
 		return;
 	}
-	c->bytes[template->holding] += len;
+	c->bytes[template->usage] += len;
 	c->all_bytes += len;
 }
 
@@ -98,7 +98,7 @@ check_data(struct checker *c, uint32_t ref)
 		return;
 	uint32_t form = template == 0 ? start : template;
 	c->refcount[form]++;
-	count_bytes(c, form, HOLDING_NAME_BYTES + len);
+	count_bytes(c, form, USAGE_NAME_BYTES + len);
 }
 
 static void
@@ -326,21 +326,22 @@ check_templates(struct checker *c)
 
 /* Check the counts of the carriers, after everything was counted. */
 static void
-check_holdings(struct checker *c)
+check_usage_table(struct checker *c)
 {
-	const struct holdings *holdings = &c->image->holdings;
+	const struct usage_table *usage_table = &c->image->usage_table;
 
-	for (unsigned i = 0; i < HOLDING_BUCKETS; i++) {
-		uint32_t ref = holdings->buckets[i];
+	for (unsigned i = 0; i < USAGE_BUCKETS; i++) {
+		uint32_t ref = usage_table->buckets[i];
 		while (ref != 0 && !c->is_bad) {
-			const struct holding *holding = ref_at(c->base, ref);
-			claim(c, ref, sizeof *holding, "carrier");
-			if (!c->is_bad && holding->bytes != c->bytes[ref])
+			const struct carrier_usage *usage = ref_at(c->base,
+			    ref);
+			claim(c, ref, sizeof *usage, "carrier");
+			if (!c->is_bad && usage->bytes != c->bytes[ref])
 				bad(c, "count of a carrier's bytes", ref);
-			ref = holding->next;
+			ref = usage->next;
 		}
 	}
-	if (!c->is_bad && holdings->bytes != c->all_bytes)
+	if (!c->is_bad && usage_table->bytes != c->all_bytes)
 		bad(c, "count of all carriers' bytes", 0);
 }
 
@@ -353,7 +354,7 @@ account(struct checker *c)
 	check_versions(c);
 	check_free(c);
 	check_templates(c);
-	check_holdings(c);
+	check_usage_table(c);
 	if (!c->is_bad &&
 	    (region->log.first != 0 || region->retired.first != 0))
 		bad(c, "list of a closed candidate", region->log.first);

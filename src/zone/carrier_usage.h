@@ -3,15 +3,15 @@
  * carrier in their ocn=. That attribute is part of the template, so each
  * template belongs to one carrier and refers to its totals.
  *
- *	struct image -> bucket -> struct holding -> struct holding -> 0
+ *	struct image -> bucket -> struct carrier_usage -> ... -> 0
  *	template -------------------^
  *
  * The totals are exact: node_data.c updates them together with the reference
- * counts of templates. A holding is never removed, because there are few
+ * counts of templates. An entry is never removed, because there are few
  * carriers. Engine thread only.
  */
-#ifndef ZONE_HOLDINGS_H
-#define ZONE_HOLDINGS_H
+#ifndef ZONE_CARRIER_USAGE_H
+#define ZONE_CARRIER_USAGE_H
 
 #include "model/scope.h"
 #include "zone/region.h"
@@ -20,15 +20,15 @@
 #include <stdint.h>
 
 enum {
-	HOLDING_BUCKETS = 256,
+	USAGE_BUCKETS = 256,
 	/* Charged for each name: an estimate of its cost in tree nodes. */
-	HOLDING_NAME_BYTES = 64,
+	USAGE_NAME_BYTES = 64,
 	/* Charged to the last holder of an aging number, whose records have no
 	 * ocn=. */
-	HOLDING_AGING_BYTES = 96,
+	USAGE_AGING_BYTES = 96,
 };
 
-struct holding {
+struct carrier_usage {
 	uint32_t next; /* in the same bucket */
 	char ocn[OCN_LEN];
 	uint64_t bytes;
@@ -36,31 +36,32 @@ struct holding {
 	uint64_t n_aging;       /* aging names that the carrier released */
 };
 
-struct holdings {
+struct usage_table {
 	uint64_t bytes; /* of all names, also those without ocn= */
-	uint32_t buckets[HOLDING_BUCKETS];
+	uint32_t buckets[USAGE_BUCKETS];
 };
 
 /* A carrier's bits in a node's Bloom filter: up to four of 64. Any thread. */
-uint64_t holdings_bits(const char *ocn);
+uint64_t holder_bloom_bits(const char *ocn);
 
-/* Find the holding of a carrier; 0: there is none. */
-uint32_t holdings_find(const struct holdings *holdings, const uint8_t *base,
-    const char *ocn);
+/* Find the usage entry of a carrier; 0: there is none. */
+uint32_t usage_table_find(const struct usage_table *usage_table,
+    const uint8_t *base, const char *ocn);
 
 /* The same, but create it if needed. @return 0 if the region is full. */
-uint32_t holdings_get(struct holdings *holdings, struct region *region,
+uint32_t usage_table_get(struct usage_table *usage_table, struct region *region,
     const char *ocn);
 
 /* Add to or subtract from the totals.
- * @param holding 0: no carrier. */
-void holdings_add(struct holdings *holdings, struct region *region,
-    uint32_t holding, size_t bytes);
-void holdings_subtract(struct holdings *holdings, struct region *region,
-    uint32_t holding, size_t bytes);
+ * @param usage 0: no carrier. */
+void usage_table_add(struct usage_table *usage_table, struct region *region,
+    uint32_t usage, size_t bytes);
+void usage_table_subtract(struct usage_table *usage_table,
+    struct region *region, uint32_t usage, size_t bytes);
 
 /* The carrier with most bytes, or NULL. */
-const struct holding *holdings_largest(const struct holdings *holdings,
+const struct carrier_usage *usage_table_largest(const struct usage_table
+						    *usage_table,
     const uint8_t *base);
 
 #endif
