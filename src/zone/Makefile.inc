@@ -17,8 +17,8 @@ src_libzone_a_SOURCES = \
 	src/zone/nsec.c \
 	src/zone/nsec.h \
 	src/zone/patch.c \
-	src/zone/place.c \
-	src/zone/place.h \
+	src/zone/position.c \
+	src/zone/position.h \
 	src/zone/prefetch.c \
 	src/zone/prefetch.h \
 	src/zone/region.c \

@@ -9,7 +9,7 @@
 #include "base/check.h"
 #include "base/compiler.h"
 #include "dns/tn.h"
-#include "zone/place.h"
+#include "zone/position.h"
 #include "zone/trie.h"
 
 #include <string.h>
@@ -126,7 +126,7 @@ search_below(struct search *search, struct blob top, bool with_digits)
 	static const uint8_t labels[] = "*0123456789";
 	struct tn tn = { 0 };
 	size_t used = top.len > 0 ? e164_name_read(&tn, top.data, top.len) : 0;
-	const struct digit_node *node = place_node(search->version, tn,
+	const struct digit_node *node = position_node(search->version, tn,
 	    tn_count(tn) / DIGIT_NODE_SPAN);
 	struct blob rest = { top.len > 0 ? top.data + used : NULL,
 		top.len - used };
@@ -259,11 +259,11 @@ chain_may_occlude(struct blob owner)
 bool
 chain_is_cut(const struct image_version *version, struct blob owner)
 {
-	struct place place;
+	struct tree_position pos;
 
-	place_of(&place, owner);
+	position_of(&pos, owner);
 	return data_has_cut(version_base(version),
-		   place_data(version, &place)) &&
+		   position_data(version, &pos)) &&
 	    chain_may_occlude(owner);
 }
 

@@ -11,7 +11,7 @@
 #include "dns/tn.h"
 #include "zone/digit_node.h"
 #include "zone/inheritance.h"
-#include "zone/place.h"
+#include "zone/position.h"
 #include "zone/region_layout.h"
 #include "zone/trie.h"
 
@@ -265,7 +265,7 @@ find_digits(const struct image_version *version, struct tn tn, unsigned n)
 	for (; n > 0 && digits.max == 0; n--) {
 		if ((version->pool_lengths >> n & 1) != 0)
 			pool_digits_set(&digits,
-			    place_pool(version, tn_prefix(tn, n)));
+			    position_pool(version, tn_prefix(tn, n)));
 	}
 	return digits;
 }
@@ -393,24 +393,24 @@ image_find_exact(const struct image_version *version, struct blob owner,
     struct image_node *out)
 {
 	const struct digit_node *path[DIGIT_NODE_LEVELS] = { NULL };
-	struct place place;
+	struct tree_position pos;
 
-	place_of(&place, owner);
-	const unsigned n = place.digits;
-	out->tn = place.tn;
+	position_of(&pos, owner);
+	const unsigned n = pos.digits;
+	out->tn = pos.tn;
 	out->serial = version->serial;
-	if (place.kind != PLACE_SLOT || n == 0) {
-		serve_alone(version, out, place_data(version, &place));
+	if (pos.kind != POSITION_SLOT || n == 0) {
+		serve_alone(version, out, position_data(version, &pos));
 		return out->first < out->end;
 	}
-	path[0] = place_node(version, place.tn, 0);
+	path[0] = position_node(version, pos.tn, 0);
 	for (unsigned i = 1; i <= n / DIGIT_NODE_SPAN; i++)
 		path[i] = prefix_node(version_base(version), path[i - 1],
-		    place.tn, i * DIGIT_NODE_SPAN);
+		    pos.tn, i * DIGIT_NODE_SPAN);
 	const unsigned siblings = prefix_digits(path[(n - 1) / DIGIT_NODE_SPAN],
-	    place.tn, n - 1);
-	if ((siblings >> tn_digit(place.tn, n - 1) & 1) != 0)
-		return serve(version, path, out, n, place.rest.len > 0);
+	    pos.tn, n - 1);
+	if ((siblings >> tn_digit(pos.tn, n - 1) & 1) != 0)
+		return serve(version, path, out, n, pos.rest.len > 0);
 	serve_alone(version, out, 0);
 	return false;
 }
@@ -429,12 +429,12 @@ void
 image_get(const struct image_version *version, struct blob owner,
     struct arena *arena, struct node *out)
 {
-	struct place place;
+	struct tree_position pos;
 
-	place_of(&place, owner);
+	position_of(&pos, owner);
 	const struct image_data data = data_at(version_base(version),
-	    place_data(version, &place));
-	*out = (struct node){ .rrsets = data_expand(data, place.tn, arena) };
+	    position_data(version, &pos));
+	*out = (struct node){ .rrsets = data_expand(data, pos.tn, arena) };
 }
 
 void

@@ -8,7 +8,7 @@
 
 #include "base/check.h"
 #include "zone/digit_node.h"
-#include "zone/place.h"
+#include "zone/position.h"
 #include "zone/region_layout.h"
 #include "zone/trie.h"
 
@@ -107,14 +107,14 @@ path_prune(struct path *path)
 }
 
 static bool
-counts_as_cut(const struct image *image, const struct place *place,
+counts_as_cut(const struct image *image, const struct tree_position *pos,
     uint32_t data)
 {
-	if (place->kind == PLACE_APEX)
+	if (pos->kind == POSITION_APEX)
 		return false;
-	if (place->rest.len > 0) {
+	if (pos->rest.len > 0) {
 		/* RFC 4592 4.2: NS at `*` does not delegate */
-		struct blob label = owner_last_label(place->rest);
+		struct blob label = owner_last_label(pos->rest);
 		if (label.len == 1 && label.data[0] == '*')
 			return false;
 	}
@@ -123,24 +123,24 @@ counts_as_cut(const struct image *image, const struct place *place,
 
 /* Set the data of a name in its own node, or remove it if data is 0. */
 static enum status
-path_set(struct path *path, const struct place *place, uint32_t data)
+path_set(struct path *path, const struct tree_position *pos, uint32_t data)
 {
 	struct region *region = &path->image->region;
 	uint32_t *ref = &path->ref[path->level];
 	uint32_t value = data;
 
-	if (place->kind == PLACE_LEAF) {
-		value = digit_node_get(region_at(region, *ref), place->group,
-		    place->key);
+	if (pos->kind == POSITION_LEAF) {
+		value = digit_node_get(region_at(region, *ref), pos->group,
+		    pos->key);
 		enum status status = data != 0 ?
-		    trie_put(region, &value, place->rest, data) :
-		    trie_remove(region, &value, place->rest);
+		    trie_put(region, &value, pos->rest, data) :
+		    trie_remove(region, &value, pos->rest);
 		if (status != OK)
 			return status;
 	}
 	if (value == 0)
-		return digit_node_remove(region, ref, place->group, place->key);
-	return digit_node_put(region, ref, place->group, place->key, value);
+		return digit_node_remove(region, ref, pos->group, pos->key);
+	return digit_node_put(region, ref, pos->group, pos->key, value);
 }
 
 /*
@@ -148,7 +148,7 @@ path_set(struct path *path, const struct place *place, uint32_t data)
  * @param sign 1, or -1 to subtract it.
  */
 static void
-count_name(struct image *image, const struct place *place, uint32_t data,
+count_name(struct image *image, const struct tree_position *pos, uint32_t data,
     int sign)
 {
 	struct image_version *version = region_at(&image->region,
@@ -162,20 +162,20 @@ count_name(struct image *image, const struct place *place, uint32_t data,
 	version->names += step;
 	version->records += step *
 	    data_template((const uint8_t *)image, data, &values)->n_records;
-	if (tn_count(place_number(place)) > 0)
+	if (tn_count(position_number(pos)) > 0)
 		version->numbers += step;
 }
 
 /* Record the length of a pool's prefix, so that readers look for the pool. */
 static void
-note_pool(struct image_version *version, const struct place *place,
+note_pool(struct image_version *version, const struct tree_position *pos,
     uint32_t data)
 {
 	const struct image_data pool = data_at(version_base(version), data);
 
-	if (place->digits > 0 || data == 0 || pool.template->max == 0)
+	if (pos->digits > 0 || data == 0 || pool.template->max == 0)
 		return;
-	const struct name_class class = name_classify(place->rest);
+	const struct name_class class = name_classify(pos->rest);
 	if (class.kind == NAME_POOL)
 		version->pool_lengths |= 1u << tn_count(class.tn);
 }
@@ -189,7 +189,7 @@ path_check_invariants(const struct path *path, uint32_t data)
 	const uint64_t bits = holder != NULL ? holder_bloom_bits(holder) : 0;
 
 	for (unsigned level = 0; level <= path->level; level++) {
-		const struct digit_node *node = place_node(path->version,
+		const struct digit_node *node = position_node(path->version,
 		    path->tn, level);
 		if (node == NULL) /* pruned */
 			break;
@@ -202,26 +202,26 @@ path_check_invariants(const struct path *path, uint32_t data)
 
 /* Replace the data of a name. 0 means no data, before or after. */
 static enum status
-replace(struct image *image, const struct place *place, uint32_t before,
+replace(struct image *image, const struct tree_position *pos, uint32_t before,
     uint32_t after)
 {
 	struct path path = { .image = image,
-		.tn = place->tn,
-		.level = place->level,
+		.tn = pos->tn,
+		.level = pos->level,
 		.version = region_at(&image->region, image->candidate) };
 
 	require(image->candidate != 0 && (before != 0 || after != 0));
-	if (place->kind == PLACE_APEX) {
+	if (pos->kind == POSITION_APEX) {
 		path.version->apex = after;
 	} else {
 		enum status status = path_own(&path);
 		if (status != OK)
 			return status;
 		path_add_holder(&path, after);
-		uint32_t cuts = counts_as_cut(image, place, after) ? 1 : 0;
-		cuts -= counts_as_cut(image, place, before) ? 1 : 0;
+		uint32_t cuts = counts_as_cut(image, pos, after) ? 1 : 0;
+		cuts -= counts_as_cut(image, pos, before) ? 1 : 0;
 		uint32_t own = path.ref[path.level];
-		status = path_set(&path, place, after);
+		status = path_set(&path, pos, after);
 		if (status != OK)
 			return status;
 		struct digit_node *node = region_at(&image->region,
@@ -235,38 +235,39 @@ replace(struct image *image, const struct place *place, uint32_t before,
 			return status;
 		debug_check(path_check_invariants(&path, after));
 	}
-	ensure(place_data(image_candidate(image), place) == after);
-	count_name(image, place, before, -1);
-	count_name(image, place, after, 1);
-	note_pool(path.version, place, after);
+	ensure(position_data(image_candidate(image), pos) == after);
+	count_name(image, pos, before, -1);
+	count_name(image, pos, after, 1);
+	note_pool(path.version, pos, after);
 	if (before != 0)
 		data_retire(image, before);
 	return image->region.is_full ? ERR_FULL : OK;
 }
 
 enum status
-image_put(struct image *image, const struct place *place, struct blob rrsets)
+image_put(struct image *image, const struct tree_position *pos,
+    struct blob rrsets)
 {
-	const uint32_t old = place_data(image_candidate(image), place);
+	const uint32_t old = position_data(image_candidate(image), pos);
 	uint32_t data = 0;
 
 	enum status status = data_create(image, &data, rrsets,
-	    place_number(place));
-	return status == OK ? replace(image, place, old, data) : status;
+	    position_number(pos));
+	return status == OK ? replace(image, pos, old, data) : status;
 }
 
 enum status
 image_load(struct image *image, struct blob owner, const struct node *node)
 {
-	struct place place;
+	struct tree_position pos;
 
 	require(image->region.is_open && node->rrsets.len > 0);
 	if (image->region.is_full)
 		return ERR_FULL;
-	place_of(&place, owner);
-	if (place_data(image_candidate(image), &place) != 0)
+	position_of(&pos, owner);
+	if (position_data(image_candidate(image), &pos) != 0)
 		return ERR_EXISTS;
-	enum status status = image_put(image, &place, node->rrsets);
+	enum status status = image_put(image, &pos, node->rrsets);
 	arena_reset(&image->scratch);
 	if (status == ERR_FULL)
 		image->region.is_full = 1;
@@ -276,21 +277,21 @@ image_load(struct image *image, struct blob owner, const struct node *node)
 static enum status
 apply(struct image *image, const struct name_change *change)
 {
-	struct place place;
+	struct tree_position pos;
 	struct blob after;
 
-	place_of(&place, change->owner);
-	const uint32_t old = place_data(image_candidate(image), &place);
+	position_of(&pos, change->owner);
+	const uint32_t old = position_data(image_candidate(image), &pos);
 	const struct blob before = data_expand(data_at((const uint8_t *)image,
 						   old),
-	    place.tn, &image->scratch);
+	    pos.tn, &image->scratch);
 	enum status status = rrsets_patch(&image->scratch, &after, before,
 	    change->removed, change->added);
 	if (status != OK)
 		return status;
 	if (after.len > 0)
-		return image_put(image, &place, after);
-	return old != 0 ? replace(image, &place, old, 0) : OK;
+		return image_put(image, &pos, after);
+	return old != 0 ? replace(image, &pos, old, 0) : OK;
 }
 
 enum status

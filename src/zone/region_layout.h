@@ -164,7 +164,7 @@ size_t data_len(const uint8_t *base, uint32_t data);
 struct blob data_expand(struct image_data data, struct tn tn,
     struct arena *arena);
 
-struct place;
+struct tree_position;
 
 /*
  * Replace the records of a name in the candidate.
@@ -172,7 +172,7 @@ struct place;
  * overlay of rewind.c has such names.
  * @return OK; ERR_MALFORMED; ERR_FULL.
  */
-MUST_CHECK enum status image_put(struct image *image, const struct place *place,
-    struct blob rrsets);
+MUST_CHECK enum status image_put(struct image *image,
+    const struct tree_position *pos, struct blob rrsets);
 
 #endif

@@ -15,7 +15,7 @@
 #include "dns/tn.h"
 #include "zone/digit_node.h"
 #include "zone/inheritance.h"
-#include "zone/place.h"
+#include "zone/position.h"
 #include "zone/region_layout.h"
 #include "zone/trie.h"
 
@@ -110,12 +110,12 @@ data_before(const struct rewind *rewind, uint32_t ref, struct image_data now)
 }
 
 static struct image_data
-place_before(const struct rewind *rewind, const struct place *place)
+position_before(const struct rewind *rewind, const struct tree_position *pos)
 {
 	return data_before(rewind,
-	    place_data(image_candidate(rewind->overlay), place),
+	    position_data(image_candidate(rewind->overlay), pos),
 	    data_at(version_base(rewind->version),
-		place_data(rewind->version, place)));
+		position_data(rewind->version, pos)));
 }
 
 /* --- reverting changes */
@@ -124,16 +124,16 @@ static enum status
 revert_change(struct rewind *rewind, const struct name_change *change)
 {
 	struct arena *scratch = &rewind->overlay->scratch;
-	struct place place;
+	struct tree_position pos;
 	struct blob rrsets;
 
 	arena_reset(scratch);
-	place_of(&place, change->owner);
+	position_of(&pos, change->owner);
 	if (rrsets_patch(scratch, &rrsets,
-		data_expand(place_before(rewind, &place), place.tn, scratch),
+		data_expand(position_before(rewind, &pos), pos.tn, scratch),
 		change->added, change->removed) != OK)
 		return ERR_DIVERGED;
-	return image_put(rewind->overlay, &place, rrsets);
+	return image_put(rewind->overlay, &pos, rrsets);
 }
 
 enum status
@@ -267,11 +267,11 @@ descend(struct rewind *rewind, unsigned digit)
 	if (((rewind->version->pool_lengths | overlay->pool_lengths) >> n &
 		1) != 0) {
 		const struct owner pool = pool_owner(tn);
-		struct place place;
-		place_of(&place, owner_blob(&pool));
-		pool_digits_set(&before->digits, place_before(rewind, &place));
+		struct tree_position pos;
+		position_of(&pos, owner_blob(&pool));
+		pool_digits_set(&before->digits, position_before(rewind, &pos));
 		pool_digits_set(&after->digits,
-		    place_pool(rewind->version, tn));
+		    position_pool(rewind->version, tn));
 	}
 	open_level(rewind, level);
 }
@@ -402,8 +402,8 @@ begin(struct rewind *rewind)
 	struct stored *after = &level->sides[AFTER].stored;
 
 	rewind->is_comparing = true;
-	level->node = place_node(rewind->version, rewind->tn, 0);
-	level->overlay_node = place_node(overlay, rewind->tn, 0);
+	level->node = position_node(rewind->version, rewind->tn, 0);
+	level->overlay_node = position_node(overlay, rewind->tn, 0);
 	open_level(rewind, level);
 	after->number = data_at(version_base(rewind->version),
 	    rewind->version->apex);

@@ -9,7 +9,7 @@
 #include "base/compiler.h"
 #include "dns/tn.h"
 #include "zone/digit_node.h"
-#include "zone/place.h"
+#include "zone/position.h"
 #include "zone/region_layout.h"
 #include "zone/trie.h"
 
@@ -42,7 +42,7 @@ descend(struct image_walk *walk, unsigned digit)
 		level->stored.digits = above->stored.digits;
 		if ((walk->version->pool_lengths >> (n + 1) & 1) != 0)
 			pool_digits_set(&level->stored.digits,
-			    place_pool(walk->version, tn));
+			    position_pool(walk->version, tn));
 	}
 	return number != 0;
 }
@@ -200,8 +200,8 @@ image_walk_begin(struct image_walk *walk, const struct image_version *version,
 	    2;
 	walk->node.tn = (struct tn){ 0 };
 	walk->node.serial = version->serial;
-	walk->levels[0] = (struct walk_level){ .node = place_node(version, tn,
-						   0) };
+	walk->levels[0] = (struct walk_level){ .node = position_node(version,
+						   tn, 0) };
 	(void)e164_name_read(&tn, walk->start.bytes, walk->start.len);
 	for (unsigned n = 0;; n++) {
 		walk->levels[n].after = (struct blob){
@@ -244,7 +244,7 @@ image_next_below(const struct image_version *version, struct blob top,
 _Static_assert((int)NUMBERS_LEVELS == (int)DIGIT_NODE_LEVELS, "one for a node");
 
 static unsigned
-position_of(enum group group, unsigned key)
+visit_index(enum group group, unsigned key)
 {
 	unsigned digits = 0;
 
@@ -292,7 +292,7 @@ enter(struct numbers_walk *walk, uint32_t ref, struct tn tn)
 		for (unsigned i = 0; i < node->count[group]; i++) {
 			if (!is_wanted(walk, group, refs[i]))
 				continue;
-			unsigned at = position_of(group, keys[i]);
+			unsigned at = visit_index(group, keys[i]);
 			level->to_visit[at / 64] |= (uint64_t)1 << at % 64;
 		}
 		walk->n_read += node->count[group];

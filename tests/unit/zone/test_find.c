@@ -3,7 +3,7 @@
  */
 #include "zone.h"
 
-#include "zone/place.h"
+#include "zone/position.h"
 #include "zone/prefetch.h"
 #include "zone/region_layout.h"
 #include "unit/qname.h"
@@ -445,10 +445,10 @@ static uint32_t
 data_of(const struct image_version *version, const char *name)
 {
 	const struct owner owner = owner_of(name);
-	struct place place;
+	struct tree_position pos;
 
-	place_of(&place, owner_blob(&owner));
-	return place_data(version, &place);
+	position_of(&pos, owner_blob(&owner));
+	return position_data(version, &pos);
 }
 
 /* Rule: for a number of any length, the prefetch arrives at the data that

@@ -11,7 +11,7 @@
 
 #include "zone/digit_node.h"
 #include "zone/trie.h"
-#include "zone/place.h"
+#include "zone/position.h"
 #include "zone/region_layout.h"
 
 #include <string.h>

@@ -1,27 +1,27 @@
 /* Maps owner names to positions in the tree. Any thread may call this. */
-#include "zone/place.h"
+#include "zone/position.h"
 
 #include "base/check.h"
 #include "dns/tn.h"
 #include "zone/trie.h"
 
 void
-place_of(struct place *out, struct blob owner)
+position_of(struct tree_position *out, struct blob owner)
 {
-	*out = (struct place){ .kind = PLACE_APEX };
+	*out = (struct tree_position){ .kind = POSITION_APEX };
 	if (owner.len == 0)
 		return;
 	size_t used = e164_name_read(&out->tn, owner.data, owner.len);
 	out->digits = tn_count(out->tn);
 	out->rest = (struct blob){ owner.data + used, owner.len - used };
-	out->kind = PLACE_SLOT;
+	out->kind = POSITION_SLOT;
 	unsigned depth = out->digits % DIGIT_NODE_SPAN;
 	if (out->rest.len > 0) {
 		out->level = out->digits / DIGIT_NODE_SPAN;
 		if (is_asterisk(out->rest)) {
 			out->group = GROUP_WILDCARDS;
 		} else {
-			out->kind = PLACE_LEAF;
+			out->kind = POSITION_LEAF;
 			out->group = GROUP_TRIES;
 		}
 	} else if (depth == 0) {
@@ -37,7 +37,7 @@ place_of(struct place *out, struct blob owner)
 }
 
 const struct digit_node *
-place_node(const struct image_version *version, struct tn tn, unsigned level)
+position_node(const struct image_version *version, struct tn tn, unsigned level)
 {
 	const uint8_t *base = version_base(version);
 	uint32_t ref = version->root;
@@ -50,28 +50,29 @@ place_node(const struct image_version *version, struct tn tn, unsigned level)
 }
 
 uint32_t
-place_data(const struct image_version *version, const struct place *place)
+position_data(const struct image_version *version,
+    const struct tree_position *pos)
 {
-	if (place->kind == PLACE_APEX)
+	if (pos->kind == POSITION_APEX)
 		return version->apex;
-	const struct digit_node *node = place_node(version, place->tn,
-	    place->level);
+	const struct digit_node *node = position_node(version, pos->tn,
+	    pos->level);
 	if (node == NULL)
 		return 0;
-	uint32_t ref = digit_node_get(node, place->group, place->key);
-	if (place->kind == PLACE_SLOT)
+	uint32_t ref = digit_node_get(node, pos->group, pos->key);
+	if (pos->kind == POSITION_SLOT)
 		return ref;
 	const struct leaf *leaf = trie_get(version_base(version), ref,
-	    place->rest);
+	    pos->rest);
 	return leaf == NULL ? 0 : leaf->data;
 }
 
 struct image_data
-place_pool(const struct image_version *version, struct tn prefix)
+position_pool(const struct image_version *version, struct tn prefix)
 {
 	const struct owner owner = pool_owner(prefix);
-	struct place place;
+	struct tree_position pos;
 
-	place_of(&place, owner_blob(&owner));
-	return data_at(version_base(version), place_data(version, &place));
+	position_of(&pos, owner_blob(&owner));
+	return data_at(version_base(version), position_data(version, &pos));
 }

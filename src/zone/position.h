@@ -1,5 +1,5 @@
 /*
- * The place of a name: its position in the tree. Its leading digits select a
+ * The position of a name in the tree. Its leading digits select a
  * digit node and a key in it; any remaining labels select a leaf of a trie.
  *
  *	owner               digits  group, digits in the node      rest
@@ -12,8 +12,8 @@
  *
  * Digits after the 15th count as other labels. Any thread may call this.
  */
-#ifndef ZONE_PLACE_H
-#define ZONE_PLACE_H
+#ifndef ZONE_POSITION_H
+#define ZONE_POSITION_H
 
 #include "base/bytes.h"
 #include "dns/tn.h"
@@ -24,10 +24,10 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-enum place_kind { PLACE_APEX, PLACE_SLOT, PLACE_LEAF };
+enum position_kind { POSITION_APEX, POSITION_SLOT, POSITION_LEAF };
 
-struct place {
-	enum place_kind kind;
+struct tree_position {
+	enum position_kind kind;
 	struct tn tn;
 	unsigned digits;  /* in tn */
 	struct blob rest; /* the owner after its digits */
@@ -50,18 +50,18 @@ is_asterisk(struct blob rest)
 }
 
 /* Find where a name belongs, whether it exists or not. */
-void place_of(struct place *out, struct blob owner);
+void position_of(struct tree_position *out, struct blob owner);
 
 /* The node of a level along the digits of tn, or NULL. */
-const struct digit_node *place_node(const struct image_version *version,
+const struct digit_node *position_node(const struct image_version *version,
     struct tn tn, unsigned level);
 
-/* The data at a place; 0: none. */
-uint32_t place_data(const struct image_version *version,
-    const struct place *place);
+/* The data at a position; 0: none. */
+uint32_t position_data(const struct image_version *version,
+    const struct tree_position *pos);
 
 /* The data of the pool with exactly this prefix. */
-struct image_data place_pool(const struct image_version *version,
+struct image_data position_pool(const struct image_version *version,
     struct tn prefix);
 
 /* Copy the digits= of a pool. *digits is unchanged if it has none. */
@@ -130,12 +130,12 @@ prefix_digits(const struct digit_node *node, struct tn tn, unsigned n)
 	    depth == 0 ? 0 : key - (depth == 2 ? 10 : 0));
 }
 
-/* The number at a place; empty if the name is not a number. */
+/* The number at a position; empty if the name is not a number. */
 static inline struct tn
-place_number(const struct place *place)
+position_number(const struct tree_position *pos)
 {
-	return place->kind == PLACE_SLOT && place->rest.len == 0 ?
-	    place->tn :
+	return pos->kind == POSITION_SLOT && pos->rest.len == 0 ?
+	    pos->tn :
 	    (struct tn){ 0 };
 }
 
