@@ -75,9 +75,9 @@ part_sent_len(const struct image_part *part)
 		    (entry->values != 0 ?
 			    template_values_len(values, entry->values) :
 			    0);
-	const uint8_t *step = (const uint8_t *)entry + entry->program;
+	const uint8_t *pc = (const uint8_t *)entry + entry->bytecode;
 	for (unsigned i = 0; i < entry->count; i++) {
-		size_t rdata_len = template_skip(&step, &values);
+		size_t rdata_len = template_skip(&pc, &values);
 		if (!is_overridden(part, i))
 			len += TEMPLATE_RECORD_HEAD + rdata_len;
 	}
@@ -218,7 +218,7 @@ part_emit(const struct image_part *part, struct tn tn,
     const uint8_t head[TEMPLATE_RECORD_HEAD - 2], uint8_t *out)
 {
 	const struct template_rrset *entry = part->entry;
-	const uint8_t *step = (const uint8_t *)entry + entry->program;
+	const uint8_t *pc = (const uint8_t *)entry + entry->bytecode;
 	const uint8_t *values = part->values;
 	struct template_digits digits UNINITIALIZED;
 
@@ -226,12 +226,12 @@ part_emit(const struct image_part *part, struct tn tn,
 		template_digits_set(&digits, tn);
 	for (unsigned i = 0; i < entry->count; i++) {
 		if (is_overridden(part, i)) {
-			(void)template_skip(&step, &values);
+			(void)template_skip(&pc, &values);
 			continue;
 		}
 		memcpy(out, head, TEMPLATE_RECORD_HEAD - 2);
 		uint8_t *rdata = out + TEMPLATE_RECORD_HEAD;
-		out = template_write(&step, &values, &digits, rdata);
+		out = template_write(&pc, &values, &digits, rdata);
 		put_u16(rdata - 2, (uint16_t)(out - rdata));
 	}
 	return out;

@@ -187,15 +187,14 @@ data_expand(struct image_data data, struct tn tn, struct arena *arena)
 	uint8_t *out = start;
 	template_digits_set(&digits, tn);
 	for (unsigned i = 0; i < data.template->n_rrsets; i++, entry++) {
-		const uint8_t *step = (const uint8_t *)entry + entry->program;
+		const uint8_t *pc = (const uint8_t *)entry + entry->bytecode;
 		put_u16(out, entry->type);
 		put_u32(out + 2, entry->ttl);
 		put_u16(out + 6, entry->count);
 		out += RRSET_HEAD_LEN;
 		for (unsigned k = 0; k < entry->count; k++) {
 			uint8_t *rdata = out + RDATA_HEAD_LEN;
-			out = template_write(&step, &data.values, &digits,
-			    rdata);
+			out = template_write(&pc, &data.values, &digits, rdata);
 			put_u16(rdata - RDATA_HEAD_LEN,
 			    (uint16_t)(out - rdata));
 		}

@@ -16,12 +16,12 @@
 #include <string.h>
 
 enum {
-	STEP_END = 0,
-	STEP_BYTES = 1,
-	STEP_LONG = 2,
-	STEP_DIGITS = 3,
-	STEP_STRING = 4,
-	STEP_VALUE = 5,
+	OP_END = 0,
+	OP_BYTES = 1,
+	OP_LONG = 2,
+	OP_DIGITS = 3,
+	OP_STRING = 4,
+	OP_VALUE = 5,
 	DIGITS_MIN = 7,     /* a shorter match may be a coincidence */
 	NUMBER_MIN = 4,     /* do not look for shorter numbers */
 	ATTRIBUTE_MAX = 32, /* bytes before '=' */
@@ -92,15 +92,15 @@ is_shared(const uint8_t *name, size_t len)
 static void
 put_bytes(struct splitter *s, const uint8_t *data, size_t len)
 {
-	require(len <= UINT16_MAX); /* STEP_LONG has two bytes for it */
+	require(len <= UINT16_MAX); /* OP_LONG has two bytes for it */
 	if (len == 0)
 		return;
 	if (len < 256) {
-		write_u8(&s->body, STEP_BYTES);
+		write_u8(&s->body, OP_BYTES);
 		write_u8(&s->body, (uint8_t)len);
 	} else {
 		uint16_t native = (uint16_t)len;
-		write_u8(&s->body, STEP_LONG);
+		write_u8(&s->body, OP_LONG);
 		write_bytes(&s->body, &native, sizeof native);
 	}
 	write_bytes(&s->body, data, len);
@@ -191,7 +191,7 @@ put_text(struct splitter *s, struct blob rdata)
 		if (n < min)
 			continue;
 		put_bytes(s, rdata.data + done, i + 1 - n - done);
-		write_u8(&s->body, STEP_DIGITS);
+		write_u8(&s->body, OP_DIGITS);
 		write_u8(&s->body, (uint8_t)(s->n_digits - n));
 		write_u8(&s->body, (uint8_t)n);
 		s->entry.fixed += (uint32_t)n;
@@ -270,19 +270,19 @@ put_rdata(struct splitter *s, uint16_t type, struct blob rdata)
 		put_bytes(s, rdata.data, rdata.len);
 	} else if (attribute != 0) {
 		ensure(attribute <= UINT8_MAX && attribute < rdata.len);
-		write_u8(&s->body, STEP_STRING);
+		write_u8(&s->body, OP_STRING);
 		write_u8(&s->body, (uint8_t)attribute);
 		write_bytes(&s->body, rdata.data + 1, attribute);
 		s->entry.fixed += (uint32_t)attribute + 1;
 		put_value(s, rdata.data + 1 + attribute,
 		    rdata.len - 1 - attribute);
 	} else if (is_opaque(type)) {
-		write_u8(&s->body, STEP_VALUE);
+		write_u8(&s->body, OP_VALUE);
 		put_value(s, rdata.data, rdata.len);
 	} else {
 		put_text(s, rdata);
 	}
-	write_u8(&s->body, STEP_END);
+	write_u8(&s->body, OP_END);
 }
 
 static uint16_t
@@ -312,7 +312,7 @@ count(struct blob rrsets, struct template *head, size_t *n_keys)
 	return rrsets.len == 0 ? OK : ERR_MALFORMED;
 }
 
-/* Write the entry of an RRset, and its keys and program. */
+/* Write the entry of an RRset, and its keys and bytecode. */
 static void
 put_rrset(struct splitter *s, struct rrset rrset, size_t entry_at)
 {
@@ -323,7 +323,7 @@ put_rrset(struct splitter *s, struct rrset rrset, size_t entry_at)
 		.count = rrset.count,
 		.ttl = rrset.ttl,
 		.keys = (uint32_t)(s->key_at - entry_at),
-		.program = (uint32_t)(writer_len(&s->body) - entry_at),
+		.bytecode = (uint32_t)(writer_len(&s->body) - entry_at),
 		.before = s->n_values,
 	};
 	while (rrset_next_rdata(&rrset.rdatas, &rdata))
@@ -462,28 +462,28 @@ copy_value(uint8_t *out, const uint8_t **values)
 }
 
 uint8_t *
-template_write(const uint8_t **step, const uint8_t **values,
+template_write(const uint8_t **pc, const uint8_t **values,
     const struct template_digits *digits, uint8_t *out)
 {
-	const uint8_t *p = *step;
+	const uint8_t *p = *pc;
 
 	for (;;) {
 		uint8_t kind = *p++;
-		if (kind == STEP_BYTES) {
+		if (kind == OP_BYTES) {
 			out = copy(out, p + 1, p[0]);
 			p += 1 + p[0];
-		} else if (kind == STEP_DIGITS) {
+		} else if (kind == OP_DIGITS) {
 			out = copy(out, digits->text + p[0], p[1]);
 			p += 2;
-		} else if (kind == STEP_STRING) {
+		} else if (kind == OP_STRING) {
 			uint8_t *start = out;
 			out = copy(out + 1, p + 1, p[0]);
 			out = copy_value(out, values);
 			start[0] = (uint8_t)(out - start - 1);
 			p += 1 + p[0];
-		} else if (kind == STEP_VALUE) {
+		} else if (kind == OP_VALUE) {
 			out = copy_value(out, values);
-		} else if (kind == STEP_LONG) {
+		} else if (kind == OP_LONG) {
 			uint16_t n = 0;
 			memcpy(&n, p, sizeof n);
 			out = copy(out, p + sizeof n, n);
@@ -492,36 +492,36 @@ template_write(const uint8_t **step, const uint8_t **values,
 			break;
 		}
 	}
-	*step = p;
+	*pc = p;
 	return out;
 }
 
 size_t
-template_skip(const uint8_t **step, const uint8_t **values)
+template_skip(const uint8_t **pc, const uint8_t **values)
 {
-	const uint8_t *p = *step;
+	const uint8_t *p = *pc;
 	size_t len = 0;
 
-	for (uint8_t kind = *p++; kind != STEP_END; kind = *p++) {
-		if (kind == STEP_DIGITS) {
+	for (uint8_t kind = *p++; kind != OP_END; kind = *p++) {
+		if (kind == OP_DIGITS) {
 			len += p[1];
 			p += 2;
-		} else if (kind == STEP_LONG) {
+		} else if (kind == OP_LONG) {
 			uint16_t n = 0;
 			memcpy(&n, p, sizeof n);
 			len += n;
 			p += sizeof n + n;
-		} else if (kind == STEP_BYTES || kind == STEP_STRING) {
-			len += p[0] + (kind == STEP_STRING ? 1u : 0u);
+		} else if (kind == OP_BYTES || kind == OP_STRING) {
+			len += p[0] + (kind == OP_STRING ? 1u : 0u);
 			p += 1 + p[0];
 		}
-		if (kind == STEP_STRING || kind == STEP_VALUE) {
+		if (kind == OP_STRING || kind == OP_VALUE) {
 			const struct value value = value_at(*values);
 			len += value.len;
 			*values = value.bytes + value.stored_len;
 		}
 	}
-	*step = p;
+	*pc = p;
 	return len;
 }
 
@@ -715,7 +715,7 @@ check_entries(const struct template *template)
 	const size_t end = TEMPLATE_HEAD + (size_t) template->len;
 	size_t entry_at = sizeof *template;
 	size_t key_at = entry_at + template->n_rrsets * sizeof *entry;
-	size_t program_at = 0;
+	size_t bytecode_at = 0;
 	unsigned n_records = 0;
 	unsigned n_values = 0;
 	unsigned flags = 0;
@@ -724,8 +724,8 @@ check_entries(const struct template *template)
 	for (unsigned i = 0; i < template->n_rrsets; i++) {
 		ensure(entry[i].count > 0 && entry[i].before == n_values);
 		ensure(entry_at + entry[i].keys == key_at);
-		ensure(entry_at + entry[i].program > program_at);
-		program_at = entry_at + entry[i].program;
+		ensure(entry_at + entry[i].bytecode > bytecode_at);
+		bytecode_at = entry_at + entry[i].bytecode;
 		if (template_has_keys(entry[i].type))
 			key_at += entry[i].count * sizeof(struct template_key);
 		n_records += entry[i].count;
@@ -734,8 +734,8 @@ check_entries(const struct template *template)
 		entry_at += sizeof *entry;
 	}
 	ensure(template->n_rrsets == 0 ||
-	    sizeof *template + entry->program == key_at);
-	ensure(program_at < end);
+	    sizeof *template + entry->bytecode == key_at);
+	ensure(bytecode_at < end);
 	ensure(template->n_records == n_records);
 	ensure(template->values == n_values);
 	ensure((template->flags & (TEMPLATE_HAS_CUT | TEMPLATE_IS_ALIAS)) ==

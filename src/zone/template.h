@@ -16,9 +16,9 @@
  *	      0  2 RRsets, 2 records, 2 flags, 2 digits=, 4 holder
  *	      12 struct template_rrset of each, ascending types
  *	         struct template_key of each TXT and NAPTR record
- *	         programs: steps that write the rdata of each record
+ *	         bytecode: ops that write the rdata of each record
  *
- *	step  0                end of the record
+ *	op    0                end of the record
  *	      1 n bytes        n literal bytes
  *	      2 nn bytes       the same, two bytes of length (native order)
  *	      3 skip n         n digits of the name's number, from digit skip
@@ -79,8 +79,8 @@ enum { TEMPLATE_NOBODY = 1 }; /* the holder of an aging name */
  * Invariants of a template in use, checked by template_check_invariants:
  *
  * 1. `zero` is 0, `refcount` is positive, and `hash` is that of the body.
- * 2. The body has the entries, then the keys, then the programs. Each entry
- *    refers to its own keys and program, in the order of the entries.
+ * 2. The body has the entries, then the keys, then the bytecode. Each entry
+ *    refers to its own keys and bytecode, in the order of the entries.
  * 3. No RRset is empty. n_records and `values` are the sums over all entries,
  *    and `before` is the sum of the values of the earlier ones.
  * 4. TEMPLATE_HAS_CUT and TEMPLATE_IS_ALIAS agree with the types.
@@ -108,12 +108,12 @@ struct template_rrset {
 	uint16_t type;
 	uint16_t count;
 	uint32_t ttl;
-	uint32_t keys;    /* bytes from this entry to its first key */
-	uint32_t program; /* bytes from this entry to its first step */
-	uint32_t fixed;   /* bytes in an answer, without the values */
-	uint32_t before;  /* values of the RRsets before this one */
-	uint16_t values;  /* of this RRset */
-	uint16_t digits;  /* 1 if the name's number is part of it */
+	uint32_t keys;     /* bytes from this entry to its first key */
+	uint32_t bytecode; /* bytes from this entry to its first op */
+	uint32_t fixed;    /* bytes in an answer, without the values */
+	uint32_t before;   /* values of the RRsets before this one */
+	uint16_t values;   /* of this RRset */
+	uint16_t digits;   /* 1 if the name's number is part of it */
 };
 
 /* What decides whether one record overrides another (emit.c). */
@@ -186,17 +186,17 @@ void template_digits_set(struct template_digits *digits, struct tn tn);
 
 /*
  * Write the rdata of one record.
- * @param step, values in: where the record begins; out: where the next one
+ * @param pc, values in: where the record begins; out: where the next one
  * does.
  * @param out space for template_rrset.fixed and the values.
  * @return the end of what was written.
  */
-uint8_t *template_write(const uint8_t **step, const uint8_t **values,
+uint8_t *template_write(const uint8_t **pc, const uint8_t **values,
     const struct template_digits *digits, uint8_t *out);
 
 /* Skip one record, advancing as template_write does. @return its rdata
  * length. */
-size_t template_skip(const uint8_t **step, const uint8_t **values);
+size_t template_skip(const uint8_t **pc, const uint8_t **values);
 
 /* Assert the invariants of struct template, in time proportional to its size.
  * @param base the start of its region. */

@@ -121,7 +121,7 @@ write_back(struct arena *arena, struct record record)
 	assert_int_equal(template_split(arena, &parts, node.rrsets, tn), OK);
 	const struct template_rrset *entry = (const void *)(parts.body.data +
 	    sizeof(struct template) - TEMPLATE_HEAD);
-	const uint8_t *step = (const uint8_t *)entry + entry->program;
+	const uint8_t *pc = (const uint8_t *)entry + entry->bytecode;
 	const uint8_t *values = parts.values.data;
 	size_t len = entry->fixed - TEMPLATE_RECORD_HEAD +
 	    template_values_len(values, parts.n_values);
@@ -129,8 +129,7 @@ write_back(struct arena *arena, struct record record)
 	uint8_t *out = arena_alloc(arena, len + 1);
 	out[len] = 0xa5;
 	template_digits_set(&digits, tn);
-	assert_ptr_equal(template_write(&step, &values, &digits, out),
-	    out + len);
+	assert_ptr_equal(template_write(&pc, &values, &digits, out), out + len);
 	assert_memory_equal(out, record.rdata.data, len);
 	assert_int_equal(out[len], 0xa5);
 	const uint8_t *end = parts.values.data + parts.values.len;
