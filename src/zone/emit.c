@@ -1,8 +1,8 @@
 /*
  * Reads the records of a name, either one RRset at a time in wire format, or
- * all at once in the shared encoding. Own and inherited records are merged
- * here; inheritance.h selects the sources. Starting at the outermost block,
- * each name overrides the following among the records collected so far:
+ * all at once in the encoding of model/rrset.h. Own and inherited records are
+ * merged here; inheritance.h selects the sources. Starting at the outermost
+ * block, each name overrides the following among the records collected so far:
  *
  * - the records on a subject for which it has its own (model/inherit.h);
  * - with route=own, all NAPTR records and lrn=;

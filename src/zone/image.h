@@ -104,7 +104,7 @@ MUST_CHECK enum status image_apply(struct image *image,
  * image and in owner order.
  * @param node at least one record.
  * @return OK; ERR_FULL; ERR_EXISTS if the name has records; ERR_MALFORMED if
- * node is not in the shared encoding (model/rrset.h).
+ * node is not in the encoding of model/rrset.h.
  */
 MUST_CHECK enum status image_load(struct image *image, struct blob owner,
     const struct node *node);
@@ -303,8 +303,9 @@ size_t image_emit(const struct image_rrset *rrset, uint16_t owner_offset,
     uint8_t *out, size_t cap);
 
 /*
- * Read the own and the inherited records of a node in the shared encoding, the
- * SOA with serial 0. It allocates memory, so queries do not use it.
+ * Read the own and the inherited records of a node in the encoding of
+ * model/rrset.h, the SOA with serial 0. It allocates memory, so queries do not
+ * use it.
  * @param out in arena.
  */
 void image_node_read(const struct image_node *node, struct arena *arena,

@@ -157,7 +157,7 @@ void data_undo(struct image *image, uint32_t data);
 size_t data_len(const uint8_t *base, uint32_t data);
 
 /*
- * Write the records in the shared encoding.
+ * Write the records in the encoding of model/rrset.h.
  * @param tn begins with the number of the name.
  * @return in arena; empty if the data are.
  */

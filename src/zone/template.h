@@ -136,7 +136,7 @@ struct template_parts {
 /*
  * Split records into a template and values.
  * @param tn the number that owns them; empty: use no values.
- * @return OK; ERR_MALFORMED if rrsets is not in the shared encoding.
+ * @return OK; ERR_MALFORMED if rrsets is not in the encoding of model/rrset.h.
  */
 MUST_CHECK enum status template_split(struct arena *arena,
     struct template_parts *out, struct blob rrsets, struct tn tn);

@@ -89,7 +89,8 @@ template_split__other_differences__apart(void **state)
 	arena_fini(&arena);
 }
 
-/* Rule: bytes that are not the shared encoding are refused, cut anywhere. */
+/* Rule: bytes that are not the encoding of model/rrset.h are refused, cut
+ * anywhere. */
 static void
 template_split__cut_short__malformed(void **state)
 {
