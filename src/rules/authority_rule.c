@@ -90,7 +90,7 @@ authority_check(struct validation *validation)
 	/* Names loaded during the loop are prepended, so it skips them. */
 	for (struct write_set_name *name = validation->write_set.names;
 	     name != NULL; name = name->next) {
-		if (!name->is_named || !write_set_has_explicit(name))
+		if (!name->is_targeted || !write_set_has_explicit(name))
 			continue;
 		enum status status = check_name(validation, name);
 		if (status != OK)

@@ -560,7 +560,7 @@ carrier_check(struct validation *validation)
 	 * change targets them. */
 	for (struct write_set_name *name = validation->write_set.names;
 	     name != NULL; name = name->next) {
-		enum status status = name->is_named ?
+		enum status status = name->is_targeted ?
 		    check_name(validation, name) :
 		    OK;
 		if (status == OK && name->is_written)

@@ -351,7 +351,7 @@ apply_one(struct validation *validation, size_t at)
 	if (status != OK)
 		return status;
 	name->change = at;
-	name->is_named = true;
+	name->is_targeted = true;
 	if (rr->rclass == CLASS_IN)
 		return add(validation, name, at);
 	ensure(rr->rclass == CLASS_NONE || rr->rclass == CLASS_ANY);

@@ -130,7 +130,7 @@ delegation_check(struct validation *validation)
 {
 	for (struct write_set_name *name = validation->write_set.names;
 	     name != NULL; name = name->next) {
-		if (!name->is_named)
+		if (!name->is_targeted)
 			continue;
 		enum status status = check_name(validation, name);
 		if (status != OK)
@@ -239,7 +239,7 @@ dname_rule_check(struct validation *validation)
 	for (struct write_set_name *name = validation->write_set.names;
 	     name != NULL; name = name->next) {
 		enum status status = OK;
-		if (!(name->is_named || name->is_reverted) ||
+		if (!(name->is_targeted || name->is_reverted) ||
 		    !write_set_has_explicit(name) ||
 		    owner_scope(name->owner) != SCOPE_PUBLIC)
 			continue;

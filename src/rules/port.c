@@ -265,7 +265,7 @@ port_apply(struct validation *validation)
 	 * change targets them. */
 	for (struct write_set_name *name = validation->write_set.names;
 	     name != NULL && status == OK; name = name->next) {
-		if (!name->is_named || !name->is_written ||
+		if (!name->is_targeted || !name->is_written ||
 		    name->ported_with != NULL)
 			continue;
 		enum name_kind kind = write_set_class(name)->kind;

@@ -253,13 +253,13 @@ quota_rule_apply(struct validation *validation)
 	for (struct write_set_name *name = validation->write_set.names;
 	     name != NULL; name = name->next) {
 		if (!name->is_written ||
-		    (!name->is_named && !name->is_reverted) ||
+		    (!name->is_targeted && !name->is_reverted) ||
 		    is_released(name))
 			continue;
 		enum name_kind kind = write_set_class(name)->kind;
 		bool is_whois = kind == NAME_WHOIS_NUMBER ||
 		    kind == NAME_WHOIS_BLOCK;
-		enum status status = is_whois && name->is_named ?
+		enum status status = is_whois && name->is_targeted ?
 		    set_account(validation, name) :
 		    OK;
 		if (status != OK)
@@ -268,7 +268,7 @@ quota_rule_apply(struct validation *validation)
 			continue;
 		bool is_added;
 		size_t len = data_len(name, &is_added);
-		if (name->is_named && is_added && len > data_max(kind))
+		if (name->is_targeted && is_added && len > data_max(kind))
 			return validation_refuse_name(validation, name->change,
 			    ERROR_CODE_LIMIT, name->owner,
 			    "%zu bytes of data, but the limit there is %zu",

@@ -36,7 +36,7 @@ had_type(const struct write_set_name *name, uint16_t type)
 static const char *
 ds_error(struct validation *validation, struct write_set_name *name)
 {
-	if (!name->is_named || !write_set_has_type(name, TYPE_DS))
+	if (!name->is_targeted || !write_set_has_type(name, TYPE_DS))
 		return NULL;
 	bool is_added = false;
 	const struct write_set_rrset
@@ -69,7 +69,7 @@ check_own_cuts(struct validation *validation)
 			return status;
 		if (!write_set_has_type(name, TYPE_NS))
 			return validation_refuse_name(validation,
-			    name->is_named ? name->change : 0,
+			    name->is_targeted ? name->change : 0,
 			    ERROR_CODE_DNSSEC, name->owner,
 			    "needs an NS record in a signed zone, or resolvers "
 			    "reject the answers below it: add one first");
@@ -173,11 +173,11 @@ signing_rule_apply(struct validation *validation)
 			return validation_refuse_name(validation, name->change,
 			    ERROR_CODE_TYPE_NOT_ALLOWED, name->owner, "%s",
 			    error);
-		if (name->is_named &&
+		if (name->is_targeted &&
 		    (name->owner.len == 0 ||
 			blob_equal(name->owner, signing_owner)))
 			is_concerned = true;
-		if (name->is_named && is_own_cut(name->owner) &&
+		if (name->is_targeted && is_own_cut(name->owner) &&
 		    had_type(name, TYPE_NS) &&
 		    !write_set_has_type(name, TYPE_NS))
 			loses_cut = true;
@@ -190,7 +190,7 @@ signing_rule_apply(struct validation *validation)
 		return status;
 	if (!signing_read(&signing, name->before.rrsets))
 		return ERR_CORRUPT; /* the semantic check rules this out */
-	if (name->is_named)
+	if (name->is_targeted)
 		status = execute_order(validation, name, &signing);
 	else if (signing.n_keys == 0)
 		return OK;

@@ -663,7 +663,7 @@ release(struct undo *undo, struct undone *subject)
 		return OK;
 	name->undone = NULL;
 	name->is_reverted = false;
-	name->is_named = true;
+	name->is_targeted = true;
 	enum status status = release_apply(validation, name);
 	if (status == OK && validation_forces(validation) &&
 	    attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date))

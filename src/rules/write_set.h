@@ -66,7 +66,7 @@ struct write_set_name {
 	bool has_wildcards;
 	bool is_decoded;
 	bool is_written;      /* sets may differ from before */
-	bool is_named;        /* a change of the request targets this name */
+	bool is_targeted;     /* a change of the request targets this name */
 	bool is_reverted;     /* by an undo */
 	bool is_holder_known; /* a prerequisite names its holder */
 	bool is_classified;
