@@ -26,7 +26,7 @@ is_printable(uint8_t c)
 /* --- writing */
 
 bool
-history_event_same_run(const struct history_event *a,
+history_event_equal_but_number(const struct history_event *a,
     const struct history_event *b)
 {
 	return a->kind == b->kind && a->is_block == b->is_block &&
@@ -91,7 +91,7 @@ events_encode(struct arena *arena, const struct history_event *events, size_t n)
 		struct tn before = { 0 };
 		end = i + 1;
 		while (end < n && end - i < UINT16_MAX &&
-		    history_event_same_run(&events[i], &events[end]))
+		    history_event_equal_but_number(&events[i], &events[end]))
 			end++;
 		write_head(&w, &events[i], end - i);
 		for (size_t k = i; k < end; k++) {

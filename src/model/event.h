@@ -72,7 +72,7 @@ enum { EVENTS_MINOR_MAX = 100 }; /* in a history, below WEIGHT_HOLDER */
 enum event_weight history_event_weight(enum event_kind kind);
 
 /* Whether two events differ at most in their numbers. */
-bool history_event_same_run(const struct history_event *a,
+bool history_event_equal_but_number(const struct history_event *a,
     const struct history_event *b);
 
 /* Encode events. @return bytes in arena; len 0 if n is 0. */

@@ -39,7 +39,8 @@ are_same_events(struct blob ours, struct blob theirs)
 	events_begin(&a, ours);
 	events_begin(&b, theirs);
 	while (next_derived(&a, &x)) {
-		if (!next_derived(&b, &y) || !history_event_same_run(&x, &y) ||
+		if (!next_derived(&b, &y) ||
+		    !history_event_equal_but_number(&x, &y) ||
 		    tn_compare(x.number, y.number) != 0)
 			return false;
 	}
