@@ -56,7 +56,7 @@ lookup_fill(struct service *service, struct reader *names, struct writer *w)
 	arena_init(&arena);
 	image_view_init(&view, version, is_never_over, NULL);
 	write_set_init(&write_set, &arena, &view.view, 0);
-	lengths_begin(&write_set, &(struct request){ .n_changes = 0 });
+	pool_lookup_begin(&write_set, &(struct request){ .n_changes = 0 });
 	while (status == OK && !reader_done(names) &&
 	    writer_len(w) < LOOKUP_DATA_LEN)
 		status = answer_name(service, &write_set, names, w);

@@ -179,7 +179,7 @@ check_above(struct validation *validation, struct write_set_name *name,
 		struct write_set_name *number;
 		struct blob ocn;
 		struct digits_range lengths;
-		enum status status = lengths_find(&lengths,
+		enum status status = pool_lookup_digits(&lengths,
 		    &validation->write_set,
 		    tn_prefix(name->class.tn,
 			(unsigned)digits.len / DIGIT_LABEL_LEN));

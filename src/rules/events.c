@@ -570,7 +570,7 @@ prepare(struct write_set *write_set, struct write_set_name *name)
 	struct blob ocn;
 
 	if (class->kind == NAME_POOL)
-		write_set->pool_lengths |= 1u << tn_count(class->tn);
+		write_set->pool_prefix_mask |= 1u << tn_count(class->tn);
 	if (class->kind == NAME_BLOCK && name->before.rrsets.len == 0)
 		write_set->has_new_wildcard = true;
 	if (!can_be_held(class) || !attribute_now(name, ATTRIBUTE_OCN, &ocn))

@@ -18,7 +18,7 @@
  * Derive the events of a transaction. The result depends only on the view and
  * the records `before` and `now`. Any records are valid input.
  * @param out in the write set's arena, sorted by number. Ports have no proof.
- * @param write_set after lengths_begin; none of its names is decoded.
+ * @param write_set after pool_lookup_begin; none of its names is decoded.
  * @param changed the names whose records differ, in owner order.
  * @return OK; the error of the view.
  */

@@ -124,7 +124,8 @@ holder_find_around(struct holder *out, struct write_set *write_set,
 	uint32_t numbers;
 
 	*out = (struct holder){ .ocn = { .data = NULL } };
-	enum status status = lengths_of_numbers(&numbers, write_set, class->tn);
+	enum status status = pool_lookup_number_prefixes(&numbers, write_set,
+	    class->tn);
 	if (class->kind == NAME_NUMBER)
 		numbers &= ~(1u << count);
 	for (unsigned n = count; n > 0 && status == OK && out->by == NULL;

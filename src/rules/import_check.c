@@ -113,7 +113,7 @@ vacancy_find(struct vacancy *out, struct write_set *write_set,
 		return OK;
 	enum status status = holder_find(&holder, write_set, name, BEFORE);
 	if (status == OK)
-		status = lengths_find(&digits, write_set, class->tn);
+		status = pool_lookup_digits(&digits, write_set, class->tn);
 	if (status != OK)
 		return status;
 	out->holder = holder.ocn;

@@ -53,7 +53,7 @@ struct vacancy {
 
 /*
  * Find out whether a name is vacant, and who holds it.
- * @param write_set unmodified, after lengths_begin.
+ * @param write_set unmodified, after pool_lookup_begin.
  * @param name any public name.
  * @return OK; the error of the view.
  */

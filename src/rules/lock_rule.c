@@ -125,7 +125,8 @@ is_frozen(bool *out, struct validation *validation, struct write_set_name *name)
 	if (status != OK || holder.ocn.len == 0)
 		return status;
 	uint32_t blocks = write_set_wildcards(write_set, name);
-	status = lengths_of_numbers(&numbers, write_set, name->class.tn);
+	status = pool_lookup_number_prefixes(&numbers, write_set,
+	    name->class.tn);
 	/* From the inside out: the number with n digits is at position 2n, and
 	 * the block below it at 2n + 1. */
 	for (size_t at = digits.len; at >= 2 && status == OK && !*out; at--) {

@@ -37,19 +37,19 @@ prefixes_in(const struct view *view)
 }
 
 void
-lengths_begin(struct write_set *write_set, const struct request *request)
+pool_lookup_begin(struct write_set *write_set, const struct request *request)
 {
-	write_set->pool_lengths = prefixes_in(write_set->view);
+	write_set->pool_prefix_mask = prefixes_in(write_set->view);
 	for (size_t i = 0; i < request->n_changes; i++) {
 		struct blob owner = request->changes[i].owner;
 		if (owner_is_at_or_below(owner, pool_top))
-			write_set->pool_lengths |= 1u
+			write_set->pool_prefix_mask |= 1u
 			    << tn_count(name_classify(owner).tn);
 	}
 }
 
 enum status
-lengths_pool(struct write_set_name **out, struct write_set *write_set,
+pool_lookup_name(struct write_set_name **out, struct write_set *write_set,
     struct tn prefix)
 {
 	struct write_set_pool *last = &write_set->pools[tn_count(prefix)];
@@ -75,7 +75,8 @@ read_pool(struct digits_range *out, struct write_set *write_set, struct tn tn,
 	struct write_set_name *pool;
 	struct blob value;
 
-	enum status status = lengths_pool(&pool, write_set, tn_prefix(tn, n));
+	enum status status = pool_lookup_name(&pool, write_set,
+	    tn_prefix(tn, n));
 	if (status != OK)
 		return status;
 	if (!blob_equal(last->rrsets, pool->now.rrsets)) {
@@ -90,7 +91,7 @@ read_pool(struct digits_range *out, struct write_set *write_set, struct tn tn,
 }
 
 enum status
-lengths_find(struct digits_range *out, struct write_set *write_set,
+pool_lookup_digits(struct digits_range *out, struct write_set *write_set,
     struct tn prefix)
 {
 	enum status status = OK;
@@ -98,23 +99,24 @@ lengths_find(struct digits_range *out, struct write_set *write_set,
 	*out = (struct digits_range){ 0 };
 	for (unsigned n = tn_count(prefix);
 	     n > 0 && out->max == 0 && status == OK; n--) {
-		if ((write_set->pool_lengths >> n & 1) != 0)
+		if ((write_set->pool_prefix_mask >> n & 1) != 0)
 			status = read_pool(out, write_set, prefix, n);
 	}
 	return status;
 }
 
 enum status
-lengths_of_numbers(uint32_t *out, struct write_set *write_set, struct tn tn)
+pool_lookup_number_prefixes(uint32_t *out, struct write_set *write_set,
+    struct tn tn)
 {
 	struct digits_range digits = { 0 };
 	enum status status = OK;
 
 	*out = 0;
-	if (write_set->pool_lengths == 0)
+	if (write_set->pool_prefix_mask == 0)
 		return OK;
 	for (unsigned n = 1; n <= tn_count(tn) && status == OK; n++) {
-		if ((write_set->pool_lengths >> n & 1) != 0)
+		if ((write_set->pool_prefix_mask >> n & 1) != 0)
 			status = read_pool(&digits, write_set, tn, n);
 		if (digits.max != 0 && n >= digits.min)
 			*out |= 1u << n;
@@ -138,10 +140,10 @@ find_digits(struct digits_range *out, struct validation *validation,
 	for (unsigned n = tn_count(tn); n > 0; n--) {
 		struct write_set_name *pool;
 		struct blob value;
-		if ((validation->write_set.pool_lengths >> n & 1) == 0)
+		if ((validation->write_set.pool_prefix_mask >> n & 1) == 0)
 			continue;
-		enum status status = lengths_pool(&pool, &validation->write_set,
-		    tn_prefix(tn, n));
+		enum status status = pool_lookup_name(&pool,
+		    &validation->write_set, tn_prefix(tn, n));
 		if (status != OK ||
 		    (attribute_now(pool, ATTRIBUTE_DIGITS, &value) &&
 			pool_digits_read(out, value)))
@@ -160,12 +162,12 @@ pool_find(struct pool *out, struct validation *validation, struct tn tn)
 	*out = (struct pool){ .block = { BLOCK_DIGITS_DEFAULT, 0 },
 		.aging_days = AGING_DAYS_DEFAULT };
 	for (unsigned n = tn_count(tn); n > 0; n--) {
-		if ((validation->write_set.pool_lengths >> n & 1) == 0)
+		if ((validation->write_set.pool_prefix_mask >> n & 1) == 0)
 			continue;
 		struct write_set_name *pool;
 		struct blob value;
-		enum status status = lengths_pool(&pool, &validation->write_set,
-		    tn_prefix(tn, n));
+		enum status status = pool_lookup_name(&pool,
+		    &validation->write_set, tn_prefix(tn, n));
 		if (status != OK)
 			return status;
 		if (!write_set_has_explicit(pool))

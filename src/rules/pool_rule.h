@@ -25,17 +25,18 @@
 #include <stdint.h>
 
 /*
- * The lengths_ functions find the number length at a prefix, as defined by the
- * innermost pool. It determines whether a number has extensions.
+ * The pool_lookup_ functions find the number length at a prefix, as defined by
+ * the innermost pool. It determines whether a number has extensions.
  *
  * They probe only prefix lengths that some pool has, so they are cheap enough
  * to run for every number. They see the request's own changes to pools only
  * after write_set_encode_all.
  */
 
-/* Set write_set->pool_lengths from the existing pools and those that the
+/* Set write_set->pool_prefix_mask from the existing pools and those that the
  * request names. Call it before the other functions. */
-void lengths_begin(struct write_set *write_set, const struct request *request);
+void pool_lookup_begin(struct write_set *write_set,
+    const struct request *request);
 
 /*
  * Get the name of the pool with this prefix, which may have no records. It is
@@ -43,7 +44,7 @@ void lengths_begin(struct write_set *write_set, const struct request *request);
  * prefix.
  * @return as write_set_get.
  */
-MUST_CHECK enum status lengths_pool(struct write_set_name **out,
+MUST_CHECK enum status pool_lookup_name(struct write_set_name **out,
     struct write_set *write_set, struct tn prefix);
 
 /*
@@ -51,16 +52,16 @@ MUST_CHECK enum status lengths_pool(struct write_set_name **out,
  * @param out max is 0 if no pool defines it.
  * @return OK; ERR_IO or ERR_CORRUPT if the view failed.
  */
-MUST_CHECK enum status lengths_find(struct digits_range *out,
+MUST_CHECK enum status pool_lookup_digits(struct digits_range *out,
     struct write_set *write_set, struct tn prefix);
 
 /*
  * Find the prefixes of a number that are long enough to be numbers themselves.
  * @param out bit n is set for the first n digits. No bit is set where no pool
  * has digits=.
- * @return as lengths_find.
+ * @return as pool_lookup_digits.
  */
-MUST_CHECK enum status lengths_of_numbers(uint32_t *out,
+MUST_CHECK enum status pool_lookup_number_prefixes(uint32_t *out,
     struct write_set *write_set, struct tn tn);
 
 enum { BLOCK_DIGITS_DEFAULT = 7 }; /* if no pool has block= */

@@ -79,7 +79,7 @@ check_time(struct validation *validation)
 static enum status
 read_pools(struct validation *validation)
 {
-	lengths_begin(&validation->write_set, validation->request);
+	pool_lookup_begin(&validation->write_set, validation->request);
 	return OK;
 }
 

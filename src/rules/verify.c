@@ -103,7 +103,7 @@ verify_transactions(struct arena *arena, const struct verify_env *env,
 	for (size_t i = 0; i < n_transactions; i++)
 		n_changes += transactions[i].n_changes;
 	write_set_init(&write_set, arena, env->view, n_changes);
-	lengths_begin(&write_set, &(struct request){ .n_changes = 0 });
+	pool_lookup_begin(&write_set, &(struct request){ .n_changes = 0 });
 	for (size_t i = 0; i < n_transactions && error == NULL; i++) {
 		if (registrars == NULL && env->registrars != NULL &&
 		    transaction_changes_below(&transactions[i],

@@ -263,7 +263,7 @@ find_digits(const struct image_version *version, struct tn tn, unsigned n)
 	struct digits_range digits = { 0 };
 
 	for (; n > 0 && digits.max == 0; n--) {
-		if ((version->pool_lengths >> n & 1) != 0)
+		if ((version->pool_prefix_mask >> n & 1) != 0)
 			pool_digits_set(&digits,
 			    position_pool(version, tn_prefix(tn, n)));
 	}

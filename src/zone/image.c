@@ -59,7 +59,8 @@ image_check_invariants(const struct image *image)
 	if (image->candidate != 0) {
 		version = ref_at(base, image->candidate);
 		ensure(version->self == image->candidate);
-		ensure((current->pool_lengths & ~version->pool_lengths) == 0);
+		ensure((current->pool_prefix_mask &
+			   ~version->pool_prefix_mask) == 0);
 	}
 	ensure((image->intern.templates == 0) ==
 	    (image->usage_table.bytes == 0));
@@ -164,7 +165,7 @@ image_begin(struct image *image)
 		.numbers = current->numbers,
 		.names = current->names,
 		.records = current->records,
-		.pool_lengths = current->pool_lengths,
+		.pool_prefix_mask = current->pool_prefix_mask,
 	};
 	image->candidate = ref;
 	debug_check(image_check_invariants(image));

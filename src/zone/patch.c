@@ -177,7 +177,7 @@ note_pool(struct image_version *version, const struct tree_position *pos,
 		return;
 	const struct name_class class = name_classify(pos->rest);
 	if (class.kind == NAME_POOL)
-		version->pool_lengths |= 1u << tn_count(class.tn);
+		version->pool_prefix_mask |= 1u << tn_count(class.tn);
 }
 
 /* Assert invariants 8 and 9 of struct image, and those of the path's nodes.

@@ -35,7 +35,7 @@ struct image_version {
 	uint64_t names;
 	uint64_t records;
 	/* bit n: a pool with a prefix of n digits has or had digits= */
-	uint32_t pool_lengths;
+	uint32_t pool_prefix_mask;
 	/* used by the engine thread only: */
 	uint32_t next;
 	struct ref_list retired;
@@ -51,7 +51,7 @@ struct image_version {
  * 3. The current version has no successor and no retired blocks.
  * 4. In the current version, numbers <= names <= records.
  * 5. The candidate may not modify the root of the current version.
- * 6. The candidate has all the pool_lengths of the current version.
+ * 6. The candidate has all bits in the pool_prefix_mask of the current version.
  * 7. Memory is charged to usage_table exactly if there are templates, and there
  *    are templates if there are names.
  *

@@ -264,7 +264,8 @@ descend(struct rewind *rewind, unsigned digit)
 		level->sides[side].stored.digits = above->sides[side]
 						       .stored.digits;
 	}
-	if (((rewind->version->pool_lengths | overlay->pool_lengths) >> n &
+	if (((rewind->version->pool_prefix_mask | overlay->pool_prefix_mask) >>
+		    n &
 		1) != 0) {
 		const struct owner pool = pool_owner(tn);
 		struct tree_position pos;

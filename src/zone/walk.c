@@ -40,7 +40,7 @@ descend(struct image_walk *walk, unsigned digit)
 		level->outer = above->inner;
 		level->stored.number = data_at(base, number);
 		level->stored.digits = above->stored.digits;
-		if ((walk->version->pool_lengths >> (n + 1) & 1) != 0)
+		if ((walk->version->pool_prefix_mask >> (n + 1) & 1) != 0)
 			pool_digits_set(&level->stored.digits,
 			    position_pool(walk->version, tn));
 	}

@@ -49,7 +49,7 @@ find(struct scene *scene, const char *number)
 	struct write_set write_set;
 
 	write_set_init(&write_set, &scene->arena, &scene->fake.view, 1);
-	lengths_begin(&write_set, &(struct request){ .n_changes = 0 });
+	pool_lookup_begin(&write_set, &(struct request){ .n_changes = 0 });
 	assert_int_equal(write_set_get(&name, &write_set,
 			     scene_owner(scene, number)),
 	    OK);
@@ -140,7 +140,7 @@ vacancy_find__one_write_set__each_pool_counts(void **state)
 	struct write_set write_set;
 
 	write_set_init(&write_set, &scene->arena, &scene->fake.view, 1);
-	lengths_begin(&write_set, &(struct request){ .n_changes = 0 });
+	pool_lookup_begin(&write_set, &(struct request){ .n_changes = 0 });
 	for (size_t i = 0; i < 3; i++) {
 		assert_int_equal(write_set_get(&name, &write_set,
 				     scene_owner(scene, numbers[i])),
