@@ -38,7 +38,7 @@ belongs_to(struct blob owner, struct blob number)
 	case SCOPE_PRIVATE:
 		pin_owner(&pin, number);
 		return owner_compare(owner, owner_blob(&pin)) == 0;
-	case SCOPE_PSEUDO:
+	case SCOPE_UPDATE_ONLY:
 		break;
 	}
 	return false;

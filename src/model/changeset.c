@@ -96,7 +96,7 @@ change_is_storable(const struct name_change *change,
 {
 	bool has_effect = change->removed.len > 0 || change->added.len > 0;
 
-	return has_effect && owner_scope(change->owner) != SCOPE_PSEUDO &&
+	return has_effect && owner_scope(change->owner) != SCOPE_UPDATE_ONLY &&
 	    (last == NULL || blob_compare(last->owner, change->owner) < 0);
 }
 

@@ -79,7 +79,7 @@ struct changeset_header {
  *
  * 1. Its channel and actor are valid, and its RCODE fits into 12 bits.
  * 2. The owners of its changes are valid and strictly ascend, and none is a
- *    pseudo name (M5).
+ *    pseudo-name (M5).
  * 3. Each change removes or adds something (M5).
  * 4. The removed and added records pass rrsets_check (M2).
  * 5. Its events are empty or pass events_check.

@@ -76,8 +76,8 @@ consume_pseudo(struct blob *rest)
 	return row;
 }
 
-/* Classify numbers, blocks, and the pseudo names below them and at the apex. A
- * pseudo name is never public, even where it has no meaning. */
+/* Classify numbers, blocks, and the pseudo-names below them and at the apex. A
+ * pseudo-name is never public, even where it has no meaning. */
 static void
 classify_public(struct name_class *class, struct blob rest)
 {
@@ -98,7 +98,7 @@ classify_public(struct name_class *class, struct blob rest)
 		size_t row = consume_pseudo(&rest);
 		if (row == PSEUDO_COUNT)
 			return;
-		class->scope = SCOPE_PSEUDO;
+		class->scope = SCOPE_UPDATE_ONLY;
 		if (rest.len > 0 ||
 		    (pseudo[row].kind != NAME_UNDO &&
 			pseudo[row].kind != NAME_CODE))
@@ -110,7 +110,7 @@ classify_public(struct name_class *class, struct blob rest)
 	size_t row = consume_pseudo(&rest);
 	if (row == PSEUDO_COUNT)
 		return;
-	class->scope = SCOPE_PSEUDO;
+	class->scope = SCOPE_UPDATE_ONLY;
 	/* _dryrun and _force belong at the apex, _undo at the apex or a number,
 	 * and the others at a number */
 	enum name_kind kind = pseudo[row].kind;
@@ -160,7 +160,7 @@ classify_ocn(struct name_class *class, struct blob rest)
 	if (rest.len == 0) {
 		class->kind = NAME_OCN;
 	} else if (consume_label(&rest, label_key)) {
-		class->scope = SCOPE_PSEUDO;
+		class->scope = SCOPE_UPDATE_ONLY;
 		if (rest.len == 0)
 			return;
 		class->kind = NAME_KEY;
@@ -234,7 +234,7 @@ owner_scope(struct blob owner)
 		return name_classify(owner).scope;
 	if (tn_count(consume_digits(&rest)) > 0)
 		(void)consume_label(&rest, label_wildcard);
-	return consume_pseudo(&rest) < PSEUDO_COUNT ? SCOPE_PSEUDO :
+	return consume_pseudo(&rest) < PSEUDO_COUNT ? SCOPE_UPDATE_ONLY :
 						      SCOPE_PUBLIC;
 }
 

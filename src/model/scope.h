@@ -20,9 +20,10 @@ enum scope {
 	SCOPE_PUBLIC,  /* in image and store; served and transferred */
 	SCOPE_WHOIS,   /* below w: in the store; w itself is public */
 	SCOPE_PRIVATE, /* _registry and below: in the store, never served */
-	/* at or below _has, _pin, _code, _dryrun, _force, _undo, and _key below
-	 * an OCN: only meaningful in an UPDATE */
-	SCOPE_PSEUDO,
+	/* pseudo-names, which occur in an UPDATE but are never stored: at or
+	 * below _has, _pin, _code, _dryrun, _force, _undo, and _key below an
+	 * OCN */
+	SCOPE_UPDATE_ONLY,
 };
 
 enum name_kind {
@@ -59,7 +60,7 @@ extern const struct blob pool_top;
 
 /*
  * Classify an owner. Every valid owner has a class. _has, _pin, _code, _dryrun
- * and _force are pseudo names directly at the apex, at a number and at a block,
+ * and _force are pseudo-names directly at the apex, at a number and at a block,
  * and ordinary names elsewhere.
  */
 struct name_class name_classify(struct blob owner);

@@ -42,7 +42,7 @@ ttl_lower(struct arena *arena, struct request_rr *rr)
 	    rr->type == TYPE_DS)
 		return NULL;
 	const struct name_class class = name_classify(rr->owner);
-	if (class.scope == SCOPE_PSEUDO || class.scope == SCOPE_PRIVATE)
+	if (class.scope == SCOPE_UPDATE_ONLY || class.scope == SCOPE_PRIVATE)
 		/* never cached; a port code's TTL is its lifetime */
 		return NULL;
 	if ((rr->type == TYPE_A || rr->type == TYPE_AAAA) &&

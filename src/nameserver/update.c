@@ -153,7 +153,7 @@ read_rr(struct parser *parser, const struct message_rr *from,
 		return refuse(parser, ERROR_CODE_FORMAT, section, at, error);
 	/* only update_extract_pins may put other types there, not clients */
 	if (from->type != TYPE_TXT && from->type != TYPE_ANY &&
-	    owner_scope(out->owner) == SCOPE_PSEUDO)
+	    owner_scope(out->owner) == SCOPE_UPDATE_ONLY)
 		return refuse(parser, ERROR_CODE_RESERVED_NAME, section, at,
 		    "only TXT at _has, _pin and _code");
 	return request_rr_has_data(out, section) ?

@@ -342,7 +342,7 @@ apply_one(struct validation *validation, size_t at)
 	const struct request_rr *rr = &validation->request->changes[at];
 	struct write_set_name *name;
 
-	if (owner_scope(rr->owner) == SCOPE_PSEUDO)
+	if (owner_scope(rr->owner) == SCOPE_UPDATE_ONLY)
 		return name_classify(rr->owner).kind == NAME_KEY ?
 		    key_rule_change(validation, at) :
 		    pin_rule_change(validation, at);

@@ -76,7 +76,7 @@ records_at(struct validation *validation, struct blob owner,
 	struct node answer;
 
 	*records = (struct blob){ .data = NULL };
-	if (owner_scope(owner) == SCOPE_PSEUDO)
+	if (owner_scope(owner) == SCOPE_UPDATE_ONLY)
 		return OK;
 	enum status status = write_set_get(&name, &validation->write_set,
 	    owner);
@@ -108,7 +108,7 @@ check_presence(struct validation *validation, size_t at)
 	if (rr->type != TYPE_ANY) {
 		status = records_at(validation, rr->owner, &records);
 		is_there = rrset_find(records, rr->type, &rrset);
-	} else if (owner_scope(rr->owner) != SCOPE_PSEUDO) {
+	} else if (owner_scope(rr->owner) != SCOPE_UPDATE_ONLY) {
 		/* An aging name counts as empty (aging_rule.h). */
 		status = write_set_get(&name, &validation->write_set,
 		    rr->owner);
@@ -228,7 +228,7 @@ set_begin(struct prereq_set **out, struct validation *validation,
 	return OK;
 }
 
-/* Test a pseudo name: `_has.N`, `_force.N`, `_dryrun` or `_force`. */
+/* Test a pseudo-name: `_has.N`, `_force.N`, `_dryrun` or `_force`. */
 static enum status
 check_pseudo(struct validation *validation, size_t at)
 {
@@ -239,7 +239,7 @@ check_pseudo(struct validation *validation, size_t at)
 	bool is_yes = rr->type == TYPE_TXT &&
 	    blob_equal(rr->rdata, (struct blob){ YES, sizeof YES });
 
-	require(owner_scope(rr->owner) == SCOPE_PSEUDO);
+	require(owner_scope(rr->owner) == SCOPE_UPDATE_ONLY);
 	if (label.len == 4 && memcmp(label.data, "_has", 4) == 0)
 		return check_has(validation, at);
 	if (kind != NAME_FORCE && label.len == 6 &&
@@ -264,7 +264,7 @@ check_value(struct validation *validation, size_t at)
 	struct write_set_name *name;
 
 	require(rr->rclass == CLASS_IN);
-	if (owner_scope(rr->owner) == SCOPE_PSEUDO)
+	if (owner_scope(rr->owner) == SCOPE_UPDATE_ONLY)
 		return check_pseudo(validation, at);
 	enum status status = write_set_get(&name, &validation->write_set,
 	    rr->owner);

@@ -196,7 +196,7 @@ check_name(struct validation *validation, size_t at)
 		return validation_refuse_name(validation, at,
 		    ERROR_CODE_RESERVED_NAME, owner,
 		    "the registry keeps that name for itself");
-	case SCOPE_PSEUDO:
+	case SCOPE_UPDATE_ONLY:
 		if (name_classify(owner).kind == NAME_PIN)
 			return check_pin(validation, at);
 		if (name_classify(owner).kind == NAME_CODE)

@@ -89,7 +89,7 @@ write_set_get(struct write_set_name **out, struct write_set *write_set,
 		return OK;
 	}
 	/* M5: a pseudo-name exists only in an UPDATE and is never stored */
-	require(owner_scope(owner) != SCOPE_PSEUDO);
+	require(owner_scope(owner) != SCOPE_UPDATE_ONLY);
 	grow(write_set);
 	name = arena_alloc(write_set->arena, sizeof *name);
 	name->owner.data = arena_copy(write_set->arena, owner.data, owner.len);
@@ -466,7 +466,7 @@ write_set_check_invariants(const struct write_set *write_set)
 		/* 2 */
 		ensure(n_names <= write_set->n_names);
 		ensure(write_set_peek(write_set, name->owner) == name);
-		ensure(owner_scope(name->owner) != SCOPE_PSEUDO);
+		ensure(owner_scope(name->owner) != SCOPE_UPDATE_ONLY);
 		if (name->is_decoded)
 			check_sets(name);
 		/* 5 */
