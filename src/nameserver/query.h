@@ -102,7 +102,7 @@ struct query_result {
 	bool wants_transfer;
 	char holder[OCN_TEXT];  /* only numbers of this OCN; "": the zone */
 	struct tn prefix;       /* only those that begin with it */
-	bool is_apart;          /* inherited records get names of their own */
+	bool splits_inherited;  /* inherited records get names of their own */
 	bool is_feed;           /* the OCN's events, or all events */
 	bool is_incremental;    /* IXFR */
 	uint32_t client_serial; /* of IXFR */

@@ -67,8 +67,8 @@ read_list(struct query_result *result, struct blob owner)
 	if (class.kind != NAME_OCN)
 		return false;
 	memcpy(result->holder, class.ocn, sizeof class.ocn);
-	result->is_apart = blob_is(owner_last_label(owner), "apart");
-	if (result->is_apart)
+	result->splits_inherited = blob_is(owner_last_label(owner), "apart");
+	if (result->splits_inherited)
 		owner = owner_parent(owner);
 	if (owner.len > len && owner.data[len] != owner.len - len - 1)
 		return false; /* more than one label */
@@ -121,7 +121,7 @@ transfer_classify(const struct message *m, const struct dname *apex,
 	result->prefix = (struct tn){ 0 };
 	result->client_serial = 0;
 	result->is_feed = false;
-	result->is_apart = false;
+	result->splits_inherited = false;
 	bool is_ours = m->qclass == CLASS_IN &&
 	    dname_read(&name, m->bytes, m->len, &at) == OK &&
 	    read_subject(result, &name, apex);

@@ -28,10 +28,11 @@ refuse_for(struct validation *validation, size_t at, struct blob number,
 /*
  * Find out whether a name with records depends on the enclosing block or
  * number, by inheriting records or its holder from it.
- * @param is_apart out: the names inside this one depend on nothing further out.
+ * @param is_boundary out: the names inside this one do not depend on any name
+ * that encloses it.
  */
 static enum status
-look_inside(bool *needs, bool *is_apart, struct validation *validation,
+look_inside(bool *needs, bool *is_boundary, struct validation *validation,
     struct write_set_name *name, struct blob holder)
 {
 	const struct view *view = validation->env->view;
@@ -50,7 +51,7 @@ look_inside(bool *needs, bool *is_apart, struct validation *validation,
 		view->get_answer(view->arg, name->owner, validation->arena,
 		    &answer);
 	*needs = answer.inherited.len > 0;
-	return pool_rule_has_inside(is_apart, validation, name);
+	return pool_rule_has_inside(is_boundary, validation, name);
 }
 
 /* Refuse if a name with records depends on the block or number. */
@@ -68,20 +69,20 @@ check_records(struct validation *validation, struct write_set_name *top,
 		enum name_kind kind = name_classify(owner_blob(&at)).kind;
 		struct write_set_name *name;
 		bool needs = false;
-		bool is_apart = false;
+		bool is_boundary = false;
 		status = validation_charge(validation, top->change, 1);
 		if (status != OK || (kind != NAME_NUMBER && kind != NAME_BLOCK))
 			continue;
 		status = write_set_get(&name, &validation->write_set,
 		    owner_blob(&at));
 		if (status == OK && name != top)
-			status = look_inside(&needs, &is_apart, validation,
+			status = look_inside(&needs, &is_boundary, validation,
 			    name, holder->ocn);
 		if (status == OK && needs)
 			return refuse_for(validation, top->change, name->owner,
 			    "needs the block or number around it: release it "
 			    "first");
-		if (is_apart)
+		if (is_boundary)
 			owner_subtree_end(&at, write_set_digits(name).len);
 	}
 	return status;
@@ -154,7 +155,7 @@ enum { LABEL_ONE = 2 }; /* bytes of a digit or an asterisk in an owner name */
 /* Whether a name strictly below `name` is a longer number or a block, or below
  * one, and so does not belong to it. Digits after the 15th are no number. */
 static bool
-is_apart(struct write_set_name *name, struct blob below)
+is_other_number(struct write_set_name *name, struct blob below)
 {
 	const struct name_class *class = write_set_class(name);
 
@@ -183,7 +184,7 @@ release_each_below(struct validation *validation, struct write_set_name *name,
 		    1);
 		if (status != OK)
 			return status;
-		if (is_apart(name, owner_blob(&at))) {
+		if (is_other_number(name, owner_blob(&at))) {
 			owner_subtree_end(&at, name->owner.len + LABEL_ONE);
 			continue;
 		}

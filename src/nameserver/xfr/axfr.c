@@ -76,7 +76,8 @@ put_records(struct axfr *axfr, struct pack *pack, struct blob owner,
 		if ((*n)++ < axfr->n_sent)
 			continue;
 		if (!pack_record(pack, owner, rrset.type,
-			axfr->is_apart ? rrset.ttl : axfr->rrset.ttl, rdata))
+			axfr->splits_inherited ? rrset.ttl : axfr->rrset.ttl,
+			rdata))
 			return false;
 		axfr->n_sent++;
 	}
@@ -96,7 +97,8 @@ put_one_by_one(struct axfr *axfr, struct pack *pack)
 	image_node_read(&axfr->walk.node, axfr->arena, &node);
 	if (!put_records(axfr, pack, owner_blob(&owner), node.rrsets, &n))
 		return false;
-	if (axfr->is_apart && owner_push(&owner, "_inherited", 10) != OK)
+	if (axfr->splits_inherited &&
+	    owner_push(&owner, "_inherited", 10) != OK)
 		never("the name of a number is short");
 	if (!put_records(axfr, pack, owner_blob(&owner), node.inherited, &n))
 		return false;
@@ -113,7 +115,7 @@ axfr_fill(struct axfr *axfr, struct pack *pack)
 		axfr->is_begun = true;
 	}
 	while (!axfr->has_ended && (axfr->has_rrset || next_rrset(axfr))) {
-		bool is_whole = axfr->n_sent == 0 && !axfr->is_apart;
+		bool is_whole = axfr->n_sent == 0 && !axfr->splits_inherited;
 		bool is_written = is_whole &&
 		    pack_rrset(pack, owner_blob(&axfr->walk.owner),
 			&axfr->rrset);

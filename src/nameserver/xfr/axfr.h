@@ -22,7 +22,7 @@ struct axfr {
 	struct zone_soa soa;
 	struct arena *arena;      /* for the records of one name */
 	bool is_list;             /* of a carrier; else the whole zone */
-	bool is_apart;            /* send inherited records at _inherited.N */
+	bool splits_inherited;    /* send inherited records at _inherited.N */
 	struct numbers_walk list; /* over that list */
 	bool is_begun;
 	bool has_ended; /* all names were sent */

@@ -109,12 +109,12 @@ xfr_create(struct arena *arena, const struct xfr_config *config)
 	struct selection selection = { .prefix = config->prefix };
 	memcpy(selection.holder, config->holder, sizeof selection.holder);
 	axfr_init(&xfr->axfr, xfr->version, &xfr->soa, &selection, &xfr->arena);
-	xfr->axfr.is_apart = config->is_apart;
+	xfr->axfr.splits_inherited = config->splits_inherited;
 	if (config->signing != NULL && !xfr->axfr.is_list) {
 		xfr->signed_xfr = arena_alloc(arena, sizeof *xfr->signed_xfr);
 		signed_init(xfr->signed_xfr, config, &xfr->soa);
 	}
-	if (config->is_incremental && !config->is_apart)
+	if (config->is_incremental && !config->splits_inherited)
 		choose_kind(xfr, config, &selection);
 	return xfr;
 }

@@ -32,7 +32,7 @@ struct xfr_config {
 	const struct message *message; /* the query; it is copied */
 	char holder[OCN_TEXT]; /* only its numbers; "": the whole zone */
 	struct tn prefix;      /* only those of them that begin with it */
-	bool is_apart;         /* send inherited records at _inherited.N */
+	bool splits_inherited; /* send inherited records at _inherited.N */
 	/* Send the events of the holder, or of all; NULL: numbers. */
 	const struct feed_source *feed;
 	const struct dname *apex; /* must live as long as the transfer */
