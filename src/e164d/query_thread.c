@@ -188,7 +188,7 @@ batch_begin_reading(void *thread_arg)
 		.keyring = publish_keyring(own->reader),
 		.now_s = clock_wall_ms() / 1000,
 		.client = &own->client,
-		.is_guarded = own->client.rrl != NULL ||
+		.has_rrl_or_acl = own->client.rrl != NULL ||
 		    own->client.is_allowed != NULL,
 		.proof = &own->proof,
 	};

@@ -410,7 +410,7 @@ query_answer(const struct query_env *env, const struct query_view *view,
 	    classify_malformed(view, &m, &is_parsed);
 	m.is_encrypted = transport == QUERY_TLS;
 	reply_init(&reply, &m, out, cap, answer_max(&m, transport));
-	if (m.edns.cookie != NULL || view->is_guarded) {
+	if (m.edns.cookie != NULL || view->has_rrl_or_acl) {
 		uint16_t rcode = verdict.rcode;
 		enum admission admission = admission_decide(view, transport,
 		    &reply, is_parsed,
@@ -420,7 +420,7 @@ query_answer(const struct query_env *env, const struct query_view *view,
 			return 0;
 		if (admission == ADMISSION_REJECTED)
 			verdict = refuse(rcode, EDNS_ERROR_NONE);
-		if (view->is_guarded && verdict.answer == ANSWER_ZONE &&
+		if (view->has_rrl_or_acl && verdict.answer == ANSWER_ZONE &&
 		    !is_exempt(env, &m) && is_denied(&exchange))
 			verdict = refuse(RCODE_REFUSED, EDNS_ERROR_PROHIBITED);
 	}

@@ -74,7 +74,7 @@ struct query_view {
 	const struct whois *whois; /* data that wants_whois asked for; NULL:
 	                            * not looked up yet */
 	const struct query_client *client; /* NULL: no cookies, no limit */
-	bool is_guarded; /* the client has a rate limit or an access list */
+	bool has_rrl_or_acl; /* the client has a rate limit or an access list */
 	/* For the second call on a deferred query, result.cookie of the first
 	 * call; else NULL. Admission is not repeated. */
 	const struct cookie *admitted;

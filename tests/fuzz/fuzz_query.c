@@ -134,7 +134,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 		.rrl = (data[0] & 64) != 0 ? client_slips : NULL };
 	struct query_view view = {
 		.client = &client,
-		.is_guarded = client.rrl != NULL,
+		.has_rrl_or_acl = client.rrl != NULL,
 		.keyring = (data[0] & 16) != 0 ? scene_keyring() : NULL,
 		.now_s = SCENE_NOW_S,
 		.version = (data[0] & 4) != 0 ? NULL :
