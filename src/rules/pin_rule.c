@@ -377,7 +377,7 @@ pin_rule_port(struct validation *validation, struct blob number)
 }
 
 enum status
-pin_rule_forget(struct validation *validation, struct blob number)
+pin_rule_remove_all(struct validation *validation, struct blob number)
 {
 	struct write_set_name *pin;
 

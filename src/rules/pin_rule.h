@@ -68,7 +68,7 @@ MUST_CHECK enum status pin_rule_void(struct validation *validation,
  * Remove all private records of a number that is released.
  * @return see validation.h.
  */
-MUST_CHECK enum status pin_rule_forget(struct validation *validation,
+MUST_CHECK enum status pin_rule_remove_all(struct validation *validation,
     struct blob number);
 
 #endif

@@ -223,7 +223,7 @@ clear_private(struct validation *validation, struct blob number)
 {
 	enum status status = clear_whois(validation, number);
 
-	return status == OK ? pin_rule_forget(validation, number) : status;
+	return status == OK ? pin_rule_remove_all(validation, number) : status;
 }
 
 /* Remove all data of a number or block. For a block, do the same at the numbers
@@ -239,7 +239,7 @@ forget(struct validation *validation, struct write_set_name *name)
 		return status;
 	status = private_names_each_whois(validation, name, clear_whois);
 	return status == OK ?
-	    private_names_each_pin(validation, name, pin_rule_forget) :
+	    private_names_each_pin(validation, name, pin_rule_remove_all) :
 	    status;
 }
 
