@@ -1,6 +1,6 @@
 /*
- * Classifies records by subject. The subjects decide what the zone serves, so
- * all registrars must compute the same ones.
+ * Classifies records by category. The categories decide what the zone serves,
+ * so all registrars must compute the same ones.
  */
 #include "model/inherit.h"
 
@@ -26,7 +26,7 @@ hash_of(uint16_t type, struct blob text)
 }
 
 static uint64_t
-naptr_subject(struct blob rdata)
+naptr_category(struct blob rdata)
 {
 	static const char *const calls[] = { "sip", "pstn", "voice", "h323",
 		"iax" };
@@ -50,12 +50,12 @@ naptr_subject(struct blob rdata)
 }
 
 uint64_t
-inherit_subject(uint16_t type, struct blob rdata)
+inherit_category(uint16_t type, struct blob rdata)
 {
 	struct attribute attribute;
 
 	if (type == TYPE_NAPTR)
-		return naptr_subject(rdata);
+		return naptr_category(rdata);
 	if (type != TYPE_TXT)
 		return hash_of(type, (struct blob){ .data = NULL });
 	/* One lock must not override the other: different people set them. */

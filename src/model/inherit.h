@@ -1,9 +1,9 @@
 /*
- * A name overrides its enclosing block or number subject by subject: if it has
- * its own record for a subject, it inherits no records for that subject
- * (zone/inheritance.h).
+ * Sorts records into categories, the unit of overriding. A name inherits
+ * records from its enclosing block or number, except in the categories in which
+ * it has a record of its own (zone/inheritance.h).
  *
- *	subject        records
+ *	category        records
  *	calls          NAPTR sip, pstn:*, voice:*, h323, iax; TXT lrn=
  *	a service      other NAPTR, by the name before the colon
  *	an attribute   TXT attribute=value; each lock= value separately
@@ -27,11 +27,11 @@ enum {
 };
 
 /*
- * Find the subject of a record.
+ * Find the category of a record.
  * @param rdata well formed.
- * @return INHERIT_CALLS, or a hash of the subject that is the same on every
+ * @return INHERIT_CALLS, or a hash of the category that is the same on every
  * machine.
  */
-uint64_t inherit_subject(uint16_t type, struct blob rdata);
+uint64_t inherit_category(uint16_t type, struct blob rdata);
 
 #endif

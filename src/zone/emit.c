@@ -4,7 +4,7 @@
  * merged here; inheritance.h selects the sources. Starting at the outermost
  * block, each name overrides the following among the records collected so far:
  *
- * - the records on a subject for which it has its own (model/inherit.h);
+ * - the records in a category in which it has its own (model/inherit.h);
  * - with route=own, all NAPTR records and lrn=;
  * - a NAPTR with the order and preference of one of its own, because a client
  *   would pick either;
@@ -100,16 +100,16 @@ static bool
 overrides(const struct template *name, const struct template_rrset *own,
     const struct template_key *inherited)
 {
-	const uint64_t subject = template_subject(inherited);
+	const uint64_t category = template_category(inherited);
 
-	if ((subject == INHERIT_CALLS &&
+	if ((category == INHERIT_CALLS &&
 		(name->flags & TEMPLATE_HAS_CALLS) != 0) ||
-	    ((subject & INHERIT_ROUTES) != 0 &&
+	    ((category & INHERIT_ROUTES) != 0 &&
 		(name->flags & TEMPLATE_OWN_ROUTE) != 0))
 		return true;
 	for (unsigned i = 0; own != NULL && i < own->count; i++) {
 		const struct template_key *key = template_keys(own) + i;
-		if (template_subject(key) == subject ||
+		if (template_category(key) == category ||
 		    (own->type == TYPE_NAPTR && key->rank == inherited->rank))
 			return true;
 	}

@@ -5,7 +5,7 @@
  * zone is a pure function of the stored one.
  *
  * Inherited records. A number or smaller block serves its own records, and
- * those of its source on every subject for which it has none (model/inherit.h;
+ * those of its source in every category in which it has none (model/inherit.h;
  * zone/emit.c merges them). Its source is the innermost enclosing block, or a
  * number of which it is an extension. It inherits nothing if its holder differs
  * from the source's, if it is aging, or if it is an alias or a zone cut.

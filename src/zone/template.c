@@ -244,13 +244,13 @@ note_attribute(struct splitter *s, struct blob rdata)
 static void
 put_key(struct splitter *s, uint16_t type, struct blob rdata)
 {
-	const uint64_t subject = inherit_subject(type, rdata);
+	const uint64_t category = inherit_category(type, rdata);
 	struct template_key key = { .rank = 0 };
 
-	memcpy(key.subject, &subject, sizeof subject);
+	memcpy(key.category, &category, sizeof category);
 	if (type == TYPE_NAPTR && rdata.len >= sizeof key.rank)
 		key.rank = get_u32(rdata.data);
-	if (subject == INHERIT_CALLS)
+	if (category == INHERIT_CALLS)
 		s->head.flags |= TEMPLATE_HAS_CALLS;
 	memcpy(s->body.start + s->key_at, &key, sizeof key);
 	s->key_at += sizeof key;

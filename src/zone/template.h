@@ -118,8 +118,8 @@ struct template_rrset {
 
 /* What decides whether one record overrides another (emit.c). */
 struct template_key {
-	uint8_t subject[8]; /* inherit_subject, in native order */
-	uint32_t rank;      /* of a NAPTR: order and preference */
+	uint8_t category[8]; /* inherit_category, in native order */
+	uint32_t rank;       /* of a NAPTR: order and preference */
 };
 
 _Static_assert(sizeof(struct template) == TEMPLATE_HEAD + 12, "layout");
@@ -164,12 +164,12 @@ template_keys(const struct template_rrset *entry)
 }
 
 static inline uint64_t
-template_subject(const struct template_key *key)
+template_category(const struct template_key *key)
 {
-	uint64_t subject;
+	uint64_t category;
 
-	memcpy(&subject, key->subject, sizeof subject);
-	return subject;
+	memcpy(&category, key->category, sizeof category);
+	return category;
 }
 
 /* Skip n values. */

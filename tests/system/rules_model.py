@@ -39,7 +39,7 @@ def is_behind(name, top):
         digits == prefix and is_block(top))
 
 
-def subject(rrtype, text):
+def category(rrtype, text):
     """What a record is about. A name inherits what its own records are not about."""
     if rrtype == "NAPTR":
         use = text.split('"E2U+')[1].split('"')[0].split(":")[0]
@@ -192,11 +192,11 @@ class Registry:
                 and any(digits_of(other).startswith(name) for other in self.records):
             return {}
         places = {place(text) for text in own.get("NAPTR", (0, ()))[1]}
-        has = {subject(rrtype, text) for rrtype in own for text in own[rrtype][1]}
+        has = {category(rrtype, text) for rrtype in own for text in own[rrtype][1]}
         is_routed = value(own, "route") != "own"
         answer = dict(own)
         for rrtype, (ttl, texts) in self.answer(top).items():
-            more = {text for text in texts if subject(rrtype, text) not in has and
+            more = {text for text in texts if category(rrtype, text) not in has and
                     (is_routed or rrtype != "NAPTR" and text[:4] != "lrn=") and
                     not (rrtype == "NAPTR" and place(text) in places)}
             if more and rrtype in own:
@@ -353,9 +353,9 @@ class Registry:
         if top is None or self.holder(name) != self.holder(top) or self.has_force or is_undo or \
                 texts == before.get("NAPTR", (0, ()))[1] and not value(before, "route") or \
                 value(own, "route") or \
-                any(subject("NAPTR", text) == "calls" for text in texts):
+                any(category("NAPTR", text) == "calls" for text in texts):
             return
-        if any(subject("NAPTR", text) == "calls" and place(text) in places
+        if any(category("NAPTR", text) == "calls" and place(text) in places
                for text in self.answer(self.source(name) or top).get("NAPTR", (0, ()))[1]):
             refuse(f"{name}: it would hide the call route of its block")
 

@@ -155,7 +155,7 @@ class Locations(unittest.TestCase):
     @staticmethod
     def with_inherited(blocks):
         """A block in a block of the same holder also has that one's records
-        on subjects for which it has none. A block without an OCN is its
+        in categories in which it has none. A block without an OCN is its
         surroundings' holder's."""
         found, holders = {}, {}
         for prefix in sorted(blocks, key=len):

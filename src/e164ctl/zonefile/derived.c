@@ -63,7 +63,7 @@ topic_of(const struct request_rr *rr)
 		return TOPIC_AGING;
 	if (is_text && attribute_is(rr->rdata, ATTRIBUTE_ROUTE, &value))
 		return TOPIC_ROUTE;
-	const uint64_t subject = inherit_subject(rr->type, rr->rdata);
+	const uint64_t subject = inherit_category(rr->type, rr->rdata);
 	return (subject >> 1) % TOPIC_ROUTED | TOPIC_HASHED |
 	    ((subject & INHERIT_ROUTES) != 0 ? TOPIC_ROUTED : 0);
 }

@@ -42,7 +42,7 @@ has_gateway(struct scene *scene, const char *name)
 /* Rule: a number with a caller's name keeps the route of its block, and follows
  * it when it changes. */
 static void
-inherit__other_subject__block_answers(void **state)
+inherit__other_category__block_answers(void **state)
 {
 	struct scene *scene = *state;
 
@@ -60,8 +60,9 @@ inherit__other_subject__block_answers(void **state)
 	assert_int_equal(scene_count(scene, number, TYPE_NAPTR), 1);
 }
 
-/* Rule: own records take the place of the block's on the same subject only, and
- * the block's are back when they go. Deleting inherited ones does nothing. */
+/* Rule: own records take the place of the block's in the same category only,
+ * and the block's are back when they go. Deleting inherited ones does
+ * nothing. */
 static void
 inherit__own_route__replaces_calls_only(void **state)
 {
@@ -344,7 +345,7 @@ main(void)
 {
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, scene_teardown)
 	const struct CMUnitTest tests[] = {
-		TEST(inherit__other_subject__block_answers),
+		TEST(inherit__other_category__block_answers),
 		TEST(inherit__own_route__replaces_calls_only),
 		TEST(inherit__route_own__no_route),
 		TEST(inherit__own_naptr_hides_call_route__needs_force),

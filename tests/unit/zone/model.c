@@ -9,7 +9,7 @@
 
 #include <ctype.h>
 
-enum { SUBJECT_MAX = 300 };
+enum { CATEGORY_MAX = 300 };
 
 /* The records that a name passes on. */
 struct source {
@@ -99,7 +99,7 @@ holder_behind(const struct model *m, struct blob prefix, bool with_block)
 /* --- merging */
 
 static void
-subject_of(char out[SUBJECT_MAX], uint16_t type, struct blob rdata)
+category_of(char out[CATEGORY_MAX], uint16_t type, struct blob rdata)
 {
 	const char *text = (const char *)rdata.data + 1;
 	int len = 0;
@@ -115,7 +115,7 @@ subject_of(char out[SUBJECT_MAX], uint16_t type, struct blob rdata)
 		    (len == 4 && memcmp(text, "lock", 4) == 0))
 			len = rdata.data[0];
 	}
-	snprintf(out, SUBJECT_MAX, "%u %.*s", type, len, text);
+	snprintf(out, CATEGORY_MAX, "%u %.*s", type, len, text);
 	for (char *p = out; *p != '\0'; p++)
 		*p = (char)tolower((unsigned char)*p);
 	if (strcmp(out, "35 e2u+sip") == 0 || strcmp(out, "35 e2u+pstn") == 0 ||
@@ -126,19 +126,19 @@ subject_of(char out[SUBJECT_MAX], uint16_t type, struct blob rdata)
 static bool
 is_overridden(struct blob own, uint16_t type, struct blob rdata)
 {
-	char subject[SUBJECT_MAX];
-	char other[SUBJECT_MAX];
+	char category[CATEGORY_MAX];
+	char other[CATEGORY_MAX];
 	struct rrset rrset;
 	struct blob mine;
 
-	subject_of(subject, type, rdata);
-	if (strncmp(subject, "35 ", 3) == 0 &&
+	category_of(category, type, rdata);
+	if (strncmp(category, "35 ", 3) == 0 &&
 	    attribute_in(own, ATTRIBUTE_ROUTE, &mine))
 		return true;
 	while (rrset_next(&own, &rrset)) {
 		while (rrset_next_rdata(&rrset.rdatas, &mine)) {
-			subject_of(other, rrset.type, mine);
-			if (strcmp(subject, other) == 0 ||
+			category_of(other, rrset.type, mine);
+			if (strcmp(category, other) == 0 ||
 			    (type == TYPE_NAPTR && rrset.type == type &&
 				memcmp(mine.data, rdata.data, 4) == 0))
 				return true;
