@@ -22,7 +22,7 @@ hash_of(uint16_t type, struct blob text)
 		uint8_t c = text.data[i];
 		hash = (hash ^ (c >= 'A' && c <= 'Z' ? c | 0x20u : c)) * prime;
 	}
-	return hash << 1 | (type == TYPE_NAPTR ? INHERIT_ROUTES : 0);
+	return hash << 1 | (type == TYPE_NAPTR ? CATEGORY_ROUTE_BIT : 0);
 }
 
 static uint64_t
@@ -33,7 +33,7 @@ naptr_category(struct blob rdata)
 	struct naptr naptr;
 
 	if (!naptr_read(&naptr, rdata))
-		return INHERIT_CALLS;
+		return CATEGORY_CALL_ROUTE;
 	struct blob use = naptr.services;
 	if (use.len >= 4 && dns_equal(use.data, "E2U+", 4))
 		use = (struct blob){ use.data + 4, use.len - 4 };
@@ -44,7 +44,7 @@ naptr_category(struct blob rdata)
 	for (size_t i = 0; i < sizeof calls / sizeof calls[0]; i++) {
 		if (use.len == strlen(calls[i]) &&
 		    dns_equal(use.data, calls[i], use.len))
-			return INHERIT_CALLS;
+			return CATEGORY_CALL_ROUTE;
 	}
 	return hash_of(TYPE_NAPTR, use);
 }
@@ -62,6 +62,6 @@ inherit_category(uint16_t type, struct blob rdata)
 	if (!attribute_read(&attribute, rdata) ||
 	    attribute.id == ATTRIBUTE_LOCK)
 		return hash_of(type, rdata);
-	return attribute.id == ATTRIBUTE_LRN ? INHERIT_CALLS :
+	return attribute.id == ATTRIBUTE_LRN ? CATEGORY_CALL_ROUTE :
 					       hash_of(type, attribute.name);
 }

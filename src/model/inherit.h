@@ -4,7 +4,7 @@
  * it has a record of its own (zone/inheritance.h).
  *
  *	category        records
- *	calls          NAPTR sip, pstn:*, voice:*, h323, iax; TXT lrn=
+ *	call route     NAPTR sip, pstn:*, voice:*, h323, iax; TXT lrn=
  *	a service      other NAPTR, by the name before the colon
  *	an attribute   TXT attribute=value; each lock= value separately
  *	a type         all others: CERT, URI, LOC
@@ -22,15 +22,15 @@
 #include <stdint.h>
 
 enum {
-	INHERIT_ROUTES = 1, /* this bit is set in calls and in all services */
-	INHERIT_CALLS = INHERIT_ROUTES,
+	CATEGORY_ROUTE_BIT = 1, /* set in the call route and in all services */
+	CATEGORY_CALL_ROUTE = CATEGORY_ROUTE_BIT,
 };
 
 /*
  * Find the category of a record.
  * @param rdata well formed.
- * @return INHERIT_CALLS, or a hash of the category that is the same on every
- * machine.
+ * @return CATEGORY_CALL_ROUTE, or a hash of the category that is the same on
+ * every machine.
  */
 uint64_t inherit_category(uint16_t type, struct blob rdata);
 

@@ -32,7 +32,7 @@ has_own_route(struct blob rrsets)
 
 	for (struct blob rest = naptrs_in(rrsets);
 	     rrset_next_rdata(&rest, &rdata);) {
-		if (inherit_category(TYPE_NAPTR, rdata) == INHERIT_CALLS)
+		if (inherit_category(TYPE_NAPTR, rdata) == CATEGORY_CALL_ROUTE)
 			return true;
 	}
 	return attribute_in(rrsets, ATTRIBUTE_ROUTE, &rdata) ||
@@ -48,7 +48,7 @@ hides_route(struct blob own, struct blob around, uint32_t *rank)
 	struct blob rdata;
 
 	for (around = naptrs_in(around); rrset_next_rdata(&around, &route);) {
-		if (inherit_category(TYPE_NAPTR, route) != INHERIT_CALLS)
+		if (inherit_category(TYPE_NAPTR, route) != CATEGORY_CALL_ROUTE)
 			continue;
 		*rank = get_u32(route.data);
 		for (struct blob rest = naptrs_in(own);

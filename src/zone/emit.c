@@ -102,9 +102,9 @@ overrides(const struct template *name, const struct template_rrset *own,
 {
 	const uint64_t category = template_category(inherited);
 
-	if ((category == INHERIT_CALLS &&
-		(name->flags & TEMPLATE_HAS_CALLS) != 0) ||
-	    ((category & INHERIT_ROUTES) != 0 &&
+	if ((category == CATEGORY_CALL_ROUTE &&
+		(name->flags & TEMPLATE_HAS_CALL_ROUTE) != 0) ||
+	    ((category & CATEGORY_ROUTE_BIT) != 0 &&
 		(name->flags & TEMPLATE_OWN_ROUTE) != 0))
 		return true;
 	for (unsigned i = 0; own != NULL && i < own->count; i++) {

@@ -250,8 +250,8 @@ put_key(struct splitter *s, uint16_t type, struct blob rdata)
 	memcpy(key.category, &category, sizeof category);
 	if (type == TYPE_NAPTR && rdata.len >= sizeof key.rank)
 		key.rank = get_u32(rdata.data);
-	if (category == INHERIT_CALLS)
-		s->head.flags |= TEMPLATE_HAS_CALLS;
+	if (category == CATEGORY_CALL_ROUTE)
+		s->head.flags |= TEMPLATE_HAS_CALL_ROUTE;
 	memcpy(s->body.start + s->key_at, &key, sizeof key);
 	s->key_at += sizeof key;
 }

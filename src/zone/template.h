@@ -67,9 +67,10 @@ enum {
 
 /* Flags. */
 enum {
-	TEMPLATE_HAS_CUT = 0x01,   /* it has NS or DNAME */
-	TEMPLATE_IS_ALIAS = 0x02,  /* it has a CNAME */
-	TEMPLATE_HAS_CALLS = 0x04, /* it has a record on INHERIT_CALLS */
+	TEMPLATE_HAS_CUT = 0x01,  /* it has NS or DNAME */
+	TEMPLATE_IS_ALIAS = 0x02, /* it has a CNAME */
+	TEMPLATE_HAS_CALL_ROUTE =
+	    0x04,                  /* it has a record in CATEGORY_CALL_ROUTE */
 	TEMPLATE_OWN_ROUTE = 0x08, /* it has route= */
 };
 

@@ -65,7 +65,7 @@ topic_of(const struct request_rr *rr)
 		return TOPIC_ROUTE;
 	const uint64_t subject = inherit_category(rr->type, rr->rdata);
 	return (subject >> 1) % TOPIC_ROUTED | TOPIC_HASHED |
-	    ((subject & INHERIT_ROUTES) != 0 ? TOPIC_ROUTED : 0);
+	    ((subject & CATEGORY_ROUTE_BIT) != 0 ? TOPIC_ROUTED : 0);
 }
 
 static uint64_t
