@@ -640,7 +640,8 @@ events_wrong_pin(struct validation *validation, struct blob number,
 }
 
 static const char *
-proof_of(struct validation *validation, const struct history_event *event)
+authorization_of(struct validation *validation,
+    const struct history_event *event)
 {
 	uint8_t owner[E164_NAME_MAX + 2];
 	size_t len = e164_name_write(owner, event->number);
@@ -687,8 +688,8 @@ events_collect(struct validation *validation)
 	for (size_t i = 0; i < validation->events.n; i++) {
 		struct history_event *event = &validation->events.all[i];
 		if (event->kind == EVENT_PORTED)
-			event->detail = blob_of_text(proof_of(validation,
-			    event));
+			event->detail =
+			    blob_of_text(authorization_of(validation, event));
 	}
 	return status;
 }

@@ -41,7 +41,8 @@ struct undone {
 	bool is_changed;                       /* in the slot */
 	bool is_changed_since;
 	bool is_changed_twice; /* by several requests of the slot */
-	struct blob proof; /* if that transaction ported it (model/event.def) */
+	struct blob
+	    authorization; /* if that transaction ported it (model/event.def) */
 	enum { STAYS, REVERTED, RELEASED } fate;
 };
 
@@ -396,9 +397,9 @@ revert_slot(struct undo *undo, const struct transaction *transactions,
 	return status;
 }
 
-/* Note by which proof a request has ported the subjects. */
+/* Note how a request's ports were authorized. */
 static void
-note_proofs(struct undo *undo, const struct transaction *transaction)
+note_authorizations(struct undo *undo, const struct transaction *transaction)
 {
 	uint8_t owner[E164_NAME_MAX + LABEL_ONE];
 	struct event_reader reader;
@@ -414,7 +415,7 @@ note_proofs(struct undo *undo, const struct transaction *transaction)
 		struct undone *subject = find_subject(undo,
 		    (struct blob){ owner, len });
 		if (subject != NULL && event.kind == EVENT_PORTED)
-			subject->proof = event.detail;
+			subject->authorization = event.detail;
 	}
 }
 
@@ -463,7 +464,7 @@ go_back(struct undo *undo)
 		one->subject->is_changed_since |= one->is_replaced;
 	}
 	for (i = 0; i < undo->n_transactions; i++)
-		note_proofs(undo, &undo->transactions[i]);
+		note_authorizations(undo, &undo->transactions[i]);
 	return revert_slot(undo, undo->transactions, undo->n_transactions,
 	    false);
 }
@@ -583,7 +584,7 @@ is_pin_known(const struct undone *subject)
 {
 	const struct transaction *transaction = subject->transaction;
 
-	return blob_is(subject->proof, "pin") ||
+	return blob_is(subject->authorization, "pin") ||
 	    transaction->actor.role == ROLE_NONE ||
 	    (transaction->actor.role == ROLE_CARRIER &&
 		transaction->events.len == 0 && differs(subject));
@@ -639,7 +640,7 @@ void_secrets(struct undo *undo, struct undone *subject)
 	if (status == OK)
 		status = aging_find_last(&now, validation, name);
 	if (status != OK || before.ocn.len == 0 || holder_same(&before, &now) ||
-	    blob_is(subject->proof, "successor"))
+	    blob_is(subject->authorization, "successor"))
 		return status;
 	status = pin_rule_void(validation, name->owner);
 	if (status == OK)

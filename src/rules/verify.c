@@ -22,7 +22,7 @@ next_derived(struct event_reader *reader, struct history_event *out)
 			return false;
 	} while (out->kind == EVENT_PIN_WRONG);
 	if (out->kind == EVENT_PORTED)
-		out->detail.len = 0; /* the proof */
+		out->detail.len = 0; /* how the port was authorized */
 	return true;
 }
 
