@@ -1,6 +1,7 @@
 /*
  * Replaces the clear-text PINs, port codes and key secrets of an UPDATE with
- * verdicts and records, then submits its request. Runs on the "pin" work queue.
+ * PIN results and records, then submits its request. Runs on the "pin" work
+ * queue.
  */
 #include "e164d/pin_worker.h"
 
@@ -87,34 +88,34 @@ check_pin(struct pin_worker *worker, const struct pin_job *job,
     const struct update_pin *pin)
 {
 	struct submission *submission = job->submission;
-	struct pin_verdict *verdict = pin->verdict;
+	struct pin_result *result = pin->result;
 	struct pin_record verifier;
 	struct owner owner;
 	struct node node;
 	bool is_locked = false;
 	bool is_right = false;
 
-	pin_owner(&owner, verdict->number);
+	pin_owner(&owner, result->number);
 	enum status status = service_get(worker->service, owner_blob(&owner),
 	    &submission->arena, &node);
 	if (status != OK)
 		return status;
 	bool has_pin = pin_read(&verifier, node.rrsets) == OK;
-	verdict->verifier = has_pin ? pin_id(&verifier) : 0;
-	verdict->finding = PIN_IS_WRONG;
+	result->verifier = has_pin ? pin_id(&verifier) : 0;
+	result->outcome = PIN_IS_WRONG;
 	/* In later rounds, validation has already found that the backoff is
 	 * over, whatever our clock says. */
 	if (job->rounds == 1)
 		status = is_locked_out(&is_locked, worker, submission,
-		    verdict->number);
+		    result->number);
 	if (status == OK && !is_locked)
 		status = pin_verifier_check(&is_right,
 		    has_pin ? &verifier : NULL, pin->pin, worker->secrets,
 		    worker->hasher);
 	if (is_locked)
-		verdict->finding = PIN_NOT_CHECKED;
+		result->outcome = PIN_NOT_CHECKED;
 	else if (is_right)
-		verdict->finding = PIN_IS_RIGHT;
+		result->outcome = PIN_IS_RIGHT;
 	counter_add(&worker->service->carrier_pins.paused, is_locked);
 	counter_add(&worker->service->carrier_pins.right, is_right);
 	counter_add(&worker->service->carrier_pins.wrong,
@@ -187,7 +188,7 @@ identify_code(struct pin_worker *worker, struct submission *submission,
 	struct owner owner;
 	struct node node;
 
-	if (pin->verdict == NULL) {
+	if (pin->result == NULL) {
 		uint8_t *rdata = arena_alloc(&submission->arena,
 		    CODE_RDATA_LEN);
 		code = (struct code_record){ .id = code_id(pin->class.ocn,
@@ -197,7 +198,7 @@ identify_code(struct pin_worker *worker, struct submission *submission,
 		pin->change->rdata = (struct blob){ rdata, CODE_RDATA_LEN };
 		return OK;
 	}
-	pin_owner(&owner, pin->verdict->number);
+	pin_owner(&owner, pin->result->number);
 	enum status status = service_get(worker->service, owner_blob(&owner),
 	    &submission->arena, &node);
 	if (status != OK)
@@ -206,8 +207,8 @@ identify_code(struct pin_worker *worker, struct submission *submission,
 		secrets = secrets_find(worker->secrets, code.pepper_version);
 	if (secrets == NULL)
 		return ERR_CORRUPT;
-	pin->verdict->finding = PIN_IS_CODE;
-	pin->verdict->verifier = code_id(pin->class.ocn, pin->pin, secrets);
+	pin->result->outcome = PIN_IS_CODE;
+	pin->result->verifier = code_id(pin->class.ocn, pin->pin, secrets);
 	return OK;
 }
 
@@ -231,7 +232,7 @@ process_next(struct pin_worker *worker, struct pin_job *job)
 		return ERR_BUSY;
 	if (pin->class.kind == NAME_CODE)
 		status = identify_code(worker, job->submission, pin);
-	else if (pin->verdict != NULL)
+	else if (pin->result != NULL)
 		status = check_pin(worker, job, pin);
 	else
 		status = make_record(worker, job->submission, pin);
@@ -288,9 +289,8 @@ run_turn(void *arg)
 		work_queue_yield(worker->queue);
 		return;
 	}
-	const struct pin_verdict *last = job->pins->pins[job->n_done - 1]
-					     .verdict;
-	bool must_wait = last != NULL && last->finding == PIN_NOT_CHECKED &&
+	const struct pin_result *last = job->pins->pins[job->n_done - 1].result;
+	bool must_wait = last != NULL && last->outcome == PIN_NOT_CHECKED &&
 	    work_queue_length(worker->queue) == 1;
 	/* the job may be gone after this call */
 	engine_thread_submit(worker->service->engine_thread, job->submission);

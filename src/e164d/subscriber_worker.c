@@ -71,19 +71,20 @@ static struct submission *
 make_report(const struct subscriber_job *job, size_t n_wrong)
 {
 	struct submission *submission = submission_create();
-	size_t n = n_wrong < REQUEST_VERDICTS_MAX ? n_wrong :
-						    REQUEST_VERDICTS_MAX;
+	size_t n = n_wrong < REQUEST_PIN_RESULTS_MAX ? n_wrong :
+						       REQUEST_PIN_RESULTS_MAX;
 
 	struct arena *arena = &submission->arena;
-	struct pin_verdict *verdicts = arena_alloc(arena, n * sizeof *verdicts);
+	struct pin_result *pin_results = arena_alloc(arena,
+	    n * sizeof *pin_results);
 	struct blob number = job->number;
 	number.data = arena_copy(arena, number.data, number.len);
 	for (size_t i = 0; i < n; i++)
-		verdicts[i] = (struct pin_verdict){ number, job->verifier,
+		pin_results[i] = (struct pin_result){ number, job->verifier,
 			PIN_IS_WRONG };
 	submission->request.channel = CHANNEL_UPDATE;
-	submission->request.verdicts = verdicts;
-	submission->request.n_verdicts = n;
+	submission->request.pin_results = pin_results;
+	submission->request.n_pin_results = n;
 	return submission;
 }
 

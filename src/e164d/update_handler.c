@@ -564,7 +564,7 @@ check_subscriber(struct update *update, const struct net_origin *origin)
 		return &no_space;
 	update->deferred.resume = on_subscriber_checked;
 	update->subscriber = (struct subscriber_job){ .client = client,
-		.number = pin->verdict->number,
+		.number = pin->result->number,
 		.pin = pin->pin,
 		.done = post_subscriber,
 		.arg = update->ticket };
@@ -789,9 +789,9 @@ on_subscriber_checked(struct deferred *deferred)
 	if (refusal != NULL) {
 		update->reading.refusal = *refusal;
 	} else {
-		pins->pins->pins[0].verdict->finding = PIN_IS_RIGHT;
-		pins->pins->pins[0].verdict->verifier = update->subscriber
-							    .verifier;
+		pins->pins->pins[0].result->outcome = PIN_IS_RIGHT;
+		pins->pins->pins[0].result->verifier = update->subscriber
+							   .verifier;
 		pins->n_done = 1;
 	}
 	on_read(deferred);

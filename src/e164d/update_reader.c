@@ -21,7 +21,7 @@ is_for_subscribers(const struct request *request,
 {
 	struct blob number;
 
-	if (request->n_verdicts > 1 || pins->n > SUBSCRIBER_SECRETS_MAX)
+	if (request->n_pin_results > 1 || pins->n > SUBSCRIBER_SECRETS_MAX)
 		return false;
 	for (size_t i = 0; i < request->n_prereqs; i++) {
 		if (name_classify(request->prereqs[i].owner).kind !=
@@ -30,7 +30,7 @@ is_for_subscribers(const struct request *request,
 	}
 	for (size_t i = 0; i < request->n_changes; i++) {
 		if (!subscriber_rule_allows(&request->changes[i], &number) ||
-		    !blob_equal(number, request->verdicts[0].number))
+		    !blob_equal(number, request->pin_results[0].number))
 			return false;
 	}
 	return true;
@@ -57,7 +57,7 @@ check_subscriber(struct update_reading *reading)
 	struct update_refusal *refusal = &reading->refusal;
 	const char *text = NULL;
 
-	if (request->n_verdicts == 0) {
+	if (request->n_pin_results == 0) {
 		refusal->error_code = ERROR_CODE_NOT_SIGNED;
 	} else if (!is_for_subscribers(request, pins)) {
 		refusal->error_code = ERROR_CODE_NOT_AUTHORISED;

@@ -119,7 +119,7 @@ MUST_CHECK enum status pin_read(struct pin_record *out, struct blob rrsets);
 void pin_mark_long(struct pin_record *pin);
 bool pin_is_long(const struct pin_record *pin);
 
-/* The id of a verifier, which struct pin_verdict refers to. */
+/* The id of a verifier, which struct pin_result refers to. */
 uint64_t pin_id(const struct pin_record *pin);
 
 /* Encode. @param out CODE_RDATA_LEN bytes. */

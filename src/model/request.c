@@ -20,10 +20,10 @@ enum {
 	REQUEST_HEAD_LEN = 1 + 1 + 8 + HASH_LEN + 2 + 2,
 	/* length of owner, type, class, TTL, length of rdata */
 	REQUEST_RR_LEN_MIN = 1 + 2 + 2 + 4 + 2,
-	/* fudge, count of verdicts; omitted if both are 0 */
+	/* fudge, count of PIN results; omitted if both are 0 */
 	REQUEST_TAIL_LEN = 2 + 1,
-	/* length of owner, id of the verifier, finding */
-	VERDICT_LEN_MIN = 1 + 8 + 1,
+	/* length of owner, id of the verifier, outcome */
+	PIN_RESULT_LEN_MIN = 1 + 8 + 1,
 };
 
 _Static_assert(REQUEST_HEAD_LEN == 46, "as drawn in doc/disk-format.md");
@@ -56,13 +56,14 @@ write_rrs(struct writer *w, const struct request_rr *rrs, size_t n)
 	}
 }
 
-/* Escape value: a count of this many verdicts or more follows in two bytes. */
-enum { VERDICTS_MANY = 255 };
+/* Escape value: a count of this many PIN results or more follows in two
+ * bytes. */
+enum { PIN_RESULTS_MANY = 255 };
 
 static bool
 has_tail(const struct request *request)
 {
-	return request->fudge_s != 0 || request->n_verdicts != 0;
+	return request->fudge_s != 0 || request->n_pin_results != 0;
 }
 
 static size_t
@@ -72,10 +73,10 @@ tail_len(const struct request *request)
 
 	if (!has_tail(request))
 		return 0;
-	if (request->n_verdicts >= VERDICTS_MANY)
+	if (request->n_pin_results >= PIN_RESULTS_MANY)
 		len += 2;
-	for (size_t i = 0; i < request->n_verdicts; i++)
-		len += VERDICT_LEN_MIN + request->verdicts[i].number.len;
+	for (size_t i = 0; i < request->n_pin_results; i++)
+		len += PIN_RESULT_LEN_MIN + request->pin_results[i].number.len;
 	return len;
 }
 
@@ -85,20 +86,20 @@ write_tail(struct writer *w, const struct request *request)
 	if (!has_tail(request))
 		return;
 	write_u16(w, request->fudge_s);
-	if (request->n_verdicts < VERDICTS_MANY) {
-		write_u8(w, (uint8_t)request->n_verdicts);
+	if (request->n_pin_results < PIN_RESULTS_MANY) {
+		write_u8(w, (uint8_t)request->n_pin_results);
 	} else {
-		write_u8(w, VERDICTS_MANY);
-		write_u16(w, (uint16_t)request->n_verdicts);
+		write_u8(w, PIN_RESULTS_MANY);
+		write_u16(w, (uint16_t)request->n_pin_results);
 	}
-	for (size_t i = 0; i < request->n_verdicts; i++) {
-		const struct pin_verdict *verdict = &request->verdicts[i];
-		require(verdict->number.len <= OWNER_MAX);
-		require(verdict->finding <= PIN_IS_CODE);
-		write_u8(w, (uint8_t)verdict->number.len);
-		write_bytes(w, verdict->number.data, verdict->number.len);
-		write_u64(w, verdict->verifier);
-		write_u8(w, (uint8_t)verdict->finding);
+	for (size_t i = 0; i < request->n_pin_results; i++) {
+		const struct pin_result *result = &request->pin_results[i];
+		require(result->number.len <= OWNER_MAX);
+		require(result->outcome <= PIN_IS_CODE);
+		write_u8(w, (uint8_t)result->number.len);
+		write_bytes(w, result->number.data, result->number.len);
+		write_u64(w, result->verifier);
+		write_u8(w, (uint8_t)result->outcome);
 	}
 }
 
@@ -116,7 +117,7 @@ request_encode(struct arena *arena, struct blob *out,
 {
 	if (request->n_prereqs > REQUEST_RRS_MAX ||
 	    request->n_changes > REQUEST_RRS_MAX ||
-	    request->n_verdicts > REQUEST_VERDICTS_MAX)
+	    request->n_pin_results > REQUEST_PIN_RESULTS_MAX)
 		return ERR_TOO_LONG;
 	require(request->channel <= CHANNEL_CONSOLE);
 	size_t len = request_len(request);
@@ -224,13 +225,13 @@ read_rrs(struct arena *arena, struct reader *r, const struct request_rr **out,
 }
 
 static bool
-verdict_is_valid(const struct pin_verdict *verdict)
+pin_result_is_valid(const struct pin_result *result)
 {
-	if (verdict->finding > PIN_IS_CODE || !owner_is_valid(verdict->number))
+	if (result->outcome > PIN_IS_CODE || !owner_is_valid(result->number))
 		return false;
-	enum name_kind kind = name_classify(verdict->number).kind;
+	enum name_kind kind = name_classify(result->number).kind;
 	return kind == NAME_NUMBER ||
-	    (kind == NAME_BLOCK && verdict->finding == PIN_IS_CODE);
+	    (kind == NAME_BLOCK && result->outcome == PIN_IS_CODE);
 }
 
 static void
@@ -251,22 +252,22 @@ request_check_invariants(const struct request *request)
 	ensure(actor_is_valid(&request->actor));
 	check_section(request->prereqs, request->n_prereqs, SECTION_PREREQ);
 	check_section(request->changes, request->n_changes, SECTION_UPDATE);
-	ensure(request->n_verdicts <= REQUEST_VERDICTS_MAX);
-	for (size_t i = 0; i < request->n_verdicts; i++)
-		ensure(verdict_is_valid(&request->verdicts[i]));
+	ensure(request->n_pin_results <= REQUEST_PIN_RESULTS_MAX);
+	for (size_t i = 0; i < request->n_pin_results; i++)
+		ensure(pin_result_is_valid(&request->pin_results[i]));
 }
 
 static bool
-read_verdict(struct reader *r, struct pin_verdict *verdict)
+read_pin_result(struct reader *r, struct pin_result *result)
 {
-	verdict->number.len = read_u8(r);
-	verdict->number.data = reader_advance(r, verdict->number.len);
-	verdict->verifier = read_u64(r);
-	verdict->finding = (enum pin_finding)read_u8(r);
-	return !r->bad && verdict_is_valid(verdict);
+	result->number.len = read_u8(r);
+	result->number.data = reader_advance(r, result->number.len);
+	result->verifier = read_u64(r);
+	result->outcome = (enum pin_outcome)read_u8(r);
+	return !r->bad && pin_result_is_valid(result);
 }
 
-/* Read the optional fudge and verdicts. */
+/* Read the optional fudge and PIN results. */
 static enum status
 read_tail(struct arena *arena, struct reader *r, struct request *out,
     struct reason *reason)
@@ -274,22 +275,22 @@ read_tail(struct arena *arena, struct reader *r, struct request *out,
 	if (reader_left(r) == 0)
 		return OK;
 	out->fudge_s = read_u16(r);
-	out->n_verdicts = read_u8(r);
-	bool is_many = out->n_verdicts == VERDICTS_MANY;
+	out->n_pin_results = read_u8(r);
+	bool is_many = out->n_pin_results == PIN_RESULTS_MANY;
 	if (is_many)
-		out->n_verdicts = read_u16(r);
+		out->n_pin_results = read_u16(r);
 	bool is_good = !r->bad && has_tail(out) &&
-	    is_many == (out->n_verdicts >= VERDICTS_MANY) &&
-	    out->n_verdicts <= REQUEST_VERDICTS_MAX;
-	struct pin_verdict *verdicts = arena_alloc(arena,
-	    (is_good ? out->n_verdicts : 0) * sizeof *verdicts);
-	for (size_t i = 0; is_good && i < out->n_verdicts; i++)
-		is_good = read_verdict(r, &verdicts[i]);
+	    is_many == (out->n_pin_results >= PIN_RESULTS_MANY) &&
+	    out->n_pin_results <= REQUEST_PIN_RESULTS_MAX;
+	struct pin_result *pin_results = arena_alloc(arena,
+	    (is_good ? out->n_pin_results : 0) * sizeof *pin_results);
+	for (size_t i = 0; is_good && i < out->n_pin_results; i++)
+		is_good = read_pin_result(r, &pin_results[i]);
 	if (!is_good) {
 		reason_set(reason, "the end of the request is malformed");
 		return ERR_MALFORMED;
 	}
-	out->verdicts = verdicts;
+	out->pin_results = pin_results;
 	return OK;
 }
 

@@ -40,7 +40,7 @@ enum {
 	REQUEST_RRS_MAX = 65535,             /* prerequisites; also changes */
 	REQUEST_BYTES_MAX = 2 * 1024 * 1024, /* of one encoded request */
 	REGISTRAR_NAME_MAX = 63,             /* bytes */
-	REQUEST_VERDICTS_MAX = 1000, /* PINs and port codes of one message */
+	REQUEST_PIN_RESULTS_MAX = 1000, /* PINs and port codes of one message */
 };
 
 /* The sender: a TSIG key, or a local user of the control socket. */
@@ -72,7 +72,7 @@ struct request_rr {
 	struct blob rdata;
 };
 
-enum pin_finding {
+enum pin_outcome {
 	PIN_IS_WRONG = 0,
 	PIN_IS_RIGHT = 1,
 	PIN_NOT_CHECKED = 2, /* the sender is in backoff */
@@ -80,12 +80,12 @@ enum pin_finding {
 };
 
 /* Result of checking a PIN that came as a prerequisite. */
-struct pin_verdict {
+struct pin_result {
 	struct blob number; /* owner N of the number */
 	/* id of the verifier used, or 0 if the number has none (model/pin.h);
 	 * for a port code, the code's id */
 	uint64_t verifier;
-	enum pin_finding finding;
+	enum pin_outcome outcome;
 };
 
 struct request {
@@ -102,8 +102,8 @@ struct request {
 	 * A new PIN is a change of type TYPE_PIN_RECORD at _pin.N, a new port
 	 * code one of type TYPE_CODE_RECORD at _code.N. Nothing here holds a
 	 * PIN in clear text. */
-	const struct pin_verdict *verdicts;
-	size_t n_verdicts;
+	const struct pin_result *pin_results;
+	size_t n_pin_results;
 };
 
 /* The two sections of a request. A class has a different meaning in each. */
@@ -128,7 +128,8 @@ const char *request_rr_error(const struct request_rr *rr,
  * 2. Each section has at most REQUEST_RRS_MAX records.
  * 3. Each record has a valid owner, and passes request_rr_error.
  * 4. Rdata, where the class allows it, is well formed for its type.
- * 5. It has at most REQUEST_VERDICTS_MAX verdicts. Each is for a number; that
+ * 5. It has at most REQUEST_PIN_RESULTS_MAX PIN results. Each is for a number;
+ * that
  *    of a port code may also be for a block.
  */
 void request_check_invariants(const struct request *request);

@@ -78,7 +78,7 @@ append(struct update_pins *out, const struct update_pin *pin)
 	out->pins[out->n++] = *pin;
 }
 
-/* Replace each PIN among the prerequisites by a verdict, still to be filled
+/* Replace each PIN among the prerequisites by a PIN result, still to be filled
  * in. */
 static void
 extract_checks(struct arena *arena, struct request *request, size_t n_checks,
@@ -87,20 +87,20 @@ extract_checks(struct arena *arena, struct request *request, size_t n_checks,
 	const struct request_rr *from = request->prereqs;
 	struct request_rr *prereqs = arena_alloc(arena,
 	    request->n_prereqs * sizeof *prereqs);
-	struct pin_verdict *verdicts = arena_alloc(arena,
-	    n_checks * sizeof *verdicts);
+	struct pin_result *pin_results = arena_alloc(arena,
+	    n_checks * sizeof *pin_results);
 	size_t n = 0;
-	size_t n_verdicts = 0;
+	size_t n_pin_results = 0;
 
 	for (size_t i = 0; i < request->n_prereqs; i++) {
 		if (!is_pin(&from[i])) {
 			prereqs[n++] = from[i];
 			continue;
 		}
-		struct pin_verdict *verdict = &verdicts[n_verdicts++];
-		verdict->number = owner_parent(from[i].owner);
+		struct pin_result *result = &pin_results[n_pin_results++];
+		result->number = owner_parent(from[i].owner);
 		struct update_pin pin = { .pin = string_of(&from[i]),
-			.verdict = verdict,
+			.result = result,
 			.class = name_classify(from[i].owner) };
 		bool is_subscriber = request->actor.role == ROLE_NONE;
 		if (!pin_is_valid(pin.pin) ||
@@ -111,8 +111,8 @@ extract_checks(struct arena *arena, struct request *request, size_t n_checks,
 	}
 	request->prereqs = prereqs;
 	request->n_prereqs = n;
-	request->verdicts = verdicts;
-	request->n_verdicts = n_verdicts;
+	request->pin_results = pin_results;
+	request->n_pin_results = n_pin_results;
 }
 
 /* Type of the record that is stored for a secret. */
@@ -182,7 +182,8 @@ update_extract_pins(struct arena *arena, struct request *request,
 		    "more than 16 PINs or keys in one message");
 	n_checks += count(request->prereqs, request->n_prereqs, NAME_CODE);
 	n_new += count(request->changes, request->n_changes, NAME_CODE);
-	if (n_checks > REQUEST_VERDICTS_MAX || n_new > REQUEST_VERDICTS_MAX)
+	if (n_checks > REQUEST_PIN_RESULTS_MAX ||
+	    n_new > REQUEST_PIN_RESULTS_MAX)
 		return refuse(refusal, ERROR_CODE_LIMIT,
 		    "more than 1000 port codes in one message");
 	if (n_checks + n_new == 0)

@@ -1,8 +1,9 @@
 /*
  * Extracts PINs, port codes and new keys from an UPDATE, so that validation
- * never sees them in clear text. A secret in a prerequisite becomes a verdict,
- * and a new secret becomes the record that is stored for it; a worker thread
- * that hashes and encrypts fills in both. Any thread may call these functions.
+ * never sees them in clear text. A secret in a prerequisite becomes a PIN
+ * result, and a new secret becomes the record that is stored for it; a worker
+ * thread that hashes and encrypts fills in both. Any thread may call these
+ * functions.
  */
 #ifndef NAMESERVER_UPDATE_PINS_H
 #define NAMESERVER_UPDATE_PINS_H
@@ -17,7 +18,7 @@
 enum {
 	/* Limit on the PINs and keys that a message presents, and on those that
 	 * it sets. Port codes need no slow hash: their limit is
-	 * REQUEST_VERDICTS_MAX. */
+	 * REQUEST_PIN_RESULTS_MAX. */
 	UPDATE_PINS_MAX = 16,
 };
 
@@ -26,8 +27,8 @@ struct update_pin {
 	 * matches */
 	struct blob pin;
 	/* one of these is set, and has to be filled in: */
-	struct pin_verdict *verdict; /* number is set */
-	struct request_rr *change;   /* rdata is empty */
+	struct pin_result *result; /* number is set */
+	struct request_rr *change; /* rdata is empty */
 	/* kind is NAME_PIN, NAME_CODE or NAME_KEY; ocn is the owner of the key,
 	 * or the OCN that the code is for */
 	struct name_class class;
@@ -42,7 +43,8 @@ struct update_pins {
 
 /*
  * Extract the secrets from a request.
- * @param request its prereqs, changes and verdicts may be replaced, in arena.
+ * @param request its prereqs, changes and PIN results may be replaced, in
+ * arena.
  * @param out in arena, points into the message; NULL: there are no secrets.
  * @return OK; ERR_REFUSED with refusal: a new secret is malformed, or there are
  * too many.

@@ -195,7 +195,7 @@ aging_permit(struct validation *validation, struct write_set_name *name,
 	bool may_port = is_ocn &&
 	    (validation_forces(validation) ||
 		(holder.is_own &&
-		    validation_verdict(validation, name->owner) != NULL));
+		    validation_pin_result(validation, name->owner) != NULL));
 	if (!may_port)
 		return aging_refuse(validation, name->change, name->owner);
 	return holder.is_own ? aging_cancel(validation, name) : OK;

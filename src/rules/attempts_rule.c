@@ -144,10 +144,10 @@ commit_counters(struct validation *validation, struct write_set_name *name)
 
 enum status
 attempts_rule_refuse(struct validation *validation,
-    const struct pin_verdict *verdict)
+    const struct pin_result *result)
 {
 	return validation_refuse_name(validation, 0, ERROR_CODE_PIN_WRONG,
-	    verdict->number, "%s", error_code_text(ERROR_CODE_PIN_WRONG));
+	    result->number, "%s", error_code_text(ERROR_CODE_PIN_WRONG));
 }
 
 static unsigned long long
@@ -160,7 +160,7 @@ seconds_until(const struct validation *validation, uint64_t until_ms)
  * numbers. */
 static enum status
 check_ocn_backoff(struct validation *validation,
-    const struct pin_verdict *verdict)
+    const struct pin_result *result)
 {
 	const char *ocn = validation->request->actor.ocn;
 	struct guesses_record record;
@@ -177,7 +177,7 @@ check_ocn_backoff(struct validation *validation,
 	if (validation->env->now_ms >= until_ms)
 		return OK;
 	return validation_refuse_name(validation, 0, ERROR_CODE_PIN_LOCKED,
-	    verdict->number,
+	    result->number,
 	    "%s gave %u wrong PINs today, at all numbers together; try again "
 	    "in %llu s, or port with a code",
 	    ocn, (unsigned)record.wrong, seconds_until(validation, until_ms));
@@ -185,7 +185,7 @@ check_ocn_backoff(struct validation *validation,
 
 enum status
 attempts_rule_backoff(struct validation *validation,
-    const struct pin_verdict *verdict, struct write_set_name *attempts)
+    const struct pin_result *result, struct write_set_name *attempts)
 {
 	struct attempts_record record;
 	struct blob records;
@@ -198,13 +198,13 @@ attempts_rule_backoff(struct validation *validation,
 	uint64_t until_ms = attempts_until_ms(&record);
 	bool must_wait = validation->env->now_ms < until_ms;
 	/* Reporting the backoff would reveal that a port code exists. */
-	if (verdict->finding == PIN_IS_CODE)
-		return must_wait ? attempts_rule_refuse(validation, verdict) :
+	if (result->outcome == PIN_IS_CODE)
+		return must_wait ? attempts_rule_refuse(validation, result) :
 				   OK;
 	if (!must_wait)
-		return check_ocn_backoff(validation, verdict);
+		return check_ocn_backoff(validation, result);
 	return validation_refuse_name(validation, 0, ERROR_CODE_PIN_LOCKED,
-	    verdict->number, "%u wrong PINs; try again in %llu s",
+	    result->number, "%u wrong PINs; try again in %llu s",
 	    (unsigned)record.wrong, seconds_until(validation, until_ms));
 }
 
@@ -276,7 +276,7 @@ count_guess(struct validation *validation)
 
 enum status
 attempts_rule_wrong(struct validation *validation,
-    const struct pin_verdict *verdict, struct write_set_name *attempts)
+    const struct pin_result *result, struct write_set_name *attempts)
 {
 	struct attempts_record record;
 	struct blob records;
@@ -291,19 +291,18 @@ attempts_rule_wrong(struct validation *validation,
 	status = put_attempts(validation, attempts, &record);
 	if (status == OK)
 		status = commit_counters(validation, attempts);
-	if (status == OK && verdict->finding != PIN_IS_CODE)
+	if (status == OK && result->outcome != PIN_IS_CODE)
 		status = count_guess(validation);
-	if (status == OK && verdict->finding != PIN_IS_CODE &&
+	if (status == OK && result->outcome != PIN_IS_CODE &&
 	    (record.wrong == 1 || record.wrong >= ATTEMPTS_ALLOWANCE))
-		status = events_wrong_pin(validation, verdict->number,
+		status = events_wrong_pin(validation, result->number,
 		    record.wrong);
-	return status == OK ? attempts_rule_refuse(validation, verdict) :
-			      status;
+	return status == OK ? attempts_rule_refuse(validation, result) : status;
 }
 
 enum status
 attempts_rule_unauthenticated(struct validation *validation,
-    const struct pin_verdict *verdict, struct write_set_name *attempts)
+    const struct pin_result *result, struct write_set_name *attempts)
 {
 	uint64_t now_ms = validation->env->now_ms;
 	struct attempts_record record;
@@ -315,17 +314,16 @@ attempts_rule_unauthenticated(struct validation *validation,
 	/* OCNs have no lowercase letters */
 	attempts_find(&record, records, "anon", now_ms);
 	if (record.wrong > 0 && now_ms < record.last_ms + ATTEMPTS_REPORT_MS)
-		return attempts_rule_refuse(validation, verdict);
-	record.wrong = (uint32_t)validation->request->n_verdicts;
+		return attempts_rule_refuse(validation, result);
+	record.wrong = (uint32_t)validation->request->n_pin_results;
 	record.last_ms = now_ms;
 	status = put_attempts(validation, attempts, &record);
 	if (status == OK)
 		status = commit_counters(validation, attempts);
 	if (status == OK)
-		status = events_wrong_pin(validation, verdict->number,
+		status = events_wrong_pin(validation, result->number,
 		    record.wrong);
-	return status == OK ? attempts_rule_refuse(validation, verdict) :
-			      status;
+	return status == OK ? attempts_rule_refuse(validation, result) : status;
 }
 
 enum status

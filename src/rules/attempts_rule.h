@@ -23,7 +23,7 @@
  * @return see validation.h.
  */
 MUST_CHECK enum status attempts_rule_backoff(struct validation *validation,
-    const struct pin_verdict *verdict, struct write_set_name *attempts);
+    const struct pin_result *result, struct write_set_name *attempts);
 
 /* The PIN or port code is correct: reset the OCN's counter at this number.
  * @return see validation.h. */
@@ -33,17 +33,17 @@ MUST_CHECK enum status attempts_rule_right(struct validation *validation,
 /* Count a failed attempt.
  * @return ERR_REFUSED; see validation.h. */
 MUST_CHECK enum status attempts_rule_wrong(struct validation *validation,
-    const struct pin_verdict *verdict, struct write_set_name *attempts);
+    const struct pin_result *result, struct write_set_name *attempts);
 
 /*
- * Record the failed attempts of unauthenticated clients, one for each verdict
- * of the request. The holder is notified at most once an hour. There is no
- * backoff here, because the handlers count per client (subscriber_queue.h).
+ * Record the failed attempts of unauthenticated clients, one for each PIN
+ * result of the request. The holder is notified at most once an hour. There is
+ * no backoff here, because the handlers count per client (subscriber_queue.h).
  * @return ERR_REFUSED; see validation.h.
  */
 MUST_CHECK enum status attempts_rule_unauthenticated(struct validation
 							 *validation,
-    const struct pin_verdict *verdict, struct write_set_name *attempts);
+    const struct pin_result *result, struct write_set_name *attempts);
 
 /*
  * Refund failed attempts when the OCN ports a number with its PIN
@@ -61,6 +61,6 @@ MUST_CHECK enum status attempts_rule_was_in_backoff(bool *out,
 
 /* Refuse a wrong PIN or port code. @return ERR_REFUSED. */
 MUST_CHECK enum status attempts_rule_refuse(struct validation *validation,
-    const struct pin_verdict *verdict);
+    const struct pin_result *result);
 
 #endif

@@ -394,7 +394,8 @@ check_port(struct validation *validation, struct write_set_name *name,
 	bool goes_along = name->aged.len == 0 && holder_same(&before, loser) &&
 	    !holder_same(&now, loser) &&
 	    validation_acts_for(validation, now.ocn);
-	if (!goes_along && validation_verdict(validation, name->owner) == NULL)
+	if (!goes_along &&
+	    validation_pin_result(validation, name->owner) == NULL)
 		return refuse_foreign(validation, name->change, name->owner,
 		    loser);
 	if (!goes_along)
@@ -428,7 +429,8 @@ check_held(struct validation *validation, struct write_set_name *name)
 		return check_allocation(validation, name, &holder);
 	bool is_held = validation_acts_for(validation, holder.ocn);
 	if (is_new &&
-	    (!is_held || validation_verdict(validation, name->owner) != NULL))
+	    (!is_held ||
+		validation_pin_result(validation, name->owner) != NULL))
 		return check_port(validation, name, &holder);
 	if (!is_held)
 		return refuse_foreign(validation, name->change, name->owner,
@@ -482,7 +484,7 @@ check_extensions(struct validation *validation, struct write_set_name *name)
 	if (write_set_class(name)->kind != NAME_NUMBER ||
 	    name->before.rrsets.len > 0 ||
 	    !attribute_now(name, ATTRIBUTE_OCN, &ocn) ||
-	    validation_verdict(validation, name->owner) != NULL ||
+	    validation_pin_result(validation, name->owner) != NULL ||
 	    (validation->forces && validation->may == KEY_MAY_ALL))
 		return OK;
 	enum status status = pool_rule_has_inside(&has_inside, validation,

@@ -31,32 +31,32 @@ private_name(struct write_set_name **out, struct validation *validation,
 }
 
 /*
- * Check that the verdict refers to the number's current PIN. The handler skips
- * the check while the OCN is in backoff; such a verdict is valid only if the
- * backoff still applies.
+ * Check that the PIN result refers to the number's current PIN. The handler
+ * skips the check while the OCN is in backoff; such a result is valid only if
+ * the backoff still applies.
  */
 static enum status
-check_stale(struct validation *validation, const struct pin_verdict *verdict)
+check_stale(struct validation *validation, const struct pin_result *result)
 {
 	struct write_set_name *name;
 	struct pin_record pin;
 	uint64_t id = 0; /* no PIN is set */
 	bool is_good = true;
 
-	if (verdict->finding == PIN_IS_CODE)
+	if (result->outcome == PIN_IS_CODE)
 		return OK;
-	enum status status = private_name(&name, validation, verdict->number,
+	enum status status = private_name(&name, validation, result->number,
 	    pin_owner);
 	if (status == OK && pin_read(&pin, name->before.rrsets) == OK)
 		id = pin_id(&pin);
-	if (status == OK && verdict->finding == PIN_NOT_CHECKED)
+	if (status == OK && result->outcome == PIN_NOT_CHECKED)
 		status = attempts_rule_was_in_backoff(&is_good, validation,
-		    verdict->number);
-	if (status != OK || (is_good && id == verdict->verifier))
+		    result->number);
+	if (status != OK || (is_good && id == result->verifier))
 		return status;
 	validation->out->validated = VALIDATED_STALE;
 	return validation_refuse_name(validation, 0, ERROR_CODE_PIN_WRONG,
-	    verdict->number, "its PIN has to be checked again");
+	    result->number, "its PIN has to be checked again");
 }
 
 /* The result of one PIN or port code. */
@@ -73,85 +73,84 @@ struct pin_test {
  */
 static enum status
 try_code(struct pin_test *out, struct validation *validation,
-    const struct pin_verdict *verdict)
+    const struct pin_result *result)
 {
 	struct code_record code;
 
 	enum status status = private_name(&out->attempts, validation,
-	    verdict->number, pin_owner);
+	    result->number, pin_owner);
 	if (status != OK)
 		return status;
 	out->counts = code_read(&code, out->attempts->before.rrsets) == OK &&
 	    validation->env->now_ms < code.until_ms;
-	out->is_good = out->counts && code.id == verdict->verifier;
+	out->is_good = out->counts && code.id == result->verifier;
 	return OK;
 }
 
 static enum status
 try_pin(struct pin_test *out, struct validation *validation,
-    const struct pin_verdict *verdict)
+    const struct pin_result *result)
 {
 	struct holder holder;
 
-	out->is_good = verdict->finding == PIN_IS_RIGHT &&
-	    verdict->verifier != 0;
+	out->is_good = result->outcome == PIN_IS_RIGHT && result->verifier != 0;
 	enum status status = holder_find_at(&holder, &validation->write_set,
-	    verdict->number, BEFORE);
+	    result->number, BEFORE);
 	if (status != OK)
 		return status;
 	out->counts = holder.ocn.len > 0 || (holder.ages && holder.is_own);
-	return private_name(&out->attempts, validation, verdict->number,
+	return private_name(&out->attempts, validation, result->number,
 	    attempts_owner);
 }
 
 static enum status
-check_verdict(struct validation *validation, const struct pin_verdict *verdict)
+check_pin_result(struct validation *validation, const struct pin_result *result)
 {
 	struct pin_test test;
 
-	enum status status = verdict->finding == PIN_IS_CODE ?
-	    try_code(&test, validation, verdict) :
-	    try_pin(&test, validation, verdict);
+	enum status status = result->outcome == PIN_IS_CODE ?
+	    try_code(&test, validation, result) :
+	    try_pin(&test, validation, result);
 	if (status != OK)
 		return status;
 	/* the authority needs no PIN, and its wrong ones are not counted */
 	if (validation_is_privileged(validation))
 		return test.is_good ? OK :
-				      attempts_rule_refuse(validation, verdict);
+				      attempts_rule_refuse(validation, result);
 	if (!test.counts)
-		return attempts_rule_refuse(validation, verdict);
+		return attempts_rule_refuse(validation, result);
 	if (subscriber_rule_is_subscriber(validation))
 		return test.is_good ? OK :
 				      attempts_rule_unauthenticated(validation,
-					  verdict, test.attempts);
-	status = attempts_rule_backoff(validation, verdict, test.attempts);
+					  result, test.attempts);
+	status = attempts_rule_backoff(validation, result, test.attempts);
 	if (status != OK)
 		return status;
 	return test.is_good ?
 	    attempts_rule_right(validation, test.attempts) :
-	    attempts_rule_wrong(validation, verdict, test.attempts);
+	    attempts_rule_wrong(validation, result, test.attempts);
 }
 
 /* All wrong PINs are counted, but the client gets the error of the first. */
 enum status
-pin_rule_verdicts(struct validation *validation)
+pin_rule_results(struct validation *validation)
 {
 	const struct request *request = validation->request;
 	enum status first = OK;
 
 	/* check before anything is counted, because the request is retried */
-	for (size_t i = 0; i < request->n_verdicts; i++) {
+	for (size_t i = 0; i < request->n_pin_results; i++) {
 		enum status status = check_stale(validation,
-		    &request->verdicts[i]);
+		    &request->pin_results[i]);
 		if (status != OK)
 			return status;
 	}
-	for (size_t i = 0; i < request->n_verdicts; i++) {
+	for (size_t i = 0; i < request->n_pin_results; i++) {
 		struct outcome *out = validation->out;
 		enum error_code error_code = out->error_code;
 		struct reason reason = out->reason;
-		enum status status = check_verdict(validation,
-		    &request->verdicts[i]);
+		enum status status = check_pin_result(validation,
+		    &request->pin_results[i]);
 		if (status != OK && status != ERR_REFUSED)
 			return status;
 		if (first == OK) {
@@ -365,12 +364,11 @@ pin_rule_void(struct validation *validation, struct blob number)
 enum status
 pin_rule_port(struct validation *validation, struct blob number)
 {
-	const struct pin_verdict *verdict = validation_verdict(validation,
+	const struct pin_result *result = validation_pin_result(validation,
 	    number);
 
 	enum status status = pin_rule_void(validation, number);
-	if (status != OK || verdict == NULL ||
-	    verdict->finding != PIN_IS_RIGHT ||
+	if (status != OK || result == NULL || result->outcome != PIN_IS_RIGHT ||
 	    validation_is_privileged(validation))
 		return status;
 	return attempts_rule_port(validation, number);

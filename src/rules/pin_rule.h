@@ -10,9 +10,9 @@
  * when the number is reinstated.
  *
  * Checking a PIN against its verifier is slow, so the handler does it and sends
- * a verdict. The verdict identifies the verifier; if the PIN has changed since,
- * the handler must check again. A port code needs no such work: the verdict
- * carries its hash, and the rules compare it.
+ * a PIN result. The result identifies the verifier; if the PIN has changed
+ * since, the handler must check again. A port code needs no such work: the
+ * result carries its hash, and the rules compare it.
  *
  * Wrong PINs are counted only at held numbers; otherwise anybody could leave
  * counters at every possible number. Wrong codes are counted beside the code
@@ -27,11 +27,12 @@
 #include "rules/validation.h"
 
 /*
- * Evaluate the verdicts of the request in order, and count the failed attempts.
+ * Evaluate the PIN results of the request in order, and count the failed
+ * attempts.
  * @return see validation.h. If a PIN has changed since it was checked, the
  * outcome is VALIDATED_STALE, and nothing is counted.
  */
-MUST_CHECK enum status pin_rule_verdicts(struct validation *validation);
+MUST_CHECK enum status pin_rule_results(struct validation *validation);
 
 /*
  * Apply a change at _pin.N or _code.N. prescan_check has passed it.

@@ -239,7 +239,7 @@ follow_holder(struct validation *validation, struct write_set_name *name)
 		.top = name,
 		.from = before.ocn,
 		.is_renaming = validation_acts_for(validation, before.ocn) &&
-		    validation_verdict(validation, name->owner) == NULL };
+		    validation_pin_result(validation, name->owner) == NULL };
 	if (!now.is_own) /* released, or the enclosing block is ported */
 		return port.is_renaming && write_set_has_explicit(name) ?
 		    OK :

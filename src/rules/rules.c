@@ -305,7 +305,7 @@ validate(struct validation *validation)
 		lock_rule_actor,
 		read_pools,
 		prereq_permit,
-		pin_rule_verdicts,
+		pin_rule_results,
 		prereq_check,
 		prescan_check,
 		carrier_permit,
@@ -364,7 +364,8 @@ outcome_check_invariants(const struct outcome *out,
 		ensure(transaction->n_changes == 0 && out->serial_wanted == 0);
 	/* 4 */
 	if (is_refused) {
-		ensure(transaction->n_changes == 0 || request->n_verdicts > 0);
+		ensure(transaction->n_changes == 0 ||
+		    request->n_pin_results > 0);
 		ensure(!out->is_dry && out->serial_wanted == 0);
 	}
 	for (size_t i = 0; i < transaction->n_changes; i++) {

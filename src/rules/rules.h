@@ -16,7 +16,7 @@
  *	lock_rule_actor        the authority has not frozen the carrier
  *	read_pools             prepare the pool look-ups
  *	prereq_permit          the client may test these names (RFC 3007 3)
- *	pin_rule_verdicts      count wrong PINs, accept correct ones
+ *	pin_rule_results       count wrong PINs, accept correct ones
  *	prereq_check           RFC 2136 3.2: prerequisites
  *	prescan_check          RFC 2136 3.4.1: form, types, names
  *	carrier_permit         a carrier may write these names

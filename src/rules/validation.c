@@ -154,30 +154,30 @@ validation_name(struct validation *validation, struct blob owner)
 	    owner, validation->env->apex);
 }
 
-const struct pin_verdict *
-validation_verdict(const struct validation *validation, struct blob number)
+const struct pin_result *
+validation_pin_result(const struct validation *validation, struct blob number)
 {
 	const struct request *request = validation->request;
 
-	for (size_t i = 0; i < request->n_verdicts; i++) {
-		if (blob_equal(request->verdicts[i].number, number))
-			return &request->verdicts[i];
+	for (size_t i = 0; i < request->n_pin_results; i++) {
+		if (blob_equal(request->pin_results[i].number, number))
+			return &request->pin_results[i];
 	}
 	return NULL;
 }
 
-/* Whether the request has a verdict on the number's port code, or on its
+/* Whether the request has a result for the number's port code, or on its
  * PIN. */
 static bool
-has_verdict(const struct validation *validation, struct blob number,
+has_pin_result(const struct validation *validation, struct blob number,
     bool is_code)
 {
 	const struct request *request = validation->request;
 
-	for (size_t i = 0; i < request->n_verdicts; i++) {
-		const struct pin_verdict *verdict = &request->verdicts[i];
-		if (blob_equal(verdict->number, number) &&
-		    (verdict->finding == PIN_IS_CODE) == is_code)
+	for (size_t i = 0; i < request->n_pin_results; i++) {
+		const struct pin_result *result = &request->pin_results[i];
+		if (blob_equal(result->number, number) &&
+		    (result->outcome == PIN_IS_CODE) == is_code)
 			return true;
 	}
 	return false;
@@ -186,13 +186,13 @@ has_verdict(const struct validation *validation, struct blob number,
 bool
 validation_has_pin(const struct validation *validation, struct blob number)
 {
-	return has_verdict(validation, number, false);
+	return has_pin_result(validation, number, false);
 }
 
 bool
 validation_has_code(const struct validation *validation, struct blob number)
 {
-	return has_verdict(validation, number, true);
+	return has_pin_result(validation, number, true);
 }
 
 static bool

@@ -156,12 +156,12 @@ validation_is_internal(const struct validation *validation)
 }
 
 /*
- * The verdict on the correct PIN or port code that the request presented for a
- * number, or NULL. Call it after pin_rule_verdicts.
+ * The result for the correct PIN or port code that the request presented for a
+ * number, or NULL. Call it after pin_rule_results.
  * @param number its owner name.
  */
-const struct pin_verdict *validation_verdict(const struct validation
-						 *validation,
+const struct pin_result *validation_pin_result(const struct validation
+						   *validation,
     struct blob number);
 
 /* Whether the request presented the correct PIN, or port code. */

@@ -24,7 +24,7 @@ packet_new(struct world *world, enum packet_kind kind, uint32_t from,
 	packet->slot = 0;
 	packet->op = NULL;
 	packet->client = 0;
-	packet->verdict = (struct verdict){ 0 };
+	packet->pin_result = (struct sim_pin_result){ 0 };
 	packet->tag = 0;
 	packet->result = (struct result){ .validated = VALIDATED };
 	return packet;

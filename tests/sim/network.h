@@ -38,12 +38,12 @@ struct packet {
 	enum packet_kind kind;
 	uint32_t from;
 	uint32_t to;
-	uint64_t slot;          /* FETCH */
-	struct op *op;          /* REQUEST, ANSWER */
-	unsigned client;        /* REQUEST of one, ANSWER */
-	struct verdict verdict; /* REQUEST, forwarded */
-	uint64_t tag;           /* REQUEST, forwarded, and its RESULT */
-	struct result result;   /* RESULT, ANSWER */
+	uint64_t slot;                    /* FETCH */
+	struct op *op;                    /* REQUEST, ANSWER */
+	unsigned client;                  /* REQUEST of one, ANSWER */
+	struct sim_pin_result pin_result; /* REQUEST, forwarded */
+	uint64_t tag;         /* REQUEST, forwarded, and its RESULT */
+	struct result result; /* RESULT, ANSWER */
 	union {
 		struct paxos_message message;
 		struct {

@@ -274,35 +274,35 @@ op_of_cached_reply(const struct cached_reply *cached_reply)
 	return read_u32(&r);
 }
 
-struct verdict
+struct sim_pin_result
 op_check_pin(const struct op *op, const struct zone *zone)
 {
-	struct verdict verdict = { 0 };
+	struct sim_pin_result pin_result = { 0 };
 	struct pin_record pin;
 	struct owner owner;
 
 	pin_owner(&owner, fixed.numbers[op->what]);
 	struct node node = fake_view_get(&zone->fake, owner_blob(&owner));
 	if (pin_read(&pin, node.rrsets) != OK)
-		return verdict;
-	verdict.verifier = pin_id(&pin);
-	verdict.is_right = pin.hash[0] == op->pin;
-	return verdict;
+		return pin_result;
+	pin_result.verifier = pin_id(&pin);
+	pin_result.is_right = pin.hash[0] == op->pin;
+	return pin_result;
 }
 
 struct request
-op_request(const struct op *op, const struct verdict *verdict,
-    struct pin_verdict *space)
+op_request(const struct op *op, const struct sim_pin_result *pin_result,
+    struct pin_result *space)
 {
 	struct request request = op->request;
 
 	if (op->kind != OP_PORT)
 		return request;
-	*space = (struct pin_verdict){ .number = fixed.numbers[op->what],
-		.verifier = verdict->verifier,
-		.finding = verdict->is_right ? PIN_IS_RIGHT : PIN_IS_WRONG };
-	request.verdicts = space;
-	request.n_verdicts = 1;
+	*space = (struct pin_result){ .number = fixed.numbers[op->what],
+		.verifier = pin_result->verifier,
+		.outcome = pin_result->is_right ? PIN_IS_RIGHT : PIN_IS_WRONG };
+	request.pin_results = space;
+	request.n_pin_results = 1;
 	return request;
 }
 

@@ -45,7 +45,7 @@ struct op {
 	unsigned what;    /* number, block, or registrar */
 	unsigned pin;     /* OP_SET_PIN, OP_PORT */
 	uint64_t signed_s;
-	struct request request; /* without the verdict */
+	struct request request; /* without the PIN result */
 	/* for the checker */
 	uint64_t floor; /* last slot acknowledged before the request */
 	uint64_t slot;  /* that decided it; 0: none yet */
@@ -57,7 +57,7 @@ struct op {
 };
 
 /* Result of checking the PIN of an OP_PORT at a handler. */
-struct verdict {
+struct sim_pin_result {
 	uint64_t verifier;
 	bool is_right;
 };
@@ -71,11 +71,12 @@ void op_zone(struct zone *out);
 void op_make(struct op *op, struct arena *arena);
 
 /* Check the PIN as a handler does, with this registrar's state. */
-struct verdict op_check_pin(const struct op *op, const struct zone *zone);
+struct sim_pin_result op_check_pin(const struct op *op,
+    const struct zone *zone);
 
-/* The request with a handler's verdict. @param space for the verdict. */
-struct request op_request(const struct op *op, const struct verdict *verdict,
-    struct pin_verdict *space);
+/* The request with a handler's PIN result. @param space for the PIN result. */
+struct request op_request(const struct op *op,
+    const struct sim_pin_result *pin_result, struct pin_result *space);
 
 /* Apex of the zone. */
 const struct dname *op_apex(void);

@@ -37,7 +37,7 @@ struct held {
 
 struct asked {
 	struct op *op;
-	struct verdict verdict;
+	struct sim_pin_result pin_result;
 	uint32_t handler; /* registrar that received the client's request */
 	uint64_t tag;     /* of the handler */
 };

@@ -60,7 +60,7 @@ pass_on(struct world *world, struct site *site, struct waiting *waiting)
 	waiting->tag = asked.tag;
 	waiting->is_back = false;
 	if (asked.op->kind == OP_PORT)
-		asked.verdict = op_check_pin(asked.op, &site->zone);
+		asked.pin_result = op_check_pin(asked.op, &site->zone);
 	if (leader == site->id) {
 		ask(site, &asked);
 		return;
@@ -70,7 +70,7 @@ pass_on(struct world *world, struct site *site, struct waiting *waiting)
 	struct packet *packet = packet_new(world, PACKET_REQUEST, site->id,
 	    leader);
 	packet->op = asked.op;
-	packet->verdict = asked.verdict;
+	packet->pin_result = asked.pin_result;
 	packet->tag = asked.tag;
 	network_send(world, packet);
 }
@@ -113,7 +113,7 @@ site_ask(struct world *world, struct site *site, const struct packet *packet)
 	const struct asked asked = { .op = packet->op,
 		.handler = packet->from,
 		.tag = packet->tag,
-		.verdict = packet->verdict };
+		.pin_result = packet->pin_result };
 
 	if (packet->kind == PACKET_RESULT) {
 		on_result(site, packet);
@@ -266,7 +266,7 @@ validate(struct world *world, struct site *site, struct batch *batch,
 		.slot = site->zone.at.slot + 1,
 		.reply_cache = { &reply_cache, find_cached_reply },
 	};
-	struct pin_verdict space;
+	struct pin_result space;
 	struct outcome outcome;
 
 	if (op_is_membership(asked->op) &&
@@ -279,9 +279,9 @@ validate(struct world *world, struct site *site, struct batch *batch,
 		env.registrars = registrars;
 	}
 	if (PLANTED(OLD_VERDICT) && asked->op->kind == OP_PORT)
-		asked->verdict.verifier = op_check_pin(asked->op, &site->zone)
-					      .verifier;
-	const struct request request = op_request(asked->op, &asked->verdict,
+		asked->pin_result
+		    .verifier = op_check_pin(asked->op, &site->zone).verifier;
+	const struct request request = op_request(asked->op, &asked->pin_result,
 	    &space);
 	require(rules_validate(&world->scratch, &env, &request, &outcome) ==
 	    OK);

@@ -85,7 +85,7 @@ wait_for(unsigned n)
 
 /* A message of a carrier with one PIN, and the worker that checks it. */
 struct story {
-	struct pin_verdict verdict;
+	struct pin_result result;
 	struct update_pin pin;
 	struct update_pins pins;
 	struct submission submission;
@@ -101,8 +101,8 @@ setup(void **state)
 	static struct story story;
 
 	story = (struct story){
-		.verdict = { .number = number },
-		.pin = { .verdict = &story.verdict,
+		.result = { .number = number },
+		.pin = { .result = &story.result,
 		    .pin = { (const uint8_t *)"493821", 6 } },
 		.pins = { .pins = &story.pin, .n = 1 },
 		.submission = { .done = done,
@@ -146,11 +146,11 @@ pin_worker_again__clock_is_behind__checked(void **state)
 	attempts.last_ms = clock_wall_ms() + UINT64_C(3600) * 1000;
 	pin_worker_submit(story->pool, &story->job);
 	wait_for(1);
-	assert_int_equal(story->verdict.finding, PIN_NOT_CHECKED);
+	assert_int_equal(story->result.outcome, PIN_NOT_CHECKED);
 	clock_pass(1000);
 	assert_true(pin_worker_again(story->pool, &story->job));
 	wait_for(2);
-	assert_int_equal(story->verdict.finding, PIN_IS_WRONG);
+	assert_int_equal(story->result.outcome, PIN_IS_WRONG);
 }
 
 /* Rule: a try that is counted as wrong has cost a hash, also if its text cannot
@@ -163,7 +163,7 @@ pin_worker_submit__no_pin_at_all__as_a_wrong_one(void **state)
 	story->pins.pins[0].pin = (struct blob){ .data = NULL };
 	pin_worker_submit(story->pool, &story->job);
 	wait_for(1);
-	assert_int_equal(story->verdict.finding, PIN_IS_WRONG);
+	assert_int_equal(story->result.outcome, PIN_IS_WRONG);
 	/* the verifier, the counts at the number and the OCN, and its limit */
 	assert_int_equal(n_looks, 4);
 }

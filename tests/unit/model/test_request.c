@@ -371,14 +371,13 @@ request_check_invariants__each_broken__fails(void **state)
 		{ OWNER_12, TYPE_TXT, CLASS_ANY, 300, BYTES("") },
 		{ OWNER_12, TYPE_A, CLASS_IN, 300, BYTES("x") },
 	};
-	static const struct pin_verdict verdict = { OWNER_HAS, 1,
-		PIN_IS_RIGHT };
+	static const struct pin_result result = { OWNER_HAS, 1, PIN_IS_RIGHT };
 	static const struct request broken[] = {
 		{ .actor.role = ROLE_CARRIER },
 		{ .prereqs = &rrs[0], .n_prereqs = 1 },
 		{ .changes = &rrs[1], .n_changes = 1 },
 		{ .changes = &rrs[2], .n_changes = 1 },
-		{ .verdicts = &verdict, .n_verdicts = 1 },
+		{ .pin_results = &result, .n_pin_results = 1 },
 	};
 
 	(void)state;

@@ -71,13 +71,13 @@ update_extract_pins__none__untouched(void **state)
 	    OK);
 	assert_null(pins);
 	assert_ptr_equal(request.prereqs, rrs);
-	assert_int_equal(request.n_verdicts, 0);
+	assert_int_equal(request.n_pin_results, 0);
 }
 
-/* A PIN among the prerequisites becomes a verdict that is still to be filled
+/* A PIN among the prerequisites becomes a PIN result that is still to be filled
  * in. A malformed one counts as wrong and gets no other answer. */
 static void
-update_extract_pins__prerequisite__becomes_verdict(void **state)
+update_extract_pins__prerequisite__becomes_result(void **state)
 {
 	const struct request_rr rrs[] = {
 		{ PIN_N, TYPE_TXT, CLASS_IN, 0,
@@ -102,11 +102,11 @@ update_extract_pins__prerequisite__becomes_verdict(void **state)
 	    OK);
 	assert_int_equal(request.n_prereqs, 1);
 	assert_int_equal(request.prereqs[0].type, TYPE_ANY);
-	assert_int_equal(request.n_verdicts, 3);
+	assert_int_equal(request.n_pin_results, 3);
 	assert_int_equal(pins->n, 3);
-	assert_ptr_equal(pins->pins[0].verdict, &request.verdicts[0]);
-	assert_true(blob_equal(request.verdicts[0].number, N));
-	assert_int_equal(request.verdicts[0].finding, PIN_IS_WRONG);
+	assert_ptr_equal(pins->pins[0].result, &request.pin_results[0]);
+	assert_true(blob_equal(request.pin_results[0].number, N));
+	assert_int_equal(request.pin_results[0].outcome, PIN_IS_WRONG);
 	assert_true(blob_equal(pins->pins[0].pin, BLOB("493821")));
 	assert_true(pins->is_private);
 	/* without a key it is too short: anybody could guess it */
@@ -184,8 +184,8 @@ update_extract_pins__port_code__with_its_ocn(void **state)
 	assert_int_equal(pins->n, 2);
 	assert_false(pins->is_private);
 	assert_int_equal(request.n_prereqs, 0);
-	assert_int_equal(request.n_verdicts, 1);
-	assert_true(blob_equal(request.verdicts[0].number, N));
+	assert_int_equal(request.n_pin_results, 1);
+	assert_true(blob_equal(request.pin_results[0].number, N));
 	assert_int_equal(request.changes[0].type, TYPE_CODE_RECORD);
 	assert_int_equal(request.changes[0].rdata.len, 0);
 	assert_int_equal(request.changes[0].ttl, 3600);
@@ -246,7 +246,7 @@ main(void)
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(update_extract_pins__none__untouched),
-		TEST(update_extract_pins__prerequisite__becomes_verdict),
+		TEST(update_extract_pins__prerequisite__becomes_result),
 		TEST(update_extract_pins__change__becomes_record),
 		TEST(update_extract_pins__port_code__with_its_ocn),
 		TEST(update_extract_pins__bad_ones__refused),

@@ -139,14 +139,15 @@ private_node(struct scene *scene, const char *number,
 }
 
 static void
-add_verdict(struct scene *scene, const char *number, uint64_t verifier,
-    enum pin_finding finding)
+add_pin_result(struct scene *scene, const char *number, uint64_t verifier,
+    enum pin_outcome outcome)
 {
-	require(scene->request.n_verdicts < REQUEST_VERDICTS_MAX);
-	scene->verdicts[scene->request.n_verdicts++] = (struct pin_verdict){
+	require(scene->request.n_pin_results < REQUEST_PIN_RESULTS_MAX);
+	scene
+	    ->pin_results[scene->request.n_pin_results++] = (struct pin_result){
 		.number = scene_owner(scene, number),
 		.verifier = verifier,
-		.finding = finding,
+		.outcome = outcome,
 	};
 }
 
@@ -156,7 +157,7 @@ scene_pin(struct scene *scene, const char *number, bool is_right)
 	struct node node = private_node(scene, number, pin_owner);
 	struct pin_record pin;
 
-	add_verdict(scene, number,
+	add_pin_result(scene, number,
 	    pin_read(&pin, node.rrsets) == OK ? pin_id(&pin) : 0,
 	    is_right ? PIN_IS_RIGHT : PIN_IS_WRONG);
 }
@@ -164,7 +165,7 @@ scene_pin(struct scene *scene, const char *number, bool is_right)
 void
 scene_code(struct scene *scene, const char *number, uint64_t id)
 {
-	add_verdict(scene, number, id, PIN_IS_CODE);
+	add_pin_result(scene, number, id, PIN_IS_CODE);
 }
 
 void
@@ -267,8 +268,8 @@ scene_begin(struct scene *scene)
 	scene->request.changes = scene->changes;
 	scene->request.n_prereqs = 0;
 	scene->request.n_changes = 0;
-	scene->request.verdicts = scene->verdicts;
-	scene->request.n_verdicts = 0;
+	scene->request.pin_results = scene->pin_results;
+	scene->request.n_pin_results = 0;
 }
 
 struct blob

@@ -39,7 +39,7 @@ struct scene {
 	bool is_used;
 	struct request_rr prereqs[SCENE_LINES_MAX];
 	struct request_rr changes[SCENE_LINES_MAX];
-	struct pin_verdict verdicts[REQUEST_VERDICTS_MAX];
+	struct pin_result pin_results[REQUEST_PIN_RESULTS_MAX];
 	struct outcome out;
 	bool is_unforced;     /* the authority does not force by default */
 	struct arena history; /* of the changesets */

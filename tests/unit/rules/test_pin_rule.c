@@ -257,7 +257,7 @@ guesses__at_many_numbers__pause(void **state)
 	scene_expect(scene, REFUSED, ERROR_CODE_PIN_LOCKED);
 	/* the handler saves the hash while that is so */
 	scene_pin(scene, "3.2.1", false);
-	scene->verdicts[0].finding = PIN_NOT_CHECKED;
+	scene->pin_results[0].outcome = PIN_NOT_CHECKED;
 	scene_expect(scene, REFUSED, ERROR_CODE_PIN_LOCKED);
 	scene_as(scene, "9999");
 	scene_pin(scene, "3.2.1", true);
@@ -405,7 +405,7 @@ attempts__available_number__not_counted(void **state)
 /* A PIN that was not looked at, as the OCN had to wait, is refused while that
  * is so, and never counted as a wrong one. */
 static void
-verdict__not_checked__waits_or_again(void **state)
+pin_result__not_checked__waits_or_again(void **state)
 {
 	struct scene *scene = *state;
 
@@ -415,11 +415,11 @@ verdict__not_checked__waits_or_again(void **state)
 		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	}
 	scene_pin(scene, "3.2.1", false);
-	scene->verdicts[0].finding = PIN_NOT_CHECKED;
+	scene->pin_results[0].outcome = PIN_NOT_CHECKED;
 	scene_expect(scene, REFUSED, ERROR_CODE_PIN_LOCKED);
 	scene->now_ms += 60000;
 	scene_pin(scene, "3.2.1", false);
-	scene->verdicts[0].finding = PIN_NOT_CHECKED;
+	scene->pin_results[0].outcome = PIN_NOT_CHECKED;
 	(void)scene_send(scene);
 	assert_int_equal(scene->out.validated, VALIDATED_STALE);
 	assert_int_equal(scene->out.transaction.n_changes, 0);
@@ -427,21 +427,21 @@ verdict__not_checked__waits_or_again(void **state)
 	    ATTEMPTS_ALLOWANCE + 1);
 }
 
-/* A verdict for a verifier that is no more is void, and nothing counts. */
+/* A PIN result for a verifier that is no more is void, and nothing counts. */
 static void
-verdict__stale__checked_again(void **state)
+pin_result__stale__checked_again(void **state)
 {
 	struct scene *scene = *state;
 
 	scene_as(scene, "5678");
 	scene_pin(scene, "3.2.1", true);
-	scene->verdicts[0].verifier++;
+	scene->pin_results[0].verifier++;
 	(void)scene_send(scene);
 	assert_int_equal(scene->out.validated, VALIDATED_STALE);
 	assert_int_equal(scene->out.transaction.n_changes, 0);
 	scene_pin(scene, "1.5.2.1", false);
 	scene_pin(scene, "3.2.1", false);
-	scene->verdicts[1].verifier = 0;
+	scene->pin_results[1].verifier = 0;
 	(void)scene_send(scene);
 	assert_int_equal(scene->out.validated, VALIDATED_STALE);
 	assert_int_equal(scene_attempts(scene, "1.5.2.1", "5678"), 0);
@@ -702,8 +702,8 @@ main(void)
 		TEST(attempts__new_pin__forgotten),
 		TEST(attempts__many_in_one_message__all_count),
 		TEST(attempts__available_number__not_counted),
-		TEST(verdict__not_checked__waits_or_again),
-		TEST(verdict__stale__checked_again),
+		TEST(pin_result__not_checked__waits_or_again),
+		TEST(pin_result__stale__checked_again),
 		TEST(port__block_by_the_authority__pins_void),
 		TEST(pin__number_in_block_gets_records__stays),
 		CODE(code__shown__number_moves_once),
