@@ -100,7 +100,7 @@ keys_list(struct service *service,
 		.each = each, .arg = arg, .use = service->key_use
 	};
 
-	return service_walk(service, key_top(), on_key, &walk, reason);
+	return service_walk(service, key_subtree(), on_key, &walk, reason);
 }
 
 /* --- arguments */

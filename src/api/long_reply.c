@@ -40,7 +40,7 @@ struct long_reply {
 	struct arena arena;
 	uint64_t started_ms;    /* monotonic */
 	uint64_t n_sent;        /* bytes */
-	struct owner top;       /* public names are sent at and below it */
+	struct owner subtree;   /* public names are sent at and below it */
 	struct image_walk walk; /* at the next one to send */
 	bool has_begun;
 	bool has_next; /* the walk has not ended */
@@ -149,16 +149,17 @@ put_public_name(struct long_reply *reply, struct blob owner)
 static enum status
 put_public_names(struct long_reply *reply, const struct blob *limit)
 {
-	const struct blob top = owner_blob(&reply->top);
+	const struct blob subtree = owner_blob(&reply->subtree);
 	struct image_walk *walk = &reply->walk;
 	enum status status = OK;
 	struct node node;
 
 	if (!reply->has_begun) {
 		reply->has_begun = true;
-		image_walk_begin(walk, reply->version, WALK_SERVED, top, top);
+		image_walk_begin(walk, reply->version, WALK_SERVED, subtree,
+		    subtree);
 		reply->has_next = image_walk_next(walk);
-		status = put_public_name(reply, top);
+		status = put_public_name(reply, subtree);
 	}
 	while (status == OK && reply->has_next &&
 	    (limit == NULL ||
@@ -177,10 +178,10 @@ put_whois_name(void *arg, struct blob owner, const struct node *node)
 {
 	struct long_reply *reply = arg;
 
-	if (owner.len <= whois_top.len)
+	if (owner.len <= whois_subtree.len)
 		return OK;
-	const struct blob number = { owner.data + whois_top.len,
-		owner.len - whois_top.len };
+	const struct blob number = { owner.data + whois_subtree.len,
+		owner.len - whois_subtree.len };
 	enum status status = put_public_names(reply, &number);
 	if (status != OK)
 		return status;
@@ -301,12 +302,12 @@ end(struct long_reply *reply, enum status status)
 /* --- the replies */
 
 void
-reply_walk(struct session *session, const struct owner *top)
+reply_walk(struct session *session, const struct owner *subtree)
 {
 	struct long_reply reply;
 
 	enum status status = begin(&reply, session, FROM_VERSION, false);
-	reply.top = *top;
+	reply.subtree = *subtree;
 	end(&reply, status == OK ? put_public_names(&reply, NULL) : status);
 }
 
@@ -319,8 +320,9 @@ reply_export(struct session *session, struct tn prefix, bool with_whois)
 
 	enum status status = begin(&reply, session, FROM_VERSION,
 	    tn_count(prefix) == 0);
-	reply.top.len = (uint8_t)e164_name_write(reply.top.bytes, prefix);
-	owner_set(&whois, whois_top);
+	reply.subtree.len = (uint8_t)e164_name_write(reply.subtree.bytes,
+	    prefix);
+	owner_set(&whois, whois_subtree);
 	whois.len += (uint8_t)e164_name_write(whois.bytes + whois.len, prefix);
 	if (status == OK && with_whois)
 		status = service_walk(service, owner_blob(&whois),

@@ -16,8 +16,8 @@
 
 struct session;
 
-/* Send the public names at and below top. */
-void reply_walk(struct session *session, const struct owner *top);
+/* Send the public names at and below `subtree`. */
+void reply_walk(struct session *session, const struct owner *subtree);
 
 /* Send all public names that begin with a prefix, which may be empty; if
  * with_whois, each number with its whois data. */

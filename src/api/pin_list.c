@@ -20,7 +20,7 @@ struct pin_walk {
 	const struct image_version *version;
 	pin_list_visitor *visit;
 	void *arg;
-	size_t top_len; /* bytes of an owner in front of the number */
+	size_t subtree_len; /* bytes of an owner in front of the number */
 	bool wants_short;
 	struct setting *conf; /* owned; sorted before the walk */
 	size_t n_conf;
@@ -107,7 +107,7 @@ report(struct pin_walk *walk, struct blob number, const char *label)
 	struct owner owner;
 	struct arena arena;
 
-	owner_set(&owner, whois_top);
+	owner_set(&owner, whois_subtree);
 	memcpy(owner.bytes + owner.len, number.data, number.len);
 	owner.len = (uint8_t)(owner.len + number.len);
 	arena_init(&arena);
@@ -127,8 +127,8 @@ static enum status
 visit_number(void *arg, struct blob owner, const struct node *node)
 {
 	struct pin_walk *walk = arg;
-	const struct blob number = { owner.data + walk->top_len,
-		owner.len - walk->top_len };
+	const struct blob number = { owner.data + walk->subtree_len,
+		owner.len - walk->subtree_len };
 	enum status status = OK;
 	struct code_record code;
 	struct pin_record pin;
@@ -153,10 +153,10 @@ pin_list(struct service *service, const struct image_version *version,
 		.arg = arg,
 		.wants_short = after_slot == NULL };
 	enum status status = OK;
-	struct owner top;
+	struct owner subtree;
 
-	pin_owner(&top, none);
-	walk.top_len = top.len;
+	pin_owner(&subtree, none);
+	walk.subtree_len = subtree.len;
 	if (after_slot != NULL && *after_slot > image_slot(version)) {
 		reason_set(reason, "--since: the last slot is %llu",
 		    (unsigned long long)image_slot(version));
@@ -168,8 +168,8 @@ pin_list(struct service *service, const struct image_version *version,
 	if (walk.n_conf > 0)
 		qsort(walk.conf, walk.n_conf, sizeof *walk.conf, compare_conf);
 	if (status == OK)
-		status = service_walk(service, owner_blob(&top), visit_number,
-		    &walk, reason);
+		status = service_walk(service, owner_blob(&subtree),
+		    visit_number, &walk, reason);
 	free(walk.conf);
 	return status;
 }

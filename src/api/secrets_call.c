@@ -166,7 +166,7 @@ reseal_tsig_keys(struct renewal *renewal)
 
 	while (status == ERR_CLOSED) {
 		struct request *request = &renewal->pending->submission.request;
-		status = service_walk(renewal->service, key_top(), on_key,
+		status = service_walk(renewal->service, key_subtree(), on_key,
 		    renewal, &reason);
 		if (status != OK && request->n_prereqs < KEYS_AT_ONCE)
 			return fail(renewal, status, status_text(status));

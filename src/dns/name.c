@@ -427,11 +427,12 @@ owner_labels(struct blob owner)
 }
 
 bool
-owner_is_at_or_below(struct blob name, struct blob top)
+owner_is_at_or_below(struct blob name, struct blob subtree)
 {
-	if (top.len == 0)
+	if (subtree.len == 0)
 		return true;
-	return name.len >= top.len && memcmp(name.data, top.data, top.len) == 0;
+	return name.len >= subtree.len &&
+	    memcmp(name.data, subtree.data, subtree.len) == 0;
 }
 
 /* Offset of the last label's length byte. */

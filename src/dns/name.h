@@ -160,8 +160,8 @@ bool owner_is_valid(struct blob owner);
 /* Number of labels. */
 size_t owner_labels(struct blob owner);
 
-/* Is name equal to top or below it? */
-bool owner_is_at_or_below(struct blob name, struct blob top);
+/* Is name equal to `subtree` or below it? */
+bool owner_is_at_or_below(struct blob name, struct blob subtree);
 
 /* The parent: the owner without its last label, which is the leftmost one in
  * text. Not for the apex. */

@@ -144,14 +144,14 @@ block_records(struct table *table, struct tn number, unsigned n)
 	return records_at(table, &owner);
 }
 
-/* Go to the next name below top, while the page has space. */
+/* Go to the next name below `subtree`, while the page has space. */
 static bool
-next_name(const struct table *table, const char *top, struct owner *at)
+next_name(const struct table *table, const char *subtree, struct owner *at)
 {
 	const struct owner last = *at;
 
 	return !table->is_full &&
-	    image_next_below(table->version, blob_of_text(top),
+	    image_next_below(table->version, blob_of_text(subtree),
 		owner_blob(&last), at);
 }
 
@@ -221,12 +221,12 @@ may_read(const struct table *table, struct blob ocn)
 
 /* Walk through private names. `each` returns ERR_FULL to end the walk. */
 static enum status
-walk(struct table *table, struct blob top,
+walk(struct table *table, struct blob subtree,
     enum status (*each)(void *, struct blob, const struct node *))
 {
 	struct reason reason;
 
-	enum status status = service_walk(table->service, top, each, table,
+	enum status status = service_walk(table->service, subtree, each, table,
 	    &reason);
 	return table->is_full ? OK : status;
 }
@@ -266,7 +266,7 @@ static enum status
 make_keys(struct table *table)
 {
 	table->key_use = table->service->key_use;
-	return walk(table, key_top(), on_key);
+	return walk(table, key_subtree(), on_key);
 }
 
 static enum status
@@ -291,7 +291,7 @@ on_aging(void *arg, struct blob owner, const struct node *node)
 static enum status
 make_aging(struct table *table)
 {
-	return walk(table, aging_top, on_aging);
+	return walk(table, aging_subtree, on_aging);
 }
 
 /* --- utilization */

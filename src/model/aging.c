@@ -6,7 +6,8 @@
 #include "dns/tn.h"
 #include "model/scope.h"
 
-const struct blob aging_top = { (const uint8_t *)"\11_registry\6_aging", 17 };
+const struct blob aging_subtree = { (const uint8_t *)"\11_registry\6_aging",
+	17 };
 
 void
 aging_owner(struct owner *out, struct blob subject, struct blob date)
@@ -19,7 +20,7 @@ aging_owner(struct owner *out, struct blob subject, struct blob date)
 	require(date.len == DATE_LEN);
 	if (class.kind == NAME_BLOCK)
 		digits[n++] = '*';
-	owner_set(out, aging_top);
+	owner_set(out, aging_subtree);
 	enum status status = owner_push(out, date.data, date.len);
 	if (status == OK)
 		status = owner_push(out, digits, n);
@@ -31,8 +32,8 @@ aging_read(struct owner *subject, struct blob *date, struct blob owner)
 {
 	struct tn tn = { 0 };
 
-	if (!owner_is_at_or_below(owner, aging_top) ||
-	    owner_labels(owner) != owner_labels(aging_top) + 2)
+	if (!owner_is_at_or_below(owner, aging_subtree) ||
+	    owner_labels(owner) != owner_labels(aging_subtree) + 2)
 		return false;
 	struct blob digits = owner_last_label(owner);
 	*date = owner_last_label(owner_parent(owner));

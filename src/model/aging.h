@@ -18,7 +18,7 @@
 #include <stdbool.h>
 
 /* _aging._registry, the parent of all aging entries. */
-extern const struct blob aging_top;
+extern const struct blob aging_subtree;
 
 /*
  * Build the private name of an aging entry.

@@ -53,10 +53,11 @@ name_change_len(const struct name_change *change)
 
 bool
 transaction_changes_below(const struct transaction *transaction,
-    struct blob top)
+    struct blob subtree)
 {
 	for (size_t i = 0; i < transaction->n_changes; i++) {
-		if (owner_is_at_or_below(transaction->changes[i].owner, top))
+		if (owner_is_at_or_below(transaction->changes[i].owner,
+			subtree))
 			return true;
 	}
 	return false;

@@ -132,9 +132,9 @@ MUST_CHECK enum status changeset_peek(struct changeset_header *header,
  */
 size_t transaction_len(const struct transaction *transaction);
 
-/* Whether a transaction changes a name at or below top. */
+/* Whether a transaction changes a name at or below `subtree`. */
 bool transaction_changes_below(const struct transaction *transaction,
-    struct blob top);
+    struct blob subtree);
 
 /* Encoded length of one change, bytes. */
 size_t name_change_len(const struct name_change *change);

@@ -22,17 +22,17 @@ enum {
 _Static_assert(ATTEMPTS_RDATA_LEN == 1 + OCN_LEN + 4 + 8, "as drawn");
 _Static_assert(GUESSES_RDATA_LEN == 1 + 4 + 4 + 8, "as drawn");
 
-static const uint8_t attempts_top[] = "\11_registry\11_attempts";
+static const uint8_t attempts_subtree[] = "\11_registry\11_attempts";
 
 void
 attempts_owner(struct owner *out, struct blob number)
 {
-	enum { TOP_LEN = sizeof attempts_top - 1 };
+	enum { SUBTREE_LEN = sizeof attempts_subtree - 1 };
 
 	require(number.len <= 2 * (TN_DIGITS_MAX + 1));
-	memcpy(out->bytes, attempts_top, TOP_LEN);
-	memcpy(out->bytes + TOP_LEN, number.data, number.len);
-	out->len = (uint8_t)(TOP_LEN + number.len);
+	memcpy(out->bytes, attempts_subtree, SUBTREE_LEN);
+	memcpy(out->bytes + SUBTREE_LEN, number.data, number.len);
+	out->len = (uint8_t)(SUBTREE_LEN + number.len);
 }
 
 void

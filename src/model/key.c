@@ -22,15 +22,15 @@ _Static_assert(KEY_RDATA_MAX ==
 	KEY_HEADER_LEN + KEY_SEALED_MAX + KEY_LIMITS_LEN + OWNER_MAX,
     "space");
 
-static const uint8_t top[] = "\11_registry\4_key";
-enum { TOP_LEN = sizeof top - 1 };
+static const uint8_t subtree[] = "\11_registry\4_key";
+enum { SUBTREE_LEN = sizeof subtree - 1 };
 
 static const struct dname root = { .len = 1, .bytes = { 0 } };
 
 struct blob
-key_top(void)
+key_subtree(void)
 {
-	return (struct blob){ .data = top, .len = TOP_LEN };
+	return (struct blob){ .data = subtree, .len = SUBTREE_LEN };
 }
 
 void
@@ -79,21 +79,22 @@ key_owner(struct owner *out, const struct dname *name)
 		return status;
 	if (below.len == 0)
 		return ERR_BAD_VALUE;
-	if (below.len > OWNER_MAX - TOP_LEN)
+	if (below.len > OWNER_MAX - SUBTREE_LEN)
 		return ERR_TOO_LONG;
-	memcpy(out->bytes, top, TOP_LEN);
-	memcpy(out->bytes + TOP_LEN, below.bytes, below.len);
-	out->len = (uint8_t)(TOP_LEN + below.len);
+	memcpy(out->bytes, subtree, SUBTREE_LEN);
+	memcpy(out->bytes + SUBTREE_LEN, below.bytes, below.len);
+	out->len = (uint8_t)(SUBTREE_LEN + below.len);
 	return OK;
 }
 
 bool
 key_name(struct dname *out, struct blob owner)
 {
-	if (owner.len <= TOP_LEN || memcmp(owner.data, top, TOP_LEN) != 0)
+	if (owner.len <= SUBTREE_LEN ||
+	    memcmp(owner.data, subtree, SUBTREE_LEN) != 0)
 		return false;
-	struct blob below = { .data = owner.data + TOP_LEN,
-		.len = owner.len - TOP_LEN };
+	struct blob below = { .data = owner.data + SUBTREE_LEN,
+		.len = owner.len - SUBTREE_LEN };
 	return owner_to_dname(out, below, &root) == OK;
 }
 

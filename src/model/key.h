@@ -99,7 +99,7 @@ MUST_CHECK enum status key_owner(struct owner *out, const struct dname *name);
 bool key_name(struct dname *out, struct blob owner);
 
 /* The owner _key._registry, below which all key records are. */
-struct blob key_top(void);
+struct blob key_subtree(void);
 
 /*
  * Get the owner <ocn>._keys._registry, which lists the keys that an OCN's

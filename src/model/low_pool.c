@@ -5,7 +5,7 @@
 #include "dns/rdata.h"
 #include "model/rrset.h"
 
-static const char top[] = "\11_registry\4_low";
+static const char subtree[] = "\11_registry\4_low";
 
 struct owner
 low_pool_owner(struct tn prefix)
@@ -14,7 +14,7 @@ low_pool_owner(struct tn prefix)
 	size_t n = tn_digits(digits, prefix);
 	struct owner owner;
 
-	owner_set(&owner, blob_of_text(top));
+	owner_set(&owner, blob_of_text(subtree));
 	enum status status = owner_push(&owner, digits, n);
 	ensure(status == OK);
 	return owner;
@@ -26,7 +26,7 @@ low_pool_read(struct tn *prefix, struct blob *n_available, struct blob owner,
 {
 	struct blob rdata;
 
-	if (owner.len == 0 || !blob_is(owner_parent(owner), top) ||
+	if (owner.len == 0 || !blob_is(owner_parent(owner), subtree) ||
 	    rrset_only(rrsets, TYPE_TXT, &rdata) != OK || rdata.len == 0 ||
 	    rdata.data[0] != rdata.len - 1)
 		return false;

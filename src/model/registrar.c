@@ -13,12 +13,12 @@
 
 enum { REGISTRAR_LAYOUT = 1 };
 
-static const uint8_t top[] = "\11_registry\12_registrar";
+static const uint8_t subtree[] = "\11_registry\12_registrar";
 
 struct blob
-registrar_top(void)
+registrar_subtree(void)
 {
-	return (struct blob){ top, sizeof top - 1 };
+	return (struct blob){ subtree, sizeof subtree - 1 };
 }
 
 enum status
@@ -27,7 +27,7 @@ registrar_owner(struct owner *out, const char *name)
 	struct owner owner;
 	size_t len = strnlen(name, LABEL_MAX + 1);
 
-	owner_set(&owner, registrar_top());
+	owner_set(&owner, registrar_subtree());
 	if (len == 0 || len > LABEL_MAX || owner_push(&owner, name, len) != OK)
 		return ERR_BAD_VALUE;
 	*out = owner;
@@ -137,7 +137,8 @@ registrar_read(struct registrar_record *out, struct blob rrsets)
 static struct blob
 name_in(struct blob owner)
 {
-	return (struct blob){ owner.data + sizeof top, owner.len - sizeof top };
+	return (struct blob){ owner.data + sizeof subtree,
+		owner.len - sizeof subtree };
 }
 
 static const struct registrar *
@@ -216,9 +217,9 @@ registrar_table_apply(struct registrar_table *table, struct blob owner,
 {
 	struct registrar row = { .name = "" };
 
-	if (!owner_is_at_or_below(owner, registrar_top()) ||
-	    owner.len < sizeof top + 1 ||
-	    owner.data[sizeof top - 1] != owner.len - sizeof top ||
+	if (!owner_is_at_or_below(owner, registrar_subtree()) ||
+	    owner.len < sizeof subtree + 1 ||
+	    owner.data[sizeof subtree - 1] != owner.len - sizeof subtree ||
 	    memchr(name_in(owner).data, 0, name_in(owner).len) != NULL)
 		return ERR_MALFORMED;
 	memcpy(row.name, name_in(owner).data, name_in(owner).len);

@@ -65,7 +65,7 @@ struct registrar_record {
 };
 
 /* _registrar._registry, the parent of all registrar records. */
-struct blob registrar_top(void);
+struct blob registrar_subtree(void);
 
 /*
  * Get the owner of a registrar's record.

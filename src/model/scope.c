@@ -14,13 +14,13 @@
 	{                                                                      \
 		(const uint8_t *)text, sizeof text - 1                         \
 	}
-const struct blob whois_top = LABEL("\1w");
+const struct blob whois_subtree = LABEL("\1w");
 static const struct blob label_registry = LABEL("\11_registry");
 static const struct blob label_ocn = LABEL("\4_ocn");
 static const struct blob label_key = LABEL("\4_key");
 static const struct blob label_pin = LABEL("\4_pin");
 static const struct blob label_code = LABEL("\5_code");
-const struct blob pool_top = LABEL("\5_pool");
+const struct blob pool_subtree = LABEL("\5_pool");
 static const struct blob label_wildcard = LABEL("\1*");
 
 static const struct {
@@ -198,14 +198,14 @@ name_classify(struct blob owner)
 	else if (owner.data[0] == 1 && owner.data[1] != 'w')
 		classify_public(&class,
 		    rest); /* numbers: skip the other tests */
-	else if (consume_label(&rest, whois_top)) {
+	else if (consume_label(&rest, whois_subtree)) {
 		if (rest.len > 0)
 			classify_whois(&class, rest);
 	} else if (consume_label(&rest, label_registry))
 		class.scope = SCOPE_PRIVATE;
 	else if (consume_label(&rest, label_ocn))
 		classify_ocn(&class, rest);
-	else if (consume_label(&rest, pool_top))
+	else if (consume_label(&rest, pool_subtree))
 		classify_pool(&class, rest);
 	else
 		classify_public(&class, rest);
@@ -224,7 +224,7 @@ owner_scope(struct blob owner)
 {
 	struct blob rest = owner;
 
-	if (consume_label(&rest, whois_top))
+	if (consume_label(&rest, whois_subtree))
 		return rest.len > 0 ? SCOPE_WHOIS : SCOPE_PUBLIC;
 	if (!has_underscore(owner))
 		return SCOPE_PUBLIC;

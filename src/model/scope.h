@@ -53,10 +53,10 @@ struct name_class {
 
 /* The label w. The owner of whois data is this label, then the owner of the
  * number or block. */
-extern const struct blob whois_top;
+extern const struct blob whois_subtree;
 
 /* The name above all pools. */
-extern const struct blob pool_top;
+extern const struct blob pool_subtree;
 
 /*
  * Classify an owner. Every valid owner has a class. _has, _pin, _code, _dryrun

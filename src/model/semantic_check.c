@@ -89,10 +89,11 @@ semantic_check(struct blob owner, const struct node *before,
 		return "its records must fit into one change";
 	if (owner.len == 0 && has_soa(before) && !has_soa(now))
 		return "the zone needs one SOA record";
-	if (owner_is_at_or_below(owner, key_top()) && !is_next_key(before, now))
+	if (owner_is_at_or_below(owner, key_subtree()) &&
+	    !is_next_key(before, now))
 		return "a key keeps its record, and its version rises by one";
-	if ((owner_is_at_or_below(owner, key_top()) ||
-		owner_is_at_or_below(owner, registrar_top())) &&
+	if ((owner_is_at_or_below(owner, key_subtree()) ||
+		owner_is_at_or_below(owner, registrar_subtree())) &&
 	    !has_one_rrset(now))
 		return "a key or a registrar has its record, and no other";
 	if (blob_equal(owner, signing_owner) &&
@@ -103,7 +104,7 @@ semantic_check(struct blob owner, const struct node *before,
 		return "backups need one public key, and no other record";
 	if (blob_equal(owner, secrets_owner) && !is_next_renewal(before, now))
 		return "the version of the secrets rises by one";
-	if (owner_is_at_or_below(owner, registrar_top()) &&
+	if (owner_is_at_or_below(owner, registrar_subtree()) &&
 	    swaps_wrapping_key(before, now))
 		return "a registrar keeps its wrapping key";
 	return NULL;

@@ -35,12 +35,13 @@ struct view {
 	void (*get_answer)(void *arg, struct blob owner, struct arena *arena,
 	    struct node *out);
 	/*
-	 * Find the next public name with records below top, in owner order.
+	 * Find the next public name with records below `subtree`, in owner
+	 * order.
 	 * @param after the previous result, or a position from
 	 * owner_subtree_end; len 0: start at the beginning.
 	 * @return false if there are no more.
 	 */
-	bool (*next_below)(void *arg, struct blob top, struct blob after,
+	bool (*next_below)(void *arg, struct blob subtree, struct blob after,
 	    struct owner *out);
 	/*
 	 * Find the blocks that enclose a number.
@@ -51,11 +52,12 @@ struct view {
 	/* Whether the number, or a prefix of it, is delegated. */
 	bool (*is_delegated)(void *arg, struct tn digits);
 	/*
-	 * Call `each` for every whois and private name at or below top that may
-	 * have records, in any order. It is slow: use it only for blocks.
+	 * Call `each` for every whois and private name at or below `subtree`
+	 * that may have records, in any order. It is slow: use it only for
+	 * blocks.
 	 * @return OK; ERR_IO, ERR_CORRUPT; an error of `each`, which ends it.
 	 */
-	enum status (*walk_private)(void *arg, struct blob top,
+	enum status (*walk_private)(void *arg, struct blob subtree,
 	    enum status (*each)(void *each_arg, struct blob owner),
 	    void *each_arg);
 	/* Whether all 1,000 numbers that are three digits longer than the

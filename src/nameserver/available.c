@@ -117,11 +117,11 @@ make_txts(struct search *search)
 static bool
 read_prefix(struct tn *out, struct blob owner)
 {
-	struct blob top = owner_parent(owner);
+	struct blob subtree = owner_parent(owner);
 	struct blob label = owner_last_label(owner);
 
 	*out = (struct tn){ 0 };
-	if (top.len == 0 || owner_parent(top).len > 0)
+	if (subtree.len == 0 || owner_parent(subtree).len > 0)
 		return false;
 	for (size_t i = 0; i < label.len; i++) {
 		if (label.data[i] < '0' || label.data[i] > '9' ||

@@ -23,12 +23,12 @@ get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 }
 
 static bool
-next_below(void *arg, struct blob top, struct blob after, struct owner *out)
+next_below(void *arg, struct blob subtree, struct blob after, struct owner *out)
 {
 	struct image_view *view = arg;
 
 	return !is_cancelled(view) &&
-	    image_next_below(view->version, top, after, out);
+	    image_next_below(view->version, subtree, after, out);
 }
 
 static uint32_t

@@ -219,7 +219,7 @@ answer_whois(struct exchange *exchange, const struct query_name *name,
 static struct verdict
 answer_chaos(struct exchange *exchange)
 {
-	static const struct dname top = { .len = 7, .bytes = "\5e164d" };
+	static const struct dname subtree = { .len = 7, .bytes = "\5e164d" };
 	const struct query_view *view = exchange->view;
 	const struct keyring_key *key = exchange->signature->key;
 	struct reply *reply = exchange->reply;
@@ -229,7 +229,7 @@ answer_chaos(struct exchange *exchange)
 	uint16_t rcode = chaos_answer(exchange->env,
 	    view->version != NULL ? image_slot(view->version) : 0, key, reply);
 	if (rcode != RCODE_REFUSED || m->qtype != TYPE_TXT ||
-	    !query_name_make(&name, message_qname(m), m->qname_len, &top) ||
+	    !query_name_make(&name, message_qname(m), m->qname_len, &subtree) ||
 	    name.n_below == 0)
 		return refuse(rcode, EDNS_ERROR_NONE);
 	if (is_denied(exchange))

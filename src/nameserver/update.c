@@ -20,7 +20,7 @@ struct parser {
 	struct arena *arena;
 	const struct message *m;
 	const struct dname *apex;
-	struct blob top; /* owner of the zone section's name */
+	struct blob subtree; /* owner of the zone section's name */
 	struct update_refusal *refusal;
 	struct blob owner; /* of the last record */
 };
@@ -41,21 +41,23 @@ refuse(struct parser *parser, enum error_code error_code,
 
 /* Get the owner of the zone's name. @return false: it is not our zone. */
 static bool
-find_zone(const struct message *m, const struct dname *apex, struct owner *top)
+find_zone(const struct message *m, const struct dname *apex,
+    struct owner *subtree)
 {
 	struct dname name;
 	size_t at = MESSAGE_HEADER;
 
 	if (m->qclass != CLASS_IN ||
 	    dname_read(&name, m->bytes, m->len, &at) != OK ||
-	    owner_from_dname(top, &name, apex) != OK)
+	    owner_from_dname(subtree, &name, apex) != OK)
 		return false;
-	return top->len == 0 || blob_equal(owner_blob(top), whois_top);
+	return subtree->len == 0 ||
+	    blob_equal(owner_blob(subtree), whois_subtree);
 }
 
 static enum status
-check_zone(const struct message *m, const struct dname *apex, struct owner *top,
-    struct update_refusal *refusal)
+check_zone(const struct message *m, const struct dname *apex,
+    struct owner *subtree, struct update_refusal *refusal)
 {
 	/* 3.1.1: one SOA; message_parse has checked the count */
 	if (m->qname_len == 0 || m->qtype != TYPE_SOA) {
@@ -64,7 +66,7 @@ check_zone(const struct message *m, const struct dname *apex, struct owner *top,
 		return ERR_REFUSED;
 	}
 	/* 3.1.2 */
-	if (!find_zone(m, apex, top)) {
+	if (!find_zone(m, apex, subtree)) {
 		refusal->error_code = ERROR_CODE_NOT_OUR_ZONE;
 		reason_set(&refusal->reason,
 		    "the zone section names no zone of this server");
@@ -77,9 +79,9 @@ enum status
 update_check_zone(const struct message *m, const struct dname *apex,
     struct update_refusal *refusal)
 {
-	struct owner top;
+	struct owner subtree;
 
-	return check_zone(m, apex, &top, refusal);
+	return check_zone(m, apex, &subtree, refusal);
 }
 
 /* --- names and data */
@@ -98,7 +100,7 @@ read_owner(struct parser *parser, const struct message_rr *from,
 		return refuse(parser, ERROR_CODE_FORMAT, section, at,
 		    "a malformed name");
 	if (owner_from_dname(&owner, &name, parser->apex) != OK ||
-	    !owner_is_at_or_below(owner_blob(&owner), parser->top))
+	    !owner_is_at_or_below(owner_blob(&owner), parser->subtree))
 		return refuse(parser, ERROR_CODE_OUTSIDE_ZONE, section, at,
 		    "a name outside the zone");
 	if (!blob_equal(owner_blob(&owner), parser->owner) ||
@@ -196,13 +198,13 @@ update_read(struct arena *arena, struct request *out, const struct message *m,
 	struct parser parser = {
 		.arena = arena, .m = m, .apex = apex, .refusal = refusal
 	};
-	struct owner top;
+	struct owner subtree;
 
 	/* 3.1 Zone section */
-	enum status status = check_zone(m, apex, &top, refusal);
+	enum status status = check_zone(m, apex, &subtree, refusal);
 	if (status != OK)
 		return status;
-	parser.top = owner_blob(&top);
+	parser.subtree = owner_blob(&subtree);
 	out->n_prereqs = m->counts[SECTION_ANSWER];
 	out->n_changes = m->counts[SECTION_AUTHORITY];
 	if (out->n_prereqs + out->n_changes == 0)

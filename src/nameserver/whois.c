@@ -65,8 +65,8 @@ find_holder(char holder[OCN_TEXT], struct arena *arena,
     const struct whois_source *source, struct blob owner)
 {
 	struct name_class class_ = name_classify(owner);
-	struct blob public = { owner.data + whois_top.len,
-		owner.len - whois_top.len };
+	struct blob public = { owner.data + whois_subtree.len,
+		owner.len - whois_subtree.len };
 	struct owner block;
 	bool is_final = false;
 
@@ -103,7 +103,7 @@ find_block(struct whois *out, struct arena *arena,
 		owner = owner_parent(owner); /* its prefix */
 	/* at most 15 times: one digit less each */
 	while (status == OK && node.rrsets.len == 0 &&
-	    owner.len > whois_top.len + 2) {
+	    owner.len > whois_subtree.len + 2) {
 		owner = owner_parent(owner);
 		owner_set(&block, owner);
 		status = owner_push(&block, "*", 1);
@@ -165,9 +165,10 @@ whois_find(struct whois *out, struct arena *arena,
 struct blob
 whois_subject(struct blob owner)
 {
-	size_t top_len = 1u + owner.data[0];
+	size_t subtree_len = 1u + owner.data[0];
 
-	return (struct blob){ owner.data + top_len, owner.len - top_len };
+	return (struct blob){ owner.data + subtree_len,
+		owner.len - subtree_len };
 }
 
 bool

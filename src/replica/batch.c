@@ -74,10 +74,10 @@ view_get_answer(void *arg, struct blob owner, struct arena *arena,
 }
 
 static bool
-view_next_below(void *arg, struct blob top, struct blob after,
+view_next_below(void *arg, struct blob subtree, struct blob after,
     struct owner *out)
 {
-	return image_next_below(read_image(arg), top, after, out);
+	return image_next_below(read_image(arg), subtree, after, out);
 }
 
 static uint32_t
@@ -93,12 +93,12 @@ view_is_delegated(void *arg, struct tn digits)
 }
 
 static enum status
-view_walk_private(void *arg, struct blob top,
+view_walk_private(void *arg, struct blob subtree,
     enum status (*each)(void *each_arg, struct blob owner), void *each_arg)
 {
 	const struct batch *batch = arg;
 
-	return replica_walk_private(batch->replica, top, each, each_arg);
+	return replica_walk_private(batch->replica, subtree, each, each_arg);
 }
 
 static enum status
@@ -264,7 +264,7 @@ may_change_cluster(const struct batch *batch,
 
 	for (size_t i = 0; i < transaction->n_changes; i++) {
 		const struct name_change *change = &transaction->changes[i];
-		if (owner_is_at_or_below(change->owner, registrar_top()) &&
+		if (owner_is_at_or_below(change->owner, registrar_subtree()) &&
 		    !registrar_table_step(&table, change->owner, change->added,
 			batch->replica->at.slot + 1))
 			return false;
@@ -297,7 +297,7 @@ has_space(const struct batch *batch, const struct transaction *transaction)
 		transaction_len(transaction) <=
 	    CHANGESET_MAX &&
 	    (batch->n == 0 ||
-		!transaction_changes_below(transaction, registrar_top()));
+		!transaction_changes_below(transaction, registrar_subtree()));
 }
 
 /* Add a validated request to the batch. @return as add_request. */
@@ -308,7 +308,7 @@ add_transaction(struct batch *batch, struct submission *submission)
 	struct replica *replica = batch->replica;
 	size_t len = transaction_len(&outcome->transaction);
 	bool changes_cluster = transaction_changes_below(&outcome->transaction,
-	    registrar_top());
+	    registrar_subtree());
 
 	if (changes_cluster &&
 	    !may_change_cluster(batch, &outcome->transaction)) {

@@ -115,7 +115,7 @@ requests_answer(struct requests *requests, struct submission *submission,
     uint64_t slot, const struct consensus *consensus)
 {
 	if (!transaction_changes_below(&submission->outcome.transaction,
-		key_top()) ||
+		key_subtree()) ||
 	    consensus_is_applied_by_all(consensus, slot)) {
 		submission_answer(submission, OK, slot);
 		return;

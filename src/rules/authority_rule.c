@@ -68,8 +68,8 @@ check_name(struct validation *validation, struct write_set_name *name)
 		return pool_rule_length(validation, name->change, subject);
 	case NAME_WHOIS_NUMBER:
 	case NAME_WHOIS_BLOCK:
-		subject.data += whois_top.len;
-		subject.len -= whois_top.len;
+		subject.data += whois_subtree.len;
+		subject.len -= whois_subtree.len;
 		return pool_rule_length(validation, name->change, subject);
 	case NAME_OCN:
 		if (attribute_now(name, ATTRIBUTE_SUCCESSOR, &ocn) &&

@@ -37,7 +37,7 @@ struct search {
 struct occupied {
 	uint64_t low;
 	uint64_t high;
-	size_t top_len; /* owner bytes; skip all names below these */
+	size_t subtree_len; /* owner bytes; skip all names below these */
 };
 
 /* --- values */
@@ -161,7 +161,7 @@ occupied_by(bool *out, struct occupied *occupied, struct search *search,
 	occupied->low = value_low(tn, search->digits);
 	occupied->high = value_high(tn, search->digits);
 	ensure(occupied->low <= occupied->high);
-	occupied->top_len = *out ? 2 * (size_t)tn_count(tn) : used;
+	occupied->subtree_len = *out ? 2 * (size_t)tn_count(tn) : used;
 	return status;
 }
 
@@ -202,7 +202,7 @@ static enum status
 search_below(struct search *search, struct tn prefix)
 {
 	const struct view *view = search->view;
-	const struct owner top = number_owner(prefix);
+	const struct owner subtree = number_owner(prefix);
 	struct owner at = { .len = 0 };
 	struct node node = { 0 };
 	bool is_closed = false;
@@ -211,13 +211,13 @@ search_below(struct search *search, struct tn prefix)
 	enum status status = is_closed_above(&is_closed, search, prefix);
 	/* the walk does not visit the prefix itself, which may be a number */
 	if (status == OK && !is_closed && tn_count(prefix) == search->digits)
-		status = look_at(&node, search, owner_blob(&top));
+		status = look_at(&node, search, owner_blob(&subtree));
 	if (status != OK || is_closed || node.rrsets.len > 0)
 		return status;
 	search->prefix_digits = tn_count(prefix);
 	search->next = value_low(prefix, search->digits);
 	while (search->out->n < search->count &&
-	    view->next_below(view->arg, owner_blob(&top), owner_blob(&at),
+	    view->next_below(view->arg, owner_blob(&subtree), owner_blob(&at),
 		&at)) {
 		struct occupied occupied;
 		bool is_occupied = false;
@@ -230,7 +230,7 @@ search_below(struct search *search, struct tn prefix)
 		find_up_to(search, occupied.low);
 		if (search->next <= occupied.high)
 			search->next = occupied.high + 1;
-		owner_subtree_end(&at, occupied.top_len);
+		owner_subtree_end(&at, occupied.subtree_len);
 	}
 	find_up_to(search, value_high(prefix, search->digits) + 1);
 	return OK;
@@ -243,12 +243,12 @@ static unsigned
 usual_digits(const struct view *view, struct tn prefix)
 {
 	size_t counts[TN_DIGITS_MAX + 1] = { 0 };
-	const struct owner top = number_owner(prefix);
+	const struct owner subtree = number_owner(prefix);
 	struct owner at = { .len = 0 };
 	unsigned found = 0;
 
 	for (unsigned i = 0; i < AVAILABLE_SAMPLE_NAMES &&
-	     view->next_below(view->arg, owner_blob(&top), owner_blob(&at),
+	     view->next_below(view->arg, owner_blob(&subtree), owner_blob(&at),
 		 &at);
 	     i++) {
 		struct name_class class = name_classify(owner_blob(&at));
@@ -326,7 +326,7 @@ static enum status
 pools_of(struct tn *pools, size_t *n, struct search *search, struct tn prefix)
 {
 	const struct view *view = search->view;
-	struct owner top = { .len = 0 };
+	struct owner subtree = { .len = 0 };
 	struct owner at = { .len = 0 };
 	bool is_inside = false;
 
@@ -337,10 +337,10 @@ pools_of(struct tn *pools, size_t *n, struct search *search, struct tn prefix)
 		*n = is_inside;
 		return status;
 	}
-	status = owner_push(&top, "_pool", 5);
+	status = owner_push(&subtree, "_pool", 5);
 	ensure(status == OK);
-	while (view->next_below(view->arg, owner_blob(&top), owner_blob(&at),
-	    &at)) {
+	while (view->next_below(view->arg, owner_blob(&subtree),
+	    owner_blob(&at), &at)) {
 		struct name_class class = name_classify(owner_blob(&at));
 		bool is_open = false;
 		if (class.kind != NAME_POOL || !tn_is_prefix(prefix, class.tn))

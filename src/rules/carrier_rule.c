@@ -39,9 +39,9 @@ refuse_foreign(struct validation *validation, size_t at, struct blob owner,
 static struct blob
 whois_subject(struct blob owner)
 {
-	require(owner_is_at_or_below(owner, whois_top));
-	return (struct blob){ owner.data + whois_top.len,
-		owner.len - whois_top.len };
+	require(owner_is_at_or_below(owner, whois_subtree));
+	return (struct blob){ owner.data + whois_subtree.len,
+		owner.len - whois_subtree.len };
 }
 
 enum status
@@ -224,10 +224,11 @@ peek_below(struct write_set_name *out, struct validation *validation,
 	return status;
 }
 
-/* Check a number without ocn= below `top`. It belongs to the authority unless
- * it inherits a holder from a smaller block, which is checked separately. */
+/* Check a number without ocn= below `subtree`. It belongs to the authority
+ * unless it inherits a holder from a smaller block, which is checked
+ * separately. */
 static enum status
-check_unheld(struct validation *validation, struct write_set_name *top,
+check_unheld(struct validation *validation, struct write_set_name *subtree,
     struct blob owner)
 {
 	struct holder holder;
@@ -236,21 +237,21 @@ check_unheld(struct validation *validation, struct write_set_name *top,
 	    owner, NOW);
 	if (status != OK ||
 	    (holder.ocn.len > 0 &&
-		holder.prefix_len > write_set_digits(top).len))
+		holder.prefix_len > write_set_digits(subtree).len))
 		return status;
-	return refuse_overlap(validation, top, owner,
+	return refuse_overlap(validation, subtree, owner,
 	    (struct blob){ .data = NULL });
 }
 
-/* An aging name below `top` blocks all carriers except its last holder. */
+/* An aging name below `subtree` blocks all carriers except its last holder. */
 static enum status
-check_aging_below(struct validation *validation, struct write_set_name *top,
+check_aging_below(struct validation *validation, struct write_set_name *subtree,
     struct blob owner)
 {
 	struct write_set_name *name;
 	struct holder last;
 
-	enum status status = validation_charge(validation, top->change,
+	enum status status = validation_charge(validation, subtree->change,
 	    WORK_PRIVATE_NAME);
 	if (status == OK)
 		status = write_set_get(&name, &validation->write_set, owner);
@@ -260,11 +261,11 @@ check_aging_below(struct validation *validation, struct write_set_name *top,
 		status = aging_find_last(&last, validation, name);
 	if (status != OK || validation_acts_for(validation, last.ocn))
 		return status;
-	return aging_refuse(validation, top->change, owner);
+	return aging_refuse(validation, subtree->change, owner);
 }
 
 static enum status
-check_one_below(struct validation *validation, struct write_set_name *top,
+check_one_below(struct validation *validation, struct write_set_name *subtree,
     struct blob owner)
 {
 	struct write_set_name name;
@@ -276,14 +277,14 @@ check_one_below(struct validation *validation, struct write_set_name *top,
 	enum name_kind kind = name_classify(owner).kind;
 	if ((kind == NAME_NUMBER || kind == NAME_BLOCK) &&
 	    attribute_now(&name, ATTRIBUTE_AGING_UNTIL, &ocn))
-		return check_aging_below(validation, top, owner);
+		return check_aging_below(validation, subtree, owner);
 	if (!attribute_now(&name, ATTRIBUTE_OCN, &ocn))
 		return kind == NAME_NUMBER ?
-		    check_unheld(validation, top, owner) :
+		    check_unheld(validation, subtree, owner) :
 		    OK;
 	return validation_acts_for(validation, ocn) ?
 	    OK :
-	    refuse_overlap(validation, top, owner, ocn);
+	    refuse_overlap(validation, subtree, owner, ocn);
 }
 
 /* Refuse if another carrier or the authority has something below. */

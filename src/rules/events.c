@@ -358,8 +358,8 @@ find_recipient(struct blob *ocn, bool *is_steady, struct write_set *write_set,
 static enum status
 derive_whois(struct deriving *deriving, struct write_set_name *name)
 {
-	struct blob subject = { name->owner.data + whois_top.len,
-		name->owner.len - whois_top.len };
+	struct blob subject = { name->owner.data + whois_subtree.len,
+		name->owner.len - whois_subtree.len };
 	struct blob ocn;
 	bool is_steady;
 
@@ -595,7 +595,7 @@ derive_name(struct deriving *deriving, struct write_set_name *name)
 		return derive_aged(deriving, name, owner_blob(&aged));
 	if (pin_number(&number, name->owner))
 		return derive_secrets(deriving, name, number);
-	if (owner_is_at_or_below(name->owner, key_top()))
+	if (owner_is_at_or_below(name->owner, key_subtree()))
 		derive_key(deriving, name);
 	else
 		derive_low_pool(deriving, name);

@@ -179,13 +179,13 @@ ocn_owner(struct blob ocn)
 
 /* --- private names inside a block */
 
-static const struct blob pin_top = { (const uint8_t *)"\11_registry\4_pin",
+static const struct blob pin_subtree = { (const uint8_t *)"\11_registry\4_pin",
 	15 };
 
 struct private_names_walk {
 	struct validation *validation;
 	const struct write_set_name *around; /* the block or number */
-	size_t top_len;                      /* owner bytes before the digits */
+	size_t subtree_len;                  /* owner bytes before the digits */
 	size_t prefix_len; /* owner bytes of the block's prefix */
 	private_name_fn *visit;
 };
@@ -202,9 +202,9 @@ visit_owner(void *arg, struct blob owner)
 	    walk->around->change, WORK_PRIVATE_NAME);
 	if (status != OK)
 		return status;
-	ensure(owner.len >= walk->top_len);
-	struct blob number = { owner.data + walk->top_len,
-		owner.len - walk->top_len };
+	ensure(owner.len >= walk->subtree_len);
+	struct blob number = { owner.data + walk->subtree_len,
+		owner.len - walk->subtree_len };
 	enum name_kind kind = name_classify(number).kind;
 	if (number.len <= walk->prefix_len ||
 	    (kind != NAME_NUMBER && kind != NAME_BLOCK))
@@ -222,23 +222,23 @@ visit_owner(void *arg, struct blob owner)
 	return walk->visit(walk->validation, name->owner);
 }
 
-/* @param top whois_top or pin_top. */
+/* @param subtree whois_subtree or pin_subtree. */
 static enum status
 visit_below(struct validation *validation, struct write_set_name *block,
-    struct blob top, private_name_fn *visit)
+    struct blob subtree, private_name_fn *visit)
 {
 	const struct view *view = validation->env->view;
 	struct private_names_walk walk = { .validation = validation,
 		.visit = visit,
 		.around = block,
-		.top_len = top.len,
+		.subtree_len = subtree.len,
 		.prefix_len = write_set_digits(block).len };
 	uint8_t owner[OWNER_MAX];
 
-	memcpy(owner, top.data, top.len);
-	memcpy(owner + top.len, block->owner.data, walk.prefix_len);
+	memcpy(owner, subtree.data, subtree.len);
+	memcpy(owner + subtree.len, block->owner.data, walk.prefix_len);
 	return view->walk_private(view->arg,
-	    (struct blob){ owner, top.len + walk.prefix_len }, visit_owner,
+	    (struct blob){ owner, subtree.len + walk.prefix_len }, visit_owner,
 	    &walk);
 }
 
@@ -246,12 +246,12 @@ enum status
 private_names_each_whois(struct validation *validation,
     struct write_set_name *block, private_name_fn *visit)
 {
-	return visit_below(validation, block, whois_top, visit);
+	return visit_below(validation, block, whois_subtree, visit);
 }
 
 enum status
 private_names_each_pin(struct validation *validation,
     struct write_set_name *block, private_name_fn *visit)
 {
-	return visit_below(validation, block, pin_top, visit);
+	return visit_below(validation, block, pin_subtree, visit);
 }

@@ -54,18 +54,18 @@ static enum status
 record_of(struct write_set_name **out, struct validation *validation,
     struct blob owner)
 {
-	struct blob top = key_top();
+	struct blob subtree = key_subtree();
 	struct owner to;
 
 	require(owner.len > KEY_NAME_AT);
-	if (owner.len - KEY_NAME_AT + top.len > OWNER_MAX) {
+	if (owner.len - KEY_NAME_AT + subtree.len > OWNER_MAX) {
 		*out = NULL;
 		return OK;
 	}
-	memcpy(to.bytes, top.data, top.len);
-	memcpy(to.bytes + top.len, owner.data + KEY_NAME_AT,
+	memcpy(to.bytes, subtree.data, subtree.len);
+	memcpy(to.bytes + subtree.len, owner.data + KEY_NAME_AT,
 	    owner.len - KEY_NAME_AT);
-	to.len = (uint8_t)(top.len + owner.len - KEY_NAME_AT);
+	to.len = (uint8_t)(subtree.len + owner.len - KEY_NAME_AT);
 	return write_set_get(out, &validation->write_set, owner_blob(&to));
 }
 
@@ -451,7 +451,7 @@ key_rule_cascade(struct validation *validation)
 	for (struct write_set_name *name = validation->write_set.names;
 	     name != NULL && status == OK; name = name->next) {
 		if (name->is_written &&
-		    owner_is_at_or_below(name->owner, key_top()) &&
+		    owner_is_at_or_below(name->owner, key_subtree()) &&
 		    read_now(&key, validation, name) == OK &&
 		    key.role == ROLE_CARRIER)
 			status = follow_creators(validation, name->change,
@@ -507,7 +507,7 @@ key_rule_records(struct validation *validation)
 	for (const struct write_set_name *name = validation->write_set.names;
 	     name != NULL; name = name->next) {
 		if (!name->is_written ||
-		    !owner_is_at_or_below(name->owner, key_top()))
+		    !owner_is_at_or_below(name->owner, key_subtree()))
 			continue;
 		enum status status = check_record(validation, name);
 		if (status != OK)

@@ -182,8 +182,8 @@ lock_rule_check(struct validation *validation)
 			break;
 		case NAME_WHOIS_NUMBER:
 		case NAME_WHOIS_BLOCK:
-			owner.data += whois_top.len;
-			owner.len -= whois_top.len;
+			owner.data += whois_subtree.len;
+			owner.len -= whois_subtree.len;
 			status = lock_rule_frozen(validation, i, owner);
 			break;
 		case NAME_PIN:

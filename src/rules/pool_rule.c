@@ -24,12 +24,12 @@ prefixes_in(const struct view *view)
 	for (unsigned n = 1; n <= TN_DIGITS_MAX; n++) {
 		/* '/' sorts before all digits */
 		static const char before[] = "///////////////";
-		owner_set(&at, pool_top);
+		owner_set(&at, pool_subtree);
 		if (owner_push(&at, before, n) != OK ||
-		    !view->next_below(view->arg, pool_top, owner_blob(&at),
+		    !view->next_below(view->arg, pool_subtree, owner_blob(&at),
 			&at))
 			break;
-		n = at.bytes[pool_top.len];
+		n = at.bytes[pool_subtree.len];
 		if (n <= TN_DIGITS_MAX)
 			prefixes |= (uint32_t)1 << n;
 	}
@@ -42,7 +42,7 @@ pool_lookup_begin(struct write_set *write_set, const struct request *request)
 	write_set->pool_prefix_mask = prefixes_in(write_set->view);
 	for (size_t i = 0; i < request->n_changes; i++) {
 		struct blob owner = request->changes[i].owner;
-		if (owner_is_at_or_below(owner, pool_top))
+		if (owner_is_at_or_below(owner, pool_subtree))
 			write_set->pool_prefix_mask |= 1u
 			    << tn_count(name_classify(owner).tn);
 	}

@@ -25,7 +25,7 @@ struct inner_name {
 /* One number or block that changes holder. */
 struct port {
 	struct validation *validation;
-	struct write_set_name *top;
+	struct write_set_name *subtree;
 	struct blob from;
 	bool is_renaming; /* a successor writes its own OCN */
 	struct inner_name *inner;
@@ -119,9 +119,9 @@ check_locks(const struct port *port, const struct write_set_name *name)
 	if (validation_is_privileged(port->validation))
 		return OK;
 	if (port->is_renaming)
-		return lock_rule_frozen(port->validation, port->top->change,
+		return lock_rule_frozen(port->validation, port->subtree->change,
 		    name->owner);
-	return lock_rule_port(port->validation, port->top, name);
+	return lock_rule_port(port->validation, port->subtree, name);
 }
 
 /*
@@ -152,26 +152,26 @@ port_inner_name(bool *stays, struct port *port, struct write_set_name *name)
 		return status; /* the request itself names its holder */
 	if (record != NULL && records == name &&
 	    validation->request->channel == CHANNEL_CONTROL) {
-		validation_warn(validation, port->top->change, name->owner,
+		validation_warn(validation, port->subtree->change, name->owner,
 		    "it stays with %.*s and gets nothing from %s any more, "
 		    "unless the file ports it, too",
 		    (int)ocn.len, (const char *)ocn.data,
-		    validation_name(validation, port->top->owner));
+		    validation_name(validation, port->subtree->owner));
 		return OK;
 	}
 	*stays = false;
-	name->ported_with = port->top;
-	name->change = port->top->change;
+	name->ported_with = port->subtree;
+	name->change = port->subtree->change;
 	if (record != NULL) {
 		const struct write_set_record
-		    *new_holder = ocn_record(validation, port->top);
+		    *new_holder = ocn_record(validation, port->subtree);
 		ensure(new_holder != NULL);
 		record->rdata = new_holder->rdata;
 		records->is_written = true;
 	}
 	if (++port->n_inner > PORT_INSIDE_MAX)
 		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_TOO_LARGE, port->top->owner,
+		    ERROR_CODE_TOO_LARGE, port->subtree->owner,
 		    "it has more than %d edited numbers, too many for one "
 		    "port: port smaller blocks inside it first, one after the "
 		    "other",
@@ -192,18 +192,19 @@ port_inner_names(struct port *port)
 	enum status status = OK;
 
 	while (status == OK &&
-	    view->next_below(view->arg, write_set_digits(port->top),
+	    view->next_below(view->arg, write_set_digits(port->subtree),
 		owner_blob(&at), &at)) {
 		enum name_kind kind = name_classify(owner_blob(&at)).kind;
 		struct write_set_name *name;
 		bool has_inside = false;
 		bool stays = false;
-		status = validation_charge(validation, port->top->change, 1);
+		status = validation_charge(validation, port->subtree->change,
+		    1);
 		if (status != OK || (kind != NAME_NUMBER && kind != NAME_BLOCK))
 			continue;
 		status = write_set_get(&name, &validation->write_set,
 		    owner_blob(&at));
-		if (status == OK && name != port->top &&
+		if (status == OK && name != port->subtree &&
 		    write_set_has_explicit(name))
 			status = port_inner_name(&stays, port, name);
 		if (status == OK && stays)
@@ -236,7 +237,7 @@ follow_holder(struct validation *validation, struct write_set_name *name)
 	if (status != OK || now.ages || holder_same(&before, &now))
 		return status;
 	struct port port = { .validation = validation,
-		.top = name,
+		.subtree = name,
 		.from = before.ocn,
 		.is_renaming = validation_acts_for(validation, before.ocn) &&
 		    validation_pin_result(validation, name->owner) == NULL };

@@ -17,8 +17,8 @@
 static struct blob
 whois_subject(struct blob owner)
 {
-	return (struct blob){ owner.data + whois_top.len,
-		owner.len - whois_top.len };
+	return (struct blob){ owner.data + whois_subtree.len,
+		owner.len - whois_subtree.len };
 }
 
 /* Charge whois data to the holder's account. There is no account if the data
@@ -47,7 +47,7 @@ quota_rule_port(struct validation *validation, struct blob number)
 	struct owner owner;
 	struct write_set_name *whois;
 
-	owner_set(&owner, whois_top);
+	owner_set(&owner, whois_subtree);
 	memcpy(owner.bytes + owner.len, number.data, number.len);
 	owner.len = (uint8_t)(owner.len + number.len);
 	enum status status = write_set_lookup(&whois, &validation->write_set,

@@ -137,7 +137,7 @@ registrar_rule_apply(struct validation *validation)
 	for (struct write_set_name *name = validation->write_set.names;
 	     name != NULL; name = name->next) {
 		if (!name->is_written ||
-		    !owner_is_at_or_below(name->owner, registrar_top()))
+		    !owner_is_at_or_below(name->owner, registrar_subtree()))
 			continue;
 		if (changed != NULL)
 			return refuse(validation, name,

@@ -56,7 +56,7 @@ look_inside(bool *needs, bool *is_boundary, struct validation *validation,
 
 /* Refuse if a name with records depends on the block or number. */
 static enum status
-check_records(struct validation *validation, struct write_set_name *top,
+check_records(struct validation *validation, struct write_set_name *subtree,
     const struct holder *holder)
 {
 	const struct view *view = validation->env->view;
@@ -64,22 +64,23 @@ check_records(struct validation *validation, struct write_set_name *top,
 	enum status status = OK;
 
 	while (status == OK &&
-	    view->next_below(view->arg, write_set_digits(top), owner_blob(&at),
-		&at)) {
+	    view->next_below(view->arg, write_set_digits(subtree),
+		owner_blob(&at), &at)) {
 		enum name_kind kind = name_classify(owner_blob(&at)).kind;
 		struct write_set_name *name;
 		bool needs = false;
 		bool is_boundary = false;
-		status = validation_charge(validation, top->change, 1);
+		status = validation_charge(validation, subtree->change, 1);
 		if (status != OK || (kind != NAME_NUMBER && kind != NAME_BLOCK))
 			continue;
 		status = write_set_get(&name, &validation->write_set,
 		    owner_blob(&at));
-		if (status == OK && name != top)
+		if (status == OK && name != subtree)
 			status = look_inside(&needs, &is_boundary, validation,
 			    name, holder->ocn);
 		if (status == OK && needs)
-			return refuse_for(validation, top->change, name->owner,
+			return refuse_for(validation, subtree->change,
+			    name->owner,
 			    "needs the block or number around it: release it "
 			    "first");
 		if (is_boundary)
@@ -94,7 +95,7 @@ refuse_whois(struct validation *validation, struct blob number)
 	struct write_set_name *whois;
 	struct owner owner;
 
-	owner_set(&owner, whois_top);
+	owner_set(&owner, whois_subtree);
 	require(owner.len + number.len <= OWNER_MAX);
 	memcpy(owner.bytes + owner.len, number.data, number.len);
 	owner.len = (uint8_t)(owner.len + number.len);

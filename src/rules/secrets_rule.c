@@ -101,7 +101,7 @@ secrets_rule_check(struct validation *validation)
 			status = check_renewal(validation, name);
 		else if (blob_equal(name->owner, signing_owner))
 			status = check_dnssec_keys(validation, name);
-		else if (owner_is_at_or_below(name->owner, key_top()))
+		else if (owner_is_at_or_below(name->owner, key_subtree()))
 			status = check_tsig_key(validation, name);
 	}
 	return status;

@@ -37,8 +37,8 @@ subscriber_rule_allows(const struct request_rr *rr, struct blob *number)
 		return rr->rclass == CLASS_IN &&
 		    is_attribute(rr, ATTRIBUTE_LOCK);
 	case NAME_WHOIS_NUMBER:
-		number->data += whois_top.len;
-		number->len -= whois_top.len;
+		number->data += whois_subtree.len;
+		number->len -= whois_subtree.len;
 		return is_attribute(rr, ATTRIBUTE_CONTACT);
 	case NAME_PIN:
 	case NAME_CODE:

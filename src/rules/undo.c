@@ -64,7 +64,7 @@ undo_is_wanted(const struct request *request)
 static struct blob
 undo_subject(struct owner *space, struct blob owner)
 {
-	const struct blob pin_top = blob_of_text("\11_registry\4_pin");
+	const struct blob pin_subtree = blob_of_text("\11_registry\4_pin");
 	struct blob subject = { .data = NULL };
 	struct blob date;
 	struct tn tn;
@@ -72,10 +72,10 @@ undo_subject(struct owner *space, struct blob owner)
 
 	if (aging_read(space, &date, owner))
 		return owner_blob(space);
-	if (owner_is_at_or_below(owner, whois_top))
-		at = whois_top.len;
-	if (owner_is_at_or_below(owner, pin_top))
-		at = pin_top.len;
+	if (owner_is_at_or_below(owner, whois_subtree))
+		at = whois_subtree.len;
+	if (owner_is_at_or_below(owner, pin_subtree))
+		at = pin_subtree.len;
 	if (at >= owner.len)
 		return subject;
 	size_t len = e164_name_read(&tn, owner.data + at, owner.len - at);
@@ -90,12 +90,13 @@ undo_subject(struct owner *space, struct blob owner)
 
 /* Whether a subject is this number or block, or inside it. */
 static bool
-is_at_or_inside(struct blob subject, struct blob top)
+is_at_or_inside(struct blob subject, struct blob subtree)
 {
-	struct blob digits = top;
+	struct blob digits = subtree;
 
-	if (name_classify(top).kind != NAME_BLOCK)
-		return subject.len > 0 && owner_is_at_or_below(subject, top);
+	if (name_classify(subtree).kind != NAME_BLOCK)
+		return subject.len > 0 &&
+		    owner_is_at_or_below(subject, subtree);
 	digits.len -= LABEL_ONE;
 	return subject.len > digits.len &&
 	    owner_is_at_or_below(subject, digits);
@@ -174,7 +175,7 @@ match_slot(struct undo_walk *walk, const struct transaction *transactions,
 			    (is_explicit(change) &&
 				is_at_or_inside(undo_subject(&space,
 						    change->owner),
-				    walk->top));
+				    walk->subtree));
 		}
 	}
 	return OK;
@@ -182,12 +183,12 @@ match_slot(struct undo_walk *walk, const struct transaction *transactions,
 
 /* Find the last slot that changed the number or block. */
 static enum status
-find_last(struct undo *undo, struct blob top)
+find_last(struct undo *undo, struct blob subtree)
 {
 	struct undo_walk walk = {
-		.undo = undo, .visit = match_slot, .top = top
+		.undo = undo, .visit = match_slot, .subtree = subtree
 	};
-	const struct tn number = name_classify(top).tn;
+	const struct tn number = name_classify(subtree).tn;
 	struct holder holder;
 
 	/* the authority also writes names below a number, without events */
@@ -195,7 +196,7 @@ find_last(struct undo *undo, struct blob top)
 		undo->is_indexed = false;
 	/* the search time would reveal the age of the change */
 	enum status status = holder_find_at(&holder,
-	    &undo->validation->write_set, top, BEFORE);
+	    &undo->validation->write_set, subtree, BEFORE);
 	if (status != OK)
 		return status;
 	if (holder.ocn.len > 0 && !validation_is_privileged(undo->validation) &&
@@ -291,10 +292,10 @@ is_meant(const struct undo *undo, const struct transaction *transaction)
 		    transaction->actor.role == ROLE_AUTHORITY));
 }
 
-/* Add the subjects changed at or inside `top`; for a whole slot, all of
+/* Add the subjects changed at or inside `subtree`; for a whole slot, all of
  * them. */
 static enum status
-add_names(struct undo *undo, struct blob top, size_t at)
+add_names(struct undo *undo, struct blob subtree, size_t at)
 {
 	bool is_found = false;
 	struct owner space;
@@ -314,7 +315,7 @@ add_names(struct undo *undo, struct blob top, size_t at)
 			if (subject.len == 0 ||
 			    !is_explicit(&transaction->changes[k]) ||
 			    (!undo->is_whole_slot &&
-				!is_at_or_inside(subject, top)))
+				!is_at_or_inside(subject, subtree)))
 				continue;
 			status = add_name(&undone, undo, subject, at);
 			if (status != OK)

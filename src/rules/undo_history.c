@@ -76,7 +76,7 @@ walk_slot(void *arg, uint64_t slot)
 	size_t n_transactions = 0;
 
 	arena_reset(&walk->arena);
-	if (walk->top.len > 0)
+	if (walk->subtree.len > 0)
 		walk->undo->slot = slot; /* the candidate */
 	walk->status = undo_read_slot(walk->undo, slot, &walk->arena,
 	    &transactions, &n_transactions);
@@ -93,7 +93,7 @@ undo_walk_back(struct undo_walk *walk, const struct tn *numbers,
 	const struct rules_env *env = undo->validation->env;
 	const struct history_query query = { .numbers = numbers,
 		.n_numbers = n_numbers,
-		.with_longer = walk->top.len > 0,
+		.with_longer = walk->subtree.len > 0,
 		.after = undo->slot,
 		.rows_max = undo->bytes_left / ROW_BYTES,
 		.visit = walk_slot,

@@ -26,8 +26,8 @@ struct undo_walk {
 	struct undo *undo;
 	enum status (*visit)(struct undo_walk *walk,
 	    const struct transaction *transactions, size_t n_transactions);
-	struct blob top; /* whose last change is sought; or empty */
-	bool is_found;   /* ends the walk */
+	struct blob subtree; /* whose last change is sought; or empty */
+	bool is_found;       /* ends the walk */
 	struct arena arena;
 	enum status status;
 };

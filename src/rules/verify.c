@@ -72,7 +72,7 @@ verify_transaction(struct write_set *write_set,
 		if (error != NULL)
 			return error;
 		if (registrars != NULL &&
-		    owner_is_at_or_below(name->owner, registrar_top()) &&
+		    owner_is_at_or_below(name->owner, registrar_subtree()) &&
 		    !registrar_table_step(registrars, name->owner,
 			name->now.rrsets, slot))
 			return "the cluster could not go on after it";
@@ -107,7 +107,7 @@ verify_transactions(struct arena *arena, const struct verify_env *env,
 	for (size_t i = 0; i < n_transactions && error == NULL; i++) {
 		if (registrars == NULL && env->registrars != NULL &&
 		    transaction_changes_below(&transactions[i],
-			registrar_top()))
+			registrar_subtree()))
 			registrars = arena_copy(arena, env->registrars,
 			    sizeof *registrars);
 		error = verify_transaction(&write_set, registrars, env->slot,

@@ -104,7 +104,7 @@ key_table_load(struct key_table *table, struct store *store, uint64_t slot,
 	require(table->keyring == NULL);
 	store_wait(store, slot);
 	table->keyring = keyring_create(&mac_ops_openssl, NULL);
-	return store_walk(store, key_top(), load_node, table, reason);
+	return store_walk(store, key_subtree(), load_node, table, reason);
 }
 
 void
@@ -119,7 +119,7 @@ key_table_follow(struct key_table *table,
 	for (size_t i = 0; i < n_transactions; i++) {
 		for (size_t k = 0; k < transactions[i].n_changes; k++) {
 			struct blob owner = transactions[i].changes[k].owner;
-			if (!owner_is_at_or_below(owner, key_top()))
+			if (!owner_is_at_or_below(owner, key_subtree()))
 				continue;
 			ensure(overlay_get(overlay, owner, &node));
 			if (keyring == NULL)

@@ -41,7 +41,7 @@ members_load(struct registrar_table *table, struct store *store, uint64_t slot,
 
 	*table = (struct registrar_table){ .n = 0 };
 	store_wait(store, slot);
-	return store_walk(store, registrar_top(), load_node, &load, reason);
+	return store_walk(store, registrar_subtree(), load_node, &load, reason);
 }
 
 bool
@@ -55,7 +55,7 @@ members_follow(struct registrar_table *table,
 	for (size_t i = 0; i < n_transactions; i++) {
 		for (size_t k = 0; k < transactions[i].n_changes; k++) {
 			struct blob owner = transactions[i].changes[k].owner;
-			if (!owner_is_at_or_below(owner, registrar_top()))
+			if (!owner_is_at_or_below(owner, registrar_subtree()))
 				continue;
 			is_changed = true;
 			ensure(overlay_get(overlay, owner, &node));

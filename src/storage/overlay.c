@@ -62,7 +62,7 @@ grow(struct overlay *overlay, struct arena *arena)
 }
 
 enum status
-overlay_walk(const struct overlay *overlay, struct blob top,
+overlay_walk(const struct overlay *overlay, struct blob subtree,
     enum status (*each)(void *arg, struct blob owner), void *arg)
 {
 	/* If `each` makes the table grow, the old slots stay in the arena. */
@@ -72,7 +72,7 @@ overlay_walk(const struct overlay *overlay, struct blob top,
 	for (size_t i = 0; i < n_slots; i++) {
 		const struct overlay_entry *entry = slots[i];
 		if (entry == NULL || !entry->is_changed ||
-		    !owner_is_at_or_below(entry->owner, top))
+		    !owner_is_at_or_below(entry->owner, subtree))
 			continue;
 		enum status status = each(arg, entry->owner);
 		if (status != OK)

@@ -28,12 +28,12 @@ bool overlay_get(const struct overlay *overlay, struct blob owner,
     struct node *out);
 
 /*
- * Call `each` for every changed name at or below top, in any order. It may call
- * overlay_cache, but not overlay_put.
+ * Call `each` for every changed name at or below `subtree`, in any order. It
+ * may call overlay_cache, but not overlay_put.
  * @return OK, or what `each` returned, which ends the walk.
  */
 MUST_CHECK enum status overlay_walk(const struct overlay *overlay,
-    struct blob top, enum status (*each)(void *arg, struct blob owner),
+    struct blob subtree, enum status (*each)(void *arg, struct blob owner),
     void *arg);
 
 /* Cache a node that was read from the store. Name and node are copied into the

@@ -115,7 +115,7 @@ load_node(void *arg, struct blob owner, const struct node *node)
 		return image_load(image, owner, node);
 	return account_find(&ocn, node->rrsets) ?
 	    image_count_private(image, ocn, private_cost(owner, node),
-		owner_is_at_or_below(owner, aging_top)) :
+		owner_is_at_or_below(owner, aging_subtree)) :
 	    OK;
 }
 
@@ -172,7 +172,7 @@ replica_load_tables(struct replica *replica, struct reason *reason)
 		    reason);
 	replica->n_aging = 0;
 	if (status == OK)
-		status = store_walk(replica->store, aging_top, count_aging,
+		status = store_walk(replica->store, aging_subtree, count_aging,
 		    &replica->n_aging, reason);
 	replica->has_tables = status == OK;
 	return status;
@@ -256,7 +256,7 @@ walk_stored(void *arg, struct blob owner, const struct node *node)
 }
 
 enum status
-replica_walk_private(struct replica *replica, struct blob top,
+replica_walk_private(struct replica *replica, struct blob subtree,
     enum status (*each)(void *arg, struct blob owner), void *arg)
 {
 	struct private_walk walk = { .each = each, .arg = arg };
@@ -267,13 +267,13 @@ replica_walk_private(struct replica *replica, struct blob top,
 	/* Walk the stored names, the pending names and the candidate's names.
 	 * Waiting for the writer instead would keep the leader silent for too
 	 * long. */
-	size_t n = store_pending_below(replica->store, top, &next->arena,
+	size_t n = store_pending_below(replica->store, subtree, &next->arena,
 	    &waiting);
-	enum status status = store_walk(replica->store, top, walk_stored, &walk,
-	    &unused);
+	enum status status = store_walk(replica->store, subtree, walk_stored,
+	    &walk, &unused);
 	for (size_t i = 0; i < n && status == OK; i++)
 		status = each(arg, waiting[i]);
-	return status == OK ? overlay_walk(&next->overlay, top, each, arg) :
+	return status == OK ? overlay_walk(&next->overlay, subtree, each, arg) :
 			      status;
 }
 
@@ -314,7 +314,8 @@ note_account(struct candidate *next, struct blob owner, const struct node *node,
 	*account = (struct candidate_account){ .next = next->accounts,
 		.ocn = { arena_copy(&next->arena, ocn.data, ocn.len), ocn.len },
 		.bytes = sign * private_cost(owner, node),
-		.aging = owner_is_at_or_below(owner, aging_top) ? sign : 0 };
+		.aging = owner_is_at_or_below(owner, aging_subtree) ? sign :
+								      0 };
 	next->accounts = account;
 }
 
@@ -345,7 +346,7 @@ change_private(struct replica *replica, const struct name_change *change)
 	if (status != OK)
 		return status;
 	note_account(next, change->owner, &node, 1);
-	if (owner_is_at_or_below(change->owner, aging_top))
+	if (owner_is_at_or_below(change->owner, aging_subtree))
 		next->more_aging += (node.rrsets.len > 0) - was_there;
 	overlay_put(&next->overlay, &next->arena, change->owner, &node);
 	return status;
@@ -532,12 +533,13 @@ applied_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 }
 
 static bool
-applied_next_below(void *arg, struct blob top, struct blob after,
+applied_next_below(void *arg, struct blob subtree, struct blob after,
     struct owner *out)
 {
 	const struct replica *replica = arg;
 
-	return image_next_below(image_current(replica->image), top, after, out);
+	return image_next_below(image_current(replica->image), subtree, after,
+	    out);
 }
 
 static uint32_t

@@ -112,10 +112,10 @@ void replica_begin(struct replica *replica);
 MUST_CHECK enum status replica_get(struct replica *replica, struct blob owner,
     struct arena *arena, struct node *out);
 
-/* Call `each` for all whois and private names of the candidate at or below top.
- * Names may repeat, and some may no longer have records. */
+/* Call `each` for all whois and private names of the candidate at or below
+ * `subtree`. Names may repeat, and some may no longer have records. */
 MUST_CHECK enum status replica_walk_private(struct replica *replica,
-    struct blob top, enum status (*each)(void *arg, struct blob owner),
+    struct blob subtree, enum status (*each)(void *arg, struct blob owner),
     void *arg);
 
 /*

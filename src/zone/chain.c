@@ -44,24 +44,24 @@ is_better(const struct search *search, struct blob label)
 }
 
 /* Find the leaf next to where `from` would sort among the labels of one length
- * below top. */
+ * below `subtree`. */
 static const struct leaf *
-leaf_beside(const struct search *search, uint32_t trie, struct blob top,
+leaf_beside(const struct search *search, uint32_t trie, struct blob subtree,
     size_t len)
 {
 	const uint8_t *base = version_base(search->version);
 	const struct blob from = search->from;
 	const bool is_edge = from.len == 0;
 	uint8_t bytes[OWNER_MAX + 2 + LABEL_MAX];
-	struct blob key = { bytes, top.len + 1 + len };
+	struct blob key = { bytes, subtree.len + 1 + len };
 
-	if (top.len > 0)
-		memcpy(bytes, top.data, top.len);
-	bytes[top.len] = (uint8_t)len;
-	memset(bytes + top.len + 1,
+	if (subtree.len > 0)
+		memcpy(bytes, subtree.data, subtree.len);
+	bytes[subtree.len] = (uint8_t)len;
+	memset(bytes + subtree.len + 1,
 	    is_edge && search->direction == BACKWARD ? 0xff : 0, len);
 	if (!is_edge)
-		memcpy(bytes + top.len + 1, from.data,
+		memcpy(bytes + subtree.len + 1, from.data,
 		    from.len < len ? from.len : len);
 	bytes[key.len] = AFTER_LABELS;
 	if (search->direction == BACKWARD) {
@@ -75,20 +75,20 @@ leaf_beside(const struct search *search, uint32_t trie, struct blob top,
 	return leaf != NULL ? leaf : trie_next(base, trie, key);
 }
 
-/* @param top the labels of the parent that are in the trie. */
+/* @param subtree the labels of the parent that are in the trie. */
 static void
-search_trie(struct search *search, uint32_t trie, struct blob top)
+search_trie(struct search *search, uint32_t trie, struct blob subtree)
 {
 	int len = search->direction == FORWARD ? 1 : LABEL_MAX;
 
 	while (trie != 0 && len >= 1 && len <= LABEL_MAX) {
-		const struct leaf *leaf = leaf_beside(search, trie, top,
+		const struct leaf *leaf = leaf_beside(search, trie, subtree,
 		    (size_t)len);
-		if (leaf == NULL || leaf->len <= top.len ||
-		    !owner_is_at_or_below(leaf_key(leaf), top))
+		if (leaf == NULL || leaf->len <= subtree.len ||
+		    !owner_is_at_or_below(leaf_key(leaf), subtree))
 			return;
-		const struct blob label = { leaf->key + top.len + 1,
-			leaf->key[top.len] };
+		const struct blob label = { leaf->key + subtree.len + 1,
+			leaf->key[subtree.len] };
 		if ((int)label.len != len) {
 			len = (int)label.len; /* skip unused lengths */
 			continue;
@@ -121,22 +121,25 @@ has_asterisk(const struct image_version *version, struct blob prefix)
 
 /* Search all children of a name. */
 static void
-search_below(struct search *search, struct blob top, bool with_digits)
+search_below(struct search *search, struct blob subtree, bool with_digits)
 {
 	static const uint8_t labels[] = "*0123456789";
 	struct tn tn = { 0 };
-	size_t used = top.len > 0 ? e164_name_read(&tn, top.data, top.len) : 0;
+	size_t used = subtree.len > 0 ?
+	    e164_name_read(&tn, subtree.data, subtree.len) :
+	    0;
 	const struct digit_node *node = position_node(search->version, tn,
 	    tn_count(tn) / DIGIT_NODE_SPAN);
-	struct blob rest = { top.len > 0 ? top.data + used : NULL,
-		top.len - used };
+	struct blob rest = { subtree.len > 0 ? subtree.data + used : NULL,
+		subtree.len - used };
 
 	search_trie(search, prefix_get(node, GROUP_TRIES, tn, tn_count(tn)),
 	    rest);
 	if (rest.len > 0 || !with_digits)
 		return;
 	const struct blob asterisk = { labels, 1 };
-	if (is_better(search, asterisk) && has_asterisk(search->version, top))
+	if (is_better(search, asterisk) &&
+	    has_asterisk(search->version, subtree))
 		search->best = asterisk;
 	const unsigned digits = prefix_digits(node, tn, tn_count(tn));
 	for (unsigned i = 0; i < 10; i++) {

@@ -331,11 +331,11 @@ void image_get_answer(const struct image_version *version, struct blob owner,
     struct arena *arena, struct node *out);
 
 /*
- * Find the first name with stored records strictly below top and after `after`
- * in owner order. If after.len is 0, find the first one below top. To visit
- * many names, or derived ones, use walk.h.
+ * Find the first name with stored records strictly below `subtree` and after
+ * `after` in owner order. If after.len is 0, find the first one below
+ * `subtree`. To visit many names, or derived ones, use walk.h.
  */
-bool image_next_below(const struct image_version *version, struct blob top,
+bool image_next_below(const struct image_version *version, struct blob subtree,
     struct blob after, struct owner *out);
 
 #endif

@@ -144,7 +144,7 @@ rewind_change(struct rewind *rewind, const struct name_change *change)
 
 	require(!rewind->is_comparing);
 	enum status status = revert_change(rewind, change);
-	if (status != OK || !owner_is_at_or_below(change->owner, pool_top))
+	if (status != OK || !owner_is_at_or_below(change->owner, pool_subtree))
 		return status;
 	const struct name_class class = name_classify(change->owner);
 	if (class.kind != NAME_POOL ||

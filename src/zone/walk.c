@@ -120,7 +120,7 @@ is_leaf_next(const struct walk_level *level)
 }
 
 /* Set the current name to the current prefix plus `rest`. @return whether it is
- * below top. */
+ * below `subtree`. */
 static bool
 set_name(struct image_walk *walk, struct blob rest)
 {
@@ -130,9 +130,9 @@ set_name(struct image_walk *walk, struct blob rest)
 	if (rest.len > 0)
 		memcpy(walk->owner.bytes + len, rest.data, rest.len);
 	walk->owner.len = (uint8_t)(len + rest.len);
-	return walk->top_len == 2 * (size_t)walk->top_digits ||
+	return walk->subtree_len == 2 * (size_t)walk->subtree_digits ||
 	    owner_is_at_or_below(owner_blob(&walk->owner),
-		(struct blob){ walk->start.bytes, walk->top_len });
+		(struct blob){ walk->start.bytes, walk->subtree_len });
 }
 
 bool
@@ -164,7 +164,7 @@ image_walk_next(struct image_walk *walk)
 			return set_name(walk, ASTERISK);
 		}
 		if (level->digits == 0) {
-			if (n == walk->top_digits)
+			if (n == walk->subtree_digits)
 				return false;
 			node->tn = tn_prefix(node->tn, n - 1);
 			continue;
@@ -182,21 +182,21 @@ image_walk_next(struct image_walk *walk)
 
 void
 image_walk_begin(struct image_walk *walk, const struct image_version *version,
-    enum walk_names names, struct blob top, struct blob after)
+    enum walk_names names, struct blob subtree, struct blob after)
 {
 	struct tn tn = { 0 };
 
-	owner_set(&walk->start, top);
-	if (owner_is_at_or_below(after, top))
+	owner_set(&walk->start, subtree);
+	if (owner_is_at_or_below(after, subtree))
 		owner_set(&walk->start, after);
-	else if (owner_compare(after, top) > 0)
-		owner_subtree_end(&walk->start, top.len);
+	else if (owner_compare(after, subtree) > 0)
+		owner_subtree_end(&walk->start, subtree.len);
 	walk->owner.len = 0;
 	walk->version = version;
 	walk->names = names;
-	walk->top_len = top.len;
-	walk->top_digits = (unsigned)e164_name_read(&tn, walk->start.bytes,
-			       top.len) /
+	walk->subtree_len = subtree.len;
+	walk->subtree_digits = (unsigned)e164_name_read(&tn, walk->start.bytes,
+				   subtree.len) /
 	    2;
 	walk->node.tn = (struct tn){ 0 };
 	walk->node.serial = version->serial;
@@ -216,12 +216,12 @@ image_walk_begin(struct image_walk *walk, const struct image_version *version,
 }
 
 bool
-image_next_below(const struct image_version *version, struct blob top,
+image_next_below(const struct image_version *version, struct blob subtree,
     struct blob after, struct owner *out)
 {
 	struct image_walk walk UNINITIALIZED;
 
-	image_walk_begin(&walk, version, WALK_STORED, top, after);
+	image_walk_begin(&walk, version, WALK_STORED, subtree, after);
 	if (!image_walk_next(&walk))
 		return false;
 	owner_set(out, owner_blob(&walk.owner));

@@ -39,21 +39,21 @@ struct image_walk {
 	const struct image_version *version;
 	enum walk_names names;
 	struct owner start;
-	size_t top_len; /* top is the first top_len bytes of `start` */
-	unsigned top_digits;
+	size_t subtree_len; /* of its root, a prefix of `start` */
+	unsigned subtree_digits;
 	struct walk_level levels[TN_DIGITS_MAX + 1];
 };
 
 /*
- * Begin a walk over the names strictly below top. The walk must not be moved in
- * memory afterwards.
+ * Begin a walk over the names strictly below `subtree`. The walk must not be
+ * moved in memory afterwards.
  * @param version must live as long as the walk.
  * @param after the walk begins after this name, which need not exist, or after
  * a key made by owner_subtree_end. Empty: it begins with the first name.
  */
 void image_walk_begin(struct image_walk *walk,
-    const struct image_version *version, enum walk_names names, struct blob top,
-    struct blob after);
+    const struct image_version *version, enum walk_names names,
+    struct blob subtree, struct blob after);
 
 /* Go to the next name. @return false at the end; do not call it again then. */
 bool image_walk_next(struct image_walk *walk);

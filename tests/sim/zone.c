@@ -88,7 +88,7 @@ zone_registrars(const struct zone *zone, struct registrar_table *out)
 	*out = (struct registrar_table){ .n = 0 };
 	for (size_t i = 0; i < zone->fake.n; i++) {
 		const struct fake_name *name = &zone->fake.names[i];
-		if (owner_is_at_or_below(name->owner, registrar_top()))
+		if (owner_is_at_or_below(name->owner, registrar_subtree()))
 			require(registrar_table_apply(out, name->owner,
 				    name->node.rrsets) == OK);
 	}
@@ -141,7 +141,7 @@ zone_apply(struct zone *zone, const struct value *value)
 			    &transaction->changes[j]);
 			is_membership = is_membership ||
 			    owner_is_at_or_below(transaction->changes[j].owner,
-				registrar_top());
+				registrar_subtree());
 		}
 	}
 	zone->at.slot = header->slot;

@@ -41,9 +41,9 @@ feed_init(struct feed *feed, const struct feed_source *source,
 		.last_slot = source->last(source->arg) };
 	memcpy(feed->reader.ocn, ocn, strlen(ocn) + 1);
 	feed->soa.ttl = 0;
-	enum status status = owner_push(&feed->top, "h", 1);
+	enum status status = owner_push(&feed->subtree, "h", 1);
 	if (status == OK)
-		status = owner_push(&feed->top, name, strlen(name));
+		status = owner_push(&feed->subtree, name, strlen(name));
 	ensure(status == OK);
 	feed->end = &feed->first;
 	if (serial == NULL || *serial == 0)
@@ -72,7 +72,7 @@ add_record(struct feed *feed, const struct history_entry *entry,
 	struct blob count = digits_of_number(space, ++feed->n_in_slot);
 	memcpy(label + len, count.data, count.len);
 	len += count.len;
-	record->owner = feed->top;
+	record->owner = feed->subtree;
 	enum status status = owner_push(&record->owner, label, len);
 	ensure(status == OK);
 	record->txt.len = history_event_txt(txt, entry, event, &feed->reader);
@@ -137,8 +137,8 @@ read_some(struct feed *feed)
 static bool
 put_soa(const struct feed *feed, struct pack *pack, uint32_t serial)
 {
-	if (!pack_record(pack, owner_blob(&feed->top), TYPE_SOA, feed->soa.ttl,
-		(struct blob){ feed->soa.rdata, feed->soa.len }))
+	if (!pack_record(pack, owner_blob(&feed->subtree), TYPE_SOA,
+		feed->soa.ttl, (struct blob){ feed->soa.rdata, feed->soa.len }))
 		return false;
 	put_u32(pack->bytes + pack->len - SOA_TAIL_LEN, serial);
 	return true;
@@ -150,7 +150,7 @@ put_servers(const struct feed *feed, struct pack *pack)
 {
 	size_t len = dname_check(feed->soa.rdata, feed->soa.len);
 
-	return pack_record(pack, owner_blob(&feed->top), TYPE_NS, 0,
+	return pack_record(pack, owner_blob(&feed->subtree), TYPE_NS, 0,
 	    (struct blob){ feed->soa.rdata, len });
 }
 

@@ -49,7 +49,7 @@ struct feed {
 	const struct feed_source *source;
 	struct arena *arena; /* of the records that were read */
 	struct history_reader reader;
-	struct owner top; /* the zone's name */
+	struct owner subtree; /* the zone's name */
 	struct zone_soa soa;
 	bool is_incremental;
 	bool is_current;    /* the client is up to date: one SOA */

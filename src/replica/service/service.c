@@ -49,7 +49,7 @@ walk_node(void *arg, struct blob owner, const struct node *node)
 }
 
 enum status
-service_walk(struct service *service, struct blob top,
+service_walk(struct service *service, struct blob subtree,
     enum status (*each)(void *each_arg, struct blob owner,
 	const struct node *node),
     void *each_arg, struct reason *reason)
@@ -72,7 +72,7 @@ service_walk(struct service *service, struct blob top,
 		return status;
 	}
 	struct walk walk = { each, each_arg };
-	return store_walk(store, top, walk_node, &walk, reason);
+	return store_walk(store, subtree, walk_node, &walk, reason);
 }
 
 void

@@ -87,10 +87,10 @@ struct service {
 enum status service_get(struct service *service, struct blob owner,
     struct arena *arena, struct node *out);
 
-/* Visit all names of scope WHOIS or PRIVATE at or below top. Waits until the
- * store has what the published version shows.
+/* Visit all names of scope WHOIS or PRIVATE at or below `subtree`. Waits until
+ * the store has what the published version shows.
  * @return as store_walk; ERR_BUSY: there is no version yet. */
-enum status service_walk(struct service *service, struct blob top,
+enum status service_walk(struct service *service, struct blob subtree,
     enum status (*each)(void *each_arg, struct blob owner,
 	const struct node *node),
     void *each_arg, struct reason *reason);

@@ -56,7 +56,7 @@ struct utilization {
 	size_t n_pools;
 	size_t next_pool; /* the first one that the walk has not reached */
 	struct range stack[DEPTH_MAX];
-	struct range *top;
+	struct range *subtree;
 	struct utilization_row *rows; /* of shown ranges, in dialling order */
 	size_t n_rows;
 	uint32_t lengths; /* bit n: a row has a prefix of n digits */
@@ -151,8 +151,8 @@ find_pools(struct utilization *utilization)
 	const struct tn prefix = utilization->query->selection.prefix;
 	struct owner at = { .len = 0 };
 
-	while (image_next_below(utilization->version, pool_top, owner_blob(&at),
-	    &at)) {
+	while (image_next_below(utilization->version, pool_subtree,
+	    owner_blob(&at), &at)) {
 		const struct name_class class = name_classify(owner_blob(&at));
 		if (class.kind != NAME_POOL)
 			continue;
@@ -185,8 +185,8 @@ extends_last(const struct range *range, struct tn tn)
 static void
 enter_range(struct utilization *utilization, const struct range *new)
 {
-	const struct range *parent = utilization->top;
-	struct range *range = ++utilization->top;
+	const struct range *parent = utilization->subtree;
+	struct range *range = ++utilization->subtree;
 
 	ensure(range < utilization->stack + DEPTH_MAX);
 	*range = *new;
@@ -246,8 +246,8 @@ fill_row(struct utilization *utilization, const struct range *range,
 static void
 leave_range(struct utilization *utilization)
 {
-	const struct range *range = utilization->top--;
-	struct range *parent = utilization->top;
+	const struct range *range = utilization->subtree--;
+	struct range *parent = utilization->subtree;
 	const uint64_t blank = space_of(tn_count(range->row.prefix)) -
 	    range->occupied;
 
@@ -283,12 +283,12 @@ go_to(struct utilization *utilization, struct tn tn)
 						->pools[utilization->next_pool];
 		if (tn_count(tn) > 0 && tn_compare(pool->row.prefix, tn) > 0)
 			break;
-		while (!tn_is_prefix(utilization->top->row.prefix,
+		while (!tn_is_prefix(utilization->subtree->row.prefix,
 		    pool->row.prefix))
 			leave_range(utilization);
 		enter_range(utilization, pool);
 	}
-	while (!tn_is_prefix(utilization->top->row.prefix, tn))
+	while (!tn_is_prefix(utilization->subtree->row.prefix, tn))
 		leave_range(utilization);
 }
 
@@ -324,7 +324,7 @@ count_number(struct utilization *utilization, const struct image_number *number)
 	struct blob date;
 
 	go_to(utilization, number->tn);
-	struct range *range = utilization->top;
+	struct range *range = utilization->subtree;
 	if (!extends_last(range, number->tn)) {
 		range->last = number->tn;
 		range->occupied += space_of(tn_count(number->tn));
@@ -490,14 +490,14 @@ utilization_report(struct service *service, const struct image_version *version,
 		.sink = sink,
 		.carriers = xcalloc(OCNS, sizeof(struct utilization_row *)) };
 
-	utilization.top = utilization.stack;
+	utilization.subtree = utilization.stack;
 	arena_init(&utilization.arena);
 	arena_init(&utilization.scratch);
 	/* a carrier that was asked for gets a row even without numbers */
 	(void)carrier_stats(&utilization, query->selection.holder);
 	enum status status = count_image(&utilization);
 	if (status == OK && !query->is_for_pools)
-		status = service_walk(service, aging_top, count_aging,
+		status = service_walk(service, aging_subtree, count_aging,
 		    &utilization, reason);
 	if (status == OK && !query->is_for_pools)
 		status = service_events_after(service, query->after_slot,

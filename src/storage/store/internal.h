@@ -274,9 +274,9 @@ void batch_add_slot(struct batch *batch, const struct pending_slot *slot);
 struct pending_name *batch_find(const struct batch *batch, struct blob owner,
     uint64_t seed);
 
-/* Copy the names at or below `top`. Under lock. @param out space for all
+/* Copy the names at or below `subtree`. Under lock. @param out space for all
  * names of the batch. @return how many. */
-size_t batch_list(const struct batch *batch, struct blob top,
+size_t batch_list(const struct batch *batch, struct blob subtree,
     struct arena *arena, struct blob *out);
 
 /* Sort the names into the best order for writing. */

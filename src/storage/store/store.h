@@ -129,23 +129,23 @@ typedef enum status store_walk_fn(void *arg, struct blob owner,
     const struct node *node);
 
 /*
- * Read all nodes at or below `top`, in owner order. Writes continue, so the
+ * Read all nodes at or below `subtree`, in owner order. Writes continue, so the
  * walk is not isolated: it sees each node as stored when it gets there. Any
  * thread.
  * @return OK; what `each` returned; ERR_IO; ERR_CORRUPT: the next store_open
  * empties the store; with reason.
  */
-MUST_CHECK enum status store_walk(struct store *store, struct blob top,
+MUST_CHECK enum status store_walk(struct store *store, struct blob subtree,
     store_walk_fn *each, void *arg, struct reason *reason);
 
 /*
- * List the names at or below `top` that have pending changes. Call this before
- * store_walk: together they yield every name that exists as of the last
+ * List the names at or below `subtree` that have pending changes. Call this
+ * before store_walk: together they yield every name that exists as of the last
  * submitted slot. A name may appear in both, or may have been deleted. Any
  * thread.
  * @param out in `arena`. @return how many.
  */
-size_t store_pending_below(struct store *store, struct blob top,
+size_t store_pending_below(struct store *store, struct blob subtree,
     struct arena *arena, struct blob **out);
 
 /* Called before the nodes of a piece, with its position. Anything but OK aborts

@@ -23,7 +23,7 @@ struct found {
 /* A walk over all nodes, one bulk read after the other. */
 struct walk {
 	struct store *store;
-	struct blob top;
+	struct blob subtree;
 	struct owner next;  /* where the next bulk read begins */
 	uint8_t next_extra; /* 1: after that name, 0: at it */
 	void *buffer;
@@ -90,7 +90,7 @@ decode_bulk(struct walk *walk, DBT *value)
 		if (at == NULL)
 			break;
 		struct blob owner = { key, key_len };
-		walk->is_over = !owner_is_at_or_below(owner, walk->top);
+		walk->is_over = !owner_is_at_or_below(owner, walk->subtree);
 		if (walk->is_over)
 			break;
 		if (key_len > OWNER_MAX)
@@ -184,18 +184,18 @@ walk_all(struct walk *walk, store_walk_fn *each, void *arg,
 }
 
 enum status
-store_walk(struct store *store, struct blob top, store_walk_fn *each, void *arg,
-    struct reason *reason)
+store_walk(struct store *store, struct blob subtree, store_walk_fn *each,
+    void *arg, struct reason *reason)
 {
-	struct walk walk = { .store = store, .top = top };
+	struct walk walk = { .store = store, .subtree = subtree };
 
-	owner_set(&walk.next, top);
+	owner_set(&walk.next, subtree);
 	return walk_all(&walk, each, arg, reason);
 }
 
 size_t
-store_pending_below(struct store *store, struct blob top, struct arena *arena,
-    struct blob **out)
+store_pending_below(struct store *store, struct blob subtree,
+    struct arena *arena, struct blob **out)
 {
 	pthread_mutex_lock(&store->lock);
 	const struct batch *writing = store->writing;
@@ -204,9 +204,9 @@ store_pending_below(struct store *store, struct blob top, struct arena *arena,
 	    (writing == NULL ? 0 : writing->n_names);
 	/* not in the arena: a request may ask for thousands of blocks */
 	struct blob *names = xmalloc((max + 1) * sizeof *names);
-	size_t n = batch_list(filling, top, arena, names);
+	size_t n = batch_list(filling, subtree, arena, names);
 	if (writing != NULL)
-		n += batch_list(writing, top, arena, names + n);
+		n += batch_list(writing, subtree, arena, names + n);
 	pthread_mutex_unlock(&store->lock);
 	*out = arena_alloc(arena, n * sizeof *names);
 	for (size_t i = 0; i < n; i++)

@@ -93,7 +93,7 @@ batch_find(const struct batch *batch, struct blob owner, uint64_t seed)
 }
 
 size_t
-batch_list(const struct batch *batch, struct blob top, struct arena *arena,
+batch_list(const struct batch *batch, struct blob subtree, struct arena *arena,
     struct blob *out)
 {
 	size_t n = 0;
@@ -103,7 +103,7 @@ batch_list(const struct batch *batch, struct blob top, struct arena *arena,
 		for (const struct pending_name *name = batch->buckets[i];
 		     name != NULL; name = name->chain) {
 			struct blob owner = name->owner;
-			if (!owner_is_at_or_below(owner, top))
+			if (!owner_is_at_or_below(owner, subtree))
 				continue;
 			out[n++] = (struct blob){ arena_copy(arena, owner.data,
 						      owner.len),

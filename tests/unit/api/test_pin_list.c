@@ -31,13 +31,13 @@ load(struct image *image, const char *owner, const char *txt)
 	assert_int_equal(image_load(image, blob_of_text(owner), &node), OK);
 }
 
-enum status __wrap_service_walk(struct service *arg, struct blob top,
+enum status __wrap_service_walk(struct service *arg, struct blob subtree,
     enum status (*each)(void *, struct blob, const struct node *),
     void *each_arg, struct reason *reason);
 
 /* The store has one short PIN, of +1234. */
 enum status
-__wrap_service_walk(struct service *arg, struct blob top,
+__wrap_service_walk(struct service *arg, struct blob subtree,
     enum status (*each)(void *, struct blob, const struct node *),
     void *each_arg, struct reason *reason)
 {
@@ -48,7 +48,7 @@ __wrap_service_walk(struct service *arg, struct blob top,
 	struct owner owner;
 
 	(void)arg;
-	(void)top;
+	(void)subtree;
 	(void)reason;
 	pin_encode(rdata, &pin);
 	pin_owner(&owner, blob_of_text("\0011\0012\0013\0014"));

@@ -476,8 +476,8 @@ static void
 owner_subtree_end__name__behind_all_below_it(void **state)
 {
 	uint8_t highest[LABEL_MAX];
-	struct owner top = owner_of("2.e164.example.");
-	struct owner below = top;
+	struct owner subtree = owner_of("2.e164.example.");
+	struct owner below = subtree;
 	struct owner next = owner_of("3.e164.example.");
 
 	(void)state;
@@ -485,7 +485,7 @@ owner_subtree_end__name__behind_all_below_it(void **state)
 	assert_int_equal(owner_push(&below, highest, LABEL_MAX), OK);
 	assert_int_equal(owner_push(&below, highest, LABEL_MAX), OK);
 	struct owner key = below;
-	owner_subtree_end(&key, top.len);
+	owner_subtree_end(&key, subtree.len);
 	assert_true(owner_compare(owner_blob(&below), owner_blob(&key)) < 0);
 	assert_true(owner_compare(owner_blob(&key), owner_blob(&next)) < 0);
 }
@@ -532,13 +532,13 @@ random_owner(struct random *random)
 	return owner;
 }
 
-/* Is text a name at or below top, by the labels from the right? */
+/* Is text a name at or below `subtree`, by the labels from the right? */
 static bool
-is_suffix(const struct dname *name, const struct dname *top)
+is_suffix(const struct dname *name, const struct dname *subtree)
 {
 	for (size_t at = 0; at < name->len; at += (size_t)1 + name->bytes[at]) {
-		if (name->len - at == top->len &&
-		    memcmp(name->bytes + at, top->bytes, top->len) == 0)
+		if (name->len - at == subtree->len &&
+		    memcmp(name->bytes + at, subtree->bytes, subtree->len) == 0)
 			return true;
 	}
 	return false;

@@ -108,19 +108,20 @@ get_answer(void *arg, struct blob owner, struct arena *arena, struct node *out)
 }
 
 static bool
-next_below(void *arg, struct blob top, struct blob after, struct owner *out)
+next_below(void *arg, struct blob subtree, struct blob after, struct owner *out)
 {
 	struct fake_view *fake = arg;
-	struct blob from = after.len > 0 ? after : top;
+	struct blob from = after.len > 0 ? after : subtree;
 	size_t at = lower_bound(fake, from);
 
 	if (is_at(fake, at, from))
 		at++;
 	while (at < fake->n &&
-	    owner_is_at_or_below(fake->names[at].owner, top) &&
+	    owner_is_at_or_below(fake->names[at].owner, subtree) &&
 	    owner_scope(fake->names[at].owner) != SCOPE_PUBLIC)
 		at++;
-	if (at >= fake->n || !owner_is_at_or_below(fake->names[at].owner, top))
+	if (at >= fake->n ||
+	    !owner_is_at_or_below(fake->names[at].owner, subtree))
 		return false;
 	fake->n_walked++;
 	owner_set(out, fake->names[at].owner);
@@ -163,14 +164,14 @@ is_delegated(void *arg, struct tn digits)
 }
 
 static enum status
-walk_private(void *arg, struct blob top,
+walk_private(void *arg, struct blob subtree,
     enum status (*each)(void *each_arg, struct blob owner), void *each_arg)
 {
 	struct fake_view *fake = arg;
 
 	for (size_t i = 0; i < fake->n; i++) {
 		struct blob owner = fake->names[i].owner;
-		if (!owner_is_at_or_below(owner, top))
+		if (!owner_is_at_or_below(owner, subtree))
 			continue;
 		fake->n_walked++;
 		enum status status = each(each_arg, owner);

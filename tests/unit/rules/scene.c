@@ -543,7 +543,7 @@ scene_send(struct scene *scene)
 
 	for (size_t i = 0; i < scene->fake.n; i++) {
 		const struct fake_name *name = &scene->fake.names[i];
-		if (owner_is_at_or_below(name->owner, registrar_top()))
+		if (owner_is_at_or_below(name->owner, registrar_subtree()))
 			require(registrar_table_apply(&registrars, name->owner,
 				    name->node.rrsets) == OK);
 	}

@@ -141,11 +141,11 @@ key_owner__name__both_ways(void **state)
 	assert_int_equal(key_owner(&a, &upper), OK);
 	assert_int_equal(key_owner(&b, &lower), OK);
 	assert_int_equal(owner_compare(owner_blob(&a), owner_blob(&b)), 0);
-	assert_true(owner_is_at_or_below(owner_blob(&a), key_top()));
+	assert_true(owner_is_at_or_below(owner_blob(&a), key_subtree()));
 	assert_int_equal(owner_scope(owner_blob(&a)), SCOPE_PRIVATE);
 	assert_true(key_name(&back, owner_blob(&a)));
 	assert_true(dname_equal(&back, &lower));
-	assert_false(key_name(&back, key_top()));
+	assert_false(key_name(&back, key_subtree()));
 	struct dname root = name(".");
 	assert_int_equal(key_owner(&a, &root), ERR_BAD_VALUE);
 }

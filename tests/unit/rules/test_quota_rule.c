@@ -135,7 +135,7 @@ account__aging__last_holder_pays(void **state)
 	for (size_t i = 0; i < scene->fake.n; i++) {
 		const struct fake_name *name = &scene->fake.names[i];
 		struct blob account;
-		if (!owner_is_at_or_below(name->owner, aging_top))
+		if (!owner_is_at_or_below(name->owner, aging_subtree))
 			continue;
 		assert_true(account_find(&account, name->node.rrsets));
 		assert_true(blob_equal(account, blob_of_text("1510")));

@@ -13,10 +13,10 @@
 
 /* Digit i of a number with 4 digits below a name. */
 static const char *
-inside(char *out, size_t cap, unsigned i, const char *top)
+inside(char *out, size_t cap, unsigned i, const char *subtree)
 {
 	snprintf(out, cap, "%u.%u.%u.%u.%s", i % 10, i / 10 % 10, i / 100 % 10,
-	    i / 1000, top);
+	    i / 1000, subtree);
 	return out;
 }
 

@@ -255,7 +255,7 @@ image_adopt__something_else__malformed(void **state)
 	stop(&f);
 }
 
-/* The first names below a top, in order; none from outside it. */
+/* The first names in a subtree, in order; none from outside it. */
 static void
 image_next_below__random_tops__as_the_model(void **state)
 {

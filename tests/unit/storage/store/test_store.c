@@ -115,15 +115,16 @@ close_it(struct fixture *f)
 	f->store = NULL;
 }
 
-/* The owner "n<number>", below `top` if that is given. */
+/* The owner "n<number>", below `subtree` if that is given. */
 static struct blob
-name(struct fixture *f, const char *top, unsigned number)
+name(struct fixture *f, const char *subtree, unsigned number)
 {
 	char label[16];
 	struct owner owner = { 0 };
 
-	if (top != NULL)
-		assert_int_equal(owner_push(&owner, top, strlen(top)), OK);
+	if (subtree != NULL)
+		assert_int_equal(owner_push(&owner, subtree, strlen(subtree)),
+		    OK);
 	int n = snprintf(label, sizeof label, "n%u", number);
 	assert_int_equal(owner_push(&owner, label, (size_t)n), OK);
 	return (struct blob){ arena_copy(&f->arena, owner.bytes, owner.len),
@@ -425,7 +426,7 @@ static void
 store_walk__tops__exactly_those_below(void **state)
 {
 	struct fixture *f = *state;
-	struct owner top = { 0 };
+	struct owner subtree = { 0 };
 	struct seen seen = { .f = f };
 
 	assert_int_equal(open_it(f), OK);
@@ -441,15 +442,15 @@ store_walk__tops__exactly_those_below(void **state)
 	assert_int_equal(store_walk(f->store, nothing, see, &seen, &f->reason),
 	    OK);
 	assert_int_equal(seen.count, 9000);
-	assert_int_equal(owner_push(&top, "b", 1), OK);
+	assert_int_equal(owner_push(&subtree, "b", 1), OK);
 	seen = (struct seen){ .f = f };
-	assert_int_equal(store_walk(f->store, owner_blob(&top), see, &seen,
+	assert_int_equal(store_walk(f->store, owner_blob(&subtree), see, &seen,
 			     &f->reason),
 	    OK);
 	assert_int_equal(seen.count, 3000);
-	assert_int_equal(owner_push(&top, "n1", 2), OK);
+	assert_int_equal(owner_push(&subtree, "n1", 2), OK);
 	seen = (struct seen){ .f = f };
-	assert_int_equal(store_walk(f->store, owner_blob(&top), see, &seen,
+	assert_int_equal(store_walk(f->store, owner_blob(&subtree), see, &seen,
 			     &f->reason),
 	    OK);
 	assert_int_equal(seen.count, 1);
@@ -466,29 +467,29 @@ store_pending_below__written_meanwhile__none_missed(void **state)
 {
 	enum { ROUNDS = 500 };
 	struct fixture *f = *state;
-	struct owner top = { 0 };
+	struct owner subtree = { 0 };
 
 	f->config.lag_max = 2000; /* so that it writes all the time */
 	assert_int_equal(open_it(f), OK);
-	assert_int_equal(owner_push(&top, "b", 1), OK);
+	assert_int_equal(owner_push(&subtree, "b", 1), OK);
 	for (unsigned round = 1; round <= ROUNDS; round++) {
 		struct seen seen = { .f = f };
 		struct blob *waiting = NULL;
 		change(f, name(f, "a", round), nothing, txt(f, round, 20));
 		change(f, name(f, "b", round), nothing, txt(f, round, 20));
-		size_t n = store_pending_below(f->store, owner_blob(&top),
+		size_t n = store_pending_below(f->store, owner_blob(&subtree),
 		    &f->arena, &waiting);
 		for (size_t i = 0; i < n; i++)
 			assert_true(owner_is_at_or_below(waiting[i],
-			    owner_blob(&top)));
-		assert_int_equal(store_walk(f->store, owner_blob(&top), see,
+			    owner_blob(&subtree)));
+		assert_int_equal(store_walk(f->store, owner_blob(&subtree), see,
 				     &seen, &f->reason),
 		    OK);
 		assert_in_range(seen.count, round - n, round);
 	}
 	store_wait(f->store, f->at.slot);
 	struct blob *none = NULL;
-	assert_int_equal(store_pending_below(f->store, owner_blob(&top),
+	assert_int_equal(store_pending_below(f->store, owner_blob(&subtree),
 			     &f->arena, &none),
 	    0);
 }
@@ -1480,14 +1481,14 @@ change_another(void *arg, struct blob owner, const struct node *node)
 {
 	struct changing *changing = arg;
 	struct fixture *f = changing->f;
-	char top[16];
+	char subtree[16];
 
 	(void)owner;
 	(void)node;
-	snprintf(top, sizeof top, "n%u", changing->n * 7919 % MANY);
+	snprintf(subtree, sizeof subtree, "n%u", changing->n * 7919 % MANY);
 	if (changing->n++ % CHANGING != 0)
 		return OK;
-	change(f, name(f, top, changing->n), nothing, txt(f, 1, 90));
+	change(f, name(f, subtree, changing->n), nothing, txt(f, 1, 90));
 	store_wait(f->store, f->at.slot);
 	return OK;
 }
