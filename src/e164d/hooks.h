@@ -1,6 +1,7 @@
 /*
- * Opens the engine with the callbacks through which it publishes versions,
- * sends messages to other registrars, and terminates the process.
+ * Opens the engine with the callbacks through which it publishes new versions
+ * of the zone (zone/image.h), sends messages to other registrars, and
+ * terminates the process.
  */
 #ifndef E164D_HOOKS_H
 #define E164D_HOOKS_H

@@ -1,7 +1,7 @@
 /*
  * Two periodic jobs, each on its own background work queue. The trim job calls
  * trim_step continuously while there is work, and every few seconds otherwise.
- * The pool watch follows it in this file.
+ * The pool watch, in the second half of this file, reports pools that run low.
  */
 #include "e164d/periodic_jobs.h"
 

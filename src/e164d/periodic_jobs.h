@@ -1,5 +1,6 @@
 /*
- * The server's periodic background jobs: journal trimming and the pool watch.
+ * The server's periodic background jobs: journal trimming and the pool watch,
+ * which reports pools that run low (model/low_pool.h).
  *
  * The trim job compresses and deletes old changesets according to the settings
  * `journal`, `archive` and `retention` (replica/trim.h). It runs at low

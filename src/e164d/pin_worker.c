@@ -1,7 +1,9 @@
 /*
- * Replaces the clear-text PINs, port codes and key secrets of an UPDATE with
- * PIN results and records, then submits its request. Runs on the "pin" work
- * queue.
+ * Does the slow cryptography for an UPDATE, so that no clear-text secret
+ * reaches the engine. Each PIN or port code that the client presents becomes a
+ * struct pin_result (model/request.h). Each new PIN, port code or TSIG secret
+ * becomes a hashed or encrypted record. Then the request is submitted to the
+ * engine. Runs on the "pin" work queue.
  */
 #include "e164d/pin_worker.h"
 
@@ -21,9 +23,10 @@
 #include <string.h>
 
 enum {
-	/* Delay after a request that was not checked. Such requests arrive by
-	 * the thousand, and each would cost its own sync unless it shared a
-	 * batch with others. */
+	/* How long the worker sleeps after it submits a request whose PIN it
+	 * skipped because the sender is in backoff. Skipping is fast, so such
+	 * requests can arrive by the thousand. The delay lets them share a
+	 * batch and its disk sync. */
 	BATCH_MS = 20,
 	/* Time budget for one PIN. A message with less time left is dropped
 	 * unchecked; otherwise every check would finish too late during a

@@ -5,8 +5,8 @@
  *
  * The PINs of an OCN in backoff are not hashed: the request is passed on as not
  * checked, and validation refuses it. A message that has waited for PIN_WAIT_MS
- * is dropped without any effect. Port codes and new keys follow the same path,
- * but cost almost nothing.
+ * is dropped without any effect. Port codes (model/pin.h) and new keys go
+ * through the same queue, but cost almost nothing.
  *
  *	query thread         worker                           engine thread
  *	pin_worker_submit -> reads verifiers, failed attempts,

@@ -5,8 +5,9 @@
  *
  * A transfer is aborted if the secondary reads nothing within the tcp.write
  * timeout, or needs eight times that for 64 KiB, or if the transfer prevents
- * more than XFR_RETAINED_MAX bytes of old versions from being freed. While
- * other transfers are queued, the timeout is at most XFR_OVERLOAD_MS.
+ * more than XFR_RETAINED_MAX bytes of old versions of the zone (zone/image.h)
+ * from being freed. While other transfers are queued, the timeout is at most
+ * XFR_OVERLOAD_MS.
  *
  *	query thread                                worker
  *	query_answer: wants_transfer

@@ -1,4 +1,5 @@
-/* Finds the record that names an account, and hides it from clients. */
+/* Finds the record that says whose quota a name counts against (account.h), and
+ * hides it from clients. */
 #include "model/account.h"
 
 #include "dns/rdata.h"

@@ -1,7 +1,8 @@
 /*
- * The account of a private name: the carrier whose disk quota its records count
- * against (rules/quota_rule.h). Whois data and port codes name their account in
- * a record that clients never see:
+ * Records that are stored but not published (model/scope.h) count against the
+ * disk quota of one carrier, called their account (rules/quota_rule.h). Whois
+ * data and port codes (model/pin.h) name their account in a record that clients
+ * never see:
  *
  *	0 4  OCN
  *

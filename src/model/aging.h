@@ -1,7 +1,7 @@
 /*
  * A released number or block ages for some days before it can be allocated
  * again (rules/aging_rule.h). The zone publishes the end date, and a private
- * name preserves the old records:
+ * name (model/scope.h) preserves the old records:
  *
  *	N                                       TXT "aging-until=2027-02-18"
  *	12015550123.2027-02-18._aging._registry records of N, with its last ocn=

@@ -162,7 +162,8 @@ write_transaction(struct writer *w, const struct transaction *transaction)
 	write_u32(w, (uint32_t)transaction->n_changes);
 	for (size_t i = 0; i < transaction->n_changes; i++) {
 		const struct name_change *change = &transaction->changes[i];
-		/* M5: names ascend, and each change has an effect */
+		/* M5 in doc/invariants.md: names ascend, and each change has an
+		 * effect */
 		require(change_is_storable(change, i > 0 ? change - 1 : NULL));
 		write_change(w, change);
 	}

@@ -1,7 +1,8 @@
 /*
- * Counts failed attempts (wrong PINs and port codes) at private names, and
- * computes the resulting backoff. Both counters are per OCN, so a carrier that
- * guesses locks out only itself. Any thread may call these functions.
+ * Counts failed attempts (wrong PINs and port codes, model/pin.h) at private
+ * names (model/scope.h), and computes the resulting backoff. Both counters are
+ * per OCN, so a carrier that guesses locks out only itself. Any thread may call
+ * these functions.
  *
  * Per number, at <digits>._attempts._registry (for port codes: at the code's
  * own name), one record for each OCN:

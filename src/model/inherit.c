@@ -1,6 +1,6 @@
 /*
- * Classifies records by category. The categories decide what the zone serves,
- * so all registrars must compute the same ones.
+ * Classifies records by category (inherit.h). The categories decide what the
+ * zone serves, so all registrars must compute the same ones.
  */
 #include "model/inherit.h"
 

@@ -3,7 +3,7 @@
  * records from its enclosing block or number, except in the categories in which
  * it has a record of its own (zone/inheritance.h).
  *
- *	category        records
+ *	category       records
  *	call route     NAPTR sip, pstn:*, voice:*, h323, iax; TXT lrn=
  *	a service      other NAPTR, by the name before the colon
  *	an attribute   TXT attribute=value; each lock= value separately

@@ -2,11 +2,11 @@
  * The TSIG keys of administrators: their records in the state, and the keyring
  * that query threads use to verify signatures.
  *
- * A key is a private record below _key._registry, named after the key relative
- * to the root. Each new secret gets a new version. A revoked key remains as a
- * record without a secret, so that its version is never reused. The secret is
- * sealed with the cluster's key (crypto/seal.h); this folder never sees it in
- * clear text. Any thread may call these functions.
+ * A key is a private record (model/scope.h) below _key._registry, named after
+ * the key relative to the root. Each new secret gets a new version. A revoked
+ * key remains as a record without a secret, so that its version is never
+ * reused. The secret is sealed with the cluster's key (crypto/seal.h); this
+ * folder never sees it in clear text. Any thread may call these functions.
  *
  *	 0  1  layout, 1
  *	 1  4  version, 1..

@@ -1,9 +1,9 @@
 /*
- * PINs and port codes, which are stored at private names. The subscriber knows
- * the number's PIN; the registry stores only a verifier, which is a hash made
- * by crypto/pin_hash.h. A port code authorizes one OCN to port the number.
- * model/failed_attempts.h counts wrong PINs and codes. Any thread may call
- * these functions.
+ * PINs and port codes, which are stored at private names (model/scope.h). The
+ * subscriber knows the number's PIN; the registry stores only a verifier, which
+ * is a hash made by crypto/pin_hash.h. A port code is a temporary secret that
+ * authorizes one carrier (OCN) to port the number. model/failed_attempts.h
+ * counts wrong PINs and codes. Any thread may call these functions.
  *
  * Verifier, at <digits>._pin._registry, one record:
  *

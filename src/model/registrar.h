@@ -1,8 +1,8 @@
 /*
  * Cluster membership: one record per registrar, at the private name
- * <name>._registrar._registry. The record of a removed registrar remains until
- * its name gets a new id, so that no id is reused. Any thread may call these
- * functions.
+ * <name>._registrar._registry (model/scope.h). The record of a removed
+ * registrar remains until its name gets a new id, so that no id is reused. Any
+ * thread may call these functions.
  *
  *	 0  1  layout, 1
  *	 1  1  state, enum registrar_state

@@ -3,10 +3,11 @@
  * and how each command changes the signing state (model/signing.h). See RFC
  * 6781 4.1.3 and RFC 7583.
  *
- * Two clocks are involved. The signing clock stops while there is no quorum,
- * and later catches up faster than caches expire. Each wait therefore starts at
- * `now`, the time of the slot, and ends when the signing clock reaches its
- * deadline.
+ * Two clocks are involved: real time, and the signing clock, a replicated
+ * timestamp from which signatures get their validity periods. The signing clock
+ * stops while there is no quorum, and later catches up faster than caches
+ * expire. Each wait therefore starts at `now`, the time of the slot, and ends
+ * when the signing clock reaches its deadline.
  *
  *	roll      ready                 done                   old key removed
  *	 |-SPREAD-|--------ROUND---------|--------SPREAD--------|

@@ -101,7 +101,8 @@ MUST_CHECK enum status rrsets_check(struct blob rrsets);
 
 /*
  * Assert the invariants of RRsets that this process has encoded. They make the
- * encoding canonical (M2), so that equal sets of records have equal bytes:
+ * encoding canonical (M2 in doc/invariants.md), so that equal sets of records
+ * have equal bytes:
  *
  * 1. The bytes are a sequence of complete RRsets.
  * 2. Types strictly ascend, and there are at most NODE_TYPES_MAX.

@@ -1,7 +1,8 @@
 /*
  * Kinds of names. The kind of an owner decides who may write there, where its
- * records are stored, and whether they are served. Any thread may call these
- * functions.
+ * records are stored, and whether they are served. A private name is one at or
+ * below _registry: it holds internal state, such as keys and PINs, that is
+ * replicated but never served. Any thread may call these functions.
  */
 #ifndef MODEL_SCOPE_H
 #define MODEL_SCOPE_H

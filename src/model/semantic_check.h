@@ -2,7 +2,7 @@
  * Semantic checks: conditions that a name's records must meet in every state,
  * because registrars rely on them to start, to serve, and to replace stolen
  * keys. Validation refuses any request that violates them, and no registrar
- * accepts a value that does. Any thread may call this.
+ * accepts a changeset that does. Any thread may call this.
  */
 #ifndef MODEL_SEMANTIC_CHECK_H
 #define MODEL_SEMANTIC_CHECK_H

@@ -1,5 +1,6 @@
 /*
- * The DNSSEC state: the keys and the signing clock. It is one record at
+ * The DNSSEC state: the keys and the signing clock, a replicated timestamp from
+ * which signatures get their validity periods. The state is one record at
  * _dnssec._registry; a zone without it is unsigned. Signatures depend only on
  * this record and the public records, so all registrars produce identical ones
  * (doc/dnssec.md).

@@ -1,7 +1,8 @@
 /*
- * The interface through which the rules read the state: the next version of the
- * image for public names, and the store for whois and private names. Tests
- * supply a small state of their own. Only the engine thread uses it.
+ * The interface through which the rules read the state: the in-memory zone with
+ * its pending changes (zone/image.h) for public names, and the on-disk store
+ * for whois and private names (model/scope.h). Tests supply a small state of
+ * their own. Only the engine thread uses it.
  */
 #ifndef MODEL_VIEW_H
 #define MODEL_VIEW_H

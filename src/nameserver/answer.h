@@ -1,6 +1,6 @@
 /*
- * Builds the answer to a query from the image (RFC 1034 4.3.2). Query threads
- * call this.
+ * Builds the answer to a query (RFC 1034 4.3.2) from the image, the in-memory
+ * zone (zone/image.h). Query threads call this.
  */
 #ifndef NAMESERVER_ANSWER_H
 #define NAMESERVER_ANSWER_H

@@ -1,4 +1,5 @@
-/* Implements the callbacks of a view on a version of the image. */
+/* Implements the callbacks of a view (model/view.h) on a version of the
+ * in-memory zone (zone/image.h). */
 #include "nameserver/image_view.h"
 
 enum { NAMES_PER_CHECK = 256 };

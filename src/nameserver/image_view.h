@@ -1,7 +1,8 @@
 /*
- * Presents a version of the image as a view (model/view.h), so that the rules
- * can read it. It has only public names. A scan can be cancelled, because there
- * may be millions of them. One thread at a time.
+ * Presents a version of the in-memory zone (zone/image.h) as a view
+ * (model/view.h), so that the rules can read it. It has only public names. A
+ * scan can be cancelled, because there may be millions of them. One thread at a
+ * time.
  */
 #ifndef NAMESERVER_IMAGE_VIEW_H
 #define NAMESERVER_IMAGE_VIEW_H

@@ -1,6 +1,6 @@
 /*
  * Prepares a name from a message for look-up: checks that it is in the zone,
- * converts it to owner form, and extracts the number.
+ * converts it to owner form (dns/name.h), and extracts the number.
  */
 #ifndef NAMESERVER_QNAME_H
 #define NAMESERVER_QNAME_H

@@ -1,8 +1,11 @@
 /*
- * Query processing: one DNS message in, one out. This is the whole name server
- * except for the sockets. It uses no locks, no allocation and no clock. RFC
- * 1034 4.3.2, 1035, 2181, 2308, 4592, 6891, 8482, 8945. Query threads call it
- * while they hold the view's version (zone/image.h).
+ * Computes the response to one DNS query. This is the whole name server except
+ * for the sockets. It does not lock, allocate or read the clock. See RFC 1034
+ * 4.3.2, 1035, 2181, 2308, 4592, 6891, 8482 and 8945.
+ *
+ * Query threads call it. The caller passes an immutable version of the
+ * in-memory zone (zone/image.h) in struct query_view, and must keep that
+ * version alive during the call.
  */
 #ifndef NAMESERVER_QUERY_H
 #define NAMESERVER_QUERY_H

@@ -1,5 +1,6 @@
 /*
- * Writes RRsets of the image into sections of a reply. Query threads call it.
+ * Writes RRsets of the in-memory zone (zone/image.h) into sections of a reply.
+ * Query threads call it.
  */
 #ifndef NAMESERVER_SECTION_H
 #define NAMESERVER_SECTION_H

@@ -1,6 +1,7 @@
 /*
  * Extracts secrets from an UPDATE: TXT records with data at _pin.N, at _code.N
- * and below _key of an OCN. The limits of a key are not secret, and stay.
+ * and below _key of an OCN. The records that set a key's limits are not secret,
+ * and stay in the request.
  */
 #include "nameserver/update_pins.h"
 

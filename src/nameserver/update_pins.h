@@ -1,9 +1,9 @@
 /*
  * Extracts PINs, port codes and new keys from an UPDATE, so that validation
- * never sees them in clear text. A secret in a prerequisite becomes a PIN
- * result, and a new secret becomes the record that is stored for it; a worker
- * thread that hashes and encrypts fills in both. Any thread may call these
- * functions.
+ * never sees them in clear text. A secret in a prerequisite becomes a struct
+ * pin_result (model/request.h), and a new secret becomes the record that is
+ * stored for it; a worker thread that hashes and encrypts fills in both. Any
+ * thread may call these functions.
  */
 #ifndef NAMESERVER_UPDATE_PINS_H
 #define NAMESERVER_UPDATE_PINS_H

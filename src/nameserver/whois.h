@@ -1,7 +1,7 @@
 /*
  * Whois data: the private subscriber records below w.<apex>, who may read them,
- * and the answer. They are in the store rather than the image, so a worker
- * thread looks them up, not the query thread.
+ * and the answer. They are in the on-disk store rather than the in-memory zone,
+ * so a worker thread looks them up, not the query thread.
  */
 #ifndef NAMESERVER_WHOIS_H
 #define NAMESERVER_WHOIS_H

@@ -1,6 +1,7 @@
 /*
- * Starts and cancels aging by moving records between a public name and its
- * private aging name. The engine thread calls this.
+ * Starts and cancels aging by moving records between a public name and the
+ * private name that preserves them (model/aging.h). The engine thread calls
+ * this.
  */
 #include "rules/aging_rule.h"
 

@@ -1,6 +1,7 @@
 /*
- * Counts failed PIN and port code attempts in private records, and enforces the
- * backoff. The engine thread calls this.
+ * Counts failed PIN and port code attempts in private records
+ * (model/failed_attempts.h), and enforces the backoff. The engine thread calls
+ * this.
  */
 #include "rules/attempts_rule.h"
 

@@ -505,7 +505,8 @@ check_extensions(struct validation *validation, struct write_set_name *name)
 	return status;
 }
 
-/* M9: after the checks above, the name is held by this carrier or by nobody. */
+/* M9 in doc/invariants.md: after the checks above, the name is held by this
+ * carrier or by nobody. */
 static void
 ensure_own(struct validation *validation, const struct write_set_name *name)
 {

@@ -11,11 +11,11 @@
  *	another         its own      port: the request presents its PIN or port
  *	                             code, or that of the enclosing block
  *
- * A successor also counts as its predecessor. holder.h defines who holds a
- * name. A name overlaps another carrier's number above it, another carrier's
- * number or block below it, and any number below it with records of the
- * authority. The authority's records at a block without ocn=, such as
- * location=, exclude nobody.
+ * A carrier that is registered as the successor of another may act for it.
+ * holder.h defines who holds a name. A name overlaps another carrier's number
+ * above it, another carrier's number or block below it, and any number below it
+ * with records of the authority. The authority's records at a block without
+ * ocn=, such as location=, exclude nobody.
  *
  * doc/update.md explains the rules to carriers. The engine thread calls this.
  */

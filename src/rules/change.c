@@ -1,6 +1,6 @@
 /*
- * RFC 2136 3.4.2: adding and deleting records in the write set. What the RFC
- * ignores silently is ignored silently. The engine thread calls this.
+ * Adds and deletes records in the write set (RFC 2136 3.4.2). Changes that the
+ * RFC says to ignore cause no error. The engine thread calls this.
  */
 #include "rules/change.h"
 
@@ -79,8 +79,8 @@ add_soa(struct validation *validation, struct write_set_name *name, size_t at)
 			return OK;
 	} else if (!serial_newer(serial, validation->serial) ||
 	    !serial_newer(serial, validation->env->view->serial)) {
-		/* R3: two large steps in one request would wrap the serial
-		 * around */
+		/* R3 in doc/invariants.md: two large steps in one request would
+		 * wrap the serial around */
 		return OK;
 	}
 	if (serial != 0) {
@@ -382,8 +382,8 @@ is_about_holder(bool *out, struct validation *validation, size_t at)
 	return status;
 }
 
-/* R2, RFC 2136 3.4.2.3 and 3.4.2.4: no update removes the SOA or the last NS of
- * the apex. */
+/* Invariant R2, RFC 2136 3.4.2.3 and 3.4.2.4: no update removes the SOA or the
+ * last NS of the apex. */
 static void
 ensure_apex(const struct write_set *write_set)
 {

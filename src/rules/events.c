@@ -1,7 +1,7 @@
 /*
- * Compares the records before and after a transaction. All registrars must
- * derive the same events: a change here needs a new PEER_VERSION. The engine
- * thread calls this.
+ * Derives the events of a transaction by comparing the records before and after
+ * it. All registrars must derive the same events: a change here needs a new
+ * PEER_VERSION. The engine thread calls this.
  */
 #include "rules/events.h"
 

@@ -1,6 +1,6 @@
 /*
  * Derives the events of a transaction (model/event.h): what it did to numbers,
- * blocks and keys. They follow from the records before and after it, so the
+ * blocks and keys. They depend only on the records before and after it, so the
  * leader and every other registrar derive the same ones (verify.h). The leader
  * adds what no record shows: wrong PINs and how a port was authorized. The
  * engine thread calls this.

@@ -1,6 +1,7 @@
 /*
  * Looks up the attributes of a name in the write set, the holder of a number or
- * block, and the private names inside a block. The engine thread calls this.
+ * block (the carrier that has it), and the private names (model/scope.h) inside
+ * a block. The engine thread calls this.
  */
 #ifndef RULES_HOLDER_H
 #define RULES_HOLDER_H

@@ -1,6 +1,7 @@
 /*
- * Changes that follow from those of the request, and consistency rules among
- * the records of a number or block. The engine thread calls this.
+ * Adds the changes that a request implies, such as the NAPTR record for an
+ * lrn=, and checks the consistency of the records of a number or block. The
+ * engine thread calls this.
  */
 #ifndef RULES_IMPLIED_CHANGES_H
 #define RULES_IMPLIED_CHANGES_H

@@ -1,6 +1,7 @@
 /*
- * Evaluates the PINs and port codes that a request presents, and sets and voids
- * them. The engine thread calls this.
+ * Accepts or rejects the PINs and port codes (model/pin.h) that a request
+ * presents as credentials. Also stores new ones, and deletes those that a
+ * change invalidates. The engine thread calls this.
  */
 #include "rules/pin_rule.h"
 
@@ -17,8 +18,9 @@
 #include "rules/subscriber_rule.h"
 
 /*
- * Get one of the number's private names.
- * @param name_of pin_owner or attempts_owner.
+ * Load the private name (model/scope.h) that stores a number's PIN or its
+ * failed attempts.
+ * @param name_of builds that name: pin_owner or attempts_owner.
  */
 static enum status
 private_name(struct write_set_name **out, struct validation *validation,
@@ -31,9 +33,10 @@ private_name(struct write_set_name **out, struct validation *validation,
 }
 
 /*
- * Check that the PIN result refers to the number's current PIN. The handler
- * skips the check while the OCN is in backoff; such a result is valid only if
- * the backoff still applies.
+ * Refuse the request as stale if its PIN must be checked again. The PIN worker
+ * checked it earlier (e164d/pin_worker.h), and that result is out of date if
+ * the number's PIN has changed since, or if the worker skipped the check for a
+ * backoff that has now ended.
  */
 static enum status
 check_stale(struct validation *validation, const struct pin_result *result)

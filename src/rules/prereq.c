@@ -1,6 +1,6 @@
 /*
- * The five forms of a prerequisite (RFC 2136 3.2.1 to 3.2.5). The engine thread
- * calls this.
+ * Evaluates the five forms of a prerequisite (RFC 2136 3.2.1 to 3.2.5). The
+ * engine thread calls this.
  */
 #include "rules/prereq.h"
 

@@ -1,6 +1,6 @@
 /*
- * RFC 2136 3.4.1.3: class, TTL, rdata and type of each change, and the
- * registry's reserved names. The engine thread calls this.
+ * Checks the class, TTL, rdata and type of each change (RFC 2136 3.4.1.3), and
+ * protects the registry's reserved names. The engine thread calls this.
  */
 #include "rules/prescan.h"
 

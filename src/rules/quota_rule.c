@@ -1,6 +1,6 @@
 /*
- * Charges whois data to their holder's account, and enforces the per-name size
- * limits and the carriers' quotas. The engine thread calls this.
+ * Charges whois data to their holder (model/account.h), and enforces the
+ * per-name size limits and the carriers' quotas. The engine thread calls this.
  */
 #include "rules/quota_rule.h"
 

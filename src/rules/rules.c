@@ -256,7 +256,8 @@ transaction_reduce(struct validation *validation)
 	n = 0;
 	for (const struct kept_attempts *kept = validation->kept_attempts;
 	     kept != NULL; kept = kept->next) {
-		/* R1: a refused request changes no public or whois record */
+		/* R1 in doc/invariants.md: a refused request changes no public
+		 * or whois record */
 		ensure(owner_scope(kept->attempts->owner) == SCOPE_PRIVATE);
 		kept->attempts->now = kept->node;
 		if (is_changed(kept->attempts))
@@ -275,9 +276,9 @@ transaction_reduce(struct validation *validation)
 /*
  * Check after each step, in release builds too:
  * - Validation continues only if no step has refused the request, and only
- *   within the work budget (M12).
+ *   within the work budget (invariant M12).
  * - A refusal never looks like success to the client, unless it is the
- *   retransmission of an accepted request (R1, R7).
+ *   retransmission of an accepted request (invariants R1, R7).
  */
 static void
 ensure_between_steps(const struct validation *validation, enum status status)

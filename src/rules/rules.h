@@ -163,6 +163,8 @@ struct warning {
  *    changes (R3).
  * 7. `at` is 0 or an index into the request, and each stored warning refers to
  *    one of its changes.
+ *
+ * R1, R3 and M5 refer to doc/invariants.md.
  */
 struct outcome {
 	enum validated validated;

@@ -1,6 +1,6 @@
 /*
- * Executes DNSSEC signing orders, publishes the resulting keys at the apex, and
- * checks DS records. The engine thread calls this.
+ * Executes DNSSEC signing orders (signing_rule.h), publishes the resulting keys
+ * at the apex, and checks DS records. The engine thread calls this.
  */
 #include "rules/signing_rule.h"
 

@@ -1,5 +1,5 @@
-/* Reads earlier slots within the budget of one undo. The engine thread calls
- * this. */
+/* Reads earlier slots for an undo (undo.h), and limits the work that it may
+ * spend on them. The engine thread calls this. */
 #include "rules/undo_history.h"
 
 enum {

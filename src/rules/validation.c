@@ -1,6 +1,6 @@
 /*
- * Refusals, warnings and the work budget of one validation. The engine thread
- * calls this.
+ * Records the refusal and the warnings of one request, and limits the work
+ * spent on validating it. The engine thread calls this.
  */
 #include "rules/validation.h"
 

@@ -1,6 +1,8 @@
 /*
- * Applies the transactions of a changeset to one write set, and compares their
- * events with those that events_derive finds. The engine thread calls this.
+ * Checks a changeset from another registrar. It applies each transaction to a
+ * scratch copy of the affected names (write_set.h), derives the events from the
+ * changed records (events.h), and compares them with the events that the
+ * transaction reports. The engine thread calls this.
  */
 #include "rules/verify.h"
 
@@ -13,7 +15,8 @@
 
 static const char unreadable[] = "our own state cannot be read";
 
-/* Read the next event that follows from records. */
+/* Read the next event, leaving out what only the leader knows: wrong PINs, and
+ * how a port was authorized. The rest can be derived from the records. */
 static bool
 next_derived(struct event_reader *reader, struct history_event *out)
 {
@@ -47,8 +50,10 @@ are_same_events(struct blob ours, struct blob theirs)
 	return !next_derived(&b, &y);
 }
 
-/* Apply a transaction to the write set, and check it.
- * @param registrars NULL, or a table that gets the changed registrars. */
+/* Apply a transaction to the write set, and check its changes and events.
+ * @param registrars if not NULL, the transaction's membership changes are
+ * applied to this table.
+ * @return NULL if the transaction is valid, else an error message. */
 static const char *
 verify_transaction(struct write_set *write_set,
     struct registrar_table *registrars, uint64_t slot,

@@ -88,7 +88,8 @@ write_set_get(struct write_set_name **out, struct write_set *write_set,
 		*out = name;
 		return OK;
 	}
-	/* M5: a pseudo-name exists only in an UPDATE and is never stored */
+	/* M5 in doc/invariants.md: a pseudo-name exists only in an UPDATE and
+	 * is never stored */
 	require(owner_scope(owner) != SCOPE_UPDATE_ONLY);
 	grow(write_set);
 	name = arena_alloc(write_set->arena, sizeof *name);

@@ -1,8 +1,8 @@
 /*
  * The write set is the state as one request would leave it. It holds every name
- * that the request touches, loaded once from the view, with its explicit
- * records in mutable lists. It enforces no rules. It lives in one arena and
- * belongs to one thread.
+ * that the request touches, loaded once from the current state (model/view.h),
+ * with its stored, not inherited, records in mutable lists. It enforces no
+ * rules. It lives in one arena and belongs to one thread.
  *
  *	write set -> buckets[hash] -> name -> name   look-up by owner
  *	             names: all of them, in any order
@@ -84,7 +84,8 @@ struct write_set_pool {
  * Invariants:
  * 1. n_buckets is a power of two.
  * 2. `names` lists exactly n_names names. The hash table finds each of them by
- *    its owner, so no owner occurs twice. None is a pseudo-name (M5).
+ *    its owner, so no owner occurs twice. None is a pseudo-name (M5 in
+ *    doc/invariants.md).
  * 3. A decoded name has at most NODE_TYPES_MAX RRsets, all of different types.
  * 4. Each RRset has exactly `count` records, from 1 to RRSET_RECORDS_MAX.
  * 5. If a name is not written, `now` equals `before`.

@@ -1,4 +1,5 @@
-/* A hash table of memory usage by OCN, allocated in the region. */
+/* A hash table of memory usage by OCN, allocated in the image's heap
+ * (region.h). */
 #include "zone/carrier_usage.h"
 
 #include "base/check.h"

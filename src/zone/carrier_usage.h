@@ -1,7 +1,8 @@
 /*
  * Memory accounting by carrier, for quotas. A name's records are charged to the
- * carrier in their ocn=. That attribute is part of the template, so each
- * template belongs to one carrier and refers to its totals.
+ * carrier in their ocn=. That attribute is part of the name's template
+ * (template.h), so each template belongs to one carrier and refers to its
+ * totals.
  *
  *	struct image -> bucket -> struct carrier_usage -> ... -> 0
  *	template -------------------^

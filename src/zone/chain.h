@@ -1,9 +1,9 @@
 /*
- * The NSEC chain: the names of a version in the canonical order of RFC 4034
- * 6.1. It differs from owner order, where a shorter label comes first: w < ns1
- * < _ocn there, and _ocn < ns1 < w here. The chain contains every name with
- * records that is not occluded by a zone cut or a DNAME. Any thread may call
- * these functions; they allocate nothing.
+ * The NSEC chain: the names of a version of the image (image.h) in the
+ * canonical order of RFC 4034 6.1. It differs from owner order, where a shorter
+ * label comes first: w < ns1 < _ocn there, and _ocn < ns1 < w here. The chain
+ * contains every name with records that is not occluded by a zone cut or a
+ * DNAME. Any thread may call these functions; they allocate nothing.
  */
 #ifndef ZONE_CHAIN_H
 #define ZONE_CHAIN_H

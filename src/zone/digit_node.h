@@ -25,7 +25,7 @@
  * whether anything exists below one or two more digits.
  *
  * Any thread may read a node. The engine thread modifies it only while it is
- * private to the candidate.
+ * private to the candidate, the unpublished next version (image.h).
  */
 #ifndef ZONE_DIGIT_NODE_H
 #define ZONE_DIGIT_NODE_H

@@ -1,14 +1,16 @@
 /*
  * Reads the records of a name, either one RRset at a time in wire format, or
- * all at once in the encoding of model/rrset.h. Own and inherited records are
- * merged here; inheritance.h selects the sources. Starting at the outermost
- * block, each name overrides the following among the records collected so far:
+ * all at once in the encoding of model/rrset.h. The result merges the name's
+ * own records with those that it inherits from enclosing blocks and numbers
+ * (inheritance.h). The merge proceeds from the outermost block inwards. Each
+ * name adds its own records and drops these inherited ones:
  *
- * - the records in a category in which it has its own (model/inherit.h);
- * - with route=own, all NAPTR records and lrn=;
- * - a NAPTR with the order and preference of one of its own, because a client
+ * - those in a category in which it has a record (model/inherit.h);
+ * - if it has route=own, all NAPTR records and lrn=;
+ * - a NAPTR with the same order and preference as its own, because a client
  *   would pick either;
- * - a whole type, if the RRset would exceed the limits of standard secondaries.
+ * - all of a type, if the merged RRset would exceed the limits of standard
+ *   secondaries.
  *
  * The merged RRset gets the lowest TTL. Any thread may call this.
  */

@@ -1,6 +1,7 @@
 /*
- * The life cycle of versions, from image_begin to image_release, and usage
- * statistics. patch.c changes names. Engine thread only.
+ * The life cycle of the image's versions (image.h), from image_begin to
+ * image_release, and usage statistics. patch.c changes names. Engine thread
+ * only.
  */
 #include "zone/image.h"
 
@@ -256,7 +257,8 @@ image_release(struct image *image, uint64_t oldest_slot_in_use)
 		    image->oldest);
 		if (version->slot >= oldest_slot_in_use)
 			break;
-		ensure(version->next != 0); /* V1: the current one stays */
+		ensure(version->next !=
+		    0); /* V1 in doc/invariants.md: the current one stays */
 		image->oldest = version->next;
 		release_list(image, &version->retired);
 		region_free(&image->region, version->self, sizeof *version);

@@ -1,7 +1,9 @@
 /*
- * The data of a name: a reference to a template, and the values for it. This
- * file maintains the reference counts of templates and the carriers' totals.
- * The engine thread creates and frees data; any thread may expand them.
+ * Stores the records of one name in compressed form, called its data: a
+ * reference to a shared template, and the values that fill the template's gaps
+ * (template.h). Creating or freeing data updates the template's reference count
+ * and the carrier's memory usage (carrier_usage.h); only the engine thread does
+ * that. Any thread may expand data back into records.
  */
 #include "zone/region_layout.h"
 
@@ -26,7 +28,8 @@ template_unref(struct image *image, uint32_t ref, bool is_undone)
 		region_free(&image->region, ref, TEMPLATE_HEAD + template->len);
 }
 
-/* Set the carrier of a new template. @return false if the region is full. */
+/* Link a new template to the usage entry of the carrier in its ocn=.
+ * @return false if the region is full. */
 static bool
 template_set_carrier(struct image *image, struct template *template,
     const struct template_parts *parts)

@@ -1,8 +1,9 @@
 /*
- * Applies changes to the candidate by path copying. The nodes from the root to
- * a name are copied, unless the candidate already has, and the last one is
- * modified. That is at most six nodes and one path of a trie, however large the
- * zone is. Engine thread only.
+ * Applies changes to the candidate, the unpublished next version of the image
+ * (image.h), by path copying. The nodes from the root to a name are copied,
+ * unless the candidate has copied them already, and the last one is modified.
+ * That is at most six nodes and one path of a trie, however large the zone is.
+ * Engine thread only.
  */
 #include "zone/image.h"
 

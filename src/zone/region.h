@@ -11,7 +11,8 @@
  * never split or coalesced: sizes repeat, so new names reuse the blocks of
  * deleted ones.
  *
- * While a candidate is open, three lists make it possible to abort it:
+ * While a candidate (the next version, image.h) is open, three lists make it
+ * possible to abort it:
  *
  *	log       blocks that it allocated: freed by an abort
  *	own_free  blocks that it allocated and no longer needs: reused

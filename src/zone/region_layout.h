@@ -1,6 +1,7 @@
 /*
- * The internals of image.h: the structures in the region, and access to the
- * data of names.
+ * The structures that make up the image (image.h), as they are laid out in its
+ * heap, the region (region.h). Also declares the functions for a name's data,
+ * the compressed form of its records (node_data.c).
  *
  *	struct image (at offset 0) --> current, candidate: struct image_version
  *	                           --> oldest -> next -> ... -> current
@@ -34,7 +35,8 @@ struct image_version {
 	uint64_t numbers;
 	uint64_t names;
 	uint64_t records;
-	/* bit n: a pool with a prefix of n digits has or had digits= */
+	/* Bit n is set if some pool with an n-digit prefix has, or once had,
+	 * the attribute digits=. Look-ups skip the other prefix lengths. */
 	uint32_t pool_prefix_mask;
 	/* used by the engine thread only: */
 	uint32_t next;

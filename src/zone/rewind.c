@@ -1,8 +1,8 @@
 /*
- * Reconstructs an earlier state and compares it with a version. The earlier
- * records of changed names go into a small separate image, the overlay; a name
- * that had none gets an empty template there. The earlier state is the overlay
- * on top of the version.
+ * Reconstructs an earlier state and compares it with a version of the image
+ * (image.h). The earlier records of changed names go into a small separate
+ * image, the overlay; a name that had none gets an empty template there. The
+ * earlier state is the overlay on top of the version.
  *
  * The comparison descends both states at once, each with its inheritance
  * (inheritance.h). It enters a prefix only if the overlay has something there,

@@ -1,10 +1,11 @@
 /*
- * The diff between what a version serves and what an earlier state served, for
- * IXFR. Changesets contain only stored records, but one change can alter the
- * inherited and derived records of many names. So the caller reverts the
- * changes, newest first, and then reads the names that differ. The cost is
- * proportional to the number of affected names, not to the size of the zone.
- * Only one thread at a time may use a rewind.
+ * The diff between what a version of the image (image.h) serves and what an
+ * earlier state served, for IXFR. Changesets contain only stored records, but
+ * one change can alter the inherited and derived records (inheritance.h) of
+ * many names. So the caller reverts the changes, newest first, and then reads
+ * the names that differ. The cost is proportional to the number of affected
+ * names, not to the size of the zone. Only one thread at a time may use a
+ * rewind.
  */
 #ifndef ZONE_REWIND_H
 #define ZONE_REWIND_H

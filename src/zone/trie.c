@@ -1,7 +1,7 @@
 /*
  * Copy-on-write PATRICIA tries. A change copies the forks from the root down to
- * it, unless the candidate already has. The engine thread writes; any thread
- * may read.
+ * it, unless the candidate (the next version, image.h) has copied them already.
+ * The engine thread writes; any thread may read.
  */
 #include "zone/trie.h"
 

@@ -1,8 +1,9 @@
 /*
- * Two iterators over a version, both in owner order: image_walk visits all
- * names, numbers_walk only numbers and blocks. They remember their position in
- * the tree, so the cost of a step does not depend on the length of the names.
- * Only one thread at a time may use a walk.
+ * Two iterators over a version of the image (image.h), both in owner order
+ * (dns/name.h): image_walk visits all names, numbers_walk only numbers and
+ * blocks. They remember their position in the tree, so the cost of a step does
+ * not depend on the length of the names. Only one thread at a time may use a
+ * walk.
  */
 #ifndef ZONE_WALK_H
 #define ZONE_WALK_H
@@ -12,24 +13,24 @@
 
 enum walk_names {
 	WALK_STORED, /* names with stored records */
-	WALK_SERVED, /* those, and names with derived records */
+	WALK_SERVED, /* also names with derived records (inheritance.h) */
 };
 
 /* The state of a walk at one prefix of the current name. */
 struct walk_level {
 	const struct digit_node
-	    *node; /* holds its children; NULL: it has none */
+	    *node; /* of longer prefixes; NULL if none exist */
 	struct stored stored;
 	struct inheritance outer;
 	struct inheritance inner;
 	struct blob after; /* the walk resumes after these labels */
 	bool is_open;      /* the members below are set */
-	/* still to be visited: */
+	/* The children of the prefix that the walk has not visited yet: */
 	bool has_asterisk;
-	unsigned digits; /* bit d: the prefix that is longer by digit d */
+	unsigned digits; /* bit d is set for the child with digit d */
 	const struct leaf *leaf;
 	uint32_t trie;
-	struct inheritance asterisk; /* the records of '*' */
+	struct inheritance asterisk; /* what the '*' below it inherits */
 };
 
 struct image_walk {
@@ -39,7 +40,7 @@ struct image_walk {
 	const struct image_version *version;
 	enum walk_names names;
 	struct owner start;
-	size_t subtree_len; /* of its root, a prefix of `start` */
+	size_t subtree_len; /* bytes of `start` that name the subtree's root */
 	unsigned subtree_digits;
 	struct walk_level levels[TN_DIGITS_MAX + 1];
 };

@@ -192,11 +192,13 @@ class Registry:
                 and any(digits_of(other).startswith(name) for other in self.records):
             return {}
         places = {place(text) for text in own.get("NAPTR", (0, ()))[1]}
-        has = {category(rrtype, text) for rrtype in own for text in own[rrtype][1]}
+        has = {category(rrtype, text)
+               for rrtype in own for text in own[rrtype][1]}
         is_routed = value(own, "route") != "own"
         answer = dict(own)
         for rrtype, (ttl, texts) in self.answer(top).items():
-            more = {text for text in texts if category(rrtype, text) not in has and
+            more = {text for text in texts
+                    if category(rrtype, text) not in has and
                     (is_routed or rrtype != "NAPTR" and text[:4] != "lrn=") and
                     not (rrtype == "NAPTR" and place(text) in places)}
             if more and rrtype in own:

@@ -1,6 +1,6 @@
 /*
- * Sends a whole zone or list by walking a version. RRsets are copied from the
- * image directly into the message.
+ * Sends a whole zone or list by walking a version of the image (zone/image.h).
+ * RRsets are copied from the image directly into the message.
  */
 #include "nameserver/xfr/axfr.h"
 

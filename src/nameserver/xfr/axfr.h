@@ -1,9 +1,9 @@
 /*
  * Full zone transfer, one message at a time: SOA, the apex, all other names in
- * owner order, SOA (RFC 5936 2.2). It includes derived names, glue and occluded
- * names (3.5); private names and names below w are never in the image. The same
- * code sends a carrier's list: the numbers and blocks that have its ocn=. One
- * thread at a time.
+ * owner order, SOA (RFC 5936 2.2). It includes derived names
+ * (zone/inheritance.h), glue and occluded names (3.5); private names and whois
+ * data (model/scope.h) are never sent. The same code sends a carrier's list:
+ * the numbers and blocks that have its ocn=. One thread at a time.
  */
 #ifndef NAMESERVER_XFR_AXFR_H
 #define NAMESERVER_XFR_AXFR_H

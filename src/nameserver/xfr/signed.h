@@ -1,15 +1,16 @@
 /*
  * Transfers of a signed zone, one message at a time. An IXFR sends one diff,
- * from the client's serial to the version. An AXFR is the diff from an empty
- * zone.
+ * from the client's serial to the current one. An AXFR is the diff from an
+ * empty zone.
  *
  *	IXFR   SOA new | SOA old, removed.., SOA new, added.. | SOA new
  *	AXFR   SOA     |                              added.. | SOA
  *
- * A pass visits the names that the diff lists, then those in buckets that have
- * been re-signed since. It signs only what it sends, in pipelined batches:
- * while the signer's threads work on one batch, the caller's thread sends the
- * previous one and prepares the next. One thread at a time may call.
+ * A pass visits the names that the diff lists, then those whose signatures have
+ * been renewed since the client's serial; names are re-signed in hash buckets
+ * (doc/dnssec.md). It signs only what it sends, in pipelined batches: while the
+ * signer's threads work on one batch, the caller's thread sends the previous
+ * one and prepares the next. One thread at a time may call.
  */
 #ifndef NAMESERVER_XFR_SIGNED_H
 #define NAMESERVER_XFR_SIGNED_H
