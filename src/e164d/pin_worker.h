@@ -10,7 +10,7 @@
  *
  *	query thread         worker                           engine thread
  *	pin_worker_submit -> reads verifiers, failed attempts,
- *	                     fills in PIN results, submits ----> validation
+ *	                     fills in results, submits -----> validation
  *	                          ^---- ERR_STALE: pin_worker_again --'
  *
  * Any thread may call the functions.

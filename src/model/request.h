@@ -129,8 +129,7 @@ const char *request_rr_error(const struct request_rr *rr,
  * 3. Each record has a valid owner, and passes request_rr_error.
  * 4. Rdata, where the class allows it, is well formed for its type.
  * 5. It has at most REQUEST_PIN_RESULTS_MAX PIN results. Each is for a number;
- * that
- *    of a port code may also be for a block.
+ *    that of a port code may also be for a block.
  */
 void request_check_invariants(const struct request *request);
 

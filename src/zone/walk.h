@@ -18,8 +18,7 @@ enum walk_names {
 
 /* The state of a walk at one prefix of the current name. */
 struct walk_level {
-	const struct digit_node
-	    *node; /* of longer prefixes; NULL if none exist */
+	const struct digit_node *node; /* holds its children, or NULL */
 	struct stored stored;
 	struct inheritance outer;
 	struct inheritance inner;
