@@ -153,7 +153,7 @@ enum {
 	 * partition heals, a new connection works at once while an old one
 	 * waits for its next retransmission. */
 	MESSAGES_MS = 2000,
-	CALL_MS = 30000,
+	RPC_MS = 30000,
 };
 
 static void
@@ -165,7 +165,7 @@ set_option(int fd, int level, int option, int value)
 void
 link_set_timeouts(const struct link *link, enum link_timeouts timeout)
 {
-	int ms = timeout == LINK_MESSAGES ? MESSAGES_MS : CALL_MS;
+	int ms = timeout == LINK_MESSAGES ? MESSAGES_MS : RPC_MS;
 
 	set_option(link->fd, IPPROTO_TCP, TCP_USER_TIMEOUT, ms);
 	set_option(link->fd, IPPROTO_TCP, TCP_KEEPIDLE, ms / 2000);

@@ -1,7 +1,7 @@
 /*
  * Framed transport over non-blocking TLS, with buffers for unsent and partly
  * received frames. A link belongs to one thread at a time: the peers' thread
- * for messages (cluster/connection.h), or a dedicated thread for a call
+ * for messages (cluster/connection.h), or a dedicated thread for an RPC
  * (cluster/stream.h).
  *
  *	link_put -> out --link_flush--> TLS -> socket
@@ -39,7 +39,7 @@ struct link {
 /* How long the other end may be silent. */
 enum link_timeouts {
 	LINK_MESSAGES, /* short, to detect failures quickly */
-	LINK_CALL,     /* longer: the other end may wait for its disk */
+	LINK_RPC,     /* longer: the other end may wait for its disk */
 };
 
 /*

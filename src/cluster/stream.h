@@ -1,6 +1,6 @@
 /*
  * A stream is a separate connection between registrars for one long or rare
- * task (a "call"): catching up, transferring a snapshot, or joining. At each
+ * task (an RPC): catching up, transferring a snapshot, or joining. At each
  * end a dedicated thread sends and receives frames with blocking I/O.
  * Backpressure bounds the memory use, and consensus messages (cluster/peers.h)
  * never queue behind a bulk transfer.
@@ -48,10 +48,10 @@ struct peer_target {
 };
 
 /* A request, and the registrar that it goes to. */
-struct stream_call {
+struct stream_rpc {
 	const struct peer_self *self;
 	const struct peer_target *target;
-	enum peer_frame type; /* one of the calls */
+	enum peer_frame type; /* one of the RPCs */
 	struct blob request;  /* its body; PEER_FIRST_MAX bytes at most */
 	/* a descriptor that cancels the stream with ERR_CLOSED when it becomes
 	 * readable; -1: none */
@@ -60,8 +60,8 @@ struct stream_call {
 
 /*
  * Connect, check the other end's key, and send the request. For programs
- * without struct peers (e164ctl join); others use peers_call.
- * @param call only `stop` is retained.
+ * without struct peers (e164ctl join); others use peers_start_rpc.
+ * @param rpc only `stop` is retained.
  * @return OK: pass the stream to stream_close; ERR_NOT_RUNNING (no answer at
  * that address), ERR_FOREIGN (another key or cluster), ERR_REFUSED (it does not
  * know us), ERR_STALE (it says that we were removed from the cluster), ERR_BUSY
@@ -69,7 +69,7 @@ struct stream_call {
  * ERR_CLOSED, ERR_MALFORMED, ERR_IO; with reason.
  */
 MUST_CHECK enum status stream_open(struct stream **out,
-    const struct stream_call *call, struct reason *reason);
+    const struct stream_rpc *rpc, struct reason *reason);
 
 /* Turn a link into a stream, after the greeting. @param link closed with the
  * stream. */

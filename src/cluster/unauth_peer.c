@@ -5,7 +5,7 @@
  * (net/unauth.h). It ends in one of three ways:
  *
  *	messages: we return the greeting and hand it to peer.c
- *	a call:   its request goes to a dedicated thread, as a struct stream
+ *	an RPC:   its request goes to a dedicated thread, as a struct stream
  *	refused:  it lingers until the other end has read the reason
  *
  * Runs on the peers' thread.
@@ -98,12 +98,12 @@ on_greeting(struct connection *unauth)
 		return refuse(unauth, ERR_FOREIGN,
 		    "it belongs to another cluster");
 
-	bool is_call = greeting.purpose == PEER_FOR_CALL;
+	bool is_rpc = greeting.purpose == PEER_FOR_RPC;
 	unauth->registrar = greeting.registrar;
 	unauth->has_greeted = true;
 	/* a joining registrar has no id yet; its request carries an
 	 * invitation */
-	if (greeting.registrar == 0 && is_call)
+	if (greeting.registrar == 0 && is_rpc)
 		return true;
 	struct peer *peer = peer_find(peers, greeting.registrar, &unauth->key,
 	    &status);
@@ -115,7 +115,7 @@ on_greeting(struct connection *unauth)
 		    "it was removed from the cluster");
 	if (peer == NULL)
 		return refuse(unauth, status, "its key is not known");
-	if (is_call)
+	if (is_rpc)
 		return true;
 	unauth_table_leave(&peers->unauth_table, &unauth->unauth);
 	peer_self_greet(&peers->self, &unauth->link, PEER_FOR_MESSAGES);
@@ -124,12 +124,12 @@ on_greeting(struct connection *unauth)
 	return false;
 }
 
-/* --- the second frame of a call: its request */
+/* --- the second frame of an RPC: its request */
 
 struct served {
 	struct peers *peers;
 	struct link link;
-	struct peer_call call;
+	struct peer_rpc rpc;
 	uint8_t request[];
 };
 
@@ -142,7 +142,7 @@ serve(void *job, int stop)
 
 	peer_self_greet(&served->peers->self, &served->link, PEER_FOR_MESSAGES);
 	struct stream *stream = stream_from_link(&served->link, stop);
-	service->serve(service->arg, stream, &served->call);
+	service->serve(service->arg, stream, &served->rpc);
 	stream_close(stream);
 	sec_free(served);
 }
@@ -167,7 +167,7 @@ on_request(struct connection *unauth)
 		memcpy(served->request, body.data, body.len);
 	served->peers = peers;
 	served->link = unauth->link;
-	served->call = (struct peer_call){ .key = unauth->key,
+	served->rpc = (struct peer_rpc){ .key = unauth->key,
 		.type = unauth->type,
 		.from = unauth->registrar,
 		.request = { served->request, body.len } };

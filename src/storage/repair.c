@@ -92,7 +92,7 @@ ask(void *arg, struct blob request, struct stream **out, struct reason *reason)
 	struct peer_self self = { .tls = &r->tls,
 		.registrar = r->dir.identity.id };
 	struct peer_target target = { .key = r->peer->key };
-	const struct stream_call call = { .self = &self,
+	const struct stream_rpc call = { .self = &self,
 		.target = &target,
 		.type = PEER_PULL,
 		.request = request,

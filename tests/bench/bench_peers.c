@@ -142,7 +142,7 @@ measure_threads(struct peer_end *ends)
 
 static void
 serve_much(struct peer_end *end, struct stream *stream,
-    const struct peer_call *call)
+    const struct peer_rpc *call)
 {
 	uint8_t *piece = calloc(1, PIECE);
 
@@ -198,7 +198,7 @@ main(void)
 	report("peers_send to receive and back", us, TURNS);
 	measure_threads(ends);
 	ends[1].serve = serve_much;
-	if (peers_call(ends[0].peers, 2, PEER_PULL, (struct blob){ 0 },
+	if (peers_start_rpc(ends[0].peers, 2, PEER_PULL, (struct blob){ 0 },
 		measure_stream, &ends[0]) != OK)
 		never("a call");
 	peer_end_wait(&ends[0], &ends[0].n_served, 1);

@@ -35,12 +35,12 @@ enum peer_frame {
 	PEER_REQUEST = 17, /* forwarded to the leader: cluster/wire/forward.h */
 	PEER_RESULT = 18,  /* of a forwarded request */
 	PEER_DISK = 19,    /* 8 bytes: free space (replica/voter_disks.h) */
-	/* calls: the first frame of a stream */
+	/* RPCs: the first frame of a stream */
 	PEER_PULL = 32, /* changesets or a snapshot: cluster/wire/pull.h */
 	PEER_JOIN = 33, /* join with an invitation: cluster/wire/join.h */
 	/* transfer leadership: 4 bytes, the successor's id */
 	PEER_TRANSFER = 34,
-	/* answers to a call */
+	/* answers to an RPC */
 	PEER_CHANGESET = 48,   /* as in the journal */
 	PEER_STATE = 49,       /* header or trailer of a snapshot */
 	PEER_NODES = 50,       /* names of a snapshot */

@@ -77,7 +77,7 @@ greeting_read(struct greeting *out, struct blob body)
 	uint8_t purpose = read_u8(&r);
 	greeting.software.conf = read_u32(&r);
 	if (!read_version(&r, greeting.software.version) || !reader_done(&r) ||
-	    (purpose != PEER_FOR_MESSAGES && purpose != PEER_FOR_CALL))
+	    (purpose != PEER_FOR_MESSAGES && purpose != PEER_FOR_RPC))
 		return ERR_MALFORMED;
 	greeting.purpose = (enum peer_purpose)purpose;
 	*out = greeting;

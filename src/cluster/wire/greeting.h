@@ -60,7 +60,7 @@ enum {
 
 enum peer_purpose {
 	PEER_FOR_MESSAGES = 1,
-	PEER_FOR_CALL = 2, /* PULL or JOIN follows at once */
+	PEER_FOR_RPC = 2, /* PULL or JOIN follows at once */
 };
 
 enum peer_refusal {

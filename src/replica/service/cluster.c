@@ -402,17 +402,17 @@ cluster_set_members(struct cluster *cluster,
  * the stream's thread.
  */
 static void
-serve(void *arg, struct stream *stream, const struct peer_call *call)
+serve(void *arg, struct stream *stream, const struct peer_rpc *rpc)
 {
 	struct cluster *cluster = arg;
-	enum peer_frame type = call->type;
-	struct blob request = call->request;
+	enum peer_frame type = rpc->type;
+	struct blob request = rpc->request;
 	enum status status = OK;
 
 	if (type == PEER_TRANSFER)
 		status = cluster_serve_transfer(cluster, stream, request);
 	if (type == PEER_JOIN) {
-		status = cluster_admit(cluster, stream, call);
+		status = cluster_admit(cluster, stream, rpc);
 		/* an admitted registrar fetches a snapshot next */
 		if (status == OK)
 			status = stream_receive(stream, &type, &request);

@@ -206,7 +206,7 @@ begin_fetch(struct cluster *cluster, const struct engine_status *now)
 	enum status status = find_hash(cluster->service, pull.value, now,
 	    &state->fetch.hash);
 	if (status == OK)
-		status = peers_call(cluster->peers, state->registrar, PEER_PULL,
+		status = peers_start_rpc(cluster->peers, state->registrar, PEER_PULL,
 		    (struct blob){ body, writer_len(&w) }, on_stream, cluster);
 	else
 		reason_set(&reason, "this registrar cannot read that slot");

@@ -247,7 +247,7 @@ cluster_fetch(struct cluster *cluster, uint32_t from, uint64_t after_slot)
 		.from = from,
 		.may_fetch_snapshot = engine_may_fetch_snapshot(cluster->service
 								    ->engine) };
-	if (peers_call(cluster->peers, from, PEER_PULL,
+	if (peers_start_rpc(cluster->peers, from, PEER_PULL,
 		(struct blob){ body, writer_len(&w) }, receive_changesets,
 		fetch) != OK)
 		on_fetch_end(&fetch->end, cluster->service->engine);
@@ -305,7 +305,7 @@ cluster_probe(struct cluster *cluster, unsigned member, uint64_t first,
 	*probe = (struct probe){ first, result };
 	*result = ERR_BUSY;
 	if (id == engine_identity(cluster->service->engine)->id ||
-	    peers_call(cluster->peers, id, PEER_PULL,
+	    peers_start_rpc(cluster->peers, id, PEER_PULL,
 		(struct blob){ body, writer_len(&w) }, receive_probe,
 		probe) != OK)
 		receive_probe(probe, ERR_NOT_FOUND, NULL, NULL);

@@ -103,7 +103,7 @@ MUST_CHECK enum status cluster_serve_pull(struct cluster *cluster,
  * @return OK if the registrar was admitted; else close the stream.
  */
 MUST_CHECK enum status cluster_admit(struct cluster *cluster,
-    struct stream *stream, const struct peer_call *call);
+    struct stream *stream, const struct peer_rpc *rpc);
 
 /* Answer a request to transfer the leadership (cluster_transfer.c).
  * @return as stream_send. */

@@ -74,12 +74,12 @@ rejoin_error(const struct registrar_record *was, const struct join *join)
  * @param row the member with its name; may be NULL. */
 static const char *
 join_error(const struct registrar *row, const struct join *join,
-    const struct peer_call *call)
+    const struct peer_rpc *rpc)
 {
 	struct hash secret;
 
 	hash_ops_sodium.blake2b(&secret, join->secret, sizeof join->secret);
-	if (memcmp(&join->record.key, &call->key, sizeof call->key) != 0)
+	if (memcmp(&join->record.key, &rpc->key, sizeof rpc->key) != 0)
 		return "the key in the request is not the key of the "
 		       "connection";
 	if (row == NULL || row->record.id != join->record.id)
@@ -184,7 +184,7 @@ decide_join(struct cluster *cluster, const struct join *join,
  * @param slot out: the slot in which it joined. */
 static enum status
 admit(struct cluster *cluster, const struct join *join,
-    const struct peer_call *call, uint64_t *slot, struct reason *reason)
+    const struct peer_rpc *rpc, uint64_t *slot, struct reason *reason)
 {
 	struct join_request own = { .submission.status = OK };
 	struct submission *submission = &own.submission;
@@ -195,7 +195,7 @@ admit(struct cluster *cluster, const struct join *join,
 	enum status status = read_state(cluster->service, &now, join->name,
 	    &submission->arena);
 	if (status == OK)
-		error = join_error(now.row, join, call);
+		error = join_error(now.row, join, rpc);
 	if (status == OK && error == NULL && was_admitted(now.row, join)) {
 		*slot = now.row->record.slot;
 	} else if (status == OK && error == NULL) {
@@ -234,20 +234,20 @@ send_welcome(const struct cluster *cluster, struct stream *stream,
 
 enum status
 cluster_admit(struct cluster *cluster, struct stream *stream,
-    const struct peer_call *call)
+    const struct peer_rpc *rpc)
 {
 	struct reason reason = { "" };
 	struct join join;
 	uint64_t slot = 0;
 
-	enum status status = join_read(&join, call->request);
+	enum status status = join_read(&join, rpc->request);
 	if (status != OK)
 		return status;
-	status = admit(cluster, &join, call, &slot, &reason);
+	status = admit(cluster, &join, rpc, &slot, &reason);
 	/* An earlier attempt by the same registrar may have been decided in the
 	 * meantime, in which case a retry succeeds. */
 	if (status == ERR_REFUSED)
-		status = admit(cluster, &join, call, &slot, &reason);
+		status = admit(cluster, &join, rpc, &slot, &reason);
 	if (status == OK)
 		return send_welcome(cluster, stream, slot);
 	enum status sent = cluster_send_end(stream, status, 0, reason.text);

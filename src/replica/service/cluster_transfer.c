@@ -175,7 +175,7 @@ ask_leader(struct service *service, uint32_t leader, uint32_t wanted,
 		return hand_over(service, wanted, reason);
 	write_u32(&w, wanted);
 	sem_init(&question.is_done, 0, 0);
-	if (peers_call(service->cluster->peers, leader, PEER_TRANSFER,
+	if (peers_start_rpc(service->cluster->peers, leader, PEER_TRANSFER,
 		(struct blob){ body, sizeof body }, receive_answer,
 		&question) != OK)
 		sem_post(&question.is_done);

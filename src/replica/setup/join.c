@@ -170,13 +170,13 @@ make_directory(struct joining *joining, struct reason *reason)
 /* Connect to the registrar that made the invitation.
  * @param id ours; 0: we have none yet. */
 static enum status
-call(struct joining *joining, uint32_t id, enum peer_frame type,
+open_rpc(struct joining *joining, uint32_t id, enum peer_frame type,
     struct blob request, struct reason *reason)
 {
 	const struct invitation *invitation = &joining->options->invitation;
 	struct peer_self self = { .tls = &joining->tls, .registrar = id };
 	struct peer_target target = { .key = invitation->key };
-	const struct stream_call how = { .self = &self,
+	const struct stream_rpc how = { .self = &self,
 		.target = &target,
 		.type = type,
 		.request = request,
@@ -253,7 +253,7 @@ present_invitation(struct joining *joining, struct reason *reason)
 	if (status != OK)
 		return status;
 	join_write(&w, &join);
-	status = call(joining, 0, PEER_JOIN,
+	status = open_rpc(joining, 0, PEER_JOIN,
 	    (struct blob){ request, writer_len(&w) }, reason);
 	if (status == ERR_NOT_RUNNING || status == ERR_TIMED_OUT) {
 		const struct reason why = *reason;
@@ -280,7 +280,7 @@ request_snapshot(void *arg, struct blob request, struct stream **out,
 
 	enum status status = joining->stream != NULL ?
 	    stream_send(joining->stream, PEER_PULL, request) :
-	    call(joining, joining->options->invitation.id, PEER_PULL, request,
+	    open_rpc(joining, joining->options->invitation.id, PEER_PULL, request,
 		reason);
 	*out = joining->stream;
 	return status;

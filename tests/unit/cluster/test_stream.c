@@ -51,7 +51,7 @@ receive_all(void *arg, enum status status, struct stream *stream,
 
 static void
 give_pieces(struct peer_end *end, struct stream *stream,
-    const struct peer_call *call)
+    const struct peer_rpc *call)
 {
 	static uint8_t piece[PIECE];
 	enum status status = OK;
@@ -73,7 +73,7 @@ give_pieces(struct peer_end *end, struct stream *stream,
 /* Rule: what one end sends the other receives, in order, to the end; what was
  * not flushed goes out when serve returns. */
 static void
-peers_call__pull__all_received(void **state)
+peers_start_rpc__pull__all_received(void **state)
 {
 	struct peer_end ends[2];
 	struct seen seen = { .end = &ends[0] };
@@ -82,10 +82,10 @@ peers_call__pull__all_received(void **state)
 	peer_ends_open(ends, 2);
 	ends[1].serve = give_pieces;
 	peer_ends_meet(ends, 2);
-	assert_int_equal(peers_call(ends[0].peers, 3, PEER_PULL, BLOB("all"),
+	assert_int_equal(peers_start_rpc(ends[0].peers, 3, PEER_PULL, BLOB("all"),
 			     receive_all, &seen),
 	    ERR_NOT_FOUND);
-	assert_int_equal(peers_call(ends[0].peers, 2, PEER_PULL, BLOB("all"),
+	assert_int_equal(peers_start_rpc(ends[0].peers, 2, PEER_PULL, BLOB("all"),
 			     receive_all, &seen),
 	    OK);
 	peer_end_wait(&ends[0], &seen.n_done, 1);
@@ -99,7 +99,7 @@ peers_call__pull__all_received(void **state)
 /* Sends until it is told to end. */
 static void
 give_for_ever(struct peer_end *end, struct stream *stream,
-    const struct peer_call *call)
+    const struct peer_rpc *call)
 {
 	static const uint8_t piece[PIECE];
 	enum status status = OK;
@@ -147,7 +147,7 @@ peers_close__serving__ends(void **state)
 	peer_ends_open(ends, 2);
 	ends[1].serve = give_for_ever;
 	peer_ends_meet(ends, 2);
-	assert_int_equal(peers_call(ends[0].peers, 2, PEER_PULL, BLOB("all"),
+	assert_int_equal(peers_start_rpc(ends[0].peers, 2, PEER_PULL, BLOB("all"),
 			     receive_nothing, &seen),
 	    OK);
 	peer_end_wait(&ends[0], &seen.n_done, 1);
@@ -175,7 +175,7 @@ peers_close__calling__ends(void **state)
 	peer_ends_open(ends, 2);
 	ends[1].serve = give_for_ever;
 	peer_ends_meet(ends, 2);
-	assert_int_equal(peers_call(ends[0].peers, 2, PEER_PULL, BLOB("all"),
+	assert_int_equal(peers_start_rpc(ends[0].peers, 2, PEER_PULL, BLOB("all"),
 			     receive_all, &seen),
 	    OK);
 	peer_end_wait(&ends[1], &ends[1].n_begun, 1);
@@ -189,7 +189,7 @@ peers_close__calling__ends(void **state)
 /* Says nothing until it is told to end. */
 static void
 keep_waiting(struct peer_end *end, struct stream *stream,
-    const struct peer_call *call)
+    const struct peer_rpc *call)
 {
 	enum peer_frame type = PEER_NODES;
 	struct blob body = { 0 };
@@ -204,10 +204,10 @@ keep_waiting(struct peer_end *end, struct stream *stream,
 
 /* Rule: their number is limited, at both ends. */
 static void
-peers_call__too_many__busy(void **state)
+peers_start_rpc__too_many__busy(void **state)
 {
 	struct peer_end ends[2];
-	struct seen seen[PEERS_CALLS_MAX + 1] = { { .n_done = 0 } };
+	struct seen seen[PEERS_RPCS_MAX + 1] = { { .n_done = 0 } };
 	struct stream *stream = NULL;
 	struct reason reason = { "" };
 
@@ -215,19 +215,19 @@ peers_call__too_many__busy(void **state)
 	peer_ends_open(ends, 2);
 	ends[1].serve = keep_waiting;
 	peer_ends_meet(ends, 2);
-	for (unsigned i = 0; i < PEERS_CALLS_MAX; i++) {
+	for (unsigned i = 0; i < PEERS_RPCS_MAX; i++) {
 		seen[i].end = &ends[0];
-		assert_int_equal(peers_call(ends[0].peers, 2, PEER_PULL,
+		assert_int_equal(peers_start_rpc(ends[0].peers, 2, PEER_PULL,
 				     BLOB("all"), receive_all, &seen[i]),
 		    OK);
 		peer_end_wait(&ends[1], &ends[1].n_begun, i + 1);
 	}
-	assert_int_equal(peers_call(ends[0].peers, 2, PEER_PULL, BLOB("all"),
-			     receive_all, &seen[PEERS_CALLS_MAX]),
+	assert_int_equal(peers_start_rpc(ends[0].peers, 2, PEER_PULL, BLOB("all"),
+			     receive_all, &seen[PEERS_RPCS_MAX]),
 	    ERR_BUSY);
 	struct peer_self self = { .tls = &ends[0].tls, .registrar = 1 };
 	memcpy(self.cluster, peer_end_cluster, sizeof self.cluster);
-	struct stream_call call = { .self = &self,
+	struct stream_rpc call = { .self = &self,
 		.type = PEER_PULL,
 		.target = &ends[1].entry.target,
 		.stop = -1 };
@@ -239,10 +239,10 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(peers_call__pull__all_received),
+		cmocka_unit_test(peers_start_rpc__pull__all_received),
 		cmocka_unit_test(peers_close__serving__ends),
 		cmocka_unit_test(peers_close__calling__ends),
-		cmocka_unit_test(peers_call__too_many__busy),
+		cmocka_unit_test(peers_start_rpc__too_many__busy),
 	};
 
 	log_configure(LOG_FORMAT_TEXT, LOG_LEVEL_ERROR);

@@ -9,7 +9,7 @@
 
 static void
 answer_joiner(struct peer_end *end, struct stream *stream,
-    const struct peer_call *call)
+    const struct peer_rpc *call)
 {
 	assert_int_equal(call->from, 0);
 	assert_int_equal(call->type, PEER_JOIN);
@@ -33,7 +33,7 @@ stream_open__unknown_client__may_join_only(void **state)
 	ends[0].serve = answer_joiner;
 	struct peer_self self = { .tls = &ends[1].tls };
 	memcpy(self.cluster, peer_end_cluster, sizeof self.cluster);
-	struct stream_call call = { .self = &self,
+	struct stream_rpc call = { .self = &self,
 		.type = PEER_PULL,
 		.target = &ends[0].entry.target,
 		.stop = -1 };
@@ -63,7 +63,7 @@ stream_open__wrong_one__refused(void **state)
 	peer_ends_open(ends, 3);
 	struct peer_self self = { .tls = &ends[0].tls, .registrar = 1 };
 	struct peer_target target = ends[1].entry.target;
-	struct stream_call call = {
+	struct stream_rpc call = {
 		.self = &self, .type = PEER_PULL, .target = &target, .stop = -1
 	};
 	assert_int_equal(stream_open(&stream, &call, &reason), ERR_FOREIGN);

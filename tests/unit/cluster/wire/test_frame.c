@@ -57,7 +57,7 @@ greeting_read__foreign__checked(void **state)
 {
 	struct greeting in = { .cluster = "0123456789abcde",
 		.registrar = 7,
-		.purpose = PEER_FOR_CALL };
+		.purpose = PEER_FOR_RPC };
 	struct greeting out = { .registrar = 0 };
 	uint8_t bytes[GREETING_MAX];
 	struct blob body = { bytes, GREETING_LEN };
@@ -67,7 +67,7 @@ greeting_read__foreign__checked(void **state)
 	assert_int_equal(greeting_read(&out, body), OK);
 	assert_memory_equal(out.cluster, in.cluster, sizeof in.cluster);
 	assert_int_equal(out.registrar, 7);
-	assert_int_equal(out.purpose, PEER_FOR_CALL);
+	assert_int_equal(out.purpose, PEER_FOR_RPC);
 	body.len--;
 	assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
 	body.len++;
@@ -91,7 +91,7 @@ greeting_read__hostile_version__refused(void **state)
 {
 	static const char harmful[] = { '\0', '\n', '\033', ' ', '|', '"', '%',
 		'\377' };
-	const struct greeting in = { .purpose = PEER_FOR_CALL,
+	const struct greeting in = { .purpose = PEER_FOR_RPC,
 		.software.version = "10.2.0~rc1+Debian-1234567890123" };
 	struct greeting out;
 	uint8_t bytes[GREETING_MAX + 1];
