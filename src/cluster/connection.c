@@ -125,7 +125,7 @@ connection_flush(struct connection *connection)
 }
 
 void
-connection_turn(struct connection *connection, short what)
+connection_begin_turn(struct connection *connection, short what)
 {
 	connection->records_left = TURN_RECORDS;
 	connection->has_more = true;
@@ -175,11 +175,11 @@ read_record(struct connection *connection)
 	struct link *link = &connection->link;
 
 	lock(connection);
-	enum tls_result turn = link_fill(link);
+	enum tls_result result = link_fill(link);
 	connection->has_more = link->tls->ops->has_more(link->session);
 	unlock(connection);
 	connection->records_left--;
-	return turn;
+	return result;
 }
 
 static enum connection_event

@@ -70,7 +70,7 @@ struct connection {
 
 /* Called by libevent with the connection as argument. */
 struct connection_callbacks {
-	event_callback_fn ready;   /* call connection_turn */
+	event_callback_fn ready;   /* call connection_begin_turn */
 	event_callback_fn expired; /* the deadline has passed */
 };
 
@@ -94,7 +94,7 @@ void connection_set_deadline(struct connection *connection, uint32_t ms);
 
 /* Begin a turn: call this first in the `ready` callback. Flushes queued
  * output. */
-void connection_turn(struct connection *connection, short what);
+void connection_begin_turn(struct connection *connection, short what);
 
 /* Return the next event. A turn reads a bounded number of TLS records, and then
  * yields to the other connections. */

@@ -96,10 +96,10 @@ link_flush(struct link *link)
 {
 	while (link_queued(link) > 0) {
 		size_t put = 0;
-		enum tls_result turn = link->tls->ops->write(link->session,
+		enum tls_result result = link->tls->ops->write(link->session,
 		    link->out.data + link->out.start, link_queued(link), &put);
-		if (turn != TLS_DONE)
-			return turn;
+		if (result != TLS_DONE)
+			return result;
 		consume(&link->out, put);
 	}
 	return TLS_DONE;
@@ -113,11 +113,11 @@ link_fill(struct link *link)
 	consume(&link->in, 0); /* free the frame from link_next */
 	uint8_t *p = reserve(&link->in, RECORD_MAX);
 
-	enum tls_result turn = link->tls->ops->read(link->session, p,
+	enum tls_result result = link->tls->ops->read(link->session, p,
 	    RECORD_MAX, &got);
-	if (turn == TLS_DONE)
+	if (result == TLS_DONE)
 		link->in.end += got;
-	return turn;
+	return result;
 }
 
 enum status

@@ -249,7 +249,7 @@ on_ready(int fd, short what, void *arg)
 	bool is_ours = true;
 
 	(void)fd;
-	connection_turn(unauth, what);
+	connection_begin_turn(unauth, what);
 	while (is_ours) {
 		switch (connection_next(unauth)) {
 		case CONNECTION_FIRST_BYTES:

@@ -49,9 +49,9 @@ open_socket(const struct exchange_server *server)
 
 /* @return false if the connection has ended or the deadline has passed. */
 static bool
-tls_wait(const struct connection *connection, enum tls_result turn)
+tls_wait(const struct connection *connection, enum tls_result result)
 {
-	return tls_await(connection->fd, -1, turn, connection->deadline_ms) ==
+	return tls_await(connection->fd, -1, result, connection->deadline_ms) ==
 	    OK;
 }
 
@@ -112,7 +112,7 @@ begin_tls(struct connection *connection, const struct exchange_server *server,
 	const int at_once = 1;
 	char text[NET_ADDRESS_TEXT];
 	char pins[2][TLS_PIN_TEXT];
-	enum tls_result turn;
+	enum tls_result result;
 	struct hash key;
 
 	(void)setsockopt(connection->fd, IPPROTO_TCP, TCP_NODELAY, &at_once,
@@ -124,10 +124,10 @@ begin_tls(struct connection *connection, const struct exchange_server *server,
 	if (connection->session == NULL)
 		check_fail("memory", "a TLS session", __FILE__, __LINE__);
 	do {
-		turn = connection->ops->handshake(connection->session);
-	} while (tls_wait(connection, turn) && turn != TLS_DONE);
+		result = connection->ops->handshake(connection->session);
+	} while (tls_wait(connection, result) && result != TLS_DONE);
 	net_address_format(text, sizeof text, &server->address);
-	if (turn != TLS_DONE ||
+	if (result != TLS_DONE ||
 	    !connection->ops->peer_key(connection->session, &key)) {
 		reason_set(reason,
 		    "nothing was sent: %s does not speak DNS over TLS; use an "

@@ -30,9 +30,9 @@ await(int fd, int stop, short events, uint64_t deadline_ms)
 }
 
 enum status
-tls_await(int fd, int stop, enum tls_result turn, uint64_t deadline_ms)
+tls_await(int fd, int stop, enum tls_result result, uint64_t deadline_ms)
 {
-	switch (turn) {
+	switch (result) {
 	case TLS_DONE:
 		return OK;
 	case TLS_WANT_READ:

@@ -72,7 +72,7 @@ struct tls {
  * @return OK: retry the call, or continue after TLS_DONE; ERR_CLOSED (the
  * session is over, or `stop` is readable), ERR_TIMED_OUT, ERR_IO.
  */
-MUST_CHECK enum status tls_await(int fd, int stop, enum tls_result turn,
+MUST_CHECK enum status tls_await(int fd, int stop, enum tls_result result,
     uint64_t deadline_ms);
 
 #endif

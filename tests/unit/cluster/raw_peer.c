@@ -22,13 +22,13 @@ await(struct link *link, short events)
 
 /* @return false: the call need not be repeated. */
 static bool
-await_turn(struct link *link, enum tls_result turn)
+await_turn(struct link *link, enum tls_result result)
 {
-	if (turn == TLS_WANT_READ)
+	if (result == TLS_WANT_READ)
 		await(link, POLLIN);
-	if (turn == TLS_WANT_WRITE)
+	if (result == TLS_WANT_WRITE)
 		await(link, POLLOUT);
-	return turn == TLS_WANT_READ || turn == TLS_WANT_WRITE;
+	return result == TLS_WANT_READ || result == TLS_WANT_WRITE;
 }
 
 void
@@ -50,11 +50,11 @@ raw_peer_begin(struct link *link, const struct tls *tls,
 bool
 raw_peer_handshake(struct link *link)
 {
-	enum tls_result turn = link->tls->ops->handshake(link->session);
+	enum tls_result result = link->tls->ops->handshake(link->session);
 
-	while (await_turn(link, turn))
-		turn = link->tls->ops->handshake(link->session);
-	return turn == TLS_DONE;
+	while (await_turn(link, result))
+		result = link->tls->ops->handshake(link->session);
+	return result == TLS_DONE;
 }
 
 void
@@ -69,14 +69,14 @@ bool
 raw_peer_send(struct link *link, const void *data, size_t len)
 {
 	const uint8_t *at = data;
-	enum tls_result turn = TLS_DONE;
+	enum tls_result result = TLS_DONE;
 
 	while (len > 0) {
 		size_t put = 0;
-		turn = link->tls->ops->write(link->session, at, len, &put);
+		result = link->tls->ops->write(link->session, at, len, &put);
 		at += put;
 		len -= put;
-		if (turn != TLS_DONE && !await_turn(link, turn))
+		if (result != TLS_DONE && !await_turn(link, result))
 			return false;
 	}
 	return true;
@@ -89,11 +89,11 @@ raw_peer_read(struct link *link, void *data, size_t len)
 
 	while (len > 0) {
 		size_t got = 0;
-		enum tls_result turn = link->tls->ops->read(link->session, at,
+		enum tls_result result = link->tls->ops->read(link->session, at,
 		    len, &got);
 		at += got;
 		len -= got;
-		if (turn != TLS_DONE && !await_turn(link, turn))
+		if (result != TLS_DONE && !await_turn(link, result))
 			return false;
 	}
 	return true;
@@ -119,8 +119,8 @@ raw_peer_receive(struct link *link, enum peer_frame *type, struct blob *body)
 		enum status status = link_next(link, type, body);
 		if (status != ERR_NOT_FOUND)
 			return status;
-		enum tls_result turn = link_fill(link);
-		if (turn != TLS_DONE && !await_turn(link, turn))
+		enum tls_result result = link_fill(link);
+		if (result != TLS_DONE && !await_turn(link, result))
 			return ERR_CLOSED;
 	}
 }
