@@ -4,7 +4,7 @@
 #include "api/changes_read.h"
 
 #include "api/changes_format.h"
-#include "base/sys/span.h"
+#include "base/sys/duration.h"
 #include "model/changeset.h"
 #include "replica/engine.h"
 #include "storage/journal/journal.h"
@@ -90,7 +90,7 @@ changes_read(struct service *service, const struct changes_order *order,
 		slot = now.slot_first;
 	enum status status = put_slots(service, order, sink, &slot, last);
 	while (order->is_following && status == OK) {
-		span_sleep(FOLLOW_MS);
+		duration_sleep(FOLLOW_MS);
 		status = sink->is_over(sink->arg) ?
 		    ERR_CLOSED :
 		    put_slots(service, order, sink, &slot,

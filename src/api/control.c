@@ -5,7 +5,7 @@
 #include "api/internal.h"
 
 #include "base/sys/log.h"
-#include "base/sys/span.h"
+#include "base/sys/duration.h"
 #include "base/sys/thread.h"
 #include "base/xalloc.h"
 
@@ -183,7 +183,7 @@ control_accept(struct control *control)
 	} else if (errno != EAGAIN && errno != EINTR && errno != ECONNABORTED) {
 		/* no file descriptor is free */
 		fd_exhaustion_failed(&control->exhaustion, errno);
-		span_sleep(ACCEPT_RETRY_MS);
+		duration_sleep(ACCEPT_RETRY_MS);
 	}
 }
 
@@ -208,7 +208,7 @@ start(struct control **out, const struct conf *conf, struct service *service,
 		return status;
 	}
 	pthread_mutex_init(&control->mutex, NULL);
-	span_cond_init(&control->session_ended);
+	duration_cond_init(&control->session_ended);
 	*out = control;
 	return OK;
 }
@@ -230,7 +230,7 @@ control_start_status(struct control **out, const struct conf *conf,
 void
 control_stop(struct control *control)
 {
-	const struct timespec until = span_end(DRAIN_MS);
+	const struct timespec until = duration_deadline(DRAIN_MS);
 	struct session *session;
 	int rc = 0;
 

@@ -9,7 +9,7 @@
 #include "api/number_search.h"
 #include "api/pin_list.h"
 #include "base/sys/clock.h"
-#include "base/sys/span.h"
+#include "base/sys/duration.h"
 #include "base/xalloc.h"
 #include "dns/rdata.h"
 #include "dns/tn.h"
@@ -255,7 +255,7 @@ await_slot(struct long_reply *reply, uint64_t slot)
 {
 	struct service *service = reply->session->control->service;
 
-	for (unsigned n = 0;; n++, span_sleep(AWAIT_MS)) {
+	for (unsigned n = 0;; n++, duration_sleep(AWAIT_MS)) {
 		const uint64_t last = service_history_last(service);
 		if (slot <= last)
 			return OK;

@@ -46,8 +46,8 @@ src_libsys_a_SOURCES = \
 	src/base/sys/memory.h \
 	src/base/sys/parallel_sync.c \
 	src/base/sys/parallel_sync.h \
-	src/base/sys/span.c \
-	src/base/sys/span.h \
+	src/base/sys/duration.c \
+	src/base/sys/duration.h \
 	src/base/sys/thread.c \
 	src/base/sys/thread.h \
 	src/base/sys/tls.c \

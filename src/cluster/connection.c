@@ -4,7 +4,7 @@
 #include "cluster/connection.h"
 
 #include "base/sys/clock.h"
-#include "base/sys/span.h"
+#include "base/sys/duration.h"
 #include "base/xalloc.h"
 
 #include <stdlib.h>
@@ -73,7 +73,7 @@ connection_hand_over(struct connection *connection, struct event_base *base,
 void
 connection_set_deadline(struct connection *connection, uint32_t ms)
 {
-	struct timeval left = span_timeval(ms);
+	struct timeval left = duration_timeval(ms);
 
 	event_add(&connection->deadline, &left);
 }

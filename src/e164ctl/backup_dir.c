@@ -4,7 +4,7 @@
 #include "base/check.h"
 #include "base/sys/clock.h"
 #include "base/sys/file.h"
-#include "base/sys/span.h"
+#include "base/sys/duration.h"
 #include "base/text.h"
 #include "storage/journal/zstd_file.h"
 
@@ -210,7 +210,7 @@ new_path(struct backup_dir *dir, uint64_t slot)
 	char time[TIME_TEXT];
 	char name[TIME_TEXT + 40];
 
-	for (;; span_sleep(NAME_WAIT_MS)) {
+	for (;; duration_sleep(NAME_WAIT_MS)) {
 		time_format(time, clock_wall_ms());
 		snprintf(name, sizeof name,
 		    "%.13s%.2s%.3s-slot%" PRIu64 ".backup", time, time + 14,

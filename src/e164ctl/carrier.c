@@ -12,7 +12,7 @@
 #include "base/check.h"
 #include "base/quick_hash.h"
 #include "base/sys/clock.h"
-#include "base/sys/span.h"
+#include "base/sys/duration.h"
 #include "base/text.h"
 #include "crypto/crypto.h"
 #include "dns/message.h"
@@ -672,7 +672,7 @@ rehearse_and_wait(struct job *job, const struct command_update *command)
 	 * forward. The monotonic one may drift a little. */
 	while (clock_wall_ms() < at_ms ||
 	    clock_mono_ms() + offset_ms + DRIFT_MS < at_ms)
-		span_sleep(WAIT_STEP_MS);
+		duration_sleep(WAIT_STEP_MS);
 	return EXIT_DONE;
 }
 

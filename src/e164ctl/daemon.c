@@ -5,7 +5,7 @@
 #include "e164ctl/tool.h"
 
 #include "base/sys/clock.h"
-#include "base/sys/span.h"
+#include "base/sys/duration.h"
 #include "base/text.h"
 
 #include <getopt.h>
@@ -155,7 +155,7 @@ wait_ready(const struct tool *tool, uint64_t slot, uint64_t until_ms)
 		if (status == ERR_REFUSED)
 			return tool_fail(status, &reason);
 		if (clock_mono_ms() < until_ms) {
-			span_sleep(WAIT_STEP_MS);
+			duration_sleep(WAIT_STEP_MS);
 			continue;
 		}
 		if (status != OK) {
@@ -252,7 +252,7 @@ run_scrub(const struct tool *tool)
 		else if (clock_mono_ms() >= until_ms)
 			return tool_fail(status, &reason);
 		is_running = status == OK && message_flag(reply, "running");
-		span_sleep(WAIT_STEP_MS);
+		duration_sleep(WAIT_STEP_MS);
 	}
 	const char *text = message_text(reply, "text");
 	const bool is_corrupt = message_flag(reply, "corrupt");

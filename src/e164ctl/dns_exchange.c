@@ -5,7 +5,7 @@
 
 #include "base/check.h"
 #include "base/sys/clock.h"
-#include "base/sys/span.h"
+#include "base/sys/duration.h"
 #include "crypto/crypto.h"
 #include "crypto/tls.h"
 
@@ -30,7 +30,7 @@ struct connection {
 static int
 open_socket(const struct exchange_server *server)
 {
-	const struct timeval limit = span_timeval(server->limit_ms);
+	const struct timeval limit = duration_timeval(server->limit_ms);
 	const struct sockaddr *address = (const struct sockaddr *)&server
 					     ->address.storage;
 	int fd = socket(address->sa_family, SOCK_STREAM | SOCK_CLOEXEC, 0);

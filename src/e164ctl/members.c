@@ -9,7 +9,7 @@
 
 #include "base/sys/clock.h"
 #include "base/sys/file.h"
-#include "base/sys/span.h"
+#include "base/sys/duration.h"
 #include "crypto/crypto.h"
 #include "replica/setup/join.h"
 #include "replica/setup/recover.h"
@@ -78,7 +78,7 @@ wait_settled(const struct tool *tool)
 		is_settled = status == OK && message_flag(reply, "settled");
 		message_destroy(reply);
 		if (!is_settled)
-			span_sleep(SETTLE_STEP_MS);
+			duration_sleep(SETTLE_STEP_MS);
 	}
 	if (is_settled)
 		return EXIT_DONE;

@@ -6,7 +6,7 @@
 #include "base/check.h"
 #include "base/sys/clock.h"
 #include "base/sys/file.h"
-#include "base/sys/span.h"
+#include "base/sys/duration.h"
 #include "base/xalloc.h"
 #include "crypto/crypto.h"
 #include "crypto/key_file.h"
@@ -248,7 +248,7 @@ remote_ask(const struct remote *remote, struct remote_message *m,
 		if (n == ATTEMPTS || remote->key.mac == NULL ||
 		    !is_unknown(status, reply))
 			return status;
-		span_sleep(PAUSE_MS);
+		duration_sleep(PAUSE_MS);
 	}
 }
 

@@ -2,7 +2,7 @@
 #include "e164ctl/soa_probe.h"
 
 #include "base/sys/clock.h"
-#include "base/sys/span.h"
+#include "base/sys/duration.h"
 #include "crypto/crypto.h"
 #include "replica/service/secondary_check.h"
 
@@ -18,7 +18,7 @@ soa_probe(uint32_t *serial, const struct net_address *server,
     const struct dname *zone, uint64_t end_ms)
 {
 	const struct sockaddr *to = (const struct sockaddr *)&server->storage;
-	const struct timeval limit = span_timeval(AGAIN_MS);
+	const struct timeval limit = duration_timeval(AGAIN_MS);
 	uint8_t query[SOA_QUERY_MAX];
 	uint8_t answer[NET_UDP_SPACE];
 	bool has_come = false;

@@ -8,7 +8,7 @@
 #include "e164d/pin_worker.h"
 
 #include "base/sys/clock.h"
-#include "base/sys/span.h"
+#include "base/sys/duration.h"
 #include "base/xalloc.h"
 #include "crypto/crypto.h"
 #include "crypto/key_file.h"
@@ -298,7 +298,7 @@ run_turn(void *arg)
 	/* the job may be gone after this call */
 	engine_thread_submit(worker->service->engine_thread, job->submission);
 	if (must_wait)
-		span_sleep(BATCH_MS);
+		duration_sleep(BATCH_MS);
 }
 
 /* --- for other threads */

@@ -6,7 +6,7 @@
 #include "net/thread_state.h"
 
 #include "base/sys/log.h"
-#include "base/sys/span.h"
+#include "base/sys/duration.h"
 #include "net/tcp.h"
 
 #include <errno.h>
@@ -176,7 +176,7 @@ schedule_limits(struct thread *thread)
 		ms = CHECK_MIN_MS;
 	if (ms > CHECK_MAX_MS)
 		ms = CHECK_MAX_MS;
-	struct timeval wait = span_timeval(ms);
+	struct timeval wait = duration_timeval(ms);
 	if (!event_pending(&thread->limits_event, EV_TIMEOUT, NULL))
 		event_add(&thread->limits_event, &wait);
 }

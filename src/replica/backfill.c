@@ -14,10 +14,10 @@
 static enum status
 save(struct backfill *backfill, struct reason *reason)
 {
-	struct journal_span span;
+	struct journal_extent extent;
 
-	journal_span(backfill->journal, 0, &span);
-	const uint64_t len = span.archived_len + backfill->len;
+	journal_extent(backfill->journal, 0, &extent);
+	const uint64_t len = extent.archived_len + backfill->len;
 	if (len > backfill->archive_bytes) {
 		reason_set(reason, "the archive is full");
 		backfill->is_at_limit = true;

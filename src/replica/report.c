@@ -124,15 +124,15 @@ void
 engine_measurements(const struct engine *engine,
     struct engine_measurements *out)
 {
-	struct journal_span span;
+	struct journal_extent extent;
 
 	histogram_merge(&out->batch_sizes, &engine->batch.sizes);
 	histogram_merge(&out->commit_us, &engine->batch.commit_us);
 	histogram_merge(&out->write_us, &engine->consensus.write_us);
 	out->disk_space = monitor_space(&engine->monitor);
-	journal_span(engine->consensus.journal, 0, &span);
-	out->journal_bytes = span.live_len;
-	out->archive_bytes = span.archived_len;
+	journal_extent(engine->consensus.journal, 0, &extent);
+	out->journal_bytes = extent.live_len;
+	out->archive_bytes = extent.archived_len;
 }
 
 void

@@ -76,12 +76,12 @@ trim_write_snapshot(struct trim *trim, snapshot_reply_cache_fn *reply_cache,
 }
 
 static bool
-is_snapshot_due(const struct trim *trim, const struct journal_span *span)
+is_snapshot_due(const struct trim *trim, const struct journal_extent *extent)
 {
-	if (span->archived_len > trim->archive_bytes)
-		return span->since_snapshot_len >
+	if (extent->archived_len > trim->archive_bytes)
+		return extent->since_snapshot_len >
 		    SNAPSHOT_AFTER_FULL * trim->snapshot_len;
-	return span->since_snapshot_len >
+	return extent->since_snapshot_len >
 	    trim->journal_bytes + SNAPSHOT_AFTER * trim->snapshot_len;
 }
 
@@ -92,7 +92,7 @@ limit_size(struct trim *trim, struct reason *reason)
 	struct journal *journal = trim->engine->consensus.journal;
 	struct store *store = trim->engine->replica.store;
 	const struct store_position at = store_position(store);
-	struct journal_span span;
+	struct journal_extent extent;
 
 	enum status status = trim->is_known ? OK : find_snapshot(trim, reason);
 	if (status != OK)
@@ -100,10 +100,10 @@ limit_size(struct trim *trim, struct reason *reason)
 	status = journal_archive(journal, at.slot, trim->journal_bytes, reason);
 	if (status != ERR_NOT_FOUND)
 		return status;
-	journal_span(journal, trim->snapshot_slot, &span);
+	journal_extent(journal, trim->snapshot_slot, &extent);
 	/* Only a fetched snapshot has the cached replies from before its
 	 * slot. */
-	if (is_snapshot_due(trim, &span) &&
+	if (is_snapshot_due(trim, &extent) &&
 	    (trim->reply_cache_ms > at.time_ms ||
 		!reply_cache_is_retained(trim->reply_cache_ms, at.time_ms)))
 		return trim_write_snapshot(trim, NULL, NULL, reason);
@@ -215,26 +215,26 @@ trim_end_segment(struct trim *trim, uint32_t segment, struct reason *reason)
  * @return as trim_step.
  */
 static enum status
-remove_expired(struct trim *trim, const struct journal_span *span,
+remove_expired(struct trim *trim, const struct journal_extent *extent,
     struct reason *reason)
 {
 	struct engine *engine = trim->engine;
 	struct journal *journal = engine->consensus.journal;
 
-	if (trim->purged_slot < span->oldest_end ||
-	    trim->snapshot_slot < span->oldest_end)
+	if (trim->purged_slot < extent->oldest_end ||
+	    trim->snapshot_slot < extent->oldest_end)
 		return purge(trim, reason);
 	trim->is_waiting = engine->is_zone_cache_expired;
 	if (trim->is_waiting)
 		return ERR_NOT_FOUND;
-	enum status status = journal_prune(journal, span->oldest_end, 0,
+	enum status status = journal_prune(journal, extent->oldest_end, 0,
 	    reason);
 	if (status != ERR_NOT_FOUND)
 		return status;
 	/* The newest segments stay live, and the newest archived one is never
 	 * removed. In an idle cluster, empty segments must replace them. */
-	if (span->is_short)
-		return trim_end_segment(trim, span->segment, reason);
+	if (extent->is_short)
+		return trim_end_segment(trim, extent->segment, reason);
 	return journal_archive(journal,
 	    store_position(engine->replica.store).slot, 0, reason);
 }
@@ -245,7 +245,7 @@ remove_expired(struct trim *trim, const struct journal_span *span,
  * the operator to copy it.
  */
 static void
-remove_set_aside(const struct trim *trim, const struct journal_span *span)
+remove_set_aside(const struct trim *trim, const struct journal_extent *extent)
 {
 	const uint64_t now_ms = trim->engine->clock_ms;
 	const uint64_t age_ms = trim->retention_ms / 4 < SET_ASIDE_MS ?
@@ -253,8 +253,8 @@ remove_set_aside(const struct trim *trim, const struct journal_span *span)
 	    SET_ASIDE_MS;
 	uint64_t before_ms = now_ms > age_ms ? now_ms - age_ms : 0;
 
-	if (span->first_slot == 1 || span->pruned_slot != 0 ||
-	    is_older(trim, span->first_slot, trim->retention_ms))
+	if (extent->first_slot == 1 || extent->pruned_slot != 0 ||
+	    is_older(trim, extent->first_slot, trim->retention_ms))
 		before_ms = UINT64_MAX;
 	journal_remove_corrupt(trim->engine->consensus.journal, before_ms);
 }
@@ -263,15 +263,15 @@ remove_set_aside(const struct trim *trim, const struct journal_span *span)
 static enum status
 limit_age(struct trim *trim, struct reason *reason)
 {
-	struct journal_span span;
+	struct journal_extent extent;
 
-	journal_span(trim->engine->consensus.journal, trim->snapshot_slot,
-	    &span);
-	remove_set_aside(trim, &span);
-	if (is_older(trim, span.oldest_end, trim->retention_ms))
-		return remove_expired(trim, &span, reason);
-	if (is_older(trim, span.segment_first, trim->retention_ms / 4))
-		return trim_end_segment(trim, span.segment, reason);
+	journal_extent(trim->engine->consensus.journal, trim->snapshot_slot,
+	    &extent);
+	remove_set_aside(trim, &extent);
+	if (is_older(trim, extent.oldest_end, trim->retention_ms))
+		return remove_expired(trim, &extent, reason);
+	if (is_older(trim, extent.segment_first, trim->retention_ms / 4))
+		return trim_end_segment(trim, extent.segment, reason);
 	return ERR_NOT_FOUND;
 }
 

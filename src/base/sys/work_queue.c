@@ -7,7 +7,7 @@
 #include "base/sys/work_queue.h"
 
 #include "base/check.h"
-#include "base/sys/span.h"
+#include "base/sys/duration.h"
 #include "base/sys/thread.h"
 #include "base/xalloc.h"
 
@@ -53,7 +53,7 @@ static struct worker_pool *pools[WORK_BACKGROUND + 1];
 static uint64_t
 now_ms(void)
 {
-	const struct timespec now = span_end(0);
+	const struct timespec now = duration_deadline(0);
 
 	return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
 }
@@ -214,7 +214,7 @@ worker_main(void *arg)
 		if (queue == NULL && pool->n_workers == 1) {
 			pthread_cond_wait(&pool->wake, &pool->mutex);
 		} else if (now < until_ms) {
-			const struct timespec until = span_end(until_ms - now);
+			const struct timespec until = duration_deadline(until_ms - now);
 			(void)pthread_cond_timedwait(&pool->wake, &pool->mutex,
 			    &until);
 		} else if (queue != NULL) {
@@ -239,7 +239,7 @@ pool_create(enum work_priority priority)
 	pool->priority = priority;
 	pool->process = getpid();
 	pthread_mutex_init(&pool->mutex, NULL);
-	span_cond_init(&pool->wake);
+	duration_cond_init(&pool->wake);
 	TAILQ_INIT(&pool->queues);
 	return pool;
 }

@@ -135,11 +135,11 @@ changeset(void *arg, uint64_t slot, struct arena *arena, struct blob *value)
 {
 	const struct timespec pause = { .tv_nsec = PAUSE_MS * 1000000 };
 	const struct changeset_source *from = arg;
-	struct journal_span span;
+	struct journal_extent extent;
 
 	/* the cache may still have a changeset that has expired */
-	journal_span(engine_journal(from->engine), 0, &span);
-	if (slot < span.first_slot)
+	journal_extent(engine_journal(from->engine), 0, &extent);
+	if (slot < extent.first_slot)
 		return ERR_NOT_FOUND;
 	if (changeset_cache_read(from->cache, slot, arena, value))
 		return OK;

@@ -11,7 +11,7 @@
 
 #include "base/sys/clock.h"
 #include "base/sys/log.h"
-#include "base/sys/span.h"
+#include "base/sys/duration.h"
 #include "cluster/wire/pull.h"
 #include "replica/backfill.h"
 
@@ -40,12 +40,12 @@ find_missing(struct cluster *cluster, unsigned *peer)
 	struct engine *engine = cluster->service->engine;
 	bool has_peers = false;
 	bool has_answer = false;
-	struct journal_span span;
+	struct journal_extent extent;
 
-	journal_span(engine_journal(engine), 0, &span);
-	const uint64_t slot = span.first_slot - 1;
+	journal_extent(engine_journal(engine), 0, &extent);
+	const uint64_t slot = extent.first_slot - 1;
 	*peer = REGISTRARS_MAX;
-	if (slot <= span.pruned_slot || slot <= state->limit_slot)
+	if (slot <= extent.pruned_slot || slot <= state->limit_slot)
 		return 0;
 	for (unsigned k = 0; k < cluster->members.n; k++) {
 		const unsigned i = (state->peer + 1 + k) % cluster->members.n;
@@ -89,22 +89,22 @@ end_fetch(struct cluster *cluster, enum status status,
 	const bool is_lacking = status == ERR_NOT_FOUND ||
 	    status == ERR_DIVERGED;
 	const bool has_failed = status != OK && status != ERR_NOT_FOUND;
-	struct journal_span span;
+	struct journal_extent extent;
 
-	journal_span(engine_journal(cluster->service->engine), 0, &span);
+	journal_extent(engine_journal(cluster->service->engine), 0, &extent);
 	const struct log_field fields[] = { log_text("peer", state->name),
-		log_number("slot", span.first_slot),
+		log_number("slot", extent.first_slot),
 		log_text("reason",
 		    reason->text[0] != '\0' ? reason->text :
 					      status_text(status)) };
 	/* One failure is normal: a peer restarts, or this registrar stops. */
 	if (has_failed && (state->n_failures > 0 || is_lacking))
 		log_event(LOG_BACKFILL_FAILED, LOG_FIELDS(fields));
-	else if (!has_failed && span.first_slot <= state->wanted_slot)
+	else if (!has_failed && extent.first_slot <= state->wanted_slot)
 		log_event(LOG_BACKFILLED, LOG_FIELDS(fields));
 	pthread_mutex_lock(&cluster->mutex);
 	if (!has_failed && state->fetch.is_at_limit)
-		state->limit_slot = span.first_slot - 1;
+		state->limit_slot = extent.first_slot - 1;
 	if (is_lacking) {
 		state->lacks[state->peer].registrar = state->registrar;
 		state->lacks[state->peer].slot = state->fetch.slot;
@@ -137,7 +137,7 @@ receive_all(struct backfill *fetch, struct stream *stream,
 						  ERR_MALFORMED;
 		status = backfill_add(fetch, body, reason);
 		for (len += body.len; len >= BURST_LEN; len -= BURST_LEN)
-			span_sleep(PAUSE_MS);
+			duration_sleep(PAUSE_MS);
 	}
 	return status;
 }

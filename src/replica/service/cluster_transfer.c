@@ -10,7 +10,7 @@
 #include "replica/service/cluster_internal.h"
 
 #include "base/sys/clock.h"
-#include "base/sys/span.h"
+#include "base/sys/duration.h"
 #include "base/xalloc.h"
 #include "cluster/wire/pull.h"
 
@@ -206,7 +206,7 @@ cluster_transfer(struct service *service, const struct registrar_table *members,
 			if (status != ERR_BUSY)
 				return status;
 		}
-		span_sleep(STEP_MS);
+		duration_sleep(STEP_MS);
 	} while (clock_mono_ms() < end_ms);
 	if (!now.has_quorum) {
 		reason_set(reason,

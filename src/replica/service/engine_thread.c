@@ -6,7 +6,7 @@
 
 #include "base/sys/clock.h"
 #include "base/sys/log.h"
-#include "base/sys/span.h"
+#include "base/sys/duration.h"
 #include "base/sys/thread.h"
 #include "base/xalloc.h"
 #include "replica/service/systemd.h"
@@ -56,7 +56,7 @@ static struct intake
 wait_for_work(struct engine_thread *thread, uint64_t until_ms, bool may_stop)
 {
 	uint64_t now_ms = clock_mono_ms();
-	const struct timespec until = span_end(until_ms > now_ms ?
+	const struct timespec until = duration_deadline(until_ms > now_ms ?
 		until_ms - now_ms :
 		0);
 	int rc = 0;
@@ -158,7 +158,7 @@ engine_thread_feed_watchdog(struct engine_thread *thread)
 static bool
 refuse_and_wait(struct engine_thread *thread, const struct reason *reason)
 {
-	const struct timespec until = span_end(TICK_MS);
+	const struct timespec until = duration_deadline(TICK_MS);
 
 	pthread_mutex_lock(&thread->mutex);
 	snprintf(thread->status.problem, sizeof thread->status.problem, "%s",
@@ -244,7 +244,7 @@ engine_thread_create(struct engine *engine)
 	thread->last = &thread->first;
 	thread->last_task = &thread->first_task;
 	pthread_mutex_init(&thread->mutex, NULL);
-	span_cond_init(&thread->wake);
+	duration_cond_init(&thread->wake);
 	engine_thread_refresh(thread);
 	return thread;
 }

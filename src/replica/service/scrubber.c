@@ -380,14 +380,14 @@ ask_peers(struct scrubber *scrubber, struct trim *trim)
 	struct service *service = scrubber->service;
 	struct pass *pass = &scrubber->pass;
 	struct journal *journal = engine_journal(service->engine);
-	struct journal_span span;
+	struct journal_extent extent;
 	struct reason advice;
 
 	if (scrubber->offered == ERR_BUSY)
 		return WAIT_MS;
-	journal_span(journal, 0, &span);
+	journal_extent(journal, 0, &extent);
 	const uint64_t first = journal_slot_after(journal,
-	    first_retained(trim, span.first_slot, pass->last_slot) - 1);
+	    first_retained(trim, extent.first_slot, pass->last_slot) - 1);
 	if (scrubber->offered == OK || first > pass->last_slot)
 		return enter(pass, PHASE_DISCARD);
 	if (cluster_probe(service->cluster, pass->n_asked++, first,

@@ -78,13 +78,13 @@ service_walk(struct service *service, struct blob subtree,
 void
 service_status(struct service *service, struct engine_status *out)
 {
-	struct journal_span span;
+	struct journal_extent extent;
 
 	engine_thread_status(service->engine_thread, out);
 	out->slot_stored = store_position(engine_store(service->engine)).slot;
 	out->is_backfilling = cluster_is_backfilling(service->cluster);
-	journal_span(engine_journal(service->engine), 0, &span);
-	out->slot_first = span.first_slot;
+	journal_extent(engine_journal(service->engine), 0, &extent);
+	out->slot_first = extent.first_slot;
 	out->tls_pin[0] = '\0';
 	if (service->tls.context != NULL) {
 		const struct hash key = tls_own_key(&service->tls);

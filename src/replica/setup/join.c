@@ -10,7 +10,7 @@
 #include "replica/setup/join.h"
 
 #include "base/check.h"
-#include "base/sys/span.h"
+#include "base/sys/duration.h"
 #include "cluster/stream.h"
 #include "cluster/wire/pull.h"
 #include "crypto/crypto.h"
@@ -326,7 +326,7 @@ fetch_snapshot(struct joining *joining, struct reason *reason)
 		snprintf(line, sizeof line, "%s; %s", reason->text,
 		    status == ERR_NOT_FOUND ? "starting again" : "continuing");
 		on_step(joining, line);
-		span_sleep(RETRY_S * 1000);
+		duration_sleep(RETRY_S * 1000);
 	}
 }
 

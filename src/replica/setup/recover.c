@@ -118,10 +118,10 @@ check_member(const struct engine *engine, struct reason *reason)
 static uint64_t
 first_retained(struct engine *engine)
 {
-	struct journal_span span;
+	struct journal_extent extent;
 
-	journal_span(engine_journal(engine), 0, &span);
-	return span.first_slot;
+	journal_extent(engine_journal(engine), 0, &extent);
+	return extent.first_slot;
 }
 
 /*

@@ -437,12 +437,12 @@ journal_discard(struct journal *journal, uint32_t number, struct reason *reason)
 }
 
 void
-journal_span(struct journal *journal, uint64_t snapshot_slot,
-    struct journal_span *out)
+journal_extent(struct journal *journal, uint64_t snapshot_slot,
+    struct journal_extent *out)
 {
 	pthread_mutex_lock(&journal->lock);
 	const size_t n = journal->n_segments;
-	*out = (struct journal_span){
+	*out = (struct journal_extent){
 		.first_slot = chunks_first_slot(journal),
 		.pruned_slot = journal->pruned_slot,
 		.live_len = journal->segments[n - 1].len,

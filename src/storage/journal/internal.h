@@ -375,7 +375,7 @@ struct journal {
 	size_t n_segments;
 	struct chunk *chunks; /* descending; any thread changes them */
 	size_t n_chunks;
-	uint64_t pruned_slot;    /* as in struct journal_span */
+	uint64_t pruned_slot;    /* as in struct journal_extent */
 	struct slot_index index; /* slots of the current segment */
 	uint64_t applied_slot;
 	/* Read caches, guarded by read_lock. */

@@ -270,7 +270,7 @@ MUST_CHECK enum status journal_discard(struct journal *journal, uint32_t number,
 void journal_remove_corrupt(struct journal *journal, uint64_t before_ms);
 
 /* The extent of the journal, including its archive. */
-struct journal_span {
+struct journal_extent {
 	uint64_t first_slot;
 	/* The last slot that journal_prune has deleted since journal_open. */
 	uint64_t pruned_slot;
@@ -289,8 +289,8 @@ struct journal_span {
 };
 
 /* Any thread. */
-void journal_span(struct journal *journal, uint64_t snapshot_slot,
-    struct journal_span *out);
+void journal_extent(struct journal *journal, uint64_t snapshot_slot,
+    struct journal_extent *out);
 
 /* Disk space, in bytes, that preallocating the next segment still needs. */
 uint64_t journal_bytes_needed(struct journal *journal);

@@ -295,13 +295,13 @@ journal_walk(struct journal *journal, uint64_t first, uint64_t last,
 {
 	struct walk_file file = { .fd = -1 };
 	struct arena arena;
-	struct journal_span span;
+	struct journal_extent extent;
 	enum status status = OK;
 
 	/* a restore leaves a gap of millions of slots before the first one */
-	journal_span(journal, 0, &span);
-	if (first < span.first_slot)
-		first = span.first_slot;
+	journal_extent(journal, 0, &extent);
+	if (first < extent.first_slot)
+		first = extent.first_slot;
 	arena_init(&arena);
 	for (uint64_t slot = first; slot <= last && status == OK;
 	     slot = journal_slot_after(journal, slot)) {

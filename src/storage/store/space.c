@@ -6,7 +6,7 @@
  * until it succeeds.
  */
 #include "storage/store/internal.h"
-#include "base/sys/span.h"
+#include "base/sys/duration.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -29,7 +29,7 @@ static void
 pause_for_space(void)
 {
 	atomic_fetch_add(&n_waiting, 1);
-	span_sleep(RETRY_MS);
+	duration_sleep(RETRY_MS);
 	atomic_fetch_sub(&n_waiting, 1);
 }
 

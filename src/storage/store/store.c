@@ -4,7 +4,7 @@
 #include "storage/store/internal.h"
 
 #include "base/check.h"
-#include "base/sys/span.h"
+#include "base/sys/duration.h"
 #include "base/xalloc.h"
 
 #include <errno.h>
@@ -33,7 +33,7 @@ store_create(const struct store_config *config)
 	pthread_rwlock_init(&store->pages, NULL);
 	pthread_mutex_init(&store->lock, NULL);
 	pthread_mutex_init(&store->error_lock, NULL);
-	span_cond_init(&store->changed);
+	duration_cond_init(&store->changed);
 	store->filling = batch_create();
 	store->idle = batch_create();
 	return store;
@@ -82,7 +82,7 @@ stop_threads(struct store *store)
 	while (work_queue_length(store->checkpointer.queue) > 0) {
 		if (space_is_lacking())
 			return false;
-		span_sleep(1);
+		duration_sleep(1);
 	}
 	work_queue_destroy(store->checkpointer.queue);
 	return true;
@@ -294,7 +294,7 @@ store_wait_briefly(struct store *store, uint64_t slot)
 	}
 	while (store->applied.slot < slot && !is_lacking &&
 	    !store->has_failed) {
-		const struct timespec until = span_end(POLL_MS);
+		const struct timespec until = duration_deadline(POLL_MS);
 		is_lacking = pthread_cond_timedwait(&store->changed,
 				 &store->lock, &until) != 0 &&
 		    space_is_lacking();

@@ -9,7 +9,7 @@
  */
 #include "storage/store/internal.h"
 #include "base/sys/file.h"
-#include "base/sys/span.h"
+#include "base/sys/duration.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -52,7 +52,7 @@ verify_page(int fd, const char *path, uint64_t at, size_t len,
 
 	for (int i = 0; i < READS_MAX; i++) {
 		if (i > 0)
-			span_sleep(REREAD_MS);
+			duration_sleep(REREAD_MS);
 		if (file_read_at(&file_ops_system, fd, path, page, len, at,
 			&got, reason) != OK)
 			continue;

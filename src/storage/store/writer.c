@@ -8,7 +8,7 @@
 #include "storage/store/internal.h"
 
 #include "base/check.h"
-#include "base/sys/span.h"
+#include "base/sys/duration.h"
 #include "base/sys/thread.h"
 #include "model/scope.h"
 
@@ -150,7 +150,7 @@ writer_write(struct store *store, struct batch *batch)
 static void
 gather(struct store *store)
 {
-	const struct timespec until = span_end(GATHER_S * 1000);
+	const struct timespec until = duration_deadline(GATHER_S * 1000);
 	int error = 0;
 
 	while (error == 0 && !store->is_stopping &&
@@ -165,7 +165,7 @@ gather(struct store *store)
 static void
 wait_for_dumps(struct store *store)
 {
-	const struct timespec until = span_end(DUMP_MS);
+	const struct timespec until = duration_deadline(DUMP_MS);
 	int error = 0;
 
 	while (error == 0 && store->n_dumps > 0 && !store->is_stopping &&

@@ -48,13 +48,13 @@ set_up(void **state)
 	return 0;
 }
 
-static struct journal_span
+static struct journal_extent
 span_of(const struct fixture *f)
 {
-	struct journal_span span;
+	struct journal_extent extent;
 
-	journal_span(f->journal, 0, &span);
-	return span;
+	journal_extent(f->journal, 0, &extent);
+	return extent;
 }
 
 static struct backfill

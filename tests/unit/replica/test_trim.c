@@ -105,7 +105,7 @@ trim_step__long_journal__store_made_again(void **state)
 	char path[STATE_FILE_MAX];
 	struct engine_status before;
 	struct engine_status after;
-	struct journal_span span;
+	struct journal_extent extent;
 	struct snapshot_label label;
 
 	(void)state;
@@ -114,10 +114,10 @@ trim_step__long_journal__store_made_again(void **state)
 		add_much(engine, i);
 	store_wait(engine_store(engine), 1 + NAMES);
 	trim_all(engine);
-	journal_span(engine_journal(engine), 0, &span);
-	assert_true(span.archived_len > 0);
+	journal_extent(engine_journal(engine), 0, &extent);
+	assert_true(extent.archived_len > 0);
 	/* a signed request of the last minutes may be repeated */
-	assert_int_equal(span.first_slot, 1);
+	assert_int_equal(extent.first_slot, 1);
 	assert_int_equal(access(state_file(path, "journal/00000001.seg"), F_OK),
 	    -1);
 	assert_int_equal(snapshot_file_read_header(&label,

@@ -39,10 +39,10 @@ expect_slots(struct fixture *f, uint64_t first, uint64_t last)
 static uint64_t
 first_slot(const struct fixture *f)
 {
-	struct journal_span span;
+	struct journal_extent extent;
 
-	journal_span(f->journal, 0, &span);
-	return span.first_slot;
+	journal_extent(f->journal, 0, &extent);
+	return extent.first_slot;
 }
 
 static unsigned

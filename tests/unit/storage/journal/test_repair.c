@@ -67,7 +67,7 @@ static void
 journal_discard__corrupt_segment__rest_stays(void **state)
 {
 	struct fixture *f = *state;
-	struct journal_span span;
+	struct journal_extent extent;
 	uint64_t end = 0;
 
 	fixture_fill(f, SLOTS);
@@ -80,8 +80,8 @@ journal_discard__corrupt_segment__rest_stays(void **state)
 	assert_int_equal(journal_discard(f->journal, 3, &f->reason), OK);
 	fixture_close(f);
 	assert_int_equal(fixture_open(f, end), OK);
-	journal_span(f->journal, 0, &span);
-	assert_int_equal(span.first_slot, end + 1);
+	journal_extent(f->journal, 0, &extent);
+	assert_int_equal(extent.first_slot, end + 1);
 	for (uint64_t slot = end + 1; slot < SLOTS; slot++)
 		fixture_expect_slot(f, slot);
 	assert_int_equal(scrub(f), 0);

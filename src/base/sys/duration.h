@@ -2,8 +2,8 @@
  * Converts durations to the forms that sockets, event loops and condition
  * variables need. Thread-safe.
  */
-#ifndef BASE_SYS_SPAN_H
-#define BASE_SYS_SPAN_H
+#ifndef BASE_SYS_DURATION_H
+#define BASE_SYS_DURATION_H
 
 #include <pthread.h>
 #include <stdint.h>
@@ -11,19 +11,19 @@
 #include <time.h>
 
 /* For setsockopt and libevent. */
-struct timeval span_timeval(uint64_t ms);
+struct timeval duration_timeval(uint64_t ms);
 
 /*
- * Initialize a condition variable for deadlines from span_end. It uses the
+ * Initialize a condition variable for deadlines from duration_deadline. It uses the
  * monotonic clock, so that setting the system clock back does not stall
  * waiters.
  */
-void span_cond_init(pthread_cond_t *cond);
+void duration_cond_init(pthread_cond_t *cond);
 
 /* The deadline for pthread_cond_timedwait, `ms` from now. */
-struct timespec span_end(uint64_t ms);
+struct timespec duration_deadline(uint64_t ms);
 
 /* Sleep. A signal may cut the sleep short. */
-void span_sleep(unsigned ms);
+void duration_sleep(unsigned ms);
 
 #endif

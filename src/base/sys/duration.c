@@ -1,19 +1,19 @@
 /*
  * Converts milliseconds to struct timeval and struct timespec.
  */
-#include "base/sys/span.h"
+#include "base/sys/duration.h"
 
 enum { NS_PER_MS = 1000 * 1000, NS_PER_S = 1000 * NS_PER_MS };
 
 struct timeval
-span_timeval(uint64_t ms)
+duration_timeval(uint64_t ms)
 {
 	return (struct timeval){ .tv_sec = (time_t)(ms / 1000),
 		.tv_usec = (suseconds_t)(ms % 1000) * 1000 };
 }
 
 struct timespec
-span_end(uint64_t ms)
+duration_deadline(uint64_t ms)
 {
 	struct timespec end;
 
@@ -25,7 +25,7 @@ span_end(uint64_t ms)
 }
 
 void
-span_cond_init(pthread_cond_t *cond)
+duration_cond_init(pthread_cond_t *cond)
 {
 	pthread_condattr_t attr;
 
@@ -36,7 +36,7 @@ span_cond_init(pthread_cond_t *cond)
 }
 
 void
-span_sleep(unsigned ms)
+duration_sleep(unsigned ms)
 {
 	const struct timespec span = { .tv_sec = ms / 1000,
 		.tv_nsec = (long)(ms % 1000) * 1000000 };
