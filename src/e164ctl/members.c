@@ -65,22 +65,22 @@ run_invite(const struct tool *tool)
 
 /* Wait until a majority knows of the change; then it cannot be lost. */
 static int
-wait_settled(const struct tool *tool)
+wait_committed(const struct tool *tool)
 {
 	uint64_t until_ms = clock_mono_ms() + SETTLE_MS;
 	struct reason reason = { "" };
 	enum status status = OK;
-	bool is_settled = false;
+	bool is_committed = false;
 
-	while (status == OK && !is_settled && clock_mono_ms() < until_ms) {
+	while (status == OK && !is_committed && clock_mono_ms() < until_ms) {
 		struct json_message *reply = NULL;
 		status = tool_ask(tool, "status", &reply, &reason);
-		is_settled = status == OK && message_flag(reply, "settled");
+		is_committed = status == OK && message_flag(reply, "settled");
 		message_destroy(reply);
-		if (!is_settled)
+		if (!is_committed)
 			duration_sleep(SETTLE_STEP_MS);
 	}
-	if (is_settled)
+	if (is_committed)
 		return EXIT_DONE;
 	if (status != OK)
 		return tool_fail(status, &reason);
@@ -106,7 +106,7 @@ run_remove(const struct tool *tool)
 		    "note: a registrar that has joined keeps the key of the "
 		    "zone: run 'e164ctl dnssec roll'\n");
 	message_destroy(reply);
-	return code == EXIT_DONE ? wait_settled(tool) : code;
+	return code == EXIT_DONE ? wait_committed(tool) : code;
 }
 
 int

@@ -119,7 +119,7 @@ has_membership(const struct paxos *px, const struct paxos_peer *peer)
 }
 
 bool
-paxos_is_settled(const struct paxos *px)
+paxos_membership_is_committed(const struct paxos *px)
 {
 	return membership_quorum(px, &px->membership, has_membership);
 }

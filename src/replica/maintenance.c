@@ -14,7 +14,7 @@ maintenance_find_due(struct engine *engine, struct queue *out)
 	const bool is_leader = consensus_leader(&engine->consensus) == self->id;
 
 	engine->batch.may_rewind = is_leader && clock->is_confirmed;
-	if (!is_leader || !paxos_is_settled(&engine->consensus.px))
+	if (!is_leader || !paxos_membership_is_committed(&engine->consensus.px))
 		return OK;
 	const uint64_t now_ms = batch_time_ms(&engine->batch);
 	/* Any slot moves the time back, even one with an empty request. */

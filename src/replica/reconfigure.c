@@ -112,7 +112,7 @@ reconfigure_next(struct reconfigure *reconfigure, const struct replica *replica,
 		now.key = reconfigure->key;
 	} else {
 		if (consensus_leader(consensus) != self->id ||
-		    !paxos_is_settled(&consensus->px))
+		    !paxos_membership_is_committed(&consensus->px))
 			return OK;
 		row = find_caught_up(replica, consensus, caught_up_slot);
 		if (row == NULL)

@@ -86,7 +86,7 @@ engine_status(const struct engine *engine, struct engine_status *out)
 		/* a leader that loses its quorum steps down */
 		.has_quorum = engine_has_leader(engine),
 		.is_met = px->may_vote,
-		.is_settled = paxos_is_settled(px),
+		.is_membership_committed = paxos_membership_is_committed(px),
 		.is_paused = engine->consensus.is_paused,
 		.round = px->promised.round,
 		.hash = at->hash,

@@ -177,7 +177,7 @@ may_change(const struct site *site, const struct op *op)
 	next.n_voters = n;
 	if (op->kind == OP_VOTER)
 		next.voters[next.n_voters++] = op->what; /* ids rise */
-	return next.n_voters > 0 && paxos_is_settled(&site->px) &&
+	return next.n_voters > 0 && paxos_membership_is_committed(&site->px) &&
 	    paxos_may_change(&site->px, &next);
 }
 
