@@ -61,7 +61,7 @@ set_state(struct json_message *out, const struct engine_status *now)
 	message_set_text(out, "leader", now->leader);
 	message_set_number(out, "voters", now->voters);
 	message_set_number(out, "quorum", now->quorum);
-	message_set_flag(out, "met", now->is_met);
+	message_set_flag(out, "met", now->is_handshake_done);
 	message_set_flag(out, "settled", now->is_membership_committed);
 	message_set_flag(out, "paused", now->is_paused);
 	message_set_flag(out, "expired", now->is_expired);

@@ -160,7 +160,7 @@ on_receive(struct step *step, const struct paxos_message *m)
 		return OK;
 	if (handlers[m->kind].handle != NULL)
 		handlers[m->kind].handle(step, m);
-	if (!peer->has_met_us)
+	if (!peer->has_answered_hello)
 		handshake_greet(step);
 	return OK;
 }

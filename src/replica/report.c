@@ -85,7 +85,7 @@ engine_status(const struct engine *engine, struct engine_status *out)
 		.quorum = px->membership.n_voters / 2 + 1,
 		/* a leader that loses its quorum steps down */
 		.has_quorum = engine_has_leader(engine),
-		.is_met = px->may_vote,
+		.is_handshake_done = px->may_vote,
 		.is_membership_committed = paxos_membership_is_committed(px),
 		.is_paused = engine->consensus.is_paused,
 		.round = px->promised.round,

@@ -41,7 +41,7 @@ struct engine_status {
 	unsigned voters;
 	unsigned quorum;
 	bool has_quorum; /* a quorum answers, this registrar included */
-	bool is_met;     /* a quorum has confirmed what this one promised */
+	bool is_handshake_done;     /* a quorum has confirmed what this one promised */
 	bool is_membership_committed; /* a quorum has applied the last membership change */
 	uint64_t round;  /* of the promised ballot */
 	/* why this registrar does not vote or refuses changes; "": no

@@ -586,10 +586,10 @@ engine_status__others_have_not_answered__not_met(void **state)
 {
 	(void)state;
 	join();
-	assert_true(status_of(r1.engine).is_met); /* of all voters */
-	assert_false(status_of(r2.engine).is_met);
+	assert_true(status_of(r1.engine).is_handshake_done); /* of all voters */
+	assert_false(status_of(r2.engine).is_handshake_done);
 	talk();
-	assert_true(status_of(r2.engine).is_met);
+	assert_true(status_of(r2.engine).is_handshake_done);
 }
 
 /* Rule: a corrupt changeset, or one for another slot, changes nothing. */
@@ -1366,7 +1366,7 @@ engine_open__state_was_lost__follows_only(void **state)
 					 .from = 3,
 					 .ballot = { 1000, 3 } }),
 		    PAXOS_PROMISE);
-		assert_false(status_of(r2.engine).is_met);
+		assert_false(status_of(r2.engine).is_handshake_done);
 		assert_non_null(strstr(status_of(r2.engine).problem,
 		    "r3 remembers more"));
 		(void)answer_to((struct paxos_message){ .kind = PAXOS_HEARTBEAT,
