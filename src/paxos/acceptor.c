@@ -22,7 +22,7 @@ acceptor_promise(struct step *step, struct ballot ballot)
 	px->promised = ballot;
 	learner_write_chosen(step);
 	if (PLANTED(PROMISE_NOT_PERSISTED))
-		return px->last_token;
+		return px->last_seq;
 	return step_write(step,
 	    &(struct paxos_write){
 		.kind = PAXOS_WRITE_PROMISE,
@@ -112,7 +112,7 @@ acceptor_on_prepare(struct step *step, const struct paxos_message *m)
 	 * follows. That slot must be durable before we name it. */
 	learner_write_chosen(step);
 	struct paxos_message *promise = reply(step, m, PAXOS_PROMISE,
-	    px->last_token);
+	    px->last_seq);
 	promise->slot = px->state.slot;
 	promise->hash = px->state.hash;
 	promise->accepted = px->accepted;
@@ -169,7 +169,7 @@ acceptor_on_accept(struct step *step, const struct paxos_message *m)
 	if (reply_other_slot(step, m) || !px->may_vote)
 		return;
 	if (has_accepted(px, m)) {
-		reply(step, m, PAXOS_ACCEPTED, px->last_token);
+		reply(step, m, PAXOS_ACCEPTED, px->last_seq);
 		return;
 	}
 	/* P12: the value must be based on our current state */
@@ -189,8 +189,8 @@ acceptor_on_accept(struct step *step, const struct paxos_message *m)
 	 * writing. */
 	if (paxos_is_slow(px))
 		reply(step, m, PAXOS_HEARD, 0)->slot = 0;
-	uint64_t token = acceptor_accept(step, m->ballot, &m->hash, m->value);
-	reply(step, m, PAXOS_ACCEPTED, PLANTED(SENT_BEFORE_SYNC) ? 0 : token);
+	uint64_t write_seq = acceptor_accept(step, m->ballot, &m->hash, m->value);
+	reply(step, m, PAXOS_ACCEPTED, PLANTED(SENT_BEFORE_SYNC) ? 0 : write_seq);
 }
 
 void
@@ -208,7 +208,7 @@ acceptor_on_heartbeat(struct step *step, const struct paxos_message *m)
 	if (m->slot != 0 && reply_other_slot(step, m))
 		return;
 	if (has_accepted(px, m))
-		reply(step, m, PAXOS_ACCEPTED, px->last_token);
+		reply(step, m, PAXOS_ACCEPTED, px->last_seq);
 	else if (px->may_vote)
 		reply(step, m, PAXOS_HEARD, 0); /* asks for the value */
 	else

@@ -98,7 +98,7 @@ bool proof_equal(const struct paxos_proof *a, const struct paxos_proof *b);
 
 /* --- output.c */
 
-/* Add a write to the step. @return its token. */
+/* Add a write to the step. @return its sequence number. */
 uint64_t step_write(struct step *step, const struct paxos_write *write);
 
 /* Begin a message. The caller fills in what its kind needs, and sends it. */
@@ -106,7 +106,7 @@ struct paxos_message *step_message(struct step *step,
     enum paxos_message_kind kind);
 
 /* Send the newest message to one registrar.
- * @param after token of a write that must be durable first, or 0. */
+ * @param after sequence number of a write that must be durable first, or 0. */
 void step_send(struct step *step, uint32_t to, uint64_t after);
 
 /* Send the newest message to all peers, or to those that vote. */
@@ -200,11 +200,11 @@ message_handler learner_on_chosen;
 /* --- acceptor.c */
 
 /* Promise a ballot above all that we have promised (P1).
- * @return token of the write; the promise counts when it is durable. */
+ * @return sequence number of the write; the promise counts when it is durable. */
 uint64_t acceptor_promise(struct step *step, struct ballot ballot);
 
 /* Accept a value for the next slot, in a ballot not below our promise (P2, P3).
- * @return token of the write; the value counts as accepted when it is durable.
+ * @return sequence number of the write; the value counts as accepted when it is durable.
  */
 uint64_t acceptor_accept(struct step *step, struct ballot ballot,
     const struct hash *hash, struct blob value);

@@ -104,7 +104,7 @@ broadcast(struct step *step, enum paxos_message_kind kind)
 	m->ballot = px->ballot;
 	/* Name the slot in flight once its ACCEPT may have been sent, so that a
 	 * peer that missed it asks for it. */
-	if (px->is_undecided && px->persisted >= px->vote_token)
+	if (px->is_undecided && px->persisted >= px->vote_seq)
 		m->slot = px->accepted.slot;
 	step_send_peers(step);
 	return m;

@@ -118,7 +118,7 @@ learner_on_applied(struct step *step, const struct paxos_event *event)
 	membership_set(px, event->membership);
 	/* Our messages announce the new membership only once it is durable. */
 	learner_write_chosen(step);
-	px->member_token = px->last_token;
+	px->member_seq = px->last_seq;
 	handshake_recount(px);
 	px->hello_ms = px->now_ms;
 }

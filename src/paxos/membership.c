@@ -114,7 +114,7 @@ static bool
 has_membership(const struct paxos *px, const struct paxos_peer *peer)
 {
 	if (peer == NULL)
-		return px->persisted >= px->member_token;
+		return px->persisted >= px->member_seq;
 	return peer->membership_slot >= px->membership.slot;
 }
 

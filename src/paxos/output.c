@@ -14,9 +14,9 @@ step_write(struct step *step, const struct paxos_write *write)
 	ensure(out->n_writes < PAXOS_WRITES_MAX);
 	struct paxos_write *added = &out->writes[out->n_writes++];
 	*added = *write;
-	added->token = ++px->last_token;
+	added->write_seq = ++px->last_seq;
 	px->write_ms = px->now_ms;
-	return added->token;
+	return added->write_seq;
 }
 
 struct paxos_message *
@@ -24,7 +24,7 @@ step_message(struct step *step, enum paxos_message_kind kind)
 {
 	const struct paxos *px = step->px;
 	struct paxos_output *out = step->out;
-	bool is_durable = px->persisted >= px->member_token;
+	bool is_durable = px->persisted >= px->member_seq;
 
 	ensure(out->n_messages < PAXOS_MESSAGES_MAX);
 	struct paxos_message *m = &out->messages[out->n_messages++];
@@ -47,7 +47,7 @@ step_send(struct step *step, uint32_t to, uint64_t after)
 	struct paxos_output *out = step->out;
 
 	require(to != 0 && to != px->registrar);
-	require(after <= px->last_token);
+	require(after <= px->last_seq);
 	ensure(out->n_messages > 0 && out->n_sends < PAXOS_SENDS_MAX);
 	/* After losing our promises, we must send nothing that could count as a
 	 * vote or as a voter's answer. */

@@ -191,19 +191,19 @@ on_submit(struct step *step, const struct paxos_event *event)
 }
 
 static void
-on_persisted(struct step *step, uint64_t token)
+on_persisted(struct step *step, uint64_t write_seq)
 {
 	struct paxos *px = step->px;
 
 	/* P8: only what was written can be durable */
-	require(token <= px->last_token);
+	require(write_seq <= px->last_seq);
 	/* Our PREPARE is sent now: start the timeout from here. */
-	if (px->role == PAXOS_PREPARING && px->persisted < px->vote_token &&
-	    token >= px->vote_token)
+	if (px->role == PAXOS_PREPARING && px->persisted < px->vote_seq &&
+	    write_seq >= px->vote_seq)
 		px->prepared_ms = px->now_ms;
-	if (token <= px->persisted)
+	if (write_seq <= px->persisted)
 		return;
-	px->persisted = token;
+	px->persisted = write_seq;
 	if (px->now_ms > px->write_ms + PAXOS_SLOW_MS)
 		px->slow_ms = px->now_ms + PAXOS_SLOW_WHILE_MS;
 }
@@ -249,7 +249,7 @@ handle_event(struct step *step, const struct paxos_event *event)
 	case PAXOS_SUBMIT:
 		return on_submit(step, event);
 	case PAXOS_PERSISTED:
-		on_persisted(step, event->token);
+		on_persisted(step, event->write_seq);
 		return OK;
 	case PAXOS_APPLIED:
 		on_applied(step, event);
@@ -299,10 +299,10 @@ check_state(const struct paxos *px)
 	ensure(px->membership.slot <= px->state.slot);
 	ensure(!px->is_applying || px->applying.slot == next);
 
-	/* tokens are given out by step_write alone */
-	ensure(px->persisted <= px->last_token);
-	ensure(px->vote_token <= px->last_token);
-	ensure(px->member_token <= px->last_token);
+	/* sequence numbers are given out by step_write alone */
+	ensure(px->persisted <= px->last_seq);
+	ensure(px->vote_seq <= px->last_seq);
+	ensure(px->member_seq <= px->last_seq);
 
 	/* an acceptor holds a value for the next slot only, and has promised
 	 * its ballot */

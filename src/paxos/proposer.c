@@ -23,7 +23,7 @@ has_promised(const struct paxos *px, const struct paxos_peer *peer)
 {
 	if (peer == NULL)
 		return ballot_compare(px->promised, px->ballot) == 0 &&
-		    px->persisted >= px->vote_token;
+		    px->persisted >= px->vote_seq;
 	return ballot_compare(peer->promised, px->ballot) == 0;
 }
 
@@ -55,7 +55,7 @@ proposer_send_prepare(struct step *step)
 			m->ballot = px->ballot;
 			m->slot = px->state.slot;
 		}
-		step_send(step, peer->registrar, px->last_token);
+		step_send(step, peer->registrar, px->last_seq);
 	}
 }
 
@@ -75,7 +75,7 @@ proposer_prepare(struct step *step)
 	px->reported = (struct accepted){ 0 };
 	/* P7: the promise is durable, and covers earlier runs, too */
 	ensure(ballot_compare(px->ballot, px->promised) > 0);
-	px->vote_token = acceptor_promise(step, px->ballot);
+	px->vote_seq = acceptor_promise(step, px->ballot);
 	px->prepared_ms = px->now_ms;
 	px->next_ms = px->now_ms + PAXOS_HEARTBEAT_MS;
 	proposer_send_prepare(step);
@@ -203,7 +203,7 @@ proposer_propose(struct step *step, const struct hash *hash, struct blob value)
 	 * first. */
 	if (paxos_is_slow(px))
 		leader_send_heartbeat(step);
-	px->vote_token = acceptor_accept(step, px->ballot, hash, value);
+	px->vote_seq = acceptor_accept(step, px->ballot, hash, value);
 	px->is_undecided = true;
 	for (unsigned i = 0; i < px->n_peers; i++) {
 		px->peers[i].has_accepted = false;
@@ -213,7 +213,7 @@ proposer_propose(struct step *step, const struct hash *hash, struct blob value)
 	if (px->membership.n_voters == 1)
 		return;
 	accept_message(step);
-	step_send_voters(step, px->vote_token);
+	step_send_voters(step, px->vote_seq);
 }
 
 /* Does m answer the proposal in flight? */
@@ -281,7 +281,7 @@ proposer_on_heard(struct step *step, const struct paxos_message *m)
 	    !membership_votes(&px->membership, peer->registrar))
 		return;
 	accept_message(step);
-	step_send(step, peer->registrar, px->vote_token);
+	step_send(step, peer->registrar, px->vote_seq);
 }
 
 void
@@ -322,7 +322,7 @@ proposer_on_refused(struct step *step, const struct paxos_message *m)
 static bool
 has_accepted(const struct paxos *px, const struct paxos_peer *peer)
 {
-	return peer == NULL ? px->persisted >= px->vote_token :
+	return peer == NULL ? px->persisted >= px->vote_seq :
 			      peer->has_accepted;
 }
 

@@ -85,7 +85,7 @@ write_output(struct consensus *consensus)
 			return false;
 		histogram_add(&consensus->write_us, clock_mono_us() - began_us,
 		    1);
-		consensus->token = output->writes[output->n_writes - 1].token;
+		consensus->write_seq = output->writes[output->n_writes - 1].write_seq;
 	}
 	send_messages(consensus, AFTER_WRITES);
 	return true;
@@ -168,10 +168,10 @@ feed(struct consensus *consensus, const struct paxos_event *next,
 			return OK;
 		}
 		next = NULL;
-		if (consensus->token != 0) {
+		if (consensus->write_seq != 0) {
 			persisted = consensus_event(PAXOS_PERSISTED);
-			persisted.token = consensus->token;
-			consensus->token = 0;
+			persisted.write_seq = consensus->write_seq;
+			consensus->write_seq = 0;
 			next = &persisted;
 		} else if (consensus->is_again) {
 			consensus->is_again = false;
@@ -261,7 +261,7 @@ consensus_receive(struct consensus *consensus, const struct paxos_event *event,
 	note_leader(consensus, event);
 	consensus->is_busy = true;
 	consensus->event = event;
-	consensus->token = 0;
+	consensus->write_seq = 0;
 	consensus->is_again = false;
 	return feed(consensus, event, chosen, reason);
 }

@@ -53,7 +53,7 @@ struct consensus {
 	bool is_busy;
 	const struct paxos_event *event; /* NULL: it cannot be fed again */
 	struct paxos_output output;
-	uint64_t token; /* durable, but px has not been told; 0: none */
+	uint64_t write_seq; /* durable, but px has not been told; 0: none */
 	bool is_again;  /* px wants the event a second time */
 	/* writing: */
 	bool is_paused; /* the disk is nearly full; the caller sets this */

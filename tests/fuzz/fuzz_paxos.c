@@ -75,9 +75,9 @@ feed(struct scene *s, struct paxos_event event)
 					.time_ms = next.wall_ms,
 				};
 				s->n_chosen++;
-			} else if (s->px.persisted < s->px.last_token) {
+			} else if (s->px.persisted < s->px.last_seq) {
 				next.kind = PAXOS_PERSISTED;
-				next.token = s->px.last_token;
+				next.write_seq = s->px.last_seq;
 			} else {
 				break;
 			}

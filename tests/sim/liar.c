@@ -56,7 +56,7 @@ report_future(struct world *world, const struct site *liar,
 
 	if (px->role != PAXOS_PREPARING || liar->px.accepted.is_set ||
 	    liar->px.state.slot != px->state.slot ||
-	    liar->px.persisted < liar->px.last_token ||
+	    liar->px.persisted < liar->px.last_seq ||
 	    ballot_compare(liar->px.promised, px->ballot) != 0)
 		return;
 	const struct value *value = future_value(world, liar);

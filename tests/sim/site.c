@@ -124,7 +124,7 @@ start_sync(struct world *world, struct site *site)
 }
 
 static bool
-release_held(struct world *world, struct site *site, uint64_t token)
+release_held(struct world *world, struct site *site, uint64_t write_seq)
 {
 	unsigned kept = 0;
 	bool is_alive = true;
@@ -132,7 +132,7 @@ release_held(struct world *world, struct site *site, uint64_t token)
 	for (unsigned i = 0; i < site->n_held && is_alive; i++) {
 		struct held held = site->held[i];
 		site->held[i].packet = NULL; /* it may crash here */
-		if (held.after > token) {
+		if (held.after > write_seq) {
 			site->held[kept++] = held;
 			continue;
 		}
@@ -147,7 +147,7 @@ void
 site_synced(struct world *world, struct site *site)
 {
 	unsigned n = site->n_syncing;
-	uint64_t token = 0;
+	uint64_t write_seq = 0;
 
 	if (site->is_full) {
 		/* It is silent until there is space, then writes the same. */
@@ -167,15 +167,15 @@ site_synced(struct world *world, struct site *site)
 		struct step *step = &site->steps[i];
 		disk_append(&site->disk, step->writes, step->n);
 		truth_written(world, site, step);
-		token = step->writes[step->n - 1].token;
+		write_seq = step->writes[step->n - 1].write_seq;
 	}
 	site->n_steps -= n;
 	memmove(site->steps, site->steps + n,
 	    site->n_steps * sizeof *site->steps);
 	site->n_syncing = 0;
-	if (!site_burn(world, site) || !release_held(world, site, token))
+	if (!site_burn(world, site) || !release_held(world, site, write_seq))
 		return;
-	struct paxos_event event = { .kind = PAXOS_PERSISTED, .token = token };
+	struct paxos_event event = { .kind = PAXOS_PERSISTED, .write_seq = write_seq };
 	(void)site_feed(world, site, &event);
 }
 

@@ -32,7 +32,7 @@ struct step {
 
 struct held {
 	struct packet *packet;
-	uint64_t after; /* token */
+	uint64_t after; /* sequence number */
 };
 
 struct asked {

@@ -260,7 +260,7 @@ run_event(struct cluster *cluster, struct registrar *r,
 	if (out.n_chosen > 0)
 		memcpy(text, out.chosen[0].value.data, out.chosen[0].value.len);
 	if (out.n_writes > 0) {
-		persisted.token = out.writes[out.n_writes - 1].token;
+		persisted.write_seq = out.writes[out.n_writes - 1].write_seq;
 		run_event(cluster, r, persisted);
 	}
 	if (out.n_chosen > 0)

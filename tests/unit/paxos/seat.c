@@ -142,7 +142,7 @@ void
 persist(void)
 {
 	assert_int_equal(step((struct paxos_event){ .kind = PAXOS_PERSISTED,
-			     .token = at.px.last_token }),
+			     .write_seq = at.px.last_seq }),
 	    OK);
 }
 
@@ -182,7 +182,7 @@ void
 lead(void)
 {
 	hold_prevote();
-	assert_int_equal(waits_for(PAXOS_PREPARE), at.px.last_token);
+	assert_int_equal(waits_for(PAXOS_PREPARE), at.px.last_seq);
 	persist();
 	promise();
 }

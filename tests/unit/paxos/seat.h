@@ -46,7 +46,7 @@ void meet(uint32_t from);
 int set_up(void **state);
 
 /* Did the last step send a message of that kind? The message itself, and the
- * token of the write that it waits for. */
+ * sequence number of the write that it waits for. */
 bool is_sent(enum paxos_message_kind kind);
 struct paxos_message sent(enum paxos_message_kind kind);
 uint64_t waits_for(enum paxos_message_kind kind);

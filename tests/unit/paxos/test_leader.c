@@ -34,7 +34,7 @@ paxos_step__accepted_repeated__one_vote(void **state)
 	(void)state;
 	lead();
 	propose("a");
-	assert_int_equal(waits_for(PAXOS_ACCEPT), at.px.last_token);
+	assert_int_equal(waits_for(PAXOS_ACCEPT), at.px.last_seq);
 	persist();
 	answer(2, PAXOS_ACCEPTED);
 	answer(2, PAXOS_ACCEPTED);
@@ -64,8 +64,8 @@ paxos_step__slot_learnt__prepare_waits_for_it(void **state)
 			     .kind = PAXOS_APPLIED, .state = eight }),
 	    OK);
 	assert_int_equal(sent(PAXOS_PREPARE).slot, 8);
-	assert_true(at.px.last_token > at.px.persisted);
-	assert_int_equal(waits_for(PAXOS_PREPARE), at.px.last_token);
+	assert_true(at.px.last_seq > at.px.persisted);
+	assert_int_equal(waits_for(PAXOS_PREPARE), at.px.last_seq);
 }
 
 /* P9: a candidate that is removed from the voters starts no ballot, although
@@ -283,7 +283,7 @@ paxos_step__disk_was_slow__patient_leader(void **state)
 	    OK);
 	propose("b");
 	assert_int_equal(waits_for(PAXOS_HEARTBEAT), 0);
-	assert_int_equal(waits_for(PAXOS_ACCEPT), at.px.last_token);
+	assert_int_equal(waits_for(PAXOS_ACCEPT), at.px.last_seq);
 	at.now_ms += (uint64_t)2 * PAXOS_ELECTION_MS - 1;
 	time_out();
 	assert_int_equal(at.px.role, PAXOS_LEADER);

@@ -131,11 +131,11 @@ submit(struct story *story, const char *value)
 }
 
 static enum status
-persisted(struct story *story, uint64_t token)
+persisted(struct story *story, uint64_t write_seq)
 {
 	return step(story, "persisted",
 	    &(struct paxos_event){
-		.kind = PAXOS_PERSISTED, .now_ms = 3000, .token = token });
+		.kind = PAXOS_PERSISTED, .now_ms = 3000, .write_seq = write_seq });
 }
 
 static enum status
@@ -400,7 +400,7 @@ live(struct paxos_durable *disk, char *chosen, unsigned *seed)
 			break; /* after it */
 		story.len = 0;
 		if (story.out.n_writes > 0) {
-			assert_int_equal(persisted(&story, story.px.last_token),
+			assert_int_equal(persisted(&story, story.px.last_seq),
 			    OK);
 			continue;
 		}
@@ -433,7 +433,7 @@ paxos_step__crash_anywhere__chosen_never_changes(void **state)
 		assert_true(chosen[i] >= 'a' && chosen[i] <= 'z');
 }
 
-/* Rule: a caller that skips START, or feeds an unknown token, ends the
+/* Rule: a caller that skips START, or feeds an unknown sequence number, ends the
  * process. */
 static void
 expect_abort(void (*run)(void))
