@@ -67,7 +67,7 @@ voter_test peer_answers;
 bool quorum_answers(const struct paxos *px);
 
 /* Has a quorum answered, of which nobody has refused our ballot? */
-bool quorum_is_with_us(const struct paxos *px);
+bool quorum_supports_ballot(const struct paxos *px);
 
 /* May this registrar be elected? It must be a voter with intact state that has
  * completed the handshake. */

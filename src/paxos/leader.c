@@ -25,7 +25,7 @@ bool
 leader_is_credible(struct paxos *px, const struct paxos_message *m)
 {
 	bool is_rivalled = px->role == PAXOS_LEADER ?
-	    quorum_is_with_us(px) :
+	    quorum_supports_ballot(px) :
 	    leader_is_live(px, m->from) &&
 		ballot_compare(m->ballot, px->promised) != 0;
 

@@ -189,7 +189,7 @@ leader_is_live(const struct paxos *px, uint32_t except)
 /* Any registrar can claim slots that do not exist. A live leader knows all that
  * do, so while there is one, only its claims count. */
 static bool
-is_believed(const struct paxos *px, const struct paxos_peer *peer)
+is_claim_credible(const struct paxos *px, const struct paxos_peer *peer)
 {
 	if (px->role == PAXOS_LEADER)
 		return !membership_quorum(px, &px->membership, has_no_more);
@@ -204,7 +204,7 @@ peer_ahead(const struct paxos *px)
 
 	for (unsigned i = 0; i < px->n_peers; i++) {
 		if (px->peers[i].applied_slot > slot &&
-		    is_believed(px, &px->peers[i])) {
+		    is_claim_credible(px, &px->peers[i])) {
 			ahead = &px->peers[i];
 			slot = ahead->applied_slot;
 		}
@@ -235,7 +235,7 @@ quorum_answers(const struct paxos *px)
 }
 
 static bool
-is_with_us(const struct paxos *px, const struct paxos_peer *peer)
+supports_ballot(const struct paxos *px, const struct paxos_peer *peer)
 {
 	return peer == NULL ||
 	    (peer_answers(px, peer) &&
@@ -243,9 +243,9 @@ is_with_us(const struct paxos *px, const struct paxos_peer *peer)
 }
 
 bool
-quorum_is_with_us(const struct paxos *px)
+quorum_supports_ballot(const struct paxos *px)
 {
-	return membership_quorum(px, &px->membership, is_with_us);
+	return membership_quorum(px, &px->membership, supports_ballot);
 }
 
 bool

@@ -297,7 +297,7 @@ proposer_on_refused(struct step *step, const struct paxos_message *m)
 	 * without it, raise our ballot only occasionally, so that it can
 	 * rejoin. */
 	step->peer->refused = px->ballot;
-	if (quorum_is_with_us(px) &&
+	if (quorum_supports_ballot(px) &&
 	    (px->role == PAXOS_PREPARING || px->now_ms < px->raise_ms))
 		return;
 	px->raise_ms = px->now_ms + PAXOS_IDLE_MS;
