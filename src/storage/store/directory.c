@@ -104,7 +104,7 @@ directory_mark_broken(const struct store *store)
 {
 	char path[FILE_PATH_CAP];
 
-	running_unmark(store);
+	running_marker_remove(store);
 	int fd = open(file_path(path, store, broken_name),
 	    O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
 	if (fd >= 0)
@@ -368,7 +368,7 @@ describe_running(char out[TEXT_CAP], const struct store *store,
 }
 
 bool
-running_is_marked(const struct store *store)
+running_marker_is_valid(const struct store *store)
 {
 	char path[PATH_CAP];
 	char text[TEXT_CAP] = "";
@@ -394,7 +394,7 @@ set_time(void)
 }
 
 void
-running_mark(const struct store *store)
+running_marker_create(const struct store *store)
 {
 	char path[PATH_CAP];
 	char final[PATH_CAP];
@@ -420,7 +420,7 @@ running_mark(const struct store *store)
 }
 
 void
-running_unmark(const struct store *store)
+running_marker_remove(const struct store *store)
 {
 	char path[PATH_CAP];
 
@@ -449,14 +449,14 @@ count_write(int more, bool is_valid)
 }
 
 void
-running_begin_write(size_t len)
+running_marker_begin_write(size_t len)
 {
 	if (len <= STORE_PAGE)
 		count_write(1, true);
 }
 
 void
-running_end_write(size_t len, bool is_complete)
+running_marker_end_write(size_t len, bool is_complete)
 {
 	count_write(len <= STORE_PAGE ? -1 : 0, is_complete);
 }

@@ -359,19 +359,19 @@ bool space_is_enough(const struct store *store);
 
 /* Whether a killed process has left the databases complete. Call this before
  * they are opened. */
-bool running_is_marked(const struct store *store);
+bool running_marker_is_valid(const struct store *store);
 
 /* Create RUNNING: the open databases are complete, and remain so if this
  * process is killed. */
-void running_mark(const struct store *store);
+void running_marker_create(const struct store *store);
 
 /* Remove RUNNING. Any thread. */
-void running_unmark(const struct store *store);
+void running_marker_remove(const struct store *store);
 
 /* Call these around each write of Berkeley DB. They preserve errno. Any thread.
  * @param len size of the write. @param is_complete false: a short write. */
-void running_begin_write(size_t len);
-void running_end_write(size_t len, bool is_complete);
+void running_marker_begin_write(size_t len);
+void running_marker_end_write(size_t len, bool is_complete);
 
 /* --- slots.c */
 

@@ -67,11 +67,11 @@ blocking_write(int fd, const void *data, size_t len)
 {
 	ssize_t n;
 
-	running_begin_write(len);
+	running_marker_begin_write(len);
 	do
 		n = write(fd, data, len);
 	while (n < 0 && wait_for_space());
-	running_end_write(len, n == (ssize_t)len);
+	running_marker_end_write(len, n == (ssize_t)len);
 	return n;
 }
 
@@ -81,7 +81,7 @@ blocking_pwrite(int fd, const void *data, size_t len, off_t offset)
 	struct stat info;
 	ssize_t n;
 
-	running_begin_write(len);
+	running_marker_begin_write(len);
 	do {
 		n = pwrite(fd, data, len, offset);
 		/* Leave no partial page at the end of the file: the process may
@@ -92,7 +92,7 @@ blocking_pwrite(int fd, const void *data, size_t len, off_t offset)
 			n = -1;
 		}
 	} while (n < 0 && wait_for_space());
-	running_end_write(len, n == (ssize_t)len);
+	running_marker_end_write(len, n == (ssize_t)len);
 	return n;
 }
 

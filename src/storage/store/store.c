@@ -133,8 +133,8 @@ store_open(struct store **out, const struct store_config *config,
 		    reason);
 	if (status == OK) {
 		store->is_complete = store->is_complete ||
-		    running_is_marked(store);
-		running_unmark(store);
+		    running_marker_is_valid(store);
+		running_marker_remove(store);
 		status = open_databases(store, reason);
 	}
 	if (status == OK) {
@@ -157,7 +157,7 @@ store_open(struct store **out, const struct store_config *config,
 	}
 	checkpointer_start(store);
 	if (store->is_complete)
-		running_mark(store);
+		running_marker_create(store);
 	*out = store;
 	return OK;
 }
@@ -165,7 +165,7 @@ store_open(struct store **out, const struct store_config *config,
 void
 store_close(struct store *store)
 {
-	running_unmark(store);
+	running_marker_remove(store);
 	/* On a full disk, leave the store as a killed process would:
 	 * recovery and the journal bring it up to date at the next start. */
 	if (!stop_threads(store))

@@ -255,7 +255,7 @@ store_load(struct store *store, store_walk_fn *each, void *arg,
 		status = events_check_pages(store, reason);
 	if (status == OK && !store->is_complete) {
 		store->is_complete = true;
-		running_mark(store);
+		running_marker_create(store);
 	}
 	return status;
 }

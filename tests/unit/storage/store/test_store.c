@@ -1119,19 +1119,19 @@ static void
 stay_in_write(struct fixture *f)
 {
 	load_and_write(f);
-	running_begin_write(STORE_PAGE);
-	running_begin_write(STORE_PAGE);
-	running_end_write(STORE_PAGE, true);
+	running_marker_begin_write(STORE_PAGE);
+	running_marker_begin_write(STORE_PAGE);
+	running_marker_end_write(STORE_PAGE, true);
 }
 
 static void
 write_a_part(struct fixture *f)
 {
 	load_and_write(f);
-	running_begin_write(STORE_PAGE);
-	running_end_write(STORE_PAGE, false);
-	running_begin_write(STORE_PAGE);
-	running_end_write(STORE_PAGE, true);
+	running_marker_begin_write(STORE_PAGE);
+	running_marker_end_write(STORE_PAGE, false);
+	running_marker_begin_write(STORE_PAGE);
+	running_marker_end_write(STORE_PAGE, true);
 }
 
 /* E11: a process that is killed during a write can leave half a page. */
@@ -1151,7 +1151,7 @@ static void
 stay_in_log_write(struct fixture *f)
 {
 	load_and_write(f);
-	running_begin_write(STORE_LOG_BUFFER);
+	running_marker_begin_write(STORE_LOG_BUFFER);
 }
 
 /* E11: half a write to the log damages no page. */
