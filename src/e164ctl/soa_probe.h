@@ -4,7 +4,7 @@
 
 #include "dns/name.h"
 #include "net/net.h"
-#include "replica/setup/advance.h"
+#include "replica/setup/slot_bump.h"
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -47,8 +47,8 @@ src_libreplica_a_SOURCES = \
 
 noinst_LIBRARIES += src/libsetup.a
 src_libsetup_a_SOURCES = \
-	src/replica/setup/advance.c \
-	src/replica/setup/advance.h \
+	src/replica/setup/slot_bump.c \
+	src/replica/setup/slot_bump.h \
 	src/replica/setup/init.c \
 	src/replica/setup/init.h \
 	src/replica/setup/join.c \

@@ -47,7 +47,7 @@ struct backfill {
 
 /*
  * Verify the changeset of backfill->slot and add it. If the hash names an
- * earlier slot, those in between were skipped (replica/setup/advance.h).
+ * earlier slot, those in between were skipped (replica/setup/slot_bump.h).
  * @param value not kept.
  * @return OK: add the next one, unless is_at_limit; ERR_DIVERGED: it is not
  * that changeset; as backfill_end. With reason.

@@ -32,7 +32,7 @@ struct snapshot_source {
 	/* zeroed: everything; else what an interrupted attempt is missing */
 	struct pull wanted;
 	/* Overrides the position of the store, which must not change meanwhile
-	 * (replica/setup/advance.h). Usually NULL. */
+	 * (replica/setup/slot_bump.h). Usually NULL. */
 	const struct store_position *renumbered;
 };
 

@@ -1,6 +1,6 @@
 /*
  * Recovery first gives the cluster a new id, so that its old members can no
- * longer connect. Then it advances the slot and the serial. The last accepted
+ * longer connect. Then it bumps the slot and the serial. The last accepted
  * value may have been acknowledged, or the lost registrars may have chosen
  * another value for its slot, so it is decided in the first new slot. Finally
  * the old members are removed, each in a slot that this registrar decides
@@ -72,7 +72,7 @@ set_state(struct engine *engine, const struct registrar *row,
 }
 
 static enum status
-raise_serial(struct engine *engine, uint32_t distance, struct reason *reason)
+raise_serial(struct engine *engine, uint32_t bump, struct reason *reason)
 {
 	struct submission submission = { .status = OK };
 	struct engine_status now;
@@ -95,7 +95,7 @@ raise_serial(struct engine *engine, uint32_t distance, struct reason *reason)
 		.rclass = CLASS_IN,
 		.ttl = rrset.ttl,
 		.rdata = soa_with_serial(&submission.arena, rdata,
-		    serial_next(now.serial + distance - 1)),
+		    serial_next(now.serial + bump - 1)),
 	};
 	submission.request.changes = &soa;
 	submission.request.n_changes = 1;
@@ -163,13 +163,13 @@ read_reply_cache(void *arg, unsigned *at, struct arena *arena, struct blob *out)
 	return OK;
 }
 
-/* Advance the slot. The reply cache is preserved, so no signed request can be
+/* Bump the slot. The reply cache is preserved, so no signed request can be
  * replayed.
  * @param old out: the position before. */
 static enum status
 advance(const struct engine_config *config, const struct state_dir *dir,
     const struct known_serials *known, struct engine_status *old,
-    uint32_t *distance, struct reason *reason)
+    uint32_t *bump, struct reason *reason)
 {
 	struct engine *engine = NULL;
 
@@ -185,13 +185,13 @@ advance(const struct engine_config *config, const struct state_dir *dir,
 	if (status == OK)
 		status = engine_load_reply_cache(engine, reason);
 	if (status == OK)
-		status = advance_store(source, dir, known, distance, reason);
+		status = slot_bump_store(source, dir, known, bump, reason);
 	engine_close(engine);
 	return status;
 }
 
 enum status
-recover_stay_alone(struct engine *engine, uint32_t distance,
+recover_stay_alone(struct engine *engine, uint32_t bump,
     unsigned *n_removed, struct reason *reason)
 {
 	const struct registrar_table members = *engine_members(engine);
@@ -200,7 +200,7 @@ recover_stay_alone(struct engine *engine, uint32_t distance,
 
 	enum status status = check_member(engine, reason);
 	if (status == OK)
-		status = raise_serial(engine, distance, reason);
+		status = raise_serial(engine, bump, reason);
 	if (status == OK && own->record.state != REGISTRAR_VOTER)
 		status = set_state(engine, own, REGISTRAR_VOTER, false, reason);
 	*n_removed = 0;
@@ -221,7 +221,7 @@ recover_stay_alone(struct engine *engine, uint32_t distance,
  * opens. */
 static enum status
 continue_alone(struct engine_config config, const struct state_dir *dir,
-    const struct engine_status *old, uint32_t distance,
+    const struct engine_status *old, uint32_t bump,
     struct recovery *recovery, struct reason *reason)
 {
 	struct engine *engine = NULL;
@@ -238,9 +238,9 @@ continue_alone(struct engine_config config, const struct state_dir *dir,
 		recovery->dropped_slot = gone;
 	recovery->first_slot = first;
 	engine_status(engine, &now);
-	/* That value has raised the serial by the distance already. */
+	/* That value has raised the serial by the bump already. */
 	status = recover_stay_alone(engine,
-	    now.serial == old->serial ? distance : 1, &recovery->n_removed,
+	    now.serial == old->serial ? bump : 1, &recovery->n_removed,
 	    reason);
 	engine_close(engine);
 	return status;
@@ -255,7 +255,7 @@ recover_alone(const struct conf *conf, const struct dname *zone,
 	struct engine_status old;
 	struct state_dir dir;
 	struct corruption corruption = { .needs_peer = false };
-	uint32_t distance = 0;
+	uint32_t bump = 0;
 
 	*out = (struct recovery){ 0 };
 	enum status status = state_dir_open(&dir, conf->state, conf->registrar,
@@ -271,9 +271,9 @@ recover_alone(const struct conf *conf, const struct dname *zone,
 	config.corruption = &corruption;
 	status = leave_cluster(&config, &dir, out, reason);
 	if (status == OK)
-		status = advance(&config, &dir, known, &old, &distance, reason);
+		status = advance(&config, &dir, known, &old, &bump, reason);
 	if (status == OK)
-		status = continue_alone(config, &dir, &old, distance, out,
+		status = continue_alone(config, &dir, &old, bump, out,
 		    reason);
 	state_dir_close(&dir);
 	return status;

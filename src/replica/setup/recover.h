@@ -9,7 +9,7 @@
 #include "base/reason.h"
 #include "base/status.h"
 #include "dns/name.h"
-#include "replica/setup/advance.h"
+#include "replica/setup/slot_bump.h"
 
 #include <stdint.h>
 
@@ -38,10 +38,10 @@ struct engine;
 /*
  * The last step of that: raise the serial, and remove all other registrars.
  * @param engine opened with votes_alone, in a cluster with a new id.
- * @param distance from advance_store.
+ * @param bump from slot_bump_store.
  * @return as offline_decide.
  */
 MUST_CHECK enum status recover_stay_alone(struct engine *engine,
-    uint32_t distance, unsigned *n_removed, struct reason *reason);
+    uint32_t bump, unsigned *n_removed, struct reason *reason);
 
 #endif

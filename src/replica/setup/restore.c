@@ -1,6 +1,6 @@
 /*
  * Restores a backup into an empty directory: writes the small files, fills the
- * store and advances it (advance.h), then has an engine remove the other
+ * store and bumps it (slot_bump.h), then has an engine remove the other
  * registrars. Offline, one thread.
  */
 #include "replica/setup/restore.h"
@@ -20,7 +20,7 @@ struct restoring {
 	const struct conf *conf;
 	const struct restore_options *options;
 	struct reason *reason;
-	uint32_t distance; /* by which the slot has advanced */
+	uint32_t bump; /* by which the slot has bumped */
 	struct state_dir dir;
 	bool has_dir;
 };
@@ -116,8 +116,8 @@ write_state(struct restoring *restoring)
 	if (status == OK)
 		status = store_load(source.store, on_node, restoring, reason);
 	if (status == OK)
-		status = advance_store(source, &restoring->dir,
-		    &restoring->options->known, &restoring->distance, reason);
+		status = slot_bump_store(source, &restoring->dir,
+		    &restoring->options->known, &restoring->bump, reason);
 	store_close(source.store);
 	return status;
 }
@@ -149,7 +149,7 @@ continue_alone(struct restoring *restoring, struct restore_result *out)
 		status = ERR_REFUSED;
 	}
 	if (status == OK)
-		status = recover_stay_alone(engine, restoring->distance,
+		status = recover_stay_alone(engine, restoring->bump,
 		    &n_removed, reason);
 	engine_status(engine, &now);
 	*out = (struct restore_result){ now.slot_applied, now.serial };

@@ -9,7 +9,7 @@
 #include "base/reason.h"
 #include "crypto/envelope.h"
 #include "model/rrset.h"
-#include "replica/setup/advance.h"
+#include "replica/setup/slot_bump.h"
 
 struct restore_result {
 	uint64_t slot;

@@ -77,7 +77,7 @@ MUST_CHECK enum status journal_unarchive(const struct journal_config *config,
  * Does nothing if the journal already has the slot. Call it before
  * journal_open. Invariant: J7.
  * @param hash of the slot's value. If it is that of the journal's last slot,
- * the slots in between were skipped (replica/setup/advance.h). The old slots
+ * the slots in between were skipped (replica/setup/slot_bump.h). The old slots
  * then stay readable, and an accepted value stays accepted, with its slot and
  * serial raised by the number of skipped slots.
  * @return as journal_open.

@@ -1510,7 +1510,7 @@ recover_alone__ended_before_new_cluster__nothing_decided(void **state)
 	/* The value has neither its old slot nor its old serial. */
 	struct journal *journal = engine_journal(r1.engine);
 	const uint64_t moved = journal_slot_after(journal, slot);
-	assert_true(moved > slot + ADVANCE_MIN);
+	assert_true(moved > slot + SLOT_BUMP_MIN);
 	/* after it: the serial, and the removal of r2 */
 	assert_int_equal(status_of(r1.engine).slot_applied, moved + 2);
 	assert_int_equal(status_of(r1.engine).serial,

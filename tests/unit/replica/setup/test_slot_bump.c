@@ -1,7 +1,7 @@
-/* setup/advance: no slot number is used twice. */
+/* setup/bump: no slot number is used twice. */
 #include "unit/unit.h"
 
-#include "replica/setup/advance.h"
+#include "replica/setup/slot_bump.h"
 #include "nameserver/xfr/feed.h"
 
 static const uint64_t NOW_MS = UINT64_C(1800000000000);
@@ -13,13 +13,13 @@ next_slot(uint64_t slot, uint64_t time_ms, uint64_t now_ms)
 {
 	const struct store_position at = { .slot = slot, .time_ms = time_ms };
 
-	return slot + advance_distance(&at, &none, now_ms);
+	return slot + slot_bump_size(&at, &none, now_ms);
 }
 
 /* Rule: of two recoveries, the later one begins 100 slots a second further,
  * whether its state is the same, newer or older. */
 static void
-advance_distance__later_recovery__further(void **state)
+slot_bump_size__later_recovery__further(void **state)
 {
 	const uint64_t first = next_slot(1000, NOW_MS - 24 * HOUR_MS, NOW_MS);
 
@@ -31,10 +31,10 @@ advance_distance__later_recovery__further(void **state)
 		    first + 360000);
 }
 
-/* Rule: whatever the clock says, the distance passes the known serials, and
+/* Rule: whatever the clock says, the bump passes the known serials, and
  * leaves both the serial and the low 32 bits of the slot newer (RFC 1982). */
 static void
-advance_distance__any_clock__bounded(void **state)
+slot_bump_size__any_clock__bounded(void **state)
 {
 	const struct store_position at = {
 		.slot = 77, .time_ms = NOW_MS, .serial = UINT32_MAX
@@ -44,11 +44,11 @@ advance_distance__any_clock__bounded(void **state)
 
 	(void)state;
 	for (uint64_t ms = 0; ms < 3 * NOW_MS; ms += 97 * HOUR_MS) {
-		assert_in_range(advance_distance(&at, &none, ms), ADVANCE_MIN,
+		assert_in_range(slot_bump_size(&at, &none, ms), SLOT_BUMP_MIN,
 		    INT32_MAX);
-		assert_in_range(advance_distance(&at, &known, ms),
-		    900000000 + ADVANCE_MIN, INT32_MAX);
-		assert_in_range(advance_distance(&at, &far, ms), ADVANCE_MIN,
+		assert_in_range(slot_bump_size(&at, &known, ms),
+		    900000000 + SLOT_BUMP_MIN, INT32_MAX);
+		assert_in_range(slot_bump_size(&at, &far, ms), SLOT_BUMP_MIN,
 		    INT32_MAX);
 	}
 }
@@ -71,8 +71,8 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(advance_distance__later_recovery__further),
-		cmocka_unit_test(advance_distance__any_clock__bounded),
+		cmocka_unit_test(slot_bump_size__later_recovery__further),
+		cmocka_unit_test(slot_bump_size__any_clock__bounded),
 		cmocka_unit_test(feed_is_beyond__large_slots__only_later_ones),
 	};
 

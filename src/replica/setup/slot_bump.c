@@ -1,8 +1,8 @@
 /*
- * Picks the first slot of a recovered cluster and advances the store to it.
+ * Picks the first slot of a recovered cluster and bumps the store to it.
  * Offline, one thread.
  */
-#include "replica/setup/advance.h"
+#include "replica/setup/slot_bump.h"
 
 #include "base/sys/clock.h"
 #include "model/soa.h"
@@ -13,15 +13,15 @@ enum {
 	PERIOD = 1 << 28,   /* slots after which the clock's bits repeat */
 };
 
-_Static_assert((int64_t)ADVANCE_MIN + LEAD_MAX + PERIOD < INT32_MAX,
+_Static_assert((int64_t)SLOT_BUMP_MIN + LEAD_MAX + PERIOD < INT32_MAX,
     "RFC 1982 3.1");
 
 uint32_t
-advance_distance(const struct store_position *at,
+slot_bump_size(const struct store_position *at,
     const struct known_serials *known, uint64_t now_ms)
 {
 	const uint64_t age_ms = now_ms > at->time_ms ? now_ms - at->time_ms : 0;
-	uint64_t n = age_ms / ADVANCE_TICK_MS;
+	uint64_t n = age_ms / SLOT_BUMP_TICK_MS;
 
 	n = n < AGE_MAX ? n : AGE_MAX;
 	for (size_t i = 0; i < known->n; i++) {
@@ -29,15 +29,15 @@ advance_distance(const struct store_position *at,
 		if (serial_newer(seen, at->serial) && seen - at->serial > n)
 			n = seen - at->serial;
 	}
-	n = ADVANCE_MIN + (n < LEAD_MAX ? n : LEAD_MAX);
-	const uint64_t clock = now_ms / ADVANCE_TICK_MS % PERIOD;
+	n = SLOT_BUMP_MIN + (n < LEAD_MAX ? n : LEAD_MAX);
+	const uint64_t clock = now_ms / SLOT_BUMP_TICK_MS % PERIOD;
 	return (uint32_t)(n +
 	    (clock + PERIOD - (at->slot + n) % PERIOD) % PERIOD);
 }
 
 enum status
-advance_store(struct snapshot_source source, const struct state_dir *dir,
-    const struct known_serials *known, uint32_t *distance,
+slot_bump_store(struct snapshot_source source, const struct state_dir *dir,
+    const struct known_serials *known, uint32_t *bump,
     struct reason *reason)
 {
 	char path[STATE_FILE_MAX];
@@ -50,8 +50,8 @@ advance_store(struct snapshot_source source, const struct state_dir *dir,
 		return status;
 	}
 	struct store_position at = store_position(source.store);
-	*distance = advance_distance(&at, known, clock_wall_ms());
-	at.slot += *distance;
+	*bump = slot_bump_size(&at, known, clock_wall_ms());
+	at.slot += *bump;
 	source.renumbered = &at;
 	status = snapshot_save(&source,
 	    state_dir_file(path, dir, "snapshot.fetched"), NULL, NULL, reason);

@@ -1,28 +1,28 @@
 /*
- * Advances the slot number of a state that continues without its cluster, after
+ * Bumps the slot number of a state that continues without its cluster, after
  * `recover` or a restore (compare etcd's --bump-revision). Clients may have
  * seen later slots and serials, from the lost cluster or from an abandoned
  * recovery. None of those may be reused.
  *
- * The distance is at least ADVANCE_MIN. It grows with the age of the state, and
+ * The bump is at least SLOT_BUMP_MIN. It grows with the age of the state, and
  * with the lead of any serial that the caller knows. It is then rounded up
  * until the low 28 bits of the new slot equal those of the wall clock, counted
- * in ADVANCE_TICK_MS. So two independent recoveries start 100 slots apart for
+ * in SLOT_BUMP_TICK_MS. So two independent recoveries start 100 slots apart for
  * each second between them, whatever their initial states. A wrong clock merely
  * picks another of 2^28 starting points.
  *
- * The distance stays below 2^31, because the serial increases by the same
+ * The bump stays below 2^31, because the serial increases by the same
  * amount (RFC 1982) and event feed clients send only 32 bits of a slot.
  * Offline, one thread.
  */
-#ifndef REPLICA_SETUP_ADVANCE_H
-#define REPLICA_SETUP_ADVANCE_H
+#ifndef REPLICA_SETUP_SLOT_BUMP_H
+#define REPLICA_SETUP_SLOT_BUMP_H
 
 #include "net/conf/conf.h"
 #include "storage/snapshot_send.h"
 #include "storage/state_dir.h"
 
-enum { ADVANCE_MIN = 1 << 24, ADVANCE_TICK_MS = 10 };
+enum { SLOT_BUMP_MIN = 1 << 24, SLOT_BUMP_TICK_MS = 10 };
 
 /* Serials of the secondaries, and of an earlier restore. */
 struct known_serials {
@@ -31,21 +31,21 @@ struct known_serials {
 };
 
 /* The number of slots to skip after a position. @param now_ms wall clock. */
-uint32_t advance_distance(const struct store_position *at,
+uint32_t slot_bump_size(const struct store_position *at,
     const struct known_serials *known, uint64_t now_ms);
 
 /*
- * Advance a store that has no other writer. Its state is saved as
+ * Bump a store that has no other writer. Its state is saved as
  * snapshot.fetched, so the next engine starts a new journal after it. The hash
  * is unchanged: the next changeset names the last old one as its predecessor,
  * and journal_reset preserves the retained changes and an accepted value. A
  * crash leaves either the old slot or the new one.
  * @param source only store, reply_cache and arg are set.
- * @param distance out: how far the caller must increase the serial.
+ * @param bump out: how far the caller must increase the serial.
  * @return OK: durable; as snapshot_save.
  */
-MUST_CHECK enum status advance_store(struct snapshot_source source,
+MUST_CHECK enum status slot_bump_store(struct snapshot_source source,
     const struct state_dir *dir, const struct known_serials *known,
-    uint32_t *distance, struct reason *reason);
+    uint32_t *bump, struct reason *reason);
 
 #endif
