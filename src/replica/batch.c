@@ -273,7 +273,7 @@ may_change_cluster(const struct batch *batch,
 	bool is_same = next.n_voters == px->membership.n_voters &&
 	    memcmp(next.voters, px->membership.voters,
 		next.n_voters * sizeof next.voters[0]) == 0;
-	return batch->votes_alone || is_same || paxos_may_change(px, &next);
+	return batch->is_sole_voter || is_same || paxos_may_change(px, &next);
 }
 
 /* The serial is incremented once per slot, unless an SOA record sets it (RFC

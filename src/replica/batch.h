@@ -31,7 +31,7 @@ struct batch {
 	struct consensus *consensus; /* sends heartbeats during long work */
 	const struct dname *apex;
 	const char *registrar;   /* our name */
-	bool votes_alone;        /* as in engine_config */
+	bool is_sole_voter;        /* as in engine_config */
 	void (*busy)(void *arg); /* as in engine_config */
 	enum status (*changeset)(void *arg, uint64_t slot, struct arena *arena,
 	    struct blob *value); /* as in engine_config */

@@ -346,7 +346,7 @@ forward_waiting(struct engine *engine)
 	if (leader != requests->leader &&
 	    consensus_can_write(&engine->consensus))
 		requests_on_leader(requests, leader);
-	if (!config->votes_alone)
+	if (!config->is_sole_voter)
 		monitor_on_leader(&engine->monitor, leader);
 	if (leader == engine->dir.identity.id)
 		return;
@@ -482,7 +482,7 @@ void
 engine_membership(const struct engine *engine, struct paxos_membership *out)
 {
 	members_to_paxos(out, &engine->replica.members);
-	if (engine->config.votes_alone)
+	if (engine->config.is_sole_voter)
 		*out = (struct paxos_membership){
 			.slot = out->slot,
 			.voters = { engine->dir.identity.id },

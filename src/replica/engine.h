@@ -62,7 +62,7 @@ struct engine_config {
 	    *key_use; /* notes the keys of applied slots; may be NULL */
 	/* Decide without other registrars: only for the first slot of a
 	 * cluster, and for `e164ctl recover`. */
-	bool votes_alone;
+	bool is_sole_voter;
 	struct corruption
 	    *corruption; /* out: what engine_open has found; may be NULL */
 

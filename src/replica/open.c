@@ -229,7 +229,7 @@ connect_components(struct engine *engine)
 		.apex = &engine->dir.identity.zone,
 		.registrar = engine->dir.identity.registrar,
 		.disk_free = UINT64_MAX, /* until the first tick */
-		.votes_alone = config->votes_alone,
+		.is_sole_voter = config->is_sole_voter,
 		.busy = config->busy,
 		.changeset = config->changeset,
 		.arg = config->arg,

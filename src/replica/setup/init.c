@@ -145,7 +145,7 @@ decide_first_slot(const struct conf *conf, const struct state_dir *dir,
 	struct engine_config config = offline_config(conf);
 	struct engine *engine = NULL;
 
-	config.votes_alone = true;
+	config.is_sole_voter = true;
 	enum status status = offline_open(&engine, &config, dir, reason);
 	if (status != OK)
 		return status;

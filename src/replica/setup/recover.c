@@ -191,7 +191,7 @@ advance(const struct engine_config *config, const struct state_dir *dir,
 }
 
 enum status
-recover_stay_alone(struct engine *engine, uint32_t bump,
+recover_as_sole_member(struct engine *engine, uint32_t bump,
     unsigned *n_removed, struct reason *reason)
 {
 	const struct registrar_table members = *engine_members(engine);
@@ -227,7 +227,7 @@ continue_alone(struct engine_config config, const struct state_dir *dir,
 	struct engine *engine = NULL;
 	struct engine_status now;
 
-	config.votes_alone = true;
+	config.is_sole_voter = true;
 	enum status status = offline_open(&engine, &config, dir, reason);
 	if (status != OK)
 		return status;
@@ -239,7 +239,7 @@ continue_alone(struct engine_config config, const struct state_dir *dir,
 	recovery->first_slot = first;
 	engine_status(engine, &now);
 	/* That value has raised the serial by the bump already. */
-	status = recover_stay_alone(engine,
+	status = recover_as_sole_member(engine,
 	    now.serial == old->serial ? bump : 1, &recovery->n_removed,
 	    reason);
 	engine_close(engine);

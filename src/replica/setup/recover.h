@@ -37,11 +37,11 @@ struct engine;
 
 /*
  * The last step of that: raise the serial, and remove all other registrars.
- * @param engine opened with votes_alone, in a cluster with a new id.
+ * @param engine opened with is_sole_voter, in a cluster with a new id.
  * @param bump from slot_bump_store.
  * @return as offline_decide.
  */
-MUST_CHECK enum status recover_stay_alone(struct engine *engine,
+MUST_CHECK enum status recover_as_sole_member(struct engine *engine,
     uint32_t bump, unsigned *n_removed, struct reason *reason);
 
 #endif

@@ -133,7 +133,7 @@ continue_alone(struct restoring *restoring, struct restore_result *out)
 	struct engine_status now;
 	unsigned n_removed = 0;
 
-	config.votes_alone = true;
+	config.is_sole_voter = true;
 	enum status status = offline_open(&engine, &config, &restoring->dir,
 	    reason);
 	if (status != OK)
@@ -149,7 +149,7 @@ continue_alone(struct restoring *restoring, struct restore_result *out)
 		status = ERR_REFUSED;
 	}
 	if (status == OK)
-		status = recover_stay_alone(engine, restoring->bump,
+		status = recover_as_sole_member(engine, restoring->bump,
 		    &n_removed, reason);
 	engine_status(engine, &now);
 	*out = (struct restore_result){ now.slot_applied, now.serial };

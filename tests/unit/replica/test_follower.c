@@ -685,7 +685,7 @@ join_three(void)
 
 	join();
 	engine_close(r1.engine);
-	config.votes_alone = true; /* the other two do not exist */
+	config.is_sole_voter = true; /* the other two do not exist */
 	r1.engine = home_open(&config);
 	step(REGISTRAR_VOTER);
 	for (uint32_t id = 3; id <= 4; id++) {
