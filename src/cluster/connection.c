@@ -150,7 +150,7 @@ handshake(struct connection *connection)
 	switch (ops->handshake(session)) {
 	case TLS_DONE:
 		if (!ops->peer_key(session, &connection->key))
-			return fail(connection, ERR_FOREIGN, "it has no key");
+			return fail(connection, ERR_NOT_OURS, "it has no key");
 		connection->state = CONNECTION_OPEN;
 		return CONNECTION_SECURE;
 	case TLS_WANT_READ:
@@ -162,7 +162,7 @@ handshake(struct connection *connection)
 	case TLS_FAILED:
 		break;
 	}
-	return fail(connection, ERR_FOREIGN,
+	return fail(connection, ERR_NOT_OURS,
 	    connection->side == TLS_CLIENT ?
 		"no registrar answers there" :
 		"it does not speak TLS 1.3 as registrars do");

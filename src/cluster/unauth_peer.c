@@ -95,7 +95,7 @@ on_greeting(struct connection *unauth)
 	}
 	if (memcmp(greeting.cluster, peers->self.cluster,
 		sizeof greeting.cluster) != 0)
-		return refuse(unauth, ERR_FOREIGN,
+		return refuse(unauth, ERR_NOT_OURS,
 		    "it belongs to another cluster");
 
 	bool is_rpc = greeting.purpose == PEER_FOR_RPC;

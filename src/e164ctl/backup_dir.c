@@ -147,7 +147,7 @@ backup_dir_check(const struct backup_dir *dir, uint64_t registry,
 		    backup->path,
 		    dname_format(zone, sizeof zone, &backup->label.zone),
 		    backup->label.registry, registry);
-		return ERR_FOREIGN;
+		return ERR_NOT_OURS;
 	}
 	return OK;
 }

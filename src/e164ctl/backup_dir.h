@@ -45,7 +45,7 @@ void backup_dir_close(struct backup_dir *dir);
 
 /*
  * Check that all backups with a label are of one registry.
- * @return OK; ERR_FOREIGN with reason.
+ * @return OK; ERR_NOT_OURS with reason.
  */
 MUST_CHECK enum status backup_dir_check(const struct backup_dir *dir,
     uint64_t registry, struct reason *reason);

@@ -133,7 +133,7 @@ begin_tls(struct connection *connection, const struct exchange_server *server,
 		    "nothing was sent: %s does not speak DNS over TLS; use an "
 		    "address of the registrar's listen.tls",
 		    text);
-		return ERR_FOREIGN;
+		return ERR_NOT_OURS;
 	}
 	if (memcmp(&key, &server->key, sizeof key) == 0)
 		return OK;
@@ -142,7 +142,7 @@ begin_tls(struct connection *connection, const struct exchange_server *server,
 	    "%s, found %s",
 	    text, tls_pin_format(pins[0], &server->key),
 	    tls_pin_format(pins[1], &key));
-	return ERR_FOREIGN;
+	return ERR_NOT_OURS;
 }
 
 /* Write length and message in one piece (RFC 7766 8). Wipe it afterwards, as it

@@ -37,7 +37,7 @@ struct exchange_answer {
  * Send a message over a new connection and receive the answer.
  *
  * @param query at most NET_TCP_MAX bytes.
- * @return OK; ERR_NOT_RUNNING if there is no connection; ERR_FOREIGN with
+ * @return OK; ERR_NOT_RUNNING if there is no connection; ERR_NOT_OURS with
  * reason if the server does not speak TLS or has another key: in both cases
  * nothing was sent; ERR_TIMED_OUT if the message may have arrived, but no
  * complete answer came.

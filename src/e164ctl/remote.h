@@ -109,7 +109,7 @@ int run_remote_show(const struct tool *tool);
 /*
  * Sign a message, send it, and check the answer.
  *
- * @return OK, whatever the RCODE; ERR_NOT_RUNNING, ERR_TIMED_OUT, ERR_FOREIGN
+ * @return OK, whatever the RCODE; ERR_NOT_RUNNING, ERR_TIMED_OUT, ERR_NOT_OURS
  * (not the server of --tls), ERR_REFUSED (the key or the answer's signature is
  * wrong), ERR_MALFORMED, ERR_TOO_LONG; with reason.
  */

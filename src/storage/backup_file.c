@@ -270,7 +270,7 @@ backup_file_read(const char *path, const struct envelope_key *key,
 		    "%.300s needs the private key %016" PRIx64
 		    ", not %016" PRIx64 ": find the key file with that id",
 		    path, label.key_id, envelope_key_id(key->public_key));
-		return ERR_FOREIGN;
+		return ERR_NOT_OURS;
 	}
 	status = zstd_file_open(&reader, &file_ops_system, path, reason);
 	if (status != OK)

@@ -129,7 +129,7 @@ identity_read(struct identity *out, char *text, size_t len, const char *path,
 		    "%s is not a file of e164d: the directory belongs to "
 		    "another program",
 		    path);
-		return ERR_FOREIGN;
+		return ERR_NOT_OURS;
 	}
 	char *at = NULL;
 	unsigned long version = strtoul(text + word_len, &at, 10);

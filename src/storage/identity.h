@@ -44,7 +44,7 @@ size_t identity_write(char text[IDENTITY_CAP], const struct identity *identity);
  * Parse an identity.
  * @param text len bytes, less than IDENTITY_CAP, and space for a NUL.
  * @param path of the file, for error messages.
- * @return OK; ERR_FOREIGN: not an e164d file; ERR_NEWER: another version of
+ * @return OK; ERR_NOT_OURS: not an e164d file; ERR_NEWER: another version of
  * e164d wrote it; ERR_CORRUPT; with reason.
  */
 MUST_CHECK enum status identity_read(struct identity *out, char *text,

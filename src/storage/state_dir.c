@@ -314,7 +314,7 @@ check_unused(const struct state_dir *dir, const struct identity *identity,
 	    "%s is not empty and holds no registrar's state; choose an empty "
 	    "or new directory",
 	    dir->path);
-	return ERR_FOREIGN;
+	return ERR_NOT_OURS;
 }
 
 enum status
@@ -405,7 +405,7 @@ state_dir_open(struct state_dir *out, const char *path, const char *registrar,
 		    "%s is not a state directory: it has no identity file of "
 		    "e164d",
 		    path);
-		return ERR_FOREIGN;
+		return ERR_NOT_OURS;
 	}
 	if (status != OK)
 		return status;
@@ -416,7 +416,7 @@ state_dir_open(struct state_dir *out, const char *path, const char *registrar,
 		reason_set(reason,
 		    "%s is the state of registrar '%s', not of '%s'", path,
 		    out->identity.registrar, registrar);
-		return ERR_FOREIGN;
+		return ERR_NOT_OURS;
 	}
 	return lock_directory(out, reason);
 }

@@ -34,7 +34,7 @@ struct state_dir {
  * Create a state directory, mode 0700, and lock it. An existing directory must
  * be empty, or hold only the leftovers of an unfinished init, which are
  * removed. The directory counts as unfinished until state_dir_finish.
- * @return OK; ERR_EXISTS: it holds a registrar's state; ERR_FOREIGN: it holds
+ * @return OK; ERR_EXISTS: it holds a registrar's state; ERR_NOT_OURS: it holds
  * something else; ERR_LOCKED, ERR_IO, ERR_FULL; with reason.
  */
 MUST_CHECK enum status state_dir_create(struct state_dir *out, const char *path,
@@ -67,7 +67,7 @@ void state_dir_discard(struct state_dir *dir);
 /*
  * Open and lock an existing directory.
  * @param registrar the configured name; must match the identity.
- * @return OK; ERR_NOT_FOUND: it is empty; ERR_FOREIGN: it belongs to another
+ * @return OK; ERR_NOT_FOUND: it is empty; ERR_NOT_OURS: it belongs to another
  * program or registrar; ERR_NEWER; ERR_CORRUPT, also if init did not finish;
  * ERR_LOCKED, with the process that uses it; ERR_IO; with reason.
  */

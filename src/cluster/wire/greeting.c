@@ -13,7 +13,7 @@ static const struct {
 	enum status status;
 	const char *text;
 } refusals[] = {
-	{ REFUSED_CLUSTER, ERR_FOREIGN, "it belongs to another cluster" },
+	{ REFUSED_CLUSTER, ERR_NOT_OURS, "it belongs to another cluster" },
 	{ REFUSED_KEY, ERR_REFUSED,
 	    "it does not know this registrar with this key" },
 	{ REFUSED_VERSION, ERR_NEWER,

@@ -89,7 +89,7 @@ size_t greeting_write(uint8_t out[GREETING_MAX],
 MUST_CHECK enum status greeting_read(struct greeting *out, struct blob body);
 
 /* Decode a REFUSAL.
- * @return for the refusals in the order of enum peer_refusal: ERR_FOREIGN,
+ * @return for the refusals in the order of enum peer_refusal: ERR_NOT_OURS,
  * ERR_REFUSED, ERR_NEWER, ERR_BUSY, ERR_STALE; otherwise ERR_MALFORMED. */
 MUST_CHECK enum status refusal_read(struct blob body);
 

@@ -51,7 +51,7 @@ void import_file_close(struct import_file *file);
  *
  * @param out gets at least one record, allocated in arena.
  * @return OK; ERR_NOT_FOUND at the end of the file; ERR_MALFORMED, after which
- * reading may continue; ERR_FOREIGN (the file belongs to another zone) or
+ * reading may continue; ERR_NOT_OURS (the file belongs to another zone) or
  * ERR_IO, which are fatal. The last three set error.
  */
 MUST_CHECK enum status import_file_next(struct import_file *file,

@@ -376,7 +376,7 @@ check_zone(struct zone_reader *reader, const struct zone_head *head,
 	    "%.200s",
 	    dname_format(name, sizeof name, &reader->owner),
 	    dname_format(zone, sizeof zone, &reader->apex));
-	return ERR_FOREIGN;
+	return ERR_NOT_OURS;
 }
 
 /* If an out-of-zone record is an SOA, report which zone the file belongs to. */

@@ -32,7 +32,7 @@ void zone_reader_close(struct zone_reader *reader);
  * Read the next record as a row of one record.
  *
  * @return OK; ERR_NOT_FOUND at the end of the file; ERR_MALFORMED, after which
- * reading may continue; ERR_FOREIGN (the file belongs to another zone) or
+ * reading may continue; ERR_NOT_OURS (the file belongs to another zone) or
  * ERR_IO, which are fatal. The last three set error.
  */
 MUST_CHECK enum status zone_reader_next(struct zone_reader *reader,

@@ -103,7 +103,7 @@ check_name(const struct conf *now, const struct conf *loaded,
 	reason_set(reason,
 	    "%s is the state of registrar '%s', the configuration says '%s'",
 	    now->state, now->registrar, loaded->registrar);
-	return ERR_FOREIGN;
+	return ERR_NOT_OURS;
 }
 
 /*

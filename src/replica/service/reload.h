@@ -33,7 +33,7 @@ void reload_fini(struct reload *reload);
  * out of memory.
  * @return OK; after any other status nothing has changed: ERR_NOT_FOUND,
  * ERR_MALFORMED, ERR_IO (the file, or the certificate), ERR_EXISTS, ERR_REFUSED
- * (an address), ERR_FOREIGN (another registrar's name), ERR_FULL (no memory).
+ * (an address), ERR_NOT_OURS (another registrar's name), ERR_FULL (no memory).
  */
 MUST_CHECK enum status reload_run(struct reload *reload, char **text);
 

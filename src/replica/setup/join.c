@@ -236,7 +236,7 @@ static bool
 is_rejected(enum status status)
 {
 	return status == ERR_REFUSED || status == ERR_NOT_RUNNING ||
-	    status == ERR_FOREIGN || status == ERR_NEWER || status == ERR_BUSY;
+	    status == ERR_NOT_OURS || status == ERR_NEWER || status == ERR_BUSY;
 }
 
 static enum status

@@ -46,7 +46,7 @@ make_directory(struct restoring *restoring, struct blob content)
 		    "registrar '%s' has made the backup, and the configuration "
 		    "says '%s': use the first name in the configuration",
 		    identity.registrar, conf->registrar);
-		return ERR_FOREIGN;
+		return ERR_NOT_OURS;
 	}
 	identity_leave_cluster(&identity);
 	status = state_dir_create(&restoring->dir, conf->state, &identity,

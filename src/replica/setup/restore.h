@@ -34,7 +34,7 @@ struct restore_options {
  * Create the state directory conf->state. If this is interrupted, the directory
  * stays unfinished: e164d refuses it, and the next call starts over.
  * @return OK: everything is durable, and e164d can be started. Otherwise no
- * state is left: ERR_FOREIGN: the backup is another registrar's, or needs
+ * state is left: ERR_NOT_OURS: the backup is another registrar's, or needs
  * another key; ERR_REFUSED: the backup names other registrars, which may be
  * alive; as state_dir_create, backup_file_read and engine_open; with reason.
  */

@@ -51,7 +51,7 @@ struct segment segment_of_header(const struct header *header,
 /*
  * Read and verify the header of a segment.
  * @return OK; ERR_NOT_FOUND: it is all zeroes; ERR_CORRUPT, ERR_NEWER,
- * ERR_FOREIGN, ERR_IO, ERR_BUSY with reason.
+ * ERR_NOT_OURS, ERR_IO, ERR_BUSY with reason.
  */
 MUST_CHECK enum status segment_header(struct header *out,
     const struct journal_config *config, uint32_t number,
@@ -182,7 +182,7 @@ MUST_CHECK enum status skip_to_slot(struct journal *journal, uint64_t slot,
  * @param held out: the record that the mark holds, out->held_len bytes, to be
  * freed by the caller; NULL: none.
  * @return OK; ERR_STATE_LOST (no file, or no valid half), ERR_NEWER,
- * ERR_FOREIGN, ERR_BUSY, ERR_IO with reason.
+ * ERR_NOT_OURS, ERR_BUSY, ERR_IO with reason.
  */
 MUST_CHECK enum status mark_load(struct header *out, uint8_t **held,
     const struct journal_config *config, struct reason *reason);

@@ -93,7 +93,7 @@ MUST_CHECK enum status journal_reset(const struct journal_config *config,
  * @param may_vote false if this registrar has durably given up its vote.
  * @return OK; ERR_STALE: the journal has decided a later slot, or another value
  * for this one; ERR_STATE_LOST: a promise or an accepted value may be missing,
- * so give up the vote and retry; ERR_NEWER, ERR_FOREIGN. These four change
+ * so give up the vote and retry; ERR_NEWER, ERR_NOT_OURS. These four change
  * nothing. Also ERR_IO, ERR_FULL, ERR_BUSY. All with reason.
  */
 MUST_CHECK enum status journal_repair(const struct journal_config *config,
@@ -129,7 +129,7 @@ MUST_CHECK enum status journal_preview(const struct journal_config *config,
  * store's. UINT64_MAX: replay nothing.
  * @param replay NULL: replay nothing.
  * @return OK; ERR_NOT_FOUND: no journal; ERR_STATE_LOST, ERR_CORRUPT: this
- * registrar must not vote, and nothing was changed; ERR_NEWER; ERR_FOREIGN: the
+ * registrar must not vote, and nothing was changed; ERR_NEWER; ERR_NOT_OURS: the
  * journal of another registrar; ERR_IO; ERR_FULL, ERR_BUSY: retry when disk
  * space or a file descriptor is available; what `replay` returned. With reason.
  */

@@ -166,7 +166,7 @@ header_decode(struct header *out, const uint8_t *data, enum header_kind kind,
 	header.segment_len = read_u32(&r);
 	read_state(&r, &header);
 	if (header.registrar != registrar)
-		return ERR_FOREIGN;
+		return ERR_NOT_OURS;
 	if (is_at_end(&header.state))
 		return ERR_CORRUPT;
 	*out = header;

@@ -138,7 +138,7 @@ void header_encode(uint8_t *out, struct header *header,
 /*
  * Decode and check HEADER_LEN bytes.
  * @return OK; ERR_NOT_FOUND: only zeroes; ERR_CORRUPT; ERR_NEWER: of another
- * format; ERR_FOREIGN: of another registrar.
+ * format; ERR_NOT_OURS: of another registrar.
  */
 MUST_CHECK enum status header_decode(struct header *out, const uint8_t *data,
     enum header_kind kind, uint32_t registrar, const struct hash_ops *hash);

@@ -63,9 +63,9 @@ explain(const struct journal_config *config, const enum status found[2],
 		    found[0] == ERR_NEWER ? halves : halves + MARK_HALF);
 		return ERR_NEWER;
 	}
-	if (found[0] == ERR_FOREIGN || found[1] == ERR_FOREIGN) {
+	if (found[0] == ERR_NOT_OURS || found[1] == ERR_NOT_OURS) {
 		reason_set(reason, "%s belongs to another registrar", path);
-		return ERR_FOREIGN;
+		return ERR_NOT_OURS;
 	}
 	reason_set(reason,
 	    "both halves of %s are corrupt: nothing says how far the journal "

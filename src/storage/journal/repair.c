@@ -158,7 +158,7 @@ salvage_mark(struct repair *r, struct reason *reason)
 	status = recovery_scan(&o, reason);
 	r->is_trusted = r->mark.is_other_valid && !o.is_mark_wrong;
 	recovery_fini(&o);
-	if (status == ERR_BUSY || status == ERR_NEWER || status == ERR_FOREIGN)
+	if (status == ERR_BUSY || status == ERR_NEWER || status == ERR_NOT_OURS)
 		return status;
 	status = status == OK ? OK : look_beyond_corruption(r, reason);
 	if (status != OK)

@@ -58,7 +58,7 @@ check_empty(struct store *store, struct reason *reason)
 	if (directory == NULL) {
 		reason_set(reason, "cannot open %s: %s", store->directory,
 		    strerror(errno));
-		return errno == ENOTDIR ? ERR_FOREIGN : ERR_IO;
+		return errno == ENOTDIR ? ERR_NOT_OURS : ERR_IO;
 	}
 	for (struct dirent *e = readdir(directory); e != NULL && status == OK;
 	     e = readdir(directory)) {
@@ -71,7 +71,7 @@ check_empty(struct store *store, struct reason *reason)
 		    "no file FORMAT; move it away, and the store is rebuilt "
 		    "from the journal",
 		    store->directory, e->d_name);
-		status = ERR_FOREIGN;
+		status = ERR_NOT_OURS;
 	}
 	closedir(directory);
 	return status;
@@ -85,7 +85,7 @@ check_format(const char *path, const char *text, struct reason *reason)
 
 	if (strncmp(text, format_prefix, prefix) != 0) {
 		reason_set(reason, "%s is of another program", path);
-		return ERR_FOREIGN;
+		return ERR_NOT_OURS;
 	}
 	unsigned long version = strtoul(text + prefix, &end, 10);
 	if (end == text + prefix || strcmp(end, "\n") != 0 || version == 0) {
@@ -267,7 +267,7 @@ directory_open(struct store *store, struct reason *reason)
 		    reason);
 	}
 	if (status != OK)
-		return status == ERR_TOO_LONG ? ERR_FOREIGN : status;
+		return status == ERR_TOO_LONG ? ERR_NOT_OURS : status;
 	text[len] = '\0';
 	status = check_format(path, text, reason);
 	if (status != OK)

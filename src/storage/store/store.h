@@ -63,7 +63,7 @@ struct store_position {
 /*
  * Open or create a store, for exclusive use by this process. A store that is
  * corrupt, or whose last write failed, is emptied and restarts at slot 0.
- * @return OK; ERR_LOCKED, ERR_NEWER, ERR_FOREIGN (not a store): nothing was
+ * @return OK; ERR_LOCKED, ERR_NEWER, ERR_NOT_OURS (not a store): nothing was
  * changed; ERR_CORRUPT (the file FORMAT), ERR_IO, ERR_FULL; what `remove`
  * returned; with reason.
  */

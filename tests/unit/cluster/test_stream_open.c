@@ -66,10 +66,10 @@ stream_open__wrong_one__refused(void **state)
 	struct stream_rpc call = {
 		.self = &self, .type = PEER_PULL, .target = &target, .stop = -1
 	};
-	assert_int_equal(stream_open(&stream, &call, &reason), ERR_FOREIGN);
+	assert_int_equal(stream_open(&stream, &call, &reason), ERR_NOT_OURS);
 	assert_non_null(strstr(reason.text, "cluster"));
 	target.key = ends[2].entry.target.key;
-	assert_int_equal(stream_open(&stream, &call, &reason), ERR_FOREIGN);
+	assert_int_equal(stream_open(&stream, &call, &reason), ERR_NOT_OURS);
 	assert_non_null(strstr(reason.text, "key"));
 	peer_end_stop(&ends[1]);
 	assert_int_equal(stream_open(&stream, &call, &reason), ERR_NOT_RUNNING);

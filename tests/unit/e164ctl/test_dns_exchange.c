@@ -171,7 +171,7 @@ exchange_tls__another_key__nothing_is_sent(void **state)
 	(void)state;
 	wrong.bytes[HASH_LEN - 1] ^= 1;
 	assert_int_equal(ask_tls(&server, wrong, LIMIT_MS, &reason),
-	    ERR_FOREIGN);
+	    ERR_NOT_OURS);
 	assert_int_equal(server.n_asked, 0);
 	assert_non_null(strstr(reason.text, tls_pin_format(pin, &right)));
 	assert_non_null(strstr(reason.text, tls_pin_format(pin, &wrong)));
@@ -188,7 +188,7 @@ exchange_tls__server_without_tls__nothing_is_sent(void **state)
 	(void)state;
 	assert_int_equal(ask_tls(&server, tls_own_key(&server_tls), SHORT_MS,
 			     &reason),
-	    ERR_FOREIGN);
+	    ERR_NOT_OURS);
 	assert_int_equal(server.n_asked, 0);
 	assert_non_null(strstr(reason.text, "does not speak DNS over TLS"));
 }

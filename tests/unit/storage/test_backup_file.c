@@ -204,7 +204,7 @@ backup_file_read__label_changed__corrupt(void **state)
 	assert_forgery_found(foreign, label);
 	store(&foreign);
 	assert_int_equal(backup_file_read(path, &key, NULL, &reason),
-	    ERR_FOREIGN);
+	    ERR_NOT_OURS);
 }
 
 /* Rule: nothing is encrypted to a point whose shared secret everybody knows. */

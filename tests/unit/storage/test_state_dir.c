@@ -176,9 +176,9 @@ state_dir_open__other_files__foreign_untouched(void **state)
 	snprintf(file, sizeof file, "%s/thesis.tex", path);
 	fclose(fopen(file, "w"));
 	assert_int_equal(state_dir_open(&opened, path, "r1", &reason),
-	    ERR_FOREIGN);
+	    ERR_NOT_OURS);
 	assert_int_equal(state_dir_create(&opened, path, &identity, &reason),
-	    ERR_FOREIGN);
+	    ERR_NOT_OURS);
 	assert_int_equal(entries(path), 1);
 	struct stat info;
 	assert_int_equal(stat(path, &info), 0);
@@ -357,7 +357,7 @@ state_dir_open__other_registrar__foreign(void **state)
 	(void)state;
 	make();
 	assert_int_equal(state_dir_open(&opened, path, "r2", &reason),
-	    ERR_FOREIGN);
+	    ERR_NOT_OURS);
 	assert_non_null(strstr(reason.text, "'r1'"));
 }
 

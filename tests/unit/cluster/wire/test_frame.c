@@ -118,7 +118,7 @@ greeting_read__hostile_version__refused(void **state)
 static void
 refusal_read__each__as_told(void **state)
 {
-	static const enum status told[] = { ERR_FOREIGN, ERR_REFUSED, ERR_NEWER,
+	static const enum status told[] = { ERR_NOT_OURS, ERR_REFUSED, ERR_NEWER,
 		ERR_BUSY };
 
 	(void)state;

@@ -576,7 +576,7 @@ journal_open__wrong_registrar__foreign(void **state)
 	fixture_fill(f, 2);
 	fixture_close(f);
 	f->config.registrar = TEST_REGISTRAR + 1;
-	expect_refused(f, ERR_FOREIGN, ERR_FOREIGN, "another registrar");
+	expect_refused(f, ERR_NOT_OURS, ERR_NOT_OURS, "another registrar");
 }
 
 /* Write another version number into a header, and correct its checksum. */

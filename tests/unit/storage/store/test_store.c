@@ -713,11 +713,11 @@ store_open__foreign_directory__untouched(void **state)
 
 	assert_int_equal(mkdir(f->path, 0755), 0);
 	put_file(f->path, "letters.txt", "dear all");
-	assert_int_equal(open_it(f), ERR_FOREIGN);
+	assert_int_equal(open_it(f), ERR_NOT_OURS);
 	assert_non_null(strstr(f->reason.text, "letters.txt"));
 	assert_int_equal(count_files(f->path), 1);
 	put_file(f->path, "FORMAT", "some other program\n");
-	assert_int_equal(open_it(f), ERR_FOREIGN);
+	assert_int_equal(open_it(f), ERR_NOT_OURS);
 	assert_int_equal(count_files(f->path), 2);
 	put_file(f->path, "FORMAT", "e164d store x\n");
 	assert_int_equal(open_it(f), ERR_CORRUPT);
