@@ -26,7 +26,7 @@ struct append {
 	const struct entry *entries;
 	unsigned n;
 	size_t len;        /* of the record, bytes */
-	bool is_beginning; /* it restarts the journal */
+	bool is_journal_start; /* it restarts the journal */
 	struct segment segment;
 	int fd;             /* of that segment */
 	uint64_t offset;    /* where the write begins */
@@ -49,7 +49,7 @@ begin_segment(struct journal *journal, struct append *append,
 		.segment = number,
 		.segment_len = (uint32_t)journal->config.segment_len,
 		.previous = journal->current.checksum,
-		.is_beginning = append->is_beginning,
+		.is_journal_start = append->is_journal_start,
 		.state = append->state,
 	};
 
@@ -86,7 +86,7 @@ choose_location(struct journal *journal, struct append *append,
 		journal->buffer = xrealloc(journal->buffer,
 		    journal->buffer_cap);
 	}
-	if (append->is_beginning || journal->is_segment_begun ||
+	if (append->is_journal_start || journal->is_segment_begun ||
 	    journal->offset + padded > journal->current.len)
 		return begin_segment(journal, append, reason);
 	append->segment = journal->current;
@@ -140,9 +140,9 @@ make_durable(struct journal *journal, const struct append *append,
 
 	segment_path(path, &journal->config, append->segment.number, "");
 	enum status status = OK;
-	/* A header with is_beginning invalidates all older segments, so the
+	/* A header with is_journal_start invalidates all older segments, so the
 	 * record with the renumbered value must be durable first (J7). */
-	if (append->is_beginning && append->state.is_accepted) {
+	if (append->is_journal_start && append->state.is_accepted) {
 		status = file_write_at(files, append->fd, path, record,
 		    record_padded(append->len), HEADER_LEN, reason);
 		if (status == OK &&
@@ -186,7 +186,7 @@ commit(struct journal *journal, const struct append *append)
 {
 	pthread_mutex_lock(&journal->lock);
 	if (append->header_len > 0) {
-		if (append->is_beginning)
+		if (append->is_journal_start)
 			journal->n_segments = 0;
 		journal->segments = xrealloc(journal->segments,
 		    (journal->n_segments + 1) * sizeof *journal->segments);
@@ -210,7 +210,7 @@ commit(struct journal *journal, const struct append *append)
 	spare_want(&journal->spare, journal->current.number + 1);
 }
 
-/* @param append entries, n, is_beginning, and the state before them. */
+/* @param append entries, n, is_journal_start, and the state before them. */
 static enum status
 write_record(struct journal *journal, struct append *append,
     struct reason *reason)
@@ -260,7 +260,7 @@ journal_begin_at(struct journal *journal, uint64_t slot,
 	    .incarnation = journal->state.incarnation + 1 } };
 	struct append append = { .entries = entries,
 		.n = 1,
-		.is_beginning = true,
+		.is_journal_start = true,
 		.state = journal->state };
 
 	require(slot > journal->state.applied_slot);

@@ -177,7 +177,7 @@ find_live(struct header *out, const struct journal_config *config,
 		if (status != OK)
 			break;
 		*out = header;
-		if (header.is_beginning ||
+		if (header.is_journal_start ||
 		    slot >= segment_of_header(&header, 0).after_slot)
 			break;
 	}
@@ -189,13 +189,13 @@ enum status
 journal_unarchive(const struct journal_config *config, uint64_t slot,
     struct reason *reason)
 {
-	struct header first = { .is_beginning = false };
+	struct header first = { .is_journal_start = false };
 
 	enum status status = find_live(&first, config, slot, reason);
 	while (status == OK && slot < segment_of_header(&first, 0).after_slot) {
 		const uint64_t begins_after = first.state.applied_slot;
 		const uint32_t number = first.segment - 1;
-		status = first.is_beginning || number < FIRST_SEGMENT ?
+		status = first.is_journal_start || number < FIRST_SEGMENT ?
 		    ERR_NOT_FOUND :
 		    archive_header(&first, NULL, config, number, reason);
 		if (status == OK)

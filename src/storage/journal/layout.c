@@ -16,7 +16,7 @@ enum {
 	HEADER_USED = 252,    /* bytes before the zeroes */
 	/* values of the field at 116 */
 	HEADER_ACCEPTED = 1,
-	HEADER_BEGINNING = 2,
+	HEADER_JOURNAL_START = 2,
 };
 
 static_assert((int)HEADER_CHECKSUM_AT + (int)HASH_LEN == (int)HEADER_LEN,
@@ -83,7 +83,7 @@ header_encode(uint8_t *out, struct header *header, const struct hash_ops *hash)
 	write_ballot(&w, state->promised);
 	write_u32(&w,
 	    state->is_accepted       ? HEADER_ACCEPTED :
-		header->is_beginning ? HEADER_BEGINNING :
+		header->is_journal_start ? HEADER_JOURNAL_START :
 				       0);
 	write_u64(&w, state->applied_slot);
 	write_hash(&w, &state->applied_hash);
@@ -114,7 +114,7 @@ read_state(struct reader *r, struct header *header)
 	state->promised = read_ballot(r);
 	uint32_t kind = read_u32(r);
 	state->is_accepted = kind == HEADER_ACCEPTED;
-	header->is_beginning = kind == HEADER_BEGINNING;
+	header->is_journal_start = kind == HEADER_JOURNAL_START;
 	state->applied_slot = read_u64(r);
 	read_hash(r, &state->applied_hash);
 	state->accepted_ballot = read_ballot(r);

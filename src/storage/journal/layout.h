@@ -105,7 +105,7 @@ struct header {
 	uint32_t registrar;
 	uint32_t segment;
 	uint32_t segment_len;
-	bool is_beginning; /* the journal begins here */
+	bool is_journal_start; /* the journal begins here */
 	struct hash previous;
 	struct hash checksum; /* set by header_encode and header_decode */
 	struct journal_state state;

@@ -124,7 +124,7 @@ add_archived(struct journal *journal, struct reason *reason)
 {
 	struct segment *rows = journal->segments;
 
-	while (!rows[0].is_beginning && rows[0].number > FIRST_SEGMENT) {
+	while (!rows[0].is_journal_start && rows[0].number > FIRST_SEGMENT) {
 		struct reason why;
 		struct header header;
 		uint64_t len = 0;

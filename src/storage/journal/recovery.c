@@ -38,7 +38,7 @@ follows(const struct recovery *o, uint32_t number, const struct header *header)
 
 	if (header->segment != number || header->segment_len <= HEADER_LEN)
 		return false;
-	if (header->is_beginning)
+	if (header->is_journal_start)
 		return true;
 	if (o->n == 0 && number == FIRST_SEGMENT)
 		return memcmp(&before, &header->previous, HASH_LEN) == 0 &&
@@ -85,10 +85,10 @@ add_segment(struct recovery *o, uint32_t number, enum status found,
 {
 	char name[SEGMENT_NAME_CAP];
 
-	/* The corrupt header may have had is_beginning set. */
+	/* The corrupt header may have had is_journal_start set. */
 	if (found == ERR_CORRUPT && o->n == 0)
 		return found;
-	if (found != OK || !header->is_beginning) {
+	if (found != OK || !header->is_journal_start) {
 		enum status status = check_gap(o, number, reason);
 		if (status != OK)
 			return status;
@@ -130,7 +130,7 @@ read_headers(struct recovery *o, const uint32_t *numbers, size_t n,
 		struct reason why = { "" };
 		enum status found = segment_header(&header, o->config,
 		    numbers[i], &why);
-		if (found == OK && header.is_beginning) {
+		if (found == OK && header.is_journal_start) {
 			/* earlier segments and their errors no longer matter */
 			o->n = 0;
 			status = OK;

@@ -253,7 +253,7 @@ write_new_journal(const struct repair *r, uint64_t slot,
 	set_aside(&r->config, "journal/archive");
 	set_aside(&r->config, "journal/chunks");
 	header.kind = HEADER_SEGMENT;
-	header.is_beginning = true;
+	header.is_journal_start = true;
 	return install(&r->config, &header, entries, n, reason);
 }
 

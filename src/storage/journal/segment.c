@@ -171,7 +171,7 @@ segment_of_header(const struct header *header, uint64_t zstd_file_len)
 		    (header->state.is_accepted ? 1 : 0),
 		.checksum = header->checksum,
 		.previous = header->previous,
-		.is_beginning = header->is_beginning,
+		.is_journal_start = header->is_journal_start,
 		.zstd_file_len = zstd_file_len,
 	};
 }
