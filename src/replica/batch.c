@@ -442,30 +442,30 @@ is_full(const struct batch *batch)
  * Pick the next request to validate; NULL: none. Requests that must yield get
  * batches of their own, so that they delay no others. Such a batch is closed
  * after SLOW_MS.
- * @param aside the requests that yield.
+ * @param yielded the requests that yield.
  * @param begun_ms when this batch was started.
  */
 static struct submission *
-next_waiting(struct batch *batch, struct queue *waiting, struct queue *aside,
+next_waiting(struct batch *batch, struct queue *waiting, struct queue *yielded,
     uint64_t begun_ms)
 {
 	const struct submission *first = batch->submissions.first;
 	uint64_t now_ms = clock_mono_ms();
 	struct submission *submission = fair_share_pop(&batch->fair_share,
-	    waiting, aside, now_ms);
+	    waiting, yielded, now_ms);
 
 	if (submission != NULL ||
 	    (first != NULL &&
 		(now_ms - begun_ms >= SLOW_MS ||
 		    !fair_share_yields(&batch->fair_share, first, now_ms))))
 		return submission;
-	return queue_pop(aside);
+	return queue_pop(yielded);
 }
 
 enum status
 batch_fill(struct batch *batch, struct queue *waiting, struct reason *reason)
 {
-	struct queue aside = { .first = NULL };
+	struct queue yielded = { .first = NULL };
 	struct queue paused = { .first = NULL };
 	struct submission *submission = NULL;
 	uint64_t begun_ms = clock_mono_ms();
@@ -474,7 +474,7 @@ batch_fill(struct batch *batch, struct queue *waiting, struct reason *reason)
 	require(!batch->is_submitted && batch->n == 0);
 	while (status == OK &&
 	    !(batch->replica->next.is_open && is_full(batch))) {
-		submission = next_waiting(batch, waiting, &aside, begun_ms);
+		submission = next_waiting(batch, waiting, &yielded, begun_ms);
 		if (submission == NULL)
 			break;
 		/* A pause that ends meanwhile must not reorder requests. */
@@ -484,7 +484,7 @@ batch_fill(struct batch *batch, struct queue *waiting, struct reason *reason)
 		else
 			status = add_request(batch, submission);
 	}
-	queue_push_all(waiting, &aside);
+	queue_push_all(waiting, &yielded);
 	queue_push_all(waiting, &paused);
 	if (status != OK)
 		queue_push(waiting, submission);

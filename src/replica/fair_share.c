@@ -92,12 +92,12 @@ fair_share_yields(const struct fair_share *fair_share,
 
 struct submission *
 fair_share_pop(const struct fair_share *fair_share, struct queue *queue,
-    struct queue *aside, uint64_t now_ms)
+    struct queue *yielded, uint64_t now_ms)
 {
 	struct submission *submission;
 
 	while ((submission = queue_pop(queue)) != NULL &&
 	    fair_share_yields(fair_share, submission, now_ms))
-		queue_append(aside, submission);
+		queue_append(yielded, submission);
 	return submission;
 }

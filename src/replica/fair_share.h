@@ -64,11 +64,11 @@ bool fair_share_yields(const struct fair_share *fair_share,
 
 /*
  * Dequeue the first request that need not yield.
- * @param aside receives the requests ahead of it, so that the next call does
+ * @param yielded receives the requests ahead of it, so that the next call does
  * not rescan them: there may be thousands.
- * @return NULL: there is none, and all requests are in `aside`.
+ * @return NULL: there is none, and all requests are in `yielded`.
  */
 struct submission *fair_share_pop(const struct fair_share *fair_share,
-    struct queue *queue, struct queue *aside, uint64_t now_ms);
+    struct queue *queue, struct queue *yielded, uint64_t now_ms);
 
 #endif

@@ -22,7 +22,7 @@ enum {
 	SNAPSHOT_AFTER = 16,
 	SNAPSHOT_AFTER_FULL = 4, /* when the archive is over its limit */
 	ABANDONED_S = 3600,      /* since a fetch last wrote to its file */
-	SET_ASIDE_MS = 7 * 86400 * 1000, /* see remove_set_aside */
+	QUARANTINE_MS = 7 * 86400 * 1000, /* see remove_quarantined */
 };
 
 /* Read the header and the size of the snapshot. */
@@ -240,17 +240,17 @@ remove_expired(struct trim *trim, const struct journal_extent *extent,
 }
 
 /*
- * Remove a corrupt journal that a repair has set aside, once it holds no change
+ * Remove a corrupt journal that a repair has quarantined, once it holds no change
  * that must be retained. If no peer had those changes, it stays long enough for
  * the operator to copy it.
  */
 static void
-remove_set_aside(const struct trim *trim, const struct journal_extent *extent)
+remove_quarantined(const struct trim *trim, const struct journal_extent *extent)
 {
 	const uint64_t now_ms = trim->engine->clock_ms;
-	const uint64_t age_ms = trim->retention_ms / 4 < SET_ASIDE_MS ?
+	const uint64_t age_ms = trim->retention_ms / 4 < QUARANTINE_MS ?
 	    trim->retention_ms / 4 :
-	    SET_ASIDE_MS;
+	    QUARANTINE_MS;
 	uint64_t before_ms = now_ms > age_ms ? now_ms - age_ms : 0;
 
 	if (extent->first_slot == 1 || extent->pruned_slot != 0 ||
@@ -267,7 +267,7 @@ limit_age(struct trim *trim, struct reason *reason)
 
 	journal_extent(trim->engine->consensus.journal, trim->snapshot_slot,
 	    &extent);
-	remove_set_aside(trim, &extent);
+	remove_quarantined(trim, &extent);
 	if (is_older(trim, extent.oldest_end, trim->retention_ms))
 		return remove_expired(trim, &extent, reason);
 	if (is_older(trim, extent.segment_first, trim->retention_ms / 4))

@@ -66,7 +66,7 @@ journal_remove_corrupt(struct journal *journal, uint64_t before_ms)
 /* Hard-link the files of a directory into journal/corrupt/. The next open
  * removes their old names. */
 static void
-set_aside(const struct journal_config *config, const char *name)
+quarantine(const struct journal_config *config, const char *name)
 {
 	char from[JOURNAL_PATH_CAP];
 	char to[JOURNAL_PATH_CAP];
@@ -249,9 +249,9 @@ write_new_journal(const struct repair *r, uint64_t slot,
 	if (status != OK)
 		return status;
 	remove_corrupt(&r->config);
-	set_aside(&r->config, "journal");
-	set_aside(&r->config, "journal/archive");
-	set_aside(&r->config, "journal/chunks");
+	quarantine(&r->config, "journal");
+	quarantine(&r->config, "journal/archive");
+	quarantine(&r->config, "journal/chunks");
 	header.kind = HEADER_SEGMENT;
 	header.is_journal_start = true;
 	return install(&r->config, &header, entries, n, reason);
