@@ -436,15 +436,15 @@ check_dnssec(const struct facts *f, struct reason *text)
 		    "the file secrets from another one, and restart");
 		return HEALTH_CRITICAL;
 	}
-	bool is_short = now->expires_s < now_s + SIGNATURE_SHORT_S;
-	if (is_short ||
+	bool expires_soon = now->expires_s < now_s + SIGNATURE_SHORT_S;
+	if (expires_soon ||
 	    (f->status.has_quorum && now_s > now->clock_s + SIGNING_BEHIND_S)) {
 		reason_set(text,
 		    "the signing clock is behind, and the oldest signature has "
 		    "%" PRIu64 " h left: see 'e164ctl dnssec status'",
 		    now->expires_s > now_s ? (now->expires_s - now_s) / HOUR_S :
 					     0);
-		return is_short ? HEALTH_CRITICAL : HEALTH_WARNING;
+		return expires_soon ? HEALTH_CRITICAL : HEALTH_WARNING;
 	}
 	if (signing->n_keys < 2 || signing->done == 0 || signing->is_leaving ||
 	    signing->keys[1].seen != 0)

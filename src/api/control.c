@@ -178,7 +178,7 @@ control_accept(struct control *control)
 	int fd = accept4(control->listener, NULL, NULL, SOCK_CLOEXEC);
 
 	if (fd >= 0) {
-		fd_exhaustion_passed(&control->exhaustion);
+		fd_exhaustion_succeeded(&control->exhaustion);
 		on_client(control, fd);
 	} else if (errno != EAGAIN && errno != EINTR && errno != ECONNABORTED) {
 		/* no file descriptor is free */

@@ -20,11 +20,11 @@ accept_one(struct listener *listener)
 {
 	const struct timeval pause = { .tv_usec = PAUSE_MS * 1000 };
 	struct net_address client;
-	bool is_short;
+	bool is_exhausted;
 
 	int fd = sockets_accept(listener->fd, &client, &listener->exhaustion,
-	    &is_short);
-	if (is_short) {
+	    &is_exhausted);
+	if (is_exhausted) {
 		event_del(&listener->accepting);
 		event_add(&listener->resuming, &pause);
 	}

@@ -148,7 +148,7 @@ sockets_probe(enum net_transport transport, struct net_address *address,
 
 int
 sockets_accept(int listener, struct net_address *client,
-    struct fd_exhaustion *exhaustion, bool *is_short)
+    struct fd_exhaustion *exhaustion, bool *is_exhausted)
 {
 	int fd;
 
@@ -157,13 +157,13 @@ sockets_accept(int listener, struct net_address *client,
 		fd = accept4(listener, (struct sockaddr *)&client->storage,
 		    &client->len, SOCK_NONBLOCK | SOCK_CLOEXEC);
 	} while (fd < 0 && (errno == EINTR || errno == ECONNABORTED));
-	*is_short = fd < 0 &&
+	*is_exhausted = fd < 0 &&
 	    (errno == EMFILE || errno == ENFILE || errno == ENOBUFS ||
 		errno == ENOMEM);
-	if (*is_short)
+	if (*is_exhausted)
 		fd_exhaustion_failed(exhaustion, errno);
 	if (fd >= 0)
-		fd_exhaustion_passed(exhaustion);
+		fd_exhaustion_succeeded(exhaustion);
 	return fd;
 }
 

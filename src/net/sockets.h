@@ -34,13 +34,13 @@ MUST_CHECK enum status sockets_probe(enum net_transport transport,
 /*
  * Accept the next connection of a listening socket.
  * @param client out.
- * @param is_short out: no descriptors or no memory are left. The connection
+ * @param is_exhausted out: no descriptors or no memory are left. The connection
  * stays in the kernel, so the socket remains readable: the caller must stop
  * watching it for a while, or its loop spins.
  * @return non-blocking, closed on exec; -1: none.
  */
 int sockets_accept(int listener, struct net_address *client,
-    struct fd_exhaustion *exhaustion, bool *is_short);
+    struct fd_exhaustion *exhaustion, bool *is_exhausted);
 
 /*
  * Stop a UDP socket from receiving new datagrams. Those that it has received

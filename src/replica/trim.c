@@ -233,7 +233,7 @@ remove_expired(struct trim *trim, const struct journal_extent *extent,
 		return status;
 	/* The newest segments stay live, and the newest archived one is never
 	 * removed. In an idle cluster, empty segments must replace them. */
-	if (extent->is_short)
+	if (extent->needs_new_segment)
 		return trim_end_segment(trim, extent->segment, reason);
 	return journal_archive(journal,
 	    store_position(engine->replica.store).slot, 0, reason);

@@ -20,7 +20,7 @@ fd_exhaustion_failed(struct fd_exhaustion *exhaustion, int error)
 }
 
 void
-fd_exhaustion_passed(struct fd_exhaustion *exhaustion)
+fd_exhaustion_succeeded(struct fd_exhaustion *exhaustion)
 {
 	if (exhaustion->n == 0) /* the common case: skip reading the clock */
 		return;

@@ -42,6 +42,6 @@ fd_exhaustion_end(struct fd_exhaustion *exhaustion, uint64_t now_ms)
 
 /* Call one of these after each attempt. @param error errno. */
 void fd_exhaustion_failed(struct fd_exhaustion *exhaustion, int error);
-void fd_exhaustion_passed(struct fd_exhaustion *exhaustion);
+void fd_exhaustion_succeeded(struct fd_exhaustion *exhaustion);
 
 #endif

@@ -448,7 +448,7 @@ journal_extent(struct journal *journal, uint64_t snapshot_slot,
 		.live_len = journal->segments[n - 1].len,
 		.segment = journal->segments[n - 1].number,
 		.segment_first = journal->segments[n - 1].after_slot + 1,
-		.is_short = n < GUARD + 2 ||
+		.needs_new_segment = n < GUARD + 2 ||
 		    journal->segments[n - GUARD - 2].zstd_file_len != 0,
 	};
 	for (size_t i = 0; i < journal->n_chunks; i++) {

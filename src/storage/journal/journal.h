@@ -285,7 +285,7 @@ struct journal_extent {
 	uint32_t segment;       /* number of the current one */
 	uint64_t segment_first; /* its first slot, also if it has none yet */
 	/* No segment can be archived until another one starts. */
-	bool is_short;
+	bool needs_new_segment;
 };
 
 /* Any thread. */
