@@ -21,10 +21,10 @@ src_libapi_a_SOURCES = \
 	src/api/dnssec_calls.h \
 	src/api/events_read.c \
 	src/api/events_read.h \
-	src/api/facts.c \
-	src/api/facts.h \
 	src/api/health_calls.c \
 	src/api/health_calls.h \
+	src/api/health_sample.c \
+	src/api/health_sample.h \
 	src/api/internal.h \
 	src/api/json_message.c \
 	src/api/json_message.h \

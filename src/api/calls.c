@@ -381,7 +381,7 @@ call_backup(struct session *session, const struct json_message *message)
 }
 
 /* Argument: slot of the backup. Writes it and the time into a file of the state
- * directory, for monitoring (api/facts.h). */
+ * directory, for monitoring (api/health_sample.h). */
 static void
 call_backup_done(struct session *session, const struct json_message *message)
 {

@@ -46,13 +46,13 @@ list_add(struct reason *list, const char *name)
 }
 
 static bool
-is_removed(const struct facts *f)
+is_removed(const struct health_sample *f)
 {
 	return strcmp(f->status.role, "removed") == 0;
 }
 
 static enum health_level
-check_serving(const struct facts *f, struct reason *text)
+check_serving(const struct health_sample *f, struct reason *text)
 {
 	const struct engine_status *now = &f->status;
 
@@ -89,7 +89,7 @@ check_serving(const struct facts *f, struct reason *text)
 }
 
 static enum health_level
-check_majority(const struct facts *f, struct reason *text)
+check_majority(const struct health_sample *f, struct reason *text)
 {
 	const struct engine_status *now = &f->status;
 
@@ -127,9 +127,9 @@ check_majority(const struct facts *f, struct reason *text)
 }
 
 static enum health_level
-check_forwarding(const struct facts *f, struct reason *text)
+check_forwarding(const struct health_sample *f, struct reason *text)
 {
-	uint64_t ago_ms = facts_since_ms(f, f->status.timeout_ms);
+	uint64_t ago_ms = health_sample_since_ms(f, f->status.timeout_ms);
 
 	if (f->status.timeout_ms == 0 || ago_ms >= TIMEOUT_MS ||
 	    !f->status.has_quorum)
@@ -143,9 +143,9 @@ check_forwarding(const struct facts *f, struct reason *text)
 }
 
 static enum health_level
-check_changes(const struct facts *f, struct reason *text)
+check_changes(const struct health_sample *f, struct reason *text)
 {
-	uint64_t stalled_ms = facts_since_ms(f, f->status.sampled_ms);
+	uint64_t stalled_ms = health_sample_since_ms(f, f->status.sampled_ms);
 
 	if (f->status.problem[0] != '\0' && !f->status.is_disk_full) {
 		reason_set(text, "%s (see the log, and 'e164ctl explain')",
@@ -162,7 +162,7 @@ check_changes(const struct facts *f, struct reason *text)
 }
 
 static enum health_level
-check_disk(const struct facts *f, struct reason *text)
+check_disk(const struct health_sample *f, struct reason *text)
 {
 	uint64_t space_mib = f->measurements.disk_space >> 20;
 
@@ -184,7 +184,7 @@ check_disk(const struct facts *f, struct reason *text)
 }
 
 static enum health_level
-check_scrub(const struct facts *f, struct reason *text)
+check_scrub(const struct health_sample *f, struct reason *text)
 {
 	*text = f->scrub.text;
 	if (f->scrub.result == SCRUB_CLEAN)
@@ -194,7 +194,7 @@ check_scrub(const struct facts *f, struct reason *text)
 }
 
 static enum health_level
-check_clock(const struct facts *f, struct reason *text)
+check_clock(const struct health_sample *f, struct reason *text)
 {
 	long long skew_ms = llabs(f->status.skew_ms);
 
@@ -224,7 +224,7 @@ check_clock(const struct facts *f, struct reason *text)
 }
 
 static enum health_level
-check_registrars(const struct facts *f, struct reason *text)
+check_registrars(const struct health_sample *f, struct reason *text)
 {
 	struct reason down = { "" };
 	struct reason behind = { "" };
@@ -237,8 +237,8 @@ check_registrars(const struct facts *f, struct reason *text)
 		const struct engine_peer *peer = &f->cluster.peers[i];
 		const struct registrar *row = &f->cluster.members.rows[i];
 		bool is_behind = peer->is_current && peer->lag_ms >= LAG_MS;
-		if (!facts_is_active(f, i) ||
-		    (facts_is_up(f, i) && !is_behind) ||
+		if (!health_sample_is_active(f, i) ||
+		    (health_sample_is_up(f, i) && !is_behind) ||
 		    strcmp(row->name, f->status.registrar) == 0)
 			continue;
 		n_lost += row->record.state == REGISTRAR_VOTER;
@@ -246,7 +246,7 @@ check_registrars(const struct facts *f, struct reason *text)
 		    peer->lag_ms / 1000);
 		if (is_behind)
 			list_add(&behind, one.text);
-		if (!facts_is_up(f, i))
+		if (!health_sample_is_up(f, i))
 			list_add(&down, row->name);
 	}
 	if (down.text[0] != '\0')
@@ -268,7 +268,7 @@ check_registrars(const struct facts *f, struct reason *text)
 }
 
 static enum health_level
-check_backfill(const struct facts *f, struct reason *text)
+check_backfill(const struct health_sample *f, struct reason *text)
 {
 	if (!f->status.is_backfilling ||
 	    f->wall_ms < f->status.started_ms + BACKFILL_MS)
@@ -283,7 +283,7 @@ check_backfill(const struct facts *f, struct reason *text)
 }
 
 static enum health_level
-check_versions(const struct facts *f, struct reason *text)
+check_versions(const struct health_sample *f, struct reason *text)
 {
 	struct reason others = { "" };
 	struct reason one;
@@ -306,7 +306,7 @@ check_versions(const struct facts *f, struct reason *text)
 }
 
 static enum health_level
-check_conf(const struct facts *f, struct reason *text)
+check_conf(const struct health_sample *f, struct reason *text)
 {
 	struct reason others = { "" };
 
@@ -325,7 +325,7 @@ check_conf(const struct facts *f, struct reason *text)
 }
 
 static enum health_level
-check_secondaries(const struct facts *f, struct reason *text)
+check_secondaries(const struct health_sample *f, struct reason *text)
 {
 	struct reason newer = { "" };
 	struct reason silent = { "" };
@@ -339,11 +339,11 @@ check_secondaries(const struct facts *f, struct reason *text)
 		return HEALTH_OK;
 	for (size_t i = 0; i < f->n_secondaries; i++) {
 		const struct engine_secondary *one = &f->secondaries[i];
-		if (facts_since_ms(f, one->asked_ms) >= SECONDARY_MS)
+		if (health_sample_since_ms(f, one->asked_ms) >= SECONDARY_MS)
 			list_add(&silent, one->address);
 		else if (is_current && strcmp(one->state, "newer") == 0)
 			list_add(&newer, one->address);
-		else if (facts_since_ms(f, one->lacks_ms) >= SECONDARY_MS)
+		else if (health_sample_since_ms(f, one->lacks_ms) >= SECONDARY_MS)
 			list_add(&behind, one->address);
 	}
 	if (newer.text[0] != '\0') {
@@ -368,7 +368,7 @@ check_secondaries(const struct facts *f, struct reason *text)
 }
 
 static enum health_level
-check_certificate(const struct facts *f, struct reason *text)
+check_certificate(const struct health_sample *f, struct reason *text)
 {
 	uint64_t now_s = f->wall_ms / 1000;
 	uint64_t expiry_s = f->certificate_expiry_s;
@@ -389,7 +389,7 @@ check_certificate(const struct facts *f, struct reason *text)
 }
 
 static enum health_level
-check_image(const struct facts *f, struct reason *text)
+check_image(const struct health_sample *f, struct reason *text)
 {
 	const struct image_usage *usage = &f->status.usage;
 	size_t left = usage->max - usage->used;
@@ -405,7 +405,7 @@ check_image(const struct facts *f, struct reason *text)
 }
 
 static enum health_level
-check_reply_cache(const struct facts *f, struct reason *text)
+check_reply_cache(const struct health_sample *f, struct reason *text)
 {
 	if (f->status.reply_cache_max == 0)
 		return HEALTH_OK;
@@ -422,7 +422,7 @@ check_reply_cache(const struct facts *f, struct reason *text)
 }
 
 static enum health_level
-check_dnssec(const struct facts *f, struct reason *text)
+check_dnssec(const struct health_sample *f, struct reason *text)
 {
 	const struct engine_dnssec *now = &f->dnssec;
 	const struct signing *signing = &now->signing;
@@ -456,7 +456,7 @@ check_dnssec(const struct facts *f, struct reason *text)
 }
 
 static enum health_level
-check_backup(const struct facts *f, struct reason *text)
+check_backup(const struct health_sample *f, struct reason *text)
 {
 	uint64_t now_s = f->wall_ms / 1000;
 
@@ -494,11 +494,11 @@ check_backup(const struct facts *f, struct reason *text)
 
 void
 health_evaluate(struct health_finding out[HEALTH_CHECKS],
-    const struct facts *facts)
+    const struct health_sample *sample)
 {
 	static const struct {
 		const char *name;
-		enum health_level (*run)(const struct facts *, struct reason *);
+		enum health_level (*run)(const struct health_sample *, struct reason *);
 	} checks[] = {
 #define CHECK(name, help) { #name, check_##name },
 #include "api/checks.def"
@@ -507,6 +507,6 @@ health_evaluate(struct health_finding out[HEALTH_CHECKS],
 
 	for (size_t i = 0; i < HEALTH_CHECKS; i++) {
 		out[i] = (struct health_finding){ .name = checks[i].name };
-		out[i].level = checks[i].run(facts, &out[i].text);
+		out[i].level = checks[i].run(sample, &out[i].text);
 	}
 }

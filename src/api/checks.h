@@ -1,12 +1,12 @@
 /*
- * Health checks: evaluates the facts about a registrar for operators and
+ * Health checks: evaluates a sample of the state of a registrar for operators and
  * monitoring systems. checks.def lists the checks. Any thread may call these
  * functions.
  */
 #ifndef API_CHECKS_H
 #define API_CHECKS_H
 
-#include "api/facts.h"
+#include "api/health_sample.h"
 #include "base/reason.h"
 
 /* The values are the exit codes of monitoring plugins, and appear in a
@@ -30,6 +30,6 @@ struct health_finding {
 
 /* Run all checks. */
 void health_evaluate(struct health_finding out[HEALTH_CHECKS],
-    const struct facts *facts);
+    const struct health_sample *sample);
 
 #endif

@@ -10,10 +10,10 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-static struct facts *
+static struct health_sample *
 gather(const struct session *session)
 {
-	return facts_gather(session->control->service,
+	return health_sample_gather(session->control->service,
 	    session->control->conf->state);
 }
 
@@ -21,21 +21,21 @@ void
 call_check(struct session *session, const struct json_message *message)
 {
 	struct health_finding findings[HEALTH_CHECKS];
-	struct facts *facts = gather(session);
+	struct health_sample *sample = gather(session);
 	struct json_message *out = message_create();
 	char zone[NAME_TEXT_MAX];
 	struct reason summary;
 
 	(void)message;
-	health_evaluate(findings, facts);
+	health_evaluate(findings, sample);
 	reason_set(&summary,
 	    "%s serves %" PRIu64 " numbers at serial %" PRIu32 ", %s leads",
-	    facts->status.registrar, facts->status.usage.numbers,
-	    facts->status.serial,
-	    facts->status.leader[0] != '\0' ? facts->status.leader : "nobody");
+	    sample->status.registrar, sample->status.usage.numbers,
+	    sample->status.serial,
+	    sample->status.leader[0] != '\0' ? sample->status.leader : "nobody");
 	message_set_text(out, "summary", summary.text);
 	message_set_text(out, "zone",
-	    dname_format(zone, sizeof zone, &facts->status.apex));
+	    dname_format(zone, sizeof zone, &sample->status.apex));
 	for (size_t i = 0; i < HEALTH_CHECKS; i++) {
 		struct json_message *item = message_append(out, "checks");
 		message_set_text(item, "name", findings[i].name);
@@ -44,7 +44,7 @@ call_check(struct session *session, const struct json_message *message)
 	}
 	session_reply(session, FRAME_REPLY, out);
 	message_destroy(out);
-	free(facts);
+	free(sample);
 }
 
 void
@@ -69,14 +69,14 @@ call_scrub(struct session *session, const struct json_message *message)
 void
 call_metrics(struct session *session, const struct json_message *message)
 {
-	struct facts *facts = gather(session);
+	struct health_sample *sample = gather(session);
 	struct json_message *out = message_create();
-	char *text = metrics_format(facts);
+	char *text = metrics_format(sample);
 
 	(void)message;
 	message_set_text(out, "text", text);
 	session_reply(session, FRAME_REPLY, out);
 	message_destroy(out);
 	free(text);
-	free(facts);
+	free(sample);
 }

@@ -56,7 +56,7 @@ put_value(const struct page *page, const char *label, const char *text,
 
 /* Write the counter of `status --json` with this name, if it exists. */
 static void
-put_counter(const struct page *page, const struct facts *f, const char *label,
+put_counter(const struct page *page, const struct health_sample *f, const char *label,
     const char *text, const char *counter)
 {
 	for (size_t i = 0; i < f->n_counters; i++) {
@@ -88,7 +88,7 @@ put_buckets(const struct page *page, const struct histogram *histogram,
 /* --- helpers for the rows of metrics.def */
 
 static void
-put_info(const struct page *page, const struct facts *f)
+put_info(const struct page *page, const struct health_sample *f)
 {
 	fprintf(page->out, "%s{", page->name);
 	put_label(page, "registrar", f->status.registrar);
@@ -97,7 +97,7 @@ put_info(const struct page *page, const struct facts *f)
 }
 
 static void
-put_checks(const struct page *page, const struct facts *f)
+put_checks(const struct page *page, const struct health_sample *f)
 {
 	struct health_finding findings[HEALTH_CHECKS];
 
@@ -107,27 +107,27 @@ put_checks(const struct page *page, const struct facts *f)
 }
 
 static void
-put_peers_up(const struct page *page, const struct facts *f)
+put_peers_up(const struct page *page, const struct health_sample *f)
 {
 	for (unsigned i = 0; i < f->cluster.members.n; i++) {
-		if (facts_is_active(f, i))
+		if (health_sample_is_active(f, i))
 			put_value(page, "peer", f->cluster.members.rows[i].name,
-			    facts_is_up(f, i));
+			    health_sample_is_up(f, i));
 	}
 }
 
 static void
-put_peers_lag(const struct page *page, const struct facts *f)
+put_peers_lag(const struct page *page, const struct health_sample *f)
 {
 	for (unsigned i = 0; i < f->cluster.members.n; i++) {
-		if (facts_is_active(f, i) && f->cluster.peers[i].is_current)
+		if (health_sample_is_active(f, i) && f->cluster.peers[i].is_current)
 			put_value(page, "peer", f->cluster.members.rows[i].name,
 			    (double)f->cluster.peers[i].lag_ms / 1000);
 	}
 }
 
 static size_t
-count_secondaries(const struct facts *f, const char *state)
+count_secondaries(const struct health_sample *f, const char *state)
 {
 	size_t n = 0;
 
@@ -137,13 +137,13 @@ count_secondaries(const struct facts *f, const char *state)
 }
 
 static uint64_t
-secondary_lag_ms(const struct facts *f)
+secondary_lag_ms(const struct health_sample *f)
 {
 	uint64_t max_ms = 0;
 
 	for (size_t i = 0; i < f->n_secondaries; i++) {
-		uint64_t lacks = facts_since_ms(f, f->secondaries[i].lacks_ms);
-		uint64_t asked = facts_since_ms(f, f->secondaries[i].asked_ms);
+		uint64_t lacks = health_sample_since_ms(f, f->secondaries[i].lacks_ms);
+		uint64_t asked = health_sample_since_ms(f, f->secondaries[i].asked_ms);
 		max_ms = lacks > max_ms ? lacks : max_ms;
 		max_ms = asked > max_ms ? asked : max_ms;
 	}
@@ -151,7 +151,7 @@ secondary_lag_ms(const struct facts *f)
 }
 
 char *
-metrics_format(const struct facts *f)
+metrics_format(const struct health_sample *f)
 {
 	char *all = NULL;
 	size_t len = 0;

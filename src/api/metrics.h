@@ -5,13 +5,13 @@
 #ifndef API_METRICS_H
 #define API_METRICS_H
 
-#include "api/facts.h"
+#include "api/health_sample.h"
 #include "base/bytes.h"
 
 #include <stdbool.h>
 
 /* Format all metrics. @return the text, never NULL; the caller frees it. */
-char *metrics_format(const struct facts *facts);
+char *metrics_format(const struct health_sample *sample);
 
 /*
  * e164-web fetches the metrics of its registrar with the query "metrics.e164d

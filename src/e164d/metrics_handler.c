@@ -30,11 +30,11 @@ static void
 gather(void *arg)
 {
 	struct job *job = arg;
-	struct facts *facts = facts_gather(job->handler->service,
+	struct health_sample *sample = health_sample_gather(job->handler->service,
 	    job->handler->state);
 
-	job->text = metrics_format(facts);
-	free(facts);
+	job->text = metrics_format(sample);
+	free(sample);
 	net_post(job->ticket);
 }
 

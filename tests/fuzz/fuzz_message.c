@@ -54,7 +54,7 @@ enum laxer {
 };
 
 /* Facts about the bytes that the first list is about. */
-struct facts {
+struct health_sample {
 	unsigned stricter;
 };
 
@@ -108,19 +108,19 @@ are_options_good(const uint8_t *data, size_t len)
 
 /* Find rules that OPT or TSIG break at this place. */
 static void
-look_at_meta(struct facts *facts, const uint8_t *data, size_t owner_len,
+look_at_meta(struct health_sample *sample, const uint8_t *data, size_t owner_len,
     size_t fixed, unsigned section, bool is_last, unsigned *n_opt)
 {
 	uint16_t type = u16_at(data, fixed);
 
 	if (type == TYPE_TSIG && (section != SECTION_ADDITIONAL || !is_last))
-		facts->stricter |= STRICTER_TSIG_PLACE;
+		sample->stricter |= STRICTER_TSIG_PLACE;
 	if (type != TYPE_OPT)
 		return;
 	if (section != SECTION_ADDITIONAL || owner_len != 1 || ++*n_opt > 1)
-		facts->stricter |= STRICTER_OPT_PLACE;
+		sample->stricter |= STRICTER_OPT_PLACE;
 	if (!are_options_good(data + fixed + 10, u16_at(data, fixed + 8)))
-		facts->stricter |= STRICTER_OPT_OPTIONS;
+		sample->stricter |= STRICTER_OPT_OPTIONS;
 }
 
 /* A type that is opaque to us, and not to ldns. */
@@ -149,7 +149,7 @@ is_rdata_bad(const uint8_t *data, size_t len, uint16_t type, size_t at,
 
 /* Walk through all records. @return false: it cannot get to the end. */
 static bool
-find_facts(struct facts *facts, const uint8_t *data, size_t len)
+find_facts(struct health_sample *sample, const uint8_t *data, size_t len)
 {
 	bool is_forward = false;
 	bool is_compressed = false;
@@ -157,11 +157,11 @@ find_facts(struct facts *facts, const uint8_t *data, size_t len)
 	size_t at = 12;
 
 	if (u16_at(data, 4) != 1)
-		facts->stricter |= STRICTER_QDCOUNT;
+		sample->stricter |= STRICTER_QDCOUNT;
 	for (unsigned i = 0; i < u16_at(data, 4); i++) {
 		at = skip_name(data, len, at, &is_forward, &is_compressed);
 		if (is_compressed)
-			facts->stricter |= STRICTER_QNAME_POINTER;
+			sample->stricter |= STRICTER_QNAME_POINTER;
 		if (at == 0 || at + 4 > len)
 			return false;
 		at += 4;
@@ -173,20 +173,20 @@ find_facts(struct facts *facts, const uint8_t *data, size_t len)
 			at = skip_name(data, len, at, &is_forward,
 			    &is_compressed);
 			if (is_forward)
-				facts->stricter |= STRICTER_POINTER;
+				sample->stricter |= STRICTER_POINTER;
 			if (at == 0 || at + 10 > len ||
 			    at + 10 + u16_at(data, at + 8) > len)
 				return false;
-			look_at_meta(facts, data, at - owner, at, s,
+			look_at_meta(sample, data, at - owner, at, s,
 			    s == SECTION_ADDITIONAL && i + 1 == n, &n_opt);
 			if (is_rdata_bad(data, len, u16_at(data, at), at + 10,
 				u16_at(data, at + 8)))
-				facts->stricter |= STRICTER_RDATA_LENGTH;
+				sample->stricter |= STRICTER_RDATA_LENGTH;
 			at += 10u + u16_at(data, at + 8);
 		}
 	}
 	if (at != len)
-		facts->stricter |= STRICTER_TRAILING;
+		sample->stricter |= STRICTER_TRAILING;
 	return true;
 }
 
@@ -359,17 +359,17 @@ find_laxer(const struct message *m)
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
-	struct facts facts = { .stricter = 0 };
+	struct health_sample sample = { .stricter = 0 };
 	struct message m;
 	ldns_pkt *theirs = NULL;
 
 	if (len < MESSAGE_HEADER || len > MESSAGE_MAX)
 		return 0;
-	bool is_whole = find_facts(&facts, data, len);
+	bool is_whole = find_facts(&sample, data, len);
 	enum status ours = message_parse(&m, data, len);
 	/* Of two OPT or TSIG records ldns keeps the last, and loses the memory
 	 * of the others. */
-	bool is_for_ldns = (facts.stricter &
+	bool is_for_ldns = (sample.stricter &
 			       (STRICTER_OPT_PLACE | STRICTER_TSIG_PLACE)) == 0;
 	ldns_status result = is_for_ldns ? ldns_wire2pkt(&theirs, data, len) :
 					   LDNS_STATUS_ERR;
@@ -377,16 +377,16 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	FUZZ_CHECK(m.bytes == data && m.len == len && m.id == u16_at(data, 0));
 	if (ours == OK)
 		FUZZ_CHECK(is_whole &&
-		    (facts.stricter & ~(unsigned)STRICTER_RDATA_LENGTH) == 0);
+		    (sample.stricter & ~(unsigned)STRICTER_RDATA_LENGTH) == 0);
 	if (ours == OK && result == LDNS_STATUS_OK) {
 		check_same(theirs, &m);
 		/* else ldns may not have come to it */
-		if ((facts.stricter & STRICTER_RDATA_LENGTH) == 0)
+		if ((sample.stricter & STRICTER_RDATA_LENGTH) == 0)
 			check_edns(theirs, &m.edns);
 	} else if (ours == OK)
 		FUZZ_CHECK(find_laxer(&m) != 0);
 	else if (result == LDNS_STATUS_OK)
-		FUZZ_CHECK(facts.stricter != 0);
+		FUZZ_CHECK(sample.stricter != 0);
 	if (result == LDNS_STATUS_OK)
 		ldns_pkt_free(theirs);
 	return 0;

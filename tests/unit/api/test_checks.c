@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-static struct facts f;
+static struct health_sample f;
 static struct health_finding findings[HEALTH_CHECKS];
 
 /* The leader of a healthy cluster of three. */

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static struct facts f = { .status.role = "voter" };
+static struct health_sample f = { .status.role = "voter" };
 
 /* Rule: a bucket counts all values up to its bound, the bound included. */
 static void

@@ -1,8 +1,8 @@
 /*
- * Gathers the facts about a registrar from the engine, the kernel and the state
+ * Gathers a sample of the state of a registrar from the engine, the kernel and the state
  * directory.
  */
-#include "api/facts.h"
+#include "api/health_sample.h"
 
 #include "base/sys/clock.h"
 #include "base/sys/file.h"
@@ -46,7 +46,7 @@ read_two_numbers(uint64_t out[2], const char *path)
 
 /* Each backup writes one line to last-backup: Unix time and slot. */
 static void
-read_backup(struct facts *facts, const char *state)
+read_backup(struct health_sample *facts, const char *state)
 {
 	char path[STATE_FILE_MAX];
 	uint64_t numbers[2];
@@ -71,7 +71,7 @@ read_backup(struct facts *facts, const char *state)
 
 /* Values that the kernel does not report stay 0. */
 static void
-read_machine(struct facts *facts, const char *state)
+read_machine(struct health_sample *facts, const char *state)
 {
 	struct statvfs disk;
 	struct timespec cpu;
@@ -89,10 +89,10 @@ read_machine(struct facts *facts, const char *state)
 		    (uint64_t)cpu.tv_nsec / 1000;
 }
 
-struct facts *
+struct health_sample *
 facts_gather(struct service *service, const char *state)
 {
-	struct facts *facts = xcalloc(1, sizeof *facts);
+	struct health_sample *facts = xcalloc(1, sizeof *facts);
 
 	facts->wall_ms = clock_wall_ms();
 	facts->mono_ms = clock_mono_ms();
@@ -115,7 +115,7 @@ facts_gather(struct service *service, const char *state)
 }
 
 uint64_t
-facts_since_ms(const struct facts *facts, uint64_t then_ms)
+facts_since_ms(const struct health_sample *facts, uint64_t then_ms)
 {
 	return then_ms != 0 && then_ms < facts->mono_ms ?
 	    facts->mono_ms - then_ms :
@@ -123,7 +123,7 @@ facts_since_ms(const struct facts *facts, uint64_t then_ms)
 }
 
 bool
-facts_is_active(const struct facts *facts, unsigned i)
+facts_is_active(const struct health_sample *facts, unsigned i)
 {
 	const struct registrar *row = &facts->cluster.members.rows[i];
 
@@ -132,7 +132,7 @@ facts_is_active(const struct facts *facts, unsigned i)
 }
 
 bool
-facts_is_up(const struct facts *facts, unsigned i)
+facts_is_up(const struct health_sample *facts, unsigned i)
 {
 	return facts->cluster.peers[i].is_connected &&
 	    facts->cluster.peers[i].silent_ms <= SILENT_MS;

@@ -3,15 +3,15 @@
  * metrics (metrics.h) are computed from it alone, so the two always agree.
  * Sampling reads files, so any thread but a query thread may do it.
  */
-#ifndef API_FACTS_H
-#define API_FACTS_H
+#ifndef API_HEALTH_SAMPLE_H
+#define API_HEALTH_SAMPLE_H
 
 #include "replica/service/service.h"
 
 /* State of the file last-backup in the state directory. */
 enum backup_note { BACKUP_NEVER, BACKUP_NOTED, BACKUP_UNREADABLE };
 
-struct facts {
+struct health_sample {
 	uint64_t wall_ms;
 	uint64_t mono_ms;
 	struct engine_status status;
@@ -41,16 +41,16 @@ struct facts {
 /* Gather the facts, without waiting for the engine thread.
  * @param state the state directory.
  * @return never NULL; the caller frees it. */
-struct facts *facts_gather(struct service *service, const char *state);
+struct health_sample *facts_gather(struct service *service, const char *state);
 
 /* Milliseconds elapsed since a monotonic time; 0 if that time is 0. */
-uint64_t facts_since_ms(const struct facts *facts, uint64_t then_ms);
+uint64_t facts_since_ms(const struct health_sample *facts, uint64_t then_ms);
 
 /* Whether member i is a voter or a learner, and so should be running. */
-bool facts_is_active(const struct facts *facts, unsigned i);
+bool facts_is_active(const struct health_sample *facts, unsigned i);
 
 /* Whether member i is connected and, if we are the leader, answers
  * heartbeats. */
-bool facts_is_up(const struct facts *facts, unsigned i);
+bool facts_is_up(const struct health_sample *facts, unsigned i);
 
 #endif
