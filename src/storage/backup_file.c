@@ -35,7 +35,7 @@ checksum_add(struct hash *checksum, struct blob block)
 /* --- sending */
 
 struct backup_sender {
-	struct backup_output order;
+	struct backup_output output;
 	struct envelope *envelope;
 	struct snapshot_file *frames;
 	uint64_t key_id;
@@ -53,7 +53,7 @@ send_block(struct backup_sender *sender, size_t len)
 	write_u32(&w, (uint32_t)len);
 	checksum_add(&sender->checksum,
 	    (struct blob){ sender->piece + LENGTH_LEN, len });
-	return sender->order.put(sender->order.arg,
+	return sender->output.put(sender->output.arg,
 	    (struct blob){ sender->piece, LENGTH_LEN + len });
 }
 
@@ -68,13 +68,13 @@ send_message(struct backup_sender *sender, size_t len, bool is_last)
 
 enum status
 backup_sender_create(struct backup_sender **out,
-    const struct backup_output *order,
+    const struct backup_output *output,
     const uint8_t public_key[ENVELOPE_KEY_LEN], struct reason *reason)
 {
 	struct backup_sender *sender = xcalloc(1, sizeof *sender);
 	enum status status = ERR_BAD_VALUE;
 
-	sender->order = *order;
+	sender->output = *output;
 	sender->frames = snapshot_file_verifier("the registrar's state", NULL);
 	sender->key_id = envelope_key_id(public_key);
 	sender->envelope = envelope_create(sender->piece + LENGTH_LEN,
@@ -115,7 +115,7 @@ enum status
 backup_sender_finish(struct backup_sender *sender, bool lacks_quorum,
     struct reason *reason)
 {
-	struct snapshot_label label = { .made_s = sender->order.made_s,
+	struct snapshot_label label = { .made_s = sender->output.made_s,
 		.lacks_quorum = lacks_quorum,
 		.key_id = sender->key_id };
 
@@ -130,7 +130,7 @@ backup_sender_finish(struct backup_sender *sender, bool lacks_quorum,
 	label.checksum = sender->checksum;
 	memset(sender->piece, 0, LENGTH_LEN);
 	snapshot_label_write(sender->piece + LENGTH_LEN, &label);
-	return sender->order.put(sender->order.arg,
+	return sender->output.put(sender->output.arg,
 	    (struct blob){ sender->piece, LENGTH_LEN + SNAPSHOT_LABEL_LEN });
 }
 

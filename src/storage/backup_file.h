@@ -31,11 +31,11 @@ struct backup_output {
 
 struct backup_sender;
 
-/* Begin to encrypt a backup. @param order copied.
+/* Begin to encrypt a backup. @param output copied.
  * @return OK; ERR_BAD_VALUE with reason: the key is not valid; what put
  * returned. */
 MUST_CHECK enum status backup_sender_create(struct backup_sender **out,
-    const struct backup_output *order,
+    const struct backup_output *output,
     const uint8_t public_key[ENVELOPE_KEY_LEN], struct reason *reason);
 
 /* Verify, encrypt and send the next frame. A snapshot_put_fn whose arg is the
