@@ -43,8 +43,8 @@ struct snapshot_file {
 	unsigned files;                  /* bitmap of the snapshot_files seen */
 	struct identity identity;
 	struct snapshot_stream parser;
-	struct arena kept;
-	struct arena passed;
+	struct arena stream_arena;
+	struct arena frame_arena;
 	uint64_t n_nodes; /* total announced by the sender */
 	size_t unflushed; /* bytes since the last flush */
 };
@@ -55,13 +55,13 @@ file_make(const char *path, struct zstd_file_writer *writer,
 {
 	struct snapshot_file *file = xcalloc(1, sizeof *file);
 
-	arena_init(&file->kept);
-	arena_init(&file->passed);
-	file->path = arena_copy(&file->kept, path, strlen(path) + 1);
+	arena_init(&file->stream_arena);
+	arena_init(&file->frame_arena);
+	file->path = arena_copy(&file->stream_arena, path, strlen(path) + 1);
 	file->writer = writer;
 	file->sink = sink;
 	snapshot_stream_init(&file->parser, &hash_ops_sodium,
-	    sink != NULL ? sink->state : NULL, &file->kept, &file->passed);
+	    sink != NULL ? sink->state : NULL, &file->stream_arena, &file->frame_arena);
 	return file;
 }
 
@@ -74,8 +74,8 @@ snapshot_file_verifier(const char *name, struct snapshot_sink *sink)
 static void
 file_free(struct snapshot_file *file)
 {
-	arena_fini(&file->kept);
-	arena_fini(&file->passed);
+	arena_fini(&file->stream_arena);
+	arena_fini(&file->frame_arena);
 	free(file);
 }
 

@@ -11,10 +11,10 @@
 void
 snapshot_stream_init(struct snapshot_stream *parser,
     const struct hash_ops *hash, const struct snapshot_stream_sink *sink,
-    struct arena *kept, struct arena *passed)
+    struct arena *stream_arena, struct arena *frame_arena)
 {
 	*parser = (struct snapshot_stream){
-		.hash = hash, .sink = sink, .kept = kept, .passed = passed
+		.hash = hash, .sink = sink, .stream_arena = stream_arena, .frame_arena = frame_arena
 	};
 }
 
@@ -112,7 +112,7 @@ add_range(struct snapshot_stream *parser, const struct snapshot_range *range)
 	if (parser->n_ranges == parser->cap_ranges) {
 		size_t cap = parser->cap_ranges == 0 ? 16 :
 						       2 * parser->cap_ranges;
-		struct snapshot_range *more = arena_alloc(parser->kept,
+		struct snapshot_range *more = arena_alloc(parser->stream_arena,
 		    cap * sizeof *more);
 		if (parser->n_ranges > 0)
 			memcpy(more, parser->ranges,
@@ -268,7 +268,7 @@ missing_changes(struct snapshot_stream *parser,
     const struct transaction *transaction, uint64_t slot)
 {
 	struct transaction out = *transaction;
-	struct name_change *missing = arena_alloc(parser->passed,
+	struct name_change *missing = arena_alloc(parser->frame_arena,
 	    transaction->n_changes * sizeof *missing);
 
 	out.changes = missing;
@@ -292,7 +292,7 @@ read_changeset(struct snapshot_stream *parser, struct blob value,
 	const struct transaction *transactions;
 	size_t n_transactions = 0;
 
-	enum status status = changeset_decode(parser->passed, &header,
+	enum status status = changeset_decode(parser->frame_arena, &header,
 	    &transactions, &n_transactions, value);
 	if (status != OK)
 		return refuse(reason, status, "a changeset is corrupt");
@@ -301,7 +301,7 @@ read_changeset(struct snapshot_stream *parser, struct blob value,
 		sizeof header.previous) != 0)
 		return refuse(reason, ERR_MALFORMED,
 		    "a changeset does not follow the one before");
-	struct transaction *missing = arena_alloc(parser->passed,
+	struct transaction *missing = arena_alloc(parser->frame_arena,
 	    n_transactions * sizeof *missing);
 	for (size_t i = 0; i < n_transactions; i++)
 		missing[i] = missing_changes(parser, &transactions[i],
@@ -337,7 +337,7 @@ enum status
 snapshot_stream_feed(struct snapshot_stream *parser, enum peer_frame type,
     struct blob body, struct reason *reason)
 {
-	arena_reset(parser->passed);
+	arena_reset(parser->frame_arena);
 	if (parser->phase == SNAPSHOT_HEAD && type == PEER_STATE)
 		return read_first(parser, body, reason);
 	if (parser->phase == SNAPSHOT_NODES && type == PEER_NODES)
