@@ -435,7 +435,7 @@ open_peers(struct cluster *cluster, struct reason *reason)
 		.receive = on_receive,
 		.up = on_up,
 		.down = on_down,
-		.part = on_partial,
+		.partial_frame = on_partial,
 		.serve = serve,
 		.is_removed = is_removed,
 		.removed = on_removed,
