@@ -46,7 +46,7 @@ read_two_numbers(uint64_t out[2], const char *path)
 
 /* Each backup writes one line to last-backup: Unix time and slot. */
 static void
-read_backup(struct health_sample *facts, const char *state)
+read_backup(struct health_sample *sample, const char *state)
 {
 	char path[STATE_FILE_MAX];
 	uint64_t numbers[2];
@@ -54,86 +54,86 @@ read_backup(struct health_sample *facts, const char *state)
 	/* e164d.service sets this to the symlink that `systemctl enable`
 	 * creates. */
 	const char *timer = getenv("E164D_BACKUP_TIMER");
-	facts->has_backup_timer = timer != NULL && !file_is_missing(timer);
+	sample->has_backup_timer = timer != NULL && !file_is_missing(timer);
 	snprintf(path, sizeof path, "%s/backup.key", state);
-	facts->has_backup_key = !file_is_missing(path);
+	sample->has_backup_key = !file_is_missing(path);
 	snprintf(path, sizeof path, "%s/last-backup", state);
 	enum status status = read_two_numbers(numbers, path);
 	if (status != OK) {
-		facts->backup = status == ERR_NOT_FOUND ? BACKUP_NEVER :
+		sample->backup = status == ERR_NOT_FOUND ? BACKUP_NEVER :
 							  BACKUP_UNREADABLE;
 		return;
 	}
-	facts->backup = BACKUP_NOTED;
-	facts->backup_s = numbers[0];
-	facts->backup_slot = numbers[1];
+	sample->backup = BACKUP_NOTED;
+	sample->backup_s = numbers[0];
+	sample->backup_slot = numbers[1];
 }
 
 /* Values that the kernel does not report stay 0. */
 static void
-read_machine(struct health_sample *facts, const char *state)
+read_machine(struct health_sample *sample, const char *state)
 {
 	struct statvfs disk;
 	struct timespec cpu;
 	uint64_t pages[2]; /* total, resident */
 
 	if (statvfs(state, &disk) == 0) {
-		facts->disk_bytes = (uint64_t)disk.f_blocks * disk.f_frsize;
-		facts->disk_free = (uint64_t)disk.f_bavail * disk.f_frsize;
+		sample->disk_bytes = (uint64_t)disk.f_blocks * disk.f_frsize;
+		sample->disk_free = (uint64_t)disk.f_bavail * disk.f_frsize;
 	}
 	if (read_two_numbers(pages, "/proc/self/statm") == OK)
-		facts->resident_bytes = pages[1] *
+		sample->resident_bytes = pages[1] *
 		    (uint64_t)sysconf(_SC_PAGESIZE);
 	if (clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &cpu) == 0)
-		facts->cpu_us = (uint64_t)cpu.tv_sec * 1000000 +
+		sample->cpu_us = (uint64_t)cpu.tv_sec * 1000000 +
 		    (uint64_t)cpu.tv_nsec / 1000;
 }
 
 struct health_sample *
-facts_gather(struct service *service, const char *state)
+health_sample_gather(struct service *service, const char *state)
 {
-	struct health_sample *facts = xcalloc(1, sizeof *facts);
+	struct health_sample *sample = xcalloc(1, sizeof *sample);
 
-	facts->wall_ms = clock_wall_ms();
-	facts->mono_ms = clock_mono_ms();
-	service_status(service, &facts->status);
-	facts->conf = conf_fingerprint(service->conf);
-	engine_thread_cluster(service->engine_thread, &facts->cluster);
-	for (unsigned i = 0; i < facts->cluster.members.n; i++)
-		facts->software[i] = cluster_software(service->cluster,
-		    facts->cluster.members.rows[i].record.id);
-	facts->n_secondaries = notifier_report(service->notifier,
-	    facts->secondaries);
-	facts->n_counters = service_counters(service, facts->counters);
-	service_measurements(service, &facts->measurements);
-	service_dnssec(service, &facts->dnssec);
-	facts->certificate_expiry_s = tls_expiry_s(&service->tls);
-	scrubber_report(service->scrubber, &facts->scrub);
-	read_machine(facts, state);
-	read_backup(facts, state);
-	return facts;
+	sample->wall_ms = clock_wall_ms();
+	sample->mono_ms = clock_mono_ms();
+	service_status(service, &sample->status);
+	sample->conf = conf_fingerprint(service->conf);
+	engine_thread_cluster(service->engine_thread, &sample->cluster);
+	for (unsigned i = 0; i < sample->cluster.members.n; i++)
+		sample->software[i] = cluster_software(service->cluster,
+		    sample->cluster.members.rows[i].record.id);
+	sample->n_secondaries = notifier_report(service->notifier,
+	    sample->secondaries);
+	sample->n_counters = service_counters(service, sample->counters);
+	service_measurements(service, &sample->measurements);
+	service_dnssec(service, &sample->dnssec);
+	sample->certificate_expiry_s = tls_expiry_s(&service->tls);
+	scrubber_report(service->scrubber, &sample->scrub);
+	read_machine(sample, state);
+	read_backup(sample, state);
+	return sample;
 }
 
 uint64_t
-facts_since_ms(const struct health_sample *facts, uint64_t then_ms)
+health_sample_since_ms(const struct health_sample *sample, uint64_t then_ms)
 {
-	return then_ms != 0 && then_ms < facts->mono_ms ?
-	    facts->mono_ms - then_ms :
+	return then_ms != 0 && then_ms < sample->mono_ms ?
+	    sample->mono_ms - then_ms :
 	    0;
 }
 
 bool
-facts_is_active(const struct health_sample *facts, unsigned i)
+health_sample_is_active(const struct health_sample *sample, unsigned i)
 {
-	const struct registrar *row = &facts->cluster.members.rows[i];
+	const struct registrar *row = &sample->cluster.members.rows[i];
 
 	return row->record.state == REGISTRAR_VOTER ||
 	    row->record.state == REGISTRAR_LEARNER;
 }
 
 bool
-facts_is_up(const struct health_sample *facts, unsigned i)
+health_sample_is_up(const struct health_sample *sample, unsigned i)
 {
-	return facts->cluster.peers[i].is_connected &&
-	    facts->cluster.peers[i].silent_ms <= SILENT_MS;
+	return sample->cluster.peers[i].is_connected &&
+	    sample->cluster.peers[i].silent_ms <= SILENT_MS;
 }
