@@ -6,6 +6,8 @@ src_libpaxos_a_SOURCES = \
 	src/paxos/cluster_time.c \
 	src/paxos/election.c \
 	src/paxos/handshake.c \
+	src/paxos/injected_bug.def \
+	src/paxos/injected_bug.h \
 	src/paxos/internal.h \
 	src/paxos/leader.c \
 	src/paxos/learner.c \
@@ -14,7 +16,5 @@ src_libpaxos_a_SOURCES = \
 	src/paxos/paxos.c \
 	src/paxos/paxos.h \
 	src/paxos/paxos_message.c \
-	src/paxos/planted.def \
-	src/paxos/planted.h \
 	src/paxos/proof.c \
 	src/paxos/proposer.c

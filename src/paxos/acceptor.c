@@ -21,7 +21,7 @@ acceptor_promise(struct step *step, struct ballot ballot)
 	ensure(ballot_compare(ballot, px->promised) > 0);
 	px->promised = ballot;
 	learner_write_chosen(step);
-	if (PLANTED(PROMISE_NOT_PERSISTED))
+	if (INJECTED(PROMISE_NOT_PERSISTED))
 		return px->last_seq;
 	return step_write(step,
 	    &(struct paxos_write){
@@ -84,7 +84,7 @@ static void
 refuse(struct step *step, const struct paxos_message *m)
 {
 	reply(step, m, PAXOS_REFUSED, 0)
-	    ->ballot = PLANTED(REFUSED_WITHOUT_BALLOT) ?
+	    ->ballot = INJECTED(REFUSED_WITHOUT_BALLOT) ?
 	    (struct ballot){ 0, 0 } :
 	    step->px->promised;
 }
@@ -116,7 +116,7 @@ acceptor_on_prepare(struct step *step, const struct paxos_message *m)
 	promise->slot = px->state.slot;
 	promise->hash = px->state.hash;
 	promise->accepted = px->accepted;
-	if (PLANTED(APPLIED_NOT_NAMED)) {
+	if (INJECTED(APPLIED_NOT_NAMED)) {
 		promise->slot = m->slot;
 		promise->accepted.is_set = promise->accepted.slot ==
 		    m->slot + 1;
@@ -143,7 +143,7 @@ reply_other_slot(struct step *step, const struct paxos_message *m)
 	if (m->slot > px->state.slot) {
 		px->is_behind = true;
 		reply(step, m, PAXOS_BEHIND, 0);
-	} else if (PLANTED(ACCEPTED_AGAIN)) {
+	} else if (INJECTED(ACCEPTED_AGAIN)) {
 		reply(step, m, PAXOS_ACCEPTED, 0);
 	} else {
 		struct paxos_message *chosen = reply(step, m, PAXOS_CHOSEN, 0);
@@ -159,7 +159,7 @@ acceptor_on_accept(struct step *step, const struct paxos_message *m)
 	struct paxos *px = step->px;
 
 	if (ballot_compare(m->ballot, px->promised) < 0 &&
-	    !PLANTED(STALE_BALLOT)) {
+	    !INJECTED(STALE_BALLOT)) {
 		refuse(step, m);
 		return;
 	}
@@ -190,7 +190,7 @@ acceptor_on_accept(struct step *step, const struct paxos_message *m)
 	if (paxos_is_slow(px))
 		reply(step, m, PAXOS_HEARD, 0)->slot = 0;
 	uint64_t write_seq = acceptor_accept(step, m->ballot, &m->hash, m->value);
-	reply(step, m, PAXOS_ACCEPTED, PLANTED(SENT_BEFORE_SYNC) ? 0 : write_seq);
+	reply(step, m, PAXOS_ACCEPTED, INJECTED(SENT_BEFORE_SYNC) ? 0 : write_seq);
 }
 
 void

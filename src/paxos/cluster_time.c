@@ -26,7 +26,7 @@ median_skew_ms(const struct paxos *px, uint64_t now_ms, uint64_t wall_ms)
 	int64_t sorted[PAXOS_VOTERS_MAX] = { 0 };
 	unsigned n = 0;
 
-	if (!quorum_answers(px) || PLANTED(CLOCK_BELIEVED))
+	if (!quorum_answers(px) || INJECTED(CLOCK_BELIEVED))
 		return 0;
 	for (unsigned i = 0; i < now->n_voters; i++) {
 		int64_t skew_ms = 0;
@@ -106,7 +106,7 @@ paxos_time_is_wrong(const struct paxos *px, uint64_t now_ms, uint64_t wall_ms,
 bool
 clock_refuses(const struct step *step, uint64_t time_ms)
 {
-	return !PLANTED(CLOCK_BELIEVED) &&
+	return !INJECTED(CLOCK_BELIEVED) &&
 	    paxos_time_is_wrong(step->px, step->px->now_ms, step->wall_ms,
 		time_ms);
 }

@@ -32,7 +32,7 @@ prepare_if_elected(struct step *step)
 
 	require(px->role == PAXOS_CANDIDATE);
 	if (!membership_quorum(px, &px->membership, has_granted_prevote) &&
-	    !PLANTED(NO_PREVOTE))
+	    !INJECTED(NO_PREVOTE))
 		return;
 	if (clock_is_wrong(step))
 		leader_step_down(step);
@@ -101,7 +101,7 @@ election_on_prevote(struct step *step, const struct paxos_message *m)
 					  PAXOS_PREVOTE_GRANTED);
 
 	/* the candidate must choose a ballot above our promise */
-	if (!PLANTED(REFUSED_WITHOUT_BALLOT))
+	if (!INJECTED(REFUSED_WITHOUT_BALLOT))
 		reply->ballot = px->promised;
 	reply->nonce = m->nonce;
 	step_send(step, m->from, 0);
@@ -135,7 +135,7 @@ election_on_stepped_down(struct step *step, const struct paxos_message *m)
 	    ballot_compare(px->leader_ballot, m->ballot) != 0)
 		return; /* we follow another leader by now */
 	px->leader = 0;
-	if (PLANTED(SUCCESSOR_SKIPS_PREPARE) && m->nonce == px->registrar &&
+	if (INJECTED(SUCCESSOR_SKIPS_PREPARE) && m->nonce == px->registrar &&
 	    registrar_may_lead(px)) {
 		proposer_prepare(step);
 		for (unsigned i = 0; i < px->n_peers; i++)
@@ -172,7 +172,7 @@ continue_to_lead(struct step *step)
 	bool is_voter = membership_votes(&px->membership, px->registrar);
 
 	require(px->role == PAXOS_LEADER);
-	if (!quorum_answers(px) && !PLANTED(NEVER_STEPS_DOWN)) {
+	if (!quorum_answers(px) && !INJECTED(NEVER_STEPS_DOWN)) {
 		leader_step_down(step);
 		return;
 	}
@@ -213,7 +213,7 @@ election_on_timeout(struct step *step)
 	 * to fetch them. Each new ballot restarts the election timeout of the
 	 * voters, so let theirs expire first. */
 	if (px->role == PAXOS_PREPARING && peer_ahead(px) != NULL &&
-	    !PLANTED(NO_BACKOFF)) {
+	    !INJECTED(NO_BACKOFF)) {
 		leader_step_down(step);
 		return;
 	}

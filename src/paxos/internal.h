@@ -6,7 +6,7 @@
 #define PAXOS_INTERNAL_H
 
 #include "paxos/paxos.h"
-#include "paxos/planted.h"
+#include "paxos/injected_bug.h"
 
 #include <stdbool.h>
 #include <stdint.h>

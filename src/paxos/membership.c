@@ -105,7 +105,7 @@ membership_quorum(const struct paxos *px,
 		else
 			n += peer != NULL && test(px, peer);
 	}
-	if (PLANTED(QUORUM_OFF_BY_ONE))
+	if (INJECTED(QUORUM_OFF_BY_ONE))
 		n++;
 	return n >= membership->n_voters / 2 + 1;
 }

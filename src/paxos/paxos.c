@@ -133,7 +133,7 @@ static bool
 round_is_plausible(const struct step *step, uint64_t round)
 {
 	return round <= step->wall_ms + PAXOS_ROUNDS_AHEAD ||
-	    PLANTED(ROUND_BELIEVED);
+	    INJECTED(ROUND_BELIEVED);
 }
 
 static enum status

@@ -30,7 +30,7 @@ has_promised(const struct paxos *px, const struct paxos_peer *peer)
 bool
 proposer_has_promises(const struct paxos *px)
 {
-	if (PLANTED(OLD_MEMBERSHIP) && px->role == PAXOS_LEADER)
+	if (INJECTED(OLD_MEMBERSHIP) && px->role == PAXOS_LEADER)
 		return true;
 	return membership_quorum(px, &px->membership, has_promised);
 }
@@ -123,7 +123,7 @@ is_confirmed(struct step *step, const struct accepted *report)
 			sizeof peer->mistimed) == 0)
 			return true;
 	}
-	return is_accepted(px, &report->hash) || PLANTED(TIME_NOT_CONFIRMED);
+	return is_accepted(px, &report->hash) || INJECTED(TIME_NOT_CONFIRMED);
 }
 
 void
@@ -137,7 +137,7 @@ proposer_on_promise(struct step *step, const struct paxos_message *m)
 	    ballot_compare(m->ballot, px->ballot) != 0)
 		return;
 	/* P10: ignore the promise of a peer that has applied more than we */
-	if (m->slot > px->state.slot && !PLANTED(NEW_PROMISES_ONLY))
+	if (m->slot > px->state.slot && !INJECTED(NEW_PROMISES_ONLY))
 		return;
 	bool is_wanted = !px->is_undecided && is_for_our_state(px, report);
 	/* The value may be chosen, so we cannot skip it, but proposing it could
@@ -166,7 +166,7 @@ proposer_unfinished(const struct paxos *px)
 	const struct accepted *own = &px->accepted;
 	const struct accepted *best = &px->reported;
 
-	if (PLANTED(NOT_PROPOSED_AGAIN))
+	if (INJECTED(NOT_PROPOSED_AGAIN))
 		return NULL;
 	if (!is_for_our_state(px, own))
 		return best->is_set ? best : NULL;
@@ -233,7 +233,7 @@ proposer_on_accepted(struct step *step, const struct paxos_message *m)
 
 	if (!is_about_proposal(px, m))
 		return;
-	if (PLANTED(COUNTED_BY_NUMBER) && peer->has_accepted)
+	if (INJECTED(COUNTED_BY_NUMBER) && peer->has_accepted)
 		peer = &px->peers[step->entropy % px->n_peers];
 	peer->has_accepted = true;
 }

@@ -10,7 +10,7 @@ SIM_SOURCES = \
 	tests/sim/site.c tests/sim/site.h tests/sim/site_rules.c \
 	tests/sim/site_life.c \
 	tests/sim/op.c tests/sim/op.h tests/sim/plan.c tests/sim/plan.h \
-	tests/sim/planted.def tests/sim/planted.h \
+	tests/sim/injected_bug.def tests/sim/injected_bug.h \
 	tests/sim/runs.c tests/sim/runs.h tests/sim/shrink.c tests/sim/shrink.h \
 	tests/sim/trace.c \
 	tests/sim/truth.c tests/sim/truth.h \
@@ -27,4 +27,4 @@ tests_sim_run_SOURCES = tests/sim/run.c $(SIM_SOURCES)
 tests_sim_mistakes_SOURCES = tests/sim/mistakes.c $(SIM_SOURCES) \
 	$(src_libpaxos_a_SOURCES)
 tests_sim_mistakes_CPPFLAGS = $(AM_CPPFLAGS) \
-	-include $(srcdir)/tests/sim/planted.h
+	-include $(srcdir)/tests/sim/injected_bug.h

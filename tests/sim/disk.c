@@ -6,7 +6,7 @@
 #include "base/check.h"
 #include "storage/journal/internal.h"
 #include "journal_disk.h"
-#include "planted.h"
+#include "injected_bug.h"
 
 #include <string.h>
 
@@ -126,7 +126,7 @@ disk_tell(const struct disk *disk, const struct values *values,
 		.applied_slot = now->applied_slot,
 		.applied_hash = now->applied_hash,
 	};
-	if (PLANTED(PROMISE_FORGOTTEN))
+	if (INJECTED(PROMISE_FORGOTTEN))
 		out->promised = now->accepted_ballot;
 	if (!now->is_accepted)
 		return;
@@ -153,7 +153,7 @@ disk_open(struct disk *disk, uint64_t store_slot, const struct values *values,
 	}
 	if (disk->is_broken)
 		return ERR_CORRUPT;
-	if (disk->now.sequence < disk->marked && !PLANTED(MARK_NOT_CHECKED))
+	if (disk->now.sequence < disk->marked && !INJECTED(MARK_NOT_CHECKED))
 		return ERR_STATE_LOST;
 	if (store_slot > disk->now.applied_slot) {
 		const struct entry chosen = { .kind = ENTRY_CHOSEN,

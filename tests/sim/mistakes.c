@@ -1,11 +1,11 @@
 /*
- * Tests the simulator: plants each mistake, and runs seeds until one fails. For
+ * Tests the simulator: injects each mistake, and runs seeds until one fails. For
  * mistakes that would take long to find, a mode or a frequent kind of fault is
  * set. The test fails if no seed finds a mistake. See doc/simulator.md.
  */
 #include "runs.h"
 
-#include "planted.h"
+#include "injected_bug.h"
 #include "shrink.h"
 #include "thorough.h"
 
@@ -20,40 +20,40 @@ struct mistake {
 	const char *text;
 };
 
-static const struct mistake mistakes[PLANTED_MISTAKES] = {
-#define PLANTED_MISTAKE(name, text) [PLANTED_##name] = { #name, text },
-#include "paxos/planted.def"
-#include "planted.def"
-#undef PLANTED_MISTAKE
+static const struct mistake mistakes[INJECTED_MISTAKES] = {
+#define INJECTED_BUG(name, text) [INJECTED_##name] = { #name, text },
+#include "paxos/injected_bug.def"
+#include "injected_bug.def"
+#undef INJECTED_BUG
 };
 
 /* Options that help to find a mistake. */
-static const struct change ways[PLANTED_MISTAKES] = {
-	[PLANTED_CLOCK_BELIEVED] = { "often", "clock-jump" },
-	[PLANTED_EVENTS_BELIEVED] = { "often", "hide" },
-	[PLANTED_OLD_VERDICT] = { "asks", "ports" },
-	[PLANTED_MARK_NOT_CHECKED] = { "often", "rollback" },
-	[PLANTED_NO_PREVOTE] = { "mode", "liveness" },
-	[PLANTED_NO_BACKOFF] = { "mode", "liveness" },
-	[PLANTED_SUCCESSOR_SKIPS_PREPARE] = { "often", "slow-disk" },
-	[PLANTED_REFUSED_WITHOUT_BALLOT] = { "often", "slow-disk" },
-	[PLANTED_ROUND_BELIEVED] = { "often", "lies" },
-	[PLANTED_NEVER_STEPS_DOWN] = { "mode", "liveness" },
-	[PLANTED_ONLY_VOTERS_ANSWER] = { "mode", "liveness" },
-	[PLANTED_ITSELF_NOT_COUNTED] = { "mode", "liveness" },
-	[PLANTED_WITNESS_BELIEVED] = { "often", "lies" },
-	[PLANTED_TIME_NOT_CONFIRMED] = { "often", "lies" },
+static const struct change ways[INJECTED_MISTAKES] = {
+	[INJECTED_CLOCK_BELIEVED] = { "often", "clock-jump" },
+	[INJECTED_EVENTS_BELIEVED] = { "often", "hide" },
+	[INJECTED_OLD_VERDICT] = { "asks", "ports" },
+	[INJECTED_MARK_NOT_CHECKED] = { "often", "rollback" },
+	[INJECTED_NO_PREVOTE] = { "mode", "liveness" },
+	[INJECTED_NO_BACKOFF] = { "mode", "liveness" },
+	[INJECTED_SUCCESSOR_SKIPS_PREPARE] = { "often", "slow-disk" },
+	[INJECTED_REFUSED_WITHOUT_BALLOT] = { "often", "slow-disk" },
+	[INJECTED_ROUND_BELIEVED] = { "often", "lies" },
+	[INJECTED_NEVER_STEPS_DOWN] = { "mode", "liveness" },
+	[INJECTED_ONLY_VOTERS_ANSWER] = { "mode", "liveness" },
+	[INJECTED_ITSELF_NOT_COUNTED] = { "mode", "liveness" },
+	[INJECTED_WITNESS_BELIEVED] = { "often", "lies" },
+	[INJECTED_TIME_NOT_CONFIRMED] = { "often", "lies" },
 };
 
 /* Mistakes that take more than 50 seeds to find: only a thorough run looks for
  * them. */
-static const bool is_rare[PLANTED_MISTAKES] = {
-	[PLANTED_MARK_NOT_CHECKED] = true,
-	[PLANTED_TAGS_AGAIN] = true,
-	[PLANTED_REFUSED_WITHOUT_BALLOT] = true,
-	[PLANTED_ACCEPTED_AGAIN] = true,
-	[PLANTED_NEW_PROMISES_ONLY] = true,
-	[PLANTED_TIME_NOT_CONFIRMED] = true,
+static const bool is_rare[INJECTED_MISTAKES] = {
+	[INJECTED_MARK_NOT_CHECKED] = true,
+	[INJECTED_TAGS_AGAIN] = true,
+	[INJECTED_REFUSED_WITHOUT_BALLOT] = true,
+	[INJECTED_ACCEPTED_AGAIN] = true,
+	[INJECTED_NEW_PROMISES_ONLY] = true,
+	[INJECTED_TIME_NOT_CONFIRMED] = true,
 };
 
 /* Is the seed good without the mistake? */
@@ -69,7 +69,7 @@ is_good_without(const struct runs *runs, uint64_t seed)
 }
 
 static bool
-is_found(enum planted mistake, const char *directory)
+is_found(enum injected_bug mistake, const char *directory)
 {
 	struct runs runs = {
 		.first = 1, .seeds = SEEDS_MAX, .directory = directory
@@ -78,9 +78,9 @@ is_found(enum planted mistake, const char *directory)
 
 	if (ways[mistake].name != NULL)
 		runs.changes[runs.n_changes++] = ways[mistake];
-	planted = mistake;
+	injected_bug = mistake;
 	runs_do(&runs, &results);
-	planted = PLANTED_NOTHING;
+	injected_bug = INJECTED_NOTHING;
 	printf("%s: %s\n", mistakes[mistake].name, mistakes[mistake].text);
 	bool is_good = results.has_failed &&
 	    is_good_without(&runs, results.seed);
@@ -107,12 +107,12 @@ can_shrink(const char *directory)
 	char why[WHY_MAX];
 	struct plan plan;
 
-	planted = PLANTED_NO_CACHED_REPLY;
+	injected_bug = INJECTED_NO_CACHED_REPLY;
 	(void)runs_plan(&runs, &plan, 1);
 	bool has_failed = !world_run(&plan, counters, why);
 	uint64_t events = shrink(&plan);
 	has_failed = has_failed && !world_run(&plan, counters, why);
-	planted = PLANTED_NOTHING;
+	injected_bug = INJECTED_NOTHING;
 	printf("shrinking: %llu events instead of %llu\n",
 	    (unsigned long long)events,
 	    (unsigned long long)(counters[COUNT_EVENTS] - events));
@@ -127,10 +127,10 @@ main(int argc, char **argv)
 	bool is_good = true;
 
 	runs_directory(directory);
-	for (unsigned i = PLANTED_NOTHING + 1; i < PLANTED_MISTAKES; i++) {
+	for (unsigned i = INJECTED_NOTHING + 1; i < INJECTED_MISTAKES; i++) {
 		if (argc < 2 ? !is_rare[i] || is_thorough() :
 			       strcmp(argv[1], mistakes[i].name) == 0)
-			is_good = is_found((enum planted)i, directory) &&
+			is_good = is_found((enum injected_bug)i, directory) &&
 			    is_good;
 	}
 	if (argc < 2)

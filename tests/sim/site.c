@@ -3,7 +3,7 @@
  */
 #include "site.h"
 
-#include "planted.h"
+#include "injected_bug.h"
 #include "world.h"
 
 #include "base/check.h"
@@ -397,7 +397,7 @@ is_refused(struct world *world, struct site *site, const struct hash *hash)
 	const struct value *value = value_find(&world->values, hash);
 	const struct verify_env env = { .view = &site->zone.fake.view };
 
-	if (PLANTED(EVENTS_BELIEVED) ||
+	if (INJECTED(EVENTS_BELIEVED) ||
 	    value->header.slot != site->zone.at.slot + 1 ||
 	    !digest_equal(&value->header.before, &site->zone.at.digest))
 		return false;

@@ -4,7 +4,7 @@
  */
 #include "site.h"
 
-#include "planted.h"
+#include "injected_bug.h"
 #include "world.h"
 
 #include "base/check.h"
@@ -251,7 +251,7 @@ site_start(struct world *world, struct site *site)
 		return;
 	site->state = SITE_UP;
 	site->is_spoilt = false;
-	site->last_tag = PLANTED(TAGS_AGAIN) ? 0 : random_word(world);
+	site->last_tag = INJECTED(TAGS_AGAIN) ? 0 : random_word(world);
 	begin(world, site, &durable);
 }
 

@@ -7,7 +7,7 @@
  */
 #include "site.h"
 
-#include "planted.h"
+#include "injected_bug.h"
 #include "model/soa.h"
 #include "world.h"
 
@@ -236,13 +236,13 @@ static void
 add_transaction(struct batch *batch, struct site *site, struct outcome *outcome,
     const struct asked *asked)
 {
-	if (PLANTED(NO_CACHED_REPLY))
+	if (INJECTED(NO_CACHED_REPLY))
 		outcome->transaction.cached_reply.id = (struct hash){ { 0 } };
-	if (PLANTED(TICK_KEEPS_SERIAL) && asked->op->kind == OP_TICK)
+	if (INJECTED(TICK_KEEPS_SERIAL) && asked->op->kind == OP_TICK)
 		outcome->is_public = false;
 	if (outcome->is_public && !batch->is_public) {
 		batch->is_public = true;
-		if (!PLANTED(SERIAL_STAYS))
+		if (!INJECTED(SERIAL_STAYS))
 			batch->serial = serial_next(batch->serial);
 	}
 	batch->has_membership = batch->has_membership ||
@@ -278,7 +278,7 @@ validate(struct world *world, struct site *site, struct batch *batch,
 		zone_registrars(&site->zone, registrars);
 		env.registrars = registrars;
 	}
-	if (PLANTED(OLD_VERDICT) && asked->op->kind == OP_PORT)
+	if (INJECTED(OLD_VERDICT) && asked->op->kind == OP_PORT)
 		asked->pin_result
 		    .verifier = op_check_pin(asked->op, &site->zone).verifier;
 	const struct request request = op_request(asked->op, &asked->pin_result,

@@ -4,13 +4,13 @@
 #include "world.h"
 
 #include "base/check.h"
-#include "planted.h"
+#include "injected_bug.h"
 
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum planted planted;
+enum injected_bug injected_bug;
 
 static struct world *running; /* for check_fail */
 
