@@ -165,7 +165,7 @@ peer_find_or_add(struct paxos *px, uint32_t registrar)
 	if (peer != NULL)
 		*peer = (struct paxos_peer){
 			.registrar = registrar,
-			.memory = { .registrar = registrar },
+			.record = { .registrar = registrar },
 		};
 	return peer;
 }

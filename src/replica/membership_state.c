@@ -15,12 +15,12 @@ enum status
 membership_state_load(struct membership_state *membership_state,
     const struct state_dir *dir, struct reason *reason)
 {
-	struct peer_memory *memory = &membership_state->memory;
+	struct peer_records *records = &membership_state->records;
 	uint64_t now_ms = clock_wall_ms();
 
-	enum status status = peer_memory_load(memory, dir, reason);
-	if (memory->quorum_ms > now_ms) /* the clock was wrong, then or now */
-		memory->quorum_ms = now_ms;
+	enum status status = peer_records_load(records, dir, reason);
+	if (records->quorum_ms > now_ms) /* the clock was wrong, then or now */
+		records->quorum_ms = now_ms;
 	membership_state->wall_ms = now_ms - clock_mono_ms();
 	return status;
 }
@@ -30,26 +30,26 @@ membership_state_save(struct membership_state *membership_state,
     const struct consensus *consensus, const struct registrar_table *members,
     const struct state_dir *dir)
 {
-	struct peer_memory *memory = &membership_state->memory;
+	struct peer_records *records = &membership_state->records;
 
 	if (consensus->px.registrar != 0) /* Paxos was started */
-		memory->n = paxos_memories(&consensus->px, memory->rows);
-	memory->n_contacts = 0;
+		records->n = paxos_peer_records(&consensus->px, records->rows);
+	records->n_contacts = 0;
 	for (unsigned i = 0; i < members->n; i++) {
 		const struct registrar_record *row = &members->rows[i].record;
 		if (row->id != dir->identity.id && row->peer.len != 0)
-			memory->contacts[memory->n_contacts++] =
+			records->contacts[records->n_contacts++] =
 			    (struct peer_contact){ row->id, row->key,
 				    row->peer };
 	}
-	peer_memory_save(memory, dir);
+	peer_records_save(records, dir);
 }
 
 bool
 membership_state_is_removed(const struct membership_state *membership_state,
     const struct registrar_table *members, uint32_t registrar)
 {
-	return membership_state->memory.is_removed ||
+	return membership_state->records.is_removed ||
 	    registrar_by_id(members, registrar) == NULL;
 }
 
@@ -86,8 +86,8 @@ membership_state_on_removed(struct membership_state *membership_state,
 	unsigned enough = membership_state->now == ENGINE_EXPIRED ?
 	    1 :
 	    n_others / 2 + 1;
-	membership_state->memory.is_removed |= n_say >= enough;
-	return membership_state->memory.is_removed;
+	membership_state->records.is_removed |= n_say >= enough;
+	return membership_state->records.is_removed;
 }
 
 /* How long the zone may be served without contact with a quorum: the SOA's
@@ -129,14 +129,14 @@ find_membership_state(struct membership_state *membership_state,
     const struct replica *replica, const struct consensus *consensus,
     uint32_t registrar)
 {
-	struct peer_memory *memory = &membership_state->memory;
+	struct peer_records *records = &membership_state->records;
 	uint64_t now_ms = clock_wall_ms();
 	uint64_t wall_ms = now_ms - clock_mono_ms();
 
 	/* If the wall clock was set, shift the time of the last quorum with
 	 * it. */
-	if (memory->quorum_ms != 0)
-		memory->quorum_ms += wall_ms - membership_state->wall_ms;
+	if (records->quorum_ms != 0)
+		records->quorum_ms += wall_ms - membership_state->wall_ms;
 	membership_state->wall_ms = wall_ms;
 	if (membership_state_is_removed(membership_state, &replica->members,
 		registrar))
@@ -144,17 +144,17 @@ find_membership_state(struct membership_state *membership_state,
 	/* A registrar without others is a quorum, even if it cannot write. */
 	if (has_caught_up(membership_state, consensus, replica->at.slot) ||
 	    replica->members.n == 1) {
-		memory->quorum_ms = now_ms;
+		records->quorum_ms = now_ms;
 		return ENGINE_CURRENT;
 	}
 	/* Without the file, the last slot is the last sign of a quorum. */
-	if (memory->quorum_ms == 0)
-		memory->quorum_ms = replica->at.time_ms < now_ms ?
+	if (records->quorum_ms == 0)
+		records->quorum_ms = replica->at.time_ms < now_ms ?
 		    replica->at.time_ms :
 		    now_ms;
 	/* A longer EXPIRE among the missing slots does not end the expiry. */
 	return membership_state->now == ENGINE_EXPIRED ||
-		now_ms > memory->quorum_ms + expire_ms(replica) ?
+		now_ms > records->quorum_ms + expire_ms(replica) ?
 	    ENGINE_EXPIRED :
 	    ENGINE_CURRENT;
 }

@@ -9,14 +9,14 @@
 
 #include "replica/consensus.h"
 #include "replica/engine.h"
-#include "storage/peer_memory.h"
+#include "storage/peer_records.h"
 #include "storage/replica.h"
 
 #include <stdbool.h>
 #include <stdint.h>
 
 struct membership_state {
-	struct peer_memory memory; /* also in a file, for the next start */
+	struct peer_records records; /* also in a file, for the next start */
 	uint32_t removed_by[PAXOS_PEERS_MAX]; /* say that we were removed */
 	unsigned n_removed_by;
 	uint64_t wall_ms; /* wall clock minus monotonic, at the last update */
@@ -24,7 +24,7 @@ struct membership_state {
 	enum engine_membership_state now;
 };
 
-/* Load what the last process saved. @return as peer_memory_load. */
+/* Load what the last process saved. @return as peer_records_load. */
 MUST_CHECK enum status membership_state_load(struct membership_state
 						 *membership_state,
     const struct state_dir *dir, struct reason *reason);

@@ -16,8 +16,8 @@ src_libjournal_a_SOURCES = \
 	src/storage/members.h \
 	src/storage/overlay.c \
 	src/storage/overlay.h \
-	src/storage/peer_memory.c \
-	src/storage/peer_memory.h \
+	src/storage/peer_records.c \
+	src/storage/peer_records.h \
 	src/storage/rebuild.c \
 	src/storage/rebuild.h \
 	src/storage/repair.c \
@@ -80,8 +80,8 @@ src_libstorage_a_SOURCES = \
 	src/storage/members.h \
 	src/storage/overlay.c \
 	src/storage/overlay.h \
-	src/storage/peer_memory.c \
-	src/storage/peer_memory.h \
+	src/storage/peer_records.c \
+	src/storage/peer_records.h \
 	src/storage/rebuild.c \
 	src/storage/rebuild.h \
 	src/storage/repair.c \

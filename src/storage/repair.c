@@ -12,7 +12,7 @@
 #include "crypto/tls.h"
 #include "storage/fence_list.h"
 #include "storage/members.h"
-#include "storage/peer_memory.h"
+#include "storage/peer_records.h"
 #include "storage/rebuild.h"
 #include "storage/reply_cache.h"
 #include "storage/snapshot_file.h"
@@ -31,7 +31,7 @@ enum {
 struct repairing {
 	const struct repair *repair;
 	struct state_dir dir;
-	struct peer_memory memory;
+	struct peer_records records;
 	struct fence_list fence;
 	struct tls tls;
 	const struct peer_contact *peer; /* that is being asked */
@@ -182,9 +182,9 @@ try_peers(struct repairing *r, struct reason *reason)
 	for (int round = 0; round < ROUNDS && status != OK &&
 	     poll(&stop, 1, round > 0 ? PAUSE_MS : 0) == 0;
 	     round++) {
-		for (size_t i = 0; i < r->memory.n_contacts && status != OK;
+		for (size_t i = 0; i < r->records.n_contacts && status != OK;
 		     i++) {
-			r->peer = &r->memory.contacts[i];
+			r->peer = &r->records.contacts[i];
 			if (!fence_list_has(&r->fence, r->peer->registrar))
 				status = try_peer(r, reason);
 		}
@@ -204,8 +204,8 @@ repair_from_peers(const struct repair *repair, struct reason *reason)
 	    repair->registrar, &why);
 	if (status != OK)
 		return status;
-	status = peer_memory_load(&r.memory, &r.dir, &why);
-	if (status == OK && r.memory.n_contacts == 0) {
+	status = peer_records_load(&r.records, &r.dir, &why);
+	if (status == OK && r.records.n_contacts == 0) {
 		reason_set(reason,
 		    "%.250s. No peer is known, and nothing was changed. If "
 		    "other registrars run, replace this one. If not, copy the "

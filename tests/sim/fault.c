@@ -278,7 +278,7 @@ corrupt(struct world *world, struct random *luck, struct site *site,
 	/* the store is old, too */
 	zone_restore(&site->zone, &world->founded);
 	zone_save(&site->store, &site->zone);
-	site->n_memories = 0;
+	site->n_peer_records = 0;
 	trace(world, "r%u  has a corrupt disk", site->id);
 }
 

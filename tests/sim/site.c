@@ -196,7 +196,7 @@ save_now_and_then(struct world *world, struct site *site)
 	    world_random(world, SAVE_ONE_OF) != 0)
 		return;
 	zone_save(&site->store, &site->zone);
-	site->n_memories = paxos_memories(&site->px, site->memories);
+	site->n_peer_records = paxos_peer_records(&site->px, site->peer_records);
 }
 
 static bool

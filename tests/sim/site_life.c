@@ -228,8 +228,8 @@ begin(struct world *world, struct site *site,
 		.durable = durable,
 		.membership = &site->zone.at.membership,
 		.state = zone_compared(&site->zone),
-		.memories = site->memories,
-		.n_memories = site->n_memories,
+		.peer_records = site->peer_records,
+		.n_peer_records = site->n_peer_records,
 		.space = { site->space[0], site->space[1] },
 		.space_len = VALUE_MAX,
 		.nonce = random_word(world) | 1,
@@ -270,7 +270,7 @@ site_install_snapshot(struct world *world, struct site *site,
 	durable.registrar = site->id;
 	zone_restore(&site->zone, snapshot);
 	zone_save(&site->store, &site->zone);
-	site->n_memories = paxos_memories(&site->px, site->memories);
+	site->n_peer_records = paxos_peer_records(&site->px, site->peer_records);
 	site->first_slot = snapshot->at.slot + 1;
 	site->is_spoilt = false;
 	count(world, COUNT_CAUGHT_UP);

@@ -48,7 +48,7 @@ receive(struct paxos_message m)
 	    .kind = PAXOS_RECEIVE, .message = &m });
 }
 
-const struct paxos_memory saved = {
+const struct paxos_peer_record saved = {
 	.registrar = 4,
 	.run = { .incarnation = 1 },
 	.vote = { .ballot = { 9, 4 }, .slot = 5 },
@@ -61,8 +61,8 @@ start_in(const struct paxos_membership *membership,
 	const struct paxos_start word = {
 		.durable = durable,
 		.membership = membership,
-		.memories = &saved,
-		.n_memories = 1,
+		.peer_records = &saved,
+		.n_peer_records = 1,
 		.state = applied,
 		.space = { at.space[0], at.space[1] },
 		.space_len = SPACE,

@@ -26,7 +26,7 @@ extern bool next_is_lost;   /* the next start knows that state is lost */
 extern const struct paxos_membership five;
 extern const struct paxos_state applied; /* after slot 7 */
 extern const struct paxos_durable disk;
-extern const struct paxos_memory saved; /* of registrar 4 */
+extern const struct paxos_peer_record saved; /* of registrar 4 */
 
 /* Feed an event at the current time. */
 enum status step(struct paxos_event event);

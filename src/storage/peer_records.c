@@ -3,7 +3,7 @@
  * their votes, to detect a peer that has lost state, and their addresses, for a
  * repair. Runs on the engine thread.
  */
-#include "storage/peer_memory.h"
+#include "storage/peer_records.h"
 
 #include "base/bytes.h"
 #include "base/sys/file.h"
@@ -26,7 +26,7 @@ enum { FLAG_REMOVED = 1 };
 static const char file_name[] = "memory";
 
 static bool
-read_rows(struct peer_memory *out, struct blob data)
+read_rows(struct peer_records *out, struct blob data)
 {
 	struct reader r = reader_make(data.data, data.len);
 
@@ -37,7 +37,7 @@ read_rows(struct peer_memory *out, struct blob data)
 	if (flags > FLAG_REMOVED || out->n > PAXOS_PEERS_MAX)
 		return false;
 	for (size_t i = 0; i < out->n; i++) {
-		struct paxos_memory *row = &out->rows[i];
+		struct paxos_peer_record *row = &out->rows[i];
 		row->registrar = read_u32(&r);
 		row->run.incarnation = read_u64(&r);
 		row->vote.ballot.round = read_u64(&r);
@@ -65,7 +65,7 @@ read_rows(struct peer_memory *out, struct blob data)
 }
 
 enum status
-peer_memory_load(struct peer_memory *out, const struct state_dir *dir,
+peer_records_load(struct peer_records *out, const struct state_dir *dir,
     struct reason *reason)
 {
 	uint8_t data[FILE_MAX];
@@ -73,7 +73,7 @@ peer_memory_load(struct peer_memory *out, const struct state_dir *dir,
 	struct hash sum;
 	size_t len = 0;
 
-	*out = (struct peer_memory){ .n = 0 };
+	*out = (struct peer_records){ .n = 0 };
 	enum status status = file_load(state_dir_file(path, dir, file_name),
 	    data, sizeof data, &len, reason);
 	if (status == ERR_BUSY)
@@ -84,12 +84,12 @@ peer_memory_load(struct peer_memory *out, const struct state_dir *dir,
 	hash_ops_sodium.blake2b(&sum, data, len);
 	if (memcmp(&sum, data + len, sizeof sum) != 0 ||
 	    !read_rows(out, (struct blob){ data, len }))
-		*out = (struct peer_memory){ .n = 0 };
+		*out = (struct peer_records){ .n = 0 };
 	return OK;
 }
 
 void
-peer_memory_save(const struct peer_memory *memory, const struct state_dir *dir)
+peer_records_save(const struct peer_records *records, const struct state_dir *dir)
 {
 	uint8_t data[FILE_MAX];
 	char path[STATE_FILE_MAX];
@@ -97,11 +97,11 @@ peer_memory_save(const struct peer_memory *memory, const struct state_dir *dir)
 	struct writer w = writer_make(data, sizeof data);
 	struct hash sum;
 
-	write_u64(&w, memory->quorum_ms);
-	write_u8(&w, memory->is_removed ? FLAG_REMOVED : 0);
-	write_u32(&w, (uint32_t)memory->n);
-	for (size_t i = 0; i < memory->n; i++) {
-		const struct paxos_memory *row = &memory->rows[i];
+	write_u64(&w, records->quorum_ms);
+	write_u8(&w, records->is_removed ? FLAG_REMOVED : 0);
+	write_u32(&w, (uint32_t)records->n);
+	for (size_t i = 0; i < records->n; i++) {
+		const struct paxos_peer_record *row = &records->rows[i];
 		write_u32(&w, row->registrar);
 		write_u64(&w, row->run.incarnation);
 		write_u64(&w, row->vote.ballot.round);
@@ -112,9 +112,9 @@ peer_memory_save(const struct peer_memory *memory, const struct state_dir *dir)
 		write_bytes(&w, &row->run.proof, sizeof row->run.proof);
 		write_bytes(&w, &row->vote.proof, sizeof row->vote.proof);
 	}
-	write_u8(&w, (uint8_t)memory->n_contacts);
-	for (size_t i = 0; i < memory->n_contacts; i++) {
-		const struct peer_contact *row = &memory->contacts[i];
+	write_u8(&w, (uint8_t)records->n_contacts);
+	for (size_t i = 0; i < records->n_contacts; i++) {
+		const struct peer_contact *row = &records->contacts[i];
 		write_u32(&w, row->registrar);
 		write_bytes(&w, &row->key, sizeof row->key);
 		write_u8(&w, row->address.len);

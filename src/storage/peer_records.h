@@ -18,8 +18,8 @@
  *
  * The engine thread.
  */
-#ifndef STORAGE_PEER_MEMORY_H
-#define STORAGE_PEER_MEMORY_H
+#ifndef STORAGE_PEER_RECORDS_H
+#define STORAGE_PEER_RECORDS_H
 
 #include "model/registrar.h"
 #include "paxos/paxos.h"
@@ -35,10 +35,10 @@ struct peer_contact {
 	struct registrar_address address;
 };
 
-struct peer_memory {
+struct peer_records {
 	uint64_t quorum_ms; /* wall clock; 0: never */
 	bool is_removed;    /* according to peers, not our own state */
-	struct paxos_memory rows[PAXOS_PEERS_MAX];
+	struct paxos_peer_record rows[PAXOS_PEERS_MAX];
 	size_t n;
 	struct peer_contact contacts[REGISTRARS_MAX];
 	size_t n_contacts;
@@ -50,11 +50,11 @@ struct peer_memory {
  * @return OK; ERR_BUSY with reason: out of file descriptors, so its content is
  * unknown.
  */
-MUST_CHECK enum status peer_memory_load(struct peer_memory *out,
+MUST_CHECK enum status peer_records_load(struct peer_records *out,
     const struct state_dir *dir, struct reason *reason);
 
 /* Save the file, best effort. */
-void peer_memory_save(const struct peer_memory *memory,
+void peer_records_save(const struct peer_records *records,
     const struct state_dir *dir);
 
 #endif

@@ -1,18 +1,18 @@
 /*
- * peer_memory: the file `memory` of the state directory.
+ * peer_records: the file `memory` of the state directory.
  */
 #include "unit/unit.h"
 
-#include "storage/peer_memory.h"
+#include "storage/peer_records.h"
 #include "unit/temp_dir.h"
 
 #include <sys/resource.h>
 
 /* Rule: what was saved is loaded; a file with one wrong byte is ignored. */
 static void
-peer_memory_load__saved_or_corrupt__all_or_nothing(void **state)
+peer_records_load__saved_or_corrupt__all_or_nothing(void **state)
 {
-	struct peer_memory in = { .quorum_ms = 77,
+	struct peer_records in = { .quorum_ms = 77,
 		.n = 2,
 		.rows = { { .registrar = 2,
 			      .run = { 3, 6, 7, { { 8 } } },
@@ -21,7 +21,7 @@ peer_memory_load__saved_or_corrupt__all_or_nothing(void **state)
 	struct state_dir dir = { .lock_fd = -1 };
 	char path[STATE_FILE_MAX];
 	struct temp_dir temp;
-	struct peer_memory out;
+	struct peer_records out;
 	struct reason reason;
 	struct rlimit files;
 	struct rlimit none;
@@ -29,10 +29,10 @@ peer_memory_load__saved_or_corrupt__all_or_nothing(void **state)
 	(void)state;
 	temp_dir_make(&temp);
 	snprintf(dir.path, sizeof dir.path, "%s", temp.path);
-	assert_int_equal(peer_memory_load(&out, &dir, &reason), OK);
+	assert_int_equal(peer_records_load(&out, &dir, &reason), OK);
 	assert_int_equal(out.n, 0);
-	peer_memory_save(&in, &dir);
-	assert_int_equal(peer_memory_load(&out, &dir, &reason), OK);
+	peer_records_save(&in, &dir);
+	assert_int_equal(peer_records_load(&out, &dir, &reason), OK);
 	assert_int_equal(out.quorum_ms, 77);
 	assert_int_equal(out.n, 2);
 	ASSERT_SAME(&out.rows[0], &in.rows[0], run);
@@ -44,14 +44,14 @@ peer_memory_load__saved_or_corrupt__all_or_nothing(void **state)
 	none = files;
 	none.rlim_cur = 0;
 	assert_int_equal(setrlimit(RLIMIT_NOFILE, &none), 0);
-	assert_int_equal(peer_memory_load(&out, &dir, &reason), ERR_BUSY);
+	assert_int_equal(peer_records_load(&out, &dir, &reason), ERR_BUSY);
 	assert_int_equal(setrlimit(RLIMIT_NOFILE, &files), 0);
 	FILE *file = fopen(state_dir_file(path, &dir, "memory"), "r+");
 	assert_non_null(file);
 	assert_int_equal(fseek(file, 7, SEEK_SET), 0);
 	fputc(78, file);
 	fclose(file);
-	assert_int_equal(peer_memory_load(&out, &dir, &reason), OK);
+	assert_int_equal(peer_records_load(&out, &dir, &reason), OK);
 	assert_int_equal(out.n, 0);
 	assert_int_equal(out.quorum_ms, 0);
 	temp_dir_remove(&temp);
@@ -62,7 +62,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(
-		    peer_memory_load__saved_or_corrupt__all_or_nothing),
+		    peer_records_load__saved_or_corrupt__all_or_nothing),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
