@@ -66,7 +66,7 @@ struct consensus {
 	/* Why this registrar has permanently stopped voting and only follows
 	 * the cluster; empty: it votes. The caller sets this when px reports
 	 * lost state. */
-	struct reason lost;
+	struct reason lost_vote_reason;
 	struct histogram write_us; /* journal latency; any thread may read it */
 };
 

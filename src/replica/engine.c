@@ -207,7 +207,7 @@ propose_batch(struct engine *engine)
 static void
 mark_lost(struct engine *engine, const struct paxos_event *event)
 {
-	struct reason *lost = &engine->consensus.lost;
+	struct reason *lost = &engine->consensus.lost_vote_reason;
 	const struct registrar *witness = event == NULL ||
 		event->kind != PAXOS_RECEIVE ?
 	    NULL :
@@ -256,7 +256,7 @@ engine_step(struct engine *engine, const struct paxos_event *event,
 		    is_changed ? &membership : NULL, &chosen, reason);
 	}
 	if (engine->consensus.px.fault == PAXOS_STATE_LOST &&
-	    engine->consensus.lost.text[0] == '\0')
+	    engine->consensus.lost_vote_reason.text[0] == '\0')
 		mark_lost(engine, event);
 	if (status != OK && reason->text[0] == '\0')
 		reason_set(reason, "Paxos cannot go on");

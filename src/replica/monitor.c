@@ -206,9 +206,9 @@ monitor_check(struct monitor *monitor, bool is_member)
 	check_largest(monitor, &usage);
 	if (consensus->write_status != OK && is_log_due(monitor))
 		log_reason(LOG_WRITE_FAILED, consensus->write_reason.text);
-	else if (consensus->lost.text[0] != '\0' && is_member &&
+	else if (consensus->lost_vote_reason.text[0] != '\0' && is_member &&
 	    is_log_due(monitor))
-		log_reason(LOG_STATE_LOST, consensus->lost.text);
+		log_reason(LOG_STATE_LOST, consensus->lost_vote_reason.text);
 	if (consensus_leader(consensus) != 0 ||
 	    !consensus_can_write(consensus)) {
 		monitor->n_leaderless = 0;

@@ -126,9 +126,9 @@ start_consensus(struct engine *engine, const struct paxos_durable *durable,
 		sec_random(&start.secret, sizeof start.secret);
 	else if (status != OK)
 		return status;
-	start.is_lost = engine->dir.identity.lost[0] != '\0';
+	start.is_lost = engine->dir.identity.lost_vote_reason[0] != '\0';
 	if (start.is_lost)
-		reason_set(&consensus->lost, "%s", engine->dir.identity.lost);
+		reason_set(&consensus->lost_vote_reason, "%s", engine->dir.identity.lost_vote_reason);
 	engine_membership(engine, &membership);
 	sec_random(&start.nonce, sizeof start.nonce);
 	start.nonce |= 1; /* not 0 */

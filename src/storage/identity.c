@@ -36,7 +36,7 @@ identity_leave_cluster(struct identity *identity)
 {
 	sec_random(identity->cluster + REGISTRY_ID_LEN,
 	    PEER_CLUSTER_LEN - REGISTRY_ID_LEN);
-	identity->lost[0] = '\0';
+	identity->lost_vote_reason[0] = '\0';
 }
 
 size_t
@@ -55,9 +55,9 @@ identity_write(char text[IDENTITY_CAP], const struct identity *identity)
 	if (identity->zone.n_digits > 0)
 		len += snprintf(text + len, IDENTITY_CAP - (size_t)len,
 		    "prefix %s\n", apex_digits(digits, &identity->zone));
-	if (identity->lost[0] != '\0')
+	if (identity->lost_vote_reason[0] != '\0')
 		len += snprintf(text + len, IDENTITY_CAP - (size_t)len,
-		    "lost %s\n", identity->lost);
+		    "lost %s\n", identity->lost_vote_reason);
 	const struct blob lines = { (const uint8_t *)text, (size_t)len };
 	len += snprintf(text + len, IDENTITY_CAP - (size_t)len,
 	    "check %016llx\n", (unsigned long long)fnv_add(FNV_START, lines));
@@ -111,7 +111,7 @@ read_fields(struct identity *out, char *at)
 	out->id = (uint32_t)number;
 	const char *digits = read_line(&at, "prefix");
 	const char *lost = read_line(&at, "lost");
-	snprintf(out->lost, sizeof out->lost, "%s", lost != NULL ? lost : "");
+	snprintf(out->lost_vote_reason, sizeof out->lost_vote_reason, "%s", lost != NULL ? lost : "");
 	return read_hex(out->cluster, PEER_CLUSTER_LEN, cluster) &&
 	    dname_parse(&out->zone, zone, strlen(zone), NULL) == OK &&
 	    apex_set_digits(&out->zone, digits != NULL ? digits : "") == OK;

@@ -23,7 +23,7 @@ struct identity {
 	uint8_t cluster[PEER_CLUSTER_LEN];
 	struct dname zone;
 	/* Why it has lost its vote, on one line; "": it has not. */
-	char lost[REASON_CAP];
+	char lost_vote_reason[REASON_CAP];
 };
 
 /*

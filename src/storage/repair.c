@@ -76,7 +76,7 @@ give_up_vote(struct repairing *r, struct reason *reason)
 {
 	struct identity identity = r->dir.identity;
 
-	snprintf(identity.lost, sizeof identity.lost,
+	snprintf(identity.lost_vote_reason, sizeof identity.lost_vote_reason,
 	    "its journal was corrupt and may have lost a promise, so it serves "
 	    "without a vote; to get the vote back, run 'e164ctl remove %s' and "
 	    "'e164ctl invite %s' on another registrar, and join again with an "
@@ -106,7 +106,7 @@ ask(void *arg, struct blob request, struct stream **out, struct reason *reason)
 	 * install the snapshot and delete the old store, the only evidence of
 	 * the rollback. */
 	if (status == OK && r->repair->is_rolled_back &&
-	    r->dir.identity.lost[0] == '\0')
+	    r->dir.identity.lost_vote_reason[0] == '\0')
 		status = give_up_vote(r, reason);
 	return status;
 }
@@ -125,7 +125,7 @@ repair_journal(struct repairing *r, const char *fetched, struct reason *reason)
 {
 	const struct journal_config config = rebuild_journal(&(struct rebuild){
 	    .dir = &r->dir, .segment_len = r->repair->segment_len });
-	const bool may_vote = r->dir.identity.lost[0] == '\0';
+	const bool may_vote = r->dir.identity.lost_vote_reason[0] == '\0';
 	struct snapshot_label label;
 
 	enum status status = snapshot_file_read_header(&label, fetched, reason);
