@@ -367,7 +367,7 @@ call_pins(struct session *session, const struct json_message *message)
 
 /* --- backups */
 
-/* Argument: made_s, the time for the label. */
+/* Argument: made_s, the time for the header. */
 static void
 call_backup(struct session *session, const struct json_message *message)
 {

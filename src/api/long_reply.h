@@ -43,7 +43,7 @@ void reply_changes(struct session *session, const struct changes_order *order);
 /* Send events and, if order->is_following, each new one as it happens. */
 void reply_events(struct session *session, const struct events_order *order);
 
-/* Send a backup (storage/backup_file.h). @param made_s for its label. */
+/* Send a backup (storage/backup_file.h). @param made_s for its header. */
 void reply_backup(struct session *session, uint64_t made_s);
 
 #endif

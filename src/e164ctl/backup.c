@@ -19,15 +19,15 @@ enum { RETAINED = 3 }; /* good backups that stay, however old they are */
 static void
 print_backup(const struct backup *backup)
 {
-	const struct snapshot_label *label = &backup->label;
+	const struct snapshot_header *header = &backup->header;
 	char zone[NAME_TEXT_MAX];
 	char time[TIME_TEXT];
 
 	printf("%s: good: %s at %s, %" PRIu64 " names, slot %" PRIu64
 	       ", registry %016" PRIx64 ", key %016" PRIx64 "\n",
-	    backup->path, dname_format(zone, sizeof zone, &label->zone),
-	    time_format(time, 1000 * label->made_s), label->at.n_nodes,
-	    label->at.slot, label->registry, label->key_id);
+	    backup->path, dname_format(zone, sizeof zone, &header->zone),
+	    time_format(time, 1000 * header->made_s), header->at.n_nodes,
+	    header->at.slot, header->registry, header->key_id);
 	backup_warn(backup);
 }
 
@@ -50,14 +50,14 @@ static enum status
 remove_expired(const struct backup_dir *dir, const struct backup *made,
     uint64_t retention_ms, struct reason *reason)
 {
-	uint64_t now_s = made->label.made_s;
+	uint64_t now_s = made->header.made_s;
 	unsigned n_kept = 0;
 
 	if (dir->clock_ms / 1000 < now_s)
 		now_s = dir->clock_ms / 1000;
 	for (const struct backup *one = dir->backups; one != NULL;
 	     one = one->next) {
-		const uint64_t made_s = one->label.made_s;
+		const uint64_t made_s = one->header.made_s;
 		struct reason why = { "" };
 		if (is_link(one->path))
 			continue;
@@ -114,7 +114,7 @@ back_up(const struct tool *tool, struct backup_dir *dir, struct reason *reason)
 	if (status != OK)
 		return status;
 	print_backup(made);
-	if (dir->backups->label.at.slot > made->label.at.slot)
+	if (dir->backups->header.at.slot > made->header.at.slot)
 		fprintf(stderr,
 		    "warning: %s has a higher slot, and a restore from this "
 		    "directory takes it: this registrar lags, or that backup "
@@ -122,14 +122,14 @@ back_up(const struct tool *tool, struct backup_dir *dir, struct reason *reason)
 		    dir->backups->path);
 	const struct backup *before = made->next;
 	if (before != NULL && before->status == OK &&
-	    before->label.key_id != made->label.key_id)
+	    before->header.key_id != made->header.key_id)
 		fprintf(stderr,
 		    "warning: the key for backups has changed from %016" PRIx64
 		    " to %016" PRIx64 ": if you lack the new private key, run "
 		    "'e164ctl backup rekey'\n",
-		    before->label.key_id, made->label.key_id);
+		    before->header.key_id, made->header.key_id);
 	status = remove_expired(dir, made, tool->conf->retention_ms, reason);
-	return status == OK ? note_backup(tool, made->label.at.slot, reason) :
+	return status == OK ? note_backup(tool, made->header.at.slot, reason) :
 			      status;
 }
 
@@ -166,7 +166,7 @@ verify_all(const char *path, const struct envelope_key *key)
 	}
 	for (struct backup *backup = dir.backups;
 	     backup != NULL && status == OK; backup = backup->next) {
-		enum status found = backup_read_label(backup, &reason);
+		enum status found = backup_read_header(backup, &reason);
 		if (found == OK)
 			found = backup_file_read(backup->path, key, NULL,
 			    &reason);

@@ -34,11 +34,11 @@ path_in(struct backup_dir *dir, const char *name)
 }
 
 enum status
-backup_read_label(struct backup *backup, struct reason *reason)
+backup_read_header(struct backup *backup, struct reason *reason)
 {
-	backup->status = snapshot_file_read_header(&backup->label, backup->path,
+	backup->status = snapshot_file_read_header(&backup->header, backup->path,
 	    reason);
-	if (backup->status == OK && backup->label.zone.len == 0) {
+	if (backup->status == OK && backup->header.zone.len == 0) {
 		reason_set(reason,
 		    "%.300s is a snapshot, not a backup: it lacks identity and "
 		    "secrets",
@@ -46,7 +46,7 @@ backup_read_label(struct backup *backup, struct reason *reason)
 		backup->status = ERR_CORRUPT;
 	}
 	if (backup->status != OK)
-		backup->label = (struct snapshot_label){ .made_s = 0 };
+		backup->header = (struct snapshot_header){ .made_s = 0 };
 	return backup->status;
 }
 
@@ -54,8 +54,8 @@ backup_read_label(struct backup *backup, struct reason *reason)
 static int
 compare_slots(const void *left, const void *right)
 {
-	const struct snapshot_label *a = &((const struct backup *)left)->label;
-	const struct snapshot_label *b = &((const struct backup *)right)->label;
+	const struct snapshot_header *a = &((const struct backup *)left)->header;
+	const struct snapshot_header *b = &((const struct backup *)right)->header;
 
 	if (a->at.slot != b->at.slot)
 		return a->at.slot < b->at.slot ? 1 : -1;
@@ -85,9 +85,9 @@ add_file(struct backup_dir *dir, const char *name)
 
 	if (stat(backup.path, &info) != 0 || !S_ISREG(info.st_mode))
 		return;
-	if (backup_read_label(&backup, &unused) == OK ||
+	if (backup_read_header(&backup, &unused) == OK ||
 	    sscanf(name, "%*4u-%*2u-%*2uT%*6uZ-slot%19" SCNu64,
-		&backup.label.at.slot) == 1)
+		&backup.header.at.slot) == 1)
 		insert(dir, backup);
 }
 
@@ -125,7 +125,7 @@ backup_dir_open(struct backup_dir *out, const char *path, struct reason *reason)
 		slash[1] = '\0';
 	out->path = slash != NULL ? above : ".";
 	struct backup backup = { .path = path };
-	(void)backup_read_label(&backup, reason);
+	(void)backup_read_header(&backup, reason);
 	return insert(out, backup)->status;
 }
 
@@ -137,7 +137,7 @@ backup_dir_check(const struct backup_dir *dir, uint64_t registry,
 
 	for (const struct backup *backup = dir->backups; backup != NULL;
 	     backup = backup->next) {
-		if (backup->status != OK || backup->label.registry == registry)
+		if (backup->status != OK || backup->header.registry == registry)
 			continue;
 		reason_set(reason,
 		    "%.180s is a backup of another registry (%.60s, id "
@@ -145,8 +145,8 @@ backup_dir_check(const struct backup_dir *dir, uint64_t registry,
 		    "directory of its own. After a mistaken 'init', restore "
 		    "that file",
 		    backup->path,
-		    dname_format(zone, sizeof zone, &backup->label.zone),
-		    backup->label.registry, registry);
+		    dname_format(zone, sizeof zone, &backup->header.zone),
+		    backup->header.registry, registry);
 		return ERR_NOT_OURS;
 	}
 	return OK;
@@ -155,7 +155,7 @@ backup_dir_check(const struct backup_dir *dir, uint64_t registry,
 void
 backup_warn(const struct backup *backup)
 {
-	if (backup->label.lacks_quorum)
+	if (backup->header.lacks_quorum)
 		fprintf(stderr,
 		    "warning: %s was made without a quorum: other registrars "
 		    "may have had later changes\n",
@@ -291,9 +291,9 @@ backup_dir_add(struct backup_dir *dir, const struct tool *tool,
 	if (status == OK)
 		status = backup_file_read(unverified, NULL, NULL, reason);
 	if (status == OK)
-		status = backup_read_label(&backup, reason);
+		status = backup_read_header(&backup, reason);
 	if (status == OK) {
-		backup.path = new_path(dir, backup.label.at.slot);
+		backup.path = new_path(dir, backup.header.at.slot);
 		if (rename(unverified, backup.path) != 0)
 			status = file_error(reason, "rename", unverified);
 	}

@@ -1,6 +1,6 @@
 /*
  * A directory of backups (storage/backup_file.h). A backup is known by its
- * label, which names its registry and its slot. Only files that end in
+ * header, which names its registry and its slot. Only files that end in
  * ".backup" are looked at. e164ctl has one thread.
  */
 #ifndef E164CTL_BACKUP_DIR_H
@@ -13,10 +13,10 @@
 struct backup {
 	struct backup *next;
 	const char *path;
-	/* Of reading the label. If it is not OK, the label has only at.slot,
+	/* Of reading the header. If it is not OK, the header has only at.slot,
 	 * taken from the file's name, and the file is never removed. */
 	enum status status;
-	struct snapshot_label label;
+	struct snapshot_header header;
 };
 
 struct backup_dir {
@@ -31,7 +31,7 @@ struct backup_dir {
 };
 
 /*
- * List the backups of a directory, or one file. A file without a label is left
+ * List the backups of a directory, or one file. A file without a header is left
  * out, unless it has a name that backup_dir_add gives.
  * @param out to be given to backup_dir_close, whatever the result.
  * @return OK, also if there are none; ERR_NOT_FOUND, ERR_IO; of one file as
@@ -44,7 +44,7 @@ MUST_CHECK enum status backup_dir_open(struct backup_dir *out, const char *path,
 void backup_dir_close(struct backup_dir *dir);
 
 /*
- * Check that all backups with a label are of one registry.
+ * Check that all backups with a header are of one registry.
  * @return OK; ERR_NOT_OURS with reason.
  */
 MUST_CHECK enum status backup_dir_check(const struct backup_dir *dir,
@@ -62,10 +62,10 @@ MUST_CHECK enum status backup_dir_check(const struct backup_dir *dir,
 MUST_CHECK enum status backup_dir_add(struct backup_dir *dir,
     const struct tool *tool, const struct backup **out, struct reason *reason);
 
-/* Read the label of backup->path, and set backup->status.
+/* Read the header of backup->path, and set backup->status.
  * @return as snapshot_file_read_header; ERR_CORRUPT also for a plain
  * snapshot. */
-enum status backup_read_label(struct backup *backup, struct reason *reason);
+enum status backup_read_header(struct backup *backup, struct reason *reason);
 
 /* Warn on stderr if a backup was made without a quorum. */
 void backup_warn(const struct backup *backup);

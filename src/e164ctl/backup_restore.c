@@ -72,7 +72,7 @@ list_ds(const struct reinstate_job *job, struct blob apex_records)
 	}
 	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
 		if (rdata.len > ALGORITHM_AT)
-			print_ds(job->to_check, &job->dir.backups->label.zone,
+			print_ds(job->to_check, &job->dir.backups->header.zone,
 			    rdata);
 	}
 }
@@ -108,7 +108,7 @@ static const char *
 note_path(char out[PATH_MAX], const struct reinstate_job *job)
 {
 	snprintf(out, PATH_MAX, "%s/restored-%016" PRIx64, job->dir.path,
-	    job->dir.backups->label.registry);
+	    job->dir.backups->header.registry);
 	return out;
 }
 
@@ -159,7 +159,7 @@ on_made(void *arg, const struct restore_result *result)
 	       "since works again with\nits old secret. If the parent zone has "
 	       "only another DS, resolvers will fail.\n"
 	       "\n%s\n",
-	    time_format(time, 1000 * job->dir.backups->label.made_s),
+	    time_format(time, 1000 * job->dir.backups->header.made_s),
 	    job->to_check_text);
 	fflush(stdout);
 }
@@ -172,9 +172,9 @@ check_newest(struct reinstate_job *job)
 	struct backup *newest = job->dir.backups;
 	struct reason why = { "" };
 
-	enum status status = backup_read_label(newest, &why);
+	enum status status = backup_read_header(newest, &why);
 	if (status == OK)
-		status = backup_dir_check(&job->dir, newest->label.registry,
+		status = backup_dir_check(&job->dir, newest->header.registry,
 		    &why);
 	if (status != OK)
 		reason_set(&job->reason,
@@ -206,7 +206,7 @@ restore_lost(struct reinstate_job *job)
 	if (status != OK)
 		return status;
 	struct known_serials *known = &options.known;
-	soa_probe_secondaries(known, conf, &newest->label.zone);
+	soa_probe_secondaries(known, conf, &newest->header.zone);
 	known->n += read_note(&known->serials[known->n], job);
 	job->to_check = open_memstream(&job->to_check_text, &len);
 	if (job->to_check == NULL)

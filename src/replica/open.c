@@ -374,22 +374,22 @@ static enum status
 load_fetched_reply_cache(struct engine *engine, struct reason *reason)
 {
 	struct replica *replica = &engine->replica;
-	struct snapshot_label label;
+	struct snapshot_header header;
 	char path[STATE_FILE_MAX];
 
 	state_dir_file(path, &engine->dir, "snapshot");
-	enum status status = snapshot_file_read_header(&label, path, reason);
+	enum status status = snapshot_file_read_header(&header, path, reason);
 	/* trim.c replaces a snapshot whose header is corrupt */
 	if (status == ERR_NOT_FOUND || status == ERR_CORRUPT)
 		return OK;
-	if (status != OK || label.n_cached_replies == 0 ||
-	    !reply_cache_is_retained(label.at.time_ms, replica->at.time_ms))
+	if (status != OK || header.n_cached_replies == 0 ||
+	    !reply_cache_is_retained(header.at.time_ms, replica->at.time_ms))
 		return status;
 	status = snapshot_file_read_reply_cache(path, &replica->reply_cache,
 	    reason);
 	/* Slot time stands still in an idle cluster, but signatures expire. */
 	return status == ERR_CORRUPT &&
-		!reply_cache_is_retained(label.at.time_ms, clock_wall_ms()) ?
+		!reply_cache_is_retained(header.at.time_ms, clock_wall_ms()) ?
 	    OK :
 	    status;
 }

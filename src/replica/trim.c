@@ -30,22 +30,22 @@ static enum status
 find_snapshot(struct trim *trim, struct reason *reason)
 {
 	char path[STATE_FILE_MAX];
-	struct snapshot_label label = { .made_s = 0 };
+	struct snapshot_header header = { .made_s = 0 };
 	struct stat info;
 
 	state_dir_file(path, &trim->engine->dir, "snapshot");
 	if (stat(path, &info) == 0) {
-		enum status status = snapshot_file_read_header(&label, path,
+		enum status status = snapshot_file_read_header(&header, path,
 		    reason);
 		if (status == OK)
 			trim->snapshot_len = (uint64_t)info.st_size;
 		else if (status == ERR_CORRUPT) /* a new one will be written */
-			label = (struct snapshot_label){ .made_s = 0 };
+			header = (struct snapshot_header){ .made_s = 0 };
 		else
 			return status;
 	}
-	trim->snapshot_slot = label.at.slot;
-	trim->reply_cache_ms = label.n_cached_replies > 0 ? label.at.time_ms :
+	trim->snapshot_slot = header.at.slot;
+	trim->reply_cache_ms = header.n_cached_replies > 0 ? header.at.time_ms :
 							    0;
 	trim->is_known = true;
 	return OK;

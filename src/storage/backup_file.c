@@ -1,6 +1,6 @@
 /*
  * Encrypts, stores and reads backups. A piece is a block with its length, or
- * the length 0 and the label.
+ * the length 0 and the header.
  */
 #include "storage/backup_file.h"
 
@@ -115,23 +115,23 @@ enum status
 backup_sender_finish(struct backup_sender *sender, bool lacks_quorum,
     struct reason *reason)
 {
-	struct snapshot_label label = { .made_s = sender->output.made_s,
+	struct snapshot_header header = { .made_s = sender->output.made_s,
 		.lacks_quorum = lacks_quorum,
 		.key_id = sender->key_id };
 
-	enum status status = snapshot_file_describe(sender->frames, &label,
+	enum status status = snapshot_file_describe(sender->frames, &header,
 	    reason);
 	if (status != OK)
 		return status;
-	snapshot_label_write(sender->message, &label);
-	status = send_message(sender, SNAPSHOT_LABEL_LEN, true);
+	snapshot_header_write(sender->message, &header);
+	status = send_message(sender, SNAPSHOT_HEADER_LEN, true);
 	if (status != OK)
 		return status;
-	label.checksum = sender->checksum;
+	header.checksum = sender->checksum;
 	memset(sender->piece, 0, LENGTH_LEN);
-	snapshot_label_write(sender->piece + LENGTH_LEN, &label);
+	snapshot_header_write(sender->piece + LENGTH_LEN, &header);
 	return sender->output.put(sender->output.arg,
-	    (struct blob){ sender->piece, LENGTH_LEN + SNAPSHOT_LABEL_LEN });
+	    (struct blob){ sender->piece, LENGTH_LEN + SNAPSHOT_HEADER_LEN });
 }
 
 void
@@ -148,7 +148,7 @@ enum status
 backup_file_create(struct zstd_file_writer **out, const char *path,
     struct reason *reason)
 {
-	return zstd_file_create(out, &file_ops_system, path, SNAPSHOT_LABEL_LEN,
+	return zstd_file_create(out, &file_ops_system, path, SNAPSHOT_HEADER_LEN,
 	    reason);
 }
 
@@ -162,7 +162,7 @@ backup_file_put(struct zstd_file_writer **file, struct blob piece,
 
 	const uint32_t len = read_u32(&r);
 	if (r.bad || writer == NULL ||
-	    reader_left(&r) != (len > 0 ? len : SNAPSHOT_LABEL_LEN)) {
+	    reader_left(&r) != (len > 0 ? len : SNAPSHOT_HEADER_LEN)) {
 		reason_set(reason, "the registrar sent a malformed backup");
 		return ERR_MALFORMED;
 	}
@@ -181,7 +181,7 @@ struct reading {
 	struct snapshot_file *frames;
 	struct hash checksum;
 	bool has_ended;                    /* the last block was decrypted */
-	uint8_t label[SNAPSHOT_LABEL_LEN]; /* what that block must hold */
+	uint8_t header[SNAPSHOT_HEADER_LEN]; /* what that block must hold */
 	uint8_t block[BLOCK_MAX];
 	uint8_t message[MESSAGE_MAX];
 	uint8_t body[PEER_BODY_MAX];
@@ -213,8 +213,8 @@ decrypt_block(struct reading *reading, struct blob block, struct reason *reason)
 		return corrupt(reading, "a block fails authentication", reason);
 	const size_t len = block.len - ENVELOPE_EXTRA;
 	if (reading->has_ended)
-		return len == SNAPSHOT_LABEL_LEN &&
-			memcmp(message, reading->label, len) == 0 ?
+		return len == SNAPSHOT_HEADER_LEN &&
+			memcmp(message, reading->header, len) == 0 ?
 		    OK :
 		    corrupt(reading, "its label was changed", reason);
 	if (!zstd_file_decompress(reading->body, PEER_BODY_MAX, &body.len,
@@ -259,36 +259,36 @@ backup_file_read(const char *path, const struct envelope_key *key,
     struct snapshot_sink *sink, struct reason *reason)
 {
 	struct zstd_file_reader *reader = NULL;
-	struct snapshot_label label = { .made_s = 0 };
+	struct snapshot_header header = { .made_s = 0 };
 
 	require(sink == NULL || key != NULL);
-	enum status status = snapshot_file_read_header(&label, path, reason);
+	enum status status = snapshot_file_read_header(&header, path, reason);
 	if (status != OK)
 		return status;
-	if (key != NULL && label.key_id != envelope_key_id(key->public_key)) {
+	if (key != NULL && header.key_id != envelope_key_id(key->public_key)) {
 		reason_set(reason,
 		    "%.300s needs the private key %016" PRIx64
 		    ", not %016" PRIx64 ": find the key file with that id",
-		    path, label.key_id, envelope_key_id(key->public_key));
+		    path, header.key_id, envelope_key_id(key->public_key));
 		return ERR_NOT_OURS;
 	}
 	status = zstd_file_open(&reader, &file_ops_system, path, reason);
 	if (status != OK)
 		return status;
 	struct reading *reading = xcalloc(1, sizeof *reading);
-	const struct hash checksum = label.checksum;
+	const struct hash checksum = header.checksum;
 	reading->path = path;
 	reading->key = key;
 	reading->frames = snapshot_file_verifier(path, sink);
-	label.checksum = (struct hash){ { 0 } };
-	snapshot_label_write(reading->label, &label);
+	header.checksum = (struct hash){ { 0 } };
+	snapshot_header_write(reading->header, &header);
 	status = read_blocks(reading, reader, reason);
 	if (status == OK &&
 	    memcmp(&checksum, &reading->checksum, sizeof checksum) != 0)
 		status = corrupt(reading, "its checksum is wrong", reason);
 	if (status == OK && key != NULL)
 		status = reading->has_ended ?
-		    snapshot_file_describe(reading->frames, &label, reason) :
+		    snapshot_file_describe(reading->frames, &header, reason) :
 		    corrupt(reading, "it ends too early", reason);
 	zstd_file_close(reader);
 	snapshot_file_discard(reading->frames);

@@ -2,14 +2,14 @@
  * A backup: the frames of a snapshot (storage/snapshot_file.h), encrypted to
  * the cluster's public key (crypto/envelope.h). The registrar encrypts; e164ctl
  * only stores what it gets. The file is that of storage/journal/zstd_file.h,
- * with the label of a snapshot in clear text. Its data are blocks, each after
+ * with the header of a snapshot in clear text. Its data are blocks, each after
  * its length (4 bytes):
  *
  *	first   the head of the envelope
  *	others  encrypted: the type of a frame (1 byte), its compressed body
- *	last    encrypted: the label, with zeros for its checksum
+ *	last    encrypted: the header, with zeros for its checksum
  *
- * The label's checksum chains the BLAKE2b hashes of the blocks. It reveals
+ * The header's checksum chains the BLAKE2b hashes of the blocks. It reveals
  * corruption without the private key; forgery shows only with the key. Each
  * writer belongs to one thread.
  */
@@ -22,7 +22,7 @@
 /* --- the registrar */
 
 struct backup_output {
-	uint64_t made_s; /* for the label */
+	uint64_t made_s; /* for the header */
 	/* Receives each piece for backup_file_put. Anything but OK aborts the
 	 * backup. */
 	enum status (*put)(void *arg, struct blob piece);
@@ -43,7 +43,7 @@ MUST_CHECK enum status backup_sender_create(struct backup_sender **out,
 MUST_CHECK enum status backup_sender_put(void *arg, enum peer_frame type,
     struct blob body, struct reason *reason);
 
-/* Send the label. @return OK; as snapshot_file_describe; what put returned. */
+/* Send the header. @return OK; as snapshot_file_describe; what put returned. */
 MUST_CHECK enum status backup_sender_finish(struct backup_sender *sender,
     bool lacks_quorum, struct reason *reason);
 

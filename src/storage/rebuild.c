@@ -46,15 +46,15 @@ adopt_fetched(const struct rebuild *rebuild, struct reason *reason)
 	char fetched[STATE_FILE_MAX];
 	char snapshot[STATE_FILE_MAX];
 	char image[STATE_FILE_MAX];
-	struct snapshot_label label;
+	struct snapshot_header header;
 
 	state_dir_file(fetched, rebuild->dir, "snapshot.fetched");
 	state_dir_file(snapshot, rebuild->dir, "snapshot");
 	if (file_is_missing(fetched))
 		return OK;
-	enum status status = snapshot_file_read_header(&label, fetched, reason);
+	enum status status = snapshot_file_read_header(&header, fetched, reason);
 	if (status == OK)
-		status = journal_reset(&config, label.at.slot, &label.at.hash,
+		status = journal_reset(&config, header.at.slot, &header.at.hash,
 		    reason);
 	if (status != OK)
 		return status;
@@ -88,17 +88,17 @@ static enum status
 check_sources(const struct rebuild *rebuild, struct reason *reason)
 {
 	char path[STATE_FILE_MAX];
-	struct snapshot_label label;
+	struct snapshot_header header;
 	struct reason unused;
 
 	state_dir_file(path, rebuild->dir, "snapshot");
 	if (file_is_missing(path))
 		return check_journal(rebuild, 0, reason);
-	enum status status = snapshot_file_read_header(&label, path, reason);
+	enum status status = snapshot_file_read_header(&header, path, reason);
 	if (status == OK)
 		status = snapshot_file_read(path, NULL, reason);
 	if (status == OK)
-		return check_journal(rebuild, label.at.slot, reason);
+		return check_journal(rebuild, header.at.slot, reason);
 	/* The snapshot is corrupt. Remove it if the journal alone is enough. */
 	if (check_journal(rebuild, 0, &unused) != OK)
 		return status;
@@ -227,11 +227,11 @@ static enum status
 fill_from_snapshot(const struct rebuild *rebuild, struct reason *reason)
 {
 	struct replica *replica = rebuild->replica;
-	struct snapshot_label label;
+	struct snapshot_header header;
 	char path[STATE_FILE_MAX];
 
 	state_dir_file(path, rebuild->dir, "snapshot");
-	if (snapshot_file_read_header(&label, path, reason) == ERR_CORRUPT &&
+	if (snapshot_file_read_header(&header, path, reason) == ERR_CORRUPT &&
 	    check_sources(rebuild, reason) != OK)
 		return rebuild_note(rebuild, ERR_CORRUPT);
 	if (file_is_missing(path))

@@ -126,21 +126,21 @@ repair_journal(struct repairing *r, const char *fetched, struct reason *reason)
 	const struct journal_config config = rebuild_journal(&(struct rebuild){
 	    .dir = &r->dir, .segment_len = r->repair->segment_len });
 	const bool may_vote = r->dir.identity.lost_vote_reason[0] == '\0';
-	struct snapshot_label label;
+	struct snapshot_header header;
 
-	enum status status = snapshot_file_read_header(&label, fetched, reason);
+	enum status status = snapshot_file_read_header(&header, fetched, reason);
 	if (status != OK)
 		return status;
 	status = may_vote && r->repair->is_rolled_back ?
 	    ERR_STATE_LOST :
-	    journal_repair(&config, label.at.slot, &label.at.hash, may_vote,
+	    journal_repair(&config, header.at.slot, &header.at.hash, may_vote,
 		reason);
 	if (status != ERR_STATE_LOST)
 		return status;
 	status = give_up_vote(r, reason);
 	return status != OK ? status :
-			      journal_repair(&config, label.at.slot,
-				  &label.at.hash, false, reason);
+			      journal_repair(&config, header.at.slot,
+				  &header.at.hash, false, reason);
 }
 
 static enum status

@@ -22,9 +22,9 @@
 #include <unistd.h>
 
 enum {
-	LABEL_LEN = SNAPSHOT_LABEL_LEN,
-	LABEL_HASHED = LABEL_LEN - HASH_LEN,
-	LABEL_KEY_AT = 440,
+	HEADER_LEN = SNAPSHOT_HEADER_LEN,
+	HEADER_HASHED = HEADER_LEN - HASH_LEN,
+	HEADER_KEY_AT = 440,
 	MAGIC_LEN = 7,
 	SNAPSHOT_VERSION = 3,
 	/* bytes between flushes: the most that a killed process loses */
@@ -89,7 +89,7 @@ corrupt(const char *path, const char *why, struct reason *reason)
 	return ERR_CORRUPT;
 }
 
-/* --- frames and label */
+/* --- frames and header */
 
 static enum status
 verify_file(struct snapshot_file *file, struct blob body, struct reason *reason)
@@ -141,74 +141,74 @@ verify_frame(struct snapshot_file *file, enum peer_frame type, struct blob body,
 
 enum status
 snapshot_file_describe(const struct snapshot_file *file,
-    struct snapshot_label *label, struct reason *reason)
+    struct snapshot_header *header, struct reason *reason)
 {
 	if (!snapshot_file_is_complete(file))
 		return corrupt(file->path, "it ends too early", reason);
-	label->at = file->parser.at;
-	label->at.n_nodes = file->parser.n_nodes;
-	label->n_cached_replies = file->parser.n_cached_replies;
-	label->registry = identity_registry(file->identity.cluster);
-	label->zone = file->identity.zone;
+	header->at = file->parser.at;
+	header->at.n_nodes = file->parser.n_nodes;
+	header->n_cached_replies = file->parser.n_cached_replies;
+	header->registry = identity_registry(file->identity.cluster);
+	header->zone = file->identity.zone;
 	if (file->sink != NULL)
 		file->sink->digest = file->parser.digest;
 	return OK;
 }
 
 void
-snapshot_label_write(uint8_t out[SNAPSHOT_LABEL_LEN],
-    const struct snapshot_label *label)
+snapshot_header_write(uint8_t out[SNAPSHOT_HEADER_LEN],
+    const struct snapshot_header *header)
 {
-	struct writer w = writer_make(out, LABEL_KEY_AT);
+	struct writer w = writer_make(out, HEADER_KEY_AT);
 	struct hash hash;
 
-	memset(out, 0, LABEL_LEN);
+	memset(out, 0, HEADER_LEN);
 	write_bytes(&w, magic, MAGIC_LEN);
 	write_u8(&w, SNAPSHOT_VERSION);
-	write_u64(&w, label->made_s);
-	pull_state_write(&w, &label->at);
-	write_u64(&w, label->n_cached_replies);
-	write_u64(&w, label->registry);
-	write_u8(&w, label->lacks_quorum);
-	write_u8(&w, label->zone.n_digits);
-	write_u8(&w, label->zone.len);
-	write_bytes(&w, label->zone.bytes, label->zone.len);
+	write_u64(&w, header->made_s);
+	pull_state_write(&w, &header->at);
+	write_u64(&w, header->n_cached_replies);
+	write_u64(&w, header->registry);
+	write_u8(&w, header->lacks_quorum);
+	write_u8(&w, header->zone.n_digits);
+	write_u8(&w, header->zone.len);
+	write_bytes(&w, header->zone.bytes, header->zone.len);
 	ensure(!w.bad);
-	w = writer_make(out + LABEL_KEY_AT, LABEL_HASHED - LABEL_KEY_AT);
-	write_u64(&w, label->key_id);
-	write_bytes(&w, label->checksum.bytes, HASH_LEN);
-	hash_ops_sodium.blake2b(&hash, out, LABEL_HASHED);
-	memcpy(out + LABEL_HASHED, hash.bytes, HASH_LEN);
+	w = writer_make(out + HEADER_KEY_AT, HEADER_HASHED - HEADER_KEY_AT);
+	write_u64(&w, header->key_id);
+	write_bytes(&w, header->checksum.bytes, HASH_LEN);
+	hash_ops_sodium.blake2b(&hash, out, HEADER_HASHED);
+	memcpy(out + HEADER_HASHED, hash.bytes, HASH_LEN);
 }
 
 static enum status
-read_label(struct snapshot_label *out, uint8_t label[LABEL_LEN],
+read_header(struct snapshot_header *out, uint8_t header[HEADER_LEN],
     const char *path, struct reason *reason)
 {
 	struct dname *zone = &out->zone;
 	struct hash hash;
 
-	enum status status = zstd_file_label(&file_ops_system, path, label,
-	    LABEL_LEN, reason);
+	enum status status = zstd_file_read_header(&file_ops_system, path, header,
+	    HEADER_LEN, reason);
 	if (status != OK && status != ERR_CORRUPT)
 		return status;
-	if (status != OK || memcmp(label, magic, MAGIC_LEN) != 0) {
+	if (status != OK || memcmp(header, magic, MAGIC_LEN) != 0) {
 		reason_set(reason,
 		    "%.300s is corrupt, or no snapshot or backup of e164d",
 		    path);
 		return ERR_CORRUPT;
 	}
-	hash_ops_sodium.blake2b(&hash, label, LABEL_HASHED);
-	if (memcmp(label + LABEL_HASHED, hash.bytes, HASH_LEN) != 0)
+	hash_ops_sodium.blake2b(&hash, header, HEADER_HASHED);
+	if (memcmp(header + HEADER_HASHED, hash.bytes, HASH_LEN) != 0)
 		return corrupt(path, "its label has a wrong hash", reason);
-	struct reader r = reader_make(label + MAGIC_LEN,
-	    LABEL_HASHED - MAGIC_LEN);
+	struct reader r = reader_make(header + MAGIC_LEN,
+	    HEADER_HASHED - MAGIC_LEN);
 	const uint8_t version = read_u8(&r);
 	if (version != SNAPSHOT_VERSION) {
 		reason_set_format(reason, path, version, SNAPSHOT_VERSION);
 		return ERR_NEWER;
 	}
-	*out = (struct snapshot_label){ .made_s = read_u64(&r) };
+	*out = (struct snapshot_header){ .made_s = read_u64(&r) };
 	status = pull_state_read(&out->at,
 	    (struct blob){
 		reader_advance(&r, PULL_STATE_LEN), PULL_STATE_LEN });
@@ -218,7 +218,7 @@ read_label(struct snapshot_label *out, uint8_t label[LABEL_LEN],
 	zone->n_digits = read_u8(&r);
 	zone->len = read_u8(&r);
 	memcpy(zone->bytes, r.pos, zone->len);
-	r = reader_make(label + LABEL_KEY_AT, LABEL_HASHED - LABEL_KEY_AT);
+	r = reader_make(header + HEADER_KEY_AT, HEADER_HASHED - HEADER_KEY_AT);
 	out->key_id = read_u64(&r);
 	memcpy(out->checksum.bytes, r.pos, HASH_LEN);
 	if (status != OK ||
@@ -232,12 +232,12 @@ read_label(struct snapshot_label *out, uint8_t label[LABEL_LEN],
 /* --- reading */
 
 enum status
-snapshot_file_read_header(struct snapshot_label *out, const char *path,
+snapshot_file_read_header(struct snapshot_header *out, const char *path,
     struct reason *reason)
 {
-	uint8_t label[LABEL_LEN];
+	uint8_t header[HEADER_LEN];
 
-	return read_label(out, label, path, reason);
+	return read_header(out, header, path, reason);
 }
 
 /* Pass all frames of a file to `visit`. Reading to the end makes zstd verify
@@ -302,11 +302,11 @@ snapshot_file_read(const char *path, struct snapshot_sink *sink,
     struct reason *reason)
 {
 	struct zstd_file_reader *reader = NULL;
-	struct snapshot_label label = { .made_s = 0 };
-	uint8_t found[LABEL_LEN];
-	uint8_t wanted[LABEL_LEN];
+	struct snapshot_header header = { .made_s = 0 };
+	uint8_t found[HEADER_LEN];
+	uint8_t wanted[HEADER_LEN];
 
-	enum status status = read_label(&label, found, path, reason);
+	enum status status = read_header(&header, found, path, reason);
 	if (status == OK)
 		status = zstd_file_open(&reader, &file_ops_system, path,
 		    reason);
@@ -316,9 +316,9 @@ snapshot_file_read(const char *path, struct snapshot_sink *sink,
 	status = read_frames(reader, path, on_frame, file, reason);
 	zstd_file_close(reader);
 	if (status == OK)
-		status = snapshot_file_describe(file, &label, reason);
-	snapshot_label_write(wanted, &label);
-	if (status == OK && memcmp(found, wanted, LABEL_LEN) != 0)
+		status = snapshot_file_describe(file, &header, reason);
+	snapshot_header_write(wanted, &header);
+	if (status == OK && memcmp(found, wanted, HEADER_LEN) != 0)
 		status = corrupt(path, "it has another file's label", reason);
 	file_free(file);
 	return status;
@@ -364,7 +364,7 @@ snapshot_file_create(struct snapshot_file **out, const char *path,
 	struct zstd_file_writer *writer = NULL;
 
 	enum status status = zstd_file_create(&writer, &file_ops_system, path,
-	    LABEL_LEN, reason);
+	    HEADER_LEN, reason);
 	if (status == OK)
 		*out = file_make(path, writer, NULL);
 	return status;
@@ -377,12 +377,12 @@ snapshot_file_resume(struct snapshot_file **out, const char *path,
 	struct zstd_file_writer *writer = NULL;
 	struct zstd_file_reader *reader = NULL;
 
-	if (zstd_file_resume(&writer, &file_ops_system, path, LABEL_LEN,
+	if (zstd_file_resume(&writer, &file_ops_system, path, HEADER_LEN,
 		reason) != OK)
 		return snapshot_file_create(out, path, reason);
 	struct snapshot_file *file = file_make(path, writer, NULL);
 	enum status status = zstd_file_open_unfinished(&reader,
-	    &file_ops_system, path, LABEL_LEN, reason);
+	    &file_ops_system, path, HEADER_LEN, reason);
 	if (status == OK) {
 		status = read_frames(reader, path, on_frame, file, reason);
 		zstd_file_close(reader);
@@ -441,16 +441,16 @@ enum status
 snapshot_file_finish(struct snapshot_file *file, uint64_t made_s,
     struct reason *reason)
 {
-	struct snapshot_label label = { .made_s = made_s };
-	uint8_t bytes[LABEL_LEN];
+	struct snapshot_header header = { .made_s = made_s };
+	uint8_t bytes[HEADER_LEN];
 	uint64_t len = 0;
 
-	enum status status = snapshot_file_describe(file, &label, reason);
+	enum status status = snapshot_file_describe(file, &header, reason);
 	if (status != OK) {
 		snapshot_file_discard(file);
 		return status;
 	}
-	snapshot_label_write(bytes, &label);
+	snapshot_header_write(bytes, &header);
 	status = zstd_file_finish(file->writer, bytes, &len, reason);
 	file_free(file);
 	return status;

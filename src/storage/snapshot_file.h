@@ -5,9 +5,9 @@
  *	<state>/snapshot          with the journal after it, rebuilds the store
  *	<state>/snapshot.fetched  from a peer; the next start adopts it
  *
- * A backup (storage/backup_file.h) has the same label and frames, but encrypts
+ * A backup (storage/backup_file.h) has the same header and frames, but encrypts
  * the frames. It begins with a FILE frame for each of snapshot_files: the
- * length of the name (1 byte), the name, the content. The label has 512 bytes:
+ * length of the name (1 byte), the name, the content. The header has 512 bytes:
  *
  *	  0   8  "e164snp", then the version, 3
  *	  8   8  when it was made, seconds since 1970
@@ -44,9 +44,9 @@
  * NULL-terminated. */
 extern const char *const snapshot_files[];
 
-enum { SNAPSHOT_LABEL_LEN = 512 };
+enum { SNAPSHOT_HEADER_LEN = 512 };
 
-struct snapshot_label {
+struct snapshot_header {
 	uint64_t made_s;
 	struct pull_state at;
 	uint64_t n_cached_replies;
@@ -91,7 +91,7 @@ bool snapshot_file_is_complete(const struct snapshot_file *file);
 /* The next three functions free `file`. */
 
 /*
- * Rename the file into place. @param made_s for the label.
+ * Rename the file into place. @param made_s for the header.
  * @return OK: it is durable; ERR_CORRUPT: frames are missing; ERR_IO, ERR_FULL;
  * with reason: it is removed.
  */
@@ -104,9 +104,9 @@ void snapshot_file_suspend(struct snapshot_file *file);
 
 /* --- reading */
 
-/* Read the label. @return OK; ERR_NEWER: another version; ERR_NOT_FOUND,
+/* Read the header. @return OK; ERR_NEWER: another version; ERR_NOT_FOUND,
  * ERR_CORRUPT, ERR_IO; with reason. */
-MUST_CHECK enum status snapshot_file_read_header(struct snapshot_label *out,
+MUST_CHECK enum status snapshot_file_read_header(struct snapshot_header *out,
     const char *path, struct reason *reason);
 
 /* Receives the content. Anything but OK, with reason, ends the reading. */
@@ -146,15 +146,15 @@ struct snapshot_file *snapshot_file_verifier(const char *name,
 MUST_CHECK enum status snapshot_file_feed(struct snapshot_file *file,
     enum peer_frame type, struct blob body, struct reason *reason);
 
-/* After the last frame, set the fields of a label that follow from the frames,
+/* After the last frame, set the fields of a header that follow from the frames,
  * and the digest of the sink.
  * @return OK; ERR_CORRUPT with reason: frames are missing. */
 MUST_CHECK enum status snapshot_file_describe(const struct snapshot_file *file,
-    struct snapshot_label *label, struct reason *reason);
+    struct snapshot_header *header, struct reason *reason);
 
-/* Encode a label. */
-void snapshot_label_write(uint8_t out[SNAPSHOT_LABEL_LEN],
-    const struct snapshot_label *label);
+/* Encode a header. */
+void snapshot_header_write(uint8_t out[SNAPSHOT_HEADER_LEN],
+    const struct snapshot_header *header);
 
 /*
  * --- fetching

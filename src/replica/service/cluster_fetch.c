@@ -55,13 +55,13 @@ on_progress(void *arg, uint64_t n, uint64_t of)
 static void
 log_fetched(const char *state)
 {
-	struct snapshot_label label = { .made_s = 0 };
+	struct snapshot_header header = { .made_s = 0 };
 	struct reason unused;
 	char path[STATE_FILE_MAX];
 
 	snprintf(path, sizeof path, "%s/snapshot.fetched", state);
-	(void)!snapshot_file_read_header(&label, path, &unused);
-	const struct log_field fields[] = { log_number("slot", label.at.slot) };
+	(void)!snapshot_file_read_header(&header, path, &unused);
+	const struct log_field fields[] = { log_number("slot", header.at.slot) };
 	log_event(LOG_SNAPSHOT_RECEIVED, LOG_FIELDS(fields));
 }
 

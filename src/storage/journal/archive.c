@@ -2,7 +2,7 @@
  * Archives old segments. They are compressed into journal/archive/, oldest
  * first. Readers decompress them into temporary files, and startup restores
  * those that it must replay. A live segment is deleted only once its archived
- * copy is durable, so a crash never leaves a gap (J6). The label of an archived
+ * copy is durable, so a crash never leaves a gap (J6). The file header of an archived
  * file is the segment's header.
  */
 #include "storage/journal/internal.h"
@@ -44,7 +44,7 @@ archive_header(struct header *out, uint64_t *archived_len,
 	struct stat info;
 
 	archive_path(path, config, number);
-	enum status status = zstd_file_label(config->files, path, data,
+	enum status status = zstd_file_read_header(config->files, path, data,
 	    sizeof data, reason);
 	if (status != OK)
 		return status;

@@ -5,7 +5,7 @@
  * named after its last slot. It may end with slots that were skipped, which
  * have no value.
  *
- *	label     0  8  first slot
+ *	header    0  8  first slot
  *	          8  8  last slot that has a value
  *	         16  8  as a check, the XOR of these two and the last slot
  *	content   for each value, the last one first:  4 length, then the value
@@ -29,7 +29,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-enum { LABEL_LEN = 24, LENGTH_LEN = 4 };
+enum { CHUNK_HEADER_LEN = 24, LENGTH_LEN = 4 };
 
 static char *
 chunk_path(char out[JOURNAL_PATH_CAP], const struct journal *journal,
@@ -149,7 +149,7 @@ chunks_remove_orphans(struct journal *journal)
 }
 
 /*
- * If a chunk's label is corrupt, infer its slots from the name of the preceding
+ * If a chunk's header is corrupt, infer its slots from the name of the preceding
  * chunk. A wrong guess is safe: the content then does not match, and counts as
  * corrupt.
  */
@@ -179,20 +179,20 @@ infer_slots(const struct journal *journal, struct chunk *chunk,
 
 /* @param chunk `last` is set. @return OK; ERR_NOT_FOUND; others with reason. */
 static enum status
-read_label(const struct journal *journal, struct chunk *chunk,
+read_chunk_header(const struct journal *journal, struct chunk *chunk,
     struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
-	uint8_t label[LABEL_LEN] = { 0 };
+	uint8_t header[CHUNK_HEADER_LEN] = { 0 };
 	struct stat info;
 
-	enum status status = zstd_file_label(journal->config.files,
-	    chunk_path(path, journal, chunk->last), label, sizeof label,
+	enum status status = zstd_file_read_header(journal->config.files,
+	    chunk_path(path, journal, chunk->last), header, sizeof header,
 	    reason);
 	if (status != OK && status != ERR_CORRUPT)
 		return status;
 	chunk->len = stat(path, &info) == 0 ? (uint64_t)info.st_size : 0;
-	struct reader r = reader_make(label, sizeof label);
+	struct reader r = reader_make(header, sizeof header);
 	const uint64_t first = read_u64(&r);
 	const uint64_t top = read_u64(&r);
 	if (read_u64(&r) != (first ^ top ^ chunk->last) || first == 0 ||
@@ -209,7 +209,7 @@ chunks_open(struct journal *journal, struct reason *reason)
 {
 	for (uint64_t last; (last = chunks_first_slot(journal) - 1) > 0;) {
 		struct chunk chunk = { .last = last };
-		enum status status = read_label(journal, &chunk, reason);
+		enum status status = read_chunk_header(journal, &chunk, reason);
 		if (status == ERR_NOT_FOUND)
 			break;
 		if (status != OK)
@@ -228,14 +228,14 @@ chunk_write(const struct journal *journal, struct chunk *chunk,
 {
 	struct zstd_file_writer *file = NULL;
 	char path[JOURNAL_PATH_CAP];
-	uint8_t head[LABEL_LEN];
+	uint8_t head[CHUNK_HEADER_LEN];
 	struct writer w;
 
 	enum status status = subdirectory_make(&journal->config,
 	    "journal/chunks", reason);
 	if (status == OK)
 		status = zstd_file_create(&file, journal->config.files,
-		    chunk_path(path, journal, chunk->last), LABEL_LEN, reason);
+		    chunk_path(path, journal, chunk->last), CHUNK_HEADER_LEN, reason);
 	if (status != OK)
 		return status;
 	for (size_t i = 0; i < chunk->n && status == OK; i++) {

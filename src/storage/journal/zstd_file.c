@@ -27,7 +27,7 @@ struct zstd_file_writer {
 	ZSTD_CCtx *zstd;
 	int fd;
 	uint64_t len; /* written */
-	size_t label_len;
+	size_t header_len;
 	char path[JOURNAL_PATH_CAP];
 	char temporary[JOURNAL_PATH_CAP + 4];
 	uint8_t piece[PIECE_LEN];
@@ -58,14 +58,14 @@ writer_free(struct zstd_file_writer *file)
 /* Everything but opening the file. */
 static enum status
 writer_create(struct zstd_file_writer **out, const struct file_ops *files,
-    const char *path, size_t label_len, struct reason *reason)
+    const char *path, size_t header_len, struct reason *reason)
 {
 	struct zstd_file_writer *file = xcalloc(1, sizeof *file);
 
 	file->files = files;
 	file->fd = -1;
-	file->label_len = label_len;
-	file->len = SKIP_LEN + label_len;
+	file->header_len = header_len;
+	file->len = SKIP_LEN + header_len;
 	snprintf(file->path, sizeof file->path, "%s", path);
 	snprintf(file->temporary, sizeof file->temporary, "%s.new", path);
 	file->zstd = ZSTD_createCCtx();
@@ -84,11 +84,11 @@ writer_create(struct zstd_file_writer **out, const struct file_ops *files,
 
 enum status
 zstd_file_create(struct zstd_file_writer **out, const struct file_ops *files,
-    const char *path, size_t label_len, struct reason *reason)
+    const char *path, size_t header_len, struct reason *reason)
 {
 	struct zstd_file_writer *file = NULL;
 
-	enum status status = writer_create(&file, files, path, label_len,
+	enum status status = writer_create(&file, files, path, header_len,
 	    reason);
 	if (status != OK)
 		return status;
@@ -114,7 +114,7 @@ find_resume_offset(const struct zstd_file_writer *file)
 	size_t got = sizeof data;
 
 	if (zstd_file_open_unfinished(&reader, file->files, file->path,
-		file->label_len, &unused) != OK)
+		file->header_len, &unused) != OK)
 		return 0;
 	while (got == sizeof data &&
 	    zstd_file_read(reader, data, sizeof data, &got, &unused) == OK)
@@ -126,11 +126,11 @@ find_resume_offset(const struct zstd_file_writer *file)
 
 enum status
 zstd_file_resume(struct zstd_file_writer **out, const struct file_ops *files,
-    const char *path, size_t label_len, struct reason *reason)
+    const char *path, size_t header_len, struct reason *reason)
 {
 	struct zstd_file_writer *file = NULL;
 
-	enum status status = writer_create(&file, files, path, label_len,
+	enum status status = writer_create(&file, files, path, header_len,
 	    reason);
 	if (status != OK)
 		return status;
@@ -210,30 +210,30 @@ zstd_file_suspend(struct zstd_file_writer *file)
 	writer_free(file);
 }
 
-/* The head of the frame that holds the label. */
+/* The head of the frame that holds the header. */
 static void
-make_skip(uint8_t out[SKIP_LEN], size_t label_len)
+make_skip(uint8_t out[SKIP_LEN], size_t header_len)
 {
 	memcpy(out, SKIP_MAGIC, sizeof SKIP_MAGIC);
 	for (unsigned i = 0; i < 4; i++)
-		out[4 + i] = (uint8_t)(label_len >> 8 * i);
+		out[4 + i] = (uint8_t)(header_len >> 8 * i);
 }
 
 enum status
-zstd_file_finish(struct zstd_file_writer *file, const void *label,
+zstd_file_finish(struct zstd_file_writer *file, const void *header,
     uint64_t *len, struct reason *reason)
 {
 	const struct file_ops *files = file->files;
 	uint8_t skip[SKIP_LEN];
 
-	make_skip(skip, file->label_len);
+	make_skip(skip, file->header_len);
 	enum status status = zstd_file_flush(file, reason);
 	if (status == OK)
 		status = file_write_at(files, file->fd, file->temporary, skip,
 		    sizeof skip, 0, reason);
 	if (status == OK)
-		status = file_write_at(files, file->fd, file->temporary, label,
-		    file->label_len, SKIP_LEN, reason);
+		status = file_write_at(files, file->fd, file->temporary, header,
+		    file->header_len, SKIP_LEN, reason);
 	if (status != OK) {
 		zstd_file_discard(file);
 		return status;
@@ -248,7 +248,7 @@ zstd_file_finish(struct zstd_file_writer *file, const void *label,
 /* --- reading */
 
 enum status
-zstd_file_label(const struct file_ops *files, const char *path, void *label,
+zstd_file_read_header(const struct file_ops *files, const char *path, void *header,
     size_t len, struct reason *reason)
 {
 	uint8_t wanted[SKIP_LEN];
@@ -264,7 +264,7 @@ zstd_file_label(const struct file_ops *files, const char *path, void *label,
 	bool is_good = got == sizeof skip &&
 	    memcmp(skip, wanted, sizeof skip) == 0;
 	if (status == OK && is_good)
-		status = file_read_at(files, fd, path, label, len, SKIP_LEN,
+		status = file_read_at(files, fd, path, header, len, SKIP_LEN,
 		    &got, reason);
 	(void)files->close(fd);
 	if (status != OK || (is_good && got == len))
@@ -310,13 +310,13 @@ zstd_file_open(struct zstd_file_reader **out, const struct file_ops *files,
 
 enum status
 zstd_file_open_unfinished(struct zstd_file_reader **out,
-    const struct file_ops *files, const char *path, size_t label_len,
+    const struct file_ops *files, const char *path, size_t header_len,
     struct reason *reason)
 {
 	char temporary[JOURNAL_PATH_CAP + 4];
 
 	snprintf(temporary, sizeof temporary, "%s.new", path);
-	return open_at(out, files, temporary, SKIP_LEN + label_len, reason);
+	return open_at(out, files, temporary, SKIP_LEN + header_len, reason);
 }
 
 /* Read the next piece of the file. @return OK; ERR_NOT_FOUND: at its end;

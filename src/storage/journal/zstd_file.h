@@ -1,12 +1,12 @@
 /*
  * Compressed files (zstd, RFC 8878, with its checksum), written once from
  * beginning to end, and read the same way. A file gets its name only when all
- * of it is durable. It begins with a label that can be read alone; for zstd
+ * of it is durable. It begins with a header that can be read alone; for zstd
  * that is a skippable frame. Each writer and reader belongs to one thread.
  *
  *	0  4  0x184d2a50, lowest byte first
- *	4  4  bytes of the label, lowest byte first
- *	8     the label, then the compressed data
+ *	4  4  bytes of the header, lowest byte first
+ *	8     the header, then the compressed data
  */
 #ifndef STORAGE_JOURNAL_ZSTD_FILE_H
 #define STORAGE_JOURNAL_ZSTD_FILE_H
@@ -25,11 +25,11 @@ struct zstd_file_reader;
 /*
  * Create a file. It is named PATH.new until zstd_file_finish.
  * @param files must outlive the writer. @param path copied.
- * @param label_len bytes of the label that zstd_file_finish will write.
+ * @param header_len bytes of the header that zstd_file_finish will write.
  * @return OK; ERR_IO, ERR_FULL, ERR_BUSY with reason.
  */
 MUST_CHECK enum status zstd_file_create(struct zstd_file_writer **out,
-    const struct file_ops *files, const char *path, size_t label_len,
+    const struct file_ops *files, const char *path, size_t header_len,
     struct reason *reason);
 
 /* Add data. @return OK; ERR_IO, ERR_FULL with reason. */
@@ -37,12 +37,12 @@ MUST_CHECK enum status zstd_file_write(struct zstd_file_writer *file,
     const void *data, size_t len, struct reason *reason);
 
 /*
- * Write the label, sync the file and rename it into place. Always frees `file`.
+ * Write the header, sync the file and rename it into place. Always frees `file`.
  * @param len out: size of the file.
  * @return OK: durable; ERR_IO, ERR_FULL, ERR_BUSY with reason: it is removed.
  */
 MUST_CHECK enum status zstd_file_finish(struct zstd_file_writer *file,
-    const void *label, uint64_t *len, struct reason *reason);
+    const void *header, uint64_t *len, struct reason *reason);
 
 /* Remove an unfinished file, and free `file`. */
 void zstd_file_discard(struct zstd_file_writer *file);
@@ -58,30 +58,30 @@ void zstd_file_suspend(struct zstd_file_writer *file);
 /*
  * Resume an unfinished file after its last intact frame. Use
  * zstd_file_open_unfinished to read what it holds so far.
- * @param label_len as in zstd_file_create.
+ * @param header_len as in zstd_file_create.
  * @return OK; ERR_NOT_FOUND: no such file, or no complete frame; ERR_BUSY,
  * ERR_IO; with reason.
  */
 MUST_CHECK enum status zstd_file_resume(struct zstd_file_writer **out,
-    const struct file_ops *files, const char *path, size_t label_len,
+    const struct file_ops *files, const char *path, size_t header_len,
     struct reason *reason);
 
 /*
- * Read the label of a file.
+ * Read the header of a file.
  * @param len bytes that it must have.
  * @return OK; ERR_NOT_FOUND, ERR_CORRUPT, ERR_BUSY, ERR_IO with reason.
  */
-MUST_CHECK enum status zstd_file_label(const struct file_ops *files,
-    const char *path, void *label, size_t len, struct reason *reason);
+MUST_CHECK enum status zstd_file_read_header(const struct file_ops *files,
+    const char *path, void *header, size_t len, struct reason *reason);
 
 /* Open a file for reading. @return OK; ERR_NOT_FOUND, ERR_BUSY, ERR_IO with
  * reason. */
 MUST_CHECK enum status zstd_file_open(struct zstd_file_reader **out,
     const struct file_ops *files, const char *path, struct reason *reason);
 
-/* The same for an unfinished file. @param label_len as in zstd_file_create. */
+/* The same for an unfinished file. @param header_len as in zstd_file_create. */
 MUST_CHECK enum status zstd_file_open_unfinished(struct zstd_file_reader **out,
-    const struct file_ops *files, const char *path, size_t label_len,
+    const struct file_ops *files, const char *path, size_t header_len,
     struct reason *reason);
 
 /*

@@ -106,7 +106,7 @@ trim_step__long_journal__store_made_again(void **state)
 	struct engine_status before;
 	struct engine_status after;
 	struct journal_extent extent;
-	struct snapshot_label label;
+	struct snapshot_header header;
 
 	(void)state;
 	struct engine *engine = open_engine();
@@ -120,10 +120,10 @@ trim_step__long_journal__store_made_again(void **state)
 	assert_int_equal(extent.first_slot, 1);
 	assert_int_equal(access(state_file(path, "journal/00000001.seg"), F_OK),
 	    -1);
-	assert_int_equal(snapshot_file_read_header(&label,
+	assert_int_equal(snapshot_file_read_header(&header,
 			     state_file(path, "snapshot"), &reason),
 	    OK);
-	assert_int_equal(label.at.slot, 1 + NAMES);
+	assert_int_equal(header.at.slot, 1 + NAMES);
 	add_much(engine, NAMES);
 	engine_status(engine, &before);
 	engine_close(engine);

@@ -13,7 +13,7 @@
 
 enum { PIECES_MAX = 16, LENGTH_LEN = 4 };
 
-/* What a registrar sends. The last piece is the label. */
+/* What a registrar sends. The last piece is the header. */
 struct pieces {
 	struct blob at[PIECES_MAX];
 	size_t n;
@@ -70,31 +70,31 @@ store(const struct pieces *pieces)
 	assert_null(file);
 }
 
-static struct snapshot_label
-stored_label(void)
+static struct snapshot_header
+stored_header(void)
 {
-	struct snapshot_label label;
+	struct snapshot_header header;
 
-	assert_int_equal(snapshot_file_read_header(&label, path, &reason), OK);
-	return label;
+	assert_int_equal(snapshot_file_read_header(&header, path, &reason), OK);
+	return header;
 }
 
-/* Store the blocks with a label whose checksum fits them, as a forger would.
+/* Store the blocks with a header whose checksum fits them, as a forger would.
  * Only the private key reveals that. */
 static void
-assert_forgery_found(struct pieces pieces, struct snapshot_label label)
+assert_forgery_found(struct pieces pieces, struct snapshot_header header)
 {
-	uint8_t last[LENGTH_LEN + SNAPSHOT_LABEL_LEN] = { 0 };
+	uint8_t last[LENGTH_LEN + SNAPSHOT_HEADER_LEN] = { 0 };
 
-	label.checksum = (struct hash){ { 0 } };
+	header.checksum = (struct hash){ { 0 } };
 	for (size_t i = 0; i + 1 < pieces.n; i++) {
-		struct hash pair[2] = { label.checksum };
+		struct hash pair[2] = { header.checksum };
 		hash_ops_sodium.blake2b(&pair[1],
 		    pieces.at[i].data + LENGTH_LEN,
 		    pieces.at[i].len - LENGTH_LEN);
-		hash_ops_sodium.blake2b(&label.checksum, pair, sizeof pair);
+		hash_ops_sodium.blake2b(&header.checksum, pair, sizeof pair);
 	}
-	snapshot_label_write(last + LENGTH_LEN, &label);
+	snapshot_header_write(last + LENGTH_LEN, &header);
 	pieces.at[pieces.n - 1] = (struct blob){ last, sizeof last };
 	store(&pieces);
 	assert_int_equal(backup_file_read(path, NULL, NULL, &reason), OK);
@@ -108,7 +108,7 @@ assert_change_found(struct pieces pieces)
 	store(&pieces);
 	assert_int_equal(backup_file_read(path, NULL, NULL, &reason),
 	    ERR_CORRUPT);
-	assert_forgery_found(pieces, stored_label());
+	assert_forgery_found(pieces, stored_header());
 }
 
 static int
@@ -188,20 +188,20 @@ backup_file_read__blocks_changed__corrupt(void **state)
 
 /* Rule: an old backup cannot pose as a new one, nor a foreign one as ours. */
 static void
-backup_file_read__label_changed__corrupt(void **state)
+backup_file_read__header_changed__corrupt(void **state)
 {
 	const uint8_t foreign_key[ENVELOPE_KEY_LEN] = { 9 };
 
 	(void)state;
 	store(&good);
-	const struct snapshot_label label = stored_label();
-	struct snapshot_label later = label, higher = label;
+	const struct snapshot_header header = stored_header();
+	struct snapshot_header later = header, higher = header;
 	later.made_s++;
 	assert_forgery_found(good, later);
 	higher.at.slot++;
 	assert_forgery_found(good, higher);
 	const struct pieces foreign = encrypt_to(foreign_key);
-	assert_forgery_found(foreign, label);
+	assert_forgery_found(foreign, header);
 	store(&foreign);
 	assert_int_equal(backup_file_read(path, &key, NULL, &reason),
 	    ERR_NOT_OURS);
@@ -271,7 +271,7 @@ main(void)
 		cmocka_unit_test(backup_file_read__right_key__same_state),
 		cmocka_unit_test(semantic_check__backup_key_removed__fault),
 		cmocka_unit_test(backup_file_read__blocks_changed__corrupt),
-		cmocka_unit_test(backup_file_read__label_changed__corrupt),
+		cmocka_unit_test(backup_file_read__header_changed__corrupt),
 		cmocka_unit_test(
 		    backup_sender_create__key_of_low_order__bad_value),
 		cmocka_unit_test(

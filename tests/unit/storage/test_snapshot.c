@@ -105,7 +105,7 @@ snapshot_send__one_frame_each_time__complete(void **state)
 	static const char *const names[NAMES] = { "b", "d", "f", "h", "j" };
 	static const char *const more[] = { "a", "c", "e", "g", "i", "k" };
 	struct engine_status now;
-	struct snapshot_label label;
+	struct snapshot_header header;
 	struct snapshot_sink sink = { .state = NULL };
 	struct pull rest;
 	unsigned n = 0;
@@ -122,8 +122,8 @@ snapshot_send__one_frame_each_time__complete(void **state)
 	}
 	assert_true(n > NAMES + 2);
 	engine_status(engine, &now);
-	assert_int_equal(snapshot_file_read_header(&label, path, &reason), OK);
-	assert_int_equal(label.at.slot, now.slot_applied);
+	assert_int_equal(snapshot_file_read_header(&header, path, &reason), OK);
+	assert_int_equal(header.at.slot, now.slot_applied);
 	assert_int_equal(snapshot_file_read(path, &sink, &reason), OK);
 	assert_true(digest_equal(&sink.digest, &now.digest));
 }
@@ -235,7 +235,7 @@ snapshot_file_resume__all_but_its_name__whole(void **state)
 {
 	char unfinished[2 * TEMP_PATH_MAX + 4];
 	struct snapshot_file *file = NULL;
-	struct snapshot_label label;
+	struct snapshot_header header;
 	struct pull rest;
 
 	(void)state;
@@ -246,8 +246,8 @@ snapshot_file_resume__all_but_its_name__whole(void **state)
 	assert_int_equal(snapshot_file_resume(&file, path, &reason), OK);
 	assert_true(snapshot_file_is_complete(file));
 	assert_int_equal(snapshot_file_finish(file, 0, &reason), OK);
-	assert_int_equal(snapshot_file_read_header(&label, path, &reason), OK);
-	assert_int_equal(label.at.slot, 1);
+	assert_int_equal(snapshot_file_read_header(&header, path, &reason), OK);
+	assert_int_equal(header.at.slot, 1);
 }
 
 /* Rule: a registrar that cannot complete an unfinished snapshot says so before

@@ -11,7 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { PIECES = 4, PIECE_LEN = 3000, LABEL_LEN = 5 };
+enum { PIECES = 4, PIECE_LEN = 3000, HEADER_LEN = 5 };
 
 static struct temp_dir dir;
 static char path[2 * TEMP_PATH_MAX];
@@ -57,7 +57,7 @@ write_pieces(off_t ends[PIECES])
 	struct zstd_file_writer *file = NULL;
 
 	assert_int_equal(zstd_file_create(&file, &file_ops_system, path,
-			     LABEL_LEN, &reason),
+			     HEADER_LEN, &reason),
 	    OK);
 	for (int i = 0; i < PIECES; i++) {
 		assert_int_equal(zstd_file_write(file, data + i * PIECE_LEN,
@@ -77,11 +77,11 @@ go_on(struct zstd_file_writer **file)
 	uint8_t got[sizeof data + 1];
 	size_t len = 0;
 
-	if (zstd_file_resume(file, &file_ops_system, path, LABEL_LEN,
+	if (zstd_file_resume(file, &file_ops_system, path, HEADER_LEN,
 		&reason) == ERR_NOT_FOUND)
 		return 0;
 	assert_int_equal(zstd_file_open_unfinished(&reader, &file_ops_system,
-			     path, LABEL_LEN, &reason),
+			     path, HEADER_LEN, &reason),
 	    OK);
 	assert_int_equal(zstd_file_read(reader, got, sizeof got, &len, &reason),
 	    OK);
@@ -97,7 +97,7 @@ finish(struct zstd_file_writer *file, int n)
 {
 	struct zstd_file_reader *reader = NULL;
 	uint8_t got[sizeof data + 1];
-	char label[LABEL_LEN];
+	char header[HEADER_LEN];
 	uint64_t written;
 	size_t len = 0;
 
@@ -106,10 +106,10 @@ finish(struct zstd_file_writer *file, int n)
 	    OK);
 	assert_int_equal(zstd_file_finish(file, "label", &written, &reason),
 	    OK);
-	assert_int_equal(zstd_file_label(&file_ops_system, path, label,
-			     LABEL_LEN, &reason),
+	assert_int_equal(zstd_file_read_header(&file_ops_system, path, header,
+			     HEADER_LEN, &reason),
 	    OK);
-	assert_memory_equal(label, "label", LABEL_LEN);
+	assert_memory_equal(header, "label", HEADER_LEN);
 	assert_int_equal(zstd_file_open(&reader, &file_ops_system, path,
 			     &reason),
 	    OK);
