@@ -1,5 +1,5 @@
 /*
- * Health checks: evaluates a sample of the state of a registrar for operators and
+ * Health checks: evaluates a sample of a registrar's state (health_sample.h) for operators and
  * monitoring systems. checks.def lists the checks. Any thread may call these
  * functions.
  */

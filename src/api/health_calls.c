@@ -1,5 +1,5 @@
 /*
- * Passes checks and metrics to the client.
+ * Sends the results of the health checks, and the metrics, to a client of the control socket.
  */
 #include "api/health_calls.h"
 

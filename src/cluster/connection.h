@@ -1,8 +1,11 @@
 /*
- * A connection between two registrars, driven by the peers' thread. It
- * connects, performs the TLS handshake and yields frames; all policy is left to
- * its owner. On each libevent callback, the owner calls connection_next until
- * it returns CONNECTION_WAITS.
+ * A non-blocking connection between two registrars, on the peers' thread
+ * (cluster/peers.h). It connects, performs the TLS handshake and returns the
+ * frames that arrive. Its owner, peer.c or unauth_peer.c, decides what to do
+ * with them and when to close it. In each libevent callback (a "turn"), the
+ * owner calls connection_next until it returns CONNECTION_WAITS.
+ *
+ * Its states are below. SILENT: the other end has not sent a byte yet.
  *
  *	outbound:  CONNECTING -> HANDSHAKING -> OPEN
  *	inbound:   SILENT     -> HANDSHAKING -> OPEN

@@ -1,8 +1,11 @@
 /*
- * Framed transport over non-blocking TLS, with buffers for unsent and partly
- * received frames. A link belongs to one thread at a time: the peers' thread
- * for messages (cluster/connection.h), or a dedicated thread for an RPC
- * (cluster/stream.h).
+ * A link sends and receives frames (cluster/wire/frame.h) over one non-blocking
+ * TLS socket. It buffers frames that are unsent or only partly received.
+ *
+ * It is the layer below both kinds of connection between registrars: the
+ * permanent ones for consensus messages (cluster/connection.h), and the
+ * temporary ones for RPCs (cluster/stream.h). Only one thread may use a link at
+ * a time.
  *
  *	link_put -> out --link_flush--> TLS -> socket
  *	link_next <- in <--link_fill--- TLS <- socket

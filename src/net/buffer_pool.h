@@ -1,5 +1,5 @@
 /*
- * Buffers for data that a TCP connection holds between turns: a partial
+ * Buffers for data that a TCP connection holds while it waits for I/O: a partial
  * message, and answers that the client has not read yet. Each query thread has
  * one pool, whose memory limit covers both used and free buffers.
  */

@@ -1,8 +1,9 @@
 /*
- * Reads, answers and writes on TCP connections, one bounded turn at a time. A
- * turn works in two buffers that all of the thread's connections share. Only
- * leftovers (a partial message, unsent answers) move to pool buffers, so an
- * idle connection costs no more than its struct.
+ * Reads, answers and writes on TCP connections. Each connection gets a bounded
+ * amount of work at a time, called a turn. A turn uses two buffers that all of
+ * the thread's connections share. Only leftovers (a partial message, unsent
+ * answers) move to pool buffers, so an idle connection costs no more than its
+ * struct.
  */
 #include "net/tcp.h"
 

@@ -1,6 +1,7 @@
 /*
- * Cluster membership, per-peer state and quorums. A quorum is always counted
- * among the voters that are active for the slot in question (P9).
+ * Tracks the members of the cluster and the state of each peer, and counts
+ * quorums. Membership changes from slot to slot, so the quorum for a slot is
+ * counted among the voters as of that slot (invariant P9 in doc/invariants.md).
  */
 #include "paxos/internal.h"
 
@@ -8,7 +9,8 @@
 
 #include <assert.h>
 
-/* space for all other members, and for one registrar that we do not know yet */
+/* The peer table must hold all other members, plus one registrar that has
+ * joined in a slot that we have not applied yet. */
 static_assert(PAXOS_VOTERS_MAX < PAXOS_PEERS_MAX, "no space for learners");
 
 static bool

@@ -1,5 +1,5 @@
 /*
- * Finds expired aging periods and builds the requests that end them. The engine
+ * Finds expired aging periods and builds the requests that end them. Runs on the engine
  * thread.
  */
 #include "replica/aging_expiry.h"

@@ -6,7 +6,7 @@
  *
  * If the rules refuse a request, the next one is half as large, until the
  * offending entry is isolated. The leader skips that entry so that it blocks no
- * others, and retries it every hour. The engine thread.
+ * others, and retries it every hour. Runs on the engine thread.
  */
 #ifndef REPLICA_AGING_EXPIRY_H
 #define REPLICA_AGING_EXPIRY_H

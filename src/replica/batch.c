@@ -1,6 +1,6 @@
 /*
  * Validates requests in order and collects them into a batch. Each request sees
- * the state left by the requests before it. The engine thread.
+ * the state left by the requests before it. Runs on the engine thread.
  */
 #include "replica/batch.h"
 

@@ -7,7 +7,7 @@
  *	  |---- batch_drop -------'      batch_commit: this value was chosen
  *	  `----------------------------- batch_return: another value was chosen
  *
- * While a batch is submitted, new requests wait unvalidated. The engine thread.
+ * While a batch is submitted, new requests wait unvalidated. Runs on the engine thread.
  */
 #ifndef REPLICA_BATCH_H
 #define REPLICA_BATCH_H

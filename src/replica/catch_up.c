@@ -1,6 +1,6 @@
 /*
  * Schedules fetches of missing slots, with backoff, and tracks replication lag.
- * The engine thread.
+ * Runs on the engine thread.
  */
 #include "replica/catch_up.h"
 

@@ -5,7 +5,7 @@
  *
  * It also records the last slot that each voter has reported in these fetches,
  * because one registrar's claim must neither move our time nor replace our
- * state. The engine thread.
+ * state. Runs on the engine thread.
  */
 #ifndef REPLICA_CATCH_UP_H
 #define REPLICA_CATCH_UP_H

@@ -1,6 +1,6 @@
 /*
  * The loop around paxos_step. Safety depends on its order: a message that
- * depends on a write is sent only after the write is durable. The engine
+ * depends on a write is sent only after the write is durable. Runs on the engine
  * thread.
  */
 #include "replica/consensus.h"

@@ -11,7 +11,7 @@
  *		    reason);
  *	}
  *
- * Values are opaque bytes here. The engine thread.
+ * Values are opaque bytes here. Runs on the engine thread.
  */
 #ifndef REPLICA_CONSENSUS_H
 #define REPLICA_CONSENSUS_H

@@ -1,5 +1,5 @@
 /*
- * Accounts for the leader's time that the busiest carriers use. The engine
+ * Accounts for the leader's time that the busiest carriers use. Runs on the engine
  * thread.
  */
 #include "replica/fair_share.h"

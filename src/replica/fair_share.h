@@ -16,7 +16,7 @@
  *
  * Elapsed time counts, not CPU time, because others also wait while a request
  * reads the disk. On a loaded machine that may delay an honest carrier, so a
- * pause is shorter than a handler's timeout. The engine thread.
+ * pause is shorter than a handler's timeout. Runs on the engine thread.
  */
 #ifndef REPLICA_FAIR_SHARE_H
 #define REPLICA_FAIR_SHARE_H

@@ -12,7 +12,7 @@
  *	  `-- catch_up, membership_state, reconfigure, aging_expiry, monitor,
  *	      zone_cache                                       once a second
  *
- * The engine thread.
+ * Runs on the engine thread.
  */
 #ifndef REPLICA_INTERNAL_H
 #define REPLICA_INTERNAL_H

@@ -1,5 +1,5 @@
 /*
- * Collects the leader's periodic requests. The engine thread.
+ * Collects the leader's periodic requests. Runs on the engine thread.
  */
 #include "replica/maintenance.h"
 

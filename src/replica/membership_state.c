@@ -1,6 +1,6 @@
 /*
  * Detects removal from the cluster and expiry of the zone (RFC 1035 3.3.13).
- * The engine thread.
+ * Runs on the engine thread.
  */
 #include "replica/membership_state.h"
 

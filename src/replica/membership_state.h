@@ -2,7 +2,7 @@
  * Tracks whether this registrar still belongs to its cluster, and whether its
  * zone is fresh enough to be served. A registrar that was removed while it was
  * down receives no more slots, so it must learn of the removal from its peers.
- * The engine thread.
+ * Runs on the engine thread.
  */
 #ifndef REPLICA_MEMBERSHIP_STATE_H
 #define REPLICA_MEMBERSHIP_STATE_H

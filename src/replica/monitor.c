@@ -1,6 +1,6 @@
 /*
  * Checks disk, memory, clocks and leadership, and logs each problem when it
- * starts. The engine thread.
+ * starts. Runs on the engine thread.
  */
 #include "replica/monitor.h"
 

@@ -1,7 +1,7 @@
 /*
  * Warns the operator of problems before they do harm: a disk or image that is
  * filling up, a slow disk, clock skew, a cluster without a leader. Each
- * condition is logged once, when it starts. The engine thread.
+ * condition is logged once, when it starts. Runs on the engine thread.
  */
 #ifndef REPLICA_MONITOR_H
 #define REPLICA_MONITOR_H

@@ -1,6 +1,6 @@
 /*
  * Checks the values that other registrars send before Paxos sees them, because
- * Paxos treats a value as opaque bytes. The engine thread.
+ * Paxos treats a value as opaque bytes. Runs on the engine thread.
  */
 #ifndef REPLICA_PROPOSAL_H
 #define REPLICA_PROPOSAL_H

@@ -1,5 +1,5 @@
 /*
- * Finds registrar records that need an update, and builds the requests. The
+ * Finds registrar records that need an update, and builds the requests. Runs on the
  * engine thread.
  */
 #include "replica/reconfigure.h"

@@ -2,7 +2,7 @@
  * Automatic membership changes, made one at a time. The leader promotes new
  * registrars once they have caught up, and each registrar updates its own
  * record when its address or key changes. These requests are validated and
- * decided like any other. The engine thread.
+ * decided like any other. Runs on the engine thread.
  */
 #ifndef REPLICA_RECONFIGURE_H
 #define REPLICA_RECONFIGURE_H

@@ -1,6 +1,6 @@
 /*
  * Reports the engine's state for `status` and `peers`, and provides accessors
- * for its components. The engine thread.
+ * for its components. Runs on the engine thread.
  */
 #include "replica/internal.h"
 

@@ -1,5 +1,5 @@
 /*
- * Queues pending requests, forwards them to the leader, and times them out. The
+ * Queues pending requests, forwards them to the leader, and times them out. Runs on the
  * engine thread.
  */
 #include "replica/requests.h"

@@ -1,7 +1,7 @@
 /*
  * Builds the requests that advance the signing clock. After an outage the clock
  * catches up in steps, so that the secondaries of a large zone receive the new
- * signatures gradually. The engine thread.
+ * signatures gradually. Runs on the engine thread.
  */
 #include "replica/signing_clock.h"
 

@@ -1,5 +1,5 @@
 /*
- * The leader advances the DNSSEC signing clock (model/rollover_schedule.h). The
+ * The leader advances the DNSSEC signing clock (model/rollover_schedule.h). Runs on the
  * engine thread.
  */
 #ifndef REPLICA_SIGNING_CLOCK_H

@@ -1,9 +1,11 @@
 /*
- * Bounds the disk usage of the journal. In order of priority: archive old
- * segments, write a snapshot when one is due, shrink the archive, and expire
- * old changes. The cost of a snapshot is proportional to the state, so one is
- * written only after the journal has grown by many times its size, or when
- * changes expire.
+ * Bounds the disk usage of the journal. In order of priority, it archives old
+ * segments, writes a snapshot when one is due, shrinks the archive, and deletes
+ * changes that are older than the retention period.
+ *
+ * Writing a snapshot takes time proportional to the whole state. So one is
+ * written only when the journal has grown by many times the snapshot's size, or
+ * when expired changes cannot be deleted without it.
  */
 #include "replica/trim.h"
 

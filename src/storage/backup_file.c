@@ -1,6 +1,8 @@
 /*
- * Encrypts, stores and reads backups. A piece is a block with its length, or
- * the length 0 and the header.
+ * Encrypts, stores and reads backups; backup_file.h shows the format. The
+ * registrar sends a backup to e164ctl in messages called pieces. Each piece is
+ * a 4-byte length followed by one block. The last piece has the length 0,
+ * followed by the header of the file.
  */
 #include "storage/backup_file.h"
 

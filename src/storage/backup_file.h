@@ -23,7 +23,8 @@
 
 struct backup_output {
 	uint64_t made_s; /* for the header */
-	/* Receives each piece for backup_file_put. Anything but OK aborts the
+	/* Receives each piece (one message of the backup), which must be
+	 * passed to backup_file_put. Anything but OK aborts the
 	 * backup. */
 	enum status (*put)(void *arg, struct blob piece);
 	void *arg;

@@ -1,7 +1,8 @@
 /*
- * The identity of a registrar: the file `identity` of its state directory
- * (doc/disk-format.md), lines of text with a checksum. Any thread may call
- * these functions.
+ * Reads and writes the file `identity` in the state directory, which says which
+ * registrar (node) of which cluster the directory belongs to. It consists of
+ * lines of text and a checksum (doc/disk-format.md). Any thread may call these
+ * functions.
  */
 #ifndef STORAGE_IDENTITY_H
 #define STORAGE_IDENTITY_H
@@ -16,13 +17,15 @@
 
 enum { IDENTITY_CAP = 2560 }; /* bytes of the text, with NUL */
 
-/* Fixed by init or join, except for `lost`. */
+/* `e164ctl init` or `e164ctl join` sets these fields. A running registrar
+ * changes only lost_vote_reason. */
 struct identity {
 	char registrar[64];
 	uint32_t id; /* in the cluster, never 0, never used twice */
 	uint8_t cluster[PEER_CLUSTER_LEN];
 	struct dname zone;
-	/* Why it has lost its vote, on one line; "": it has not. */
+	/* Why this registrar must not vote any more, for example because it has
+	 * lost state. One line; empty if it may vote. */
 	char lost_vote_reason[REASON_CAP];
 };
 

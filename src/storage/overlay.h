@@ -1,7 +1,9 @@
 /*
- * The whois and private names that a candidate state has read or changed. It
- * holds the uncommitted changes and caches reads from the store. It lives in an
- * arena and is freed with it. Runs on the engine thread.
+ * The overlay holds uncommitted changes on top of the store, and caches reads
+ * from the store. It covers the whois and private names, which are not in the
+ * image. It belongs to the candidate, the state that the next slot is building
+ * (storage/replica.h). It lives in an arena and is freed with it. Runs on the
+ * engine thread.
  */
 #ifndef STORAGE_OVERLAY_H
 #define STORAGE_OVERLAY_H

@@ -1,8 +1,5 @@
 /*
- * The file <state>/memory: what other registrars have promised, where they
- * are, and when this one was last up to date. It is written now and then,
- * and not synced, because nothing depends on it alone: without it, Paxos asks
- * the others again.
+ * The file <state>/memory: a record of what each other registrar has promised, their addresses, and when this registrar was last up to date. It is written periodically and not synced. It is only an additional check for lost state (paxos/handshake.c), so losing it is safe.
  *
  *	 0  8  when it was last up to date, ms since 1970
  *	 8  1  flags; 1: others said that this registrar was removed
@@ -16,7 +13,7 @@
  *	      36  1  length of its address  37 16  the address   53  2  port
  *	   32  hash of all before
  *
- * The engine thread.
+ * Runs on the engine thread.
  */
 #ifndef STORAGE_PEER_RECORDS_H
 #define STORAGE_PEER_RECORDS_H

@@ -1,12 +1,14 @@
 /*
- * The keys and the signing clock of each version of the image that may still be
- * read. A transfer needs exactly those of its version, not newer ones.
+ * The DNSSEC signing state (keys and signing clock) for each version of the
+ * image that a reader may still use. A zone transfer must sign with the state
+ * of the version that it sends, even if the keys have changed since. The table
+ * is a list with one entry for each change:
  *
  *	newest -> since slot 90 -> since slot 41 -> since the start
  *
- * The engine thread changes the list. Any thread may look into it, without a
- * lock: a reader stops at the entry of its version, and entries are freed only
- * behind that of the oldest version in use.
+ * Only the engine thread changes the list. Any thread may read it without a
+ * lock: a reader stops at the entry for its version, and an entry is freed only
+ * when it is older than the entry for the oldest version in use.
  */
 #ifndef STORAGE_SIGNING_TABLE_H
 #define STORAGE_SIGNING_TABLE_H
@@ -31,14 +33,16 @@ struct signing_table {
 
 /*
  * Load the state from the store. A key that cannot be used is logged.
- * @param table has secrets.
+ * @param table its `secrets` must be set.
  * @return OK; ERR_IO, ERR_CORRUPT with reason.
  */
 MUST_CHECK enum status signing_table_load(struct signing_table *table,
     struct store *store, struct reason *reason);
 
-/* Apply a slot's changes to the table, before its version is published.
- * @param overlay has the private names after the slot. */
+/* Update the table for a slot, before that slot's version of the image is
+ * published.
+ * @param overlay the uncommitted state (storage/overlay.h), from which the
+ * signing records are read as they are after the slot. */
 void signing_table_follow(struct signing_table *table,
     const struct transaction *transactions, size_t n_transactions,
     const struct overlay *overlay, uint64_t slot);

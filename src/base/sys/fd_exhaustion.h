@@ -1,9 +1,11 @@
 /*
- * Logs that a listener cannot accept connections because file descriptors or
- * memory are exhausted. The listener retries constantly, so only the start and
- * the end of an episode are logged. Every closed connection lets one accept
- * succeed, so an episode ends only after a second without failures. Each struct
- * fd_exhaustion belongs to one thread.
+ * Logs that accept() fails because the process is out of file descriptors or
+ * memory. A listener retries constantly, so only the start and the end of a
+ * series of failures (an episode) are logged.
+ *
+ * One successful accept() does not end an episode, because any closed
+ * connection frees a descriptor for a moment. It ends after a second without
+ * failures. Each struct fd_exhaustion belongs to one thread.
  */
 #ifndef BASE_SYS_FD_EXHAUSTION_H
 #define BASE_SYS_FD_EXHAUSTION_H

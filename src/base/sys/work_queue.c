@@ -1,7 +1,7 @@
 /*
  * Work queues and their worker pools. There is one pool per priority, and one
- * mutex guards a pool and all its queues. Invariant: while a queue has jobs and
- * runs none, some worker is idle and knows of them. Code that might break this
+ * mutex guards a pool and all its queues. Invariant: while a queue has waiting jobs but no running one, some worker is
+ * idle and has been told about them. Code that might break this
  * calls keep_one_idle and signals `wake`.
  */
 #include "base/sys/work_queue.h"

@@ -2,14 +2,15 @@
  * Work queues, and the pool of worker threads that serves them. Each class of
  * work has a queue; doc/architecture.md lists them.
  *
- * A queue runs one job at a time, so its jobs share data without locks, and a
- * flood occupies one worker only. The pool starts another worker when a queue
+ * A queue runs one job at a time, so its jobs share data without locks, and a flood of jobs occupies only one worker. The pool starts another worker when a queue
  * has work and all workers are busy, so a job may block without delaying other
  * queues. Spare workers exit after two idle seconds. Serial dispatch queues and
  * the workqueues of Linux follow the same model.
  *
- * Within a queue the accounts take turns, and the jobs of one account run in
- * order. So a carrier that sends many jobs delays only itself:
+ * Each job has an account: a number that says on whose behalf it runs, such as
+ * the OCN of a carrier. A queue serves its accounts round-robin, and the jobs
+ * of one account in order. So a carrier that sends many jobs delays only
+ * itself. Here 1510, 5678 and 9ABC are accounts:
  *
  *	queue -> job of 1510 -> job of 5678 -> job of 9ABC
  *	           |              |
@@ -26,12 +27,14 @@
 #include <stdint.h>
 #include <sys/queue.h>
 
-/* A thread cannot raise its priority again, so each has its own workers. */
+/* Each priority has its own pool of workers, because a thread that has lowered
+ * its priority cannot raise it again. */
 enum work_priority {
 	WORK_NORMAL,
-	/* As priority_lower, and two jobs at a time at most. Such a job must
-	 * not add to a normal queue: a new worker would inherit its nice
-	 * value. */
+	/* Runs at a low CPU priority (priority_lower in base/sys/thread.h), at
+	 * most two jobs at a time. A background job must not add jobs to a
+	 * normal queue: that may start a worker, which would inherit the low
+	 * priority. */
 	WORK_BACKGROUND,
 };
 

@@ -1,5 +1,6 @@
 /*
- * Catch-up: a lagging registrar fetches changesets or a snapshot.
+ * Catch-up: a lagging registrar fetches changesets or a snapshot from another.
+ * The request of this RPC (cluster/stream.h) is the frame PULL.
  *
  *	PULL       0  1  enum pull_kind
  *	           1  8  slot

@@ -1,7 +1,8 @@
 /*
- * Restores a backup into an empty directory: writes the small files, fills the
- * store and bumps it (slot_bump.h), then has an engine remove the other
- * registrars. Offline, one thread.
+ * Restores a backup into an empty state directory. It writes the identity and
+ * key files from the backup, loads the store, and bumps the slot number
+ * (slot_bump.h). Then it runs an engine that removes all other registrars from
+ * the membership. Offline, one thread.
  */
 #include "replica/setup/restore.h"
 
@@ -20,7 +21,7 @@ struct restoring {
 	const struct conf *conf;
 	const struct restore_options *options;
 	struct reason *reason;
-	uint32_t bump; /* by which the slot has bumped */
+	uint32_t bump; /* number of slots skipped */
 	struct state_dir dir;
 	bool has_dir;
 };
@@ -75,11 +76,13 @@ on_file(void *arg, const char *name, struct blob content)
 
 /* --- the state */
 
+/* Refuse to delete unusable databases. This store was only just created, so
+ * there is nothing to rebuild it from. */
 static enum status
 on_remove(void *arg, const char *why, struct reason *reason)
 {
 	(void)arg;
-	reason_set(reason, "%s", why); /* of a store that was only just made */
+	reason_set(reason, "%s", why);
 	return ERR_IO;
 }
 

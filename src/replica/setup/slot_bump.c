@@ -1,5 +1,5 @@
 /*
- * Picks the first slot of a recovered cluster and bumps the store to it.
+ * Picks the first slot of a recovered cluster and moves the store to that slot.
  * Offline, one thread.
  */
 #include "replica/setup/slot_bump.h"

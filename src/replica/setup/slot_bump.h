@@ -4,8 +4,7 @@
  * seen later slots and serials, from the lost cluster or from an abandoned
  * recovery. None of those may be reused.
  *
- * The bump is at least SLOT_BUMP_MIN. It grows with the age of the state, and
- * with the lead of any serial that the caller knows. It is then rounded up
+ * The bump is at least SLOT_BUMP_MIN. It grows with the age of the state, and with how far any serial that the caller knows is ahead of ours. It is then rounded up
  * until the low 28 bits of the new slot equal those of the wall clock, counted
  * in SLOT_BUMP_TICK_MS. So two independent recoveries start 100 slots apart for
  * each second between them, whatever their initial states. A wrong clock merely
@@ -35,7 +34,7 @@ uint32_t slot_bump_size(const struct store_position *at,
     const struct known_serials *known, uint64_t now_ms);
 
 /*
- * Bump a store that has no other writer. Its state is saved as
+ * Bump the slot number of a store that has no other writer. Its state is saved as
  * snapshot.fetched, so the next engine starts a new journal after it. The hash
  * is unchanged: the next changeset names the last old one as its predecessor,
  * and journal_reset preserves the retained changes and an accepted value. A

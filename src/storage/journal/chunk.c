@@ -1,6 +1,6 @@
 /*
  * Chunks: slots from before the oldest segment, fetched from other registrars
- * (replica/backfill.h) or kept when the slot number advanced
+ * (replica/backfill.h) or kept when the slot number was bumped
  * (replica/setup/slot_bump.h). Each is a compressed file in journal/chunks/,
  * named after its last slot. It may end with slots that were skipped, which
  * have no value.

@@ -1,5 +1,6 @@
 /*
- * Declarations shared by the files of the journal.
+ * Declarations shared by the files of the journal. journal.h explains segments,
+ * records and the mark (the high-water mark file).
  */
 #ifndef STORAGE_JOURNAL_INTERNAL_H
 #define STORAGE_JOURNAL_INTERNAL_H

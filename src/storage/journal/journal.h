@@ -258,7 +258,7 @@ bool journal_segment_end(struct journal *journal, uint32_t number,
 
 /*
  * Delete a corrupt segment and all older ones. A durable snapshot must cover
- * their slots (J6). Call it on the same thread as journal_archive.
+ * their slots (J6 in doc/invariants.md). Call it on the same thread as journal_archive.
  * @return OK; ERR_NOT_FOUND: retry once the next segment has ended and the
  * slots are known to be chosen; as journal_archive.
  */

@@ -4,7 +4,7 @@
  * problem, and its registrar must not vote.
  *
  *   1-4 read and check (recovery.c)
- *   5 restore the last record from the mark, if the segment lacks it
+ *   5 restore the last record from the mark (mark.c), if the segment lacks it
  *   6 replay the slots after from_slot
  *   7 repair the tail: erase a torn record, sync everything else
  *   8 append a record with a new incarnation
@@ -219,7 +219,7 @@ rewrite_last_record(const struct journal *journal, uint64_t last_at,
 }
 
 /* Make everything durable that was read: the records, the name of the newest
- * segment, and then the mark (J3). */
+ * segment, and then the mark (J3 in doc/invariants.md). */
 static enum status
 repair(const struct journal *journal, const struct recovery *o,
     struct reason *reason)

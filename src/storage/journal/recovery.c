@@ -2,7 +2,7 @@
  * The read-only first half of journal_open: scans the journal and decides
  * whether it is usable.
  *
- *   1 mark      names the last record that must exist
+ *   1 mark      names the last record that must exist (mark.c)
  *   2 headers   of all segments: each must chain to the previous one
  *   3 records   from the first segment needed to the end
  *   4 end       must agree with the mark

@@ -21,8 +21,9 @@
 
 enum {
 	NAME_DIGITS = 8,
-	/* Bytes per write. Linux sizes page cache folios after the writes that
-	 * created them, and each append dirties a whole folio. */
+	/* Bytes per write when a new segment is filled with zeroes. With larger
+	 * writes Linux would cache the file in larger units (folios), and every
+	 * later append would write a whole unit back to disk. */
 	ZEROES_LEN = 32 * 1024,
 };
 

@@ -12,7 +12,7 @@
  *   CLOSED   The databases are complete and on disk. It records which files
  *            they are and when they last changed, and is removed before
  *            they are opened.
- *   RUNNING  The same for a process that is killed; see below.
+ *   RUNNING  Like CLOSED, but for a process that is killed; see below.
  */
 #include "storage/store/internal.h"
 

@@ -1,5 +1,5 @@
 /*
- * Encodes the position record (slot, time, serial, hash, digest), and maintains
+ * Encodes the position record, which says how far the store has applied the log (slot, time, serial, hash, digest), and maintains
  * the checksum of all nodes that is stored with it.
  */
 #include "storage/store/internal.h"
