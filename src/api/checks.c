@@ -343,7 +343,8 @@ check_secondaries(const struct health_sample *f, struct reason *text)
 			list_add(&silent, one->address);
 		else if (is_current && strcmp(one->state, "newer") == 0)
 			list_add(&newer, one->address);
-		else if (health_sample_since_ms(f, one->lacks_ms) >= SECONDARY_MS)
+		else if (health_sample_since_ms(f, one->lacks_ms) >=
+		    SECONDARY_MS)
 			list_add(&behind, one->address);
 	}
 	if (newer.text[0] != '\0') {
@@ -498,7 +499,8 @@ health_evaluate(struct health_finding out[HEALTH_CHECKS],
 {
 	static const struct {
 		const char *name;
-		enum health_level (*run)(const struct health_sample *, struct reason *);
+		enum health_level (*run)(const struct health_sample *,
+		    struct reason *);
 	} checks[] = {
 #define CHECK(name, help) { #name, check_##name },
 #include "api/checks.def"

@@ -1,7 +1,7 @@
 /*
- * Health checks: evaluates a sample of a registrar's state (health_sample.h) for operators and
- * monitoring systems. checks.def lists the checks. Any thread may call these
- * functions.
+ * Health checks: evaluates a sample of a registrar's state (health_sample.h)
+ * for operators and monitoring systems. checks.def lists the checks. Any thread
+ * may call these functions.
  */
 #ifndef API_CHECKS_H
 #define API_CHECKS_H

@@ -1,5 +1,6 @@
 /*
- * Sends the results of the health checks, and the metrics, to a client of the control socket.
+ * Sends the results of the health checks, and the metrics, to a client of the
+ * control socket.
  */
 #include "api/health_calls.h"
 
@@ -32,7 +33,8 @@ call_check(struct session *session, const struct json_message *message)
 	    "%s serves %" PRIu64 " numbers at serial %" PRIu32 ", %s leads",
 	    sample->status.registrar, sample->status.usage.numbers,
 	    sample->status.serial,
-	    sample->status.leader[0] != '\0' ? sample->status.leader : "nobody");
+	    sample->status.leader[0] != '\0' ? sample->status.leader :
+					       "nobody");
 	message_set_text(out, "summary", summary.text);
 	message_set_text(out, "zone",
 	    dname_format(zone, sizeof zone, &sample->status.apex));

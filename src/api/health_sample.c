@@ -1,6 +1,6 @@
 /*
- * Gathers a sample of the state of a registrar from the engine, the kernel and the state
- * directory.
+ * Gathers a sample of the state of a registrar from the engine, the kernel and
+ * the state directory.
  */
 #include "api/health_sample.h"
 
@@ -61,7 +61,7 @@ read_backup(struct health_sample *sample, const char *state)
 	enum status status = read_two_numbers(numbers, path);
 	if (status != OK) {
 		sample->backup = status == ERR_NOT_FOUND ? BACKUP_NEVER :
-							  BACKUP_UNREADABLE;
+							   BACKUP_UNREADABLE;
 		return;
 	}
 	sample->backup = BACKUP_NOTED;

@@ -41,10 +41,12 @@ struct health_sample {
 /* Take a sample, without waiting for the engine thread.
  * @param state the state directory.
  * @return never NULL; the caller frees it. */
-struct health_sample *health_sample_gather(struct service *service, const char *state);
+struct health_sample *health_sample_gather(struct service *service,
+    const char *state);
 
 /* Milliseconds elapsed since a monotonic time; 0 if that time is 0. */
-uint64_t health_sample_since_ms(const struct health_sample *sample, uint64_t then_ms);
+uint64_t health_sample_since_ms(const struct health_sample *sample,
+    uint64_t then_ms);
 
 /* Whether member i is a voter or a learner, and so should be running. */
 bool health_sample_is_active(const struct health_sample *sample, unsigned i);

@@ -56,8 +56,8 @@ put_value(const struct page *page, const char *label, const char *text,
 
 /* Write the counter of `status --json` with this name, if it exists. */
 static void
-put_counter(const struct page *page, const struct health_sample *f, const char *label,
-    const char *text, const char *counter)
+put_counter(const struct page *page, const struct health_sample *f,
+    const char *label, const char *text, const char *counter)
 {
 	for (size_t i = 0; i < f->n_counters; i++) {
 		if (strcmp(f->counters[i].name, counter) == 0)
@@ -120,7 +120,8 @@ static void
 put_peers_lag(const struct page *page, const struct health_sample *f)
 {
 	for (unsigned i = 0; i < f->cluster.members.n; i++) {
-		if (health_sample_is_active(f, i) && f->cluster.peers[i].is_current)
+		if (health_sample_is_active(f, i) &&
+		    f->cluster.peers[i].is_current)
 			put_value(page, "peer", f->cluster.members.rows[i].name,
 			    (double)f->cluster.peers[i].lag_ms / 1000);
 	}
@@ -142,8 +143,10 @@ secondary_lag_ms(const struct health_sample *f)
 	uint64_t max_ms = 0;
 
 	for (size_t i = 0; i < f->n_secondaries; i++) {
-		uint64_t lacks = health_sample_since_ms(f, f->secondaries[i].lacks_ms);
-		uint64_t asked = health_sample_since_ms(f, f->secondaries[i].asked_ms);
+		uint64_t lacks = health_sample_since_ms(f,
+		    f->secondaries[i].lacks_ms);
+		uint64_t asked = health_sample_since_ms(f,
+		    f->secondaries[i].asked_ms);
 		max_ms = lacks > max_ms ? lacks : max_ms;
 		max_ms = asked > max_ms ? asked : max_ms;
 	}

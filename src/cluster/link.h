@@ -42,7 +42,7 @@ struct link {
 /* How long the other end may be silent. */
 enum link_timeouts {
 	LINK_MESSAGES, /* short, to detect failures quickly */
-	LINK_RPC,     /* longer: the other end may wait for its disk */
+	LINK_RPC,      /* longer: the other end may wait for its disk */
 };
 
 /*

@@ -63,10 +63,10 @@ struct stream_rpc {
  * without struct peers (e164ctl join); others use peers_start_rpc.
  * @param rpc only `stop` is retained.
  * @return OK: pass the stream to stream_close; ERR_NOT_RUNNING (no answer at
- * that address), ERR_NOT_OURS (another key or cluster), ERR_REFUSED (it does not
- * know us), ERR_STALE (it says that we were removed from the cluster), ERR_BUSY
- * (it has too many streams), ERR_NEWER (another version), ERR_TIMED_OUT,
- * ERR_CLOSED, ERR_MALFORMED, ERR_IO; with reason.
+ * that address), ERR_NOT_OURS (another key or cluster), ERR_REFUSED (it does
+ * not know us), ERR_STALE (it says that we were removed from the cluster),
+ * ERR_BUSY (it has too many streams), ERR_NEWER (another version),
+ * ERR_TIMED_OUT, ERR_CLOSED, ERR_MALFORMED, ERR_IO; with reason.
  */
 MUST_CHECK enum status stream_open(struct stream **out,
     const struct stream_rpc *rpc, struct reason *reason);

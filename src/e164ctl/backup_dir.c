@@ -36,8 +36,8 @@ path_in(struct backup_dir *dir, const char *name)
 enum status
 backup_read_header(struct backup *backup, struct reason *reason)
 {
-	backup->status = snapshot_file_read_header(&backup->header, backup->path,
-	    reason);
+	backup->status = snapshot_file_read_header(&backup->header,
+	    backup->path, reason);
 	if (backup->status == OK && backup->header.zone.len == 0) {
 		reason_set(reason,
 		    "%.300s is a snapshot, not a backup: it lacks identity and "
@@ -54,8 +54,10 @@ backup_read_header(struct backup *backup, struct reason *reason)
 static int
 compare_slots(const void *left, const void *right)
 {
-	const struct snapshot_header *a = &((const struct backup *)left)->header;
-	const struct snapshot_header *b = &((const struct backup *)right)->header;
+	const struct snapshot_header *a = &((const struct backup *)left)
+					       ->header;
+	const struct snapshot_header *b = &((const struct backup *)right)
+					       ->header;
 
 	if (a->at.slot != b->at.slot)
 		return a->at.slot < b->at.slot ? 1 : -1;

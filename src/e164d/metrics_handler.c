@@ -30,8 +30,8 @@ static void
 gather(void *arg)
 {
 	struct job *job = arg;
-	struct health_sample *sample = health_sample_gather(job->handler->service,
-	    job->handler->state);
+	struct health_sample *sample =
+	    health_sample_gather(job->handler->service, job->handler->state);
 
 	job->text = metrics_format(sample);
 	free(sample);

@@ -1,7 +1,7 @@
 /*
- * Buffers for data that a TCP connection holds while it waits for I/O: a partial
- * message, and answers that the client has not read yet. Each query thread has
- * one pool, whose memory limit covers both used and free buffers.
+ * Buffers for data that a TCP connection holds while it waits for I/O: a
+ * partial message, and answers that the client has not read yet. Each query
+ * thread has one pool, whose memory limit covers both used and free buffers.
  */
 #ifndef NET_BUFFER_POOL_H
 #define NET_BUFFER_POOL_H

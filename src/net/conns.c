@@ -1,6 +1,8 @@
 /*
- * Drives a query thread's TCP connections from its libevent loop. tcp.c runs one turn of a connection (a bounded round of reading, answering and writing) and returns what to wait for next. This file waits
- * for that, admits new connections, and closes those that have timed out.
+ * Drives a query thread's TCP connections from its libevent loop. tcp.c runs
+ * one turn of a connection (a bounded round of reading, answering and writing)
+ * and returns what to wait for next. This file waits for that, admits new
+ * connections, and closes those that have timed out.
  */
 #include "net/thread_state.h"
 

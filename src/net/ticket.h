@@ -1,5 +1,7 @@
 /*
- * Deferred answers. A ticket is the handle of a query that another thread will answer later. Each query thread has its own tickets, and a queue by which other threads return them. A ticket knows where its answer must go: a UDP
+ * Deferred answers. A ticket is the handle of a query that another thread will
+ * answer later. Each query thread has its own tickets, and a queue by which
+ * other threads return them. A ticket knows where its answer must go: a UDP
  * socket and an address, or a TCP connection, which may be closed before the
  * answer comes. Only net_post may be called by other threads.
  *

@@ -1,9 +1,9 @@
 /*
  * The acceptor (Lamport 2001, 2.2): promises ballots and accepts values.
  *
- * A promise or an accepted value counts only once it is durable (P8 in doc/invariants.md), so each
- * reply waits for the last write. A retransmitted request is answered again
- * from the acceptor's state.
+ * A promise or an accepted value counts only once it is durable (P8 in
+ * doc/invariants.md), so each reply waits for the last write. A retransmitted
+ * request is answered again from the acceptor's state.
  */
 #include "paxos/internal.h"
 
@@ -189,8 +189,10 @@ acceptor_on_accept(struct step *step, const struct paxos_message *m)
 	 * writing. */
 	if (paxos_is_slow(px))
 		reply(step, m, PAXOS_HEARD, 0)->slot = 0;
-	uint64_t write_seq = acceptor_accept(step, m->ballot, &m->hash, m->value);
-	reply(step, m, PAXOS_ACCEPTED, INJECTED(SENT_BEFORE_SYNC) ? 0 : write_seq);
+	uint64_t write_seq = acceptor_accept(step, m->ballot, &m->hash,
+	    m->value);
+	reply(step, m, PAXOS_ACCEPTED,
+	    INJECTED(SENT_BEFORE_SYNC) ? 0 : write_seq);
 }
 
 void

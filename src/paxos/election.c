@@ -178,7 +178,8 @@ continue_to_lead(struct step *step)
 	}
 	/* a removed leader commits its own removal, then transfers
 	 * leadership */
-	if (clock_is_wrong(step) || (!is_voter && paxos_membership_is_committed(px))) {
+	if (clock_is_wrong(step) ||
+	    (!is_voter && paxos_membership_is_committed(px))) {
 		leader_transfer(step, 0);
 		return;
 	}

@@ -34,7 +34,8 @@ bool message_is_valid(const struct paxos *px, const struct paxos_message *m);
 /* Is something true of this voter? peer is NULL for ourselves. */
 typedef bool voter_test(const struct paxos *px, const struct paxos_peer *peer);
 
-/* Is it true of a quorum, floor(N/2) + 1 of the N voters (P5 in doc/invariants.md)? */
+/* Is it true of a quorum, floor(N/2) + 1 of the N voters (P5 in
+ * doc/invariants.md)? */
 bool membership_quorum(const struct paxos *px,
     const struct paxos_membership *membership, voter_test *test);
 
@@ -200,11 +201,13 @@ message_handler learner_on_chosen;
 /* --- acceptor.c */
 
 /* Promise a ballot above all that we have promised (P1).
- * @return sequence number of the write; the promise counts when it is durable. */
+ * @return sequence number of the write; the promise counts when it is
+ * durable. */
 uint64_t acceptor_promise(struct step *step, struct ballot ballot);
 
 /* Accept a value for the next slot, in a ballot not below our promise (P2, P3).
- * @return sequence number of the write; the value counts as accepted when it is durable.
+ * @return sequence number of the write; the value counts as accepted when it is
+ * durable.
  */
 uint64_t acceptor_accept(struct step *step, struct ballot ballot,
     const struct hash *hash, struct blob value);

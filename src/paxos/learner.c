@@ -59,7 +59,8 @@ learner_confirm(struct step *step, uint64_t slot, const struct hash *hash)
 
 	if (!accepted->is_set || slot != accepted->slot)
 		return false;
-	if (!hash_equal(hash, &accepted->hash) && !INJECTED(CHOSEN_WITHOUT_HASH))
+	if (!hash_equal(hash, &accepted->hash) &&
+	    !INJECTED(CHOSEN_WITHOUT_HASH))
 		return false;
 	learner_choose_accepted(step);
 	return true;

@@ -6,9 +6,9 @@
  * Votes are flags on the peers that sent them, so a duplicate message does not
  * count twice. Only proposer_advance acts on them.
  *
- * The promise of a peer that is ahead of us does not count (P10 in doc/invariants.md): our next slot
- * is already decided, and the peer's report concerns a later one. We catch up,
- * and then ask for the promise again.
+ * The promise of a peer that is ahead of us does not count (P10 in
+ * doc/invariants.md): our next slot is already decided, and the peer's report
+ * concerns a later one. We catch up, and then ask for the promise again.
  */
 #include "paxos/internal.h"
 

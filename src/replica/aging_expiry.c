@@ -1,6 +1,6 @@
 /*
- * Finds expired aging periods and builds the requests that end them. Runs on the engine
- * thread.
+ * Finds expired aging periods and builds the requests that end them. Runs on
+ * the engine thread.
  */
 #include "replica/aging_expiry.h"
 

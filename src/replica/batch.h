@@ -7,7 +7,8 @@
  *	  |---- batch_drop -------'      batch_commit: this value was chosen
  *	  `----------------------------- batch_return: another value was chosen
  *
- * While a batch is submitted, new requests wait unvalidated. Runs on the engine thread.
+ * While a batch is submitted, new requests wait unvalidated. Runs on the engine
+ * thread.
  */
 #ifndef REPLICA_BATCH_H
 #define REPLICA_BATCH_H
@@ -31,7 +32,7 @@ struct batch {
 	struct consensus *consensus; /* sends heartbeats during long work */
 	const struct dname *apex;
 	const char *registrar;   /* our name */
-	bool is_sole_voter;        /* as in engine_config */
+	bool is_sole_voter;      /* as in engine_config */
 	void (*busy)(void *arg); /* as in engine_config */
 	enum status (*changeset)(void *arg, uint64_t slot, struct arena *arena,
 	    struct blob *value); /* as in engine_config */
@@ -44,7 +45,7 @@ struct batch {
 	/* We are the leader, and an operator has confirmed our clock. The
 	 * engine updates it. */
 	bool may_rewind;
-	struct queue submissions; /* in the batch, and their retries */
+	struct queue submissions;         /* in the batch, and their retries */
 	struct transaction *transactions; /* ENGINE_BATCH_MAX; owned */
 	unsigned n;                       /* of transactions */
 	size_t bytes;                     /* their encoded size */

@@ -1,7 +1,7 @@
 /*
  * The loop around paxos_step. Safety depends on its order: a message that
- * depends on a write is sent only after the write is durable. Runs on the engine
- * thread.
+ * depends on a write is sent only after the write is durable. Runs on the
+ * engine thread.
  */
 #include "replica/consensus.h"
 
@@ -85,7 +85,8 @@ write_output(struct consensus *consensus)
 			return false;
 		histogram_add(&consensus->write_us, clock_mono_us() - began_us,
 		    1);
-		consensus->write_seq = output->writes[output->n_writes - 1].write_seq;
+		consensus->write_seq = output->writes[output->n_writes - 1]
+					   .write_seq;
 	}
 	send_messages(consensus, AFTER_WRITES);
 	return true;

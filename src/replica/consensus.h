@@ -54,7 +54,7 @@ struct consensus {
 	const struct paxos_event *event; /* NULL: it cannot be fed again */
 	struct paxos_output output;
 	uint64_t write_seq; /* durable, but px has not been told; 0: none */
-	bool is_again;  /* px wants the event a second time */
+	bool is_again;      /* px wants the event a second time */
 	/* writing: */
 	bool is_paused; /* the disk is nearly full; the caller sets this */
 	/* ERR_FULL, ERR_BUSY: `output` is waiting to be written. Other errors

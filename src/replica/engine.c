@@ -11,7 +11,8 @@
  *	engine_publish  readers and secondaries see it
  *
  * Another leader's values arrive through engine_on_message, and missed slots
- * through engine_on_changeset. Both continue in engine_step. Runs on the engine thread.
+ * through engine_on_changeset. Both continue in engine_step. Runs on the engine
+ * thread.
  */
 #include "replica/internal.h"
 

@@ -1,6 +1,6 @@
 /*
- * Accounts for the leader's time that the busiest carriers use. Runs on the engine
- * thread.
+ * Accounts for the leader's time that the busiest carriers use. Runs on the
+ * engine thread.
  */
 #include "replica/fair_share.h"
 

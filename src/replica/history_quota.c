@@ -1,4 +1,5 @@
-/* Decaying per-carrier counters of the bytes written. Runs on the engine thread. */
+/* Decaying per-carrier counters of the bytes written. Runs on the engine
+ * thread. */
 #include "replica/history_quota.h"
 
 #include <string.h>

@@ -5,7 +5,8 @@
  * the limit.
  *
  * Each counter decays by 1/24 per hour, so it covers about one day. The
- * counters are not replicated: a new leader starts at 0. Runs on the engine thread.
+ * counters are not replicated: a new leader starts at 0. Runs on the engine
+ * thread.
  */
 #ifndef REPLICA_HISTORY_QUOTA_H
 #define REPLICA_HISTORY_QUOTA_H

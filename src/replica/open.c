@@ -128,7 +128,8 @@ start_consensus(struct engine *engine, const struct paxos_durable *durable,
 		return status;
 	start.is_lost = engine->dir.identity.lost_vote_reason[0] != '\0';
 	if (start.is_lost)
-		reason_set(&consensus->lost_vote_reason, "%s", engine->dir.identity.lost_vote_reason);
+		reason_set(&consensus->lost_vote_reason, "%s",
+		    engine->dir.identity.lost_vote_reason);
 	engine_membership(engine, &membership);
 	sec_random(&start.nonce, sizeof start.nonce);
 	start.nonce |= 1; /* not 0 */

@@ -1,6 +1,6 @@
 /*
- * Finds registrar records that need an update, and builds the requests. Runs on the
- * engine thread.
+ * Finds registrar records that need an update, and builds the requests. Runs on
+ * the engine thread.
  */
 #include "replica/reconfigure.h"
 

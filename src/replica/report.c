@@ -48,13 +48,15 @@ describe_problem(const struct engine *engine, char out[REASON_CAP])
 
 	if (consensus->write_status != OK)
 		snprintf(out, REASON_CAP, "%s", consensus->write_reason.text);
-	else if (consensus->lost_vote_reason.text[0] == '\0' && consensus->is_paused)
+	else if (consensus->lost_vote_reason.text[0] == '\0' &&
+	    consensus->is_paused)
 		snprintf(out, REASON_CAP,
 		    "%.200s has too little free space: no changes until there "
 		    "is space",
 		    engine->dir.path);
 	else
-		snprintf(out, REASON_CAP, "%s", consensus->lost_vote_reason.text);
+		snprintf(out, REASON_CAP, "%s",
+		    consensus->lost_vote_reason.text);
 }
 
 void

@@ -41,9 +41,11 @@ struct engine_status {
 	unsigned voters;
 	unsigned quorum;
 	bool has_quorum; /* a quorum answers, this registrar included */
-	bool is_handshake_done;     /* a quorum has confirmed what this one promised */
-	bool is_membership_committed; /* a quorum has applied the last membership change */
-	uint64_t round;  /* of the promised ballot */
+	/* A quorum has confirmed what this registrar promised. */
+	bool is_handshake_done;
+	/* A quorum has applied the last membership change. */
+	bool is_membership_committed;
+	uint64_t round; /* of the promised ballot */
 	/* why this registrar does not vote or refuses changes; "": no
 	 * problem */
 	char problem[REASON_CAP];

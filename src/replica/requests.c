@@ -1,6 +1,6 @@
 /*
- * Queues pending requests, forwards them to the leader, and times them out. Runs on the
- * engine thread.
+ * Queues pending requests, forwards them to the leader, and times them out.
+ * Runs on the engine thread.
  */
 #include "replica/requests.h"
 

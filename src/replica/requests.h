@@ -8,7 +8,8 @@
  *
  * A follower forwards each request once to each successive leader, and answers
  * when it has applied the deciding slot itself. The reply cache ensures that a
- * request that reaches two leaders is decided only once. Runs on the engine thread.
+ * request that reaches two leaders is decided only once. Runs on the engine
+ * thread.
  */
 #ifndef REPLICA_REQUESTS_H
 #define REPLICA_REQUESTS_H

@@ -1,6 +1,6 @@
 /*
- * The leader advances the DNSSEC signing clock (model/rollover_schedule.h). Runs on the
- * engine thread.
+ * The leader advances the DNSSEC signing clock (model/rollover_schedule.h).
+ * Runs on the engine thread.
  */
 #ifndef REPLICA_SIGNING_CLOCK_H
 #define REPLICA_SIGNING_CLOCK_H

@@ -48,7 +48,7 @@ find_snapshot(struct trim *trim, struct reason *reason)
 	}
 	trim->snapshot_slot = header.at.slot;
 	trim->reply_cache_ms = header.n_cached_replies > 0 ? header.at.time_ms :
-							    0;
+							     0;
 	trim->is_known = true;
 	return OK;
 }
@@ -242,9 +242,9 @@ remove_expired(struct trim *trim, const struct journal_extent *extent,
 }
 
 /*
- * Remove a corrupt journal that a repair has quarantined, once it holds no change
- * that must be retained. If no peer had those changes, it stays long enough for
- * the operator to copy it.
+ * Remove a corrupt journal that a repair has quarantined, once it holds no
+ * change that must be retained. If no peer had those changes, it stays long
+ * enough for the operator to copy it.
  */
 static void
 remove_quarantined(const struct trim *trim, const struct journal_extent *extent)

@@ -9,8 +9,8 @@
  * VOTER_DISKS_GRACE bytes in about a day: a lying voter can delay bulk loads
  * until it is fenced, but not everyday changes. A report of 0 is ignored,
  * because that voter has already stopped writing and the others must continue
- * without it. A report stays valid long enough to cover a restart. Runs on the engine
- * thread.
+ * without it. A report stays valid long enough to cover a restart. Runs on the
+ * engine thread.
  */
 #ifndef REPLICA_VOTER_DISKS_H
 #define REPLICA_VOTER_DISKS_H

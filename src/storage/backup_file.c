@@ -150,8 +150,8 @@ enum status
 backup_file_create(struct zstd_file_writer **out, const char *path,
     struct reason *reason)
 {
-	return zstd_file_create(out, &file_ops_system, path, SNAPSHOT_HEADER_LEN,
-	    reason);
+	return zstd_file_create(out, &file_ops_system, path,
+	    SNAPSHOT_HEADER_LEN, reason);
 }
 
 enum status
@@ -182,7 +182,7 @@ struct reading {
 	struct envelope *envelope; /* NULL before the first block */
 	struct snapshot_file *frames;
 	struct hash checksum;
-	bool has_ended;                    /* the last block was decrypted */
+	bool has_ended;                      /* the last block was decrypted */
 	uint8_t header[SNAPSHOT_HEADER_LEN]; /* what that block must hold */
 	uint8_t block[BLOCK_MAX];
 	uint8_t message[MESSAGE_MAX];

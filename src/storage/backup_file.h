@@ -73,7 +73,8 @@ MUST_CHECK enum status backup_file_put(struct zstd_file_writer **file,
  * Read a whole backup.
  * @param key NULL: verify only the checksum. Otherwise also the content.
  * @param sink NULL: none. It needs a key.
- * @return OK; ERR_NOT_OURS: the backup needs another key; as snapshot_file_read.
+ * @return OK; ERR_NOT_OURS: the backup needs another key; as
+ * snapshot_file_read.
  */
 MUST_CHECK enum status backup_file_read(const char *path,
     const struct envelope_key *key, struct snapshot_sink *sink,

@@ -111,7 +111,8 @@ read_fields(struct identity *out, char *at)
 	out->id = (uint32_t)number;
 	const char *digits = read_line(&at, "prefix");
 	const char *lost = read_line(&at, "lost");
-	snprintf(out->lost_vote_reason, sizeof out->lost_vote_reason, "%s", lost != NULL ? lost : "");
+	snprintf(out->lost_vote_reason, sizeof out->lost_vote_reason, "%s",
+	    lost != NULL ? lost : "");
 	return read_hex(out->cluster, PEER_CLUSTER_LEN, cluster) &&
 	    dname_parse(&out->zone, zone, strlen(zone), NULL) == OK &&
 	    apex_set_digits(&out->zone, digits != NULL ? digits : "") == OK;

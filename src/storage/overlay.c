@@ -1,5 +1,6 @@
 /*
- * An open-addressing hash table of the private names that the next slot has read or changed, layered over the store. Runs on the engine thread.
+ * An open-addressing hash table of the private names that the next slot has
+ * read or changed, layered over the store. Runs on the engine thread.
  */
 #include "storage/overlay.h"
 

@@ -89,7 +89,8 @@ peer_records_load(struct peer_records *out, const struct state_dir *dir,
 }
 
 void
-peer_records_save(const struct peer_records *records, const struct state_dir *dir)
+peer_records_save(const struct peer_records *records,
+    const struct state_dir *dir)
 {
 	uint8_t data[FILE_MAX];
 	char path[STATE_FILE_MAX];

@@ -1,5 +1,8 @@
 /*
- * The file <state>/memory: a record of what each other registrar has promised, their addresses, and when this registrar was last up to date. It is written periodically and not synced. It is only an additional check for lost state (paxos/handshake.c), so losing it is safe.
+ * The file <state>/memory: a record of what each other registrar has promised,
+ * their addresses, and when this registrar was last up to date. It is written
+ * periodically and not synced. It is only an additional check for lost state
+ * (paxos/handshake.c), so losing it is safe.
  *
  *	 0  8  when it was last up to date, ms since 1970
  *	 8  1  flags; 1: others said that this registrar was removed

@@ -52,7 +52,8 @@ adopt_fetched(const struct rebuild *rebuild, struct reason *reason)
 	state_dir_file(snapshot, rebuild->dir, "snapshot");
 	if (file_is_missing(fetched))
 		return OK;
-	enum status status = snapshot_file_read_header(&header, fetched, reason);
+	enum status status = snapshot_file_read_header(&header, fetched,
+	    reason);
 	if (status == OK)
 		status = journal_reset(&config, header.at.slot, &header.at.hash,
 		    reason);

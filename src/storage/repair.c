@@ -128,7 +128,8 @@ repair_journal(struct repairing *r, const char *fetched, struct reason *reason)
 	const bool may_vote = r->dir.identity.lost_vote_reason[0] == '\0';
 	struct snapshot_header header;
 
-	enum status status = snapshot_file_read_header(&header, fetched, reason);
+	enum status status = snapshot_file_read_header(&header, fetched,
+	    reason);
 	if (status != OK)
 		return status;
 	status = may_vote && r->repair->is_rolled_back ?

@@ -1,6 +1,7 @@
 /*
  * All versions of the cluster's secrets up to the applied state: version 0 from
- * its file, and the others from the records of model/secrets.h. Only the engine thread changes the table; any thread may read it.
+ * its file, and the others from the records of model/secrets.h. Only the engine
+ * thread changes the table; any thread may read it.
  */
 #ifndef STORAGE_SECRETS_TABLE_H
 #define STORAGE_SECRETS_TABLE_H

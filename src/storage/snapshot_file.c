@@ -61,7 +61,8 @@ file_make(const char *path, struct zstd_file_writer *writer,
 	file->writer = writer;
 	file->sink = sink;
 	snapshot_stream_init(&file->parser, &hash_ops_sodium,
-	    sink != NULL ? sink->state : NULL, &file->stream_arena, &file->frame_arena);
+	    sink != NULL ? sink->state : NULL, &file->stream_arena,
+	    &file->frame_arena);
 	return file;
 }
 
@@ -188,8 +189,8 @@ read_header(struct snapshot_header *out, uint8_t header[HEADER_LEN],
 	struct dname *zone = &out->zone;
 	struct hash hash;
 
-	enum status status = zstd_file_read_header(&file_ops_system, path, header,
-	    HEADER_LEN, reason);
+	enum status status = zstd_file_read_header(&file_ops_system, path,
+	    header, HEADER_LEN, reason);
 	if (status != OK && status != ERR_CORRUPT)
 		return status;
 	if (status != OK || memcmp(header, magic, MAGIC_LEN) != 0) {

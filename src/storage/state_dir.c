@@ -456,8 +456,8 @@ state_dir_mark_lost(const struct state_dir *dir, const char *why)
 	struct identity identity = dir->identity;
 	struct reason unused;
 
-	snprintf(identity.lost_vote_reason, sizeof identity.lost_vote_reason, "%.*s",
-	    (int)strcspn(why, "\n"), why);
+	snprintf(identity.lost_vote_reason, sizeof identity.lost_vote_reason,
+	    "%.*s", (int)strcspn(why, "\n"), why);
 	(void)!state_dir_set_identity(&marked, &identity, &unused);
 }
 

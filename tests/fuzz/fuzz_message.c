@@ -108,8 +108,9 @@ are_options_good(const uint8_t *data, size_t len)
 
 /* Find rules that OPT or TSIG break at this place. */
 static void
-look_at_meta(struct health_sample *sample, const uint8_t *data, size_t owner_len,
-    size_t fixed, unsigned section, bool is_last, unsigned *n_opt)
+look_at_meta(struct health_sample *sample, const uint8_t *data,
+    size_t owner_len, size_t fixed, unsigned section, bool is_last,
+    unsigned *n_opt)
 {
 	uint16_t type = u16_at(data, fixed);
 

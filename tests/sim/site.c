@@ -175,7 +175,8 @@ site_synced(struct world *world, struct site *site)
 	site->n_syncing = 0;
 	if (!site_burn(world, site) || !release_held(world, site, write_seq))
 		return;
-	struct paxos_event event = { .kind = PAXOS_PERSISTED, .write_seq = write_seq };
+	struct paxos_event event = { .kind = PAXOS_PERSISTED,
+		.write_seq = write_seq };
 	(void)site_feed(world, site, &event);
 }
 
@@ -196,7 +197,8 @@ save_now_and_then(struct world *world, struct site *site)
 	    world_random(world, SAVE_ONE_OF) != 0)
 		return;
 	zone_save(&site->store, &site->zone);
-	site->n_peer_records = paxos_peer_records(&site->px, site->peer_records);
+	site->n_peer_records = paxos_peer_records(&site->px,
+	    site->peer_records);
 }
 
 static bool

@@ -64,7 +64,7 @@ struct site {
 	struct paxos px;
 	uint8_t space[2][VALUE_MAX];
 	struct zone zone;
-	struct saved_zone store;                       /* durable */
+	struct saved_zone store;                                /* durable */
 	struct paxos_peer_record peer_records[PAXOS_PEERS_MAX]; /* durable */
 	size_t n_peer_records;
 	uint64_t first_slot; /* it keeps values from this slot on */

@@ -270,7 +270,8 @@ site_install_snapshot(struct world *world, struct site *site,
 	durable.registrar = site->id;
 	zone_restore(&site->zone, snapshot);
 	zone_save(&site->store, &site->zone);
-	site->n_peer_records = paxos_peer_records(&site->px, site->peer_records);
+	site->n_peer_records = paxos_peer_records(&site->px,
+	    site->peer_records);
 	site->first_slot = snapshot->at.slot + 1;
 	site->is_spoilt = false;
 	count(world, COUNT_CAUGHT_UP);

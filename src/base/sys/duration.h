@@ -14,8 +14,8 @@
 struct timeval duration_timeval(uint64_t ms);
 
 /*
- * Initialize a condition variable for deadlines from duration_deadline. It uses the
- * monotonic clock, so that setting the system clock back does not stall
+ * Initialize a condition variable for deadlines from duration_deadline. It uses
+ * the monotonic clock, so that setting the system clock back does not stall
  * waiters.
  */
 void duration_cond_init(pthread_cond_t *cond);

@@ -1,8 +1,8 @@
 /*
  * Work queues and their worker pools. There is one pool per priority, and one
- * mutex guards a pool and all its queues. Invariant: while a queue has waiting jobs but no running one, some worker is
- * idle and has been told about them. Code that might break this
- * calls keep_one_idle and signals `wake`.
+ * mutex guards a pool and all its queues. Invariant: while a queue has waiting
+ * jobs but no running one, some worker is idle and has been told about them.
+ * Code that might break this calls keep_one_idle and signals `wake`.
  */
 #include "base/sys/work_queue.h"
 
@@ -214,7 +214,8 @@ worker_main(void *arg)
 		if (queue == NULL && pool->n_workers == 1) {
 			pthread_cond_wait(&pool->wake, &pool->mutex);
 		} else if (now < until_ms) {
-			const struct timespec until = duration_deadline(until_ms - now);
+			const struct timespec until =
+			    duration_deadline(until_ms - now);
 			(void)pthread_cond_timedwait(&pool->wake, &pool->mutex,
 			    &until);
 		} else if (queue != NULL) {

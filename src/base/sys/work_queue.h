@@ -2,10 +2,11 @@
  * Work queues, and the pool of worker threads that serves them. Each class of
  * work has a queue; doc/architecture.md lists them.
  *
- * A queue runs one job at a time, so its jobs share data without locks, and a flood of jobs occupies only one worker. The pool starts another worker when a queue
- * has work and all workers are busy, so a job may block without delaying other
- * queues. Spare workers exit after two idle seconds. Serial dispatch queues and
- * the workqueues of Linux follow the same model.
+ * A queue runs one job at a time, so its jobs share data without locks, and a
+ * flood of jobs occupies only one worker. The pool starts another worker when a
+ * queue has work and all workers are busy, so a job may block without delaying
+ * other queues. Spare workers exit after two idle seconds. Serial dispatch
+ * queues and the workqueues of Linux follow the same model.
  *
  * Each job has an account: a number that says on whose behalf it runs, such as
  * the OCN of a carrier. A queue serves its accounts round-robin, and the jobs

@@ -13,9 +13,10 @@ snapshot_stream_init(struct snapshot_stream *parser,
     const struct hash_ops *hash, const struct snapshot_stream_sink *sink,
     struct arena *stream_arena, struct arena *frame_arena)
 {
-	*parser = (struct snapshot_stream){
-		.hash = hash, .sink = sink, .stream_arena = stream_arena, .frame_arena = frame_arena
-	};
+	*parser = (struct snapshot_stream){ .hash = hash,
+		.sink = sink,
+		.stream_arena = stream_arena,
+		.frame_arena = frame_arena };
 }
 
 uint8_t *

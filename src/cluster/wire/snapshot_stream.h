@@ -75,8 +75,8 @@ struct snapshot_stream {
 	const struct hash_ops *hash;
 	const struct snapshot_stream_sink *sink;
 	enum snapshot_phase phase;
-	struct arena *stream_arena;   /* ranges */
-	struct arena *frame_arena; /* reset at each frame */
+	struct arena *stream_arena; /* ranges */
+	struct arena *frame_arena;  /* reset at each frame */
 	struct snapshot_range *ranges;
 	size_t n_ranges;
 	size_t cap_ranges;
@@ -91,8 +91,8 @@ struct snapshot_stream {
 /*
  * Initialize a parser.
  * @param sink NULL: only verify.
- * @param stream_arena, frame_arena two empty arenas of the caller, which must outlive the
- * parser.
+ * @param stream_arena, frame_arena two empty arenas of the caller, which must
+ * outlive the parser.
  */
 void snapshot_stream_init(struct snapshot_stream *parser,
     const struct hash_ops *hash, const struct snapshot_stream_sink *sink,

@@ -206,8 +206,9 @@ begin_fetch(struct cluster *cluster, const struct engine_status *now)
 	enum status status = find_hash(cluster->service, pull.value, now,
 	    &state->fetch.hash);
 	if (status == OK)
-		status = peers_start_rpc(cluster->peers, state->registrar, PEER_PULL,
-		    (struct blob){ body, writer_len(&w) }, on_stream, cluster);
+		status = peers_start_rpc(cluster->peers, state->registrar,
+		    PEER_PULL, (struct blob){ body, writer_len(&w) }, on_stream,
+		    cluster);
 	else
 		reason_set(&reason, "this registrar cannot read that slot");
 	if (status != OK)

@@ -61,7 +61,8 @@ log_fetched(const char *state)
 
 	snprintf(path, sizeof path, "%s/snapshot.fetched", state);
 	(void)!snapshot_file_read_header(&header, path, &unused);
-	const struct log_field fields[] = { log_number("slot", header.at.slot) };
+	const struct log_field fields[] = { log_number("slot",
+	    header.at.slot) };
 	log_event(LOG_SNAPSHOT_RECEIVED, LOG_FIELDS(fields));
 }
 

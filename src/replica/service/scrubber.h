@@ -13,7 +13,8 @@
  *	keys        and the identity cannot be repaired, only reported
  *
  * The registrar remains a voter throughout: promises and accepted values are in
- * memory, and every new segment begins with them. The steps run in the trim job (replica/trim.h), because they change the same files.
+ * memory, and every new segment begins with them. The steps run in the trim job
+ * (replica/trim.h), because they change the same files.
  */
 #ifndef REPLICA_SERVICE_SCRUBBER_H
 #define REPLICA_SERVICE_SCRUBBER_H

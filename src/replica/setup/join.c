@@ -280,8 +280,8 @@ request_snapshot(void *arg, struct blob request, struct stream **out,
 
 	enum status status = joining->stream != NULL ?
 	    stream_send(joining->stream, PEER_PULL, request) :
-	    open_rpc(joining, joining->options->invitation.id, PEER_PULL, request,
-		reason);
+	    open_rpc(joining, joining->options->invitation.id, PEER_PULL,
+		request, reason);
 	*out = joining->stream;
 	return status;
 }

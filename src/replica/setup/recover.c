@@ -221,8 +221,8 @@ recover_as_sole_member(struct engine *engine, uint32_t bump,
  * opens. */
 static enum status
 continue_alone(struct engine_config config, const struct state_dir *dir,
-    const struct engine_status *old, uint32_t bump,
-    struct recovery *recovery, struct reason *reason)
+    const struct engine_status *old, uint32_t bump, struct recovery *recovery,
+    struct reason *reason)
 {
 	struct engine *engine = NULL;
 	struct engine_status now;
@@ -240,8 +240,7 @@ continue_alone(struct engine_config config, const struct state_dir *dir,
 	engine_status(engine, &now);
 	/* That value has raised the serial by the bump already. */
 	status = recover_as_sole_member(engine,
-	    now.serial == old->serial ? bump : 1, &recovery->n_removed,
-	    reason);
+	    now.serial == old->serial ? bump : 1, &recovery->n_removed, reason);
 	engine_close(engine);
 	return status;
 }
@@ -273,8 +272,7 @@ recover_alone(const struct conf *conf, const struct dname *zone,
 	if (status == OK)
 		status = advance(&config, &dir, known, &old, &bump, reason);
 	if (status == OK)
-		status = continue_alone(config, &dir, &old, bump, out,
-		    reason);
+		status = continue_alone(config, &dir, &old, bump, out, reason);
 	state_dir_close(&dir);
 	return status;
 }

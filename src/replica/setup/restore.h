@@ -19,7 +19,7 @@ struct restore_result {
 struct restore_options {
 	const char *path;               /* of the backup */
 	const struct envelope_key *key; /* that opens it */
-	bool are_others_lost; /* as confirmed by the operator */
+	bool are_others_lost;           /* as confirmed by the operator */
 	struct known_serials known;
 	/* Called for each name in the backup. */
 	void (*each)(void *arg, struct blob owner, const struct node *node);

@@ -37,8 +37,7 @@ slot_bump_size(const struct store_position *at,
 
 enum status
 slot_bump_store(struct snapshot_source source, const struct state_dir *dir,
-    const struct known_serials *known, uint32_t *bump,
-    struct reason *reason)
+    const struct known_serials *known, uint32_t *bump, struct reason *reason)
 {
 	char path[STATE_FILE_MAX];
 

@@ -4,11 +4,12 @@
  * seen later slots and serials, from the lost cluster or from an abandoned
  * recovery. None of those may be reused.
  *
- * The bump is at least SLOT_BUMP_MIN. It grows with the age of the state, and with how far any serial that the caller knows is ahead of ours. It is then rounded up
- * until the low 28 bits of the new slot equal those of the wall clock, counted
- * in SLOT_BUMP_TICK_MS. So two independent recoveries start 100 slots apart for
- * each second between them, whatever their initial states. A wrong clock merely
- * picks another of 2^28 starting points.
+ * The bump is at least SLOT_BUMP_MIN. It grows with the age of the state, and
+ * with how far any serial that the caller knows is ahead of ours. It is then
+ * rounded up until the low 28 bits of the new slot equal those of the wall
+ * clock, counted in SLOT_BUMP_TICK_MS. So two independent recoveries start 100
+ * slots apart for each second between them, whatever their initial states. A
+ * wrong clock merely picks another of 2^28 starting points.
  *
  * The bump stays below 2^31, because the serial increases by the same
  * amount (RFC 1982) and event feed clients send only 32 bits of a slot.
@@ -34,11 +35,11 @@ uint32_t slot_bump_size(const struct store_position *at,
     const struct known_serials *known, uint64_t now_ms);
 
 /*
- * Bump the slot number of a store that has no other writer. Its state is saved as
- * snapshot.fetched, so the next engine starts a new journal after it. The hash
- * is unchanged: the next changeset names the last old one as its predecessor,
- * and journal_reset preserves the retained changes and an accepted value. A
- * crash leaves either the old slot or the new one.
+ * Bump the slot number of a store that has no other writer. Its state is saved
+ * as snapshot.fetched, so the next engine starts a new journal after it. The
+ * hash is unchanged: the next changeset names the last old one as its
+ * predecessor, and journal_reset preserves the retained changes and an accepted
+ * value. A crash leaves either the old slot or the new one.
  * @param source only store, reply_cache and arg are set.
  * @param bump out: how far the caller must increase the serial.
  * @return OK: durable; as snapshot_save.

@@ -1,9 +1,10 @@
 /*
  * Appends records to the journal. The writes of a step form one record and one
- * write call. The high-water mark file (the "mark", see journal.h) gets a copy, and both files are synced in parallel,
- * which costs little more than one sync. If the mark reaches the disk first, it
- * holds the record that the journal lacks (J2 in doc/invariants.md). A record that is too long for
- * the mark, or that starts a segment, is synced before the mark names it.
+ * write call. The high-water mark file (the "mark", see journal.h) gets a copy,
+ * and both files are synced in parallel, which costs little more than one sync.
+ * If the mark reaches the disk first, it holds the record that the journal
+ * lacks (J2 in doc/invariants.md). A record that is too long for the mark, or
+ * that starts a segment, is synced before the mark names it.
  *
  * struct journal changes only once a record is durable. An append that hits a
  * full disk therefore leaves the journal unchanged, and the next one overwrites
@@ -25,7 +26,7 @@ static_assert((int)PAXOS_WRITES_MAX < (int)RECORD_ENTRIES_MAX,
 struct append {
 	const struct entry *entries;
 	unsigned n;
-	size_t len;        /* of the record, bytes */
+	size_t len;            /* of the record, bytes */
 	bool is_journal_start; /* it restarts the journal */
 	struct segment segment;
 	int fd;             /* of that segment */

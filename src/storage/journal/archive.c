@@ -2,8 +2,8 @@
  * Archives old segments. They are compressed into journal/archive/, oldest
  * first. Readers decompress them into temporary files, and startup restores
  * those that it must replay. A live segment is deleted only once its archived
- * copy is durable, so a crash never leaves a gap (J6 in doc/invariants.md). The file header of an archived
- * file is a copy of the segment's header.
+ * copy is durable, so a crash never leaves a gap (J6 in doc/invariants.md). The
+ * file header of an archived file is a copy of the segment's header.
  */
 #include "storage/journal/internal.h"
 

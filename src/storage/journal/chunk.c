@@ -149,9 +149,9 @@ chunks_remove_orphans(struct journal *journal)
 }
 
 /*
- * If a chunk's header is corrupt, infer its slots from the name of the preceding
- * chunk. A wrong guess is safe: the content then does not match, and counts as
- * corrupt.
+ * If a chunk's header is corrupt, infer its slots from the name of the
+ * preceding chunk. A wrong guess is safe: the content then does not match, and
+ * counts as corrupt.
  */
 static enum status
 infer_slots(const struct journal *journal, struct chunk *chunk,
@@ -235,7 +235,8 @@ chunk_write(const struct journal *journal, struct chunk *chunk,
 	    "journal/chunks", reason);
 	if (status == OK)
 		status = zstd_file_create(&file, journal->config.files,
-		    chunk_path(path, journal, chunk->last), CHUNK_HEADER_LEN, reason);
+		    chunk_path(path, journal, chunk->last), CHUNK_HEADER_LEN,
+		    reason);
 	if (status != OK)
 		return status;
 	for (size_t i = 0; i < chunk->n && status == OK; i++) {

@@ -38,7 +38,7 @@ struct segment {
 	uint64_t after_slot;
 	struct hash checksum;   /* of its header */
 	struct hash previous;   /* checksum of the previous header */
-	bool is_journal_start;      /* the journal begins here; ignore older ones */
+	bool is_journal_start;  /* the journal begins here; ignore older ones */
 	uint64_t zstd_file_len; /* bytes in the archive; 0: not archived */
 };
 

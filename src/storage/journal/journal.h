@@ -129,8 +129,8 @@ MUST_CHECK enum status journal_preview(const struct journal_config *config,
  * store's. UINT64_MAX: replay nothing.
  * @param replay NULL: replay nothing.
  * @return OK; ERR_NOT_FOUND: no journal; ERR_STATE_LOST, ERR_CORRUPT: this
- * registrar must not vote, and nothing was changed; ERR_NEWER; ERR_NOT_OURS: the
- * journal of another registrar; ERR_IO; ERR_FULL, ERR_BUSY: retry when disk
+ * registrar must not vote, and nothing was changed; ERR_NEWER; ERR_NOT_OURS:
+ * the journal of another registrar; ERR_IO; ERR_FULL, ERR_BUSY: retry when disk
  * space or a file descriptor is available; what `replay` returned. With reason.
  */
 MUST_CHECK enum status journal_open(struct journal **out,
@@ -258,7 +258,8 @@ bool journal_segment_end(struct journal *journal, uint32_t number,
 
 /*
  * Delete a corrupt segment and all older ones. A durable snapshot must cover
- * their slots (J6 in doc/invariants.md). Call it on the same thread as journal_archive.
+ * their slots (J6 in doc/invariants.md). Call it on the same thread as
+ * journal_archive.
  * @return OK; ERR_NOT_FOUND: retry once the next segment has ended and the
  * slots are known to be chosen; as journal_archive.
  */

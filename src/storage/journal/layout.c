@@ -82,9 +82,9 @@ header_encode(uint8_t *out, struct header *header, const struct hash_ops *hash)
 	write_u64(&w, state->incarnation);
 	write_ballot(&w, state->promised);
 	write_u32(&w,
-	    state->is_accepted       ? HEADER_ACCEPTED :
+	    state->is_accepted           ? HEADER_ACCEPTED :
 		header->is_journal_start ? HEADER_JOURNAL_START :
-				       0);
+					   0);
 	write_u64(&w, state->applied_slot);
 	write_hash(&w, &state->applied_hash);
 	if (state->is_accepted) {

@@ -1,7 +1,8 @@
 /*
  * The journal's bytes on the disk. All numbers are in network order.
  *
- * Header: the state of the journal at one point. Every segment and both halves of the mark (the high-water mark file, see journal.h) begin with one.
+ * Header: the state of the journal at one point. Every segment and both halves
+ * of the mark (the high-water mark file, see journal.h) begin with one.
  *
  *	   0   8  "e164djnl" in a segment, "e164dmrk" in the mark
  *	   8   4  format version, 2

@@ -1,9 +1,10 @@
 /*
- * The mark is a small file that holds the high-water mark: it names the last record that the journal must contain, so that
- * recovery can tell lost records from a torn write. Its two halves are written
- * alternately, by the parity of the record's sequence number: if a write is
- * torn, the other half still names the previous record. A half may hold a copy
- * of its record, and may then reach the disk before the journal does (J2 in doc/invariants.md).
+ * The mark is a small file that holds the high-water mark: it names the last
+ * record that the journal must contain, so that recovery can tell lost records
+ * from a torn write. Its two halves are written alternately, by the parity of
+ * the record's sequence number: if a write is torn, the other half still names
+ * the previous record. A half may hold a copy of its record, and may then reach
+ * the disk before the journal does (J2 in doc/invariants.md).
  */
 #include "storage/journal/internal.h"
 

@@ -1,7 +1,7 @@
 /*
  * Preserves the old slots when the slot number jumps ahead
- * (replica/setup/slot_bump.h). Segments cannot contain a gap, so their slots are
- * copied into chunks before the journal restarts. Until that restart,
+ * (replica/setup/slot_bump.h). Segments cannot contain a gap, so their slots
+ * are copied into chunks before the journal restarts. Until that restart,
  * journal_open deletes these chunks, so a crash needs no repair. An accepted
  * but undecided value is renumbered to follow the gap. Runs before the engine
  * starts.

@@ -248,8 +248,8 @@ zstd_file_finish(struct zstd_file_writer *file, const void *header,
 /* --- reading */
 
 enum status
-zstd_file_read_header(const struct file_ops *files, const char *path, void *header,
-    size_t len, struct reason *reason)
+zstd_file_read_header(const struct file_ops *files, const char *path,
+    void *header, size_t len, struct reason *reason)
 {
 	uint8_t wanted[SKIP_LEN];
 	uint8_t skip[SKIP_LEN];

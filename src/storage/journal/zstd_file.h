@@ -37,7 +37,8 @@ MUST_CHECK enum status zstd_file_write(struct zstd_file_writer *file,
     const void *data, size_t len, struct reason *reason);
 
 /*
- * Write the header, sync the file and rename it into place. Always frees `file`.
+ * Write the header, sync the file and rename it into place. Always frees
+ * `file`.
  * @param len out: size of the file.
  * @return OK: durable; ERR_IO, ERR_FULL, ERR_BUSY with reason: it is removed.
  */

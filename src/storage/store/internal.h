@@ -167,8 +167,8 @@ struct store {
 
 /*
  * Create the directory, or check that it is a store, and lock it.
- * @return OK; ERR_NOT_OURS, ERR_NEWER, ERR_LOCKED, ERR_IO, ERR_FULL with reason:
- * nothing was changed.
+ * @return OK; ERR_NOT_OURS, ERR_NEWER, ERR_LOCKED, ERR_IO, ERR_FULL with
+ * reason: nothing was changed.
  */
 MUST_CHECK enum status directory_open(struct store *store,
     struct reason *reason);

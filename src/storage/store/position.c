@@ -1,6 +1,7 @@
 /*
- * Encodes the position record, which says how far the store has applied the log (slot, time, serial, hash, digest), and maintains
- * the checksum of all nodes that is stored with it.
+ * Encodes the position record, which says how far the store has applied the log
+ * (slot, time, serial, hash, digest), and maintains the checksum of all nodes
+ * that is stored with it.
  */
 #include "storage/store/internal.h"
 

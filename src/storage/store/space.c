@@ -1,8 +1,9 @@
 /*
- * Makes Berkeley DB's writes block while the disk is full. Berkeley DB cannot survive a failed write, so the process would have to exit. Blocking is harmless:
- * queries are answered from memory, and no changes are decided without disk
- * space. A call that runs out of space or file descriptors is therefore retried
- * until it succeeds.
+ * Makes Berkeley DB's writes block while the disk is full. Berkeley DB cannot
+ * survive a failed write, so the process would have to exit. Blocking is
+ * harmless: queries are answered from memory, and no changes are decided
+ * without disk space. A call that runs out of space or file descriptors is
+ * therefore retried until it succeeds.
  */
 #include "storage/store/internal.h"
 #include "base/sys/duration.h"

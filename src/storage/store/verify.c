@@ -1,5 +1,6 @@
 /*
- * Verifies the checksum of every page in the database files. Berkeley DB checks it only when it reads a page into its cache, and panics on a mismatch, so we
+ * Verifies the checksum of every page in the database files. Berkeley DB checks
+ * it only when it reads a page into its cache, and panics on a mismatch, so we
  * read the files ourselves. The layout of a version 9 page (dbinc/db_page.h,
  * db/db_conv.c), in host byte order:
  *

@@ -82,11 +82,11 @@ peers_start_rpc__pull__all_received(void **state)
 	peer_ends_open(ends, 2);
 	ends[1].serve = give_pieces;
 	peer_ends_meet(ends, 2);
-	assert_int_equal(peers_start_rpc(ends[0].peers, 3, PEER_PULL, BLOB("all"),
-			     receive_all, &seen),
+	assert_int_equal(peers_start_rpc(ends[0].peers, 3, PEER_PULL,
+			     BLOB("all"), receive_all, &seen),
 	    ERR_NOT_FOUND);
-	assert_int_equal(peers_start_rpc(ends[0].peers, 2, PEER_PULL, BLOB("all"),
-			     receive_all, &seen),
+	assert_int_equal(peers_start_rpc(ends[0].peers, 2, PEER_PULL,
+			     BLOB("all"), receive_all, &seen),
 	    OK);
 	peer_end_wait(&ends[0], &seen.n_done, 1);
 	assert_int_equal(seen.opened, OK);
@@ -147,8 +147,8 @@ peers_close__serving__ends(void **state)
 	peer_ends_open(ends, 2);
 	ends[1].serve = give_for_ever;
 	peer_ends_meet(ends, 2);
-	assert_int_equal(peers_start_rpc(ends[0].peers, 2, PEER_PULL, BLOB("all"),
-			     receive_nothing, &seen),
+	assert_int_equal(peers_start_rpc(ends[0].peers, 2, PEER_PULL,
+			     BLOB("all"), receive_nothing, &seen),
 	    OK);
 	peer_end_wait(&ends[0], &seen.n_done, 1);
 	assert_int_equal(peers_send(ends[1].peers, 1, PEER_PAXOS, BLOB("x"),
@@ -175,8 +175,8 @@ peers_close__calling__ends(void **state)
 	peer_ends_open(ends, 2);
 	ends[1].serve = give_for_ever;
 	peer_ends_meet(ends, 2);
-	assert_int_equal(peers_start_rpc(ends[0].peers, 2, PEER_PULL, BLOB("all"),
-			     receive_all, &seen),
+	assert_int_equal(peers_start_rpc(ends[0].peers, 2, PEER_PULL,
+			     BLOB("all"), receive_all, &seen),
 	    OK);
 	peer_end_wait(&ends[1], &ends[1].n_begun, 1);
 	peer_end_stop(&ends[0]);
@@ -222,8 +222,8 @@ peers_start_rpc__too_many__busy(void **state)
 		    OK);
 		peer_end_wait(&ends[1], &ends[1].n_begun, i + 1);
 	}
-	assert_int_equal(peers_start_rpc(ends[0].peers, 2, PEER_PULL, BLOB("all"),
-			     receive_all, &seen[PEERS_RPCS_MAX]),
+	assert_int_equal(peers_start_rpc(ends[0].peers, 2, PEER_PULL,
+			     BLOB("all"), receive_all, &seen[PEERS_RPCS_MAX]),
 	    ERR_BUSY);
 	struct peer_self self = { .tls = &ends[0].tls, .registrar = 1 };
 	memcpy(self.cluster, peer_end_cluster, sizeof self.cluster);

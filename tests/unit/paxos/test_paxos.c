@@ -134,8 +134,9 @@ static enum status
 persisted(struct story *story, uint64_t write_seq)
 {
 	return step(story, "persisted",
-	    &(struct paxos_event){
-		.kind = PAXOS_PERSISTED, .now_ms = 3000, .write_seq = write_seq });
+	    &(struct paxos_event){ .kind = PAXOS_PERSISTED,
+		.now_ms = 3000,
+		.write_seq = write_seq });
 }
 
 static enum status
@@ -433,8 +434,8 @@ paxos_step__crash_anywhere__chosen_never_changes(void **state)
 		assert_true(chosen[i] >= 'a' && chosen[i] <= 'z');
 }
 
-/* Rule: a caller that skips START, or feeds an unknown sequence number, ends the
- * process. */
+/* Rule: a caller that skips START, or feeds an unknown sequence number, ends
+ * the process. */
 static void
 expect_abort(void (*run)(void))
 {

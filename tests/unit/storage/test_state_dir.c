@@ -437,7 +437,8 @@ state_dir_mark_lost__opened_again__noted(void **state)
 	state_dir_mark_lost(&opened, "others remember more");
 	state_dir_close(&opened);
 	assert_int_equal(state_dir_open(&opened, path, "r1", &reason), OK);
-	assert_string_equal(opened.identity.lost_vote_reason, "others remember more");
+	assert_string_equal(opened.identity.lost_vote_reason,
+	    "others remember more");
 	state_dir_close(&opened);
 }
 

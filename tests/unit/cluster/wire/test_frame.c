@@ -118,8 +118,8 @@ greeting_read__hostile_version__refused(void **state)
 static void
 refusal_read__each__as_told(void **state)
 {
-	static const enum status told[] = { ERR_NOT_OURS, ERR_REFUSED, ERR_NEWER,
-		ERR_BUSY };
+	static const enum status told[] = { ERR_NOT_OURS, ERR_REFUSED,
+		ERR_NEWER, ERR_BUSY };
 
 	(void)state;
 	for (size_t i = 0; i < sizeof told / sizeof told[0]; i++) {
