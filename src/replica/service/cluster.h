@@ -5,8 +5,8 @@
  *	engine thread    cluster_send, cluster_forward, ... --> peers
  *	peers' thread    messages that arrive --> engine_task --> engine thread
  *	stream threads   changesets that this registrar fetches --> engine_task
- *	                 changesets and snapshots that others fetch, and registrars
- *	                 that join (cluster_serve.c)
+ *	                 changesets and snapshots that others fetch, and
+ *	                 registrars that join (cluster_serve.c)
  */
 #ifndef REPLICA_SERVICE_CLUSTER_H
 #define REPLICA_SERVICE_CLUSTER_H
