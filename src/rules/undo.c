@@ -41,8 +41,8 @@ struct undone {
 	bool is_changed;                       /* in the slot */
 	bool is_changed_since;
 	bool is_changed_twice; /* by several requests of the slot */
-	struct blob
-	    authorization; /* if that transaction ported it (model/event.def) */
+	/* how that transaction ported it, if it did (model/event.def) */
+	struct blob authorization;
 	enum { STAYS, REVERTED, RELEASED } fate;
 };
 

@@ -99,8 +99,8 @@ struct write_set {
 	size_t n_buckets; /* a power of two */
 	size_t n_names;
 	struct write_set_name *names;
-	uint32_t
-	    pool_prefix_mask; /* bit n: a pool may have a prefix of n digits */
+	/* bit n: a pool may have a prefix of n digits */
+	uint32_t pool_prefix_mask;
 	struct write_set_pool
 	    pools[TN_DIGITS_MAX + 1]; /* by digits of the prefix */
 	/* a '*' name that is empty in the view got records */

@@ -6,7 +6,7 @@
  * version, the candidate, by copy-on-write: it copies the nodes on the path to
  * each change and shares the others with the previous version.
  *
- *	version -> digit node: three digits a level       digit_node.h
+ *	version -> digit node: three digits a level     digit_node.h
  *	               |-- child nodes: more digits below
  *	               |-- data of names at 1, 2 and 3 digits, and of '*'
  *	               |   below them
