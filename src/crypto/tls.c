@@ -436,12 +436,14 @@ choose_protocol(SSL *ssl, const unsigned char **out, unsigned char *out_len,
 bool
 tls_limit_groups(SSL_CTX *ssl)
 {
+	/* not const: OpenSSL's macros cast that away */
 #if OPENSSL_VERSION_NUMBER >= 0x30500000L
-	return SSL_CTX_set1_groups_list(ssl, "X25519MLKEM768:X25519:P-256") ==
-	    1;
+	char groups[] = "X25519MLKEM768:X25519:P-256";
 #else
-	return SSL_CTX_set1_groups_list(ssl, "X25519:P-256") == 1;
+	char groups[] = "X25519:P-256";
 #endif
+
+	return SSL_CTX_set1_groups_list(ssl, groups) == 1;
 }
 
 /* @return false: no memory. */
@@ -458,7 +460,8 @@ set_up(struct context *context)
 		SSL_CTX_set_cert_verify_callback(ssl, accept_any_certificate,
 		    NULL);
 		/* or an attacker could present a key that is slow to verify */
-		if (SSL_CTX_set1_client_sigalgs_list(ssl, "ECDSA+SHA256") != 1)
+		char algorithms[] = "ECDSA+SHA256";
+		if (SSL_CTX_set1_client_sigalgs_list(ssl, algorithms) != 1)
 			return false;
 	}
 	/* this function returns 0 for success, unlike the others */
