@@ -217,7 +217,7 @@ class Alone(unittest.TestCase):
                   "expr": target["expr"].replace("$__rate_interval", "1m")}
                  for panel in panels["panels"] for target in panel["targets"]]
         path = pathlib.Path(bed.scratch(), "rules.yml")
-        path.write_text(json.dumps({"clusters": [{"name": "a", "rules": rules}]}))
+        path.write_text(json.dumps({"groups": [{"name": "a", "rules": rules}]}))
         promtool("check", "rules", path)
         known = {series.partition("{")[0] for series in samples(self.scrape())}
         self.assertEqual(set(re.findall(r"e164d_\w+", alerts + str(rules)))

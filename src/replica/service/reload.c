@@ -101,7 +101,7 @@ check_name(const struct conf *now, const struct conf *loaded,
 	    strcmp(now->state, loaded->state) != 0)
 		return OK;
 	reason_set(reason,
-	    "%s is the state of registrar '%s', the configuration says '%s'",
+	    "%s is the state of registrar '%s', not of '%s'",
 	    now->state, now->registrar, loaded->registrar);
 	return ERR_NOT_OURS;
 }
