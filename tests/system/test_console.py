@@ -28,7 +28,7 @@ class Screens(ConsoleTest):
                 ("answer", "(201) 555-0123", "First Telephone", "In use",
                  "noc@first.example", "Hackensack", "+1 201 555 0000 – 9999"),
                 ("aging", "001 201 555 0199", "Aging", "It rests until"),
-                ("free", "sip:+12015566001@host1", "carrier can take it"),
+                ("free", "sip:+12015566001@host1", "company can take it"),
                 ("wrong", "555-0105", "This is not a whole number"),
                 ("letters", "4.930555123E9", "Write it without letters"),
                 ("zero", "+49 030 555123", "whether the 0 belongs"),
@@ -103,7 +103,7 @@ class Screens(ConsoleTest):
         self.assertEqual(page.run("localStorage.length + sessionStorage.length"
                                   " + document.cookie.length"), 0)
         page.run("setTimeout(() => document.querySelector('.me .plain').click())")
-        page.sees("Who serves this number?", "For telephone carriers")
+        page.sees("Who serves this number?", "For carriers")
         self.assertIsNone(self.call("registry", "m.me"))
 
     # --- a carrier

@@ -418,10 +418,10 @@ class Signed(unittest.TestCase):
         said = self.remote("other.key", "show", number).stdout
         self.assertRegex(said, r'"aging-until=20\d\d-\d\d-\d\d"\n$')
         done = self.remote(mine, "allocate", number, expect=1)
-        self.assertIn("rests", done.stderr)
+        self.assertIn("is aging", done.stderr)
         self.remote(mine, "reinstate", number, expect=1)
         self.assertEqual(self.remote("other.key", "reinstate", number).stdout,
-                         f"{spelled(number)} is restored\n")
+                         f"{spelled(number)} is reinstated\n")
         self.assertIn("ocn=5678", self.remote("other.key", "show",
                                               number).stdout)
         self.remote("other.key", "release", number)
@@ -542,7 +542,7 @@ class Signed(unittest.TestCase):
         update_bed.nsupdate(self.registrar, ["update add x 60 TXT x"], bad)
         with open(self.registrar.log) as log:
             self.assertRegex(log.read(), "event=update-unverified .*"
-                             "cause=bad-signature reason=\"BADSIG")
+                             "error=bad-signature reason=\"BADSIG")
         with open(bad, "w") as out:
             out.write("nothing\n")
         done = self.remote("bad.key", "show", NUMBER, expect=1)

@@ -186,7 +186,7 @@ class Unit(unittest.TestCase):
                 os.makedirs(os.path.join(root, name))
             for name, line in (("passwd", f"e164d:x:{os.getuid()}:"
                                 f"{os.getgid()}::/:/bin/false\n"),
-                               ("cluster", f"e164d:x:{os.getgid()}:\n")):
+                               ("group", f"e164d:x:{os.getgid()}:\n")):
                 if word == "tmpfiles":
                     with open(os.path.join(root, "etc", name), "w") as out:
                         out.write(line)
