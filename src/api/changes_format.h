@@ -10,7 +10,7 @@
  *	16  4  serial after the slot
  *	20  1  channel
  *	21  2  RCODE
- *	23  2  cause
+ *	23  2  error code
  *	25     actor (model/request.h)
  *	    4  number of names, and for each of them:
  *	       1  length of the owner, and the owner

@@ -21,7 +21,7 @@ struct control;
  * Bind the socket with mode 0600 and listen on it. Makes its directory if that
  * is missing, and replaces a socket that no process listens on.
  * @param out to be given to control_stop.
- * @param settings, service must outlive it.
+ * @param conf, service must outlive it.
  * @return OK; ERR_LOCKED if another process listens there; ERR_EXISTS if the
  * path is not a socket; ERR_IO. All but OK come with a reason.
  */

@@ -155,7 +155,7 @@ compare_node(struct comparison *comparison, const struct lookup *lookup,
 	struct blob ocn;
 	struct blob holder;
 
-	/* a aging name was released already */
+	/* an aging name was released already */
 	if (node->rrsets.len == 0 ||
 	    (comparison->importer->is_deleting &&
 		attribute_in(node->rrsets, ATTRIBUTE_AGING_UNTIL, &holder)))

@@ -221,7 +221,7 @@ make_nsec(struct proof *proof, struct blob owner)
 		    &types) };
 }
 
-/* @param spot without its TTL. */
+/* @param placement without its TTL. */
 static void
 put_nsec(struct proof *proof, struct placement placement, struct blob owner)
 {

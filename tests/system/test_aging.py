@@ -135,5 +135,5 @@ class Leaders(unittest.TestCase):
         for one in cluster.members:
             one.ctl("clock", "accept")
         leader.stop()
-        bed.until("all are free", lambda: other.status()["aging"] == 0)
+        bed.until("aging has ended", lambda: other.status()["aging"] == 0)
         self.assertEqual(other.status()["numbers"], 0)

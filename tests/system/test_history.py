@@ -25,7 +25,7 @@ NUMBER = "12015550000"
 
 
 @bed.slow
-class Past(unittest.TestCase):
+class History(unittest.TestCase):
     """One after the other, on one cluster. r3 and a secondary know only the time
     before the first segment was full."""
 

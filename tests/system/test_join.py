@@ -114,7 +114,7 @@ class Broken(Case):
         self.assertLess(sum(line.passed), 10000)
         self.check_good(new)
 
-    def test_copy_damaged(self):
+    def test_snapshot_corrupt(self):
         """What came can no longer be read: it comes again."""
         line = relay.Relay(self.first.peer_port)
         new, invitation = self.invite(line)
@@ -312,7 +312,7 @@ class Pulls(unittest.TestCase):
         self.assertEqual(self.pull(self.first, peer_bed.BACKWARDS, last + 1),
                          ([], self.BUSY))
 
-    def test_rest_of_a_state(self):
+    def test_resumed_snapshot(self):
         """From whom has got as far, and keeps what changed since."""
         last = self.first.status()["slot_applied"]
         self.assertEqual(self.pull(

@@ -103,7 +103,7 @@ class Keep(unittest.TestCase):
         one.stop()
         self.assertEqual(files_with(one.state, "FORMERLY"), set())
 
-        # The copy and the archive have data that are deleted only now.
+        # The snapshot and the archive have data deleted only now.
         self.start(one)
         last = self.assign(one, range(1, 1000, 2), "X", "--delete")
         before = one.status()

@@ -340,8 +340,8 @@ class Hostile(Base):
 
 
 class Known(unittest.TestCase):
-    def test_signer_has_a_place(self):
-        """Half messages from many networks take all places but some: a client
+    def test_signer_has_a_slot(self):
+        """Half messages from many networks fill all slots but some: a client
         that has signed a message is served."""
         registrar = bed.Registrar(extra="threads: 1\ntcp: {clients: 64}\n")
         registrar.init("--ns", "ns1=127.0.0.1")

@@ -187,9 +187,9 @@ class Transfers(unittest.TestCase):
             connection.close()
 
     @bed.slow
-    def test_more_stalled_than_places(self):
+    def test_more_stalled_than_slots(self):
         """They may take nothing for a minute, but not while somebody else
-        waits for a place."""
+        waits for a connection slot."""
         self.registrar.write_config("tcp:\n  write: 60s\n")
         self.registrar.ctl("reload")
         self.fill(20000)
@@ -204,7 +204,7 @@ class Transfers(unittest.TestCase):
     @bed.slow
     def test_many_quick_ones_are_no_crowd(self):
         """Who pauses is not disconnected because hundreds ask whether there is
-        anything new: they need no place."""
+        anything new: they need no connection slot."""
         self.registrar.write_config("tcp:\n  write: 60s\n")
         self.registrar.ctl("reload")
         self.fill(20000)

@@ -1,4 +1,4 @@
-"""Undo: changes are taken back, as `e164ctl undo` and nsupdate ask for it."""
+"""Undo: changes are reverted, as `e164ctl undo` and nsupdate ask for it."""
 
 import os
 import re

@@ -66,7 +66,7 @@ struct http_exchange {
 void exchange_init(struct http_exchange *exchange);
 void exchange_fini(struct http_exchange *exchange);
 
-/* The head is complete. From now on the request has REQUEST_S seconds. */
+/* The head is complete. The request now has WEB_REQUEST_S seconds. */
 void exchange_begin(struct http_exchange *exchange);
 
 /* More of the request's body has come; then all of it. */

@@ -67,7 +67,7 @@ struct tls {
  * Wait until a call can be retried.
  * @param fd socket of the session.
  * @param stop a descriptor that becomes readable to cancel the wait; -1: none.
- * @param turn what the call returned.
+ * @param result what the call returned.
  * @param deadline_ms of clock_mono_ms.
  * @return OK: retry the call, or continue after TLS_DONE; ERR_CLOSED (the
  * session is over, or `stop` is readable), ERR_TIMED_OUT, ERR_IO.

@@ -1,5 +1,5 @@
 /*
- * control/changes_format: what the call `changes` tells about a request.
+ * api/changes_format: what the call `changes` tells about a request.
  */
 #include "unit/unit.h"
 
@@ -48,7 +48,7 @@ owner(const char *bytes)
 	return (struct blob){ (const uint8_t *)bytes, strlen(bytes) };
 }
 
-/* One part with a number, whois data and a secret. */
+/* One transaction with a number, whois data and a secret. */
 static struct transaction
 transaction(void)
 {

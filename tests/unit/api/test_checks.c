@@ -1,5 +1,5 @@
 /*
- * health/checks: the conditions that a system test cannot bring about soon.
+ * api/checks: the conditions that a system test cannot bring about soon.
  */
 #include "unit/unit.h"
 

@@ -358,7 +358,7 @@ lookup_answer__names__a_finding_each(void **state)
 
 /* An offer uses no slot if the state has its records. */
 static void
-take_request__offer_is_there__answered_without_slot(void **state)
+on_request__offer_is_there__answered_without_slot(void **state)
 {
 	struct scene *scene = *state;
 	struct client *client = come_in(scene);
@@ -377,7 +377,7 @@ take_request__offer_is_there__answered_without_slot(void **state)
 
 /* A request that is no offer always gets a slot. */
 static void
-take_request__no_offer__submitted(void **state)
+on_request__no_offer__submitted(void **state)
 {
 	struct scene *scene = *state;
 	struct client *client = come_in(scene);
@@ -393,7 +393,7 @@ take_request__no_offer__submitted(void **state)
 /* The engine decides an offer of new records, and one that cannot be compared
  * with the state. */
 static void
-take_request__offer_is_not_there__submitted(void **state)
+on_request__offer_is_not_there__submitted(void **state)
 {
 	struct scene *scene = *state;
 	struct client *client = come_in(scene);
@@ -408,7 +408,7 @@ take_request__offer_is_not_there__submitted(void **state)
 /* An offer is not compared with the state while requests are in flight, as they
  * may change it. */
 static void
-take_request__offer_behind_a_request__submitted(void **state)
+on_request__offer_behind_a_request__submitted(void **state)
 {
 	struct scene *scene = *state;
 	struct client *client = come_in(scene);
@@ -427,7 +427,7 @@ take_request__offer_behind_a_request__submitted(void **state)
 /* After a request that changed nothing, an offer waits until it can be compared
  * with the state. */
 static void
-take_request__offer_after_no_change__waits(void **state)
+on_request__offer_after_no_change__waits(void **state)
 {
 	struct scene *scene = *state;
 	struct client *client = come_in(scene);
@@ -468,7 +468,7 @@ session_close__with_requests_on_their_way__waited_for(void **state)
 
 /* A malformed request is refused with a reason. The connection stays usable. */
 static void
-take_request__malformed__said(void **state)
+on_request__malformed__said(void **state)
 {
 	static const uint8_t bytes[] = { 1, 2, 3 };
 	struct scene *scene = *state;
@@ -490,7 +490,7 @@ take_request__malformed__said(void **state)
 
 /* Bytes that are not a frame get one error, then the connection ends. */
 static void
-take_frame__not_the_protocol__closed(void **state)
+on_frame__not_the_protocol__closed(void **state)
 {
 	static const struct {
 		const char *bytes;
@@ -760,14 +760,14 @@ main(void)
 		TEST(session_submit__several__answers_by_tag),
 		TEST(session_submit__too_many__not_read),
 		TEST(session_close__with_requests_on_their_way__waited_for),
-		TEST(take_request__malformed__said),
-		TEST(take_request__offer_is_there__answered_without_slot),
+		TEST(on_request__malformed__said),
+		TEST(on_request__offer_is_there__answered_without_slot),
 		TEST(lookup_answer__names__a_finding_each),
-		TEST(take_request__no_offer__submitted),
-		TEST(take_request__offer_is_not_there__submitted),
-		TEST(take_request__offer_behind_a_request__submitted),
-		TEST(take_request__offer_after_no_change__waits),
-		TEST(take_frame__not_the_protocol__closed),
+		TEST(on_request__no_offer__submitted),
+		TEST(on_request__offer_is_not_there__submitted),
+		TEST(on_request__offer_behind_a_request__submitted),
+		TEST(on_request__offer_after_no_change__waits),
+		TEST(on_frame__not_the_protocol__closed),
 		TEST(session_call__bad_arguments__refused),
 		TEST(job__no_version__busy),
 		TEST(call_key_add__new_key__request_and_file),

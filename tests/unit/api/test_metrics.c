@@ -1,6 +1,5 @@
 /*
- * health/metrics, health/metrics_message, base/histogram: the text, and its way
- * to e164-web.
+ * api/metrics: the text, and its way to e164-web.
  */
 #include "unit/unit.h"
 

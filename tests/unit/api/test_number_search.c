@@ -1,5 +1,5 @@
 /*
- * control/number_search: a search ends when its client is gone.
+ * api/number_search: a search ends when its client is gone.
  */
 #include "unit/unit.h"
 

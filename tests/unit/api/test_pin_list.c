@@ -1,5 +1,5 @@
 /*
- * control/pin_list: numbers with a short PIN, and their holders.
+ * api/pin_list: numbers with a short PIN, and their holders.
  */
 #include "unit/unit.h"
 

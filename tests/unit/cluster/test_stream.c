@@ -1,6 +1,6 @@
 /*
- * cluster/stream, cluster/stream_threads: calls between registrars, which have
- * connections and threads of their own.
+ * cluster/stream: RPCs between registrars, which have connections and threads
+ * of their own.
  */
 #include "unit/unit.h"
 

@@ -1,5 +1,5 @@
 /*
- * sec/key_file: key files in the form of tsig-keygen are written and read.
+ * crypto/key_file: key files in the form of tsig-keygen are written and read.
  */
 #include "unit/unit.h"
 

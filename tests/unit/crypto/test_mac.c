@@ -1,5 +1,5 @@
 /*
- * sec/mac: HMAC of OpenSSL, with test vectors of RFC 4231 and RFC 2202.
+ * crypto/crypto: HMAC of OpenSSL, with test vectors of RFC 4231 and RFC 2202.
  */
 #include "unit/unit.h"
 

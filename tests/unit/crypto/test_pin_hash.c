@@ -1,5 +1,5 @@
 /*
- * sec/pin_hash: verifiers of PINs, and ids of port codes.
+ * crypto/pin_hash: verifiers of PINs, and ids of port codes.
  */
 #include "unit/unit.h"
 

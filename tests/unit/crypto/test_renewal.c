@@ -1,5 +1,6 @@
 /*
- * sec/renewal: who can read renewed secrets, and what old versions still open.
+ * crypto/renewal: who can read renewed secrets, and what old versions still
+ * open.
  */
 #include "unit/unit.h"
 

@@ -1,5 +1,5 @@
 /*
- * sec/seal: the file of secrets, and encrypted TSIG secrets.
+ * crypto/seal: the file of secrets, and encrypted TSIG secrets.
  */
 #include "unit/unit.h"
 

@@ -1,5 +1,5 @@
 /*
- * sec/tls: the key of a registrar, and sessions between two of them.
+ * crypto/tls: the key of a registrar, and sessions between two of them.
  */
 #include "unit/unit.h"
 

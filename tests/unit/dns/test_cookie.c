@@ -1,5 +1,5 @@
 /*
- * dns/cookie, sec/cookie_keys: the examples of RFC 9018, times, and keys.
+ * dns/cookie, crypto/seal: the examples of RFC 9018, times, and keys.
  */
 #include "unit/unit.h"
 

@@ -1,5 +1,5 @@
 /*
- * e164/e164_name: number and owner bytes.
+ * dns/name: number and owner bytes.
  */
 #include "unit/unit.h"
 

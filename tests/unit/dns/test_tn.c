@@ -1,5 +1,5 @@
 /*
- * e164/tn: numbers of 1 to 15 digits as one value.
+ * dns/tn: numbers of 1 to 15 digits as one value.
  */
 #include "unit/unit.h"
 

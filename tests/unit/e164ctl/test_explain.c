@@ -1,5 +1,5 @@
 /*
- * Ids of events (base/sys/log.def) and causes (model/error_code.def), which
+ * Ids of events (base/sys/log.def) and errors (model/error_code.def), which
  * `e164ctl explain` and the manual list together.
  */
 #include "unit/unit.h"

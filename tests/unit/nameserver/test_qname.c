@@ -1,5 +1,5 @@
 /*
- * query/qname: names ready for look-up.
+ * nameserver/qname: names ready for look-up.
  */
 #include "unit/unit.h"
 

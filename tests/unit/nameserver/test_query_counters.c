@@ -1,5 +1,5 @@
 /*
- * query/query_counters: which counters a message increases.
+ * nameserver/query_counters: which counters a message increases.
  */
 #include "unit/unit.h"
 

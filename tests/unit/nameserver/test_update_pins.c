@@ -1,5 +1,5 @@
 /*
- * update/pins: no PIN and no key stays in a request in clear text.
+ * nameserver/update_pins: no PIN and no key stays in a request in clear text.
  */
 #include "unit/unit.h"
 

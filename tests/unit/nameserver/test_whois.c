@@ -1,6 +1,6 @@
 /*
- * query/whois: the whois data of a number or its block, and the holder: the
- * number's own ocn=, else that of the innermost explicit block around it.
+ * nameserver/whois: the whois data of a number or its block, and the holder:
+ * the number's own ocn=, else that of the innermost explicit block around it.
  */
 #include "unit/unit.h"
 

@@ -355,7 +355,7 @@ submit_and_fini(struct engine *engine, struct submission *submission)
 	arena_fini(&submission->arena);
 }
 
-/* Let released numbers be free at once: aging=0 at 1201._pool. */
+/* Make released numbers available at once: aging=0 at 1201._pool. */
 static void
 open_pool_without_aging(struct engine *engine)
 {
@@ -371,7 +371,7 @@ open_pool_without_aging(struct engine *engine)
 	submit_and_fini(engine, &submission);
 }
 
-/* Rule: when a number is free again, its whois data go, whether or not the
+/* Rule: when a number stops aging, its whois data go, whether or not the
  * store has written them yet. */
 static void
 engine_run__number_released__whois_data_gone(void **state)

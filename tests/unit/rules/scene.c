@@ -436,7 +436,7 @@ scene_delete(struct scene *scene, const char *name, uint16_t type,
 }
 
 static void
-find_use(void *arg, const char *ocn, struct carrier_usage *out)
+find_usage(void *arg, const char *ocn, struct carrier_usage *out)
 {
 	require(strlen(ocn) == OCN_LEN);
 	*out = *(const struct carrier_usage *)arg;
@@ -538,7 +538,8 @@ scene_send(struct scene *scene)
 		    .changeset = read_history,
 		    .find_slots = find_slots },
 		.reply_cache = scene->reply_cache,
-		.quotas = { &scene->use, scene->is_used ? find_use : NULL },
+		.quotas = { &scene->usage,
+		    scene->has_usage ? find_usage : NULL },
 		.registrars = &registrars };
 
 	for (size_t i = 0; i < scene->fake.n; i++) {

@@ -35,8 +35,8 @@ struct scene {
 	struct request request;
 	uint64_t now_ms; /* slot time of the next request */
 	struct reply_cache_view reply_cache;
-	struct carrier_usage use; /* of every carrier; applies if is_used */
-	bool is_used;
+	struct carrier_usage usage; /* of every carrier; applies if has_usage */
+	bool has_usage;
 	struct request_rr prereqs[SCENE_LINES_MAX];
 	struct request_rr changes[SCENE_LINES_MAX];
 	struct pin_result pin_results[REQUEST_PIN_RESULTS_MAX];

@@ -151,14 +151,14 @@ quota__memory_used_up__nothing_more(void **state)
 {
 	struct scene *scene = *state;
 
-	scene->is_used = true;
-	scene->use = (struct carrier_usage){ .image_bytes = 80 * MIB,
+	scene->has_usage = true;
+	scene->usage = (struct carrier_usage){ .image_bytes = 80 * MIB,
 		.image_free = 20 * MIB,
 		.image_max = 100 * MIB,
 		.disk_free = MIB };
 	scene_add_txt(scene, "7.2.1", "ocn=1510");
 	scene_done(scene);
-	scene->use.image_bytes++;
+	scene->usage.image_bytes++;
 	scene_add_txt(scene, "8.2.1", "ocn=1510");
 	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
 	scene_add_txt(scene, "3.2.1", "x-more=1");
@@ -183,8 +183,8 @@ quota__disk_used_up__no_more_whois_data(void **state)
 {
 	struct scene *scene = *state;
 
-	scene->is_used = true;
-	scene->use = (struct carrier_usage){ .image_free = 100 * MIB,
+	scene->has_usage = true;
+	scene->usage = (struct carrier_usage){ .image_free = 100 * MIB,
 		.image_max = 100 * MIB,
 		.disk_bytes = 25 * MIB + 1,
 		.disk_free = 100 * MIB };
@@ -202,12 +202,12 @@ quota__much_history__has_to_wait(void **state)
 {
 	struct scene *scene = *state;
 
-	scene->is_used = true;
-	scene->use = (struct carrier_usage){ .disk_free = 160 * MIB,
+	scene->has_usage = true;
+	scene->usage = (struct carrier_usage){ .disk_free = 160 * MIB,
 		.history_bytes = 10 * MIB };
 	scene_add_txt(scene, "3.2.1", "cnam=A");
 	scene_done(scene);
-	scene->use.history_bytes++;
+	scene->usage.history_bytes++;
 	scene_add_txt(scene, "3.2.1", "cnam=B");
 	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
 	scene_delete_name(scene, "3.2.1.w");
@@ -232,21 +232,21 @@ quota__given_by_the_authority__counts(void **state)
 	scene_add_txt(scene, "1510._ocn", "quota=90");
 	scene_done(scene);
 	scene_as(scene, "1510");
-	scene->is_used = true;
-	scene->use = (struct carrier_usage){ .image_bytes = 89 * MIB,
+	scene->has_usage = true;
+	scene->usage = (struct carrier_usage){ .image_bytes = 89 * MIB,
 		.image_free = MIB,
 		.image_max = 100 * MIB };
 	scene_add_txt(scene, "7.2.1", "ocn=1510");
 	scene_done(scene);
-	scene->use.image_bytes = 91 * MIB;
+	scene->usage.image_bytes = 91 * MIB;
 	scene_add_txt(scene, "8.2.1", "ocn=1510");
 	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
 	scene_as_authority(scene);
 	scene_add_txt(scene, "1510._ocn", "quota=5");
 	scene_done(scene);
 	scene_as(scene, "1510");
-	scene->use.image_bytes = 6 * MIB;
-	scene->use.image_free = 90 * MIB;
+	scene->usage.image_bytes = 6 * MIB;
+	scene->usage.image_free = 90 * MIB;
 	scene_add_txt(scene, "8.2.1", "ocn=1510");
 	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
 	/* no delete of the carrier removes it */
@@ -263,8 +263,8 @@ use_up(struct scene *scene)
 	scene_add_txt(scene, "12._pool", "aging=45");
 	scene_done(scene);
 	scene_as(scene, "1510");
-	scene->is_used = true;
-	scene->use = (struct carrier_usage){ .image_bytes = 81 * MIB,
+	scene->has_usage = true;
+	scene->usage = (struct carrier_usage){ .image_bytes = 81 * MIB,
 		.image_free = 19 * MIB,
 		.image_max = 100 * MIB,
 		.disk_free = MIB };
@@ -308,7 +308,7 @@ quota__used_twice__nothing_replaced(void **state)
 	struct scene *scene = *state;
 
 	use_up(scene);
-	scene->use.image_free = 10 * MIB;
+	scene->usage.image_free = 10 * MIB;
 	scene_add_txt(scene, "3.2.1", "cnam=EMCA");
 	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
 	scene_delete_type(scene, "3.2.1", TYPE_NAPTR);
@@ -339,12 +339,12 @@ account__port_code__giver_pays_until_it_is_used(void **state)
 	scene_set_code(scene, "1.5.2.1", 77, 3600);
 	scene_done(scene);
 	assert_account(scene, "1.5.2.1._pin._registry", "1510");
-	scene->is_used = true;
-	scene->use = (struct carrier_usage){ .disk_bytes = MIB,
+	scene->has_usage = true;
+	scene->usage = (struct carrier_usage){ .disk_bytes = MIB,
 		.disk_free = MIB };
 	scene_set_code(scene, "2.5.2.1", 77, 3600);
 	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
-	scene->is_used = false;
+	scene->has_usage = false;
 	scene_as(scene, "5678");
 	scene_code(scene, "1.5.2.1", 77);
 	scene_add_txt(scene, "1.5.2.1", "ocn=5678");

@@ -1,5 +1,5 @@
 /*
- * state/backup_file, sec/envelope: a backup hides its content, and whoever
+ * storage/backup_file, crypto/envelope: a backup hides its content, and whoever
  * lacks the public key cannot change it unnoticed.
  */
 #include "unit/replica/home.h"

@@ -1,5 +1,6 @@
 /*
- * state/overlay: the private names that a candidate state has read or changed.
+ * storage/overlay: the private names that a candidate state has read or
+ * changed.
  */
 #include "unit/unit.h"
 

@@ -1,5 +1,5 @@
 /*
- * state/signing_table: each version of the image has its own signing clock.
+ * storage/signing_table: each version of the image has its own signing clock.
  */
 #include "unit/unit.h"
 

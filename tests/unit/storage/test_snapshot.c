@@ -1,6 +1,6 @@
 /*
- * state/snapshot_send, state/snapshot_file: the fetch of a snapshot breaks off
- * after each frame and goes on in another process, while changes go on.
+ * storage/snapshot_send, storage/snapshot_file: the fetch of a snapshot breaks
+ * off after each frame and goes on in another process, while changes go on.
  */
 #include "unit/replica/home.h"
 

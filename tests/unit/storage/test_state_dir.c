@@ -1,6 +1,6 @@
 /*
- * state/state_dir: a directory that belongs to another program or registrar, is
- * locked, corrupt, or has another format is refused and not changed.
+ * storage/state_dir: a directory that belongs to another program or registrar,
+ * is locked, corrupt, or has another format is refused and not changed.
  */
 #include "unit/unit.h"
 

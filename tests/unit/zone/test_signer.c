@@ -1,5 +1,5 @@
 /*
- * dnssec/signer with its cache, and sec/sign behind it.
+ * zone/signer with its cache, and crypto/sign behind it.
  */
 #include "unit/unit.h"
 

@@ -1,5 +1,5 @@
 /*
- * sys/fd_exhaustion: what the log says when no clients can be accepted.
+ * base/sys/fd_exhaustion: what the log says when no clients can be accepted.
  */
 #include "unit/unit.h"
 

@@ -1,5 +1,5 @@
 /*
- * sys/file: whole reads and writes, replaced files, errors in words.
+ * base/sys/file: whole reads and writes, replaced files, errors in words.
  */
 #include "unit/unit.h"
 

@@ -1,6 +1,7 @@
 /*
- * sys/log, sys/log_line, sys/log_limit: what a line of the log looks like, how
- * many of them a client can trigger, and what happens when nobody reads them.
+ * base/sys/log, base/sys/log_line, base/sys/log_limit: what a line of the log
+ * looks like, how many of them a client can trigger, and what happens when
+ * nobody reads them.
  */
 #include "unit/unit.h"
 

@@ -1,5 +1,5 @@
 /*
- * sys/parallel_sync: syncing two files at the same time.
+ * base/sys/parallel_sync: syncing two files at the same time.
  */
 #include "unit/unit.h"
 

@@ -1,5 +1,5 @@
 /*
- * sys/priority: when a thread may interrupt all others.
+ * base/sys/thread: when a thread may interrupt all others.
  */
 #include "unit/unit.h"
 

@@ -1,5 +1,5 @@
 /*
- * sys/work_queue: the order of jobs, and the workers that run them.
+ * base/sys/work_queue: the order of jobs, and the workers that run them.
  */
 #include "unit/unit.h"
 

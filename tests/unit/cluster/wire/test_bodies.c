@@ -1,7 +1,7 @@
 /*
- * peer/forward, peer/pull, peer/join: bodies of frames, doc/peer-protocol.md.
- * Each reads back as what was written; nothing shorter, longer or out of its
- * range is accepted.
+ * cluster/wire/forward, cluster/wire/pull, cluster/wire/join: bodies of frames,
+ * doc/peer-protocol.md. Each reads back as what was written; nothing shorter,
+ * longer or out of its range is accepted.
  */
 #include "unit/unit.h"
 

@@ -1,6 +1,6 @@
 /*
- * peer/frame, peer/greeting: what comes first on a connection, and in front of
- * everything; doc/peer-protocol.md.
+ * cluster/wire/frame, cluster/wire/greeting: what comes first on a connection,
+ * and in front of everything; doc/peer-protocol.md.
  */
 #include "unit/unit.h"
 

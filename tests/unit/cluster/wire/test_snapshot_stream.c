@@ -1,6 +1,6 @@
 /*
- * peer/whole: ranges that show different slots become one state, and what does
- * not fit together is refused.
+ * cluster/wire/snapshot_stream: ranges that show different slots become one
+ * state, and what does not fit together is refused.
  */
 #include "unit/unit.h"
 

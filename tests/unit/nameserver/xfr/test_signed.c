@@ -1,5 +1,5 @@
 /*
- * xfr/signed, xfr/earlier: transfers of a signed zone, as a strict secondary
+ * nameserver/xfr/signed: transfers of a signed zone, as a strict secondary
  * receives them. A hash stands for the signature; tests/system/test_dnssec.py
  * has real ones checked.
  */

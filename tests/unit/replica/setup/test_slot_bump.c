@@ -1,4 +1,4 @@
-/* setup/bump: no slot number is used twice. */
+/* replica/setup/slot_bump: no slot number is used twice. */
 #include "unit/unit.h"
 
 #include "replica/setup/slot_bump.h"

@@ -1,7 +1,7 @@
 /*
- * journal/spare: how many bytes the next segment will still take. While it is
- * being made, its bytes must not count twice, as taken and as wanted: a
- * registrar on a small disk would refuse changes.
+ * storage/journal/segment: how many bytes the next segment will still take.
+ * While it is being made, its bytes must not count twice, as taken and as
+ * wanted: a registrar on a small disk would refuse changes.
  */
 #include "unit/unit.h"
 

@@ -1370,7 +1370,7 @@ store_close__disk_full__valid_afterwards(void **state)
 
 enum { MANY = 8000, CHANGING = 16, STRIDE = MANY / CHANGING };
 
-/* Receives a copy, and changes some names after each piece. */
+/* Receives a snapshot, and changes some names after each piece. */
 struct dump {
 	struct fixture *f;
 	struct store_fill *fill; /* NULL: none */
