@@ -84,14 +84,14 @@ class Descriptors(unittest.TestCase):
             control.append(socket.socket(socket.AF_UNIX))
             control[-1].connect(registrar.directory + "/control.sock")
         # whichever handler comes too late says so
-        bed.until("no descriptors", lambda: "event=descriptors " in
+        bed.until("no descriptors", lambda: "event=fd-exhausted " in
                   registrar.log_text(), log=registrar.log)
         bed.until("a second without spinning", lambda: is_calm(
             registrar.child.pid), log=registrar.log)
         self.assertEqual(wire.gist(wire.ask_udp(
             registrar.address, wire.query(bed.ZONE, "SOA")))[0],
             wire.NOERROR)
-        told = re.findall(r'event=descriptors .* handler="([^"]*)"',
+        told = re.findall(r'event=fd-exhausted .* listener="([^"]*)"',
                           registrar.log_text())
         self.assertEqual(sorted(told), sorted(set(told)), "said again")
         for one in clients + control:

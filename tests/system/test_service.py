@@ -222,8 +222,8 @@ class Unit(unittest.TestCase):
         """A life of a registrar uses no call that the unit forbids."""
         allowed = set()
         for line in self.lines("SystemCallFilter"):
-            for cluster in line.lstrip("~").split():
-                names = self.cluster(cluster)
+            for group in line.lstrip("~").split():
+                names = self.group(group)
                 allowed = allowed - names if line[0] == "~" else \
                     allowed | names
         self.assertIn("openat", allowed)
@@ -253,7 +253,7 @@ class Unit(unittest.TestCase):
             r"m(?:map|protect)\([^\n]*PROT_WRITE\|PROT_EXEC", self.trace),
             [])
 
-    def cluster(self, name):
+    def group(self, name):
         if not name.startswith("@"):
             return {name}
         done = bed.run([bed.tool("systemd-analyze"), "--no-pager",
@@ -262,7 +262,7 @@ class Unit(unittest.TestCase):
         for line in done.stdout.splitlines()[1:]:
             word = line.strip()
             if word.startswith("@"):
-                found |= self.cluster(word)
+                found |= self.group(word)
             elif word and not word.startswith("#"):
                 found.add(word)
         return found
