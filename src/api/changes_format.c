@@ -84,7 +84,7 @@ signing_in_words(struct arena *arena, struct blob records)
 	    "%s%s%s%s%s%sclock %s", keys[0], keys[1],
 	    signing.is_emergency ? "hurried, " : "",
 	    signing.done != 0 ? "new key has signed all, " : "",
-	    signing.is_leaving ? "leaving, " : "",
+	    signing.is_going_insecure ? "leaving, " : "",
 	    signing.none != 0 ? "no DS, " : "",
 	    time_format(clock,
 		(uint64_t)signing.clock * SIGNING_TICK_S * 1000));

@@ -447,8 +447,8 @@ check_dnssec(const struct health_sample *f, struct reason *text)
 					     0);
 		return expires_soon ? HEALTH_CRITICAL : HEALTH_WARNING;
 	}
-	if (signing->n_keys < 2 || signing->done == 0 || signing->is_leaving ||
-	    signing->keys[1].seen != 0)
+	if (signing->n_keys < 2 || signing->done == 0 ||
+	    signing->is_going_insecure || signing->keys[1].seen != 0)
 		return HEALTH_OK;
 	reason_set(text,
 	    "the rollover waits for the new DS at the parent: see 'e164ctl "

@@ -107,7 +107,7 @@ set_steps(struct json_message *out, const struct signing *signing)
 	const struct signing_key *key = &signing->keys[signing->n_keys - 1];
 	const bool is_rolling = signing->n_keys == 2;
 
-	if (signing->is_leaving) {
+	if (signing->is_going_insecure) {
 		set_next(out, rollover_signing_ends(signing),
 		    "keys and signatures go");
 		if (signing->none == 0)
@@ -224,10 +224,10 @@ describe(struct json_message *out, struct service *service)
 	message_set_text(out, "zone",
 	    dname_format(zone, sizeof zone, &status.apex));
 	message_set_text(out, "state",
-	    signing->n_keys == 0     ? "unsigned" :
-		signing->is_leaving  ? "leaving" :
-		signing->n_keys == 2 ? "rolling" :
-				       "signed");
+	    signing->n_keys == 0           ? "unsigned" :
+		signing->is_going_insecure ? "leaving" :
+		signing->n_keys == 2       ? "rolling" :
+					     "signed");
 	message_set_list(out, "keys");
 	message_set_list(out, "warnings");
 	set_stats(out, &now);

@@ -115,7 +115,7 @@ session_close(struct tls_session *session)
 
 /* Translate the result of a call that did not succeed. */
 static enum tls_result
-turn_of(struct tls_session *session, int rc)
+result_of(struct tls_session *session, int rc)
 {
 	switch (SSL_get_error(ssl_of(session), rc)) {
 	case SSL_ERROR_WANT_READ:
@@ -135,7 +135,7 @@ session_handshake(struct tls_session *session)
 {
 	ERR_clear_error();
 	int rc = SSL_do_handshake(ssl_of(session));
-	return rc == 1 ? TLS_DONE : turn_of(session, rc);
+	return rc == 1 ? TLS_DONE : result_of(session, rc);
 }
 
 static enum tls_result
@@ -143,7 +143,7 @@ session_read(struct tls_session *session, void *data, size_t cap, size_t *got)
 {
 	ERR_clear_error();
 	int rc = SSL_read_ex(ssl_of(session), data, cap, got);
-	return rc == 1 ? TLS_DONE : turn_of(session, rc);
+	return rc == 1 ? TLS_DONE : result_of(session, rc);
 }
 
 static enum tls_result
@@ -152,7 +152,7 @@ session_write(struct tls_session *session, const void *data, size_t len,
 {
 	ERR_clear_error();
 	int rc = SSL_write_ex(ssl_of(session), data, len, put);
-	return rc == 1 ? TLS_DONE : turn_of(session, rc);
+	return rc == 1 ? TLS_DONE : result_of(session, rc);
 }
 
 static bool

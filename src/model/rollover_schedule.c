@@ -46,7 +46,8 @@ rollover_key(const struct signing *signing, uint32_t turn)
 const struct signing_key *
 rollover_parent_key(const struct signing *signing)
 {
-	for (unsigned i = signing->n_keys; i > 0 && !signing->is_leaving; i--) {
+	for (unsigned i = signing->n_keys; i > 0 && !signing->is_going_insecure;
+	     i--) {
 		if (signing->keys[i - 1].ready <= signing->clock)
 			return &signing->keys[i - 1];
 	}
@@ -170,9 +171,9 @@ enable(struct signing *signing, const struct signing_key *key, uint32_t now)
 		add_key(signing, key, wait_begins(now) + SIGNING_SPREAD);
 		return NULL;
 	}
-	if (!signing->is_leaving)
+	if (!signing->is_going_insecure)
 		return "the zone is signed already";
-	signing->is_leaving = false;
+	signing->is_going_insecure = false;
 	signing->none = 0;
 	/* the parent may have deleted the DS */
 	for (unsigned i = 0; i < signing->n_keys; i++)
@@ -220,7 +221,7 @@ ds_seen(struct signing *signing, uint32_t now)
 static const char *
 ds_none(struct signing *signing, uint32_t now)
 {
-	if (!signing->is_leaving)
+	if (!signing->is_going_insecure)
 		return "the zone is to stay signed: run 'e164ctl dnssec "
 		       "disable' first";
 	if (signing->none == 0)
@@ -261,12 +262,13 @@ execute(struct signing *signing, const struct signing_command *command,
 		return enable(signing, &command->key, now);
 	case SIGNING_ROLL:
 	case SIGNING_ROLL_NOW:
-		return signing->is_leaving ? leaving :
-					     roll(signing, command, now);
+		return signing->is_going_insecure ? leaving :
+						    roll(signing, command, now);
 	case SIGNING_DS_SEEN:
-		return signing->is_leaving ? leaving : ds_seen(signing, now);
+		return signing->is_going_insecure ? leaving :
+						    ds_seen(signing, now);
 	case SIGNING_DISABLE:
-		signing->is_leaving = true;
+		signing->is_going_insecure = true;
 		return NULL;
 	case SIGNING_DS_NONE:
 		return ds_none(signing, now);
@@ -284,7 +286,8 @@ has_same_key_sets(const struct signing *a, const struct signing *b)
 	const struct signing_key *of_a = rollover_parent_key(a);
 	const struct signing_key *of_b = rollover_parent_key(b);
 
-	return a->n_keys == b->n_keys && a->is_leaving == b->is_leaving &&
+	return a->n_keys == b->n_keys &&
+	    a->is_going_insecure == b->is_going_insecure &&
 	    (of_a != NULL && of_b != NULL ? of_a->tag == of_b->tag :
 					    of_a == of_b);
 }

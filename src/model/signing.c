@@ -9,7 +9,7 @@
 
 enum {
 	LAYOUT = 2,
-	FLAG_LEAVING = 1,
+	FLAG_GOING_INSECURE = 1,
 	FLAG_EMERGENCY = 2,
 	HEAD_LEN = 18,
 	COMMAND_HEAD_LEN = 5,
@@ -91,7 +91,7 @@ signing_read(struct signing *out, struct blob rrsets)
 	struct reader r = reader_make(rdata.data, rdata.len);
 	uint8_t layout = read_u8(&r);
 	uint8_t flags = read_u8(&r);
-	read.is_leaving = (flags & FLAG_LEAVING) != 0;
+	read.is_going_insecure = (flags & FLAG_GOING_INSECURE) != 0;
 	read.is_emergency = (flags & FLAG_EMERGENCY) != 0;
 	read.clock = read_u32(&r);
 	read.none = read_u32(&r);
@@ -100,7 +100,7 @@ signing_read(struct signing *out, struct blob rrsets)
 	while (reader_left(&r) > 0 && read.n_keys < SIGNING_KEYS_MAX)
 		key_read(&r, &read.keys[read.n_keys++]);
 	if (!reader_done(&r) || layout != LAYOUT || read.n_keys == 0 ||
-	    flags > (FLAG_LEAVING | FLAG_EMERGENCY))
+	    flags > (FLAG_GOING_INSECURE | FLAG_EMERGENCY))
 		return false;
 	*out = read;
 	return true;
@@ -115,7 +115,7 @@ signing_encode(struct arena *arena, const struct signing *signing)
 	require(signing->n_keys > 0 && signing->n_keys <= SIGNING_KEYS_MAX);
 	write_u8(&w, LAYOUT);
 	write_u8(&w,
-	    (uint8_t)((signing->is_leaving ? FLAG_LEAVING : 0) |
+	    (uint8_t)((signing->is_going_insecure ? FLAG_GOING_INSECURE : 0) |
 		(signing->is_emergency ? FLAG_EMERGENCY : 0)));
 	write_u32(&w, signing->clock);
 	write_u32(&w, signing->none);

@@ -78,11 +78,11 @@ struct signing_key {
 };
 
 struct signing {
-	unsigned n_keys;   /* 0: the zone is not signed; 2: a rollover */
-	bool is_leaving;   /* CDS asks the parent to delete the DS */
-	bool is_emergency; /* all names move to the new key at once */
-	uint32_t clock;    /* never ahead of the time of the slot that set it */
-	uint32_t none;     /* when the parent withdrew the DS; 0: not yet */
+	unsigned n_keys;        /* 0: the zone is not signed; 2: a rollover */
+	bool is_going_insecure; /* CDS asks the parent to delete the DS */
+	bool is_emergency;      /* all names move to the new key at once */
+	uint32_t clock; /* never ahead of the time of the slot that set it */
+	uint32_t none;  /* when the parent withdrew the DS; 0: not yet */
 	/* when the new key signed the last name; 0: not yet */
 	uint32_t done;
 	/* of the signatures of DNSKEY, CDS and CDNSKEY; seconds since 1970 */

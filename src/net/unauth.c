@@ -89,8 +89,10 @@ unauth_table_may_handshake(struct unauth_table *unauth_table,
 	if (handshakes->second != now_ms / 1000)
 		*handshakes = (struct unauth_handshakes){ .second = now_ms /
 			    1000 };
-	const bool is_modest = *of_site < factor * UNAUTH_SITE_HANDSHAKES;
-	if (handshakes->n >= factor * UNAUTH_HANDSHAKES * (is_modest ? 2 : 1))
+	const bool is_below_site_limit = *of_site <
+	    factor * UNAUTH_SITE_HANDSHAKES;
+	if (handshakes->n >=
+	    factor * UNAUTH_HANDSHAKES * (is_below_site_limit ? 2 : 1))
 		return false;
 	handshakes->n++;
 	(*of_site)++;

@@ -27,7 +27,7 @@ enum unauth_class {
 	UNAUTH_SPEAKING, /* has sent something */
 	UNAUTH_EXPECTED, /* the same, from the address of a registrar, or from
 	                 * that of a known client (net/clients.h) */
-	UNAUTH_LEAVING,  /* still reading the last answers, or a refusal */
+	UNAUTH_CLOSING,  /* still reading the last answers, or a refusal */
 	UNAUTH_CLASSES
 };
 

@@ -119,7 +119,7 @@ aging_cancel(struct validation *validation, struct write_set_name *name)
 	write_set_decode(&validation->write_set, saved);
 	name->sets = saved->sets;
 	name->is_written = true;
-	name->aged = saved->before.rrsets;
+	name->before_release = saved->before.rrsets;
 	saved->sets = NULL;
 	saved->is_written = true;
 	mark_old(name);

@@ -392,8 +392,8 @@ check_port(struct validation *validation, struct write_set_name *name,
 	if (status != OK)
 		return status;
 	/* the port of the enclosing block is checked separately */
-	bool goes_along = name->aged.len == 0 && holder_same(&before, loser) &&
-	    !holder_same(&now, loser) &&
+	bool goes_along = name->before_release.len == 0 &&
+	    holder_same(&before, loser) && !holder_same(&now, loser) &&
 	    validation_acts_for(validation, now.ocn);
 	if (!goes_along &&
 	    validation_pin_result(validation, name->owner) == NULL)

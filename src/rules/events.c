@@ -576,7 +576,7 @@ prepare(struct write_set *write_set, struct write_set_name *name)
 	if (!can_be_held(class) || !attribute_now(name, ATTRIBUTE_OCN, &ocn))
 		return OK;
 	/* an aging name that gets an ocn= comes from its last holder */
-	return find_aged(&name->aged, write_set, name);
+	return find_aged(&name->before_release, write_set, name);
 }
 
 static enum status
@@ -679,7 +679,7 @@ events_collect(struct validation *validation)
 		/* keep only the encoded records, as the other registrars see
 		 * them */
 		name->is_decoded = false;
-		name->aged.len = 0;
+		name->before_release.len = 0;
 		if (!blob_equal(name->before.rrsets, name->now.rrsets))
 			changed[n++] = name;
 	}

@@ -14,8 +14,9 @@ bool
 attribute_before(const struct write_set_name *name, enum attribute_id id,
     struct blob *value)
 {
-	return attribute_in(name->aged.len > 0 ? name->aged :
-						 name->before.rrsets,
+	return attribute_in(name->before_release.len > 0 ?
+		name->before_release :
+		name->before.rrsets,
 	    id, value);
 }
 

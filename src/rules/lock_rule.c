@@ -51,7 +51,8 @@ has_lock(struct blob rrsets, const char *wanted)
 static struct blob
 records_of(const struct write_set_name *name)
 {
-	return name->aged.len > 0 ? name->aged : name->before.rrsets;
+	return name->before_release.len > 0 ? name->before_release :
+					      name->before.rrsets;
 }
 
 enum status
@@ -203,7 +204,8 @@ lock_rule_check(struct validation *validation)
 bool
 lock_rule_is_port_locked(const struct write_set_name *number)
 {
-	return number->aged.len == 0 && has_lock(number->before.rrsets, "port");
+	return number->before_release.len == 0 &&
+	    has_lock(number->before.rrsets, "port");
 }
 
 bool

@@ -276,7 +276,7 @@ quota_rule_apply(struct validation *validation)
 		struct growth *growth = is_whois ? &private : &public;
 		growth->bytes += (int64_t)len - (int64_t)data_len_before(name);
 		growth->is_added = growth->is_added || is_added ||
-		    name->aged.len > 0;
+		    name->before_release.len > 0;
 		if (is_added)
 			growth->at = name->change;
 	}

@@ -118,7 +118,7 @@ publish_keys(struct validation *validation, const struct signing *signing)
 			status = put(validation, apex, TYPE_CDNSKEY, dnskey,
 			    sizeof dnskey);
 	}
-	if (status != OK || !signing->is_leaving)
+	if (status != OK || !signing->is_going_insecure)
 		return status;
 	status = put(validation, apex, TYPE_CDS, no_ds, sizeof no_ds);
 	return status != OK ?
@@ -126,26 +126,26 @@ publish_keys(struct validation *validation, const struct signing *signing)
 	    put(validation, apex, TYPE_CDNSKEY, no_key, sizeof no_key);
 }
 
-/* Execute the request's order, and replace it with the new signing state. */
+/* Execute the request's command, and replace it with the new signing state. */
 static enum status
-execute_order(struct validation *validation, struct write_set_name *name,
+execute_command(struct validation *validation, struct write_set_name *name,
     struct signing *signing)
 {
 	const struct request_rr *rr = &validation->request->changes[0];
-	struct signing_command order;
+	struct signing_command command;
 	struct reason reason;
 
 	if (validation->request->n_changes != 1 || rr->rclass != CLASS_IN ||
 	    rr->type != TYPE_SIGNING_COMMAND ||
-	    !signing_command_read(&order, rr->rdata))
+	    !signing_command_read(&command, rr->rdata))
 		return validation_refuse(validation, name->change,
 		    ERROR_CODE_DNSSEC,
 		    "only 'e164ctl dnssec' changes the keys of the zone");
-	if (rollover_apply(signing, &order,
+	if (rollover_apply(signing, &command,
 		signing_tick_at(validation->env->now_ms), &reason) != OK)
 		return validation_refuse(validation, 0, ERROR_CODE_DNSSEC, "%s",
 		    reason.text);
-	enum status status = order.verb == SIGNING_ENABLE ?
+	enum status status = command.verb == SIGNING_ENABLE ?
 	    check_own_cuts(validation) :
 	    OK;
 	if (status != OK)
@@ -191,7 +191,7 @@ signing_rule_apply(struct validation *validation)
 	if (!signing_read(&signing, name->before.rrsets))
 		return ERR_CORRUPT; /* the semantic check rules this out */
 	if (name->is_targeted)
-		status = execute_order(validation, name, &signing);
+		status = execute_command(validation, name, &signing);
 	else if (signing.n_keys == 0)
 		return OK;
 	else if (loses_cut)

@@ -1,6 +1,6 @@
 /*
  * Rules for DNSSEC. The keys and the signing clock change only through a
- * signing order, a command that a request adds at _dnssec._registry
+ * signing command, which a request adds at _dnssec._registry
  * (model/signing.h). DNSKEY, CDS and CDNSKEY at the apex are derived from
  * these, so deleting them has no effect. A DS record is allowed only at a
  * delegation (RFC 4035 2.4). The engine thread calls this.

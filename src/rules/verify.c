@@ -91,7 +91,7 @@ verify_transaction(struct write_set *write_set,
 		return "its events do not follow from its changes";
 	for (size_t i = 0; i < transaction->n_changes; i++) {
 		names[i]->before = names[i]->now;
-		names[i]->aged.len = 0;
+		names[i]->before_release.len = 0;
 	}
 	return NULL;
 }

@@ -54,7 +54,7 @@ struct write_set_name {
 	struct write_set_rrset *sets; /* explicit records, if is_decoded */
 	struct name_class class;      /* valid if is_classified */
 	/* records that the request has reinstated (aging_rule.h) */
-	struct blob aged;
+	struct blob before_release;
 	/* RRsets named by prerequisites; owned by prereq.c */
 	struct prereq_set *prereqs;
 	struct undone *undone; /* owned by undo.c */

@@ -455,7 +455,7 @@ class Limits(Played):
         with contextlib.ExitStack() as crowd:
             for _ in range(64):
                 crowd.enter_context(web.connect())
-            bed.until("a line in the log", lambda: "descriptor" in
+            bed.until("a line in the log", lambda: "fd-exhausted" in
                       pathlib.Path(web.log).read_text())
         self.assertEqual(web.ask("/")[0], 200)
 

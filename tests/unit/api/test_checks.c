@@ -127,7 +127,7 @@ health_evaluate__no_leader__critical_after_an_election(void **state)
 	(void)state;
 	f.status.has_quorum = false;
 	f.status.leaderless_s = 2;
-	assert_only(HEALTH_CHECK_majority, HEALTH_WARNING, "elects");
+	assert_only(HEALTH_CHECK_majority, HEALTH_WARNING, "electing");
 	f.status.leaderless_s = 3;
 	assert_only(HEALTH_CHECK_majority, HEALTH_CRITICAL, "no changes");
 	strcpy(f.status.unheard_leader, "r2");

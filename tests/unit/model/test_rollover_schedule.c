@@ -188,7 +188,7 @@ static uint64_t
 key_sets(void)
 {
 	const struct signing_key *parent = rollover_parent_key(&signing);
-	uint64_t sets = signing.is_leaving;
+	uint64_t sets = signing.is_going_insecure;
 
 	for (unsigned i = 0; i < signing.n_keys; i++)
 		sets = sets << 16 | signing.keys[i].tag;
