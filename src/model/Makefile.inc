@@ -46,6 +46,7 @@ src_libmodel_a_SOURCES = \
 	src/model/pin.h \
 	src/model/registrar.c \
 	src/model/registrar.h \
+	src/model/registrar_request.c \
 	src/model/request.c \
 	src/model/request.h \
 	src/model/rollover_schedule.c \

@@ -87,6 +87,7 @@ src_libservice_a_SOURCES = \
 	src/replica/service/secondary_check.h \
 	src/replica/service/service.c \
 	src/replica/service/service.h \
+	src/replica/service/stats.c \
 	src/replica/service/systemd.c \
 	src/replica/service/systemd.h \
 	src/replica/service/update.def \

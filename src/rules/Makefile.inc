@@ -32,6 +32,7 @@ src_librules_a_SOURCES = \
 	src/rules/lock_rule.h \
 	src/rules/pin_rule.c \
 	src/rules/pin_rule.h \
+	src/rules/pool_lookup.c \
 	src/rules/pool_rule.c \
 	src/rules/pool_rule.h \
 	src/rules/port.c \
@@ -40,6 +41,7 @@ src_librules_a_SOURCES = \
 	src/rules/prereq.h \
 	src/rules/prescan.c \
 	src/rules/prescan.h \
+	src/rules/private_names.c \
 	src/rules/quota_rule.c \
 	src/rules/quota_rule.h \
 	src/rules/registrar_rule.c \

@@ -1,0 +1,122 @@
+/*
+ * Finds the pools above a name, and the number lengths that they declare. The
+ * engine thread calls this.
+ */
+#include "rules/pool_rule.h"
+
+#include "base/check.h"
+#include "model/scope.h"
+
+/*
+ * Find the prefix lengths of all pools: bit n stands for n digits. The view
+ * sorts shorter labels first, so one look-up finds the first pool of n or more
+ * digits and skips the other pools of that length.
+ */
+static uint32_t
+prefixes_in(const struct view *view)
+{
+	uint32_t prefixes = 0;
+	struct owner at;
+
+	for (unsigned n = 1; n <= TN_DIGITS_MAX; n++) {
+		/* '/' sorts before all digits */
+		static const char before[] = "///////////////";
+		owner_set(&at, pool_subtree);
+		if (owner_push(&at, before, n) != OK ||
+		    !view->next_below(view->arg, pool_subtree, owner_blob(&at),
+			&at))
+			break;
+		n = at.bytes[pool_subtree.len];
+		if (n <= TN_DIGITS_MAX)
+			prefixes |= (uint32_t)1 << n;
+	}
+	return prefixes;
+}
+
+void
+pool_lookup_begin(struct write_set *write_set, const struct request *request)
+{
+	write_set->pool_prefix_mask = prefixes_in(write_set->view);
+	for (size_t i = 0; i < request->n_changes; i++) {
+		struct blob owner = request->changes[i].owner;
+		if (owner_is_at_or_below(owner, pool_subtree))
+			write_set->pool_prefix_mask |= 1u
+			    << tn_count(name_classify(owner).tn);
+	}
+}
+
+enum status
+pool_lookup_name(struct write_set_name **out, struct write_set *write_set,
+    struct tn prefix)
+{
+	struct write_set_pool *last = &write_set->pools[tn_count(prefix)];
+	enum status status = OK;
+
+	if (last->name == NULL || last->prefix.packed != prefix.packed) {
+		const struct owner owner = pool_owner(prefix);
+		*last = (struct write_set_pool){ .prefix = prefix };
+		status = write_set_get(&last->name, write_set,
+		    owner_blob(&owner));
+	}
+	*out = last->name;
+	return status;
+}
+
+/* Read digits= of the pool whose prefix is the first n digits of tn.
+ * @param out is not changed if there is no such pool or attribute. */
+static enum status
+read_pool(struct digits_range *out, struct write_set *write_set, struct tn tn,
+    unsigned n)
+{
+	struct write_set_pool *last = &write_set->pools[n];
+	struct write_set_name *pool;
+	struct blob value;
+
+	enum status status = pool_lookup_name(&pool, write_set,
+	    tn_prefix(tn, n));
+	if (status != OK)
+		return status;
+	if (!blob_equal(last->rrsets, pool->now.rrsets)) {
+		last->rrsets = pool->now.rrsets;
+		if (!attribute_in(last->rrsets, ATTRIBUTE_DIGITS, &value) ||
+		    !pool_digits_read(&last->digits, value))
+			last->digits.max = 0;
+	}
+	if (last->digits.max != 0)
+		*out = last->digits;
+	return OK;
+}
+
+enum status
+pool_lookup_digits(struct digits_range *out, struct write_set *write_set,
+    struct tn prefix)
+{
+	enum status status = OK;
+
+	*out = (struct digits_range){ 0 };
+	for (unsigned n = tn_count(prefix);
+	     n > 0 && out->max == 0 && status == OK; n--) {
+		if ((write_set->pool_prefix_mask >> n & 1) != 0)
+			status = read_pool(out, write_set, prefix, n);
+	}
+	return status;
+}
+
+enum status
+pool_lookup_number_prefixes(uint32_t *out, struct write_set *write_set,
+    struct tn tn)
+{
+	struct digits_range digits = { 0 };
+	enum status status = OK;
+
+	*out = 0;
+	if (write_set->pool_prefix_mask == 0)
+		return OK;
+	for (unsigned n = 1; n <= tn_count(tn) && status == OK; n++) {
+		if ((write_set->pool_prefix_mask >> n & 1) != 0)
+			status = read_pool(&digits, write_set, tn, n);
+		if (digits.max != 0 && n >= digits.min)
+			*out |= 1u << n;
+	}
+	return status;
+}
