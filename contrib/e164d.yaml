@@ -6,6 +6,7 @@ listen:
   # To serve other machines, use the addresses of this one and port 53.
   dns: [127.0.0.1@5300, "::1@5300"]
   # proxy: 127.0.0.1@5310  # for e164-web, which names its clients there
+  # http: [127.0.0.1@8164]  # the HTTP API: doc/api.md
   control: /run/e164d/control.sock
   # status: /run/e164d/status.sock  # reads only, for the group e164d
 

@@ -45,7 +45,9 @@ src_libapi_a_SOURCES = \
 	src/api/secrets_call.h \
 	src/api/session.c \
 	src/api/socket_frame.c \
-	src/api/socket_frame.h
+	src/api/socket_frame.h \
+	src/api/subject.c \
+	src/api/subject.h
 
 noinst_LIBRARIES += src/libweb.a
 src_libweb_a_SOURCES = \

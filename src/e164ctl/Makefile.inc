@@ -26,8 +26,6 @@ src_libzonefile_a_SOURCES = \
 	src/e164ctl/zonefile/sip.h \
 	src/e164ctl/zonefile/source.c \
 	src/e164ctl/zonefile/source.h \
-	src/e164ctl/zonefile/subject.c \
-	src/e164ctl/zonefile/subject.h \
 	src/e164ctl/zonefile/table.c \
 	src/e164ctl/zonefile/table.h \
 	src/e164ctl/zonefile/zone_read.c \

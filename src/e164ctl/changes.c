@@ -5,7 +5,7 @@
 #include "base/xalloc.h"
 #include "e164ctl/terminal.h"
 #include "e164ctl/tool.h"
-#include "e164ctl/zonefile/subject.h"
+#include "api/subject.h"
 
 #include "api/changes_format.h"
 #include "base/text.h"

@@ -14,7 +14,7 @@
 #include "dns/rdata.h"
 #include "e164ctl/holdings_fetch.h"
 #include "e164ctl/remote.h"
-#include "e164ctl/zonefile/subject.h"
+#include "api/subject.h"
 #include "model/attribute.h"
 
 #include <fnmatch.h>

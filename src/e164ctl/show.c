@@ -10,7 +10,7 @@
 
 #include "base/check.h"
 #include "e164ctl/zonefile/carriers.h"
-#include "e164ctl/zonefile/subject.h"
+#include "api/subject.h"
 #include "model/scope.h"
 
 #include <stdbool.h>

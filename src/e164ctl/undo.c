@@ -10,7 +10,7 @@
 #include "crypto/crypto.h"
 #include "dns/message.h"
 #include "dns/rdata.h"
-#include "e164ctl/zonefile/subject.h"
+#include "api/subject.h"
 #include "model/attribute.h"
 #include "rules/undo.h"
 

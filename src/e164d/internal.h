@@ -8,6 +8,7 @@
 #include "api/control.h"
 #include "base/sys/thread.h"
 #include "base/sys/work_queue.h"
+#include "e164d/http_server.h"
 #include "e164d/metrics_handler.h"
 #include "e164d/pin_worker.h"
 #include "e164d/rate_limit.h"
@@ -55,6 +56,7 @@ struct server {
 	struct service service;
 	struct control *control;
 	struct control *status_socket;
+	struct http_server *http; /* NULL without listen.http */
 	struct metrics_handler *metrics;
 	struct query_env query_env;
 	struct update_env update_env;

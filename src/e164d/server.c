@@ -140,6 +140,8 @@ on_conf(void *arg, const struct conf *conf)
 	struct server *server = arg;
 
 	xfr_handler_limit(server->xfr, &conf->tcp);
+	if (server->http != NULL)
+		http_server_configure(server->http, conf);
 	query_thread_configure(server, conf);
 	notifier_configure(server->service.notifier, conf);
 	net_trust(server->service.net, conf->secondaries, conf->n_secondaries);
@@ -257,6 +259,9 @@ start_all(struct server *server, const char *config, struct reason *reason)
 		.arg = server,
 	};
 	reload_init(&server->service.reload, &reload);
+	if (status == OK && server->conf->n_http > 0)
+		status = http_server_start(&server->http, server->conf,
+		    &server->service, server->pins, reason);
 	if (status == OK)
 		start_periodic_jobs(server);
 	if (status == OK)
@@ -275,6 +280,7 @@ stop_all(struct server *server)
 		control_stop(server->status_socket);
 	if (server->control != NULL)
 		control_stop(server->control); /* first: it uses all others */
+	http_server_stop(server->http);
 	notifier_mute(server->service.notifier);
 	work_queue_destroy(server->key_use_queue);
 	pool_watch_stop(server->pool_watch);

@@ -34,16 +34,14 @@
 #include "e164d/pin_worker.h"
 #include "e164d/subscriber_worker.h"
 #include "e164d/update_reader.h"
+#include "e164d/update_report.h"
 #include "nameserver/update.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <sys/queue.h>
 
-enum {
-	SPARES_MAX = 128, /* size of the free list */
-	LOG_MAX = 2000,   /* refusals that a handler logs in LOG_WINDOW_S */
-};
+enum { SPARES_MAX = 128 }; /* size of the free list */
 
 /* An update that the cluster has not decided yet. */
 struct update {
@@ -194,44 +192,6 @@ update_destroy(struct update *update)
 
 /* --- log */
 
-/* Log a refusal. @param key the key name; NULL for an unsigned message. */
-static void
-log_refusal(enum log_id id, const struct dname *key, const char *client,
-    enum error_code error_code, const char *text)
-{
-	char name[NAME_TEXT_MAX] = "no key";
-	const struct log_field fields[] = {
-		log_text("key",
-		    key == NULL ? name : dname_format(name, sizeof name, key)),
-		log_text("client", client),
-		log_text("error", error_code_id(error_code)),
-		log_text("reason", text),
-	};
-
-	log_event(id, LOG_FIELDS(fields));
-}
-
-/* Log a refusal for a known key. Above LOG_MAX, refusals are only counted, so
- * that a runaway client cannot fill the disk. */
-static void
-log_refused(struct update_handler *handler, const struct dname *key,
-    const char *client, enum error_code error_code, const char *text)
-{
-	uint64_t now_ms = clock_mono_ms();
-	uint64_t n_dropped = log_limit_end(&handler->logged, now_ms);
-
-	if (n_dropped > 0) {
-		const struct log_field fields[] = {
-			log_number("count", n_dropped),
-			log_text("of", "update-refused"),
-			log_number("seconds", LOG_WINDOW_S),
-		};
-		log_event(LOG_REPEATED, LOG_FIELDS(fields));
-	}
-	if (log_limit_admit(&handler->logged, LOG_MAX, now_ms))
-		log_refusal(LOG_UPDATE_REFUSED, key, client, error_code, text);
-}
-
 static void
 log_refused_update(const struct update *update, enum error_code error_code,
     const char *text)
@@ -240,11 +200,11 @@ log_refused_update(const struct update *update, enum error_code error_code,
 
 	net_ticket_format(client, sizeof client, update->ticket);
 	if (update->is_signed)
-		log_refused(update->handler, &update->key.name, client,
-		    error_code, text);
+		update_log_refused(&update->handler->logged, &update->key.name,
+		    client, error_code, text);
 	else
-		log_refusal(LOG_UPDATE_UNVERIFIED, NULL, client, error_code,
-		    text);
+		update_log_refusal(LOG_UPDATE_UNVERIFIED, NULL, client,
+		    error_code, text);
 }
 
 /* --- writing answers */
@@ -285,7 +245,7 @@ refuse_unverified(struct update_handler *handler, const struct arrival *arrival,
 		&handler->counters->malformed :
 		&handler->counters->unverified,
 	    1);
-	log_refusal(LOG_UPDATE_UNVERIFIED, key,
+	update_log_refusal(LOG_UPDATE_UNVERIFIED, key,
 	    net_origin_format(client, sizeof client, arrival->origin),
 	    error_code, text);
 	return (struct update_answer){ error_code_rcode(error_code), error_code,
@@ -496,21 +456,6 @@ defer_answer(struct update *update, const struct net_origin *origin)
 	return true;
 }
 
-/* Count a refusal. @return the answer. */
-static struct update_answer
-refuse(struct update_handler *handler, const struct update_refusal *refusal)
-{
-	if (refusal->error_code == ERROR_CODE_NOT_DECIDED)
-		counter_add(&handler->counters->undecided, 1);
-	else if (refusal->error_code == ERROR_CODE_PIN_WRONG ||
-	    refusal->error_code == ERROR_CODE_PIN_LOCKED)
-		counter_add(&handler->counters->unverified, 1);
-	else
-		counter_add(&handler->counters->malformed, 1);
-	return (struct update_answer){ error_code_rcode(refusal->error_code),
-		refusal->error_code, refusal->reason.text };
-}
-
 static const struct update_refusal no_space = {
 	.error_code = ERROR_CODE_NOT_DECIDED,
 	.reason = { "too many changes at the same time: try again" }
@@ -640,8 +585,8 @@ on_verified(struct update_handler *handler, const struct arrival *arrival,
 		answer = refuse_unverified(handler, arrival, NULL,
 		    refusal->error_code, refusal->reason.text);
 	} else {
-		answer = refuse(handler, refusal);
-		log_refused(handler, &tsig->key->name,
+		answer = update_count_refusal(handler->counters, refusal);
+		update_log_refused(&handler->logged, &tsig->key->name,
 		    net_origin_format(client, sizeof client, arrival->origin),
 		    answer.error_code, answer.text);
 	}
@@ -696,48 +641,16 @@ on_decided(struct submission *submission)
 static struct update_answer
 make_answer(struct update *update)
 {
-	const struct submission *submission = &update->submission;
-	const struct outcome *outcome = &submission->outcome;
-	struct update_handler *handler = update->handler;
-	struct update_answer answer = { outcome->rcode, outcome->error_code,
-		outcome->reason.text };
+	const char *logged;
+	struct update_answer answer = update_count_result(update->handler
+							      ->counters,
+	    &update->submission, &logged);
 
-	if (submission->status != OK) {
-		/* The reason may contain a path, so it is only logged. The
-		 * client gets a generic text. */
-		const char *general = status_text(submission->status);
-		counter_add(&handler->counters->undecided, 1);
-		log_refused_update(update, ERROR_CODE_NOT_DECIDED,
-		    answer.text[0] != '\0' ? answer.text : general);
-		return (struct update_answer){ RCODE_SERVFAIL,
-			ERROR_CODE_NOT_DECIDED, general };
-	}
-	if (outcome->validated == VALIDATED_REPEAT)
-		counter_add(&handler->counters->repeated, 1);
-	if (outcome->rcode == RCODE_NOERROR) {
-		counter_add(&handler->counters->done, 1);
-		/* The text of an undo already summarizes its warnings. */
-		if (outcome->n_warnings == 0 || answer.text[0] != '\0' ||
-		    submission->request.actor.role != ROLE_AUTHORITY)
-			return answer;
-		answer.text = outcome->warnings[0].reason.text;
-		const struct log_field fields[] = {
-			log_text("warning", answer.text),
-			log_number("count", outcome->n_warnings),
-		};
-		if (!outcome->is_dry) /* nsupdate does not show the text */
-			log_event(LOG_UPDATE_WARNING, LOG_FIELDS(fields));
-		return answer;
-	}
-	counter_add(&handler->counters->refused, 1);
 	/* RFC 8945 5.2.3: BADTIME tells the client the server's time */
-	if (outcome->error_code == ERROR_CODE_BAD_TIME)
+	if (answer.error_code == ERROR_CODE_BAD_TIME)
 		update->tsig.error = RCODE_BADTIME;
-	if (answer.text[0] == '\0')
-		answer.text = error_code_text(outcome->error_code);
-	if (outcome->validated !=
-	    VALIDATED_REPEAT) /* else it was logged before */
-		log_refused_update(update, outcome->error_code, answer.text);
+	if (logged != NULL)
+		log_refused_update(update, answer.error_code, logged);
 	return answer;
 }
 
@@ -770,7 +683,8 @@ on_read(struct deferred *deferred)
 		refusal = &no_space;
 	}
 	if (!update->is_answered) {
-		struct update_answer answer = refuse(update->handler, refusal);
+		struct update_answer answer =
+		    update_count_refusal(update->handler->counters, refusal);
 		log_refused_update(update, answer.error_code, answer.text);
 		send_answer(update, answer);
 	}

@@ -76,17 +76,13 @@ check_subscriber(struct update_reading *reading)
 	return ERR_REFUSED;
 }
 
-static enum status
-read_request(struct update_reading *reading)
+enum status
+update_reading_admit(struct update_reading *reading)
 {
 	struct arena *arena = &reading->pins.submission->arena;
 	struct request *request = &reading->pins.submission->request;
 	struct update_refusal *refusal = &reading->refusal;
 
-	enum status status = update_read(arena, request, &reading->message,
-	    reading->apex, refusal);
-	if (status != OK)
-		return status;
 	debug_check(request_check_invariants(request));
 	bool is_subscriber = request->actor.role == ROLE_NONE;
 	if (!is_subscriber && request->actor.role != ROLE_CARRIER &&
@@ -96,8 +92,8 @@ read_request(struct update_reading *reading)
 		return ERR_REFUSED;
 	}
 	/* PINs leave the request here: only the PIN worker sees them */
-	status = update_extract_pins(arena, request, &reading->pins.pins,
-	    refusal);
+	enum status status = update_extract_pins(arena, request,
+	    &reading->pins.pins, refusal);
 	if (status == OK && is_subscriber)
 		status = check_subscriber(reading);
 	if (status != OK || reading->pins.pins == NULL)
@@ -115,10 +111,16 @@ read_request(struct update_reading *reading)
 void
 update_reading_run(struct update_reading *reading)
 {
+	struct submission *submission = reading->pins.submission;
+
 	reading->refusal = (struct update_refusal){
 		.error_code = ERROR_CODE_NONE
 	};
-	enum status status = read_request(reading);
+	enum status status = update_read(&submission->arena,
+	    &submission->request, &reading->message, reading->apex,
+	    &reading->refusal);
+	if (status == OK)
+		status = update_reading_admit(reading);
 	ensure((status == OK) ==
 	    (reading->refusal.error_code == ERROR_CODE_NONE));
 }

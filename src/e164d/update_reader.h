@@ -32,6 +32,14 @@ struct update_reading {
 /* Read a message now. Any thread. */
 void update_reading_run(struct update_reading *reading);
 
+/*
+ * The second half of update_reading_run, for a request that did not arrive as a
+ * message: check the sender's role, and extract the PINs. Any thread.
+ * @param reading message and apex are not used.
+ * @return OK; ERR_REFUSED with reading->refusal.
+ */
+MUST_CHECK enum status update_reading_admit(struct update_reading *reading);
+
 /* Read a long message on a worker, then post its ticket. Any thread; the queue
  * owns *reading until then. */
 void update_reader_submit(struct work_queue *queue,

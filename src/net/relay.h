@@ -10,6 +10,9 @@
  *
  * A relay without TLS serves a proxy. It reads the header that names the client
  * (net/proxy.h), and hands the socket itself to a query thread.
+ *
+ * A relay for HTTP reads nothing. It hands the socket over as soon as the
+ * client has sent something, so silent clients never reach the HTTP library.
  */
 #ifndef NET_RELAY_H
 #define NET_RELAY_H
@@ -23,7 +26,8 @@ struct relay_config {
 	const struct net_address *addresses; /* where to listen */
 	size_t n;
 	const struct tls *tls;   /* outlives the relay; NULL: for a proxy */
-	struct clients *clients; /* identifies known clients */
+	bool is_http;            /* tls is NULL, and there is no header */
+	struct clients *clients; /* identifies known clients; only with tls */
 	/* Gives a connection to a query thread. @param fd the callee closes
 	 * it. */
 	void (*give)(void *arg, int fd, const struct net_client *client);

@@ -268,7 +268,8 @@ class Unit(unittest.TestCase):
         return found
 
     def calls_of_a_life(self):
-        registrar = bed.Registrar()
+        http = bed.free_port()
+        registrar = bed.Registrar(extra=f"  http: [127.0.0.1@{http}]\n")
         registrar.init("--ns", "ns1=127.0.0.1")
         trace = os.path.join(registrar.directory, "trace")
         registrar.child = bed.spawn(
@@ -283,6 +284,8 @@ class Unit(unittest.TestCase):
         for how in ("+notcp", "+tcp"):
             bed.run([bed.tool("dig"), "@127.0.0.1", "-p",
                      str(registrar.port), how, bed.ZONE, "SOA"])
+        bed.run([bed.tool("curl"), "-fs", "--noproxy", "*",
+                 f"http://127.0.0.1:{http}/v1/numbers/+12015550123"])
         registrar.export("csv", os.path.join(registrar.directory, "x"))
         registrar.ctl("reload")
         registrar.ctl("stop")

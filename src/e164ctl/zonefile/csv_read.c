@@ -7,7 +7,7 @@
 #include "dns/name.h"
 #include "dns/rdata.h"
 #include "e164ctl/zonefile/sip.h"
-#include "e164ctl/zonefile/subject.h"
+#include "api/subject.h"
 #include "model/attribute.h"
 
 #include <string.h>

@@ -8,7 +8,7 @@
 #include "base/xalloc.h"
 #include "dns/name.h"
 #include "dns/rdata.h"
-#include "e164ctl/zonefile/subject.h"
+#include "api/subject.h"
 #include "model/scope.h"
 #include "rules/holder.h"
 

@@ -8,7 +8,7 @@
 #define E164CTL_ZONEFILE_FILE_NAMES_H
 
 #include "base/bytes.h"
-#include "e164ctl/zonefile/subject.h"
+#include "api/subject.h"
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -4,7 +4,7 @@
 #include "e164ctl/zonefile/psv.h"
 
 #include "base/check.h"
-#include "e164ctl/zonefile/subject.h"
+#include "api/subject.h"
 
 #include <string.h>
 

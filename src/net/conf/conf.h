@@ -34,6 +34,8 @@ struct conf {
 	char tls_key[CONF_PATH_MAX];
 	struct net_address proxy;
 	bool has_proxy;
+	struct net_address http[CONF_ADDRESSES_MAX];
+	size_t n_http;
 	struct net_address peer;
 	bool has_peer;
 	struct net_address advertise;

@@ -148,6 +148,14 @@ parse_address(struct net_address *out, const struct option *option,
 		    option->path);
 		return ERR_BAD_VALUE;
 	}
+	if (option->offset == offsetof(struct conf, http) &&
+	    !net_address_is_loopback(out)) {
+		reason_set(reason,
+		    "'%s': expected a loopback address, such as "
+		    "127.0.0.1@8164: clients send their secrets in clear text",
+		    option->path);
+		return ERR_BAD_VALUE;
+	}
 	return OK;
 }
 

@@ -76,6 +76,7 @@ struct service {
 
 	/* counted by the handlers: */
 	struct thread_stats *threads; /* conf->threads entries */
+	struct update_counters http_changes;
 	struct xfr_counters xfr;
 	struct pin_counters carrier_pins;
 	struct pin_counters subscriber_pins;

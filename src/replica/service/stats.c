@@ -32,7 +32,8 @@ service_counters(struct service *service,
 #include "net/net.def"
 #undef NET_COUNTER
 #define UPDATE_COUNTER(name, text)                                             \
-	add_counter(out, &n, "update_" #name, 0);                              \
+	add_counter(out, &n, "update_" #name,                                  \
+	    counter_read(&service->http_changes.name));                        \
 	for (unsigned t = 0; t < service->conf->threads; t++)                  \
 		out[n - 1]                                                     \
 		    .value += counter_read(&service->threads[t].update.name);

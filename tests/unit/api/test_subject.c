@@ -3,7 +3,7 @@
  */
 #include "unit/unit.h"
 
-#include "e164ctl/zonefile/subject.h"
+#include "api/subject.h"
 
 #include "base/check.h"
 

@@ -1,7 +1,7 @@
 /*
  * Parses and formats numbers and blocks, and builds their owner names.
  */
-#include "e164ctl/zonefile/subject.h"
+#include "api/subject.h"
 
 #include "base/check.h"
 #include "dns/tn.h"

@@ -1,0 +1,227 @@
+openapi: 3.1.0
+info:
+  title: e164d
+  version: "1"
+  license: {name: BSD-2-Clause, identifier: BSD-2-Clause}
+  description: |
+    The HTTP API of a telephone number registry. A change goes through the same rules as a DNS UPDATE signed with the same key,
+    and a 2xx answer means the same as NOERROR: durable on a quorum, and served by this registrar.
+
+    - Numbers are E.164 with `+`. A block is a prefix with `*`, as in `+1201555*`.
+    - The header `E164-Slot` of an answer names the slot that it reflects.
+    - An unknown member or query parameter is an error. Clients ignore members that they do not know.
+    - The headers `Idempotency-Key`, `If-Match` and `E164-Min-Slot` are not supported, and get 400.
+servers: [{url: /}]
+security: [{key: []}]
+
+paths:
+  /healthz:
+    get:
+      operationId: getHealth
+      summary: Whether this registrar answers queries from a current zone
+      security: [{}]
+      responses:
+        "200": {description: It does, content: {application/json: {schema: {type: object, required: [status], properties: {status: {const: ok}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/numbers/{number}:
+    parameters: [{$ref: "#/components/parameters/number"}]
+    get:
+      operationId: getNumber
+      summary: Look up a number or block
+      description: |
+        Any well-formed number gets 200; `status` says what it is. Only an `assigned` number has `carrier`, `uri` and `properties`.
+        `subscriber` and `has_pin` are there for the holder, its successor and the authority. Without a key, `allow-query` applies.
+      security: [{}, {key: []}]
+      responses:
+        "200": {description: The number, content: {application/json: {schema: {$ref: "#/components/schemas/Number"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    patch:
+      operationId: updateNumber
+      summary: Change a number or block
+      description: A merge patch (RFC 7396). `null` removes a value, and the block's applies again.
+      parameters: [{$ref: "#/components/parameters/dryRun"}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Values"}}}}
+      responses:
+        "200": {$ref: "#/components/responses/Changed"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/numbers:
+    post:
+      operationId: allocateNumbers
+      summary: Allocate a number or block
+      parameters: [{$ref: "#/components/parameters/dryRun"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [numbers]
+              properties:
+                numbers: {$ref: "#/components/schemas/Selectors"}
+                carrier: {$ref: "#/components/schemas/Ocn", description: The authority names the holder}
+                set: {$ref: "#/components/schemas/Values"}
+      responses:
+        "201": {$ref: "#/components/responses/Changed"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/numbers/release:
+    post:
+      operationId: releaseNumbers
+      summary: Release a number or block; it begins to age
+      parameters: [{$ref: "#/components/parameters/dryRun"}]
+      requestBody:
+        required: true
+        content: {application/json: {schema: {type: object, required: [numbers], properties: {numbers: {$ref: "#/components/schemas/Selectors"}, force: {type: boolean, description: Needed for a block that routes calls}}}}}
+      responses:
+        "200": {$ref: "#/components/responses/Changed"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/numbers/reinstate:
+    post:
+      operationId: reinstateNumbers
+      summary: Bring an aging number back as it was
+      parameters: [{$ref: "#/components/parameters/dryRun"}]
+      requestBody:
+        required: true
+        content: {application/json: {schema: {type: object, required: [numbers], properties: {numbers: {$ref: "#/components/schemas/Selectors"}}}}}
+      responses:
+        "200": {$ref: "#/components/responses/Changed"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/port-codes:
+    post:
+      operationId: createPortCode
+      summary: Let one carrier port a number or block
+      description: By the holder or the authority. The code is shown once.
+      parameters: [{$ref: "#/components/parameters/dryRun"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [numbers, for]
+              properties:
+                numbers: {$ref: "#/components/schemas/Selectors"}
+                for: {$ref: "#/components/schemas/Ocn"}
+                hours: {type: integer, minimum: 1, maximum: 720, default: 168}
+      responses:
+        "201": {description: The code, content: {application/json: {schema: {type: object, required: [code, expires], properties: {code: {type: string}, expires: {type: string, format: date-time}, warnings: {$ref: "#/components/schemas/Warnings"}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/port-codes/{number}:
+    delete:
+      operationId: cancelPortCode
+      summary: Cancel the open code of a number or block
+      parameters: [{$ref: "#/components/parameters/number"}, {$ref: "#/components/parameters/dryRun"}]
+      responses:
+        "204": {description: There is no code now}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/ports:
+    post:
+      operationId: createPort
+      summary: Port a number or block
+      description: By the gaining carrier, with `pin` or `code`. A dry run is the portability check; a wrong PIN counts there, too.
+      parameters: [{$ref: "#/components/parameters/dryRun"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [numbers]
+              properties:
+                numbers: {$ref: "#/components/schemas/Selectors"}
+                pin: {type: string, description: For a number}
+                code: {type: string}
+                from: {$ref: "#/components/schemas/Ocn", description: Refused unless this carrier holds it. The authority must give it}
+                to: {$ref: "#/components/schemas/Ocn", description: The authority names the gaining carrier}
+                set: {$ref: "#/components/schemas/Values"}
+      responses:
+        "201": {description: The port, content: {application/json: {schema: {$ref: "#/components/schemas/Port"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+
+components:
+  securitySchemes:
+    key: {type: http, scheme: basic, description: "Name and secret (base64, as in the key file) of a TSIG key"}
+  parameters:
+    number: {name: number, in: path, required: true, description: "`+12015550123`, or a block `+1201555*`. The `+` may be left out", schema: {type: string}}
+    dryRun: {name: dry_run, in: query, schema: {type: boolean}}
+  responses:
+    Problem:
+      description: |
+        RFC 9457. 400 malformed, or an unknown member or parameter; 401 no credentials, or wrong ones; 403 not this caller's right or number, wrong PIN or code; 404 no such route;
+        409 the state forbids it (taken, in no open pool, aging, locked, a limit); 413; 415; 422 invalid value or length; 429 wait. 503 means that the result is not known: look the number up.
+      content:
+        application/problem+json:
+          schema:
+            type: object
+            required: [status, code, title, detail]
+            properties:
+              status: {type: integer}
+              code: {type: string, description: The stable id that `e164ctl explain` knows, examples: [not-holder]}
+              title: {type: string}
+              detail: {type: string, description: What is wrong and what to do}
+              field: {type: string, description: JSON pointer into the request, examples: [/set/properties/cnam]}
+    Changed:
+      description: Done
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [numbers]
+            properties:
+              numbers: {type: array, items: {type: string}, description: The numbers and blocks that it was done to}
+              warnings: {$ref: "#/components/schemas/Warnings"}
+  schemas:
+    Ocn: {type: string, pattern: "^[0-9A-Z]{4}$", description: The id of a carrier}
+    Selectors: {type: array, description: One number or block, minItems: 1, maxItems: 1, items: {type: string}, examples: [["+12015550123"], ["+1201556*"]]}
+    Warnings: {type: array, items: {type: string}}
+    CarrierName: {type: object, required: [ocn], properties: {ocn: {$ref: "#/components/schemas/Ocn"}, name: {type: string}}}
+    Locks: {type: object, description: "Removing one needs a key with all rights", properties: {port: {type: boolean}, all: {type: boolean}}}
+    Properties:
+      type: object
+      description: Public. Each is a DNS record. Names that begin with `x-` are the carrier's own.
+      properties:
+        route: {type: [string, "null"], description: "A SIP URI with `{number}`, `{digits}` or `{last4}`; `none` for no route. Setting it replaces all NAPTR records", examples: ["sip:{number}@sbc.example"]}
+        lrn: {type: [string, "null"], description: "Routing number, in digits"}
+        cnam: {type: [string, "null"]}
+        otc: {type: [string, "null"]}
+        location: {type: [string, "null"], description: Of a block}
+      patternProperties: {"^x-": {type: [string, "null"]}}
+    Subscriber:
+      type: object
+      description: Not public; the whois data.
+      properties:
+        assignee: {type: [string, "null"]}
+        zip: {type: [string, "null"]}
+        location: {type: [string, "null"]}
+        contact: {type: array, readOnly: true, items: {type: string}, description: E-mail addresses or numbers that get notices}
+      patternProperties: {"^x-": {type: string, readOnly: true}}
+    Values:
+      type: object
+      properties:
+        properties: {$ref: "#/components/schemas/Properties"}
+        subscriber: {$ref: "#/components/schemas/Subscriber"}
+        pin: {type: [string, "null"], description: A new PIN. A block has none}
+        locks: {$ref: "#/components/schemas/Locks"}
+        current_pin: {type: string, description: A carrier shows it to lock a number for its subscriber}
+    Number:
+      type: object
+      required: [number, status]
+      properties:
+        number: {type: string}
+        status: {type: string, enum: [assigned, available, aging, unallocated, invalid], description: "`available`: nobody's, and in an open pool. `unallocated`: nobody's, and in no open pool. `invalid`: the plan has no number of this length there"}
+        carrier: {$ref: "#/components/schemas/CarrierName"}
+        uri: {type: string, description: "What a caller dials: the result of the first NAPTR"}
+        properties: {$ref: "#/components/schemas/Properties"}
+        locks: {$ref: "#/components/schemas/Locks"}
+        aging_until: {type: string, format: date}
+        subscriber: {$ref: "#/components/schemas/Subscriber"}
+        has_pin: {type: boolean}
+    Port:
+      type: object
+      required: [state, numbers, to, proof]
+      properties:
+        state: {type: string, enum: [completed]}
+        numbers: {type: array, items: {type: string}}
+        from: {$ref: "#/components/schemas/CarrierName", description: Absent if the number was aging}
+        to: {$ref: "#/components/schemas/CarrierName"}
+        proof: {type: string, enum: [pin, code, authority]}
+        warnings: {$ref: "#/components/schemas/Warnings"}

@@ -1,0 +1,28 @@
+/*
+ * A route template is a SIP URI in which {number}, {digits} and {last4} stand
+ * for the dialled number. It lets a client route calls without knowing NAPTR
+ * records or regular expressions. Any thread may call these functions.
+ */
+#ifndef E164D_ROUTE_TEMPLATE_H
+#define E164D_ROUTE_TEMPLATE_H
+
+#include "base/bytes.h"
+
+#include <stdbool.h>
+
+enum {
+	ROUTE_RDATA_MAX = 16 + 255,   /* bytes */
+	ROUTE_TEXT_MAX = 4 * 255 + 1, /* bytes, with NUL */
+};
+
+/*
+ * Write the rdata of the NAPTR record for a template. The rules check the URI.
+ * @param out has space for ROUTE_RDATA_MAX bytes.
+ * @return NULL; otherwise what is wrong with the template.
+ */
+const char *route_template_encode(struct writer *out, const char *text);
+
+/* The inverse. @return false: no template expresses this record. */
+bool route_template_decode(char out[ROUTE_TEXT_MAX], struct blob rdata);
+
+#endif

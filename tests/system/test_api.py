@@ -1,0 +1,392 @@
+"""The HTTP API, driven with real HTTP. Every answer is validated against
+doc/openapi.yaml."""
+
+import base64
+import http.client
+import json
+import os
+import re
+import select
+import socket
+import threading
+import unittest
+
+import jsonschema
+import yaml
+
+import bed
+import update_bed
+
+PIN = "tulip-4938"
+
+
+def source(path):
+    with open(os.path.join(bed.Options.top, path)) as text:
+        return text.read()
+
+
+def closed(node):
+    """The same schemas, except that members which they do not name fail."""
+    if not isinstance(node, dict):
+        return node
+    made = {name: closed(value) for name, value in node.items()}
+    if node.get("type") == "object":
+        made["additionalProperties"] = False
+    return made
+
+
+CONTRACT = closed(yaml.safe_load(source("doc/openapi.yaml")))
+
+
+def validate(method, path, status, kind, body):
+    responses = {"default": {"$ref": "Problem"}}
+    for template, item in CONTRACT["paths"].items():
+        if method.lower() in item and re.fullmatch(
+                template.replace("{number}", "[^/]+"), path.split("?")[0]):
+            responses = item[method.lower()]["responses"]
+    response = responses["default" if status >= 400 else str(status)]
+    if "$ref" in response:
+        name = response["$ref"].split("/")[-1]
+        response = CONTRACT["components"]["responses"][name]
+    if "content" in response or body is not None:
+        jsonschema.Draft202012Validator({
+            **response["content"][kind]["schema"],
+            "components": CONTRACT["components"]}).validate(body)
+
+
+class Api(bed.Registrar):
+    """A registrar with listen.http, an open pool and two carriers."""
+
+    def __init__(self):
+        self.http = bed.free_port()
+        super().__init__()
+        self.init()
+        self.start()
+        self.hurry_hasher()
+        self.ctl("pool", "open", "+1201", "--digits", 11)
+        self.first = self.add_key("api.1510", "1510")
+        self.second = self.add_key("api.5678", "5678")
+
+    def write_config(self, extra=""):
+        super().write_config(f"  http: [{bed.LOOPBACK}@{self.http}]\n{extra}")
+
+    def add_key(self, name, ocn, *words):
+        key = update_bed.Key(self.ctl("key", "add", name, "--role", "carrier",
+                                      "--ocn", ocn, *words).stdout)
+        return f"{name}:{key.secret}"
+
+    def call_once(self, method, path, key=None, body=None, headers=None):
+        """(status, JSON)"""
+        fields = {"Content-Type": "application/json", **(headers or {})}
+        if key:
+            fields["Authorization"] = \
+                "Basic " + base64.b64encode(key.encode()).decode()
+        if isinstance(body, dict):
+            body = json.dumps(body)
+        own = http.client.HTTPConnection(bed.LOOPBACK, self.http,
+                                         timeout=bed.PATIENCE)
+        try:
+            own.request(method, path, body, fields)
+            answer = own.getresponse()
+            got = json.loads(answer.read() or "null")
+        finally:
+            own.close()
+        validate(method, path, answer.status,
+                 answer.getheader("Content-Type"), got)
+        return answer.status, got
+
+    def call(self, *args, **kwargs):
+        """Again after 503: on a busy machine the check of a PIN has to wait."""
+        def decided():
+            got = self.call_once(*args, **kwargs)
+            return None if got[0] == 503 else got
+        return bed.until("a decision", decided)
+
+    def show(self, number, key=None):
+        return self.call("GET", f"/v1/numbers/{number}", key)[1]
+
+    def raw(self, data):
+        """The statuses of all answers, until the registrar closes."""
+        got = b""
+        with socket.create_connection((bed.LOOPBACK, self.http),
+                                      bed.PATIENCE) as client:
+            client.sendall(data)
+            try:
+                while piece := client.recv(65536):
+                    got += piece
+            except ConnectionResetError:
+                pass
+        return [int(code) for code in re.findall(rb"HTTP/1.1 (\d+) ", got)]
+
+
+class Calls(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.api = Api()
+        cls.addClassCleanup(cls.api.stop)
+
+    def expect(self, status, code, *args, **kwargs):
+        got, body = self.api.call(*args, **kwargs)
+        self.assertEqual((got, body["code"] if got >= 400 else None),
+                         (status, code), body)
+        return body
+
+    def allocate(self, number, **values):
+        self.expect(201, None, "POST", "/v1/numbers", self.api.first,
+                    {"numbers": [number], "set": values})
+
+    def patch(self, number, **values):
+        self.expect(200, None, "PATCH", f"/v1/numbers/{number}",
+                    self.api.first, values)
+        return self.api.show(number, self.api.first)
+
+    def test_code_and_contract_have_the_same_routes(self):
+        self.assertEqual(
+            set(re.findall(r'^ROUTE\("(\w+)", "([^"]+)"',
+                           source("src/e164d/http_routes.def"), re.M)),
+            {(method.upper(), path) for path, item in CONTRACT["paths"].items()
+             for method in item if method != "parameters"})
+
+    def test_the_tutorial_prints_what_it_says(self):
+        api = self.api
+        env = {"PATH": os.path.dirname(bed.tool("curl")), "FIRST": api.first,
+               "SECOND": api.second, "API": f"http://{bed.LOOPBACK}:{api.http}"}
+        steps = re.findall(r"^(curl .*\n(?: .*\n)*)((?:#.*\n)+)",
+                           source("doc/api.md"), re.M)
+        self.assertEqual(len(steps), 6)
+        for command, output in steps:
+            def decided():
+                got = json.loads(bed.run([bed.tool("bash"), "-c", command],
+                                         env=env).stdout)
+                return None if got.get("status") == 503 else got
+            self.assertEqual(bed.until("a decision", decided),
+                             json.loads(output.replace("#", "")))
+
+    def test_a_lookup_says_what_a_number_is(self):
+        self.expect(200, None, "GET", "/healthz", headers={"Host": "10.1.1.1"})
+        self.assertEqual(self.api.show("12015550999")["status"], "available")
+        self.assertEqual(self.api.show("+12025550999")["status"], "unallocated")
+        self.assertEqual(self.api.show("%2B1201555099")["status"], "invalid")
+        for text in ("x", "12015550999%00", "%ff"):
+            self.expect(400, "not-a-number", "GET", f"/v1/numbers/{text}")
+
+    def test_values_are_set_served_and_removed(self):
+        number = "+12015550201"
+        properties = {"route": "sip:{last4}@a.example", "cnam": "A", "otc": "1",
+                      "lrn": "12015550000", "x-site": "north"}
+        subscriber = {"assignee": "Zoë", "zip": "07605", "location": "Leonia"}
+        self.allocate(number, properties=properties, subscriber=subscriber,
+                      pin=PIN)
+        shown = self.api.show(number, self.api.first)
+        self.assertEqual(
+            (shown["properties"], shown["subscriber"], shown["has_pin"]),
+            (properties, subscriber, True))
+        self.assertIn('300 TXT "cnam=A"', update_bed.records(
+            self.api.address, "1.0.2.0.5.5.5.1.0.2.1", "TXT"))
+        for key in (None, self.api.second):
+            self.assertFalse({"subscriber", "has_pin"} &
+                             set(self.api.show(number, key)))
+        shown = self.patch(number, properties={"route": properties["route"]})
+        self.assertEqual(shown["properties"], properties)
+        shown = self.patch(number, properties={"lrn": None})
+        self.assertEqual(shown["uri"], "sip:0201@a.example")
+        shown = self.patch(number, properties=dict.fromkeys(properties),
+                           subscriber=dict.fromkeys(subscriber), pin=None)
+        self.assertEqual(
+            (shown["properties"], shown["subscriber"], shown["has_pin"]),
+            ({}, {}, False))
+
+    def test_a_number_inherits_from_its_block(self):
+        number = "+12015560001"
+        block = {"route": "sip:{digits}@b.example", "cnam": "BLOCK"}
+        self.allocate("+1201556*", properties=block)
+        self.assertEqual(self.api.show(number)["uri"],
+                         "sip:12015560001@b.example")
+        own = {"route": "none", "cnam": "OWN"}
+        self.assertEqual(self.patch(number, properties=own)["properties"], own)
+        shown = self.patch(number, properties=dict.fromkeys(own))
+        self.assertEqual(shown["properties"], block)
+
+    def test_release_and_reinstate(self):
+        number, first = "+12015550202", self.api.first
+        body = {"numbers": [number]}
+        self.allocate(number)
+        self.expect(200, None, "POST", "/v1/numbers/release?dry_run=true",
+                    first, body)
+        self.assertEqual(self.api.show(number)["status"], "assigned")
+        self.expect(200, None, "POST", "/v1/numbers/release", first, body)
+        self.assertIn("aging_until", self.api.show(number))
+        self.expect(200, None, "POST", "/v1/numbers/reinstate", first, body)
+        self.assertEqual(self.api.show(number)["status"], "assigned")
+
+    def test_a_port_needs_its_proof(self):
+        number, api = "+12015550203", self.api
+        body = {"numbers": [number]}
+        port = ("POST", "/v1/ports", api.second)
+
+        def new_code():
+            return self.expect(201, None, "POST", "/v1/port-codes", api.first,
+                               {**body, "for": "5678"})["code"]
+        self.allocate(number, pin=PIN)
+        self.expect(400, "format", *port, body)
+        self.expect(403, "pin-wrong", *port, {**body, "pin": "wrong-pin"})
+        self.patch(number, locks={"port": True}, current_pin=PIN)
+        self.expect(409, "locked", *port, {**body, "pin": PIN})
+        code = new_code()
+        self.expect(204, None, "DELETE", f"/v1/port-codes/{number}", api.first)
+        self.expect(403, "pin-wrong", *port, {**body, "code": code})
+        self.expect(201, None, *port, {**body, "code": new_code()})
+        self.assertEqual(api.show(number)["carrier"]["ocn"], "5678")
+        key = update_bed.authority(api)
+        self.expect(201, None, "POST", "/v1/ports", f"{key.name}:{key.secret}",
+                    {**body, "from": "5678", "to": "1510"})
+        self.assertEqual(api.show(number)["carrier"]["ocn"], "1510")
+
+    def test_keys_have_the_rights_that_they_have_by_dns(self):
+        number, api = "+12015550204", self.api
+        patch = ("PATCH", f"/v1/numbers/{number}")
+        body = {"properties": {"cnam": "MINE"}}
+        self.allocate(number)
+        self.expect(409, "name-in-use", "POST", "/v1/numbers", api.second,
+                    {"numbers": [number]})
+        self.expect(403, "not-holder", *patch, api.second, body)
+        bed.until("the refusal in the log", lambda: re.search(
+            r"api\.5678.*not-holder", api.log_text()))
+        self.expect(401, "not-authorised", *patch, None, body)
+        stolen = "api.1510:" + api.second.split(":")[1]
+        for key in (stolen, "api.1510:", "nobody:AAAA"):
+            self.expect(401, "bad-signature", *patch, key, body)
+        reader = api.add_key("reader.1510", "1510", "--may", "read")
+        self.expect(403, "not-authorised", *patch, reader, body)
+        self.assertIn("subscriber", api.show(number, reader))
+        api.ctl("key", "revoke", "reader.1510")
+        self.expect(401, "bad-signature", "GET", patch[1], reader)
+
+    def test_changes_count_as_updates(self):
+        def done():
+            return int(re.search(r'"update_done": *(\d+)',
+                                 self.api.ctl("status", "--json").stdout)[1])
+        before = done()
+        self.allocate("+12015550207")
+        self.assertEqual(done(), before + 1)
+
+    def test_what_is_not_supported_is_refused(self):
+        number = "+12015550205"
+        post = ("POST", "/v1/numbers", self.api.first)
+        body = {"numbers": [number]}
+        for name in ("Idempotency-Key", "If-Match", "E164-Min-Slot"):
+            problem = self.expect(400, "format", *post, body, {name: "1"})
+            self.assertIn(name, problem["detail"])
+        for query in ("country=US", "dry_run=yes", "dry_run"):
+            self.expect(400, "format", "POST", f"/v1/numbers?{query}",
+                        self.api.first, body)
+        for bad in ({"count": 1}, {"numbers": [number, number]},
+                    {"numbers": ["+1201..+1202"]}, {"set": {"pin": "random"}},
+                    {"set": {"properties": {"ocn": "5678"}}},
+                    {"set": {"subscriber": {"contact": []}}},
+                    {"set": {"properties": {"cnam": 1}}}):
+            self.expect(400, "format", *post, {**body, **bad})
+        for text in ("", "[]", "{", '{"numbers": [], "numbers": []}',
+                     "[" * 3000):
+            self.expect(400, "format", *post, text)
+        self.expect(415, "format", *post, body, {"Content-Type": "text/plain"})
+        self.expect(422, "invalid-value", *post,
+                    {**body, "set": {"properties": {"route": "sip:{x}@a"}}})
+        self.expect(413, "too-large", *post, {**body, "set": {"properties": {
+            f"x-{i}": "1" for i in range(200)}}})
+        self.expect(404, "format", "GET", "/v1/events")
+        self.expect(401, "bad-signature", "GET", f"/v1/numbers/{number}",
+                    headers={"Authorization": "Bearer x"})
+        self.assertEqual(self.api.show(number)["status"], "available")
+
+    def test_no_request_can_be_smuggled(self):
+        hidden = b"GET /healthz HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"
+        head = b"POST /v1/numbers HTTP/1.1\r\nHost: a\r\n"
+        length = b"Content-Length: %d\r\n" % len(hidden)
+        chunked = b"Transfer-Encoding: chunked\r\n"
+        self.assertEqual(self.api.raw(head + b"X:\r\n\r\n\r\n" + hidden),
+                         [401, 200])  # this one is honest pipelining
+        for form in (b"Content-Length: 0\r\n" + length + b"\r\n",
+                     b"Content-Length:\r\n %d\r\n\r\n" % len(hidden),
+                     b"Content-Length : %d\r\n\r\n" % len(hidden),
+                     b"X: a\r" + length + b"\r\n",
+                     length + chunked + b"\r\n0\r\n\r\n",
+                     chunked + b"\r\n1;\nx\r\n0\r\n\r\n",
+                     b"\0x: y\r\n", b": y\r\n", b"Content-Length: 99999\r\n\r\n"):
+            with self.subTest(form):
+                self.assertIn(self.api.raw(head + form + hidden),
+                              ([400], [413], []))
+
+    def begin(self, data):
+        """A connection that has sent a part of a request."""
+        client = socket.create_connection((bed.LOOPBACK, self.api.http))
+        self.addCleanup(client.close)
+        client.sendall(data)
+        return client
+
+    def test_unfinished_requests_are_evicted(self):
+        poll = select.poll()
+        for _ in range(300):
+            poll.register(self.begin(b"GET /heal"), select.POLLIN)
+        self.allocate("+12015550206")
+        self.assertGreaterEqual(len(poll.poll(0)), 100)  # closed by now
+
+    def test_one_carrier_cannot_use_up_the_calls(self):
+        greedy = self.api.add_key("api.9999", "9999")
+        head = (b"POST /v1/numbers HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n"
+                b"Content-Type: application/json\r\nAuthorization: Basic " +
+                base64.b64encode(greedy.encode()) + b"\r\n\r\n")
+
+        def is_over_quota():
+            for _ in range(45):
+                self.begin(head)
+            return self.api.call("GET", "/v1/numbers/1", greedy)[0] == 429
+        bed.until("the end of its quota", is_over_quota)
+        self.allocate("+12015550208")
+
+
+class Life(unittest.TestCase):
+    def test_allow_query_applies_without_a_key(self):
+        api = Api()
+        self.addCleanup(api.stop)
+        api.write_config("allow-query: [192.0.2.0/24]\n")
+        api.ctl("reload")
+        path = "/v1/numbers/+12015550123"
+        self.assertEqual(api.call("GET", path)[0], 401)
+        self.assertEqual(api.call("GET", path, api.first)[0], 200)
+        self.assertEqual(api.call("GET", "/healthz")[0], 200)
+        api.write_config("allow-query: [127.0.0.0/8]\n")
+        api.ctl("reload")
+        self.assertEqual(api.call("GET", path)[0], 200)
+
+    def test_a_stop_loses_no_acknowledged_change(self):
+        api = Api()
+        done = []
+
+        def write(first):
+            for number in range(first, first + 10000):
+                try:
+                    status, _ = api.call_once("POST", "/v1/numbers", api.first,
+                                              {"numbers": [f"+{number}"]})
+                except (OSError, http.client.HTTPException):
+                    return
+                if status == 201:
+                    done.append(number)
+        writers = [threading.Thread(target=write, args=(12015500000 + i * 10000,))
+                   for i in range(4)]
+        for writer in writers:
+            writer.start()
+        bed.until("some changes", lambda: len(done) >= 10)
+        api.stop()
+        for writer in writers:
+            writer.join()
+        api.start()
+        self.addCleanup(api.stop)
+        for number in done[-10:]:
+            self.assertEqual(api.show(number)["status"], "assigned")
+
+    def test_plain_http_listens_only_on_loopback(self):
+        registrar = bed.Registrar(extra="  http: [0.0.0.0@8164]\n")
+        done = bed.run([bed.program("e164d"), "--config", registrar.config,
+                        "--check"], expect=None)
+        self.assertIn("'listen.http': expected a loopback", done.stderr)
