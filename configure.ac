@@ -75,7 +75,7 @@ PKG_CHECK_MODULES([EVENT], [libevent_core >= 2.1 libevent_extra >= 2.1 libevent_
 PKG_CHECK_MODULES([SSL], [libssl >= 3.0 libcrypto >= 3.0])
 PKG_CHECK_MODULES([SODIUM], [libsodium >= 1.0.18])
 PKG_CHECK_MODULES([YAML], [yaml-0.1])
-PKG_CHECK_MODULES([JANSSON], [jansson >= 2.13])
+PKG_CHECK_MODULES([JANSSON], [jansson >= 2.14])
 PKG_CHECK_MODULES([ZSTD], [libzstd])
 PKG_CHECK_MODULES([NGHTTP2], [libnghttp2 >= 1.52])
 PKG_CHECK_MODULES([MHD], [libmicrohttpd >= 0.9.75])

@@ -7,6 +7,7 @@ info:
     The HTTP API of a telephone number registry. A change goes through the same rules as a DNS UPDATE signed with the same key,
     and a 2xx answer means the same as NOERROR: durable on a quorum, and served by this registrar.
 
+    - The API is incomplete: lists, history, imports and administration need DNS or `e164ctl`.
     - Numbers are E.164 with `+`. A block is a prefix with `*`, as in `+1201555*`.
     - The header `E164-Slot` of an answer names the slot that it reflects.
     - An unknown member or query parameter is an error. Clients ignore members that they do not know.
@@ -179,7 +180,7 @@ components:
       type: object
       description: Public. Each is a DNS record. Names that begin with `x-` are the carrier's own.
       properties:
-        route: {type: [string, "null"], description: "A SIP URI with `{number}`, `{digits}` or `{last4}`; `none` for no route. Setting it replaces all NAPTR records", examples: ["sip:{number}@sbc.example"]}
+        route: {type: [string, "null"], description: "A SIP URI with `{number}`, `{digits}` or `{last4}`; `none` for no route. Setting it replaces all NAPTR records; a PATCH gets 422 if some are for a service other than SIP", examples: ["sip:{number}@sbc.example"]}
         lrn: {type: [string, "null"], description: "Routing number, in digits"}
         cnam: {type: [string, "null"]}
         otc: {type: [string, "null"]}

@@ -73,7 +73,10 @@ http_reply(struct http_call *call, unsigned status, json_t *body)
 	/* a browser, which sends this field, would open its password dialog */
 	if (status == 401 && http_header(call, "Sec-Fetch-Mode") == NULL)
 		add_header(call, "WWW-Authenticate", "Basic realm=\"e164d\"");
-	if (call->server->is_stopping)
+	/* Before 1.0, the library takes a colon or NUL before a bare LF for the
+	 * end of the head, and leaves no trace of it. What follows must not be
+	 * run as another request. */
+	if (call->server->is_stopping || MHD_get_version()[0] == '0')
 		add_header(call, "Connection", "close");
 }
 

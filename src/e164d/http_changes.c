@@ -109,6 +109,13 @@ http_update_number(struct http_call *call)
 	if (call->change->sections[SECTION_UPDATE].n == 0)
 		http_refuse(call, 400, ERROR_CODE_FORMAT, "",
 		    "expected a value to change");
+	else if (json_object_get(member(call, "/properties"), "route") !=
+		NULL &&
+	    http_has_other_services(call))
+		http_refuse(call, 422, ERROR_CODE_INVALID_VALUE,
+		    "/properties/route",
+		    "this would remove NAPTR records of services other than "
+		    "E2U+sip: change the route by DNS UPDATE");
 	else
 		http_change_submit(call, 200, changed(call));
 }

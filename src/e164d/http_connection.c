@@ -74,12 +74,22 @@ http_connection_notify(void *arg, struct MHD_Connection *mhd, void **state,
 	}
 }
 
+/* Transfer keys have no OCN. They share the quota for callers without one,
+ * which nobody else uses here; only the authority has no quota. */
+static const struct actor *
+payer_of(const struct http_call *call)
+{
+	static const struct actor nobody = { .role = ROLE_NONE };
+
+	return call->actor.role == ROLE_TRANSFER ? &nobody : &call->actor;
+}
+
 bool
 http_connection_hold(struct http_call *call)
 {
 	/* an evicted client would not learn the result of its change */
 	call->has_quota = !call->connection->is_evicted &&
-	    ocn_quotas_acquire(call->server->quotas, &call->actor, 1);
+	    ocn_quotas_acquire(call->server->quotas, payer_of(call), 1);
 	if (call->has_quota)
 		leave(call->server, call->connection);
 	return call->has_quota;
@@ -90,7 +100,7 @@ http_connection_release(struct http_call *call)
 {
 	if (!call->has_quota)
 		return;
-	ocn_quotas_release(call->server->quotas, &call->actor, 1);
+	ocn_quotas_release(call->server->quotas, payer_of(call), 1);
 	/* clients without a key cannot evict connections of this class */
 	enter(call->server, call->connection, UNAUTH_EXPECTED);
 }

@@ -1,7 +1,7 @@
 /*
  * The life of a call. Everything that the head can tell is checked before any
  * of the body is kept. The body of a refused call is discarded, so that the
- * connection stays usable. If it is unclear where the body ends, the answer
+ * client gets its answer. If it is unclear where the body ends, the answer
  * goes out at once, and the library closes the connection.
  */
 #include "e164d/http_internal.h"

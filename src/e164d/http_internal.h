@@ -217,6 +217,9 @@ json_t *http_describe_carrier(struct http_call *call,
 json_t *http_describe_holder(struct http_call *call,
     const struct image_version *version);
 
+/* Whether call->subject has NAPTR records for services other than SIP. */
+bool http_has_other_services(struct http_call *call);
+
 /* --- http_changes.c */
 
 /* The routes that write. They submit the call's change, or refuse the call. */

@@ -229,17 +229,22 @@ sockets_is_wildcard(const struct net_address *address)
  */
 enum { RESERVED = 1024 };
 
+/* More for the HTTP API, which keeps about 600 connections at most. It is off
+ * by default, so a hard limit without room for them costs no clients. */
+enum { FOR_HTTP = 640 };
+
 unsigned
 descriptors_for_clients(unsigned wanted, unsigned each)
 {
 	const rlim_t needed = RESERVED + (rlim_t)each * wanted;
+	const rlim_t ample = needed + FOR_HTTP;
 	struct rlimit limit;
 
 	if (getrlimit(RLIMIT_NOFILE, &limit) != 0)
 		return wanted;
-	if (limit.rlim_cur < needed) {
-		limit.rlim_cur = limit.rlim_max < needed ? limit.rlim_max :
-							   needed;
+	if (limit.rlim_cur < ample) {
+		limit.rlim_cur = limit.rlim_max < ample ? limit.rlim_max :
+							  ample;
 		(void)setrlimit(RLIMIT_NOFILE, &limit);
 	}
 	if (limit.rlim_cur >= needed)

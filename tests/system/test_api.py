@@ -207,6 +207,25 @@ class Calls(unittest.TestCase):
         shown = self.patch(number, properties=dict.fromkeys(own))
         self.assertEqual(shown["properties"], block)
 
+    def test_a_route_can_change_under_a_block_with_an_lrn(self):
+        self.allocate("+1201557*", properties={"lrn": "12015550000"})
+        for route in ("sip:a@a.example", "sip:b@a.example"):
+            shown = self.patch("+12015570001", properties={"route": route})
+            self.assertEqual(shown["uri"], route)
+
+    def test_a_route_does_not_remove_other_services(self):
+        number, name = "+12015550209", "9.0.2.0.5.5.5.1.0.2.1"
+        self.allocate(number)
+        update = update_bed.message(update_bed.authority(self.api))
+        update.add(name, 300, "NAPTR",
+                   '100 10 "u" "E2U+email:mailto" "!^.*$!mailto:a@a.example!" .')
+        update_bed.send(self.api.address, update)
+        for route in ("sip:a@a.example", "none", None):
+            self.expect(422, "invalid-value", "PATCH", f"/v1/numbers/{number}",
+                        self.api.first, {"properties": {"route": route}})
+        shown = self.patch(number, properties={"cnam": "A"})
+        self.assertEqual(shown["uri"], "mailto:a@a.example")
+
     def test_release_and_reinstate(self):
         number, first = "+12015550202", self.api.first
         body = {"numbers": [number]}
@@ -259,6 +278,14 @@ class Calls(unittest.TestCase):
         reader = api.add_key("reader.1510", "1510", "--may", "read")
         self.expect(403, "not-authorised", *patch, reader, body)
         self.assertIn("subscriber", api.show(number, reader))
+        key = update_bed.Key(api.ctl("key", "add", "secondary", "--role",
+                                     "transfer").stdout)
+        secondary = f"secondary:{key.secret}"
+        self.expect(403, "not-authorised", *patch, secondary, body)
+        self.assertNotIn("subscriber", api.show(number, secondary))
+        changer = api.add_key("changer.1510", "1510", "--may", "change")
+        self.expect(403, "not-authorised", "POST", "/v1/numbers/release",
+                    changer, {"numbers": [number]})
         api.ctl("key", "revoke", "reader.1510")
         self.expect(401, "bad-signature", "GET", patch[1], reader)
 
@@ -304,8 +331,11 @@ class Calls(unittest.TestCase):
         head = b"POST /v1/numbers HTTP/1.1\r\nHost: a\r\n"
         length = b"Content-Length: %d\r\n" % len(hidden)
         chunked = b"Transfer-Encoding: chunked\r\n"
-        self.assertEqual(self.api.raw(head + b"X:\r\n\r\n\r\n" + hidden),
-                         [401, 200])  # this one is honest pipelining
+        self.assertEqual(self.api.raw(hidden), [200])
+        for line in (b":\n", b"\0\n"):  # these look like the end of the head
+            with self.subTest(line):
+                self.assertIn(self.api.raw(head + line + hidden),
+                              ([400], [401], []))
         for form in (b"Content-Length: 0\r\n" + length + b"\r\n",
                      b"Content-Length:\r\n %d\r\n\r\n" % len(hidden),
                      b"Content-Length : %d\r\n\r\n" % len(hidden),
@@ -343,6 +373,21 @@ class Calls(unittest.TestCase):
             return self.api.call("GET", "/v1/numbers/1", greedy)[0] == 429
         bed.until("the end of its quota", is_over_quota)
         self.allocate("+12015550208")
+
+    def test_a_transfer_key_cannot_use_up_the_calls(self):
+        key = update_bed.Key(self.api.ctl("key", "add", "greedy", "--role",
+                                          "transfer").stdout)
+        greedy = f"greedy:{key.secret}"
+        head = (b"GET /v1/numbers/1 HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n"
+                b"Authorization: Basic " + base64.b64encode(greedy.encode()) +
+                b"\r\n\r\n")
+
+        def is_over_quota():
+            for _ in range(45):
+                self.begin(head)
+            return self.api.call("GET", "/v1/numbers/1", greedy)[0] == 429
+        bed.until("the end of its quota", is_over_quota)
+        self.allocate("+12015550210")
 
 
 class Life(unittest.TestCase):

@@ -28,7 +28,7 @@ descriptors_for_clients__soft_limit_low__raised(void **state)
 	set_limit(256, limit.rlim_max);
 	assert_int_equal(descriptors_for_clients(1024, 1), 1024);
 	assert_int_equal(getrlimit(RLIMIT_NOFILE, &limit), 0);
-	assert_true(limit.rlim_cur > 1024);
+	assert_true(limit.rlim_cur >= 1024 + 1024 + 600); /* with HTTP */
 }
 
 /* Rule: with a low hard limit there are fewer clients, not fewer files for the
