@@ -1,5 +1,18 @@
 EXTRA_DIST += src/api/README.md
 
+noinst_LIBRARIES += src/libcsv.a
+src_libcsv_a_SOURCES = \
+	src/api/csv/csv.def \
+	src/api/csv/csv.h \
+	src/api/csv/csv_read.c \
+	src/api/csv/csv_write.c \
+	src/api/csv/fields.c \
+	src/api/csv/fields.h \
+	src/api/csv/row.c \
+	src/api/csv/row.h \
+	src/api/csv/source.c \
+	src/api/csv/source.h
+
 noinst_LIBRARIES += src/libapi.a
 src_libapi_a_SOURCES = \
 	src/api/calls.c \
@@ -45,9 +58,7 @@ src_libapi_a_SOURCES = \
 	src/api/secrets_call.h \
 	src/api/session.c \
 	src/api/socket_frame.c \
-	src/api/socket_frame.h \
-	src/api/subject.c \
-	src/api/subject.h
+	src/api/socket_frame.h
 
 noinst_LIBRARIES += src/libweb.a
 src_libweb_a_SOURCES = \

@@ -4,10 +4,6 @@ noinst_LIBRARIES += src/libzonefile.a
 src_libzonefile_a_SOURCES = \
 	src/e164ctl/zonefile/carriers.c \
 	src/e164ctl/zonefile/carriers.h \
-	src/e164ctl/zonefile/csv.def \
-	src/e164ctl/zonefile/csv.h \
-	src/e164ctl/zonefile/csv_read.c \
-	src/e164ctl/zonefile/csv_write.c \
 	src/e164ctl/zonefile/derived.c \
 	src/e164ctl/zonefile/derived.h \
 	src/e164ctl/zonefile/entry.c \
@@ -20,14 +16,6 @@ src_libzonefile_a_SOURCES = \
 	src/e164ctl/zonefile/psv.h \
 	src/e164ctl/zonefile/rdata_text.c \
 	src/e164ctl/zonefile/rdata_text.h \
-	src/e164ctl/zonefile/row.c \
-	src/e164ctl/zonefile/row.h \
-	src/e164ctl/zonefile/sip.c \
-	src/e164ctl/zonefile/sip.h \
-	src/e164ctl/zonefile/source.c \
-	src/e164ctl/zonefile/source.h \
-	src/e164ctl/zonefile/table.c \
-	src/e164ctl/zonefile/table.h \
 	src/e164ctl/zonefile/zone_read.c \
 	src/e164ctl/zonefile/zone_read.h \
 	src/e164ctl/zonefile/zone_write.c \

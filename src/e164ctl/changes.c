@@ -5,7 +5,7 @@
 #include "base/xalloc.h"
 #include "e164ctl/terminal.h"
 #include "e164ctl/tool.h"
-#include "api/subject.h"
+#include "model/subject.h"
 
 #include "api/changes_format.h"
 #include "base/text.h"

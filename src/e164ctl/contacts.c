@@ -10,7 +10,7 @@
 #include "dns/rdata.h"
 #include "e164ctl/history.h"
 #include "e164ctl/history_line.h"
-#include "api/subject.h"
+#include "model/subject.h"
 #include "model/attribute.h"
 #include "model/scope.h"
 

@@ -10,7 +10,7 @@
 #include "e164ctl/where.h"
 
 #include "base/xalloc.h"
-#include "e164ctl/zonefile/csv.h"
+#include "api/csv/csv.h"
 #include "e164ctl/zonefile/zone_write.h"
 
 #include <getopt.h>

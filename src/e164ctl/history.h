@@ -7,7 +7,7 @@
 #include "base/reason.h"
 #include "base/status.h"
 #include "e164ctl/tool.h"
-#include "api/subject.h"
+#include "model/subject.h"
 
 /* Takes an event: TXT rdata, valid until it returns. */
 typedef void history_fn(void *arg, struct blob txt);

@@ -7,7 +7,7 @@
 #define E164CTL_IMPORT_CARRIERS_H
 
 #include "base/arena.h"
-#include "e164ctl/zonefile/row.h"
+#include "api/csv/row.h"
 #include "model/request.h"
 
 #include <stdint.h>

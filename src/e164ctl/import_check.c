@@ -6,7 +6,7 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
-#include "e164ctl/zonefile/sip.h"
+#include "model/route_template.h"
 #include "model/scope.h"
 #include "rules/holder.h"
 
@@ -81,7 +81,7 @@ find_removed(const struct request_rr *rr, struct rrset texts, struct blob *out)
 	struct attribute attribute;
 
 	while (rr->type == TYPE_NAPTR && rrset_next_rdata(&texts.rdatas, out)) {
-		if (sip_is_naptr(*out))
+		if (route_is_plain(*out))
 			return true;
 	}
 	while (rr->type == TYPE_TXT && attribute_read(&removed, rr->rdata) &&
@@ -119,8 +119,8 @@ is_present(struct comparison *comparison, struct request_rr *rr,
 		if (blob_equal(rdata, rr->rdata))
 			return true;
 		is_rerouted = is_rerouted ||
-		    (rr->type == TYPE_NAPTR && sip_is_naptr(rdata) &&
-			sip_is_naptr(rr->rdata));
+		    (rr->type == TYPE_NAPTR && route_is_plain(rdata) &&
+			route_is_plain(rr->rdata));
 	}
 	if (is_rerouted && !comparison->importer->is_checked)
 		file_names_add_line(&comparison->importer->rerouted, rr->owner,

@@ -7,7 +7,7 @@
 #ifndef E164CTL_NUMBER_LIST_H
 #define E164CTL_NUMBER_LIST_H
 
-#include "api/subject.h"
+#include "model/subject.h"
 #include "model/pin.h"
 
 struct listed_number {

@@ -7,7 +7,7 @@
 
 #include "e164ctl/number_list.h"
 #include "e164ctl/tool.h"
-#include "api/subject.h"
+#include "model/subject.h"
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -4,7 +4,7 @@
 #include "e164ctl/tool.h"
 
 #include "dns/rdata.h"
-#include "e164ctl/zonefile/row.h"
+#include "api/csv/row.h"
 #include "model/attribute.h"
 #include "model/error_code.h"
 #include "model/scope.h"

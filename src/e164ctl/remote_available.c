@@ -14,7 +14,7 @@
 #include "dns/rdata.h"
 #include "e164ctl/holdings_fetch.h"
 #include "e164ctl/remote.h"
-#include "api/subject.h"
+#include "model/subject.h"
 #include "model/attribute.h"
 
 #include <fnmatch.h>

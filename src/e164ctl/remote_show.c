@@ -5,7 +5,7 @@
 #include "e164ctl/remote.h"
 #include "e164ctl/holdings_fetch.h"
 #include "e164ctl/tool.h"
-#include "api/subject.h"
+#include "model/subject.h"
 
 #include "base/xalloc.h"
 #include "dns/message.h"

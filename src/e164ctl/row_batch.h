@@ -18,7 +18,7 @@
 #define E164CTL_ROW_BATCH_H
 
 #include "base/arena.h"
-#include "e164ctl/zonefile/row.h"
+#include "api/csv/row.h"
 #include "model/request.h"
 
 #include <stdbool.h>

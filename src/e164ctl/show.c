@@ -10,7 +10,7 @@
 
 #include "base/check.h"
 #include "e164ctl/zonefile/carriers.h"
-#include "api/subject.h"
+#include "model/subject.h"
 #include "model/scope.h"
 
 #include <stdbool.h>

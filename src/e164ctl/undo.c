@@ -10,7 +10,7 @@
 #include "crypto/crypto.h"
 #include "dns/message.h"
 #include "dns/rdata.h"
-#include "api/subject.h"
+#include "model/subject.h"
 #include "model/attribute.h"
 #include "rules/undo.h"
 

@@ -8,7 +8,7 @@
 #include "dns/rdata.h"
 #include "e164ctl/pin_file.h"
 #include "e164ctl/zonefile/rdata_text.h"
-#include "e164ctl/zonefile/sip.h"
+#include "model/route_template.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -176,7 +176,7 @@ add_naptr(struct update_builder *builder, const char *fields,
 static enum status
 add_sip(struct update_builder *builder, const char *text, struct reason *reason)
 {
-	uint8_t rdata[SIP_NAPTR_MAX];
+	uint8_t rdata[ROUTE_RDATA_MAX];
 	struct writer w = writer_make(rdata, sizeof rdata);
 	struct dname owner = name_of(builder, "", "");
 	struct remote_record record = { .owner = &owner,
@@ -184,9 +184,11 @@ add_sip(struct update_builder *builder, const char *text, struct reason *reason)
 		.class_ = CLASS_IN,
 		.ttl = builder->order->ttl };
 
-	enum status status = sip_naptr(&w, blob_of_text(text), reason);
-	if (status != OK)
-		return status;
+	const char *error = route_template_encode(&w, blob_of_text(text));
+	if (error != NULL) {
+		reason_set(reason, "naptr_sip: %s", error);
+		return ERR_BAD_VALUE;
+	}
 	record.rdata = (struct blob){ rdata, writer_len(&w) };
 	remote_add(builder->update, SECTION_AUTHORITY, &record);
 	return OK;

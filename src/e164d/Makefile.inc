@@ -30,8 +30,6 @@ src_libe164d_a_SOURCES = \
 	src/e164d/query_thread.h \
 	src/e164d/rate_limit.c \
 	src/e164d/rate_limit.h \
-	src/e164d/route_template.c \
-	src/e164d/route_template.h \
 	src/e164d/server.c \
 	src/e164d/server.h \
 	src/e164d/subscriber_queue.c \
@@ -55,3 +53,5 @@ src_libe164d_a_SOURCES = \
 
 sbin_PROGRAMS += e164d
 e164d_SOURCES = src/e164d/main.c
+# LDADD names ldns, which e164d must not load (tests/gate/libraries).
+e164d_LDFLAGS = $(AM_LDFLAGS) -Wl,--as-needed

@@ -6,7 +6,7 @@
 #ifndef E164D_HTTP_INTERNAL_H
 #define E164D_HTTP_INTERNAL_H
 
-#include "api/subject.h"
+#include "model/subject.h"
 #include "base/sys/log_limit.h"
 #include "e164d/http_server.h"
 #include "e164d/update_reader.h"

@@ -7,7 +7,7 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
-#include "e164d/route_template.h"
+#include "model/route_template.h"
 #include "model/lrn.h"
 #include "model/naptr.h"
 #include "model/pin.h"

@@ -6,7 +6,7 @@
 #include "e164d/http_internal.h"
 
 #include "dns/rdata.h"
-#include "e164d/route_template.h"
+#include "model/route_template.h"
 #include "model/attribute.h"
 
 #include <stdio.h>
@@ -113,7 +113,7 @@ set_route(struct http_call *call, const json_t *value, const char *field)
 		add_text(call, "", "route=own");
 		return true;
 	}
-	const char *error = route_template_encode(&w, text);
+	const char *error = route_template_encode(&w, blob_of_text(text));
 	if (error != NULL)
 		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, field,
 		    "%s", error);

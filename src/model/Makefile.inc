@@ -51,6 +51,8 @@ src_libmodel_a_SOURCES = \
 	src/model/request.h \
 	src/model/rollover_schedule.c \
 	src/model/rollover_schedule.h \
+	src/model/route_template.c \
+	src/model/route_template.h \
 	src/model/rrset.c \
 	src/model/rrset.h \
 	src/model/rrset_edit.c \
@@ -64,6 +66,8 @@ src_libmodel_a_SOURCES = \
 	src/model/signing.h \
 	src/model/soa.c \
 	src/model/soa.h \
+	src/model/subject.c \
+	src/model/subject.h \
 	src/model/ttl.c \
 	src/model/ttl.h \
 	src/model/view.h

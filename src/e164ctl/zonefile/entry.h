@@ -7,8 +7,8 @@
 #define E164CTL_ZONEFILE_ENTRY_H
 
 #include "base/status.h"
-#include "e164ctl/zonefile/row.h"
-#include "e164ctl/zonefile/source.h"
+#include "api/csv/row.h"
+#include "api/csv/source.h"
 
 #include <stdbool.h>
 

@@ -8,7 +8,7 @@
 #define E164CTL_ZONEFILE_FILE_NAMES_H
 
 #include "base/bytes.h"
-#include "api/subject.h"
+#include "model/subject.h"
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -5,7 +5,7 @@
 #include "e164ctl/zonefile/import_file.h"
 
 #include "base/xalloc.h"
-#include "e164ctl/zonefile/csv.h"
+#include "api/csv/csv.h"
 #include "e164ctl/zonefile/psv.h"
 #include "e164ctl/zonefile/zone_read.h"
 #include "model/ttl.h"
@@ -19,10 +19,10 @@ struct import_file {
 	struct import_source from;
 	uint64_t size;
 	uint64_t n_latin1;
-	struct zone_reader *zone;   /* zone */
-	struct source text;         /* CSV, PSV */
-	struct csv_header header;   /* CSV */
-	struct table_record record; /* CSV, PSV */
+	struct zone_reader *zone;    /* zone */
+	struct source text;          /* CSV, PSV */
+	struct csv_header header;    /* CSV */
+	struct fields_record record; /* CSV, PSV */
 };
 
 static const char *const format_names[] = {

@@ -7,7 +7,7 @@
 #include "base/arena.h"
 #include "dns/name.h"
 #include "e164ctl/zonefile/carriers.h"
-#include "e164ctl/zonefile/row.h"
+#include "api/csv/row.h"
 
 #include <stdint.h>
 

@@ -4,7 +4,7 @@
 #include "e164ctl/zonefile/psv.h"
 
 #include "base/check.h"
-#include "api/subject.h"
+#include "model/subject.h"
 
 #include <string.h>
 
@@ -20,14 +20,14 @@ psv_fail(struct row_error *error, const struct row *row,
 
 enum status
 psv_read_row(struct row *out, struct arena *arena, struct carriers *carriers,
-    struct tn country, struct table_record *work, struct source *source,
+    struct tn country, struct fields_record *work, struct source *source,
     struct row_error *error)
 {
 	struct subject block;
 	char ocn[OCN_TEXT];
 	bool is_new = false;
 
-	enum status status = table_read(work, source, TABLE_PSV, error);
+	enum status status = fields_read(work, source, FIELDS_PSV, error);
 	if (status != OK)
 		return status;
 	out->path = source->path;

@@ -9,7 +9,7 @@
 #include "dns/rdata.h"
 #include "e164ctl/zonefile/entry.h"
 #include "e164ctl/zonefile/rdata_text.h"
-#include "e164ctl/zonefile/source.h"
+#include "api/csv/source.h"
 #include "model/scope.h"
 
 #include <ctype.h>

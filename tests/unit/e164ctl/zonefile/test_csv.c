@@ -7,7 +7,7 @@
 
 #include "dns/rdata.h"
 #include "model/rrset.h"
-#include "e164ctl/zonefile/csv.h"
+#include "api/csv/csv.h"
 #include "e164ctl/zonefile/rdata_text.h"
 
 #include <stdlib.h>
@@ -129,8 +129,8 @@ csv_read_row__bad_lines__said_and_passed(void **state)
 	    "8:9! naptr_sip: expected a sip: or sips: URI, or a regexp that "
 	    "begins with '!'\n"
 	    "9:9! naptr_sip: a '!' in the URI: write it as %21\n"
-	    "10:9! naptr_sip: a '\\' in the URI: only \\1 is possible, it "
-	    "stands for the number\n"
+	    "10:9! naptr_sip: the placeholders are {number} or \\1, {digits} "
+	    "and {last4}\n"
 	    "11:9! naptr_sip: the URI has a blank or a character that is not "
 	    "ASCII: percent-encode it\n"
 	    "12:9! the closing quote is missing\n"

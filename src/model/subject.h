@@ -3,8 +3,8 @@
  * all numbers with a prefix, "1201555*". These functions convert it from and to
  * text, and to its names in the zone.
  */
-#ifndef API_SUBJECT_H
-#define API_SUBJECT_H
+#ifndef MODEL_SUBJECT_H
+#define MODEL_SUBJECT_H
 
 #include "base/reason.h"
 #include "base/status.h"

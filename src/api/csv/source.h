@@ -2,8 +2,8 @@
  * A buffered byte reader that tracks line and column for error messages. It
  * skips a UTF-8 byte order mark, and rejects a file with a UTF-16 one.
  */
-#ifndef E164CTL_ZONEFILE_SOURCE_H
-#define E164CTL_ZONEFILE_SOURCE_H
+#ifndef API_CSV_SOURCE_H
+#define API_CSV_SOURCE_H
 
 #include "base/reason.h"
 #include "base/status.h"

@@ -2,8 +2,8 @@
  * A row of an import file: the records that one line or entry adds. All readers
  * produce rows, and report errors as a struct row_error.
  */
-#ifndef E164CTL_ZONEFILE_ROW_H
-#define E164CTL_ZONEFILE_ROW_H
+#ifndef API_CSV_ROW_H
+#define API_CSV_ROW_H
 
 #include "base/arena.h"
 #include "base/reason.h"

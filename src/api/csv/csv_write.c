@@ -2,13 +2,14 @@
  * Writes numbers and blocks as CSV. Records that have no column are counted, so
  * that the caller can report an incomplete export.
  */
-#include "e164ctl/zonefile/csv.h"
+#include "api/csv/csv.h"
 
 #include "base/text.h"
 #include "base/xalloc.h"
 #include "dns/name.h"
 #include "dns/rdata.h"
-#include "api/subject.h"
+#include "model/subject.h"
+#include "model/route_template.h"
 #include "model/scope.h"
 #include "rules/holder.h"
 
@@ -110,8 +111,8 @@ add_text(struct csv_pending *row, bool is_whois, struct blob rdata)
 	return false;
 }
 
-/* The URI from which sip_naptr builds this regular expression or, if there is
- * none, the expression itself. */
+/* The URI from which route_template_encode builds this regular expression or,
+ * if there is none, the expression itself. */
 static struct blob
 uri_of_regexp(struct blob regexp)
 {
@@ -152,7 +153,6 @@ uri_of_regexp(struct blob regexp)
 static bool
 add_naptr(struct csv_pending *row, struct blob rdata, bool has_lrn)
 {
-	static const char front[] = "\0\144\0\012\1u\7E2U+sip";
 	static const char lrn[] = "E2U+pstn:tel";
 	struct reader r = reader_make(rdata.data, rdata.len);
 
@@ -168,9 +168,8 @@ add_naptr(struct csv_pending *row, struct blob rdata, bool has_lrn)
 	if (has_lrn && service_len == sizeof lrn - 1 &&
 	    strncasecmp((const char *)service, lrn, service_len) == 0)
 		return true;
-	if (rdata.len < 14 || memcmp(rdata.data, front, 14) != 0 ||
-	    read_u8(&r) != 0 || !reader_done(&r) || regexp.len == 0 ||
-	    regexp.data[0] != '!')
+	if (!route_is_plain(rdata) || read_u8(&r) != 0 || !reader_done(&r) ||
+	    regexp.len == 0 || regexp.data[0] != '!')
 		return false;
 	return set_value(row, CSV_NAPTR_SIP, uri_of_regexp(regexp));
 }

@@ -4,8 +4,7 @@
  *
  *	number     digits; a prefix and '*' for a block
  *	ocn        4 of 0-9 A-Z; optional only for a block with other values
- *	naptr_sip  a sip: or sips: URI, in which \1 is the number; or a whole
- *	           regular expression that begins with '!'
+ *	naptr_sip  a route template (model/route_template.h)
  *	others     attributes; assignee, zip, and the location of a number are
  *	           whois data (names below w)
  *
@@ -15,13 +14,13 @@
  * prevent CSV injection, the writer puts an apostrophe before such a value, and
  * the reader strips it.
  */
-#ifndef E164CTL_ZONEFILE_CSV_H
-#define E164CTL_ZONEFILE_CSV_H
+#ifndef API_CSV_CSV_H
+#define API_CSV_CSV_H
 
 #include "base/arena.h"
-#include "e164ctl/zonefile/row.h"
-#include "e164ctl/zonefile/source.h"
-#include "e164ctl/zonefile/table.h"
+#include "api/csv/row.h"
+#include "api/csv/source.h"
+#include "api/csv/fields.h"
 #include "model/rrset.h"
 
 #include <stdbool.h>
@@ -29,7 +28,7 @@
 
 enum csv_column {
 #define COLUMN(id, name) CSV_##id,
-#include "e164ctl/zonefile/csv.def"
+#include "api/csv/csv.def"
 #undef COLUMN
 	CSV_COLUMNS,
 	/* input only */
@@ -51,8 +50,8 @@ csv_is_whois(enum csv_column column, bool is_block)
 
 /* The layout of a file, from its header line. */
 struct csv_header {
-	enum table_form form;
-	uint8_t column[TABLE_FIELDS_MAX]; /* of each field */
+	enum fields_form form;
+	uint8_t column[FIELDS_MAX]; /* of each field */
 	size_t n;
 	struct reason unknown; /* names of the ignored columns, or "" */
 };
@@ -65,7 +64,7 @@ struct csv_header {
  * set error.
  */
 MUST_CHECK enum status csv_read_header(struct csv_header *out,
-    struct table_record *work, struct source *source, struct row_error *error);
+    struct fields_record *work, struct source *source, struct row_error *error);
 
 /*
  * Read the next line.
@@ -77,7 +76,7 @@ MUST_CHECK enum status csv_read_header(struct csv_header *out,
  */
 MUST_CHECK enum status csv_read_row(struct row *out, struct arena *arena,
     const struct csv_header *header, struct tn country,
-    struct table_record *work, struct source *source, struct row_error *error);
+    struct fields_record *work, struct source *source, struct row_error *error);
 
 /* Whether spreadsheets treat a cell that begins with c as a formula. */
 static inline bool

@@ -3,8 +3,8 @@
  * for the dialled number. It lets a client route calls without knowing NAPTR
  * records or regular expressions. Any thread may call these functions.
  */
-#ifndef E164D_ROUTE_TEMPLATE_H
-#define E164D_ROUTE_TEMPLATE_H
+#ifndef MODEL_ROUTE_TEMPLATE_H
+#define MODEL_ROUTE_TEMPLATE_H
 
 #include "base/bytes.h"
 
@@ -17,12 +17,19 @@ enum {
 
 /*
  * Write the rdata of the NAPTR record for a template. The rules check the URI.
+ * @param text a template, in which \1 is short for {number}; or a whole regular
+ * expression, which begins with '!'.
  * @param out has space for ROUTE_RDATA_MAX bytes.
  * @return NULL; otherwise what is wrong with the template.
  */
-const char *route_template_encode(struct writer *out, const char *text);
+const char *route_template_encode(struct writer *out, struct blob text);
 
-/* The inverse. @return false: no template expresses this record. */
+/* Whether NAPTR rdata has the order, preference, flag and service that
+ * route_template_encode writes. */
+bool route_is_plain(struct blob rdata);
+
+/* The template of a NAPTR record. @return false: no template expresses this
+ * record. */
 bool route_template_decode(char out[ROUTE_TEXT_MAX], struct blob rdata);
 
 #endif

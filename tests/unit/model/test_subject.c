@@ -3,7 +3,7 @@
  */
 #include "unit/unit.h"
 
-#include "api/subject.h"
+#include "model/subject.h"
 
 #include "base/check.h"
 

@@ -1,7 +1,7 @@
 /*
  * Builds the records of a row for the CSV, PSV and zone file readers.
  */
-#include "e164ctl/zonefile/row.h"
+#include "api/csv/row.h"
 
 #include "base/check.h"
 #include "dns/rdata.h"

@@ -2,7 +2,7 @@
  * Opens an input file, handles its byte order mark, and refills the buffer
  * behind source_peek and source_getc.
  */
-#include "e164ctl/zonefile/source.h"
+#include "api/csv/source.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -2,25 +2,25 @@
  * Converts the lines of a CSV file into the records of numbers and blocks.
  * csv.h describes the format.
  */
-#include "e164ctl/zonefile/csv.h"
+#include "api/csv/csv.h"
 
 #include "dns/name.h"
 #include "dns/rdata.h"
-#include "e164ctl/zonefile/sip.h"
-#include "api/subject.h"
+#include "model/route_template.h"
+#include "model/subject.h"
 #include "model/attribute.h"
 
 #include <string.h>
 
 const char *const csv_names[] = {
 #define COLUMN(id, name) name,
-#include "e164ctl/zonefile/csv.def"
+#include "api/csv/csv.def"
 #undef COLUMN
 };
 
 /* A line that is being converted to records. */
 struct csv_line {
-	const struct table_record *record;
+	const struct fields_record *record;
 	/* NULL if the file has no such column */
 	const struct field *columns[CSV_READ_COLUMNS];
 	struct row *row;
@@ -62,16 +62,16 @@ column_find(struct blob name)
 }
 
 /* Guess the separator: the most frequent one in the first line. */
-static enum table_form
+static enum fields_form
 find_form(struct source *source)
 {
-	static const enum table_form forms[] = { TABLE_CSV, TABLE_SEMICOLONS,
-		TABLE_TABS };
+	static const enum fields_form forms[] = { FIELDS_CSV, FIELDS_SEMICOLONS,
+		FIELDS_TABS };
 	size_t counts[3] = { 0 };
 	size_t best = 0;
 
 	if (source_peek(source) < 0)
-		return TABLE_CSV;
+		return FIELDS_CSV;
 	for (size_t i = source->pos;
 	     i < source->len && source->buffer[i] != '\n'; i++) {
 		for (size_t k = 0; k < 3; k++)
@@ -95,7 +95,7 @@ trim(struct blob text)
 }
 
 enum status
-csv_read_header(struct csv_header *out, struct table_record *work,
+csv_read_header(struct csv_header *out, struct fields_record *work,
     struct source *source, struct row_error *error)
 {
 	bool is_seen[CSV_READ_COLUMNS] = { false };
@@ -109,7 +109,7 @@ csv_read_header(struct csv_header *out, struct table_record *work,
 		} while (c >= 0 && c != '\n');
 	}
 	*out = (struct csv_header){ .form = find_form(source) };
-	enum status status = table_read(work, source, out->form, error);
+	enum status status = fields_read(work, source, out->form, error);
 	if (status == ERR_NOT_FOUND) {
 		reason_set(&error->reason,
 		    "the file is empty; expected a first line such as "
@@ -250,7 +250,7 @@ add_naptr(struct csv_line *line)
 {
 	const struct field *field = line->columns[CSV_NAPTR_SIP];
 	struct blob uri = column_text(line, CSV_NAPTR_SIP);
-	uint8_t rdata[SIP_NAPTR_MAX];
+	uint8_t rdata[ROUTE_RDATA_MAX];
 	struct writer w = writer_make(rdata, sizeof rdata);
 
 	if (uri.len == 0)
@@ -260,8 +260,11 @@ add_naptr(struct csv_line *line)
 		    NULL, field->column);
 		return OK;
 	}
-	if (sip_naptr(&w, uri, &line->error->reason) != OK)
+	const char *error = route_template_encode(&w, uri);
+	if (error != NULL) {
+		reason_set(&line->error->reason, "naptr_sip: %s", error);
 		return line_fail(line, field);
+	}
 	row_add(line->row, line->arena, owner_blob(&line->name), TYPE_NAPTR,
 	    ROW_TTL, (struct blob){ rdata, writer_len(&w) }, field->column);
 	return OK;
@@ -297,9 +300,9 @@ read_line(struct csv_line *line)
 enum status
 csv_read_row(struct row *out, struct arena *arena,
     const struct csv_header *header, struct tn country,
-    struct table_record *work, struct source *source, struct row_error *error)
+    struct fields_record *work, struct source *source, struct row_error *error)
 {
-	enum status status = table_read(work, source, header->form, error);
+	enum status status = fields_read(work, source, header->form, error);
 	if (status != OK)
 		return status;
 	out->path = source->path;

@@ -1,7 +1,7 @@
 /*
  * The tokenizer for CSV and PSV files (RFC 4180 2).
  */
-#include "e164ctl/zonefile/table.h"
+#include "api/csv/fields.h"
 
 #include "base/text.h"
 
@@ -9,8 +9,8 @@
 #include <string.h>
 
 /* State of reading a row. */
-struct table_cursor {
-	struct table_record *record;
+struct fields_cursor {
+	struct fields_record *record;
 	struct source *source;
 	struct row_error *error;
 	size_t used; /* bytes used in record->bytes */
@@ -19,7 +19,7 @@ struct table_cursor {
 };
 
 static enum status
-table_fail(struct table_cursor *cursor, uint64_t line, uint32_t column,
+fields_fail(struct fields_cursor *cursor, uint64_t line, uint32_t column,
     const char *text)
 {
 	*cursor->error = (struct row_error){
@@ -30,13 +30,13 @@ table_fail(struct table_cursor *cursor, uint64_t line, uint32_t column,
 }
 
 static enum status
-add_byte(struct table_cursor *cursor, int c, uint64_t line, uint32_t column)
+add_byte(struct fields_cursor *cursor, int c, uint64_t line, uint32_t column)
 {
-	if (cursor->used == TABLE_RECORD_MAX)
-		return table_fail(cursor, line, column,
+	if (cursor->used == FIELDS_RECORD_MAX)
+		return fields_fail(cursor, line, column,
 		    "the line is longer than 16384 bytes");
 	if (c < 0x20 || c == 0x7f)
-		return table_fail(cursor, line, column,
+		return fields_fail(cursor, line, column,
 		    "control characters are not allowed");
 	cursor->record->bytes[cursor->used++] = (uint8_t)c;
 	return OK;
@@ -44,7 +44,7 @@ add_byte(struct table_cursor *cursor, int c, uint64_t line, uint32_t column)
 
 /* Read a quoted field whose opening quote has been read. */
 static enum status
-read_quoted(struct table_cursor *cursor)
+read_quoted(struct fields_cursor *cursor)
 {
 	struct source *source = cursor->source;
 	const uint64_t line = source->line;
@@ -55,7 +55,7 @@ read_quoted(struct table_cursor *cursor)
 		uint32_t at_column = source->column;
 		int c = source_peek(source);
 		if (c < 0 || c == '\n')
-			return table_fail(cursor, line, column,
+			return fields_fail(cursor, line, column,
 			    "the closing quote is missing");
 		(void)source_getc(source);
 		if (c == '"') {
@@ -72,15 +72,15 @@ read_quoted(struct table_cursor *cursor)
 /* Fast path: copy a run of printable ASCII at once. Most files contain little
  * else. */
 static void
-add_plain(struct table_cursor *cursor)
+add_plain(struct fields_cursor *cursor)
 {
 	struct source *source = cursor->source;
 	const uint8_t *from = source->buffer + source->pos;
 	size_t max = source->len - source->pos;
 	size_t n = 0;
 
-	if (max > TABLE_RECORD_MAX - cursor->used)
-		max = TABLE_RECORD_MAX - cursor->used;
+	if (max > FIELDS_RECORD_MAX - cursor->used)
+		max = FIELDS_RECORD_MAX - cursor->used;
 	while (n < max && from[n] >= 0x20 && from[n] < 0x7f &&
 	    from[n] != cursor->separator && from[n] != '"')
 		n++;
@@ -91,7 +91,7 @@ add_plain(struct table_cursor *cursor)
 }
 
 static enum status
-read_plain(struct table_cursor *cursor)
+read_plain(struct fields_cursor *cursor)
 {
 	struct source *source = cursor->source;
 
@@ -105,7 +105,7 @@ read_plain(struct table_cursor *cursor)
 		if (c == '\r' && source_peek(source) == '\n')
 			return OK;
 		if (c == '"' && cursor->has_quotes)
-			return table_fail(cursor, source->line, column,
+			return fields_fail(cursor, source->line, column,
 			    "a quote inside a field: enclose the field in "
 			    "quotes and write the quote twice");
 		enum status status = add_byte(cursor, c, source->line, column);
@@ -131,14 +131,14 @@ is_utf8(struct blob text)
 
 /* Convert the last field from Windows-1252 to UTF-8, in place. */
 static enum status
-convert_field(struct table_cursor *cursor, struct field *field)
+convert_field(struct fields_cursor *cursor, struct field *field)
 {
 	/* bytes 0x80 to 0x9f; 0: unassigned. All others are as in Latin-1. */
 	static const uint16_t special[32] = { 0x20ac, 0, 0x201a, 0x192, 0x201e,
 		0x2026, 0x2020, 0x2021, 0x2c6, 0x2030, 0x160, 0x2039, 0x152, 0,
 		0x17d, 0, 0, 0x2018, 0x2019, 0x201c, 0x201d, 0x2022, 0x2013,
 		0x2014, 0x2dc, 0x2122, 0x161, 0x203a, 0x153, 0, 0x17e, 0x178 };
-	uint8_t from[TABLE_RECORD_MAX];
+	uint8_t from[FIELDS_RECORD_MAX];
 	const size_t len = field->text.len;
 
 	memcpy(from, field->text.data, len);
@@ -148,11 +148,11 @@ convert_field(struct table_cursor *cursor, struct field *field)
 		if (c >= 0x80 && c < 0xa0)
 			c = special[c - 0x80];
 		if (c == 0)
-			return table_fail(cursor, cursor->record->line,
+			return fields_fail(cursor, cursor->record->line,
 			    field->column,
 			    "neither UTF-8 nor Windows-1252 text");
-		if (cursor->used + 3 > TABLE_RECORD_MAX)
-			return table_fail(cursor, cursor->record->line,
+		if (cursor->used + 3 > FIELDS_RECORD_MAX)
+			return fields_fail(cursor, cursor->record->line,
 			    field->column,
 			    "the line is longer than 16384 bytes");
 		uint8_t *out = cursor->record->bytes + cursor->used;
@@ -179,15 +179,15 @@ convert_field(struct table_cursor *cursor, struct field *field)
 /* Read a field and its terminator.
  * @param is_last out: whether the row ends here. */
 static enum status
-read_field(struct table_cursor *cursor, bool *is_last)
+read_field(struct fields_cursor *cursor, bool *is_last)
 {
-	struct table_record *record = cursor->record;
+	struct fields_record *record = cursor->record;
 	struct source *source = cursor->source;
 	const size_t start = cursor->used;
 	enum status status = OK;
 
-	if (record->n == TABLE_FIELDS_MAX)
-		return table_fail(cursor, source->line, source->column,
+	if (record->n == FIELDS_MAX)
+		return fields_fail(cursor, source->line, source->column,
 		    "more than 32 fields");
 	struct field *field = &record->fields[record->n];
 	field->column = source->column;
@@ -199,7 +199,7 @@ read_field(struct table_cursor *cursor, bool *is_last)
 		int c = source_peek(source);
 		if (status == OK && c >= 0 && c != '\n' &&
 		    c != cursor->separator)
-			return table_fail(cursor, source->line, source->column,
+			return fields_fail(cursor, source->line, source->column,
 			    "expected a separator or the end of the line after "
 			    "the closing quote");
 	} else {
@@ -217,7 +217,7 @@ read_field(struct table_cursor *cursor, bool *is_last)
 }
 
 static enum status
-read_record(struct table_cursor *cursor)
+read_record(struct fields_cursor *cursor)
 {
 	struct source *source = cursor->source;
 	bool is_last = false;
@@ -239,15 +239,15 @@ read_record(struct table_cursor *cursor)
 }
 
 enum status
-table_read(struct table_record *out, struct source *source,
-    enum table_form form, struct row_error *error)
+fields_read(struct fields_record *out, struct source *source,
+    enum fields_form form, struct row_error *error)
 {
-	struct table_cursor cursor = {
+	struct fields_cursor cursor = {
 		.record = out,
 		.source = source,
 		.error = error,
 		.separator = (int)form,
-		.has_quotes = form != TABLE_PSV,
+		.has_quotes = form != FIELDS_PSV,
 	};
 
 	do {

@@ -1,12 +1,11 @@
 /*
  * Parses and formats numbers and blocks, and builds their owner names.
  */
-#include "api/subject.h"
+#include "model/subject.h"
 
 #include "base/check.h"
 #include "dns/tn.h"
 
-#include <stdio.h>
 #include <string.h>
 
 enum status
@@ -38,7 +37,9 @@ char *
 subject_format(char *out, struct subject subject)
 {
 	tn_format(out, subject.tn);
-	return subject.is_block ? strcat(out, "*") : out;
+	if (subject.is_block)
+		memcpy(out + strlen(out), "*", 2);
+	return out;
 }
 
 char *
@@ -49,8 +50,10 @@ subject_spell(char *out, struct subject subject)
 	if (subject.is_block || tn_digits(digits, subject.tn) != 11 ||
 	    digits[0] != '1')
 		return subject_format(out, subject);
-	snprintf(out, SUBJECT_TEXT, "+1 %.3s %.3s %.4s", digits + 1, digits + 4,
-	    digits + 7);
+	const char *next = digits;
+	const char *form = "+# ### ### ####";
+	for (size_t i = 0; i <= strlen(form); i++)
+		out[i] = form[i] == '#' ? *next++ : form[i];
 	return out;
 }
 
