@@ -23,6 +23,8 @@ src_libmodel_a_SOURCES = \
 	src/model/error_code.c \
 	src/model/error_code.def \
 	src/model/error_code.h \
+	src/model/etag.c \
+	src/model/etag.h \
 	src/model/event.c \
 	src/model/event.def \
 	src/model/event.h \

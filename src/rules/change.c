@@ -7,6 +7,8 @@
 #include "base/check.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
+#include "model/naptr.h"
+#include "model/route_template.h"
 #include "model/soa.h"
 #include "model/ttl.h"
 #include "rules/aging_rule.h"
@@ -92,7 +94,8 @@ add_soa(struct validation *validation, struct write_set_name *name, size_t at)
 	    soa_without_serial(validation->arena, rr->rdata));
 }
 
-/* Remove the old values of a single-valued attribute. */
+/* Remove the old values of an attribute. The request may add several to a
+ * list. */
 static void
 replace_attribute(struct validation *validation, struct write_set_name *name,
     const struct attribute *attribute)
@@ -105,7 +108,8 @@ replace_attribute(struct validation *validation, struct write_set_name *name,
 	for (struct write_set_record **at = &set->records; *at != NULL;) {
 		struct attribute old;
 		if (attribute_read(&old, (*at)->rdata) &&
-		    attribute_same_name(&old, attribute))
+		    attribute_same_name(&old, attribute) &&
+		    (attribute_is_single(attribute->id) || !(*at)->is_added))
 			write_set_unlink(name, set, at);
 		else
 			at = &(*at)->next;
@@ -276,6 +280,74 @@ delete_name(struct validation *validation, struct write_set_name *name)
 	}
 }
 
+/* The record that is shown as `route`: the first that a template expresses. */
+static const struct write_set_record *
+find_route(const struct write_set_rrset *set)
+{
+	const struct write_set_record *route = NULL;
+	char text[ROUTE_TEXT_MAX];
+
+	for (const struct write_set_record *one = set->records; one != NULL;
+	     one = one->next) {
+		if (route_template_decode(text, one->rdata) &&
+		    (route == NULL ||
+			get_u32(one->rdata.data) < get_u32(route->rdata.data)))
+			route = one;
+	}
+	return route;
+}
+
+/* Delete the NAPTR records for SIP, or else all except the route. */
+static void
+delete_naptrs(struct validation *validation, struct write_set_name *name,
+    bool is_sip)
+{
+	struct write_set_rrset *set = write_set_find(&validation->write_set,
+	    name, TYPE_NAPTR);
+	struct naptr naptr;
+
+	if (set == NULL)
+		return;
+	const struct write_set_record *route = find_route(set);
+	for (struct write_set_record **at = &set->records; *at != NULL;) {
+		if (is_sip ? naptr_read(&naptr, (*at)->rdata) &&
+			    naptr.services.len == 7 &&
+			    dns_equal(naptr.services.data, "E2U+sip", 7) :
+			     *at != route)
+			write_set_unlink(name, set, at);
+		else
+			at = &(*at)->next;
+	}
+}
+
+/*
+ * Our extension of RFC 2136 2.5.4: a string without '=' deletes an attribute by
+ * its name, so that a client need not read the value first. "route" and "naptr"
+ * also delete the NAPTR records that the API shows under these names.
+ */
+static void
+delete_attribute(struct validation *validation, struct write_set_name *name,
+    struct blob text)
+{
+	struct write_set_rrset *set = write_set_find(&validation->write_set,
+	    name, TYPE_TXT);
+	const struct attribute wanted = { .name = text };
+	struct attribute old;
+
+	for (struct write_set_record **at = set == NULL ? NULL : &set->records;
+	     at != NULL && *at != NULL;) {
+		if (attribute_read(&old, (*at)->rdata) &&
+		    attribute_same_name(&old, &wanted) &&
+		    old.id != ATTRIBUTE_LOCK &&
+		    !is_protected(validation, name, TYPE_TXT, (*at)->rdata))
+			write_set_unlink(name, set, at);
+		else
+			at = &(*at)->next;
+	}
+	if (blob_is(text, "route") || blob_is(text, "naptr"))
+		delete_naptrs(validation, name, blob_is(text, "route"));
+}
+
 /* RFC 2136 3.4.2.4, class NONE: delete one record, but not the SOA or the last
  * NS of the apex. */
 static void
@@ -295,6 +367,10 @@ delete_record(struct validation *validation, struct write_set_name *name,
 	}
 	bool is_attribute = rr->type == TYPE_TXT &&
 	    attribute_is_required_at(write_set_class(name)->kind);
+	/* no attribute's name contains '=' */
+	if (is_attribute && rr->rdata.data[0] == rr->rdata.len - 1)
+		delete_attribute(validation, name,
+		    (struct blob){ rr->rdata.data + 1, rr->rdata.len - 1 });
 	write_set_remove(&validation->write_set, name, rr->type,
 	    is_attribute ? attribute_normalise(validation->arena, rr->rdata) :
 			   rr->rdata);

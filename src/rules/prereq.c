@@ -8,9 +8,13 @@
 #include "dns/rdata.h"
 #include "dns/tn.h"
 #include "model/attribute.h"
+#include "model/etag.h"
+#include "model/pin.h"
 #include "model/soa.h"
+#include "model/subject.h"
 #include "rules/carrier_rule.h"
 #include "rules/holder.h"
+#include "rules/subscriber_rule.h"
 
 #include <string.h>
 
@@ -146,6 +150,68 @@ note_holder(struct validation *validation, const struct request_rr *rr)
 	return status;
 }
 
+/* Load the private records of a number, if the client may read them. Otherwise
+ * it could test guesses at whois data. */
+static enum status
+load_private(struct etag_private *out, bool *may_read,
+    struct validation *validation, struct write_set_name *name)
+{
+	struct write_set *write_set = &validation->write_set;
+	const struct name_class *class = write_set_class(name);
+	const struct subject subject = { class->tn, class->kind == NAME_BLOCK };
+	struct owner owner = subject_owner(subject, "", "w");
+	struct write_set_name *whois;
+	struct write_set_name *pin;
+	struct holder holder;
+
+	enum status status = holder_find(&holder, write_set, name, BEFORE);
+	*may_read = status == OK &&
+	    (validation_is_privileged(validation) ||
+		validation_acts_for(validation, holder.ocn) ||
+		(subscriber_rule_is_subscriber(validation) &&
+		    validation_has_pin(validation, name->owner)));
+	if (!*may_read)
+		return status;
+	status = write_set_get(&whois, write_set, owner_blob(&owner));
+	pin_owner(&owner, name->owner);
+	if (status == OK)
+		status = write_set_get(&pin, write_set, owner_blob(&owner));
+	if (status == OK)
+		*out = (struct etag_private){ whois->before.rrsets,
+			pin->before.rrsets };
+	return status;
+}
+
+/* Test `_has.N TXT "etag=TAG"`. */
+static enum status
+check_etag(struct validation *validation, size_t at, struct blob tag)
+{
+	const struct view *view = validation->env->view;
+	struct blob owner = owner_parent(validation->request->prereqs[at]
+					     .owner);
+	const enum name_kind kind = name_classify(owner).kind;
+	struct etag_private private;
+	struct write_set_name *name;
+	struct node answer;
+	char text[ETAG_TEXT];
+	bool may_read = false;
+
+	if (kind != NAME_NUMBER && kind != NAME_BLOCK)
+		return fail(validation, at, ERROR_CODE_PREREQ_RRSET_MISSING);
+	enum status status = write_set_get(&name, &validation->write_set,
+	    owner);
+	if (status == OK && tag.len > ETAG_PUBLIC_LEN)
+		status = load_private(&private, &may_read, validation, name);
+	if (status != OK)
+		return status;
+	view->get_answer(view->arg, owner, validation->arena, &answer);
+	if (blob_is(tag,
+		etag_format(text, &answer, may_read ? &private : NULL)))
+		return OK;
+	return validation_refuse_name(validation, at, ERROR_CODE_ETAG, owner,
+	    "%s", error_code_text(ERROR_CODE_ETAG));
+}
+
 /* Test `_has.N TXT "attribute=value"`. */
 static enum status
 check_has(struct validation *validation, size_t at)
@@ -154,7 +220,11 @@ check_has(struct validation *validation, size_t at)
 	struct blob records;
 	struct rrset rrset;
 	struct blob rdata;
+	struct attribute wanted;
 
+	if (rr->type == TYPE_TXT && attribute_read(&wanted, rr->rdata) &&
+	    blob_is(wanted.name, "etag"))
+		return check_etag(validation, at, wanted.value);
 	enum status status = records_at(validation, owner_parent(rr->owner),
 	    &records);
 	if (status != OK)
@@ -173,17 +243,19 @@ check_has(struct validation *validation, size_t at)
  * it at validation time; TXT "1" allows any holder. An import needs this,
  * because whether a block encloses N by then depends on how the file was split.
  * The prerequisite itself never fails; authority_check refuses to port N from
- * other holders.
+ * other holders. Anybody may use TXT "inside", which concerns a release.
  */
 static enum status
-check_allocation(struct validation *validation, size_t at, bool is_yes)
+check_force_name(struct validation *validation, size_t at, bool is_yes)
 {
 	const struct request_rr *rr = &validation->request->prereqs[at];
 	struct write_set_name *name;
 	struct holder holder;
 	struct blob ocn = { .len = 0 };
+	const bool is_inside = rr->type == TYPE_TXT &&
+	    blob_is(rr->rdata, "\6inside");
 
-	if (!is_yes &&
+	if (!is_yes && !is_inside &&
 	    (rr->type != TYPE_TXT ||
 		!attribute_is(rr->rdata, ATTRIBUTE_OCN, &ocn)))
 		return fail(validation, at, ERROR_CODE_PREREQ_RRSET_MISSING);
@@ -194,6 +266,10 @@ check_allocation(struct validation *validation, size_t at, bool is_yes)
 	enum name_kind kind = write_set_class(name)->kind;
 	if (kind != NAME_NUMBER && kind != NAME_BLOCK)
 		return fail(validation, at, ERROR_CODE_PREREQ_RRSET_MISSING);
+	if (is_inside) {
+		name->releases_inside = true;
+		return OK;
+	}
 	status = holder_find(&holder, &validation->write_set, name, BEFORE);
 	if (status == OK && (is_yes || blob_equal(holder.ocn, ocn)))
 		name->is_holder_known = true;
@@ -244,7 +320,7 @@ check_pseudo(struct validation *validation, size_t at)
 		return check_has(validation, at);
 	if (kind != NAME_FORCE && label.len == 6 &&
 	    memcmp(label.data, "_force", 6) == 0)
-		return check_allocation(validation, at, is_yes);
+		return check_force_name(validation, at, is_yes);
 	if (is_yes && kind == NAME_DRY_RUN)
 		validation->out->is_dry = true;
 	else if (is_yes && kind == NAME_FORCE)

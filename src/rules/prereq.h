@@ -4,9 +4,11 @@
  * prerequisites:
  *
  *	_has.N TXT "attribute=value"   N has this string, among others
+ *	_has.N TXT "etag=TAG"          N has this entity tag (model/etag.h)
  *	_dryrun.Z TXT "1"              validate the request, but change nothing
  *	_force.Z TXT "1"               force the request (authority_rule.h)
  *	_force.N TXT "ocn=1510"        the authority may port N from 1510
+ *	_force.N TXT "inside"          a release of N includes its dependents
  *
  * The engine thread calls this.
  */

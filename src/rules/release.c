@@ -12,17 +12,31 @@
 #include "model/pin.h"
 #include "rules/aging_rule.h"
 #include "rules/holder.h"
+#include "rules/lock_rule.h"
 #include "rules/pin_rule.h"
 #include "rules/pool_rule.h"
 
 #include <string.h>
 
+/* A number or block that depends on the one that is being released. */
+struct dependent {
+	struct dependent *next;
+	struct blob owner;
+};
+
+/* Refuse because of a dependent, unless release_dependents collects them. */
 static enum status
 refuse_for(struct validation *validation, size_t at, struct blob number,
     const char *why)
 {
-	return validation_refuse_name(validation, at, ERROR_CODE_IN_USE, number,
-	    "%s", why);
+	if (validation->dependents == NULL)
+		return validation_refuse_name(validation, at, ERROR_CODE_IN_USE,
+		    number, "%s", why);
+	struct dependent *dependent = arena_alloc(validation->arena,
+	    sizeof *dependent);
+	*dependent = (struct dependent){ *validation->dependents, number };
+	*validation->dependents = dependent;
+	return OK;
 }
 
 /*
@@ -79,7 +93,7 @@ check_records(struct validation *validation, struct write_set_name *subtree,
 			status = look_inside(&needs, &is_boundary, validation,
 			    name, holder->ocn);
 		if (status == OK && needs)
-			return refuse_for(validation, subtree->change,
+			status = refuse_for(validation, subtree->change,
 			    name->owner,
 			    "needs the block or number around it: release it "
 			    "first");
@@ -137,7 +151,8 @@ release_rule_check(struct validation *validation, struct write_set_name *name,
 		return status;
 	if (write_set_class(name)->kind == NAME_BLOCK &&
 	    write_set_has_type(name, TYPE_NAPTR) && !validation->forces)
-		return refuse_for(validation, name->change, name->owner,
+		return validation_refuse_name(validation, name->change,
+		    ERROR_CODE_IN_USE, name->owner,
 		    "it routes calls: force the release if intended (--force, "
 		    "or the prerequisite _force)");
 	status = check_records(validation, name, holder);
@@ -260,6 +275,48 @@ is_inner_block(bool *out, struct validation *validation,
 	return status;
 }
 
+/* Release a dependent as if the request had named it. */
+static enum status
+release_dependent(struct validation *validation, size_t at, struct blob owner)
+{
+	struct write_set_name *name;
+	struct blob date;
+
+	enum status status = write_set_get(&name, &validation->write_set,
+	    owner);
+	if (status != OK || attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date))
+		return status; /* it was listed twice */
+	name->change = at;
+	name->is_targeted = true;
+	name->releases_inside = true;
+	if (!validation_is_privileged(validation))
+		status = lock_rule_frozen(validation, at, owner);
+	return status == OK ? release_apply(validation, name) : status;
+}
+
+/* Release all that would make release_rule_check refuse. The numbers of a
+ * smaller block become dependents when that block goes, so this repeats. The
+ * work budget bounds it. */
+static enum status
+release_dependents(struct validation *validation, struct write_set_name *name,
+    const struct holder *holder)
+{
+	struct dependent *found;
+	enum status status;
+
+	do {
+		found = NULL;
+		validation->dependents = &found;
+		status = release_rule_check(validation, name, holder);
+		validation->dependents = NULL;
+		for (const struct dependent *one = found;
+		     one != NULL && status == OK; one = one->next)
+			status = release_dependent(validation, name->change,
+			    one->owner);
+	} while (status == OK && found != NULL);
+	return status;
+}
+
 /* Release a name that the client may release. */
 static enum status
 release(struct validation *validation, struct write_set_name *name,
@@ -279,7 +336,9 @@ release(struct validation *validation, struct write_set_name *name,
 		clear(validation, name);
 		return clear_private(validation, name->owner);
 	}
-	status = release_rule_check(validation, name, holder);
+	status = name->releases_inside ?
+	    release_dependents(validation, name, holder) :
+	    release_rule_check(validation, name, holder);
 	if (status == OK)
 		status = pool_rule_aging(&days, validation,
 		    write_set_class(name)->tn);

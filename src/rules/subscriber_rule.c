@@ -39,7 +39,9 @@ subscriber_rule_allows(const struct request_rr *rr, struct blob *number)
 	case NAME_WHOIS_NUMBER:
 		number->data += whois_subtree.len;
 		number->len -= whois_subtree.len;
-		return is_attribute(rr, ATTRIBUTE_CONTACT);
+		return is_attribute(rr, ATTRIBUTE_CONTACT) ||
+		    (rr->type == TYPE_TXT && rr->rclass == CLASS_NONE &&
+			blob_is(rr->rdata, "\7contact"));
 	case NAME_PIN:
 	case NAME_CODE:
 		*number = owner_parent(rr->owner);

@@ -67,6 +67,7 @@ struct validation {
 	const char
 	    *predecessor; /* another OCN that the key acted for, or NULL */
 	struct pin_change *pins;
+	struct dependent **dependents; /* owned by release.c */
 	struct history_events events;  /* set by events_collect */
 	struct event_node *wrong_pins; /* their events, owned by events.c */
 	struct kept_attempts *kept_attempts; /* in owner order */

@@ -4,6 +4,7 @@
  */
 #include "unit/unit.h"
 
+#include "model/etag.h"
 #include "unit/rules/scene.h"
 
 #include "model/lrn.h"
@@ -464,6 +465,130 @@ setup(void **state)
 	return 0;
 }
 
+static void
+delete_by_name(struct scene *scene, const char *name, const char *attribute)
+{
+	scene_delete(scene, name, TYPE_TXT, scene_txt(scene, attribute));
+	scene_done(scene);
+}
+
+/* The holder and the locks stay, as with a delete of the type. */
+static void
+attribute__deleted_by_name__goes(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_add_txt(scene, "7.7.7", "ocn=1510");
+	scene_add_txt(scene, "7.7.7", "cnam=A");
+	scene_add_txt(scene, "7.7.7", "x-a=1");
+	scene_add_txt(scene, "7.7.7", "lock=all");
+	scene_done(scene);
+	delete_by_name(scene, "7.7.7", "CNAM");
+	delete_by_name(scene, "7.7.7", "ocn");
+	delete_by_name(scene, "7.7.7", "lock");
+	delete_by_name(scene, "7.7.7", "x-");
+	assert_false(scene_has_txt(scene, "7.7.7", "cnam=A"));
+	assert_int_equal(scene_count(scene, "7.7.7", TYPE_TXT), 3);
+}
+
+static void
+add_three_naptrs(struct scene *scene)
+{
+	scene_add(scene, "7.7.7", TYPE_NAPTR,
+	    scene_naptr(scene, 20, "E2U+sip", "!^.*$!sip:b@a.test!"));
+	scene_add(scene, "7.7.7", TYPE_NAPTR,
+	    scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:a@a.test!"));
+	scene_add(scene, "7.7.7", TYPE_NAPTR,
+	    scene_naptr(scene, 5, "E2U+sms:tel", "!^.*$!tel:+123!"));
+}
+
+static void
+naptr__deleted_by_name__the_others_stay(void **state)
+{
+	struct scene *scene = *state;
+
+	add_three_naptrs(scene);
+	delete_by_name(scene, "7.7.7", "route");
+	assert_int_equal(scene_count(scene, "7.7.7", TYPE_NAPTR), 1);
+	assert_true(scene_has(scene, "7.7.7", TYPE_NAPTR,
+	    scene_naptr(scene, 5, "E2U+sms:tel", "!^.*$!tel:+123!")));
+	add_three_naptrs(scene);
+	delete_by_name(scene, "7.7.7", "naptr");
+	assert_int_equal(scene_count(scene, "7.7.7", TYPE_NAPTR), 1);
+	assert_true(scene_has(scene, "7.7.7", TYPE_NAPTR,
+	    scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:a@a.test!")));
+}
+
+static void
+contact__several_in_a_request__replace_the_old(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_add_txt(scene, "7.7.7.w", "contact=a");
+	scene_done(scene);
+	scene_add_txt(scene, "7.7.7.w", "contact=b");
+	scene_add_txt(scene, "7.7.7.w", "contact=c");
+	scene_done(scene);
+	assert_false(scene_has_txt(scene, "7.7.7.w", "contact=a"));
+	assert_int_equal(scene_count(scene, "7.7.7.w", TYPE_TXT), 2);
+}
+
+/* Write "etag=TAG" for 7.7.7, which has no PIN. */
+static void
+read_etag(char *out, struct scene *scene, bool is_private)
+{
+	const struct view *view = &scene->fake.view;
+	struct node answer;
+	struct node whois;
+
+	view->get_answer(view->arg, scene_owner(scene, "7.7.7"), &scene->arena,
+	    &answer);
+	assert_int_equal(view->get(view->arg, scene_owner(scene, "7.7.7.w"),
+			     &scene->arena, &whois),
+	    OK);
+	const struct etag_private private = { .whois = whois.rrsets };
+	etag_format(stpcpy(out, "etag="), &answer,
+	    is_private ? &private : NULL);
+}
+
+static void
+expect_etag(struct scene *scene, const char *text, bool is_current)
+{
+	scene_prereq(scene, "_has.7.7.7", CLASS_IN, TYPE_TXT,
+	    scene_txt(scene, text));
+	if (is_current)
+		scene_done(scene);
+	else
+		scene_expect(scene, NXRRSET, ERROR_CODE_ETAG);
+}
+
+/* Nobody learns anything about private values from a tag or by testing one. */
+static void
+etag__change__only_for_those_who_see_it(void **state)
+{
+	struct scene *scene = *state;
+	char public[8 + ETAG_TEXT];
+	char private[8 + ETAG_TEXT];
+
+	scene_add_txt(scene, "7.7.7", "ocn=1510");
+	scene_done(scene);
+	read_etag(public, scene, false);
+	read_etag(private, scene, true);
+	scene_as(scene, "5678");
+	expect_etag(scene, private, false);
+	scene_as(scene, "1510");
+	expect_etag(scene, private, true);
+	scene_add_txt(scene, "7.7.7.w", "zip=1");
+	scene_change(scene, "7.7.7", CLASS_IN, TYPE_TXT, 60,
+	    scene_txt(scene, "ocn=1510"));
+	scene_done(scene);
+	expect_etag(scene, private, false);
+	expect_etag(scene, public, true);
+	scene_add_txt(scene, "7.7.7", "cnam=A");
+	scene_done(scene);
+	expect_etag(scene, public, false);
+}
+
 int
 main(void)
 {
@@ -485,6 +610,10 @@ main(void)
 		TEST(lrn__naptr_deleted_inside_block__no_ocn),
 		TEST(block__number_without_ocn__gets_the_blocks),
 		TEST(whois__written__not_public),
+		TEST(attribute__deleted_by_name__goes),
+		TEST(naptr__deleted_by_name__the_others_stay),
+		TEST(contact__several_in_a_request__replace_the_old),
+		TEST(etag__change__only_for_those_who_see_it),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -520,6 +520,56 @@ release__many__no_quadratic_work(void **state)
 	assert_true(scene->fake.n_gets - n_gets < 30 * N);
 }
 
+static void
+release_with_inside(struct scene *scene)
+{
+	scene_force(scene);
+	scene_prereq(scene, "_force.*.5.2.1", CLASS_IN, TYPE_TXT,
+	    scene_txt(scene, "inside"));
+	scene_add_txt(scene, "*.5.2.1", "status=released");
+}
+
+/* Each dependent ages by itself. A frozen one stops the whole release. */
+static void
+release__with_inside__dependents_go_too(void **state)
+{
+	static const char *const names[] = { "*.5.2.1", "1.5.2.1", "2.5.2.1",
+		"3.5.2.1", "1.4.5.2.1" };
+	struct scene *scene = *state;
+
+	scene_add_txt(scene, "*.5.2.1", "x-site=north");
+	scene_add_txt(scene, "1.5.2.1", "cnam=A");
+	scene_add_txt(scene, "1.5.2.1.w", "zip=1");
+	scene_add_txt(scene, "2.5.2.1.w", "zip=2");
+	scene_set_pin(scene, "2.5.2.1", 1);
+	scene_set_pin(scene, "3.5.2.1", 1);
+	scene_add_txt(scene, "*.4.5.2.1", "cnam=B");
+	scene_add_txt(scene, "1.4.5.2.1", "cnam=C");
+	scene_done(scene);
+	scene_as_authority(scene);
+	scene_add_txt(scene, "12._pool", "aging=7");
+	scene_add_txt(scene, "1.5.2.1", "lock=all");
+	scene_done(scene);
+	scene_as(scene, "1510");
+	release_with_inside(scene);
+	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
+	scene_as_authority(scene);
+	scene_delete(scene, "1.5.2.1", TYPE_TXT, scene_txt(scene, "lock=all"));
+	scene_done(scene);
+	scene_as(scene, "5678");
+	release_with_inside(scene);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
+	scene_as(scene, "1510");
+	release_with_inside(scene);
+	scene_done(scene);
+	assert_false(scene_has_txt(scene, "*.4.5.2.1", "cnam=B"));
+	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+		scene_add_txt(scene, names[i], "status=reinstated");
+		scene_done(scene);
+	}
+	assert_true(scene_has_pin(scene, "3.5.2.1"));
+}
+
 int
 main(void)
 {
@@ -544,6 +594,7 @@ main(void)
 		TEST(release__inside_block__falls_back),
 		TEST(release__block__ported_numbers_stay),
 		TEST(release__many__no_quadratic_work),
+		TEST(release__with_inside__dependents_go_too),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);

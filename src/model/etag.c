@@ -1,0 +1,66 @@
+/*
+ * Hashes the values of a number into its entity tag. The hash only detects
+ * concurrent changes by writers who trust each other, so FNV-1a is enough.
+ */
+#include "model/etag.h"
+
+#include "base/quick_hash.h"
+#include "dns/rdata.h"
+#include "model/attribute.h"
+#include "model/pin.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+static uint64_t
+add_number(uint64_t sum, uint64_t number)
+{
+	uint8_t bytes[8];
+
+	put_u64(bytes, number);
+	return fnv_add(sum, (struct blob){ bytes, sizeof bytes });
+}
+
+/* Add the records of one type. Whether a number has its own ocn= or its block's
+ * makes no difference to a reader, so it is returned separately. */
+static uint64_t
+add_records(uint64_t sum, struct blob rrsets, uint16_t type, struct blob *ocn)
+{
+	struct rrset rrset = { .count = 0 };
+	struct blob rdata;
+
+	(void)rrset_find(rrsets, type, &rrset);
+	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+		if (type != TYPE_TXT ||
+		    !attribute_is(rdata, ATTRIBUTE_OCN, ocn))
+			sum = fnv_add(add_number(sum, rdata.len), rdata);
+	}
+	return add_number(sum, type);
+}
+
+char *
+etag_format(char out[ETAG_TEXT], const struct node *answer,
+    const struct etag_private *private)
+{
+	static const uint16_t types[] = { TYPE_TXT, TYPE_NAPTR, TYPE_CERT };
+	struct blob ocn = { .len = 0 };
+	struct code_record code;
+	struct pin_record pin;
+	uint64_t sum = FNV_START;
+
+	for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
+		sum = add_records(sum, answer->inherited, types[i], &ocn);
+		sum = add_records(sum, answer->rrsets, types[i], &ocn);
+	}
+	snprintf(out, ETAG_TEXT, "%016" PRIx64, fnv_add(sum, ocn));
+	if (private == NULL)
+		return out;
+	sum = add_records(FNV_START, private->whois, TYPE_TXT, &ocn);
+	sum = add_records(sum, private->whois, TYPE_LOC, &ocn);
+	sum = add_number(sum, pin_read(&pin, private->pin) == OK);
+	if (code_read(&code, private->pin) == OK)
+		sum = add_number(sum, code.until_ms);
+	snprintf(out + ETAG_PUBLIC_LEN, ETAG_TEXT - ETAG_PUBLIC_LEN,
+	    "%016" PRIx64, sum);
+	return out;
+}

@@ -1,0 +1,37 @@
+/*
+ * The entity tag of a number or block (RFC 9110 8.8.3): a hash of what a reader
+ * sees there. A look-up returns it, and the rules test it as a prerequisite
+ * (rules/prereq.h), so every registrar must compute the same one. TTLs, the PIN
+ * itself and failed attempts do not affect it.
+ *
+ *	 0 16  hash of the public values, in hexadecimal
+ *	16 16  hash of the private values, only for a reader who may see them
+ *
+ * Any thread may call this.
+ */
+#ifndef MODEL_ETAG_H
+#define MODEL_ETAG_H
+
+#include "model/rrset.h"
+
+enum {
+	ETAG_PUBLIC_LEN = 16,                /* characters */
+	ETAG_TEXT = 2 * ETAG_PUBLIC_LEN + 1, /* bytes, with NUL */
+};
+
+/* The encoded records at a number's own private names. */
+struct etag_private {
+	struct blob whois; /* at N.w */
+	struct blob pin;   /* at pin_owner (model/pin.h) */
+};
+
+/*
+ * Write the tag, without the quotation marks of HTTP.
+ * @param answer the records that answer a query, as from image_get_answer.
+ * @param private NULL: the reader sees only public values.
+ * @return out.
+ */
+char *etag_format(char out[ETAG_TEXT], const struct node *answer,
+    const struct etag_private *private);
+
+#endif
