@@ -36,8 +36,6 @@ src_libe164d_a_SOURCES = \
 	src/e164d/subscriber_queue.h \
 	src/e164d/subscriber_worker.c \
 	src/e164d/subscriber_worker.h \
-	src/e164d/tables.c \
-	src/e164d/tables.h \
 	src/e164d/tls_port.c \
 	src/e164d/tls_port.h \
 	src/e164d/update_handler.c \

@@ -66,8 +66,7 @@ struct server {
 	struct network_acl allow_query; /* query threads copy it */
 	struct whois_handler *whois;
 	struct whois_handler *history;   /* history of numbers */
-	struct whois_handler *available; /* available numbers, public tables */
-	struct whois_handler *tables;    /* tables for clients with a key */
+	struct whois_handler *available; /* available numbers */
 	struct xfr_handler *xfr;
 	struct trim_job *trim_job;
 	struct pool_watch *pool_watch;

@@ -18,7 +18,6 @@
 #include "e164d/internal.h"
 #include "nameserver/query.h"
 #include "nameserver/query_counters.h"
-#include "nameserver/whois.h"
 
 /* Only one batch in this many is timed, because reading the clock costs a tenth
  * of an answer. It is prime to avoid aliasing with periodic clients. */
@@ -262,13 +261,9 @@ transport_of(const struct net_origin *origin)
 	return net_origin_is_tls(origin) ? QUERY_TLS : QUERY_TCP;
 }
 
-/* A table for a client with a key may take seconds to build, so public tables
- * use a different queue. */
 static struct whois_handler *
 handler_for(const struct server *server, const struct query_result *wanted)
 {
-	if (wanted->whois_zone == QUERY_TABLES)
-		return wanted->key != NULL ? server->tables : server->available;
 	if (wanted->whois_zone == QUERY_AVAILABLE)
 		return server->available;
 	return wanted->whois_zone == QUERY_HISTORY ? server->history :
@@ -279,13 +274,11 @@ handler_for(const struct server *server, const struct query_result *wanted)
  * @return as whois_handler_accept. */
 static enum status
 answer_later(struct query_thread *own, const struct net_origin *origin,
-    const uint8_t *in, size_t in_len, const struct query_result *wanted,
-    struct whois *refusal)
+    const uint8_t *in, size_t in_len, const struct query_result *wanted)
 {
 	const struct whois_requester requester = {
 		.view = &own->view,
 		.counters = &own->stats->queries,
-		.subscribers = own->server->subscribers,
 		.transport = transport_of(origin),
 	};
 	const struct blob query = { in, in_len };
@@ -298,7 +291,7 @@ answer_later(struct query_thread *own, const struct net_origin *origin,
 		    OK :
 		    ERR_BUSY;
 	return whois_handler_accept(handler_for(own->server, wanted),
-	    &requester, origin, query, wanted, refusal);
+	    &requester, origin, query, wanted);
 }
 
 /* Many secondaries do not log why a transfer failed, so log it here. */
@@ -368,16 +361,10 @@ answer(void *thread_arg, const struct net_origin *origin, const uint8_t *in,
 	if (result.wants_whois || result.wants_transfer) {
 		struct query_view view = own->view;
 		const struct cookie cookie = result.cookie;
-		struct whois refusal;
-		enum status status = answer_later(own, origin, in, in_len,
-		    &result, &refusal);
-		if (status == OK)
+		if (answer_later(own, origin, in, in_len, &result) == OK)
 			return 0;
 		view.admitted = &cookie;
-		if (status == ERR_REFUSED)
-			view.whois = &refusal;
-		else
-			view.version = NULL; /* makes the answer SERVFAIL */
+		view.version = NULL; /* makes the answer SERVFAIL */
 		len = query_answer(&own->server->query_env, &view, kind, in,
 		    in_len, out, cap, &result);
 	}

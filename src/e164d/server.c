@@ -190,7 +190,6 @@ start_work_queues(struct server *server)
 	server->whois = whois_handler_start("whois", env, service);
 	server->history = whois_handler_start("history", env, service);
 	server->available = whois_handler_start("available", env, service);
-	server->tables = whois_handler_start("tables", env, service);
 	server->metrics = metrics_handler_start(service, server->conf->state);
 	server->pins = pin_worker_start(service, secrets, server->conf,
 	    server->hasher);
@@ -300,7 +299,6 @@ stop_all(struct server *server)
 	whois_handler_stop(server->whois);
 	whois_handler_stop(server->history);
 	whois_handler_stop(server->available);
-	whois_handler_stop(server->tables);
 	for (unsigned i = 0;
 	     server->query_threads != NULL && i < server->conf->threads; i++)
 		update_handler_destroy(server->query_threads[i].update);

@@ -10,8 +10,6 @@
 #include "crypto/crypto.h"
 #include "e164d/deferred.h"
 #include "e164d/ocn_quota.h"
-#include "e164d/subscriber_worker.h"
-#include "e164d/tables.h"
 #include "nameserver/available.h"
 #include "nameserver/history.h"
 #include "nameserver/whois.h"
@@ -33,8 +31,7 @@ struct job {
 	struct arena arena; /* holds message and data */
 	uint8_t *message;
 	size_t message_len;
-	struct actor actor;               /* only role and OCN */
-	struct subscriber_job subscriber; /* pin.len 0: the query has no PIN */
+	struct actor actor; /* only role and OCN */
 	enum status status;
 	struct whois whois;
 	struct work_item queued;
@@ -88,7 +85,6 @@ find_whois(struct job *job)
 		.arg = job->handler->service,
 		.get = source_get,
 		.exists = source_exists,
-		.is_for_subscriber = job->subscriber.result == SUBSCRIBER_RIGHT,
 	};
 
 	return whois_find(&job->whois, &job->arena, &source,
@@ -128,10 +124,6 @@ find_available(struct job *job)
 static enum status
 find(struct job *job)
 {
-	if (job->zone == QUERY_TABLES)
-		return tables_find(&job->whois, &job->arena,
-		    job->handler->service, owner_blob(&job->owner),
-		    &job->reader);
 	if (job->zone == QUERY_AVAILABLE)
 		return find_available(job);
 	return job->zone == QUERY_HISTORY ? find_history(job) : find_whois(job);
@@ -143,37 +135,6 @@ look_up(void *arg)
 	struct job *job = arg;
 
 	job->status = find(job);
-	job->whois.is_for_subscriber = job->subscriber.result ==
-	    SUBSCRIBER_RIGHT;
-	/* if the PIN has changed, the data may be the next subscriber's */
-	if (job->whois.is_for_subscriber &&
-	    !subscriber_worker_is_current(job->requester.subscribers,
-		&job->subscriber))
-		job->status = ERR_STALE;
-	net_post(job->ticket);
-}
-
-/* --- any thread */
-
-/* The answer for a PIN that was not accepted. @return ERR_BUSY: SERVFAIL. */
-static enum status
-refuse_subscriber(struct whois *out, enum subscriber_result result)
-{
-	*out = (struct whois){ .is_in_backoff = result == SUBSCRIBER_BACKOFF };
-	return result == SUBSCRIBER_BUSY ? ERR_BUSY : ERR_REFUSED;
-}
-
-static void
-on_subscriber_checked(struct subscriber_job *subscriber)
-{
-	struct job *job = subscriber->arg;
-
-	if (subscriber->result == SUBSCRIBER_RIGHT) {
-		work_queue_add(job->handler->queue, &job->queued);
-		return;
-	}
-	if (refuse_subscriber(&job->whois, subscriber->result) == ERR_BUSY)
-		job->status = ERR_BUSY;
 	net_post(job->ticket);
 }
 
@@ -187,7 +148,6 @@ job_destroy(struct job *job)
 	pthread_mutex_lock(&handler->mutex);
 	ocn_quotas_release(handler->quotas, &job->actor, 0);
 	pthread_mutex_unlock(&handler->mutex);
-	sec_wipe(job->message, job->message_len);
 	arena_fini(&job->arena);
 	free(job);
 }
@@ -246,17 +206,8 @@ job_create(struct whois_handler *handler, const struct history_reader *reader)
 enum status
 whois_handler_accept(struct whois_handler *handler,
     const struct whois_requester *requester, const struct net_origin *origin,
-    struct blob in, const struct query_result *wanted, struct whois *refusal)
+    struct blob in, const struct query_result *wanted)
 {
-	const struct client_key client = net_origin_client(origin);
-
-	if (wanted->pin.len > 0) {
-		enum subscriber_result result = net_origin_is_private(origin) ?
-		    subscriber_worker_ask(requester->subscribers, &client) :
-		    SUBSCRIBER_WRONG;
-		if (result != SUBSCRIBER_WAITS)
-			return refuse_subscriber(refusal, result);
-	}
 	struct job *job = job_create(handler, &wanted->reader);
 	if (job == NULL)
 		return ERR_BUSY;
@@ -272,17 +223,7 @@ whois_handler_accept(struct whois_handler *handler,
 		job_destroy(job);
 		return ERR_BUSY;
 	}
-	if (wanted->pin.len == 0) {
-		work_queue_add(job->handler->queue, &job->queued);
-		return OK;
-	}
-	job->subscriber = (struct subscriber_job){ .client = client,
-		.number = whois_subject(owner_blob(&job->owner)),
-		.pin = { job->message + (wanted->pin.data - in.data),
-		    wanted->pin.len },
-		.done = on_subscriber_checked,
-		.arg = job };
-	subscriber_worker_submit(requester->subscribers, &job->subscriber);
+	work_queue_add(handler->queue, &job->queued);
 	return OK;
 }
 

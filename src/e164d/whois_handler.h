@@ -1,11 +1,10 @@
 /*
- * Handles slow queries: whois data, the history of a number, available numbers,
- * and tables. These read the disk or search, so the query thread passes them to
- * a worker and answers when the data comes back. Each of the four kinds has its
- * own handler and work queue, so that none waits for another. If a queue is
+ * Handles slow queries: whois data, the history of a number, and available
+ * numbers. These read the disk or search, so the query thread passes them to
+ * a worker and answers when the data comes back. Each of the three kinds has
+ * its own handler and work queue, so that none waits for another. If a queue is
  * full, the answer is SERVFAIL. Each OCN has a quota and is served round-robin;
- * all unauthenticated clients together count as one more OCN. A query with a
- * PIN is queued only after e164d/subscriber_worker.h has verified the PIN.
+ * all unauthenticated clients together count as one more OCN.
  *
  *	query thread                                  worker
  *	query_answer: wants_whois
@@ -27,14 +26,12 @@
 
 enum { WHOIS_JOBS_MAX = 1024 }; /* unanswered queries of a handler */
 
-struct subscriber_worker;
 struct whois_handler;
 
 /* The query thread's state that the answer needs; it must outlive the query. */
 struct whois_requester {
 	const struct query_view *view; /* set while resume() runs */
 	struct query_counters *counters;
-	struct subscriber_worker *subscribers;
 	enum query_transport transport;
 };
 
@@ -54,11 +51,10 @@ void whois_handler_stop(struct whois_handler *handler);
  * received it.
  * @param in the query; copied.
  * @param wanted the result of query_answer.
- * @param refusal out, with ERR_REFUSED: the data for query_answer.
- * @return OK; ERR_REFUSED; ERR_BUSY: too many queries are unanswered.
+ * @return OK; ERR_BUSY: too many queries are unanswered.
  */
 MUST_CHECK enum status whois_handler_accept(struct whois_handler *handler,
     const struct whois_requester *requester, const struct net_origin *origin,
-    struct blob in, const struct query_result *wanted, struct whois *refusal);
+    struct blob in, const struct query_result *wanted);
 
 #endif

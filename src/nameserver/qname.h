@@ -33,7 +33,6 @@ enum query_zone {
 	QUERY_WHOIS,     /* at or below w.<apex> */
 	QUERY_HISTORY,   /* h.<apex> */
 	QUERY_AVAILABLE, /* free.<apex> */
-	QUERY_TABLES,    /* e164d, in class CHAOS (e164d/tables.h) */
 };
 
 /* The zone that contains the name. */

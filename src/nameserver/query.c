@@ -14,7 +14,6 @@
 #include "dns/message.h"
 #include "dns/rdata.h"
 #include "dns/reply.h"
-#include "model/pin.h"
 #include "nameserver/admission.h"
 #include "nameserver/answer.h"
 #include "nameserver/chaos.h"
@@ -134,8 +133,7 @@ is_denied(const struct exchange *exchange)
 }
 
 /* Whether allow-query does not apply to a question. Secondaries and monitors
- * poll the zone's SOA, and whois data and history need a key or a PIN
- * anyway. */
+ * poll the zone's SOA, and whois data and history need a key anyway. */
 static bool
 is_exempt(const struct query_env *env, const struct message *m)
 {
@@ -164,19 +162,7 @@ want_whois(struct query_result *result, const struct query_name *name,
 		memcpy(result->reader.ocn, key->ocn, sizeof key->ocn);
 }
 
-/* The PIN of an unsigned query; len 0: absent, or cannot be valid. */
-static struct blob
-find_pin(const struct message *m, struct blob owner)
-{
-	struct blob pin = message_option(m, EDNS_OPTION_PIN);
-
-	if (pin.len < PIN_SUBSCRIBER_MIN || !pin_is_valid(pin) ||
-	    name_classify(whois_subject(owner)).kind != NAME_NUMBER)
-		pin.len = 0;
-	return pin;
-}
-
-/* Answer below w.<apex> or h.<apex>, for a key or a PIN, or below free.<apex>.
+/* Answer below w.<apex> or h.<apex>, for a key, or below free.<apex>.
  * The first call defers the query. */
 static struct verdict
 answer_whois(struct exchange *exchange, const struct query_name *name,
@@ -185,11 +171,8 @@ answer_whois(struct exchange *exchange, const struct query_name *name,
 	const struct keyring_key *key = exchange->signature->key;
 	const struct whois *whois = exchange->view->whois;
 	struct reply *reply = exchange->reply;
-	struct blob pin = { .len = 0 };
 
-	if (zone_kind != QUERY_AVAILABLE && key == NULL)
-		pin = find_pin(reply->query, name->qname.owner);
-	if (zone_kind != QUERY_AVAILABLE && pin.len == 0 &&
+	if (zone_kind != QUERY_AVAILABLE &&
 	    (key == NULL ||
 		(key->role != ROLE_AUTHORITY && key->role != ROLE_CARRIER)))
 		return refuse(RCODE_REFUSED, EDNS_ERROR_PROHIBITED);
@@ -197,15 +180,12 @@ answer_whois(struct exchange *exchange, const struct query_name *name,
 		return refuse(RCODE_SERVFAIL, EDNS_ERROR_NOT_READY);
 	if (whois == NULL) {
 		want_whois(exchange->result, name, zone_kind, key);
-		exchange->result->pin = pin;
 		return (struct verdict){ RCODE_NOERROR, EDNS_ERROR_NONE,
 			ANSWER_LATER };
 	}
 	if (!whois_may_read(key, whois) &&
 	    !successor_has_key(exchange->view->version, whois->holder, key))
-		return refuse(RCODE_REFUSED,
-		    whois->is_in_backoff ? EDNS_ERROR_BLOCKED :
-					   EDNS_ERROR_PROHIBITED);
+		return refuse(RCODE_REFUSED, EDNS_ERROR_PROHIBITED);
 	if (reply->query->qclass == CLASS_IN)
 		reply->flags |= FLAG_AA;
 	size_t zone = reply_suffix(reply, MESSAGE_HEADER, name->n_below - 1u);
@@ -214,45 +194,15 @@ answer_whois(struct exchange *exchange, const struct query_name *name,
 	return refuse(rcode, EDNS_ERROR_NONE);
 }
 
-/* Answer in class CHAOS: immediately, or with a table that the caller builds.
- * Tables are long and expensive, so UDP clients get TC. */
 static struct verdict
 answer_chaos(struct exchange *exchange)
 {
-	static const struct dname subtree = { .len = 7, .bytes = "\5e164d" };
-	const struct query_view *view = exchange->view;
-	const struct keyring_key *key = exchange->signature->key;
-	struct reply *reply = exchange->reply;
-	const struct message *m = reply->query;
-	struct query_name name;
+	const struct image_version *version = exchange->view->version;
 
-	uint16_t rcode = chaos_answer(exchange->env,
-	    view->version != NULL ? image_slot(view->version) : 0, key, reply);
-	if (rcode != RCODE_REFUSED || m->qtype != TYPE_TXT ||
-	    !query_name_make(&name, message_qname(m), m->qname_len, &subtree) ||
-	    name.n_below == 0)
-		return refuse(rcode, EDNS_ERROR_NONE);
-	if (is_denied(exchange))
-		return refuse(RCODE_REFUSED, EDNS_ERROR_PROHIBITED);
-	if (view->version == NULL)
-		return refuse(RCODE_SERVFAIL, EDNS_ERROR_NOT_READY);
-	if (exchange->transport == QUERY_UDP) {
-		reply_truncate(reply);
-		return refuse(RCODE_NOERROR, EDNS_ERROR_NONE);
-	}
-	if (view->whois == NULL) {
-		want_whois(exchange->result, &name, QUERY_TABLES, key);
-		exchange->result->pin = (struct blob){ .len = 0 };
-		return (struct verdict){ RCODE_NOERROR, EDNS_ERROR_NONE,
-			ANSWER_LATER };
-	}
-	if (view->whois->is_refused)
-		return refuse(RCODE_REFUSED, EDNS_ERROR_PROHIBITED);
-	reply->flags |= FLAG_AA;
-	if (view->whois->rrsets.len > 0)
-		(void)whois_answer(reply, view->whois, view->version,
-		    MESSAGE_HEADER);
-	return refuse(RCODE_NOERROR, EDNS_ERROR_NONE);
+	return refuse(chaos_answer(exchange->env,
+			  version != NULL ? image_slot(version) : 0,
+			  exchange->signature->key, exchange->reply),
+	    EDNS_ERROR_NONE);
 }
 
 /* The client has exhausted its budget of signatures. If its address may be

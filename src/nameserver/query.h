@@ -98,9 +98,6 @@ struct query_result {
 	enum query_zone whois_zone;
 	struct owner whois_owner;
 	struct history_reader reader; /* the key's role and OCN */
-	/* Points into the query; len 0: none. The caller must verify it as the
-	 * number's PIN before looking anything up. */
-	struct blob pin;
 	/* There is no answer: start a transfer (nameserver/xfr/xfr.h). */
 	bool wants_transfer;
 	char holder[OCN_TEXT];  /* only numbers of this OCN; "": the zone */

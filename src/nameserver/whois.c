@@ -177,7 +177,7 @@ whois_may_read(const struct keyring_key *key, const struct whois *whois)
 	if (whois->is_synthesized)
 		return !whois->is_refused;
 	if (key == NULL)
-		return whois->is_for_subscriber;
+		return false;
 	switch (key->role) {
 	case ROLE_AUTHORITY:
 		return true;
@@ -200,14 +200,13 @@ put_rrset(struct reply *reply, const struct rrset *rrset)
 {
 	struct writer w = writer_make(reply_tail(reply),
 	    reply_space(reply, rrset->type));
-	bool is_chaos = reply->query->qclass == CLASS_CH;
 	struct blob rest = rrset->rdatas;
 	struct blob rdata;
 
 	while (rrset_next_rdata(&rest, &rdata)) {
 		write_u16(&w, POINTER | MESSAGE_HEADER);
 		write_u16(&w, rrset->type);
-		write_u16(&w, is_chaos ? CLASS_CH : CLASS_IN);
+		write_u16(&w, CLASS_IN);
 		write_u32(&w, rrset->ttl);
 		write_u16(&w, (uint16_t)rdata.len);
 		write_bytes(&w, rdata.data, rdata.len);

@@ -41,9 +41,7 @@ struct whois {
 	/* The records were synthesized for this query: they contain only what
 	 * the reader may see, and must not be cached. */
 	bool is_synthesized;
-	bool is_refused;        /* the reader may not ask for that name */
-	bool is_in_backoff;     /* because of too many failed PIN attempts */
-	bool is_for_subscriber; /* the reader gave the right PIN */
+	bool is_refused; /* the reader may not ask for that name */
 };
 
 /* The number or block that an owner below w or h is about. */

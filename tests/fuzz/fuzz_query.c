@@ -150,8 +150,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	if (result.wants_whois) {
 		FUZZ_CHECK(n == 0 &&
 		    (view.keyring != NULL ||
-			result.whois_zone == QUERY_AVAILABLE ||
-			result.whois_zone == QUERY_TABLES));
+			result.whois_zone == QUERY_AVAILABLE));
 		view.whois = whois;
 		n = query_answer(scene_env(), &view, transport, data, len, out,
 		    cap, &result);
