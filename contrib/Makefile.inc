@@ -18,20 +18,18 @@ EXTRA_DIST += README.md COPYING CONTRIBUTING.md NEWS .clang-format \
 unitdir = $(prefix)/lib/systemd/system
 sysusersdir = $(prefix)/lib/sysusers.d
 tmpfilesdir = $(prefix)/lib/tmpfiles.d
-UNITS = contrib/e164d.service contrib/e164-web.service \
+UNITS = contrib/e164d.service \
 	contrib/e164d-backup.service contrib/notify/e164-notify.service
 dist_unit_DATA = contrib/e164d-backup.timer
 dist_bin_SCRIPTS = contrib/notify/e164-notify
 nodist_unit_DATA = $(UNITS)
 CLEANFILES += $(UNITS)
-EXTRA_DIST += contrib/e164d.service.in contrib/e164-web.service.in contrib/e164d.sysusers \
+EXTRA_DIST += contrib/e164d.service.in contrib/e164d.sysusers \
 	contrib/e164d.tmpfiles contrib/e164d-backup.service.in
 dist_doc_DATA = contrib/e164d.yaml
 contrib/e164d.service: contrib/e164d.service.in Makefile
 	$(place)
 contrib/e164d-backup.service: contrib/e164d-backup.service.in Makefile
-	$(place)
-contrib/e164-web.service: contrib/e164-web.service.in Makefile
 	$(place)
 contrib/notify/e164-notify.service: contrib/notify/e164-notify.service.in Makefile
 	$(place)

@@ -5,14 +5,14 @@ state: /var/lib/e164d
 listen:
   # To serve other machines, use the addresses of this one and port 53.
   dns: [127.0.0.1@5300, "::1@5300"]
-  # proxy: 127.0.0.1@5310  # for e164-web, which names its clients there
-  # http: [127.0.0.1@8164]  # the HTTP API: doc/api.md
+  # http: [127.0.0.1@8164]  # the API and the web console: doc/web.md
+  # https: [0.0.0.0@8443]   # the same, for other machines
   control: /run/e164d/control.sock
   # status: /run/e164d/status.sock  # reads only, for the group e164d
 
 # The settings below are optional. The values are the defaults, except for
-# advertise, secondaries, tls and chaos. e164d.conf(5) says which of them
-# 'e164ctl reload' can change.
+# advertise, secondaries, tls, proxy and chaos. e164d.conf(5) says which of
+# them 'e164ctl reload' can change.
 # advertise: 203.0.113.7@7300  # where others reach listen.peer through NAT
 # secondaries: [192.0.2.1@53]  # DNS servers that get NOTIFY
 # log:
@@ -27,9 +27,12 @@ listen:
 # tcp:
 #   clients: 1024
 #   idle: 10s
-# tls:                # for listen.tls; default: a self-signed certificate
+# tls:                # for HTTPS and DNS over TLS; default: self-signed
 #   certificate: /etc/e164d/fullchain.pem
 #   key: /etc/e164d/privkey.pem
+# proxy:              # a reverse proxy in front of listen.http
+#   trusted: [127.0.0.1]
+#   user-header: X-Forwarded-User  # for single sign-on
 # allow-query: [192.0.2.0/24]  # who may query without a key; default: all
 # rate-limit:
 #   answers: 0        # a second over UDP for one network; 0: no limit

@@ -3,7 +3,7 @@ EXTRA_DIST += doc/architecture.md doc/consensus.md doc/disk-format.md \
 	doc/fuzzing.md doc/invariants.md doc/monitoring.md doc/operations.md \
 	doc/peer-protocol.md doc/rfc-map.md doc/scaling.md doc/security.md \
 	doc/reading.md doc/simulator.md doc/update.md \
-	doc/console.png doc/dashboard.png doc/web.md doc/words.md
+	doc/console.png doc/dashboard.png doc/https.md doc/web.md doc/words.md
 
 # Manual pages and shell completion: doc/gen puts what the tables of settings,
 # commands and counters say into templates, at build time.
@@ -25,7 +25,6 @@ generate = $(AM_V_GEN)$(MKDIR_P) $(@D) && \
 
 MANUALS = doc/e164d.8 doc/e164ctl.8 doc/e164d.conf.5
 man_MANS = $(MANUALS)
-dist_man_MANS = doc/e164-web.8
 CLEANFILES += $(MANUALS)
 EXTRA_DIST += doc/e164d.8.in doc/e164ctl.8.in doc/e164d.conf.5.in
 doc/e164d.8: doc/e164d.8.in $(GENERATE)

@@ -3,12 +3,11 @@
 rule_files: [alerts.yml]
 evaluation_interval: 1m
 tests:
-  - name: a registrar or its e164-web is down
+  - name: a registrar is down
     interval: 1m
     input_series:
-      - {series: 'e164d_up{instance="bad"}', values: 1 0x5}
-      - {series: 'e164d_up{instance="good"}', values: 1 0 1x4}
-      - {series: 'up{instance="web", job="e164d"}', values: 1 0x5}
+      - {series: 'up{instance="good", job="e164d"}', values: 1 0 1x4}
+      - {series: 'up{instance="bad", job="e164d"}', values: 1 0x5}
       - {series: 'up{instance="good", job="other"}', values: 0x6}
     promql_expr_test:
       - expr: &firing count by (alertname, instance) (ALERTS{alertstate="firing"})
@@ -18,7 +17,6 @@ tests:
         eval_time: 2m
         exp_samples:
           - {labels: '{alertname="E164dDown", instance="bad"}', value: 1}
-          - {labels: '{alertname="E164dDown", instance="web"}', value: 1}
   - name: a check is critical
     interval: 1m
     input_series:

@@ -5,12 +5,12 @@ groups:
   - name: e164d
     rules:
       - alert: E164dDown
-        expr: up{job="e164d"} == 0 or e164d_up == 0
+        expr: up{job="e164d"} == 0
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} tells no metrics"
-          description: e164d or e164-web is down, or hangs. Run e164ctl check there.
+          description: e164d is down, or hangs. Run e164ctl check there.
       - alert: E164dCheckCritical
         expr: e164d_check == 2
         for: 30s

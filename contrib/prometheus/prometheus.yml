@@ -1,5 +1,5 @@
-# Prometheus reads /metrics of the e164-web beside each registrar.
-# doc/monitoring.md tells how to set that up.
+# Prometheus reads /metrics at listen.https of each registrar, with a key:
+#   e164ctl key add prometheus --role reader
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
@@ -9,5 +9,6 @@ rule_files: [alerts.yml]
 scrape_configs:
   - job_name: e164d  # alerts.yml knows this name
     scheme: https
+    basic_auth: {username: prometheus, password: THE-SECRET-OF-THAT-KEY}
     static_configs:
       - targets: [r1.example.net, r2.example.net, r3.example.net]

@@ -32,10 +32,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum {
-	FILE_CAP = 8192,  /* bytes of a key file at most */
-	CHAIN_MAX = 4096, /* bytes of certificates that a peer may send */
-};
+enum { CHAIN_MAX = 4096 }; /* bytes of certificates that a peer may send */
 
 /*
  * Length-prefixed ALPN protocol names (RFC 7301). They make a client at the
@@ -46,18 +43,18 @@ static const uint8_t peer_protocol[] = "\x0a"
 				       "e164d-peer";
 static const uint8_t dns_protocol[] = "\x03"
 				      "dot";
+static const uint8_t http_protocol[] = "\x08"
+				       "http/1.1";
 
 _Static_assert(HASH_LEN == SHA256_DIGEST_LENGTH, "a key's hash");
 
 /* Names the key log file. Browsers use the same variable. */
 #define KEYLOG_VARIABLE "SSLKEYLOGFILE"
 
-/* The server name (SNI) by which a client asks for the registrar's own key. */
-#define PINNED_NAME "pinned.invalid"
-
 struct tls_chain {
 	SSL_CTX *holder; /* holds certificates and key; has no sessions */
 	uint64_t expiry_s;
+	struct hash key;
 };
 
 struct context {
@@ -76,25 +73,11 @@ ssl_of(struct tls_session *session)
 	return (SSL *)(void *)session;
 }
 
-/* @return NULL: no memory. */
-static SSL *
-new_ssl(const struct context *context, enum tls_side side)
-{
-	char name[] = PINNED_NAME;
-	SSL *ssl = SSL_new(context->ssl);
-
-	if (ssl != NULL && side == TLS_CLIENT && context->use == TLS_FOR_DNS &&
-	    SSL_set_tlsext_host_name(ssl, name) != 1) {
-		SSL_free(ssl);
-		return NULL;
-	}
-	return ssl;
-}
-
 static struct tls_session *
 session_open(void *arg, int fd, enum tls_side side)
 {
-	SSL *ssl = new_ssl(arg, side);
+	const struct context *context = arg;
+	SSL *ssl = SSL_new(context->ssl);
 
 	if (ssl == NULL || SSL_set_fd(ssl, fd) != 1) {
 		SSL_free(ssl);
@@ -199,14 +182,17 @@ session_finish(struct tls_session *session)
 }
 
 static struct ssl_st *
-ssl_accept(void *context, int fd)
+ssl_accept(void *context, int fd, bool is_http)
 {
 	SSL *ssl = ssl_of(session_open(context, fd, TLS_SERVER));
 
+	if (ssl == NULL)
+		return NULL;
 	/* bufferevents poll the socket, and would miss data that OpenSSL has
 	 * read ahead */
-	if (ssl != NULL)
-		SSL_set_read_ahead(ssl, 0);
+	SSL_set_read_ahead(ssl, 0);
+	if (is_http) /* any pointer marks it, for choose_protocol */
+		SSL_set_app_data(ssl, context);
 	return ssl;
 }
 
@@ -295,7 +281,8 @@ read_chain(struct tls_chain *chain, const char *certificate, const char *key,
 	ERR_clear_error();
 	if (SSL_CTX_use_certificate_chain_file(ssl, certificate) != 1 ||
 	    ASN1_TIME_to_tm(X509_get0_notAfter(SSL_CTX_get0_certificate(ssl)),
-		&expiry) != 1)
+		&expiry) != 1 ||
+	    !hash_key(&chain->key, SSL_CTX_get0_certificate(ssl)))
 		return refuse_file(certificate, "a certificate chain", reason);
 	if (SSL_CTX_use_PrivateKey_file(ssl, key, SSL_FILETYPE_PEM) != 1 ||
 	    SSL_CTX_check_private_key(ssl) != 1)
@@ -378,11 +365,8 @@ static int
 choose_certificate(SSL *ssl, void *arg)
 {
 	struct context *context = arg;
-	const char *name = SSL_get_servername(ssl, TLSEXT_NAMETYPE_host_name);
 	int is_good = 1;
 
-	if (name != NULL && strcmp(name, PINNED_NAME) == 0)
-		return 1;
 	pthread_mutex_lock(&context->mutex);
 	if (context->chain != NULL) {
 		SSL_CTX *holder = context->chain->holder;
@@ -422,10 +406,10 @@ choose_protocol(SSL *ssl, const unsigned char **out, unsigned char *out_len,
     const unsigned char *in, unsigned in_len, void *arg)
 {
 	const struct context *context = arg;
-	const struct blob own = protocol_of(context);
+	const struct blob own = SSL_get_app_data(ssl) != NULL ?
+	    (struct blob){ http_protocol, sizeof http_protocol - 1 } :
+	    protocol_of(context);
 	unsigned char *chosen = NULL;
-
-	(void)ssl;
 	if (SSL_select_next_proto(&chosen, out_len, own.data, (unsigned)own.len,
 		in, in_len) != OPENSSL_NPN_NEGOTIATED)
 		return SSL_TLSEXT_ERR_ALERT_FATAL;
@@ -433,8 +417,10 @@ choose_protocol(SSL *ssl, const unsigned char **out, unsigned char *out_len,
 	return SSL_TLSEXT_ERR_OK;
 }
 
-bool
-tls_limit_groups(SSL_CTX *ssl)
+/* Offer only cheap key exchange groups. The client chooses the group, and
+ * OpenSSL's defaults include some that cost a hundred times as much. */
+static bool
+limit_groups(SSL_CTX *ssl)
 {
 	/* not const: OpenSSL's macros cast that away */
 #if OPENSSL_VERSION_NUMBER >= 0x30500000L
@@ -479,7 +465,7 @@ set_up(struct context *context)
 		SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER | SSL_MODE_RELEASE_BUFFERS);
 	SSL_CTX_set_read_ahead(ssl, 1);
 	keylog_enable(ssl);
-	return tls_limit_groups(ssl) && SSL_CTX_set_num_tickets(ssl, 0) == 1 &&
+	return limit_groups(ssl) && SSL_CTX_set_num_tickets(ssl, 0) == 1 &&
 	    SSL_CTX_set_min_proto_version(ssl,
 		is_peer ? TLS1_3_VERSION : TLS1_2_VERSION) == 1;
 }
@@ -546,7 +532,7 @@ enum status
 tls_open(struct tls *out, const char *path, enum tls_use use,
     struct reason *reason)
 {
-	char text[FILE_CAP];
+	char text[TLS_FILE_MAX];
 
 	enum status status = private_file_load(text, sizeof text, path,
 	    "other registrars know this one by it: put it back, or replace "
@@ -580,7 +566,8 @@ tls_open_client(struct tls *out)
 SSL *
 tls_client_session(const struct tls *tls)
 {
-	SSL *ssl = new_ssl(tls->context, TLS_CLIENT);
+	const struct context *context = tls->context;
+	SSL *ssl = SSL_new(context->ssl);
 
 	if (ssl != NULL)
 		SSL_set_read_ahead(ssl, 0); /* as in ssl_accept */
@@ -600,6 +587,18 @@ tls_own_key(const struct tls *tls)
 	const struct context *context = tls->context;
 
 	return context->own_key;
+}
+
+struct hash
+tls_presented_key(const struct tls *tls)
+{
+	struct context *context = tls->context;
+
+	pthread_mutex_lock(&context->mutex);
+	const struct hash key = context->chain != NULL ? context->chain->key :
+							 context->own_key;
+	pthread_mutex_unlock(&context->mutex);
+	return key;
 }
 
 char *

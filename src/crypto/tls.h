@@ -12,9 +12,14 @@
 #include "base/status.h"
 #include "base/sys/tls.h"
 
+enum {
+	TLS_FILE_MAX = 8192,  /* bytes of a key file */
+	TLS_NAMES_MAX = 1024, /* bytes of `others` in tls_file_set_names */
+};
+
 enum tls_use {
 	TLS_FOR_PEERS, /* TLS 1.3 with mutual authentication */
-	TLS_FOR_DNS,   /* RFC 7858: also TLS 1.2; no client certificate */
+	TLS_FOR_DNS,   /* and for HTTPS: also TLS 1.2; no client certificate */
 };
 
 /*
@@ -26,6 +31,16 @@ MUST_CHECK enum status tls_file_make(const char *path, const char *name,
     struct reason *reason);
 
 /*
+ * Replace the certificate in a key file, unless it has these names already. The
+ * key stays.
+ * @param name as in tls_file_make.
+ * @param others more names, each like ",DNS:localhost" or ",IP:192.0.2.1".
+ * @return OK; as tls_file_make and tls_open.
+ */
+MUST_CHECK enum status tls_file_set_names(const char *path, const char *name,
+    const char *others, struct reason *reason);
+
+/*
  * Create a TLS context from the key file.
  * @param out pass it to tls_close when all sessions have ended.
  * @return OK; ERR_NOT_FOUND; ERR_CORRUPT (also if other users can read the
@@ -34,15 +49,6 @@ MUST_CHECK enum status tls_file_make(const char *path, const char *name,
 MUST_CHECK enum status tls_open(struct tls *out, const char *path,
     enum tls_use use, struct reason *reason);
 void tls_close(struct tls *tls);
-
-struct ssl_ctx_st;
-
-/*
- * Offer only cheap key exchange groups. The client chooses the group, and
- * OpenSSL's defaults include some that cost a hundred times as much.
- * @return false: out of memory.
- */
-MUST_CHECK bool tls_limit_groups(struct ssl_ctx_st *ssl);
 
 /* A certificate chain from a certificate authority, with its private key. */
 struct tls_chain;
@@ -64,9 +70,7 @@ void tls_chain_free(struct tls_chain *chain);
 uint64_t tls_chain_expiry_s(const struct tls_chain *chain);
 
 /*
- * Present a chain in all later handshakes. Clients that ask for the server name
- * "pinned.invalid", as those of tls_open_client do, still get the registrar's
- * own key, so that their pin survives renewals.
+ * Present a chain in all later handshakes.
  * @param chain is consumed; NULL: all clients get the registrar's own key.
  */
 void tls_set_chain(const struct tls *tls, struct tls_chain *chain);
@@ -87,6 +91,10 @@ bool tls_peer_key(const struct ssl_st *ssl, struct hash *out);
 
 /* The hash of this registrar's key. Peers get the same from tls_peer_key. */
 struct hash tls_own_key(const struct tls *tls);
+
+/* The hash of the key that clients get, and may pin: that of the chain if there
+ * is one, else tls_own_key. */
+struct hash tls_presented_key(const struct tls *tls);
 
 enum { TLS_PIN_TEXT = 45 }; /* bytes of a pin, with NUL */
 

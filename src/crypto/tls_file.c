@@ -7,9 +7,11 @@
 
 #include "base/sys/file.h"
 #include "crypto/crypto.h"
+#include "crypto/key_file.h"
 
 #include <openssl/bio.h>
 #include <openssl/ec.h>
+#include <openssl/err.h>
 #include <openssl/evp.h>
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
@@ -20,7 +22,7 @@
 
 enum {
 	SERIAL_LEN = 16, /* bytes; RFC 5280 4.1.2.2: up to 20 */
-	ALT_NAME_MAX = 128,
+	ALT_NAMES_MAX = 128 + TLS_NAMES_MAX,
 };
 
 /* Set a random positive serial number, so that two certificates with the
@@ -40,14 +42,13 @@ set_serial(X509 *certificate)
 	return is_set;
 }
 
-/* Strict clients ignore the common name (RFC 8310 8.1). Addresses are left out:
- * they change, and the certificate never does. */
+/* Strict clients ignore the common name (RFC 8310 8.1). */
 static bool
-set_alt_name(X509 *certificate, const char *name)
+set_alt_names(X509 *certificate, const char *name, const char *others)
 {
-	char value[ALT_NAME_MAX];
+	char value[ALT_NAMES_MAX];
 
-	snprintf(value, sizeof value, "DNS:%s", name);
+	snprintf(value, sizeof value, "DNS:%s%s", name, others);
 	X509_EXTENSION *extension = X509V3_EXT_conf_nid(NULL, NULL,
 	    NID_subject_alt_name, value);
 	bool is_set = extension != NULL &&
@@ -58,7 +59,7 @@ set_alt_name(X509 *certificate, const char *name)
 
 /* Make a self-signed certificate. @return NULL: no memory. */
 static X509 *
-certify(EVP_PKEY *key, const char *name)
+certify(EVP_PKEY *key, const char *name, const char *others)
 {
 	X509 *certificate = X509_new();
 
@@ -74,7 +75,7 @@ certify(EVP_PKEY *key, const char *name)
 	    X509_NAME_add_entry_by_txt(subject, "CN", MBSTRING_UTF8,
 		(const unsigned char *)name, -1, -1, 0) == 1 &&
 	    X509_set_issuer_name(certificate, subject) == 1 &&
-	    set_alt_name(certificate, name) &&
+	    set_alt_names(certificate, name, others) &&
 	    X509_set_pubkey(certificate, key) == 1 &&
 	    X509_sign(certificate, key, EVP_sha256()) > 0)
 		return certificate;
@@ -82,31 +83,77 @@ certify(EVP_PKEY *key, const char *name)
 	return NULL;
 }
 
-enum status
-tls_file_make(const char *path, const char *name, struct reason *reason)
+static enum status
+write_file(const char *path, EVP_PKEY *key, X509 *certificate,
+    struct reason *reason)
 {
 	enum status status = ERR_IO;
-	char *text = NULL;
-	long len = 0;
-
-	if (!file_is_missing(path))
-		return OK;
-	EVP_PKEY *key = EVP_EC_gen("P-256");
-	X509 *certificate = key == NULL ? NULL : certify(key, name);
 	BIO *out = BIO_new(BIO_s_mem());
+	char *text = NULL;
+
 	if (certificate == NULL || out == NULL ||
 	    PEM_write_bio_PKCS8PrivateKey(out, key, NULL, NULL, 0, NULL,
 		NULL) != 1 ||
 	    PEM_write_bio_X509(out, certificate) != 1) {
-		reason_set(reason, "OpenSSL cannot make a key for %s", path);
-		goto out;
+		reason_set(reason, "OpenSSL cannot make a certificate for %s",
+		    path);
+	} else {
+		const long len = BIO_get_mem_data(out, &text);
+		status = file_replace(&file_ops_system, path, text, (size_t)len,
+		    0600, reason);
 	}
-	len = BIO_get_mem_data(out, &text);
-	status = file_replace(&file_ops_system, path, text, (size_t)len, 0600,
-	    reason);
-out:
 	BIO_free(out); /* wipes the key */
+	return status;
+}
+
+enum status
+tls_file_make(const char *path, const char *name, struct reason *reason)
+{
+	if (!file_is_missing(path))
+		return OK;
+	EVP_PKEY *key = EVP_EC_gen("P-256");
+	X509 *certificate = key == NULL ? NULL : certify(key, name, "");
+	enum status status = write_file(path, key, certificate, reason);
 	X509_free(certificate);
 	EVP_PKEY_free(key);
+	return status;
+}
+
+/* Whether the only extension of one certificate, its names, equals that of
+ * another. */
+static bool
+has_same_names(const X509 *a, const X509 *b)
+{
+	return X509_get_ext_count(a) == 1 &&
+	    ASN1_OCTET_STRING_cmp(X509_EXTENSION_get_data(X509_get_ext(a, 0)),
+		X509_EXTENSION_get_data(X509_get_ext(b, 0))) == 0;
+}
+
+enum status
+tls_file_set_names(const char *path, const char *name, const char *others,
+    struct reason *reason)
+{
+	char text[TLS_FILE_MAX];
+
+	enum status status = private_file_load(text, sizeof text, path,
+	    "put it back", reason);
+	if (status != OK)
+		return status;
+	BIO *in = BIO_new_mem_buf(text, -1);
+	EVP_PKEY *key = PEM_read_bio_PrivateKey(in, NULL, NULL, NULL);
+	X509 *old = PEM_read_bio_X509(in, NULL, NULL, NULL);
+	/* a damaged file stays as it is, for tls_open to report */
+	X509 *next = key != NULL && old != NULL &&
+		X509_check_private_key(old, key) == 1 ?
+	    certify(key, name, others) :
+	    NULL;
+	if (next != NULL && !has_same_names(old, next))
+		status = write_file(path, key, next, reason);
+	X509_free(next);
+	X509_free(old);
+	EVP_PKEY_free(key);
+	BIO_free(in);
+	ERR_clear_error();
+	sec_wipe(text, sizeof text);
 	return status;
 }

@@ -18,8 +18,6 @@ src_libe164d_a_SOURCES = \
 	src/e164d/http_submit.c \
 	src/e164d/http_values.c \
 	src/e164d/internal.h \
-	src/e164d/metrics_handler.c \
-	src/e164d/metrics_handler.h \
 	src/e164d/ocn_quota.c \
 	src/e164d/ocn_quota.h \
 	src/e164d/periodic_jobs.c \

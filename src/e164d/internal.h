@@ -9,7 +9,6 @@
 #include "base/sys/thread.h"
 #include "base/sys/work_queue.h"
 #include "e164d/http_server.h"
-#include "e164d/metrics_handler.h"
 #include "e164d/pin_worker.h"
 #include "e164d/rate_limit.h"
 #include "e164d/subscriber_worker.h"
@@ -57,7 +56,6 @@ struct server {
 	struct control *control;
 	struct control *status_socket;
 	struct http_server *http; /* NULL without listen.http */
-	struct metrics_handler *metrics;
 	struct query_env query_env;
 	struct update_env update_env;
 	struct rate_limit *rate_limit;

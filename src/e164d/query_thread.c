@@ -349,10 +349,6 @@ answer(void *thread_arg, const struct net_origin *origin, const uint8_t *in,
 	own->origin = origin;
 	if (in_len >= MESSAGE_HEADER && in[2] >> 3 == OPCODE_UPDATE)
 		return answer_update(own, in, in_len, out, cap);
-	if (kind != QUERY_UDP &&
-	    metrics_handler_accept(own->server->metrics, origin,
-		(struct blob){ in, in_len }))
-		return 0;
 	size_t len = query_answer(&own->server->query_env, &own->view, kind, in,
 	    in_len, out, cap, &result);
 	if (result.key != NULL)

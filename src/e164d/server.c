@@ -106,12 +106,8 @@ start_net(struct server *server, struct reason *reason)
 		    &thread->stats->update);
 		thread->proof.signer = make_signer(server);
 	}
-	enum status status = net_start(&server->service.net, conf->dns,
-	    conf->n_dns, conf->threads, &service, &conf->tcp, reason);
-	if (status == OK && conf->has_proxy)
-		status = net_start_proxy(server->service.net, &conf->proxy,
-		    reason);
-	return status;
+	return net_start(&server->service.net, conf->dns, conf->n_dns,
+	    conf->threads, &service, &conf->tcp, reason);
 }
 
 static void
@@ -190,7 +186,6 @@ start_work_queues(struct server *server)
 	server->whois = whois_handler_start("whois", env, service);
 	server->history = whois_handler_start("history", env, service);
 	server->available = whois_handler_start("available", env, service);
-	server->metrics = metrics_handler_start(service, server->conf->state);
 	server->pins = pin_worker_start(service, secrets, server->conf,
 	    server->hasher);
 	server->subscribers = subscriber_worker_start(service, secrets,
@@ -290,7 +285,6 @@ stop_all(struct server *server)
 	xfr_handler_stop(server->xfr);
 	tls_port_close(&server->service.tls);
 	/* these are idle, since net has stopped */
-	metrics_handler_stop(server->metrics);
 	work_queue_destroy(server->reader);
 	pin_worker_stop(server->pins);
 	hasher_destroy(server->hasher);

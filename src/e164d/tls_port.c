@@ -1,15 +1,90 @@
 /*
- * DNS over TLS uses the same key as the connections to other registrars.
- * Clients pin it (RFC 7858 4.2), and the pin is logged at startup. The operator
- * may add a certificate chain for clients that authenticate by name (RFC 8310
- * 8.1).
+ * DNS over TLS and HTTPS use the same key as the connections to other
+ * registrars. Clients pin it (RFC 7858 4.2), or trust its self-signed
+ * certificate. The operator may replace both with a certificate chain, for
+ * clients that authenticate by name (RFC 8310 8.1).
  */
 #include "e164d/tls_port.h"
 
 #include "base/sys/log.h"
 #include "crypto/tls.h"
 
+#include <arpa/inet.h>
+#include <ifaddrs.h>
 #include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+/* Append a name for tls_file_set_names, if it fits. */
+static void
+add_name(char names[TLS_NAMES_MAX], const char *kind, const char *name)
+{
+	const size_t len = strlen(names);
+
+	if ((size_t)snprintf(names + len, TLS_NAMES_MAX - len, ",%s:%s", kind,
+		name) >= TLS_NAMES_MAX - len)
+		names[len] = '\0';
+}
+
+static void
+add_address(char names[TLS_NAMES_MAX], const struct net_address *address)
+{
+	char text[INET6_ADDRSTRLEN];
+
+	add_name(names, "IP",
+	    inet_ntop(address->storage.ss_family,
+		net_address_host(address).data, text, sizeof text));
+	if (net_address_is_loopback(address) &&
+	    strstr(names, ":localhost") == NULL)
+		add_name(names, "DNS", "localhost");
+}
+
+/* Append the address of a listener. A wildcard stands for all addresses that
+ * the machine has in its family. */
+static void
+add_listener(char names[TLS_NAMES_MAX], const struct net_address *listener)
+{
+	static const uint8_t any[16];
+	const struct blob host = net_address_host(listener);
+	struct ifaddrs *all = NULL;
+
+	if (memcmp(host.data, any, host.len) != 0)
+		add_address(names, listener);
+	else if (getifaddrs(&all) != 0)
+		return;
+	for (struct ifaddrs *one = all; one != NULL; one = one->ifa_next) {
+		struct net_address address = *listener;
+		if (one->ifa_addr == NULL ||
+		    one->ifa_addr->sa_family != listener->storage.ss_family)
+			continue;
+		memcpy(&address.storage, one->ifa_addr, address.len);
+		add_address(names, &address);
+	}
+	freeifaddrs(all);
+}
+
+/* Put the machine's name and the listeners' addresses into the self-signed
+ * certificate. A full disk must not prevent the start. */
+static void
+update_names(const char *path, const struct conf *conf)
+{
+	static const char letters[] = "abcdefghijklmnopqrstuvwxyz0123456789.-";
+	char names[TLS_NAMES_MAX] = "";
+	char host[256] = "";
+	struct reason reason = { "" };
+
+	if (gethostname(host, sizeof host - 1) == 0 && host[0] != '\0' &&
+	    host[strspn(host, letters)] == '\0')
+		add_name(names, "DNS", host);
+	if (conf->has_advertise)
+		add_address(names, &conf->advertise);
+	for (size_t i = 0; i < conf->n_https; i++)
+		add_listener(names, &conf->https[i]);
+	for (size_t i = 0; i < conf->n_tls; i++)
+		add_listener(names, &conf->tls[i]);
+	if (tls_file_set_names(path, conf->registrar, names, &reason) != OK)
+		log_reason(LOG_CERTIFICATE_KEPT, reason.text);
+}
 
 static void
 log_ready(const struct tls *tls, const struct conf *conf)
@@ -17,7 +92,7 @@ log_ready(const struct tls *tls, const struct conf *conf)
 	char list[NET_ADDRESSES_TEXT];
 	char pin[TLS_PIN_TEXT];
 
-	const struct hash key = tls_own_key(tls);
+	const struct hash key = tls_presented_key(tls);
 	const struct log_field fields[] = {
 		log_text("tls",
 		    net_addresses_format(list, conf->tls, conf->n_tls)),
@@ -32,11 +107,13 @@ tls_port_open(struct tls *tls, const struct conf *conf, struct reason *reason)
 	char path[CONF_PATH_MAX + 16];
 	struct tls_chain *chain = NULL;
 
-	if (conf->n_tls == 0)
+	if (conf->n_tls + conf->n_https == 0)
 		return OK;
 	snprintf(path, sizeof path, "%s/tls.pem", conf->state);
 	/* the operator may have removed the file to get a new key */
 	enum status status = tls_file_make(path, conf->registrar, reason);
+	if (status == OK && conf->tls_certificate[0] == '\0')
+		update_names(path, conf);
 	if (status == OK)
 		status = tls_open(tls, path, TLS_FOR_DNS, reason);
 	if (status == OK)

@@ -13,7 +13,7 @@
 
 /*
  * Load or generate the registrar's key, and load the operator's certificate
- * chain. Does nothing without listen.tls.
+ * chain. Does nothing without listen.tls or listen.https.
  * @param tls initially zeroed; pass it to tls_port_close after net_stop.
  * @return OK; as tls_file_make, tls_open and tls_chain_load, with reason.
  */

@@ -15,8 +15,6 @@ src_libnet_a_SOURCES = \
 	src/net/net.h \
 	src/net/network.c \
 	src/net/network.h \
-	src/net/proxy.c \
-	src/net/proxy.h \
 	src/net/relay.c \
 	src/net/relay.h \
 	src/net/sockets.c \

@@ -38,8 +38,7 @@ struct net {
 	struct thread **threads;
 	bool is_running;     /* all threads have started */
 	struct relay *relay; /* DNS over TLS; NULL: none */
-	struct relay *proxy; /* NULL: none */
-	atomic_uint n_given; /* connections of both relays */
+	atomic_uint n_given; /* connections of the relay */
 };
 
 /* Fill in defaults, and lower the number of TCP clients if the process may not
@@ -137,7 +136,7 @@ out:
 	return status;
 }
 
-/* --- TLS and proxies */
+/* --- TLS */
 
 /* Distribute a relay's connections among the query threads, round-robin. */
 static void
@@ -169,19 +168,6 @@ net_start_tls(struct net *net, const struct net_address *addresses, size_t n,
 		return ERR_FULL;
 	}
 	return relay_start(&net->relay, &config, reason);
-}
-
-enum status
-net_start_proxy(struct net *net, const struct net_address *address,
-    struct reason *reason)
-{
-	const struct relay_config config = { .addresses = address,
-		.n = 1,
-		.give = give_connection,
-		.arg = net };
-
-	require(net_address_is_loopback(address) && net->proxy == NULL);
-	return relay_start(&net->proxy, &config, reason);
 }
 
 void
@@ -389,7 +375,6 @@ net_stop(struct net *net)
 		return;
 	if (net->relay != NULL)
 		relay_end(net->relay);
-	relay_stop(net->proxy);
 	stop_threads(net);
 	relay_stop(net->relay);
 	for (unsigned i = 0; i < net->n_threads; i++)

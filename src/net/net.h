@@ -42,11 +42,10 @@ struct net_address {
 	socklen_t len;
 };
 
-/* A client that the TLS relay or a proxy has passed on. */
+/* A client that a relay (net/relay.h) has passed on. */
 struct net_client {
 	struct net_address address;
 	bool is_tls;
-	bool is_proxy; /* there is no client: the proxy speaks for itself */
 };
 
 /* --- messages and their answers */
@@ -99,15 +98,12 @@ struct net_service {
 /* The transport over which a message came. DNS over TLS counts as TCP. */
 enum net_transport net_origin_transport(const struct net_origin *origin);
 
-/* Whether the message came over TLS, to us or to a proxy. */
+/* Whether the message came over TLS. */
 bool net_origin_is_tls(const struct net_origin *origin);
 
-/* Whether the transport is confidential: TLS, or between two loopback addresses
- * without a proxy. Costs a system call. */
+/* Whether the transport is confidential: TLS, or between two loopback
+ * addresses. Costs a system call. */
 bool net_origin_is_private(const struct net_origin *origin);
-
-/* Whether a proxy on this machine has sent the message for itself. */
-bool net_origin_is_proxy(const struct net_origin *origin);
 
 /* Get the client's IP address. Over TCP it costs a system call.
  * @return its 4 or 16 bytes; 0: the client is gone. */
@@ -237,15 +233,6 @@ MUST_CHECK enum status net_start(struct net **out,
 MUST_CHECK enum status net_start_tls(struct net *net,
     const struct net_address *addresses, size_t n, const struct tls *tls,
     struct reason *reason);
-
-/*
- * Serve DNS over TCP to a proxy, which names its client at the start of each
- * connection (net/proxy.h). At most once, after net_start.
- * @param address a loopback address, because the proxy is trusted.
- * @return as net_start.
- */
-MUST_CHECK enum status net_start_proxy(struct net *net,
-    const struct net_address *address, struct reason *reason);
 
 /* The address i of net_start_tls, with the port that is bound. */
 struct net_address net_bound_tls(const struct net *net, size_t i);

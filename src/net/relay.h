@@ -8,11 +8,10 @@
  * So handshakes do not delay other queries, and the TCP limits, deferred
  * answers, transfers and graceful shutdown all work for TLS too.
  *
- * A relay without TLS serves a proxy. It reads the header that names the client
- * (net/proxy.h), and hands the socket itself to a query thread.
- *
- * A relay for HTTP reads nothing. It hands the socket over as soon as the
- * client has sent something, so silent clients never reach the HTTP library.
+ * HTTPS works the same way, with the HTTP thread in place of a query thread. A
+ * relay without TLS serves plain HTTP, and reads nothing. It hands the socket
+ * over as soon as the client has sent something, so silent clients never reach
+ * the HTTP library.
  */
 #ifndef NET_RELAY_H
 #define NET_RELAY_H
@@ -25,8 +24,8 @@ struct relay;
 struct relay_config {
 	const struct net_address *addresses; /* where to listen */
 	size_t n;
-	const struct tls *tls;   /* outlives the relay; NULL: for a proxy */
-	bool is_http;            /* tls is NULL, and there is no header */
+	const struct tls *tls;   /* outlives the relay; NULL: plain HTTP */
+	bool is_http;            /* or else DNS */
 	struct clients *clients; /* identifies known clients; only with tls */
 	/* Gives a connection to a query thread. @param fd the callee closes
 	 * it. */

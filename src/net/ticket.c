@@ -300,13 +300,6 @@ net_origin_is_private(const struct net_origin *origin)
 	    net_address_is_loopback(&own);
 }
 
-bool
-net_origin_is_proxy(const struct net_origin *origin)
-{
-	return origin->transport == NET_TCP && origin->conn->relayed != NULL &&
-	    origin->conn->relayed->is_proxy;
-}
-
 size_t
 net_origin_host(const struct net_origin *origin, uint8_t out[16])
 {

@@ -56,7 +56,7 @@ struct engine_status {
 	uint64_t aging;               /* released numbers and blocks */
 	struct image_carrier largest; /* by usage; ocn "": none */
 	uint64_t started_ms;          /* wall clock */
-	char tls_pin[TLS_PIN_TEXT];   /* for clients of listen.tls; "": none */
+	char tls_pin[TLS_PIN_TEXT];   /* for clients of TLS; "": none */
 	bool is_expired;   /* stale for the SOA's EXPIRE: answers SERVFAIL */
 	bool is_disk_full; /* is_paused, or a write has found no space */
 	bool can_write;    /* otherwise it does not know the leader */

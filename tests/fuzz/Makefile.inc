@@ -7,8 +7,6 @@ FUZZ_ENTRIES = \
 	tests/fuzz/fuzz_control \
 	tests/fuzz/fuzz_csv \
 	tests/fuzz/fuzz_forward \
-	tests/fuzz/fuzz_http \
-	tests/fuzz/fuzz_http2 \
 	tests/fuzz/fuzz_journal \
 	tests/fuzz/fuzz_key_file \
 	tests/fuzz/fuzz_link \
@@ -49,15 +47,6 @@ FUZZ_INTAKE = tests/fuzz/import_input.c tests/fuzz/import_input.h \
 
 tests_fuzz_fuzz_changeset_SOURCES = tests/fuzz/fuzz_changeset.c $(FUZZ_COMMON)
 tests_fuzz_fuzz_changeset_LDFLAGS = $(FUZZ_LINK)
-
-FUZZ_WEB = tests/fuzz/web_scene.c tests/fuzz/web_scene.h $(FUZZ_COMMON)
-tests_fuzz_fuzz_http_SOURCES = tests/fuzz/fuzz_http.c $(FUZZ_WEB)
-tests_fuzz_fuzz_http_CPPFLAGS = $(AM_CPPFLAGS) -DREPLAY_VARIANTS=3000
-tests_fuzz_fuzz_http_LDFLAGS = $(FUZZ_LINK)
-
-tests_fuzz_fuzz_http2_SOURCES = tests/fuzz/fuzz_http2.c $(FUZZ_WEB)
-tests_fuzz_fuzz_http2_CPPFLAGS = $(AM_CPPFLAGS) -DREPLAY_VARIANTS=3000
-tests_fuzz_fuzz_http2_LDFLAGS = $(FUZZ_LINK)
 
 tests_fuzz_fuzz_name_SOURCES = tests/fuzz/fuzz_name.c $(FUZZ_COMMON)
 tests_fuzz_fuzz_name_LDFLAGS = $(FUZZ_LINK)

@@ -8,7 +8,6 @@ import bed
 import browser
 import cluster_bed
 import update_bed as ub
-from test_web import Web
 
 PIN = "4938217730"
 HOSTILE = "<img src=x onerror=alert(1)>"

@@ -9,7 +9,6 @@ import zlib
 import bed
 import update_bed as ub
 from console_bed import HOSTILE, PIN, ConsoleTest, name_of
-from test_web import Web
 
 
 @bed.slow

@@ -200,15 +200,14 @@ class Threads(unittest.TestCase):
         self.addCleanup(cluster.stop)
         one = cluster.members[1]
         one.stop()
-        tls, proxy, secondary = (f"{bed.LOOPBACK}@{bed.free_port()}"
-                                 for _ in range(3))
+        tls, secondary = (f"{bed.LOOPBACK}@{bed.free_port()}" for _ in range(2))
         one.write_config(f"  peer: {bed.LOOPBACK}@{one.peer_port}\n"
-                         f"  tls: [{tls}]\n  proxy: {proxy}\n"
+                         f"  tls: [{tls}]\n"
                          f"  status: {one.directory}/status.sock\n"
                          f"secondaries: [{secondary}]\nthreads: 2\n")
         one.start()
         cluster.settle()
-        loops = ["e164d", "engine", "notify", "peers", "proxy", "query",
+        loops = ["e164d", "engine", "notify", "peers", "query",
                  "query", "store", "tls"]
         has_tsan = b"__tsan_init" in pathlib.Path(
             bed.program("e164d")).read_bytes()

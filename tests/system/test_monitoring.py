@@ -22,7 +22,6 @@ import bed
 import cluster_bed
 import hosts
 import test_subscriber
-import test_web
 import update_bed
 
 CONTRIB = pathlib.Path(bed.Options.top, "contrib")
@@ -98,16 +97,11 @@ def lone(extra="", **kwargs):
 class Alone(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.registrar = lone(f"  proxy: 127.0.0.1@{bed.free_port()}\n"
-                             "threads: 1\n")
+        cls.registrar = lone("threads: 1\n")
         cls.addClassCleanup(cls.registrar.stop)
-        cls.web = test_web.Web(cls.registrar)
-        cls.addClassCleanup(bed.stop, cls.web.child)
 
     def scrape(self):
-        status, body = self.web.ask("/metrics")
-        self.assertEqual(status, 200)
-        return body.decode()
+        return self.registrar.ctl("metrics").stdout
 
     @bed.slow
     def test_good(self):
@@ -151,12 +145,11 @@ class Alone(unittest.TestCase):
 
     @bed.slow
     def test_format(self):
-        """promtool accepts the metrics. Each row of the table gives a value,
-        and e164-web has them all."""
+        """promtool accepts the metrics. Each row of the table gives a
+        value."""
         text = self.scrape()
         promtool("check", "metrics", input=text)
         self.assertLessEqual(set(metrics(self.registrar)), set(samples(text)))
-        self.assertEqual(samples(text)["e164d_up"], 1)
         table = pathlib.Path(bed.Options.top,
                              "src/api/metrics.def").read_text()
         status = self.registrar.status()
@@ -188,19 +181,6 @@ class Alone(unittest.TestCase):
                        'e164d_journal_bytes{directory="journal"}'):
             self.assertGreater(after[series], 1 << 20, series)
         self.assertNotRegex(" ".join(after), r"1201|example|127\.0")
-
-    def test_not_for_clients(self):
-        """The query of e164-web is refused if a client sends it, directly or
-        through e164-web."""
-        query = dns.message.make_query("metrics.e164d", "TXT", "CH", id=0,
-                                       flags=0)
-        direct = dns.query.tcp(query, bed.LOOPBACK, bed.PATIENCE,
-                               self.registrar.port)
-        passed = dns.message.from_wire(
-            self.web.ask(test_web.in_url(query.to_wire()))[1])
-        for answer in (direct, passed):
-            self.assertEqual((answer.rcode(), answer.answer),
-                             (dns.rcode.REFUSED, []))
 
     @bed.slow
     def test_contrib(self):
@@ -302,18 +282,13 @@ class Outages(unittest.TestCase):
         cluster = cluster_bed.Cluster(3)
         self.addCleanup(cluster.stop)
         for one in cluster.members:
-            test_web.proxy_address(one)
-        for one in cluster.members:
             turns(one)
         first = cluster.leader()
         second, last = (one for one in cluster.members if one is not first)
-        web = test_web.Web(first)
-        self.addCleanup(bed.stop, web.child)
         leaders = metrics(last)["e164d_leader_changes_total"]
 
         first.kill()
         self.assertIn("e164d is not running", turns(first, serving=2))
-        alerts_fire(web.ask("/metrics")[1].decode(), "E164dDown")
         bed.until("a new leader", lambda:
                   metrics(last)["e164d_leader_changes_total"] > leaders)
         self.assertIn(f"no answer from {first.name}:",

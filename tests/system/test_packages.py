@@ -4,18 +4,16 @@ in a clean Debian: without systemd, with it, and in a container."""
 import os
 import pathlib
 import re
-import shutil
 import unittest
 
 import bed
 import debian_bed
-import test_web
 
 CONF = "/etc/e164d/e164d.yaml"
 FILES = "find /etc /usr /var/lib /var/backups -name '*e164*' | sort"
 KEPT = "/var/backups/e164d\n/var/lib/e164d\n"
 INSTALL = "apt-get install -y --no-install-recommends"
-PURGE = "apt-get purge -y e164d e164ctl e164-web"
+PURGE = "apt-get purge -y e164d e164ctl"
 
 
 def build_packages(directory, revision):
@@ -36,9 +34,6 @@ class Contents(unittest.TestCase):
         packages = build_packages(directory, 1)
         wanted = {
             "e164ctl": ("usr/bin/e164ctl", "usr/share/man/man8/e164ctl.8.gz"),
-            "e164-web": ("usr/sbin/e164-web",
-                         "usr/share/man/man8/e164-web.8.gz",
-                         "lib/systemd/system/e164-web.service"),
             "e164d": ("usr/sbin/e164d", CONF[1:],
                       "usr/share/man/man5/e164d.conf.5.gz",
                       "usr/share/doc/e164d/operations.md",
@@ -82,7 +77,7 @@ class CleanRoot(unittest.TestCase):
     def install(self, revision):
         build_packages(f"{self.root}/srv/{revision}", revision)
         self.sh(f"{INSTALL} /srv/{revision}/*")
-        self.assertEqual(self.sh("dpkg --verify e164ctl e164-web"), "")
+        self.assertEqual(self.sh("dpkg --verify e164ctl"), "")
 
     def start(self):
         """As the unit does."""
@@ -100,7 +95,6 @@ class CleanRoot(unittest.TestCase):
         self.assertEqual(
             self.sh("stat -c '%U %a' /var/lib/e164d /var/backups/e164d"),
             "e164d 700\n" * 2)
-        self.sh("e164-web --version")
         port = bed.free_port()
         self.sh(f"sed -i 's/dns: .*/dns: [127.0.0.1@{port}]/' {CONF}")
         self.sh(as_user + "e164ctl init --zone e164.example")
@@ -169,18 +163,18 @@ class CleanRoot(unittest.TestCase):
         self.come_back_after("STOP", "watchdog")
         self.upgrade()
         machine.reboot()
-        self.sh("systemctl is-active e164d e164-web e164d-backup.timer")
+        self.sh("systemctl is-active e164d e164d-backup.timer")
         self.sh("e164ctl show 12015550123 | grep 5678")
         self.restore_to_another_disk()
         self.purge()
 
     def begin(self):
-        self.sh("sed -i 's/@5300/@53/g; s/# proxy:/proxy:/; "
+        self.sh("sed -i 's/@5300/@53/g; s/# http:/http:/; "
                 f"s/# status:/status:/' {CONF}")
         init = "e164ctl init --zone e164.example --ns ns1=127.0.0.1"
         self.assertIn("sudo -u e164d", self.sh(f"{init} 2>&1", 1))
         self.sh(f"sudo -u e164d {init}")
-        self.sh("systemctl enable --now e164d e164d-backup.timer e164-web "
+        self.sh("systemctl enable --now e164d e164d-backup.timer "
                 "e164-notify")
         # Type=notify: it serves when the command returns.
         self.assertIn("backup.key", self.sh("e164ctl check", 1))
@@ -191,7 +185,7 @@ class CleanRoot(unittest.TestCase):
         for server in ("@127.0.0.1", "@::1 +tcp"):
             self.assertIn("RRSIG", self.sh(
                 f"dig {server} +dnssec e164.example SOA"))
-        self.soon("curl -s localhost:8080/metrics | grep -x 'e164d_up 1'")
+        self.soon("curl -s localhost:8164/metrics | grep ^e164d_check")
 
     def reload(self):
         self.sh(f"echo 'nonsense: 1' >>{CONF}")
@@ -231,20 +225,11 @@ class CleanRoot(unittest.TestCase):
         self.assertIn("last backup is 0 h old", self.sh("e164ctl check"))
 
     def serve_https(self):
-        """With files as certbot leaves them."""
-        self.sh("cd /etc; mkdir -p letsencrypt; cd letsencrypt; "
-                "mkdir -m 700 live archive; "
-                "mkdir live/numbers.example archive/numbers.example")
-        for made, name in zip(test_web.certificate(), ("fullchain", "privkey")):
-            kept = f"archive/numbers.example/{name}1.pem"
-            shutil.copy(made, f"{self.root}/etc/letsencrypt/{kept}")
-            self.sh(f"ln -s ../../{kept} "
-                    f"/etc/letsencrypt/live/numbers.example/{name}.pem")
-        self.sh(*quoted("doc/web.md", r"(?m)^    groupadd .*\n(?:    .*\n)+"))
-        self.edit_unit("e164-web", "doc/web.md")
-        self.sh("systemctl restart e164-web")
-        self.soon("curl -fk --resolve numbers.example:443:127.0.0.1 "
-                  "https://numbers.example/healthz")
+        """At port 443, with the self-signed certificate."""
+        self.sh(f"sed -i 's/# https: .*/https: [0.0.0.0@443]/' {CONF}; "
+                "systemctl restart e164d; "
+                "openssl x509 -in /var/lib/e164d/tls.pem -out /root/r1.crt")
+        self.soon("curl -f --cacert /root/r1.crt https://127.0.0.1/healthz")
 
     def be_realtime(self):
         self.sh(f"echo 'realtime: yes' >>{CONF}; systemctl restart e164d")
@@ -269,7 +254,7 @@ class CleanRoot(unittest.TestCase):
 
     def upgrade(self):
         """What runs is restarted, and keeps its configuration."""
-        units = ("e164d", "e164-web", "e164-notify")
+        units = ("e164d", "e164-notify")
         before = [self.unit(one, "MainPID")[0] for one in units]
         self.install(2)
         for one, pid in zip(units, before):

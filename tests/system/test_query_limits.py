@@ -49,8 +49,6 @@ class Clients(test_subscriber.Subscribers):
         self.registrar.ctl("reload")
 
     def over(self, transport, made, source):
-        if transport == "proxy":
-            return self.ask(made, source).message
         if transport == "tls":
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
             context.check_hostname = False
@@ -68,7 +66,7 @@ class Closed(Clients):
         for listed, inside in (("['::1', 127.0.8.0/23]", ANSWERED),
                                ("[]", PROHIBITED)):
             self.configure(f"allow-query: {listed}")
-            for transport in "udp", "tcp", "tls", "proxy":
+            for transport in "udp", "tcp", "tls":
                 self.assertEqual(
                     [outcome(self.over(transport, made, source))
                      for made, source in (
@@ -166,7 +164,7 @@ class Signatures(Clients):
     def test_walk_without_signatures(self):
         """An NSEC query without DO counts too."""
         self.assertEqual(outcome(self.spend(
-            "proxy", "192.0.2.1", lambda: query(rrtype="NSEC"))), BLOCKED)
+            "tcp", "127.0.77.1", lambda: query(rrtype="NSEC"))), BLOCKED)
 
     def test_forged(self):
         """After a flood in its name, the victim is told to use TCP or a

@@ -246,6 +246,9 @@ class Others(Fleet):
                     bed.run(a).stdout.replace('"', "").split()) == sorted(t))
             if i == 0:
                 self.servers.pop(0).stop()
+        self.assertIn("status: REFUSED", bed.run(
+            [bed.tool("dig"), f"@{bed.LOOPBACK}", "+opcode=update", "-p",
+             str(fleet.PORTS["dnsdist"]), bed.ZONE, "SOA"]).stdout)
 
     def test_zone_checkers(self):
         """The zone as it is transferred passes the checkers of others."""

@@ -4,8 +4,6 @@ Guessing stops only the guesser, and nobody learns what is another's."""
 import itertools
 import json
 import re
-import socket
-import struct
 import subprocess
 
 import dns.edns
@@ -26,12 +24,6 @@ def name(number, top=""):
     return ".".join([*reversed(number), *top, bed.ZONE, ""])
 
 
-def proxy_header(client, is_tls=True):
-    rest = socket.inet_aton(client) + socket.inet_aton(bed.LOOPBACK) + \
-        struct.pack("!HH", 4711, 443) + b"\x20\0\5\1\0\0\0\0" * is_tls
-    return b"\r\n\r\n\0\r\nQUIT\n\x21\x11" + struct.pack("!H", len(rest)) + rest
-
-
 def query(owner, pin=None, rrtype="TXT"):
     options = [dns.edns.GenericOption(PIN_OPTION, pin.encode())] if pin else []
     return dns.message.make_query(owner, rrtype, use_edns=0, options=options,
@@ -47,14 +39,9 @@ def update(number, pin, text="contact=jo@example.org"):
 
 
 class Subscribers(test_rules.Carriers):
-    """Clients come through listen.proxy, so each has an address of its own."""
+    """Each client has a loopback address of its own."""
 
     count = itertools.count(1)
-
-    @classmethod
-    def conf(cls):
-        cls.proxy = (bed.LOOPBACK, bed.free_port())
-        return "  proxy: {}@{}\n".format(*cls.proxy)
 
     def attempt(self, ocn, *words, **kwargs):
         """e164ctl by DNS, once; ocn None: without a key."""
@@ -89,12 +76,11 @@ class Subscribers(test_rules.Carriers):
         return self.ctl(None, "my", number, *words, input=pin, **kwargs)
 
     def client(self):
-        return f"10.0.{next(self.count)}.1"
+        return f"127.1.{next(self.count)}.1"
 
-    def ask(self, made, client=None, is_tls=True):
-        with wire.Tcp(self.proxy) as connection:
-            connection.sock.sendall(proxy_header(client or self.client(),
-                                                 is_tls))
+    def ask(self, made, client=None):
+        with wire.Tcp(self.registrar.address,
+                      source=client or self.client()) as connection:
             connection.send(made.to_wire())
             return ub.Answer(connection.recv(), made.keyring, made.mac)
 
@@ -195,42 +181,17 @@ class Pin(Subscribers):
         self.assertEqual(reports(), 1)
 
     def test_refused_unseen(self):
-        """Without TLS, or with a line that is not for subscribers, a PIN is
-        neither checked nor counted."""
+        """With a line that is not for subscribers, a PIN is neither checked
+        nor counted."""
         number, pin = self.allocate()
         client = self.client()
         short = update(number, pin)
         short.add(f"_pin.{name(number)}", 0, "TXT", "493821")
         for guess in (pin, *[WRONG] * 5):
-            signed = update(number, guess)
-            signed.use_tsig(self.keys["1510"].ring)
-            for made, is_tls in ((query(name(number, "w"), guess), False),
-                                 (update(number, guess), False),
-                                 (signed, False), (short, True),
-                                 (update(number, guess, "zip=07030"), True)):
-                self.assertEqual(self.ask(made, client, is_tls).rcode,
-                                 "REFUSED")
+            for made in (short, update(number, guess, "zip=07030")):
+                self.assertEqual(self.ask(made, client).rcode, "REFUSED")
         self.assertEqual(self.send(query(name(number, "w"), pin), client).rcode,
                          "NOERROR")
-
-    def test_header_only_at_the_proxy_address(self):
-        """It may come in pieces there, and must come."""
-        data = query(bed.ZONE, rrtype="SOA").to_wire()
-        with wire.Tcp(self.proxy) as connection:
-            connection.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            for byte in proxy_header("192.0.2.1"):
-                connection.sock.send(bytes([byte]))
-            connection.send(data)
-            self.assertEqual(ub.Answer(connection.recv()).rcode, "NOERROR")
-        with wire.Tcp(self.proxy) as connection:
-            connection.send(data)
-            self.assertIsNone(connection.recv())
-        self.assertIn("NOERROR", bed.run(
-            [bed.tool("kdig"), f"@{bed.LOOPBACK}", "-p", str(self.proxy[1]),
-             "+tcp", "+timeout=60", "+proxy=192.0.2.1-192.0.2.2", bed.ZONE,
-             "SOA"]).stdout)
-        public = bed.Registrar(extra="  proxy: 0.0.0.0@5310\n")
-        self.assertIn("expected a loopback", public.init(expect=1).stderr)
 
 
 class Others(Subscribers):

@@ -219,11 +219,11 @@ class Certificates(unittest.TestCase):
 
     def test_chain(self):
         """A reload applies a chain and its renewal, and refuses bad files. The
-        pin stays valid."""
+        pin is that of the chain."""
         registrar, name = self.registrar, "ns1.example"
         pin = pin_of(registrar)
-        self.assertIn("DNS:r1\n",
-                      self.openssl("x509", "-in", "r1.crt", "-text"))
+        self.assertRegex(self.openssl("x509", "-in", "r1.crt", "-text"),
+                         "DNS:r1, .*IP Address:127.0.0.1, DNS:localhost\n")
         self.assertTrue(self.is_trusted("r1.crt", "r1"))
         self.assertFalse(self.is_trusted("r1.crt", "r2"))
         self.issue(name, "middle", days=2)
@@ -236,11 +236,9 @@ class Certificates(unittest.TestCase):
                          "the certificate changed\n")
         self.assertNotIn("certificate expires in",
                          registrar.ctl("check", expect=None).stdout)
-        registrar.ctl("pool", "open", "1201")
-        bed.run([bed.program("e164ctl"), "--server",
-                 f"127.0.0.1@{registrar.tls_port}", "--tls", pin, "--key",
-                 self.path("state/authority.key"), "allocate", "12015550123",
-                 "--ocn", "1510", "--force"])
+        self.assertNotEqual(registrar.status()["tls_pin"], pin)
+        bed.run([bed.tool("kdig"), "@127.0.0.1", "-p", str(registrar.tls_port),
+                 f"+tls-pin={registrar.status()['tls_pin']}", bed.ZONE, "SOA"])
 
         self.issue("old.example", "middle", days=-1)
         for certificate, key, why, code in (
@@ -258,6 +256,22 @@ class Certificates(unittest.TestCase):
         registrar.ctl("reload")
         self.assertIn("certificate has expired",
                       registrar.ctl("check", expect=2).stdout)
+
+    def test_names_follow_the_configuration(self):
+        """The self-signed certificate changes only with the addresses, and its
+        key never."""
+        def restart():
+            self.registrar.stop()
+            self.registrar.start()
+            return self.openssl("x509", "-in", "state/tls.pem", "-text")
+
+        pin = pin_of(self.registrar)
+        self.assertEqual(restart(),
+                         self.openssl("x509", "-in", "r1.crt", "-text"))
+        self.registrar.write_config(
+            f"  tls: [127.0.0.2@{self.registrar.tls_port}]\n")
+        self.assertIn("IP Address:127.0.0.2", restart())
+        self.assertEqual(pin_of(self.registrar), pin)
 
     @bed.slow
     def test_bind_transfers(self):

@@ -52,8 +52,9 @@ struct tls_ops {
 	/* Send close_notify, if that does not block. */
 	void (*finish)(struct tls_session *session);
 	/* Create and shut down a server session for a libevent bufferevent,
-	 * which owns the object. NULL: out of memory. */
-	struct ssl_st *(*accept)(void *context, int fd);
+	 * which owns the object. NULL: out of memory.
+	 * @param is_http the protocol for ALPN is HTTP/1.1, not DNS. */
+	struct ssl_st *(*accept)(void *context, int fd, bool is_http);
 	void (*end)(struct ssl_st *ssl);
 };
 

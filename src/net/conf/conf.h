@@ -32,10 +32,13 @@ struct conf {
 	size_t n_tls;
 	char tls_certificate[CONF_PATH_MAX]; /* "": the self-signed one */
 	char tls_key[CONF_PATH_MAX];
-	struct net_address proxy;
-	bool has_proxy;
 	struct net_address http[CONF_ADDRESSES_MAX];
 	size_t n_http;
+	struct net_address https[CONF_ADDRESSES_MAX];
+	size_t n_https;
+	struct network_acl proxy_trusted;
+	char proxy_user_header[64]; /* "": no single sign-on */
+	char console_tiles[256];    /* "": the map is only an outline */
 	struct net_address peer;
 	bool has_peer;
 	struct net_address advertise;

@@ -127,7 +127,9 @@ load_option(struct loader *loader, const struct option *option,
 		return;
 	}
 	if (option->kind == KIND_NETWORKS) /* even if the list is empty */
-		loader->conf.allow_query.is_set = true;
+		((struct network_acl *)(void *)((char *)&loader->conf +
+		     option->offset))
+		    ->is_set = true;
 	for (const yaml_node_item_t *item = value->data.sequence.items.start;
 	     item < value->data.sequence.items.top; item++)
 		set_value(loader, option, key,

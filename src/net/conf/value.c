@@ -95,6 +95,20 @@ parse_quantity(uint64_t *out, const struct option *option,
 	return OK;
 }
 
+/* Its origin goes into the console's Content-Security-Policy. */
+static bool
+is_tiles_url(const char *text)
+{
+	if (strncmp(text, "https://", 8) != 0 &&
+	    strncmp(text, "http://", 7) != 0)
+		return false;
+	const char *host = strchr(text, '/') + 2;
+	const char *path = host +
+	    strspn(host, "abcdefghijklmnopqrstuvwxyz0123456789.-:");
+	return path != host && *path == '/' && strstr(path, "{z}") != NULL &&
+	    strstr(path, "{x}") != NULL && strstr(path, "{y}") != NULL;
+}
+
 static bool
 is_name(const char *text)
 {
@@ -126,6 +140,13 @@ set_text(char *field, const struct option *option, const char *text,
 		return refuse(option, text, reason);
 	if (!utf8_is_text((const uint8_t *)text, len))
 		return refuse(option, text, reason);
+	if (option->offset == offsetof(struct conf, console_tiles) && len > 0 &&
+	    !is_tiles_url(text)) {
+		reason_set(reason,
+		    "'%s': expected a URL such as https://HOST/{z}/{x}/{y}.png",
+		    option->path);
+		return ERR_BAD_VALUE;
+	}
 	memcpy(field, text, len + 1);
 	return OK;
 }
@@ -140,19 +161,12 @@ parse_address(struct net_address *out, const struct option *option,
 		reason_set(reason, "'%s': %s", option->path, why.text);
 		return ERR_BAD_VALUE;
 	}
-	if (option->offset == offsetof(struct conf, proxy) &&
-	    !net_address_is_loopback(out)) {
-		reason_set(reason,
-		    "'%s': expected a loopback address, such as "
-		    "127.0.0.1@5310: a proxy can claim to be any client",
-		    option->path);
-		return ERR_BAD_VALUE;
-	}
 	if (option->offset == offsetof(struct conf, http) &&
 	    !net_address_is_loopback(out)) {
 		reason_set(reason,
 		    "'%s': expected a loopback address, such as "
-		    "127.0.0.1@8164: clients send their secrets in clear text",
+		    "127.0.0.1@8164: clients send their secrets in clear text; "
+		    "other machines need listen.https",
 		    option->path);
 		return ERR_BAD_VALUE;
 	}

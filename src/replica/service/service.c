@@ -86,7 +86,7 @@ service_status(struct service *service, struct engine_status *out)
 	out->slot_first = extent.first_slot;
 	out->tls_pin[0] = '\0';
 	if (service->tls.context != NULL) {
-		const struct hash key = tls_own_key(&service->tls);
+		const struct hash key = tls_presented_key(&service->tls);
 		tls_pin_format(out->tls_pin, &key);
 	}
 }

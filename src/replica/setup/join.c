@@ -143,6 +143,9 @@ try_addresses(const struct conf *conf, struct reason *reason)
 		status = try_listen(NET_TCP, conf->dns, conf->n_dns, reason);
 	if (status == OK)
 		status = try_listen(NET_TCP, conf->tls, conf->n_tls, reason);
+	if (status == OK)
+		status = try_listen(NET_TCP, conf->https, conf->n_https,
+		    reason);
 	return status;
 }
 

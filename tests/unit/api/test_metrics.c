@@ -1,9 +1,8 @@
 /*
- * api/metrics: the text, and its way to e164-web.
+ * api/metrics: the text.
  */
 #include "unit/unit.h"
 
-#include "dns/message.h"
 #include "api/metrics.h"
 
 #include <stdlib.h>
@@ -33,16 +32,10 @@ metrics_format__histogram__cumulative(void **state)
 	free(text);
 }
 
-/* Rule: the metrics of the largest cluster take at most half a message, no name
- * can break a line, and a message that is truncated is rejected. */
+/* Rule: no name of a registrar can break a line. */
 static void
-metrics_answer_read__largest_cluster__same_text(void **state)
+metrics_format__hostile_names__replaced(void **state)
 {
-	static uint8_t wire[MESSAGE_MAX / 2];
-	static uint8_t back[MESSAGE_MAX];
-	struct writer w = writer_make(wire, sizeof wire);
-	struct message parsed;
-
 	(void)state;
 	f.cluster.members.n = REGISTRARS_MAX;
 	for (unsigned i = 0; i < REGISTRARS_MAX; i++) {
@@ -54,16 +47,6 @@ metrics_answer_read__largest_cluster__same_text(void **state)
 	}
 	char *text = metrics_format(&f);
 	assert_non_null(strstr(text, "{peer=\"?\?\?xx"));
-	metrics_answer_write(&w, text);
-	assert_false(w.bad);
-	struct blob message = { wire, writer_len(&w) };
-	assert_int_equal(message_parse(&parsed, wire, message.len), OK);
-	w = writer_make(back, sizeof back);
-	assert_true(metrics_answer_read(&w, message));
-	assert_int_equal(writer_len(&w), strlen(text));
-	assert_memory_equal(back, text, strlen(text));
-	while (message.len-- > 0)
-		assert_false(metrics_answer_read(&w, message));
 	free(text);
 }
 
@@ -72,8 +55,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(metrics_format__histogram__cumulative),
-		cmocka_unit_test(
-		    metrics_answer_read__largest_cluster__same_text),
+		cmocka_unit_test(metrics_format__hostile_names__replaced),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
