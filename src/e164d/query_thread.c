@@ -264,8 +264,6 @@ transport_of(const struct net_origin *origin)
 static struct whois_handler *
 handler_for(const struct server *server, const struct query_result *wanted)
 {
-	if (wanted->whois_zone == QUERY_AVAILABLE)
-		return server->available;
 	return wanted->whois_zone == QUERY_HISTORY ? server->history :
 						     server->whois;
 }

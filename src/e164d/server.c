@@ -185,7 +185,6 @@ start_work_queues(struct server *server)
 
 	server->whois = whois_handler_start("whois", env, service);
 	server->history = whois_handler_start("history", env, service);
-	server->available = whois_handler_start("available", env, service);
 	server->pins = pin_worker_start(service, secrets, server->conf,
 	    server->hasher);
 	server->subscribers = subscriber_worker_start(service, secrets,
@@ -292,7 +291,6 @@ stop_all(struct server *server)
 	hasher_destroy(server->subscriber_hasher);
 	whois_handler_stop(server->whois);
 	whois_handler_stop(server->history);
-	whois_handler_stop(server->available);
 	for (unsigned i = 0;
 	     server->query_threads != NULL && i < server->conf->threads; i++)
 		update_handler_destroy(server->query_threads[i].update);

@@ -10,7 +10,6 @@
 #include "crypto/crypto.h"
 #include "e164d/deferred.h"
 #include "e164d/ocn_quota.h"
-#include "nameserver/available.h"
 #include "nameserver/history.h"
 #include "nameserver/whois.h"
 
@@ -102,30 +101,8 @@ find_history(struct job *job)
 }
 
 static enum status
-find_available(struct job *job)
-{
-	struct service *service = job->handler->service;
-	const struct image_version
-	    *version = publish_acquire_shared(service->publish);
-	uint64_t random;
-
-	if (version == NULL)
-		return ERR_BUSY;
-	sec_random(&random, sizeof random);
-	available_find(&job->whois, &job->arena, version,
-	    owner_blob(&job->owner),
-	    job->requester.transport != QUERY_UDP ? AVAILABLE_TCP :
-						    AVAILABLE_UDP,
-	    random);
-	publish_release_shared(service->publish, version);
-	return OK;
-}
-
-static enum status
 find(struct job *job)
 {
-	if (job->zone == QUERY_AVAILABLE)
-		return find_available(job);
 	return job->zone == QUERY_HISTORY ? find_history(job) : find_whois(job);
 }
 

@@ -1,7 +1,7 @@
 /*
- * Handles slow queries: whois data, the history of a number, and available
- * numbers. These read the disk or search, so the query thread passes them to
- * a worker and answers when the data comes back. Each of the three kinds has
+ * Handles slow queries: whois data and the history of a number. These read the
+ * disk, so the query thread passes them to
+ * a worker and answers when the data comes back. Each kind has
  * its own handler and work queue, so that none waits for another. If a queue is
  * full, the answer is SERVFAIL. Each OCN has a quota and is served round-robin;
  * all unauthenticated clients together count as one more OCN.

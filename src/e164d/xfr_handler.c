@@ -242,8 +242,6 @@ counter_of(struct xfr_handler *handler, enum xfr_kind kind)
 		return &handler->service->xfr.current;
 	case XFR_CHANGES:
 		return &handler->service->xfr.incremental;
-	case XFR_LIST:
-		return &handler->service->xfr.held;
 	case XFR_EVENTS:
 		return &handler->service->xfr.events;
 	case XFR_FULL:
@@ -422,8 +420,6 @@ copy_query(struct transfer *transfer, const struct query_view *view,
 		.signer = &transfer->handler->service->xfr_signer,
 		.feed = wanted->is_feed ? &transfer->handler->feed : NULL,
 		.is_incremental = wanted->is_incremental,
-		.prefix = wanted->prefix,
-		.splits_inherited = wanted->splits_inherited,
 		.serial = wanted->client_serial,
 		.source = &transfer->handler->service->source,
 		.diffs = &transfer->handler->diffs,

@@ -71,7 +71,7 @@ bootstrap_server_rrs(struct request_rr out[BOOTSTRAP_SERVER_RRS],
 {
 	/* delegated subzones, which only registrars can answer for */
 	static const uint8_t *const cuts[] = { (const uint8_t *)"\1w",
-		(const uint8_t *)"\1h", (const uint8_t *)"\4free" };
+		(const uint8_t *)"\1h" };
 	static const uint8_t update[] = "\6update";
 	const struct request_rr ns = { .type = TYPE_NS,
 		.rclass = CLASS_IN,

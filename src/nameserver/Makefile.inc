@@ -6,8 +6,6 @@ src_libnameserver_a_SOURCES = \
 	src/nameserver/admission.h \
 	src/nameserver/answer.c \
 	src/nameserver/answer.h \
-	src/nameserver/available.c \
-	src/nameserver/available.h \
 	src/nameserver/chaos.c \
 	src/nameserver/chaos.h \
 	src/nameserver/dnssec_proof.c \

@@ -97,18 +97,12 @@ query_name_zone(const struct query_name *name)
 {
 	static const struct blob history_subtree = { (const uint8_t *)"\1h",
 		2 };
-	static const struct blob available_subtree = {
-		(const uint8_t *)"\4free", 5
-	};
 	const struct blob owner = name->qname.owner;
 
 	if (name->qname.n_digits > 0) /* fast path: nearly always */
 		return QUERY_ZONE;
 	if (owner_is_at_or_below(owner, whois_subtree))
 		return QUERY_WHOIS;
-	if (owner_is_at_or_below(owner, history_subtree))
-		return QUERY_HISTORY;
-	return owner_is_at_or_below(owner, available_subtree) ?
-	    QUERY_AVAILABLE :
-	    QUERY_ZONE;
+	return owner_is_at_or_below(owner, history_subtree) ? QUERY_HISTORY :
+							      QUERY_ZONE;
 }

@@ -29,10 +29,9 @@ bool query_name_make(struct query_name *out, const uint8_t *wire, size_t len,
 /* The zone and its delegated subzones. Secondaries refer queries for the
  * subzones to the registrars, which synthesize the answers on demand. */
 enum query_zone {
-	QUERY_ZONE,      /* the public zone itself */
-	QUERY_WHOIS,     /* at or below w.<apex> */
-	QUERY_HISTORY,   /* h.<apex> */
-	QUERY_AVAILABLE, /* free.<apex> */
+	QUERY_ZONE,    /* the public zone itself */
+	QUERY_WHOIS,   /* at or below w.<apex> */
+	QUERY_HISTORY, /* h.<apex> */
 };
 
 /* The zone that contains the name. */

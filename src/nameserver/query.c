@@ -162,7 +162,7 @@ want_whois(struct query_result *result, const struct query_name *name,
 		memcpy(result->reader.ocn, key->ocn, sizeof key->ocn);
 }
 
-/* Answer below w.<apex> or h.<apex>, for a key, or below free.<apex>.
+/* Answer below w.<apex> or h.<apex>, for a key.
  * The first call defers the query. */
 static struct verdict
 answer_whois(struct exchange *exchange, const struct query_name *name,
@@ -172,9 +172,8 @@ answer_whois(struct exchange *exchange, const struct query_name *name,
 	const struct whois *whois = exchange->view->whois;
 	struct reply *reply = exchange->reply;
 
-	if (zone_kind != QUERY_AVAILABLE &&
-	    (key == NULL ||
-		(key->role != ROLE_AUTHORITY && key->role != ROLE_CARRIER)))
+	if (key == NULL ||
+	    (key->role != ROLE_AUTHORITY && key->role != ROLE_CARRIER))
 		return refuse(RCODE_REFUSED, EDNS_ERROR_PROHIBITED);
 	if (exchange->view->version == NULL)
 		return refuse(RCODE_SERVFAIL, EDNS_ERROR_NOT_READY);

@@ -100,9 +100,7 @@ struct query_result {
 	struct history_reader reader; /* the key's role and OCN */
 	/* There is no answer: start a transfer (nameserver/xfr/xfr.h). */
 	bool wants_transfer;
-	char holder[OCN_TEXT];  /* only numbers of this OCN; "": the zone */
-	struct tn prefix;       /* only those that begin with it */
-	bool splits_inherited;  /* inherited records get names of their own */
+	char holder[OCN_TEXT];  /* only events of this OCN; "": all */
 	bool is_feed;           /* the OCN's events, or all events */
 	bool is_incremental;    /* IXFR */
 	uint32_t client_serial; /* of IXFR */

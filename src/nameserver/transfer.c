@@ -53,34 +53,7 @@ transfer_is_feed(char ocn[OCN_TEXT], struct blob owner)
 	return ocn_is_valid(blob_of_text(ocn));
 }
 
-/* Whether an owner is <ocn>._ocn or <digits>.<ocn>._ocn, perhaps with the label
- * "apart" in front. If so, set the holder and the prefix. */
-static bool
-read_list(struct query_result *result, struct blob owner)
-{
-	const size_t len = sizeof "_ocn" + 1 + OCN_LEN;
-
-	if (owner.len < len || memcmp(owner.data, "\4_ocn\4", 6) != 0)
-		return false;
-	const struct name_class class = name_classify((struct blob){
-	    owner.data, len });
-	if (class.kind != NAME_OCN)
-		return false;
-	memcpy(result->holder, class.ocn, sizeof class.ocn);
-	result->splits_inherited = blob_is(owner_last_label(owner), "apart");
-	if (result->splits_inherited)
-		owner = owner_parent(owner);
-	if (owner.len > len && owner.data[len] != owner.len - len - 1)
-		return false; /* more than one label */
-	for (size_t i = len + 1; i < owner.len; i++) {
-		const unsigned digit = (unsigned)owner.data[i] - '0';
-		if (digit > 9 || !tn_push(&result->prefix, digit))
-			return false;
-	}
-	return true;
-}
-
-/* Find what the client asks for: the zone, the numbers of an OCN, or events.
+/* Find what the client asks for: the zone or events.
  * @return false: the name is none of these. */
 static bool
 read_subject(struct query_result *result, const struct dname *name,
@@ -91,8 +64,7 @@ read_subject(struct query_result *result, const struct dname *name,
 	if (owner_from_dname(&owner, name, apex) != OK)
 		return false;
 	result->is_feed = transfer_is_feed(result->holder, owner_blob(&owner));
-	return result->is_feed || owner.len == 0 ||
-	    read_list(result, owner_blob(&owner));
+	return result->is_feed || owner.len == 0;
 }
 
 /* Whether the key may make this transfer. A secondary gets the zone, a carrier
@@ -118,10 +90,8 @@ transfer_classify(const struct message *m, const struct dname *apex,
 	size_t at = MESSAGE_HEADER;
 
 	result->holder[0] = '\0';
-	result->prefix = (struct tn){ 0 };
 	result->client_serial = 0;
 	result->is_feed = false;
-	result->splits_inherited = false;
 	bool is_ours = m->qclass == CLASS_IN &&
 	    dname_read(&name, m->bytes, m->len, &at) == OK &&
 	    read_subject(result, &name, apex);

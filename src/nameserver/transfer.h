@@ -4,8 +4,6 @@
  *
  *	QNAME                key
  *	the apex             transfer, authority: the whole zone
- *	<ocn>._ocn.<apex>    also keys of that OCN: its numbers
- *	<digits>.<ocn>._ocn  the same, only those that begin with the digits
  *	<ocn>.h.<apex>       keys of that OCN, authority: its events
  *	all.h.<apex>         authority: all events
  */

@@ -10,7 +10,7 @@
 
 /* Registrars answer below these names themselves, without signatures. Only a
  * zone cut makes resolvers accept that. */
-static const char *const own_cuts[] = { "\1w", "\1h", "\4free" };
+static const char *const own_cuts[] = { "\1w", "\1h" };
 
 enum { OWN_CUTS = sizeof own_cuts / sizeof own_cuts[0] };
 

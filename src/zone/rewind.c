@@ -55,7 +55,6 @@ struct level {
 struct rewind {
 	const struct image_version *version;
 	struct image *overlay; /* its candidate stays open */
-	uint32_t holder;       /* as in struct template; 0: any */
 	bool is_comparing;
 	unsigned n_steps;
 	struct tn tn; /* the current prefix */
@@ -64,8 +63,7 @@ struct rewind {
 };
 
 struct rewind *
-rewind_create(const struct image_version *version, size_t cap,
-    const char *holder)
+rewind_create(const struct image_version *version, size_t cap)
 {
 	/* malloc: untouched pages of the overlay cost no memory */
 	struct rewind *rewind = malloc(sizeof *rewind + cap);
@@ -73,8 +71,6 @@ rewind_create(const struct image_version *version, size_t cap,
 	if (rewind == NULL)
 		return NULL;
 	*rewind = (struct rewind){ .version = version };
-	if (holder != NULL)
-		memcpy(&rewind->holder, holder, OCN_LEN);
 	if (image_create(&rewind->overlay, rewind + 1, cap) != OK) {
 		free(rewind);
 		return NULL;
@@ -335,23 +331,17 @@ static bool
 is_wanted(const struct rewind *rewind)
 {
 	struct inheritance ranges[SIDES] = { { 0 } };
-	bool is_held = rewind->holder == 0;
 
 	for (enum side side = 0; side < SIDES; side++) {
 		const struct image_node *node = &rewind->nodes[side];
 		ranges[side].first = node->first;
 		ranges[side].end = node->end;
-		if (node->first < node->end && !node->is_derived &&
-		    node->data[node->end - 1].template->holder ==
-			rewind->holder)
-			is_held = true;
 	}
 	/* a new block may have exactly the records that were derived before */
-	return is_held &&
-	    (!is_same_range(rewind, ranges[BEFORE], ranges[AFTER]) ||
-		(ranges[AFTER].first < ranges[AFTER].end &&
-		    rewind->nodes[BEFORE].is_derived !=
-			rewind->nodes[AFTER].is_derived));
+	return !is_same_range(rewind, ranges[BEFORE], ranges[AFTER]) ||
+	    (ranges[AFTER].first < ranges[AFTER].end &&
+		rewind->nodes[BEFORE].is_derived !=
+		    rewind->nodes[AFTER].is_derived);
 }
 
 /*

@@ -22,12 +22,9 @@ struct rewind;
  * Begin at a version.
  * @param version must live as long as the rewind.
  * @param cap bytes for the earlier records of changed names, some 50 a number.
- * @param holder OCN_LEN characters: report only numbers and blocks that have or
- * had this ocn=. NULL: report all names.
  * @return NULL if there is not enough memory.
  */
-struct rewind *rewind_create(const struct image_version *version, size_t cap,
-    const char *holder);
+struct rewind *rewind_create(const struct image_version *version, size_t cap);
 
 /* Free a rewind. NULL is allowed. */
 void rewind_destroy(struct rewind *rewind);

@@ -345,6 +345,7 @@ enum numbers_result
 numbers_next(struct numbers_walk *walk, struct image_number *out)
 {
 	const struct tn prefix = walk->selection.prefix;
+	const struct tn from = walk->selection.from;
 	enum group group;
 	struct tn tn;
 
@@ -357,6 +358,9 @@ numbers_next(struct numbers_walk *walk, struct image_number *out)
 		    &walk->levels[walk->n_levels - 1], &group, &tn);
 		if (ref == 0) {
 			walk->n_levels--;
+		} else if (tn_compare(tn, from) < 0 &&
+		    !(group == GROUP_CHILDREN && tn_is_prefix(tn, from))) {
+			continue;
 		} else if (group == GROUP_CHILDREN) {
 			if (tn_is_prefix(prefix, tn) ||
 			    tn_is_prefix(tn, prefix))

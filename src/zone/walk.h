@@ -75,6 +75,7 @@ enum {
 struct selection {
 	char holder[OCN_TEXT]; /* the OCN in their ocn=; "": any, or none */
 	struct tn prefix;      /* they begin with it; may be empty */
+	struct tn from;        /* they are not before it; may be empty */
 };
 
 /* A number or block that a walk has found. Valid as long as its version. */

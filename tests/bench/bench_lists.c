@@ -15,7 +15,6 @@
 #include "base/check.h"
 #include "dns/rdata.h"
 #include "replica/service/utilization.h"
-#include "nameserver/xfr/axfr.h"
 
 #include <glob.h>
 #include <sys/mman.h>
@@ -103,34 +102,25 @@ load_block(struct image *image, struct store *store, const struct stock *stock,
 	arena_reset(&arena);
 }
 
-/* Make the messages of an AXFR, without their signatures. */
+/* Find the numbers of a carrier. */
 static void
 list(const struct image_version *version, const struct selection *selection)
 {
-	static const uint8_t query[] =
-	    "\0\0\0\0\0\1\0\0\0\0\0\0\1z\0\0\374\0\1";
-	static uint8_t out[MESSAGE_MAX];
-	const struct zone_soa soa = { .len = 2 + SOA_TAIL_LEN };
-	struct pack pack = { .len = 0 };
-	struct message question;
-	struct axfr axfr;
-	unsigned n_records = 0;
+	struct image_number number;
+	struct numbers_walk walk;
+	enum numbers_result result;
+	unsigned n = 0;
 
-	ensure(message_parse(&question, query, sizeof query - 1) == OK);
 	printf("list of %s:", selection->holder);
 	for (unsigned lap = 0; lap < LAPS; lap++) {
 		const double start_ms = cpu_ms();
-		enum fill fill = FILL_FULL;
-		axfr_init(&axfr, version, &soa, selection, &arena);
-		for (n_records = 0; fill == FILL_FULL;
-		     n_records += pack.n_records) {
-			pack_begin(&pack, &question, 0, 0, out, sizeof out);
-			while ((fill = axfr_fill(&axfr, &pack)) == FILL_LATER)
-				continue;
-		}
+		numbers_begin(&walk, version, selection);
+		for (n = 0;
+		     (result = numbers_next(&walk, &number)) != NUMBERS_END;)
+			n += result == NUMBERS_FOUND;
 		printf(" %.2f", cpu_ms() - start_ms);
 	}
-	printf(" ms for %u numbers (goal: 10 ms)\n", n_records / 2 - 1);
+	printf(" ms for %u numbers (goal: 10 ms)\n", n);
 }
 
 enum status __wrap_service_walk(struct service *arg, struct blob top,

@@ -148,9 +148,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	size_t n = query_answer(scene_env(), &view, transport, data, len, out,
 	    cap, &result);
 	if (result.wants_whois) {
-		FUZZ_CHECK(n == 0 &&
-		    (view.keyring != NULL ||
-			result.whois_zone == QUERY_AVAILABLE));
+		FUZZ_CHECK(n == 0 && view.keyring != NULL);
 		view.whois = whois;
 		n = query_answer(scene_env(), &view, transport, data, len, out,
 		    cap, &result);

@@ -78,7 +78,7 @@ order_of(enum signing_verb verb)
 static void
 sign_zone(void)
 {
-	static const char *const cuts[] = { "w", "h", "free" };
+	static const char *const cuts[] = { "w", "h" };
 	struct scene *scene = fixed.scene;
 	const enum channel channel = scene->request.channel;
 

@@ -67,21 +67,6 @@ class Free(unittest.TestCase):
                         "{}@{}".format(*self.registrar.address), *words],
                        expect=expect).stdout.split()
 
-    def dig(self, prefix):
-        return bed.run([bed.tool("dig"), "+short", f"@{bed.LOOPBACK}", "-p",
-                        str(self.registrar.port), f"{prefix}.free.{bed.ZONE}",
-                        "TXT"]).stdout.replace('"', "").split()
-
-    def test_nearly_full_by_dns(self):
-        """Full thousands count as one name, so one query finds all holes."""
-        self.assertEqual(self.dig("130150"), list(HOLES))
-        self.assertEqual(self.remote("available", "130", "--like", "*15"),
-                         ["+13015031415"])
-
-    def test_random_place(self):
-        """Also if the pool is far below the prefix."""
-        self.assertGreater(len({self.dig("12")[0] for _ in range(6)}), 1)
-
     def test_full_thousands_of_each_length(self):
         """The image keeps numbers of 10, 11 and 12 digits in three ways."""
         for pool in ("331000", "3320000", "33300000"):

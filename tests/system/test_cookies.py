@@ -81,9 +81,11 @@ class Cookies(unittest.TestCase):
 
     def test_every_answer_has_one(self):
         """Over TCP, from another thread, in errors, and for a wrong one."""
+        whois = query(CLIENT, "1.w." + bed.ZONE, "TXT")
+        whois.use_tsig(update_bed.authority(self.r1).ring)
         for message, how in (
                 (query(CLIENT), dns.query.tcp),
-                (query(CLIENT, "1201.free." + bed.ZONE, "TXT"), dns.query.udp),
+                (whois, dns.query.udp),
                 (query(CLIENT, "other.example"), dns.query.udp),
                 (query(CLIENT + bytes(32)), dns.query.udp)):
             answer = ask(self.r1, message, how)

@@ -42,42 +42,6 @@ class Lists(unittest.TestCase):
         return bed.run([bed.program("e164ctl"), *way, *words.split()],
                        expect=expect).stdout
 
-    def transfer(self, question):
-        """The serial, and the sets of records between the SOAs."""
-        lines = bed.run([
-            bed.tool("dig"), "+noall", "+answer", "-k", self.keys["1510"],
-            f"@{self.registrar.address[0]}", "-p", str(self.registrar.port),
-            f"1510._ocn.{bed.ZONE}", question]).stdout.splitlines()
-        sets = []
-        for fields in map(str.split, lines[:-1]):
-            if fields[3] == "SOA":
-                sets.append(set())
-            else:
-                sets[-1].add(tuple(fields))
-        return lines[0].split()[6], sets
-
-    @bed.slow
-    def test_ixfr_from_every_serial(self):
-        """The difference leads from each earlier list to the present one, with
-        inherited records, and with names that were derived before or after."""
-        lists = []
-        for who, words in (
-                ("1510", "set 12015550003 cnam=NEW"),
-                ("1510", "set 1201555* naptr_sip=sip:a@other.test --ttl 60"),
-                ("authority", "port 12015550001 --ocn 5678"),
-                ("authority", "port 12015550002 --ocn 1510"),
-                ("5678", "set 12015550001 cnam=THEIRS"),
-                ("1510", "set 120155500* cnam=INNER"),
-                ("1510", "release 12015550003"),
-                ("1510", "release 1201555* --force"),
-                ("1510", "reinstate 1201555*")):
-            lists.append(self.transfer("AXFR"))
-            self.by(who, words)
-            _, (now,) = self.transfer("AXFR")
-            for serial, (then,) in lists:
-                self.assertEqual(self.transfer(f"IXFR={serial}")[1],
-                                 [set(), then - now, now - then], words)
-
     def test_export_chooses(self):
         for who, words, expected in (
                 (None, "1201592", "12015920001 12015920002"),

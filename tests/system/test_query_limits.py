@@ -83,8 +83,7 @@ class Closed(Clients):
         for *question, anonymous in (
                 (bed.ZONE, "SOA", ANSWERED),
                 ("whoami.e164d", "TXT", "CH", ANSWERED),
-                (bed.ZONE, "NS", PROHIBITED), (NS1, "SOA", PROHIBITED),
-                (f"1201.free.{bed.ZONE}", "TXT", PROHIBITED)):
+                (bed.ZONE, "NS", PROHIBITED), (NS1, "SOA", PROHIBITED)):
             self.assertEqual(
                 [outcome(self.over("tcp", query(*question), source))
                  for source in ("127.0.9.1", "127.0.9.2")],

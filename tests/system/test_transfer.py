@@ -102,43 +102,6 @@ class Transfers(unittest.TestCase):
         self.assertIn(b"PUBLIC", streams[IXFR])
         self.assertEqual(self.registrar.status()["xfr_incremental"], 1)
 
-    def test_what_an_ocn_holds(self):
-        """A carrier fetches its own numbers, with dig and with e164ctl, and
-        nobody else's."""
-        self.fill(3000)
-        path = f"{self.registrar.directory}/more.csv"
-        with open(path, "w") as out:
-            out.write("number,ocn\n1302*,1510\n13021234567,5678\n"
-                      "13030000001,5678\n")
-        self.registrar.ctl("import", path)
-        keys = {}
-        for ocn in ("1510", "5678", "9ABC"):
-            keys[ocn] = f"{self.registrar.directory}/{ocn}.key"
-            with open(keys[ocn], "w") as out:
-                out.write(self.registrar.ctl(
-                    "key", "add", f"admin.{ocn}", "--role", "carrier",
-                    "--ocn", ocn).stdout)
-        host, port = self.address
-
-        def dig(by, ocn):
-            return bed.run([bed.tool("dig"), "-k", keys[by], f"@{host}", "-p",
-                            str(port), f"{ocn}._ocn.{bed.ZONE}.", "AXFR"],
-                           expect=None).stdout
-
-        def export(ocn, *words):
-            return bed.run([bed.program("e164ctl"), "-s", f"{host}@{port}",
-                            "-k", keys[ocn], "export", *words]).stdout
-        self.assertIn("Transfer failed", dig("5678", "1510"))
-        listed = dig("5678", "5678")
-        self.assertEqual(listed.count("\"ocn=5678\""), 2)
-        self.assertNotIn("1510", listed)
-        numbers = [line.split(",")[0] for line in
-                   export("1510", "--format", "csv").splitlines()[1:]]
-        self.assertEqual(numbers, [f"1201{i:07}" for i in range(3000)] +
-                         ["1302*"])
-        self.assertEqual(export("9ABC"), f"$ORIGIN {bed.ZONE}.\n")
-        self.assertEqual(self.registrar.status()["xfr_held"], 3)
-
     def test_refused_is_in_the_log(self):
         """Who sets up a secondary with a wrong key finds out here, too."""
         wrong = update_bed.Key(self.registrar.ctl(

@@ -1,5 +1,5 @@
 /*
- * Sends a whole zone or list by walking a version of the image (zone/image.h).
+ * Sends a whole zone by walking a version of the image (zone/image.h).
  * RRsets are copied from the image directly into the message.
  */
 #include "nameserver/xfr/axfr.h"
@@ -9,50 +9,27 @@
 
 void
 axfr_init(struct axfr *axfr, const struct image_version *version,
-    const struct zone_soa *soa, const struct selection *selection,
-    struct arena *arena)
+    const struct zone_soa *soa, struct arena *arena)
 {
 	const struct blob apex = { .data = NULL };
 
-	*axfr = (struct axfr){ .version = version,
-		.soa = *soa,
-		.arena = arena,
-		.is_list = selection->holder[0] != '\0' };
-	if (axfr->is_list) {
-		numbers_begin(&axfr->list, version, selection);
-		return;
-	}
+	*axfr = (struct axfr){
+		.version = version, .soa = *soa, .arena = arena
+	};
 	image_walk_begin(&axfr->walk, version, WALK_SERVED, apex, apex);
 	ensure(image_find_exact(version, apex, &axfr->walk.node));
 }
 
-/* Go to the next name. @return false: there is none, or the walk pauses. */
-static bool
-next_name(struct axfr *axfr)
-{
-	struct image_number number;
-
-	if (!axfr->is_list) {
-		axfr->has_ended = !image_walk_next(&axfr->walk);
-		return !axfr->has_ended;
-	}
-	enum numbers_result result = numbers_next(&axfr->list, &number);
-	axfr->has_ended = result == NUMBERS_END;
-	if (result != NUMBERS_FOUND)
-		return false;
-	axfr->walk.owner = numbers_owner(number.tn, number.is_block);
-	return image_find_exact(axfr->version, owner_blob(&axfr->walk.owner),
-	    &axfr->walk.node);
-}
-
-/* Go to the next RRset, except for the apex's SOA. @return as next_name. */
+/* Go to the next RRset, except for the apex's SOA. @return false: there is
+ * none. */
 static bool
 next_rrset(struct axfr *axfr)
 {
 	do {
 		while (!image_rrset_next(&axfr->walk.node, &axfr->cursor,
 		    &axfr->rrset)) {
-			if (!next_name(axfr))
+			axfr->has_ended = !image_walk_next(&axfr->walk);
+			if (axfr->has_ended)
 				return false;
 			axfr->cursor = 0;
 		}
@@ -75,8 +52,7 @@ put_records(struct axfr *axfr, struct pack *pack, struct blob owner,
 	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
 		if ((*n)++ < axfr->n_sent)
 			continue;
-		if (!pack_record(pack, owner, rrset.type,
-			axfr->splits_inherited ? rrset.ttl : axfr->rrset.ttl,
+		if (!pack_record(pack, owner, rrset.type, axfr->rrset.ttl,
 			rdata))
 			return false;
 		axfr->n_sent++;
@@ -89,18 +65,15 @@ put_records(struct axfr *axfr, struct pack *pack, struct blob owner,
 static bool
 put_one_by_one(struct axfr *axfr, struct pack *pack)
 {
-	struct owner owner = axfr->walk.owner;
+	const struct blob owner = owner_blob(&axfr->walk.owner);
 	struct node node;
 	unsigned n = 0;
 
 	arena_reset(axfr->arena);
 	image_node_read(&axfr->walk.node, axfr->arena, &node);
-	if (!put_records(axfr, pack, owner_blob(&owner), node.rrsets, &n))
+	if (!put_records(axfr, pack, owner, node.rrsets, &n))
 		return false;
-	if (axfr->splits_inherited &&
-	    owner_push(&owner, "_inherited", 10) != OK)
-		never("the name of a number is short");
-	if (!put_records(axfr, pack, owner_blob(&owner), node.inherited, &n))
+	if (!put_records(axfr, pack, owner, node.inherited, &n))
 		return false;
 	axfr->n_sent = 0;
 	return true;
@@ -115,7 +88,7 @@ axfr_fill(struct axfr *axfr, struct pack *pack)
 		axfr->is_begun = true;
 	}
 	while (!axfr->has_ended && (axfr->has_rrset || next_rrset(axfr))) {
-		bool is_whole = axfr->n_sent == 0 && !axfr->splits_inherited;
+		bool is_whole = axfr->n_sent == 0;
 		bool is_written = is_whole &&
 		    pack_rrset(pack, owner_blob(&axfr->walk.owner),
 			&axfr->rrset);
@@ -126,8 +99,6 @@ axfr_fill(struct axfr *axfr, struct pack *pack)
 			return pack->n_records > 0 ? FILL_FULL : FILL_FAILED;
 		axfr->has_rrset = false;
 	}
-	if (!axfr->has_ended)
-		return FILL_LATER;
 	if (!pack_soa(pack, &axfr->soa, image_serial(axfr->version)))
 		return FILL_FULL;
 	return FILL_DONE;

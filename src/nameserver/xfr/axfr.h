@@ -2,8 +2,7 @@
  * Full zone transfer, one message at a time: SOA, the apex, all other names in
  * owner order, SOA (RFC 5936 2.2). It includes derived names
  * (zone/inheritance.h), glue and occluded names (3.5); private names and whois
- * data (model/scope.h) are never sent. The same code sends a carrier's list:
- * the numbers and blocks that have its ocn=. One thread at a time.
+ * data (model/scope.h) are never sent. One thread at a time.
  */
 #ifndef NAMESERVER_XFR_AXFR_H
 #define NAMESERVER_XFR_AXFR_H
@@ -20,13 +19,9 @@
 struct axfr {
 	const struct image_version *version; /* must live until FILL_DONE */
 	struct zone_soa soa;
-	struct arena *arena;      /* for the records of one name */
-	bool is_list;             /* of a carrier; else the whole zone */
-	bool splits_inherited;    /* send inherited records at _inherited.N */
-	struct numbers_walk list; /* over that list */
+	struct arena *arena; /* for the records of one name */
 	bool is_begun;
 	bool has_ended; /* all names were sent */
-	/* Over the zone. It also holds the current name of a list. */
 	struct image_walk walk;
 	uint32_t cursor; /* in its RRsets */
 	bool has_rrset;  /* rrset is still to be sent */
@@ -34,14 +29,11 @@ struct axfr {
 	unsigned n_sent; /* of its records, if they go one by one */
 };
 
-/* Begin a transfer. @param version has an SOA. @param selection no holder: the
- * whole zone. */
+/* Begin a transfer. @param version has an SOA. */
 void axfr_init(struct axfr *axfr, const struct image_version *version,
-    const struct zone_soa *soa, const struct selection *selection,
-    struct arena *arena);
+    const struct zone_soa *soa, struct arena *arena);
 
-/* Fill a message. @return FILL_LATER: it skipped many names, call it again;
- * FILL_FAILED: a record is longer than any message. */
+/* Fill a message. @return FILL_FAILED: a record is longer than any message. */
 enum fill axfr_fill(struct axfr *axfr, struct pack *pack);
 
 #endif

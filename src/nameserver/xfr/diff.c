@@ -6,18 +6,11 @@
 #include "base/check.h"
 #include "base/compiler.h"
 #include "base/xalloc.h"
-#include "model/attribute.h"
 #include "model/changeset.h"
 #include "zone/chain.h"
 #include "zone/walk.h"
 
 #include <stdlib.h>
-
-static bool
-is_list(const struct diff_range *range)
-{
-	return range->selection.holder[0] != '\0';
-}
 
 /* --- reverting changesets */
 
@@ -79,10 +72,8 @@ revert_slots(struct diff *diff, struct arena *scratch)
 			return status;
 	}
 	/* all records differ if only one of the two zones is signed */
-	return is_list(&diff->range) ||
-		diff->is_signed == (diff->signing.n_keys > 0) ?
-	    OK :
-	    ERR_NOT_FOUND;
+	return diff->is_signed == (diff->signing.n_keys > 0) ? OK :
+							       ERR_NOT_FOUND;
 }
 
 /* --- listing the names */
@@ -171,32 +162,13 @@ add_neighbors(struct diff *diff, struct blob owner, struct blob before,
 	add_unchanged(diff, owner_blob(&previous), scratch);
 }
 
-/* The records that the zone or the carrier's list has of a name. */
-static struct blob
-listed(const struct diff *diff, struct blob owner, const struct node *node,
-    struct arena *scratch)
-{
-	const struct selection *selection = &diff->range.selection;
-	struct blob ocn;
-
-	if (!is_list(&diff->range))
-		return node_served(scratch, node);
-	const struct name_class class = name_classify(owner);
-	if ((class.kind != NAME_NUMBER && class.kind != NAME_BLOCK) ||
-	    !tn_is_prefix(selection->prefix, class.tn) ||
-	    !attribute_in(node->rrsets, ATTRIBUTE_OCN, &ocn) ||
-	    !blob_is(ocn, selection->holder))
-		return (struct blob){ .data = NULL };
-	return node_served(scratch, node);
-}
-
 static void
 add_changed(struct diff *diff, const struct rewind_name *name,
     struct arena *scratch)
 {
 	const struct blob owner = owner_blob(&name->owner);
-	struct blob before = listed(diff, owner, &name->before, scratch);
-	struct blob after = listed(diff, owner, &name->after, scratch);
+	struct blob before = node_served(scratch, &name->before);
+	struct blob after = node_served(scratch, &name->after);
 
 	if (blob_equal(before, after))
 		return;
@@ -250,18 +222,15 @@ list_names(struct diff *diff, struct arena *scratch)
 
 /* --- sharing */
 
-/* Whether a diff exceeds its memory limit. Carriers' lists have separate
- * limits, so that they cannot starve secondaries. */
+/* Whether the diffs in use exceed their memory limit. */
 static bool
-is_too_large(const struct diffs *all, const struct diff *diff)
+is_too_large(const struct diffs *all)
 {
 	size_t bytes = 0;
 
-	if (is_list(&diff->range))
-		return diff->arena.total > DIFF_LIST_MAX;
 	for (const struct diff *one = all->first; one != NULL;
 	     one = one->next) {
-		if (!is_list(&one->range) && one->refcount > 0)
+		if (one->refcount > 0)
 			bytes += one->arena.total +
 			    (one->rewind != NULL ? rewind_bytes(one->rewind) :
 						   0);
@@ -281,7 +250,7 @@ diff_step(struct diffs *all, struct diff *diff)
 	if (status == OK)
 		status = list_names(diff, &scratch);
 	arena_fini(&scratch);
-	if (is_too_large(all, diff))
+	if (is_too_large(all))
 		status = ERR_TOO_LONG;
 	diff->status = status;
 	if (status == ERR_BUSY)
@@ -310,9 +279,7 @@ diff_create(const struct diff_range *range)
 		.end = &diff->names };
 	if (range->signing != NULL)
 		diff->signing = *range->signing;
-	diff->rewind = rewind_create(range->version,
-	    is_list(range) ? DIFF_LIST_MAX : DIFF_REWIND_MAX,
-	    is_list(range) ? range->selection.holder : NULL);
+	diff->rewind = rewind_create(range->version, DIFF_REWIND_MAX);
 	diff->status = diff->rewind != NULL ? ERR_BUSY : ERR_FULL;
 	arena_init(&diff->arena);
 	arena_init(&scratch);
@@ -326,8 +293,7 @@ diff_create(const struct diff_range *range)
 static bool
 can_share(const struct diff *diff, const struct diff_range *range)
 {
-	return !is_list(range) && !is_list(&diff->range) &&
-	    diff->range.from_slot == range->from_slot &&
+	return diff->range.from_slot == range->from_slot &&
 	    diff->to_slot == image_slot(range->version) &&
 	    (diff->status == OK ||
 		(diff->status == ERR_BUSY &&
@@ -368,7 +334,7 @@ diff_release(struct diffs *all, struct diff *diff)
 {
 	if (diff == NULL || --diff->refcount > 0)
 		return;
-	const bool is_cached = diff->status == OK && !is_list(&diff->range) &&
+	const bool is_cached = diff->status == OK &&
 	    diff->arena.total <= DIFF_CACHED_MAX;
 	/* free it, or the cached one that it replaces */
 	for (struct diff **link = &all->first; *link != NULL;

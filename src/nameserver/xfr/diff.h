@@ -18,7 +18,6 @@
 #include "base/list_sort.h"
 #include "model/signing.h"
 #include "zone/rewind.h"
-#include "zone/walk.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -32,8 +31,6 @@ enum {
 	DIFF_READ_MAX = 512 * 1024 * 1024, /* changesets */
 	DIFF_REWIND_MAX = 64 * 1024 * 1024,
 	DIFF_ZONE_MAX = 256 * 1024 * 1024, /* all diffs of the zone together */
-	/* of a carrier's list, and again for its rewind */
-	DIFF_LIST_MAX = 4 * 1024 * 1024,
 	/* a larger diff is not cached after its last transfer */
 	DIFF_CACHED_MAX = 64 * 1024 * 1024,
 };
@@ -58,7 +55,6 @@ struct diff_range {
 	 * diff_release */
 	const struct image_version *version;
 	const struct signing *signing; /* of the version; NULL: not signed */
-	struct selection selection;    /* no holder: the whole zone */
 };
 
 struct diff_name {
@@ -120,7 +116,7 @@ void diffs_fini(struct diffs *all);
 /*
  * Compute the next step, if any.
  * @return OK: the diff is complete; ERR_BUSY: call this again; others: send the
- * whole zone or list.
+ * whole zone.
  */
 MUST_CHECK enum status diff_step(struct diffs *all, struct diff *diff);
 

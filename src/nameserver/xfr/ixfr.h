@@ -1,5 +1,5 @@
 /*
- * Incremental transfer of an unsigned zone or of a carrier's list, message by
+ * Incremental transfer of an unsigned zone, message by
  * message. It has one difference sequence (RFC 1995 4, 5):
  *
  * 	SOA new | SOA old, removed.., SOA new, added.. | SOA new

@@ -50,14 +50,12 @@ read_soa(struct xfr *xfr)
 
 /* Decide what an IXFR gets (see the table in xfr.h). */
 static void
-choose_kind(struct xfr *xfr, const struct xfr_config *config,
-    const struct selection *selection)
+choose_kind(struct xfr *xfr, const struct xfr_config *config)
 {
 	struct diff_range range = { .source = config->source,
 		.apex = config->apex,
 		.version = xfr->version,
-		.signing = xfr->signed_xfr != NULL ? config->signing : NULL,
-		.selection = *selection };
+		.signing = xfr->signed_xfr != NULL ? config->signing : NULL };
 
 	if (config->serial == xfr->serial ||
 	    serial_newer(config->serial, xfr->serial)) {
@@ -98,24 +96,19 @@ xfr_create(struct arena *arena, const struct xfr_config *config)
 	}
 	xfr->pack.n_digits = config->apex->n_digits;
 	xfr->in_front = config->message->qname_len - config->apex->len;
-	if (config->holder[0] != '\0')
-		xfr->kind = XFR_LIST;
 	if (config->feed != NULL) {
 		xfr->kind = XFR_EVENTS;
 		feed_init(&xfr->feed, config->feed, &xfr->arena, config->holder,
 		    &xfr->soa, config->is_incremental ? &config->serial : NULL);
 		return xfr;
 	}
-	struct selection selection = { .prefix = config->prefix };
-	memcpy(selection.holder, config->holder, sizeof selection.holder);
-	axfr_init(&xfr->axfr, xfr->version, &xfr->soa, &selection, &xfr->arena);
-	xfr->axfr.splits_inherited = config->splits_inherited;
-	if (config->signing != NULL && !xfr->axfr.is_list) {
+	axfr_init(&xfr->axfr, xfr->version, &xfr->soa, &xfr->arena);
+	if (config->signing != NULL) {
 		xfr->signed_xfr = arena_alloc(arena, sizeof *xfr->signed_xfr);
 		signed_init(xfr->signed_xfr, config, &xfr->soa);
 	}
-	if (config->is_incremental && !config->splits_inherited)
-		choose_kind(xfr, config, &selection);
+	if (config->is_incremental)
+		choose_kind(xfr, config);
 	return xfr;
 }
 
@@ -218,7 +211,6 @@ fill(struct xfr *xfr)
 	case XFR_EVENTS:
 		return feed_fill(&xfr->feed, &xfr->pack);
 	case XFR_FULL:
-	case XFR_LIST:
 		break;
 	}
 	return axfr_fill(&xfr->axfr, &xfr->pack);
@@ -245,8 +237,7 @@ xfr_step(struct xfr *xfr, uint64_t now_s, uint8_t *out, size_t *len)
 bool
 xfr_is_reading(const struct xfr *xfr)
 {
-	return xfr->kind == XFR_FULL || xfr->kind == XFR_LIST ||
-	    xfr->signed_xfr != NULL;
+	return xfr->kind == XFR_FULL || xfr->signed_xfr != NULL;
 }
 
 enum xfr_kind

@@ -8,8 +8,7 @@
  *	older, slots retained      one diff for all serials since
  *	anything else              the whole zone: never an error
  *
- * Carriers get the list of names that they hold, a diff of that list
- * (nameserver/xfr/diff.h), or their events (nameserver/xfr/feed.h).
+ * Carriers get their events (nameserver/xfr/feed.h).
  */
 #ifndef NAMESERVER_XFR_XFR_H
 #define NAMESERVER_XFR_XFR_H
@@ -30,10 +29,8 @@
 
 struct xfr_config {
 	const struct message *message; /* the query; it is copied */
-	char holder[OCN_TEXT]; /* only its numbers; "": the whole zone */
-	struct tn prefix;      /* only those of them that begin with it */
-	bool splits_inherited; /* send inherited records at _inherited.N */
-	/* Send the events of the holder, or of all; NULL: numbers. */
+	char holder[OCN_TEXT];         /* of the events; "": all */
+	/* Send the events of the holder, or of all; NULL: the zone. */
 	const struct feed_source *feed;
 	const struct dname *apex; /* must live as long as the transfer */
 	bool is_incremental;      /* IXFR */
@@ -80,7 +77,7 @@ enum xfr_result xfr_step(struct xfr *xfr, uint64_t now_s, uint8_t *out,
 bool xfr_is_reading(const struct xfr *xfr);
 
 /* Kind of answer, for the log and counters. */
-enum xfr_kind { XFR_CURRENT, XFR_CHANGES, XFR_FULL, XFR_LIST, XFR_EVENTS };
+enum xfr_kind { XFR_CURRENT, XFR_CHANGES, XFR_FULL, XFR_EVENTS };
 enum xfr_kind xfr_kind(const struct xfr *xfr);
 
 #endif

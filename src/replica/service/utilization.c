@@ -352,8 +352,9 @@ count_number(struct utilization *utilization, const struct image_number *number)
 static enum status
 count_image(struct utilization *utilization)
 {
-	const struct selection all = { "",
-		utilization->query->selection.prefix };
+	const struct selection all = {
+		.prefix = utilization->query->selection.prefix
+	};
 	struct image_number number;
 	struct numbers_walk walk;
 	enum numbers_result result;

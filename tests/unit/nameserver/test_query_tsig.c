@@ -355,24 +355,7 @@ query_answer__transfer__by_key(void **state)
 		{ "transfer.", "example.", TYPE_AXFR, QUERY_TCP, RCODE_NOTAUTH,
 		    false },
 		{ NULL, zone, TYPE_IXFR, QUERY_UDP, RCODE_REFUSED, false },
-		/* numbers of an OCN: for its keys and those that get all */
-		{ NULL, own, TYPE_AXFR, QUERY_TCP, RCODE_REFUSED, false },
-		{ "a.1510.", own, TYPE_AXFR, QUERY_TCP, 0, true },
-		{ "a.1510.", "5678._ocn.e164.example.", TYPE_AXFR, QUERY_TCP,
-		    RCODE_REFUSED, false },
-		{ "authority.", own, TYPE_AXFR, QUERY_TCP, 0, true },
-		{ "a.1510.", own, TYPE_AXFR, QUERY_UDP, RCODE_FORMERR, false },
-		{ "a.1510.", own, TYPE_IXFR, QUERY_TCP, 0, true },
-		{ "a.1510.", "12.1510._ocn.e164.example.", TYPE_AXFR, QUERY_TCP,
-		    0, true },
-		{ "a.1510.", "12.5678._ocn.e164.example.", TYPE_AXFR, QUERY_TCP,
-		    RCODE_REFUSED, false },
-		{ "a.1510.", "1x.1510._ocn.e164.example.", TYPE_AXFR, QUERY_TCP,
-		    RCODE_NOTAUTH, false },
-		{ "a.1510.", "2.1.1510._ocn.e164.example.", TYPE_AXFR,
-		    QUERY_TCP, RCODE_NOTAUTH, false },
-		{ "a.1510.", "1234567890123456.1510._ocn.e164.example.",
-		    TYPE_AXFR, QUERY_TCP, RCODE_NOTAUTH, false },
+		{ "a.1510.", own, TYPE_AXFR, QUERY_TCP, RCODE_REFUSED, false },
 	};
 
 	(void)state;
@@ -382,9 +365,6 @@ query_answer__transfer__by_key(void **state)
 		assert_int_equal(result.wants_transfer, rows[i].is_transfer);
 		assert_int_equal(result.rcode, rows[i].rcode);
 		assert_int_equal(out_len == 0, rows[i].is_transfer);
-		if (rows[i].is_transfer)
-			assert_string_equal(result.holder,
-			    rows[i].name != zone ? "1510" : "");
 		if (rows[i].type == TYPE_IXFR && rows[i].is_transfer)
 			assert_int_equal(result.client_serial, 77);
 	}

@@ -11,7 +11,7 @@
 #define DS BLOB("\0\1\15\11digest")
 #define KEY BLOB("\1\1\3\15key")
 
-static const char *const cuts[] = { "w", "h", "free" };
+static const char *const cuts[] = { "w", "h" };
 
 static uint16_t
 give(struct scene *scene, enum signing_verb verb)
@@ -31,7 +31,7 @@ setup(void **state)
 {
 	struct scene *scene = scene_create();
 
-	for (size_t i = 0; i < 3; i++)
+	for (size_t i = 0; i < sizeof cuts / sizeof cuts[0]; i++)
 		scene_add(scene, cuts[i], TYPE_NS, scene_name(scene, "ns"));
 	scene_done(scene);
 	scene->request.channel = CHANNEL_CONTROL;
@@ -91,7 +91,7 @@ tick__time_has_come__serial_moves(void **state)
 static void
 ds__without_delegation__refused(void **state)
 {
-	static const char *const wrong[] = { "e164.example.", "w", "free" };
+	static const char *const wrong[] = { "e164.example.", "w" };
 	struct scene *scene = *state;
 
 	scene_add(scene, "sub", TYPE_DS, DS);
@@ -123,7 +123,7 @@ own_cut__last_ns_deleted__refused(void **state)
 	scene_add(scene, "h", TYPE_NS, scene_name(scene, "ns"));
 	scene_done(scene);
 	assert_int_equal(give(scene, SIGNING_ENABLE), NOERROR);
-	for (size_t i = 0; i < 3; i++) {
+	for (size_t i = 0; i < sizeof cuts / sizeof cuts[0]; i++) {
 		scene_delete_name(scene, cuts[i]);
 		scene_expect(scene, REFUSED, ERROR_CODE_DNSSEC);
 		scene_delete(scene, cuts[i], TYPE_NS, scene_name(scene, "ns"));

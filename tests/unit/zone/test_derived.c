@@ -239,11 +239,9 @@ check_chain(struct fixture *f, const struct zone *served, struct blob owner)
 }
 
 static struct rewind *
-rewind_between(const struct fixture *f, unsigned from, unsigned to,
-    const char *holder)
+rewind_between(const struct fixture *f, unsigned from, unsigned to)
 {
-	struct rewind *rewind = rewind_create(image_current(f->image), REGION,
-	    holder);
+	struct rewind *rewind = rewind_create(image_current(f->image), REGION);
 
 	for (size_t i = f->first_change[to + 1]; i > f->first_change[from + 1];)
 		assert_int_equal(rewind_change(rewind, &f->changes[--i]), OK);
@@ -254,7 +252,7 @@ rewind_between(const struct fixture *f, unsigned from, unsigned to,
 static void
 check_rewind(struct fixture *f, unsigned from, unsigned to)
 {
-	struct rewind *rewind = rewind_between(f, from, to, NULL);
+	struct rewind *rewind = rewind_between(f, from, to);
 	enum rewind_result result;
 	struct rewind_name name;
 	struct zone zone;
@@ -276,48 +274,6 @@ check_rewind(struct fixture *f, unsigned from, unsigned to)
 		    zone_get(&f->served[to], owner_blob(&zone.names[i].owner))
 			.rrsets));
 	zone_fini(&zone);
-	rewind_destroy(rewind);
-}
-
-/* The records of a name on the list of carrier 1510. */
-static struct blob
-listed(const struct fixture *f, unsigned slot, struct blob owner)
-{
-	struct blob ocn;
-
-	if (!attribute_in(zone_get(&f->written[slot], owner).rrsets,
-		ATTRIBUTE_OCN, &ocn) ||
-	    !blob_is(ocn, "1510"))
-		return (struct blob){ .data = NULL };
-	return zone_get(&f->served[slot], owner).rrsets;
-}
-
-/* A rewind for a carrier finds each name that differs on its list. */
-static void
-check_list(struct fixture *f, unsigned from, unsigned to)
-{
-	struct rewind *rewind = rewind_between(f, from, to, "1510");
-	enum rewind_result result;
-	struct rewind_name name;
-	struct zone found;
-
-	zone_init(&found);
-	while ((result = rewind_next(rewind, &f->arena, &name)) != REWIND_END) {
-		if (result == REWIND_FOUND)
-			zone_put(&found, owner_blob(&name.owner),
-			    name.after.rrsets.len > 0 ? &name.after :
-							&name.before);
-	}
-	for (unsigned slot = from; slot <= to; slot += to - from) {
-		for (size_t i = 0; i < f->written[slot].n; i++) {
-			const struct blob owner =
-			    owner_blob(&f->written[slot].names[i].owner);
-			assert_true(blob_equal(listed(f, from, owner),
-					listed(f, to, owner)) ||
-			    zone_get(&found, owner).rrsets.len > 0);
-		}
-	}
-	zone_fini(&found);
 	rewind_destroy(rewind);
 }
 
@@ -365,7 +321,6 @@ play_slot(struct fixture *f, unsigned slot)
 	}
 	check_rewind(f, slot - 1, slot);
 	check_rewind(f, pick(f, slot), slot);
-	check_list(f, pick(f, slot), slot);
 }
 
 /* R4: every reader of the image sees the zone that the rules demand. */
@@ -388,37 +343,11 @@ derived__random_zones__as_the_model(void **state)
 	}
 }
 
-/* A block that a carrier gains is on its list, also if its name served the same
- * records before, derived from another block of that carrier. */
-static void
-rewind__derived_name_becomes_a_block__listed(void **state)
-{
-	static const char *const steps[][2] = { { "*.1", "ocn=1510" },
-		{ "4.3.2.1", "cnam=A" }, { "*.2.1", "ocn=5678" },
-		{ "*.3.2.1", "ocn=1510" } };
-	struct fixture f = { .region = malloc(REGION) };
-
-	(void)state;
-	arena_init(&f.arena);
-	assert_int_equal(image_create(&f.image, f.region, REGION), OK);
-	for (unsigned slot = 1; slot <= 4; slot++) {
-		const struct node node = node_txt(&f.arena, steps[slot - 1][1]);
-		image_begin(f.image);
-		f.changes[slot - 1] = change(&f, owner_of(steps[slot - 1][0]),
-		    node);
-		f.first_change[slot + 1] = slot;
-		end_slot(&f, slot);
-	}
-	check_list(&f, 2, 4);
-	stop(&f);
-}
-
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(derived__random_zones__as_the_model),
-		cmocka_unit_test(rewind__derived_name_becomes_a_block__listed),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -29,8 +29,6 @@ static enum xfr_kind kind;
 static bool is_padded;     /* queries are, over TLS */
 static bool has_edns;      /* queries do */
 static const char *secret; /* must not be in any message */
-static const char *holder; /* whose numbers; "" of all */
-static struct tn prefix;   /* with which they begin */
 static unsigned n_pauses;  /* steps of the last transfer without a message */
 
 static int
@@ -48,8 +46,6 @@ setup(void **state)
 	secondary = (struct secondary){ .serial = 0 };
 	secret = "a secret that nobody has";
 	has_edns = is_padded = false;
-	holder = "";
-	prefix = (struct tn){ 0 };
 	return 0;
 }
 
@@ -91,14 +87,10 @@ transfer(struct secondary *to, uint16_t type)
 	size_t len = 0;
 
 	arena_init(&arena);
-	packet_query(&p,
-	    holder[0] != '\0' ? "1510._ocn.e164.example." : "e164.example.",
-	    type);
-	snprintf(config.holder, sizeof config.holder, "%s", holder);
+	packet_query(&p, "e164.example.", type);
 	assert_int_equal(message_parse(&m, p.bytes, p.len), OK);
 	m.edns.is_present = has_edns;
 	m.edns.has_padding = m.is_encrypted = is_padded;
-	config.prefix = prefix;
 	config.message = &m;
 	config.tsig = (struct tsig_state){
 		.key = &key, .mac_len = 32, .mac_full_len = 32
@@ -207,41 +199,6 @@ put_numbers(unsigned n, size_t len)
 		if (i % 1000 == 999 || i == n - 1)
 			world_end(&world);
 	}
-}
-
-/* The numbers of an OCN: all names with its ocn=. Nodes without any are not
- * read, and no step reads all the others. */
-static void
-axfr__of_a_holder__its_numbers(void **state)
-{
-	static const uint8_t block[] = "\0019\1*";
-	struct entry *entry;
-
-	(void)state;
-	put_numbers(NUMBERS_STEP + 1000, 5);
-	set_txt((struct blob){ (const uint8_t *)"\0019", 2 }, "ocn=1510");
-	set_txt((struct blob){ block, 4 }, "ocn=1510");
-	set_txt((struct blob){ (const uint8_t *)"\0018", 2 }, "ocn=5678");
-	set_txt((struct blob){ (const uint8_t *)"\0017", 2 }, "x-ocn=1510");
-	holder = "1510";
-	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
-	assert_int_equal(n_pauses, 0);
-	assert_int_equal(kind, XFR_LIST);
-	assert_int_equal(secondary.zone.n, 3); /* with the SOA */
-	entry = &secondary.zone.list[1];
-	assert_memory_equal(entry->bytes, "\0019\4e164\7example", 16);
-	holder = "9ABC";
-	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
-	assert_int_equal(secondary.zone.n, 1);
-	for (unsigned i = 0; i < 210; i++) { /* a block in each node */
-		const struct owner owner = numbers_owner(
-		    tn_of_nibbles(i / 100 << 8 | i / 10 % 10 << 4 | i % 10, 3),
-		    true);
-		set_txt(owner_blob(&owner), "ocn=9ABC");
-	}
-	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
-	assert_int_equal(n_pauses, 1);
-	assert_int_equal(secondary.zone.n, 1 + 210);
 }
 
 /* Many messages, each filled as far as names can be pointed to. */
@@ -642,7 +599,7 @@ port_at_random(struct random *random)
 
 /* Assert that the quick walk finds what a look at every name finds. */
 static void
-check_walk(void)
+check_walk(struct tn prefix, struct tn from)
 {
 	const struct image_version *version = image_current(world.image);
 	struct owner at = { .len = 0 };
@@ -651,11 +608,13 @@ check_walk(void)
 	struct node node;
 	struct blob ocn;
 
-	numbers_begin(&walk, version, &(struct selection){ "1510", prefix });
+	numbers_begin(&walk, version,
+	    &(struct selection){ "1510", prefix, from });
 	while (image_next_below(version, BLOB(""), owner_blob(&at), &at)) {
 		image_get(version, owner_blob(&at), &world.arena, &node);
 		if (!attribute_in(node.rrsets, ATTRIBUTE_OCN, &ocn) ||
 		    !blob_equal(ocn, BLOB("1510")) ||
+		    tn_compare(name_classify(owner_blob(&at)).tn, from) < 0 ||
 		    !tn_is_prefix(prefix, name_classify(owner_blob(&at)).tn))
 			continue;
 		assert_int_equal(numbers_next(&walk, &number), NUMBERS_FOUND);
@@ -666,34 +625,21 @@ check_walk(void)
 	assert_int_equal(numbers_next(&walk, &number), NUMBERS_END);
 }
 
-/* A carrier that follows its list by IXFR has what an AXFR gives, also the
- * records that a port left as they were. */
+/* The walk over a carrier's numbers finds all, from any position. */
 static void
-ixfr__of_a_holder__same_content(void **state)
+numbers_walk__random_ports__as_every_name(void **state)
 {
 	struct random random = random_make(8);
 
 	(void)state;
-	holder = "1510";
 	for (unsigned i = 0; i < 160; i++) {
-		if (i % 20 == 0) {
-			prefix = tn_prefix(tn_of_nibbles(0x1209990, 7), i / 20);
-			assert_int_equal(transfer(&secondary, TYPE_AXFR),
-			    XFR_LAST);
-		}
-		for (unsigned n = i % 10 == 0 ? 50 : 2; n > 0; n--) {
-			world_begin(&world);
-			for (unsigned k = 0; k < WORLD_TRANSACTIONS; k++)
-				port_at_random(&random);
-			world_end(&world);
-		}
-		const bool is_trimmed = i % 50 == 1;
-		if (is_trimmed)
-			world.values[world.slot].len = 0;
-		assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
-		assert_int_equal(kind, is_trimmed ? XFR_LIST : XFR_CHANGES);
-		check_content();
-		check_walk();
+		const struct tn tn = tn_of_nibbles(0x120999000555123, 15);
+		world_begin(&world);
+		for (unsigned k = 0; k < WORLD_TRANSACTIONS; k++)
+			port_at_random(&random);
+		world_end(&world);
+		check_walk(tn_prefix(tn, i % 8),
+		    tn_prefix(tn, random_below(&random, 16)));
 	}
 }
 
@@ -704,7 +650,6 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		CASE(axfr__apex_only__two_soas),
-		CASE(axfr__of_a_holder__its_numbers),
 		CASE(axfr__large_zone__messages_are_filled),
 		CASE(axfr__rrset_above_64_kib__record_by_record),
 		CASE(axfr__message_just_full__signature_fits),
@@ -719,7 +664,7 @@ main(void)
 		CASE(ixfr__history_trimmed__whole_zone),
 		CASE(ixfr__history_busy__tried_again),
 		CASE(ixfr__soa_changes__both_right),
-		CASE(ixfr__of_a_holder__same_content),
+		CASE(numbers_walk__random_ports__as_every_name),
 		CASE(ixfr__random_changes__same_content),
 	};
 
