@@ -25,8 +25,6 @@ number_search(struct json_message *out, const struct image_version *version,
 	for (size_t i = 0; i < found.n && status == OK; i++)
 		message_append_text(out, "numbers",
 		    tn_format(number, found.numbers[i]));
-	if (status == OK && found.is_cut)
-		message_set_flag(out, "partial", true);
 	arena_fini(&work);
 	arena_fini(&arena);
 	return view.is_cancelled ? ERR_CLOSED : status;

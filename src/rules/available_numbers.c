@@ -1,16 +1,13 @@
 /*
- * Finds available numbers, in three steps:
+ * Finds available numbers. It goes through the open pools at the prefix in
+ * dialling order. Unless the caller gives the number length, digits= or the
+ * neighboring numbers determine it for each pool.
  *
- *   1. pools_of finds the open pools at the prefix.
- *   2. Unless the caller gives the number length, digits= or the neighboring
- *      numbers determine it for each pool.
- *   3. search_below walks the names below the pool and collects the gaps.
- *
- * Step 3 treats a number of d digits as an integer below 10^d, its value. Each
- * name occupies a range of values: one for a number, and the whole prefix for a
- * block with a holder. The walk is in dialing order, with '*' before the
- * digits, so the occupied ranges ascend and the gaps between them are
- * available. Any thread may call this.
+ * Within a pool, the search takes the lowest number that matches the pattern as
+ * a candidate, and looks for a name that occupies it. It then continues after
+ * all numbers that this name occupies.
+ * A block of 10^k numbers is searched like a number that is k digits shorter.
+ * Any thread may call this.
  */
 #include "rules/available_numbers.h"
 
@@ -18,223 +15,250 @@
 #include "dns/name.h"
 #include "dns/rdata.h"
 #include "dns/tn.h"
+#include "model/pin.h"
 #include "model/scope.h"
 #include "rules/holder.h"
+#include "rules/pool_rule.h"
 
 #include <string.h>
+
+enum { POOL_STEPS = 100 }; /* what it costs to enter a pool */
 
 struct search {
 	const struct view *view;
 	struct arena *work;
+	const struct available_numbers_query *query;
 	struct available_numbers *out;
-	size_t count;           /* numbers wanted */
-	unsigned digits;        /* of the numbers in the current pool */
-	unsigned prefix_digits; /* that all of them have in common */
-	uint64_t next;          /* the lowest value that may be available */
+	const char *pattern;
+	unsigned zeros;      /* a result stands for 10^zeros numbers */
+	unsigned own_digits; /* of the holder's block around the prefix, or 0 */
+	unsigned digits;     /* of the results in the current pool */
+	size_t n_steps;
+	size_t n_pools;     /* open ones so far */
+	bool lacks_digits;  /* nothing tells the number length of a pool */
+	unsigned block_min; /* a pool allows only blocks with a longer prefix */
+	enum status status; /* the first error of the view */
 };
 
-/* The range of values that a name occupies. */
-struct occupied {
-	uint64_t low;
-	uint64_t high;
-	size_t subtree_len; /* owner bytes; skip all names below these */
-};
+/* --- candidates */
 
-/* --- values */
-
-/* The lowest value that begins with the number's digits. */
-static uint64_t
-value_low(struct tn tn, unsigned digits)
+/* Whether the rest of a pattern matches any string of n digits. */
+static bool
+can_match(const char *pattern, unsigned n)
 {
-	uint64_t value = 0;
+	unsigned n_fixed = 0;
 
-	require(digits <= TN_DIGITS_MAX); /* or the value overflows */
-	for (unsigned i = 0; i < digits; i++)
-		value = value * 10 + (i < tn_count(tn) ? tn_digit(tn, i) : 0);
-	return value;
+	for (const char *c = pattern; *c != '\0'; c++)
+		n_fixed += *c != '*';
+	return n == n_fixed || (n > n_fixed && strchr(pattern, '*') != NULL);
 }
 
-static uint64_t
-value_high(struct tn tn, unsigned digits)
+/*
+ * Run the pattern as a nondeterministic automaton for one digit.
+ * @param states bit i is set if pattern + i may match what follows.
+ * @return those that can still match n_left more digits.
+ */
+static uint32_t
+pattern_step(const char *pattern, uint32_t states, unsigned digit,
+    unsigned n_left)
 {
-	uint64_t span = 1;
+	uint32_t next = 0;
 
-	for (unsigned i = tn_count(tn); i < digits; i++)
-		span *= 10;
-	return value_low(tn, digits) + span - 1;
-}
-
-static struct tn
-value_number(uint64_t value, unsigned digits)
-{
-	struct tn tn = { 0 };
-	uint64_t unit = 1;
-
-	for (unsigned i = 1; i < digits; i++)
-		unit *= 10;
-	for (unsigned i = 0; i < digits; i++, unit /= 10) {
-		bool is_pushed = tn_push(&tn, (unsigned)(value / unit % 10));
-		ensure(is_pushed);
+	for (unsigned i = 0; pattern[i] != '\0'; i++) {
+		if ((states >> i & 1) == 0)
+			continue;
+		unsigned to = i;
+		if (pattern[i] == '*')
+			states |= 1u << (i + 1);
+		else if (pattern[i] == '?' || pattern[i] == (char)('0' + digit))
+			to++;
+		else
+			continue;
+		if (can_match(pattern + to, n_left))
+			next |= 1u << to;
 	}
-	return tn;
+	return next;
 }
 
-/* Add the numbers from search->next to `value` - 1 to the result. */
-static void
-find_up_to(struct search *search, uint64_t value)
+/*
+ * Complete a number to the lowest one that matches the pattern and follows
+ * `after`, or begins with it if `is_inclusive`.
+ * @param tn in: the first digits, which lead to `states`.
+ * @return false: there is none.
+ */
+static bool
+complete(const struct search *search, struct tn *tn, uint32_t states,
+    struct tn after, bool is_inclusive)
 {
-	struct available_numbers *out = search->out;
+	const unsigned n = tn_count(*tn);
+	const bool is_bound = tn_is_prefix(*tn, after);
 
-	while (search->next < value && out->n < search->count)
-		out->numbers[out->n++] = value_number(search->next++,
-		    search->digits);
+	if (is_bound && !is_inclusive &&
+	    (n == tn_count(after) || n == search->digits))
+		return false;
+	if (n == search->digits)
+		return true;
+	for (unsigned digit =
+		 is_bound && n < tn_count(after) ? tn_digit(after, n) : 0;
+	     digit <= 9; digit++) {
+		const uint32_t next = pattern_step(search->pattern, states,
+		    digit, search->digits - n - 1);
+		struct tn longer = *tn;
+		if (next != 0 && tn_push(&longer, digit) &&
+		    complete(search, &longer, next, after, is_inclusive)) {
+			*tn = longer;
+			return true;
+		}
+	}
+	return false;
 }
 
 /* --- names that occupy numbers */
 
-/* Read a name. The result is valid until the next call. */
-static enum status
-look_at(struct node *out, struct search *search, struct blob owner)
+/* The records of a name. They are valid until the next call. */
+static struct blob
+records_at(struct search *search, struct owner owner)
 {
-	*out = (struct node){ 0 };
+	struct node node = { 0 };
+
 	arena_reset(search->work);
-	return search->view->get(search->view->arg, owner, search->work, out);
+	if (search->status == OK)
+		search->status = search->view->get(search->view->arg,
+		    owner_blob(&owner), search->work, &node);
+	return search->status == OK ? node.rrsets : (struct blob){ .len = 0 };
 }
-
-/* Whether all numbers below a number or block are unavailable, because it has a
- * holder or is delegated. */
-static enum status
-is_closed_at(bool *out, struct search *search, struct blob owner)
-{
-	enum name_kind kind = name_classify(owner).kind;
-	struct node node;
-	*out = false;
-	if (kind != NAME_BLOCK && kind != NAME_NUMBER)
-		return OK;
-	enum status status = look_at(&node, search, owner);
-	if (status != OK)
-		return status;
-	*out = holder_is_explicit_in(node.rrsets) ||
-	    (kind == NAME_NUMBER && rrsets_have_cut(node.rrsets));
-	return OK;
-}
-
-static enum status
-is_open_pool(bool *out, struct search *search, struct blob owner)
-{
-	struct node node;
-	struct blob value;
-
-	enum status status = look_at(&node, search, owner);
-	*out = status == OK &&
-	    attribute_in(node.rrsets, ATTRIBUTE_POOL, &value) &&
-	    pool_is_open(value);
-	return status;
-}
-
-/*
- * Find the values that an explicit name occupies. A number longer than
- * search->digits occupies the value of its leading digits.
- * @param out false: none.
- */
-static enum status
-occupied_by(bool *out, struct occupied *occupied, struct search *search,
-    struct blob owner)
-{
-	struct tn tn;
-	size_t used = e164_name_read(&tn, owner.data, owner.len);
-	enum status status = OK;
-
-	*out = tn_count(tn) >= search->digits;
-	if (*out)
-		tn = tn_prefix(tn, search->digits);
-	else
-		status = is_closed_at(out, search, owner);
-	/* a full thousand counts as one name */
-	const struct view *view = search->view;
-	if (tn_count(tn) == search->digits &&
-	    search->digits >= search->prefix_digits + 3 &&
-	    value_low(tn, search->digits) % 1000 == 0 &&
-	    view->is_full != NULL &&
-	    view->is_full(view->arg, tn_prefix(tn, search->digits - 3)))
-		tn = tn_prefix(tn, search->digits - 3);
-	occupied->low = value_low(tn, search->digits);
-	occupied->high = value_high(tn, search->digits);
-	ensure(occupied->low <= occupied->high);
-	occupied->subtree_len = *out ? 2 * (size_t)tn_count(tn) : used;
-	return status;
-}
-
-/* --- pools */
 
 static struct owner
-number_owner(struct tn tn)
+name_of(struct tn tn, bool is_block)
 {
 	struct owner owner;
 
 	owner.len = (uint8_t)e164_name_write(owner.bytes, tn);
+	if (is_block && owner_push(&owner, "*", 1) != OK)
+		never("the name of a number is short");
 	return owner;
 }
 
-/* Whether a number or block with a holder, or a delegation, is at or above the
- * prefix. */
-static enum status
-is_closed_above(bool *out, struct search *search, struct tn prefix)
+static bool
+is_own(const struct search *search, struct blob records)
 {
-	enum status status = OK;
+	struct blob ocn;
 
-	*out = false;
-	for (unsigned n = 1; n <= tn_count(prefix) && status == OK && !*out;
-	     n++) {
-		struct owner owner = number_owner(tn_prefix(prefix, n));
-		status = is_closed_at(out, search, owner_blob(&owner));
-		if (status != OK || *out || n >= search->digits)
-			continue;
-		enum status pushed = owner_push(&owner, "*", 1);
-		ensure(pushed == OK);
-		status = is_closed_at(out, search, owner_blob(&owner));
-	}
-	return status;
+	return search->query->holder != NULL &&
+	    attribute_in(records, ATTRIBUTE_OCN, &ocn) &&
+	    blob_is(ocn, search->query->holder);
 }
 
-/* Collect available numbers below a prefix until there are enough. */
-static enum status
-search_below(struct search *search, struct tn prefix)
+/* Whether all longer numbers with a prefix are unavailable, because it or its
+ * block has a holder, is aging or is delegated. */
+static bool
+is_closed(struct search *search, struct tn prefix)
+{
+	struct blob records = records_at(search, name_of(prefix, false));
+
+	if (holder_is_explicit_in(records) || rrsets_have_cut(records))
+		return true;
+	records = records_at(search, name_of(prefix, true));
+	return holder_is_explicit_in(records) &&
+	    !(search->own_digits > 0 && is_own(search, records));
+}
+
+/* Whether there are names at or below a candidate. Blocks without a holder,
+ * such as those with only a location, do not count. */
+static bool
+has_names(struct search *search, struct tn tn)
 {
 	const struct view *view = search->view;
-	const struct owner subtree = number_owner(prefix);
+	const struct owner name = name_of(tn, false);
 	struct owner at = { .len = 0 };
-	struct node node = { 0 };
-	bool is_closed = false;
 
-	require(tn_count(prefix) > 0 && tn_count(prefix) <= search->digits);
-	enum status status = is_closed_above(&is_closed, search, prefix);
-	/* the walk does not visit the prefix itself, which may be a number */
-	if (status == OK && !is_closed && tn_count(prefix) == search->digits)
-		status = look_at(&node, search, owner_blob(&subtree));
-	if (status != OK || is_closed || node.rrsets.len > 0)
-		return status;
-	search->prefix_digits = tn_count(prefix);
-	search->next = value_low(prefix, search->digits);
-	while (search->out->n < search->count &&
-	    view->next_below(view->arg, owner_blob(&subtree), owner_blob(&at),
-		&at)) {
-		struct occupied occupied;
-		bool is_occupied = false;
-		status = occupied_by(&is_occupied, &occupied, search,
-		    owner_blob(&at));
-		if (status != OK)
-			return status;
-		if (!is_occupied)
-			continue;
-		find_up_to(search, occupied.low);
-		if (search->next <= occupied.high)
-			search->next = occupied.high + 1;
-		owner_subtree_end(&at, occupied.subtree_len);
+	if (records_at(search, name).len > 0)
+		return true;
+	for (; view->next_below(view->arg, owner_blob(&name), owner_blob(&at),
+		 &at);
+	     search->n_steps++) {
+		if (name_classify(owner_blob(&at)).kind != NAME_BLOCK ||
+		    holder_is_explicit_in(records_at(search, at)))
+			return true;
 	}
-	find_up_to(search, value_high(prefix, search->digits) + 1);
-	return OK;
+	if (search->own_digits == 0)
+		return false;
+	const struct owner own = name_of(tn, search->zeros > 0);
+	pin_owner(&at, owner_blob(&own));
+	if (records_at(search, at).len > 0)
+		return true;
+	owner_set(&at, whois_subtree);
+	memcpy(at.bytes + at.len, own.bytes, own.len);
+	at.len = (uint8_t)(at.len + own.len);
+	search->n_steps += 10; /* the store is slower than the zone */
+	return records_at(search, at).len > 0;
 }
+
+/*
+ * Find the prefix of a candidate whose numbers are all occupied.
+ * @param n_open so many of its first digits are known to be open.
+ * @return its length; 0: the candidate is available.
+ */
+static unsigned
+occupied_digits(struct search *search, struct tn tn, unsigned n_open)
+{
+	const struct view *view = search->view;
+	const unsigned digits = search->digits;
+
+	for (unsigned n = n_open + 1; n < digits; n++) {
+		if (is_closed(search, tn_prefix(tn, n)))
+			return n;
+	}
+	if (!has_names(search, tn))
+		return 0;
+	return digits > 3 && n_open < digits - 3 && view->is_full != NULL &&
+		view->is_full(view->arg, tn_prefix(tn, digits - 3)) ?
+	    digits - 3 :
+	    digits;
+}
+
+/* Note where the search stops, if it has enough results or has run too long.
+ * @return whether it stops. */
+static bool
+stop_at(struct search *search, struct tn last)
+{
+	const struct available_numbers_query *query = search->query;
+
+	if (search->out->n == query->count ||
+	    (query->steps_max > 0 && search->n_steps >= query->steps_max))
+		search->out->last = last;
+	return search->status != OK || tn_count(search->out->last) > 0;
+}
+
+/* Collect the available numbers below a prefix. */
+static void
+search_below(struct search *search, struct tn prefix)
+{
+	const struct tn after = search->query->after;
+	const bool resumes = tn_count(after) > 0 &&
+	    (tn_is_prefix(prefix, after) || tn_is_prefix(after, prefix));
+	struct tn last = resumes ? after : prefix;
+	struct tn previous = tn_prefix(prefix, search->own_digits);
+
+	for (bool is_first = !resumes;; is_first = false) {
+		struct tn tn = { 0 };
+		if (!complete(search, &tn, 1, last, is_first) ||
+		    !tn_is_prefix(prefix, tn))
+			return;
+		unsigned n_open = tn_count(previous);
+		while (!tn_is_prefix(tn_prefix(previous, n_open), tn))
+			n_open--;
+		const unsigned n = occupied_digits(search, tn, n_open);
+		if (n == 0)
+			search->out->numbers[search->out->n++] = tn;
+		last = previous = n == 0 ? tn : tn_prefix(tn, n);
+		search->n_steps++;
+		if (stop_at(search, last))
+			return;
+	}
+}
+
+/* --- pools */
 
 /* The most common length of numbers below the prefix, in digits; 0 if there are
  * none. Looks at the first AVAILABLE_SAMPLE_NAMES names only. If two lengths
@@ -243,7 +267,7 @@ static unsigned
 usual_digits(const struct view *view, struct tn prefix)
 {
 	size_t counts[TN_DIGITS_MAX + 1] = { 0 };
-	const struct owner subtree = number_owner(prefix);
+	const struct owner subtree = name_of(prefix, false);
 	struct owner at = { .len = 0 };
 	unsigned found = 0;
 
@@ -272,24 +296,6 @@ country_digits(struct tn prefix)
 	return first == 1 || first == 7 ? 1 : 3;
 }
 
-/* Find the digits= that applies to a pool; out->max is 0 if there is none. */
-static enum status
-declared_digits(struct digits_range *out, struct search *search, struct tn pool)
-{
-	*out = (struct digits_range){ 0, 0 };
-	for (unsigned n = tn_count(pool); n > 0 && out->max == 0; n--) {
-		struct owner owner = pool_owner(tn_prefix(pool, n));
-		struct node node;
-		struct blob value;
-		enum status status = look_at(&node, search, owner_blob(&owner));
-		if (status != OK)
-			return status;
-		if (attribute_in(node.rrsets, ATTRIBUTE_DIGITS, &value))
-			(void)pool_digits_read(out, value);
-	}
-	return OK;
-}
-
 /* The usual length of a pool's numbers, in digits. If the pool is empty, the
  * length of the nearest numbers of the same country. 0: unknown. */
 static unsigned
@@ -306,137 +312,215 @@ digits_of_pool(const struct view *view, struct tn pool)
 	return digits;
 }
 
-static enum status
-pool_above(bool *out, struct search *search, struct tn prefix)
+/* Find digits= or block= of the innermost pool that has it. max 0: none has. */
+static struct digits_range
+declared(struct search *search, struct tn pool, enum attribute_id id)
 {
-	enum status status = OK;
+	struct digits_range range = { 0, 0 };
+	struct blob value;
 
-	*out = false;
-	for (unsigned n = 1; n <= tn_count(prefix) && status == OK && !*out;
-	     n++) {
-		struct owner owner = pool_owner(tn_prefix(prefix, n));
-		status = is_open_pool(out, search, owner_blob(&owner));
+	for (unsigned n = tn_count(pool); n > 0 && range.max == 0; n--) {
+		if (attribute_in(records_at(search,
+				     pool_owner(tn_prefix(pool, n))),
+			id, &value))
+			(void)(id == ATTRIBUTE_DIGITS ?
+				pool_digits_read :
+				digits_range_read)(&range, value);
 	}
-	return status;
+	return range;
 }
 
-/* Find the pools to search: the prefix itself if it is in an open pool, else
- * the open pools that begin with it. */
-static enum status
-pools_of(struct tn *pools, size_t *n, struct search *search, struct tn prefix)
+/* Search an open pool, a part of one, or a part of the holder's block. */
+static void
+search_pool(struct search *search, struct tn pool)
 {
-	const struct view *view = search->view;
-	struct owner subtree = { .len = 0 };
-	struct owner at = { .len = 0 };
-	bool is_inside = false;
+	const struct digits_range range = declared(search, pool,
+	    ATTRIBUTE_DIGITS);
+	unsigned digits = search->query->digits;
 
-	*n = 0;
-	enum status status = pool_above(&is_inside, search, prefix);
-	if (status != OK || is_inside) {
-		pools[0] = prefix;
-		*n = is_inside;
-		return status;
+	search->n_pools++;
+	search->n_steps += POOL_STEPS;
+	if (digits == 0 && range.min != range.max)
+		digits = usual_digits(search->view, pool);
+	if (digits == 0)
+		digits = range.max;
+	if (digits == 0)
+		digits = digits_of_pool(search->view, pool);
+	search->lacks_digits |= digits == 0;
+	if (digits < tn_count(pool) + search->zeros)
+		return;
+	search->digits = digits - search->zeros;
+	if (search->zeros > 0 && search->own_digits == 0) {
+		unsigned min = declared(search, pool, ATTRIBUTE_BLOCK).min;
+		min = min != 0 ? min : BLOCK_DIGITS_DEFAULT;
+		if (search->digits < min) {
+			search->block_min = min;
+			return;
+		}
 	}
-	status = owner_push(&subtree, "_pool", 5);
-	ensure(status == OK);
-	while (view->next_below(view->arg, owner_blob(&subtree),
-	    owner_blob(&at), &at)) {
-		struct name_class class = name_classify(owner_blob(&at));
-		bool is_open = false;
-		if (class.kind != NAME_POOL || !tn_is_prefix(prefix, class.tn))
-			continue;
-		status = is_open_pool(&is_open, search, owner_blob(&at));
-		if (status != OK)
-			return status;
-		if (!is_open)
-			continue;
-		search->out->is_cut = *n == AVAILABLE_POOLS_MAX;
-		if (search->out->is_cut)
-			return OK;
-		pools[(*n)++] = class.tn;
-	}
-	return OK;
+	search_below(search, pool);
 }
 
-/* Sort pools into dialling order (owner order has short labels first), and drop
- * those that are inside another. */
-static size_t
-pools_sort(struct tn *pools, size_t n)
+static bool
+is_open_pool(struct search *search, struct tn prefix)
 {
-	size_t kept = 0;
+	struct blob value;
 
-	for (size_t i = 1; i < n; i++) {
-		struct tn pool = pools[i];
-		size_t j = i;
-		for (; j > 0 && tn_compare(pools[j - 1], pool) > 0; j--)
-			pools[j] = pools[j - 1];
-		pools[j] = pool;
+	return attribute_in(records_at(search, pool_owner(prefix)),
+		   ATTRIBUTE_POOL, &value) &&
+	    pool_is_open(value);
+}
+
+/* The outermost open pool at or around a prefix; empty if there is none. */
+static struct tn
+pool_around(struct search *search, struct tn prefix)
+{
+	for (unsigned n = 1; n <= tn_count(prefix); n++) {
+		if (is_open_pool(search, tn_prefix(prefix, n)))
+			return tn_prefix(prefix, n);
 	}
-	for (size_t i = 0; i < n; i++) {
-		if (kept == 0 || !tn_is_prefix(pools[kept - 1], pools[i]))
-			pools[kept++] = pools[i];
+	return (struct tn){ 0 };
+}
+
+/*
+ * Find the next pool in dialling order, open or not. The view sorts pools by
+ * the length of their prefix first, so this takes a look-up for each length.
+ * @param fill '/' to include the pools inside `after`, '9' to skip them.
+ * @return empty if there is none.
+ */
+static struct tn
+next_pool(const struct view *view, struct tn after, char fill)
+{
+	struct tn first = { 0 };
+	char label[TN_DIGITS_MAX + 1];
+	const size_t len = tn_digits(label, after);
+
+	memset(label + len, fill, TN_DIGITS_MAX - len);
+	for (unsigned n = 1; n <= TN_DIGITS_MAX; n++) {
+		struct name_class class = { .kind = NAME_OTHER };
+		struct owner at;
+		owner_set(&at, pool_subtree);
+		if (owner_push(&at, label, n) != OK)
+			never("the name of a pool is short");
+		while (class.kind != NAME_POOL &&
+		    view->next_below(view->arg, pool_subtree, owner_blob(&at),
+			&at))
+			class = name_classify(owner_blob(&at));
+		if (class.kind == NAME_POOL && tn_count(class.tn) == n &&
+		    (tn_count(first) == 0 || tn_compare(class.tn, first) < 0))
+			first = class.tn;
 	}
-	return kept;
+	return first;
+}
+
+/* Search the open pools that begin with the prefix. */
+static void
+search_pools(struct search *search)
+{
+	const struct available_numbers_query *query = search->query;
+	struct tn pool = pool_around(search, query->after);
+
+	if (tn_count(query->after) == 0)
+		pool = next_pool(search->view, query->prefix, '/');
+	else if (tn_count(pool) == 0 || tn_compare(pool, query->after) == 0)
+		pool = next_pool(search->view, query->after, '9');
+	while (tn_count(pool) > 0 && tn_is_prefix(query->prefix, pool)) {
+		const bool is_open = is_open_pool(search, pool);
+		if (is_open)
+			search_pool(search, pool);
+		if (is_open &&
+		    (tn_count(search->out->last) > 0 || stop_at(search, pool)))
+			return;
+		pool = next_pool(search->view, pool, is_open ? '9' : '/');
+	}
 }
 
 /* --- search */
 
-static enum status
-check_query(const struct available_numbers_query *query, struct reason *reason)
+/* The length of the block that gives the prefix to the holder, or 0. */
+static unsigned
+own_block_digits(struct search *search, struct tn prefix)
 {
+	for (unsigned n = tn_count(prefix);
+	     n > 0 && search->query->holder != NULL; n--) {
+		const struct blob records = records_at(search,
+		    name_of(tn_prefix(prefix, n), true));
+		if (holder_is_explicit_in(records))
+			return is_own(search, records) ? n : 0;
+	}
+	return 0;
+}
+
+static enum status
+check_query(const struct search *search, struct reason *reason)
+{
+	static const unsigned sizes[] = { 1, 10, 100, 1000, 10000 };
+	const struct available_numbers_query *query = search->query;
+	const unsigned len = tn_count(query->prefix);
+	const size_t n_valid = strspn(search->pattern, "0123456789?*");
+
 	if (query->digits > TN_DIGITS_MAX ||
-	    (query->digits > 0 && query->digits < tn_count(query->prefix))) {
+	    (query->digits > 0 && query->digits < len))
 		reason_set(reason,
 		    "numbers that begin with these %u digits "
 		    "have %u to 15, not %u",
-		    tn_count(query->prefix), tn_count(query->prefix),
-		    query->digits);
-		return ERR_BAD_VALUE;
-	}
-	if (query->count == 0 || query->count > AVAILABLE_NUMBERS_MAX) {
+		    len, len, query->digits);
+	else if (query->count == 0 || query->count > AVAILABLE_NUMBERS_MAX)
 		reason_set(reason, "1 to %d numbers can be found at a time",
 		    AVAILABLE_NUMBERS_MAX);
-		return ERR_BAD_VALUE;
-	}
-	return OK;
+	else if (query->size > 0 &&
+	    (search->zeros > 4 || query->size != sizes[search->zeros]))
+		reason_set(reason, "the size is 1, 10, 100, 1000 or 10000");
+	else if (n_valid == 0 || n_valid > AVAILABLE_PATTERN_MAX ||
+	    search->pattern[n_valid] != '\0')
+		reason_set(reason,
+		    "a pattern has 1 to %d digits, '?' and '*', such as *7777",
+		    AVAILABLE_PATTERN_MAX);
+	else if (len == 0 ||
+	    (tn_count(query->after) > 0 &&
+		!tn_is_prefix(query->prefix, query->after) &&
+		!tn_is_prefix(query->after, query->prefix)))
+		reason_set(reason, "the cursor does not belong to the prefix");
+	else
+		return OK;
+	return ERR_BAD_VALUE;
 }
 
 /* Explain why nothing was found. */
-static enum status
-explain_none(struct search *search, const struct available_numbers_query *query,
-    size_t n_pools, size_t n_unknown, struct reason *reason)
+static void
+explain_none(struct search *search, struct reason *reason)
 {
+	const struct tn tn = search->query->prefix;
+	const char *what = search->zeros > 0 ? "block" : "number";
 	char prefix[TN_TEXT_MAX];
-	bool is_closed = false;
+	unsigned n = search->own_digits + 1;
 
-	require(search->out->n == 0);
-	(void)tn_format(prefix, query->prefix);
-	search->digits = TN_DIGITS_MAX;
-	enum status status = is_closed_above(&is_closed, search, query->prefix);
-	if (status != OK)
-		return status;
-	if (n_pools == 0)
+	(void)tn_format(prefix, tn);
+	while (n <= tn_count(tn) && !is_closed(search, tn_prefix(tn, n)))
+		n++;
+	if (search->n_pools == 0 && tn_count(search->query->after) == 0)
 		reason_set(reason, "no pool is open at %s, around or below it",
 		    prefix);
-	else if (is_closed)
+	else if (n <= tn_count(tn))
 		reason_set(reason,
 		    "%s is unavailable: it or an enclosing block is held, "
 		    "aging or delegated",
 		    prefix);
-	else if (n_unknown > 0)
+	else if (search->lacks_digits)
 		reason_set(reason,
 		    "no number at or near %s shows yet how many "
 		    "digits they have there: say it, for example --digits 11",
 		    prefix);
-	else if (search->out->is_cut)
+	else if (search->block_min > 0)
 		reason_set(reason,
-		    "no number is available in %d open pools at %s, and there "
-		    "are more: ask for a longer prefix",
-		    AVAILABLE_POOLS_MAX, prefix);
+		    "a carrier's block begins with at least %u digits at %s: "
+		    "ask for a smaller size",
+		    search->block_min, prefix);
 	else
-		reason_set(reason,
-		    "no number is available in the open pools at %s", prefix);
-	return ERR_NOT_FOUND;
+		reason_set(reason, "no %s%s is available in %s at %s",
+		    search->query->pattern != NULL ? "such " : "", what,
+		    search->own_digits > 0 ? "the block" : "the open pools",
+		    prefix);
 }
 
 enum status
@@ -444,45 +528,28 @@ available_numbers_find(struct available_numbers *out, struct arena *arena,
     struct arena *work, const struct view *view,
     const struct available_numbers_query *query, struct reason *reason)
 {
-	struct search search = {
-		.view = view, .work = work, .out = out, .count = query->count
-	};
-	size_t n_pools = 0;
-	size_t n_unknown = 0;
+	struct search search = { .view = view,
+		.work = work,
+		.query = query,
+		.out = out,
+		.pattern = query->pattern != NULL ? query->pattern : "*" };
 
 	*out = (struct available_numbers){ .n = 0 };
-	enum status status = check_query(query, reason);
+	for (unsigned size = query->size; size >= 10; size /= 10)
+		search.zeros++;
+	enum status status = check_query(&search, reason);
 	if (status != OK)
 		return status;
 	out->numbers = arena_alloc(arena,
 	    query->count * sizeof out->numbers[0]);
-	struct tn *pools = arena_alloc(arena,
-	    AVAILABLE_POOLS_MAX * sizeof pools[0]);
-	status = pools_of(pools, &n_pools, &search, query->prefix);
-	n_pools = pools_sort(pools, n_pools);
-	out->pools = pools;
-	out->n_pools = n_pools;
-	for (size_t i = 0; i < n_pools && status == OK && out->n < query->count;
-	     i++) {
-		struct digits_range declared;
-		status = declared_digits(&declared, &search, pools[i]);
-		if (status != OK)
-			break;
-		search.digits = query->digits;
-		if (search.digits == 0 && declared.min != declared.max)
-			search.digits = usual_digits(view, pools[i]);
-		if (search.digits == 0)
-			search.digits = declared.max;
-		if (search.digits == 0)
-			search.digits = digits_of_pool(view, pools[i]);
-		if (n_pools == 1 && declared.min != search.digits)
-			out->sampled_digits = search.digits;
-		n_unknown += search.digits == 0;
-		if (search.digits >= tn_count(pools[i]))
-			status = search_below(&search, pools[i]);
-	}
-	ensure(out->n <= query->count);
-	if (status != OK || out->n > 0)
-		return status;
-	return explain_none(&search, query, n_pools, n_unknown, reason);
+	search.own_digits = own_block_digits(&search, query->prefix);
+	if (search.own_digits > 0 ||
+	    tn_count(pool_around(&search, query->prefix)) > 0)
+		search_pool(&search, query->prefix);
+	else
+		search_pools(&search);
+	if (out->n > 0 || tn_count(out->last) > 0)
+		return search.status;
+	explain_none(&search, reason);
+	return search.status != OK ? search.status : ERR_NOT_FOUND;
 }

@@ -1,13 +1,13 @@
 /*
- * Search for available numbers (RFC 8396 3.2). A number is available if it is
- * in an open pool, has no records, and is below neither a held number or block
- * nor a delegation.
+ * Search for available numbers and blocks (RFC 8396 3.2). A number is available
+ * if it is in an open pool, has no records, and is below neither a held number
+ * or block nor a delegation. A block is available if all its numbers are.
  *
- * The search walks the existing names, so its cost depends on the names that
- * precede the results, not on the size of the pool.
+ * The search skips a held block or a full thousand in one step, so its cost
+ * depends on the names that precede the results, not on the size of the pool.
  *
  *	pool 12015   names  ...0001 ...0002 ...003* ...0040
- *	available, 11 digits:  ...0000, then ...0041, ...
+ *	available, 11 digits:  ...0000, ...0003 to ...0029, then ...0041, ...
  *
  * If the caller gives no number length, it is inferred from the numbers in or
  * near the pool. Any thread may call this.
@@ -27,9 +27,8 @@
 
 enum {
 	AVAILABLE_NUMBERS_MAX = 10000, /* numbers that one search returns */
-	AVAILABLE_POOLS_MAX = 1000,    /* open pools that one search covers */
-	AVAILABLE_SAMPLE_NAMES =
-	    1000, /* names sampled to infer the length */
+	AVAILABLE_PATTERN_MAX = 31,    /* characters */
+	AVAILABLE_SAMPLE_NAMES = 1000, /* names sampled to infer the length */
 };
 
 struct available_numbers_query {
@@ -37,28 +36,34 @@ struct available_numbers_query {
 	/* number length, 1 to 15; 0: infer it for each pool */
 	unsigned digits;
 	size_t count; /* numbers wanted, 1 to AVAILABLE_NUMBERS_MAX */
+	/* Find the prefixes of blocks of so many numbers: 10, 100, 1000 or
+	 * 10000. 0 or 1: find numbers. */
+	unsigned size;
+	/* Must match all digits of a result. '?' stands for a digit, '*' for
+	 * any digits. NULL: none. */
+	const char *pattern;
+	/* An OCN, or NULL. If the prefix is in a block of this carrier, find
+	 * the numbers there that have no records, whois data or PIN. */
+	const char *holder;
+	struct tn after;  /* `last` of the previous search, or empty */
+	size_t steps_max; /* a step takes about a microsecond; 0: no limit */
 };
 
 struct available_numbers {
 	struct tn *numbers; /* in the arena, in dialling order */
 	size_t n;
-	const struct tn *pools; /* or the prefix, if it is inside a pool */
-	size_t n_pools;         /* open ones that were searched */
-	/* The length inferred by sampling the only pool, or 0. Passing it to a
-	 * later search of that pool saves time. */
-	unsigned sampled_digits;
-	/* truncated: more than AVAILABLE_POOLS_MAX open pools begin with the
-	 * prefix */
-	bool is_cut;
+	/* Where the search stopped, because of `count` or `steps_max`. Empty:
+	 * it has covered the whole prefix. */
+	struct tn last;
 };
 
 /*
- * Find the lowest available numbers of each pool.
+ * Find the lowest available numbers or blocks.
  * @param arena holds *out.
  * @param work a scratch arena; it is reset.
  * @param reason out: the error text.
- * @return OK with at least one number; ERR_NOT_FOUND; ERR_BAD_VALUE if the
- * query is out of range; ERR_IO or ERR_CORRUPT if the view failed.
+ * @return OK with at least one result, or with out->last; ERR_NOT_FOUND;
+ * ERR_BAD_VALUE if the query is out of range; an error of the view.
  */
 MUST_CHECK enum status available_numbers_find(struct available_numbers *out,
     struct arena *arena, struct arena *work, const struct view *view,

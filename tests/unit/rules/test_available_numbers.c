@@ -28,14 +28,12 @@ tn(const char *text)
 	return out;
 }
 
-/* Search, and compare with the numbers as text: "120 121", or the reason. */
-static void
-expect(struct scene *scene, const char *prefix, unsigned digits, size_t count,
+/* Search, and compare with the numbers as text: "120 121", or the reason.
+ * @return where the search stopped. */
+static struct tn
+expect_of(struct scene *scene, struct available_numbers_query order,
     const char *want)
 {
-	const struct available_numbers_query order = {
-		.prefix = tn(prefix), .digits = digits, .count = count
-	};
 	struct available_numbers found = { .n = 0 };
 	struct reason reason = { "" };
 	struct arena arena;
@@ -47,7 +45,7 @@ expect(struct scene *scene, const char *prefix, unsigned digits, size_t count,
 	arena_init(&work);
 	enum status status = available_numbers_find(&found, &arena, &work,
 	    &scene->fake.view, &order, &reason);
-	assert_true((status == OK) == (found.n > 0));
+	assert_true((status == OK) == (found.n + tn_count(found.last) > 0));
 	for (size_t i = 0; i < found.n; i++) {
 		(void)tn_digits(number, found.numbers[i]);
 		snprintf(text + strlen(text), sizeof text - strlen(text),
@@ -58,6 +56,17 @@ expect(struct scene *scene, const char *prefix, unsigned digits, size_t count,
 	if (status != OK)
 		assert_int_equal(status, ERR_NOT_FOUND);
 	assert_string_equal(status == OK ? text : reason.text, want);
+	return found.last;
+}
+
+static void
+expect(struct scene *scene, const char *prefix, unsigned digits, size_t count,
+    const char *want)
+{
+	(void)expect_of(scene,
+	    (struct available_numbers_query){
+		.prefix = tn(prefix), .digits = digits, .count = count },
+	    want);
 }
 
 static void
@@ -283,6 +292,10 @@ available_numbers_find__out_of_range__refused(void **state)
 		{ .digits = 16, .count = 1 },
 		{ .digits = 1, .count = 1 },
 		{ .digits = 5, .count = 0 },
+		{ .digits = 5, .count = 1, .size = 50 },
+		{ .digits = 5, .count = 1, .size = 100000 },
+		{ .digits = 5, .count = 1, .pattern = "1x" },
+		{ .digits = 5, .count = 1, .pattern = "" },
 		{ .digits = 5, .count = AVAILABLE_NUMBERS_MAX + 1 },
 	};
 	struct scene *scene = *state;
@@ -321,35 +334,86 @@ available_numbers_find__view_fails__its_status(void **state)
 	arena_fini(&work);
 }
 
-/* More pools than are looked at: said, with and without numbers. */
+/* A search that runs out of steps goes on where it stopped, also in the next
+ * pool. */
 static void
-available_numbers_find__many_pools__truncated(void **state)
+available_numbers_find__steps_used_up__resumed(void **state)
 {
-	struct scene *scene = *state;
-	const struct available_numbers_query order = {
-		.prefix = tn("9"), .digits = 5, .count = AVAILABLE_NUMBERS_MAX
+	static const char *const pages[] = { "", "1380", "", "1390", "", "140",
+		"" };
+	struct available_numbers_query order = {
+		.prefix = tn("1"), .count = 9, .steps_max = 1, .pattern = "*0"
 	};
-	struct available_numbers found = { .n = 0 };
-	struct reason reason = { "" };
-	struct arena work;
-	char name[32];
 
-	arena_init(&work);
-	for (unsigned i = 0; i <= AVAILABLE_POOLS_MAX; i++) {
-		snprintf(name, sizeof name, "%u._pool", 90000 + i);
-		put(scene, name, "pool=open");
-		if (i + 2 <= AVAILABLE_POOLS_MAX)
-			continue;
-		assert_int_equal(available_numbers_find(&found, &scene->arena,
-				     &work, &scene->fake.view, &order, &reason),
-		    OK);
-		assert_int_equal(found.n, AVAILABLE_POOLS_MAX);
-		assert_true(found.is_cut == (i == AVAILABLE_POOLS_MAX));
-	}
-	arena_fini(&work);
-	expect(scene, "9", 4, 10,
-	    "no number is available in 1000 open pools at +9, "
-	    "and there are more: ask for a longer prefix");
+	put(*state, "12._pool", "digits=3");
+	put(*state, "0.2.1", "ocn=1510");
+	put(*state, "13._pool", "digits=4");
+	put(*state, "138._pool", "pool=open");
+	put(*state, "139._pool", "pool=open");
+	put(*state, "14._pool", "pool=open");
+	put(*state, "14._pool", "digits=3");
+	order.after = expect_of(*state, order, "");
+	for (size_t i = 0; i < 7; i++)
+		order.after = expect_of(*state, order, pages[i]);
+	(void)expect_of(*state, order,
+	    "no such number is available in the open pools at +1");
+}
+
+/* The search jumps from match to match, however large the pool is. */
+static void
+available_numbers_find__pattern__whole_prefix(void **state)
+{
+	struct available_numbers_query order = { .prefix = tn("12"),
+		.digits = 15,
+		.count = 2,
+		.steps_max = 1000,
+		.pattern = "*777777777777" };
+
+	put(*state, "*.1.2.1", "ocn=1510");
+	(void)expect_of(*state, order, "120777777777777 122777777777777");
+	order.digits = 5;
+	order.pattern = "?2*3*3?";
+	(void)expect_of(*state, order, "12330 12331");
+	order.pattern = "2*";
+	(void)expect_of(*state, order,
+	    "no such number is available in the open pools at +12");
+}
+
+/* A block is available if it is empty, and as small as its pool demands. */
+static void
+available_numbers_find__size__empty_blocks(void **state)
+{
+	struct available_numbers_query order = {
+		.prefix = tn("12"), .digits = 5, .count = 2, .size = 100
+	};
+
+	put(*state, "12._pool", "block=3");
+	put(*state, "9.9.0.2.1", "ocn=1510");
+	put(*state, "*.1.2.1", "location=Here");
+	put(*state, "*.5.2.2.1", "ocn=1510");
+	(void)expect_of(*state, order, "121 123");
+	order.size = 1000;
+	(void)expect_of(*state, order,
+	    "a carrier's block begins with at least 3 digits at +12: ask for "
+	    "a smaller size");
+}
+
+/* Only its holder finds numbers in a block: those without any values. */
+static void
+available_numbers_find__own_block__unused(void **state)
+{
+	struct available_numbers_query order = {
+		.prefix = tn("121"), .digits = 4, .count = 2, .holder = "1510"
+	};
+
+	put(*state, "*.1.2.1", "ocn=1510");
+	put(*state, "0.1.2.1", "cnam=USED");
+	put(*state, "2.1.2.1.w", "assignee=Jo");
+	(void)expect_of(*state, order, "1211 1213");
+	order.holder = "5678";
+	(void)expect_of(*state, order,
+	    "+121 is unavailable: it or an enclosing block is held, aging or "
+	    "delegated");
 }
 
 int
@@ -370,7 +434,10 @@ main(void)
 		TEST(available_numbers_find__pool_says_16_digits__ignored),
 		TEST(available_numbers_find__empty_pool__length_of_neighbors),
 		TEST(available_numbers_find__full__said),
-		TEST(available_numbers_find__many_pools__truncated),
+		TEST(available_numbers_find__steps_used_up__resumed),
+		TEST(available_numbers_find__pattern__whole_prefix),
+		TEST(available_numbers_find__size__empty_blocks),
+		TEST(available_numbers_find__own_block__unused),
 		TEST(available_numbers_find__15_digits__found),
 		TEST(available_numbers_find__out_of_range__refused),
 		TEST(available_numbers_find__view_fails__its_status),
