@@ -49,11 +49,18 @@ src_libapi_a_SOURCES = \
 	src/api/metrics.c \
 	src/api/metrics.def \
 	src/api/metrics.h \
+	src/api/number_changes.c \
+	src/api/number_lookup.c \
 	src/api/number_search.c \
 	src/api/number_search.h \
+	src/api/number_values.c \
+	src/api/numbers.h \
 	src/api/offer.c \
 	src/api/pin_list.c \
 	src/api/pin_list.h \
+	src/api/routes.c \
+	src/api/routes.def \
+	src/api/routes.h \
 	src/api/secrets_call.c \
 	src/api/secrets_call.h \
 	src/api/session.c \
@@ -61,3 +68,18 @@ src_libapi_a_SOURCES = \
 	src/api/socket_frame.h
 
 EXTRA_DIST += src/console
+
+noinst_LIBRARIES += src/libhttp.a
+src_libhttp_a_SOURCES = \
+	src/api/http/auth.c \
+	src/api/http/bulk.c \
+	src/api/http/call.c \
+	src/api/http/call.h \
+	src/api/http/connection.c \
+	src/api/http/control_socket.c \
+	src/api/http/dispatch.c \
+	src/api/http/internal.h \
+	src/api/http/resume.c \
+	src/api/http/server.c \
+	src/api/http/server.h \
+	src/api/http/submit.c

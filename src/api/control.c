@@ -200,7 +200,10 @@ start(struct control **out, const struct conf *conf, struct service *service,
 	control->call = session_call;
 	control->only_reads = only_reads;
 	control->exhaustion.listener = "the control socket";
-	control->path = only_reads ? conf->status : conf->control;
+	snprintf(control->path, sizeof control->path, "%s",
+	    only_reads ? conf->status : conf->control);
+	if (!only_reads)
+		control->path[strlen(control->path) - 1] = '~';
 	enum status status = open_listener(&control->listener, control->path,
 	    only_reads ? 0660 : 0600, reason);
 	if (status != OK) {

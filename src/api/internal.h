@@ -38,7 +38,7 @@ struct control {
 	void (*call)(struct session *session,
 	    const struct json_message *message);
 	int listener;
-	const char *path;
+	char path[CONF_PATH_MAX];
 	bool only_reads; /* it is the status socket */
 	struct fd_exhaustion exhaustion;
 	/* under the mutex: */

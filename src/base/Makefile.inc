@@ -32,6 +32,8 @@ noinst_LIBRARIES += src/libsys.a
 src_libsys_a_SOURCES = \
 	src/base/sys/clock.c \
 	src/base/sys/clock.h \
+	src/base/sys/duration.c \
+	src/base/sys/duration.h \
 	src/base/sys/fd_exhaustion.c \
 	src/base/sys/fd_exhaustion.h \
 	src/base/sys/file.c \
@@ -46,8 +48,8 @@ src_libsys_a_SOURCES = \
 	src/base/sys/memory.h \
 	src/base/sys/parallel_sync.c \
 	src/base/sys/parallel_sync.h \
-	src/base/sys/duration.c \
-	src/base/sys/duration.h \
+	src/base/sys/rfc3339.c \
+	src/base/sys/rfc3339.h \
 	src/base/sys/thread.c \
 	src/base/sys/thread.h \
 	src/base/sys/tls.c \

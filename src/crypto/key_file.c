@@ -16,8 +16,6 @@
 #include <sys/stat.h>
 
 enum {
-	BASE64_CAP = sodium_base64_ENCODED_LEN(KEY_SECRET_MAX,
-	    sodium_base64_VARIANT_ORIGINAL),
 	SECRET_MIN = 16, /* bytes of an operator-supplied secret */
 };
 
@@ -29,18 +27,24 @@ key_file_generate(struct key_file *key)
 	sec_random(key->secret, key->len);
 }
 
+char *
+key_secret_format(char out[KEY_BASE64_TEXT], const struct key_file *key)
+{
+	return sodium_bin2base64(out, KEY_BASE64_TEXT, key->secret, key->len,
+	    sodium_base64_VARIANT_ORIGINAL);
+}
+
 size_t
 key_file_format(char out[KEY_FILE_MAX], const struct key_file *key)
 {
-	char base64[BASE64_CAP];
+	char base64[KEY_BASE64_TEXT];
 	char name[NAME_TEXT_MAX];
 
 	require(key->len <= KEY_SECRET_MAX);
 	size_t name_len = strlen(dname_format(name, sizeof name, &key->name));
 	if (name_len > 1)
 		name_len--;
-	sodium_bin2base64(base64, sizeof base64, key->secret, key->len,
-	    sodium_base64_VARIANT_ORIGINAL);
+	key_secret_format(base64, key);
 	int n = snprintf(out, KEY_FILE_MAX,
 	    "key \"%.*s\" {\n"
 	    "\talgorithm %s;\n\tsecret \"%s\";\n};\n",

@@ -14,8 +14,9 @@
 #include <stdint.h>
 
 enum {
-	KEY_FILE_MAX = 1400, /* bytes of the text that we write, with NUL */
-	KEY_SECRET_MAX = 64, /* bytes of a secret */
+	KEY_FILE_MAX = 1400,  /* bytes of the text that we write, with NUL */
+	KEY_SECRET_MAX = 64,  /* bytes of a secret */
+	KEY_BASE64_TEXT = 89, /* the same in base64, with NUL */
 };
 
 /* The content of a key file. Wipe it after use. */
@@ -36,6 +37,9 @@ void key_file_generate(struct key_file *key);
  * @return length of the text.
  */
 size_t key_file_format(char out[KEY_FILE_MAX], const struct key_file *key);
+
+/* Format a secret in base64. @param out wipe it after use. @return out. */
+char *key_secret_format(char out[KEY_BASE64_TEXT], const struct key_file *key);
 
 /*
  * Parse "algorithm:base64", as in the argument of nsupdate -y without the name.

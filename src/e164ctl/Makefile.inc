@@ -71,6 +71,7 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/number_list.h \
 	src/e164ctl/number_view.c \
 	src/e164ctl/number_view.h \
+	src/e164ctl/options.c \
 	src/e164ctl/order.c \
 	src/e164ctl/order.h \
 	src/e164ctl/pin_file.c \
@@ -83,6 +84,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/remote_available.c \
 	src/e164ctl/remote_available.h \
 	src/e164ctl/remote_show.c \
+	src/e164ctl/rest.c \
+	src/e164ctl/rest.h \
 	src/e164ctl/row_batch.c \
 	src/e164ctl/row_batch.h \
 	src/e164ctl/show.c \
@@ -90,6 +93,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/show_at.h \
 	src/e164ctl/soa_probe.c \
 	src/e164ctl/soa_probe.h \
+	src/e164ctl/table.c \
+	src/e164ctl/table.h \
 	src/e164ctl/terminal.c \
 	src/e164ctl/terminal.h \
 	src/e164ctl/tool.c \

@@ -88,6 +88,7 @@ static void
 print_usage(const struct command *command)
 {
 	static const char *const before[] = {
+		[WAY_API] = "",
 		[WAY_CONFIG] = "--config FILE ",
 		[WAY_KEY] = "--server ADDRESS@PORT --key FILE [--tls HASH] ",
 		[WAY_EITHER] = "--config FILE ",

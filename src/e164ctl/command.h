@@ -12,6 +12,7 @@
 
 /* Options that a command needs before its name. */
 enum command_way {
+	WAY_API,    /* calls the API, by --config or by --server */
 	WAY_CONFIG, /* --config: runs on the registrar's machine */
 	WAY_KEY,    /* --server and --key: by DNS, from anywhere */
 	WAY_EITHER,

@@ -9,6 +9,7 @@
 #include "base/xalloc.h"
 #include "crypto/crypto.h"
 #include "crypto/tls.h"
+#include "e164ctl/rest.h"
 #include "net/net.h"
 
 #include <getopt.h>
@@ -24,23 +25,17 @@ struct globals {
 	const char *server;
 	const char *key;
 	const char *tls;
+	const struct tool *parsed;
 };
 
-/*
- * Run a command.
- *
- * @param where settings, or server and keys; the other members are set here.
- * @return the command's exit code; EXIT_REFUSED if its output could not be
- * written.
- */
+/* @return the command's exit code; EXIT_REFUSED if its output could not be
+ * written. */
 static int
 run_with(const struct tool *where, const struct command *command, int words,
     int argc, char **argv)
 {
 	struct tool tool = *where;
 
-	tool.verb = command->verb;
-	tool.arguments = command->arguments;
 	tool.argc = argc - words + 1;
 	tool.argv = argv + words - 1;
 
@@ -49,7 +44,9 @@ run_with(const struct tool *where, const struct command *command, int words,
 		return EXIT_REFUSED;
 	}
 	optind = 0; /* start again with the command's own options */
+	tool.rest = rest_create();
 	int code = command->run(&tool);
+	rest_destroy(tool.rest);
 	if (fflush(stdout) == 0 && ferror(stdout) == 0)
 		return code;
 	fputs("e164ctl: the output could not be written\n", stderr);
@@ -64,9 +61,11 @@ run_remote(const struct globals *globals, const struct command *command,
 	struct net_address server;
 	struct hash server_key;
 	struct reason reason = { "" };
-	const struct tool where = { .server = &server,
-		.key = globals->key,
-		.tls = globals->tls != NULL ? &server_key : NULL };
+	struct tool where = *globals->parsed;
+
+	where.server = &server;
+	where.key = globals->key;
+	where.tls = globals->tls != NULL ? &server_key : NULL;
 
 	if (command->way == WAY_CONFIG || command->way == WAY_NOTHING) {
 		fprintf(stderr,
@@ -83,9 +82,7 @@ run_remote(const struct globals *globals, const struct command *command,
 		    "the authority's key is authority.key in the state "
 		    "directory\n",
 		    command->verb);
-		if (command->run == run_reinstate)
-			fputs("to restore a backup, use 'backup restore'\n",
-			    stderr);
+
 		return EXIT_USAGE;
 	}
 	if (command->way == WAY_SERVER &&
@@ -118,19 +115,16 @@ run_remote(const struct globals *globals, const struct command *command,
 }
 
 static int
-run_command(const struct globals *globals, int argc, char **argv)
+run_command(const struct globals *globals, const struct command *command,
+    int words, int argc, char **argv)
 {
 	const char *config = globals->config;
-	struct tool where = { .conf = NULL };
-	int words = 0;
-	const struct command *command = command_find(argc, argv, &words);
+	struct tool where = *globals->parsed;
 
-	if (command == NULL)
-		return command_unknown(argc, argv);
-	if (command_asks_help(argc, argv)) {
-		command_explain(command);
-		return EXIT_DONE;
-	}
+	if (command->way == WAY_API && globals->server != NULL)
+		return run_with(&where, command, words, argc, argv);
+	if (command->way == WAY_API && globals->key != NULL)
+		return tool_usage(&where, "--key needs --server URL");
 	if (command->way == WAY_KEY || command->way == WAY_SERVER ||
 	    globals->server != NULL || globals->key != NULL ||
 	    globals->tls != NULL)
@@ -177,55 +171,53 @@ names_check(int argc, char **argv)
 int
 main(int argc, char **argv)
 {
-	enum { OPT_HELP = 256, OPT_VERSION };
-	static const struct option long_options[] = {
-		{ "config", required_argument, NULL, 'c' },
-		{ "server", required_argument, NULL, 's' },
-		{ "key", required_argument, NULL, 'k' },
-		{ "tls", required_argument, NULL, 't' },
-		{ "help", no_argument, NULL, OPT_HELP },
-		{ "version", no_argument, NULL, OPT_VERSION },
-		{ NULL, 0, NULL, 0 },
-	};
-	struct globals globals = { NULL };
-	int opt;
+	struct tool tool = { .conf = NULL };
+	int words = 0;
+	int n = 0;
 
 	if (!file_open_standard())
 		return EXIT_REFUSED;
-	/* '+': stop at the command; what follows are its own options */
-	while ((opt = getopt_long(argc, argv, "+c:s:k:t:", long_options,
-		    NULL)) != -1) {
-		switch (opt) {
-		case 'c':
-			globals.config = optarg;
-			break;
-		case 's':
-			globals.server = optarg;
-			break;
-		case 'k':
-			globals.key = optarg;
-			break;
-		case 't':
-			globals.tls = optarg;
-			break;
-		case OPT_HELP:
-			command_list(stdout);
-			return EXIT_DONE;
-		case OPT_VERSION:
-			puts(PACKAGE_STRING);
-			return EXIT_DONE;
-		default:
-			fputs("try 'e164ctl --help'\n", stderr);
-			return names_check(argc, argv) ?
-			    check_exit_code(EXIT_USAGE) :
-			    EXIT_USAGE;
+	/* `own` has the words without the common options */
+	char **own = xcalloc(2 * (size_t)argc, sizeof *own);
+	char **others = own + argc;
+	int n_others = 0;
+	for (int i = 1; i < argc; i++) {
+		if (tool_is_common_option(argv[i]) && i + 1 < argc) {
+			others[n_others++] = argv[i++];
+			others[n_others++] = argv[i];
+		} else {
+			own[n++] = argv[i];
 		}
 	}
-	if (optind == argc) {
-		command_list(stderr);
-		return EXIT_USAGE;
+	const struct command *command = command_find(n, own, &words);
+	int code = EXIT_DONE;
+	if (n == 0 || strcmp(own[0], "--help") == 0) {
+		command_list(n == 0 ? stderr : stdout);
+		code = n == 0 ? EXIT_USAGE : EXIT_DONE;
+	} else if (strcmp(own[0], "--version") == 0) {
+		puts(PACKAGE_STRING);
+	} else if (command == NULL) {
+		code = command_unknown(n, own);
+	} else if (command_asks_help(n, own)) {
+		command_explain(command);
+	} else {
+		tool.verb = command->verb;
+		tool.arguments = command->arguments;
+		for (int i = words; i < n; i++)
+			others[n_others++] = own[i];
+		const bool is_read = tool_parse(&tool, n_others, others);
+		const struct globals globals = { tool_value(&tool, "config"),
+			tool_value(&tool, "server"), tool_value(&tool, "key"),
+			tool_value(&tool, "tls"), &tool };
+		code = is_read ? run_command(&globals, command, words, n, own) :
+				 EXIT_USAGE;
 	}
-	bool is_check = strcmp(argv[optind], "check") == 0;
-	int code = run_command(&globals, argc - optind, argv + optind);
-	return is_check ? check_exit_code(code) : code;
+	free(tool.args);
+	free(tool.options);
+	free(own);
+	return names_check(argc, argv) &&
+		(command == NULL || command->run == run_check) &&
+		(code != EXIT_DONE) ?
+	    check_exit_code(code) :
+	    code;
 }

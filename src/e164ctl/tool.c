@@ -101,7 +101,10 @@ tool_connect(const struct tool *tool, struct client **out,
 			    tool->conf->status);
 		return status;
 	}
-	enum status status = client_connect(out, tool->conf->control, reason);
+	char path[CONF_PATH_MAX];
+	snprintf(path, sizeof path, "%s", tool->conf->control);
+	path[strlen(path) - 1] = '~';
+	enum status status = client_connect(out, path, reason);
 	if (status != OK || person == NULL)
 		return status;
 	status = name_person(*out, person, reason);

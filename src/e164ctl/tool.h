@@ -9,6 +9,7 @@
 #include "api/client.h"
 #include "base/reason.h"
 #include "base/status.h"
+#include "base/sys/rfc3339.h"
 #include "dns/name.h"
 #include "dns/tn.h"
 #include "model/scope.h"
@@ -31,6 +32,11 @@ enum exit_code {
 	EXIT_CRITICAL = 102,
 };
 
+struct tool_option {
+	char name[24];     /* without the dashes */
+	const char *value; /* "" for a flag */
+};
+
 /* A run of a command. */
 struct tool {
 	const struct conf *conf; /* NULL if the command needs none */
@@ -43,6 +49,11 @@ struct tool {
 	const char *arguments;  /* from commands.def */
 	int argc;               /* arguments after the verb, argv[0] the verb */
 	char **argv;
+	char **args; /* what is no option; NULL follows the last */
+	size_t n_args;
+	struct tool_option *options;
+	size_t n_options;
+	struct rest *rest; /* e164ctl/rest.h */
 };
 
 /* The functions of commands.def. */
@@ -50,6 +61,47 @@ struct tool {
 	int function(const struct tool *tool);
 #include "e164ctl/commands.def"
 #undef COMMAND
+
+/* --- options.c */
+
+/* Read the words other than the verb into args and options, which the caller
+ * frees. @return false after printing an error. */
+bool tool_parse(struct tool *tool, int argc, char **argv);
+
+/* Whether a word is an option that every command takes. Its value follows. */
+bool tool_is_common_option(const char *word);
+
+/* Add an option. @param len of name. @param value must outlive the tool. */
+void tool_set_option(struct tool *tool, const char *name, size_t len,
+    const char *value);
+
+/* Whether an option is given; its value, or NULL; one of its repeated values.
+ * @param name without the dashes. */
+bool tool_flag(const struct tool *tool, const char *name);
+const char *tool_value(const struct tool *tool, const char *name);
+const char *tool_value_at(const struct tool *tool, const char *name,
+    size_t index);
+
+/* Check the number of arguments. @param what for the error: "a number".
+ * @return false after printing an error. */
+bool tool_expect(const struct tool *tool, size_t min, size_t max,
+    const char *what);
+
+/* Read an option's integer. @param out unchanged if the option is not given.
+ * @return false after printing an error. */
+bool tool_integer(const struct tool *tool, const char *name, uint64_t *out,
+    uint64_t min, uint64_t max);
+
+/* Whether a duration means "so long ago" or "so long from now". */
+enum tool_tense { TOOL_PAST, TOOL_FUTURE };
+
+/* Read an option's time: RFC 3339, a date, or a duration such as 1h.
+ * @param out for the API; "" if the option is not given.
+ * @return false after printing an error. */
+bool tool_time(const struct tool *tool, const char *name, enum tool_tense tense,
+    char out[RFC3339_TEXT]);
+
+/* --- tool.c */
 
 /* Print "e164ctl: VERB: ..." with printf's arguments, and how to get help.
  * @return EXIT_USAGE. */

@@ -5,43 +5,19 @@ src_libe164d_a_SOURCES = \
 	src/e164d/deferred.h \
 	src/e164d/hooks.c \
 	src/e164d/hooks.h \
-	src/e164d/http_auth.c \
-	src/e164d/http_call.c \
-	src/e164d/http_changes.c \
-	src/e164d/http_connection.c \
-	src/e164d/http_dispatch.c \
-	src/e164d/http_internal.h \
-	src/e164d/http_lookup.c \
-	src/e164d/http_routes.def \
-	src/e164d/http_server.c \
-	src/e164d/http_server.h \
-	src/e164d/http_submit.c \
-	src/e164d/http_values.c \
 	src/e164d/internal.h \
-	src/e164d/ocn_quota.c \
-	src/e164d/ocn_quota.h \
 	src/e164d/periodic_jobs.c \
 	src/e164d/periodic_jobs.h \
-	src/e164d/pin_worker.c \
-	src/e164d/pin_worker.h \
 	src/e164d/query_thread.c \
 	src/e164d/query_thread.h \
 	src/e164d/rate_limit.c \
 	src/e164d/rate_limit.h \
 	src/e164d/server.c \
 	src/e164d/server.h \
-	src/e164d/subscriber_queue.c \
-	src/e164d/subscriber_queue.h \
-	src/e164d/subscriber_worker.c \
-	src/e164d/subscriber_worker.h \
 	src/e164d/tls_port.c \
 	src/e164d/tls_port.h \
 	src/e164d/update_handler.c \
 	src/e164d/update_handler.h \
-	src/e164d/update_reader.c \
-	src/e164d/update_reader.h \
-	src/e164d/update_report.c \
-	src/e164d/update_report.h \
 	src/e164d/whois_handler.c \
 	src/e164d/whois_handler.h \
 	src/e164d/xfr_handler.c \

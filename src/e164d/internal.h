@@ -8,12 +8,12 @@
 #include "api/control.h"
 #include "base/sys/thread.h"
 #include "base/sys/work_queue.h"
-#include "e164d/http_server.h"
-#include "e164d/pin_worker.h"
+#include "api/http/server.h"
+#include "replica/intake/pin_worker.h"
 #include "e164d/rate_limit.h"
-#include "e164d/subscriber_worker.h"
+#include "replica/intake/subscriber_worker.h"
 #include "e164d/update_handler.h"
-#include "e164d/update_reader.h"
+#include "replica/intake/update_reader.h"
 #include "e164d/whois_handler.h"
 #include "e164d/xfr_handler.h"
 #include "nameserver/dnssec_proof.h"
@@ -55,6 +55,7 @@ struct server {
 	struct service service;
 	struct control *control;
 	struct control *status_socket;
+	struct http_server *socket;
 	struct http_server *http; /* NULL without listen.http */
 	struct query_env query_env;
 	struct update_env update_env;

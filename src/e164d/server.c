@@ -5,6 +5,7 @@
 #include "e164d/server.h"
 
 #include "api/control.h"
+#include "api/routes.h"
 #include "base/sys/clock.h"
 #include "base/sys/log.h"
 #include "base/xalloc.h"
@@ -252,11 +253,15 @@ start_all(struct server *server, const char *config, struct reason *reason)
 		.arg = server,
 	};
 	reload_init(&server->service.reload, &reload);
+	const struct http_env env = { api_routes, &server->service,
+		server->pins, server->subscribers };
 	if (status == OK && server->conf->n_http > 0)
-		status = http_server_start(&server->http, server->conf,
-		    &server->service, server->pins, reason);
+		status = http_server_start(&server->http, &env, reason);
 	if (status == OK)
 		start_periodic_jobs(server);
+	if (status == OK)
+		status = http_server_start_socket(&server->socket, &env,
+		    reason);
 	if (status == OK)
 		status = control_start(&server->control, server->conf,
 		    &server->service, reason);
@@ -273,6 +278,7 @@ stop_all(struct server *server)
 		control_stop(server->status_socket);
 	if (server->control != NULL)
 		control_stop(server->control); /* first: it uses all others */
+	http_server_stop(server->socket);
 	http_server_stop(server->http);
 	notifier_mute(server->service.notifier);
 	work_queue_destroy(server->key_use_queue);
@@ -350,6 +356,8 @@ wait_for_signal(struct server *server)
 		{ .fd = control_listener(server->status_socket),
 		    .events = POLLIN },
 		{ .fd = server->signals, .events = POLLIN },
+		{ .fd = http_server_listener(server->socket),
+		    .events = POLLIN },
 	};
 	struct signalfd_siginfo info;
 
@@ -357,6 +365,8 @@ wait_for_signal(struct server *server)
 		log_flush();
 		if (poll(fds, sizeof fds / sizeof fds[0], TICK_MS) <= 0)
 			continue;
+		if (fds[3].revents != 0)
+			http_server_accept(server->socket);
 		if (fds[0].revents != 0)
 			control_accept(server->control);
 		if (fds[1].revents != 0)

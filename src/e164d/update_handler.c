@@ -30,11 +30,11 @@
 #include "crypto/crypto.h"
 #include "dns/message.h"
 #include "e164d/deferred.h"
-#include "e164d/ocn_quota.h"
-#include "e164d/pin_worker.h"
-#include "e164d/subscriber_worker.h"
-#include "e164d/update_reader.h"
-#include "e164d/update_report.h"
+#include "replica/intake/ocn_quota.h"
+#include "replica/intake/pin_worker.h"
+#include "replica/intake/subscriber_worker.h"
+#include "replica/intake/update_reader.h"
+#include "replica/intake/update_report.h"
 #include "nameserver/update.h"
 
 #include <stdlib.h>

@@ -6,9 +6,9 @@
  *
  *	query thread                                   engine thread
  *	update_handler_accept: parse, TSIG, quota,
- *	    read (e164d/update_reader.h),
+ *	    read (replica/intake/update_reader.h),
  *	    net_defer, submit ---------------------->  validate, commit slot
- *	              '--> e164d/pin_worker.h --^
+ *	              '--> replica/intake/pin_worker.h --^
  *	resume (e164d/deferred.h) <-- net_post --------  done
  *	    reply, sign, net_reply
  */
@@ -28,7 +28,7 @@
 enum {
 	UPDATE_TIMEOUT_MS = 1500, /* then SERVFAIL: clients give up after 2 s */
 	/* capacity of one query thread for undecided requests, divided among
-	 * the OCNs (e164d/ocn_quota.h) */
+	 * the OCNs (replica/intake/ocn_quota.h) */
 	UPDATE_MESSAGES_MAX = NET_TICKETS_MAX,
 	UPDATE_BYTES_MAX = 64 * 1024 * 1024,
 	/* how many of them may have PINs; more cannot be checked in time */

@@ -9,7 +9,7 @@
 #include "base/xalloc.h"
 #include "crypto/crypto.h"
 #include "e164d/deferred.h"
-#include "e164d/ocn_quota.h"
+#include "replica/intake/ocn_quota.h"
 #include "nameserver/history.h"
 #include "nameserver/whois.h"
 

@@ -13,7 +13,7 @@
 #include "base/xalloc.h"
 #include "dns/message.h"
 #include "e164d/deferred.h"
-#include "e164d/ocn_quota.h"
+#include "replica/intake/ocn_quota.h"
 #include "nameserver/query_tsig.h"
 #include "net/tcp.h"
 

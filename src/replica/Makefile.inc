@@ -95,3 +95,18 @@ src_libservice_a_SOURCES = \
 	src/replica/service/utilization.def \
 	src/replica/service/utilization.h \
 	src/replica/service/xfr.def
+
+noinst_LIBRARIES += src/libintake.a
+src_libintake_a_SOURCES = \
+	src/replica/intake/ocn_quota.c \
+	src/replica/intake/ocn_quota.h \
+	src/replica/intake/pin_worker.c \
+	src/replica/intake/pin_worker.h \
+	src/replica/intake/subscriber_queue.c \
+	src/replica/intake/subscriber_queue.h \
+	src/replica/intake/subscriber_worker.c \
+	src/replica/intake/subscriber_worker.h \
+	src/replica/intake/update_reader.c \
+	src/replica/intake/update_reader.h \
+	src/replica/intake/update_report.c \
+	src/replica/intake/update_report.h

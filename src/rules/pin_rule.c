@@ -34,9 +34,9 @@ private_name(struct write_set_name **out, struct validation *validation,
 
 /*
  * Refuse the request as stale if its PIN must be checked again. The PIN worker
- * checked it earlier (e164d/pin_worker.h), and that result is out of date if
- * the number's PIN has changed since, or if the worker skipped the check for a
- * backoff that has now ended.
+ * checked it earlier (replica/intake/pin_worker.h), and that result is out of
+ * date if the number's PIN has changed since, or if the worker skipped the
+ * check for a backoff that has now ended.
  */
 static enum status
 check_stale(struct validation *validation, const struct pin_result *result)

@@ -283,6 +283,8 @@ class Registrar:
         self.log = os.path.join(self.directory, "log")
         self.port = free_port()
         self.address = (LOOPBACK, self.port)
+        self.http_port = free_port()
+        self.url = f"http://{LOOPBACK}:{self.http_port}"
         self.child = None
         self.write_config(extra)
 
@@ -292,12 +294,19 @@ class Registrar:
                       f"state: {self.state}\n"
                       f"listen:\n"
                       f"  dns: [{LOOPBACK}@{self.port}]\n"
+                      f"  http: [{LOOPBACK}@{self.http_port}]\n"
                       f"  control: {self.directory}/control.sock\n"
                       f"{with_defaults(extra)}")
 
     def ctl(self, *words, expect=0, timeout=PATIENCE, **kwargs):
         """e164ctl --config ... words; the finished process."""
         return run([program("e164ctl"), "--config", self.config,
+                    *map(str, words)], timeout, expect, **kwargs)
+
+    def remote(self, key_file, *words, expect=0, timeout=PATIENCE, **kwargs):
+        """e164ctl --server ... --key key_file words; None: without a key."""
+        key = ["--key", key_file] if key_file else []
+        return run([program("e164ctl"), "--server", self.url, *key,
                     *map(str, words)], timeout, expect, **kwargs)
 
     def init(self, *words, expect=0):

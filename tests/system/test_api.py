@@ -11,9 +11,7 @@ import socket
 import threading
 import unittest
 
-import jsonschema
-import yaml
-
+import api
 import bed
 import update_bed
 
@@ -25,50 +23,18 @@ def source(path):
         return text.read()
 
 
-def closed(node):
-    """The same schemas, except that members which they do not name fail."""
-    if not isinstance(node, dict):
-        return node
-    made = {name: closed(value) for name, value in node.items()}
-    if node.get("type") == "object":
-        made["additionalProperties"] = False
-    return made
-
-
-CONTRACT = closed(yaml.safe_load(source("doc/openapi.yaml")))
-
-
-def validate(method, path, status, kind, body):
-    responses = {"default": {"$ref": "Problem"}}
-    for template, item in CONTRACT["paths"].items():
-        if method.lower() in item and re.fullmatch(
-                template.replace("{number}", "[^/]+"), path.split("?")[0]):
-            responses = item[method.lower()]["responses"]
-    response = responses["default" if status >= 400 else str(status)]
-    if "$ref" in response:
-        name = response["$ref"].split("/")[-1]
-        response = CONTRACT["components"]["responses"][name]
-    if "content" in response or body is not None:
-        jsonschema.Draft202012Validator({
-            **response["content"][kind]["schema"],
-            "components": CONTRACT["components"]}).validate(body)
-
-
 class Api(bed.Registrar):
     """A registrar with listen.http, an open pool and two carriers."""
 
     def __init__(self):
-        self.http = bed.free_port()
         super().__init__()
+        self.http = self.http_port
         self.init()
         self.start()
         self.hurry_hasher()
         self.ctl("pool", "open", "+1201", "--digits", 11)
         self.first = self.add_key("api.1510", "1510")
         self.second = self.add_key("api.5678", "5678")
-
-    def write_config(self, extra=""):
-        super().write_config(f"  http: [{bed.LOOPBACK}@{self.http}]\n{extra}")
 
     def add_key(self, name, ocn, *words):
         key = update_bed.Key(self.ctl("key", "add", name, "--role", "carrier",
@@ -77,23 +43,7 @@ class Api(bed.Registrar):
 
     def call_once(self, method, path, key=None, body=None, headers=None):
         """(status, JSON)"""
-        fields = {"Content-Type": "application/json", **(headers or {})}
-        if key:
-            fields["Authorization"] = \
-                "Basic " + base64.b64encode(key.encode()).decode()
-        if isinstance(body, dict):
-            body = json.dumps(body)
-        own = http.client.HTTPConnection(bed.LOOPBACK, self.http,
-                                         timeout=bed.PATIENCE)
-        try:
-            own.request(method, path, body, fields)
-            answer = own.getresponse()
-            got = json.loads(answer.read() or "null")
-        finally:
-            own.close()
-        validate(method, path, answer.status,
-                 answer.getheader("Content-Type"), got)
-        return answer.status, got
+        return api.Client(self, key).call_once(method, path, body, headers)[:2]
 
     def call(self, *args, **kwargs):
         """Again after 503: on a busy machine the check of a PIN has to wait."""
@@ -143,8 +93,8 @@ class Calls(unittest.TestCase):
     def test_code_and_contract_have_the_same_routes(self):
         self.assertEqual(
             set(re.findall(r'^ROUTE\("(\w+)", "([^"]+)"',
-                           source("src/e164d/http_routes.def"), re.M)),
-            {(method.upper(), path) for path, item in CONTRACT["paths"].items()
+                           source("src/api/routes.def"), re.M)),
+            {(method.upper(), path) for path, item in api.contract()["paths"].items()
              for method in item if method != "parameters"})
 
     def test_the_tutorial_prints_what_it_says(self):
@@ -345,7 +295,7 @@ class Calls(unittest.TestCase):
                      b"\0x: y\r\n", b": y\r\n", b"Content-Length: 99999\r\n\r\n"):
             with self.subTest(form):
                 self.assertIn(self.api.raw(head + form + hidden),
-                              ([400], [413], []))
+                              ([400], [401], [413], []))
 
     def begin(self, data):
         """A connection that has sent a part of a request."""

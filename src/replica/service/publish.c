@@ -91,6 +91,12 @@ publish_mode(struct publish *publish, enum publish_mode mode)
 	atomic_store(&publish->is_shut, mode == PUBLISH_SHUT);
 }
 
+bool
+publish_is_open(struct publish *publish)
+{
+	return !atomic_load(&publish->is_shut);
+}
+
 uint64_t
 publish_oldest(struct publish *publish)
 {

@@ -45,6 +45,9 @@ void publish_set(struct publish *publish, const struct image_version *version,
 enum publish_mode { PUBLISH_OPEN, PUBLISH_SHUT };
 void publish_mode(struct publish *publish, enum publish_mode mode);
 
+/* Whether the mode is PUBLISH_OPEN. Any thread may call it. */
+bool publish_is_open(struct publish *publish);
+
 /* Slot of the oldest version that may still be in use. Only the engine thread
  * calls this. */
 uint64_t publish_oldest(struct publish *publish);

@@ -8,7 +8,7 @@
 #include "crypto/crypto.h"
 #include "e164d/deferred.h"
 #include "e164d/update_handler.h"
-#include "e164d/update_reader.h"
+#include "replica/intake/update_reader.h"
 #include "base/sys/clock.h"
 #include "unit/packet.h"
 

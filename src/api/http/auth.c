@@ -1,0 +1,199 @@
+/*
+ * Identifies the caller by HTTP Basic (RFC 7617), with the name and secret of a
+ * TSIG key. Callers without a key are subject to allow-query.
+ */
+#include "api/http/internal.h"
+
+#include "base/sys/clock.h"
+#include "crypto/crypto.h"
+#include "crypto/key_file.h"
+#include "replica/intake/update_report.h"
+
+#include <stdio.h>
+#include <string.h>
+
+/* The keyring holds no secrets, so compute a MAC with both and compare. */
+static bool
+has_secret(const struct tsig_key *key, const char *base64)
+{
+	const struct mac_ops *ops = &mac_ops_openssl;
+	const struct blob probe = blob_of_text("e164d");
+	uint8_t ours[MAC_MAX];
+	uint8_t theirs[MAC_MAX];
+	char text[KEY_FILE_MAX];
+	struct key_file file;
+
+	const size_t len = (size_t)snprintf(text, sizeof text, "%s:%s",
+	    mac_name(key->algorithm), base64);
+	bool is_right = len < sizeof text &&
+	    key_secret_parse(&file, text, len) == OK;
+	if (is_right) {
+		struct mac_key *shown = ops->prepare(key->algorithm,
+		    file.secret, file.len);
+		const size_t n = ops->compute(shown, theirs, &probe, 1);
+		(void)ops->compute(key->mac, ours, &probe, 1);
+		is_right = ops->equal(ours, theirs, n);
+		ops->release(shown);
+	}
+	sec_wipe(text, sizeof text);
+	sec_wipe(&file, sizeof file);
+	return is_right;
+}
+
+/* Refuse wrong credentials. A name that is no key's is not logged: it may be a
+ * secret in the wrong place. */
+static bool
+refuse_key(struct http_call *call, const struct keyring_key *key)
+{
+	static const char text[] =
+	    "the key is unknown, revoked or expired, or the secret is wrong";
+	char client[NET_ADDRESS_TEXT];
+
+	update_log_refusal(LOG_UPDATE_UNVERIFIED,
+	    key == NULL ? NULL : &key->tsig.name,
+	    net_address_format(client, sizeof client, &call->client),
+	    ERROR_CODE_BAD_SIGNATURE, text);
+	return http_refuse(call, 401, ERROR_CODE_BAD_SIGNATURE, NULL, "%s",
+	    text);
+}
+
+static bool
+check_key(struct http_call *call, const char *user, const char *secret)
+{
+	const struct keyring *keyring = publish_keyring(call->exchange->server
+							    ->reader);
+	const uint64_t now_ms = clock_wall_ms();
+	const struct keyring_key *key = NULL;
+	struct dname name;
+
+	if (dname_parse(&name, user, strlen(user), NULL) == OK)
+		key = keyring_find(keyring, &name);
+	if (key == NULL || !has_secret(&key->tsig, secret) ||
+	    (key->until_s != 0 && now_ms / 1000 >= key->until_s))
+		return refuse_key(call, key);
+	call->caller = CALLER_KEY;
+	keyring_actor(&call->actor, key);
+	call->only_reads = key->only_reads;
+	key_use_note(call->service->key_use, &key->tsig.name, now_ms);
+	return true;
+}
+
+static bool
+authenticate(struct http_call *call)
+{
+	char *secret = NULL;
+
+	if (http_header(call, "Authorization") == NULL &&
+	    MHD_lookup_connection_value(call->exchange->mhd, MHD_COOKIE_KIND,
+		"e164") == NULL)
+		return true;
+	char *user = MHD_basic_auth_get_username_password(call->exchange->mhd,
+	    &secret);
+	const bool is_serving = http_version_acquire(call) != NULL;
+	if (user == NULL || secret == NULL)
+		http_refuse(call, 401, ERROR_CODE_BAD_SIGNATURE, NULL,
+		    "expected HTTP Basic with a key's name and secret; tokens "
+		    "and cookies are not supported");
+	else if (!is_serving)
+		http_refuse_no_zone(call);
+	else
+		(void)check_key(call, user, secret);
+	http_version_release(call);
+	if (secret != NULL)
+		sec_wipe(secret, strlen(secret));
+	MHD_free(secret);
+	MHD_free(user);
+	return call->exchange->response == NULL;
+}
+
+static bool
+check_allow_query(struct http_call *call)
+{
+	struct http_server *server = call->exchange->server;
+	const struct net_address *client = &call->client;
+	const struct network host = network_of(client,
+	    client->storage.ss_family == AF_INET ? 32 : 128);
+
+	pthread_mutex_lock(&server->mutex);
+	const bool is_allowed = !server->allow_query.is_set ||
+	    network_acl_has(&server->allow_query,
+		(struct blob){ host.bytes, host.len });
+	pthread_mutex_unlock(&server->mutex);
+	return is_allowed ||
+	    http_refuse(call, 401, ERROR_CODE_NOT_AUTHORISED, NULL,
+		"allow-query does not list this address: use a key");
+}
+
+/* Only root and the user of e164d can connect. They could write any name into
+ * the journal themselves, so the name of the person behind sudo is believed. */
+static void
+identify_operator(struct http_call *call)
+{
+	const char *person = http_header(call, "E164-Person");
+
+	call->caller = CALLER_OPERATOR;
+	call->is_local = call->is_private = true;
+	call->actor = (struct actor){ .role = ROLE_AUTHORITY,
+		.uid = control_socket_uid(call->exchange->connection->fd) };
+	actor_set_local_user(&call->actor, person != NULL ? person : "",
+	    call->service->conf->registrar);
+}
+
+static bool
+refuse_and_log(struct http_call *call, unsigned status,
+    enum error_code error_code, const char *text)
+{
+	http_log_refusal(call, error_code, text);
+	return http_refuse(call, status, error_code, NULL, "%s", text);
+}
+
+/* @return why a caller with credentials lacks a right; NULL: it has it. */
+static const char *
+find_objection(const struct http_call *call, enum http_right right)
+{
+	if (right == HTTP_OPERATOR)
+		return "only the operator may do this: run e164ctl on the "
+		       "registrar's machine, without --server";
+	if ((right == HTTP_WRITER || right == HTTP_AUTHORITY) &&
+	    call->only_reads)
+		return "this key may only read";
+	if (right >= HTTP_MONITOR && call->actor.role != ROLE_AUTHORITY &&
+	    !(right == HTTP_MONITOR && call->is_local))
+		return right == HTTP_AUTHORITY ?
+		    "this needs a key of the authority" :
+		    "this needs a key of the authority or of a reader";
+	return NULL;
+}
+
+bool
+http_authorize(struct http_call *call)
+{
+	const enum http_right right = call->exchange->route->right;
+
+	if (call->exchange->server->listener >= 0) {
+		identify_operator(call);
+		return true;
+	}
+	call->is_private = net_address_is_loopback(&call->client);
+	call->is_local = call->is_private &&
+	    http_header(call, "X-Forwarded-For") == NULL;
+	if (right == HTTP_ANYBODY)
+		return true;
+	if (!authenticate(call))
+		return false;
+	if (call->caller == CALLER_ANONYMOUS) {
+		if (right == HTTP_PUBLIC)
+			return check_allow_query(call);
+		return (right == HTTP_MONITOR && call->is_local) ||
+		    http_refuse(call, 401, ERROR_CODE_NOT_AUTHORISED, NULL,
+			"this needs a key: send its name and secret by HTTP "
+			"Basic");
+	}
+	const char *objection = find_objection(call, right);
+	if (objection != NULL)
+		return refuse_and_log(call, 403, ERROR_CODE_NOT_AUTHORISED,
+		    objection);
+	return http_connection_hold(call->exchange) ||
+	    refuse_and_log(call, 429, ERROR_CODE_BUSY,
+		"too many calls at the same time: try again");
+}

@@ -1,0 +1,552 @@
+/*
+ * What every route does with its call: read the request, and set the answer.
+ */
+#include "api/http/internal.h"
+
+#include "base/check.h"
+#include "base/sys/duration.h"
+#include "base/sys/rfc3339.h"
+#include "base/xalloc.h"
+#include "crypto/crypto.h"
+#include "replica/intake/ocn_quota.h"
+#include "replica/intake/update_report.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	DETAIL_MAX = 1024, /* bytes */
+	LIMIT_DEFAULT = 100,
+	LIMIT_MAX = 1000,
+};
+
+/* --- the life of a call */
+
+struct http_exchange *
+http_exchange_create(struct http_server *server, struct MHD_Connection *mhd)
+{
+	struct http_exchange *exchange = xcalloc(1, sizeof *exchange);
+	struct http_call *call = &exchange->call;
+	const union MHD_ConnectionInfo *info = MHD_get_connection_info(mhd,
+	    MHD_CONNECTION_INFO_SOCKET_CONTEXT);
+
+	server->n_calls++;
+	exchange->server = server;
+	exchange->mhd = mhd;
+	exchange->connection = info->socket_context;
+	exchange->n_references = 1;
+	pthread_mutex_init(&exchange->mutex, NULL);
+	duration_cond_init(&exchange->changed);
+	call->exchange = exchange;
+	call->service = server->env.service;
+	call->client = exchange->connection->client;
+	arena_init(&call->arena);
+	(void)http_version_acquire(call); /* for the slot */
+	http_version_release(call);
+	return exchange;
+}
+
+/* Transfer keys have no OCN. They share the quota for callers without one; only
+ * the authority has no quota. */
+const struct actor *
+http_payer(const struct http_call *call)
+{
+	static const struct actor nobody = { .role = ROLE_NONE };
+
+	return call->actor.role == ROLE_TRANSFER ? &nobody : &call->actor;
+}
+
+void
+http_change_destroy(struct http_change *change)
+{
+	if (change == NULL)
+		return;
+	/* leave no PIN in the records, which are our own copies */
+	for (size_t s = SECTION_PREREQ; s <= SECTION_UPDATE; s++) {
+		for (size_t i = 0; i < change->sections[s].n; i++) {
+			const struct blob rdata =
+			    change->sections[s].rrs[i].rdata;
+			if (rdata.len > 0)
+				sec_wipe((void *)(uintptr_t)rdata.data,
+				    rdata.len);
+		}
+		free(change->sections[s].rrs);
+	}
+	arena_fini(&change->submission.arena);
+	json_decref(change->result);
+	free(change);
+}
+
+void
+http_exchange_release(struct http_exchange *exchange)
+{
+	struct http_server *server = exchange->server;
+	struct http_call *call = &exchange->call;
+
+	if (--exchange->n_references > 0)
+		return;
+	if (exchange->has_quota || exchange->is_bulk) {
+		pthread_mutex_lock(&server->mutex);
+		if (exchange->has_quota)
+			ocn_quotas_release(server->quotas, http_payer(call), 1);
+		if (exchange->is_bulk)
+			LIST_REMOVE(exchange, bulk_entry);
+		pthread_mutex_unlock(&server->mutex);
+	}
+	http_change_destroy(call->change);
+	if (exchange->response != NULL)
+		MHD_destroy_response(exchange->response);
+	if (exchange->text.start != NULL)
+		sec_wipe(exchange->text.start, writer_len(&exchange->text));
+	if (exchange->spool != NULL)
+		(void)fclose(exchange->spool);
+	if (call->upload != NULL)
+		(void)fclose(call->upload);
+	free(exchange->stream.bytes);
+	json_decref(exchange->parameters);
+	json_decref(call->body);
+	arena_fini(&call->arena);
+	pthread_cond_destroy(&exchange->changed);
+	pthread_mutex_destroy(&exchange->mutex);
+	free(exchange);
+	server->n_calls--;
+}
+
+bool
+http_is_cancelled(const struct http_call *call)
+{
+	return call->exchange->is_gone || call->exchange->server->is_stopping;
+}
+
+const struct image_version *
+http_version_acquire(struct http_call *call)
+{
+	struct http_exchange *exchange = call->exchange;
+	struct publish *publish = call->service->publish;
+	const struct image_version *version = NULL;
+
+	if (!exchange->is_away) {
+		publish_wake(exchange->server->reader);
+		version = publish_acquire(exchange->server->reader);
+	} else if (call->caller == CALLER_OPERATOR ||
+	    publish_is_open(publish)) {
+		require(exchange->version == NULL);
+		version = exchange->version = publish_acquire_shared(publish);
+	}
+	if (version != NULL)
+		call->slot = image_slot(version);
+	return version;
+}
+
+void
+http_version_release(struct http_call *call)
+{
+	struct http_exchange *exchange = call->exchange;
+
+	if (!exchange->is_away) {
+		publish_release(exchange->server->reader);
+		publish_sleep(exchange->server->reader);
+	} else if (exchange->version != NULL) {
+		publish_release_shared(call->service->publish,
+		    exchange->version);
+		exchange->version = NULL;
+	}
+}
+
+/* --- the request */
+
+const char *
+http_header(const struct http_call *call, const char *name)
+{
+	require(call->exchange->stream.bytes == NULL);
+	return MHD_lookup_connection_value(call->exchange->mhd, MHD_HEADER_KIND,
+	    name);
+}
+
+bool
+http_accepts(const struct http_call *call, const char *type)
+{
+	const char *accept = http_header(call, "Accept");
+
+	return accept != NULL && strcasestr(accept, type) != NULL;
+}
+
+const char *
+http_parameter(const struct http_call *call, const char *name)
+{
+	return json_string_value(json_object_get(call->exchange->parameters,
+	    name));
+}
+
+/* @return the index of a word in a list, or -1. */
+static int
+list_find(const char *list, const char *word)
+{
+	const size_t word_len = strlen(word);
+
+	for (int i = 0; *list != '\0'; i++) {
+		const size_t len = strcspn(list, " ");
+		if (len == word_len && memcmp(list, word, len) == 0)
+			return i;
+		list += len + (list[len] == ' ');
+	}
+	return -1;
+}
+
+bool
+http_list_has(const char *list, const char *word)
+{
+	return list_find(list, word) >= 0;
+}
+
+bool
+http_parameter_word(struct http_call *call, const char *name, unsigned *out,
+    const char *words)
+{
+	const char *text = http_parameter(call, name);
+
+	if (text == NULL)
+		return true;
+	if (!http_list_has(words, text))
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "%s: expected one of: %s", name, words);
+	*out = (unsigned)list_find(words, text);
+	return true;
+}
+
+bool
+http_parameter_flag(struct http_call *call, const char *name, bool *out)
+{
+	unsigned index = *out;
+	const bool is_read = http_parameter_word(call, name, &index,
+	    "false true");
+
+	*out = index == 1;
+	return is_read;
+}
+
+bool
+http_parameter_integer(struct http_call *call, const char *name, uint64_t *out,
+    uint64_t min, uint64_t max)
+{
+	const char *text = http_parameter(call, name);
+
+	if (text == NULL)
+		return true;
+	const size_t len = strspn(text, "0123456789");
+	const uint64_t value = strtoull(text, NULL, 10);
+	if (len == 0 || len > 19 || text[len] != '\0' || value < min ||
+	    value > max)
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "%s: expected an integer from %" PRIu64 " to %" PRIu64,
+		    name, min, max);
+	*out = value;
+	return true;
+}
+
+bool
+http_parameter_limit(struct http_call *call, size_t *out)
+{
+	uint64_t limit = LIMIT_DEFAULT;
+	const bool is_read = http_parameter_integer(call, "limit", &limit, 1,
+	    LIMIT_MAX);
+
+	*out = (size_t)limit;
+	return is_read;
+}
+
+bool
+http_parameter_time(struct http_call *call, const char *name, uint64_t *out)
+{
+	const char *text = http_parameter(call, name);
+
+	return text == NULL || rfc3339_parse(out, text) ||
+	    http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		"%s: expected a time such as 2026-03-03T09:15:00Z, or a date",
+		name);
+}
+
+bool
+http_parameter_prefix(struct http_call *call, const char *name, struct tn *out)
+{
+	const char *text = http_parameter(call, name);
+
+	if (text == NULL)
+		return true;
+	size_t len = strlen(text);
+	len -= len > 0 && text[len - 1] == '*';
+	return tn_parse(out, text, len, NULL) == OK ||
+	    http_refuse(call, 400, ERROR_CODE_NOT_A_NUMBER, NULL,
+		"%s: expected 1 to 15 digits, such as +1201", name);
+}
+
+bool
+http_check_members(struct http_call *call, json_t *object, const char *field,
+    const char *known)
+{
+	if (!json_is_object(object))
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, field,
+		    "expected a JSON object");
+	for (void *at = json_object_iter(object); at != NULL;
+	     at = json_object_iter_next(object, at)) {
+		const char *name = json_object_iter_key(at);
+		if (!http_list_has(known,
+			strncmp(name, "x-", 2) == 0 ? "x-" : name))
+			return http_refuse(call, 400, ERROR_CODE_FORMAT, field,
+			    "the member '%.60s' is not supported; expected: %s",
+			    name, known);
+	}
+	return true;
+}
+
+bool
+http_unpack(struct http_call *call, const char *format, ...)
+{
+	json_error_t error;
+	va_list args;
+
+	va_start(args, format);
+	const int result = json_vunpack_ex(call->body, &error, 0, format, args);
+	va_end(args);
+	return result == 0 ||
+	    http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		"a member is missing or has the wrong type (%s); this route "
+		"takes: %s",
+		error.text, call->exchange->route->body);
+}
+
+bool
+http_read_subject(struct http_call *call, const char *text, const char *field)
+{
+	struct reason reason = { "" };
+
+	if (strstr(text, "..") != NULL)
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, field,
+		    "ranges are not supported: name one number or block");
+	return subject_parse(&call->subject, text, strlen(text), &reason) ==
+	    OK ||
+	    http_refuse(call, 400, ERROR_CODE_NOT_A_NUMBER, field, "%s",
+		reason.text);
+}
+
+/* --- the answer */
+
+json_t *
+http_string(const void *bytes, size_t len)
+{
+	json_t *string = json_stringn(len == 0 ? "" : bytes, len);
+
+	if (string != NULL)
+		return string;
+	char *ascii = memcpy(xmalloc(len), bytes, len);
+	for (size_t i = 0; i < len; i++) {
+		if ((uint8_t)ascii[i] > 0x7f)
+			ascii[i] = '?';
+	}
+	string = json_stringn(ascii, len);
+	free(ascii);
+	return string;
+}
+
+json_t *
+http_time(uint64_t time_ms)
+{
+	char text[RFC3339_TEXT];
+
+	return json_string(rfc3339_format(text, time_ms));
+}
+
+static void
+add_header(struct http_call *call, const char *name, const char *value)
+{
+	if (MHD_add_response_header(call->exchange->response, name, value) !=
+	    MHD_YES)
+		check_fail("memory", "an HTTP header", __FILE__, __LINE__);
+}
+
+void
+http_reply_header(struct http_call *call, const char *name, const char *value)
+{
+	struct MHD_Response *response = call->exchange->response;
+	const char *old = MHD_get_response_header(response, name);
+
+	if (old != NULL)
+		(void)MHD_del_response_header(response, name, old);
+	add_header(call, name, value);
+}
+
+void
+http_respond(struct http_call *call, unsigned status, const char *type,
+    struct MHD_Response *response)
+{
+	struct http_exchange *exchange = call->exchange;
+	char slot[24];
+
+	require(exchange->response == NULL);
+	if (response == NULL)
+		check_fail("memory", "an HTTP answer", __FILE__, __LINE__);
+	exchange->status = status;
+	exchange->response = response;
+	if (type != NULL)
+		add_header(call, "Content-Type", type);
+	add_header(call, "Cache-Control", "no-store");
+	snprintf(slot, sizeof slot, "%" PRIu64, call->slot);
+	if (call->slot > 0)
+		add_header(call, "E164-Slot", slot);
+	/* a browser, which sends this field, would open its password dialog */
+	if (status == 401 && http_header(call, "Sec-Fetch-Mode") == NULL)
+		add_header(call, "WWW-Authenticate", "Basic realm=\"e164d\"");
+	/* Before 1.0, the library takes a colon or NUL before a bare LF for the
+	 * end of the head, and leaves no trace of it. What follows must not be
+	 * run as another request. */
+	if (exchange->server->is_stopping ||
+	    (MHD_get_version()[0] == '0' && exchange->server->listener < 0))
+		add_header(call, "Connection", "close");
+}
+
+void
+http_reply_bytes(struct http_call *call, unsigned status, const char *type,
+    struct blob body)
+{
+	http_respond(call, status, type,
+	    MHD_create_response_from_buffer(body.len,
+		(void *)(uintptr_t)body.data, MHD_RESPMEM_MUST_COPY));
+}
+
+void
+http_reply(struct http_call *call, unsigned status, json_t *body)
+{
+	if (body == NULL) {
+		http_reply_bytes(call, status, NULL, blob_of_text(""));
+		return;
+	}
+	char *text = json_dumps(body, 0);
+	ensure(text != NULL);
+	const size_t len = strlen(text);
+	text[len] = '\n';
+	json_decref(body);
+	http_respond(call, status,
+	    status < 400 ? "application/json" : "application/problem+json",
+	    MHD_create_response_from_buffer_with_free_callback(len + 1, text,
+		sec_free));
+}
+
+bool
+http_refuse_with(struct http_call *call, unsigned status,
+    enum error_code error_code, json_t *problem)
+{
+	json_t *body = json_pack("{si,ss,ss}", "status", (int)status, "code",
+	    error_code_id(error_code), "title", error_code_text(error_code));
+
+	json_object_update_new(body, problem);
+	http_reply(call, status, body);
+	/* the backoff after wrong PINs lasts a minute at least */
+	if (status == 429 || status == 503)
+		add_header(call, "Retry-After",
+		    error_code == ERROR_CODE_PIN_LOCKED ? "60" : "1");
+	return false;
+}
+
+bool
+http_refuse(struct http_call *call, unsigned status, enum error_code error_code,
+    const char *field, const char *format, ...)
+{
+	char detail[DETAIL_MAX];
+	va_list args;
+
+	va_start(args, format);
+	vsnprintf(detail, sizeof detail, format, args);
+	va_end(args);
+	return http_refuse_with(call, status, error_code,
+	    json_pack("{so,so*}", "detail", http_string(detail, strlen(detail)),
+		"field",
+		field == NULL ? NULL : http_string(field, strlen(field))));
+}
+
+bool
+http_fail(struct http_call *call, enum status status,
+    const struct reason *reason)
+{
+	const char *text = reason != NULL && reason->text[0] != '\0' ?
+	    reason->text :
+	    status_text(status);
+	enum error_code error_code = ERROR_CODE_FAILED;
+	unsigned code = 409;
+
+	if (status == ERR_NO_QUORUM || status == ERR_CLOSED) {
+		error_code = ERROR_CODE_NOT_DECIDED;
+		code = 503;
+	} else if (status == ERR_BUSY) {
+		error_code = ERROR_CODE_BUSY;
+		code = 503;
+	} else if (status == ERR_NOT_FOUND) {
+		error_code = ERROR_CODE_NOT_FOUND;
+		code = 404;
+	} else if (status == ERR_BAD_VALUE || status == ERR_MALFORMED) {
+		error_code = ERROR_CODE_INVALID_VALUE;
+		code = 422;
+	} else if (status == ERR_FULL || status == ERR_NO_SPACE) {
+		code = 507;
+	} else if (status == ERR_IO || status == ERR_CORRUPT) {
+		code = 500;
+	}
+	return http_refuse(call, code, error_code, NULL, "%s", text);
+}
+
+bool
+http_refuse_no_zone(struct http_call *call)
+{
+	return http_refuse(call, 503, ERROR_CODE_NOT_DECIDED, NULL,
+	    "this registrar has no current zone: ask another");
+}
+
+unsigned
+http_status_of(enum error_code error_code)
+{
+	switch (error_code) {
+	case ERROR_CODE_FORMAT:
+		return 400;
+	case ERROR_CODE_NOT_AUTHORISED:
+	case ERROR_CODE_NOT_HOLDER:
+	case ERROR_CODE_FOREIGN_OCN:
+	case ERROR_CODE_PIN_WRONG:
+	case ERROR_CODE_BAD_SIGNATURE:
+		return 403;
+	case ERROR_CODE_KEY_UNKNOWN:
+		return 404;
+	case ERROR_CODE_TOO_LARGE:
+		return 413;
+	case ERROR_CODE_NOT_A_NUMBER:
+	case ERROR_CODE_INVALID_VALUE:
+	case ERROR_CODE_UNKNOWN_ATTRIBUTE:
+	case ERROR_CODE_PIN_INVALID:
+	case ERROR_CODE_LENGTH:
+	case ERROR_CODE_UNKNOWN_OCN:
+		return 422;
+	case ERROR_CODE_PIN_LOCKED:
+		return 429;
+	case ERROR_CODE_NOT_DECIDED:
+	case ERROR_CODE_BAD_TIME: /* by this registrar's clock */
+		return 503;
+	default:
+		return 409;
+	}
+}
+
+void
+http_log_refusal(struct http_call *call, enum error_code error_code,
+    const char *text)
+{
+	struct http_server *server = call->exchange->server;
+	char client[NET_ADDRESS_TEXT];
+
+	if (call->caller == CALLER_OPERATOR)
+		return;
+	net_address_format(client, sizeof client, &call->client);
+	pthread_mutex_lock(&server->mutex);
+	update_log_refused(&server->logged, &call->actor.key, client,
+	    error_code, text);
+	pthread_mutex_unlock(&server->mutex);
+}

@@ -1,0 +1,317 @@
+/*
+ * What a route works with. A call is one HTTP request with its answer. The core
+ * has checked the caller's right, the names of the parameters and the members
+ * of the body before the route runs. The route then does exactly one of these:
+ *
+ *  - it sets the answer (http_reply*, http_refuse, http_fail);
+ *  - it begins a stream (http_stream_begin), which ends when it returns;
+ *  - it passes the call on (http_change_submit, http_continue, http_wait).
+ *
+ * A call belongs to one thread at a time; enum http_mode says which. Functions
+ * that return false "if the call is refused" have set the answer.
+ */
+#ifndef API_HTTP_CALL_H
+#define API_HTTP_CALL_H
+
+#include "model/subject.h"
+#include "base/sys/work_queue.h"
+#include "replica/intake/update_reader.h"
+
+#include <jansson.h>
+
+#include <stdio.h>
+
+enum {
+	HTTP_TTL_S = 300,         /* of the records that a change adds */
+	HTTP_PATH_ARGS_MAX = 2,   /* {names} in a path */
+	HTTP_BULK_MAX = 64 << 20, /* bytes of a carrier's upload or list */
+};
+
+/* Who may call a route. The operator may call all. */
+enum http_right {
+	HTTP_ANYBODY,   /* credentials are not examined */
+	HTTP_PUBLIC,    /* any caller, or an address in allow-query */
+	HTTP_SIGNED_IN, /* any key, or a subscriber */
+	HTTP_WRITER,    /* the same, except keys that only read */
+	HTTP_MONITOR,   /* as HTTP_READER, or loopback without a proxy */
+	HTTP_READER,    /* the authority and readers */
+	HTTP_AUTHORITY,
+	HTTP_OPERATOR, /* only on the Unix socket */
+};
+
+/* Where a route runs. */
+enum http_mode {
+	HTTP_INLINE, /* on the server's one thread: it must not block */
+	HTTP_QUEUED, /* in a work queue, where carriers take turns: it may read
+	              * the disk, but must not wait for anybody */
+	HTTP_LONG,   /* on a thread of its own: it may block, and stream */
+};
+
+enum http_caller {
+	CALLER_ANONYMOUS,
+	CALLER_KEY,
+	CALLER_SUBSCRIBER,
+	CALLER_OPERATOR,
+};
+
+struct http_call;
+typedef void http_route_fn(struct http_call *call);
+
+/* A row of api/routes.def. */
+struct http_route {
+	const char *method;
+	const char *path;
+	enum http_right right;
+	enum http_mode mode;
+	const char *parameters;
+	const char *body;
+	http_route_fn *run;
+};
+
+/* One section of the request that a call builds. */
+struct http_records {
+	struct request_rr *rrs;
+	size_t n;
+	size_t cap;
+};
+
+struct http_change {
+	struct submission submission;
+	struct update_reading reading;
+	struct http_records sections[2]; /* by enum request_section */
+	/* The result, once the request is decided or refused: */
+	struct update_answer answer;
+	/* Private: */
+	size_t len; /* bytes of names and data */
+	bool is_too_large;
+	bool is_submitted; /* and returned, but not yet counted */
+	http_route_fn *then;
+	unsigned status;
+	json_t *result;
+};
+
+struct http_call {
+	struct service *service;
+	struct arena arena; /* freed with the call */
+	enum http_caller caller;
+	/* The operator has ROLE_AUTHORITY; callers without a key ROLE_NONE. */
+	struct actor actor;
+	bool only_reads;
+	struct tn subscriber; /* the number of CALLER_SUBSCRIBER */
+	struct net_address client;
+	bool is_local;   /* the socket, or loopback without a proxy */
+	bool is_private; /* nobody can read it on the way */
+	const char *args[HTTP_PATH_ARGS_MAX]; /* what the {names} stand for */
+	struct subject subject;               /* that of {number} */
+	bool is_dry_run;
+	json_t *body;                   /* an object, if the route takes JSON */
+	FILE *upload;                   /* rewound, if it takes a file */
+	struct http_change *change;     /* empty, for HTTP_WRITER; else NULL */
+	uint64_t slot;                  /* for E164-Slot; 0: not known */
+	bool is_wait_over;              /* http_wait has timed out */
+	void *state;                    /* the route's own, in the arena */
+	struct http_exchange *exchange; /* private */
+};
+
+/* --- the request (call.c) */
+
+/* The value of a header field, or NULL. Not after http_stream_begin. */
+const char *http_header(const struct http_call *call, const char *name);
+
+/* Whether the Accept field names this media type. */
+bool http_accepts(const struct http_call *call, const char *type);
+
+/* The value of a query parameter, or NULL. A space at its beginning has become
+ * '+', because clients rarely escape that of a number. */
+const char *http_parameter(const struct http_call *call, const char *name);
+
+/*
+ * Read an optional parameter: true or false; an integer in a range; a time or
+ * date of RFC 3339, as milliseconds since 1970; one of some words, which are
+ * separated by spaces, as its index; a prefix, with or without '+'.
+ * @param out unchanged if the parameter is absent.
+ * @return false: the call is refused.
+ */
+bool http_parameter_flag(struct http_call *call, const char *name, bool *out);
+bool http_parameter_integer(struct http_call *call, const char *name,
+    uint64_t *out, uint64_t min, uint64_t max);
+bool http_parameter_time(struct http_call *call, const char *name,
+    uint64_t *out);
+bool http_parameter_word(struct http_call *call, const char *name,
+    unsigned *out, const char *words);
+bool http_parameter_prefix(struct http_call *call, const char *name,
+    struct tn *out);
+
+/* Read `limit`: 1 to 1000, 100 by default. @return false: it is refused. */
+bool http_parameter_limit(struct http_call *call, size_t *out);
+
+/*
+ * Check that a value is an object, and that its members are known.
+ * @param field its JSON pointer. @param known names, separated by spaces; "x-"
+ * stands for all names that begin with it.
+ * @return false: the call is refused.
+ */
+bool http_check_members(struct http_call *call, json_t *object,
+    const char *field, const char *known);
+
+/* Read the body with json_unpack. @return false: the call is refused. */
+bool http_unpack(struct http_call *call, const char *format, ...);
+
+/* Parse a number or block into call->subject. @param field as in http_refuse.
+ * @return false: the call is refused. */
+bool http_read_subject(struct http_call *call, const char *text,
+    const char *field);
+
+/*
+ * Get the published version and set call->slot. Release it before the route
+ * returns or waits, and in any case. Calls do not nest.
+ * @return NULL if there is no current zone: use http_refuse_no_zone.
+ */
+const struct image_version *http_version_acquire(struct http_call *call);
+void http_version_release(struct http_call *call);
+
+/* --- the answer (call.c) */
+
+/* Make a JSON string of bytes that need not be UTF-8. Never NULL. */
+json_t *http_string(const void *bytes, size_t len);
+
+/* Make a JSON string of a time, in RFC 3339. Never NULL. */
+json_t *http_time(uint64_t time_ms);
+
+/* Set the answer. @param body is consumed; NULL: there is none. */
+void http_reply(struct http_call *call, unsigned status, json_t *body);
+
+/* Set the answer to a copy of some bytes. @param type their media type. */
+void http_reply_bytes(struct http_call *call, unsigned status, const char *type,
+    struct blob body);
+
+/* Add a header field to the answer, or replace it. The answer must be set. */
+void http_reply_header(struct http_call *call, const char *name,
+    const char *value);
+
+/*
+ * Set the answer to a problem (RFC 9457).
+ * @param field a JSON pointer into the request, or NULL.
+ * @return false, for the caller to pass on.
+ */
+bool http_refuse(struct http_call *call, unsigned status,
+    enum error_code error_code, const char *field, const char *format, ...)
+    __attribute__((format(printf, 5, 6)));
+
+/* The same, from an object with `detail` and other members; it is consumed. */
+bool http_refuse_with(struct http_call *call, unsigned status,
+    enum error_code error_code, json_t *problem);
+
+/* Refuse with the problem that fits a status. @param reason may be empty or
+ * NULL. @return false. */
+bool http_fail(struct http_call *call, enum status status,
+    const struct reason *reason);
+
+/* Refuse with 503, because queries get SERVFAIL. @return false. */
+bool http_refuse_no_zone(struct http_call *call);
+
+/* The HTTP status of a refusal by the rules. */
+unsigned http_status_of(enum error_code error_code);
+
+/* Log that a call with a key is refused, as for an UPDATE. */
+void http_log_refusal(struct http_call *call, enum error_code error_code,
+    const char *text);
+
+/* Whether long work should end: e164d stops, or the client of a stream has
+ * gone. */
+bool http_is_cancelled(const struct http_call *call);
+
+/* --- long answers (bulk.c) */
+
+/*
+ * Open the call's temporary file for a whole list, so that a slow reader holds
+ * no version of the zone. A carrier has one such file or upload at a time.
+ * @return NULL: the call is refused.
+ */
+FILE *http_spool_open(struct http_call *call);
+
+/* Whether to stop writing: the file is too long for this caller, a write has
+ * failed, or the call is cancelled. http_reply_spool then refuses. */
+bool http_spool_is_full(const struct http_call *call);
+
+/* Answer 200 with the temporary file. */
+void http_reply_spool(struct http_call *call, const char *type);
+
+/* Answer 200 now, and send the body as it is written. Only in HTTP_LONG. */
+void http_stream_begin(struct http_call *call, const char *type);
+
+/* Send bytes, or a line of JSON, which is consumed. They block while the client
+ * reads slowly. @return false: the client has gone or is cut off. */
+bool http_stream_write(struct http_call *call, const void *bytes, size_t len);
+bool http_stream_json(struct http_call *call, json_t *line);
+
+/* End the stream so that the client sees that it is incomplete. */
+void http_stream_abort(struct http_call *call);
+
+/* --- passing a call on (resume.c) */
+
+/* Continue in a function, in any mode, after the route has returned. */
+void http_continue(struct http_call *call, enum http_mode mode,
+    http_route_fn *next);
+
+/*
+ * Run the present function again, in the same mode, once this registrar serves
+ * a slot. A waiting call costs no thread.
+ * @param timeout_ms counts from the call's first wait. After it, and when e164d
+ * stops, the function runs with call->is_wait_over.
+ */
+void http_wait(struct http_call *call, uint64_t slot, unsigned timeout_ms);
+
+/* --- changes (submit.c) */
+
+/* Give a call an empty change, in place of an earlier one. In a dry run it has
+ * the prerequisite "_dryrun". */
+void http_change_create(struct http_call *call);
+
+/* Add a copy of a record to a section of the call's request. */
+void http_change_add(struct http_call *call, enum request_section section,
+    struct request_rr rr);
+
+/* Add a TXT record likewise. @param text at most 255 bytes. */
+void http_change_add_txt(struct http_call *call, enum request_section section,
+    struct owner owner, uint16_t rclass, uint32_t ttl, const char *text);
+
+/* Add the prerequisite "_dryrun" or "_force". */
+void http_change_add_flag(struct http_call *call, const char *label);
+
+/* Submit the request as the caller's, and answer when it is decided. Any mode.
+ * @param status, result the answer if it is accepted; result is consumed. */
+void http_change_submit(struct http_call *call, unsigned status,
+    json_t *result);
+
+/* Submit the request, and continue in `then`, in the same mode, with
+ * call->change->answer. `then` may submit another change. */
+void http_change_submit_then(struct http_call *call, http_route_fn *then);
+
+/* Submit the request and wait for call->change->answer. Only in HTTP_LONG.
+ * @return whether it was accepted. The call's answer is not set. */
+bool http_change_decide(struct http_call *call);
+
+/* Answer with the refusal in call->change->answer, or else as
+ * http_change_submit does. */
+void http_change_reply(struct http_call *call, unsigned status, json_t *result);
+
+/* Make a request the caller's: set its channel, actor, id and time. For routes
+ * that submit to the engine themselves. */
+void http_request_init(struct http_call *call, struct request *request);
+
+/*
+ * Submit a request for the registry's own records, and wait. It has the rights
+ * of the control socket, so only routes of the authority or the operator may
+ * call this. Only in HTTP_LONG.
+ * @param submission from submission_create; stays the caller's.
+ * @return false: the call is refused.
+ */
+bool http_decide(struct http_call *call, struct submission *submission);
+
+/* Get the bytes of a secret that the registrar chooses for this call.
+ * @param label tells the secrets of one call apart. @param len at most 64. */
+void http_derive(struct http_call *call, const char *label, void *out,
+    size_t len);
+
+#endif

@@ -1,0 +1,101 @@
+/*
+ * Bounds the connections of the HTTP API. The library would keep any client
+ * that sends a byte now and then. Here a new connection evicts an old one
+ * (net/unauth.h), unless that has a call with a key in progress. Such calls
+ * have a quota per OCN. The quota counts calls and not connections, because one
+ * connection from a proxy carries the calls of many carriers.
+ */
+#include "api/http/internal.h"
+
+#include "base/xalloc.h"
+#include "replica/intake/ocn_quota.h"
+
+#include <netinet/in.h>
+#include <stdlib.h>
+#include <string.h>
+
+static void
+leave(struct http_server *server, struct http_connection *connection)
+{
+	if (connection->is_evictable)
+		unauth_table_leave(&server->evictable, &connection->unauth);
+	connection->is_evictable = false;
+}
+
+static void
+enter(struct http_server *server, struct http_connection *connection,
+    enum unauth_class class_)
+{
+	struct unauth_conn *victim = unauth_table_victim(&server->evictable,
+	    class_);
+
+	if (victim != NULL) {
+		struct http_connection *old = victim->owner;
+		leave(server, old);
+		old->is_evicted = true;
+		(void)shutdown(old->fd, SHUT_RDWR); /* the library closes it */
+	}
+	unauth_table_enter(&server->evictable, &connection->unauth, class_);
+	connection->is_evictable = true;
+}
+
+static struct http_connection *
+connection_create(struct MHD_Connection *mhd)
+{
+	struct http_connection *connection = xcalloc(1, sizeof *connection);
+	struct net_address *client = &connection->client;
+	const union MHD_ConnectionInfo *info;
+
+	info = MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_CLIENT_ADDRESS);
+	client->len = info->client_addr->sa_family == AF_INET ?
+	    sizeof(struct sockaddr_in) :
+	    sizeof(struct sockaddr_in6);
+	memcpy(&client->storage, info->client_addr, client->len);
+	info = MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_CONNECTION_FD);
+	connection->fd = info->connect_fd;
+	connection->unauth.owner = connection;
+	connection->unauth.key = client_key_of(&client->storage);
+	return connection;
+}
+
+void
+http_connection_notify(void *arg, struct MHD_Connection *mhd, void **state,
+    enum MHD_ConnectionNotificationCode code)
+{
+	struct http_server *server = arg;
+
+	if (code == MHD_CONNECTION_NOTIFY_STARTED) {
+		server->n_connections++;
+		server->n_queued--;
+		*state = connection_create(mhd);
+		if (server->listener < 0)
+			enter(server, *state, UNAUTH_SPEAKING);
+	} else if (*state != NULL) {
+		leave(server, *state);
+		free(*state);
+		server->n_connections--;
+	}
+}
+
+bool
+http_connection_hold(struct http_exchange *exchange)
+{
+	struct http_server *server = exchange->server;
+
+	pthread_mutex_lock(&server->mutex);
+	/* an evicted client would not learn the result of its change */
+	exchange->has_quota = !exchange->connection->is_evicted &&
+	    ocn_quotas_acquire(server->quotas, http_payer(&exchange->call), 1);
+	pthread_mutex_unlock(&server->mutex);
+	if (exchange->has_quota)
+		leave(server, exchange->connection);
+	return exchange->has_quota;
+}
+
+void
+http_connection_release(struct http_exchange *exchange)
+{
+	/* clients without a key cannot evict connections of this class */
+	if (exchange->has_quota)
+		enter(exchange->server, exchange->connection, UNAUTH_EXPECTED);
+}

@@ -1,0 +1,396 @@
+/*
+ * The life of a call, on the HTTP thread. Everything that the head can tell is
+ * checked before any of the body is kept. A short body of a refused call is
+ * discarded, so that the client gets its answer. If the body is long, or it is
+ * unclear where it ends, the answer goes out at once, and the library closes
+ * the connection.
+ */
+#include "api/http/internal.h"
+
+#include "base/check.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+enum {
+	BODY_MAX = 64 * 1024,          /* bytes of JSON */
+	ANONYMOUS_BODY_MAX = 4 * 1024, /* from a caller without credentials */
+	CATCH_UP_MS = 5000,            /* for E164-Min-Slot */
+};
+
+/* --- framing (RFC 9112 6.3, 11.2) */
+
+struct framing {
+	unsigned n_lengths;
+	bool is_ambiguous;
+	const char *end; /* of the last field, in the library's buffer */
+};
+
+/* libmicrohttpd 0.9.75 takes the first of several lengths, appends a folded
+ * line to the field's name, and allows a bare CR. A proxy in front may read
+ * these differently, and would then let a hidden request through. */
+static enum MHD_Result
+check_field(void *arg, enum MHD_ValueKind kind, const char *name,
+    const char *value)
+{
+	static const char length[] = "Content-Length";
+	static const char encoding[] = "Transfer-Encoding";
+	struct framing *framing = arg;
+
+	(void)kind;
+	if (strcasecmp(name, length) == 0)
+		framing->n_lengths++;
+	else if (strncasecmp(name, length, sizeof length - 1) == 0 ||
+	    strncasecmp(name, encoding, sizeof encoding - 1) == 0)
+		framing->is_ambiguous = true;
+	if (strpbrk(name, " \t\r") != NULL || strchr(value, '\r') != NULL)
+		framing->is_ambiguous = true;
+	framing->end = value + strlen(value);
+	return MHD_YES;
+}
+
+/* Before 1.0, the library ends the head at a line that begins with NUL or a
+ * colon. Such a line shows as a gap behind the last field, because the head is
+ * parsed in place, beginning at the method. */
+static bool
+ends_early(struct http_call *call, const char *method, const char *end)
+{
+	const union MHD_ConnectionInfo
+	    *info = MHD_get_connection_info(call->exchange->mhd,
+		MHD_CONNECTION_INFO_REQUEST_HEADER_SIZE);
+
+	return MHD_get_version()[0] == '0' && info != NULL &&
+	    (uintptr_t)method + info->header_size - (uintptr_t)end >
+	    strlen("\r\n\r\n");
+}
+
+static uint64_t
+body_len(const struct http_call *call)
+{
+	const char *length = http_header(call, "Content-Length");
+
+	return length == NULL ? 0 : strtoull(length, NULL, 10);
+}
+
+static bool
+check_framing(struct http_call *call, const char *method, const char *version)
+{
+	struct framing framing = { .end = version + strlen(version) };
+
+	(void)MHD_get_connection_values(call->exchange->mhd, MHD_HEADER_KIND,
+	    check_field, &framing);
+	if (framing.is_ambiguous || framing.n_lengths > 1 ||
+	    ends_early(call, method, framing.end))
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "expected well-formed header fields, at most one "
+		    "Content-Length, and no Transfer-Encoding");
+	return true;
+}
+
+/* --- the head */
+
+/* Compare a path with that of a route, and set call->args if it matches. */
+static bool
+match_path(struct http_call *call, const char *pattern, const char *path)
+{
+	struct blob args[HTTP_PATH_ARGS_MAX];
+	size_t n = 0;
+
+	while (*pattern != '\0') {
+		if (*pattern != '{') {
+			if (*pattern++ != *path++)
+				return false;
+			continue;
+		}
+		const size_t len = strcspn(path, "/");
+		if (len == 0 || n == HTTP_PATH_ARGS_MAX)
+			return false;
+		args[n++] = (struct blob){ (const uint8_t *)path, len };
+		path += len;
+		pattern = strchr(pattern, '}') + 1;
+	}
+	for (size_t i = 0; i < n && *path == '\0'; i++) {
+		char *arg = arena_copy(&call->arena, args[i].data,
+		    args[i].len + 1);
+		arg[args[i].len] = '\0';
+		call->args[i] = arg;
+	}
+	return *path == '\0';
+}
+
+static bool
+find_route(struct http_call *call, const char *method, const char *path)
+{
+	const char *wanted = strcmp(method, "HEAD") == 0 ? "GET" : method;
+
+	for (const struct http_route *route =
+		 call->exchange->server->env.routes;
+	     route->method != NULL; route++) {
+		if (strcmp(route->method, wanted) != 0 ||
+		    !match_path(call, route->path, path))
+			continue;
+		call->exchange->route = route;
+		return strstr(route->path, "{number}") == NULL ||
+		    http_read_subject(call, call->args[0], NULL);
+	}
+	return http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
+	    "there is no route %.16s %.100s; /v1/openapi.json lists them",
+	    method, path);
+}
+
+static enum MHD_Result
+read_parameter(void *arg, enum MHD_ValueKind kind, const char *name,
+    const char *value)
+{
+	struct http_call *call = arg;
+	struct http_exchange *exchange = call->exchange;
+	const char *known = exchange->route->parameters;
+
+	(void)kind;
+	if (!http_list_has(known, name))
+		http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "the parameter '%.60s' is not supported; expected: %s",
+		    name, known[0] == '\0' ? "none" : known);
+	else if (value == NULL || http_parameter(call, name) != NULL)
+		http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "%s: expected exactly one value", name);
+	if (exchange->response != NULL)
+		return MHD_NO;
+	char *text = arena_copy(&call->arena, value, strlen(value) + 1);
+	if (text[0] == ' ')
+		text[0] = '+';
+	if (exchange->parameters == NULL)
+		exchange->parameters = json_object();
+	json_object_set_new(exchange->parameters, name,
+	    http_string(text, strlen(text)));
+	return MHD_YES;
+}
+
+static bool
+check_options(struct http_call *call)
+{
+	const struct http_route *route = call->exchange->route;
+
+	if (route->right == HTTP_ANYBODY && route->body == NULL)
+		return true; /* probes and browsers add parameters */
+	/* ignoring it would break what it promises to the caller */
+	if (http_header(call, "If-Match") != NULL &&
+	    !http_list_has(route->parameters, "If-Match"))
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "this route does not support If-Match");
+	(void)MHD_get_connection_values(call->exchange->mhd,
+	    MHD_GET_ARGUMENT_KIND, read_parameter, call);
+	return call->exchange->response == NULL &&
+	    http_parameter_flag(call, "dry_run", &call->is_dry_run);
+}
+
+/* Make space for the body, or refuse it. A form on another web site cannot send
+ * the types that are required here. */
+static void
+begin_body(struct http_call *call)
+{
+	const char *body = call->exchange->route->body;
+	const char *type = http_header(call, "Content-Type");
+	const uint64_t len = body_len(call);
+	const bool is_file = body != NULL && strchr(body, '/') != NULL;
+	const char *wanted = is_file ? body : "application/json";
+	const int max = call->caller == CALLER_ANONYMOUS ? ANONYMOUS_BODY_MAX :
+							   BODY_MAX;
+
+	if (len == 0 && !is_file)
+		return; /* it stands for an empty object */
+	if (body == NULL)
+		http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "this route takes no body");
+	else if (type == NULL || strcspn(type, "; ") != strlen(wanted) ||
+	    strncasecmp(type, wanted, strlen(wanted)) != 0)
+		http_refuse(call, 415, ERROR_CODE_FORMAT, NULL,
+		    "expected Content-Type: %s", wanted);
+	else if (is_file)
+		(void)http_upload_open(call, len);
+	else if (len > (uint64_t)max)
+		http_refuse(call, 413, ERROR_CODE_TOO_LARGE, NULL,
+		    "a body has at most %d bytes", max);
+	else
+		call->exchange->text = writer_make(arena_alloc(&call->arena,
+						       (size_t)len),
+		    (size_t)len);
+}
+
+/* Wait for E164-Min-Slot before anything else, because the caller's key may be
+ * that new. @return false: the call waits, or is refused. */
+static bool
+catch_up(struct http_call *call)
+{
+	const char *text = http_header(call, "E164-Min-Slot");
+	char *end = NULL;
+
+	if (text == NULL)
+		return true;
+	const uint64_t slot = strtoull(text, &end, 10);
+	if (text[0] < '0' || text[0] > '9' || *end != '\0')
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "E164-Min-Slot: expected the E164-Slot of an answer");
+	const bool is_serving = http_version_acquire(call) != NULL;
+	http_version_release(call);
+	if (!is_serving || call->slot >= slot)
+		return true;
+	if (call->is_wait_over)
+		return http_refuse(call, 503, ERROR_CODE_BUSY, NULL,
+		    "this registrar has not yet reached slot %s: ask another",
+		    text);
+	http_wait(call, slot, CATCH_UP_MS);
+	return false;
+}
+
+static void
+admit(struct http_call *call)
+{
+	if (!catch_up(call))
+		return;
+	call->is_wait_over = false;
+	call->exchange->wait_until_ms = 0;
+	if (http_authorize(call) && check_options(call))
+		begin_body(call);
+}
+
+/* --- the body */
+
+static bool
+parse_body(struct http_call *call)
+{
+	const struct writer *text = &call->exchange->text;
+	json_error_t error;
+
+	call->body = text->start == NULL ?
+	    json_object() :
+	    json_loadb((const char *)text->start, writer_len(text),
+		JSON_REJECT_DUPLICATES, &error);
+	/* error.text is not shown, because it may quote a PIN */
+	if (call->body == NULL)
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "invalid JSON, or a repeated member, at byte %d",
+		    error.position);
+	return http_check_members(call, call->body, "",
+	    call->exchange->route->body);
+}
+
+static void
+begin_route(struct http_call *call)
+{
+	const struct http_route *route = call->exchange->route;
+
+	if (call->upload != NULL) {
+		if (fflush(call->upload) != 0 || ferror(call->upload) != 0) {
+			http_refuse(call, 507, ERROR_CODE_FAILED, NULL,
+			    "the registrar cannot write the file to its disk");
+			return;
+		}
+		rewind(call->upload);
+	} else if (route->body != NULL && !parse_body(call)) {
+		return;
+	}
+	if (route->right == HTTP_WRITER)
+		http_change_create(call);
+	http_continue(call, route->mode, route->run);
+}
+
+/* Count a change that was refused before it became a request. */
+static void
+count_refusal(struct http_exchange *exchange)
+{
+	struct update_counters *counters = &exchange->call.service
+						->http_changes;
+
+	pthread_mutex_lock(&exchange->server->mutex);
+	counter_add(&counters->received, 1);
+	if (exchange->status == 401)
+		counter_add(&counters->unverified, 1);
+	else if (exchange->status == 429 || exchange->status == 503)
+		counter_add(&counters->undecided, 1);
+	else
+		counter_add(&counters->malformed, 1);
+	pthread_mutex_unlock(&exchange->server->mutex);
+}
+
+/* --- the library's callbacks */
+
+static enum MHD_Result
+answer(struct http_exchange *exchange)
+{
+	return MHD_queue_response(exchange->mhd, exchange->status,
+	    exchange->response);
+}
+
+/* The library calls with the head again after each resumption. */
+static enum MHD_Result
+on_head(struct http_exchange *exchange)
+{
+	if (!http_advance(exchange))
+		return MHD_YES;
+	exchange->is_admitted = true;
+	return exchange->response != NULL &&
+		body_len(&exchange->call) > BODY_MAX ?
+	    answer(exchange) :
+	    MHD_YES;
+}
+
+enum MHD_Result
+http_dispatch(void *arg, struct MHD_Connection *mhd, const char *path,
+    const char *method, const char *version, const char *data, size_t *len,
+    void **state)
+{
+	struct http_exchange *exchange = *state;
+
+	if (exchange == NULL) {
+		*state = exchange = http_exchange_create(arg, mhd);
+		if (!check_framing(&exchange->call, method, version))
+			return answer(exchange);
+		if (find_route(&exchange->call, method, path))
+			http_continue(&exchange->call, HTTP_INLINE, admit);
+	}
+	struct http_call *call = &exchange->call;
+	if (!exchange->is_admitted)
+		return on_head(exchange);
+	if (*len > 0) {
+		if (call->upload != NULL)
+			(void)fwrite(data, 1, *len, call->upload);
+		else if (exchange->response == NULL)
+			write_bytes(&exchange->text, data, *len);
+		*len = 0;
+		return MHD_YES;
+	}
+	if (exchange->response == NULL && !exchange->has_run)
+		begin_route(call);
+	exchange->has_run = true;
+	if (exchange->response == NULL)
+		http_change_collect(call);
+	if (!http_advance(exchange))
+		return MHD_YES;
+	ensure(exchange->response != NULL); /* the route has answered */
+	return answer(exchange);
+}
+
+void
+http_dispatch_end(void *arg, struct MHD_Connection *mhd, void **state,
+    enum MHD_RequestTerminationCode code)
+{
+	struct http_exchange *exchange = *state;
+
+	(void)arg;
+	(void)mhd;
+	(void)code;
+	if (exchange == NULL)
+		return;
+	if (exchange->response == NULL) /* the client has gone */
+		http_change_collect(&exchange->call);
+	if (exchange->status >= 400 && !exchange->is_counted &&
+	    exchange->route != NULL && exchange->route->right == HTTP_WRITER &&
+	    exchange->call.caller != CALLER_OPERATOR)
+		count_refusal(exchange);
+	http_connection_release(exchange);
+	http_stream_cancel(exchange);
+	http_exchange_release(exchange);
+	*state = NULL;
+}

@@ -1,0 +1,207 @@
+/*
+ * Shared by the files of the HTTP core. "The HTTP thread" is that of
+ * libmicrohttpd; each server has one.
+ */
+#ifndef API_HTTP_INTERNAL_H
+#define API_HTTP_INTERNAL_H
+
+#include "api/http/call.h"
+#include "api/http/server.h"
+#include "base/sys/fd_exhaustion.h"
+#include "base/sys/log_limit.h"
+#include "net/unauth.h"
+
+#include <microhttpd.h>
+
+#include <pthread.h>
+#include <sys/queue.h>
+
+enum {
+	/* Calls in progress that have credentials, divided among the OCNs. */
+	HTTP_CALLS_MAX = 1024,
+	HTTP_SOCKET_CLIENTS_MAX = 32, /* connections to the Unix socket */
+};
+
+struct http_server {
+	struct http_env env;
+	struct relay *relay; /* NULL for the Unix socket */
+	int listener;        /* of the Unix socket, else -1 */
+	struct fd_exhaustion exhaustion;
+	struct MHD_Daemon *daemon;
+	struct publish_reader *reader; /* the HTTP thread's */
+	struct unauth_table evictable; /* see connection.c */
+	struct work_queue *queue;      /* for HTTP_QUEUED */
+	struct work_queue *wait_queue; /* for wait_job */
+	struct work_item wait_job;
+	_Atomic bool is_stopping;
+	_Atomic unsigned n_queued; /* connections on their way to the library */
+	_Atomic unsigned n_connections;
+	_Atomic unsigned n_calls;
+	_Atomic unsigned n_away; /* calls that have left the HTTP thread */
+	/* Under the mutex: */
+	pthread_mutex_t mutex;
+	struct network_acl allow_query;
+	struct ocn_quotas *quotas;
+	struct log_limit logged;
+	LIST_HEAD(, http_exchange) waiting; /* for a slot */
+	LIST_HEAD(, http_exchange) bulk;    /* carriers' calls with a file */
+};
+
+struct http_connection {
+	struct net_address client;
+	int fd;
+	bool is_evictable; /* it is in the server's table */
+	bool is_evicted;
+	struct unauth_conn unauth;
+};
+
+/* The bytes between the thread that writes a stream and the HTTP thread. */
+struct http_stream {
+	uint8_t *bytes; /* NULL: the answer is no stream */
+	size_t start;
+	size_t end;
+	bool is_starved; /* the connection is suspended until there is more */
+	bool is_ended;
+	bool is_aborted;
+};
+
+/* The core's part of a call. */
+struct http_exchange {
+	struct http_call call;
+	struct http_server *server;
+	struct MHD_Connection *mhd;
+	struct http_connection *connection; /* only for the HTTP thread */
+	const struct http_route *route;
+	_Atomic unsigned n_references; /* the library's, and a worker's */
+	_Atomic bool is_gone;          /* the library has dropped its own */
+	bool is_admitted;              /* the head has been checked */
+	bool has_run;                  /* the route has begun */
+	bool has_quota;
+	bool is_counted; /* its result is in the counters of UPDATE */
+	json_t *parameters;
+	struct writer text; /* of a JSON body */
+	FILE *spool;
+	bool is_bulk; /* it is in the server's list */
+	LIST_ENTRY(http_exchange) bulk_entry;
+	const struct image_version *version; /* held by a worker */
+
+	/* What runs next, and where (resume.c): */
+	http_route_fn *next;
+	http_route_fn *running;
+	enum http_mode mode;
+	bool is_away;
+	/* Passes the call to somebody who will call http_resume. */
+	void (*hand_over)(struct http_exchange *exchange);
+	struct work_item job;
+	uint64_t wait_slot;
+	uint64_t wait_until_ms; /* monotonic; 0: it has never waited */
+	LIST_ENTRY(http_exchange) wait_entry;
+
+	unsigned status;
+	struct MHD_Response *response; /* NULL: there is no answer yet */
+	pthread_mutex_t mutex;         /* for the members below */
+	pthread_cond_t changed;
+	struct http_stream stream;
+	bool is_decided; /* the engine has returned the request */
+};
+
+/* --- connection.c, on the HTTP thread */
+
+/* The library's callback for a connection that has opened or closed.
+ * @param arg the server. */
+void http_connection_notify(void *arg, struct MHD_Connection *mhd, void **state,
+    enum MHD_ConnectionNotificationCode code);
+
+/* Count a call with credentials against its OCN's quota, and protect its
+ * connection from eviction. @return false: the quota is used up. */
+bool http_connection_hold(struct http_exchange *exchange);
+
+/* Let the connection of a call that has ended be evicted again. */
+void http_connection_release(struct http_exchange *exchange);
+
+/* --- dispatch.c, on the HTTP thread */
+
+/* The library's callback for the head of a request, each piece of its body, and
+ * its end. @param arg the server. */
+enum MHD_Result http_dispatch(void *arg, struct MHD_Connection *mhd,
+    const char *path, const char *method, const char *version, const char *data,
+    size_t *len, void **state);
+
+/* The library's callback for a call that is answered or aborted. */
+void http_dispatch_end(void *arg, struct MHD_Connection *mhd, void **state,
+    enum MHD_RequestTerminationCode code);
+
+/* --- auth.c, on the HTTP thread */
+
+/* Identify the caller, and check the route's right.
+ * @return false: the call is refused. */
+bool http_authorize(struct http_call *call);
+
+/* --- call.c */
+
+/* Begin a call, with one reference. Never NULL. */
+struct http_exchange *http_exchange_create(struct http_server *server,
+    struct MHD_Connection *mhd);
+
+/* Drop a reference. The last one frees the call, and returns its quota. */
+void http_exchange_release(struct http_exchange *exchange);
+
+/* The actor against whose quota a call counts. */
+const struct actor *http_payer(const struct http_call *call);
+
+/* Wipe and free a change. NULL is allowed. */
+void http_change_destroy(struct http_change *change);
+
+/* Whether a list of words, which are separated by spaces, has this one. */
+bool http_list_has(const char *list, const char *word);
+
+/* Set the answer, with the header fields that all answers have.
+ * @param type NULL: there is no body. @param response is consumed. */
+void http_respond(struct http_call *call, unsigned status, const char *type,
+    struct MHD_Response *response);
+
+/* --- bulk.c */
+
+/* Open call->upload for a body of len bytes. @return false: it is refused. */
+bool http_upload_open(struct http_call *call, uint64_t len);
+
+/* End the stream, after its route has returned. */
+void http_stream_end(struct http_exchange *exchange);
+
+/* Wake the writer of a stream, because the call is cancelled. */
+void http_stream_cancel(struct http_exchange *exchange);
+
+/* --- resume.c */
+
+/* Run what comes next, on the HTTP thread. @return false: the connection is
+ * suspended, and the library will call again when it is resumed. */
+bool http_advance(struct http_exchange *exchange);
+
+/* Give a call that was handed over back to the HTTP thread. Any thread. The
+ * call may be gone afterwards. */
+void http_resume(struct http_exchange *exchange);
+
+/* The job that resumes waiting calls. @param arg the server. */
+void http_check_waiting(void *arg);
+
+/* --- submit.c */
+
+/* Count and log the result of a request that the engine has returned, if there
+ * is one. On the HTTP thread. */
+void http_change_collect(struct http_call *call);
+
+/* --- control_socket.c */
+
+/*
+ * Listen on a Unix socket with mode 0600. Makes its directory if that is
+ * missing, and replaces a socket that no process listens on.
+ * @return OK; ERR_LOCKED if another process listens there; ERR_EXISTS if the
+ * path is not a socket; ERR_IO. All but OK come with a reason.
+ */
+MUST_CHECK enum status control_socket_open(int *out, const char *path,
+    struct reason *reason);
+
+/* The user at the other end of a Unix socket; (uid_t)-1 if it is not known. */
+uid_t control_socket_uid(int fd);
+
+#endif

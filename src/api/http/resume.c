@@ -1,0 +1,168 @@
+/*
+ * Moves a call between threads. Each step of a call is a function, which may
+ * name the next step and its mode. Between two steps that are not inline, the
+ * call returns to the HTTP thread, so only that thread suspends connections.
+ */
+#include "api/http/internal.h"
+
+#include "base/check.h"
+#include "base/sys/clock.h"
+#include "base/sys/thread.h"
+#include "replica/intake/ocn_quota.h"
+
+enum { WAIT_TICK_MS = 10 }; /* between two looks at the waiting calls */
+
+void
+http_resume(struct http_exchange *exchange)
+{
+	struct http_server *server = exchange->server;
+
+	MHD_resume_connection(exchange->mhd);
+	server->n_away--;
+}
+
+void
+http_continue(struct http_call *call, enum http_mode mode, http_route_fn *next)
+{
+	call->exchange->mode = mode;
+	call->exchange->next = next;
+}
+
+/* --- workers */
+
+static void
+run_step(struct http_exchange *exchange)
+{
+	exchange->running = exchange->next;
+	exchange->next = NULL;
+	exchange->running(&exchange->call);
+}
+
+static void
+run_on_worker(void *arg)
+{
+	struct http_exchange *exchange = arg;
+	struct http_server *server = exchange->server;
+
+	run_step(exchange);
+	if (exchange->stream.bytes != NULL)
+		http_stream_end(exchange);
+	else
+		MHD_resume_connection(exchange->mhd);
+	http_exchange_release(exchange);
+	server->n_away--;
+}
+
+static void *
+run_on_thread(void *arg)
+{
+	run_on_worker(arg);
+	return NULL;
+}
+
+static void
+hand_to_worker(struct http_exchange *exchange)
+{
+	pthread_t thread;
+
+	exchange->n_references++;
+	if (exchange->mode == HTTP_QUEUED) {
+		exchange->job = (struct work_item){ .run = run_on_worker,
+			.arg = exchange,
+			.account = ocn_account(&exchange->call.actor) };
+		work_queue_add(exchange->server->queue, &exchange->job);
+	} else if (thread_spawn(&thread, "call", run_on_thread, exchange) ==
+	    0) {
+		(void)pthread_detach(thread);
+	} else {
+		exchange->n_references--;
+		http_refuse(&exchange->call, 503, ERROR_CODE_BUSY, NULL,
+		    "this registrar cannot start a thread: try again");
+		http_resume(exchange);
+	}
+}
+
+bool
+http_advance(struct http_exchange *exchange)
+{
+	struct http_server *server = exchange->server;
+
+	if (exchange->response != NULL)
+		return true; /* the writer of a stream may still be running */
+	exchange->is_away = false;
+	while (exchange->response == NULL && exchange->hand_over == NULL &&
+	    exchange->next != NULL && exchange->mode == HTTP_INLINE)
+		run_step(exchange);
+	if (exchange->response != NULL || exchange->next == NULL)
+		return true;
+	void (*hand_over)(struct http_exchange *) = exchange->hand_over;
+	exchange->hand_over = NULL;
+	/* Count first: http_server_stop does the two in the opposite order. */
+	server->n_away++;
+	if (server->is_stopping) {
+		server->n_away--;
+		http_refuse(&exchange->call, 503, ERROR_CODE_NOT_DECIDED, NULL,
+		    "this registrar is stopping: ask another");
+		return true;
+	}
+	exchange->is_away = true;
+	MHD_suspend_connection(exchange->mhd);
+	(hand_over != NULL ? hand_over : hand_to_worker)(exchange);
+	return false;
+}
+
+/* --- waiting for a slot */
+
+static void
+join_waiting(struct http_exchange *exchange)
+{
+	struct http_server *server = exchange->server;
+
+	pthread_mutex_lock(&server->mutex);
+	LIST_INSERT_HEAD(&server->waiting, exchange, wait_entry);
+	pthread_mutex_unlock(&server->mutex);
+	work_queue_add(server->wait_queue, &server->wait_job);
+}
+
+void
+http_wait(struct http_call *call, uint64_t slot, unsigned timeout_ms)
+{
+	struct http_exchange *exchange = call->exchange;
+
+	require(!call->is_wait_over);
+	if (exchange->wait_until_ms == 0)
+		exchange->wait_until_ms = clock_mono_ms() + timeout_ms;
+	exchange->wait_slot = slot;
+	exchange->next = exchange->running;
+	exchange->hand_over = join_waiting;
+}
+
+void
+http_check_waiting(void *arg)
+{
+	struct http_server *server = arg;
+	struct publish *publish = server->env.service->publish;
+	const struct image_version *version = publish_acquire_shared(publish);
+	const uint64_t slot = version == NULL ? 0 : image_slot(version);
+	const uint64_t now_ms = clock_mono_ms();
+	struct http_exchange *next;
+
+	if (version != NULL)
+		publish_release_shared(publish, version);
+	pthread_mutex_lock(&server->mutex);
+	for (struct http_exchange *at = LIST_FIRST(&server->waiting);
+	     at != NULL; at = next) {
+		next = LIST_NEXT(at, wait_entry);
+		at->call.is_wait_over = server->is_stopping ||
+		    now_ms >= at->wait_until_ms;
+		if (!at->call.is_wait_over && slot < at->wait_slot)
+			continue;
+		LIST_REMOVE(at, wait_entry);
+		http_resume(at);
+	}
+	const bool has_more = !LIST_EMPTY(&server->waiting);
+	pthread_mutex_unlock(&server->mutex);
+	if (has_more)
+		work_queue_schedule(server->wait_queue, &server->wait_job,
+		    WAIT_TICK_MS);
+}

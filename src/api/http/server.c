@@ -1,0 +1,234 @@
+/*
+ * Starts and stops the HTTP API, and passes connections from the relay to
+ * libmicrohttpd.
+ */
+#include "api/http/server.h"
+
+#include "api/http/internal.h"
+#include "base/check.h"
+#include "base/sys/clock.h"
+#include "base/sys/duration.h"
+#include "base/sys/log.h"
+#include "base/xalloc.h"
+#include "replica/intake/ocn_quota.h"
+#include "net/relay.h"
+
+#include <errno.h>
+#include <netinet/in.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+enum {
+	/* The library's own limit must be out of reach: versions before 1.0
+	 * deadlock when MHD_add_connection runs into it. */
+	CONNECTIONS_MAX = 1 << 30,
+	QUEUED_MAX = 32,      /* connections that the library has not seen */
+	QUEUE_WAIT_MS = 2000, /* for a place among them */
+	HEAD_MAX = 16 * 1024, /* bytes of a connection's buffers */
+	IDLE_S = 10,          /* without a byte in either direction */
+	SOCKET_IDLE_S =
+	    600, /* the same for the operator, who may use a pager */
+	ACCEPT_RETRY_MS = 100, /* after accept has failed */
+	DRAIN_MS = 2000,       /* for clients to read the last answers */
+};
+
+/* Take a connection, on the relay's thread. The library's queue is unbounded,
+ * so a flood could use up all descriptors if the relay did not wait here. */
+static void
+give(void *arg, int fd, const struct net_client *client)
+{
+	struct http_server *server = arg;
+
+	for (unsigned ms = 0; server->n_queued >= QUEUED_MAX; ms++) {
+		if (ms == QUEUE_WAIT_MS) {
+			close(fd);
+			return;
+		}
+		(void)poll(NULL, 0, 1);
+	}
+	server->n_queued++;
+	/* the library closes fd, even if it fails */
+	if (MHD_add_connection(server->daemon, fd,
+		(const struct sockaddr *)&client->address.storage,
+		client->address.len) != MHD_YES)
+		server->n_queued--;
+}
+
+/* Decode a path or parameter. %00 would cut it short, so such a text stays
+ * encoded, and matches nothing. */
+static size_t
+unescape(void *arg, struct MHD_Connection *mhd, char *text)
+{
+	(void)arg;
+	(void)mhd;
+	return strstr(text, "%00") != NULL ? strlen(text) :
+					     MHD_http_unescape(text);
+}
+
+static struct MHD_Daemon *
+start_daemon(struct http_server *server)
+{
+	const unsigned flags = MHD_USE_EPOLL_INTERNAL_THREAD | MHD_USE_ITC |
+	    MHD_ALLOW_SUSPEND_RESUME | MHD_USE_NO_LISTEN_SOCKET;
+	struct MHD_OptionItem options[] = {
+		{ MHD_OPTION_CONNECTION_LIMIT, CONNECTIONS_MAX, NULL },
+		{ MHD_OPTION_CONNECTION_MEMORY_LIMIT, HEAD_MAX, NULL },
+		{ MHD_OPTION_CONNECTION_TIMEOUT,
+		    server->listener < 0 ? IDLE_S : SOCKET_IDLE_S, NULL },
+		{ MHD_OPTION_STRICT_FOR_CLIENT, 1, NULL },
+		{ MHD_OPTION_END, 0, NULL },
+	};
+
+	return MHD_start_daemon(flags, 0, NULL, NULL, http_dispatch, server,
+	    MHD_OPTION_NOTIFY_COMPLETED, http_dispatch_end, server,
+	    MHD_OPTION_NOTIFY_CONNECTION, http_connection_notify, server,
+	    MHD_OPTION_UNESCAPE_CALLBACK, unescape, server, MHD_OPTION_ARRAY,
+	    options, MHD_OPTION_END);
+}
+
+/* @param listener the Unix socket, or -1. The server owns it.
+ * @return NULL with reason. */
+static struct http_server *
+create(const struct http_env *env, int listener, struct reason *reason)
+{
+	struct http_server *server = xcalloc(1, sizeof *server);
+
+	server->env = *env;
+	server->listener = listener;
+	server->exhaustion.listener = "the control socket";
+	server->reader = publish_register(env->service->publish);
+	ensure(server->reader != NULL); /* at most 256 are query threads */
+	publish_sleep(server->reader);
+	unauth_table_init(&server->evictable);
+	server->quotas = ocn_quotas_create(HTTP_CALLS_MAX, HTTP_CALLS_MAX);
+	server->queue = work_queue_create("api", WORK_NORMAL);
+	server->wait_queue = work_queue_create("api-wait", WORK_NORMAL);
+	server->wait_job = (struct work_item){ .run = http_check_waiting,
+		.arg = server };
+	pthread_mutex_init(&server->mutex, NULL);
+	http_server_configure(server, env->service->conf);
+	json_object_seed(0); /* before several threads use jansson */
+	server->daemon = start_daemon(server);
+	if (server->daemon != NULL)
+		return server;
+	reason_set(reason, "HTTP: cannot start libmicrohttpd");
+	http_server_stop(server);
+	return NULL;
+}
+
+enum status
+http_server_start(struct http_server **out, const struct http_env *env,
+    struct reason *reason)
+{
+	const struct conf *conf = env->service->conf;
+	struct http_server *server = create(env, -1, reason);
+	const struct relay_config config = { .addresses = conf->http,
+		.n = conf->n_http,
+		.is_http = true,
+		.give = give,
+		.arg = server };
+
+	if (server == NULL)
+		return ERR_FULL;
+	enum status status = relay_start(&server->relay, &config, reason);
+	if (status == OK)
+		*out = server;
+	else
+		http_server_stop(server);
+	return status;
+}
+
+enum status
+http_server_start_socket(struct http_server **out, const struct http_env *env,
+    struct reason *reason)
+{
+	int listener = -1;
+
+	enum status status = control_socket_open(&listener,
+	    env->service->conf->control, reason);
+	if (status != OK)
+		return status;
+	*out = create(env, listener, reason);
+	return *out != NULL ? OK : ERR_FULL;
+}
+
+int
+http_server_listener(const struct http_server *server)
+{
+	return server->listener;
+}
+
+void
+http_server_accept(struct http_server *server)
+{
+	/* the library wants an IP address */
+	const struct net_client client = {
+		.address = { .storage.ss_family = AF_INET,
+		    .len = sizeof(struct sockaddr_in) }
+	};
+	const int fd = accept4(server->listener, NULL, NULL, SOCK_CLOEXEC);
+
+	if (fd < 0) {
+		if (errno == EAGAIN || errno == EINTR || errno == ECONNABORTED)
+			return;
+		fd_exhaustion_failed(&server->exhaustion, errno);
+		duration_sleep(ACCEPT_RETRY_MS);
+		return;
+	}
+	fd_exhaustion_succeeded(&server->exhaustion);
+	const uid_t uid = control_socket_uid(fd);
+	const unsigned n_clients = server->n_queued + server->n_connections;
+	if (uid != 0 && uid != geteuid()) {
+		const struct log_field fields[] = { log_number("uid", uid),
+			log_number("own_uid", geteuid()) };
+		log_event(LOG_CONTROL_REFUSED, LOG_FIELDS(fields));
+		close(fd);
+	} else if (n_clients >= HTTP_SOCKET_CLIENTS_MAX) {
+		const struct log_field fields[] = { log_number("clients",
+		    n_clients) };
+		log_event(LOG_CONTROL_FULL, LOG_FIELDS(fields));
+		close(fd);
+	} else {
+		give(server, fd, &client);
+	}
+}
+
+void
+http_server_configure(struct http_server *server, const struct conf *conf)
+{
+	pthread_mutex_lock(&server->mutex);
+	server->allow_query = conf->allow_query;
+	pthread_mutex_unlock(&server->mutex);
+}
+
+void
+http_server_stop(struct http_server *server)
+{
+	if (server == NULL)
+		return;
+	server->is_stopping = true;
+	relay_stop(server->relay);
+	if (server->listener >= 0)
+		(void)shutdown(server->listener, SHUT_RDWR);
+	/* MHD_stop_daemon aborts if a connection is suspended. The engine
+	 * returns every request within ENGINE_TIMEOUT_MS. */
+	while (server->n_away > 0)
+		(void)poll(NULL, 0, 1);
+	const uint64_t until_ms = clock_mono_ms() + DRAIN_MS;
+	while (server->n_calls > 0 && clock_mono_ms() < until_ms)
+		(void)poll(NULL, 0, 1);
+	if (server->daemon != NULL)
+		MHD_stop_daemon(server->daemon);
+	work_queue_destroy(server->queue);
+	work_queue_destroy(server->wait_queue);
+	if (server->listener >= 0) {
+		close(server->listener);
+		(void)unlink(server->env.service->conf->control);
+	}
+	ocn_quotas_destroy(server->quotas);
+	publish_unregister(server->reader);
+	pthread_mutex_destroy(&server->mutex);
+	free(server);
+}

@@ -1,0 +1,308 @@
+/*
+ * Builds and submits the request of a call. It takes the path of a DNS UPDATE
+ * with a valid signature: the same actor, update_reading_admit, the PIN worker
+ * and the engine, and the same counters and log.
+ */
+#include "api/http/internal.h"
+
+#include "base/check.h"
+#include "base/sys/clock.h"
+#include "base/xalloc.h"
+#include "crypto/crypto.h"
+#include "dns/rdata.h"
+#include "model/attribute.h"
+#include "replica/intake/update_report.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* --- building */
+
+void
+http_change_create(struct http_call *call)
+{
+	http_change_destroy(call->change);
+	call->change = xcalloc(1, sizeof *call->change);
+	arena_init(&call->change->submission.arena);
+	if (call->is_dry_run)
+		http_change_add_flag(call, "_dryrun");
+}
+
+void
+http_change_add(struct http_call *call, enum request_section section,
+    struct request_rr rr)
+{
+	struct http_records *records = &call->change->sections[section];
+	struct arena *arena = &call->change->submission.arena;
+
+	if (records->n == REQUEST_RRS_MAX ||
+	    call->change->len > REQUEST_BYTES_MAX) {
+		call->change->is_too_large = true;
+		return;
+	}
+	if (records->n == records->cap) {
+		records->cap = records->cap == 0 ? 8 : 2 * records->cap;
+		records->rrs = xrealloc(records->rrs,
+		    records->cap * sizeof *records->rrs);
+	}
+	call->change->len += rr.owner.len + rr.rdata.len;
+	rr.owner = arena_copy_blob(arena, rr.owner);
+	if (rr.rdata.len > 0)
+		rr.rdata = arena_copy_blob(arena, rr.rdata);
+	records->rrs[records->n++] = rr;
+}
+
+void
+http_change_add_txt(struct http_call *call, enum request_section section,
+    struct owner owner, uint16_t rclass, uint32_t ttl, const char *text)
+{
+	uint8_t rdata[ATTRIBUTE_RDATA_MAX];
+	const size_t len = strlen(text);
+
+	require(len < sizeof rdata);
+	rdata[0] = (uint8_t)len;
+	memcpy(rdata + 1, text, len);
+	http_change_add(call, section,
+	    (struct request_rr){ owner_blob(&owner), TYPE_TXT, rclass, ttl,
+		{ rdata, len + 1 } });
+	sec_wipe(rdata, sizeof rdata);
+}
+
+void
+http_change_add_flag(struct http_call *call, const char *label)
+{
+	struct owner owner = { .len = 0 };
+
+	enum status status = owner_push(&owner, label, strlen(label));
+	ensure(status == OK);
+	http_change_add_txt(call, SECTION_PREREQ, owner, CLASS_IN, 0, "1");
+}
+
+void
+http_request_init(struct http_call *call, struct request *request)
+{
+	request->actor = call->actor;
+	sec_random(&request->id, sizeof request->id);
+	if (call->caller == CALLER_OPERATOR) {
+		request->channel = CHANNEL_CONTROL;
+		return;
+	}
+	/* With a time, the result is cached. So the request is done only once,
+	 * even if it is forwarded again to a new leader. */
+	request->channel = CHANNEL_UPDATE;
+	request->time_signed_s = clock_wall_ms() / 1000;
+	request->fudge_s = FUDGE_MAX_S;
+}
+
+void
+http_derive(struct http_call *call, const char *label, void *out, size_t len)
+{
+	(void)call;
+	(void)label;
+	sec_random(out, len);
+}
+
+/* --- the result */
+
+/* Set change->answer, and count and log it.
+ * @param refusal NULL: the engine has returned the request. */
+static void
+note_result(struct http_call *call, const struct update_refusal *refusal)
+{
+	struct http_server *server = call->exchange->server;
+	struct http_change *change = call->change;
+	struct update_counters unused = { 0 };
+	struct update_counters *counters = call->caller == CALLER_OPERATOR ?
+	    &unused :
+	    &call->service->http_changes;
+	const char *logged = refusal != NULL ? refusal->reason.text : NULL;
+
+	pthread_mutex_lock(&server->mutex);
+	counter_add(&counters->received, 1);
+	change->answer = refusal != NULL ?
+	    update_count_refusal(counters, refusal) :
+	    update_count_result(counters, &change->submission, &logged);
+	pthread_mutex_unlock(&server->mutex);
+	call->exchange->is_counted = true;
+	if (logged != NULL)
+		http_log_refusal(call, change->answer.error_code, logged);
+	if (change->submission.status == OK &&
+	    change->submission.slot > call->slot)
+		call->slot = change->submission.slot;
+}
+
+void
+http_change_reply(struct http_call *call, unsigned status, json_t *result)
+{
+	const struct update_answer *answer = &call->change->answer;
+
+	if (answer->rcode != RCODE_NOERROR) {
+		json_decref(result);
+		http_refuse(call, http_status_of(answer->error_code),
+		    answer->error_code, NULL, "%s", answer->text);
+		return;
+	}
+	if (result != NULL && answer->text[0] != '\0')
+		json_object_set_new(result, "warnings",
+		    json_pack("[o]",
+			http_string(answer->text, strlen(answer->text))));
+	http_reply(call, status, result);
+}
+
+/* --- submitting */
+
+/* Fill in the request, and extract its PINs.
+ * @return false: it is refused, and change->answer is set. */
+static bool
+admit(struct http_call *call)
+{
+	static const struct update_refusal too_large = {
+		.error_code = ERROR_CODE_TOO_LARGE,
+		.reason = { "too many values: set them in several calls" }
+	};
+	struct http_change *change = call->change;
+	struct request *request = &change->submission.request;
+
+	request->prereqs = change->sections[SECTION_PREREQ].rrs;
+	request->n_prereqs = change->sections[SECTION_PREREQ].n;
+	request->changes = change->sections[SECTION_UPDATE].rrs;
+	request->n_changes = change->sections[SECTION_UPDATE].n;
+	http_request_init(call, request);
+	change->reading = (struct update_reading){
+		.pins = { .submission = &change->submission,
+		    .since_ms = clock_mono_ms() },
+		.is_private = call->is_private,
+		.can_check_pins = true,
+	};
+	if (change->is_too_large || request_len(request) > REQUEST_BYTES_MAX)
+		note_result(call, &too_large);
+	else if (update_reading_admit(&change->reading) != OK)
+		note_result(call, &change->reading.refusal);
+	else
+		return true;
+	return false;
+}
+
+static void
+wake(struct submission *submission)
+{
+	struct http_exchange *exchange = submission->arg;
+
+	pthread_mutex_lock(&exchange->mutex);
+	exchange->is_decided = true;
+	pthread_cond_broadcast(&exchange->changed);
+	pthread_mutex_unlock(&exchange->mutex);
+}
+
+static void
+await(struct http_exchange *exchange)
+{
+	require(exchange->mode == HTTP_LONG);
+	pthread_mutex_lock(&exchange->mutex);
+	while (!exchange->is_decided)
+		pthread_cond_wait(&exchange->changed, &exchange->mutex);
+	exchange->is_decided = false;
+	pthread_mutex_unlock(&exchange->mutex);
+}
+
+/* Called on the thread that decided the request. */
+static void
+on_decided(struct submission *submission)
+{
+	struct http_exchange *exchange = submission->arg;
+	struct http_change *change = exchange->call.change;
+	struct pin_job *pins = &change->reading.pins;
+
+	if (submission->status == ERR_STALE && pins->pins != NULL &&
+	    pin_worker_again(exchange->server->env.pins, pins))
+		return;
+	if (change->then == NULL) {
+		wake(submission);
+		return;
+	}
+	change->is_submitted = true;
+	http_resume(exchange);
+}
+
+static void
+submit(struct http_exchange *exchange)
+{
+	struct http_change *change = exchange->call.change;
+
+	change->submission.done = on_decided;
+	change->submission.arg = exchange;
+	if (change->reading.pins.pins == NULL)
+		engine_thread_submit(exchange->call.service->engine_thread,
+		    &change->submission);
+	else
+		pin_worker_submit(exchange->server->env.pins,
+		    &change->reading.pins);
+}
+
+void
+http_change_collect(struct http_call *call)
+{
+	if (call->change == NULL || !call->change->is_submitted)
+		return;
+	call->change->is_submitted = false;
+	note_result(call, NULL);
+}
+
+void
+http_change_submit_then(struct http_call *call, http_route_fn *then)
+{
+	call->change->then = call->exchange->next = then;
+	if (admit(call))
+		call->exchange->hand_over = submit;
+}
+
+static void
+reply_as_told(struct http_call *call)
+{
+	http_change_reply(call, call->change->status,
+	    json_incref(call->change->result));
+}
+
+void
+http_change_submit(struct http_call *call, unsigned status, json_t *result)
+{
+	call->change->status = status;
+	call->change->result = result;
+	call->exchange->mode = HTTP_INLINE;
+	http_change_submit_then(call, reply_as_told);
+}
+
+bool
+http_change_decide(struct http_call *call)
+{
+	if (!admit(call))
+		return false;
+	submit(call->exchange);
+	await(call->exchange);
+	note_result(call, NULL);
+	return call->change->answer.rcode == RCODE_NOERROR;
+}
+
+bool
+http_decide(struct http_call *call, struct submission *submission)
+{
+	const struct outcome *outcome = &submission->outcome;
+
+	require(call->actor.role == ROLE_AUTHORITY && !call->only_reads);
+	submission->request.channel = CHANNEL_CONTROL;
+	submission->request.actor = call->actor;
+	submission->done = wake;
+	submission->arg = call->exchange;
+	engine_thread_submit(call->service->engine_thread, submission);
+	await(call->exchange);
+	if (submission->status != OK)
+		return http_fail(call, submission->status, &outcome->reason);
+	if (submission->slot > call->slot)
+		call->slot = submission->slot;
+	return outcome->rcode == RCODE_NOERROR ||
+	    http_refuse(call, http_status_of(outcome->error_code),
+		outcome->error_code, NULL, "%s",
+		outcome->reason.text[0] != '\0' ?
+		    outcome->reason.text :
+		    error_code_text(outcome->error_code));
+}

@@ -1,0 +1,25 @@
+/*
+ * Times as text (RFC 3339). Thread-safe.
+ */
+#ifndef BASE_SYS_RFC3339_H
+#define BASE_SYS_RFC3339_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+enum { RFC3339_TEXT = 32 }; /* bytes, with the NUL */
+
+/*
+ * Parse "2026-03-03T09:15:00.250+01:00". The fraction and the seconds are
+ * optional. A date alone means its beginning in UTC. A space may stand for the
+ * T, and for the plus sign, which a query string turns into one.
+ * @param out milliseconds since 1970; unchanged if false is returned.
+ * @return false: malformed, not in the calendar, or before 1970.
+ */
+bool rfc3339_parse(uint64_t *out, const char *text);
+
+/* Write "2026-03-03T09:15:00.250Z", without a fraction of zero. The first ten
+ * characters are the date. @return out. */
+char *rfc3339_format(char out[RFC3339_TEXT], uint64_t time_ms);
+
+#endif

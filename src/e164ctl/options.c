@@ -1,0 +1,212 @@
+/*
+ * Reads a command line by the synopsis of its command. Options may stand
+ * anywhere, as --name VALUE or --name=VALUE, and are never abbreviated.
+ */
+#include "e164ctl/tool.h"
+
+#include "base/sys/clock.h"
+#include "base/sys/rfc3339.h"
+#include "base/xalloc.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* What every command takes. */
+static const char common[] = "[--config FILE] [--server URL] [--key FILE] "
+			     "[--cacert FILE] [--pin-sha256 HASH] [--tls HASH]";
+
+enum option_kind { UNKNOWN, FLAG, VALUE, VALUES };
+
+/* In a synopsis, "--name X" has a value, and "--name X ..." may repeat. */
+static enum option_kind
+kind_in(const char *synopsis, const char *name, size_t len)
+{
+	for (const char *at = synopsis; (at = strstr(at, "--")) != NULL;) {
+		at += 2;
+		if (strncmp(at, name, len) != 0 ||
+		    strchr(" ]|", at[len]) == NULL)
+			continue;
+		at += len;
+		if (at[0] != ' ' || strchr("[-|", at[1]) != NULL)
+			return FLAG;
+		at += 1 + strcspn(at + 1, " ]");
+		return strncmp(at, " ...", 4) == 0 ? VALUES : VALUE;
+	}
+	return UNKNOWN;
+}
+
+static const char *
+long_form(const char *word)
+{
+	static const char *const forms[][2] = { { "-c", "--config" },
+		{ "-s", "--server" }, { "-k", "--key" }, { "-t", "--tls" } };
+
+	for (size_t i = 0; i < sizeof forms / sizeof forms[0]; i++) {
+		if (strcmp(word, forms[i][0]) == 0)
+			return forms[i][1];
+	}
+	return word;
+}
+
+bool
+tool_is_common_option(const char *word)
+{
+	word = long_form(word);
+	return strncmp(word, "--", 2) == 0 &&
+	    kind_in(common, word + 2, strlen(word + 2)) != UNKNOWN;
+}
+
+void
+tool_set_option(struct tool *tool, const char *name, size_t len,
+    const char *value)
+{
+	tool->options = xrealloc(tool->options,
+	    (tool->n_options + 1) * sizeof *tool->options);
+	struct tool_option *option = &tool->options[tool->n_options++];
+	snprintf(option->name, sizeof option->name, "%.*s", (int)len, name);
+	option->value = value;
+}
+
+/* Read the option at argv[0]. @return how many words it has; 0 after printing
+ * an error. */
+static int
+read_option(struct tool *tool, int argc, char **argv)
+{
+	const char *word = long_form(argv[0]);
+	const char *name = word + 2;
+	const int len = (int)strcspn(name, "=");
+	const char *value = name[len] == '=' ? name + len + 1 : NULL;
+	enum option_kind kind = kind_in(tool->arguments, name, (size_t)len);
+	const char *problem = NULL;
+	int n_words = 1;
+
+	if (kind == UNKNOWN)
+		kind = kind_in(common, name, (size_t)len);
+	if (word[1] != '-' || kind == UNKNOWN) {
+		(void)tool_usage(tool, "unknown option '%.*s'", len + 2, word);
+		return 0;
+	}
+	if (kind != FLAG && value == NULL && argc > 1)
+		value = argv[n_words++];
+	tool_set_option(tool, name, (size_t)len, value != NULL ? value : "");
+	if (kind == FLAG && value != NULL)
+		problem = "takes no value";
+	else if (kind != FLAG && value == NULL)
+		problem = "needs a value";
+	else if (kind == VALUE &&
+	    tool_value_at(tool, tool->options[tool->n_options - 1].name, 1) !=
+		NULL)
+		problem = "is given twice";
+	if (problem == NULL)
+		return n_words;
+	(void)tool_usage(tool, "--%.*s %s", len, name, problem);
+	return 0;
+}
+
+bool
+tool_parse(struct tool *tool, int argc, char **argv)
+{
+	bool has_options = true;
+
+	tool->args = xcalloc((size_t)argc + 1, sizeof *tool->args);
+	for (int i = 0, n = 1; i < argc; i += n) {
+		n = 1;
+		if (has_options && strcmp(argv[i], "--") == 0)
+			has_options = false;
+		else if (!has_options || argv[i][0] != '-' ||
+		    argv[i][1] == '\0')
+			tool->args[tool->n_args++] = argv[i];
+		else if ((n = read_option(tool, argc - i, argv + i)) == 0)
+			return false;
+	}
+	return true;
+}
+
+const char *
+tool_value_at(const struct tool *tool, const char *name, size_t index)
+{
+	for (size_t i = 0; i < tool->n_options; i++) {
+		if (strcmp(tool->options[i].name, name) == 0 && index-- == 0)
+			return tool->options[i].value;
+	}
+	return NULL;
+}
+
+const char *
+tool_value(const struct tool *tool, const char *name)
+{
+	return tool_value_at(tool, name, 0);
+}
+
+bool
+tool_flag(const struct tool *tool, const char *name)
+{
+	return tool_value(tool, name) != NULL;
+}
+
+bool
+tool_expect(const struct tool *tool, size_t min, size_t max, const char *what)
+{
+	if (tool->n_args < min)
+		(void)tool_usage(tool, "expected %s", what);
+	else if (tool->n_args > max)
+		(void)tool_usage(tool, "too many arguments: '%.100s'",
+		    tool->args[max]);
+	return tool->n_args >= min && tool->n_args <= max;
+}
+
+bool
+tool_integer(const struct tool *tool, const char *name, uint64_t *out,
+    uint64_t min, uint64_t max)
+{
+	const char *text = tool_value(tool, name);
+
+	if (text == NULL || tool_number(out, text, min, max))
+		return true;
+	(void)tool_usage(tool,
+	    "--%s: expected %" PRIu64 " to %" PRIu64 ", found '%.40s'", name,
+	    min, max, text);
+	return false;
+}
+
+/* Read "90s", "15m", "1h" or "30d". @return 0 if it is something else. */
+static uint64_t
+duration_ms(const char *text)
+{
+	static const char units[] = "smhd";
+	static const uint64_t unit_s[] = { 1, 60, 3600, 86400 };
+	const size_t len = strspn(text, "0123456789");
+	const char *unit = strchr(units, text[len]);
+
+	if (len > 9 || text[len] == '\0' || unit == NULL ||
+	    text[len + 1] != '\0')
+		return 0;
+	return strtoull(text, NULL, 10) * unit_s[unit - units] * 1000;
+}
+
+bool
+tool_time(const struct tool *tool, const char *name, enum tool_tense tense,
+    char out[RFC3339_TEXT])
+{
+	const char *text = tool_value(tool, name);
+	uint64_t time_ms = clock_wall_ms();
+
+	out[0] = '\0';
+	if (text == NULL)
+		return true;
+	const uint64_t ms = duration_ms(text);
+	if (ms > 0 && tense == TOOL_FUTURE) {
+		time_ms += ms;
+	} else if (ms > 0) {
+		time_ms -= ms < time_ms ? ms : time_ms;
+	} else if (!rfc3339_parse(&time_ms, text)) {
+		(void)tool_usage(tool,
+		    "--%s: expected a time such as 2026-03-03T09:15:00Z, a "
+		    "date, or a duration such as 1h; found '%.40s'",
+		    name, text);
+		return false;
+	}
+	rfc3339_format(out, time_ms);
+	return true;
+}

@@ -1,0 +1,690 @@
+/*
+ * Makes calls of the API with libcurl.
+ */
+#include "e164ctl/rest.h"
+
+#include "base/check.h"
+#include "base/sys/duration.h"
+#include "base/sys/file.h"
+#include "base/xalloc.h"
+#include "crypto/crypto.h"
+#include "crypto/key_file.h"
+#include "e164ctl/progress.h"
+#include "e164ctl/terminal.h"
+
+#include <curl/curl.h>
+
+#include <arpa/inet.h>
+#include <ctype.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+enum {
+	SERVERS_MAX = 20,
+	URL_MAX = 300,        /* bytes, without path and query */
+	TEXT_MAX = 256 << 20, /* bytes of an answer or line in memory */
+	CONNECT_MS = 5000,
+	SILENCE_S = 90, /* for another registrar to begin a JSON answer */
+	ROUNDS = 3,     /* through all URLs, while they answer 503 */
+	ROUND_PAUSE_MS = 500,
+	KEY_FILE_READ_MAX = 8192, /* bytes of a key file */
+};
+
+struct rest {
+	CURL *curl;
+	char urls[SERVERS_MAX][URL_MAX];
+	size_t n_urls;
+	size_t current;     /* the URL that answered last */
+	const char *socket; /* NULL: TCP */
+	uint64_t slot;      /* the highest E164-Slot so far */
+	char curl_error[CURL_ERROR_SIZE];
+};
+
+/* One attempt of a call. */
+struct transfer {
+	struct rest_call *call;
+	CURL *curl;
+	char *text; /* the answer, or the incomplete last line */
+	size_t len;
+	bool is_delivered; /* the caller has got a part of the answer */
+	bool is_stopped;   /* by the caller */
+};
+
+#define SET(rest, option, value)                                               \
+	(void)curl_easy_setopt((rest)->curl, CURLOPT_##option, value)
+
+/* --- where to connect */
+
+static bool
+is_loopback(const char *host)
+{
+	struct in_addr address;
+
+	return strcmp(host, "localhost") == 0 || strcmp(host, "[::1]") == 0 ||
+	    (inet_pton(AF_INET, host, &address) == 1 &&
+		ntohl(address.s_addr) >> 24 == 127);
+}
+
+/* Add a URL. Without a scheme it is https, except on loopback.
+ * @return NULL, or what is wrong with it. */
+static const char *
+add_url(const struct tool *tool, const char *text)
+{
+	struct rest *rest = tool->rest;
+	CURLU *url = curl_url();
+	char *host = NULL;
+	const char *problem = NULL;
+	const bool has_scheme = strstr(text, "://") != NULL;
+	size_t len = strlen(text);
+
+	if (strchr(text, '@') != NULL || rest->n_urls == SERVERS_MAX ||
+	    (has_scheme && strncmp(text, "http://", 7) != 0 &&
+		strncmp(text, "https://", 8) != 0) ||
+	    curl_url_set(url, CURLUPART_URL, text, CURLU_DEFAULT_SCHEME) != 0 ||
+	    curl_url_get(url, CURLUPART_HOST, &host, 0) != 0) {
+		problem = "expected the URL of a registrar's API, such as "
+			  "https://r1.example:8443 or 127.0.0.1:8164";
+	} else if (strncmp(text, "http://", 7) == 0 && !is_loopback(host)) {
+		problem = "plain HTTP would expose keys and PINs: use https";
+	} else {
+		const bool is_plain = is_loopback(host) &&
+		    tool_value(tool, "cacert") == NULL &&
+		    tool_value(tool, "pin-sha256") == NULL;
+		len -= text[len - 1] == '/';
+		snprintf(rest->urls[rest->n_urls++], URL_MAX, "%s%.*s",
+		    has_scheme   ? "" :
+			is_plain ? "http://" :
+				   "https://",
+		    (int)len, text);
+		if (is_loopback(host))
+			SET(rest, NOPROXY, host);
+	}
+	curl_free(host);
+	curl_url_cleanup(url);
+	return problem;
+}
+
+static int
+use_key(struct rest *rest, const char *path)
+{
+	char text[KEY_FILE_READ_MAX];
+	char secret[KEY_BASE64_TEXT];
+	char name[NAME_TEXT_MAX];
+	struct key_file key;
+	struct reason reason = { "" };
+	struct reason why = { "" };
+	size_t len = 0;
+
+	enum status status = file_load(path, text, sizeof text, &len, &reason);
+	if (status == OK &&
+	    (status = key_file_parse(&key, text, len, &why)) != OK)
+		reason_set(&reason, "%s: %s", path, why.text);
+	if (status == OK) {
+		SET(rest, USERNAME, dname_format(name, sizeof name, &key.name));
+		SET(rest, PASSWORD, key_secret_format(secret, &key));
+	}
+	sec_wipe(text, sizeof text);
+	sec_wipe(secret, sizeof secret);
+	sec_wipe(&key, sizeof key);
+	return status == OK ? EXIT_DONE : tool_fail(status, &reason);
+}
+
+static int
+use_servers(const struct tool *tool)
+{
+	struct rest *rest = tool->rest;
+	const char *cacert = tool_value(tool, "cacert");
+	const char *pin = tool_value(tool, "pin-sha256");
+	const char *key = tool_value(tool, "key");
+	char text[URL_MAX - sizeof "https://"];
+
+	for (const char *at = tool_value(tool, "server");; at++) {
+		const size_t len = strcspn(at, ",");
+		snprintf(text, sizeof text, "%.*s", (int)len, at);
+		const char *problem = add_url(tool, text);
+		if (problem != NULL)
+			return tool_usage(tool, "--server '%s': %s", text,
+			    problem);
+		if (*(at += len) == '\0')
+			break;
+	}
+	if (cacert != NULL)
+		SET(rest, CAINFO, cacert);
+	if (pin != NULL) {
+		snprintf(text, sizeof text, "sha256//%s", pin);
+		SET(rest, PINNEDPUBLICKEY, text);
+		SET(rest, SSL_VERIFYPEER, (long)(cacert != NULL));
+		SET(rest, SSL_VERIFYHOST, cacert != NULL ? 2L : 0L);
+	}
+	return key == NULL ? EXIT_DONE : use_key(rest, key);
+}
+
+/* A user who may not use the socket can still ask on loopback for what needs no
+ * key there, such as the status. */
+static int
+use_config(const struct tool *tool)
+{
+	const struct conf *conf = tool->conf;
+	struct rest *rest = tool->rest;
+	char host[NET_ADDRESS_TEXT];
+
+	SET(rest, NOPROXY, "*");
+	rest->n_urls = 1;
+	if (access(conf->control, W_OK) == 0 || errno != EACCES) {
+		rest->socket = conf->control;
+		SET(rest, UNIX_SOCKET_PATH, rest->socket);
+		snprintf(rest->urls[0], URL_MAX, "http://localhost");
+		return EXIT_DONE;
+	}
+	if (conf->n_http == 0) {
+		fprintf(stderr,
+		    "e164ctl: %s: only root and the user of e164d may use the "
+		    "control socket: try sudo\n",
+		    conf->control);
+		return EXIT_REFUSED;
+	}
+	char *port = strchr(net_address_format(host, sizeof host, conf->http),
+	    '@');
+	*port++ = '\0';
+	snprintf(rest->urls[0], URL_MAX,
+	    strchr(host, ':') != NULL ? "http://[%s]:%s" : "http://%s:%s", host,
+	    port);
+	return EXIT_DONE;
+}
+
+struct rest *
+rest_create(void)
+{
+	return xcalloc(1, sizeof(struct rest));
+}
+
+void
+rest_destroy(struct rest *rest)
+{
+	if (rest->curl != NULL) {
+		curl_easy_cleanup(rest->curl);
+		curl_global_cleanup();
+	}
+	free(rest);
+}
+
+static int
+open_once(const struct tool *tool)
+{
+	struct rest *rest = tool->rest;
+
+	if (rest->curl != NULL)
+		return EXIT_DONE;
+	rest->curl = curl_easy_init();
+	ensure(rest->curl != NULL);
+	SET(rest, ERRORBUFFER, rest->curl_error);
+	SET(rest, USERAGENT, "e164ctl/" PACKAGE_VERSION);
+	SET(rest, PATH_AS_IS, 1L);
+	SET(rest, CONNECTTIMEOUT_MS, (long)CONNECT_MS);
+	SET(rest, TCP_KEEPALIVE, 1L);
+	SET(rest, BUFFERSIZE, 256L * 1024);
+	return tool->conf != NULL ? use_config(tool) : use_servers(tool);
+}
+
+void
+rest_use_token(const struct tool *tool, const char *token)
+{
+	SET(tool->rest, HTTPAUTH, CURLAUTH_BEARER);
+	SET(tool->rest, XOAUTH2_BEARER, token);
+}
+
+/* --- the request */
+
+static void
+put_encoded(FILE *out, const char *text, const char *safe)
+{
+	for (; *text != '\0'; text++) {
+		if (isalnum((uint8_t)*text) || strchr(safe, *text) != NULL)
+			putc(*text, out);
+		else
+			fprintf(out, "%%%02X", (uint8_t)*text);
+	}
+}
+
+static void
+set_url(struct rest *rest, const struct rest_call *call)
+{
+	char *url = NULL;
+	size_t len = 0;
+	FILE *out = open_memstream(&url, &len);
+	char separator = '?';
+	const char *name;
+	json_t *value;
+
+	ensure(out != NULL);
+	fputs(rest->urls[rest->current], out);
+	put_encoded(out, call->path, "/+*-._");
+	json_object_foreach(call->query, name, value)
+	{
+		fprintf(out, "%c%s=", separator, name);
+		separator = '&';
+		if (json_is_string(value))
+			put_encoded(out, json_string_value(value), "*-._");
+		else
+			(void)json_dumpf(value, out, JSON_ENCODE_ANY);
+	}
+	(void)fclose(out);
+	SET(rest, URL, url);
+	free(url);
+}
+
+static void __attribute__((format(printf, 2, 3)))
+add_header(struct curl_slist **headers, const char *format, ...)
+{
+	char line[256];
+	va_list args;
+
+	va_start(args, format);
+	vsnprintf(line, sizeof line, format, args);
+	va_end(args);
+	line[strcspn(line, "\r\n")] = '\0';
+	*headers = curl_slist_append(*headers, line);
+}
+
+static struct curl_slist *
+make_headers(const struct rest *rest, const struct rest_call *call)
+{
+	const char *person = getenv("SUDO_USER");
+	struct curl_slist *headers = NULL;
+	uint64_t key[2];
+
+	add_header(&headers, "Accept: %s",
+	    call->accept != NULL ? call->accept : "application/json");
+	if (strcmp(call->method, "GET") != 0) {
+		sec_random(key, sizeof key);
+		add_header(&headers,
+		    "Idempotency-Key: %016" PRIx64 "%016" PRIx64, key[0],
+		    key[1]);
+		add_header(&headers, "Content-Type: %s",
+		    call->upload != NULL ? call->upload_type :
+					   "application/json");
+	}
+	if (call->if_match != NULL)
+		add_header(&headers, "If-Match: %s", call->if_match);
+	if (rest->socket != NULL && person != NULL)
+		add_header(&headers, "E164-Person: %s", person);
+	if (rest->socket == NULL && rest->slot > 0)
+		add_header(&headers, "E164-Min-Slot: %" PRIu64, rest->slot);
+	return headers;
+}
+
+static void
+set_body(struct rest *rest, const struct rest_call *call, const char *body)
+{
+	struct stat info = { .st_size = 0 };
+
+	SET(rest, HTTPGET, 1L); /* forgets the body of the last call */
+	SET(rest, CUSTOMREQUEST, call->method);
+	if (call->upload != NULL) {
+		rewind(call->upload);
+		(void)fstat(fileno(call->upload), &info);
+		SET(rest, UPLOAD, 1L);
+		SET(rest, READDATA, call->upload);
+		SET(rest, INFILESIZE_LARGE, (curl_off_t)info.st_size);
+	} else if (strcmp(call->method, "GET") != 0) {
+		SET(rest, POSTFIELDS, body != NULL ? body : "");
+	}
+}
+
+/* --- the answer */
+
+static bool
+deliver_lines(struct transfer *transfer)
+{
+	const struct rest_call *call = transfer->call;
+	const char *start = transfer->text;
+	const char *const last = transfer->text + transfer->len;
+	const char *end;
+
+	while ((end = memchr(start, '\n', (size_t)(last - start))) != NULL) {
+		json_t *line = json_loadb(start, (size_t)(end - start), 0,
+		    NULL);
+		if (line == NULL)
+			return false;
+		transfer->is_stopped = !call->line(call->arg, line);
+		json_decref(line);
+		if (transfer->is_stopped)
+			return false;
+		start = end + 1;
+	}
+	transfer->len = (size_t)(last - start);
+	memmove(transfer->text, start, transfer->len);
+	return true;
+}
+
+static size_t
+on_data(char *bytes, size_t size, size_t len, void *arg)
+{
+	struct transfer *transfer = arg;
+	struct rest_call *call = transfer->call;
+
+	(void)size; /* always 1 */
+	(void)curl_easy_getinfo(transfer->curl, CURLINFO_RESPONSE_CODE,
+	    &call->status);
+	const bool is_good = call->status / 100 == 2;
+	transfer->is_delivered = is_good &&
+	    (call->out != NULL || call->data != NULL || call->line != NULL);
+	if (is_good && (call->out != NULL || call->data != NULL)) {
+		transfer->is_stopped = call->out != NULL ?
+		    fwrite(bytes, 1, len, call->out) != len :
+		    !call->data(call->arg,
+			(struct blob){ (const uint8_t *)bytes, len });
+		return transfer->is_stopped ? 0 : len;
+	}
+	if (transfer->len + len > TEXT_MAX)
+		return 0;
+	transfer->text = xrealloc(transfer->text, transfer->len + len + 1);
+	memcpy(transfer->text + transfer->len, bytes, len);
+	transfer->len += len;
+	return !transfer->is_delivered || deliver_lines(transfer) ? len : 0;
+}
+
+#define SET_ERROR(call, ...)                                                   \
+	snprintf((call)->error, sizeof(call)->error, __VA_ARGS__)
+
+/* Describe why there is no complete answer. @return the exit code. */
+static int
+explain_failure(const struct rest *rest, struct rest_call *call, CURLcode code)
+{
+	const char *why = rest->curl_error[0] != '\0' ?
+	    rest->curl_error :
+	    curl_easy_strerror(code);
+	const bool is_down = code == CURLE_COULDNT_CONNECT ||
+	    code == CURLE_COULDNT_RESOLVE_HOST;
+
+	if (rest->socket != NULL && is_down)
+		SET_ERROR(call, "e164d is not running: nothing listens on %s",
+		    rest->socket);
+	else if (code == CURLE_PEER_FAILED_VERIFICATION)
+		SET_ERROR(call,
+		    "%s: %s; for a private certificate use --cacert or "
+		    "--pin-sha256",
+		    rest->urls[rest->current], why);
+	else
+		SET_ERROR(call, "%s: %s",
+		    rest->socket != NULL ? rest->socket :
+					   rest->urls[rest->current],
+		    why);
+	return is_down ? EXIT_NOT_RUNNING : EXIT_REFUSED;
+}
+
+/* Describe an answer that is not a success. @return the exit code. */
+static int
+explain_problem(const struct tool *tool, struct rest_call *call)
+{
+	const char *code = rest_text(call->answer, "code");
+	const char *detail = rest_text(call->answer, "detail");
+
+	if (code[0] == '\0')
+		SET_ERROR(call, "%s does not answer as a registrar (HTTP %ld)",
+		    tool->rest->urls[tool->rest->current], call->status);
+	else if (call->status == 401 && tool->conf != NULL)
+		SET_ERROR(call,
+		    "only root and the user of e164d may do this: try sudo");
+	else if (call->status == 401 && strcmp(code, "not-authorised") == 0)
+		SET_ERROR(call, "this needs a key: use --key FILE");
+	else
+		SET_ERROR(call, "%s%s [%s]",
+		    call->status < 500 ? "refused: " : "",
+		    detail[0] != '\0' ? detail :
+					rest_text(call->answer, "title"),
+		    code);
+	if (call->status == 502 || call->status == 504 ||
+	    (call->status == 503 && code[0] == '\0'))
+		return EXIT_NOT_RUNNING; /* behind a proxy */
+	return strcmp(code, "not-decided") == 0 ? EXIT_NO_QUORUM : EXIT_REFUSED;
+}
+
+/* @param may_repeat out: another registrar, or a later attempt, may succeed.
+ * @return the exit code. */
+static int
+attempt(const struct tool *tool, struct rest_call *call, const char *body,
+    bool *may_repeat)
+{
+	struct rest *rest = tool->rest;
+	struct transfer transfer = { .call = call, .curl = rest->curl };
+	struct curl_header *slot;
+
+	set_url(rest, call);
+	set_body(rest, call, body);
+	SET(rest, WRITEFUNCTION, on_data);
+	SET(rest, WRITEDATA, &transfer);
+	const CURLcode code = curl_easy_perform(rest->curl);
+	(void)curl_easy_getinfo(rest->curl, CURLINFO_RESPONSE_CODE,
+	    &call->status);
+	if (curl_easy_header(rest->curl, "E164-Slot", 0, CURLH_HEADER, -1,
+		&slot) == CURLHE_OK &&
+	    strtoull(slot->value, NULL, 10) > rest->slot)
+		rest->slot = strtoull(slot->value, NULL, 10);
+	json_decref(call->answer);
+	call->answer = transfer.len == 0 ?
+	    NULL :
+	    json_loadb(transfer.text, transfer.len, JSON_ALLOW_NUL, NULL);
+	sec_free(transfer.text);
+	call->error[0] = '\0';
+	*may_repeat = !transfer.is_delivered &&
+	    (code != CURLE_OK || (call->status >= 502 && call->status <= 504));
+	if (transfer.is_stopped)
+		return EXIT_REFUSED;
+	if (code != CURLE_OK && call->answer == NULL)
+		return explain_failure(rest, call, code);
+	if (call->status / 100 == 2 && code == CURLE_OK &&
+	    (transfer.len == 0 || call->answer != NULL))
+		return EXIT_DONE;
+	return explain_problem(tool, call);
+}
+
+static int
+try_servers(const struct tool *tool, struct rest_call *call)
+{
+	struct rest *rest = tool->rest;
+	struct curl_slist *headers = make_headers(rest, call);
+	char *body = call->body == NULL ? NULL : json_dumps(call->body, 0);
+	const bool is_short = call->out == NULL && call->data == NULL &&
+	    call->line == NULL;
+	bool may_repeat = true;
+	bool is_up = false; /* some registrar has answered 503 */
+	int code = EXIT_DONE;
+
+	SET(rest, HTTPHEADER, headers);
+	SET(rest, TIMEOUT_MS,
+	    call->timeout_ms > 0                 ? (long)call->timeout_ms :
+		is_short && rest->socket == NULL ? SILENCE_S * 1000L :
+						   0L);
+	for (size_t i = 1; may_repeat; i++) {
+		code = attempt(tool, call, body, &may_repeat);
+		is_up |= code == EXIT_NO_QUORUM;
+		if (may_repeat)
+			rest->current = (rest->current + 1) % rest->n_urls;
+		if (!may_repeat || i % rest->n_urls != 0)
+			continue;
+		if (!is_up || tool->conf != NULL || i == ROUNDS * rest->n_urls)
+			break;
+		duration_sleep(ROUND_PAUSE_MS);
+	}
+	SET(rest, HTTPHEADER, NULL);
+	curl_slist_free_all(headers);
+	sec_free(body);
+	return may_repeat && is_up ? EXIT_NO_QUORUM : code;
+}
+
+int
+rest_run(const struct tool *tool, struct rest_call *call)
+{
+	const struct terminal errors = terminal_of(stderr);
+	int code = open_once(tool);
+
+	if (call->method == NULL)
+		call->method = "GET";
+	call->answer = NULL;
+	call->error[0] = '\0';
+	if (code == EXIT_DONE)
+		code = try_servers(tool, call);
+	json_decref(call->query);
+	json_decref(call->body);
+	call->query = call->body = NULL;
+	if (call->error[0] != '\0' && !call->is_quiet) {
+		fputs("e164ctl: ", stderr);
+		terminal_plain(&errors, call->error);
+		putc('\n', stderr);
+	}
+	return code;
+}
+
+/* --- forms of calls */
+
+int
+rest_json(const struct tool *tool, json_t **answer, const char *method,
+    json_t *query, json_t *body, const char *format, ...)
+{
+	char path[REST_PATH_MAX];
+	struct rest_call call = {
+		.method = method, .path = path, .query = query, .body = body
+	};
+	va_list args;
+
+	va_start(args, format);
+	vsnprintf(path, sizeof path, format, args);
+	va_end(args);
+	const int code = rest_run(tool, &call);
+	if (answer != NULL)
+		*answer = code == EXIT_DONE ? json_incref(call.answer) : NULL;
+	json_decref(call.answer);
+	return code;
+}
+
+int
+rest_each(const struct tool *tool, const char *path, json_t *query,
+    rest_item_fn *visit, void *arg)
+{
+	int code = EXIT_DONE;
+
+	if (query == NULL)
+		query = json_object();
+	if (json_object_get(query, "limit") == NULL)
+		json_object_set_new(query, "limit", json_integer(1000));
+	for (bool has_more = true; has_more && code == EXIT_DONE;) {
+		json_t *page = NULL;
+		code = rest_json(tool, &page, "GET", json_incref(query), NULL,
+		    "%s", path);
+		const json_t *items = json_object_get(page, "items");
+		for (size_t i = 0; i < json_array_size(items); i++) {
+			if (code == EXIT_DONE &&
+			    !visit(arg, json_array_get(items, i)))
+				code = EXIT_REFUSED;
+		}
+		has_more = json_object_set(query, "cursor",
+			       json_object_get(page, "next")) == 0;
+		json_decref(page);
+	}
+	json_decref(query);
+	return code;
+}
+
+static bool
+collect(void *items, json_t *item)
+{
+	return json_array_append(items, item) == 0;
+}
+
+int
+rest_list(const struct tool *tool, const char *path, json_t *query,
+    json_t **items)
+{
+	*items = json_array();
+	return rest_each(tool, path, query, collect, *items);
+}
+
+struct follower {
+	struct progress bar;
+	bool is_json;
+	bool has_begun;
+	json_t *result;
+	rest_item_fn *line; /* the caller's */
+	void *arg;
+};
+
+static bool
+on_progress_line(void *arg, json_t *line)
+{
+	struct follower *follower = arg;
+	const char *type = rest_text(line, "type");
+	const bool is_progress = strcmp(type, "progress") == 0;
+	const bool is_result = strcmp(type, "result") == 0;
+	const uint64_t done = rest_number(line, "done");
+
+	if (is_result && follower->result == NULL)
+		follower->result = json_incref(line);
+	if (follower->is_json)
+		return json_dumpf(line, stdout, 0) == 0 && putchar('\n') != EOF;
+	if (is_progress && follower->has_begun) {
+		progress_show(&follower->bar, done, done,
+		    rest_number(line, "total"));
+		return true;
+	}
+	follower->has_begun |= is_progress;
+	progress_clear(&follower->bar);
+	return is_result || follower->line == NULL ||
+	    follower->line(follower->arg, line);
+}
+
+int
+rest_progress(const struct tool *tool, struct rest_call *call)
+{
+	struct follower follower = { .is_json = tool_flag(tool, "json"),
+		.line = call->line,
+		.arg = call->arg };
+
+	progress_start(&follower.bar, "numbers");
+	call->accept = "application/x-ndjson";
+	call->line = on_progress_line;
+	call->arg = &follower;
+	const int code = rest_run(tool, call);
+	progress_clear(&follower.bar);
+	call->line = follower.line;
+	call->arg = follower.arg;
+	json_decref(call->answer);
+	call->answer = follower.result;
+	if (follower.result == NULL && call->status == 200)
+		fputs("e164ctl: the work was interrupted: run the command "
+		      "again\n",
+		    stderr);
+	if (code != EXIT_DONE)
+		return code;
+	return json_is_true(json_object_get(follower.result, "ok")) ?
+	    EXIT_DONE :
+	    EXIT_REFUSED;
+}
+
+/* --- JSON */
+
+void
+rest_print(const json_t *value)
+{
+	(void)json_dumpf(value, stdout, JSON_INDENT(2));
+	putchar('\n');
+}
+
+const char *
+rest_text(const json_t *object, const char *name)
+{
+	const char *text = json_string_value(json_object_get(object, name));
+
+	return text != NULL ? text : "";
+}
+
+uint64_t
+rest_number(const json_t *object, const char *name)
+{
+	return (uint64_t)json_integer_value(json_object_get(object, name));
+}

@@ -1,0 +1,96 @@
+/*
+ * The client of the API, on libcurl. It talks to the control socket, or to the
+ * URLs of --server. If one registrar fails, it asks the next. A change carries
+ * an Idempotency-Key, so a repeat is safe, and each call carries the highest
+ * slot seen so far, so a command never reads behind its own writes.
+ *
+ * Functions that return an exit code have printed the error.
+ */
+#ifndef E164CTL_REST_H
+#define E164CTL_REST_H
+
+#include "e164ctl/tool.h"
+
+#include <jansson.h>
+
+#include <stdio.h>
+
+enum { REST_PATH_MAX = 512 }; /* bytes */
+
+/* Receives an item of a list or a line of a stream, which stays the caller's.
+ * @return false to stop: the command has failed and has said why. */
+typedef bool rest_item_fn(void *arg, json_t *item);
+
+struct rest_call {
+	const char *method; /* NULL: GET */
+	const char *path;   /* not yet percent-encoded */
+	json_t *query;      /* strings, integers and booleans; consumed */
+	json_t *body;       /* consumed */
+	FILE *upload;       /* a regular file, in place of the body */
+	const char *upload_type;
+	const char *accept; /* NULL: JSON */
+	const char *if_match;
+	unsigned timeout_ms; /* 0: none */
+	bool is_quiet;       /* do not print the error */
+
+	/* Where a successful answer goes, if not into `answer`. Once some of
+	 * it has arrived, the call is not repeated. */
+	FILE *out;
+	bool (*data)(void *arg, struct blob bytes);
+	rest_item_fn *line; /* for lines of JSON */
+	void *arg;
+
+	/* The result: */
+	long status;    /* of HTTP; 0: no answer */
+	json_t *answer; /* or the problem; may be NULL; the caller frees it */
+	char error[1200];
+};
+
+/* Make a call. @return the exit code. */
+int rest_run(const struct tool *tool, struct rest_call *call);
+
+/*
+ * Make a call whose answer is JSON.
+ * @param answer out, for json_decref; NULL after an error. May be NULL.
+ * @param query, body consumed; may be NULL. @param format printf's, of the
+ * path.
+ * @return the exit code.
+ */
+int rest_json(const struct tool *tool, json_t **answer, const char *method,
+    json_t *query, json_t *body, const char *format, ...)
+    __attribute__((format(printf, 6, 7)));
+
+/* Visit the items of a list, page after page, until a page has no `next`.
+ * @param query consumed; may be NULL. @return the exit code. */
+int rest_each(const struct tool *tool, const char *path, json_t *query,
+    rest_item_fn *visit, void *arg);
+
+/* Collect all items likewise. @param items out: an array, for json_decref, also
+ * after an error. */
+int rest_list(const struct tool *tool, const char *path, json_t *query,
+    json_t **items);
+
+/*
+ * Make a call whose answer has the schema Progress, with a progress bar. With
+ * --json it prints the lines instead.
+ * @param call its `line`, if set, gets errors, warnings and differences, and
+ * the first progress line. Its `answer` becomes the result line.
+ * @return the exit code; EXIT_REFUSED without a word if the result is not `ok`.
+ */
+int rest_progress(const struct tool *tool, struct rest_call *call);
+
+/* Authenticate later calls with this token in place of a key. */
+void rest_use_token(const struct tool *tool, const char *token);
+
+/* Make and free the state of the client. It connects at the first call. */
+struct rest *rest_create(void);
+void rest_destroy(struct rest *rest);
+
+/* Print a value to standard output, as --json does. */
+void rest_print(const json_t *value);
+
+/* A member of an object; "" or 0 if it is missing or has another type. */
+const char *rest_text(const json_t *object, const char *name);
+uint64_t rest_number(const json_t *object, const char *name);
+
+#endif

@@ -1,0 +1,349 @@
+/*
+ * Does the slow cryptography for an UPDATE, so that no clear-text secret
+ * reaches the engine. Each PIN or port code that the client presents becomes a
+ * struct pin_result (model/request.h). Each new PIN, port code or TSIG secret
+ * becomes a hashed or encrypted record. Then the request is submitted to the
+ * engine. Runs on the "pin" work queue.
+ */
+#include "replica/intake/pin_worker.h"
+
+#include "base/sys/clock.h"
+#include "base/sys/duration.h"
+#include "base/xalloc.h"
+#include "crypto/crypto.h"
+#include "crypto/key_file.h"
+#include "crypto/pin_hash.h"
+#include "replica/intake/ocn_quota.h"
+#include "model/failed_attempts.h"
+#include "model/key.h"
+#include "model/pin.h"
+#include "rules/holder.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	/* How long the worker sleeps after it submits a request whose PIN it
+	 * skipped because the sender is in backoff. Skipping is fast, so such
+	 * requests can arrive by the thousand. The delay lets them share a
+	 * batch and its disk sync. */
+	BATCH_MS = 20,
+	/* Time budget for one PIN. A message with less time left is dropped
+	 * unchecked; otherwise every check would finish too late during a
+	 * flood. */
+	CHECK_MS = 200,
+};
+
+struct pin_worker {
+	struct service *service;
+	const struct cluster_secrets *secrets;
+	const struct conf *conf;
+	struct hasher *hasher;
+	struct work_queue *queue;
+};
+
+/* --- checking PINs */
+
+/*
+ * Whether the OCN is in backoff, for this number or for all numbers. Validation
+ * repeats the test with the leader's clock. If the backoff has ended by then,
+ * the request comes back as stale.
+ */
+static enum status
+is_locked_out(bool *out, struct pin_worker *worker,
+    struct submission *submission, struct blob number)
+{
+	const struct actor *actor = &submission->request.actor;
+	uint64_t now_ms = clock_wall_ms();
+	struct guesses_record guesses;
+	struct attempts_record attempts;
+	struct owner owner;
+	struct node node;
+
+	*out = false;
+	if (actor->role != ROLE_CARRIER)
+		return OK; /* only carriers' attempts are counted */
+	attempts_owner(&owner, number);
+	enum status status = service_get(worker->service, owner_blob(&owner),
+	    &submission->arena, &node);
+	if (status != OK)
+		return status;
+	attempts_find(&attempts, node.rrsets, actor->ocn, now_ms);
+	guesses_owner(&owner, actor->ocn);
+	status = service_get(worker->service, owner_blob(&owner),
+	    &submission->arena, &node);
+	if (status != OK)
+		return status;
+	guesses_find(&guesses, node.rrsets, now_ms);
+	owner = ocn_owner(blob_of_text(actor->ocn));
+	status = service_get(worker->service, owner_blob(&owner),
+	    &submission->arena, &node);
+	if (status != OK)
+		return status;
+	*out = now_ms < attempts_until_ms(&attempts) ||
+	    now_ms < guesses_until_ms(&guesses, guesses_limit(node.rrsets));
+	return OK;
+}
+
+/* Compare a PIN with the verifier of its number. */
+static enum status
+check_pin(struct pin_worker *worker, const struct pin_job *job,
+    const struct update_pin *pin)
+{
+	struct submission *submission = job->submission;
+	struct pin_result *result = pin->result;
+	struct pin_record verifier;
+	struct owner owner;
+	struct node node;
+	bool is_locked = false;
+	bool is_right = false;
+
+	pin_owner(&owner, result->number);
+	enum status status = service_get(worker->service, owner_blob(&owner),
+	    &submission->arena, &node);
+	if (status != OK)
+		return status;
+	bool has_pin = pin_read(&verifier, node.rrsets) == OK;
+	result->verifier = has_pin ? pin_id(&verifier) : 0;
+	result->outcome = PIN_IS_WRONG;
+	/* In later rounds, validation has already found that the backoff is
+	 * over, whatever our clock says. */
+	if (job->rounds == 1)
+		status = is_locked_out(&is_locked, worker, submission,
+		    result->number);
+	if (status == OK && !is_locked)
+		status = pin_verifier_check(&is_right,
+		    has_pin ? &verifier : NULL, pin->pin, worker->secrets,
+		    worker->hasher);
+	if (is_locked)
+		result->outcome = PIN_NOT_CHECKED;
+	else if (is_right)
+		result->outcome = PIN_IS_RIGHT;
+	counter_add(&worker->service->carrier_pins.paused, is_locked);
+	counter_add(&worker->service->carrier_pins.right, is_right);
+	counter_add(&worker->service->carrier_pins.wrong,
+	    status == OK && !is_locked && !is_right);
+	return status;
+}
+
+/* --- new PINs, keys and port codes */
+
+/* Encrypt the secret of a new key. The rules set its version, role and OCN. */
+static enum status
+seal_key(struct pin_worker *worker, struct submission *submission,
+    const struct update_pin *pin)
+{
+	uint8_t sealed[KEY_SECRET_MAX + SEAL_EXTRA];
+	struct key_file file = { .len = 0 };
+	struct key_record key = {
+		.version = 1, .state = KEY_ACTIVE, .role = ROLE_CARRIER
+	};
+
+	memcpy(key.ocn, pin->class.ocn, sizeof key.ocn);
+	enum status status = key_secret_parse(&file,
+	    (const char *)pin->pin.data, pin->pin.len);
+	/* checked here because the rules cannot see the configuration */
+	if (status == OK && file.algorithm == MAC_SHA1 &&
+	    !worker->conf->is_sha1_allowed)
+		status = ERR_REFUSED;
+	if (status == OK) {
+		key.algorithm = file.algorithm;
+		key.sealed.data = sealed;
+		key.sealed.len = secret_seal(sealed, file.secret, file.len,
+		    worker->secrets);
+		uint8_t *rdata = arena_alloc(&submission->arena, KEY_RDATA_MAX);
+		pin->change->rdata = (struct blob){ rdata,
+			key_encode(rdata, &key) };
+	}
+	sec_wipe(&file, sizeof file);
+	return status;
+}
+
+/* Make the verifier of a new PIN, or the record of a new key. */
+static enum status
+make_record(struct pin_worker *worker, struct submission *submission,
+    const struct update_pin *pin)
+{
+	struct pin_record verifier;
+
+	if (pin->change->rdata.len > 0)
+		return OK; /* made in an earlier round */
+	if (pin->class.kind == NAME_KEY)
+		return seal_key(worker, submission, pin);
+	enum status status = pin_verifier_make(&verifier, pin->pin,
+	    worker->secrets, worker->hasher);
+	if (status != OK)
+		return status;
+	uint8_t *rdata = arena_alloc(&submission->arena, PIN_RDATA_LEN);
+	pin_encode(rdata, &verifier);
+	pin->change->rdata = (struct blob){ rdata, PIN_RDATA_LEN };
+	return OK;
+}
+
+/* Replace a port code with its id, which the rules compare. A code keeps the
+ * pepper that it was created with. */
+static enum status
+identify_code(struct pin_worker *worker, struct submission *submission,
+    const struct update_pin *pin)
+{
+	const struct cluster_secrets *secrets = secrets_newest(worker->secrets);
+	struct code_record code;
+	struct owner owner;
+	struct node node;
+
+	if (pin->result == NULL) {
+		uint8_t *rdata = arena_alloc(&submission->arena,
+		    CODE_RDATA_LEN);
+		code = (struct code_record){ .id = code_id(pin->class.ocn,
+						 pin->pin, secrets),
+			.pepper_version = secrets->version };
+		code_encode(rdata, &code);
+		pin->change->rdata = (struct blob){ rdata, CODE_RDATA_LEN };
+		return OK;
+	}
+	pin_owner(&owner, pin->result->number);
+	enum status status = service_get(worker->service, owner_blob(&owner),
+	    &submission->arena, &node);
+	if (status != OK)
+		return status;
+	if (code_read(&code, node.rrsets) == OK)
+		secrets = secrets_find(worker->secrets, code.pepper_version);
+	if (secrets == NULL)
+		return ERR_CORRUPT;
+	pin->result->outcome = PIN_IS_CODE;
+	pin->result->verifier = code_id(pin->class.ocn, pin->pin, secrets);
+	return OK;
+}
+
+/* --- the job */
+
+/* Whether the client will have received SERVFAIL in_ms from now. */
+static bool
+is_too_late(const struct pin_job *job, uint64_t in_ms)
+{
+	return clock_mono_ms() - job->since_ms + in_ms >= PIN_WAIT_MS;
+}
+
+/* Process the next PIN of a job. @return OK; ERR_BUSY if it is too late. */
+static enum status
+process_next(struct pin_worker *worker, struct pin_job *job)
+{
+	const struct update_pin *pin = &job->pins->pins[job->n_done];
+	enum status status = OK;
+
+	if (is_too_late(job, CHECK_MS))
+		return ERR_BUSY;
+	if (pin->class.kind == NAME_CODE)
+		status = identify_code(worker, job->submission, pin);
+	else if (pin->result != NULL)
+		status = check_pin(worker, job, pin);
+	else
+		status = make_record(worker, job->submission, pin);
+	job->n_done++;
+	/* after a SERVFAIL, the change must not be applied later */
+	return status == OK && is_too_late(job, 0) ? ERR_BUSY : status;
+}
+
+/* Complete a message without submitting it. A malformed or disallowed key is
+ * refused; any other failure is answered with SERVFAIL. */
+static void
+return_unsubmitted(struct submission *submission, enum status status)
+{
+	struct outcome *outcome = &submission->outcome;
+
+	memset(outcome, 0, sizeof *outcome);
+	submission->status = status;
+	if (status == ERR_BUSY)
+		reason_set(&outcome->reason,
+		    "its OCN has sent more PINs than can be checked in time");
+	if (status == ERR_MALFORMED || status == ERR_UNSUPPORTED ||
+	    status == ERR_REFUSED) {
+		submission->status = OK;
+		outcome->error_code = ERROR_CODE_INVALID_VALUE;
+		outcome->rcode = error_code_rcode(outcome->error_code);
+		reason_set(&outcome->reason, "%s",
+		    status == ERR_REFUSED ?
+			"hmac-sha1 is old and needs the setting "
+			"'tsig.sha1: yes'" :
+			"a key is \"algorithm:secret\", such as hmac-sha256 "
+			"and base64 of 16 to 64 bytes; \"may=\" and \"until=\" "
+			"follow in records of their own");
+	}
+	submission->done(submission);
+}
+
+/* Run one step of a job: check one PIN. After the last, submit the request. */
+static void
+run_turn(void *arg)
+{
+	struct pin_job *job = arg;
+	struct pin_worker *worker = job->worker;
+	enum status status = process_next(worker, job);
+
+	/* a port code costs microseconds, so do not yield for it */
+	while (status == OK && job->n_done < job->pins->n &&
+	    job->pins->pins[job->n_done].class.kind == NAME_CODE)
+		status = process_next(worker, job);
+	if (status != OK) {
+		return_unsubmitted(job->submission, status);
+		return;
+	}
+	if (job->n_done < job->pins->n) {
+		work_queue_yield(worker->queue);
+		return;
+	}
+	const struct pin_result *last = job->pins->pins[job->n_done - 1].result;
+	bool must_wait = last != NULL && last->outcome == PIN_NOT_CHECKED &&
+	    work_queue_length(worker->queue) == 1;
+	/* the job may be gone after this call */
+	engine_thread_submit(worker->service->engine_thread, job->submission);
+	if (must_wait)
+		duration_sleep(BATCH_MS);
+}
+
+/* --- for other threads */
+
+struct pin_worker *
+pin_worker_start(struct service *service, const struct cluster_secrets *secrets,
+    const struct conf *conf, struct hasher *hasher)
+{
+	struct pin_worker *worker = xcalloc(1, sizeof *worker);
+
+	worker->service = service;
+	worker->secrets = secrets;
+	worker->conf = conf;
+	worker->hasher = hasher;
+	worker->queue = work_queue_create("pin", WORK_NORMAL);
+	return worker;
+}
+
+void
+pin_worker_stop(struct pin_worker *worker)
+{
+	if (worker == NULL)
+		return;
+	work_queue_destroy(worker->queue);
+	free(worker);
+}
+
+void
+pin_worker_submit(struct pin_worker *worker, struct pin_job *job)
+{
+	job->worker = worker;
+	job->rounds = 1;
+	job->queued = (struct work_item){ .run = run_turn,
+		.arg = job,
+		.account = ocn_account(&job->submission->request.actor) };
+	work_queue_add(worker->queue, &job->queued);
+}
+
+bool
+pin_worker_again(struct pin_worker *worker, struct pin_job *job)
+{
+	if (job->rounds >= PIN_ROUNDS_MAX)
+		return false;
+	job->rounds++;
+	job->n_done = 0;
+	work_queue_add(worker->queue, &job->queued);
+	return true;
+}

@@ -1,0 +1,72 @@
+/*
+ * Verifies and hashes PINs off the query threads. One Argon2id hash costs about
+ * 20 ms and 19 MiB, in a separate process (crypto/hasher.h). One work queue
+ * serves all query threads, round-robin by OCN, one PIN at a time.
+ *
+ * The PINs of an OCN in backoff are not hashed: the request is passed on as not
+ * checked, and validation refuses it. A message that has waited for PIN_WAIT_MS
+ * is dropped without any effect. Port codes (model/pin.h) and new keys go
+ * through the same queue, but cost almost nothing.
+ *
+ *	query thread         worker                           engine thread
+ *	pin_worker_submit -> reads verifiers, failed attempts,
+ *	                     fills in results, submits -----> validation
+ *	                          ^---- ERR_STALE: pin_worker_again --'
+ *
+ * Any thread may call the functions.
+ */
+#ifndef REPLICA_INTAKE_PIN_WORKER_H
+#define REPLICA_INTAKE_PIN_WORKER_H
+
+#include "base/sys/work_queue.h"
+#include "crypto/hasher.h"
+#include "crypto/seal.h"
+#include "nameserver/update_pins.h"
+#include "net/conf/conf.h"
+#include "replica/service/service.h"
+
+enum {
+	PIN_ROUNDS_MAX = 3, /* after that, a stale request fails */
+	PIN_WAIT_MS = 1400, /* less than UPDATE_TIMEOUT_MS */
+};
+
+/* A message with PINs. The PIN worker owns it from pin_worker_submit until its
+ * submission's done() is called. */
+struct pin_job {
+	struct work_item queued;
+	struct pin_worker *worker;
+	struct submission *submission;
+	struct update_pins *pins;
+	size_t n_done;     /* PINs checked in this round */
+	uint64_t since_ms; /* arrival of the message, monotonic */
+	unsigned rounds;   /* how often its PINs have been checked */
+};
+
+/*
+ * Create the worker. All pointers must outlive it.
+ * @param service used to read records and to submit requests.
+ * @param conf says whether carriers may create hmac-sha1 keys.
+ * @param hasher used only by this worker; NULL: hash in this process.
+ */
+struct pin_worker *pin_worker_start(struct service *service,
+    const struct cluster_secrets *secrets, const struct conf *conf,
+    struct hasher *hasher);
+
+/* Stop the worker. It must have no jobs. NULL is allowed. */
+void pin_worker_stop(struct pin_worker *worker);
+
+/*
+ * Check the PINs of a message, then submit its request.
+ * @param job submission, pins and since_ms are set. n_done counts the PINs that
+ * are already checked; at least one must remain.
+ */
+void pin_worker_submit(struct pin_worker *worker, struct pin_job *job);
+
+/*
+ * Check the PINs again after the request came back with ERR_STALE, which means
+ * that a PIN changed between the check and validation.
+ * @return false if that has happened PIN_ROUNDS_MAX times.
+ */
+bool pin_worker_again(struct pin_worker *worker, struct pin_job *job);
+
+#endif

@@ -1,0 +1,50 @@
+/*
+ * Checks the PINs of unauthenticated clients, for queries and UPDATEs. It has
+ * its own queue (replica/intake/subscriber_queue.h) and hashing process, so
+ * that these clients cannot delay a carrier. It checks ten PINs a second; at
+ * that rate, brute force against three registrars finds one random 10-digit PIN
+ * in ten years.
+ *
+ * A wrong PIN, a number without a PIN and a nonexistent number each cost one
+ * hash and have the same result. Wrong PINs are reported to the cluster only
+ * after the client has its result, and once an hour per number.
+ *
+ * Any thread may call the functions.
+ */
+#ifndef REPLICA_INTAKE_SUBSCRIBER_WORKER_H
+#define REPLICA_INTAKE_SUBSCRIBER_WORKER_H
+
+#include "crypto/hasher.h"
+#include "crypto/seal.h"
+#include "replica/intake/subscriber_queue.h"
+#include "replica/service/service.h"
+
+struct subscriber_worker;
+
+/*
+ * Create the worker. All pointers must outlive it.
+ * @param service used to read records and to submit requests.
+ * @param hasher used only by this worker; NULL: hash in this process.
+ */
+struct subscriber_worker *subscriber_worker_start(struct service *service,
+    const struct cluster_secrets *secrets, struct hasher *hasher);
+
+/* Stop the worker. It must have no jobs. NULL is allowed. */
+void subscriber_worker_stop(struct subscriber_worker *worker);
+
+/* As subscriber_queue_ask. Handlers call this first, so that a flood does not
+ * use up their capacity. */
+enum subscriber_result subscriber_worker_ask(struct subscriber_worker *worker,
+    const struct client_key *client);
+
+/* Check a PIN. job->done is called once, on any thread, perhaps before this
+ * function returns. */
+void subscriber_worker_submit(struct subscriber_worker *worker,
+    struct subscriber_job *job);
+
+/* Whether the number of a finished job still has the same PIN. This reads the
+ * store, so query threads must not call it. */
+bool subscriber_worker_is_current(const struct subscriber_worker *worker,
+    const struct subscriber_job *job);
+
+#endif

@@ -1,0 +1,104 @@
+/*
+ * Counts and logs the results of changes. See update_report.h.
+ */
+#include "replica/intake/update_report.h"
+
+#include "base/counter.h"
+#include "base/sys/clock.h"
+#include "dns/message.h"
+
+enum { LOG_MAX = 2000 }; /* refusals that a handler logs in LOG_WINDOW_S */
+
+void
+update_log_refusal(enum log_id id, const struct dname *key, const char *client,
+    enum error_code error_code, const char *text)
+{
+	char name[NAME_TEXT_MAX] = "no key";
+	const struct log_field fields[] = {
+		log_text("key",
+		    key == NULL ? name : dname_format(name, sizeof name, key)),
+		log_text("client", client),
+		log_text("error", error_code_id(error_code)),
+		log_text("reason", text),
+	};
+
+	log_event(id, LOG_FIELDS(fields));
+}
+
+void
+update_log_refused(struct log_limit *limit, const struct dname *key,
+    const char *client, enum error_code error_code, const char *text)
+{
+	uint64_t now_ms = clock_mono_ms();
+	uint64_t n_dropped = log_limit_end(limit, now_ms);
+
+	if (n_dropped > 0) {
+		const struct log_field fields[] = {
+			log_number("count", n_dropped),
+			log_text("of", "update-refused"),
+			log_number("seconds", LOG_WINDOW_S),
+		};
+		log_event(LOG_REPEATED, LOG_FIELDS(fields));
+	}
+	if (log_limit_admit(limit, LOG_MAX, now_ms))
+		update_log_refusal(LOG_UPDATE_REFUSED, key, client, error_code,
+		    text);
+}
+
+struct update_answer
+update_count_refusal(struct update_counters *counters,
+    const struct update_refusal *refusal)
+{
+	if (refusal->error_code == ERROR_CODE_NOT_DECIDED)
+		counter_add(&counters->undecided, 1);
+	else if (refusal->error_code == ERROR_CODE_PIN_WRONG ||
+	    refusal->error_code == ERROR_CODE_PIN_LOCKED)
+		counter_add(&counters->unverified, 1);
+	else
+		counter_add(&counters->malformed, 1);
+	return (struct update_answer){ error_code_rcode(refusal->error_code),
+		refusal->error_code, refusal->reason.text };
+}
+
+struct update_answer
+update_count_result(struct update_counters *counters,
+    const struct submission *submission, const char **logged)
+{
+	const struct outcome *outcome = &submission->outcome;
+	struct update_answer answer = { outcome->rcode, outcome->error_code,
+		outcome->reason.text };
+
+	*logged = NULL;
+	if (submission->status != OK) {
+		/* The reason may contain a path, so it is only logged. The
+		 * client gets a generic text. */
+		const char *general = status_text(submission->status);
+		counter_add(&counters->undecided, 1);
+		*logged = answer.text[0] != '\0' ? answer.text : general;
+		return (struct update_answer){ RCODE_SERVFAIL,
+			ERROR_CODE_NOT_DECIDED, general };
+	}
+	if (outcome->validated == VALIDATED_REPEAT)
+		counter_add(&counters->repeated, 1);
+	if (outcome->rcode == RCODE_NOERROR) {
+		counter_add(&counters->done, 1);
+		/* The text of an undo already summarizes its warnings. */
+		if (outcome->n_warnings == 0 || answer.text[0] != '\0' ||
+		    submission->request.actor.role != ROLE_AUTHORITY)
+			return answer;
+		answer.text = outcome->warnings[0].reason.text;
+		const struct log_field fields[] = {
+			log_text("warning", answer.text),
+			log_number("count", outcome->n_warnings),
+		};
+		if (!outcome->is_dry) /* nsupdate does not show the text */
+			log_event(LOG_UPDATE_WARNING, LOG_FIELDS(fields));
+		return answer;
+	}
+	counter_add(&counters->refused, 1);
+	if (answer.text[0] == '\0')
+		answer.text = error_code_text(outcome->error_code);
+	if (outcome->validated != VALIDATED_REPEAT)
+		*logged = answer.text; /* a repeat was logged before */
+	return answer;
+}

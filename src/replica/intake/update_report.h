@@ -1,0 +1,36 @@
+/*
+ * Counts and logs the results of changes, in the same way for DNS UPDATE and
+ * for the HTTP API. Counters and log limits belong to the calling thread.
+ */
+#ifndef REPLICA_INTAKE_UPDATE_REPORT_H
+#define REPLICA_INTAKE_UPDATE_REPORT_H
+
+#include "base/sys/log.h"
+#include "base/sys/log_limit.h"
+#include "nameserver/update.h"
+#include "replica/service/service.h"
+#include "replica/submission.h"
+
+/* Log a refusal. @param key the key name; NULL: there is none. */
+void update_log_refusal(enum log_id id, const struct dname *key,
+    const char *client, enum error_code error_code, const char *text);
+
+/* Log a refusal for a known key. Above a limit, refusals are only counted, so
+ * that a runaway client cannot fill the disk. */
+void update_log_refused(struct log_limit *limit, const struct dname *key,
+    const char *client, enum error_code error_code, const char *text);
+
+/* Count a change that is refused before it reaches the engine.
+ * @return the answer, which points into refusal. */
+struct update_answer update_count_refusal(struct update_counters *counters,
+    const struct update_refusal *refusal);
+
+/*
+ * Count a request that the engine has returned, and log its warning.
+ * @param logged out: the text of a refusal that the caller must log, or NULL.
+ * @return the answer, which points into submission.
+ */
+struct update_answer update_count_result(struct update_counters *counters,
+    const struct submission *submission, const char **logged);
+
+#endif
