@@ -14,6 +14,8 @@
 #include "model/attribute.h"
 #include "rules/undo.h"
 
+#define UNDO_NOTHING "there is no such change"
+
 #include <getopt.h>
 #include <inttypes.h>
 #include <stdio.h>

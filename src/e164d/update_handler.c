@@ -249,7 +249,7 @@ refuse_unverified(struct update_handler *handler, const struct arrival *arrival,
 	    net_origin_format(client, sizeof client, arrival->origin),
 	    error_code, text);
 	return (struct update_answer){ error_code_rcode(error_code), error_code,
-		text };
+		text, NULL };
 }
 
 /* --- a message arrives */
@@ -651,6 +651,8 @@ make_answer(struct update *update)
 		update->tsig.error = RCODE_BADTIME;
 	if (logged != NULL)
 		log_refused_update(update, answer.error_code, logged);
+	if (answer.rcode == RCODE_NOERROR && !update->submission.outcome.is_dry)
+		answer.id = &update->submission.request.id;
 	return answer;
 }
 
@@ -735,6 +737,6 @@ update_handler_tick(struct update_handler *handler)
 		log_refused_update(update, ERROR_CODE_NOT_DECIDED, text);
 		send_answer(update,
 		    (struct update_answer){
-			RCODE_SERVFAIL, ERROR_CODE_NOT_DECIDED, text });
+			RCODE_SERVFAIL, ERROR_CODE_NOT_DECIDED, text, NULL });
 	}
 }

@@ -4,6 +4,8 @@ noinst_LIBRARIES += src/libmodel.a
 src_libmodel_a_SOURCES = \
 	src/model/account.c \
 	src/model/account.h \
+	src/model/action.c \
+	src/model/action.h \
 	src/model/aging.c \
 	src/model/aging.h \
 	src/model/attribute.c \

@@ -156,7 +156,8 @@ write_transaction(struct writer *w, const struct transaction *transaction)
 	write_u8(w, (uint8_t)transaction->channel);
 	actor_write(w, &transaction->actor);
 	write_bytes(w, transaction->cached_reply.id.bytes, HASH_LEN);
-	write_u64(w, transaction->cached_reply.time_signed_s);
+	time_signed_write(w, transaction->cached_reply.time_signed_s,
+	    transaction->cached_reply.is_idempotent);
 	write_u16(w, transaction->cached_reply.rcode);
 	write_u16(w, transaction->cached_reply.error_code);
 	write_u32(w, (uint32_t)transaction->n_changes);
@@ -259,7 +260,8 @@ read_transaction(struct arena *arena, struct reader *whole,
 	if (!actor_read(&r, &transaction->actor))
 		return false;
 	read_bytes(&r, transaction->cached_reply.id.bytes, HASH_LEN);
-	transaction->cached_reply.time_signed_s = read_u64(&r);
+	transaction->cached_reply.time_signed_s = time_signed_read(&r,
+	    &transaction->cached_reply.is_idempotent);
 	transaction->cached_reply.rcode = read_u16(&r);
 	transaction->cached_reply.error_code = read_u16(&r);
 	if (transaction->cached_reply.rcode > RCODE_MAX ||

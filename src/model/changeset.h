@@ -49,6 +49,7 @@ struct cached_reply {
 	uint64_t time_signed_s;
 	uint16_t rcode;      /* RFC 2136 2.2 */
 	uint16_t error_code; /* enum error_code */
+	bool is_idempotent;  /* as in the request */
 };
 
 struct transaction {

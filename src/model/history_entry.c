@@ -8,6 +8,14 @@
 
 #include <string.h>
 
+bool
+history_entry_is_due(const struct transaction *transaction)
+{
+	return transaction->events.len > 0 ||
+	    (transaction->actor.role == ROLE_AUTHORITY &&
+		transaction->n_changes > 0);
+}
+
 void
 history_entry_make(struct history_entry *out, uint64_t slot, uint64_t time_ms,
     const struct transaction *transaction, size_t at)
@@ -19,7 +27,8 @@ history_entry_make(struct history_entry *out, uint64_t slot, uint64_t time_ms,
 		.role = transaction->actor.role,
 		.key = transaction->actor.key,
 		.proposer = transaction->proposer,
-		.events = transaction->events };
+		.events = transaction->events,
+		.action = action_of(&transaction->cached_reply.id) };
 	memcpy(out->ocn, transaction->actor.ocn, sizeof out->ocn);
 }
 
@@ -28,7 +37,7 @@ history_entry_encode(struct arena *arena, const struct history_entry *entry)
 {
 	size_t ocn_len = strlen(entry->ocn);
 	size_t len = 8 + 1 + 1 + ocn_len + 1 + entry->key.len + 1 +
-	    entry->proposer.len + entry->events.len;
+	    entry->proposer.len + entry->events.len + ACTION_LEN;
 	struct writer w = writer_make(arena_alloc(arena, len), len);
 
 	write_u64(&w, entry->time_ms);
@@ -39,6 +48,7 @@ history_entry_encode(struct arena *arena, const struct history_entry *entry)
 	write_bytes(&w, entry->key.bytes, entry->key.len);
 	actor_write_registrar(&w, entry->proposer);
 	write_bytes(&w, entry->events.data, entry->events.len);
+	write_bytes(&w, entry->action.bytes, ACTION_LEN);
 	ensure(!w.bad && writer_len(&w) == len);
 	return (struct blob){ w.start, len };
 }
@@ -57,13 +67,15 @@ history_entry_decode(struct history_entry *out, struct blob data)
 	entry.key.len = read_u8(&r);
 	read_bytes(&r, entry.key.bytes, entry.key.len);
 	if (!actor_read_registrar(&r, &entry.proposer) ||
+	    reader_left(&r) < ACTION_LEN ||
 	    (ocn_len > 0 && !ocn_is_valid(blob_of_text(entry.ocn))) ||
 	    (entry.key.len > 0 &&
 		dname_check(entry.key.bytes, entry.key.len) != entry.key.len))
 		return false;
-	entry.events.len = reader_left(&r);
+	entry.events.len = reader_left(&r) - ACTION_LEN;
 	entry.events.data = reader_advance(&r, entry.events.len);
-	if (!events_check(entry.events))
+	read_bytes(&r, entry.action.bytes, ACTION_LEN);
+	if (entry.events.len > 0 && !events_check(entry.events))
 		return false;
 	*out = entry;
 	return true;

@@ -7,7 +7,8 @@
  *	9  1  length of its OCN: 4 for a carrier, else 0; then the OCN
  *	   1  length of its key name, 0 or 1..255; then the name in wire form
  *	   1  length of the proposer's name, 0..63; then the name
- *	      events, up to the end (model/event.h)
+ *	      events (model/event.h), possibly none
+ *	  12  action id (model/action.h); last, because it does not compress
  *
  * Any thread may call these functions.
  */
@@ -16,6 +17,7 @@
 
 #include "base/arena.h"
 #include "base/bytes.h"
+#include "model/action.h"
 #include "model/changeset.h"
 #include "model/event.h"
 
@@ -31,6 +33,7 @@ struct history_entry {
 	struct dname key;     /* len 0: none */
 	struct blob proposer; /* of the slot (model/changeset.h) */
 	struct blob events;
+	struct action action;
 };
 
 /* Visits an entry, whose blobs are valid only during the call.
@@ -51,6 +54,10 @@ struct history_query {
 	bool (*visit)(void *arg, uint64_t slot);
 	void *arg;
 };
+
+/* Whether a transaction gets an entry: it has events, or it is a change by the
+ * authority, which an undo must find even if it concerns no carrier. */
+bool history_entry_is_due(const struct transaction *transaction);
 
 /* Build the history entry of a transaction.
  * @param out points into the transaction. */

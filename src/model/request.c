@@ -29,6 +29,21 @@ enum {
 _Static_assert(REQUEST_HEAD_LEN == 46, "as drawn in doc/disk-format.md");
 _Static_assert(REQUEST_RRS_MAX <= UINT16_MAX, "counts have two bytes");
 
+void
+time_signed_write(struct writer *w, uint64_t time_s, bool is_idempotent)
+{
+	write_u64(w, (time_s & INT64_MAX) | (uint64_t)is_idempotent << 63);
+}
+
+uint64_t
+time_signed_read(struct reader *r, bool *is_idempotent)
+{
+	const uint64_t field = read_u64(r);
+
+	*is_idempotent = field > INT64_MAX;
+	return field & INT64_MAX;
+}
+
 static size_t
 rrs_len(const struct request_rr *rrs, size_t n)
 {
@@ -127,7 +142,7 @@ request_encode(struct arena *arena, struct blob *out,
 	struct writer w = writer_make(arena_alloc(arena, len), len);
 	write_u8(&w, REQUEST_VERSION);
 	write_u8(&w, (uint8_t)request->channel);
-	write_u64(&w, request->time_signed_s);
+	time_signed_write(&w, request->time_signed_s, request->is_idempotent);
 	write_bytes(&w, request->id.bytes, HASH_LEN);
 	write_u16(&w, (uint16_t)request->n_prereqs);
 	write_u16(&w, (uint16_t)request->n_changes);
@@ -307,7 +322,7 @@ read_head(struct reader *r, struct request *out, struct reason *reason)
 		return ERR_MALFORMED;
 	}
 	out->channel = (enum channel)channel;
-	out->time_signed_s = read_u64(r);
+	out->time_signed_s = time_signed_read(r, &out->is_idempotent);
 	read_bytes(r, out->id.bytes, HASH_LEN);
 	out->n_prereqs = read_u16(r);
 	out->n_changes = read_u16(r);

@@ -91,9 +91,12 @@ struct pin_result {
 struct request {
 	enum channel channel;
 	struct actor actor;
-	struct hash id;         /* the same in a retransmission */
+	struct hash id;         /* see model/action.h */
 	uint64_t time_signed_s; /* 0: not signed (control socket) */
 	uint16_t fudge_s;       /* as in the signature */
+	/* It has an Idempotency-Key: a repeat has another time signed, and is
+	 * recognized by its id alone (storage/reply_cache.h). */
+	bool is_idempotent;
 	const struct request_rr *prereqs;
 	size_t n_prereqs;
 	const struct request_rr *changes;
@@ -105,6 +108,10 @@ struct request {
 	const struct pin_result *pin_results;
 	size_t n_pin_results;
 };
+
+/* Write or read a time signed: 8 bytes, whose top bit is is_idempotent. */
+void time_signed_write(struct writer *w, uint64_t time_s, bool is_idempotent);
+uint64_t time_signed_read(struct reader *r, bool *is_idempotent);
 
 /* The two sections of a request. A class has a different meaning in each. */
 enum request_section { SECTION_PREREQ, SECTION_UPDATE };

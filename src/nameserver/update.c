@@ -6,9 +6,11 @@
  */
 #include "nameserver/update.h"
 
+#include "base/check.h"
 #include "dns/message.h"
 #include "dns/rdata.h"
 #include "dns/reply.h"
+#include "model/action.h"
 #include "model/scope.h"
 
 enum {
@@ -249,6 +251,29 @@ error_of(const struct update_answer *answer)
 	}
 }
 
+/* Add _undo.ZONE TXT "ACTION_ID", if there is space. */
+static void
+add_action(struct reply *reply, const struct hash *id)
+{
+	static const uint8_t owner[] = { 5, '_', 'u', 'n', 'd', 'o', 0xc0,
+		MESSAGE_HEADER };
+	const struct action action = action_of(id);
+	struct writer w = writer_make(reply_tail(reply),
+	    reply_space(reply, TYPE_TXT));
+	char text[ACTION_TEXT];
+
+	write_bytes(&w, owner, sizeof owner);
+	write_u16(&w, TYPE_TXT);
+	write_u16(&w, CLASS_IN);
+	write_u32(&w, 0);
+	write_u16(&w, ACTION_TEXT);
+	write_u8(&w, ACTION_TEXT - 1);
+	write_bytes(&w, action_format(text, &action), ACTION_TEXT - 1);
+	if (!w.bad)
+		ensure(reply_commit(reply, SECTION_ADDITIONAL, TYPE_TXT, 1,
+		    writer_len(&w)));
+}
+
 size_t
 update_reply(const struct message *m, const struct update_answer *answer,
     uint8_t *out, size_t cap, size_t space)
@@ -262,6 +287,8 @@ update_reply(const struct message *m, const struct update_answer *answer,
 	size_t limit = m->edns.udp_size > rest ? m->edns.udp_size - rest : 0;
 	if (limit < reply.limit && !m->is_encrypted)
 		reply.limit = limit > reply.len ? limit : reply.len;
+	if (answer->id != NULL)
+		add_action(&reply, answer->id);
 	return reply_finish_with_text(&reply, answer->rcode, error_of(answer),
 	    answer->text);
 }

@@ -59,12 +59,15 @@ MUST_CHECK enum status update_read(struct arena *arena, struct request *out,
 struct update_answer {
 	uint16_t rcode; /* may be above 15 (RFC 6891) */
 	enum error_code error_code;
-	const char *text; /* why it was refused; "": no text */
+	const char *text;      /* why it was refused; "": no text */
+	const struct hash *id; /* of an accepted request; else NULL */
 };
 
 /*
  * Write the response (3.8): ID, opcode and zone section of the request. A
  * client that sent EDNS also gets the reason for a refusal (RFC 8914).
+ * An accepted request gets its action id in the additional section, as the
+ * record that would undo it (rules/undo.h).
  * @param m the request; only header, question and EDNS are used.
  * @param out cap bytes, at least 512.
  * @param space bytes to reserve after the response for its TSIG.

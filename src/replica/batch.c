@@ -129,6 +129,16 @@ history_find_slots(void *arg, const struct history_query *query)
 	return store_find_slots(batch->replica->store, query);
 }
 
+static enum status
+history_find_action(void *arg, const struct action *action, struct arena *arena,
+    uint64_t **slots, size_t *n)
+{
+	const struct batch *batch = arg;
+
+	return store_find_action(batch->replica->store, action, arena, slots,
+	    n);
+}
+
 /* Report a carrier's memory and disk usage, and the free space. */
 static void
 find_usage(void *arg, const char *ocn, struct carrier_usage *out)
@@ -198,7 +208,7 @@ validate(struct batch *batch, struct submission *submission)
 		.reply_cache = { &replica->reply_cache, reply_cache_find },
 		.quotas = { batch, find_usage },
 		.history = { batch, history_changeset, changeset_before,
-		    history_find_slots },
+		    history_find_slots, history_find_action },
 		.registrars = &replica->members,
 	};
 
@@ -378,7 +388,8 @@ add_request(struct batch *batch, struct submission *submission)
 	if (request->time_signed_s != 0 &&
 	    !reply_cache_has_space(&replica->reply_cache, &request->actor)) {
 		reason_set(&submission->outcome.reason,
-		    "too many signed requests in six minutes");
+		    "the reply cache is full: too many requests in the last "
+		    "hour");
 		submission_answer(submission, ERR_BUSY, 0);
 		return OK;
 	}

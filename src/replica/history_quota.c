@@ -7,7 +7,7 @@
 enum {
 	HOUR_MS = 3600 * 1000,
 	DAY_HOURS = 24,
-	TRANSACTION_BYTES = 64, /* its time, sender and position */
+	TRANSACTION_BYTES = 64, /* its time, sender, position and action */
 	COPIES = 2, /* an event is stored in its entry and in an index */
 };
 

@@ -390,7 +390,7 @@ load_fetched_reply_cache(struct engine *engine, struct reason *reason)
 	    reason);
 	/* Slot time stands still in an idle cluster, but signatures expire. */
 	return status == ERR_CORRUPT &&
-		!reply_cache_is_retained(header.at.time_ms, clock_wall_ms()) ?
+		!reply_cache_is_replayable(header.at.time_ms, clock_wall_ms()) ?
 	    OK :
 	    status;
 }
@@ -446,7 +446,7 @@ engine_load_reply_cache(struct engine *engine, struct reason *reason)
 	 * requests are validated, so the cache is not needed. */
 	engine->is_started = status == OK ||
 	    (status == ERR_CORRUPT &&
-		!reply_cache_is_retained(at->time_ms, clock_wall_ms())) ||
+		!reply_cache_is_replayable(at->time_ms, clock_wall_ms())) ||
 	    store_has_failed(replica->store, &why);
 	if (engine->is_started)
 		return OK;

@@ -118,7 +118,7 @@ check_undo(struct validation *validation, size_t at)
 		return OK;
 	return validation_refuse_name(validation, at, ERROR_CODE_UNDO,
 	    rr->owner,
-	    "an undo has a message of its own, and adds TXT \"SLOT\"");
+	    "an undo has a message of its own, and adds TXT \"ACTION_ID\"");
 }
 
 /* A key arrives with its secret sealed by the handler. */

@@ -46,6 +46,8 @@ check_cached_reply(struct validation *validation)
 		&cached_reply, &out->slot))
 		return OK;
 	out->validated = VALIDATED_REPEAT;
+	out->original_s = cached_reply.time_signed_s;
+	out->fingerprint = get_u32(cached_reply.id.bytes + 8);
 	if (cached_reply.rcode == 0)
 		return ERR_REFUSED; /* the original succeeded: stop here */
 	return validation_refuse(validation, 0,
@@ -406,7 +408,8 @@ rules_validate(struct arena *arena, const struct rules_env *env,
 		.transaction = { .channel = request->channel,
 		    .actor = request->actor,
 		    .cached_reply = { .id = request->id,
-			.time_signed_s = request->time_signed_s } } };
+			.time_signed_s = request->time_signed_s,
+			.is_idempotent = request->is_idempotent } } };
 	write_set_init(&validation.write_set, arena, env->view,
 	    request->n_changes + request->n_prereqs);
 	enum status status = validate(&validation);

@@ -71,8 +71,9 @@ enum { OUTCOME_WARNINGS_MAX = 16 }; /* further ones are only counted */
 struct reply_cache_view {
 	void *arg;
 	/*
-	 * Look up the cached reply with the id and time signed of `wanted`.
-	 * NULL if there is no reply cache.
+	 * Look up the cached reply with the id and time signed of `wanted`; for
+	 * an idempotent request, with the start of its id. NULL if there is no
+	 * reply cache.
 	 * @param slot out: the slot that decided the request.
 	 * @return false if there is no entry, or it has expired.
 	 */
@@ -98,6 +99,9 @@ struct history_view {
 	/* Search the event index. @return OK; ERR_TOO_LONG: rows_max was
 	 * exceeded; ERR_IO, ERR_CORRUPT. */
 	enum status (*find_slots)(void *arg, const struct history_query *query);
+	/* Look up the slots of an action, as store_find_action does. */
+	enum status (*find_action)(void *arg, const struct action *action,
+	    struct arena *arena, uint64_t **slots, size_t *n);
 };
 
 /* A carrier's memory and disk usage on this registrar, in bytes. */
@@ -150,6 +154,16 @@ struct warning {
 	struct reason reason;
 };
 
+/* What an undo does with the numbers and blocks of its action. */
+enum undo_fate {
+	UNDO_ADDED,
+	UNDO_CHANGED,
+	UNDO_REMOVED,
+	UNDO_UNCHANGED, /* it is undone already */
+	UNDO_REFUSED,   /* it has changed since, and stays */
+	UNDO_FATES,
+};
+
 /*
  * The result of validating one request. Invariants:
  * 1. The rcode is 0 exactly if there is no error code. A retransmission is
@@ -168,10 +182,14 @@ struct warning {
  */
 struct outcome {
 	enum validated validated;
-	uint64_t slot;              /* of the original, for VALIDATED_REPEAT */
-	bool is_dry;                /* an accepted dry run: nothing changes */
-	uint16_t rcode;             /* RFC 1035 4.1.1, RFC 2136 2.2 */
-	enum error_code error_code; /* ERROR_CODE_NONE if accepted */
+	/* of the original, for VALIDATED_REPEAT: */
+	uint64_t slot;
+	uint64_t original_s;         /* its time signed */
+	uint32_t fingerprint;        /* bytes 8 to 11 of its id */
+	uint32_t undone[UNDO_FATES]; /* an undo's numbers and blocks */
+	bool is_dry;                 /* an accepted dry run: nothing changes */
+	uint16_t rcode;              /* RFC 1035 4.1.1, RFC 2136 2.2 */
+	enum error_code error_code;  /* ERROR_CODE_NONE if accepted */
 	size_t at;            /* index of the refused prerequisite or change */
 	struct reason reason; /* error text; if accepted, "" or a remark */
 	struct warning warnings[OUTCOME_WARNINGS_MAX];

@@ -1,7 +1,7 @@
 /*
  * Reconstructs the earlier records of a number or block by reverting
- * changesets, from the current state back to the slot being undone. The engine
- * thread calls this.
+ * changesets, from the current state back to the action being undone. The
+ * engine thread calls this.
  */
 #include "rules/undo.h"
 
@@ -35,16 +35,19 @@ struct undone {
 	struct write_set_name *name;
 	struct undone *subject; /* its number or block; may be this one */
 	struct node node;       /* the records at the point reached so far */
-	bool is_replaced;       /* these records have changed since the slot */
+	struct node after;      /* the records that the action left */
 	/* only of a subject: */
-	const struct transaction *transaction; /* that changed it */
-	bool is_changed;                       /* in the slot */
+	uint64_t first;  /* positions of the action's transactions that */
+	uint64_t last;   /* changed it */
+	bool is_changed; /* by the action */
 	bool is_changed_since;
-	bool is_changed_twice; /* by several requests of the slot */
-	/* how that transaction ported it, if it did (model/event.def) */
-	struct blob authorization;
+	bool has_effect; /* the undo would change one of its names */
+	bool is_renamed; /* the action gave it to a successor */
 	enum { STAYS, REVERTED, RELEASED } fate;
 };
+
+static const struct blob pin_subtree = { (const uint8_t *)"\11_registry\4_pin",
+	15 };
 
 bool
 undo_is_wanted(const struct request *request)
@@ -64,7 +67,6 @@ undo_is_wanted(const struct request *request)
 static struct blob
 undo_subject(struct owner *space, struct blob owner)
 {
-	const struct blob pin_subtree = blob_of_text("\11_registry\4_pin");
 	struct blob subject = { .data = NULL };
 	struct blob date;
 	struct tn tn;
@@ -114,7 +116,7 @@ refuse_unknown(struct undo *undo)
 {
 	return validation_refuse(undo->validation, 0, ERROR_CODE_UNDO, "%s",
 	    validation_is_privileged(undo->validation) ?
-		"there is no such change" :
+		"there is no such change of a number or block" :
 		"there is no such change, or somebody else made it; the "
 		"authority can undo what others did");
 }
@@ -161,29 +163,38 @@ find_holder(struct holder *out, struct undo *undo, struct blob subject)
 	return status;
 }
 
-static enum status
-match_slot(struct undo_walk *walk, const struct transaction *transactions,
-    size_t n_transactions)
+/* Whether a transaction changed the number or block, or one inside it. */
+static bool
+changes_subtree(const struct transaction *transaction, struct blob subtree)
 {
 	struct owner space;
 
-	for (size_t i = 0; i < n_transactions; i++) {
-		for (size_t k = 0; k < transactions[i].n_changes; k++) {
-			const struct name_change *change = &transactions[i]
-								.changes[k];
-			walk->is_found = walk->is_found ||
-			    (is_explicit(change) &&
-				is_at_or_inside(undo_subject(&space,
-						    change->owner),
-				    walk->subtree));
-		}
+	for (size_t i = 0; i < transaction->n_changes; i++) {
+		const struct name_change *change = &transaction->changes[i];
+		if (is_explicit(change) &&
+		    is_at_or_inside(undo_subject(&space, change->owner),
+			subtree))
+			return true;
+	}
+	return false;
+}
+
+static enum status
+match_slot(struct undo_walk *walk, const struct undo_slot *slot)
+{
+	for (size_t i = 0; i < slot->n_transactions; i++) {
+		const struct transaction *transaction = &slot->transactions[i];
+		if (!changes_subtree(transaction, walk->subtree))
+			continue;
+		walk->found = slot->slot;
+		walk->undo->action = action_of(&transaction->cached_reply.id);
 	}
 	return OK;
 }
 
-/* Find the last slot that changed the number or block. */
+/* Read the last change of the number or block. */
 static enum status
-find_last(struct undo *undo, struct blob subtree)
+read_last(struct undo *undo, struct blob subtree)
 {
 	struct undo_walk walk = {
 		.undo = undo, .visit = match_slot, .subtree = subtree
@@ -203,53 +214,40 @@ find_last(struct undo *undo, struct blob subtree)
 	    !validation_acts_for(undo->validation, holder.ocn))
 		return refuse_unknown(undo);
 	status = undo_walk_back(&walk, &number, 1);
-	return status == OK && !walk.is_found ? refuse_unknown(undo) : status;
+	return status == OK && walk.found != 0 ?
+	    undo_read_action(undo, walk.found) :
+	    status;
 }
 
 /* --- parsing the request */
 
-/* Read "4711", "last" or "4711 a.key.". */
+/* Parse "last", "ACTION_ID" or "ACTION_ID SLOT", and read what it names. */
 static enum status
 read_text(struct undo *undo, const struct request_rr *rr)
 {
-	const struct validation *validation = undo->validation;
-	struct blob text = { rr->rdata.data + 1, rr->rdata.len - 1 };
+	const struct blob text = { rr->rdata.data + 1, rr->rdata.len - 1 };
+	struct blob id = text;
 	uint64_t slot = 0;
-	size_t n = 0;
 
-	undo->key = validation->request->actor.key;
-	if (!undo->is_whole_slot && blob_is(text, "last"))
-		return find_last(undo, owner_parent(rr->owner));
-	for (; n < text.len && n < 18 && text.data[n] >= '0' &&
-	     text.data[n] <= '9';
-	     n++)
-		slot = slot * 10 + (uint64_t)(text.data[n] - '0');
-	undo->slot = slot;
-	bool has_key = undo->is_whole_slot && n > 0 && n + 1 < text.len &&
-	    text.data[n] == ' ';
-	if (has_key &&
-	    dname_parse(&undo->key, (const char *)text.data + n + 1,
-		text.len - n - 1, NULL) != OK)
-		n = 0;
-	if (n == 0 || (n < text.len && !has_key))
+	if (!undo->is_whole && blob_is(text, "last"))
+		return read_last(undo, owner_parent(rr->owner));
+	if (undo->is_whole && text.len > ACTION_TEXT &&
+	    text.data[ACTION_TEXT - 1] == ' ') {
+		size_t at = ACTION_TEXT;
+		while (at < text.len && text.data[at] >= '0' &&
+		    text.data[at] <= '9' && slot < UINT64_MAX / 100)
+			slot = slot * 10 + (uint64_t)(text.data[at++] - '0');
+		if (at == text.len)
+			id.len = ACTION_TEXT - 1;
+	}
+	undo->is_part = slot != 0;
+	if (!action_parse(&undo->action, id))
 		return validation_refuse(undo->validation, 0, ERROR_CODE_UNDO,
-		    "expected the number of a slot%s",
-		    undo->is_whole_slot ? ", and perhaps a key" :
-					  ", or 'last'");
-	if (slot == 0 || slot >= validation->env->slot)
-		return undo_refuse(undo, "there is no such slot yet");
-	return OK;
-}
-
-/* Whether the client may undo this transaction: it is the author or the
- * authority. */
-static bool
-may_undo(const struct undo *undo, const struct transaction *transaction)
-{
-	return validation_is_privileged(undo->validation) ||
-	    (transaction->actor.role == ROLE_CARRIER &&
-		validation_acts_for(undo->validation,
-		    blob_of_text(transaction->actor.ocn)));
+		    "expected an action id%s",
+		    undo->is_whole ? "" : ", or 'last'");
+	return slot < undo->validation->env->slot ?
+	    undo_read_action(undo, slot) :
+	    refuse_unknown(undo);
 }
 
 /* --- the names */
@@ -269,9 +267,10 @@ add_name(struct undone **out, struct undo *undo, struct blob owner, size_t at)
 	if (*out != NULL)
 		return OK;
 	*out = arena_alloc(validation->arena, sizeof **out);
-	**out = (struct undone){
-		.next = undo->names, .name = name, .node = name->before
-	};
+	**out = (struct undone){ .next = undo->names,
+		.name = name,
+		.node = name->before,
+		.after = name->before };
 	undo->names = *out;
 	name->undone = *out;
 	name->is_reverted = true;
@@ -284,24 +283,34 @@ add_name(struct undone **out, struct undo *undo, struct blob owner, size_t at)
 static bool
 is_meant(const struct undo *undo, const struct transaction *transaction)
 {
-	if (!may_undo(undo, transaction))
-		return false;
-	return !undo->is_whole_slot ||
-	    (dname_equal(&transaction->actor.key, &undo->key) &&
-		(undo->key.len > 0 ||
-		    transaction->actor.role == ROLE_AUTHORITY));
+	const struct action action = action_of(&transaction->cached_reply.id);
+
+	return action_equal(&action, &undo->action) &&
+	    (validation_is_privileged(undo->validation) ||
+		(transaction->actor.role == ROLE_CARRIER &&
+		    validation_acts_for(undo->validation,
+			blob_of_text(transaction->actor.ocn))));
 }
 
-/* Add the subjects changed at or inside `subtree`; for a whole slot, all of
- * them. */
-static enum status
-add_names(struct undo *undo, struct blob subtree, size_t at)
+/* A number that orders the transactions of all slots; never 0. */
+static uint64_t
+position_of(const struct undo_slot *slot, size_t i)
 {
-	bool is_found = false;
+	return slot->slot * CHANGESET_TRANSACTIONS_MAX + i;
+}
+
+/* Add the subjects that the action changed in a slot, at or inside the name of
+ * change `at`. Counts them in *n. */
+static enum status
+add_subjects(size_t *n, struct undo *undo, const struct undo_slot *slot,
+    size_t at)
+{
+	const struct blob subtree =
+	    owner_parent(undo->validation->request->changes[at].owner);
 	struct owner space;
 
-	for (size_t i = 0; i < undo->n_transactions; i++) {
-		const struct transaction *transaction = &undo->transactions[i];
+	for (size_t i = 0; i < slot->n_transactions; i++) {
+		const struct transaction *transaction = &slot->transactions[i];
 		enum status status = validation_charge(undo->validation, at,
 		    transaction->n_changes / NAMES_A_WORK);
 		if (status != OK)
@@ -314,22 +323,40 @@ add_names(struct undo *undo, struct blob subtree, size_t at)
 			struct undone *undone;
 			if (subject.len == 0 ||
 			    !is_explicit(&transaction->changes[k]) ||
-			    (!undo->is_whole_slot &&
+			    (!undo->is_whole &&
 				!is_at_or_inside(subject, subtree)))
 				continue;
 			status = add_name(&undone, undo, subject, at);
 			if (status != OK)
 				return status;
 			undone->subject = undone;
-			undone->transaction = transaction;
-			is_found = true;
+			undone->last = position_of(slot, i);
+			if (undone->first == 0)
+				undone->first = undone->last;
+			++*n;
 		}
 	}
-	/* a range may include slots in which the key changed nothing */
-	return is_found || undo->is_whole_slot ? OK : refuse_unknown(undo);
+	return OK;
 }
 
-/* --- back to the slot */
+/* Add the subjects of each change of the request. */
+static enum status
+add_names(struct undo *undo)
+{
+	enum status status = OK;
+
+	for (size_t at = 0;
+	     at < undo->validation->request->n_changes && status == OK; at++) {
+		size_t n = 0;
+		for (size_t i = 0; i < undo->n_slots && status == OK; i++)
+			status = add_subjects(&n, undo, &undo->slots[i], at);
+		if (status == OK && n == 0 && !undo->is_part)
+			status = refuse_unknown(undo);
+	}
+	return status;
+}
+
+/* --- back to the action */
 
 /* The number or block with this name if it is undone, else NULL. */
 static struct undone *
@@ -344,8 +371,8 @@ find_subject(const struct undo *undo, struct blob subject)
 /* Revert one change, if its name belongs to a subject that is undone.
  * @return also ERR_DIVERGED: it does not lead to the records reached so far. */
 static enum status
-revert(struct undo *undo, const struct transaction *transaction,
-    const struct name_change *change, bool is_since)
+revert(struct undo *undo, const struct name_change *change, uint64_t position,
+    bool is_of_action)
 {
 	struct owner space;
 	struct undone *subject = find_subject(undo,
@@ -354,7 +381,7 @@ revert(struct undo *undo, const struct transaction *transaction,
 	struct node before = { 0 };
 	struct undone *undone;
 
-	if (subject == NULL)
+	if (subject == NULL || position < subject->first)
 		return OK;
 	enum status status = add_name(&undone, undo, change->owner,
 	    subject->name->change);
@@ -370,37 +397,21 @@ revert(struct undo *undo, const struct transaction *transaction,
 	/* copy it: it may point into the changeset, which is freed */
 	before.rrsets.data = arena_copy(arena, before.rrsets.data,
 	    before.rrsets.len);
-	if (!is_since &&
-	    !blob_equal(before.rrsets,
-		own_records(change->owner, undone->node.rrsets))) {
-		subject->is_changed = true;
-		subject->is_changed_twice |= transaction !=
-		    subject->transaction;
+	if (position > subject->last) {
+		undone->after = before;
+	} else if (!blob_equal(before.rrsets,
+		       own_records(change->owner, undone->node.rrsets))) {
+		subject->is_changed |= is_of_action;
+		/* between two requests of the action */
+		subject->is_changed_since |= !is_of_action;
 	}
 	undone->node = before;
 	return OK;
 }
 
-/* Revert a slot's changes to the names. */
-static enum status
-revert_slot(struct undo *undo, const struct transaction *transactions,
-    size_t n_transactions, bool is_since)
-{
-	enum status status = OK;
-
-	for (size_t i = n_transactions; i > 0 && status == OK; i--) {
-		const struct transaction *transaction = &transactions[i - 1];
-		for (size_t k = 0; k < transaction->n_changes && status == OK;
-		     k++)
-			status = revert(undo, transaction,
-			    &transaction->changes[k], is_since);
-	}
-	return status;
-}
-
-/* Note how a request's ports were authorized. */
+/* Note the numbers and blocks that a request gave to a successor. */
 static void
-note_authorizations(struct undo *undo, const struct transaction *transaction)
+note_renamings(struct undo *undo, const struct transaction *transaction)
 {
 	uint8_t owner[E164_NAME_MAX + LABEL_ONE];
 	struct event_reader reader;
@@ -416,31 +427,74 @@ note_authorizations(struct undo *undo, const struct transaction *transaction)
 		struct undone *subject = find_subject(undo,
 		    (struct blob){ owner, len });
 		if (subject != NULL && event.kind == EVENT_PORTED)
-			subject->authorization = event.detail;
+			subject->is_renamed = blob_is(event.detail,
+			    "successor");
 	}
 }
 
-/* Whether the records at the point reached differ from the current ones. */
+/* Revert a slot's changes to the names. */
+static enum status
+revert_slot(struct undo *undo, const struct undo_slot *slot)
+{
+	enum status status = OK;
+
+	for (size_t i = slot->n_transactions; i-- > 0 && status == OK;) {
+		const struct transaction *transaction = &slot->transactions[i];
+		const bool is_of_action = is_meant(undo, transaction);
+		if (is_of_action)
+			note_renamings(undo, transaction);
+		for (size_t k = 0; k < transaction->n_changes && status == OK;
+		     k++)
+			status = revert(undo, &transaction->changes[k],
+			    position_of(slot, i), is_of_action);
+	}
+	return status;
+}
+
+/* Revert the action's slots that are later than `after`. The index does not
+ * report them if they have no events. */
+static enum status
+revert_action(struct undo *undo, uint64_t after)
+{
+	enum status status = OK;
+
+	while (status == OK && undo->n_slots_left > 0 &&
+	    undo->slots[undo->n_slots_left - 1].slot > after)
+		status = revert_slot(undo, &undo->slots[--undo->n_slots_left]);
+	return status;
+}
+
+/* Whether a name's current records differ from those in `node`. A PIN that is
+ * gone makes no difference, since it would not come back. */
 static bool
-differs(const struct undone *undone)
+differs(const struct undone *undone, const struct node *node)
 {
 	const struct write_set_name *name = undone->name;
+	const struct blob now = own_records(name->owner, name->before.rrsets);
 
-	return !blob_equal(own_records(name->owner, undone->node.rrsets),
-	    own_records(name->owner, name->before.rrsets));
+	return !blob_equal(own_records(name->owner, node->rrsets), now) &&
+	    (now.len > 0 || !owner_is_at_or_below(name->owner, pin_subtree));
 }
 
 static enum status
-revert_later_slot(struct undo_walk *walk,
-    const struct transaction *transactions, size_t n_transactions)
+revert_later_slot(struct undo_walk *walk, const struct undo_slot *slot)
 {
-	return revert_slot(walk->undo, transactions, n_transactions, true);
+	struct undo *undo = walk->undo;
+
+	enum status status = revert_action(undo, slot->slot);
+	/* the walk ends before the action's first slot, so one is left */
+	if (status != OK ||
+	    undo->slots[undo->n_slots_left - 1].slot == slot->slot)
+		return status;
+	return revert_slot(undo, slot);
 }
 
 static enum status
 go_back(struct undo *undo)
 {
-	struct undo_walk walk = { .undo = undo, .visit = revert_later_slot };
+	struct undo_walk walk = { .undo = undo,
+		.visit = revert_later_slot,
+		.after = undo->slots[0].slot };
 	enum status status = OK;
 	struct holder holder;
 	size_t n = 0;
@@ -455,19 +509,19 @@ go_back(struct undo *undo)
 		numbers[i++] = name_classify(one->name->owner).tn;
 		status = find_holder(&holder, undo, one->name->owner);
 	}
+	undo->n_slots_left = undo->n_slots;
 	if (status == OK)
 		status = undo_walk_back(&walk, numbers, i);
+	if (status == OK)
+		status = revert_action(undo, 0);
 	if (status != OK)
 		return status;
-	/* a later change that was reverted does not count */
 	for (struct undone *one = undo->names; one != NULL; one = one->next) {
-		one->is_replaced = differs(one);
-		one->subject->is_changed_since |= one->is_replaced;
+		/* a later change that was reverted does not count */
+		one->subject->is_changed_since |= differs(one, &one->after);
+		one->subject->has_effect |= differs(one, &one->node);
 	}
-	for (i = 0; i < undo->n_transactions; i++)
-		note_authorizations(undo, &undo->transactions[i]);
-	return revert_slot(undo, undo->transactions, undo->n_transactions,
-	    false);
+	return OK;
 }
 
 /*
@@ -488,7 +542,9 @@ find_earlier_records(struct undo *undo)
 				.name = one->name,
 				.subject = one->subject,
 				.node = one->name->before,
-				.transaction = one->transaction };
+				.after = one->name->before,
+				.first = one->first,
+				.last = one->last };
 		status = go_back(undo);
 	}
 	if (status == ERR_DIVERGED)
@@ -528,68 +584,71 @@ check_holder(struct validation *validation, const struct undone *subject)
 	return carrier_check_overlap(validation, name);
 }
 
+/* Count a number or block that stays as it is. */
+static enum status
+leave(struct undo *undo, const struct undone *subject, enum undo_fate fate)
+{
+	struct validation *validation = undo->validation;
+	const struct write_set_name *name = subject->name;
+	const uint32_t n = ++validation->out->undone[fate];
+
+	if (!undo->is_whole)
+		return validation_refuse_name(validation, name->change,
+		    ERROR_CODE_UNDO, name->owner, "%s",
+		    fate == UNDO_REFUSED ? "it has changed since" :
+					   "it is undone already");
+	if (fate != UNDO_REFUSED)
+		return OK;
+	validation_warn(validation, name->change, name->owner,
+	    "it has changed since, and stays as it is");
+	reason_set(&validation->out->reason,
+	    "numbers that have changed since, and stay as they are: %u, such "
+	    "as %s",
+	    (unsigned)n, validation_name(validation, name->owner));
+	return OK;
+}
+
 /* Decide the fate of a number or block. */
 static enum status
 decide(struct undo *undo, struct undone *subject)
 {
 	struct validation *validation = undo->validation;
 	struct write_set_name *name = subject->name;
+	const bool was_empty = subject->node.rrsets.len == 0;
+	enum undo_fate fate = UNDO_CHANGED;
 	struct holder around;
-	struct blob ocn;
+	struct blob value;
 
 	if (!subject->is_changed)
 		return OK;
-	if ((subject->is_changed_since || subject->is_changed_twice) &&
-	    undo->is_whole_slot) {
-		validation_warn(validation, name->change, name->owner,
-		    "it has changed since, and stays as it is");
-		reason_set(&validation->out->reason,
-		    "numbers that have changed since, and stay as they are: "
-		    "%zu, such as %s",
-		    ++undo->n_staying,
-		    validation_name(validation, name->owner));
-		return OK;
+	if (subject->is_changed_since && !validation_forces(validation)) {
+		const bool is_released = was_empty &&
+		    attribute_before(name, ATTRIBUTE_AGING_UNTIL, &value);
+		return leave(undo, subject,
+		    subject->has_effect && !is_released ? UNDO_REFUSED :
+							  UNDO_UNCHANGED);
 	}
-	if (subject->is_changed_twice)
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_UNDO, name->owner,
-		    "several requests changed it in slot %llu",
-		    (unsigned long long)undo->slot);
-	if (subject->is_changed_since && !validation_forces(validation))
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_UNDO, name->owner,
-		    "it has changed since slot %llu",
-		    (unsigned long long)undo->slot);
 	enum status status = holder_find_around(&around, &validation->write_set,
 	    name, BEFORE);
 	if (status != OK)
 		return status;
+	const bool is_held = attribute_before(name, ATTRIBUTE_OCN, &value);
 	/* a number in a block goes back to the block, and stays reachable */
-	bool is_allocation = subject->node.rrsets.len == 0 &&
-	    attribute_before(name, ATTRIBUTE_OCN, &ocn) && around.ocn.len == 0;
-	subject->fate = is_allocation ? RELEASED : REVERTED;
+	subject->fate = was_empty && is_held && around.ocn.len == 0 ? RELEASED :
+								      REVERTED;
+	if (!subject->has_effect)
+		fate = UNDO_UNCHANGED;
+	else if (was_empty && around.ocn.len == 0)
+		fate = UNDO_REMOVED;
+	else if (!is_held && around.ocn.len == 0)
+		fate = UNDO_ADDED;
+	validation->out->undone[fate]++;
 	return validation_is_privileged(validation) ?
 	    OK :
 	    check_holder(validation, subject);
 }
 
 /* --- the changes */
-
-/*
- * Whether the request being undone presented the PIN, which a thief may
- * therefore know. A subscriber always presents it. A transaction without events
- * does not record this, so assume that it did.
- */
-static bool
-is_pin_known(const struct undone *subject)
-{
-	const struct transaction *transaction = subject->transaction;
-
-	return blob_is(subject->authorization, "pin") ||
-	    transaction->actor.role == ROLE_NONE ||
-	    (transaction->actor.role == ROLE_CARRIER &&
-		transaction->events.len == 0 && differs(subject));
-}
 
 /* Give a name its earlier records. */
 static enum status
@@ -601,13 +660,12 @@ write_name(struct undo *undo, struct undone *undone)
 	struct rrset rrset;
 	struct blob rdata;
 
-	if (undone->subject->fate != REVERTED || !differs(undone))
+	if (undone->subject->fate != REVERTED ||
+	    !differs(undone, &undone->node))
 		return OK;
 	write_set_clear(write_set, undone->name);
 	while (rrset_next(&rest, &rrset)) {
-		/* a later slot may have replaced it because it was stolen */
-		if (rrset.type == TYPE_PIN_RECORD &&
-		    (undone->is_replaced || is_pin_known(undone->subject)))
+		if (rrset.type == TYPE_PIN_RECORD)
 			continue;
 		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
 			const struct record record = { .type = rrset.type,
@@ -641,7 +699,7 @@ void_secrets(struct undo *undo, struct undone *subject)
 	if (status == OK)
 		status = aging_find_last(&now, validation, name);
 	if (status != OK || before.ocn.len == 0 || holder_same(&before, &now) ||
-	    blob_is(subject->authorization, "successor"))
+	    subject->is_renamed)
 		return status;
 	status = pin_rule_void(validation, name->owner);
 	if (status == OK)
@@ -703,8 +761,7 @@ undo_apply(struct validation *validation)
 		/* a forced undo must also revert changes without events */
 		.is_indexed = !validation_is_privileged(validation) ||
 		    !validation_forces(validation),
-		.is_whole_slot = tn_count(name_classify(first->owner).tn) ==
-		    0 };
+		.is_whole = tn_count(name_classify(first->owner).tn) == 0 };
 
 	require(undo_is_wanted(request));
 	if (validation->env->history.changeset == NULL)
@@ -712,25 +769,16 @@ undo_apply(struct validation *validation)
 		    "no history is available here");
 	for (size_t i = 1; i < request->n_changes; i++) {
 		const struct request_rr *rr = &request->changes[i];
-		if (undo.is_whole_slot ||
+		if (undo.is_whole ||
 		    name_classify(rr->owner).kind != NAME_UNDO ||
 		    tn_count(name_classify(rr->owner).tn) == 0 ||
 		    !blob_equal(rr->rdata, first->rdata))
 			return validation_refuse(validation, i, ERROR_CODE_UNDO,
-			    "an undo has a message of its own, for one slot");
+			    "an undo has a message of its own, for one action");
 	}
 	enum status status = read_text(&undo, first);
 	if (status == OK)
-		status = undo_read_slot(&undo, undo.slot, validation->arena,
-		    &undo.transactions, &undo.n_transactions);
-	for (size_t i = 0; i < request->n_changes && status == OK; i++)
-		status = add_names(&undo,
-		    undo.is_whole_slot ?
-			(struct blob){ .data = NULL } :
-			owner_parent(request->changes[i].owner),
-		    i);
-	if (status == OK && undo.names == NULL)
-		reason_set(&validation->out->reason, UNDO_NOTHING);
+		status = add_names(&undo);
 	if (status != OK || undo.names == NULL)
 		return status;
 	status = find_earlier_records(&undo);

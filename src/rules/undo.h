@@ -2,27 +2,25 @@
  * An undo returns a number, or a block with everything inside it, to its state
  * before an earlier request.
  *
- *	_undo.N TXT "4711"          as before the request that changed it in
- *	                            slot 4711
- *	_undo.N TXT "last"          as before the last request that changed it
- *	_undo.Z TXT "4711"          all that this key changed in that slot
- *	_undo.Z TXT "4711 a.key."   all that another key changed there; for the
- *	                            authority
+ *	_undo.N TXT "ACTION_ID"       as before that action (model/action.h)
+ *	_undo.N TXT "last"            as before the last request that changed it
+ *	_undo.Z TXT "ACTION_ID"       all that the action changed
+ *	_undo.Z TXT "ACTION_ID SLOT"  its part in one slot, for a large action
  *
  * The leader reconstructs the earlier records from its own journal by reverting
- * each change since that slot, so a client cannot forge them. The result is an
+ * each change since the action, so a client cannot forge them. The result is an
  * ordinary transaction, which the other registrars apply. The leader reads only
  * the slots that the event index lists for these numbers. It reads all slots if
  * those are inconsistent, or if the authority forces the undo, asks for "last"
  * or names a number without a holder, because some of the authority's changes
  * have no events.
  *
- * Only the author of a change and the authority may undo it. If the name has
- * changed since, the undo is refused; an undo of a whole slot skips the name.
- * If the authority forces the undo, the later changes are lost too. Port codes
- * do not come back, nor does a PIN that a subscriber or a porting carrier has
- * presented, since a thief may know it. Undoing the allocation of an available
- * number releases it. A number in a block goes back to the block.
+ * Only the carrier that acted and the authority may undo an action. If the name
+ * has changed since, the undo is refused; an undo of a whole action skips the
+ * name. If the authority forces the undo, the later changes are lost too. No
+ * PIN or port code comes back, since a thief may know it. Undoing the
+ * allocation of an available number releases it. A number in a block goes back
+ * to the block.
  *
  * An undo is alone in its message and is the first request of its slot. The
  * engine thread calls this.
@@ -38,14 +36,11 @@ enum {
 	UNDO_CARRIER_BYTES_MAX = UNDO_BYTES_MAX / 8,
 };
 
-/* After the undo of a whole slot, the outcome's reason reports the numbers that
- * were skipped. It has this text if there was nothing to undo. */
-#define UNDO_NOTHING "that slot has no change of the key that you may undo"
-
 /* Whether the request is an undo: its first change is at _undo. */
 bool undo_is_wanted(const struct request *request);
 
-/* Make the changes of an undo. @return see validation.h. */
+/* Make the changes of an undo, and count them in the outcome. The outcome's
+ * reason reports the numbers that stay. @return see validation.h. */
 MUST_CHECK enum status undo_apply(struct validation *validation);
 
 #endif

@@ -7,13 +7,14 @@ enum {
 	SLOT_BYTES = 1024,
 	NAME_BYTES = 64,
 	ROW_BYTES = 2048, /* the same for a row of the index */
+	FEW_SLOTS = 16, /* of an action: cheaper to read than to narrow down */
 };
 
 enum status
 undo_refuse(struct undo *undo, const char *text)
 {
-	return validation_refuse(undo->validation, 0, ERROR_CODE_UNDO,
-	    "slot %llu: %s", (unsigned long long)undo->slot, text);
+	return validation_refuse(undo->validation, 0, ERROR_CODE_UNDO, "%s",
+	    text);
 }
 
 static uint64_t
@@ -25,23 +26,19 @@ slot_before(const struct undo *undo, uint64_t slot)
 					 slot - 1;
 }
 
-enum status
-undo_read_slot(struct undo *undo, uint64_t slot, struct arena *arena,
-    const struct transaction **transactions, size_t *n_transactions)
+/* Read the changeset of out->slot. @param arena holds the transactions. */
+static enum status
+read_slot(struct undo *undo, struct undo_slot *out, struct arena *arena)
 {
 	const struct history_view *history = &undo->validation->env->history;
 	struct changeset_header header;
 	struct blob value;
 
-	enum status status = history->changeset(history->arg, slot, arena,
+	enum status status = history->changeset(history->arg, out->slot, arena,
 	    &value);
-	if (status == ERR_NOT_FOUND && slot_before(undo, slot + 1) != slot)
-		return undo_refuse(undo,
-		    "a recovery has skipped that slot: what it changed, if "
-		    "anything, is lost");
 	if (status == ERR_NOT_FOUND)
 		return undo_refuse(undo,
-		    "it is older than the retention period");
+		    "the change is older than the retention period");
 	if (status == ERR_STALE)
 		return undo_refuse(undo,
 		    "the leader is still fetching older changes from the "
@@ -51,14 +48,14 @@ undo_read_slot(struct undo *undo, uint64_t slot, struct arena *arena,
 		    "the journal cannot be read now: try again later");
 	/* The state is still intact, so the leader continues. */
 	if (status != OK ||
-	    changeset_decode(arena, &header, transactions, n_transactions,
-		value) != OK)
+	    changeset_decode(arena, &header, &out->transactions,
+		&out->n_transactions, value) != OK)
 		return undo_refuse(undo,
 		    "the leader's journal cannot be read: its operator must "
 		    "check its log and its disk");
 	size_t cost = SLOT_BYTES;
-	for (size_t i = 0; i < *n_transactions; i++)
-		cost += NAME_BYTES * (*transactions)[i].n_changes;
+	for (size_t i = 0; i < out->n_transactions; i++)
+		cost += NAME_BYTES * out->transactions[i].n_changes;
 	/* the authority may keep others waiting */
 	if (cost < value.len || validation_is_privileged(undo->validation))
 		cost = value.len;
@@ -68,21 +65,91 @@ undo_read_slot(struct undo *undo, uint64_t slot, struct arena *arena,
 	return OK;
 }
 
+/* The slots of an action, while narrow() selects from them. */
+struct selection {
+	const uint64_t *slots;
+	size_t n_left; /* the first ones, which the index has not reached */
+	uint64_t *selected; /* grows downward */
+};
+
 static bool
-walk_slot(void *arg, uint64_t slot)
+select_slot(void *arg, uint64_t slot)
+{
+	struct selection *selection = arg;
+
+	while (selection->n_left > 0 &&
+	    selection->slots[selection->n_left - 1] >= slot) {
+		if (selection->slots[--selection->n_left] == slot)
+			*--selection->selected = slot;
+	}
+	return selection->n_left > 0;
+}
+
+/* Keep only the slots that have events for the numbers of the request. */
+static enum status
+narrow(struct undo *undo, uint64_t **slots, size_t *n)
+{
+	const struct validation *validation = undo->validation;
+	const struct request *request = validation->request;
+	const struct history_view *history = &validation->env->history;
+	struct tn *numbers = arena_alloc(validation->arena,
+	    request->n_changes * sizeof *numbers);
+	uint64_t *const end = *slots + *n;
+	struct selection selection = { *slots, *n, end };
+
+	for (size_t i = 0; i < request->n_changes; i++)
+		numbers[i] = name_classify(request->changes[i].owner).tn;
+	enum status status = history->find_slots(history->arg,
+	    &(struct history_query){ .numbers = numbers,
+		.n_numbers = request->n_changes,
+		.with_longer = true,
+		.after = (*slots)[0] - 1,
+		.rows_max = undo->bytes_left / ROW_BYTES,
+		.visit = select_slot,
+		.arg = &selection });
+	*slots = selection.selected;
+	*n = (size_t)(end - selection.selected);
+	return status == ERR_TOO_LONG ?
+	    undo_refuse(undo, "too much has changed since") :
+	    status;
+}
+
+enum status
+undo_read_action(struct undo *undo, uint64_t slot)
+{
+	const struct history_view *history = &undo->validation->env->history;
+	struct arena *arena = undo->validation->arena;
+	enum status status = OK;
+	uint64_t *slots = &slot;
+	size_t n = 1;
+
+	if (slot == 0)
+		status = history->find_action(history->arg, &undo->action,
+		    arena, &slots, &n);
+	if (status == OK && n > FEW_SLOTS && !undo->is_whole)
+		status = narrow(undo, &slots, &n);
+	if (status != OK)
+		return status;
+	undo->slots = arena_alloc(arena, n * sizeof *undo->slots);
+	undo->n_slots = n;
+	for (size_t i = 0; i < n && status == OK; i++) {
+		undo->slots[i].slot = slots[i];
+		status = read_slot(undo, &undo->slots[i], arena);
+	}
+	return status;
+}
+
+static bool
+walk_slot(void *arg, uint64_t number)
 {
 	struct undo_walk *walk = arg;
-	const struct transaction *transactions = NULL;
-	size_t n_transactions = 0;
+	struct undo_slot slot = { .slot = number };
 
 	arena_reset(&walk->arena);
-	if (walk->subtree.len > 0)
-		walk->undo->slot = slot; /* the candidate */
-	walk->status = undo_read_slot(walk->undo, slot, &walk->arena,
-	    &transactions, &n_transactions);
+	walk->status = read_slot(walk->undo, &slot, &walk->arena);
 	if (walk->status == OK)
-		walk->status = walk->visit(walk, transactions, n_transactions);
-	return walk->status == OK && !walk->is_found;
+		walk->status = walk->visit(walk, &slot);
+	return walk->status == OK && walk->found == 0;
 }
 
 enum status
@@ -94,7 +161,7 @@ undo_walk_back(struct undo_walk *walk, const struct tn *numbers,
 	const struct history_query query = { .numbers = numbers,
 		.n_numbers = n_numbers,
 		.with_longer = walk->subtree.len > 0,
-		.after = undo->slot,
+		.after = walk->after,
 		.rows_max = undo->bytes_left / ROW_BYTES,
 		.visit = walk_slot,
 		.arg = walk };

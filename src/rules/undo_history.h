@@ -7,16 +7,22 @@
 
 #include "rules/validation.h"
 
-struct undo {
-	struct validation *validation;
+/* A decoded changeset. */
+struct undo_slot {
 	uint64_t slot;
-	struct dname key;   /* of a whole slot: whose changes; len 0: those
-			     * without a key */
-	bool is_whole_slot; /* not only some names */
 	const struct transaction *transactions;
 	size_t n_transactions;
+};
+
+struct undo {
+	struct validation *validation;
+	struct action action;
+	bool is_whole; /* all that the action changed, not only some names */
+	bool is_part;  /* of that, one slot; it may have changed no number */
+	struct undo_slot *slots; /* of the action, ascending */
+	size_t n_slots;
+	size_t n_slots_left; /* the first ones, which are not reverted yet */
 	struct undone *names;
-	size_t n_staying;
 	size_t bytes_left; /* of changesets that may still be read */
 	bool is_indexed;   /* read only the slots that the index names */
 };
@@ -25,23 +31,25 @@ struct undo {
 struct undo_walk {
 	struct undo *undo;
 	enum status (*visit)(struct undo_walk *walk,
-	    const struct transaction *transactions, size_t n_transactions);
+	    const struct undo_slot *slot);
+	uint64_t after;      /* it ends before this slot */
 	struct blob subtree; /* whose last change is sought; or empty */
-	bool is_found;       /* ends the walk */
+	uint64_t found;      /* a slot; ends the walk */
 	struct arena arena;
 	enum status status;
 };
 
-/* Refuse the undo of undo->slot. @return ERR_REFUSED. */
+/* Refuse the undo. @return ERR_REFUSED. */
 MUST_CHECK enum status undo_refuse(struct undo *undo, const char *text);
 
-/* Read a changeset. @param arena holds the transactions. @return see
- * validation.h. */
-MUST_CHECK enum status undo_read_slot(struct undo *undo, uint64_t slot,
-    struct arena *arena, const struct transaction **transactions,
-    size_t *n_transactions);
+/*
+ * Read the slots of undo->action into undo->slots.
+ * @param slot only this one; 0: look them up. There may be none.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status undo_read_action(struct undo *undo, uint64_t slot);
 
-/* Visit the slots after undo->slot that may have changed the numbers.
+/* Visit the slots that may have changed the numbers.
  * @return what `visit` returned; see validation.h. */
 MUST_CHECK enum status undo_walk_back(struct undo_walk *walk,
     const struct tn *numbers, size_t n_numbers);

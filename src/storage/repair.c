@@ -256,7 +256,7 @@ adopt_store(struct store *store, const struct state_dir *dir,
 		return ERR_CORRUPT;
 	}
 	/* Only the journal has the cached replies. */
-	if (reply_cache_is_retained(at.time_ms, clock_wall_ms())) {
+	if (reply_cache_is_replayable(at.time_ms, clock_wall_ms())) {
 		reason_set(reason,
 		    "signed requests could still be repeated; run this again "
 		    "12 minutes after the last change");

@@ -23,16 +23,18 @@ enum {
 	PIECE = 8192,       /* entries per piece, rounded up to a second */
 	OCN_HASHES = 1 << 16,
 	/* from the slot of a request, signed as far ahead as is allowed */
-	RETAINED_MS = (FUDGE_MAX_S + REPLY_CACHE_RETENTION_S + 1) * 1000,
+	REPLAYABLE_MS = (FUDGE_MAX_S + REPLY_CACHE_RETENTION_S + 1) * 1000,
+	RETAINED_MS = (3600 + 1) * 1000, /* for idempotent requests */
 };
 _Static_assert(ERROR_CODE_COUNT <= UINT8_MAX, "it must fit in an entry");
+_Static_assert(REPLY_CACHE_KEY_LEN == 2 * sizeof(uint32_t), "see bucket_of");
 
 void
 reply_cache_init(struct reply_cache *reply_cache)
 {
 	*reply_cache = (struct reply_cache){
-		.seconds = xcalloc(REPLY_CACHE_SECONDS,
-		    sizeof *reply_cache->seconds),
+		.tables = xcalloc(REPLY_CACHE_TABLES,
+		    sizeof *reply_cache->tables),
 		.max = REPLY_CACHE_MAX,
 		.n_ocn = xcalloc(OCN_HASHES, sizeof *reply_cache->n_ocn),
 	};
@@ -54,13 +56,13 @@ table_drop(struct reply_cache *reply_cache, struct reply_cache_table *table)
 void
 reply_cache_fini(struct reply_cache *reply_cache)
 {
-	if (reply_cache->seconds == NULL)
+	if (reply_cache->tables == NULL)
 		return;
-	for (size_t i = 0; i < REPLY_CACHE_SECONDS; i++)
-		table_drop(reply_cache, &reply_cache->seconds[i]);
-	free(reply_cache->seconds);
+	for (size_t i = 0; i < REPLY_CACHE_TABLES; i++)
+		table_drop(reply_cache, &reply_cache->tables[i]);
+	free(reply_cache->tables);
 	free(reply_cache->n_ocn);
-	*reply_cache = (struct reply_cache){ .seconds = NULL };
+	*reply_cache = (struct reply_cache){ .tables = NULL };
 }
 
 /* Derive a table key from an id. Its first word is never 0. */
@@ -81,7 +83,8 @@ bucket_of(const struct reply_cache_table *table, const uint32_t key[3])
 	for (;; at = at + 1 == table->cap ? 0 : at + 1) {
 		const struct reply_cache_entry *entry = &table->entries[at];
 		if (entry->id[0] == 0 ||
-		    memcmp(entry->id, key, sizeof entry->id) == 0)
+		    (entry->id[0] == key[0] && entry->id[1] == key[1] &&
+			(table->is_idempotent || entry->id[2] == key[2])))
 			return at;
 	}
 }
@@ -105,21 +108,42 @@ table_resize(struct reply_cache *reply_cache, struct reply_cache_table *table,
 	*table = new;
 }
 
-/* The table for a second; NULL: there is none. */
-static struct reply_cache_table *
-table_of(const struct reply_cache *reply_cache, uint64_t second)
+/* The seconds that one table is for. */
+static uint64_t
+span_of(bool is_idempotent)
 {
-	struct reply_cache_table
-	    *table = &reply_cache->seconds[second % REPLY_CACHE_SECONDS];
+	return is_idempotent ? REPLY_CACHE_SPAN_S : 1;
+}
 
-	return table->cap > 0 && table->second == second ? table : NULL;
+/* The table that a reply belongs in. It may be unused, or for another time. */
+static struct reply_cache_table *
+table_of(const struct reply_cache *reply_cache,
+    const struct cached_reply *cached_reply)
+{
+	const uint64_t second = cached_reply->time_signed_s;
+
+	if (!cached_reply->is_idempotent)
+		return &reply_cache->tables[second % REPLY_CACHE_SECONDS];
+	return &reply_cache->tables[REPLY_CACHE_SECONDS +
+	    second / REPLY_CACHE_SPAN_S % REPLY_CACHE_SPANS];
 }
 
 static bool
-is_retained(uint64_t second, uint64_t now_s)
+table_is_for(const struct reply_cache_table *table, uint64_t second)
 {
-	return second + REPLY_CACHE_RETENTION_S >= now_s &&
-	    second <= now_s + FUDGE_MAX_S;
+	return table->cap > 0 &&
+	    second - table->second < span_of(table->is_idempotent);
+}
+
+static bool
+is_retained(uint64_t second, bool is_idempotent, uint64_t now_s)
+{
+	const uint64_t first = second - second % span_of(is_idempotent);
+	const uint64_t retention_s = is_idempotent ?
+	    REPLY_CACHE_SPAN_S + REPLY_CACHE_IDEMPOTENT_S :
+	    REPLY_CACHE_RETENTION_S;
+
+	return first + retention_s >= now_s && first <= now_s + FUDGE_MAX_S;
 }
 
 bool
@@ -138,24 +162,21 @@ reply_cache_advance(struct reply_cache *reply_cache, uint64_t now_ms)
 		reply_cache->has_gap = true;
 	else if (now_s <= reply_cache->now_s)
 		return;
-	uint64_t from = reply_cache->now_s;
 	reply_cache->now_s = now_s;
-	/* after a long pause, look at each table once */
-	if (now_s > from + REPLY_CACHE_SECONDS)
-		from = now_s - REPLY_CACHE_SECONDS;
-	for (uint64_t s = from; s < now_s; s++) {
-		struct reply_cache_table *table = s < SHRINK_AFTER_S ?
-		    NULL :
-		    table_of(reply_cache, s - SHRINK_AFTER_S);
-		if (table == NULL || table->is_shrunk)
+	for (size_t i = 0; i < REPLY_CACHE_TABLES; i++) {
+		struct reply_cache_table *table = &reply_cache->tables[i];
+		if (table->cap == 0)
 			continue;
-		table_resize(reply_cache, table, table->n + table->n / 8 + 1);
-		table->is_shrunk = true;
-	}
-	for (size_t i = 0; i < REPLY_CACHE_SECONDS; i++) {
-		struct reply_cache_table *table = &reply_cache->seconds[i];
-		if (table->cap > 0 && !is_retained(table->second, now_s))
+		if (!is_retained(table->second, table->is_idempotent, now_s)) {
 			table_drop(reply_cache, table);
+		} else if (!table->is_shrunk &&
+		    table->second + span_of(table->is_idempotent) +
+			    SHRINK_AFTER_S <=
+			now_s) {
+			table_resize(reply_cache, table,
+			    table->n + table->n / 8 + 1);
+			table->is_shrunk = true;
+		}
 	}
 }
 
@@ -189,17 +210,21 @@ reply_cache_add(struct reply_cache *reply_cache,
     const struct cached_reply *cached_reply, const struct actor *actor,
     uint64_t slot)
 {
-	uint64_t second = cached_reply->time_signed_s;
+	const uint64_t second = cached_reply->time_signed_s;
+	const bool is_idempotent = cached_reply->is_idempotent;
 	uint32_t key[3];
 
-	if (second == 0 || !is_retained(second, reply_cache->now_s))
+	if (second == 0 ||
+	    !is_retained(second, is_idempotent, reply_cache->now_s))
 		return;
-	struct reply_cache_table
-	    *table = &reply_cache->seconds[second % REPLY_CACHE_SECONDS];
-	if (table->cap > 0 && table->second != second)
+	/* This client is told to wait, and then to repeat its request. */
+	if (is_idempotent && cached_reply->error_code == ERROR_CODE_PIN_LOCKED)
+		return;
+	struct reply_cache_table *table = table_of(reply_cache, cached_reply);
+	if (!table_is_for(table, second)) {
 		table_drop(reply_cache, table);
-	if (table->cap == 0) {
-		table->second = second;
+		table->second = second - second % span_of(is_idempotent);
+		table->is_idempotent = is_idempotent;
 		table->first_slot = slot;
 		table_resize(reply_cache, table, CAP_MIN);
 	}
@@ -217,7 +242,7 @@ reply_cache_add(struct reply_cache *reply_cache,
 	}
 	memcpy(entry->id, key, sizeof entry->id);
 	entry->slot = (int32_t)(slot - table->first_slot);
-	entry->rcode = (uint8_t)cached_reply->rcode;
+	entry->second = (uint8_t)(second - table->second);
 	entry->error_code = (uint8_t)cached_reply->error_code;
 }
 
@@ -225,11 +250,10 @@ void
 reply_cache_remove(struct reply_cache *reply_cache,
     const struct cached_reply *cached_reply)
 {
-	struct reply_cache_table *table = table_of(reply_cache,
-	    cached_reply->time_signed_s);
+	struct reply_cache_table *table = table_of(reply_cache, cached_reply);
 	uint32_t key[3];
 
-	if (table == NULL)
+	if (!table_is_for(table, cached_reply->time_signed_s))
 		return;
 	make_key(key, &cached_reply->id);
 	uint32_t at = bucket_of(table, key);
@@ -250,22 +274,33 @@ reply_cache_remove(struct reply_cache *reply_cache,
 	}
 }
 
+/* Expand an entry. @return its slot. */
+static uint64_t
+entry_read(struct cached_reply *out, const struct reply_cache_table *table,
+    const struct reply_cache_entry *entry)
+{
+	*out = (struct cached_reply){
+		.time_signed_s = table->second + entry->second,
+		.rcode = error_code_rcode((enum error_code)entry->error_code),
+		.error_code = entry->error_code,
+		.is_idempotent = table->is_idempotent,
+	};
+	_Static_assert(sizeof entry->id == SNAPSHOT_CACHED_REPLY_ID, "all");
+	memcpy(out->id.bytes, entry->id, sizeof entry->id);
+	return table->first_slot + (uint64_t)(int64_t)entry->slot;
+}
+
 static void
 table_write(const struct reply_cache_table *table, struct writer *w)
 {
+	struct cached_reply cached_reply;
+
 	for (uint32_t i = 0; i < table->cap; i++) {
-		const struct reply_cache_entry *entry = &table->entries[i];
-		struct cached_reply cached_reply = {
-			.time_signed_s = table->second,
-			.rcode = entry->rcode,
-			.error_code = entry->error_code,
-		};
-		_Static_assert(sizeof entry->id == SNAPSHOT_CACHED_REPLY_ID,
-		    "all");
-		memcpy(cached_reply.id.bytes, entry->id, sizeof entry->id);
-		if (entry->id[0] != 0)
-			snapshot_cached_reply_write(w, &cached_reply,
-			    table->first_slot + (uint64_t)(int64_t)entry->slot);
+		if (table->entries[i].id[0] == 0)
+			continue;
+		const uint64_t slot = entry_read(&cached_reply, table,
+		    &table->entries[i]);
+		snapshot_cached_reply_write(w, &cached_reply, slot);
 	}
 }
 
@@ -273,12 +308,12 @@ void
 reply_cache_write(const struct reply_cache *reply_cache, unsigned *at,
     struct arena *arena, struct blob *out)
 {
-	const struct reply_cache_table *tables = reply_cache->seconds;
+	const struct reply_cache_table *tables = reply_cache->tables;
 	unsigned end = *at;
 	size_t n = 0;
 
 	/* Write whole tables: a table may change before the next call. */
-	while (end < REPLY_CACHE_SECONDS && n < PIECE)
+	while (end < REPLY_CACHE_TABLES && n < PIECE)
 		n += tables[end++].n;
 	uint8_t *bytes = arena_alloc(arena, n * SNAPSHOT_CACHED_REPLY_LEN);
 	struct writer w = writer_make(bytes, n * SNAPSHOT_CACHED_REPLY_LEN);
@@ -287,27 +322,37 @@ reply_cache_write(const struct reply_cache *reply_cache, unsigned *at,
 	*out = (struct blob){ bytes, writer_len(&w) };
 }
 
+static bool
+table_find(const struct reply_cache_table *table, const struct hash *id,
+    struct cached_reply *out, uint64_t *slot)
+{
+	uint32_t key[3];
+
+	make_key(key, id);
+	const struct reply_cache_entry
+	    *entry = &table->entries[bucket_of(table, key)];
+	if (entry->id[0] == 0)
+		return false;
+	*slot = entry_read(out, table, entry);
+	return true;
+}
+
 bool
 reply_cache_find(void *arg, const struct cached_reply *wanted,
     struct cached_reply *out, uint64_t *slot)
 {
 	const struct reply_cache *reply_cache = arg;
-	const struct reply_cache_table *table = table_of(reply_cache,
-	    wanted->time_signed_s);
-	uint32_t key[3];
+	const struct reply_cache_table *table = table_of(reply_cache, wanted);
 
-	if (table == NULL)
-		return false;
-	make_key(key, &wanted->id);
-	const struct reply_cache_entry
-	    *entry = &table->entries[bucket_of(table, key)];
-	if (entry->id[0] == 0)
-		return false;
-	*out = *wanted;
-	out->rcode = entry->rcode;
-	out->error_code = entry->error_code;
-	*slot = table->first_slot + (uint64_t)(int64_t)entry->slot;
-	return true;
+	if (!wanted->is_idempotent)
+		return table_is_for(table, wanted->time_signed_s) &&
+		    table_find(table, &wanted->id, out, slot);
+	for (size_t i = REPLY_CACHE_SECONDS; i < REPLY_CACHE_TABLES; i++) {
+		table = &reply_cache->tables[i];
+		if (table->cap > 0 && table_find(table, &wanted->id, out, slot))
+			return true;
+	}
+	return false;
 }
 
 uint64_t
@@ -323,4 +368,10 @@ bool
 reply_cache_is_retained(uint64_t slot_ms, uint64_t now_ms)
 {
 	return slot_ms != 0 && slot_ms + RETAINED_MS >= now_ms;
+}
+
+bool
+reply_cache_is_replayable(uint64_t slot_ms, uint64_t now_ms)
+{
+	return slot_ms != 0 && slot_ms + REPLAYABLE_MS >= now_ms;
 }

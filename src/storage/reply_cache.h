@@ -7,11 +7,16 @@
  * There is one hash table per second of time signed, so a lookup probes one
  * table and entries expire a table at a time:
  *
- *   seconds[time signed % REPLY_CACHE_SECONDS] -> table: open addressing
- *         entry: 12 bytes of the id, slot - first slot, OCN, rcode, error code
+ *   tables[time signed % REPLY_CACHE_SECONDS] -> table: open addressing
+ *         entry: 12 bytes of the id, slot - first slot, OCN, error code
  *
  * Once its second is over, a table shrinks to 20 bytes per entry plus an
  * eighth.
+ *
+ * The repeat of an idempotent request (api/http/idempotency.h) has a new time,
+ * and may come an hour later. These entries are in tables of REPLY_CACHE_SPAN_S
+ * seconds each, and a lookup probes all of them. It compares only the first
+ * REPLY_CACHE_KEY_LEN bytes of the id, and returns the others.
  */
 #ifndef STORAGE_REPLY_CACHE_H
 #define STORAGE_REPLY_CACHE_H
@@ -30,6 +35,13 @@ enum {
 	/* A request may be signed FUDGE_MAX_S ahead of slot time, and its reply
 	 * is cached for REPLY_CACHE_RETENTION_S after that. A power of two. */
 	REPLY_CACHE_SECONDS = 1024,
+	/* the tables of idempotent requests, which follow those */
+	REPLY_CACHE_SPAN_S = 64,
+	REPLY_CACHE_SPANS = 72,
+	REPLY_CACHE_TABLES = REPLY_CACHE_SECONDS + REPLY_CACHE_SPANS,
+	/* an hour, even if the request was signed as early as is allowed */
+	REPLY_CACHE_IDEMPOTENT_S = 3600 + FUDGE_MAX_S,
+	REPLY_CACHE_KEY_LEN = 8,
 	REPLY_CACHE_MAX = 1 << 24, /* in memory: 370 MB */
 	/* An OCN's quota is this multiple of the unused capacity, or 80% of the
 	 * cache if it is alone. One carrier therefore cannot starve the
@@ -38,33 +50,37 @@ enum {
 };
 _Static_assert(REPLY_CACHE_SECONDS > 2 * FUDGE_MAX_S + REPLY_CACHE_RETENTION_S,
     "no two seconds use one table at the same time");
+_Static_assert((REPLY_CACHE_SPANS - 2) * REPLY_CACHE_SPAN_S >
+	FUDGE_MAX_S + REPLY_CACHE_IDEMPOTENT_S,
+    "nor do two spans");
 
 struct reply_cache_entry {
-	uint32_t id[3]; /* of the hash; id[0] 0: empty bucket */
-	int32_t slot;   /* minus the table's first */
-	uint16_t ocn;   /* hashed; 0: no carrier, or not known */
-	uint8_t rcode;
-	uint8_t error_code;
+	uint32_t id[3];     /* of the hash; id[0] 0: empty bucket */
+	int32_t slot;       /* minus the table's first */
+	uint16_t ocn;       /* hashed; 0: no carrier, or not known */
+	uint8_t second;     /* time signed, minus the table's */
+	uint8_t error_code; /* it determines the RCODE */
 };
 _Static_assert(sizeof(struct reply_cache_entry) == 20, "as said above");
 
 struct reply_cache_table {
 	struct reply_cache_entry *entries;
-	uint64_t second;     /* that it is for */
+	uint64_t second;     /* the first that it is for */
 	uint64_t first_slot; /* slot of the first entry that was added */
 	uint32_t cap;        /* buckets */
 	uint32_t n;          /* entries */
+	bool is_idempotent;
 	bool is_shrunk;
 };
 
 struct reply_cache {
-	struct reply_cache_table *seconds; /* REPLY_CACHE_SECONDS of them */
-	uint64_t now_s;                    /* slot time */
-	size_t n;                          /* entries in all tables */
-	size_t max;      /* REPLY_CACHE_MAX, except in tests */
-	uint32_t *n_ocn; /* entries of each entry.ocn */
-	size_t bytes;    /* memory of the tables */
-	bool has_gap;    /* time went back: reload the cache */
+	struct reply_cache_table *tables; /* REPLY_CACHE_TABLES of them */
+	uint64_t now_s;                   /* slot time */
+	size_t n;                         /* entries in all tables */
+	size_t max;                       /* REPLY_CACHE_MAX, except in tests */
+	uint32_t *n_ocn;                  /* entries of each entry.ocn */
+	size_t bytes;                     /* memory of the tables */
+	bool has_gap;                     /* time went back: reload the cache */
 };
 
 /* Initialize an empty cache. */
@@ -105,7 +121,7 @@ void reply_cache_remove(struct reply_cache *reply_cache,
 /*
  * Serialize the next few seconds' entries for a snapshot
  * (cluster/wire/snapshot_stream.h).
- * @param at in, out: a cursor, initially 0; REPLY_CACHE_SECONDS at the end.
+ * @param at in, out: a cursor, initially 0; REPLY_CACHE_TABLES at the end.
  */
 void reply_cache_write(const struct reply_cache *reply_cache, unsigned *at,
     struct arena *arena, struct blob *out);
@@ -122,5 +138,9 @@ uint64_t reply_cache_first_slot(struct store *store, uint64_t now_ms);
 /* Whether the replies of a slot dated slot_ms may still be cached at now_ms.
  * Any thread. */
 bool reply_cache_is_retained(uint64_t slot_ms, uint64_t now_ms);
+
+/* Whether a signed request of that slot could still be replayed. Without its
+ * cached reply, no request may be validated. Any thread. */
+bool reply_cache_is_replayable(uint64_t slot_ms, uint64_t now_ms);
 
 #endif

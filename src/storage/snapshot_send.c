@@ -254,7 +254,7 @@ put_reply_cache(struct snapshot_sender *sender)
 	if (source->reply_cache == NULL)
 		return OK;
 	arena_init(&arena);
-	while (status == OK && at < REPLY_CACHE_SECONDS) {
+	while (status == OK && at < REPLY_CACHE_TABLES) {
 		struct blob rest;
 		status = source->reply_cache(source->arg, &at, &arena, &rest);
 		while (status == OK && rest.len > 0) {

@@ -92,8 +92,8 @@ class Registry:
         self.pools = {}    # prefix -> {"pool", "digits", "block", "aging"}
         self.ocns = {}     # OCN -> its successor, or None
         self.today = today
-        self.renamings = set()  # slots in which a successor wrote its OCN
-        self.log = {}      # slot -> actor, {name: (before, after)}
+        self.renamings = set()  # actions in which a successor wrote its OCN
+        self.log = {}      # action -> actor, {name: (before, after)}
 
     # --- what everybody reads
     def said(self, name, what):
@@ -218,13 +218,13 @@ class Registry:
         return {name: records for name, records in found.items() if records}
 
     # --- messages
-    def update(self, actor, prereqs, changes, slot):
+    def update(self, actor, prereqs, changes, action):
         """Validate a message: RCODE and reason. All of it is done, or nothing.
 
         A prerequisite has the arguments of `check`. A change is a word, such
         as "add", with the arguments of its method, `do_add`."""
         before = {part: dict(getattr(self, part)) for part in self.STATE}
-        self.slot = slot
+        self.action = action
         self.ported = set()
         try:
             self.shown, self.known, self.has_force, self.force = set(), set(), False, False
@@ -247,10 +247,7 @@ class Registry:
             for part, old in before.items():
                 setattr(self, part, old)
             return refused.args
-        for kind, name in self.shown:  # undo brings no PIN back that a thief may know
-            if kind == "pin" and self.pins.get(name) != before["pins"].get(name):
-                before["pins"].pop(name)
-        self.log[slot] = actor, {
+        self.log[action] = actor, {
             name: (self.state_of(name, before), self.state_of(name))
             for part in self.STATE[:5] for name in
             {*before[part], *getattr(self, part)}
@@ -448,7 +445,7 @@ class Registry:
             if is_port:
                 self.ported.add(name)
             else:
-                self.renamings.add(self.slot)
+                self.renamings.add(self.action)
         self.records[name] = with_record(self.records.get(name, {}), ttl, "TXT",
                                          "ocn=" + new)
 
@@ -594,27 +591,29 @@ class Registry:
         self.check_place(name)
         self.whois[name] = {**self.whois.get(name, {}), text.partition("=")[0]: text}
 
-    def do_undo(self, actor, top, slot):
-        """A name, and what is behind it, as before the request of that slot."""
-        by, changed = self.log.get(slot, (None, {}))
+    def do_undo(self, actor, top, action):
+        """A name, and what is behind it, as before that action."""
+        by, changed = self.log.get(action, (None, {}))
         names = [name for name in changed if name == top or is_behind(name, top)]
         if not names or actor != AUTHORITY and not self.acts_for(actor, by):
             refuse("not done there, or by another")
         holders = {name: self.holder(name) for name in {top, *self.behind(top)}}
         for name in names:
-            if self.state_of(name) != changed[name][1] and not self.force:
+            now, then = self.state_of(name), changed[name][1]
+            # a PIN that is gone is no obstacle
+            if now != (*then[:2], now[2] and then[2], then[3]) and not self.force:
                 refuse(f"{name} has changed since")
             if actor != AUTHORITY:
                 self.permit_undo(actor, name, changed[name][0][0])
         allocated = {name for name in names if not changed[name][0][0] and
                      self.holder(name) and not self.holder(self.around(name))}
         for name in {*names} - allocated:
-            old, new = changed[name]
-            if self.pins.get(name) not in (old[2], new[2]):  # replaced since: perhaps stolen
+            old = changed[name][0]
+            if self.pins.get(name) != old[2]:  # no PIN comes back
                 old = *old[:2], None, old[3]
             self.revert(name, old)
         for name, holder in holders.items():  # its secrets go with a holder
-            if holder not in (None, self.last_holder(name)) and slot not in self.renamings:
+            if holder not in (None, self.last_holder(name)) and action not in self.renamings:
                 self.codes.pop(name, None)
                 if name not in names:
                     self.pins.pop(name, None)

@@ -155,11 +155,11 @@ class Requests:
             ["zip=1", "zip=2", "assignee=Jo"]))]
 
     def undo(self, name):
-        slot = self.chance.choice(list(self.model.log)[-5:])
-        actor, changed = self.model.log[slot]
+        action = self.chance.choice(list(self.model.log)[-5:])
+        actor, changed = self.model.log[action]
         actor = self.mostly(actor != SUBSCRIBER and actor, [AUTHORITY] * 6 + OCNS)
         return actor, self.maybe(0.4, FORCE), [
-            ("undo", self.chance.choice(sorted(changed) * 4 + [name]), slot)]
+            ("undo", self.chance.choice(sorted(changed) * 4 + [name]), action)]
 
     def new_code(self, name):
         return "code", name, self.mostly(
@@ -223,7 +223,7 @@ class Thief:
         self.chance, self.prefix = chance, prefix
         self.number, self.shorter = prefix + "123", prefix + "12"
         self.pin = f"stolen-{chance.randrange(10 ** 9):09d}"
-        self.slots = []  # of the requests that were done
+        self.actions = []  # of the requests that were done
         shown = [("pin", self.number, self.pin)]
         code = "5678:" + CODES[0]
         # None of these moves the number yet.
@@ -240,8 +240,8 @@ class Thief:
             lambda: (DESK, [], [("pin", self.number, self.pin)]),
             lambda: (DESK, [], [self.add(self.number, "status=released")]),
             lambda: ("5678", [], [self.add(self.number, "ocn=5678")]),
-            lambda: ("5678", [], [("undo", self.number, chance.choice(self.slots))]),
-            *[lambda: (DESK, [], [("undo", self.number, chance.choice(self.slots[-3:]))])] * 3]
+            lambda: ("5678", [], [("undo", self.number, chance.choice(self.actions))]),
+            *[lambda: (DESK, [], [("undo", self.number, chance.choice(self.actions[-3:]))])] * 3]
 
     @staticmethod
     def add(name, text):

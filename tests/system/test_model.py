@@ -74,8 +74,7 @@ class Agreement(unittest.TestCase):
     maxDiff = None
 
     def setUp(self):
-        # the mark of a low pool would take a slot that the model does not know
-        self.registrar = bed.Registrar(extra="pool-low: 0\n")
+        self.registrar = bed.Registrar()
         self.registrar.init("--ns", "ns1=127.0.0.1")
         self.registrar.start()
         self.addCleanup(self.registrar.stop)
@@ -102,13 +101,6 @@ class Agreement(unittest.TestCase):
                                        made.keyring, made.mac)
             return answer.rcode != "SERVFAIL" and answer
         return bed.until("a decision", decided)
-
-    def last_slot(self):
-        query = dns.message.make_query("whoami.e164d.", "TXT", "CH")
-        query.use_tsig(self.keys[AUTHORITY].ring)
-        answer = wire.ask_udp(self.registrar.address, query.to_wire())
-        texts = wire.txt_strings(wire.sections(answer)[1][0][0][3])
-        return int(dict(text.split(b"=") for text in texts)[b"slot"])
 
     def compare_answers(self, model, names, types):
         asked = [(name, rrtype) for name in sorted(names) for rrtype in types]
@@ -142,16 +134,16 @@ class Agreement(unittest.TestCase):
         names = set()
         for request in requests.some(STORY_LENGTH):
             answer = self.send(*request)
-            slot = self.last_slot() if answer.rcode == "NOERROR" else None
-            rcode, why = model.update(*request, slot)
+            action = answer.action
+            rcode, why = model.update(*request, action)
             self.assertEqual(answer.rcode, rcode,
                              f"{request}\nserver: {answer.reason}\nmodel: {why}")
             self.rcodes[rcode] += 1
             names.update(requests.recent)
-            if slot:
-                told.append(f"slot {slot}: {request}")
+            if action:
+                told.append(f"action {action}: {request}")
                 self.compare_answers(model, {*requests.recent, *model.log.get(
-                    slot, (None, ()))[1]}, TYPES[:2])
+                    action, (None, ()))[1]}, TYPES[:2])
         self.compare_answers(model, {*names, *model.zone(), *(
             name.rstrip("*") + "7" for name in names)}, TYPES)
         self.compare_whois(model, names)
@@ -176,11 +168,12 @@ class Agreement(unittest.TestCase):
     def play_thief(self, story, told):
         """The thief prepares, the subscriber is warned, the thief goes on."""
         def send(*request):
-            rcode = self.send(*request).rcode
+            answer = self.send(*request)
+            rcode = answer.rcode
             self.rcodes[rcode] += 1
             told.append(f"{rcode}: {request}")
             if rcode == "NOERROR":
-                thief.slots.append(self.last_slot())
+                thief.actions.append(answer.action)
             return rcode == "NOERROR"
 
         thief = rules_requests.Thief(random.Random(story), str(2000 + story))

@@ -88,6 +88,8 @@ class Answer:
         self.is_signed = self.message.had_tsig
         self.reason = ""
         self.ede = None
+        self.action = next((rrset[0].strings[0].decode()
+                            for rrset in self.message.additional), None)
         for option in self.message.options:
             if int(option.otype) == EDE:
                 self.ede = int(option.code)

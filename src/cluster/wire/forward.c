@@ -65,6 +65,10 @@ forward_result_write(struct writer *w, const struct forward_result *result)
 	write_u32(w, (uint32_t)outcome->at);
 	write_u32(w, (uint32_t)outcome->n_warnings);
 	write_u8(w, (uint8_t)n_kept);
+	write_u64(w, outcome->original_s);
+	write_u32(w, outcome->fingerprint);
+	for (size_t i = 0; i < UNDO_FATES; i++)
+		write_u32(w, outcome->undone[i]);
 	reason_write(w, &outcome->reason);
 	warnings_write(w, outcome->warnings, n_kept);
 	ensure(!w->bad);
@@ -82,6 +86,10 @@ read_outcome(struct reader *r, struct outcome *out)
 	out->at = read_u32(r);
 	out->n_warnings = read_u32(r);
 	size_t n_kept = read_u8(r);
+	out->original_s = read_u64(r);
+	out->fingerprint = read_u32(r);
+	for (size_t i = 0; i < UNDO_FATES; i++)
+		out->undone[i] = read_u32(r);
 	if (validated > VALIDATED_STALE || is_dry > 1 ||
 	    n_kept > OUTCOME_WARNINGS_MAX || n_kept > out->n_warnings)
 		return ERR_MALFORMED;

@@ -16,7 +16,10 @@
  *	        67  2  RCODE,                 69  2  error code
  *	        71  4  index of the refused change or prerequisite
  *	        75  4  number of warnings,    79  1  number of those sent here
- *	        80     reason, then the warnings (rules/rules.h)
+ *	        80  8  for a retried request: the original's time signed
+ *	        88  4  and its fingerprint
+ *	        92 20  for an undo: a count for each enum undo_fate
+ *	       112     reason, then the warnings (rules/rules.h)
  */
 #ifndef CLUSTER_WIRE_FORWARD_H
 #define CLUSTER_WIRE_FORWARD_H
@@ -34,7 +37,7 @@
 
 enum {
 	FORWARD_HEAD = 8, /* bytes before the request */
-	FORWARD_RESULT_MAX = 80 + REASON_LEN_MAX +
+	FORWARD_RESULT_MAX = 112 + REASON_LEN_MAX +
 	    OUTCOME_WARNINGS_MAX * WARNING_LEN_MAX, /* bytes of a result */
 };
 

@@ -38,7 +38,8 @@ void
 snapshot_cached_reply_write(struct writer *w,
     const struct cached_reply *cached_reply, uint64_t slot)
 {
-	write_u64(w, cached_reply->time_signed_s);
+	time_signed_write(w, cached_reply->time_signed_s,
+	    cached_reply->is_idempotent);
 	write_u64(w, slot);
 	write_u16(w, cached_reply->rcode);
 	write_u16(w, cached_reply->error_code);
@@ -50,8 +51,10 @@ bool
 snapshot_cached_reply_read(struct reader *r, struct cached_reply *out,
     uint64_t *slot)
 {
-	struct cached_reply cached_reply = { .time_signed_s = read_u64(r) };
+	struct cached_reply cached_reply = { .rcode = 0 };
 
+	cached_reply.time_signed_s = time_signed_read(r,
+	    &cached_reply.is_idempotent);
 	*slot = read_u64(r);
 	cached_reply.rcode = read_u16(r);
 	cached_reply.error_code = read_u16(r);

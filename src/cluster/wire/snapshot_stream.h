@@ -113,7 +113,7 @@ void snapshot_stream_remaining(const struct snapshot_stream *parser,
 /*
  * --- REPLY_CACHE: any number of rows
  *
- *	0  8  time signed, seconds since 1970
+ *	0  8  time signed, as time_signed_write encodes it
  *	8  8  slot
  *	16 2  RCODE,  18 2  error code
  *	20 12 start of the request's id

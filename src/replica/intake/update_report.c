@@ -57,7 +57,7 @@ update_count_refusal(struct update_counters *counters,
 	else
 		counter_add(&counters->malformed, 1);
 	return (struct update_answer){ error_code_rcode(refusal->error_code),
-		refusal->error_code, refusal->reason.text };
+		refusal->error_code, refusal->reason.text, NULL };
 }
 
 struct update_answer
@@ -66,7 +66,7 @@ update_count_result(struct update_counters *counters,
 {
 	const struct outcome *outcome = &submission->outcome;
 	struct update_answer answer = { outcome->rcode, outcome->error_code,
-		outcome->reason.text };
+		outcome->reason.text, NULL };
 
 	*logged = NULL;
 	if (submission->status != OK) {
@@ -76,7 +76,7 @@ update_count_result(struct update_counters *counters,
 		counter_add(&counters->undecided, 1);
 		*logged = answer.text[0] != '\0' ? answer.text : general;
 		return (struct update_answer){ RCODE_SERVFAIL,
-			ERROR_CODE_NOT_DECIDED, general };
+			ERROR_CODE_NOT_DECIDED, general, NULL };
 	}
 	if (outcome->validated == VALIDATED_REPEAT)
 		counter_add(&counters->repeated, 1);

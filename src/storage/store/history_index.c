@@ -25,6 +25,14 @@ number_of(struct tn tn)
 	    (tn.packed << 4 >> 4) >> 4 * (TN_DIGITS_MAX - n);
 }
 
+static uint64_t
+number_of_action(const struct action *action)
+{
+	struct reader r = reader_make(action->bytes, ACTION_LEN);
+
+	return read_u64(&r) >> 4;
+}
+
 static uint32_t
 carrier_of(const char *ocn)
 {
@@ -92,6 +100,11 @@ history_index_note(struct history_index *index,
 	struct event_reader events;
 	struct history_event event;
 
+	/* a search omits no entry of this weight */
+	append(&index->numbers,
+	    (struct history_index_entry){
+		.number = number_of_action(&entry->action),
+		.mark = entry->slot * MARKS + WEIGHT_HOLDER });
 	events_begin(&events, entry->events);
 	while (events_next(&events, &event)) {
 		struct history_index_entries *list = event.is_block ?
@@ -296,6 +309,14 @@ history_search_begin(struct tn number, bool is_block, const char *ocn)
 	return (struct history_search){ .wanted = { .number = number_of(number),
 					    .carrier = carrier_of(ocn) },
 		.is_block = is_block };
+}
+
+struct history_search
+history_search_action(const struct action *action)
+{
+	return (struct history_search){
+		.wanted.number = number_of_action(action)
+	};
 }
 
 int

@@ -10,6 +10,9 @@
  * one row per run. Blocks are few, and each history query needs a dozen, so all
  * of them are in run 0, one per row.
  *
+ * Each history entry is also indexed by its action: the first 60 bits of the id
+ * stand in for a number without digits.
+ *
  *   key    4  run
  *          8  number of the row's last entry: count of digits in the highest
  *             4 bits, the digits in the lowest ones
@@ -84,6 +87,9 @@ struct history_search {
  * @param ocn only events that concern this carrier count; "": all. */
 struct history_search history_search_begin(struct tn number, bool is_block,
     const char *ocn);
+
+/* Begin a search for all slots of an action. */
+struct history_search history_search_action(const struct action *action);
 
 /* Search the runs of an index, or its pending entries. An entry may be found
  * twice. */

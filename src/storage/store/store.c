@@ -230,7 +230,7 @@ store_submit(struct store *store, const struct store_position *position,
 	for (size_t i = 0; i < n_transactions; i++) {
 		struct history_entry events;
 		batch_add(store->filling, &transactions[i], store->seed);
-		if (transactions[i].events.len == 0)
+		if (!history_entry_is_due(&transactions[i]))
 			continue;
 		history_entry_make(&events, position->slot, position->time_ms,
 		    &transactions[i], i);

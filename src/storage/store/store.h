@@ -8,7 +8,7 @@
  *   time     time of a slot -> slot
  *   serial   serial -> slot
  *   events   slot -> what its requests did (model/history_entry.h)
- *   index    number, carrier -> slots with events
+ *   index    number and carrier, or action -> slots with events
  *
  * The engine thread calls store_submit; functions that any thread may call say
  * so. A write error in the background ends the process through the `fatal`
@@ -254,6 +254,15 @@ MUST_CHECK enum status store_events_of_number(struct store *store,
  */
 MUST_CHECK enum status store_find_slots(struct store *store,
     const struct history_query *query);
+
+/*
+ * Look up the slots with history entries of an action. Any thread.
+ * @param slots, n out: ascending, in arena. Very rarely one has no such entry.
+ * @return OK, also if there are none; as store_events_after.
+ */
+MUST_CHECK enum status store_find_action(struct store *store,
+    const struct action *action, struct arena *arena, uint64_t **slots,
+    size_t *n);
 
 /* Bytes of pending changes. Any thread. */
 size_t store_pending_len(struct store *store);

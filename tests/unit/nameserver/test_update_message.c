@@ -331,7 +331,7 @@ update_reply__refused__reason_for_edns(void **state)
 {
 	static const char text[] = "not the holder";
 	static const struct update_answer refused = { RCODE_REFUSED,
-		ERROR_CODE_NOT_HOLDER, text };
+		ERROR_CODE_NOT_HOLDER, text, NULL };
 	static const struct update_answer done = { .text = "" };
 	uint8_t out[UPDATE_REPLY_MAX];
 	struct message m;
@@ -366,7 +366,7 @@ update_reply__small_client__text_truncated(void **state)
 {
 	char text[600];
 	const struct update_answer answer = { RCODE_SERVFAIL,
-		ERROR_CODE_NOT_DECIDED, text };
+		ERROR_CODE_NOT_DECIDED, text, NULL };
 	uint8_t out[UPDATE_REPLY_MAX];
 	struct message m;
 

@@ -475,6 +475,25 @@ has_event_for(struct blob events, const struct history_query *query)
 	return false;
 }
 
+static struct action
+action_in(const struct scene *scene, size_t slot)
+{
+	struct action action = { { 0 } };
+
+	if (slot < 64 && (scene->import >> slot & 1) != 0)
+		slot = 0;
+	put_u64(action.bytes, slot);
+	return action;
+}
+
+const char *
+scene_action(struct scene *scene, size_t slot)
+{
+	const struct action action = action_in(scene, slot);
+
+	return action_format(arena_alloc(&scene->arena, ACTION_TEXT), &action);
+}
+
 /* The event index. A slot that a test has corrupted always matches. */
 static enum status
 find_slots(void *arg, const struct history_query *query)
@@ -490,6 +509,22 @@ find_slots(void *arg, const struct history_query *query)
 			has_event_for(transactions[0].events, query)) &&
 		    !query->visit(query->arg, slot))
 			break;
+	}
+	return OK;
+}
+
+static enum status
+find_action(void *arg, const struct action *action, struct arena *arena,
+    uint64_t **slots, size_t *n)
+{
+	const struct scene *scene = arg;
+
+	*slots = arena_alloc(arena, scene->n_slots * sizeof **slots);
+	*n = 0;
+	for (size_t slot = 1; slot <= scene->n_slots; slot++) {
+		const struct action own = action_in(scene, slot);
+		if (action_equal(&own, action))
+			(*slots)[(*n)++] = slot;
 	}
 	return OK;
 }
@@ -528,6 +563,9 @@ force(struct scene *scene)
 uint16_t
 scene_send(struct scene *scene)
 {
+	const struct action action = action_in(scene, scene->n_slots + 1);
+
+	action_assign(&scene->request.id, &action);
 	force(scene);
 	struct registrar_table registrars = { .n = 0 };
 	const struct rules_env env = { .view = &scene->fake.view,
@@ -536,7 +574,8 @@ scene_send(struct scene *scene)
 		.slot = scene->n_slots + 1,
 		.history = { .arg = scene,
 		    .changeset = read_history,
-		    .find_slots = find_slots },
+		    .find_slots = find_slots,
+		    .find_action = find_action },
 		.reply_cache = scene->reply_cache,
 		.quotas = { &scene->usage,
 		    scene->has_usage ? find_usage : NULL },

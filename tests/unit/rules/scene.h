@@ -46,6 +46,8 @@ struct scene {
 	struct blob *slots;   /* [n]: the value of slot n + 1 */
 	size_t n_slots;
 	size_t n_slots_read; /* by undos */
+	uint64_t
+	    import; /* a bit for each slot of one action */
 };
 
 /* An empty zone; the actor is the authority over UPDATE. */
@@ -124,6 +126,9 @@ void scene_delete(struct scene *scene, const char *name, uint16_t type,
 /* Validate, apply (with the serial), and begin the next request. @return
  * rcode. */
 uint16_t scene_send(struct scene *scene);
+
+/* The action id of the request in a slot, as text. */
+const char *scene_action(struct scene *scene, size_t slot);
 
 /* Send, and fail the test unless it ends like this, or is done. */
 void scene_expect(struct scene *scene, int rcode, enum error_code error_code);

@@ -183,20 +183,6 @@ lock__stored_with_odd_bytes__printable(void **state)
 	assert_true(events_check(scene->out.transaction.events));
 }
 
-/* Events follow from records, whichever rule has changed them. */
-static void
-undo__old_pin_comes_back__pin_set(void **state)
-{
-	struct scene *scene = *state;
-
-	scene_set_pin(scene, "3.2.1", 8);
-	scene_done(scene);
-	scene_set_pin(scene, "3.2.1", 9);
-	scene_done(scene);
-	scene_add_txt(scene, "_undo.3.2.1", "last");
-	expect(scene, "pin-set 123");
-}
-
 static const char *
 verify(struct scene *scene, const struct transaction *transactions, size_t n)
 {
@@ -448,7 +434,6 @@ main(void)
 		TEST(pin__wrong__first_one_told),
 		TEST(key__made_and_revoked__its_carrier_told),
 		TEST(lock__stored_with_odd_bytes__printable),
-		TEST(undo__old_pin_comes_back__pin_set),
 		TEST(verify__events_differ__fault),
 		TEST(verify__block_of_an_earlier_transaction__has_a_holder),
 		TEST(verify__odd_record_without_event__fault),

@@ -176,19 +176,18 @@ static void
 pin__replaced_since__undo_does_not_revive_it(void **state)
 {
 	struct scene *scene = *state;
-	char slot[24];
 
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "3.2.1", "cnam=OTHER");
 	scene_done(scene);
-	snprintf(slot, sizeof slot, "%zu", scene->n_slots);
+	const size_t slot = scene->n_slots;
 	scene->request.actor = (struct actor){ .role = ROLE_NONE };
 	scene_pin(scene, "3.2.1", true);
 	scene_set_pin(scene, "3.2.1", 9);
 	scene_done(scene);
 	scene_as_authority(scene);
 	scene_force(scene);
-	scene_add_txt(scene, "_undo.3.2.1", slot);
+	scene_add_txt(scene, "_undo.3.2.1", scene_action(scene, slot));
 	scene_done(scene);
 	assert_false(scene_has_pin(scene, "3.2.1"));
 }

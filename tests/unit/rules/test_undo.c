@@ -22,11 +22,8 @@ setup(void **state)
 static void
 undo(struct scene *scene, const char *name, size_t slot)
 {
-	char text[32];
-
-	snprintf(text, sizeof text, "%zu", slot);
 	scene_change(scene, name, CLASS_IN, TYPE_TXT, 0,
-	    scene_txt(scene, text));
+	    scene_txt(scene, scene_action(scene, slot)));
 }
 
 static void
@@ -136,9 +133,9 @@ undo__port__holder_and_route_as_before(void **state)
 	assert_false(scene_has_pin(scene, "3.2.1"));
 }
 
-/* If the authority had voided the PIN, it is back. */
+/* No PIN comes back, not even one that the authority had voided. */
 static void
-undo__port_by_the_authority__pin_is_back(void **state)
+undo__port_by_the_authority__pin_stays_void(void **state)
 {
 	struct scene *scene = *state;
 
@@ -149,7 +146,7 @@ undo__port_by_the_authority__pin_is_back(void **state)
 	assert_false(scene_has_pin(scene, "3.2.1"));
 	undo(scene, "_undo.3.2.1", scene->n_slots);
 	scene_done(scene);
-	assert_true(scene_has_pin(scene, "3.2.1"));
+	assert_false(scene_has_pin(scene, "3.2.1"));
 }
 
 /* A block with what is inside it. */
@@ -169,9 +166,9 @@ undo__block__numbers_inside_too(void **state)
 	assert_true(scene_has_txt(scene, "3.2.1", "cnam=OUTSIDE"));
 }
 
-/* All that a key changed in a slot; what has changed since stays. */
+/* All that an action changed; what has changed since stays. */
 static void
-undo__whole_slot__own_changes_that_stand(void **state)
+undo__whole_action__own_changes_that_stand(void **state)
 {
 	struct scene *scene = *state;
 
@@ -183,8 +180,8 @@ undo__whole_slot__own_changes_that_stand(void **state)
 	size_t slot = scene->n_slots;
 	set(scene, "7.5.2.1", "cnam=LATER");
 	scene_as(scene, "5678");
-	undo(scene, "_undo", slot); /* nothing of this key */
-	scene_done(scene);
+	undo(scene, "_undo", slot);
+	scene_expect(scene, REFUSED, ERROR_CODE_UNDO);
 	assert_true(scene_has_txt(scene, "3.2.1", "cnam=A"));
 	scene_as(scene, "1510");
 	undo(scene, "_undo", slot);
@@ -193,6 +190,61 @@ undo__whole_slot__own_changes_that_stand(void **state)
 	assert_false(scene_has_txt(scene, "3.2.1.w", "zip=10027"));
 	assert_true(scene_has_txt(scene, "7.5.2.1", "cnam=LATER"));
 	assert_false(scene_has_txt(scene, "8.5.2.1", "cnam=C"));
+	assert_int_equal(scene->out.undone[UNDO_CHANGED], 2);
+	assert_int_equal(scene->out.undone[UNDO_REFUSED], 1);
+	undo(scene, "_undo", slot);
+	scene_done(scene);
+	assert_int_equal(scene->out.undone[UNDO_UNCHANGED], 2);
+	assert_int_equal(scene->out.transaction.n_changes, 0);
+}
+
+/* Send a request as part of the scene's import. */
+static void
+import(struct scene *scene, const char *name, const char *text)
+{
+	scene->import |= UINT64_C(1) << (scene->n_slots + 1);
+	set(scene, name, text);
+}
+
+/* An action of several requests is undone, and nothing that came between. */
+static void
+undo__import__only_its_requests(void **state)
+{
+	struct scene *scene = *state;
+
+	import(scene, "3.2.1", "cnam=A");
+	set(scene, "8.5.2.1", "cnam=BEFORE");
+	import(scene, "7.5.2.1", "cnam=A");
+	set(scene, "7.5.2.1", "x-note=between");
+	set(scene, "9.5.2.1", "cnam=OTHER");
+	import(scene, "3.2.1.w", "zip=10027");
+	import(scene, "7.5.2.1", "cnam=B");
+	import(scene, "8.5.2.1", "cnam=A");
+	undo(scene, "_undo", scene->n_slots);
+	scene_done(scene);
+	assert_true(scene_has_txt(scene, "3.2.1", "cnam=ACME"));
+	assert_false(scene_has_txt(scene, "3.2.1.w", "zip=10027"));
+	assert_true(scene_has_txt(scene, "7.5.2.1", "x-note=between"));
+	assert_true(scene_has_txt(scene, "8.5.2.1", "cnam=BEFORE"));
+	assert_true(scene_has_txt(scene, "9.5.2.1", "cnam=OTHER"));
+}
+
+/* For one number of a large action, only its own slot is read. */
+static void
+undo__number_of_large_import__one_slot_read(void **state)
+{
+	struct scene *scene = *state;
+	char name[32];
+
+	for (unsigned i = 0; i < 30; i++) {
+		snprintf(name, sizeof name, "%u.%u.5.2.1", i % 10, i / 10);
+		import(scene, name, "cnam=A");
+	}
+	undo(scene, "_undo.3.1.5.2.1", scene->n_slots);
+	scene_done(scene);
+	assert_true(scene_is_empty(scene, "3.1.5.2.1"));
+	assert_true(scene_has_txt(scene, "4.1.5.2.1", "cnam=A"));
+	assert_int_equal(scene->n_slots_read, 1);
 }
 
 /* The number goes back to its block, after an edit and after a port. It does
@@ -411,9 +463,11 @@ main(void)
 		TEST(undo__changed_since__refused_unless_forced),
 		TEST(undo__anothers__refused),
 		TEST(undo__port__holder_and_route_as_before),
-		TEST(undo__port_by_the_authority__pin_is_back),
+		TEST(undo__port_by_the_authority__pin_stays_void),
 		TEST(undo__block__numbers_inside_too),
-		TEST(undo__whole_slot__own_changes_that_stand),
+		TEST(undo__whole_action__own_changes_that_stand),
+		TEST(undo__import__only_its_requests),
+		TEST(undo__number_of_large_import__one_slot_read),
 		TEST(undo__number_in_block__stays_reachable),
 		TEST(undo__reinstate__can_be_reinstated_again),
 		TEST(undo__two_slots__both_reverted),

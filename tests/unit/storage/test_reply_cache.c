@@ -33,7 +33,7 @@ static struct cached_reply
 make(uint32_t i, uint64_t second)
 {
 	struct cached_reply cached_reply = { .time_signed_s = second,
-		.rcode = (uint16_t)(i % 11),
+
 		.error_code = (uint16_t)(i % 17) };
 
 	for (size_t k = 0; k < HASH_LEN; k += 4) {
@@ -52,7 +52,7 @@ has(uint32_t i, uint64_t second, uint64_t slot)
 
 	if (!reply_cache_find(&reply_cache, &wanted, &found, &at))
 		return false;
-	assert_int_equal(found.rcode, i % 11);
+	assert_int_equal(found.rcode, error_code_rcode(i % 17));
 	assert_int_equal(found.error_code, i % 17);
 	assert_int_equal(at, slot);
 	return true;
@@ -101,6 +101,31 @@ reply_cache_advance__360_s_later__forgotten(void **state)
 	reply_cache_advance(&reply_cache, (NOW_S + 661) * UINT64_C(1000));
 	assert_false(has(2, NOW_S + 300, 5));
 	assert_int_equal(reply_cache.n, 0);
+	assert_int_equal(reply_cache.bytes, 0);
+}
+
+/* Rule: an idempotent request is found for an hour by the start of its id, and
+ * the original's time and fingerprint are returned. */
+static void
+reply_cache_find__idempotent__for_an_hour(void **state)
+{
+	struct cached_reply first = make(1, NOW_S - FUDGE_MAX_S);
+	struct cached_reply repeat = make(1, NOW_S + 3600);
+	struct cached_reply found;
+	uint64_t slot = 0;
+
+	(void)state;
+	first.is_idempotent = repeat.is_idempotent = true;
+	repeat.id.bytes[REPLY_CACHE_KEY_LEN] ^= 1;
+	reply_cache_add(&reply_cache, &first, NULL, 5);
+	assert_false(has(1, first.time_signed_s, 0));
+	reply_cache_advance(&reply_cache, (NOW_S + 3600) * UINT64_C(1000));
+	assert_true(reply_cache_find(&reply_cache, &repeat, &found, &slot));
+	assert_int_equal(slot, 5);
+	assert_int_equal(found.time_signed_s, first.time_signed_s);
+	assert_memory_equal(found.id.bytes, first.id.bytes, 12);
+	reply_cache_advance(&reply_cache, (NOW_S + 3700) * UINT64_C(1000));
+	assert_false(reply_cache_find(&reply_cache, &repeat, &found, &slot));
 	assert_int_equal(reply_cache.bytes, 0);
 }
 
@@ -245,6 +270,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(reply_cache_find__many__each_found),
 		TEST(reply_cache_advance__360_s_later__forgotten),
+		TEST(reply_cache_find__idempotent__for_an_hour),
 		TEST(reply_cache_advance__jumps__consistent),
 		TEST(reply_cache_add__outside_of_the_window__not_kept),
 		TEST(reply_cache_remove__half__other_half_stays),
