@@ -39,8 +39,13 @@ paths:
     patch:
       operationId: updateNumber
       summary: Change a number or block
-      description: A merge patch (RFC 7396). `null` removes a value, and the block's applies again.
-      parameters: [{$ref: "#/components/parameters/dryRun"}]
+      description: A merge patch (RFC 7396). `null` removes a value, and the block's applies again. A subscriber may set `subscriber.contact`, `pin` and add the lock `port`.
+      parameters:
+        - {$ref: "#/components/parameters/dryRun"}
+        - {$ref: "#/components/parameters/idempotencyKey"}
+        - {$ref: "#/components/parameters/force"}
+        - {$ref: "#/components/parameters/ttl"}
+        - {name: If-Match, in: header, description: 412 if the number has changed since this ETag; decided by the leader, schema: {type: string}}
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Values"}}}}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
@@ -48,38 +53,51 @@ paths:
   /v1/numbers:
     post:
       operationId: allocateNumbers
-      summary: Allocate a number or block
-      parameters: [{$ref: "#/components/parameters/dryRun"}]
+      summary: Allocate numbers or blocks
+      description: Name the `numbers`, or let the registry choose `count` available ones that begin with `prefix`. Then no race is lost to another carrier.
+      parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}, {$ref: "#/components/parameters/force"}, {$ref: "#/components/parameters/ttl"}]
       requestBody:
         required: true
         content:
           application/json:
             schema:
               type: object
-              required: [numbers]
               properties:
                 numbers: {$ref: "#/components/schemas/Selectors"}
+                prefix: {type: string, examples: ["+1201592"]}
+                count: {type: integer, minimum: 1, maximum: 1000}
+                size: {$ref: "#/components/schemas/Size"}
                 carrier: {$ref: "#/components/schemas/Ocn", description: The authority names the holder}
                 set: {$ref: "#/components/schemas/Values"}
       responses:
         "201": {$ref: "#/components/responses/Changed"}
         default: {$ref: "#/components/responses/Problem"}
+    patch:
+      operationId: updateNumbers
+      summary: Make one change at many numbers
+      parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}, {$ref: "#/components/parameters/force"}, {$ref: "#/components/parameters/ttl"}]
+      requestBody:
+        required: true
+        content: {application/json: {schema: {type: object, required: [numbers, set], properties: {numbers: {$ref: "#/components/schemas/Selectors"}, set: {$ref: "#/components/schemas/Values"}}}}}
+      responses:
+        "200": {$ref: "#/components/responses/Changed"}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/numbers/release:
     post:
       operationId: releaseNumbers
-      summary: Release a number or block; it begins to age
-      parameters: [{$ref: "#/components/parameters/dryRun"}]
+      summary: Release numbers or blocks; they begin to age
+      parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}]
       requestBody:
         required: true
-        content: {application/json: {schema: {type: object, required: [numbers], properties: {numbers: {$ref: "#/components/schemas/Selectors"}, force: {type: boolean, description: Needed for a block that routes calls}}}}}
+        content: {application/json: {schema: {type: object, required: [numbers], properties: {numbers: {$ref: "#/components/schemas/Selectors"}, force: {type: boolean, description: Needed for a block that routes calls}, inside: {type: boolean, description: "Also release the numbers, smaller blocks and extensions that depend on them"}}}}}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/numbers/reinstate:
     post:
       operationId: reinstateNumbers
-      summary: Bring an aging number back as it was
-      parameters: [{$ref: "#/components/parameters/dryRun"}]
+      summary: Bring aging numbers back as they were
+      parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}]
       requestBody:
         required: true
         content: {application/json: {schema: {type: object, required: [numbers], properties: {numbers: {$ref: "#/components/schemas/Selectors"}}}}}
@@ -89,9 +107,9 @@ paths:
   /v1/port-codes:
     post:
       operationId: createPortCode
-      summary: Let one carrier port a number or block
-      description: By the holder or the authority. The code is shown once.
-      parameters: [{$ref: "#/components/parameters/dryRun"}]
+      summary: Let one carrier port these numbers
+      description: By the holder, the authority, or the subscriber for the own number. One code covers all the numbers, and is spent for those that a port names. It is shown once.
+      parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}]
       requestBody:
         required: true
         content:
@@ -104,22 +122,23 @@ paths:
                 for: {$ref: "#/components/schemas/Ocn"}
                 hours: {type: integer, minimum: 1, maximum: 720, default: 168}
       responses:
-        "201": {description: The code, content: {application/json: {schema: {type: object, required: [code, expires], properties: {code: {type: string}, expires: {type: string, format: date-time}, warnings: {$ref: "#/components/schemas/Warnings"}}}}}}
+        "201": {description: The code, content: {application/json: {schema: {type: object, required: [code, expires], properties: {code: {type: string, description: Empty in a dry run}, expires: {type: string, format: date-time}, warnings: {$ref: "#/components/schemas/Warnings"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/port-codes/{number}:
     delete:
       operationId: cancelPortCode
       summary: Cancel the open code of a number or block
-      parameters: [{$ref: "#/components/parameters/number"}, {$ref: "#/components/parameters/dryRun"}]
+      description: By anybody who may make one there, whoever made it.
+      parameters: [{$ref: "#/components/parameters/number"}, {$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}]
       responses:
         "204": {description: There is no code now}
         default: {$ref: "#/components/responses/Problem"}
   /v1/ports:
     post:
       operationId: createPort
-      summary: Port a number or block
-      description: By the gaining carrier, with `pin` or `code`. A dry run is the portability check; a wrong PIN counts there, too.
-      parameters: [{$ref: "#/components/parameters/dryRun"}]
+      summary: Port numbers or blocks
+      description: By the gaining carrier, with `pin` or `code`, or by the authority. The port is `completed` when the answer comes. A dry run is the portability check; a wrong PIN counts there, too.
+      parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}, {$ref: "#/components/parameters/force"}, {$ref: "#/components/parameters/ttl"}]
       requestBody:
         required: true
         content:
@@ -128,12 +147,12 @@ paths:
               type: object
               required: [numbers]
               properties:
-                numbers: {$ref: "#/components/schemas/Selectors"}
-                pin: {type: string, description: For a number}
+                numbers: {$ref: "#/components/schemas/Selectors", description: All of one losing carrier}
+                pin: {type: string, description: For one number}
                 code: {type: string}
-                from: {$ref: "#/components/schemas/Ocn", description: Refused unless this carrier holds it. The authority must give it}
+                from: {$ref: "#/components/schemas/Ocn", description: Refused unless this carrier holds them. The authority must give it}
                 to: {$ref: "#/components/schemas/Ocn", description: The authority names the gaining carrier}
-                set: {$ref: "#/components/schemas/Values"}
+                set: {$ref: "#/components/schemas/Values", description: Applied together with the port}
       responses:
         "201": {description: The port, content: {application/json: {schema: {$ref: "#/components/schemas/Port"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -144,6 +163,13 @@ components:
   parameters:
     number: {name: number, in: path, required: true, description: "`+12015550123`, or a block `+1201555*`. The `+` may be left out", schema: {type: string}}
     dryRun: {name: dry_run, in: query, schema: {type: boolean}}
+    force: {name: force, in: query, description: "Confirms a change that would otherwise be refused as a likely mistake. For the authority, a broken rule of the registry becomes a warning", schema: {type: boolean}}
+    ttl: {name: ttl, in: query, description: "Of the DNS records that are added, in seconds. Public ones have at most 900", schema: {type: integer, minimum: 0, maximum: 86400, default: 300}}
+    idempotencyKey:
+      name: Idempotency-Key
+      in: header
+      description: A repeat by the same caller gets the first result, at any registrar, for at least an hour. The same value with another request gets 422. A dry run ignores it.
+      schema: {type: string, maxLength: 128}
   responses:
     Problem:
       description: |
@@ -159,6 +185,7 @@ components:
               code: {type: string, description: The stable id that `e164ctl explain` knows, examples: [not-holder]}
               title: {type: string}
               detail: {type: string, description: What is wrong and what to do}
+              number: {type: string}
               field: {type: string, description: JSON pointer into the request, examples: [/set/properties/cnam]}
     Changed:
       description: Done
@@ -169,10 +196,12 @@ components:
             required: [numbers]
             properties:
               numbers: {type: array, items: {type: string}, description: The numbers and blocks that it was done to}
+              pins: {type: object, additionalProperties: {type: string}, description: "For `pin: \"random\"`, by number. Absent in a dry run"}
               warnings: {$ref: "#/components/schemas/Warnings"}
   schemas:
     Ocn: {type: string, pattern: "^[0-9A-Z]{4}$", description: The id of a carrier}
-    Selectors: {type: array, description: One number or block, minItems: 1, maxItems: 1, items: {type: string}, examples: [["+12015550123"], ["+1201556*"]]}
+    Size: {type: integer, enum: [1, 10, 100, 1000, 10000], default: 1, description: "1 for numbers, otherwise blocks of so many"}
+    Selectors: {type: array, description: "Numbers and blocks, each once. With a PIN, at most 16", minItems: 1, maxItems: 1000, items: {type: string}, examples: [["+12015550123", "+1201556*"]]}
     Warnings: {type: array, items: {type: string}}
     CarrierName: {type: object, required: [ocn], properties: {ocn: {$ref: "#/components/schemas/Ocn"}, name: {type: string}}}
     Locks: {type: object, description: "Removing one needs a key with all rights", properties: {port: {type: boolean}, all: {type: boolean}}}
@@ -180,10 +209,12 @@ components:
       type: object
       description: Public. Each is a DNS record. Names that begin with `x-` are the carrier's own.
       properties:
-        route: {type: [string, "null"], description: "A SIP URI with `{number}`, `{digits}` or `{last4}`; `none` for no route. Setting it replaces all NAPTR records; a PATCH gets 422 if some are for a service other than SIP", examples: ["sip:{number}@sbc.example"]}
-        lrn: {type: [string, "null"], description: "Routing number, in digits"}
+        route: {type: [string, "null"], description: "A SIP URI with `{number}`, `{digits}` or `{last4}`; `none` for no route. Setting it replaces the NAPTR records for SIP, and keeps the others", examples: ["sip:{number}@sbc.example"]}
+        naptr: {type: [array, "null"], items: {type: string}, description: "NAPTR records that `route` and `lrn` cannot express, as in a zone file"}
+        lrn: {type: [string, "null"], description: "Routing number: global, with `+`"}
         cnam: {type: [string, "null"]}
         otc: {type: [string, "null"]}
+        certificate: {type: [string, "null"], description: "PEM, or an https URL"}
         location: {type: [string, "null"], description: Of a block}
       patternProperties: {"^x-": {type: [string, "null"]}}
     Subscriber:
@@ -193,14 +224,15 @@ components:
         assignee: {type: [string, "null"]}
         zip: {type: [string, "null"]}
         location: {type: [string, "null"]}
-        contact: {type: array, readOnly: true, items: {type: string}, description: E-mail addresses or numbers that get notices}
+        coordinates: {type: [array, "null"], items: {type: number}, minItems: 2, maxItems: 2, description: Latitude and longitude}
+        contact: {type: [array, "null"], items: {type: string}, description: E-mail addresses or numbers that get notices}
       patternProperties: {"^x-": {type: string, readOnly: true}}
     Values:
       type: object
       properties:
         properties: {$ref: "#/components/schemas/Properties"}
         subscriber: {$ref: "#/components/schemas/Subscriber"}
-        pin: {type: [string, "null"], description: A new PIN. A block has none}
+        pin: {type: [string, "null"], description: "A new PIN, or `random`. A block has none"}
         locks: {$ref: "#/components/schemas/Locks"}
         current_pin: {type: string, description: A carrier shows it to lock a number for its subscriber}
     Number:
@@ -218,11 +250,12 @@ components:
         has_pin: {type: boolean}
     Port:
       type: object
-      required: [state, numbers, to, proof]
+      required: [state, numbers, from, to]
       properties:
         state: {type: string, enum: [completed]}
         numbers: {type: array, items: {type: string}}
-        from: {$ref: "#/components/schemas/CarrierName", description: Absent if the number was aging}
+        from: {$ref: "#/components/schemas/CarrierName"}
         to: {$ref: "#/components/schemas/CarrierName"}
         proof: {type: string, enum: [pin, code, authority]}
+        pins: {type: object, additionalProperties: {type: string}, description: "For `pin: \"random\"`, by number. Absent in a dry run"}
         warnings: {$ref: "#/components/schemas/Warnings"}

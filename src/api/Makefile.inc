@@ -50,6 +50,8 @@ src_libapi_a_SOURCES = \
 	src/api/metrics.def \
 	src/api/metrics.h \
 	src/api/number_changes.c \
+	src/api/number_edit.c \
+	src/api/number_edit.h \
 	src/api/number_lookup.c \
 	src/api/number_search.c \
 	src/api/number_search.h \
@@ -58,6 +60,7 @@ src_libapi_a_SOURCES = \
 	src/api/offer.c \
 	src/api/pin_list.c \
 	src/api/pin_list.h \
+	src/api/port_changes.c \
 	src/api/routes.c \
 	src/api/routes.def \
 	src/api/routes.h \

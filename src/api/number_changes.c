@@ -1,286 +1,335 @@
 /*
- * The routes that change a number or block. Each builds the request that
- * doc/update.md shows for nsupdate.
+ * The routes that allocate, change, release and reinstate numbers and blocks.
+ * Each builds the request that doc/update.md shows for nsupdate.
  */
-#include "api/numbers.h"
-
 #include "api/routes.h"
-#include "base/sys/clock.h"
-#include "base/text.h"
+
+#include "api/number_edit.h"
 #include "crypto/crypto.h"
 #include "dns/rdata.h"
-#include "model/attribute.h"
-#include "model/pin.h"
+#include "model/etag.h"
+#include "nameserver/image_view.h"
+#include "rules/available_numbers.h"
 
-#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 enum {
-	HOUR_S = 3600,
-	CODE_HOURS = 168, /* by default */
-	CODE_LEN = 20,    /* characters of 5 bits */
+	ATTEMPTS_MAX = 12,          /* to allocate numbers that we choose */
+	SEARCH_STEPS_MAX = 2000000, /* about two seconds */
 };
 
-/* --- members of the body */
-
-/* @param field a JSON pointer with one level. */
-static json_t *
-member(const struct http_call *call, const char *field)
-{
-	return json_object_get(call->body, field + 1);
-}
-
-static bool
-read_numbers(struct http_call *call)
-{
-	const json_t *numbers = member(call, "/numbers");
-	const char *text = json_string_value(json_array_get(numbers, 0));
-
-	if (text == NULL || json_array_size(numbers) != 1)
-		return http_refuse(call, 400, ERROR_CODE_FORMAT, "/numbers",
-		    "expected exactly one number or block, as in "
-		    "[\"+12015550123\"]");
-	return http_read_subject(call, text, "/numbers/0");
-}
-
-/* @param absent the OCN if there is no such member; "": it is required.
- * @return NULL: the call is refused. */
-static const char *
-read_ocn(struct http_call *call, const char *field, const char *absent)
-{
-	const json_t *value = member(call, field);
-	const char *ocn = value == NULL ? absent : json_string_value(value);
-
-	if (ocn != NULL && ocn_is_valid(blob_of_text(ocn)))
-		return ocn;
-	http_refuse(call, 400, ERROR_CODE_FORMAT, field,
-	    "expected a carrier's OCN: 4 characters of 0-9 and A-Z");
-	return NULL;
-}
-
-static bool
-add_set(struct http_call *call)
-{
-	json_t *values = member(call, "/set");
-
-	return values == NULL || http_add_values(call, values, "/set");
-}
-
-/* --- records and results */
-
-/* Add ocn=: the new holder, or as a prerequisite the present one. */
 static void
-add_holder(struct http_call *call, enum request_section section,
-    const char *ocn)
+reply_changed(struct http_call *call)
 {
-	const bool is_prereq = section == SECTION_PREREQ;
-	char text[sizeof "ocn=" + OCN_LEN];
-
-	snprintf(text, sizeof text, "ocn=%.4s", ocn);
-	http_change_add_txt(call, section,
-	    subject_owner(call->subject, is_prereq ? "_has" : "", ""), CLASS_IN,
-	    is_prereq ? 0 : HTTP_TTL_S, text);
+	if (edit_is_accepted(call->state))
+		edit_reply(call->state, 200, json_object());
 }
 
-/* An object of the schema Changed. */
-static json_t *
-changed(const struct http_call *call)
-{
-	char text[SUBJECT_TEXT];
+/* --- changing values */
 
-	return json_pack("{s[s]}", "numbers",
-	    subject_format(text, call->subject));
+/* Make If-Match a prerequisite, so that the leader decides it. */
+static bool
+add_if_match(struct number_edit *edit)
+{
+	const char *tag = http_header(edit->call, "If-Match");
+	char text[sizeof "etag=" + ETAG_TEXT];
+
+	if (tag == NULL || strcmp(tag, "*") == 0)
+		return true;
+	if (strchr(tag, ',') != NULL)
+		return http_refuse(edit->call, 400, ERROR_CODE_FORMAT, NULL,
+		    "If-Match: expected one ETag");
+	/* a proxy that compresses the answer makes its tag weak */
+	tag += strncmp(tag, "W/", 2) == 0 ? 2 : 0;
+	tag += *tag == '"';
+	snprintf(text, sizeof text, "etag=%.*s", (int)strcspn(tag, "\""), tag);
+	edit_add_text(edit,
+	    (struct edit_record){ .section = SECTION_PREREQ,
+		.label = "_has",
+		.rclass = CLASS_IN },
+	    text);
+	return true;
 }
 
 static void
-submit_status(struct http_call *call, const char *text)
+submit_values(struct number_edit *edit, json_t *values, const char *field)
 {
-	http_change_add_txt(call, SECTION_UPDATE,
-	    subject_owner(call->subject, "", ""), CLASS_IN, HTTP_TTL_S, text);
-	http_change_submit(call, 200, changed(call));
+	if (!edit_add_values(edit, values, field))
+		return;
+	if (edit->n_changes == 0) {
+		http_refuse(edit->call, 400, ERROR_CODE_FORMAT, field,
+		    "expected a value to change");
+		return;
+	}
+	/* The authority may write at any name, so guard against typing errors.
+	 * A block without a holder may have a location. */
+	if (edit->call->actor.role == ROLE_AUTHORITY && !edit->is_forced) {
+		edit_add(edit,
+		    (struct edit_record){ .section = SECTION_PREREQ,
+			.type = TYPE_TXT,
+			.rclass = CLASS_ANY,
+			.skips_blocks = true });
+		edit->missing = ERROR_CODE_NOT_ALLOCATED;
+		edit->missing_text = "nobody holds it: allocate it first, or "
+				     "force the change";
+	}
+	edit_submit(edit, reply_changed);
 }
-
-/* --- numbers */
 
 void
 http_update_number(struct http_call *call)
 {
-	if (!http_add_values(call, call->body, ""))
-		return;
-	if (call->change->sections[SECTION_UPDATE].n == 0)
-		http_refuse(call, 400, ERROR_CODE_FORMAT, "",
-		    "expected a value to change");
-	else if (json_object_get(member(call, "/properties"), "route") !=
-		NULL &&
-	    http_has_other_services(call))
-		http_refuse(call, 422, ERROR_CODE_INVALID_VALUE,
-		    "/properties/route",
-		    "this would remove NAPTR records of services other than "
-		    "E2U+sip: change the route by DNS UPDATE");
-	else
-		http_change_submit(call, 200, changed(call));
+	struct number_edit *edit = edit_create(call);
+
+	if (edit != NULL && add_if_match(edit))
+		submit_values(edit, call->body, "");
+}
+
+void
+http_update_numbers(struct http_call *call)
+{
+	struct number_edit *edit = edit_create(call);
+
+	if (edit != NULL && edit_read_numbers(edit))
+		submit_values(edit, json_object_get(call->body, "set"), "/set");
+}
+
+/* --- allocating numbers that the registrar chooses */
+
+struct choice {
+	struct available_numbers_query query;
+	size_t count;
+	unsigned n_attempts;
+};
+
+static bool
+is_cancelled(void *arg)
+{
+	return http_is_cancelled(arg);
+}
+
+/*
+ * Choose the edit's numbers. The first attempt takes the lowest available ones.
+ * Later ones take a random run from a growing window, so that concurrent
+ * callers do not collide again.
+ * @return false: the call is refused.
+ */
+static bool
+choose(struct number_edit *edit, struct choice *choice)
+{
+	struct http_call *call = edit->call;
+	const size_t window = choice->count
+	    << (3 * choice->n_attempts < 15 ? 3 * choice->n_attempts : 15);
+	const struct image_version *version = http_version_acquire(call);
+	struct available_numbers found = { .n = 0 };
+	struct reason reason = { "" };
+	enum status status = ERR_BUSY;
+	struct image_view view;
+	struct arena work;
+	uint32_t random;
+
+	choice->query.count = window < AVAILABLE_NUMBERS_MAX ?
+	    window :
+	    AVAILABLE_NUMBERS_MAX;
+	arena_init(&work);
+	if (version != NULL) {
+		image_view_init(&view, version, is_cancelled, call);
+		status = available_numbers_find(&found, &call->arena, &work,
+		    &view.view, &choice->query, &reason);
+	}
+	http_version_release(call);
+	arena_fini(&work);
+	if (status != OK && status != ERR_NOT_FOUND)
+		return http_fail(call, status, &reason);
+	if (status == OK && found.n < choice->count)
+		reason_set(&reason, "only %zu of %zu were found", found.n,
+		    choice->count);
+	if (found.n < choice->count)
+		return http_refuse(call, 409, ERROR_CODE_NOT_AVAILABLE,
+		    "/prefix", "%s", reason.text);
+	sec_random(&random, sizeof random);
+	const size_t first = random % (found.n / choice->count) * choice->count;
+	for (size_t i = 0; i < choice->count; i++)
+		edit->subjects[i] = (struct subject){ found.numbers[first + i],
+			choice->query.size > 1 };
+	return true;
+}
+
+/* Whether somebody else may have allocated one of our numbers first. */
+static bool
+is_lost_race(enum error_code error_code)
+{
+	return error_code == ERROR_CODE_PREREQ_NAME_IN_USE ||
+	    error_code == ERROR_CODE_NOT_HOLDER ||
+	    error_code == ERROR_CODE_OVERLAP || error_code == ERROR_CODE_AGING;
+}
+
+/* A repeated call has chosen other numbers than the first, which counts. */
+static bool
+read_allocated(struct number_edit *edit)
+{
+	struct event_reader reader;
+	struct history_event event;
+	uint64_t time_ms;
+	size_t n = 0;
+
+	if (!edit_read_events(edit, &reader, &time_ms))
+		return false;
+	while (events_next(&reader, &event) && n < edit->n_subjects) {
+		if (event.kind == EVENT_ALLOCATED)
+			edit->subjects[n++] = (struct subject){ event.number,
+				event.is_block };
+	}
+	return true;
+}
+
+static void allocate_chosen(struct http_call *call);
+
+static void
+finish_attempt(struct http_call *call)
+{
+	struct number_edit *edit = call->state;
+	struct choice *choice = edit->state;
+
+	if (is_lost_race(call->change->answer.error_code) &&
+	    ++choice->n_attempts < ATTEMPTS_MAX)
+		allocate_chosen(call);
+	else if (edit_is_accepted(edit) &&
+	    (call->is_dry_run || read_allocated(edit)))
+		edit_reply(edit, 201, json_object());
+}
+
+static void
+allocate_chosen(struct http_call *call)
+{
+	struct number_edit *edit = call->state;
+
+	if (choose(edit, edit->state))
+		edit_submit(edit, finish_attempt);
+}
+
+static bool
+read_choice(struct number_edit *edit)
+{
+	struct http_call *call = edit->call;
+	struct choice *choice = arena_alloc(&call->arena, sizeof *choice);
+	const char *prefix;
+	json_int_t count;
+	json_int_t size = 1;
+
+	if (json_object_get(call->body, "numbers") != NULL)
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, "/numbers",
+		    "expected either 'numbers', or 'prefix' and 'count'");
+	if (!http_unpack(call, "{ss,sI,s?I}", "prefix", &prefix, "count",
+		&count, "size", &size) ||
+	    !http_read_subject(call, prefix, "/prefix"))
+		return false;
+	if (count < 1 || count > EDIT_NUMBERS_MAX)
+		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE,
+		    "/count", "expected 1 to %d", EDIT_NUMBERS_MAX);
+	if (size != 1 && size != 10 && size != 100 && size != 1000 &&
+	    size != 10000)
+		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/size",
+		    "expected 1, 10, 100, 1000 or 10000");
+	*choice = (struct choice){ .count = (size_t)count,
+		.query = { .prefix = call->subject.tn,
+		    .size = (unsigned)size,
+		    .steps_max = SEARCH_STEPS_MAX } };
+	edit->state = choice;
+	edit->n_subjects = choice->count;
+	edit->subjects = arena_alloc(&call->arena,
+	    choice->count * sizeof *edit->subjects);
+	return true;
+}
+
+/* --- allocating */
+
+static void
+reply_allocated(struct http_call *call)
+{
+	if (edit_is_accepted(call->state))
+		edit_reply(call->state, 201, json_object());
 }
 
 void
 http_allocate(struct http_call *call)
 {
-	if (!read_numbers(call))
+	struct number_edit *edit = edit_create(call);
+	const bool chooses = json_object_get(call->body, "prefix") != NULL ||
+	    json_object_get(call->body, "count") != NULL ||
+	    json_object_get(call->body, "size") != NULL;
+
+	if (edit == NULL ||
+	    !(chooses ? read_choice(edit) : edit_read_numbers(edit)))
 		return;
-	const char *ocn = read_ocn(call, "/carrier", call->actor.ocn);
-	if (ocn == NULL)
-		return;
-	const struct owner owner = subject_owner(call->subject, "", "");
-	http_change_add(call, SECTION_PREREQ,
-	    (struct request_rr){ .owner = owner_blob(&owner),
+	edit_add(edit,
+	    (struct edit_record){ .section = SECTION_PREREQ,
 		.type = TYPE_ANY,
 		.rclass = CLASS_NONE });
-	add_holder(call, SECTION_UPDATE, ocn);
-	if (add_set(call))
-		http_change_submit(call, 201, changed(call));
+	if (edit_add_holder(edit, "/carrier") == NULL ||
+	    !edit_add_values(edit, json_object_get(call->body, "set"), "/set"))
+		return;
+	if (chooses)
+		http_continue(call, HTTP_QUEUED, allocate_chosen);
+	else
+		edit_submit(edit, reply_allocated);
+}
+
+/* --- releasing */
+
+static void
+submit_status(struct number_edit *edit, const char *text)
+{
+	edit_add_text(edit,
+	    (struct edit_record){ .section = SECTION_UPDATE,
+		.rclass = CLASS_IN,
+		.ttl = edit->ttl },
+	    text);
+	edit_submit(edit, reply_changed);
+}
+
+/* The rules release a block only after the names that depend on it. */
+static void
+order_inner_first(struct number_edit *edit)
+{
+	struct subject *subjects = edit->subjects;
+
+	for (size_t i = 1; i < edit->n_subjects; i++) {
+		const struct subject inner = subjects[i];
+		size_t j = 0;
+		while (j < i &&
+		    !(tn_is_prefix(subjects[j].tn, inner.tn) &&
+			(inner.is_block ||
+			    tn_compare(subjects[j].tn, inner.tn) != 0)))
+			j++;
+		memmove(&subjects[j + 1], &subjects[j], (i - j) * sizeof inner);
+		subjects[j] = inner;
+	}
 }
 
 void
 http_release(struct http_call *call)
 {
-	const json_t *force = member(call, "/force");
+	struct number_edit *edit = edit_create(call);
+	int force = false;
+	int inside = false;
 
-	if (!read_numbers(call))
+	if (edit == NULL || !edit_read_numbers(edit) ||
+	    !http_unpack(call, "{s?b,s?b}", "force", &force, "inside", &inside))
 		return;
-	if (force != NULL && !json_is_boolean(force)) {
-		http_refuse(call, 400, ERROR_CODE_FORMAT, "/force",
-		    "expected true or false");
-		return;
-	}
-	if (json_is_true(force))
-		http_change_add_flag(call, "_force");
-	submit_status(call, "status=released");
+	edit->is_forced = force;
+	if (inside)
+		edit_include_inside(edit);
+	order_inner_first(edit);
+	submit_status(edit, "status=released");
 }
 
 void
 http_reinstate(struct http_call *call)
 {
-	if (read_numbers(call))
-		submit_status(call, "status=reinstated");
-}
+	struct number_edit *edit = edit_create(call);
 
-/* --- ports */
-
-static void
-make_code(char out[CODE_LEN + 1])
-{
-	static const char letters[] = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
-
-	sec_random(out, CODE_LEN);
-	for (size_t i = 0; i < CODE_LEN; i++)
-		out[i] = letters[(uint8_t)out[i] % (sizeof letters - 1)];
-	out[CODE_LEN] = '\0';
-}
-
-void
-http_create_code(struct http_call *call)
-{
-	const json_t *value = member(call, "/hours");
-	const json_int_t hours = value == NULL ? CODE_HOURS :
-						 json_integer_value(value);
-	char text[OCN_LEN + 1 + CODE_LEN + 1];
-	char *const code = text + OCN_LEN + 1;
-	char expires[TIME_TEXT];
-
-	if (!read_numbers(call))
-		return;
-	const char *ocn = read_ocn(call, "/for", "");
-	if (ocn == NULL)
-		return;
-	if (hours < 1 || hours > CODE_TTL_MAX / HOUR_S) {
-		http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/hours",
-		    "expected an integer from 1 to %d", CODE_TTL_MAX / HOUR_S);
-		return;
-	}
-	const uint32_t ttl = (uint32_t)hours * HOUR_S;
-	snprintf(text, sizeof text, "%.4s:", ocn);
-	make_code(code);
-	http_change_add_txt(call, SECTION_UPDATE,
-	    subject_owner(call->subject, "_code", ""), CLASS_IN, ttl, text);
-	time_format(expires, clock_wall_ms() + (uint64_t)ttl * 1000);
-	http_change_submit(call, 201,
-	    json_pack("{ss,ss}", "code", code, "expires", expires));
-	sec_wipe(text, sizeof text);
-}
-
-void
-http_cancel_code(struct http_call *call)
-{
-	const struct owner owner = subject_owner(call->subject, "_code", "");
-
-	http_change_add(call, SECTION_UPDATE,
-	    (struct request_rr){ .owner = owner_blob(&owner),
-		.type = TYPE_TXT,
-		.rclass = CLASS_ANY });
-	http_change_submit(call, 204, NULL);
-}
-
-/* Add the PIN or code as a prerequisite. Without either, the same records would
- * allocate an available number, so only the authority may omit them, and it
- * must name the holder.
- * @return the kind of proof; NULL: the call is refused. */
-static const char *
-add_proof(struct http_call *call)
-{
-	const bool has_pin = member(call, "/pin") != NULL;
-	const bool has_code = member(call, "/code") != NULL;
-	const char *field = has_pin ? "/pin" : "/code";
-
-	if (!has_pin && !has_code && call->actor.role == ROLE_AUTHORITY)
-		return "authority";
-	if (has_pin == has_code || (has_pin && call->subject.is_block)) {
-		http_refuse(call, 400, ERROR_CODE_FORMAT, "",
-		    "expected either 'pin' or 'code'; a block has no PIN");
-		return NULL;
-	}
-	const char *secret = http_read_string(call, member(call, field), field);
-	if (secret == NULL)
-		return NULL;
-	http_change_add_txt(call, SECTION_PREREQ,
-	    subject_owner(call->subject, has_pin ? "_pin" : "_code", ""),
-	    CLASS_IN, 0, secret);
-	return field + 1;
-}
-
-/* An object of the schema Port. */
-static json_t *
-describe_port(struct http_call *call, const char *to, const char *proof)
-{
-	const struct image_version *version = http_version_acquire(call);
-	json_t *port = changed(call);
-
-	json_object_set_new(port, "state", json_string("completed"));
-	json_object_set_new(port, "proof", json_string(proof));
-	if (version != NULL)
-		json_object_set_new(port, "from",
-		    http_describe_holder(call, version));
-	json_object_set_new(port, "to",
-	    http_describe_carrier(call, version, blob_of_text(to)));
-	http_version_release(call);
-	return port;
-}
-
-void
-http_port(struct http_call *call)
-{
-	if (!read_numbers(call))
-		return;
-	const char *to = read_ocn(call, "/to", call->actor.ocn);
-	const char *proof = to == NULL ? NULL : add_proof(call);
-	if (proof == NULL)
-		return;
-	if (member(call, "/from") != NULL ||
-	    call->actor.role == ROLE_AUTHORITY) {
-		const char *from = read_ocn(call, "/from", "");
-		if (from == NULL)
-			return;
-		add_holder(call, SECTION_PREREQ, from);
-	}
-	add_holder(call, SECTION_UPDATE, to);
-	if (add_set(call))
-		http_change_submit(call, 201, describe_port(call, to, proof));
+	if (edit != NULL && edit_read_numbers(edit))
+		submit_status(edit, "status=reinstated");
 }

@@ -218,42 +218,6 @@ add_routes(json_t *number, struct subject subject, struct blob rrsets)
 	}
 }
 
-/* The record that lrn= generates does not count: it stays while lrn= does. */
-static bool
-has_other_services(struct blob rrsets)
-{
-	uint8_t bytes[LRN_RDATA_MAX];
-	struct blob generated = { bytes, 0 };
-	struct naptr naptr;
-	struct rrset rrset;
-	struct blob rdata;
-	struct blob lrn;
-
-	if (!rrset_find(rrsets, TYPE_NAPTR, &rrset))
-		return false;
-	if (attribute_in(rrsets, ATTRIBUTE_LRN, &lrn) && lrn_is_valid(lrn))
-		generated.len = lrn_naptr(bytes, lrn);
-	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-		if (!blob_equal(rdata, generated) &&
-		    !(naptr_read(&naptr, rdata) &&
-			blob_is(naptr.services, "E2U+sip")))
-			return true;
-	}
-	return false;
-}
-
-bool
-http_has_other_services(struct http_call *call)
-{
-	const struct image_version *version = http_version_acquire(call);
-	const struct owner owner = subject_owner(call->subject, "", "");
-	const bool has_other = version != NULL &&
-	    has_other_services(records_at(call, version, owner));
-
-	http_version_release(call);
-	return has_other;
-}
-
 static void
 add_public(struct http_call *call, const struct image_version *version,
     json_t *number)

@@ -1,25 +1,36 @@
 /*
  * Converts the schema Values, a merge patch (RFC 7396), into the records of an
- * UPDATE (doc/update.md). It reads no state, so the result is the same at every
- * registrar. The rules check the values.
+ * edit. It reads no state, so the result is the same at every registrar. The
+ * rules check the values.
  */
-#include "api/numbers.h"
+#include "api/number_edit.h"
 
 #include "dns/rdata.h"
-#include "model/route_template.h"
 #include "model/attribute.h"
+#include "model/rdata_value.h"
+#include "model/route_template.h"
 
-#include <stdio.h>
 #include <string.h>
 
+/* A member of `properties`, `subscriber` or `locks`. */
+struct member {
+	const char *name;
+	json_t *value;
+	const char *field;
+	const char *top; /* "w" for the subscriber's, else NULL */
+};
+
+typedef bool member_fn(struct number_edit *edit, const struct member *member);
+
 const char *
-http_read_string(struct http_call *call, const json_t *value, const char *field)
+edit_read_string(struct number_edit *edit, const json_t *value,
+    const char *field)
 {
 	if (!json_is_string(value))
-		http_refuse(call, 400, ERROR_CODE_FORMAT, field,
+		http_refuse(edit->call, 400, ERROR_CODE_FORMAT, field,
 		    "expected a string");
 	else if (json_string_length(value) >= ATTRIBUTE_RDATA_MAX)
-		http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, field,
+		http_refuse(edit->call, 422, ERROR_CODE_INVALID_VALUE, field,
 		    "the value is too long");
 	else
 		return json_string_value(value);
@@ -28,9 +39,9 @@ http_read_string(struct http_call *call, const json_t *value, const char *field)
 
 /* Make the JSON pointer of a member (RFC 6901). */
 static const char *
-member_field(struct http_call *call, const char *parent, const char *name)
+member_field(struct number_edit *edit, const char *parent, const char *name)
 {
-	char *field = arena_alloc(&call->arena,
+	char *field = arena_alloc(&edit->call->arena,
 	    strlen(parent) + 2 * strlen(name) + 2);
 	char *at = stpcpy(stpcpy(field, parent), "/");
 
@@ -44,140 +55,231 @@ member_field(struct http_call *call, const char *parent, const char *name)
 	return field;
 }
 
-static void
-add_text(struct http_call *call, const char *top, const char *text)
+/* A change for a member. Class IN adds, NONE deletes a record, ANY an RRset. */
+static struct edit_record
+change_of(const struct number_edit *edit, const struct member *member,
+    uint16_t rclass, uint16_t type)
 {
-	http_change_add_txt(call, SECTION_UPDATE,
-	    subject_owner(call->subject, "", top), CLASS_IN, HTTP_TTL_S, text);
-}
-
-static void
-delete_text(struct http_call *call, const char *top, const char *text)
-{
-	http_change_add_txt(call, SECTION_UPDATE,
-	    subject_owner(call->subject, "", top), CLASS_NONE, 0, text);
-}
-
-static void
-delete_rrset(struct http_call *call, const char *label, uint16_t type)
-{
-	const struct owner owner = subject_owner(call->subject, label, "");
-
-	http_change_add(call, SECTION_UPDATE,
-	    (struct request_rr){ .owner = owner_blob(&owner),
+	return (struct edit_record){ .section = SECTION_UPDATE,
+		.top = member->top,
 		.type = type,
-		.rclass = CLASS_ANY });
+		.rclass = rclass,
+		.ttl = rclass == CLASS_IN ? edit->ttl : 0,
+		.field = member->field };
 }
 
-/* An UPDATE deletes an attribute by its value, which we do not know. So null
- * first replaces the value with one that every attribute allows. */
 static bool
-set_attribute(struct http_call *call, const char *top, const char *name,
-    const json_t *value, const char *field)
+change_text(struct number_edit *edit, const struct member *member,
+    uint16_t rclass, const char *text)
 {
-	const char *string = json_is_null(value) ?
-	    "000" :
-	    http_read_string(call, value, field);
-	char text[ATTRIBUTE_RDATA_MAX];
-
-	if (string == NULL)
-		return false;
-	if (strchr(name, '=') != NULL)
-		return http_refuse(call, 400, ERROR_CODE_FORMAT, field,
-		    "a name must not contain '='");
-	if ((size_t)snprintf(text, sizeof text, "%s=%s", name, string) >=
-	    sizeof text)
-		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, field,
-		    "name and value are too long");
-	add_text(call, top, text);
-	if (json_is_null(value))
-		delete_text(call, top, text);
+	edit_add_text(edit, change_of(edit, member, rclass, TYPE_TXT), text);
 	return true;
 }
 
 static bool
-set_route(struct http_call *call, const json_t *value, const char *field)
+refuse_type(struct number_edit *edit, const struct member *member,
+    const char *expected)
 {
-	const struct owner owner = subject_owner(call->subject, "", "");
+	return http_refuse(edit->call, 400, ERROR_CODE_FORMAT, member->field,
+	    "expected %s", expected);
+}
+
+/* Add the rdata that has been written, unless that has failed with `error`. */
+static bool
+add_rdata(struct number_edit *edit, const struct member *member, uint16_t type,
+    const struct writer *w, const char *error)
+{
+	struct edit_record record = change_of(edit, member, CLASS_IN, type);
+
+	if (error != NULL || w->bad)
+		return http_refuse(edit->call, 422, ERROR_CODE_INVALID_VALUE,
+		    member->field, "%s",
+		    error != NULL ? error : "the value is too long");
+	record.rdata = (struct blob){ w->start, writer_len(w) };
+	edit_add(edit, record);
+	return true;
+}
+
+/* --- one member */
+
+static bool
+set_attribute(struct number_edit *edit, const struct member *member)
+{
+	const bool is_null = json_is_null(member->value);
+	const char *value = is_null ?
+	    "" :
+	    edit_read_string(edit, member->value, member->field);
+	char text[ATTRIBUTE_RDATA_MAX];
+
+	if (value == NULL)
+		return false;
+	if (strchr(member->name, '=') != NULL)
+		return refuse_type(edit, member, "a name without '='");
+	if (value[0] == '+' && strcmp(member->name, "lrn") == 0)
+		value++;
+	if ((size_t)snprintf(text, sizeof text, "%s=%s", member->name, value) >=
+	    sizeof text)
+		return http_refuse(edit->call, 422, ERROR_CODE_INVALID_VALUE,
+		    member->field, "name and value are too long");
+	return is_null ? change_text(edit, member, CLASS_NONE, member->name) :
+			 change_text(edit, member, CLASS_IN, text);
+}
+
+static bool
+set_lock(struct number_edit *edit, const struct member *member)
+{
+	if (!json_is_boolean(member->value))
+		return refuse_type(edit, member, "true or false");
+	return change_text(edit, member,
+	    json_is_true(member->value) ? CLASS_IN : CLASS_NONE,
+	    strcmp(member->name, "all") == 0 ? "lock=all" : "lock=port");
+}
+
+static bool
+add_route(struct number_edit *edit, const struct member *member)
+{
+	const char *text = edit_read_string(edit, member->value, member->field);
 	uint8_t rdata[ROUTE_RDATA_MAX];
 	struct writer w = writer_make(rdata, sizeof rdata);
 
-	delete_rrset(call, "", TYPE_NAPTR);
-	delete_text(call, "", "route=own");
-	if (json_is_null(value))
-		return true;
-	const char *text = http_read_string(call, value, field);
 	if (text == NULL)
 		return false;
-	if (strcmp(text, "none") == 0) {
-		add_text(call, "", "route=own");
-		return true;
+	if (strcmp(text, "none") == 0)
+		return change_text(edit, member, CLASS_IN, "route=own");
+	return add_rdata(edit, member, TYPE_NAPTR, &w,
+	    route_template_encode(&w, blob_of_text(text)));
+}
+
+static bool
+add_naptr(struct number_edit *edit, const struct member *member)
+{
+	uint8_t rdata[RDATA_VALUE_MAX];
+	struct writer w = writer_make(rdata, sizeof rdata);
+
+	if (!json_is_string(member->value))
+		return refuse_type(edit, member, "a string");
+	return add_rdata(edit, member, TYPE_NAPTR, &w,
+	    naptr_from_text(&w, json_string_value(member->value)));
+}
+
+static bool
+add_certificate(struct number_edit *edit, const struct member *member)
+{
+	uint8_t rdata[RDATA_VALUE_MAX];
+	struct writer w = writer_make(rdata, sizeof rdata);
+
+	if (!json_is_string(member->value))
+		return refuse_type(edit, member, "a string");
+	return add_rdata(edit, member, TYPE_CERT, &w,
+	    cert_from_text(&w, json_string_value(member->value)));
+}
+
+static bool
+add_coordinates(struct number_edit *edit, const struct member *member)
+{
+	uint8_t rdata[RDATA_VALUE_MAX];
+	struct writer w = writer_make(rdata, sizeof rdata);
+	double latitude;
+	double longitude;
+
+	if (json_unpack(member->value, "[FF!]", &latitude, &longitude) != 0)
+		return refuse_type(edit, member, "[latitude, longitude]");
+	return add_rdata(edit, member, TYPE_LOC, &w,
+	    loc_from_degrees(&w, latitude, longitude));
+}
+
+/* Add each element of an array. */
+static bool
+add_each(struct number_edit *edit, const struct member *member, member_fn *add)
+{
+	struct member element = *member;
+	char index[24];
+
+	if (!json_is_array(member->value))
+		return refuse_type(edit, member, "an array");
+	for (size_t i = 0; i < json_array_size(member->value) &&
+	     edit->n_records <= EDIT_RECORDS_MAX;
+	     i++) {
+		snprintf(index, sizeof index, "%zu", i);
+		element.value = json_array_get(member->value, i);
+		element.field = member_field(edit, member->field, index);
+		if (json_is_null(element.value))
+			return refuse_type(edit, &element, "a string");
+		if (!add(edit, &element))
+			return false;
 	}
-	const char *error = route_template_encode(&w, blob_of_text(text));
-	if (error != NULL)
-		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, field,
-		    "%s", error);
-	http_change_add(call, SECTION_UPDATE,
-	    (struct request_rr){ owner_blob(&owner), TYPE_NAPTR, CLASS_IN,
-		HTTP_TTL_S, { rdata, writer_len(&w) } });
 	return true;
 }
 
-static bool
-set_property(struct http_call *call, const char *name, const json_t *value,
-    const char *field)
-{
-	return strcmp(name, "route") == 0 ?
-	    set_route(call, value, field) :
-	    set_attribute(call, "", name, value, field);
-}
+/* --- the objects */
 
-static bool
-set_subscriber(struct http_call *call, const char *name, const json_t *value,
-    const char *field)
-{
-	return set_attribute(call, "w", name, value, field);
-}
+/*
+ * The members that are more than one attribute. Their old values are deleted
+ * first, by name or by type. NAPTR records are added last, because the rules
+ * blame a conflict among them on the last change of a number.
+ */
+static const struct special {
+	const char *name;
+	uint16_t type; /* to delete; 0: delete by name */
+	bool is_array;
+	member_fn *add;
+} specials[] = {
+	{ "certificate", TYPE_CERT, false, add_certificate },
+	{ "coordinates", TYPE_LOC, false, add_coordinates },
+	{ "contact", 0, true, set_attribute },
+	{ "naptr", 0, true, add_naptr },
+	{ "route", 0, false, add_route },
+};
+enum { SPECIALS = sizeof specials / sizeof specials[0] };
 
-static bool
-set_lock(struct http_call *call, const char *name, const json_t *value,
-    const char *field)
-{
-	const char *text = strcmp(name, "all") == 0 ? "lock=all" : "lock=port";
-
-	if (json_is_true(value))
-		add_text(call, "", text);
-	else if (json_is_false(value))
-		delete_text(call, "", text);
-	else
-		return http_refuse(call, 400, ERROR_CODE_FORMAT, field,
-		    "expected true or false");
-	return true;
-}
-
-/* The members of Values that are objects. */
 static const struct group {
 	const char *name;
 	const char *members;
-	bool (*set)(struct http_call *call, const char *name,
-	    const json_t *value, const char *field);
+	const char *top;
+	member_fn *set;
 } groups[] = {
-	{ "properties", "route lrn cnam otc location x-", set_property },
-	{ "subscriber", "assignee zip location", set_subscriber },
-	{ "locks", "port all", set_lock },
+	{ "locks", "port all", NULL, set_lock },
+	{ "subscriber", "assignee zip location coordinates contact", "w",
+	    set_attribute },
+	{ "properties", "route naptr lrn cnam otc certificate location x-",
+	    NULL, set_attribute },
 };
 
 static bool
-set_group(struct http_call *call, const struct group *group, json_t *object,
+set_group(struct number_edit *edit, const struct group *group, json_t *object,
     const char *field)
 {
-	if (!http_check_members(call, object, field, group->members))
+	struct member later[SPECIALS] = { { .value = NULL } };
+	struct member member = { .top = group->top };
+
+	if (!http_check_members(edit->call, object, field, group->members))
 		return false;
-	for (void *at = json_object_iter(object); at != NULL;
-	     at = json_object_iter_next(object, at)) {
-		const char *name = json_object_iter_key(at);
-		if (!group->set(call, name, json_object_iter_value(at),
-			member_field(call, field, name)))
+	json_object_foreach(object, member.name, member.value)
+	{
+		size_t i = 0;
+		while (i < SPECIALS &&
+		    strcmp(member.name, specials[i].name) != 0)
+			i++;
+		member.field = member_field(edit, field, member.name);
+		if (i < SPECIALS)
+			later[i] = member;
+		else if (!group->set(edit, &member))
+			return false;
+	}
+	/* "route" goes before "naptr", which would keep a backup route */
+	for (size_t i = SPECIALS; i-- > 0;) {
+		if (later[i].value != NULL && specials[i].type == 0)
+			change_text(edit, &later[i], CLASS_NONE, later[i].name);
+		else if (later[i].value != NULL)
+			edit_add(edit,
+			    change_of(edit, &later[i], CLASS_ANY,
+				specials[i].type));
+	}
+	for (size_t i = 0; i < SPECIALS; i++) {
+		if (later[i].value != NULL && !json_is_null(later[i].value) &&
+		    !(specials[i].is_array ?
+			    add_each(edit, &later[i], specials[i].add) :
+			    specials[i].add(edit, &later[i])))
 			return false;
 	}
 	return true;
@@ -185,45 +287,52 @@ set_group(struct http_call *call, const struct group *group, json_t *object,
 
 /* Present a PIN as a prerequisite, or set or remove it as a change. */
 static bool
-add_pin(struct http_call *call, enum request_section section,
+add_pin(struct number_edit *edit, enum request_section section,
     const json_t *value, const char *field)
 {
-	if (value == NULL)
-		return true;
-	if (call->subject.is_block)
-		return http_refuse(call, 422, ERROR_CODE_PIN_INVALID, field,
-		    "a block has no PIN: its numbers have their own");
+	struct edit_record record = { .section = section,
+		.label = "_pin",
+		.type = TYPE_TXT,
+		.rclass = CLASS_IN,
+		.field = field };
+
 	if (section == SECTION_UPDATE && json_is_null(value)) {
-		delete_rrset(call, "_pin", TYPE_TXT);
+		record.rclass = CLASS_ANY;
+		edit_add(edit, record);
 		return true;
 	}
-	const char *pin = http_read_string(call, value, field);
+	const char *pin = edit_read_string(edit, value, field);
 	if (pin == NULL)
 		return false;
-	if (section == SECTION_UPDATE && strcmp(pin, "random") == 0)
-		return http_refuse(call, 400, ERROR_CODE_FORMAT, field,
-		    "random PINs are not supported: choose one");
-	http_change_add_txt(call, section,
-	    subject_owner(call->subject, "_pin", ""), CLASS_IN, 0, pin);
+	record.is_random_pin = section == SECTION_UPDATE &&
+	    strcmp(pin, "random") == 0;
+	edit->has_random_pins = edit->has_random_pins || record.is_random_pin;
+	edit_add_text(edit, record, pin);
 	return true;
 }
 
 bool
-http_add_values(struct http_call *call, json_t *values, const char *field)
+edit_add_values(struct number_edit *edit, json_t *values, const char *field)
 {
-	if (!http_check_members(call, values, field, HTTP_VALUES))
+	const json_t *pin = json_object_get(values, "pin");
+	const json_t *current = json_object_get(values, "current_pin");
+
+	if (values == NULL)
+		return true;
+	if (!http_check_members(edit->call, values, field,
+		"properties subscriber pin locks current_pin"))
 		return false;
 	for (size_t i = 0; i < sizeof groups / sizeof groups[0]; i++) {
-		const struct group *group = &groups[i];
-		json_t *object = json_object_get(values, group->name);
+		json_t *object = json_object_get(values, groups[i].name);
 		if (object != NULL &&
-		    !set_group(call, group, object,
-			member_field(call, field, group->name)))
+		    !set_group(edit, &groups[i], object,
+			member_field(edit, field, groups[i].name)))
 			return false;
 	}
-	return add_pin(call, SECTION_PREREQ,
-		   json_object_get(values, "current_pin"),
-		   member_field(call, field, "current_pin")) &&
-	    add_pin(call, SECTION_UPDATE, json_object_get(values, "pin"),
-		member_field(call, field, "pin"));
+	return (current == NULL ||
+		   add_pin(edit, SECTION_PREREQ, current,
+		       member_field(edit, field, "current_pin"))) &&
+	    (pin == NULL ||
+		add_pin(edit, SECTION_UPDATE, pin,
+		    member_field(edit, field, "pin")));
 }

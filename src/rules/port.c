@@ -151,7 +151,8 @@ port_inner_name(bool *stays, struct port *port, struct write_set_name *name)
 	if (status != OK || (record != NULL && record->is_added))
 		return status; /* the request itself names its holder */
 	if (record != NULL && records == name &&
-	    validation->request->channel == CHANNEL_CONTROL) {
+	    validation->request->channel == CHANNEL_CONTROL &&
+	    !port->subtree->includes_inside) {
 		validation_warn(validation, port->subtree->change, name->owner,
 		    "it stays with %.*s and gets nothing from %s any more, "
 		    "unless the file ports it, too",

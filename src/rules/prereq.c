@@ -243,7 +243,8 @@ check_has(struct validation *validation, size_t at)
  * it at validation time; TXT "1" allows any holder. An import needs this,
  * because whether a block encloses N by then depends on how the file was split.
  * The prerequisite itself never fails; authority_check refuses to port N from
- * other holders. Anybody may use TXT "inside", which concerns a release.
+ * other holders. Anybody may use TXT "inside", which means something else
+ * (prereq.h).
  */
 static enum status
 check_force_name(struct validation *validation, size_t at, bool is_yes)
@@ -267,7 +268,7 @@ check_force_name(struct validation *validation, size_t at, bool is_yes)
 	if (kind != NAME_NUMBER && kind != NAME_BLOCK)
 		return fail(validation, at, ERROR_CODE_PREREQ_RRSET_MISSING);
 	if (is_inside) {
-		name->releases_inside = true;
+		name->includes_inside = true;
 		return OK;
 	}
 	status = holder_find(&holder, &validation->write_set, name, BEFORE);

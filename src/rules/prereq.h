@@ -8,7 +8,8 @@
  *	_dryrun.Z TXT "1"              validate the request, but change nothing
  *	_force.Z TXT "1"               force the request (authority_rule.h)
  *	_force.N TXT "ocn=1510"        the authority may port N from 1510
- *	_force.N TXT "inside"          a release of N includes its dependents
+ *	_force.N TXT "inside"          a release or port of N includes the names
+ *	                               that depend on it
  *
  * The engine thread calls this.
  */

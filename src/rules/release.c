@@ -288,7 +288,7 @@ release_dependent(struct validation *validation, size_t at, struct blob owner)
 		return status; /* it was listed twice */
 	name->change = at;
 	name->is_targeted = true;
-	name->releases_inside = true;
+	name->includes_inside = true;
 	if (!validation_is_privileged(validation))
 		status = lock_rule_frozen(validation, at, owner);
 	return status == OK ? release_apply(validation, name) : status;
@@ -336,7 +336,7 @@ release(struct validation *validation, struct write_set_name *name,
 		clear(validation, name);
 		return clear_private(validation, name->owner);
 	}
-	status = name->releases_inside ?
+	status = name->includes_inside ?
 	    release_dependents(validation, name, holder) :
 	    release_rule_check(validation, name, holder);
 	if (status == OK)

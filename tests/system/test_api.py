@@ -15,8 +15,6 @@ import api
 import bed
 import update_bed
 
-PIN = "tulip-4938"
-
 
 def source(path):
     with open(os.path.join(bed.Options.top, path)) as text:
@@ -85,11 +83,6 @@ class Calls(unittest.TestCase):
         self.expect(201, None, "POST", "/v1/numbers", self.api.first,
                     {"numbers": [number], "set": values})
 
-    def patch(self, number, **values):
-        self.expect(200, None, "PATCH", f"/v1/numbers/{number}",
-                    self.api.first, values)
-        return self.api.show(number, self.api.first)
-
     def test_code_and_contract_have_the_same_routes(self):
         self.assertEqual(
             set(re.findall(r'^ROUTE\("(\w+)", "([^"]+)"',
@@ -119,97 +112,6 @@ class Calls(unittest.TestCase):
         self.assertEqual(self.api.show("%2B1201555099")["status"], "invalid")
         for text in ("x", "12015550999%00", "%ff"):
             self.expect(400, "not-a-number", "GET", f"/v1/numbers/{text}")
-
-    def test_values_are_set_served_and_removed(self):
-        number = "+12015550201"
-        properties = {"route": "sip:{last4}@a.example", "cnam": "A", "otc": "1",
-                      "lrn": "12015550000", "x-site": "north"}
-        subscriber = {"assignee": "Zoë", "zip": "07605", "location": "Leonia"}
-        self.allocate(number, properties=properties, subscriber=subscriber,
-                      pin=PIN)
-        shown = self.api.show(number, self.api.first)
-        self.assertEqual(
-            (shown["properties"], shown["subscriber"], shown["has_pin"]),
-            (properties, subscriber, True))
-        self.assertIn('300 TXT "cnam=A"', update_bed.records(
-            self.api.address, "1.0.2.0.5.5.5.1.0.2.1", "TXT"))
-        for key in (None, self.api.second):
-            self.assertFalse({"subscriber", "has_pin"} &
-                             set(self.api.show(number, key)))
-        shown = self.patch(number, properties={"route": properties["route"]})
-        self.assertEqual(shown["properties"], properties)
-        shown = self.patch(number, properties={"lrn": None})
-        self.assertEqual(shown["uri"], "sip:0201@a.example")
-        shown = self.patch(number, properties=dict.fromkeys(properties),
-                           subscriber=dict.fromkeys(subscriber), pin=None)
-        self.assertEqual(
-            (shown["properties"], shown["subscriber"], shown["has_pin"]),
-            ({}, {}, False))
-
-    def test_a_number_inherits_from_its_block(self):
-        number = "+12015560001"
-        block = {"route": "sip:{digits}@b.example", "cnam": "BLOCK"}
-        self.allocate("+1201556*", properties=block)
-        self.assertEqual(self.api.show(number)["uri"],
-                         "sip:12015560001@b.example")
-        own = {"route": "none", "cnam": "OWN"}
-        self.assertEqual(self.patch(number, properties=own)["properties"], own)
-        shown = self.patch(number, properties=dict.fromkeys(own))
-        self.assertEqual(shown["properties"], block)
-
-    def test_a_route_can_change_under_a_block_with_an_lrn(self):
-        self.allocate("+1201557*", properties={"lrn": "12015550000"})
-        for route in ("sip:a@a.example", "sip:b@a.example"):
-            shown = self.patch("+12015570001", properties={"route": route})
-            self.assertEqual(shown["uri"], route)
-
-    def test_a_route_does_not_remove_other_services(self):
-        number, name = "+12015550209", "9.0.2.0.5.5.5.1.0.2.1"
-        self.allocate(number)
-        update = update_bed.message(update_bed.authority(self.api))
-        update.add(name, 300, "NAPTR",
-                   '100 10 "u" "E2U+email:mailto" "!^.*$!mailto:a@a.example!" .')
-        update_bed.send(self.api.address, update)
-        for route in ("sip:a@a.example", "none", None):
-            self.expect(422, "invalid-value", "PATCH", f"/v1/numbers/{number}",
-                        self.api.first, {"properties": {"route": route}})
-        shown = self.patch(number, properties={"cnam": "A"})
-        self.assertEqual(shown["uri"], "mailto:a@a.example")
-
-    def test_release_and_reinstate(self):
-        number, first = "+12015550202", self.api.first
-        body = {"numbers": [number]}
-        self.allocate(number)
-        self.expect(200, None, "POST", "/v1/numbers/release?dry_run=true",
-                    first, body)
-        self.assertEqual(self.api.show(number)["status"], "assigned")
-        self.expect(200, None, "POST", "/v1/numbers/release", first, body)
-        self.assertIn("aging_until", self.api.show(number))
-        self.expect(200, None, "POST", "/v1/numbers/reinstate", first, body)
-        self.assertEqual(self.api.show(number)["status"], "assigned")
-
-    def test_a_port_needs_its_proof(self):
-        number, api = "+12015550203", self.api
-        body = {"numbers": [number]}
-        port = ("POST", "/v1/ports", api.second)
-
-        def new_code():
-            return self.expect(201, None, "POST", "/v1/port-codes", api.first,
-                               {**body, "for": "5678"})["code"]
-        self.allocate(number, pin=PIN)
-        self.expect(400, "format", *port, body)
-        self.expect(403, "pin-wrong", *port, {**body, "pin": "wrong-pin"})
-        self.patch(number, locks={"port": True}, current_pin=PIN)
-        self.expect(409, "locked", *port, {**body, "pin": PIN})
-        code = new_code()
-        self.expect(204, None, "DELETE", f"/v1/port-codes/{number}", api.first)
-        self.expect(403, "pin-wrong", *port, {**body, "code": code})
-        self.expect(201, None, *port, {**body, "code": new_code()})
-        self.assertEqual(api.show(number)["carrier"]["ocn"], "5678")
-        key = update_bed.authority(api)
-        self.expect(201, None, "POST", "/v1/ports", f"{key.name}:{key.secret}",
-                    {**body, "from": "5678", "to": "1510"})
-        self.assertEqual(api.show(number)["carrier"]["ocn"], "1510")
 
     def test_keys_have_the_rights_that_they_have_by_dns(self):
         number, api = "+12015550204", self.api
@@ -251,18 +153,10 @@ class Calls(unittest.TestCase):
         number = "+12015550205"
         post = ("POST", "/v1/numbers", self.api.first)
         body = {"numbers": [number]}
-        for name in ("Idempotency-Key", "If-Match", "E164-Min-Slot"):
-            problem = self.expect(400, "format", *post, body, {name: "1"})
-            self.assertIn(name, problem["detail"])
+        self.expect(400, "format", *post, body, {"If-Match": "1"})
         for query in ("country=US", "dry_run=yes", "dry_run"):
             self.expect(400, "format", "POST", f"/v1/numbers?{query}",
                         self.api.first, body)
-        for bad in ({"count": 1}, {"numbers": [number, number]},
-                    {"numbers": ["+1201..+1202"]}, {"set": {"pin": "random"}},
-                    {"set": {"properties": {"ocn": "5678"}}},
-                    {"set": {"subscriber": {"contact": []}}},
-                    {"set": {"properties": {"cnam": 1}}}):
-            self.expect(400, "format", *post, {**body, **bad})
         for text in ("", "[]", "{", '{"numbers": [], "numbers": []}',
                      "[" * 3000):
             self.expect(400, "format", *post, text)

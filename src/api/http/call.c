@@ -516,6 +516,8 @@ http_status_of(enum error_code error_code)
 		return 403;
 	case ERROR_CODE_KEY_UNKNOWN:
 		return 404;
+	case ERROR_CODE_ETAG:
+		return 412;
 	case ERROR_CODE_TOO_LARGE:
 		return 413;
 	case ERROR_CODE_NOT_A_NUMBER:

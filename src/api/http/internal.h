@@ -79,6 +79,8 @@ struct http_exchange {
 	bool has_quota;
 	bool is_counted; /* its result is in the counters of UPDATE */
 	json_t *parameters;
+	struct hash seed; /* of http_derive */
+	bool has_seed;
 	struct writer text; /* of a JSON body */
 	FILE *spool;
 	bool is_bulk; /* it is in the server's list */

@@ -97,9 +97,21 @@ http_request_init(struct http_call *call, struct request *request)
 void
 http_derive(struct http_call *call, const char *label, void *out, size_t len)
 {
-	(void)call;
-	(void)label;
-	sec_random(out, len);
+	struct http_exchange *exchange = call->exchange;
+	struct hash input[2];
+	struct hash output[2];
+
+	require(len <= sizeof output);
+	if (!exchange->has_seed)
+		sec_random(&exchange->seed, sizeof exchange->seed);
+	exchange->has_seed = true;
+	input[0] = exchange->seed;
+	hash_sha256(&input[1], label, strlen(label));
+	hash_sha256(&output[0], input, sizeof input);
+	input[1] = output[0];
+	hash_sha256(&output[1], input, sizeof input);
+	memcpy(out, output, len);
+	sec_wipe(output, sizeof output);
 }
 
 /* --- the result */
@@ -142,10 +154,12 @@ http_change_reply(struct http_call *call, unsigned status, json_t *result)
 		    answer->error_code, NULL, "%s", answer->text);
 		return;
 	}
-	if (result != NULL && answer->text[0] != '\0')
-		json_object_set_new(result, "warnings",
-		    json_pack("[o]",
-			http_string(answer->text, strlen(answer->text))));
+	if (result != NULL && answer->text[0] != '\0') {
+		json_object_update_missing_new(result,
+		    json_pack("{s[]}", "warnings"));
+		json_array_append_new(json_object_get(result, "warnings"),
+		    http_string(answer->text, strlen(answer->text)));
+	}
 	http_reply(call, status, result);
 }
 

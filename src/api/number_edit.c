@@ -1,0 +1,380 @@
+/*
+ * Expands an edit into a request, and turns the result into an answer. The
+ * functions run on the thread of their call.
+ */
+#include "api/number_edit.h"
+
+#include "base/check.h"
+#include "crypto/crypto.h"
+#include "dns/rdata.h"
+#include "model/attribute.h"
+#include "model/pin.h"
+
+#include <string.h>
+
+enum { TTL_MAX_S = 86400 }; /* the rules have lower limits */
+
+static bool
+is_same(struct subject a, struct subject b)
+{
+	return a.is_block == b.is_block && tn_compare(a.tn, b.tn) == 0;
+}
+
+static const char *
+number_field(struct http_call *call, size_t i)
+{
+	const size_t cap = sizeof "/numbers/" + 20;
+	char *field = arena_alloc(&call->arena, cap);
+
+	snprintf(field, cap, "/numbers/%zu", i);
+	return field;
+}
+
+/* --- building */
+
+struct number_edit *
+edit_create(struct http_call *call)
+{
+	struct number_edit *edit = arena_alloc(&call->arena, sizeof *edit);
+	uint64_t ttl = HTTP_TTL_S;
+
+	*edit = (struct number_edit){ .call = call,
+		.subjects = &call->subject,
+		.n_subjects = 1,
+		.end = &edit->records };
+	call->state = edit;
+	if (!http_parameter_integer(call, "ttl", &ttl, 0, TTL_MAX_S) ||
+	    !http_parameter_flag(call, "force", &edit->is_forced))
+		return NULL;
+	edit->ttl = (uint32_t)ttl;
+	return edit;
+}
+
+bool
+edit_read_numbers(struct number_edit *edit)
+{
+	struct http_call *call = edit->call;
+	const json_t *numbers = json_object_get(call->body, "numbers");
+	const size_t n = json_array_size(numbers);
+
+	if (n == 0 || n > EDIT_NUMBERS_MAX)
+		return http_refuse(call, n == 0 ? 400 : 413,
+		    n == 0 ? ERROR_CODE_FORMAT : ERROR_CODE_TOO_LARGE,
+		    "/numbers",
+		    "expected 1 to %d numbers or blocks, as in "
+		    "[\"+12015550123\"]",
+		    EDIT_NUMBERS_MAX);
+	edit->subjects = arena_alloc(&call->arena, n * sizeof *edit->subjects);
+	edit->n_subjects = n;
+	for (size_t i = 0; i < n; i++) {
+		const char *field = number_field(call, i);
+		const char *text = edit_read_string(edit,
+		    json_array_get(numbers, i), field);
+		if (text == NULL || !http_read_subject(call, text, field))
+			return false;
+		edit->subjects[i] = call->subject;
+		for (size_t j = 0; j < i; j++) {
+			if (is_same(edit->subjects[j], call->subject))
+				return http_refuse(call, 422,
+				    ERROR_CODE_INVALID_VALUE, field,
+				    "%s is named twice", text);
+		}
+	}
+	return true;
+}
+
+struct edit_record *
+edit_add(struct number_edit *edit, struct edit_record record)
+{
+	struct arena *arena = &edit->call->arena;
+	struct edit_record *copy = arena_copy(arena, &record, sizeof record);
+
+	if (record.rdata.len > 0)
+		copy->rdata = arena_copy_blob(arena, record.rdata);
+	*edit->end = copy;
+	edit->end = &copy->next;
+	edit->n_records++;
+	edit->n_changes += record.section == SECTION_UPDATE;
+	return copy;
+}
+
+struct edit_record *
+edit_add_text(struct number_edit *edit, struct edit_record record,
+    const char *text)
+{
+	uint8_t rdata[ATTRIBUTE_RDATA_MAX];
+	struct writer w = writer_make(rdata, sizeof rdata);
+
+	write_u8(&w, (uint8_t)strlen(text));
+	write_bytes(&w, text, strlen(text));
+	require(!w.bad);
+	record.type = TYPE_TXT;
+	record.rdata = (struct blob){ rdata, writer_len(&w) };
+	struct edit_record *copy = edit_add(edit, record);
+	sec_wipe(rdata, sizeof rdata);
+	return copy;
+}
+
+const char *
+edit_read_ocn(struct number_edit *edit, const char *field, const char *absent)
+{
+	const json_t *value = json_object_get(edit->call->body, field + 1);
+	const char *ocn = value == NULL ? absent : json_string_value(value);
+
+	if (ocn != NULL && ocn_is_valid(blob_of_text(ocn)))
+		return ocn;
+	http_refuse(edit->call, 400, ERROR_CODE_FORMAT, field,
+	    "'%s': expected a carrier's OCN, 4 characters of 0-9 and A-Z",
+	    field + 1);
+	return NULL;
+}
+
+const char *
+edit_add_holder(struct number_edit *edit, const char *field)
+{
+	char text[sizeof "ocn=" + OCN_LEN];
+
+	if (edit->call->caller == CALLER_SUBSCRIBER) {
+		http_refuse(edit->call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
+		    "only carriers allocate and port numbers");
+		return NULL;
+	}
+	const char *ocn = edit_read_ocn(edit, field, edit->call->actor.ocn);
+	if (ocn == NULL)
+		return NULL;
+	snprintf(text, sizeof text, "ocn=%.4s", ocn);
+	edit_add_text(edit,
+	    (struct edit_record){ .section = SECTION_UPDATE,
+		.rclass = CLASS_IN,
+		.ttl = edit->ttl,
+		.field = field },
+	    text);
+	return ocn;
+}
+
+void
+edit_include_inside(struct number_edit *edit)
+{
+	edit_add_text(edit,
+	    (struct edit_record){ .section = SECTION_PREREQ,
+		.label = "_force",
+		.rclass = CLASS_IN },
+	    "inside");
+}
+
+/* --- submitting */
+
+/* Make the random PIN of a number. The same call always gets the same one. */
+static void
+derive_pin(char out[PIN_SUBSCRIBER_MIN + 1], struct http_call *call,
+    struct tn number)
+{
+	uint8_t random[PIN_SUBSCRIBER_MIN][4];
+	char label[TN_TEXT_MAX + 16];
+	char text[TN_TEXT_MAX];
+	unsigned round = 0;
+
+	out[PIN_SUBSCRIBER_MIN] = '\0';
+	do {
+		snprintf(label, sizeof label, "pin %s %u",
+		    tn_format(text, number), round++);
+		http_derive(call, label, random, sizeof random);
+		for (size_t i = 0; i < PIN_SUBSCRIBER_MIN; i++)
+			out[i] = (char)('0' + get_u32(random[i]) % 10);
+	} while (pin_weakness(blob_of_text(out), number) != NULL);
+	sec_wipe(random, sizeof random);
+}
+
+static void
+expand(struct http_call *call, const struct edit_record *record,
+    struct subject subject)
+{
+	const struct owner owner = subject_owner(subject,
+	    record->label != NULL ? record->label : "",
+	    record->top != NULL ? record->top : "");
+	char pin[PIN_SUBSCRIBER_MIN + 1];
+
+	if (record->is_random_pin) {
+		derive_pin(pin, call, subject.tn);
+		http_change_add_txt(call, record->section, owner, CLASS_IN, 0,
+		    pin);
+		sec_wipe(pin, sizeof pin);
+	} else if (!subject.is_block || !record->skips_blocks) {
+		http_change_add(call, record->section,
+		    (struct request_rr){ owner_blob(&owner), record->type,
+			record->rclass, record->ttl, record->rdata });
+	}
+}
+
+/* Check what the rules would refuse with a misleading reason. */
+static bool
+check_records(struct number_edit *edit)
+{
+	bool has_block = false;
+
+	if (edit->n_records > EDIT_RECORDS_MAX)
+		return http_refuse(edit->call, 413, ERROR_CODE_TOO_LARGE, NULL,
+		    "too many values: set them in several calls");
+	for (size_t i = 0; i < edit->n_subjects; i++)
+		has_block = has_block || edit->subjects[i].is_block;
+	for (const struct edit_record *record = edit->records; record != NULL;
+	     record = record->next) {
+		if (record->label == NULL || strcmp(record->label, "_pin") != 0)
+			continue;
+		if (has_block)
+			return http_refuse(edit->call, 422,
+			    ERROR_CODE_PIN_INVALID, record->field,
+			    "a block has no PIN: its numbers have their own");
+		if (record->rclass == CLASS_IN &&
+		    edit->n_subjects > UPDATE_PINS_MAX)
+			return http_refuse(edit->call, 409, ERROR_CODE_LIMIT,
+			    record->field,
+			    "PINs are slow to hash: name at most %d numbers in "
+			    "a call with a PIN",
+			    UPDATE_PINS_MAX);
+	}
+	return true;
+}
+
+void
+edit_submit(struct number_edit *edit, http_route_fn *then)
+{
+	struct http_call *call = edit->call;
+
+	if (!check_records(edit))
+		return;
+	if (call->change->sections[SECTION_UPDATE].n > 0)
+		http_change_create(call);
+	if (edit->is_forced)
+		http_change_add_flag(call, "_force");
+	for (size_t i = 0; i < edit->n_subjects; i++) {
+		for (const struct edit_record *record = edit->records;
+		     record != NULL; record = record->next)
+			expand(call, record, edit->subjects[i]);
+	}
+	http_change_submit_then(call, then);
+}
+
+/* --- the answer */
+
+/* The member that holds the value which the rules have refused, or NULL. */
+static const char *
+find_field(const struct number_edit *edit, enum error_code error_code)
+{
+	const struct outcome *outcome = &edit->call->change->submission.outcome;
+	const bool is_proof = error_code == ERROR_CODE_PIN_WRONG ||
+	    error_code == ERROR_CODE_PIN_LOCKED;
+	const bool is_value = outcome->validated == VALIDATED &&
+	    (error_code == ERROR_CODE_INVALID_VALUE ||
+		error_code == ERROR_CODE_UNKNOWN_ATTRIBUTE);
+	size_t at = outcome->at % edit->n_changes;
+
+	for (const struct edit_record *record = edit->records; record != NULL;
+	     record = record->next) {
+		const bool is_secret = record->label != NULL &&
+		    (strcmp(record->label, "_pin") == 0 ||
+			strcmp(record->label, "_code") == 0);
+		if (record->section == SECTION_PREREQ ?
+			is_secret && is_proof :
+			(is_value && at-- == 0) ||
+			    (is_secret && error_code == ERROR_CODE_PIN_INVALID))
+			return record->field;
+	}
+	return NULL;
+}
+
+bool
+edit_is_accepted(struct number_edit *edit)
+{
+	struct http_call *call = edit->call;
+	enum error_code error_code = call->change->answer.error_code;
+	const char *text = call->change->answer.text;
+	const size_t len = strcspn(text, ":");
+	char number[SUBJECT_TEXT] = "";
+	struct subject subject;
+	struct reason reason;
+
+	if (call->change->answer.rcode == RCODE_NOERROR)
+		return true;
+	const unsigned status = http_status_of(error_code);
+	const char *field = find_field(edit, error_code);
+	/* the rules begin with the number that they refuse */
+	if (text[0] == '+' && subject_parse(&subject, text, len, &reason) == OK)
+		subject_format(number, subject);
+	else if (edit->n_subjects == 1)
+		subject_format(number, edit->subjects[0]);
+	if (error_code == ERROR_CODE_PREREQ_RRSET_MISSING &&
+	    edit->missing_text != NULL) {
+		error_code = edit->missing;
+		text = edit->missing_text;
+	} else if (error_code == ERROR_CODE_PREREQ_NAME_IN_USE) {
+		text = "it is already allocated";
+	}
+	if (text[0] != '+' && number[0] != '\0' && status != 503)
+		reason_set(&reason, "%s: %s", number, text);
+	else
+		reason_set(&reason, "%s", text);
+	return http_refuse_with(call, status, error_code,
+	    json_pack("{so,ss*,ss*}", "detail",
+		http_string(reason.text, strlen(reason.text)), "number",
+		number[0] != '\0' && status != 503 ? number : NULL, "field",
+		field));
+}
+
+bool
+edit_read_events(struct number_edit *edit, struct event_reader *out,
+    uint64_t *time_ms)
+{
+	struct http_call *call = edit->call;
+	const struct submission *submission = &call->change->submission;
+	const struct transaction *transactions;
+	struct changeset_header header;
+	struct blob value;
+	size_t n = 0;
+
+	enum status status = service_changeset(call->service, submission->slot,
+	    &call->arena, &value);
+	if (status == OK)
+		status = changeset_decode(&call->arena, &header, &transactions,
+		    &n, value);
+	if (status != OK)
+		return http_refuse(call, 503, ERROR_CODE_NOT_DECIDED, NULL,
+		    "the change is made, but this registrar cannot read its "
+		    "result (%s): repeat it at another, with the same "
+		    "Idempotency-Key",
+		    status_text(status));
+	*time_ms = header.time_ms;
+	events_begin(out, (struct blob){ .len = 0 });
+	for (size_t i = 0; i < n; i++) {
+		if (memcmp(&transactions[i].cached_reply.id,
+			&submission->request.id, sizeof(struct hash)) == 0)
+			events_begin(out, transactions[i].events);
+	}
+	return true;
+}
+
+void
+edit_reply(struct number_edit *edit, unsigned status, json_t *result)
+{
+	struct http_call *call = edit->call;
+	json_t *numbers = json_array();
+	json_t *pins = edit->has_random_pins && !call->is_dry_run ?
+	    json_object() :
+	    NULL;
+	char pin[PIN_SUBSCRIBER_MIN + 1];
+	char text[SUBJECT_TEXT];
+
+	for (size_t i = 0; i < edit->n_subjects; i++) {
+		subject_format(text, edit->subjects[i]);
+		json_array_append_new(numbers, json_string(text));
+		if (pins == NULL)
+			continue;
+		derive_pin(pin, call, edit->subjects[i].tn);
+		json_object_set_new(pins, text, json_string(pin));
+	}
+	sec_wipe(pin, sizeof pin);
+	json_t *changed = json_pack("{so,so*}", "numbers", numbers, "pins",
+	    pins);
+	json_object_update_new(changed, result);
+	http_change_reply(call, status, changed);
+}

@@ -1,0 +1,112 @@
+/*
+ * An edit is what one call does to its numbers: a list of records, as in an
+ * UPDATE (doc/update.md), that is repeated for each number or block. Every
+ * record remembers the member of the body that it comes from, so that a refusal
+ * can point there. An edit lives in the arena of its call.
+ */
+#ifndef API_NUMBER_EDIT_H
+#define API_NUMBER_EDIT_H
+
+#include "api/http/call.h"
+#include "model/event.h"
+
+enum {
+	EDIT_NUMBERS_MAX = 1000,
+	EDIT_RECORDS_MAX = 128, /* for each number */
+};
+
+struct edit_record {
+	struct edit_record *next;
+	enum request_section section;
+	const char *label; /* and top: as for subject_owner; NULL: none */
+	const char *top;
+	uint16_t type;
+	uint16_t rclass;
+	uint32_t ttl;
+	struct blob rdata;
+	bool is_random_pin; /* its rdata differs for each number */
+	bool skips_blocks;
+	const char *field; /* a JSON pointer, or NULL */
+};
+
+struct number_edit {
+	struct http_call *call;
+	struct subject *subjects;
+	size_t n_subjects;
+	struct edit_record *records;
+	struct edit_record **end; /* the link behind the last record */
+	size_t n_records;
+	size_t n_changes; /* the records that are no prerequisites */
+	uint32_t ttl;     /* of added records */
+	bool is_forced;
+	bool has_random_pins;
+	/* What it means if a prerequisite about records fails: */
+	enum error_code missing;
+	const char *missing_text;
+	void *state; /* the route's own */
+};
+
+/* --- number_edit.c */
+
+/* Give a call an empty edit as its state, and read the parameters `ttl` and
+ * `force`. @return NULL: the call is refused. */
+struct number_edit *edit_create(struct http_call *call);
+
+/* Read the member `numbers`. @return false: the call is refused. */
+bool edit_read_numbers(struct number_edit *edit);
+
+/* Append a copy of a record. @return the copy. */
+struct edit_record *edit_add(struct number_edit *edit,
+    struct edit_record record);
+
+/* Append a TXT record likewise. @param text at most 255 bytes. */
+struct edit_record *edit_add_text(struct number_edit *edit,
+    struct edit_record record, const char *text);
+
+/* Get an OCN from the body. @param field a JSON pointer with one level.
+ * @param absent the OCN if there is no such member; "": it is required.
+ * @return NULL: the call is refused. */
+const char *edit_read_ocn(struct number_edit *edit, const char *field,
+    const char *absent);
+
+/* Append the new holder: that of the member, or else the caller's carrier.
+ * @return as edit_read_ocn. */
+const char *edit_add_holder(struct number_edit *edit, const char *field);
+
+/* Let a release or port include the names that depend on the numbers. */
+void edit_include_inside(struct number_edit *edit);
+
+/* Submit the request, in place of an earlier one, as http_change_submit_then
+ * does. */
+void edit_submit(struct number_edit *edit, http_route_fn *then);
+
+/* Whether the request was accepted. If not, the call is refused. */
+bool edit_is_accepted(struct number_edit *edit);
+
+/*
+ * Read from the journal what the accepted request did. For a repeated call this
+ * is what the first one did. Not in a dry run, nor in HTTP_INLINE.
+ * @param time_ms out: the time of its slot.
+ * @return false: the call is refused.
+ */
+bool edit_read_events(struct number_edit *edit, struct event_reader *out,
+    uint64_t *time_ms);
+
+/* Answer with the members of the schema Changed, and those of `result`, which
+ * is consumed. */
+void edit_reply(struct number_edit *edit, unsigned status, json_t *result);
+
+/* --- number_values.c */
+
+/* Get a string that fits into a TXT record. @param field its JSON pointer.
+ * @return NULL: the call is refused. */
+const char *edit_read_string(struct number_edit *edit, const json_t *value,
+    const char *field);
+
+/* Append the records for an object of the schema Values.
+ * @param values NULL: there is none. @param field its JSON pointer.
+ * @return false: the call is refused. */
+bool edit_add_values(struct number_edit *edit, json_t *values,
+    const char *field);
+
+#endif

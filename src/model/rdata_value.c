@@ -1,0 +1,158 @@
+/*
+ * Parses the few presentation formats that the API accepts. e164d does not link
+ * ldns, which reads zone files for e164ctl.
+ */
+#include "model/rdata_value.h"
+
+#include <string.h>
+
+static const char spaces[] = " \t\r\n";
+static const char digits[] = "0123456789";
+
+/* --- NAPTR */
+
+/* Read a decimal number of n digits, where n is 1 to 5. */
+static unsigned
+decimal(const char *text, size_t n)
+{
+	unsigned value = 0;
+
+	for (size_t i = 0; i < n; i++)
+		value = value * 10 + (unsigned)(text[i] - '0');
+	return value;
+}
+
+/* The functions for fields return what follows; NULL: it is malformed. */
+static const char *
+copy_u16(struct writer *out, const char *text)
+{
+	const size_t n = strspn(text, digits);
+
+	if (n == 0 || n > 5 || decimal(text, n) > UINT16_MAX)
+		return NULL;
+	write_u16(out, (uint16_t)decimal(text, n));
+	return text + n;
+}
+
+/* A character string, with or without quotation marks (RFC 1035 5.1). */
+static const char *
+copy_string(struct writer *out, const char *text)
+{
+	const bool is_quoted = *text == '"';
+	uint8_t bytes[UINT8_MAX];
+	size_t len = 0;
+
+	for (text += is_quoted;
+	     *text != '\0' && strchr(is_quoted ? "\"" : spaces, *text) == NULL;
+	     text++) {
+		unsigned byte = (uint8_t)*text;
+		if (byte == '\\' && strspn(text + 1, digits) >= 3) {
+			byte = decimal(text + 1, 3);
+			text += 3;
+		} else if (byte == '\\' && text[1] != '\0') {
+			byte = (uint8_t) * ++text;
+		}
+		if (byte > UINT8_MAX || len == sizeof bytes)
+			return NULL;
+		bytes[len++] = (uint8_t)byte;
+	}
+	write_u8(out, (uint8_t)len);
+	write_bytes(out, bytes, len);
+	return is_quoted && *text != '"' ? NULL : text + is_quoted;
+}
+
+const char *
+naptr_from_text(struct writer *out, const char *text)
+{
+	for (unsigned i = 0; i < 5 && text != NULL; i++) {
+		text += strspn(text, spaces);
+		text = i < 2 ? copy_u16(out, text) : copy_string(out, text);
+		if (text != NULL && strspn(text, spaces) == 0)
+			text = NULL;
+	}
+	write_u8(out, 0);
+	if (text != NULL && strcmp(text + strspn(text, spaces), ".") == 0)
+		return NULL;
+	return "expected six fields as in a zone file: 100 20 \"u\" "
+	       "\"E2U+email:mailto\" \"!^.*$!mailto:a@example.net!\" .";
+}
+
+/* --- CERT */
+
+/* Decode base64 and white space, up to the first other character. */
+static const char *
+copy_base64(struct writer *out, const char *text)
+{
+	static const char letters[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
+				      "abcdefghijklmnopqrstuvwxyz0123456789+/";
+	unsigned bits = 0;
+	unsigned n_bits = 0;
+
+	for (;; text++) {
+		text += strspn(text, spaces);
+		const char *letter = memchr(letters, *text, sizeof letters - 1);
+		if (letter == NULL)
+			return text + strspn(text, "= \t\r\n");
+		bits = (bits & 0xff) << 6 | (unsigned)(letter - letters);
+		n_bits += 6;
+		if (n_bits >= 8) {
+			n_bits -= 8;
+			write_u8(out, (uint8_t)(bits >> n_bits));
+		}
+	}
+}
+
+const char *
+cert_from_text(struct writer *out, const char *text)
+{
+	static const char begin[] = "-----BEGIN CERTIFICATE-----";
+	static const char end[] = "-----END CERTIFICATE-----";
+	enum { PKIX = 1, IPKIX = 4 };
+	const bool is_url = strncmp(text, "https://", 8) == 0;
+
+	write_u16(out, is_url ? IPKIX : PKIX);
+	write_u16(out, 0); /* key tag */
+	write_u8(out, 0);  /* algorithm */
+	if (is_url) {
+		for (; *text > ' ' && *text <= '~'; text++)
+			write_u8(out, (uint8_t)*text);
+		return *text == '\0' ?
+		    NULL :
+		    "a URL is printable ASCII without spaces";
+	}
+	text += strspn(text, spaces);
+	if (strncmp(text, begin, strlen(begin)) != 0)
+		return "expected a certificate in PEM, or an https URL";
+	text = copy_base64(out, text + strlen(begin));
+	if (strncmp(text, end, strlen(end)) != 0)
+		return "the certificate is not valid PEM";
+	text += strlen(end);
+	return text[strspn(text, spaces)] == '\0' ?
+	    NULL :
+	    "expected one certificate; for a chain, give its https URL";
+}
+
+/* --- LOC */
+
+/* Thousandths of a second of arc, with 2^31 as zero. */
+static uint32_t
+angle_of(double degrees)
+{
+	return (uint32_t)(degrees * 3600000 + 2147483648.5);
+}
+
+const char *
+loc_from_degrees(struct writer *out, double latitude, double longitude)
+{
+	enum { SEA_LEVEL_CM = 10000000 };
+
+	if (!(latitude >= -90 && latitude <= 90 && longitude >= -180 &&
+		longitude <= 180))
+		return "expected a latitude from -90 to 90, and a longitude "
+		       "from -180 to 180";
+	write_bytes(out, "\0\x12\x16\x13", 4); /* version, size, precisions */
+	write_u32(out, angle_of(latitude));
+	write_u32(out, angle_of(longitude));
+	write_u32(out, SEA_LEVEL_CM);
+	return NULL;
+}

@@ -1,0 +1,28 @@
+/*
+ * Makes rdata from the values that the API has for NAPTR, CERT and LOC records.
+ * The rules check what it means. Any thread may call these functions.
+ *
+ * Each returns NULL, or what is wrong with the value. If the rdata is too long,
+ * the writer goes bad.
+ */
+#ifndef MODEL_RDATA_VALUE_H
+#define MODEL_RDATA_VALUE_H
+
+#include "base/bytes.h"
+
+enum {
+	RDATA_VALUE_MAX = 4096
+}; /* bytes; no carrier may store more at a name */
+
+/* From the six fields of a zone file (RFC 3403 4.1). ENUM has no use for a
+ * replacement, so it must be ".". */
+const char *naptr_from_text(struct writer *out, const char *text);
+
+/* From one certificate in PEM, or an https URL (RFC 4398 2.1). */
+const char *cert_from_text(struct writer *out, const char *text);
+
+/* From degrees north and east, with the default precision (RFC 1876 3). */
+const char *loc_from_degrees(struct writer *out, double latitude,
+    double longitude);
+
+#endif
