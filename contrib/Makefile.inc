@@ -12,6 +12,7 @@ EXTRA_DIST += README.md COPYING CONTRIBUTING.md NEWS .clang-format \
 	contrib/secondaries/dnsdist.conf contrib/secondaries/key \
 	contrib/secondaries/knot.conf contrib/secondaries/named.conf \
 	contrib/secondaries/nsd.conf contrib/secondaries/pdns-zone \
+	contrib/proxy/Caddyfile contrib/proxy/nginx.conf \
 	contrib/secondaries/pdns.conf contrib/secondaries/unbound.conf
 
 # The unit and what belongs to it. systemd looks below /usr/local/lib, too.

@@ -19,6 +19,8 @@ doc_gen_gen_SOURCES = \
 	doc/gen/number_events.c
 doc_gen_gen_CPPFLAGS = $(AM_CPPFLAGS) -iquote $(srcdir)
 doc_gen_gen_LDADD = src/libconf.a src/libbase.a
+noinst_PROGRAMS += doc/gen/embed
+doc_gen_embed_LDADD = $(JANSSON_LIBS) $(YAML_LIBS) $(ZLIB_LIBS)
 GENERATE = doc/gen/gen$(EXEEXT)
 generate = $(AM_V_GEN)$(MKDIR_P) $(@D) && \
 	$(GENERATE) $(srcdir)/$@.in >$@.new && mv $@.new $@

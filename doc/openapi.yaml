@@ -24,6 +24,74 @@ paths:
       responses:
         "200": {description: It does, content: {application/json: {schema: {type: object, required: [status], properties: {status: {const: ok}}}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/openapi.json:
+    get:
+      operationId: getOpenapi
+      summary: This description
+      security: [{}]
+      responses:
+        "200": {description: OpenAPI 3.1, content: {application/json: {schema: {type: object}}}}
+        "304": {description: The file has the ETag of If-None-Match}
+        default: {$ref: "#/components/responses/Problem"}
+  /rdap/domain/{name}:
+    parameters: [{name: name, in: path, required: true, schema: {type: string}}]
+    get:
+      operationId: getRdapDomain
+      summary: The carrier that serves a number, by its name in the zone (RFC 9082, RFC 9083)
+      security: [{}, {key: []}]
+      responses:
+        "200": {$ref: "#/components/responses/Rdap"}
+        "400": {$ref: "#/components/responses/Rdap"}
+        "404": {$ref: "#/components/responses/Rdap"}
+        "503": {description: No current zone, content: {"*/*": {schema: {type: object}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /rdap/{type}:
+    parameters: [{name: type, in: path, required: true, schema: {type: string}}]
+    get:
+      operationId: getRdapHelp
+      summary: Help, at /rdap/help. Searches get 501
+      security: [{}]
+      responses:
+        "200": {$ref: "#/components/responses/Rdap"}
+        "501": {$ref: "#/components/responses/Rdap"}
+        default: {$ref: "#/components/responses/Problem"}
+  /rdap/{type}/{name}:
+    parameters: [{name: type, in: path, required: true, schema: {type: string}}, {name: name, in: path, required: true, schema: {type: string}}]
+    get:
+      operationId: getRdapOther
+      summary: Other RDAP objects get 501
+      security: [{}]
+      responses:
+        "200": {$ref: "#/components/responses/Rdap"}
+        "501": {$ref: "#/components/responses/Rdap"}
+        default: {$ref: "#/components/responses/Problem"}
+  /:
+    get:
+      operationId: getConsole
+      summary: The web console
+      security: [{}]
+      responses:
+        "200": {description: The file, content: {"*/*": {schema: {}}}}
+        "304": {description: The file has the ETag of If-None-Match}
+        default: {$ref: "#/components/responses/Problem"}
+  /{file}:
+    parameters: [{name: file, in: path, required: true, schema: {type: string}}]
+    get:
+      operationId: getConsoleFile
+      summary: A script, style sheet or data file of the console
+      security: [{}]
+      responses:
+        "200": {description: The file, content: {"*/*": {schema: {}}}}
+        "304": {description: The file has the ETag of If-None-Match}
+        default: {$ref: "#/components/responses/Problem"}
+  /tiles:
+    get:
+      operationId: getTiles
+      summary: The setting console.tiles, for the console's map
+      security: [{}]
+      responses:
+        "200": {description: A URL template or nothing, content: {text/plain: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/numbers/{number}:
     parameters: [{$ref: "#/components/parameters/number"}]
     get:
@@ -171,6 +239,7 @@ components:
       description: A repeat by the same caller gets the first result, at any registrar, for at least an hour. The same value with another request gets 422. A dry run ignores it.
       schema: {type: string, maxLength: 128}
   responses:
+    Rdap: {description: An object or error of RFC 9083, content: {application/rdap+json: {schema: {type: object, required: [rdapConformance]}}}}
     Problem:
       description: |
         RFC 9457. 400 malformed, or an unknown member or parameter; 401 no credentials, or wrong ones; 403 not this caller's right or number, wrong PIN or code; 404 no such route;

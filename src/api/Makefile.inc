@@ -64,13 +64,22 @@ src_libapi_a_SOURCES = \
 	src/api/routes.c \
 	src/api/routes.def \
 	src/api/routes.h \
+	src/api/rdap.c \
+	src/api/site.c \
+	src/api/site.h \
 	src/api/secrets_call.c \
 	src/api/secrets_call.h \
 	src/api/session.c \
 	src/api/socket_frame.c \
 	src/api/socket_frame.h
 
+# The files that e164d serves. The directory changes when one is removed.
 EXTRA_DIST += src/console
+nodist_src_libapi_a_SOURCES = src/api/site_files.c
+CLEANFILES += src/api/site_files.c
+SITE = $(srcdir)/doc/openapi.yaml $(srcdir)/src/console/*
+src/api/site_files.c: doc/gen/embed$(EXEEXT) $(srcdir)/src/console $(SITE)
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && doc/gen/embed $(SITE) >$@.new && mv $@.new $@
 
 noinst_LIBRARIES += src/libhttp.a
 src_libhttp_a_SOURCES = \
@@ -78,9 +87,11 @@ src_libhttp_a_SOURCES = \
 	src/api/http/bulk.c \
 	src/api/http/call.c \
 	src/api/http/call.h \
+	src/api/http/client.c \
 	src/api/http/connection.c \
 	src/api/http/control_socket.c \
 	src/api/http/dispatch.c \
+	src/api/http/framing.c \
 	src/api/http/internal.h \
 	src/api/http/resume.c \
 	src/api/http/server.c \

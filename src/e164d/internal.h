@@ -56,7 +56,7 @@ struct server {
 	struct control *control;
 	struct control *status_socket;
 	struct http_server *socket;
-	struct http_server *http; /* NULL without listen.http */
+	struct http_server *http; /* NULL without listen.http(s) */
 	struct query_env query_env;
 	struct update_env update_env;
 	struct rate_limit *rate_limit;

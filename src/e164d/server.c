@@ -232,7 +232,7 @@ start_all(struct server *server, const char *config, struct reason *reason)
 		start_work_queues(server);
 	if (status == OK)
 		status = tls_port_open(&server->service.tls, server->conf,
-		    reason);
+		    &server->query_env.apex, reason);
 	if (status == OK)
 		status = start_net(server, reason);
 	if (status == OK)
@@ -255,7 +255,7 @@ start_all(struct server *server, const char *config, struct reason *reason)
 	reload_init(&server->service.reload, &reload);
 	const struct http_env env = { api_routes, &server->service,
 		server->pins, server->subscribers };
-	if (status == OK && server->conf->n_http > 0)
+	if (status == OK && server->conf->n_http + server->conf->n_https > 0)
 		status = http_server_start(&server->http, &env, reason);
 	if (status == OK)
 		start_periodic_jobs(server);

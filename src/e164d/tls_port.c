@@ -15,13 +15,17 @@
 #include <string.h>
 #include <unistd.h>
 
-/* Append a name for tls_file_set_names, if it fits. */
+/* Append a name for tls_file_set_names, if it is valid and fits. */
 static void
 add_name(char names[TLS_NAMES_MAX], const char *kind, const char *name)
 {
+	static const char valid[] = "abcdefghijklmnopqrstuvwxyz"
+				    "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
+				    "0123456789.-:";
 	const size_t len = strlen(names);
 
-	if ((size_t)snprintf(names + len, TLS_NAMES_MAX - len, ",%s:%s", kind,
+	if (name[0] == '\0' || name[strspn(name, valid)] != '\0' ||
+	    (size_t)snprintf(names + len, TLS_NAMES_MAX - len, ",%s:%s", kind,
 		name) >= TLS_NAMES_MAX - len)
 		names[len] = '\0';
 }
@@ -64,17 +68,20 @@ add_listener(char names[TLS_NAMES_MAX], const struct net_address *listener)
 }
 
 /* Put the machine's name and the listeners' addresses into the self-signed
- * certificate. A full disk must not prevent the start. */
+ * certificate. The zone's name gives all registrars one in common, which nginx
+ * needs for its upstreams. A full disk must not prevent the start. */
 static void
-update_names(const char *path, const struct conf *conf)
+update_names(const char *path, const struct conf *conf,
+    const struct dname *zone)
 {
-	static const char letters[] = "abcdefghijklmnopqrstuvwxyz0123456789.-";
 	char names[TLS_NAMES_MAX] = "";
-	char host[256] = "";
+	char host[NAME_TEXT_MAX];
 	struct reason reason = { "" };
 
-	if (gethostname(host, sizeof host - 1) == 0 && host[0] != '\0' &&
-	    host[strspn(host, letters)] == '\0')
+	dname_format(host, sizeof host, zone);
+	host[strlen(host) - 1] = '\0'; /* the final dot */
+	add_name(names, "DNS", host);
+	if (gethostname(host, sizeof host) == 0)
 		add_name(names, "DNS", host);
 	if (conf->has_advertise)
 		add_address(names, &conf->advertise);
@@ -102,7 +109,8 @@ log_ready(const struct tls *tls, const struct conf *conf)
 }
 
 enum status
-tls_port_open(struct tls *tls, const struct conf *conf, struct reason *reason)
+tls_port_open(struct tls *tls, const struct conf *conf,
+    const struct dname *zone, struct reason *reason)
 {
 	char path[CONF_PATH_MAX + 16];
 	struct tls_chain *chain = NULL;
@@ -113,7 +121,7 @@ tls_port_open(struct tls *tls, const struct conf *conf, struct reason *reason)
 	/* the operator may have removed the file to get a new key */
 	enum status status = tls_file_make(path, conf->registrar, reason);
 	if (status == OK && conf->tls_certificate[0] == '\0')
-		update_names(path, conf);
+		update_names(path, conf, zone);
 	if (status == OK)
 		status = tls_open(tls, path, TLS_FOR_DNS, reason);
 	if (status == OK)

@@ -8,6 +8,7 @@
 #include "base/reason.h"
 #include "base/status.h"
 #include "base/sys/tls.h"
+#include "dns/name.h"
 #include "net/conf/conf.h"
 #include "net/net.h"
 
@@ -18,7 +19,7 @@
  * @return OK; as tls_file_make, tls_open and tls_chain_load, with reason.
  */
 MUST_CHECK enum status tls_port_open(struct tls *tls, const struct conf *conf,
-    struct reason *reason);
+    const struct dname *zone, struct reason *reason);
 void tls_port_close(struct tls *tls);
 
 /* Start listening. Does nothing without listen.tls.

@@ -24,7 +24,6 @@ enum {
 	IDLE_MS_DEFAULT = 10000,
 	MESSAGE_MS_DEFAULT = 5000,
 	WRITE_MS_DEFAULT = 5000,
-	FOR_TLS_CLIENT = 3, /* descriptors: a socket and a pair of sockets */
 	PORT_ATTEMPTS = 16, /* until a port is free for UDP and TCP */
 };
 

@@ -47,7 +47,8 @@ struct net_address relay_bound(const struct relay *relay, size_t i);
 /* Stop listening, and wait until that is done. Connections stay open. */
 void relay_end(struct relay *relay);
 
-/* Close everything, and wait for the thread. NULL is allowed. */
+/* Deliver the last answers for up to a second, close everything, and wait for
+ * the thread. Close the given sockets first. NULL is allowed. */
 void relay_stop(struct relay *relay);
 
 #endif

@@ -229,9 +229,9 @@ sockets_is_wildcard(const struct net_address *address)
  */
 enum { RESERVED = 1024 };
 
-/* More for the HTTP API, which keeps about 600 connections at most. It is off
- * by default, so a hard limit without room for them costs no clients. */
-enum { FOR_HTTP = 640 };
+/* More for HTTP. It is off by default, and makes do with what is left, so a
+ * hard limit without room for them costs no DNS clients. */
+enum { FOR_HTTP = 24576 };
 
 unsigned
 descriptors_for_clients(unsigned wanted, unsigned each)
@@ -259,4 +259,17 @@ descriptors_for_clients(unsigned wanted, unsigned each)
 		log_number("limit", limit.rlim_cur) };
 	log_event(LOG_FD_LIMIT_LOW, LOG_FIELDS(fields));
 	return clients;
+}
+
+unsigned
+descriptors_for_http(unsigned dns_clients)
+{
+	const rlim_t needed = RESERVED + (rlim_t)FOR_TLS_CLIENT * dns_clients;
+	struct rlimit limit;
+
+	if (getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur <= needed)
+		return 0;
+	return limit.rlim_cur - needed < FOR_HTTP ?
+	    (unsigned)(limit.rlim_cur - needed) :
+	    FOR_HTTP;
 }

@@ -81,4 +81,10 @@ bool sockets_is_wildcard(const struct net_address *address);
  */
 unsigned descriptors_for_clients(unsigned wanted, unsigned each);
 
+enum { FOR_TLS_CLIENT = 3 }; /* descriptors: a socket and a pair of sockets */
+
+/* Count the descriptors that HTTP may use without taking any from DNS. Call it
+ * after descriptors_for_clients. @param dns_clients as `wanted` there. */
+unsigned descriptors_for_http(unsigned dns_clients);
+
 #endif

@@ -10,7 +10,7 @@
 void
 unauth_table_init(struct unauth_table *unauth_table)
 {
-	*unauth_table = (struct unauth_table){ .n = { 0 } };
+	*unauth_table = (struct unauth_table){ .max = UNAUTH_MAX };
 	for (unsigned i = 0; i < UNAUTH_CLASSES; i++)
 		TAILQ_INIT(&unauth_table->list[i]);
 }
@@ -42,22 +42,18 @@ unauth_table_victim(const struct unauth_table *unauth_table,
     enum unauth_class class_)
 {
 	const struct unauth_list *list = &unauth_table->list[class_];
-	uint16_t of_site[UNAUTH_BUCKETS] = { 0 };
-	uint16_t of_client[UNAUTH_BUCKETS] = { 0 };
+	const uint16_t *of_site = unauth_table->of_site[class_];
+	const uint16_t *of_client = unauth_table->of_client[class_];
 	struct unauth_conn *found = NULL;
 	struct unauth_conn *unauth;
 	unsigned max = 0;
 
-	if (unauth_table->n[class_] < UNAUTH_MAX)
+	if (unauth_table->n[class_] < unauth_table->max)
 		return NULL;
 	TAILQ_FOREACH(unauth, list, entry) {
-		of_site[site_of(unauth)]++;
-		of_client[client_of(unauth)]++;
-	}
-	TAILQ_FOREACH(unauth, list, entry) {
 		/* pick the largest site, then its largest client */
-		unsigned n = of_site[site_of(unauth)];
-		n = n * UNAUTH_MAX + of_client[client_of(unauth)];
+		const unsigned n = (unsigned)of_site[unauth->site] << 16 |
+		    of_client[unauth->client];
 		if (n > max) {
 			max = n;
 			found = unauth;
@@ -70,10 +66,14 @@ void
 unauth_table_enter(struct unauth_table *unauth_table,
     struct unauth_conn *unauth, enum unauth_class class_)
 {
-	require(unauth_table->n[class_] < UNAUTH_MAX);
+	require(unauth_table->n[class_] < unauth_table->max);
 	unauth->class_ = class_;
 	TAILQ_INSERT_TAIL(&unauth_table->list[class_], unauth, entry);
 	unauth_table->n[class_]++;
+	unauth->site = (uint16_t)site_of(unauth);
+	unauth->client = (uint16_t)client_of(unauth);
+	unauth_table->of_site[class_][unauth->site]++;
+	unauth_table->of_client[class_][unauth->client]++;
 }
 
 bool
@@ -105,4 +105,6 @@ unauth_table_leave(struct unauth_table *unauth_table,
 {
 	TAILQ_REMOVE(&unauth_table->list[unauth->class_], unauth, entry);
 	unauth_table->n[unauth->class_]--;
+	unauth_table->of_site[unauth->class_][unauth->site]--;
+	unauth_table->of_client[unauth->class_][unauth->client]--;
 }

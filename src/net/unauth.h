@@ -1,10 +1,11 @@
 /*
  * Bounds the accepted connections that are not yet authenticated, and those
- * that are being closed. Each class has UNAUTH_MAX slots. When they are full, a
- * new connection evicts the oldest one of the network that holds the most. So
- * unauthenticated clients cannot lock others out, and use a bounded amount of
- * memory. Their TLS handshakes are rate-limited too, because a ClientHello is
- * cheap to repeat and costly to answer. A table belongs to one event loop.
+ * that are being closed. Each class has the same number of slots. When they are
+ * full, a new connection evicts the oldest one of the network that holds the
+ * most. So unauthenticated clients cannot lock others out, and use a bounded
+ * amount of memory. Their TLS handshakes are rate-limited too, because a
+ * ClientHello is cheap to repeat and costly to answer. A table belongs to one
+ * event loop.
  */
 #ifndef NET_UNAUTH_H
 #define NET_UNAUTH_H
@@ -14,7 +15,7 @@
 #include <sys/queue.h>
 
 enum {
-	UNAUTH_MAX = 100,      /* of a class; net/sockets.c counts them */
+	UNAUTH_MAX = 100,      /* default of `max`; net/sockets.c counts them */
 	UNAUTH_BUCKETS = 1024, /* networks that collide count together */
 	UNAUTH_HANDSHAKES =
 	    100, /* per second; see unauth_table_may_handshake */
@@ -40,6 +41,8 @@ struct unauth_conn {
 	enum unauth_class class_;
 	struct client_key key; /* its network */
 	void *owner;
+	uint16_t site; /* buckets of the key, while it is in a table */
+	uint16_t client;
 };
 
 /* The handshakes that a class has begun in one second. */
@@ -50,8 +53,12 @@ struct unauth_handshakes {
 };
 
 struct unauth_table {
+	unsigned
+	    max; /* slots of a class; the owner may set it while they are empty */
 	struct unauth_list list[UNAUTH_CLASSES]; /* oldest first */
 	unsigned n[UNAUTH_CLASSES];
+	uint16_t of_site[UNAUTH_CLASSES][UNAUTH_BUCKETS];
+	uint16_t of_client[UNAUTH_CLASSES][UNAUTH_BUCKETS];
 	struct unauth_handshakes handshakes[2]; /* unknown, expected */
 };
 

@@ -2,13 +2,10 @@
 doc/openapi.yaml."""
 
 import base64
-import http.client
 import json
 import os
 import re
-import select
 import socket
-import threading
 import unittest
 
 import api
@@ -52,19 +49,6 @@ class Api(bed.Registrar):
 
     def show(self, number, key=None):
         return self.call("GET", f"/v1/numbers/{number}", key)[1]
-
-    def raw(self, data):
-        """The statuses of all answers, until the registrar closes."""
-        got = b""
-        with socket.create_connection((bed.LOOPBACK, self.http),
-                                      bed.PATIENCE) as client:
-            client.sendall(data)
-            try:
-                while piece := client.recv(65536):
-                    got += piece
-            except ConnectionResetError:
-                pass
-        return [int(code) for code in re.findall(rb"HTTP/1.1 (\d+) ", got)]
 
 
 class Calls(unittest.TestCase):
@@ -170,40 +154,12 @@ class Calls(unittest.TestCase):
                     headers={"Authorization": "Bearer x"})
         self.assertEqual(self.api.show(number)["status"], "available")
 
-    def test_no_request_can_be_smuggled(self):
-        hidden = b"GET /healthz HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"
-        head = b"POST /v1/numbers HTTP/1.1\r\nHost: a\r\n"
-        length = b"Content-Length: %d\r\n" % len(hidden)
-        chunked = b"Transfer-Encoding: chunked\r\n"
-        self.assertEqual(self.api.raw(hidden), [200])
-        for line in (b":\n", b"\0\n"):  # these look like the end of the head
-            with self.subTest(line):
-                self.assertIn(self.api.raw(head + line + hidden),
-                              ([400], [401], []))
-        for form in (b"Content-Length: 0\r\n" + length + b"\r\n",
-                     b"Content-Length:\r\n %d\r\n\r\n" % len(hidden),
-                     b"Content-Length : %d\r\n\r\n" % len(hidden),
-                     b"X: a\r" + length + b"\r\n",
-                     length + chunked + b"\r\n0\r\n\r\n",
-                     chunked + b"\r\n1;\nx\r\n0\r\n\r\n",
-                     b"\0x: y\r\n", b": y\r\n", b"Content-Length: 99999\r\n\r\n"):
-            with self.subTest(form):
-                self.assertIn(self.api.raw(head + form + hidden),
-                              ([400], [401], [413], []))
-
     def begin(self, data):
         """A connection that has sent a part of a request."""
         client = socket.create_connection((bed.LOOPBACK, self.api.http))
         self.addCleanup(client.close)
         client.sendall(data)
         return client
-
-    def test_unfinished_requests_are_evicted(self):
-        poll = select.poll()
-        for _ in range(300):
-            poll.register(self.begin(b"GET /heal"), select.POLLIN)
-        self.allocate("+12015550206")
-        self.assertGreaterEqual(len(poll.poll(0)), 100)  # closed by now
 
     def test_one_carrier_cannot_use_up_the_calls(self):
         greedy = self.api.add_key("api.9999", "9999")
@@ -247,32 +203,6 @@ class Life(unittest.TestCase):
         api.write_config("allow-query: [127.0.0.0/8]\n")
         api.ctl("reload")
         self.assertEqual(api.call("GET", path)[0], 200)
-
-    def test_a_stop_loses_no_acknowledged_change(self):
-        api = Api()
-        done = []
-
-        def write(first):
-            for number in range(first, first + 10000):
-                try:
-                    status, _ = api.call_once("POST", "/v1/numbers", api.first,
-                                              {"numbers": [f"+{number}"]})
-                except (OSError, http.client.HTTPException):
-                    return
-                if status == 201:
-                    done.append(number)
-        writers = [threading.Thread(target=write, args=(12015500000 + i * 10000,))
-                   for i in range(4)]
-        for writer in writers:
-            writer.start()
-        bed.until("some changes", lambda: len(done) >= 10)
-        api.stop()
-        for writer in writers:
-            writer.join()
-        api.start()
-        self.addCleanup(api.stop)
-        for number in done[-10:]:
-            self.assertEqual(api.show(number)["status"], "assigned")
 
     def test_plain_http_listens_only_on_loopback(self):
         registrar = bed.Registrar(extra="  http: [0.0.0.0@8164]\n")

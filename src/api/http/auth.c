@@ -174,9 +174,6 @@ http_authorize(struct http_call *call)
 		identify_operator(call);
 		return true;
 	}
-	call->is_private = net_address_is_loopback(&call->client);
-	call->is_local = call->is_private &&
-	    http_header(call, "X-Forwarded-For") == NULL;
 	if (right == HTTP_ANYBODY)
 		return true;
 	if (!authenticate(call))

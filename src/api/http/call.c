@@ -367,6 +367,14 @@ add_header(struct http_call *call, const char *name, const char *value)
 }
 
 void
+http_reply_constant(struct http_call *call, const char *type, struct blob body)
+{
+	http_respond(call, 200, type,
+	    MHD_create_response_from_buffer(body.len,
+		(void *)(uintptr_t)body.data, MHD_RESPMEM_PERSISTENT));
+}
+
+void
 http_reply_header(struct http_call *call, const char *name, const char *value)
 {
 	struct MHD_Response *response = call->exchange->response;
@@ -392,17 +400,14 @@ http_respond(struct http_call *call, unsigned status, const char *type,
 	if (type != NULL)
 		add_header(call, "Content-Type", type);
 	add_header(call, "Cache-Control", "no-store");
+	add_header(call, "X-Content-Type-Options", "nosniff");
 	snprintf(slot, sizeof slot, "%" PRIu64, call->slot);
 	if (call->slot > 0)
 		add_header(call, "E164-Slot", slot);
 	/* a browser, which sends this field, would open its password dialog */
 	if (status == 401 && http_header(call, "Sec-Fetch-Mode") == NULL)
 		add_header(call, "WWW-Authenticate", "Basic realm=\"e164d\"");
-	/* Before 1.0, the library takes a colon or NUL before a bare LF for the
-	 * end of the head, and leaves no trace of it. What follows must not be
-	 * run as another request. */
-	if (exchange->server->is_stopping ||
-	    (MHD_get_version()[0] == '0' && exchange->server->listener < 0))
+	if (exchange->server->is_stopping || !exchange->may_keep_alive)
 		add_header(call, "Connection", "close");
 }
 

@@ -97,8 +97,10 @@ struct http_call {
 	/* The operator has ROLE_AUTHORITY; callers without a key ROLE_NONE. */
 	struct actor actor;
 	bool only_reads;
-	struct tn subscriber; /* the number of CALLER_SUBSCRIBER */
-	struct net_address client;
+	struct tn subscriber;      /* the number of CALLER_SUBSCRIBER */
+	struct net_address client; /* behind a trusted proxy: its client */
+	const char
+	    *proxy_user; /* whom a trusted proxy has signed in, or NULL */
 	bool is_local;   /* the socket, or loopback without a proxy */
 	bool is_private; /* nobody can read it on the way */
 	const char *args[HTTP_PATH_ARGS_MAX]; /* what the {names} stand for */
@@ -183,6 +185,10 @@ void http_reply(struct http_call *call, unsigned status, json_t *body);
 
 /* Set the answer to a copy of some bytes. @param type their media type. */
 void http_reply_bytes(struct http_call *call, unsigned status, const char *type,
+    struct blob body);
+
+/* Answer 200 with bytes that live as long as the program. */
+void http_reply_constant(struct http_call *call, const char *type,
     struct blob body);
 
 /* Add a header field to the answer, or replace it. The answer must be set. */

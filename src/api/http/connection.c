@@ -7,6 +7,7 @@
  */
 #include "api/http/internal.h"
 
+#include "base/sys/clock.h"
 #include "base/xalloc.h"
 #include "replica/intake/ocn_quota.h"
 
@@ -67,9 +68,14 @@ http_connection_notify(void *arg, struct MHD_Connection *mhd, void **state,
 	if (code == MHD_CONNECTION_NOTIFY_STARTED) {
 		server->n_connections++;
 		server->n_queued--;
-		*state = connection_create(mhd);
+		struct http_connection *connection = connection_create(mhd);
+		*state = connection;
 		if (server->listener < 0)
-			enter(server, *state, UNAUTH_SPEAKING);
+			enter(server, connection,
+			    clients_is_known(server->known,
+				&connection->unauth.key) ?
+				UNAUTH_EXPECTED :
+				UNAUTH_SPEAKING);
 	} else if (*state != NULL) {
 		leave(server, *state);
 		free(*state);
@@ -81,20 +87,51 @@ bool
 http_connection_hold(struct http_exchange *exchange)
 {
 	struct http_server *server = exchange->server;
+	struct http_connection *connection = exchange->connection;
 
 	pthread_mutex_lock(&server->mutex);
 	/* an evicted client would not learn the result of its change */
-	exchange->has_quota = !exchange->connection->is_evicted &&
+	exchange->has_quota = !connection->is_evicted &&
 	    ocn_quotas_acquire(server->quotas, http_payer(&exchange->call), 1);
 	pthread_mutex_unlock(&server->mutex);
-	if (exchange->has_quota)
-		leave(server, exchange->connection);
-	return exchange->has_quota;
+	if (!exchange->has_quota)
+		return false;
+	leave(server, connection);
+	if (!connection->is_known)
+		clients_remember(server->known, &connection->unauth.key,
+		    clock_mono_ms() + CLIENTS_KNOWN_MS);
+	connection->is_known = true;
+	return true;
+}
+
+/* Eviction does not close a suspended connection, so these need a limit of
+ * their own. A host gets no more of them than it leaves for others. */
+bool
+http_connection_may_wait(struct http_exchange *exchange)
+{
+	struct http_server *server = exchange->server;
+
+	if (exchange->has_quota || exchange->strangers != NULL ||
+	    server->listener >= 0)
+		return true;
+	uint16_t *own =
+	    &server->strangers_of[network_host_hash(&exchange->call.client, 0) %
+		UNAUTH_BUCKETS];
+	if (server->n_strangers + *own >= server->evictable.max)
+		return false;
+	server->n_strangers++;
+	(*own)++;
+	exchange->strangers = own;
+	return true;
 }
 
 void
 http_connection_release(struct http_exchange *exchange)
 {
+	if (exchange->strangers != NULL) {
+		exchange->server->n_strangers--;
+		(*exchange->strangers)--;
+	}
 	/* clients without a key cannot evict connections of this class */
 	if (exchange->has_quota)
 		enter(exchange->server, exchange->connection, UNAUTH_EXPECTED);

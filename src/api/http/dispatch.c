@@ -19,51 +19,7 @@ enum {
 	CATCH_UP_MS = 5000,            /* for E164-Min-Slot */
 };
 
-/* --- framing (RFC 9112 6.3, 11.2) */
-
-struct framing {
-	unsigned n_lengths;
-	bool is_ambiguous;
-	const char *end; /* of the last field, in the library's buffer */
-};
-
-/* libmicrohttpd 0.9.75 takes the first of several lengths, appends a folded
- * line to the field's name, and allows a bare CR. A proxy in front may read
- * these differently, and would then let a hidden request through. */
-static enum MHD_Result
-check_field(void *arg, enum MHD_ValueKind kind, const char *name,
-    const char *value)
-{
-	static const char length[] = "Content-Length";
-	static const char encoding[] = "Transfer-Encoding";
-	struct framing *framing = arg;
-
-	(void)kind;
-	if (strcasecmp(name, length) == 0)
-		framing->n_lengths++;
-	else if (strncasecmp(name, length, sizeof length - 1) == 0 ||
-	    strncasecmp(name, encoding, sizeof encoding - 1) == 0)
-		framing->is_ambiguous = true;
-	if (strpbrk(name, " \t\r") != NULL || strchr(value, '\r') != NULL)
-		framing->is_ambiguous = true;
-	framing->end = value + strlen(value);
-	return MHD_YES;
-}
-
-/* Before 1.0, the library ends the head at a line that begins with NUL or a
- * colon. Such a line shows as a gap behind the last field, because the head is
- * parsed in place, beginning at the method. */
-static bool
-ends_early(struct http_call *call, const char *method, const char *end)
-{
-	const union MHD_ConnectionInfo
-	    *info = MHD_get_connection_info(call->exchange->mhd,
-		MHD_CONNECTION_INFO_REQUEST_HEADER_SIZE);
-
-	return MHD_get_version()[0] == '0' && info != NULL &&
-	    (uintptr_t)method + info->header_size - (uintptr_t)end >
-	    strlen("\r\n\r\n");
-}
+/* --- the head */
 
 static uint64_t
 body_len(const struct http_call *call)
@@ -72,23 +28,6 @@ body_len(const struct http_call *call)
 
 	return length == NULL ? 0 : strtoull(length, NULL, 10);
 }
-
-static bool
-check_framing(struct http_call *call, const char *method, const char *version)
-{
-	struct framing framing = { .end = version + strlen(version) };
-
-	(void)MHD_get_connection_values(call->exchange->mhd, MHD_HEADER_KIND,
-	    check_field, &framing);
-	if (framing.is_ambiguous || framing.n_lengths > 1 ||
-	    ends_early(call, method, framing.end))
-		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "expected well-formed header fields, at most one "
-		    "Content-Length, and no Transfer-Encoding");
-	return true;
-}
-
-/* --- the head */
 
 /* Compare a path with that of a route, and set call->args if it matches. */
 static bool
@@ -172,7 +111,8 @@ check_options(struct http_call *call)
 {
 	const struct http_route *route = call->exchange->route;
 
-	if (route->right == HTTP_ANYBODY && route->body == NULL)
+	if (route->parameters == NULL ||
+	    (route->right == HTTP_ANYBODY && route->body == NULL))
 		return true; /* probes and browsers add parameters */
 	/* ignoring it would break what it promises to the caller */
 	if (http_header(call, "If-Match") != NULL &&
@@ -345,9 +285,10 @@ http_dispatch(void *arg, struct MHD_Connection *mhd, const char *path,
 
 	if (exchange == NULL) {
 		*state = exchange = http_exchange_create(arg, mhd);
-		if (!check_framing(&exchange->call, method, version))
+		if (!http_check_framing(&exchange->call, method, version))
 			return answer(exchange);
-		if (find_route(&exchange->call, method, path))
+		if (find_route(&exchange->call, method, path) &&
+		    http_identify_client(&exchange->call))
 			http_continue(&exchange->call, HTTP_INLINE, admit);
 	}
 	struct http_call *call = &exchange->call;

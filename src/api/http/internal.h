@@ -24,12 +24,15 @@ enum {
 
 struct http_server {
 	struct http_env env;
-	struct relay *relay; /* NULL for the Unix socket */
-	int listener;        /* of the Unix socket, else -1 */
+	struct relay *relays[2]; /* HTTP and HTTPS; NULL: not configured */
+	struct clients *known;   /* addresses that have shown credentials */
+	int listener;            /* of the Unix socket, else -1 */
 	struct fd_exhaustion exhaustion;
 	struct MHD_Daemon *daemon;
 	struct publish_reader *reader; /* the HTTP thread's */
 	struct unauth_table evictable; /* see connection.c */
+	unsigned n_strangers;          /* see http_connection_may_wait */
+	uint16_t strangers_of[UNAUTH_BUCKETS];
 	struct work_queue *queue;      /* for HTTP_QUEUED */
 	struct work_queue *wait_queue; /* for wait_job */
 	struct work_item wait_job;
@@ -41,6 +44,8 @@ struct http_server {
 	/* Under the mutex: */
 	pthread_mutex_t mutex;
 	struct network_acl allow_query;
+	struct network_acl proxy_trusted;
+	char proxy_user_header[sizeof((struct conf *)NULL)->proxy_user_header];
 	struct ocn_quotas *quotas;
 	struct log_limit logged;
 	LIST_HEAD(, http_exchange) waiting; /* for a slot */
@@ -52,6 +57,8 @@ struct http_connection {
 	int fd;
 	bool is_evictable; /* it is in the server's table */
 	bool is_evicted;
+	bool is_known;      /* it has shown credentials */
+	bool is_head_clean; /* see http_inspect_head */
 	struct unauth_conn unauth;
 };
 
@@ -76,6 +83,8 @@ struct http_exchange {
 	_Atomic bool is_gone;          /* the library has dropped its own */
 	bool is_admitted;              /* the head has been checked */
 	bool has_run;                  /* the route has begun */
+	bool may_keep_alive; /* it is certain where the request ends */
+	uint16_t *strangers; /* the count that includes it, or NULL */
 	bool has_quota;
 	bool is_counted; /* its result is in the counters of UPDATE */
 	json_t *parameters;
@@ -118,8 +127,29 @@ void http_connection_notify(void *arg, struct MHD_Connection *mhd, void **state,
  * connection from eviction. @return false: the quota is used up. */
 bool http_connection_hold(struct http_exchange *exchange);
 
-/* Let the connection of a call that has ended be evicted again. */
+/* Count a call that is about to be suspended.
+ * @return false: too many without credentials are. */
+bool http_connection_may_wait(struct http_exchange *exchange);
+
+/* Undo the two functions above, when the call has ended. */
 void http_connection_release(struct http_exchange *exchange);
+
+/* --- framing.c, on the HTTP thread */
+
+/* The library's callback for a request line. @return NULL. */
+void *http_inspect_head(void *arg, const char *uri, struct MHD_Connection *mhd);
+
+/* Check that every parser would agree where the request ends.
+ * @param method, version as the library passes them.
+ * @return false: the call is refused. */
+bool http_check_framing(struct http_call *call, const char *method,
+    const char *version);
+
+/* --- client.c, on the HTTP thread */
+
+/* Set client, proxy_user, is_local and is_private of a call from the network.
+ * @return false: the call is refused. */
+bool http_identify_client(struct http_call *call);
 
 /* --- dispatch.c, on the HTTP thread */
 

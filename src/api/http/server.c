@@ -12,6 +12,7 @@
 #include "base/xalloc.h"
 #include "replica/intake/ocn_quota.h"
 #include "net/relay.h"
+#include "net/sockets.h"
 
 #include <errno.h>
 #include <netinet/in.h>
@@ -26,7 +27,10 @@ enum {
 	CONNECTIONS_MAX = 1 << 30,
 	QUEUED_MAX = 32,      /* connections that the library has not seen */
 	QUEUE_WAIT_MS = 2000, /* for a place among them */
-	HEAD_MAX = 16 * 1024, /* bytes of a connection's buffers */
+	/* Bytes of a connection's buffers. Above 32 KiB the library maps fresh
+	 * pages for them, which framing.c relies on. */
+	BUFFER = 36 * 1024,
+	EVICTABLE_MAX = 2000, /* connections of a class; see connection.c */
 	IDLE_S = 10,          /* without a byte in either direction */
 	SOCKET_IDLE_S =
 	    600, /* the same for the operator, who may use a pager */
@@ -41,8 +45,9 @@ give(void *arg, int fd, const struct net_client *client)
 {
 	struct http_server *server = arg;
 
-	for (unsigned ms = 0; server->n_queued >= QUEUED_MAX; ms++) {
-		if (ms == QUEUE_WAIT_MS) {
+	for (unsigned ms = 0;
+	     server->n_queued >= QUEUED_MAX || server->is_stopping; ms++) {
+		if (ms == QUEUE_WAIT_MS || server->is_stopping) {
 			close(fd);
 			return;
 		}
@@ -74,7 +79,7 @@ start_daemon(struct http_server *server)
 	    MHD_ALLOW_SUSPEND_RESUME | MHD_USE_NO_LISTEN_SOCKET;
 	struct MHD_OptionItem options[] = {
 		{ MHD_OPTION_CONNECTION_LIMIT, CONNECTIONS_MAX, NULL },
-		{ MHD_OPTION_CONNECTION_MEMORY_LIMIT, HEAD_MAX, NULL },
+		{ MHD_OPTION_CONNECTION_MEMORY_LIMIT, BUFFER, NULL },
 		{ MHD_OPTION_CONNECTION_TIMEOUT,
 		    server->listener < 0 ? IDLE_S : SOCKET_IDLE_S, NULL },
 		{ MHD_OPTION_STRICT_FOR_CLIENT, 1, NULL },
@@ -84,6 +89,7 @@ start_daemon(struct http_server *server)
 	return MHD_start_daemon(flags, 0, NULL, NULL, http_dispatch, server,
 	    MHD_OPTION_NOTIFY_COMPLETED, http_dispatch_end, server,
 	    MHD_OPTION_NOTIFY_CONNECTION, http_connection_notify, server,
+	    MHD_OPTION_URI_LOG_CALLBACK, http_inspect_head, server,
 	    MHD_OPTION_UNESCAPE_CALLBACK, unescape, server, MHD_OPTION_ARRAY,
 	    options, MHD_OPTION_END);
 }
@@ -102,6 +108,9 @@ create(const struct http_env *env, int listener, struct reason *reason)
 	ensure(server->reader != NULL); /* at most 256 are query threads */
 	publish_sleep(server->reader);
 	unauth_table_init(&server->evictable);
+	server->known = clients_create(EVICTABLE_MAX, 0);
+	if (server->known == NULL)
+		check_fail("memory", "HTTP clients", __FILE__, __LINE__);
 	server->quotas = ocn_quotas_create(HTTP_CALLS_MAX, HTTP_CALLS_MAX);
 	server->queue = work_queue_create("api", WORK_NORMAL);
 	server->wait_queue = work_queue_create("api-wait", WORK_NORMAL);
@@ -118,21 +127,44 @@ create(const struct http_env *env, int listener, struct reason *reason)
 	return NULL;
 }
 
+/* Fit the connections into the descriptors that DNS leaves: those of the calls
+ * with credentials, two classes of evictable ones, and waiting strangers. */
+static unsigned
+count_evictable(const struct conf *conf)
+{
+	const unsigned n = descriptors_for_http(conf->tcp.tcp_clients) /
+	    FOR_TLS_CLIENT;
+
+	if (n < HTTP_CALLS_MAX + 3 * UNAUTH_MAX)
+		return UNAUTH_MAX;
+	const unsigned each = (n - HTTP_CALLS_MAX) / 3;
+	return each < EVICTABLE_MAX ? each : EVICTABLE_MAX;
+}
+
 enum status
 http_server_start(struct http_server **out, const struct http_env *env,
     struct reason *reason)
 {
 	const struct conf *conf = env->service->conf;
 	struct http_server *server = create(env, -1, reason);
-	const struct relay_config config = { .addresses = conf->http,
-		.n = conf->n_http,
-		.is_http = true,
-		.give = give,
-		.arg = server };
+	enum status status = OK;
 
 	if (server == NULL)
 		return ERR_FULL;
-	enum status status = relay_start(&server->relay, &config, reason);
+	server->evictable.max = count_evictable(conf);
+	struct relay_config config = { .addresses = conf->http,
+		.n = conf->n_http,
+		.is_http = true,
+		.clients = server->known,
+		.give = give,
+		.arg = server };
+	if (config.n > 0)
+		status = relay_start(&server->relays[0], &config, reason);
+	config.addresses = conf->https;
+	config.n = conf->n_https;
+	config.tls = &env->service->tls;
+	if (config.n > 0 && status == OK)
+		status = relay_start(&server->relays[1], &config, reason);
 	if (status == OK)
 		*out = server;
 	else
@@ -200,6 +232,9 @@ http_server_configure(struct http_server *server, const struct conf *conf)
 {
 	pthread_mutex_lock(&server->mutex);
 	server->allow_query = conf->allow_query;
+	server->proxy_trusted = conf->proxy_trusted;
+	memcpy(server->proxy_user_header, conf->proxy_user_header,
+	    sizeof server->proxy_user_header);
 	pthread_mutex_unlock(&server->mutex);
 }
 
@@ -209,7 +244,10 @@ http_server_stop(struct http_server *server)
 	if (server == NULL)
 		return;
 	server->is_stopping = true;
-	relay_stop(server->relay);
+	for (size_t i = 0; i < 2; i++) {
+		if (server->relays[i] != NULL)
+			relay_end(server->relays[i]);
+	}
 	if (server->listener >= 0)
 		(void)shutdown(server->listener, SHUT_RDWR);
 	/* MHD_stop_daemon aborts if a connection is suspended. The engine
@@ -221,6 +259,9 @@ http_server_stop(struct http_server *server)
 		(void)poll(NULL, 0, 1);
 	if (server->daemon != NULL)
 		MHD_stop_daemon(server->daemon);
+	for (size_t i = 0; i < 2; i++)
+		relay_stop(server->relays[i]); /* delivers the last answers */
+	clients_destroy(server->known);
 	work_queue_destroy(server->queue);
 	work_queue_destroy(server->wait_queue);
 	if (server->listener >= 0) {

@@ -30,7 +30,7 @@ struct http_env {
 };
 
 /*
- * Listen at listen.http.
+ * Listen at listen.http and listen.https.
  * @param out set if OK is returned; give it to http_server_stop.
  * @return OK; ERR_FULL, or an error of relay_start, with reason.
  */

@@ -57,8 +57,8 @@ unauth_table_victim__many_networks_of_one_site__its_oldest(void **state)
 	enter(&one[0], 1, UNAUTH_SPEAKING);
 	enter(&one[1], 1, UNAUTH_SPEAKING);
 	for (unsigned i = 2; i < UNAUTH_MAX; i++) {
-		enter(&one[i], 3, UNAUTH_SPEAKING);
-		one[i].key.bytes[6] = (uint8_t)i;
+		one[i].key = (struct client_key){ { 3, [6] = (uint8_t)i } };
+		unauth_table_enter(&unauth_table, &one[i], UNAUTH_SPEAKING);
 	}
 	assert_ptr_equal(unauth_table_victim(&unauth_table, UNAUTH_SPEAKING),
 	    &one[2]);

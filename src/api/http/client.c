@@ -1,0 +1,106 @@
+/*
+ * Finds out who the client of a call is, which may be behind a reverse proxy.
+ * The connection itself is always private: it has TLS, or is on loopback.
+ */
+#include "api/http/internal.h"
+
+#include <string.h>
+#include <strings.h>
+
+struct forwarding {
+	const struct network_acl *trusted; /* NULL: the peer is not */
+	struct net_address client;
+	bool has_client;
+	bool is_malformed;
+	bool is_present; /* the request has passed some proxy */
+	bool is_clear;   /* it came there without TLS */
+};
+
+/*
+ * Each proxy appends its own client to X-Forwarded-For. So the client is the
+ * last entry that is not a trusted proxy, and whatever precedes that may be
+ * forged.
+ */
+static void
+read_clients(struct forwarding *forwarding, const char *list)
+{
+	struct net_address entry;
+
+	for (list += strspn(list, ", \t"); *list != '\0';
+	     list += strspn(list, ", \t")) {
+		const size_t len = strcspn(list, ", \t");
+		if (!net_address_parse_host(&entry, list, len)) {
+			forwarding->is_malformed = true;
+		} else if (!network_acl_has(forwarding->trusted,
+			       net_address_host(&entry))) {
+			forwarding->client = entry;
+			forwarding->is_malformed = false;
+		} else if (!forwarding->has_client) {
+			forwarding->client = entry;
+		}
+		forwarding->has_client = true;
+		list += len;
+	}
+}
+
+static enum MHD_Result
+read_field(void *arg, enum MHD_ValueKind kind, const char *name,
+    const char *value)
+{
+	static const char prefix[] = "X-Forwarded-";
+	struct forwarding *forwarding = arg;
+
+	(void)kind;
+	if (strncasecmp(name, prefix, sizeof prefix - 1) == 0 ||
+	    strcasecmp(name, "Forwarded") == 0 ||
+	    strcasecmp(name, "Via") == 0 || strcasecmp(name, "X-Real-IP") == 0)
+		forwarding->is_present = true;
+	if (forwarding->trusted == NULL)
+		return MHD_YES;
+	if (strcasecmp(name, "X-Forwarded-For") == 0)
+		read_clients(forwarding, value);
+	else if (strcasecmp(name, "X-Forwarded-Proto") == 0 &&
+	    strcasecmp(value, "https") != 0)
+		forwarding->is_clear = true;
+	return MHD_YES;
+}
+
+bool
+http_identify_client(struct http_call *call)
+{
+	struct http_exchange *exchange = call->exchange;
+	struct http_server *server = exchange->server;
+	struct forwarding forwarding = { .client = call->client };
+
+	if (server->listener >= 0)
+		return true;
+	pthread_mutex_lock(&server->mutex);
+	if (network_acl_has(&server->proxy_trusted,
+		net_address_host(&call->client)))
+		forwarding.trusted = &server->proxy_trusted;
+	(void)MHD_get_connection_values(exchange->mhd, MHD_HEADER_KIND,
+	    read_field, &forwarding);
+	if (forwarding.trusted != NULL && server->proxy_user_header[0] != '\0')
+		call->proxy_user = http_header(call, server->proxy_user_header);
+	pthread_mutex_unlock(&server->mutex);
+	if (forwarding.is_malformed)
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "X-Forwarded-For: expected the client's IP address as the "
+		    "last entry");
+	if (call->proxy_user != NULL && call->proxy_user[0] == '\0')
+		call->proxy_user = NULL;
+	call->client = forwarding.client;
+	const bool is_loopback = net_address_is_loopback(&call->client);
+	call->is_local = is_loopback && !forwarding.is_present;
+	call->is_private = !forwarding.is_clear ||
+	    (is_loopback && forwarding.has_client);
+	/* only a body can have a PIN */
+	return call->is_private ||
+	    (exchange->route->body == NULL && call->proxy_user == NULL &&
+		http_header(call, "Authorization") == NULL &&
+		MHD_lookup_connection_value(exchange->mhd, MHD_COOKIE_KIND,
+		    "e164") == NULL) ||
+	    http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
+		"this call reached the proxy in clear text: send keys and PINs "
+		"by HTTPS");
+}

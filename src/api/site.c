@@ -1,0 +1,85 @@
+/*
+ * The routes for the files of site.h. A browser may cache a file, but asks each
+ * time whether it has changed, so an upgrade never mixes old and new scripts.
+ */
+#include "api/site.h"
+
+#include "api/routes.h"
+
+#include <string.h>
+
+/* The page talks to this server only. The server of map tiles is appended. */
+#define POLICY                                                                 \
+	"default-src 'none'; script-src 'self'; style-src 'self'; "            \
+	"connect-src 'self'; base-uri 'none'; form-action 'none'; "            \
+	"frame-ancestors 'none'; require-trusted-types-for 'script'; "         \
+	"trusted-types console; img-src 'self' data:"
+
+static void
+add_policy(struct http_call *call)
+{
+	const struct conf *conf = call->service->conf;
+	const char *tiles = conf->console_tiles;
+	char policy[sizeof POLICY + sizeof conf->console_tiles] = POLICY;
+
+	if (tiles[0] != '\0') {
+		const char *path = strchr(strstr(tiles, "//") + 2, '/');
+		snprintf(policy, sizeof policy, POLICY " %.*s",
+		    (int)(path - tiles), tiles);
+	}
+	http_reply_header(call, "Content-Security-Policy", policy);
+	http_reply_header(call, "Cross-Origin-Opener-Policy", "same-origin");
+	http_reply_header(call, "Cross-Origin-Resource-Policy", "same-origin");
+	http_reply_header(call, "Referrer-Policy", "no-referrer");
+}
+
+static void
+reply_file(struct http_call *call, const char *name)
+{
+	const char *encodings = http_header(call, "Accept-Encoding");
+	const char *tags = http_header(call, "If-None-Match");
+	const bool is_gzip = encodings != NULL &&
+	    strstr(encodings, "gzip") != NULL;
+	const struct site_file *file = site_files;
+
+	while (file->name != NULL && strcmp(file->name, name) != 0)
+		file++;
+	if (file->name == NULL) {
+		http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
+		    "there is no file or route /%.100s; /v1/openapi.json lists "
+		    "the routes",
+		    name);
+		return;
+	}
+	if (tags != NULL && strstr(tags, file->tag) != NULL) {
+		http_reply(call, 304, NULL);
+	} else {
+		http_reply_constant(call, file->type,
+		    is_gzip ? file->gzip : file->plain);
+		if (is_gzip)
+			http_reply_header(call, "Content-Encoding", "gzip");
+	}
+	http_reply_header(call, "ETag", file->tag);
+	http_reply_header(call, "Cache-Control", "no-cache");
+	http_reply_header(call, "Vary", "Accept-Encoding");
+	add_policy(call);
+}
+
+void
+http_get_file(struct http_call *call)
+{
+	reply_file(call, call->args[0] != NULL ? call->args[0] : "index.html");
+}
+
+void
+http_get_openapi(struct http_call *call)
+{
+	reply_file(call, "openapi.json");
+}
+
+void
+http_get_tiles(struct http_call *call)
+{
+	http_reply_bytes(call, 200, "text/plain; charset=utf-8",
+	    blob_of_text(call->service->conf->console_tiles));
+}
