@@ -224,6 +224,43 @@ paths:
       responses:
         "201": {description: The port, content: {application/json: {schema: {$ref: "#/components/schemas/Port"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/imports:
+    post:
+      operationId: import
+      tags: [plan]
+      summary: Import a CSV file
+      description: |
+        The whole file is checked before anything changes. A carrier imports its own numbers, one file of at most 64 MiB at a time; `take_over` is the authority's. `e164ctl help import` has the columns and rules.
+        Sent again with the same `Idempotency-Key`, an import goes on under its first `action_id`.
+      parameters:
+        - {name: take_over, in: query, description: Port numbers from whoever holds them, schema: {type: boolean}}
+        - {name: keep_going, in: query, description: Import the other rows if some are refused, schema: {type: boolean}}
+        - {name: force, in: query, description: "The authority's invalid values and lengths are only warnings, and `delete` releases blocks that route calls", schema: {type: boolean}}
+        - {name: delete, in: query, description: Release the numbers and blocks of the file, schema: {type: boolean}}
+        - {name: country, in: query, description: "The country code of numbers without `+` or `00`, such as `49`", schema: {type: string}}
+        - {$ref: "#/components/parameters/dryRun"}
+      requestBody: {required: true, content: {text/csv: {schema: {type: string}}}}
+      responses:
+        "200": {$ref: "#/components/responses/Progress"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/imports/records:
+    post:
+      operationId: importRecords
+      tags: [plan]
+      summary: Import raw DNS records
+      description: |
+        For the authority; `e164ctl import` sends a zone file this way. The records are added with `force`, and the counts are of names. The SOA keeps the registry's serial.
+        The body is a sequence of records, in network byte order: a line number for errors (8 bytes), TTL (4), type (2), length of the data (2), length of the owner (1), owner, data.
+        The owner is relative to the zone: its labels in lower case, the top one first, each after its length. Consecutive records with one owner are imported together or not at all.
+      parameters:
+        - {name: take_over, in: query, schema: {type: boolean}}
+        - {name: keep_going, in: query, schema: {type: boolean}}
+        - {name: force, in: query, schema: {type: boolean}}
+        - {$ref: "#/components/parameters/dryRun"}
+      requestBody: {required: true, content: {application/octet-stream: {schema: {type: string, contentMediaType: application/octet-stream}}}}
+      responses:
+        "200": {$ref: "#/components/responses/Progress"}
+        default: {$ref: "#/components/responses/Problem"}
 
 components:
   securitySchemes:
@@ -267,6 +304,14 @@ components:
               numbers: {type: array, items: {type: string}, description: The numbers and blocks that it was done to}
               pins: {type: object, additionalProperties: {type: string}, description: "For `pin: \"random\"`, by number. Absent in a dry run"}
               warnings: {$ref: "#/components/schemas/Warnings"}
+    Progress:
+      description: |
+        One JSON object a line. `{"type":"progress","action_id":…,"done":N,"total":N}`, the first before anything changes; `{"type":"error"|"warning"|"difference","line":N,"column":N,"number":…,"code":…,"detail":…}`;
+        and last `{"type":"result","ok":true,"added":N,"changed":N,"removed":N,"unchanged":N,"refused":N,"action_id":…}`. Without that line the work was interrupted: send it again.
+        The counts are of numbers and blocks, not rows; what is kept and reported counts as `refused`. `ok` is false after an `error`; the status is 200 all the same. A dry run has no `action_id`.
+        An import lists at most 10,000 lines of each type. Its dry run has a `difference` for each row that would be `added`, `changed`, `ported` or `removed`, which is the `code`.
+        Its result also has `ported` (of the `changed`), `warnings`, `slot` (for `E164-Min-Slot`), and `stopped` if an error has ended it.
+      content: {application/x-ndjson: {schema: {type: string}}}
   schemas:
     Ocn: {type: string, pattern: "^[0-9A-Z]{4}$", description: The id of a carrier}
     Size: {type: integer, enum: [1, 10, 100, 1000, 10000], default: 1, description: "1 for numbers, otherwise blocks of so many"}

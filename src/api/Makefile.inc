@@ -8,10 +8,22 @@ src_libcsv_a_SOURCES = \
 	src/api/csv/csv_write.c \
 	src/api/csv/fields.c \
 	src/api/csv/fields.h \
+	src/api/csv/file_names.c \
+	src/api/csv/file_names.h \
+	src/api/csv/raw.c \
+	src/api/csv/raw.h \
 	src/api/csv/row.c \
 	src/api/csv/row.h \
 	src/api/csv/source.c \
 	src/api/csv/source.h
+
+noinst_LIBRARIES += src/libimport.a
+src_libimport_a_SOURCES = \
+	src/api/import/import.h \
+	src/api/import/plan.c \
+	src/api/import/report.c \
+	src/api/import/rows.c \
+	src/api/import/send.c
 
 noinst_LIBRARIES += src/libapi.a
 src_libapi_a_SOURCES = \
@@ -38,6 +50,7 @@ src_libapi_a_SOURCES = \
 	src/api/health_calls.h \
 	src/api/health_sample.c \
 	src/api/health_sample.h \
+	src/api/imports.c \
 	src/api/internal.h \
 	src/api/json_message.c \
 	src/api/json_message.h \
@@ -45,7 +58,6 @@ src_libapi_a_SOURCES = \
 	src/api/key_calls.h \
 	src/api/long_reply.c \
 	src/api/long_reply.h \
-	src/api/lookup.c \
 	src/api/metrics.c \
 	src/api/metrics.def \
 	src/api/metrics.h \
@@ -57,7 +69,6 @@ src_libapi_a_SOURCES = \
 	src/api/number_search.h \
 	src/api/number_values.c \
 	src/api/numbers.h \
-	src/api/offer.c \
 	src/api/pin_list.c \
 	src/api/pin_list.h \
 	src/api/port_changes.c \

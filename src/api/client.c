@@ -144,32 +144,18 @@ client_send_call(struct client *client, const struct json_message *call)
 	sec_free(text);
 }
 
-static enum status
-send_tagged(struct client *client, enum frame_kind kind, uint32_t tag,
-    struct blob request, struct reason *reason)
+enum status
+client_send_request(struct client *client, uint32_t tag, struct blob request,
+    struct reason *reason)
 {
 	uint8_t head[FRAME_HEAD + 4];
 
-	frame_head(head, kind, 4 + request.len);
+	frame_head(head, FRAME_REQUEST, 4 + request.len);
 	put_u32(head + FRAME_HEAD, tag);
 	enum status status = client_write(client, head, sizeof head, MSG_MORE);
 	if (status == OK)
 		status = client_write(client, request.data, request.len, 0);
 	return status == OK ? OK : closed_error(reason);
-}
-
-enum status
-client_send_request(struct client *client, uint32_t tag, struct blob request,
-    struct reason *reason)
-{
-	return send_tagged(client, FRAME_REQUEST, tag, request, reason);
-}
-
-enum status
-client_send_offer(struct client *client, uint32_t tag, struct blob request,
-    struct reason *reason)
-{
-	return send_tagged(client, FRAME_OFFER, tag, request, reason);
 }
 
 /* Make space in the buffer for at least one more byte. */
@@ -352,13 +338,5 @@ client_stream(struct client *client, const struct json_message *call,
     const struct client_sink *sink, struct reason *reason)
 {
 	client_send_call(client, call);
-	return receive_stream(client, sink, reason);
-}
-
-enum status
-client_look_up(struct client *client, struct blob owners,
-    const struct client_sink *sink, struct reason *reason)
-{
-	send_frame(client, FRAME_LOOKUP, owners.data, owners.len);
 	return receive_stream(client, sink, reason);
 }

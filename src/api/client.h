@@ -53,13 +53,6 @@ MUST_CHECK enum status client_send_request(struct client *client, uint32_t tag,
     struct blob request, struct reason *reason);
 
 /*
- * Send a request that only adds records. If the state has all of them, the
- * server answers at once, with n_changed 0. @return as client_send_request.
- */
-MUST_CHECK enum status client_send_offer(struct client *client, uint32_t tag,
-    struct blob request, struct reason *reason);
-
-/*
  * Wait for the next frame. @param out its payload is valid until the next call.
  * @return OK; ERR_CLOSED, ERR_MALFORMED with reason.
  */
@@ -76,7 +69,7 @@ MUST_CHECK enum status client_reply(const struct frame *frame,
     struct json_message **out, struct reason *reason);
 
 /*
- * Wait for the result of a request or offer. Results come in any order:
+ * Wait for the result of a request. Results come in any order:
  * out->tag tells which request it is.
  * @return OK; the status of a REPLY that came instead; ERR_CLOSED,
  * ERR_MALFORMED. With reason.
@@ -107,13 +100,5 @@ struct client_sink {
 MUST_CHECK enum status client_stream(struct client *client,
     const struct json_message *call, const struct client_sink *sink,
     struct reason *reason);
-
-/*
- * Send a LOOKUP, and pass the findings to sink->data.
- * @param owners each after a byte with its length.
- * @return as client_stream.
- */
-MUST_CHECK enum status client_look_up(struct client *client, struct blob owners,
-    const struct client_sink *sink, struct reason *reason);
 
 #endif

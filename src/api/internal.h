@@ -69,8 +69,7 @@ struct session {
 	char
 	    person[REGISTRAR_NAME_MAX + 1]; /* as the client says; "": nobody */
 	unsigned n_in_flight;
-	bool is_closed;    /* the client is gone, or broke the protocol */
-	bool is_repeating; /* the last request changed nothing */
+	bool is_closed; /* the client is gone, or broke the protocol */
 	STAILQ_HEAD(, pending) returned; /* under the mutex of control */
 };
 
@@ -117,28 +116,5 @@ void message_set_error(struct json_message *message, enum status status,
 
 /* Carry out a call. */
 void session_call(struct session *session, const struct json_message *message);
-
-/* --- lookup.c */
-
-enum { LOOKUP_DATA_LEN = 64 * 1024 }; /* bytes after which a frame is sent */
-
-/*
- * Answer some names of a LOOKUP, for one DATA frame. The image is released
- * before the frame is sent, because the client may read slowly.
- * @param w LOOKUP_DATA_LEN + FINDING_MAX bytes.
- * @return OK; an error, which ends the answer.
- */
-enum status lookup_fill(struct service *service, struct reader *names,
-    struct writer *w);
-
-/* --- offer.c */
-
-/*
- * Tell whether the state holds all that an offer adds. No request of the
- * session may be in flight: its changes would be missed.
- * @param answer gets the slot of the state that was read.
- */
-bool offer_is_present(struct session *session, const struct request *request,
-    struct answer *answer);
 
 #endif

@@ -207,8 +207,6 @@ answer_returned(struct session *session, struct pending *pending)
 	struct answer answer;
 
 	answer_fill(&answer, pending);
-	session->is_repeating = answer.status == OK && answer.rcode == 0 &&
-	    answer.n_changed == 0;
 	send_answer(session, &answer);
 	pending_destroy(pending);
 }
@@ -249,18 +247,13 @@ session_decide(struct session *session, struct pending *pending,
 }
 
 static enum status
-on_request(struct session *session, enum frame_kind kind, struct blob payload)
+on_request(struct session *session, struct blob payload)
 {
 	struct reader r = reader_make(payload.data, payload.len);
 	struct pending *pending = pending_create();
 	struct arena *arena = &pending->submission.arena;
 	struct answer answer = { .status = OK };
 
-	/* An offer can be compared with the state only when no other request of
-	 * the client is in flight. Waiting for that pays as long as an import
-	 * repeats what the state has already. */
-	if (kind == FRAME_OFFER && session->is_repeating)
-		answer_all_in_flight(session);
 	pending->tag = read_u32(&r);
 	if (r.bad) {
 		pending_destroy(pending);
@@ -272,14 +265,11 @@ on_request(struct session *session, enum frame_kind kind, struct blob payload)
 	answer.tag = pending->tag;
 	answer.status = request_decode(arena, &pending->submission.request,
 	    bytes, &answer.reason);
-	bool is_present = answer.status == OK && kind == FRAME_OFFER &&
-	    session->n_in_flight == 0 &&
-	    offer_is_present(session, &pending->submission.request, &answer);
-	if (answer.status == OK && !is_present) {
+	if (answer.status == OK) {
 		submit(session, pending);
 		return OK;
 	}
-	if (answer.status != OK && answer.reason.text[0] == '\0')
+	if (answer.reason.text[0] == '\0')
 		reason_set(&answer.reason, "%s", status_text(answer.status));
 	send_answer(session, &answer);
 	pending_destroy(pending);
@@ -365,29 +355,6 @@ read_frame(const struct session *session, struct frame *out, uint8_t **bytes)
 	    &used);
 }
 
-/* Answer a LOOKUP with DATA and an END. */
-static void
-on_lookup(struct session *session, struct blob payload)
-{
-	struct reader names = reader_make(payload.data, payload.len);
-	uint8_t *data = xmalloc(LOOKUP_DATA_LEN + FINDING_MAX);
-	struct json_message *end = message_create();
-	enum status status = OK;
-
-	while (status == OK && !reader_done(&names) && !session->is_closed) {
-		struct writer w = writer_make(data,
-		    LOOKUP_DATA_LEN + FINDING_MAX);
-		status = lookup_fill(session->control->service, &names, &w);
-		if (status == OK)
-			session_send(session, FRAME_DATA, data, writer_len(&w));
-	}
-	if (status != OK)
-		message_set_error(end, status, status_text(status));
-	session_reply(session, FRAME_END, end);
-	message_destroy(end);
-	free(data);
-}
-
 static enum status
 on_frame(struct session *session, const struct frame *frame)
 {
@@ -398,13 +365,8 @@ on_frame(struct session *session, const struct frame *frame)
 		session_refuse_reader(session);
 		return OK;
 	}
-	if (frame->kind == FRAME_REQUEST || frame->kind == FRAME_OFFER)
-		return on_request(session, frame->kind, frame->payload);
-	if (frame->kind == FRAME_LOOKUP) {
-		answer_all_in_flight(session);
-		on_lookup(session, frame->payload);
-		return OK;
-	}
+	if (frame->kind == FRAME_REQUEST)
+		return on_request(session, frame->payload);
 	if (frame->kind != FRAME_CALL ||
 	    message_decode(&message, frame->payload, &reason) != OK)
 		return ERR_MALFORMED;

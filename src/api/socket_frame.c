@@ -26,7 +26,7 @@ frame_parse(struct frame *out, struct blob data, size_t max, size_t *used)
 		return OK;
 	size_t len = read_u32(&r);
 	uint8_t kind = read_u8(&r);
-	if (len == 0 || len > max || kind < FRAME_CALL || kind > FRAME_LOOKUP)
+	if (len == 0 || len > max || kind < FRAME_CALL || kind > FRAME_END)
 		return ERR_MALFORMED;
 	if (data.len < 4 + len)
 		return OK;
@@ -79,25 +79,4 @@ answer_read(struct answer *out, struct blob payload)
 	reason_read(&r, &out->reason);
 	warnings_read(&r, out->warnings, out->n_kept);
 	return reader_done(&r) ? OK : ERR_MALFORMED;
-}
-
-void
-finding_write(struct writer *w, const struct finding *finding)
-{
-	const struct blob holder = finding->vacancy.holder;
-
-	require(holder.len <= UINT8_MAX); /* it is part of a TXT string */
-	write_u8(w, finding->vacancy.is_vacant);
-	write_u8(w, (uint8_t)holder.len);
-	write_bytes(w, holder.data, holder.len);
-	node_write(w, finding->owner, &finding->node);
-}
-
-enum status
-finding_read(struct reader *r, struct finding *out)
-{
-	out->vacancy.is_vacant = read_u8(r) != 0;
-	out->vacancy.holder.len = read_u8(r);
-	out->vacancy.holder.data = reader_advance(r, out->vacancy.holder.len);
-	return node_read(r, &out->owner, &out->node) == OK ? OK : ERR_MALFORMED;
 }

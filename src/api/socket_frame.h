@@ -14,10 +14,6 @@
  *	DATA         server   nodes (node_served_write), or what the call says
  *	PROGRESS     server   8 names done, 8 names in all (0: not known)
  *	END          server   like REPLY; ends the DATA of a call
- *	OFFER        client   like REQUEST; if the state has all that it adds,
- *	                      it is answered without a slot
- *	LOOKUP       client   owners, each after 1 byte with its length; the
- *	                      DATA has a finding for each (finding_write)
  *
  * Any thread may call the functions.
  */
@@ -29,7 +25,6 @@
 #include "base/reason.h"
 #include "base/status.h"
 #include "model/node.h"
-#include "rules/import_check.h"
 #include "rules/rules.h"
 
 #include <stdbool.h>
@@ -43,8 +38,6 @@ enum frame_kind {
 	FRAME_DATA = 5,
 	FRAME_PROGRESS = 6,
 	FRAME_END = 7,
-	FRAME_OFFER = 8,
-	FRAME_LOOKUP = 9,
 };
 
 enum {
@@ -52,7 +45,6 @@ enum {
 	FRAME_MAX = 8 * 1024 * 1024, /* bytes of kind and payload */
 	FRAME_REQUEST_MAX = 1 + 4 + 2 * 1024 * 1024, /* sent by a client */
 	ANSWER_MAX = 16 * 1024, /* bytes of the payload of an OUTCOME */
-	FINDING_MAX = 1024 + NODE_LEN_MAX, /* bytes */
 };
 
 struct frame {
@@ -94,20 +86,5 @@ void answer_write(struct writer *w, const struct answer *answer);
 
 /* Read the payload of an OUTCOME. @return OK; ERR_MALFORMED. */
 MUST_CHECK enum status answer_read(struct answer *out, struct blob payload);
-
-/* What the registry has at one name of a LOOKUP. */
-struct finding {
-	struct blob owner;
-	struct node node; /* rrsets.len 0: no records */
-	struct vacancy vacancy;
-};
-
-/* Write a finding: 1 is_vacant, 1 length of the holder, the holder, then the
- * node (node_write). */
-void finding_write(struct writer *w, const struct finding *finding);
-
-/* Read the next finding. @param out points into the reader's bytes.
- * @return OK; ERR_MALFORMED. */
-MUST_CHECK enum status finding_read(struct reader *r, struct finding *out);
 
 #endif

@@ -2,20 +2,14 @@ EXTRA_DIST += src/e164ctl/README.md
 
 noinst_LIBRARIES += src/libzonefile.a
 src_libzonefile_a_SOURCES = \
-	src/e164ctl/zonefile/carriers.c \
-	src/e164ctl/zonefile/carriers.h \
 	src/e164ctl/zonefile/derived.c \
 	src/e164ctl/zonefile/derived.h \
 	src/e164ctl/zonefile/entry.c \
 	src/e164ctl/zonefile/entry.h \
-	src/e164ctl/zonefile/file_names.c \
-	src/e164ctl/zonefile/file_names.h \
-	src/e164ctl/zonefile/import_file.c \
-	src/e164ctl/zonefile/import_file.h \
-	src/e164ctl/zonefile/psv.c \
-	src/e164ctl/zonefile/psv.h \
 	src/e164ctl/zonefile/rdata_text.c \
 	src/e164ctl/zonefile/rdata_text.h \
+	src/e164ctl/zonefile/zone_convert.c \
+	src/e164ctl/zonefile/zone_convert.h \
 	src/e164ctl/zonefile/zone_read.c \
 	src/e164ctl/zonefile/zone_read.h \
 	src/e164ctl/zonefile/zone_write.c \
@@ -52,14 +46,6 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/holdings_fetch.c \
 	src/e164ctl/holdings_fetch.h \
 	src/e164ctl/import.c \
-	src/e164ctl/import_carriers.c \
-	src/e164ctl/import_carriers.h \
-	src/e164ctl/import_check.c \
-	src/e164ctl/import_remote.c \
-	src/e164ctl/import_remote.h \
-	src/e164ctl/import_send.c \
-	src/e164ctl/import_soa.c \
-	src/e164ctl/importer.h \
 	src/e164ctl/init.c \
 	src/e164ctl/key.c \
 	src/e164ctl/members.c \
@@ -86,8 +72,6 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/remote_show.c \
 	src/e164ctl/rest.c \
 	src/e164ctl/rest.h \
-	src/e164ctl/row_batch.c \
-	src/e164ctl/row_batch.h \
 	src/e164ctl/show.c \
 	src/e164ctl/show_at.c \
 	src/e164ctl/show_at.h \

@@ -5,7 +5,7 @@
 
 #include "base/xalloc.h"
 #include "dns/message.h"
-#include "e164ctl/zonefile/carriers.h"
+#include "rules/holder.h"
 
 #include <stdlib.h>
 
@@ -106,7 +106,7 @@ fetch(struct holdings *holdings, const struct selection *selection,
 		    "the registrar with --config");
 		return ERR_REFUSED;
 	}
-	struct owner owner = carrier_owner(ocn);
+	struct owner owner = ocn_owner(blob_of_text(ocn));
 	const size_t len = tn_digits(digits, selection->prefix);
 	enum status status = len > 0 ? owner_push(&owner, digits, len) : OK;
 	if (status == OK)

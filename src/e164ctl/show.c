@@ -9,7 +9,7 @@
 #include "e164ctl/tool.h"
 
 #include "base/check.h"
-#include "e164ctl/zonefile/carriers.h"
+#include "rules/holder.h"
 #include "model/subject.h"
 #include "model/scope.h"
 
@@ -178,7 +178,8 @@ look_up_carrier(struct client *client, struct lookup_request *request,
 	if (!request->view.is_number || request->view.ocn[0] == '\0')
 		return OK;
 	request->n_lookups = 0;
-	add_lookup(request, carrier_owner(request->view.ocn), PART_OCN);
+	add_lookup(request, ocn_owner(blob_of_text(request->view.ocn)),
+	    PART_OCN);
 	return look_up(client, request, on_node, reason);
 }
 

@@ -1,7 +1,7 @@
 /*
- * Fast paths that let an import avoid full validation. Both are conservative:
- * "yes" is certain, and "no" means that the rules have to decide. Any thread
- * may call them.
+ * A fast path that lets an import avoid a dry run. It is conservative: "yes" is
+ * certain, and "no" means that the rules have to decide. Any thread may call
+ * it.
  */
 #ifndef RULES_IMPORT_CHECK_H
 #define RULES_IMPORT_CHECK_H
@@ -12,20 +12,6 @@
 #include "rules/write_set.h"
 
 #include <stdbool.h>
-
-/*
- * Check whether a request only adds records that are already present. A
- * repeated import then needs no slot.
- * @param arena scratch; it is reset.
- * @param request well formed.
- * @param out also false for requests that need full validation: those with
- * prerequisites, deletes, an SOA or private names, and those at a number that
- * would get the ocn= of its block.
- * @return OK; ERR_IO, ERR_CORRUPT or ERR_BUSY if the view failed.
- */
-MUST_CHECK enum status request_is_already_present(bool *out,
-    struct arena *arena, const struct view *view,
-    const struct request *request);
 
 /*
  * A sufficient condition for the rules to accept a new number from the

@@ -16,7 +16,7 @@ FUZZ_ENTRIES = \
 	tests/fuzz/fuzz_notify \
 	tests/fuzz/fuzz_paxos \
 	tests/fuzz/fuzz_peer \
-	tests/fuzz/fuzz_psv \
+	tests/fuzz/fuzz_raw \
 	tests/fuzz/fuzz_query \
 	tests/fuzz/fuzz_request \
 	tests/fuzz/fuzz_conf \
@@ -77,8 +77,8 @@ tests_fuzz_fuzz_key_file_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_csv_SOURCES = tests/fuzz/fuzz_csv.c $(FUZZ_INTAKE)
 tests_fuzz_fuzz_csv_LDFLAGS = $(FUZZ_LINK)
 
-tests_fuzz_fuzz_psv_SOURCES = tests/fuzz/fuzz_psv.c $(FUZZ_INTAKE)
-tests_fuzz_fuzz_psv_LDFLAGS = $(FUZZ_LINK)
+tests_fuzz_fuzz_raw_SOURCES = tests/fuzz/fuzz_raw.c $(FUZZ_INTAKE)
+tests_fuzz_fuzz_raw_LDFLAGS = $(FUZZ_LINK)
 
 # ldns takes several 64 KiB for a record
 tests_fuzz_fuzz_zone_SOURCES = tests/fuzz/fuzz_zone.c $(FUZZ_INTAKE)

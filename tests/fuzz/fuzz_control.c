@@ -54,16 +54,6 @@ try_data(struct blob payload)
 	FUZZ_CHECK(status == ERR_MALFORMED || at == payload.len);
 }
 
-static void
-try_findings(struct blob payload)
-{
-	struct reader r = reader_make(payload.data, payload.len);
-	struct finding finding;
-
-	while (finding_read(&r, &finding) == OK)
-		FUZZ_CHECK(!r.bad && owner_is_valid(finding.owner));
-}
-
 /* Read the members that calls use. */
 static void
 look_into(const struct json_message *message)
@@ -171,7 +161,6 @@ try_frame(const struct frame *frame)
 		try_object(frame->payload);
 		break;
 	case FRAME_REQUEST:
-	case FRAME_OFFER:
 		try_request(frame->payload);
 		break;
 	case FRAME_OUTCOME:
@@ -179,10 +168,8 @@ try_frame(const struct frame *frame)
 		break;
 	case FRAME_DATA:
 		try_data(frame->payload);
-		try_findings(frame->payload);
 		break;
 	case FRAME_PROGRESS:
-	case FRAME_LOOKUP:
 		break;
 	}
 }

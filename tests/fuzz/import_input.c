@@ -1,32 +1,32 @@
 /*
- * Reads an import file and checks the result. The table of carriers (4 MB) and
- * the folder are made once for many inputs.
+ * Reads an import file and checks the result. The folder is made once for many
+ * inputs.
  */
 #include "fuzz/import_input.h"
 
 #include "fuzz/fuzz.h"
 
+#include "api/csv/csv.h"
+#include "api/csv/raw.h"
 #include "dns/rdata.h"
 #include "e164ctl/zonefile/rdata_text.h"
+#include "e164ctl/zonefile/zone_read.h"
 
 #include <fcntl.h>
 #include <stdio.h>
 #include <unistd.h>
 
 enum {
-	CARRIERS_USES = 1000, /* files that may add to one table of carriers */
-	FORMATTED_MAX = 4,    /* records of a row that are also written */
+	FORMATTED_MAX = 4, /* records of a row that are also written */
 };
 
 static const struct dname apex = { .len = 14, .bytes = "\4e164\7example" };
 static char dir[] = "/tmp/e164d-fuzz-XXXXXX";
 static char path[sizeof dir + 3];
-static struct carriers *carriers;
 
 static void
 leave(void)
 {
-	carriers_destroy(carriers);
 	(void)unlink(path);
 	(void)rmdir(dir);
 }
@@ -50,25 +50,6 @@ write_input(const uint8_t *data, size_t len)
 	    ftruncate(fd, (off_t)len) == 0);
 }
 
-static void
-have_carriers(void)
-{
-	static unsigned uses;
-	const struct blob carrier = { (const uint8_t *)"Columbia", 8 };
-
-	if (uses++ % CARRIERS_USES != 0)
-		return;
-	carriers_destroy(carriers);
-	carriers = carriers_create();
-	FUZZ_CHECK(carriers != NULL);
-	/* one that is registered, one OCN without a name, one that is none */
-	FUZZ_CHECK(carriers_add(carriers, "1510", carrier) == OK);
-	FUZZ_CHECK(carriers_add(carriers, "A000", (struct blob){ 0 }) == OK);
-	FUZZ_CHECK(carriers_add(carriers, "a-0", carrier) == OK);
-	FUZZ_CHECK(carriers_add(carriers, "1", carrier) == OK);
-	FUZZ_CHECK(carriers_add(carriers, "1511", carrier) == OK);
-}
-
 /* Whether the text of a record gives the same bytes again. */
 static bool
 reads_back(const struct request_rr *rr)
@@ -85,9 +66,9 @@ reads_back(const struct request_rr *rr)
 static void
 check_row(const struct row *row)
 {
-	FUZZ_CHECK(row->n > 0 && row->n <= ROW_RRS_MAX && row->line > 0);
+	FUZZ_CHECK(row->n > 0 && row->records[0].at.line > 0);
 	for (size_t i = 0; i < row->n; i++) {
-		const struct request_rr *rr = &row->rrs[i];
+		const struct request_rr *rr = &row->records[i].rr;
 		FUZZ_CHECK(owner_is_valid(rr->owner));
 		/* a removal of all records has no data */
 		FUZZ_CHECK(rr->rclass == CLASS_ANY ?
@@ -98,36 +79,74 @@ check_row(const struct row *row)
 	}
 }
 
+/* @return whether reading may continue. */
+static bool
+check_result(enum status status, const struct row *row,
+    const struct row_error *error)
+{
+	if (status == OK)
+		check_row(row);
+	else if (status != ERR_NOT_FOUND)
+		FUZZ_CHECK(error->reason.text[0] != '\0' &&
+		    error->path != NULL);
+	return status == OK || status == ERR_MALFORMED;
+}
+
+static void
+read_csv(struct source *source, struct row_error *error)
+{
+	static struct fields_record fields;
+	struct csv_header header;
+	struct arena arena;
+	struct row row;
+
+	if (csv_read_header(&header, &fields, source, error) != OK)
+		return;
+	arena_init(&arena);
+	while (check_result(csv_read_row(&row, &arena, &header,
+				(struct tn){ 0 }, &fields, source, error),
+	    &row, error))
+		arena_reset(&arena);
+	arena_fini(&arena);
+}
+
+static void
+read_zone(struct row_error *error)
+{
+	struct zone_reader *reader = NULL;
+	struct row_record record;
+	const struct row row = { .records = &record, .n = 1 };
+
+	if (zone_reader_open(&reader, path, &apex, &error->reason) != OK)
+		return;
+	while (check_result(zone_reader_next(reader, &record, error), &row,
+	    error))
+		continue;
+	zone_reader_close(reader);
+}
+
 void
 import_input_run(enum import_format format, const uint8_t *data, size_t len)
 {
-	struct import_file *file = NULL;
-	struct row_error error;
-	struct row row;
-	struct arena arena;
+	static struct raw_record raw;
+	struct row_error error = { .path = NULL };
+	struct source source;
 
 	write_input(data, len);
-	have_carriers();
-	arena_init(&arena);
-	const struct import_source source = { .path = path,
-		.format = format,
-		.apex = &apex,
-		.carriers = carriers };
-	enum status status = import_file_open(&file, &source, &error);
-	FUZZ_CHECK(status == OK || error.reason.text[0] != '\0');
-	while (status == OK || status == ERR_MALFORMED) {
-		if (file == NULL)
-			break;
-		arena_reset(&arena);
-		status = import_file_next(file, &row, &arena, &error);
-		if (status == OK)
-			check_row(&row);
-		else if (status != ERR_NOT_FOUND)
-			FUZZ_CHECK(error.reason.text[0] != '\0' &&
-			    error.path != NULL);
+	if (format == IMPORT_ZONE) {
+		read_zone(&error);
+		return;
 	}
-	if (file != NULL && status == ERR_NOT_FOUND)
-		FUZZ_CHECK(import_file_progress(file).bytes >= len);
-	import_file_close(file);
-	arena_fini(&arena);
+	if (source_open(&source, path, &error.reason) != OK)
+		return;
+	if (format == IMPORT_CSV)
+		read_csv(&source, &error);
+	while (format == IMPORT_RAW &&
+	    raw_read(&raw, &source, &error.reason) == OK)
+		request_check_invariants(&(struct request){
+		    .channel = CHANNEL_CONTROL,
+		    .actor.role = ROLE_AUTHORITY,
+		    .changes = &raw.record.rr,
+		    .n_changes = 1 });
+	source_close(&source);
 }

@@ -4,10 +4,10 @@
 #ifndef FUZZ_IMPORT_INPUT_H
 #define FUZZ_IMPORT_INPUT_H
 
-#include "e164ctl/zonefile/import_file.h"
-
 #include <stddef.h>
 #include <stdint.h>
+
+enum import_format { IMPORT_CSV, IMPORT_RAW, IMPORT_ZONE };
 
 /*
  * Read the bytes as a file of this format. Every accepted row has valid names

@@ -1,5 +1,6 @@
 """Made-up numbers and real blocks, and what DNS must say about them."""
 
+import csv
 import os
 import random
 import subprocess
@@ -10,12 +11,17 @@ import wire
 CSV_HEADER = "number,ocn,naptr_sip,lrn,cnam,otc,assignee,zip,location\n"
 
 
-def real_blocks():
-    """[(prefix, carrier name)] of Debian's python3-phonenumbers."""
+def real_blocks_csv():
+    """The blocks of Debian's python3-phonenumbers, as a file to import."""
     script = os.path.join(bed.Options.top, "contrib", "real-blocks")
-    text = subprocess.run([script], check=True, capture_output=True).stdout
-    return [tuple(line.split("|", 1))
-            for line in text.decode("utf-8").splitlines()]
+    return subprocess.run([script], check=True, capture_output=True,
+                          encoding="utf-8").stdout
+
+
+def real_blocks():
+    """[(prefix, carrier name)] of the same."""
+    return [(row["number"].rstrip("*"), row["carrier"])
+            for row in csv.DictReader(real_blocks_csv().splitlines())]
 
 
 def csv_row(number, ocn, sip="", lrn="", cnam="", otc="", assignee="",

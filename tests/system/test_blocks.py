@@ -36,10 +36,10 @@ class Blocks(unittest.TestCase):
         directory = cls.registrar.directory
         cls.registrar.init("--ns", "ns1=127.0.0.1")
         cls.registrar.start()
-        psv = os.path.join(directory, "blocks.psv")
-        with open(psv, "w", encoding="utf-8") as out:
-            out.writelines(f"{p}|{name}\n" for p, name in cls.blocks)
-        cls.registrar.ctl("import", psv, timeout=300)
+        path = os.path.join(directory, "blocks.csv")
+        with open(path, "w", encoding="utf-8") as out:
+            out.write(numbers.real_blocks_csv())
+        cls.registrar.ctl("import", path, timeout=300)
         cls.own = {}
         cls.fill()
         cls.zone_file = cls.registrar.export(

@@ -61,7 +61,7 @@ class Bash(unittest.TestCase):
 
     def test_value(self):
         self.assertEqual(self.complete("e164ctl", "import", "x", "--format",
-                                       ""), ["csv", "psv", "zone"])
+                                       ""), ["csv", "zone"])
         self.assertEqual(self.complete("e164ctl", "key", "add", "x", "--role",
                                        "tr"), ["transfer"])
         self.assertEqual(self.complete("e164ctl", "wait", "--slot", ""), [])

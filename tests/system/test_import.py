@@ -3,14 +3,13 @@ anything but the registry itself."""
 
 import os
 import re
-import select
 import signal
-import socket
+import struct
 import subprocess
-import threading
 import time
 import unittest
 
+import api
 import bed
 import numbers_bed as numbers
 import wire
@@ -34,13 +33,14 @@ def csv_lines():
     return lines
 
 
-def psv_lines():
-    return [f"88{i:05d}|Carrier {i % 300}\n" for i in range(ROWS)]
+def block_lines():
+    return ["number,ocn,carrier\n"] + [
+        f"88{i:05d}*,C{i % 300:03d},Carrier {i % 300}\n" for i in range(ROWS)]
 
 
 def zone_lines():
     lines = ["$TTL 300\n"]
-    for i in range(ROWS // 2):
+    for i in range(ROWS):
         name = reverse(f"1202{i:07d}")
         lines.append(f'{name} TXT "ocn=1510"\n')
         lines.append(f'{name} NAPTR 100 10 "u" "E2U+sip" '
@@ -48,16 +48,16 @@ def zone_lines():
     return lines
 
 
-FORMS = {"csv": csv_lines, "psv": psv_lines, "zone": zone_lines}
+FORMS = {"csv": csv_lines, "zone": zone_lines}
 
 
 def rows_there(done):
-    """(rows in all, rows that were there already) of an import's last line."""
-    found = re.search(r"(\d+) rows? with \d+ records? durable(?: \(slot \d+\))?"
-                      r"(?:, (\d+) of them already present)?", done.stderr)
+    """(names in all, those that were there already) of an import's summary."""
+    found = re.search(r"(\d+) added, (\d+) changed, .* (\d+) unchanged",
+                      done.stderr)
     if found is None:
         raise bed.Failure(done.stderr)
-    return int(found.group(1)), int(found.group(2) or 0)
+    return sum(map(int, found.groups())), int(found.group(3))
 
 
 class Resume(unittest.TestCase):
@@ -131,10 +131,6 @@ class Resume(unittest.TestCase):
         self.cut_tool("csv")
 
     @bed.slow
-    def test_tool_killed_psv(self):
-        self.cut_tool("psv")
-
-    @bed.slow
     def test_tool_killed_zone(self):
         self.cut_tool("zone")
 
@@ -161,8 +157,7 @@ class Resume(unittest.TestCase):
         path = self.write(lines, "csv")
         rows, there = rows_there(self.registrar.ctl("import", path))
         self.assertEqual(rows, ROWS)
-        self.assertGreaterEqual(there, ROWS - 12 * BATCH)
-        self.assertLess(there, ROWS)
+        self.assertEqual(there, ROWS - len(changed))
         for i in changed:
             number = lines[i].split(",")[0]
             self.assertIn(f"cnam=OTHER {i - 1}",
@@ -184,8 +179,7 @@ class Resume(unittest.TestCase):
         self.assertIn("holder nobody\n",
                       self.registrar.ctl("show", gone).stdout)
         rows, there = rows_there(self.registrar.ctl("import", path))
-        self.assertLess(there, rows)
-        self.assertGreaterEqual(there, ROWS - 8 * BATCH)
+        self.assertEqual(there, rows - 1)
         self.assertIn("CALLER 20000", self.registrar.ctl("show", gone).stdout)
 
     @bed.slow
@@ -219,12 +213,12 @@ class Resume(unittest.TestCase):
         self.registrar.ctl("import", "--take-over", self.write(
             ["number,ocn\n", "12015550101,5678\n"], "csv", "port"))
         done = self.registrar.ctl("import", old, expect=1)
-        self.assertIn("old.csv:2:13: +12015550101 is held by 5678",
+        self.assertIn("old.csv:2:13: refused: +12015550101 is held by 5678",
                       done.stderr)
         dry = self.registrar.ctl("import", "--dry-run", "--take-over", old)
         self.assertRegex(dry.stdout, r"take from another holder +1  "
                          r"\+12015550101\n")
-        self.assertRegex(dry.stdout, r"leave as it is +1  \+12015550102\n")
+        self.assertRegex(dry.stdout, r"leave as it is +1\n")
         self.assertIn("holder 5678",
                       self.registrar.ctl("show", "12015550101").stdout)
         self.registrar.ctl("import", self.write(
@@ -245,7 +239,7 @@ class Resume(unittest.TestCase):
         self.assertIn("holder 5678",
                       self.registrar.ctl("show", "12015598111").stdout)
         again = self.registrar.ctl("import", self.write(lines, "csv", "plan"))
-        self.assertIn("3003 rows", again.stderr)
+        self.assertIn("3003 unchanged", again.stderr)
         number = "12015597000"
         alone = self.write(["number,ocn\n", f"{number},5678\n"], "csv", "one")
         done = self.registrar.ctl("import", alone, expect=1)
@@ -307,26 +301,6 @@ class Resume(unittest.TestCase):
         self.assertNotIn("sip:old@b.test", shown)
         self.assertIn("E2U+sms:tel", shown)
 
-    def test_atomic(self):
-        """All rows or none; a file that is too large is not divided."""
-        self.registrar.ctl("import", self.write(
-            [f'{reverse("44")} 300 NS ns1.other.test.\n'], "zone"))
-        rows = [f"1201{i:07d},1510,ANN\n" for i in range(5000)]
-        head = "number,ocn,cnam\n"
-        done = self.registrar.ctl("import", "--atomic", self.write(
-            [head, *rows, "4412345678,1510,BOB\n"], "csv"), expect=1)
-        self.assertIn("file.csv:5002:", done.stderr)
-        self.assertEqual(self.registrar.status()["numbers"], 1)
-        before = self.registrar.status()["slot_applied"]
-        self.registrar.ctl("import", "--atomic",
-                           self.write([head, *rows], "csv"))
-        # one slot makes the carrier, and one has all rows
-        self.assertEqual(self.registrar.status()["slot_applied"], before + 2)
-        done = self.registrar.ctl("import", "--atomic",
-                                  self.write(csv_lines(), "csv"), expect=1)
-        self.assertIn("too large for one request", done.stderr)
-        self.assertEqual(self.registrar.status()["slot_applied"], before + 2)
-
     def test_by_a_carrier(self):
         """With its key a carrier imports its own numbers, and no others."""
         self.registrar.ctl("pool", "open", "1201")
@@ -343,9 +317,10 @@ class Resume(unittest.TestCase):
         self.assertIn("sip:899@b.test", shown)
         self.assertIn("zip=00899", shown)
         dry = self.as_carrier("1510", "import", "--dry-run", path)
-        self.assertRegex(dry.stdout, r"leave as it is +900 ")
+        self.assertRegex(dry.stdout, r"leave as it is +900\n")
         # a number of another carrier among its own
-        self.as_carrier("5678", "allocate", "12015550105")
+        self.as_carrier("5678", "import", self.write(
+            ["number,ocn\n", "12015550105,5678\n"], "csv", "one"))
         other = self.write(["number,ocn,zip\n", "12015550106,1510,\n",
                             "12015550105,1510,\n", "12010000001,1510,-\n"],
                            "csv", "other")
@@ -358,7 +333,8 @@ class Resume(unittest.TestCase):
         self.assertNotIn("zip",
                          self.registrar.ctl("show", "12010000001").stdout)
         done = self.as_carrier("5678", "import", path, expect=1)
-        self.assertIn("the key acts for 5678", done.stderr)
+        self.assertIn("1510 holds it", done.stderr)
+        self.assertIn("nothing was imported", done.stderr)
 
     def key(self, ocn):
         return os.path.join(self.registrar.directory, f"{ocn}.key")
@@ -366,8 +342,7 @@ class Resume(unittest.TestCase):
     def as_carrier(self, ocn, *words, expect=0):
         """Run e164ctl with a carrier's key."""
         return bed.run([bed.program("e164ctl"), "--server",
-                        "%s@%d" % self.registrar.address, "--key",
-                        self.key(ocn), *words], expect=expect)
+                        self.registrar.url, "--key", self.key(ocn), *words], expect=expect)
 
     def test_standard_input_is_checked_too(self):
         done = subprocess.run(
@@ -406,7 +381,7 @@ class Resume(unittest.TestCase):
             "zone")
         said = self.registrar.ctl("import", "--keep-going", path,
                                   expect=1).stderr
-        self.assertIn("skipped 202 good rows", said)
+        self.assertIn(" 2 refused", said)
         path = os.path.join(self.registrar.directory, "after.zone")
         with open(self.registrar.export("zone", path)) as after:
             names = re.findall(r"^(long|[abc])\s", after.read(), re.M)
@@ -414,9 +389,9 @@ class Resume(unittest.TestCase):
 
     @bed.slow
     def test_served_after_the_second_run(self):
-        lines = FORMS["psv"]()
-        path = self.write(lines, "psv")
-        child = self.begin(path, lines, "psv")
+        lines = block_lines()
+        path = self.write(lines, "csv")
+        child = self.begin(path, lines, "csv")
         child.send_signal(signal.SIGKILL)
         child.communicate()
         self.registrar.ctl("import", path)
@@ -476,45 +451,6 @@ class AllOrNothing(unittest.TestCase):
                                      rf"csv:{len(ports) + 2}:\d+: .*{why}")
                     # not even the new carrier 5678 was made
                     self.assertEqual(self.registrar.status()["serial"], before)
-
-    def test_only_undecided_rows_are_rehearsed(self):
-        self.prepare()
-        sent = self.overhear("import", self.write(
-            [self.HEADER, *self.PORTS,
-             "12015559999,5678,12013000000,1510,,sip:a@b.test\n"], "csv"))
-        self.assertEqual(sent.count(b"lrn=12012000000"), len(self.PORTS))
-        self.assertEqual(sent.count(b"lrn=12013000000"), 2)
-
-    def overhear(self, *words):
-        """Run e164ctl through a proxy. @return all that it has sent."""
-        directory = self.registrar.directory
-        proxy = bed.Registrar(directory=bed.scratch())
-        listener = socket.socket(socket.AF_UNIX)
-        self.addCleanup(listener.close)
-        listener.bind(f"{proxy.directory}/control.sock")
-        listener.listen()
-        sent = bytearray()
-
-        def relay(client):
-            with client, socket.socket(socket.AF_UNIX) as server:
-                server.connect(f"{directory}/control.sock")
-                while True:
-                    ready = select.select([client, server], [], [])[0][0]
-                    data = ready.recv(1 << 16)
-                    if not data:
-                        return
-                    if ready is client:
-                        sent.extend(data)
-                    (server if ready is client else client).sendall(data)
-
-        def accept():
-            while True:
-                threading.Thread(target=relay, args=listener.accept()[:1],
-                                 daemon=True).start()
-
-        threading.Thread(target=accept, daemon=True).start()
-        proxy.ctl(*words)
-        return sent
 
 
 WHOIS = 50000      # numbers with whois data
@@ -582,7 +518,7 @@ class Whois(unittest.TestCase):
 
 
 class Carriers(unittest.TestCase):
-    """PSV: names of carriers as they come."""
+    """Names of carriers as they come."""
 
     NAMES = ("Plain", "plain", "PLAIN ", "Ünïcödé", "日本通信", "Ооо Скай",
              'Quo"ted', "Back\\slash", "Semi;colon", "Comma, Inc.", "a" * 200,
@@ -621,8 +557,9 @@ class Carriers(unittest.TestCase):
     def test_odd_names(self):
         """Each name is a carrier of its own, comes back as it was, and its
         block has its OCN; zone text and a second import keep all that."""
-        lines = [f"77{i:02d}|{name}\n" for i, name in enumerate(self.NAMES)]
-        path = self.write("odd.psv", lines)
+        lines = ['77%02d*,C%03d,"%s"\n' % (i, i, name.replace('"', '""'))
+                 for i, name in enumerate(self.NAMES)]
+        path = self.write("odd.csv", ["number,ocn,carrier\n", *lines])
         self.registrar.ctl("import", path)
         found = self.carriers()
         self.assertEqual(set(found), set(self.NAMES))
@@ -636,34 +573,15 @@ class Carriers(unittest.TestCase):
         self.assertEqual(self.registrar.status()["slot_applied"],
                          before["slot_applied"])
 
-    @bed.slow
-    def test_same_ocns_in_another_registry(self):
-        """The OCNs follow from the names and the order of the file."""
-        lines = [f"88{i:04d}|Carrier {i}\n" for i in range(3000)]
-        self.registrar.ctl("import", self.write("a.psv", lines))
-        mine = self.carriers()
-        other = bed.Registrar()
-        other.init("--ns", "ns1=127.0.0.1")
-        other.start()
-        other.ctl("import", self.write("a.psv", lines))
-        self.registrar, kept = other, self.registrar
-        try:
-            self.assertEqual(self.carriers(), mine)
-        finally:
-            self.registrar = kept
-            other.stop()
-
-    def test_an_ocn_that_is_taken_is_not_given(self):
-        """BaTelCo would be V5OD: not when somebody else is."""
-        self.registrar.ctl("import", self.write("taken.zone", [
-            '$TTL 3600\nV5OD._ocn TXT "name=Somebody"\n'
-            '1510._ocn TXT "name=Known Carrier"\n']))
-        self.registrar.ctl("import", self.write("b.psv", [
-            "771|BaTelCo\n", "772|Known Carrier\n", "773|Somebody\n"]))
-        self.assertEqual(self.carriers(), {
-            "Somebody": "V5OD", "BaTelCo": "V5OE", "Known Carrier": "1510"})
-        self.assertIn("ocn=1510", self.registrar.ctl("show", "772*").stdout)
-        self.assertIn("ocn=V5OD", self.registrar.ctl("show", "773*").stdout)
+    def test_a_known_carrier_keeps_its_name(self):
+        self.registrar.ctl("import", self.write("known.zone", [
+            '$TTL 3600\n1.2 TXT "ocn=1510"\n1510._ocn TXT "name=Known"\n']))
+        said = self.registrar.ctl("import", self.write("b.csv", [
+            "number,ocn,carrier\n", "771*,1510,Other\n", "772*,5678,\n",
+            "773*,5678,First\n", "774*,5678,Second\n", "775*,9012,\n"])).stderr
+        self.assertEqual(self.carriers(),
+                         {"Known": "1510", "First": "5678", "9012": "9012"})
+        self.assertEqual(re.findall(r"(\w+): no such carrier", said), ["9012"])
 
     def test_long_ttls_are_lowered(self):
         """With a warning; and the same file again changes nothing."""
@@ -680,9 +598,134 @@ class Carriers(unittest.TestCase):
         self.registrar.ctl("import", path)
         self.assertEqual(self.registrar.status()["slot_applied"], slot)
 
-    def test_a_prefix_twice(self):
-        """Two carriers for one block: nobody knows which one is right."""
-        done = self.registrar.ctl("import", self.write("c.psv", [
-            "771|First\n", "771|Second\n"]), expect=1)
-        self.assertIn("c.psv:2:1: +771* already has a row in line 1",
-                      done.stderr)
+    def test_errors_name_the_included_file(self):
+        self.write("inner.zone", ["\n", "b A 192.0.2.1\n", "b CNAME a\n"])
+        said = self.registrar.ctl("import", self.write("outer.zone", [
+            "$TTL 300\na A 192.0.2.1\n$INCLUDE inner.zone\n"]), expect=1).stderr
+        self.assertIn("inner.zone:3:1: refused: ", said)
+
+
+class Route(unittest.TestCase):
+    """POST /v1/imports, as a program uses it."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.registrar = bed.Registrar()
+        cls.registrar.init()
+        cls.registrar.start()
+        cls.addClassCleanup(cls.registrar.stop)
+        cls.registrar.ctl("pool", "open", "1201")
+        cls.operator = api.operator(cls.registrar)
+        cls.first, cls.second, cls.reader, cls.authority = (
+            api.Client(cls.registrar, cls.registrar.ctl(
+                "key", "add", *words.split()).stdout) for words in (
+                "a.1510 --role carrier --ocn 1510",
+                "a.5678 --role carrier --ocn 5678",
+                "r.1510 --role carrier --ocn 1510 --may read",
+                "boss --role authority"))
+
+    def post(self, who, text, query="", **headers):
+        return who.ok("POST", f"/v1/imports{query}", text,
+                      {"Content-Type": "text/csv", **headers})
+
+    def counts(self, lines):
+        return {name: n for name, n in lines[-1].items() if n and name in (
+            "added", "changed", "removed", "unchanged", "refused")}
+
+    def lines_of(self, kind, lines):
+        return sorted((line.get("line"), line["code"]) for line in lines
+                      if line["type"] == kind)
+
+    def holder(self, number):
+        return self.operator.get(f"/v1/numbers/{number}").get(
+            "carrier", {}).get("ocn")
+
+    def test_stream(self):
+        text = "number,ocn,cnam\n12015550100,1510,A\n12015550101,1510,B\n"
+        lines = self.post(self.first, text)
+        action = lines[0]["action_id"]
+        self.assertEqual((lines[0]["type"], lines[0]["done"]), ("progress", 0))
+        self.assertEqual(
+            [lines[-1][name] for name in ("type", "ok", "action_id")],
+            ["result", True, action])
+        self.assertEqual(self.counts(lines), {"added": 2})
+        text = text.replace(",B", ",C") + "12015550102,1510,\n"
+        dry = self.post(self.first, text, "?dry_run=true")
+        self.assertEqual(self.lines_of("difference", dry),
+                         [(3, "changed"), (4, "added")])
+        self.assertFalse(any("action_id" in line for line in dry))
+        self.assertIsNone(self.holder("12015550102"))
+        lines = self.post(self.first, text)
+        self.assertNotEqual(lines[-1]["action_id"], action)
+        for some in dry, lines:
+            self.assertEqual(self.counts(some),
+                             {"added": 1, "changed": 1, "unchanged": 1})
+
+    def test_a_carrier_is_checked_by_the_rules_before_any_change(self):
+        rows = [f"1201600{i:04d},1510\n" for i in range(2 * BATCH)]
+        rows[1500] = "12016001500,5678\n"
+        rows[-1] = "13035550100,1510\n"
+        text = "number,ocn\n" + "".join(rows)
+        errors = [(1502, "foreign-ocn"), (2001, "no-pool")]
+        lines = self.post(self.first, text)
+        self.assertEqual(self.lines_of("error", lines), errors)
+        self.assertEqual((lines[-1]["ok"], self.counts(lines)),
+                         (False, {"refused": 2}))
+        self.assertIsNone(self.holder("12016000000"))
+        lines = self.post(self.first, text, "?keep_going=true")
+        self.assertEqual(self.lines_of("error", lines), errors)
+        self.assertEqual((lines[-1]["ok"], self.counts(lines)),
+                         (False, {"added": 1998, "refused": 2}))
+        self.assertEqual(self.holder("12016001998"), "1510")
+
+    def test_a_carrier_cannot_guess_subscriber_data(self):
+        text = "number,ocn,zip\n12015550200,1510,%s\n"
+        self.post(self.first, text % "07605")
+        right, wrong = (self.post(self.second, text % code, "?dry_run=true")
+                        for code in ("07605", "10027"))
+        self.assertEqual(right[-2:], wrong[-2:])
+        self.assertEqual(self.counts(right), {"refused": 1})
+
+    def test_rights(self):
+        csv = "number,ocn\n12015550300,1510\n", {"Content-Type": "text/csv"}
+        raw = b"\0", {"Content-Type": "application/octet-stream"}
+        for status, who, path, body in (
+                (401, api.Client(self.registrar), "", csv),
+                (403, self.reader, "", csv),
+                (403, self.first, "?take_over=true", csv),
+                (400, self.first, "?country=4949", csv),
+                (403, self.first, "/records", raw)):
+            with self.subTest(path=path, status=status):
+                self.assertEqual(
+                    who.call("POST", f"/v1/imports{path}", *body).status, status)
+        self.assertIsNone(self.holder("12015550300"))
+
+    def test_force_alone_ports_nothing(self):
+        self.post(self.authority, "number,ocn\n1201777*,1510\n")
+        text = "number,ocn\n12017770000,5678\n"
+        self.assertEqual(self.lines_of("error", self.post(
+            self.authority, text, "?force=true")), [(2, "not-holder")])
+        self.post(self.authority, text, "?take_over=true")
+        self.assertEqual(self.holder("12017770000"), "5678")
+
+    def test_a_port_of_a_block_spares_the_files_numbers(self):
+        """Even by UPDATE's rules, which move the old holder's numbers."""
+        text = "number,ocn\n1201888*,%s\n12018880000,1510\n"
+        self.post(self.authority, text % "1510")
+        self.post(self.authority, text % "5678", "?take_over=true")
+        self.assertEqual((self.holder("12018880000"), self.holder("12018880001")),
+                         ("1510", "5678"))
+
+    def test_raw_records_are_checked(self):
+        def record(owner, data):
+            return struct.pack(">QIHHB", 7, 300, 16, len(data),
+                               len(owner)) + owner + data
+        good = record(b"\3raw", b"\1x")
+        for body, counts in ((good + record(b"\x09_registry", b"\1x"), "refused"),
+                             (good + record(b"\1a", b"\2x"), "refused"),
+                             (good + good[:-1], "refused"),
+                             (good, "added"), (good, "unchanged")):
+            lines = self.operator.ok(
+                "POST", "/v1/imports/records?keep_going=true", body,
+                {"Content-Type": "application/octet-stream"})
+            self.assertEqual(self.counts(lines), {counts: 1})

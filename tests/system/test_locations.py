@@ -33,11 +33,11 @@ class Locations(unittest.TestCase):
     def setUpClass(cls):
         cls.directory = bed.scratch()
         cls.files = {}
-        for name, form in (("real-blocks", "psv"), ("real-locations", "csv")):
-            cls.files[form] = os.path.join(cls.directory, f"{name}.{form}")
+        for form in "blocks", "locations":
+            cls.files[form] = os.path.join(cls.directory, f"{form}.csv")
             with open(cls.files[form], "wb") as out:
-                out.write(script(name))
-        cls.registrar = cls.import_in_order("psv", "csv")
+                out.write(script(f"real-{form}"))
+        cls.registrar = cls.import_in_order("blocks", "locations")
 
     @classmethod
     def tearDownClass(cls):
@@ -78,7 +78,7 @@ class Locations(unittest.TestCase):
         self.assertEqual(self.registrar.status()["slot_applied"], before)
 
     def test_other_order_same_state(self):
-        other = self.import_in_order("csv", "psv")
+        other = self.import_in_order("locations", "blocks")
         mine, theirs = self.zone_text(self.registrar), self.zone_text(other)
         other.stop()
         self.assertEqual(len(mine), len(theirs))
@@ -123,7 +123,7 @@ class Locations(unittest.TestCase):
         blocks = {}
         for prefix, name in numbers.real_blocks():
             blocks.setdefault(prefix, set()).add(f"ocn={carriers[name]}")
-        with open(self.files["csv"], encoding="utf-8") as text:
+        with open(self.files["locations"], encoding="utf-8") as text:
             for line in text.readlines()[1:]:
                 prefix, _, place = line.rstrip("\n").split(",", 2)
                 place = place.strip('"').replace('""', '"')

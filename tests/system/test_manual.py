@@ -156,8 +156,9 @@ class Examples(unittest.TestCase):
                   os.path.join(self.directory, "spare.yaml"))
         self.write("list.txt", "12015930200\n+1 201 593 0201\n")
         self.write("pin.txt", "493821\n")
-        self.write("blocks.psv", "1646556|Example Telephone Company\n"
-                   "1646557|Another Carrier\n")
+        self.write("blocks.csv", "number,ocn,carrier\n"
+                   "1646556*,EXAM,Example Telephone Company\n"
+                   "1646557*,ANOT,Another Carrier\n")
 
     def tearDown(self):
         for child in self.children:

@@ -33,11 +33,12 @@ enum csv_column {
 	CSV_COLUMNS,
 	/* input only */
 	CSV_FROM = CSV_COLUMNS, /* the holder that the number is ported from */
+	CSV_CARRIER, /* the name of a carrier that the import creates */
 	CSV_UNKNOWN,
 	CSV_READ_COLUMNS = CSV_UNKNOWN,
 };
 
-/* Names of the first CSV_COLUMNS columns. */
+/* The name of each column. */
 extern const char *const csv_names[];
 
 /* Whether the column is whois data, which is stored below w. */

@@ -16,10 +16,13 @@ const char *const csv_names[] = {
 #define COLUMN(id, name) name,
 #include "api/csv/csv.def"
 #undef COLUMN
+	[CSV_FROM] = "from",
+	[CSV_CARRIER] = "carrier",
 };
 
 /* A line that is being converted to records. */
 struct csv_line {
+	const char *path;
 	const struct fields_record *record;
 	/* NULL if the file has no such column */
 	const struct field *columns[CSV_READ_COLUMNS];
@@ -27,9 +30,7 @@ struct csv_line {
 	struct arena *arena;
 	struct tn country;
 	struct row_error *error;
-	struct owner name;  /* N or *.P */
-	struct owner whois; /* N.w or *.P.w */
-	bool is_block;
+	struct subject subject;
 };
 
 static enum status
@@ -37,28 +38,27 @@ csv_fail(struct row_error *error, const char *path, uint64_t line,
     uint32_t column)
 {
 	error->path = path;
-	error->line = line;
-	error->column = column;
+	error->at = (struct position){ line, column };
 	return ERR_MALFORMED;
 }
 
 static enum status
 line_fail(const struct csv_line *line, const struct field *field)
 {
-	return csv_fail(line->error, line->row->path, line->row->line,
+	return csv_fail(line->error, line->path, line->record->line,
 	    field->column);
 }
 
 static enum csv_column
 column_find(struct blob name)
 {
-	for (size_t i = 0; i < CSV_COLUMNS; i++) {
-		if (strlen(csv_names[i]) == name.len &&
-		    dns_equal(name.data, csv_names[i], name.len))
-			return (enum csv_column)i;
-	}
-	return name.len == 4 && dns_equal(name.data, "from", 4) ? CSV_FROM :
-								  CSV_UNKNOWN;
+	enum csv_column column = 0;
+
+	while (column < CSV_UNKNOWN &&
+	    (strlen(csv_names[column]) != name.len ||
+		!dns_equal(name.data, csv_names[column], name.len)))
+		column++;
+	return column;
 }
 
 /* Guess the separator: the most frequent one in the first line. */
@@ -144,8 +144,8 @@ csv_read_header(struct csv_header *out, struct fields_record *work,
 		return OK;
 	reason_set(&error->reason,
 	    "the first line has no column '%s'; expected number, ocn, and any "
-	    "of "
-	    "naptr_sip, lrn, cnam, otc, assignee, zip, location, from",
+	    "of naptr_sip, lrn, cnam, otc, assignee, zip, location, from, "
+	    "carrier",
 	    csv_names[is_seen[CSV_NUMBER] ? CSV_OCN : CSV_NUMBER]);
 	return csv_fail(error, source->path, work->line, 1);
 }
@@ -186,9 +186,9 @@ read_number(struct csv_line *line)
 			    why.text);
 		return line_fail(line, field);
 	}
-	line->is_block = subject.is_block;
-	line->name = subject_owner(subject, "", "");
-	line->whois = subject_owner(subject, "", "w");
+	line->subject = subject;
+	const struct owner name = subject_owner(subject, "", "");
+	line->row->name = arena_copy_blob(line->arena, owner_blob(&name));
 	return OK;
 }
 
@@ -203,7 +203,7 @@ check_ocn(const struct csv_line *line)
 		has_other = has_other ||
 		    column_text(line, (enum csv_column)c).len > 0;
 	if (ocn_is_valid(field->text) ||
-	    (field->text.len == 0 && line->is_block && has_other))
+	    (field->text.len == 0 && line->subject.is_block && has_other))
 		return OK;
 	if (field->text.len > 0)
 		reason_set(&line->error->reason,
@@ -213,87 +213,102 @@ check_ocn(const struct csv_line *line)
 		    (const char *)field->text.data);
 	else
 		reason_set(&line->error->reason, "%s",
-		    line->is_block ?
+		    line->subject.is_block ?
 			"the block has neither an OCN nor anything else" :
 			"the OCN is missing; only a block may have none");
 	return line_fail(line, field);
 }
 
+/* Check that "attribute=value" fits into a character-string. */
 static enum status
-add_attribute(struct csv_line *line, enum csv_column column)
+check_length(const struct csv_line *line, enum csv_column column,
+    const char *attribute)
 {
-	struct blob value = column_text(line, column);
-	const struct blob owner = owner_blob(csv_is_whois(column,
-						 line->is_block) ?
-		&line->whois :
-		&line->name);
+	const size_t len = column_text(line, column).len;
+	const size_t max = ROW_TEXT_MAX - 1 - strlen(attribute);
 
-	if (value.len == 0)
-		return OK;
-	if (blob_is(line->columns[column]->text, "-")) {
-		row_add_removal(line->row, line->arena, owner,
-		    csv_names[column], line->columns[column]->column);
-		return OK;
-	}
-	if (row_add_attribute(line->row, line->arena, owner, ROW_TTL,
-		csv_names[column], value, line->columns[column]->column) == OK)
+	if (len <= max)
 		return OK;
 	reason_set(&line->error->reason,
 	    "the value of '%s' has %zu bytes; at most %zu are possible",
-	    csv_names[column], value.len,
-	    ROW_TEXT_MAX - 1 - strlen(csv_names[column]));
+	    csv_names[column], len, max);
 	return line_fail(line, line->columns[column]);
 }
 
+/* Add the record of a column, or its removal. */
 static enum status
-add_naptr(struct csv_line *line)
+add_value(struct csv_line *line, enum csv_column column)
 {
-	const struct field *field = line->columns[CSV_NAPTR_SIP];
-	struct blob uri = column_text(line, CSV_NAPTR_SIP);
+	const struct field *field = line->columns[column];
+	const struct blob value = column_text(line, column);
+	struct request_rr rr = { .owner = line->row->name };
 	uint8_t rdata[ROUTE_RDATA_MAX];
 	struct writer w = writer_make(rdata, sizeof rdata);
+	struct owner whois;
 
-	if (uri.len == 0)
+	if (value.len == 0)
 		return OK;
-	if (blob_is(field->text, "-")) {
-		row_add_removal(line->row, line->arena, owner_blob(&line->name),
-		    NULL, field->column);
-		return OK;
+	const bool is_removal = blob_is(field->text, "-");
+	if (column == CSV_NAPTR_SIP) {
+		const char *error = is_removal ?
+		    NULL :
+		    route_template_encode(&w, value);
+		if (error != NULL) {
+			reason_set(&line->error->reason, "naptr_sip: %s",
+			    error);
+			return line_fail(line, field);
+		}
+		rr.type = TYPE_NAPTR;
+		rr.rclass = is_removal ? CLASS_ANY : CLASS_IN;
+	} else {
+		const char *name = csv_names[column];
+		const size_t len = is_removal ? 0 : 1 + value.len;
+		if (check_length(line, column, name) != OK)
+			return ERR_MALFORMED;
+		write_u8(&w, (uint8_t)(strlen(name) + len));
+		write_bytes(&w, name, strlen(name));
+		if (!is_removal) {
+			write_u8(&w, '=');
+			write_bytes(&w, value.data, value.len);
+		}
+		rr.type = TYPE_TXT;
+		rr.rclass = is_removal ? CLASS_NONE : CLASS_IN;
 	}
-	const char *error = route_template_encode(&w, uri);
-	if (error != NULL) {
-		reason_set(&line->error->reason, "naptr_sip: %s", error);
-		return line_fail(line, field);
+	if (csv_is_whois(column, line->subject.is_block)) {
+		whois = subject_owner(line->subject, "", "w");
+		rr.owner = owner_blob(&whois);
 	}
-	row_add(line->row, line->arena, owner_blob(&line->name), TYPE_NAPTR,
-	    ROW_TTL, (struct blob){ rdata, writer_len(&w) }, field->column);
+	rr.ttl = is_removal ? 0 : ROW_TTL;
+	rr.rdata = (struct blob){ rdata, writer_len(&w) };
+	row_add(line->row, line->arena, rr,
+	    (struct position){ line->record->line, field->column });
 	return OK;
 }
 
 static enum status
 read_line(struct csv_line *line)
 {
+	const struct blob from = column_text(line, CSV_FROM);
+	const struct blob carrier = column_text(line, CSV_CARRIER);
+
 	enum status status = read_number(line);
 	if (status == OK)
 		status = check_ocn(line);
-	const struct blob from = column_text(line, CSV_FROM);
-	if (status == OK && from.len > 0) {
-		if (!ocn_is_valid(from)) {
-			reason_set(&line->error->reason,
-			    "'%.*s' in the column 'from' is not an OCN",
-			    (int)(from.len > 40 ? 40 : from.len),
-			    (const char *)from.data);
-			return line_fail(line, line->columns[CSV_FROM]);
-		}
-		memcpy(line->row->from, from.data, OCN_LEN);
-		line->row->from[OCN_LEN] = '\0';
+	if (status == OK && from.len > 0 && !ocn_is_valid(from)) {
+		reason_set(&line->error->reason,
+		    "'%.*s' in the column 'from' is not an OCN",
+		    (int)(from.len > 40 ? 40 : from.len),
+		    (const char *)from.data);
+		return line_fail(line, line->columns[CSV_FROM]);
 	}
 	if (status == OK)
-		status = add_attribute(line, CSV_OCN);
-	if (status == OK)
-		status = add_naptr(line);
-	for (unsigned c = CSV_LRN; c < CSV_COLUMNS && status == OK; c++)
-		status = add_attribute(line, (enum csv_column)c);
+		status = check_length(line, CSV_CARRIER, "name");
+	if (from.len > 0)
+		line->row->from = arena_copy_blob(line->arena, from);
+	if (carrier.len > 0)
+		line->row->carrier = arena_copy_blob(line->arena, carrier);
+	for (unsigned c = CSV_OCN; c < CSV_COLUMNS && status == OK; c++)
+		status = add_value(line, (enum csv_column)c);
 	return status;
 }
 
@@ -305,9 +320,7 @@ csv_read_row(struct row *out, struct arena *arena,
 	enum status status = fields_read(work, source, header->form, error);
 	if (status != OK)
 		return status;
-	out->path = source->path;
-	out->line = work->line;
-	out->n = 0;
+	*out = (struct row){ .n = 0 };
 	if (work->n != header->n) {
 		reason_set(&error->reason,
 		    "the line has %zu fields, the first line %zu", work->n,
@@ -315,7 +328,8 @@ csv_read_row(struct row *out, struct arena *arena,
 		return csv_fail(error, source->path, work->line,
 		    work->fields[work->n - 1].column);
 	}
-	struct csv_line line = { .record = work,
+	struct csv_line line = { .path = source->path,
+		.record = work,
 		.row = out,
 		.arena = arena,
 		.country = country,

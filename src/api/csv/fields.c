@@ -1,5 +1,5 @@
 /*
- * The tokenizer for CSV and PSV files (RFC 4180 2).
+ * The tokenizer for CSV files (RFC 4180 2).
  */
 #include "api/csv/fields.h"
 
@@ -15,16 +15,14 @@ struct fields_cursor {
 	struct row_error *error;
 	size_t used; /* bytes used in record->bytes */
 	int separator;
-	bool has_quotes;
 };
 
 static enum status
 fields_fail(struct fields_cursor *cursor, uint64_t line, uint32_t column,
     const char *text)
 {
-	*cursor->error = (struct row_error){
-		.path = cursor->source->path, .line = line, .column = column
-	};
+	*cursor->error = (struct row_error){ .path = cursor->source->path,
+		.at = { line, column } };
 	reason_set(&cursor->error->reason, "%s", text);
 	return ERR_MALFORMED;
 }
@@ -104,7 +102,7 @@ read_plain(struct fields_cursor *cursor)
 		(void)source_getc(source);
 		if (c == '\r' && source_peek(source) == '\n')
 			return OK;
-		if (c == '"' && cursor->has_quotes)
+		if (c == '"')
 			return fields_fail(cursor, source->line, column,
 			    "a quote inside a field: enclose the field in "
 			    "quotes and write the quote twice");
@@ -191,7 +189,7 @@ read_field(struct fields_cursor *cursor, bool *is_last)
 		    "more than 32 fields");
 	struct field *field = &record->fields[record->n];
 	field->column = source->column;
-	if (cursor->has_quotes && source_peek(source) == '"') {
+	if (source_peek(source) == '"') {
 		(void)source_getc(source);
 		status = read_quoted(cursor);
 		if (status == OK && source_peek(source) == '\r')
@@ -247,7 +245,6 @@ fields_read(struct fields_record *out, struct source *source,
 		.source = source,
 		.error = error,
 		.separator = (int)form,
-		.has_quotes = form != FIELDS_PSV,
 	};
 
 	do {
@@ -256,8 +253,7 @@ fields_read(struct fields_record *out, struct source *source,
 		enum status status = read_record(&cursor);
 		if (source->error != 0) {
 			*error = (struct row_error){ .path = source->path,
-				.line = source->line,
-				.column = source->column };
+				.at = { source->line, source->column } };
 			reason_set(&error->reason, "cannot be read: %s",
 			    strerror(source->error));
 			return ERR_IO;

@@ -1,5 +1,5 @@
 /*
- * Splits lines into fields: CSV (RFC 4180) or pipe-separated values (PSV). Text
+ * Splits lines into fields: CSV (RFC 4180). Text
  * that is not UTF-8 is read as Windows-1252, the superset of Latin-1 that
  * spreadsheets write. Control characters and rows longer than FIELDS_RECORD_MAX
  * are rejected.
@@ -19,12 +19,11 @@ enum {
 	FIELDS_RECORD_MAX = 16 * 1024, /* bytes of a row, without quotes */
 };
 
-/* The field separator. Only PSV has no quoting. */
+/* The field separator. */
 enum fields_form {
 	FIELDS_CSV = ',',
 	FIELDS_SEMICOLONS = ';', /* CSV where the comma is the decimal point */
 	FIELDS_TABS = '\t',
-	FIELDS_PSV = '|',
 };
 
 struct field {

@@ -1,62 +1,41 @@
 /*
- * Builds the records of a row for the CSV, PSV and zone file readers.
+ * Builds the rows of an import file.
  */
 #include "api/csv/row.h"
 
-#include "base/check.h"
 #include "dns/rdata.h"
+#include "model/attribute.h"
 
 #include <string.h>
 
 void
-row_add(struct row *row, struct arena *arena, struct blob owner, uint16_t type,
-    uint32_t ttl, struct blob rdata, uint32_t column)
+row_add(struct row *row, struct arena *arena, struct request_rr rr,
+    struct position at)
 {
-	require(row->n < ROW_RRS_MAX);
-	row->columns[row->n] = column;
-	row->rrs[row->n++] = (struct request_rr){
-		.owner = { arena_copy(arena, owner.data, owner.len),
-		    owner.len },
-		.type = type,
-		.rclass = CLASS_IN,
-		.ttl = ttl,
-		.rdata = { arena_copy(arena, rdata.data, rdata.len),
-		    rdata.len },
-	};
-}
-
-enum status
-row_add_attribute(struct row *row, struct arena *arena, struct blob owner,
-    uint32_t ttl, const char *attribute, struct blob value, uint32_t column)
-{
-	uint8_t rdata[1 + ROW_TEXT_MAX];
-	size_t name_len = strlen(attribute);
-
-	if (name_len + 1 + value.len > ROW_TEXT_MAX)
-		return ERR_TOO_LONG;
-	struct writer w = writer_make(rdata, sizeof rdata);
-	write_u8(&w, (uint8_t)(name_len + 1 + value.len));
-	write_bytes(&w, attribute, name_len);
-	write_u8(&w, '=');
-	write_bytes(&w, value.data, value.len);
-	ensure(!w.bad);
-	row_add(row, arena, owner, TYPE_TXT, ttl,
-	    (struct blob){ rdata, writer_len(&w) }, column);
-	return OK;
-}
-
-void
-row_add_removal(struct row *row, struct arena *arena, struct blob owner,
-    const char *attribute, uint32_t column)
-{
-	if (attribute == NULL) {
-		row_add(row, arena, owner, TYPE_NAPTR, 0,
-		    (struct blob){ (const uint8_t *)"", 0 }, column);
-		row->rrs[row->n - 1].rclass = CLASS_ANY;
-		return;
+	if (row->n == row->cap) {
+		const struct row_record *old = row->records;
+		row->cap = row->cap * 3 + 2;
+		row->records = arena_alloc(arena, row->cap * sizeof *old);
+		if (row->n > 0)
+			memcpy(row->records, old, row->n * sizeof *old);
 	}
-	enum status status = row_add_attribute(row, arena, owner, 0, attribute,
-	    (struct blob){ (const uint8_t *)"", 0 }, column);
-	ensure(status == OK); /* attribute names are short */
-	row->rrs[row->n - 1].rclass = CLASS_NONE;
+	rr.owner = row->name.len > 0 && blob_equal(rr.owner, row->name) ?
+	    row->name :
+	    arena_copy_blob(arena, rr.owner);
+	rr.rdata = arena_copy_blob(arena, rr.rdata);
+	row->records[row->n++] = (struct row_record){ rr, at };
+}
+
+const struct row_record *
+row_ocn(const struct row *row, struct blob *ocn)
+{
+	for (size_t i = 0; i < row->n; i++) {
+		const struct request_rr *rr = &row->records[i].rr;
+		if (rr->type == TYPE_TXT &&
+		    attribute_is(rr->rdata, ATTRIBUTE_OCN, ocn) &&
+		    ocn_is_valid(*ocn))
+			return &row->records[i];
+	}
+	*ocn = (struct blob){ .len = 0 };
+	return NULL;
 }

@@ -4,6 +4,8 @@
  */
 #include "api/csv/source.h"
 
+#include "base/xalloc.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
@@ -12,42 +14,23 @@
 #include <unistd.h>
 
 enum status
-source_open(struct source *out, const char *path, struct reason *reason)
+source_adopt(struct source *out, int fd, const char *path,
+    struct reason *reason)
 {
-	struct source source = { .fd = -1, .line = 1, .column = 1 };
-	struct stat info;
+	struct source source = { .fd = fd, .line = 1 };
 
-	if (strcmp(path, "-") == 0) {
-		source.fd = STDIN_FILENO;
-		/* an import reads it twice */
-		(void)lseek(source.fd, 0, SEEK_SET);
-	} else {
-		source.fd = open(path, O_RDONLY | O_CLOEXEC);
-	}
-	if (source.fd < 0) {
-		reason_set(reason, "%s: %s", path, strerror(errno));
-		return errno == ENOENT ? ERR_NOT_FOUND : ERR_IO;
-	}
-	if (fstat(source.fd, &info) == 0 && S_ISDIR(info.st_mode)) {
-		reason_set(reason, "%s: is a directory", path);
-		close(source.fd);
+	if (fd < 0) {
+		reason_set(reason, "%s", strerror(errno));
 		return ERR_IO;
 	}
-	source.path = strdup(strcmp(path, "-") == 0 ? "(standard input)" :
-						      path);
-	source.buffer = malloc(SOURCE_BUFFER);
-	if (source.path == NULL || source.buffer == NULL) {
-		source_close(&source);
-		reason_set(reason, "not enough memory");
-		return ERR_IO;
-	}
+	(void)lseek(fd, 0, SEEK_SET); /* a pipe is read only once */
+	source.path = memcpy(xmalloc(strlen(path) + 1), path, strlen(path) + 1);
+	source.buffer = xmalloc(SOURCE_BUFFER);
 	if (source_skip(&source, "\xff\xfe") ||
 	    source_skip(&source, "\xfe\xff")) {
 		reason_set(reason,
-		    "%.200s: the file is in UTF-16; save it as \"CSV UTF-8\", "
-		    "or "
-		    "convert it with 'iconv -f UTF-16 -t UTF-8'",
-		    source.path);
+		    "the file is in UTF-16; save it as \"CSV UTF-8\", or "
+		    "convert it with 'iconv -f UTF-16 -t UTF-8'");
 		source_close(&source);
 		return ERR_IO;
 	}
@@ -57,15 +40,32 @@ source_open(struct source *out, const char *path, struct reason *reason)
 	return OK;
 }
 
+enum status
+source_open(struct source *out, const char *path, struct reason *reason)
+{
+	const bool is_stdin = strcmp(path, "-") == 0;
+	const int fd = is_stdin ? dup(STDIN_FILENO) :
+				  open(path, O_RDONLY | O_CLOEXEC);
+	struct reason why = { "is a directory" };
+	struct stat info;
+
+	if (fd >= 0 && fstat(fd, &info) == 0 && S_ISDIR(info.st_mode))
+		close(fd);
+	else if (source_adopt(out, fd, is_stdin ? "(standard input)" : path,
+		     &why) == OK)
+		return OK;
+	reason_set(reason, "%.200s: %.200s", path, why.text);
+	return ERR_IO;
+}
+
 void
 source_close(struct source *source)
 {
-	if (source->fd > STDIN_FILENO)
+	if (source->buffer != NULL)
 		close(source->fd);
 	free(source->path);
 	free(source->buffer);
 	memset(source, 0, sizeof *source);
-	source->fd = -1;
 }
 
 bool
@@ -79,6 +79,20 @@ source_skip(struct source *source, const char *text)
 	while (len-- > 0)
 		(void)source_getc(source);
 	return true;
+}
+
+bool
+source_read(struct source *source, uint8_t *out, size_t len)
+{
+	while (len > 0 && source_peek(source) >= 0) {
+		const size_t left = source->len - source->pos;
+		const size_t n = len < left ? len : left;
+		memcpy(out, source->buffer + source->pos, n);
+		source->pos += n;
+		out += n;
+		len -= n;
+	}
+	return len == 0;
 }
 
 int

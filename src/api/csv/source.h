@@ -32,11 +32,24 @@ struct source {
 
 /*
  * Open a file; "-" is standard input. Close it with source_close.
- * @return OK; ERR_NOT_FOUND, ERR_IO with reason.
+ * @return OK; ERR_IO with reason.
  */
 MUST_CHECK enum status source_open(struct source *out, const char *path,
     struct reason *reason);
+
+/*
+ * The same for an open file, which is read from its beginning.
+ * @param fd belongs to the source from now on; negative: errno says why.
+ * @param path for errors.
+ */
+MUST_CHECK enum status source_adopt(struct source *out, int fd,
+    const char *path, struct reason *reason);
+
+/* A zeroed or closed source may be closed again. */
 void source_close(struct source *source);
+
+/* Read binary data. @return false if the file has less than len bytes left. */
+bool source_read(struct source *source, uint8_t *out, size_t len);
 
 /* Skip `text` if it comes next. It looks at one buffer only, so use it only at
  * the start of a file.

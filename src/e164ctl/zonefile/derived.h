@@ -11,7 +11,7 @@
 #ifndef E164CTL_ZONEFILE_DERIVED_H
 #define E164CTL_ZONEFILE_DERIVED_H
 
-#include "e164ctl/zonefile/file_names.h"
+#include "api/csv/file_names.h"
 #include "model/request.h"
 
 #include <stdbool.h>

@@ -87,8 +87,7 @@ entry_read(struct entry *out, struct source *source, struct row_error *error)
 		scan = (struct entry_scan){ .len = 0 };
 		out->is_derived = false;
 		error->path = source->path;
-		error->line = source->line;
-		error->column = 1;
+		error->at = (struct position){ source->line, 1 };
 		int next;
 		do {
 			scan_line(&scan, out, source);

@@ -93,12 +93,6 @@ zone_reader_close(struct zone_reader *reader)
 }
 
 uint64_t
-zone_reader_offset(const struct zone_reader *reader)
-{
-	return source_offset(&reader->files[0].source);
-}
-
-uint64_t
 zone_reader_signatures(const struct zone_reader *reader)
 {
 	return reader->n_signatures;
@@ -256,7 +250,8 @@ check_owner(struct zone_reader *reader, struct zone_head *head,
 	enum status status = owner_from_dname(&head->owner, &reader->owner,
 	    &reader->apex);
 	if (status == OK &&
-	    owner_scope(owner_blob(&head->owner)) != SCOPE_PRIVATE) {
+	    (owner_scope(owner_blob(&head->owner)) == SCOPE_PUBLIC ||
+		owner_scope(owner_blob(&head->owner)) == SCOPE_WHOIS)) {
 		error->owner = head->owner;
 		return OK;
 	}
@@ -391,9 +386,9 @@ report_foreign(struct zone_reader *reader, struct zone_head *head,
 	return ERR_MALFORMED;
 }
 
-/* Read a record. @return OK, with out->n 0 if the record is skipped. */
+/* Read a record. @return OK, with class 0 if the record is skipped. */
 static enum status
-read_record(struct zone_reader *reader, struct row *out, struct arena *arena,
+read_record(struct zone_reader *reader, struct row_record *out,
     struct row_error *error)
 {
 	struct zone_head head = { .has_ttl = false };
@@ -422,10 +417,9 @@ read_record(struct zone_reader *reader, struct row *out, struct arena *arena,
 		status = check_zone(reader, &head, error);
 	if (status != OK)
 		return status;
-	out->path = error->path;
-	out->line = error->line;
-	row_add(out, arena, owner_blob(&head.owner), head.type, head.ttl,
-	    (struct blob){ reader->rdata, len }, 1);
+	out->at = error->at;
+	out->rr = (struct request_rr){ owner_blob(&error->owner), head.type,
+		CLASS_IN, head.ttl, { reader->rdata, len } };
 	return OK;
 }
 
@@ -444,11 +438,11 @@ end_file(struct zone_reader *reader)
 }
 
 enum status
-zone_reader_next(struct zone_reader *reader, struct row *out,
-    struct arena *arena, struct row_error *error)
+zone_reader_next(struct zone_reader *reader, struct row_record *out,
+    struct row_error *error)
 {
-	out->n = 0;
-	while (out->n == 0) {
+	out->rr.rclass = 0;
+	while (out->rr.rclass == 0) {
 		enum status status = entry_read(&reader->entry,
 		    &top_file(reader)->source, error);
 		if (status == ERR_NOT_FOUND && reader->depth > 1) {
@@ -464,7 +458,7 @@ zone_reader_next(struct zone_reader *reader, struct row *out,
 		if (reader->rest[0] == '$')
 			status = on_directive(reader, error);
 		else
-			status = read_record(reader, out, arena, error);
+			status = read_record(reader, out, error);
 		if (status != OK)
 			return status;
 	}

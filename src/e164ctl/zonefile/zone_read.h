@@ -7,7 +7,6 @@
 #ifndef E164CTL_ZONEFILE_ZONE_READ_H
 #define E164CTL_ZONEFILE_ZONE_READ_H
 
-#include "base/arena.h"
 #include "dns/name.h"
 #include "api/csv/row.h"
 
@@ -22,25 +21,26 @@ enum {
 
 /*
  * Open a file. @param apex name of the zone and first origin; copied.
- * @return OK; ERR_NOT_FOUND, ERR_IO with reason.
+ * @return OK; ERR_IO with reason.
  */
 MUST_CHECK enum status zone_reader_open(struct zone_reader **out,
     const char *path, const struct dname *apex, struct reason *reason);
 void zone_reader_close(struct zone_reader *reader);
 
 /*
- * Read the next record as a row of one record.
+ * Read the next record.
  *
+ * @param out valid until the next call, as long as error is.
+ * @param error its path is also set for a record, and stays valid until the
+ * reader is closed.
  * @return OK; ERR_NOT_FOUND at the end of the file; ERR_MALFORMED, after which
  * reading may continue; ERR_NOT_OURS (the file belongs to another zone) or
  * ERR_IO, which are fatal. The last three set error.
  */
 MUST_CHECK enum status zone_reader_next(struct zone_reader *reader,
-    struct row *out, struct arena *arena, struct row_error *error);
+    struct row_record *out, struct row_error *error);
 
-/* Progress: bytes read from the top-level file, DNSSEC records skipped, and
- * derived records skipped. */
-uint64_t zone_reader_offset(const struct zone_reader *reader);
+/* How many DNSSEC records, and records marked as derived, were skipped. */
 uint64_t zone_reader_signatures(const struct zone_reader *reader);
 uint64_t zone_reader_derived(const struct zone_reader *reader);
 

@@ -149,16 +149,6 @@ send_change(struct scene *scene, struct client *client, uint32_t tag)
 	assert_int_equal(client_send_request(client, tag, bytes, &reason), OK);
 }
 
-/* Send the same change as an offer. */
-static void
-send_offer(struct scene *scene, struct client *client, uint32_t tag)
-{
-	struct blob bytes;
-
-	make_change(scene, &bytes);
-	assert_int_equal(client_send_offer(client, tag, bytes, &reason), OK);
-}
-
 static struct answer
 next_answer(struct client *client)
 {
@@ -308,142 +298,6 @@ show_change(struct scene *scene)
 	    OK);
 	publish_set(scene->service.publish, image_commit(scene->image, 5, 1),
 	    NULL);
-}
-
-/* Append two letters for each finding: whether it has records, whether it is
- * vacant. */
-static enum status
-on_findings(void *arg, struct blob payload)
-{
-	struct reader r = reader_make(payload.data, payload.len);
-	struct finding finding;
-
-	while (!reader_done(&r)) {
-		assert_int_equal(finding_read(&r, &finding), OK);
-		write_u8(arg, finding.node.rrsets.len > 0 ? 'R' : '-');
-		write_u8(arg, finding.vacancy.is_vacant ? 'V' : '-');
-	}
-	return OK;
-}
-
-/* A lookup has a finding for each name, and hides private ones. A malformed
- * name ends it. */
-static void
-lookup_answer__names__a_finding_each(void **state)
-{
-	static const char *const malformed[] = { "\5\0011", "\2\0021" };
-	struct scene *scene = *state;
-	struct client *client = come_in(scene);
-	char found[16] = "";
-	struct writer w = writer_make(found, sizeof found - 1);
-	const struct client_sink sink = { .arg = &w, .data = on_findings };
-	const struct blob names =
-	    blob_of_text("\2\0011\2\0012\31\11_registry\4_key\11authority");
-
-	assert_int_equal(client_look_up(client, names, &sink, &reason),
-	    ERR_BUSY);
-	show_change(scene);
-	assert_int_equal(client_look_up(client, blob_of_text(""), &sink,
-			     &reason),
-	    OK);
-	assert_int_equal(client_look_up(client, names, &sink, &reason), OK);
-	assert_string_equal(found, "R--V--");
-	for (size_t i = 0; i < 2; i++)
-		assert_int_equal(client_look_up(client,
-				     blob_of_text(malformed[i]), &sink,
-				     &reason),
-		    ERR_MALFORMED);
-	client_close(client);
-}
-
-/* An offer uses no slot if the state has its records. */
-static void
-on_request__offer_is_there__answered_without_slot(void **state)
-{
-	struct scene *scene = *state;
-	struct client *client = come_in(scene);
-
-	show_change(scene);
-	send_offer(scene, client, 3);
-	struct answer answer = next_answer(client);
-	assert_int_equal(answer.tag, 3);
-	assert_int_equal(answer.status, OK);
-	assert_int_equal(answer.rcode, 0);
-	assert_int_equal(answer.slot, 5);
-	assert_int_equal(answer.n_changed, 0);
-	assert_int_equal(held_count(&scene->held), 0);
-	client_close(client);
-}
-
-/* A request that is no offer always gets a slot. */
-static void
-on_request__no_offer__submitted(void **state)
-{
-	struct scene *scene = *state;
-	struct client *client = come_in(scene);
-
-	show_change(scene);
-	send_change(scene, client, 3);
-	held_wait(&scene->held, 1);
-	held_return(&scene->held, 0, OK, 0);
-	assert_int_equal(next_answer(client).slot, 100);
-	client_close(client);
-}
-
-/* The engine decides an offer of new records, and one that cannot be compared
- * with the state. */
-static void
-on_request__offer_is_not_there__submitted(void **state)
-{
-	struct scene *scene = *state;
-	struct client *client = come_in(scene);
-
-	send_offer(scene, client, 3);
-	held_wait(&scene->held, 1);
-	held_return(&scene->held, 0, OK, 0);
-	assert_int_equal(next_answer(client).slot, 100);
-	client_close(client);
-}
-
-/* An offer is not compared with the state while requests are in flight, as they
- * may change it. */
-static void
-on_request__offer_behind_a_request__submitted(void **state)
-{
-	struct scene *scene = *state;
-	struct client *client = come_in(scene);
-
-	show_change(scene);
-	send_change(scene, client, 1);
-	send_offer(scene, client, 2);
-	held_wait(&scene->held, 2);
-	held_return(&scene->held, 0, OK, 0);
-	held_return(&scene->held, 1, OK, 0);
-	(void)next_answer(client);
-	(void)next_answer(client);
-	client_close(client);
-}
-
-/* After a request that changed nothing, an offer waits until it can be compared
- * with the state. */
-static void
-on_request__offer_after_no_change__waits(void **state)
-{
-	struct scene *scene = *state;
-	struct client *client = come_in(scene);
-
-	show_change(scene);
-	send_change(scene, client, 1);
-	send_change(scene, client, 2);
-	held_wait(&scene->held, 2);
-	held_return(&scene->held, 0, OK, 0);
-	assert_int_equal(next_answer(client).tag, 1);
-	send_offer(scene, client, 3);
-	held_return(&scene->held, 1, OK, 0);
-	assert_int_equal(next_answer(client).tag, 2);
-	assert_int_equal(next_answer(client).slot, 5);
-	assert_int_equal(held_count(&scene->held), 2);
-	client_close(client);
 }
 
 /* Requests of a client that disconnects are decided all the same. */
@@ -761,12 +615,6 @@ main(void)
 		TEST(session_submit__too_many__not_read),
 		TEST(session_close__with_requests_on_their_way__waited_for),
 		TEST(on_request__malformed__said),
-		TEST(on_request__offer_is_there__answered_without_slot),
-		TEST(lookup_answer__names__a_finding_each),
-		TEST(on_request__no_offer__submitted),
-		TEST(on_request__offer_is_not_there__submitted),
-		TEST(on_request__offer_behind_a_request__submitted),
-		TEST(on_request__offer_after_no_change__waits),
 		TEST(on_frame__not_the_protocol__closed),
 		TEST(session_call__bad_arguments__refused),
 		TEST(job__no_version__busy),

@@ -5,7 +5,9 @@
 
 #include "unit/e164ctl/zonefile/fixture.h"
 
+#include "api/csv/csv.h"
 #include "e164ctl/zonefile/rdata_text.h"
+#include "e164ctl/zonefile/zone_read.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -34,9 +36,9 @@ print_row(FILE *out, const struct row *row)
 	char name[NAME_TEXT_MAX];
 	char type[TYPE_TEXT_MAX];
 
-	fprintf(out, "%" PRIu64 ":", row->line);
+	fprintf(out, "%" PRIu64 ":", row->records[0].at.line);
 	for (size_t i = 0; i < row->n; i++) {
-		const struct request_rr *rr = &row->rrs[i];
+		const struct request_rr *rr = &row->records[i].rr;
 		assert_int_equal(rr->rclass, 1);
 		(void)rdata_format(rdata_line, rr->type, rr->rdata);
 		fprintf(out, "%s %s %u %s %s", i > 0 ? " |" : "",
@@ -49,45 +51,74 @@ print_row(FILE *out, const struct row *row)
 static void
 print_row_error(FILE *out, const struct row_error *error)
 {
-	fprintf(out, "%" PRIu64 ":%u! %s\n", error->line,
-	    (unsigned)error->column, error->reason.text);
+	fprintf(out, "%" PRIu64 ":%u! %s\n", error->at.line,
+	    (unsigned)error->at.column, error->reason.text);
+}
+
+/* Print a row or an error. @return whether reading may continue. */
+static bool
+print_result(FILE *out, enum status status, const struct row *row,
+    const struct row_error *error)
+{
+	if (status == OK)
+		print_row(out, row);
+	else if (status == ERR_NOT_FOUND)
+		fputs("end\n", out);
+	else
+		print_row_error(out, error);
+	return status == OK || status == ERR_MALFORMED;
+}
+
+static void
+read_csv(FILE *out, const char *name)
+{
+	static struct fields_record fields;
+	struct row_error error = { .path = name };
+	struct source source = { .path = NULL };
+	struct csv_header header;
+	struct arena arena;
+	struct row row;
+
+	arena_init(&arena);
+	if (source_open(&source, name, &error.reason) != OK ||
+	    csv_read_header(&header, &fields, &source, &error) != OK)
+		print_row_error(out, &error);
+	else
+		while (print_result(out,
+		    csv_read_row(&row, &arena, &header, (struct tn){ 0 },
+			&fields, &source, &error),
+		    &row, &error))
+			arena_reset(&arena);
+	source_close(&source);
+	arena_fini(&arena);
+}
+
+static void
+read_zone(FILE *out, const char *name)
+{
+	struct row_error error = { .path = name };
+	struct zone_reader *reader = NULL;
+	struct row_record record;
+	const struct row row = { .records = &record, .n = 1 };
+
+	if (zone_reader_open(&reader, name, &test_apex, &error.reason) != OK)
+		print_row_error(out, &error);
+	else
+		while (print_result(out,
+		    zone_reader_next(reader, &record, &error), &row, &error))
+			continue;
+	zone_reader_close(reader);
 }
 
 char *
-fixture_read(enum import_format format, const char *name,
-    struct carriers *carriers)
+fixture_read(enum import_format format, const char *name)
 {
-	struct import_file *file = NULL;
-	struct row_error error;
-	struct row row;
-	struct arena arena;
 	char *text = NULL;
 	size_t len = 0;
 	FILE *out = open_memstream(&text, &len);
-	const struct import_source source = { .path = name,
-		.format = format,
-		.apex = &test_apex,
-		.carriers = carriers };
 
 	assert_non_null(out);
-	arena_init(&arena);
-	enum status status = import_file_open(&file, &source, &error);
-	if (status != OK)
-		print_row_error(out, &error);
-	while (status == OK || status == ERR_MALFORMED) {
-		if (file == NULL)
-			break;
-		status = import_file_next(file, &row, &arena, &error);
-		if (status == OK)
-			print_row(out, &row);
-		else if (status != ERR_NOT_FOUND)
-			print_row_error(out, &error);
-		arena_reset(&arena);
-	}
-	if (status == ERR_NOT_FOUND && file != NULL)
-		fputs("end\n", out);
-	import_file_close(file);
-	arena_fini(&arena);
+	(format == IMPORT_CSV ? read_csv : read_zone)(out, name);
 	fclose(out);
 	return text;
 }
@@ -95,11 +126,8 @@ fixture_read(enum import_format format, const char *name,
 void
 fixture_expect(enum import_format format, const char *text, const char *want)
 {
-	struct carriers *carriers = carriers_create();
-
 	fixture_write("in", text, strlen(text));
-	char *got = fixture_read(format, "in", carriers);
+	char *got = fixture_read(format, "in");
 	assert_string_equal(got, want);
 	free(got);
-	carriers_destroy(carriers);
 }

@@ -6,8 +6,9 @@
 #define UNIT_E164CTL_ZONEFILE_FIXTURE_H
 
 #include "unit/temp_dir.h"
-#include "e164ctl/zonefile/carriers.h"
-#include "e164ctl/zonefile/import_file.h"
+#include "dns/name.h"
+
+enum import_format { IMPORT_CSV, IMPORT_ZONE };
 
 /* The zone of all tests: e164.example. */
 extern const struct dname test_apex;
@@ -18,13 +19,11 @@ void fixture_write(const char *name, const void *text, size_t len);
 /*
  * Read a whole file, continuing after faults.
  *
- * @param carriers for PSV.
  * @return text to be freed, a line for each row or fault: "line: owner ttl type
  * rdata | ..." with the owner relative to the zone, "line:column! reason", and
  * "end" at the end.
  */
-char *fixture_read(enum import_format format, const char *name,
-    struct carriers *carriers);
+char *fixture_read(enum import_format format, const char *name);
 
 /* Do the same with a text, and compare the result. */
 void fixture_expect(enum import_format format, const char *text,

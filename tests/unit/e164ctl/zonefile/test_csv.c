@@ -158,7 +158,7 @@ csv_read_header__bad__no_rows(void **state)
 	    "1:1! the first line has no column 'ocn'; expected number, ocn, "
 	    "and "
 	    "any of naptr_sip, lrn, cnam, otc, assignee, zip, location, "
-	    "from\n");
+	    "from, carrier\n");
 	fixture_expect(IMPORT_CSV, "number,ocn,OCN\n",
 	    "1:12! the first line has two columns 'OCN'\n");
 }
@@ -177,7 +177,7 @@ csv_read_row__too_long__said(void **state)
 	    "12,1510,%.251s\n",
 	    value, value);
 	fixture_write("in", text, strlen(text));
-	char *got = fixture_read(IMPORT_CSV, "in", NULL);
+	char *got = fixture_read(IMPORT_CSV, "in");
 	assert_non_null(strstr(got,
 	    "\n3:9! the value of 'cnam' has 251 bytes; at most 250 are "
 	    "possible\nend\n"));

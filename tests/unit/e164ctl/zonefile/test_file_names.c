@@ -3,7 +3,7 @@
  */
 #include "unit/unit.h"
 
-#include "e164ctl/zonefile/file_names.h"
+#include "api/csv/file_names.h"
 
 #include <string.h>
 

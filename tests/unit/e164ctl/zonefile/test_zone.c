@@ -8,6 +8,7 @@
 #include "dns/rdata.h"
 #include "model/rrset.h"
 #include "e164ctl/zonefile/zone_read.h"
+#include "e164ctl/zonefile/zone_read.h"
 #include "e164ctl/zonefile/zone_write.h"
 
 #include <stdlib.h>
@@ -214,29 +215,20 @@ zone_reader_next__signed_and_derived__left_out(void **state)
 	    "@ 1 DNSKEY 257 3 8 AAAA\n"
 	    "*.1 1 TXT \"ocn=1510\" ; derived\n"
 	    "*.2 1 TXT \"ocn=1510\" ; derived from\n";
-	const struct import_source source = {
-		.path = "in", .format = IMPORT_ZONE, .apex = &test_apex
-	};
-	struct import_file *file = NULL;
+	struct zone_reader *reader = NULL;
+	struct row_record record;
 	struct row_error error;
-	struct row row;
-	struct arena arena;
 
 	(void)state;
-	arena_init(&arena);
 	fixture_write("in", text, sizeof text - 1);
-	assert_int_equal(import_file_open(&file, &source, &error), OK);
-	assert_int_equal(import_file_next(file, &row, &arena, &error), OK);
-	assert_int_equal(row.line, 6);
-	assert_int_equal(import_file_next(file, &row, &arena, &error),
+	assert_int_equal(zone_reader_open(&reader, "in", &test_apex, NULL), OK);
+	assert_int_equal(zone_reader_next(reader, &record, &error), OK);
+	assert_int_equal(record.at.line, 6);
+	assert_int_equal(zone_reader_next(reader, &record, &error),
 	    ERR_NOT_FOUND);
-	struct import_file_progress at = import_file_progress(file);
-	assert_int_equal(at.signatures, 4);
-	assert_int_equal(at.derived, 1);
-	assert_int_equal(at.bytes, sizeof text - 1);
-	assert_int_equal(at.size, sizeof text - 1);
-	import_file_close(file);
-	arena_fini(&arena);
+	assert_int_equal(zone_reader_signatures(reader), 4);
+	assert_int_equal(zone_reader_derived(reader), 1);
+	zone_reader_close(reader);
 }
 
 /* $INCLUDE reads files of the same directory; their $ORIGIN ends with them. */
@@ -292,7 +284,7 @@ zone_reader_next__many_includes__counted_when_opened(void **state)
 	fixture_write("leaf", leaf, sizeof leaf - 1);
 	fixture_write("many", many, sizeof many - 1);
 	fixture_write("in", "$INCLUDE many\nb 1 TXT y\n", 25 - 1);
-	char *got = fixture_read(IMPORT_ZONE, "in", NULL);
+	char *got = fixture_read(IMPORT_ZONE, "in");
 	static const char tail[] =
 	    "64:1! more than 64 files, or nested more than 8 deep\n"
 	    "65:1! more than 64 files, or nested more than 8 deep\n"
@@ -315,7 +307,7 @@ zone_reader_next__huge_record__fault(void **state)
 	memset(text + head, 'x', HUGE_LEN);
 	strcpy(text + head + HUGE_LEN, "\nb 1 TXT y\n");
 	fixture_write("in", text, strlen(text));
-	char *got = fixture_read(IMPORT_ZONE, "in", NULL);
+	char *got = fixture_read(IMPORT_ZONE, "in");
 	assert_non_null(strstr(got,
 	    "! the record is longer than 256 KiB\n"
 	    "2: b. 1 TXT \"y\"\nend\n"));
@@ -325,32 +317,16 @@ zone_reader_next__huge_record__fault(void **state)
 
 /* A missing file and a directory are errors. */
 static void
-import_file_open__no_file__said(void **state)
+source_open__no_file__said(void **state)
 {
 	(void)state;
-	char *got = fixture_read(IMPORT_ZONE, "nowhere", NULL);
+	char *got = fixture_read(IMPORT_ZONE, "nowhere");
 	assert_string_equal(got, "0:0! nowhere: No such file or directory\n");
 	free(got);
 	assert_int_equal(mkdir("dir", 0700), 0);
-	got = fixture_read(IMPORT_CSV, "dir", NULL);
+	got = fixture_read(IMPORT_CSV, "dir");
 	assert_string_equal(got, "0:0! dir: is a directory\n");
 	free(got);
-}
-
-/* The format follows from its name or from the file's. */
-static void
-import_format__names(void **state)
-{
-	enum import_format format = IMPORT_ZONE;
-
-	(void)state;
-	assert_int_equal(import_format_parse(&format, "psv"), OK);
-	assert_int_equal(format, IMPORT_PSV);
-	assert_int_equal(import_format_parse(&format, "xml"), ERR_NOT_FOUND);
-	assert_int_equal(import_format_guess("a/b.CSV"), IMPORT_CSV);
-	assert_int_equal(import_format_guess("b.psv"), IMPORT_PSV);
-	assert_int_equal(import_format_guess("e164.example"), IMPORT_ZONE);
-	assert_int_equal(import_format_guess("x"), IMPORT_ZONE);
 }
 
 /* The SOA comes first and has the current serial; derived records are
@@ -425,8 +401,7 @@ main(void)
 		    zone_reader_next__many_includes__counted_when_opened),
 		cmocka_unit_test(zone_reader_next__huge_record__fault),
 		cmocka_unit_test(zone_reader_next__bad_owner__not_inherited),
-		cmocka_unit_test(import_file_open__no_file__said),
-		cmocka_unit_test(import_format__names),
+		cmocka_unit_test(source_open__no_file__said),
 		cmocka_unit_test(zone_write_node__apex_and_derived__reads_back),
 	};
 

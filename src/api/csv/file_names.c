@@ -6,7 +6,7 @@
  * next nibble is 0 for the number itself, 1 for its block, and 15 for any other
  * name below it.
  */
-#include "e164ctl/zonefile/file_names.h"
+#include "api/csv/file_names.h"
 
 #include "base/xalloc.h"
 #include "dns/tn.h"

@@ -4,8 +4,8 @@
  * Each entry is a key and a value, 16 bytes in all. Keys sort in zone order: a
  * number, then the block with that prefix, then the longer numbers.
  */
-#ifndef E164CTL_ZONEFILE_FILE_NAMES_H
-#define E164CTL_ZONEFILE_FILE_NAMES_H
+#ifndef API_CSV_FILE_NAMES_H
+#define API_CSV_FILE_NAMES_H
 
 #include "base/bytes.h"
 #include "model/subject.h"

@@ -1,0 +1,145 @@
+/*
+ * Writes the progress stream of an import, one JSON object a line. Lines are
+ * queued, because a slow client must not block a reader of the zone.
+ */
+#include "api/import/import.h"
+
+#include "base/sys/clock.h"
+
+#include <string.h>
+
+enum { PROGRESS_MS = 200 }; /* between two progress lines */
+
+void
+import_report(struct import *import, enum import_line type,
+    const struct row *row, struct position at, const char *code,
+    const char *format, ...)
+{
+	static const char *const types[] = { [LINE_ERROR] = "error",
+		[LINE_WARNING] = "warning",
+		[LINE_DIFFERENCE] = "difference" };
+	char number[NAME_TEXT_MAX];
+	struct reason detail;
+	va_list args;
+
+	if (++import->n_lines[type] > IMPORT_LINES_MAX)
+		return;
+	va_start(args, format);
+	reason_vset(&detail, format, args);
+	va_end(args);
+	json_t *line = json_pack("{ss ss* ss so}", "type", types[type],
+	    "number",
+	    row == NULL ? NULL :
+			  owner_describe(number, row->name, &import->apex),
+	    "code", code, "detail",
+	    http_string(detail.text, strlen(detail.text)));
+	if (at.line > 0)
+		json_object_update_new(line,
+		    json_pack("{sI sI}", "line", (json_int_t)at.line, "column",
+			(json_int_t)at.column));
+	json_array_append_new(import->lines, line);
+}
+
+void
+import_refuse(struct import *import, const struct row *row, struct position at,
+    enum error_code error_code, const char *text)
+{
+	import->counts[EFFECT_REFUSED]++;
+	import_report(import, LINE_ERROR, row, at, error_code_id(error_code),
+	    "%s", text);
+}
+
+void
+import_count(struct import *import, const struct row *row, enum effect effect)
+{
+	static const char *const codes[] = { [EFFECT_ADD] = "added",
+		[EFFECT_CHANGE] = "changed",
+		[EFFECT_PORT] = "ported",
+		[EFFECT_RELEASE] = "removed" };
+
+	if (effect == EFFECTS)
+		return;
+	import->counts[effect]++;
+	import->n_done++;
+	if (import->call->is_dry_run && effect < EFFECT_NONE)
+		import_report(import, LINE_DIFFERENCE, row, row->records[0].at,
+		    codes[effect], "it would be %s", codes[effect]);
+}
+
+void
+import_interrupt(struct import *import, enum status status, const char *text)
+{
+	if (import->is_interrupted)
+		return;
+	import->is_interrupted = true;
+	if (text[0] == '\0')
+		text = status_text(status);
+	json_array_append_new(import->lines,
+	    json_pack("{ss ss so}", "type", "error", "code",
+		error_code_id(status == ERR_NO_QUORUM ? ERROR_CODE_NOT_DECIDED :
+							ERROR_CODE_FAILED),
+		"detail", http_string(text, strlen(text))));
+}
+
+/* Write a line, which is consumed. */
+static void
+write_line(struct import *import, json_t *line)
+{
+	if (!http_stream_json(import->call, line))
+		import->is_interrupted = true;
+}
+
+/* @return out; NULL in a dry run. */
+static const char *
+action_id(char out[ACTION_TEXT], const struct import *import)
+{
+	return import->call->is_dry_run ? NULL :
+					  action_format(out, &import->action);
+}
+
+void
+import_flush(struct import *import, bool is_urgent)
+{
+	const uint64_t now_ms = clock_mono_ms();
+	char id[ACTION_TEXT];
+
+	if (http_is_cancelled(import->call))
+		import_interrupt(import, ERR_CLOSED, "");
+	if (import->next_progress_ms == 0)
+		import->next_progress_ms = now_ms + PROGRESS_MS;
+	if (now_ms < import->next_progress_ms && !is_urgent)
+		return;
+	import->next_progress_ms = now_ms + PROGRESS_MS;
+	write_line(import,
+	    json_pack("{ss ss* sI sI}", "type", "progress", "action_id",
+		action_id(id, import), "done", (json_int_t)import->n_done,
+		"total", (json_int_t)import->n_steps));
+	for (size_t i = 0; i < json_array_size(import->lines); i++)
+		write_line(import,
+		    json_incref(json_array_get(import->lines, i)));
+	json_array_clear(import->lines);
+}
+
+void
+import_finish(struct import *import)
+{
+	const uint64_t *counts = import->counts;
+	char id[ACTION_TEXT];
+
+	import_flush(import, true);
+	if (import->is_interrupted)
+		return;
+	write_line(import,
+	    json_pack("{ss sb sI sI sI sI sI sI sI sI sb ss*}", "type",
+		"result", "ok", counts[EFFECT_REFUSED] == 0, "added",
+		(json_int_t)counts[EFFECT_ADD], "changed",
+		(json_int_t)(counts[EFFECT_CHANGE] + counts[EFFECT_PORT]),
+		"ported", (json_int_t)counts[EFFECT_PORT], "removed",
+		(json_int_t)counts[EFFECT_RELEASE], "unchanged",
+		(json_int_t)counts[EFFECT_NONE], "refused",
+		(json_int_t)counts[EFFECT_REFUSED], "warnings",
+		(json_int_t)(import->n_lines[LINE_WARNING] +
+		    import->n_unlisted),
+		"slot", (json_int_t)import->slot, "stopped", import->is_stopped,
+		"action_id", action_id(id, import)));
+}

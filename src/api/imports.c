@@ -1,0 +1,89 @@
+/*
+ * The routes that import a file. They read the options, and run the passes of
+ * the importer (api/import/import.h), on a thread of their own.
+ */
+#include "api/routes.h"
+
+#include "api/import/import.h"
+#include "base/xalloc.h"
+
+#include <stdlib.h>
+
+/* @return false: the call is refused. */
+static bool
+read_options(struct import_options *out, struct http_call *call)
+{
+	if (!http_parameter_flag(call, "keep_going", &out->keeps_going) ||
+	    !http_parameter_flag(call, "take_over", &out->takes_over) ||
+	    !http_parameter_flag(call, "force", &out->forces) ||
+	    !http_parameter_flag(call, "delete", &out->deletes) ||
+	    !http_parameter_prefix(call, "country", &out->country))
+		return false;
+	if (tn_count(out->country) > 3 ||
+	    (tn_count(out->country) > 0 && tn_digit(out->country, 0) == 0))
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "country: expected a country code such as 49");
+	if (call->caller == CALLER_SUBSCRIBER)
+		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
+		    "an import needs the key of a carrier or the authority");
+	if (out->takes_over && call->actor.role != ROLE_AUTHORITY)
+		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
+		    "only the authority takes numbers over: a carrier ports "
+		    "them with a PIN or port code");
+	/* a dry run shows all errors */
+	out->keeps_going = out->keeps_going || call->is_dry_run;
+	return true;
+}
+
+static void
+run(struct http_call *call, struct import_options options)
+{
+	struct request first = { .n_changes = 0 };
+
+	if (!read_options(&options, call))
+		return;
+	struct import *import = xcalloc(1, sizeof *import);
+	struct engine_status status;
+	service_status(call->service, &status);
+	http_request_init(call, &first);
+	import->call = call;
+	import->options = options;
+	import->action = action_of(&first.id);
+	import->apex = status.apex;
+	import->carriers = json_object();
+	import->lines = json_array();
+	http_stream_begin(call, "application/x-ndjson");
+
+	import_plan(import);
+	if (import->counts[EFFECT_REFUSED] > 0 && !options.keeps_going)
+		import->is_stopped = true;
+	/* A dry run cannot judge rows that depend on earlier ones, as releases
+	 * and the records of a zone may. */
+	if (import->n_uncertain > 0 && !options.keeps_going &&
+	    !options.deletes && !options.is_raw) {
+		import_rehearse(import);
+		import->is_stopped = import->counts[EFFECT_REFUSED] > 0;
+	}
+	import_flush(import, true);
+	import_apply(import);
+	import_finish(import);
+
+	json_decref(import->lines);
+	json_decref(import->carriers);
+	file_names_clear(&import->blocks);
+	source_close(&import->source);
+	free(import->steps);
+	free(import);
+}
+
+void
+http_import(struct http_call *call)
+{
+	run(call, (struct import_options){ .is_raw = false });
+}
+
+void
+http_import_records(struct http_call *call)
+{
+	run(call, (struct import_options){ .is_raw = true });
+}
