@@ -101,6 +101,13 @@ paths:
         Any well-formed number gets 200; `status` says what it is. Only an `assigned` number has `carrier`, `uri` and `properties`.
         `subscriber` and `has_pin` are there for the holder, its successor and the authority. Without a key, `allow-query` applies.
       security: [{}, {key: []}]
+      parameters:
+        - name: at
+          in: query
+          description: |
+            Only `status`, `carrier` and `holders`, as they were then. It needs a key. A carrier gets 403 for a time in which it was not the holder.
+            A date stands for the whole day, and `carrier` is its first holder. Today's pools tell `available` from `unallocated`.
+          schema: {type: string, format: date-time}
       responses:
         "200": {description: The number, content: {application/json: {schema: {$ref: "#/components/schemas/Number"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -262,6 +269,53 @@ paths:
         "200": {$ref: "#/components/responses/Progress"}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/events:
+    get:
+      operationId: listEvents
+      tags: [history]
+      summary: Read or follow history
+      description: |
+        A carrier sees what names it, and what happened to numbers while it held them; a subscriber sees the own number. `next` is always there, so a follower passes it back with `wait`.
+        A page may be short or empty while `more` is true. An `id` is a cursor too, and `812-0` begins at slot 812. A cursor beyond the registrar's last slot gets 503.
+        The CSV form has no `changes` and no contacts.
+      parameters:
+        - {name: number, in: query, description: A number or block. The events of the blocks around it are included, schema: {type: string}}
+        - {name: carrier, in: query, description: Only events that concern it. Its successor gets what it would see, schema: {$ref: "#/components/schemas/Ocn"}}
+        - {name: type, in: query, schema: {type: string}}
+        - {name: since, in: query, schema: {type: string, format: date-time}}
+        - {name: until, in: query, description: Inclusive, schema: {type: string, format: date-time}}
+        - {name: order, in: query, schema: {type: string, enum: [oldest, newest], default: oldest}}
+        - {name: wait, in: query, description: Seconds to wait for an event if there is none, schema: {type: integer, maximum: 60}}
+        - {$ref: "#/components/parameters/limit"}
+        - {$ref: "#/components/parameters/cursor"}
+      responses:
+        "200":
+          description: Events
+          content:
+            application/json: {schema: {type: object, required: [items, next, more], properties: {items: {type: array, items: {$ref: "#/components/schemas/Event"}}, next: {type: string}, more: {type: boolean}}}}
+            text/csv: {schema: {type: string}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/changes:
+    get:
+      operationId: listChanges
+      tags: [history]
+      summary: Read or follow all requests as raw records
+      description: |
+        For the authority and readers. It includes refusals, and changes that make no event. Secrets, derived records and ticks of the DNSSEC signing clock are left out.
+        Pages and cursors work as for events, but an id of one list is no cursor of the other. 410 if the registrar no longer retains everything since `since` or `cursor`; with `number`, it lists what it has.
+      parameters:
+        - {name: number, in: query, description: "Only its records, whois data and PIN; for a block also those of the numbers in it", schema: {type: string}}
+        - {name: since, in: query, schema: {type: string, format: date-time}}
+        - {name: wait, in: query, description: Seconds to wait for a request if there is none, schema: {type: integer, maximum: 60}}
+        - {$ref: "#/components/parameters/limit"}
+        - {$ref: "#/components/parameters/cursor"}
+      responses:
+        "200":
+          description: Requests, the oldest first
+          content:
+            application/json: {schema: {type: object, required: [items, next, more], properties: {items: {type: array, items: {$ref: "#/components/schemas/Change"}}, next: {type: string}, more: {type: boolean}}}}
+        default: {$ref: "#/components/responses/Problem"}
+
 components:
   securitySchemes:
     key: {type: http, scheme: basic, description: "Name and secret (base64, as in the key file) of a TSIG key"}
@@ -275,6 +329,8 @@ components:
       in: header
       description: A repeat by the same caller gets the first result, at any registrar, for at least an hour. The same value with another request gets 422. A dry run ignores it.
       schema: {type: string, maxLength: 128}
+    limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+    cursor: {name: cursor, in: query, description: Valid at every registrar, schema: {type: string}}
   responses:
     Rdap: {description: An object or error of RFC 9083, content: {application/rdap+json: {schema: {type: object, required: [rdapConformance]}}}}
     Problem:
@@ -362,6 +418,10 @@ components:
         aging_until: {type: string, format: date}
         subscriber: {$ref: "#/components/schemas/Subscriber"}
         has_pin: {type: boolean}
+        holders:
+          type: array
+          description: With `at`, the holders of that time or day
+          items: {type: object, required: [ocn, since], properties: {ocn: {$ref: "#/components/schemas/Ocn"}, since: {type: string, format: date-time}, until: {type: string, format: date-time}, block: {type: string}}}
     Port:
       type: object
       required: [state, numbers, from, to]
@@ -373,3 +433,54 @@ components:
         proof: {type: string, enum: [pin, code, authority]}
         pins: {type: object, additionalProperties: {type: string}, description: "For `pin: \"random\"`, by number. Absent in a dry run"}
         warnings: {$ref: "#/components/schemas/Warnings"}
+    Event:
+      type: object
+      required: [id, slot, time, type, by]
+      properties:
+        id: {type: string, description: The same at every registrar. It counts only what the caller may see, examples: [812-1]}
+        slot: {type: integer}
+        time: {type: string, format: date-time}
+        action_id: {type: string, description: For the carrier that acted and for the authority}
+        type: {type: string, description: "Those of `doc/reading.md`, which also explains the members of each", examples: [allocated, changed, ported, released]}
+        number: {type: string}
+        from: {$ref: "#/components/schemas/Ocn"}
+        to: {$ref: "#/components/schemas/Ocn"}
+        carrier: {$ref: "#/components/schemas/Ocn", description: "The holder of the number or key, in types without `from` and `to`"}
+        by: {type: string, description: "An OCN, `authority`, `subscriber`, `registry` or `anonymous`"}
+        key: {type: string, description: For the carrier that acted and for the authority}
+        registrar: {type: string, description: The one that proposed the slot}
+        proof: {type: string}
+        aging: {type: string, format: date}
+        what: {type: array, items: {type: string}}
+        lock: {type: string}
+        attempts: {type: integer}
+        name: {type: string}
+        pool: {type: string}
+        available: {type: integer}
+        changes: {type: object, description: "By property, `[old, new]`; while the retention period lasts, and for who could read both. `null`: it had no value of its own", additionalProperties: {type: array, minItems: 2, maxItems: 2}}
+        contacts: {type: array, items: {type: string}, description: "For the operator: the subscriber's contacts just before and after. Not in `allocated`, and in `changed` only if they changed"}
+        previous_contacts: {type: array, items: {type: string}, description: "For the operator, in `ported`: those that were removed in the 30 days before"}
+    Change:
+      type: object
+      required: [id, slot, time, serial, action_id, by, channel, result, names]
+      properties:
+        id: {type: string}
+        slot: {type: integer}
+        time: {type: string, format: date-time}
+        serial: {type: integer}
+        action_id: {type: string}
+        by: {type: string, examples: [key admin.1510., alice (uid 0) at r1]}
+        channel: {type: string, enum: [init, control, update, console]}
+        result: {type: string, description: "`done`, or an error code"}
+        names:
+          type: array
+          items:
+            type: object
+            required: [name, removed, added]
+            properties:
+              name: {type: string}
+              number: {type: string, description: The number or block that the name is about}
+              part: {type: string, description: "Which of its data, if not the public records"}
+              removed: {type: array, items: {$ref: "#/components/schemas/RawRecord"}}
+              added: {type: array, items: {$ref: "#/components/schemas/RawRecord"}}
+    RawRecord: {type: object, required: [ttl, type, rdata], properties: {ttl: {type: integer}, type: {type: integer}, rdata: {type: string, description: "Wire format, in hexadecimal"}}}

@@ -29,10 +29,7 @@ noinst_LIBRARIES += src/libapi.a
 src_libapi_a_SOURCES = \
 	src/api/calls.c \
 	src/api/calls.def \
-	src/api/changes_format.c \
-	src/api/changes_format.h \
-	src/api/changes_read.c \
-	src/api/changes_read.h \
+	src/api/changes.c \
 	src/api/checks.c \
 	src/api/checks.def \
 	src/api/checks.h \
@@ -44,13 +41,17 @@ src_libapi_a_SOURCES = \
 	src/api/control.h \
 	src/api/dnssec_calls.c \
 	src/api/dnssec_calls.h \
-	src/api/events_read.c \
-	src/api/events_read.h \
+	src/api/events.c \
 	src/api/health_calls.c \
 	src/api/health_calls.h \
 	src/api/health_sample.c \
 	src/api/health_sample.h \
 	src/api/imports.c \
+	src/api/history.h \
+	src/api/history_page.c \
+	src/api/history_page.h \
+	src/api/history_paging.c \
+	src/api/history_values.c \
 	src/api/internal.h \
 	src/api/json_message.c \
 	src/api/json_message.h \
@@ -69,6 +70,7 @@ src_libapi_a_SOURCES = \
 	src/api/number_search.h \
 	src/api/number_values.c \
 	src/api/numbers.h \
+	src/api/past_holders.c \
 	src/api/pin_list.c \
 	src/api/pin_list.h \
 	src/api/port_changes.c \

@@ -303,52 +303,6 @@ call_available(struct session *session, const struct json_message *message)
 	reply_available_numbers(session, &order);
 }
 
-/* Arguments: slot or time_ms say where to begin; number and follow are
- * explained at struct changes_order. */
-static void
-call_changes(struct session *session, const struct json_message *message)
-{
-	struct changes_order order = { .after_slot = 0 };
-	const char *number = message_text(message, "number");
-	struct tn tn;
-
-	(void)message_number(message, "slot", &order.after_slot);
-	(void)message_number(message, "last", &order.last_slot);
-	(void)message_number(message, "time_ms", &order.since_ms);
-	order.is_following = message_flag(message, "follow");
-	if (number != NULL &&
-	    tn_parse(&tn, number, strlen(number), NULL) != OK) {
-		session_refuse(session, ERR_BAD_VALUE,
-		    "expected a telephone number such as +12015550123");
-		return;
-	}
-	if (number != NULL)
-		order.number.len = (uint8_t)e164_name_write(order.number.bytes,
-		    tn);
-	reply_changes(session, &order);
-}
-
-/* Arguments: number, with a '*' for a block; or slot and holder. */
-static void
-call_events(struct session *session, const struct json_message *message)
-{
-	struct events_order order = { .after_slot = 0 };
-	const char *number = message_text(message, "number");
-	size_t len = number == NULL ? 0 : strlen(number);
-	bool is_block = len > 0 && number[len - 1] == '*';
-
-	(void)message_number(message, "slot", &order.after_slot);
-	order.wants_holder = message_flag(message, "holder");
-	if (number != NULL &&
-	    tn_parse(&order.name.tn, number, len - is_block, NULL) != OK) {
-		session_refuse(session, ERR_BAD_VALUE,
-		    "expected a telephone number such as +12015550123");
-		return;
-	}
-	order.name.kind = is_block ? NAME_BLOCK : NAME_NUMBER;
-	reply_events(session, &order);
-}
-
 static void
 call_keys(struct session *session, const struct json_message *message)
 {

@@ -193,7 +193,7 @@ put_whois_name(void *arg, struct blob owner, const struct node *node)
 
 /* Source of a reply. Old data cannot be freed while a version is pinned, so
  * the replies that read one for long are limited in number. */
-enum reply_source { FROM_VERSION, FROM_STORE, FROM_JOURNAL };
+enum reply_source { FROM_VERSION, FROM_STORE };
 
 /* Pin a version and send the REPLY that describes it. Call end() after it,
  * whatever it returns. */
@@ -427,50 +427,6 @@ reply_report(struct session *session, const struct utilization_query *order)
 	if (status == OK)
 		status = utilization_report(service, reply.version, order,
 		    &sink, &reply.reason);
-	end(&reply, status);
-}
-
-static enum status
-put_changes(void *arg, struct blob changes)
-{
-	struct long_reply *reply = arg;
-
-	/* days may pass between two changes: do not count them as slowness */
-	reply->started_ms = clock_mono_ms();
-	return send_frame(reply, FRAME_DATA, changes.data, changes.len);
-}
-
-void
-reply_changes(struct session *session, const struct changes_order *order)
-{
-	struct service *service = session->control->service;
-	struct long_reply reply;
-	const struct changes_sink sink = {
-		.arg = &reply, .put = put_changes, .is_over = is_over
-	};
-
-	enum status status = begin(&reply, session, FROM_JOURNAL, false);
-	if (status == OK)
-		status = await_slot(&reply, order->after_slot);
-	if (status == OK)
-		status = changes_read(service, order, &sink, &reply.reason);
-	end(&reply, status);
-}
-
-void
-reply_events(struct session *session, const struct events_order *order)
-{
-	struct service *service = session->control->service;
-	struct long_reply reply;
-	const struct changes_sink sink = {
-		.arg = &reply, .put = put_changes, .is_over = is_over
-	};
-
-	enum status status = begin(&reply, session, FROM_JOURNAL, false);
-	if (status == OK)
-		status = await_slot(&reply, order->after_slot);
-	if (status == OK)
-		status = events_read(service, order, &sink, &reply.reason);
 	end(&reply, status);
 }
 

@@ -7,8 +7,6 @@
 #ifndef API_LONG_REPLY_H
 #define API_LONG_REPLY_H
 
-#include "api/changes_read.h"
-#include "api/events_read.h"
 #include "replica/service/utilization.h"
 #include "rules/available_numbers.h"
 
@@ -36,12 +34,6 @@ void reply_available_numbers(struct session *session,
 /* Send how pools, blocks and carriers use their numbers. */
 void reply_report(struct session *session,
     const struct utilization_query *order);
-
-/* Send past changes and, if order->is_following, each new one as it is made. */
-void reply_changes(struct session *session, const struct changes_order *order);
-
-/* Send events and, if order->is_following, each new one as it happens. */
-void reply_events(struct session *session, const struct events_order *order);
 
 /* Send a backup (storage/backup_file.h). @param made_s for its header. */
 void reply_backup(struct session *session, uint64_t made_s);

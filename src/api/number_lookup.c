@@ -4,6 +4,7 @@
  * records that a DNS query gets.
  */
 #include "api/numbers.h"
+#include "api/history.h"
 
 #include "api/routes.h"
 #include "base/check.h"
@@ -305,6 +306,16 @@ reply_number(struct http_call *call, const struct image_version *version)
 	json_decref(number);
 }
 
+static void
+reply_past(struct http_call *call)
+{
+	const struct image_version *version = http_version_acquire(call);
+	const bool is_open = version != NULL && is_in_open_pool(call, version);
+
+	http_version_release(call);
+	http_reply_number_at(call, is_open ? "available" : "unallocated");
+}
+
 void
 http_get_number(struct http_call *call)
 {
@@ -312,6 +323,8 @@ http_get_number(struct http_call *call)
 
 	if (version == NULL)
 		http_refuse_no_zone(call);
+	else if (http_parameter(call, "at") != NULL)
+		http_continue(call, HTTP_QUEUED, reply_past);
 	else
 		reply_number(call, version);
 	http_version_release(call);

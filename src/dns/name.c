@@ -264,13 +264,13 @@ apex_digits(char out[APEX_DIGITS_CAP], const struct dname *apex)
 }
 
 /* Find the digits of a number or block in an owner: at the front, or after the
- * label `w` (whois) or `h` (history).
+ * label `w` (whois).
  * @return false: it is some other name. */
 static bool
 find_digits(struct blob owner, size_t *at)
 {
 	bool is_about = owner.len > DIGIT_LABEL && owner.data[0] == 1 &&
-	    (owner.data[1] == 'w' || owner.data[1] == 'h');
+	    owner.data[1] == 'w';
 
 	*at = is_about ? DIGIT_LABEL : 0;
 	if (owner.len < *at + DIGIT_LABEL || owner.data[*at] != 1)

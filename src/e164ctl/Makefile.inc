@@ -24,21 +24,15 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/backup_restore.c \
 	src/e164ctl/carrier.c \
 	src/e164ctl/carrier.h \
-	src/e164ctl/changes.c \
 	src/e164ctl/command.c \
 	src/e164ctl/command.h \
 	src/e164ctl/commands.def \
-	src/e164ctl/contacts.c \
-	src/e164ctl/contacts.h \
 	src/e164ctl/daemon.c \
 	src/e164ctl/dns_exchange.c \
 	src/e164ctl/dns_exchange.h \
 	src/e164ctl/dnssec.c \
-	src/e164ctl/events.c \
 	src/e164ctl/explain.c \
 	src/e164ctl/export.c \
-	src/e164ctl/follower.c \
-	src/e164ctl/follower.h \
 	src/e164ctl/history.c \
 	src/e164ctl/history.h \
 	src/e164ctl/history_line.c \
@@ -73,8 +67,6 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/rest.c \
 	src/e164ctl/rest.h \
 	src/e164ctl/show.c \
-	src/e164ctl/show_at.c \
-	src/e164ctl/show_at.h \
 	src/e164ctl/soa_probe.c \
 	src/e164ctl/soa_probe.h \
 	src/e164ctl/table.c \

@@ -1,148 +1,289 @@
 /*
- * `history`: what happened to a number.
+ * `history` and `show --at`. Items are printed as their pages arrive, a line
+ * for each, because the list may be endless.
  */
 #include "e164ctl/history.h"
 
-#include "base/xalloc.h"
-#include "dns/message.h"
-#include "dns/rdata.h"
-#include "e164ctl/history_line.h"
-#include "e164ctl/remote.h"
+#include "e164ctl/rest.h"
+#include "e164ctl/terminal.h"
+#include "e164ctl/zonefile/rdata_text.h"
 
-#include <stdio.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
-struct callback {
-	history_fn *visit;
-	void *arg;
+enum {
+	PAGE = 1000,
+	WAIT_S = 30,
+	REFUSALS_MAX = 30, /* 503 in a row that --follow waits out */
 };
 
-/* --- from the control socket */
-
-static enum status
-on_frame(void *arg, struct blob payload)
-{
-	const struct callback *callback = arg;
-	struct reader r = reader_make(payload.data, payload.len);
-
-	while (reader_left(&r) > 0) {
-		struct blob txt = { .len = read_u16(&r) };
-		txt.data = reader_advance(&r, txt.len);
-		if (txt.data == NULL)
-			return ERR_MALFORMED;
-		callback->visit(callback->arg, txt);
-	}
-	return OK;
-}
-
-static enum status
-fetch_here(const struct tool *tool, struct subject subject,
-    struct callback *callback, struct reason *reason)
-{
-	const struct client_sink sink = { .arg = callback, .data = on_frame };
-	struct json_message *call = message_create();
-	char title[SUBJECT_TEXT];
-
-	message_set_text(call, "verb", "events");
-	message_set_text(call, "number", subject_format(title, subject));
-	enum status status = tool_stream(tool, call, &sink, reason);
-	message_destroy(call);
-	return status;
-}
-
-/* --- by DNS */
+/* --- events */
 
 static void
-read_answer(const struct message *m, struct callback *callback)
+print_value(const struct terminal *out, const json_t *value)
 {
-	size_t at = message_records(m);
-
-	for (unsigned i = 0; i < m->counts[SECTION_ANSWER]; i++) {
-		struct message_rr rr;
-		at = message_rr_at(m, at, &rr);
-		if (rr.type == TYPE_TXT && rr.rclass == CLASS_IN)
-			callback->visit(callback->arg,
-			    (struct blob){ m->bytes + rr.rdata, rr.rdlen });
+	if (json_is_string(value)) {
+		terminal_plain(out, json_string_value(value));
+	} else if (json_is_array(value)) {
+		for (size_t i = 0; i < json_array_size(value); i++) {
+			fputs(i > 0 ? "," : "", stdout);
+			print_value(out, json_array_get(value, i));
+		}
+	} else if (json_is_null(value)) {
+		putchar('-');
+	} else {
+		json_dumpf(value, stdout, JSON_ENCODE_ANY);
 	}
 }
 
-static enum status
-ask(const struct remote *remote, struct subject subject,
-    struct callback *callback, struct reason *reason)
+void
+history_print_event(json_t *event)
 {
-	struct remote_message *m = xcalloc(1, sizeof *m);
-	struct remote_reply *reply = xcalloc(1, sizeof *reply);
-	struct dname name = subject_name(subject, "", "h", &remote->zone);
+	static const char *const members[] = { "from", "to", "proof", "aging",
+		"what", "lock", "attempts", "name", "pool", "available", "by",
+		"key", "registrar", "action_id" };
+	const struct terminal out = terminal_of(stdout);
+	json_t *changes = json_object_get(event, "changes");
 
-	remote_begin(m, OPCODE_QUERY, &name, TYPE_TXT, CLASS_IN);
-	enum status status = remote_ask(remote, m, reply, reason);
-	if (status == OK && reply->rcode == RCODE_NOERROR) {
-		read_answer(&reply->message, callback);
-	} else if (status == OK) {
-		status = reply->rcode == RCODE_SERVFAIL ? ERR_BUSY :
-							  ERR_REFUSED;
-		reason_set(reason, "%s answers %s", remote->text,
-		    rcode_mnemonic(reply->rcode));
+	terminal_put(&out, STYLE_DIM, rest_text(event, "time"));
+	printf("  slot %" PRIu64 "  ", rest_number(event, "slot"));
+	terminal_put(&out, STYLE_TITLE, rest_text(event, "type"));
+	fputs(json_object_get(event, "number") != NULL ? "  " : "", stdout);
+	terminal_put(&out, STYLE_VALUE, rest_text(event, "number"));
+	for (size_t i = 0; i < sizeof members / sizeof members[0]; i++) {
+		if (json_object_get(event, members[i]) == NULL)
+			continue;
+		printf("  %.*s ", (int)strcspn(members[i], "_"), members[i]);
+		print_value(&out, json_object_get(event, members[i]));
 	}
-	free(m);
-	free(reply);
-	return status;
+	putchar('\n');
+	for (void *at = json_object_iter(changes); at != NULL;
+	     at = json_object_iter_next(changes, at)) {
+		fputs("    ", stdout);
+		terminal_plain(&out, json_object_iter_key(at));
+		fputs(": ", stdout);
+		print_value(&out,
+		    json_array_get(json_object_iter_value(at), 0));
+		fputs(" -> ", stdout);
+		print_value(&out,
+		    json_array_get(json_object_iter_value(at), 1));
+		putchar('\n');
+	}
 }
 
-enum status
-history_fetch(const struct tool *tool, struct subject subject,
-    history_fn *visit, void *arg, struct reason *reason)
-{
-	struct callback callback = { visit, arg };
-	struct remote remote;
+/* --- raw changes */
 
-	if (tool->server == NULL)
-		return fetch_here(tool, subject, &callback, reason);
-	enum status status = remote_open(&remote, tool, reason);
-	if (status == OK)
-		status = ask(&remote, subject, &callback, reason);
-	remote_close(&remote);
-	return status;
+static void
+print_records(const struct terminal *out, char sign, const json_t *records)
+{
+	static uint8_t rdata[UINT16_MAX];
+	static char text[RDATA_TEXT_MAX];
+
+	for (size_t i = 0; i < json_array_size(records); i++) {
+		const json_t *record = json_array_get(records, i);
+		const uint16_t type = (uint16_t)rest_number(record, "type");
+		const char *hex = rest_text(record, "rdata");
+		size_t len = 0;
+		while (len < sizeof rdata && len < strlen(hex) / 2 &&
+		    sscanf(hex + 2 * len, "%2hhx", &rdata[len]) == 1)
+			len++;
+		printf("    %c %" PRIu64 " %s ", sign,
+		    rest_number(record, "ttl"), type_format(text, type));
+		(void)rdata_format(text, type, (struct blob){ rdata, len });
+		terminal_plain(out, text);
+		putchar('\n');
+	}
+}
+
+static void
+print_request(json_t *request)
+{
+	const struct terminal out = terminal_of(stdout);
+	const json_t *names = json_object_get(request, "names");
+	const bool is_done = strcmp(rest_text(request, "result"), "done") == 0;
+
+	terminal_put(&out, STYLE_DIM, rest_text(request, "time"));
+	printf("  slot %" PRIu64 "  ", rest_number(request, "slot"));
+	terminal_plain(&out, rest_text(request, "by"));
+	fputs(" (", stdout);
+	terminal_plain(&out, rest_text(request, "channel"));
+	fputs(is_done ? ")  action " : ")  refused: ", stdout);
+	terminal_plain(&out,
+	    rest_text(request, is_done ? "action_id" : "result"));
+	puts(is_done && json_array_size(names) == 0 ? "\n  nothing changed" :
+						      "");
+	for (size_t i = 0; i < json_array_size(names); i++) {
+		const json_t *name = json_array_get(names, i);
+		const char *number = rest_text(name, "number");
+		fputs("  ", stdout);
+		terminal_put(&out, STYLE_VALUE,
+		    number[0] != '\0' ? number : rest_text(name, "name"));
+		fputs(json_object_get(name, "part") != NULL ? ", " : "",
+		    stdout);
+		terminal_plain(&out, rest_text(name, "part"));
+		putchar('\n');
+		print_records(&out, '-', json_object_get(name, "removed"));
+		print_records(&out, '+', json_object_get(name, "added"));
+	}
 }
 
 /* --- the command */
 
-struct printing {
-	bool is_json;
-	size_t n;
-};
+/* --since takes a time, or the slot or id after which to begin. */
+static bool
+read_since(const struct tool *tool, json_t *query)
+{
+	const char *text = tool_value(tool, "since");
+	char time[RFC3339_TEXT];
+
+	if (text == NULL)
+		return true;
+	const size_t len = strspn(text, "0123456789");
+	const char *rank = text + len + (text[len] == '-');
+	if (len > 0 && rank[strspn(rank, "0123456789")] == '\0')
+		return json_object_set_new(query, "cursor",
+			   text[len] == '-' ?
+			       json_string(text) :
+			       json_sprintf("%llu-0",
+				   strtoull(text, NULL, 10) + 1)) == 0;
+	return tool_time(tool, "since", TOOL_PAST, time) &&
+	    json_object_set_new(query, "since", json_string(time)) == 0;
+}
+
+/* @return NULL after printing an error. */
+static json_t *
+read_query(const struct tool *tool)
+{
+	char until[RFC3339_TEXT];
+
+	if (tool_flag(tool, "raw") &&
+	    (tool_flag(tool, "until") || tool_flag(tool, "carrier") ||
+		tool_flag(tool, "type"))) {
+		(void)tool_usage(tool,
+		    "--raw takes no --until, --carrier or --type");
+		return NULL;
+	}
+	if (!tool_expect(tool, 0, 1, "one number or block") ||
+	    !tool_time(tool, "until", TOOL_PAST, until))
+		return NULL;
+	json_t *query = json_pack("{si,si,ss*,ss*,ss*,ss*}", "limit", PAGE,
+	    "wait", tool_flag(tool, "follow") ? WAIT_S : 0, "number",
+	    tool->args[0], "carrier", tool_value(tool, "carrier"), "type",
+	    tool_value(tool, "type"), "until", until[0] != '\0' ? until : NULL);
+	if (query == NULL)
+		(void)tool_usage(tool, "an argument is not UTF-8");
+	else if (read_since(tool, query))
+		return query;
+	json_decref(query);
+	return NULL;
+}
+
+/* Fetch a page. A follower waits for a registrar that restarts or lags. */
+static int
+fetch_page(const struct tool *tool, json_t *query, json_t **page)
+{
+	for (unsigned n = 0, n_refusals = 0;; n++, sleep(1)) {
+		struct rest_call call = { .query = json_incref(query),
+			.path = tool_flag(tool, "raw") ? "/v1/changes" :
+							 "/v1/events",
+			.is_quiet = true };
+		const int code = rest_run(tool, &call);
+		*page = call.answer;
+		if (code == EXIT_DONE)
+			return code;
+		const bool is_final = !tool_flag(tool, "follow") ||
+		    (code != EXIT_NOT_RUNNING &&
+			(call.status != 503 || ++n_refusals > REFUSALS_MAX));
+		if ((n == 0 || is_final) && call.error[0] != '\0') {
+			const struct terminal errors = terminal_of(stderr);
+			fputs("e164ctl: ", stderr);
+			terminal_plain(&errors, call.error);
+			putc('\n', stderr);
+		}
+		if (is_final)
+			return code;
+		json_decref(call.answer);
+	}
+}
 
 static void
-print(void *arg, struct blob txt)
+print_item(const struct tool *tool, json_t *item)
 {
-	struct printing *printing = arg;
-
-	history_line_print(txt, printing->is_json);
-	printing->n++;
+	if (tool_flag(tool, "json")) {
+		json_dumpf(item, stdout, JSON_COMPACT);
+		putchar('\n');
+	} else if (tool_flag(tool, "raw")) {
+		print_request(item);
+	} else {
+		history_print_event(item);
+	}
 }
 
 int
 run_history(const struct tool *tool)
 {
-	struct printing printing = { .n = 0 };
-	struct reason reason = { "" };
-	struct subject subject;
-	char title[SUBJECT_TEXT];
+	json_t *query = read_query(tool);
+	int code = query != NULL ? EXIT_DONE : EXIT_USAGE;
+	bool has_more = true;
+	size_t n = 0;
 
-	const char *text = tool_argument(tool, "json", &printing.is_json,
-	    "one number or block");
-	if (text == NULL)
+	while (code == EXIT_DONE && has_more) {
+		json_t *page = NULL;
+		code = fetch_page(tool, query, &page);
+		const json_t *items = json_object_get(page, "items");
+		for (size_t i = 0; i < json_array_size(items); i++, n++)
+			print_item(tool, json_array_get(items, i));
+		has_more = fflush(stdout) == 0 &&
+		    (tool_flag(tool, "follow") ||
+			json_is_true(json_object_get(page, "more")));
+		json_object_set(query, "cursor", json_object_get(page, "next"));
+		json_decref(page);
+	}
+	if (code == EXIT_DONE && n == 0 && tool->n_args > 0)
+		fprintf(stderr, "%s: no %s\n", tool->args[0],
+		    tool_flag(tool, "raw") ? "retained changes" : "events");
+	json_decref(query);
+	return code;
+}
+
+int
+history_show_at(const struct tool *tool)
+{
+	const struct terminal out = terminal_of(stdout);
+	const char *at = tool_value(tool, "at");
+	char time[RFC3339_TEXT];
+	char line[256];
+	json_t *answer = NULL;
+
+	if (!tool_time(tool, "at", TOOL_PAST, time))
 		return EXIT_USAGE;
-	if (subject_parse(&subject, text, strlen(text), &reason) != OK)
-		return tool_usage(tool, "'%.40s': %s", text, reason.text);
-	enum status status = history_fetch(tool, subject, print, &printing,
-	    &reason);
-	if (status != OK)
-		return tool_fail(status, &reason);
-	if (printing.n == 0)
-		fprintf(stderr, "%s: no events%s\n",
-		    subject_format(title, subject),
-		    tool->server != NULL ? " that this key may see" : "");
-	return EXIT_DONE;
+	if (strlen(at) != strlen("2026-03-03") || at[4] != '-')
+		at = time; /* a date stands for the whole day */
+	int code = rest_json(tool, &answer, "GET", json_pack("{ss}", "at", at),
+	    NULL, "/v1/numbers/%s", tool->args[0]);
+	const json_t *holders = json_object_get(answer, "holders");
+	if (code == EXIT_DONE && tool_flag(tool, "json"))
+		rest_print(answer);
+	for (size_t i = 0;
+	     i < json_array_size(holders) && !tool_flag(tool, "json"); i++) {
+		const json_t *one = json_array_get(holders, i);
+		const char *block = rest_text(one, "block");
+		const char *until = rest_text(one, "until");
+		snprintf(line, sizeof line, "%s: %s held it%s%s, since %s%s%s",
+		    rest_text(answer, "number"), rest_text(one, "ocn"),
+		    block[0] != '\0' ? " by the block " : "", block,
+		    rest_text(one, "since"), until[0] != '\0' ? " until " : "",
+		    until);
+		terminal_plain(&out, line);
+		putchar('\n');
+	}
+	if (code == EXIT_DONE && json_array_size(holders) == 0) {
+		fprintf(stderr, "%s: nobody held it at %s\n", tool->args[0],
+		    at);
+		code = EXIT_REFUSED;
+	}
+	json_decref(answer);
+	return code;
 }

@@ -5,7 +5,7 @@
  */
 #include "e164ctl/remote.h"
 #include "e164ctl/number_view.h"
-#include "e164ctl/show_at.h"
+#include "e164ctl/history.h"
 #include "e164ctl/tool.h"
 
 #include "base/check.h"
@@ -224,8 +224,10 @@ run_show(const struct tool *tool)
 	static struct lookup_request request;
 	bool is_json = false;
 
-	if (show_at_is_asked(tool))
-		return run_show_at(tool);
+	if (tool_flag(tool, "at"))
+		return tool_expect(tool, 1, 1, "one number or block") ?
+		    history_show_at(tool) :
+		    EXIT_USAGE;
 	if (tool->server != NULL)
 		return run_remote_show(tool);
 	const char *text = tool_argument(tool, "json", &is_json,

@@ -64,7 +64,6 @@ struct server {
 	pthread_mutex_t allow_query_mutex;
 	struct network_acl allow_query; /* query threads copy it */
 	struct whois_handler *whois;
-	struct whois_handler *history; /* history of numbers */
 	struct xfr_handler *xfr;
 	struct trim_job *trim_job;
 	struct pool_watch *pool_watch;

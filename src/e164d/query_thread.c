@@ -261,13 +261,6 @@ transport_of(const struct net_origin *origin)
 	return net_origin_is_tls(origin) ? QUERY_TLS : QUERY_TCP;
 }
 
-static struct whois_handler *
-handler_for(const struct server *server, const struct query_result *wanted)
-{
-	return wanted->whois_zone == QUERY_HISTORY ? server->history :
-						     server->whois;
-}
-
 /* Pass a query to the handler that answers it later.
  * @return as whois_handler_accept. */
 static enum status
@@ -288,8 +281,8 @@ answer_later(struct query_thread *own, const struct net_origin *origin,
 			   query, wanted) ?
 		    OK :
 		    ERR_BUSY;
-	return whois_handler_accept(handler_for(own->server, wanted),
-	    &requester, origin, query, wanted);
+	return whois_handler_accept(own->server->whois, &requester, origin,
+	    query, wanted);
 }
 
 /* Many secondaries do not log why a transfer failed, so log it here. */

@@ -184,8 +184,7 @@ start_work_queues(struct server *server)
 	const struct query_env *env = &server->query_env;
 	const struct cluster_secrets *secrets = engine_secrets(service->engine);
 
-	server->whois = whois_handler_start("whois", env, service);
-	server->history = whois_handler_start("history", env, service);
+	server->whois = whois_handler_start(env, service);
 	server->pins = pin_worker_start(service, secrets, server->conf,
 	    server->hasher);
 	server->subscribers = subscriber_worker_start(service, secrets,
@@ -296,7 +295,6 @@ stop_all(struct server *server)
 	subscriber_worker_stop(server->subscribers);
 	hasher_destroy(server->subscriber_hasher);
 	whois_handler_stop(server->whois);
-	whois_handler_stop(server->history);
 	for (unsigned i = 0;
 	     server->query_threads != NULL && i < server->conf->threads; i++)
 		update_handler_destroy(server->query_threads[i].update);

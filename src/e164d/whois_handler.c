@@ -1,5 +1,5 @@
 /*
- * Looks up the data for a slow query on a worker, then answers the query again
+ * Looks up the data for a whois query on a worker, then answers the query again
  * on its query thread, this time with the data.
  */
 #include "e164d/whois_handler.h"
@@ -10,7 +10,6 @@
 #include "crypto/crypto.h"
 #include "e164d/deferred.h"
 #include "replica/intake/ocn_quota.h"
-#include "nameserver/history.h"
 #include "nameserver/whois.h"
 
 #include <pthread.h>
@@ -23,9 +22,7 @@ struct job {
 	struct whois_handler *handler;
 	struct whois_requester requester;
 	struct net_ticket *ticket;
-	enum query_zone zone;
 	struct owner owner;
-	struct history_reader reader;
 	struct cookie cookie;
 	struct arena arena; /* holds message and data */
 	uint8_t *message;
@@ -77,41 +74,18 @@ source_exists(void *arg, struct blob owner, bool *out)
 	return *out ? OK : status;
 }
 
-static enum status
-find_whois(struct job *job)
+static void
+look_up(void *arg)
 {
+	struct job *job = arg;
 	const struct whois_source source = {
 		.arg = job->handler->service,
 		.get = source_get,
 		.exists = source_exists,
 	};
 
-	return whois_find(&job->whois, &job->arena, &source,
+	job->status = whois_find(&job->whois, &job->arena, &source,
 	    owner_blob(&job->owner));
-}
-
-static enum status
-find_history(struct job *job)
-{
-	const struct history_source source = service_history(job->handler
-								 ->service);
-
-	return history_find(&job->whois, &job->arena, &source,
-	    owner_blob(&job->owner), &job->reader);
-}
-
-static enum status
-find(struct job *job)
-{
-	return job->zone == QUERY_HISTORY ? find_history(job) : find_whois(job);
-}
-
-static void
-look_up(void *arg)
-{
-	struct job *job = arg;
-
-	job->status = find(job);
 	net_post(job->ticket);
 }
 
@@ -155,15 +129,11 @@ resume(struct deferred *deferred)
 }
 
 static struct job *
-job_create(struct whois_handler *handler, const struct history_reader *reader)
+job_create(struct whois_handler *handler, const struct keyring_key *key)
 {
-	struct actor actor = { .role = ROLE_NONE };
+	struct actor actor = { .role = key->role };
 
-	if (reader->is_authority)
-		actor.role = ROLE_AUTHORITY;
-	else if (reader->ocn[0] != '\0')
-		actor.role = ROLE_CARRIER;
-	memcpy(actor.ocn, reader->ocn, sizeof actor.ocn);
+	memcpy(actor.ocn, key->ocn, sizeof actor.ocn);
 	pthread_mutex_lock(&handler->mutex);
 	bool has_space = ocn_quotas_acquire(handler->quotas, &actor, 0);
 	pthread_mutex_unlock(&handler->mutex);
@@ -185,13 +155,11 @@ whois_handler_accept(struct whois_handler *handler,
     const struct whois_requester *requester, const struct net_origin *origin,
     struct blob in, const struct query_result *wanted)
 {
-	struct job *job = job_create(handler, &wanted->reader);
+	struct job *job = job_create(handler, wanted->key);
 	if (job == NULL)
 		return ERR_BUSY;
 	job->requester = *requester;
-	job->zone = wanted->whois_zone;
 	job->owner = wanted->whois_owner;
-	job->reader = wanted->reader;
 	job->cookie = wanted->cookie;
 	job->message = arena_copy(&job->arena, in.data, in.len);
 	job->message_len = in.len;
@@ -207,14 +175,13 @@ whois_handler_accept(struct whois_handler *handler,
 /* --- start and stop */
 
 struct whois_handler *
-whois_handler_start(const char *name, const struct query_env *env,
-    struct service *service)
+whois_handler_start(const struct query_env *env, struct service *service)
 {
 	struct whois_handler *handler = xcalloc(1, sizeof *handler);
 
 	handler->env = env;
 	handler->service = service;
-	handler->queue = work_queue_create(name, WORK_NORMAL);
+	handler->queue = work_queue_create("whois", WORK_NORMAL);
 	pthread_mutex_init(&handler->mutex, NULL);
 	handler->quotas = ocn_quotas_create(WHOIS_JOBS_MAX, 0);
 	return handler;

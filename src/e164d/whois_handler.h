@@ -1,10 +1,7 @@
 /*
- * Handles slow queries: whois data and the history of a number. These read the
- * disk, so the query thread passes them to
- * a worker and answers when the data comes back. Each kind has
- * its own handler and work queue, so that none waits for another. If a queue is
- * full, the answer is SERVFAIL. Each OCN has a quota and is served round-robin;
- * all unauthenticated clients together count as one more OCN.
+ * Handles whois queries. These read the disk, so the query thread passes them
+ * to a worker and answers when the data comes back. Each OCN has a quota and is
+ * served round-robin; beyond the quota, the answer is SERVFAIL.
  *
  *	query thread                                  worker
  *	query_answer: wants_whois
@@ -24,7 +21,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum { WHOIS_JOBS_MAX = 1024 }; /* unanswered queries of a handler */
+enum { WHOIS_JOBS_MAX = 1024 }; /* unanswered queries */
 
 struct whois_handler;
 
@@ -37,11 +34,10 @@ struct whois_requester {
 
 /*
  * Create a handler.
- * @param name of its work queue.
  * @param env, service must outlive it.
  */
-struct whois_handler *whois_handler_start(const char *name,
-    const struct query_env *env, struct service *service);
+struct whois_handler *whois_handler_start(const struct query_env *env,
+    struct service *service);
 
 /* Free a handler. All queries must have been answered. NULL is allowed. */
 void whois_handler_stop(struct whois_handler *handler);

@@ -13,7 +13,6 @@
 #include "base/xalloc.h"
 #include "dns/message.h"
 #include "e164d/deferred.h"
-#include "replica/intake/ocn_quota.h"
 #include "nameserver/query_tsig.h"
 #include "net/tcp.h"
 
@@ -42,7 +41,6 @@ struct transfer {
 	struct xfr_config config;
 	struct message message;
 	struct tsig_key key;
-	struct actor actor;
 	bool has_space;
 	bool is_done;
 	/* used by the job alone: */
@@ -66,7 +64,6 @@ TAILQ_HEAD(transfer_list, transfer);
 struct xfr_handler {
 	const struct query_env *env;
 	struct service *service;
-	struct feed_source feed;
 	struct work_queue *work;
 	struct work_item job;
 	int wakeup; /* signalled when a transfer is queued */
@@ -78,7 +75,6 @@ struct xfr_handler {
 	/* under the mutex: */
 	struct transfer_list queue; /* new ones */
 	unsigned n;                 /* all transfers */
-	struct ocn_quotas *quotas;  /* those of carriers */
 	uint32_t write_ms;          /* tcp.write */
 	uint64_t end_ms;            /* when all transfers are aborted */
 };
@@ -242,8 +238,6 @@ counter_of(struct xfr_handler *handler, enum xfr_kind kind)
 		return &handler->service->xfr.current;
 	case XFR_CHANGES:
 		return &handler->service->xfr.incremental;
-	case XFR_EVENTS:
-		return &handler->service->xfr.events;
 	case XFR_FULL:
 		break;
 	}
@@ -364,8 +358,6 @@ transfer_destroy(struct transfer *transfer)
 
 	pthread_mutex_lock(&handler->mutex);
 	handler->n -= transfer->has_space;
-	if (transfer->has_space && transfer->actor.role == ROLE_CARRIER)
-		ocn_quotas_release(handler->quotas, &transfer->actor, 0);
 	pthread_mutex_unlock(&handler->mutex);
 	handler->env->tsig.mac->release(transfer->key.mac);
 	arena_fini(&transfer->arena);
@@ -411,14 +403,12 @@ copy_query(struct transfer *transfer, const struct query_view *view,
 	ensure(message_parse(m, bytes, in.len) == OK);
 	ensure(signature_check(&signature, env, view, m) == RCODE_NOERROR &&
 	    signature.kind == SIGNATURE_GOOD);
-	keyring_actor(&transfer->actor, signature.key);
 	transfer->key = signature.key->tsig;
 	transfer->key.mac = env->tsig.mac->hold(signature.key->tsig.mac);
 	transfer->config = (struct xfr_config){
 		.message = m,
 		.apex = &env->apex,
 		.signer = &transfer->handler->service->xfr_signer,
-		.feed = wanted->is_feed ? &transfer->handler->feed : NULL,
 		.is_incremental = wanted->is_incremental,
 		.serial = wanted->client_serial,
 		.source = &transfer->handler->service->source,
@@ -427,7 +417,6 @@ copy_query(struct transfer *transfer, const struct query_view *view,
 		.tsig = signature.state,
 	};
 	transfer->config.tsig.key = &transfer->key;
-	memcpy(transfer->config.holder, wanted->holder, sizeof wanted->holder);
 }
 
 static bool
@@ -436,9 +425,7 @@ reserve_space(struct transfer *transfer)
 	struct xfr_handler *handler = transfer->handler;
 
 	pthread_mutex_lock(&handler->mutex);
-	transfer->has_space = handler->n < XFR_QUEUE_MAX &&
-	    (transfer->actor.role != ROLE_CARRIER ||
-		ocn_quotas_acquire(handler->quotas, &transfer->actor, 0));
+	transfer->has_space = handler->n < XFR_QUEUE_MAX;
 	handler->n += transfer->has_space;
 	pthread_mutex_unlock(&handler->mutex);
 	return transfer->has_space;
@@ -449,10 +436,6 @@ xfr_handler_accept(struct xfr_handler *handler, const struct query_view *view,
     const struct net_origin *origin, struct blob in,
     const struct query_result *wanted)
 {
-	if (wanted->is_feed && wanted->is_incremental &&
-	    feed_is_beyond(service_history_last(handler->service),
-		wanted->client_serial))
-		return false;
 	struct transfer *transfer = xcalloc(1, sizeof *transfer);
 	transfer->deferred.resume = resume;
 	transfer->handler = handler;
@@ -477,7 +460,6 @@ xfr_handler_start(struct xfr_handler **out, const struct query_env *env,
 
 	handler->env = env;
 	handler->service = service;
-	handler->feed = service_feed(service);
 	TAILQ_INIT(&handler->transfers);
 	TAILQ_INIT(&handler->queue);
 	handler->write_ms = limits->tcp_write_ms;
@@ -491,7 +473,6 @@ xfr_handler_start(struct xfr_handler **out, const struct query_env *env,
 	handler->work = work_queue_create("transfer", WORK_NORMAL);
 	handler->job = (struct work_item){ .run = send_transfers,
 		.arg = handler };
-	handler->quotas = ocn_quotas_create(XFR_CARRIERS_MAX, 0);
 	*out = handler;
 	return OK;
 }
@@ -525,6 +506,5 @@ xfr_handler_stop(struct xfr_handler *handler)
 	close(handler->wakeup);
 	pthread_mutex_destroy(&handler->mutex);
 	diffs_fini(&handler->diffs);
-	ocn_quotas_destroy(handler->quotas);
 	free(handler);
 }

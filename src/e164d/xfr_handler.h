@@ -33,8 +33,6 @@ enum {
 	XFR_QUEUE_MAX = 4096,   /* active and queued transfers */
 	XFR_OVERLOAD_MS = 1000, /* write timeout while others are queued */
 	XFR_END_MS = 500,       /* grace period when e164d stops */
-	/* limit for all carriers; the remainder is reserved for secondaries */
-	XFR_CARRIERS_MAX = XFR_ACTIVE_MAX * 3 / 4,
 	/* growth of the image that one transfer may cause */
 	XFR_RETAINED_MAX = 512 * 1024 * 1024,
 };
@@ -65,8 +63,7 @@ void xfr_handler_stop(struct xfr_handler *handler);
  * Start a transfer. Called by the query thread that received the query.
  * @param in the query; copied.
  * @param wanted the result of query_answer.
- * @return false if there are already XFR_QUEUE_MAX transfers, or if the client
- * asks for events after a slot that this registrar does not have.
+ * @return false if there are already XFR_QUEUE_MAX transfers.
  */
 MUST_CHECK bool xfr_handler_accept(struct xfr_handler *handler,
     const struct query_view *view, const struct net_origin *origin,

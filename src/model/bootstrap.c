@@ -69,9 +69,6 @@ bootstrap_server_rrs(struct request_rr out[BOOTSTRAP_SERVER_RRS],
     struct arena *arena, const struct dname *apex,
     const struct bootstrap_server *server)
 {
-	/* delegated subzones, which only registrars can answer for */
-	static const uint8_t *const cuts[] = { (const uint8_t *)"\1w",
-		(const uint8_t *)"\1h" };
 	static const uint8_t update[] = "\6update";
 	const struct request_rr ns = { .type = TYPE_NS,
 		.rclass = CLASS_IN,
@@ -89,10 +86,8 @@ bootstrap_server_rrs(struct request_rr out[BOOTSTRAP_SERVER_RRS],
 	size_t n = 0;
 
 	out[n++] = ns;
-	for (size_t i = 0; i < sizeof cuts / sizeof cuts[0]; i++) {
-		out[n] = ns;
-		out[n++].owner = (struct blob){ cuts[i], 1u + cuts[i][0] };
-	}
+	out[n] = ns; /* only registrars can answer below w */
+	out[n++].owner = whois_subtree;
 	if (owner_from_dname(&owner, &server->name, apex) == OK) {
 		out[n] = address;
 		out[n++].owner = copy_blob(arena, owner.bytes, owner.len);
@@ -119,7 +114,7 @@ bootstrap_check_server(const struct dname *apex,
 	struct name_class class = name_classify(owner_blob(&owner));
 	if (class.scope == SCOPE_PUBLIC &&
 	    (class.kind == NAME_OTHER || class.kind == NAME_APEX) &&
-	    owner.bytes[0] != 1) /* one character: w, h or a digit */
+	    owner.bytes[0] != 1) /* one character: w or a digit */
 		return OK;
 	reason_set(reason, "%s: the registry keeps that name for itself", text);
 	return ERR_BAD_VALUE;

@@ -32,7 +32,7 @@ enum {
 	                         * without a quorum */
 	ZONE_MINIMUM_S = 300,
 	ZONE_TTL_S = 3600, /* of name servers and their addresses */
-	BOOTSTRAP_SERVER_RRS = 5,
+	BOOTSTRAP_SERVER_RRS = 4,
 };
 
 /* A name server and one of its addresses. A name may appear several times. */
@@ -55,8 +55,8 @@ struct bootstrap {
 };
 
 /*
- * Build the records of a name server, in this order: NS at the apex and at w
- * and h; its address at its own name, if that is in the zone; and last, its
+ * Build the records of a name server, in this order: NS at the apex and at w;
+ * its address at its own name, if that is in the zone; and last, its
  * address at update.
  * @param out rdata is allocated in arena.
  * @return the number of records.

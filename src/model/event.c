@@ -216,6 +216,21 @@ history_event_concerns(const struct history_event *event, const char *ocn)
 	return strcmp(event->from, ocn) == 0 || strcmp(event->to, ocn) == 0;
 }
 
+bool
+history_event_names(const struct history_event *event, const char *word)
+{
+	const struct blob all = event->detail;
+
+	for (size_t first = 0, i = 0; all.len > 0 && i <= all.len; i++) {
+		if (i < all.len && all.data[i] != ',')
+			continue;
+		if (blob_is((struct blob){ all.data + first, i - first }, word))
+			return true;
+		first = i + 1;
+	}
+	return false;
+}
+
 enum event_weight
 history_event_weight(enum event_kind kind)
 {

@@ -58,14 +58,12 @@ struct history_events {
 	size_t n;
 };
 
-/* An event's priority when a long history has to be truncated. */
+/* An event's importance. A search of the index can skip the light ones. */
 enum event_weight {
 	WEIGHT_LOW, /* changed, pin-wrong */
 	WEIGHT_MIDDLE,
-	WEIGHT_HOLDER, /* allocated, ported, released: never omitted */
+	WEIGHT_HOLDER, /* allocated, ported, released */
 };
-
-enum { EVENTS_MINOR_MAX = 100 }; /* in a history, below WEIGHT_HOLDER */
 
 /* The weight of a kind. It is stored on disk
  * (storage/store/history_index.h). */
@@ -109,6 +107,9 @@ bool history_event_was_available(const struct history_event *event);
 
 /* Whether bytes from a disk or a peer encode one or more valid events. */
 bool events_check(struct blob events);
+
+/* Whether a word is in the comma-separated detail of an event. */
+bool history_event_names(const struct history_event *event, const char *word);
 
 /* Whether the event concerns the carrier with this OCN. */
 bool history_event_concerns(const struct history_event *event, const char *ocn);

@@ -1,8 +1,7 @@
-/* Encodes and decodes history entries, and formats events as TXT records. */
+/* Encodes and decodes history entries. */
 #include "model/history_entry.h"
 
 #include "base/check.h"
-#include "base/text.h"
 #include "model/attribute.h"
 #include "model/request.h"
 
@@ -81,104 +80,12 @@ history_entry_decode(struct history_entry *out, struct blob data)
 	return true;
 }
 
-/* --- text */
-
-enum { SHOW_NOBODY = 0, SHOW_FROM = 1, SHOW_TO = 2 };
-
-static const struct {
-	const char *name;
-	const char *detail;
-	int shown;
-} kinds[] = {
-#define EVENT(id, name, detail, shown, help) { name, detail, shown },
-#include "model/event.def"
-#undef EVENT
-};
-
-/* Append the string `name=value`, truncated if it is too long. */
-static void
-put(struct writer *w, const char *name, struct blob value)
-{
-	size_t name_len = strlen(name);
-	size_t len = value.len < 254 - name_len ? value.len : 254 - name_len;
-
-	write_u8(w, (uint8_t)(name_len + 1 + len));
-	write_bytes(w, name, name_len);
-	write_u8(w, '=');
-	write_bytes(w, value.data, len);
-}
-
-static void
-put_text(struct writer *w, const char *name, const char *value)
-{
-	if (value[0] != '\0')
-		put(w, name, blob_of_text(value));
-}
-
-static void
-put_slot(struct writer *w, const struct history_entry *entry)
-{
-	uint8_t digits[DIGITS_MAX];
-	char time[TIME_TEXT];
-
-	put(w, "slot", digits_of_number(digits, entry->slot));
-	put_text(w, "time", time_format(time, entry->time_ms));
-}
-
-static void
-put_number(struct writer *w, const struct history_event *event)
-{
-	char digits[TN_DIGITS_MAX + 2];
-
-	size_t n = tn_digits(digits, event->number);
-	if (event->is_block)
-		digits[n++] = '*';
-	digits[n] = '\0';
-	put_text(w, event->kind == EVENT_POOL_LOW ? "pool" : "number", digits);
-}
-
-/* Name the actor. An unauthenticated client is the subscriber if it knew the
- * PIN, and an outsider otherwise. */
-static const char *
-name_actor(const struct history_entry *entry, enum event_kind kind)
+const char *
+history_entry_actor(const struct history_entry *entry, enum event_kind kind)
 {
 	if (entry->role == ROLE_NONE)
-		return kind == EVENT_PIN_WRONG ? "outside" : "subscriber";
+		return kind == EVENT_PIN_WRONG ? "anonymous" : "subscriber";
 	if (entry->role == ROLE_REGISTRAR)
 		return "registry"; /* an aging period has ended */
 	return entry->ocn[0] != '\0' ? entry->ocn : "authority";
-}
-
-size_t
-history_event_txt(uint8_t out[EVENT_TXT_MAX], const struct history_entry *entry,
-    const struct history_event *event, const struct history_reader *reader)
-{
-	struct writer w = writer_make(out, EVENT_TXT_MAX);
-	const char *by = name_actor(entry, event->kind);
-	bool is_its_key = reader->is_authority ||
-	    (reader->ocn[0] != '\0' && strcmp(reader->ocn, entry->ocn) == 0);
-	char key[NAME_TEXT_MAX];
-
-	require(event->kind < EVENT_KINDS);
-	put_slot(&w, entry);
-	put_text(&w, "event", kinds[event->kind].name);
-	put_number(&w, event);
-	if (kinds[event->kind].shown & SHOW_FROM)
-		put_text(&w, "from", event->from);
-	if (kinds[event->kind].shown & SHOW_TO)
-		put_text(&w, "to", event->to);
-	else if (reader->wants_holder)
-		put_text(&w, "holder", event->to);
-	if (kinds[event->kind].detail != NULL && event->detail.len > 0)
-		put(&w, kinds[event->kind].detail, event->detail);
-	put_text(&w, "by", by);
-	if (is_its_key && entry->key.len > 1) {
-		dname_format(key, sizeof key, &entry->key);
-		key[strlen(key) - 1] = '\0'; /* the dot of the root */
-		put_text(&w, "key", key);
-	}
-	if (entry->proposer.len > 0)
-		put(&w, "registrar", entry->proposer);
-	ensure(!w.bad);
-	return writer_len(&w);
 }

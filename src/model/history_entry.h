@@ -40,6 +40,23 @@ struct history_entry {
  * @return false to stop. */
 typedef bool history_visit_fn(void *arg, const struct history_entry *entry);
 
+/* A search for the slots with events of a number or block, or of a block around
+ * it. */
+struct slots_query {
+	struct tn number;
+	bool is_block;
+	/* Only events that concern this carrier, so that timing reveals nothing
+	 * about others; "": all. */
+	const char *ocn;
+	enum event_weight lightest;
+	const struct action *action; /* if set, in place of the number */
+};
+
+struct slots {
+	uint64_t *at; /* ascending */
+	size_t n;
+};
+
 /*
  * A search for the slots that may have changed the given numbers or blocks:
  * slots with events for the same digits or for a prefix of them.
@@ -73,23 +90,9 @@ struct blob history_entry_encode(struct arena *arena,
  * @return false if it is malformed. */
 bool history_entry_decode(struct history_entry *out, struct blob data);
 
-/* Who reads an event. The text omits what the reader may not see. */
-struct history_reader {
-	bool is_authority;
-	char ocn[OCN_TEXT]; /* "": the number's subscriber */
-	bool wants_holder;  /* holder= in events without from= and to= */
-};
-
-enum { EVENT_TXT_MAX = 1024 }; /* bytes */
-
-/*
- * Format an event as TXT rdata with one string per field, such as
- * "event=ported". Only the key's own carrier and the authority see the key
- * name, because keys are often named after people.
- * @return length in bytes.
- */
-size_t history_event_txt(uint8_t out[EVENT_TXT_MAX],
-    const struct history_entry *entry, const struct history_event *event,
-    const struct history_reader *reader);
+/* Name who made an event: an OCN, "authority", "registry", or without a key the
+ * "subscriber", who knew the PIN, or "anonymous", who did not. */
+const char *history_entry_actor(const struct history_entry *entry,
+    enum event_kind kind);
 
 #endif

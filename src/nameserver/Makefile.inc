@@ -10,8 +10,6 @@ src_libnameserver_a_SOURCES = \
 	src/nameserver/chaos.h \
 	src/nameserver/dnssec_proof.c \
 	src/nameserver/dnssec_proof.h \
-	src/nameserver/history.c \
-	src/nameserver/history.h \
 	src/nameserver/image_view.c \
 	src/nameserver/image_view.h \
 	src/nameserver/qname.c \
@@ -40,8 +38,6 @@ src_libxfr_a_SOURCES = \
 	src/nameserver/xfr/axfr.h \
 	src/nameserver/xfr/diff.c \
 	src/nameserver/xfr/diff.h \
-	src/nameserver/xfr/feed.c \
-	src/nameserver/xfr/feed.h \
 	src/nameserver/xfr/ixfr.c \
 	src/nameserver/xfr/ixfr.h \
 	src/nameserver/xfr/notify.c \

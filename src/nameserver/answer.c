@@ -211,7 +211,7 @@ follow(struct answer *a, size_t start)
 	if (a->n_chain == ANSWER_CHAIN_MAX || target > REPLY_POINTER_MAX ||
 	    dname_read(&name, a->reply->bytes, a->reply->len, &at) != OK ||
 	    !query_name_make(&a->name, name.bytes, name.len, a->apex) ||
-	    query_name_zone(&a->name) != QUERY_ZONE)
+	    query_name_is_whois(&a->name))
 		return STEP_DONE;
 	for (unsigned i = 0; i < a->n_chain; i++) {
 		if (reply_names_equal(a->reply, a->chain[i], target))

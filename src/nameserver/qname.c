@@ -92,17 +92,9 @@ query_name_make(struct query_name *out, const uint8_t *wire, size_t len,
 	return true;
 }
 
-enum query_zone
-query_name_zone(const struct query_name *name)
+bool
+query_name_is_whois(const struct query_name *name)
 {
-	static const struct blob history_subtree = { (const uint8_t *)"\1h",
-		2 };
-	const struct blob owner = name->qname.owner;
-
-	if (name->qname.n_digits > 0) /* fast path: nearly always */
-		return QUERY_ZONE;
-	if (owner_is_at_or_below(owner, whois_subtree))
-		return QUERY_WHOIS;
-	return owner_is_at_or_below(owner, history_subtree) ? QUERY_HISTORY :
-							      QUERY_ZONE;
+	return name->qname.n_digits == 0 && /* fast path: it is rarely so */
+	    owner_is_at_or_below(name->qname.owner, whois_subtree);
 }

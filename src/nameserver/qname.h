@@ -26,15 +26,8 @@ struct query_name {
 bool query_name_make(struct query_name *out, const uint8_t *wire, size_t len,
     const struct dname *apex);
 
-/* The zone and its delegated subzones. Secondaries refer queries for the
- * subzones to the registrars, which synthesize the answers on demand. */
-enum query_zone {
-	QUERY_ZONE,    /* the public zone itself */
-	QUERY_WHOIS,   /* at or below w.<apex> */
-	QUERY_HISTORY, /* h.<apex> */
-};
-
-/* The zone that contains the name. */
-enum query_zone query_name_zone(const struct query_name *name);
+/* Whether the name is in the subzone w.<apex>. Secondaries refer queries for it
+ * to the registrars, which read the answers from their store. */
+bool query_name_is_whois(const struct query_name *name);
 
 #endif

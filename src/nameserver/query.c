@@ -133,7 +133,7 @@ is_denied(const struct exchange *exchange)
 }
 
 /* Whether allow-query does not apply to a question. Secondaries and monitors
- * poll the zone's SOA, and whois data and history need a key anyway. */
+ * poll the zone's SOA, and whois data need a key anyway. */
 static bool
 is_exempt(const struct query_env *env, const struct message *m)
 {
@@ -143,30 +143,12 @@ is_exempt(const struct query_env *env, const struct message *m)
 		return false;
 	if (name.qname.n_labels == 0)
 		return m->qtype == TYPE_SOA;
-	const enum query_zone zone = query_name_zone(&name);
-	return name.qname.n_labels > 1 &&
-	    (zone == QUERY_WHOIS || zone == QUERY_HISTORY);
+	return name.qname.n_labels > 1 && query_name_is_whois(&name);
 }
 
-/* Defer the query: record what the caller must look up, and for whom. */
-static void
-want_whois(struct query_result *result, const struct query_name *name,
-    enum query_zone zone, const struct keyring_key *key)
-{
-	result->wants_whois = true;
-	result->whois_zone = zone;
-	owner_set(&result->whois_owner, name->qname.owner);
-	result->reader = (struct history_reader){ .is_authority = key != NULL &&
-		    key->role == ROLE_AUTHORITY };
-	if (key != NULL)
-		memcpy(result->reader.ocn, key->ocn, sizeof key->ocn);
-}
-
-/* Answer below w.<apex> or h.<apex>, for a key.
- * The first call defers the query. */
+/* Answer below w.<apex>, for a key. The first call defers the query. */
 static struct verdict
-answer_whois(struct exchange *exchange, const struct query_name *name,
-    enum query_zone zone_kind)
+answer_whois(struct exchange *exchange, const struct query_name *name)
 {
 	const struct keyring_key *key = exchange->signature->key;
 	const struct whois *whois = exchange->view->whois;
@@ -178,7 +160,8 @@ answer_whois(struct exchange *exchange, const struct query_name *name,
 	if (exchange->view->version == NULL)
 		return refuse(RCODE_SERVFAIL, EDNS_ERROR_NOT_READY);
 	if (whois == NULL) {
-		want_whois(exchange->result, name, zone_kind, key);
+		exchange->result->wants_whois = true;
+		owner_set(&exchange->result->whois_owner, name->qname.owner);
 		return (struct verdict){ RCODE_NOERROR, EDNS_ERROR_NONE,
 			ANSWER_LATER };
 	}
@@ -228,9 +211,9 @@ answer_zone(struct exchange *exchange)
 	if (!query_name_make(&answer.name, message_qname(m), m->qname_len,
 		&env->apex))
 		return refuse(RCODE_REFUSED, EDNS_ERROR_NOT_AUTHORITATIVE);
-	enum query_zone zone = query_name_zone(&answer.name);
-	if (zone != QUERY_ZONE && answer.name.qname.n_labels > 1)
-		return answer_whois(exchange, &answer.name, zone);
+	const bool is_whois = query_name_is_whois(&answer.name);
+	if (is_whois && answer.name.qname.n_labels > 1)
+		return answer_whois(exchange, &answer.name);
 	if (exchange->view->version == NULL)
 		return refuse(RCODE_SERVFAIL, EDNS_ERROR_NOT_READY);
 	answer.apex = &env->apex;
@@ -253,7 +236,7 @@ answer_zone(struct exchange *exchange)
 	/* RFC 1035 6.2: an answer to QCLASS * is never authoritative */
 	if (m->qclass == CLASS_IN)
 		exchange->reply->flags |= FLAG_AA;
-	if (zone != QUERY_ZONE)
+	if (is_whois)
 		answer_whois_apex(&answer);
 	else
 		answer_name(&answer);
@@ -295,9 +278,8 @@ answer_transfer(struct exchange *exchange)
 	enum edns_error error = EDNS_ERROR_NONE;
 
 	uint16_t rcode = transfer_classify(exchange->reply->query,
-	    &exchange->env->apex, exchange->view->version,
-	    exchange->signature->key, exchange->transport, &error,
-	    exchange->result);
+	    &exchange->env->apex, exchange->signature->key, exchange->transport,
+	    &error, exchange->result);
 	if (rcode != RCODE_NOERROR)
 		return refuse(rcode, error);
 	if (exchange->result->wants_transfer && exchange->view->version != NULL)

@@ -13,7 +13,6 @@
 #include "dns/cookie.h"
 #include "dns/name.h"
 #include "dns/tsig.h"
-#include "model/history_entry.h"
 #include "model/key.h"
 #include "nameserver/qname.h"
 #include "zone/image.h"
@@ -91,17 +90,12 @@ struct query_result {
 	uint16_t qtype; /* 0: no question */
 	bool is_truncated;
 	const struct keyring_key *key; /* that signed it; NULL: none */
-	/* The query is deferred: look up whois_owner (nameserver/whois.h,
-	 * nameserver/history.h), then call query_answer again with the
-	 * result. */
+	/* The query is deferred: look up whois_owner (nameserver/whois.h), then
+	 * call query_answer again with the result. */
 	bool wants_whois;
-	enum query_zone whois_zone;
 	struct owner whois_owner;
-	struct history_reader reader; /* the key's role and OCN */
 	/* There is no answer: start a transfer (nameserver/xfr/xfr.h). */
 	bool wants_transfer;
-	char holder[OCN_TEXT];  /* only events of this OCN; "": all */
-	bool is_feed;           /* the OCN's events, or all events */
 	bool is_incremental;    /* IXFR */
 	uint32_t client_serial; /* of IXFR */
 	struct cookie cookie;

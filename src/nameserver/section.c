@@ -109,7 +109,7 @@ put_pass(struct reply *reply, const struct image_version *version,
 		bool needed = cut != NULL &&
 		    owner_is_at_or_below(name.qname.owner, *cut);
 		if (needed != (pass == GLUE_NEEDED) ||
-		    query_name_zone(&name) != QUERY_ZONE)
+		    query_name_is_whois(&name))
 			continue;
 		if (++*n_names > ANSWER_ADDITIONAL_MAX && !needed)
 			return true;

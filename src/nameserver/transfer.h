@@ -1,11 +1,7 @@
 /*
  * Validates and authorizes AXFR and IXFR queries (RFC 5936 2.1, 4.2; RFC 1995
- * 2, 3). nameserver/xfr performs the transfer itself. Query threads call this.
- *
- *	QNAME                key
- *	the apex             transfer, authority: the whole zone
- *	<ocn>.h.<apex>       keys of that OCN, authority: its events
- *	all.h.<apex>         authority: all events
+ * 2, 3). nameserver/xfr performs the transfer itself. Transfer keys and the
+ * authority may have the zone. Query threads call this.
  */
 #ifndef NAMESERVER_TRANSFER_H
 #define NAMESERVER_TRANSFER_H
@@ -26,14 +22,7 @@
  * else answer with our SOA (IXFR over UDP); any other RCODE: refuse.
  */
 uint16_t transfer_classify(const struct message *m, const struct dname *apex,
-    const struct image_version *version, const struct keyring_key *key,
-    enum query_transport transport, enum edns_error *error,
-    struct query_result *result);
-
-/*
- * Whether an owner names an event feed, of one OCN or of all. Any thread.
- * @param ocn out: "" for all.
- */
-bool transfer_is_feed(char ocn[OCN_TEXT], struct blob owner);
+    const struct keyring_key *key, enum query_transport transport,
+    enum edns_error *error, struct query_result *result);
 
 #endif

@@ -162,20 +162,9 @@ whois_find(struct whois *out, struct arena *arena,
 	return ERR_BUSY;
 }
 
-struct blob
-whois_subject(struct blob owner)
-{
-	size_t subtree_len = 1u + owner.data[0];
-
-	return (struct blob){ owner.data + subtree_len,
-		owner.len - subtree_len };
-}
-
 bool
 whois_may_read(const struct keyring_key *key, const struct whois *whois)
 {
-	if (whois->is_synthesized)
-		return !whois->is_refused;
 	if (key == NULL)
 		return false;
 	switch (key->role) {
@@ -234,18 +223,14 @@ whois_answer(struct reply *reply, const struct whois *whois,
     const struct image_version *version, uint16_t zone)
 {
 	struct rrset rrset;
-	/* RFC 1995 2: over UDP the SOA tells the client whether to retry over
-	 * TCP */
-	uint16_t qtype = reply->query->qtype == TYPE_IXFR ? TYPE_SOA :
-							    reply->query->qtype;
 
-	if (find_rrset(whois, qtype, &rrset)) {
+	if (find_rrset(whois, reply->query->qtype, &rrset)) {
 		if (!put_rrset(reply, &rrset))
 			reply_truncate(reply);
 		return RCODE_NOERROR;
 	}
 	enum status status = section_put_negative(reply, version, zone,
-	    whois->is_synthesized ? 0 : TTL_MAX);
+	    TTL_MAX);
 	if (status == ERR_NOT_FOUND)
 		return RCODE_SERVFAIL;
 	if (status != OK)

@@ -38,14 +38,7 @@ struct whois {
 	bool exists;           /* false: NXDOMAIN */
 	struct blob rrsets;    /* of the name or its block; empty: NODATA */
 	char holder[OCN_TEXT]; /* of the number or block; "": none */
-	/* The records were synthesized for this query: they contain only what
-	 * the reader may see, and must not be cached. */
-	bool is_synthesized;
-	bool is_refused; /* the reader may not ask for that name */
 };
-
-/* The number or block that an owner below w or h is about. */
-struct blob whois_subject(struct blob owner);
 
 /*
  * Look up whois data and their holder. A number without data of its own gets
@@ -63,7 +56,7 @@ bool whois_may_read(const struct keyring_key *key, const struct whois *whois);
 
 /*
  * Write the answer.
- * @param zone offset in the reply of w.<apex>, or of another subzone's name.
+ * @param zone offset in the reply of w.<apex>.
  * @return the RCODE.
  */
 uint16_t whois_answer(struct reply *reply, const struct whois *whois,

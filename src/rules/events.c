@@ -524,8 +524,8 @@ says_enough(const struct history_event *first,
 {
 	return first->kind != EVENT_ALLOCATED ||
 	    history_event_was_available(first) ||
-	    (!has_word(changed->detail, blob_of_text("contact")) &&
-		!has_word(changed->detail, blob_of_text("pin")));
+	    (!history_event_names(changed, "contact") &&
+		!history_event_names(changed, "pin"));
 }
 
 /* Append an event to the sorted array, or merge it into the last one.

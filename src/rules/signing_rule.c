@@ -8,22 +8,6 @@
 #include "dns/rdata.h"
 #include "model/rollover_schedule.h"
 
-/* Registrars answer below these names themselves, without signatures. Only a
- * zone cut makes resolvers accept that. */
-static const char *const own_cuts[] = { "\1w", "\1h" };
-
-enum { OWN_CUTS = sizeof own_cuts / sizeof own_cuts[0] };
-
-static bool
-is_own_cut(struct blob owner)
-{
-	for (size_t i = 0; i < OWN_CUTS; i++) {
-		if (blob_is(owner, own_cuts[i]))
-			return true;
-	}
-	return false;
-}
-
 static bool
 had_type(const struct write_set_name *name, uint16_t type)
 {
@@ -47,7 +31,7 @@ ds_error(struct validation *validation, struct write_set_name *name)
 		is_added = is_added || record->is_added;
 	if (is_added && name->owner.len == 0)
 		return "the DS of the zone belongs in the parent zone";
-	if (is_added && is_own_cut(name->owner))
+	if (is_added && blob_equal(name->owner, whois_subtree))
 		return "DS: the answers below this name are not signed";
 	if (!write_set_has_type(name, TYPE_NS) &&
 	    (is_added || had_type(name, TYPE_NS)))
@@ -56,25 +40,22 @@ ds_error(struct validation *validation, struct write_set_name *name)
 	return NULL;
 }
 
-/* Refuse a signed zone in which one of own_cuts is no zone cut. */
+/* Registrars answer below w without signatures, and only a zone cut makes
+ * resolvers accept that. Refuse a signed zone without it. */
 static enum status
-check_own_cuts(struct validation *validation)
+check_whois_cut(struct validation *validation)
 {
 	struct write_set_name *name;
 
-	for (size_t i = 0; i < OWN_CUTS; i++) {
-		enum status status = write_set_get(&name,
-		    &validation->write_set, blob_of_text(own_cuts[i]));
-		if (status != OK)
-			return status;
-		if (!write_set_has_type(name, TYPE_NS))
-			return validation_refuse_name(validation,
-			    name->is_targeted ? name->change : 0,
-			    ERROR_CODE_DNSSEC, name->owner,
-			    "needs an NS record in a signed zone, or resolvers "
-			    "reject the answers below it: add one first");
-	}
-	return OK;
+	enum status status = write_set_get(&name, &validation->write_set,
+	    whois_subtree);
+	if (status != OK || write_set_has_type(name, TYPE_NS))
+		return status;
+	return validation_refuse_name(validation,
+	    name->is_targeted ? name->change : 0, ERROR_CODE_DNSSEC,
+	    name->owner,
+	    "needs an NS record in a signed zone, or resolvers reject the "
+	    "answers below it: add one first");
 }
 
 static enum status
@@ -146,7 +127,7 @@ execute_command(struct validation *validation, struct write_set_name *name,
 		return validation_refuse(validation, 0, ERROR_CODE_DNSSEC, "%s",
 		    reason.text);
 	enum status status = command.verb == SIGNING_ENABLE ?
-	    check_own_cuts(validation) :
+	    check_whois_cut(validation) :
 	    OK;
 	if (status != OK)
 		return status;
@@ -177,7 +158,8 @@ signing_rule_apply(struct validation *validation)
 		    (name->owner.len == 0 ||
 			blob_equal(name->owner, signing_owner)))
 			is_concerned = true;
-		if (name->is_targeted && is_own_cut(name->owner) &&
+		if (name->is_targeted &&
+		    blob_equal(name->owner, whois_subtree) &&
 		    had_type(name, TYPE_NS) &&
 		    !write_set_has_type(name, TYPE_NS))
 			loses_cut = true;
@@ -195,6 +177,6 @@ signing_rule_apply(struct validation *validation)
 	else if (signing.n_keys == 0)
 		return OK;
 	else if (loses_cut)
-		return check_own_cuts(validation);
+		return check_whois_cut(validation);
 	return status == OK ? publish_keys(validation, &signing) : status;
 }

@@ -78,14 +78,12 @@ order_of(enum signing_verb verb)
 static void
 sign_zone(void)
 {
-	static const char *const cuts[] = { "w", "h" };
 	struct scene *scene = fixed.scene;
 	const enum channel channel = scene->request.channel;
 
 	scene->request.channel = CHANNEL_CONTROL;
 	scene->now_ms = EPOCH_MS - TICKS_BEHIND * SIGNING_TICK_S * 1000;
-	for (size_t i = 0; i < sizeof cuts / sizeof cuts[0]; i++)
-		scene_add(scene, cuts[i], TYPE_NS, scene_name(scene, "ns"));
+	scene_add(scene, "w", TYPE_NS, scene_name(scene, "ns"));
 	require(scene_send(scene) == 0);
 	scene_change(scene, "_dnssec._registry", CLASS_IN, TYPE_SIGNING_COMMAND,
 	    0, order_of(SIGNING_ENABLE));

@@ -312,7 +312,7 @@ class Verbs(unittest.TestCase):
         """Silence would leave open whether it looked."""
         done = self.ctl("history", "49301234568")
         self.assertEqual((done.stdout, done.stderr),
-                         ("", "+49301234568: no events\n"))
+                         ("", "49301234568: no events\n"))
 
     def test_import_errors_name_the_place(self):
         path = write(self.directory, "bad.csv", numbers.CSV_HEADER +
@@ -349,7 +349,7 @@ class Verbs(unittest.TestCase):
         slot = self.registrar.status()["slot_applied"]
         self.ctl("pool", "open", "4999")
         self.ctl("pool", "open", "4999", expect=None)
-        shown = self.ctl("changes", "--since", slot).stdout
+        shown = self.ctl("history", "--raw", "--since", slot).stdout
         self.assertIn("  nothing changed\n", shown)
 
     def test_zone_goes_round(self):

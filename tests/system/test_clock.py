@@ -171,8 +171,8 @@ class Alone(Base):
         self.port(9999)
         day = time.strftime("%F", time.gmtime(time.time() + YEAR / 2))
         self.assertEqual(json.loads(self.first.ctl(
-            "show", "12015550123", "--at", day, "--json").stdout)["holder"],
-            "9999")
+            "show", "12015550123", "--at", day, "--json").stdout)
+            ["carrier"]["ocn"], "9999")
 
     def test_scheduled_change(self):
         """A jump of the client's clock does not bring --at forward."""

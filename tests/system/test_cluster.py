@@ -108,7 +108,7 @@ class Together(Case):
         self.assertEqual(self.allocate(other, number), "YXDOMAIN")
         made = first.ctl("key", "add", "k2", "--role", "transfer").stdout
         self.cluster.settle()
-        told = [one.ctl("changes", "--since", before, "--json").stdout
+        told = [one.ctl("history", "--raw", "--since", before, "--json").stdout
                 for one in self.cluster.members]
         self.assertEqual(len(set(told)), 1)
         lines = [json.loads(line) for line in told[0].splitlines()]
@@ -116,13 +116,14 @@ class Together(Case):
                          ["done", "name-in-use", "done"])
         self.assertEqual(lines[0]["by"], "key authority.")
         self.assertEqual(lines[0]["names"], [{
-            "name": f"+{number}", "removed": [], "added": [
-                {"ttl": 300, "type": "TXT", "data": '"ocn=1510"'}]}])
+            "name": f"{'.'.join(reversed(number))}.{bed.ZONE}.",
+            "number": f"+{number}", "removed": [], "added": [
+                {"ttl": 300, "type": 16, "rdata": b"\10ocn=1510".hex()}]}])
         self.assertEqual(lines[2]["names"], [{
             "name": f"k2._key._registry.{bed.ZONE}.", "removed": [],
-            "added": [{"ttl": 0, "type": "TXT", "data": '"(not shown)"'}]}])
+            "added": [{"ttl": 0, "type": 16, "rdata": b"\13(not shown)".hex()}]}])
         self.assertNotIn(ub.Key(made).secret, told[0])
-        history = other.ctl("changes", "--since", "0", "--number",
+        history = other.ctl("history", "--raw", "--since", "0",
                             number).stdout
         self.assertIn('+ 300 TXT "ocn=1510"', history)
         self.assertEqual(history.count("slot"), 1)

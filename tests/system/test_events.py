@@ -1,28 +1,30 @@
-"""Events reach those whom they concern: followers, notices, `show --at`."""
+"""The history: pages, who sees what, long polls, `history` and `show --at`."""
 
-import email
-import email.policy
-import hmac
-import http.server
+import concurrent.futures
+import csv
+import datetime
+import itertools
 import json
-import os
 import pathlib
-import random
-import threading
 import time
 
+import api
 import bed
-import test_subscriber
+import test_rules
 import update_bed as ub
-import wire
-from test_subscriber import name
-
-NOTIFY = os.path.join(bed.Options.top, "contrib/notify/e164-notify")
 
 
-class Events(test_subscriber.Subscribers):
-    def setUp(self):
-        self.dir = pathlib.Path(bed.scratch())
+def name(number, top=""):
+    return ".".join([*reversed(number), *top, bed.ZONE, ""])
+
+
+class Events(test_rules.Carriers):
+    count = itertools.count(1)
+
+    def client(self, ocn):
+        """ocn None: the operator."""
+        return api.Client(self.registrar, self.keys[ocn]) if ocn else \
+            api.operator(self.registrar)
 
     def change(self, ocn, *lines):
         """Add TXT records: (owner, text), ... ocn None: as the authority."""
@@ -33,164 +35,171 @@ class Events(test_subscriber.Subscribers):
         self.assertEqual(ub.send(self.registrar.address, made, "tcp").rcode,
                          "NOERROR")
 
+    def allocate(self, **subscriber):
+        """A new number of 1510."""
+        number = f"+1201592{next(self.count):04}"
+        self.client("1510").ok("POST", "/v1/numbers", {
+            "numbers": [number], "set": {"subscriber": subscriber}})
+        return number
 
-class Follower(Events):
-    def follow(self, way, since):
-        where = ["--config", self.registrar.config] if way == "local" else [
-            "--server", "{}@{}".format(*self.registrar.address),
-            "--key", self.files["1510"]]
-        (self.dir / way).touch()
-        child = bed.spawn(
-            [bed.program("e164ctl"), *where, "events", "--since", since,
-             "--follow", "--run", f"cat >>{way}", "--place", f"{way}.place"],
-            self.dir / "log", cwd=self.dir)
-        self.addCleanup(bed.stop, child)
-        return child
+    def patch(self, number, ocn="1510", **values):
+        self.client(ocn).ok("PATCH", f"/v1/numbers/{number}", values)
 
-    def numbers(self, way):
-        lines = (self.dir / way).read_text().split("\n")[:-1]
-        return [json.loads(line)["number"] for line in lines]
+    def code(self, number):
+        return self.client("1510").ok("POST", "/v1/port-codes", {
+            "numbers": [number], "for": "5678"})["code"]
 
-    @bed.slow
-    def test_killed_a_hundred_times(self):
-        """It is killed at work, on the registrar and by DNS. Each event comes,
-        in order; only the last one before a kill may come twice."""
-        since = str(self.registrar.status()["slot_applied"])
-        numbers = []
-        for i in range(100):
-            numbers += [f"1201593{i:03}{k}" for k in range(2)]
-            self.change("1510", *((name(n), "ocn=1510") for n in numbers[-2:]))
-            way = ("local", "dns")[i % 2]
-            child = self.follow(way, since)
-            size = (self.dir / way).stat().st_size
-            while (self.dir / way).stat().st_size == size and \
-                    numbers[-1] not in (self.dir / way).read_text():
-                self.assertIsNone(child.poll())
-                time.sleep(0.002)
-            time.sleep(random.random() / 200)
-            child.kill()
-            child.wait()
-        for way in ("local", "dns"):
-            self.follow(way, since)
-            bed.until("all events",
-                      lambda way=way: numbers[-1] in self.numbers(way))
-            got = self.numbers(way)
-            self.assertEqual(got, sorted(got))
-            self.assertEqual(sorted(set(got)), numbers)
-            self.assertLessEqual(len(got), len(numbers) + 50)
+    def port(self, number, **values):
+        self.client("5678").ok("POST", "/v1/ports", {
+            "numbers": [number], "code": self.code(number), "set": values})
 
-    def test_position_beyond_the_last_slot(self):
-        """It is an error for every reader. A follower keeps its position, and
-        goes on if the registrar was only behind."""
-        since = str(self.registrar.status()["slot_applied"] + 1)
-        for command in "events", "changes", "report":
-            self.assertIn("beyond the last slot", self.registrar.ctl(
-                command, "--since", int(since) + 999, expect=1).stderr)
-        child = self.follow("moved", since)
-        bed.until("the error", lambda: "beyond the last slot" in
-                  (self.dir / "log").read_text(), child=child)
-        for number in "12015950001", "12015950002":
-            self.change("1510", (name(number), "ocn=1510"))
-        bed.until("the event", lambda: "12015950002" in self.numbers("moved"))
+    def events(self, ocn, query="", path="/v1/events"):
+        """Of all pages."""
+        found, cursor = [], ""
+        while True:
+            page = self.client(ocn).get(f"{path}?{query}{cursor}".replace("?&", "?"))
+            found += page["items"]
+            cursor = f"&cursor={page['next']}"
+            if not page["more"]:
+                return found
 
-    def test_since_now(self):
-        """The first start fixes the place, also if no event comes."""
-        for way, number in (("local", "12015940001"), ("dns", "12015940002")):
-            child = self.follow(way, "now")
-            bed.until("a place", (self.dir / f"{way}.place").exists,
-                      child=child)
-            bed.stop(child)
-            self.change("1510", (name(number), "ocn=1510"))
-            self.follow(way, "now")
-            self.assertEqual(bed.until("the event",
-                                       lambda way=way: self.numbers(way)),
+    def slot(self):
+        return int(self.client(None).call("GET", "/v1/events").headers["E164-Slot"])
+
+
+class Pages(Events):
+    def test_any_page_size_and_order(self):
+        """Pages end anywhere, also inside a slot, and ids count only what the
+        reader sees."""
+        self.change("1510", ("*." + name("1201593"), "ocn=1510"))
+        self.change(None, *((name(f"1201594000{i}"), f"ocn={ocn}") for i, ocn in
+                            enumerate(("1510", "5678") * 4)))
+        for i in range(40):  # more slots than one scan reads backward
+            self.change("1510", (name("12015930001"), f"cnam=N{i}"))
+        for ocn, query in itertools.product(
+                (None, "1510"), ("", "&number=12015930001", "&type=allocated")):
+            whole = self.events(ocn, "limit=1000" + query)
+            self.assertGreater(len(whole), 4)
+            limit = f"limit={3 if 'type' in query else 19}"
+            self.assertEqual(self.events(ocn, limit + query), whole)
+            self.assertEqual(self.events(ocn, f"order=newest&{limit}{query}"),
+                             whole[::-1])
+        own = self.events("5678", "type=allocated")[-4:]
+        self.assertEqual([one["id"].split("-")[1] for one in own], list("1234"))
+        self.assertEqual(self.events(None, "number=12015930001")[0]["number"],
+                         "+1201593*")
+        whole = self.events(None, "limit=1000")
+        rows = csv.DictReader(self.client(None).get(
+            "/v1/events", {"Accept": "text/csv"}).splitlines())
+        self.assertEqual([(row["id"], row["what"]) for row in rows], [
+            (one["id"], " ".join(one.get("what", []))) for one in whole])
+        self.assertEqual(self.events(None, "carrier=5678"), [
+            one for one in whole if "5678" in map(one.get, ("from", "to", "carrier"))])
+        raw = self.events(None, "limit=1000", "/v1/changes")
+        self.assertEqual(self.events(None, "limit=7", "/v1/changes"), raw)
+
+    def test_since_and_until(self):
+        ms = datetime.datetime.fromisoformat
+        self.allocate()
+        time.sleep(0.01)  # so that the times differ
+        self.allocate()
+        whole = self.events(None, "limit=1000")
+        for when, order in itertools.product(
+                (whole[-2]["time"], whole[-1]["time"], "1970-01-01T00:00:00Z",
+                 "2099-01-01T00:00:00Z"), (1, -1)):
+            query = f"order={'oldest' if order == 1 else 'newest'}"
+            self.assertEqual(self.events(None, f"{query}&since={when}")[::order],
+                             [one for one in whole if ms(one["time"]) >= ms(when)])
+            self.assertEqual(self.events(None, f"{query}&until={when}")[::order],
+                             [one for one in whole if ms(one["time"]) <= ms(when)])
+
+    def test_long_poll(self):
+        """Another carrier's event does not end it."""
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            page = pool.submit(self.client("1510").get,
+                               f"/v1/events?wait=60&cursor={self.slot() + 1}-0")
+            time.sleep(0.1)
+            self.change("5678", (name("12015950001"), "ocn=5678"))
+            time.sleep(0.1)
+            number = self.allocate()
+            self.assertEqual([one["number"] for one in page.result()["items"]],
                              [number])
 
+    def test_refusals(self):
+        key = self.registrar.ctl("key", "add", "xfr", "--role", "transfer").stdout
+        for client, path, status in (
+                (api.Client(self.registrar), "events", 401),
+                (api.Client(self.registrar, key), "events", 403),
+                (self.client("1510"), "changes", 403),
+                *((self.client("1510"), f"events?{query}", 400) for query in (
+                    "cursor=1", "cursor=1-1x", "cursor=-1-1", "type=", "type=x",
+                    "carrier=15100", "wait=61", "number=x", "since=soon"))):
+            self.assertEqual(client.refusal("GET", f"/v1/{path}")[0], status, path)
 
-class Notices(Events):
-    EVENT = {"time": "T", "event": "pin-set", "by": "subscriber",
-             "number": "12015920017", "contact": "+12015550199, +8821234567"}
+    def test_values_for_who_could_read_both(self):
+        number = self.allocate(assignee="Jo", contact=["a@example.org"])
+        self.patch(number, properties={"route": "sip:{number}@a.example"},
+                   subscriber={"contact": ["a@example.org", "b@example.org"]})
+        self.port(number, subscriber={"assignee": "Next"})
+        self.patch(number, "5678", subscriber={"contact": ["c@example.org"]})
+        old, new, whole = (self.events(ocn, f"number={number}")
+                           for ocn in ("1510", "5678", None))
+        self.assertEqual(old[1]["changes"], {
+            "route": [None, "sip:{number}@a.example"],
+            "contact": [["a@example.org"], ["a@example.org", "b@example.org"]]})
+        self.assertEqual([one["type"] for one in old],
+                         ["allocated", "changed", "code-given", "ported"])
+        self.assertEqual([one["type"] for one in new], ["ported", "changed"])
+        self.assertNotRegex(json.dumps(old), "Next|c@example|admin.5678|contacts")
+        self.assertNotRegex(json.dumps(new), "Jo|admin.1510")
+        self.assertNotIn("action_id", old[-1])
+        self.assertEqual(new[0]["action_id"], whole[3]["action_id"])
+        self.assertEqual(whole[3]["changes"]["assignee"], ["Jo", "Next"])
 
-    def test_subscriber_hears_of_thief(self):
-        """A thief changes the contact first. The old one hears of that and of
-        all before, however late the follower is. Carriers get no contact."""
-        self.change(None, ("1510._ocn", "name=First"),
-                    ("1510._ocn", "contact=+12015550100"),
-                    ("5678._ocn", "name=Next"))
-        number, pin = self.allocate()
-        self.ctl("1510", "set", number, "contact=jo@example.net")
-        since = self.registrar.status()["slot_applied"]
-        code = self.my(number, pin, "--code-for", "5678")
-        self.my(number, pin, "contact=xjo@example.net")
-        self.ctl("5678", "port", number, "--code", code)
-        (self.dir / "sendmail").write_text(
-            "#!/bin/sh\n{ cat; echo ===; } >>mails\n")
-        (self.dir / "sendmail").chmod(0o755)
-        self.registrar.ctl(
-            "events", "--since", since, "--place", "place", "--run",
-            f"{NOTIFY} mail --sender r@example.net --sendmail ./sendmail "
-            "--carrier 1510=noc@example.org", cwd=self.dir)
-        got = {}
-        for text in (self.dir / "mails").read_text().split("===\n")[:-1]:
-            mail = email.message_from_string(text, policy=email.policy.default)
-            got[mail["To"]] = got.get(mail["To"], "") + mail.get_content()
-        self.assertRegex(got["jo@example.net"],
-                         r"^(Somebody asked .* First now: \+12015550100.\n)+"
-                         r"The contact .*\n$")
-        self.assertRegex(got["xjo@example.net"],
-                         "^The contact .*\n.* moved from First to Next on")
-        self.assertRegex(got["noc@example.org"], "code-given.*\n.*\n.*ported")
-        self.assertNotRegex(got["noc@example.org"], "jo@|admin.5678")
+    def test_successor(self):
+        self.change(None, (name("12015950002"), "ocn=9999"))
+        self.assertEqual(self.events("5678", "carrier=9999"), [])
+        self.change(None, ("9999._ocn", "successor=5678"))
+        self.assertEqual(len(self.events("5678", "carrier=9999")), 1)
 
-    def gateway(self):
-        """The URL of a server that keeps what is posted in self.posts."""
-        posts = self.posts = []
 
-        class Handler(http.server.BaseHTTPRequestHandler):
-            def do_POST(self):
-                body = self.rfile.read(int(self.headers["Content-Length"]))
-                if self.path == "/":
-                    posts.append((self.headers, body.decode()))
-                self.send_response_only(200 if self.path == "/" else 503)
-                self.end_headers()
+class Command(Events):
+    def follow(self, *words):
+        """A function that returns what it has printed so far."""
+        log = pathlib.Path(bed.scratch()) / "log"
+        self.addCleanup(bed.stop, bed.spawn(
+            [bed.program("e164ctl"), "--config", self.registrar.config, "history",
+             "--follow", *words], log))
+        return log.read_text
 
-        server = http.server.HTTPServer((bed.LOOPBACK, 0), Handler)
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        self.addCleanup(server.shutdown)
-        return "http://{}:{}/".format(*server.server_address)
-
-    def notify(self, *words, expect=0, **fields):
-        bed.run([NOTIFY, *words], expect=expect, cwd=self.dir,
-                input=json.dumps({**self.EVENT, "id": f"{next(self.count)}-1",
-                                  **fields}),
-                env={**os.environ, "no_proxy": "*"})
+    def test_follow_across_a_restart(self):
+        """--raw also has what makes no event."""
+        since = str(self.slot())
+        events, raw = (self.follow("--since", since, *words)
+                       for words in ((), ("--raw",)))
+        first = self.allocate()
+        bed.until("the first", lambda: first in events() and first in raw())
+        self.registrar.stop()
+        self.registrar.start()
+        self.registrar.ctl("pool", "open", "4999")
+        second = self.allocate()
+        bed.until("the second", lambda: second in events() and second in raw())
+        self.assertEqual(events().count("allocated"), 2)
+        self.assertIn('+ 300 TXT "ocn=1510"', raw())
+        self.assertIn("4999._pool", raw())
 
     @bed.slow
-    def test_three_a_day(self):
-        """Failures do not count, and other messages do not hide a port or a
-        port code."""
-        url = self.gateway()
-        sms = ("sms", "--allow", "+1", "--url")
-        self.notify(*sms, url + "down", expect=1)
-        self.notify(*sms, url, event="pin-wrong", by="outside")
-        for event in ("pin-wrong", "pin-wrong", *["pin-set"] * 3, "ported",
-                      "ported", "code-given"):
-            self.notify(*sms, url, event=event, to="5678", **{"from": "1510"})
-        sent = [json.loads(body) for _, body in self.posts]
-        self.assertEqual([one["text"].split()[1] for one in sent],
-                         ["tried", "PIN", "PIN", "number", "asked"])
-        self.assertEqual({one["to"] for one in sent}, {"+12015550199"})
-
-    def test_webhook_is_signed(self):
-        (self.dir / "secret").write_text("sesame\n")
-        self.notify("webhook", "--url", self.gateway(), "--secret-file",
-                    "secret")
-        (headers, body), = self.posts
-        now, mac = headers["E164-Signature"][2:].split(",v1=")
-        self.assertEqual(json.loads(body),
-                         {**self.EVENT, "id": headers["E164-Event"]})
-        self.assertEqual(mac, hmac.digest(b"sesame", f"{now}.{body}".encode(),
-                                          "sha256").hex())
+    def test_position_beyond_the_last_slot(self):
+        """It is an error. A follower goes on if the registrar was only behind."""
+        for words in (), ("--raw",):
+            self.assertIn("beyond the last slot", self.registrar.ctl(
+                "history", *words, "--since", self.slot() + 999,
+                expect=None).stderr)
+        printed = self.follow("--since", str(self.slot() + 1))
+        bed.until("the error", lambda: "beyond the last slot" in printed())
+        first, second = self.allocate(), self.allocate()
+        bed.until("the event", lambda: second in printed())
+        self.assertNotIn(first, printed())
 
 
 class Pools(Events):
@@ -198,9 +207,8 @@ class Pools(Events):
     def test_low_pool_is_reported_once(self):
         """To the authority alone, and again only after it has recovered."""
         def lows():
-            events = self.registrar.ctl("events", "--json").stdout.splitlines()
-            return [(one["pool"], one["available"]) for one in map(json.loads, events)
-                    if one["event"] == "pool-low"]
+            return [(one["pool"][1:], one["available"])
+                    for one in self.events(None, "type=pool-low")]
 
         def change(pool, numbers, text="ocn=1510"):
             self.change("1510", *((name(f"{pool}{i:02}"), text) for i in numbers))
@@ -210,80 +218,67 @@ class Pools(Events):
             self.registrar.ctl("pool", "open", pool, "--digits", "11")
         change(second, range(90))
         change(first, range(91))
-        self.assertEqual(bed.until("a low pool", lows), [(first, "9")])
+        self.assertEqual(bed.until("a low pool", lows), [(first, 9)])
         change(first, range(11), "status=released")
         change(third, range(99))
         bed.until("the next count", lambda: len(lows()) > 1)
         change(third, [99])
         change(first, range(11))
         bed.until("the next count", lambda: len(lows()) > 2)
-        self.assertEqual(lows(), [(first, "9"), (third, "1"), (first, "9")])
-        self.assertNotIn("pool-low", self.ctl("1510", "events"))
+        self.assertEqual(lows(), [(first, 9), (third, 1), (first, 9)])
+        self.assertEqual(self.events("1510", "type=pool-low"), [])
 
 
-class History(Events):
+class Holders(Events):
+    def at(self, number, when="2099-01-01", ocn=None):
+        return self.client(ocn).call("GET", f"/v1/numbers/{number}?at={when}")
+
     def test_holder_at_a_time(self):
         """A block's holder has a number until it is ported, and not while it
-        ages."""
+        ages. A carrier learns only of its own time."""
         def step(*line):
-            time.sleep(1)  # events have whole seconds
+            time.sleep(0.01)  # so that the times differ
             self.change(None, line)
-            return json.loads(self.registrar.ctl(
-                "history", number, "--json").stdout.splitlines()[-1])["time"]
-
-        def at(when, expect=0):
-            return json.loads(self.registrar.ctl(
-                "show", number, "--at", when, "--json",
-                expect=expect).stdout or "{}")
+            return self.events(None, f"number={number}")[-1]["time"]
 
         number = "12025560017"
         self.registrar.ctl("pool", "open", "1202", "--aging", "45")
         taken = step("*." + name("1202556"), "ocn=1510")
         ported = step(name(number), "ocn=5678")
         released = step(name(number), "status=released")
-        self.assertEqual(at(taken), {"holder": "1510", "since": taken,
-                                     "until": ported, "block": "1202556*"})
-        self.assertEqual(at(taken[:10]), at(taken))
-        self.assertEqual(at(ported), {"holder": "5678", "since": ported,
-                                      "until": released, "block": ""})
-        at(released, expect=1)
+        first = {"ocn": "1510", "since": taken, "until": ported,
+                 "block": "+1202556*"}
+        self.assertEqual(self.at(number, taken, "1510").body["holders"], [first])
+        self.assertEqual(self.at(number, taken[:10]).body["holders"][0], first)
+        self.assertEqual(self.at(number, ported).body["holders"],
+                         [{"ocn": "5678", "since": ported, "until": released}])
+        self.assertEqual(self.at(number, released).body["status"], "aging")
+        self.assertEqual(self.at(number, ported, "1510").status, 403)
+        self.assertEqual(api.Client(self.registrar).refusal(
+            "GET", f"/v1/numbers/{number}?at={taken}")[0], 401)
+        self.assertIn("1510 held it by the block +1202556*", self.registrar.ctl(
+            "show", number, "--at", taken).stdout)
+        self.registrar.ctl("show", number, "--at", "2020-03-03", expect=1)
         # a number that the block's holder took for itself does not follow it
         number = "12025560018"
         self.change("1510", (name(number), "ocn=1510"))
         self.change(None, ("*." + name("1202556"), "ocn=5678"))
-        self.assertIn("ocn=" + at("2099-01-01")["holder"],
+        self.assertIn("ocn=" + self.at(number).body["carrier"]["ocn"],
                       self.texts(name(number)))
-        at("2020-03-03", expect=1)
 
     def test_events_lead_to_the_present_holder(self):
-        """Also after a restore, and for a block whose name had the same records
-        before, as a copy of the block around it."""
-        def holder(number, expect=0):
-            return self.registrar.ctl("show", number, "--at", "2099-01-01",
-                                      expect=expect).stdout
+        """Also after a reinstatement, and for a block whose name had the same
+        records before, as a copy of the block around it."""
+        def holder(number):
+            return [one.get("block") for one in self.at(number).body["holders"]]
 
         number = "12035560017"
         self.registrar.ctl("pool", "open", "1203", "--aging", "45")
-        self.ctl("1510", "allocate", "1203556*")
-        self.ctl("1510", "allocate", number)
-        self.ctl("1510", "release", number)
+        self.change("1510", ("*." + name("1203556"), "ocn=1510"))
+        self.change("1510", (name(number), "ocn=1510"))
+        self.change("1510", (name(number), "status=released"))
         self.change("1510", ("*." + name("12035560"), "ocn=1510"))
-        self.assertIn("block +12035560*", holder("12035560018"))
-        holder(number, expect=1)
-        self.ctl("1510", "reinstate", number)
-        self.assertIn("1510 held it, since", holder(number))
-
-    @bed.slow
-    def test_too_long_for_a_message(self):
-        """The newest events are given."""
-        number = "12015950001"
-        key = ub.authority(self.registrar)
-        with wire.Tcp(self.registrar.address) as connection:
-            for _ in range(8):
-                for text in ("ocn=1510", "status=released") * 50:
-                    made = ub.message(key)
-                    made.add(name(number), 300, "TXT", text)
-                    connection.send(made.to_wire())
-                for _ in range(100):
-                    connection.recv()
-        self.assertGreater(self.ctl("1510", "history", number).count("\n"), 400)
+        self.assertEqual(holder("12035560018"), ["+12035560*"])
+        self.assertEqual(holder(number), [])
+        self.change("1510", (name(number), "status=reinstated"))
+        self.assertEqual(holder(number), [None])

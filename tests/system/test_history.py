@@ -90,11 +90,11 @@ class History(unittest.TestCase):
         self.assertEqual(self.first.status()["slot_first"], 1)
         last = self.first.status()["slot_applied"]
         since = time.strftime("%Y-%m-%d", time.gmtime(time.time() - 3600))
-        told = self.first.ctl("changes", "--since", since, "--json").stdout
+        told = self.first.ctl("history", "--raw", "--since", since, "--json").stdout
         slots = [json.loads(line)["slot"] for line in told.splitlines()]
         self.assertEqual(sorted(set(slots)), list(range(1, slots[-1] + 1)))
         self.assertGreaterEqual(slots[-1], last)
-        changes = self.first.ctl("changes", "--since", "0", "--number", NUMBER)
+        changes = self.first.ctl("history", "--raw", "--since", "0", NUMBER)
         self.assertIn('+ 300 TXT "ocn=1510"', changes.stdout)
 
     def test_2_gone(self):
@@ -110,7 +110,7 @@ class History(unittest.TestCase):
                               one.status()["slot_first"])
             for since, lacking in ((1, "2\n"), (first - 2, f"{first - 1}\n"),
                                    ("2000-01-01", "")):
-                done = one.ctl("changes", "--since", since, expect=1)
+                done = one.ctl("history", "--raw", "--since", since, expect=1)
                 self.assertIn(f"from slot {first} on, not those of slot "
                               f"{lacking}", done.stderr)
             self.assertEqual(self.oldest(one, first - 1), first)
@@ -121,7 +121,7 @@ class History(unittest.TestCase):
     def oldest(one, since):
         """The first slot that `changes` tells of; there are many more."""
         with subprocess.Popen(
-                [bed.program("e164ctl"), "--config", one.config, "changes",
+                [bed.program("e164ctl"), "--config", one.config, "history", "--raw",
                  "--since", str(since), "--json"], text=True,
                 stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as told:
             line = told.stdout.readline()

@@ -425,7 +425,7 @@ class Signed(unittest.TestCase):
         self.assertIn("ocn=5678", self.remote("other.key", "show",
                                               number).stdout)
         self.remote("other.key", "release", number)
-        said = self.registrar.ctl("changes", "--since", "0", "--number",
+        said = self.registrar.ctl("history", "--raw", "--since", "0",
                                   number).stdout
         for text in ("", ", whois data", ", PIN or port code"):
             self.assertIn(f"  +{number}{text}\n", said)

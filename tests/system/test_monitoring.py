@@ -514,7 +514,7 @@ class Rights(unittest.TestCase):
         self.registrar.ctl("pool", "open", "1401",
                            env={**os.environ, "SUDO_USER": ""})
         by = [json.loads(line)["by"] for line in self.registrar.ctl(
-            "changes", "--since", 0, "--json").stdout.splitlines()]
+            "history", "--raw", "--since", 0, "--json").stdout.splitlines()]
         self.assertEqual(by[-3:], [f"alice (uid {uid}) at r1",
                                    f"b?ob{'x' * 56} (uid {uid}) at r1",
                                    f"uid {uid} at r1"])

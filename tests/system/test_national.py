@@ -57,7 +57,7 @@ class National(unittest.TestCase):
         self.assertIn("tel:+420212512345;npdi;rn=+420999", shown)
         self.assertIn("ocn=1510", self.as_carrier("show", "420212512345"))
         self.assertIn("+420212512345",
-                      self.registrar.ctl("changes", "--since", "1").stdout)
+                      self.registrar.ctl("history", "--raw", "--since", "1").stdout)
         self.assertIn("sip:212599999@b.test",
                       self.registrar.ctl("show", "420212599999").stdout)
 

@@ -798,7 +798,7 @@ class Accidents(Nemesis):
         for one in self.cluster.members:
             bed.until("all slots", lambda one=one:
                       one.status()["slot_first"] == 1, log=one.log)
-            one.ctl("changes", "--since", 1, "--number", "12015550123")
+            one.ctl("history", "--raw", "--since", 1, "12015550123")
         super().reckon(calls)
 
     def is_enough(self, clients, spent):

@@ -1,4 +1,4 @@
-"""What everybody reads by DNS: the lines of doc/reading.md as they stand there,
+"""What everybody reads: the lines of doc/reading.md as they stand there,
 who sees which events, and that events outlive registrars."""
 
 import os
@@ -7,9 +7,7 @@ import re
 import shutil
 import unittest
 
-import dns.message
-import dns.query
-
+import api
 import bed
 import hosts
 import update_bed as ub
@@ -18,25 +16,16 @@ import update_bed as ub
 def plain(text):
     """Without slots and times, which differ from run to run."""
     text = re.sub(r"(slot[= ])\d+", r"\1S", text)
-    text = re.sub(r"(?m)^\d+(-\d+\.)", r"S\1", text)
-    return re.sub(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ", "T", text)
+    text = re.sub(r"action [0-9a-f]{24}", "action A", text)
+    return re.sub(r"\d{4}-\d\d-\d\dT\d\d:\d\d:[\d.]+Z", "T", text)
 
 
 def events(registrar, number, key):
     """The events of a number as "ported 1510>5678 pin", to this key."""
-    out = []
-    query = dns.message.make_query(
-        f"{'.'.join(reversed(number))}.h.{bed.ZONE}", "TXT")
-    query.use_tsig(key.ring)
-    answer = dns.query.tcp(query, registrar.address[0], bed.PATIENCE,
-                           registrar.address[1])
-    for rdata in answer.answer[0] if answer.answer else ():
-        fields = dict(re.findall(r'"(\w+)=([^"]*)"', rdata.to_text()))
-        out.append(" ".join(filter(None, (
-            fields["event"], "{}>{}".format(fields.get("from", ""),
-                                            fields.get("to", "")).strip(">"),
-            fields.get("proof")))))
-    return out
+    return [" ".join(filter(None, (
+        one["type"], "{}>{}".format(one.get("from", ""), one["to"]).strip(">"),
+        one.get("proof")))) for one in api.Client(registrar, key).get(
+            f"/v1/events?number={number}")["items"]]
 
 
 class Page(unittest.TestCase):
@@ -73,8 +62,9 @@ class Page(unittest.TestCase):
                 command, expected = step.split("\n", 1)
                 with self.subTest(command=command):
                     done = bed.run(
-                        ["sh", "-ec", command.replace("5300",
-                                                      str(registrar.port))],
+                        ["sh", "-ec", re.sub("5300|8164", lambda found: str(
+                            registrar.port if found[0] == "5300" else
+                            registrar.http_port), command)],
                         cwd=registrar.directory,
                         env={**os.environ, "PATH": path})
                     pattern = re.escape(expected).replace(

@@ -469,7 +469,7 @@ class Codes(Carriers):
                          self.registrar.log], expect=1)
         self.assertEqual(found.stdout, "")
         self.assertNotIn("zq7Xk29v", self.registrar.ctl(
-            "changes", "--since", "1", "--json").stdout)
+            "history", "--raw", "--since", "1").stdout)
         self.assertEqual(update_bed.records(
             self.registrar.address, f"_code.{number(12015000005)}"), [])
 

@@ -68,7 +68,7 @@ class Cluster(unittest.TestCase):
     def assert_votes(self):
         """It has all changes again, and none is decided without it."""
         self.wait_for_history()
-        self.one.ctl("changes", "--since", "1")
+        self.one.ctl("history", "--raw", "--since", "1")
         self.cluster.members[1].stop()
         self.one.ctl("wait")
         bed.until("a change", lambda: self.one.ctl(

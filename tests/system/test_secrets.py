@@ -104,7 +104,7 @@ class Secrets(unittest.TestCase):
         self.assertEqual(opened_by_file(r1, first), 0)
         r1.start()
         self.check(r1)
-        self.assertIn("key-resealed", r1.ctl("events", "--since",
+        self.assertIn("key-resealed", r1.ctl("history", "--since",
                                              str(first)).stdout)
         self.check(self.cluster.add("r2", "--learner"))
 

@@ -27,7 +27,7 @@ class Backfill(unittest.TestCase):
             first.ctl("import", "-", "--format", "csv", "--take-over",
                       input=f"number,ocn\n{NUMBER},{ocn}\n")
         bad = first.status()["slot_applied"]
-        asked = ("changes", "--since", "2000-01-01", "--number", NUMBER)
+        asked = ("history", "--raw", "--since", "2000-01-01", NUMBER)
         changes = first.ctl(*asked).stdout
 
         def await_backfill(one):
@@ -78,7 +78,7 @@ class Backfill(unittest.TestCase):
             first.ctl("import", "-", "--format", "csv", "--take-over",
                       input=f"number,ocn\n{NUMBER},{ocn}\n")
         bad = first.status()["slot_applied"]
-        before = first.ctl("changes", "--since", 0).stdout
+        before = first.ctl("history", "--raw", "--since", 0).stdout
         first.stop()
         for _ in range(2):
             first.ctl("recover", "--as-only-member", input=bed.ZONE + "\n")
@@ -87,9 +87,9 @@ class Backfill(unittest.TestCase):
         bed.until("the backfill", lambda: second.status()["slot_first"] == 1)
         for one in cluster.members:
             for since in 0, "2000-01-01":
-                after = one.ctl("changes", "--since", since).stdout
+                after = one.ctl("history", "--raw", "--since", since).stdout
                 self.assertEqual(after[:len(before)], before)
-            self.assertEqual(one.ctl("changes", "--since", bad + 99).stdout,
+            self.assertEqual(one.ctl("history", "--raw", "--since", bad + 99).stdout,
                              after[len(before):])
         self.assertIn("skipped", first.ctl("undo", bad + 99, expect=1).stderr)
         first.ctl("undo", "--dry-run", f"+{NUMBER}")

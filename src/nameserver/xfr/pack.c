@@ -27,8 +27,8 @@ _Static_assert(RDATA_SENT_MAX + RECORD_HEAD + OWNER_MAX + POINTER_LEN +
     "every record can be sent");
 
 void
-pack_begin(struct pack *pack, const struct message *question, size_t in_front,
-    uint16_t flags, uint8_t *out, size_t limit)
+pack_begin(struct pack *pack, const struct message *question, uint16_t flags,
+    uint8_t *out, size_t limit)
 {
 	size_t len = (size_t)question->qname_len + QUESTION_TYPE_CLASS;
 
@@ -44,7 +44,7 @@ pack_begin(struct pack *pack, const struct message *question, size_t in_front,
 	pack->n_labels = 0;
 	pack->name.len = 0;
 	pack->ends[0] = 0;
-	pack->offsets[0] = (uint16_t)(MESSAGE_HEADER + in_front);
+	pack->offsets[0] = MESSAGE_HEADER;
 }
 
 /* Count the labels that an owner shares with the last name. */

@@ -53,12 +53,11 @@ struct pack {
 
 /*
  * Begin a message with header and question.
- * @param question query whose QNAME is the apex or ends in it.
- * @param in_front bytes of the QNAME in front of the apex.
+ * @param question query whose QNAME is the apex.
  * @param out at least limit bytes.
  */
 void pack_begin(struct pack *pack, const struct message *question,
-    size_t in_front, uint16_t flags, uint8_t *out, size_t limit);
+    uint16_t flags, uint8_t *out, size_t limit);
 
 /*
  * Append an RRset of the image.

@@ -25,16 +25,14 @@ struct xfr {
 	bool is_open;        /* a message has been begun */
 	bool has_sent_first; /* the first message was sent */
 	struct pack pack;
-	struct arena arena; /* of axfr or feed */
+	struct arena arena; /* of axfr */
 	struct zone_soa soa;
 	uint32_t serial; /* of version */
-	size_t in_front; /* bytes of the question's name before the apex */
 	struct axfr axfr;
 	struct diffs *diffs;
 	struct diff *diff; /* of an IXFR; else NULL */
 	bool is_comparing; /* it is not complete yet */
 	struct ixfr ixfr;
-	struct feed feed;
 	struct signed_xfr *signed_xfr; /* replaces axfr and ixfr */
 };
 
@@ -95,13 +93,6 @@ xfr_create(struct arena *arena, const struct xfr_config *config)
 		return NULL;
 	}
 	xfr->pack.n_digits = config->apex->n_digits;
-	xfr->in_front = config->message->qname_len - config->apex->len;
-	if (config->feed != NULL) {
-		xfr->kind = XFR_EVENTS;
-		feed_init(&xfr->feed, config->feed, &xfr->arena, config->holder,
-		    &xfr->soa, config->is_incremental ? &config->serial : NULL);
-		return xfr;
-	}
 	axfr_init(&xfr->axfr, xfr->version, &xfr->soa, &xfr->arena);
 	if (config->signing != NULL) {
 		xfr->signed_xfr = arena_alloc(arena, sizeof *xfr->signed_xfr);
@@ -143,7 +134,7 @@ begin_message(struct xfr *xfr, uint8_t *out)
 		limit -= EDNS_LEN;
 	if (message_wants_padding(&xfr->message))
 		limit -= EDNS_OPTION_HEAD;
-	pack_begin(&xfr->pack, &xfr->message, xfr->in_front, flags, out, limit);
+	pack_begin(&xfr->pack, &xfr->message, flags, out, limit);
 	xfr->is_open = true;
 }
 
@@ -208,8 +199,6 @@ fill(struct xfr *xfr)
 		    FILL_FAILED;
 	case XFR_CHANGES:
 		return ixfr_fill(&xfr->ixfr, &xfr->pack);
-	case XFR_EVENTS:
-		return feed_fill(&xfr->feed, &xfr->pack);
 	case XFR_FULL:
 		break;
 	}

@@ -7,8 +7,6 @@
  *	ours, or newer             our SOA
  *	older, slots retained      one diff for all serials since
  *	anything else              the whole zone: never an error
- *
- * Carriers get their events (nameserver/xfr/feed.h).
  */
 #ifndef NAMESERVER_XFR_XFR_H
 #define NAMESERVER_XFR_XFR_H
@@ -17,9 +15,7 @@
 #include "base/status.h"
 #include "dns/message.h"
 #include "dns/tsig.h"
-#include "model/scope.h"
 #include "nameserver/xfr/diff.h"
-#include "nameserver/xfr/feed.h"
 #include "zone/image.h"
 #include "zone/signer.h"
 
@@ -29,12 +25,9 @@
 
 struct xfr_config {
 	const struct message *message; /* the query; it is copied */
-	char holder[OCN_TEXT];         /* of the events; "": all */
-	/* Send the events of the holder, or of all; NULL: the zone. */
-	const struct feed_source *feed;
-	const struct dname *apex; /* must live as long as the transfer */
-	bool is_incremental;      /* IXFR */
-	uint32_t serial;          /* IXFR: of the client */
+	const struct dname *apex;      /* must live as long as the transfer */
+	bool is_incremental;           /* IXFR */
+	uint32_t serial;               /* IXFR: of the client */
 	const struct image_version *version; /* readable while xfr_is_reading */
 	const struct signing *signing; /* of the version; NULL: not signed */
 	struct signer *signer;
@@ -77,7 +70,7 @@ enum xfr_result xfr_step(struct xfr *xfr, uint64_t now_s, uint8_t *out,
 bool xfr_is_reading(const struct xfr *xfr);
 
 /* Kind of answer, for the log and counters. */
-enum xfr_kind { XFR_CURRENT, XFR_CHANGES, XFR_FULL, XFR_EVENTS };
+enum xfr_kind { XFR_CURRENT, XFR_CHANGES, XFR_FULL };
 enum xfr_kind xfr_kind(const struct xfr *xfr);
 
 #endif

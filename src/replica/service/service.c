@@ -108,11 +108,10 @@ service_events_after(struct service *service, uint64_t slot,
 }
 
 enum status
-service_history_of_number(struct service *service, struct tn number,
-    bool is_block, const char *ocn, history_visit_fn *visit, void *visit_arg)
+service_slots_of_number(struct service *service, struct slots *out,
+    const struct slots_query *query)
 {
-	return store_events_of_number(engine_store(service->engine), number,
-	    is_block, ocn, visit, visit_arg);
+	return store_slots_of_number(engine_store(service->engine), out, query);
 }
 
 uint64_t
@@ -168,51 +167,6 @@ service_slot_at(struct service *service, uint64_t time_ms, uint64_t *slot)
 			low = middle + 1;
 	}
 	return true;
-}
-
-/* --- callbacks for the pure folders, which do no I/O themselves */
-
-static enum status
-source_of_number(void *arg, struct tn number, bool is_block, const char *ocn,
-    history_visit_fn *visit, void *visit_arg)
-{
-	return service_history_of_number(arg, number, is_block, ocn, visit,
-	    visit_arg);
-}
-
-static uint64_t
-source_last(void *arg)
-{
-	return service_history_last(arg);
-}
-
-static enum status
-source_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
-{
-	return service_get(arg, owner, arena, out);
-}
-
-static enum status
-source_after(void *arg, uint64_t slot, history_visit_fn *visit, void *visit_arg)
-{
-	return service_events_after(arg, slot, visit, visit_arg);
-}
-
-struct history_source
-service_history(struct service *service)
-{
-	return (struct history_source){ .arg = service,
-		.of_number = source_of_number,
-		.last = source_last,
-		.get = source_get };
-}
-
-struct feed_source
-service_feed(struct service *service)
-{
-	return (struct feed_source){
-		.arg = service, .last = source_last, .after = source_after
-	};
 }
 
 /* --- signals for the main thread (e164d/server.c) */

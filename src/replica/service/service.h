@@ -13,9 +13,8 @@
 
 #include "base/counter.h"
 #include "crypto/sign.h"
-#include "nameserver/history.h"
+#include "model/history_entry.h"
 #include "nameserver/query_counters.h"
-#include "nameserver/xfr/feed.h"
 #include "replica/engine.h"
 #include "replica/service/changeset_cache.h"
 #include "replica/service/cluster.h"
@@ -105,19 +104,14 @@ enum status service_changeset(struct service *service, uint64_t slot,
  * so far, this is a slot that it lacks. @return false: there is none. */
 bool service_slot_at(struct service *service, uint64_t time_ms, uint64_t *slot);
 
-/* Read events, as store_events_after and store_events_of_number do. */
+/* Read events, as store_events_after and store_slots_of_number do. */
 enum status service_events_after(struct service *service, uint64_t slot,
     history_visit_fn *visit, void *visit_arg);
-enum status service_history_of_number(struct service *service, struct tn number,
-    bool is_block, const char *ocn, history_visit_fn *visit, void *visit_arg);
+enum status service_slots_of_number(struct service *service, struct slots *out,
+    const struct slots_query *query);
 
 /* Get the last slot whose events can be read: the last one applied. */
 uint64_t service_history_last(struct service *service);
-
-/* Make the sources of events for nameserver/history.h and
- * nameserver/xfr/feed.h. */
-struct history_source service_history(struct service *service);
-struct feed_source service_feed(struct service *service);
 
 /* Send a backup, encrypted to the cluster's public key.
  * @return OK; what order->put returned; others with reason. */

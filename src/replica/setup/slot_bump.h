@@ -12,7 +12,7 @@
  * wrong clock merely picks another of 2^28 starting points.
  *
  * The bump stays below 2^31, because the serial increases by the same
- * amount (RFC 1982) and event feed clients send only 32 bits of a slot.
+ * amount (RFC 1982).
  * Offline, one thread.
  */
 #ifndef REPLICA_SETUP_SLOT_BUMP_H

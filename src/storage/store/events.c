@@ -136,11 +136,13 @@ store_events_after(struct store *store, uint64_t slot, history_visit_fn *visit,
 	    &unused);
 }
 
-/* Run a search. @param slots out: as history_search_end, also on failure. */
-static int
-search_slots(uint64_t **slots, size_t *n, struct store *store,
-    struct history_search search)
+enum status
+store_slots_of_number(struct store *store, struct slots *out,
+    const struct slots_query *query)
 {
+	struct history_search search = { .query = query };
+	struct reason unused;
+
 	pthread_rwlock_rdlock(&store->pages);
 	int error = history_search_runs(&search, &store->index, store->runs);
 	history_search_pending(&search, &store->index);
@@ -150,23 +152,7 @@ search_slots(uint64_t **slots, size_t *n, struct store *store,
 	history_search_pending(&search, &store->filling->index);
 	pthread_mutex_unlock(&store->lock);
 	pthread_rwlock_unlock(&store->pages);
-	*slots = history_search_end(&search, n);
-	return error;
-}
-
-enum status
-store_events_of_number(struct store *store, struct tn number, bool is_block,
-    const char *ocn, history_visit_fn *visit, void *arg)
-{
-	struct reason unused;
-	uint64_t *slots;
-	size_t n;
-
-	int error = search_slots(&slots, &n, store,
-	    history_search_begin(number, is_block, ocn));
-	for (size_t i = 0; i < n && error == 0; i++)
-		error = read_slots(store, slots[i], slots[i], visit, arg);
-	free(slots);
+	*out = history_search_end(&search);
 	return read_status(store, error, &unused);
 }
 
@@ -174,14 +160,14 @@ enum status
 store_find_action(struct store *store, const struct action *action,
     struct arena *arena, uint64_t **slots, size_t *n)
 {
-	struct reason unused;
-	uint64_t *found;
+	struct slots found;
 
-	int error = search_slots(&found, n, store,
-	    history_search_action(action));
-	*slots = arena_copy(arena, found, *n * sizeof *found);
-	free(found);
-	return read_status(store, error, &unused);
+	enum status status = store_slots_of_number(store, &found,
+	    &(struct slots_query){ .action = action, .ocn = "" });
+	*n = found.n;
+	*slots = arena_copy(arena, found.at, found.n * sizeof *found.at);
+	free(found.at);
+	return status;
 }
 
 enum status

@@ -100,7 +100,6 @@ history_index_note(struct history_index *index,
 	struct event_reader events;
 	struct history_event event;
 
-	/* a search omits no entry of this weight */
 	append(&index->numbers,
 	    (struct history_index_entry){
 		.number = number_of_action(&entry->action),
@@ -234,8 +233,7 @@ collect(struct history_index_entries *found, struct history_index_entry item,
 	if (item.number != wanted.number ||
 	    (wanted.carrier != 0 && item.carrier != wanted.carrier))
 		return;
-	item.carrier = 0; /* so that they are sorted by slot */
-	append(found, item);
+	append(found, (struct history_index_entry){ .mark = item.mark });
 }
 
 /* Decode the entry that follows `item` in a row. */
@@ -278,59 +276,34 @@ find_in_run(struct history_index_entries *found, DBC *cursor, uint32_t run,
 	return error == DB_NOTFOUND ? 0 : error;
 }
 
-/*
- * Select slots from sorted entries, newest first. Minor events are capped, so
- * that a number that changes all day does not slow its history. @return how
- * many.
- */
-static size_t
-choose_slots(uint64_t *slots, const struct history_index_entries *found)
+/* The entry for the first n digits of a query's number. */
+static struct history_index_entry
+wanted_by(const struct slots_query *query, unsigned n)
 {
-	size_t counts[MARKS] = { 0 };
-	size_t first = found->n;
+	const uint64_t number = query->action != NULL ?
+	    number_of_action(query->action) :
+	    number_of(tn_prefix(query->number, n));
 
-	for (size_t i = found->n; i > 0; i--) {
-		uint64_t slot = found->at[i - 1].mark / MARKS;
-		uint64_t weight = found->at[i - 1].mark % MARKS;
-		if (weight == WEIGHT_HOLDER)
-			memset(counts, 0, sizeof counts);
-		if (first < found->n && slots[first] == slot)
-			continue;
-		if (++counts[weight] <= EVENTS_MINOR_MAX)
-			slots[--first] = slot;
-	}
-	memmove(slots, slots + first, (found->n - first) * sizeof *slots);
-	return found->n - first;
-}
-
-struct history_search
-history_search_begin(struct tn number, bool is_block, const char *ocn)
-{
-	return (struct history_search){ .wanted = { .number = number_of(number),
-					    .carrier = carrier_of(ocn) },
-		.is_block = is_block };
-}
-
-struct history_search
-history_search_action(const struct action *action)
-{
-	return (struct history_search){
-		.wanted.number = number_of_action(action)
-	};
+	return (struct history_index_entry){ .number = number,
+		.carrier = carrier_of(query->ocn) };
 }
 
 int
 history_search_runs(struct history_search *search,
     const struct history_index *index, DB *db)
 {
-	const uint32_t last_run = search->is_block ? 0 : index->n_runs;
+	const struct slots_query *query = search->query;
+	const unsigned n = tn_count(query->number);
 	DBC *cursor = NULL;
 
 	int error = db->cursor(db, NULL, &cursor, 0);
-	for (uint32_t run = search->is_block ? 0 : 1;
-	     run <= last_run && error == 0; run++)
+	for (unsigned i = 1; i < n + query->is_block && error == 0; i++)
+		error = find_in_run(&search->found, cursor, 0,
+		    wanted_by(query, i));
+	for (uint32_t run = 1;
+	     !query->is_block && run <= index->n_runs && error == 0; run++)
 		error = find_in_run(&search->found, cursor, run,
-		    search->wanted);
+		    wanted_by(query, n));
 	if (cursor != NULL)
 		(void)cursor->close(cursor);
 	return error;
@@ -340,24 +313,37 @@ void
 history_search_pending(struct history_search *search,
     const struct history_index *index)
 {
-	const struct history_index_entries *waiting = search->is_block ?
-	    &index->blocks :
-	    &index->numbers;
+	const struct slots_query *query = search->query;
+	const unsigned n = tn_count(query->number);
+	const struct history_index_entry wanted = wanted_by(query, n);
 
-	for (size_t i = 0; i < waiting->n; i++) {
-		if (waiting->at[i].number == search->wanted.number)
-			collect(&search->found, waiting->at[i], search->wanted);
+	for (size_t i = 0; i < index->blocks.n; i++) {
+		const unsigned len = (unsigned)(index->blocks.at[i].number >>
+		    60);
+		if (len < n + query->is_block)
+			collect(&search->found, index->blocks.at[i],
+			    wanted_by(query, len));
+	}
+	for (size_t i = 0; !query->is_block && i < index->numbers.n; i++) {
+		if (index->numbers.at[i].number == wanted.number)
+			collect(&search->found, index->numbers.at[i], wanted);
 	}
 }
 
-uint64_t *
-history_search_end(struct history_search *search, size_t *n)
+struct slots
+history_search_end(struct history_search *search)
 {
-	uint64_t *slots = xcalloc(search->found.n + 1, sizeof *slots);
+	struct history_index_entries *found = &search->found;
+	struct slots slots = { xcalloc(found->n + 1, sizeof *slots.at), 0 };
 
-	sort(&search->found);
-	*n = choose_slots(slots, &search->found);
-	free(search->found.at);
+	sort(found);
+	for (size_t i = 0; i < found->n; i++) {
+		const uint64_t slot = found->at[i].mark / MARKS;
+		if (found->at[i].mark % MARKS >= search->query->lightest &&
+		    (slots.n == 0 || slots.at[slots.n - 1] != slot))
+			slots.at[slots.n++] = slot;
+	}
+	free(found->at);
 	return slots;
 }
 

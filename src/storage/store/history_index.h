@@ -76,20 +76,11 @@ int history_index_write(struct history_index *index, uint64_t last_slot, DB *db,
 /* Free the pending entries. */
 void history_index_clear(struct history_index *index);
 
-/* A search for the slots of a number or block. */
+/* A search for a slots_query. Zero-initialize `found`. */
 struct history_search {
-	struct history_index_entry wanted;
-	bool is_block;
+	const struct slots_query *query;
 	struct history_index_entries found;
 };
-
-/* Begin a search.
- * @param ocn only events that concern this carrier count; "": all. */
-struct history_search history_search_begin(struct tn number, bool is_block,
-    const char *ocn);
-
-/* Begin a search for all slots of an action. */
-struct history_search history_search_action(const struct action *action);
 
 /* Search the runs of an index, or its pending entries. An entry may be found
  * twice. */
@@ -98,12 +89,8 @@ int history_search_runs(struct history_search *search,
 void history_search_pending(struct history_search *search,
     const struct history_index *index);
 
-/*
- * End a search. Between two changes of holder, only the newest EVENTS_MINOR_MAX
- * entries of each weight are returned.
- * @return n slots, ascending; the caller frees them.
- */
-uint64_t *history_search_end(struct history_search *search, size_t *n);
+/* End a search. @return its slots. */
+struct slots history_search_end(struct history_search *search);
 
 /* A search for a history_query. It reads one run at a time, the newest first,
  * so its cost depends on the age of what it looks for. */

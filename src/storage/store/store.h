@@ -236,16 +236,12 @@ MUST_CHECK enum status store_events_after(struct store *store, uint64_t slot,
     history_visit_fn *visit, void *arg);
 
 /*
- * Read the history entries with events for a number or block, oldest first.
- * They may include events for other numbers. Old events that no history shows
- * (EVENTS_MINOR_MAX) may be omitted. Any thread.
- * @param ocn read only slots where such an event concerns this carrier, so that
- * timing reveals nothing about others; "": read all.
+ * Look up the slots of a number or block in the index. Any thread.
+ * @param out the caller frees it, also on failure.
  * @return OK, also if there are none; as store_events_after.
  */
-MUST_CHECK enum status store_events_of_number(struct store *store,
-    struct tn number, bool is_block, const char *ocn, history_visit_fn *visit,
-    void *arg);
+MUST_CHECK enum status store_slots_of_number(struct store *store,
+    struct slots *out, const struct slots_query *query);
 
 /*
  * Look up the slots of a query in the index. Its callback runs without a lock.

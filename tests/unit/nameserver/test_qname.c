@@ -140,19 +140,19 @@ query_name_make__random_names__as_the_slow_way(void **state)
 
 /* Rule: true for w and the names below it only. */
 static void
-query_name_zone__names__w_alone(void **state)
+query_name_is_whois__names__w_alone(void **state)
 {
 	(void)state;
 	assert_true(make("w.e164.example."));
-	assert_int_equal(query_name_zone(&name), QUERY_WHOIS);
+	assert_true(query_name_is_whois(&name));
 	assert_true(make("3.2.1.W.e164.example."));
-	assert_int_equal(query_name_zone(&name), QUERY_WHOIS);
+	assert_true(query_name_is_whois(&name));
 	assert_true(make("w.1.e164.example."));
-	assert_int_equal(query_name_zone(&name), QUERY_ZONE);
+	assert_false(query_name_is_whois(&name));
 	assert_true(make("ww.e164.example."));
-	assert_int_equal(query_name_zone(&name), QUERY_ZONE);
+	assert_false(query_name_is_whois(&name));
 	assert_true(make("e164.example."));
-	assert_int_equal(query_name_zone(&name), QUERY_ZONE);
+	assert_false(query_name_is_whois(&name));
 }
 
 int
@@ -164,7 +164,7 @@ main(void)
 		cmocka_unit_test(query_name_make__outside__false),
 		cmocka_unit_test(
 		    query_name_make__random_names__as_the_slow_way),
-		cmocka_unit_test(query_name_zone__names__w_alone),
+		cmocka_unit_test(query_name_is_whois__names__w_alone),
 	};
 
 	return cmocka_run_group_tests(tests, setup, NULL);

@@ -10,37 +10,50 @@
 
 enum { RIGHT_CODE = 77 };
 
-/* Events of the last request as the authority reads them, without slot, time
- * and actor: "ported 123 from=1510 to=5678 proof=pin; ...". */
+enum { SHOW_NOBODY = 0, SHOW_FROM = 1, SHOW_TO = 2 };
+
+static const struct {
+	const char *name;
+	const char *detail;
+	int shown;
+} kinds[] = {
+#define EVENT(id, name, detail, shown, help) { name, detail, shown },
+#include "model/event.def"
+#undef EVENT
+};
+
+static void
+add_field(char *text, const char *name, struct blob value)
+{
+	if (name != NULL && value.len > 0)
+		sprintf(text + strlen(text), " %s%s%.*s", name,
+		    name[0] != '\0' ? "=" : "", (int)value.len,
+		    (const char *)value.data);
+}
+
+/* Events of the last request: "ported 123 from=1510 to=5678 proof=pin; ...". */
 static const char *
 events(struct scene *scene)
 {
-	static const struct history_reader authority = { .is_authority = true };
 	static char text[4096];
-	struct history_entry entry = { .slot = 1,
-		.events = scene->out.transaction.events };
 	struct event_reader reader;
 	struct history_event event;
 
 	text[0] = '\0';
-	events_begin(&reader, entry.events);
+	events_begin(&reader, scene->out.transaction.events);
 	while (events_next(&reader, &event)) {
-		uint8_t txt[EVENT_TXT_MAX];
-		size_t len = history_event_txt(txt, &entry, &event, &authority);
-		if (text[0] != '\0')
-			strcat(text, "; ");
-		for (size_t at = 0, i = 0; at < len; at += 1u + txt[at], i++) {
-			const char *string = (const char *)txt + at + 1;
-			/* skip slot, time, and the names event and number */
-			size_t skip = i == 2 ? 6 : i == 3 ? 7 : 0;
-			if (i < 2 || strncmp(string, "by=", 3) == 0)
-				continue;
-			if (i > 2)
-				strcat(text, " ");
-			if (i == 3 && strncmp(string, "number=", 7) != 0)
-				skip = 0;
-			strncat(text, string + skip, txt[at] - skip);
-		}
+		char digits[TN_DIGITS_MAX + 2];
+		strcat(text, text[0] != '\0' ? "; " : "");
+		strcat(text, kinds[event.kind].name);
+		strcpy(digits + tn_digits(digits, event.number),
+		    event.is_block ? "*" : "");
+		add_field(text, event.kind == EVENT_POOL_LOW ? "pool" : "",
+		    blob_of_text(digits));
+		if (kinds[event.kind].shown & SHOW_FROM)
+			add_field(text, "from", blob_of_text(event.from));
+		if (kinds[event.kind].shown & SHOW_TO)
+			add_field(text, "to", blob_of_text(event.to));
+		add_field(text, kinds[event.kind].detail, event.detail);
 	}
 	assert_false(reader.r.bad);
 	return text;
@@ -399,24 +412,21 @@ actor__any__named(void **state)
 		enum event_kind kind;
 		const char *by;
 	} table[] = {
-		{ { .role = ROLE_AUTHORITY }, EVENT_LOCKED, "by=authority" },
+		{ { .role = ROLE_AUTHORITY }, EVENT_LOCKED, "authority" },
 		{ { .role = ROLE_CARRIER, .ocn = "1510" }, EVENT_LOCKED,
-		    "by=1510" },
-		{ { .role = ROLE_NONE }, EVENT_LOCKED, "by=subscriber" },
-		{ { .role = ROLE_NONE }, EVENT_PIN_WRONG, "by=outside" },
-		{ { .role = ROLE_REGISTRAR }, EVENT_RELEASED, "by=registry" },
+		    "1510" },
+		{ { .role = ROLE_NONE }, EVENT_LOCKED, "subscriber" },
+		{ { .role = ROLE_NONE }, EVENT_PIN_WRONG, "anonymous" },
+		{ { .role = ROLE_REGISTRAR }, EVENT_RELEASED, "registry" },
 	};
-	static const struct history_reader reader = { .is_authority = true };
 
 	(void)state;
 	for (size_t i = 0; i < sizeof table / sizeof table[0]; i++) {
-		const struct history_event event = { .kind = table[i].kind };
 		struct history_entry entry = { .slot = 1,
 			.role = table[i].actor.role };
-		uint8_t txt[EVENT_TXT_MAX + 1];
 		memcpy(entry.ocn, table[i].actor.ocn, sizeof entry.ocn);
-		txt[history_event_txt(txt, &entry, &event, &reader)] = 0;
-		assert_non_null(strstr((const char *)txt, table[i].by));
+		assert_string_equal(history_entry_actor(&entry, table[i].kind),
+		    table[i].by);
 	}
 }
 

@@ -90,11 +90,9 @@ order(struct scene *scene, enum signing_verb verb, uint8_t sealed_with,
 static void
 key__sealed_with_old_secrets__refused(void **state)
 {
-	static const char *const cuts[] = { "w", "h" };
 	struct scene *scene = *state;
 
-	for (size_t i = 0; i < sizeof cuts / sizeof cuts[0]; i++)
-		scene_add(scene, cuts[i], TYPE_NS, scene_name(scene, "ns"));
+	scene_add(scene, "w", TYPE_NS, scene_name(scene, "ns"));
 	scene_done(scene);
 	renew(scene, 1, 0, ERROR_CODE_NONE);
 	put_key(scene, 1, 0, ERROR_CODE_OLD_SECRETS);

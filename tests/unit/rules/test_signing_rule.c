@@ -11,8 +11,6 @@
 #define DS BLOB("\0\1\15\11digest")
 #define KEY BLOB("\1\1\3\15key")
 
-static const char *const cuts[] = { "w", "h" };
-
 static uint16_t
 give(struct scene *scene, enum signing_verb verb)
 {
@@ -31,8 +29,7 @@ setup(void **state)
 {
 	struct scene *scene = scene_create();
 
-	for (size_t i = 0; i < sizeof cuts / sizeof cuts[0]; i++)
-		scene_add(scene, cuts[i], TYPE_NS, scene_name(scene, "ns"));
+	scene_add(scene, "w", TYPE_NS, scene_name(scene, "ns"));
 	scene_done(scene);
 	scene->request.channel = CHANNEL_CONTROL;
 	*state = scene;
@@ -110,28 +107,26 @@ ds__without_delegation__refused(void **state)
 	scene_done(scene);
 }
 
-/* Rule: in a signed zone the names with unsigned answers below them are zone
- * cuts. Their name servers can be replaced. */
+/* Rule: in a signed zone w, which has unsigned answers below it, is a zone
+ * cut. Its name servers can be replaced. */
 static void
 own_cut__last_ns_deleted__refused(void **state)
 {
 	struct scene *scene = *state;
 
-	scene_delete_name(scene, "h");
+	scene_delete_name(scene, "w");
 	scene_done(scene);
 	assert_int_equal(give(scene, SIGNING_ENABLE), REFUSED);
-	scene_add(scene, "h", TYPE_NS, scene_name(scene, "ns"));
+	scene_add(scene, "w", TYPE_NS, scene_name(scene, "ns"));
 	scene_done(scene);
 	assert_int_equal(give(scene, SIGNING_ENABLE), NOERROR);
-	for (size_t i = 0; i < sizeof cuts / sizeof cuts[0]; i++) {
-		scene_delete_name(scene, cuts[i]);
-		scene_expect(scene, REFUSED, ERROR_CODE_DNSSEC);
-		scene_delete(scene, cuts[i], TYPE_NS, scene_name(scene, "ns"));
-		scene_expect(scene, REFUSED, ERROR_CODE_DNSSEC);
-		scene_delete_type(scene, cuts[i], TYPE_NS);
-		scene_add(scene, cuts[i], TYPE_NS, scene_name(scene, "ns2"));
-		scene_done(scene);
-	}
+	scene_delete_name(scene, "w");
+	scene_expect(scene, REFUSED, ERROR_CODE_DNSSEC);
+	scene_delete(scene, "w", TYPE_NS, scene_name(scene, "ns"));
+	scene_expect(scene, REFUSED, ERROR_CODE_DNSSEC);
+	scene_delete_type(scene, "w", TYPE_NS);
+	scene_add(scene, "w", TYPE_NS, scene_name(scene, "ns2"));
+	scene_done(scene);
 }
 
 #define CASE(name) cmocka_unit_test_setup_teardown(name, setup, scene_teardown)

@@ -2,7 +2,6 @@
 #include "unit/unit.h"
 
 #include "replica/setup/slot_bump.h"
-#include "nameserver/xfr/feed.h"
 
 static const uint64_t NOW_MS = UINT64_C(1800000000000);
 static const uint64_t HOUR_MS = 3600000;
@@ -53,27 +52,12 @@ slot_bump_size__any_clock__bounded(void **state)
 	}
 }
 
-/* Rule: positions keep their meaning when recoveries pass 2^31 and 2^32. */
-static void
-feed_is_beyond__large_slots__only_later_ones(void **state)
-{
-	(void)state;
-	for (uint64_t last = 20; last < UINT64_C(1) << 34; last += 1 << 30) {
-		assert_false(feed_is_beyond(last, 0));
-		assert_false(feed_is_beyond(last, (uint32_t)last - 1));
-		assert_false(feed_is_beyond(last, (uint32_t)last));
-		assert_true(feed_is_beyond(last, (uint32_t)last + 1));
-	}
-	assert_false(feed_is_beyond(UINT32_MAX - 9, 5));
-}
-
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(slot_bump_size__later_recovery__further),
 		cmocka_unit_test(slot_bump_size__any_clock__bounded),
-		cmocka_unit_test(feed_is_beyond__large_slots__only_later_ones),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -153,11 +153,33 @@ visit(void *arg, const struct history_entry *entry)
 static const char *
 of_number(struct fixture *f, const char *digits, bool is_block)
 {
+	struct slots slots;
+
 	f->found[0] = '\0';
-	assert_int_equal(store_events_of_number(f->store, number(digits),
-			     is_block, "", visit, f),
+	assert_int_equal(store_slots_of_number(f->store, &slots,
+			     &(struct slots_query){ .number = number(digits),
+				 .is_block = is_block,
+				 .ocn = "" }),
 	    OK);
+	for (size_t i = 0; i < slots.n; i++)
+		sprintf(f->found + strlen(f->found), "%d ", (int)slots.at[i]);
+	free(slots.at);
 	return f->found;
+}
+
+/* The number of slots that the index has for the number or block 77. */
+static size_t
+count_slots(struct fixture *f, bool is_block, const char *ocn,
+    enum event_weight lightest)
+{
+	struct slots slots;
+
+	assert_int_equal(store_slots_of_number(f->store, &slots,
+			     &(struct slots_query){
+				 number("77"), is_block, ocn, lightest, NULL }),
+	    OK);
+	free(slots.at);
+	return slots.n;
 }
 
 static const char *
@@ -181,12 +203,11 @@ add_some(struct fixture *f)
 static void
 expect_some(struct fixture *f)
 {
-	/* an entry in slot 3 about another name comes, too */
-	assert_string_equal(of_number(f, "12015550001", false),
-	    "3.0 3.1 4.0 900.0 ");
-	assert_string_equal(of_number(f, "12015550002", false), "4.0 ");
-	assert_string_equal(of_number(f, "1201555", true), "3.0 3.1 ");
-	assert_string_equal(of_number(f, "1201555", false), "900.0 ");
+	assert_string_equal(of_number(f, "12015550001", false), "3 4 900 ");
+	assert_string_equal(of_number(f, "12015550002", false),
+	    "3 4 "); /* by its block */
+	assert_string_equal(of_number(f, "1201555", true), "3 ");
+	assert_string_equal(of_number(f, "1201555", false), "900 ");
 	assert_string_equal(of_number(f, "1201", false), "");
 	assert_string_equal(after(f, 3), "4.0 900.0 ");
 	assert_string_equal(after(f, UINT64_MAX), "");
@@ -287,8 +308,7 @@ add__several_runs__all_found(void **state)
 		char wanted[sizeof f->found] = "";
 		char text[64];
 		for (unsigned i = k / 2; i < MANY; i += 999) {
-			snprintf(text, sizeof text, "%u.0 %u.1 %u.2 ",
-			    1 + i / 3, 1 + i / 3, 1 + i / 3);
+			snprintf(text, sizeof text, "%u ", 1 + i / 3);
 			if ((i % 7 == 0 && i % 30 != 0) == k % 2)
 				strcat(wanted, text);
 		}
@@ -305,19 +325,15 @@ count(void *arg, const struct history_entry *entry)
 	return true;
 }
 
-/* Of each holder's time only the newest minor events are read. */
 static void
-of_number__many_changes__bounded(void **state)
+of_number__light_events__skipped_on_request(void **state)
 {
 	struct fixture *f = *state;
-	unsigned n = 0;
 
 	for (unsigned slot = 1; slot <= 600; slot++)
 		add(f, slot, slot % 300 == 1 ? "77" : "11", "77");
-	assert_int_equal(store_events_of_number(f->store, number("77"), false,
-			     "", count, &n),
-	    OK);
-	assert_int_equal(n, 2 * (1 + EVENTS_MINOR_MAX));
+	assert_int_equal(count_slots(f, false, "", WEIGHT_MIDDLE), 600);
+	assert_int_equal(count_slots(f, false, "", WEIGHT_HOLDER), 2);
 }
 
 /* Add a slot with one event of the number 77, or of the block. */
@@ -405,17 +421,6 @@ find_slots__runs_and_waiting__newest_first(void **state)
 	assert_string_equal(slots_of(f, "771", query), "failed");
 }
 
-static unsigned
-entries_read(struct fixture *f, bool is_block, const char *ocn)
-{
-	unsigned n = 0;
-
-	assert_int_equal(store_events_of_number(f->store, number("77"),
-			     is_block, ocn, count, &n),
-	    OK);
-	return n;
-}
-
 /* A carrier could time its question, and so count the events of others. */
 static void
 of_number__events_of_others__not_read(void **state)
@@ -445,10 +450,10 @@ of_number__events_of_others__not_read(void **state)
 	for (unsigned i = 0; i < 4; i++) {
 		if (i == 2)
 			fill_run(f, slot);
-		assert_int_equal(entries_read(f, i % 2, "5678"), 0);
-		assert_int_equal(entries_read(f, i % 2, "ZZZZ"), 92);
-		assert_int_equal(entries_read(f, i % 2, "0000"), 72);
-		assert_int_equal(entries_read(f, i % 2, ""), 164);
+		assert_int_equal(count_slots(f, i % 2, "5678", WEIGHT_LOW), 0);
+		assert_int_equal(count_slots(f, i % 2, "ZZZZ", WEIGHT_LOW), 92);
+		assert_int_equal(count_slots(f, i % 2, "0000", WEIGHT_LOW), 72);
+		assert_int_equal(count_slots(f, i % 2, "", WEIGHT_LOW), 164);
 	}
 }
 
@@ -502,7 +507,7 @@ fill__several_runs__all_found(void **state)
 	assert_int_equal(store_events_after(f->store, 0, visit_nth, &n_read),
 	    OK);
 	assert_int_equal(n_read, MANY);
-	assert_string_equal(of_number(f, "10300007", false), "11.0 11.1 11.2 ");
+	assert_string_equal(of_number(f, "10300007", false), "11 ");
 }
 
 /* Rule: events behind the position make the store invalid, or a replay would
@@ -552,7 +557,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(read__written_or_waiting__slots_in_order),
 		TEST(add__several_runs__all_found),
-		TEST(of_number__many_changes__bounded),
+		TEST(of_number__light_events__skipped_on_request),
 		TEST(find_slots__runs_and_waiting__newest_first),
 		TEST(of_number__events_of_others__not_read),
 		TEST(open__file_lost_or_old__store_emptied),

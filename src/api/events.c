@@ -1,0 +1,290 @@
+/*
+ * GET /v1/events: reads the parameters, and describes events by the schema
+ * Event, in JSON or CSV.
+ */
+#include "api/history.h"
+#include "api/routes.h"
+
+#include "model/attribute.h"
+#include "model/key.h"
+#include "nameserver/whois.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { CSV_PAGE = 4096 }; /* events */
+enum { SHOW_NOBODY = 0, SHOW_FROM = 1, SHOW_TO = 2 };
+
+static const struct {
+	const char *name;
+	const char *detail;
+	int shown;
+} kinds[] = {
+#define EVENT(id, name, detail, shown, help) { name, detail, shown },
+#include "model/event.def"
+#undef EVENT
+};
+
+static const char kind_names[] =
+#define EVENT(id, name, detail, shown, help) name " "
+#include "model/event.def"
+#undef EVENT
+    ;
+
+static const char *const columns[] = { "id", "slot", "time", "type", "number",
+	"from", "to", "carrier", "by", "key", "registrar", "action_id", "proof",
+	"aging", "what", "lock", "attempts", "name", "pool", "available" };
+
+struct listing {
+	struct history_paging paging;
+	struct event_query query;
+};
+
+/* --- one event */
+
+static json_t *
+describe_detail(const struct event_item *item)
+{
+	const enum event_kind kind = item->event.kind;
+
+	if (kind == EVENT_PIN_WRONG || kind == EVENT_POOL_LOW)
+		return json_integer(strtoll(item->detail, NULL, 10));
+	if (kind != EVENT_CHANGED)
+		return json_string(item->detail);
+	json_t *words = json_array();
+	for (const char *word = item->detail; *word != '\0';) {
+		const size_t len = strcspn(word, ",");
+		json_array_append_new(words, json_stringn(word, len));
+		word += len + (word[len] == ',');
+	}
+	return words;
+}
+
+static void
+set_text(json_t *object, const char *name, const char *text)
+{
+	if (text[0] != '\0')
+		json_object_set_new(object, name, json_string(text));
+}
+
+/* Only the carrier that acted and the authority see the action and the key;
+ * keys are often named after people. */
+static json_t *
+describe(const struct event_item *item, const struct event_query *query)
+{
+	const struct history_entry *entry = &item->entry;
+	const struct history_event *event = &item->event;
+	const int shown = kinds[event->kind].shown;
+	char text[NAME_TEXT_MAX];
+
+	json_t *out = json_pack("{so,sI,so,ss}", "id",
+	    history_position(item->position), "slot", (json_int_t)entry->slot,
+	    "time", http_time(entry->time_ms), "type", kinds[event->kind].name);
+	if (tn_count(event->number) > 0)
+		set_text(out, event->kind == EVENT_POOL_LOW ? "pool" : "number",
+		    subject_format(text,
+			(struct subject){ event->number, event->is_block }));
+	if (shown & SHOW_FROM)
+		set_text(out, "from", event->from);
+	set_text(out, shown & SHOW_TO ? "to" : "carrier", event->to);
+	if (kinds[event->kind].detail != NULL && item->detail[0] != '\0')
+		json_object_set_new(out, kinds[event->kind].detail,
+		    describe_detail(item));
+	set_text(out, "by", history_entry_actor(entry, event->kind));
+	if (query->is_authority ||
+	    (query->ocn[0] != '\0' && strcmp(query->ocn, entry->ocn) == 0)) {
+		if (entry->key.len > 1) {
+			dname_format(text, sizeof text, &entry->key);
+			text[strlen(text) - 1] = '\0'; /* the dot of the root */
+			set_text(out, "key", text);
+		}
+		set_text(out, "action_id", action_format(text, &entry->action));
+	}
+	set_text(out, "registrar", item->proposer);
+	return out;
+}
+
+/* --- CSV (RFC 4180) */
+
+/* A list is separated by spaces. Only the name of a key can need quotes. */
+static void
+write_field(FILE *file, const json_t *value)
+{
+	const char *text = json_is_string(value) ? json_string_value(value) :
+						   "";
+
+	if (json_is_integer(value))
+		fprintf(file, "%" JSON_INTEGER_FORMAT,
+		    json_integer_value(value));
+	for (size_t i = 0; i < json_array_size(value); i++) {
+		fputs(i > 0 ? " " : "", file);
+		fputs(json_string_value(json_array_get(value, i)), file);
+	}
+	if (strpbrk(text, ",\"") == NULL) {
+		fputs(text, file);
+		return;
+	}
+	fputc('"', file);
+	for (; *text != '\0'; text++)
+		fprintf(file, *text == '"' ? "\"%c" : "%c", *text);
+	fputc('"', file);
+}
+
+static void
+reply_csv(struct http_call *call)
+{
+	enum { COLUMNS = sizeof columns / sizeof columns[0] };
+	struct event_query *query = &((struct listing *)call->state)->query;
+	struct history_page page = { .has_more = true };
+	FILE *file = http_spool_open(call);
+	enum status status = OK;
+
+	if (file == NULL)
+		return;
+	for (size_t i = 0; i < COLUMNS; i++)
+		fprintf(file, "%s%c", columns[i], i + 1 < COLUMNS ? ',' : '\n');
+	query->limit = CSV_PAGE;
+	while (page.has_more && status == OK && !http_spool_is_full(call)) {
+		status = history_page_read(&page, call->service, query);
+		for (size_t k = 0; k < page.n; k++) {
+			json_t *event = describe(&page.items[k], query);
+			for (size_t i = 0; i < COLUMNS; i++) {
+				write_field(file,
+				    json_object_get(event, columns[i]));
+				fputc(i + 1 < COLUMNS ? ',' : '\n', file);
+			}
+			json_decref(event);
+		}
+		free(page.items);
+		query->cursor = page.next;
+	}
+	if (status == OK)
+		http_reply_spool(call, "text/csv");
+	else
+		http_fail(call, status, NULL);
+}
+
+/* --- the route */
+
+static bool
+read_reader(struct event_query *query, struct http_call *call)
+{
+	const char *number = http_parameter(call, "number");
+
+	if (number != NULL && !http_read_subject(call, number, NULL))
+		return false;
+	query->number = call->subject;
+	query->is_authority = call->actor.role == ROLE_AUTHORITY;
+	if (call->actor.role == ROLE_CARRIER)
+		memcpy(query->ocn, call->actor.ocn, sizeof query->ocn);
+	if (query->is_authority || query->ocn[0] != '\0')
+		return true;
+	query->number = (struct subject){ .tn = call->subscriber };
+	if (call->caller != CALLER_SUBSCRIBER)
+		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
+		    "a transfer key reads no events");
+	return number == NULL ||
+	    (!call->subject.is_block &&
+		tn_compare(call->subject.tn, call->subscriber) == 0) ||
+	    http_refuse(call, 403, ERROR_CODE_NOT_HOLDER, NULL,
+		"a subscriber reads only the events of the own number");
+}
+
+/* A successor reads the events of the carrier that it succeeds. */
+static void
+read_as_successor(struct event_query *query, struct http_call *call)
+{
+	struct keyring_key key = { .role = call->actor.role };
+
+	memcpy(key.ocn, call->actor.ocn, sizeof key.ocn);
+	if (successor_has_key(http_version_acquire(call), query->carrier, &key))
+		memcpy(query->ocn, query->carrier, sizeof query->ocn);
+	http_version_release(call);
+}
+
+static bool
+read_listing(struct listing *out, struct http_call *call)
+{
+	const char *carrier = http_parameter(call, "carrier");
+	struct event_query *query = &out->query;
+	unsigned kind = EVENT_KINDS;
+	unsigned order = 0;
+
+	*query = (struct event_query){ .until_ms = 0 };
+	if (!history_paging_read(&out->paging, call) ||
+	    !read_reader(query, call) ||
+	    !http_parameter_word(call, "type", &kind, kind_names) ||
+	    !http_parameter_word(call, "order", &order, "oldest newest") ||
+	    !http_parameter_time(call, "since", &query->since_ms) ||
+	    !http_parameter_time(call, "until", &query->until_ms))
+		return false;
+	if (carrier != NULL && !ocn_is_valid(blob_of_text(carrier)))
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "carrier: expected an OCN such as 1510");
+	if (carrier != NULL)
+		memcpy(query->carrier, carrier, sizeof query->carrier);
+	read_as_successor(query, call);
+	query->until_ms += http_parameter(call, "until") !=
+	    NULL; /* inclusive */
+	query->kinds = kind == EVENT_KINDS ? 0 : 1u << kind;
+	query->is_newest_first = order == 1;
+	query->limit = out->paging.limit;
+	query->cursor = out->paging.cursor;
+	if (query->is_newest_first && !out->paging.has_cursor)
+		query->cursor.slot = UINT64_MAX;
+	else if (query->is_newest_first)
+		out->paging.wait_s = 0; /* no older event can arrive */
+	return true;
+}
+
+static void
+reply_page(struct http_call *call, struct listing *listing)
+{
+	struct history_values values = { .call = call };
+	json_t *items = json_array();
+	struct history_page page;
+
+	arena_init(&values.arena);
+	enum status status = history_page_read(&page, call->service,
+	    &listing->query);
+	for (size_t i = 0; i < page.n && status == OK; i++) {
+		if (values.work > PAGE_WORK_MAX) {
+			page.next = page.items[i - 1].position;
+			page.has_more = true;
+			break;
+		}
+		json_t *event = describe(&page.items[i], &listing->query);
+		json_array_append_new(items, event);
+		status = history_values_add(&values, event, &page.items[i]);
+	}
+	if (!listing->query.is_newest_first)
+		listing->query.cursor = page.next; /* if the call waits */
+	if (status == OK)
+		history_paging_reply(&listing->paging, call, json_incref(items),
+		    page.next, page.has_more);
+	else
+		http_fail(call, status, NULL);
+	json_decref(items);
+	free(page.items);
+	arena_fini(&values.arena);
+}
+
+void
+http_list_events(struct http_call *call)
+{
+	struct listing *listing = call->state;
+
+	if (listing == NULL) {
+		listing = call->state = arena_alloc(&call->arena,
+		    sizeof *listing);
+		if (!read_listing(listing, call))
+			return;
+	}
+	if (!history_paging_begin(&listing->paging, call))
+		return;
+	listing->query.last = call->slot;
+	if (http_accepts(call, "text/csv"))
+		http_continue(call, HTTP_LONG, reply_csv);
+	else
+		reply_page(call, listing);
+}

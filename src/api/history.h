@@ -1,0 +1,61 @@
+/*
+ * Shared by the routes that read the history. The functions read the disk, so
+ * they run on a worker.
+ */
+#ifndef API_HISTORY_H
+#define API_HISTORY_H
+
+#include "api/history_page.h"
+#include "api/http/call.h"
+
+/* --- history_paging.c: what /v1/events and /v1/changes have in common */
+
+struct history_paging {
+	struct position cursor;
+	bool has_cursor;
+	size_t limit;
+	uint64_t wait_s;
+};
+
+/* Read `cursor`, `limit` and `wait`. @return false: the call is refused. */
+bool history_paging_read(struct history_paging *out, struct http_call *call);
+
+/* Set call->slot to the last slot that can be read, which the cursor must not
+ * be beyond. @return false: the call is refused, or waits and runs again. */
+bool history_paging_begin(const struct history_paging *paging,
+    struct http_call *call);
+
+/* Answer with a page. If there is nothing yet and the caller wants to wait, run
+ * the route again at the next slot. @param items is consumed. */
+void history_paging_reply(const struct history_paging *paging,
+    struct http_call *call, json_t *items, struct position next, bool has_more);
+
+/* Make the id or cursor of a position, such as "812-1". Never NULL. */
+json_t *history_position(struct position position);
+
+/* --- history_values.c */
+
+/* Reads from the journal what events do not store. Zero it, and set `call`. */
+struct history_values {
+	struct http_call *call;
+	size_t work; /* as PAGE_WORK_MAX counts it */
+	/* the changeset that was read last: */
+	uint64_t slot;
+	struct arena arena;
+	const struct transaction *transactions;
+	size_t n_transactions;
+};
+
+/* Add `changes` to the object of an event, and for the operator `contacts` and
+ * `previous_contacts`, as far as the journal still has them.
+ * @return OK; ERR_IO, ERR_CORRUPT, ERR_BUSY: the store cannot be read. */
+MUST_CHECK enum status history_values_add(struct history_values *values,
+    json_t *event, const struct event_item *item);
+
+/* --- past_holders.c */
+
+/* Answer GET /v1/numbers/{number}?at=, as a step of that route in HTTP_QUEUED.
+ * @param vacant the status of the number while nobody held it. */
+void http_reply_number_at(struct http_call *call, const char *vacant);
+
+#endif

@@ -1,0 +1,402 @@
+/*
+ * The store reads entries forward only, so a page is made of scans over ranges
+ * of slots: one range for the oldest events first, a series of short ones for
+ * the newest first, and single slots from the index for a number.
+ */
+#include "api/history_page.h"
+
+#include "base/xalloc.h"
+#include "model/pin.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	ENTRY_WORK = 10,
+	SCAN_WORK = 500,   /* to decode a row of events.db */
+	INDEX_WORK = 4000, /* to look up a number */
+	BACKWARD_SLOTS = 32,
+	SUBSCRIBER_SLOTS_MAX = 2000, /* searched for where a history begins */
+};
+
+/* A transaction's place in the history. */
+struct mark {
+	uint64_t slot;
+	uint16_t at;
+	uint64_t time_ms;
+};
+
+struct reading {
+	struct service *service;
+	const struct event_query *query;
+	struct history_page *page;
+	size_t cap;          /* one more than the limit, to tell has_more */
+	uint64_t high;       /* the last slot of this scan */
+	struct position at;  /* of the last event that the reader may see */
+	size_t n_found;      /* by this scan; its last ones are in the page */
+	struct mark holder;  /* for a subscriber: the last allocation or port */
+	struct mark current; /* the same, or a later PIN from the carrier */
+};
+
+static bool
+is_subscriber(const struct event_query *query)
+{
+	return !query->is_authority && query->ocn[0] == '\0';
+}
+
+static bool
+is_before(struct position a, struct position b)
+{
+	return a.slot < b.slot || (a.slot == b.slot && a.rank < b.rank);
+}
+
+/* --- which events count */
+
+static bool
+is_since(const struct history_entry *entry, struct mark mark)
+{
+	return entry->slot > mark.slot ||
+	    (entry->slot == mark.slot && entry->at >= mark.at);
+}
+
+static bool
+is_about(const struct history_event *event, struct subject subject)
+{
+	const unsigned n = tn_count(event->number);
+
+	if (!event->is_block)
+		return !subject.is_block && event->kind != EVENT_POOL_LOW &&
+		    tn_compare(event->number, subject.tn) == 0;
+	return n < tn_count(subject.tn) + subject.is_block &&
+	    tn_compare(event->number, tn_prefix(subject.tn, n)) == 0;
+}
+
+static bool
+is_visible(const struct reading *reading, const struct history_entry *entry,
+    const struct history_event *event)
+{
+	const struct event_query *query = reading->query;
+
+	if (!is_subscriber(query))
+		return query->is_authority ||
+		    history_event_concerns(event, query->ocn);
+	if (event->is_block || !is_about(event, query->number))
+		return false;
+	/* a carrier's port code outlives a new PIN */
+	if (event->kind == EVENT_CODE_GIVEN && entry->role != ROLE_NONE &&
+	    reading->current.time_ms <
+		entry->time_ms + CODE_TTL_MAX * UINT64_C(1000))
+		return is_since(entry, reading->holder);
+	return is_since(entry, reading->current);
+}
+
+static bool
+is_selected(const struct event_query *query, const struct history_entry *entry,
+    const struct history_event *event)
+{
+	return (query->kinds == 0 || (query->kinds >> event->kind & 1)) &&
+	    (query->what == NULL || event->kind != EVENT_CHANGED ||
+		history_event_names(event, query->what)) &&
+	    entry->time_ms >= query->since_ms &&
+	    (query->until_ms == 0 || entry->time_ms < query->until_ms) &&
+	    (query->carrier[0] == '\0' ||
+		history_event_concerns(event, query->carrier)) &&
+	    (tn_count(query->number.tn) == 0 || is_about(event, query->number));
+}
+
+/* --- a scan */
+
+static void
+copy_text(char *out, struct blob text)
+{
+	if (text.len > 0)
+		memcpy(out, text.data, text.len);
+	out[text.len] = '\0';
+}
+
+/* Put an event into the free end of the page, which serves as a ring. */
+static void
+keep(struct reading *reading, const struct history_entry *entry,
+    const struct history_event *event)
+{
+	struct history_page *page = reading->page;
+	struct event_item *item = &page->items[page->n +
+	    reading->n_found++ % (reading->cap - page->n)];
+
+	item->position = reading->at;
+	item->entry = *entry;
+	item->event = *event;
+	copy_text(item->detail, event->detail);
+	copy_text(item->proposer, entry->proposer);
+}
+
+static bool
+on_entry(void *arg, const struct history_entry *entry)
+{
+	struct reading *reading = arg;
+	const struct event_query *query = reading->query;
+	const bool is_forward = !query->is_newest_first;
+	struct history_page *page = reading->page;
+	struct event_reader events;
+	struct history_event event;
+
+	if (entry->slot > reading->high)
+		return false;
+	if (entry->slot != reading->at.slot) {
+		if (is_forward && page->work > PAGE_WORK_MAX &&
+		    reading->at.slot != 0) {
+			reading->high = entry->slot - 1;
+			return false;
+		}
+		reading->at = (struct position){ entry->slot, 0 };
+	}
+	page->work += ENTRY_WORK;
+	events_begin(&events, entry->events);
+	for (; events_next(&events, &event); page->work++) {
+		if (event.kind >= EVENT_KINDS ||
+		    !is_visible(reading, entry, &event))
+			continue;
+		reading->at.rank++;
+		if ((is_forward ? is_before(query->cursor, reading->at) :
+				  is_before(reading->at, query->cursor)) &&
+		    is_selected(query, entry, &event))
+			keep(reading, entry, &event);
+		if (is_forward && page->n + reading->n_found == reading->cap)
+			return false;
+	}
+	return true;
+}
+
+static int
+compare_newest_first(const void *left, const void *right)
+{
+	const struct event_item *a = left;
+	const struct event_item *b = right;
+
+	return is_before(a->position, b->position) -
+	    is_before(b->position, a->position);
+}
+
+/* Add the events of a range of slots to the page, and move `next` past it. */
+static enum status
+scan(struct reading *reading, uint64_t low, uint64_t high)
+{
+	struct history_page *page = reading->page;
+	const size_t space = reading->cap - page->n;
+
+	reading->high = high;
+	reading->at.slot = 0;
+	reading->n_found = 0;
+	page->work += SCAN_WORK;
+	enum status status = service_events_after(reading->service, low - 1,
+	    on_entry, reading);
+	const size_t n = reading->n_found < space ? reading->n_found : space;
+	if (reading->query->is_newest_first)
+		qsort(page->items + page->n, n, sizeof *page->items,
+		    compare_newest_first);
+	page->n += n;
+	page->next = (struct position){
+		reading->query->is_newest_first ? low : reading->high + 1, 0
+	};
+	page->has_more = reading->high < high;
+	return status;
+}
+
+/* Whether another scan may follow. If not, the page has more. */
+static bool
+has_space(struct reading *reading)
+{
+	struct history_page *page = reading->page;
+
+	page->has_more = page->n == reading->cap || page->work > PAGE_WORK_MAX;
+	return !page->has_more;
+}
+
+/* --- all numbers */
+
+static bool
+on_first_entry(void *arg, const struct history_entry *entry)
+{
+	*(struct mark *)arg = (struct mark){ entry->slot, entry->at,
+		entry->time_ms };
+	return false;
+}
+
+/* Binary search for the last slot with events before a time, in the history
+ * because the journal may not reach back so far.
+ * @param slot in: the latest one to consider; out: 0 if there is none. */
+static enum status
+find_before(struct reading *reading, uint64_t time_ms, uint64_t *slot)
+{
+	enum status status = OK;
+
+	for (uint64_t low = 0; low < *slot && status == OK;) {
+		const uint64_t middle = low + (*slot - low) / 2;
+		struct mark first = { .slot = UINT64_MAX };
+		reading->page->work += SCAN_WORK;
+		status = service_events_after(reading->service, middle,
+		    on_first_entry, &first);
+		if (first.slot <= *slot && first.time_ms < time_ms)
+			low = first.slot;
+		else
+			*slot = middle;
+	}
+	return status;
+}
+
+static enum status
+read_all(struct reading *reading, uint64_t low, uint64_t high)
+{
+	const struct event_query *query = reading->query;
+	enum status status = OK;
+
+	if (query->until_ms != 0)
+		status = find_before(reading, query->until_ms, &high);
+	if (query->since_ms != 0 && status == OK) {
+		uint64_t before = high;
+		status = find_before(reading, query->since_ms, &before);
+		low = low > before ? low : before + 1;
+	}
+	if (!query->is_newest_first && status == OK && low <= high)
+		return scan(reading, low, high);
+	while (status == OK && low <= high && has_space(reading)) {
+		const uint64_t first = high - low < BACKWARD_SLOTS ?
+		    low :
+		    high - BACKWARD_SLOTS + 1;
+		status = scan(reading, first, high);
+		high = first - 1;
+		/* a recovery leaves a gap of many slots */
+		if (status == OK && reading->at.slot == 0)
+			status = find_before(reading, UINT64_MAX, &high);
+	}
+	return status;
+}
+
+/* --- one number */
+
+static bool
+on_subscriber_entry(void *arg, const struct history_entry *entry)
+{
+	struct reading *reading = arg;
+	const struct mark mark = { entry->slot, entry->at, entry->time_ms };
+	struct event_reader events;
+	struct history_event event;
+
+	if (entry->slot > reading->high)
+		return false;
+	events_begin(&events, entry->events);
+	while (events_next(&events, &event)) {
+		if (event.is_block || !is_about(&event, reading->query->number))
+			continue;
+		if (history_event_was_available(&event) ||
+		    event.kind == EVENT_PORTED)
+			reading->holder = reading->current = mark;
+		if (event.kind == EVENT_PIN_SET && entry->role != ROLE_NONE)
+			reading->current = mark;
+	}
+	return true;
+}
+
+/* Find where the present subscriber's history begins. */
+static enum status
+find_subscriber(struct reading *reading)
+{
+	struct slots slots = { .n = 0 };
+
+	enum status status = service_slots_of_number(reading->service, &slots,
+	    &(struct slots_query){ .number = reading->query->number.tn,
+		.ocn = "",
+		.lightest = WEIGHT_MIDDLE });
+	size_t i = 0;
+	if (slots.n > SUBSCRIBER_SLOTS_MAX) {
+		i = slots.n - SUBSCRIBER_SLOTS_MAX;
+		reading->holder.slot = reading->current.slot = slots.at[i];
+	}
+	for (; i < slots.n && status == OK; i++) {
+		reading->high = slots.at[i];
+		status = service_events_after(reading->service, slots.at[i] - 1,
+		    on_subscriber_entry, reading);
+	}
+	free(slots.at);
+	return status;
+}
+
+static enum event_weight
+lightest_of(uint32_t kinds)
+{
+	enum event_weight lightest = kinds == 0 ? WEIGHT_LOW : WEIGHT_HOLDER;
+
+	for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++) {
+		if ((kinds >> kind & 1) &&
+		    history_event_weight(kind) < lightest)
+			lightest = history_event_weight(kind);
+	}
+	return lightest;
+}
+
+static enum status
+read_number(struct reading *reading, uint64_t low, uint64_t high)
+{
+	const struct event_query *query = reading->query;
+	struct slots slots = { .n = 0 };
+	enum status status = OK;
+
+	if (is_subscriber(query))
+		status = find_subscriber(reading);
+	reading->page->work += INDEX_WORK;
+	if (status == OK)
+		status = service_slots_of_number(reading->service, &slots,
+		    &(struct slots_query){ .number = query->number.tn,
+			.is_block = query->number.is_block,
+			.ocn = query->is_authority ? query->carrier :
+						     query->ocn,
+			.lightest = lightest_of(query->kinds) });
+	for (size_t i = 0; i < slots.n && status == OK; i++) {
+		const uint64_t slot =
+		    slots.at[query->is_newest_first ? slots.n - 1 - i : i];
+		if (slot < low || slot > high)
+			continue;
+		if (!has_space(reading))
+			break;
+		status = scan(reading, slot, slot);
+	}
+	free(slots.at);
+	return status;
+}
+
+enum status
+history_page_read(struct history_page *out, struct service *service,
+    const struct event_query *query)
+{
+	struct reading reading = { .service = service,
+		.query = query,
+		.page = out,
+		.cap = query->limit + 1 };
+	const struct position end = {
+		query->is_newest_first ? 0 : query->last + 1, 0
+	};
+	uint64_t low = 1;
+	uint64_t high = query->last;
+
+	*out = (struct history_page){ .next = query->cursor,
+		.items = xmalloc(reading.cap * sizeof *out->items) };
+	if (!query->is_newest_first && query->cursor.slot > low)
+		low = query->cursor.slot;
+	if (query->is_newest_first && query->cursor.slot <= high)
+		high = query->cursor.slot -
+		    (query->cursor.slot > 0 && query->cursor.rank == 0);
+	enum status status = tn_count(query->number.tn) > 0 ?
+	    read_number(&reading, low, high) :
+	    read_all(&reading, low, high);
+	for (size_t i = 0; i < out->n; i++)
+		out->items[i].event.detail = blob_of_text(out->items[i].detail);
+	if (out->n == reading.cap) {
+		out->n = query->limit;
+		out->next = out->items[out->n - 1].position;
+		out->has_more = true;
+	} else if (!out->has_more &&
+	    (query->is_newest_first || is_before(query->cursor, end))) {
+		out->next = end;
+	}
+	return status;
+}

@@ -1,0 +1,372 @@
+/*
+ * Events are kept for ever, so they contain no values. Old and new values come
+ * from the journal, for as long as it retains the event's changeset.
+ *
+ * A changeset has only differences. So the whole list of contacts at an event
+ * follows from the present list and the later changes: the first of these that
+ * mentions a contact tells whether it was there.
+ */
+#include "api/history.h"
+
+#include "base/text.h"
+#include "dns/rdata.h"
+#include "model/attribute.h"
+#include "model/route_template.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	CHANGESET_WORK = 1000,     /* and one for every 16 bytes */
+	CONTACT_CHANGES_MAX = 256, /* read before or after one event */
+	PREVIOUS_DAYS = 30,
+};
+
+/* --- the journal */
+
+static int
+compare_owner(const void *owner, const void *change)
+{
+	return owner_compare(*(const struct blob *)owner,
+	    ((const struct name_change *)change)->owner);
+}
+
+/* Find what an event's transaction did to the public or whois name of a number.
+ * @param out valid until the next call.
+ * @return false: the journal does not have it, or cannot read it. */
+static bool
+find_change(struct name_change *out, struct history_values *values,
+    const struct event_item *item, struct subject subject, const char *top)
+{
+	const struct owner owner = subject_owner(subject, "", top);
+	const struct blob key = owner_blob(&owner);
+	struct changeset_header header;
+	struct blob value = { .len = 0 };
+
+	if (values->slot != item->entry.slot) {
+		values->slot = item->entry.slot;
+		arena_reset(&values->arena);
+		if (service_changeset(values->call->service, values->slot,
+			&values->arena, &value) != OK ||
+		    changeset_decode(&values->arena, &header,
+			&values->transactions, &values->n_transactions,
+			value) != OK)
+			values->n_transactions = 0;
+		values->work += CHANGESET_WORK + value.len / 16;
+	}
+	if (item->entry.at >= values->n_transactions)
+		return false;
+	const struct transaction *one = &values->transactions[item->entry.at];
+	const struct name_change *found = one->n_changes == 0 ?
+	    NULL :
+	    bsearch(&key, one->changes, one->n_changes, sizeof *one->changes,
+		compare_owner);
+	*out = found != NULL ? *found : (struct name_change){ .owner.len = 0 };
+	return true;
+}
+
+static struct subject
+subject_of(const struct event_item *item)
+{
+	return (struct subject){ item->event.number, item->event.is_block };
+}
+
+/* --- contacts. A set of them is a JSON object, with true for its members. */
+
+/* Note the contacts among some records, unless they were noted before. */
+static void
+note_contacts(json_t *set, struct blob records, bool is_member)
+{
+	struct rrset rrset;
+	struct blob rdata;
+	struct blob value;
+
+	if (!rrset_find(records, TYPE_TXT, &rrset))
+		return;
+	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+		if (attribute_is(rdata, ATTRIBUTE_CONTACT, &value) &&
+		    json_object_getn(set, (const char *)value.data,
+			value.len) == NULL)
+			json_object_setn_new(set, (const char *)value.data,
+			    value.len, json_boolean(is_member));
+	}
+}
+
+/* List the members of a set, which is consumed. @return NULL: it has none. */
+static json_t *
+list_members(json_t *set)
+{
+	json_t *list = json_array();
+
+	for (void *at = json_object_iter(set); at != NULL;
+	     at = json_object_iter_next(set, at)) {
+		if (json_is_true(json_object_iter_value(at)))
+			json_array_append_new(list,
+			    json_string(json_object_iter_key(at)));
+	}
+	json_decref(set);
+	if (json_array_size(list) > 0)
+		return list;
+	json_decref(list);
+	return NULL;
+}
+
+/* Read the events that may have changed the contacts of an event's number. */
+static enum status
+read_contact_events(struct history_page *page, struct history_values *values,
+    const struct event_item *item, struct event_query query)
+{
+	query.is_authority = true;
+	query.number = subject_of(item);
+	query.kinds = EVENT_HOLDER_KINDS | 1 << EVENT_CHANGED;
+	query.what = "contact";
+	query.limit = CONTACT_CHANGES_MAX;
+	enum status status = history_page_read(page, values->call->service,
+	    &query);
+	values->work += page->work;
+	return status;
+}
+
+static bool
+is_later(const struct event_item *a, const struct event_item *b)
+{
+	return a->entry.slot > b->entry.slot ||
+	    (a->entry.slot == b->entry.slot && a->entry.at > b->entry.at);
+}
+
+/* Note the contacts that a number had just after an event. If a later change
+ * cannot be read, the present ones are left out: they may be another
+ * person's. */
+static enum status
+note_contacts_after(json_t *set, struct history_values *values,
+    const struct event_item *item)
+{
+	struct http_call *call = values->call;
+	const struct owner whois = subject_owner(subject_of(item), "", "w");
+	struct history_page page;
+	struct name_change change;
+	struct node present;
+
+	/* first the present records, so that the events explain them */
+	enum status status = service_get(call->service, owner_blob(&whois),
+	    &call->arena, &present);
+	if (status != OK)
+		return status;
+	status = read_contact_events(&page, values, item,
+	    (struct event_query){ .cursor.slot = item->entry.slot,
+		.last = service_history_last(call->service) });
+	const size_t work_max = values->work + PAGE_WORK_MAX;
+	size_t i = 0;
+	for (; i < page.n && values->work < work_max; i++) {
+		if (!is_later(&page.items[i], item))
+			continue;
+		if (!find_change(&change, values, &page.items[i],
+			subject_of(item), "w"))
+			break;
+		note_contacts(set, change.removed, true);
+		note_contacts(set, change.added, false);
+	}
+	if (i == page.n && !page.has_more)
+		note_contacts(set, present.rrsets, true);
+	free(page.items);
+	return status;
+}
+
+/* Note the contacts that were removed in the days before a port, the oldest
+ * first, so that a thief cannot bury the first under many changes. */
+static enum status
+note_previous_contacts(json_t *set, struct history_values *values,
+    const struct event_item *item)
+{
+	const uint64_t span_ms = PREVIOUS_DAYS * DAY_MS;
+	const uint64_t time_ms = item->entry.time_ms;
+	struct name_change change;
+	struct history_page page;
+	size_t first = 0;
+
+	enum status status = read_contact_events(&page, values, item,
+	    (struct event_query){ .last = item->entry.slot,
+		.since_ms = time_ms > span_ms ? time_ms - span_ms : 0 });
+	while (page.n > 0 && !is_later(item, &page.items[page.n - 1]))
+		page.n--;
+	/* before it was available, the number had another subscriber */
+	for (size_t i = 0; i < page.n; i++) {
+		const struct history_event *event = &page.items[i].event;
+		if (event->is_block == item->event.is_block &&
+		    (event->kind == EVENT_RELEASED ||
+			history_event_was_available(event)))
+			first = i + 1;
+	}
+	const size_t work_max = values->work + PAGE_WORK_MAX;
+	for (size_t i = first; i < page.n && values->work < work_max; i++) {
+		if (find_change(&change, values, &page.items[i],
+			subject_of(item), "w"))
+			note_contacts(set, change.removed, true);
+	}
+	free(page.items);
+	return status;
+}
+
+/* Add whom to notify: the contacts before and after the event. */
+static enum status
+add_contacts(struct history_values *values, json_t *event,
+    const struct event_item *item)
+{
+	json_t *contacts = json_object();
+	json_t *previous = json_object();
+	struct name_change change;
+
+	if (find_change(&change, values, item, subject_of(item), "w"))
+		note_contacts(contacts, change.removed, true);
+	enum status status = note_contacts_after(contacts, values, item);
+	if (status == OK && item->event.kind == EVENT_PORTED)
+		status = note_previous_contacts(previous, values, item);
+	for (void *at = json_object_iter(contacts); at != NULL;
+	     at = json_object_iter_next(contacts, at)) {
+		if (json_is_true(json_object_iter_value(at)))
+			json_object_del(previous, json_object_iter_key(at));
+	}
+	json_object_update_new(event,
+	    json_pack("{so*,so*}", "contacts", list_members(contacts),
+		"previous_contacts", list_members(previous)));
+	return status;
+}
+
+/* --- old and new values */
+
+static json_t *
+describe_values(struct blob rrsets)
+{
+	json_t *values = json_object();
+	char route[ROUTE_TEXT_MAX];
+	struct attribute one;
+	struct rrset rrset;
+	struct blob rdata;
+
+	while (rrset_next(&rrsets, &rrset)) {
+		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+			if (rrset.type == TYPE_NAPTR &&
+			    route_template_decode(route, rdata))
+				json_object_set_new(values, "route",
+				    json_string(route));
+			if (rrset.type != TYPE_TXT ||
+			    !attribute_read(&one, rdata) ||
+			    one.id == ATTRIBUTE_OCN ||
+			    one.id == ATTRIBUTE_LOCK ||
+			    one.id == ATTRIBUTE_AGING_UNTIL)
+				continue;
+			json_t *value = http_string(one.value.data,
+			    one.value.len);
+			json_object_setn_new(values,
+			    (const char *)one.name.data, one.name.len, value);
+		}
+	}
+	return values;
+}
+
+static void
+add_pair(json_t *changes, const char *name, json_t *old, json_t *new)
+{
+	if (old != new && !json_equal(old, new))
+		json_object_set_new(changes, name,
+		    json_pack("[O?O?]", old, new));
+}
+
+/* Add a pair for each member that differs. The objects are consumed. */
+static void
+add_pairs(json_t *changes, json_t *old, json_t *new)
+{
+	json_t *both = json_copy(old);
+
+	json_object_update(both, new);
+	for (void *at = json_object_iter(both); at != NULL;
+	     at = json_object_iter_next(both, at)) {
+		const char *name = json_object_iter_key(at);
+		add_pair(changes, name, json_object_get(old, name),
+		    json_object_get(new, name));
+	}
+	json_decref(both);
+	json_decref(old);
+	json_decref(new);
+}
+
+/* Replace the difference of the contacts by their whole lists. */
+static enum status
+complete_contacts(json_t *changes, struct history_values *values,
+    const struct event_item *item, const struct name_change *change)
+{
+	json_t *before = json_object();
+	json_t *after = json_object();
+	json_t *added = json_object();
+
+	note_contacts(before, change->removed, true);
+	note_contacts(before, change->added, false);
+	note_contacts(added, change->added, true);
+	/* an available number had no contacts, so the difference is all */
+	enum status status = history_event_was_available(&item->event) ?
+	    OK :
+	    note_contacts_after(after, values, item);
+	json_object_update_new(after, added);
+	json_object_update_missing(before, after);
+	json_object_set_new(changes, "contact",
+	    json_pack("[o?o?]", list_members(before), list_members(after)));
+	return status;
+}
+
+/* Whether the caller could read the subscriber's data before and after an
+ * event. What a carrier replaces may be the previous subscriber's. */
+static bool
+sees_subscriber(const struct http_call *call, const struct event_item *item)
+{
+	const struct history_event *event = &item->event;
+
+	if (call->actor.role != ROLE_CARRIER)
+		return call->actor.role == ROLE_AUTHORITY ||
+		    item->entry.role == ROLE_NONE;
+	return event->from[0] == '\0' || event->to[0] == '\0' ||
+	    strcmp(event->from, event->to) == 0;
+}
+
+static enum status
+add_changes(struct history_values *values, json_t *event,
+    const struct event_item *item)
+{
+	struct name_change change;
+	enum status status = OK;
+
+	if (!find_change(&change, values, item, subject_of(item), ""))
+		return OK;
+	json_t *changes = json_object();
+	add_pairs(changes, describe_values(change.removed),
+	    describe_values(change.added));
+	if (sees_subscriber(values->call, item) &&
+	    find_change(&change, values, item, subject_of(item), "w"))
+		add_pairs(changes, describe_values(change.removed),
+		    describe_values(change.added));
+	if (json_object_get(changes, "contact") != NULL)
+		status = complete_contacts(changes, values, item, &change);
+	if (json_object_size(changes) > 0)
+		json_object_set(event, "changes", changes);
+	json_decref(changes);
+	return status;
+}
+
+enum status
+history_values_add(struct history_values *values, json_t *event,
+    const struct event_item *item)
+{
+	const enum event_kind kind = item->event.kind;
+	enum status status = OK;
+
+	if (json_object_get(event, "number") == NULL)
+		return OK;
+	if (kind == EVENT_CHANGED || (EVENT_HOLDER_KINDS >> kind & 1))
+		status = add_changes(values, event, item);
+	/* imports make these events by the million, and nobody is notified */
+	if (status != OK || values->call->caller != CALLER_OPERATOR ||
+	    kind == EVENT_ALLOCATED ||
+	    (kind == EVENT_CHANGED &&
+		!history_event_names(&item->event, "contact")))
+		return status;
+	return add_contacts(values, event, item);
+}

@@ -1,0 +1,203 @@
+"""e164-notify: who hears of what, and that no recipient delays another."""
+
+import collections
+import email
+import email.policy
+import hmac
+import http.server
+import json
+import os
+import pathlib
+import random
+import socketserver
+import threading
+import time
+
+import bed
+from test_events import Events, name
+
+NOTIFY = os.path.join(bed.Options.top, "contrib/notify/e164-notify")
+
+
+class Smtp(socketserver.StreamRequestHandler):
+    def handle(self):
+        self.wfile.write(b"220 hello\r\n")
+        for line in self.rfile:
+            code = 250
+            if line.lower().startswith(b"rcpt"):
+                to = line.decode().split("<")[1].split(">")[0]
+                code = self.server.test.verdict(to, 250)
+            elif line.lower().startswith(b"data"):
+                self.wfile.write(b"354 go on\r\n")
+                data = b"".join(iter(self.rfile.readline, b".\r\n"))
+                self.server.test.got[to].append(email.message_from_bytes(
+                    data, policy=email.policy.default))
+            self.wfile.write(b"%d so\r\n" % code)
+
+
+class Gateway(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        body = self.rfile.read(int(self.headers["Content-Length"])).decode()
+        if len(body) < int(self.headers["Content-Length"]):
+            return  # the client was killed
+        to = json.loads(body)["to"] if self.path == "/sms" else self.path
+        status = self.server.test.verdict(to, 200)
+        if status == 200:
+            self.server.test.got[to].append((self.headers, body))
+        self.send_response_only(status)
+        self.end_headers()
+
+
+class Notify(Events):
+    HANG = object()
+
+    def setUp(self):
+        self.dir = pathlib.Path(bed.scratch())
+        (self.dir / "secret").write_text("sesame\n")
+        self.since = self.slot()
+        self.got = collections.defaultdict(list)
+        self.attempts = collections.Counter()
+        self.verdicts = {}
+        self.over = threading.Event()
+        self.addCleanup(self.over.set)
+        self.smtp, self.url = self.serve(Smtp), "http://" + self.serve(Gateway)
+
+    def serve(self, handler):
+        server = socketserver.ThreadingTCPServer((bed.LOOPBACK, 0), handler)
+        server.test, server.daemon_threads = self, True
+        server.handle_error = lambda *_: None  # the client was killed
+        threading.Thread(target=server.serve_forever, args=(0.02,),
+                         daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        return "{}:{}".format(*server.server_address)
+
+    def verdict(self, to, usual):
+        self.attempts[to] += 1
+        if self.verdicts.get(to) is self.HANG:
+            self.over.wait()
+            raise OSError
+        return self.verdicts.get(to, usual)
+
+    def command(self, *words):
+        source = () if "--server" in words else (
+            "--socket", f"{self.registrar.directory}/control.sock")
+        return ["env", "no_proxy=*", NOTIFY, *source, "--state", str(self.dir),
+                "--since", str(self.since), "--mail-from", "r@example.net",
+                "--smtp", self.smtp, "--sms-url", f"{self.url}/sms",
+                "--sms-allow", "+1", *words]
+
+    def hook(self, path):
+        return "--webhook", self.url + path, str(self.dir / "secret")
+
+    def start(self, *words):
+        child = bed.spawn(self.command(*words), self.dir / "log")
+        self.addCleanup(bed.stop, child)
+        return child
+
+    def subjects(self, to):
+        return [mail["Subject"] for mail in self.got[to]]
+
+    def test_previous_contact_hears_of_a_port(self):
+        """A thief changes the contact first. The old one hears of it all,
+        however late the notifier is. Carriers get no contact, and the
+        subscriber before gets nothing."""
+        self.change(None, ("1510._ocn", "name=First"),
+                    ("1510._ocn", "contact=+12015550100"),
+                    ("5678._ocn", "name=Next"))
+        number = self.allocate(contact=["before@example.net"])
+        self.change("1510", (name(number[1:]), "status=released"))
+        self.change("1510", (name(number[1:]), "ocn=1510"),
+                    (name(number[1:], "w"), "contact=jo@example.net"))
+        self.since = self.slot()
+        self.code(number)
+        self.patch(number, subscriber={"contact": ["thief@example.net"]})
+        self.port(number, subscriber={"contact": ["next@example.net"]})
+        self.patch(number, "5678", subscriber={"contact": ["later@example.net"]})
+        bed.run(self.command("--once", "--carrier", "1510=noc@example.org"))
+        self.assertEqual(self.subjects("jo@example.net"), [
+            f"A move of your number {number} was requested",
+            f"New contact for your number {number}",
+            f"Your number {number} has moved to Next"])
+        self.assertRegex(
+            " ".join(self.got["jo@example.net"][-1].get_content().split()),
+            r"moved from First to Next on \d+ \w+ 2.* call First now: \+12015550100")
+        self.assertEqual(self.subjects("before@example.net"), [])
+        self.assertNotIn("moved", str(self.subjects("later@example.net")))
+        text, = (mail.get_content() for mail in self.got["noc@example.org"])
+        self.assertIn(f"{number} was ported from First to Next.", text)
+        self.assertNotRegex(text, "@|admin.5678")
+
+    def test_no_recipient_delays_another(self):
+        """A refusal is final; other failures are retried, also after a
+        restart, and nothing is sent twice."""
+        self.verdicts = {
+            "hangs@example.net": self.HANG, "+12015550001": self.HANG,
+            "/hangs": self.HANG, "refused@example.net": 550, "+12015550002": 400,
+            "later@example.net": 450, "+12015550003": 503}
+        failing = [one for one in self.verdicts if one[0] != "/"]
+        good = ["jo@example.net", "+12015550004"]
+        hooks = (*self.hook("/hangs"), *self.hook("/good"))
+        child = self.start(*hooks)
+        for contacts in failing[::2], failing[1::2], good:
+            self.code(self.allocate(contact=contacts))
+        bed.until("the notices", lambda: all(self.got[to] for to in good) and
+                  len(self.got["/good"]) == 6 and
+                  all(self.attempts[to] for to in self.verdicts), child=child)
+        # the hanging ones have not timed out
+        self.assertNotIn("timed out", (self.dir / "log").read_text())
+        self.verdicts = {}
+        self.over.set()
+        bed.stop(child)
+        bed.until("the rest", lambda: bed.run(
+            self.command("--once", *hooks), expect=None).returncode == 0)
+        self.assertEqual({to: len(got) for to, got in self.got.items() if got}, {
+            "/good": 6, "/hangs": 6, **{to: 1 for to in failing + good if to not in (
+                "refused@example.net", "+12015550002")}})
+
+    def test_three_a_day(self):
+        """Other messages do not hide a port."""
+        number = self.allocate(contact=["+12015550199", "+8821234567"])
+        for _ in range(5):
+            self.code(number)
+        self.port(number)
+        bed.run(self.command("--once"))
+        self.assertEqual(list(self.got), ["+12015550199"])
+        self.assertEqual([json.loads(body)["text"].split()[1] for _, body in
+                          self.got["+12015550199"]], ["asked"] * 3 + ["number"])
+
+    def test_webhook_of_a_carrier_is_signed(self):
+        number = self.allocate()
+        self.change("5678", (name("12015950001"), "ocn=5678"))
+        bed.run(self.command("--once", "--server", self.registrar.url, "--key",
+                             self.files["1510"], *self.hook("/own")))
+        (headers, body), = self.got["/own"]
+        now, mac = headers["E164-Signature"][2:].split(",v1=")
+        event, = self.events("1510", f"number={number}")
+        self.assertEqual((json.loads(body), headers["E164-Event"]),
+                         (event, event["id"]))
+        self.assertEqual(mac, hmac.digest(b"sesame", f"{now}.{body}".encode(),
+                                          "sha256").hex())
+
+    @bed.slow
+    def test_killed_at_work(self):
+        """Each event comes, in order; only the last before a kill may come
+        twice."""
+        def got():
+            return [json.loads(body)["number"] for _, body in self.got["/all"]]
+
+        numbers = []
+        for i in range(20):
+            numbers += [f"+1201593{i:03}{k}" for k in range(10)]
+            self.change("1510", *((name(n[1:]), "ocn=1510") for n in numbers[-10:]))
+            before = len(self.got["/all"])
+            child = self.start(*self.hook("/all"))
+            while len(self.got["/all"]) == before:
+                self.assertIsNone(child.poll())
+                time.sleep(0.002)
+            time.sleep(random.random() / 200)
+            child.kill()
+            child.wait()
+        bed.run(self.command("--once", *self.hook("/all")))
+        self.assertEqual(list(dict.fromkeys(got())), numbers)
+        self.assertLessEqual(len(got()), len(numbers) + 20)
