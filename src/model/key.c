@@ -1,6 +1,6 @@
 /*
- * Encodes key records, builds the requests that add, rotate and revoke keys,
- * and implements the keyring.
+ * Encodes key records, builds the requests that write them directly, and
+ * implements the keyring.
  */
 #include "model/key.h"
 
@@ -15,12 +15,8 @@
 
 enum {
 	KEY_LAYOUT = 1,
-	KEY_LIMITS_LEN = 1 + 8,
 	KEY_HEADER_LEN = 22, /* bytes before the sealed secret */
 };
-_Static_assert(KEY_RDATA_MAX ==
-	KEY_HEADER_LEN + KEY_SEALED_MAX + KEY_LIMITS_LEN + OWNER_MAX,
-    "space");
 
 static const uint8_t subtree[] = "\11_registry\4_key";
 enum { SUBTREE_LEN = sizeof subtree - 1 };
@@ -39,7 +35,17 @@ key_list_owner(struct owner *out, const char *ocn)
 	*out = (struct owner){ .len = 0 };
 	bool is_pushed = owner_push(out, "_registry", 9) == OK &&
 	    owner_push(out, "_keys", 5) == OK &&
-	    owner_push(out, ocn, OCN_LEN) == OK;
+	    (ocn[0] == '\0' || owner_push(out, ocn, OCN_LEN) == OK);
+	ensure(is_pushed);
+}
+
+void
+key_user_owner(struct owner *out, struct blob user)
+{
+	*out = (struct owner){ .len = 0 };
+	bool is_pushed = owner_push(out, "_registry", 9) == OK &&
+	    owner_push(out, "_user", 5) == OK &&
+	    owner_push(out, user.data, user.len) == OK;
 	ensure(is_pushed);
 }
 
@@ -111,6 +117,12 @@ role_has_key(unsigned role)
 	    role == ROLE_TRANSFER;
 }
 
+static bool
+is_user(struct blob user)
+{
+	return user.len <= KEY_USER_MAX && utf8_is_text(user.data, user.len);
+}
+
 /* Check the fields against each other. */
 static bool
 is_valid(const struct key_record *key)
@@ -123,6 +135,7 @@ is_valid(const struct key_record *key)
 	    role_has_key(key->role) && ocn_fits && key->may <= KEY_MAY_READ &&
 	    mac_len(key->algorithm) > 0 && key->sealed.len <= KEY_SEALED_MAX &&
 	    (key->sealed.len > 0) == (key->state == KEY_ACTIVE) &&
+	    is_user(key->user) &&
 	    (key->creator.len == 0 || is_key_owner(key->creator));
 }
 
@@ -144,7 +157,11 @@ key_encode(uint8_t *out, const struct key_record *key)
 	size_t len = KEY_HEADER_LEN + key->sealed.len;
 	out[len] = (uint8_t)key->may;
 	put_u64(out + len + 1, key->until_ms);
-	len += KEY_LIMITS_LEN;
+	out[len + 9] = (uint8_t)key->user.len;
+	len += 10;
+	if (key->user.len > 0)
+		memcpy(out + len, key->user.data, key->user.len);
+	len += key->user.len;
 	if (key->creator.len > 0)
 		memcpy(out + len, key->creator.data, key->creator.len);
 	return len + key->creator.len;
@@ -169,6 +186,8 @@ key_decode(struct key_record *out, struct blob rdata)
 	key.sealed.data = reader_advance(&r, key.sealed.len);
 	key.may = (enum key_may)read_u8(&r);
 	key.until_ms = read_u64(&r);
+	key.user.len = read_u8(&r);
+	key.user.data = reader_advance(&r, key.user.len);
 	key.creator.len = reader_left(&r);
 	key.creator.data = reader_advance(&r, key.creator.len);
 	if (!reader_done(&r) || !state_is_known(state) || !role_has_key(role))
@@ -252,53 +271,46 @@ key_add_request(struct arena *arena, struct request *out,
 	return key_replace_request(arena, out, name, key, before);
 }
 
-enum status
-key_rotate_request(struct arena *arena, struct request *out,
-    const struct dname *name, struct key_record *key, struct blob before)
-{
-	struct key_record old;
-
-	enum status status = key_read(&old, before);
-	if (status != OK)
-		return status;
-	if (old.state != KEY_ACTIVE)
-		return ERR_NOT_FOUND;
-	if (old.version == UINT32_MAX)
-		return ERR_BAD_VALUE;
-	key->version = old.version + 1;
-	key->state = KEY_ACTIVE;
-	key->role = old.role;
-	memcpy(key->ocn, old.ocn, sizeof key->ocn);
-	key->may = old.may;
-	key->until_ms = old.until_ms;
-	key->creator = old.creator;
-	if (!is_valid(key))
-		return ERR_BAD_VALUE;
-	return key_replace_request(arena, out, name, key, before);
-}
-
-enum status
-key_revoke_request(struct arena *arena, struct request *out,
-    const struct dname *name, struct blob before)
-{
-	struct key_record key;
-
-	enum status status = key_read(&key, before);
-	if (status != OK)
-		return status;
-	if (key.state != KEY_ACTIVE)
-		return ERR_NOT_FOUND;
-	key.state = KEY_REVOKED;
-	key.sealed = (struct blob){ .data = NULL };
-	return key_replace_request(arena, out, name, &key, before);
-}
-
 const char *
 key_may_name(enum key_may may)
 {
 	if (may == KEY_MAY_ALL)
 		return "all";
 	return may == KEY_MAY_CHANGE ? "change" : "read";
+}
+
+static const struct {
+	const char *name;
+	enum role role;
+	enum key_may may;
+} roles[] = {
+	{ "reader", ROLE_AUTHORITY, KEY_MAY_READ },
+	{ "authority", ROLE_AUTHORITY, KEY_MAY_ALL },
+	{ "carrier", ROLE_CARRIER, KEY_MAY_ALL },
+	{ "transfer", ROLE_TRANSFER, KEY_MAY_ALL },
+};
+
+const char *
+key_role_name(enum role role, enum key_may may)
+{
+	for (size_t i = 0; i < sizeof roles / sizeof roles[0]; i++) {
+		if (roles[i].role == role && may >= roles[i].may)
+			return roles[i].name;
+	}
+	return "none";
+}
+
+bool
+key_set_role(struct key_record *key, struct blob name)
+{
+	for (size_t i = 0; i < sizeof roles / sizeof roles[0]; i++) {
+		if (blob_is(name, roles[i].name)) {
+			key->role = roles[i].role;
+			key->may = roles[i].may;
+			return true;
+		}
+	}
+	return false;
 }
 
 /* Get what follows a prefix in a TXT record of one string. */
@@ -315,23 +327,26 @@ value_after(struct blob *out, const char *prefix, struct blob txt)
 }
 
 bool
-key_is_limit(struct blob txt)
+key_is_setting(struct blob txt)
 {
 	struct blob value;
 
 	return value_after(&value, "may=", txt) ||
-	    value_after(&value, "until=", txt);
+	    value_after(&value, "until=", txt) ||
+	    value_after(&value, "user=", txt);
 }
 
 bool
-key_set_limit(struct key_record *key, struct blob txt)
+key_apply_setting(struct key_record *key, struct blob txt)
 {
 	struct blob value;
 
 	/* the time 0 would mean never */
 	if (value_after(&value, "until=", txt))
 		return date_parse(&key->until_ms, value) && key->until_ms > 0;
-	if (!value_after(&value, "may=", txt))
+	if (value_after(&key->user, "user=", txt))
+		return is_user(key->user);
+	if (key->role != ROLE_CARRIER || !value_after(&value, "may=", txt))
 		return false;
 	for (enum key_may may = KEY_MAY_ALL; may <= KEY_MAY_READ; may++) {
 		if (blob_is(value, key_may_name(may))) {
@@ -502,6 +517,16 @@ keyring_find(const struct keyring *keyring, const struct dname *name)
 	if (keyring == NULL || !search(keyring, name, &at))
 		return NULL;
 	return keyring->keys[at];
+}
+
+const struct keyring_key *
+keyring_find_user(const struct keyring *keyring, const char *user)
+{
+	for (size_t i = 0; i < keyring_count(keyring) && user[0] != '\0'; i++) {
+		if (strcmp(keyring->keys[i]->user, user) == 0)
+			return keyring->keys[i];
+	}
+	return NULL;
 }
 
 size_t

@@ -19,7 +19,9 @@
  *	22  n  sealed secret
  *	    1  enum key_may
  *	    8  expiry time, ms since 1970; 0: never
- *	    m  owner of its creator's record; empty if the authority created it
+ *	    1  length of the user, 0..63
+ *	    u  user: the name by which single sign-on knows its person
+ *	    m  owner of its creator's record; empty if it has none
  */
 #ifndef MODEL_KEY_H
 #define MODEL_KEY_H
@@ -41,7 +43,8 @@ enum {
 	TYPE_KEY_RECORD = 65280, /* private use, RFC 6895 3.1 */
 	TYPE_KEY_NAME_RECORD = 65284,
 	KEY_SEALED_MAX = 128, /* bytes */
-	KEY_RDATA_MAX = 22 + KEY_SEALED_MAX + 1 + 8 + OWNER_MAX,
+	KEY_USER_MAX = LABEL_MAX,
+	KEY_RDATA_MAX = 22 + KEY_SEALED_MAX + 10 + KEY_USER_MAX + OWNER_MAX,
 };
 
 enum key_state {
@@ -69,18 +72,26 @@ struct key_record {
 	enum key_may may;
 	uint64_t until_ms;   /* 0: it never expires */
 	struct blob sealed;  /* points into the rdata it was read from */
-	struct blob creator; /* so does this; len 0: the authority made it */
+	struct blob user;    /* so does this; len 0: none */
+	struct blob creator; /* and this; len 0: none */
 };
 
-/* Whether the rdata of a TXT record begins with "may=" or "until=". */
-bool key_is_limit(struct blob txt);
+/* The name of a key's role: "authority", "carrier", "transfer", or "reader" for
+ * an authority that may only read. */
+const char *key_role_name(enum role role, enum key_may may);
+
+/* Set role and may from such a name. @return false: there is no such role. */
+bool key_set_role(struct key_record *key, struct blob name);
+
+/* Whether the rdata of a TXT record begins with "may=", "until=" or "user=". */
+bool key_is_setting(struct blob txt);
 
 /*
- * Set a key's rights or expiry from the rdata of a TXT record, such as
- * "may=change" or "until=2027-03-31".
+ * Set a key's rights, expiry or user from the rdata of a TXT record, such as
+ * "may=change", "until=2027-03-31" or "user=jo@example.org".
  * @return false: it is malformed.
  */
-bool key_set_limit(struct key_record *key, struct blob txt);
+bool key_apply_setting(struct key_record *key, struct blob txt);
 
 /* Whether a key has no more rights and no later expiry than another. */
 bool key_is_within(const struct key_record *key,
@@ -106,8 +117,13 @@ struct blob key_subtree(void);
  * administrators have created, including revoked ones. Each key is a record of
  * type TYPE_KEY_NAME_RECORD: the layout (1 byte, 1), then the owner of the
  * key's record. An OCN therefore has at most RRSET_RECORDS_MAX key names.
+ * @param ocn "": the list of the authority's keys, at _keys._registry.
  */
 void key_list_owner(struct owner *out, const char *ocn);
+
+/* Get the owner <user>._user._registry. It has one record of that type, which
+ * names the active key with this user. Case does not count. */
+void key_user_owner(struct owner *out, struct blob user);
 
 /* Encode an entry of that list. @param key owner of the key's record.
  * @param out OWNER_MAX + 1 bytes. @return length, bytes. */
@@ -162,24 +178,6 @@ MUST_CHECK enum status key_add_request(struct arena *arena, struct request *out,
     const struct dname *name, struct key_record *key, struct blob before);
 
 /*
- * Likewise, for a request that rotates a key's secret and preserves everything
- * else. The old secret is invalid as soon as the request is decided.
- * @param key the caller sets algorithm, made_ms and sealed.
- * @return as key_add_request; ERR_NOT_FOUND: the key is not active.
- */
-MUST_CHECK enum status key_rotate_request(struct arena *arena,
-    struct request *out, const struct dname *name, struct key_record *key,
-    struct blob before);
-
-/*
- * Likewise, for a request that revokes a key.
- * @return OK; ERR_NOT_FOUND: the key is not active; ERR_MALFORMED; errors of
- * key_owner.
- */
-MUST_CHECK enum status key_revoke_request(struct arena *arena,
-    struct request *out, const struct dname *name, struct blob before);
-
-/*
  * The keyring holds the active TSIG keys, for verifying signatures. The engine
  * thread builds a new one for each change and publishes it with the image. A
  * published keyring is immutable, and any thread may read it. It holds a
@@ -196,7 +194,9 @@ struct keyring_key {
 	enum role role;
 	char ocn[OCN_TEXT]; /* of a carrier; else "" */
 	uint64_t until_s;   /* expiry, since 1970; 0: never */
+	enum key_may may;
 	bool only_reads;
+	char user[KEY_USER_MAX + 1]; /* "": none */
 };
 
 /*
@@ -226,6 +226,10 @@ void keyring_drop(struct keyring *keyring, const struct dname *name);
  */
 const struct keyring_key *keyring_find(const struct keyring *keyring,
     const struct dname *name);
+
+/* Likewise by its user, which must match exactly. */
+const struct keyring_key *keyring_find_user(const struct keyring *keyring,
+    const char *user);
 
 /* Number of keys; 0 for NULL. */
 size_t keyring_count(const struct keyring *keyring);

@@ -139,15 +139,20 @@ classify_whois(struct name_class *class, struct blob rest)
 	class->tn = tn;
 }
 
-/* Below _ocn: one label of four characters; below that _key. */
+/* Below _ocn: one label of four characters; below that _key. For a key without
+ * an OCN, that label is its role after an underscore. */
 static void
 classify_ocn(struct name_class *class, struct blob rest)
 {
 	char ocn[sizeof class->ocn] = "";
 
-	if (rest.len < 1 + OCN_LEN || rest.data[0] != OCN_LEN)
+	if (rest.len == 0)
 		return;
-	for (size_t i = 0; i < OCN_LEN; i++) {
+	const bool is_role = rest.data[1] == '_';
+	const size_t len = (size_t)1 + rest.data[0];
+	if (!is_role && len != 1 + OCN_LEN)
+		return;
+	for (size_t i = 0; i < OCN_LEN && !is_role; i++) {
 		char c = (char)rest.data[1 + i];
 		if (c >= 'a' && c <= 'z')
 			c = (char)(c - 'a' + 'A');
@@ -155,9 +160,9 @@ classify_ocn(struct name_class *class, struct blob rest)
 			return;
 		ocn[i] = c;
 	}
-	rest.data += 1 + OCN_LEN;
-	rest.len -= 1 + OCN_LEN;
-	if (rest.len == 0) {
+	rest.data += len;
+	rest.len -= len;
+	if (rest.len == 0 && !is_role) {
 		class->kind = NAME_OCN;
 	} else if (consume_label(&rest, label_key)) {
 		class->scope = SCOPE_UPDATE_ONLY;

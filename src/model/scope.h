@@ -41,7 +41,7 @@ enum name_kind {
 	NAME_DRY_RUN,      /* _dryrun, at the apex */
 	NAME_FORCE,        /* _force, at the apex */
 	NAME_UNDO,         /* _undo.N, _undo.*.P, and _undo at the apex */
-	NAME_KEY,          /* <key>._key.<ocn>._ocn: a key of the OCN */
+	NAME_KEY,          /* <key>._key.<ocn>._ocn, <key>._key._<role>._ocn */
 	NAME_OTHER,        /* hosts, aliases, delegations, ...; in any scope */
 };
 
@@ -49,7 +49,7 @@ struct name_class {
 	enum scope scope;
 	enum name_kind kind;
 	struct tn tn;       /* of the kinds that have one */
-	char ocn[OCN_TEXT]; /* NAME_OCN, NAME_KEY: in upper case */
+	char ocn[OCN_TEXT]; /* NAME_OCN, NAME_KEY: in upper case, or "" */
 };
 
 /* The label w. The owner of whois data is this label, then the owner of the

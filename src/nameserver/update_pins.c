@@ -18,7 +18,7 @@ is_secret(const struct request_rr *rr, enum name_kind kind)
 	return rr->rclass != CLASS_ANY && rr->type == TYPE_TXT &&
 	    rr->rdata.len > 0 && owner_scope(rr->owner) == SCOPE_UPDATE_ONLY &&
 	    name_classify(rr->owner).kind == kind &&
-	    (kind != NAME_KEY || !key_is_limit(rr->rdata));
+	    (kind != NAME_KEY || !key_is_setting(rr->rdata));
 }
 
 /* Port codes are used and set in the same way as PINs. */

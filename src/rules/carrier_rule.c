@@ -114,7 +114,8 @@ permit_name(struct validation *validation, size_t at)
 			return OK;
 		return validation_refuse_name(validation, at,
 		    ERROR_CODE_NOT_AUTHORISED, owner,
-		    "only administrators of %s write there", class.ocn);
+		    "only administrators of %s write there",
+		    class.ocn[0] != '\0' ? class.ocn : "the authority");
 	case NAME_POOL:
 		return validation_refuse_name(validation, at,
 		    ERROR_CODE_NOT_AUTHORISED, owner,

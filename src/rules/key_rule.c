@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "dns/rdata.h"
 #include "model/key.h"
+#include "rules/holder.h"
 
 #include <string.h>
 
@@ -46,26 +47,40 @@ key_rule_actor(struct validation *validation)
 	    "the key is not active, or has changed since the request");
 }
 
-/* Bytes before the key's name in an owner: labels _ocn, the OCN and _key. */
-enum { KEY_NAME_AT = 5 + 5 + 5 };
+/* The label of a change that has the key's OCN, or its role. */
+static struct blob
+account_label(struct blob owner)
+{
+	enum { AT = sizeof "\4_ocn" - 1 };
+
+	return (struct blob){ owner.data + AT + 1, owner.data[AT] };
+}
+
+/* The labels of a change that have the key's name. */
+static struct blob
+name_labels(struct blob owner)
+{
+	const size_t at = sizeof "\4_ocn\4_key" + account_label(owner).len;
+
+	require(owner.len > at);
+	return (struct blob){ owner.data + at, owner.len - at };
+}
 
 /* Get the key's private name. NULL if that would be too long. */
 static enum status
 record_of(struct write_set_name **out, struct validation *validation,
     struct blob owner)
 {
-	struct blob subtree = key_subtree();
+	const struct blob name = name_labels(owner);
 	struct owner to;
 
-	require(owner.len > KEY_NAME_AT);
-	if (owner.len - KEY_NAME_AT + subtree.len > OWNER_MAX) {
+	owner_set(&to, key_subtree());
+	if (to.len + name.len > OWNER_MAX) {
 		*out = NULL;
 		return OK;
 	}
-	memcpy(to.bytes, subtree.data, subtree.len);
-	memcpy(to.bytes + subtree.len, owner.data + KEY_NAME_AT,
-	    owner.len - KEY_NAME_AT);
-	to.len = (uint8_t)(subtree.len + owner.len - KEY_NAME_AT);
+	memcpy(to.bytes + to.len, name.data, name.len);
+	to.len = (uint8_t)(to.len + name.len);
 	return write_set_get(out, &validation->write_set, owner_blob(&to));
 }
 
@@ -143,16 +158,18 @@ descends(bool *out, struct validation *validation,
 	return OK;
 }
 
-/* The key that signed the request if it is a carrier's, else NULL. */
+/* The key that signed the request if it has the same OCN as `key`, or both have
+ * none. Only then can one descend from the other. Otherwise NULL. */
 static const struct write_set_name *
-carrier_key(const struct validation *validation)
+related_signer(const struct validation *validation,
+    const struct key_record *key)
 {
-	return validation->request->actor.role == ROLE_CARRIER ?
+	return strcmp(validation->request->actor.ocn, key->ocn) == 0 ?
 	    validation->key :
 	    NULL;
 }
 
-/* Add a key that an UPDATE creates to the OCN's list. Key names are never
+/* Add a key that has a creator to the OCN's list. Key names are never
  * deleted, so their number is limited. */
 static enum status
 list_name(struct validation *validation, size_t at, const char *ocn,
@@ -173,8 +190,8 @@ list_name(struct validation *validation, size_t at, const char *ocn,
 	if (status != ERR_FULL)
 		return status;
 	return validation_refuse(validation, at, ERROR_CODE_LIMIT,
-	    "%s has used %d key names: reuse the name of a revoked key", ocn,
-	    RRSET_RECORDS_MAX);
+	    "%s has used %d key names: reuse the name of a revoked key",
+	    ocn[0] != '\0' ? ocn : "the authority", RRSET_RECORDS_MAX);
 }
 
 /*
@@ -185,18 +202,17 @@ list_name(struct validation *validation, size_t at, const char *ocn,
 static bool
 ends_in_ocn(struct blob owner, const char *ocn)
 {
-	const uint8_t *label = owner.data + KEY_NAME_AT;
+	const uint8_t *label = name_labels(owner).data;
 
-	return owner.len >= KEY_NAME_AT + 1 + OCN_LEN && label[0] == OCN_LEN &&
-	    dns_equal(label + 1, ocn, OCN_LEN);
+	return label[0] == OCN_LEN && dns_equal(label + 1, ocn, OCN_LEN);
 }
 
-/* Revoke a key of the OCN. @param key its current record. */
+/* Revoke a key. @param key its current record. */
 static enum status
 change_delete(struct validation *validation, size_t at,
     struct write_set_name *name, struct key_record *key)
 {
-	const struct write_set_name *actor = carrier_key(validation);
+	const struct write_set_name *actor = related_signer(validation, key);
 	bool is_ancestor = false;
 
 	enum status status = actor == NULL ?
@@ -217,9 +233,8 @@ change_delete(struct validation *validation, size_t at,
  * rotating one. */
 static enum status
 permit_rotation(struct validation *validation, size_t at,
-    const struct write_set_name *name)
+    const struct write_set_name *name, const struct write_set_name *actor)
 {
-	const struct write_set_name *actor = carrier_key(validation);
 	bool is_descendant;
 
 	if (actor == NULL || actor == name)
@@ -235,56 +250,57 @@ permit_rotation(struct validation *validation, size_t at,
 
 /*
  * Activate a key. If it was active before the request, this is a rotation,
- * which preserves its creator and limits. A new key inherits the limits of its
- * creator.
+ * which preserves its creator and settings. A new key inherits the expiry of
+ * its creator.
+ * @param key has the version, role, OCN and default rights.
  */
 static enum status
 change_add(struct validation *validation, size_t at,
-    struct write_set_name *name, uint32_t version, const char *ocn)
-{
-	const struct write_set_name *actor = carrier_key(validation);
-	struct key_record from = { .may = KEY_MAY_ALL };
-	struct key_record old;
-	struct key_record key;
-	enum status status;
-
-	if (key_decode(&key, validation->request->changes[at].rdata) != OK)
-		return validation_refuse(validation, at,
-		    ERROR_CODE_INVALID_VALUE, "no key");
-	if (key_read(&old, name->before.rrsets) == OK &&
-	    old.state == KEY_ACTIVE) {
-		from = old;
-		status = permit_rotation(validation, at, name);
-	} else {
-		if (actor != NULL &&
-		    key_read(&from, actor->before.rrsets) == OK)
-			from.creator = actor->owner;
-		status = list_name(validation, at, ocn, name->owner);
-	}
-	key.version = version;
-	key.role = ROLE_CARRIER;
-	memcpy(key.ocn, ocn, sizeof key.ocn);
-	key.made_ms = validation->env->now_ms;
-	key.may = from.may;
-	key.until_ms = from.until_ms;
-	key.creator = from.creator;
-	return status != OK ? status : put(validation, name, at, &key);
-}
-
-/* Limit a key that this request has added. @param key its current record. */
-static enum status
-change_limit(struct validation *validation, size_t at,
     struct write_set_name *name, struct key_record *key)
 {
-	const struct write_set_name *actor = carrier_key(validation);
+	const struct write_set_name *actor = related_signer(validation, key);
+	struct key_record from;
+	enum status status = OK;
+
+	if (key_decode(&from, validation->request->changes[at].rdata) != OK)
+		return validation_refuse(validation, at,
+		    ERROR_CODE_INVALID_VALUE, "no key");
+	key->state = KEY_ACTIVE;
+	key->algorithm = from.algorithm;
+	key->sealed = from.sealed;
+	key->made_ms = validation->env->now_ms;
+	if (key_read(&from, name->before.rrsets) == OK &&
+	    from.state == KEY_ACTIVE) {
+		key->may = from.may;
+		key->until_ms = from.until_ms;
+		key->user = from.user;
+		key->creator = from.creator;
+		status = permit_rotation(validation, at, name, actor);
+	} else if (actor != NULL &&
+	    key_read(&from, actor->before.rrsets) == OK) {
+		key->until_ms = from.until_ms;
+		key->creator = actor->owner;
+		status = list_name(validation, at, key->ocn, name->owner);
+	}
+	return status != OK ? status : put(validation, name, at, key);
+}
+
+/* Change a setting of a key that this request has added. @param key its current
+ * record. */
+static enum status
+change_setting(struct validation *validation, size_t at,
+    struct write_set_name *name, struct key_record *key)
+{
+	const struct write_set_name *actor = related_signer(validation, key);
 	struct key_record own;
 
-	if (!key_set_limit(key, validation->request->changes[at].rdata) ||
+	if (!key_apply_setting(key, validation->request->changes[at].rdata) ||
 	    (key->until_ms != 0 && key->until_ms <= validation->env->now_ms))
 		return validation_refuse(validation, at,
 		    ERROR_CODE_INVALID_VALUE,
-		    "expected may=read, may=change or may=all, and until= with "
-		    "a day in the future, such as 2036-03-31");
+		    "a carrier's key may read, change or all; an expiry is in "
+		    "the future; a user has at most %d bytes",
+		    KEY_USER_MAX);
 	if (actor != NULL && key_read(&own, actor->before.rrsets) == OK &&
 	    !key_is_within(key, &own))
 		return validation_refuse(validation, at,
@@ -299,10 +315,20 @@ key_rule_change(struct validation *validation, size_t at)
 {
 	const struct request_rr *rr = &validation->request->changes[at];
 	struct name_class class = name_classify(rr->owner);
+	struct key_record key = { .role = ROLE_CARRIER };
 	struct key_record old = { .version = 0 };
 	struct write_set_name *name;
 
 	require(class.kind == NAME_KEY);
+	const struct blob role = account_label(rr->owner);
+	memcpy(key.ocn, class.ocn, sizeof key.ocn);
+	if (key.ocn[0] == '\0' &&
+	    (!key_set_role(&key,
+		 (struct blob){ role.data + 1, role.len - 1 }) ||
+		key.role == ROLE_CARRIER))
+		return validation_refuse(validation, at,
+		    ERROR_CODE_INVALID_VALUE,
+		    "expected an OCN, _authority, _reader or _transfer");
 	enum status status = record_of(&name, validation, rr->owner);
 	if (status != OK)
 		return status;
@@ -311,32 +337,36 @@ key_rule_change(struct validation *validation, size_t at)
 		    ERROR_CODE_INVALID_VALUE,
 		    "the name of the key is too long");
 	bool is_there = read_now(&old, validation, name) == OK;
-	bool is_its = is_there && old.role == ROLE_CARRIER &&
+	bool is_its = is_there && old.role == key.role &&
 	    strcmp(old.ocn, class.ocn) == 0;
 	bool is_active = is_there && old.state == KEY_ACTIVE;
 	if (rr->rclass != CLASS_IN)
 		return is_active && is_its ?
 		    change_delete(validation, at, name, &old) :
 		    validation_refuse(validation, at, ERROR_CODE_KEY_UNKNOWN,
-			"%s has no such active key", class.ocn);
+			"there is no active key %s with this OCN or role",
+			name_text(validation, name->owner));
 	if (rr->type == TYPE_TXT)
 		return is_active && is_its && name->is_written ?
-		    change_limit(validation, at, name, &old) :
+		    change_setting(validation, at, name, &old) :
 		    validation_refuse(validation, at, ERROR_CODE_INVALID_VALUE,
-			"may= and until= follow the key's new secret in the "
-			"same message");
-	/* a name stays with its first OCN: another carrier's key must not come
-	 * back as ours */
-	if (is_active || (is_there && !is_its) || old.version == UINT32_MAX)
+			"may=, until= and user= follow the key's new secret in "
+			"the same message");
+	/* only the authority gives a name to another OCN: another carrier's key
+	 * must not come back as ours */
+	const bool is_privileged = validation_is_privileged(validation);
+	if (is_active || (is_there && !is_its && !is_privileged) ||
+	    old.version == UINT32_MAX)
 		return validation_refuse(validation, at, ERROR_CODE_KEY_EXISTS,
 		    "a key of that name exists, or had another owner");
-	if (!is_there && !ends_in_ocn(rr->owner, class.ocn))
+	if (!is_there && !is_privileged && !ends_in_ocn(rr->owner, class.ocn))
 		return validation_refuse(validation, at,
 		    ERROR_CODE_NOT_AUTHORISED,
 		    "the names of keys that %s makes end in .%s, for example "
 		    "admin.%s",
 		    class.ocn, class.ocn, class.ocn);
-	return change_add(validation, at, name, old.version + 1, class.ocn);
+	key.version = old.version + 1;
+	return change_add(validation, at, name, &key);
 }
 
 /* Add a key to the list in the reply. The events name those that do not fit. */
@@ -396,11 +426,11 @@ follow_creator(size_t *n_revoked, struct validation *validation, size_t at,
 		    "replace a secret, rotate the key",
 		    name_text(validation, owner),
 		    name_text(validation, key.creator));
-	if (creator_name == carrier_key(validation) && !validation->forces)
+	if (creator_name == validation->key && !validation->forces)
 		return validation_refuse(validation, at,
 		    ERROR_CODE_NOT_AUTHORISED,
 		    "this key would revoke itself and the keys that it made, "
-		    "such as %s: rotate it, or add the prerequisite _force",
+		    "such as %s: rotate it, or force this (_force)",
 		    name_text(validation, owner));
 	++*n_revoked;
 	report_revoked(validation, owner);
@@ -428,7 +458,7 @@ follow_creators(struct validation *validation, size_t at, const char *ocn)
 	    write_set_find(&validation->write_set, list, TYPE_KEY_NAME_RECORD);
 	while (set != NULL && n_revoked > 0 && status == OK) {
 		n_revoked = 0;
-		if (carrier_key(validation) != NULL)
+		if (!validation_is_privileged(validation))
 			status = validation_charge(validation, at, set->count);
 		for (const struct write_set_record *entry = set->records;
 		     entry != NULL && status == OK; entry = entry->next) {
@@ -441,10 +471,64 @@ follow_creators(struct validation *validation, size_t at, const char *ocn)
 	return status;
 }
 
+/* Remove a key from the index of users, or add it.
+ * @param key its record before the request, or now. */
+static enum status
+index_user(struct validation *validation, const struct write_set_name *name,
+    const struct key_record *key, enum moment moment)
+{
+	struct write_set_name *entry;
+	struct owner owner;
+
+	if (key->state != KEY_ACTIVE || key->user.len == 0)
+		return OK;
+	key_user_owner(&owner, key->user);
+	enum status status = write_set_get(&entry, &validation->write_set,
+	    owner_blob(&owner));
+	if (status != OK)
+		return status;
+	if (moment == BEFORE) {
+		write_set_clear(&validation->write_set, entry);
+		return OK;
+	}
+	if (write_set_has_type(entry, TYPE_KEY_NAME_RECORD))
+		return validation_refuse(validation, name->change,
+		    ERROR_CODE_KEY_EXISTS,
+		    "another key has the user %.*s: revoke it first",
+		    (int)key->user.len, (const char *)key->user.data);
+	uint8_t *rdata = arena_alloc(validation->arena, OWNER_MAX + 1);
+	const struct record record = { .type = TYPE_KEY_NAME_RECORD,
+		.rdata = { rdata, key_list_encode(rdata, name->owner) } };
+	return write_set_put(&validation->write_set, entry, &record);
+}
+
+static enum status
+index_users(struct validation *validation)
+{
+	enum status status = OK;
+	struct key_record key;
+
+	/* two passes, so that one request can move a user to another key */
+	for (enum moment moment = BEFORE; moment <= NOW; moment++) {
+		for (struct write_set_name *name = validation->write_set.names;
+		     name != NULL && status == OK; name = name->next) {
+			if (name->is_written &&
+			    owner_is_at_or_below(name->owner, key_subtree()) &&
+			    (moment == NOW ?
+				    read_now(&key, validation, name) :
+				    key_read(&key, name->before.rrsets)) == OK)
+				status = index_user(validation, name, &key,
+				    moment);
+		}
+	}
+	return status;
+}
+
 enum status
 key_rule_cascade(struct validation *validation)
 {
 	enum status status = OK;
+	bool has_keys = false;
 	struct key_record key;
 
 	/* names loaded during the loop are prepended, so it skips them */
@@ -452,12 +536,13 @@ key_rule_cascade(struct validation *validation)
 	     name != NULL && status == OK; name = name->next) {
 		if (name->is_written &&
 		    owner_is_at_or_below(name->owner, key_subtree()) &&
-		    read_now(&key, validation, name) == OK &&
-		    key.role == ROLE_CARRIER)
+		    read_now(&key, validation, name) == OK) {
+			has_keys = true;
 			status = follow_creators(validation, name->change,
 			    key.ocn);
+		}
 	}
-	return status;
+	return status == OK && has_keys ? index_users(validation) : status;
 }
 
 /* Whether the record makes a transition that key_rule.h allows. */

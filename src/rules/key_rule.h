@@ -1,7 +1,8 @@
 /*
  * Rules for TSIG keys. A key's record is private and is stored at <key
  * name>._key._registry (model/key.h). An OCN's administrators address their
- * keys as <key>._key.<ocn>._ocn, a name that exists only in an UPDATE.
+ * keys as <key>._key.<ocn>._ocn, a name that exists only in a request. The
+ * authority addresses keys without an OCN as <key>._key._<role>._ocn.
  *
  * A record lives as long as the zone, and its version only increases:
  *
@@ -12,11 +13,12 @@
  * So a revoked secret never comes back, and only one of two concurrent changes
  * to a key succeeds.
  *
- * A key created by a carrier's key records that key as its creator. It has no
+ * A key records the key that made it as its creator. It has no
  * more rights and no later expiry than its creator, is revoked with it, and
  * cannot revoke or rotate its ancestors. An active key therefore always has an
  * active creator, so the creator's name identifies it even though names are
- * reused. Keys created by the authority have no creator. The engine thread
+ * reused. Keys that the operator makes have no creator, and neither have the
+ * carriers' keys that the authority makes. The engine thread
  * calls this.
  */
 #ifndef RULES_KEY_RULE_H
@@ -32,7 +34,7 @@
 MUST_CHECK enum status key_rule_actor(struct validation *validation);
 
 /*
- * Apply a change at <key>._key.<ocn>._ocn: add a key, limit the key just added,
+ * Apply a change at <key>._key.<ocn>._ocn: add a key, change its settings,
  * or revoke a key. Revoking and adding in one request rotates the key.
  * prescan_check has passed the change.
  * @return see validation.h.
@@ -44,7 +46,8 @@ MUST_CHECK enum status key_rule_change(struct validation *validation,
  * Revoke the descendants of the keys that the request revokes, and name them in
  * the outcome's reason. Refuse a request that leaves a key with more rights or
  * a later expiry than its creator, and one in which a key with descendants
- * revokes itself without _force.
+ * revokes itself without _force. Then update the index of users, and refuse a
+ * second key for one user.
  * @return see validation.h.
  */
 MUST_CHECK enum status key_rule_cascade(struct validation *validation);

@@ -132,7 +132,7 @@ check_key(struct validation *validation, size_t at)
 	    key_decode(&key, rr->rdata) == OK && key.state == KEY_ACTIVE)
 		return OK;
 	if (rr->rclass == CLASS_IN && rr->type == TYPE_TXT &&
-	    key_is_limit(rr->rdata))
+	    key_is_setting(rr->rdata))
 		return OK;
 	if (deletes_all(rr))
 		return OK;

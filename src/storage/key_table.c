@@ -79,6 +79,8 @@ update_key(const struct key_table *table, struct keyring *keyring,
 		return;
 	entry.version = key.version;
 	entry.role = key.role;
+	entry.may = key.may;
+	memcpy(entry.user, key.user.data, key.user.len);
 	entry.only_reads = key.role == ROLE_TRANSFER || key.may == KEY_MAY_READ;
 	memcpy(entry.ocn, key.ocn, sizeof entry.ocn);
 	entry.until_s = key.until_ms / 1000;

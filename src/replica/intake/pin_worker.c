@@ -135,9 +135,10 @@ seal_key(struct pin_worker *worker, struct submission *submission,
 {
 	uint8_t sealed[KEY_SECRET_MAX + SEAL_EXTRA];
 	struct key_file file = { .len = 0 };
-	struct key_record key = {
-		.version = 1, .state = KEY_ACTIVE, .role = ROLE_CARRIER
-	};
+	struct key_record key = { .version = 1,
+		.state = KEY_ACTIVE,
+		.role = pin->class.ocn[0] != '\0' ? ROLE_CARRIER :
+						    ROLE_TRANSFER };
 
 	memcpy(key.ocn, pin->class.ocn, sizeof key.ocn);
 	enum status status = key_secret_parse(&file,
@@ -266,7 +267,7 @@ return_unsubmitted(struct submission *submission, enum status status)
 			"hmac-sha1 is old and needs the setting "
 			"'tsig.sha1: yes'" :
 			"a key is \"algorithm:secret\", such as hmac-sha256 "
-			"and base64 of 16 to 64 bytes; \"may=\" and \"until=\" "
+			"and base64 of 16 to 64 bytes; may=, until= and user= "
 			"follow in records of their own");
 	}
 	submission->done(submission);

@@ -1310,19 +1310,18 @@ change_key(struct engine *engine, const struct dname *name, enum key_act act)
 	assert_int_equal(store_get(engine_store(engine), owner_blob(&owner),
 			     &submission.arena, &before),
 	    OK);
-	switch (act) {
-	case KEY_ADD:
+	if (act == KEY_ADD) {
 		status = key_add_request(&submission.arena, &submission.request,
 		    name, &key, before.rrsets);
-		break;
-	case KEY_ROTATE:
-		status = key_rotate_request(&submission.arena,
+	} else {
+		assert_int_equal(key_read(&key, before.rrsets), OK);
+		key.version += act == KEY_ROTATE;
+		if (act == KEY_REVOKE) {
+			key.state = KEY_REVOKED;
+			key.sealed.len = 0;
+		}
+		status = key_replace_request(&submission.arena,
 		    &submission.request, name, &key, before.rrsets);
-		break;
-	case KEY_REVOKE:
-		status = key_revoke_request(&submission.arena,
-		    &submission.request, name, before.rrsets);
-		break;
 	}
 	assert_int_equal(status, OK);
 	engine_submit(engine, &submission);

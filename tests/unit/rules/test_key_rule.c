@@ -53,6 +53,17 @@ records_of(struct scene *scene, const struct dname *key)
 	return fake_view_get(&scene->fake, owner_blob(&owner)).rrsets;
 }
 
+/* Revoke a key as the operator. @param account its OCN, or _ROLE. */
+static int
+revoke_key(struct scene *scene, const char *key, const char *account)
+{
+	char owner[128];
+
+	snprintf(owner, sizeof owner, "%s._key.%s._ocn", key, account);
+	scene_delete_name(scene, owner);
+	return scene_send(scene);
+}
+
 /* Send what a helper made, over the control socket. */
 static int
 send_lines(struct scene *scene, const struct request *lines)
@@ -166,16 +177,11 @@ key__life__versions_only_go_up(void **state)
 	assert_int_equal(key_add_request(&scene->arena, &lines, &key_name, &key,
 			     records_of(scene, &key_name)),
 	    ERR_EXISTS);
-	assert_int_equal(key_revoke_request(&scene->arena, &lines, &key_name,
-			     records_of(scene, &key_name)),
-	    OK);
-	assert_int_equal(send_lines(scene, &lines), NOERROR);
+	assert_int_equal(revoke_key(scene, "admin.1510", "1510"), NOERROR);
 	assert_int_equal(key_read(&key, records_of(scene, &key_name)), OK);
 	assert_int_equal(key.state, KEY_REVOKED);
 	assert_int_equal(key.sealed.len, 0);
-	assert_int_equal(key_revoke_request(&scene->arena, &lines, &key_name,
-			     records_of(scene, &key_name)),
-	    ERR_NOT_FOUND);
+	assert_int_equal(revoke_key(scene, "admin.1510", "1510"), REFUSED);
 	key = carrier();
 	add_key(scene, &key_name, &key);
 	assert_int_equal(key_read(&key, records_of(scene, &key_name)), OK);
@@ -217,15 +223,11 @@ key__version_skipped__refused(void **state)
 	struct scene *scene = *state;
 	struct dname key_name = name("admin.");
 	struct key_record key = carrier();
-	struct request lines;
 	uint8_t rdata[KEY_RDATA_MAX];
 	struct blob written = { rdata, 0 };
 
 	add_key(scene, &key_name, &key);
-	assert_int_equal(key_revoke_request(&scene->arena, &lines, &key_name,
-			     records_of(scene, &key_name)),
-	    OK);
-	assert_int_equal(send_lines(scene, &lines), NOERROR);
+	assert_int_equal(revoke_key(scene, "admin", "1510"), NOERROR);
 	static const uint32_t versions[] = { 1, 3, 2 };
 	for (size_t i = 0; i < 3; i++) {
 		key.version = versions[i];
@@ -254,38 +256,6 @@ key__deleted_or_mixed__refused(void **state)
 	assert_int_equal(scene->out.error_code, ERROR_CODE_INVALID_VALUE);
 	scene_add_txt(scene, "other._key._registry", "no key");
 	assert_int_equal(scene_send(scene), REFUSED);
-}
-
-/* An active key gets a new secret and the next version at once. The previous
- * version stops working; role and OCN stay. */
-static void
-key_rotate_request__active__next_version(void **state)
-{
-	struct scene *scene = *state;
-	struct dname key_name = name("admin.1510.");
-	struct key_record key = carrier();
-	struct key_record other = { .algorithm = MAC_SHA512,
-		.made_ms = 7,
-		.sealed = { (const uint8_t *)"new", 3 } };
-	struct request lines;
-
-	assert_int_equal(key_rotate_request(&scene->arena, &lines, &key_name,
-			     &other, records_of(scene, &key_name)),
-	    ERR_NOT_FOUND);
-	add_key(scene, &key_name, &key);
-	struct blob before = records_of(scene, &key_name);
-	assert_int_equal(key_rotate_request(&scene->arena, &lines, &key_name,
-			     &other, before),
-	    OK);
-	assert_int_equal(send_lines(scene, &lines), NOERROR);
-	assert_int_equal(send_lines(scene, &lines), NXRRSET); /* not twice */
-	assert_int_equal(key_read(&key, records_of(scene, &key_name)), OK);
-	assert_int_equal(key.version, 2);
-	assert_int_equal(key.state, KEY_ACTIVE);
-	assert_int_equal(key.role, ROLE_CARRIER);
-	assert_string_equal(key.ocn, "1510");
-	assert_int_equal(key.algorithm, MAC_SHA512);
-	assert_int_equal(key.sealed.len, 3);
 }
 
 /* An active key never changes its role or OCN. */
@@ -593,7 +563,6 @@ carrier_key__made_by_the_authority__outlives_its_key(void **state)
 	const struct actor control = scene->request.actor;
 	struct dname key_name = name("clerk.");
 	struct key_record key = carrier();
-	struct request lines;
 
 	key.role = ROLE_AUTHORITY;
 	key.ocn[0] = '\0';
@@ -604,12 +573,83 @@ carrier_key__made_by_the_authority__outlives_its_key(void **state)
 	scene_add_key(scene, "admin.1510", "1510");
 	scene_done(scene);
 	scene->request.actor = control;
-	assert_int_equal(key_revoke_request(&scene->arena, &lines, &key_name,
-			     records_of(scene, &key_name)),
-	    OK);
-	assert_int_equal(send_lines(scene, &lines), NOERROR);
+	assert_int_equal(revoke_key(scene, "clerk", "_authority"), NOERROR);
 	assert_true(is_active(scene, "admin.1510"));
 	assert_int_equal(key_of(scene, "admin.1510").until_ms, 0);
+}
+
+/* Add a key without an OCN. @param role after an underscore. */
+static void
+add_role_key(struct scene *scene, const char *key, const char *role)
+{
+	uint8_t *rdata = arena_alloc(&scene->arena, KEY_RDATA_MAX);
+	struct key_record record = carrier();
+	char owner[128];
+
+	record.version = 1;
+	record.state = KEY_ACTIVE;
+	snprintf(owner, sizeof owner, "%s._key._%s._ocn", key, role);
+	scene_add(scene, owner, TYPE_KEY_RECORD,
+	    (struct blob){ rdata, key_encode(rdata, &record) });
+}
+
+/* The authority's keys descend from each other as those of a carrier do. */
+static void
+role_key__made_by_the_authority__ends_with_its_creator(void **state)
+{
+	struct scene *scene = *state;
+	const struct actor operator= scene->request.actor;
+
+	add_role_key(scene, "boss", "authority");
+	scene_add_txt(scene, "boss._key._authority._ocn", "until=1970-01-11");
+	scene_done(scene);
+	scene->request.actor.key = name("boss.");
+	scene->request.actor.key_version = 1;
+	add_role_key(scene, "audit", "reader");
+	scene_add_txt(scene, "audit._key._reader._ocn", "may=all");
+	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
+	add_role_key(scene, "audit", "reader");
+	scene_add_txt(scene, "audit._key._reader._ocn", "until=1970-01-12");
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
+	add_role_key(scene, "audit", "carrier");
+	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
+	add_role_key(scene, "audit", "reader");
+	add_role_key(scene, "deputy", "authority");
+	scene_done(scene);
+	assert_int_equal(key_of(scene, "audit").may, KEY_MAY_READ);
+	assert_int_equal(key_of(scene, "audit").until_ms, 10 * DAY_MS);
+	scene->request.actor.key = name("deputy.");
+	assert_int_equal(revoke_key(scene, "boss", "_authority"), REFUSED);
+	scene_use_key(scene, "admin.1510", ROLE_CARRIER, "1510");
+	add_role_key(scene, "spy.1510", "reader");
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
+	assert_int_equal(revoke_key(scene, "audit", "_reader"), REFUSED);
+	scene->request.actor = operator;
+	assert_int_equal(revoke_key(scene, "boss", "_authority"), NOERROR);
+	assert_false(is_active(scene, "audit"));
+}
+
+/* A user stays with its key through a rotation, is not inherited, and becomes
+ * available when the key ends. */
+static void
+user__of_an_active_key__refused_for_another(void **state)
+{
+	struct scene *scene = *state;
+
+	make(scene, "intern.1510", "jo.1510", "user=jo@example.org");
+	make(scene, "jo.1510", "child.1510", NULL);
+	assert_int_equal(key_of(scene, "child.1510").user.len, 0);
+	rotate(scene, "jo.1510");
+	scene_done(scene);
+	sign_with(scene, "admin.1510");
+	scene_add_key(scene, "twin.1510", "1510");
+	line(scene, "twin.1510", "user=JO@example.org");
+	scene_expect(scene, REFUSED, ERROR_CODE_KEY_EXISTS);
+	scene_add_key(scene, "twin.1510", "1510");
+	line(scene, "twin.1510", "user=jo@example.org");
+	line(scene, "intern.1510", NULL);
+	scene_done(scene);
+	assert_true(blob_is(key_of(scene, "twin.1510").user, "jo@example.org"));
 }
 
 static struct bootstrap_server
@@ -733,9 +773,10 @@ main(void)
 		cmocka_unit_test(key_owner__name__both_ways),
 		TEST(key__life__versions_only_go_up),
 		TEST(key__two_adds__one_wins),
+		TEST(role_key__made_by_the_authority__ends_with_its_creator),
+		FAMILY(user__of_an_active_key__refused_for_another),
 		TEST(key__version_skipped__refused),
 		TEST(key__deleted_or_mixed__refused),
-		TEST(key_rotate_request__active__next_version),
 		TEST(key__other_owner_while_active__refused),
 		TEST(key_add_request__invalid__bad_value),
 		FAMILY(limits__of_a_new_key__within_its_creators),
