@@ -1,0 +1,47 @@
+/*
+ * Sign-in tokens of the HTTP API. A token carries all that a registrar needs to
+ * know, under a MAC with the cluster's newest secrets. So every registrar
+ * accepts it, none stores it, and a renewal of the secrets ends all sign-ins.
+ * Its text is base64url of these bytes. Thread-safe.
+ *
+ *	 0  8  time of the sign-in, seconds since 1970
+ *	 8  8  expiry, likewise
+ *	16  8  version of the key, or id of the PIN's verifier
+ *	24  8  the subscriber's number, packed; else 0
+ *	32  n  the key's name, in wire form; else nothing
+ *	   16  keyed BLAKE2b of the above
+ */
+#ifndef CRYPTO_TOKEN_H
+#define CRYPTO_TOKEN_H
+
+#include "crypto/seal.h"
+#include "dns/name.h"
+#include "dns/tn.h"
+
+enum {
+	TOKEN_LIFE_S = 30 * 60,
+	TOKEN_RENEWABLE_S = 12 * 3600, /* from the sign-in */
+	TOKEN_TEXT = 408,              /* bytes, with the NUL */
+};
+
+struct token {
+	uint64_t began_s;
+	uint64_t ends_s;
+	uint64_t version;
+	struct tn number;
+	struct dname key; /* len 0: it is a subscriber's */
+};
+
+/*
+ * Set a token's expiry as late as is allowed, and write its text.
+ * @param token if began_s is 0, the sign-in is now. @return out.
+ */
+char *token_issue(char out[TOKEN_TEXT], struct token *token,
+    const struct cluster_secrets *secrets, uint64_t now_s);
+
+/* Read a token. The caller must still check its version.
+ * @return false: it is malformed, forged or expired. */
+MUST_CHECK bool token_verify(struct token *out, const char *text,
+    const struct cluster_secrets *secrets, uint64_t now_s);
+
+#endif
