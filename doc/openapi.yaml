@@ -13,7 +13,7 @@ info:
     - An unknown member or query parameter is an error. Clients ignore members that they do not know.
     - The headers `Idempotency-Key`, `If-Match` and `E164-Min-Slot` are not supported, and get 400.
 servers: [{url: /}]
-security: [{key: []}]
+security: [{key: []}, {token: []}, {cookie: []}]
 
 paths:
   /healthz:
@@ -38,7 +38,7 @@ paths:
     get:
       operationId: getRdapDomain
       summary: The carrier that serves a number, by its name in the zone (RFC 9082, RFC 9083)
-      security: [{}, {key: []}]
+      security: [{}, {key: []}, {token: []}, {cookie: []}]
       responses:
         "200": {$ref: "#/components/responses/Rdap"}
         "400": {$ref: "#/components/responses/Rdap"}
@@ -100,7 +100,7 @@ paths:
       description: |
         Any well-formed number gets 200; `status` says what it is. Only an `assigned` number has `carrier`, `uri` and `properties`.
         `subscriber` and `has_pin` are there for the holder, its successor and the authority. Without a key, `allow-query` applies.
-      security: [{}, {key: []}]
+      security: [{}, {key: []}, {token: []}, {cookie: []}]
       parameters:
         - name: at
           in: query
@@ -315,22 +315,161 @@ paths:
           content:
             application/json: {schema: {type: object, required: [items, next, more], properties: {items: {type: array, items: {$ref: "#/components/schemas/Change"}}, next: {type: string}, more: {type: boolean}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/pools:
+    get:
+      operationId: listPools
+      summary: List pools
+      description: Where a pool has no value of its own, it shows that of the pool around it, or the default.
+      security: [{}, {key: []}, {token: []}, {cookie: []}]
+      parameters: [{$ref: "#/components/parameters/limit"}, {$ref: "#/components/parameters/cursor"}]
+      responses:
+        "200": {$ref: "#/components/responses/Rows"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/pools/{prefix}:
+    patch:
+      operationId: updatePool
+      summary: Create or change a pool
+      description: By the authority. A merge patch (RFC 7396). To close a pool that does not exist is 404.
+      parameters: [{name: prefix, in: path, required: true, schema: {type: string}}, {$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Pool"}}}}
+      responses:
+        "200": {description: The pool, content: {application/json: {schema: {$ref: "#/components/schemas/Pool"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/carriers:
+    get:
+      operationId: listCarriers
+      summary: List carriers
+      security: [{}, {key: []}, {token: []}, {cookie: []}]
+      parameters: [{$ref: "#/components/parameters/limit"}, {$ref: "#/components/parameters/cursor"}]
+      responses:
+        "200": {$ref: "#/components/responses/Rows"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/carriers/{ocn}:
+    parameters: [{name: ocn, in: path, required: true, schema: {$ref: "#/components/schemas/Ocn"}}]
+    get:
+      operationId: getCarrier
+      summary: Show a carrier
+      security: [{}, {key: []}, {token: []}, {cookie: []}]
+      responses:
+        "200": {description: The carrier, content: {application/json: {schema: {$ref: "#/components/schemas/Carrier"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    patch:
+      operationId: updateCarrier
+      summary: Create or change a carrier
+      description: A carrier sets its own `name`, `contact` and `website`. The rest is the authority's.
+      parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Carrier"}}}}
+      responses:
+        "200": {description: The carrier, content: {application/json: {schema: {$ref: "#/components/schemas/Carrier"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/keys:
+    get:
+      operationId: listKeys
+      summary: List keys, without secrets
+      description: A carrier gets its own. The authority and readers get all.
+      parameters: [{name: carrier, in: query, schema: {$ref: "#/components/schemas/Ocn"}}, {$ref: "#/components/parameters/limit"}, {$ref: "#/components/parameters/cursor"}]
+      responses:
+        "200": {$ref: "#/components/responses/Rows"}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: createKey
+      summary: Create a key for TSIG and for this API
+      description: A key gives no more rights, and no longer life, than its maker has (403). `role`, `ocn` and `expires` default to the maker's.
+      parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Key"}}}}
+      responses:
+        "201": {description: "The key with its `secret`, this once", content: {application/json: {schema: {$ref: "#/components/schemas/Key"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/keys/rotate:
+    post:
+      operationId: rotateKeys
+      summary: Give keys new secrets
+      description: The old secrets and their sign-ins end at once. A key rotates itself and the keys that it made; the authority also rotates those of carriers.
+      parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}]
+      requestBody:
+        required: true
+        content: {application/json: {schema: {type: object, required: [names], properties: {names: {type: array, minItems: 1, maxItems: 16, items: {type: string}}, algorithm: {type: string}}}}}
+      responses:
+        "200": {description: "The keys, each with its `secret`", content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Key"}}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/keys/{name}:
+    delete:
+      operationId: revokeKey
+      summary: Revoke a key, its sign-ins, and the keys that it made
+      description: No key revokes one of its makers. A carrier's key outlives the authority's key that made it.
+      parameters:
+        - {name: name, in: path, required: true, schema: {type: string}}
+        - {name: force, in: query, description: Needed for a key to revoke itself together with the keys that it made, schema: {type: boolean}}
+        - {$ref: "#/components/parameters/dryRun"}
+        - {$ref: "#/components/parameters/idempotencyKey"}
+      responses:
+        "200": {description: All keys that ended, content: {application/json: {schema: {type: object, required: [revoked], properties: {revoked: {type: array, items: {type: string}}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/login:
+    post:
+      operationId: logIn
+      summary: Sign in with a key, or as a subscriber with number and PIN
+      description: Sets the cookie, and returns the same as a token. Every registrar accepts it, and none stores it. It ends after 30 minutes, and with its key or PIN. `GET` renews it, for 12 hours in all.
+      security: [{}]
+      requestBody:
+        required: true
+        content: {application/json: {schema: {type: object, properties: {name: {type: string}, secret: {type: string}, number: {type: string}, pin: {type: string}}}}}
+      responses:
+        "200": {$ref: "#/components/responses/Login"}
+        default: {$ref: "#/components/responses/Problem"}
+    get:
+      operationId: whoAmI
+      summary: Who the caller is
+      responses:
+        "200": {$ref: "#/components/responses/Login"}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: logOut
+      summary: Sign out
+      responses:
+        "204": {description: The cookie is removed}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/secrets/renew:
+    post:
+      operationId: renewSecrets
+      summary: Give the cluster new secrets, and seal all keys with them
+      description: By the authority. All sign-ins end. After a failure, call it again.
+      responses:
+        "200":
+          description: The new version, the registrars that can read it, and how many keys were sealed again
+          content: {application/json: {schema: {type: object, required: [version, registrars, keys], properties: {version: {type: integer}, registrars: {type: array, items: {type: string}}, keys: {type: integer}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/pins/void:
+    post:
+      operationId: voidPins
+      summary: Void the PINs and port codes that a thief may know
+      description: By the authority. Without `since`, all PINs of fewer than 10 characters.
+      parameters: [{name: since, in: query, description: All PINs and port codes that were set after this slot, schema: {type: integer}}, {$ref: "#/components/parameters/dryRun"}]
+      responses:
+        "200":
+          description: |
+            One JSON object a line: `{"type":"difference","number":…,"ocn":…,"what":"pin"|"code"}` for each that is voided, perhaps `{"type":"error","detail":…}`, and last `{"type":"result","ok":true}`.
+          content: {application/x-ndjson: {schema: {type: string}}}
+        default: {$ref: "#/components/responses/Problem"}
 
 components:
   securitySchemes:
     key: {type: http, scheme: basic, description: "Name and secret (base64, as in the key file) of a TSIG key"}
+    token: {type: http, scheme: bearer, description: From POST /v1/login}
+    cookie: {type: apiKey, in: cookie, name: e164, description: "From POST /v1/login: HttpOnly, SameSite=Strict, Secure"}
   parameters:
     number: {name: number, in: path, required: true, description: "`+12015550123`, or a block `+1201555*`. The `+` may be left out", schema: {type: string}}
     dryRun: {name: dry_run, in: query, schema: {type: boolean}}
     force: {name: force, in: query, description: "Confirms a change that would otherwise be refused as a likely mistake. For the authority, a broken rule of the registry becomes a warning", schema: {type: boolean}}
     ttl: {name: ttl, in: query, description: "Of the DNS records that are added, in seconds. Public ones have at most 900", schema: {type: integer, minimum: 0, maximum: 86400, default: 300}}
+    limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+    cursor: {name: cursor, in: query, description: Valid at every registrar, schema: {type: string}}
     idempotencyKey:
       name: Idempotency-Key
       in: header
       description: A repeat by the same caller gets the first result, at any registrar, for at least an hour. The same value with another request gets 422. A dry run ignores it.
       schema: {type: string, maxLength: 128}
-    limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
-    cursor: {name: cursor, in: query, description: Valid at every registrar, schema: {type: string}}
   responses:
     Rdap: {description: An object or error of RFC 9083, content: {application/rdap+json: {schema: {type: object, required: [rdapConformance]}}}}
     Problem:
@@ -368,6 +507,25 @@ components:
         An import lists at most 10,000 lines of each type. Its dry run has a `difference` for each row that would be `added`, `changed`, `ported` or `removed`, which is the `code`.
         Its result also has `ported` (of the `changed`), `warnings`, `slot` (for `E164-Min-Slot`), and `stopped` if an error has ended it.
       content: {application/x-ndjson: {schema: {type: string}}}
+    Rows:
+      description: A list of `Pool`, `Carrier` or `Key`, or the rows of a report
+      content:
+        application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object}}, next: {type: string}}}}
+        text/csv: {schema: {type: string}}
+    Login:
+      description: The caller
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [role]
+            properties:
+              role: {type: string, enum: [authority, carrier, reader, transfer, subscriber, operator]}
+              name: {type: string}
+              ocn: {$ref: "#/components/schemas/Ocn"}
+              number: {type: string}
+              may: {type: string, enum: [read, change, all]}
+              token: {type: string}
   schemas:
     Ocn: {type: string, pattern: "^[0-9A-Z]{4}$", description: The id of a carrier}
     Size: {type: integer, enum: [1, 10, 100, 1000, 10000], default: 1, description: "1 for numbers, otherwise blocks of so many"}
@@ -484,3 +642,39 @@ components:
               removed: {type: array, items: {$ref: "#/components/schemas/RawRecord"}}
               added: {type: array, items: {$ref: "#/components/schemas/RawRecord"}}
     RawRecord: {type: object, required: [ttl, type, rdata], properties: {ttl: {type: integer}, type: {type: integer}, rdata: {type: string, description: "Wire format, in hexadecimal"}}}
+    Pool:
+      type: object
+      properties:
+        prefix: {type: string, readOnly: true}
+        open: {type: boolean, default: true}
+        digits: {type: string, description: "`11` or `10-13`"}
+        block_digits: {type: integer, description: The shortest prefix of a carrier's block}
+        aging_days: {type: integer, default: 45}
+        location: {type: [string, "null"]}
+    Carrier:
+      type: object
+      properties:
+        ocn: {$ref: "#/components/schemas/Ocn", readOnly: true}
+        name: {type: string}
+        contact: {type: array, items: {type: string}}
+        website: {type: [string, "null"]}
+        frozen: {type: boolean}
+        successor: {type: [string, "null"]}
+        quota_percent: {type: [integer, "null"]}
+        guesses: {type: [integer, "null"], description: Its daily allowance of wrong PINs; 100 by default}
+    Key:
+      type: object
+      required: [name]
+      properties:
+        name: {type: string, description: "One that a carrier makes ends in its OCN, as `clerk.1510`. No final dot"}
+        role: {type: string, enum: [authority, carrier, reader, transfer]}
+        ocn: {$ref: "#/components/schemas/Ocn"}
+        may: {type: string, enum: [read, change, all], default: change, description: Of a carrier's key}
+        expires: {type: string, format: date-time}
+        user: {type: string, maxLength: 63, description: The name by which single sign-on knows its person. No two keys have the same}
+        made_by: {type: string, readOnly: true}
+        last_used: {type: string, format: date, readOnly: true}
+        algorithm: {type: string, default: hmac-sha256}
+        created: {type: string, format: date-time, readOnly: true, description: When it got its secret}
+        version: {type: integer, readOnly: true, description: Counts its secrets}
+        secret: {type: string, readOnly: true}

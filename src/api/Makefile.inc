@@ -55,8 +55,7 @@ src_libapi_a_SOURCES = \
 	src/api/internal.h \
 	src/api/json_message.c \
 	src/api/json_message.h \
-	src/api/key_calls.c \
-	src/api/key_calls.h \
+	src/api/keys.c \
 	src/api/long_reply.c \
 	src/api/long_reply.h \
 	src/api/metrics.c \
@@ -71,8 +70,8 @@ src_libapi_a_SOURCES = \
 	src/api/number_values.c \
 	src/api/numbers.h \
 	src/api/past_holders.c \
-	src/api/pin_list.c \
-	src/api/pin_list.h \
+	src/api/plan.c \
+	src/api/plan.h \
 	src/api/port_changes.c \
 	src/api/routes.c \
 	src/api/routes.def \
@@ -80,10 +79,12 @@ src_libapi_a_SOURCES = \
 	src/api/rdap.c \
 	src/api/site.c \
 	src/api/site.h \
-	src/api/secrets_call.c \
-	src/api/secrets_call.h \
+	src/api/rows.c \
+	src/api/rows.h \
+	src/api/secrets.c \
 	src/api/session.c \
 	src/api/socket_frame.c \
+	src/api/void_pins.c \
 	src/api/socket_frame.h
 
 # The files that e164d serves. The directory changes when one is removed.
@@ -109,4 +110,5 @@ src_libhttp_a_SOURCES = \
 	src/api/http/resume.c \
 	src/api/http/server.c \
 	src/api/http/server.h \
+	src/api/http/sign_in.c \
 	src/api/http/submit.c

@@ -1,6 +1,6 @@
 /*
- * Calls of the control socket. calls.def lists them all; those about keys and
- * about the cluster are in key_calls.c and cluster_calls.c. Each call runs on
+ * Calls of the control socket. calls.def lists them all; those about the
+ * cluster are in cluster_calls.c. Each call runs on
  * the thread of its client.
  */
 #include "api/internal.h"
@@ -8,9 +8,7 @@
 #include "api/cluster_calls.h"
 #include "api/dnssec_calls.h"
 #include "api/health_calls.h"
-#include "api/key_calls.h"
 #include "api/long_reply.h"
-#include "api/secrets_call.h"
 #include "base/sys/clock.h"
 #include "base/sys/file.h"
 #include "base/sys/log.h"
@@ -301,22 +299,6 @@ call_available(struct session *session, const struct json_message *message)
 	order.digits = (unsigned)digits;
 	order.count = (size_t)count;
 	reply_available_numbers(session, &order);
-}
-
-static void
-call_keys(struct session *session, const struct json_message *message)
-{
-	(void)message;
-	reply_keys(session);
-}
-
-static void
-call_pins(struct session *session, const struct json_message *message)
-{
-	uint64_t slot = 0;
-
-	reply_pins(session,
-	    message_number(message, "slot", &slot) ? &slot : NULL);
 }
 
 /* --- backups */

@@ -5,9 +5,7 @@
 #include "api/long_reply.h"
 
 #include "api/internal.h"
-#include "api/key_calls.h"
 #include "api/number_search.h"
-#include "api/pin_list.h"
 #include "base/sys/clock.h"
 #include "base/sys/duration.h"
 #include "base/xalloc.h"
@@ -328,55 +326,6 @@ reply_export(struct session *session, struct tn prefix, bool with_whois)
 		status = service_walk(service, owner_blob(&whois),
 		    put_whois_name, &reply, &reply.reason);
 	end(&reply, status == OK ? put_public_names(&reply, NULL) : status);
-}
-
-static enum status
-put_key(void *arg, const struct json_message *key)
-{
-	struct long_reply *reply = arg;
-
-	session_reply(reply->session, FRAME_DATA, key);
-	return is_over(reply) ? ERR_CLOSED : OK;
-}
-
-void
-reply_keys(struct session *session)
-{
-	struct long_reply reply;
-
-	enum status status = begin(&reply, session, FROM_STORE, false);
-	if (status == OK)
-		status = keys_list(session->control->service, put_key, &reply,
-		    &reply.reason);
-	end(&reply, status);
-}
-
-static enum status
-put_pin(void *arg, struct blob owner, struct blob ocn)
-{
-	struct long_reply *reply = arg;
-	uint8_t rdata[ATTRIBUTE_RDATA_MAX];
-	const struct record record = { .type = TYPE_TXT,
-		.rdata = {
-		    rdata, attribute_write(rdata, ATTRIBUTE_OCN, ocn) } };
-	struct node node = { 0 };
-
-	arena_reset(&reply->arena);
-	enum status status = rrsets_build(&reply->arena, &node.rrsets, &record,
-	    1);
-	return status == OK ? put_node(reply, owner, &node) : status;
-}
-
-void
-reply_pins(struct session *session, const uint64_t *after_slot)
-{
-	struct long_reply reply;
-
-	enum status status = begin(&reply, session, FROM_VERSION, false);
-	if (status == OK)
-		status = pin_list(session->control->service, reply.version,
-		    after_slot, put_pin, &reply, &reply.reason);
-	end(&reply, status);
 }
 
 void

@@ -21,12 +21,6 @@ void reply_walk(struct session *session, const struct owner *subtree);
  * with_whois, each number with its whois data. */
 void reply_export(struct session *session, struct tn prefix, bool with_whois);
 
-/* Send the TSIG keys in force, without their secrets. */
-void reply_keys(struct session *session);
-
-/* Send the names of pin_list. Each has one record, the ocn= of its holder. */
-void reply_pins(struct session *session, const uint64_t *after_slot);
-
 /* Send numbers that may be allocated now. */
 void reply_available_numbers(struct session *session,
     const struct available_numbers_query *order);

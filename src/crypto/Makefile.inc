@@ -20,4 +20,6 @@ src_libcrypto_a_SOURCES = \
 	src/crypto/sign.h \
 	src/crypto/tls.c \
 	src/crypto/tls.h \
+	src/crypto/token.c \
+	src/crypto/token.h \
 	src/crypto/tls_file.c

@@ -66,11 +66,12 @@ token_verify(struct token *out, const char *text,
 	make_tag(tag, bytes, len, secrets);
 	if (!sec_equal(tag, bytes + len, TAG_LEN))
 		return false;
-	*out = (struct token){ .began_s = get_u64(bytes),
-		.ends_s = get_u64(bytes + 8),
-		.version = get_u64(bytes + 16),
-		.number.packed = get_u64(bytes + 24),
-		.key.len = (uint8_t)(len - HEAD_LEN) };
-	memcpy(out->key.bytes, bytes + HEAD_LEN, out->key.len);
+	struct reader r = reader_make(bytes, len);
+	*out = (struct token){ .key.len = (uint8_t)(len - HEAD_LEN) };
+	out->began_s = read_u64(&r);
+	out->ends_s = read_u64(&r);
+	out->version = read_u64(&r);
+	out->number.packed = read_u64(&r);
+	read_bytes(&r, out->key.bytes, out->key.len);
 	return now_s < out->ends_s;
 }

@@ -56,7 +56,7 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/order.h \
 	src/e164ctl/pin_file.c \
 	src/e164ctl/pin_file.h \
-	src/e164ctl/pool.c \
+	src/e164ctl/plan.c \
 	src/e164ctl/progress.c \
 	src/e164ctl/progress.h \
 	src/e164ctl/remote.c \
@@ -79,7 +79,6 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/update_builder.c \
 	src/e164ctl/update_builder.h \
 	src/e164ctl/utilization_report.c \
-	src/e164ctl/void_pins.c \
 	src/e164ctl/warning_limit.c \
 	src/e164ctl/warning_limit.h \
 	src/e164ctl/where.c \

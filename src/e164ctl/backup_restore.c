@@ -4,7 +4,6 @@
  */
 #include "e164ctl/backup_dir.h"
 
-#include "api/key_calls.h"
 #include "base/check.h"
 #include "base/sys/file.h"
 #include "base/text.h"
@@ -96,9 +95,9 @@ on_name(void *arg, struct blob owner, const struct node *node)
 	    key.state != KEY_ACTIVE)
 		return;
 	fprintf(job->to_check, "key %s %s%s%s, made %s\n",
-	    dname_format(text, sizeof text, &name), key_role_name(&key),
-	    key.ocn[0] != '\0' ? " " : "", key.ocn,
-	    time_format(time, key.made_ms));
+	    dname_format(text, sizeof text, &name),
+	    key_role_name(key.role, key.may), key.ocn[0] != '\0' ? " " : "",
+	    key.ocn, time_format(time, key.made_ms));
 }
 
 /* The file `restored-REGISTRY` among the backups has the serial of the last

@@ -1,193 +1,142 @@
 /*
- * `my`: the user of a number reads its records, whois data and history with
- * the PIN. e164ctl/carrier.c sends the user's changes.
+ * `my`: a subscriber signs in with the PIN, and then reads or changes the
+ * number through the routes that a carrier uses.
  */
-#include "e164ctl/carrier.h"
-#include "e164ctl/history_line.h"
-#include "e164ctl/pin_file.h"
-#include "e164ctl/remote.h"
-#include "e164ctl/terminal.h"
+#include "e164ctl/rest.h"
 
-#include "base/xalloc.h"
 #include "crypto/crypto.h"
-#include "dns/message.h"
-#include "dns/rdata.h"
-#include "model/attribute.h"
+#include "e164ctl/pin_file.h"
+#include "model/subject.h"
 
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
-enum { PART_PUBLIC, PART_WHOIS, PART_HISTORY, PARTS };
-
-static const struct {
-	const char *top;
-	const char *key; /* in JSON */
-	const char *heading;
-} parts[PARTS] = {
-	{ "", "public", "everybody can read" },
-	{ "w", "whois", "you, your carrier and the authority can read" },
-	{ "h", "events", "history" },
-};
-
-struct my_number {
-	char pin[PIN_TEXT];
-	struct remote remote;
-	struct remote_message query;
-	struct remote_reply replies[PARTS];
-};
-
-/* Ask for one part.
- * @return EXIT_DONE; the exit code after printing an error. */
+/* @param number out: in E.164. @return the exit code. */
 static int
-ask_part(struct my_number *my, const struct order *order, size_t part)
+sign_in(const struct tool *tool, char number[SUBJECT_TEXT])
 {
-	const struct dname name = subject_name(order->subject, "",
-	    parts[part].top, &my->remote.zone);
-	struct remote_reply *reply = &my->replies[part];
+	const char *path = tool_value(tool, "pin-file");
 	struct reason reason = { "" };
+	json_t *login = NULL;
+	char pin[PIN_TEXT];
 
-	remote_begin(&my->query, OPCODE_QUERY, &name, TYPE_TXT, CLASS_IN);
-	if (part != PART_PUBLIC)
-		my->query.pin = blob_of_text(my->pin);
-	enum status status = remote_ask(&my->remote, &my->query, reply,
+	enum status status = pin_file_read(pin, path != NULL ? path : "-",
 	    &reason);
 	if (status != OK)
 		return tool_fail(status, &reason);
-	/* allow-query refuses the public part, but not those for the PIN */
-	if (reply->rcode == RCODE_NOERROR || reply->rcode == RCODE_NXDOMAIN ||
-	    (reply->rcode == RCODE_REFUSED && part == PART_PUBLIC))
-		return EXIT_DONE;
-	if (reply->rcode == RCODE_REFUSED)
-		snprintf(reply->text, sizeof reply->text, "%s",
-		    reply->error == EDNS_ERROR_BLOCKED ?
-			"too many wrong PINs from this address: try later" :
-			SUBSCRIBER_WRONG_PIN);
-	remote_print_refusal(order->title, reply);
-	return remote_exit_code(reply);
+	const int code = rest_json(tool, &login, "POST", NULL,
+	    json_pack("{ss,ss}", "number", tool->args[0], "pin", pin),
+	    "/v1/login");
+	if (code == EXIT_DONE)
+		rest_use_token(tool, rest_text(login, "token"));
+	snprintf(number, SUBJECT_TEXT, "%s", rest_text(login, "number"));
+	sec_wipe(pin, sizeof pin);
+	json_decref(login);
+	return code;
 }
 
-/* Print the records of one part. @param json NULL: as text. */
-static void
-print_part(const struct message *m, size_t part, struct json_message *json)
-{
-	const struct terminal out = terminal_of(stdout);
-	size_t at = message_records(m);
-	char text[ATTRIBUTE_RDATA_MAX];
-	struct message_rr rr;
-
-	if (json != NULL)
-		message_set_list(json, parts[part].key);
-	else
-		printf("%s:%s\n", parts[part].heading,
-		    m->counts[SECTION_ANSWER] == 0 ? " nothing" : "");
-	for (unsigned i = 0; i < m->counts[SECTION_ANSWER]; i++) {
-		at = message_rr_at(m, at, &rr);
-		const struct blob txt = { m->bytes + rr.rdata, rr.rdlen };
-		if (rr.type != TYPE_TXT || txt.len == 0)
-			continue;
-		if (json != NULL) {
-			history_line_fill(message_append(json, parts[part].key),
-			    txt);
-		} else if (part == PART_HISTORY) {
-			fputs("  ", stdout);
-			history_line_print(txt, false);
-		} else {
-			snprintf(text, sizeof text, "%.*s", (int)txt.len - 1,
-			    (const char *)txt.data + 1);
-			fputs("  ", stdout);
-			terminal_plain(&out, text);
-			putchar('\n');
-		}
-	}
-}
-
-static int
-show(const struct tool *tool, const struct order *order, struct my_number *my)
-{
-	struct reason reason = { "" };
-
-	enum status status = remote_check_private(tool, &reason);
-	if (status == OK)
-		status = remote_open(&my->remote, tool, &reason);
-	if (status == OK)
-		status = pin_file_read(my->pin, order->pin_file, &reason);
-	if (status != OK)
-		return tool_fail(status, &reason);
-	for (size_t part = 0; part < PARTS; part++) {
-		int code = ask_part(my, order, part);
-		if (code != EXIT_DONE)
-			return code;
-	}
-	struct json_message *json = order->is_json ? message_create() : NULL;
-	if (json != NULL)
-		message_set_text(json, "subject", order->title);
-	for (size_t part = 0; part < PARTS; part++) {
-		if (my->replies[part].rcode != RCODE_REFUSED)
-			print_part(&my->replies[part].message, part, json);
-	}
-	if (json != NULL)
-		message_print(json, stdout);
-	message_destroy(json);
-	return EXIT_DONE;
-}
-
-/* Check that notices can reach a contact, and leave only the digits of a
- * telephone number. @param word "attribute=value"; others pass. */
+/* Add "contact=ADDRESS" to a list, if notices can reach it. A telephone number
+ * keeps only its digits. @return false: it is something else. */
 static bool
-tidy_contact(char *word)
+read_contact(json_t *contacts, const char *word)
 {
 	static const char start[] = "contact=";
 	char text[TN_TEXT_MAX];
-	struct reason reason;
 	struct tn tn;
 
 	if (strncmp(word, start, sizeof start - 1) != 0)
-		return true;
-	char *value = word + sizeof start - 1;
-	if (value[0] == '\0' || strchr(value, '@') != NULL)
-		return strchr(value, ' ') == NULL;
-	if (value[0] != '+' ||
-	    tn_parse(&tn, value, strlen(value), &reason) != OK)
 		return false;
-	(void)tn_format(text, tn);
-	memcpy(value, text,
-	    strlen(text) + 1); /* it is not longer than before */
-	return true;
+	const char *value = word + sizeof start - 1;
+	if (value[0] == '+' && tn_parse(&tn, value, strlen(value), NULL) == OK)
+		value = tn_format(text, tn);
+	else if (strchr(value, '@') == NULL || strchr(value, ' ') != NULL)
+		return value[0] == '\0';
+	return json_array_append_new(contacts, json_string(value)) == 0;
 }
 
+/* Put the changes of the command line into an object of the schema Values.
+ * @return the exit code. */
 static int
-run_order(const struct tool *tool, struct order order)
+read_values(const struct tool *tool, json_t *values)
 {
-	if (order.numbers.n > 1 || order.subject.is_block)
-		return tool_usage(tool, "expected one number");
-	for (int i = 0; i < order.n_words; i++) {
-		if (!tidy_contact(order.words[i]))
+	const char *path = tool_value(tool, "new-pin-file");
+	char pin[PIN_TEXT] = "random";
+	struct reason reason = { "" };
+	json_t *contacts = NULL;
+
+	if (tool->n_args > 1)
+		json_object_set_new(values, "subscriber",
+		    json_pack("{so}", "contact", contacts = json_array()));
+	for (size_t i = 1; i < tool->n_args; i++) {
+		if (!read_contact(contacts, tool->args[i]))
 			return tool_usage(tool,
-			    "contact: expected an e-mail address, or a "
+			    "expected contact= with an e-mail address, or a "
 			    "telephone number that begins with +");
 	}
-	if (order.pin_file == NULL)
-		order.pin_file = "-";
-	if (order.n_words > 0 || order.is_locking || order.ocn != NULL ||
-	    order.cancels_code || order.wants_pin || order.new_pin_file != NULL)
-		return run_subscriber_order(tool, &order);
-	struct my_number *my = xcalloc(1, sizeof *my);
-	int code = show(tool, &order, my);
-	remote_close(&my->remote);
-	sec_wipe(my, sizeof *my);
-	free(my);
+	if (tool_flag(tool, "lock"))
+		json_object_set_new(values, "locks",
+		    json_pack("{sb}", "port", true));
+	if (path != NULL && pin_file_read(pin, path, &reason) != OK)
+		return tool_fail(ERR_IO, &reason);
+	if (path != NULL || tool_flag(tool, "new-pin"))
+		json_object_set_new(values, "pin", json_string(pin));
+	sec_wipe(pin, sizeof pin);
+	return EXIT_DONE;
+}
+
+/* Make the change, and print its new PIN or code. @return the exit code. */
+static int
+change(const struct tool *tool, const char *number, json_t *values,
+    uint64_t hours)
+{
+	json_t *answer = NULL;
+	int code;
+
+	if (tool_flag(tool, "cancel-code"))
+		code = rest_json(tool, &answer, "DELETE", NULL, NULL,
+		    "/v1/port-codes/%s", number);
+	else if (tool_flag(tool, "code-for"))
+		code = rest_json(tool, &answer, "POST", NULL,
+		    json_pack("{s[s],ss,si}", "numbers", number, "for",
+			tool_value(tool, "code-for"), "hours", (int)hours),
+		    "/v1/port-codes");
+	else
+		code = rest_json(tool, &answer, "PATCH", NULL,
+		    json_incref(values), "/v1/numbers/%s", number);
+	const char *secret = tool_flag(tool, "code-for") ?
+	    rest_text(answer, "code") :
+	    rest_text(json_object_get(answer, "pins"), number);
+	if (answer != NULL && tool_flag(tool, "json"))
+		rest_print(answer);
+	else if (secret[0] != '\0')
+		puts(secret);
+	else if (code == EXIT_DONE && !tool_flag(tool, "json"))
+		printf("%s is changed\n", number);
+	json_decref(answer);
 	return code;
 }
 
 int
 run_my(const struct tool *tool)
 {
-	struct order order;
+	char number[SUBJECT_TEXT];
+	uint64_t hours = 24;
 
-	int code = order_parse(tool, &order);
+	if (!tool_expect(tool, 1, SIZE_MAX, "a number") ||
+	    !tool_integer(tool, "hours", &hours, 1, CODE_TTL_MAX / 3600))
+		return EXIT_USAGE;
+	json_t *values = json_object();
+	int code = read_values(tool, values);
+	const int n_changes = (json_object_size(values) > 0) +
+	    tool_flag(tool, "code-for") + tool_flag(tool, "cancel-code");
+	if (code == EXIT_DONE && n_changes > 1)
+		code = tool_usage(tool,
+		    "--code-for and --cancel-code go with no other change");
 	if (code == EXIT_DONE)
-		code = run_order(tool, order);
-	number_list_fini(&order.numbers);
+		code = sign_in(tool, number);
+	if (code == EXIT_DONE && n_changes > 0)
+		code = change(tool, number, values, hours);
+	else if (code == EXIT_DONE && (code = run_show(tool)) == EXIT_DONE)
+		code = run_history(tool);
+	json_decref(values);
 	return code;
 }

@@ -336,6 +336,24 @@ key_is_setting(struct blob txt)
 	    value_after(&value, "user=", txt);
 }
 
+/* Read a date, or a time as time_format writes it. */
+static bool
+read_expiry(uint64_t *out_ms, struct blob text)
+{
+	char again[TIME_TEXT];
+	unsigned seconds = 0;
+
+	if (text.len != TIME_TEXT - 1)
+		return date_parse(out_ms, text);
+	if (!date_parse(out_ms, (struct blob){ text.data, DATE_LEN }))
+		return false;
+	for (size_t at = DATE_LEN + 1; at < text.len; at += 3)
+		seconds = 60 * seconds + 10 * (text.data[at] & 15u) +
+		    (text.data[at + 1] & 15u);
+	*out_ms += seconds * UINT64_C(1000);
+	return blob_is(text, time_format(again, *out_ms));
+}
+
 bool
 key_apply_setting(struct key_record *key, struct blob txt)
 {
@@ -343,7 +361,7 @@ key_apply_setting(struct key_record *key, struct blob txt)
 
 	/* the time 0 would mean never */
 	if (value_after(&value, "until=", txt))
-		return date_parse(&key->until_ms, value) && key->until_ms > 0;
+		return read_expiry(&key->until_ms, value) && key->until_ms > 0;
 	if (value_after(&key->user, "user=", txt))
 		return is_user(key->user);
 	if (key->role != ROLE_CARRIER || !value_after(&value, "may=", txt))

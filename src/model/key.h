@@ -83,12 +83,17 @@ const char *key_role_name(enum role role, enum key_may may);
 /* Set role and may from such a name. @return false: there is no such role. */
 bool key_set_role(struct key_record *key, struct blob name);
 
+#define KEY_SETTINGS_TEXT                                                      \
+	"only a carrier's key has `may`: read, change or all; an expiry is a " \
+	"time in the future; a user has at most 63 bytes"
+
 /* Whether the rdata of a TXT record begins with "may=", "until=" or "user=". */
 bool key_is_setting(struct blob txt);
 
 /*
  * Set a key's rights, expiry or user from the rdata of a TXT record, such as
- * "may=change", "until=2027-03-31" or "user=jo@example.org".
+ * "may=change", "until=2027-03-31", "until=2027-03-31T09:15:00Z" or
+ * "user=jo@example.org".
  * @return false: it is malformed.
  */
 bool key_apply_setting(struct key_record *key, struct blob txt);

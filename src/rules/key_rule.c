@@ -297,10 +297,7 @@ change_setting(struct validation *validation, size_t at,
 	if (!key_apply_setting(key, validation->request->changes[at].rdata) ||
 	    (key->until_ms != 0 && key->until_ms <= validation->env->now_ms))
 		return validation_refuse(validation, at,
-		    ERROR_CODE_INVALID_VALUE,
-		    "a carrier's key may read, change or all; an expiry is in "
-		    "the future; a user has at most %d bytes",
-		    KEY_USER_MAX);
+		    ERROR_CODE_INVALID_VALUE, KEY_SETTINGS_TEXT);
 	if (actor != NULL && key_read(&own, actor->before.rrsets) == OK &&
 	    !key_is_within(key, &own))
 		return validation_refuse(validation, at,

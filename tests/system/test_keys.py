@@ -281,8 +281,8 @@ class Signed(unittest.TestCase):
         self.keys["turning.key"] = text
         self.ask("turning.key")
         listed = json.loads(self.registrar.ctl("key", "list",
-                                               "--json").stdout)["keys"]
-        mine = [key for key in listed if key["name"] == "turning.key."]
+                                               "--json").stdout)["items"]
+        mine = [key for key in listed if key["name"] == "turning.key"]
         self.assertEqual([(key["version"], key["ocn"], key["algorithm"])
                           for key in mine], [(2, "1510", "hmac-sha384")])
 
@@ -298,7 +298,7 @@ class Signed(unittest.TestCase):
         def keys():
             return {key["name"]: (key["version"], key["algorithm"])
                     for key in json.loads(registrar.ctl(
-                        "key", "list", "--json").stdout)["keys"]}
+                        "key", "list", "--json").stdout)["items"]}
         before = keys()
         files = registrar.ctl("key", "rotate", "--all").stdout
         self.assertEqual(files.count("secret"), 2)
@@ -314,14 +314,17 @@ class Signed(unittest.TestCase):
         registrar = bed.Registrar()
         registrar.init("--ns", "ns1=127.0.0.1")
         registrar.start()
+        registrar.ctl("pool", "open", "1", "--digits", "11-13")
         made = update_bed.message(update_bed.authority(registrar))
+        # an extension has the holder of its number
+        made.add(f"_pin.1.{name_of(OTHER)}.", 0, "TXT", '"493821"')
         for number, ocn, pin in ((NUMBER, "1510", "493821"),
                                  (OTHER, "5678", "4938217730")):
             made.add(name_of(number) + ".", 300, "TXT", f'"ocn={ocn}"')
             made.add(f"_pin.{name_of(number)}.", 0, "TXT", f'"{pin}"')
         self.assertEqual(update_bed.send(registrar.address, made).rcode,
                          "NOERROR")
-        listed = f"number,ocn,what\n+{NUMBER},1510,pin\n"
+        listed = f"number,ocn,what\n+{NUMBER},1510,pin\n+{OTHER}1,5678,pin\n"
         for words in (["--dry-run"], []):
             self.assertEqual(registrar.ctl("pins", "void", *words).stdout,
                              listed)
@@ -461,7 +464,7 @@ class Signed(unittest.TestCase):
         """A day that is over is a mistake; a key ends when its time comes."""
         def add(until):
             return self.registrar.ctl("key", "add", "ended", "--role", "reader",
-                                      "--until", until, expect=None)
+                                      "--expires", until, expect=None)
 
         self.assertIn("in the future", add("2020-01-01").stderr)
         for seconds in (2, 10, 60):  # a slow machine may miss the first

@@ -235,7 +235,7 @@ class Examples(unittest.TestCase):
         for words in ("wait", "import numbers.csv", "pool open 12015",
                       "dnssec enable"):
             self.run_line("e164ctl --config r1.yaml " + words)
-        for words in ("status --json", "key list --json", "pool list --json",
+        for words in ("status --json",
                       "show 12015550123 --json", "show @ --json",
                       "dnssec status --json", "clock status --json"):
             found |= set(keys(json.loads(

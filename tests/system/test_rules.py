@@ -503,8 +503,8 @@ class Keys(Carriers):
         add(add(admin, "intern", "until=2999-03-31"), "billing", "may=read")
         self.registrar.ctl("key", "rotate", "intern.1510")
         self.assertRegex(self.registrar.ctl("key", "list").stdout,
-                         r"billing.1510 +carrier 1510 may read until "
-                         r"2999-03-31T00:00:00Z, made by intern.1510,")
+                         r"billing.1510 +carrier +1510 +read +"
+                         r"2999-03-31T00:00:00Z +- +intern.1510")
         self.assertEqual(
             self.registrar.ctl("key", "revoke", "intern.1510").stdout,
             "also revoked: billing.1510\n")

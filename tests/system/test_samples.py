@@ -122,7 +122,8 @@ class Samples(unittest.TestCase):
             with self.subTest(number):
                 self.assertIn(f'"ocn={ocn}"', self.dig(owner(number), "TXT"))
         self.assertEqual(self.dig(owner("9998"), "TXT"), [])
-        self.assertEqual(self.registrar.ctl("pool", "list").stdout, "9998\n")
+        self.assertRegex(self.registrar.ctl("pool", "list").stdout,
+                         r"^PREFIX.*\n\+9998 +yes.*\n$")
         self.assertIn("National Telephone",
                       self.registrar.ctl("show", "99929").stdout)
         self.goes_round("zone")

@@ -290,7 +290,7 @@ class Others(Subscribers):
 class Keys(Subscribers):
     def listed(self, key):
         return next(one for one in json.loads(self.registrar.ctl(
-            "key", "list", "--json").stdout)["keys"] if one["name"] == key + ".")
+            "key", "list", "--json").stdout)["items"] if one["name"] == key)
 
     def test_day_of_last_use(self):
         """Queries count as well as changes, and a restart forgets neither."""
@@ -302,13 +302,13 @@ class Keys(Subscribers):
         for key in ("admin.1510", "admin.5678"):
             self.assertRegex(self.listed(key)["last_used"], r"^2...-..-..$")
         self.assertRegex(self.registrar.ctl("key", "list").stdout,
-                         "authority, no use seen")
+                         "(?m)^authority +authority( +-)+$")
 
     def test_no_key_outlives_its_maker(self):
         made = ub.message(ub.Key(self.registrar.ctl(
             "key", "add", "temp", "--role", "carrier", "--ocn", "1510",
-            "--until", "2099-01-01").stdout))
+            "--expires", "2099-01-01").stdout))
         made.add("next.1510._key.1510._ocn", 0, "TXT", "hmac-sha256:" + "A" * 32)
         self.assertEqual(self.send(made).rcode, "NOERROR")
-        self.assertEqual(self.listed("next.1510")["until_ms"],
-                         self.listed("temp")["until_ms"])
+        self.assertEqual(self.listed("next.1510")["expires"],
+                         self.listed("temp")["expires"])

@@ -1,6 +1,14 @@
 /*
- * Identifies the caller by HTTP Basic (RFC 7617), with the name and secret of a
- * TSIG key. Callers without a key are subject to allow-query.
+ * Identifies the caller, by the first of these that the call has:
+ *
+ *  1. HTTP Basic (RFC 7617) with the name and secret of a TSIG key, or a token
+ *     (RFC 6750) from sign_in.c;
+ *  2. a cookie with such a token;
+ *  3. the name of a person, from a trusted proxy.
+ *
+ * A browser adds the last two to any request, so they count only if it comes
+ * from the console's own origin. Callers without a key are subject to
+ * allow-query.
  */
 #include "api/http/internal.h"
 
@@ -11,6 +19,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 /* The keyring holds no secrets, so compute a MAC with both and compare. */
 static bool
@@ -58,52 +67,158 @@ refuse_key(struct http_call *call, const struct keyring_key *key)
 }
 
 static bool
-check_key(struct http_call *call, const char *user, const char *secret)
+is_expired(const struct keyring_key *key)
 {
-	const struct keyring *keyring = publish_keyring(call->exchange->server
-							    ->reader);
-	const uint64_t now_ms = clock_wall_ms();
-	const struct keyring_key *key = NULL;
-	struct dname name;
+	return key->until_s != 0 && clock_wall_ms() / 1000 >= key->until_s;
+}
 
-	if (dname_parse(&name, user, strlen(user), NULL) == OK)
-		key = keyring_find(keyring, &name);
-	if (key == NULL || !has_secret(&key->tsig, secret) ||
-	    (key->until_s != 0 && now_ms / 1000 >= key->until_s))
-		return refuse_key(call, key);
+static bool
+accept_key(struct http_call *call, const struct keyring_key *key)
+{
 	call->caller = CALLER_KEY;
 	keyring_actor(&call->actor, key);
 	call->only_reads = key->only_reads;
-	key_use_note(call->service->key_use, &key->tsig.name, now_ms);
+	call->exchange->may = key->may;
+	key_use_note(call->service->key_use, &key->tsig.name, clock_wall_ms());
 	return true;
+}
+
+/* Get the keys, until http_version_release.
+ * @return NULL: the call is refused. */
+static const struct keyring *
+acquire_keys(struct http_call *call)
+{
+	if (http_version_acquire(call) != NULL)
+		return publish_keyring(call->exchange->server->reader);
+	http_refuse_no_zone(call);
+	return NULL;
+}
+
+bool
+http_authenticate_key(struct http_call *call, const char *name,
+    const char *secret)
+{
+	const struct keyring *keyring = acquire_keys(call);
+	const struct keyring_key *key = NULL;
+	struct dname wanted;
+
+	if (dname_parse(&wanted, name, strlen(name), NULL) == OK)
+		key = keyring_find(keyring, &wanted);
+	if (key != NULL && has_secret(&key->tsig, secret) && !is_expired(key))
+		accept_key(call, key);
+	else if (keyring != NULL)
+		refuse_key(call, key);
+	http_version_release(call);
+	return call->caller == CALLER_KEY;
+}
+
+static bool
+check_basic(struct http_call *call)
+{
+	char *secret = NULL;
+	char *user = MHD_basic_auth_get_username_password(call->exchange->mhd,
+	    &secret);
+
+	const bool is_accepted = user != NULL && secret != NULL ?
+	    http_authenticate_key(call, user, secret) :
+	    http_refuse(call, 401, ERROR_CODE_BAD_SIGNATURE, NULL,
+		"expected HTTP Basic with a key's name and secret, or a token "
+		"from /v1/login");
+	if (secret != NULL)
+		sec_wipe(secret, strlen(secret));
+	MHD_free(secret);
+	MHD_free(user);
+	return is_accepted;
+}
+
+bool
+http_refuse_token(struct http_call *call)
+{
+	http_refuse(call, 401, ERROR_CODE_BAD_SIGNATURE, NULL,
+	    "the sign-in has ended: sign in again");
+	if (http_header(call, "Authorization") == NULL)
+		http_set_cookie(call, "", 0);
+	return false;
+}
+
+/* A subscriber's token is not yet proof: see http_subscriber_check. */
+static bool
+check_token(struct http_call *call, const char *text)
+{
+	struct token *token = &call->exchange->token;
+
+	if (!token_verify(token, text, engine_secrets(call->service->engine),
+		clock_wall_ms() / 1000))
+		return http_refuse_token(call);
+	if (token->key.len == 0) {
+		call->caller = CALLER_SUBSCRIBER;
+		call->subscriber = token->number;
+		return true;
+	}
+	const struct keyring *keyring = acquire_keys(call);
+	const struct keyring_key *key = keyring_find(keyring, &token->key);
+	if (key != NULL && key->version == token->version && !is_expired(key))
+		accept_key(call, key);
+	else if (keyring != NULL)
+		http_refuse_token(call);
+	http_version_release(call);
+	return call->caller == CALLER_KEY;
+}
+
+static bool
+check_user(struct http_call *call, const char *user)
+{
+	const struct keyring *keyring = acquire_keys(call);
+	const struct keyring_key *key = keyring_find_user(keyring, user);
+
+	if (key != NULL && !is_expired(key))
+		accept_key(call, key);
+	else if (keyring != NULL)
+		http_refuse(call, 401, ERROR_CODE_KEY_UNKNOWN, NULL,
+		    "no active key has the user '%.100s': ask your "
+		    "administrator for one",
+		    user);
+	http_version_release(call);
+	return call->caller == CALLER_KEY;
+}
+
+/* Whether a browser makes the request for a page of another origin. Since 2023
+ * all browsers send Sec-Fetch-Site. Older ones send Origin with every request
+ * that can change something. */
+static bool
+is_cross_origin(const struct http_call *call)
+{
+	const char *site = http_header(call, "Sec-Fetch-Site");
+	const char *origin = http_header(call, "Origin");
+	const char *host = http_header(call, "Host");
+
+	if (site != NULL)
+		return strcmp(site, "same-origin") != 0 &&
+		    strcmp(site, "none") != 0;
+	if (origin == NULL)
+		return false;
+	origin = strstr(origin, "://");
+	return origin == NULL || host == NULL ||
+	    strcasecmp(origin + 3, host) != 0;
 }
 
 static bool
 authenticate(struct http_call *call)
 {
-	char *secret = NULL;
+	static const char bearer[] = "Bearer ";
+	const char *field = http_header(call, "Authorization");
+	const char *cookie = MHD_lookup_connection_value(call->exchange->mhd,
+	    MHD_COOKIE_KIND, HTTP_COOKIE);
 
-	if (http_header(call, "Authorization") == NULL &&
-	    MHD_lookup_connection_value(call->exchange->mhd, MHD_COOKIE_KIND,
-		"e164") == NULL)
+	if (field != NULL)
+		return strncasecmp(field, bearer, sizeof bearer - 1) == 0 ?
+		    check_token(call, field + sizeof bearer - 1) :
+		    check_basic(call);
+	if (is_cross_origin(call))
 		return true;
-	char *user = MHD_basic_auth_get_username_password(call->exchange->mhd,
-	    &secret);
-	const bool is_serving = http_version_acquire(call) != NULL;
-	if (user == NULL || secret == NULL)
-		http_refuse(call, 401, ERROR_CODE_BAD_SIGNATURE, NULL,
-		    "expected HTTP Basic with a key's name and secret; tokens "
-		    "and cookies are not supported");
-	else if (!is_serving)
-		http_refuse_no_zone(call);
-	else
-		(void)check_key(call, user, secret);
-	http_version_release(call);
-	if (secret != NULL)
-		sec_wipe(secret, strlen(secret));
-	MHD_free(secret);
-	MHD_free(user);
-	return call->exchange->response == NULL;
+	if (cookie != NULL && cookie[0] != '\0')
+		return check_token(call, cookie);
+	return call->proxy_user == NULL || check_user(call, call->proxy_user);
 }
 
 static bool
@@ -120,7 +235,8 @@ check_allow_query(struct http_call *call)
 		(struct blob){ host.bytes, host.len });
 	pthread_mutex_unlock(&server->mutex);
 	return is_allowed ||
-	    http_refuse(call, 401, ERROR_CODE_NOT_AUTHORISED, NULL,
+	    http_refuse(call, call->caller == CALLER_ANONYMOUS ? 401 : 403,
+		ERROR_CODE_NOT_AUTHORISED, NULL,
 		"allow-query does not list this address: use a key");
 }
 
@@ -151,6 +267,11 @@ refuse_and_log(struct http_call *call, unsigned status,
 static const char *
 find_objection(const struct http_call *call, enum http_right right)
 {
+	const char *body = call->exchange->route->body;
+
+	if (call->caller == CALLER_SUBSCRIBER && body != NULL &&
+	    strchr(body, '/') != NULL)
+		return "a subscriber cannot upload files";
 	if (right == HTTP_OPERATOR)
 		return "only the operator may do this: run e164ctl on the "
 		       "registrar's machine, without --server";
@@ -184,8 +305,14 @@ http_authorize(struct http_call *call)
 		return (right == HTTP_MONITOR && call->is_local) ||
 		    http_refuse(call, 401, ERROR_CODE_NOT_AUTHORISED, NULL,
 			"this needs a key: send its name and secret by HTTP "
-			"Basic");
+			"Basic, or sign in");
 	}
+	/* a PIN opens a closed registry only for its own number */
+	if (call->caller == CALLER_SUBSCRIBER && right == HTTP_PUBLIC &&
+	    (call->subject.is_block ||
+		tn_compare(call->subject.tn, call->subscriber) != 0) &&
+	    !check_allow_query(call))
+		return false;
 	const char *objection = find_objection(call, right);
 	if (objection != NULL)
 		return refuse_and_log(call, 403, ERROR_CODE_NOT_AUTHORISED,

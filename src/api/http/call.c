@@ -358,6 +358,15 @@ http_time(uint64_t time_ms)
 	return json_string(rfc3339_format(text, time_ms));
 }
 
+json_t *
+http_key_name(const struct dname *name)
+{
+	char text[NAME_TEXT_MAX];
+
+	dname_format(text, sizeof text, name);
+	return http_string(text, strlen(text) - 1);
+}
+
 static void
 add_header(struct http_call *call, const char *name, const char *value)
 {
@@ -404,9 +413,9 @@ http_respond(struct http_call *call, unsigned status, const char *type,
 	snprintf(slot, sizeof slot, "%" PRIu64, call->slot);
 	if (call->slot > 0)
 		add_header(call, "E164-Slot", slot);
-	/* a browser, which sends this field, would open its password dialog */
-	if (status == 401 && http_header(call, "Sec-Fetch-Mode") == NULL)
-		add_header(call, "WWW-Authenticate", "Basic realm=\"e164d\"");
+	/* "Basic" would make a browser open its password dialog */
+	if (status == 401)
+		add_header(call, "WWW-Authenticate", "Bearer realm=\"e164d\"");
 	if (exchange->server->is_stopping || !exchange->may_keep_alive)
 		add_header(call, "Connection", "close");
 }

@@ -103,6 +103,7 @@ struct http_call {
 	    *proxy_user; /* whom a trusted proxy has signed in, or NULL */
 	bool is_local;   /* the socket, or loopback without a proxy */
 	bool is_private; /* nobody can read it on the way */
+
 	const char *args[HTTP_PATH_ARGS_MAX]; /* what the {names} stand for */
 	struct subject subject;               /* that of {number} */
 	bool is_dry_run;
@@ -179,6 +180,9 @@ json_t *http_string(const void *bytes, size_t len);
 
 /* Make a JSON string of a time, in RFC 3339. Never NULL. */
 json_t *http_time(uint64_t time_ms);
+
+/* Make a JSON string of a key's name, without the final dot. Never NULL. */
+json_t *http_key_name(const struct dname *name);
 
 /* Set the answer. @param body is consumed; NULL: there is none. */
 void http_reply(struct http_call *call, unsigned status, json_t *body);
@@ -314,6 +318,10 @@ void http_request_init(struct http_call *call, struct request *request);
  * @return false: the call is refused.
  */
 bool http_decide(struct http_call *call, struct submission *submission);
+
+/* The same, but leave the answer to the route, which may be a stream.
+ * @return whether the request was accepted. */
+bool http_await(struct http_call *call, struct submission *submission);
 
 /* Get the bytes of a secret that the registrar chooses for this call.
  * @param label tells the secrets of one call apart. @param len at most 64. */

@@ -99,7 +99,7 @@ http_identify_client(struct http_call *call)
 	    (exchange->route->body == NULL && call->proxy_user == NULL &&
 		http_header(call, "Authorization") == NULL &&
 		MHD_lookup_connection_value(exchange->mhd, MHD_COOKIE_KIND,
-		    "e164") == NULL) ||
+		    HTTP_COOKIE) == NULL) ||
 	    http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
 		"this call reached the proxy in clear text: send keys and PINs "
 		"by HTTPS");

@@ -217,6 +217,15 @@ parse_body(struct http_call *call)
 }
 
 static void
+begin_subscriber_route(struct http_call *call)
+{
+	const struct http_route *route = call->exchange->route;
+
+	if (http_subscriber_check(call))
+		http_continue(call, route->mode, route->run);
+}
+
+static void
 begin_route(struct http_call *call)
 {
 	const struct http_route *route = call->exchange->route;
@@ -233,7 +242,10 @@ begin_route(struct http_call *call)
 	}
 	if (route->right == HTTP_WRITER)
 		http_change_create(call);
-	http_continue(call, route->mode, route->run);
+	if (call->caller == CALLER_SUBSCRIBER)
+		http_continue(call, HTTP_QUEUED, begin_subscriber_route);
+	else
+		http_continue(call, route->mode, route->run);
 }
 
 /* Count a change that was refused before it became a request. */

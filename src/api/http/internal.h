@@ -9,6 +9,7 @@
 #include "api/http/server.h"
 #include "base/sys/fd_exhaustion.h"
 #include "base/sys/log_limit.h"
+#include "crypto/token.h"
 #include "net/unauth.h"
 
 #include <microhttpd.h>
@@ -21,6 +22,8 @@ enum {
 	HTTP_CALLS_MAX = 1024,
 	HTTP_SOCKET_CLIENTS_MAX = 32, /* connections to the Unix socket */
 };
+
+#define HTTP_COOKIE "e164"
 
 struct http_server {
 	struct http_env env;
@@ -86,7 +89,9 @@ struct http_exchange {
 	bool may_keep_alive; /* it is certain where the request ends */
 	uint16_t *strangers; /* the count that includes it, or NULL */
 	bool has_quota;
-	bool is_counted; /* its result is in the counters of UPDATE */
+	bool is_counted;    /* its result is in the counters of UPDATE */
+	struct token token; /* of the caller; began_s 0: it has none */
+	enum key_may may;   /* of the caller's key */
 	json_t *parameters;
 	struct hash seed; /* of http_derive */
 	bool has_seed;
@@ -168,6 +173,30 @@ void http_dispatch_end(void *arg, struct MHD_Connection *mhd, void **state,
 /* Identify the caller, and check the route's right.
  * @return false: the call is refused. */
 bool http_authorize(struct http_call *call);
+
+/* Make a key the caller. @param secret in base64.
+ * @return false: the call is refused. */
+bool http_authenticate_key(struct http_call *call, const char *name,
+    const char *secret);
+
+/* Refuse a sign-in that has ended. Any thread. @return false. */
+bool http_refuse_token(struct http_call *call);
+
+/* --- sign_in.c */
+
+/* The routes of /v1/login. */
+void http_sign_in(struct http_call *call);
+void http_who_am_i(struct http_call *call);
+void http_sign_out(struct http_call *call);
+
+/* Add the cookie to the answer. @param life_s 0 removes it. */
+void http_set_cookie(struct http_call *call, const char *token,
+    uint64_t life_s);
+
+/* Check that the subscriber's PIN is still that of the sign-in. Only on a
+ * worker. @return false: the call is refused, in place of any earlier
+ * answer. */
+bool http_subscriber_check(struct http_call *call);
 
 /* --- call.c */
 

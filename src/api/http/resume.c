@@ -45,6 +45,11 @@ run_on_worker(void *arg)
 	struct http_server *server = exchange->server;
 
 	run_step(exchange);
+	/* after a new PIN, what was read may be the next subscriber's */
+	if (exchange->call.caller == CALLER_SUBSCRIBER &&
+	    exchange->call.change == NULL && exchange->stream.bytes == NULL &&
+	    exchange->status == 200)
+		(void)http_subscriber_check(&exchange->call);
 	if (exchange->stream.bytes != NULL)
 		http_stream_end(exchange);
 	else

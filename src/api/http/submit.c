@@ -24,6 +24,12 @@ http_change_create(struct http_call *call)
 	http_change_destroy(call->change);
 	call->change = xcalloc(1, sizeof *call->change);
 	arena_init(&call->change->submission.arena);
+	/* the request is that of a subscriber's UPDATE: see vouch_for_pin */
+	if (call->caller == CALLER_SUBSCRIBER)
+		http_change_add_txt(call, SECTION_PREREQ,
+		    subject_owner((struct subject){ .tn = call->subscriber },
+			"_pin", ""),
+		    CLASS_IN, 0, "checked-at-sign-in");
 	if (call->is_dry_run)
 		http_change_add_flag(call, "_dryrun");
 }
@@ -228,6 +234,7 @@ on_decided(struct submission *submission)
 	struct pin_job *pins = &change->reading.pins;
 
 	if (submission->status == ERR_STALE && pins->pins != NULL &&
+	    exchange->call.caller != CALLER_SUBSCRIBER &&
 	    pin_worker_again(exchange->server->env.pins, pins))
 		return;
 	if (change->then == NULL) {
@@ -238,19 +245,31 @@ on_decided(struct submission *submission)
 	http_resume(exchange);
 }
 
+/* A subscriber's PIN was checked at the sign-in. The rules refuse the request
+ * if the number has got another verifier since. */
+static void
+vouch_for_pin(struct pin_job *pins, uint64_t verifier)
+{
+	pins->pins->pins[0].result->outcome = PIN_IS_RIGHT;
+	pins->pins->pins[0].result->verifier = verifier;
+	pins->n_done = 1;
+}
+
 static void
 submit(struct http_exchange *exchange)
 {
 	struct http_change *change = exchange->call.change;
+	struct pin_job *pins = &change->reading.pins;
 
 	change->submission.done = on_decided;
 	change->submission.arg = exchange;
-	if (change->reading.pins.pins == NULL)
+	if (exchange->call.caller == CALLER_SUBSCRIBER)
+		vouch_for_pin(pins, exchange->token.version);
+	if (pins->pins == NULL || pins->n_done == pins->pins->n)
 		engine_thread_submit(exchange->call.service->engine_thread,
 		    &change->submission);
 	else
-		pin_worker_submit(exchange->server->env.pins,
-		    &change->reading.pins);
+		pin_worker_submit(exchange->server->env.pins, pins);
 }
 
 void
@@ -298,10 +317,8 @@ http_change_decide(struct http_call *call)
 }
 
 bool
-http_decide(struct http_call *call, struct submission *submission)
+http_await(struct http_call *call, struct submission *submission)
 {
-	const struct outcome *outcome = &submission->outcome;
-
 	require(call->actor.role == ROLE_AUTHORITY && !call->only_reads);
 	submission->request.channel = CHANNEL_CONTROL;
 	submission->request.actor = call->actor;
@@ -309,14 +326,24 @@ http_decide(struct http_call *call, struct submission *submission)
 	submission->arg = call->exchange;
 	engine_thread_submit(call->service->engine_thread, submission);
 	await(call->exchange);
+	if (submission->status == OK && submission->slot > call->slot)
+		call->slot = submission->slot;
+	return submission->status == OK &&
+	    submission->outcome.rcode == RCODE_NOERROR;
+}
+
+bool
+http_decide(struct http_call *call, struct submission *submission)
+{
+	const struct outcome *outcome = &submission->outcome;
+
+	if (http_await(call, submission))
+		return true;
 	if (submission->status != OK)
 		return http_fail(call, submission->status, &outcome->reason);
-	if (submission->slot > call->slot)
-		call->slot = submission->slot;
-	return outcome->rcode == RCODE_NOERROR ||
-	    http_refuse(call, http_status_of(outcome->error_code),
-		outcome->error_code, NULL, "%s",
-		outcome->reason.text[0] != '\0' ?
-		    outcome->reason.text :
-		    error_code_text(outcome->error_code));
+	return http_refuse(call, http_status_of(outcome->error_code),
+	    outcome->error_code, NULL, "%s",
+	    outcome->reason.text[0] != '\0' ?
+		outcome->reason.text :
+		error_code_text(outcome->error_code));
 }

@@ -27,10 +27,9 @@ struct subscriber_worker {
 	struct subscriber_queue *queue; /* under the mutex */
 };
 
-/* Read the verifier of a number. @param id out; 0: the number has none. */
-static enum status
-read_verifier(struct pin_record *out, uint64_t *id, struct service *service,
-    struct blob number)
+enum status
+subscriber_verifier(struct pin_record *out, uint64_t *id,
+    struct service *service, struct blob number)
 {
 	struct arena arena;
 	struct owner owner;
@@ -54,7 +53,7 @@ check_pin(struct subscriber_worker *worker, struct subscriber_job *job)
 	struct pin_record verifier;
 	bool is_right = false;
 
-	enum status status = read_verifier(&verifier, &job->verifier,
+	enum status status = subscriber_verifier(&verifier, &job->verifier,
 	    worker->service, job->number);
 	if (status == OK)
 		status = pin_verifier_check(&is_right,
@@ -190,16 +189,4 @@ subscriber_worker_submit(struct subscriber_worker *worker,
 	work_queue_add(worker->work, &worker->check);
 	if (dropped != NULL)
 		dropped->done(dropped);
-}
-
-bool
-subscriber_worker_is_current(const struct subscriber_worker *worker,
-    const struct subscriber_job *job)
-{
-	struct pin_record verifier;
-	uint64_t id;
-
-	return read_verifier(&verifier, &id, worker->service, job->number) ==
-	    OK &&
-	    id == job->verifier;
 }

@@ -1,5 +1,5 @@
 /*
- * Checks the PINs of unauthenticated clients, for queries and UPDATEs. It has
+ * Checks the PINs of unauthenticated clients, for sign-ins and UPDATEs. It has
  * its own queue (replica/intake/subscriber_queue.h) and hashing process, so
  * that these clients cannot delay a carrier. It checks ten PINs a second; at
  * that rate, brute force against three registrars finds one random 10-digit PIN
@@ -42,9 +42,9 @@ enum subscriber_result subscriber_worker_ask(struct subscriber_worker *worker,
 void subscriber_worker_submit(struct subscriber_worker *worker,
     struct subscriber_job *job);
 
-/* Whether the number of a finished job still has the same PIN. This reads the
- * store, so query threads must not call it. */
-bool subscriber_worker_is_current(const struct subscriber_worker *worker,
-    const struct subscriber_job *job);
+/* Read the verifier of a number's PIN from the store.
+ * @param id out; 0: the number has none. @return as service_get. */
+MUST_CHECK enum status subscriber_verifier(struct pin_record *out, uint64_t *id,
+    struct service *service, struct blob number);
 
 #endif

@@ -412,25 +412,6 @@ session_call__bad_arguments__refused(void **state)
 	    ERR_REFUSED, "the registry keeps that name for itself");
 	expect_refused(scene, "{\"verb\":\"walk\",\"top\":\"1.w\"}",
 	    ERR_REFUSED, "only public names can be listed");
-	expect_refused(scene,
-	    "{\"verb\":\"key-add\",\"name\":\"a..b\","
-	    "\"role\":\"transfer\"}",
-	    ERR_BAD_VALUE, "the name of the key is not a domain name");
-	expect_refused(scene,
-	    "{\"verb\":\"key-add\",\"name\":\"a\","
-	    "\"role\":\"king\"}",
-	    ERR_BAD_VALUE,
-	    "expected the role authority, carrier, transfer or reader");
-	expect_refused(scene,
-	    "{\"verb\":\"key-add\",\"name\":\"a\","
-	    "\"role\":\"carrier\"}",
-	    ERR_BAD_VALUE, "a carrier's key needs an OCN");
-	expect_refused(scene,
-	    "{\"verb\":\"key-add\",\"name\":\"a\","
-	    "\"role\":\"carrier\",\"ocn\":\"abcd\"}",
-	    ERR_BAD_VALUE, "an OCN has exactly 4 characters of 0-9 and A-Z");
-	expect_refused(scene, "{\"verb\":\"key-revoke\",\"name\":\"a\"}",
-	    ERR_NOT_FOUND, "no key of that name is in force");
 	assert_int_equal(held_count(&scene->held), 0);
 }
 
@@ -447,66 +428,6 @@ job__no_version__busy(void **state)
 	assert_int_equal(client_stream(client, message, &sink, &reason),
 	    ERR_BUSY);
 	message_destroy(message);
-	client_close(client);
-}
-
-/* A new secret is in the request encrypted, and in the reply in the clear. */
-static void
-call_key_add__new_key__request_and_file(void **state)
-{
-	struct scene *scene = *state;
-	struct client *client = come_in(scene);
-	struct json_message *sent = message_create();
-	struct json_message *reply = NULL;
-	struct key_record key;
-	struct frame frame;
-
-	show_change(scene); /* the call looks up the carrier in the zone */
-	message_set_text(sent, "verb", "key-add");
-	message_set_text(sent, "name", "acme.key");
-	message_set_text(sent, "role", "carrier");
-	message_set_text(sent, "ocn", "1510");
-	client_send_call(client, sent);
-	held_wait(&scene->held, 1);
-	const struct request *request = &scene->held.kept[0]->request;
-	assert_int_equal(request->n_prereqs, 1);
-	assert_int_equal(request->n_changes, 3);
-	assert_int_equal(key_decode(&key, request->changes[1].rdata), OK);
-	assert_int_equal(key.role, ROLE_CARRIER);
-	assert_string_equal(key.ocn, "1510");
-	assert_int_equal(key.version, 1);
-	held_return(&scene->held, 0, OK, 0);
-	assert_int_equal(client_next(client, &frame, &reason), OK);
-	assert_int_equal(client_reply(&frame, &reply, &reason), OK);
-	const char *file = message_text(reply, "file");
-	assert_non_null(file);
-	assert_ptr_equal(strstr(file, "key \"acme.key\" {\n"), file);
-	assert_non_null(strstr(file, "algorithm hmac-sha256;"));
-	message_destroy(reply);
-	message_destroy(sent);
-	client_close(client);
-}
-
-/* The reply to a refused key has no secret. */
-static void
-call_key_add__refused__no_file(void **state)
-{
-	struct scene *scene = *state;
-	struct client *client = come_in(scene);
-	struct json_message *sent = message_create();
-	struct json_message *reply = NULL;
-	struct frame frame;
-
-	message_set_text(sent, "verb", "key-add");
-	message_set_text(sent, "name", "x");
-	message_set_text(sent, "role", "transfer");
-	client_send_call(client, sent);
-	held_wait(&scene->held, 1);
-	held_return(&scene->held, 0, OK, 8);
-	assert_int_equal(client_next(client, &frame, &reason), OK);
-	assert_null(memmem(frame.payload.data, frame.payload.len, "secret", 6));
-	assert_int_equal(client_reply(&frame, &reply, &reason), ERR_REFUSED);
-	message_destroy(sent);
 	client_close(client);
 }
 
@@ -618,8 +539,6 @@ main(void)
 		TEST(on_frame__not_the_protocol__closed),
 		TEST(session_call__bad_arguments__refused),
 		TEST(job__no_version__busy),
-		TEST(call_key_add__new_key__request_and_file),
-		TEST(call_key_add__refused__no_file),
 		TEST(call_stop__asked__handed_on),
 		TEST(control_stop__requests_on_their_way__waits),
 		TEST(control_start__socket__mode_and_lock),

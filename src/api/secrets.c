@@ -1,11 +1,11 @@
 /*
+ * Renews the cluster's secrets (model/secrets.h).
+ *
  * One slot gives all members the new secrets. Later slots seal the keys again.
  * Every registrar still opens what older versions sealed, so a renewal that is
  * interrupted breaks nothing, and the next one completes the work.
  */
-#include "api/secrets_call.h"
-
-#include "api/internal.h"
+#include "api/routes.h"
 #include "base/xalloc.h"
 #include "crypto/crypto.h"
 #include "crypto/renewal.h"
@@ -18,36 +18,26 @@
 enum { KEYS_AT_ONCE = 1000 }; /* in one request */
 
 struct renewal {
-	struct session *session;
+	struct http_call *call;
 	struct service *service;
 	const struct cluster_secrets *known;
-	struct json_message *out;
-	struct pending *pending; /* the next request */
+	uint32_t version;
+	json_t *registrars;            /* that can read the new secrets */
+	struct submission *submission; /* the next request */
 	struct request_rr prereqs[KEYS_AT_ONCE];
 	struct request_rr changes[2 * KEYS_AT_ONCE];
 	uint64_t n_keys; /* sealed again */
 };
 
-/* Put an error into the reply. @return false. */
-static bool
-fail(struct renewal *renewal, enum status status, const char *text)
-{
-	message_set_error(renewal->out, status, text);
-	return false;
-}
-
-/* Have the request decided, and begin the next one. @return false: the reply
- * has an error. So it is for all steps below. */
+/* Have the request decided, and begin the next one. @return false: the call is
+ * refused. So it is for all steps below. */
 static bool
 decide(struct renewal *renewal)
 {
-	struct request *request = &renewal->pending->submission.request;
+	const bool is_done = http_decide(renewal->call, renewal->submission);
 
-	sec_random(&request->id, sizeof request->id);
-	bool is_done = session_decide(renewal->session, renewal->pending,
-	    renewal->out);
-	pending_destroy(renewal->pending);
-	renewal->pending = pending_create();
+	submission_destroy(renewal->submission);
+	renewal->submission = submission_create();
 	return is_done;
 }
 
@@ -57,23 +47,22 @@ static bool
 put_wrapped_keys(struct renewal *renewal, const struct registrar_table *members,
     const struct cluster_secrets *fresh)
 {
-	struct submission *submission = &renewal->pending->submission;
+	struct submission *submission = renewal->submission;
 	uint8_t wrapped[WRAPPED_KEY_LEN];
-	struct reason reason;
 
 	for (unsigned i = 0; i < members->n; i++) {
 		const struct registrar *row = &members->rows[i];
 		if (row->record.state == REGISTRAR_INVITED)
 			continue;
-		if (!renewal_wrap(wrapped, fresh, row->record.wrapping_key)) {
-			reason_set(&reason,
+		if (!renewal_wrap(wrapped, fresh, row->record.wrapping_key))
+			return http_refuse(renewal->call, 409,
+			    ERROR_CODE_FAILED, NULL,
 			    "registrar %s has no usable key: remove it first",
 			    row->name);
-			return fail(renewal, ERR_REFUSED, reason.text);
-		}
 		secrets_put_wrapped_key(&submission->arena,
 		    &submission->request, row->name, wrapped);
-		message_append_text(renewal->out, "registrars", row->name);
+		json_array_append_new(renewal->registrars,
+		    json_string(row->name));
 	}
 	return true;
 }
@@ -91,7 +80,7 @@ check_own_key(struct renewal *renewal, const struct registrar_table *members)
 	    memcmp(own->record.wrapping_key, engine_wrapping_key(engine),
 		WRAPPING_KEY_LEN) == 0)
 		return true;
-	return fail(renewal, ERR_REFUSED,
+	return http_refuse(renewal->call, 409, ERROR_CODE_FAILED, NULL,
 	    "tls.pem is not the file with which this registrar joined: "
 	    "put that file back, or replace the registrar");
 }
@@ -99,7 +88,7 @@ check_own_key(struct renewal *renewal, const struct registrar_table *members)
 static bool
 hand_out(struct renewal *renewal)
 {
-	struct submission *submission = &renewal->pending->submission;
+	struct submission *submission = renewal->submission;
 	struct arena *arena = &submission->arena;
 	struct engine_cluster *cluster = arena_alloc(arena, sizeof *cluster);
 	struct secrets_record record;
@@ -111,7 +100,7 @@ hand_out(struct renewal *renewal)
 	if (status == OK && !secrets_read(&record, node.rrsets))
 		status = ERR_CORRUPT;
 	if (status != OK)
-		return fail(renewal, status, status_text(status));
+		return http_fail(renewal->call, status, NULL);
 	engine_thread_cluster(renewal->service->engine_thread, cluster);
 	if (!check_own_key(renewal, &cluster->members))
 		return false;
@@ -122,11 +111,11 @@ hand_out(struct renewal *renewal)
 	secrets_put_record(arena, &submission->request, &record);
 	bool is_made = put_wrapped_keys(renewal, &cluster->members, &fresh);
 	sec_wipe(&fresh, sizeof fresh);
-	message_set_number(renewal->out, "version", record.version);
+	renewal->version = record.version;
 	if (!is_made || !decide(renewal))
 		return false;
 	return secrets_find(renewal->known, record.version) != NULL ||
-	    fail(renewal, ERR_CORRUPT,
+	    http_refuse(renewal->call, 500, ERROR_CODE_FAILED, NULL,
 		"this registrar cannot read the new secrets: see 'e164ctl "
 		"explain secrets-unreadable'");
 }
@@ -137,7 +126,7 @@ static enum status
 on_key(void *arg, struct blob owner, const struct node *node)
 {
 	struct renewal *renewal = arg;
-	struct submission *submission = &renewal->pending->submission;
+	struct submission *submission = renewal->submission;
 	struct request *request = &submission->request;
 	uint8_t sealed[KEY_SEALED_MAX];
 	struct key_record key;
@@ -165,11 +154,11 @@ reseal_tsig_keys(struct renewal *renewal)
 	struct reason reason = { "" };
 
 	while (status == ERR_CLOSED) {
-		struct request *request = &renewal->pending->submission.request;
+		struct request *request = &renewal->submission->request;
 		status = service_walk(renewal->service, key_subtree(), on_key,
 		    renewal, &reason);
 		if (status != OK && request->n_prereqs < KEYS_AT_ONCE)
-			return fail(renewal, status, status_text(status));
+			return http_fail(renewal->call, status, NULL);
 		if (request->n_prereqs == 0)
 			break;
 		request->prereqs = renewal->prereqs;
@@ -188,7 +177,7 @@ reseal_dnssec_keys(struct renewal *renewal)
 
 	service_dnssec(renewal->service, &now);
 	for (unsigned i = 0; i < now.signing.n_keys; i++) {
-		struct submission *submission = &renewal->pending->submission;
+		struct submission *submission = renewal->submission;
 		const struct signing_key *key = &now.signing.keys[i];
 		struct signing_command order = { .verb = SIGNING_RESEAL,
 			.key = *key };
@@ -206,28 +195,23 @@ reseal_dnssec_keys(struct renewal *renewal)
 }
 
 void
-call_secrets_renew(struct session *session, const struct json_message *message)
+http_renew_secrets(struct http_call *call)
 {
 	struct renewal *renewal = xcalloc(1, sizeof *renewal);
-	struct reason reason;
 
-	(void)message;
-	renewal->session = session;
-	renewal->service = session->control->service;
-	renewal->known = engine_secrets(renewal->service->engine);
-	renewal->out = message_create();
-	renewal->pending = pending_create();
-	if (hand_out(renewal) &&
-	    !(reseal_tsig_keys(renewal) && reseal_dnssec_keys(renewal))) {
-		reason_set(&reason,
-		    "the secrets are new, but not all keys are sealed with "
-		    "them: %.300s; run the command again",
-		    message_text(renewal->out, "error"));
-		message_set_text(renewal->out, "error", reason.text);
-	}
-	message_set_number(renewal->out, "keys", renewal->n_keys);
-	session_reply(session, FRAME_REPLY, renewal->out);
-	pending_destroy(renewal->pending);
-	message_destroy(renewal->out);
+	renewal->call = call;
+	renewal->service = call->service;
+	renewal->known = engine_secrets(call->service->engine);
+	renewal->registrars = json_array();
+	renewal->submission = submission_create();
+	if (hand_out(renewal) && reseal_tsig_keys(renewal) &&
+	    reseal_dnssec_keys(renewal))
+		http_reply(call, 200,
+		    json_pack("{sI,sO,sI}", "version",
+			(json_int_t)renewal->version, "registrars",
+			renewal->registrars, "keys",
+			(json_int_t)renewal->n_keys));
+	submission_destroy(renewal->submission);
+	json_decref(renewal->registrars);
 	free(renewal);
 }

@@ -1,0 +1,205 @@
+/*
+ * The routes of /v1/login, and what keeps a subscriber's sign-in tied to the
+ * PIN. A token (crypto/token.h) names the PIN's verifier. That is in the store,
+ * which the HTTP thread must not read, so a worker compares the two before each
+ * route, and again after a read.
+ */
+#include "api/http/internal.h"
+
+#include "base/sys/clock.h"
+#include "crypto/crypto.h"
+#include "model/pin.h"
+#include "replica/intake/subscriber_worker.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+/* --- answers */
+
+void
+http_set_cookie(struct http_call *call, const char *token, uint64_t life_s)
+{
+	char field[TOKEN_TEXT + 80];
+
+	snprintf(field, sizeof field,
+	    HTTP_COOKIE "=%s; Max-Age=%" PRIu64
+			"; Path=/; HttpOnly; SameSite=Strict; Secure",
+	    token, life_s);
+	http_reply_header(call, "Set-Cookie", field);
+	sec_wipe(field, sizeof field);
+}
+
+static json_t *
+describe_caller(const struct http_call *call)
+{
+	const struct actor *actor = &call->actor;
+	const enum key_may may = call->exchange->may;
+	char number[TN_TEXT_MAX];
+
+	if (call->caller == CALLER_OPERATOR)
+		return json_pack("{ss,ss}", "role", "operator", "may", "all");
+	if (call->caller == CALLER_SUBSCRIBER)
+		return json_pack("{ss,ss}", "role", "subscriber", "number",
+		    tn_format(number, call->subscriber));
+	return json_pack("{ss,so,ss*,ss}", "role",
+	    key_role_name(actor->role, may), "name", http_key_name(&actor->key),
+	    "ocn", actor->ocn[0] != '\0' ? actor->ocn : NULL, "may",
+	    key_may_name(call->only_reads ? KEY_MAY_READ : may));
+}
+
+static void
+reply_with_token(struct http_call *call)
+{
+	struct token *token = &call->exchange->token;
+	const uint64_t now_s = clock_wall_ms() / 1000;
+	json_t *login = describe_caller(call);
+	char text[TOKEN_TEXT];
+
+	token_issue(text, token, engine_secrets(call->service->engine), now_s);
+	json_object_set_new(login, "token", json_string(text));
+	http_reply(call, 200, login);
+	http_set_cookie(call, text,
+	    token->ends_s > now_s ? token->ends_s - now_s : 0);
+	sec_wipe(text, sizeof text);
+}
+
+/* --- the subscriber */
+
+static struct owner
+subscriber_owner(const struct http_call *call, const char *label)
+{
+	return subject_owner((struct subject){ .tn = call->subscriber }, label,
+	    "");
+}
+
+static void
+after_pin_check(struct http_call *call)
+{
+	const struct subscriber_job *job = call->state;
+
+	if (job->result == SUBSCRIBER_RIGHT) {
+		call->caller = CALLER_SUBSCRIBER;
+		call->exchange->token = (struct token){
+			.version = job->verifier, .number = call->subscriber
+		};
+		reply_with_token(call);
+	} else if (job->result == SUBSCRIBER_BACKOFF) {
+		http_refuse(call, 429, ERROR_CODE_PIN_LOCKED, NULL,
+		    "too many wrong PINs from this address: try later");
+	} else if (job->result == SUBSCRIBER_BUSY) {
+		http_refuse(call, 503, ERROR_CODE_BUSY, NULL,
+		    "too many PINs at the same time: try again");
+	} else {
+		http_refuse(call, 401, ERROR_CODE_PIN_WRONG, NULL,
+		    "the PIN is wrong, or the number has none of %d characters "
+		    "or more: its carrier can set a new one",
+		    PIN_SUBSCRIBER_MIN);
+	}
+}
+
+static void
+on_pin_checked(struct subscriber_job *job)
+{
+	http_resume(job->arg);
+}
+
+static void
+hand_to_subscriber_worker(struct http_exchange *exchange)
+{
+	subscriber_worker_submit(exchange->server->env.subscribers,
+	    exchange->call.state);
+}
+
+/* The worker is that of a subscriber's UPDATE, so the backoff is the same. */
+static void
+check_pin(struct http_call *call, struct blob pin)
+{
+	struct subscriber_job *job = call->state = arena_alloc(&call->arena,
+	    sizeof *job);
+
+	call->subscriber = call->subject.tn;
+	const struct owner number = subscriber_owner(call, "");
+	*job = (struct subscriber_job){
+		.client = client_key_of(&call->client.storage),
+		.number = arena_copy_blob(&call->arena, owner_blob(&number)),
+		.pin = pin,
+		.done = on_pin_checked,
+		.arg = call->exchange,
+		.result = SUBSCRIBER_WRONG,
+	};
+	if (!call->subject.is_block && pin.len >= PIN_SUBSCRIBER_MIN &&
+	    pin_is_valid(pin))
+		job->result = subscriber_worker_ask(call->exchange->server->env
+							.subscribers,
+		    &job->client);
+	http_continue(call, HTTP_INLINE, after_pin_check);
+	if (job->result == SUBSCRIBER_WAITS)
+		call->exchange->hand_over = hand_to_subscriber_worker;
+}
+
+bool
+http_subscriber_check(struct http_call *call)
+{
+	struct http_exchange *exchange = call->exchange;
+	const struct owner number = subscriber_owner(call, "");
+	struct pin_record verifier;
+	uint64_t id;
+
+	enum status status = subscriber_verifier(&verifier, &id, call->service,
+	    owner_blob(&number));
+	if (status == OK && id == exchange->token.version)
+		return true;
+	if (exchange->response != NULL)
+		MHD_destroy_response(exchange->response);
+	exchange->response = NULL;
+	return status == OK ? http_refuse_token(call) :
+			      http_fail(call, status, NULL);
+}
+
+/* --- routes */
+
+void
+http_sign_in(struct http_call *call)
+{
+	const char *name = NULL;
+	const char *secret = NULL;
+	const char *number = NULL;
+	const char *pin = NULL;
+
+	if (!http_unpack(call, "{s?s,s?s,s?s,s?s}", "name", &name, "secret",
+		&secret, "number", &number, "pin", &pin))
+		return;
+	if (json_object_size(call->body) != 2 ||
+	    ((name == NULL || secret == NULL) &&
+		(number == NULL || pin == NULL))) {
+		http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "expected name and secret, or number and pin");
+	} else if (number != NULL) {
+		if (http_read_subject(call, number, "/number"))
+			check_pin(call, blob_of_text(pin));
+	} else if (http_authenticate_key(call, name, secret)) {
+		call->exchange->token = (struct token){
+			.version = call->actor.key_version,
+			.key = call->actor.key
+		};
+		reply_with_token(call);
+	}
+}
+
+/* Only a token is renewed. One that came from single sign-on would outlive the
+ * session at the proxy. */
+void
+http_who_am_i(struct http_call *call)
+{
+	if (call->exchange->token.began_s != 0)
+		reply_with_token(call);
+	else
+		http_reply(call, 200, describe_caller(call));
+}
+
+void
+http_sign_out(struct http_call *call)
+{
+	http_reply(call, 204, NULL);
+	http_set_cookie(call, "", 0);
+}

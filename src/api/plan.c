@@ -1,0 +1,485 @@
+/*
+ * The routes of pools and carriers. Each is the records at one public name, and
+ * a table maps its attributes to the members of its JSON object. A change is a
+ * merge patch (RFC 7396), so records that have no member stay as they are.
+ */
+#include "api/plan.h"
+
+#include "api/routes.h"
+#include "api/rows.h"
+#include "dns/rdata.h"
+#include "rules/holder.h"
+#include "rules/pool_rule.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	PLAN_TTL_S = 3600,
+	VALUE_MAX = 200, /* bytes */
+	URI_HEAD_LEN = 4,
+};
+
+struct member {
+	const char *name;
+	const char *attribute;
+	/* JSON_TRUE: a flag, and the attribute has its one value */
+	json_type type;
+	bool is_authority_only;
+};
+
+static const struct member pool_members[] = {
+	{ "open", "pool=open", JSON_TRUE, true },
+	{ "digits", "digits", JSON_STRING, true },
+	{ "block_digits", "block", JSON_INTEGER, true },
+	{ "aging_days", "aging", JSON_INTEGER, true },
+	{ "location", "location", JSON_STRING, true },
+	{ NULL, NULL, JSON_NULL, false },
+};
+
+static const struct member carrier_members[] = {
+	{ "name", "name", JSON_STRING, false },
+	{ "contact", "contact", JSON_ARRAY, false },
+	{ "frozen", "lock=all", JSON_TRUE, true },
+	{ "successor", "successor", JSON_STRING, true },
+	{ "quota_percent", "quota", JSON_INTEGER, true },
+	{ "guesses", "guesses", JSON_INTEGER, true },
+	{ NULL, NULL, JSON_NULL, false },
+};
+
+/* --- reading */
+
+static struct blob
+records_at(const struct image_version *version, struct arena *arena,
+    struct owner owner)
+{
+	struct node node = { 0 };
+
+	if (version != NULL)
+		image_get(version, owner_blob(&owner), arena, &node);
+	return node.rrsets;
+}
+
+/* Set a member if a TXT record is its attribute. */
+static void
+read_member(json_t *object, const struct member *member, struct blob rdata)
+{
+	struct attribute txt;
+	json_t *value;
+
+	if (!attribute_read(&txt, rdata) ||
+	    !blob_is(member->type == JSON_TRUE ?
+		    (struct blob){ rdata.data + 1, rdata.len - 1 } :
+		    txt.name,
+		member->attribute))
+		return;
+	json_t *text = http_string(txt.value.data, txt.value.len);
+	if (member->type == JSON_TRUE)
+		value = json_true();
+	else if (member->type == JSON_INTEGER)
+		value = json_integer(strtol(json_string_value(text), NULL, 10));
+	else
+		value = json_incref(text);
+	if (member->type == JSON_ARRAY)
+		json_array_append_new(json_object_get(object, member->name),
+		    value);
+	else
+		json_object_set_new(object, member->name, value);
+	json_decref(text);
+}
+
+static void
+read_members(json_t *object, const struct member *members, struct blob records)
+{
+	struct rrset texts;
+	struct blob rdata;
+
+	if (!rrset_find(records, TYPE_TXT, &texts))
+		return;
+	while (rrset_next_rdata(&texts.rdatas, &rdata)) {
+		for (const struct member *at = members; at->name != NULL; at++)
+			read_member(object, at, rdata);
+	}
+}
+
+/* A pool has the values of the pools around it, unless it sets its own. Its
+ * location may also come from a block. */
+static json_t *
+describe_pool(const struct image_version *version, struct arena *arena,
+    const struct name_class *class)
+{
+	char text[TN_TEXT_MAX];
+	json_t *pool = json_pack("{ss,sb,si,si}", "prefix",
+	    tn_format(text, class->tn), "open", false, "block_digits",
+	    BLOCK_DIGITS_DEFAULT, "aging_days", AGING_DAYS_DEFAULT);
+	struct blob location;
+
+	for (unsigned n = 1; n <= tn_count(class->tn); n++) {
+		const struct subject block = { tn_prefix(class->tn, n), true };
+		if (attribute_in(records_at(version, arena,
+				     subject_owner(block, "", "")),
+			ATTRIBUTE_LOCATION, &location))
+			json_object_set_new(pool, "location",
+			    http_string(location.data, location.len));
+		json_object_set_new(pool, "open", json_false());
+		read_members(pool, pool_members,
+		    records_at(version, arena, pool_owner(block.tn)));
+	}
+	return pool;
+}
+
+static bool
+is_website(struct blob uri)
+{
+	return (uri.len > 7 && memcmp(uri.data, "http://", 7) == 0) ||
+	    (uri.len > 8 && memcmp(uri.data, "https://", 8) == 0);
+}
+
+/* The target of a URI record (RFC 7553). */
+static struct blob
+uri_target(struct blob rdata)
+{
+	return (struct blob){ rdata.data + URI_HEAD_LEN,
+		rdata.len - URI_HEAD_LEN };
+}
+
+/* Find the first URI record for the web. @return its rdata; len 0: none. */
+static struct blob
+find_website(struct blob records)
+{
+	struct rrset uris;
+	struct blob rdata;
+
+	if (rrset_find(records, TYPE_URI, &uris)) {
+		while (rrset_next_rdata(&uris.rdatas, &rdata)) {
+			if (is_website(uri_target(rdata)))
+				return rdata;
+		}
+	}
+	return (struct blob){ .len = 0 };
+}
+
+static json_t *
+describe_carrier(const struct image_version *version, struct arena *arena,
+    const struct name_class *class)
+{
+	const struct blob records = records_at(version, arena,
+	    ocn_owner(blob_of_text(class->ocn)));
+	const struct blob website = find_website(records);
+	json_t *carrier = json_pack("{ss,s[],sb}", "ocn", class->ocn, "contact",
+	    "frozen", false);
+
+	read_members(carrier, carrier_members, records);
+	if (website.len > 0)
+		json_object_set_new(carrier, "website",
+		    http_string(uri_target(website).data,
+			uri_target(website).len));
+	return carrier;
+}
+
+static json_t *
+describe(const struct image_version *version, struct arena *arena,
+    struct blob owner)
+{
+	const struct name_class class = name_classify(owner);
+
+	if (class.kind == NAME_POOL)
+		return describe_pool(version, arena, &class);
+	return class.kind == NAME_OCN ?
+	    describe_carrier(version, arena, &class) :
+	    NULL;
+}
+
+/* List the pools or the carriers. Both are one label below their subtree. */
+static void
+list(struct http_call *call, struct blob subtree, const char *const *columns)
+{
+	struct owner at = { .len = 0 };
+	struct arena arena;
+	struct rows rows;
+
+	if (!rows_begin(&rows, call, columns))
+		return;
+	const struct image_version *version = http_version_acquire(call);
+	enum status status = version == NULL ? ERR_BUSY : OK;
+	if (status == OK && rows.cursor != NULL) {
+		const char *label = rows.cursor + strspn(rows.cursor, "+");
+		owner_set(&at, subtree);
+		if (owner_push(&at, label, strlen(label)) != OK)
+			status = ERR_BAD_VALUE;
+	}
+	arena_init(&arena);
+	for (struct owner last = at; status == OK &&
+	     image_next_below(version, subtree, owner_blob(&last), &at);
+	     last = at) {
+		json_t *row = describe(version, &arena, owner_blob(&at));
+		if (row != NULL && !rows_add(&rows, row))
+			break;
+		arena_reset(&arena);
+	}
+	arena_fini(&arena);
+	http_version_release(call);
+	rows_end(&rows, status, NULL);
+}
+
+void
+http_list_pools(struct http_call *call)
+{
+	static const char *const columns[] = { "prefix", "open", "digits",
+		"block_digits", "aging_days", "location", NULL };
+
+	list(call, pool_subtree, columns);
+}
+
+void
+http_list_carriers(struct http_call *call)
+{
+	static const char *const columns[] = { "ocn", "name", "contact",
+		"website", "frozen", "successor", "quota_percent", "guesses",
+		NULL };
+
+	list(call, blob_of_text("\4_ocn"), columns);
+}
+
+/* The records at a name now, in the call's arena. */
+static struct blob
+current_records(struct http_call *call, struct owner owner)
+{
+	const struct blob records = records_at(http_version_acquire(call),
+	    &call->arena, owner);
+
+	http_version_release(call);
+	return records;
+}
+
+/* Describe the name in call->state. @return NULL: there is no current zone. */
+static json_t *
+describe_current(struct http_call *call)
+{
+	const struct image_version *version = http_version_acquire(call);
+	json_t *object = version == NULL ?
+	    NULL :
+	    describe(version, &call->arena, owner_blob(call->state));
+
+	http_version_release(call);
+	return object;
+}
+
+/* Set call->state to the carrier's owner. @return NULL: the call is refused. */
+static const struct owner *
+read_ocn(struct http_call *call)
+{
+	if (!ocn_is_valid(blob_of_text(call->args[0]))) {
+		http_refuse(call, 400, ERROR_CODE_INVALID_VALUE, NULL,
+		    "an OCN has exactly 4 characters of 0-9 and A-Z");
+		return NULL;
+	}
+	const struct owner owner = ocn_owner(blob_of_text(call->args[0]));
+	return call->state = arena_copy(&call->arena, &owner, sizeof owner);
+}
+
+void
+http_get_carrier(struct http_call *call)
+{
+	const struct owner *owner = read_ocn(call);
+
+	if (owner == NULL)
+		return;
+	const struct image_version *version = http_version_acquire(call);
+	if (version == NULL)
+		http_refuse_no_zone(call);
+	else if (records_at(version, &call->arena, *owner).len == 0)
+		http_refuse(call, 404, ERROR_CODE_UNKNOWN_OCN, NULL,
+		    "no carrier has the OCN %s", call->args[0]);
+	else
+		http_reply(call, 200,
+		    describe(version, &call->arena, owner_blob(owner)));
+	http_version_release(call);
+}
+
+/* --- changing */
+
+static void
+change_txt(struct http_call *call, struct owner owner, bool is_added,
+    const char *text)
+{
+	http_change_add_txt(call, SECTION_UPDATE, owner,
+	    is_added ? CLASS_IN : CLASS_NONE, is_added ? PLAN_TTL_S : 0, text);
+}
+
+/* @return false: the value has the wrong type, or is too long. */
+static bool
+add_value(struct http_call *call, const char *attribute, const json_t *value,
+    json_type type)
+{
+	char text[ATTRIBUTE_RDATA_MAX];
+
+	if (json_typeof(value) != type || json_string_length(value) > VALUE_MAX)
+		return false;
+	if (type == JSON_INTEGER)
+		snprintf(text, sizeof text, "%s=%" JSON_INTEGER_FORMAT,
+		    attribute, json_integer_value(value));
+	else
+		snprintf(text, sizeof text, "%s=%s", attribute,
+		    json_string_value(value));
+	change_txt(call, *(struct owner *)call->state, true, text);
+	return true;
+}
+
+/* @return as add_value. */
+static bool
+change_member(struct http_call *call, const struct member *member,
+    const json_t *value)
+{
+	const struct owner *owner = call->state;
+	bool is_valid = json_is_array(value);
+
+	if (member->type == JSON_TRUE) {
+		change_txt(call, *owner, json_is_true(value),
+		    member->attribute);
+		return json_is_boolean(value);
+	}
+	if (json_is_null(value) || member->type == JSON_ARRAY)
+		change_txt(call, *owner, false, member->attribute);
+	if (json_is_null(value))
+		return true;
+	if (member->type != JSON_ARRAY)
+		return add_value(call, member->attribute, value, member->type);
+	for (size_t i = 0; i < json_array_size(value) && is_valid; i++)
+		is_valid = add_value(call, member->attribute,
+		    json_array_get(value, i), JSON_STRING);
+	return is_valid;
+}
+
+static void
+reply_with_result(struct http_call *call)
+{
+	const char *name;
+	json_t *value;
+
+	if (call->change->answer.error_code ==
+	    ERROR_CODE_PREREQ_RRSET_MISSING) {
+		http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
+		    "there is no pool %s; 'e164ctl pool list' shows them",
+		    call->args[0]);
+		return;
+	}
+	json_t *result = describe_current(call);
+	if (result == NULL)
+		result = json_object();
+	/* a dry run has changed nothing, and others may have since */
+	json_object_foreach(call->body, name, value)
+	{
+		if (!json_is_null(value))
+			json_object_set(result, name, value);
+		else if (call->is_dry_run)
+			json_object_del(result, name);
+	}
+	http_change_reply(call, 200, result);
+}
+
+/* Turn the body into changes of the name in call->state, and submit them. */
+static void
+patch(struct http_call *call, const struct member *members)
+{
+	char field[32];
+
+	for (const struct member *at = members; at->name != NULL; at++) {
+		const json_t *value = json_object_get(call->body, at->name);
+		if (value == NULL)
+			continue;
+		snprintf(field, sizeof field, "/%s", at->name);
+		/* the rules would ignore such a deletion without a word */
+		if (at->is_authority_only &&
+		    call->actor.role != ROLE_AUTHORITY) {
+			http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, field,
+			    "only the authority sets %s", at->name);
+			return;
+		}
+		if (!change_member(call, at, value)) {
+			http_refuse(call, 400, ERROR_CODE_FORMAT, field,
+			    "%s has the wrong type, or more than %d bytes",
+			    at->name, VALUE_MAX);
+			return;
+		}
+	}
+	http_change_submit_then(call, reply_with_result);
+}
+
+void
+http_update_pool(struct http_call *call)
+{
+	const char *text = call->args[0];
+	struct tn prefix;
+
+	if (tn_parse(&prefix, text, strlen(text), NULL) != OK) {
+		http_refuse(call, 400, ERROR_CODE_NOT_A_NUMBER, NULL,
+		    "expected a prefix of 1 to 15 digits, such as +1201");
+		return;
+	}
+	const struct owner owner = pool_owner(prefix);
+	const json_t *open = json_object_get(call->body, "open");
+	call->state = arena_copy(&call->arena, &owner, sizeof owner);
+	/* a mistyped prefix must not look like a pool that has been closed */
+	if (json_is_false(open) && json_object_size(call->body) == 1)
+		http_change_add(call, SECTION_PREREQ,
+		    (struct request_rr){ .owner = owner_blob(&owner),
+			.type = TYPE_TXT,
+			.rclass = CLASS_ANY });
+	if (open == NULL && current_records(call, owner).len == 0)
+		json_object_set_new(call->body, "open", json_true());
+	patch(call, pool_members);
+}
+
+void
+carrier_create_if_unknown(struct http_call *call, const char *ocn)
+{
+	const struct owner owner = ocn_owner(blob_of_text(ocn));
+	const struct image_version *version = http_version_acquire(call);
+	char text[sizeof "name=" + OCN_LEN];
+
+	snprintf(text, sizeof text, "name=%s", ocn);
+	if (version != NULL &&
+	    records_at(version, &call->arena, owner).len == 0)
+		change_txt(call, owner, true, text);
+	http_version_release(call);
+}
+
+/* @return false: the call is refused. */
+static bool
+change_website(struct http_call *call, const struct owner *owner,
+    const json_t *website)
+{
+	uint8_t rdata[URI_HEAD_LEN + VALUE_MAX] = { 0, 10, 0, 1 };
+	const struct blob uri = { (const uint8_t *)json_string_value(website),
+		json_string_length(website) };
+	struct request_rr rr = { owner_blob(owner), TYPE_URI, CLASS_NONE, 0,
+		find_website(current_records(call, *owner)) };
+
+	if (rr.rdata.len > 0)
+		http_change_add(call, SECTION_UPDATE, rr);
+	if (json_is_null(website))
+		return true;
+	if (!is_website(uri) || uri.len > VALUE_MAX)
+		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE,
+		    "/website", "expected an https URL of at most %d bytes",
+		    VALUE_MAX);
+	memcpy(rdata + URI_HEAD_LEN, uri.data, uri.len);
+	http_change_add(call, SECTION_UPDATE,
+	    (struct request_rr){ rr.owner, TYPE_URI, CLASS_IN, PLAN_TTL_S,
+		{ rdata, URI_HEAD_LEN + uri.len } });
+	return true;
+}
+
+void
+http_update_carrier(struct http_call *call)
+{
+	const json_t *website = json_object_get(call->body, "website");
+	const struct owner *owner = read_ocn(call);
+
+	if (owner == NULL ||
+	    (website != NULL && !change_website(call, owner, website)))
+		return;
+	carrier_create_if_unknown(call, call->args[0]);
+	patch(call, carrier_members);
+}

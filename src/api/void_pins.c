@@ -1,0 +1,250 @@
+/*
+ * Voids the PINs and port codes that a thief may know: those that were set
+ * after a slot, as the events tell, or else the PINs of fewer than
+ * PIN_SUBSCRIBER_MIN characters, which a thief of the state can try one by one.
+ * The walk through the store ends before the first change.
+ */
+#include "api/routes.h"
+
+#include "base/xalloc.h"
+#include "dns/rdata.h"
+#include "model/pin.h"
+#include "model/scope.h"
+#include "nameserver/whois.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { AT_ONCE = 500 }; /* PINs in one request */
+
+/* A PIN or port code. */
+struct secret {
+	struct subject subject;
+	bool is_code;
+	char holder[OCN_TEXT];
+};
+
+struct secrets {
+	struct secret *all; /* owned */
+	size_t n;
+	size_t cap;
+};
+
+struct pin_walk {
+	const struct image_version *version;
+	bool wants_short;
+	struct secrets recent; /* sorted before the walk */
+	struct secrets found;
+};
+
+static void
+append(struct secrets *list, struct secret secret)
+{
+	if (list->n == list->cap) {
+		list->cap = 2 * list->cap + 64;
+		list->all = xrealloc(list->all, list->cap * sizeof *list->all);
+	}
+	list->all[list->n++] = secret;
+}
+
+/* Read public names only: they are enough to find the holder. */
+static enum status
+get_public(void *arg, struct blob owner, struct arena *arena, struct node *out)
+{
+	const struct pin_walk *walk = arg;
+
+	*out = (struct node){ 0 };
+	if (owner_scope(owner) == SCOPE_PUBLIC)
+		image_get_served(walk->version, owner, arena, out);
+	return OK;
+}
+
+static enum status
+has_none(void *arg, struct blob owner, bool *out)
+{
+	(void)arg;
+	(void)owner;
+	*out = false;
+	return OK;
+}
+
+static int
+compare(const void *left, const void *right)
+{
+	const struct secret *a = left;
+	const struct secret *b = right;
+
+	if (a->subject.tn.packed != b->subject.tn.packed)
+		return a->subject.tn.packed < b->subject.tn.packed ? -1 : 1;
+	return 2 * (a->subject.is_block - b->subject.is_block) + a->is_code -
+	    b->is_code;
+}
+
+static bool
+note_recent(void *recent, const struct history_entry *entry)
+{
+	struct event_reader events;
+	struct history_event event;
+
+	events_begin(&events, entry->events);
+	while (events_next(&events, &event)) {
+		if (event.kind == EVENT_PIN_SET ||
+		    event.kind == EVENT_CODE_GIVEN)
+			append(recent,
+			    (struct secret){
+				.subject = { event.number, event.is_block },
+				.is_code = event.kind == EVENT_CODE_GIVEN });
+	}
+	return true;
+}
+
+/* Add a secret with its holder to those found, if it is short or recent. */
+static enum status
+consider(struct pin_walk *walk, struct secret secret, bool is_short)
+{
+	const struct whois_source source = {
+		.arg = walk, .get = get_public, .exists = has_none
+	};
+	const struct owner owner = subject_owner(secret.subject, "", "w");
+	struct whois whois;
+	struct arena arena;
+
+	if (!(walk->wants_short && is_short) &&
+	    (walk->recent.n == 0 ||
+		bsearch(&secret, walk->recent.all, walk->recent.n,
+		    sizeof secret, compare) == NULL))
+		return OK;
+	arena_init(&arena);
+	enum status status = whois_find(&whois, &arena, &source,
+	    owner_blob(&owner));
+	memcpy(secret.holder, whois.holder, sizeof secret.holder);
+	append(&walk->found, secret);
+	arena_fini(&arena);
+	return status;
+}
+
+static enum status
+visit_number(void *walk, struct blob owner, const struct node *node)
+{
+	enum status status = OK;
+	struct code_record code;
+	struct pin_record pin;
+	struct blob number;
+
+	if (!pin_number(&number, owner))
+		return OK;
+	const struct name_class class = name_classify(number);
+	const struct subject subject = { class.tn, class.kind == NAME_BLOCK };
+	if (code_read(&code, node->rrsets) == OK)
+		status = consider(walk,
+		    (struct secret){ .subject = subject, .is_code = true },
+		    false);
+	if (status == OK && pin_read(&pin, node->rrsets) == OK)
+		status = consider(walk, (struct secret){ .subject = subject },
+		    !pin_is_long(&pin));
+	return status;
+}
+
+static enum status
+find(struct http_call *call, struct pin_walk *walk, uint64_t since,
+    struct reason *reason)
+{
+	enum status status = OK;
+	struct owner subtree;
+
+	if (since > call->slot) {
+		reason_set(reason, "since: the last slot is %llu",
+		    (unsigned long long)call->slot);
+		return ERR_BAD_VALUE;
+	}
+	if (!walk->wants_short)
+		status = service_events_after(call->service, since, note_recent,
+		    &walk->recent);
+	if (walk->recent.n > 0)
+		qsort(walk->recent.all, walk->recent.n, sizeof(struct secret),
+		    compare);
+	pin_owner(&subtree, blob_of_text(""));
+	return status != OK ? status :
+			      service_walk(call->service, owner_blob(&subtree),
+				  visit_number, walk, reason);
+}
+
+/* Delete some secrets. @return false: the stream has got the error. */
+static bool
+void_batch(struct http_call *call, const struct secret *secrets, size_t n)
+{
+	struct submission *submission = submission_create();
+	struct request_rr *changes = arena_alloc(&submission->arena,
+	    n * sizeof *changes);
+	const struct outcome *outcome = &submission->outcome;
+
+	for (size_t i = 0; i < n; i++) {
+		const struct owner owner = subject_owner(secrets[i].subject,
+		    secrets[i].is_code ? "_code" : "_pin", "");
+		changes[i] = (struct request_rr){
+			.owner = arena_copy_blob(&submission->arena,
+			    owner_blob(&owner)),
+			.type = TYPE_TXT,
+			.rclass = CLASS_ANY
+		};
+	}
+	submission->request.changes = changes;
+	submission->request.n_changes = n;
+	const bool is_done = http_await(call, submission);
+	const char *why = outcome->reason.text[0] != '\0' ?
+	    outcome->reason.text :
+	    status_text(submission->status);
+	if (!is_done)
+		(void)http_stream_json(call,
+		    json_pack("{ss,so}", "type", "error", "detail",
+			http_string(why, strlen(why))));
+	submission_destroy(submission);
+	return is_done;
+}
+
+static void
+void_all(struct http_call *call, const struct secrets *found)
+{
+	char number[SUBJECT_TEXT];
+	bool is_ok = true;
+
+	http_stream_begin(call, "application/x-ndjson");
+	for (size_t i = 0; i < found->n && is_ok; i++) {
+		const struct secret *secret = &found->all[i];
+		const size_t n_left = found->n - i;
+		if (i % AT_ONCE == 0 && !call->is_dry_run)
+			is_ok = void_batch(call, secret,
+			    n_left < AT_ONCE ? n_left : AT_ONCE);
+		is_ok = is_ok &&
+		    http_stream_json(call,
+			json_pack("{ss,ss,ss,ss}", "type", "difference",
+			    "number", subject_format(number, secret->subject),
+			    "ocn", secret->holder, "what",
+			    secret->is_code ? "code" : "pin"));
+	}
+	(void)http_stream_json(call,
+	    json_pack("{ss,sb}", "type", "result", "ok", is_ok));
+}
+
+void
+http_void_pins(struct http_call *call)
+{
+	struct pin_walk walk = { .wants_short = http_parameter(call, "since") ==
+		    NULL };
+	struct reason reason = { "" };
+	uint64_t since = 0;
+
+	if (!http_parameter_integer(call, "since", &since, 0, INT64_MAX))
+		return;
+	walk.version = http_version_acquire(call);
+	enum status status = walk.version == NULL ?
+	    ERR_BUSY :
+	    find(call, &walk, since, &reason);
+	http_version_release(call);
+	if (status == OK)
+		void_all(call, &walk.found);
+	else
+		http_fail(call, status, &reason);
+	free(walk.recent.all);
+	free(walk.found.all);
+}

@@ -1,0 +1,164 @@
+/*
+ * `pool open`, `pool close`, `pool list`: which numbers carriers may allocate.
+ * `carrier list`, `carrier show`, `carrier set`: who the carriers are.
+ */
+#include "e164ctl/rest.h"
+
+#include "e164ctl/table.h"
+#include "model/attribute.h"
+
+#include <string.h>
+
+#define CARRIER_COLUMNS                                                        \
+	"OCN=ocn,NAME=name,CONTACT=contact,WEBSITE=website,FROZEN=frozen,"     \
+	"SUCCESSOR=successor,QUOTA (%)=quota_percent,GUESSES=guesses"
+
+/* --- pools */
+
+/* @param body is consumed. */
+static int
+change_pool(const struct tool *tool, json_t *body)
+{
+	char text[TN_TEXT_MAX];
+	json_t *pool = NULL;
+	struct tn prefix;
+
+	if (!tool_expect(tool, 1, 1, "a prefix") ||
+	    !tool_prefix(tool, tool->args[0], &prefix)) {
+		json_decref(body);
+		return EXIT_USAGE;
+	}
+	const int code = rest_json(tool, &pool, "PATCH", NULL, body,
+	    "/v1/pools/%s", tn_format(text, prefix));
+	if (code == EXIT_DONE && tool_flag(tool, "json"))
+		rest_print(pool);
+	else if (code == EXIT_DONE)
+		printf("the pool %s is %s\n", text,
+		    json_is_true(json_object_get(pool, "open")) ? "open" :
+								  "closed");
+	json_decref(pool);
+	return code;
+}
+
+int
+run_pool_open(const struct tool *tool)
+{
+	const char *digits = tool_value(tool, "digits");
+	struct digits_range range;
+	uint64_t block = 0;
+	uint64_t aging = 0;
+
+	if (!tool_integer(tool, "block", &block, 1, TN_DIGITS_MAX + 1) ||
+	    !tool_integer(tool, "aging", &aging, 0, AGING_DAYS_MAX))
+		return EXIT_USAGE;
+	if (digits != NULL && !pool_digits_read(&range, blob_of_text(digits)))
+		return tool_usage(tool,
+		    "--digits: expected a number of digits such as 11, or "
+		    "10-13");
+	return change_pool(tool,
+	    json_pack("{sb,ss*,so*,so*,ss*}", "open", true, "digits", digits,
+		"block_digits",
+		block > 0 ? json_integer((json_int_t)block) : NULL,
+		"aging_days",
+		tool_flag(tool, "aging") ? json_integer((json_int_t)aging) :
+					   NULL,
+		"location", tool_value(tool, "location")));
+}
+
+int
+run_pool_close(const struct tool *tool)
+{
+	return change_pool(tool, json_pack("{sb}", "open", false));
+}
+
+int
+run_pool_list(const struct tool *tool)
+{
+	if (!tool_expect(tool, 0, 0, ""))
+		return EXIT_USAGE;
+	return table_list(tool, "/v1/pools", NULL,
+	    "PREFIX=prefix,OPEN=open,DIGITS=digits,BLOCK (digits)=block_digits,"
+	    "AGING (days)=aging_days,LOCATION=location");
+}
+
+/* --- carriers */
+
+int
+run_carrier_list(const struct tool *tool)
+{
+	return tool_expect(tool, 0, 0, "") ?
+	    table_list(tool, "/v1/carriers", NULL, CARRIER_COLUMNS) :
+	    EXIT_USAGE;
+}
+
+/* Print a carrier. @param body is consumed; if not NULL, change it first. */
+static int
+call_carrier(const struct tool *tool, json_t *body)
+{
+	json_t *carrier = NULL;
+	const int code = rest_json(tool, &carrier,
+	    body != NULL ? "PATCH" : "GET", NULL, body, "/v1/carriers/%s",
+	    tool->args[0]);
+	json_t *rows = json_pack("[o?]", carrier);
+
+	if (code == EXIT_DONE && tool_flag(tool, "json"))
+		rest_print(carrier);
+	else if (code == EXIT_DONE)
+		table_print(CARRIER_COLUMNS, rows);
+	json_decref(rows);
+	return code;
+}
+
+int
+run_carrier_show(const struct tool *tool)
+{
+	return tool_expect(tool, 1, 1, "an OCN") ? call_carrier(tool, NULL) :
+						   EXIT_USAGE;
+}
+
+/* Put "name=value" into the body. @return false: it is malformed. */
+static bool
+read_word(json_t *body, const char *word)
+{
+	const struct blob name = { (const uint8_t *)word, strcspn(word, "=") };
+	const char *text = word + name.len + 1;
+	json_t *value = NULL;
+	uint64_t number;
+
+	if (word[name.len] != '=')
+		return false;
+	if (text[0] == '\0') {
+		value = json_null();
+	} else if (blob_is(name, "contact")) {
+		value = json_object_get(body, "contact");
+		value = value != NULL ? json_incref(value) : json_array();
+		json_array_append_new(value, json_string(text));
+	} else if (blob_is(name, "frozen")) {
+		if (strcmp(text, "yes") == 0 || strcmp(text, "no") == 0)
+			value = json_boolean(text[0] == 'y');
+	} else if (blob_is(name, "quota_percent") || blob_is(name, "guesses")) {
+		if (tool_number(&number, text, 0, INT32_MAX))
+			value = json_integer((json_int_t)number);
+	} else {
+		value = json_string(text);
+	}
+	return json_object_setn_new(body, word, name.len, value) == 0;
+}
+
+int
+run_carrier_set(const struct tool *tool)
+{
+	if (!tool_expect(tool, 2, SIZE_MAX, "an OCN and NAME=VALUE"))
+		return EXIT_USAGE;
+	json_t *body = json_object();
+	for (size_t i = 1; i < tool->n_args; i++) {
+		if (read_word(body, tool->args[i]))
+			continue;
+		json_decref(body);
+		return tool_usage(tool,
+		    "'%.100s': expected NAME=VALUE; frozen is yes or no, and "
+		    "quota_percent and guesses are integers",
+		    tool->args[i]);
+	}
+	return call_carrier(tool, body);
+}

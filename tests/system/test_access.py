@@ -1,0 +1,181 @@
+"""Who may use the API: sign-in, single sign-on and keys; and the routes of
+pools and carriers. test_subscriber.py has the sign-in with a PIN."""
+
+import csv
+import io
+import json
+import unittest
+
+import api
+import bed
+
+
+class Access(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.registrar = bed.Registrar(
+            extra="proxy:\n  trusted: [127.0.0.1]\n  user-header: X-User\n")
+        cls.registrar.init()
+        cls.registrar.start()
+        cls.addClassCleanup(cls.registrar.stop)
+        cls.operator = api.operator(cls.registrar)
+        cls.anybody = api.Client(cls.registrar)
+        cls.authority = cls.client(cls.add(cls.operator, "boss", role="authority"))
+        cls.first, cls.second = (
+            cls.client(cls.add(cls.operator, f"admin.{ocn}", ocn=ocn, may="all"))
+            for ocn in ("1510", "5678"))
+
+    @staticmethod
+    def add(maker, name, **members):
+        return maker.ok("POST", "/v1/keys", {"name": name, **members})
+
+    @classmethod
+    def client(cls, key):
+        return api.Client(cls.registrar, f"{key['name']}:{key['secret']}")
+
+    def sign_in(self, key):
+        return self.anybody.call("POST", "/v1/login", {
+            "name": key["name"], "secret": key["secret"]})
+
+    def who(self, headers):
+        got = self.anybody.call("GET", "/v1/login", None, headers)
+        return got.body.get("name", got.status)
+
+    # --- sign-in
+
+    def test_token_ends_with_its_key(self):
+        key = self.add(self.first, "jo.1510")
+        for end in (("POST", "/v1/keys/rotate", {"names": ["jo.1510"]}),
+                    ("DELETE", "/v1/keys/jo.1510")):
+            login = self.sign_in(key).body
+            bearer = {"Authorization": "Bearer " + login.pop("token")}
+            self.assertEqual(login, {"role": "carrier", "name": "jo.1510",
+                                     "ocn": "1510", "may": "change"})
+            self.assertIn("token", self.anybody.get("/v1/login", bearer))
+            ended = self.first.ok(*end)
+            self.assertEqual(self.who(bearer), 401)
+            self.assertEqual(self.sign_in(key).status, 401)
+            key = ended.get("items", [key])[0]
+        self.add(self.first, "jo.1510")
+        self.assertEqual(self.who(bearer), 401)
+
+    def test_wrong_credentials(self):
+        """They are refused also at a public route, and no browser asks for a
+        password."""
+        for headers in ({"Authorization": "Bearer AAAA"}, {"Cookie": "e164=x"},
+                        {"X-User": "nobody"}):
+            got = self.anybody.call("GET", "/v1/pools", None, headers)
+            self.assertEqual(got.status, 401)
+            self.assertNotIn("Basic", got.headers["WWW-Authenticate"])
+        for body in ({}, {"name": "boss"}, {"name": "boss", "pin": "1"}):
+            self.assertEqual(self.anybody.refusal("POST", "/v1/login", body)[0], 400)
+
+    def test_cookie_and_single_sign_on_only_from_the_own_origin(self):
+        field = self.sign_in(self.add(
+            self.first, "al.1510", user="al@example.org")).headers["Set-Cookie"]
+        self.assertRegex(field, "HttpOnly; SameSite=Strict; Secure")
+        cookie, user = {"Cookie": field.split(";")[0]}, {"X-User": "al@example.org"}
+        for proof in (cookie, user):
+            for own in ({}, {"Origin": self.registrar.url},
+                        {"Sec-Fetch-Site": "same-origin"}):
+                self.assertEqual(self.who({**proof, **own}), "al.1510")
+            for other in ({"Origin": "http://127.0.0.1:1"}, {"Origin": "null"},
+                          {"Sec-Fetch-Site": "same-site"}):
+                self.assertEqual(self.who({**proof, **other}), 401)
+        self.assertNotIn("token", self.anybody.get("/v1/login", user))
+        self.assertIn("Max-Age=0", self.anybody.call(
+            "DELETE", "/v1/login", None, cookie).headers["Set-Cookie"])
+        self.assertEqual(self.second.refusal("POST", "/v1/keys", {
+            "name": "al.5678", "user": "al@example.org"}), (409, "key-exists"))
+
+    # --- keys
+
+    def test_key_has_no_more_than_its_maker(self):
+        made = self.add(self.first, "temp.1510", may="all",
+                        expires="2099-01-01T12:30:00+02:00")
+        temp = self.client(made)
+        child = self.add(temp, "child.1510")
+        self.assertEqual((child["expires"], child["made_by"]),
+                         ("2099-01-01T10:30:00Z", "temp.1510"))
+        for maker, members in (
+                (temp, {"expires": "2099-01-02T00:00:00Z"}), (temp, {"ocn": "5678"}),
+                (temp, {"role": "reader"}), (temp, {"name": "elsewhere"}),
+                (self.client(child), {})):
+            self.assertEqual(maker.refusal("POST", "/v1/keys", {
+                "name": "more.1510", **members})[0], 403, members)
+        for members in ({"name": "a..b"}, {"name": "a." * 120}, {"role": "king"},
+                        {"ocn": "abcd"}, {"may": "most"}, {"user": "u" * 300},
+                        {"expires": "soon"}, {"algorithm": "hmac-sha1"}):
+            self.assertEqual(temp.refusal("POST", "/v1/keys", {
+                "name": "more.1510", **members})[0], 422, members)
+        self.assertEqual(temp.refusal("DELETE", "/v1/keys/admin.1510")[0], 403)
+        self.assertEqual(self.second.refusal("DELETE", "/v1/keys/temp.1510")[0], 404)
+        for query in ("?dry_run=true", ""):
+            self.assertEqual(self.first.ok("DELETE", "/v1/keys/temp.1510" + query),
+                             {"revoked": ["temp.1510", "child.1510"]})
+
+    def test_keys_of_the_authority(self):
+        """A carrier's key outlives its maker; a reader's does not."""
+        deputy = self.client(self.add(self.authority, "deputy"))
+        reader = self.client(self.add(deputy, "audit", role="reader"))
+        carrier = self.client(self.add(deputy, "first.7777", ocn="7777"))
+        transfer = self.client(self.add(self.authority, "ns2", role="transfer"))
+        self.assertEqual(reader.get("/v1/login")["role"], "reader")
+        self.assertEqual(transfer.refusal("GET", "/v1/keys")[0], 403)
+        names = [key["name"] for key in reader.get("/v1/keys")["items"]]
+        self.assertIn("admin.5678", names)
+        page = reader.get("/v1/keys?limit=2")
+        self.assertEqual([key["name"] for key in page["items"] + reader.get(
+            "/v1/keys?cursor=" + page["next"])["items"]], names)
+        self.assertEqual(self.authority.ok("DELETE", "/v1/keys/deputy"),
+                         {"revoked": ["deputy", "audit"]})
+        self.assertEqual([key["name"] for key in carrier.get("/v1/keys")["items"]],
+                         ["first.7777"])
+
+    # --- pools and carriers
+
+    def test_pools(self):
+        patch = lambda prefix, body: self.authority.ok(
+            "PATCH", f"/v1/pools/{prefix}", body)
+        outer = patch("+1201", {"digits": "11", "aging_days": 90,
+                                "location": 'New "Jersey"'})
+        self.assertEqual(outer, {
+            "prefix": "+1201", "open": True, "digits": "11", "block_digits": 7,
+            "aging_days": 90, "location": 'New "Jersey"'})
+        patch("+12015", {"open": False, "aging_days": 1})
+        inner = {**outer, "prefix": "+12015", "open": False, "block_digits": 8}
+        self.assertEqual(patch("+12015", {"aging_days": None, "block_digits": 8}), inner)
+        patch("+12015?dry_run=true", {"open": True})
+        self.assertEqual(self.anybody.get("/v1/pools?limit=1"),
+                         {"items": [outer], "next": "+1201"})
+        self.assertEqual(self.anybody.get("/v1/pools?cursor=+1201"), {"items": [inner]})
+        self.assertEqual(list(csv.reader(io.StringIO(self.anybody.get(
+            "/v1/pools", {"Accept": "text/csv"}))))[1],
+            ["+1201", "true", "11", "7", "90", 'New "Jersey"'])
+        for client, body, status in (
+                (self.first, {}, 403), (self.authority, {"open": False}, 404),
+                (self.authority, {"digits": 11}, 400),
+                (self.authority, {"digits": "99"}, 422)):
+            self.assertEqual(client.refusal("PATCH", "/v1/pools/+49", body)[0], status)
+
+    def test_carriers(self):
+        path = "/v1/carriers/5678"
+        self.registrar.ctl("carrier", "set", "5678", "contact=old@example.org",
+                           "website=https://old.example", "guesses=7")
+        own = {"name": "Next", "contact": ["a@example.org", "b@example.org"],
+               "website": "https://next.example"}
+        self.second.ok("PATCH", path, own)
+        self.assertEqual(self.anybody.get(path),
+                         {"ocn": "5678", "frozen": False, "guesses": 7, **own})
+        for client, body in ((self.first, own), (self.second, {"guesses": None}),
+                             (self.second, {"frozen": False})):
+            self.assertEqual(client.refusal("PATCH", path, body)[0], 403)
+        for frozen, status in (("yes", 409), ("no", 200)):
+            self.registrar.ctl("carrier", "set", "5678", f"frozen={frozen}")
+            self.assertEqual(self.second.call("PATCH", path, own).status, status)
+        self.assertEqual(self.anybody.refusal("GET", "/v1/carriers/ABCD")[0], 404)
+        self.authority.ok("PATCH", "/v1/carriers/ABCD", {"successor": "5678"})
+        self.assertEqual(json.loads(self.registrar.ctl(
+            "carrier", "show", "ABCD", "--json").stdout)["name"], "ABCD")
+        self.assertRegex(self.registrar.remote(None, "carrier", "list").stdout,
+                         "5678 +Next +a@example.org,b@example.org")
