@@ -453,6 +453,216 @@ paths:
           content: {application/x-ndjson: {schema: {type: string}}}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/status:
+    get:
+      operationId: getStatus
+      tags: [operations]
+      summary: Show the state of this registrar
+      description: For the authority and readers. On loopback without a proxy it needs no key; the same holds for checks, members, the clock and metrics.
+      security: [{}, {key: []}]
+      responses:
+        "200": {description: The status, content: {application/json: {schema: {$ref: "#/components/schemas/Status"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/checks:
+    get:
+      operationId: getChecks
+      tags: [operations]
+      summary: Run the health checks of this registrar
+      description: e164ctl(8) lists the checks. A level is 0 (good), 1 (warning) or 2 (critical).
+      security: [{}, {key: []}]
+      responses:
+        "200":
+          description: The results
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [level, summary, checks]
+                properties:
+                  level: {type: integer, description: The worst of all}
+                  summary: {type: string}
+                  zone: {type: string}
+                  checks: {type: array, items: {type: object, properties: {name: {type: string}, level: {type: integer}, text: {type: string, description: What is wrong and what to do}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /metrics:
+    get:
+      operationId: getMetrics
+      tags: [operations]
+      summary: Read the metrics of this registrar
+      security: [{}, {key: []}]
+      responses:
+        "200": {description: In the text format of Prometheus, content: {text/plain: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/members:
+    get:
+      operationId: listMembers
+      tags: [operations]
+      summary: List the registrars of the cluster
+      security: [{}, {key: []}]
+      responses:
+        "200": {description: As this registrar sees them, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Member"}}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: inviteMember
+      tags: [operations]
+      summary: Invite a registrar; only on the control socket
+      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [name], properties: {name: {type: string}, learner: {type: boolean, description: It will not vote}}}}}}
+      responses:
+        "201": {description: "The invitation, this once", content: {application/json: {schema: {type: object, required: [invitation], properties: {invitation: {type: string}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/members/{name}:
+    parameters: [{name: name, in: path, required: true, schema: {type: string}}]
+    patch:
+      operationId: locateMember
+      tags: [operations]
+      summary: Tell this registrar the new address of another one
+      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [address], properties: {address: {type: string, examples: ["192.0.2.2@7300"]}}}}}}
+      responses:
+        "204": {description: Done}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: removeMember
+      tags: [operations]
+      summary: Remove a registrar, or withdraw its invitation
+      responses:
+        "200":
+          description: It is removed. `membership_committed` in the status says when a quorum of the others knows
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  dnssec: {type: boolean, description: "It knows the zone's key, which you should roll"}
+                  zone_error: {type: string, description: Why its name server records stay in the zone}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/members/{name}/fence:
+    parameters: [{name: name, in: path, required: true, schema: {type: string}}]
+    put:
+      operationId: fenceMember
+      tags: [operations]
+      summary: Block all traffic between this registrar and another one; only on the control socket
+      responses:
+        "204": {description: Done}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: unfenceMember
+      tags: [operations]
+      summary: Lift a fence; only on the control socket
+      responses:
+        "204": {description: Done}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/leader:
+    put:
+      operationId: transferLeadership
+      tags: [operations]
+      summary: Make another voter the leader
+      requestBody: {content: {application/json: {schema: {type: object, properties: {name: {type: string, description: By default the leader chooses}}}}}}
+      responses:
+        "200": {description: The new leader, content: {application/json: {schema: {type: object, required: [name], properties: {name: {type: string}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/name-server:
+    put:
+      operationId: setNameServer
+      tags: [operations]
+      summary: Change the NS and address records of this registrar
+      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [name, address], properties: {name: {type: string, description: Relative to the zone unless it ends in a dot}, address: {type: string, examples: ["192.0.2.1@53"]}}}}}}
+      responses:
+        "204": {description: Done}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/dnssec:
+    get:
+      operationId: getDnssec
+      tags: [operations]
+      summary: Show the zone's keys and the next step
+      responses:
+        "200": {description: The state, content: {application/json: {schema: {$ref: "#/components/schemas/Dnssec"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/dnssec/{command}:
+    post:
+      operationId: commandDnssec
+      tags: [operations]
+      summary: Sign the zone, roll its key, or go insecure
+      parameters: [{name: command, in: path, required: true, schema: {type: string, enum: [enable, roll, roll-now, resign, disable, ds-seen, ds-none]}}]
+      responses:
+        "200": {description: The new state, content: {application/json: {schema: {$ref: "#/components/schemas/Dnssec"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/clock:
+    get:
+      operationId: getClock
+      tags: [operations]
+      summary: Show the time that this registrar uses
+      security: [{}, {key: []}]
+      responses:
+        "200": {description: The clock, content: {application/json: {schema: {$ref: "#/components/schemas/Clock"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/clock/accept:
+    post:
+      operationId: acceptClock
+      tags: [operations]
+      summary: Confirm that the system clock is right; only on the control socket
+      responses:
+        "200": {description: The clock, content: {application/json: {schema: {$ref: "#/components/schemas/Clock"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/scrub:
+    get:
+      operationId: getScrub
+      tags: [operations]
+      summary: Show the result of the last scrub; only on the control socket
+      responses:
+        "200": {description: The scrub, content: {application/json: {schema: {$ref: "#/components/schemas/Scrub"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: startScrub
+      tags: [operations]
+      summary: Check and repair the files of the state; only on the control socket
+      responses:
+        "200": {description: It has begun, content: {application/json: {schema: {$ref: "#/components/schemas/Scrub"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/backup:
+    post:
+      operationId: makeBackup
+      tags: [operations]
+      summary: Stream an encrypted backup; only on the control socket
+      description: "`e164ctl backup` turns the stream into a file. After a failure it ends with the length 0xffffffff and a message, and is cut off."
+      parameters: [{name: made_s, in: query, description: "The time for its header, in seconds since 1970", schema: {type: integer}}]
+      responses:
+        "200": {description: "Blocks, each after its length in 4 bytes; then the length 0 and the header", content: {application/octet-stream: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/backup/last:
+    put:
+      operationId: noteBackup
+      tags: [operations]
+      summary: Record for monitoring that a backup is on disk; only on the control socket
+      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [slot], properties: {slot: {type: integer}}}}}}
+      responses:
+        "204": {description: Done}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/backup/key:
+    put:
+      operationId: setBackupKey
+      tags: [operations]
+      summary: Replace the key to which backups are encrypted; only on the control socket
+      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [public_key], properties: {public_key: {type: string, description: In hexadecimal}}}}}}
+      responses:
+        "204": {description: Done}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/reload:
+    post:
+      operationId: reload
+      tags: [operations]
+      summary: Reload the configuration; only on the control socket
+      responses:
+        "200": {description: "What has changed, and what needs a restart", content: {application/json: {schema: {type: object, required: [detail], properties: {detail: {type: string}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/stop:
+    post:
+      operationId: stop
+      tags: [operations]
+      summary: Stop this registrar; only on the control socket
+      responses:
+        "202": {description: It is stopping}
+        default: {$ref: "#/components/responses/Problem"}
+
 components:
   securitySchemes:
     key: {type: http, scheme: basic, description: "Name and secret (base64, as in the key file) of a TSIG key"}
@@ -678,3 +888,111 @@ components:
         created: {type: string, format: date-time, readOnly: true, description: When it got its secret}
         version: {type: integer, readOnly: true, description: Counts its secrets}
         secret: {type: string, readOnly: true}
+    Status:
+      type: object
+      description: The other members are counters since the start. e164ctl(8) lists them.
+      additionalProperties: {type: integer}
+      properties:
+        registrar: {type: string}
+        zone: {type: string}
+        prefix: {type: string, description: The digits with which all numbers of the zone begin}
+        serial: {type: integer}
+        role: {type: string, description: "`voter` or `learner`; `joining` or `syncing` until it has caught up; `removed`"}
+        leader: {type: string, description: "Empty if none is known, and then no changes are possible"}
+        voters: {type: integer}
+        quorum: {type: integer}
+        round: {type: integer, description: Of the highest ballot that it has promised. It rises when the leader changes}
+        problem: {type: string, description: "Why it does not vote, or refuses changes; empty if all is well"}
+        paused: {type: boolean, description: It refuses changes because its disk is nearly full}
+        expired: {type: boolean, description: It answers SERVFAIL until it has caught up}
+        handshake_done: {type: boolean, description: "A quorum has answered since the start, and its state is as new as the others remember it"}
+        membership_committed: {type: boolean, description: A quorum knows the last change of the membership}
+        slot_chosen: {type: integer, description: The last slot that it knows to be decided}
+        slot_applied: {type: integer, description: The last slot that it serves}
+        slot_stored: {type: integer, description: The last slot in the database}
+        slot_first: {type: integer, description: The oldest slot whose changes it retains}
+        backfill: {type: string, enum: [running, complete]}
+        cluster: {type: string, description: The identity of the cluster}
+        registry: {type: string, description: The part of it that survives a recovery; backups name it}
+        head: {type: string, description: "The last applied slot and its hash: equal histories have equal heads"}
+        digest: {type: string, description: Equal states have equal digests}
+        numbers: {type: integer, description: Numbers with records of their own}
+        aging: {type: integer}
+        names: {type: integer}
+        records: {type: integer, description: Without inherited and derived ones}
+        image_bytes: {type: integer, description: The memory of the served zone}
+        image_max: {type: integer, description: Its limit}
+        largest_carrier: {type: string, description: The OCN that uses the most memory and disk}
+        largest_memory: {type: integer, description: Bytes of its public records}
+        largest_private: {type: integer, description: Bytes of its whois data}
+        last_change_ms: {type: integer, description: Since 1970}
+        uptime_s: {type: integer}
+        secondaries:
+          type: array
+          items:
+            type: object
+            properties:
+              address: {type: string}
+              serial: {type: integer}
+              state: {type: string, description: "`current`; `behind` if it has lacked a change for a minute; `newer` if its serial is ahead of the zone's; `unknown`"}
+        dnssec: {type: boolean, description: The zone is signed. Then the figures of the schema Dnssec are here too}
+        tls_pin: {type: string, description: "The SHA-256 of its TLS key, for `e164ctl --pin-sha256`"}
+        version: {type: string}
+    Member:
+      type: object
+      required: [name, id, state]
+      properties:
+        name: {type: string}
+        id: {type: integer}
+        state: {type: string, description: "As `role` in the status, or `invited`"}
+        address: {type: string}
+        version: {type: string, description: Absent if it is not connected}
+        leader: {type: boolean}
+        connected: {type: boolean}
+        fenced: {type: boolean, description: By the registrar that answers}
+        current: {type: boolean, description: Whether the next two are known. Only the leader hears from all registrars}
+        slot_applied: {type: integer}
+        lag: {type: integer, description: In slots}
+    Dnssec:
+      type: object
+      required: [zone, state, keys]
+      properties:
+        zone: {type: string}
+        state: {type: string, enum: [unsigned, signed, rolling, going-insecure]}
+        keys:
+          type: array
+          description: The old key first
+          items:
+            type: object
+            properties:
+              tag: {type: integer}
+              state: {type: string, enum: [published, introducing, active, retiring, retired]}
+              ds: {type: string, description: The data of its DS record}
+              ds_from: {type: string, description: When the parent may have that}
+              ds_ready: {type: boolean}
+              ds_seen: {type: boolean}
+        next: {type: string, description: The registry's next step}
+        next_at: {type: string, description: Absent if it waits for the operator}
+        todo: {type: string, description: What the operator has to do}
+        warnings: {type: array, items: {type: string}}
+        dnssec: {type: boolean, description: The zone is signed}
+        dnssec_clock_s: {type: integer, description: "The signing clock, since 1970"}
+        dnssec_oldest_age_s: {type: integer, description: Of the oldest signature that is served}
+        dnssec_expires_in_s: {type: integer}
+        dnssec_signatures_made: {type: integer}
+        dnssec_signatures_cached: {type: integer}
+        dnssec_cache_entries: {type: integer}
+        dnssec_cache_max: {type: integer}
+    Clock:
+      type: object
+      properties:
+        time_ms: {type: integer, description: "The time in use, since 1970"}
+        system_ms: {type: integer, description: The system clock}
+        probation_s: {type: integer, description: How long retention and aging still wait after the start}
+    Scrub:
+      type: object
+      properties:
+        running: {type: boolean}
+        done: {type: boolean}
+        corrupt: {type: boolean, description: Corruption remains}
+        text: {type: string}

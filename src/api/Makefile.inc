@@ -27,6 +27,7 @@ src_libimport_a_SOURCES = \
 
 noinst_LIBRARIES += src/libapi.a
 src_libapi_a_SOURCES = \
+	src/api/backup.c \
 	src/api/calls.c \
 	src/api/calls.def \
 	src/api/changes.c \
@@ -35,29 +36,25 @@ src_libapi_a_SOURCES = \
 	src/api/checks.h \
 	src/api/client.c \
 	src/api/client.h \
-	src/api/cluster_calls.c \
-	src/api/cluster_calls.h \
 	src/api/control.c \
 	src/api/control.h \
-	src/api/dnssec_calls.c \
-	src/api/dnssec_calls.h \
+	src/api/dnssec.c \
 	src/api/events.c \
-	src/api/health_calls.c \
-	src/api/health_calls.h \
 	src/api/health_sample.c \
 	src/api/health_sample.h \
-	src/api/imports.c \
 	src/api/history.h \
 	src/api/history_page.c \
 	src/api/history_page.h \
 	src/api/history_paging.c \
 	src/api/history_values.c \
+	src/api/imports.c \
 	src/api/internal.h \
 	src/api/json_message.c \
 	src/api/json_message.h \
 	src/api/keys.c \
 	src/api/long_reply.c \
 	src/api/long_reply.h \
+	src/api/members.c \
 	src/api/metrics.c \
 	src/api/metrics.def \
 	src/api/metrics.h \
@@ -73,19 +70,21 @@ src_libapi_a_SOURCES = \
 	src/api/plan.c \
 	src/api/plan.h \
 	src/api/port_changes.c \
+	src/api/rdap.c \
 	src/api/routes.c \
 	src/api/routes.def \
 	src/api/routes.h \
-	src/api/rdap.c \
-	src/api/site.c \
-	src/api/site.h \
 	src/api/rows.c \
 	src/api/rows.h \
 	src/api/secrets.c \
 	src/api/session.c \
+	src/api/site.c \
+	src/api/site.h \
 	src/api/socket_frame.c \
-	src/api/void_pins.c \
-	src/api/socket_frame.h
+	src/api/socket_frame.h \
+	src/api/status.c \
+	src/api/status.h \
+	src/api/void_pins.c
 
 # The files that e164d serves. The directory changes when one is removed.
 EXTRA_DIST += src/console

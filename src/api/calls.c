@@ -5,9 +5,6 @@
  */
 #include "api/internal.h"
 
-#include "api/cluster_calls.h"
-#include "api/dnssec_calls.h"
-#include "api/health_calls.h"
 #include "api/long_reply.h"
 #include "base/sys/clock.h"
 #include "base/sys/file.h"
@@ -27,95 +24,21 @@ enum { GET_NAMES_MAX = 64 };
 /* --- status */
 
 static void
-set_state(struct json_message *out, const struct engine_status *now)
-{
-	char zone[NAME_TEXT_MAX];
-	char digits[APEX_DIGITS_CAP];
-	char cluster[2 * sizeof now->cluster + 1];
-	char head[20 + 1 + 2 * HASH_LEN + 1]; /* "SLOT HASH" */
-	char digest[4 * 16 + 1];
-
-	for (size_t i = 0; i < sizeof now->cluster; i++)
-		snprintf(cluster + 2 * i, 3, "%02x", now->cluster[i]);
-	for (size_t i = 0; i < 4; i++)
-		snprintf(digest + 16 * i, 17, "%016" PRIx64,
-		    now->digest.lane[i]);
-	char *hex = head +
-	    snprintf(head, sizeof head, "%" PRIu64 " ", now->slot_applied);
-	for (size_t i = 0; i < HASH_LEN; i++)
-		snprintf(hex + 2 * i, 3, "%02x", now->hash.bytes[i]);
-	message_set_text(out, "registrar", now->registrar);
-	message_set_text(out, "zone",
-	    dname_format(zone, sizeof zone, &now->apex));
-	message_set_text(out, "prefix", apex_digits(digits, &now->apex));
-	message_set_number(out, "serial", now->serial);
-	message_set_number(out, "slot_chosen", now->slot_chosen);
-	message_set_number(out, "slot_applied", now->slot_applied);
-	message_set_number(out, "slot_stored", now->slot_stored);
-	message_set_number(out, "slot_first", now->slot_first);
-	message_set_text(out, "backfill",
-	    now->is_backfilling ? "running" : "complete");
-	message_set_text(out, "role", now->role != NULL ? now->role : "");
-	message_set_text(out, "leader", now->leader);
-	message_set_number(out, "voters", now->voters);
-	message_set_number(out, "quorum", now->quorum);
-	message_set_flag(out, "met", now->is_handshake_done);
-	message_set_flag(out, "settled", now->is_membership_committed);
-	message_set_flag(out, "paused", now->is_paused);
-	message_set_flag(out, "expired", now->is_expired);
-	message_set_number(out, "round", now->round);
-	message_set_text(out, "problem", now->problem);
-	message_set_text(out, "cluster", cluster);
-	message_set_text(out, "digest", digest);
-	message_set_text(out, "head", head);
-}
-
-static void
-set_secondaries(struct json_message *out, struct service *service)
-{
-	struct engine_secondary secondaries[ENGINE_SECONDARIES_MAX];
-	size_t n = notifier_report(service->notifier, secondaries);
-
-	message_set_list(out, "secondaries");
-	for (size_t i = 0; i < n; i++) {
-		struct json_message *item = message_append(out, "secondaries");
-		message_set_text(item, "address", secondaries[i].address);
-		message_set_text(item, "state", secondaries[i].state);
-		message_set_number(item, "serial", secondaries[i].serial);
-	}
-}
-
-static void
 call_status(struct session *session, const struct json_message *message)
 {
-	struct service *service = session->control->service;
-	struct engine_counter counters[ENGINE_COUNTERS_MAX];
 	struct engine_status now = { .serial = 0 };
 	struct json_message *out = message_create();
+	char zone[NAME_TEXT_MAX];
+	char digits[APEX_DIGITS_CAP];
 
 	(void)message;
-	service_status(service, &now);
-	set_state(out, &now);
-	message_set_number(out, "numbers", now.usage.numbers);
-	message_set_number(out, "aging", now.aging);
-	message_set_number(out, "names", now.usage.names);
-	message_set_number(out, "records", now.usage.records);
-	message_set_number(out, "image_bytes", now.usage.used);
-	message_set_number(out, "image_max", now.usage.max);
-	message_set_text(out, "largest_carrier", now.largest.ocn);
-	message_set_number(out, "largest_memory", now.largest.bytes);
-	message_set_number(out, "largest_private", now.largest.private_bytes);
-	message_set_number(out, "last_change_ms", now.time_ms);
-	uint64_t wall_ms = clock_wall_ms();
-	message_set_number(out, "uptime_s",
-	    wall_ms > now.started_ms ? (wall_ms - now.started_ms) / 1000 : 0);
-	message_set_text(out, "tls_pin", now.tls_pin);
-	message_set_text(out, "version", PACKAGE_VERSION);
-	set_secondaries(out, service);
-	dnssec_set_stats(out, service);
-	size_t n = service_counters(service, counters);
-	for (size_t i = 0; i < n; i++)
-		message_set_number(out, counters[i].name, counters[i].value);
+	service_status(session->control->service, &now);
+	message_set_text(out, "zone",
+	    dname_format(zone, sizeof zone, &now.apex));
+	message_set_text(out, "prefix", apex_digits(digits, &now.apex));
+	message_set_number(out, "serial", now.serial);
+	message_set_number(out, "slot_applied", now.slot_applied);
+	message_set_number(out, "slot_first", now.slot_first);
 	session_reply(session, FRAME_REPLY, out);
 	message_destroy(out);
 }
@@ -303,46 +226,6 @@ call_available(struct session *session, const struct json_message *message)
 
 /* --- backups */
 
-/* Argument: made_s, the time for the header. */
-static void
-call_backup(struct session *session, const struct json_message *message)
-{
-	const struct log_field fields[] = { log_number("uid", session->uid),
-		log_text("what", "backup") };
-	uint64_t made_s = clock_wall_ms() / 1000;
-
-	log_event(LOG_CONTROL_REQUEST, LOG_FIELDS(fields));
-	(void)message_number(message, "made_s", &made_s);
-	reply_backup(session, made_s);
-}
-
-/* Argument: slot of the backup. Writes it and the time into a file of the state
- * directory, for monitoring (api/health_sample.h). */
-static void
-call_backup_done(struct session *session, const struct json_message *message)
-{
-	struct control *control = session->control;
-	char path[CONF_PATH_MAX + 16];
-	struct reason reason = { "" };
-	char line[48];
-	uint64_t slot = 0;
-
-	if (!message_number(message, "slot", &slot)) {
-		session_refuse(session, ERR_BAD_VALUE, "expected a slot");
-		return;
-	}
-	snprintf(path, sizeof path, "%s/last-backup", control->conf->state);
-	snprintf(line, sizeof line, "%" PRIu64 " %" PRIu64 "\n",
-	    clock_wall_ms() / 1000, slot);
-	enum status status = file_replace(&file_ops_system, path, line,
-	    strlen(line), 0600, &reason);
-	struct json_message *out = message_create();
-	if (status != OK)
-		message_set_error(out, status, reason.text);
-	session_reply(session, FRAME_REPLY, out);
-	message_destroy(out);
-}
-
 /* --- the server */
 
 /* Only root and the user of e164d get here. They could write any name into the
@@ -357,70 +240,6 @@ call_person(struct session *session, const struct json_message *message)
 	    name != NULL ? name : "");
 	session_reply(session, FRAME_REPLY, out);
 	message_destroy(out);
-}
-
-static void
-call_reload(struct session *session, const struct json_message *message)
-{
-	struct service *service = session->control->service;
-	const struct log_field fields[] = { log_number("uid", session->uid),
-		log_text("what", "reload") };
-	char *text = NULL;
-
-	(void)message;
-	log_event(LOG_CONTROL_REQUEST, LOG_FIELDS(fields));
-	enum status status = reload_run(&service->reload, &text);
-	struct json_message *out = message_create();
-	/* "text" and not "error": errors of a file can take many lines */
-	message_set_flag(out, "refused", status != OK);
-	message_set_text(out, "text",
-	    text != NULL ? text : status_text(status));
-	session_reply(session, FRAME_REPLY, out);
-	message_destroy(out);
-	free(text);
-}
-
-static void
-call_clock(struct session *session, const struct json_message *message)
-{
-	const struct clock_state state = clock_guard_state(
-	    engine_clock_guard(session->control->service->engine));
-	const uint64_t now_ms = clock_wall_ms();
-	struct json_message *out = message_create();
-
-	(void)message;
-	message_set_number(out, "time_ms", now_ms);
-	message_set_number(out, "system_ms", now_ms + (uint64_t)state.jump_ms);
-	message_set_number(out, "probation_s",
-	    (state.probation_ms + 999) / 1000);
-	session_reply(session, FRAME_REPLY, out);
-	message_destroy(out);
-}
-
-static void
-call_clock_accept(struct session *session, const struct json_message *message)
-{
-	const struct log_field fields[] = { log_number("uid", session->uid),
-		log_text("what", "clock accept") };
-
-	log_event(LOG_CONTROL_REQUEST, LOG_FIELDS(fields));
-	clock_guard_accept(engine_clock_guard(session->control->service
-						  ->engine));
-	call_clock(session, message);
-}
-
-static void
-call_stop(struct session *session, const struct json_message *message)
-{
-	const struct log_field fields[] = { log_number("uid", session->uid),
-		log_text("what", "stop") };
-	struct json_message *out = message_create();
-
-	(void)message;
-	log_event(LOG_CONTROL_REQUEST, LOG_FIELDS(fields));
-	session_reply(session, FRAME_REPLY, out);
-	message_destroy(out);
-	service_stop();
 }
 
 void

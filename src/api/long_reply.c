@@ -379,27 +379,3 @@ reply_report(struct session *session, const struct utilization_query *order)
 	end(&reply, status);
 }
 
-static enum status
-put_backup(void *arg, struct blob piece)
-{
-	struct long_reply *reply = arg;
-
-	/* it holds no version, so it may take as long as it needs */
-	reply->started_ms = clock_mono_ms();
-	return send_frame(reply, FRAME_DATA, piece.data, piece.len);
-}
-
-void
-reply_backup(struct session *session, uint64_t made_s)
-{
-	struct service *service = session->control->service;
-	struct long_reply reply;
-	const struct backup_output order = {
-		.made_s = made_s, .put = put_backup, .arg = &reply
-	};
-
-	enum status status = begin(&reply, session, FROM_STORE, false);
-	if (status == OK)
-		status = service_backup(service, &order, &reply.reason);
-	end(&reply, status);
-}

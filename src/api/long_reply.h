@@ -29,7 +29,4 @@ void reply_available_numbers(struct session *session,
 void reply_report(struct session *session,
     const struct utilization_query *order);
 
-/* Send a backup (storage/backup_file.h). @param made_s for its header. */
-void reply_backup(struct session *session, uint64_t made_s);
-
 #endif

@@ -4,11 +4,12 @@
 #include "base/sys/file.h"
 #include "base/text.h"
 #include "crypto/crypto.h"
-#include "dns/rdata.h"
+#include "e164ctl/rest.h"
 #include "model/backup_key.h"
 
+#include <sodium.h>
+
 #include <errno.h>
-#include <getopt.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <sys/stat.h>
@@ -78,27 +79,11 @@ remove_expired(const struct backup_dir *dir, const struct backup *made,
 			if (unlink(one->path) != 0 && errno != ENOENT)
 				return file_error(reason, "remove", one->path);
 			fprintf(stderr,
-			    "removed %s: older than the setting keep\n",
+			    "removed %s: older than the retention period\n",
 			    one->path);
 		}
 	}
 	return OK;
-}
-
-/* Tell the registrar, whose monitoring reports the age of the last backup. */
-static enum status
-note_backup(const struct tool *tool, uint64_t slot, struct reason *reason)
-{
-	struct json_message *call = message_create();
-	struct json_message *reply = NULL;
-
-	message_set_text(call, "verb", "backup-done");
-	message_set_number(call, "slot", slot);
-	enum status status = tool_call(tool, call, &reply, reason);
-	message_destroy(call);
-	if (status == OK)
-		message_destroy(reply);
-	return status;
 }
 
 static enum status
@@ -129,18 +114,22 @@ back_up(const struct tool *tool, struct backup_dir *dir, struct reason *reason)
 		    "'e164ctl backup rekey'\n",
 		    before->header.key_id, made->header.key_id);
 	status = remove_expired(dir, made, tool->conf->retention_ms, reason);
-	return status == OK ? note_backup(tool, made->header.at.slot, reason) :
-			      status;
+	if (status != OK)
+		return status;
+	/* monitoring reports the age of the last backup */
+	return rest_try(tool, NULL, "PUT",
+	    json_pack("{sI}", "slot", (json_int_t)made->header.at.slot),
+	    "/v1/backup/last", reason);
 }
 
 int
 run_backup(const struct tool *tool)
 {
-	const char *path = tool_argument(tool, NULL, NULL, "a directory");
+	const char *path = tool->args[0];
 	struct reason reason = { "" };
 	struct backup_dir dir;
 
-	if (path == NULL)
+	if (!tool_expect(tool, 1, 1, "a directory"))
 		return EXIT_USAGE;
 	if (mkdir(path, 0700) != 0 && errno != EEXIST)
 		return tool_fail(file_error(&reason, "make", path), &reason);
@@ -182,31 +171,18 @@ verify_all(const char *path, const struct envelope_key *key)
 int
 run_backup_verify(const struct tool *tool)
 {
-	static const struct option options[] = {
-		{ "private-key", required_argument, NULL, 'k' },
-		{ NULL, 0, NULL, 0 },
-	};
+	const char *key_path = tool_value(tool, "private-key");
 	struct reason reason = { "" };
 	struct envelope_key key;
-	const char *key_path = NULL;
-	int n = 0;
-	int opt;
 
-	while ((opt = tool_option(tool, options)) != -1) {
-		if (opt == '?')
-			return EXIT_USAGE;
-		key_path = optarg;
-	}
-	char **rest = tool_rest(tool, &n);
-	if (n != 1)
-		return tool_usage(tool,
-		    "expected a backup, or a directory of backups");
+	if (!tool_expect(tool, 1, 1, "a backup, or a directory of backups"))
+		return EXIT_USAGE;
 	if (key_path == NULL)
-		return verify_all(rest[0], NULL);
+		return verify_all(tool->args[0], NULL);
 	enum status status = envelope_key_load(&key, key_path, &reason);
 	if (status != OK)
 		return tool_fail(status, &reason);
-	const int code = verify_all(rest[0], &key);
+	const int code = verify_all(tool->args[0], &key);
 	sec_wipe(&key, sizeof key);
 	return code;
 }
@@ -215,36 +191,25 @@ run_backup_verify(const struct tool *tool)
 int
 run_backup_rekey(const struct tool *tool)
 {
-	const char *path = tool_argument(tool, NULL, NULL,
-	    "a file for the new private key");
+	const char *path = tool->args[0];
 	struct reason reason = { "" };
 	uint8_t key[BACKUP_KEY_LEN] = { 0 };
-	struct answer answer;
-	struct dname zone;
-	uint32_t serial;
+	char hex[2 * BACKUP_KEY_LEN + 1];
 
-	if (path == NULL)
+	if (!tool_expect(tool, 1, 1, "a file for the new private key"))
 		return EXIT_USAGE;
-	/* leave no file behind if the registrar is not running */
-	enum status status = tool_zone(tool, &zone, &serial, &reason);
+	/* leave no file behind if the registrar is not running, or we are not
+	 * its operator */
+	enum status status = rest_try(tool, NULL, "GET", NULL, "/v1/scrub",
+	    &reason);
 	if (status == OK)
 		status = envelope_key_create(key, path, &reason);
 	if (status != OK)
 		return tool_fail(status, &reason);
-	const struct request_rr changes[] = {
-		{ .owner = backup_key_owner,
-		    .type = TYPE_BACKUP_KEY,
-		    .rclass = CLASS_ANY },
-		backup_key_change(key),
-	};
-	status = tool_change(tool, NULL, changes, 2, &answer, &reason);
-	if (status == OK && answer.status != OK) {
-		status = answer.status;
-		reason = answer.reason;
-	} else if (status == OK && answer.rcode != 0) {
-		status = ERR_REFUSED;
-		tool_refusal(&reason, &answer);
-	}
+	status = rest_try(tool, NULL, "PUT",
+	    json_pack("{ss}", "public_key",
+		sodium_bin2hex(hex, sizeof hex, key, sizeof key)),
+	    "/v1/backup/key", &reason);
 	if (status != OK) {
 		fprintf(stderr,
 		    "keep %s until a later 'backup rekey' has succeeded: the "

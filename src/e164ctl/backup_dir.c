@@ -6,6 +6,8 @@
 #include "base/sys/file.h"
 #include "base/sys/duration.h"
 #include "base/text.h"
+#include "base/xalloc.h"
+#include "e164ctl/rest.h"
 #include "storage/journal/zstd_file.h"
 
 #include <dirent.h>
@@ -223,58 +225,107 @@ new_path(struct backup_dir *dir, uint64_t slot)
 	}
 }
 
+/* The body of POST /v1/backup, on its way into a file. */
 struct fetching {
-	struct backup_dir *dir;
 	struct zstd_file_writer *file; /* NULL: it is complete */
+	uint8_t *rest;                 /* what is no whole piece yet */
+	size_t len;
+	enum status status;
 	struct reason *reason;
 };
 
-static enum status
-on_begin(void *arg, const struct json_message *reply)
+/* The length of the piece at the beginning; 0: not yet known, or an error. */
+static size_t
+piece_len(const uint8_t *bytes, size_t len)
 {
-	const struct fetching *fetching = arg;
-	const char *registry = message_text(reply, "registry");
+	struct reader r = reader_make(bytes, len);
+	const uint32_t block_len = read_u32(&r);
 
-	if (registry == NULL)
-		return ERR_MALFORMED;
-	(void)message_number(reply, "clock_ms", &fetching->dir->clock_ms);
-	return backup_dir_check(fetching->dir, strtoull(registry, NULL, 16),
-	    fetching->reason);
+	if (r.bad || block_len == UINT32_MAX)
+		return 0;
+	return 4 + (block_len > 0 ? (size_t)block_len : SNAPSHOT_HEADER_LEN);
 }
 
-static enum status
-on_piece(void *arg, struct blob piece)
+static bool
+on_data(void *arg, struct blob bytes)
 {
 	struct fetching *fetching = arg;
+	size_t at = 0;
+	size_t len;
 
-	return backup_file_put(&fetching->file, piece, fetching->reason);
+	fetching->rest = xrealloc(fetching->rest,
+	    fetching->len + bytes.len + 1);
+	memcpy(fetching->rest + fetching->len, bytes.data, bytes.len);
+	fetching->len += bytes.len;
+	while (fetching->status == OK &&
+	    (len = piece_len(fetching->rest + at, fetching->len - at)) > 0 &&
+	    len <= fetching->len - at) {
+		fetching->status = backup_file_put(&fetching->file,
+		    (struct blob){ fetching->rest + at, len },
+		    fetching->reason);
+		at += len;
+	}
+	fetching->len -= at;
+	memmove(fetching->rest, fetching->rest + at, fetching->len);
+	return fetching->status == OK;
+}
+
+/* Check that the directory is for this registry, and read the time. */
+static enum status
+ask_registrar(struct backup_dir *dir, const struct tool *tool,
+    struct reason *reason)
+{
+	json_t *status = NULL;
+	json_t *clock = NULL;
+
+	enum status result = rest_try(tool, &status, "GET", NULL, "/v1/status",
+	    reason);
+	if (result == OK)
+		result = backup_dir_check(dir,
+		    strtoull(rest_text(status, "registry"), NULL, 16), reason);
+	if (result == OK)
+		result = rest_try(tool, &clock, "GET", NULL, "/v1/clock",
+		    reason);
+	dir->clock_ms = rest_number(clock, "time_ms");
+	json_decref(status);
+	json_decref(clock);
+	return result;
 }
 
 static enum status
 fetch(struct backup_dir *dir, const struct tool *tool, const char *path,
     struct reason *reason)
 {
-	struct fetching fetching = { .dir = dir, .reason = reason };
-	const struct client_sink sink = {
-		.arg = &fetching, .begin = on_begin, .data = on_piece
-	};
+	struct fetching fetching = { .reason = reason };
+	struct rest_call call = { .method = "POST",
+		.path = "/v1/backup",
+		.accept = "application/octet-stream",
+		.is_quiet = true,
+		.data = on_data,
+		.arg = &fetching };
 
-	enum status status = backup_file_create(&fetching.file, path, reason);
+	enum status status = ask_registrar(dir, tool, reason);
+	if (status == OK)
+		status = backup_file_create(&fetching.file, path, reason);
 	if (status != OK)
 		return status;
-	struct json_message *call = message_create();
-	message_set_text(call, "verb", "backup");
-	message_set_number(call, "made_s", clock_wall_ms() / 1000);
-	status = tool_stream(tool, call, &sink, reason);
-	message_destroy(call);
-	if (fetching.file == NULL)
-		return status;
-	zstd_file_discard(fetching.file);
-	if (status == OK) {
-		reason_set(reason, "the registrar sent an incomplete backup");
-		status = ERR_MALFORMED;
+	call.query = json_pack("{sI}", "made_s",
+	    (json_int_t)(clock_wall_ms() / 1000));
+	(void)rest_run(tool, &call);
+	if (fetching.file != NULL)
+		zstd_file_discard(fetching.file);
+	if (fetching.file != NULL && fetching.status == OK) {
+		fetching.status = ERR_IO;
+		if (fetching.len > 4 && piece_len(fetching.rest, 4) == 0)
+			reason_set(reason, "%.*s", (int)fetching.len - 4,
+			    (const char *)fetching.rest + 4);
+		else
+			reason_set(reason, "the backup is incomplete: %.400s",
+			    call.error);
 	}
-	return status;
+	json_decref(call.answer);
+	free(fetching.rest);
+	return fetching.status;
 }
 
 enum status

@@ -56,7 +56,7 @@ MUST_CHECK enum status backup_dir_check(const struct backup_dir *dir,
  * the owner of the state, a process of root becomes that user, so that the
  * nightly backup can read the file.
  * @param out the new entry of the list.
- * @return OK: it is durable; ERR_LOCKED; as backup_dir_check, tool_stream and
+ * @return OK: it is durable; ERR_LOCKED; as backup_dir_check, rest_try and
  * backup_file_put; with reason.
  */
 MUST_CHECK enum status backup_dir_add(struct backup_dir *dir,

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "crypto/crypto.h"
 #include "dns/rdata.h"
+#include "e164ctl/rest.h"
 #include "e164ctl/soa_probe.h"
 #include "model/backup_key.h"
 #include "model/key.h"
@@ -16,7 +17,6 @@
 #include "replica/setup/restore.h"
 #include "storage/state_dir.h"
 
-#include <getopt.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
@@ -28,7 +28,7 @@ enum {
 	ALGORITHM_AT = 3, /* in the data of a DNSKEY, RFC 4034 2.1 */
 };
 
-struct reinstate_job {
+struct restore_job {
 	const struct tool *tool;
 	struct backup_dir dir;
 	struct envelope_key key;
@@ -60,7 +60,7 @@ print_ds(FILE *out, const struct dname *zone, struct blob dnskey)
 }
 
 static void
-list_ds(const struct reinstate_job *job, struct blob apex_records)
+list_ds(const struct restore_job *job, struct blob apex_records)
 {
 	struct rrset rrset;
 	struct blob rdata;
@@ -79,7 +79,7 @@ list_ds(const struct reinstate_job *job, struct blob apex_records)
 static void
 on_name(void *arg, struct blob owner, const struct node *node)
 {
-	const struct reinstate_job *job = arg;
+	const struct restore_job *job = arg;
 	char text[NAME_TEXT_MAX];
 	char time[TIME_TEXT];
 	struct key_record key;
@@ -104,7 +104,7 @@ on_name(void *arg, struct blob owner, const struct node *node)
  * restore from there. A newer backup leaps less far, and would otherwise fall
  * behind it. */
 static const char *
-note_path(char out[PATH_MAX], const struct reinstate_job *job)
+note_path(char out[PATH_MAX], const struct restore_job *job)
 {
 	snprintf(out, PATH_MAX, "%s/restored-%016" PRIx64, job->dir.path,
 	    job->dir.backups->header.registry);
@@ -112,7 +112,7 @@ note_path(char out[PATH_MAX], const struct reinstate_job *job)
 }
 
 static bool
-read_note(uint32_t *serial, const struct reinstate_job *job)
+read_note(uint32_t *serial, const struct restore_job *job)
 {
 	char path[PATH_MAX];
 	char text[16] = "";
@@ -128,7 +128,7 @@ read_note(uint32_t *serial, const struct reinstate_job *job)
 }
 
 static void
-write_note(const struct reinstate_job *job, uint32_t serial)
+write_note(const struct restore_job *job, uint32_t serial)
 {
 	char path[PATH_MAX];
 	char text[16];
@@ -148,7 +148,7 @@ write_note(const struct reinstate_job *job, uint32_t serial)
 static void
 on_made(void *arg, const struct restore_result *result)
 {
-	const struct reinstate_job *job = arg;
+	const struct restore_job *job = arg;
 	char time[TIME_TEXT];
 
 	write_note(job, result->serial);
@@ -166,7 +166,7 @@ on_made(void *arg, const struct restore_result *result)
 /* The operator has to choose if the newest backup is damaged, or if the
  * directory has several registries. */
 static enum status
-check_newest(struct reinstate_job *job)
+check_newest(struct restore_job *job)
 {
 	struct backup *newest = job->dir.backups;
 	struct reason why = { "" };
@@ -186,7 +186,7 @@ check_newest(struct reinstate_job *job)
 }
 
 static enum status
-restore_lost(struct reinstate_job *job)
+restore_lost(struct restore_job *job)
 {
 	const struct conf *conf = job->tool->conf;
 	const struct backup *newest = job->dir.backups;
@@ -239,10 +239,9 @@ static enum status
 check_lost(const struct tool *tool, struct reason *reason)
 {
 	struct reason unused;
-	struct dname zone;
-	uint32_t serial;
 
-	const bool is_running = tool_zone(tool, &zone, &serial, &unused) == OK;
+	const bool is_running = rest_try(tool, NULL, "GET", NULL, "/v1/status",
+				    &unused) == OK;
 	if (!is_lost(tool->conf->state)) {
 		reason_set(reason,
 		    "%.200s holds a registry, and a restore needs an empty "
@@ -266,26 +265,12 @@ check_lost(const struct tool *tool, struct reason *reason)
 int
 run_backup_restore(const struct tool *tool)
 {
-	static const struct option options[] = {
-		{ "as-only-member", no_argument, NULL, 'a' },
-		{ "private-key", required_argument, NULL, 'k' },
-		{ NULL, 0, NULL, 0 },
-	};
-	struct reinstate_job job = { .tool = tool };
-	const char *key_path = NULL;
-	int n = 0;
-	int opt;
+	struct restore_job job = { .tool = tool,
+		.is_alone = tool_flag(tool, "as-only-member") };
+	const char *key_path = tool_value(tool, "private-key");
 
-	while ((opt = tool_option(tool, options)) != -1) {
-		if (opt == '?')
-			return EXIT_USAGE;
-		job.is_alone = job.is_alone || opt == 'a';
-		key_path = opt == 'k' ? optarg : key_path;
-	}
-	char **rest = tool_rest(tool, &n);
-	if (n != 1)
-		return tool_usage(tool,
-		    "expected a backup, or a directory of backups");
+	if (!tool_expect(tool, 1, 1, "a backup, or a directory of backups"))
+		return EXIT_USAGE;
 	if (key_path == NULL)
 		return tool_usage(tool,
 		    "--private-key FILE is missing: backups are encrypted, and "
@@ -294,7 +279,7 @@ run_backup_restore(const struct tool *tool)
 	enum status status = check_lost(tool, &job.reason);
 	if (status != OK)
 		return tool_fail(status, &job.reason);
-	status = backup_dir_open(&job.dir, rest[0], &job.reason);
+	status = backup_dir_open(&job.dir, tool->args[0], &job.reason);
 	if (status == OK && job.dir.backups == NULL) {
 		reason_set(&job.reason, "%.300s has no backups", job.dir.path);
 		status = ERR_NOT_FOUND;

@@ -1,17 +1,16 @@
 /*
  * `explain`: what the ids in the log and in refusals mean. They come from the
- * tables of events (base/sys/log.def) and causes (model/error_code.def); no
- * registrar is asked.
+ * tables of events (base/sys/log.def) and error codes (model/error_code.def);
+ * no registrar is asked.
  */
 #include "e164ctl/terminal.h"
-#include "e164ctl/tool.h"
+#include "e164ctl/rest.h"
 
 #include "base/sys/log.h"
 #include "base/text.h"
 #include "dns/message.h"
 
 #include <ctype.h>
-#include <getopt.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -22,8 +21,8 @@ enum {
 
 struct topic {
 	const char *id;
-	enum log_level level; /* of an event; NOT_AN_EVENT for a cause */
-	uint16_t rcode;       /* the answer that a cause leads to */
+	enum log_level level; /* of an event; NOT_AN_EVENT for an error code */
+	uint16_t rcode;       /* the answer that an error code leads to */
 	const char *text;
 	const char *meaning;
 	const char *action;
@@ -48,7 +47,7 @@ is_event(const struct topic *topic)
 	return (int)topic->level != NOT_AN_EVENT;
 }
 
-/* Level of an event, or RCODE of a cause: "warning", "REFUSED". */
+/* Level of an event, or RCODE of an error code: "warning", "REFUSED". */
 static const char *
 topic_class(const struct topic *topic)
 {
@@ -106,32 +105,26 @@ print_all(void)
 	}
 }
 
-static void
-fill(struct json_message *out, const struct topic *topic)
+static json_t *
+describe(const struct topic *topic)
 {
-	message_set_text(out, "id", topic->id);
-	message_set_text(out, "kind", is_event(topic) ? "event" : "error");
-	message_set_text(out, is_event(topic) ? "level" : "rcode",
-	    topic_class(topic));
-	message_set_text(out, "text", topic->text);
-	message_set_text(out, "meaning", topic->meaning);
-	message_set_text(out, "action", topic->action);
+	return json_pack("{ss,ss,ss,ss,ss,ss}", "id", topic->id, "kind",
+	    is_event(topic) ? "event" : "error",
+	    is_event(topic) ? "level" : "rcode", topic_class(topic), "text",
+	    topic->text, "meaning", topic->meaning, "action", topic->action);
 }
 
 static void
 print_json(const struct topic *topic)
 {
-	struct json_message *out = message_create();
+	json_t *out = topic != NULL ? describe(topic) :
+				      json_pack("{s[]}", "ids");
 
-	if (topic != NULL) {
-		fill(out, topic);
-	} else {
-		message_set_list(out, "ids");
-		for (size_t i = 0; i < TOPICS; i++)
-			fill(message_append(out, "ids"), &topics[i]);
-	}
-	message_print(out, stdout);
-	message_destroy(out);
+	for (size_t i = 0; topic == NULL && i < TOPICS; i++)
+		json_array_append_new(json_object_get(out, "ids"),
+		    describe(&topics[i]));
+	rest_print(out);
+	json_decref(out);
 }
 
 /* ------------------------------------------------------------------ asking */
@@ -191,26 +184,14 @@ print_unknown(const char *asked)
 int
 run_explain(const struct tool *tool)
 {
-	static const struct option long_options[] = {
-		{ "json", no_argument, NULL, 'j' },
-		{ NULL, 0, NULL, 0 },
-	};
-	bool is_json = false;
-	int n_rest = 0;
-	int opt;
+	const char *id = tool->args[0];
 
-	while ((opt = tool_option(tool, long_options)) != -1) {
-		if (opt == '?')
-			return EXIT_USAGE;
-		is_json = true;
-	}
-	char **rest = tool_rest(tool, &n_rest);
-	if (n_rest > 1)
+	if (tool->n_args > 1)
 		return tool_usage(tool, "expected one id at most");
-	const struct topic *topic = n_rest == 0 ? NULL : topic_find(rest[0]);
-	if (n_rest == 1 && topic == NULL)
-		return print_unknown(rest[0]);
-	if (is_json)
+	const struct topic *topic = id == NULL ? NULL : topic_find(id);
+	if (id != NULL && topic == NULL)
+		return print_unknown(id);
+	if (tool_flag(tool, "json"))
 		print_json(topic);
 	else if (topic != NULL)
 		print_topic(topic);

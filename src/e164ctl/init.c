@@ -8,7 +8,6 @@
 #include "base/sys/file.h"
 #include "replica/setup/init.h"
 
-#include <getopt.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -41,54 +40,35 @@ set_prefix(const struct tool *tool, struct dname *zone, const char *prefix)
 int
 run_init(const struct tool *tool)
 {
-	static const struct option long_options[] = {
-		{ "zone", required_argument, NULL, 'z' },
-		{ "prefix", required_argument, NULL, 'p' },
-		{ "serial", required_argument, NULL, 's' },
-		{ "ns", required_argument, NULL, 'n' },
-		{ NULL, 0, NULL, 0 },
-	};
 	static struct init_options options;
-	const char *names[INIT_NS_MAX]; /* relative to the zone */
-	const char *prefix = NULL;
+	const char *zone = tool_value(tool, "zone");
+	const char *ns;
 	uint64_t serial = 0;
-	int opt;
 
-	while ((opt = tool_option(tool, long_options)) != -1) {
-		if (opt == '?')
-			return EXIT_USAGE;
-		if (opt == 's' &&
-		    !tool_option_number(tool, "serial", &serial, 1, UINT32_MAX))
-			return EXIT_USAGE;
-		if (opt == 'z' &&
-		    (dname_parse(&options.zone, optarg, strlen(optarg), NULL) !=
-			    OK ||
-			options.zone.len == 1))
-			return tool_usage(tool,
-			    "--zone: '%.100s' is not a domain name; expected "
-			    "one such as e164.example",
-			    optarg);
-		if (opt == 'p')
-			prefix = optarg;
-		if (opt == 'n' && options.n_ns == INIT_NS_MAX)
-			return tool_usage(tool, "--ns: at most %d name servers",
-			    INIT_NS_MAX);
-		if (opt == 'n')
-			names[options.n_ns++] = optarg;
-	}
-	options.serial = (uint32_t)serial;
-	if (!tool_is_over(tool))
+	if (!tool_expect(tool, 0, 0, "") ||
+	    !tool_integer(tool, "serial", &serial, 1, UINT32_MAX))
 		return EXIT_USAGE;
+	options.serial = (uint32_t)serial;
+	if (zone != NULL &&
+	    (dname_parse(&options.zone, zone, strlen(zone), NULL) != OK ||
+		options.zone.len == 1))
+		return tool_usage(tool,
+		    "--zone: '%.100s' is not a domain name; expected one such "
+		    "as e164.example",
+		    zone);
 	if (options.zone.len == 0)
 		return tool_usage(tool,
 		    "--zone is missing: the domain that the numbers will be "
 		    "in, such as e164.example");
-	int wrong = set_prefix(tool, &options.zone, prefix);
+	int wrong = set_prefix(tool, &options.zone, tool_value(tool, "prefix"));
 	if (wrong != EXIT_DONE)
 		return wrong;
-	for (size_t i = 0; i < options.n_ns; i++) {
-		int code = ns_option_parse(tool, names[i], &options.zone,
-		    &options.ns[i]);
+	while ((ns = tool_value_at(tool, "ns", options.n_ns)) != NULL) {
+		if (options.n_ns == INIT_NS_MAX)
+			return tool_usage(tool, "--ns: at most %d name servers",
+			    INIT_NS_MAX);
+		int code = ns_option_parse(tool, ns, &options.zone,
+		    &options.ns[options.n_ns++]);
 		if (code != EXIT_DONE)
 			return code;
 	}

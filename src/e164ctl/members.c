@@ -5,7 +5,8 @@
 #include "e164ctl/ns_option.h"
 #include "e164ctl/progress.h"
 #include "e164ctl/soa_probe.h"
-#include "e164ctl/tool.h"
+#include "e164ctl/rest.h"
+#include "e164ctl/table.h"
 
 #include "base/sys/clock.h"
 #include "base/sys/file.h"
@@ -15,76 +16,50 @@
 #include "replica/setup/recover.h"
 #include "storage/state_dir.h"
 
-#include <getopt.h>
 #include <inttypes.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 
-enum { SETTLE_MS = 10000, SETTLE_STEP_MS = 50 };
-
-/* Make a call about one registrar. @param flag that the call may have; NULL:
- * none. @param reply out, if EXIT_DONE is returned. */
-static int
-call_about(const struct tool *tool, const char *verb, const char *flag,
-    struct json_message **reply)
-{
-	struct reason reason = { "" };
-	bool has_flag = false;
-
-	const char *name = tool_argument(tool, flag, &has_flag,
-	    "the name of one registrar");
-	if (name == NULL)
-		return EXIT_USAGE;
-	struct json_message *call = message_create();
-	if (has_flag)
-		message_set_flag(call, flag, true);
-	message_set_text(call, "verb", verb);
-	message_set_text(call, "name", name);
-	enum status status = tool_call(tool, call, reply, &reason);
-	message_destroy(call);
-	return status == OK ? EXIT_DONE : tool_fail(status, &reason);
-}
+enum { COMMIT_MS = 10000, POLL_MS = 50 };
 
 int
 run_invite(const struct tool *tool)
 {
-	struct json_message *reply = NULL;
+	json_t *reply = NULL;
 
-	int code = call_about(tool, "invite", "learner", &reply);
+	if (!tool_expect(tool, 1, 1, "the name of one registrar"))
+		return EXIT_USAGE;
+	const int code = rest_json(tool, &reply, "POST", NULL,
+	    json_pack("{ss,sb}", "name", tool->args[0], "learner",
+		tool_flag(tool, "learner")),
+	    "/v1/members");
 	if (code != EXIT_DONE)
 		return code;
-	const char *invitation = message_text(reply, "invitation");
-	puts(invitation != NULL ? invitation : "");
-	message_destroy(reply);
+	puts(rest_text(reply, "invitation"));
+	json_decref(reply);
 	fputs("this invitation works once: run 'e164ctl join --invitation "
 	      "...' on the new registrar\n",
 	    stderr);
 	return EXIT_DONE;
 }
 
-/* Wait until a majority knows of the change; then it cannot be lost. */
+/* Wait until a quorum knows of the change; then it cannot be lost. */
 static int
 wait_committed(const struct tool *tool)
 {
-	uint64_t until_ms = clock_mono_ms() + SETTLE_MS;
-	struct reason reason = { "" };
-	enum status status = OK;
-	bool is_committed = false;
+	const uint64_t until_ms = clock_mono_ms() + COMMIT_MS;
 
-	while (status == OK && !is_committed && clock_mono_ms() < until_ms) {
-		struct json_message *reply = NULL;
-		status = tool_ask(tool, "status", &reply, &reason);
-		is_committed = status == OK && message_flag(reply, "settled");
-		message_destroy(reply);
-		if (!is_committed)
-			duration_sleep(SETTLE_STEP_MS);
+	for (; clock_mono_ms() < until_ms; duration_sleep(POLL_MS)) {
+		json_t *status = NULL;
+		const int code = rest_json(tool, &status, "GET", NULL, NULL,
+		    "/v1/status");
+		const bool is_done = rest_flag(status, "membership_committed");
+		json_decref(status);
+		if (code != EXIT_DONE || is_done)
+			return code;
 	}
-	if (is_committed)
-		return EXIT_DONE;
-	if (status != OK)
-		return tool_fail(status, &reason);
-	fputs("e164ctl: the registrar is removed, but a majority of the others "
+	fputs("e164ctl: the registrar is removed, but a quorum of the others "
 	      "has not confirmed it yet; 'e164ctl peers' shows when they do\n",
 	    stderr);
 	return EXIT_NO_QUORUM;
@@ -93,198 +68,135 @@ wait_committed(const struct tool *tool)
 int
 run_remove(const struct tool *tool)
 {
-	struct json_message *reply = NULL;
+	json_t *reply = NULL;
 
-	int code = call_about(tool, "remove", NULL, &reply);
-	if (code == EXIT_DONE && message_text(reply, "zone_error") != NULL)
+	if (!tool_expect(tool, 1, 1, "the name of one registrar"))
+		return EXIT_USAGE;
+	const int code = rest_json(tool, &reply, "DELETE", NULL, NULL,
+	    "/v1/members/%s", tool->args[0]);
+	if (json_object_get(reply, "zone_error") != NULL)
 		fprintf(stderr,
 		    "e164ctl: the registrar is removed, but its NS and address "
 		    "records stay in the zone; delete them with nsupdate: %s\n",
-		    message_text(reply, "zone_error"));
-	if (code == EXIT_DONE && message_flag(reply, "dnssec"))
+		    rest_text(reply, "zone_error"));
+	if (rest_flag(reply, "dnssec"))
 		fprintf(stderr,
 		    "note: a registrar that has joined keeps the key of the "
 		    "zone: run 'e164ctl dnssec roll'\n");
-	message_destroy(reply);
+	json_decref(reply);
 	return code == EXIT_DONE ? wait_committed(tool) : code;
 }
 
 int
 run_name_server(const struct tool *tool)
 {
-	const char *text = tool_argument(tool, NULL, NULL, "NAME=ADDRESS");
-	char address[NET_ADDRESS_TEXT];
-	char name[NAME_TEXT_MAX];
-	struct reason reason = { "" };
-	struct json_message *reply = NULL;
-	struct init_ns ns;
-	struct dname zone;
-	uint32_t serial;
+	const char *text = tool->args[0];
+	const char *equals = tool->n_args == 1 ? strchr(text, '=') : NULL;
 
-	if (text == NULL)
-		return EXIT_USAGE;
-	enum status status = tool_zone(tool, &zone, &serial, &reason);
-	if (status != OK)
-		return tool_fail(status, &reason);
-	int code = ns_option_parse(tool, text, &zone, &ns);
-	if (code != EXIT_DONE)
-		return code;
-	struct json_message *call = message_create();
-	message_set_text(call, "verb", "name-server");
-	message_set_text(call, "name",
-	    dname_format(name, sizeof name, &ns.name));
-	message_set_text(call, "address",
-	    net_address_format(address, sizeof address, &ns.address));
-	status = tool_call(tool, call, &reply, &reason);
-	message_destroy(call);
-	message_destroy(reply);
-	if (status != OK)
-		return tool_fail(status, &reason);
-	fprintf(stderr, "%s is the name server %s; tell the parent zone\n",
-	    tool->conf->registrar, name);
-	return EXIT_DONE;
+	if (equals == NULL || equals == text)
+		return tool_usage(tool, "expected NAME=ADDRESS");
+	const int code = rest_json(tool, NULL, "PUT", NULL,
+	    json_pack("{ss%,ss+}", "name", text, (size_t)(equals - text),
+		"address", equals + 1,
+		strchr(equals, '@') == NULL ? "@53" : ""),
+	    "/v1/name-server");
+	if (code == EXIT_DONE)
+		fprintf(stderr,
+		    "the registrar is the name server %.*s now; tell the "
+		    "parent zone\n",
+		    (int)(equals - text), text);
+	return code;
 }
 
 int
 run_fence(const struct tool *tool)
 {
-	struct json_message *reply = NULL;
-
-	int code = call_about(tool, "fence", "undo", &reply);
-	message_destroy(reply);
-	return code;
+	if (!tool_expect(tool, 1, 1, "the name of one registrar"))
+		return EXIT_USAGE;
+	return rest_json(tool, NULL, tool_flag(tool, "undo") ? "DELETE" : "PUT",
+	    NULL, NULL, "/v1/members/%s/fence", tool->args[0]);
 }
 
 int
 run_transfer_leadership(const struct tool *tool)
 {
-	static const struct option none[] = { { NULL, 0, NULL, 0 } };
-	struct json_message *reply = NULL;
-	struct reason reason = { "" };
-	int n = 0;
+	json_t *reply = NULL;
 
-	if (tool_option(tool, none) != -1)
+	if (!tool_expect(tool, 0, 1, ""))
 		return EXIT_USAGE;
-	char **names = tool_rest(tool, &n);
-	if (n > 1)
-		return tool_usage(tool,
-		    "expected the name of one voter, or none");
-	struct json_message *call = message_create();
-	message_set_text(call, "verb", "transfer-leadership");
-	if (n == 1)
-		message_set_text(call, "name", names[0]);
-	enum status status = tool_call(tool, call, &reply, &reason);
-	message_destroy(call);
-	if (status != OK)
-		return tool_fail(status, &reason);
-	const char *leader = message_text(reply, "leader");
-	printf("%s leads\n", leader != NULL ? leader : "");
-	message_destroy(reply);
-	return EXIT_DONE;
+	const int code = rest_json(tool, &reply, "PUT", NULL,
+	    json_pack("{ss*}", "name", tool->args[0]), "/v1/leader");
+	if (code == EXIT_DONE)
+		printf("%s is the leader\n", rest_text(reply, "name"));
+	json_decref(reply);
+	return code;
 }
 
-static void
-print_peer(const struct json_message *peer)
-{
-	const char *name = message_text(peer, "name");
-	const char *state = message_text(peer, "state");
-	uint64_t id = 0;
-	uint64_t slot = 0;
-	uint64_t lag = 0;
+/* --- peers */
 
-	(void)message_number(peer, "id", &id);
-	(void)message_number(peer, "slot_applied", &slot);
-	(void)message_number(peer, "lag", &lag);
-	printf("%-16s %4" PRIu64 "  %-8s ", name != NULL ? name : "", id,
-	    state != NULL ? state : "");
-	if (state != NULL && strcmp(state, "invited") == 0) {
-		puts("has not joined yet");
-		return;
+static void
+print_peers(const json_t *items)
+{
+	json_t *peer;
+	size_t i;
+
+	json_array_foreach(items, i, peer)
+	{
+		const char *status = rest_flag(peer, "fenced") ? "fenced" :
+		    rest_flag(peer, "leader")                  ? "leader" :
+		    rest_flag(peer, "connected")               ? "up" :
+								 "down";
+		if (strcmp(rest_text(peer, "state"), "invited") != 0)
+			json_object_set_new(peer, "status",
+			    json_string(status));
+		if (!rest_flag(peer, "current")) {
+			json_object_del(peer, "slot_applied");
+			json_object_del(peer, "lag");
+		}
 	}
-	const char *address = message_text(peer, "address");
-	printf("%-22s ", address != NULL ? address : "-");
-	const char *version = message_text(peer, "version");
-	printf("%-8s ", version == NULL ? "-" : version);
-	printf("%-8s",
-	    message_flag(peer, "fenced")        ? "fenced" :
-		message_flag(peer, "leader")    ? "leads" :
-		message_flag(peer, "connected") ? "in reach" :
-						  "away");
-	if (!message_flag(peer, "current"))
-		printf(" slot unknown (ask the leader)");
-	else if (lag > 0)
-		printf(" slot %" PRIu64 ", %" PRIu64 " behind", slot, lag);
-	else
-		printf(" slot %" PRIu64, slot);
-	putchar('\n');
+	table_print("NAME=name,ID=id,ROLE=state,ADDRESS=address,"
+		    "VERSION=version,STATUS=status,SLOT=slot_applied,"
+		    "LAG (slots)=lag",
+	    items);
 }
 
 /* Tell the registrar where another one is. @param text NAME=ADDRESS@PORT. */
 static int
 locate_peer(const struct tool *tool, const char *text)
 {
-	struct json_message *reply = NULL;
 	struct reason reason = { "" };
 	struct net_address address;
-	char name[REGISTRAR_NAME_MAX + 1];
 	const char *equals = strchr(text, '=');
 
-	if (equals == NULL || equals == text ||
-	    (size_t)(equals - text) >= sizeof name)
+	if (equals == NULL || equals == text)
 		return tool_usage(tool,
 		    "'%.100s': expected NAME=ADDRESS@PORT, such as "
 		    "r2=192.0.2.2@7300",
 		    text);
 	if (net_address_parse(&address, equals + 1, &reason) != OK)
 		return tool_usage(tool, "%s", reason.text);
-	snprintf(name, sizeof name, "%.*s", (int)(equals - text), text);
-	struct json_message *call = message_create();
-	message_set_text(call, "verb", "locate");
-	message_set_text(call, "name", name);
-	message_set_text(call, "address", equals + 1);
-	enum status status = tool_call(tool, call, &reply, &reason);
-	message_destroy(call);
-	message_destroy(reply);
-	if (status == OK)
-		return EXIT_DONE;
-	struct reason with_name = { "" };
-	reason_set(&with_name, "%s: %s", name, reason.text);
-	return tool_fail(status, &with_name);
+	return rest_json(tool, NULL, "PATCH", NULL,
+	    json_pack("{ss}", "address", equals + 1), "/v1/members/%.*s",
+	    (int)(equals - text), text);
 }
 
 int
 run_peers(const struct tool *tool)
 {
-	static const struct option long_options[] = {
-		{ "json", no_argument, NULL, 'j' },
-		{ NULL, 0, NULL, 0 },
-	};
-	struct json_message *reply = NULL;
-	struct reason reason = { "" };
-	bool is_json = false;
-	int n = 0;
-	int opt;
+	json_t *reply = NULL;
+	int code = EXIT_DONE;
 
-	while ((opt = tool_option(tool, long_options)) != -1) {
-		if (opt == '?')
-			return EXIT_USAGE;
-		is_json = true;
-	}
-	char **addresses = tool_rest(tool, &n);
-	for (int i = 0; i < n; i++) {
-		int code = locate_peer(tool, addresses[i]);
-		if (code != EXIT_DONE)
-			return code;
-	}
-	enum status status = tool_ask(tool, "peers", &reply, &reason);
-	if (status != OK)
-		return tool_fail(status, &reason);
-	if (is_json)
-		message_print(reply, stdout);
-	for (size_t i = 0; !is_json && i < message_count(reply, "peers"); i++)
-		print_peer(message_member(reply, "peers", i));
-	message_destroy(reply);
-	return EXIT_DONE;
+	for (size_t i = 0; i < tool->n_args && code == EXIT_DONE; i++)
+		code = locate_peer(tool, tool->args[i]);
+	if (code == EXIT_DONE)
+		code = rest_json(tool, &reply, "GET", NULL, NULL,
+		    "/v1/members");
+	if (code == EXIT_DONE && tool_flag(tool, "json"))
+		rest_print(reply);
+	else if (code == EXIT_DONE)
+		print_peers(json_object_get(reply, "items"));
+	json_decref(reply);
+	return code;
 }
 
 /* --- recover */
@@ -336,11 +248,10 @@ run_recover(const struct tool *tool)
 	struct reason reason = { "" };
 	struct dname zone;
 	struct recovery done;
-	bool is_sure = false;
 
-	if (!tool_is_plain(tool, "as-only-member", &is_sure))
+	if (!tool_expect(tool, 0, 0, ""))
 		return EXIT_USAGE;
-	if (!is_sure)
+	if (!tool_flag(tool, "as-only-member"))
 		return tool_usage(tool,
 		    "--as-only-member is missing; it is the only way to "
 		    "recover");
@@ -355,9 +266,9 @@ run_recover(const struct tool *tool)
 	status = recover_alone(tool->conf, &zone, &known, &done, &reason);
 	if (done.dropped_slot > 0)
 		fprintf(stderr,
-		    "warning: the journal is damaged, so the changes "
+		    "warning: the journal is corrupt, so the changes "
 		    "up to slot %" PRIu64 " are no longer available to "
-		    "'changes' and 'undo'. Numbers and events are not "
+		    "'history' and 'undo'. Numbers and events are not "
 		    "affected.\n",
 		    done.dropped_slot);
 	if (status != OK)
@@ -427,30 +338,14 @@ join(const struct tool *tool, struct join_options *options)
 int
 run_join(const struct tool *tool)
 {
-	static const struct option long_options[] = {
-		{ "invitation", required_argument, NULL, 'i' },
-		{ "ns", required_argument, NULL, 'n' },
-		{ "learner", no_argument, NULL, 'm' },
-		{ NULL, 0, NULL, 0 },
-	};
 	static struct join_options options;
-	struct init_ns ns;
-	const char *invitation = NULL;
-	const char *server = NULL;
+	const char *invitation = tool_value(tool, "invitation");
+	const char *server = tool_value(tool, "ns");
 	struct reason reason = { "" };
-	int opt;
+	struct init_ns ns;
 
-	while ((opt = tool_option(tool, long_options)) != -1) {
-		if (opt == '?')
-			return EXIT_USAGE;
-		if (opt == 'i')
-			invitation = optarg;
-		else if (opt == 'n')
-			server = optarg;
-		else
-			options.is_learner = true;
-	}
-	if (!tool_is_over(tool))
+	options.is_learner = tool_flag(tool, "learner");
+	if (!tool_expect(tool, 0, 0, ""))
 		return EXIT_USAGE;
 	if (invitation == NULL)
 		return tool_usage(tool,

@@ -1,175 +1,114 @@
 /*
  * `check` and `metrics`, for monitoring systems. `check` follows the rules for
  * plugins of Nagios and Icinga: one line on standard output, and the result in
- * the exit code. The registrar does the judging (api/checks.def). The
+ * the exit code. The registrar runs the checks (api/checks.def). The
  * command adds one check that the registrar cannot make: it sends queries.
  */
-#include "e164ctl/tool.h"
+#include "e164ctl/rest.h"
 
 #include "api/checks.h"
 #include "base/sys/clock.h"
 #include "e164ctl/soa_probe.h"
 
-#include <getopt.h>
-#include <signal.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <unistd.h>
+#include <string.h>
 
 enum {
 	TIMEOUT_S = 5,
 	LEVEL_UNKNOWN = 3,
 };
 
-static const char *const level_names[] = { "OK", "WARNING", "CRITICAL" };
-
-/* The output of on_alarm, made beforehand. */
-static char *late_text;
-static size_t late_len;
 static bool has_printed;
 
-/* The level of check number i. One that we do not know counts as critical. */
+/* A level that we do not know counts as critical. */
 static enum health_level
-level_of(const struct json_message *reply, size_t i)
+level_of(const json_t *object)
 {
-	uint64_t level = HEALTH_CRITICAL;
+	const json_t *level = json_object_get(object, "level");
 
-	(void)message_number(message_member(reply, "checks", i), "level",
-	    &level);
-	return level < HEALTH_CRITICAL ? (enum health_level)level :
-					 HEALTH_CRITICAL;
+	return json_is_integer(level) &&
+		rest_number(object, "level") < HEALTH_CRITICAL ?
+	    (enum health_level)json_integer_value(level) :
+	    HEALTH_CRITICAL;
 }
 
-/* Print a member on the line. Plugins put figures behind a '|'. */
+/* Print text on the line. Plugins put figures behind a '|'. */
 static void
-print_text(FILE *out, const struct json_message *message, const char *key)
+print_text(const char *text)
 {
-	const char *text = message_text(message, key);
-
-	for (; text != NULL && *text != '\0'; text++)
-		putc(*text == '|' ? '/' : *text, out);
+	for (; *text != '\0'; text++)
+		putchar(*text == '|' ? '/' : *text);
 }
 
 /* Print what is wrong, the worst first. If nothing is, print the summary and
  * the remarks. */
 static void
-print_line(FILE *out, const struct json_message *reply, enum health_level worst)
+print_line(const json_t *reply)
 {
+	static const char *const names[] = { "OK", "WARNING", "CRITICAL" };
+	const enum health_level worst = level_of(reply);
 	const int min = worst == HEALTH_OK ? HEALTH_OK : HEALTH_WARNING;
 	const char *between = worst == HEALTH_OK ? "; " : "";
+	const json_t *check;
+	size_t i;
 
-	fprintf(out, "E164D %s - ", level_names[worst]);
+	printf("E164D %s - ", names[worst]);
 	if (worst == HEALTH_OK)
-		print_text(out, reply, "summary");
+		print_text(rest_text(reply, "summary"));
 	for (int level = (int)worst; level >= min; level--) {
-		for (size_t i = 0; i < message_count(reply, "checks"); i++) {
-			const struct json_message *check = message_member(reply,
-			    "checks", i);
-			const char *text = message_text(check, "text");
-			if ((int)level_of(reply, i) != level || text == NULL ||
-			    text[0] == '\0')
+		json_array_foreach(json_object_get(reply, "checks"), i, check)
+		{
+			const char *text = rest_text(check, "text");
+			if ((int)level_of(check) != level || text[0] == '\0')
 				continue;
-			fputs(between, out);
+			fputs(between, stdout);
 			between = "; ";
-			if (level != HEALTH_OK) {
-				putc('[', out);
-				print_text(out, check, "name");
-				fputs("] ", out);
-			}
-			print_text(out, check, "text");
+			if (level != HEALTH_OK)
+				printf("[%s] ", rest_text(check, "name"));
+			print_text(text);
 		}
 	}
-	putc('\n', out);
+	putchar('\n');
 }
 
-/* Print a reply, and destroy it. @return the worst level in it. */
-static enum health_level
-print_reply(FILE *out, struct json_message *reply, bool is_json)
-{
-	enum health_level worst = HEALTH_OK;
-
-	for (size_t i = 0; i < message_count(reply, "checks"); i++)
-		worst = level_of(reply, i) > worst ? level_of(reply, i) : worst;
-	message_set_number(reply, "level", worst);
-	if (is_json)
-		message_print(reply, out);
-	else
-		print_line(out, reply, worst);
-	message_destroy(reply);
-	return worst;
-}
-
-/* Make the reply of a registrar that cannot give one. */
-static struct json_message *
-make_outage(const char *what, const char *action)
-{
-	struct json_message *reply = message_create();
-	struct json_message *check = message_append(reply, "checks");
-	struct reason text;
-
-	reason_set(&text, "%s: %s", what, action);
-	message_set_text(check, "name", "serving");
-	message_set_number(check, "level", HEALTH_CRITICAL);
-	message_set_text(check, "text", text.text);
-	return reply;
-}
-
-/* Ask for the SOA at each address of listen.dns, and add the result to the
- * reply. The control socket also works while the query threads hang. */
+/* Add a check of our own. @param problem NULL if it has passed; consumed. */
 static void
-add_queries(struct json_message *reply, const struct conf *conf,
-    uint64_t end_ms)
+add_check(json_t *reply, const char *name, json_t *problem)
 {
+	const int level = problem == NULL ? HEALTH_OK : HEALTH_CRITICAL;
+
+	json_array_append_new(json_object_get(reply, "checks"),
+	    json_pack("{ss,si,so}", "name", name, "level", level, "text",
+		problem != NULL ? problem : json_string("")));
+	if (level == HEALTH_CRITICAL)
+		json_object_set_new(reply, "level", json_integer(level));
+}
+
+/* Ask for the SOA at each address of listen.dns. The API also works while the
+ * query threads hang. */
+static void
+check_queries(json_t *reply, const struct conf *conf, uint64_t end_ms)
+{
+	const json_t *serving = json_array_get(json_object_get(reply, "checks"),
+	    0);
+	const char *name = rest_text(reply, "zone");
 	char address[NET_ADDRESS_TEXT];
-	struct reason text = { "" };
+	json_t *problem = NULL;
 	struct dname zone;
 	uint32_t serial;
 
-	/* The first check is `serving`. */
-	if (level_of(reply, 0) != HEALTH_OK || !tool_read_apex(&zone, reply))
+	if (level_of(serving) != HEALTH_OK ||
+	    dname_parse(&zone, name, strlen(name), NULL) != OK)
 		return;
-	for (size_t i = 0; i < conf->n_dns && text.text[0] == '\0'; i++) {
+	for (size_t i = 0; i < conf->n_dns && problem == NULL; i++) {
 		if (!soa_probe(&serial, &conf->dns[i], &zone, end_ms))
-			reason_set(&text,
+			problem = json_sprintf(
 			    "queries get no answer at %s: reload e164d if "
 			    "listen.dns has changed, else look at the firewall "
 			    "and restart it",
 			    net_address_format(address, sizeof address,
 				&conf->dns[i]));
 	}
-	struct json_message *check = message_append(reply, "checks");
-	message_set_text(check, "name", "queries");
-	message_set_number(check, "level",
-	    text.text[0] == '\0' ? HEALTH_OK : HEALTH_CRITICAL);
-	message_set_text(check, "text", text.text);
-}
-
-static void
-on_alarm(int number)
-{
-	(void)number;
-	(void)!write(STDOUT_FILENO, late_text, late_len);
-	_exit(HEALTH_CRITICAL);
-}
-
-/* End the process with a critical result after some seconds. A registrar that
- * hangs can block connect, send and receive. @return false: no memory. */
-static bool
-set_alarm(unsigned timeout_s, bool is_json)
-{
-	FILE *out = open_memstream(&late_text, &late_len);
-
-	if (out == NULL)
-		return false;
-	(void)print_reply(out,
-	    make_outage("e164d does not answer in time",
-		"see whether its disk hangs, and restart it"),
-	    is_json);
-	if (fclose(out) != 0)
-		return false;
-	signal(SIGALRM, on_alarm);
-	alarm(timeout_s);
-	return true;
+	add_check(reply, "queries", problem);
 }
 
 static void
@@ -182,42 +121,36 @@ print_unknown(const char *why)
 int
 run_check(const struct tool *tool)
 {
-	static const struct option long_options[] = {
-		{ "json", no_argument, NULL, 'j' },
-		{ "timeout", required_argument, NULL, 't' },
-		{ NULL, 0, NULL, 0 },
-	};
 	static const int codes[] = { EXIT_DONE, EXIT_WARNING, EXIT_CRITICAL };
-	struct json_message *reply = NULL;
-	struct reason reason = { "" };
+	struct rest_call call = { .path = "/v1/checks", .is_quiet = true };
 	uint64_t timeout_s = TIMEOUT_S;
-	bool is_json = false;
-	int opt;
 
-	while ((opt = tool_option(tool, long_options)) != -1) {
-		is_json = is_json || opt == 'j';
-		if (opt == '?' ||
-		    (opt == 't' &&
-			!tool_option_number(tool, "timeout", &timeout_s, 1,
-			    3600)))
-			return EXIT_USAGE;
-	}
-	if (!tool_is_over(tool))
+	if (!tool_expect(tool, 0, 0, "") ||
+	    !tool_integer(tool, "timeout", &timeout_s, 1, 3600))
 		return EXIT_USAGE;
-	if (!set_alarm((unsigned)timeout_s, is_json))
-		return tool_fail(ERR_FULL, NULL);
-	const uint64_t end_ms = clock_mono_ms() + 1000 * timeout_s;
-	enum status status = tool_ask(tool, "check", &reply, &reason);
-	alarm(0);
-	if (status == OK) {
-		add_queries(reply, tool->conf, end_ms);
-	} else if (status == ERR_NOT_RUNNING || status == ERR_CLOSED) {
-		reply = make_outage(reason.text, "start it, and read its log");
-	} else {
-		print_unknown(reason.text);
-		return EXIT_REFUSED;
+	call.timeout_ms = 1000 * (unsigned)timeout_s;
+	const uint64_t end_ms = clock_mono_ms() + call.timeout_ms;
+	const int code = rest_run(tool, &call);
+	json_t *reply = call.answer;
+	if (code != EXIT_DONE) {
+		json_decref(reply);
+		if (call.status / 100 == 4)
+			print_unknown(call.error);
+		if (call.status / 100 == 4 || call.error[0] == '\0')
+			return code;
+		reply = json_pack("{s[]}", "checks");
+		add_check(reply, "serving",
+		    json_sprintf("%s: %s", call.error,
+			code == EXIT_NOT_RUNNING ?
+			    "start it, and read its log" :
+			    "see whether its disk hangs, and restart it"));
+	} else if (tool->conf != NULL) {
+		check_queries(reply, tool->conf, end_ms);
 	}
-	return codes[print_reply(stdout, reply, is_json)];
+	(tool_flag(tool, "json") ? rest_print : print_line)(reply);
+	const enum health_level worst = level_of(reply);
+	json_decref(reply);
+	return codes[worst];
 }
 
 int
@@ -228,7 +161,7 @@ check_exit_code(int code)
 	if (code == EXIT_WARNING || code == EXIT_CRITICAL)
 		return code == EXIT_WARNING ? HEALTH_WARNING : HEALTH_CRITICAL;
 	if (!has_printed)
-		print_unknown("the command line or the settings file is wrong: "
+		print_unknown("the command line or the configuration is wrong: "
 			      "run the command by hand");
 	return LEVEL_UNKNOWN;
 }
@@ -236,16 +169,13 @@ check_exit_code(int code)
 int
 run_metrics(const struct tool *tool)
 {
-	struct json_message *reply = NULL;
-	struct reason reason = { "" };
+	struct rest_call call = {
+		.path = "/metrics", .accept = "text/plain", .out = stdout
+	};
 
-	if (!tool_is_plain(tool, NULL, NULL))
+	if (!tool_expect(tool, 0, 0, ""))
 		return EXIT_USAGE;
-	enum status status = tool_ask(tool, "metrics", &reply, &reason);
-	if (status != OK)
-		return tool_fail(status, &reason);
-	const char *text = message_text(reply, "text");
-	fputs(text != NULL ? text : "", stdout);
-	message_destroy(reply);
-	return EXIT_DONE;
+	const int code = rest_run(tool, &call);
+	json_decref(call.answer);
+	return code;
 }

@@ -1,5 +1,5 @@
 /*
- * Shared by the commands that name a name server: init, join and ns.
+ * Shared by the commands that name a name server: init and join.
  */
 #ifndef E164CTL_NS_OPTION_H
 #define E164CTL_NS_OPTION_H

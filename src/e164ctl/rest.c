@@ -405,6 +405,9 @@ explain_failure(const struct rest *rest, struct rest_call *call, CURLcode code)
 	if (rest->socket != NULL && is_down)
 		SET_ERROR(call, "e164d is not running: nothing listens on %s",
 		    rest->socket);
+	else if (code == CURLE_OPERATION_TIMEDOUT)
+		SET_ERROR(call, "%s does not answer in time",
+		    rest->socket != NULL ? "e164d" : rest->urls[rest->current]);
 	else if (code == CURLE_PEER_FAILED_VERIFICATION)
 		SET_ERROR(call,
 		    "%s: %s; for a private certificate use --cacert or "
@@ -563,6 +566,42 @@ rest_json(const struct tool *tool, json_t **answer, const char *method,
 	return code;
 }
 
+enum status
+rest_try(const struct tool *tool, json_t **answer, const char *method,
+    json_t *body, const char *path, struct reason *reason)
+{
+	struct rest_call call = {
+		.method = method, .path = path, .body = body, .is_quiet = true
+	};
+	const int code = rest_run(tool, &call);
+
+	if (answer != NULL)
+		*answer = code == EXIT_DONE ? json_incref(call.answer) : NULL;
+	json_decref(call.answer);
+	if (code == EXIT_DONE)
+		return OK;
+	reason_set(reason, "%.500s", call.error);
+	return code == EXIT_NOT_RUNNING ? ERR_NOT_RUNNING :
+	    code == EXIT_NO_QUORUM      ? ERR_NO_QUORUM :
+					  ERR_REFUSED;
+}
+
+int
+rest_show(const struct tool *tool, const char *method, const char *path,
+    void (*print)(const json_t *answer))
+{
+	json_t *answer = NULL;
+
+	if (!tool_expect(tool, 0, 0, ""))
+		return EXIT_USAGE;
+	const int code = rest_json(tool, &answer, method, NULL, NULL, "%s",
+	    path);
+	if (code == EXIT_DONE)
+		(tool_flag(tool, "json") ? rest_print : print)(answer);
+	json_decref(answer);
+	return code;
+}
+
 int
 rest_each(const struct tool *tool, const char *path, json_t *query,
     rest_item_fn *visit, void *arg)
@@ -687,4 +726,10 @@ uint64_t
 rest_number(const json_t *object, const char *name)
 {
 	return (uint64_t)json_integer_value(json_object_get(object, name));
+}
+
+bool
+rest_flag(const json_t *object, const char *name)
+{
+	return json_is_true(json_object_get(object, name));
 }

@@ -60,6 +60,18 @@ int rest_json(const struct tool *tool, json_t **answer, const char *method,
     json_t *query, json_t *body, const char *format, ...)
     __attribute__((format(printf, 6, 7)));
 
+/*
+ * Like rest_json, but print nothing.
+ * @return OK; ERR_NOT_RUNNING, ERR_NO_QUORUM, ERR_REFUSED with reason.
+ */
+MUST_CHECK enum status rest_try(const struct tool *tool, json_t **answer,
+    const char *method, json_t *body, const char *path, struct reason *reason);
+
+/* Run a command that has no arguments: make a call, and print its answer with
+ * `print` or, with --json, as it is. @return the exit code. */
+int rest_show(const struct tool *tool, const char *method, const char *path,
+    void (*print)(const json_t *answer));
+
 /* Visit the items of a list, page after page, until a page has no `next`.
  * @param query consumed; may be NULL. @return the exit code. */
 int rest_each(const struct tool *tool, const char *path, json_t *query,
@@ -89,8 +101,10 @@ void rest_destroy(struct rest *rest);
 /* Print a value to standard output, as --json does. */
 void rest_print(const json_t *value);
 
-/* A member of an object; "" or 0 if it is missing or has another type. */
+/* A member of an object; "", 0 or false if it is missing or has another
+ * type. */
 const char *rest_text(const json_t *object, const char *name);
 uint64_t rest_number(const json_t *object, const char *name);
+bool rest_flag(const json_t *object, const char *name);
 
 #endif

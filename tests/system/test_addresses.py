@@ -77,7 +77,7 @@ class Translated(unittest.TestCase):
         new.ctl("join", "--ns", "ns2=203.0.113.8", "--invitation",
                 first.ctl("invite", "r2").stdout.strip())
         new.start()
-        peers = json.loads(new.ctl("peers", "--json").stdout)["peers"]
+        peers = json.loads(new.ctl("peers", "--json").stdout)["items"]
         self.assertEqual({peer["name"]: peer["address"] for peer in peers},
                          {"r1": f"{bed.LOOPBACK}@{line.port}",
                           "r2": f"{bed.LOOPBACK}@{new.peer_port}"})

@@ -343,7 +343,7 @@ class Attack(unittest.TestCase):
         first.stop()
         first.launch()
         second.start()
-        peers = json.loads(first.ctl("peers", "--json").stdout)["peers"]
+        peers = json.loads(first.ctl("peers", "--json").stdout)["items"]
         self.assertEqual([one["name"] for one in peers if one["fenced"]], ["r3"])
         self.assertFalse(self.liar.say(first, peer_bed.HELLO))
         self.assertTrue(self.liar.say(second, peer_bed.HELLO))

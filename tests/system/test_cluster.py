@@ -200,14 +200,14 @@ class Together(Case):
             self.assertEqual(self.allocate(leader, next(self.fresh)),
                              "NOERROR")
         self.cluster.settle()
-        bed.until("word from all", lambda: "behind" not in
-                  leader.ctl("peers").stdout)
-        self.assertNotIn("not known", leader.ctl("peers").stdout)
+        def lags(registrar):
+            """The last column of `peers`; "-" where it is not known."""
+            return sorted(line.split()[-1] for line in
+                          registrar.ctl("peers").stdout.splitlines()[1:])
+        bed.until("word from all", lambda: lags(leader) == ["0", "0", "0"])
         for registrar in self.cluster.members:
             if registrar is not leader:
-                said = registrar.ctl("peers").stdout
-                self.assertNotIn("behind", said)
-                self.assertEqual(said.count("slot unknown"), 1)
+                self.assertEqual(lags(registrar), ["-", "0", "0"])
 
 
 class Writer(threading.Thread):
@@ -279,10 +279,10 @@ class Failures(Case):
         writer = Writer(self, old)
         writer.start()
         try:
-            self.assertEqual(transfer(third, new.name), f"{new.name} leads\n")
+            self.assertEqual(transfer(third, new.name), f"{new.name} is the leader\n")
             self.assertIn(f"leader={new.name}", new.log_text())
-            self.assertEqual(transfer(new, old.name), f"{old.name} leads\n")
-            self.assertRegex(transfer(third), r"^r\d leads")
+            self.assertEqual(transfer(new, old.name), f"{old.name} is the leader\n")
+            self.assertRegex(transfer(third), r"^r\d is the leader")
         finally:
             writer.is_over = True
             writer.join()
@@ -580,7 +580,7 @@ class Invitation(unittest.TestCase):
         cluster = cluster_bed.Cluster(1)
         first = cluster.members[0]
         invitation = first.ctl("invite", "r2").stdout.strip()
-        self.assertIn("not joined yet", first.ctl("peers").stdout)
+        self.assertIn("invited", first.ctl("peers").stdout)
         other = cluster_bed.registrar("r3")
         done = other.ctl("join", "--invitation", invitation, expect=1)
         self.assertIn("r2", done.stderr)

@@ -64,7 +64,7 @@ class Cloned(unittest.TestCase):
                 bed.until("its warning", lambda one=one: is_lost(one))
                 bed.until("its log", lambda one=one:
                           "another copy is running" in one.log_text())
-                self.assertFalse(one.status()["met"])
+                self.assertFalse(one.status()["handshake_done"])
                 self.assertTrue(ub.records(one.address, "", "SOA"))
             for one in copy, self.first:
                 one.stop()
@@ -197,7 +197,7 @@ class Lost(Small):
                 return False
             now = json.loads(done.stdout)
             return now["problem"] != "" or (
-                now["met"] and now["slot_applied"] >= slot)
+                now["handshake_done"] and now["slot_applied"] >= slot)
         for one in some:
             bed.until("its warning, or all changes", lambda one=one:
                       is_settled(one))

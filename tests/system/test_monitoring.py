@@ -1,4 +1,4 @@
-"""`e164ctl check`, metrics, alerts and the status socket. Outages are played
+"""`e164ctl check`, metrics, alerts and rights. Outages are played
 for real; each has to turn the check and the alerts, and to turn them back."""
 
 import json
@@ -18,6 +18,7 @@ import dns.query
 import dns.rcode
 import dns.rrset
 
+import api
 import bed
 import cluster_bed
 import hosts
@@ -430,8 +431,7 @@ class Rights(unittest.TestCase):
     def setUpClass(cls):
         directory = bed.scratch()
         os.chmod(directory, 0o755)
-        cls.path = os.path.join(directory, "run", "status.sock")
-        cls.registrar = lone(f"  status: {cls.path}\n", directory=directory)
+        cls.registrar = lone("", directory=directory)
         cls.addClassCleanup(cls.registrar.stop)
         os.chmod(cls.registrar.config, 0o644)
         cls.program = shutil.copy(bed.program("e164ctl"), directory)
@@ -442,69 +442,60 @@ class Rights(unittest.TestCase):
         cls.registrar.ctl("import", cls.csv,
                           env={**os.environ, "SUDO_USER": "alice"})
 
-    def as_reader(self, *words, expect=0, group=None):
-        group = os.stat(self.path).st_gid if group is None else group
+    def as_nobody(self, *words, expect=0):
         return bed.run([bed.tool("setpriv"), f"--reuid={NOBODY}",
-                        f"--regid={NOBODY}", f"--groups={group}", self.program,
+                        f"--regid={NOBODY}", "--clear-groups", self.program,
                         "--config", self.registrar.config, *map(str, words)],
                        expect=expect)
 
-    def connect(self):
-        one = socket.socket(socket.AF_UNIX)
-        self.addCleanup(one.close)
-        one.connect(self.path)
-        one.settimeout(bed.PATIENCE)
-        return one
-
-    def send(self, kind, payload):
-        """One frame to the status socket; the first frame of the answer."""
-        with self.connect() as one, one.makefile("rb") as answer:
-            one.sendall(struct.pack("!IB", len(payload) + 1, kind) + payload)
-            return answer.read(struct.unpack("!I", answer.read(4))[0])
-
     @as_root
-    def test_reader(self):
+    def test_any_user_monitors_on_loopback(self):
         turns(self.registrar)
         for words in (["status"], ["check", "--timeout", bed.PATIENCE],
                       ["metrics"], ["peers"], ["wait"]):
-            self.as_reader(*words)
+            self.as_nobody(*words)
         self.assertIn("Secret Name",
                       self.registrar.ctl("show", "12015550123").stdout)
-        shown = self.as_reader("show", "12015550123").stdout
+        shown = self.as_nobody("show", "12015550123").stdout
         self.assertIn("sip:a@example.com", shown)
         self.assertNotIn("Secret Name", shown)
         for words in (["stop"], ["export"], ["pool", "open", "1301"],
-                      ["import", self.csv], ["key", "list"],
-                      ["show", "3.2.1.0.5.5.5.1.0.2.1.w"]):
-            self.assertIn("try sudo", self.as_reader(*words, expect=1).stderr)
+                      ["import", self.csv], ["key", "list"]):
+            self.assertIn("try sudo", self.as_nobody(*words, expect=1).stderr)
 
-    @as_root
-    def test_anonymous_client(self):
-        self.assertIn("only the members of its cluster",
-                      self.as_reader("check", expect=3, group=NOBODY).stdout)
-
-    def test_all_else_is_refused(self):
-        """Every other call of the table, every request, and whois data."""
-        table = pathlib.Path(bed.Options.top,
-                             "src/api/calls.def").read_text()
-        calls = [{"verb": verb} for verb in
-                 set(re.findall(r'CALL\("([\w-]+)"', table)) -
-                 {"status", "check", "metrics", "peers", "get", "clock"}]
-        calls.append({"verb": "get", "names": ["3.2.1.0.5.5.5.1.0.2.1.w"]})
-        for call in calls:
-            self.assertIn(b"try sudo", self.send(1, json.dumps(call).encode()),
-                          call)
-        for kind in (3, 8):
-            self.assertIn(b"try sudo", self.send(kind, bytes(100)))
-
-    def test_readers_lock_nobody_out(self):
-        crowd = [self.connect() for _ in range(33)]
-        crowd[-1].recv(1)
-        self.registrar.status()
-        for one in crowd:
-            one.shutdown(socket.SHUT_WR)
-            while one.recv(4096):
-                pass
+    def test_every_route_checks_its_right(self):
+        """The table of routes, against each kind of caller."""
+        def client(name, *words):
+            return api.Client(self.registrar, self.registrar.ctl(
+                "key", "add", name, "--role", *words).stdout,
+                {"X-Forwarded-For": "192.0.2.1"})
+        clients = {
+            "nobody": api.Client(self.registrar,
+                                 headers={"X-Forwarded-For": "192.0.2.1"}),
+            "carrier": client("c.1510", "carrier", "--ocn", "1510"),
+            "reader": client("reader", "reader"),
+            "authority": client("boss", "authority")}
+        refused = {"SIGNED_IN": ["nobody"], "WRITER": ["nobody", "reader"],
+                   "MONITOR": ["nobody", "carrier"],
+                   "READER": ["nobody", "carrier"],
+                   "AUTHORITY": ["nobody", "carrier", "reader"],
+                   "OPERATOR": list(clients)}
+        routes = re.findall(r'ROUTE\("(\w+)", "([^"]+)",\s+(\w+)', pathlib.Path(
+            bed.Options.top, "src/api/routes.def").read_text())
+        self.assertGreater(len(routes), 30)
+        for method, path, right in routes:
+            for who in refused.get(right, []):
+                self.assertEqual(
+                    clients[who].refusal(
+                        method, re.sub("{[^}]*}", "12015550123", path)),
+                    (401 if who == "nobody" else 403, "not-authorised"),
+                    (method, path, who))
+        for path in ("/v1/status", "/v1/checks", "/v1/members", "/metrics",
+                     "/v1/clock", "/v1/dnssec"):
+            clients["reader"].get(path)
+        self.assertEqual(clients["authority"].ok(
+            "POST", "/v1/dnssec/enable")["state"], "signed")
+        api.operator(self.registrar).ok("POST", "/v1/scrub")
 
     def test_person(self):
         """`changes` names who has run sudo, for requests and for calls."""

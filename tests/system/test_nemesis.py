@@ -581,7 +581,7 @@ class Changing(Nemesis):
                                          if other is not one])
             helper.ctl("remove", one.name, expect=None)
             names = [row["name"] for row in
-                     json.loads(self.ask("peers", "--json"))["peers"]]
+                     json.loads(self.ask("peers", "--json"))["items"]]
             return one.name not in names
         bed.until(f"{one.name} is removed", is_gone, 60)
 
@@ -754,7 +754,7 @@ class Accidents(Nemesis):
         if "repaired" in said:
             self.played["repaired"] += 1
             self.reported([one], "scrub")
-            self.assertIn("no damage", one.ctl("scrub").stdout)
+            self.assertIn("no corruption", one.ctl("scrub").stdout)
         if is_lost():
             self.reported([one], "changes")
             self.replace(one)

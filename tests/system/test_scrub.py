@@ -59,7 +59,7 @@ class Cluster(unittest.TestCase):
     def assert_repaired(self, what):
         self.assertRegex(self.one.ctl("scrub").stdout, what + ".*repaired")
         self.assertEqual(check(self.one)[0], 1)
-        self.assertIn("no damage", self.one.ctl("scrub").stdout)
+        self.assertIn("no corruption", self.one.ctl("scrub").stdout)
         self.assertEqual(check(self.one), (0, ""))
 
     def wait_for_history(self):
@@ -111,7 +111,7 @@ class Cluster(unittest.TestCase):
             "check", expect=None).stdout)
         add_keys(self.first, "later")
         self.cluster.settle()
-        self.assertFalse(self.one.status()["met"])
+        self.assertFalse(self.one.status()["handshake_done"])
 
     def test_rolled_back(self):
         """Only the store shows that journal and mark are old. No fetched state
@@ -146,7 +146,7 @@ class Cluster(unittest.TestCase):
         flip_middle(one, chunk)
         self.assertIn("no peer has", one.ctl("scrub", expect=1).stdout)
         flip_middle(one, chunk)
-        self.assertIn("no damage", one.ctl("scrub").stdout)
+        self.assertIn("no corruption", one.ctl("scrub").stdout)
         self.assertEqual(one.status()["slot_first"], 1)
         self.cluster.members[1:] = []
         self.one = self.cluster.add("r4")
@@ -169,7 +169,7 @@ class Alone(unittest.TestCase):
             self.assertIn(name, one.ctl("scrub", expect=1).stdout)
             self.assertEqual(check(one)[0], 2)
             flip(f"{one.state}/{name}", 100)
-            self.assertIn("no damage", one.ctl("scrub").stdout)
+            self.assertIn("no corruption", one.ctl("scrub").stdout)
         one.stop()
 
     def test_destroys_nothing(self):
@@ -178,7 +178,7 @@ class Alone(unittest.TestCase):
         one.init("--ns", "ns1=127.0.0.1")
         one.start()
         add_keys(one, "flipme", "second")
-        self.assertIn("no damage", one.ctl("scrub").stdout)
+        self.assertIn("no corruption", one.ctl("scrub").stdout)
         flip_change(one, "flipme")
         self.assertIn("e164ctl backup", one.ctl("scrub", expect=1).stdout)
         self.assertEqual(check(one)[0], 1)

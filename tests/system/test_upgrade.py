@@ -53,7 +53,8 @@ class SameProtocol(unittest.TestCase):
     def await_versions(self, *versions):
         r1 = self.cluster.members[0]
         bed.until(f"versions {versions}", lambda: versions == tuple(
-            line.split()[4] for line in r1.ctl("peers").stdout.splitlines()), 30)
+            line.split()[4] for line in r1.ctl("peers").stdout.splitlines()[1:]),
+            30)
 
     @bed.slow
     def test_one_registrar_at_a_time_and_back(self):

@@ -253,6 +253,9 @@ identify_operator(struct http_call *call)
 		.uid = control_socket_uid(call->exchange->connection->fd) };
 	actor_set_local_user(&call->actor, person != NULL ? person : "",
 	    call->service->conf->registrar);
+	const struct log_field fields[] = { log_number("uid", call->actor.uid),
+		log_text("what", call->exchange->route->path) };
+	log_event(LOG_CONTROL_CALL, LOG_FIELDS(fields));
 }
 
 static bool
@@ -302,10 +305,12 @@ http_authorize(struct http_call *call)
 	if (call->caller == CALLER_ANONYMOUS) {
 		if (right == HTTP_PUBLIC)
 			return check_allow_query(call);
-		return (right == HTTP_MONITOR && call->is_local) ||
-		    http_refuse(call, 401, ERROR_CODE_NOT_AUTHORISED, NULL,
-			"this needs a key: send its name and secret by HTTP "
-			"Basic, or sign in");
+		if (right != HTTP_MONITOR || !call->is_local)
+			return http_refuse(call, 401, ERROR_CODE_NOT_AUTHORISED,
+			    NULL,
+			    "this needs a key: send its name and secret by "
+			    "HTTP "
+			    "Basic, or sign in");
 	}
 	/* a PIN opens a closed registry only for its own number */
 	if (call->caller == CALLER_SUBSCRIBER && right == HTTP_PUBLIC &&

@@ -1,9 +1,9 @@
 /*
- * The call `dnssec`: orders, and the state in words for the operator.
+ * The routes for DNSSEC: commands, and the state in words for the operator.
  */
-#include "api/dnssec_calls.h"
+#include "api/routes.h"
 
-#include "api/internal.h"
+#include "api/status.h"
 #include "base/sys/clock.h"
 #include "base/text.h"
 #include "crypto/crypto.h"
@@ -12,6 +12,7 @@
 #include "model/soa.h"
 
 #include <stdio.h>
+#include <string.h>
 
 enum {
 	/* the rollover schedule holds for secondaries and caches up to these */
@@ -22,39 +23,24 @@ enum {
 };
 
 static void
-set_stats(struct json_message *out, const struct engine_dnssec *now)
+set_text(json_t *out, const char *name, const char *text)
 {
-	uint64_t now_s = clock_wall_ms() / 1000;
-
-	message_set_flag(out, "dnssec", now->signing.n_keys > 0);
-	if (now->signing.n_keys == 0)
-		return;
-	message_set_number(out, "dnssec_clock_s", now->clock_s);
-	message_set_number(out, "dnssec_oldest_age_s",
-	    now_s > now->oldest_s ? now_s - now->oldest_s : 0);
-	message_set_number(out, "dnssec_expires_in_s",
-	    now->expires_s > now_s ? now->expires_s - now_s : 0);
-	message_set_number(out, "dnssec_signatures_made", now->n_made);
-	message_set_number(out, "dnssec_signatures_cached", now->n_cached);
-	message_set_number(out, "dnssec_cache_entries", now->cache_entries);
-	message_set_number(out, "dnssec_cache_max", now->cache_max);
-}
-
-void
-dnssec_set_stats(struct json_message *out, struct service *service)
-{
-	struct engine_dnssec now;
-
-	service_dnssec(service, &now);
-	set_stats(out, &now);
+	json_object_set_new(out, name, status_text_of(text));
 }
 
 static void
-set_tick(struct json_message *out, const char *key, uint32_t tick)
+add_warning(json_t *out, const char *text)
+{
+	json_array_append_new(json_object_get(out, "warnings"),
+	    status_text_of(text));
+}
+
+static void
+set_tick(json_t *out, const char *key, uint32_t tick)
 {
 	char text[TIME_TEXT];
 
-	message_set_text(out, key,
+	set_text(out, key,
 	    time_format(text, (uint64_t)tick * SIGNING_TICK_S * 1000));
 }
 
@@ -62,56 +48,54 @@ static const char *
 key_state(const struct signing *signing, unsigned i)
 {
 	if (signing->n_keys == 1)
-		return "signs";
+		return "active";
 	if (signing->clock < signing->keys[1].ready)
-		return i == 0 ? "signs" : "published";
+		return i == 0 ? "active" : "published";
 	if (signing->done == 0)
-		return i == 0 ? "hands over" : "takes over";
-	return i == 0 ? "retired" : "signs";
+		return i == 0 ? "retiring" : "introducing";
+	return i == 0 ? "retired" : "active";
 }
 
 static void
-set_keys(struct json_message *out, const struct signing *signing)
+set_keys(json_t *out, const struct signing *signing)
 {
 	char ds[sizeof "65535 255 255 " + 2 * SIGNING_DIGEST_LEN];
 
 	for (unsigned i = 0; i < signing->n_keys; i++) {
 		const struct signing_key *key = &signing->keys[i];
-		struct json_message *item = message_append(out, "keys");
 		size_t len = (size_t)snprintf(ds, sizeof ds, "%u %d 2 ",
 		    key->tag, SIGNING_ALGORITHM);
 		for (size_t k = 0; k < sizeof key->digest; k++)
 			snprintf(ds + len + 2 * k, 3, "%02X", key->digest[k]);
-		message_set_number(item, "tag", key->tag);
-		message_set_text(item, "state", key_state(signing, i));
-		message_set_text(item, "ds", ds);
+		json_t *item = json_pack("{si,ss,ss,sb,sb}", "tag",
+		    (int)key->tag, "state", key_state(signing, i), "ds", ds,
+		    "ds_ready", key->ready <= signing->clock, "ds_seen",
+		    key->seen != 0);
 		set_tick(item, "ds_from", key->ready);
-		message_set_flag(item, "ds_ready",
-		    key->ready <= signing->clock);
-		message_set_flag(item, "ds_seen", key->seen != 0);
+		json_array_append_new(json_object_get(out, "keys"), item);
 	}
 }
 
 /* Set the registry's next step. @param tick 0: it waits for the operator. */
 static void
-set_next(struct json_message *out, uint32_t tick, const char *what)
+set_next(json_t *out, uint32_t tick, const char *what)
 {
-	message_set_text(out, "next", what);
+	set_text(out, "next", what);
 	if (tick != 0)
 		set_tick(out, "next_at", tick);
 }
 
 static void
-set_steps(struct json_message *out, const struct signing *signing)
+set_steps(json_t *out, const struct signing *signing)
 {
 	const struct signing_key *key = &signing->keys[signing->n_keys - 1];
 	const bool is_rolling = signing->n_keys == 2;
 
 	if (signing->is_going_insecure) {
 		set_next(out, rollover_signing_ends(signing),
-		    "keys and signatures go");
+		    "keys and signatures are removed");
 		if (signing->none == 0)
-			message_set_text(out, "todo",
+			set_text(out, "todo",
 			    "have the parent delete the DS; when it serves "
 			    "none, run 'e164ctl dnssec ds none'");
 		return;
@@ -129,30 +113,29 @@ set_steps(struct json_message *out, const struct signing *signing)
 		    "the new key has signed all names");
 	else if (is_rolling)
 		set_next(out, rollover_old_key_removal(signing),
-		    "the old key goes");
+		    "the old key is removed");
 	if (key->seen == 0)
-		message_set_text(out, "todo",
+		set_text(out, "todo",
 		    "give the parent the record that 'e164ctl dnssec ds' "
 		    "prints; when it serves that, run 'e164ctl dnssec ds "
 		    "seen'");
 }
 
 static void
-warn_of_clock(struct json_message *out, const struct signing *signing)
+warn_of_clock(json_t *out, const struct signing *signing)
 {
 	uint32_t now = signing_tick_at(clock_wall_ms());
 
 	if (rollover_is_stalled(signing, now))
-		message_set_text(out, "todo",
+		set_text(out, "todo",
 		    "all signatures have expired: check the time of the "
 		    "registrars, then run 'e164ctl dnssec resign'");
 	else if (now > signing->clock + BEHIND_TICKS)
-		message_append_text(out, "warnings",
+		add_warning(out,
 		    "the signing clock is more than an hour behind: the "
-		    "cluster "
-		    "has no majority, or catches up");
+		    "cluster has no quorum, or is catching up");
 	else if (signing->clock > now + BEHIND_TICKS)
-		message_append_text(out, "warnings",
+		add_warning(out,
 		    "the signing clock is ahead of this machine's time: one of "
 		    "them is wrong");
 }
@@ -184,7 +167,7 @@ find_long_ttl(const struct image_version *version, struct owner *out)
 }
 
 static void
-warn_of_zone(struct json_message *out, const struct image_version *version,
+warn_of_zone(json_t *out, const struct image_version *version,
     const struct dname *apex)
 {
 	char name[NAME_TEXT_MAX];
@@ -198,7 +181,7 @@ warn_of_zone(struct json_message *out, const struct image_version *version,
 	image_get(version, (struct blob){ .data = NULL }, &arena, &node);
 	if (rrset_only(node.rrsets, TYPE_SOA, &soa) == OK &&
 	    soa_expire(soa) > EXPIRE_MAX_S)
-		message_append_text(out, "warnings",
+		add_warning(out,
 		    "the SOA's expire is above 7 days: a secondary that is cut "
 		    "off may serve signatures that resolvers reject");
 	arena_fini(&arena);
@@ -208,11 +191,11 @@ warn_of_zone(struct json_message *out, const struct image_version *version,
 	    "%.200s has a TTL above a day: caches may keep a signature longer "
 	    "than its key is published",
 	    owner_format(name, sizeof name, owner_blob(&owner), apex));
-	message_append_text(out, "warnings", reason.text);
+	add_warning(out, reason.text);
 }
 
 static void
-describe(struct json_message *out, struct service *service)
+describe(json_t *out, struct service *service)
 {
 	char zone[NAME_TEXT_MAX];
 	struct engine_status status;
@@ -221,16 +204,15 @@ describe(struct json_message *out, struct service *service)
 
 	service_status(service, &status);
 	service_dnssec(service, &now);
-	message_set_text(out, "zone",
-	    dname_format(zone, sizeof zone, &status.apex));
-	message_set_text(out, "state",
+	set_text(out, "zone", dname_format(zone, sizeof zone, &status.apex));
+	set_text(out, "state",
 	    signing->n_keys == 0           ? "unsigned" :
-		signing->is_going_insecure ? "leaving" :
+		signing->is_going_insecure ? "going-insecure" :
 		signing->n_keys == 2       ? "rolling" :
 					     "signed");
-	message_set_list(out, "keys");
-	message_set_list(out, "warnings");
-	set_stats(out, &now);
+	json_object_set_new(out, "keys", json_array());
+	json_object_set_new(out, "warnings", json_array());
+	status_add_dnssec(out, &now);
 	if (signing->n_keys == 0)
 		return;
 	set_keys(out, signing);
@@ -244,43 +226,46 @@ describe(struct json_message *out, struct service *service)
 	publish_release_shared(service->publish, version);
 }
 
-/* Have the cluster carry out an order. @return false: out has the error. */
-static bool
-give_order(struct session *session, enum signing_verb verb,
-    struct json_message *out)
+void
+http_get_dnssec(struct http_call *call)
 {
-	struct service *service = session->control->service;
-	struct pending *pending = pending_create();
-	struct request *request = &pending->submission.request;
-	struct signing_command order = { .verb = verb };
+	json_t *out = json_object();
 
-	if (verb == SIGNING_ENABLE || verb == SIGNING_ROLL ||
-	    verb == SIGNING_ROLL_NOW)
-		sign_key_generate(&order.key,
-		    &engine_identity(service->engine)->zone,
-		    engine_secrets(service->engine));
-	signing_request(&pending->submission.arena, request, &order);
-	sec_random(&request->id, sizeof request->id);
-	bool is_done = session_decide(session, pending, out);
-	pending_destroy(pending);
-	return is_done;
+	describe(out, call->service);
+	http_reply(call, 200, out);
 }
 
 void
-call_dnssec(struct session *session, const struct json_message *message)
+http_command_dnssec(struct http_call *call)
 {
-	uint64_t verb = 0;
-	bool has_order = message_number(message, "order", &verb);
+	static const struct {
+		const char *name;
+		enum signing_verb verb;
+	} commands[] = { { "enable", SIGNING_ENABLE }, { "roll", SIGNING_ROLL },
+		{ "roll-now", SIGNING_ROLL_NOW }, { "resign", SIGNING_RESIGN },
+		{ "disable", SIGNING_DISABLE }, { "ds-seen", SIGNING_DS_SEEN },
+		{ "ds-none", SIGNING_DS_NONE }, { NULL, SIGNING_RESIGN } };
+	struct engine *engine = call->service->engine;
+	size_t i = 0;
 
-	if (has_order && (verb < SIGNING_RESIGN || verb > SIGNING_DS_NONE)) {
-		session_refuse(session, ERR_UNSUPPORTED,
-		    "e164d does not know this order; use the e164ctl of its "
-		    "version");
+	while (commands[i].name != NULL &&
+	    strcmp(commands[i].name, call->args[0]) != 0)
+		i++;
+	if (commands[i].name == NULL) {
+		http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
+		    "expected enable, roll, roll-now, resign, disable, ds-seen "
+		    "or ds-none");
 		return;
 	}
-	struct json_message *out = message_create();
-	if (!has_order || give_order(session, (enum signing_verb)verb, out))
-		describe(out, session->control->service);
-	session_reply(session, FRAME_REPLY, out);
-	message_destroy(out);
+	struct signing_command command = { .verb = commands[i].verb };
+	struct submission *submission = submission_create();
+	if (command.verb == SIGNING_ENABLE || command.verb == SIGNING_ROLL ||
+	    command.verb == SIGNING_ROLL_NOW)
+		sign_key_generate(&command.key, &engine_identity(engine)->zone,
+		    engine_secrets(engine));
+	signing_request(&submission->arena, &submission->request, &command);
+	sec_random(&submission->request.id, HASH_LEN);
+	if (http_decide(call, submission))
+		http_get_dnssec(call);
+	submission_destroy(submission);
 }
