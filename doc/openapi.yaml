@@ -11,7 +11,7 @@ info:
     - Numbers are E.164 with `+`. A block is a prefix with `*`, as in `+1201555*`.
     - The header `E164-Slot` of an answer names the slot that it reflects.
     - An unknown member or query parameter is an error. Clients ignore members that they do not know.
-    - The headers `Idempotency-Key`, `If-Match` and `E164-Min-Slot` are not supported, and get 400.
+    - Every change but a sign-in takes `?dry_run=true` and an `Idempotency-Key`. A request changes all its numbers or none, except imports and undos.
 servers: [{url: /}]
 security: [{key: []}, {token: []}, {cookie: []}]
 
@@ -246,6 +246,7 @@ paths:
         - {name: delete, in: query, description: Release the numbers and blocks of the file, schema: {type: boolean}}
         - {name: country, in: query, description: "The country code of numbers without `+` or `00`, such as `49`", schema: {type: string}}
         - {$ref: "#/components/parameters/dryRun"}
+        - {$ref: "#/components/parameters/idempotencyKey"}
       requestBody: {required: true, content: {text/csv: {schema: {type: string}}}}
       responses:
         "200": {$ref: "#/components/responses/Progress"}
@@ -264,6 +265,7 @@ paths:
         - {name: keep_going, in: query, schema: {type: boolean}}
         - {name: force, in: query, schema: {type: boolean}}
         - {$ref: "#/components/parameters/dryRun"}
+        - {$ref: "#/components/parameters/idempotencyKey"}
       requestBody: {required: true, content: {application/octet-stream: {schema: {type: string, contentMediaType: application/octet-stream}}}}
       responses:
         "200": {$ref: "#/components/responses/Progress"}
@@ -315,6 +317,31 @@ paths:
           content:
             application/json: {schema: {type: object, required: [items, next, more], properties: {items: {type: array, items: {$ref: "#/components/schemas/Change"}}, next: {type: string}, more: {type: boolean}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/undo:
+    post:
+      operationId: undo
+      tags: [history]
+      summary: Undo an action
+      description: |
+        A carrier undoes its own actions, with the rights that the opposite change needs; those of others get 404. The authority undoes any. No PIN or code comes back.
+        What has changed since stays and counts as `refused`, unless the authority uses `force`. What is undone already counts as `unchanged`.
+        Name `action_id`; or `key` and `since`, for all actions of a key, the newest first; or `number` and `last`, for its last change.
+      parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                action_id: {$ref: "#/components/schemas/ActionId"}
+                number: {type: string, description: Only this number or block}
+                force: {type: boolean}
+                last: {type: boolean}
+                key: {type: string, description: The name of a key}
+                since: {type: string, format: date-time}
+      responses:
+        "200": {$ref: "#/components/responses/Progress"}
   /v1/pools:
     get:
       operationId: listPools
@@ -707,6 +734,7 @@ components:
             required: [numbers]
             properties:
               numbers: {type: array, items: {type: string}, description: The numbers and blocks that it was done to}
+              action_id: {$ref: "#/components/schemas/ActionId", description: Absent in a dry run}
               pins: {type: object, additionalProperties: {type: string}, description: "For `pin: \"random\"`, by number. Absent in a dry run"}
               warnings: {$ref: "#/components/schemas/Warnings"}
     Progress:
@@ -739,6 +767,7 @@ components:
   schemas:
     Ocn: {type: string, pattern: "^[0-9A-Z]{4}$", description: The id of a carrier}
     Size: {type: integer, enum: [1, 10, 100, 1000, 10000], default: 1, description: "1 for numbers, otherwise blocks of so many"}
+    ActionId: {type: string, description: "Names one request, UPDATE, import or undo, with all its slots. It is never used again, also after a restore"}
     Selectors: {type: array, description: "Numbers and blocks, each once. With a PIN, at most 16", minItems: 1, maxItems: 1000, items: {type: string}, examples: [["+12015550123", "+1201556*"]]}
     Warnings: {type: array, items: {type: string}}
     CarrierName: {type: object, required: [ocn], properties: {ocn: {$ref: "#/components/schemas/Ocn"}, name: {type: string}}}
@@ -799,6 +828,7 @@ components:
         from: {$ref: "#/components/schemas/CarrierName"}
         to: {$ref: "#/components/schemas/CarrierName"}
         proof: {type: string, enum: [pin, code, authority]}
+        action_id: {$ref: "#/components/schemas/ActionId", description: Absent in a dry run}
         pins: {type: object, additionalProperties: {type: string}, description: "For `pin: \"random\"`, by number. Absent in a dry run"}
         warnings: {$ref: "#/components/schemas/Warnings"}
     Event:

@@ -84,6 +84,7 @@ src_libapi_a_SOURCES = \
 	src/api/socket_frame.h \
 	src/api/status.c \
 	src/api/status.h \
+	src/api/undo.c \
 	src/api/void_pins.c
 
 # The files that e164d serves. The directory changes when one is removed.
@@ -105,6 +106,8 @@ src_libhttp_a_SOURCES = \
 	src/api/http/control_socket.c \
 	src/api/http/dispatch.c \
 	src/api/http/framing.c \
+	src/api/http/idempotency.c \
+	src/api/http/idempotency.h \
 	src/api/http/internal.h \
 	src/api/http/resume.c \
 	src/api/http/server.c \

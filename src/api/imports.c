@@ -38,17 +38,13 @@ read_options(struct import_options *out, struct http_call *call)
 static void
 run(struct http_call *call, struct import_options options)
 {
-	struct request first = { .n_changes = 0 };
-
-	if (!read_options(&options, call))
+	if (!read_options(&options, call) || !http_action_begin(call))
 		return;
 	struct import *import = xcalloc(1, sizeof *import);
 	struct engine_status status;
 	service_status(call->service, &status);
-	http_request_init(call, &first);
 	import->call = call;
 	import->options = options;
-	import->action = action_of(&first.id);
 	import->apex = status.apex;
 	import->carriers = json_object();
 	import->lines = json_array();

@@ -101,6 +101,8 @@ struct choice {
 	struct available_numbers_query query;
 	size_t count;
 	unsigned n_attempts;
+	struct reason
+	    shortage; /* why there are too few; "": there are enough */
 };
 
 static bool
@@ -145,9 +147,12 @@ choose(struct number_edit *edit, struct choice *choice)
 	if (status == OK && found.n < choice->count)
 		reason_set(&reason, "only %zu of %zu were found", found.n,
 		    choice->count);
-	if (found.n < choice->count)
-		return http_refuse(call, 409, ERROR_CODE_NOT_AVAILABLE,
-		    "/prefix", "%s", reason.text);
+	choice->shortage.text[0] = '\0';
+	if (found.n < choice->count) {
+		reason_set(&choice->shortage, "%s",
+		    reason.text[0] != '\0' ? reason.text : "none was found");
+		return true;
+	}
 	sec_random(&random, sizeof random);
 	const size_t first = random % (found.n / choice->count) * choice->count;
 	for (size_t i = 0; i < choice->count; i++)
@@ -184,6 +189,15 @@ read_allocated(struct number_edit *edit)
 	return true;
 }
 
+static void
+refuse_shortage(struct http_call *call, const struct choice *choice)
+{
+	http_refuse(call, 409, ERROR_CODE_NOT_AVAILABLE, "/prefix", "%s",
+	    choice->shortage.text[0] != '\0' ?
+		choice->shortage.text :
+		error_code_text(ERROR_CODE_NOT_AVAILABLE));
+}
+
 static void allocate_chosen(struct http_call *call);
 
 static void
@@ -195,6 +209,9 @@ finish_attempt(struct http_call *call)
 	if (is_lost_race(call->change->answer.error_code) &&
 	    ++choice->n_attempts < ATTEMPTS_MAX)
 		allocate_chosen(call);
+	else if (call->change->answer.error_code ==
+	    ERROR_CODE_PREREQ_RRSET_MISSING)
+		refuse_shortage(call, choice);
 	else if (edit_is_accepted(edit) &&
 	    (call->is_dry_run || read_allocated(edit)))
 		edit_reply(edit, 201, json_object());
@@ -204,9 +221,25 @@ static void
 allocate_chosen(struct http_call *call)
 {
 	struct number_edit *edit = call->state;
+	struct choice *choice = edit->state;
 
-	if (choose(edit, edit->state))
+	if (!choose(edit, choice))
+		return;
+	if (choice->shortage.text[0] == '\0') {
 		edit_submit(edit, finish_attempt);
+	} else if (http_header(call, "Idempotency-Key") == NULL) {
+		refuse_shortage(call, choice);
+	} else {
+		/* The original of a repeat may have taken the last numbers.
+		 * Send a request that fails, unless it gets the original's
+		 * result. */
+		http_change_create(call);
+		http_change_add(call, SECTION_PREREQ,
+		    (struct request_rr){ .owner = blob_of_text(""),
+			.type = TYPE_CNAME,
+			.rclass = CLASS_ANY });
+		http_change_submit_then(call, finish_attempt);
+	}
 }
 
 static bool

@@ -373,8 +373,8 @@ edit_reply(struct number_edit *edit, unsigned status, json_t *result)
 		json_object_set_new(pins, text, json_string(pin));
 	}
 	sec_wipe(pin, sizeof pin);
-	json_t *changed = json_pack("{so,so*}", "numbers", numbers, "pins",
-	    pins);
+	json_t *changed = json_pack("{so,so*,so*}", "numbers", numbers,
+	    "action_id", http_action_id(call), "pins", pins);
 	json_object_update_new(changed, result);
 	http_change_reply(call, status, changed);
 }

@@ -283,8 +283,9 @@ update_reply(const struct message *m, const struct update_answer *answer,
 	reply_init(&reply, m, out, cap, cap - space);
 	reply.tsig_len = (uint16_t)space;
 	/* RFC 6891 6.2.3: shorten the text to what the client can receive */
+	size_t size = m->edns.is_present ? m->edns.udp_size : EDNS_UDP_PLAIN;
 	size_t rest = EDNS_LEN + space;
-	size_t limit = m->edns.udp_size > rest ? m->edns.udp_size - rest : 0;
+	size_t limit = size > rest ? size - rest : 0;
 	if (limit < reply.limit && !m->is_encrypted)
 		reply.limit = limit > reply.len ? limit : reply.len;
 	if (answer->id != NULL)

@@ -66,7 +66,9 @@ check_time(struct validation *validation)
 	uint64_t fudge_s = request->fudge_s < FUDGE_MAX_S ? request->fudge_s :
 							    FUDGE_MAX_S;
 
-	if (signed_s == 0)
+	/* the operator's time is no signature: it only dates a cached reply */
+	if (signed_s == 0 ||
+	    (request->channel == CHANNEL_CONTROL && request->is_idempotent))
 		return OK;
 	uint64_t off_s = signed_s > now_s ? signed_s - now_s : now_s - signed_s;
 	if (off_s <= fudge_s)

@@ -592,13 +592,11 @@ leave(struct undo *undo, const struct undone *subject, enum undo_fate fate)
 	const struct write_set_name *name = subject->name;
 	const uint32_t n = ++validation->out->undone[fate];
 
-	if (!undo->is_whole)
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_UNDO, name->owner, "%s",
-		    fate == UNDO_REFUSED ? "it has changed since" :
-					   "it is undone already");
 	if (fate != UNDO_REFUSED)
 		return OK;
+	if (!undo->is_whole)
+		return validation_refuse_name(validation, name->change,
+		    ERROR_CODE_UNDO, name->owner, "it has changed since");
 	validation_warn(validation, name->change, name->owner,
 	    "it has changed since, and stays as it is");
 	reason_set(&validation->out->reason,

@@ -598,11 +598,16 @@ class Registry:
         if not names or actor != AUTHORITY and not self.acts_for(actor, by):
             refuse("not done there, or by another")
         holders = {name: self.holder(name) for name in {top, *self.behind(top)}}
-        for name in names:
-            now, then = self.state_of(name), changed[name][1]
-            # a PIN that is gone is no obstacle
-            if now != (*then[:2], now[2] and then[2], then[3]) and not self.force:
-                refuse(f"{name} has changed since")
+        for name in list(names):
+            now, (old, new) = self.state_of(name), changed[name]
+            # a PIN that is gone makes no difference
+            is_old, is_new = (now == (*one[:2], now[2] and one[2], one[3])
+                              for one in (old, new))
+            if not is_new and not self.force:
+                if not is_old and (old[0] or name not in self.aging):
+                    refuse(f"{name} has changed since")
+                names.remove(name)  # it is undone already
+                continue
             if actor != AUTHORITY:
                 self.permit_undo(actor, name, changed[name][0][0])
         allocated = {name for name in names if not changed[name][0][0] and

@@ -85,6 +85,8 @@ class Calls(unittest.TestCase):
             def decided():
                 got = json.loads(bed.run([bed.tool("bash"), "-c", command],
                                          env=env).stdout)
+                if "action_id" in got:
+                    got["action_id"] = "..."
                 return None if got.get("status") == 503 else got
             self.assertEqual(bed.until("a decision", decided),
                              json.loads(output.replace("#", "")))

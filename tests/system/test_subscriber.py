@@ -262,26 +262,19 @@ class Others(Subscribers):
         """A refused undo does not tell when another's PIN or whois data
         changed."""
         number, _ = self.allocate()
-        self.ctl("1510", "set", number, "zip=07030")
-        slot = self.registrar.status()["slot_applied"]
+        made = ub.message(self.keys["1510"])
+        made.add(f"{'.'.join(reversed(number))}.w.{bed.ZONE}.", 300, "TXT", "zip=07030")
+        action = ub.send(self.registrar.address, made).action
         self.allocate()
         seen = set()
         for subject in (number, number[:-1] + "*", "12015930002"):
-            for text in ("last", str(slot), str(slot + 1)):
+            for text in ("last", action, "0" * 24):
                 made = ub.message(self.keys["5678"])
                 made.add(f"_undo.{name(subject)}", 0, "TXT", text)
                 seen.add(repr(self.send(made)))
-        self.assertEqual(len(seen), 1, seen)
-
-    def test_undo_of_a_slot_tells_no_carrier(self):
-        """Nor does it tell in which slots another's key changed something."""
-        number, _ = self.allocate()
-        self.ctl("1510", "set", number, "zip=07030")
-        slot = self.registrar.status()["slot_applied"]
-        seen = set()
-        for key in ("admin.1510.", "nobody.1510."):
+        for text in (action, "0" * 24):
             made = ub.message(self.keys["5678"])
-            made.add(f"_undo.{bed.ZONE}.", 0, "TXT", f'"{slot} {key}"')
+            made.add(f"_undo.{bed.ZONE}.", 0, "TXT", text)
             seen.add(repr(self.send(made)))
         self.assertEqual(len(seen), 1, seen)
         self.assertIn("zip=07030", self.ctl("1510", "show", number))

@@ -1,10 +1,10 @@
 """Undo: changes are reverted, as `e164ctl undo` and nsupdate ask for it."""
 
-import os
 import re
 import shutil
 import unittest
 
+import api
 import bed
 import cluster_bed
 import update_bed as ub
@@ -16,6 +16,11 @@ def name_of(number):
     return f"{'.'.join(reversed(number))}.{bed.ZONE}."
 
 
+def action_of(done):
+    """The action id in the command that an import prints."""
+    return re.search(r"^to undo it: e164ctl.* undo (\w+)$", done.stderr, re.M)[1]
+
+
 class Backfill(unittest.TestCase):
     def test_after_the_founder_is_replaced(self):
         """A registrar fetches the changes from before its join. Until it has
@@ -24,9 +29,8 @@ class Backfill(unittest.TestCase):
         self.addCleanup(cluster.stop)
         first = cluster.members[0]
         for ocn in ("1510", "6666"):
-            first.ctl("import", "-", "--format", "csv", "--take-over",
-                      input=f"number,ocn\n{NUMBER},{ocn}\n")
-        bad = first.status()["slot_applied"]
+            bad = action_of(first.ctl("import", "-", "--format", "csv", "--take-over",
+                                      input=f"number,ocn\n{NUMBER},{ocn}\n"))
         asked = ("history", "--raw", "--since", "2000-01-01", NUMBER)
         changes = first.ctl(*asked).stdout
 
@@ -75,9 +79,9 @@ class Backfill(unittest.TestCase):
         self.addCleanup(cluster.stop)
         first = cluster.members[0]
         for ocn in ("1510", "6666"):
-            first.ctl("import", "-", "--format", "csv", "--take-over",
-                      input=f"number,ocn\n{NUMBER},{ocn}\n")
-        bad = first.status()["slot_applied"]
+            bad = action_of(first.ctl("import", "-", "--format", "csv", "--take-over",
+                                      input=f"number,ocn\n{NUMBER},{ocn}\n"))
+        slot = first.status()["slot_applied"]
         before = first.ctl("history", "--raw", "--since", 0).stdout
         first.stop()
         for _ in range(2):
@@ -89,115 +93,152 @@ class Backfill(unittest.TestCase):
             for since in 0, "2000-01-01":
                 after = one.ctl("history", "--raw", "--since", since).stdout
                 self.assertEqual(after[:len(before)], before)
-            self.assertEqual(one.ctl("history", "--raw", "--since", bad + 99).stdout,
+            self.assertEqual(one.ctl("history", "--raw", "--since", slot + 99).stdout,
                              after[len(before):])
-        self.assertIn("skipped", first.ctl("undo", bad + 99, expect=1).stderr)
         first.ctl("undo", "--dry-run", f"+{NUMBER}")
         first.ctl("undo", bad)
         self.assertIn("1510", first.ctl("show", NUMBER).stdout)
 
 
 class Undo(unittest.TestCase):
-    def setUp(self):
-        self.registrar = bed.Registrar()
-        self.registrar.init("--ns", "ns1=127.0.0.1")
-        self.registrar.start()
-        self.addCleanup(self.registrar.stop)
-        self.registrar.ctl("pool", "open", "1201")
-        for ocn in ("1510", "5678"):
-            with open(self.key(ocn), "w", encoding="utf-8") as out:
-                out.write(self.registrar.ctl(
-                    "key", "add", f"k.{ocn}", "--role", "carrier", "--ocn",
-                    ocn).stdout)
+    @classmethod
+    def setUpClass(cls):
+        cls.registrar = registrar = bed.Registrar()
+        registrar.init("--ns", "ns1=127.0.0.1")
+        registrar.start()
+        cls.addClassCleanup(registrar.stop)
+        registrar.hurry_hasher()
+        registrar.ctl("pool", "open", "1201")
+        cls.first, cls.second = map(cls.add_key, ("k.1510", "k.5678"))
+        cls.operator = api.operator(registrar)
 
-    def key(self, ocn):
-        return f"{self.registrar.directory}/{ocn}.key"
+    @classmethod
+    def key(cls, name):
+        return f"{cls.registrar.directory}/{name}.key"
 
-    def by(self, ocn, *words, expect=0):
-        return bed.run([bed.program("e164ctl"), "--server",
-                        "%s@%d" % self.registrar.address, "--key",
-                        self.key(ocn), *words], expect=expect)
+    @classmethod
+    def add_key(cls, name):
+        text = cls.registrar.ctl("key", "add", name, "--role", "carrier",
+                                 "--ocn", name[-4:]).stdout
+        with open(cls.key(name), "w", encoding="utf-8") as out:
+            out.write(text)
+        return api.Client(cls.registrar, text)
 
-    def texts(self, number=NUMBER):
-        return {" ".join(line.split()[1:]) for line in
-                self.registrar.ctl("show", number, expect=None)
-                .stdout.split("\n\n")[1].splitlines()[1:]}
+    def allocate(self, *numbers, **values):
+        return self.first.ok("POST", "/v1/numbers",
+                             {"numbers": numbers, "set": values})["action_id"]
 
-    def write(self, *rows):
-        path = os.path.join(self.registrar.directory, "file.csv")
-        with open(path, "w", encoding="utf-8") as out:
-            out.writelines(f"{row}\n" for row in rows)
-        return path
+    def rename(self, number, cnam, client=None):
+        return (client or self.first).ok("PATCH", f"/v1/numbers/{number}", {
+            "properties": {"cnam": cnam}})["action_id"]
 
-    def hint(self, done):
-        """The command that an import prints."""
-        return re.search(r"^to undo it: e164ctl (.*)$", done.stderr,
-                         re.M).group(1).split()
+    def show(self, number):
+        return self.operator.get(f"/v1/numbers/{number}")
+
+    def cnam(self, number):
+        return self.show(number)["properties"].get("cnam")
+
+    def undo(self, client, query="", **body):
+        """The counts that are not 0."""
+        lines = client.ok("POST", "/v1/undo" + query, body)
+        self.assertEqual((lines[0]["type"], lines[0]["done"]), ("progress", 0))
+        self.assertTrue(lines[-1]["ok"], lines)
+        self.assertEqual("action_id" in lines[-1], not query)
+        return {name: lines[-1][name] for name in (
+            "added", "changed", "removed", "unchanged", "refused") if lines[-1][name]}
+
+    def test_counts(self):
+        numbers = [f"+1201555020{i}" for i in range(4)]
+        action = self.allocate(*numbers)
+        self.rename(numbers[0], "LATER")
+        for other in action, "0" * 24, "4711":
+            self.assertEqual(self.second.refusal(
+                "POST", "/v1/undo", {"action_id": other}), (404, "not-found"))
+        self.assertEqual(self.undo(self.first, "?dry_run=true", action_id=action),
+                         {"removed": 3, "refused": 1})
+        for number, counts in zip(numbers, ({"refused": 1}, {"removed": 1})):
+            self.assertEqual(self.undo(self.first, action_id=action, number=number),
+                             counts)
+        self.assertEqual(self.undo(self.first, action_id=action, force=True),
+                         {"removed": 2, "unchanged": 1, "refused": 1})
+        self.assertEqual(self.cnam(numbers[0]), "LATER")
+        self.undo(self.operator, action_id=action, force=True)
+        self.assertEqual(self.show(numbers[0])["status"], "available")
 
     def test_a_port_is_taken_back(self):
-        self.by("1510", "allocate", NUMBER, "cnam=BOB", "naptr_sip=sip:a@b.test")
-        before = self.texts()
-        code = self.by("1510", "code", NUMBER, "--for", "5678").stdout.strip()
-        self.by("5678", "port", NUMBER, "--code", code)
-        self.assertNotEqual(self.texts(), before)
-        self.by("1510", "undo", f"+{NUMBER}", expect=1)
-        self.registrar.ctl("undo", f"+{NUMBER}")
-        self.assertEqual(self.texts(), before)
-        # by the slot that the history shows, and after a restart
-        slot = re.findall(r"slot (\d+)",
-                          self.registrar.ctl("history", NUMBER).stdout)[-1]
+        number = "+12015550210"
+        self.allocate(number, properties={"cnam": "BOB", "route": "sip:a@b.test"})
+        before = self.show(number)
+        code = self.first.ok("POST", "/v1/port-codes",
+                             {"numbers": [number], "for": "5678"})["code"]
+        self.second.ok("POST", "/v1/ports", {"numbers": [number], "code": code})
+        self.registrar.remote(self.key("k.1510"), "undo", number, expect=1)
+        done = self.registrar.ctl("undo", number)
+        self.assertEqual(self.show(number)["properties"], before["properties"])
+        # an undo is an action, too; a restart forgets none
         self.registrar.stop()
         self.registrar.start()
-        self.registrar.ctl("undo", f"+{NUMBER}", slot)
-        self.assertIn("300 ocn=5678", self.texts())
+        self.registrar.ctl("undo", number, done.stdout.split()[-1])
+        self.assertEqual(self.show(number)["carrier"]["ocn"], "5678")
 
     def test_an_import_prints_how_to_undo_it(self):
-        rows = [f"1201{i:07d},1510,{i}" for i in range(2500)]
-        self.registrar.ctl("import", self.write("number,ocn,cnam", *rows))
-        self.assertIn("300 cnam=7", self.texts("12010000007"))
-        done = self.registrar.ctl("import", self.write(
-            "number,ocn,cnam,zip", *[f"{row},07605".replace(",1510,", ",1510,N")
-                                     for row in rows]))
-        self.by("1510", "set", "12010000009", "cnam=LATER")
-        undone = bed.run([bed.program("e164ctl"), *self.hint(done)])
-        self.assertIn("+12010000009: it has changed since", undone.stderr)
+        def load(cnam):
+            return action_of(self.registrar.ctl(
+                "import", "-", "--format", "csv", input="number,ocn,cnam\n" + "".join(
+                    f"1201{i:07d},1510,{cnam}{i}\n" for i in range(2500))))
+        load("")
+        action = load("N")
+        self.rename("12010000009", "LATER")
+        self.assertIn("+12010000009: it has changed since",
+                      self.registrar.ctl("undo", action).stderr)
         for i in (0, 7, 999, 1000, 2499):
-            self.assertEqual(self.texts(f"1201{i:07d}"),
-                             {"300 ocn=1510", f"300 cnam={i}"})
-        self.assertIn("300 cnam=LATER", self.texts("12010000009"))
+            self.assertEqual(self.cnam(f"1201{i:07d}"), str(i))
+        self.assertEqual(self.cnam("12010000009"), "LATER")
 
-    def test_a_carrier_undoes_its_import(self):
-        self.by("1510", "allocate", NUMBER, "cnam=BOB")
-        done = self.by("1510", "import", self.write(
-            "number,ocn,cnam", f"{NUMBER},1510,WRONG"))
-        self.assertIn("300 cnam=WRONG", self.texts())
-        bed.run([bed.program("e164ctl"), *self.hint(done)])
-        self.assertIn("300 cnam=BOB", self.texts())
+    def test_a_repeated_undo_keeps_its_action_id(self):
+        call = ("POST", "/v1/undo", {"action_id": self.allocate("+12015550220")},
+                {"Idempotency-Key": "undo"})
+        one, two = (self.first.ok(*call)[-1] for _ in range(2))
+        self.assertEqual((one["action_id"], one["removed"]),
+                         (two["action_id"], two["unchanged"]))
 
-    def test_the_authority_learns_how_many_stay(self):
-        """Over DNS the count is all that it gets: no warning displaces it."""
-        numbers = "12010000001", "12010000002"
-        ub.nsupdate(self.registrar, [
-            f'update add {name_of(number)} 300 TXT "ocn=1510"'
-            for number in numbers], self.key("state/authority"))
-        slot = self.registrar.status()["slot_applied"]
-        for number in numbers:
-            self.by("1510", "set", number, "cnam=LATER")
-        self.assertIn("stay as they are: 2",
-                      self.by("state/authority", "undo", str(slot)).stderr)
+    def test_all_actions_of_a_stolen_key(self):
+        one, two, three = (f"+1201555023{i}" for i in range(3))
+        self.allocate(one, two, three, properties={"cnam": "BOB"})
+        thief = self.add_key("stolen.1510")
+        for cnam in "EVE", "MALLORY":
+            self.rename(one, cnam, thief)
+            thief.ok("PATCH", f"/v1/numbers/{one}", {"pin": "random"})
+        self.rename(three, "ANN")
+        thief.ok("POST", "/v1/numbers/release", {"numbers": [two]})
+        self.assertEqual(self.undo(self.second, key="stolen.1510", since="2000-01-01"), {})
+        self.assertEqual(self.undo(self.first, key="stolen.1510", since="2200-01-01"), {})
+        self.registrar.remote(self.key("k.1510"), "undo", "--by", "stolen.1510",
+                              "--since", "1h")
+        self.assertEqual([*map(self.cnam, (one, two, three))], ["BOB", "BOB", "ANN"])
+        self.assertFalse(self.show(one)["has_pin"])
+
+    def test_a_change_without_events(self):
+        """The authority writes at a number that nobody holds."""
+        made = ub.message(ub.authority(self.registrar))
+        made.present(f"_force.{bed.ZONE}.", "TXT", "1")
+        made.add(name_of("19995550100"), 300, "TXT", "cnam=NOBODY")
+        action = ub.send(self.registrar.address, made).action
+        self.assertEqual(self.undo(self.operator, action_id=action), {"removed": 1})
 
     def test_by_nsupdate(self):
-        self.by("1510", "allocate", NUMBER, "cnam=BOB")
-        self.by("1510", "set", NUMBER, "cnam=EVE")
-        slot = self.registrar.status()["slot_applied"]
-        line = f'update add _undo.{name_of(NUMBER)} 0 TXT "%s"'
-        for ocn, text, wanted in (("5678", slot, "REFUSED"),
-                                  ("1510", slot + 9, "REFUSED"),
-                                  ("1510", "yesterday", "REFUSED"),
-                                  ("1510", slot, "NOERROR")):
-            done = ub.nsupdate(self.registrar, [line % text], self.key(ocn))
-            self.assertEqual(ub.rcode_of(done), wanted, text)
-        self.assertIn("300 cnam=BOB", self.texts())
+        self.allocate(NUMBER, properties={"cnam": "BOB"})
+        done = ub.nsupdate(self.registrar, [
+            f'update add {name_of(NUMBER)} 300 TXT "cnam=EVE"'],
+            self.key("k.1510"))
+        record = re.search(r'^_undo\..*"$', done.stdout, re.M)[0]
+        for key, line, wanted in (("k.5678", record, "REFUSED"),
+                                  ("k.1510", record[:-25] + '4711"', "REFUSED"),
+                                  ("k.1510", record, "NOERROR")):
+            self.assertEqual(self.cnam(NUMBER), "EVE")
+            done = ub.nsupdate(self.registrar, ["update add " + line], self.key(key))
+            self.assertEqual(ub.rcode_of(done), wanted, line)
+        self.assertEqual(self.cnam(NUMBER), "BOB")
 
 
 if __name__ == "__main__":

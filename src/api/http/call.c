@@ -105,6 +105,7 @@ http_exchange_release(struct http_exchange *exchange)
 	if (call->upload != NULL)
 		(void)fclose(call->upload);
 	free(exchange->stream.bytes);
+	sec_wipe(&exchange->idempotency, sizeof exchange->idempotency);
 	json_decref(exchange->parameters);
 	json_decref(call->body);
 	arena_fini(&call->arena);
@@ -540,6 +541,7 @@ http_status_of(enum error_code error_code)
 	case ERROR_CODE_PIN_INVALID:
 	case ERROR_CODE_LENGTH:
 	case ERROR_CODE_UNKNOWN_OCN:
+	case ERROR_CODE_IDEMPOTENCY_KEY:
 		return 422;
 	case ERROR_CODE_PIN_LOCKED:
 		return 429;

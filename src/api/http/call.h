@@ -15,6 +15,7 @@
 
 #include "model/subject.h"
 #include "base/sys/work_queue.h"
+#include "model/action.h"
 #include "replica/intake/update_reader.h"
 
 #include <jansson.h>
@@ -306,8 +307,8 @@ bool http_change_decide(struct http_call *call);
  * http_change_submit does. */
 void http_change_reply(struct http_call *call, unsigned status, json_t *result);
 
-/* Make a request the caller's: set its channel, actor, id and time. For routes
- * that submit to the engine themselves. */
+/* Make a request the caller's: set its channel, actor, id, action and time. For
+ * routes that submit to the engine themselves, after http_action_begin. */
 void http_request_init(struct http_call *call, struct request *request);
 
 /*
@@ -323,9 +324,30 @@ bool http_decide(struct http_call *call, struct submission *submission);
  * @return whether the request was accepted. */
 bool http_await(struct http_call *call, struct submission *submission);
 
+/*
+ * Begin an action of several requests; call this before the first. A repeat
+ * with the same Idempotency-Key gets the same action id and does the work
+ * again, so the route must skip what is already done. Only in HTTP_LONG.
+ * @return false: the call is refused.
+ */
+bool http_action_begin(struct http_call *call);
+
+/*
+ * --- repeats (idempotency.c)
+ *
+ * If a call has an Idempotency-Key, a request may turn out to be a repeat. Its
+ * answer, and the slot and id in its submission, are then the original's. So
+ * are the results of these functions, but only from then on: build the answer
+ * after the decision.
+ */
+
 /* Get the bytes of a secret that the registrar chooses for this call.
  * @param label tells the secrets of one call apart. @param len at most 64. */
 void http_derive(struct http_call *call, const char *label, void *out,
     size_t len);
+
+/* The action of the call's requests; the same as JSON, or NULL in a dry run. */
+struct action http_action(struct http_call *call);
+json_t *http_action_id(struct http_call *call);
 
 #endif

@@ -240,6 +240,8 @@ begin_route(struct http_call *call)
 	} else if (route->body != NULL && !parse_body(call)) {
 		return;
 	}
+	if (strcmp(route->method, "GET") != 0 && !idempotency_begin(call))
+		return;
 	if (route->right == HTTP_WRITER)
 		http_change_create(call);
 	if (call->caller == CALLER_SUBSCRIBER)

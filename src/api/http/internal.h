@@ -6,6 +6,7 @@
 #define API_HTTP_INTERNAL_H
 
 #include "api/http/call.h"
+#include "api/http/idempotency.h"
 #include "api/http/server.h"
 #include "base/sys/fd_exhaustion.h"
 #include "base/sys/log_limit.h"
@@ -93,8 +94,7 @@ struct http_exchange {
 	struct token token; /* of the caller; began_s 0: it has none */
 	enum key_may may;   /* of the caller's key */
 	json_t *parameters;
-	struct hash seed; /* of http_derive */
-	bool has_seed;
+	struct idempotency idempotency;
 	struct writer text; /* of a JSON body */
 	FILE *spool;
 	bool is_bulk; /* it is in the server's list */

@@ -21,6 +21,7 @@
 void
 http_change_create(struct http_call *call)
 {
+	idempotency_renew(call);
 	http_change_destroy(call->change);
 	call->change = xcalloc(1, sizeof *call->change);
 	arena_init(&call->change->submission.arena);
@@ -87,8 +88,11 @@ http_change_add_flag(struct http_call *call, const char *label)
 void
 http_request_init(struct http_call *call, struct request *request)
 {
+	const struct action action = http_action(call);
+
 	request->actor = call->actor;
 	sec_random(&request->id, sizeof request->id);
+	action_assign(&request->id, &action);
 	if (call->caller == CALLER_OPERATOR) {
 		request->channel = CHANNEL_CONTROL;
 		return;
@@ -100,26 +104,6 @@ http_request_init(struct http_call *call, struct request *request)
 	request->fudge_s = FUDGE_MAX_S;
 }
 
-void
-http_derive(struct http_call *call, const char *label, void *out, size_t len)
-{
-	struct http_exchange *exchange = call->exchange;
-	struct hash input[2];
-	struct hash output[2];
-
-	require(len <= sizeof output);
-	if (!exchange->has_seed)
-		sec_random(&exchange->seed, sizeof exchange->seed);
-	exchange->has_seed = true;
-	input[0] = exchange->seed;
-	hash_sha256(&input[1], label, strlen(label));
-	hash_sha256(&output[0], input, sizeof input);
-	input[1] = output[0];
-	hash_sha256(&output[1], input, sizeof input);
-	memcpy(out, output, len);
-	sec_wipe(output, sizeof output);
-}
-
 /* --- the result */
 
 /* Set change->answer, and count and log it.
@@ -127,14 +111,21 @@ http_derive(struct http_call *call, const char *label, void *out, size_t len)
 static void
 note_result(struct http_call *call, const struct update_refusal *refusal)
 {
+	static const struct update_refusal reused = {
+		.error_code = ERROR_CODE_IDEMPOTENCY_KEY,
+		.reason = { "this Idempotency-Key was used for another "
+			    "request: use a new one" }
+	};
 	struct http_server *server = call->exchange->server;
 	struct http_change *change = call->change;
 	struct update_counters unused = { 0 };
 	struct update_counters *counters = call->caller == CALLER_OPERATOR ?
 	    &unused :
 	    &call->service->http_changes;
-	const char *logged = refusal != NULL ? refusal->reason.text : NULL;
 
+	if (refusal == NULL && !idempotency_adopt(call, &change->submission))
+		refusal = &reused;
+	const char *logged = refusal != NULL ? refusal->reason.text : NULL;
 	pthread_mutex_lock(&server->mutex);
 	counter_add(&counters->received, 1);
 	change->answer = refusal != NULL ?
@@ -188,6 +179,7 @@ admit(struct http_call *call)
 	request->changes = change->sections[SECTION_UPDATE].rrs;
 	request->n_changes = change->sections[SECTION_UPDATE].n;
 	http_request_init(call, request);
+	idempotency_identify(call, request);
 	change->reading = (struct update_reading){
 		.pins = { .submission = &change->submission,
 		    .since_ms = clock_mono_ms() },
@@ -314,6 +306,21 @@ http_change_decide(struct http_call *call)
 	await(call->exchange);
 	note_result(call, NULL);
 	return call->change->answer.rcode == RCODE_NOERROR;
+}
+
+bool
+http_action_begin(struct http_call *call)
+{
+	if (!call->exchange->idempotency.has_key)
+		return true;
+	if (call->upload != NULL)
+		idempotency_add_upload(call);
+	/* an empty request puts the key into the reply cache, or finds it */
+	http_change_create(call);
+	if (http_change_decide(call))
+		return true;
+	http_change_reply(call, 0, NULL);
+	return false;
 }
 
 bool

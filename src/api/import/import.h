@@ -21,7 +21,6 @@
 #include "api/csv/file_names.h"
 #include "api/csv/raw.h"
 #include "api/http/call.h"
-#include "model/action.h"
 
 /* What a row does to the registry. */
 enum effect {
@@ -60,7 +59,6 @@ struct import_options {
 
 struct import {
 	struct http_call *call;
-	struct action action; /* of all its requests */
 	struct import_options options;
 	struct dname apex;
 	bool is_stopped;     /* by an error in the file */

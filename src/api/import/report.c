@@ -89,19 +89,10 @@ write_line(struct import *import, json_t *line)
 		import->is_interrupted = true;
 }
 
-/* @return out; NULL in a dry run. */
-static const char *
-action_id(char out[ACTION_TEXT], const struct import *import)
-{
-	return import->call->is_dry_run ? NULL :
-					  action_format(out, &import->action);
-}
-
 void
 import_flush(struct import *import, bool is_urgent)
 {
 	const uint64_t now_ms = clock_mono_ms();
-	char id[ACTION_TEXT];
 
 	if (http_is_cancelled(import->call))
 		import_interrupt(import, ERR_CLOSED, "");
@@ -111,9 +102,10 @@ import_flush(struct import *import, bool is_urgent)
 		return;
 	import->next_progress_ms = now_ms + PROGRESS_MS;
 	write_line(import,
-	    json_pack("{ss ss* sI sI}", "type", "progress", "action_id",
-		action_id(id, import), "done", (json_int_t)import->n_done,
-		"total", (json_int_t)import->n_steps));
+	    json_pack("{ss so* sI sI}", "type", "progress", "action_id",
+		http_action_id(import->call), "done",
+		(json_int_t)import->n_done, "total",
+		(json_int_t)import->n_steps));
 	for (size_t i = 0; i < json_array_size(import->lines); i++)
 		write_line(import,
 		    json_incref(json_array_get(import->lines, i)));
@@ -124,13 +116,12 @@ void
 import_finish(struct import *import)
 {
 	const uint64_t *counts = import->counts;
-	char id[ACTION_TEXT];
 
 	import_flush(import, true);
 	if (import->is_interrupted)
 		return;
 	write_line(import,
-	    json_pack("{ss sb sI sI sI sI sI sI sI sI sb ss*}", "type",
+	    json_pack("{ss sb sI sI sI sI sI sI sI sI sb so*}", "type",
 		"result", "ok", counts[EFFECT_REFUSED] == 0, "added",
 		(json_int_t)counts[EFFECT_ADD], "changed",
 		(json_int_t)(counts[EFFECT_CHANGE] + counts[EFFECT_PORT]),
@@ -141,5 +132,5 @@ import_finish(struct import *import)
 		(json_int_t)(import->n_lines[LINE_WARNING] +
 		    import->n_unlisted),
 		"slot", (json_int_t)import->slot, "stopped", import->is_stopped,
-		"action_id", action_id(id, import)));
+		"action_id", http_action_id(import->call)));
 }

@@ -214,8 +214,6 @@ submit(struct pass *pass, struct batch *batch, size_t span)
 		.done = on_decided,
 		.arg = &batch->decided };
 	http_request_init(pass->import->call, request);
-	sec_random(&request->id, sizeof request->id);
-	action_assign(&request->id, &pass->import->action);
 	build_request(request, pass, batch);
 	if (request_len(request) > REQUEST_BYTES_MAX) {
 		submission->status = ERR_TOO_LONG;

@@ -1,0 +1,346 @@
+/*
+ * POST /v1/undo. The history names the slots of an action, or of all actions of
+ * a key. Each slot is undone by one request (rules/undo.h), the newest first,
+ * so that an undo is about as much work as the action was. The rules decide
+ * what the caller may undo. Runs on a thread of its own.
+ */
+#include "api/routes.h"
+
+#include "base/sys/clock.h"
+#include "base/sys/duration.h"
+#include "base/sys/rfc3339.h"
+#include "base/xalloc.h"
+#include "dns/rdata.h"
+#include "replica/engine.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	PARTS_MAX = 1000000,
+	PROGRESS_MS = 250,
+	OUTAGE_MS = 60 * 1000, /* of retries while nothing is decided */
+	RETRY_MS = 100,
+};
+
+/* What one action did in one slot. */
+struct part {
+	uint64_t slot;
+	struct action action;
+	uint32_t n_numbers; /* that have events */
+};
+
+struct undo_job {
+	struct http_call *call;
+	struct action own; /* of the undo itself */
+	/* What to undo: an action, the actions of a key, or the last change. */
+	struct action action;
+	struct dname key; /* len 0: none */
+	uint64_t since_ms;
+	bool is_last;
+	bool has_number; /* only call->subject */
+	bool is_forced;
+
+	uint64_t last_slot; /* of the history that is being read */
+	bool is_found;      /* the caller may know of the action */
+	struct part *parts; /* oldest first */
+	size_t n_parts;
+	uint64_t total; /* numbers */
+	uint64_t counts[UNDO_FATES];
+	bool has_failed;
+};
+
+static bool
+read_body(struct undo_job *job)
+{
+	struct http_call *call = job->call;
+	const char *action = NULL;
+	const char *number = NULL;
+	const char *key = NULL;
+	const char *since = NULL;
+	int is_last = false;
+	int is_forced = false;
+
+	if (!http_unpack(call, "{s?s,s?s,s?s,s?s,s?b,s?b}", "action_id",
+		&action, "number", &number, "key", &key, "since", &since,
+		"last", &is_last, "force", &is_forced))
+		return false;
+	if ((action != NULL) + (key != NULL) + is_last != 1 ||
+	    (key != NULL) != (since != NULL) ||
+	    (action == NULL && is_last != (number != NULL)))
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "expected 'action_id', or 'key' and 'since', or 'number' "
+		    "and 'last'");
+	job->is_last = is_last;
+	job->is_forced = is_forced;
+	job->has_number = number != NULL;
+	if (action != NULL && !action_parse(&job->action, blob_of_text(action)))
+		return http_refuse(call, 404, ERROR_CODE_NOT_FOUND,
+		    "/action_id",
+		    "there is no such action: an id has %d hex "
+		    "digits",
+		    ACTION_TEXT - 1);
+	if (key != NULL && dname_parse(&job->key, key, strlen(key), NULL) != OK)
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, "/key",
+		    "expected the name of a key");
+	if (since != NULL && !rfc3339_parse(&job->since_ms, since))
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, "/since",
+		    "expected a time such as 2026-03-03T09:15:00Z, or a date");
+	return number == NULL || http_read_subject(call, number, "/number");
+}
+
+/* --- finding the parts */
+
+/* Count the numbers and blocks that an entry has changed. */
+static uint32_t
+count_numbers(const struct history_entry *entry)
+{
+	struct event_reader reader;
+	struct history_event event;
+	uint64_t last = 0;
+	uint32_t n = 0;
+
+	events_begin(&reader, entry->events);
+	while (events_next(&reader, &event)) {
+		if (tn_count(event.number) == 0 ||
+		    event.kind == EVENT_PIN_WRONG ||
+		    event.kind == EVENT_POOL_LOW)
+			continue;
+		n += event.number.packed != last;
+		last = event.number.packed;
+	}
+	return n;
+}
+
+static bool
+is_wanted(const struct undo_job *job, const struct history_entry *entry)
+{
+	const struct actor *actor = &job->call->actor;
+
+	if (actor->role != ROLE_AUTHORITY &&
+	    (actor->role != ROLE_CARRIER ||
+		strcmp(actor->ocn, entry->ocn) != 0))
+		return false;
+	if (job->key.len == 0)
+		return action_equal(&entry->action, &job->action);
+	/* a key may undo its own actions, and repeat that call */
+	return entry->time_ms >= job->since_ms &&
+	    dname_equal(&entry->key, &job->key) &&
+	    !action_equal(&entry->action, &job->own);
+}
+
+static bool
+add_entry(void *arg, const struct history_entry *entry)
+{
+	struct undo_job *job = arg;
+
+	if (entry->slot > job->last_slot || job->n_parts > PARTS_MAX ||
+	    http_is_cancelled(job->call))
+		return false;
+	if (!is_wanted(job, entry))
+		return true;
+	const uint32_t n = count_numbers(entry);
+	job->is_found = true;
+	/* only the authority changes numbers without events */
+	if (n == 0 && entry->role != ROLE_AUTHORITY)
+		return true;
+	job->total += n;
+	for (size_t i = job->n_parts;
+	     i-- > 0 && job->parts[i].slot == entry->slot;) {
+		if (action_equal(&job->parts[i].action, &entry->action)) {
+			job->parts[i].n_numbers += n;
+			return true;
+		}
+	}
+	if (job->n_parts % 1024 == 0)
+		job->parts = xrealloc(job->parts,
+		    (job->n_parts + 1024) * sizeof *job->parts);
+	job->parts[job->n_parts++] = (struct part){ entry->slot, entry->action,
+		n };
+	return true;
+}
+
+static enum status
+find_action(struct undo_job *job)
+{
+	struct service *service = job->call->service;
+	uint64_t *slots;
+	size_t n;
+
+	enum status status = store_find_action(engine_store(service->engine),
+	    &job->action, &job->call->arena, &slots, &n);
+	for (size_t i = 0; i < n && status == OK; i++) {
+		job->last_slot = slots[i];
+		status = service_events_after(service, slots[i] - 1, add_entry,
+		    job);
+	}
+	return status;
+}
+
+static enum status
+find_actions_of_key(struct undo_job *job)
+{
+	struct service *service = job->call->service;
+	uint64_t slot;
+
+	if (!service_slot_at(service, job->since_ms, &slot))
+		return OK;
+	job->last_slot = UINT64_MAX;
+	return service_events_after(service, slot - 1, add_entry, job);
+}
+
+/* @return false: the call is refused. */
+static bool
+find_parts(struct undo_job *job)
+{
+	struct http_call *call = job->call;
+
+	job->own = http_action(call);
+	if (job->is_last)
+		return true;
+	enum status status = job->key.len > 0 ? find_actions_of_key(job) :
+						find_action(job);
+	if (status != OK || http_is_cancelled(call))
+		return http_fail(call, status != OK ? status : ERR_CLOSED,
+		    NULL);
+	if (job->n_parts > PARTS_MAX)
+		return http_refuse(call, 413, ERROR_CODE_TOO_LARGE, "/since",
+		    "more than %d requests: begin with a later time",
+		    PARTS_MAX);
+	return job->is_found || job->key.len > 0 ||
+	    http_refuse(call, 404, ERROR_CODE_NOT_FOUND, "/action_id",
+		"there is no such action, or it changed nothing%s",
+		call->actor.role == ROLE_AUTHORITY ?
+		    "" :
+		    ", or somebody else made it; the authority can undo what "
+		    "others did");
+}
+
+/* --- undoing them */
+
+/* Write an error or a warning. The rules begin their text with the number. */
+static void
+report(struct undo_job *job, const char *type, enum error_code error_code,
+    const char *text)
+{
+	http_stream_json(job->call,
+	    json_pack("{ss,so*,ss,so}", "type", type, "number",
+		text[0] == '+' ? http_string(text, strcspn(text, ":")) : NULL,
+		"code", error_code_id(error_code), "detail",
+		http_string(text, strlen(text))));
+}
+
+/* Count and report the result of a request. @param n its numbers. */
+static void
+note_result(struct undo_job *job, uint32_t n)
+{
+	const struct update_answer *answer = &job->call->change->answer;
+	const struct outcome *outcome = &job->call->change->submission.outcome;
+
+	if (answer->rcode != RCODE_NOERROR) {
+		/* one number that has changed since is kept, as in a whole
+		 * undo */
+		const bool is_kept = job->has_number &&
+		    outcome->undone[UNDO_REFUSED] > 0;
+		job->counts[UNDO_REFUSED] += n;
+		job->has_failed |= !is_kept;
+		report(job, is_kept ? "warning" : "error", answer->error_code,
+		    answer->text);
+		return;
+	}
+	for (size_t i = 0; i < UNDO_FATES; i++)
+		job->counts[i] += outcome->undone[i];
+	for (size_t i = 0; i < outcome->n_warnings && i < OUTCOME_WARNINGS_MAX;
+	     i++)
+		report(job, "warning", ERROR_CODE_UNDO,
+		    outcome->warnings[i].reason.text);
+}
+
+/*
+ * Send one request. After an outage it is sent again, which is harmless: what
+ * is undone already stays so.
+ * @return false: the work is interrupted.
+ */
+static bool
+undo_part(struct undo_job *job, const struct part *part)
+{
+	struct http_call *call = job->call;
+	const uint64_t end_ms = clock_mono_ms() + OUTAGE_MS;
+	struct owner owner = { 6, "\5_undo" };
+	char text[ACTION_TEXT + 1 + 20] = "last";
+
+	if (!job->is_last)
+		action_format(text, &part->action);
+	if (job->has_number)
+		owner = subject_owner(call->subject, "_undo", "");
+	else
+		snprintf(text + ACTION_TEXT - 1, 1 + 20 + 1, " %" PRIu64,
+		    part->slot);
+	while (!http_is_cancelled(call) && clock_mono_ms() < end_ms) {
+		http_change_create(call);
+		if (job->is_forced)
+			http_change_add_flag(call, "_force");
+		http_change_add_txt(call, SECTION_UPDATE, owner, CLASS_IN, 0,
+		    text);
+		if (http_change_decide(call) ||
+		    call->change->answer.error_code != ERROR_CODE_NOT_DECIDED) {
+			note_result(job, part->n_numbers);
+			return true;
+		}
+		duration_sleep(RETRY_MS);
+	}
+	return false;
+}
+
+static void
+undo_parts(struct undo_job *job, const struct part *parts, size_t n)
+{
+	struct http_call *call = job->call;
+	const uint64_t *counts = job->counts;
+	uint64_t progress_ms = 0;
+	uint64_t done = 0;
+
+	http_stream_begin(call, "application/x-ndjson");
+	for (;; done += parts[--n].n_numbers) {
+		if (n == 0 || clock_mono_ms() >= progress_ms) {
+			http_stream_json(call,
+			    json_pack("{ss,so*,sI,sI}", "type", "progress",
+				"action_id", http_action_id(call), "done",
+				(json_int_t)done, "total",
+				(json_int_t)job->total));
+			progress_ms = clock_mono_ms() + PROGRESS_MS;
+		}
+		if (n == 0)
+			break;
+		if (!undo_part(job, &parts[n - 1]))
+			return;
+	}
+	http_stream_json(call,
+	    json_pack("{ss,sb,sI,sI,sI,sI,sI,sI,so*}", "type", "result", "ok",
+		!job->has_failed, "added", (json_int_t)counts[UNDO_ADDED],
+		"changed", (json_int_t)counts[UNDO_CHANGED], "removed",
+		(json_int_t)counts[UNDO_REMOVED], "unchanged",
+		(json_int_t)counts[UNDO_UNCHANGED], "refused",
+		(json_int_t)counts[UNDO_REFUSED], "slot",
+		(json_int_t)call->slot, "action_id", http_action_id(call)));
+}
+
+void
+http_undo(struct http_call *call)
+{
+	struct undo_job job = { .call = call };
+
+	if (!read_body(&job) || !http_action_begin(call) || !find_parts(&job)) {
+		free(job.parts);
+		return;
+	}
+	if (job.has_number) {
+		job.total = 1;
+		undo_parts(&job,
+		    &(struct part){ .action = job.action, .n_numbers = 1 }, 1);
+	} else {
+		undo_parts(&job, job.parts, job.n_parts);
+	}
+	free(job.parts);
+}
