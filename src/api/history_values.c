@@ -340,9 +340,15 @@ add_changes(struct history_values *values, json_t *event,
 	add_pairs(changes, describe_values(change.removed),
 	    describe_values(change.added));
 	if (sees_subscriber(values->call, item) &&
-	    find_change(&change, values, item, subject_of(item), "w"))
+	    find_change(&change, values, item, subject_of(item), "w")) {
+		/* what is left after aging may be another carrier's */
+		if (values->call->actor.role != ROLE_AUTHORITY &&
+		    item->event.kind != EVENT_CHANGED &&
+		    item->event.from[0] == '\0')
+			change.removed.len = 0;
 		add_pairs(changes, describe_values(change.removed),
 		    describe_values(change.added));
+	}
 	if (json_object_get(changes, "contact") != NULL)
 		status = complete_contacts(changes, values, item, &change);
 	if (json_object_size(changes) > 0)

@@ -35,8 +35,6 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/export.c \
 	src/e164ctl/history.c \
 	src/e164ctl/history.h \
-	src/e164ctl/history_line.c \
-	src/e164ctl/history_line.h \
 	src/e164ctl/holdings_fetch.c \
 	src/e164ctl/holdings_fetch.h \
 	src/e164ctl/import.c \

@@ -38,8 +38,9 @@ print_value(const struct terminal *out, const json_t *value)
 	}
 }
 
-void
-history_print_event(json_t *event)
+/* One line, and one for each changed value. */
+static void
+print_event(json_t *event)
 {
 	static const char *const members[] = { "from", "to", "proof", "aging",
 		"what", "lock", "attempts", "name", "pool", "available", "by",
@@ -217,7 +218,7 @@ print_item(const struct tool *tool, json_t *item)
 	} else if (tool_flag(tool, "raw")) {
 		print_request(item);
 	} else {
-		history_print_event(item);
+		print_event(item);
 	}
 }
 

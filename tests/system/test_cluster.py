@@ -116,7 +116,7 @@ class Together(Case):
                          ["done", "name-in-use", "done"])
         self.assertEqual(lines[0]["by"], "key authority.")
         self.assertEqual(lines[0]["names"], [{
-            "name": f"{'.'.join(reversed(number))}.{bed.ZONE}.",
+            "name": f"{'.'.join(reversed(str(number)))}.{bed.ZONE}.",
             "number": f"+{number}", "removed": [], "added": [
                 {"ttl": 300, "type": 16, "rdata": b"\10ocn=1510".hex()}]}])
         self.assertEqual(lines[2]["names"], [{

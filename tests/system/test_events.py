@@ -5,11 +5,13 @@ import csv
 import datetime
 import itertools
 import json
+import os
 import pathlib
 import time
 
 import api
 import bed
+import hosts
 import test_rules
 import update_bed as ub
 
@@ -156,11 +158,54 @@ class Pages(Events):
         self.assertEqual(new[0]["action_id"], whole[3]["action_id"])
         self.assertEqual(whole[3]["changes"]["assignee"], ["Jo", "Next"])
 
+    def test_subscriber_sees_nothing_of_the_one_before(self):
+        """Only a carrier's port code outlives a new PIN."""
+        number = self.allocate(assignee="Before")
+        self.code(number)
+        self.patch(number, pin="4938217730", subscriber={"assignee": "Jo"})
+        token = api.Client(self.registrar).ok("POST", "/v1/login", {
+            "number": number, "pin": "4938217730"})["token"]
+        own = api.Client(self.registrar, headers={"Authorization": f"Bearer {token}"})
+        own.ok("PATCH", f"/v1/numbers/{number}",
+               {"subscriber": {"contact": ["jo@example.org"]}})
+        other = self.allocate()
+        events = own.get("/v1/events")["items"]
+        self.assertEqual([(one["type"], one.get("changes")) for one in events], [
+            ("code-given", None), ("changed", None), ("pin-set", None),
+            ("changed", {"contact": [None, ["jo@example.org"]]})])
+        self.assertNotRegex(json.dumps(events), "admin|action_id")
+        self.assertEqual(own.refusal("GET", f"/v1/events?number={other}")[0], 403)
+
     def test_successor(self):
         self.change(None, (name("12015950002"), "ocn=9999"))
         self.assertEqual(self.events("5678", "carrier=9999"), [])
         self.change(None, ("9999._ocn", "successor=5678"))
         self.assertEqual(len(self.events("5678", "carrier=9999")), 1)
+
+
+@bed.slow
+class Later(Events):
+    def test_end_of_aging_reveals_no_subscriber(self):
+        """The holder of the block gets the number back, not its data."""
+        number, one = "12045560017", self.registrar
+        one.ctl("pool", "open", "1204", "--aging", "1")
+        self.change("5678", ("*." + name("1204556"), "ocn=5678"))
+        self.change(None, (name(number), "ocn=1510"))
+        self.change("1510", (name(number, "w"), "assignee=Jo"))
+        self.change("1510", (name(number), "status=released"))
+        one.stop()
+        clock = hosts.Clock()
+        clock.set(3 * 86400)
+        one.child = bed.spawn([bed.program("e164d"), "--config", one.config],
+                              one.log, env={**os.environ, **clock.env})
+        bed.until("the new time", lambda: one.ctl(
+            "clock", "accept", expect=None).returncode == 0, log=one.log)
+        bed.until("the end of aging", lambda: self.events(
+            None, f"number={number}")[-1]["by"] == "registry", log=one.log)
+        seen, whole = (self.events(ocn, f"number={number}")[-1]
+                       for ocn in ("5678", None))
+        self.assertEqual((seen["slot"], seen.get("changes")), (whole["slot"], None))
+        self.assertEqual(whole["changes"], {"assignee": ["Jo", None]})
 
 
 class Command(Events):

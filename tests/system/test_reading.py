@@ -20,11 +20,11 @@ def plain(text):
     return re.sub(r"\d{4}-\d\d-\d\dT\d\d:\d\d:[\d.]+Z", "T", text)
 
 
-def events(registrar, number, key):
-    """The events of a number as "ported 1510>5678 pin", to this key."""
+def events(registrar, number):
+    """The events of a number as "ported 1510>5678 pin"."""
     return [" ".join(filter(None, (
         one["type"], "{}>{}".format(one.get("from", ""), one["to"]).strip(">"),
-        one.get("proof")))) for one in api.Client(registrar, key).get(
+        one.get("proof")))) for one in api.operator(registrar).get(
             f"/v1/events?number={number}")["items"]]
 
 
@@ -91,13 +91,13 @@ class Cluster(unittest.TestCase):
                              "NOERROR")
         expected = ["allocated 1510", "ported 1510>5678 authority",
                     "ported 5678>1510 authority"]
-        self.assertEqual(events(first, number, key), expected)
+        self.assertEqual(events(first, number), expected)
         new = cluster.add(2)
-        self.assertEqual(events(new, number, key), expected)
+        self.assertEqual(events(new, number), expected)
         new.kill()
         new.start()
         new.ctl("wait")
-        self.assertEqual(events(new, number, key), expected)
+        self.assertEqual(events(new, number), expected)
         # the snapshot alone has them, too
         first.kill()
         new.kill()
@@ -105,4 +105,4 @@ class Cluster(unittest.TestCase):
         new.launch()
         bed.until("it answers", lambda: new.ctl(
             "history", number, expect=None).returncode == 0)
-        self.assertEqual(events(new, number, key), expected)
+        self.assertEqual(events(new, number), expected)
