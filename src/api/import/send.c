@@ -278,8 +278,10 @@ on_refused(struct pass *pass, struct batch *batch, size_t change,
 	struct position at;
 	struct batch_row *row = row_of_change(batch, change, &at);
 
-	import_refuse(import, &row->row, at, error_code,
-	    text[0] != '\0' ? text : error_code_text(error_code));
+	if (text[0] == '\0')
+		text = error_code_text(error_code);
+	import_refuse(import, &row->row, at, error_code, text);
+	http_log_refusal(import->call, error_code, text);
 	batch->n--;
 	memmove(row, row + 1,
 	    (size_t)(batch->rows + batch->n - row) * sizeof *row);
