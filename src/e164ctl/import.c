@@ -215,13 +215,18 @@ static int
 open_zone(FILE **out, const struct tool *tool, struct upload *upload)
 {
 	struct zone_conversion *zone = &upload->zone;
-	struct reason reason = { "zone files need --config" };
+	struct reason reason = { "the registrar does not name its zone" };
+	json_t *status = NULL;
 	struct dname apex;
-	uint32_t serial;
 
-	enum status result = tool->conf == NULL ?
-	    ERR_REFUSED :
-	    tool_zone(tool, &apex, &serial, &reason);
+	const int code = rest_json(tool, &status, "GET", NULL, NULL,
+	    "/v1/status");
+	const char *name = rest_text(status, "zone");
+	enum status result = dname_parse(&apex, name, strlen(name),
+	    &(struct dname){ .len = 1 });
+	json_decref(status);
+	if (code != EXIT_DONE)
+		return code;
 	zone->report = on_zone_message;
 	zone->arg = upload;
 	if (result == OK)

@@ -302,9 +302,12 @@ make_headers(const struct rest *rest, const struct rest_call *call)
 	    call->accept != NULL ? call->accept : "application/json");
 	if (strcmp(call->method, "GET") != 0) {
 		sec_random(key, sizeof key);
-		add_header(&headers,
-		    "Idempotency-Key: %016" PRIx64 "%016" PRIx64, key[0],
-		    key[1]);
+		/* An import's key costs a slot, which cannot wait for a quorum
+		 * or for space. The socket's calls are not repeated. */
+		if (call->upload == NULL || rest->socket == NULL)
+			add_header(&headers,
+			    "Idempotency-Key: %016" PRIx64 "%016" PRIx64,
+			    key[0], key[1]);
 		add_header(&headers, "Content-Type: %s",
 		    call->upload != NULL ? call->upload_type :
 					   "application/json");

@@ -12,7 +12,6 @@
 #include "base/check.h"
 #include "base/sys/duration.h"
 #include "base/xalloc.h"
-#include "crypto/crypto.h"
 #include "rules/holder.h"
 
 #include <semaphore.h>
