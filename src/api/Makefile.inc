@@ -27,6 +27,8 @@ src_libimport_a_SOURCES = \
 
 noinst_LIBRARIES += src/libapi.a
 src_libapi_a_SOURCES = \
+	src/api/available_search.c \
+	src/api/available_search.h \
 	src/api/backup.c \
 	src/api/calls.c \
 	src/api/calls.def \

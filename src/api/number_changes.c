@@ -4,19 +4,17 @@
  */
 #include "api/routes.h"
 
+#include "api/available_search.h"
 #include "api/number_edit.h"
 #include "crypto/crypto.h"
 #include "dns/rdata.h"
 #include "model/etag.h"
-#include "nameserver/image_view.h"
-#include "rules/available_numbers.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 enum {
 	ATTEMPTS_MAX = 12,          /* to allocate numbers that we choose */
-	SEARCH_STEPS_MAX = 2000000, /* about two seconds */
+	SEARCH_STEPS_MAX = 1000000, /* of one attempt: about a second */
 };
 
 static void
@@ -101,64 +99,46 @@ struct choice {
 	struct available_numbers_query query;
 	size_t count;
 	unsigned n_attempts;
-	struct reason
-	    shortage; /* why there are too few; "": there are enough */
+	struct reason shortage; /* why too few are available */
 };
-
-static bool
-is_cancelled(void *arg)
-{
-	return http_is_cancelled(arg);
-}
 
 /*
  * Choose the edit's numbers. The first attempt takes the lowest available ones.
  * Later ones take a random run from a growing window, so that concurrent
  * callers do not collide again.
- * @return false: the call is refused.
+ * @return OK; ERR_NOT_FOUND: too few are available; as available_search.
  */
-static bool
+static enum status
 choose(struct number_edit *edit, struct choice *choice)
 {
-	struct http_call *call = edit->call;
-	const size_t window = choice->count
-	    << (3 * choice->n_attempts < 15 ? 3 * choice->n_attempts : 15);
-	const struct image_version *version = http_version_acquire(call);
-	struct available_numbers found = { .n = 0 };
-	struct reason reason = { "" };
-	enum status status = ERR_BUSY;
-	struct image_view view;
-	struct arena work;
+	struct available_numbers found;
+	size_t window = choice->count;
 	uint32_t random;
 
-	choice->query.count = window < AVAILABLE_NUMBERS_MAX ?
-	    window :
-	    AVAILABLE_NUMBERS_MAX;
-	arena_init(&work);
-	if (version != NULL) {
-		image_view_init(&view, version, is_cancelled, call);
-		status = available_numbers_find(&found, &call->arena, &work,
-		    &view.view, &choice->query, &reason);
-	}
-	http_version_release(call);
-	arena_fini(&work);
-	if (status != OK && status != ERR_NOT_FOUND)
-		return http_fail(call, status, &reason);
-	if (status == OK && found.n < choice->count)
-		reason_set(&reason, "only %zu of %zu were found", found.n,
-		    choice->count);
-	choice->shortage.text[0] = '\0';
+	for (unsigned i = 0; i < choice->n_attempts; i++)
+		window = window < AVAILABLE_NUMBERS_MAX / 8 ?
+		    8 * window :
+		    AVAILABLE_NUMBERS_MAX;
+	choice->query.count = window;
+	const struct image_version *version = http_version_acquire(edit->call);
+	const enum status status = version == NULL ?
+	    ERR_BUSY :
+	    available_search(&found, edit->call, version, choice->query,
+		&choice->shortage);
+	http_version_release(edit->call);
+	if (status != OK)
+		return status;
 	if (found.n < choice->count) {
-		reason_set(&choice->shortage, "%s",
-		    reason.text[0] != '\0' ? reason.text : "none was found");
-		return true;
+		reason_set(&choice->shortage, "only %zu of %zu were found",
+		    found.n, choice->count);
+		return ERR_NOT_FOUND;
 	}
 	sec_random(&random, sizeof random);
 	const size_t first = random % (found.n / choice->count) * choice->count;
 	for (size_t i = 0; i < choice->count; i++)
 		edit->subjects[i] = (struct subject){ found.numbers[first + i],
 			choice->query.size > 1 };
-	return true;
+	return OK;
 }
 
 /* Whether somebody else may have allocated one of our numbers first. */
@@ -189,15 +169,6 @@ read_allocated(struct number_edit *edit)
 	return true;
 }
 
-static void
-refuse_shortage(struct http_call *call, const struct choice *choice)
-{
-	http_refuse(call, 409, ERROR_CODE_NOT_AVAILABLE, "/prefix", "%s",
-	    choice->shortage.text[0] != '\0' ?
-		choice->shortage.text :
-		error_code_text(ERROR_CODE_NOT_AVAILABLE));
-}
-
 static void allocate_chosen(struct http_call *call);
 
 static void
@@ -205,13 +176,16 @@ finish_attempt(struct http_call *call)
 {
 	struct number_edit *edit = call->state;
 	struct choice *choice = edit->state;
+	const enum error_code error_code = call->change->answer.error_code;
 
-	if (is_lost_race(call->change->answer.error_code) &&
-	    ++choice->n_attempts < ATTEMPTS_MAX)
+	if (is_lost_race(error_code) && ++choice->n_attempts < ATTEMPTS_MAX)
 		allocate_chosen(call);
-	else if (call->change->answer.error_code ==
-	    ERROR_CODE_PREREQ_RRSET_MISSING)
-		refuse_shortage(call, choice);
+	else if (error_code == ERROR_CODE_PREREQ_NAME_MISSING)
+		http_refuse(call, 409, ERROR_CODE_NOT_AVAILABLE, "/prefix",
+		    "%s",
+		    choice->shortage.text[0] != '\0' ?
+			choice->shortage.text :
+			"too few were available");
 	else if (edit_is_accepted(edit) &&
 	    (call->is_dry_run || read_allocated(edit)))
 		edit_reply(edit, 201, json_object());
@@ -222,23 +196,23 @@ allocate_chosen(struct http_call *call)
 {
 	struct number_edit *edit = call->state;
 	struct choice *choice = edit->state;
+	const struct owner nothing = subject_owner(call->subject, "_has", "");
+	const enum status status = choose(edit, choice);
 
-	if (!choose(edit, choice))
-		return;
-	if (choice->shortage.text[0] == '\0') {
+	http_change_create(call);
+	if (status == OK) {
 		edit_submit(edit, finish_attempt);
-	} else if (http_header(call, "Idempotency-Key") == NULL) {
-		refuse_shortage(call, choice);
-	} else {
-		/* The original of a repeat may have taken the last numbers.
-		 * Send a request that fails, unless it gets the original's
-		 * result. */
-		http_change_create(call);
+	} else if (status == ERR_NOT_FOUND) {
+		/* This may be the repeat of the call that took the last
+		 * numbers. A request that must fail finds that one in the reply
+		 * cache. */
 		http_change_add(call, SECTION_PREREQ,
-		    (struct request_rr){ .owner = blob_of_text(""),
-			.type = TYPE_CNAME,
+		    (struct request_rr){ .owner = owner_blob(&nothing),
+			.type = TYPE_ANY,
 			.rclass = CLASS_ANY });
 		http_change_submit_then(call, finish_attempt);
+	} else {
+		http_fail(call, status, &choice->shortage);
 	}
 }
 

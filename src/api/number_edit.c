@@ -243,8 +243,6 @@ edit_submit(struct number_edit *edit, http_route_fn *then)
 
 	if (!check_records(edit))
 		return;
-	if (call->change->sections[SECTION_UPDATE].n > 0)
-		http_change_create(call);
 	if (edit->is_forced)
 		http_change_add_flag(call, "_force");
 	for (size_t i = 0; i < edit->n_subjects; i++) {

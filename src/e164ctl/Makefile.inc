@@ -22,8 +22,6 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/backup_dir.c \
 	src/e164ctl/backup_dir.h \
 	src/e164ctl/backup_restore.c \
-	src/e164ctl/carrier.c \
-	src/e164ctl/carrier.h \
 	src/e164ctl/command.c \
 	src/e164ctl/command.h \
 	src/e164ctl/commands.def \
@@ -47,11 +45,10 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/ns_option.h \
 	src/e164ctl/number_list.c \
 	src/e164ctl/number_list.h \
+	src/e164ctl/numbers.c \
 	src/e164ctl/number_view.c \
 	src/e164ctl/number_view.h \
 	src/e164ctl/options.c \
-	src/e164ctl/order.c \
-	src/e164ctl/order.h \
 	src/e164ctl/pin_file.c \
 	src/e164ctl/pin_file.h \
 	src/e164ctl/plan.c \
@@ -74,8 +71,6 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/tool.c \
 	src/e164ctl/tool.h \
 	src/e164ctl/undo.c \
-	src/e164ctl/update_builder.c \
-	src/e164ctl/update_builder.h \
 	src/e164ctl/utilization_report.c \
 	src/e164ctl/warning_limit.c \
 	src/e164ctl/warning_limit.h \

@@ -9,6 +9,7 @@ EXTRA_DIST += \
 	tests/bench/gen_queries.c \
 	tests/bench/gen_zone.c \
 	tests/bench/numgen.h \
+	tests/bench/replay.c \
 	tests/bench/signloop.c \
 	tests/bench/turnload.c \
 	tests/bench/udpnull.c \
@@ -17,7 +18,7 @@ dist_check_SCRIPTS += tests/bench/run tests/bench/resume tests/bench/run-updates
 	tests/bench/run-transfers tests/bench/run-events \
 	tests/bench/run-console tests/bench/run-cluster tests/bench/run-block \
 	tests/bench/run-country tests/bench/run-dnssec \
-	tests/bench/run-restart tests/bench/run-soak
+	tests/bench/run-restart tests/bench/run-soak tests/bench/run-api
 
 # The cost of the image alone.
 EXTRA_PROGRAMS += tests/bench/bench_image
@@ -42,10 +43,13 @@ bench: all
 	$(srcdir)/tests/bench/run-updates --builddir $(builddir)
 	$(srcdir)/tests/bench/run-updates --builddir $(builddir) --only tmpfs
 	$(srcdir)/tests/bench/run-updates --builddir $(builddir) --only e164d,tmpfs --realtime
+	$(srcdir)/tests/bench/run-api --builddir $(builddir)
 	$(srcdir)/tests/bench/run-restart --builddir $(builddir)
 	$(srcdir)/tests/bench/run-events --builddir $(builddir)
 	$(srcdir)/tests/bench/run-transfers --builddir $(builddir)
 	$(srcdir)/tests/bench/run-dnssec --builddir $(builddir)
+bench-api: all
+	$(srcdir)/tests/bench/run-api --builddir $(builddir)
 bench-country: all
 	$(srcdir)/tests/bench/run-country --builddir $(builddir)
 bench-dnssec: all
@@ -59,7 +63,7 @@ bench-transfers: all
 bench-soak: all
 	$(srcdir)/tests/bench/run-soak --builddir $(builddir)
 .PHONY: bench bench-country bench-dnssec bench-cluster bench-image bench-soak \
-	bench-transfers bench-updates
+	bench-api bench-transfers bench-updates
 
 EXTRA_PROGRAMS += tests/bench/bench_store
 tests_bench_bench_store_SOURCES = tests/bench/bench_store.c

@@ -235,7 +235,7 @@ class Registry:
                                  one[4][:4] not in ("ocn=", "stat")):
                 getattr(self, "do_" + change[0])(actor, *change[1:])
             for change in changes:
-                if change[0] in ("add", "delete", "undo"):
+                if change[0] in ("add", "delete", "unset", "undo"):
                     self.follow_lrn(change[1])
                     self.check_twins(change[1], before["records"].get(change[1], {}), change[0] == "undo")
             self.void_codes(before, changes)
@@ -409,6 +409,16 @@ class Registry:
             (text or other[:5] != "lock="))
         if not self.records[name]:
             del self.records[name]
+
+    def do_unset(self, actor, name, attribute):
+        """By name. The route is the first NAPTR for SIP; "route" deletes all of
+        these, and "naptr" all NAPTR but the route."""
+        naptrs = self.own(name).get("NAPTR", (0, ()))[1]
+        sips = sorted((text for text in naptrs if '"E2U+sip"' in text), key=place)
+        gone = {"route": sips, "naptr": {*naptrs} - {*sips[:1]}}.get(attribute, ())
+        self.do_delete(actor, name, "TXT", f"{attribute}={value(self.own(name), attribute)}")
+        for text in gone:
+            self.do_delete(actor, name, "NAPTR", text)
 
     def give(self, actor, name, ttl, new):
         """ocn=: allocation, port, or nothing new."""

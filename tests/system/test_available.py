@@ -64,7 +64,7 @@ class Free(unittest.TestCase):
 
     def remote(self, *words, expect=0):
         return bed.run([bed.program("e164ctl"), "--server",
-                        "{}@{}".format(*self.registrar.address), *words],
+                        self.registrar.url, *words],
                        expect=expect).stdout.split()
 
     def test_full_thousands_of_each_length(self):

@@ -384,11 +384,6 @@ class Verbs(unittest.TestCase):
                 self.assertNotEqual(done.stderr.strip(), "")
         self.assertIn("did you mean 'show'?",
                       self.ctl("shwo", "1201", expect=USAGE).stderr)
-        self.assertIn("'port' needs --server ADDRESS@PORT and --key FILE, not "
-                      "--config", self.ctl("port", "1201",
-                                           expect=USAGE).stderr)
-        self.assertIn("authority.key", self.ctl("allocate", "1201",
-                                                expect=USAGE).stderr)
         bed.run([bed.program("e164ctl"), "status"], expect=USAGE)
         bed.run([bed.program("e164d")], expect=USAGE)
         bed.run([bed.program("e164d"), "--frobnicate"], expect=USAGE)

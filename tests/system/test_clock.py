@@ -180,7 +180,7 @@ class Alone(Base):
         log = f"{self.first.directory}/client.log"
         at = time.strftime("%FT%TZ", time.gmtime(time.time() + YEAR / 2))
         client = bed.spawn(
-            [bed.program("e164ctl"), "--server", "%s@%d" % self.first.address,
+            [bed.program("e164ctl"), "--server", self.first.url,
              "--key", f"{self.first.state}/authority.key", "port",
              "12015550123", "--ocn", "5678", "--force", "--at", at],
             log, env={**os.environ, **self.clock.env})

@@ -38,7 +38,7 @@ class Lists(unittest.TestCase):
     def by(self, who, words, expect=0):
         """What e164ctl prints with a key, or on the registrar if who is None."""
         way = ["--config", self.registrar.config] if who is None else [
-            "-s", "{}@{}".format(*self.registrar.address), "-k", self.keys[who]]
+            "-s", self.registrar.url, "-k", self.keys[who]]
         return bed.run([bed.program("e164ctl"), *way, *words.split()],
                        expect=expect).stdout
 
@@ -69,8 +69,8 @@ class Lists(unittest.TestCase):
 
     def test_report(self):
         since = f"--since {self.registrar.status()['slot_applied']}"
-        self.by("authority", "port 12015550003 --ocn 5678")
-        self.by("authority", "port 12015920002 --ocn 1510")
+        self.by("authority", "port 12015550003 --from 1510 --ocn 5678")
+        self.by("authority", "port 12015920002 --from 5678 --ocn 1510")
         self.by("1510", "release 12015920001")
         self.by("5678", "allocate 12015929*")
         self.by("5678", "release 12015929* --force")

@@ -173,6 +173,7 @@ class Examples(unittest.TestCase):
         """As a person types it; & at the end is the background."""
         line = line.replace("-p 5300", f"-p {self.registrar.port}").replace(
             "@5300", f"@{self.registrar.port}")
+        line = line.replace(":8164", f":{self.registrar.http_port}")
         path = os.path.abspath(bed.Options.builddir)
         options = {"cwd": self.directory,
                    "env": dict(os.environ, PATH=path + ":" + os.environ.get(
@@ -255,7 +256,8 @@ class Examples(unittest.TestCase):
             part = text.read().split("\n## First query by hand\n")[1].split(
                 "\n## ")[0]
         part = part.replace("/tmp/e164", self.directory).replace(
-            "@5300", f"@{self.registrar.port}")
+            "@5300", f"@{self.registrar.port}").replace(
+            "@8164", f"@{self.registrar.http_port}")
         blocks = [re.sub("(?m)^    ", "", block)
                   for block in re.findall(r"(?m)(?:^    .*\n)+", part)]
         self.assertEqual(len(blocks), 6)

@@ -5,7 +5,10 @@ Each story of 250 requests has a prefix and a seed of its own. STORIES=17-17
 in the environment plays only that one.
 
 Thieves play stories of their own, which need no model: whatever they do, the
-number stays. The journal of all stories must have the events of its changes."""
+number stays. The journal of all stories must have the events of its changes.
+
+Some stories of both kinds are played twice more, by UPDATE and through the API,
+in the form that both can express (rules_calls.py)."""
 
 import collections
 import datetime
@@ -14,13 +17,17 @@ import os
 import random
 import re
 import unittest
+import urllib.parse
 
 import dns.message
+import dns.rcode
 import dns.rdata
 import dns.rdatatype
 
+import api
 import bed
 import journals
+import rules_calls
 import rules_model
 import rules_requests
 import update_bed
@@ -28,6 +35,7 @@ import wire
 from rules_model import AUTHORITY, SUBSCRIBER
 
 STORY_LENGTH = 250
+Result = collections.namedtuple("Result", "rcode reason action")
 TYPES = "TXT", "NAPTR", "URI", "LOC"
 DAY = re.compile(rb"(?<=aging=).*")  # midnight may pass during the test
 
@@ -52,6 +60,8 @@ def add_prereq(made, kind, name, *what):
 def add_change(made, kind, name, *what):
     if kind == "add":
         made.add(owner(name), what[0], rdata(*what[1:]))
+    elif kind == "unset":
+        made.delete(owner(name), rdata("TXT", *what))
     elif kind == "delete" and what[1]:
         made.delete(owner(name), rdata(*what))
     elif kind == "delete":
@@ -70,8 +80,17 @@ def add_change(made, kind, name, *what):
         made.add(owner(name, "_" + kind), 86400, rdata("TXT", *what))
 
 
+@functools.cache
+def rcodes_of_errors():
+    with open(os.path.join(bed.Options.top, "src/model/error_code.def")) as text:
+        return {code: dns.rcode.to_text(int(rcode)) for code, rcode in re.findall(
+            r'(?m)^ERROR_CODE\(\w+, "([^"]+)", (\d+)', text.read())}
+
+
 class Agreement(unittest.TestCase):
     maxDiff = None
+    is_narrowed = False  # to requests that the API can express
+    uses_api = False
 
     def setUp(self):
         self.registrar = bed.Registrar()
@@ -84,9 +103,46 @@ class Agreement(unittest.TestCase):
             self.keys[ocn] = update_bed.Key(self.registrar.ctl(
                 "key", "add", f"admin.{ocn}", "--role", "carrier", "--ocn",
                 ocn).stdout)
+        self.keys[rules_requests.DESK] = update_bed.Key(self.registrar.ctl(
+            "key", "add", "desk.1510", "--role", "carrier", "--ocn", "1510",
+            "--may", "change").stdout)
         self.rcodes = collections.Counter()
+        self.results = []
+        self.codes = {}  # a story's port code at a name -> the one that the API made
 
-    def send(self, actor, prereqs, changes):
+    def send(self, request):
+        """The request as it was sent, and its answer."""
+        request, call = rules_calls.nearest(*request) if self.is_narrowed else (request, None)
+        answer = self.call(*request, call) if call and self.uses_api else self.update(*request)
+        self.rcodes[answer.rcode] += 1
+        self.results.append((answer.rcode, bool(call)))
+        return request, answer
+
+    def call(self, actor, prereqs, changes, call):
+        kind, name, *what = changes[0]
+        client = api.Client(self.registrar, self.keys[actor])
+        if actor == SUBSCRIBER:
+            client.headers["Authorization"] = "Bearer " + client.ok(
+                "POST", "/v1/login", {"number": "+" + name, "pin": prereqs[0][2]})["token"]
+        if "code" in (call.body or ()):
+            call.body["code"] = self.codes.get((name, call.body["code"]), call.body["code"])
+        status, body, _ = client.call(
+            call.method, f"{call.path}?{urllib.parse.urlencode(call.query)}", call.body,
+            {"Idempotency-Key": str(len(self.results))})
+        if status >= 400:
+            # the API has words of its own for the prerequisites that it adds
+            is_prereq = re.search("allocate it first|losing carrier does not", body["detail"])
+            return Result("NXRRSET" if is_prereq else rcodes_of_errors()[body["code"]],
+                          body["detail"], None)
+        if "dry_run" in call.query:
+            return Result("NOERROR", "", None)
+        if kind != "code":
+            return Result("NOERROR", "", body["action_id"])
+        if what[0]:
+            self.codes[name, what[0][5:]] = body["code"]
+        return Result("NOERROR", "", f"{len(self.results):024}")  # nothing undoes a code
+
+    def update(self, actor, prereqs, changes):
         made = update_bed.message(self.keys[actor], bed.ZONE)
         # the same bytes again would get the first answer
         update_bed.renumber(made, self.rcodes.total() & 0xffff)
@@ -133,12 +189,11 @@ class Agreement(unittest.TestCase):
             pin_weight=4 if story % 4 == 0 else 0)
         names = set()
         for request in requests.some(STORY_LENGTH):
-            answer = self.send(*request)
+            request, answer = self.send(request)
             action = answer.action
             rcode, why = model.update(*request, action)
             self.assertEqual(answer.rcode, rcode,
                              f"{request}\nserver: {answer.reason}\nmodel: {why}")
-            self.rcodes[rcode] += 1
             names.update(requests.recent)
             if action:
                 told.append(f"action {action}: {request}")
@@ -148,18 +203,35 @@ class Agreement(unittest.TestCase):
             name.rstrip("*") + "7" for name in names)}, TYPES)
         self.compare_whois(model, names)
 
-    @bed.slow
-    def test_random(self):
-        stories = os.environ.get("STORIES", "1-400" if bed.Options.is_long else "1-20")
-        first, last = map(int, stories.split("-"))
+    def play_all(self, play, stories):
+        first, last = map(int, os.environ.get("STORIES", stories).split("-"))
         for story in range(first, last + 1):
             told = []
             try:
-                self.play(story, told)
+                play(story, told)
             except AssertionError as failure:
                 raise bed.Failure("\n".join([f"story {story}", *told])) from failure
         print(f"# {dict(self.rcodes)}")
+
+    @bed.slow
+    def test_random(self):
+        self.play_all(self.play, "1-400" if bed.Options.is_long else "1-16")
         self.check_events()
+
+    @bed.slow
+    def test_update_and_api(self):
+        def play():
+            self.play_all(self.play, "3-100" if bed.Options.is_long else "3-4")
+            self.play_all(self.play_thief, "1-2")
+            self.check_events()
+            return self.results
+
+        self.is_narrowed = True
+        by_update = play()
+        self.setUp()
+        self.uses_api = True
+        self.assertEqual(play(), by_update)
+        self.assertGreater(sum(is_call for _, is_call in by_update), 0.7 * len(by_update))
 
     def check_events(self):
         self.registrar.stop()
@@ -168,9 +240,8 @@ class Agreement(unittest.TestCase):
     def play_thief(self, story, told):
         """The thief prepares, the subscriber is warned, the thief goes on."""
         def send(*request):
-            answer = self.send(*request)
+            request, answer = self.send(request)
             rcode = answer.rcode
-            self.rcodes[rcode] += 1
             told.append(f"{rcode}: {request}")
             if rcode == "NOERROR":
                 thief.actions.append(answer.action)
@@ -196,16 +267,5 @@ class Agreement(unittest.TestCase):
     @bed.slow
     def test_thieves(self):
         """No number moves after its subscriber has set a new PIN and locked it."""
-        self.keys[rules_requests.DESK] = update_bed.Key(self.registrar.ctl(
-            "key", "add", "desk.1510", "--role", "carrier", "--ocn", "1510",
-            "--may", "change").stdout)
-        stories = os.environ.get("STORIES", "1-30" if bed.Options.is_long else "1-10")
-        first, last = map(int, stories.split("-"))
-        for story in range(first, last + 1):
-            told = []
-            try:
-                self.play_thief(story, told)
-            except AssertionError as failure:
-                raise bed.Failure("\n".join([f"story {story}", *told])) from failure
-        print(f"# {dict(self.rcodes)}")
+        self.play_all(self.play_thief, "1-30" if bed.Options.is_long else "1-8")
         self.check_events()

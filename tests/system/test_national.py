@@ -44,7 +44,7 @@ class National(unittest.TestCase):
 
     def as_carrier(self, *words, expect=0):
         return bed.run([bed.program("e164ctl"), "--server",
-                        "%s@%d" % self.registrar.address, "--key", self.key,
+                        self.registrar.url, "--key", self.key,
                         *words], expect=expect).stdout
 
     def test_wrong_prefix(self):

@@ -211,10 +211,9 @@ class CleanRoot(unittest.TestCase):
             for ocn in 1510 5678; do
                 e164ctl key add k.$ocn --role carrier --ocn $ocn >$ocn
             done
-            by='e164ctl --server 127.0.0.1@53 --key'
-            $by 1510 allocate 12015550123 contact=jo@example.org
-            $by 1510 set 12015550123 --new-pin >pin
-            $by 5678 port 12015550123 --pin-file pin""")
+            e164ctl allocate 12015550123 --ocn 1510 contact=jo@example.org
+            e164ctl set 12015550123 --new-pin >pin
+            e164ctl port 12015550123 --from 1510 --ocn 5678 --pin-file pin""")
         self.soon("grep 'Your number .* moved' /var/mail/all")
 
     def back_up(self):

@@ -93,7 +93,7 @@ class Calls(unittest.TestCase):
 
     def by(self, ocn, *words):
         return self.registrar.inside(
-            bed.program("e164ctl"), "--server", test_enum.DNS, "--key",
+            bed.program("e164ctl"), "--server", self.registrar.url, "--key",
             f"{self.directory}/{ocn}.key", *words).stdout.strip()
 
     def call(self, number, address="127.0.0.4"):
@@ -109,7 +109,7 @@ class Calls(unittest.TestCase):
 
     def test_a_call_follows_the_port(self):
         def route(ocn):
-            return f"naptr_sip=sip:\\1@{CARRIERS[ocn]}"
+            return f"route=sip:{{number}}@{CARRIERS[ocn]}"
         self.assertEqual(self.call(NUMBER), "404")
         self.by("1510", "allocate", "1201555*", route("1510"))
         self.by("1510", "set", NUMBER, "cnam=BOB")

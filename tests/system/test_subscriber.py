@@ -48,7 +48,7 @@ class Subscribers(test_rules.Carriers):
         key = ["--key", self.files[ocn]] if ocn else []
         return subprocess.run(
             [bed.program("e164ctl"), "--server",
-             "{}@{}".format(*self.registrar.address), *key, *words],
+             self.registrar.url, *key, *words],
             capture_output=True, text=True, timeout=bed.PATIENCE, **kwargs)
 
     def ctl(self, ocn, *words, expect=0, **kwargs):
@@ -137,7 +137,7 @@ class Pin(Subscribers):
         self.assertIn("contact=+12015550100", self.my(number, pin))
         done = self.attempt(None, "my", number, "--code-for", "5687", input=pin)
         self.assertIn("no carrier has the OCN 5687", done.stderr)
-        self.ctl("1510", "code", number, "--for", "5687", expect=2)
+        self.ctl("1510", "code", number, "--for", "5687", expect=1)
         self.assertNotIn("code-given", self.my(number, pin))
         made = update(number, pin)
         made.add(f"_pin.{name(number)}", 0, "TXT", "1234567890")

@@ -1,7 +1,6 @@
 """DNS over TLS (RFC 7858) with stock clients: queries, transfers, and PINs from
 machines that are not the registrar's own."""
 
-import json
 import os
 import socket
 import ssl
@@ -317,7 +316,7 @@ class Elsewhere(unittest.TestCase):
 
 
 class Carriers(unittest.TestCase):
-    """e164ctl --tls, on another host than the registrar's."""
+    """e164ctl over HTTPS, on another host than the registrar's."""
 
     def setUp(self):
         self.network = hosts.Network(1)
@@ -329,7 +328,7 @@ class Carriers(unittest.TestCase):
         with open(self.registrar.config, "w") as text:
             text.write(conf.replace(
                 "listen:\n",
-                f"listen:\n  tls: [{self.registrar.ip}@{TLS_PORT}]\n"))
+                f"listen:\n  https: [{self.registrar.ip}@{TLS_PORT}]\n"))
         self.registrar.start()
         self.registrar.ctl("pool", "open", "1201")
         for ocn in ("1510", "5678"):
@@ -341,45 +340,18 @@ class Carriers(unittest.TestCase):
     def path(self, ocn):
         return f"{self.registrar.directory}/{ocn}.key"
 
-    def carrier(self, ocn, port, pin, *words, expect=0, **options):
+    def carrier(self, ocn, scheme, pin, *words, **options):
         return bed.run([bed.program("e164ctl"), "--server",
-                        f"{self.registrar.ip}@{port}", "--key",
-                        self.path(ocn), *(["--tls", pin] if pin else []),
-                        *words], expect=expect, **options)
+                        f"{scheme}://{self.registrar.ip}:{TLS_PORT}", "--key",
+                        self.path(ocn), "--pin-sha256", pin, *words], **options)
 
-    def test_port_with_a_code_without_tls(self):
-        """A port code needs none."""
-        number = "12015550124"
-        self.carrier("1510", hosts.DNS_PORT, None, "allocate", number)
-        made = json.loads(self.carrier(
-            "1510", hosts.DNS_PORT, None, "code", number, "--for", "5678",
-            "--hours", "168", "--json").stdout)
-        port = ("port", number, "--code")
-        done = self.carrier("5678", hosts.DNS_PORT, None, *port,
-                            made["code"][::-1], expect=1)
-        self.assertIn("the PIN or port code is wrong", done.stderr)
-        self.carrier("5678", hosts.DNS_PORT, None, *port, made["code"])
-        self.assertIn("ocn=5678", self.carrier(
-            "5678", hosts.DNS_PORT, None, "show", number).stdout)
-
-    @bed.slow
     def test_port_with_a_pin_from_elsewhere(self):
         pin = pin_of(self.registrar)
-        number = "12015550123"
-        port = ("port", number, "--pin-file", "-")
-        self.carrier("1510", TLS_PORT, pin, "allocate", number,
+        port = ("port", "12015550123", "--pin-file", "-")
+        self.carrier("1510", "https", pin, "allocate", "12015550123",
                      "--new-pin-file", "-", input="493821\n")
-        for at, key, why in (
-                (hosts.DNS_PORT, None, "--tls"),
-                (TLS_PORT, another(pin), f"found {pin}"),
-                (hosts.DNS_PORT, pin, "does not speak DNS over TLS")):
-            done = self.carrier("5678", at, key, *port, input="493821\n",
-                                expect=1)
-            self.assertIn("nothing was sent", done.stderr)
-            self.assertIn(why, done.stderr)
-        done = self.carrier("5678", TLS_PORT, pin, *port, input="493822\n",
-                            expect=1)
-        self.assertIn("the PIN or port code is wrong", done.stderr)
-        self.carrier("5678", TLS_PORT, pin, *port, input="493821\n")
-        self.assertIn("ocn=5678", self.carrier("5678", TLS_PORT, pin, "show",
-                                               number).stdout)
+        for scheme, key, code, why in (("http", pin, 2, "plain HTTP"),
+                                       ("https", another(pin), 1, "pinned")):
+            self.assertIn(why, self.carrier("5678", scheme, key, *port,
+                                            input="493821\n", expect=code).stderr)
+        self.carrier("5678", "https", pin, *port, input="493821\n")

@@ -35,7 +35,7 @@ class SameProtocol(unittest.TestCase):
         """Each running registrar takes a change, and all have the same zone."""
         for one in self.cluster.alive():
             self.n_numbers += 1
-            bed.run([bed.program("e164ctl"), "--server", "%s@%d" % one.address,
+            bed.run([bed.program("e164ctl"), "--server", one.url,
                      "--key", self.key, "allocate",
                      f"1201555{self.n_numbers:04}", "cnam=BOB"])
         self.cluster.settle()

@@ -1,0 +1,46 @@
+/*
+ * Gives the search for available numbers a view of the zone and the store.
+ */
+#include "api/available_search.h"
+
+#include "nameserver/image_view.h"
+
+/* Private names come from the store; the search reads them in own blocks. */
+static enum status
+view_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
+{
+	const struct image_view *view = arg;
+	const struct http_call *call = view->arg;
+
+	if (owner_scope(owner) != SCOPE_PUBLIC)
+		return service_get(call->service, owner, arena, out);
+	image_get(view->version, owner, arena, out);
+	return OK;
+}
+
+/* The query's steps_max bounds the search. */
+static bool
+never_stop(void *arg)
+{
+	(void)arg;
+	return false;
+}
+
+enum status
+available_search(struct available_numbers *out, struct http_call *call,
+    const struct image_version *version, struct available_numbers_query query,
+    struct reason *reason)
+{
+	struct image_view view;
+	struct arena work;
+
+	query.holder = call->actor.role == ROLE_CARRIER ? call->actor.ocn :
+							  NULL;
+	image_view_init(&view, version, never_stop, call);
+	view.view.get = view_get;
+	arena_init(&work);
+	const enum status status = available_numbers_find(out, &call->arena,
+	    &work, &view.view, &query, reason);
+	arena_fini(&work);
+	return status;
+}

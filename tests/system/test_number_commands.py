@@ -1,0 +1,120 @@
+"""The commands of e164ctl that change numbers."""
+
+import json
+import pathlib
+import ssl
+import unittest
+
+import api
+import bed
+
+MAIL = '100 20 "u" "E2U+email:mailto" "!^.*$!mailto:a@a.example!" .'
+
+
+class Commands(unittest.TestCase):
+    maxDiff = None
+
+    @classmethod
+    def setUpClass(cls):
+        cls.registrar = registrar = bed.Registrar()
+        registrar.init()
+        registrar.start()
+        cls.addClassCleanup(registrar.stop)
+        registrar.hurry_hasher()
+        registrar.ctl("pool", "open", "+1201", "--digits", 11)
+        registrar.ctl("pool", "open", "+1202", "--digits", 11, "--aging", 0)
+        cls.dir = pathlib.Path(registrar.directory)
+        for ocn in ("1510", "5678"):
+            (cls.dir / ocn).write_text(registrar.ctl(
+                "key", "add", f"api.{ocn}", "--role", "carrier", "--ocn", ocn).stdout)
+
+    def by(self, ocn, words, *more, **options):
+        return self.registrar.remote(self.dir / ocn, *words.split(), *more, **options)
+
+    def shown(self, number):
+        return api.operator(self.registrar).get(f"/v1/numbers/{number}")
+
+    def test_the_life_of_a_number(self):
+        number, spelled = "12015920801", "+1 201 592 0801"
+        self.assertEqual(self.by("1510", f"allocate {number} --dry-run").stdout,
+                         f"{spelled} would be allocated\n")
+        self.by("1510", f"allocate {number} --new-pin-file -", input="493821\n")
+        self.assertEqual(self.by("5678", f"allocate {number}", expect=1).stderr,
+                         f"e164ctl: refused: +{number}: it is already allocated [name-in-use]\n")
+        port = f"port {number} --pin-file -"
+        self.by("1510", f"lock {number} --pin-file -", input="493821\n")
+        self.assertIn("[locked]", self.by("5678", port, input="493821\n", expect=1).stderr)
+        self.by("1510", f"unlock {number}")
+        self.assertIn("[pin-wrong]", self.by("5678", port, input="493822\n", expect=1).stderr)
+        done = self.by("5678", port + " --new-pin", input="493821\n")
+        self.assertRegex(done.stdout, r"^\d{10}\n$")
+        self.assertIn("has no route", done.stderr)
+        problem = json.loads(self.by("1510", f"release {number} --json", expect=1).stdout)
+        self.assertEqual((problem["code"], problem["number"]), ("not-holder", "+" + number))
+        self.assertRegex(self.by("5678", f"release {number}").stdout,
+                         rf"^\{spelled} is released, and is aging until 20\d\d-\d\d-\d\d\n$")
+        self.by("1510", f"reinstate {number}", expect=1)
+        self.assertEqual(self.by("5678", f"reinstate {number}").stdout,
+                         f"{spelled} is reinstated\n")
+        self.registrar.ctl("port", number, "--from", "5678", "--ocn", "1510")
+        self.assertEqual(self.shown(number)["carrier"]["ocn"], "1510")
+
+    def test_values_have_the_names_of_the_api(self):
+        number = "12015920802"
+        pem = ssl.DER_cert_to_PEM_cert(bytes(range(100)))
+        (self.dir / "pem").write_text(pem)
+        self.by("1510", f"allocate {number} route=sip:{{last4}}@a.example cnam=A x-site=1 "
+                "location=Leonia contact=a@a.example contact=b@a.example coordinates=40.5,-73.5",
+                f"naptr={MAIL}", f"certificate=@{self.dir}/pem", "--ttl", "60")
+        shown = self.shown(number)
+        self.assertEqual(shown["properties"], {
+            "route": "sip:{last4}@a.example", "cnam": "A", "x-site": "1", "naptr": [MAIL],
+            "certificate": pem})
+        self.assertEqual(shown["subscriber"], {
+            "location": "Leonia", "contact": ["a@a.example", "b@a.example"],
+            "coordinates": [40.5, -73.5]})
+        self.by("1510", f"unset {number} pin", *shown["properties"], *shown["subscriber"])
+        shown = self.shown(number)
+        self.assertEqual((shown["properties"], shown["subscriber"]), ({}, {}))
+
+    def test_the_registry_chooses(self):
+        lines = self.by("1510", "allocate 12015930 --count 2 --new-pin").stdout
+        self.assertRegex(lines, r"^\+12015930000 \d{10}\n\+12015930001 \d{10}\n$")
+        self.assertEqual(self.by("1510", "allocate 12015930 --count 1 --size 100").stdout,
+                         "+120159301* is allocated\n")
+
+    def test_numbers_change_together_and_those_of_a_list_one_by_one(self):
+        numbers = "12015940001 12015940002 12015940003"
+        listed = numbers.replace(" ", "\n")
+        self.by("1510", "allocate 12015940002")
+        self.by("1510", f"allocate {numbers}", expect=1)
+        self.assertEqual(self.shown("12015940001")["status"], "available")
+        done = self.by("1510", "allocate --list -", input=listed, expect=1)
+        self.assertIn("1 of 3 numbers failed; not tried: 0", done.stderr)
+        code = self.by("1510", f"port-code {numbers} --for 5678").stdout
+        self.by("1510", "port-code 12015940003 --cancel")
+        self.by("5678", f"port {numbers} --code {code}", expect=1)
+        codes = self.by("1510", "port-code --list - --for 5678", input=listed).stdout
+        self.assertEqual(self.by("5678", "port --list -", input=codes).stdout.count("is ported"), 3)
+
+    def test_a_number_in_a_block(self):
+        block, number = "12025950*", "12025950001"
+        self.by("1510", f"allocate {block} route=sip:a@a.example cnam=BLOCK location=Leonia")
+        self.by("1510", f"set {number} cnam=OWN")
+        self.assertIn("cnam of its block", self.by("1510", f"unset {number} cnam").stderr)
+        self.assertIn("belongs to its block again", self.by("1510", f"release {number}").stdout)
+        self.by("1510", f"set {number} cnam=OWN")
+        self.assertIn("routes calls", self.by("1510", f"release {block}", expect=1).stderr)
+        self.assertRegex(self.by("1510", f"release {block} --force").stderr, r"undo \w{24}\n")
+        self.assertEqual(self.shown(number)["status"], "available")
+
+    def test_mistakes_are_usage_errors(self):
+        for words, said in (("set 1 pin=493821", "--new-pin-file"), ("set 1", "NAME=VALUE"),
+                            ("set 1 novalue", "NAME=VALUE"), ("unset 1 cnam=A", "without a value"),
+                            ("set 1 cnam=A --pin-file x", "--pin-file"),
+                            ("set 1 coordinates=40", "degrees"), ("release 1 cnam=A", "cnam=A"),
+                            ("allocate 1 2 --count 1", "one prefix"), ("port-code 1", "--for"),
+                            ("port 1 --code x --pin-file x", "not both"),
+                            ("port 1 --at 2020-01-01", "in the past")):
+            with self.subTest(words):
+                self.assertIn(said, self.by("1510", words, expect=2).stderr)
