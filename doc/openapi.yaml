@@ -98,8 +98,9 @@ paths:
       operationId: getNumber
       summary: Look up a number or block
       description: |
-        Any well-formed number gets 200; `status` says what it is. Only an `assigned` number has `carrier`, `uri` and `properties`.
-        `subscriber` and `has_pin` are there for the holder, its successor and the authority. Without a key, `allow-query` applies.
+        Any well-formed number gets 200; `status` says what it is. `subscriber`, `has_pin` and `port_code` are there for the holder, its successor,
+        the subscriber, the authority and readers. `last_released` is there for every key. Only an `assigned` number has `carrier`, `uri` and `properties`.
+        Without credentials, `allow-query` applies.
       security: [{}, {key: []}, {token: []}, {cookie: []}]
       parameters:
         - name: at
@@ -109,7 +110,10 @@ paths:
             A date stands for the whole day, and `carrier` is its first holder. Today's pools tell `available` from `unallocated`.
           schema: {type: string, format: date-time}
       responses:
-        "200": {description: The number, content: {application/json: {schema: {$ref: "#/components/schemas/Number"}}}}
+        "200":
+          description: The number
+          headers: {ETag: {description: The same at every registrar. It changes only with what this caller sees, schema: {type: string}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Number"}}}
         default: {$ref: "#/components/responses/Problem"}
     patch:
       operationId: updateNumber
@@ -126,6 +130,28 @@ paths:
         "200": {$ref: "#/components/responses/Changed"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/numbers:
+    get:
+      operationId: listNumbers
+      summary: List or export numbers and blocks
+      description: |
+        What is stored, so no number that only a block covers; aging ones only with `status=aging`. A carrier gets its own, with subscriber data.
+        The authority and readers get anybody's. The CSV form is what an import reads; it has no inherited values.
+        A number in a block is stored if it has any value, also one that is not public. Items have no `last_released`.
+      parameters:
+        - {name: carrier, in: query, schema: {$ref: "#/components/schemas/Ocn"}}
+        - {name: prefix, in: query, schema: {type: string}}
+        - {name: status, in: query, schema: {type: string, enum: [assigned, aging]}}
+        - {name: q, in: query, description: "Part of the number, or of any property or subscriber value; case does not count", schema: {type: string}}
+        - {$ref: "#/components/parameters/limit"}
+        - {$ref: "#/components/parameters/cursor"}
+      responses:
+        "200":
+          description: In the order of their digits as text, a block before its numbers. A page of a search may be short or empty and still have `next`.
+          headers: {E164-Skipped: {description: "With CSV, the count of records that have no column", schema: {type: integer}}}
+          content:
+            application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Number"}}, next: {type: string}}}}
+            text/csv: {schema: {type: string}}
+        default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: allocateNumbers
       summary: Allocate numbers or blocks
@@ -179,6 +205,22 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Changed"}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/available:
+    get:
+      operationId: listAvailable
+      summary: Find numbers or blocks that can be allocated
+      description: Within a block of the caller, the numbers that have no values of their own. A pattern is searched in the whole prefix.
+      security: [{}, {key: []}, {token: []}, {cookie: []}]
+      parameters:
+        - {name: prefix, in: query, required: true, schema: {type: string}}
+        - {name: pattern, in: query, description: "`*7777` ends in 7777; `?` is one digit", schema: {type: string}}
+        - {name: size, in: query, schema: {$ref: "#/components/schemas/Size"}}
+        - {name: digits, in: query, description: "The length of the numbers. By default that of the pool, or of most numbers in or near it", schema: {type: integer, minimum: 1, maximum: 15}}
+        - {$ref: "#/components/parameters/limit"}
+        - {$ref: "#/components/parameters/cursor"}
+      responses:
+        "200": {description: "Numbers or blocks, the lowest first. A page may be short or empty and still have `next`", content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: string}}, next: {type: string}, note: {type: string, description: Why there are no items}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/port-codes:
     post:
       operationId: createPortCode
@@ -198,6 +240,13 @@ paths:
                 hours: {type: integer, minimum: 1, maximum: 720, default: 168}
       responses:
         "201": {description: The code, content: {application/json: {schema: {type: object, required: [code, expires], properties: {code: {type: string, description: Empty in a dry run}, expires: {type: string, format: date-time}, warnings: {$ref: "#/components/schemas/Warnings"}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    get:
+      operationId: listPortCodes
+      summary: List open codes at the caller's numbers
+      parameters: [{$ref: "#/components/parameters/limit"}, {$ref: "#/components/parameters/cursor"}]
+      responses:
+        "200": {description: Without the codes themselves, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/PortCode"}}, next: {type: string}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/port-codes/{number}:
     delete:
@@ -230,6 +279,40 @@ paths:
                 set: {$ref: "#/components/schemas/Values", description: Applied together with the port}
       responses:
         "201": {description: The port, content: {application/json: {schema: {$ref: "#/components/schemas/Port"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/reports/{report}:
+    get:
+      operationId: getReport
+      summary: Utilization of pools, blocks and carriers; activity by day
+      description: |
+        `utilization` rows: `kind` (pool, range, block, carrier), `number` or `ocn`, `size`, `assigned`, `aging`, `available`, `exhaust_date`; `stored`, the numbers with records of their own,
+        and `ported`, those of them whose holder is not that of their block. What is not known is null. `activity` rows: `day`, `ocn`, `allocated`, `released`, `ported_in`, `ported_out`.
+        Both count numbers; a block counts by its size in the first, as one in the second. They may be a minute behind. A carrier gets its own.
+      parameters:
+        - {name: report, in: path, required: true, schema: {type: string, enum: [utilization, activity]}}
+        - {name: by, in: query, schema: {type: string, enum: [pool, block, carrier]}}
+        - {name: since, in: query, description: "The first day of `activity`, and of the trend for `exhaust_date`; by default 30 days ago", schema: {type: string, format: date}}
+        - {name: carrier, in: query, schema: {$ref: "#/components/schemas/Ocn"}}
+        - {name: prefix, in: query, description: "Count only these numbers. Inside a pool or block, the prefix gets a `range` row. For a carrier's `utilization` it only selects the blocks", schema: {type: string}}
+        - {$ref: "#/components/parameters/limit"}
+        - {$ref: "#/components/parameters/cursor"}
+      responses:
+        "200": {$ref: "#/components/responses/Rows"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/records:
+    get:
+      operationId: getRecords
+      summary: Download raw DNS records
+      description: |
+        A zone file as of one slot, with types and data in the generic form of RFC 3597, and without DNSSEC. Inherited and derived records end in `; derived`.
+        The authority and readers get the public zone; a carrier gets its own numbers and blocks. The parameters select as at `GET /v1/numbers`.
+      parameters:
+        - {name: name, in: query, description: "Only this name, relative to the zone unless it ends in a dot. The authority and readers may name whois data", schema: {type: string, examples: [1510._ocn, "@"]}}
+        - {name: carrier, in: query, schema: {$ref: "#/components/schemas/Ocn"}}
+        - {name: prefix, in: query, schema: {type: string}}
+        - {name: q, in: query, schema: {type: string}}
+      responses:
+        "200": {description: The records, content: {text/dns: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/imports:
     post:
@@ -782,6 +865,8 @@ components:
         cnam: {type: [string, "null"]}
         otc: {type: [string, "null"]}
         certificate: {type: [string, "null"], description: "PEM, or an https URL"}
+        status: {type: [string, "null"], description: "The carrier's note on the state of the number"}
+        coordinates: {type: array, readOnly: true, items: {type: number}, description: Of a LOC record}
         location: {type: [string, "null"], description: Of a block}
       patternProperties: {"^x-": {type: [string, "null"]}}
     Subscriber:
@@ -809,16 +894,32 @@ components:
         number: {type: string}
         status: {type: string, enum: [assigned, available, aging, unallocated, invalid], description: "`available`: nobody's, and in an open pool. `unallocated`: nobody's, and in no open pool. `invalid`: the plan has no number of this length there"}
         carrier: {$ref: "#/components/schemas/CarrierName"}
+        block: {type: object, description: The innermost block around it, properties: {number: {type: string}, carrier: {$ref: "#/components/schemas/CarrierName"}}}
+        ported: {type: boolean, description: "Its holder is not that of the block"}
         uri: {type: string, description: "What a caller dials: the result of the first NAPTR"}
         properties: {$ref: "#/components/schemas/Properties"}
         locks: {$ref: "#/components/schemas/Locks"}
+        inherited: {type: array, items: {type: string}, description: The properties that come from the block}
         aging_until: {type: string, format: date}
+        last_released: {type: string, format: date, description: "It may have another subscriber since then"}
         subscriber: {$ref: "#/components/schemas/Subscriber"}
         has_pin: {type: boolean}
         holders:
           type: array
           description: With `at`, the holders of that time or day
           items: {type: object, required: [ocn, since], properties: {ocn: {$ref: "#/components/schemas/Ocn"}, since: {type: string, format: date-time}, until: {type: string, format: date-time}, block: {type: string}}}
+        port_code: {$ref: "#/components/schemas/PortCode"}
+        last_carrier: {$ref: "#/components/schemas/CarrierName", description: "Who released an aging number; for those who see `subscriber`"}
+        stored: {type: boolean, description: It has public records of its own}
+        pool: {type: string, description: The prefix of the innermost open pool around it}
+        published: {$ref: "#/components/schemas/Properties", description: "What DNS answers for a number without a holder, such as the `location` of its block"}
+        delegated: {type: string, description: The prefix that is delegated to other name servers}
+        redirected: {type: string, description: The prefix whose DNAME redirects it}
+        domain: {type: string, description: "Its name in DNS; for callers with credentials"}
+    PortCode:
+      type: object
+      required: [number, for, expires, by]
+      properties: {number: {type: string}, for: {$ref: "#/components/schemas/Ocn"}, expires: {type: string, format: date-time}, by: {type: string, enum: [holder, subscriber, authority]}}
     Port:
       type: object
       required: [state, numbers, from, to]

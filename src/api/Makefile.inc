@@ -54,8 +54,6 @@ src_libapi_a_SOURCES = \
 	src/api/json_message.c \
 	src/api/json_message.h \
 	src/api/keys.c \
-	src/api/long_reply.c \
-	src/api/long_reply.h \
 	src/api/members.c \
 	src/api/metrics.c \
 	src/api/metrics.def \
@@ -63,9 +61,12 @@ src_libapi_a_SOURCES = \
 	src/api/number_changes.c \
 	src/api/number_edit.c \
 	src/api/number_edit.h \
+	src/api/number_json.c \
+	src/api/number_lists.c \
 	src/api/number_lookup.c \
-	src/api/number_search.c \
-	src/api/number_search.h \
+	src/api/number_lookup.h \
+	src/api/number_scan.c \
+	src/api/number_scan.h \
 	src/api/number_values.c \
 	src/api/numbers.h \
 	src/api/past_holders.c \
@@ -73,6 +74,8 @@ src_libapi_a_SOURCES = \
 	src/api/plan.h \
 	src/api/port_changes.c \
 	src/api/rdap.c \
+	src/api/records_read.c \
+	src/api/reports.c \
 	src/api/routes.c \
 	src/api/routes.def \
 	src/api/routes.h \

@@ -19,7 +19,6 @@
 
 enum {
 	SESSIONS_MAX = 32,            /* clients at a time */
-	EXPORTS_MAX = 8,              /* that read a version of the zone */
 	REQUESTS_MAX = 16,            /* undecided requests of one client */
 	REQUEST_BYTES_ALL = 64 << 20, /* undecided requests of all clients */
 	IDLE_S = 600,                 /* without a frame from the client */
@@ -46,7 +45,6 @@ struct control {
 	pthread_cond_t session_ended;
 	LIST_HEAD(, session) sessions;
 	unsigned n_sessions;
-	unsigned n_exports;
 	size_t bytes_in_flight;
 	_Atomic bool is_stopping;
 };

@@ -1,48 +1,77 @@
 /*
- * The routes that read: /healthz, and a number as the schema Number. The holder
+ * Looks up a number or block, and describes it by the schema Number. The holder
  * is found by the functions that the rules use, and the properties are the
- * records that a DNS query gets.
+ * records that a DNS query gets. A look-up without credentials needs only the
+ * image, and stays on the HTTP thread. All others read the store in the queue.
  */
-#include "api/numbers.h"
-#include "api/history.h"
+#include "api/number_lookup.h"
 
+#include "api/history.h"
+#include "api/numbers.h"
 #include "api/routes.h"
 #include "base/check.h"
+#include "base/sys/clock.h"
+#include "base/text.h"
 #include "dns/rdata.h"
-#include "model/route_template.h"
-#include "model/lrn.h"
 #include "model/naptr.h"
 #include "model/pin.h"
 #include "nameserver/image_view.h"
-#include "nameserver/whois.h"
 #include "rules/holder.h"
 #include "rules/pool_rule.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 /* What the zone says about a number or block. */
 struct standing {
-	struct blob holder; /* empty: nobody holds it */
-	bool is_own; /* the holder or the aging is explicit at this name */
-	bool ages;
-	struct blob aging_until;
+	struct holder holder;
+	struct holder around;       /* of the block around it */
+	struct subject block;       /* the innermost one; no digits: none */
 	struct digits_range digits; /* of its pool */
+	struct tn pool;             /* the innermost open one, or empty */
 };
 
-static json_t *
-string_of(struct blob text)
-{
-	return json_stringn((const char *)text.data, text.len);
-}
-
 static struct blob
-records_at(struct http_call *call, const struct image_version *version,
+records_at(struct arena *arena, const struct image_version *version,
     struct owner owner)
 {
 	struct node node;
 
-	image_get(version, owner_blob(&owner), &call->arena, &node);
+	image_get(version, owner_blob(&owner), arena, &node);
 	return node.rrsets;
+}
+
+/* --- who may read */
+
+bool
+number_may_read(const struct http_call *call,
+    const struct image_version *version, const char *ocn)
+{
+	struct keyring_key key = { .role = call->actor.role };
+
+	if (key.role != ROLE_CARRIER)
+		return key.role == ROLE_AUTHORITY;
+	memcpy(key.ocn, call->actor.ocn, sizeof key.ocn);
+	return strcmp(ocn, key.ocn) == 0 ||
+	    successor_has_key(version, ocn, &key);
+}
+
+bool
+number_read_carrier(struct http_call *call, const struct image_version *version,
+    char out[OCN_TEXT])
+{
+	const char *ocn = http_parameter(call, "carrier");
+
+	if (version == NULL)
+		return http_refuse_no_zone(call);
+	if (ocn != NULL && !ocn_is_valid(blob_of_text(ocn)))
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "carrier: expected an OCN, 4 characters of 0-9 and A-Z");
+	memcpy(out, ocn != NULL ? ocn : call->actor.ocn, OCN_TEXT);
+	return number_may_read(call, version, out) ||
+	    http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
+		"this needs a key of that carrier, of the authority or of a "
+		"reader");
 }
 
 /* --- holder and status */
@@ -55,66 +84,57 @@ never_stop(void *arg)
 }
 
 static struct standing
-find_standing(struct http_call *call, const struct image_version *version)
+find_standing(struct arena *arena, const struct image_version *version,
+    struct subject subject)
 {
-	const struct owner owner = subject_owner(call->subject, "", "");
-	struct standing standing = { .ages = false };
+	const struct owner owner = subject_owner(subject, "", "");
+	struct standing standing = { .block.is_block = true };
+	struct write_set_name *name;
 	struct write_set write_set;
 	struct image_view view;
-	struct holder holder;
+	struct blob value;
 
 	image_view_init(&view, version, never_stop, NULL);
-	write_set_init(&write_set, &call->arena, &view.view, 0);
+	write_set_init(&write_set, arena, &view.view, 0);
 	pool_lookup_begin(&write_set, &(struct request){ .n_changes = 0 });
-	enum status status = holder_find_at(&holder, &write_set,
-	    arena_copy_blob(&call->arena, owner_blob(&owner)), BEFORE);
-	if (status == OK)
-		status = pool_lookup_digits(&standing.digits, &write_set,
-		    call->subject.tn);
-	ensure(status == OK); /* this view fails only if it is stopped */
-	standing.holder = holder.ocn;
-	standing.is_own = holder.is_own;
-	standing.ages = holder.ages;
-	if (holder.ages && holder.by != NULL)
-		(void)attribute_before(holder.by, ATTRIBUTE_AGING_UNTIL,
-		    &standing.aging_until);
+	/* this view fails only if it is stopped */
+	ensure(write_set_get(&name, &write_set,
+		   arena_copy_blob(arena, owner_blob(&owner))) == OK &&
+	    holder_find(&standing.holder, &write_set, name, BEFORE) == OK &&
+	    holder_find_around(&standing.around, &write_set, name, BEFORE) ==
+		OK &&
+	    pool_lookup_digits(&standing.digits, &write_set, subject.tn) == OK);
+	const uint32_t blocks = write_set_wildcards(&write_set, name);
+	for (unsigned n = 1; n <= tn_count(subject.tn); n++) {
+		const struct tn prefix = tn_prefix(subject.tn, n);
+		if ((blocks >> n & 1) != 0 && n < tn_count(subject.tn))
+			standing.block.tn = prefix;
+		if ((write_set.pool_prefix_mask >> n & 1) != 0 &&
+		    pool_lookup_name(&name, &write_set, prefix) == OK &&
+		    attribute_before(name, ATTRIBUTE_POOL, &value) &&
+		    pool_is_open(value))
+			standing.pool = prefix;
+	}
 	return standing;
 }
 
-static bool
-is_in_open_pool(struct http_call *call, const struct image_version *version)
-{
-	const struct tn tn = call->subject.tn;
-	struct blob value;
-
-	for (unsigned n = tn_count(tn); n > 0; n--) {
-		const struct owner pool = pool_owner(tn_prefix(tn, n));
-		if (attribute_in(records_at(call, version, pool),
-			ATTRIBUTE_POOL, &value))
-			return pool_is_open(value);
-	}
-	return false;
-}
-
 static const char *
-status_of(struct http_call *call, const struct image_version *version,
-    const struct standing *standing)
+status_of(const struct standing *standing, struct subject subject,
+    bool is_delegated)
 {
-	const unsigned count = tn_count(call->subject.tn);
+	const unsigned count = tn_count(subject.tn);
 	const struct digits_range digits = standing->digits;
 
-	if (!standing->is_own && digits.max != 0 &&
-	    (count > digits.max ||
-		(count < digits.min && !call->subject.is_block)))
+	if (!standing->holder.is_own && digits.max != 0 &&
+	    (subject.is_block ? count >= digits.max :
+				count > digits.max || count < digits.min))
 		return "invalid";
-	if (standing->ages)
+	if (standing->holder.ages)
 		return "aging";
-	if (standing->holder.len > 0)
+	if (standing->holder.ocn.len > 0)
 		return "assigned";
-	return is_in_open_pool(call, version) &&
-		!image_is_delegated(version, call->subject.tn) ?
-	    "available" :
-	    "unallocated";
+	return tn_count(standing->pool) > 0 && !is_delegated ? "available" :
+							       "unallocated";
 }
 
 json_t *
@@ -124,193 +144,387 @@ http_describe_carrier(struct http_call *call,
 	json_t *carrier = json_object();
 	struct blob name;
 
-	json_object_set_new(carrier, "ocn", string_of(ocn));
+	json_object_set_new(carrier, "ocn", http_string(ocn.data, ocn.len));
 	if (version != NULL && ocn_is_valid(ocn) &&
-	    attribute_in(records_at(call, version, ocn_owner(ocn)),
+	    attribute_in(records_at(&call->arena, version, ocn_owner(ocn)),
 		ATTRIBUTE_NAME, &name))
-		json_object_set_new(carrier, "name", string_of(name));
+		json_object_set_new(carrier, "name",
+		    http_string(name.data, name.len));
 	return carrier;
 }
 
+/* --- public values */
+
 json_t *
-http_describe_holder(struct http_call *call,
-    const struct image_version *version)
+number_string(struct subject subject)
 {
-	const struct blob ocn = find_standing(call, version).holder;
+	char text[SUBJECT_TEXT];
 
-	return ocn.len == 0 ? NULL : http_describe_carrier(call, version, ocn);
+	return json_string_nocheck(subject_format(text, subject));
 }
 
-/* --- values */
-
-/* Add an attribute to the object for properties or for the subscriber. */
-static void
-add_attribute(json_t *values, json_t *locks, const struct attribute *attribute)
+/* Add the outermost delegation or DNAME that hides the name from DNS.
+ * @return whether there is one. */
+static bool
+add_delegation(json_t *number, const struct image_version *version,
+    struct subject subject)
 {
-	const struct blob name = attribute->name;
-	const struct blob value = attribute->value;
+	const struct owner owner = subject_owner(subject, "", "");
+	struct image_rrset rrset;
+	struct image_node node;
 
-	switch (attribute->id) {
-	case ATTRIBUTE_OCN:
-	case ATTRIBUTE_STATUS:
-	case ATTRIBUTE_COUNT:
-		break;
-	case ATTRIBUTE_ROUTE: /* add_routes replaces it if there is a route */
-		json_object_set_new(values, "route", json_string("none"));
-		break;
-	case ATTRIBUTE_LOCK:
-		json_object_setn_new(locks, (const char *)value.data, value.len,
-		    json_true());
-		break;
-	case ATTRIBUTE_CONTACT:
-		if (json_object_get(values, "contact") == NULL)
-			json_object_set_new(values, "contact", json_array());
-		json_array_append_new(json_object_get(values, "contact"),
-		    string_of(value));
-		break;
-	default:
-		json_object_setn_new(values, (const char *)name.data, name.len,
-		    string_of(value));
+	for (unsigned n = 1; n <= tn_count(subject.tn); n++) {
+		const struct blob prefix = { owner.bytes, 2 * (size_t)n };
+		const char *member = NULL;
+		if (!image_find_exact(version, prefix, &node))
+			continue;
+		if (image_rrset(&node, TYPE_NS, &rrset))
+			member = "delegated";
+		else if (prefix.len < owner.len &&
+		    image_rrset(&node, TYPE_DNAME, &rrset))
+			member = "redirected";
+		else
+			continue;
+		json_object_set_new(number, member,
+		    number_string((struct subject){
+			.tn = tn_prefix(subject.tn, n) }));
+		return true;
 	}
+	return false;
 }
 
-/* @param locks gets the locks; NULL: ignore them. @return a new object. */
-static json_t *
-describe_attributes(struct blob rrsets, json_t *locks)
-{
-	json_t *values = json_object();
-	struct attribute attribute;
-	struct rrset rrset;
-	struct blob rdata;
-
-	if (!rrset_find(rrsets, TYPE_TXT, &rrset))
-		return values;
-	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-		if (attribute_read(&attribute, rdata))
-			add_attribute(values, locks, &attribute);
-	}
-	return values;
-}
-
-/* Add `route` and `uri`. The records are sorted by order and preference. */
+/* Add the URI that a caller dials: that of the first NAPTR record, by order and
+ * preference (RFC 6116 3.3). A sip or tel URI goes before other kinds. */
 static void
-add_routes(json_t *number, struct subject subject, struct blob rrsets)
+add_uri(json_t *number, struct tn tn, struct blob served)
 {
 	char uri[NAPTR_URI_MAX + 1];
-	char route[ROUTE_TEXT_MAX];
-	json_t *properties = json_object_get(number, "properties");
+	bool is_call = false;
 	struct naptr naptr;
 	struct rrset rrset;
 	struct blob rdata;
 
-	if (!rrset_find(rrsets, TYPE_NAPTR, &rrset))
+	if (!rrset_find(served, TYPE_NAPTR, &rrset))
 		return;
-	json_object_del(properties, "route");
-	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-		if (!subject.is_block &&
-		    json_object_get(number, "uri") == NULL &&
-		    naptr_read(&naptr, rdata) &&
-		    naptr_uri(uri, &naptr, subject.tn))
-			json_object_set_new(number, "uri", json_string(uri));
-		if (json_object_get(properties, "route") == NULL &&
-		    route_template_decode(route, rdata))
-			json_object_set_new(properties, "route",
-			    json_string(route));
+	while (!is_call && rrset_next_rdata(&rrset.rdatas, &rdata)) {
+		if (!naptr_read(&naptr, rdata) || !naptr_uri(uri, &naptr, tn))
+			continue;
+		is_call = strncmp(uri, "sip", 3) == 0 ||
+		    strncmp(uri, "tel:", 4) == 0;
+		if (is_call || json_object_get(number, "uri") == NULL)
+			json_object_set_new(number, "uri",
+			    http_string(uri, strlen(uri)));
 	}
 }
 
 static void
-add_public(struct http_call *call, const struct image_version *version,
-    json_t *number)
+add_properties(json_t *number, struct arena *arena, struct subject subject,
+    const struct node *answer)
 {
-	const struct owner owner = subject_owner(call->subject, "", "");
+	const struct blob served = node_served(arena, answer);
 	json_t *locks = json_pack("{sb,sb}", "port", false, "all", false);
-	struct node node;
+	json_t *properties = number_values_json(served, locks);
+	json_t *own = answer->inherited.len == 0 ?
+	    json_incref(properties) :
+	    number_values_json(answer->rrsets, NULL);
+	json_t *inherited = json_array();
 
-	image_get_answer(version, owner_blob(&owner), &call->arena, &node);
-	const struct blob served = node_served(&call->arena, &node);
-	json_object_set_new(number, "properties",
-	    describe_attributes(served, locks));
+	for (void *at = json_object_iter(properties); at != NULL;
+	     at = json_object_iter_next(properties, at)) {
+		const char *name = json_object_iter_key(at);
+		if (json_object_get(own, name) == NULL)
+			json_array_append_new(inherited, json_string(name));
+	}
+	json_decref(own);
+	if (!subject.is_block)
+		add_uri(number, subject.tn, served);
+	json_object_set_new(number, "properties", properties);
+	json_object_set_new(number, "inherited", inherited);
 	json_object_set_new(number, "locks", locks);
-	add_routes(number, call->subject, served);
 }
 
-/* Whether the caller may read whois data: as for a signed DNS query. */
-static bool
-may_read_private(const struct http_call *call,
-    const struct image_version *version, struct blob holder)
+static void
+add_surroundings(json_t *number, struct http_call *call,
+    const struct image_version *version, const struct standing *standing)
 {
-	struct keyring_key key = { .role = call->actor.role };
-	char ocn[OCN_TEXT] = "";
+	const struct blob ocn = standing->around.ocn;
 
-	if (key.role == ROLE_AUTHORITY)
-		return true;
-	if (key.role != ROLE_CARRIER || !ocn_is_valid(holder))
-		return false;
-	memcpy(key.ocn, call->actor.ocn, sizeof key.ocn);
-	memcpy(ocn, holder.data, OCN_LEN);
-	return strcmp(ocn, key.ocn) == 0 ||
-	    successor_has_key(version, ocn, &key);
+	if (tn_count(standing->block.tn) > 0)
+		json_object_set_new(number, "block",
+		    json_pack("{so,so*}", "number",
+			number_string(standing->block), "carrier",
+			ocn.len == 0 ?
+			    NULL :
+			    http_describe_carrier(call, version, ocn)));
+	if (tn_count(standing->pool) > 0)
+		json_object_set_new(number, "pool",
+		    number_string((struct subject){ .tn = standing->pool }));
+}
+
+json_t *
+number_describe(struct http_call *call, struct arena *arena,
+    const struct image_version *version, struct subject subject,
+    const struct node *answer)
+{
+	const struct standing standing = find_standing(arena, version, subject);
+	const struct holder *holder = &standing.holder;
+	json_t *number = json_pack("{so,sn}", "number", number_string(subject),
+	    "status");
+	/* a name with records of its own is not below a delegation, unless the
+	 * authority has left it there */
+	const bool is_delegated = (!holder->is_own ||
+				      image_is_delegated(version,
+					  subject.tn)) &&
+	    add_delegation(number, version, subject);
+	const char *status = status_of(&standing, subject, is_delegated);
+	struct blob date;
+
+	json_object_set_new(number, "status", json_string_nocheck(status));
+	if (strcmp(status, "assigned") == 0) {
+		json_object_set_new(number, "carrier",
+		    http_describe_carrier(call, version, holder->ocn));
+		json_object_set_new(number, "ported",
+		    json_boolean(standing.around.ocn.len > 0 &&
+			!holder_same(holder, &standing.around)));
+		add_properties(number, arena, subject, answer);
+	} else if (holder->ages) {
+		if (attribute_before(holder->by, ATTRIBUTE_AGING_UNTIL,
+			&date) &&
+		    date_is_valid(date))
+			json_object_set_new(number, "aging_until",
+			    http_string(date.data, date.len));
+	} else if (answer->rrsets.len + answer->inherited.len > 0) {
+		json_object_set_new(number, "published",
+		    number_values_json(node_served(arena, answer), NULL));
+	}
+	json_object_set_new(number, "stored",
+	    json_boolean(answer->rrsets.len > 0));
+	add_surroundings(number, call, version, &standing);
+	return number;
+}
+
+/* --- private values */
+
+static enum status
+source_get(void *service, struct blob owner, struct arena *arena,
+    struct node *out)
+{
+	return service_get(service, owner, arena, out);
+}
+
+/* The API does not tell a name without data from one that does not exist. */
+static enum status
+source_exists(void *service, struct blob owner, bool *out)
+{
+	(void)service;
+	(void)owner;
+	*out = false;
+	return OK;
+}
+
+enum status
+number_whois(struct whois *out, struct http_call *call, struct arena *arena,
+    struct subject subject, bool only_own)
+{
+	const struct owner owner = subject_owner(subject, "", "w");
+	const struct whois_source source = { .arg = call->service,
+		.get = source_get,
+		.exists = source_exists,
+		.is_for_subscriber = only_own };
+
+	return whois_find(out, arena, &source, owner_blob(&owner));
+}
+
+json_t *
+number_describe_code(struct subject subject, struct blob rrsets)
+{
+	static const char *const makers[] = { [CODE_BY_HOLDER] = "holder",
+		[CODE_BY_SUBSCRIBER] = "subscriber",
+		[CODE_BY_AUTHORITY] = "authority" };
+	struct code_record code;
+
+	if (code_read(&code, rrsets) != OK || code.until_ms <= clock_wall_ms())
+		return NULL;
+	return json_pack("{so,so,so,ss}", "number", number_string(subject),
+	    "for", http_string(code.ocn, OCN_LEN), "expires",
+	    http_time(code.until_ms), "by", makers[code.maker]);
 }
 
 static enum status
-add_private(struct http_call *call, json_t *number)
+get_records(struct blob *out, struct http_call *call, struct arena *arena,
+    const struct owner *owner)
 {
-	struct service *service = call->service;
-	const struct owner own = subject_owner(call->subject, "", "");
-	struct owner owner = subject_owner(call->subject, "", "w");
-	struct pin_record pin;
-	struct node node;
+	struct node node = { 0 };
+	enum status status = service_get(call->service, owner_blob(owner),
+	    arena, &node);
 
-	enum status status = service_get(service, owner_blob(&owner),
-	    &call->arena, &node);
+	*out = node.rrsets;
+	return status;
+}
+
+enum status
+number_add_private(json_t *number, struct etag_private *out,
+    struct http_call *call, struct arena *arena,
+    const struct image_version *version, struct subject subject)
+{
+	const bool is_subscriber = call->caller == CALLER_SUBSCRIBER;
+	const struct owner public = subject_owner(subject, "", "");
+	struct owner owner = subject_owner(subject, "", "w");
+	struct pin_record pin;
+	struct whois whois;
+
+	if (is_subscriber &&
+	    (subject.is_block || tn_compare(subject.tn, call->subscriber) != 0))
+		return ERR_REFUSED;
+	/* the holder is read last, so that a port in between shows */
+	enum status status = get_records(&out->whois, call, arena, &owner);
+	pin_owner(&owner, owner_blob(&public));
+	if (status == OK)
+		status = get_records(&out->pin, call, arena, &owner);
+	if (status == OK)
+		status = number_whois(&whois, call, arena, subject,
+		    is_subscriber);
 	if (status != OK)
 		return status;
+	if (!is_subscriber && !number_may_read(call, version, whois.holder))
+		return ERR_REFUSED;
+	if (whois.holder[0] == '\0' && whois.rrsets.len == 0)
+		return OK;
 	json_object_set_new(number, "subscriber",
-	    describe_attributes(node.rrsets, NULL));
-	pin_owner(&owner, owner_blob(&own));
-	status = service_get(service, owner_blob(&owner), &call->arena, &node);
-	if (status == OK)
-		json_object_set_new(number, "has_pin",
-		    json_boolean(pin_read(&pin, node.rrsets) == OK));
+	    number_values_json(whois.rrsets, NULL));
+	json_object_set_new(number, "has_pin",
+	    json_boolean(pin_read(&pin, out->pin) == OK));
+	json_object_set_new(number, "port_code",
+	    number_describe_code(subject, out->pin));
+	if (json_object_get(number, "aging_until") != NULL)
+		json_object_set_new(number, "last_carrier",
+		    http_describe_carrier(call, version,
+			blob_of_text(whois.holder)));
+	return OK;
+}
+
+/* --- the last release */
+
+struct release_search {
+	struct subject subject;
+	uint64_t slot;    /* that is being read */
+	uint64_t time_ms; /* of a release in it, or 0 */
+};
+
+/* The release of a block counts for all numbers in it. */
+static bool
+note_release(void *arg, const struct history_entry *entry)
+{
+	struct release_search *search = arg;
+	const struct subject subject = search->subject;
+	struct event_reader events;
+	struct history_event event;
+
+	events_begin(&events, entry->events);
+	while (entry->slot == search->slot && events_next(&events, &event)) {
+		if (event.kind != EVENT_RELEASED)
+			events_skip_run(&events);
+		else if (tn_compare(event.number, subject.tn) == 0 ?
+			event.is_block == subject.is_block :
+			event.is_block &&
+			    tn_is_prefix(event.number, subject.tn))
+			search->time_ms = entry->time_ms;
+	}
+	return entry->slot == search->slot;
+}
+
+static enum status
+add_last_release(json_t *number, struct http_call *call)
+{
+	struct release_search search = { .subject = call->subject };
+	struct slots slots = { .n = 0 };
+	char date[DATE_TEXT];
+
+	enum status status = service_slots_of_number(call->service, &slots,
+	    &(struct slots_query){ .number = call->subject.tn,
+		.is_block = call->subject.is_block,
+		.ocn = "",
+		.lightest = WEIGHT_HOLDER });
+	for (size_t i = slots.n; i > 0 && status == OK && search.time_ms == 0;
+	     i--) {
+		search.slot = slots.at[i - 1];
+		status = service_events_after(call->service, search.slot - 1,
+		    note_release, &search);
+	}
+	free(slots.at);
+	if (search.time_ms > 0)
+		json_object_set_new(number, "last_released",
+		    json_string(date_format(date, search.time_ms)));
 	return status;
 }
 
 /* --- routes */
 
-static void
-reply_number(struct http_call *call, const struct image_version *version)
+/* Add what needs credentials. @param etag out, if the caller sees more than the
+ * public values. */
+static enum status
+add_restricted(json_t *number, char etag[ETAG_TEXT], struct http_call *call,
+    const struct image_version *version, const struct node *answer)
 {
-	const struct standing standing = find_standing(call, version);
-	const char *state = status_of(call, version, &standing);
-	enum status status = OK;
-	char text[SUBJECT_TEXT];
+	const struct owner owner = subject_owner(call->subject, "", "");
+	char domain[NAME_TEXT_MAX];
+	struct etag_private private;
+	struct engine_status now;
+	struct dname name;
 
-	json_t *number = json_pack("{ss,ss}", "number",
-	    subject_format(text, call->subject), "status", state);
-	if (strcmp(state, "aging") == 0 && standing.aging_until.len > 0)
-		json_object_set_new(number, "aging_until",
-		    string_of(standing.aging_until));
-	if (strcmp(state, "assigned") == 0) {
-		json_object_set_new(number, "carrier",
-		    http_describe_carrier(call, version, standing.holder));
-		add_public(call, version, number);
-		if (may_read_private(call, version, standing.holder))
-			status = add_private(call, number);
-	}
+	service_status(call->service, &now);
+	if (owner_to_dname(&name, owner_blob(&owner), &now.apex) == OK)
+		json_object_set_new(number, "domain",
+		    json_string(dname_format(domain, sizeof domain, &name)));
+	enum status status = number_add_private(number, &private, call,
+	    &call->arena, version, call->subject);
 	if (status == OK)
-		http_reply(call, 200, json_incref(number));
-	else
-		http_refuse(call, 503, ERROR_CODE_NOT_DECIDED, NULL,
-		    "the store cannot be read: %s", status_text(status));
-	json_decref(number);
+		(void)etag_format(etag, answer, &private);
+	else if (status != ERR_REFUSED)
+		return status;
+	return call->caller == CALLER_SUBSCRIBER ?
+	    OK :
+	    add_last_release(number, call);
+}
+
+static void
+reply_number(struct http_call *call)
+{
+	const struct image_version *version = http_version_acquire(call);
+	const struct owner owner = subject_owner(call->subject, "", "");
+	enum status status = OK;
+	char etag[1 + ETAG_TEXT + 1] = "\"";
+	struct node answer;
+
+	if (version == NULL) {
+		http_version_release(call);
+		http_refuse_no_zone(call);
+		return;
+	}
+	image_get_answer(version, owner_blob(&owner), &call->arena, &answer);
+	json_t *number = number_describe(call, &call->arena, version,
+	    call->subject, &answer);
+	(void)etag_format(etag + 1, &answer, NULL);
+	if (call->caller != CALLER_ANONYMOUS)
+		status = add_restricted(number, etag + 1, call, version,
+		    &answer);
+	http_version_release(call);
+	if (status != OK) {
+		json_decref(number);
+		http_fail(call, status, NULL);
+		return;
+	}
+	http_reply(call, 200, number);
+	http_reply_header(call, "ETag", strcat(etag, "\""));
 }
 
 static void
 reply_past(struct http_call *call)
 {
 	const struct image_version *version = http_version_acquire(call);
-	const bool is_open = version != NULL && is_in_open_pool(call, version);
+	const bool is_open = version != NULL &&
+	    tn_count(find_standing(&call->arena, version, call->subject).pool) >
+		0;
 
 	http_version_release(call);
 	http_reply_number_at(call, is_open ? "available" : "unallocated");
@@ -319,15 +533,12 @@ reply_past(struct http_call *call)
 void
 http_get_number(struct http_call *call)
 {
-	const struct image_version *version = http_version_acquire(call);
-
-	if (version == NULL)
-		http_refuse_no_zone(call);
-	else if (http_parameter(call, "at") != NULL)
+	if (http_parameter(call, "at") != NULL)
 		http_continue(call, HTTP_QUEUED, reply_past);
+	else if (call->caller == CALLER_ANONYMOUS)
+		reply_number(call);
 	else
-		reply_number(call, version);
-	http_version_release(call);
+		http_continue(call, HTTP_QUEUED, reply_number);
 }
 
 void

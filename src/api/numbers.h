@@ -13,8 +13,4 @@
 json_t *http_describe_carrier(struct http_call *call,
     const struct image_version *version, struct blob ocn);
 
-/* Describe the holder of call->subject likewise. NULL: it has none. */
-json_t *http_describe_holder(struct http_call *call,
-    const struct image_version *version);
-
 #endif

@@ -11,13 +11,10 @@ src_libzonefile_a_SOURCES = \
 	src/e164ctl/zonefile/zone_convert.c \
 	src/e164ctl/zonefile/zone_convert.h \
 	src/e164ctl/zonefile/zone_read.c \
-	src/e164ctl/zonefile/zone_read.h \
-	src/e164ctl/zonefile/zone_write.c \
-	src/e164ctl/zonefile/zone_write.h
+	src/e164ctl/zonefile/zone_read.h
 
 noinst_LIBRARIES += src/libe164ctl.a
 src_libe164ctl_a_SOURCES = \
-	src/e164ctl/available.c \
 	src/e164ctl/backup.c \
 	src/e164ctl/backup_dir.c \
 	src/e164ctl/backup_dir.h \
@@ -31,10 +28,10 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/dnssec.c \
 	src/e164ctl/explain.c \
 	src/e164ctl/export.c \
+	src/e164ctl/export.h \
+	src/e164ctl/lists.c \
 	src/e164ctl/history.c \
 	src/e164ctl/history.h \
-	src/e164ctl/holdings_fetch.c \
-	src/e164ctl/holdings_fetch.h \
 	src/e164ctl/import.c \
 	src/e164ctl/init.c \
 	src/e164ctl/key.c \
@@ -46,8 +43,6 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/number_list.c \
 	src/e164ctl/number_list.h \
 	src/e164ctl/numbers.c \
-	src/e164ctl/number_view.c \
-	src/e164ctl/number_view.h \
 	src/e164ctl/options.c \
 	src/e164ctl/pin_file.c \
 	src/e164ctl/pin_file.h \
@@ -56,9 +51,6 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/progress.h \
 	src/e164ctl/remote.c \
 	src/e164ctl/remote.h \
-	src/e164ctl/remote_available.c \
-	src/e164ctl/remote_available.h \
-	src/e164ctl/remote_show.c \
 	src/e164ctl/rest.c \
 	src/e164ctl/rest.h \
 	src/e164ctl/show.c \
@@ -71,11 +63,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/tool.c \
 	src/e164ctl/tool.h \
 	src/e164ctl/undo.c \
-	src/e164ctl/utilization_report.c \
 	src/e164ctl/warning_limit.c \
-	src/e164ctl/warning_limit.h \
-	src/e164ctl/where.c \
-	src/e164ctl/where.h
+	src/e164ctl/warning_limit.h
 
 bin_PROGRAMS += e164ctl
 e164ctl_SOURCES = src/e164ctl/main.c

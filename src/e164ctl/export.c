@@ -1,296 +1,169 @@
 /*
- * `export`: writes the public zone as it is at one moment, as zone file or CSV.
- * With --server it writes what a carrier's key may transfer: the numbers and
- * blocks of its OCN.
+ * `export`: writes numbers as CSV, which the registrar makes, or records as a
+ * zone file. The registrar sends those in the generic form of RFC 3597, because
+ * it does not link ldns.
  */
-#include "e164ctl/holdings_fetch.h"
-#include "e164ctl/progress.h"
-#include "e164ctl/remote.h"
-#include "e164ctl/tool.h"
-#include "e164ctl/where.h"
+#include "e164ctl/export.h"
 
 #include "base/xalloc.h"
-#include "api/csv/csv.h"
-#include "e164ctl/zonefile/zone_write.h"
+#include "dns/rdata.h"
+#include "e164ctl/zonefile/rdata_text.h"
 
-#include <getopt.h>
-#include <inttypes.h>
-#include <stdbool.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
-enum { OUTPUT_BYTES = 1024 * 1024 };
-
-struct exporter {
-	bool is_csv;
-	bool has_begun;
-	/* the data goes to the terminal, so there is no progress bar */
-	bool is_quiet;
-	struct zone_writer zone;
-	struct csv_writer csv;
-	struct progress progress;
-	uint64_t n_held; /* names of a carrier, so far */
-	struct selection selection;
-	struct where where;
-	char ocn_condition[sizeof "ocn=" + OCN_LEN];
-	/* With conditions, a number waits here for its whois data. */
-	struct owner waiting; /* len 0: none */
-	struct node waiting_node;
-	struct arena arena; /* holds its records */
+enum {
+	GENERIC_LINE_MAX = NAME_TEXT_MAX + 2 * RDATA_MAX + 64,
+	OUTPUT_BYTES = 1024 * 1024,
 };
 
-static enum status
-begin(struct exporter *exporter, const struct dname *apex, uint32_t serial)
-{
-	enum status status = exporter->is_csv ?
-	    csv_write_start(&exporter->csv, stdout) :
-	    zone_write_start(&exporter->zone, stdout, apex, serial);
+struct converter {
+	uint64_t n_records;
+	size_t len; /* of the line so far */
+	char line[GENERIC_LINE_MAX];
+	uint8_t rdata[RDATA_MAX];
+	char text[RDATA_TEXT_MAX];
+};
 
-	exporter->has_begun = status == OK;
-	return status;
+static unsigned
+nibble(char c)
+{
+	return (unsigned)(c <= '9' ? c - '0' : c - 'a' + 10);
 }
 
-static enum status
-on_begin(void *arg, const struct json_message *reply)
-{
-	uint64_t serial = 0;
-	struct dname apex;
-
-	if (!message_number(reply, "serial", &serial) ||
-	    !tool_read_apex(&apex, reply))
-		return ERR_MALFORMED;
-	return begin(arg, &apex, (uint32_t)serial);
-}
-
+/* Print "NAME TTL IN TYPE16 \# 2 0161" as "NAME TTL IN TXT "a"". A line of any
+ * other form is printed as it is. */
 static void
-write_node(struct exporter *exporter, struct blob owner,
-    const struct node *node)
+print_line(struct converter *converter)
 {
-	if (exporter->is_csv)
-		csv_write_node(&exporter->csv, owner, node);
-	else
-		zone_write_node(&exporter->zone, owner, node);
-}
-
-/* Write the waiting number if it matches. @param whois its whois data.
- * @return whether it matches. */
-static bool
-end_waiting(struct exporter *exporter, struct blob whois)
-{
-	const bool is_match = where_matches(&exporter->where,
-	    exporter->waiting_node.rrsets, whois);
-
-	if (is_match && exporter->waiting.len > 0)
-		write_node(exporter, owner_blob(&exporter->waiting),
-		    &exporter->waiting_node);
-	exporter->waiting.len = 0;
-	exporter->waiting_node = (struct node){ 0 };
-	arena_reset(&exporter->arena);
-	return is_match;
-}
-
-/* Write only numbers and blocks that match. The whois data of a number come
- * right after its public records. */
-static void
-filter_node(struct exporter *exporter, struct blob owner,
-    const struct node *node)
-{
-	const struct name_class class = name_classify(owner);
-	const struct owner subject = numbers_owner(class.tn,
-	    class.kind == NAME_WHOIS_BLOCK);
-
-	if (class.scope != SCOPE_WHOIS ||
-	    !blob_equal(owner_blob(&subject), owner_blob(&exporter->waiting)))
-		(void)end_waiting(exporter, (struct blob){ .data = NULL });
-	if (class.scope == SCOPE_WHOIS) {
-		if (end_waiting(exporter, node->rrsets) && exporter->is_csv)
-			write_node(exporter, owner, node);
-	} else if ((class.kind == NAME_NUMBER || class.kind == NAME_BLOCK) &&
-	    node->rrsets.len > 0) {
-		owner_set(&exporter->waiting, owner);
-		exporter->waiting_node = (struct node){
-			arena_copy_blob(&exporter->arena, node->rrsets),
-			arena_copy_blob(&exporter->arena, node->inherited)
-		};
-	}
-}
-
-static enum status
-on_node(void *arg, struct blob owner, const struct node *node)
-{
-	struct exporter *exporter = arg;
-
-	if (!exporter->has_begun)
-		return ERR_MALFORMED;
-	if (exporter->where.n > 0)
-		filter_node(exporter, owner, node);
-	else
-		write_node(exporter, owner, node);
-	return ferror(stdout) != 0 ? ERR_IO : OK;
-}
-
-static void
-on_progress(void *arg, uint64_t done, uint64_t all)
-{
-	struct exporter *exporter = arg;
-
-	if (!exporter->is_quiet)
-		progress_show(&exporter->progress, done, done, all);
-}
-
-static enum status
-end_export(struct exporter *exporter)
-{
-	if (!exporter->has_begun)
-		return OK;
-	(void)end_waiting(exporter, (struct blob){ .data = NULL });
-	if (!exporter->is_csv)
-		return zone_write_end(&exporter->zone);
-	enum status status = csv_write_end(&exporter->csv);
-	if (exporter->csv.n_without_column > 0)
-		fprintf(stderr,
-		    "e164ctl: warning: %" PRIu64 " records of numbers have no "
-		    "place in a CSV and were skipped; --format zone has all\n",
-		    exporter->csv.n_without_column);
-	if (exporter->csv.n_other_names > 0)
-		fprintf(stderr,
-		    "note: skipped %" PRIu64 " records of names that are not "
-		    "numbers; --format zone has them\n",
-		    exporter->csv.n_other_names);
-	return status;
-}
-
-/* Finish the output and report errors. @return the exit code. */
-static int
-finish(struct exporter *exporter, enum status status, struct reason *reason)
-{
-	progress_clear(&exporter->progress);
-	enum status end = end_export(exporter);
-	if (status == OK && end != OK) {
-		reason_set(reason, "the output could not be written");
-		status = end;
-	}
-	if (status == OK)
-		return EXIT_DONE;
-	if (exporter->has_begun)
-		fputs("e164ctl: the export is not complete\n", stderr);
-	return tool_fail(status, reason);
-}
-
-static int
-run_stream(const struct tool *tool, struct exporter *exporter)
-{
-	const struct client_sink sink = { .arg = exporter,
-		.begin = on_begin,
-		.node = on_node,
-		.progress = on_progress };
-	struct reason reason = { "" };
-	struct json_message *call = message_create();
-	char prefix[TN_TEXT_MAX];
-
-	message_set_text(call, "verb", "export");
-	message_set_flag(call, "whois",
-	    exporter->is_csv || exporter->where.n > 0);
-	if (tn_count(exporter->selection.prefix) > 0)
-		message_set_text(call, "prefix",
-		    tn_format(prefix, exporter->selection.prefix));
-	enum status status = tool_stream(tool, call, &sink, &reason);
-	message_destroy(call);
-	return finish(exporter, status, &reason);
-}
-
-static enum status
-on_held(void *arg, struct blob owner, const struct node *node)
-{
-	struct exporter *exporter = arg;
-
-	on_progress(exporter, ++exporter->n_held, 0);
-	return on_node(exporter, owner, node);
-}
-
-/* With --server: what the key's OCN holds. */
-static int
-run_remote_export(const struct tool *tool, struct exporter *exporter)
-{
-	struct remote *remote = xcalloc(1, sizeof *remote);
-	struct reason reason = { "" };
-
-	enum status status = remote_open(remote, tool, &reason);
-	if (status == OK)
-		status = begin(exporter, &remote->zone, 0);
-	if (status == OK)
-		status = holdings_fetch(remote, exporter->selection, on_held,
-		    exporter, &reason);
-	remote_close(remote);
-	free(remote);
-	return finish(exporter, status, &reason);
-}
-
-/* @return EXIT_DONE, or EXIT_USAGE after printing an error. */
-static int
-read_arguments(const struct tool *tool, struct exporter *exporter)
-{
-	static const struct option long_options[] = {
-		{ "format", required_argument, NULL, 'f' },
-		{ "ocn", required_argument, NULL, 'o' },
-		{ "where", required_argument, NULL, 'w' },
-		{ NULL, 0, NULL, 0 },
-	};
-	struct selection *selection = &exporter->selection;
+	char *line = converter->line;
+	char *at = strstr(line, " IN TYPE");
+	char mnemonic[TYPE_TEXT_MAX];
 	struct reason reason;
-	int opt;
-	int n;
+	char *hex = NULL;
 
-	while ((opt = tool_option(tool, long_options)) != -1) {
-		const char *condition = optarg;
-		if (opt == '?')
-			return EXIT_USAGE;
-		if (opt == 'f') {
-			exporter->is_csv = strcmp(optarg, "csv") == 0;
-			if (exporter->is_csv || strcmp(optarg, "zone") == 0)
-				continue;
-			return tool_usage(tool,
-			    "--format: expected csv or zone, found '%.100s'",
-			    optarg);
-		}
-		if (opt == 'o') {
-			if (!tool_ocn(tool, optarg, selection->holder))
-				return EXIT_USAGE;
-			snprintf(exporter->ocn_condition,
-			    sizeof exporter->ocn_condition, "ocn=%s",
-			    selection->holder);
-			condition = exporter->ocn_condition;
-		}
-		if (!where_add(&exporter->where, condition, &reason))
-			return tool_usage(tool, "--where: %s", reason.text);
+	const uint16_t type = at == NULL ? 0 :
+					   (uint16_t)strtoul(at + 8, &hex, 10);
+	if (at == NULL || strncmp(hex, " \\# ", 4) != 0) {
+		puts(line);
+		return;
 	}
-	if (exporter->where.needs_whois && tool->server != NULL)
-		return tool_usage(tool,
-		    "--where: with --server the list has no whois data");
-	char **rest = tool_rest(tool, &n);
-	if (n > 1)
-		return tool_usage(tool, "expected at most one prefix");
-	return n == 0 || tool_prefix(tool, rest[0], &selection->prefix) ?
-	    EXIT_DONE :
-	    EXIT_USAGE;
+	const size_t len = strtoul(hex + 4, &hex, 10);
+	const struct blob rdata = { converter->rdata, len };
+	hex += *hex == ' ';
+	const bool is_whole = len <= RDATA_MAX &&
+	    strspn(hex, "0123456789abcdef") == 2 * len;
+	for (size_t i = 0; is_whole && i < len; i++, hex += 2)
+		converter->rdata[i] = (uint8_t)(nibble(hex[0]) << 4 |
+		    nibble(hex[1]));
+	converter->n_records++;
+	if (!is_whole || rdata_check(type, rdata, &reason) != OK) {
+		puts(line);
+		return;
+	}
+	(void)rdata_format(converter->text, type, rdata);
+	printf("%.*s IN %s %s%s\n", (int)(at - line), line,
+	    type_format(mnemonic, type), converter->text, hex);
+}
+
+static bool
+on_data(void *arg, struct blob bytes)
+{
+	struct converter *converter = arg;
+
+	for (size_t i = 0; i < bytes.len; i++) {
+		if (converter->len == GENERIC_LINE_MAX) {
+			fputs("e164ctl: the server's answer is no zone file\n",
+			    stderr);
+			return false;
+		}
+		converter->line[converter->len++] = (char)bytes.data[i];
+		if (bytes.data[i] != '\n')
+			continue;
+		converter->line[converter->len - 1] = '\0';
+		converter->len = 0;
+		print_line(converter);
+	}
+	return true;
+}
+
+/* Make a call that prints its answer. @return the exit code. */
+static int
+download(const struct tool *tool, struct rest_call *call)
+{
+	int code = rest_run(tool, call);
+
+	json_decref(call->answer);
+	if (fflush(stdout) != 0 || ferror(stdout) != 0) {
+		fputs("e164ctl: the output could not be written\n", stderr);
+		code = EXIT_REFUSED;
+	}
+	if (code != EXIT_DONE && call->status == 200)
+		fputs("e164ctl: the export is not complete\n", stderr);
+	return code;
+}
+
+int
+export_records(const struct tool *tool, json_t *query, uint64_t *n_records)
+{
+	struct converter *converter = xcalloc(1, sizeof *converter);
+	struct rest_call call = { .path = "/v1/records",
+		.query = query,
+		.accept = "text/dns",
+		.data = on_data,
+		.arg = converter };
+
+	const int code = download(tool, &call);
+	*n_records = converter->n_records;
+	free(converter);
+	return code;
+}
+
+json_t *
+export_query(const struct tool *tool)
+{
+	const char *ocn = tool_value(tool, "ocn");
+	char text[TN_TEXT_MAX];
+	char holder[OCN_TEXT];
+	struct tn prefix;
+
+	if (!tool_expect(tool, 0, 1, "at most one prefix") ||
+	    (tool->n_args > 0 && !tool_prefix(tool, tool->args[0], &prefix)) ||
+	    (ocn != NULL && !tool_ocn(tool, ocn, holder)))
+		return NULL;
+	json_t *query = json_pack("{ss*,ss*,ss*}", "prefix",
+	    tool->n_args > 0 ? tn_format(text, prefix) : NULL, "carrier", ocn,
+	    "q", tool_value(tool, "search"));
+	if (query == NULL)
+		(void)tool_usage(tool, "--search: expected text in UTF-8");
+	return query;
 }
 
 int
 run_export(const struct tool *tool)
 {
-	struct exporter exporter = { .is_csv = false };
+	const char *format = tool_value(tool, "format");
+	const bool is_csv = format != NULL && strcmp(format, "csv") == 0;
+	uint64_t n_records;
 
-	int code = read_arguments(tool, &exporter);
-	if (code != EXIT_DONE)
-		return code;
+	if (format != NULL && !is_csv && strcmp(format, "zone") != 0)
+		return tool_usage(tool,
+		    "--format: expected csv or zone, found '%.100s'", format);
+	struct rest_call call = { .path = "/v1/numbers",
+		.query = export_query(tool),
+		.accept = "text/csv",
+		.out = stdout };
+	if (call.query == NULL)
+		return EXIT_USAGE;
 	(void)setvbuf(stdout, NULL, _IOFBF, OUTPUT_BYTES);
-	exporter.is_quiet = isatty(STDOUT_FILENO) == 1;
-	progress_start(&exporter.progress, "names");
-	arena_init(&exporter.arena);
-	code = tool->server != NULL ? run_remote_export(tool, &exporter) :
-				      run_stream(tool, &exporter);
-	arena_fini(&exporter.arena);
+	if (!is_csv)
+		return export_records(tool, call.query, &n_records);
+	const int code = download(tool, &call);
+	if (call.n_skipped > 0)
+		fprintf(stderr,
+		    "e164ctl: warning: %lu records of numbers have no column "
+		    "in CSV and were skipped; --format zone has the public "
+		    "ones\n",
+		    call.n_skipped);
 	return code;
 }

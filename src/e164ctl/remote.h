@@ -103,9 +103,6 @@ struct remote_record {
 void remote_add(struct remote_message *m, enum message_section section,
     const struct remote_record *record);
 
-/* `show` with --server. */
-int run_remote_show(const struct tool *tool);
-
 /*
  * Sign a message, send it, and check the answer.
  *

@@ -459,7 +459,7 @@ attempt(const struct tool *tool, struct rest_call *call, const char *body,
 {
 	struct rest *rest = tool->rest;
 	struct transfer transfer = { .call = call, .curl = rest->curl };
-	struct curl_header *slot;
+	struct curl_header *field;
 
 	set_url(rest, call);
 	set_body(rest, call, body);
@@ -469,9 +469,12 @@ attempt(const struct tool *tool, struct rest_call *call, const char *body,
 	(void)curl_easy_getinfo(rest->curl, CURLINFO_RESPONSE_CODE,
 	    &call->status);
 	if (curl_easy_header(rest->curl, "E164-Slot", 0, CURLH_HEADER, -1,
-		&slot) == CURLHE_OK &&
-	    strtoull(slot->value, NULL, 10) > rest->slot)
-		rest->slot = strtoull(slot->value, NULL, 10);
+		&field) == CURLHE_OK &&
+	    strtoull(field->value, NULL, 10) > rest->slot)
+		rest->slot = strtoull(field->value, NULL, 10);
+	if (curl_easy_header(rest->curl, "E164-Skipped", 0, CURLH_HEADER, -1,
+		&field) == CURLHE_OK)
+		call->n_skipped = strtoul(field->value, NULL, 10);
 	json_decref(call->answer);
 	call->answer = transfer.len == 0 ?
 	    NULL :

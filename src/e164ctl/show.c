@@ -1,246 +1,266 @@
 /*
- * `show`: what the registry knows of a number, a block or a name. For a number
- * these are its own records, its whois data, the block that begins with it, the
- * blocks and pools around it, and the carrier that holds it.
+ * `show`: prints a number or block, or the records of any other name.
  */
-#include "e164ctl/remote.h"
-#include "e164ctl/number_view.h"
+#include "e164ctl/export.h"
 #include "e164ctl/history.h"
-#include "e164ctl/tool.h"
-
-#include "base/check.h"
-#include "rules/holder.h"
+#include "e164ctl/rest.h"
+#include "e164ctl/terminal.h"
 #include "model/subject.h"
-#include "model/scope.h"
 
-#include <stdbool.h>
-#include <stdio.h>
 #include <string.h>
 
-enum { LOOKUPS_MAX = 64 };
-
-/* A name to look up, and how it is related to the one that is shown. */
-struct lookup {
-	struct owner owner;
-	enum number_view_part part;
-};
-
-struct lookup_request {
-	struct number_view view;
-	struct lookup lookup[LOOKUPS_MAX];
-	size_t n_lookups;
-	bool only_reads; /* the status socket gives no whois data */
-};
-
+/* Print a line of the summary, unless its text is empty.
+ * @param more follows after a comma, unless it is empty. */
 static void
-add_lookup(struct lookup_request *request, struct owner owner,
-    enum number_view_part part)
+print_line(const struct terminal *out, const char *label, const char *text,
+    const char *more)
 {
-	struct dname name;
-
-	/* the zone of a country has no shorter numbers than that */
-	if (owner_to_dname(&name, owner_blob(&owner), &request->view.apex) !=
-	    OK)
+	if (text[0] == '\0')
 		return;
-	ensure(request->n_lookups < LOOKUPS_MAX);
-	request->lookup[request->n_lookups++] = (struct lookup){ owner, part };
+	terminal_put(out, STYLE_DIM, label);
+	terminal_plain(out, text);
+	fputs(more[0] != '\0' ? ", " : "", out->out);
+	terminal_plain(out, more);
+	fputc('\n', out->out);
 }
 
-/* Add a number or block with its whois data, the blocks and shorter numbers
- * that contain it, and their pools. */
 static void
-add_subject(struct lookup_request *request, struct subject subject)
+print_carrier(const struct terminal *out, const char *label,
+    const json_t *carrier)
 {
-	struct number_view *view = &request->view;
-	struct owner owner = subject_owner(subject, "", "");
-	unsigned count = tn_count(subject.tn);
-
-	view->is_number = true;
-	if (!subject.is_block)
-		view->number = subject.tn;
-	(void)subject_format(view->title, subject);
-	(void)owner_format(view->name, sizeof view->name, owner_blob(&owner),
-	    &view->apex);
-	add_lookup(request, owner, PART_SELF);
-	if (!request->only_reads)
-		add_lookup(request, subject_owner(subject, "", "w"),
-		    PART_WHOIS);
-	if (!subject.is_block) {
-		const struct subject below = { subject.tn, true };
-		add_lookup(request, subject_owner(below, "", ""), PART_BELOW);
-	} else {
-		const struct subject above = { subject.tn, false };
-		add_lookup(request, subject_owner(above, "", ""), PART_ABOVE);
-	}
-	for (unsigned n = count - 1; n > 0; n--) {
-		struct subject around = { tn_prefix(subject.tn, n), true };
-		add_lookup(request, subject_owner(around, "", ""), PART_AROUND);
-		around.is_block = false;
-		add_lookup(request, subject_owner(around, "", ""), PART_ABOVE);
-	}
-	for (unsigned n = count; n > 0; n--)
-		add_lookup(request, pool_owner(tn_prefix(subject.tn, n)),
-		    PART_POOL);
+	print_line(out, label, rest_text(carrier, "ocn"),
+	    rest_text(carrier, "name"));
 }
 
-/* Add what the user typed: a number, a block, or another name of the zone. */
+/* Say where DNS takes its answer from. */
+static void
+print_source(const struct terminal *out, const json_t *number)
+{
+	const char *delegated = rest_text(number, "delegated");
+	const char *redirected = rest_text(number, "redirected");
+	struct reason text;
+
+	if (delegated[0] != '\0')
+		reason_set(&text,
+		    "from other servers: all numbers that begin with %s are "
+		    "delegated",
+		    delegated);
+	else if (redirected[0] != '\0')
+		reason_set(&text,
+		    "from another name: the DNAME at %s redirects all numbers "
+		    "that begin with it",
+		    redirected);
+	else if (json_is_true(json_object_get(number, "stored")))
+		reason_set(&text, "its own records");
+	else
+		reason_set(&text, "no records of its own");
+	print_line(out, "answer ", text.text, "");
+}
+
+static void
+print_summary(const struct terminal *out, const json_t *number)
+{
+	const json_t *carrier = json_object_get(number, "carrier");
+	const json_t *block = json_object_get(number, "block");
+	const char *until = rest_text(number, "aging_until");
+	struct reason status;
+
+	terminal_put(out, STYLE_TITLE, rest_text(number, "number"));
+	fputc('\n', out->out);
+	reason_set(&status, "%s%s%s", rest_text(number, "status"),
+	    until[0] != '\0' ? " until " : "", until);
+	print_line(out, "status ", status.text,
+	    json_is_true(json_object_get(number, "ported")) ? "ported" : "");
+	if (carrier == NULL && json_object_get(number, "delegated") == NULL)
+		print_line(out, "holder ", "nobody", "");
+	print_carrier(out, "holder ", carrier);
+	print_carrier(out, "last holder ",
+	    json_object_get(number, "last_carrier"));
+	print_line(out, "last released ", rest_text(number, "last_released"),
+	    "");
+	print_line(out, "in block ", rest_text(block, "number"),
+	    rest_text(json_object_get(block, "carrier"), "ocn"));
+	print_line(out, "in pool ", rest_text(number, "pool"), "");
+	print_line(out, "name   ", rest_text(number, "domain"), "");
+	print_source(out, number);
+	print_line(out, "dials  ", rest_text(number, "uri"), "");
+}
+
+static void
+print_value(const struct terminal *out, const char *name, const char *value,
+    bool is_inherited)
+{
+	fputs("  ", out->out);
+	terminal_plain(out, name);
+	fputc('=', out->out);
+	/* a certificate has many lines */
+	terminal_put(out, STYLE_VALUE,
+	    strncmp(value, "-----", 5) == 0 ? "(PEM; --json has it)" : value);
+	if (is_inherited)
+		terminal_put(out, STYLE_DIM, "  (from its block)");
+	fputc('\n', out->out);
+}
+
+/* Print values as `set` takes them. @param inherited their names; may be
+ * NULL. */
+static void
+print_values(const struct terminal *out, json_t *values,
+    const json_t *inherited)
+{
+	for (void *at = json_object_iter(values); at != NULL;
+	     at = json_object_iter_next(values, at)) {
+		const char *name = json_object_iter_key(at);
+		const json_t *value = json_object_iter_value(at);
+		const json_t *first = json_array_get(value, 0);
+		bool is_inherited = false;
+		char point[64];
+		for (size_t i = 0; i < json_array_size(inherited); i++) {
+			const char *other =
+			    json_string_value(json_array_get(inherited, i));
+			is_inherited |= other != NULL &&
+			    strcmp(other, name) == 0;
+		}
+		snprintf(point, sizeof point, "%.6f,%.6f",
+		    json_number_value(first),
+		    json_number_value(json_array_get(value, 1)));
+		if (json_is_string(value) || json_is_number(first))
+			print_value(out, name,
+			    first != NULL ? point : json_string_value(value),
+			    is_inherited);
+		for (size_t i = 0; json_is_string(json_array_get(value, i));
+		     i++)
+			print_value(out, name,
+			    json_string_value(json_array_get(value, i)),
+			    is_inherited);
+	}
+}
+
+static void
+print_heading(const struct terminal *out, const char *text)
+{
+	fputc('\n', out->out);
+	terminal_put(out, STYLE_TITLE, text);
+	fputc('\n', out->out);
+}
+
+static void
+print_public(const struct terminal *out, const json_t *number)
+{
+	static const char *const kinds[] = { "port", "all" };
+	const json_t *carrier = json_object_get(number, "carrier");
+	const json_t *locks = json_object_get(number, "locks");
+	json_t *values = json_object_get(number,
+	    carrier != NULL ? "properties" : "published");
+
+	if (values == NULL)
+		return;
+	print_heading(out, "public");
+	if (carrier != NULL)
+		print_value(out, "ocn", rest_text(carrier, "ocn"), false);
+	print_values(out, values, json_object_get(number, "inherited"));
+	for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
+		if (json_is_true(json_object_get(locks, kinds[i])))
+			print_value(out, "lock", kinds[i], false);
+	}
+}
+
+static void
+print_private(const struct terminal *out, const json_t *number)
+{
+	json_t *subscriber = json_object_get(number, "subscriber");
+	const json_t *code = json_object_get(number, "port_code");
+	const bool has_pin = json_is_true(json_object_get(number, "has_pin"));
+	struct reason text;
+
+	if (json_object_size(subscriber) == 0 && code == NULL && !has_pin)
+		return;
+	print_heading(out, "subscriber, not public");
+	print_values(out, subscriber, NULL);
+	if (has_pin)
+		print_line(out, "  ", "has a PIN", "");
+	reason_set(&text, "port code for %s until %s, made by the %s",
+	    rest_text(code, "for"), rest_text(code, "expires"),
+	    rest_text(code, "by"));
+	if (code != NULL)
+		print_line(out, "  ", text.text, "");
+}
+
+/* Whether the registry knows nothing of a number, not even its pool. */
+static bool
+is_unknown(const json_t *number)
+{
+	static const char *const members[] = { "carrier", "aging_until",
+		"block", "pool", "published", "delegated", "redirected" };
+
+	for (size_t i = 0; i < sizeof members / sizeof members[0]; i++) {
+		if (json_object_get(number, members[i]) != NULL)
+			return false;
+	}
+	return true;
+}
+
 static int
-add_text(const struct tool *tool, struct lookup_request *request,
-    const char *text)
+show_number(const struct tool *tool, struct subject subject)
 {
-	size_t len = strlen(text);
-	struct reason reason = { "" };
-	struct subject subject;
-	struct dname name;
-	struct owner owner = { .len = 0 };
+	const struct terminal out = terminal_of(stdout);
+	char text[SUBJECT_TEXT];
+	json_t *number;
 
-	if (subject_parse(&subject, text, len, &reason) == OK) {
-		add_subject(request, subject);
-		return EXIT_DONE;
-	}
-	if (len > 0 && strspn(text, "+0123456789 -()*") == len)
-		return tool_usage(tool, "'%.100s': %s", text, reason.text);
-	if (strcmp(text, "@") != 0 &&
-	    (dname_parse(&name, text, len, &request->view.apex) != OK ||
-		owner_from_dname(&owner, &name, &request->view.apex) != OK))
-		return tool_usage(tool,
-		    "'%.100s' is neither a number nor a name in the zone; "
-		    "expected one such as +12015550123, '1201555*' or "
-		    "1510._ocn",
-		    text);
-	const struct name_class class = name_classify(owner_blob(&owner));
-	if (class.kind == NAME_NUMBER || class.kind == NAME_BLOCK) {
-		subject = (struct subject){ class.tn,
-			class.kind == NAME_BLOCK };
-		add_subject(request, subject);
-		return EXIT_DONE;
-	}
-	(void)owner_format(request->view.title, sizeof request->view.title,
-	    owner_blob(&owner), &request->view.apex);
-	add_lookup(request, owner, PART_SELF);
-	return EXIT_DONE;
-}
-
-/* ------------------------------------------------------------------ asking */
-
-static enum status
-on_node(void *arg, struct blob owner, const struct node *node)
-{
-	struct lookup_request *request = arg;
-
-	for (size_t i = 0; i < request->n_lookups; i++) {
-		const struct lookup *lookup = &request->lookup[i];
-		if (owner_compare(owner, owner_blob(&lookup->owner)) == 0)
-			number_view_add(&request->view, lookup->part, owner,
-			    node);
-	}
-	return OK;
-}
-
-/* Note digits= of the innermost pool, which comes first. */
-static enum status
-on_pool(void *arg, struct blob owner, const struct node *node)
-{
-	struct number_view *view = &((struct lookup_request *)arg)->view;
-	struct blob value;
-
-	if (view->digits.max == 0 && name_classify(owner).kind == NAME_POOL &&
-	    attribute_in(node->rrsets, ATTRIBUTE_DIGITS, &value))
-		(void)pool_digits_read(&view->digits, value);
-	return OK;
-}
-
-static enum status
-look_up(struct client *client, struct lookup_request *request,
-    enum status (*visit)(void *arg, struct blob owner, const struct node *node),
-    struct reason *reason)
-{
-	const struct client_sink sink = { .arg = request, .node = visit };
-	char name[NAME_TEXT_MAX];
-	struct json_message *call = message_create();
-
-	message_set_text(call, "verb", "get");
-	for (size_t i = 0; i < request->n_lookups; i++)
-		message_append_text(call, "names",
-		    owner_format(name, sizeof name,
-			owner_blob(&request->lookup[i].owner),
-			&request->view.apex));
-	enum status status = client_stream(client, call, &sink, reason);
-	message_destroy(call);
-	return status;
-}
-
-/* Look up the carrier record of the holder. */
-static enum status
-look_up_carrier(struct client *client, struct lookup_request *request,
-    struct reason *reason)
-{
-	if (!request->view.is_number || request->view.ocn[0] == '\0')
-		return OK;
-	request->n_lookups = 0;
-	add_lookup(request, ocn_owner(blob_of_text(request->view.ocn)),
-	    PART_OCN);
-	return look_up(client, request, on_node, reason);
-}
-
-static int
-show_text(const struct tool *tool, struct lookup_request *request,
-    const char *text)
-{
-	struct client *client = NULL;
-	struct reason reason = { "" };
-
-	enum status status = tool_zone(tool, &request->view.apex,
-	    &request->view.serial, &reason);
-	if (status != OK)
-		return tool_fail(status, &reason);
-	request->only_reads = tool_only_reads(tool);
-	int code = add_text(tool, request, text);
+	int code = rest_json(tool, &number, "GET", NULL, NULL, "/v1/numbers/%s",
+	    subject_format(text, subject));
 	if (code != EXIT_DONE)
 		return code;
-	number_view_begin(&request->view);
-	status = tool_connect(tool, &client, &reason);
-	if (status == OK)
-		status = look_up(client, request, on_pool, &reason);
-	if (status == OK)
-		status = look_up(client, request, on_node, &reason);
-	if (status == OK)
-		status = look_up_carrier(client, request, &reason);
-	client_close(client);
-	if (status != OK)
-		return tool_fail(status, &reason);
-	if (request->only_reads && request->view.is_number)
-		fputs("e164ctl: whois data are shown only with sudo\n", stderr);
-	if (number_view_print(&request->view))
-		return EXIT_DONE;
+	if (is_unknown(number)) {
+		fprintf(stderr,
+		    "e164ctl: %s: the registry has no records of it\n", text);
+		code = EXIT_REFUSED;
+	}
+	if (tool_flag(tool, "json")) {
+		rest_print(number);
+	} else if (code == EXIT_DONE) {
+		print_summary(&out, number);
+		print_public(&out, number);
+		print_private(&out, number);
+	}
+	json_decref(number);
+	return code;
+}
+
+static int
+show_name(const struct tool *tool, const char *name)
+{
+	json_t *query = json_pack("{ss}", "name", name);
+	uint64_t n_records;
+
+	if (query == NULL || tool_flag(tool, "json")) {
+		json_decref(query);
+		return tool_usage(tool,
+		    "'%.100s' is not a number; expected one such as "
+		    "+12015550123 or '1201555*'",
+		    name);
+	}
+	const int code = export_records(tool, query, &n_records);
+	if (code != EXIT_DONE || n_records > 0)
+		return code;
 	fprintf(stderr, "e164ctl: %s: the registry has no records of it\n",
-	    request->view.title);
+	    name);
 	return EXIT_REFUSED;
 }
 
 int
 run_show(const struct tool *tool)
 {
-	static struct lookup_request request;
-	bool is_json = false;
+	struct reason reason = { "" };
+	struct subject subject;
 
-	if (tool_flag(tool, "at"))
-		return tool_expect(tool, 1, 1, "one number or block") ?
-		    history_show_at(tool) :
-		    EXIT_USAGE;
-	if (tool->server != NULL)
-		return run_remote_show(tool);
-	const char *text = tool_argument(tool, "json", &is_json,
-	    "one number, block or name");
-	if (text == NULL)
+	if (!tool_expect(tool, 1, 1, "one number, block or name"))
 		return EXIT_USAGE;
-	int code = EXIT_REFUSED;
-	enum status status = number_view_init(&request.view,
-	    is_json ? VIEW_JSON : VIEW_TEXT);
-	if (status == OK)
-		code = show_text(tool, &request, text);
-	else
-		code = tool_fail(status, NULL);
-	number_view_fini(&request.view);
-	return code;
+	if (tool_flag(tool, "at"))
+		return history_show_at(tool);
+	const char *text = tool->args[0];
+	if (subject_parse(&subject, text, strlen(text), &reason) == OK)
+		return show_number(tool, subject);
+	if (text[strspn(text, "+0123456789 -()*")] == '\0')
+		return tool_usage(tool, "'%.100s': %s", text, reason.text);
+	return show_name(tool, text);
 }

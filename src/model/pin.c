@@ -15,7 +15,7 @@ enum {
 };
 _Static_assert(PIN_RDATA_LEN == 1 + 4 + 4 + PIN_SALT_LEN + PIN_HASH_LEN + 4,
     "as drawn");
-_Static_assert(CODE_RDATA_LEN == 1 + 8 + 8 + 1 + 4, "as drawn");
+_Static_assert(CODE_RDATA_LEN == 1 + 8 + 8 + 1 + 4 + OCN_LEN, "as drawn");
 
 static const uint8_t long_mark[4] = { 'l', 'o', 'n', 'g' };
 static const uint8_t pin_subtree[] = "\11_registry\4_pin";
@@ -244,8 +244,9 @@ code_encode(uint8_t *out, const struct code_record *code)
 	out[0] = CODE_LAYOUT;
 	put_u64(out + 1, code->until_ms);
 	put_u64(out + 9, code->id);
-	out[17] = code->is_from_pin;
+	out[17] = (uint8_t)code->maker;
 	put_u32(out + 18, code->pepper_version);
+	memcpy(out + 22, code->ocn, OCN_LEN);
 }
 
 enum status
@@ -259,9 +260,11 @@ code_decode(struct code_record *out, struct blob rdata)
 		return layout > CODE_LAYOUT ? ERR_NEWER : ERR_MALFORMED;
 	code.until_ms = read_u64(&r);
 	code.id = read_u64(&r);
-	code.is_from_pin = read_u8(&r) != 0;
+	code.maker = read_u8(&r);
 	code.pepper_version = read_u32(&r);
-	if (!reader_done(&r))
+	for (size_t i = 0; i < OCN_LEN; i++)
+		code.ocn[i] = (char)read_u8(&r);
+	if (!reader_done(&r) || code.maker > CODE_BY_AUTHORITY)
 		return ERR_MALFORMED;
 	*out = code;
 	return OK;

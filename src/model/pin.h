@@ -21,8 +21,9 @@
  *	 0  1  layout, 2
  *	 1  8  expiry time, ms since 1970
  *	 9  8  id: a keyed hash of the gaining OCN and the code
- *	17  1  1 if the subscriber created it with the PIN, else 0
+ *	17  1  who created it, enum code_maker
  *	18  4  version of the secrets whose pepper is the key
+ *	22  4  the gaining OCN
  */
 #ifndef MODEL_PIN_H
 #define MODEL_PIN_H
@@ -49,7 +50,7 @@ enum {
 	PIN_RDATA_LEN = 61,
 	CODE_MIN = 16,             /* characters; PIN_MAX at most */
 	CODE_TTL_MAX = 30 * 86400, /* seconds */
-	CODE_RDATA_LEN = 22,
+	CODE_RDATA_LEN = 26,
 };
 
 struct pin_record {
@@ -60,10 +61,13 @@ struct pin_record {
 	uint32_t pepper_version;
 };
 
+enum code_maker { CODE_BY_HOLDER, CODE_BY_SUBSCRIBER, CODE_BY_AUTHORITY };
+
 struct code_record {
 	uint64_t until_ms;
 	uint64_t id;
-	bool is_from_pin;
+	enum code_maker maker;
+	char ocn[OCN_LEN];
 	uint32_t pepper_version;
 };
 

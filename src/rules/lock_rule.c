@@ -244,7 +244,8 @@ lock_rule_port(struct validation *validation,
 	const struct write_set_name
 	    *pin = write_set_peek(&validation->write_set, owner_blob(&owner));
 	if (validation_has_code(validation, name->owner) && pin != NULL &&
-	    code_read(&code, pin->before.rrsets) == OK && !code.is_from_pin)
+	    code_read(&code, pin->before.rrsets) == OK &&
+	    code.maker != CODE_BY_SUBSCRIBER)
 		return OK;
 	return refuse(validation, ported->change, name->owner,
 	    "it is locked: it ports only with a port code that its holder "

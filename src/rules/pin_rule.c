@@ -178,7 +178,12 @@ code_begin(struct validation *validation, const struct request_rr *rr)
 	/* prescan_check has verified both */
 	ensure(status == OK && rr->ttl > 0 && rr->ttl <= CODE_TTL_MAX);
 	code.until_ms = validation->env->now_ms + (uint64_t)rr->ttl * 1000;
-	code.is_from_pin = subscriber_rule_is_subscriber(validation);
+	if (subscriber_rule_is_subscriber(validation))
+		code.maker = CODE_BY_SUBSCRIBER;
+	else
+		code.maker = validation_is_privileged(validation) ?
+		    CODE_BY_AUTHORITY :
+		    CODE_BY_HOLDER;
 	code_encode(rdata, &code);
 	return (struct blob){ rdata, CODE_RDATA_LEN };
 }
@@ -210,7 +215,7 @@ void_code(struct validation *validation, struct blob number, bool is_any)
 	    write_set_find(&validation->write_set, pin, TYPE_CODE_RECORD);
 	if (set != NULL && !set->records->is_added &&
 	    (is_any || code_decode(&code, set->records->rdata) != OK ||
-		code.is_from_pin))
+		code.maker == CODE_BY_SUBSCRIBER))
 		remove_code(&validation->write_set, pin);
 	return OK;
 }

@@ -29,7 +29,7 @@ bench-image: tests/bench/bench_image
 # A carrier's list and a report in a large zone.
 EXTRA_PROGRAMS += tests/bench/bench_lists
 tests_bench_bench_lists_SOURCES = tests/bench/bench_lists.c
-tests_bench_bench_lists_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=service_walk,--wrap=service_events_after
+tests_bench_bench_lists_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=service_walk,--wrap=service_events_since
 bench-lists: tests/bench/bench_lists
 	tests/bench/bench_lists
 .PHONY: bench-lists

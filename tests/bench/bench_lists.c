@@ -138,11 +138,11 @@ __wrap_service_walk(struct service *arg, struct blob top,
 
 static struct store *events_store;
 
-enum status __wrap_service_events_after(struct service *service, uint64_t slot,
+enum status __wrap_service_events_since(struct service *service, uint64_t slot,
     history_visit_fn *visit, void *arg);
 
 enum status
-__wrap_service_events_after(struct service *service, uint64_t slot,
+__wrap_service_events_since(struct service *service, uint64_t slot,
     history_visit_fn *visit, void *arg)
 {
 	(void)service;
@@ -188,14 +188,13 @@ report(const struct image_version *version)
 	uint64_t sums[STAT_COUNT] = { 0 };
 	struct service service = { .engine = NULL };
 	const struct utilization_sink sink = { sums, add_up, never_over };
-	const struct utilization_query order = { .after_slot = 0 };
+	const struct utilization_query order = { .since_ms = 0 };
 	const double start_ms = cpu_ms();
 
 	ensure(utilization_report(&service, version, &order, &sink, &reason) ==
 	    OK);
-	printf("report: %.0f ms for %llu numbers, %llu ports (goal: 2000 ms)\n",
-	    cpu_ms() - start_ms, (unsigned long long)sums[STAT_IN_USE],
-	    (unsigned long long)sums[STAT_PORTED_IN]);
+	printf("report: %.0f ms for %llu numbers (goal: 2000 ms)\n",
+	    cpu_ms() - start_ms, (unsigned long long)sums[STAT_IN_USE]);
 }
 
 int

@@ -1,9 +1,14 @@
-"""Lists of a carrier's numbers, parts of an export, and reports."""
+"""The routes that read the present state: numbers, lists, port codes, reports
+and raw records; and their commands."""
 
+import datetime
 import json
+import re
 import unittest
 
+import api
 import bed
+import update_bed
 
 NUMBERS = """number,ocn,naptr_sip,cnam,assignee
 1201555*,1510,sip:\\1@first.test,,
@@ -17,81 +22,259 @@ NUMBERS = """number,ocn,naptr_sip,cnam,assignee
 """
 
 
-class Lists(unittest.TestCase):
-    def setUp(self):
-        self.registrar = registrar = bed.Registrar()
-        self.addCleanup(registrar.kill)
+class Registry(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.registrar = registrar = bed.Registrar()
+        cls.addClassCleanup(registrar.stop)
         registrar.init("--ns", "ns1=127.0.0.1")
         registrar.start()
         registrar.ctl("pool", "open", "1201", "--digits", "11")
         registrar.ctl("pool", "open", "1201592", "--digits", "11")
-        self.keys = {"authority": f"{registrar.state}/authority.key"}
-        for ocn in ("1510", "5678"):
-            self.keys[ocn] = f"{registrar.directory}/{ocn}.key"
-            with open(self.keys[ocn], "w") as out:
-                out.write(registrar.ctl("key", "add", f"admin.{ocn}", "--role",
-                                        "carrier", "--ocn", ocn).stdout)
-        with open(f"{registrar.directory}/numbers.csv", "w") as out:
-            out.write(NUMBERS)
-        registrar.ctl("import", out.name)
+        cls.api = {None: api.operator(registrar),
+                   "anybody": api.Client(registrar)}
+        for name, *role in (("1510", "carrier", "--ocn", "1510"),
+                            ("5678", "carrier", "--ocn", "5678"),
+                            ("reader", "reader"), ("transfer", "transfer")):
+            key = registrar.ctl("key", "add", f"admin.{name}", "--role",
+                                *role).stdout
+            cls.api[name] = api.Client(registrar, key)
+            with open(f"{registrar.directory}/{name}.key", "w") as out:
+                out.write(key)
+        registrar.ctl("import", "-", "--format", "csv", input=NUMBERS)
 
     def by(self, who, words, expect=0):
-        """What e164ctl prints with a key, or on the registrar if who is None."""
+        """What e164ctl prints with a key, or as the operator if who is None."""
         way = ["--config", self.registrar.config] if who is None else [
-            "-s", self.registrar.url, "-k", self.keys[who]]
+            "--server", self.registrar.url,
+            "--key", f"{self.registrar.directory}/{who}.key"]
         return bed.run([bed.program("e164ctl"), *way, *words.split()],
                        expect=expect).stdout
 
-    def test_export_chooses(self):
-        for who, words, expected in (
-                (None, "1201592", "12015920001 12015920002"),
-                (None, "12015920001", "12015920001"),
-                (None, "1201555 --ocn 5678", "12015550002 120155509*"),
-                (None, "--where cnam=A*", "12015550001 12015550002"),
-                (None, "--where cnam=A* --where assignee=A?n", "12015550001"),
-                (None, "1201592 --where assignee=", "12015920002"),
-                ("1510", "1201555", "1201555* 12015550001 12015550901"),
-                ("1510", "--where cnam=B*", "12015920001"),
-                ("authority", "13 --ocn 5678", "13025550001")):
-            rows = self.by(who, f"export --format csv {words}").splitlines()
-            self.assertEqual([row.split(",")[0] for row in rows[1:]],
-                             expected.split(), words)
-        self.assertIn("Bob", self.by(None, "export 12 --format csv --ocn 5678"))
-        zone = self.by(None, "export --where assignee=Bob")
-        self.assertIn("ANVIL", zone)
+    def pages(self, who, path):
+        """The items of all pages."""
+        page = self.api[who].get(path)
+        items = page["items"]
+        while "next" in page:
+            page = self.api[who].get(f"{path}&cursor={page['next']}")
+            items += page["items"]
+        return items
+
+
+class Lists(Registry):
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        first = cls.api["1510"]
+        # in a block, with nothing public of its own
+        first.ok("PATCH", "/v1/numbers/12015550003",
+                 {"subscriber": {"assignee": "Zoë Müller"}})
+        for who, number in ("1510", "+12015920008"), ("5678", "+12015920009"):
+            cls.api[who].ok("POST", "/v1/numbers", {"numbers": [number]})
+            cls.api[who].ok("POST", "/v1/numbers/release", {"numbers": [number]})
+
+    def numbers(self, who, query):
+        return " ".join(item["number"][5:] for item in
+                        self.pages(who, f"/v1/numbers?{query}"))
+
+    def test_selection_at_every_page_size(self):
+        for who, query, expected in (
+                ("reader", "", "555* 5550001 5550002 5550003 55509* 5550901 "
+                 "5920001 5920002 5550001"),
+                ("1510", "", "555* 5550001 5550003 5550901 5920001"),
+                ("5678", "", "5550002 55509* 5920002 5550001"),
+                ("1510", "prefix=+120155500", "5550001 5550003"),
+                (None, "prefix=1201555&carrier=5678", "5550002 55509*"),
+                (None, "q=aNn", "5550001 5920001"),
+                ("1510", "q=M%C3%9CLL", "5550003"),
+                ("1510", "q=bob", ""),
+                ("1510", "q=1510", ""),
+                ("5678", "q=920002", "5920002"),
+                ("1510", "status=aging", "5920008"),
+                (None, "status=aging", "5920008 5920009")):
+            for limit in 1, 2, 100:
+                self.assertEqual(self.numbers(who, f"{query}&limit={limit}"
+                                              .lstrip("&")), expected,
+                                 (who, query, limit))
+
+    def test_who_may_list(self):
+        for who, path, status in (
+                ("anybody", "numbers", 401), ("transfer", "numbers", 403),
+                ("1510", "numbers?carrier=5678", 403),
+                ("1510", "records?carrier=5678", 403),
+                ("1510", "records?name=2.0.0.0.5.5.5.1.0.2.1.w", 403),
+                (None, "records?name=_registry", 403),
+                ("1510", "reports/activity?carrier=5678", 403),
+                ("transfer", "reports/utilization", 403),
+                ("1510", "numbers?cursor=x", 400), ("1510", "reports/x", 404),
+                ("anybody", "available", 400),
+                ("anybody", "available?prefix=1&size=7", 400)):
+            self.assertEqual(self.api[who].call("GET", f"/v1/{path}").status,
+                             status, (who, path))
+
+    def test_who_sees_what_of_a_number(self):
+        path = "/v1/numbers/+12015550002"
+        public = self.api["anybody"].call("GET", path)
+        self.assertEqual(public.body, {
+            "number": "+12015550002", "status": "assigned",
+            "carrier": {"ocn": "5678", "name": "5678"},
+            "ported": True, "stored": True,
+            "block": {"number": "+1201555*",
+                      "carrier": {"ocn": "1510", "name": "1510"}},
+            "pool": "+1201", "properties": {"cnam": "ANVIL"}, "inherited": [],
+            "locks": {"port": False, "all": False}})
+        for who in "1510", "transfer", "5678", "reader", None:
+            got = self.api[who].call("GET", path)
+            is_private = who not in ("1510", "transfer")
+            self.assertEqual(got.body.get("subscriber"),
+                             {"assignee": "Bob"} if is_private else None, who)
+            self.assertEqual(got.headers["ETag"] != public.headers["ETag"],
+                             is_private)
+        own = self.api["1510"].get("/v1/numbers/12015550001")
+        self.assertEqual((own["uri"], own["inherited"], own["ported"]),
+                         ("sip:+12015550001@first.test", ["route"], False))
+
+    def test_aging(self):
+        path = "/v1/numbers/12015920008"
+        self.assertNotIn("last_released", self.api["anybody"].get(path))
+        other = self.api["5678"].get(path)
+        self.assertEqual(other["status"], "aging")
+        self.assertLess(other["last_released"], other["aging_until"])
+        self.assertNotIn("last_carrier", other)
+        self.assertEqual(self.api["1510"].get(path)["last_carrier"]["ocn"],
+                         "1510")
+
+    def test_port_codes(self):
+        for who, number in ("1510", "+12015550001"), (None, "+12015920001"), \
+                ("5678", "+120155509*"):
+            self.api[who].ok("POST", "/v1/port-codes",
+                             {"numbers": [number], "for": "1510" if who == "5678"
+                              else "5678"})
+            self.addCleanup(self.api[who].ok, "DELETE",
+                            f"/v1/port-codes/{number}")
+        codes = self.pages("1510", "/v1/port-codes?limit=1")
+        self.assertEqual(
+            [(code["number"], code["for"], code["by"]) for code in codes],
+            [("+12015550001", "5678", "holder"),
+             ("+12015920001", "5678", "authority")])
+        self.assertEqual(
+            self.api["1510"].get("/v1/numbers/12015550001")["port_code"],
+            codes[0])
+        self.assertEqual(len(self.pages("reader", "/v1/port-codes?limit=9")), 3)
+
+    def test_available_in_an_own_block(self):
+        path = "/v1/available?prefix=12015550&limit=3"
+        self.assertEqual(self.api["1510"].get(path)["items"], [
+            "+12015550000", "+12015550004", "+12015550005"])
+        self.assertEqual(self.api["5678"].get(path)["items"], [])
+        self.assertEqual(
+            self.pages("anybody", "/v1/available?prefix=1201592&size=1000"
+                       "&pattern=*2?&limit=4"),
+            [f"+1201592{digit}*" for digit in range(1, 10)])
+
+    def test_export(self):
+        def rows(who, words):
+            return self.by(who, f"export --format csv {words}").splitlines()[1:]
+        self.assertEqual([row.split(",")[0] for row in rows("5678", "12")],
+                         ["12015550002", "120155509*", "12015920002"])
+        self.assertEqual(rows("5678", "12"), rows(None, "12 --ocn 5678"))
+        self.assertIn("Bob", rows("5678", "--search anvil")[0])
+        zone = self.by(None, "export --search Bob")
+        self.assertIn('2.0.0.0.5.5.5.1.0.2.1 300 IN TXT "cnam=ANVIL"\n', zone)
         self.assertNotIn("Bob", zone)
+        self.assertNotIn("1510", self.by("5678", "export"))
+        self.assertRegex(self.by("reader", "export"),
+                         r'(?s)^\$ORIGIN \S+\n@ \d+ IN SOA .*" ; derived\n')
         self.by("1510", "export --ocn 5678", expect=1)
-        self.by("1510", "export --where assignee=Ann", expect=2)
-        self.by(None, "export --where colour=red", expect=2)
 
-    def report(self, words=""):
-        return self.by(None, f"report --format csv {words}").splitlines()[1:]
+    def test_list(self):
+        self.assertRegex(self.by("1510", "list --search baker"),
+                         r"^NUMBER .*\n\+12015920001 +1510 +BAKER .* Ann\n$")
+        listed = json.loads(self.by(None, "list --count 3 --json"))
+        self.assertEqual((len(listed["items"]), "next" in listed), (3, True))
 
-    def test_report(self):
-        since = f"--since {self.registrar.status()['slot_applied']}"
-        self.by("authority", "port 12015550003 --from 1510 --ocn 5678")
-        self.by("authority", "port 12015920002 --from 5678 --ocn 1510")
-        self.by("1510", "release 12015920001")
-        self.by("5678", "allocate 12015929*")
-        self.by("5678", "release 12015929* --force")
+    def test_records_that_no_property_expresses(self):
+        naptr = '10 20 "u" "E2U+email:mailto" "!^(.*)$!mailto:\\\\1@a.test!" .'
+        update = update_bed.message(update_bed.authority(self.registrar))
+        update.add("1.0.0.0.5.5.5.2.0.3.1", 300, "NAPTR", naptr)
+        update.add("1.0.0.0.5.5.5.2.0.3.1", 300, "CERT", "PKIX 0 0 MAMCAQE=")
+        update.add("1.0.0.0.5.5.5.2.0.3.1.w", 300, "LOC", "40 30 N 74 15 W 0m")
+        self.assertEqual(update_bed.send(self.registrar.address, update).rcode,
+                         "NOERROR")
+        shown = self.api["5678"].get("/v1/numbers/13025550001")
+        self.assertEqual(shown["properties"], {
+            "naptr": [naptr],
+            "certificate": "-----BEGIN CERTIFICATE-----\nMAMCAQE=\n"
+                           "-----END CERTIFICATE-----\n"})
+        self.assertEqual(shown["subscriber"], {"coordinates": [40.5, -74.25]})
+        self.assertIn("3 records", self.registrar.ctl(
+            "export", "13", "--format", "csv").stderr)
+
+
+class Reports(Registry):
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        for number, old, new in (("+12015550003", "1510", "5678"),
+                                 ("+12015920002", "5678", "1510")):
+            cls.api[None].ok("POST", "/v1/ports",
+                             {"numbers": [number], "from": old, "to": new})
+        first, second = cls.api["1510"], cls.api["5678"]
+        first.ok("POST", "/v1/numbers/release", {"numbers": ["+12015920001"]})
+        second.ok("POST", "/v1/numbers", {"numbers": ["+12015929*"]})
+        second.ok("POST", "/v1/numbers/release",
+                  {"numbers": ["+12015929*"], "force": True})
+
+    def report(self, words="", who=None):
+        return self.by(who, f"report {words} --format csv").splitlines()[1:]
+
+    def test_utilization(self):
         everything = [
-            "pool,1201,,10000000,5,1001,9996,9988998,3,2,2",
-            "block,1201555,1510,10000,4,0,99,9897,3,0,1",
-            "block,120155509,5678,100,1,0,0,99,1,0,0",
-            "pool,1201592,,10000,1,1001,0,8998,0,1,1",
-            "block,12015929,,1000,0,1000,0,0,0,0,0",
-            "carrier,,1510,9901,3,1,0,9897,1,1,1",
-            "carrier,,5678,102,3,0,0,99,2,1,1"]
-        self.assertEqual(self.report(since), everything)
-        self.assertEqual(self.report(f"5678 {since}"), everything[2::4])
-        self.assertEqual(self.report(f"1201 {since}")[:6], everything[:6])
-        self.assertEqual(self.report("+5678"), [])
-        self.assertEqual(self.report("120155500 --since 2200-01-01"), [
-            "range,120155500,,100,3,0,97,0,2,0,0",
-            "carrier,,1510,1,1,0,0,0,0,0,0", "carrier,,5678,2,2,0,0,0,2,0,0"])
+            "pool,+1201,,10000000,10001,1001,9988998,,5,3",
+            "block,+1201555*,1510,10000,103,0,9897,,4,3",
+            "block,+120155509*,5678,100,1,0,99,,1,1",
+            "pool,+1201592,,10000,1,1001,8998,,1,0",
+            "block,+12015929*,,1000,0,1000,0,,0,0",
+            "carrier,,1510,9901,9900,1,0,,3,1",
+            "carrier,,5678,102,102,0,0,,3,2"]
+        self.assertEqual(self.report(), everything)
+        self.assertEqual(self.report("--ocn 5678"), everything[2::4])
+        self.assertEqual(self.report(who="5678"), everything[2::4])
+        self.assertEqual(self.report("--by pool", "reader"), everything[0:4:3])
+        self.assertEqual([re.sub(r"\d+-\d+-\d+", "now", row)
+                          for row in self.report("120155500")], [
+            "range,+120155500,,100,100,0,0,now,3,2",
+            "carrier,,1510,1,1,0,0,,1,0", "carrier,,5678,2,2,0,0,,2,2"])
+        self.assertEqual(len(self.pages(None, "/v1/reports/utilization?limit=2")),
+                         len(everything))
         # no pool says how long these numbers are
-        self.by(None, "pool open 1302555")
         self.by(None, "pool open 1399")
-        rows = json.loads(self.by(None, "report 13 --json"))["rows"]
-        self.assertEqual([row["available"] for row in rows], [9999, None, 0])
-        self.assertRegex(self.by(None, "report"), r"\npool +1399 +- +\? +0 ")
+        self.addCleanup(self.by, None, "pool close 1399")
+        rows = json.loads(self.by(None, "report 1399 --json"))["items"]
+        self.assertEqual([row["available"] for row in rows], [None])
+
+    def test_with_demand_a_pool_runs_out(self):
+        """A tenth in 30 days leaves 270. The last test: it adds rows."""
+        self.by(None, "pool open 1404555 --digits 11")
+        self.api["1510"].ok("POST", "/v1/numbers", {"numbers": ["+14045550*"]})
+        row, = self.api[None].get(
+            "/v1/reports/utilization?by=pool&prefix=14")["items"]
+        left = datetime.date.fromisoformat(row["exhaust_date"]) - \
+            datetime.datetime.now(datetime.timezone.utc).date()
+        self.assertAlmostEqual(left.days, 270, delta=1)
+
+    def test_activity(self):
+        def totals(who, query):
+            """Summed over the days, because a test may run at midnight."""
+            sums = {}
+            for row in self.pages(who, f"/v1/reports/activity?limit=1{query}"):
+                sums[row["ocn"]] = [a + row[name] for a, name in zip(
+                    sums.get(row["ocn"], [0] * 4),
+                    ("allocated", "released", "ported_in", "ported_out"))]
+            return sums
+        self.assertEqual(totals(None, "&prefix=1201592"),
+                         {"1510": [1, 1, 1, 0], "5678": [2, 1, 0, 1]})
+        self.assertEqual(totals("5678", "&prefix=1"), totals("5678", ""))
+        self.assertEqual(list(totals("5678", "")), ["5678"])
+        self.assertEqual(self.report("activity --since 2200-01-01"), [])
+        self.assertRegex(self.by("1510", "report activity"), r"^DAY .*\n2.* 1510 ")

@@ -53,6 +53,7 @@ static FILE *
 open_temporary(struct http_call *call)
 {
 	char path[CONF_PATH_MAX + sizeof "/spool.XXXXXX"];
+	struct engine_status now;
 
 	if (is_limited(call) && !claim_bulk(call->exchange)) {
 		http_refuse(call, 429, ERROR_CODE_BUSY, NULL,
@@ -60,8 +61,13 @@ open_temporary(struct http_call *call)
 		    "until the other has ended");
 		return NULL;
 	}
+	service_status(call->service, &now);
+	/* an export is the operator's last resort if the state directory
+	 * fails */
+	const bool is_failing = call->caller == CALLER_OPERATOR &&
+	    (now.is_disk_full || now.problem[0] != '\0');
 	snprintf(path, sizeof path, "%s/spool.XXXXXX",
-	    call->service->conf->state);
+	    is_failing ? "/var/tmp" : call->service->conf->state);
 	const int fd = mkostemp(path, O_CLOEXEC);
 	FILE *file = fd < 0 ? NULL : fdopen(fd, "w+");
 	if (file == NULL)

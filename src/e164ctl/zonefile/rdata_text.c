@@ -390,17 +390,3 @@ rdata_format(char *out, uint16_t type, struct blob rdata)
 		    "%s%02x", i == 0 ? " " : "", rdata.data[i]);
 	return len;
 }
-
-size_t
-rdata_format_stored(char *out, uint16_t type, struct blob rdata,
-    uint32_t serial)
-{
-	uint8_t soa[2 * DNAME_MAX + SOA_TAIL_LEN];
-
-	if (type != TYPE_SOA)
-		return rdata_format(out, type, rdata);
-	require(rdata.len > SOA_TAIL_LEN && rdata.len <= sizeof soa);
-	memcpy(soa, rdata.data, rdata.len);
-	put_u32(soa + rdata.len - SOA_TAIL_LEN, serial);
-	return rdata_format(out, type, (struct blob){ soa, rdata.len });
-}

@@ -60,9 +60,4 @@ MUST_CHECK enum status rdata_parse(uint8_t *out, size_t *out_len, uint16_t type,
  */
 size_t rdata_format(char *out, uint16_t type, struct blob rdata);
 
-/* Like rdata_format, for a stored record. The registry stores the SOA without
- * its serial. */
-size_t rdata_format_stored(char *out, uint16_t type, struct blob rdata,
-    uint32_t serial);
-
 #endif

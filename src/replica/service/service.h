@@ -95,6 +95,11 @@ enum status service_walk(struct service *service, struct blob subtree,
 	const struct node *node),
     void *each_arg, struct reason *reason);
 
+/* The same, but only the names after one, which need not exist. */
+enum status service_walk_after(struct service *service, struct blob subtree,
+    struct blob after, store_walk_fn *each, void *each_arg,
+    struct reason *reason);
+
 /* Read the changeset of an applied slot.
  * @return OK; ERR_NOT_FOUND (no longer retained), ERR_IO, ERR_CORRUPT. */
 enum status service_changeset(struct service *service, uint64_t slot,
@@ -109,6 +114,10 @@ enum status service_events_after(struct service *service, uint64_t slot,
     history_visit_fn *visit, void *visit_arg);
 enum status service_slots_of_number(struct service *service, struct slots *out,
     const struct slots_query *query);
+
+/* Read the events from a time on, likewise. @param since_ms since 1970. */
+enum status service_events_since(struct service *service, uint64_t since_ms,
+    history_visit_fn *visit, void *visit_arg);
 
 /* Get the last slot whose events can be read: the last one applied. */
 uint64_t service_history_last(struct service *service);

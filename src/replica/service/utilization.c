@@ -3,7 +3,7 @@
  * are nested ranges, so those that enclose the current number form a stack. A
  * number counts in the innermost range, and a range adds its counts to its
  * parent when the walk leaves it. The store then supplies the last holders of
- * aging numbers, and the events supply the ports.
+ * aging numbers, and the events supply the growth.
  *
  * Numbers differ in length, and a short one occupies the space of many long
  * ones. So "space" is measured in numbers of 15 digits, and converted at the
@@ -16,6 +16,7 @@
 #include "dns/rdata.h"
 #include "model/aging.h"
 #include "rules/holder.h"
+#include "zone/walk.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -59,7 +60,7 @@ struct utilization {
 	struct range *subtree;
 	struct utilization_row *rows; /* of shown ranges, in dialling order */
 	size_t n_rows;
-	uint32_t lengths; /* bit n: a row has a prefix of n digits */
+	uint32_t lengths; /* bit n: a pool has a prefix of n digits */
 	struct utilization_row *
 	    *carriers;                 /* OCNS of them, by OCN; most are NULL */
 	struct utilization_row nobody; /* counts that have no carrier */
@@ -148,7 +149,7 @@ add_pool(struct utilization *utilization, enum utilization_kind kind,
 static void
 find_pools(struct utilization *utilization)
 {
-	const struct tn prefix = utilization->query->selection.prefix;
+	const struct tn prefix = utilization->query->prefix;
 	struct owner at = { .len = 0 };
 
 	while (image_next_below(utilization->version, pool_subtree,
@@ -207,7 +208,8 @@ enter_range(struct utilization *utilization, const struct range *new)
 	utilization->rows = grow(utilization->rows, utilization->n_rows,
 	    sizeof *utilization->rows);
 	range->at = utilization->n_rows++;
-	utilization->lengths |= 1u << tn_count(range->row.prefix);
+	if (range->row.kind != UTILIZATION_BLOCK)
+		utilization->lengths |= 1u << tn_count(range->row.prefix);
 }
 
 /* Make the row of a range. @param blank its unoccupied space. */
@@ -302,8 +304,7 @@ count_block(struct utilization *utilization, struct tn tn)
 	    numbers_owner(tn, true));
 	struct range block = { .row = { .kind = UTILIZATION_BLOCK,
 				   .prefix = tn },
-		.is_shown = tn_is_prefix(utilization->query->selection.prefix,
-		    tn),
+		.is_shown = tn_is_prefix(utilization->query->prefix, tn),
 		.has_block = true };
 	struct blob value;
 
@@ -352,9 +353,7 @@ count_number(struct utilization *utilization, const struct image_number *number)
 static enum status
 count_image(struct utilization *utilization)
 {
-	const struct selection all = {
-		.prefix = utilization->query->selection.prefix
-	};
+	const struct selection all = { .prefix = utilization->query->prefix };
 	struct image_number number;
 	struct numbers_walk walk;
 	enum numbers_result result;
@@ -377,7 +376,7 @@ count_image(struct utilization *utilization)
 	return OK;
 }
 
-/* --- aging numbers and ports */
+/* --- aging numbers and growth */
 
 /* The first row whose prefix is not before tn. */
 static size_t
@@ -411,52 +410,56 @@ count_aging(void *arg, struct blob owner, const struct node *node)
 		return OK;
 	const struct name_class class = name_classify(owner_blob(&subject));
 	if (class.kind == NAME_NUMBER &&
-	    tn_is_prefix(utilization->query->selection.prefix, class.tn))
+	    tn_is_prefix(utilization->query->prefix, class.tn))
 		carrier_stats(utilization,
 		    (const char *)ocn.data)[STAT_AGING]++;
 	return OK;
 }
 
+/* Add an allocation or release to the growth of the pools around it. */
 static void
-count_port(struct utilization *utilization, const struct history_event *port)
+count_growth(struct utilization *utilization, const struct history_event *event,
+    int sign)
 {
-	carrier_stats(utilization, port->to)[STAT_PORTED_IN]++;
-	carrier_stats(utilization, port->from)[STAT_PORTED_OUT]++;
-	for (unsigned n = 1; n <= tn_count(port->number); n++) {
+	const unsigned len = tn_count(event->number);
+
+	for (unsigned n = 1; n <= len; n++) {
 		if ((utilization->lengths >> n & 1) == 0)
 			continue;
-		const struct tn prefix = tn_prefix(port->number, n);
+		const struct tn prefix = tn_prefix(event->number, n);
 		for (size_t i = first_row(utilization, prefix);
 		     i < utilization->n_rows; i++) {
 			struct utilization_row *row = &utilization->rows[i];
-			const bool counts_all = row->kind != UTILIZATION_BLOCK;
+			const uint64_t size = row->stats[STAT_SIZE];
 			if (tn_compare(row->prefix, prefix) != 0)
 				break;
-			if (counts_all || strcmp(row->ocn, port->to) == 0)
-				row->stats[STAT_PORTED_IN]++;
-			if (counts_all || strcmp(row->ocn, port->from) == 0)
-				row->stats[STAT_PORTED_OUT]++;
+			if (size != UTILIZATION_UNKNOWN)
+				row->growth += sign *
+				    (int64_t)(event->is_block ? size /
+						(space_of(n) / space_of(len)) :
+								1);
 		}
 	}
 }
 
+/* Imports and other changes by the authority say nothing about demand. */
 static bool
-count_ports(void *arg, const struct history_entry *entry)
+count_events(void *arg, const struct history_entry *entry)
 {
 	struct utilization *utilization = arg;
-	const struct utilization_query *query = utilization->query;
 	struct event_reader events;
 	struct history_event event;
 
 	if (entry->slot > image_slot(utilization->version))
 		return false;
 	events_begin(&events, entry->events);
-	while (entry->time_ms >= query->since_ms &&
-	    events_next(&events, &event)) {
-		if (event.kind != EVENT_PORTED)
+	while (entry->role == ROLE_CARRIER && events_next(&events, &event)) {
+		if (history_event_was_available(&event))
+			count_growth(utilization, &event, 1);
+		else if (event.kind == EVENT_RELEASED && event.to[0] == '\0')
+			count_growth(utilization, &event, -1);
+		else
 			events_skip_run(&events);
-		else if (tn_is_prefix(query->selection.prefix, event.number))
-			count_port(utilization, &event);
 	}
 	return ++utilization->n_entries % NUMBERS_STEP != 0 ||
 	    !utilization->sink->is_over(utilization->sink->arg);
@@ -467,11 +470,8 @@ count_ports(void *arg, const struct history_entry *entry)
 static enum status
 put_row(const struct utilization *utilization, struct utilization_row *row)
 {
-	const char *holder = utilization->query->selection.holder;
 	uint64_t *stats = row->stats;
 
-	if (holder[0] != '\0' && strcmp(holder, row->ocn) != 0)
-		return OK;
 	if (row->kind == UTILIZATION_CARRIER)
 		stats[STAT_SIZE] = stats[STAT_AVAILABLE] ==
 			UTILIZATION_UNKNOWN ?
@@ -494,15 +494,13 @@ utilization_report(struct service *service, const struct image_version *version,
 	utilization.subtree = utilization.stack;
 	arena_init(&utilization.arena);
 	arena_init(&utilization.scratch);
-	/* a carrier that was asked for gets a row even without numbers */
-	(void)carrier_stats(&utilization, query->selection.holder);
 	enum status status = count_image(&utilization);
 	if (status == OK && !query->is_for_pools)
 		status = service_walk(service, aging_subtree, count_aging,
 		    &utilization, reason);
 	if (status == OK && !query->is_for_pools)
-		status = service_events_after(service, query->after_slot,
-		    count_ports, &utilization);
+		status = service_events_since(service, query->since_ms,
+		    count_events, &utilization);
 	if (status == OK && sink->is_over(sink->arg))
 		status = ERR_CLOSED;
 	for (size_t i = 0; i < utilization.n_rows && status == OK; i++)
@@ -518,26 +516,4 @@ utilization_report(struct service *service, const struct image_version *version,
 	free(utilization.rows);
 	free(utilization.pools);
 	return status;
-}
-
-void
-utilization_row_write(struct writer *w, const struct utilization_row *row)
-{
-	write_u8(w, (uint8_t)row->kind);
-	write_u64(w, row->prefix.packed);
-	write_bytes(w, row->ocn, OCN_LEN);
-	for (size_t i = 0; i < STAT_COUNT; i++)
-		write_u64(w, row->stats[i]);
-}
-
-bool
-utilization_row_read(struct reader *r, struct utilization_row *out)
-{
-	*out = (struct utilization_row){ .kind = read_u8(r) };
-	out->prefix.packed = read_u64(r);
-	for (size_t i = 0; i < OCN_LEN; i++)
-		out->ocn[i] = (char)read_u8(r);
-	for (size_t i = 0; i < STAT_COUNT; i++)
-		out->stats[i] = read_u64(r);
-	return !r->bad && out->kind < UTILIZATION_KINDS;
 }

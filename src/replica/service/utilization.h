@@ -1,21 +1,11 @@
 /*
- * Reports the utilization of pools, blocks and carriers, for `e164ctl report`
- * (doc/operations.md explains the statistics). The control socket and the
- * handlers' tables call this on their own threads.
- *
- * A row in a DATA frame:
- *
- *	0   1  enum utilization_kind
- *	1   8  prefix (dns/tn.h); 0 for a carrier
- *	9   4  OCN; zeros: none
- *	13  8  for each statistic of utilization.def
+ * Counts how pools, blocks and carriers use their numbers (doc/operations.md
+ * explains the statistics). It reads the store, so it runs on a worker.
  */
 #ifndef REPLICA_SERVICE_UTILIZATION_H
 #define REPLICA_SERVICE_UTILIZATION_H
 
 #include "replica/service/service.h"
-#include "zone/walk.h"
-
 enum utilization_kind {
 	UTILIZATION_POOL,
 	UTILIZATION_RANGE, /* the requested prefix, inside a pool or block */
@@ -31,8 +21,6 @@ enum utilization_stat {
 	STAT_COUNT
 };
 
-enum { UTILIZATION_ROW_LEN = 1 + 8 + OCN_LEN + 8 * STAT_COUNT }; /* bytes */
-
 /* The value of a statistic that cannot be computed, because the length of the
  * numbers is unknown. */
 #define UTILIZATION_UNKNOWN UINT64_MAX
@@ -42,13 +30,15 @@ struct utilization_row {
 	struct tn prefix;
 	char ocn[OCN_TEXT]; /* the carrier, or the holder of the block; or "" */
 	uint64_t stats[STAT_COUNT];
+	/* of a pool: numbers that carriers allocated, less those they
+	 * released */
+	int64_t growth;
 };
 
 struct utilization_query {
-	struct selection selection;
-	bool is_for_pools;   /* only the pools' size and availability matter */
-	uint64_t after_slot; /* count only ports after this slot ... */
-	uint64_t since_ms;   /* ... and from this time on */
+	struct tn prefix;  /* count only these numbers; may be empty */
+	bool is_for_pools; /* only the pools' size and availability matter */
+	uint64_t since_ms; /* `growth` counts from this time on */
 };
 
 struct utilization_sink {
@@ -67,11 +57,5 @@ struct utilization_sink {
 MUST_CHECK enum status utilization_report(struct service *service,
     const struct image_version *version, const struct utilization_query *query,
     const struct utilization_sink *sink, struct reason *reason);
-
-/* Encode a row. */
-void utilization_row_write(struct writer *w, const struct utilization_row *row);
-
-/* Decode the next row. @return false: it is malformed. */
-bool utilization_row_read(struct reader *r, struct utilization_row *out);
 
 #endif

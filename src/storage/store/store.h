@@ -138,6 +138,11 @@ typedef enum status store_walk_fn(void *arg, struct blob owner,
 MUST_CHECK enum status store_walk(struct store *store, struct blob subtree,
     store_walk_fn *each, void *arg, struct reason *reason);
 
+/* The same, but only the nodes after a name, which need not exist. */
+MUST_CHECK enum status store_walk_after(struct store *store,
+    struct blob subtree, struct blob after, store_walk_fn *each, void *arg,
+    struct reason *reason);
+
 /*
  * List the names at or below `subtree` that have pending changes. Call this
  * before store_walk: together they yield every name that exists as of the last

@@ -10,6 +10,7 @@
 #include <string.h>
 
 enum {
+	BULK_FIRST = 64 * 1024,      /* bytes; many walks end within these */
 	BULK_LEN = 1024 * 1024,      /* bytes of a bulk read */
 	BULK_MAX = 64 * 1024 * 1024, /* bytes; no node is that long */
 };
@@ -157,7 +158,7 @@ walk_all(struct walk *walk, store_walk_fn *each, void *arg,
 	enum status status = OK;
 
 	arena_init(&walk->arena);
-	resize_buffer(walk, BULK_LEN);
+	resize_buffer(walk, walk->subtree.len > 0 ? BULK_FIRST : BULK_LEN);
 	while (status == OK && !walk->is_over) {
 		struct store_position at;
 		int error = read_piece(walk, &at);
@@ -177,6 +178,8 @@ walk_all(struct walk *walk, store_walk_fn *each, void *arg,
 		for (const struct found *found = walk->found;
 		     found != NULL && status == OK; found = found->next)
 			status = each(arg, found->owner, &found->node);
+		if (!walk->is_over && walk->buffer_len < BULK_LEN)
+			resize_buffer(walk, walk->buffer_len * 2);
 	}
 	arena_fini(&walk->arena);
 	free(walk->buffer);
@@ -187,9 +190,18 @@ enum status
 store_walk(struct store *store, struct blob subtree, store_walk_fn *each,
     void *arg, struct reason *reason)
 {
+	return store_walk_after(store, subtree, (struct blob){ .len = 0 }, each,
+	    arg, reason);
+}
+
+enum status
+store_walk_after(struct store *store, struct blob subtree, struct blob after,
+    store_walk_fn *each, void *arg, struct reason *reason)
+{
 	struct walk walk = { .store = store, .subtree = subtree };
 
-	owner_set(&walk.next, subtree);
+	walk.next_extra = after.len > 0 && owner_compare(after, subtree) >= 0;
+	owner_set(&walk.next, walk.next_extra ? after : subtree);
 	return walk_all(&walk, each, arg, reason);
 }
 

@@ -397,38 +397,7 @@ session_call__bad_arguments__refused(void **state)
 	    "e164d does not know this call; use the e164ctl of its version");
 	expect_refused(scene, "{\"verb\":\"fly\"}", ERR_UNSUPPORTED,
 	    "e164d does not know this call; use the e164ctl of its version");
-	expect_refused(scene, "{\"verb\":\"get\"}", ERR_BAD_VALUE,
-	    "expected 1 to 64 names");
-	expect_refused(scene, "{\"verb\":\"get\",\"names\":[1]}", ERR_BAD_VALUE,
-	    "'' is not a name of the zone");
-	expect_refused(scene, "{\"verb\":\"get\",\"names\":[\"a..b\"]}",
-	    ERR_BAD_VALUE, "'a..b' is not a name of the zone");
-	expect_refused(scene, "{\"verb\":\"get\",\"names\":[\"x.other.\"]}",
-	    ERR_BAD_VALUE, "'x.other.' is not a name of the zone");
-	expect_refused(scene,
-	    "{\"verb\":\"get\",\"names\":[\"a._key._registry\"]}", ERR_REFUSED,
-	    "the registry keeps that name for itself");
-	expect_refused(scene, "{\"verb\":\"walk\",\"top\":\"_registry\"}",
-	    ERR_REFUSED, "the registry keeps that name for itself");
-	expect_refused(scene, "{\"verb\":\"walk\",\"top\":\"1.w\"}",
-	    ERR_REFUSED, "only public names can be listed");
 	assert_int_equal(held_count(&scene->held), 0);
-}
-
-/* Without a version of the zone a long reply reports an error. */
-static void
-job__no_version__busy(void **state)
-{
-	struct scene *scene = *state;
-	struct client *client = come_in(scene);
-	const struct client_sink sink = { .arg = NULL };
-	struct json_message *message = message_create();
-
-	message_set_text(message, "verb", "export");
-	assert_int_equal(client_stream(client, message, &sink, &reason),
-	    ERR_BUSY);
-	message_destroy(message);
-	client_close(client);
 }
 
 /* "stop" asks the server to stop. The socket works until control_stop. */
@@ -538,7 +507,6 @@ main(void)
 		TEST(on_request__malformed__said),
 		TEST(on_frame__not_the_protocol__closed),
 		TEST(session_call__bad_arguments__refused),
-		TEST(job__no_version__busy),
 		TEST(call_stop__asked__handed_on),
 		TEST(control_stop__requests_on_their_way__waits),
 		TEST(control_start__socket__mode_and_lock),

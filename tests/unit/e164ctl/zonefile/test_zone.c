@@ -1,5 +1,5 @@
 /*
- * Zone files, reading and writing. RFC 1035 5, RFC 2308 4.
+ * Zone files, reading. RFC 1035 5, RFC 2308 4.
  */
 #include "unit/unit.h"
 
@@ -8,8 +8,6 @@
 #include "dns/rdata.h"
 #include "model/rrset.h"
 #include "e164ctl/zonefile/zone_read.h"
-#include "e164ctl/zonefile/zone_read.h"
-#include "e164ctl/zonefile/zone_write.h"
 
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -329,55 +327,6 @@ source_open__no_file__said(void **state)
 	free(got);
 }
 
-/* The SOA comes first and has the current serial; derived records are
- * marked. */
-static void
-zone_write_node__apex_and_derived__reads_back(void **state)
-{
-	static const uint8_t soa[] = { 1, 'a', 0, 1, 'b', 0, 0, 0, 0, 0, 0, 0,
-		0, 2, 0, 0, 0, 3, 0, 0, 0, 4, 0, 0, 0, 5 };
-	static const uint8_t ns[] = { 1, 'a', 0 };
-	static const uint8_t txt[] = { 3, 'x', '"', 0xe9 };
-	static const uint8_t below[] = { 1, '1', 1, '*' };
-	const struct record apex_records[] = {
-		{ TYPE_NS, 60, { ns, sizeof ns } },
-		{ TYPE_SOA, 60, { soa, sizeof soa } },
-	};
-	const struct record records[] = {
-		{ TYPE_TXT, 5, { txt, sizeof txt } },
-	};
-	struct arena arena;
-	struct node node = { 0 };
-	struct zone_writer writer;
-	char *text = NULL;
-	size_t len = 0;
-	FILE *out = open_memstream(&text, &len);
-
-	(void)state;
-	arena_init(&arena);
-	assert_int_equal(zone_write_start(&writer, out, &test_apex, 4711), OK);
-	assert_int_equal(rrsets_build(&arena, &node.rrsets, apex_records, 2),
-	    OK);
-	zone_write_node(&writer, (struct blob){ NULL, 0 }, &node);
-	assert_int_equal(rrsets_build(&arena, &node.rrsets, records, 1), OK);
-	node.inherited = node.rrsets;
-	zone_write_node(&writer, (struct blob){ below, 4 }, &node);
-	assert_int_equal(zone_write_end(&writer), OK);
-	fclose(out);
-	assert_int_equal(writer.records, 4);
-	assert_string_equal(text,
-	    "$ORIGIN e164.example.\n"
-	    "@ 60 IN SOA a. b. 4711 2 3 4 5\n"
-	    "@ 60 IN NS a.\n"
-	    "*.1 5 IN TXT \"x\\\"\\233\"\n"
-	    "*.1 5 IN TXT \"x\\\"\\233\" ; derived\n");
-	expect(text,
-	    "2: . 60 SOA a. b. 4711 2 3 4 5\n3: . 60 NS a.\n"
-	    "4: *.1. 5 TXT \"x\\\"\\233\"\nend\n");
-	free(text);
-	arena_fini(&arena);
-}
-
 int
 main(void)
 {
@@ -402,7 +351,6 @@ main(void)
 		cmocka_unit_test(zone_reader_next__huge_record__fault),
 		cmocka_unit_test(zone_reader_next__bad_owner__not_inherited),
 		cmocka_unit_test(source_open__no_file__said),
-		cmocka_unit_test(zone_write_node__apex_and_derived__reads_back),
 	};
 
 	return cmocka_run_group_tests(tests, temp_dir_enter, temp_dir_leave);

@@ -1,0 +1,177 @@
+/*
+ * Turns the records of a number or block into the schemas Properties and
+ * Subscriber. number_values.c does the inverse.
+ */
+#include "api/number_lookup.h"
+
+#include "base/xalloc.h"
+#include "dns/rdata.h"
+#include "model/attribute.h"
+#include "model/lrn.h"
+#include "model/naptr.h"
+#include "model/route_template.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	CERT_PKIX = 1, /* RFC 4398 2.1 */
+	CERT_IPKIX = 4,
+	CERT_HEAD_LEN = 5,
+	LOC_LEN = 16, /* RFC 1876 2 */
+};
+
+static void
+append(json_t *values, const char *name, json_t *item)
+{
+	if (json_object_get(values, name) == NULL)
+		json_object_set_new(values, name, json_array());
+	json_array_append_new(json_object_get(values, name), item);
+}
+
+static void
+add_attribute(json_t *values, json_t *locks, struct blob rdata)
+{
+	struct attribute a;
+
+	if (!attribute_read(&a, rdata) || a.id == ATTRIBUTE_OCN ||
+	    a.id == ATTRIBUTE_COUNT)
+		return;
+	if (a.id == ATTRIBUTE_LOCK)
+		json_object_setn_new(locks, (const char *)a.value.data,
+		    a.value.len, json_true());
+	else if (a.id == ATTRIBUTE_CONTACT)
+		append(values, "contact",
+		    http_string(a.value.data, a.value.len));
+	else
+		json_object_setn_new(values, (const char *)a.name.data,
+		    a.name.len,
+		    a.id == ATTRIBUTE_ROUTE ?
+			json_string("none") :
+			http_string(a.value.data, a.value.len));
+}
+
+/* Write a character string as in a zone file (RFC 1035 5.1). */
+static char *
+put_quoted(char *out, struct blob text)
+{
+	*out++ = '"';
+	for (size_t i = 0; i < text.len; i++) {
+		const uint8_t c = text.data[i];
+		if (c < ' ' || c > '~')
+			out += sprintf(out, "\\%03u", c);
+		else
+			out += sprintf(out, "%s%c",
+			    c == '"' || c == '\\' ? "\\" : "", c);
+	}
+	return stpcpy(out, "\" ");
+}
+
+/* Add `route` if a template gives exactly this record, and else `naptr`. */
+static void
+add_naptr(json_t *values, struct blob rdata)
+{
+	char text[3 * (4 * UINT8_MAX + 3) + NAME_TEXT_MAX + 16];
+	uint8_t bytes[ROUTE_RDATA_MAX];
+	struct writer again = writer_make(bytes, sizeof bytes);
+	struct naptr naptr;
+	struct dname name;
+	size_t at = 0;
+
+	_Static_assert(sizeof text >= ROUTE_TEXT_MAX, "a template fits");
+	if (route_template_decode(text, rdata) &&
+	    route_template_encode(&again, blob_of_text(text)) == NULL &&
+	    blob_equal(rdata, (struct blob){ bytes, writer_len(&again) })) {
+		json_object_set_new(values, "route",
+		    http_string(text, strlen(text)));
+		return;
+	}
+	if (!naptr_read(&naptr, rdata) ||
+	    dname_read(&name, naptr.replacement.data, naptr.replacement.len,
+		&at) != OK)
+		return;
+	char *end = text +
+	    sprintf(text, "%u %u ", naptr.order, naptr.preference);
+	end = put_quoted(put_quoted(put_quoted(end, naptr.flags),
+			     naptr.services),
+	    naptr.regexp);
+	dname_format(end, NAME_TEXT_MAX, &name);
+	append(values, "naptr", json_string(text));
+}
+
+/* Encode a certificate as PEM (RFC 7468 5). */
+static json_t *
+pem_of(struct blob der)
+{
+	static const char alphabet[] =
+	    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+	char *text = xmalloc(2 * der.len + 80);
+	char *end = stpcpy(text, "-----BEGIN CERTIFICATE-----");
+
+	for (size_t i = 0; i < der.len; i += 3) {
+		uint32_t group = 0;
+		for (size_t k = i; k < i + 3; k++)
+			group = group << 8 | (k < der.len ? der.data[k] : 0);
+		if (i % 48 == 0)
+			*end++ = '\n';
+		for (size_t k = 0; k < 4; k++)
+			*end++ = i + k > der.len ?
+			    '=' :
+			    alphabet[group >> (18 - 6 * k) & 63];
+	}
+	strcpy(end, "\n-----END CERTIFICATE-----\n");
+	json_t *pem = json_string(text);
+	free(text);
+	return pem;
+}
+
+static void
+add_certificate(json_t *values, struct blob rdata)
+{
+	if (rdata.len <= CERT_HEAD_LEN)
+		return;
+	const struct blob body = { rdata.data + CERT_HEAD_LEN,
+		rdata.len - CERT_HEAD_LEN };
+	if (get_u16(rdata.data) == CERT_PKIX)
+		json_object_set_new(values, "certificate", pem_of(body));
+	else if (get_u16(rdata.data) == CERT_IPKIX)
+		json_object_set_new(values, "certificate",
+		    http_string(body.data, body.len));
+}
+
+/* LOC has thousandths of a second of arc, with 2^31 for zero. */
+static double
+degrees_of(const uint8_t *bytes)
+{
+	return (double)((int64_t)get_u32(bytes) - (INT64_C(1) << 31)) / 3600000;
+}
+
+json_t *
+number_values_json(struct blob rrsets, json_t *locks)
+{
+	uint8_t bytes[LRN_RDATA_MAX];
+	struct blob of_lrn = { bytes, 0 };
+	json_t *values = json_object();
+	struct rrset rrset;
+	struct blob rdata;
+
+	if (attribute_in(rrsets, ATTRIBUTE_LRN, &rdata) && lrn_is_valid(rdata))
+		of_lrn.len = lrn_naptr(bytes, rdata);
+	while (rrset_next(&rrsets, &rrset)) {
+		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+			if (rrset.type == TYPE_TXT)
+				add_attribute(values, locks, rdata);
+			else if (rrset.type == TYPE_NAPTR &&
+			    !blob_equal(rdata, of_lrn))
+				add_naptr(values, rdata);
+			else if (rrset.type == TYPE_CERT)
+				add_certificate(values, rdata);
+			else if (rrset.type == TYPE_LOC && rdata.len == LOC_LEN)
+				json_object_set_new(values, "coordinates",
+				    json_pack("[ff]",
+					degrees_of(rdata.data + 4),
+					degrees_of(rdata.data + 8)));
+		}
+	}
+	return values;
+}

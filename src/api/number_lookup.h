@@ -1,0 +1,62 @@
+/*
+ * Describes numbers and blocks for the routes that read them. The functions run
+ * on the thread of their call. Those that read the store say so, and must not
+ * run on the HTTP thread.
+ */
+#ifndef API_NUMBER_LOOKUP_H
+#define API_NUMBER_LOOKUP_H
+
+#include "api/http/call.h"
+#include "model/etag.h"
+#include "nameserver/whois.h"
+
+/* --- number_json.c */
+
+/* Describe records by the schema Properties, or Subscriber for whois data.
+ * @param locks gets the locks; may be NULL. @return a new object. */
+json_t *number_values_json(struct blob rrsets, json_t *locks);
+
+/* --- number_lookup.c */
+
+/* Make the JSON string "+12015550123" or "+1201555*". */
+json_t *number_string(struct subject subject);
+
+/* Whether the caller may read the private data of a carrier: the authority,
+ * readers, that carrier and its successor may. @param ocn may be "". */
+bool number_may_read(const struct http_call *call,
+    const struct image_version *version, const char *ocn);
+
+/*
+ * Read the parameter `carrier`, and check that the caller may read its data.
+ * @param version NULL: refuse the call.
+ * @param out by default the caller's OCN, or "" for all carriers.
+ * @return false: the call is refused.
+ */
+bool number_read_carrier(struct http_call *call,
+    const struct image_version *version, char out[OCN_TEXT]);
+
+/* Describe the public part of the schema Number.
+ * @param answer from image_get_answer. @return a new object. */
+json_t *number_describe(struct http_call *call, struct arena *arena,
+    const struct image_version *version, struct subject subject,
+    const struct node *answer);
+
+/*
+ * Add the subscriber's data, has_pin and port_code from the store.
+ * @param out the records that were read, in arena.
+ * @return OK; ERR_REFUSED: the caller may not see them; as whois_find.
+ */
+MUST_CHECK enum status number_add_private(json_t *number,
+    struct etag_private *out, struct http_call *call, struct arena *arena,
+    const struct image_version *version, struct subject subject);
+
+/* Read whois data from the store, with their present holder, as whois_find
+ * does. @param only_own false: those of the block count if it has none. */
+MUST_CHECK enum status number_whois(struct whois *out, struct http_call *call,
+    struct arena *arena, struct subject subject, bool only_own);
+
+/* Describe a port code by the schema PortCode. @param rrsets those at
+ * pin_owner. @return NULL if there is no open code. */
+json_t *number_describe_code(struct subject subject, struct blob rrsets);
+
+#endif

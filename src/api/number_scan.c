@@ -1,0 +1,300 @@
+/*
+ * Merges two sorted sources: the numbers and blocks of the image, and the whois
+ * names of the store. The image finds the names with a carrier's ocn= quickly,
+ * so for a carrier the merge covers only its blocks. Only there can it have
+ * numbers without that attribute.
+ */
+#include "api/number_scan.h"
+
+#include "api/number_lookup.h"
+#include "dns/rdata.h"
+
+#include <string.h>
+
+/* Units of work. A name that is skipped by its ocn= counts as one. */
+enum { WORK_WHOIS = 10, WORK_READ = 100, WORK_RANGE = 1000 };
+
+/* A walk over the image, with one name of lookahead. */
+struct range {
+	struct number_scan *scan;
+	struct numbers_walk walk;
+	struct image_number next;
+	bool has_next;
+};
+
+static int
+compare(struct subject a, struct subject b)
+{
+	const int order = tn_compare(a.tn, b.tn);
+
+	return order != 0 ? order : a.is_block - b.is_block;
+}
+
+/* --- one name */
+
+/* Fold the case of a character of ASCII, Latin-1, Latin Extended-A, Greek or
+ * Cyrillic. @param text in, out: valid UTF-8. */
+static unsigned
+next_folded(const char **text)
+{
+	unsigned c = (uint8_t) * (*text)++;
+
+	if ((c & 0xe0) != 0xc0)
+		return c < 0x80 ? dns_lower((uint8_t)c) : c << 16;
+	c = (c & 0x1f) << 6 | ((uint8_t) * (*text)++ & 0x3f);
+	if ((c >= 0xc0 && c <= 0xde) || (c >= 0x391 && c <= 0x3ab) ||
+	    (c >= 0x410 && c <= 0x42f))
+		return c + 0x20;
+	if ((c >= 0x139 && c <= 0x148) || (c >= 0x179 && c <= 0x17e))
+		return c + (c & 1);
+	return c >= 0x100 && c <= 0x177 ? c | 1 : c;
+}
+
+/* Like strcasestr, which in the C locale knows only ASCII. */
+static bool
+text_contains(const char *text, const char *part)
+{
+	for (;; (void)next_folded(&text)) {
+		const char *a = text;
+		const char *b = part;
+		bool is_equal = true;
+		while (is_equal && *b != '\0')
+			is_equal = next_folded(&a) == next_folded(&b);
+		if (is_equal || *text == '\0')
+			return is_equal;
+	}
+}
+
+/* Whether a value other than the holder contains the text. */
+static bool
+has_text(struct blob rrsets, const char *text)
+{
+	json_t *values = number_values_json(rrsets, NULL);
+	bool is_found = false;
+
+	for (void *at = json_object_iter(values); at != NULL && !is_found;
+	     at = json_object_iter_next(values, at)) {
+		json_t *value = json_object_iter_value(at);
+		for (size_t i = 0; i == 0 || i < json_array_size(value); i++) {
+			const char
+			    *string = json_string_value(json_is_array(value) ?
+				    json_array_get(value, i) :
+				    value);
+			is_found |= string != NULL &&
+			    text_contains(string, text);
+		}
+	}
+	json_decref(values);
+	return is_found;
+}
+
+static bool
+is_match(struct number_scan *scan, const struct scan_item *item)
+{
+	char text[SUBJECT_TEXT];
+
+	return scan->search == NULL ||
+	    strstr(subject_format(text, item->subject), scan->search) != NULL ||
+	    has_text(item->whois, scan->search) ||
+	    has_text(node_served(&scan->arena, &item->answer), scan->search);
+}
+
+/* Visit a name if it is selected. @param ocn its own ocn=, or NULL. */
+static enum status
+read_name(struct number_scan *scan, struct subject subject, const char *ocn)
+{
+	const struct owner owner = numbers_owner(subject.tn, subject.is_block);
+	struct scan_item item = { .subject = subject };
+	struct whois whois;
+	struct blob date;
+
+	arena_reset(&scan->arena);
+	image_get_answer(scan->version, owner_blob(&owner), &scan->arena,
+	    &item.answer);
+	scan->work += WORK_READ + scan->arena.total / 4;
+	const bool is_aging = attribute_in(item.answer.rrsets,
+	    ATTRIBUTE_AGING_UNTIL, &date);
+	if (is_aging != (scan->status == SCAN_AGING) ||
+	    (!is_aging && ocn == NULL &&
+		attribute_in(item.answer.inherited, ATTRIBUTE_AGING_UNTIL,
+		    &date)))
+		return OK;
+	enum status status = number_whois(&whois, scan->call, &scan->arena,
+	    subject, true);
+	if (status != OK)
+		return status;
+	/* after a port since the version, the data are the new holder's */
+	if (scan->holder[0] == '\0' || strcmp(whois.holder, scan->holder) == 0)
+		item.whois = whois.rrsets;
+	else if (ocn == NULL)
+		return OK;
+	if (scan->status == SCAN_ASSIGNED && whois.holder[0] == '\0')
+		return OK;
+	return is_match(scan, &item) ? scan->visit(scan, &item) : OK;
+}
+
+/* Examine the next name, unless the scan has passed it already. */
+static enum status
+examine(struct number_scan *scan, struct subject subject, const char *ocn)
+{
+	if (compare(subject, scan->last) <= 0)
+		return OK;
+	scan->last = subject;
+	scan->work++;
+	const bool is_skipped = ocn != NULL &&
+	    (scan->status == SCAN_AGING ||
+		(scan->holder[0] != '\0' &&
+		    memcmp(ocn, scan->holder, OCN_LEN) != 0));
+	enum status status = is_skipped ? OK : read_name(scan, subject, ocn);
+	return status == OK && scan->work_max > 0 &&
+		scan->work > scan->work_max ?
+	    ERR_TOO_LONG :
+	    status;
+}
+
+/* --- all names with a prefix */
+
+static void
+advance(struct range *range)
+{
+	enum numbers_result result;
+
+	do
+		result = numbers_next(&range->walk, &range->next);
+	while (result == NUMBERS_PAUSE);
+	range->has_next = result == NUMBERS_FOUND;
+}
+
+static void
+range_begin(struct range *range, struct number_scan *scan, struct tn prefix,
+    const char holder[OCN_TEXT])
+{
+	struct selection selection = { .prefix = prefix,
+		.from = scan->last.tn };
+
+	memcpy(selection.holder, holder, OCN_TEXT);
+	range->scan = scan;
+	numbers_begin(&range->walk, scan->version, &selection);
+	advance(range);
+}
+
+/* Examine the names of the image up to and including a limit; NULL: all. */
+static enum status
+examine_up_to(struct range *range, const struct subject *limit)
+{
+	enum status status = OK;
+
+	for (; range->has_next && status == OK; advance(range)) {
+		const struct subject next = { range->next.tn,
+			range->next.is_block };
+		if (limit != NULL && compare(next, *limit) > 0)
+			break;
+		status = examine(range->scan, next, range->next.holder);
+	}
+	return status;
+}
+
+static enum status
+on_whois(void *arg, struct blob owner, const struct node *node)
+{
+	struct range *range = arg;
+	const struct name_class class = name_classify(owner);
+	const struct subject subject = { class.tn,
+		class.kind == NAME_WHOIS_BLOCK };
+
+	(void)node;
+	if (!subject.is_block && class.kind != NAME_WHOIS_NUMBER)
+		return OK;
+	range->scan->work += WORK_WHOIS;
+	enum status status = examine_up_to(range, &subject);
+	return status == OK ? examine(range->scan, subject, NULL) : status;
+}
+
+static enum status
+scan_prefix(struct number_scan *scan, struct tn prefix)
+{
+	static const char anybody[OCN_TEXT] = "";
+	const struct owner subtree =
+	    subject_owner((struct subject){ .tn = prefix }, "", "w");
+	const struct owner after = subject_owner(scan->last, "", "w");
+	enum status status = OK;
+	struct range range;
+
+	scan->work += WORK_RANGE;
+	range_begin(&range, scan, prefix, anybody);
+	if (scan->status != SCAN_AGING)
+		status = service_walk_after(scan->call->service,
+		    owner_blob(&subtree), owner_blob(&after), on_whois, &range,
+		    &scan->reason);
+	return status == OK ? examine_up_to(&range, NULL) : status;
+}
+
+/* --- the names of one carrier */
+
+/* Find the carrier's outermost block around the position of the scan, and scan
+ * the rest of it. */
+static enum status
+scan_block_around(struct number_scan *scan)
+{
+	const struct tn at = tn_is_prefix(scan->prefix, scan->last.tn) ?
+	    scan->last.tn :
+	    scan->prefix;
+	struct node node;
+	struct blob ocn;
+
+	for (unsigned n = 1; n <= tn_count(at); n++) {
+		const struct tn prefix = tn_prefix(at, n);
+		const struct owner block = numbers_owner(prefix, true);
+		image_get(scan->version, owner_blob(&block), &scan->arena,
+		    &node);
+		if (attribute_in(node.rrsets, ATTRIBUTE_OCN, &ocn) &&
+		    blob_is(ocn, scan->holder))
+			return scan_prefix(scan,
+			    n < tn_count(scan->prefix) ? scan->prefix : prefix);
+	}
+	return OK;
+}
+
+static enum status
+scan_carrier(struct number_scan *scan)
+{
+	enum status status = scan_block_around(scan);
+	struct range own;
+
+	range_begin(&own, scan, scan->prefix, scan->holder);
+	for (; own.has_next && status == OK; advance(&own)) {
+		const struct subject next = { own.next.tn, own.next.is_block };
+		const bool is_new = compare(next, scan->last) > 0;
+		status = examine(scan, next, own.next.holder);
+		if (status == OK && is_new && next.is_block)
+			status = scan_prefix(scan, next.tn);
+	}
+	return status;
+}
+
+enum status
+number_scan_run(struct number_scan *scan)
+{
+	arena_init(&scan->arena);
+	/* aging numbers have no ocn= */
+	enum status status = scan->holder[0] == '\0' ||
+		scan->status == SCAN_AGING ?
+	    scan_prefix(scan, scan->prefix) :
+	    scan_carrier(scan);
+	arena_fini(&scan->arena);
+	return status;
+}
+
+bool
+number_scan_init(struct number_scan *scan, struct http_call *call,
+    const struct image_version *version)
+{
+	*scan = (struct number_scan){ .call = call,
+		.version = version,
+		.status = SCAN_STORED,
+		.search = http_parameter(call, "q") };
+	return number_read_carrier(call, version, scan->holder) &&
+	    http_parameter_prefix(call, "prefix", &scan->prefix) &&
+	    http_parameter_word(call, "status", &scan->status,
+		"assigned aging");
+}

@@ -1,0 +1,61 @@
+/*
+ * Goes through the stored numbers and blocks in dialling order, for lists and
+ * exports. A number inside a block counts even if it has only subscriber data.
+ *
+ * Public records are those of one version. Subscriber data come from the store,
+ * which has no versions, so they may be newer. The scan reads the disk, and
+ * must not run on the HTTP thread.
+ */
+#ifndef API_NUMBER_SCAN_H
+#define API_NUMBER_SCAN_H
+
+#include "api/http/call.h"
+#include "zone/walk.h"
+
+enum scan_status {
+	SCAN_ASSIGNED,
+	SCAN_AGING,
+	SCAN_STORED, /* assigned, or without a holder, such as a location */
+};
+
+/* Valid during the visit. */
+struct scan_item {
+	struct subject subject;
+	struct node answer; /* as from image_get_answer */
+	struct blob whois;  /* its own subscriber data */
+};
+
+struct number_scan {
+	struct http_call *call;
+	const struct image_version *version;
+	char holder[OCN_TEXT]; /* also the last one of aging numbers; "": any */
+	struct tn prefix;
+	unsigned status;    /* enum scan_status */
+	const char *search; /* part of the number or of a value; NULL: all */
+	struct subject
+	    last;        /* in: begin after it; out: the last one examined */
+	size_t work_max; /* in units of some 50 ns; 0: no limit */
+	/* Anything but OK ends the scan with that status. */
+	enum status (*visit)(struct number_scan *scan,
+	    const struct scan_item *item);
+	void *arg;
+	struct reason reason;
+	/* private: */
+	size_t work;
+	struct arena arena;
+};
+
+/*
+ * Begin a scan with the parameters carrier, prefix, status and q. A carrier may
+ * name only itself, or a carrier whose successor it is.
+ * @return false: the call is refused.
+ */
+bool number_scan_init(struct number_scan *scan, struct http_call *call,
+    const struct image_version *version);
+
+/* Visit the numbers and blocks.
+ * @return OK; ERR_TOO_LONG: work_max is reached; what `visit` returned; an
+ * error of the store, with scan->reason. */
+MUST_CHECK enum status number_scan_run(struct number_scan *scan);
+
+#endif

@@ -1,0 +1,400 @@
+/*
+ * GET /v1/reports/{report}: utilization and activity. Each call has a thread.
+ *
+ * Utilization takes a walk over the whole zone, so the last report is cached.
+ * It is reused until the next slot, and in a large zone for a minute. A carrier
+ * gets its rows from that report, and thus cannot cause more walks.
+ */
+#include "api/routes.h"
+
+#include "api/number_lookup.h"
+#include "base/sys/clock.h"
+#include "base/text.h"
+#include "base/xalloc.h"
+#include "replica/service/utilization.h"
+
+#include <limits.h>
+#include <pthread.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	CACHE_MS = 60 * 1000,
+	CACHE_RECORDS = 100000, /* a zone with more is large */
+	WINDOW_DAYS = 30,       /* without `since` */
+	FORECAST_DAYS = 36500,  /* the latest exhaust_date */
+	KEY_TEXT = TN_DIGITS_MAX + DATE_TEXT,
+};
+
+/* The answer. Rows arrive in the order of their keys, which are the cursors. */
+struct report {
+	struct http_call *call;
+	const char *columns; /* separated by commas */
+	char carrier[OCN_TEXT];
+	struct tn prefix;
+	uint64_t since_ms;
+	const char *cursor;
+	size_t limit;
+	FILE *csv; /* NULL: JSON */
+	json_t *items;
+	char last[KEY_TEXT]; /* the key of the last item */
+	bool has_more;
+};
+
+static bool
+is_wanted(const struct report *report, const char *key, const char *ocn)
+{
+	return strcmp(key, report->cursor) > 0 &&
+	    (report->carrier[0] == '\0' || strcmp(ocn, report->carrier) == 0);
+}
+
+/* Add a row, which is consumed. No value needs quoting in CSV. */
+static void
+add_row(struct report *report, const char *key, json_t *row)
+{
+	for (const char *name = report->columns;
+	     report->csv != NULL && name != NULL;) {
+		const size_t len = strcspn(name, ",");
+		const json_t *value = json_object_getn(row, name, len);
+		if (json_is_string(value))
+			fputs(json_string_value(value), report->csv);
+		else if (json_is_integer(value))
+			fprintf(report->csv, "%" JSON_INTEGER_FORMAT,
+			    json_integer_value(value));
+		fputc(name[len] == ',' ? ',' : '\n', report->csv);
+		name = name[len] == ',' ? name + len + 1 : NULL;
+	}
+	report->has_more = json_array_size(report->items) == report->limit;
+	if (report->csv == NULL && !report->has_more) {
+		json_array_append(report->items, row);
+		snprintf(report->last, sizeof report->last, "%s", key);
+	}
+	json_decref(row);
+}
+
+/* --- utilization */
+
+struct census {
+	struct http_call *call; /* that is counting */
+	struct utilization_row *rows;
+	size_t n;
+	uint64_t slot;    /* 0: there are no rows */
+	uint64_t made_ms; /* monotonic */
+};
+
+static pthread_mutex_t cache_mutex = PTHREAD_MUTEX_INITIALIZER;
+static struct census cache; /* of the whole zone; under the mutex */
+
+static enum status
+keep_row(void *arg, const struct utilization_row *row)
+{
+	struct census *census = arg;
+
+	if ((census->n & (census->n - 1)) == 0)
+		census->rows = xrealloc(census->rows,
+		    (2 * census->n + 1) * sizeof *row);
+	census->rows[census->n++] = *row;
+	return OK;
+}
+
+static bool
+is_cancelled(void *arg)
+{
+	return http_is_cancelled(((const struct census *)arg)->call);
+}
+
+/* Count the zone, unless the census is recent enough. */
+static enum status
+census_update(struct census *census, struct http_call *call,
+    const struct utilization_query *query, struct reason *reason)
+{
+	const struct image_version *version = http_version_acquire(call);
+	const struct utilization_sink sink = { census, keep_row, is_cancelled };
+	enum status status = version == NULL ? ERR_BUSY : OK;
+
+	if (status == OK && census->slot != image_slot(version) &&
+	    (census->slot == 0 || image_records(version) < CACHE_RECORDS ||
+		clock_mono_ms() - census->made_ms > CACHE_MS)) {
+		census->call = call;
+		census->n = 0;
+		census->made_ms = clock_mono_ms();
+		status = utilization_report(call->service, version, query,
+		    &sink, reason);
+		census->slot = status == OK ? image_slot(version) : 0;
+	}
+	http_version_release(call);
+	return status;
+}
+
+static json_t *
+count_of(uint64_t count)
+{
+	return count == UTILIZATION_UNKNOWN ? json_null() :
+					      json_integer((json_int_t)count);
+}
+
+/* When a pool runs out if carriers go on as they did since `since`. */
+static json_t *
+exhaust_date(const struct report *report, const struct utilization_row *row)
+{
+	const uint64_t left = row->stats[STAT_AVAILABLE];
+	const uint64_t now_ms = clock_wall_ms();
+	char date[DATE_TEXT];
+
+	if (row->kind > UTILIZATION_RANGE || left == UTILIZATION_UNKNOWN ||
+	    (left > 0 && (row->growth <= 0 || report->since_ms >= now_ms)))
+		return json_null();
+	const double left_ms = left == 0 ? 0 :
+					   (double)left / (double)row->growth *
+		(double)(now_ms - report->since_ms);
+	return left_ms > (double)(FORECAST_DAYS * DAY_MS) ?
+	    json_null() :
+	    json_string(date_format(date, now_ms + (uint64_t)left_ms));
+}
+
+static json_t *
+describe_utilization(const struct report *report,
+    const struct utilization_row *row)
+{
+	static const char *const kinds[] = { "pool", "range", "block",
+		"carrier" };
+	const uint64_t *stats = row->stats;
+	const bool is_carrier = row->kind == UTILIZATION_CARRIER;
+	const uint64_t covered =
+	    stats[is_carrier ? STAT_AVAILABLE : STAT_IN_BLOCKS];
+	const struct subject subject = { row->prefix,
+		row->kind == UTILIZATION_BLOCK };
+
+	return json_pack("{ss,so*,ss*,so,so,so,so,so,so,so}", "kind",
+	    kinds[row->kind], "number",
+	    is_carrier ? NULL : number_string(subject), "ocn",
+	    row->ocn[0] == '\0' ? NULL : row->ocn, "size",
+	    count_of(stats[STAT_SIZE]), "assigned",
+	    count_of(stats[STAT_IN_USE] +
+		(covered == UTILIZATION_UNKNOWN ? 0 : covered)),
+	    "aging", count_of(stats[STAT_AGING]), "available",
+	    count_of(is_carrier ? 0 : stats[STAT_AVAILABLE]), "exhaust_date",
+	    exhaust_date(report, row), "stored", count_of(stats[STAT_IN_USE]),
+	    "ported", count_of(stats[STAT_FOREIGN]));
+}
+
+/* @param kinds a bit for each enum utilization_kind. */
+static void
+add_utilization(struct report *report, const struct census *census,
+    unsigned kinds)
+{
+	char key[KEY_TEXT];
+
+	for (size_t i = 0; i < census->n && !report->has_more; i++) {
+		const struct utilization_row *row = &census->rows[i];
+		const bool is_carrier = row->kind == UTILIZATION_CARRIER;
+		if ((kinds >> row->kind & 1) == 0 ||
+		    (!is_carrier && !tn_is_prefix(report->prefix, row->prefix)))
+			continue;
+		if (is_carrier)
+			snprintf(key, sizeof key, "c%s", row->ocn);
+		else
+			snprintf(key + tn_digits(key, row->prefix), 3, "-%c",
+			    '0' + row->kind);
+		if (is_wanted(report, key, row->ocn))
+			add_row(report, key, describe_utilization(report, row));
+	}
+}
+
+static enum status
+report_utilization(struct report *report, unsigned by, struct reason *reason)
+{
+	static const unsigned kinds[] = { 1 << UTILIZATION_POOL |
+		    1 << UTILIZATION_RANGE,
+		1 << UTILIZATION_BLOCK, 1 << UTILIZATION_CARRIER, UINT_MAX };
+	struct http_call *call = report->call;
+	const bool is_cached = call->actor.role != ROLE_AUTHORITY ||
+	    (tn_count(report->prefix) == 0 &&
+		http_parameter(call, "since") == NULL);
+	const struct utilization_query query = {
+		.prefix = is_cached ? (struct tn){ 0 } : report->prefix,
+		.since_ms = is_cached ? clock_wall_ms() - WINDOW_DAYS * DAY_MS :
+					report->since_ms,
+	};
+	struct census own = { .n = 0 };
+	struct census *census = is_cached ? &cache : &own;
+
+	pthread_mutex_lock(&cache_mutex);
+	enum status status = census_update(census, call, &query, reason);
+	if (status == OK)
+		add_utilization(report, census, kinds[by]);
+	pthread_mutex_unlock(&cache_mutex);
+	free(own.rows);
+	return status;
+}
+
+/* --- activity */
+
+struct activity {
+	struct report *report;
+	char day[DATE_TEXT];
+	json_t *carriers; /* the rows of that day, by OCN */
+};
+
+static void
+count(struct activity *activity, const char *ocn, const char *column, size_t n)
+{
+	json_t *row = json_object_get(activity->carriers, ocn);
+
+	if (row == NULL) {
+		row = json_pack("{ss,ss,si,si,si,si}", "day", activity->day,
+		    "ocn", ocn, "allocated", 0, "released", 0, "ported_in", 0,
+		    "ported_out", 0);
+		json_object_set_new(activity->carriers, ocn, row);
+	}
+	json_t *value = json_object_get(row, column);
+	json_integer_set(value, json_integer_value(value) + (json_int_t)n);
+}
+
+static int
+compare_ocns(const void *a, const void *b)
+{
+	return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+/* Add the rows of the day to the report. */
+static void
+end_day(struct activity *activity)
+{
+	json_t *carriers = activity->carriers;
+	const char **ocns = xcalloc(json_object_size(carriers) + 1,
+	    sizeof *ocns);
+	char key[KEY_TEXT];
+	size_t n = 0;
+
+	for (void *at = json_object_iter(carriers); at != NULL;
+	     at = json_object_iter_next(carriers, at))
+		ocns[n++] = json_object_iter_key(at);
+	qsort(ocns, n, sizeof *ocns, compare_ocns);
+	for (size_t i = 0; i < n; i++) {
+		snprintf(key, sizeof key, "%s-%s", activity->day, ocns[i]);
+		if (ocns[i][0] != '\0' &&
+		    is_wanted(activity->report, key, ocns[i]))
+			add_row(activity->report, key,
+			    json_incref(json_object_get(carriers, ocns[i])));
+	}
+	free(ocns);
+	json_object_clear(carriers);
+}
+
+static bool
+count_entry(void *arg, const struct history_entry *entry)
+{
+	struct activity *activity = arg;
+	const struct report *report = activity->report;
+	struct event_reader events;
+	struct history_event event;
+	char day[DATE_TEXT];
+
+	if (strcmp(date_format(day, entry->time_ms), activity->day) > 0) {
+		end_day(activity);
+		memcpy(activity->day, day, sizeof day);
+	}
+	events_begin(&events, entry->events);
+	while (events_next(&events, &event)) {
+		size_t n = tn_is_prefix(report->prefix, event.number);
+		if (tn_count(report->prefix) == 0) {
+			n += events.n_left;
+			events_skip_run(&events);
+		}
+		if (n > 0 && event.kind == EVENT_ALLOCATED)
+			count(activity, event.to, "allocated", n);
+		if (n > 0 && event.kind == EVENT_RELEASED)
+			count(activity, event.from, "released", n);
+		if (n > 0 && event.kind == EVENT_PORTED) {
+			count(activity, event.to, "ported_in", n);
+			count(activity, event.from, "ported_out", n);
+		}
+	}
+	return !report->has_more && !http_is_cancelled(report->call);
+}
+
+static enum status
+report_activity(struct report *report)
+{
+	/* carriers together keep at most one processor busy */
+	static pthread_mutex_t carriers_mutex = PTHREAD_MUTEX_INITIALIZER;
+	const bool is_carrier = report->call->actor.role != ROLE_AUTHORITY;
+	struct activity activity = { report, "", json_object() };
+	uint64_t since_ms = report->since_ms / DAY_MS * DAY_MS;
+
+	if (strlen(report->cursor) >= DATE_LEN)
+		(void)date_parse(&since_ms,
+		    (struct blob){ (const uint8_t *)report->cursor, DATE_LEN });
+	if (is_carrier)
+		pthread_mutex_lock(&carriers_mutex);
+	enum status status = service_events_since(report->call->service,
+	    since_ms, count_entry, &activity);
+	if (is_carrier)
+		pthread_mutex_unlock(&carriers_mutex);
+	end_day(&activity);
+	json_decref(activity.carriers);
+	return http_is_cancelled(report->call) ? ERR_CLOSED : status;
+}
+
+/* --- the route */
+
+/* @return false: the call is refused. */
+static bool
+report_begin(struct report *report, unsigned *by)
+{
+	struct http_call *call = report->call;
+	const bool may_read = number_read_carrier(call,
+	    http_version_acquire(call), report->carrier);
+
+	http_version_release(call);
+	if (!may_read || !http_parameter_limit(call, &report->limit) ||
+	    !http_parameter_word(call, "by", by, "pool block carrier") ||
+	    !http_parameter_prefix(call, "prefix", &report->prefix) ||
+	    !http_parameter_time(call, "since", &report->since_ms))
+		return false;
+	if (http_accepts(call, "text/csv")) {
+		if ((report->csv = http_spool_open(call)) == NULL)
+			return false;
+		fprintf(report->csv, "%s\n", report->columns);
+	} else if (http_parameter(call, "cursor") != NULL) {
+		report->cursor = http_parameter(call, "cursor");
+	}
+	return true;
+}
+
+void
+http_get_report(struct http_call *call)
+{
+	const bool is_activity = strcmp(call->args[0], "activity") == 0;
+	struct report report = { .call = call,
+		.columns = is_activity ?
+		    "day,ocn,allocated,released,ported_in,ported_out" :
+		    "kind,number,ocn,size,assigned,aging,available,"
+		    "exhaust_date,stored,ported",
+		.since_ms = clock_wall_ms() - WINDOW_DAYS * DAY_MS,
+		.cursor = "" };
+	struct reason reason = { "" };
+	unsigned by = 3; /* all three */
+
+	if (!is_activity && strcmp(call->args[0], "utilization") != 0) {
+		http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
+		    "the reports are utilization and activity");
+		return;
+	}
+	if (!report_begin(&report, &by))
+		return;
+	report.items = json_array();
+	enum status status = is_activity ?
+	    report_activity(&report) :
+	    report_utilization(&report, by, &reason);
+	if (status != OK)
+		http_fail(call, status, &reason);
+	else if (report.csv != NULL)
+		http_reply_spool(call, "text/csv");
+	else
+		http_reply(call, 200,
+		    json_pack("{sO,ss*}", "items", report.items, "next",
+			report.has_more ? report.last : NULL));
+	json_decref(report.items);
+}

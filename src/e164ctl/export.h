@@ -1,0 +1,17 @@
+/*
+ * Prints raw records from the API as a zone file, for `export` and `show`.
+ */
+#ifndef E164CTL_EXPORT_H
+#define E164CTL_EXPORT_H
+
+#include "e164ctl/rest.h"
+
+/* Print the answer of /v1/records to standard output, with types and data in
+ * their usual form. @param query consumed. @return the exit code. */
+int export_records(const struct tool *tool, json_t *query, uint64_t *n_records);
+
+/* Make the query for [PREFIX], --ocn and --search.
+ * @return NULL after printing an error. */
+json_t *export_query(const struct tool *tool);
+
+#endif

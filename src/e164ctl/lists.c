@@ -1,0 +1,168 @@
+/*
+ * `list`, `available` and `report`: the commands that print pages of a list.
+ */
+#include "e164ctl/export.h"
+#include "e164ctl/rest.h"
+#include "e164ctl/table.h"
+#include "e164ctl/terminal.h"
+
+#include <string.h>
+
+enum {
+	PAGE_MAX = 1000,
+	AVAILABLE_COUNT = 10, /* without --count */
+	COUNT_MAX = 100000,
+};
+
+/*
+ * Fetch pages until they have `count` items, or the list ends.
+ * @param out for json_decref: the last page, with the items of all.
+ * @param query consumed. @return the exit code.
+ */
+static int
+fetch(const struct tool *tool, json_t **out, const char *path, json_t *query,
+    size_t count)
+{
+	json_t *items = json_array();
+	int code;
+
+	*out = NULL;
+	do {
+		const size_t left = count - json_array_size(items);
+		json_object_set_new(query, "limit",
+		    json_integer(left < PAGE_MAX ? (json_int_t)left :
+						   PAGE_MAX));
+		json_object_set(query, "cursor", json_object_get(*out, "next"));
+		json_decref(*out);
+		code = rest_json(tool, out, "GET", json_copy(query), NULL, "%s",
+		    path);
+		json_array_extend(items, json_object_get(*out, "items"));
+	} while (json_object_get(*out, "next") != NULL &&
+	    json_array_size(items) < count);
+	if (json_array_size(items) > 0)
+		json_object_del(*out, "note");
+	json_object_set_new(*out, "items", items);
+	json_decref(query);
+	return code;
+}
+
+/* Pass an option on as a parameter, if it is given. */
+static void
+pass_on(const struct tool *tool, json_t *query, const char *name)
+{
+	const char *value = tool_value(tool, name);
+
+	if (value != NULL)
+		json_object_set_new(query, name, json_string(value));
+}
+
+int
+run_list(const struct tool *tool)
+{
+	const char *status = tool_value(tool, "status");
+	uint64_t count = PAGE_MAX;
+	json_t *query;
+	json_t *list;
+
+	if (!tool_integer(tool, "count", &count, 1, COUNT_MAX) ||
+	    (query = export_query(tool)) == NULL)
+		return EXIT_USAGE;
+	pass_on(tool, query, "status");
+	const int code = fetch(tool, &list, "/v1/numbers", query, count);
+	if (code == EXIT_DONE && tool_flag(tool, "json"))
+		rest_print(list);
+	else if (code == EXIT_DONE)
+		table_print(status != NULL && strcmp(status, "aging") == 0 ?
+			"NUMBER=number,LAST HOLDER=last_carrier.ocn,"
+			"AGING UNTIL=aging_until" :
+			"NUMBER=number,OCN=carrier.ocn,CNAM=properties.cnam,"
+			"ROUTE=properties.route,LRN=properties.lrn,"
+			"ASSIGNEE=subscriber.assignee",
+		    json_object_get(list, "items"));
+	if (json_object_get(list, "next") != NULL)
+		fputs("note: there are more; raise --count, or use 'export'\n",
+		    stderr);
+	json_decref(list);
+	return code;
+}
+
+int
+run_available(const struct tool *tool)
+{
+	const struct terminal out = terminal_of(stdout);
+	uint64_t count = AVAILABLE_COUNT;
+	uint64_t checked;
+	json_t *query;
+	json_t *list;
+
+	if (!tool_expect(tool, 1, 1, "one prefix") ||
+	    !tool_integer(tool, "count", &count, 1, COUNT_MAX) ||
+	    !tool_integer(tool, "digits", &checked, 1, TN_DIGITS_MAX) ||
+	    (query = export_query(tool)) == NULL)
+		return EXIT_USAGE;
+	pass_on(tool, query, "digits");
+	pass_on(tool, query, "pattern");
+	pass_on(tool, query, "size");
+	int code = fetch(tool, &list, "/v1/available", query, count);
+	const json_t *items = json_object_get(list, "items");
+	if (code == EXIT_DONE && tool_flag(tool, "json"))
+		rest_print(list);
+	for (size_t i = 0; !tool_flag(tool, "json") &&
+	     json_is_string(json_array_get(items, i));
+	     i++) {
+		terminal_plain(&out,
+		    json_string_value(json_array_get(items, i)));
+		putchar('\n');
+	}
+	if (code == EXIT_DONE && json_array_size(items) == 0) {
+		const struct terminal error = terminal_of(stderr);
+		fputs("e164ctl: ", stderr);
+		terminal_plain(&error, rest_text(list, "note"));
+		fputc('\n', stderr);
+		code = EXIT_REFUSED;
+	}
+	json_decref(list);
+	return code;
+}
+
+static int
+print_report(const struct tool *tool, const char *path, const char *columns)
+{
+	const char *format = tool_value(tool, "format");
+	const bool is_csv = format != NULL && strcmp(format, "csv") == 0;
+	struct rest_call call = {
+		.path = path, .accept = "text/csv", .out = stdout
+	};
+	char since[RFC3339_TEXT];
+
+	if (format != NULL && !is_csv && strcmp(format, "table") != 0)
+		return tool_usage(tool, "--format: expected table or csv");
+	if (!tool_time(tool, "since", TOOL_PAST, since) ||
+	    (call.query = export_query(tool)) == NULL)
+		return EXIT_USAGE;
+	pass_on(tool, call.query, "by");
+	if (since[0] != '\0')
+		json_object_set_new(call.query, "since", json_string(since));
+	if (!is_csv)
+		return table_list(tool, path, call.query, columns);
+	const int code = rest_run(tool, &call);
+	json_decref(call.answer);
+	return code;
+}
+
+int
+run_report(const struct tool *tool)
+{
+	return print_report(tool, "/v1/reports/utilization",
+	    "KIND=kind,PREFIX=number,OCN=ocn,SIZE=size,ASSIGNED=assigned,"
+	    "AGING=aging,AVAILABLE=available,STORED=stored,PORTED=ported,"
+	    "EXHAUSTED=exhaust_date");
+}
+
+int
+run_report_activity(const struct tool *tool)
+{
+	return print_report(tool, "/v1/reports/activity",
+	    "DAY=day,OCN=ocn,ALLOCATED=allocated,RELEASED=released,"
+	    "PORTED IN=ported_in,PORTED OUT=ported_out");
+}
