@@ -123,7 +123,7 @@ class Full(unittest.TestCase):
         os.remove(self.big)
         said = child.communicate(timeout=bed.PATIENCE)[1]
         self.assertEqual(child.returncode, 0, said)
-        self.assertIn("there is space again", said)
+        self.assertIn("60000 added", said)
         self.assertGreaterEqual(len(self.numbers()), 60000)
         self.registrar.stop()
 
