@@ -420,21 +420,3 @@ tool_country(const struct tool *tool, const char *text, struct tn *out)
 	    text);
 	return false;
 }
-
-void
-tool_print_undo(const struct tool *tool, uint64_t first, uint64_t last)
-{
-	char server[NET_ADDRESS_TEXT];
-
-	if (tool->server != NULL)
-		fprintf(stderr, "to undo it: e164ctl --server %s --key %s%s",
-		    net_address_format(server, sizeof server, tool->server),
-		    tool->key, tool->tls != NULL ? " --tls HASH" : "");
-	else
-		fprintf(stderr, "to undo it: e164ctl --config %s",
-		    tool->config);
-	fprintf(stderr, " undo %" PRIu64, first);
-	if (last > first || first > 999999999) /* or it reads as a number */
-		fprintf(stderr, "-%" PRIu64, last);
-	putc('\n', stderr);
-}

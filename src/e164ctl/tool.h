@@ -227,7 +227,4 @@ bool tool_option_number(const struct tool *tool, const char *option,
  * @return false after printing an error. */
 bool tool_country(const struct tool *tool, const char *text, struct tn *out);
 
-/* Print to stderr the command that takes back the changes of some slots. */
-void tool_print_undo(const struct tool *tool, uint64_t first, uint64_t last);
-
 #endif

@@ -149,16 +149,21 @@ is_explicit(const struct name_change *change)
 	    own_records(change->owner, change->removed));
 }
 
-/* Find the holder of a number or block. The index misses changes of names that
- * nobody holds, because they have no events: the authority reads all slots. */
+/* The index misses changes of records that nobody holds, because they have no
+ * events. If a subject has such records, the authority reads all slots. */
 static enum status
-find_holder(struct holder *out, struct undo *undo, struct blob subject)
+check_indexed(struct undo *undo, struct write_set_name *name)
 {
-	enum status status = holder_find_at(out, &undo->validation->write_set,
-	    subject, BEFORE);
+	struct holder holder;
+	struct blob date;
 
-	if (status == OK && out->ocn.len == 0 &&
-	    validation_is_privileged(undo->validation))
+	if (!validation_is_privileged(undo->validation) ||
+	    name->before.rrsets.len == 0 ||
+	    attribute_before(name, ATTRIBUTE_AGING_UNTIL, &date))
+		return OK;
+	enum status status = holder_find_at(&holder,
+	    &undo->validation->write_set, name->owner, BEFORE);
+	if (status == OK && holder.ocn.len == 0)
 		undo->is_indexed = false;
 	return status;
 }
@@ -241,6 +246,8 @@ read_text(struct undo *undo, const struct request_rr *rr)
 			id.len = ACTION_TEXT - 1;
 	}
 	undo->is_part = slot != 0;
+	/* or each part of a large action would read all the later ones */
+	undo->is_indexed |= undo->is_part;
 	if (!action_parse(&undo->action, id))
 		return validation_refuse(undo->validation, 0, ERROR_CODE_UNDO,
 		    "expected an action id%s",
@@ -496,7 +503,6 @@ go_back(struct undo *undo)
 		.visit = revert_later_slot,
 		.after = undo->slots[0].slot };
 	enum status status = OK;
-	struct holder holder;
 	size_t n = 0;
 	size_t i = 0;
 
@@ -507,7 +513,7 @@ go_back(struct undo *undo)
 	for (struct undone *one = undo->names;
 	     one != NULL && status == OK && undo->is_indexed; one = one->next) {
 		numbers[i++] = name_classify(one->name->owner).tn;
-		status = find_holder(&holder, undo, one->name->owner);
+		status = check_indexed(undo, one->name);
 	}
 	undo->n_slots_left = undo->n_slots;
 	if (status == OK)

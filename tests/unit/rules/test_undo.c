@@ -229,6 +229,30 @@ undo__import__only_its_requests(void **state)
 	assert_true(scene_has_txt(scene, "9.5.2.1", "cnam=OTHER"));
 }
 
+/* Rule: the part of an action is found by the index, also if it is forced or
+ * undone already. Otherwise a large undo takes quadratic time. */
+static void
+undo__part_of_import__later_slots_not_read(void **state)
+{
+	struct scene *scene = *state;
+	char text[64];
+
+	import(scene, "9.2.1", "ocn=1510");
+	snprintf(text, sizeof text, "%s %zu",
+	    scene_action(scene, scene->n_slots), scene->n_slots);
+	for (unsigned i = 0; i < 20; i++)
+		set(scene, "7.5.2.1", i % 2 ? "cnam=B" : "cnam=C");
+	scene_as_authority(scene);
+	for (unsigned i = 0; i < 3; i++) {
+		if (i == 2)
+			scene_force(scene);
+		scene->n_slots_read = 0;
+		set(scene, "_undo", text);
+		assert_in_range(scene->n_slots_read, 1, 2);
+	}
+	assert_true(scene_is_empty(scene, "9.2.1"));
+}
+
 /* For one number of a large action, only its own slot is read. */
 static void
 undo__number_of_large_import__one_slot_read(void **state)
@@ -467,6 +491,7 @@ main(void)
 		TEST(undo__block__numbers_inside_too),
 		TEST(undo__whole_action__own_changes_that_stand),
 		TEST(undo__import__only_its_requests),
+		TEST(undo__part_of_import__later_slots_not_read),
 		TEST(undo__number_of_large_import__one_slot_read),
 		TEST(undo__number_in_block__stays_reachable),
 		TEST(undo__reinstate__can_be_reinstated_again),
