@@ -53,8 +53,7 @@ struct unauth_handshakes {
 };
 
 struct unauth_table {
-	unsigned
-	    max; /* slots of a class; the owner may set it while they are empty */
+	unsigned max; /* slots of a class; set it while they are empty */
 	struct unauth_list list[UNAUTH_CLASSES]; /* oldest first */
 	unsigned n[UNAUTH_CLASSES];
 	uint16_t of_site[UNAUTH_CLASSES][UNAUTH_BUCKETS];
