@@ -33,7 +33,7 @@ ANY_CERTIFICATE.verify_mode = ssl.CERT_NONE
 
 
 class Registrar(bed.Registrar):
-    """With listen.https, an open pool, and keys of two carriers."""
+    """With listen.https, an open pool, and keys of three carriers."""
 
     def __init__(self, extra="", files=None):
         self.https_port = bed.free_port()
@@ -42,9 +42,9 @@ class Registrar(bed.Registrar):
         self.init("--ns", "ns1=127.0.0.1")
         self.start()
         self.ctl("pool", "open", "+1201", "--digits", 11)
-        self.first, self.second = (ub.Key(self.ctl(
+        self.first, self.second, self.third = (ub.Key(self.ctl(
             "key", "add", f"api.{ocn}", "--role", "carrier", "--ocn",
-            ocn).stdout) for ocn in ("1510", "5678"))
+            ocn).stdout) for ocn in ("1510", "5678", "9999"))
 
     def write_config(self, extra=""):
         super().write_config(f"  https: [127.0.0.1@{self.https_port}]\n{extra}")
@@ -139,6 +139,29 @@ class Edge(unittest.TestCase):
         self.registrar.client("api.1510:d3Jvbmc=", "127.0.0.2",
                               x_forwarded_for="192.0.2.77").call("GET", NUMBER)
         bed.until("a line", lambda: "192.0.2.77" in self.registrar.log_text())
+
+    def test_a_guesser_behind_a_proxy_stops_only_itself(self):
+        def sign_in(client, pin, scheme="https"):
+            return self.registrar.client(
+                None, "127.0.0.2", x_forwarded_for=client,
+                x_forwarded_proto=scheme).call(
+                    "POST", "/v1/login", {"number": number, "pin": pin}).status
+
+        number, pin = "+12015550201", "tulip-49382177"
+        self.registrar.hurry_hasher()
+        self.registrar.client(self.registrar.first).ok(
+            "POST", "/v1/numbers", {"numbers": [number], "set": {"pin": pin}})
+        self.assertEqual(sign_in("198.51.100.1", pin, "http"), 403)
+        bed.until("the backoff",
+                  lambda: sign_in("192.0.2.1", "7150382946") == 429)
+        self.assertEqual(sign_in("198.51.100.1", pin), 200)
+
+    def test_monitoring_without_a_key_is_not_for_proxies(self):
+        self.anybody.get("/metrics")
+        for source in "127.0.0.2", "127.0.0.3":
+            for field in "X-Forwarded-For", "Forwarded", "Via":
+                self.assertEqual(self.registrar.client(None, source).call(
+                    "GET", "/metrics", None, {field: "127.0.0.1"}).status, 401)
 
     def test_files(self):
         page = self.anybody.call("GET", "/?from=a-link")
@@ -348,6 +371,15 @@ class Floods(unittest.TestCase):
                 return True
             return False
         bed.until("strangers are served again", has_handshake)
+
+    def test_long_polls_of_another_carrier(self):
+        """It has no ports, so they wait. The first carrier's still work."""
+        self.flood(b"GET /v1/events?type=ported&wait=30 HTTP/1.1\r\n"
+                   b"Host: a\r\nAuthorization: " +
+                   api.basic(self.registrar.third).encode() + b"\r\n\r\n")
+        self.assertEqual(self.registrar.client(self.registrar.third).call(
+            "GET", "/v1/events").status, 429)
+        self.registrar.client(self.registrar.first).get("/v1/events?wait=30")
 
     def test_unfinished_calls_of_another_carrier(self):
         self.flood(b"POST /v1/numbers HTTP/1.1\r\nHost: a\r\nContent-Length: 2"

@@ -115,8 +115,7 @@ class Proxies(unittest.TestCase):
         self.client("127.1.0.1").get(NUMBER)
         outsider = self.client("127.2.0.1", None,
                                {"X-Forwarded-For": "127.1.0.1"})
-        for path in NUMBER, "/metrics":
-            self.assertEqual(outsider.call("GET", path).status, 401)
+        self.assertEqual(outsider.call("GET", NUMBER).status, 401)
 
     def people_are_named(self):
         forged = {"X-Forwarded-User": PERSON, "X-Auth-Request-Email": PERSON}
