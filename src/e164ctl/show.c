@@ -90,12 +90,13 @@ static void
 print_value(const struct terminal *out, const char *name, const char *value,
     bool is_inherited)
 {
-	fputs("  ", out->out);
-	terminal_plain(out, name);
-	fputc('=', out->out);
+	struct reason text;
+
 	/* a certificate has many lines */
-	terminal_put(out, STYLE_VALUE,
+	reason_set(&text, "%s=%s", name,
 	    strncmp(value, "-----", 5) == 0 ? "(PEM; --json has it)" : value);
+	fputs("  ", out->out);
+	terminal_put(out, STYLE_VALUE, text.text);
 	if (is_inherited)
 		terminal_put(out, STYLE_DIM, "  (from its block)");
 	fputc('\n', out->out);

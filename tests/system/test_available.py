@@ -12,7 +12,7 @@ NUMBERS = 100000  # in the other pool
 HOLES = ("13015000000", "13015031415", "13015099999")
 
 
-class Free(unittest.TestCase):
+class Available(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.registrar = bed.Registrar()
@@ -57,8 +57,10 @@ class Free(unittest.TestCase):
     def test_nearly_full(self):
         self.assertEqual(self.available("130150").stdout.split(),
                          ["+" + number for number in HOLES])
-        self.assertEqual(self.available("1301503", "--json").stdout,
-                         '{\n  "numbers": [\n    "+13015031415"\n  ]\n}\n')
+        self.assertEqual(json.loads(self.available("1301503", "--json").stdout),
+                         {"items": ["+13015031415"]})
+        self.assertEqual(self.remote("available", "130", "--pattern", "*15"),
+                         ["+13015031415"])
         self.assertIn("no number is available",
                       self.available("1301504", expect=1).stderr)
 
@@ -83,8 +85,7 @@ class Free(unittest.TestCase):
         with open(key, "w") as out:
             out.write(self.ctl("key", "add", "own", "--role", "carrier",
                                "--ocn", "2020").stdout)
-        own = ("--key", key, "available", "120159201*", "--own")
-        self.remote(*own, expect=1)  # nothing tells the length yet
+        own = ("--key", key, "available", "120159201*")
         self.ctl("import", "-", "--format", "csv", "--take-over",
                  input="number,ocn\n12015920100,2020\n12015920101,1510\n"
                  "12015920102,1510\n1201592011*,1510\n")
@@ -92,8 +93,7 @@ class Free(unittest.TestCase):
                     "release", "12015920102")
         self.assertEqual(self.remote(*own, "--count", "8"), [
             f"+120159201{i:02}" for i in (*range(3, 10), 20)])
-        self.assertEqual(self.remote(*own, "--like", "*77"), ["+12015920177"])
-        self.remote("--key", key, "available", POOL, "--own", expect=1)
+        self.assertEqual(self.remote(*own, "--pattern", "*77"), ["+12015920177"])
 
     def test_shorter_than_several_pools(self):
         found = self.available("1", "--count", 10000).stdout.split()
@@ -118,7 +118,7 @@ class Free(unittest.TestCase):
     def test_usage(self):
         for words in ((), ("12", "13"), ("x",), (POOL, "--count", "0"),
                       (POOL, "--count", "ten"), (POOL, "--digits", "16"),
-                      (POOL, "--count", "10001")):
+                      (POOL, "--count", "100001")):
             self.available(*words, expect=2)
         self.assertIn("have 7 to 15, not 5",
                       self.available(POOL, "--digits", 5, expect=1).stderr)
@@ -133,7 +133,7 @@ class Free(unittest.TestCase):
         part = POOL + "9"
         number = json.loads(self.available(
             part, "--count", 1, "--digits", 11, "--json").stdout)[
-            "numbers"][0][1:]
+            "items"][0][1:]
         owner = ".".join(reversed(number)) + "." + bed.ZONE
         bed.run([bed.tool("nsupdate"), "-k", key], input=(
             f"server {bed.LOOPBACK} {self.registrar.port}\n"

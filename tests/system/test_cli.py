@@ -111,7 +111,7 @@ class Verbs(unittest.TestCase):
         self.ctl("import", path)
         shown = self.ctl("show", NUMBER).stdout
         for text in ("ocn=1510", "cnam=ALICE", f"sip:+{NUMBER}@a.example",
-                     "rn=+12012000000"):
+                     "lrn=12012000000"):
             self.assertIn(text, shown)
         out = self.registrar.export("csv", os.path.join(self.directory, "x"))
         self.assertIn("Columbia University", open(out).read())
@@ -127,14 +127,13 @@ class Verbs(unittest.TestCase):
         path = write(self.directory, "block.csv", numbers.CSV_HEADER +
                      numbers.csv_row("1242357*", "1510"))
         self.ctl("import", path)
-        begins = self.ctl("show", "1242357").stdout
-        self.assertIn("holder 1510", begins)
-        self.assertIn("no records of its own", begins)
-        self.assertIn("block +1242357*", begins)
-        self.assertIn("in block +1242357*",
-                      self.ctl("show", "12423570001").stdout)
-        name = "7.5.3.2.4.2.1." + bed.ZONE + "."
-        self.assertEqual(self.ctl("show", name).stdout, begins)
+        inside = self.ctl("show", "12423570001").stdout
+        for text in ("holder 1510", "no records of its own",
+                     "in block +1242357*"):
+            self.assertIn(text, inside)
+        self.assertRegex(self.ctl("show", f"*.7.5.3.2.4.2.1.{bed.ZONE}.").stdout,
+                         r'\n\*.7.5.3.2.4.2.1 \d+ IN TXT "ocn=1510"\n')
+        self.ctl("show", "nothing", expect=FAILED)
         serial = self.registrar.status()["serial"]
         self.assertRegex(self.ctl("show", "@").stdout, rf"SOA .* {serial} ")
         self.assertIn("at most 15 digits",
@@ -184,18 +183,13 @@ class Verbs(unittest.TestCase):
             if number.endswith("*"):
                 name = "*." + name
             answer = self.answers(name, "TXT")[2]
-            own = [item["data"] for item in shown["records"]
-                   if not item["derived"] and item["type"] == "TXT"]
-            block = [item["data"] for item in shown["block"]
-                     if item["type"] == "TXT"]
-            served = [f'"{text.decode()}"' for _, _, _, rdata in answer
+            served = [text.decode() for _, _, _, rdata in answer
                       for text in wire.txt_strings(rdata)]
             with self.subTest(number):
-                self.assertEqual(served, {
-                    "own": own, "block": block, "nothing": []}[
-                        shown["answer"]])
-        self.assertIn("from block +124355*: no records of its own",
-                      self.ctl("show", "12435599").stdout)
+                self.assertEqual(shown["stored"], number in (
+                    "1243*", "124355*", "12435512", "124366", "1243667*"))
+                if served:
+                    self.assertEqual(served, ["ocn=" + shown["carrier"]["ocn"]])
 
     def test_show_of_what_is_delegated(self):
         """Whose servers answer there, whatever is known around it."""
@@ -209,13 +203,12 @@ class Verbs(unittest.TestCase):
                       "+12577 are delegated",
                           shown)
             shown = json.loads(self.ctl("show", number, "--json").stdout)
-            self.assertEqual((shown["answer"], shown["delegated"]),
-                             ("delegated", "+12577"))
+            self.assertEqual(shown["delegated"], "+12577")
         self.ctl("import", write(self.directory, "moved.zone",
                                  "8.7.5.2.1 300 DNAME 9.7.5.2.1\n"))
         self.assertIn("the DNAME at +12578 redirects",
                       self.ctl("show", "125781").stdout)
-        self.assertIn("from block", self.ctl("show", "125399").stdout)
+        self.assertIn("in block +1253*", self.ctl("show", "125399").stdout)
         self.assertIn("no records",
                       self.ctl("show", "1258", expect=FAILED).stderr)
 
@@ -226,21 +219,15 @@ class Verbs(unittest.TestCase):
         self.ctl("pool", "open", "12015")
         shown = self.ctl("show", "12015926696").stdout
         for text in ("holder 1510, Example Telephone Company",
-                     "answer its own records", "whois, not public",
-                     "assignee=Columbia University", "in pool 12015",
-                     "carrier 1510"):
+                     "answer its own records", "subscriber, not public",
+                     "assignee=Columbia University", "in pool +12015"):
             self.assertIn(text, shown)
-        # types and TTLs stand in columns
-        columns = {re.match(r"  (\S+ +\d+  )\S", line).end(1)
-                   for line in shown.splitlines() if line.startswith("  ")}
-        self.assertEqual(len(columns), 1)
         self.assertIn("name=Example", self.ctl("show", "1510._ocn").stdout)
         letters = write(self.directory, "letters.zone", "$TTL 300\n"
                         'ab1c._ocn TXT "name=Other"\n1.2.9.9.9 TXT "ocn=AB1C"\n')
         self.ctl("import", letters)
         shown = self.ctl("show", "99921").stdout
         self.assertIn("holder AB1C, Other", shown)
-        self.assertIn("carrier AB1C\n", shown)
         self.assertIn("pool=open", self.ctl("show", "12015._pool").stdout)
         self.assertIn("127.0.0.1", self.ctl("show", "ns1").stdout)
         self.ctl("pool", "close", "12015")

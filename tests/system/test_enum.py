@@ -239,7 +239,7 @@ class Kamailio(unittest.TestCase):
         self.assertEqual(turns, sorted(turns, reverse=True))
         self.assertEqual(len(set(turns)), 3)
         self.assertEqual(json.loads(self.registrar.ctl(
-            "show", "+12015560121", "--json").stdout)["dials"], found[0][0])
+            "show", "+12015560121", "--json").stdout)["uri"], found[0][0])
 
     def test_carriers_may_write_what_is_dialled(self):
         """Each rule by UPDATE with a carrier's key: it is taken, and then

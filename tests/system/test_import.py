@@ -254,17 +254,16 @@ class Resume(unittest.TestCase):
     def test_a_dash_removes_a_value(self):
         """An empty field leaves it."""
         head = "number,ocn,naptr_sip,cnam,zip,lrn\n"
-        for row, left in (("sip:a@b.test,ANN,07605,", "sip cnam zip"),
-                          (",,,", "sip cnam zip"), (",-,-,", "sip"),
+        for row, left in (("sip:a@b.test,ANN,07605,", "route cnam zip"),
+                          (",,,", "route cnam zip"), (",-,-,", "route"),
                           ("-,,,12015550000", "lrn"), (",,,-", "")):
             self.registrar.ctl("import", self.write(
                 [head, f"12015550101,1510,{row}\n"], "csv"))
             shown = self.registrar.ctl("show", "12015550101").stdout
-            for text in ("sip", "cnam", "zip", "lrn"):
+            for text in ("route", "cnam", "zip", "lrn"):
                 with self.subTest(row=row, text=text):
-                    self.assertEqual(f"{text}=" in shown or
-                                     f"E2U+{text}" in shown,
-                                     text in left.split(), shown)
+                    self.assertEqual(f"{text}=" in shown, text in left.split(),
+                                     shown)
 
     def test_delete_releases(self):
         """The numbers of the file that their holder still has."""
@@ -279,7 +278,7 @@ class Resume(unittest.TestCase):
         self.assertEqual(self.registrar.status()["numbers"], 3)
         self.registrar.ctl("import", "--delete", "--keep-going", path, expect=1)
         for gone in "12015550101", "1201777*":
-            self.assertIn("holder nobody, it rests until 20",
+            self.assertIn("aging until 20",
                           self.registrar.ctl("show", gone).stdout)
         self.assertIn("holder 5678",
                       self.registrar.ctl("show", "12015550102").stdout)

@@ -412,8 +412,8 @@ class Signed(unittest.TestCase):
         with open(f"{self.directory}/ended", "w") as out:
             out.write(made.stdout)
         time.sleep(max(0, end - time.time()))
-        self.assertIn("BADKEY", self.remote("ended", "show", NUMBER,
-                                            expect=1).stderr)
+        self.assertIn("expired", self.remote("ended", "show", NUMBER,
+                                             expect=1).stderr)
 
     def test_client_side_is_told_what_is_wrong(self):
         bad = self.path("bad.key")
@@ -421,12 +421,12 @@ class Signed(unittest.TestCase):
             out.write('key "nobody" { algorithm hmac-sha256; '
                       'secret "AAECAwQFBgcICQ=="; };\n')
         done = self.remote("bad.key", "show", NUMBER, expect=1)
-        self.assertIn("BADKEY", done.stderr)
+        self.assertIn("the key is unknown", done.stderr)
         with open(bad, "w") as out:
             out.write('key "other.key" { algorithm hmac-sha256; '
                       'secret "AAECAwQFBgcICQ=="; };\n')
         done = self.remote("bad.key", "show", NUMBER, expect=1)
-        self.assertIn("BADSIG", done.stderr)
+        self.assertIn("the secret is wrong", done.stderr)
         update_bed.nsupdate(self.registrar, ["update add x 60 TXT x"], bad)
         with open(self.registrar.log) as log:
             self.assertRegex(log.read(), "event=update-unverified .*"

@@ -137,7 +137,7 @@ class Image(unittest.TestCase):
 @bed.slow
 class Exports(unittest.TestCase):
     def test_stalled(self):
-        """Exports that nobody reads keep nobody from the list of keys."""
+        """Exports that nobody reads keep no other call waiting."""
         registrar = bed.Registrar()
         registrar.init("--ns", "ns1=127.0.0.1")
         registrar.start()
@@ -153,12 +153,9 @@ class Exports(unittest.TestCase):
                 [bed.program("e164ctl"), "--config", registrar.config,
                  "export", "--format", "csv"], writer)))
             os.close(writer)
-            # its first bytes are there: it runs, and nobody else takes its
-            # place
             self.assertEqual(select.select([reader], [], [],
                                            bed.PATIENCE)[0], [reader])
-        refused = registrar.ctl("export", expect=1)
-        self.assertIn("too many exports", refused.stderr)
+        self.assertIn("SOA", registrar.ctl("export").stdout)
         self.assertIn("authority", registrar.ctl("key", "list").stdout)
         for reader, child in stalled:
             os.close(reader)

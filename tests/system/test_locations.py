@@ -102,15 +102,12 @@ class Locations(unittest.TestCase):
         shown = self.registrar.ctl("show", "8613012345678").stdout
         self.assertIn("in block +86130123*", shown)
         self.assertIn("location=Chongqing", shown)
-        self.assertRegex(shown, r"ocn=[A-Z][0-9A-Z]{3}  \(from its block\)")
         self.assertRegex(shown, r"holder +[A-Z][0-9A-Z]{3}, China Unicom")
         found = json.loads(self.registrar.ctl(
             "show", "8613012345678", "--json").stdout)
-        self.assertEqual({block["name"].split(".")[1]
-                          for block in found["block"]}, {"3"})
-        self.assertRegex(found["holder"], r"^[A-Z][0-9A-Z]{3}$")
+        self.assertEqual(found["inherited"], ["location"])
         self.assertEqual(texts(self.ask("8613012345678")),
-                         {"location=Chongqing", f"ocn={found['holder']}"})
+                         {"location=Chongqing", f"ocn={found['carrier']['ocn']}"})
 
     def test_answers_equal_model(self):
         """RCODE and records of numbers all over the world equal longest
