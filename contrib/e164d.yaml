@@ -8,7 +8,6 @@ listen:
   # http: [127.0.0.1@8164]  # the API and the web console: doc/web.md
   # https: [0.0.0.0@8443]   # the same, for other machines
   control: /run/e164d/control.sock
-  # status: /run/e164d/status.sock  # reads only, for the group e164d
 
 # The settings below are optional. The values are the defaults, except for
 # advertise, secondaries, tls, proxy and chaos. e164d.conf(5) says which of

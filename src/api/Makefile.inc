@@ -30,16 +30,10 @@ src_libapi_a_SOURCES = \
 	src/api/available_search.c \
 	src/api/available_search.h \
 	src/api/backup.c \
-	src/api/calls.c \
-	src/api/calls.def \
 	src/api/changes.c \
 	src/api/checks.c \
 	src/api/checks.def \
 	src/api/checks.h \
-	src/api/client.c \
-	src/api/client.h \
-	src/api/control.c \
-	src/api/control.h \
 	src/api/dnssec.c \
 	src/api/events.c \
 	src/api/health_sample.c \
@@ -50,9 +44,6 @@ src_libapi_a_SOURCES = \
 	src/api/history_paging.c \
 	src/api/history_values.c \
 	src/api/imports.c \
-	src/api/internal.h \
-	src/api/json_message.c \
-	src/api/json_message.h \
 	src/api/keys.c \
 	src/api/members.c \
 	src/api/metrics.c \
@@ -82,11 +73,8 @@ src_libapi_a_SOURCES = \
 	src/api/rows.c \
 	src/api/rows.h \
 	src/api/secrets.c \
-	src/api/session.c \
 	src/api/site.c \
 	src/api/site.h \
-	src/api/socket_frame.c \
-	src/api/socket_frame.h \
 	src/api/status.c \
 	src/api/status.h \
 	src/api/undo.c \

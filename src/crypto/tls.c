@@ -556,13 +556,6 @@ tls_open(struct tls *out, const char *path, enum tls_use use,
 	return OK;
 }
 
-void
-tls_open_client(struct tls *out)
-{
-	*out = (struct tls){ .ops = &tls_ops_openssl,
-		.context = open_context(TLS_FOR_DNS) };
-}
-
 SSL *
 tls_client_session(const struct tls *tls)
 {
@@ -606,18 +599,4 @@ tls_pin_format(char out[TLS_PIN_TEXT], const struct hash *key)
 {
 	return sodium_bin2base64(out, TLS_PIN_TEXT, key->bytes,
 	    sizeof key->bytes, sodium_base64_VARIANT_ORIGINAL);
-}
-
-enum status
-tls_pin_parse(struct hash *out, const char *text)
-{
-	struct hash key;
-	size_t len = 0;
-
-	if (sodium_base642bin(key.bytes, sizeof key.bytes, text, strlen(text),
-		NULL, &len, NULL, sodium_base64_VARIANT_ORIGINAL) != 0 ||
-	    len != sizeof key.bytes)
-		return ERR_MALFORMED;
-	*out = key;
-	return OK;
 }

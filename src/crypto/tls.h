@@ -78,9 +78,6 @@ void tls_set_chain(const struct tls *tls, struct tls_chain *chain);
 /* tls_chain_expiry_s of the chain in use; 0 also if tls is not open. */
 uint64_t tls_expiry_s(const struct tls *tls);
 
-/* Create a context for a DNS-over-TLS client. @param out as in tls_open. */
-void tls_open_client(struct tls *out);
-
 /* A client's session for a bufferevent of libevent, which owns it. NULL: no
  * memory. */
 struct ssl_st *tls_client_session(const struct tls *tls);
@@ -101,8 +98,5 @@ enum { TLS_PIN_TEXT = 45 }; /* bytes of a pin, with NUL */
 /* Format a key's hash as an SPKI pin, in base64 (RFC 7858 appendix A). @return
  * out. */
 char *tls_pin_format(char out[TLS_PIN_TEXT], const struct hash *key);
-
-/* Parse an SPKI pin. @return OK; ERR_MALFORMED. */
-MUST_CHECK enum status tls_pin_parse(struct hash *out, const char *text);
 
 #endif

@@ -23,18 +23,17 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/command.h \
 	src/e164ctl/commands.def \
 	src/e164ctl/daemon.c \
-	src/e164ctl/dns_exchange.c \
-	src/e164ctl/dns_exchange.h \
+	src/e164ctl/defaults.c \
 	src/e164ctl/dnssec.c \
 	src/e164ctl/explain.c \
 	src/e164ctl/export.c \
 	src/e164ctl/export.h \
-	src/e164ctl/lists.c \
 	src/e164ctl/history.c \
 	src/e164ctl/history.h \
 	src/e164ctl/import.c \
 	src/e164ctl/init.c \
 	src/e164ctl/key.c \
+	src/e164ctl/lists.c \
 	src/e164ctl/members.c \
 	src/e164ctl/monitoring.c \
 	src/e164ctl/my.c \
@@ -49,8 +48,6 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/plan.c \
 	src/e164ctl/progress.c \
 	src/e164ctl/progress.h \
-	src/e164ctl/remote.c \
-	src/e164ctl/remote.h \
 	src/e164ctl/rest.c \
 	src/e164ctl/rest.h \
 	src/e164ctl/show.c \

@@ -8,8 +8,10 @@
 #include <string.h>
 
 static const struct command commands[] = {
-#define COMMAND(verb, function, way, arguments, summary, details, examples)    \
-	{ verb, function, WAY_##way, arguments, summary, details, examples },
+#define COMMAND(verb, function, group, way, arguments, summary, details,       \
+    examples)                                                                  \
+	{ verb, function, GROUP_##group, WAY_##way, arguments, summary,        \
+		details, examples },
 #include "e164ctl/commands.def"
 #undef COMMAND
 };
@@ -25,46 +27,43 @@ enum { COMMAND_COUNT = sizeof commands / sizeof commands[0] };
 void
 command_list(FILE *out)
 {
-	fputs(
-	    "usage: e164ctl --config FILE COMMAND [ARGUMENTS]\n"
-	    "       e164ctl --server ADDRESS@PORT --key FILE [--tls HASH] "
-	    "COMMAND [ARGUMENTS]\n"
-	    "\n"
-	    "Manages e164d, a registrar of telephone numbers that speaks DNS.\n"
-	    "\n",
+	static const char *const titles[] = { "Numbers", "Porting", "History",
+		"Plan and access", "Cluster", "This registrar" };
+
+	fputs("usage: e164ctl [--config FILE] COMMAND [ARGUMENTS]\n"
+	      "       e164ctl --server URL[,URL...] [--key FILE] COMMAND "
+	      "[ARGUMENTS]\n\n"
+	      "Manages a registry of telephone numbers, through the API of "
+	      "e164d.\n",
 	    out);
-	for (size_t i = 0; i < COMMAND_COUNT; i++)
-		fprintf(out, "  %-10s  %s\n", commands[i].verb,
-		    commands[i].summary);
+	for (unsigned group = 0; group <= GROUP_REGISTRAR; group++) {
+		fprintf(out, "\n%s:\n", titles[group]);
+		for (size_t i = 0; i < COMMAND_COUNT; i++) {
+			if (commands[i].group == group)
+				fprintf(out, "  %-15s  %s\n", commands[i].verb,
+				    commands[i].summary);
+		}
+	}
 	fputs(
-	    "\n"
-	    "options before the command:\n"
-	    "  -c, --config FILE          settings file of the registrar on "
-	    "this "
+	    "\nOptions of all commands:\n"
+	    "  -c, --config FILE  act as the operator of this registrar, on "
+	    "its "
 	    "machine;\n"
-	    "                             the default is "
-	    "/etc/e164d/e164d.yaml\n"
-	    "  -s, --server ADDRESS@PORT  use a registrar elsewhere, by DNS: "
-	    "for "
-	    "allocate,\n"
-	    "                             port, code, set, unset, release, "
-	    "show, "
-	    "export\n"
-	    "  -k, --key FILE             TSIG key for --server, as printed by "
-	    "'key add'\n"
-	    "  -t, --tls HASH             use TLS with --server; HASH is "
-	    "tls_pin "
-	    "in the\n"
-	    "                             registrar's status. Needed to send "
-	    "PINs.\n"
-	    "      --version              print the version\n"
-	    "      --help                 print this text; 'e164ctl COMMAND "
-	    "--help' explains\n"
-	    "                             a command\n"
-	    "\n"
-	    "exit code: 0 done, 1 refused or failed, 2 wrong usage, 3 e164d is "
-	    "not running,\n"
-	    "           4 no majority of the cluster answers\n",
+	    "                     the default is /etc/e164d/e164d.yaml\n"
+	    "  -s, --server URL   use this registrar's API; of several, one "
+	    "that answers\n"
+	    "  -k, --key FILE     the key for --server, as 'key add' prints "
+	    "it\n"
+	    "  --cacert FILE      trust this private certificate\n"
+	    "  --pin-sha256 HASH  or this public key: tls_pin in the "
+	    "registrar's "
+	    "status\n"
+	    "  -h, --help         explain a command\n"
+	    "  --version          print the version\n"
+	    "E164_SERVER, E164_KEY and ~/.config/e164ctl/config.yaml give "
+	    "defaults.\n\n"
+	    "Exit codes: 0 done, 1 refused or failed, 2 usage, 3 not running, "
+	    "4 no quorum.\n",
 	    out);
 }
 
@@ -90,10 +89,6 @@ print_usage(const struct command *command)
 	static const char *const before[] = {
 		[WAY_API] = "",
 		[WAY_CONFIG] = "--config FILE ",
-		[WAY_KEY] = "--server ADDRESS@PORT --key FILE [--tls HASH] ",
-		[WAY_EITHER] = "--config FILE ",
-		[WAY_PUBLIC] = "--config FILE ",
-		[WAY_SERVER] = "--server ADDRESS@PORT [--tls HASH] ",
 		[WAY_NOTHING] = "",
 	};
 	const char *rest = command->arguments;
@@ -180,16 +175,6 @@ find_similar(const char *word)
 	return found;
 }
 
-bool
-command_asks_help(int argc, char **argv)
-{
-	for (int i = 0; i < argc; i++) {
-		if (strcmp(argv[i], "--help") == 0)
-			return true;
-	}
-	return false;
-}
-
 /* Whether the command has two words and this is the first. */
 static bool
 is_first_word_of(const char *word, const struct command *command)
@@ -218,30 +203,30 @@ print_help_for_first_word(const char *word)
 }
 
 int
-command_unknown(int argc, char **argv)
+command_unknown(const char *word, bool wants_help)
 {
 	bool is_found = false;
 
-	if (command_asks_help(argc, argv) && print_help_for_first_word(argv[0]))
+	if (wants_help && print_help_for_first_word(word))
 		return EXIT_DONE;
 	for (size_t i = 0; i < COMMAND_COUNT; i++) {
-		if (!is_first_word_of(argv[0], &commands[i]))
+		if (!is_first_word_of(word, &commands[i]))
 			continue;
 		if (!is_found)
 			fprintf(stderr, "e164ctl: '%s' needs a second word:\n",
-			    argv[0]);
+			    word);
 		is_found = true;
 		fprintf(stderr, "  %s %s\n", commands[i].verb,
 		    commands[i].arguments);
 	}
-	const struct command *similar = find_similar(argv[0]);
+	const struct command *similar = find_similar(word);
 	if (!is_found && similar != NULL)
 		fprintf(stderr,
 		    "e164ctl: no command '%s'; did you mean "
 		    "'%.*s'?\n",
-		    argv[0], (int)strcspn(similar->verb, " "), similar->verb);
+		    word, (int)strcspn(similar->verb, " "), similar->verb);
 	else if (!is_found)
-		fprintf(stderr, "e164ctl: no command '%s'\n", argv[0]);
+		fprintf(stderr, "e164ctl: no command '%s'\n", word);
 	fputs("try 'e164ctl --help'\n", stderr);
 	return EXIT_USAGE;
 }

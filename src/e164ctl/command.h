@@ -10,20 +10,26 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-/* Options that a command needs before its name. */
+enum command_group {
+	GROUP_NUMBERS,
+	GROUP_PORTING,
+	GROUP_HISTORY,
+	GROUP_PLAN,
+	GROUP_CLUSTER,
+	GROUP_REGISTRAR,
+};
+
+/* Where a command works. */
 enum command_way {
-	WAY_API,    /* calls the API, by --config or by --server */
-	WAY_CONFIG, /* --config: runs on the registrar's machine */
-	WAY_KEY,    /* --server and --key: by DNS, from anywhere */
-	WAY_EITHER,
-	WAY_PUBLIC,  /* as WAY_EITHER, but --server needs no key */
-	WAY_SERVER,  /* --server and no key */
-	WAY_NOTHING, /* neither, so it works with a broken settings file, too */
+	WAY_API,     /* by --config or by --server */
+	WAY_CONFIG,  /* only on the registrar's machine */
+	WAY_NOTHING, /* anywhere, even with a broken configuration */
 };
 
 struct command {
 	const char *verb; /* "show", "key add" */
 	int (*run)(const struct tool *tool);
+	enum command_group group;
 	enum command_way way;
 	const char *arguments;
 	const char *summary;
@@ -35,13 +41,10 @@ struct command {
  * its verb takes, 1 or 2. @return NULL if there is none. */
 const struct command *command_find(int argc, char **argv, int *words);
 
-/* Answer an unknown command: print help if argv has the first word of a verb
- * and --help, otherwise an error with the most similar command. @return the
- * exit code. */
-int command_unknown(int argc, char **argv);
-
-/* Whether --help is among the arguments. */
-bool command_asks_help(int argc, char **argv);
+/* Answer a word that is no command: with help, if that is wanted and commands
+ * begin with it; otherwise with an error that names the most similar one.
+ * @return the exit code. */
+int command_unknown(const char *word, bool wants_help);
 
 /* Print help for one command. */
 void command_explain(const struct command *command);

@@ -14,11 +14,11 @@
 
 /* What every command takes. */
 static const char common[] = "[--config FILE] [--server URL] [--key FILE] "
-			     "[--cacert FILE] [--pin-sha256 HASH] [--tls HASH]";
+			     "[--cacert FILE] [--pin-sha256 HASH]";
 
-enum option_kind { UNKNOWN, FLAG, VALUE, VALUES };
+enum option_kind { UNKNOWN, FLAG, VALUE };
 
-/* In a synopsis, "--name X" has a value, and "--name X ..." may repeat. */
+/* In a synopsis, "--name X" has a value. */
 static enum option_kind
 kind_in(const char *synopsis, const char *name, size_t len)
 {
@@ -28,10 +28,8 @@ kind_in(const char *synopsis, const char *name, size_t len)
 		    strchr(" ]|", at[len]) == NULL)
 			continue;
 		at += len;
-		if (at[0] != ' ' || strchr("[-|", at[1]) != NULL)
-			return FLAG;
-		at += 1 + strcspn(at + 1, " ]");
-		return strncmp(at, " ...", 4) == 0 ? VALUES : VALUE;
+		return at[0] != ' ' || strchr("[-|", at[1]) != NULL ? FLAG :
+								      VALUE;
 	}
 	return UNKNOWN;
 }
@@ -40,7 +38,7 @@ static const char *
 long_form(const char *word)
 {
 	static const char *const forms[][2] = { { "-c", "--config" },
-		{ "-s", "--server" }, { "-k", "--key" }, { "-t", "--tls" } };
+		{ "-s", "--server" }, { "-k", "--key" } };
 
 	for (size_t i = 0; i < sizeof forms / sizeof forms[0]; i++) {
 		if (strcmp(word, forms[i][0]) == 0)
@@ -94,10 +92,6 @@ read_option(struct tool *tool, int argc, char **argv)
 		problem = "takes no value";
 	else if (kind != FLAG && value == NULL)
 		problem = "needs a value";
-	else if (kind == VALUE &&
-	    tool_value_at(tool, tool->options[tool->n_options - 1].name, 1) !=
-		NULL)
-		problem = "is given twice";
 	if (problem == NULL)
 		return n_words;
 	(void)tool_usage(tool, "--%.*s %s", len, name, problem);
@@ -136,7 +130,11 @@ tool_value_at(const struct tool *tool, const char *name, size_t index)
 const char *
 tool_value(const struct tool *tool, const char *name)
 {
-	return tool_value_at(tool, name, 0);
+	for (size_t i = tool->n_options; i > 0; i--) {
+		if (strcmp(tool->options[i - 1].name, name) == 0)
+			return tool->options[i - 1].value;
+	}
+	return NULL;
 }
 
 bool

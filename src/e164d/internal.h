@@ -5,7 +5,6 @@
 #ifndef E164D_INTERNAL_H
 #define E164D_INTERNAL_H
 
-#include "api/control.h"
 #include "base/sys/thread.h"
 #include "base/sys/work_queue.h"
 #include "api/http/server.h"
@@ -53,8 +52,6 @@ struct query_thread {
 struct server {
 	struct conf *conf;
 	struct service service;
-	struct control *control;
-	struct control *status_socket;
 	struct http_server *socket;
 	struct http_server *http; /* NULL without listen.http(s) */
 	struct query_env query_env;

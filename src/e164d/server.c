@@ -1,10 +1,9 @@
 /*
  * Starts and stops the server's objects in order. In between, it waits for
- * signals and accepts clients on the control sockets. Runs on the main thread.
+ * signals and accepts clients on the control socket. Runs on the main thread.
  */
 #include "e164d/server.h"
 
-#include "api/control.h"
 #include "api/routes.h"
 #include "base/sys/clock.h"
 #include "base/sys/log.h"
@@ -261,23 +260,13 @@ start_all(struct server *server, const char *config, struct reason *reason)
 	if (status == OK)
 		status = http_server_start_socket(&server->socket, &env,
 		    reason);
-	if (status == OK)
-		status = control_start(&server->control, server->conf,
-		    &server->service, reason);
-	if (status == OK && server->conf->status[0] != '\0')
-		status = control_start_status(&server->status_socket,
-		    server->conf, &server->service, reason);
 	return status;
 }
 
 static void
 stop_all(struct server *server)
 {
-	if (server->status_socket != NULL)
-		control_stop(server->status_socket);
-	if (server->control != NULL)
-		control_stop(server->control); /* first: it uses all others */
-	http_server_stop(server->socket);
+	http_server_stop(server->socket); /* first: they use all others */
 	http_server_stop(server->http);
 	notifier_mute(server->service.notifier);
 	work_queue_destroy(server->key_use_queue);
@@ -344,18 +333,15 @@ server_block_signals(void)
 	signal(SIGXFSZ, SIG_IGN); /* the write fails with EFBIG instead */
 }
 
-/* Accept clients on the control sockets until a signal stops the server, and
+/* Accept clients on the control socket until a signal stops the server, and
  * return that signal. SIGHUP reloads the configuration. */
 static int
 wait_for_signal(struct server *server)
 {
 	struct pollfd fds[] = {
-		{ .fd = control_listener(server->control), .events = POLLIN },
-		{ .fd = control_listener(server->status_socket),
-		    .events = POLLIN },
-		{ .fd = server->signals, .events = POLLIN },
 		{ .fd = http_server_listener(server->socket),
 		    .events = POLLIN },
+		{ .fd = server->signals, .events = POLLIN },
 	};
 	struct signalfd_siginfo info;
 
@@ -363,13 +349,9 @@ wait_for_signal(struct server *server)
 		log_flush();
 		if (poll(fds, sizeof fds / sizeof fds[0], TICK_MS) <= 0)
 			continue;
-		if (fds[3].revents != 0)
-			http_server_accept(server->socket);
 		if (fds[0].revents != 0)
-			control_accept(server->control);
-		if (fds[1].revents != 0)
-			control_accept(server->status_socket);
-		if (fds[2].revents == 0 ||
+			http_server_accept(server->socket);
+		if (fds[1].revents == 0 ||
 		    read(server->signals, &info, sizeof info) != sizeof info)
 			continue;
 		if (info.ssi_signo != SIGHUP)

@@ -4,7 +4,6 @@
 # Without it tests/fuzz/replay.c runs them over their corpus in make check.
 FUZZ_ENTRIES = \
 	tests/fuzz/fuzz_changeset \
-	tests/fuzz/fuzz_control \
 	tests/fuzz/fuzz_csv \
 	tests/fuzz/fuzz_forward \
 	tests/fuzz/fuzz_journal \
@@ -95,8 +94,6 @@ tests_fuzz_fuzz_journal_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_naptr_SOURCES = tests/fuzz/fuzz_naptr.c $(FUZZ_COMMON)
 tests_fuzz_fuzz_naptr_LDFLAGS = $(FUZZ_LINK)
 
-tests_fuzz_fuzz_control_SOURCES = tests/fuzz/fuzz_control.c $(FUZZ_COMMON)
-tests_fuzz_fuzz_control_LDFLAGS = $(FUZZ_LINK)
 
 # a system call for every few bytes
 tests_fuzz_fuzz_tcp_SOURCES = tests/fuzz/fuzz_tcp.c tests/fuzz/scene.c \

@@ -55,7 +55,8 @@ class Bash(unittest.TestCase):
         self.assertEqual(self.complete("e164ctl", "import", "--form"),
                          ["--format"])
         self.assertEqual(self.complete("e164ctl", "-"),
-                         ["--config", "--help", "--key", "--server", "--tls",
+                         ["--cacert", "--config", "--help", "--key",
+                          "--pin-sha256", "--server",
                           "--version"])
         self.assertEqual(self.complete("e164d", "--ch"), ["--check"])
 
@@ -124,7 +125,7 @@ class Terminal(unittest.TestCase):
     def check_verb(self):
         self.complete("e164ctl imp", "import")
         self.complete("e164ctl -c a.yaml expo", "export")
-        self.complete("e164ctl -s 127.0.0.1@853 -k a.key --tls x= allo",
+        self.complete("e164ctl -s https://r1:8443 -k a.key --pin-sha256 x= allo",
                       "allocate")
 
     def check_verb_of_two_words(self):
@@ -134,7 +135,7 @@ class Terminal(unittest.TestCase):
         self.complete("e164ctl backup restore x --as", "--as-only-member")
 
     def check_option(self):
-        self.complete("e164ctl --tl", "--tls")
+        self.complete("e164ctl --cac", "--cacert")
         self.complete("e164ctl import --form", "--format")
         self.complete("e164d --ch", "--check")
 

@@ -252,6 +252,7 @@ class Reload(unittest.TestCase):
         with open(self.registrar.config, "w") as out:
             out.write(f"registrar: r1\nstate: {self.registrar.state}\n"
                       f"listen:\n  dns: [{', '.join(addresses)}]\n"
+                      f"  http: [127.0.0.1@{self.registrar.http_port}]\n"
                       f"  control: {self.registrar.directory}/control.sock\n"
                       f"{bed.with_defaults(extra)}")
 

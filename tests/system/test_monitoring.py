@@ -506,6 +506,6 @@ class Rights(unittest.TestCase):
                            env={**os.environ, "SUDO_USER": ""})
         by = [json.loads(line)["by"] for line in self.registrar.ctl(
             "history", "--raw", "--since", 0, "--json").stdout.splitlines()]
-        self.assertEqual(by[-3:], [f"alice (uid {uid}) at r1",
-                                   f"b?ob{'x' * 56} (uid {uid}) at r1",
+        self.assertIn(f"alice (uid {uid}) at r1", by)
+        self.assertEqual(by[-2:], [f"b?ob{'x' * 56} (uid {uid}) at r1",
                                    f"uid {uid} at r1"])

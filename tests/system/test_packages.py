@@ -169,8 +169,7 @@ class CleanRoot(unittest.TestCase):
         self.purge()
 
     def begin(self):
-        self.sh("sed -i 's/@5300/@53/g; s/# http:/http:/; "
-                f"s/# status:/status:/' {CONF}")
+        self.sh("sed -i 's/@5300/@53/g; s/# http:/http:/' " + CONF)
         init = "e164ctl init --zone e164.example --ns ns1=127.0.0.1"
         self.assertIn("sudo -u e164d", self.sh(f"{init} 2>&1", 1))
         self.sh(f"sudo -u e164d {init}")
@@ -195,9 +194,8 @@ class CleanRoot(unittest.TestCase):
 
     def watch_as_nagios(self):
         self.sh("adduser --system nagios")
-        self.sh("sudo -u nagios e164ctl check", 3)
-        self.sh("adduser nagios e164d; sudo -u nagios e164ctl check")
-        self.assertIn("status socket allows only", self.sh(
+        self.sh("sudo -u nagios e164ctl check")
+        self.assertIn("try sudo", self.sh(
             "sudo -u nagios e164ctl pool open 1201 2>&1", None))
         self.sh("sudo -u nagios ls /var/lib/e164d /var/backups/e164d", 2)
 

@@ -25,7 +25,6 @@ struct conf {
 	char registrar[64];
 	char state[CONF_PATH_MAX];   /* directory */
 	char control[CONF_PATH_MAX]; /* socket path */
-	char status[CONF_PATH_MAX];  /* socket path; "": none */
 	struct net_address dns[CONF_ADDRESSES_MAX];
 	size_t n_dns;
 	struct net_address tls[CONF_ADDRESSES_MAX];

@@ -182,50 +182,18 @@ tls_open__peer_at_dns_port__refused(void **state)
 	close_pair(&pair);
 }
 
-/* Rule: a client of DNS over TLS shows no key, and gets that of the server. */
+/* RFC 7858 4.2: a pin is 32 bytes in base64. */
 static void
-tls_open_client__dns_server__key_is_known(void **state)
+tls_pin_format__key__base64(void **state)
 {
-	struct pair pair;
-	struct hash key;
-
-	(void)state;
-	connect_pair(&pair, TLS_FOR_DNS, TLS_FOR_DNS);
-	pair.tls[0].ops->close(pair.sessions[0]);
-	tls_close(&pair.tls[0]);
-	tls_open_client(&pair.tls[0]);
-	pair.sessions[0] = pair.tls[0].ops->open(pair.tls[0].context,
-	    pair.fds[0], TLS_CLIENT);
-	assert_true(handshake(pair.tls, pair.sessions));
-	struct hash own = tls_own_key(&pair.tls[1]);
-	assert_true(pair.tls[0].ops->peer_key(pair.sessions[0], &key));
-	assert_memory_equal(&key, &own, sizeof key);
-	assert_false(pair.tls[1].ops->peer_key(pair.sessions[1], &key));
-	close_pair(&pair);
-}
-
-/* RFC 7858 4.2: a pin is 32 bytes in base64, not a character more or less. */
-static void
-tls_pin_parse__as_formatted__same_key(void **state)
-{
-	static const char *const bad[] = { "", "493821",
-		"AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8",
-		"AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=x",
-		"AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8g",
-		" AECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=" };
 	char text[TLS_PIN_TEXT];
 	struct hash key;
-	struct hash same;
 
 	(void)state;
 	for (size_t i = 0; i < sizeof key.bytes; i++)
 		key.bytes[i] = (uint8_t)i;
 	assert_string_equal(tls_pin_format(text, &key),
 	    "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=");
-	assert_int_equal(tls_pin_parse(&same, text), OK);
-	assert_memory_equal(&same, &key, sizeof key);
-	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++)
-		assert_int_equal(tls_pin_parse(&same, bad[i]), ERR_MALFORMED);
 }
 
 int
@@ -236,8 +204,7 @@ main(void)
 		cmocka_unit_test(tls_open__bad_file__refused),
 		cmocka_unit_test(tls_open__two_peers__know_each_other),
 		cmocka_unit_test(tls_open__peer_at_dns_port__refused),
-		cmocka_unit_test(tls_open_client__dns_server__key_is_known),
-		cmocka_unit_test(tls_pin_parse__as_formatted__same_key),
+		cmocka_unit_test(tls_pin_format__key__base64),
 	};
 
 	return cmocka_run_group_tests(tests, set_up, tear_down);
