@@ -39,15 +39,6 @@ progress_skip(struct progress *progress, uint64_t n, uint64_t count,
 	progress->base_part = part;
 }
 
-uint64_t
-progress_elapsed_ms(const struct progress *progress)
-{
-	uint64_t now_ms = clock_mono_ms();
-
-	return now_ms > progress->started_ms ? now_ms - progress->started_ms :
-					       1;
-}
-
 /* Print the rate since the base and the time that the rest will take. */
 static void
 print_rate(const struct progress *progress, uint64_t now_ms, uint64_t count,

@@ -45,7 +45,4 @@ void progress_skip(struct progress *progress, uint64_t n, uint64_t count,
 /* Remove the bar: call this before other output and at the end. */
 void progress_clear(struct progress *progress);
 
-/* Milliseconds since the start, at least 1. */
-uint64_t progress_elapsed_ms(const struct progress *progress);
-
 #endif

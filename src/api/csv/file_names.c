@@ -176,14 +176,6 @@ file_names_find(const struct file_names *names, uint64_t key, uint64_t *value)
 	return true;
 }
 
-bool
-file_names_get(const struct file_names *names, struct blob owner,
-    uint64_t *value)
-{
-	return names->n > 0 &&
-	    file_names_find(names, key_of_owner(owner), value);
-}
-
 unsigned
 file_names_around(const struct file_names *names, struct blob owner,
     uint64_t *out)
@@ -195,12 +187,4 @@ file_names_around(const struct file_names *names, struct blob owner,
 		found += file_names_find(names,
 		    key_of(tn_prefix(tn, n - 1), NIBBLE_BLOCK), &out[found]);
 	return found;
-}
-
-bool
-file_names_has(const struct file_names *names, struct blob owner)
-{
-	uint64_t value;
-
-	return file_names_get(names, owner, &value);
 }

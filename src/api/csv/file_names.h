@@ -47,13 +47,6 @@ bool file_names_has_entry(const struct file_names *names,
 bool file_names_find(const struct file_names *names, uint64_t key,
     uint64_t *value);
 
-/* Whether a number or block is in the index. */
-bool file_names_has(const struct file_names *names, struct blob owner);
-
-/* Get the value of a number or block. @return false if it is absent. */
-bool file_names_get(const struct file_names *names, struct blob owner,
-    uint64_t *value);
-
 /*
  * Get the values of the blocks that enclose a number or block, innermost first.
  * @param out has space for TN_DIGITS_MAX values.

@@ -108,7 +108,6 @@ source_refill(struct source *source)
 		source->error = errno;
 		return SOURCE_FAILED;
 	}
-	source->before += source->len;
 	source->pos = 0;
 	source->len = (size_t)n;
 	return n == 0 ? SOURCE_END : source->buffer[0];

@@ -24,7 +24,6 @@ struct source {
 	uint8_t *buffer; /* SOURCE_BUFFER bytes */
 	size_t pos;      /* next byte in buffer */
 	size_t len;      /* bytes in buffer */
-	uint64_t before; /* file offset of this buffer */
 	uint64_t line;   /* of the next byte, from 1 */
 	uint32_t column; /* of the next byte, in characters, from 1 */
 	int error;       /* errno after SOURCE_FAILED */
@@ -58,13 +57,6 @@ bool source_skip(struct source *source, const char *text);
 
 /* Read the next buffer. Only source_peek calls this. */
 int source_refill(struct source *source);
-
-/* Bytes read so far. */
-static inline uint64_t
-source_offset(const struct source *source)
-{
-	return source->before + source->pos;
-}
 
 /* The next byte, without consuming it; or SOURCE_END or SOURCE_FAILED. */
 static inline int
