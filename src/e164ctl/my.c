@@ -135,8 +135,12 @@ run_my(const struct tool *tool)
 		code = sign_in(tool, number);
 	if (code == EXIT_DONE && n_changes > 0)
 		code = change(tool, number, values, hours);
-	else if (code == EXIT_DONE && (code = run_show(tool)) == EXIT_DONE)
+	else if (code == EXIT_DONE)
+		code = run_show(tool);
+	if (code == EXIT_DONE && n_changes == 0) {
+		putchar('\n');
 		code = run_history(tool);
+	}
 	json_decref(values);
 	return code;
 }

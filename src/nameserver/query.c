@@ -176,17 +176,6 @@ answer_whois(struct exchange *exchange, const struct query_name *name)
 	return refuse(rcode, EDNS_ERROR_NONE);
 }
 
-static struct verdict
-answer_chaos(struct exchange *exchange)
-{
-	const struct image_version *version = exchange->view->version;
-
-	return refuse(chaos_answer(exchange->env,
-			  version != NULL ? image_slot(version) : 0,
-			  exchange->signature->key, exchange->reply),
-	    EDNS_ERROR_NONE);
-}
-
 /* The client has exhausted its budget of signatures. If its address may be
  * spoofed, ask it to prove the address; it then gets a separate budget. */
 static struct verdict
@@ -365,7 +354,7 @@ query_answer(const struct query_env *env, const struct query_view *view,
 	else if (verdict.answer == ANSWER_TRANSFER)
 		verdict = answer_transfer(&exchange);
 	else if (verdict.answer == ANSWER_CHAOS)
-		verdict = answer_chaos(&exchange);
+		verdict = refuse(chaos_answer(env, &reply), EDNS_ERROR_NONE);
 	if (verdict.answer == ANSWER_LATER)
 		return 0;
 	result->rcode = verdict.rcode;

@@ -114,6 +114,17 @@ class Access(unittest.TestCase):
             self.assertEqual(self.first.ok("DELETE", "/v1/keys/temp.1510" + query),
                              {"revoked": ["temp.1510", "child.1510"]})
 
+    def test_repeats_have_the_first_answer(self):
+        for call in (("POST", "/v1/keys", {"name": "twice.1510", "may": "all"}),
+                     ("POST", "/v1/keys/rotate", {"names": ["twice.1510"]}),
+                     ("DELETE", "/v1/keys/twice.1510", None)):
+            first, again = (self.first.ok(*call, {"Idempotency-Key": call[1]})
+                            for _ in range(2))
+            self.assertEqual(first, again)
+            if "items" in again:
+                self.add(self.client(again["items"][0]), "heir.1510")
+        self.assertEqual(again, {"revoked": ["twice.1510", "heir.1510"]})
+
     def test_keys_of_the_authority(self):
         """A carrier's key outlives its maker; a reader's does not."""
         deputy = self.client(self.add(self.authority, "deputy"))

@@ -82,7 +82,6 @@ class Closed(Clients):
         self.configure("allow-query: [127.0.9.1]")
         for *question, anonymous in (
                 (bed.ZONE, "SOA", ANSWERED),
-                ("whoami.e164d", "TXT", "CH", ANSWERED),
                 (bed.ZONE, "NS", PROHIBITED), (NS1, "SOA", PROHIBITED)):
             self.assertEqual(
                 [outcome(self.over("tcp", query(*question), source))
@@ -98,19 +97,25 @@ class Closed(Clients):
         forged.use_tsig(dns.tsig.Key("nobody", b"x" * 32))
         probe = test_subscriber.update(number, pin)
         probe.present(other, "TXT", "ocn=5678")
-        for made in (test_subscriber.query(other, pin), query(other, "ANY", "ANY"),
+        for made in (query(other, "ANY", "ANY"),
                      query(bed.ZONE, "AXFR"), query(f"w.{bed.ZONE}", "NS"),
                      probe):
             self.assertEqual(self.send(made).rcode, "REFUSED", made)
         self.assertRaises(dns.tsig.PeerBadKey, self.ask, forged)
 
     def test_tools_and_subscribers(self):
-        """A carrier, a subscriber and the health check need no entry."""
+        """A carrier, a subscriber and the health check need no entry. The PIN
+        opens only its own number."""
         self.configure("allow-query: []")
         number, pin = self.allocate()
-        self.assertIn("ocn=1510", self.ctl("1510", "show", number))
+        self.assertIn("1510", self.registrar.remote(self.files["1510"], "show",
+                                                    number).stdout)
         self.my(number, pin, "--lock")
-        self.assertRegex(self.my(number, pin), "(?s)assignee=Jo.*locked")
+        self.assertRegex(self.my(number, pin), "(?s)Jo.*locked")
+        subscriber = self.subscriber(number, pin)
+        for path in ("numbers/12015920000", f"numbers/{number}*", "carriers",
+                     "available?prefix=1201"):
+            self.assertEqual(subscriber.refusal("GET", f"/v1/{path}")[0], 403)
         self.assertNotIn("queries get no answer",
                          self.registrar.ctl("check", expect=None).stdout)
 

@@ -14,6 +14,7 @@ import dns.message
 import dns.query
 import dns.rdatatype
 
+import api
 import bed
 import cluster_bed
 import journals
@@ -83,15 +84,22 @@ class Secrets(unittest.TestCase):
                       [one.rdtype for one in answer.answer])
         self.assertNotIn("secrets-unreadable", registrar.log_text())
 
+    def sign_in(self):
+        """The header fields with a token from r1."""
+        return {"Authorization": "Bearer " + api.Client(self.r1).ok(
+            "POST", "/v1/login", {"name": "admin.5678",
+                                  "secret": self.gaining.secret})["token"]}
+
     def test_renew(self):
-        """Rule: the old secrets open no key after a renewal, and all that was
-        valid stays so, also after a crash and on a registrar that joins."""
+        """Rule: the old secrets open no key and sign nobody in after a renewal. All
+        else stays valid, also after a crash and on a registrar that joins."""
         self.begin(1)
         r1 = self.r1
         r1.ctl("dnssec", "enable")
         self.protect(A)
         cookie = test_cookies.cookie_of(test_cookies.ask(
             r1, test_cookies.query(test_cookies.CLIENT)))
+        old = self.sign_in()
         first = r1.status()["slot_applied"] + 1
         self.assertIn("by: r1\nkeys sealed again: 3",
                       r1.ctl("secrets", "renew").stdout)
@@ -106,7 +114,11 @@ class Secrets(unittest.TestCase):
         self.check(r1)
         self.assertIn("key-resealed", r1.ctl("history", "--since",
                                              str(first)).stdout)
-        self.check(self.cluster.add("r2", "--learner"))
+        r2 = self.cluster.add("r2", "--learner")
+        self.check(r2)
+        for headers, status in (old, 401), (self.sign_in(), 200):
+            self.assertEqual(api.Client(r2, headers=headers).call(
+                "GET", "/v1/login").status, status)
 
     def test_void_since(self):
         """Rule: one command voids the PINs and codes set after a slot."""

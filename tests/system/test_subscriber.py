@@ -1,33 +1,25 @@
-"""The subscriber of a number reads and changes it with the PIN and no key.
-Guessing stops only the guesser, and nobody learns what is another's."""
+"""The subscriber of a number reads and changes it with the PIN and no key, after
+a sign-in or by UPDATE. Guessing stops only the guesser, and nobody learns what
+is another's."""
 
+import http.client
 import itertools
 import json
 import re
-import subprocess
 
-import dns.edns
 import dns.message
 
+import api
 import bed
 import test_rules
 import update_bed as ub
 import wire
 
-PIN_OPTION = 65164
-BLOCKED = 15  # extended error, RFC 8914 4.16
-UNKNOWN = 4   # exit code after SERVFAIL
 WRONG = "7150382946"
 
 
 def name(number, top=""):
     return ".".join([*reversed(number), *top, bed.ZONE, ""])
-
-
-def query(owner, pin=None, rrtype="TXT"):
-    options = [dns.edns.GenericOption(PIN_OPTION, pin.encode())] if pin else []
-    return dns.message.make_query(owner, rrtype, use_edns=0, options=options,
-                                  id=1)
 
 
 def update(number, pin, text="contact=jo@example.org"):
@@ -43,40 +35,50 @@ class Subscribers(test_rules.Carriers):
 
     count = itertools.count(1)
 
-    def attempt(self, ocn, *words, **kwargs):
-        """e164ctl by DNS, once; ocn None: without a key."""
-        key = ["--key", self.files[ocn]] if ocn else []
-        return subprocess.run(
-            [bed.program("e164ctl"), "--server",
-             self.registrar.url, *key, *words],
-            capture_output=True, text=True, timeout=bed.PATIENCE, **kwargs)
+    def carrier(self, ocn="1510"):
+        return api.Client(self.registrar, self.keys[ocn])
 
-    def ctl(self, ocn, *words, expect=0, **kwargs):
-        """Its output. On a busy machine it may need more attempts, and one of
-        them may have set the subscriber's new PIN."""
-        for _ in range(20):
-            done = self.attempt(ocn, *words, **kwargs)
-            if done.returncode != UNKNOWN:
-                break
-            pin = re.search(r"the PIN is (\d+)", done.stderr)
-            if pin and not ocn:
-                self.registrar.ctl("pool", "open", "99")  # decided behind it
-                if self.send(query(name(words[1], "h"), pin[1])).message.answer:
-                    return pin[1]
-        self.assertEqual(done.returncode, expect, done.stderr)
-        return done.stdout.strip()
+    def change(self, number, values, ocn="1510"):
+        return self.carrier(ocn).ok("PATCH", f"/v1/numbers/{number}", values)
 
-    def allocate(self):
+    def new_pin(self, number, ocn="1510"):
+        return self.change(number, {"pin": "random"}, ocn)["pins"]["+" + number]
+
+    def new_code(self, number):
+        return self.carrier().ok("POST", "/v1/port-codes", {
+            "numbers": [number], "for": "5678"})["code"]
+
+    def port(self, number, code):
+        return self.carrier("5678").call("POST", "/v1/ports", {
+            "numbers": [number], "code": code}).status
+
+    def allocate(self, number=None):
         """A new number of 1510, and its PIN."""
-        number = f"1201592{next(self.count):04}"
-        self.ctl("1510", "allocate", number, "assignee=Jo")
-        return number, self.ctl("1510", "set", number, "--new-pin")
-
-    def my(self, number, pin, *words, **kwargs):
-        return self.ctl(None, "my", number, *words, input=pin, **kwargs)
+        number = number or f"1201592{next(self.count):04}"
+        self.carrier().ok("POST", "/v1/numbers", {
+            "numbers": [number], "set": {"subscriber": {"assignee": "Jo"}}})
+        return number, None if "*" in number else self.new_pin(number)
 
     def client(self):
         return f"127.1.{next(self.count)}.1"
+
+    def sign_in(self, number, pin, client=None):
+        source = client or self.client(), 0
+        return api.Client(self.registrar, connect=lambda: http.client.HTTPConnection(
+            bed.LOOPBACK, self.registrar.http_port, bed.PATIENCE, source)).call(
+                "POST", "/v1/login", {"number": number, "pin": pin})
+
+    def subscriber(self, number, pin):
+        token = self.sign_in(number, pin).body["token"]
+        return api.Client(self.registrar, headers={"Authorization": f"Bearer {token}"})
+
+    def my(self, number, pin, *words, expect=0):
+        """Again while the registrar is too busy to check the PIN."""
+        done = bed.until("a look at the PIN", lambda: "[busy]" not in (
+            got := self.registrar.remote(None, "my", number, *words, input=pin,
+                                         expect=None)).stderr and got)
+        self.assertEqual(done.returncode, expect, done.stderr)
+        return (done.stderr if expect else done.stdout).strip()
 
     def ask(self, made, client=None):
         with wire.Tcp(self.registrar.address,
@@ -91,41 +93,49 @@ class Subscribers(test_rules.Carriers):
 
 
 class Pin(Subscribers):
-    @bed.slow
+    def events(self, number, pin):
+        return [(event["type"], event["by"]) for event in
+                self.subscriber(number, pin).get("/v1/events")["items"]]
+
     def test_life_of_a_number(self):
         """The subscriber reads, changes and moves it. The next subscriber sees
         nothing of the one before."""
-        def events(pin):
-            return [(event["event"], event["by"]) for event in
-                    json.loads(self.my(number, pin, "--json"))["events"]]
-
         number, pin = self.allocate()
-        self.assertRegex(pin, r"^\d{10}$")
-        self.assertIn("assignee=Jo", self.my(number, pin))
         self.my(number, pin, "contact=jo@example.org", "--lock")
         self.my(number, pin, "--code-for", "5678", expect=1)
-        self.ctl("1510", "unlock", number)
+        self.change(number, {"locks": {"port": False}})
         pin = self.my(number, pin, "--new-pin")
-        self.assertEqual(events(pin), [
+        self.assertEqual(self.events(number, pin), [
             ("pin-set", "1510"), ("changed", "subscriber"), ("locked", "subscriber"),
             ("unlocked", "1510"), ("pin-set", "subscriber")])
-        self.assertNotIn("admin", self.my(number, pin))
-        pin = self.ctl("1510", "set", number, "--new-pin")
-        self.assertEqual(events(pin), [("pin-set", "1510")])
-        code = self.my(number, pin, "--code-for", "5678")
-        self.ctl("5678", "port", number, "--code", code)
-        new = self.ctl("5678", "set", number, "--new-pin")
-        self.assertEqual(events(new), [("pin-set", "5678")])
+        shown = self.my(number, pin)
+        self.assertRegex(shown, "(?s)Jo.*unlocked")
+        self.assertNotIn("admin", shown)
+        pin = self.new_pin(number)
+        self.assertEqual(self.events(number, pin), [("pin-set", "1510")])
+        self.assertEqual(self.port(number, self.my(number, pin, "--code-for", "5678")),
+                         201)
+        self.assertEqual(self.events(number, self.new_pin(number, "5678")),
+                         [("pin-set", "5678")])
         self.my(number, pin, expect=1)
+
+    def test_sign_in_ends_with_the_pin(self):
+        number, pin = self.allocate()
+        subscriber, path = self.subscriber(number, pin), f"/v1/numbers/{number}"
+        self.assertEqual(subscriber.get("/v1/login")["number"], "+" + number)
+        self.change(number, {"pin": pin})
+        for call in (("GET", "/v1/login"), ("GET", path), ("GET", "/v1/events"),
+                     ("PATCH", path, {"locks": {"port": True}})):
+            self.assertEqual(subscriber.refusal(*call)[0], 401, call)
 
     def test_code_seen_and_cancelled(self):
         """The carrier's code outlives a new PIN, so the subscriber must see it."""
         number, _ = self.allocate()
-        code = self.ctl("1510", "code", number, "--for", "5678")
-        pin = self.ctl("1510", "set", number, "--new-pin")
-        self.assertIn("code-given", self.my(number, pin))
+        code = self.new_code(number)
+        pin = self.new_pin(number)
+        self.assertIn(("code-given", "1510"), self.events(number, pin))
         self.my(number, pin, "--cancel-code")
-        self.ctl("5678", "port", number, "--code", code, expect=1)
+        self.assertEqual(self.port(number, code), 403)
 
     def test_mistakes_of_a_subscriber(self):
         """A contact is one that notices can reach, and a code is for a carrier
@@ -134,44 +144,39 @@ class Pin(Subscribers):
         self.my(number, pin, "contact=+1 (201) 555-0100")
         for contact in ("201 555 0100", "jo.example.org"):
             self.my(number, pin, f"contact={contact}", expect=2)
-        self.assertIn("contact=+12015550100", self.my(number, pin))
-        done = self.attempt(None, "my", number, "--code-for", "5687", input=pin)
-        self.assertIn("no carrier has the OCN 5687", done.stderr)
-        self.ctl("1510", "code", number, "--for", "5687", expect=1)
-        self.assertNotIn("code-given", self.my(number, pin))
-        made = update(number, pin)
-        made.add(f"_pin.{name(number)}", 0, "TXT", "1234567890")
-        self.assertIn("easy to guess", self.ask(made).reason)
-        made = update(number, pin)
-        made.add(f"_pin.{name(number)}", 0, "TXT", f"jo{number[1:]}")
-        self.assertIn("part of the number", self.ask(made).reason)
+        subscriber, path = self.subscriber(number, pin), f"/v1/numbers/{number}"
+        self.assertEqual(subscriber.get(path)["subscriber"]["contact"], ["+12015550100"])
+        self.assertIn("no carrier has the OCN 5687",
+                      self.my(number, pin, "--code-for", "5687", expect=1))
+        for new, why in (("1234567890", "easy to guess"), ("493821", "10 characters"),
+                         (f"jo{number[1:]}", "part of the number")):
+            self.assertIn(why, subscriber.call("PATCH", path, {"pin": new}).body["detail"])
 
     def test_number_in_a_block(self):
         """The block's whois data are not the subscriber's. The first public
         record of the number does not cut its history."""
         number = "12015928001"
-        self.ctl("1510", "allocate", "12015928*", "assignee=Corp")
-        pin = self.ctl("1510", "set", number, "--new-pin")
-        self.ctl("1510", "set", number, "cnam=JO")
-        shown = json.loads(self.my(number, pin, "--json"))
-        self.assertEqual(shown["whois"], [])
-        self.assertIn("pin-set", [event["event"] for event in shown["events"]])
+        self.allocate("12015928*")
+        pin = self.new_pin(number)
+        self.change(number, {"properties": {"cnam": "ACME"}})
+        self.assertFalse(self.subscriber(number, pin).get(
+            f"/v1/numbers/{number}").get("subscriber"))
+        self.assertIn(("pin-set", "1510"), self.events(number, pin))
 
     def test_guesser_stops_only_itself(self):
-        """Its sixth try is not looked at. The holder hears of it once."""
+        """Sign-ins and UPDATEs share the allowance, and the sixth attempt is
+        not looked at. The holder hears of it once."""
         def reports():
-            return self.ctl("1510", "history", number).count("by outside")
+            return len(self.carrier().get(
+                f"/v1/events?number={number}&type=pin-wrong")["items"])
 
         number, pin = self.allocate()
         guesser = self.client()
-        self.ask(update(number, WRONG), guesser)
+        self.send(update(number, WRONG), guesser)
         for _ in range(4):
-            self.assertNotEqual(
-                self.ask(query(name(number, "w"), WRONG), guesser).ede, BLOCKED)
-        self.assertEqual(self.ask(query(name(number, "h"), pin), guesser).ede,
-                         BLOCKED)
-        self.assertEqual(self.ask(update(number, pin), guesser).rcode,
-                         "REFUSED")
+            self.assertEqual(self.sign_in(number, WRONG, guesser).status, 401)
+        self.assertEqual(self.sign_in(number, pin, guesser).status, 429)
+        self.assertEqual(self.ask(update(number, pin), guesser).rcode, "REFUSED")
         bed.until("the holder hears of it", reports)
         slot = self.registrar.status()["slot_applied"]
         for _ in range(3):
@@ -182,7 +187,7 @@ class Pin(Subscribers):
 
     def test_refused_unseen(self):
         """With a line that is not for subscribers, a PIN is neither checked
-        nor counted."""
+        nor counted. A short PIN is no sign-in, even if it is right."""
         number, pin = self.allocate()
         client = self.client()
         short = update(number, pin)
@@ -190,73 +195,92 @@ class Pin(Subscribers):
         for guess in (pin, *[WRONG] * 5):
             for made in (short, update(number, guess, "zip=07030")):
                 self.assertEqual(self.ask(made, client).rcode, "REFUSED")
-        self.assertEqual(self.send(query(name(number, "w"), pin), client).rcode,
-                         "NOERROR")
+        self.assertEqual(self.sign_in(number, pin, client).status, 200)
+        self.change(number, {"pin": "493821"})
+        self.assertEqual(self.sign_in(number, "493821").status, 401)
 
 
 class Others(Subscribers):
-    """A carrier or unauthenticated client gets the same bytes, whatever others
-    have."""
+    """A carrier, subscriber or unauthenticated client gets the same bytes,
+    whatever others have."""
 
     def look(self, number, rrtype="TXT"):
         """All that 5678 learns of a number, without the number itself."""
-        seen = []
-        for top in "wh":
-            made = query(name(number, top), rrtype=rrtype)
-            made.use_tsig(self.keys["5678"].ring)
-            got = self.send(made)
-            seen.append((got.rcode, got.ede, got.message.answer, len(got.data)))
-        return seen
+        made = dns.message.make_query(name(number, "w"), rrtype, use_edns=0)
+        made.use_tsig(self.keys["5678"].ring)
+        got = self.send(made)
+        return (got.rcode, got.ede, got.message.answer, len(got.data),
+                self.carrier("5678").get(f"/v1/events?number={number}")["items"])
 
-    @bed.slow
     def test_anonymous_client(self):
         """A wrong PIN, the PIN of another number, no PIN set, no number: one
-        answer. Each takes a turn, so none is quicker (tests/bench/run-events
-        has the times)."""
+        answer. Each takes a turn, so none is quicker."""
         own, pin = self.allocate()
-        self.ctl("1510", "allocate", "12015930001", "assignee=Jo")
+        self.carrier().ok("POST", "/v1/numbers", {"numbers": ["12015930001"]})
         numbers = (self.allocate()[0], "12015930001", "12015930002")
         seen = set()
         for number in numbers:
-            client = self.client()
-            answers = [self.send(query(name(number, top), pin)) for top in "wh"]
-            answers += [self.ask(query(name(number, "w"), WRONG), client)
-                        for _ in range(6)][-1:]
-            answers.append(self.send(update(number, pin)))
             digits = b"".join(b"\1" + d.encode() for d in reversed(number))
-            seen.add(tuple(got.data.replace(digits, b"") for got in answers))
+            seen.add((repr(self.sign_in(number, pin)[:2]),
+                      self.send(update(number, pin)).data.replace(digits, b"")))
         self.assertEqual(len(seen), 1)
-        for owner, rrtype in (("1510.h", "SOA"), ("all.h", "AXFR"),
-                              ("1510._ocn", "AXFR"), ("*.1.0.2.1.h", "TXT")):
-            self.assertEqual(self.ask(query(f"{owner}.{bed.ZONE}", pin,
-                                            rrtype)).rcode, "REFUSED")
         made = update(own, pin)
         made.add(name(numbers[0], "w"), 300, "TXT", "contact=thief")
         self.assertEqual(self.ask(made).rcode, "REFUSED")
 
+    def test_subscriber_has_one_number(self):
+        """No route tells the subscriber of another number's subscriber, or
+        makes a change that an UPDATE with the PIN would not."""
+        own, pin = self.allocate()
+        other, _ = self.allocate()
+        self.change(other, {"subscriber": {"assignee": "Neighbor"}})
+        self.new_code(other)
+        subscriber = self.subscriber(own, pin)
+        slot = self.registrar.status()["slot_applied"]
+        for template, operations in api.contract()["paths"].items():
+            path = re.sub("{[^}]*}", "1510", template.replace(
+                "{number}", other).replace("{report}", "utilization"))
+            if "get" not in operations or not path.startswith("/v1/") or \
+                    template in ("/v1/status", "/v1/checks", "/v1/openapi.json"):
+                continue
+            for accept in ("application/json", "text/csv"):
+                got = subscriber.call("GET", path, None, {"Accept": accept})
+                self.assertNotRegex(repr(got.body), "Neighbor|admin" + (
+                    "" if other in path else f"|{other}"), path)
+        for call in (
+                ("PATCH", f"/v1/numbers/{other}", {"locks": {"port": True}}),
+                ("PATCH", f"/v1/numbers/{own}", {"properties": {"cnam": "JO"}}),
+                ("PATCH", f"/v1/numbers/{own}", {"subscriber": {"zip": "07030"}}),
+                ("PATCH", f"/v1/numbers/{own}", {"locks": {"port": False}}),
+                ("POST", "/v1/numbers/release", {"numbers": [own]}),
+                ("POST", "/v1/port-codes", {"numbers": [own, other], "for": "5678"}),
+                ("DELETE", f"/v1/port-codes/{other}"),
+                ("PATCH", "/v1/carriers/1510", {"name": "Mine"}),
+                ("POST", "/v1/keys", {"name": "jo.1510", "ocn": "1510"}),
+                ("POST", "/v1/keys", {"name": "jo"}),
+                ("POST", "/v1/imports", "number\n", {"Content-Type": "text/csv"})):
+            self.assertEqual(subscriber.refusal(*call)[0], 403, call)
+        self.assertEqual(self.registrar.status()["slot_applied"], slot)
+
     def test_carrier(self):
-        """Another's number looks like one that never was, also with its PIN.
-        After a port neither side sees the other's time."""
-        number, pin = self.allocate()
-        code = self.ctl("1510", "code", number, "--for", "5678")
+        """Another's number looks like one that never was. After a port neither
+        side sees the other's time."""
+        number, _ = self.allocate()
+        code = self.new_code(number)
         for rrtype in ("TXT", "ANY", "NS"):
             self.assertEqual(self.look(number, rrtype),
                              self.look("12015930002", rrtype))
-        for owner, rrtype in ((name(number, "w"), "TXT"), *itertools.product(
-                (f"{ocn}.h.{bed.ZONE}" for ocn in ("1510", "9999", "all")),
-                ("SOA", "AXFR"))):
-            made = query(owner, pin, rrtype)
-            made.use_tsig(self.keys["5678"].ring)
-            self.assertEqual(self.send(made).rcode, "REFUSED")
-        self.assertNotIn(number, self.ctl("5678", "events"))
-        self.assertNotIn("5678", self.ctl("1510", "history", number))
-        self.ctl("5678", "port", number, "--code", code)
-        self.ctl("5678", "set", number, "zip=07030")
-        for words in (("events",), ("history", number)):
-            self.assertNotRegex(self.ctl("1510", *words), "zip|admin.5678")
-            self.assertNotRegex(self.ctl("5678", *words),
-                                "allocated|pin-set|code-given|admin.1510")
-        self.assertNotIn("zip", self.ctl("1510", "show", number))
+        loser, winner = self.carrier(), self.carrier("5678")
+        self.assertNotIn(number, repr(winner.get("/v1/events")))
+        self.assertNotIn("'5678'", repr(loser.get(f"/v1/events?number={number}")))
+        self.port(number, code)
+        self.change(number, {"subscriber": {"zip": "07030"}}, "5678")
+        for path in ("/v1/events?limit=1000", f"/v1/events?number={number}"):
+            own = lambda client: repr([event for event in client.get(path)["items"]
+                                       if event.get("number") == "+" + number])
+            self.assertNotRegex(own(loser), "zip|admin.5678")
+            self.assertNotRegex(own(winner), "allocated|pin-set|code-given|admin.1510")
+        self.assertNotIn("subscriber", loser.get(f"/v1/numbers/{number}"))
 
     def test_undo_tells_no_carrier(self):
         """A refused undo does not tell when another's PIN or whois data
@@ -277,7 +301,7 @@ class Others(Subscribers):
             made.add(f"_undo.{bed.ZONE}.", 0, "TXT", text)
             seen.add(repr(self.send(made)))
         self.assertEqual(len(seen), 1, seen)
-        self.assertIn("zip=07030", self.ctl("1510", "show", number))
+        self.assertIn("07030", repr(self.carrier().get(f"/v1/numbers/{number}")))
 
 
 class Keys(Subscribers):
@@ -289,7 +313,7 @@ class Keys(Subscribers):
         """Queries count as well as changes, and a restart forgets neither."""
         self.assertNotIn("last_used", self.listed("admin.1510"))
         self.run_as("1510", f'update add {name("12015930001")} 9 TXT ocn=1510')
-        self.ctl("5678", "show", "12015930001")
+        self.carrier("5678").get("/v1/numbers/12015930001")
         self.registrar.stop()
         self.registrar.start()
         for key in ("admin.1510", "admin.5678"):

@@ -286,27 +286,6 @@ query_answer__whois_nothing__negative(void **state)
 	assert_int_equal(result.rcode, RCODE_NXDOMAIN);
 }
 
-/* whoami.e164d tells everybody the zone, and the holder of a key its role and
- * OCN. */
-static void
-query_answer__whoami__by_key(void **state)
-{
-	(void)state;
-	packet_begin(&p, 0x1234, 0);
-	packet_name(&p, "whoami.e164d.");
-	packet_u16(&p, TYPE_TXT);
-	packet_u16(&p, CLASS_CH);
-	answer(NULL, QUERY_UDP);
-	assert_non_null(memmem(out, out_len, "zone=e164.example.", 18));
-	assert_null(memmem(out, out_len, "role=", 5));
-	sign("a.1510.", NOW_S);
-	answer(NULL, QUERY_UDP);
-	check_signed(NOW_S);
-	assert_non_null(memmem(out, out_len, "zone=e164.example.", 18));
-	assert_non_null(memmem(out, out_len, "role=carrier", 12));
-	assert_non_null(memmem(out, out_len, "ocn=1510", 8));
-}
-
 /* A transfer query for name, with the client's SOA if type is IXFR. */
 static void
 ask_transfer(const char *key_name, const char *name, unsigned type,
@@ -437,7 +416,6 @@ main(void)
 		cmocka_unit_test(query_answer__whois_without_right__refused),
 		cmocka_unit_test(query_answer__whois__holder_and_authority),
 		cmocka_unit_test(query_answer__whois_nothing__negative),
-		cmocka_unit_test(query_answer__whoami__by_key),
 		cmocka_unit_test(query_answer__transfer__by_key),
 		cmocka_unit_test(query_answer__ixfr_over_udp__soa),
 		cmocka_unit_test(query_answer__ixfr_without_soa__formerr),
