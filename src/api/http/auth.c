@@ -15,8 +15,10 @@
 #include "base/sys/clock.h"
 #include "crypto/crypto.h"
 #include "crypto/key_file.h"
+#include "replica/intake/subscriber_worker.h"
 #include "replica/intake/update_report.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -131,14 +133,47 @@ check_basic(struct http_call *call)
 	return is_accepted;
 }
 
-bool
-http_refuse_token(struct http_call *call)
+void
+http_set_cookie(struct http_call *call, const char *token, uint64_t life_s)
+{
+	char field[TOKEN_TEXT + 80];
+
+	snprintf(field, sizeof field,
+	    HTTP_COOKIE "=%s; Max-Age=%" PRIu64
+			"; Path=/; HttpOnly; SameSite=Strict; Secure",
+	    token, life_s);
+	http_reply_header(call, "Set-Cookie", field);
+	sec_wipe(field, sizeof field);
+}
+
+static bool
+refuse_token(struct http_call *call)
 {
 	http_refuse(call, 401, ERROR_CODE_BAD_SIGNATURE, NULL,
 	    "the sign-in has ended: sign in again");
 	if (http_header(call, "Authorization") == NULL)
 		http_set_cookie(call, "", 0);
 	return false;
+}
+
+bool
+http_subscriber_check(struct http_call *call)
+{
+	struct http_exchange *exchange = call->exchange;
+	const struct owner number =
+	    subject_owner((struct subject){ .tn = call->subscriber }, "", "");
+	struct pin_record verifier;
+	uint64_t id;
+
+	enum status status = subscriber_verifier(&verifier, &id, call->service,
+	    owner_blob(&number));
+	if (status == OK && id == exchange->token.version)
+		return true;
+	if (exchange->response != NULL)
+		MHD_destroy_response(exchange->response);
+	exchange->response = NULL;
+	return status == OK ? refuse_token(call) :
+			      http_fail(call, status, NULL);
 }
 
 /* A subscriber's token is not yet proof: see http_subscriber_check. */
@@ -149,7 +184,7 @@ check_token(struct http_call *call, const char *text)
 
 	if (!token_verify(token, text, engine_secrets(call->service->engine),
 		clock_wall_ms() / 1000))
-		return http_refuse_token(call);
+		return refuse_token(call);
 	if (token->key.len == 0) {
 		call->caller = CALLER_SUBSCRIBER;
 		call->subscriber = token->number;
@@ -160,7 +195,7 @@ check_token(struct http_call *call, const char *text)
 	if (key != NULL && key->version == token->version && !is_expired(key))
 		accept_key(call, key);
 	else if (keyring != NULL)
-		http_refuse_token(call);
+		refuse_token(call);
 	http_version_release(call);
 	return call->caller == CALLER_KEY;
 }

@@ -179,8 +179,15 @@ bool http_authorize(struct http_call *call);
 bool http_authenticate_key(struct http_call *call, const char *name,
     const char *secret);
 
-/* Refuse a sign-in that has ended. Any thread. @return false. */
-bool http_refuse_token(struct http_call *call);
+/* Add the cookie to the answer. @param life_s 0 removes it. */
+void http_set_cookie(struct http_call *call, const char *token,
+    uint64_t life_s);
+
+/* Check that the subscriber's PIN is still that of the sign-in. That reads the
+ * store, so it runs on a worker: before each route, and again after a read.
+ * @return false: the call is refused, in place of any earlier
+ * answer. */
+bool http_subscriber_check(struct http_call *call);
 
 /* --- sign_in.c */
 
@@ -188,15 +195,6 @@ bool http_refuse_token(struct http_call *call);
 void http_sign_in(struct http_call *call);
 void http_who_am_i(struct http_call *call);
 void http_sign_out(struct http_call *call);
-
-/* Add the cookie to the answer. @param life_s 0 removes it. */
-void http_set_cookie(struct http_call *call, const char *token,
-    uint64_t life_s);
-
-/* Check that the subscriber's PIN is still that of the sign-in. Only on a
- * worker. @return false: the call is refused, in place of any earlier
- * answer. */
-bool http_subscriber_check(struct http_call *call);
 
 /* --- call.c */
 

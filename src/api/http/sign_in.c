@@ -1,8 +1,6 @@
 /*
- * The routes of /v1/login, and what keeps a subscriber's sign-in tied to the
- * PIN. A token (crypto/token.h) names the PIN's verifier. That is in the store,
- * which the HTTP thread must not read, so a worker compares the two before each
- * route, and again after a read.
+ * The routes of /v1/login. They issue tokens (crypto/token.h), which auth.c
+ * accepts. They run on the HTTP thread.
  */
 #include "api/http/internal.h"
 
@@ -11,23 +9,9 @@
 #include "model/pin.h"
 #include "replica/intake/subscriber_worker.h"
 
-#include <inttypes.h>
 #include <string.h>
 
 /* --- answers */
-
-void
-http_set_cookie(struct http_call *call, const char *token, uint64_t life_s)
-{
-	char field[TOKEN_TEXT + 80];
-
-	snprintf(field, sizeof field,
-	    HTTP_COOKIE "=%s; Max-Age=%" PRIu64
-			"; Path=/; HttpOnly; SameSite=Strict; Secure",
-	    token, life_s);
-	http_reply_header(call, "Set-Cookie", field);
-	sec_wipe(field, sizeof field);
-}
 
 static json_t *
 describe_caller(const struct http_call *call)
@@ -64,13 +48,6 @@ reply_with_token(struct http_call *call)
 }
 
 /* --- the subscriber */
-
-static struct owner
-subscriber_owner(const struct http_call *call, const char *label)
-{
-	return subject_owner((struct subject){ .tn = call->subscriber }, label,
-	    "");
-}
 
 static void
 after_pin_check(struct http_call *call)
@@ -118,7 +95,7 @@ check_pin(struct http_call *call, struct blob pin)
 	    sizeof *job);
 
 	call->subscriber = call->subject.tn;
-	const struct owner number = subscriber_owner(call, "");
+	const struct owner number = subject_owner(call->subject, "", "");
 	*job = (struct subscriber_job){
 		.client = client_key_of(&call->client.storage),
 		.number = arena_copy_blob(&call->arena, owner_blob(&number)),
@@ -135,25 +112,6 @@ check_pin(struct http_call *call, struct blob pin)
 	http_continue(call, HTTP_INLINE, after_pin_check);
 	if (job->result == SUBSCRIBER_WAITS)
 		call->exchange->hand_over = hand_to_subscriber_worker;
-}
-
-bool
-http_subscriber_check(struct http_call *call)
-{
-	struct http_exchange *exchange = call->exchange;
-	const struct owner number = subscriber_owner(call, "");
-	struct pin_record verifier;
-	uint64_t id;
-
-	enum status status = subscriber_verifier(&verifier, &id, call->service,
-	    owner_blob(&number));
-	if (status == OK && id == exchange->token.version)
-		return true;
-	if (exchange->response != NULL)
-		MHD_destroy_response(exchange->response);
-	exchange->response = NULL;
-	return status == OK ? http_refuse_token(call) :
-			      http_fail(call, status, NULL);
 }
 
 /* --- routes */
