@@ -248,7 +248,8 @@ describe_names(struct listing *listing, const struct transaction *transaction)
 		    describe_records(&listing->arena, change.added));
 		add_number(name, change.owner);
 		json_array_append_new(names, name);
-		listing->work += NAME_WORK;
+		listing->work += NAME_WORK +
+		    (change.removed.len + change.added.len) / 2;
 	}
 	return names;
 }

@@ -8,10 +8,10 @@
  */
 #include "api/history.h"
 
+#include "api/number_lookup.h"
 #include "base/text.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
-#include "model/route_template.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -234,44 +234,6 @@ add_contacts(struct history_values *values, json_t *event,
 
 /* --- old and new values */
 
-static json_t *
-describe_values(struct blob rrsets)
-{
-	json_t *values = json_object();
-	char route[ROUTE_TEXT_MAX];
-	struct attribute one;
-	struct rrset rrset;
-	struct blob rdata;
-
-	while (rrset_next(&rrsets, &rrset)) {
-		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-			if (rrset.type == TYPE_NAPTR &&
-			    route_template_decode(route, rdata))
-				json_object_set_new(values, "route",
-				    json_string(route));
-			if (rrset.type != TYPE_TXT ||
-			    !attribute_read(&one, rdata) ||
-			    one.id == ATTRIBUTE_OCN ||
-			    one.id == ATTRIBUTE_LOCK ||
-			    one.id == ATTRIBUTE_AGING_UNTIL)
-				continue;
-			json_t *value = http_string(one.value.data,
-			    one.value.len);
-			json_object_setn_new(values,
-			    (const char *)one.name.data, one.name.len, value);
-		}
-	}
-	return values;
-}
-
-static void
-add_pair(json_t *changes, const char *name, json_t *old, json_t *new)
-{
-	if (old != new && !json_equal(old, new))
-		json_object_set_new(changes, name,
-		    json_pack("[O?O?]", old, new));
-}
-
 /* Add a pair for each member that differs. The objects are consumed. */
 static void
 add_pairs(json_t *changes, json_t *old, json_t *new)
@@ -282,8 +244,11 @@ add_pairs(json_t *changes, json_t *old, json_t *new)
 	for (void *at = json_object_iter(both); at != NULL;
 	     at = json_object_iter_next(both, at)) {
 		const char *name = json_object_iter_key(at);
-		add_pair(changes, name, json_object_get(old, name),
-		    json_object_get(new, name));
+		json_t *a = json_object_get(old, name);
+		json_t *b = json_object_get(new, name);
+		if (!json_equal(a, b) && strcmp(name, "aging-until") != 0)
+			json_object_set_new(changes, name,
+			    json_pack("[O?O?]", a, b));
 	}
 	json_decref(both);
 	json_decref(old);
@@ -337,8 +302,8 @@ add_changes(struct history_values *values, json_t *event,
 	if (!find_change(&change, values, item, subject_of(item), ""))
 		return OK;
 	json_t *changes = json_object();
-	add_pairs(changes, describe_values(change.removed),
-	    describe_values(change.added));
+	add_pairs(changes, number_values_json(change.removed, NULL),
+	    number_values_json(change.added, NULL));
 	if (sees_subscriber(values->call, item) &&
 	    find_change(&change, values, item, subject_of(item), "w")) {
 		/* what is left after aging may be another carrier's */
@@ -346,8 +311,8 @@ add_changes(struct history_values *values, json_t *event,
 		    item->event.kind != EVENT_CHANGED &&
 		    item->event.from[0] == '\0')
 			change.removed.len = 0;
-		add_pairs(changes, describe_values(change.removed),
-		    describe_values(change.added));
+		add_pairs(changes, number_values_json(change.removed, NULL),
+		    number_values_json(change.added, NULL));
 	}
 	if (json_object_get(changes, "contact") != NULL)
 		status = complete_contacts(changes, values, item, &change);

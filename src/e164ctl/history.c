@@ -86,10 +86,12 @@ print_records(const struct terminal *out, char sign, const json_t *records)
 		const json_t *record = json_array_get(records, i);
 		const uint16_t type = (uint16_t)rest_number(record, "type");
 		const char *hex = rest_text(record, "rdata");
-		size_t len = 0;
-		while (len < sizeof rdata && len < strlen(hex) / 2 &&
-		    sscanf(hex + 2 * len, "%2hhx", &rdata[len]) == 1)
-			len++;
+		size_t len = strnlen(hex, 2 * sizeof rdata) / 2;
+		for (size_t k = 0; k < len; k++) {
+			const char pair[] = { hex[2 * k], hex[2 * k + 1],
+				'\0' };
+			rdata[k] = (uint8_t)strtoul(pair, NULL, 16);
+		}
 		printf("    %c %" PRIu64 " %s ", sign,
 		    rest_number(record, "ttl"), type_format(text, type));
 		(void)rdata_format(text, type, (struct blob){ rdata, len });
