@@ -96,4 +96,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} gets many wrong PINs"
-          description: Look for pin-wrong in e164ctl events, and for refusals in the log.
+          description: Look at e164ctl history --type pin-wrong, and for refusals in the log.

@@ -416,7 +416,8 @@ check_reply_cache(const struct health_sample *f, struct reason *text)
 		return HEALTH_OK;
 	reason_set(text,
 	    "the reply cache is %" PRIu64 "%% full, and signed changes must "
-	    "wait at 100%%: find the busiest sender with 'e164ctl changes'",
+	    "wait at 100%%: find the busiest sender with 'e164ctl history "
+	    "--raw'",
 	    percent);
 	return percent < REPLY_CACHE_FULL_PERCENT ? HEALTH_WARNING :
 						    HEALTH_CRITICAL;
