@@ -61,6 +61,8 @@ class Changes(unittest.TestCase):
                       "coordinates": [40.8615, -73.9882]}
         self.allocate(number, properties=properties, subscriber=subscriber, pin=PIN)
         shown = self.show(number)
+        self.assertEqual((shown["properties"], shown["subscriber"], shown["has_pin"]),
+                         (properties, subscriber, True))
         self.assertEqual(len(self.records(number, "NAPTR")), 3)
         self.assertTrue(self.records(number, "CERT")[0].startswith("PKIX 0 0 AAECAwQF"))
         for client in (api.Client(self.registrar), self.second):
@@ -149,6 +151,39 @@ class Changes(unittest.TestCase):
                          ["+12015590*", "+12015591*"])
         self.assertEqual(self.first.refusal("POST", "/v1/numbers", {**blocks, "count": 9}),
                          (409, "not-available"))
+
+    def test_the_registry_chooses_unused_numbers_of_an_own_block(self):
+        self.allocate("+1201562*")
+        self.patch("+12015620000", subscriber={"zip": "07605"})
+        body = {"prefix": "+1201562", "count": 1}
+        self.assertEqual(self.first.ok("POST", "/v1/numbers", body)["numbers"], ["+12015620001"])
+        self.assertEqual(self.second.refusal("POST", "/v1/numbers", body), (409, "not-available"))
+
+    def test_if_match_sees_what_the_caller_sees(self):
+        number = "+12015630001"
+        path = f"/v1/numbers/{number}"
+
+        def etag(client):
+            return client.call("GET", path).headers["ETag"]
+
+        def patch(client, tag, **subscriber):
+            return client.refusal("PATCH", path, {"subscriber": subscriber}, {"If-Match": tag})
+        self.allocate("+1201563*")
+        self.patch(number, pin=PIN)
+        subscriber = api.Client(self.registrar)
+        subscriber.headers["Authorization"] = "Bearer " + subscriber.ok(
+            "POST", "/v1/login", {"number": number, "pin": PIN})["token"]
+        public = etag(self.second)
+        for i, client in enumerate((self.first, self.authority, self.operator, subscriber)):
+            tag = etag(client)
+            self.assertEqual(patch(client, tag, contact=[f"{i}@a.example"]), (200, None))
+            self.assertEqual(patch(client, tag, contact=None), (412, "etag-mismatch"))
+        self.assertEqual(patch(subscriber, etag(subscriber), zip="1"), (403, "not-authorised"))
+        self.assertEqual(patch(subscriber, etag(subscriber), contact=None), (200, None))
+        self.assertEqual(etag(self.second), public)
+        tag = etag(self.first)
+        self.patch("+1201563*", properties={"cnam": "BLOCK"})
+        self.assertEqual(patch(self.first, tag, zip="1"), (412, "etag-mismatch"))
 
     def test_a_dry_run_shows_no_secret(self):
         body = {"numbers": ["+12015550204"]}
