@@ -5,12 +5,11 @@
  */
 #include "api/number_lookup.h"
 
+#include "api/available_search.h"
 #include "api/csv/csv.h"
 #include "api/number_scan.h"
 #include "api/routes.h"
 #include "model/pin.h"
-#include "nameserver/image_view.h"
-#include "rules/available_numbers.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -184,38 +183,15 @@ http_list_numbers(struct http_call *call)
 
 /* --- GET /v1/available */
 
-/* Private names come from the store; the search reads them in own blocks. */
-static enum status
-view_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
-{
-	const struct image_view *view = arg;
-	const struct http_call *call = view->arg;
-
-	if (owner_scope(owner) != SCOPE_PUBLIC)
-		return service_get(call->service, owner, arena, out);
-	image_get(view->version, owner, arena, out);
-	return OK;
-}
-
-static bool
-never_stop(void *arg)
-{
-	(void)arg;
-	return false;
-}
-
 static void
 find_available(struct page *page, const struct available_numbers_query *query)
 {
 	struct http_call *call = page->call;
 	struct available_numbers found;
 	struct reason reason = { "" };
-	struct image_view view;
 
-	image_view_init(&view, page->version, never_stop, call);
-	view.view.get = view_get;
-	enum status status = available_numbers_find(&found, &call->arena,
-	    &page->arena, &view.view, query, &reason);
+	enum status status = available_search(&found, call, page->version,
+	    *query, &reason);
 	for (size_t i = 0; i < found.n; i++)
 		json_array_append_new(page->items,
 		    number_string((struct subject){
@@ -238,8 +214,6 @@ http_list_available(struct http_call *call)
 {
 	struct available_numbers_query query = {
 		.pattern = http_parameter(call, "pattern"),
-		.holder = call->actor.role == ROLE_CARRIER ? call->actor.ocn :
-							     NULL,
 		.steps_max = AVAILABLE_STEPS_MAX,
 	};
 	uint64_t digits = 0;

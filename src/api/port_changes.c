@@ -5,6 +5,7 @@
 #include "api/routes.h"
 
 #include "api/number_edit.h"
+#include "api/numbers.h"
 #include "base/sys/clock.h"
 #include "base/text.h"
 #include "crypto/crypto.h"
@@ -166,22 +167,6 @@ last_holder(struct http_call *call, struct subject subject,
 	return ocn;
 }
 
-/* An object of the schema CarrierName. */
-static json_t *
-describe_carrier(struct http_call *call, struct blob ocn)
-{
-	json_t *carrier = json_pack("{so}", "ocn",
-	    http_string(ocn.data, ocn.len));
-	struct blob name;
-
-	if (ocn_is_valid(ocn) &&
-	    attribute_in(served_at(call, ocn_owner(ocn)), ATTRIBUTE_NAME,
-		&name))
-		json_object_set_new(carrier, "name",
-		    http_string(name.data, name.len));
-	return carrier;
-}
-
 /* A port removes the losing carrier's routes. Warn if there is no new one. */
 static void
 warn_of_no_route(struct number_edit *edit, json_t *result)
@@ -217,9 +202,12 @@ reply_port(struct http_call *call)
 			break;
 		}
 	}
+	const struct image_version *version = http_version_acquire(call);
 	json_t *result = json_pack("{ss,ss,so,so}", "state", "completed",
-	    "proof", port->proof, "from", describe_carrier(call, from), "to",
-	    describe_carrier(call, blob_of_text(port->to)));
+	    "proof", port->proof, "from",
+	    http_describe_carrier(call, version, from), "to",
+	    http_describe_carrier(call, version, blob_of_text(port->to)));
+	http_version_release(call);
 	if (!call->is_dry_run)
 		warn_of_no_route(edit, result);
 	edit_reply(edit, 201, result);

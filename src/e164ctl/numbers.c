@@ -7,6 +7,7 @@
 #include "e164ctl/number_list.h"
 #include "e164ctl/pin_file.h"
 #include "e164ctl/rest.h"
+#include "e164ctl/table.h"
 #include "e164ctl/terminal.h"
 
 #include "base/sys/clock.h"
@@ -586,6 +587,15 @@ run_port_code(const struct tool *tool)
 	    !copy_integer(tool, job.body, "hours", 1, CODE_TTL_MAX / 3600))
 		code = EXIT_USAGE;
 	return finish(&job, code);
+}
+
+int
+run_port_code_list(const struct tool *tool)
+{
+	return !tool_expect(tool, 0, 0, "no arguments") ?
+	    EXIT_USAGE :
+	    table_list(tool, "/v1/port-codes", NULL,
+		"NUMBER=number,FOR=for,EXPIRES=expires,MADE BY=by");
 }
 
 /* --at: try all numbers in a dry run, then wait. @return the exit code. */

@@ -93,6 +93,7 @@ class Commands(unittest.TestCase):
         self.assertIn("1 of 3 numbers failed; not tried: 0", done.stderr)
         code = self.by("1510", f"port-code {numbers} --for 5678").stdout
         self.by("1510", "port-code 12015940003 --cancel")
+        self.assertRegex(self.by("1510", "port-code list").stdout, r"40002 +5678 .* holder\n$")
         self.by("5678", f"port {numbers} --code {code}", expect=1)
         codes = self.by("1510", "port-code --list - --for 5678", input=listed).stdout
         self.assertEqual(self.by("5678", "port --list -", input=codes).stdout.count("is ported"), 3)
