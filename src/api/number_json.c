@@ -43,6 +43,10 @@ add_attribute(json_t *values, json_t *locks, struct blob rdata)
 	else if (a.id == ATTRIBUTE_CONTACT)
 		append(values, "contact",
 		    http_string(a.value.data, a.value.len));
+	else if (a.id == ATTRIBUTE_LRN && lrn_is_valid(a.value))
+		json_object_set_new(values, "lrn",
+		    json_pack("s+%", "+", (const char *)a.value.data,
+			a.value.len));
 	else
 		json_object_setn_new(values, (const char *)a.name.data,
 		    a.name.len,
@@ -72,16 +76,12 @@ static void
 add_naptr(json_t *values, struct blob rdata)
 {
 	char text[3 * (4 * UINT8_MAX + 3) + NAME_TEXT_MAX + 16];
-	uint8_t bytes[ROUTE_RDATA_MAX];
-	struct writer again = writer_make(bytes, sizeof bytes);
 	struct naptr naptr;
 	struct dname name;
 	size_t at = 0;
 
 	_Static_assert(sizeof text >= ROUTE_TEXT_MAX, "a template fits");
-	if (route_template_decode(text, rdata) &&
-	    route_template_encode(&again, blob_of_text(text)) == NULL &&
-	    blob_equal(rdata, (struct blob){ bytes, writer_len(&again) })) {
+	if (route_template_exact(text, rdata)) {
 		json_object_set_new(values, "route",
 		    http_string(text, strlen(text)));
 		return;

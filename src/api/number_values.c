@@ -266,8 +266,7 @@ set_group(struct number_edit *edit, const struct group *group, json_t *object,
 		else if (!group->set(edit, &member))
 			return false;
 	}
-	/* "route" goes before "naptr", which would keep a backup route */
-	for (size_t i = SPECIALS; i-- > 0;) {
+	for (size_t i = 0; i < SPECIALS; i++) {
 		if (later[i].value != NULL && specials[i].type == 0)
 			change_text(edit, &later[i], CLASS_NONE, later[i].name);
 		else if (later[i].value != NULL)

@@ -140,3 +140,14 @@ route_template_decode(char out[ROUTE_TEXT_MAX], struct blob rdata)
 	}
 	return false;
 }
+
+bool
+route_template_exact(char out[ROUTE_TEXT_MAX], struct blob rdata)
+{
+	uint8_t bytes[ROUTE_RDATA_MAX];
+	struct writer again = writer_make(bytes, sizeof bytes);
+
+	return route_template_decode(out, rdata) &&
+	    route_template_encode(&again, blob_of_text(out)) == NULL &&
+	    blob_equal(rdata, (struct blob){ bytes, writer_len(&again) });
+}

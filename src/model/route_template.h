@@ -32,4 +32,8 @@ bool route_is_plain(struct blob rdata);
  * record. */
 bool route_template_decode(char out[ROUTE_TEXT_MAX], struct blob rdata);
 
+/* Likewise, but only if the template gives exactly this record again. The API
+ * shows such a record as `route`, and all others as `naptr`. */
+bool route_template_exact(char out[ROUTE_TEXT_MAX], struct blob rdata);
+
 #endif

@@ -280,23 +280,6 @@ delete_name(struct validation *validation, struct write_set_name *name)
 	}
 }
 
-/* The record that is shown as `route`: the first that a template expresses. */
-static const struct write_set_record *
-find_route(const struct write_set_rrset *set)
-{
-	const struct write_set_record *route = NULL;
-	char text[ROUTE_TEXT_MAX];
-
-	for (const struct write_set_record *one = set->records; one != NULL;
-	     one = one->next) {
-		if (route_template_decode(text, one->rdata) &&
-		    (route == NULL ||
-			get_u32(one->rdata.data) < get_u32(route->rdata.data)))
-			route = one;
-	}
-	return route;
-}
-
 /* Delete the NAPTR records for SIP, or else all except the route. */
 static void
 delete_naptrs(struct validation *validation, struct write_set_name *name,
@@ -304,16 +287,16 @@ delete_naptrs(struct validation *validation, struct write_set_name *name,
 {
 	struct write_set_rrset *set = write_set_find(&validation->write_set,
 	    name, TYPE_NAPTR);
+	char text[ROUTE_TEXT_MAX];
 	struct naptr naptr;
 
 	if (set == NULL)
 		return;
-	const struct write_set_record *route = find_route(set);
 	for (struct write_set_record **at = &set->records; *at != NULL;) {
 		if (is_sip ? naptr_read(&naptr, (*at)->rdata) &&
 			    naptr.services.len == 7 &&
 			    dns_equal(naptr.services.data, "E2U+sip", 7) :
-			     *at != route)
+			     !route_template_exact(text, (*at)->rdata))
 			write_set_unlink(name, set, at);
 		else
 			at = &(*at)->next;

@@ -43,7 +43,7 @@ def values_of(changes):
 def changes_of(name, values, ttl):
     """What doc/api.md says that values do."""
     properties = values.get("properties", {})
-    changes = [("unset", name, key) for key, value in sorted(properties.items(), reverse=True)
+    changes = [("unset", name, key) for key, value in properties.items()
                if value is None or key in ("route", "naptr")]
     for key, value in properties.items():
         if key == "naptr":

@@ -411,11 +411,13 @@ class Registry:
             del self.records[name]
 
     def do_unset(self, actor, name, attribute):
-        """By name. The route is the first NAPTR for SIP; "route" deletes all of
-        these, and "naptr" all NAPTR but the route."""
+        """By name. "route" deletes all NAPTR for SIP, and "naptr" all NAPTR but
+        the one that a route template gives."""
         naptrs = self.own(name).get("NAPTR", (0, ()))[1]
-        sips = sorted((text for text in naptrs if '"E2U+sip"' in text), key=place)
-        gone = {"route": sips, "naptr": {*naptrs} - {*sips[:1]}}.get(attribute, ())
+        sips = {text for text in naptrs if '"E2U+sip"' in text}
+        routes = {text for text in sips
+                  if place(text) == ("100", "10") and ("(.*)" in text) == (r"\\1" in text)}
+        gone = {"route": sips, "naptr": {*naptrs} - routes}.get(attribute, ())
         self.do_delete(actor, name, "TXT", f"{attribute}={value(self.own(name), attribute)}")
         for text in gone:
             self.do_delete(actor, name, "NAPTR", text)

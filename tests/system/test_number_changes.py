@@ -78,6 +78,7 @@ class Changes(unittest.TestCase):
         self.allocate(number, properties={"route": "sip:a@a.example", "naptr": [MAIL]})
         self.patch(number, properties={"route": "sip:b@a.example"})
         self.assertEqual(self.records(number, "NAPTR"), [route, MAIL])
+        self.patch(number, properties={"naptr": [route.replace("100 10", "100 5")]})
         self.patch(number, properties={"naptr": None})
         self.assertEqual(self.records(number, "NAPTR"), [route])
         self.patch(number, properties={"naptr": [MAIL], "route": None})

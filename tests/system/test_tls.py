@@ -346,7 +346,7 @@ class Carriers(unittest.TestCase):
                         self.path(ocn), "--pin-sha256", pin, *words], **options)
 
     def test_port_with_a_pin_from_elsewhere(self):
-        pin = pin_of(self.registrar)
+        pin = self.registrar.status()["tls_pin"]
         port = ("port", "12015550123", "--pin-file", "-")
         self.carrier("1510", "https", pin, "allocate", "12015550123",
                      "--new-pin-file", "-", input="493821\n")

@@ -24,8 +24,12 @@ is_for_subscribers(const struct request *request,
 	if (request->n_pin_results > 1 || pins->n > SUBSCRIBER_SECRETS_MAX)
 		return false;
 	for (size_t i = 0; i < request->n_prereqs; i++) {
-		if (name_classify(request->prereqs[i].owner).kind !=
-		    NAME_DRY_RUN)
+		const struct blob owner = request->prereqs[i].owner;
+		const enum name_kind kind = name_classify(owner).kind;
+		if (kind != NAME_DRY_RUN &&
+		    (kind != NAME_HAS ||
+			!blob_equal(owner_parent(owner),
+			    request->pin_results[0].number)))
 			return false;
 	}
 	for (size_t i = 0; i < request->n_changes; i++) {
