@@ -7,9 +7,10 @@ info:
     The HTTP API of a telephone number registry. A change goes through the same rules as a DNS UPDATE signed with the same key,
     and a 2xx answer means the same as NOERROR: durable on a quorum, and served by this registrar.
 
-    - The API is incomplete: lists, history, imports and administration need DNS or `e164ctl`.
     - Numbers are E.164 with `+`. A block is a prefix with `*`, as in `+1201555*`.
-    - The header `E164-Slot` of an answer names the slot that it reflects.
+    - The header `E164-Slot` of an answer names the slot that it reflects. Send it back as `E164-Min-Slot`, and any registrar first catches up with that slot, or answers 503 after five seconds.
+    - Lists have `items` and, if there are more, `next`: pass it as `cursor`. With `Accept: text/csv` a list that has this form comes whole.
+    - On the control socket the caller is the operator, and needs no key.
     - An unknown member or query parameter is an error. Clients ignore members that they do not know.
     - Every change but a sign-in takes `?dry_run=true` and an `Idempotency-Key`. A request changes all its numbers or none, except imports and undos.
 servers: [{url: /}]
