@@ -108,7 +108,7 @@ class History(unittest.TestCase):
                               self.is_taken() and one.status()["slot_first"] >
                               self.late.status()["slot_applied"] and
                               one.status()["slot_first"])
-            for since, lacking in ((1, "2\n"), (first - 2, f"{first - 1}\n"),
+            for since, lacking in ((1, "2 "), (first - 2, f"{first - 1} "),
                                    ("2000-01-01", "")):
                 done = one.ctl("history", "--raw", "--since", since, expect=1)
                 self.assertIn(f"from slot {first} on, not those of slot "
@@ -119,7 +119,7 @@ class History(unittest.TestCase):
 
     @staticmethod
     def oldest(one, since):
-        """The first slot that `changes` tells of; there are many more."""
+        """The first slot that `history --raw` tells of; there are many more."""
         with subprocess.Popen(
                 [bed.program("e164ctl"), "--config", one.config, "history", "--raw",
                  "--since", str(since), "--json"], text=True,
