@@ -3,6 +3,7 @@
  */
 #include "api/http/internal.h"
 
+#include "api/http/json_text.h"
 #include "base/check.h"
 #include "base/sys/duration.h"
 #include "base/sys/rfc3339.h"
@@ -437,14 +438,12 @@ http_reply(struct http_call *call, unsigned status, json_t *body)
 		http_reply_bytes(call, status, NULL, blob_of_text(""));
 		return;
 	}
-	char *text = json_dumps(body, 0);
-	ensure(text != NULL);
-	const size_t len = strlen(text);
-	text[len] = '\n';
+	size_t len;
+	char *text = http_json_text(body, &len);
 	json_decref(body);
 	http_respond(call, status,
 	    status < 400 ? "application/json" : "application/problem+json",
-	    MHD_create_response_from_buffer_with_free_callback(len + 1, text,
+	    MHD_create_response_from_buffer_with_free_callback(len, text,
 		sec_free));
 }
 
