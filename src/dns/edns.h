@@ -34,7 +34,6 @@ enum {
 	EDNS_OPTION_COOKIE = 10,  /* RFC 7873 4 */
 	EDNS_OPTION_PADDING = 12, /* RFC 7830 3 */
 	EDNS_OPTION_ERROR = 15,   /* RFC 8914 2 */
-	EDNS_OPTION_PIN = 65164,  /* local use, RFC 6891 9 */
 };
 
 /* Codes of extended errors that we send (RFC 8914 4). */
