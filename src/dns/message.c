@@ -196,22 +196,3 @@ message_rr_at(const struct message *m, size_t offset, struct message_rr *out)
 	ensure(!r.bad);
 	return (size_t)(r.pos - m->bytes);
 }
-
-struct blob
-message_option(const struct message *message, uint16_t code)
-{
-	struct message_rr rr = { .type = 0 };
-	size_t at = message_records(message);
-
-	while (message->edns.is_present && rr.type != TYPE_OPT)
-		at = message_rr_at(message, at, &rr);
-	struct reader r = reader_make(message->bytes + rr.rdata, rr.rdlen);
-	while (reader_left(&r) > 0) {
-		uint16_t found = read_u16(&r);
-		size_t len = read_u16(&r);
-		const uint8_t *data = reader_advance(&r, len);
-		if (found == code)
-			return (struct blob){ data, len };
-	}
-	return (struct blob){ .data = NULL };
-}

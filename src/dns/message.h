@@ -140,8 +140,4 @@ size_t message_records(const struct message *message);
 size_t message_rr_at(const struct message *message, size_t offset,
     struct message_rr *out);
 
-/* The data of the first EDNS option with this code; len 0 if there is none.
- * message_parse must have returned OK. */
-struct blob message_option(const struct message *message, uint16_t code);
-
 #endif
