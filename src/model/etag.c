@@ -9,9 +9,6 @@
 #include "model/attribute.h"
 #include "model/pin.h"
 
-#include <inttypes.h>
-#include <stdio.h>
-
 static uint64_t
 add_number(uint64_t sum, uint64_t number)
 {
@@ -38,6 +35,15 @@ add_records(uint64_t sum, struct blob rrsets, uint16_t type, struct blob *ocn)
 	return add_number(sum, type);
 }
 
+/* Write 16 digits and a NUL. */
+static void
+put_hex(char *out, uint64_t sum)
+{
+	for (unsigned i = 0; i < 16; i++)
+		out[i] = "0123456789abcdef"[sum >> (60 - 4 * i) & 0xf];
+	out[16] = '\0';
+}
+
 char *
 etag_format(char out[ETAG_TEXT], const struct node *answer,
     const struct etag_private *private)
@@ -52,7 +58,7 @@ etag_format(char out[ETAG_TEXT], const struct node *answer,
 		sum = add_records(sum, answer->inherited, types[i], &ocn);
 		sum = add_records(sum, answer->rrsets, types[i], &ocn);
 	}
-	snprintf(out, ETAG_TEXT, "%016" PRIx64, fnv_add(sum, ocn));
+	put_hex(out, fnv_add(sum, ocn));
 	if (private == NULL)
 		return out;
 	sum = add_records(FNV_START, private->whois, TYPE_TXT, &ocn);
@@ -60,7 +66,6 @@ etag_format(char out[ETAG_TEXT], const struct node *answer,
 	sum = add_number(sum, pin_read(&pin, private->pin) == OK);
 	if (code_read(&code, private->pin) == OK)
 		sum = add_number(sum, code.until_ms);
-	snprintf(out + ETAG_PUBLIC_LEN, ETAG_TEXT - ETAG_PUBLIC_LEN,
-	    "%016" PRIx64, sum);
+	put_hex(out + ETAG_PUBLIC_LEN, sum);
 	return out;
 }
