@@ -50,6 +50,21 @@ edit_create(struct http_call *call)
 	return edit;
 }
 
+const char *
+edit_read_string(struct number_edit *edit, const json_t *value,
+    const char *field)
+{
+	if (!json_is_string(value))
+		http_refuse(edit->call, 400, ERROR_CODE_FORMAT, field,
+		    "expected a string");
+	else if (json_string_length(value) >= ATTRIBUTE_RDATA_MAX)
+		http_refuse(edit->call, 422, ERROR_CODE_INVALID_VALUE, field,
+		    "the value is too long");
+	else
+		return json_string_value(value);
+	return NULL;
+}
+
 bool
 edit_read_numbers(struct number_edit *edit)
 {

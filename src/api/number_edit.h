@@ -52,6 +52,11 @@ struct number_edit {
  * `force`. @return NULL: the call is refused. */
 struct number_edit *edit_create(struct http_call *call);
 
+/* Get a string that fits into a TXT record. @param field its JSON pointer.
+ * @return NULL: the call is refused. */
+const char *edit_read_string(struct number_edit *edit, const json_t *value,
+    const char *field);
+
 /* Read the member `numbers`. @return false: the call is refused. */
 bool edit_read_numbers(struct number_edit *edit);
 
@@ -97,11 +102,6 @@ bool edit_read_events(struct number_edit *edit, struct event_reader *out,
 void edit_reply(struct number_edit *edit, unsigned status, json_t *result);
 
 /* --- number_values.c */
-
-/* Get a string that fits into a TXT record. @param field its JSON pointer.
- * @return NULL: the call is refused. */
-const char *edit_read_string(struct number_edit *edit, const json_t *value,
-    const char *field);
 
 /* Append the records for an object of the schema Values.
  * @param values NULL: there is none. @param field its JSON pointer.

@@ -22,21 +22,6 @@ struct member {
 
 typedef bool member_fn(struct number_edit *edit, const struct member *member);
 
-const char *
-edit_read_string(struct number_edit *edit, const json_t *value,
-    const char *field)
-{
-	if (!json_is_string(value))
-		http_refuse(edit->call, 400, ERROR_CODE_FORMAT, field,
-		    "expected a string");
-	else if (json_string_length(value) >= ATTRIBUTE_RDATA_MAX)
-		http_refuse(edit->call, 422, ERROR_CODE_INVALID_VALUE, field,
-		    "the value is too long");
-	else
-		return json_string_value(value);
-	return NULL;
-}
-
 /* Make the JSON pointer of a member (RFC 6901). */
 static const char *
 member_field(struct number_edit *edit, const char *parent, const char *name)

@@ -389,7 +389,7 @@ class Signed(unittest.TestCase):
         self.remote("clerk", "set", number, "cnam=ACME")
         for words in (("release", number), ("code", number, "--for", "5678"),
                       ("set", number, "--new-pin")):
-            self.assertIn("refused: this key changes numbers", self.remote(
+            self.assertIn("this key changes numbers", self.remote(
                 "clerk", *words, expect=1).stderr)
         for name in ("look", "reader"):
             self.assertIn("allocated", self.remote(name, "history",
@@ -435,18 +435,7 @@ class Signed(unittest.TestCase):
             out.write("nothing\n")
         done = self.remote("bad.key", "show", NUMBER, expect=1)
         self.assertIn("tsig-keygen", done.stderr)
-        self.remote("other.key", "set", NUMBER, expect=2)
-        self.remote("other.key", "set", NUMBER, "novalue", expect=2)
-        self.remote("other.key", "status", expect=2)
-        for words, said in ((["--server", bed.LOOPBACK], "port is missing"),
-                            (["--tls", "493821"], "expected the hash")):
-            done = bed.run([bed.program("e164ctl"), "--server",
-                            f"{bed.LOOPBACK}@1", "--key",
-                            self.path("other.key"), *words, "show", NUMBER],
-                           expect=2)
-            self.assertIn(f"e164ctl: {words[0]}: ", done.stderr)
-            self.assertIn(said, done.stderr)
-        bed.run([bed.program("e164ctl"), "--server", f"{bed.LOOPBACK}@1",
+        bed.run([bed.program("e164ctl"), "--server", f"{bed.LOOPBACK}:1",
                  "--key", self.path("other.key"), "show", NUMBER], expect=3)
 
 

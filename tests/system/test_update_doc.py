@@ -48,12 +48,11 @@ class Lines(unittest.TestCase):
         with open(f"{registrar.directory}/numbers.txt", "w") as out:
             out.write("\n".join(numbers) + "\n")
         path = f"{os.path.dirname(bed.program('e164ctl'))}:{os.environ['PATH']}"
-        blocks = re.findall(r"^```sh\n(.*?)^```", page, re.S | re.M)
-        self.assertEqual(len(blocks), 2)
-        for block in reversed(blocks): # first many numbers, then their list
-            done = bed.run(["sh", "-e"], cwd=registrar.directory,
-                           input=block.replace("5300", str(registrar.port)),
-                           env={**os.environ, "PATH": path})
-            self.assertEqual(done.stderr, "")
+        block, = re.findall(r"^```sh\n(.*?)^```", page, re.S | re.M)
+        done = bed.run(["sh", "-e"], cwd=registrar.directory,
+                       input=block.replace("5300", str(registrar.port)),
+                       env={**os.environ, "PATH": path})
+        self.assertEqual(done.stderr, "")
+        done = registrar.ctl("export", "--format", "csv")
         for number in numbers:
             self.assertIn(f"\n{number},1510,", done.stdout)
