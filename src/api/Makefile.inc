@@ -59,7 +59,6 @@ src_libapi_a_SOURCES = \
 	src/api/number_scan.c \
 	src/api/number_scan.h \
 	src/api/number_values.c \
-	src/api/numbers.h \
 	src/api/past_holders.c \
 	src/api/plan.c \
 	src/api/plan.h \

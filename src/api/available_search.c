@@ -5,25 +5,21 @@
 
 #include "nameserver/image_view.h"
 
+struct full_view {
+	struct image_view image; /* first member */
+	struct service *service;
+};
+
 /* Private names come from the store; the search reads them in own blocks. */
 static enum status
 view_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 {
-	const struct image_view *view = arg;
-	const struct http_call *call = view->arg;
+	const struct full_view *view = arg;
 
 	if (owner_scope(owner) != SCOPE_PUBLIC)
-		return service_get(call->service, owner, arena, out);
-	image_get(view->version, owner, arena, out);
+		return service_get(view->service, owner, arena, out);
+	image_get(view->image.version, owner, arena, out);
 	return OK;
-}
-
-/* The query's steps_max bounds the search. */
-static bool
-never_stop(void *arg)
-{
-	(void)arg;
-	return false;
 }
 
 enum status
@@ -31,16 +27,16 @@ available_search(struct available_numbers *out, struct http_call *call,
     const struct image_version *version, struct available_numbers_query query,
     struct reason *reason)
 {
-	struct image_view view;
+	struct full_view view = { .service = call->service };
 	struct arena work;
 
 	query.holder = call->actor.role == ROLE_CARRIER ? call->actor.ocn :
 							  NULL;
-	image_view_init(&view, version, never_stop, call);
-	view.view.get = view_get;
+	image_view_init(&view.image, version);
+	view.image.view.get = view_get;
 	arena_init(&work);
 	const enum status status = available_numbers_find(out, &call->arena,
-	    &work, &view.view, &query, reason);
+	    &work, &view.image.view, &query, reason);
 	arena_fini(&work);
 	return status;
 }

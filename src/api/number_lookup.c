@@ -7,7 +7,6 @@
 #include "api/number_lookup.h"
 
 #include "api/history.h"
-#include "api/numbers.h"
 #include "api/routes.h"
 #include "base/check.h"
 #include "base/sys/clock.h"
@@ -76,13 +75,6 @@ number_read_carrier(struct http_call *call, const struct image_version *version,
 
 /* --- holder and status */
 
-static bool
-never_stop(void *arg)
-{
-	(void)arg;
-	return false;
-}
-
 static struct standing
 find_standing(struct arena *arena, const struct image_version *version,
     struct subject subject)
@@ -94,10 +86,9 @@ find_standing(struct arena *arena, const struct image_version *version,
 	struct image_view view;
 	struct blob value;
 
-	image_view_init(&view, version, never_stop, NULL);
+	image_view_init(&view, version);
 	write_set_init(&write_set, arena, &view.view, 0);
 	pool_lookup_begin(&write_set, &(struct request){ .n_changes = 0 });
-	/* this view fails only if it is stopped */
 	ensure(write_set_get(&name, &write_set,
 		   arena_copy_blob(arena, owner_blob(&owner))) == OK &&
 	    holder_find(&standing.holder, &write_set, name, BEFORE) == OK &&
@@ -330,7 +321,7 @@ number_whois(struct whois *out, struct http_call *call, struct arena *arena,
 	const struct whois_source source = { .arg = call->service,
 		.get = source_get,
 		.exists = source_exists,
-		.is_for_subscriber = only_own };
+		.only_own = only_own };
 
 	return whois_find(out, arena, &source, owner_blob(&owner));
 }

@@ -35,6 +35,10 @@ bool number_may_read(const struct http_call *call,
 bool number_read_carrier(struct http_call *call,
     const struct image_version *version, char out[OCN_TEXT]);
 
+/* Describe a carrier by the schema CarrierName. @return a new object. */
+json_t *http_describe_carrier(struct http_call *call,
+    const struct image_version *version, struct blob ocn);
+
 /* Describe the public part of the schema Number.
  * @param answer from image_get_answer. @return a new object. */
 json_t *number_describe(struct http_call *call, struct arena *arena,

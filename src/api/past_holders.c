@@ -4,7 +4,7 @@
  */
 #include "api/history.h"
 
-#include "api/numbers.h"
+#include "api/number_lookup.h"
 #include "base/text.h"
 #include "base/xalloc.h"
 

@@ -5,7 +5,7 @@
 #include "api/routes.h"
 
 #include "api/number_edit.h"
-#include "api/numbers.h"
+#include "api/number_lookup.h"
 #include "base/sys/clock.h"
 #include "base/text.h"
 #include "crypto/crypto.h"

@@ -39,28 +39,3 @@ node_read(struct reader *r, struct blob *owner, struct node *out)
 	*out = node;
 	return OK;
 }
-
-size_t
-node_served_len(struct blob owner, const struct node *node)
-{
-	return node_len(owner, node) + 4 + node->inherited.len;
-}
-
-void
-node_served_write(struct writer *w, struct blob owner, const struct node *node)
-{
-	node_write(w, owner, node);
-	write_u32(w, (uint32_t)node->inherited.len);
-	write_bytes(w, node->inherited.data, node->inherited.len);
-}
-
-enum status
-node_served_read(struct reader *r, struct blob *owner, struct node *out)
-{
-	enum status status = node_read(r, owner, out);
-	if (status != OK)
-		return status;
-	out->inherited.len = read_u32(r);
-	out->inherited.data = reader_advance(r, out->inherited.len);
-	return r->bad ? ERR_MALFORMED : rrsets_check(out->inherited);
-}

@@ -1,13 +1,9 @@
 /*
- * Serializes a sequence of nodes (names with their records) for the control
- * socket and for connections between registrars:
+ * Serializes a sequence of nodes (names with their records) for
+ * connections between registrars:
  *
  *	0  1  length of the owner, then the owner
  *	   4  length of the records, then the records (model/rrset.h)
- *
- * The control socket also reports what a name inherits, so its nodes end with:
- *
- *	   4  length of the inherited records, then these records
  */
 #ifndef MODEL_NODE_H
 #define MODEL_NODE_H
@@ -29,13 +25,6 @@ void node_write(struct writer *w, struct blob owner, const struct node *node);
  * @return OK; ERR_NOT_FOUND: there are no more; ERR_MALFORMED.
  */
 MUST_CHECK enum status node_read(struct reader *r, struct blob *owner,
-    struct node *out);
-
-/* The same three functions for nodes with their inherited records. */
-size_t node_served_len(struct blob owner, const struct node *node);
-void node_served_write(struct writer *w, struct blob owner,
-    const struct node *node);
-MUST_CHECK enum status node_served_read(struct reader *r, struct blob *owner,
     struct node *out);
 
 #endif

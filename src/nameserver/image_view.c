@@ -2,23 +2,11 @@
  * in-memory zone (zone/image.h). */
 #include "nameserver/image_view.h"
 
-enum { NAMES_PER_CHECK = 256 };
-
-static bool
-is_cancelled(struct image_view *view)
-{
-	if (!view->is_cancelled && view->n_names++ % NAMES_PER_CHECK == 0)
-		view->is_cancelled = view->should_stop(view->arg);
-	return view->is_cancelled;
-}
-
 static enum status
 get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 {
-	struct image_view *view = arg;
+	const struct image_view *view = arg;
 
-	if (is_cancelled(view))
-		return ERR_CLOSED;
 	image_get(view->version, owner, arena, out);
 	return OK;
 }
@@ -26,10 +14,9 @@ get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 static bool
 next_below(void *arg, struct blob subtree, struct blob after, struct owner *out)
 {
-	struct image_view *view = arg;
+	const struct image_view *view = arg;
 
-	return !is_cancelled(view) &&
-	    image_next_below(view->version, subtree, after, out);
+	return image_next_below(view->version, subtree, after, out);
 }
 
 static uint32_t
@@ -57,8 +44,7 @@ is_full(void *arg, struct tn prefix)
 }
 
 void
-image_view_init(struct image_view *out, const struct image_version *version,
-    bool (*should_stop)(void *arg), void *arg)
+image_view_init(struct image_view *out, const struct image_version *version)
 {
 	*out = (struct image_view){
 		.view = { .arg = out,
@@ -69,7 +55,5 @@ image_view_init(struct image_view *out, const struct image_version *version,
 		    .is_full = is_full,
 		    .serial = image_serial(version) },
 		.version = version,
-		.should_stop = should_stop,
-		.arg = arg,
 	};
 }

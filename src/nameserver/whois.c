@@ -136,7 +136,7 @@ find_once(struct whois *out, struct arena *arena,
 		return status;
 	out->rrsets = node.rrsets;
 	out->exists = node.rrsets.len > 0;
-	if (source->is_for_subscriber)
+	if (source->only_own)
 		return OK;
 	if (!out->exists &&
 	    (kind == NAME_WHOIS_NUMBER || kind == NAME_WHOIS_BLOCK))

@@ -31,7 +31,7 @@ struct whois_source {
 	enum status (*exists)(void *arg, struct blob owner, bool *out);
 	/* Look only at the name itself. The data of an enclosing block and of
 	 * longer numbers belong to other people. */
-	bool is_for_subscriber;
+	bool only_own;
 };
 
 struct whois {

@@ -1,4 +1,4 @@
-"""What everybody reads: the lines of doc/reading.md as they stand there,
+"""What everybody reads: the commands of three pages as they stand there,
 who sees which events, and that events outlive registrars."""
 
 import os
@@ -38,7 +38,7 @@ class Page(unittest.TestCase):
         for event, detail, shown in rows:
             fields = [*re.findall("from|to", shown.lower()), *detail.split()]
             self.assertRegex(
-                (top / "doc/reading.md").read_text(), rf"\| .*`{event}`.*\|" +
+                (top / "doc/history.md").read_text(), rf"\| .*`{event}`.*\|" +
                 "".join(f".*`{field}`" for field in fields))
 
     def test_every_command(self):
@@ -48,13 +48,16 @@ class Page(unittest.TestCase):
         registrar.start()
         registrar.hurry_hasher()
         registrar.ctl("pool", "open", "1201592", "--digits", "11")
-        for ocn in ("1510", "5678"):
-            with open(f"{registrar.directory}/admin.{ocn}.key", "w") as out:
-                out.write(registrar.ctl("key", "add", f"admin.{ocn}", "--role",
-                                        "carrier", "--ocn", ocn).stdout)
-        with open(os.path.join(bed.Options.top, "doc", "reading.md")) as page:
-            blocks = re.findall(r"^```console\n(.*?)^```", page.read(),
-                                re.S | re.M)
+        for name, *role in (("admin.1510", "carrier", "--ocn", "1510"),
+                            ("secondary", "transfer")):
+            with open(f"{registrar.directory}/{name}.key", "w") as out:
+                out.write(registrar.ctl("key", "add", name, "--role",
+                                        *role).stdout)
+        doc = pathlib.Path(bed.Options.top, "doc")
+        blocks = [block for page in ("reading", "history", "subscribers")
+                  for block in re.findall(r"^```console\n(.*?)^```",
+                                          (doc / f"{page}.md").read_text(),
+                                          re.S | re.M)]
         self.assertGreater(len(blocks), 1)
         path = f"{os.path.dirname(bed.program('e164ctl'))}:{os.environ['PATH']}"
         for block in blocks:

@@ -36,13 +36,6 @@ struct finding {
 	bool reroutes; /* it has another route than the name */
 };
 
-static bool
-is_never_over(void *arg)
-{
-	(void)arg;
-	return false;
-}
-
 /* @return false: the import is interrupted. */
 static bool
 view_begin(struct import_view *out, struct import *import)
@@ -55,7 +48,7 @@ view_begin(struct import_view *out, struct import *import)
 		return false;
 	}
 	arena_init(&out->arena);
-	image_view_init(&out->image, version, is_never_over, NULL);
+	image_view_init(&out->image, version);
 	write_set_init(&out->write_set, &out->arena, &out->image.view,
 	    IMPORT_BATCH_ROWS);
 	pool_lookup_begin(&out->write_set, &(struct request){ .n_changes = 0 });

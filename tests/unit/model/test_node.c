@@ -10,14 +10,12 @@
 #define TXT_A "\0\20\0\0\0\74\0\1\0\2\1a"
 #define TXT_B "\0\20\0\0\0\74\0\1\0\2\1b"
 #define WRITTEN "\2" OWNER "\0\0\0\14" TXT_A
-#define SERVED WRITTEN "\0\0\0\14" TXT_B
 
 static const struct node sample = { BYTES(TXT_A), BYTES(TXT_B) };
 
-/* Rule: both encodings are as node.h draws them. Only the control socket's has
- * the inherited records. */
+/* Rule: the encoding is as node.h draws it, without inherited records. */
 static void
-node_write__both_encodings__as_drawn(void **state)
+node_write__sample__as_drawn(void **state)
 {
 	uint8_t data[64];
 	struct writer w = writer_make(data, sizeof data);
@@ -27,11 +25,6 @@ node_write__both_encodings__as_drawn(void **state)
 	assert_int_equal(writer_len(&w), node_len(BLOB(OWNER), &sample));
 	assert_true(blob_equal((struct blob){ data, writer_len(&w) },
 	    BLOB(WRITTEN)));
-	w = writer_make(data, sizeof data);
-	node_served_write(&w, BLOB(OWNER), &sample);
-	assert_int_equal(writer_len(&w), node_served_len(BLOB(OWNER), &sample));
-	assert_true(blob_equal((struct blob){ data, writer_len(&w) },
-	    BLOB(SERVED)));
 }
 
 /* Rule: nodes are read one after another to the end, and inherit nothing. */
@@ -53,27 +46,6 @@ node_read__two_nodes__both_then_end(void **state)
 	assert_int_equal(node_read(&r, &owner, &node), ERR_NOT_FOUND);
 }
 
-/* Rule: own and inherited records stay apart. A derived name has only the
- * latter. */
-static void
-node_served_read__two_nodes__both_then_end(void **state)
-{
-	const struct blob data = BYTES(SERVED "\2" OWNER
-					      "\0\0\0\0\0\0\0\14" TXT_A);
-	struct reader r = reader_make(data.data, data.len);
-	struct blob owner;
-	struct node node;
-
-	(void)state;
-	assert_int_equal(node_served_read(&r, &owner, &node), OK);
-	assert_true(blob_equal(node.rrsets, sample.rrsets));
-	assert_true(blob_equal(node.inherited, sample.inherited));
-	assert_int_equal(node_served_read(&r, &owner, &node), OK);
-	assert_int_equal(node.rrsets.len, 0);
-	assert_true(blob_equal(node.inherited, BLOB(TXT_A)));
-	assert_int_equal(node_served_read(&r, &owner, &node), ERR_NOT_FOUND);
-}
-
 static void
 expect_malformed(struct blob data)
 {
@@ -81,14 +53,14 @@ expect_malformed(struct blob data)
 	struct blob owner;
 	struct node node;
 
-	assert_int_equal(node_served_read(&r, &owner, &node), ERR_MALFORMED);
+	assert_int_equal(node_read(&r, &owner, &node), ERR_MALFORMED);
 }
 
 /* Rule: a node that is truncated or corrupt anywhere is refused. */
 static void
-node_served_read__hostile_bytes__malformed(void **state)
+node_read__hostile_bytes__malformed(void **state)
 {
-	const struct blob whole = BYTES(SERVED);
+	const struct blob whole = BYTES(WRITTEN);
 
 	(void)state;
 	for (size_t len = 1; len < whole.len; len++)
@@ -97,20 +69,17 @@ node_served_read__hostile_bytes__malformed(void **state)
 	expect_malformed(BLOB("\2\11x\0\0\0\0\0\0\0\0"));
 	/* lengths beyond the end */
 	expect_malformed(BLOB("\0\377\377\377\377" TXT_A));
-	expect_malformed(BLOB(WRITTEN "\377\377\377\377" TXT_B));
-	/* a type twice, among the own and among the inherited records */
+	/* a type twice */
 	expect_malformed(BLOB("\0\0\0\0\30" TXT_A TXT_B "\0\0\0\0"));
-	expect_malformed(BLOB(WRITTEN "\0\0\0\30" TXT_B TXT_B));
 }
 
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(node_write__both_encodings__as_drawn),
+		cmocka_unit_test(node_write__sample__as_drawn),
 		cmocka_unit_test(node_read__two_nodes__both_then_end),
-		cmocka_unit_test(node_served_read__two_nodes__both_then_end),
-		cmocka_unit_test(node_served_read__hostile_bytes__malformed),
+		cmocka_unit_test(node_read__hostile_bytes__malformed),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
