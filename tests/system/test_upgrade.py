@@ -171,8 +171,8 @@ class NameServer(unittest.TestCase):
                     registrar.ctl("export").stdout.splitlines()]
             rows = [(row[0].split(".")[0], row[-1].split(".e164")[0])
                     for row in rows if {"NS", "A", "AAAA"} & set(row)]
-            self.assertEqual(len(rows), 6, rows)
-            self.assertEqual([value for _, value in rows].count(name), 4)
+            self.assertEqual(len(rows), 4, rows)
+            self.assertEqual([value for _, value in rows].count(name), 2)
             self.assertIn((name, address), rows)
             self.assertIn(("update", address), rows)
         for wrong in ("w=192.0.2.1", "ns1=0.0.0.0"):
