@@ -17,6 +17,25 @@ servers: [{url: /}]
 security: [{key: []}, {token: []}, {cookie: []}]
 
 paths:
+  /v1/registry:
+    get:
+      operationId: getRegistry
+      summary: Describe the registry, and say whether this registrar accepts changes
+      security: [{}, {key: []}]
+      responses:
+        "200":
+          description: The registry
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [zone, changes]
+                properties:
+                  zone: {type: string, examples: [e164.example]}
+                  prefix: {type: string, description: All numbers of a national zone begin with it, examples: ["+420"]}
+                  contact: {type: string, description: "The e-mail address of the authority, from the zone's SOA record"}
+                  changes: {type: string, enum: [accepted, no-quorum, paused], description: "`paused`: the registrar's disk is nearly full"}
+        default: {$ref: "#/components/responses/Problem"}
   /healthz:
     get:
       operationId: getHealth
@@ -142,6 +161,7 @@ paths:
         - {name: carrier, in: query, schema: {$ref: "#/components/schemas/Ocn"}}
         - {name: prefix, in: query, schema: {type: string}}
         - {name: status, in: query, schema: {type: string, enum: [assigned, aging]}}
+        - {name: only, in: query, description: "`own-route`: numbers with NAPTR records of their own", schema: {type: string, enum: [blocks, own-route, ported, locked]}}
         - {name: q, in: query, description: "Part of the number, or of any property or subscriber value; case does not count", schema: {type: string}}
         - {$ref: "#/components/parameters/limit"}
         - {$ref: "#/components/parameters/cursor"}
@@ -321,7 +341,7 @@ paths:
       tags: [plan]
       summary: Import a CSV file
       description: |
-        The whole file is checked before anything changes. A carrier imports its own numbers, one file of at most 64 MiB at a time; `take_over` is the authority's. `e164ctl help import` has the columns and rules.
+        The whole file is checked before anything changes. A carrier imports its own numbers, one file of at most 64 MiB at a time, and may leave out the column `ocn`; `take_over` is the authority's. `e164ctl help import` has the columns and rules.
         Sent again with the same `Idempotency-Key`, an import goes on under its first `action_id`.
       parameters:
         - {name: take_over, in: query, description: Port numbers from whoever holds them, schema: {type: boolean}}
@@ -367,6 +387,7 @@ paths:
       parameters:
         - {name: number, in: query, description: A number or block. The events of the blocks around it are included, schema: {type: string}}
         - {name: carrier, in: query, description: Only events that concern it. Its successor gets what it would see, schema: {$ref: "#/components/schemas/Ocn"}}
+        - {name: key, in: query, description: Only what this key did. A carrier can ask for its own keys, schema: {type: string}}
         - {name: type, in: query, schema: {type: string}}
         - {name: since, in: query, schema: {type: string, format: date-time}}
         - {name: until, in: query, description: Inclusive, schema: {type: string, format: date-time}}
@@ -827,6 +848,7 @@ components:
         and last `{"type":"result","ok":true,"added":N,"changed":N,"removed":N,"unchanged":N,"refused":N,"action_id":…}`. Without that line the work was interrupted: send it again.
         The counts are of numbers and blocks, not rows; what is kept and reported counts as `refused`. `ok` is false after an `error`; the status is 200 all the same. A dry run has no `action_id`.
         An import lists at most 10,000 lines of each type. Its dry run has a `difference` for each row that would be `added`, `changed`, `ported` or `removed`, which is the `code`.
+        For an added or changed row of a CSV file, `changes` has `[old, new]` by property, as in an event.
         Its result also has `ported` (of the `changed`), `warnings`, `slot` (for `E164-Min-Slot`), and `stopped` if an error has ended it.
       content: {application/x-ndjson: {schema: {type: string}}}
     Rows:

@@ -206,6 +206,7 @@ static bool
 read_listing(struct listing *out, struct http_call *call)
 {
 	const char *carrier = http_parameter(call, "carrier");
+	const char *key = http_parameter(call, "key");
 	struct event_query *query = &out->query;
 	unsigned kind = EVENT_KINDS;
 	unsigned order = 0;
@@ -223,6 +224,10 @@ read_listing(struct listing *out, struct http_call *call)
 		    "carrier: expected an OCN such as 1510");
 	if (carrier != NULL)
 		memcpy(query->carrier, carrier, sizeof query->carrier);
+	if (key != NULL &&
+	    dname_parse(&query->key, key, strlen(key), NULL) != OK)
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "key: expected the name of a key, such as admin.1510");
 	read_as_successor(query, call);
 	query->until_ms += http_parameter(call, "until") !=
 	    NULL; /* inclusive */

@@ -101,6 +101,11 @@ is_selected(const struct event_query *query, const struct history_entry *entry,
 	    (query->until_ms == 0 || entry->time_ms < query->until_ms) &&
 	    (query->carrier[0] == '\0' ||
 		history_event_concerns(event, query->carrier)) &&
+	    (query->key.len == 0 ||
+		(dname_equal(&query->key, &entry->key) &&
+		    (query->is_authority ||
+			(query->ocn[0] != '\0' &&
+			    strcmp(query->ocn, entry->ocn) == 0)))) &&
 	    (tn_count(query->number.tn) == 0 || is_about(event, query->number));
 }
 

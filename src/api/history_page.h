@@ -40,6 +40,7 @@ struct event_query {
 	/* Filters; zero selects all. */
 	struct subject number; /* with the blocks around it */
 	char carrier[OCN_TEXT];
+	struct dname key; /* that acted, if the reader may see that */
 	uint32_t kinds;   /* a bit for each enum event_kind */
 	const char *what; /* `changed` only with this word */
 	uint64_t since_ms;

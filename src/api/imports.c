@@ -5,9 +5,77 @@
 #include "api/routes.h"
 
 #include "api/import/import.h"
+#include "api/number_lookup.h"
 #include "base/xalloc.h"
+#include "dns/rdata.h"
 
 #include <stdlib.h>
+
+/* Describe the values that a number has now, as far as the caller may see. */
+static json_t *
+present_values(struct http_call *call, struct arena *arena, struct blob name)
+{
+	const struct image_version *version = http_version_acquire(call);
+	const struct name_class class = name_classify(name);
+	const struct subject subject = { class.tn, class.kind == NAME_BLOCK };
+	struct node node = { .rrsets.len = 0 };
+	struct whois whois;
+
+	if (version != NULL)
+		image_get(version, name, arena, &node);
+	json_t *values = number_values_json(node.rrsets, NULL);
+	if (version != NULL &&
+	    number_whois(&whois, call, arena, subject, true) == OK &&
+	    number_may_read(call, version, whois.holder))
+		json_object_update_new(values,
+		    number_values_json(whois.rrsets, NULL));
+	http_version_release(call);
+	return values;
+}
+
+/* Describe the value that a cell of a CSV row sets; null if it removes one. */
+static json_t *
+cell_value(struct arena *arena, const struct request_rr *rr)
+{
+	struct record record = { rr->type, rr->ttl, rr->rdata };
+	struct blob rrsets = { .len = 0 };
+
+	if (rr->rclass == CLASS_IN) {
+		(void)!rrsets_build(arena, &rrsets, &record, 1);
+		return number_values_json(rrsets, NULL);
+	}
+	if (rr->type == TYPE_NAPTR)
+		return json_pack("{sn}", "route");
+	return json_pack("{s%n}", rr->rdata.data + 1, rr->rdata.len - 1);
+}
+
+/* Describe what a row would change: [old, new] by property. */
+static json_t *
+describe_changes(struct http_call *call, const struct row *row)
+{
+	json_t *wanted = json_object();
+	json_t *changes = json_object();
+	struct arena arena;
+	const char *name;
+	json_t *value;
+
+	arena_init(&arena);
+	json_t *present = present_values(call, &arena, row->name);
+	for (size_t i = 0; i < row->n; i++)
+		json_object_update_new(wanted,
+		    cell_value(&arena, &row->records[i].rr));
+	json_object_foreach(wanted, name, value)
+	{
+		json_t *old = json_object_get(present, name);
+		if (!json_equal(old != NULL ? old : json_null(), value))
+			json_object_set_new(changes, name,
+			    json_pack("[O?O]", old, value));
+	}
+	json_decref(present);
+	json_decref(wanted);
+	arena_fini(&arena);
+	return changes;
+}
 
 /* @return false: the call is refused. */
 static bool
@@ -45,6 +113,7 @@ run(struct http_call *call, struct import_options options)
 	service_status(call->service, &status);
 	import->call = call;
 	import->options = options;
+	import->describe = options.is_raw ? NULL : describe_changes;
 	import->apex = status.apex;
 	import->carriers = json_object();
 	import->lines = json_array();

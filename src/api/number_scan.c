@@ -99,6 +99,35 @@ is_match(struct number_scan *scan, const struct scan_item *item)
 	    has_text(node_served(&scan->arena, &item->answer), scan->search);
 }
 
+static bool
+is_of_kind(struct number_scan *scan, const struct scan_item *item)
+{
+	struct rrset rrset;
+	struct blob lock;
+
+	switch (scan->only) {
+	case ONLY_BLOCKS:
+		return item->subject.is_block;
+	case ONLY_OWN_ROUTE:
+		return !item->subject.is_block &&
+		    rrset_find(item->answer.rrsets, TYPE_NAPTR, &rrset);
+	case ONLY_PORTED: {
+		json_t *number = number_describe(scan->call, &scan->arena,
+		    scan->version, item->subject, &item->answer);
+		const bool is_ported = json_is_true(json_object_get(number,
+		    "ported"));
+		json_decref(number);
+		scan->work += WORK_READ;
+		return is_ported;
+	}
+	case ONLY_LOCKED:
+		return attribute_in(node_served(&scan->arena, &item->answer),
+		    ATTRIBUTE_LOCK, &lock);
+	default:
+		return true;
+	}
+}
+
 /* Visit a name if it is selected. @param ocn its own ocn=, or NULL. */
 static enum status
 read_name(struct number_scan *scan, struct subject subject, const char *ocn)
@@ -117,7 +146,8 @@ read_name(struct number_scan *scan, struct subject subject, const char *ocn)
 	if (is_aging != (scan->status == SCAN_AGING) ||
 	    (!is_aging && ocn == NULL &&
 		attribute_in(item.answer.inherited, ATTRIBUTE_AGING_UNTIL,
-		    &date)))
+		    &date)) ||
+	    !is_of_kind(scan, &item))
 		return OK;
 	enum status status = number_whois(&whois, scan->call, &scan->arena,
 	    subject, true);
@@ -292,9 +322,12 @@ number_scan_init(struct number_scan *scan, struct http_call *call,
 	*scan = (struct number_scan){ .call = call,
 		.version = version,
 		.status = SCAN_STORED,
+		.only = ONLY_ANY,
 		.search = http_parameter(call, "q") };
 	return number_read_carrier(call, version, scan->holder) &&
 	    http_parameter_prefix(call, "prefix", &scan->prefix) &&
 	    http_parameter_word(call, "status", &scan->status,
-		"assigned aging");
+		"assigned aging") &&
+	    http_parameter_word(call, "only", &scan->only,
+		"blocks own-route ported locked");
 }

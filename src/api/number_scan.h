@@ -18,6 +18,14 @@ enum scan_status {
 	SCAN_STORED, /* assigned, or without a holder, such as a location */
 };
 
+enum scan_only {
+	ONLY_BLOCKS,
+	ONLY_OWN_ROUTE, /* numbers with NAPTR records of their own */
+	ONLY_PORTED,
+	ONLY_LOCKED,
+	ONLY_ANY,
+};
+
 /* Valid during the visit. */
 struct scan_item {
 	struct subject subject;
@@ -31,6 +39,7 @@ struct number_scan {
 	char holder[OCN_TEXT]; /* also the last one of aging numbers; "": any */
 	struct tn prefix;
 	unsigned status;    /* enum scan_status */
+	unsigned only;      /* enum scan_only */
 	const char *search; /* part of the number or of a value; NULL: all */
 	struct subject
 	    last;        /* in: begin after it; out: the last one examined */
@@ -46,8 +55,8 @@ struct number_scan {
 };
 
 /*
- * Begin a scan with the parameters carrier, prefix, status and q. A carrier may
- * name only itself, or a carrier whose successor it is.
+ * Begin a scan with the parameters carrier, prefix, status, only and q. A
+ * carrier may name only itself, or a carrier whose successor it is.
  * @return false: the call is refused.
  */
 bool number_scan_init(struct number_scan *scan, struct http_call *call,

@@ -100,7 +100,7 @@ read_csv(struct source *source, struct row_error *error)
 	struct arena arena;
 	struct row row;
 
-	if (csv_read_header(&header, &fields, source, error) != OK)
+	if (csv_read_header(&header, NULL, &fields, source, error) != OK)
 		return;
 	arena_init(&arena);
 	while (check_result(csv_read_row(&row, &arena, &header,

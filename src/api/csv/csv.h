@@ -54,6 +54,7 @@ struct csv_header {
 	enum fields_form form;
 	uint8_t column[FIELDS_MAX]; /* of each field */
 	size_t n;
+	const char *holder;    /* of all rows, if there is no column for it */
 	struct reason unknown; /* names of the ignored columns, or "" */
 };
 
@@ -61,11 +62,13 @@ struct csv_header {
  * Read the header line. Fields may be separated by commas, semicolons or tabs,
  * and column names are case-insensitive. A line such as "sep=;" may precede it.
  *
+ * @param holder the OCN of a file without the column; NULL: it is required.
  * @return OK; ERR_MALFORMED if this is not a CSV file of numbers; ERR_IO. Both
  * set error.
  */
 MUST_CHECK enum status csv_read_header(struct csv_header *out,
-    struct fields_record *work, struct source *source, struct row_error *error);
+    const char *holder, struct fields_record *work, struct source *source,
+    struct row_error *error);
 
 /*
  * Read the next line.

@@ -95,8 +95,8 @@ trim(struct blob text)
 }
 
 enum status
-csv_read_header(struct csv_header *out, struct fields_record *work,
-    struct source *source, struct row_error *error)
+csv_read_header(struct csv_header *out, const char *holder,
+    struct fields_record *work, struct source *source, struct row_error *error)
 {
 	bool is_seen[CSV_READ_COLUMNS] = { false };
 
@@ -140,7 +140,8 @@ csv_read_header(struct csv_header *out, struct fields_record *work,
 			is_seen[column] = true;
 		}
 	}
-	if (is_seen[CSV_NUMBER] && is_seen[CSV_OCN])
+	out->holder = is_seen[CSV_OCN] ? NULL : holder;
+	if (is_seen[CSV_NUMBER] && (is_seen[CSV_OCN] || holder != NULL))
 		return OK;
 	reason_set(&error->reason,
 	    "the first line has no column '%s'; expected number, ocn, and any "
@@ -337,5 +338,10 @@ csv_read_row(struct row *out, struct arena *arena,
 	for (size_t i = 0; i < work->n; i++)
 		if (header->column[i] != CSV_UNKNOWN)
 			line.columns[header->column[i]] = &work->fields[i];
+	struct field holder = { .column = 1 };
+	if (header->holder != NULL) {
+		holder.text = blob_of_text(header->holder);
+		line.columns[CSV_OCN] = &holder;
+	}
 	return read_line(&line);
 }

@@ -61,6 +61,8 @@ struct import {
 	struct http_call *call;
 	struct import_options options;
 	struct dname apex;
+	/* Makes `changes` for a row of a dry run; may be NULL. */
+	json_t *(*describe)(struct http_call *call, const struct row *row);
 	bool is_stopped;     /* by an error in the file */
 	bool is_interrupted; /* the same file may succeed later */
 

@@ -61,9 +61,15 @@ import_count(struct import *import, const struct row *row, enum effect effect)
 		return;
 	import->counts[effect]++;
 	import->n_done++;
-	if (import->call->is_dry_run && effect < EFFECT_NONE)
-		import_report(import, LINE_DIFFERENCE, row, row->records[0].at,
-		    codes[effect], "it would be %s", codes[effect]);
+	if (!import->call->is_dry_run || effect >= EFFECT_NONE)
+		return;
+	const size_t at = json_array_size(import->lines);
+	import_report(import, LINE_DIFFERENCE, row, row->records[0].at,
+	    codes[effect], "it would be %s", codes[effect]);
+	json_t *line = json_array_get(import->lines, at);
+	if (line != NULL && effect <= EFFECT_CHANGE && import->describe != NULL)
+		json_object_set_new(line, "changes",
+		    import->describe(import->call, row));
 }
 
 void

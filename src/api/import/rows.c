@@ -36,8 +36,10 @@ import_rewind(struct import *import)
 	if (status == OK && import->options.is_raw)
 		read_ahead(import);
 	else if (status == OK)
-		status = csv_read_header(&import->header, &import->fields,
-		    &import->source, &error);
+		status = csv_read_header(&import->header,
+		    import_is_by_carrier(import) ? import->call->actor.ocn :
+						   NULL,
+		    &import->fields, &import->source, &error);
 	if (status == OK)
 		return true;
 	import_refuse(import, NULL, error.at, ERROR_CODE_FORMAT,

@@ -81,7 +81,7 @@ read_csv(FILE *out, const char *name)
 
 	arena_init(&arena);
 	if (source_open(&source, name, &error.reason) != OK ||
-	    csv_read_header(&header, &fields, &source, &error) != OK)
+	    csv_read_header(&header, NULL, &fields, &source, &error) != OK)
 		print_row_error(out, &error);
 	else
 		while (print_result(out,

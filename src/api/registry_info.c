@@ -1,0 +1,72 @@
+/*
+ * GET /v1/registry: what a client needs to know of the registry as a whole,
+ * and whether this registrar accepts changes now.
+ */
+#include "api/routes.h"
+
+#include "dns/rdata.h"
+#include "model/rrset.h"
+#include "replica/service/service.h"
+
+#include <string.h>
+
+/* Format a name without its final dot. */
+static json_t *
+describe_name(const struct dname *name)
+{
+	char text[NAME_TEXT_MAX];
+
+	dname_format(text, sizeof text, name);
+	return http_string(text, strlen(text) - 1);
+}
+
+/* Make an e-mail address of the SOA's second name (RFC 1035 3.3.13).
+ * @return NULL if that is no mailbox. */
+static json_t *
+describe_mailbox(struct blob soa)
+{
+	struct reader r = reader_make(soa.data, soa.len);
+	uint8_t text[DNAME_MAX];
+	struct writer w = writer_make(text, sizeof text);
+	unsigned n_labels = 0;
+
+	for (size_t len; (len = read_u8(&r)) > 0;)
+		(void)reader_advance(&r, len);
+	for (size_t len; (len = read_u8(&r)) > 0; n_labels++) {
+		const uint8_t *label = reader_advance(&r, len);
+		if (n_labels > 0)
+			write_u8(&w, n_labels == 1 ? '@' : '.');
+		if (!r.bad)
+			write_bytes(&w, label, len);
+	}
+	return n_labels < 2 ? NULL : http_string(text, writer_len(&w));
+}
+
+void
+http_get_registry(struct http_call *call)
+{
+	char prefix[1 + APEX_DIGITS_CAP] = "+";
+	struct engine_status status;
+	struct node apex = { .rrsets.len = 0 };
+	struct blob soa = blob_of_text("");
+	struct rrset rrset;
+
+	service_status(call->service, &status);
+	const struct image_version *version = http_version_acquire(call);
+	if (version != NULL)
+		image_get(version, blob_of_text(""), &call->arena, &apex);
+	if (rrset_find(apex.rrsets, TYPE_SOA, &rrset))
+		(void)rrset_next_rdata(&rrset.rdatas, &soa);
+	apex_digits(prefix + 1, &status.apex);
+	const char *changes = status.is_paused ? "paused" : "accepted";
+	if (version == NULL)
+		http_refuse_no_zone(call);
+	else
+		http_reply(call, 200,
+		    json_pack("{so,ss*,so*,ss}", "zone",
+			describe_name(&status.apex), "prefix",
+			prefix[1] != '\0' ? prefix : NULL, "contact",
+			describe_mailbox(soa), "changes",
+			status.has_quorum ? changes : "no-quorum"));
+	http_version_release(call);
+}
