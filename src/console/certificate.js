@@ -1,7 +1,8 @@
 // Reads as much of an X.509 certificate (RFC 5280) as a person needs to see that it is the right
 // one. Callers verify it; the console does not.
+import { Problem } from './api.js';
 import { day } from './dom.js';
-import { Refusal, isBlock, prefixOf } from './registry.js';
+import { isBlock, prefixOf } from './number-format.js';
 
 // Object identifiers, as the bytes of their DER form
 const COMMON_NAME = '85,4,3';
@@ -52,8 +53,9 @@ function parse(der) {
 		const [, n] = /^(?:tel:|sips?:)?\+(\d+)(@|$)/.exec(text(name)) ?? [];
 		if (n) ranges.push([n, n]);
 	}
+	const lines = btoa(String.fromCharCode(...der)).replace(/.{1,64}/g, '$&\n');
 	return {
-		der,
+		pem: `-----BEGIN CERTIFICATE-----\n${lines}-----END CERTIFICATE-----\n`,
 		subject: titles.map(text).join(', ') || 'No name',
 		until: timeOf(inside(validity)[1]),
 		ocns,
@@ -61,7 +63,7 @@ function parse(der) {
 	};
 }
 
-// Read PEM or DER: { der, subject, until, ocns, ranges: [[first, last]] }; null if it is neither
+// Read PEM or DER: { pem, subject, until, ocns, ranges: [[first, last]] }; null if it is neither
 export function readCertificate(bytes) {
 	try {
 		const [, pem] = /-BEGIN CERTIFICATE-+([^-]+)/.exec(text({ bytes })) ?? [];
@@ -71,21 +73,22 @@ export function readCertificate(bytes) {
 	}
 }
 
-export const titleOf = certificate =>
-	certificate
-		? `${certificate.subject}, until ${day(certificate.until)}`
-		: 'A certificate of another kind';
+export function certificateTitle(pem) {
+	const { subject, until } = readCertificate(new TextEncoder().encode(pem)) ?? {};
+	return subject ? `${subject}, until ${day(until)}` : 'A certificate of another kind';
+}
 
 // Refuse a certificate that cannot speak for a number or block.
-export function checkCertificate(certificate, { n, ocn }, now) {
-	const refusal = why => new Refusal(`${why} Choose another file.`, 'certificate');
-	if (!certificate) throw refusal('This is not a certificate in the form PEM or DER.');
-	const edge = (digit, { length }) => Number(isBlock(n) ? prefixOf(n).padEnd(length, digit) : n);
+export function checkCertificate(certificate, number, ocn, now) {
+	const problem = why => new Problem(`${why} Choose another file.`, 'certificate');
+	if (!certificate) throw problem('This is not a certificate in PEM or DER format.');
+	const edge = (digit, { length }) =>
+		Number(isBlock(number) ? prefixOf(number).padEnd(length + 1, digit) : number);
 	const covers = ([first, last]) => first <= edge('0', first) && edge('9', first) <= last;
 	if (!certificate.ocns.includes(ocn) && !certificate.ranges.some(covers))
-		throw refusal(
+		throw problem(
 			`“${certificate.subject}” names neither this number nor its carrier, ${ocn}.`,
 		);
 	if (!(certificate.until > now))
-		throw refusal(`This certificate expired on ${day(certificate.until)}.`);
+		throw problem(`This certificate expired on ${day(certificate.until)}.`);
 }

@@ -53,7 +53,6 @@ export const figure = n => Number(n).toLocaleString('en');
 export const count = (n, one, many = one + 's') => `${figure(n)} ${n === 1 ? one : many}`;
 
 // Days and times are those of the registry, UTC: 3 Mar 2024; 3 Mar 2024, 08:00; 2024-03-03
-export const DAY_MS = 86400000;
 export const day = time => new Date(time).toUTCString().slice(5, 16).replace(/^0/, '');
 export const minute = time => `${day(time)}, ${new Date(time).toISOString().slice(11, 16)}`;
 export const isoDay = time => new Date(time).toISOString().slice(0, 10);
@@ -61,7 +60,7 @@ export const isoDay = time => new Date(time).toISOString().slice(0, 10);
 // Act once the page that is being made is in the window.
 export const whenShown = act => $('#main').addEventListener('shown', () => act(), { once: true });
 
-// Read the page anew, and say what was done.
+// Refresh the page, and say what was done.
 export function refresh(text) {
 	dispatchEvent(new CustomEvent('stale', { detail: text }));
 }
@@ -89,7 +88,9 @@ export function field({
 	Object.assign(input, { id, name }, value != null && { value });
 	input.setAttribute('aria-describedby', `${id}h ${id}e`);
 	for (const [key, set] of Object.entries(more)) attribute(input, key, set);
-	const list = suggestions && html`<datalist id=${id + 'l'}>
+	const list =
+		suggestions &&
+		html`<datalist id=${id + 'l'}>
 		${suggestions.map(text => new Option('', text))}</datalist>`;
 	if (list) input.setAttribute('list', id + 'l');
 	return html`<div class="field">
@@ -100,10 +101,10 @@ export function field({
 	</div>`;
 }
 
-// The place of refusals that are about no field
+// The element for problems that are about no field
 export const general = () => html`<p class="wrong general" role="alert"></p>`;
 
-// Show a refusal at its field, or at the form's general place. No text takes it away.
+// Show a problem at its field, or else in the form's general element. An empty text clears it.
 export function refuse(form, name, text = '') {
 	const input = (name && form.elements[name]) || (!$('.general', form) && form.elements[0]);
 	const place = input
@@ -116,14 +117,14 @@ export function refuse(form, name, text = '') {
 }
 
 // One action at a time: a second click must not send the same again.
-async function alone(act, onRefusal) {
+async function alone(act, onProblem) {
 	if (document.body.ariaBusy) return;
 	document.body.ariaBusy = true;
 	try {
 		await act();
-	} catch (refusal) {
-		if (refusal.name !== 'Refusal') reportError(refusal);
-		onRefusal(refusal);
+	} catch (problem) {
+		if (problem.name !== 'Problem') reportError(problem);
+		onProblem(problem);
 	} finally {
 		document.body.ariaBusy = null;
 	}
@@ -140,12 +141,12 @@ export const submitting =
 				refuse(form);
 				return act(Object.fromEntries(new FormData(form)), form);
 			},
-			refusal => refuse(form, refusal.field, refusal.message),
+			problem => refuse(form, problem.field, problem.message),
 		);
 
 // Make the listener of a button. A dialog shows what `act` throws.
 export const pressing = act => () =>
-	alone(act, refusal => ask('This was not done', html`<p>${refusal.message}</p>`));
+	alone(act, problem => ask('This was not done', html`<p>${problem.message}</p>`));
 
 // ---- parts that all pages use
 
@@ -216,7 +217,7 @@ for (const type of ['click', 'keydown', 'input'])
 export const copy = text =>
 	navigator.clipboard.writeText(text).then(
 		() => say('Copied.'),
-		() => say('The browser does not let this page copy. Mark the text and copy it.'),
+		() => say('The browser does not let this page copy. Select the text and copy it.'),
 	);
 
 export function saveFile(name, text) {

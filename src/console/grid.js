@@ -6,17 +6,18 @@ export const GRID_MAX = 300000; // rows: browsers limit the height of an element
 
 export class Grid {
 	#first = -1; // the row that is drawn first
-	#anchor = 0; // the row at which a choice of several began
+	#anchor = 0; // the row at which a selection of several began
 
-	// `list` outlives the grid: { found: rows, chosen: a set of their `n`, at: index, top: pixels
-	// }. `page` has label, heads, cellsOf(row), classOf(row), empty(), onOpen(row) and onChoice().
+	// `list` outlives the grid: { found: rows, selected: a set of their numbers, at: index, top:
+	// pixels }. `page` has label, heads, cellsOf(row), classOf(row), empty(), onOpen(row),
+	// onSelection(), onSelectAll(), and onEnd(), which is called when the last row is in sight.
 	constructor(list, page) {
 		Object.assign(this, { list, page });
 		this.node = html`<div class="list" role="grid" tabindex="0" aria-label=${page.label}
 			aria-multiselectable="true" @scroll=${() => this.#draw()}
 			@keydown=${event => this.#onKey(event)} @click=${event => this.#onClick(event)}>
 			<div role="rowgroup" class="heads"><div role="row">
-				<span role="columnheader" class="pick"><span class="away">Chosen</span></span>
+				<span role="columnheader" class="pick"><span class="away">Selected</span></span>
 				${page.heads.map(head => html`<span role="columnheader">${head}</span>`)}
 			</div></div>
 			<div role="rowgroup" class="rows"></div>
@@ -71,12 +72,13 @@ export class Grid {
 			this.body.append(html`<div role="row" class="empty">
 				<span role="gridcell">${this.page.empty()}</span>
 			</div>`);
+		if (end === list.found.length) this.page.onEnd();
 		node.setAttribute('aria-activedescendant', $('.at', node)?.id ?? '');
 	}
 
 	#line(row, i, height) {
 		const line = html`<div role="row" id=${'r' + i} aria-rowindex=${i + 2}
-			aria-selected=${this.list.chosen.has(row.n)} class=${this.page.classOf(row)}>
+			aria-selected=${this.list.selected.has(row.number)} class=${this.page.classOf(row)}>
 			<span role="gridcell" class="pick"><i></i></span>${this.page.cellsOf(row)}
 		</div>`.firstElementChild;
 		line.classList.toggle('at', i === this.list.at);
@@ -85,25 +87,25 @@ export class Grid {
 	}
 
 	#toggle(i) {
-		const { chosen, found } = this.list;
-		if (!chosen.delete(found[i].n)) chosen.add(found[i].n);
+		const { selected, found } = this.list;
+		if (!selected.delete(found[i].number)) selected.add(found[i].number);
 		this.#anchor = i;
 	}
 
-	#chooseBetween(a, b) {
+	#selectBetween(a, b) {
 		for (const row of this.list.found.slice(Math.min(a, b), Math.max(a, b) + 1))
-			this.list.chosen.add(row.n);
+			this.list.selected.add(row.number);
 	}
 
 	#onClick({ target, shiftKey, ctrlKey, metaKey }) {
 		const line = target.closest('[aria-selected]');
 		if (!line || target.closest('a')) return;
 		const i = (this.list.at = Number(line.id.slice(1)));
-		if (shiftKey) this.#chooseBetween(this.#anchor, i);
+		if (shiftKey) this.#selectBetween(this.#anchor, i);
 		else if (target.closest('.pick') || ctrlKey || metaKey) this.#toggle(i);
 		else return this.page.onOpen(this.list.found[i]);
 		this.show();
-		this.page.onChoice();
+		this.page.onSelection();
 	}
 
 	#onKey(event) {
@@ -120,16 +122,15 @@ export class Grid {
 		if (!this.#length || event.target !== this.node) return;
 		if (step) {
 			const to = Math.max(0, Math.min(this.#length - 1, list.at + step));
-			if (event.shiftKey) this.#chooseBetween(list.at, to);
+			if (event.shiftKey) this.#selectBetween(list.at, to);
 			list.at = to;
 		} else if (event.key === 'Enter') this.page.onOpen(list.found[list.at]);
 		else if (event.key === ' ') this.#toggle(list.at);
-		else if (event.key === 'a' && (event.ctrlKey || event.metaKey))
-			this.#chooseBetween(0, Infinity);
-		else if (event.key === 'Escape') list.chosen.clear();
+		else if (event.key === 'a' && (event.ctrlKey || event.metaKey)) this.page.onSelectAll();
+		else if (event.key === 'Escape') list.selected.clear();
 		else return;
 		event.preventDefault();
 		this.reveal();
-		this.page.onChoice();
+		this.page.onSelection();
 	}
 }

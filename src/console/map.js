@@ -1,5 +1,5 @@
 // A point on a map: enough to see a wrong sign. The map is an outline of the region around the
-// point. If e164-web names a server of tiles (--tiles), a closer map follows.
+// point. If the registrar names a tile server, a closer map follows.
 import { html } from './dom.js';
 
 const [WIDTH, HEIGHT] = [336, 208];

@@ -19,7 +19,7 @@ MODIFIERS = {"Ctrl": 2, "Shift": 8}
 USABLE = """(selector => {
     const dialog = [...document.querySelectorAll('dialog[open]')].at(-1);
     if (document.querySelector('[inert], .wait, [aria-busy=true]') &&
-        !dialog?.matches('.steps')) return [];
+        !dialog?.matches('.batch')) return [];
     return (dialog ? [dialog] : [...document.querySelectorAll('header, main')])
         .reverse().flatMap(part => [...part.querySelectorAll(selector)])
         .filter(one => one.checkVisibility());

@@ -1,4 +1,4 @@
-"""A cluster of three with carriers and numbers, e164-web, and a browser."""
+"""A cluster of three with carriers and numbers, and a browser."""
 
 import os
 import pathlib
@@ -58,8 +58,6 @@ class ConsoleTest(unittest.TestCase):
         cls.cluster = cluster_bed.Cluster()
         cls.addClassCleanup(cls.cluster.stop)
         cls.registrar = cls.cluster.members[0]
-        cls.web = Web(cls.registrar)
-        cls.addClassCleanup(bed.stop, cls.web.child)
         cls.keys = {"authority": f"{cls.registrar.state}/authority.key"}
         cls.wait_for_majority()
         cls.fill_registry()
@@ -122,15 +120,22 @@ class ConsoleTest(unittest.TestCase):
         errors, self.page.errors = self.page.errors, []
         self.assertEqual(errors, [])
 
-    def visit(self, address="", web=None):
-        self.page.go(f"http://localhost:{(web or self.web).port}/#/{address}")
+    def visit(self, address="", registrar=None):
+        """Load a page, signed out."""
+        self.page.call("Network.clearBrowserCookies")
+        self.page.go(f"{(registrar or self.registrar).url}/#/{address}")
         return self.page
 
-    def sign_in(self, key, address="sign-in", web=None):
+    def sign_in(self, key, address="sign-in", registrar=None):
         """With the key of an OCN, of the authority, or in a file."""
-        self.visit(address, web).choose_file(self.keys.get(key, key))
+        self.visit(address, registrar).choose_file(self.keys.get(key, key))
         self.page.sees("Sign out")
         return self.page
+
+    def lists(self, rows):
+        """The list of numbers has so many rows."""
+        self.page.until(f"{rows} rows", "window.sum?.innerText.startsWith("
+                        f"'{rows} numbers and blocks')")
 
     def secret(self):
         """The code or PIN that a dialog shows."""

@@ -2,13 +2,75 @@
 unauthenticated client, a subscriber, a carrier and the authority, and while
 things go wrong."""
 
-import json
 import pathlib
+import unittest
 import zlib
 
+import api
 import bed
 import update_bed as ub
 from console_bed import HOSTILE, PIN, ConsoleTest, name_of
+
+
+class Routes(unittest.TestCase):
+    """What the API has for the console's sake"""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.registrar = bed.Registrar()
+        cls.registrar.init()
+        cls.addClassCleanup(cls.registrar.start().stop)
+        cls.registrar.ctl("pool", "open", "1201", "--digits", "11")
+        cls.first, cls.second = (api.Client(cls.registrar, cls.registrar.ctl(
+            "key", "add", f"admin.{ocn}", "--role", "carrier", "--ocn",
+            ocn).stdout) for ocn in ("1510", "5678"))
+        cls.first.ok("POST", "/v1/numbers", {"numbers": ["+1201555*"]})
+        for last, values in enumerate((
+                {"properties": {"route": "sip:a@first.example"}},
+                {"locks": {"all": True}},
+                {"pin": PIN, "subscriber": {"assignee": "Jo"}})):
+            api.operator(cls.registrar).ok(
+                "PATCH", f"/v1/numbers/+1201555000{last}", values)
+        cls.second.ok("POST", "/v1/ports", {
+            "numbers": ["+12015550002"], "pin": PIN,
+            "set": {"subscriber": {"assignee": "Kim"}}})
+
+    def numbers(self, client, path):
+        return [one["number"] for one in client.get(path)["items"]]
+
+    def test_registry(self):
+        self.assertEqual(
+            api.Client(self.registrar).get("/v1/registry"),
+            {"zone": bed.ZONE, "contact": f"hostmaster@{bed.ZONE}",
+             "changes": "accepted"})
+
+    def test_list_of_one_kind(self):
+        for client, only, wanted in (
+                (self.first, "blocks", ["+1201555*"]),
+                (self.first, "own-route", ["+12015550000"]),
+                (self.first, "locked", ["+12015550001"]),
+                (self.first, "ported", []),
+                (self.second, "ported", ["+12015550002"])):
+            self.assertEqual(
+                self.numbers(client, f"/v1/numbers?only={only}"), wanted)
+
+    def test_events_of_a_key_do_not_reveal_its_name_to_others(self):
+        path = "/v1/events?type=ported&key="
+        self.assertEqual(self.numbers(self.second, path + "admin.5678"),
+                         ["+12015550002"])
+        self.assertEqual(self.numbers(self.second, path + "other.5678"), [])
+        self.assertEqual(self.numbers(self.first, path + "admin.5678"), [])
+
+    def test_dry_run_of_an_import_shows_old_and_new_values(self):
+        def changes(client):
+            return [line.get("changes") for line in client.call(
+                "POST", "/v1/imports?dry_run=true",
+                "number,assignee,cnam,zip\n12015550002,-,NEW,-\n",
+                headers={"Content-Type": "text/csv"}).body
+                if line["type"] in ("difference", "error")]
+        self.assertEqual(changes(self.second),
+                         [{"assignee": ["Kim", None], "cnam": [None, "NEW"]}])
+        self.assertEqual(changes(self.first), [None])
 
 
 @bed.slow
@@ -24,14 +86,14 @@ class Screens(ConsoleTest):
         page = self.visit()
         self.screen("home", "Who serves this number?")
         for name, number, *words in (
-                ("answer", "(201) 555-0123", "First Telephone", "In use",
+                ("answer", "(201) 555-0123", "First Telephone", "Assigned",
                  "noc@first.example", "Hackensack", "+1 201 555 0000 – 9999"),
-                ("aging", "001 201 555 0199", "Aging", "It rests until"),
-                ("free", "sip:+12015566001@host1", "company can take it"),
-                ("wrong", "555-0105", "This is not a whole number"),
+                ("aging", "001 201 555 0199", "Aging", "is aging until"),
+                ("available", "sip:+12015566001@host1", "can allocate it"),
+                ("wrong", "555-0105", "This is not a complete number"),
                 ("letters", "4.930555123E9", "Write it without letters"),
                 ("zero", "+49 030 555123", "whether the 0 belongs"),
-                ("other", "+49 (0)30 555123", "+49 305 551 23", "Not listed"),
+                ("other", "+49 (0)30 555123", "+49 305 551 23", "Unallocated"),
                 ("rtl", "12015570150", "شركة الاتصالات المتحدة"),
                 ("long", "12015570151", "Delaware Valley", "+1 609 555 0100")):
             page.fill(number=number)
@@ -48,7 +110,7 @@ class Screens(ConsoleTest):
         page.has_focus("[name=pin]")
         page.fill(pin=PIN)
         page.press("Continue", "Change contact")
-        page.fill(contacts="alice@example.com")
+        page.fill(contact="alice@example.com")
         page.press("Change contact")
         self.screen("my-number-open", "First Telephone serves this number",
                     "Columbia University", "alice@example.com")
@@ -67,17 +129,17 @@ class Screens(ConsoleTest):
         page.fill(carrier="harbour m")
         page.press("Get the code")
         self.screen("my-number-code", "Give it to Harbour Mobile")
-        page.press("Done", "Lock this number", "Lock")
+        page.press("Done", "Revoke the code", "Revoke")
+        page.sees("The code is revoked")
+        page.press("Lock this number", "Lock")
         self.screen("my-number-locked", "unlocks it when you ask")
-        page.press("Cancel the code", "Void the code")
-        page.sees("The code is cancelled")
         self.assertIn("lock=port", self.answer("12015550110"))
-        page.press("Sign out")
+        page.press("Sign out", "My number")
         page.sees("It is not the PIN of your SIM card")
         self.sign_in("1510", "port-out")
         page.fill(lines="201 555 0110", carrier="Harbour Mobile (5678)")
-        page.press("Make codes")
-        page.sees("0 codes", "Its user has locked it")
+        page.press("Create codes")
+        page.sees("can port 0 numbers", "It is locked")
         page.open("numbers/12015550110")
         page.press("Unlock +1 201 555 0110", "Unlock")
         page.sees("Unlocked.")
@@ -91,19 +153,51 @@ class Screens(ConsoleTest):
         for name, text, words in (
                 ("no-key", "hello", "is not a key file"),
                 ("revoked", key % "nobody.", "was revoked, has expired"),
-                ("secret", key % "admin.1510.", "has another secret")):
+                ("secret", key % "admin.1510.", "was revoked, has expired")):
             page.choose_file(self.file(f"{name}.key", text))
             self.screen(f"sign-in-{name}", words)
         page.choose_file(self.add_key("audit.1510", "--may", "read"))
         page.sees("Our numbers")
         page.open("numbers/12015550111")
-        self.screen("number-readonly", "This key reads.", "Release")
+        self.screen("number-readonly", "This key is read-only.", "Release")
         self.assertTrue(page.run("document.querySelector('.danger').disabled"))
         self.assertEqual(page.run("localStorage.length + sessionStorage.length"
                                   " + document.cookie.length"), 0)
-        page.run("setTimeout(() => document.querySelector('.me .plain').click())")
+        # a reload stays signed in, and so does another registrar
+        for one in self.cluster.members[:2]:
+            page.go(f"{one.url}/#/numbers")
+            page.sees("Block of 10,000")
+        page.press("Sign out")
         page.sees("Who serves this number?", "For carriers")
-        self.assertIsNone(self.call("registry", "m.me"))
+        page.open("numbers")
+        page.sees("You sign in with the key file")
+
+    def test_single_sign_on_as_a_reader(self):
+        registrar = bed.Registrar(extra=(
+            "proxy:\n  trusted: [127.0.0.1]\n  user-header: X-Forwarded-User\n"))
+        registrar.init()
+        self.addCleanup(registrar.start().stop)
+        registrar.ctl("key", "add", "audit", "--role", "reader", "--user", "jo")
+        self.page.call("Network.enable")
+        self.addCleanup(self.page.call, "Network.disable")
+        self.addCleanup(self.page.call, "Network.setExtraHTTPHeaders", headers={})
+        self.page.call("Network.setExtraHTTPHeaders", headers={
+            "X-Forwarded-User": "jo", "X-Forwarded-For": "192.0.2.1",
+            "X-Forwarded-Proto": "https"})
+        page = self.visit("cluster", registrar)
+        page.sees("1 of 1 voters are up", "This key is read-only")
+        self.assertNotIn("Sign out", page.text())
+
+    def test_unsaved_change_survives_the_end_of_a_sign_in(self):
+        page = self.sign_in("1510", "numbers/12015550272")
+        page.fill(cnam="LATE")
+        page.call("Network.clearBrowserCookies")
+        page.press("Save 1 change")
+        page.sees("Your sign-in has ended")
+        page.open("numbers/12015550272")
+        page.choose_file(self.keys["1510"])
+        page.press("Save 1 change")
+        page.sees("0272 is saved")
 
     # --- a carrier
 
@@ -112,63 +206,70 @@ class Screens(ConsoleTest):
         page.until("the days", "document.querySelector('.when')?.innerText")
         self.screen("numbers", "Block of 10,000", "sip:{number}@gw.first.example",
                     "sip:+12015550100@gw.first.example")
+        page.press("Own route")
+        page.until("only own routes", "!!document.querySelector('.route') && "
+                   "!document.querySelector('.route.shared, .block')")
+        page.press("Blocks")
+        page.until("only blocks", "!!document.querySelector('.block') && "
+                   "!document.querySelector('[aria-selected]:not(.block)')")
+        page.press("All")
         page.fill(q="bakery")
         self.screen("numbers-find", "+1 201 555 0140")
         page.fill(q="zzz")
-        self.screen("numbers-none", "No number fits")
+        self.screen("numbers-none", "No number matches")
         page.fill(q="201 555 7000")
         page.sees("Open +1 201 555 7000")
         page.fill(q="555 028")
-        page.sees("10 of ")
-        page.press("Choose all", "Change")
+        self.lists(10)
+        page.press("Select all", "Change")
         page.fill(what="route", value="sip:{last4}@desk.example")
-        self.screen("numbers-change", "10 numbers chosen")
+        self.screen("numbers-change", "10 numbers selected")
         page.press("Change 10 numbers")
         page.sees("sip:0282@desk.example", "sip:0289@desk.example")
         self.assertNotIn("pbx", self.answer("12015550282", "NAPTR"))
         page.press("Release")
         page.fill(again="10")
         page.press("Release", "Aging")
-        self.screen("numbers-aging", "10 of ", "Rests until")
+        self.lists(10)
+        self.screen("numbers-aging", "Aging until")
         page.press("+1 201 555 0281")
-        self.screen("number-aging", "you can take it back")
-        page.press("Take it back")
-        page.sees("is back as it was")
+        self.screen("number-aging", "you can reinstate it")
+        page.press("Reinstate")
+        page.sees("is reinstated")
         page.press("Our numbers")
-        page.sees("9 of ")
+        self.lists(9)
 
     def test_number_is_changed(self):
         page = self.sign_in("1510", "numbers/12015550123")
-        page.fill(cnam="CAFÉ CHEN", point="40.8615, -73.9882")
-        page.press("Send these 2 changes")
-        self.screen("number-refused", "cannot have “É”")
-        page.has_focus("[name=cnam]")
-        # the registrar's refusal stands at its field, too
+        page.fill(cnam="CAFÉ CHEN", coordinates="40.8615, -73.9882")
+        page.press("Save 2 changes")
+        page.has_focus("[name=cnam][aria-invalid=true]")
+        self.screen("number-refused")
         page.fill(cnam="CHEN BAKERY", route="!(!sip:a@b!")
-        page.press("Send these 3 changes")
+        page.press("Save 3 changes")
         page.has_focus("[name=route][aria-invalid=true]")
-        self.screen("number-refused-by-registrar")
         page.fill(route="")
-        page.press("Send these 2 changes")
-        self.screen("number", "is changed", "CHEN CLINIC → CHEN BAKERY")
-        self.assertIn("40 51 41.400 N", self.answer("12015550123", "LOC"))
+        page.press("Save 2 changes")
+        self.screen("number", "is saved", "CHEN CLINIC → CHEN BAKERY")
+        page.until("the map", "!!document.querySelector('.map .point')")
         page.fill(cnam="CHEN & SONS", route="sip:desk@pbx.example")
-        self.screen("number-edit", "Send these 2 changes")
+        self.screen("number-edit", "Save 2 changes")
         # a colleague is faster
         self.add(name_of("12015550123"), "cnam=FASTER", by="1510")
-        page.press("Send these 2 changes")
+        page.press("Save 2 changes")
         page.sees("Somebody else has changed this to “FASTER”")
         self.assertIn("gw.first", self.answer("12015550123", "NAPTR"))
-        page.press("Send these 2 changes")
+        page.press("Save 2 changes")
         page.sees("FASTER → CHEN & SONS", "none → sip:desk@pbx.example")
-        # the lines for nsupdate do what the button would do
-        page.press("Put back")
-        page.fill(point="-33.9, 151.2", subscriber="")
-        page.press("Show as nsupdate")
-        self.screen("number-nsupdate", "update delete")
-        lines = page.run("document.querySelector('pre').innerText").split("\n")
-        self.assertEqual(ub.rcode_of(ub.nsupdate(
-            self.registrar, lines[1:-1], self.keys["1510"])), "NOERROR")
+        # the command for curl does what the button would do
+        page.press("Restore")
+        page.fill(coordinates="-33.9, 151.2", assignee="O'Neil")
+        page.press("Show as curl")
+        self.screen("number-curl", "-X PATCH")
+        command = page.run("document.querySelector('pre').innerText")
+        key = ub.Key.of_file(self.keys["1510"])
+        bed.run([bed.tool("bash"), "-c", command.replace(
+            "-u 'admin.1510'", f"-f -u admin.1510:{key.secret}")])
         self.assertIn("gw.first", self.answer("12015550123", "NAPTR"))
         page.press("Discard", "Release")
         page.fill(again="201 555 0124")
@@ -176,10 +277,10 @@ class Screens(ConsoleTest):
         self.screen("number-release", "This is another number")
         page.press("Cancel", "+1 201 555 0000 – 9999")
         page.fill(otc="1234")
-        page.press("Send this change")
+        page.press("Save 1 change")
         self.screen("number-block", "none → 1234", "All but ")
         page.open("numbers/16095550001")
-        self.screen("number-foreign", "Harbour Mobile 5678 has it")
+        self.screen("number-foreign", "Harbour Mobile 5678 holds it")
 
     def test_number_gets_a_certificate(self):
         def certificate(ocn):
@@ -199,30 +300,30 @@ class Screens(ConsoleTest):
         page.choose_file(certificate("1510"))
         self.screen("number-certificate", "All numbers of First Telephone",
                     "+1 201 555 7100 to +1 201 555 7109")
-        page.press("Use certificate", "Send this change")
-        page.sees("7110 is changed")
+        page.press("Use certificate", "Save 1 change")
+        page.sees("7110 is saved")
         self.assertIn("CERT PKIX", self.answer("12015557110", "CERT"))
         page.open("numbers/12015557109")
         page.choose_file(certificate("5678"))
         page.fill(link="https://first.example/a.pem")
-        page.press("Use certificate", "Send this change")
-        page.sees("7109 is changed")
+        page.press("Use certificate", "Save 1 change")
+        page.sees("7109 is saved")
         self.assertIn("CERT IPKIX", self.answer("12015557109", "CERT"))
 
-    def test_get_numbers(self):
-        page = self.sign_in("1510", "get")
-        page.press("+1 201 556 20: 100 free", "Choose ten in a row")
-        self.screen("get", "Take 10 numbers")
+    def test_allocate(self):
+        page = self.sign_in("1510", "allocate")
+        page.press("+1 201 556 20: 100 available", "Select ten in a row")
+        self.screen("allocate", "Allocate 10 numbers")
         self.add(name_of("12015562003"), "ocn=5678", by="5678")
-        page.press("Take 10 numbers")
-        self.screen("get-taken", "9 numbers taken", "Harbour Mobile was faster")
+        page.press("Allocate 10 numbers")
+        self.screen("allocate-done", "9 numbers allocated", "Harbour Mobile was faster")
         page.press("Set it for all of them")
         page.fill(value="sip:{digits}@new.example")
         page.press("Change 9 numbers")
         page.sees("9 numbers changed")
         self.assertIn("new.example", self.answer("12015562009", "NAPTR"))
-        page.press("+1 201 556 21: 100 free", "Take the whole hundred")
-        page.sees("1 block taken")
+        page.press("+1 201 556 21: 100 available", "Allocate the whole hundred")
+        page.sees("1 block allocated")
         self.assertIn("ocn=1510", self.answer("12015562177"))
 
     def test_port_out_and_in(self):
@@ -231,22 +332,20 @@ class Screens(ConsoleTest):
         pin = self.secret()
         page.press("Done", "Port code")
         page.fill(carrier="1510")
-        page.press("Make the code")
-        withdrawn = self.secret()
-        page.press("Done", "Withdraw the port code", "Withdraw", "Port out")
+        page.press("Create code")
+        revoked = self.secret()
+        page.press("Done", "Revoke the port code", "Revoke", "Port out")
         page.fill(lines="609 555 0142\n+1 609 555 0143\n12015550100", carrier="1510")
-        page.press("Make codes")
-        self.screen("port-out", "2 codes for First Telephone",
-                    "First Telephone has this number")
+        page.press("Create codes")
+        self.screen("port-out", "First Telephone 1510 can port 2 numbers",
+                    "First Telephone holds this number")
         page.press("Numbers", "Port out", "Save as a file")
         codes = pathlib.Path(page.saved("port-codes.csv")).read_text()
-        # a list that is sent again keeps its codes
-        page.press("Make codes", "Numbers")
         # the last code comes over the telephone
         codes = f"{codes[:-9]} {codes[-9:]}".lower()
 
         self.sign_in("1510", "port-in")
-        self.screen("port-in-empty", "Move numbers of other carriers")
+        self.screen("port-in-empty", "Port numbers from other carriers")
         page.fill(lines=f"{codes}(609) 555-0144 493821\n+1 609 555 0145")
         page.press("Port in")
         page.sees("Without a route, calls to these numbers fail")
@@ -254,13 +353,13 @@ class Screens(ConsoleTest):
         page.sees("2 ported", "Calls fail until you set a route")
         page.fill(route="sip:{number}@gw.first.example", lrn="555-0000")
         page.press("Port in")
-        page.sees("This is not a whole number")
+        page.sees("This is not a complete number")
         page.fill(lrn="(201) 555-0000")
         page.press("Port in")
         self.screen("port-in", "2 ported, 2 not", "The PIN is wrong",
                     "Write the PIN or port code", "Was yours already")
         self.assertIn("rn=+12015550000", self.answer("16095550142", "NAPTR"))
-        page.fill(secret=withdrawn)
+        page.fill(secret=revoked)
         page.press("Try these 2 again")
         page.sees("The code is wrong")
         page.fill(secret=pin)
@@ -268,31 +367,32 @@ class Screens(ConsoleTest):
         page.sees("3 ported, 1 not")
         self.assertIn("gw.first", self.answer("16095550144", "NAPTR"))
         page.press("Numbers", "Ported in")
-        page.sees("3 of ", "From Harbour Mobile")
-        page.open("held?n=16095550144&on=2020-03-03")
-        self.screen("held-carrier", "no record that you held", "with its PIN")
+        self.lists(3)
+        page.sees("From Harbour Mobile")
+        page.open("holders?n=16095550144&on=2020-03-03")
+        self.screen("holders-carrier", "no record that you held", "with its PIN")
 
         self.sign_in("authority")
         page.fill(number="609 555 0144")
         page.press("Find")
-        self.screen("held", "First Telephone 1510 held +1 609 555 0144",
-                    "Given to Harbour Mobile, in the block")
+        self.screen("holders", "First Telephone 1510 held +1 609 555 0144",
+                    "0000 – 9999 Allocated to Harbour Mobile")
         page.fill(on="2020-03-03")
         page.press("Find")
-        page.sees("no record of +1 609 555 0144 on 3 Mar 2020")
+        page.sees("no record that anybody held +1 609 555 0144 on 3 Mar 2020")
 
     def test_import_and_export(self):
         page = self.sign_in("1510", "import")
         path = self.file("december.csv", "\r\n".join((
             "Number;cnam;assignee;colour", '12015563000;"HOLM; ""FAX""";;red',
-            "12015550250;=1+1;Jo", "12015550251;-;-", "12015550252;;",
-            "16095550031;MINE", "1201555012;SHORT", "19995550000;NO POOL")))
+            "12015550250;=1+1;Jo;", "12015550251;-;-;", "12015550252;;;",
+            "16095550031;MINE;;", "555-O1;LETTER;;", "19995550000;NO POOL;;")))
         page.choose_file(path)
         page.press("Refused 2")
-        self.screen("import-refused", "Line 7: This is not a whole", "Line 8:")
+        self.screen("import-refused", "Line 7:", "Line 8:")
         page.press("Changed 2")
-        self.screen("import", "New 1", "Held by others 1", "Same as now 1",
-                    "left out: colour", "Columbia University → Jo")
+        self.screen("import", "New 1", "Held by others 1", "1 number is unchanged",
+                    "columns 'colour'", "Columbia University → Jo")
         self.assertNotIn("ocn=", self.answer("12015563000"))
         page.press("Import 3 numbers")
         page.sees("3 numbers imported")
@@ -301,9 +401,9 @@ class Screens(ConsoleTest):
         text = pathlib.Path(path).read_text()
         pathlib.Path(path).write_text("sep=;\n" + text, encoding="utf-16")
         page.choose_file(path)
-        page.sees("Same as now 4")
+        page.sees("4 numbers are unchanged")
         page.press("Refused 2")
-        page.sees("Line 8: This is not a whole")
+        page.sees("Line 9:")
         page.press("Numbers", "Export")
         export = page.saved("numbers.csv")
         self.assertIn(",'=1+1,", pathlib.Path(export).read_text())
@@ -314,7 +414,7 @@ class Screens(ConsoleTest):
 
     def test_carrier_and_keys(self):
         page = self.sign_in("071A", "carrier")
-        page.fill(site="https://rural.example")
+        page.fill(website="https://rural.example")
         page.press("Save", "Add a key")
         page.fill(label="billing")
         page.press("Add key", "Save billing.071a.key")
@@ -335,9 +435,9 @@ class Screens(ConsoleTest):
         page = self.sign_in("1510")
         page.has_focus("#q")
         page.keys(*"555026")
-        page.sees("10 of ")
+        self.lists(10)
         page.keys("ArrowDown", " ", "Shift+ArrowDown")
-        page.sees("2 numbers chosen")
+        page.sees("2 numbers selected")
         page.keys("Escape", "Enter")
         page.sees("2 of 10", "History")
         page.keys("j")
@@ -347,35 +447,35 @@ class Screens(ConsoleTest):
         page.keys(*"KEYS")
         page.until("the button is on", "!!document.querySelector('.main:enabled')")
         page.keys("Ctrl+Enter")
-        page.sees("+1 201 555 0262 is changed")
+        page.sees("+1 201 555 0262 is saved")
         page.keys("?")
         self.screen("keys", "Next or previous number")
         page.keys("Escape")
-        page.open("get")
-        page.press("+1 201 556 40: 100 free")
+        page.open("allocate")
+        page.press("+1 201 556 40: 100 available")
         page.keys("ArrowRight", "Enter", "Tab", "Tab", "ArrowDown", "Enter",
                   "Tab", "Enter")
-        page.sees("1 number taken", "+1 201 556 4110")
+        page.sees("1 number allocated", "+1 201 556 4110")
 
     def test_hostile_names(self):
         page = self.sign_in("authority", "carriers")
         page.press("Add a carrier")
         page.fill(ocn="evil", name=HOSTILE)
-        page.press("Add and make its first key", "Save admin.evil.key")
+        page.press("Add and create its first key", "Save admin.evil.key")
         self.sign_in(page.saved("admin.evil.key"))
         self.screen("numbers-empty", "Your carrier has no numbers yet", HOSTILE)
         self.add(name_of("12015565000"), "ocn=EVIL", f"cnam={HOSTILE}")
         self.add(f"evil._ocn.{bed.ZONE}.", "contact=javascript:alert(1)")
-        for address in ("numbers", "?q=12015565000", "held?n=12015565000",
+        for address in ("numbers", "?q=12015565000", "holders?n=12015565000",
                         "numbers/12015565000"):
             page.open(address)
             page.until("the name as text", "document.querySelector("
                        f"'main:not([inert])')?.innerText.includes('{HOSTILE}')")
             self.assertFalse(page.run(
                 "!!document.querySelector('img, [href^=javascript]')"))
-        page.fill(subscriber="מאפיית השכונה", place="\u202e" + "W" * 150)
-        page.press("Send these 2 changes")
-        self.screen("number-hostile", "is changed", "מאפיית השכונה")
+        page.fill(assignee="מאפיית השכונה", location="\u202e" + "W" * 150)
+        page.press("Save 2 changes")
+        self.screen("number-hostile", "is saved", "מאפיית השכונה")
         with self.assertRaisesRegex(bed.Failure, "TrustedHTML"):
             page.run("document.body.innerHTML = '<b>'")
         page.text()
@@ -387,18 +487,18 @@ class Screens(ConsoleTest):
         page = self.sign_in("authority", "pools")
         page.press("Open a pool")
         page.fill(prefix="+1 973 554")
-        self.screen("pools-open", "Days of rest")
+        self.screen("pools-open", "Aging period")
         page.press("Open pool")
         page.sees("Pool +1 973 554 is open")
         self.add(name_of("19735543*"), "ocn=2207", by="2207")
         page.open("pools")
         self.screen("pools", "10 % 9,000 0 About ", "Hackensack")
         page.press("Close pool +1 973 554", "Close")
-        page.sees("Closed")
+        page.sees("10 % 0 0 Closed")
         page.press("+1 201 556")
-        self.screen("pool", "Harbour Mobile 5678", "Share")
-        page.press("Registrars")
-        self.screen("registrars", "of 3 answer. Changes need 2.", "r3")
+        self.screen("pool", "Harbour Mobile 5678", "Utilization")
+        page.press("Cluster")
+        self.screen("cluster", "of 3 voters are up. Changes need 2.", "r3")
 
     def test_authority_freezes_and_undoes(self):
         for last in "012":
@@ -411,7 +511,8 @@ class Screens(ConsoleTest):
             self.add(name_of("12015567003"), "ocn=9031", by="9031")
         page.press("Changes")
         page.fill(q="admin.9031")
-        self.screen("changes", "Taken by Quick VoIP", "Changed: Caller name")
+        page.press("Show")
+        self.screen("changes", "Allocated by Quick VoIP", "Changed: Caller name")
         page.press("Undo all of them", "Undo")
         page.sees("4 changes undone")
         self.assertNotIn("ocn=9031", self.answer("12015567000"))
@@ -426,13 +527,13 @@ class Screens(ConsoleTest):
 
     def test_new_national_registry(self):
         """From nothing to a number, in a zone that stands for +420"""
-        registrar = bed.Registrar(zone="0.2.4.e164.arpa")
+        tiles = "http://tiles.example:9"
+        registrar = bed.Registrar(zone="0.2.4.e164.arpa", extra=(
+            f"console:\n  tiles: '{tiles}/{{z}}/{{x}}/{{y}}.png'\n"))
         registrar.init("--prefix", "420", "--ns", "ns1=127.0.0.1")
-        web = Web(registrar)
-        self.addCleanup(bed.stop, web.child)
         registrar.start()
         self.addCleanup(registrar.stop)
-        page = self.sign_in(f"{registrar.state}/authority.key", "pools", web)
+        page = self.sign_in(f"{registrar.state}/authority.key", "pools", registrar)
         self.screen("pools-empty", "No pool yet")
         page.press("Open a pool")
         page.fill(prefix="+420 222 33", digits="12")
@@ -440,89 +541,15 @@ class Screens(ConsoleTest):
         self.screen("carriers-empty", "No carrier yet")
         page.press("Add a carrier")
         page.fill(ocn="PRAG", name="Pražská")
-        page.press("Add and make its first key", "Save admin.prag.key")
-        self.sign_in(page.saved("admin.prag.key"), "get", web)
-        page.press("Choose ten in a row", "Take 10 numbers", "Numbers",
+        page.press("Add and create its first key", "Save admin.prag.key")
+        self.sign_in(page.saved("admin.prag.key"), "allocate", registrar)
+        page.press("Select ten in a row", "Allocate 10 numbers", "Numbers",
                    "+420 222 330 009")
-        page.fill(cnam="NOVAK", subscriber="Novák")
-        page.press("Send these 2 changes")
+        page.fill(cnam="NOVAK", assignee="Novák")
+        page.press("Save 2 changes")
         page.sees("none → Novák")
-        page.open("")
-        page.fill(number="222 330 009")
-        page.press("Find")
-        page.sees("Pražská +420 222 330 009 In use")
-
-    # --- rules of the page
-
-    def test_holders_follow_from_events(self):
-        """A number leaves its block, ages, and falls back; the block moves"""
-        events = [dict(zip(("time", "event", "number", "to", "aging"), row))
-                  for row in (
-                      ("2020-01-01T08", "allocated", "12*", "A"),
-                      ("2021-01-01T08", "ported", "123", "B"),
-                      ("2022-01-01T08", "ported", "12*", "C"),
-                      ("2023-01-01T08", "released", "123", None, "2023-02-15"),
-                      ("2023-02-15T00", "released", "123", "C"),
-                      ("2024-01-01T08", "ported", "12*", "D"))]
-        self.visit()
-        spans = self.call("events", f"m.holdersOf({json.dumps(events)})")
-        self.assertEqual([(one.get("ocn"), one["from"][:7]) for one in spans], [
-            ("A", "2020-01"), ("B", "2021-01"), (None, "2023-01"),
-            ("C", "2023-02"), ("D", "2024-01")])
-
-    def test_carrier_sees_its_part_of_the_holders(self):
-        """Carrier A knows its partners on the day of a port, and no longer"""
-        def holders(on, now, *rows):
-            events = json.dumps([
-                dict(zip(("time", "number", "from", "to"), row), event="ported")
-                for row in rows])
-            return "".join(self.call("events", f"""m.holdersOn('{on}',
-                m.holdersOf({events}), {{ own: 'A', ocnNow: '{now}' }})"""))
-        self.visit()
-        ports = (("2020-03-01T08", "123", "B", "A"),
-                 ("2020-03-05T08", "123", "A", "C"),
-                 ("2020-03-05T09", "123", "C", "A"),
-                 ("2020-03-07T08", "123", "A", "D"))
-        self.assertEqual(
-            [holders(f"2020-03-0{day}", "D", *ports) for day in "12578"],
-            ["BA", "A", "ACA", "AD", ""])
-        # A gets a block. It cannot see that the number has left it before.
-        block = ("2020-03-01T08", "12*", "B", "A")
-        self.assertEqual(holders("2020-03-02", "A", block), "A")
-        self.assertEqual(holders("2020-03-02", "C", block), "")
-
-    def test_routes_are_what_a_caller_dials(self):
-        self.visit()
-        for rule, at_block, at_number in (
-                (r"!^(.*)$!sip:\1@a!", "sip:{number}@a", "sip:+12015550123@a"),
-                (r"/^\+(.*)$/sip:\1@a/", "sip:{digits}@a", "sip:12015550123@a"),
-                (r"!^\+1201555(.*)$!sip:9\1@a!", "sip:9{last4}@a", "sip:90123@a"),
-                (r"!^.*$!sip:x\!y@a!", "sip:x!y@a", "sip:x!y@a")):
-            self.assertEqual(self.call("route", f"""[
-                m.routeOf(m.ruleOf('sip:a').with(4, {json.dumps(rule)}), '1201555*'),
-                m.routeOf(m.ruleOf('{at_block}'), '12015550123')]"""),
-                [at_block, at_number])
-
-    def test_same_change_twice_in_a_second(self):
-        """A, B, A: the third must not get the cached reply of the first"""
-        page = self.sign_in("1510")
-        page.run("Date.now = (now => () => now)(Date.now())")
-        for name in "ABA":
-            self.call("registry", "m.send([m.addText(m.nameOf('12015550270'), "
-                      f"'cnam={name}')])")
-        self.assertIn('"cnam=A"', self.answer("12015550270"))
-
-    def test_size(self):
-        files = pathlib.Path(bed.Options.top, "src/console").glob("[a-z]*")
-        self.assertLess(sum(len(zlib.compress(one.read_bytes(), 9))
-                            for one in files), 100000)
-
-    def test_tiles_come_from_the_named_server_only(self):
-        tiles = f"http://tiles.example:{self.web.port}"
-        web = Web(self.registrar, "--tiles", tiles + "/{z}/{x}/{y}.png")
-        self.addCleanup(bed.stop, web.child)
-        page = self.sign_in("1510", "numbers/12015550271", web)
-        page.fill(point="40.8615, -73.9882")
+        # tiles come from the named server only
+        page.fill(coordinates="40.8615, -73.9882")
         page.until("a tile", "!!document.querySelector("
                    f"""'[href="{tiles}/11/603/768.png"]')""")
         self.assertIn("other.example", page.run(f"""new Promise(done => {{
@@ -531,51 +558,69 @@ class Screens(ConsoleTest):
             new Image().src = 'http://other.example/1.png'; }})"""))
         page.text()
         page.errors.clear()
+        page.open("")
+        page.fill(number="222 330 009")
+        page.press("Find")
+        page.sees("Pražská +420 222 330 009 Assigned")
 
-    # --- things go wrong
+    # --- rules of the page
 
-    def test_wrong_clock(self):
-        page = self.visit("numbers/12015550272")
-        page.run("Date.now = (now => () => now() - 3600000)(Date.now)")
-        page.choose_file(self.keys["1510"])
-        self.screen("sign-in-clock", "minutes slow", "History")
-        page.fill(cnam="LATE")
-        page.press("Send this change", "Numbers")
-        page.sees("Block of 10,000")
-        self.assertIn("cnam=LATE", self.answer("12015550272"))
+    def test_lost_answer_is_repeated_with_its_idempotency_key(self):
+        """A second allocation of the same number would be refused"""
+        page = self.sign_in("1510", "allocate")
+        page.run("""window.sent = [];
+            window.fetch = (real => async (path, options) => {
+                const answer = await real(path, options);
+                if (options.method != 'POST') return answer;
+                if (sent.push(options.headers) == 1) throw new TypeError();
+                return sent.length == 2 ? new Response('', { status: 503 }) : answer;
+            })(fetch)""")
+        page.press("+1 201 556 80: 100 available", "+1 201 556 8000",
+                   "Allocate 1 number")
+        page.sees("1 number allocated")
+        sent = page.run("sent")
+        self.assertEqual(len(sent), 3)
+        self.assertEqual(len({one["Idempotency-Key"] for one in sent}), 1)
+        self.assertGreater(sent[0]["E164-Min-Slot"], 0)
 
-    def test_wrong_origin_and_rebinding(self):
-        """A hostile name that leads to e164-web gets no page, and its scripts
-        get no answer, neither under that name nor under the right one"""
-        page = self.page
-        page.go(f"http://rebound.example:{self.web.port}/")
-        post = """fetch('%s/dns-query', { method: 'POST', body: new Uint8Array(
-            [0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 6, 0, 1]),
-            headers: { 'content-type': 'application/dns-message' } })
-            .then(answer => answer.status, () => 'blocked')"""
-        right = f"http://localhost:{self.web.port}"
-        self.assertFalse(page.run("!!document.querySelector('main')"))
-        self.assertEqual(page.run(post % ""), 421)
-        self.assertEqual(page.run(post % right), "blocked")
-        self.assertEqual(self.visit().run(post % right), 200)
-        page.errors.clear()
+    def test_same_change_twice(self):
+        """A, B, A: the third must not get the cached reply of the first"""
+        self.sign_in("1510")
+        for name in "ABA":
+            self.call("api", "m.change('PATCH', 'numbers/+12015550270', "
+                      f"{{ properties: {{ cnam: '{name}' }} }})")
+        self.assertIn('"cnam=A"', self.answer("12015550270"))
 
-    def test_wrong_answers(self):
-        """A list that is forged or ends early is not shown as whole"""
-        page = self.sign_in("5678", "port-in")
-        page.run("""window.fetch = (real => async (path, options) => {
-            const answer = await real(path, options);
-            if (path != '/dns-stream') return answer;
-            return new Response(await spoil(new Uint8Array(
-                await answer.arrayBuffer())));
-        })(fetch)""")
-        for spoil in ("all.with(-20, ~all.at(-20))", "all.slice(0, -1)"):
-            page.run(f"window.spoil = all => {spoil}")
-            page.open("numbers")
-            page.sees("Try again")
-        page.run("window.spoil = () => new Promise(() => {})")
+    def test_long_list_is_loaded_page_by_page(self):
+        page = self.sign_in("5678")
+        page.sees("The first 250 numbers")
+        page.run("document.querySelector('.list').scrollTop = 1e6")
+        page.sees("The first 500 numbers")
+        page.run("window.real = fetch; fetch = () => Promise.reject()")
+        page.press("Select all")
+        page.sees("This list is incomplete")
+        page.run("void (fetch = real)")
+        page.press("Try again", "Select all")
+        page.until("all are selected", "parseInt(sum.innerText) > 700")
+        page.run("void (fetch = () => new Promise(() => {}))")
         page.open("numbers")
-        self.screen("numbers-loading", "Reading from the registry")
+        self.screen("numbers-loading", "Loading")
+
+    def test_size(self):
+        files = pathlib.Path(bed.Options.top, "src/console").glob("[a-z]*")
+        self.assertLess(sum(len(zlib.compress(one.read_bytes(), 9))
+                            for one in files), 100000)
+
+    def test_cookie_does_not_count_for_another_origin(self):
+        """Cookies ignore the port, so the browser sends ours along"""
+        page = self.sign_in("1510")
+        page.go(f"{self.cluster.members[1].url}/healthz")
+        page.run(f"""fetch('{self.registrar.url}/v1/numbers/release', {{
+            method: 'POST', mode: 'no-cors', credentials: 'include',
+            body: '{{"numbers": ["+12015550273"]}}' }}).catch(() => {{}})""")
+        self.assertIn("ocn=1510", self.answer("12015550273"))
+        page.text()
+        page.errors.clear()
 
 
 @bed.slow
@@ -590,8 +635,8 @@ class Failures(ConsoleTest):
         page.until("the button is off", "document.querySelector('.main').disabled")
         page.press("Numbers")
         self.screen("numbers-majority", "Block of 10,000")
-        self.sign_in("authority", "registrars")
-        self.screen("registrars-majority", "1 of 3 answer", "Reading works")
+        self.sign_in("authority", "cluster")
+        self.screen("cluster-majority", "1 of 3 voters are up", "Reading works")
         for one in self.cluster.members[1:]:
             one.start()
         self.wait_for_majority()
@@ -603,7 +648,7 @@ class Failures(ConsoleTest):
         page = self.sign_in("5678", "port-out")
         page.fill(lines="\n".join(str(16095551000 + i) for i in range(size)),
                   carrier="1510")
-        page.press("Make codes", "Save as a file")
+        page.press("Create codes", "Save as a file")
         codes = pathlib.Path(page.saved("port-codes.csv")).read_text()
         self.sign_in("1510", "port-in")
         page.fill(lines=codes, route="sip:{number}@gw.first.example")
@@ -619,15 +664,16 @@ class Failures(ConsoleTest):
         self.screen("port-in-progress", f" of {size:,}")
         self.registrar.kill()
         page.run("openGate()")
-        self.screen("port-in-waits", "Continue goes on with the rest")
+        self.screen("port-in-waits", "Continue resumes the work")
         self.registrar.start()
         self.wait_for_majority()
         page.press("Continue")
         page.sees(f"{size:,} ported, 0 not")
         self.registrar.kill()
         page.press("Numbers")
-        self.screen("numbers-error", "This page could not be read")
+        self.screen("numbers-error", "This page could not be loaded")
         self.registrar.start()
         self.wait_for_majority()
         page.press("Try again", "Ported in")
-        page.sees(f"{size:,} of ")
+        page.press("Select all")
+        page.sees(f"{size:,} numbers selected")

@@ -1,45 +1,54 @@
 // A carrier's own page, and the authority's list of all carriers.
-import { add, lacks, remove } from './dns.js';
+import * as api from './api.js';
+import { Problem } from './api.js';
+import { confirmButton, contactLink, shownKey, state } from './components.js';
 import { $, ask, day, field, figure, general, html, refresh, submitting, table } from './dom.js';
-import * as orders from './orders.js';
-import { contactLink, shownKey, state, sure } from './parts.js';
-import * as registry from './registry.js';
-import { Refusal, addText, carrierName } from './registry.js';
+import { readContacts } from './fields.js';
+import * as session from './session.js';
+import { carrierName, me, readCarriers } from './session.js';
 
-const TTL = 3600;
 const RIGHTS = { all: 'Everything', change: 'Change', read: 'Read' };
 
-function nameChange(ocn, name) {
-	if (!name.trim()) throw new Refusal('Write the name of the carrier.', 'name');
-	return addText(carrierName(ocn), `name=${name.trim()}`, TTL);
+const patch = (ocn, values) => api.change('PATCH', `carriers/${ocn}`, values);
+
+function readName(text) {
+	if (!text.trim()) throw new Problem('Write the name of the carrier.', 'name');
+	return text.trim();
+}
+
+function createKey(label, ocn, values) {
+	if (!/^[a-z0-9-]{1,63}$/.test(label))
+		throw new Problem('Use small letters, digits and hyphens.', 'label');
+	const name = `${label}.${ocn.toLowerCase()}`;
+	return api.change('POST', 'keys', { name, role: 'carrier', ocn, ...values });
 }
 
 // The keys of a carrier, with buttons that revoke and add
 function keyList(ocn, keys) {
 	const descendants = ({ name }) =>
-		keys.filter(key => key.creator === name).flatMap(key => [key.name, ...descendants(key)]);
+		keys.filter(key => key.made_by === name).flatMap(key => [key.name, ...descendants(key)]);
 	const also = key =>
 		descendants(key).length > 0
-			? ` So do the keys that were made with it: ${descendants(key).join(', ')}.`
+			? ` So do the keys that were created with it: ${descendants(key).join(', ')}.`
 			: '';
 	const revoke = key =>
-		!descendants(key).includes(registry.me.key) &&
-		sure({
+		!descendants(key).includes(me.name) &&
+		confirmButton({
 			verb: 'Revoke',
 			object: key.name,
 			kind: 'danger',
 			needs: 'all',
-			text: `It stops working at once, everywhere.${also(key)} You cannot take this back.`,
-			act: () => orders.revokeKey(key),
+			text: `It stops working at once, everywhere.${also(key)} This cannot be undone.`,
+			act: () => api.change('DELETE', `keys/${key.name}`),
 			done: `${key.name} is revoked.`,
 		});
 	const cells = key => [
 		html`<bdi>${key.name}</bdi>`,
-		RIGHTS[key.may] + (key.until ? `, until ${day(key.until)}` : ''),
-		html`${day(key.made)}${key.creator && html` by <bdi>${key.creator}</bdi>`}`,
-		...(key.name === registry.me.key
+		RIGHTS[key.may] + (key.expires ? `, until ${day(key.expires)}` : ''),
+		html`${day(key.created)}${key.made_by && html` by <bdi>${key.made_by}</bdi>`}`,
+		...(key.name === me.name
 			? ['Now, by you', '']
-			: [key.used ? day(key.used) : 'Not known', revoke(key)]),
+			: [key.last_used ? day(key.last_used) : 'Not known', revoke(key)]),
 	];
 	const addKey = () =>
 		ask(
@@ -53,58 +62,54 @@ function keyList(ocn, keys) {
 					value: 'change',
 					hint: 'Only Everything ports and releases numbers, and adds keys.',
 				},
-				{ label: 'Expires', name: 'until', type: 'date', hint: 'Optional' },
+				{ label: 'Expires', name: 'expires', type: 'date', hint: 'Optional' },
 			].map(field)}`,
 			'Add key',
-			async values => {
-				const key = await orders.addKey({ ...values, label: values.label.trim() }, ocn);
+			async ({ label, may, expires }) => {
+				const key = await createKey(label.trim(), ocn, {
+					may,
+					expires: expires ? `${expires}T00:00:00Z` : undefined,
+				});
 				refresh();
 				return shownKey(key, 'Anybody who has it can act for the carrier.');
 			},
 		);
 	return html`<h2>Keys</h2>
 		<p class="hint">Each administrator and each program has its own key.</p>
-		${table('Keys', ['Name', 'May', 'Made', 'Last used', ''], keys, cells, 'No key yet.')}
+		${table('Keys', ['Name', 'May', 'Created', 'Last used', ''], keys, cells, 'No key yet.')}
 		<p class="buttons"><button data-write="all" @click=${addKey}>Add a key</button></p>`;
 }
 
 async function carrierPage(ocn, heading) {
-	const [{ name, contacts, site }, keys] = await Promise.all([
-		orders.readCarrier(ocn),
-		registry.readTable('keys'),
+	const [{ name = ocn, contact = [], website }, keys] = await Promise.all([
+		api.get(`carriers/${ocn}`),
+		api.getAll('keys'),
 	]);
-	const owner = carrierName(ocn);
 	const save = submitting(async values => {
-		const link = values.site.trim();
-		if (link && !/^https?:\/\/[!-~]+$/.test(link))
-			throw new Refusal('Begin with https://, without spaces.', 'site');
-		await registry.send(
-			[
-				nameChange(ocn, values.name),
-				...orders.contactChanges(owner, contacts, values.contacts, TTL),
-				site && remove(owner, 'URI', site),
-				link && add(owner, 'URI', [10, 1, link], TTL),
-			].filter(Boolean),
-		);
-		await registry.readCarriers();
+		await patch(ocn, {
+			name: readName(values.name),
+			contact: readContacts(values.contact),
+			website: values.website.trim() || null,
+		});
+		await readCarriers();
 		refresh('Saved. Everybody sees it now.');
 	});
 	const fields = [
 		{ label: 'Name', name: 'name', value: name, dir: 'auto' },
 		{
 			label: 'Contacts',
-			name: 'contacts',
+			name: 'contact',
 			area: 3,
-			value: contacts.join('\n'),
+			value: contact.join('\n'),
 			hint: 'One a line: e-mail or telephone',
 		},
-		{ label: 'Website', name: 'site', type: 'url', value: site?.[2] },
+		{ label: 'Website', name: 'website', type: 'url', value: website },
 	];
 	const own = keys.filter(key => key.ocn === ocn);
 	return html`${heading}
 		<div class="two even">
 			<form novalidate @submit=${save}>
-				<h2>What everybody sees</h2>
+				<h2>Public profile</h2>
 				${fields.map(field)}${general()}
 				<p class="buttons"><button class="main" data-write>Save</button></p>
 			</form>
@@ -112,7 +117,7 @@ async function carrierPage(ocn, heading) {
 		</div>`;
 }
 
-export const carrier = () => carrierPage(registry.me.ocn, html`<h1>Our carrier</h1>`);
+export const carrier = () => carrierPage(me.ocn, html`<h1>Our carrier</h1>`);
 
 // ---- the authority
 
@@ -128,58 +133,55 @@ const addCarrier = () =>
 			}),
 			field({ label: 'Name', name: 'name', dir: 'auto' }),
 		],
-		'Add and make its first key',
+		'Add and create its first key',
 		async values => {
 			const ocn = values.ocn.toUpperCase();
 			if (!/^[0-9A-Z]{4}$/.test(ocn))
-				throw new Refusal('An OCN has 4 digits or capital letters.', 'ocn');
-			if (registry.carriers.has(ocn))
-				throw new Refusal(`${registry.nameOfCarrier(ocn)} has this OCN.`, 'ocn');
-			const key = await orders.addKey(
-				{ label: 'admin' },
-				ocn,
-				[nameChange(ocn, values.name)],
-				[lacks(carrierName(ocn))],
-			);
+				throw new Problem('An OCN has 4 digits or capital letters.', 'ocn');
+			if (session.carriers.has(ocn))
+				throw new Problem(`${carrierName(ocn)} has this OCN.`, 'ocn');
+			await patch(ocn, { name: readName(values.name) });
+			const key = await createKey('admin', ocn, { may: 'all' });
 			refresh();
-			return shownKey(key, 'The carrier signs in with it: send it in a safe way.');
+			return shownKey(key, 'The carrier signs in with it: send it securely.');
 		},
 	);
 
-const freezer = ({ ocn, name = ocn, lock }) =>
-	sure({
-		verb: lock ? 'Unfreeze' : 'Freeze',
+const freezeButton = ({ ocn, name = ocn, frozen }) =>
+	confirmButton({
+		verb: frozen ? 'Unfreeze' : 'Freeze',
 		object: name,
-		kind: lock ? 'main' : 'danger',
-		text: lock
+		kind: frozen ? 'main' : 'danger',
+		text: frozen
 			? 'The carrier can change its numbers again.'
-			: 'Its keys change nothing any more, and its numbers cannot move. Calls go on.',
-		act: () => orders.freeze(carrierName(ocn), !lock),
-		done: `${name} is ${lock ? 'unfrozen' : 'frozen'}.`,
+			: 'Its keys can change nothing, and its numbers cannot be ported. Calls still work.',
+		act: () => patch(ocn, { frozen: !frozen }),
+		done: `${name} is ${frozen ? 'unfrozen' : 'frozen'}.`,
 	});
 
 // The size of a block is not known unless a pool says how long its numbers are.
-const countOf = ({ used, size }) =>
-	size ? figure(used) : used > 0 ? `${figure(used)} and blocks` : 'Blocks';
+const countOf = ({ assigned, size }) =>
+	size != null ? figure(assigned) : assigned > 0 ? `${figure(assigned)} and blocks` : 'Blocks';
 
 export async function carriers(query) {
-	const all = await registry.readCarriers();
-	const one = registry.carriers.get(query.get('ocn'));
+	const all = await readCarriers();
+	const one = session.carriers.get(query.get('ocn'));
 	if (one)
 		return carrierPage(
 			one.ocn,
 			html`<p class="back"><a href="#/carriers">Carriers</a></p>
 				<h1><bdi>${one.name}</bdi> <span class="code">${one.ocn}</span></h1>`,
 		);
-	const used = new Map((await registry.readTable('utilization')).map(row => [row.ocn, countOf(row)]));
+	const report = await api.getAll('reports/utilization', { by: 'carrier' });
+	const assigned = new Map(report.map(row => [row.ocn, countOf(row)]));
 	const cells = row => [
 		html`<span class="code">${row.ocn}</span>`,
 		html`<bdi>${row.name}</bdi>`,
-		row.contact && contactLink(row.contact),
-		used.get(row.ocn) ?? '0',
-		row.lock ? state('locked', 'Frozen') : 'Active',
+		row.contact?.[0] && contactLink(row.contact[0]),
+		assigned.get(row.ocn) ?? '0',
+		row.frozen ? state('locked', 'Frozen') : 'Active',
 		html`<a href=${`#/carriers?ocn=${row.ocn}`} aria-label=${`Keys of ${row.name}`}>Keys</a>
-			${freezer(row)}`,
+			${freezeButton(row)}`,
 	];
 	function filter(text) {
 		const found = all.filter(row =>
@@ -191,7 +193,7 @@ export async function carriers(query) {
 				['OCN', 'Name', 'Contact', 'Numbers', 'State', ''],
 				found,
 				cells,
-				all.length ? 'No carrier fits.' : 'No carrier yet.',
+				all.length ? 'No carrier matches.' : 'No carrier yet.',
 			),
 		);
 	}

@@ -1,5 +1,9 @@
-// Get numbers. Ten thousand numbers of a pool are a square of hundreds, and a hundred is a square
-// of numbers: any free number in two clicks.
+// Allocate numbers. Ten thousand numbers of a pool are a square of hundreds, and a hundred is a
+// square of numbers: any available number in two clicks.
+import * as api from './api.js';
+import { Problem } from './api.js';
+import { inBatches } from './batch.js';
+import { contactLink, numberLink } from './components.js';
 import {
 	$,
 	arrows,
@@ -13,34 +17,45 @@ import {
 	table,
 	wrong,
 } from './dom.js';
-import { changeMany } from './numbers.js';
-import * as orders from './orders.js';
-import { authorityLink, numberLink } from './parts.js';
-import * as registry from './registry.js';
-import { Refusal } from './registry.js';
-import { inSteps } from './steps.js';
-import { lengths, spell, tel } from './tel.js';
+import { isBlock, lengths, spell, tel } from './number-format.js';
+import { changeMany } from './page-number-list.js';
+import { carrierName, me, poolRule, readPools, registry } from './session.js';
 
 const HUNDRED = Array.from({ length: 100 }, (_, i) => String(i).padStart(2, '0'));
 
-// Find ten thousand numbers that begin with some digits, and of which some are free. Returns the
-// digits that they share, and the free ones.
+// Find ten thousand numbers that begin with some digits, and of which some are available. Returns
+// the digits that they share, and the available ones.
 async function readSquare(begin) {
-	const sample =
-		(await orders.availableNumbers(begin)).sort()[0] ?? begin.padEnd(lengths(begin)[0], '0');
+	const { items } = await api.get('available', { prefix: begin, limit: 1 });
+	const sample = items[0] ?? begin.padEnd(lengths(begin)[0] + 1, '0');
 	const prefix = sample.slice(0, -4);
-	const thousands =
-		begin.length > prefix.length ? [begin] : [...'0123456789'].map(digit => prefix + digit);
-	const available = (await Promise.all(thousands.map(orders.availableNumbers))).flat();
-	return { prefix, available: new Set(available.filter(n => n.length === sample.length)) };
+	const all = await api.getAll('available', {
+		prefix: begin.length > prefix.length ? begin : prefix,
+	});
+	return { prefix, available: new Set(all.filter(n => n.length === sample.length)) };
 }
 
-export async function get() {
-	const pools = (await registry.readPools()).filter(one => one.pool === 'open');
+async function allocateBatch(items) {
+	const numbers = items.map(item => item.number);
+	await api.change('POST', 'numbers', { numbers }).catch(async problem => {
+		const { carrier } =
+			problem.status < 500 && items.length === 1 ? await api.getNumber(numbers[0]) : {};
+		if (!carrier) throw problem;
+		throw new Problem(
+			carrier.ocn === me.ocn
+				? 'Your carrier holds it already.'
+				: `${carrierName(carrier.ocn)} was faster. Choose another one.`,
+		);
+	});
+}
+
+export async function allocate() {
+	const pools = (await readPools()).filter(one => one.open);
 	if (!pools.length)
-		return html`<h1>Get numbers</h1>
-			<p class="empty">No pool is open. The authority opens pools: ${await authorityLink()}</p>`;
-	const chosen = new Set();
+		return html`<h1>Allocate numbers</h1>
+			<p class="empty">No pool is open. The authority opens pools:
+				${contactLink(registry.contact)}</p>`;
+	const selected = new Set();
 	let { prefix, available } = await readSquare(pools[0].prefix);
 	let at; // the hundred that is open
 
@@ -59,7 +74,7 @@ export async function get() {
 		const cell = (hundred, i) => html`${i % 10 === 0 && html`<span>${hundred}00</span>`}
 			<button value=${hundred} aria-pressed=${hundred === at} disabled=${!left[i]}
 				data-available=${Math.ceil(left[i] / 25)}
-				aria-label=${`${spell(prefix + hundred)}: ${left[i]} free`}>
+				aria-label=${`${spell(prefix + hundred)}: ${left[i]} available`}>
 				${left[i] || '·'}</button>`;
 		const heads = HUNDRED.slice(0, 10).map(hundred => html`<span>${hundred * 100}</span>`);
 		const total = count(
@@ -67,14 +82,14 @@ export async function get() {
 			'number',
 		);
 		$('.hundreds', page).replaceChildren(html`<span></span>`, ...heads, ...HUNDRED.map(cell));
-		$('#left', page).textContent = `${total} free in ${spell(prefix + '*')}, by hundreds.`;
+		$('#left', page).textContent = `${total} available in ${spell(prefix + '*')}, by hundreds.`;
 		arrows($('.hundreds', page));
 		drawSingles();
 	}
 
 	function drawSingles() {
 		const open = availableIn(at);
-		const cell = n => html`<button value=${n} aria-pressed=${chosen.has(n)}
+		const cell = n => html`<button value=${n} aria-pressed=${selected.has(n)}
 			disabled=${!open.includes(n)} aria-label=${spell(n)}>${n.slice(-4)}</button>`;
 		$('#which', page).replaceChildren(tel(`${prefix}${at}*`));
 		$('.singles', page).replaceChildren(...HUNDRED.map(last => cell(prefix + at + last)));
@@ -83,41 +98,39 @@ export async function get() {
 	}
 
 	function drawBasket() {
-		const first = [...chosen].slice(0, 4).map(spell).join(', ');
-		const more = chosen.size > 4 && ` and ${chosen.size - 4} more`;
-		const hint = 'Choose numbers, or take a hundred in which all are free.';
-		const mayBeBlock = prefix.length + 2 >= (registry.poolRule(prefix + at, 'block') ?? 7);
+		const first = [...selected].slice(0, 4).map(spell).join(', ');
+		const more = selected.size > 4 && ` and ${selected.size - 4} more`;
+		const hint = 'Select numbers, or allocate a hundred in which all are available.';
+		const mayBeBlock = prefix.length + 1 >= (poolRule(prefix + at, 'block_digits') ?? 7);
 		const hundred = mayBeBlock ? [`${prefix}${at}*`] : availableIn(at);
 		$('.basket', page)
-			.replaceChildren(html`<button class="main" data-write data-off=${!chosen.size}
-				@click=${allocate([...chosen])}>
-					Take ${chosen.size ? count(chosen.size, 'number') : 'numbers'}</button>
+			.replaceChildren(html`<button class="main" data-write data-off=${!selected.size}
+				@click=${allocator([...selected])}>
+					Allocate ${selected.size ? count(selected.size, 'number') : 'numbers'}</button>
 				<button data-write data-off=${availableIn(at).length < 100}
-					@click=${allocate(hundred)}>
-					Take the whole hundred</button>
+					@click=${allocator(hundred)}>
+					Allocate the whole hundred</button>
 				<span class="hint">${first || hint}${more}</span>`);
 	}
 
-	const allocate = all =>
+	const allocator = all =>
 		pressing(async () => {
-			const items = all.sort().map(n => ({ n }));
-			const { done } = await inSteps('Taking numbers', items, some =>
-				orders.allocate(some.map(one => one.n)),
-			);
+			const items = all.sort().map(number => ({ number }));
+			const { done } = await inBatches('Allocating numbers', items, allocateBatch);
 			for (const n of all)
-				for (const gone of registry.isBlock(n) ? availableIn(at) : [n]) {
+				for (const gone of isBlock(n) ? availableIn(at) : [n]) {
 					available.delete(gone);
-					chosen.delete(gone);
+					selected.delete(gone);
 				}
 			drawHundreds();
 			showAllocated($('#allocated', page), items, done);
 		});
 
 	const move = submitting(async values => {
-		const begin = values.begin.replace(/\D/g, '').slice(0, 15);
+		const begin = '+' + values.begin.replace(/\D/g, '').slice(0, 15);
 		const pool = pools.findLast(one => begin.startsWith(one.prefix));
 		if (!pool)
-			throw new Refusal(`No open pool has these. Example: ${spell(values.pool)}`, 'begin');
+			throw new Problem(`No open pool has these. Example: ${spell(values.pool)}`, 'begin');
 		form.elements.pool.value = pool.prefix;
 		({ prefix, available } = await readSquare(begin));
 		drawHundreds();
@@ -139,18 +152,18 @@ export async function get() {
 
 	function onSingle({ target }) {
 		if (!target.value) return;
-		if (!chosen.delete(target.value)) chosen.add(target.value);
-		target.ariaPressed = chosen.has(target.value);
+		if (!selected.delete(target.value)) selected.add(target.value);
+		target.ariaPressed = selected.has(target.value);
 		drawBasket();
 	}
 
-	function chooseTen() {
+	function selectTen() {
 		const next = HUNDRED.slice(Number(at))
 			.flatMap(availableIn)
-			.filter(n => !chosen.has(n));
+			.filter(n => !selected.has(n));
 		const first = next.findIndex((n, i) => n.slice(-2) <= 90 && next[i + 9] - n === 9);
-		if (first < 0) return say('From this hundred on, no ten in a row are free.');
-		for (const n of next.slice(first, first + 10)) chosen.add(n);
+		if (first < 0) return say('From this hundred on, no ten in a row are available.');
+		for (const n of next.slice(first, first + 10)) selected.add(n);
 		at = next[first].slice(-4, -2);
 		drawHundreds();
 	}
@@ -180,7 +193,7 @@ export async function get() {
 			'@input': drawHundreds,
 		},
 	];
-	const page = html`<div><h1>Get numbers</h1>
+	const page = html`<div><h1>Allocate numbers</h1>
 		<form class="row" @submit=${move}>
 			${fields.map(field)}<p class="hint">A question mark stands for any digit: 7?7?</p>
 		</form>
@@ -189,8 +202,8 @@ export async function get() {
 				<div class="hundreds" role="group" aria-label="Hundreds" @click=${onHundred}></div>
 			</section>
 			<section><h2 id="which"></h2>
-				<p class="hint">Choose the numbers that you want.
-					<button class="plain" @click=${chooseTen}>Choose ten in a row</button></p>
+				<p class="hint">Select the numbers that you want.
+					<button class="plain" @click=${selectTen}>Select ten in a row</button></p>
 				<div class="singles" role="group" aria-label="Numbers" @click=${onSingle}></div>
 			</section>
 		</div>
@@ -203,17 +216,17 @@ export async function get() {
 }
 
 function showAllocated(place, items, done) {
-	const cells = ({ n, why }) => [
-		tel(n),
-		why ? wrong(why) : numberLink(n, 'Yours. Set its name and route'),
+	const cells = ({ number, why }) => [
+		tel(number),
+		why ? wrong(why) : numberLink(number, 'Yours. Set its name and route'),
 	];
 	present(
 		place,
-		`${count(done.length, registry.isBlock(items[0].n) ? 'block' : 'number')} taken`,
+		`${count(done.length, isBlock(items[0].number) ? 'block' : 'number')} allocated`,
 		html`<p hidden=${done.length < 2}>Calls reach them once they have a route.
 				<button class="plain" data-write @click=${() => changeMany(done)}>
 					Set it for all of them</button></p>
-			${table('Numbers that you took', ['Number', 'Result'], items, cells)}`,
+			${table('Allocated numbers', ['Number', 'Result'], items, cells)}`,
 	);
 	place.scrollIntoView({ block: 'nearest' });
 }

@@ -1,14 +1,14 @@
 // Work on many numbers, with a dialog that shows the progress. If the registry fails meanwhile, the
-// work waits and goes on where it was.
+// work waits and then resumes.
+import { Outage, Problem } from './api.js';
 import { $, figure, html, openDialog } from './dom.js';
-import { Outage, Refusal } from './registry.js';
 
 const SHOW_AFTER_MS = 400;
 
 // Call `act` with lists of at most `size` items, in so many `lanes` at once. The registrar refuses
 // a list as a whole, so a refused list is halved until each reason has its item. Afterwards each
 // item has `why`, which is empty if it was done.
-export async function inSteps(title, items, act, { size = 100, lanes = 4 } = {}) {
+export async function inBatches(title, items, act, { size = 100, lanes = 4 } = {}) {
 	const waiting = []; // the next list last
 	for (let at = 0; at < items.length; at += size) waiting.push(items.slice(at, at + size));
 	waiting.reverse();
@@ -30,7 +30,7 @@ export async function inSteps(title, items, act, { size = 100, lanes = 4 } = {})
 	function show() {
 		if (dialog) return;
 		dialog = openDialog(title, view);
-		dialog.className = 'steps';
+		dialog.className = 'batch';
 		dialog.addEventListener('close', () => {
 			isStopped = true;
 			wake?.();
@@ -49,13 +49,13 @@ export async function inSteps(title, items, act, { size = 100, lanes = 4 } = {})
 			try {
 				await act(list);
 				finish(list, '');
-			} catch (refusal) {
-				if (!(refusal instanceof Refusal)) throw refusal;
-				if (refusal instanceof Outage) {
-					outage = refusal;
-					for (const item of list) item.why = refusal.message;
+			} catch (problem) {
+				if (!(problem instanceof Problem)) throw problem;
+				if (problem instanceof Outage) {
+					outage = problem;
+					for (const item of list) item.why = problem.message;
 					waiting.push(list);
-				} else if (list.length === 1) finish(list, refusal.message);
+				} else if (list.length === 1) finish(list, problem.message);
 				else waiting.push(list.slice(list.length >> 1), list.slice(0, list.length >> 1));
 			}
 		}
@@ -64,7 +64,7 @@ export async function inSteps(title, items, act, { size = 100, lanes = 4 } = {})
 	async function pause() {
 		const [why, button] = [$('.wrong', view), $('.main', view)];
 		show();
-		why.textContent = `${outage.message} Continue goes on with the rest.`;
+		why.textContent = `${outage.message} Continue resumes the work.`;
 		button.hidden = false;
 		button.focus();
 		await new Promise(resolve => (wake = resolve));

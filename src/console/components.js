@@ -1,59 +1,63 @@
-// Parts of pages that know the registry: carriers, codes, keys, histories.
-import { ask, copy, field, figure, html, minute, refresh, saveFile, table, wrong } from './dom.js';
+// UI components that several pages share: carriers, secrets, confirmations, histories.
+import { Problem } from './api.js';
+import {
+	ask,
+	copy,
+	day,
+	field,
+	figure,
+	html,
+	minute,
+	refresh,
+	saveFile,
+	table,
+	wrong,
+} from './dom.js';
 import { actorOf, inWords } from './events.js';
-import { codesEnd } from './orders.js';
-import * as registry from './registry.js';
-import { spell, tel } from './tel.js';
+import { numberAddress, spell, tel } from './number-format.js';
+import { carrierName, carriers } from './session.js';
 
 export const who = ocn =>
-	ocn
-		? html`<bdi>${registry.nameOfCarrier(ocn)}</bdi> <span class="code">${ocn}</span>`
-		: 'Nobody';
+	ocn ? html`<bdi>${carrierName(ocn)}</bdi> <span class="code">${ocn}</span>` : 'Nobody';
 
 export const state = (look, word) => html`<span class=${`state ${look}`}>${word}</span>`;
 
-export const numberLink = (n, text = tel(n)) => html`<a href=${`#/numbers/${n}`}>${text}</a>`;
+export const numberLink = (number, text = tel(number), look) =>
+	html`<a class=${look} href=${numberAddress(number)}>${text}</a>`;
 
 export function contactLink(contact) {
-	if (/^\+\d+$/.test(contact))
-		return html`<a href=${`tel:${contact}`}>${spell(contact.slice(1))}</a>`;
+	if (/^\+\d+$/.test(contact)) return html`<a href=${`tel:${contact}`}>${spell(contact)}</a>`;
 	if (/^[^\s?]+@[^\s?]+$/.test(contact))
 		return html`<a href=${`mailto:${contact}`}><bdi>${contact}</bdi></a>`;
 	return html`<bdi>${contact}</bdi>`;
 }
 
-// The address of the authority is the mailbox in the zone's SOA record.
-export async function authorityLink() {
-	const [soa] = await registry.read(registry.zone, 'SOA');
-	return contactLink(
-		soa.data[1]
-			.slice(0, -1)
-			.replace(/([^\\])\./, '$1@')
-			.replaceAll('\\', ''),
-	);
-}
-
-const carrierText = ocn => `${registry.carriers.get(ocn).name ?? ocn} (${ocn})`;
+const carrierText = ocn => `${carriers.get(ocn).name ?? ocn} (${ocn})`;
 
 // A field that suggests all carriers but one while a person types. chosenCarrier reads it.
 export function carrierField(label, except) {
-	const suggestions = [...registry.carriers.keys()]
+	const suggestions = [...carriers.keys()]
 		.filter(ocn => ocn !== except)
 		.map(carrierText)
 		.sort((a, b) => a.localeCompare(b));
-	return field({ label, name: 'carrier', hint: 'Type a part of its name, or its OCN', suggestions });
+	return field({
+		label,
+		name: 'carrier',
+		hint: 'Type a part of its name, or its OCN',
+		suggestions,
+	});
 }
 
 // The OCN of the one carrier that a text names: by its OCN, its name, or a part of that.
 export function chosenCarrier(text, except) {
 	const plain = text => text.trim().replace(/\s+/g, ' ').toLowerCase();
 	const typed = plain(text);
-	if (!typed) throw new registry.Refusal('Choose the carrier that gets the number.', 'carrier');
-	const all = [...registry.carriers.keys()];
+	if (!typed) throw new Problem('Choose the carrier that gets the number.', 'carrier');
+	const all = [...carriers.keys()];
 	const found =
 		[
 			ocn => plain(ocn) === typed,
-			ocn => plain(registry.carriers.get(ocn).name ?? ocn) === typed,
+			ocn => plain(carriers.get(ocn).name ?? ocn) === typed,
 			ocn => plain(carrierText(ocn)).includes(typed),
 		]
 			.map(matches => all.filter(matches))
@@ -64,7 +68,7 @@ export function chosenCarrier(text, except) {
 		: found.length > 1
 			? `${figure(found.length)} carriers match. Choose one from the list.`
 			: 'This carrier has the number now. Choose the new one.';
-	throw new registry.Refusal(why, 'carrier');
+	throw new Problem(why, 'carrier');
 }
 
 // A code in groups of four. A copy of it has no spaces.
@@ -78,23 +82,33 @@ export const shownSecret = (
 	<p>${note} It is not shown again.</p>
 	<p><button type="button" @click=${() => copy(secret)}>Copy</button></p>`;
 
-export const shownCode = (code, ocn) =>
+export const shownCode = ({ code, expires }, ocn) =>
 	shownSecret(
 		code,
-		html`Give it to ${who(ocn)}. It works once, for that carrier only, until ${codesEnd()}.`,
+		html`Give it to ${who(ocn)}. It works once, for that carrier only, until ${day(expires)}.`,
 	);
 
-export const shownKey = (
-	{ file, text },
-	note,
-) => html`<p>Save the key file now. It is not shown again. ${note}</p>
-	<p><button type="button" class="main" @click=${() => saveFile(file, text)}>
-		Save ${file}</button></p>
-	<pre tabindex="0">${text}</pre>`;
+export function shownKey({ name, algorithm, secret }, note) {
+	const file = `${name}.key`;
+	const text = `key "${name}." {\n\talgorithm ${algorithm};\n\tsecret "${secret}";\n};\n`;
+	return html`<p>Save the key file now. It is not shown again. ${note}</p>
+		<p><button type="button" class="main" @click=${() => saveFile(file, text)}>
+			Save ${file}</button></p>
+		<pre tabindex="0">${text}</pre>`;
+}
 
-// A button that asks before it acts, and then reads the page anew. `needs` is what the key must be
+// A button that asks before it acts, and then refreshes the page. `needs` is what the key must be
 // allowed: change, or all.
-export function sure({ verb, object, text, act, done, look = 'plain', kind, needs = 'change' }) {
+export function confirmButton({
+	verb,
+	object,
+	text,
+	act,
+	done,
+	look = 'plain',
+	kind,
+	needs = 'change',
+}) {
 	const question = () =>
 		ask(
 			`${verb} ${object}?`,
@@ -107,24 +121,24 @@ export function sure({ verb, object, text, act, done, look = 'plain', kind, need
 		aria-label=${`${verb} ${object}`} @click=${question}>${verb}</button>`;
 }
 
-// The items for which inSteps has a reason; nothing if there are none
+// The items for which inBatches has a reason; nothing if there are none
 export const failures = (heading, failed) =>
 	failed.length > 0 &&
 	html`<p><strong>${heading}</strong></p>
-	${table(heading, ['Number', 'Reason'], failed, one => [tel(one.n), wrong(one.why)])}`;
+	${table(heading, ['Number', 'Reason'], failed, one => [one.number && tel(one.number), wrong(one.why)])}`;
 
 // The history of a number, the newest event first. `detailOf` may give an event a button, and other
 // words.
-export function historyList(n, history, detailOf = () => ({})) {
+export function historyList(number, history, detailOf = () => ({})) {
 	function item(event) {
 		const { button, words = inWords(event) } = detailOf(event);
 		return html`<li>
 			<div class="hint">
 				<time>${minute(event.time)}</time>${button}<span><bdi>${actorOf(event)}</bdi></span>
 			</div>
-			<p>${event.number !== n && `Block ${spell(event.number)}. `}${words}</p>
+			<p>${event.number !== number && `Block ${spell(event.number)}. `}${words}</p>
 		</li>`;
 	}
-	return html`<ol class="history">${history.map(item).reverse()}</ol>
-		<p class="hint">${history.length ? 'Times are UTC.' : 'Nothing that you may see.'}</p>`;
+	return html`<ol class="history">${history.map(item)}</ol>
+		<p class="hint">${history.length ? 'Times are UTC.' : 'No events that you may see.'}</p>`;
 }

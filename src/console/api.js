@@ -1,0 +1,159 @@
+// The client of the registrar's HTTP API (doc/openapi.yaml). Everything that goes wrong is thrown
+// as a Problem.
+
+// A sentence for the person at the page, and the name of the form field that it is about. `status`
+// and `code` are set if the registrar refused.
+export class Problem extends Error {
+	name = 'Problem';
+	constructor(message, field, { status, code } = {}) {
+		super(message);
+		Object.assign(this, { field, status, code });
+	}
+}
+
+// The request itself is not at fault: it may succeed later.
+export class Outage extends Problem {}
+
+const TIMEOUT_MS = 30000; // until the head of an answer
+const READ_PAUSES_MS = [500];
+const CHANGE_PAUSES_MS = [500, 1000, 2000, 4000];
+const SILENT = 'The registrar does not answer.';
+const UNKNOWN = ' It is not known whether the change was made. It is safe to try again.';
+
+let minSlot = 0; // the latest slot seen: a proxy may send the next call to another registrar
+let clockOffset = 0;
+
+// The registrar's time. The clock of this computer may be wrong.
+export const now = () => Date.now() + clockOffset;
+
+// The Idempotency-Key of each change whose result is unknown, so that it also holds when the person
+// tries again. Once the page shows the current state, the same request is a new change.
+const unanswered = new Map();
+addEventListener('stale', () => unanswered.clear());
+
+// A `detail` of the registrar as a sentence
+export function sentence(detail) {
+	const text = detail.replace(/^(\S+: )+/, '').replace(/\.$/, '');
+	return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+}
+
+async function attempt(method, url, body, headers) {
+	const abort = new AbortController();
+	const timer = body instanceof Blob ? 0 : setTimeout(() => abort.abort(), TIMEOUT_MS);
+	const response = await fetch(url, {
+		method,
+		body,
+		headers: { ...(minSlot && { 'E164-Min-Slot': minSlot }), ...headers },
+		cache: 'no-store',
+		signal: abort.signal,
+	}).catch(() => null);
+	clearTimeout(timer);
+	if (!response) return null;
+	minSlot = Math.max(minSlot, response.headers.get('E164-Slot'));
+	clockOffset = Date.parse(response.headers.get('Date')) - Date.now() || 0;
+	return response;
+}
+
+// Make a call, and repeat it while no registrar answers. Returns the successful Response.
+async function call(method, path, query, body, headers, pauses) {
+	const given = Object.entries(query ?? {}).filter(([, value]) => value);
+	const url = `/v1/${path}${given.length ? '?' : ''}${new URLSearchParams(given)}`;
+	if (body) headers = { 'Content-Type': body.type ?? 'application/json', ...headers };
+	let response;
+	for (const ms of [0, ...pauses]) {
+		if (ms) await new Promise(resolve => setTimeout(resolve, ms));
+		response = await attempt(method, url, body, headers);
+		if (response && response.status < 502) break;
+	}
+	if (response?.ok) return response;
+	const problem = await response?.json().catch(() => null);
+	const message = problem?.detail ? sentence(problem.detail) : SILENT;
+	if (!problem || response.status >= 500)
+		throw new Outage(message + (headers?.['Idempotency-Key'] ? UNKNOWN : ''));
+	if (response.status === 401 && path !== 'login')
+		throw new Outage('Your sign-in has ended. Sign in again.', undefined, problem);
+	throw new Problem(message, problem.field?.match(/([a-z_]+)[\d/]*$/)?.[1], problem);
+}
+
+const whole = body =>
+	body.catch(() => {
+		throw new Outage('The answer of the registrar broke off.');
+	});
+const jsonOf = response => (response.status === 204 ? null : whole(response.json()));
+
+// ---- reading
+
+const read = (path, query, headers) => call('GET', path, query, null, headers, READ_PAUSES_MS);
+
+export const get = (path, query) => read(path, query).then(jsonOf);
+
+export const getCsv = async (path, query) =>
+	whole((await read(path, query, { Accept: 'text/csv' })).text());
+
+// A number or block, with its ETag as `etag`
+export async function getNumber(number) {
+	const response = await read(`numbers/${number}`);
+	return { ...(await jsonOf(response)), etag: response.headers.get('ETag') };
+}
+
+export const PAGE_MAX = 1000; // items
+
+// All items of a list. Events always have `next`, and say whether there are `more`.
+export async function getAll(path, query) {
+	const all = [];
+	for (let cursor; ;) {
+		const {
+			items,
+			next,
+			more = !!next,
+		} = await get(path, { ...query, limit: PAGE_MAX, cursor });
+		all.push(...items);
+		if (!more) return all;
+		cursor = next;
+	}
+}
+
+// ---- changing
+
+// Sign-ins and dry runs have no Idempotency-Key.
+export const post = (path, body) =>
+	call('POST', path, null, JSON.stringify(body), null, []).then(jsonOf);
+export const signOut = () => call('DELETE', 'login', null, null, null, READ_PAUSES_MS);
+
+// `consume` reads the Response. Until it has, the result counts as unknown.
+async function submit(method, path, body, { query, headers }, consume) {
+	const isFile = body instanceof Blob;
+	const data = isFile ? body : body && JSON.stringify(body);
+	if (query?.dry_run)
+		return consume(await call(method, path, query, data, headers, READ_PAUSES_MS));
+	const id = isFile ? body : `${method} ${path} ${data}`;
+	const key = unanswered.get(id) ?? crypto.getRandomValues(new Uint32Array(4)).join('-');
+	unanswered.delete(id);
+	try {
+		headers = { ...headers, 'Idempotency-Key': key };
+		return await consume(await call(method, path, query, data, headers, CHANGE_PAUSES_MS));
+	} catch (problem) {
+		if (problem instanceof Outage) unanswered.set(id, key);
+		throw problem;
+	}
+}
+
+// `options` may have `query` and `headers`.
+export const change = (method, path, body, options = {}) =>
+	submit(method, path, body, options, jsonOf);
+
+// Start an import or an undo. `onLine` gets each line of its progress. Returns the last, the result.
+export const stream = (path, body, query, onLine) =>
+	submit('POST', path, body, { query }, async response => {
+		const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+		for (let rest = ''; ;) {
+			const { value } = await reader.read().catch(() => ({}));
+			if (value === undefined) throw new Outage('The work was interrupted. Try again.');
+			const lines = (rest + value).split('\n');
+			rest = lines.pop();
+			for (const line of lines.map(text => JSON.parse(text))) {
+				if (line.type === 'result') return line;
+				onLine(line);
+			}
+		}
+	});

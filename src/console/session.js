@@ -1,0 +1,106 @@
+// Who is signed in, and what every page knows of the registry: its zone, pools and carriers. The
+// sign-in is a cookie that scripts cannot read, so the registrar says who we are.
+import * as api from './api.js';
+import { Problem } from './api.js';
+
+const RENEW_MS = 5 * 60 * 1000;
+
+export let registry = null; // the answer of /v1/registry
+export let me = null; // the answer of /v1/login
+export let pools = []; // outer ones first
+export let carriers = new Map(); // by OCN
+let identity; // whose data this window holds
+let renewed = 0; // when the sign-in was last renewed
+let renewal; // the latest call of keepAlive
+
+export const isStaff = () => !!me && me.role !== 'subscriber';
+export const mayChange = () => me.role !== 'reader' && me.may !== 'read';
+
+export async function readPools() {
+	pools = (await api.getAll('pools')).sort((a, b) => (a.prefix < b.prefix ? -1 : 1));
+	return pools;
+}
+
+export async function readCarriers() {
+	carriers = new Map((await api.getAll('carriers')).map(one => [one.ocn, one]));
+	return [...carriers.values()];
+}
+
+// A name in another script is isolated, so that it does not turn its sentence around.
+export function carrierName(ocn) {
+	const name = carriers.get(ocn)?.name ?? ocn;
+	return /[\u0590-\uffff]/.test(name) ? `\u2068${name}\u2069` : name;
+}
+
+// A rule for a number: that of the innermost pool that has it
+export const poolRule = (number, name) =>
+	pools.findLast(pool => number.startsWith(pool.prefix) && pool[name] != null)?.[name];
+
+export const agingDays = number => poolRule(number, 'aging_days') ?? 45;
+
+// The reason why nothing can be changed now; empty if changes are possible
+export async function obstacle() {
+	if (!mayChange()) return 'This key is read-only.';
+	const [{ changes }, carrier] = await Promise.all([
+		api.get('registry'),
+		me.role === 'carrier' && api.get(`carriers/${me.ocn}`),
+	]);
+	if (carrier.frozen)
+		return 'The authority has frozen your carrier. Reading and calls still work.';
+	if (changes === 'accepted') return '';
+	const why =
+		changes === 'paused' ? 'This registrar cannot store them.' : 'Too few registrars are up.';
+	return `Changes are not possible right now. Reading works. ${why} Try again in a few minutes.`;
+}
+
+// Renew the sign-in, or learn that it has ended. The first call also reads the registry.
+export async function renew() {
+	renewed = Date.now();
+	me = await api.get('login').catch(problem => {
+		if (problem.status !== 401) throw problem;
+		return null;
+	});
+	const current = isStaff() ? me.name : undefined;
+	// Pages keep lists and unsaved edits, which another key must not see.
+	if (current && current !== (identity ??= current)) location.reload();
+	if (!registry?.changes)
+		[registry] = await Promise.all([api.get('registry'), readPools()]).catch(problem => {
+			if (me || !problem.status) throw problem;
+			return [{ zone: location.hostname }]; // a closed registry tells strangers nothing
+		});
+	if (me && !carriers.size) await readCarriers();
+}
+
+// Work on one page renews the sign-in, too.
+export function keepAlive() {
+	if (!me || Date.now() - renewed < RENEW_MS) return;
+	renewed = Date.now();
+	renewal = api.get('login').catch(() => {});
+}
+
+const KEY_FILE = /key\s+"?([^\s"{]+?)\.?"?\s*\{[^}]*secret\s+"?([\w+/=]+)/i;
+
+export async function signIn(file) {
+	const [, name, secret] = KEY_FILE.exec(await file.slice(0, 4096).text()) ?? [];
+	if (!name)
+		throw new Problem(`${file.name} is not a key file. A key file begins with: key "name" {`);
+	const { role } = await api.post('login', { name, secret }).catch(problem => {
+		if (problem.status !== 401) throw problem;
+		throw new Problem(
+			'This key was revoked, has expired, or is for another registry. ' +
+				'Ask an administrator for a new one.',
+		);
+	});
+	if (role !== 'transfer') return;
+	await api.signOut();
+	throw new Problem('This key is for zone transfers. Choose another file.');
+}
+
+// Reloading the page forgets all that was read with the sign-in.
+export async function signOut() {
+	await renewal; // or it would set the cookie again
+	await api.signOut().catch(problem => {
+		if (problem.status !== 401) throw problem;
+	});
+	location.replace(location.pathname);
+}
