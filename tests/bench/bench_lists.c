@@ -15,6 +15,7 @@
 #include "base/check.h"
 #include "dns/rdata.h"
 #include "replica/service/utilization.h"
+#include "zone/walk.h"
 
 #include <glob.h>
 #include <sys/mman.h>

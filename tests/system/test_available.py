@@ -4,6 +4,7 @@ import json
 import os
 import unittest
 
+import api
 import bed
 import numbers_bed as numbers
 
@@ -109,6 +110,13 @@ class Available(unittest.TestCase):
         self.assertEqual(
             self.available("+44 20", "--digits", 12, "--count", 1).stdout.split(),
             ["+442000000000"])
+
+    def test_a_long_search_has_empty_pages(self):
+        """The work for a page is bounded, and the next goes on from there."""
+        page = api.operator(self.registrar).get("/v1/numbers?q=15020002")
+        self.assertEqual((page["items"], "next" in page), ([], True))
+        self.assertIn("+13015020002", self.ctl(
+            "list", "--search", "13015020", "--count", 3).stdout)
 
     def test_no_pool(self):
         done = self.available("999", expect=1)
