@@ -1,6 +1,7 @@
 /*
  * Turns the records of a number or block into the schemas Properties and
- * Subscriber. number_values.c does the inverse.
+ * Subscriber, and those of a carrier into CarrierName. number_values.c does the
+ * inverse of the first two.
  */
 #include "api/number_lookup.h"
 
@@ -10,6 +11,7 @@
 #include "model/lrn.h"
 #include "model/naptr.h"
 #include "model/route_template.h"
+#include "rules/holder.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -174,4 +176,23 @@ number_values_json(struct blob rrsets, json_t *locks)
 		}
 	}
 	return values;
+}
+
+json_t *
+http_describe_carrier(struct http_call *call,
+    const struct image_version *version, struct blob ocn)
+{
+	json_t *carrier = json_object();
+	struct node node = { 0 };
+	struct blob name;
+
+	json_object_set_new(carrier, "ocn", http_string(ocn.data, ocn.len));
+	if (version != NULL && ocn_is_valid(ocn)) {
+		const struct owner owner = ocn_owner(ocn);
+		image_get(version, owner_blob(&owner), &call->arena, &node);
+	}
+	if (attribute_in(node.rrsets, ATTRIBUTE_NAME, &name))
+		json_object_set_new(carrier, "name",
+		    http_string(name.data, name.len));
+	return carrier;
 }

@@ -30,16 +30,6 @@ struct standing {
 	struct tn pool;             /* the innermost open one, or empty */
 };
 
-static struct blob
-records_at(struct arena *arena, const struct image_version *version,
-    struct owner owner)
-{
-	struct node node;
-
-	image_get(version, owner_blob(&owner), arena, &node);
-	return node.rrsets;
-}
-
 /* --- who may read */
 
 bool
@@ -126,22 +116,6 @@ status_of(const struct standing *standing, struct subject subject,
 		return "assigned";
 	return tn_count(standing->pool) > 0 && !is_delegated ? "available" :
 							       "unallocated";
-}
-
-json_t *
-http_describe_carrier(struct http_call *call,
-    const struct image_version *version, struct blob ocn)
-{
-	json_t *carrier = json_object();
-	struct blob name;
-
-	json_object_set_new(carrier, "ocn", http_string(ocn.data, ocn.len));
-	if (version != NULL && ocn_is_valid(ocn) &&
-	    attribute_in(records_at(&call->arena, version, ocn_owner(ocn)),
-		ATTRIBUTE_NAME, &name))
-		json_object_set_new(carrier, "name",
-		    http_string(name.data, name.len));
-	return carrier;
 }
 
 /* --- public values */

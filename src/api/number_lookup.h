@@ -16,6 +16,10 @@
  * @param locks gets the locks; may be NULL. @return a new object. */
 json_t *number_values_json(struct blob rrsets, json_t *locks);
 
+/* Describe a carrier by the schema CarrierName. @return a new object. */
+json_t *http_describe_carrier(struct http_call *call,
+    const struct image_version *version, struct blob ocn);
+
 /* --- number_lookup.c */
 
 /* Make the JSON string "+12015550123" or "+1201555*". */
@@ -34,10 +38,6 @@ bool number_may_read(const struct http_call *call,
  */
 bool number_read_carrier(struct http_call *call,
     const struct image_version *version, char out[OCN_TEXT]);
-
-/* Describe a carrier by the schema CarrierName. @return a new object. */
-json_t *http_describe_carrier(struct http_call *call,
-    const struct image_version *version, struct blob ocn);
 
 /* Describe the public part of the schema Number.
  * @param answer from image_get_answer. @return a new object. */

@@ -234,5 +234,5 @@ class Examples(unittest.TestCase):
         self.assertIn("+12015560000\n", said[2])
         self.assertIn("key admin.5678", said[4])
         said = [self.run_line(line) for line in blocks[5].splitlines()]
-        self.assertIn("from block +1201555*", said[0])
+        self.assertIn("in block +1201555*", said[0])
         self.assertEqual(self.children[0].wait(20), 0)
