@@ -10,8 +10,6 @@
 #include "dns/rdata.h"
 #include "model/backup_key.h"
 
-#include <sodium.h>
-
 #include <inttypes.h>
 #include <string.h>
 
@@ -82,12 +80,13 @@ http_set_backup_key(struct http_call *call)
 	if (!http_unpack(call, "{ss}", "public_key", &hex))
 		return;
 	if (strlen(hex) != 2 * sizeof key ||
-	    sodium_hex2bin(key, sizeof key, hex, strlen(hex), NULL, NULL,
-		NULL) != 0) {
+	    strspn(hex, "0123456789abcdefABCDEF") != 2 * sizeof key) {
 		http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/public_key",
 		    "expected %zu hexadecimal digits", 2 * sizeof key);
 		return;
 	}
+	for (size_t i = 0; i < sizeof key; i++)
+		(void)sscanf(hex + 2 * i, "%2hhx", &key[i]);
 	const struct request_rr changes[] = {
 		{ .owner = backup_key_owner,
 		    .type = TYPE_BACKUP_KEY,

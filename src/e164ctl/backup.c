@@ -7,8 +7,6 @@
 #include "e164ctl/rest.h"
 #include "model/backup_key.h"
 
-#include <sodium.h>
-
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -206,10 +204,10 @@ run_backup_rekey(const struct tool *tool)
 		status = envelope_key_create(key, path, &reason);
 	if (status != OK)
 		return tool_fail(status, &reason);
+	for (size_t i = 0; i < sizeof key; i++)
+		snprintf(hex + 2 * i, 3, "%02x", key[i]);
 	status = rest_try(tool, NULL, "PUT",
-	    json_pack("{ss}", "public_key",
-		sodium_bin2hex(hex, sizeof hex, key, sizeof key)),
-	    "/v1/backup/key", &reason);
+	    json_pack("{ss}", "public_key", hex), "/v1/backup/key", &reason);
 	if (status != OK) {
 		fprintf(stderr,
 		    "keep %s until a later 'backup rekey' has succeeded: the "

@@ -146,9 +146,13 @@ http_change_reply(struct http_call *call, unsigned status, json_t *result)
 	const struct update_answer *answer = &call->change->answer;
 
 	if (answer->rcode != RCODE_NOERROR) {
+		const enum status why = call->change->submission.status;
+		/* a full disk or image is no lack of a quorum */
+		const bool is_full = why == ERR_FULL || why == ERR_NO_SPACE;
 		json_decref(result);
 		http_refuse(call, http_status_of(answer->error_code),
-		    answer->error_code, NULL, "%s", answer->text);
+		    is_full ? ERROR_CODE_FAILED : answer->error_code, NULL,
+		    "%s", answer->text);
 		return;
 	}
 	if (result != NULL && answer->text[0] != '\0') {
