@@ -980,7 +980,7 @@ components:
         pool: {type: string}
         available: {type: integer}
         changes: {type: object, description: "By property, `[old, new]`; while the retention period lasts, and for who could read both. `null`: it had no value of its own. `naptr` has only the records that differ", additionalProperties: {type: array, minItems: 2, maxItems: 2}}
-        contacts: {type: array, items: {type: string}, description: "For the operator: the subscriber's contacts just before and after. Not in `allocated`, and in `changed` only if they changed"}
+        contacts: {type: array, items: {type: string}, description: "For the operator: the subscriber's contacts just before and after, new ones last. Not in `allocated`, and in `changed` only if they changed"}
         previous_contacts: {type: array, items: {type: string}, description: "For the operator, in `ported`: those that were removed in the 30 days before"}
     Change:
       type: object

@@ -111,6 +111,21 @@ list_members(json_t *set)
 	return NULL;
 }
 
+/* Move the members of `recent` to the end of a set, in their order. */
+static void
+move_to_end(json_t *set, json_t *recent)
+{
+	for (void *at = json_object_iter(recent); at != NULL;
+	     at = json_object_iter_next(recent, at)) {
+		const char *contact = json_object_iter_key(at);
+		if (json_is_true(json_object_iter_value(at)) &&
+		    json_is_true(json_object_get(set, contact))) {
+			json_object_del(set, contact);
+			json_object_set_new(set, contact, json_true());
+		}
+	}
+}
+
 /* Read the events that may have changed the contacts of an event's number. */
 static enum status
 read_contact_events(struct history_page *page, struct history_values *values,
@@ -173,10 +188,11 @@ note_contacts_after(json_t *set, struct history_values *values,
 }
 
 /* Note the contacts that were removed in the days before a port, the oldest
- * first, so that a thief cannot bury the first under many changes. */
+ * first, so that a thief cannot bury the first under many changes.
+ * @param recent out: those that were new in these days. */
 static enum status
-note_previous_contacts(json_t *set, struct history_values *values,
-    const struct event_item *item)
+note_previous_contacts(json_t *set, json_t *recent,
+    struct history_values *values, const struct event_item *item)
 {
 	const uint64_t span_ms = PREVIOUS_DAYS * DAY_MS;
 	const uint64_t time_ms = item->entry.time_ms;
@@ -199,28 +215,40 @@ note_previous_contacts(json_t *set, struct history_values *values,
 	}
 	const size_t work_max = values->work + PAGE_WORK_MAX;
 	for (size_t i = first; i < page.n && values->work < work_max; i++) {
-		if (find_change(&change, values, &page.items[i],
+		if (!find_change(&change, values, &page.items[i],
 			subject_of(item), "w"))
-			note_contacts(set, change.removed, true);
+			continue;
+		note_contacts(set, change.removed, true);
+		note_contacts(recent, change.removed, false);
+		note_contacts(recent, change.added, true);
 	}
 	free(page.items);
 	return status;
 }
 
-/* Add whom to notify: the contacts before and after the event. */
+/* Add whom to notify: the contacts before and after the event. New ones come
+ * last, because a notice goes only to the first few. */
 static enum status
 add_contacts(struct history_values *values, json_t *event,
     const struct event_item *item)
 {
 	json_t *contacts = json_object();
 	json_t *previous = json_object();
+	json_t *recent = json_object();
+	json_t *added = json_object();
 	struct name_change change;
 
-	if (find_change(&change, values, item, subject_of(item), "w"))
+	if (find_change(&change, values, item, subject_of(item), "w")) {
 		note_contacts(contacts, change.removed, true);
+		note_contacts(added, change.added, true);
+	}
 	enum status status = note_contacts_after(contacts, values, item);
 	if (status == OK && item->event.kind == EVENT_PORTED)
-		status = note_previous_contacts(previous, values, item);
+		status = note_previous_contacts(previous, recent, values, item);
+	json_object_update_new(recent, added);
+	move_to_end(contacts, recent);
+	move_to_end(previous, recent);
+	json_decref(recent);
 	for (void *at = json_object_iter(contacts); at != NULL;
 	     at = json_object_iter_next(contacts, at)) {
 		if (json_is_true(json_object_iter_value(at)))

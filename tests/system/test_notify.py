@@ -128,6 +128,25 @@ class Notify(Events):
         self.assertIn(f"{number} was ported from First to Next.", text)
         self.assertNotRegex(text, "@|admin.5678")
 
+    def test_other_contacts_do_not_bury_the_first(self):
+        number = self.allocate(contact=["the.subscriber@example.net"])
+        many = [f"{letter}@example.net" for letter in "abcdef"]
+        self.patch(number, subscriber={
+            "contact": [*many, "the.subscriber@example.net"]})
+        for contacts in ["the.subscriber@example.net"], ["thief@example.net"]:
+            self.patch(number, subscriber={"contact": contacts})
+        self.port(number)
+        bed.run(self.command("--once"))
+        subjects = self.subjects("the.subscriber@example.net")
+        self.assertEqual([one.split()[0] for one in subjects], ["New", "New", "Your"])
+
+    def test_name_of_a_carrier_adds_no_header(self):
+        self.change("5678", ("5678._ocn", "name==?utf-8?q?=0D=0AX:_1?="))
+        number = self.allocate(contact=["jo@example.net"])
+        self.port(number)
+        bed.run(self.command("--once"))
+        self.assertRegex(self.subjects("jo@example.net")[-1], "has moved to .*X:")
+
     def test_no_recipient_delays_another(self):
         """A refusal is final; other failures are retried, also after a
         restart, and nothing is sent twice."""
