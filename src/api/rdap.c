@@ -20,8 +20,10 @@ reply(struct http_call *call, unsigned status, json_t *top)
 	    json_pack("[s]", "rdap_level_0"));
 	http_reply(call, status, top);
 	http_reply_header(call, "Content-Type", "application/rdap+json");
-	/* all of it is public (RFC 7480 5.6) */
-	http_reply_header(call, "Access-Control-Allow-Origin", "*");
+	/* RFC 7480 5.6. In a closed registry, any web page could then read
+	 * through a browser in a listed network. */
+	if (http_is_registry_open(call))
+		http_reply_header(call, "Access-Control-Allow-Origin", "*");
 }
 
 /* RFC 9083 6 */

@@ -199,6 +199,9 @@ find_parts(struct undo_job *job)
 	job->own = http_action(call);
 	if (job->is_last)
 		return true;
+	/* a search by key reads the whole history since its time */
+	if (job->key.len > 0 && !http_bulk_claim(call))
+		return false;
 	enum status status = job->key.len > 0 ? find_actions_of_key(job) :
 						find_action(job);
 	if (status != OK || http_is_cancelled(call))

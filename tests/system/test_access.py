@@ -4,6 +4,7 @@ pools and carriers. test_subscriber.py has the sign-in with a PIN."""
 import csv
 import io
 import json
+import socket
 import unittest
 
 import api
@@ -87,6 +88,53 @@ class Access(unittest.TestCase):
             "DELETE", "/v1/login", None, cookie).headers["Set-Cookie"])
         self.assertEqual(self.second.refusal("POST", "/v1/keys", {
             "name": "al.5678", "user": "al@example.org"}), (409, "key-exists"))
+
+    def test_a_rebound_name_is_not_local(self):
+        """A web page can make its own name lead to loopback."""
+        for host, status in (("localhost:1", 200), ("[::1]:1", 200),
+                             ("127.0.0.1", 200), ("evil.example:1", 401),
+                             ("127.0.0.1.evil.example", 401), ("local", 401)):
+            self.assertEqual(self.anybody.call(
+                "GET", "/v1/status", None, {"Host": host}).status, status, host)
+
+    # --- long polls
+
+    def polls(self, authorization, count):
+        """Connections from another address that wait for the next event."""
+        slot = self.operator.call("GET", "/v1/events").headers["E164-Slot"]
+        for _ in range(count):
+            one = socket.create_connection(
+                (bed.LOOPBACK, self.registrar.http_port), bed.PATIENCE,
+                ("127.0.9.1", 0))
+            self.addCleanup(one.close)
+            one.sendall(
+                f"GET /v1/events?wait=60&cursor={int(slot) + 1}-0 "
+                f"HTTP/1.1\r\nHost: a\r\nAuthorization: {authorization}\r\n"
+                "\r\n".encode())
+        return one
+
+    def test_long_poll_ends_with_its_key(self):
+        key = self.add(self.first, "stolen.1510")
+        waiting = self.polls(api.basic(f"{key['name']}:{key['secret']}"), 1)
+        self.client(key).get("/v1/events")  # by now the other call waits
+        self.first.ok("DELETE", "/v1/keys/stolen.1510")
+        self.assertEqual(waiting.recv(12), b"HTTP/1.1 401")
+
+    def test_reader_and_subscriber_keep_nobody_out(self):
+        self.authority.ok("POST", "/v1/numbers", {
+            "numbers": ["+4930123", "+4930124"], "carrier": "1510",
+            "set": {"pin": "7391826450"}})
+        bad, good = ("Bearer " + self.anybody.ok("POST", "/v1/login", {
+            "number": number, "pin": "7391826450"})["token"]
+            for number in ("+4930123", "+4930124"))
+        key = self.add(self.authority, "greedy", role="reader")
+        reader = api.basic(f"{key['name']}:{key['secret']}")
+        self.polls(bad, 350)
+        bed.until("the reader's quota", lambda: self.polls(reader, 50) and
+                  self.client(key).call("GET", "/v1/login").status == 429)
+        self.anybody.get("/v1/login", {"Authorization": good})
+        self.authority.ok("DELETE", "/v1/keys/greedy")
+        self.authority.ok("PATCH", "/v1/numbers/+4930123", {"pin": None})
 
     # --- keys
 

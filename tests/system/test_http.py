@@ -124,6 +124,9 @@ class Edge(unittest.TestCase):
             self.assertEqual(client.call("GET", NUMBER).status, status, clients)
         self.assertEqual(self.anybody.call(
             "GET", f"/rdap/domain/1.{bed.ZONE}").status, 401)
+        listed = self.registrar.client(None, "127.0.0.2", x_forwarded_for="192.0.2.1")
+        self.assertNotIn("Access-Control-Allow-Origin", listed.call(
+            "GET", f"/rdap/domain/1.{bed.ZONE}").headers)
         for path in "/", "/healthz", "/v1/openapi.json":
             self.anybody.get(path)
 

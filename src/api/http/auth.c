@@ -176,6 +176,30 @@ http_subscriber_check(struct http_call *call)
 			      http_fail(call, status, NULL);
 }
 
+/* Accept a key if it is still active in this version. */
+static bool
+check_key_version(struct http_call *call, struct dname name, uint64_t version)
+{
+	const struct keyring *keyring = acquire_keys(call);
+	const struct keyring_key *key = keyring_find(keyring, &name);
+	const bool is_active = key != NULL && key->version == version &&
+	    !is_expired(key);
+
+	if (is_active)
+		accept_key(call, key);
+	else if (keyring != NULL)
+		refuse_token(call);
+	http_version_release(call);
+	return is_active;
+}
+
+bool
+http_key_check(struct http_call *call)
+{
+	return call->caller != CALLER_KEY ||
+	    check_key_version(call, call->actor.key, call->actor.key_version);
+}
+
 /* A subscriber's token is not yet proof: see http_subscriber_check. */
 static bool
 check_token(struct http_call *call, const char *text)
@@ -190,14 +214,7 @@ check_token(struct http_call *call, const char *text)
 		call->subscriber = token->number;
 		return true;
 	}
-	const struct keyring *keyring = acquire_keys(call);
-	const struct keyring_key *key = keyring_find(keyring, &token->key);
-	if (key != NULL && key->version == token->version && !is_expired(key))
-		accept_key(call, key);
-	else if (keyring != NULL)
-		refuse_token(call);
-	http_version_release(call);
-	return call->caller == CALLER_KEY;
+	return check_key_version(call, token->key, token->version);
 }
 
 static bool
@@ -254,6 +271,17 @@ authenticate(struct http_call *call)
 	if (cookie != NULL && cookie[0] != '\0')
 		return check_token(call, cookie);
 	return call->proxy_user == NULL || check_user(call, call->proxy_user);
+}
+
+bool
+http_is_registry_open(const struct http_call *call)
+{
+	struct http_server *server = call->exchange->server;
+
+	pthread_mutex_lock(&server->mutex);
+	const bool is_open = !server->allow_query.is_set;
+	pthread_mutex_unlock(&server->mutex);
+	return is_open;
 }
 
 static bool
@@ -357,7 +385,10 @@ http_authorize(struct http_call *call)
 	if (objection != NULL)
 		return refuse_and_log(call, 403, ERROR_CODE_NOT_AUTHORISED,
 		    objection);
-	return http_connection_hold(call->exchange) ||
+	/* Anybody can become a subscriber. With a quota in common, one could
+	 * keep out all others, so they have the limits of strangers. */
+	return call->caller == CALLER_SUBSCRIBER ||
+	    http_connection_hold(call->exchange) ||
 	    refuse_and_log(call, 429, ERROR_CODE_BUSY,
 		"too many calls at the same time: try again");
 }

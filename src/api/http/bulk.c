@@ -8,6 +8,7 @@
 #include "base/check.h"
 #include "base/sys/duration.h"
 #include "base/xalloc.h"
+#include "replica/intake/ocn_quota.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -28,17 +29,19 @@ is_limited(const struct http_call *call)
 	return call->actor.role != ROLE_AUTHORITY;
 }
 
-/* @return false: the caller's OCN has such a file already. */
-static bool
-claim_bulk(struct http_exchange *exchange)
+bool
+http_bulk_claim(struct http_call *call)
 {
+	struct http_exchange *exchange = call->exchange;
 	struct http_server *server = exchange->server;
 	struct http_exchange *other;
 
+	if (!is_limited(call) && !call->only_reads)
+		return true;
 	pthread_mutex_lock(&server->mutex);
 	LIST_FOREACH(other, &server->bulk, bulk_entry) {
-		if (strcmp(other->call.actor.ocn, exchange->call.actor.ocn) ==
-		    0)
+		if (ocn_account(&other->call.actor) ==
+		    ocn_account(&call->actor))
 			break;
 	}
 	if (other == NULL) {
@@ -46,7 +49,10 @@ claim_bulk(struct http_exchange *exchange)
 		exchange->is_bulk = true;
 	}
 	pthread_mutex_unlock(&server->mutex);
-	return exchange->is_bulk;
+	return exchange->is_bulk ||
+	    http_refuse(call, 429, ERROR_CODE_BUSY, NULL,
+		"a carrier or reader has one import, whole list or undo by key "
+		"at a time: wait until the other has ended");
 }
 
 static FILE *
@@ -55,12 +61,8 @@ open_temporary(struct http_call *call)
 	char path[CONF_PATH_MAX + sizeof "/spool.XXXXXX"];
 	struct engine_status now;
 
-	if (is_limited(call) && !claim_bulk(call->exchange)) {
-		http_refuse(call, 429, ERROR_CODE_BUSY, NULL,
-		    "a carrier has one import or whole list at a time: wait "
-		    "until the other has ended");
+	if (!http_bulk_claim(call))
 		return NULL;
-	}
 	service_status(call->service, &now);
 	/* an export is the operator's last resort if the state directory
 	 * fails */

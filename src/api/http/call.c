@@ -49,14 +49,16 @@ http_exchange_create(struct http_server *server, struct MHD_Connection *mhd)
 	return exchange;
 }
 
-/* Transfer keys have no OCN. They share the quota for callers without one; only
- * the authority has no quota. */
+/* Transfer keys and readers have no OCN, and share one quota. Only the
+ * authority has none. */
 const struct actor *
 http_payer(const struct http_call *call)
 {
 	static const struct actor nobody = { .role = ROLE_NONE };
 
-	return call->actor.role == ROLE_TRANSFER ? &nobody : &call->actor;
+	return call->only_reads && call->actor.role != ROLE_CARRIER ?
+	    &nobody :
+	    &call->actor;
 }
 
 void
@@ -81,6 +83,17 @@ http_change_destroy(struct http_change *change)
 }
 
 void
+http_bulk_release(struct http_exchange *exchange)
+{
+	if (!exchange->is_bulk)
+		return;
+	pthread_mutex_lock(&exchange->server->mutex);
+	LIST_REMOVE(exchange, bulk_entry);
+	pthread_mutex_unlock(&exchange->server->mutex);
+	exchange->is_bulk = false;
+}
+
+void
 http_exchange_release(struct http_exchange *exchange)
 {
 	struct http_server *server = exchange->server;
@@ -88,12 +101,10 @@ http_exchange_release(struct http_exchange *exchange)
 
 	if (--exchange->n_references > 0)
 		return;
-	if (exchange->has_quota || exchange->is_bulk) {
+	http_bulk_release(exchange);
+	if (exchange->has_quota) {
 		pthread_mutex_lock(&server->mutex);
-		if (exchange->has_quota)
-			ocn_quotas_release(server->quotas, http_payer(call), 1);
-		if (exchange->is_bulk)
-			LIST_REMOVE(exchange, bulk_entry);
+		ocn_quotas_release(server->quotas, http_payer(call), 1);
 		pthread_mutex_unlock(&server->mutex);
 	}
 	http_change_destroy(call->change);

@@ -174,6 +174,10 @@ bool http_read_subject(struct http_call *call, const char *text,
 const struct image_version *http_version_acquire(struct http_call *call);
 void http_version_release(struct http_call *call);
 
+/* Whether allow-query is unset, so that anybody may read public data
+ * (auth.c). */
+bool http_is_registry_open(const struct http_call *call);
+
 /* --- the answer (call.c) */
 
 /* Make a JSON string of bytes that need not be UTF-8. Never NULL. */
@@ -234,9 +238,13 @@ bool http_is_cancelled(const struct http_call *call);
 
 /* --- long answers (bulk.c) */
 
+/* Make this the caller's one call that reads or writes without a bound. Only
+ * the authority may have several. @return false: the call is refused. */
+bool http_bulk_claim(struct http_call *call);
+
 /*
  * Open the call's temporary file for a whole list, so that a slow reader holds
- * no version of the zone. A carrier has one such file or upload at a time.
+ * no version of the zone. This includes http_bulk_claim.
  * @return NULL: the call is refused.
  */
 FILE *http_spool_open(struct http_call *call);

@@ -65,6 +65,22 @@ read_field(void *arg, enum MHD_ValueKind kind, const char *name,
 	return MHD_YES;
 }
 
+/* Whether Host is "localhost" or an address. Any other name may be that of a
+ * web page, which has made it resolve to loopback (DNS rebinding). */
+static bool
+has_literal_host(const struct http_call *call)
+{
+	const char *host = http_header(call, "Host");
+	struct net_address address;
+
+	if (host == NULL || host[0] == '[')
+		return true;
+	const size_t len = strcspn(host, ":");
+	return net_address_parse_host(&address, host, len) ||
+	    (len == strlen("localhost") &&
+		strncasecmp(host, "localhost", len) == 0);
+}
+
 bool
 http_identify_client(struct http_call *call)
 {
@@ -91,7 +107,8 @@ http_identify_client(struct http_call *call)
 		call->proxy_user = NULL;
 	call->client = forwarding.client;
 	const bool is_loopback = net_address_is_loopback(&call->client);
-	call->is_local = is_loopback && !forwarding.is_present;
+	call->is_local = is_loopback && !forwarding.is_present &&
+	    has_literal_host(call);
 	call->is_private = !forwarding.is_clear ||
 	    (is_loopback && forwarding.has_client);
 	/* only a body can have a PIN */

@@ -335,7 +335,6 @@ http_dispatch_end(void *arg, struct MHD_Connection *mhd, void **state,
 
 	(void)arg;
 	(void)mhd;
-	(void)code;
 	if (exchange == NULL)
 		return;
 	if (exchange->response == NULL) /* the client has gone */
@@ -344,6 +343,9 @@ http_dispatch_end(void *arg, struct MHD_Connection *mhd, void **state,
 	    exchange->route != NULL && exchange->route->right == HTTP_WRITER &&
 	    exchange->call.caller != CALLER_OPERATOR)
 		count_refusal(exchange);
+	/* the client's next call may arrive before the worker has let go */
+	if (code == MHD_REQUEST_TERMINATED_COMPLETED_OK)
+		http_bulk_release(exchange);
 	http_connection_release(exchange);
 	http_stream_cancel(exchange);
 	http_exchange_release(exchange);

@@ -128,12 +128,12 @@ struct http_exchange {
 void http_connection_notify(void *arg, struct MHD_Connection *mhd, void **state,
     enum MHD_ConnectionNotificationCode code);
 
-/* Count a call with credentials against its OCN's quota, and protect its
+/* Count a call with a key against its OCN's quota, and protect its
  * connection from eviction. @return false: the quota is used up. */
 bool http_connection_hold(struct http_exchange *exchange);
 
 /* Count a call that is about to be suspended.
- * @return false: too many without credentials are. */
+ * @return false: too many without a key are. */
 bool http_connection_may_wait(struct http_exchange *exchange);
 
 /* Undo the two functions above, when the call has ended. */
@@ -189,6 +189,10 @@ void http_set_cookie(struct http_call *call, const char *token,
  * answer. */
 bool http_subscriber_check(struct http_call *call);
 
+/* Check that the caller's key, if any, is still active after a wait. Only on
+ * the HTTP thread. @return false: the call is refused. */
+bool http_key_check(struct http_call *call);
+
 /* --- sign_in.c */
 
 /* The routes of /v1/login. */
@@ -201,6 +205,9 @@ void http_sign_out(struct http_call *call);
 /* Begin a call, with one reference. Never NULL. */
 struct http_exchange *http_exchange_create(struct http_server *server,
     struct MHD_Connection *mhd);
+
+/* End the call's http_bulk_claim, if it has one. */
+void http_bulk_release(struct http_exchange *exchange);
 
 /* Drop a reference. The last one frees the call, and returns its quota. */
 void http_exchange_release(struct http_exchange *exchange);

@@ -95,6 +95,8 @@ http_advance(struct http_exchange *exchange)
 	if (exchange->response != NULL)
 		return true; /* the writer of a stream may still be running */
 	exchange->is_away = false;
+	if (exchange->wait_until_ms != 0 && !http_key_check(&exchange->call))
+		return true;
 	while (exchange->response == NULL && exchange->hand_over == NULL &&
 	    exchange->next != NULL && exchange->mode == HTTP_INLINE)
 		run_step(exchange);
