@@ -102,8 +102,6 @@ src_libhttp_a_SOURCES = \
 	src/api/http/idempotency.c \
 	src/api/http/idempotency.h \
 	src/api/http/internal.h \
-	src/api/http/json_text.c \
-	src/api/http/json_text.h \
 	src/api/http/resume.c \
 	src/api/http/server.c \
 	src/api/http/server.h \

@@ -3,7 +3,6 @@
  */
 #include "api/http/internal.h"
 
-#include "api/http/json_text.h"
 #include "base/check.h"
 #include "base/sys/duration.h"
 #include "base/sys/rfc3339.h"
@@ -449,8 +448,10 @@ http_reply(struct http_call *call, unsigned status, json_t *body)
 		http_reply_bytes(call, status, NULL, blob_of_text(""));
 		return;
 	}
-	size_t len;
-	char *text = http_json_text(body, &len);
+	char *text = json_dumps(body, 0);
+	ensure(text != NULL);
+	const size_t len = strlen(text) + 1;
+	text[len - 1] = '\n';
 	json_decref(body);
 	http_respond(call, status,
 	    status < 400 ? "application/json" : "application/problem+json",
