@@ -21,7 +21,7 @@ paths:
     get:
       operationId: getRegistry
       summary: Describe the registry, and say whether this registrar accepts changes
-      security: [{}, {key: []}]
+      security: [{}, {key: []}, {token: []}, {cookie: []}]
       responses:
         "200":
           description: The registry
