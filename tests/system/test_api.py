@@ -4,6 +4,7 @@ doc/openapi.yaml."""
 import base64
 import json
 import os
+import pathlib
 import re
 import socket
 import unittest
@@ -151,7 +152,7 @@ class Calls(unittest.TestCase):
                     {**body, "set": {"properties": {"route": "sip:{x}@a"}}})
         self.expect(413, "too-large", *post, {**body, "set": {"properties": {
             f"x-{i}": "1" for i in range(200)}}})
-        self.expect(404, "format", "GET", "/v1/events")
+        self.expect(404, "not-found", "GET", "/v1/nothing")
         self.expect(401, "bad-signature", "GET", f"/v1/numbers/{number}",
                     headers={"Authorization": "Bearer x"})
         self.assertEqual(self.api.show(number)["status"], "available")
@@ -207,7 +208,10 @@ class Life(unittest.TestCase):
         self.assertEqual(api.call("GET", path)[0], 200)
 
     def test_plain_http_listens_only_on_loopback(self):
-        registrar = bed.Registrar(extra="  http: [0.0.0.0@8164]\n")
+        registrar = bed.Registrar()
+        path = pathlib.Path(registrar.config)
+        path.write_text(path.read_text().replace(f"http: [{bed.LOOPBACK}",
+                                                 "http: [0.0.0.0"))
         done = bed.run([bed.program("e164d"), "--config", registrar.config,
                         "--check"], expect=None)
         self.assertIn("'listen.http': expected a loopback", done.stderr)

@@ -131,8 +131,8 @@ class CleanEnd(unittest.TestCase):
             with open(registrar.config) as text:
                 config = text.read()
             with open(registrar.config, "w") as out:
-                out.write(config.replace("[127.0.0.1@", '["::1@').replace(
-                    f"{registrar.port}]", f'{registrar.port}"]'))
+                out.write(config.replace(f"[127.0.0.1@{registrar.port}]",
+                                         f'["::1@{registrar.port}"]'))
         registrar.init("--ns", "ns1=127.0.0.1")
         for _ in range(rounds):
             registrar.start()
