@@ -166,6 +166,11 @@ class Edge(unittest.TestCase):
                 self.assertEqual(self.registrar.client(None, source).call(
                     "GET", "/metrics", None, {field: "127.0.0.1"}).status, 401)
 
+    def test_if_match_is_no_parameter(self):
+        self.assertEqual(self.registrar.client(self.registrar.first).refusal(
+            "PATCH", f"{NUMBER}?If-Match=1", {"locks": {"port": True}}),
+            (400, "format"))
+
     def test_files(self):
         page = self.anybody.call("GET", "/?from=a-link")
         self.assertEqual(page.body, (TOP / "src/console/index.html").read_text())
@@ -342,6 +347,7 @@ class Floods(unittest.TestCase):
                  "ocn=1510")
         self.assertEqual(ub.send(registrar.address, made).rcode, "NOERROR")
         api.operator(registrar).get(NUMBER)
+        registrar.client().get("/v1/status")
         for is_tls in False, True:
             self.allocate("127.0.0.1", is_tls)
             if not is_spread:
@@ -383,6 +389,17 @@ class Floods(unittest.TestCase):
         self.assertEqual(self.registrar.client(self.registrar.third).call(
             "GET", "/v1/events").status, 429)
         self.registrar.client(self.registrar.first).get("/v1/events?wait=30")
+
+    def test_unfinished_calls_of_a_subscriber(self):
+        number, pin = f"+{next(self.numbers)}", "tulip-49382177"
+        self.registrar.hurry_hasher()
+        self.registrar.client(self.registrar.first).ok(
+            "POST", "/v1/numbers", {"numbers": [number], "set": {"pin": pin}})
+        token = self.registrar.client().ok(
+            "POST", "/v1/login", {"number": number, "pin": pin})["token"]
+        self.flood(f"PATCH /v1/numbers/{number} HTTP/1.1\r\nHost: a\r\n"
+                   "Content-Length: 2\r\nContent-Type: application/json\r\n"
+                   f"Authorization: Bearer {token}\r\n\r\n".encode())
 
     def test_unfinished_calls_of_another_carrier(self):
         self.flood(b"POST /v1/numbers HTTP/1.1\r\nHost: a\r\nContent-Length: 2"

@@ -87,7 +87,10 @@ read_parameter(void *arg, enum MHD_ValueKind kind, const char *name,
 	const char *known = exchange->route->parameters;
 
 	(void)kind;
-	if (!http_list_has(known, name))
+	if (strcmp(name, "If-Match") == 0)
+		http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "If-Match is a header field, not a parameter");
+	else if (!http_list_has(known, name))
 		http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "the parameter '%.60s' is not supported; expected: %s",
 		    name, known[0] == '\0' ? "none" : known);

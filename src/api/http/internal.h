@@ -19,7 +19,7 @@
 #include <sys/queue.h>
 
 enum {
-	/* Calls in progress that have credentials, divided among the OCNs. */
+	/* Calls in progress that have a key, divided among the OCNs. */
 	HTTP_CALLS_MAX = 1024,
 	HTTP_SOCKET_CLIENTS_MAX = 32, /* connections to the Unix socket */
 };
