@@ -93,11 +93,8 @@ copy_pin(struct job *job, const char *option, json_t *object,
 	if (path == NULL)
 		return EXIT_DONE;
 	enum status status = pin_file_read(pin, path, &reason);
-	if (status == OK &&
-	    json_object_set_new(object, member, json_string(pin)) != 0) {
-		reason_set(&reason, "%s: a PIN is printable ASCII", path);
-		status = ERR_BAD_VALUE;
-	}
+	if (status == OK)
+		json_object_set_new(object, member, json_string(pin));
 	sec_wipe(pin, sizeof pin);
 	return status == OK ? EXIT_DONE : tool_fail(status, &reason);
 }

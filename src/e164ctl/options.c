@@ -6,6 +6,7 @@
 
 #include "base/sys/clock.h"
 #include "base/sys/rfc3339.h"
+#include "base/text.h"
 #include "base/xalloc.h"
 
 #include <inttypes.h>
@@ -98,12 +99,34 @@ read_option(struct tool *tool, int argc, char **argv)
 	return 0;
 }
 
+/* JSON holds only UTF-8, and jansson would leave any other text out of a call.
+ * The name of a file is never sent. */
+static bool
+is_sendable(const char *word)
+{
+	if (word[0] == '/' || strncmp(word, "./", 2) == 0)
+		return true;
+	for (size_t left = strlen(word), n; left > 0; left -= n, word += n) {
+		if ((n = utf8_length((const uint8_t *)word, left)) == 0)
+			return false;
+	}
+	return true;
+}
+
 bool
 tool_parse(struct tool *tool, int argc, char **argv)
 {
 	bool has_options = true;
 
 	tool->args = xcalloc((size_t)argc + 1, sizeof *tool->args);
+	for (int i = 0; i < argc; i++) {
+		if (is_sendable(argv[i]))
+			continue;
+		(void)tool_usage(tool,
+		    "an argument is not UTF-8; if it names a file, begin it "
+		    "with / or ./");
+		return false;
+	}
 	for (int i = 0, n = 1; i < argc; i += n) {
 		n = 1;
 		if (has_options && strcmp(argv[i], "--") == 0)

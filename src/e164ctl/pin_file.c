@@ -1,6 +1,8 @@
 /* Reads a PIN from a file or a terminal. */
 #include "e164ctl/pin_file.h"
 
+#include "base/text.h"
+
 #include <stdio.h>
 #include <string.h>
 #include <termios.h>
@@ -36,10 +38,11 @@ pin_file_read(char out[PIN_TEXT], const char *path, struct reason *reason)
 		fclose(in);
 	if (is_read)
 		out[strcspn(out, "\r\n")] = '\0';
-	if (is_read && out[0] != '\0' && strlen(out) <= PIN_MAX)
+	if (is_read && out[0] != '\0' && strlen(out) <= PIN_MAX &&
+	    utf8_is_text((const uint8_t *)out, strlen(out)))
 		return OK;
 	reason_set(reason,
-	    "%s: expected a PIN of %d to %d characters in the first line", path,
-	    PIN_MIN, PIN_MAX);
+	    "%s: expected a PIN of %d to %d ASCII characters in the first line",
+	    path, PIN_MIN, PIN_MAX);
 	return ERR_IO;
 }

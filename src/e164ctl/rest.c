@@ -38,6 +38,7 @@ enum {
 struct rest {
 	CURL *curl;
 	char urls[SERVERS_MAX][URL_MAX];
+	bool is_direct[SERVERS_MAX]; /* no proxy may see its calls */
 	size_t n_urls;
 	size_t current;     /* the URL that answered last */
 	const char *socket; /* NULL: TCP */
@@ -96,13 +97,12 @@ add_url(const struct tool *tool, const char *text)
 		    tool_value(tool, "cacert") == NULL &&
 		    tool_value(tool, "pin-sha256") == NULL;
 		len -= text[len - 1] == '/';
+		rest->is_direct[rest->n_urls] = is_loopback(host);
 		snprintf(rest->urls[rest->n_urls++], URL_MAX, "%s%.*s",
 		    has_scheme   ? "" :
 			is_plain ? "http://" :
 				   "https://",
 		    (int)len, text);
-		if (is_loopback(host))
-			SET(rest, NOPROXY, host);
 	}
 	curl_free(host);
 	curl_url_cleanup(url);
@@ -173,7 +173,7 @@ use_config(const struct tool *tool)
 	struct rest *rest = tool->rest;
 	char host[NET_ADDRESS_TEXT];
 
-	SET(rest, NOPROXY, "*");
+	rest->is_direct[0] = true;
 	rest->n_urls = 1;
 	if (access(conf->control, W_OK) == 0 || errno != EACCES) {
 		rest->socket = conf->control;
@@ -275,6 +275,7 @@ set_url(struct rest *rest, const struct rest_call *call)
 	}
 	(void)fclose(out);
 	SET(rest, URL, url);
+	SET(rest, NOPROXY, rest->is_direct[rest->current] ? "*" : NULL);
 	free(url);
 }
 
@@ -502,7 +503,8 @@ try_servers(const struct tool *tool, struct rest_call *call)
 	const bool is_short = call->out == NULL && call->data == NULL &&
 	    call->line == NULL;
 	bool may_repeat = true;
-	bool is_up = false; /* some registrar has answered 503 */
+	bool is_up = false;        /* some registrar has answered 503 */
+	bool is_undecided = false; /* for lack of a quorum */
 	int code = EXIT_DONE;
 
 	SET(rest, HTTPHEADER, headers);
@@ -512,7 +514,8 @@ try_servers(const struct tool *tool, struct rest_call *call)
 						   0L);
 	for (size_t i = 1; may_repeat; i++) {
 		code = attempt(tool, call, body, &may_repeat);
-		is_up |= code == EXIT_NO_QUORUM;
+		is_up |= call->status == 503 && code != EXIT_NOT_RUNNING;
+		is_undecided |= code == EXIT_NO_QUORUM;
 		if (may_repeat)
 			rest->current = (rest->current + 1) % rest->n_urls;
 		if (!may_repeat || i % rest->n_urls != 0)
@@ -524,7 +527,9 @@ try_servers(const struct tool *tool, struct rest_call *call)
 	SET(rest, HTTPHEADER, NULL);
 	curl_slist_free_all(headers);
 	sec_free(body);
-	return may_repeat && is_up ? EXIT_NO_QUORUM : code;
+	if (!may_repeat || !is_up)
+		return code;
+	return is_undecided ? EXIT_NO_QUORUM : EXIT_REFUSED;
 }
 
 int

@@ -1,9 +1,11 @@
 """How e164ctl reads its command line, and how it finds a registrar."""
 
+import http.server
 import json
 import os
 import pathlib
 import re
+import threading
 import unittest
 
 import bed
@@ -65,6 +67,37 @@ class Conventions(unittest.TestCase):
         self.ctl("-s", dead, "status", expect=3)
         self.ctl("-s", f"{dead},{self.address}", "-k", self.key, "allocate",
                  "12015550100", "--ocn", "1510")
+
+    def test_a_busy_server_is_tried_again(self):
+        answers = [(503, b'{"code": "busy"}'), (200, b'{"items": []}')]
+
+        class Busy(http.server.BaseHTTPRequestHandler):
+            def do_GET(self):
+                status, body = answers.pop(0)
+                self.send_response_only(status)
+                self.end_headers()
+                self.wfile.write(body)
+
+        with http.server.HTTPServer((bed.LOOPBACK, 0), Busy) as server:
+            threading.Thread(target=server.serve_forever, args=[0.05]).start()
+            try:
+                self.ctl("-s", f"{bed.LOOPBACK}:{server.server_port}", "pool",
+                         "list")
+            finally:
+                server.shutdown()
+
+    def test_loopback_never_goes_through_a_proxy(self):
+        dead = bed.free_port()
+        self.ctl("-s", f"{self.address},localhost:{dead}", "-k", self.key,
+                 "key", "list", http_proxy=f"http://{bed.LOOPBACK}:{dead}")
+
+    def test_only_file_names_need_not_be_utf8(self):
+        """JSON cannot hold such a text: it must not vanish from the call."""
+        self.assertIn("UTF-8", self.registrar.ctl(
+            "list", "--ocn", "\udcfc", expect=2).stderr)
+        path = os.path.join(bed.scratch(), "\udcfc.key")
+        os.symlink(self.key, path)
+        self.ctl("-s", self.address, "-k", path, "key", "list")
 
     def test_defaults(self):
         self.ctl("key", "list", E164_SERVER=self.address, E164_KEY=self.key)
