@@ -61,7 +61,7 @@ paths:
       security: [{}, {key: []}, {token: []}, {cookie: []}]
       responses:
         "200": {$ref: "#/components/responses/Rdap"}
-        "400": {$ref: "#/components/responses/Rdap"}
+        "400": {description: "An error of RFC 9083, or a problem if the call itself is malformed", content: {"*/*": {schema: {type: object}}}}
         "404": {$ref: "#/components/responses/Rdap"}
         "503": {description: No current zone, content: {"*/*": {schema: {type: object}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -888,7 +888,7 @@ components:
         cnam: {type: [string, "null"]}
         otc: {type: [string, "null"]}
         certificate: {type: [string, "null"], description: "PEM, or an https URL"}
-        status: {type: [string, "null"], description: "The carrier's note on the state of the number"}
+        status: {type: string, readOnly: true, description: "The carrier's note on the state of the number"}
         coordinates: {type: array, readOnly: true, items: {type: number}, description: Of a LOC record}
         location: {type: [string, "null"], description: Of a block}
       patternProperties: {"^x-": {type: [string, "null"]}}
