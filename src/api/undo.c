@@ -197,8 +197,6 @@ find_parts(struct undo_job *job)
 	struct http_call *call = job->call;
 
 	job->own = http_action(call);
-	if (job->is_last)
-		return true;
 	/* a search by key reads the whole history since its time */
 	if (job->key.len > 0 && !http_bulk_claim(call))
 		return false;
@@ -260,9 +258,51 @@ note_result(struct undo_job *job, uint32_t n)
 		    outcome->warnings[i].reason.text);
 }
 
+/* Send one request. @param text of its record at _undo.
+ * @return whether it is accepted. */
+static bool
+send_undo(struct undo_job *job, const char *text)
+{
+	struct http_call *call = job->call;
+	const struct owner apex = { 6, "\5_undo" };
+
+	http_change_create(call);
+	if (job->is_forced)
+		http_change_add_flag(call, "_force");
+	http_change_add_txt(call, SECTION_UPDATE,
+	    job->has_number ? subject_owner(call->subject, "_undo", "") : apex,
+	    CLASS_IN, 0, text);
+	return http_change_decide(call);
+}
+
+static void
+write_progress(struct undo_job *job, uint64_t done)
+{
+	http_stream_json(job->call,
+	    json_pack("{ss,so*,sI,sI}", "type", "progress", "action_id",
+		http_action_id(job->call), "done", (json_int_t)done, "total",
+		(json_int_t)job->total));
+}
+
+static void
+write_result(struct undo_job *job)
+{
+	struct http_call *call = job->call;
+	const uint64_t *counts = job->counts;
+
+	http_stream_json(call,
+	    json_pack("{ss,sb,sI,sI,sI,sI,sI,sI,so*}", "type", "result", "ok",
+		!job->has_failed, "added", (json_int_t)counts[UNDO_ADDED],
+		"changed", (json_int_t)counts[UNDO_CHANGED], "removed",
+		(json_int_t)counts[UNDO_REMOVED], "unchanged",
+		(json_int_t)counts[UNDO_UNCHANGED], "refused",
+		(json_int_t)counts[UNDO_REFUSED], "slot",
+		(json_int_t)call->slot, "action_id", http_action_id(call)));
+}
+
 /*
- * Send one request. After an outage it is sent again, which is harmless: what
- * is undone already stays so.
+ * Undo one part. After an outage its request is sent again, which is harmless:
+ * what is undone already stays so.
  * @return false: the work is interrupted.
  */
 static bool
@@ -270,23 +310,14 @@ undo_part(struct undo_job *job, const struct part *part)
 {
 	struct http_call *call = job->call;
 	const uint64_t end_ms = clock_mono_ms() + OUTAGE_MS;
-	struct owner owner = { 6, "\5_undo" };
-	char text[ACTION_TEXT + 1 + 20] = "last";
+	char text[ACTION_TEXT + 1 + 20];
 
-	if (!job->is_last)
-		action_format(text, &part->action);
-	if (job->has_number)
-		owner = subject_owner(call->subject, "_undo", "");
-	else
+	action_format(text, &part->action);
+	if (!job->has_number)
 		snprintf(text + ACTION_TEXT - 1, 1 + 20 + 1, " %" PRIu64,
 		    part->slot);
 	while (!http_is_cancelled(call) && clock_mono_ms() < end_ms) {
-		http_change_create(call);
-		if (job->is_forced)
-			http_change_add_flag(call, "_force");
-		http_change_add_txt(call, SECTION_UPDATE, owner, CLASS_IN, 0,
-		    text);
-		if (http_change_decide(call) ||
+		if (send_undo(job, text) ||
 		    call->change->answer.error_code != ERROR_CODE_NOT_DECIDED) {
 			note_result(job, part->n_numbers);
 			return true;
@@ -300,18 +331,13 @@ static void
 undo_parts(struct undo_job *job, const struct part *parts, size_t n)
 {
 	struct http_call *call = job->call;
-	const uint64_t *counts = job->counts;
 	uint64_t progress_ms = 0;
 	uint64_t done = 0;
 
 	http_stream_begin(call, "application/x-ndjson");
 	for (;; done += parts[--n].n_numbers) {
 		if (n == 0 || clock_mono_ms() >= progress_ms) {
-			http_stream_json(call,
-			    json_pack("{ss,so*,sI,sI}", "type", "progress",
-				"action_id", http_action_id(call), "done",
-				(json_int_t)done, "total",
-				(json_int_t)job->total));
+			write_progress(job, done);
 			progress_ms = clock_mono_ms() + PROGRESS_MS;
 		}
 		if (n == 0)
@@ -319,14 +345,49 @@ undo_parts(struct undo_job *job, const struct part *parts, size_t n)
 		if (!undo_part(job, &parts[n - 1]))
 			return;
 	}
-	http_stream_json(call,
-	    json_pack("{ss,sb,sI,sI,sI,sI,sI,sI,so*}", "type", "result", "ok",
-		!job->has_failed, "added", (json_int_t)counts[UNDO_ADDED],
-		"changed", (json_int_t)counts[UNDO_CHANGED], "removed",
-		(json_int_t)counts[UNDO_REMOVED], "unchanged",
-		(json_int_t)counts[UNDO_UNCHANGED], "refused",
-		(json_int_t)counts[UNDO_REFUSED], "slot",
-		(json_int_t)call->slot, "action_id", http_action_id(call)));
+	if (!job->is_found)
+		report(job, "warning", ERROR_CODE_NOT_FOUND,
+		    "found no action of this key since then: check its name "
+		    "and the time");
+	write_result(job);
+}
+
+/* A second request for "last" would undo the undo. So it is sent only once, and
+ * it carries the call's Idempotency-Key itself. */
+static void
+undo_last(struct undo_job *job)
+{
+	struct http_call *call = job->call;
+	const bool is_accepted = send_undo(job, "last");
+	const enum error_code error_code = call->change->answer.error_code;
+
+	if (!is_accepted &&
+	    (http_status_of(error_code) == 503 ||
+		error_code == ERROR_CODE_IDEMPOTENCY_KEY)) {
+		http_change_reply(call, 0, NULL);
+		return;
+	}
+	http_stream_begin(call, "application/x-ndjson");
+	job->total = 1;
+	write_progress(job, 0);
+	note_result(job, 1);
+	job->counts[UNDO_UNCHANGED] += is_accepted &&
+	    call->change->submission.outcome.validated == VALIDATED_REPEAT;
+	write_result(job);
+}
+
+static void
+undo_actions(struct undo_job *job)
+{
+	if (!http_action_begin(job->call) || !find_parts(job))
+		return;
+	if (job->has_number) {
+		job->total = 1;
+		undo_parts(job,
+		    &(struct part){ .action = job->action, .n_numbers = 1 }, 1);
+	} else {
+		undo_parts(job, job->parts, job->n_parts);
+	}
 }
 
 void
@@ -334,16 +395,11 @@ http_undo(struct http_call *call)
 {
 	struct undo_job job = { .call = call };
 
-	if (!read_body(&job) || !http_action_begin(call) || !find_parts(&job)) {
-		free(job.parts);
+	if (!read_body(&job))
 		return;
-	}
-	if (job.has_number) {
-		job.total = 1;
-		undo_parts(&job,
-		    &(struct part){ .action = job.action, .n_numbers = 1 }, 1);
-	} else {
-		undo_parts(&job, job.parts, job.n_parts);
-	}
+	if (job.is_last)
+		undo_last(&job);
+	else
+		undo_actions(&job);
 	free(job.parts);
 }

@@ -75,6 +75,23 @@ class Repeats(unittest.TestCase):
             self.assertNotEqual(old["action_id"], new["action_id"])
             self.assertEqual(client.get(path)["properties"]["cnam"], "NEW")
 
+    def test_a_repeat_does_not_undo_the_undo(self):
+        number = "+12015550206"
+        path = f"/v1/numbers/{number}"
+        self.first.ok("POST", "/v1/numbers", {"numbers": [number]})
+        for cnam in "OLD", "NEW":
+            self.first.ok("PATCH", path, {"properties": {"cnam": cnam}})
+        call = ("POST", "/v1/undo", {"number": number, "last": True}, fresh())
+        one, two = (self.first.ok(*call)[-1] for _ in range(2))
+        self.assertEqual(self.first.get(path)["properties"]["cnam"], "OLD")
+        self.assertEqual((one["action_id"], one["changed"]),
+                         (two["action_id"], two["unchanged"]))
+
+    def test_numbers_chosen_in_an_own_block(self):
+        self.first.ok("POST", "/v1/numbers", {"numbers": ["+1201556*"]})
+        call = ("POST", "/v1/numbers", {"prefix": "+1201556", "count": 2}, fresh())
+        self.assertEqual(self.first.ok(*call), self.first.ok(*call))
+
     def test_an_import_continues_under_its_action_id(self):
         headers = {**fresh(), "Content-Type": "text/csv"}
         text = "number,ocn\n+12015550204,1510\n"

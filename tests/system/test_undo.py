@@ -213,6 +213,8 @@ class Undo(unittest.TestCase):
         thief.ok("POST", "/v1/numbers/release", {"numbers": [two]})
         self.assertEqual(self.undo(self.second, key="stolen.1510", since="2000-01-01"), {})
         self.assertEqual(self.undo(self.first, key="stolen.1510", since="2200-01-01"), {})
+        self.assertIn("found no action", self.registrar.ctl(
+            "undo", "--by", "mistyped.1510", "--since", "1h").stderr)
         self.registrar.remote(self.key("k.1510"), "undo", "--by", "stolen.1510",
                               "--since", "1h")
         self.assertEqual([*map(self.cnam, (one, two, three))], ["BOB", "BOB", "ANN"])
