@@ -239,6 +239,13 @@ http_stream_abort(struct http_call *call)
 void
 http_stream_end(struct http_exchange *exchange)
 {
+	/* The client may begin its next import as soon as it sees the end. */
+	pthread_mutex_lock(&exchange->server->mutex);
+	if (exchange->is_bulk)
+		LIST_REMOVE(exchange, bulk_entry);
+	exchange->is_bulk = false;
+	pthread_mutex_unlock(&exchange->server->mutex);
+
 	pthread_mutex_lock(&exchange->mutex);
 	exchange->stream.is_ended = true;
 	stream_feed(exchange);

@@ -50,11 +50,16 @@ run_on_worker(void *arg)
 	    exchange->call.change == NULL && exchange->stream.bytes == NULL &&
 	    exchange->status == 200)
 		(void)http_subscriber_check(&exchange->call);
-	if (exchange->stream.bytes != NULL)
+	if (exchange->stream.bytes != NULL) {
 		http_stream_end(exchange);
-	else
-		MHD_resume_connection(exchange->mhd);
-	http_exchange_release(exchange);
+		http_exchange_release(exchange);
+	} else {
+		/* Release first, so that the call ends with its answer. The
+		 * suspended connection still holds a reference. */
+		struct MHD_Connection *mhd = exchange->mhd;
+		http_exchange_release(exchange);
+		MHD_resume_connection(mhd);
+	}
 	server->n_away--;
 }
 
