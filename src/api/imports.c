@@ -122,10 +122,10 @@ run(struct http_call *call, struct import_options options)
 	import_plan(import);
 	if (import->counts[EFFECT_REFUSED] > 0 && !options.keeps_going)
 		import->is_stopped = true;
-	/* A dry run cannot judge rows that depend on earlier ones, as releases
-	 * and the records of a zone may. A single row needs none. */
+	/* A dry run cannot judge rows that depend on earlier ones, as the
+	 * records of a zone may. A single row needs none. */
 	if (import->n_uncertain > 0 && import->n_steps > 1 &&
-	    !options.keeps_going && !options.deletes && !options.is_raw) {
+	    !options.keeps_going && !options.is_raw) {
 		import_rehearse(import);
 		import->is_stopped = import->counts[EFFECT_REFUSED] > 0;
 	}

@@ -327,7 +327,11 @@ http_release(struct http_call *call)
 		return;
 	edit->is_forced = force;
 	if (inside)
-		edit_include_inside(edit);
+		edit_add_text(edit,
+		    (struct edit_record){ .section = SECTION_PREREQ,
+			.label = "_force",
+			.rclass = CLASS_IN },
+		    "inside");
 	order_inner_first(edit);
 	submit_status(edit, "status=released");
 }

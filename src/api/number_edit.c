@@ -167,16 +167,6 @@ edit_add_holder(struct number_edit *edit, const char *field)
 	return ocn;
 }
 
-void
-edit_include_inside(struct number_edit *edit)
-{
-	edit_add_text(edit,
-	    (struct edit_record){ .section = SECTION_PREREQ,
-		.label = "_force",
-		.rclass = CLASS_IN },
-	    "inside");
-}
-
 /* --- submitting */
 
 /* Make the random PIN of a number. The same call always gets the same one. */

@@ -78,9 +78,6 @@ const char *edit_read_ocn(struct number_edit *edit, const char *field,
  * @return as edit_read_ocn. */
 const char *edit_add_holder(struct number_edit *edit, const char *field);
 
-/* Let a release or port include the names that depend on the numbers. */
-void edit_include_inside(struct number_edit *edit);
-
 /* Submit the request, as http_change_submit_then
  * does. */
 void edit_submit(struct number_edit *edit, http_route_fn *then);

@@ -293,9 +293,6 @@ http_port(struct http_call *call)
 	    (port->proof = add_proof(edit)) == NULL || !add_loser(edit) ||
 	    !edit_add_values(edit, json_object_get(call->body, "set"), "/set"))
 		return;
-	/* otherwise the operator's request moves only what it names */
-	if (call->caller == CALLER_OPERATOR)
-		edit_include_inside(edit);
 	edit->state = port;
 	edit_submit(edit, reply_port);
 }

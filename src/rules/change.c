@@ -176,14 +176,14 @@ add_text(struct validation *validation, struct write_set_name *name, size_t at)
 
 /*
  * RFC 2136 3.4.2.2: an addition that would put a CNAME beside other records is
- * silently ignored. The control socket promises that whatever it accepts is
- * stored, so there it is refused.
+ * silently ignored. An import promises that whatever it accepts is stored, so
+ * there it is refused.
  */
 static enum status
 add_beside_cname(struct validation *validation, struct write_set_name *name,
     size_t at)
 {
-	if (validation->request->channel != CHANNEL_CONTROL)
+	if (!validation->is_import)
 		return OK;
 	return validation_refuse_name(validation, at, ERROR_CODE_CNAME_CONFLICT,
 	    name->owner, "%s", error_code_text(ERROR_CODE_CNAME_CONFLICT));

@@ -150,9 +150,7 @@ port_inner_name(bool *stays, struct port *port, struct write_set_name *name)
 	struct write_set_record *record = ocn_record(validation, records);
 	if (status != OK || (record != NULL && record->is_added))
 		return status; /* the request itself names its holder */
-	if (record != NULL && records == name &&
-	    validation->request->channel == CHANNEL_CONTROL &&
-	    !port->subtree->includes_inside) {
+	if (record != NULL && records == name && validation->is_import) {
 		validation_warn(validation, port->subtree->change, name->owner,
 		    "it stays with %.*s and gets nothing from %s any more, "
 		    "unless the file ports it, too",

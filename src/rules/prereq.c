@@ -326,6 +326,10 @@ check_pseudo(struct validation *validation, size_t at)
 		validation->out->is_dry = true;
 	else if (is_yes && kind == NAME_FORCE)
 		validation->forces = true;
+	else if (kind == NAME_FORCE && rr->type == TYPE_TXT &&
+	    blob_is(rr->rdata, "\6import") &&
+	    validation_is_privileged(validation))
+		validation->is_import = true;
 	else
 		return fail(validation, at, ERROR_CODE_PREREQ_RRSET_MISSING);
 	return OK;

@@ -7,9 +7,12 @@
  *	_has.N TXT "etag=TAG"          N has this entity tag (model/etag.h)
  *	_dryrun.Z TXT "1"              validate the request, but change nothing
  *	_force.Z TXT "1"               force the request (authority_rule.h)
+ *	_force.Z TXT "import"          the authority's records describe a state:
+ *	                               none is ignored, and a port leaves inner
+ *	                               names that have their own ocn=
  *	_force.N TXT "ocn=1510"        the authority may port N from 1510
- *	_force.N TXT "inside"          a release or port of N includes the names
- *	                               that depend on it
+ *	_force.N TXT "inside"          a release of N includes the names that
+ *	                               depend on it
  *
  * The engine thread calls this.
  */

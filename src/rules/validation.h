@@ -62,6 +62,7 @@ struct validation {
 	struct write_set write_set;
 	uint32_t serial; /* the zone's, or the one that an SOA change set */
 	bool forces;     /* the request has the prerequisite _force */
+	bool is_import;  /* it is the authority's, and has _force "import" */
 	const struct write_set_name *key; /* the signing key, or NULL */
 	enum key_may may;                 /* rights of that key */
 	const char

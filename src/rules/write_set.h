@@ -69,7 +69,7 @@ struct write_set_name {
 	bool is_targeted;     /* a change of the request targets this name */
 	bool is_reverted;     /* by an undo */
 	bool is_holder_known; /* a prerequisite names its holder */
-	bool includes_inside; /* in its release or port (prereq.h) */
+	bool includes_inside; /* in its release (prereq.h) */
 	bool is_classified;
 };
 

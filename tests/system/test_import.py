@@ -708,12 +708,32 @@ class Route(unittest.TestCase):
         self.assertEqual(self.holder("12017770000"), "5678")
 
     def test_a_port_of_a_block_spares_the_files_numbers(self):
-        """Even by UPDATE's rules, which move the old holder's numbers."""
-        text = "number,ocn\n1201888*,%s\n12018880000,1510\n"
-        self.post(self.authority, text % "1510")
-        self.post(self.authority, text % "5678", "?take_over=true")
-        self.assertEqual((self.holder("12018880000"), self.holder("12018880001")),
-                         ("1510", "5678"))
+        """Whoever imports, a row speaks for its own name only."""
+        for who, block in (self.authority, "1201888"), (self.operator, "1201889"):
+            text = f"number,ocn\n{block}*,%s\n{block}0000,1510\n"
+            self.post(who, text % "1510" + f"{block}0002,1510\n")
+            self.post(who, text % "5678", "?take_over=true")
+            self.assertEqual([self.holder(f"{block}000{i}") for i in range(3)],
+                             ["1510", "5678", "1510"])
+
+    def test_releases_are_checked_before_any_change(self):
+        """The block comes in another request than the numbers inside it."""
+        text = "number,ocn\n" + "".join(
+            f"1201666{i:04},1510\n" for i in range(1000)) + "1201666*,1510\n"
+        self.post(self.operator, text + "12016670000,5678\n")
+        lines = self.post(self.first, text + "12016670000,1510\n", "?delete=true")
+        self.assertEqual((self.counts(lines), self.lines_of("error", lines)),
+                         ({"refused": 1}, [(1003, "not-holder")]))
+        self.assertEqual(self.counts(self.post(self.first, text, "?delete=true")),
+                         {"removed": 1001})
+
+    def test_requests_are_counted(self):
+        def received():
+            return sum(float(line.split()[-1]) for line in self.registrar.ctl(
+                "metrics").stdout.splitlines() if line.startswith("e164d_updates_total"))
+        before = received()
+        self.post(self.first, "number,ocn\n12016680000,1510\n")
+        self.assertEqual(received(), before + 1)
 
     def test_raw_records_are_checked(self):
         def record(owner, data):

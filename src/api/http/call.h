@@ -319,6 +319,10 @@ void http_change_reply(struct http_call *call, unsigned status, json_t *result);
  * routes that submit to the engine themselves, after http_action_begin. */
 void http_request_init(struct http_call *call, struct request *request);
 
+/* Count the result of such a request in the metrics. */
+void http_count_result(struct http_call *call,
+    const struct submission *submission);
+
 /*
  * Submit a request for the registry's own records, and wait. It has the rights
  * of the control socket, so only routes of the authority or the operator may

@@ -106,6 +106,40 @@ http_request_init(struct http_call *call, struct request *request)
 
 /* --- the result */
 
+/*
+ * Count a request, unless it is the operator's.
+ * @param refusal NULL: the engine has returned the submission.
+ * @param logged as for update_count_result.
+ */
+static struct update_answer
+count(struct http_call *call, const struct submission *submission,
+    const struct update_refusal *refusal, const char **logged)
+{
+	struct http_server *server = call->exchange->server;
+	struct update_counters unused = { 0 };
+	struct update_counters *counters = call->caller == CALLER_OPERATOR ?
+	    &unused :
+	    &call->service->http_changes;
+
+	*logged = refusal != NULL ? refusal->reason.text : NULL;
+	pthread_mutex_lock(&server->mutex);
+	counter_add(&counters->received, 1);
+	const struct update_answer answer = refusal != NULL ?
+	    update_count_refusal(counters, refusal) :
+	    update_count_result(counters, submission, logged);
+	pthread_mutex_unlock(&server->mutex);
+	call->exchange->is_counted = true;
+	return answer;
+}
+
+void
+http_count_result(struct http_call *call, const struct submission *submission)
+{
+	const char *logged;
+
+	(void)count(call, submission, NULL, &logged);
+}
+
 /* Set change->answer, and count and log it.
  * @param refusal NULL: the engine has returned the request. */
 static void
@@ -116,23 +150,12 @@ note_result(struct http_call *call, const struct update_refusal *refusal)
 		.reason = { "this Idempotency-Key was used for another "
 			    "request: use a new one" }
 	};
-	struct http_server *server = call->exchange->server;
 	struct http_change *change = call->change;
-	struct update_counters unused = { 0 };
-	struct update_counters *counters = call->caller == CALLER_OPERATOR ?
-	    &unused :
-	    &call->service->http_changes;
+	const char *logged;
 
 	if (refusal == NULL && !idempotency_adopt(call, &change->submission))
 		refusal = &reused;
-	const char *logged = refusal != NULL ? refusal->reason.text : NULL;
-	pthread_mutex_lock(&server->mutex);
-	counter_add(&counters->received, 1);
-	change->answer = refusal != NULL ?
-	    update_count_refusal(counters, refusal) :
-	    update_count_result(counters, &change->submission, &logged);
-	pthread_mutex_unlock(&server->mutex);
-	call->exchange->is_counted = true;
+	change->answer = count(call, &change->submission, refusal, &logged);
 	if (logged != NULL)
 		http_log_refusal(call, change->answer.error_code, logged);
 	if (change->submission.status == OK &&

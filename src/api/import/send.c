@@ -74,12 +74,12 @@ text_record(struct arena *arena, struct blob owner, uint32_t ttl,
 		CLASS_IN, ttl, { arena_copy(arena, rdata, len), len } };
 }
 
-/* The prerequisite TXT "1" at _dryrun or _force. */
+/* A prerequisite at _dryrun or _force. @param rdata with its length byte. */
 static struct request_rr
-flag_record(struct blob owner)
+flag_record(struct blob owner, const char *rdata)
 {
 	return (struct request_rr){ owner, TYPE_TXT, CLASS_IN, 0,
-		blob_of_text("\0011") };
+		blob_of_text(rdata) };
 }
 
 /*
@@ -100,7 +100,8 @@ write_sources(struct request_rr *out, const struct import *import,
 	enum status status = owner_push(&owner, "_force", 6);
 	ensure(status == OK); /* numbers are short */
 	if (import->options.takes_over) {
-		*out = flag_record(arena_copy_blob(arena, owner_blob(&owner)));
+		*out = flag_record(arena_copy_blob(arena, owner_blob(&owner)),
+		    "\0011");
 		return 1;
 	}
 	if (row->from.len > 0)
@@ -153,17 +154,20 @@ build_request(struct request *out, const struct pass *pass, struct batch *batch)
 	struct request_rr *changes = arena_alloc(arena,
 	    n_records * sizeof *changes);
 	struct request_rr *prereqs = arena_alloc(arena,
-	    (2 + batch->span * (import->blocks.n > 0 ? ROW_PREREQS_MAX : 1)) *
+	    (3 + batch->span * (import->blocks.n > 0 ? ROW_PREREQS_MAX : 1)) *
 		sizeof *prereqs);
 	out->changes = changes;
 	out->prereqs = prereqs;
 	if (import->call->is_dry_run || pass->is_rehearsal)
 		prereqs[out->n_prereqs++] =
-		    flag_record(blob_of_text("\7_dryrun"));
+		    flag_record(blob_of_text("\7_dryrun"), "\0011");
 	/* a zone file may come from a registry with other rules */
 	if (options->forces || options->is_raw)
 		prereqs[out->n_prereqs++] =
-		    flag_record(blob_of_text("\6_force"));
+		    flag_record(blob_of_text("\6_force"), "\0011");
+	if (!import_is_by_carrier(import))
+		prereqs[out->n_prereqs++] =
+		    flag_record(blob_of_text("\6_force"), "\6import");
 	for (size_t i = 0; i < batch->span; i++) {
 		const struct row *row = &rows[i].row;
 		struct blob ocn;
@@ -279,8 +283,12 @@ on_refused(struct pass *pass, struct batch *batch, size_t change,
 
 	if (text[0] == '\0')
 		text = error_code_text(error_code);
-	import_refuse(import, &row->row, at, error_code, text);
-	http_log_refusal(import->call, error_code, text);
+	/* An earlier row may release the names that depend on a block. */
+	if (!pass->is_rehearsal || !import->options.deletes ||
+	    error_code != ERROR_CODE_IN_USE) {
+		import_refuse(import, &row->row, at, error_code, text);
+		http_log_refusal(import->call, error_code, text);
+	}
 	batch->n--;
 	memmove(row, row + 1,
 	    (size_t)(batch->rows + batch->n - row) * sizeof *row);
@@ -332,6 +340,8 @@ finish_batch(struct pass *pass, struct batch *batch)
 		while (sem_wait(&batch->decided) != 0)
 			continue;
 		const bool is_decided = submission->status == OK;
+		if (!pass->is_rehearsal && submission->status != ERR_TOO_LONG)
+			http_count_result(pass->import->call, submission);
 		if (submission->status == ERR_TOO_LONG ||
 		    (is_decided &&
 			outcome->error_code == ERROR_CODE_TOO_LARGE)) {

@@ -123,7 +123,9 @@ port__by_import__warns_of_numbers_that_stay(void **state)
 {
 	struct scene *scene = *state;
 
-	scene->request.channel = CHANNEL_CONTROL;
+	scene_force(scene);
+	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT,
+	    scene_txt(scene, "import"));
 	set(scene, "*.7.5.2.1", "ocn=5678");
 	assert_int_equal(scene->out.n_warnings, 1);
 	assert_true(scene_has_txt(scene, "1.7.5.2.1", "ocn=1510"));

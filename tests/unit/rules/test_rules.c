@@ -353,16 +353,19 @@ update__cname__alone_or_not_at_all(void **state)
 
 /* An import is told: exit 0 means that all of the file is there. */
 static void
-update__beside_cname_at_control__refused(void **state)
+update__beside_cname_in_import__refused(void **state)
 {
 	struct scene *scene = *state;
 
-	scene->request.channel = CHANNEL_CONTROL;
+	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT,
+	    scene_txt(scene, "import"));
 	scene_add(scene, "alias", TYPE_A, scene_a(scene, "\1\2\3\4"));
 	assert_int_equal(scene_send(scene), REFUSED);
 	assert_int_equal(scene->out.error_code, ERROR_CODE_CNAME_CONFLICT);
 	assert_string_equal(scene->out.reason.text,
 	    "alias.e164.example.: a CNAME cannot stand beside other records");
+	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT,
+	    scene_txt(scene, "import"));
 	scene_add(scene, "ns1", TYPE_CNAME, scene_name(scene, "alias"));
 	assert_int_equal(scene_send(scene), REFUSED);
 	assert_int_equal(scene->out.error_code, ERROR_CODE_CNAME_CONFLICT);
@@ -816,7 +819,7 @@ main(void)
 		TEST(update__add_equal__ttl_of_the_rrset),
 		TEST(update__no_effect__serial_stays),
 		TEST(update__cname__alone_or_not_at_all),
-		TEST(update__beside_cname_at_control__refused),
+		TEST(update__beside_cname_in_import__refused),
 		TEST(update__soa__newer_serial_only),
 		TEST(update__soa__ttl_and_minimum_lowered),
 		TEST(update__delete_apex__soa_and_ns_stay),
