@@ -194,8 +194,8 @@ class CleanEnd(unittest.TestCase):
 class Threads(unittest.TestCase):
     def test_idle(self):
         """An idle member of a cluster with two query threads and every listener
-        has at most 12 threads. Each has a name that doc/architecture.md
-        explains."""
+        has at most 12 threads, and two more for HTTP on the network. Each has a
+        name that doc/architecture.md explains."""
         cluster = cluster_bed.Cluster(2)
         self.addCleanup(cluster.stop)
         one = cluster.members[1]
@@ -206,8 +206,8 @@ class Threads(unittest.TestCase):
                          f"secondaries: [{secondary}]\nthreads: 2\n")
         one.start()
         cluster.settle()
-        loops = ["e164d", "engine", "notify", "peers", "query",
-                 "query", "store", "tls"]
+        loops = ["MHD-single", "MHD-single", "e164d", "engine", "http-accept",
+                 "notify", "peers", "query", "query", "store", "tls"]
         has_tsan = b"__tsan_init" in pathlib.Path(
             bed.program("e164d")).read_bytes()
 
@@ -219,9 +219,9 @@ class Threads(unittest.TestCase):
                 return None  # a spare worker has just exited
             if has_tsan:
                 names.remove("e164d")  # it has a thread of its own
-            is_idle = len(names) <= 12 and not {"session", "stream"} & {*names}
+            is_idle = len(names) <= 14 and not {"call", "stream"} & {*names}
             return sorted(names) if is_idle else None
-        names = bed.until("at most 12 threads", idle_names)
+        names = bed.until("at most 14 threads", idle_names)
         self.assertEqual([name for name in names if name in loops], loops)
         text = (pathlib.Path(__file__).parents[2] /
                 "doc/architecture.md").read_text()

@@ -106,8 +106,8 @@ class Alone(unittest.TestCase):
 
     @bed.slow
     def test_good(self):
-        self.assertRegex(turns(self.registrar), "^E164D OK - r1 serves .*, r1 "
-                         "leads; no backup was ever made here")
+        self.assertRegex(turns(self.registrar), "^E164D OK - r1 serves .*, "
+                         "leader: r1; no backup was ever made here")
         alerts_fire(self.scrape())
 
     def test_unknown(self):

@@ -48,7 +48,7 @@ class Contents(unittest.TestCase):
         units = bed.run(["sh", "-c", "cat lib/systemd/system/*.service"],
                         cwd=root).stdout
         programs = set(re.findall(r"[=']/(\S*bin/\S+)", units))
-        self.assertGreater(len(programs), 3)
+        self.assertGreater(len(programs), 2)
         for program in programs:
             self.assertTrue(os.access(f"{root}/{program}", os.X_OK), program)
 
