@@ -162,10 +162,10 @@ read_query(const struct tool *tool)
 	char until[RFC3339_TEXT];
 
 	if (tool_flag(tool, "raw") &&
-	    (tool_flag(tool, "until") || tool_flag(tool, "carrier") ||
+	    (tool_flag(tool, "until") || tool_flag(tool, "ocn") ||
 		tool_flag(tool, "type"))) {
 		(void)tool_usage(tool,
-		    "--raw takes no --until, --carrier or --type");
+		    "--raw takes no --until, --ocn or --type");
 		return NULL;
 	}
 	if (!tool_expect(tool, 0, 1, "one number or block") ||
@@ -173,7 +173,7 @@ read_query(const struct tool *tool)
 		return NULL;
 	json_t *query = json_pack("{si,si,ss*,ss*,ss*,ss*}", "limit", PAGE,
 	    "wait", tool_flag(tool, "follow") ? WAIT_S : 0, "number",
-	    tool->args[0], "carrier", tool_value(tool, "carrier"), "type",
+	    tool->args[0], "carrier", tool_value(tool, "ocn"), "type",
 	    tool_value(tool, "type"), "until", until[0] != '\0' ? until : NULL);
 	if (query == NULL)
 		(void)tool_usage(tool, "an argument is not UTF-8");

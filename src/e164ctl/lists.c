@@ -137,6 +137,9 @@ print_report(const struct tool *tool, const char *path, const char *columns)
 
 	if (format != NULL && !is_csv && strcmp(format, "table") != 0)
 		return tool_usage(tool, "--format: expected table or csv");
+	if (format != NULL && tool_flag(tool, "json"))
+		return tool_usage(tool,
+		    "expected --format or --json, not both");
 	if (!tool_time(tool, "since", TOOL_PAST, since) ||
 	    (call.query = export_query(tool)) == NULL)
 		return EXIT_USAGE;

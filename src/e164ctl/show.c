@@ -28,8 +28,10 @@ static void
 print_carrier(const struct terminal *out, const char *label,
     const json_t *carrier)
 {
-	print_line(out, label, rest_text(carrier, "ocn"),
-	    rest_text(carrier, "name"));
+	const char *ocn = rest_text(carrier, "ocn");
+	const char *name = rest_text(carrier, "name");
+
+	print_line(out, label, ocn, strcmp(name, ocn) != 0 ? name : "");
 }
 
 /* Say where DNS takes its answer from. */

@@ -77,7 +77,7 @@ lock_rule_add(struct validation *validation, struct write_set_name *name,
 	if (validation_has_pin(validation, name->owner))
 		return OK;
 	return refuse(validation, at, name->owner,
-	    "its subscriber locks it: show the PIN as a prerequisite");
+	    "its subscriber locks it, so this needs the number's PIN");
 }
 
 static enum status

@@ -387,7 +387,7 @@ class Signed(unittest.TestCase):
             out.write(self.registrar.ctl("key", "rotate", "clerk").stdout)
         self.remote("clerk", "allocate", number, "--new-pin")
         self.remote("clerk", "set", number, "cnam=ACME")
-        for words in (("release", number), ("code", number, "--for", "5678"),
+        for words in (("release", number), ("port-code", number, "--for", "5678"),
                       ("set", number, "--new-pin")):
             self.assertIn("this key changes numbers", self.remote(
                 "clerk", *words, expect=1).stderr)

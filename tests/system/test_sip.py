@@ -114,7 +114,7 @@ class Calls(unittest.TestCase):
         self.by("1510", "allocate", "1201555*", route("1510"))
         self.by("1510", "set", NUMBER, "cnam=BOB")
         self.assertEqual(self.call(NUMBER), CARRIERS["1510"])
-        code = self.by("1510", "code", NUMBER, "--for", "5678")
+        code = self.by("1510", "port-code", NUMBER, "--for", "5678")
         self.by("5678", "port", NUMBER, "--code", code, route("5678"))
         self.assertEqual(self.call(NUMBER), CARRIERS["5678"])
         self.assertEqual(self.call("+12015550124"), CARRIERS["1510"])
