@@ -182,10 +182,16 @@ static enum status
 find_actions_of_key(struct undo_job *job)
 {
 	struct service *service = job->call->service;
+	struct engine_status now;
 	uint64_t slot;
 
 	if (!service_slot_at(service, job->since_ms, &slot))
 		return OK;
+	/* Times before the journal may be unknown. Search all events then, so
+	 * that actions which are too old are reported and not overlooked. */
+	service_status(service, &now);
+	if (slot < now.slot_first)
+		slot = 1;
 	job->last_slot = UINT64_MAX;
 	return service_events_after(service, slot - 1, add_entry, job);
 }
@@ -345,8 +351,9 @@ undo_parts(struct undo_job *job, const struct part *parts, size_t n)
 		if (!undo_part(job, &parts[n - 1]))
 			return;
 	}
+	job->has_failed |= !job->is_found;
 	if (!job->is_found)
-		report(job, "warning", ERROR_CODE_NOT_FOUND,
+		report(job, "error", ERROR_CODE_NOT_FOUND,
 		    "found no action of this key since then: check its name "
 		    "and the time");
 	write_result(job);

@@ -111,7 +111,7 @@ class Verbs(unittest.TestCase):
         self.ctl("import", path)
         shown = self.ctl("show", NUMBER).stdout
         for text in ("ocn=1510", "cnam=ALICE", f"sip:+{NUMBER}@a.example",
-                     "lrn=12012000000"):
+                     "lrn=+12012000000"):
             self.assertIn(text, shown)
         out = self.registrar.export("csv", os.path.join(self.directory, "x"))
         self.assertIn("Columbia University", open(out).read())
@@ -386,7 +386,7 @@ class Verbs(unittest.TestCase):
         """Half a command with --help says what all of its kind do."""
         done = bed.run([bed.program("e164ctl"), "key", "--help"])
         for verb in ("add", "list", "rotate", "revoke"):
-            self.assertIn(f"e164ctl --config FILE key {verb}", done.stdout)
+            self.assertIn(f"usage: e164ctl key {verb}", done.stdout)
 
     def test_explain_needs_no_conf(self):
         """Its usage does not ask for a configuration file that it does not

@@ -268,8 +268,8 @@ class Unit(unittest.TestCase):
         return found
 
     def calls_of_a_life(self):
-        http = bed.free_port()
-        registrar = bed.Registrar(extra=f"  http: [127.0.0.1@{http}]\n")
+        registrar = bed.Registrar()
+        http = registrar.http_port
         registrar.init("--ns", "ns1=127.0.0.1")
         trace = os.path.join(registrar.directory, "trace")
         registrar.child = bed.spawn(

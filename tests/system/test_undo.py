@@ -211,10 +211,11 @@ class Undo(unittest.TestCase):
             thief.ok("PATCH", f"/v1/numbers/{one}", {"pin": "random"})
         self.rename(three, "ANN")
         thief.ok("POST", "/v1/numbers/release", {"numbers": [two]})
-        self.assertEqual(self.undo(self.second, key="stolen.1510", since="2000-01-01"), {})
-        self.assertEqual(self.undo(self.first, key="stolen.1510", since="2200-01-01"), {})
+        for client, since in (self.second, "2000-01-01"), (self.first, "2200-01-01"):
+            self.assertFalse(client.ok("POST", "/v1/undo", {
+                "key": "stolen.1510", "since": since})[-1]["ok"])
         self.assertIn("found no action", self.registrar.ctl(
-            "undo", "--by", "mistyped.1510", "--since", "1h").stderr)
+            "undo", "--by", "mistyped.1510", "--since", "1h", expect=1).stderr)
         self.registrar.remote(self.key("k.1510"), "undo", "--by", "stolen.1510",
                               "--since", "1h")
         self.assertEqual([*map(self.cnam, (one, two, three))], ["BOB", "BOB", "ANN"])

@@ -136,7 +136,8 @@ conf_apply__some_differ__by_the_table(void **state)
 	for (size_t i = 0; i < option_table_len; i++) {
 		static const char *const values[] = { "yes", "other", "/other",
 			"127.0.0.1@4242", "17", "777M", "8M", "2s", "json",
-			"debug", "192.0.2.1", "7d" };
+			"debug", "192.0.2.1", "7d",
+			"https://tiles.example/{z}/{x}/{y}.png" };
 		const struct option *option = &option_table[i];
 		bool is_set = false;
 		for (size_t v = 0;
