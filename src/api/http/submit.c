@@ -156,6 +156,11 @@ note_result(struct http_call *call, const struct update_refusal *refusal)
 	if (refusal == NULL && !idempotency_adopt(call, &change->submission))
 		refusal = &reused;
 	change->answer = count(call, &change->submission, refusal, &logged);
+	/* why a request is undecided may name a path, which only the operator
+	 * may see */
+	if (logged != NULL && call->caller == CALLER_OPERATOR &&
+	    change->submission.status != OK)
+		change->answer.text = logged;
 	if (logged != NULL)
 		http_log_refusal(call, change->answer.error_code, logged);
 	if (change->submission.status == OK &&
