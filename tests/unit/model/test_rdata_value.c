@@ -93,7 +93,7 @@ loc_from_degrees__limits__inclusive(void **state)
 	assert_int_equal(get_u32(bytes + 4), 0x80000000u - 90 * 3600000);
 	assert_int_equal(get_u32(bytes + 8), 0x80000000u + 180 * 3600000);
 	assert_non_null(loc_from_degrees(&w, 0, 180.001));
-	assert_non_null(loc_from_degrees(&w, NAN, 0));
+	assert_non_null(loc_from_degrees(&w, (double)NAN, 0));
 }
 
 int
