@@ -55,6 +55,7 @@ static const char *const statuses[] = { "available", "reserved", "assigned",
 
 static const char released[] = "released";
 static const char reinstated[] = "reinstated";
+static const char returned[] = "returned";
 
 static const unsigned allowed_at[] = {
 	[NAME_NUMBER] = AT_NUMBER,
@@ -406,6 +407,13 @@ attribute_is_reinstate(const struct attribute *attribute)
 {
 	return attribute->id == ATTRIBUTE_STATUS &&
 	    blob_is(attribute->value, reinstated);
+}
+
+bool
+attribute_is_return(const struct attribute *attribute)
+{
+	return attribute->id == ATTRIBUTE_STATUS &&
+	    blob_is(attribute->value, returned);
 }
 
 size_t

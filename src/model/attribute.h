@@ -95,6 +95,10 @@ bool attribute_is_release(const struct attribute *attribute);
 /* Whether it is `status=reinstated`, which reverses a release; never stored. */
 bool attribute_is_reinstate(const struct attribute *attribute);
 
+/* Whether it is `status=returned`, which gives a number back to its block or
+ * its donor without aging; never stored. */
+bool attribute_is_return(const struct attribute *attribute);
+
 /* Whether `pool=value` opens the pool. The authority may store other values. */
 bool pool_is_open(struct blob value);
 
