@@ -7,6 +7,7 @@ AM_INIT_AUTOMAKE([1.16 foreign subdir-objects no-dist-gzip dist-xz -Wall])
 AM_SILENT_RULES([yes])
 AC_USE_SYSTEM_EXTENSIONS
 AC_PROG_CC
+AC_PROG_CXX
 AM_PROG_AR
 AC_SUBST([ARFLAGS], [cr])
 AC_PROG_RANLIB
@@ -94,6 +95,16 @@ AC_CHECK_LIB([db-5.3], [db_env_create], [DB_LIBS=-ldb-5.3],
   [AC_CHECK_LIB([db], [db_env_create], [DB_LIBS=-ldb],
     [AC_MSG_ERROR([libdb of Berkeley DB 5.3 is missing])])])
 AC_SUBST([DB_LIBS])
+
+# libphonenumber has no pkg-config file. Programs are linked as C, and only
+# those that call it load it.
+PKG_CHECK_MODULES([PROTOBUF], [protobuf])
+AC_LANG_PUSH([C++])
+AC_PREPROC_IFELSE([AC_LANG_SOURCE([[#include <phonenumbers/phonenumberutil.h>]])], [],
+  [AC_MSG_ERROR([libphonenumber or a C++ compiler is missing (Debian: libphonenumber-dev, g++)])])
+AC_LANG_POP([C++])
+AC_SUBST([PHONE_LIBS],
+  ["-Wl,--push-state,--as-needed -lphonenumber $PROTOBUF_LIBS -lstdc++ -Wl,--pop-state"])
 
 AC_CONFIG_FILES([Makefile])
 AC_OUTPUT

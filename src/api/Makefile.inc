@@ -1,5 +1,14 @@
 EXTRA_DIST += src/api/README.md
 
+noinst_LIBRARIES += src/libphone.a
+src_libphone_a_SOURCES = \
+	src/api/phone/phone.cc \
+	src/api/phone/phone.h \
+	src/api/phone/spelling.c \
+	src/api/phone/spelling.h
+# phone.cc is built like the library that it calls, without sanitizers.
+AM_CXXFLAGS = -Wall -Wextra -fPIE -fstack-protector-strong $(PROTOBUF_CFLAGS)
+
 noinst_LIBRARIES += src/libcsv.a
 src_libcsv_a_SOURCES = \
 	src/api/csv/csv.def \

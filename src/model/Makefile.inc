@@ -48,6 +48,8 @@ src_libmodel_a_SOURCES = \
 	src/model/node.h \
 	src/model/pin.c \
 	src/model/pin.h \
+	src/model/range.c \
+	src/model/range.h \
 	src/model/rdata_value.c \
 	src/model/rdata_value.h \
 	src/model/registrar.c \
