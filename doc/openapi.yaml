@@ -871,7 +871,7 @@ components:
               may: {type: string, enum: [read, change, all]}
               token: {type: string}
   schemas:
-    Ocn: {type: string, pattern: "^[0-9A-Z]{4}$", description: The id of a carrier}
+    Ocn: {type: string, pattern: "^[0-9A-Z]{1,16}$", description: The id of a carrier}
     Size: {type: integer, enum: [1, 10, 100, 1000, 10000], default: 1, description: "1 for numbers, otherwise blocks of so many"}
     ActionId: {type: string, description: "Names one request, UPDATE, import or undo, with all its slots. It is never used again, also after a restore"}
     Selectors: {type: array, description: "Numbers and blocks, each once. With a PIN, at most 16", minItems: 1, maxItems: 1000, items: {type: string}, examples: [["+12015550123", "+1201556*"]]}
@@ -884,7 +884,7 @@ components:
       properties:
         route: {type: [string, "null"], description: "A SIP URI with `{number}`, `{digits}` or `{last4}`; `none` for no route. Setting it replaces the NAPTR records for SIP, and keeps the others", examples: ["sip:{number}@sbc.example"]}
         naptr: {type: [array, "null"], items: {type: string}, description: "NAPTR records that `route` and `lrn` cannot express, as in a zone file"}
-        lrn: {type: [string, "null"], description: "Routing number: global, with `+`"}
+        lrn: {type: [string, "null"], description: "Routing number: global with `+`, or national in hexadecimal digits"}
         cnam: {type: [string, "null"]}
         otc: {type: [string, "null"]}
         certificate: {type: [string, "null"], description: "PEM, or an https URL"}

@@ -116,6 +116,7 @@ run(struct http_call *call, struct import_options options)
 	import->describe = options.is_raw ? NULL : describe_changes;
 	import->apex = status.apex;
 	import->carriers = json_object();
+	import->block_ocns = json_array();
 	import->lines = json_array();
 	http_stream_begin(call, "application/x-ndjson");
 
@@ -135,6 +136,7 @@ run(struct http_call *call, struct import_options options)
 
 	json_decref(import->lines);
 	json_decref(import->carriers);
+	json_decref(import->block_ocns);
 	file_names_clear(&import->blocks);
 	source_close(&import->source);
 	free(import->steps);

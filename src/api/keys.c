@@ -18,7 +18,7 @@
 
 #include <string.h>
 
-enum { KEY_NAME_MAX = 233 }; /* bytes, so that change_owner has space */
+enum { KEY_NAME_MAX = 227 }; /* bytes, so that change_owner has space */
 
 /* A key that a call is about. */
 struct key {
@@ -160,7 +160,7 @@ change_owner(const struct key *key)
 	const struct key_record *record = &key->record;
 	const size_t skip = key_subtree().len;
 	struct owner owner = { .len = 0 };
-	char label[sizeof "_authority"];
+	char label[OCN_TEXT];
 
 	snprintf(label, sizeof label, "%s%s", record->ocn[0] != '\0' ? "" : "_",
 	    record->ocn[0] != '\0' ? record->ocn :
@@ -265,7 +265,7 @@ read_role(struct http_call *call, struct key_record *key, const char *role,
 	if (ocn != NULL &&
 	    (key->role != ROLE_CARRIER || !ocn_is_valid(blob_of_text(ocn))))
 		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/ocn",
-		    "a carrier's key, and no other, has an OCN: exactly 4 "
+		    "a carrier's key, and no other, has an OCN: 1 to 16 "
 		    "characters of 0-9 and A-Z");
 	snprintf(key->ocn, sizeof key->ocn, "%s", ocn != NULL ? ocn : "");
 	return true;

@@ -139,7 +139,8 @@ edit_read_ocn(struct number_edit *edit, const char *field, const char *absent)
 	if (ocn != NULL && ocn_is_valid(blob_of_text(ocn)))
 		return ocn;
 	http_refuse(edit->call, 400, ERROR_CODE_FORMAT, field,
-	    "'%s': expected a carrier's OCN, 4 characters of 0-9 and A-Z",
+	    "'%s': expected a carrier's OCN, 1 to 16 characters of "
+	    "0-9 and A-Z",
 	    field + 1);
 	return NULL;
 }
@@ -147,7 +148,7 @@ edit_read_ocn(struct number_edit *edit, const char *field, const char *absent)
 const char *
 edit_add_holder(struct number_edit *edit, const char *field)
 {
-	char text[sizeof "ocn=" + OCN_LEN];
+	char text[sizeof "ocn=" + OCN_MAX];
 
 	if (edit->call->caller == CALLER_SUBSCRIBER) {
 		http_refuse(edit->call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
@@ -157,7 +158,7 @@ edit_add_holder(struct number_edit *edit, const char *field)
 	const char *ocn = edit_read_ocn(edit, field, edit->call->actor.ocn);
 	if (ocn == NULL)
 		return NULL;
-	snprintf(text, sizeof text, "ocn=%.4s", ocn);
+	snprintf(text, sizeof text, "ocn=%s", ocn);
 	edit_add_text(edit,
 	    (struct edit_record){ .section = SECTION_UPDATE,
 		.rclass = CLASS_IN,

@@ -45,10 +45,6 @@ add_attribute(json_t *values, json_t *locks, struct blob rdata)
 	else if (a.id == ATTRIBUTE_CONTACT)
 		append(values, "contact",
 		    http_string(a.value.data, a.value.len));
-	else if (a.id == ATTRIBUTE_LRN && lrn_is_valid(a.value))
-		json_object_set_new(values, "lrn",
-		    json_pack("s+%", "+", (const char *)a.value.data,
-			a.value.len));
 	else
 		json_object_setn_new(values, (const char *)a.name.data,
 		    a.name.len,
@@ -151,20 +147,19 @@ degrees_of(const uint8_t *bytes)
 json_t *
 number_values_json(struct blob rrsets, json_t *locks)
 {
-	uint8_t bytes[LRN_RDATA_MAX];
-	struct blob of_lrn = { bytes, 0 };
+	struct blob lrn;
 	json_t *values = json_object();
 	struct rrset rrset;
 	struct blob rdata;
 
-	if (attribute_in(rrsets, ATTRIBUTE_LRN, &rdata) && lrn_is_valid(rdata))
-		of_lrn.len = lrn_naptr(bytes, rdata);
+	if (!attribute_in(rrsets, ATTRIBUTE_LRN, &lrn))
+		lrn = (struct blob){ .len = 0 };
 	while (rrset_next(&rrsets, &rrset)) {
 		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
 			if (rrset.type == TYPE_TXT)
 				add_attribute(values, locks, rdata);
 			else if (rrset.type == TYPE_NAPTR &&
-			    !blob_equal(rdata, of_lrn))
+			    !lrn_is_naptr(lrn, rdata))
 				add_naptr(values, rdata);
 			else if (rrset.type == TYPE_CERT)
 				add_certificate(values, rdata);

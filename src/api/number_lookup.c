@@ -55,8 +55,9 @@ number_read_carrier(struct http_call *call, const struct image_version *version,
 		return http_refuse_no_zone(call);
 	if (ocn != NULL && !ocn_is_valid(blob_of_text(ocn)))
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "carrier: expected an OCN, 4 characters of 0-9 and A-Z");
-	memcpy(out, ocn != NULL ? ocn : call->actor.ocn, OCN_TEXT);
+		    "carrier: expected an OCN, 1 to 16 characters of "
+		    "0-9 and A-Z");
+	ocn_copy(out, blob_of_text(ocn != NULL ? ocn : call->actor.ocn));
 	return number_may_read(call, version, out) ||
 	    http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
 		"this needs a key of that carrier, of the authority or of a "
@@ -311,7 +312,7 @@ number_describe_code(struct subject subject, struct blob rrsets)
 	if (code_read(&code, rrsets) != OK || code.until_ms <= clock_wall_ms())
 		return NULL;
 	return json_pack("{so,so,so,ss}", "number", number_string(subject),
-	    "for", http_string(code.ocn, OCN_LEN), "expires",
+	    "for", http_string(code.ocn, strlen(code.ocn)), "expires",
 	    http_time(code.until_ms), "by", makers[code.maker]);
 }
 

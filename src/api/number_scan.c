@@ -173,8 +173,7 @@ examine(struct number_scan *scan, struct subject subject, const char *ocn)
 	scan->work++;
 	const bool is_skipped = ocn != NULL &&
 	    (scan->status == SCAN_AGING ||
-		(scan->holder[0] != '\0' &&
-		    memcmp(ocn, scan->holder, OCN_LEN) != 0));
+		(scan->holder[0] != '\0' && strcmp(ocn, scan->holder) != 0));
 	enum status status = is_skipped ? OK : read_name(scan, subject, ocn);
 	return status == OK && scan->work_max > 0 &&
 		scan->work > scan->work_max ?

@@ -100,8 +100,6 @@ set_attribute(struct number_edit *edit, const struct member *member)
 		return false;
 	if (strchr(member->name, '=') != NULL)
 		return refuse_type(edit, member, "a name without '='");
-	if (value[0] == '+' && strcmp(member->name, "lrn") == 0)
-		value++;
 	if ((size_t)snprintf(text, sizeof text, "%s=%s", member->name, value) >=
 	    sizeof text)
 		return http_refuse(edit->call, 422, ERROR_CODE_INVALID_VALUE,

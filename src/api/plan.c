@@ -271,7 +271,7 @@ read_ocn(struct http_call *call)
 {
 	if (!ocn_is_valid(blob_of_text(call->args[0]))) {
 		http_refuse(call, 400, ERROR_CODE_INVALID_VALUE, NULL,
-		    "an OCN has exactly 4 characters of 0-9 and A-Z");
+		    "an OCN has 1 to 16 characters of 0-9 and A-Z");
 		return NULL;
 	}
 	const struct owner owner = ocn_owner(blob_of_text(call->args[0]));
@@ -436,7 +436,7 @@ carrier_create_if_unknown(struct http_call *call, const char *ocn)
 {
 	const struct owner owner = ocn_owner(blob_of_text(ocn));
 	const struct image_version *version = http_version_acquire(call);
-	char text[sizeof "name=" + OCN_LEN];
+	char text[sizeof "name=" + OCN_MAX];
 
 	snprintf(text, sizeof text, "name=%s", ocn);
 	if (version != NULL &&

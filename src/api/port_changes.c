@@ -80,7 +80,7 @@ http_create_code(struct http_call *call)
 {
 	struct number_edit *edit = edit_create(call);
 	json_int_t hours = CODE_HOURS;
-	char text[OCN_LEN + 1 + CODE_LEN + 1];
+	char text[OCN_MAX + 1 + CODE_LEN + 1];
 
 	if (edit == NULL || !edit_read_numbers(edit) ||
 	    !http_unpack(call, "{s?I}", "hours", &hours))
@@ -103,8 +103,8 @@ http_create_code(struct http_call *call)
 		return;
 	}
 	edit->ttl = (uint32_t)hours * HOUR_S;
-	snprintf(text, sizeof text, "%.4s:", ocn);
-	derive_code(text + OCN_LEN + 1, call);
+	snprintf(text, sizeof text, "%s:", ocn);
+	derive_code(text + strlen(text), call);
 	edit_add_text(edit,
 	    (struct edit_record){ .section = SECTION_UPDATE,
 		.label = "_code",
@@ -253,7 +253,7 @@ add_loser(struct number_edit *edit)
 {
 	struct http_call *call = edit->call;
 	struct blob ocn = { .len = 0 };
-	char text[sizeof "ocn=" + OCN_LEN];
+	char text[sizeof "ocn=" + OCN_MAX];
 
 	if (json_object_get(call->body, "from") != NULL ||
 	    (call->actor.role == ROLE_AUTHORITY && !edit->is_forced)) {
@@ -269,7 +269,8 @@ add_loser(struct number_edit *edit)
 	}
 	if (!ocn_is_valid(ocn))
 		return true;
-	snprintf(text, sizeof text, "ocn=%.4s", (const char *)ocn.data);
+	snprintf(text, sizeof text, "ocn=%.*s", (int)ocn.len,
+	    (const char *)ocn.data);
 	edit_add_text(edit,
 	    (struct edit_record){ .section = SECTION_PREREQ,
 		.label = "_has",

@@ -23,7 +23,7 @@ enum {
 	CACHE_RECORDS = 100000, /* a zone with more is large */
 	WINDOW_DAYS = 30,       /* without `since` */
 	FORECAST_DAYS = 36500,  /* the latest exhaust_date */
-	KEY_TEXT = TN_DIGITS_MAX + DATE_TEXT,
+	KEY_TEXT = DATE_TEXT + OCN_TEXT,
 };
 
 /* The answer. Rows arrive in the order of their keys, which are the cursors. */

@@ -18,13 +18,13 @@ import {
 	submitting,
 } from './dom.js';
 import { LABELS, isPublic, ownValues, patchOf, textOf } from './fields.js';
-import { normalize, prefixOf, spell } from './number-format.js';
+import { prefixOf, spell } from './number-format.js';
 import { me } from './session.js';
 
 const HINTS = {
 	cnam: 'Telephones show 15 letters',
 	route: 'sip: or sips:',
-	lrn: 'LRN, if ported',
+	lrn: 'LRN, if ported: with + and country code, or national',
 	otc: 'OTC, if another one',
 	coordinates: 'Latitude, longitude',
 	certificate: 'A link, or a file',
@@ -176,11 +176,10 @@ function preview(num, changed, isOpen) {
 	const names = Object.keys(changed);
 	const fallback = name =>
 		num.defaults[name] ? `as the block: ${textOf(num.defaults[name])}` : 'none';
-	const after = name => (name === 'lrn' ? spell(normalize(changed.lrn)) : textOf(changed[name]));
 	const cut = changed.cnam?.length > 15 && changed.cnam.slice(0, 15);
 	const item = name => html`<li><span>${LABELS[name]}</span>
 		<del><bdi>${textOf(num.values[name] || num.defaults[name] || 'none')}</bdi></del> →
-		<ins><bdi>${changed[name] ? after(name) : fallback(name)}</bdi></ins></li>`;
+		<ins><bdi>${changed[name] ? textOf(changed[name]) : fallback(name)}</bdi></ins></li>`;
 	let lines;
 	try {
 		lines = curl(num, changed);

@@ -1,7 +1,7 @@
 // The values of a number or block as form fields. A field has the name of its member in the API.
 import { Problem } from './api.js';
 import { certificateTitle } from './certificate.js';
-import { isBlock, parseNumber } from './number-format.js';
+import { isBlock } from './number-format.js';
 
 export const LABELS = {
 	cnam: 'Caller name',
@@ -48,7 +48,7 @@ export function readPoint(text) {
 
 function apiValue(name, text) {
 	if (!text) return null;
-	if (name === 'lrn') return parseNumber(text, name);
+	if (name === 'lrn') return text.replace(/[\s().-]/g, '');
 	if (name !== 'coordinates') return text;
 	if (readPoint(text)) return readPoint(text);
 	throw new Problem('Write latitude and longitude in degrees. Example: 40.8615, -73.9882', name);

@@ -128,16 +128,16 @@ const addCarrier = () =>
 			field({
 				label: 'OCN',
 				name: 'ocn',
-				maxlength: 4,
-				hint: 'Carrier code: 4 digits or capital letters. Example: 5678',
+				maxlength: 16,
+				hint: 'Carrier code: 1 to 16 digits or capital letters. Example: 5678',
 			}),
 			field({ label: 'Name', name: 'name', dir: 'auto' }),
 		],
 		'Add and create its first key',
 		async values => {
 			const ocn = values.ocn.toUpperCase();
-			if (!/^[0-9A-Z]{4}$/.test(ocn))
-				throw new Problem('An OCN has 4 digits or capital letters.', 'ocn');
+			if (!/^[0-9A-Z]{1,16}$/.test(ocn))
+				throw new Problem('An OCN has 1 to 16 digits or capital letters.', 'ocn');
 			if (session.carriers.has(ocn))
 				throw new Problem(`${carrierName(ocn)} has this OCN.`, 'ocn');
 			await patch(ocn, { name: readName(values.name) });

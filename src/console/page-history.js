@@ -22,7 +22,7 @@ import {
 } from './dom.js';
 import { actorOf, inWords, isMove } from './events.js';
 import { parseNumber, parseNumberOrBlock, spell, tel } from './number-format.js';
-import { me, readCarriers } from './session.js';
+import { carriers, me, readCarriers } from './session.js';
 
 const today = () => isoDay(api.now());
 const dayIn = query => (/^2\d{3}-\d\d-\d\d$/.test(query.get('on')) ? query.get('on') : today());
@@ -93,7 +93,7 @@ async function answer(number, on) {
 
 // The filter of /v1/events for what a person typed: a number or block, an OCN, or a key
 function filterOf(text) {
-	if (/^[0-9a-z]{4}$/i.test(text)) return { carrier: text.toUpperCase() };
+	if (carriers.has(text.toUpperCase())) return { carrier: text.toUpperCase() };
 	if (/^[\d\s()+.*-]+$/.test(text)) return { number: parseNumberOrBlock(text, 'q') };
 	return { key: text || undefined };
 }

@@ -184,7 +184,7 @@ export function portIn(query) {
 			spellcheck: 'false',
 			hint: 'A port removes the route of the old carrier. Example: sip:{number}@pbx.example',
 		},
-		{ label: 'Routing number', name: 'lrn', type: 'tel', hint: 'LRN, if you use one' },
+		{ label: 'Routing number', name: 'lrn', hint: 'LRN: with + and country code, or national' },
 	];
 	const page = html`<div><h1>Port in</h1>
 		<p>Port numbers from other carriers to yours. Their subscribers give you a PIN or a port code.</p>

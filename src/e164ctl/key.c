@@ -61,7 +61,7 @@ run_key_add(const struct tool *tool)
 		    "--role: expected authority, carrier, transfer or reader");
 	if (ocn != NULL && !ocn_is_valid(blob_of_text(ocn)))
 		return tool_usage(tool,
-		    "--ocn: '%.100s' is not an OCN; expected exactly 4 "
+		    "--ocn: '%.100s' is not an OCN; expected 1 to 16 "
 		    "characters of 0-9 and A-Z, such as 1510",
 		    ocn);
 	if (record.role == ROLE_CARRIER && may == NULL)

@@ -53,11 +53,11 @@ tool_ocn(const struct tool *tool, const char *text, char out[OCN_TEXT])
 {
 	if (!ocn_is_valid(blob_of_text(text))) {
 		(void)tool_usage(tool,
-		    "'%.40s' is not an OCN: four characters, 0-9 and A-Z",
+		    "'%.40s' is not an OCN: 1 to 16 characters, 0-9 and A-Z",
 		    text);
 		return false;
 	}
-	memcpy(out, text, OCN_TEXT);
+	ocn_copy(out, blob_of_text(text));
 	return true;
 }
 

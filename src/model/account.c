@@ -14,12 +14,12 @@ account_find(struct blob *ocn, struct blob rrsets)
 	struct blob rdata;
 
 	if (rrset_only(rrsets, TYPE_ACCOUNT_RECORD, ocn) == OK)
-		return ocn->len == OCN_LEN;
+		return ocn_is_valid(*ocn);
 	if (!rrset_find(rrsets, TYPE_TXT, &rrset))
 		return false;
 	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
 		if (attribute_is(rdata, ATTRIBUTE_OCN, ocn))
-			return ocn->len == OCN_LEN;
+			return ocn_is_valid(*ocn);
 	}
 	return false;
 }

@@ -4,7 +4,7 @@
  * data and port codes (model/pin.h) name their account in a record that clients
  * never see:
  *
- *	0 4  OCN
+ *	0 n  OCN
  *
  * Other private names that hold a carrier's records include its ocn= attribute.
  * Any thread may call these functions.
@@ -22,7 +22,7 @@ enum { TYPE_ACCOUNT_RECORD = 65287 };
 
 /*
  * Find the account of a name.
- * @param ocn out: OCN_LEN characters.
+ * @param ocn out: a valid OCN.
  * @return false if the records are charged to no account.
  */
 bool account_find(struct blob *ocn, struct blob rrsets);

@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "base/text.h"
+#include "model/lrn.h"
 #include "dns/name.h"
 #include "dns/rdata.h"
 #include "model/rrset.h"
@@ -14,7 +15,7 @@
 enum value_kind {
 	VALUE_OCN,
 	VALUE_ASCII, /* printable ASCII */
-	VALUE_DIGITS,
+	VALUE_LRN,
 	VALUE_STATUS, /* one of statuses[], "released" or "reinstated" */
 	VALUE_TEXT,   /* UTF-8 without control characters */
 	VALUE_OPEN,   /* "open" */
@@ -169,7 +170,7 @@ attribute_normalise(struct arena *arena, struct blob rdata)
 bool
 ocn_is_valid(struct blob value)
 {
-	if (value.len != 4)
+	if (value.len == 0 || value.len > OCN_MAX)
 		return false;
 	for (size_t i = 0; i < value.len; i++) {
 		uint8_t c = value.data[i];
@@ -303,11 +304,14 @@ value_error(enum value_kind kind, struct blob value)
 
 	switch (kind) {
 	case VALUE_OCN:
-		return ocn_is_valid(value) ? NULL : "4 of 0-9 and A-Z";
+		return ocn_is_valid(value) ? NULL : "1 to 16 of 0-9 and A-Z";
 	case VALUE_ASCII:
 		return is_ascii(value) ? NULL : "printable ASCII";
-	case VALUE_DIGITS:
-		return is_digits(value) ? NULL : "digits only";
+	case VALUE_LRN:
+		return lrn_is_valid(value) ? NULL :
+					     "a global routing number such as "
+					     "+12015550000, or a national "
+					     "one such as D2701";
 	case VALUE_STATUS:
 		return is_status(value) ?
 		    NULL :

@@ -145,7 +145,7 @@ enum {
  */
 bool aging_days_read(unsigned *out, struct blob value);
 
-/* Whether value is an OCN: exactly 4 characters of [0-9A-Z]. */
+/* Whether value is an OCN: 1 to 16 characters of [0-9A-Z]. */
 bool ocn_is_valid(struct blob value);
 
 enum { ATTRIBUTE_RDATA_MAX = 256 }; /* bytes */

@@ -12,7 +12,7 @@ enum {
 	IS_BLOCK = 4,
 	FLAGS_ALL = HAS_FROM | HAS_TO | IS_BLOCK,
 	/* kind, flags, two OCNs, length of the detail, count of numbers */
-	HEAD_MAX = 1 + 1 + 2 * OCN_LEN + 1 + 2,
+	HEAD_MAX = 1 + 1 + 2 * (1 + OCN_MAX) + 1 + 2,
 	NUMBER_MAX = 1 + (TN_DIGITS_MAX + 1) / 2,
 	DETAIL_MAX = 255,
 };
@@ -37,7 +37,7 @@ history_event_equal_but_number(const struct history_event *a,
 /* Readers refuse anything but printable ASCII, and a detail may come from a
  * record that was stored under older rules. */
 static void
-write_detail(struct writer *w, struct blob detail)
+write_string(struct writer *w, struct blob detail)
 {
 	write_u8(w, (uint8_t)detail.len);
 	for (size_t i = 0; i < detail.len; i++)
@@ -56,10 +56,10 @@ write_head(struct writer *w, const struct history_event *event, size_t n)
 	write_u8(w, (uint8_t)event->kind);
 	write_u8(w, flags);
 	if (flags & HAS_FROM)
-		write_bytes(w, event->from, OCN_LEN);
+		write_string(w, blob_of_text(event->from));
 	if (flags & HAS_TO)
-		write_bytes(w, event->to, OCN_LEN);
-	write_detail(w, event->detail);
+		write_string(w, blob_of_text(event->to));
+	write_string(w, event->detail);
 	write_u16(w, (uint16_t)n);
 }
 
@@ -115,12 +115,12 @@ events_begin(struct event_reader *reader, struct blob events)
 static bool
 read_ocn(struct reader *r, char out[OCN_TEXT])
 {
-	const uint8_t *ocn = reader_advance(r, OCN_LEN);
+	const size_t len = read_u8(r);
+	const struct blob ocn = { reader_advance(r, len), len };
 
-	if (ocn == NULL || !ocn_is_valid((struct blob){ ocn, OCN_LEN }))
+	if (r->bad || !ocn_is_valid(ocn))
 		return false;
-	memcpy(out, ocn, OCN_LEN);
-	out[OCN_LEN] = '\0';
+	ocn_copy(out, ocn);
 	return true;
 }
 

@@ -11,8 +11,8 @@
  *
  *	0  1  kind, the row of event.def counted from 0
  *	1  1  flags: 1 has from, 2 has to, 4 the numbers are prefixes of blocks
- *	   4  from, if present: an OCN
- *	   4  to, if present: an OCN
+ *	   1  length of from, and that OCN, if present
+ *	   1  length of to, and that OCN, if present
  *	   1  length of the detail, and the detail, printable ASCII
  *	   2  count of numbers, at least 1, and for each of them:
  *	      1  digits shared with the previous number (high 4 bits),

@@ -19,7 +19,7 @@ enum {
 	EXPIRY_DAYS = 30, /* failed attempts expire after this */
 	MARK_STEP = 10,
 };
-_Static_assert(ATTEMPTS_RDATA_LEN == 1 + OCN_LEN + 4 + 8, "as drawn");
+_Static_assert(ATTEMPTS_RDATA_LEN == 1 + OCN_MAX + 4 + 8, "as drawn");
 _Static_assert(GUESSES_RDATA_LEN == 1 + 4 + 4 + 8, "as drawn");
 
 static const uint8_t attempts_subtree[] = "\11_registry\11_attempts";
@@ -41,18 +41,19 @@ guesses_owner(struct owner *out, const char *ocn)
 	*out = (struct owner){ .len = 0 };
 	bool is_pushed = owner_push(out, "_registry", 9) == OK &&
 	    owner_push(out, "_guesses", 8) == OK &&
-	    owner_push(out, ocn, OCN_LEN) == OK;
+	    owner_push(out, ocn, strlen(ocn)) == OK;
 	ensure(is_pushed);
 }
 
 void
 attempts_encode(uint8_t *out, const struct attempts_record *attempts)
 {
-	require(strlen(attempts->ocn) == OCN_LEN);
+	require(attempts->ocn[0] != '\0');
+	memset(out, 0, ATTEMPTS_RDATA_LEN);
 	out[0] = ATTEMPTS_LAYOUT;
-	memcpy(out + 1, attempts->ocn, OCN_LEN);
-	put_u32(out + 5, attempts->wrong);
-	put_u64(out + 9, attempts->last_ms);
+	memcpy(out + 1, attempts->ocn, strlen(attempts->ocn));
+	put_u32(out + 17, attempts->wrong);
+	put_u64(out + 21, attempts->last_ms);
 }
 
 void
@@ -84,10 +85,10 @@ attempts_decode(struct attempts_record *out, struct blob rdata)
 	enum status status = read_layout(&r, ATTEMPTS_LAYOUT);
 	if (status != OK)
 		return status;
-	read_bytes(&r, attempts.ocn, OCN_LEN);
+	read_bytes(&r, attempts.ocn, OCN_MAX);
 	attempts.wrong = read_u32(&r);
 	attempts.last_ms = read_u64(&r);
-	if (!reader_done(&r) || strlen(attempts.ocn) != OCN_LEN)
+	if (!reader_done(&r) || attempts.ocn[0] == '\0')
 		return ERR_MALFORMED;
 	*out = attempts;
 	return OK;
@@ -119,7 +120,7 @@ attempts_find(struct attempts_record *out, struct blob rrsets, const char *ocn,
 	struct blob rdata;
 
 	*out = (struct attempts_record){ .wrong = 0 };
-	memcpy(out->ocn, ocn, strnlen(ocn, OCN_LEN));
+	memcpy(out->ocn, ocn, strnlen(ocn, OCN_MAX));
 	if (!rrset_find(rrsets, TYPE_ATTEMPTS_RECORD, &rrset))
 		return;
 	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {

@@ -8,9 +8,9 @@
  * own name), one record for each OCN:
  *
  *	 0  1  layout, 1
- *	 1  4  OCN
- *	 5  4  failed attempts since the last success
- *	 9  8  time of the last failed attempt, ms since 1970
+ *	 1 16  OCN, padded with zeroes
+ *	17  4  failed attempts since the last success
+ *	21  8  time of the last failed attempt, ms since 1970
  *
  * A record with the OCN "anon" causes no backoff. It records when wrong PINs
  * from unauthenticated clients were last reported to the holder.
@@ -36,7 +36,7 @@
 enum {
 	TYPE_ATTEMPTS_RECORD = 65283, /* private use, RFC 6895 3.1 */
 	TYPE_GUESSES_RECORD = 65288,
-	ATTEMPTS_RDATA_LEN = 17,
+	ATTEMPTS_RDATA_LEN = 29,
 	GUESSES_RDATA_LEN = 17,
 	ATTEMPTS_ALLOWANCE =
 	    5, /* wrong PINs at one number before the backoff starts */

@@ -60,13 +60,13 @@ history_entry_decode(struct history_entry *out, struct blob data)
 
 	entry.role = (enum role)read_u8(&r);
 	size_t ocn_len = read_u8(&r);
-	if (entry.role > ROLE_REGISTRAR || (ocn_len != 0 && ocn_len != OCN_LEN))
+	if (entry.role > ROLE_REGISTRAR || ocn_len > OCN_MAX)
 		return false;
 	read_bytes(&r, entry.ocn, ocn_len);
 	entry.key.len = read_u8(&r);
 	read_bytes(&r, entry.key.bytes, entry.key.len);
 	if (!actor_read_registrar(&r, &entry.proposer) ||
-	    reader_left(&r) < ACTION_LEN ||
+	    reader_left(&r) < ACTION_LEN || strlen(entry.ocn) != ocn_len ||
 	    (ocn_len > 0 && !ocn_is_valid(blob_of_text(entry.ocn))) ||
 	    (entry.key.len > 0 &&
 		dname_check(entry.key.bytes, entry.key.len) != entry.key.len))

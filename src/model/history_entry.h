@@ -4,7 +4,7 @@
  *
  *	0  8  time of the slot, ms since 1970
  *	8  1  role of the actor, enum role
- *	9  1  length of its OCN: 4 for a carrier, else 0; then the OCN
+ *	9  1  length of its OCN: 1 to 16 for a carrier, else 0; then the OCN
  *	   1  length of its key name, 0 or 1..255; then the name in wire form
  *	   1  length of the proposer's name, 0..63; then the name
  *	      events (model/event.h), possibly none

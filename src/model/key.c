@@ -15,7 +15,7 @@
 
 enum {
 	KEY_LAYOUT = 1,
-	KEY_HEADER_LEN = 22, /* bytes before the sealed secret */
+	KEY_HEADER_LEN = 34, /* bytes before the sealed secret */
 };
 
 static const uint8_t subtree[] = "\11_registry\4_key";
@@ -35,7 +35,7 @@ key_list_owner(struct owner *out, const char *ocn)
 	*out = (struct owner){ .len = 0 };
 	bool is_pushed = owner_push(out, "_registry", 9) == OK &&
 	    owner_push(out, "_keys", 5) == OK &&
-	    (ocn[0] == '\0' || owner_push(out, ocn, OCN_LEN) == OK);
+	    (ocn[0] == '\0' || owner_push(out, ocn, strlen(ocn)) == OK);
 	ensure(is_pushed);
 }
 
@@ -150,8 +150,8 @@ key_encode(uint8_t *out, const struct key_record *key)
 	out[6] = (uint8_t)key->role;
 	out[7] = (uint8_t)key->algorithm;
 	memcpy(out + 8, key->ocn, strlen(key->ocn));
-	put_u64(out + 12, key->made_ms);
-	put_u16(out + 20, (uint16_t)key->sealed.len);
+	put_u64(out + 24, key->made_ms);
+	put_u16(out + 32, (uint16_t)key->sealed.len);
 	if (key->sealed.len > 0)
 		memcpy(out + KEY_HEADER_LEN, key->sealed.data, key->sealed.len);
 	size_t len = KEY_HEADER_LEN + key->sealed.len;
@@ -180,7 +180,7 @@ key_decode(struct key_record *out, struct blob rdata)
 	unsigned state = read_u8(&r);
 	unsigned role = read_u8(&r);
 	unsigned algorithm = read_u8(&r);
-	read_bytes(&r, key.ocn, OCN_LEN);
+	read_bytes(&r, key.ocn, OCN_MAX);
 	key.made_ms = read_u64(&r);
 	key.sealed.len = read_u16(&r);
 	key.sealed.data = reader_advance(&r, key.sealed.len);

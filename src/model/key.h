@@ -13,10 +13,10 @@
  *	 5  1  state, enum key_state
  *	 6  1  role, enum role
  *	 7  1  algorithm, enum mac_algorithm
- *	 8  4  OCN of a carrier's key, else zeroes
- *	12  8  creation time, ms since 1970
- *	20  2  length of the sealed secret, 0 if revoked
- *	22  n  sealed secret
+ *	 8 16  OCN of a carrier's key, padded with zeroes
+ *	24  8  creation time, ms since 1970
+ *	32  2  length of the sealed secret, 0 if revoked
+ *	34  n  sealed secret
  *	    1  enum key_may
  *	    8  expiry time, ms since 1970; 0: never
  *	    1  length of the user, 0..63
@@ -44,7 +44,7 @@ enum {
 	TYPE_KEY_NAME_RECORD = 65284,
 	KEY_SEALED_MAX = 128, /* bytes */
 	KEY_USER_MAX = LABEL_MAX,
-	KEY_RDATA_MAX = 22 + KEY_SEALED_MAX + 10 + KEY_USER_MAX + OWNER_MAX,
+	KEY_RDATA_MAX = 34 + KEY_SEALED_MAX + 10 + KEY_USER_MAX + OWNER_MAX,
 };
 
 enum key_state {

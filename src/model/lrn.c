@@ -5,18 +5,50 @@
 
 #include "base/check.h"
 
+#include <ctype.h>
 #include <string.h>
+
+static bool
+is_global(struct blob lrn)
+{
+	return lrn.len > 0 && lrn.data[0] == '+';
+}
 
 bool
 lrn_is_valid(struct blob value)
 {
-	if (value.len < 3 || value.len > TN_DIGITS_MAX)
+	const size_t first = is_global(value) ? 1 : 0;
+
+	if (value.len < first + 3 || value.len > first + TN_DIGITS_MAX)
 		return false;
-	for (size_t i = 0; i < value.len; i++) {
-		if (value.data[i] < '0' || value.data[i] > '9')
+	for (size_t i = first; i < value.len; i++) {
+		if (!isxdigit(value.data[i]))
 			return false;
 	}
-	return true;
+	return first == 0 || (value.data[1] >= '1' && value.data[1] <= '9');
+}
+
+/* The length of a number's country code. ITU-T E.164 assigns new codes with
+ * three digits only, so this table does not age. */
+static unsigned
+country_code_len(struct tn number)
+{
+	/* by the first digit: the second digits that end a code */
+	static const char *const ends[10] = { "", "", "07", "0123469",
+		"013456789", "12345678", "0123456", "", "1246", "0123458" };
+	char digits[TN_DIGITS_MAX + 1] = "";
+
+	const size_t n = tn_digits(digits, number);
+	if (digits[0] == '1' || digits[0] == '7')
+		return 1;
+	return n >= 2 && strchr(ends[digits[0] - '0'], digits[1]) != NULL ? 2 :
+									    3;
+}
+
+bool
+lrn_fits(struct blob lrn, struct tn number)
+{
+	return is_global(lrn) || tn_count(number) >= country_code_len(number);
 }
 
 static void
@@ -26,16 +58,23 @@ write_text(struct writer *w, const char *text)
 }
 
 static void
-write_rule(struct writer *w, struct blob lrn)
+write_rule(struct writer *w, struct blob lrn, struct tn number)
 {
 	write_text(w, "!^(.*)$!tel:\\1");
-	write_text(w, ";npdi;rn=+");
+	write_text(w, ";npdi;rn=");
 	write_bytes(w, lrn.data, lrn.len);
+	if (!is_global(lrn)) {
+		char digits[TN_DIGITS_MAX + 1] = "";
+		(void)tn_digits(digits, number);
+		digits[country_code_len(number)] = '\0';
+		write_text(w, ";rn-context=+");
+		write_text(w, digits);
+	}
 	write_u8(w, '!');
 }
 
 size_t
-lrn_naptr(uint8_t *out, struct blob lrn)
+lrn_naptr(uint8_t *out, struct blob lrn, struct tn number)
 {
 	static const char flags[] = "\1u";
 	static const char services[] = "\14E2U+pstn:tel";
@@ -49,9 +88,26 @@ lrn_naptr(uint8_t *out, struct blob lrn)
 	uint8_t *len = writer_advance(&w, 1);
 	ensure(len != NULL);
 	size_t before = writer_len(&w);
-	write_rule(&w, lrn);
+	write_rule(&w, lrn, number);
 	*len = (uint8_t)(writer_len(&w) - before);
 	write_u8(&w, 0); /* replacement "." */
 	ensure(!w.bad);
 	return writer_len(&w);
+}
+
+bool
+lrn_is_naptr(struct blob lrn, struct blob rdata)
+{
+	uint8_t made[LRN_RDATA_MAX];
+	struct tn context = { 0 };
+	size_t at = rdata.len;
+
+	while (at > 0 && rdata.data[at - 1] != '+')
+		at--;
+	while (at < rdata.len && isdigit(rdata.data[at]) &&
+	    tn_push(&context, (unsigned)(rdata.data[at] - '0')))
+		at++;
+	return lrn_is_valid(lrn) &&
+	    blob_equal(rdata,
+		(struct blob){ made, lrn_naptr(made, lrn, context) });
 }

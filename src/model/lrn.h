@@ -3,10 +3,11 @@
  * 4694). The location routing number (LRN) identifies the switch that serves a
  * ported number.
  *
- *	100 100 "u" "E2U+pstn:tel" "!^(.*)$!tel:\1;npdi;rn=+<lrn>!" .
+ *	100 100 "u" "E2U+pstn:tel" "!^(.*)$!tel:\1;npdi;rn=<lrn>!" .
  *
  * Preference 100 ranks it after a carrier's own records, which usually start at
- * 10. Like all numbers here, an LRN includes its country code.
+ * 10. A global LRN begins with + and its country code. A national one, such as
+ * D2701, is followed by ";rn-context=+" and the country code of the number.
  */
 #ifndef MODEL_LRN_H
 #define MODEL_LRN_H
@@ -24,15 +25,24 @@ enum {
 	LRN_RDATA_MAX = 96, /* bytes */
 };
 
-/* Whether value has 3 to 15 digits. */
+/* Whether value has 3 to 15 hexadecimal digits. A global one has a + before
+ * them, and begins with 1 to 9. */
 bool lrn_is_valid(struct blob value);
+
+/* Whether a valid LRN can route a number or block. A national one cannot if the
+ * prefix is shorter than a country code. */
+bool lrn_fits(struct blob lrn, struct tn number);
 
 /*
  * Write the rdata.
  * @param out LRN_RDATA_MAX bytes.
  * @param lrn must pass lrn_is_valid.
+ * @param number or the prefix of a block.
  * @return length in bytes.
  */
-size_t lrn_naptr(uint8_t *out, struct blob lrn);
+size_t lrn_naptr(uint8_t *out, struct blob lrn, struct tn number);
+
+/* Whether lrn is valid, and rdata is its NAPTR record in some country. */
+bool lrn_is_naptr(struct blob lrn, struct blob rdata);
 
 #endif

@@ -15,7 +15,7 @@ enum {
 };
 _Static_assert(PIN_RDATA_LEN == 1 + 4 + 4 + PIN_SALT_LEN + PIN_HASH_LEN + 4,
     "as drawn");
-_Static_assert(CODE_RDATA_LEN == 1 + 8 + 8 + 1 + 4 + OCN_LEN, "as drawn");
+_Static_assert(CODE_RDATA_LEN == 1 + 8 + 8 + 1 + 4 + OCN_MAX, "as drawn");
 
 static const uint8_t long_mark[4] = { 'l', 'o', 'n', 'g' };
 static const uint8_t pin_subtree[] = "\11_registry\4_pin";
@@ -136,17 +136,17 @@ pin_weakness(struct blob pin, struct tn number)
 bool
 code_parse(char ocn[OCN_TEXT], struct blob *text)
 {
-	const struct blob front = { text->data, OCN_LEN };
-	const size_t skipped = OCN_LEN + 1;
+	struct blob front = { text->data, 0 };
 
-	if (text->len < skipped + CODE_MIN || !ocn_is_valid(front) ||
-	    text->data[OCN_LEN] != ':')
+	while (front.len < text->len && text->data[front.len] != ':')
+		front.len++;
+	const size_t skipped = front.len + 1;
+	if (text->len < skipped + CODE_MIN || !ocn_is_valid(front))
 		return false;
 	const struct blob code = { text->data + skipped, text->len - skipped };
 	if (!pin_is_valid(code))
 		return false;
-	memcpy(ocn, front.data, OCN_LEN);
-	ocn[OCN_LEN] = '\0';
+	ocn_copy(ocn, front);
 	*text = code;
 	return true;
 }
@@ -246,7 +246,7 @@ code_encode(uint8_t *out, const struct code_record *code)
 	put_u64(out + 9, code->id);
 	out[17] = (uint8_t)code->maker;
 	put_u32(out + 18, code->pepper_version);
-	memcpy(out + 22, code->ocn, OCN_LEN);
+	memcpy(out + 22, code->ocn, OCN_MAX);
 }
 
 enum status
@@ -262,8 +262,8 @@ code_decode(struct code_record *out, struct blob rdata)
 	code.id = read_u64(&r);
 	code.maker = read_u8(&r);
 	code.pepper_version = read_u32(&r);
-	for (size_t i = 0; i < OCN_LEN; i++)
-		code.ocn[i] = (char)read_u8(&r);
+	read_bytes(&r, code.ocn, OCN_MAX);
+	code.ocn[OCN_MAX] = '\0';
 	if (!reader_done(&r) || code.maker > CODE_BY_AUTHORITY)
 		return ERR_MALFORMED;
 	*out = code;

@@ -23,7 +23,7 @@
  *	 9  8  id: a keyed hash of the gaining OCN and the code
  *	17  1  who created it, enum code_maker
  *	18  4  version of the secrets whose pepper is the key
- *	22  4  the gaining OCN
+ *	22 16  the gaining OCN, padded with zeroes
  */
 #ifndef MODEL_PIN_H
 #define MODEL_PIN_H
@@ -50,7 +50,7 @@ enum {
 	PIN_RDATA_LEN = 61,
 	CODE_MIN = 16,             /* characters; PIN_MAX at most */
 	CODE_TTL_MAX = 30 * 86400, /* seconds */
-	CODE_RDATA_LEN = 26,
+	CODE_RDATA_LEN = 38,
 };
 
 struct pin_record {
@@ -67,7 +67,7 @@ struct code_record {
 	uint64_t until_ms;
 	uint64_t id;
 	enum code_maker maker;
-	char ocn[OCN_LEN];
+	char ocn[OCN_TEXT];
 	uint32_t pepper_version;
 };
 

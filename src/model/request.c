@@ -383,7 +383,7 @@ actor_registrar_is_valid(const char *name, size_t len)
 bool
 actor_is_valid(const struct actor *actor)
 {
-	if (actor->ocn[OCN_LEN] != '\0' ||
+	if (actor->ocn[OCN_MAX] != '\0' ||
 	    actor->registrar[REGISTRAR_NAME_MAX] != '\0')
 		return false;
 	struct blob ocn = blob_of_text(actor->ocn);
@@ -457,7 +457,7 @@ actor_read(struct reader *r, struct actor *out)
 {
 	memset(out, 0, sizeof *out);
 	out->role = (enum role)read_u8(r);
-	if (!read_string(r, out->ocn, OCN_LEN))
+	if (!read_string(r, out->ocn, OCN_MAX))
 		return false;
 	out->key.len = read_u8(r);
 	read_bytes(r, out->key.bytes, out->key.len);

@@ -163,7 +163,7 @@ MUST_CHECK enum status request_decode(struct arena *arena, struct request *out,
  * uses it.
  *
  * 	0  1  role, enum role
- * 	1  1  length of the OCN: 4 for a carrier, else 0
+ * 	1  1  length of the OCN: 1 to 16 for a carrier, else 0
  * 	   n  OCN
  * 	   1  length of the key name, 0 or 1..255
  * 	   n  key name, uncompressed wire form

@@ -139,7 +139,29 @@ classify_whois(struct name_class *class, struct blob rest)
 	class->tn = tn;
 }
 
-/* Below _ocn: one label of four characters; below that _key. For a key without
+char *
+ocn_copy(char out[OCN_TEXT], struct blob ocn)
+{
+	require(ocn.len <= OCN_MAX);
+	memset(out, 0, OCN_TEXT);
+	if (ocn.len > 0)
+		memcpy(out, ocn.data, ocn.len);
+	return out;
+}
+
+uint32_t
+ocn_hash(const char *ocn)
+{
+	uint32_t hash = 0;
+
+	for (const char *c = ocn; *c != '\0'; c++) {
+		const int digit = *c <= '9' ? *c - '0' : *c - 'A' + 10;
+		hash = 1 + (hash * 36 + (uint32_t)digit) % 100000007;
+	}
+	return hash;
+}
+
+/* Below _ocn: one label, which is the OCN; below that _key. For a key without
  * an OCN, that label is its role after an underscore. */
 static void
 classify_ocn(struct name_class *class, struct blob rest)
@@ -150,9 +172,9 @@ classify_ocn(struct name_class *class, struct blob rest)
 		return;
 	const bool is_role = rest.data[1] == '_';
 	const size_t len = (size_t)1 + rest.data[0];
-	if (!is_role && len != 1 + OCN_LEN)
+	if (!is_role && len > 1 + OCN_MAX)
 		return;
-	for (size_t i = 0; i < OCN_LEN && !is_role; i++) {
+	for (size_t i = 0; i < len - 1 && !is_role; i++) {
 		char c = (char)rest.data[1 + i];
 		if (c >= 'a' && c <= 'z')
 			c = (char)(c - 'a' + 'A');

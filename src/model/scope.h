@@ -11,11 +11,19 @@
 #include "dns/name.h"
 #include "dns/tn.h"
 
-/* The operating company number (OCN) identifies a carrier: 0-9 and A-Z. */
+/* The operating company number (OCN) identifies a carrier. It has 1 to OCN_MAX
+ * characters of 0-9 and A-Z. */
 enum {
-	OCN_LEN = 4,
-	OCN_TEXT = OCN_LEN + 1, /* bytes with NUL */
+	OCN_MAX = 16,
+	OCN_TEXT = OCN_MAX + 1, /* bytes with NUL */
 };
+
+/* Copy an OCN of at most OCN_MAX bytes, and pad it with NULs. @return out. */
+char *ocn_copy(char out[OCN_TEXT], struct blob ocn);
+
+/* A hash of an OCN, which is stored on disk. It is 0 only for "". Those of OCNs
+ * with up to four characters are distinct and below 2^21. */
+uint32_t ocn_hash(const char *ocn);
 
 enum scope {
 	SCOPE_PUBLIC,  /* in image and store; served and transferred */
@@ -73,7 +81,7 @@ enum scope owner_scope(struct blob owner);
 
 /*
  * Whether the owner has a label _pin, _code or _key. If such a name is
- * classified as public, the client made a mistake (a five-character OCN, for
+ * classified as public, the client made a mistake (a hyphen in the OCN, for
  * example) and would publish a secret.
  */
 bool owner_means_secret(struct blob owner);

@@ -54,8 +54,7 @@ holder_at(char holder[OCN_TEXT], bool *is_final, struct arena *arena,
 	    !ocn_is_valid(value))
 		return status;
 	*is_final = true;
-	memcpy(holder, value.data, OCN_LEN);
-	holder[OCN_LEN] = '\0';
+	ocn_copy(holder, value);
 	return OK;
 }
 

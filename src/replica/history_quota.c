@@ -33,7 +33,7 @@ index_of(const struct history_quota *quota, const char *ocn)
 	size_t min = 0;
 
 	for (size_t i = 0; i < HISTORY_QUOTA_CARRIERS_MAX; i++) {
-		if (memcmp(quota->carriers[i].ocn, ocn, OCN_LEN) == 0)
+		if (strcmp(quota->carriers[i].ocn, ocn) == 0)
 			return i;
 		if (quota->carriers[i].usage.written_bytes <
 		    quota->carriers[min].usage.written_bytes)
@@ -56,7 +56,7 @@ history_quota_charge(struct history_quota *quota,
 	usage.history_bytes += TRANSACTION_BYTES +
 	    COPIES * transaction->events.len;
 	usage.written_bytes += transaction_len(transaction);
-	memcpy(quota->carriers[at].ocn, ocn, OCN_LEN);
+	ocn_copy(quota->carriers[at].ocn, blob_of_text(ocn));
 	quota->carriers[at].usage = usage;
 }
 
@@ -66,7 +66,7 @@ history_quota_usage(struct history_quota *quota, const char *ocn,
 {
 	age(quota, now_ms);
 	size_t at = index_of(quota, ocn);
-	return memcmp(quota->carriers[at].ocn, ocn, OCN_LEN) == 0 ?
+	return strcmp(quota->carriers[at].ocn, ocn) == 0 ?
 	    quota->carriers[at].usage :
 	    (struct daily_usage){ 0 };
 }

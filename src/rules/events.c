@@ -40,8 +40,7 @@ set_ocn(char out[OCN_TEXT], struct blob ocn)
 	if (!ocn_is_valid(ocn))
 		/* no holder, or an invalid OCN that the authority forced */
 		return;
-	memcpy(out, ocn.data, OCN_LEN);
-	out[OCN_LEN] = '\0';
+	ocn_copy(out, ocn);
 }
 
 /* Add an event. @param class NULL: it is about no number. */

@@ -193,6 +193,7 @@ has_record(const struct write_set_rrset *set, struct blob rdata)
 static enum status
 follow_lrn(struct validation *validation, struct write_set_name *name)
 {
+	const struct tn tn = write_set_class(name)->tn;
 	uint8_t rdata[LRN_RDATA_MAX];
 	struct blob before = { .data = NULL };
 	struct blob now = { .data = NULL };
@@ -204,10 +205,14 @@ follow_lrn(struct validation *validation, struct write_set_name *name)
 		now.len = 0;
 	if (before.len > 0 && !blob_equal(before, now))
 		write_set_remove(&validation->write_set, name, TYPE_NAPTR,
-		    (struct blob){ rdata, lrn_naptr(rdata, before) });
+		    (struct blob){ rdata, lrn_naptr(rdata, before, tn) });
 	if (now.len == 0)
 		return OK;
-	size_t len = lrn_naptr(rdata, now);
+	if (!lrn_fits(now, tn))
+		return validation_refuse_name(validation, name->change,
+		    ERROR_CODE_INVALID_VALUE, name->owner,
+		    "it has no whole country code: give lrn= with + and one");
+	size_t len = lrn_naptr(rdata, now, tn);
 	const struct write_set_rrset
 	    *set = write_set_find(&validation->write_set, name, TYPE_NAPTR);
 	if (has_record(set, (struct blob){ rdata, len }))

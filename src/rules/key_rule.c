@@ -204,7 +204,7 @@ ends_in_ocn(struct blob owner, const char *ocn)
 {
 	const uint8_t *label = name_labels(owner).data;
 
-	return label[0] == OCN_LEN && dns_equal(label + 1, ocn, OCN_LEN);
+	return label[0] == strlen(ocn) && dns_equal(label + 1, ocn, label[0]);
 }
 
 /* Revoke a key. @param key its current record. */

@@ -34,7 +34,7 @@ set_account(struct validation *validation, struct write_set_name *whois)
 		return OK;
 	enum status status = holder_find_at(&holder, write_set,
 	    whois_subject(whois->owner), NOW);
-	if (status != OK || holder.ocn.len != OCN_LEN)
+	if (status != OK || !ocn_is_valid(holder.ocn))
 		return status;
 	const struct record account = { .type = TYPE_ACCOUNT_RECORD,
 		.rdata = holder.ocn };

@@ -180,15 +180,13 @@ reply_cache_advance(struct reply_cache *reply_cache, uint64_t now_ms)
 	}
 }
 
-/* Some of the 1.7 million OCNs collide, and then share one quota. */
+/* Some OCNs collide, and then share one quota. */
 static uint16_t
-ocn_hash(const struct actor *actor)
+quota_index(const struct actor *actor)
 {
-	uint32_t word;
-
 	if (actor == NULL || actor->role != ROLE_CARRIER)
 		return 0;
-	memcpy(&word, actor->ocn, sizeof word);
+	const uint32_t word = ocn_hash(actor->ocn);
 	return (uint16_t)(1 + (word * 2654435761u >> 16) % (OCN_HASHES - 1));
 }
 
@@ -196,7 +194,7 @@ bool
 reply_cache_has_space(const struct reply_cache *reply_cache,
     const struct actor *actor)
 {
-	const uint16_t ocn = ocn_hash(actor);
+	const uint16_t ocn = quota_index(actor);
 
 	if (reply_cache->n >= reply_cache->max)
 		return false;
@@ -237,7 +235,7 @@ reply_cache_add(struct reply_cache *reply_cache,
 	if (entry->id[0] == 0) {
 		table->n++;
 		reply_cache->n++;
-		entry->ocn = ocn_hash(actor);
+		entry->ocn = quota_index(actor);
 		reply_cache->n_ocn[entry->ocn]++;
 	}
 	memcpy(entry->id, key, sizeof entry->id);

@@ -10,19 +10,14 @@
 static size_t
 bucket_of(const char *ocn)
 {
-	uint32_t word;
-
-	memcpy(&word, ocn, sizeof word);
-	return (word * 2654435761u) >> 24;
+	return (ocn_hash(ocn) * 2654435761u) >> 24;
 }
 _Static_assert(USAGE_BUCKETS == 1 << 8, "as bucket_of has it");
-_Static_assert(OCN_LEN == sizeof(uint32_t), "an OCN is one word");
 
 uint64_t
 holder_bloom_bits(const char *ocn)
 {
-	uint64_t hash = mix_bytes(0,
-	    (struct blob){ (const uint8_t *)ocn, OCN_LEN });
+	uint64_t hash = mix_bytes(0, blob_of_text(ocn));
 	uint64_t bits = 0;
 
 	for (int i = 0; i < 4; i++, hash /= 64)
@@ -38,7 +33,7 @@ usage_table_find(const struct usage_table *usage_table, const uint8_t *base,
 
 	while (ref != 0) {
 		const struct carrier_usage *usage = ref_at(base, ref);
-		if (memcmp(usage->ocn, ocn, OCN_LEN) == 0)
+		if (strcmp(usage->ocn, ocn) == 0)
 			break;
 		ref = usage->next;
 	}
@@ -60,7 +55,7 @@ usage_table_get(struct usage_table *usage_table, struct region *region,
 		return 0;
 	struct carrier_usage *usage = region_at(region, ref);
 	*usage = (struct carrier_usage){ .next = *head };
-	memcpy(usage->ocn, ocn, OCN_LEN);
+	ocn_copy(usage->ocn, blob_of_text(ocn));
 	*head = ref;
 	return ref;
 }

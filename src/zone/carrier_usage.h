@@ -31,7 +31,7 @@ enum {
 
 struct carrier_usage {
 	uint32_t next; /* in the same bucket */
-	char ocn[OCN_LEN];
+	char ocn[OCN_TEXT];
 	uint64_t bytes;
 	uint64_t private_bytes; /* of records that are only in the store */
 	uint64_t n_aging;       /* aging names that the carrier released */

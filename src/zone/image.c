@@ -304,7 +304,7 @@ describe(const struct image *image, const struct carrier_usage *usage)
 		.private_bytes = usage->private_bytes,
 	};
 
-	memcpy(out.ocn, usage->ocn, OCN_LEN);
+	memcpy(out.ocn, usage->ocn, OCN_TEXT);
 	return out;
 }
 
@@ -332,9 +332,10 @@ enum status
 image_count_private(struct image *image, struct blob ocn, int64_t bytes,
     int aging)
 {
-	require(ocn.len == OCN_LEN);
+	char text[OCN_TEXT];
+
 	uint32_t ref = usage_table_get(&image->usage_table, &image->region,
-	    (const char *)ocn.data);
+	    ocn_copy(text, ocn));
 	if (ref == 0)
 		return ERR_FULL;
 	struct carrier_usage *usage = region_at(&image->region, ref);

@@ -147,8 +147,7 @@ struct image_carrier {
 	uint64_t private_bytes; /* image_count_private */
 };
 
-/* Get the usage of a carrier. Engine thread only.
- * @param ocn OCN_LEN characters. */
+/* Get the usage of a carrier. Engine thread only. */
 struct image_carrier image_carrier(const struct image *image, const char *ocn);
 
 /* The carrier with the highest usage. Engine thread only. */

@@ -53,10 +53,19 @@
 struct inheritance {
 	uint8_t first;
 	uint8_t end;
-	uint8_t n_rrsets; /* total of the sources */
-	bool is_cut;      /* a zone cut is above */
-	uint32_t holder;  /* as in struct template: the innermost one above */
+	uint8_t n_rrsets;   /* total of the sources */
+	bool is_cut;        /* a zone cut is above */
+	const char *holder; /* the innermost template_holder above */
 };
+
+/* Whether an inheritance has this holder, which may be NULL. */
+static inline bool
+inheritance_has_holder(struct inheritance inheritance, const char *holder)
+{
+	if (inheritance.holder == NULL || holder == NULL)
+		return inheritance.holder == holder;
+	return strcmp(inheritance.holder, holder) == 0;
+}
 
 /* What is stored at a prefix of digits. */
 struct stored {
@@ -95,7 +104,7 @@ inheritance_add(struct inheritance outer, struct image_node *node,
 	require(own != NULL && outer.end < IMAGE_DEPTH_MAX);
 	bool inherits = outer.first < outer.end &&
 	    (own->holder == 0 ||
-		(own->holder == outer.holder &&
+		(inheritance_has_holder(outer, template_holder(own)) &&
 		    own->holder != TEMPLATE_NOBODY)) &&
 	    (own->flags & (TEMPLATE_HAS_CUT | TEMPLATE_IS_ALIAS)) == 0 &&
 	    (node->data[outer.end - 1].template->flags & TEMPLATE_IS_ALIAS) ==
@@ -106,7 +115,7 @@ inheritance_add(struct inheritance outer, struct image_node *node,
 	node->data[out.end++] = data;
 	out.n_rrsets = (uint8_t)(out.n_rrsets + own->n_rrsets);
 	if (own->holder != 0)
-		out.holder = own->holder;
+		out.holder = template_holder(own);
 	return out;
 }
 
@@ -155,8 +164,9 @@ inheritance_below_number(struct inheritance outer, struct image_node *node,
 	if (stored->digits.max == 0) {
 		/* Releasing a mistyped, short number must not hide the longer
 		 * ones. */
-		bool is_its = number.holder == TEMPLATE_NOBODY ||
-		    (number.holder != 0 && number.holder == outer.holder);
+		bool is_its = number.holder != NULL &&
+		    (number.holder[0] == '\0' ||
+			inheritance_has_holder(outer, number.holder));
 		return is_its ? outer : inheritance_none(outer);
 	}
 	if (n < stored->digits.min)

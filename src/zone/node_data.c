@@ -31,14 +31,15 @@ template_unref(struct image *image, uint32_t ref, bool is_undone)
 /* Link a new template to the usage entry of the carrier in its ocn=.
  * @return false if the region is full. */
 static bool
-template_set_carrier(struct image *image, struct template *template,
-    const struct template_parts *parts)
+template_set_carrier(struct image *image, struct template *template)
 {
-	template->usage = parts->ocn.len == 0 ?
-	    0 :
+	const bool has_ocn = template->holder > TEMPLATE_NOBODY;
+
+	template->usage = has_ocn ?
 	    usage_table_get(&image->usage_table, &image->region,
-		(const char *)parts->ocn.data);
-	return parts->ocn.len == 0 || template->usage != 0;
+		template_holder(template)) :
+	    0;
+	return !has_ocn || template->usage != 0;
 }
 
 /* Bytes that a carrier is charged for a name, without the template. */
@@ -64,8 +65,7 @@ data_create(struct image *image, uint32_t *out, struct blob rrsets,
 		return ERR_FULL;
 	struct template *template = region_at(region, ref);
 	uint32_t data = ref;
-	if (template->refcount == 0 &&
-	    !template_set_carrier(image, template, &parts))
+	if (template->refcount == 0 && !template_set_carrier(image, template))
 		goto full;
 	if (parts.n_values > 0) {
 		data = region_alloc(region, sizeof ref + parts.values.len);

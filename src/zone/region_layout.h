@@ -24,7 +24,7 @@
 #include <stdint.h>
 
 /* Increment this whenever the format of the image changes. */
-enum { IMAGE_LAYOUT = 6 };
+enum { IMAGE_LAYOUT = 7 };
 
 struct image_version {
 	uint32_t self; /* reference to itself, for version_base */
@@ -114,7 +114,7 @@ data_at(const uint8_t *base, uint32_t data)
 	return out;
 }
 
-/* The OCN_LEN characters of the ocn= in the data; NULL if they have none. */
+/* The value of the ocn= in the data; NULL if they have none. */
 static inline const char *
 data_holder(const uint8_t *base, uint32_t data)
 {

@@ -178,7 +178,7 @@ is_same_below(const struct rewind *rewind, const struct level *level)
 	const struct prefix *b = &level->sides[AFTER];
 
 	return is_same_range(rewind, a->inner, b->inner) &&
-	    a->inner.holder == b->inner.holder &&
+	    inheritance_has_holder(a->inner, b->inner.holder) &&
 	    a->inner.is_cut == b->inner.is_cut &&
 	    a->stored.digits.min == b->stored.digits.min &&
 	    a->stored.digits.max == b->stored.digits.max;

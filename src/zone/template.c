@@ -53,7 +53,6 @@ struct splitter {
 	struct template head;
 	struct template_rrset entry;
 	size_t key_at; /* where the next key goes in the body */
-	struct blob ocn;
 };
 
 void
@@ -216,19 +215,19 @@ attribute_len(struct blob rdata)
 	return (size_t)(equals - name) + 1;
 }
 
-/* Record the attributes that control inheritance. */
-static void
+/* Record the attributes that control inheritance.
+ * @return the length of the OCN if this is a valid ocn=; else 0. */
+static size_t
 note_attribute(struct splitter *s, struct blob rdata)
 {
 	struct attribute attribute;
 	struct digits_range digits;
 
 	if (!attribute_read(&attribute, rdata))
-		return;
-	if (attribute.id == ATTRIBUTE_OCN && ocn_is_valid(attribute.value)) {
-		s->ocn = attribute.value;
-		memcpy(&s->head.holder, s->ocn.data, OCN_LEN);
-	} else if (attribute.id == ATTRIBUTE_OCN ||
+		return 0;
+	if (attribute.id == ATTRIBUTE_OCN && ocn_is_valid(attribute.value))
+		return attribute.value.len;
+	if (attribute.id == ATTRIBUTE_OCN ||
 	    attribute.id == ATTRIBUTE_AGING_UNTIL) {
 		if (s->head.holder == 0)
 			s->head.holder = TEMPLATE_NOBODY;
@@ -239,6 +238,7 @@ note_attribute(struct splitter *s, struct blob rdata)
 		s->head.min = (uint8_t)digits.min;
 		s->head.max = (uint8_t)digits.max;
 	}
+	return 0;
 }
 
 static void
@@ -260,13 +260,17 @@ static void
 put_rdata(struct splitter *s, uint16_t type, struct blob rdata)
 {
 	size_t attribute = type == TYPE_TXT ? attribute_len(rdata) : 0;
+	size_t ocn_len = type == TYPE_TXT ? note_attribute(s, rdata) : 0;
 
-	if (type == TYPE_TXT)
-		note_attribute(s, rdata);
 	if (template_has_keys(type))
 		put_key(s, type, rdata);
 	s->entry.fixed += TEMPLATE_RECORD_HEAD;
-	if (s->n_digits == 0) {
+	if (ocn_len > 0) {
+		/* OP_END makes a C string of the OCN in the bytecode */
+		put_bytes(s, rdata.data, rdata.len);
+		s->head.holder = (uint32_t)(TEMPLATE_HEAD +
+		    writer_len(&s->body) - ocn_len);
+	} else if (s->n_digits == 0) {
 		put_bytes(s, rdata.data, rdata.len);
 	} else if (attribute != 0) {
 		ensure(attribute <= UINT8_MAX && attribute < rdata.len);
@@ -359,7 +363,6 @@ template_split(struct arena *arena, struct template_parts *out,
 	out->body = (struct blob){ s.body.start, writer_len(&s.body) };
 	out->values = (struct blob){ s.values.start, writer_len(&s.values) };
 	out->n_values = s.n_values;
-	out->ocn = s.ocn;
 	return OK;
 }
 
@@ -756,5 +759,5 @@ template_check_invariants(const uint8_t *base, const struct template *template)
 		ensure(template->usage == 0);
 	else
 		ensure(template->usage != 0 &&
-		    memcmp(usage->ocn, &template->holder, OCN_LEN) == 0);
+		    strcmp(usage->ocn, template_holder(template)) == 0);
 }

@@ -74,7 +74,8 @@ enum {
 	TEMPLATE_OWN_ROUTE = 0x08, /* it has route= */
 };
 
-enum { TEMPLATE_NOBODY = 1 }; /* the holder of an aging name */
+/* The holder of an aging name: the offset of an empty string, in `zero`. */
+enum { TEMPLATE_NOBODY = 1 };
 
 /*
  * Invariants of a template in use, checked by template_check_invariants:
@@ -101,7 +102,7 @@ struct template
 	uint16_t flags;
 	uint8_t min; /* of its digits=; 0: it has none */
 	uint8_t max;
-	/* the characters of its ocn=, or TEMPLATE_NOBODY; 0: unspecified */
+	/* offset of its OCN in the template; TEMPLATE_NOBODY; 0: unspecified */
 	uint32_t holder;
 };
 
@@ -131,7 +132,6 @@ struct template_parts {
 	struct blob body;
 	struct blob values;
 	uint32_t n_values;
-	struct blob ocn; /* value of ocn=, in the records; empty if none */
 };
 
 /*
@@ -141,6 +141,15 @@ struct template_parts {
  */
 MUST_CHECK enum status template_split(struct arena *arena,
     struct template_parts *out, struct blob rrsets, struct tn tn);
+
+/* The value of its ocn=; "": nobody; NULL: unspecified. */
+static inline const char *
+template_holder(const struct template *template)
+{
+	return template->holder == 0 ?
+	    NULL :
+	    (const char *)template + template->holder;
+}
 
 /* The entries of the RRsets. */
 static inline const struct template_rrset *

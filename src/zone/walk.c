@@ -271,8 +271,7 @@ is_wanted(const struct numbers_walk *walk, enum group group, uint32_t ref)
 	if (walk->bits == 0)
 		return true;
 	const char *holder = data_holder(walk->base, ref);
-	return holder != NULL &&
-	    memcmp(holder, walk->selection.holder, OCN_LEN) == 0;
+	return holder != NULL && strcmp(holder, walk->selection.holder) == 0;
 }
 
 static void

@@ -82,7 +82,7 @@ struct selection {
 struct image_number {
 	struct tn tn;
 	bool is_block;
-	const char *holder; /* OCN_LEN characters, no NUL; NULL: no ocn= */
+	const char *holder; /* NULL: no ocn= */
 };
 
 /* The position of a walk. The members are private. */

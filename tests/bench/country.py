@@ -106,4 +106,4 @@ class Country:
     def ports_csv(self):
         yield "number,ocn,lrn"
         for number, port in self.ports.items():
-            yield f"{number},{port.ocn},{port.lrn}"
+            yield f"{number},{port.ocn},+{port.lrn}"

@@ -190,8 +190,8 @@ class Part:
 def alike_events(cursor):
     """(kind, number or block) of events that stand together."""
     kind, flags = cursor.number(1), cursor.number(1)
-    cursor.take(4 * bin(flags & 3).count("1"))  # from, to
-    cursor.take(cursor.number(1))               # detail
+    for _ in range(bin(flags & 3).count("1") + 1):  # from, to, detail
+        cursor.take(cursor.number(1))
     digits = ""
     for _ in range(cursor.number(2)):
         common, more = divmod(cursor.number(1), 16)

@@ -12,7 +12,7 @@ AUTHORITY, SUBSCRIBER = "authority", "subscriber"  # every other actor is an OCN
 CALLS = {"sip", "pstn", "voice", "h323", "iax"}
 ROUTING = {"NAPTR", "CERT", "URI"}
 ATTRIBUTES = {"cnam", "otc", "lrn", "route", "lock", "location"}
-LRN_NAPTR = r'100 100 "u" "E2U+pstn:tel" "!^(.*)$!tel:\\1;npdi;rn=+%s!" .'
+LRN_NAPTR = r'100 100 "u" "E2U+pstn:tel" "!^(.*)$!tel:\\1;npdi;rn=%s!" .'
 TTL_MAX, MARK_TTL, DIGITS_MAX, BLOCK_DEFAULT, AGING_DEFAULT = 900, 300, 15, 7, 45
 
 
@@ -171,6 +171,8 @@ class Registry:
     def follow_lrn(self, name):
         """The NAPTR that lrn= stands for comes, changes and goes with it."""
         lrn = value(self.own(name), "lrn")
+        if lrn and lrn[0] != "+":
+            lrn += ";rn-context=+1"
         records = without(self.own(name), lambda _, text: ";rn=" in text and text != LRN_NAPTR % lrn)
         if lrn:
             ttl = records.get("NAPTR", records["TXT"])[0]

@@ -6,10 +6,10 @@ import collections
 
 from rules_model import AUTHORITY, SUBSCRIBER, is_block, value
 
-OCNS = ["1510", "5678", "9ABC"]
+OCNS = ["1510", "5678", "1510ABCDEFGHIJKL"]
 CODES = ["0123456789abcdef", "fedcba9876543210"]
 TEXTS = ["cnam=ANN", "cnam=BOB", "otc=1234", "x-a=1", "x-b=2", "x-b=3",
-         "lrn=12015550101", "lrn=12015550102", "route=own"]
+         "lrn=+12015550101", "lrn=D2701", "route=own"]
 ODD_TEXTS = ["status=sold", "colour=red", "location=New York", "lock=some"]
 WRONG_MAX = 4  # wrong codes at one name: more would begin a pause
 

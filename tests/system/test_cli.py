@@ -579,9 +579,9 @@ class StateDirectories(unittest.TestCase):
         registrar = self.prepared()
         path = os.path.join(registrar.state, "identity")
         text = open(path).read()
-        self.assertIn("e164d state 7\n", text)
+        self.assertIn("e164d state 8\n", text)
         write(registrar.state, "identity",
-              text.replace("e164d state 7\n", "e164d state 9\n"))
+              text.replace("e164d state 8\n", "e164d state 9\n"))
         self.refused(registrar, "has format 9")
 
     def test_identity_damaged(self):

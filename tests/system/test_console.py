@@ -351,10 +351,7 @@ class Screens(ConsoleTest):
         page.sees("Without a route, calls to these numbers fail")
         page.press("Port in")
         page.sees("2 ported", "Calls fail until you set a route")
-        page.fill(route="sip:{number}@gw.first.example", lrn="555-0000")
-        page.press("Port in")
-        page.sees("This is not a complete number")
-        page.fill(lrn="(201) 555-0000")
+        page.fill(route="sip:{number}@gw.first.example", lrn="+1 (201) 555-0000")
         page.press("Port in")
         self.screen("port-in", "2 ported, 2 not", "The PIN is wrong",
                     "Write the PIN or port code", "Was yours already")

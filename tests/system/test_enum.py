@@ -221,7 +221,7 @@ class Kamailio(unittest.TestCase):
         """What other carriers need (pstn:tel with npdi and rn) is not taken
         for a SIP address; of several addresses each has its turn."""
         self.take('1.2.1.0.6.5.5.1.0.2.1 TXT "ocn=5678"\n'
-                  '  TXT "lrn=12015559999"\n'
+                  '  TXT "lrn=+12015559999"\n'
                   '  NAPTR 100 30 "u" "E2U+sip" '
                   '"!^.*$!sip:third@example.com!" .\n'
                   '  NAPTR 100 10 "u" "E2U+sip" '

@@ -404,7 +404,7 @@ class AllOrNothing(unittest.TestCase):
     """A refused row changes nothing, although most rows are not rehearsed."""
 
     HEADER = "number,ocn,lrn,from,zip,naptr_sip\n"
-    PORTS = [f"1201555{i:04d},5678,12012000000,1510,,\n"
+    PORTS = [f"1201555{i:04d},5678,+12012000000,1510,,\n"
              for i in range(2 * BATCH + 500)]
 
     setUp = Resume.setUp

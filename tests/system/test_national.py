@@ -33,7 +33,7 @@ class National(unittest.TestCase):
                                         "carrier", "--ocn", "1510").stdout)
         cls.update(f'add {name_of("4202125*")} 300 TXT "ocn=1510"',
                    f'add {name_of("4202125*")} 300 NAPTR {ROUTE}')
-        cls.update(f'add {name_of("420212512345")} 300 TXT "lrn=420999"')
+        cls.update(f'add {name_of("420212512345")} 300 TXT "lrn=+420999"')
 
     @classmethod
     def update(cls, *changes, rcode="NOERROR"):

@@ -34,6 +34,29 @@ class Commands(unittest.TestCase):
     def shown(self, number):
         return api.operator(self.registrar).get(f"/v1/numbers/{number}")
 
+    def test_ids_of_any_length(self):
+        """Carriers are distinct though one id begins with another, or is the number."""
+        number, ids = "+79391234567", ["A", "A234567890123456", "A234567890123457", "9391234567"]
+        self.registrar.ctl("pool", "open", "+7939", "--digits", 11)
+        for ocn in ids:
+            (self.dir / ocn).write_text(self.registrar.ctl(
+                "key", "add", f"api.{ocn}", "--role", "carrier", "--ocn", ocn).stdout)
+        self.registrar.ctl("allocate", "+7939123*", "--ocn", ids[1], "otc=BLOCK")
+        for old, new in zip([ids[1], ids[2], ids[0]], [ids[2], ids[0], ids[3]]):
+            code = self.by(old, f"port-code {number} --for {new}").stdout.strip()
+            self.by(new, f"port {number} --code {'X' * 20}", expect=1)
+            self.by(new, f"port {number} --code {code} lrn=D2701")
+            self.by(old, f"release {number}", expect=1)
+            shown = self.shown(number)
+            self.assertEqual((shown["carrier"]["ocn"], shown["properties"]), (new, {"lrn": "D2701"}))
+            (event, *_) = api.operator(self.registrar).get(
+                f"/v1/events?number={number[1:]}&carrier={new}&type=ported")["items"]
+            self.assertEqual((event["from"], event["to"]), (old, new))
+        self.assertIn(";npdi;rn=D2701;rn-context=+7", self.registrar.ctl("show", number).stdout)
+        for report in ("utilization", "activity"):
+            rows = api.operator(self.registrar).get(f"/v1/reports/{report}")["items"]
+            self.assertLessEqual({ids[1], ids[3]}, {row.get("ocn") for row in rows})
+
     def test_the_life_of_a_number(self):
         number, spelled = "12015920801", "+1 201 592 0801"
         self.assertEqual(self.by("1510", f"allocate {number} --dry-run").stdout,

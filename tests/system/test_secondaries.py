@@ -195,7 +195,7 @@ class Country(Fleet):
         for step in (
                 lambda: route("old"),
                 lambda: self.load("number,ocn,lrn",
-                                  (f"{n},5678,12012000000" for n in own[:100])),
+                                  (f"{n},5678,+12012000000" for n in own[:100])),
                 lambda: self.load("number,ocn,cnam",
                                   (f"{n},1510,USER {n[7:]}" for n in own[100:])),
                 lambda: self.registrar.ctl("pool", "open", "1201", "--digits", "11"),

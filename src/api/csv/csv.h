@@ -3,7 +3,7 @@
  * columns.
  *
  *	number     digits; a prefix and '*' for a block
- *	ocn        4 of 0-9 A-Z; optional only for a block with other values
+ *	ocn        a carrier; optional only for a block with other values
  *	naptr_sip  a route template (model/route_template.h)
  *	others     attributes; assignee, zip, and the location of a number are
  *	           whois data (names below w)

@@ -208,7 +208,7 @@ check_ocn(const struct csv_line *line)
 		return OK;
 	if (field->text.len > 0)
 		reason_set(&line->error->reason,
-		    "'%.*s' is not an OCN; expected exactly 4 characters of "
+		    "'%.*s' is not an OCN; expected 1 to 16 characters of "
 		    "0-9 and A-Z",
 		    (int)(field->text.len > 40 ? 40 : field->text.len),
 		    (const char *)field->text.data);

@@ -82,7 +82,8 @@ struct import {
 	/* A port affects the rows after it, so that they are sent even if they
 	 * were present before. */
 	bool sends_all;
-	struct file_names blocks; /* the file's, each with its OCN */
+	struct file_names blocks; /* the file's, each with an index into: */
+	json_t *block_ocns;
 	/* OCN: true if the registry knows this carrier; else its name, which is
 	 * empty if the file has none */
 	json_t *carriers;

@@ -348,9 +348,12 @@ plan_row(struct import *import, struct import_view *view, const struct row *row)
 	    name_classify(row->name).kind == NAME_BLOCK;
 	if (is_foreign && (is_block || (options->is_raw && found.is_held)))
 		import->sends_all = true;
-	if (is_block && !options->is_raw)
+	if (is_block && !options->is_raw) {
 		file_names_add_line(&import->blocks, row->name,
-		    get_u32(ocn.data));
+		    json_array_size(import->block_ocns));
+		json_array_append_new(import->block_ocns,
+		    json_stringn((const char *)ocn.data, ocn.len));
+	}
 	if (options->is_raw)
 		note_carrier_records(import, view, row);
 	const bool names_carrier = ocn.len > 0 &&

@@ -109,11 +109,11 @@ write_sources(struct request_rr *out, const struct import *import,
 		    ATTRIBUTE_OCN, row->from);
 	for (unsigned i = file_names_around(&import->blocks, row->name, around);
 	     i > 0; i--) {
-		uint8_t holder[OCN_LEN];
-		put_u32(holder, (uint32_t)around[i - 1]);
-		if (memcmp(holder, ocn.data, OCN_LEN) != 0)
+		const struct blob holder = blob_of_text(json_string_value(
+		    json_array_get(import->block_ocns, around[i - 1])));
+		if (!blob_equal(holder, ocn))
 			out[n++] = text_record(arena, owner_blob(&owner), 0,
-			    ATTRIBUTE_OCN, (struct blob){ holder, OCN_LEN });
+			    ATTRIBUTE_OCN, arena_copy_blob(arena, holder));
 	}
 	return n;
 }

@@ -1,6 +1,6 @@
 /*
- * Tracks usage in a flat array with one counter for each of the 36^4 possible
- * OCNs. The kernel backs only the pages that are touched.
+ * Tracks usage in a flat array indexed by ocn_hash. The rare long OCNs that
+ * collide share a quota. The kernel backs only the pages that are touched.
  */
 #include "replica/intake/ocn_quota.h"
 
@@ -10,7 +10,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 
-enum { CHARACTERS = 36, OCNS = 36 * 36 * 36 * 36 };
+enum { OCNS = 1 << 21 };
 
 struct quota {
 	uint32_t messages;
@@ -19,7 +19,7 @@ struct quota {
 
 struct ocn_quotas {
 	struct quota free;
-	struct quota *of; /* usage, indexed by OCN */
+	struct quota *of; /* usage */
 };
 
 struct ocn_quotas *
@@ -49,20 +49,11 @@ ocn_quotas_destroy(struct ocn_quotas *quotas)
 static struct quota *
 quota_of(struct ocn_quotas *quotas, const struct actor *actor)
 {
-	size_t at = 0;
-
 	if (actor->role == ROLE_NONE)
 		return &quotas->of[OCNS];
 	if (actor->role != ROLE_CARRIER)
 		return NULL;
-	for (size_t i = 0; i < OCN_LEN; i++) {
-		char c = actor->ocn[i];
-		bool is_digit = c >= '0' && c <= '9';
-		require(is_digit || (c >= 'A' && c <= 'Z'));
-		at = at * CHARACTERS +
-		    (size_t)(is_digit ? c - '0' : c - 'A' + 10);
-	}
-	return &quotas->of[at];
+	return &quotas->of[ocn_hash(actor->ocn) % OCNS];
 }
 
 bool
@@ -105,9 +96,5 @@ ocn_quotas_release(struct ocn_quotas *quotas, const struct actor *actor,
 uint64_t
 ocn_account(const struct actor *actor)
 {
-	uint64_t account = 0;
-
-	for (const char *c = actor->ocn; *c != '\0'; c++)
-		account = account << 8 | (uint8_t)*c;
-	return account << 8 | actor->role;
+	return (uint64_t)ocn_hash(actor->ocn) << 8 | actor->role;
 }

@@ -198,7 +198,7 @@ identify_code(struct pin_worker *worker, struct submission *submission,
 		code = (struct code_record){ .id = code_id(pin->class.ocn,
 						 pin->pin, secrets),
 			.pepper_version = secrets->version };
-		memcpy(code.ocn, pin->class.ocn, OCN_LEN);
+		ocn_copy(code.ocn, blob_of_text(pin->class.ocn));
 		code_encode(rdata, &code);
 		pin->change->rdata = (struct blob){ rdata, CODE_RDATA_LEN };
 		return OK;

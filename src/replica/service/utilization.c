@@ -22,7 +22,6 @@
 #include <string.h>
 
 enum {
-	OCNS = 36 * 36 * 36 * 36,
 	/* a pool and a block of each length, the prefix, and the whole zone */
 	DEPTH_MAX = 2 * TN_DIGITS_MAX + 2,
 };
@@ -61,8 +60,8 @@ struct utilization {
 	struct utilization_row *rows; /* of shown ranges, in dialling order */
 	size_t n_rows;
 	uint32_t lengths; /* bit n: a pool has a prefix of n digits */
-	struct utilization_row *
-	    *carriers;                 /* OCNS of them, by OCN; most are NULL */
+	struct utilization_row **carriers; /* sorted by OCN */
+	size_t n_carriers;
 	struct utilization_row nobody; /* counts that have no carrier */
 	unsigned n_entries;            /* whose events were read */
 };
@@ -87,27 +86,34 @@ space_of(unsigned digits)
 	return space;
 }
 
-/* The statistics of a carrier. @param ocn OCN_LEN characters, or "". */
+/* The statistics of a carrier. @param ocn "": nobody. */
 static uint64_t *
 carrier_stats(struct utilization *utilization, const char *ocn)
 {
+	const size_t n = utilization->n_carriers;
+	const size_t item_len = sizeof(struct utilization_row *);
+	struct utilization_row **rows = utilization->carriers;
 	size_t at = 0;
 
-	for (size_t i = 0; i < OCN_LEN; i++) {
-		if (ocn[i] >= '0' && ocn[i] <= '9')
-			at = at * 36 + (size_t)(ocn[i] - '0');
-		else if (ocn[i] >= 'A' && ocn[i] <= 'Z')
-			at = at * 36 + (size_t)(ocn[i] - 'A') + 10;
+	if (ocn[0] == '\0')
+		return utilization->nobody.stats;
+	for (size_t high = n; at < high;) {
+		const size_t middle = at + (high - at) / 2;
+		const int order = strcmp(rows[middle]->ocn, ocn);
+		if (order == 0)
+			return rows[middle]->stats;
+		if (order < 0)
+			at = middle + 1;
 		else
-			return utilization->nobody.stats;
+			high = middle;
 	}
-	struct utilization_row **row = &utilization->carriers[at];
-	if (*row == NULL) {
-		*row = arena_alloc(&utilization->arena, sizeof **row);
-		(*row)->kind = UTILIZATION_CARRIER;
-		memcpy((*row)->ocn, ocn, OCN_LEN);
-	}
-	return (*row)->stats;
+	rows = utilization->carriers = grow(rows, n, item_len);
+	memmove(rows + at + 1, rows + at, (n - at) * item_len);
+	utilization->n_carriers++;
+	rows[at] = arena_alloc(&utilization->arena, sizeof **rows);
+	rows[at]->kind = UTILIZATION_CARRIER;
+	ocn_copy(rows[at]->ocn, blob_of_text(ocn));
+	return rows[at]->stats;
 }
 
 /* The explicit records of a name. They are valid until the next call. */
@@ -309,7 +315,7 @@ count_block(struct utilization *utilization, struct tn tn)
 	struct blob value;
 
 	if (attribute_in(records, ATTRIBUTE_OCN, &value) && ocn_is_valid(value))
-		memcpy(block.holder, value.data, OCN_LEN);
+		ocn_copy(block.holder, value);
 	else if (attribute_in(records, ATTRIBUTE_AGING_UNTIL, &value))
 		block.is_aging = true;
 	else
@@ -344,7 +350,7 @@ count_number(struct utilization *utilization, const struct image_number *number)
 	uint64_t *of_holder = carrier_stats(utilization, holder);
 	range->row.stats[STAT_IN_USE]++;
 	of_holder[STAT_IN_USE]++;
-	if (range->has_block && memcmp(holder, range->holder, OCN_LEN) != 0) {
+	if (range->has_block && strcmp(holder, range->holder) != 0) {
 		range->row.stats[STAT_FOREIGN]++;
 		of_holder[STAT_FOREIGN]++;
 	}
@@ -403,6 +409,7 @@ count_aging(void *arg, struct blob owner, const struct node *node)
 	struct owner subject;
 	struct blob date;
 	struct blob ocn;
+	char text[OCN_TEXT];
 
 	if (!aging_read(&subject, &date, owner) ||
 	    !attribute_in(node->rrsets, ATTRIBUTE_OCN, &ocn) ||
@@ -411,8 +418,7 @@ count_aging(void *arg, struct blob owner, const struct node *node)
 	const struct name_class class = name_classify(owner_blob(&subject));
 	if (class.kind == NAME_NUMBER &&
 	    tn_is_prefix(utilization->query->prefix, class.tn))
-		carrier_stats(utilization,
-		    (const char *)ocn.data)[STAT_AGING]++;
+		carrier_stats(utilization, ocn_copy(text, ocn))[STAT_AGING]++;
 	return OK;
 }
 
@@ -486,10 +492,9 @@ utilization_report(struct service *service, const struct image_version *version,
     const struct utilization_query *query, const struct utilization_sink *sink,
     struct reason *reason)
 {
-	struct utilization utilization = { .version = version,
-		.query = query,
-		.sink = sink,
-		.carriers = xcalloc(OCNS, sizeof(struct utilization_row *)) };
+	struct utilization utilization = {
+		.version = version, .query = query, .sink = sink
+	};
 
 	utilization.subtree = utilization.stack;
 	arena_init(&utilization.arena);
@@ -505,11 +510,10 @@ utilization_report(struct service *service, const struct image_version *version,
 		status = ERR_CLOSED;
 	for (size_t i = 0; i < utilization.n_rows && status == OK; i++)
 		status = put_row(&utilization, &utilization.rows[i]);
-	for (size_t i = 0; i < OCNS && !query->is_for_pools && status == OK;
-	     i++) {
-		if (utilization.carriers[i] != NULL)
-			status = put_row(&utilization, utilization.carriers[i]);
-	}
+	for (size_t i = 0;
+	     i < utilization.n_carriers && !query->is_for_pools && status == OK;
+	     i++)
+		status = put_row(&utilization, utilization.carriers[i]);
 	arena_fini(&utilization.scratch);
 	arena_fini(&utilization.arena);
 	free(utilization.carriers);

@@ -33,12 +33,6 @@ number_of_action(const struct action *action)
 	return read_u64(&r) >> 4;
 }
 
-static uint32_t
-carrier_of(const char *ocn)
-{
-	return ocn[0] == '\0' ? 0 : 1 + (uint32_t)strtoul(ocn, NULL, 36);
-}
-
 static void
 append(struct history_index_entries *list, struct history_index_entry item)
 {
@@ -109,10 +103,10 @@ history_index_note(struct history_index *index,
 		struct history_index_entries *list = event.is_block ?
 		    &index->blocks :
 		    &index->numbers;
-		const uint32_t from = carrier_of(event.from);
+		const uint32_t from = ocn_hash(event.from);
 		struct history_index_entry item = {
 			.number = number_of(event.number),
-			.carrier = carrier_of(event.to),
+			.carrier = ocn_hash(event.to),
 			.mark = entry->slot * MARKS +
 			    history_event_weight(event.kind)
 		};
@@ -285,7 +279,7 @@ wanted_by(const struct slots_query *query, unsigned n)
 	    number_of(tn_prefix(query->number, n));
 
 	return (struct history_index_entry){ .number = number,
-		.carrier = carrier_of(query->ocn) };
+		.carrier = ocn_hash(query->ocn) };
 }
 
 int

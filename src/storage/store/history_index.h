@@ -16,7 +16,8 @@
  *   key    4  run
  *          8  number of the row's last entry: count of digits in the highest
  *             4 bits, the digits in the lowest ones
- *          4  its carrier: the OCN as a number of base 36, plus 1; 0: none
+ *          4  its carrier: ocn_hash; 0: none. Long OCNs may collide, so the
+ *             caller checks whom the events of a slot concern
  *          8  its mark: slot * 4 + enum event_weight
  *   value     for each entry, three varints (base/bytes.h): its number minus
  *             the previous one, its carrier XOR the previous one, its mark

@@ -29,7 +29,7 @@
 
 enum {
 	STORE_PATH_CAP = 1100, /* bytes with NUL */
-	STORE_FORMAT = 6,
+	STORE_FORMAT = 7,
 	STORE_CACHE = 48 * 1024 * 1024,  /* bytes */
 	STORE_LAG = 64 * 1024 * 1024,    /* bytes */
 	STORE_BEHIND = 48 * 1024 * 1024, /* bytes; see store_is_behind */
@@ -329,11 +329,13 @@ void gaps_invalidate(struct store *store);
 /* --- node_value.c */
 
 /* Encode a node that has records. @return its value, in `arena`. */
-struct blob value_make(const struct node *node, struct arena *arena);
+struct blob value_make(struct blob owner, const struct node *node,
+    struct arena *arena);
 
 /* Decode a value. @param out points into the value, or into `arena`.
  * @return 0 or DB_VERIFY_BAD. */
-int value_decode(struct blob value, struct arena *arena, struct node *out);
+int value_decode(struct blob owner, struct blob value, struct arena *arena,
+    struct node *out);
 
 /* --- space.c */
 

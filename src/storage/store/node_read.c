@@ -36,8 +36,8 @@ cursor_get(DBC *cursor, struct blob owner, struct arena *arena,
 		return 0;
 	if (error != 0)
 		return error;
-	return value_decode((struct blob){ value.data, value.size }, arena,
-	    out);
+	return value_decode(owner, (struct blob){ value.data, value.size },
+	    arena, out);
 }
 
 /* Apply the changes of a name that the database does not have yet, oldest

@@ -5,7 +5,7 @@
  * their bytes, and computes the records when it reads them.
  *
  *	any node         1 FORM_PLAIN, RRsets
- *	ported number    1 FORM_PORTED, 4 TTL, 4 OCN, the digits of the LRN
+ *	ported number    1 FORM_PORTED, 4 TTL, 1 length of the OCN, OCN, LRN
  *
  * Any thread may call these functions.
  */
@@ -24,7 +24,8 @@ enum {
 
 struct ported {
 	uint32_t ttl;
-	struct blob ocn; /* OCN_LEN bytes */
+	struct blob owner;
+	struct blob ocn; /* valid */
 	struct blob lrn; /* valid */
 };
 
@@ -43,21 +44,33 @@ write_rdata(struct writer *w, const uint8_t *rdata, size_t len)
 	write_bytes(w, rdata, len);
 }
 
+static void
+write_attribute(struct writer *w, enum attribute_id id, struct blob value)
+{
+	uint8_t text[ATTRIBUTE_RDATA_MAX];
+
+	write_rdata(w, text, attribute_write(text, id, value));
+}
+
 /* Compute the RRsets of a ported number. @param out PORTED_MAX bytes. */
 static struct blob
 ported_rrsets(uint8_t *out, const struct ported *ported)
 {
 	struct writer w = writer_make(out, PORTED_MAX);
-	uint8_t text[ATTRIBUTE_RDATA_MAX];
 	uint8_t naptr[LRN_RDATA_MAX];
 
 	write_rrset_head(&w, TYPE_TXT, ported->ttl, 2);
-	write_rdata(&w, text,
-	    attribute_write(text, ATTRIBUTE_OCN, ported->ocn));
-	write_rdata(&w, text,
-	    attribute_write(text, ATTRIBUTE_LRN, ported->lrn));
+	/* in canonical order, the shorter text comes first */
+	if (ported->ocn.len < ported->lrn.len) {
+		write_attribute(&w, ATTRIBUTE_OCN, ported->ocn);
+		write_attribute(&w, ATTRIBUTE_LRN, ported->lrn);
+	} else {
+		write_attribute(&w, ATTRIBUTE_LRN, ported->lrn);
+		write_attribute(&w, ATTRIBUTE_OCN, ported->ocn);
+	}
 	write_rrset_head(&w, TYPE_NAPTR, ported->ttl, 1);
-	write_rdata(&w, naptr, lrn_naptr(naptr, ported->lrn));
+	write_rdata(&w, naptr,
+	    lrn_naptr(naptr, ported->lrn, name_classify(ported->owner).tn));
 	ensure(!w.bad);
 	return (struct blob){ out, writer_len(&w) };
 }
@@ -72,23 +85,24 @@ is_ported(struct ported *out, struct blob rrsets)
 	if (!rrset_find(rrsets, TYPE_TXT, &texts) ||
 	    !attribute_in(rrsets, ATTRIBUTE_LRN, &out->lrn) ||
 	    !attribute_in(rrsets, ATTRIBUTE_OCN, &out->ocn) ||
-	    !lrn_is_valid(out->lrn) || out->ocn.len != OCN_LEN)
+	    !lrn_is_valid(out->lrn) || !ocn_is_valid(out->ocn))
 		return false;
 	out->ttl = texts.ttl;
 	return blob_equal(rrsets, ported_rrsets(computed, out));
 }
 
 struct blob
-value_make(const struct node *node, struct arena *arena)
+value_make(struct blob owner, const struct node *node, struct arena *arena)
 {
 	const size_t cap = 1 + node->rrsets.len;
 	struct writer w = writer_make(arena_alloc(arena, cap), cap);
-	struct ported ported;
+	struct ported ported = { .owner = owner };
 
 	if (is_ported(&ported, node->rrsets)) {
 		write_u8(&w, FORM_PORTED);
 		write_u32(&w, ported.ttl);
-		write_bytes(&w, ported.ocn.data, OCN_LEN);
+		write_u8(&w, (uint8_t)ported.ocn.len);
+		write_bytes(&w, ported.ocn.data, ported.ocn.len);
 		write_bytes(&w, ported.lrn.data, ported.lrn.len);
 	} else {
 		write_u8(&w, FORM_PLAIN);
@@ -98,20 +112,23 @@ value_make(const struct node *node, struct arena *arena)
 }
 
 int
-value_decode(struct blob value, struct arena *arena, struct node *out)
+value_decode(struct blob owner, struct blob value, struct arena *arena,
+    struct node *out)
 {
 	struct reader r = reader_make(value.data, value.len);
 	const uint8_t form = read_u8(&r);
-	struct ported ported;
+	struct ported ported = { .owner = owner };
 
 	if (form == FORM_PLAIN && reader_left(&r) > 0) {
 		out->rrsets = (struct blob){ r.pos, reader_left(&r) };
 		return 0;
 	}
 	ported.ttl = read_u32(&r);
-	ported.ocn = (struct blob){ reader_advance(&r, OCN_LEN), OCN_LEN };
+	ported.ocn.len = read_u8(&r);
+	ported.ocn.data = reader_advance(&r, ported.ocn.len);
 	ported.lrn = (struct blob){ r.pos, reader_left(&r) };
-	if (form != FORM_PORTED || !lrn_is_valid(ported.lrn))
+	if (form != FORM_PORTED || r.bad || !ocn_is_valid(ported.ocn) ||
+	    !lrn_is_valid(ported.lrn))
 		return DB_VERIFY_BAD;
 	out->rrsets = ported_rrsets(arena_alloc(arena, PORTED_MAX), &ported);
 	return 0;

@@ -402,7 +402,8 @@ lrn_naptr__number_and_block__pass_the_rules(void **state)
 	size_t steps = 0;
 
 	(void)state;
-	struct blob made = { rdata, lrn_naptr(rdata, blob("123456789012345")) };
+	struct blob made = { rdata,
+		lrn_naptr(rdata, blob("+123456789012345"), tn) };
 	assert_int_equal(naptr_check_number(made, tn, NULL), OK);
 	assert_true(naptr_read(&out, made));
 	assert_int_equal(apply_to(uri, out.regexp, "+123456789012345"), OK);
@@ -412,7 +413,33 @@ lrn_naptr__number_and_block__pass_the_rules(void **state)
 	    OK);
 	assert_false(lrn_is_valid(blob("12")));
 	assert_false(lrn_is_valid(blob("1234567890123456")));
-	assert_false(lrn_is_valid(blob("+123")));
+	assert_false(lrn_is_valid(blob("+12")));
+}
+
+/* A national routing number has the country code of its number as context. */
+static void
+lrn_naptr__national__country_is_context(void **state)
+{
+	static const char *const rows[][2] = { { "+79391234567", "7" },
+		{ "+4930123456", "49" }, { "+420212345678", "420" } };
+	const struct blob lrn = blob("D27010123456789");
+	uint8_t rdata[LRN_RDATA_MAX];
+	char uri[NAPTR_URI_MAX + 1];
+	struct naptr out;
+
+	(void)state;
+	for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+		const struct tn tn = number(rows[i][0]);
+		struct blob made = { rdata, lrn_naptr(rdata, lrn, tn) };
+		assert_int_equal(naptr_check_number(made, tn, NULL), OK);
+		assert_true(naptr_read(&out, made));
+		assert_int_equal(apply_to(uri, out.regexp, rows[i][0]), OK);
+		assert_string_equal(strrchr(uri, '+') + 1, rows[i][1]);
+		assert_true(lrn_is_naptr(lrn, made));
+		assert_false(lrn_is_naptr(blob("D2701"), made));
+	}
+	assert_true(lrn_fits(lrn, number("+49")));
+	assert_false(lrn_fits(lrn, number("+42")));
 }
 
 int
@@ -432,6 +459,7 @@ main(void)
 		cmocka_unit_test(
 		    naptr_check_set__sip_of_another_type__behind_sip),
 		cmocka_unit_test(lrn_naptr__number_and_block__pass_the_rules),
+		cmocka_unit_test(lrn_naptr__national__country_is_context),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -41,8 +41,8 @@ static const struct scope_case cases[] = {
 	{ "A9Z0._ocn", SCOPE_PUBLIC, NAME_OCN, "A9Z0" },
 	{ "a9z0._OCN", SCOPE_PUBLIC, NAME_OCN, "A9Z0" },
 	{ "_ocn", SCOPE_PUBLIC, NAME_OTHER, "" },
-	{ "151._ocn", SCOPE_PUBLIC, NAME_OTHER, "" },
-	{ "15101._ocn", SCOPE_PUBLIC, NAME_OTHER, "" },
+	{ "15-1._ocn", SCOPE_PUBLIC, NAME_OTHER, "" },
+	{ "12345678901234567._ocn", SCOPE_PUBLIC, NAME_OTHER, "" },
 	{ "15-0._ocn", SCOPE_PUBLIC, NAME_OTHER, "" },
 	{ "x.1510._ocn", SCOPE_PUBLIC, NAME_OTHER, "" },
 	/* pools: the prefix is one label */

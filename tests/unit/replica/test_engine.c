@@ -1472,7 +1472,7 @@ engine_run__carrier_paused__its_requests_wait(void **state)
 	}
 	(void)charge_of(engine, &all[0]);
 
-	memcpy(fair_share->carriers[0].ocn, "1510", OCN_TEXT);
+	memcpy(fair_share->carriers[0].ocn, "1510", sizeof "1510");
 	fair_share->carriers[0].paid_ms = end_ms;
 	fair_share->carriers[0].resume_ms = end_ms;
 	engine_submit(engine, &all[1]);

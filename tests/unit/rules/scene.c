@@ -210,7 +210,7 @@ scene_add_key(struct scene *scene, const char *name, const char *ocn)
 	uint8_t *rdata = arena_alloc(&scene->arena, KEY_RDATA_MAX);
 	char owner[128];
 
-	memcpy(key.ocn, ocn, sizeof key.ocn);
+	ocn_copy(key.ocn, blob_of_text(ocn));
 	snprintf(owner, sizeof owner, "%s._key.%s._ocn", name, ocn);
 	size_t len = key_encode(rdata, &key);
 	scene_add(scene, owner, TYPE_KEY_RECORD, (struct blob){ rdata, len });
@@ -438,7 +438,7 @@ scene_delete(struct scene *scene, const char *name, uint16_t type,
 static void
 find_usage(void *arg, const char *ocn, struct carrier_usage *out)
 {
-	require(strlen(ocn) == OCN_LEN);
+	require(strlen(ocn) <= OCN_MAX);
 	*out = *(const struct carrier_usage *)arg;
 }
 

@@ -26,7 +26,7 @@ force(struct scene *scene)
 static void
 authority__mistakes__refused_unless_forced(void **state)
 {
-	static const char *const texts[] = { "status=sold", "lrn=abc",
+	static const char *const texts[] = { "status=sold", "lrn=xyz",
 		"ocn=Deutsche Telekom AG", "colour=red", "no attribute" };
 	struct scene *scene = *state;
 

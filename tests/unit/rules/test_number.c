@@ -17,7 +17,9 @@ lrn_at(struct scene *scene, const char *lrn)
 	uint8_t *rdata = arena_alloc(&scene->arena, LRN_RDATA_MAX);
 	struct blob value = { (const uint8_t *)lrn, strlen(lrn) };
 
-	return (struct blob){ rdata, lrn_naptr(rdata, value) };
+	return (struct blob){ rdata,
+		lrn_naptr(rdata, value,
+		    name_classify(blob_of_text("\0011")).tn) };
 }
 
 static struct blob
@@ -90,7 +92,7 @@ attribute__table__authority_warned(void **state)
 {
 	static const struct row rows[] = {
 		{ "3.2.1", "ocn=1510", 0 },
-		{ "5.2.1", "ocn=151", 1 },
+		{ "5.2.1", "ocn=15-1", 1 },
 		{ "6.2.1", "ocn=151a", 1 },
 		{ "1510._ocn", "ocn=1510", 1 },
 		{ "3.2.1", "cnam=123456789012345", 0 },
@@ -101,7 +103,7 @@ attribute__table__authority_warned(void **state)
 		{ "3.2.1", "otc=12345678901234567", 1 },
 		{ "3.2.1", "lrn=123", 0 },
 		{ "4.2.1", "lrn=12", 1 },
-		{ "4.2.1", "lrn=12a4", 1 },
+		{ "4.2.1", "lrn=12g4", 1 },
 		{ "3.2.1", "status=aging", 0 },
 		{ "3.2.1", "status=gone", 1 },
 		{ "3.2.1", "location=here", 1 },

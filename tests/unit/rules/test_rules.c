@@ -270,7 +270,7 @@ prescan__reserved_names__refused(void **state)
 		"_x.3.2.1.w",
 		/* slips, at which secrets would be public */
 		"_pin.0.9.8.7.6.5.4.3.2.1.0.9.8.7.6.5", "_pin.x.3.2.1",
-		"_code.host", "k._key.15100._ocn", "k._key.1510" };
+		"_code.host", "k._key.15-10._ocn", "k._key.1510" };
 	struct scene *scene = *state;
 
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {

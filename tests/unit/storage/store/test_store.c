@@ -1599,7 +1599,9 @@ ported(struct fixture *f, const char *lrn, const char *routed, uint32_t ttl)
 			attribute_write(text, ATTRIBUTE_LRN,
 			    blob_of_text(lrn)) } },
 		{ TYPE_NAPTR, ttl,
-		    { naptr, lrn_naptr(naptr, blob_of_text(routed)) } },
+		    { naptr,
+			lrn_naptr(naptr, blob_of_text(routed),
+			    (struct tn){ 0 }) } },
 	};
 	struct blob out;
 
@@ -1613,11 +1615,11 @@ static void
 value_make__ported_number__abbreviated(void **state)
 {
 	struct fixture *f = *state;
-	const char *lrn = "12012000000";
+	const char *lrn = "+12012000000";
 	const struct node nodes[] = {
 		{ .rrsets = ported(f, lrn, lrn, 300) },
 		{ .rrsets = ported(f, lrn, lrn, 60) },
-		{ .rrsets = ported(f, lrn, "12012000001", 300) },
+		{ .rrsets = ported(f, lrn, "+12012000001", 300) },
 		{ .rrsets = ported(f, "x", lrn, 300) },
 		{ .rrsets = ported(f, "123", "123", 300) }, /* before ocn= */
 		{ .rrsets = txt(f, 1, 20) },
