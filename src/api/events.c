@@ -33,7 +33,8 @@ static const char kind_names[] =
 
 static const char *const columns[] = { "id", "slot", "time", "type", "number",
 	"from", "to", "carrier", "by", "key", "registrar", "action_id", "proof",
-	"aging", "what", "lock", "attempts", "name", "pool", "available" };
+	"aging", "what", "lock", "attempts", "name", "pool", "available",
+	"since" };
 
 struct listing {
 	struct history_paging paging;

@@ -62,7 +62,8 @@ submit_values(struct number_edit *edit, json_t *values, const char *field)
 	}
 	/* The authority may write at any name, so guard against typing errors.
 	 * A block without a holder may have a location. */
-	if (edit->call->actor.role == ROLE_AUTHORITY && !edit->is_forced) {
+	if (edit->call->actor.role == ROLE_AUTHORITY && !edit->is_forced &&
+	    !json_is_string(json_object_get(values, "reserved"))) {
 		edit_add(edit,
 		    (struct edit_record){ .section = SECTION_PREREQ,
 			.type = TYPE_TXT,
@@ -147,7 +148,8 @@ is_lost_race(enum error_code error_code)
 {
 	return error_code == ERROR_CODE_PREREQ_NAME_IN_USE ||
 	    error_code == ERROR_CODE_NOT_HOLDER ||
-	    error_code == ERROR_CODE_OVERLAP || error_code == ERROR_CODE_AGING;
+	    error_code == ERROR_CODE_OVERLAP ||
+	    error_code == ERROR_CODE_AGING || error_code == ERROR_CODE_RESERVED;
 }
 
 /* A repeated call has chosen other numbers than the first, which counts. */

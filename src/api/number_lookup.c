@@ -113,6 +113,8 @@ status_of(const struct standing *standing, struct subject subject,
 		return "invalid";
 	if (standing->holder.ages)
 		return "aging";
+	if (standing->holder.is_reserved)
+		return "reserved";
 	if (standing->holder.ocn.len > 0)
 		return "assigned";
 	return tn_count(standing->pool) > 0 && !is_delegated ? "available" :
@@ -227,6 +229,23 @@ add_surroundings(json_t *number, struct http_call *call,
 		    number_string((struct subject){ .tn = standing->pool }));
 }
 
+static void
+add_holder(json_t *number, struct http_call *call,
+    const struct image_version *version, const struct standing *standing)
+{
+	const struct holder *holder = &standing->holder;
+	struct blob home = standing->around.ocn;
+
+	json_object_set_new(number, "carrier",
+	    http_describe_carrier(call, version, holder->ocn));
+	if (holder->is_own &&
+	    attribute_before(holder->by, ATTRIBUTE_DONOR, &home))
+		json_object_set_new(number, "donor",
+		    http_describe_carrier(call, version, home));
+	json_object_set_new(number, "ported",
+	    json_boolean(home.len > 0 && !holder_is(holder, home)));
+}
+
 json_t *
 number_describe(struct http_call *call, struct arena *arena,
     const struct image_version *version, struct subject subject,
@@ -244,14 +263,11 @@ number_describe(struct http_call *call, struct arena *arena,
 	    add_delegation(number, version, subject);
 	const char *status = status_of(&standing, subject, is_delegated);
 	struct blob date;
+	struct blob why;
 
 	json_object_set_new(number, "status", json_string_nocheck(status));
 	if (strcmp(status, "assigned") == 0) {
-		json_object_set_new(number, "carrier",
-		    http_describe_carrier(call, version, holder->ocn));
-		json_object_set_new(number, "ported",
-		    json_boolean(standing.around.ocn.len > 0 &&
-			!holder_same(holder, &standing.around)));
+		add_holder(number, call, version, &standing);
 		add_properties(number, arena, subject, answer);
 	} else if (holder->ages) {
 		if (attribute_before(holder->by, ATTRIBUTE_AGING_UNTIL,
@@ -263,6 +279,10 @@ number_describe(struct http_call *call, struct arena *arena,
 		json_object_set_new(number, "published",
 		    number_values_json(node_served(arena, answer), NULL));
 	}
+	if (holder->is_reserved &&
+	    attribute_before(holder->by, ATTRIBUTE_RESERVED, &why))
+		json_object_set_new(number, "reserved",
+		    http_string(why.data, why.len));
 	json_object_set_new(number, "stored",
 	    json_boolean(answer->rrsets.len > 0));
 	add_surroundings(number, call, version, &standing);

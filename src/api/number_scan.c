@@ -30,6 +30,13 @@ compare(struct subject a, struct subject b)
 	return order != 0 ? order : a.is_block - b.is_block;
 }
 
+/* Whether the scan looks for names that have no ocn=. */
+static bool
+is_for_unheld(const struct number_scan *scan)
+{
+	return scan->status == SCAN_AGING || scan->status == SCAN_RESERVED;
+}
+
 /* --- one name */
 
 /* Fold the case of a character of ASCII, Latin-1, Latin Extended-A, Greek or
@@ -136,6 +143,7 @@ read_name(struct number_scan *scan, struct subject subject, const char *ocn)
 	struct scan_item item = { .subject = subject };
 	struct whois whois;
 	struct blob date;
+	struct blob why;
 
 	arena_reset(&scan->arena);
 	image_get_answer(scan->version, owner_blob(&owner), &scan->arena,
@@ -149,6 +157,12 @@ read_name(struct number_scan *scan, struct subject subject, const char *ocn)
 		    &date)) ||
 	    !is_of_kind(scan, &item))
 		return OK;
+	if (scan->status == SCAN_RESERVED)
+		return attribute_in(item.answer.rrsets, ATTRIBUTE_RESERVED,
+			   &why) &&
+			is_match(scan, &item) ?
+		    scan->visit(scan, &item) :
+		    OK;
 	enum status status = number_whois(&whois, scan->call, &scan->arena,
 	    subject, true);
 	if (status != OK)
@@ -172,7 +186,7 @@ examine(struct number_scan *scan, struct subject subject, const char *ocn)
 	scan->last = subject;
 	scan->work++;
 	const bool is_skipped = ocn != NULL &&
-	    (scan->status == SCAN_AGING ||
+	    (is_for_unheld(scan) ||
 		(scan->holder[0] != '\0' && strcmp(ocn, scan->holder) != 0));
 	enum status status = is_skipped ? OK : read_name(scan, subject, ocn);
 	return status == OK && scan->work_max > 0 &&
@@ -251,7 +265,7 @@ scan_prefix(struct number_scan *scan, struct tn prefix)
 
 	scan->work += WORK_RANGE;
 	range_begin(&range, scan, prefix, anybody);
-	if (scan->status != SCAN_AGING)
+	if (!is_for_unheld(scan))
 		status = service_walk_after(scan->call->service,
 		    owner_blob(&subtree), owner_blob(&after), on_whois, &range,
 		    &scan->reason);
@@ -305,9 +319,7 @@ enum status
 number_scan_run(struct number_scan *scan)
 {
 	arena_init(&scan->arena);
-	/* aging numbers have no ocn= */
-	enum status status = scan->holder[0] == '\0' ||
-		scan->status == SCAN_AGING ?
+	enum status status = scan->holder[0] == '\0' || is_for_unheld(scan) ?
 	    scan_prefix(scan, scan->prefix) :
 	    scan_carrier(scan);
 	arena_fini(&scan->arena);
@@ -326,7 +338,7 @@ number_scan_init(struct number_scan *scan, struct http_call *call,
 	return number_read_carrier(call, version, scan->holder) &&
 	    http_parameter_prefix(call, "prefix", &scan->prefix) &&
 	    http_parameter_word(call, "status", &scan->status,
-		"assigned aging") &&
+		"assigned aging reserved") &&
 	    http_parameter_word(call, "only", &scan->only,
 		"blocks own-route ported locked");
 }

@@ -15,7 +15,8 @@
 enum scan_status {
 	SCAN_ASSIGNED,
 	SCAN_AGING,
-	SCAN_STORED, /* assigned, or without a holder, such as a location */
+	SCAN_RESERVED, /* public, so every carrier sees them all */
+	SCAN_STORED,   /* assigned, or without a holder, such as a location */
 };
 
 enum scan_only {

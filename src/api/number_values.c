@@ -302,7 +302,12 @@ edit_add_values(struct number_edit *edit, json_t *values, const char *field)
 	if (values == NULL)
 		return true;
 	if (!http_check_members(edit->call, values, field,
-		"properties subscriber pin locks current_pin"))
+		"properties subscriber pin locks current_pin reserved"))
+		return false;
+	const struct member reserved = { .name = "reserved",
+		.value = json_object_get(values, "reserved"),
+		.field = member_field(edit, field, "reserved") };
+	if (reserved.value != NULL && !set_attribute(edit, &reserved))
 		return false;
 	for (size_t i = 0; i < sizeof groups / sizeof groups[0]; i++) {
 		json_t *object = json_object_get(values, groups[i].name);

@@ -18,7 +18,9 @@ struct span {
 	struct subject subject;
 	char holder[OCN_TEXT]; /* "": nobody */
 	char aging[DATE_TEXT]; /* the day on which it ends; "": none */
+	bool is_reserved;
 	uint64_t since_ms;
+	uint64_t slot; /* in which it began */
 };
 
 struct timeline {
@@ -30,26 +32,38 @@ struct timeline {
 	uint64_t time_ms;
 };
 
-/* Find the holder after a slot. Nobody holds what ages. */
+/* The innermost span, from an index outwards, that is held, aging or reserved. */
+static const struct span *
+find_span(const struct timeline *line, size_t at)
+{
+	const struct span *span = &line->latest[at];
+
+	while (span > line->latest && span->holder[0] == '\0' &&
+	    span->aging[0] == '\0' && !span->is_reserved)
+		span--;
+	return span;
+}
+
+/* Find the holder after a slot. */
 static void
 end_slot(struct timeline *line)
 {
-	const struct span *span = &line->latest[NUMBER_AT];
+	const struct span *span = find_span(line, NUMBER_AT);
 	const struct span *last = line->n > 0 ? &line->spans[line->n - 1] :
 						NULL;
 
-	while (span > line->latest && span->holder[0] == '\0' &&
-	    span->aging[0] == '\0')
-		span--;
 	if (last != NULL && strcmp(span->holder, last->holder) == 0 &&
 	    strcmp(span->aging, last->aging) == 0 &&
+	    span->is_reserved == last->is_reserved &&
 	    tn_compare(span->subject.tn, last->subject.tn) == 0)
 		return;
 	if ((line->n & (line->n + 1)) == 0)
 		line->spans = xrealloc(line->spans,
 		    (2 * line->n + 1) * sizeof *span);
 	line->spans[line->n] = *span;
-	line->spans[line->n++].since_ms = line->time_ms;
+	line->spans[line->n++].since_ms = span->slot == line->slot ?
+	    span->since_ms :
+	    line->time_ms;
 }
 
 static void
@@ -64,11 +78,21 @@ add_event(struct timeline *line, const struct event_item *item)
 		end_slot(line);
 	line->slot = item->entry.slot;
 	line->time_ms = item->entry.time_ms;
-	*span = (struct span){ .subject = { event->number, event->is_block } };
+	if (event->kind == EVENT_BACKDATED) {
+		(void)date_parse(&span->since_ms, event->detail);
+		return;
+	}
+	*span = (struct span){ .subject = { event->number, event->is_block },
+		.is_reserved = event->kind == EVENT_RESERVED,
+		.since_ms = line->time_ms,
+		.slot = line->slot };
 	if (event->kind == EVENT_RELEASED)
 		memcpy(span->aging, item->detail,
 		    strnlen(item->detail, DATE_LEN));
-	else
+	/* a release goes to the donor if it does not go to the block */
+	if (event->kind == EVENT_ALLOCATED || event->kind == EVENT_PORTED ||
+	    (event->kind == EVENT_RELEASED &&
+		strcmp(find_span(line, at)->holder, event->to) != 0))
 		memcpy(span->holder, event->to, sizeof span->holder);
 	/* Aging outside of blocks ends without an event. It is over when
 	 * somebody allocates a block there after its day. */
@@ -85,7 +109,8 @@ read_timeline(struct timeline *line, struct http_call *call)
 {
 	struct event_query query = { .is_authority = true,
 		.number = call->subject,
-		.kinds = EVENT_HOLDER_KINDS,
+		.kinds = EVENT_HOLDER_KINDS | 1 << EVENT_RESERVED |
+		    1 << EVENT_UNRESERVED | 1 << EVENT_BACKDATED,
 		.last = service_history_last(call->service),
 		.limit = HOLDERS_PAGE };
 	struct history_page page = { .has_more = true };
@@ -99,7 +124,7 @@ read_timeline(struct timeline *line, struct http_call *call)
 		query.cursor = page.next;
 	}
 	end_slot(line);
-	/* A wrong clock may have dated an event after the next one. */
+	/* since= or a wrong clock may date an event before the previous one. */
 	for (size_t i = line->n; i > 1; i--) {
 		if (line->spans[i - 2].since_ms > line->spans[i - 1].since_ms)
 			line->spans[i - 2].since_ms = line->spans[i - 1]
@@ -109,7 +134,7 @@ read_timeline(struct timeline *line, struct http_call *call)
 }
 
 /* List the holders between two times, as far as the caller may know them.
- * @param status out: set to "aging" if the number aged then. */
+ * @param status out: set to "aging" or "reserved" if the number was so then. */
 static json_t *
 list_holders(struct http_call *call, const struct timeline *line,
     uint64_t first_ms, uint64_t last_ms, const char **status)
@@ -127,6 +152,8 @@ list_holders(struct http_call *call, const struct timeline *line,
 			continue;
 		if (strcmp(span->aging, day) > 0)
 			*status = "aging";
+		if (span->is_reserved)
+			*status = "reserved";
 		if (span->holder[0] == '\0' ||
 		    (call->actor.role != ROLE_AUTHORITY &&
 			strcmp(span->holder, call->actor.ocn) != 0))

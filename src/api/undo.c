@@ -105,6 +105,7 @@ count_numbers(const struct history_entry *entry)
 	while (events_next(&reader, &event)) {
 		if (tn_count(event.number) == 0 ||
 		    event.kind == EVENT_PIN_WRONG ||
+		    event.kind == EVENT_BACKDATED ||
 		    event.kind == EVENT_POOL_LOW)
 			continue;
 		n += event.number.packed != last;

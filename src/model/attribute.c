@@ -16,7 +16,7 @@ enum value_kind {
 	VALUE_OCN,
 	VALUE_ASCII, /* printable ASCII */
 	VALUE_LRN,
-	VALUE_STATUS, /* one of statuses[], "released" or "reinstated" */
+	VALUE_STATUS, /* one of statuses[], or one that is never stored */
 	VALUE_TEXT,   /* UTF-8 without control characters */
 	VALUE_OPEN,   /* "open" */
 	VALUE_OWN,    /* "own" */
@@ -290,7 +290,8 @@ is_status(struct blob value)
 		if (blob_is(value, statuses[i]))
 			return true;
 	}
-	return blob_is(value, released) || blob_is(value, reinstated);
+	return blob_is(value, released) || blob_is(value, reinstated) ||
+	    blob_is(value, returned);
 }
 
 /* @return NULL if the value is valid; otherwise a description of valid ones. */
@@ -316,7 +317,8 @@ value_error(enum value_kind kind, struct blob value)
 		return is_status(value) ?
 		    NULL :
 		    "available, reserved, "
-		    "assigned, aging, administrative, released or reinstated";
+		    "assigned, aging, administrative, released, reinstated "
+		    "or returned";
 	case VALUE_TEXT:
 		return utf8_is_text(value.data, value.len) ?
 		    NULL :

@@ -238,6 +238,9 @@ history_event_weight(enum event_kind kind)
 	case EVENT_ALLOCATED:
 	case EVENT_PORTED:
 	case EVENT_RELEASED:
+	case EVENT_RESERVED:
+	case EVENT_UNRESERVED:
+	case EVENT_BACKDATED:
 		return WEIGHT_HOLDER;
 	case EVENT_CHANGED:
 	case EVENT_PIN_WRONG:

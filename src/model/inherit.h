@@ -24,12 +24,13 @@
 enum {
 	CATEGORY_ROUTE_BIT = 1, /* set in the call route and in all services */
 	CATEGORY_CALL_ROUTE = CATEGORY_ROUTE_BIT,
+	CATEGORY_DONOR = 2, /* donor=, which no stored name inherits */
 };
 
 /*
  * Find the category of a record.
  * @param rdata well formed.
- * @return CATEGORY_CALL_ROUTE, or a hash of the category that is the same on
+ * @return a constant above, or a hash of the category that is the same on
  * every machine.
  */
 uint64_t inherit_category(uint16_t type, struct blob rdata);

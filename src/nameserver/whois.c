@@ -26,7 +26,7 @@ enum {
 /*
  * Get the ocn= at a public name, or the last one if the name is aging. An
  * inherited ocn= counts: it identifies the holder of extensions.
- * @param is_final out: the name has a holder or is aging, so the search ends.
+ * @param is_final out: the name is held, aging or reserved, so the search ends.
  */
 static enum status
 holder_at(char holder[OCN_TEXT], bool *is_final, struct arena *arena,
@@ -47,6 +47,8 @@ holder_at(char holder[OCN_TEXT], bool *is_final, struct arena *arena,
 		status = source->get(source->arg, owner_blob(&aging), arena,
 		    &node);
 		records = node.rrsets;
+	} else if (attribute_in(records, ATTRIBUTE_RESERVED, &value)) {
+		*is_final = true;
 	} else if (!attribute_in(records, ATTRIBUTE_OCN, &value)) {
 		records = node.inherited;
 	}

@@ -18,6 +18,8 @@ src_librules_a_SOURCES = \
 	src/rules/change_rule.h \
 	src/rules/delegation.c \
 	src/rules/delegation.h \
+	src/rules/donor_rule.c \
+	src/rules/donor_rule.h \
 	src/rules/events.c \
 	src/rules/events.h \
 	src/rules/holder.c \
@@ -48,6 +50,8 @@ src_librules_a_SOURCES = \
 	src/rules/registrar_rule.h \
 	src/rules/release.c \
 	src/rules/release.h \
+	src/rules/reservation.c \
+	src/rules/reservation.h \
 	src/rules/rules.c \
 	src/rules/rules.h \
 	src/rules/secrets_rule.c \

@@ -9,10 +9,9 @@
 #include "base/text.h"
 #include "dns/rdata.h"
 #include "model/aging.h"
+#include "rules/reservation.h"
 
 #include <string.h>
-
-enum { MARK_TTL = 300 }; /* of aging-until=, seconds */
 
 enum status
 aging_records(struct write_set_name **out, struct validation *validation,
@@ -27,27 +26,6 @@ aging_records(struct write_set_name **out, struct validation *validation,
 		    "it");
 	aging_owner(&owner, name->owner, date);
 	return write_set_get(out, &validation->write_set, owner_blob(&owner));
-}
-
-/* Add an attribute, with the TTL of the name's other TXT records. */
-static enum status
-put_attribute(struct validation *validation, struct write_set_name *name,
-    enum attribute_id id, struct blob value)
-{
-	const struct write_set_rrset
-	    *set = write_set_find(&validation->write_set, name, TYPE_TXT);
-	uint8_t rdata[ATTRIBUTE_RDATA_MAX];
-	size_t len = attribute_write(rdata, id, value);
-	const struct record record = { .type = TYPE_TXT,
-		.ttl = set == NULL ? MARK_TTL : set->ttl,
-		.rdata = { arena_copy(validation->arena, rdata, len), len } };
-
-	enum status status = write_set_put(&validation->write_set, name,
-	    &record);
-	if (status != ERR_FULL)
-		return status;
-	return validation_refuse_name(validation, name->change,
-	    ERROR_CODE_LIMIT, name->owner, "no space for its ocn=");
 }
 
 enum status
@@ -73,13 +51,14 @@ aging_begin(struct validation *validation, struct write_set_name *name,
 	name->sets = NULL;
 	name->is_written = true;
 	if (ocn.len > 0 && !attribute_now(saved, ATTRIBUTE_OCN, &value))
-		status = put_attribute(validation, saved, ATTRIBUTE_OCN, ocn);
+		status = attribute_put(&validation->write_set, saved,
+		    ATTRIBUTE_OCN, ocn);
 	else if (saved->sets == NULL) /* the leader must be able to find it */
-		status = put_attribute(validation, saved, ATTRIBUTE_AGING_UNTIL,
-		    date);
-	return status != OK ?
-	    status :
-	    put_attribute(validation, name, ATTRIBUTE_AGING_UNTIL, date);
+		status = attribute_put(&validation->write_set, saved,
+		    ATTRIBUTE_AGING_UNTIL, date);
+	return status != OK ? status :
+			      attribute_put(&validation->write_set, name,
+				  ATTRIBUTE_AGING_UNTIL, date);
 }
 
 /* Make the rules treat the records as predating this request. */
@@ -112,7 +91,9 @@ aging_cancel(struct validation *validation, struct write_set_name *name)
 
 	bool ages = attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date);
 	require(ages);
-	enum status status = aging_records(&saved, validation, name, date);
+	enum status status = reservation_check_around(validation, name);
+	if (status == OK)
+		status = aging_records(&saved, validation, name, date);
 	if (status != OK)
 		return status;
 	write_set_decode(&validation->write_set, name);

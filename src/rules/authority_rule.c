@@ -50,6 +50,21 @@ check_given(struct validation *validation, struct write_set_name *name)
 	return check_carrier(validation, name, ocn);
 }
 
+/* A new donor must be known too. An import may describe it later. */
+static enum status
+check_donor(struct validation *validation, struct write_set_name *name)
+{
+	struct blob before = { .data = NULL };
+	struct blob now;
+
+	if (validation->is_import ||
+	    !attribute_now(name, ATTRIBUTE_DONOR, &now))
+		return OK;
+	(void)attribute_before(name, ATTRIBUTE_DONOR, &before);
+	return blob_equal(before, now) ? OK :
+					 check_carrier(validation, name, now);
+}
+
 static enum status
 check_name(struct validation *validation, struct write_set_name *name)
 {
@@ -61,6 +76,8 @@ check_name(struct validation *validation, struct write_set_name *name)
 	case NAME_NUMBER:
 	case NAME_BLOCK:
 		status = check_given(validation, name);
+		if (status == OK)
+			status = check_donor(validation, name);
 		/* a prefix of any length can be delegated or redirected */
 		if (status != OK || write_set_has_type(name, TYPE_NS) ||
 		    write_set_has_type(name, TYPE_DNAME))

@@ -150,7 +150,7 @@ is_own(const struct search *search, struct blob records)
 }
 
 /* Whether all longer numbers with a prefix are unavailable, because it or its
- * block has a holder, is aging or is delegated. */
+ * block has a holder, or is aging, reserved or delegated. */
 static bool
 is_closed(struct search *search, struct tn prefix)
 {
@@ -504,7 +504,7 @@ explain_none(struct search *search, struct reason *reason)
 	else if (n <= tn_count(tn))
 		reason_set(reason,
 		    "%s is unavailable: it or an enclosing block is held, "
-		    "aging or delegated",
+		    "aging, reserved or delegated",
 		    prefix);
 	else if (search->lacks_digits)
 		reason_set(reason,

@@ -11,6 +11,7 @@
 #include "rules/holder.h"
 #include "rules/lock_rule.h"
 #include "rules/pool_rule.h"
+#include "rules/reservation.h"
 #include "rules/subscriber_rule.h"
 
 #include <string.h>
@@ -21,6 +22,8 @@ static enum status
 refuse_foreign(struct validation *validation, size_t at, struct blob owner,
     const struct holder *holder)
 {
+	if (holder->is_reserved)
+		return reservation_refuse(validation, at, owner, holder->by);
 	if (holder->ages && holder->ocn.len == 0)
 		return aging_refuse(validation, at, owner);
 	if (holder->ocn.len == 0)
@@ -165,7 +168,7 @@ refuse_overlap(struct validation *validation, const struct write_set_name *name,
 }
 
 /*
- * Refuse if a prefix of the name is a number that is aging or held by a carrier
+ * Refuse if a prefix of the name is a number that is aging, reserved or held by a carrier
  * other than `own`. Enclosing blocks need no check, because the name inherits
  * its holder from them. The same goes for enclosing numbers if a pool defines
  * their length.
@@ -196,6 +199,9 @@ check_above(struct validation *validation, struct write_set_name *name,
 		    !validation_acts_for(validation, ocn))
 			return refuse_overlap(validation, name, number->owner,
 			    ocn);
+		if (attribute_now(number, ATTRIBUTE_RESERVED, &ocn))
+			return reservation_refuse(validation, name->change,
+			    name->owner, number);
 		if (number != name &&
 		    attribute_now(number, ATTRIBUTE_AGING_UNTIL, &ocn))
 			return aging_refuse(validation, name->change,
@@ -279,6 +285,9 @@ check_one_below(struct validation *validation, struct write_set_name *subtree,
 	if ((kind == NAME_NUMBER || kind == NAME_BLOCK) &&
 	    attribute_now(&name, ATTRIBUTE_AGING_UNTIL, &ocn))
 		return check_aging_below(validation, subtree, owner);
+	if (attribute_now(&name, ATTRIBUTE_RESERVED, &ocn))
+		return reservation_refuse(validation, subtree->change,
+		    subtree->owner, &name);
 	if (!attribute_now(&name, ATTRIBUTE_OCN, &ocn))
 		return kind == NAME_NUMBER ?
 		    check_unheld(validation, subtree, owner) :
@@ -325,7 +334,7 @@ check_allocation(struct validation *validation, struct write_set_name *name,
 {
 	struct blob ocn;
 
-	if (!attribute_now(name, ATTRIBUTE_OCN, &ocn))
+	if (nobody->is_reserved || !attribute_now(name, ATTRIBUTE_OCN, &ocn))
 		return refuse_foreign(validation, name->change, name->owner,
 		    nobody);
 	if (name->before.rrsets.len > 0)

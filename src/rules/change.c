@@ -5,6 +5,7 @@
 #include "rules/change.h"
 
 #include "base/check.h"
+#include "base/text.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
 #include "model/naptr.h"
@@ -13,10 +14,12 @@
 #include "model/ttl.h"
 #include "rules/aging_rule.h"
 #include "rules/change_rule.h"
+#include "rules/donor_rule.h"
 #include "rules/key_rule.h"
 #include "rules/lock_rule.h"
 #include "rules/pin_rule.h"
 #include "rules/release.h"
+#include "rules/reservation.h"
 #include "rules/undo.h"
 
 /* RFC 2181 10.1: only signatures may coexist with a CNAME, and no update can
@@ -124,6 +127,29 @@ is_number_or_block(struct write_set_name *name)
 	return kind == NAME_NUMBER || kind == NAME_BLOCK;
 }
 
+/* Keep since= for the event of the new holder (events.h). */
+static enum status
+note_since(struct validation *validation, struct write_set_name *name,
+    struct blob date)
+{
+	const uint64_t now_ms = validation->env->now_ms;
+	uint64_t since_ms;
+
+	if (!validation_is_privileged(validation))
+		return validation_refuse_name(validation, name->change,
+		    ERROR_CODE_NOT_AUTHORISED, name->owner,
+		    "only the authority writes since=");
+	if (!date_parse(&since_ms, date) || since_ms > now_ms)
+		return validation_refuse_name(validation, name->change,
+		    ERROR_CODE_INVALID_VALUE, name->owner,
+		    "since= is a day such as 2021-02-18, and not in the "
+		    "future");
+	if (now_ms - since_ms >=
+	    DAY_MS) /* today, the slot's time is more exact */
+		name->since = date;
+	return OK;
+}
+
 /* Apply an attribute that has side effects on a number or block.
  * @param is_done out: true if the caller must not store the record. */
 static enum status
@@ -135,14 +161,32 @@ apply_side_effects(bool *is_done, struct validation *validation,
 		return release_apply(validation, name);
 	if (attribute_is_reinstate(attribute))
 		return release_reinstate(validation, name);
+	if (attribute_is_return(attribute))
+		return release_return(validation, name);
+	if (attribute->id == ATTRIBUTE_SINCE)
+		return note_since(validation, name, attribute->value);
 	if (attribute->id == ATTRIBUTE_AGING_UNTIL)
 		return release_import_aging(validation, name, attribute->value);
 	*is_done = false;
 	enum status status = aging_permit(validation, name,
 	    attribute->id == ATTRIBUTE_OCN);
-	return status == OK && attribute->id == ATTRIBUTE_LOCK ?
-	    lock_rule_add(validation, name, name->change, attribute->value) :
-	    status;
+	if (status != OK)
+		return status;
+	switch (attribute->id) {
+	case ATTRIBUTE_OCN:
+		attribute_remove(&validation->write_set, name,
+		    ATTRIBUTE_RESERVED);
+		return OK;
+	case ATTRIBUTE_RESERVED:
+		return reservation_permit(validation, name);
+	case ATTRIBUTE_DONOR:
+		return donor_rule_add(validation, name, attribute->value);
+	case ATTRIBUTE_LOCK:
+		return lock_rule_add(validation, name, name->change,
+		    attribute->value);
+	default:
+		return OK;
+	}
 }
 
 /* Add a TXT record at a name of the registry. */
@@ -221,7 +265,7 @@ add(struct validation *validation, struct write_set_name *name, size_t at)
 /*
  * Whether the record is protected from all deletes: the ocn= of a number or
  * block, and the quota=, guesses=, lock= and successor= that the authority set
- * for a carrier.
+ * for a carrier. Only the authority deletes donor=.
  */
 static bool
 is_protected(const struct validation *validation, struct write_set_name *name,
@@ -233,7 +277,9 @@ is_protected(const struct validation *validation, struct write_set_name *name,
 	if (type != TYPE_TXT)
 		return false;
 	if (kind == NAME_NUMBER || kind == NAME_BLOCK)
-		return attribute_is(rdata, ATTRIBUTE_OCN, &value);
+		return attribute_is(rdata, ATTRIBUTE_OCN, &value) ||
+		    (!validation_is_privileged(validation) &&
+			attribute_is(rdata, ATTRIBUTE_DONOR, &value));
 	return kind == NAME_OCN && !validation_is_privileged(validation) &&
 	    (attribute_is(rdata, ATTRIBUTE_QUOTA, &value) ||
 		attribute_is(rdata, ATTRIBUTE_GUESSES, &value) ||
@@ -431,6 +477,7 @@ is_about_holder(bool *out, struct validation *validation, size_t at)
 	    !attribute_read(&attribute, rr->rdata) ||
 	    (attribute.id != ATTRIBUTE_OCN &&
 		!attribute_is_release(&attribute) &&
+		!attribute_is_return(&attribute) &&
 		!attribute_is_reinstate(&attribute)))
 		return OK;
 	enum status status = write_set_get(&name, &validation->write_set,

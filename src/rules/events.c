@@ -29,6 +29,10 @@ struct event_node {
 	struct history_event event;
 };
 
+/* The details that events_derive gives a port to the donor. */
+static const char to_donor[] = "donor";
+static const char aged_to_donor[] = "aged";
+
 struct deriving {
 	struct write_set *write_set;
 	struct event_node *list;
@@ -289,6 +293,31 @@ counts_as_allocated(const struct write_set_name *name)
 		attribute_now(name, ATTRIBUTE_OCN, &value));
 }
 
+/* Mark a port to the donor for events_make_return. */
+static void
+mark_return(struct history_event *event, const struct write_set_name *name)
+{
+	struct blob donor;
+
+	if (attribute_before(name, ATTRIBUTE_DONOR, &donor) &&
+	    blob_is(donor, event->to))
+		event->detail = blob_of_text(name->before_release.len > 0 ?
+			aged_to_donor :
+			to_donor);
+}
+
+void
+events_make_return(struct history_event *event)
+{
+	if (event->kind != EVENT_PORTED || event->detail.len == 0)
+		return;
+	if (blob_is(event->detail,
+		aged_to_donor)) /* its release is on record */
+		memset(event->from, 0, sizeof event->from);
+	event->kind = EVENT_RELEASED;
+	event->detail.len = 0;
+}
+
 static enum status
 derive_number(struct deriving *deriving, struct write_set_name *name)
 {
@@ -300,8 +329,17 @@ derive_number(struct deriving *deriving, struct write_set_name *name)
 	    BEFORE);
 	if (status == OK)
 		status = holder_find(&now, deriving->write_set, name, NOW);
-	if (status != OK || before.ocn.len + now.ocn.len == 0)
+	if (status != OK)
 		return status;
+	if (before.is_reserved && before.is_own && !now.is_own) {
+		add(deriving, EVENT_UNRESERVED, write_set_class(name), now.ocn);
+		return OK;
+	}
+	if (now.is_reserved && now.is_own)
+		add(deriving, EVENT_RESERVED, write_set_class(name),
+		    before.ocn);
+	if (before.ocn.len + now.ocn.len == 0)
+		return OK;
 	bool is_given_up = before.is_own && !now.is_own;
 	if (holder_same(&before, &now) && !is_given_up) {
 		add_changes(deriving, name, now.ocn,
@@ -321,6 +359,8 @@ derive_number(struct deriving *deriving, struct write_set_name *name)
 	struct history_event *event = add(deriving, kind, write_set_class(name),
 	    now.ocn);
 	set_ocn(event->from, before.ocn);
+	if (kind == EVENT_PORTED)
+		mark_return(event, name);
 	if (kind == EVENT_RELEASED)
 		(void)attribute_now(name, ATTRIBUTE_AGING_UNTIL,
 		    &event->detail);
@@ -638,9 +678,8 @@ events_wrong_pin(struct validation *validation, struct blob number,
 	return OK;
 }
 
-static const char *
-authorization_of(struct validation *validation,
-    const struct history_event *event)
+static const struct write_set_name *
+name_of(struct validation *validation, const struct history_event *event)
 {
 	uint8_t owner[E164_NAME_MAX + 2];
 	size_t len = e164_name_write(owner, event->number);
@@ -651,6 +690,13 @@ authorization_of(struct validation *validation,
 								->write_set,
 	    (struct blob){ owner, len + (event->is_block ? 2 : 0) });
 	ensure(name != NULL);
+	return name;
+}
+
+static const char *
+authorization_of(struct validation *validation,
+    const struct write_set_name *name, const struct history_event *event)
+{
 	if (name->is_reverted)
 		return "undo";
 	if (validation_is_privileged(validation))
@@ -665,12 +711,50 @@ authorization_of(struct validation *validation,
 	    "code";
 }
 
+/* Add what the records do not show: the proof of a port, whether the donor got
+ * a number by a port or a release, and since=.
+ * @param is_dated some name has a since=. */
+static void
+complete_events(struct validation *validation, bool is_dated)
+{
+	struct history_events *events = &validation->events;
+	const size_t n = events->n;
+
+	if (is_dated && n > 0)
+		events->all = memcpy(arena_alloc(validation->arena,
+					 2 * n * sizeof *events->all),
+		    events->all, n * sizeof *events->all);
+	for (size_t i = 0; i < n; i++) {
+		struct history_event *event = &events->all[i];
+		if (event->kind != EVENT_PORTED &&
+		    !(is_dated && history_event_was_available(event)))
+			continue;
+		const struct write_set_name *name = name_of(validation, event);
+		if (name->returns_to.len > 0)
+			events_make_return(event);
+		if (event->kind == EVENT_PORTED)
+			event
+			    ->detail = blob_of_text(authorization_of(validation,
+			    name, event));
+		if (name->ported_with != NULL)
+			name = name->ported_with;
+		if (name->since.len == 0)
+			continue;
+		struct history_event *dated = &events->all[events->n++];
+		*dated = *event;
+		dated->kind = EVENT_BACKDATED;
+		dated->detail = name->since;
+		memset(dated->from, 0, sizeof dated->from);
+	}
+}
+
 enum status
 events_collect(struct validation *validation)
 {
 	struct write_set *write_set = &validation->write_set;
 	struct write_set_name **changed = arena_alloc(validation->arena,
 	    write_set->n_names * sizeof(struct write_set_name *));
+	bool is_dated = false;
 	size_t n = 0;
 
 	for (struct write_set_name *name = write_set->names; name != NULL;
@@ -679,17 +763,14 @@ events_collect(struct validation *validation)
 		 * them */
 		name->is_decoded = false;
 		name->before_release.len = 0;
+		is_dated |= name->since.len > 0;
 		if (!blob_equal(name->before.rrsets, name->now.rrsets))
 			changed[n++] = name;
 	}
 	enum status status = events_derive(&validation->events, write_set,
 	    changed, n);
-	for (size_t i = 0; i < validation->events.n; i++) {
-		struct history_event *event = &validation->events.all[i];
-		if (event->kind == EVENT_PORTED)
-			event->detail =
-			    blob_of_text(authorization_of(validation, event));
-	}
+	if (status == OK)
+		complete_events(validation, is_dated);
 	return status;
 }
 

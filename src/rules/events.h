@@ -55,4 +55,8 @@ MUST_CHECK enum status events_permit(struct validation *validation);
  * @param is_done false: the request is refused, and only wrong PINs count. */
 struct blob events_of(struct validation *validation, bool is_done);
 
+/* If an event from events_derive is a port to the donor, turn it into a
+ * release. Both can leave the same records, so the leader says which it was. */
+void events_make_return(struct history_event *event);
+
 #endif

@@ -10,6 +10,8 @@
 
 #include <string.h>
 
+enum { FIRST_TTL_S = 300 }; /* of a TXT RRset that the registry creates */
+
 bool
 attribute_before(const struct write_set_name *name, enum attribute_id id,
     struct blob *value)
@@ -39,13 +41,41 @@ attribute_now(const struct write_set_name *name, enum attribute_id id,
 	return false;
 }
 
+enum status
+attribute_put(struct write_set *write_set, struct write_set_name *name,
+    enum attribute_id id, struct blob value)
+{
+	const struct write_set_rrset *set = write_set_find(write_set, name,
+	    TYPE_TXT);
+	uint8_t rdata[ATTRIBUTE_RDATA_MAX];
+	const size_t len = attribute_write(rdata, id, value);
+	const struct record record = { .type = TYPE_TXT,
+		.ttl = set == NULL ? FIRST_TTL_S : set->ttl,
+		.rdata = { arena_copy(write_set->arena, rdata, len), len } };
+
+	return write_set_put(write_set, name, &record);
+}
+
+void
+attribute_remove(struct write_set *write_set, struct write_set_name *name,
+    enum attribute_id id)
+{
+	uint8_t rdata[ATTRIBUTE_RDATA_MAX];
+	struct blob value;
+
+	if (attribute_now(name, id, &value))
+		write_set_remove(write_set, name, TYPE_TXT,
+		    (struct blob){ rdata, attribute_write(rdata, id, value) });
+}
+
 bool
 holder_is_explicit_in(struct blob rrsets)
 {
 	struct blob value;
 
 	return attribute_in(rrsets, ATTRIBUTE_OCN, &value) ||
-	    attribute_in(rrsets, ATTRIBUTE_AGING_UNTIL, &value);
+	    attribute_in(rrsets, ATTRIBUTE_AGING_UNTIL, &value) ||
+	    attribute_in(rrsets, ATTRIBUTE_RESERVED, &value);
 }
 
 bool
@@ -54,24 +84,25 @@ holder_is_explicit_now(const struct write_set_name *name)
 	struct blob value;
 
 	return attribute_now(name, ATTRIBUTE_OCN, &value) ||
-	    attribute_now(name, ATTRIBUTE_AGING_UNTIL, &value);
+	    attribute_now(name, ATTRIBUTE_AGING_UNTIL, &value) ||
+	    attribute_now(name, ATTRIBUTE_RESERVED, &value);
 }
 
 /* Whether the name has an explicit holder: a carrier, or nobody because it is
- * aging. */
+ * aging or reserved. */
 static bool
 read_explicit_holder(struct holder *out, const struct write_set_name *name,
     enum moment moment)
 {
-	bool (*find)(const struct write_set_name *name, enum attribute_id id,
-	    struct blob *value) = moment == BEFORE ? attribute_before :
-						     attribute_now;
-	struct blob date;
+	attribute_fn *find = moment == BEFORE ? attribute_before :
+						attribute_now;
+	struct blob value;
 
 	if (find(name, ATTRIBUTE_OCN, &out->ocn))
 		return true;
-	out->ages = find(name, ATTRIBUTE_AGING_UNTIL, &date);
-	return out->ages;
+	out->ages = find(name, ATTRIBUTE_AGING_UNTIL, &value);
+	out->is_reserved = !out->ages && find(name, ATTRIBUTE_RESERVED, &value);
+	return out->ages || out->is_reserved;
 }
 
 /* Read the explicit holder of the number or block with these digits. */

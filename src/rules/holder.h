@@ -19,6 +19,7 @@ struct holder {
 	/* no holder, because it or an enclosing block is aging
 	 * (aging_rule.h) */
 	bool ages;
+	bool is_reserved;          /* likewise (reservation.h) */
 	bool is_own;               /* explicit at the name, not inherited */
 	struct write_set_name *by; /* the determining name, or NULL */
 	size_t prefix_len;         /* owner bytes of that name's digits */
@@ -36,7 +37,20 @@ bool attribute_now(const struct write_set_name *name, enum attribute_id id,
 bool attribute_before(const struct write_set_name *name, enum attribute_id id,
     struct blob *value);
 
-/* Whether the records have ocn= or aging-until=, which make a number or block
+/* Either of the two. */
+typedef bool attribute_fn(const struct write_set_name *name,
+    enum attribute_id id, struct blob *value);
+
+/* Add an attribute, with the TTL of the name's other TXT records.
+ * @return as write_set_put. */
+MUST_CHECK enum status attribute_put(struct write_set *write_set,
+    struct write_set_name *name, enum attribute_id id, struct blob value);
+
+/* Remove a single-valued attribute, if the name has it. */
+void attribute_remove(struct write_set *write_set, struct write_set_name *name,
+    enum attribute_id id);
+
+/* Whether the records have ocn=, aging-until= or reserved=, which make a number or block
  * unavailable. Any thread may call it. */
 bool holder_is_explicit_in(struct blob rrsets);
 
@@ -46,7 +60,7 @@ bool holder_is_explicit_now(const struct write_set_name *name);
 /*
  * Find the holder of a number or block: its own ocn=, else that of the
  * innermost enclosing block or number that has one. An enclosing number counts
- * only if its pool allows that length (pool_rule.h). An aging name ends the
+ * only if its pool allows that length (pool_rule.h). An aging or reserved name ends the
  * search.
  * @param name of kind NAME_NUMBER or NAME_BLOCK.
  * @return OK, even if nobody holds it; ERR_IO or ERR_CORRUPT if the view

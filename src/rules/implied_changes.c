@@ -11,6 +11,7 @@
 #include "model/lrn.h"
 #include "model/naptr.h"
 #include "rules/holder.h"
+#include "rules/reservation.h"
 
 /* --- inherited call routes */
 
@@ -296,25 +297,20 @@ check_naptr_set(struct validation *validation, struct write_set_name *name)
 	    ERROR_CODE_INVALID_VALUE, name->owner, "%s", reason.text);
 }
 
+static enum status
+complete_name(struct validation *validation, struct write_set_name *name)
+{
+	enum status status = follow_block(validation, name);
+
+	if (status == OK)
+		status = reservation_imply(validation, name);
+	if (status == OK)
+		status = follow_lrn(validation, name);
+	return status == OK ? check_naptr_set(validation, name) : status;
+}
+
 enum status
 implied_changes_apply(struct validation *validation)
 {
-	/* Names loaded during the loop are prepended, so it skips them. None of
-	 * them is written. */
-	for (struct write_set_name *name = validation->write_set.names;
-	     name != NULL; name = name->next) {
-		if (!name->is_written || name->is_reverted)
-			continue;
-		enum name_kind kind = write_set_class(name)->kind;
-		if (kind != NAME_NUMBER && kind != NAME_BLOCK)
-			continue;
-		enum status status = follow_block(validation, name);
-		if (status == OK)
-			status = follow_lrn(validation, name);
-		if (status == OK)
-			status = check_naptr_set(validation, name);
-		if (status != OK)
-			return status;
-	}
-	return OK;
+	return validation_each_written(validation, complete_name);
 }

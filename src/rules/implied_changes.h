@@ -38,6 +38,7 @@ MUST_CHECK enum status route_rule_check(struct validation *validation);
  * - A number inside a block that gets records also gets the block's ocn=,
  *   unless it is delegated or an alias. So does a smaller block that a carrier
  *   creates.
+ * - Some attributes imply a reservation (reservation.h).
  * - The NAPTR records of a name must be consistent (naptr_check_set).
  *
  * @return see validation.h.

@@ -28,8 +28,8 @@ vacancy_find(struct vacancy *out, struct write_set *write_set,
 	out->holder = holder.ocn;
 	out->is_vacant = class->kind == NAME_NUMBER &&
 	    !write_set_has_explicit(name) &&
-	    /* aging_permit */
-	    !holder.ages &&
+	    /* aging_permit, carrier_check */
+	    !holder.ages && !holder.is_reserved &&
 	    /* pool_rule_length; the work of port_apply for extensions */
 	    (digits.max == 0 || digits.max == tn_count(class->tn)) &&
 	    /* delegation_check, dname_rule_check */

@@ -134,17 +134,18 @@ port_inner_name(bool *stays, struct port *port, struct write_set_name *name)
 	struct validation *validation = port->validation;
 	struct write_set_name *records = name;
 	struct blob ocn = port->from; /* unless it has an ocn= of its own */
-	struct blob date;
+	struct blob value;
 	enum status status = OK;
 
-	if (attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date))
-		status = aging_records(&records, validation, name, date);
+	if (attribute_now(name, ATTRIBUTE_AGING_UNTIL, &value))
+		status = aging_records(&records, validation, name, value);
 	if (status != OK)
 		return status;
 	if (!attribute_before(records, ATTRIBUTE_OCN, &ocn) && records != name)
 		(void)attribute_now(records, ATTRIBUTE_OCN, &ocn);
 	*stays = true;
-	if (!blob_equal(ocn, port->from))
+	if (!blob_equal(ocn, port->from) ||
+	    attribute_now(name, ATTRIBUTE_RESERVED, &value))
 		return OK;
 	status = check_locks(port, name);
 	struct write_set_record *record = ocn_record(validation, records);
@@ -233,7 +234,8 @@ follow_holder(struct validation *validation, struct write_set_name *name)
 	if (status != OK || before.ocn.len == 0)
 		return status; /* a number without a holder has no PIN */
 	status = holder_find(&now, &validation->write_set, name, NOW);
-	if (status != OK || now.ages || holder_same(&before, &now))
+	if (status != OK || now.ages || (now.is_reserved && now.is_own) ||
+	    holder_same(&before, &now))
 		return status;
 	struct port port = { .validation = validation,
 		.subtree = name,
@@ -245,7 +247,8 @@ follow_holder(struct validation *validation, struct write_set_name *name)
 		    OK :
 		    pin_rule_void(validation, name->owner);
 	/* the authority may have imported a file that is older than a port */
-	if (validation_is_privileged(validation) && name->before.rrsets.len > 0)
+	if (validation_is_privileged(validation) && !name->is_returned &&
+	    name->before.rrsets.len > 0)
 		validation_warn(validation, name->change, name->owner,
 		    "%.*s held it: it goes to another carrier, and its PIN is "
 		    "void",

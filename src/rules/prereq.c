@@ -104,7 +104,7 @@ check_presence(struct validation *validation, size_t at)
 	struct write_set_name *name;
 	struct blob records;
 	struct rrset rrset;
-	struct blob date;
+	struct blob value;
 	bool is_there = false;
 	enum status status = OK;
 
@@ -113,11 +113,12 @@ check_presence(struct validation *validation, size_t at)
 		status = records_at(validation, rr->owner, &records);
 		is_there = rrset_find(records, rr->type, &rrset);
 	} else if (owner_scope(rr->owner) != SCOPE_UPDATE_ONLY) {
-		/* An aging name counts as empty (aging_rule.h). */
+		/* An aging or reserved name counts as empty. */
 		status = write_set_get(&name, &validation->write_set,
 		    rr->owner);
 		is_there = status == OK && name->before.rrsets.len > 0 &&
-		    !attribute_before(name, ATTRIBUTE_AGING_UNTIL, &date);
+		    !attribute_before(name, ATTRIBUTE_AGING_UNTIL, &value) &&
+		    !attribute_before(name, ATTRIBUTE_RESERVED, &value);
 	}
 	if (status != OK)
 		return status;

@@ -11,6 +11,7 @@
 #include "dns/tn.h"
 #include "model/pin.h"
 #include "rules/aging_rule.h"
+#include "rules/donor_rule.h"
 #include "rules/holder.h"
 #include "rules/lock_rule.h"
 #include "rules/pin_rule.h"
@@ -247,6 +248,7 @@ clear_private(struct validation *validation, struct blob number)
 static enum status
 forget(struct validation *validation, struct write_set_name *name)
 {
+	name->is_removed = true;
 	clear(validation, name);
 	enum status status = clear_private(validation, name->owner);
 	if (status == OK)
@@ -333,6 +335,7 @@ release(struct validation *validation, struct write_set_name *name,
 	if (status != OK)
 		return status;
 	if (is_smaller) { /* the larger block covers it again */
+		(void)attribute_now(name, ATTRIBUTE_DONOR, &name->returns_to);
 		clear(validation, name);
 		return clear_private(validation, name->owner);
 	}
@@ -344,8 +347,10 @@ release(struct validation *validation, struct write_set_name *name,
 		    write_set_class(name)->tn);
 	if (status != OK)
 		return status;
-	if (days == 0)
+	if (days == 0) {
+		(void)attribute_now(name, ATTRIBUTE_DONOR, &name->returns_to);
 		return forget(validation, name);
+	}
 	date_format(date, validation->env->now_ms + days * DAY_MS);
 	return aging_begin(validation, name, holder->ocn, blob_of_text(date));
 }
@@ -444,6 +449,97 @@ release_end_aging(struct validation *validation, struct write_set_name *name,
 	if (!validation_is_privileged(validation) ||
 	    (!is_over && !validation->forces))
 		return aging_refuse(validation, at, name->owner);
-	enum status status = aging_drop(validation, name);
+	enum status status = donor_rule_find(&name->returns_to, validation,
+	    name);
+	if (status == OK)
+		status = aging_drop(validation, name);
 	return status == OK ? forget(validation, name) : status;
+}
+
+enum status
+release_return(struct validation *validation, struct write_set_name *name)
+{
+	struct holder around;
+
+	if (!validation_is_privileged(validation))
+		return validation_refuse_name(validation, name->change,
+		    ERROR_CODE_NOT_AUTHORISED, name->owner,
+		    "only the authority writes status=returned; a carrier "
+		    "writes status=released");
+	if (!write_set_has_explicit(name))
+		return OK;
+	enum status status = donor_rule_find(&name->returns_to, validation,
+	    name);
+	if (status == OK)
+		status = holder_find_around(&around, &validation->write_set,
+		    name, NOW);
+	if (status != OK)
+		return status;
+	if (name->returns_to.len + around.ocn.len == 0 &&
+	    !validation_forces(validation))
+		return validation_refuse_name(validation, name->change,
+		    ERROR_CODE_IN_USE, name->owner,
+		    "it has no block or donor to return to: release it, or "
+		    "force its removal");
+	name->is_removed = true;
+	name->is_returned = true;
+	name->is_holder_known = true;
+	status = aging_drop(validation, name);
+	clear(validation, name);
+	if (status == OK)
+		status = clear_private(validation, name->owner);
+	if (status == OK)
+		status = release_each_below(validation, name, clear);
+	if (status != OK || name->returns_to.len == 0)
+		return status;
+	return attribute_put(&validation->write_set, name, ATTRIBUTE_OCN,
+	    name->returns_to);
+}
+
+static enum status
+clear_orphan(struct validation *validation, struct blob number)
+{
+	struct holder before;
+	struct holder now;
+
+	enum status status = holder_find_at(&before, &validation->write_set,
+	    number, BEFORE);
+	if (status == OK)
+		status = holder_find_at(&now, &validation->write_set, number,
+		    NOW);
+	if (status != OK || before.ocn.len == 0 || holder_same(&before, &now))
+		return status;
+	return clear_private(validation, number);
+}
+
+static enum status
+clear_orphans(struct validation *validation, struct write_set_name *name)
+{
+	struct holder before;
+	bool has_inside = false;
+	struct blob why;
+
+	if (!name->is_returned &&
+	    !attribute_now(name, ATTRIBUTE_RESERVED, &why))
+		return OK;
+	enum status status = holder_find(&before, &validation->write_set, name,
+	    BEFORE);
+	if (status != OK || before.ocn.len == 0)
+		return status;
+	if (!name->is_returned)
+		status = clear_private(validation, name->owner);
+	if (status == OK)
+		status = pool_rule_has_inside(&has_inside, validation, name);
+	if (status == OK && has_inside)
+		status = private_names_each_whois(validation, name,
+		    clear_orphan);
+	if (status == OK && has_inside)
+		status = private_names_each_pin(validation, name, clear_orphan);
+	return status;
+}
+
+enum status
+release_orphans(struct validation *validation)
+{
+	return validation_each_written(validation, clear_orphans);
 }

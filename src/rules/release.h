@@ -8,7 +8,6 @@
 #include "rules/holder.h"
 #include "rules/validation.h"
 
-
 /*
  * Check that a number or block may be released. No other number of its holder
  * may depend on it, because that number would lose its route or be left with a
@@ -36,6 +35,21 @@ MUST_CHECK enum status release_rule_check(struct validation *validation,
  */
 MUST_CHECK enum status release_apply(struct validation *validation,
     struct write_set_name *name);
+
+/*
+ * Remove a number or block with its private data, without aging:
+ * `status=returned`. Its donor gets it if it has one (donor_rule.h). The names
+ * inside it stay. Only the authority may do this, and it needs force unless a
+ * block or a donor takes the name back. A name without records is left alone.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status release_return(struct validation *validation,
+    struct write_set_name *name);
+
+/* Remove the whois data and PINs of the numbers that have lost their holder to
+ * a return or a reservation. The net effect of the request counts.
+ * @return see validation.h. */
+MUST_CHECK enum status release_orphans(struct validation *validation);
 
 /* Reinstate a released name: `status=reinstated`. Its last holder and the
  * authority may do so while it ages. @return see validation.h. */

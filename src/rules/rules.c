@@ -11,6 +11,7 @@
 #include "rules/carrier_rule.h"
 #include "rules/change.h"
 #include "rules/delegation.h"
+#include "rules/donor_rule.h"
 #include "rules/events.h"
 #include "rules/implied_changes.h"
 #include "rules/key_rule.h"
@@ -22,6 +23,7 @@
 #include "rules/prescan.h"
 #include "rules/quota_rule.h"
 #include "rules/registrar_rule.h"
+#include "rules/release.h"
 #include "rules/secrets_rule.h"
 #include "rules/signing_rule.h"
 #include "rules/subscriber_rule.h"
@@ -318,10 +320,12 @@ validate(struct validation *validation)
 		key_rule_cascade,
 		lock_rule_check,
 		port_apply,
+		release_orphans,
 		implied_changes_apply,
 		pin_rule_check,
 		carrier_check,
 		authority_check,
+		donor_rule_apply,
 		delegation_check,
 		dname_rule_check,
 		quota_rule_apply,

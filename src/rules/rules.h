@@ -24,10 +24,12 @@
  *	key_rule_cascade       no key outlives or exceeds its creator
  *	lock_rule_check        the authority has not frozen the names
  *	port_apply             side effects of a change of holder
+ *	release_orphans        private data that have lost their holder
  *	implied_changes_apply  records implied by lrn= or by a block
  *	pin_rule_check         only the holder sets PINs and port codes
  *	carrier_check          holder, pool and block rules
  *	authority_check        the authority's assignments are plausible
+ *	donor_rule_apply       ports leave a donor; releases return to it
  *	delegation_check       nothing is held below a delegated prefix
  *	dname_rule_check       nothing is held below a redirected prefix
  *	quota_rule_apply       the carrier stays within its quota

@@ -19,6 +19,7 @@
 #include "rules/pin_rule.h"
 #include "rules/pool_rule.h"
 #include "rules/release.h"
+#include "rules/reservation.h"
 #include "rules/undo_history.h"
 
 #include <string.h>
@@ -573,8 +574,13 @@ check_holder(struct validation *validation, const struct undone *subject)
 	    BEFORE);
 	if (status == OK)
 		status = aging_find_last(&holder, validation, name);
+	if (status == OK && holder.ages)
+		status = reservation_check_around(validation, name);
 	if (status != OK)
 		return status;
+	if (holder.is_reserved)
+		return reservation_refuse(validation, name->change, name->owner,
+		    holder.by);
 	if (validation_acts_for(validation, holder.ocn))
 		return lock_rule_frozen(validation, name->change, name->owner);
 	if (holder.ages)
@@ -721,6 +727,7 @@ release(struct undo *undo, struct undone *subject)
 {
 	struct validation *validation = undo->validation;
 	struct write_set_name *name = subject->name;
+	struct holder around;
 	struct blob date;
 
 	if (subject->fate != RELEASED)
@@ -728,7 +735,16 @@ release(struct undo *undo, struct undone *subject)
 	name->undone = NULL;
 	name->is_reverted = false;
 	name->is_targeted = true;
-	enum status status = release_apply(validation, name);
+	enum status status = holder_find_around(&around, &validation->write_set,
+	    name, NOW);
+	if (status != OK)
+		return status;
+	if (validation_is_privileged(validation)) {
+		attribute_remove(&validation->write_set, name, ATTRIBUTE_DONOR);
+		if (around.ocn.len > 0) /* the undo has restored its block */
+			return release_return(validation, name);
+	}
+	status = release_apply(validation, name);
 	if (status == OK && validation_forces(validation) &&
 	    attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date))
 		status = release_end_aging(validation, name, name->change,

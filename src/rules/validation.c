@@ -238,3 +238,22 @@ validation_check_invariants(const struct validation *validation)
 			0);
 	}
 }
+
+enum status
+validation_each_written(struct validation *validation,
+    enum status (*visit)(struct validation *validation,
+	struct write_set_name *name))
+{
+	enum status status = OK;
+
+	/* Names loaded during the loop are prepended, so it skips them. */
+	for (struct write_set_name *name = validation->write_set.names;
+	     name != NULL && status == OK; name = name->next) {
+		if (!name->is_written || name->is_reverted)
+			continue;
+		const enum name_kind kind = write_set_class(name)->kind;
+		if (kind == NAME_NUMBER || kind == NAME_BLOCK)
+			status = visit(validation, name);
+	}
+	return status;
+}

@@ -112,6 +112,12 @@ void validation_warn(struct validation *validation, size_t at, struct blob name,
 MUST_CHECK enum status validation_charge(struct validation *validation,
     size_t at, size_t work);
 
+/* Visit the numbers and blocks that the request has written, other than by an
+ * undo. @return OK, or the first other result of visit. */
+MUST_CHECK enum status validation_each_written(struct validation *validation,
+    enum status (*visit)(struct validation *validation,
+	struct write_set_name *name));
+
 /* Whether the actor is the authority or the registry itself. They are exempt
  * from the rules for carriers. */
 static inline bool

@@ -16,16 +16,14 @@
 static const char unreadable[] = "our own state cannot be read";
 
 /* Read the next event, leaving out what only the leader knows: wrong PINs, and
- * how a port was authorized. The rest can be derived from the records. */
+ * since=. */
 static bool
 next_derived(struct event_reader *reader, struct history_event *out)
 {
 	do {
 		if (!events_next(reader, out))
 			return false;
-	} while (out->kind == EVENT_PIN_WRONG);
-	if (out->kind == EVENT_PORTED)
-		out->detail.len = 0; /* how the port was authorized */
+	} while (out->kind == EVENT_PIN_WRONG || out->kind == EVENT_BACKDATED);
 	return true;
 }
 
@@ -42,8 +40,13 @@ are_same_events(struct blob ours, struct blob theirs)
 	events_begin(&a, ours);
 	events_begin(&b, theirs);
 	while (next_derived(&a, &x)) {
-		if (!next_derived(&b, &y) ||
-		    !history_event_equal_but_number(&x, &y) ||
+		if (!next_derived(&b, &y))
+			return false;
+		if (y.kind == EVENT_RELEASED)
+			events_make_return(&x);
+		if (x.kind == EVENT_PORTED)
+			x.detail = y.detail; /* how the port was authorized */
+		if (!history_event_equal_but_number(&x, &y) ||
 		    tn_compare(x.number, y.number) != 0)
 			return false;
 	}

@@ -61,13 +61,17 @@ struct write_set_name {
 	/* the enclosing block or number that this name is ported with, or
 	 * NULL */
 	const struct write_set_name *ported_with;
-	size_t change;      /* index of the last change that touched it */
-	uint32_t wildcards; /* of the view, if has_wildcards */
+	struct blob returns_to; /* its donor, once the request has removed it */
+	struct blob since;      /* the request's since=, or empty */
+	size_t change;          /* index of the last change that touched it */
+	uint32_t wildcards;     /* of the view, if has_wildcards */
 	bool has_wildcards;
 	bool is_decoded;
 	bool is_written;      /* sets may differ from before */
 	bool is_targeted;     /* a change of the request targets this name */
 	bool is_reverted;     /* by an undo */
+	bool is_removed;      /* with its data; a new ocn= is then no port */
+	bool is_returned;     /* by status=returned (release.h) */
 	bool is_holder_known; /* a prerequisite names its holder */
 	bool includes_inside; /* in its release (prereq.h) */
 	bool is_classified;

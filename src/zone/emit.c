@@ -6,6 +6,7 @@
  * name adds its own records and drops these inherited ones:
  *
  * - those in a category in which it has a record (model/inherit.h);
+ * - donor=;
  * - if it has route=own, all NAPTR records and lrn=;
  * - a NAPTR with the same order and preference as its own, because a client
  *   would pick either;
@@ -104,7 +105,8 @@ overrides(const struct template *name, const struct template_rrset *own,
 {
 	const uint64_t category = template_category(inherited);
 
-	if ((category == CATEGORY_CALL_ROUTE &&
+	if (category == CATEGORY_DONOR ||
+	    (category == CATEGORY_CALL_ROUTE &&
 		(name->flags & TEMPLATE_HAS_CALL_ROUTE) != 0) ||
 	    ((category & CATEGORY_ROUTE_BIT) != 0 &&
 		(name->flags & TEMPLATE_OWN_ROUTE) != 0))

@@ -8,7 +8,7 @@
  * those of its source in every category in which it has none (model/inherit.h;
  * zone/emit.c merges them). Its source is the innermost enclosing block, or a
  * number of which it is an extension. It inherits nothing if its holder differs
- * from the source's, if it is aging, or if it is an alias or a zone cut.
+ * from the source's, or if it is aging, reserved, an alias or a zone cut.
  *
  * Derived records. A wildcard does not match below an existing name (RFC 4592
  * 3.3.1). If *.1.5 is a block and 8.7.1.5 gets records, a standard DNS server

@@ -38,7 +38,7 @@ _Static_assert(NARROW_LAST - NARROW_FIRST + 1 == 1 << NARROW_BITS, "range");
 
 /* Attributes whose values many numbers share: part of the template. */
 static const char *const SHARED_ATTRIBUTES[] = { "ocn", "lrn", "status", "pool",
-	"location" };
+	"location", "donor", "reserved" };
 
 /* Binary types, whose rdata two numbers rarely share. */
 static const uint16_t OPAQUE_TYPES[] = { TYPE_A, TYPE_AAAA, TYPE_LOC, TYPE_CERT,
@@ -228,7 +228,8 @@ note_attribute(struct splitter *s, struct blob rdata)
 	if (attribute.id == ATTRIBUTE_OCN && ocn_is_valid(attribute.value))
 		return attribute.value.len;
 	if (attribute.id == ATTRIBUTE_OCN ||
-	    attribute.id == ATTRIBUTE_AGING_UNTIL) {
+	    attribute.id == ATTRIBUTE_AGING_UNTIL ||
+	    attribute.id == ATTRIBUTE_RESERVED) {
 		if (s->head.holder == 0)
 			s->head.holder = TEMPLATE_NOBODY;
 	} else if (attribute.id == ATTRIBUTE_ROUTE) {

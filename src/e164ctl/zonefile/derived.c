@@ -24,7 +24,8 @@ enum { KIND_OTHER, KIND_TXT, KIND_NAPTR, NAPTR_KINDS = 251 };
 
 enum {
 	TOPIC_OCN,
-	TOPIC_AGING,
+	TOPIC_NOBODY, /* aging-until=, reserved= */
+	TOPIC_DONOR,
 	TOPIC_ROUTE,
 	TOPIC_CUT,              /* NS, DNAME */
 	TOPIC_WHOIS,            /* all whois data */
@@ -59,8 +60,12 @@ topic_of(const struct request_rr *rr)
 		return TOPIC_CUT;
 	if (is_text && attribute_is(rr->rdata, ATTRIBUTE_OCN, &value))
 		return TOPIC_OCN;
-	if (is_text && attribute_is(rr->rdata, ATTRIBUTE_AGING_UNTIL, &value))
-		return TOPIC_AGING;
+	if (is_text &&
+	    (attribute_is(rr->rdata, ATTRIBUTE_AGING_UNTIL, &value) ||
+		attribute_is(rr->rdata, ATTRIBUTE_RESERVED, &value)))
+		return TOPIC_NOBODY;
+	if (is_text && attribute_is(rr->rdata, ATTRIBUTE_DONOR, &value))
+		return TOPIC_DONOR;
 	if (is_text && attribute_is(rr->rdata, ATTRIBUTE_ROUTE, &value))
 		return TOPIC_ROUTE;
 	const uint64_t subject = inherit_category(rr->type, rr->rdata);
@@ -322,7 +327,7 @@ source_below(const struct level *level, struct digits_range digits,
 	if (digits.max == 0) {
 		bool is_its = on_topic(number, TOPIC_OCN).n > 0 ?
 		    agree(number, level->source, TOPIC_OCN) :
-		    on_topic(number, TOPIC_AGING).n > 0;
+		    on_topic(number, TOPIC_NOBODY).n > 0;
 		return is_its ? level->source : none;
 	}
 	if (count < digits.min)

@@ -124,10 +124,12 @@ available_numbers_find__block_with_holder__passed(void **state)
 	    "1200 1201 1202 1203 1204 1205 1206 1207 "
 	    "1208 1209 1220 1221");
 	expect(scene, "121", 4, 5,
-	    "+121 is unavailable: it or an enclosing block is held, aging or "
+	    "+121 is unavailable: it or an enclosing block is held, aging, "
+	    "reserved or "
 	    "delegated");
 	expect(scene, "1213", 5, 5,
-	    "+1213 is unavailable: it or an enclosing block is held, aging or "
+	    "+1213 is unavailable: it or an enclosing block is held, aging, "
+	    "reserved or "
 	    "delegated");
 }
 
@@ -162,10 +164,11 @@ available_numbers_find__shorter_number_held__passed(void **state)
 	struct scene *scene = *state;
 
 	put(scene, "0.2.1", "ocn=1510");
-	put(scene, "1.2.1", "status=reserved");
+	put(scene, "1.2.1", "cnam=X");
 	expect(scene, "12", 4, 2, "1210 1211");
 	expect(scene, "120", 5, 2,
-	    "+120 is unavailable: it or an enclosing block is held, aging or "
+	    "+120 is unavailable: it or an enclosing block is held, aging, "
+	    "reserved or "
 	    "delegated");
 }
 
@@ -179,7 +182,8 @@ available_numbers_find__delegated__passed(void **state)
 	assert_int_equal(scene_send(scene), NOERROR);
 	expect(scene, "12", 4, 2, "1210 1211");
 	expect(scene, "1205", 5, 2,
-	    "+1205 is unavailable: it or an enclosing block is held, aging or "
+	    "+1205 is unavailable: it or an enclosing block is held, aging, "
+	    "reserved or "
 	    "delegated");
 }
 
@@ -271,7 +275,8 @@ available_numbers_find__full__said(void **state)
 	expect(scene, "12", 0, 1,
 	    "no number is available in the open pools at +12");
 	expect(scene, "125", 3, 1,
-	    "+125 is unavailable: it or an enclosing block is held, aging or "
+	    "+125 is unavailable: it or an enclosing block is held, aging, "
+	    "reserved or "
 	    "delegated");
 }
 
@@ -412,7 +417,8 @@ available_numbers_find__own_block__unused(void **state)
 	(void)expect_of(*state, order, "1211 1213");
 	order.holder = "5678";
 	(void)expect_of(*state, order,
-	    "+121 is unavailable: it or an enclosing block is held, aging or "
+	    "+121 is unavailable: it or an enclosing block is held, aging, "
+	    "reserved or "
 	    "delegated");
 }
 

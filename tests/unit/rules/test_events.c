@@ -100,7 +100,7 @@ number__life__told_to_both(void **state)
 
 	scene_as(scene, "5678");
 	scene_add_txt(scene, "7.2.1", "status=released");
-	expect(scene, "released 127 from=5678");
+	expect(scene, "released 127 from=5678 to=1510");
 }
 
 /* Only the rules know who loses a number that had no records of its own. */

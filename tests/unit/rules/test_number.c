@@ -228,7 +228,7 @@ holder__every_delete__stays(void **state)
 	scene_delete(scene, "3.2.1", TYPE_TXT, scene_txt(scene, "ocn=1510"));
 	scene_add_txt(scene, "3.2.1", "ocn=1511");
 	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene_count(scene, "3.2.1", TYPE_TXT), 1);
+	assert_int_equal(scene_count(scene, "3.2.1", TYPE_TXT), 2);
 	assert_true(scene_has_txt(scene, "3.2.1", "ocn=1511"));
 }
 
@@ -357,7 +357,7 @@ port__ocn_changes__routing_of_the_loser_goes(void **state)
 	assert_int_equal(scene_count(scene, "3.2.1", TYPE_URI), 1);
 	assert_int_equal(scene_count(scene, "3.2.1", TYPE_CERT), 0);
 	assert_true(scene_is_empty(scene, "_sip.3.2.1"));
-	assert_int_equal(scene_count(scene, "3.2.1", TYPE_TXT), 2);
+	assert_int_equal(scene_count(scene, "3.2.1", TYPE_TXT), 3);
 	assert_true(scene_has_txt(scene, "3.2.1", "cnam=A"));
 	assert_true(scene_has_txt(scene, "3.2.1.w", "assignee=X"));
 	/* the same holder again is no port */
