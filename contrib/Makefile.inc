@@ -5,9 +5,7 @@ EXTRA_DIST += README.md COPYING CONTRIBUTING.md NEWS .clang-format \
 	contrib/prometheus/alerts.yml contrib/prometheus/prometheus.yml \
 	contrib/e164d.lua contrib/deb contrib/Containerfile \
 	contrib/sip/README.md contrib/sip/kamailio.cfg \
-	contrib/sip/asterisk-extensions.conf contrib/sip/asterisk-pjsip.conf \
-	contrib/sip/freeswitch-dialplan.xml \
-	contrib/sip/freeswitch-enum.conf.xml \
+	contrib/sip/redirect.cfg \
 	contrib/notify/e164-notify.service.in \
 	contrib/secondaries/dnsdist.conf contrib/secondaries/key \
 	contrib/secondaries/knot.conf contrib/secondaries/named.conf \

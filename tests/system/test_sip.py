@@ -4,7 +4,6 @@ caller and two carriers, in the network namespace of test_enum.py."""
 import os
 import re
 import unittest
-import xml.dom.minidom
 
 import bed
 import test_enum
@@ -50,10 +49,14 @@ Content-Length: 0
 CALLED = ('<recv request="INVITE"/>' + ANSWER.format(tag=";tag=[pid]") +
           '<recv request="ACK" optional="true"/><recv request="BYE"/>' +
           ANSWER.format(tag=""))
+# A portability query. SIPp logs the answer, also if it is another.
+QUERY = (REQUEST.format(method="INVITE", uri="sip:[service]@[remote_ip]", cseq=1,
+                        retrans=AGAIN) + '<recv response="302"/>')
 
 
-@bed.slow
-class Calls(unittest.TestCase):
+class Kamailio(unittest.TestCase):
+    config = None
+
     def setUp(self):
         self.registrar = test_enum.Registrar(test_enum.Namespace)
         self.addCleanup(self.registrar.namespace.close)
@@ -62,13 +65,13 @@ class Calls(unittest.TestCase):
         self.addCleanup(self.registrar.start().stop)
         self.registrar.ctl("pool", "open", "1201")
         self.serve("127.0.0.1", bed.tool("kamailio"), "-f",
-                   f"{SIP}/kamailio.cfg", "-A", 'CALLERS="127.0.0.0/29"',
+                   f"{SIP}/{self.config}", "-A", 'GATEWAY="127.0.0.2"',
+                   "-A", 'CALLERS="127.0.0.0/29"',
                    "-DD", "-E", "-n", "1", "-T", "-m", "32", "-M", "4", "-w",
                    self.directory, "-Y", self.directory)
         for ocn, address in CARRIERS.items():
             self.write(f"{ocn}.key", self.registrar.ctl(
                 "key", "add", ocn, "--role", "carrier", "--ocn", ocn).stdout)
-            self.serve(address, *self.sipp(CALLED, address))
 
     def write(self, name, text):
         path = os.path.join(self.directory, name)
@@ -96,6 +99,16 @@ class Calls(unittest.TestCase):
             bed.program("e164ctl"), "--server", self.registrar.url, "--key",
             f"{self.directory}/{ocn}.key", *words).stdout.strip()
 
+
+@bed.slow
+class Calls(Kamailio):
+    config = "kamailio.cfg"
+
+    def setUp(self):
+        super().setUp()
+        for address in CARRIERS.values():
+            self.serve(address, *self.sipp(CALLED, address))
+
     def call(self, number, address="127.0.0.4"):
         """The address that answered, or the code of the refusal."""
         done = self.registrar.inside(
@@ -122,6 +135,13 @@ class Calls(unittest.TestCase):
             self.assertIn(f"INVITE sip:{NUMBER}@127.0.0.3", text.read())
         self.assertEqual(self.call(NUMBER, "127.0.0.9"), "403")
         self.assertEqual(self.call("5550123"), "484")
+        # with only a routing number, the call goes to the gateway
+        self.registrar.ctl("port", "+12015550125", "--from", "1510", "--ocn", "5678",
+                           "lrn=+12012000000")
+        self.assertEqual(self.call("+12015550125"), "127.0.0.2")
+        with open(f"{self.directory}/127.0.0.2.sip") as text:
+            self.assertIn("INVITE sip:+12015550125;npdi;rn=+12012000000@127.0.0.2;user=phone",
+                          text.read())
 
     def test_the_next_route_is_tried(self):
         """Nobody answers at the first one."""
@@ -134,23 +154,29 @@ class Calls(unittest.TestCase):
         self.assertEqual(self.call(NUMBER), "127.0.0.3")
 
 
-class OtherServers(unittest.TestCase):
-    """Asterisk and FreeSWITCH do not run here; their files are only read."""
+@bed.slow
+class Redirects(Kamailio):
+    config = "redirect.cfg"
 
-    def test_the_filters(self):
-        """Usual URIs pass, and what a dial string takes for a command does
-        not."""
-        route = xml.dom.minidom.parse(f"{SIP}/freeswitch-enum.conf.xml")
-        (route,) = route.getElementsByTagName("route")
-        with open(f"{SIP}/asterisk-extensions.conf") as text:
-            allowed = re.search(r"FILTER\((a-z[^,]+),", text.read())[1]
-        for pattern in (route.getAttribute("regex"), f"^[{allowed}]+$"):
-            for uri in (f"sip:{NUMBER}@a-b.example:5060;user=phone",
-                        "sip:a%21b@192.0.2.1", "sip:~a_b*1@example.net"):
-                self.assertRegex(uri, pattern)
-            for character in ",&|/${}^?'\" \\":
-                self.assertNotRegex(f"sip:a{character}b@example.net", pattern)
+    def ask(self, number, address="127.0.0.4"):
+        """The Contact of a 302, or the code of the refusal."""
+        self.registrar.inside(*self.sipp(QUERY, address), "-s", number, "-m", "1", "-timeout",
+                              str(bed.PATIENCE // 2), "127.0.0.1", expect=None)
+        with open(f"{self.directory}/{address}.sip") as text:
+            answer = text.read().partition("\nSIP/2.0 ")[2]
+        return re.search("Contact: (.*)", answer)[1] if answer[:3] == "302" else answer[:3]
 
-    def test_the_xml_is_well_formed(self):
-        for name in ("freeswitch-enum.conf.xml", "freeswitch-dialplan.xml"):
-            xml.dom.minidom.parse(os.path.join(SIP, name))
+    def test_npdi_is_only_given_if_the_registry_answered(self):
+        route = "route=sip:{number}@a.example"
+        self.by("1510", "allocate", "1201555*", route)
+        self.by("1510", "set", NUMBER, "lrn=+12012000000", route)
+        self.by("1510", "set", "+12015550124", "lrn=D2701")
+        for number, more in ((NUMBER, ";rn=+12012000000"),
+                             ("+12015550124", ";rn=D2701;rn-context=+1"),
+                             ("+12015550125;rn=+1666", ""), ("+12016660000", "")):
+            self.assertEqual(self.ask(number),
+                             f"<sip:{number[:12]};npdi{more}@127.0.0.1;user=phone>")
+        self.assertEqual(self.ask(NUMBER, "127.0.0.9"), "403")
+        self.assertEqual(self.ask("5550123"), "484")
+        self.registrar.stop()
+        self.assertEqual(self.ask(NUMBER), "503")
