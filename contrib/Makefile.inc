@@ -1,6 +1,6 @@
 EXTRA_DIST += README.md COPYING CONTRIBUTING.md NEWS .clang-format \
 	.editorconfig contrib/packages contrib/check contrib/demo \
-	contrib/outline contrib/real-blocks contrib/real-locations \
+	contrib/outline \
 	contrib/grafana/e164d.json contrib/prometheus/alerts-test.yml \
 	contrib/prometheus/alerts.yml contrib/prometheus/prometheus.yml \
 	contrib/e164d.lua contrib/deb contrib/Containerfile \
@@ -20,7 +20,7 @@ tmpfilesdir = $(prefix)/lib/tmpfiles.d
 UNITS = contrib/e164d.service \
 	contrib/e164d-backup.service contrib/notify/e164-notify.service
 dist_unit_DATA = contrib/e164d-backup.timer
-dist_bin_SCRIPTS = contrib/notify/e164-notify
+dist_bin_SCRIPTS = contrib/e164-plan contrib/notify/e164-notify
 nodist_unit_DATA = $(UNITS)
 CLEANFILES += $(UNITS)
 EXTRA_DIST += contrib/e164d.service.in contrib/e164d.sysusers \

@@ -28,7 +28,7 @@ generate = $(AM_V_GEN)$(MKDIR_P) $(@D) && \
 
 MANUALS = doc/e164d.8 doc/e164ctl.8 doc/e164d.conf.5
 man_MANS = $(MANUALS)
-dist_man_MANS = doc/e164-notify.8
+dist_man_MANS = doc/e164-notify.8 doc/e164-plan.8
 CLEANFILES += $(MANUALS)
 EXTRA_DIST += doc/e164d.8.in doc/e164ctl.8.in doc/e164d.conf.5.in
 doc/e164d.8: doc/e164d.8.in $(GENERATE)

@@ -3,7 +3,6 @@
 import csv
 import os
 import random
-import subprocess
 
 import bed
 import wire
@@ -11,11 +10,15 @@ import wire
 CSV_HEADER = "number,ocn,naptr_sip,lrn,cnam,otc,assignee,zip,location\n"
 
 
+def convert(*words, expect=0):
+    """Run e164-plan; the finished process."""
+    script = os.path.join(bed.Options.top, "contrib", "e164-plan")
+    return bed.run([script, *words], expect=expect, encoding="utf-8")
+
+
 def real_blocks_csv():
     """The blocks of Debian's python3-phonenumbers, as a file to import."""
-    script = os.path.join(bed.Options.top, "contrib", "real-blocks")
-    return subprocess.run([script], check=True, capture_output=True,
-                          encoding="utf-8").stdout
+    return convert("carriers").stdout
 
 
 def real_blocks():

@@ -5,7 +5,6 @@ what the longest prefix says."""
 import json
 import os
 import random
-import subprocess
 import unittest
 
 import bed
@@ -14,11 +13,6 @@ import wire
 
 NAMES = 4000  # numbers asked
 LOCATIONS = 285014
-
-
-def script(name):
-    path = os.path.join(bed.Options.top, "contrib", name)
-    return subprocess.run([path], check=True, capture_output=True).stdout
 
 
 def texts(answer):
@@ -33,11 +27,11 @@ class Locations(unittest.TestCase):
     def setUpClass(cls):
         cls.directory = bed.scratch()
         cls.files = {}
-        for form in "blocks", "locations":
+        for form in "carriers", "locations":
             cls.files[form] = os.path.join(cls.directory, f"{form}.csv")
             with open(cls.files[form], "wb") as out:
-                out.write(script(f"real-{form}"))
-        cls.registrar = cls.import_in_order("blocks", "locations")
+                out.write(numbers.convert(form).stdout.encode())
+        cls.registrar = cls.import_in_order("carriers", "locations")
 
     @classmethod
     def tearDownClass(cls):
@@ -78,7 +72,7 @@ class Locations(unittest.TestCase):
         self.assertEqual(self.registrar.status()["slot_applied"], before)
 
     def test_other_order_same_state(self):
-        other = self.import_in_order("locations", "blocks")
+        other = self.import_in_order("locations", "carriers")
         mine, theirs = self.zone_text(self.registrar), self.zone_text(other)
         other.stop()
         self.assertEqual(len(mine), len(theirs))

@@ -33,7 +33,9 @@ class Contents(unittest.TestCase):
         directory = bed.scratch()
         packages = build_packages(directory, 1)
         wanted = {
-            "e164ctl": ("usr/bin/e164ctl", "usr/share/man/man8/e164ctl.8.gz"),
+            "e164ctl": ("usr/bin/e164ctl", "usr/share/man/man8/e164ctl.8.gz",
+                        "usr/bin/e164-plan",
+                        "usr/share/man/man8/e164-plan.8.gz"),
             "e164d": ("usr/sbin/e164d", CONF[1:],
                       "usr/share/man/man5/e164d.conf.5.gz",
                       "usr/share/doc/e164d/operations.md",
