@@ -375,6 +375,21 @@ paths:
         "200": {$ref: "#/components/responses/Progress"}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/ported:
+    get:
+      operationId: listPorted
+      tags: [ports]
+      summary: Download the routing table of ported numbers
+      description: |
+        For every key. All numbers and blocks that are stored and `ported`, or whose own `lrn` differs from that of the block around them, as of the slot in `E164-Slot`.
+        With `since`, only what differs from the table of that slot; 410 if the registrar does not know that slot, or if too much has changed. An import with `take_over` reads both.
+      parameters:
+        - {name: since, in: query, schema: {type: integer}, description: The `E164-Slot` of an earlier answer.}
+        - {name: prefix, in: query, schema: {type: string}, description: "Only the rows with this prefix, and the blocks around it."}
+      responses:
+        "200": {description: "Columns `action` (set, delete), `number`, `ocn`, `lrn` (`-` if there is none)", content: {text/csv: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/Problem"}
+
   /v1/events:
     get:
       operationId: listEvents

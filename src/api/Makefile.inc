@@ -72,6 +72,7 @@ src_libapi_a_SOURCES = \
 	src/api/plan.c \
 	src/api/plan.h \
 	src/api/port_changes.c \
+	src/api/ported.c \
 	src/api/rdap.c \
 	src/api/records_read.c \
 	src/api/reports.c \

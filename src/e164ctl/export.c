@@ -1,7 +1,7 @@
 /*
  * `export`: writes numbers as CSV, which the registrar makes, or records as a
  * zone file. The registrar sends those in the generic form of RFC 3597, because
- * it does not link ldns.
+ * it does not link ldns. `ported` writes the list of ported numbers.
  */
 #include "e164ctl/export.h"
 
@@ -9,6 +9,7 @@
 #include "dns/rdata.h"
 #include "e164ctl/zonefile/rdata_text.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -165,5 +166,25 @@ run_export(const struct tool *tool)
 		    "in CSV and were skipped; --format zone has the public "
 		    "ones\n",
 		    call.n_skipped);
+	return code;
+}
+
+int
+run_ported(const struct tool *tool)
+{
+	struct rest_call call = {
+		.path = "/v1/ported", .accept = "text/csv", .out = stdout
+	};
+	uint64_t since = 0;
+
+	if (!tool_integer(tool, "since", &since, 0, INT64_MAX) ||
+	    (call.query = export_query(tool)) == NULL)
+		return EXIT_USAGE;
+	if (tool_flag(tool, "since"))
+		json_object_set_new(call.query, "since",
+		    json_integer((json_int_t)since));
+	const int code = download(tool, &call);
+	if (code == EXIT_DONE)
+		fprintf(stderr, "as of slot %" PRIu64 "\n", call.slot);
 	return code;
 }

@@ -470,9 +470,10 @@ attempt(const struct tool *tool, struct rest_call *call, const char *body,
 	(void)curl_easy_getinfo(rest->curl, CURLINFO_RESPONSE_CODE,
 	    &call->status);
 	if (curl_easy_header(rest->curl, "E164-Slot", 0, CURLH_HEADER, -1,
-		&field) == CURLHE_OK &&
-	    strtoull(field->value, NULL, 10) > rest->slot)
-		rest->slot = strtoull(field->value, NULL, 10);
+		&field) == CURLHE_OK)
+		call->slot = strtoull(field->value, NULL, 10);
+	if (call->slot > rest->slot)
+		rest->slot = call->slot;
 	if (curl_easy_header(rest->curl, "E164-Skipped", 0, CURLH_HEADER, -1,
 		&field) == CURLHE_OK)
 		call->n_skipped = strtoul(field->value, NULL, 10);

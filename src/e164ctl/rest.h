@@ -44,6 +44,7 @@ struct rest_call {
 	long status;    /* of HTTP; 0: no answer */
 	json_t *answer; /* or the problem; may be NULL; the caller frees it */
 	char error[1200];
+	uint64_t slot;           /* the header field E164-Slot */
 	unsigned long n_skipped; /* the header field E164-Skipped */
 };
 

@@ -114,6 +114,15 @@ position_before(const struct rewind *rewind, const struct tree_position *pos)
 		position_data(rewind->version, pos)));
 }
 
+struct blob
+rewind_get(const struct rewind *rewind, struct blob owner, struct arena *arena)
+{
+	struct tree_position pos;
+
+	position_of(&pos, owner);
+	return data_expand(position_before(rewind, &pos), pos.tn, arena);
+}
+
 /* --- reverting changes */
 
 static enum status

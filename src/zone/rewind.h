@@ -40,6 +40,11 @@ size_t rewind_bytes(const struct rewind *rewind);
 MUST_CHECK enum status rewind_change(struct rewind *rewind,
     const struct name_change *change);
 
+/* Get the records that a public name stored before the reverted changes.
+ * @return RRsets in arena; empty if it had none. */
+struct blob rewind_get(const struct rewind *rewind, struct blob owner,
+    struct arena *arena);
+
 /* A name that may be served differently, with own and inherited records. */
 struct rewind_name {
 	struct owner owner;

@@ -100,6 +100,9 @@ class Keep(unittest.TestCase):
         self.clock.set(91 * DAY)
         self.wait_for_expiry(one, first)
         self.assertEqual(one.status()["slot_first"], young)
+        one.ctl("ported", "--since", young - 1)
+        self.assertIn("download the full list",
+                      one.ctl("ported", "--since", young - 2, expect=1).stderr)
         one.stop()
         self.assertEqual(files_with(one.state, "FORMERLY"), set())
 

@@ -255,6 +255,7 @@ class Others(Subscribers):
                 ("POST", "/v1/numbers/release", {"numbers": [own]}),
                 ("POST", "/v1/port-codes", {"numbers": [own, other], "for": "5678"}),
                 ("DELETE", f"/v1/port-codes/{other}"),
+                ("GET", "/v1/ported"),
                 ("PATCH", "/v1/carriers/1510", {"name": "Mine"}),
                 ("POST", "/v1/keys", {"name": "jo.1510", "ocn": "1510"}),
                 ("POST", "/v1/keys", {"name": "jo"}),
