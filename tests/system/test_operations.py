@@ -1,4 +1,5 @@
-"""The commands of doc/operations.md, run as they stand there, in order."""
+"""The commands of doc/operations.md and doc/migration.md, run as they stand
+there, in order."""
 
 import os
 import re
@@ -8,24 +9,26 @@ import unittest
 
 import bed
 
+BLOCK = re.compile(r"^```sh\n(.*?)^```", re.S | re.M)
+
+
+def page(name):
+    with open(os.path.join(bed.Options.top, "doc", name)) as text:
+        return text.read()
+
 
 class Page(unittest.TestCase):
     def test_no_command_stands_outside_a_block(self):
-        with open(os.path.join(bed.Options.top, "doc",
-                               "operations.md")) as page:
-            rest = re.sub(r"(?sm)^```sh\n.*?^```", "", page.read())
-        self.assertNotRegex(rest, r"(?m)^(```|(    |\t)e164)")
+        for name in "operations.md", "migration.md":
+            self.assertNotRegex(BLOCK.sub("", page(name)),
+                                r"(?m)^(```|(    |\t)e164)")
 
-    @bed.slow
-    def test_every_block(self):
-        """One shell runs them all; one that fails ends it."""
-        with open(os.path.join(bed.Options.top, "doc",
-                               "operations.md")) as page:
-            blocks = re.findall(r"^```sh\n(.*?)^```", page.read(),
-                                re.S | re.M)
+    def run_blocks(self, name):
+        """One shell runs them all; one that fails ends it. Its lines."""
+        blocks = BLOCK.findall(page(name))
         self.assertGreater(len(blocks), 9)
         directory = bed.scratch()
-        ports = bed.free_ports(11)
+        ports = bed.free_ports(12)
         script = "set -eux\n" + "".join(blocks)
         with open(f"{directory}/said", "w+") as said:
             shell = subprocess.Popen(
@@ -33,8 +36,9 @@ class Page(unittest.TestCase):
                 stderr=said, stdin=subprocess.DEVNULL,
                 start_new_session=True, env={
                     **os.environ, "DNS_PORT": str(ports),
-                    "PEER_PORT": str(ports + 5),
-                    "PATH": f"{bed.Options.builddir}:{os.environ['PATH']}"})
+                    "PEER_PORT": str(ports + 5), "HTTP_PORT": str(ports + 11),
+                    "PATH": f"{bed.Options.builddir}:{bed.Options.top}/contrib:"
+                            f"{os.environ['PATH']}"})
             try:
                 code = shell.wait(2 * bed.PATIENCE)
             finally:
@@ -42,4 +46,14 @@ class Page(unittest.TestCase):
             said.seek(0)
             text = said.read()
         self.assertEqual(code, 0, text[-4000:])
-        self.assertIn("1201555", text.splitlines()[-2])
+        return text.splitlines()
+
+    @bed.slow
+    def test_operations(self):
+        self.assertIn("1201555", self.run_blocks("operations.md")[-2])
+
+    def test_migration(self):
+        lines = self.run_blocks("migration.md")
+        self.assertIn("The databases differ.", lines)
+        self.assertEqual(lines[-3:-1], ["action,number,ocn,lrn",
+                                        "set,12045550125,5678,+12045560000"])
