@@ -1,5 +1,5 @@
 EXTRA_DIST += doc/architecture.md doc/consensus.md doc/disk-format.md \
-	doc/api.md doc/openapi.yaml doc/dnssec.md \
+	doc/api.md doc/csv.md doc/openapi.yaml doc/dnssec.md \
 	doc/fuzzing.md doc/invariants.md doc/monitoring.md doc/operations.md \
 	doc/peer-protocol.md doc/rfc-map.md doc/scaling.md doc/security.md \
 	doc/history.md doc/reading.md doc/simulator.md doc/subscribers.md doc/update.md \

@@ -347,7 +347,6 @@ paths:
         - {name: take_over, in: query, description: Port numbers from whoever holds them, schema: {type: boolean}}
         - {name: keep_going, in: query, description: Import the other rows if some are refused, schema: {type: boolean}}
         - {name: force, in: query, description: "The authority's invalid values and lengths are only warnings, and `delete` releases blocks that route calls", schema: {type: boolean}}
-        - {name: delete, in: query, description: Release the numbers and blocks of the file, schema: {type: boolean}}
         - {name: country, in: query, description: "The country code of numbers without `+` or `00`, such as `49`", schema: {type: string}}
         - {$ref: "#/components/parameters/dryRun"}
         - {$ref: "#/components/parameters/idempotencyKey"}

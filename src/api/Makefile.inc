@@ -11,10 +11,8 @@ AM_CXXFLAGS = -Wall -Wextra -fPIE -fstack-protector-strong $(PROTOBUF_CFLAGS)
 
 noinst_LIBRARIES += src/libcsv.a
 src_libcsv_a_SOURCES = \
-	src/api/csv/csv.def \
 	src/api/csv/csv.h \
 	src/api/csv/csv_read.c \
-	src/api/csv/csv_write.c \
 	src/api/csv/fields.c \
 	src/api/csv/fields.h \
 	src/api/csv/file_names.c \
@@ -24,7 +22,9 @@ src_libcsv_a_SOURCES = \
 	src/api/csv/row.c \
 	src/api/csv/row.h \
 	src/api/csv/source.c \
-	src/api/csv/source.h
+	src/api/csv/source.h \
+	src/api/csv/values.c \
+	src/api/csv/values.h
 
 noinst_LIBRARIES += src/libimport.a
 src_libimport_a_SOURCES = \
@@ -59,6 +59,8 @@ src_libapi_a_SOURCES = \
 	src/api/metrics.def \
 	src/api/metrics.h \
 	src/api/number_changes.c \
+	src/api/number_csv.c \
+	src/api/number_csv.h \
 	src/api/number_edit.c \
 	src/api/number_edit.h \
 	src/api/number_json.c \

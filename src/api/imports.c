@@ -44,8 +44,9 @@ cell_value(struct arena *arena, const struct request_rr *rr)
 		(void)!rrsets_build(arena, &rrsets, &record, 1);
 		return number_values_json(rrsets, NULL);
 	}
-	if (rr->type == TYPE_NAPTR)
-		return json_pack("{sn}", "route");
+	if (rr->type != TYPE_TXT)
+		return json_pack("{sn}",
+		    rr->type == TYPE_CERT ? "certificate" : "coordinates");
 	return json_pack("{s%n}", rr->rdata.data + 1, rr->rdata.len - 1);
 }
 
@@ -84,7 +85,6 @@ read_options(struct import_options *out, struct http_call *call)
 	if (!http_parameter_flag(call, "keep_going", &out->keeps_going) ||
 	    !http_parameter_flag(call, "take_over", &out->takes_over) ||
 	    !http_parameter_flag(call, "force", &out->forces) ||
-	    !http_parameter_flag(call, "delete", &out->deletes) ||
 	    !http_parameter_prefix(call, "country", &out->country))
 		return false;
 	if (tn_count(out->country) > 3 ||

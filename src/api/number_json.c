@@ -1,6 +1,6 @@
 /*
  * Turns the records of a number or block into the schemas Properties and
- * Subscriber, and those of a carrier into CarrierName. number_values.c does the
+ * Subscriber, and those of a carrier into CarrierName. csv/values.c does the
  * inverse of the first two.
  */
 #include "api/number_lookup.h"

@@ -6,12 +6,11 @@
 #include "api/number_lookup.h"
 
 #include "api/available_search.h"
-#include "api/csv/csv.h"
+#include "api/number_csv.h"
 #include "api/number_scan.h"
 #include "api/routes.h"
 #include "model/pin.h"
 
-#include <inttypes.h>
 #include <string.h>
 
 /* Each is some 50 ms of work. */
@@ -128,55 +127,11 @@ reply_page(struct http_call *call)
 	page_end(&page);
 }
 
-static enum status
-write_number(struct number_scan *scan, const struct scan_item *item)
-{
-	const struct owner public = subject_owner(item->subject, "", "");
-	const struct owner whois = subject_owner(item->subject, "", "w");
-
-	csv_write_node(scan->arg, owner_blob(&public), &item->answer);
-	csv_write_node(scan->arg, owner_blob(&whois),
-	    &(struct node){ .rrsets = item->whois });
-	return http_spool_is_full(scan->call) ? ERR_CLOSED : OK;
-}
-
-static void
-reply_csv(struct http_call *call)
-{
-	const struct image_version *version = http_version_acquire(call);
-	struct number_scan scan;
-	struct csv_writer writer;
-	char skipped[24];
-	FILE *out = NULL;
-
-	if (number_scan_init(&scan, call, version) &&
-	    (scan.status != SCAN_AGING ||
-		http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "aging numbers have no CSV form: ask for JSON")))
-		out = http_spool_open(call);
-	if (out != NULL) {
-		scan.visit = write_number;
-		scan.arg = &writer;
-		enum status status = csv_write_start(&writer, out);
-		if (status == OK)
-			status = number_scan_run(&scan);
-		(void)!csv_write_end(&writer); /* the file has the error */
-		if (status != OK && status != ERR_CLOSED)
-			http_fail(call, status, &scan.reason);
-		else
-			http_reply_spool(call, "text/csv; charset=utf-8");
-		snprintf(skipped, sizeof skipped, "%" PRIu64,
-		    writer.n_without_column);
-		http_reply_header(call, "E164-Skipped", skipped);
-	}
-	http_version_release(call);
-}
-
 void
 http_list_numbers(struct http_call *call)
 {
 	if (http_accepts(call, "text/csv"))
-		http_continue(call, HTTP_LONG, reply_csv);
+		http_continue(call, HTTP_LONG, number_reply_csv);
 	else
 		http_continue(call, HTTP_QUEUED, reply_page);
 }

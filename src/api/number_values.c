@@ -5,22 +5,16 @@
  */
 #include "api/number_edit.h"
 
+#include "api/csv/values.h"
 #include "dns/rdata.h"
-#include "model/attribute.h"
-#include "model/rdata_value.h"
-#include "model/route_template.h"
 
 #include <string.h>
 
-/* A member of `properties`, `subscriber` or `locks`. */
-struct member {
-	const char *name;
-	json_t *value;
+/* The object whose members are being converted. */
+struct group {
+	struct number_edit *edit;
 	const char *field;
-	const char *top; /* "w" for the subscriber's, else NULL */
 };
-
-typedef bool member_fn(struct number_edit *edit, const struct member *member);
 
 /* Make the JSON pointer of a member (RFC 6901). */
 static const char *
@@ -40,229 +34,99 @@ member_field(struct number_edit *edit, const char *parent, const char *name)
 	return field;
 }
 
-/* A change for a member. Class IN adds, NONE deletes a record, ANY an RRset. */
-static struct edit_record
-change_of(const struct number_edit *edit, const struct member *member,
-    uint16_t rclass, uint16_t type)
+/* Make the JSON pointer of what is being converted. */
+static const char *
+current_field(const struct value_sink *sink)
 {
-	return (struct edit_record){ .section = SECTION_UPDATE,
-		.top = member->top,
-		.type = type,
-		.rclass = rclass,
-		.ttl = rclass == CLASS_IN ? edit->ttl : 0,
-		.field = member->field };
+	const struct group *group = sink->arg;
+	const char *field = member_field(group->edit, group->field,
+	    sink->value->name);
+	char index[16];
+
+	snprintf(index, sizeof index, "%d", sink->element);
+	return sink->element < 0 ? field :
+				   member_field(group->edit, field, index);
 }
 
-static bool
-change_text(struct number_edit *edit, const struct member *member,
-    uint16_t rclass, const char *text)
+static void
+add_change(struct value_sink *sink, struct request_rr rr)
 {
-	edit_add_text(edit, change_of(edit, member, rclass, TYPE_TXT), text);
-	return true;
+	const struct group *group = sink->arg;
+
+	edit_add(group->edit,
+	    (struct edit_record){ .section = SECTION_UPDATE,
+		.top = sink->value->is_private ? "w" : NULL,
+		.type = rr.type,
+		.rclass = rr.rclass,
+		.ttl = rr.rclass == CLASS_IN ? group->edit->ttl : 0,
+		.rdata = rr.rdata,
+		.field = current_field(sink) });
 }
 
+/* @param field the JSON pointer of the object that has the values. */
 static bool
-refuse_type(struct number_edit *edit, const struct member *member,
-    const char *expected)
-{
-	return http_refuse(edit->call, 400, ERROR_CODE_FORMAT, member->field,
-	    "expected %s", expected);
-}
-
-/* Add the rdata that has been written, unless that has failed with `error`. */
-static bool
-add_rdata(struct number_edit *edit, const struct member *member, uint16_t type,
-    const struct writer *w, const char *error)
-{
-	struct edit_record record = change_of(edit, member, CLASS_IN, type);
-
-	if (error != NULL || w->bad)
-		return http_refuse(edit->call, 422, ERROR_CODE_INVALID_VALUE,
-		    member->field, "%s",
-		    error != NULL ? error : "the value is too long");
-	record.rdata = (struct blob){ w->start, writer_len(w) };
-	edit_add(edit, record);
-	return true;
-}
-
-/* --- one member */
-
-static bool
-set_attribute(struct number_edit *edit, const struct member *member)
-{
-	const bool is_null = json_is_null(member->value);
-	const char *value = is_null ?
-	    "" :
-	    edit_read_string(edit, member->value, member->field);
-	char text[ATTRIBUTE_RDATA_MAX];
-
-	if (value == NULL)
-		return false;
-	if (strchr(member->name, '=') != NULL)
-		return refuse_type(edit, member, "a name without '='");
-	if ((size_t)snprintf(text, sizeof text, "%s=%s", member->name, value) >=
-	    sizeof text)
-		return http_refuse(edit->call, 422, ERROR_CODE_INVALID_VALUE,
-		    member->field, "name and value are too long");
-	return is_null ? change_text(edit, member, CLASS_NONE, member->name) :
-			 change_text(edit, member, CLASS_IN, text);
-}
-
-static bool
-set_lock(struct number_edit *edit, const struct member *member)
-{
-	if (!json_is_boolean(member->value))
-		return refuse_type(edit, member, "true or false");
-	return change_text(edit, member,
-	    json_is_true(member->value) ? CLASS_IN : CLASS_NONE,
-	    strcmp(member->name, "all") == 0 ? "lock=all" : "lock=port");
-}
-
-static bool
-add_route(struct number_edit *edit, const struct member *member)
-{
-	const char *text = edit_read_string(edit, member->value, member->field);
-	uint8_t rdata[ROUTE_RDATA_MAX];
-	struct writer w = writer_make(rdata, sizeof rdata);
-
-	if (text == NULL)
-		return false;
-	if (strcmp(text, "none") == 0)
-		return change_text(edit, member, CLASS_IN, "route=own");
-	return add_rdata(edit, member, TYPE_NAPTR, &w,
-	    route_template_encode(&w, blob_of_text(text)));
-}
-
-static bool
-add_naptr(struct number_edit *edit, const struct member *member)
-{
-	uint8_t rdata[RDATA_VALUE_MAX];
-	struct writer w = writer_make(rdata, sizeof rdata);
-
-	if (!json_is_string(member->value))
-		return refuse_type(edit, member, "a string");
-	return add_rdata(edit, member, TYPE_NAPTR, &w,
-	    naptr_from_text(&w, json_string_value(member->value)));
-}
-
-static bool
-add_certificate(struct number_edit *edit, const struct member *member)
-{
-	uint8_t rdata[RDATA_VALUE_MAX];
-	struct writer w = writer_make(rdata, sizeof rdata);
-
-	if (!json_is_string(member->value))
-		return refuse_type(edit, member, "a string");
-	return add_rdata(edit, member, TYPE_CERT, &w,
-	    cert_from_text(&w, json_string_value(member->value)));
-}
-
-static bool
-add_coordinates(struct number_edit *edit, const struct member *member)
-{
-	uint8_t rdata[RDATA_VALUE_MAX];
-	struct writer w = writer_make(rdata, sizeof rdata);
-	double latitude;
-	double longitude;
-
-	if (json_unpack(member->value, "[FF!]", &latitude, &longitude) != 0)
-		return refuse_type(edit, member, "[latitude, longitude]");
-	return add_rdata(edit, member, TYPE_LOC, &w,
-	    loc_from_degrees(&w, latitude, longitude));
-}
-
-/* Add each element of an array. */
-static bool
-add_each(struct number_edit *edit, const struct member *member, member_fn *add)
-{
-	struct member element = *member;
-	char index[24];
-
-	if (!json_is_array(member->value))
-		return refuse_type(edit, member, "an array");
-	for (size_t i = 0; i < json_array_size(member->value) &&
-	     edit->n_records <= EDIT_RECORDS_MAX;
-	     i++) {
-		snprintf(index, sizeof index, "%zu", i);
-		element.value = json_array_get(member->value, i);
-		element.field = member_field(edit, member->field, index);
-		if (json_is_null(element.value))
-			return refuse_type(edit, &element, "a string");
-		if (!add(edit, &element))
-			return false;
-	}
-	return true;
-}
-
-/* --- the objects */
-
-/*
- * The members that are more than one attribute. Their old values are deleted
- * first, by name or by type. NAPTR records are added last, because the rules
- * blame a conflict among them on the last change of a number.
- */
-static const struct special {
-	const char *name;
-	uint16_t type; /* to delete; 0: delete by name */
-	bool is_array;
-	member_fn *add;
-} specials[] = {
-	{ "certificate", TYPE_CERT, false, add_certificate },
-	{ "coordinates", TYPE_LOC, false, add_coordinates },
-	{ "contact", 0, true, set_attribute },
-	{ "naptr", 0, true, add_naptr },
-	{ "route", 0, false, add_route },
-};
-enum { SPECIALS = sizeof specials / sizeof specials[0] };
-
-static const struct group {
-	const char *name;
-	const char *members;
-	const char *top;
-	member_fn *set;
-} groups[] = {
-	{ "locks", "port all", NULL, set_lock },
-	{ "subscriber", "assignee zip location coordinates contact", "w",
-	    set_attribute },
-	{ "properties", "route naptr lrn cnam otc certificate location x-",
-	    NULL, set_attribute },
-};
-
-static bool
-set_group(struct number_edit *edit, const struct group *group, json_t *object,
+set_values(struct number_edit *edit, const struct value *values, size_t n,
     const char *field)
 {
-	struct member later[SPECIALS] = { { .value = NULL } };
-	struct member member = { .top = group->top };
+	struct group group = { edit, field };
+	struct value_sink sink = { .add = add_change, .arg = &group };
 
-	if (!http_check_members(edit->call, object, field, group->members))
+	return values_convert(&sink, values, n) ||
+	    http_refuse(edit->call, sink.has_wrong_type ? 400 : 422,
+		sink.has_wrong_type ? ERROR_CODE_FORMAT :
+				      ERROR_CODE_INVALID_VALUE,
+		current_field(&sink), "%s", sink.error);
+}
+
+/* @param object NULL: there is none. */
+static bool
+set_group(struct number_edit *edit, enum value_group which, json_t *object,
+    const char *field)
+{
+	struct value value = { .is_private = which == GROUP_SUBSCRIBER };
+	char known[256] = "";
+	char *end = known;
+	size_t n = 0;
+
+	if (object == NULL)
+		return true;
+	for (const struct value_type *t = value_types; t->name != NULL; t++) {
+		if ((t->groups & which) != 0)
+			end = stpcpy(stpcpy(end, " "), t->name);
+	}
+	if (!http_check_members(edit->call, object, field, known + 1))
 		return false;
-	json_object_foreach(object, member.name, member.value)
+	struct value *values = arena_alloc(&edit->call->arena,
+	    json_object_size(object) * sizeof *values);
+	json_object_foreach(object, value.name, value.json)
 	{
-		size_t i = 0;
-		while (i < SPECIALS &&
-		    strcmp(member.name, specials[i].name) != 0)
-			i++;
-		member.field = member_field(edit, field, member.name);
-		if (i < SPECIALS)
-			later[i] = member;
-		else if (!group->set(edit, &member))
-			return false;
+		value.form = value_type_find(value.name)->form;
+		values[n++] = value;
 	}
-	for (size_t i = 0; i < SPECIALS; i++) {
-		if (later[i].value != NULL && specials[i].type == 0)
-			change_text(edit, &later[i], CLASS_NONE, later[i].name);
-		else if (later[i].value != NULL)
-			edit_add(edit,
-			    change_of(edit, &later[i], CLASS_ANY,
-				specials[i].type));
-	}
-	for (size_t i = 0; i < SPECIALS; i++) {
-		if (later[i].value != NULL && !json_is_null(later[i].value) &&
-		    !(specials[i].is_array ?
-			    add_each(edit, &later[i], specials[i].add) :
-			    specials[i].add(edit, &later[i])))
-			return false;
+	return set_values(edit, values, n, field);
+}
+
+/* @param locks NULL: there are none. */
+static bool
+set_locks(struct number_edit *edit, json_t *locks, const char *field)
+{
+	const char *name;
+	json_t *value;
+
+	if (locks != NULL &&
+	    !http_check_members(edit->call, locks, field, "port all"))
+		return false;
+	json_object_foreach(locks, name, value)
+	{
+		const struct edit_record record = { .section = SECTION_UPDATE,
+			.rclass = json_is_true(value) ? CLASS_IN : CLASS_NONE,
+			.ttl = json_is_true(value) ? edit->ttl : 0,
+			.field = member_field(edit, field, name) };
+		if (!json_is_boolean(value))
+			return http_refuse(edit->call, 400, ERROR_CODE_FORMAT,
+			    record.field, "expected true or false");
+		edit_add_text(edit, record,
+		    strcmp(name, "all") == 0 ? "lock=all" : "lock=port");
 	}
 	return true;
 }
@@ -304,18 +168,19 @@ edit_add_values(struct number_edit *edit, json_t *values, const char *field)
 	if (!http_check_members(edit->call, values, field,
 		"properties subscriber pin locks current_pin reserved"))
 		return false;
-	const struct member reserved = { .name = "reserved",
-		.value = json_object_get(values, "reserved"),
-		.field = member_field(edit, field, "reserved") };
-	if (reserved.value != NULL && !set_attribute(edit, &reserved))
+	const struct value reserved = { .name = "reserved",
+		.json = json_object_get(values, "reserved") };
+	if (!set_values(edit, &reserved, reserved.json != NULL, field))
 		return false;
-	for (size_t i = 0; i < sizeof groups / sizeof groups[0]; i++) {
-		json_t *object = json_object_get(values, groups[i].name);
-		if (object != NULL &&
-		    !set_group(edit, &groups[i], object,
-			member_field(edit, field, groups[i].name)))
-			return false;
-	}
+	if (!set_locks(edit, json_object_get(values, "locks"),
+		member_field(edit, field, "locks")) ||
+	    !set_group(edit, GROUP_SUBSCRIBER,
+		json_object_get(values, "subscriber"),
+		member_field(edit, field, "subscriber")) ||
+	    !set_group(edit, GROUP_PROPERTIES,
+		json_object_get(values, "properties"),
+		member_field(edit, field, "properties")))
+		return false;
 	return (current == NULL ||
 		   add_pin(edit, SECTION_PREREQ, current,
 		       member_field(edit, field, "current_pin"))) &&

@@ -7,7 +7,13 @@ import { textOf } from './fields.js';
 import { tel } from './number-format.js';
 import { goPort } from './page-ports.js';
 
-const GROUPS = { added: 'New', changed: 'Changed', held: 'Held by others', refused: 'Refused' };
+const GROUPS = {
+	added: 'New',
+	changed: 'Changed',
+	removed: 'Released',
+	held: 'Held by others',
+	refused: 'Refused',
+};
 
 export function importFile() {
 	const check = submitting(async ({ file }, form) => {
@@ -18,9 +24,10 @@ export function importFile() {
 		present(place, file.name, preview(place, csv, await run(csv, true)));
 	});
 	const hint =
-		'The first line has the names of the columns: number, naptr_sip, lrn, cnam, otc, assignee, ' +
-		'zip, location. An empty cell leaves a value, and - removes it. Nothing is changed before ' +
-		'you confirm.';
+		'The first line names the columns, as in an export: number, route, lrn, cnam, assignee and ' +
+		'so on. Put # before the name of a column to ignore it. An empty cell leaves a value, and - ' +
+		'removes it. The word delete in a column named action releases the number. Nothing is ' +
+		'changed before you confirm.';
 	const page = html`<h1>Import numbers</h1>
 		<form @change=${check}>
 			${field({ label: 'CSV file', name: 'file', type: 'file', accept: '.csv,.txt', hint })}
@@ -42,12 +49,12 @@ async function readFile(file) {
 
 // Import, or make a dry run. Returns the result, and the reported lines by group.
 async function run(csv, isDryRun) {
-	const lines = { added: [], changed: [], held: [], refused: [], warning: [] };
+	const lines = { added: [], changed: [], removed: [], held: [], refused: [], warning: [] };
 	const query = { keep_going: true, dry_run: isDryRun };
 	const result = await api
 		.stream('imports', csv, query, line => {
 			const { type, code, done, total } = line;
-			if (type === 'progress') say(`${figure(done)} of ${count(total, 'line')} …`);
+			if (type === 'progress') say(`${figure(done)} of ${count(total, 'number')} …`);
 			else if (type === 'error') lines[code === 'not-holder' ? 'held' : 'refused'].push(line);
 			else lines[type === 'difference' ? code : type]?.push(line);
 		})
@@ -60,6 +67,7 @@ const problemOf = ({ line, detail }) => (line ? `Line ${line}: ` : '') + api.sen
 
 function describe(line) {
 	if (line.type !== 'difference') return problemOf(line);
+	if (line.code === 'removed') return 'Will be released.';
 	return editsOf(line).map(
 		([name, from, to]) => html`<div>${labelOf(name)}:
 			${line.code === 'changed' && html`<del><bdi>${textOf(from) || 'none'}</bdi></del> →`}
@@ -80,6 +88,8 @@ function preview(place, csv, { result, lines }) {
 	const held = lines.held.map(line => line.number);
 	// The registrar counts all lines, but lists only the first thousands.
 	const counts = { ...result, held: held.length, refused: result.refused - held.length };
+	const groups = Object.entries(GROUPS).filter(([group]) => group !== 'removed' || result.removed);
+	const releases = result.removed > 0 ? ` and release ${figure(result.removed)}` : '';
 	const toDo = result.added + result.changed;
 	function show(group) {
 		for (const button of $('.kinds', part).children)
@@ -97,7 +107,8 @@ function preview(place, csv, { result, lines }) {
 		const failed = [...lines.refused, ...lines.held];
 		present(
 			place,
-			`${count(result.added + result.changed, 'number')} imported`,
+			`${count(result.added + result.changed, 'number')} imported` +
+				(result.removed > 0 ? `, ${figure(result.removed)} released` : ''),
 			html`${failed.length > 0 && [html`<p><strong>Not imported</strong></p>`, lineTable('Not imported', failed)]}
 				<p class="buttons">
 					<a class="button" href="#/numbers">Our numbers</a>${portButton()}</p>`,
@@ -109,11 +120,11 @@ function preview(place, csv, { result, lines }) {
 		${lines.warning.slice(0, 10).map(line => html`<p>${problemOf(line)}</p>`)}
 		<p>${count(result.unchanged, 'number is', 'numbers are')} unchanged.</p>
 		<div class="kinds" role="group" aria-label="Show lines">
-			${Object.entries(GROUPS).map(groupButton)}</div>
+			${groups.map(groupButton)}</div>
 		<div class="shown"></div>
 		<p class="buttons">
-			<button class="main" data-write data-off=${!toDo} @click=${confirm}>
-				Import ${count(toDo, 'number')}</button>${portButton()}
+			<button class="main" data-write data-off=${!toDo && !releases} @click=${confirm}>
+				Import ${count(toDo, 'number')}${releases}</button>${portButton()}
 		</p>
 		<p class="hint">Refused lines are skipped. Correct them in the file and import it again:
 			unchanged lines do nothing.</p>

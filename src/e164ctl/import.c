@@ -12,6 +12,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <sys/stat.h>
@@ -35,7 +36,9 @@ struct upload {
 	struct zone_conversion zone; /* zeroed for CSV */
 	struct warning_limit warning_limit;
 	char action[ACTION_TEXT];
+	bool is_sync;
 	bool lacks_quorum;
+	bool differs; /* the file from the registry */
 	uint64_t n_errors;
 	uint64_t n_local[2]; /* errors and warnings of the zone file's parser */
 	struct reason examples[KINDS];
@@ -85,6 +88,39 @@ note_example(struct upload *upload, const json_t *line)
 	}
 }
 
+/* Print "plan.csv:7: +1201555*: it would be changed; cnam: "A" -> "B"". */
+static void
+print_difference(const struct upload *upload, const json_t *line)
+{
+	const struct terminal out = terminal_of(stdout);
+	const char *name;
+	json_t *pair;
+
+	fputs(upload->path, stdout);
+	if (rest_number(line, "line") > 0)
+		printf(":%" PRIu64, rest_number(line, "line"));
+	fputs(": ", stdout);
+	terminal_plain(&out, rest_text(line, "number"));
+	fputs(": ", stdout);
+	terminal_plain(&out, rest_text(line, "detail"));
+	json_object_foreach(json_object_get(line, "changes"), name, pair)
+	{
+		fputs("; ", stdout);
+		terminal_plain(&out, name);
+		for (size_t i = 0; i < 2; i++) {
+			const json_t *value = json_array_get(pair, i);
+			char *text = json_dumps(value,
+			    JSON_ENCODE_ANY | JSON_REAL_PRECISION(10));
+			fputs(i == 0 ? ": " : " -> ", stdout);
+			terminal_plain(&out,
+			    text == NULL || json_is_null(value) ? "none" :
+								  text);
+			free(text);
+		}
+	}
+	putchar('\n');
+}
+
 static bool
 on_line(void *arg, json_t *line)
 {
@@ -101,7 +137,11 @@ on_line(void *arg, json_t *line)
 		snprintf(upload->action, sizeof upload->action, "%s",
 		    rest_text(line, "action_id"));
 	} else if (strcmp(type, "difference") == 0) {
-		note_example(upload, line);
+		upload->differs = true;
+		if (upload->is_sync)
+			print_difference(upload, line);
+		else
+			note_example(upload, line);
 	} else {
 		if (is_warning || strcmp(code, "format") == 0)
 			reason_set(&text, "%s", rest_text(line, "detail"));
@@ -256,11 +296,12 @@ send_file(const struct tool *tool, struct upload *upload, FILE *file,
 {
 	static const char *const flags[][2] = { { "dry-run", "dry_run" },
 		{ "keep-going", "keep_going" }, { "take-over", "take_over" },
-		{ "force", "force" }, { "delete", "delete" } };
+		{ "force", "force" } };
 	const uint64_t start_ms = clock_mono_ms();
 	struct rest_call call = { .method = "POST",
 		.path = is_zone ? "/v1/imports/records" : "/v1/imports",
-		.query = json_pack("{ss*}", "country",
+		.query = json_pack("{ss*,ss*}", "sync",
+		    tool_value(tool, "sync"), "country",
 		    tool_value(tool, "country")),
 		.upload = file,
 		.upload_type = is_zone ? "application/octet-stream" :
@@ -268,6 +309,9 @@ send_file(const struct tool *tool, struct upload *upload, FILE *file,
 		.line = on_line,
 		.arg = upload };
 
+	if (call.query == NULL)
+		return tool_usage(tool,
+		    "--sync and --country: expected text in UTF-8");
 	for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++) {
 		if (tool_flag(tool, flags[i][0]))
 			json_object_set_new(call.query, flags[i][1],
@@ -283,10 +327,18 @@ send_file(const struct tool *tool, struct upload *upload, FILE *file,
 		    json_is_true(json_object_get(call.answer, "stopped")),
 		    is_zone);
 	}
+	/* with --json, on_line sees nothing */
+	for (size_t i = 0; i < KINDS; i++)
+		upload->differs |= i != UNCHANGED &&
+		    rest_number(call.answer, kinds[i].name) > 0;
 	json_decref(call.answer);
 	if (upload->lacks_quorum)
 		return EXIT_NO_QUORUM;
-	return code == EXIT_DONE && upload->n_errors > 0 ? EXIT_REFUSED : code;
+	const bool differs = upload->is_sync && tool_flag(tool, "dry-run") &&
+	    upload->differs;
+	return code == EXIT_DONE && (upload->n_errors > 0 || differs) ?
+	    EXIT_REFUSED :
+	    code;
 }
 
 int
@@ -312,12 +364,12 @@ run_import(const struct tool *tool)
 	if (!is_zone && strcmp(format, "csv") != 0)
 		return tool_usage(tool,
 		    "--format: expected csv or zone, found '%.100s'", format);
-	if (is_zone &&
-	    (tool_flag(tool, "delete") || tool_flag(tool, "country")))
+	if (is_zone && (tool_flag(tool, "sync") || tool_flag(tool, "country")))
 		return tool_usage(tool,
-		    "--delete and --country need a CSV file, not a zone file");
+		    "--sync and --country need a CSV file, not a zone file");
 
-	struct upload upload = { .path = is_stdin ? "(standard input)" : path };
+	struct upload upload = { .path = is_stdin ? "(standard input)" : path,
+		.is_sync = tool_flag(tool, "sync") };
 	int code = is_zone                  ? open_zone(&file, tool, &upload) :
 	    (file = open_csv(path)) != NULL ? EXIT_DONE :
 					      EXIT_REFUSED;

@@ -98,7 +98,7 @@ class Country:
         return self.holders[prefix], f"@{self.host(prefix)}!"
 
     def blocks_csv(self, blocks):
-        yield "number,ocn,naptr_sip"
+        yield "number,ocn,route"
         for prefix in blocks:
             yield (f"{prefix}*,{self.holders[prefix]},"
                    f"sip:\\1@{self.host(prefix)}")

@@ -28,7 +28,7 @@ main(int argc, char **argv)
 		}
 	struct stock s;
 	stock_init(&s, n, seed);
-	printf("number,ocn,naptr_sip,lrn,cnam,otc,assignee,zip,location\n");
+	printf("number,ocn,route,lrn,cnam,otc,assignee,zip,location\n");
 	for (uint32_t k = 0; k < s.nb; k++) {
 		const struct block *b = &s.b[k];
 		for (unsigned x = 0; x < 1000; x++) {

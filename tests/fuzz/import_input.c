@@ -66,7 +66,8 @@ reads_back(const struct request_rr *rr)
 static void
 check_row(const struct row *row)
 {
-	FUZZ_CHECK(row->n > 0 && row->records[0].at.line > 0);
+	FUZZ_CHECK(row->is_delete ? row->n == 0 :
+				    row->n > 0 && row->records[0].at.line > 0);
 	for (size_t i = 0; i < row->n; i++) {
 		const struct request_rr *rr = &row->records[i].rr;
 		FUZZ_CHECK(owner_is_valid(rr->owner));
@@ -95,17 +96,16 @@ check_result(enum status status, const struct row *row,
 static void
 read_csv(struct source *source, struct row_error *error)
 {
-	static struct fields_record fields;
-	struct csv_header header;
+	static struct csv_reader reader;
+	const struct csv_options options = { .rows_max = 1000 };
 	struct arena arena;
 	struct row row;
 
-	if (csv_read_header(&header, NULL, &fields, source, error) != OK)
+	if (csv_read_header(&reader, source, options, error) != OK)
 		return;
 	arena_init(&arena);
-	while (check_result(csv_read_row(&row, &arena, &header,
-				(struct tn){ 0 }, &fields, source, error),
-	    &row, error))
+	while (check_result(csv_read_row(&reader, &row, &arena, error), &row,
+	    error))
 		arena_reset(&arena);
 	arena_fini(&arena);
 }

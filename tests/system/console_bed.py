@@ -36,7 +36,7 @@ def name_of(number):
 
 def sample_numbers():
     """The lines of a CSV file."""
-    yield "number,ocn,naptr_sip,cnam,assignee,zip,location"
+    yield "number,ocn,route,cnam,assignee,zip,location"
     yield r'1201555*,1510,sip:\1@gw.first.example,,,,"Hackensack, NJ"'
     yield r'1609555*,5678,sip:\1@harbour.example,,,,"Trenton, NJ"'
     for i in range(100, 300):

@@ -7,7 +7,7 @@ import random
 import bed
 import wire
 
-CSV_HEADER = "number,ocn,naptr_sip,lrn,cnam,otc,assignee,zip,location\n"
+CSV_HEADER = "number,ocn,route,lrn,cnam,otc,assignee,zip,location\n"
 
 
 def convert(*words, expect=0):
@@ -31,6 +31,14 @@ def csv_row(number, ocn, sip="", lrn="", cnam="", otc="", assignee="",
             postcode="", location=""):
     return ",".join((number, ocn, sip, lrn, cnam, otc, assignee, postcode,
                      location)) + "\n"
+
+
+def rows_of(path):
+    """{number: the other fields of CSV_HEADER} of a file or an export."""
+    names = CSV_HEADER.strip().split(",")[1:]
+    with open(path, newline="", encoding="utf-8") as text:
+        return {row["number"]: tuple(row[name].removeprefix("'") for name in names)
+                for row in csv.DictReader(text)}
 
 
 def generate(count, seed):

@@ -381,7 +381,7 @@ class Screens(ConsoleTest):
     def test_import_and_export(self):
         page = self.sign_in("1510", "import")
         path = self.file("december.csv", "\r\n".join((
-            "Number;cnam;assignee;colour", '12015563000;"HOLM; ""FAX""";;red',
+            "Number;cnam;assignee;#colour", '12015563000;"HOLM; ""FAX""";;red',
             "12015550250;=1+1;Jo;", "12015550251;-;-;", "12015550252;;;",
             "16095550031;MINE;;", "555-O1;LETTER;;", "19995550000;NO POOL;;")))
         page.choose_file(path)
@@ -389,7 +389,7 @@ class Screens(ConsoleTest):
         self.screen("import-refused", "Line 7:", "Line 8:")
         page.press("Changed 2")
         self.screen("import", "New 1", "Held by others 1", "1 number is unchanged",
-                    "columns 'colour'", "Columbia University → Jo")
+                    "Columbia University → Jo")
         self.assertNotIn("ocn=", self.answer("12015563000"))
         page.press("Import 3 numbers")
         page.sees("3 numbers imported")
@@ -408,6 +408,10 @@ class Screens(ConsoleTest):
         page.press("Import")
         page.choose_file(export)
         page.sees("New 0", "Changed 0", "Refused 0")
+        page.choose_file(self.file("gone.csv", "number,action\n12015563000,delete\n"))
+        page.sees("Released 1")
+        page.press("Import 0 numbers and release 1")
+        page.sees("1 released")
 
     def test_carrier_and_keys(self):
         page = self.sign_in("071A", "carrier")

@@ -1,7 +1,6 @@
 """kill -9 during and after an import loses nothing that was answered and
 leaves nothing that was not asked for."""
 
-import csv
 import os
 import random
 import subprocess
@@ -9,17 +8,10 @@ import unittest
 
 import bed
 import numbers_bed as numbers
+from numbers_bed import rows_of
 
 SHORT, LONG = 100_000, 1_000_000  # numbers
 KILLS = 3                         # during the import
-
-
-def rows_of(path):
-    """{number: the other fields} of an export."""
-    with open(path, newline="", encoding="utf-8") as text:
-        reader = csv.reader(text)
-        next(reader)
-        return {row[0]: tuple(row[1:]) for row in reader}
 
 
 def started_with_file(rows):

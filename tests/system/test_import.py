@@ -253,7 +253,7 @@ class Resume(unittest.TestCase):
 
     def test_a_dash_removes_a_value(self):
         """An empty field leaves it."""
-        head = "number,ocn,naptr_sip,cnam,zip,lrn\n"
+        head = "number,ocn,route,cnam,zip,lrn\n"
         for row, left in (("sip:a@b.test,ANN,07605,", "route cnam zip"),
                           (",,,", "route cnam zip"), (",-,-,", "route"),
                           ("-,,,12015550000", "lrn"), (",,,-", "")):
@@ -273,22 +273,25 @@ class Resume(unittest.TestCase):
         self.registrar.ctl("import", path)
         self.registrar.ctl("import", "--take-over", self.write(
             ["number,ocn\n", "12015550102,5678\n"], "csv", "port"))
-        done = self.registrar.ctl("import", "--delete", path, expect=1)
+        path = self.write(["action,number,ocn\n", *(
+            f"delete,{number},1510\n" for number in (
+                "12015550101", "12015550102", "1201777*", "12015550104"))], "csv")
+        done = self.registrar.ctl("import", path, expect=1)
         self.assertIn("+12015550102 is held by 5678", done.stderr)
         self.assertEqual(self.registrar.status()["numbers"], 3)
-        self.registrar.ctl("import", "--delete", "--keep-going", path, expect=1)
+        self.registrar.ctl("import", "--keep-going", path, expect=1)
         for gone in "12015550101", "1201777*":
             self.assertIn("aging until 20",
                           self.registrar.ctl("show", gone).stdout)
         self.assertIn("holder 5678",
                       self.registrar.ctl("show", "12015550102").stdout)
-        dry = self.registrar.ctl("import", "--delete", "--dry-run",
+        dry = self.registrar.ctl("import", "--dry-run",
                                  "--take-over", path)
         self.assertRegex(dry.stdout, r"release +1  \+12015550102\n")
 
     def test_another_route_replaces_the_old_one(self):
         """Other NAPTR records stay."""
-        head = "number,ocn,naptr_sip\n"
+        head = "number,ocn,route\n"
         for route in ("old", "new"):
             self.registrar.ctl("import", self.write(
                 [head, f"12015550101,1510,sip:{route}@b.test\n"], "csv"))
@@ -403,7 +406,7 @@ class Resume(unittest.TestCase):
 class AllOrNothing(unittest.TestCase):
     """A refused row changes nothing, although most rows are not rehearsed."""
 
-    HEADER = "number,ocn,lrn,from,zip,naptr_sip\n"
+    HEADER = "number,ocn,lrn,from,zip,route\n"
     PORTS = [f"1201555{i:04d},5678,+12012000000,1510,,\n"
              for i in range(2 * BATCH + 500)]
 
@@ -417,8 +420,8 @@ class AllOrNothing(unittest.TestCase):
         ctl("import", self.write(
             ["number,ocn\n", "1201555*,1510\n", "1202555*,1510\n",
              "12035550100,1510\n"], "csv"))
-        ctl("import", "--delete", self.write(
-            ["number,ocn\n", "1202555*,1510\n", "12035550100,1510\n"], "csv"))
+        ctl("import", self.write(
+            ["number,action\n", "1202555*,delete\n", "12035550100,delete\n"], "csv"))
         ctl("import", self.write(
             [f"{reverse('1204')} 300 NS ns.test.\n",
              f"{reverse('1205')} 300 DNAME other.test.\n",
@@ -721,10 +724,11 @@ class Route(unittest.TestCase):
         text = "number,ocn\n" + "".join(
             f"1201666{i:04},1510\n" for i in range(1000)) + "1201666*,1510\n"
         self.post(self.operator, text + "12016670000,5678\n")
-        lines = self.post(self.first, text + "12016670000,1510\n", "?delete=true")
+        text = text.replace("ocn", "action").replace(",1510", ",delete")
+        lines = self.post(self.first, text + "12016670000,delete\n")
         self.assertEqual((self.counts(lines), self.lines_of("error", lines)),
                          ({"refused": 1}, [(1003, "not-holder")]))
-        self.assertEqual(self.counts(self.post(self.first, text, "?delete=true")),
+        self.assertEqual(self.counts(self.post(self.first, text)),
                          {"removed": 1001})
 
     def test_requests_are_counted(self):

@@ -115,7 +115,7 @@ class Image(unittest.TestCase):
         path = os.path.join(registrar.directory, "numbers.csv")
         chance = random.Random(1)
         with open(path, "w") as out:
-            out.write("number,ocn,naptr_sip\n")
+            out.write("number,ocn,route\n")
             out.writelines(f"1201{i:07},1510,sip:{chance.randbytes(90).hex()}"
                            "@example.com\n" for i in range(100000))
         said = registrar.ctl("import", path, expect=1).stderr

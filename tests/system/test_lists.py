@@ -10,7 +10,7 @@ import api
 import bed
 import update_bed
 
-NUMBERS = """number,ocn,naptr_sip,cnam,assignee
+NUMBERS = """number,ocn,route,cnam,assignee
 1201555*,1510,sip:\\1@first.test,,
 12015550001,1510,,ACME,Ann
 12015550002,5678,,ANVIL,Bob
@@ -207,8 +207,6 @@ class Lists(Registry):
             "certificate": "-----BEGIN CERTIFICATE-----\nMAMCAQE=\n"
                            "-----END CERTIFICATE-----\n"})
         self.assertEqual(shown["subscriber"], {"coordinates": [40.5, -74.25]})
-        self.assertIn("3 records", self.registrar.ctl(
-            "export", "13", "--format", "csv").stderr)
 
 
 class Reports(Registry):

@@ -436,7 +436,7 @@ class Rights(unittest.TestCase):
         os.chmod(cls.registrar.config, 0o644)
         cls.program = shutil.copy(bed.program("e164ctl"), directory)
         cls.csv = pathlib.Path(directory, "one.csv")
-        cls.csv.write_text("number,ocn,naptr_sip,assignee\n"
+        cls.csv.write_text("number,ocn,route,assignee\n"
                            "12015550123,1510,sip:a@example.com,Secret Name\n")
         cls.csv.chmod(0o644)
         cls.registrar.ctl("import", cls.csv,

@@ -50,12 +50,12 @@ class Keep(unittest.TestCase):
         if wait:
             registrar.ctl("wait")
 
-    def assign(self, registrar, numbers, name, *words):
+    def assign(self, registrar, numbers, name, action="set"):
         registrar.ctl(
-            "import", "-", "--format", "csv", *words,
-            input="number,ocn,cnam,assignee,naptr_sip\n" + "".join(
+            "import", "-", "--format", "csv",
+            input="number,ocn,cnam,assignee,route,action\n" + "".join(
                 f"1201555{i:04},1510,{name},{name * (1 + i % 20)},"
-                f"sip:{name}@a.test\n" for i in numbers))
+                f"sip:{name}@a.test,{action}\n" for i in numbers))
         return registrar.status()["slot_applied"]
 
     def wait_for_expiry(self, registrar, slot):
@@ -82,7 +82,7 @@ class Keep(unittest.TestCase):
         self.start(one)
         self.assign(one, range(1, 1000, 2), "LATERONE")
         self.assign(one, [*range(0, 1000, 2), *range(1000, 1950)], "X",
-                    "--delete")
+                    "delete")
         first = self.assign(one, range(1950, 2000), "STAYSPUT")
         one.stop()
         self.assertLessEqual({"journal/00000001.seg", "mark", "image",
@@ -108,7 +108,7 @@ class Keep(unittest.TestCase):
 
         # The snapshot and the archive have data deleted only now.
         self.start(one)
-        last = self.assign(one, range(1, 1000, 2), "X", "--delete")
+        last = self.assign(one, range(1, 1000, 2), "X", "delete")
         before = one.status()
         self.clock.set(182 * DAY)
         self.wait_for_expiry(one, last)

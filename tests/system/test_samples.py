@@ -5,6 +5,7 @@ import os
 import unittest
 
 import bed
+from numbers_bed import rows_of
 
 SAMPLES = os.path.join(bed.Options.top, "zones")
 PROTOTYPE = "12015926696"
@@ -70,11 +71,7 @@ class Samples(unittest.TestCase):
         self.assertIn('"ocn=5678"', self.dig(owner("12015550200"), "TXT"))
         self.assertEqual(len(self.dig(owner("12015550124"), "NAPTR")), 2)
         exported = self.registrar.export("csv", self.path("out.csv"))
-        with open(sample("numbers.csv")) as given, open(exported) as got:
-            wanted = given.read().replace(r"!^(.*)$!sip:\1@sbc",
-                                          r"sip:\1@sbc").replace(
-                                              "other.example!,", "other.example,")
-            self.assertEqual(got.read(), wanted)
+        self.assertEqual(rows_of(exported), rows_of(sample("numbers.csv")))
         self.goes_round("csv")
         self.goes_round("zone")
 
@@ -97,8 +94,7 @@ class Samples(unittest.TestCase):
         self.assertIn("telephones show 15 characters", done.stderr)
         self.prototype_is_there()
         exported = self.registrar.export("csv", self.path("out.csv"))
-        with open(sample("2015926696.csv")) as given, open(exported) as got:
-            self.assertEqual(got.read(), given.read())
+        self.assertEqual(rows_of(exported), rows_of(sample("2015926696.csv")))
 
     def test_prototype_zone(self):
         self.registrar.ctl("import", sample("2015926696.zone"))

@@ -185,7 +185,7 @@ class Country(Fleet):
         own = [rng.choice(blocks) + f"{n:04}" for n in rng.sample(range(10000), 200)]
 
         def route(host):
-            self.load("number,ocn,naptr_sip",
+            self.load("number,ocn,route",
                       (rf"{block}*,1510,sip:\1@{host}.example" for block in blocks))
 
         if self.is_signed:

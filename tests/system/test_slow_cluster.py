@@ -28,7 +28,7 @@ class SlowLines(unittest.TestCase):
             leader = cluster.leader()
             path = f"{leader.directory}/numbers.csv"
             with open(path, "w") as out:
-                out.write("number,ocn,naptr_sip\n" + "".join(
+                out.write("number,ocn,route\n" + "".join(
                     f"{prefix}{i:07},1510,"
                     f"sip:+{prefix}{i:07}@gateway.carrier.example\n"
                     for i in range(30000)))

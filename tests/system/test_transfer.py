@@ -70,7 +70,7 @@ class Transfers(unittest.TestCase):
         """A zone that takes some time."""
         path = f"{self.registrar.directory}/numbers.csv"
         with open(path, "w") as out:
-            out.write("number,ocn,naptr_sip,lrn,cnam,otc,assignee,zip,"
+            out.write("number,ocn,route,lrn,cnam,otc,assignee,zip,"
                       "location\n")
             for i in range(count):
                 out.write(f"1201{i:07},1510,sip:{i}@example.com,,USER {i},,,"

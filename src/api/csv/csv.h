@@ -1,114 +1,84 @@
 /*
- * Reads and writes numbers and blocks as CSV (RFC 4180). csv.def lists the
- * columns.
- *
- *	number     digits; a prefix and '*' for a block
- *	ocn        a carrier; optional only for a block with other values
- *	naptr_sip  a route template (model/route_template.h)
- *	others     attributes; assignee, zip, and the location of a number are
- *	           whois data (names below w)
- *
- * An empty field leaves a value unchanged; "-" removes it.
- *
- * Spreadsheets evaluate a cell that begins with =, +, - or @ as a formula. To
- * prevent CSV injection, the writer puts an apostrophe before such a value, and
- * the reader strips it.
+ * Reads numbers and blocks from a CSV file (RFC 4180). doc/csv.md describes the
+ * form, and api/number_csv.c writes it.
  */
 #ifndef API_CSV_CSV_H
 #define API_CSV_CSV_H
 
-#include "base/arena.h"
+#include "api/csv/fields.h"
 #include "api/csv/row.h"
 #include "api/csv/source.h"
-#include "api/csv/fields.h"
-#include "model/rrset.h"
+#include "api/csv/values.h"
+#include "api/phone/spelling.h"
 
-#include <stdbool.h>
-#include <stdio.h>
-
+/* The columns that are not in value_types. */
 enum csv_column {
-#define COLUMN(id, name) CSV_##id,
-#include "api/csv/csv.def"
-#undef COLUMN
-	CSV_COLUMNS,
-	/* input only */
-	CSV_FROM = CSV_COLUMNS, /* the holder that the number is ported from */
-	CSV_CARRIER, /* the name of a carrier that the import creates */
-	CSV_UNKNOWN,
-	CSV_READ_COLUMNS = CSV_UNKNOWN,
+	CSV_NUMBER,
+	CSV_FIRST,
+	CSV_LAST,
+	CSV_ACTION,
+	CSV_OCN,
+	CSV_CARRIER,
+	CSV_FROM,
+	CSV_SINCE,
+	CSV_RESERVED,
+	CSV_COLUMNS
 };
 
-/* The name of each column. */
-extern const char *const csv_names[];
+struct csv_options {
+	const char *holder; /* for a file without the column ocn; may be NULL */
+	struct dial_plan dial_plan;
+	uint64_t rows_max; /* ranges can make a small file very large */
+};
 
-/* Whether the column is whois data, which is stored below w. */
-static inline bool
-csv_is_whois(enum csv_column column, bool is_block)
-{
-	return column == CSV_ASSIGNEE || column == CSV_ZIP ||
-	    (column == CSV_LOCATION && !is_block);
-}
+/* It owns no memory, and must not be copied. */
+struct csv_reader {
+	/* Of the lines that have been read: */
+	uint64_t n_latin1;   /* those that were not UTF-8 */
+	bool lacks_line_end; /* the last one: the file may be cut off */
 
-/* The layout of a file, from its header line. */
-struct csv_header {
+	/* private: */
+	struct csv_options options;
+	struct source *source;
 	enum fields_form form;
-	uint8_t column[FIELDS_MAX]; /* of each field */
-	size_t n;
-	const char *holder;    /* of all rows, if there is no column for it */
-	struct reason unknown; /* names of the ignored columns, or "" */
+	size_t n_fields;
+	const struct field *columns[CSV_COLUMNS]; /* NULL: absent */
+	struct csv_value_column {
+		const char *name;
+		const struct value_type *type;
+		const struct field *field;
+	} values[FIELDS_MAX];
+	size_t n_values;
+	char names[FIELDS_RECORD_MAX + FIELDS_MAX];
+	struct fields_record line;
+	struct range rest; /* of the line */
+	unsigned range_digits;
+	uint64_t n_rows;
 };
 
 /*
- * Read the header line. Fields may be separated by commas, semicolons or tabs,
- * and column names are case-insensitive. A line such as "sep=;" may precede it.
- *
- * @param holder the OCN of a file without the column; NULL: it is required.
+ * Begin to read a file, with its header line.
+ * @param source must outlive the reader.
  * @return OK; ERR_MALFORMED if this is not a CSV file of numbers; ERR_IO. Both
  * set error.
  */
-MUST_CHECK enum status csv_read_header(struct csv_header *out,
-    const char *holder, struct fields_record *work, struct source *source,
-    struct row_error *error);
+MUST_CHECK enum status csv_read_header(struct csv_reader *out,
+    struct source *source, struct csv_options options, struct row_error *error);
 
 /*
- * Read the next line.
- *
- * @param country as for subject_parse_national.
- * @param out the line's records, allocated in arena.
+ * Read the next number or block. A line with a range yields several rows.
+ * @param out allocated in arena.
  * @return OK; ERR_NOT_FOUND at the end of the file; ERR_MALFORMED, after which
- * reading may continue; ERR_IO. The last two set error.
+ * reading may continue with the next line; ERR_IO. The last two set error.
  */
-MUST_CHECK enum status csv_read_row(struct row *out, struct arena *arena,
-    const struct csv_header *header, struct tn country,
-    struct fields_record *work, struct source *source, struct row_error *error);
+MUST_CHECK enum status csv_read_row(struct csv_reader *reader, struct row *out,
+    struct arena *arena, struct row_error *error);
 
-/* Whether spreadsheets treat a cell that begins with c as a formula. */
-static inline bool
-csv_is_formula(uint8_t c)
-{
-	return c == '=' || c == '+' || c == '-' || c == '@';
-}
-
-/* A CSV writer. Names must arrive in canonical order, in which N.w follows
- * N. */
-struct csv_writer {
-	FILE *out;
-	uint64_t rows;             /* rows written */
-	uint64_t n_without_column; /* records of numbers that have no column */
-	/* skipped records of names that are not numbers */
-	uint64_t n_other_names;
-	struct csv_pending *pending; /* the row that is being filled */
-};
-
-/* Write the header line. @return OK; ERR_IO. */
-MUST_CHECK enum status csv_write_start(struct csv_writer *out, FILE *file);
-
-/* Add the records of a name. Derived records are skipped. */
-void csv_write_node(struct csv_writer *writer, struct blob owner,
-    const struct node *node);
-
-/* Write the last row and free the memory. @return OK; ERR_IO if writing
- * failed. */
-MUST_CHECK enum status csv_write_end(struct csv_writer *writer);
+/*
+ * Whether text begins with =, +, - or @, after any apostrophes. Spreadsheets
+ * evaluate such a cell as a formula, so an export puts an apostrophe before it,
+ * and the reader removes one.
+ */
+bool csv_is_formula(struct blob text);
 
 #endif

@@ -1,65 +1,70 @@
 /*
- * Converts the lines of a CSV file into the records of numbers and blocks.
- * csv.h describes the format.
+ * Converts the lines of a CSV file into rows. doc/csv.md describes the form.
  */
 #include "api/csv/csv.h"
 
-#include "dns/name.h"
+#include "base/text.h"
 #include "dns/rdata.h"
-#include "model/route_template.h"
-#include "model/subject.h"
 #include "model/attribute.h"
 
+#include <inttypes.h>
 #include <string.h>
 
-const char *const csv_names[] = {
-#define COLUMN(id, name) name,
-#include "api/csv/csv.def"
-#undef COLUMN
-	[CSV_FROM] = "from",
+static const char *const column_names[CSV_COLUMNS] = { [CSV_NUMBER] = "number",
+	[CSV_FIRST] = "first",
+	[CSV_LAST] = "last",
+	[CSV_ACTION] = "action",
+	[CSV_OCN] = "ocn",
 	[CSV_CARRIER] = "carrier",
-};
+	[CSV_FROM] = "from",
+	[CSV_SINCE] = "since",
+	[CSV_RESERVED] = "reserved" };
 
-/* A line that is being converted to records. */
-struct csv_line {
-	const char *path;
-	const struct fields_record *record;
-	/* NULL if the file has no such column */
-	const struct field *columns[CSV_READ_COLUMNS];
+/* A row that is being built. */
+struct builder {
+	const struct csv_reader *reader;
 	struct row *row;
 	struct arena *arena;
-	struct tn country;
-	struct row_error *error;
 	struct subject subject;
+	struct value values[FIELDS_MAX];
+	const struct field *fields[FIELDS_MAX]; /* of the values */
+	size_t n;
 };
 
-static enum status
-csv_fail(struct row_error *error, const char *path, uint64_t line,
-    uint32_t column)
+/* @param field NULL: the line as a whole. */
+static struct position
+position_of(const struct csv_reader *reader, const struct field *field)
 {
-	error->path = path;
-	error->at = (struct position){ line, column };
+	return (struct position){ reader->line.line,
+		field != NULL ? field->column : 1 };
+}
+
+static enum status __attribute__((format(printf, 4, 5)))
+fail(struct row_error *error, const struct csv_reader *reader,
+    const struct field *field, const char *format, ...)
+{
+	va_list args;
+
+	error->path = reader->source->path;
+	error->at = position_of(reader, field);
+	va_start(args, format);
+	reason_vset(&error->reason, format, args);
+	va_end(args);
 	return ERR_MALFORMED;
 }
 
 static enum status
-line_fail(const struct csv_line *line, const struct field *field)
+read_fields(struct csv_reader *reader, struct row_error *error)
 {
-	return csv_fail(line->error, line->path, line->record->line,
-	    field->column);
+	const enum status status = fields_read(&reader->line, reader->source,
+	    reader->form, error);
+
+	reader->n_latin1 += status == OK && reader->line.is_latin1;
+	reader->lacks_line_end = reader->source->column > 1;
+	return status;
 }
 
-static enum csv_column
-column_find(struct blob name)
-{
-	enum csv_column column = 0;
-
-	while (column < CSV_UNKNOWN &&
-	    (strlen(csv_names[column]) != name.len ||
-		!dns_equal(name.data, csv_names[column], name.len)))
-		column++;
-	return column;
-}
+/* --- the header */
 
 /* Guess the separator: the most frequent one in the first line. */
 static enum fields_form
@@ -94,11 +99,70 @@ trim(struct blob text)
 	return text;
 }
 
-enum status
-csv_read_header(struct csv_header *out, const char *holder,
-    struct fields_record *work, struct source *source, struct row_error *error)
+/* Copy the name of a column in lower case. What follows x- keeps its case. */
+static const char *
+copy_name(char *out, struct blob text)
 {
-	bool is_seen[CSV_READ_COLUMNS] = { false };
+	for (size_t i = 0; i < text.len; i++)
+		out[i] = (char)(i >= 2 && memcmp(out, "x-", 2) == 0 ?
+			text.data[i] :
+			dns_lower(text.data[i]));
+	out[text.len] = '\0';
+	return strcmp(out, "naptr_sip") == 0 ? "route" : out;
+}
+
+static enum status
+fail_unknown(struct row_error *error, const struct csv_reader *reader,
+    const struct field *field, const char *name)
+{
+	char known[sizeof error->reason.text];
+	char *end = known;
+
+	for (size_t i = 0; i < CSV_COLUMNS; i++)
+		end = stpcpy(stpcpy(end, ", "), column_names[i]);
+	for (const struct value_type *t = value_types; t->name != NULL; t++)
+		end = stpcpy(stpcpy(end, ", "), t->name);
+	return fail(error, reader, field,
+	    "unknown column '%.40s': put # before its name to ignore it, or "
+	    "use one of %sNAME",
+	    name, known + 2);
+}
+
+static enum status
+add_column(struct csv_reader *reader, const struct field *field,
+    const char *name, struct row_error *error)
+{
+	const struct value_type *type = value_type_find(name);
+	bool is_repeated = false;
+	size_t column = 0;
+
+	while (column < CSV_COLUMNS && strcmp(column_names[column], name) != 0)
+		column++;
+	if (column < CSV_COLUMNS) {
+		is_repeated = reader->columns[column] != NULL;
+		reader->columns[column] = field;
+	} else if (type != NULL) {
+		for (size_t i = 0; i < reader->n_values; i++)
+			is_repeated |= strcmp(reader->values[i].name, name) ==
+			    0;
+		reader->values[reader->n_values++] = (struct csv_value_column){
+			name, type, field
+		};
+	} else if (name[0] != '#') {
+		return fail_unknown(error, reader, field, name);
+	}
+	if (is_repeated)
+		return fail(error, reader, field,
+		    "the first line has two columns '%.40s'", name);
+	return OK;
+}
+
+enum status
+csv_read_header(struct csv_reader *out, struct source *source,
+    struct csv_options options, struct row_error *error)
+{
+	const struct field **columns = out->columns;
+	char *name = out->names;
 
 	/* Excel reads the separator from a line such as "sep=;". Skip it: the
 	 * header line reveals the separator as well. */
@@ -108,240 +172,277 @@ csv_read_header(struct csv_header *out, const char *holder,
 			c = source_getc(source);
 		} while (c >= 0 && c != '\n');
 	}
-	*out = (struct csv_header){ .form = find_form(source) };
-	enum status status = fields_read(work, source, out->form, error);
-	if (status == ERR_NOT_FOUND) {
-		reason_set(&error->reason,
+	memset(out, 0, sizeof *out);
+	out->options = options;
+	out->source = source;
+	out->form = find_form(source);
+	out->line.line = 1;
+	enum status status = read_fields(out, error);
+	if (status == ERR_NOT_FOUND)
+		return fail(error, out, NULL,
 		    "the file is empty; expected a first line such as "
-		    "number,ocn,naptr_sip");
-		return csv_fail(error, source->path, 1, 1);
+		    "number,ocn,route");
+	out->n_fields = out->line.n;
+	for (size_t i = 0; i < out->n_fields && status == OK; i++) {
+		const struct field *field = &out->line.fields[i];
+		status = add_column(out, field,
+		    copy_name(name, trim(field->text)), error);
+		name += field->text.len + 1;
 	}
-	if (status != OK)
-		return status;
-	out->n = work->n;
-	for (size_t i = 0; i < work->n; i++) {
-		const struct field *field = &work->fields[i];
-		const struct blob name = trim(field->text);
-		enum csv_column column = column_find(name);
-		out->column[i] = (uint8_t)column;
-		if (column == CSV_UNKNOWN) {
-			struct reason before = out->unknown;
-			reason_set(&out->unknown, "%.200s%s'%.*s'", before.text,
-			    before.text[0] != '\0' ? ", " : "",
-			    (int)(name.len > 40 ? 40 : name.len),
-			    (const char *)name.data);
-		} else if (is_seen[column]) {
-			reason_set(&error->reason,
-			    "the first line has two columns '%.*s'",
-			    (int)name.len, (const char *)name.data);
-			return csv_fail(error, source->path, work->line,
-			    field->column);
-		} else {
-			is_seen[column] = true;
-		}
-	}
-	out->holder = is_seen[CSV_OCN] ? NULL : holder;
-	if (is_seen[CSV_NUMBER] && (is_seen[CSV_OCN] || holder != NULL))
-		return OK;
-	reason_set(&error->reason,
-	    "the first line has no column '%s'; expected number, ocn, and any "
-	    "of naptr_sip, lrn, cnam, otc, assignee, zip, location, from, "
-	    "carrier",
-	    csv_names[is_seen[CSV_NUMBER] ? CSV_OCN : CSV_NUMBER]);
-	return csv_fail(error, source->path, work->line, 1);
-}
-
-/* Text of a column; empty if the file does not have it. */
-static struct blob
-column_text(const struct csv_line *line, enum csv_column column)
-{
-	const struct field *field = line->columns[column];
-
-	if (field == NULL)
-		return (struct blob){ 0 };
-	struct blob text = field->text;
-	size_t n = 0; /* leading apostrophes; csv_write escapes formulas */
-	while (n < text.len && text.data[n] == '\'')
-		n++;
-	if (n > 0 && n < text.len && csv_is_formula(text.data[n])) {
-		text.data++;
-		text.len--;
-	}
-	return text;
-}
-
-static enum status
-read_number(struct csv_line *line)
-{
-	const struct field *field = line->columns[CSV_NUMBER];
-	const struct blob text = column_text(line, CSV_NUMBER);
-	struct subject subject;
-
-	if (subject_parse_national(&subject, (const char *)text.data, text.len,
-		line->country, &line->error->reason) != OK) {
-		struct reason why = line->error->reason;
-		if (text.len > 0 && text.data[0] == '0' &&
-		    tn_count(line->country) == 0)
-			reason_set(&line->error->reason,
-			    "%.300s, or name the country with --country",
-			    why.text);
-		return line_fail(line, field);
-	}
-	line->subject = subject;
-	const struct owner name = subject_owner(subject, "", "");
-	line->row->name = arena_copy_blob(line->arena, owner_blob(&name));
-	return OK;
-}
-
-/* A number needs an OCN. A block may omit it if it has another value. */
-static enum status
-check_ocn(const struct csv_line *line)
-{
-	const struct field *field = line->columns[CSV_OCN];
-	bool has_other = false;
-
-	for (unsigned c = CSV_OCN + 1; c < CSV_COLUMNS; c++)
-		has_other = has_other ||
-		    column_text(line, (enum csv_column)c).len > 0;
-	if (ocn_is_valid(field->text) ||
-	    (field->text.len == 0 && line->subject.is_block && has_other))
-		return OK;
-	if (field->text.len > 0)
-		reason_set(&line->error->reason,
-		    "'%.*s' is not an OCN; expected 1 to 16 characters of "
-		    "0-9 and A-Z",
-		    (int)(field->text.len > 40 ? 40 : field->text.len),
-		    (const char *)field->text.data);
-	else
-		reason_set(&line->error->reason, "%s",
-		    line->subject.is_block ?
-			"the block has neither an OCN nor anything else" :
-			"the OCN is missing; only a block may have none");
-	return line_fail(line, field);
-}
-
-/* Check that "attribute=value" fits into a character-string. */
-static enum status
-check_length(const struct csv_line *line, enum csv_column column,
-    const char *attribute)
-{
-	const size_t len = column_text(line, column).len;
-	const size_t max = ROW_TEXT_MAX - 1 - strlen(attribute);
-
-	if (len <= max)
-		return OK;
-	reason_set(&line->error->reason,
-	    "the value of '%s' has %zu bytes; at most %zu are possible",
-	    csv_names[column], len, max);
-	return line_fail(line, line->columns[column]);
-}
-
-/* Add the record of a column, or its removal. */
-static enum status
-add_value(struct csv_line *line, enum csv_column column)
-{
-	const struct field *field = line->columns[column];
-	const struct blob value = column_text(line, column);
-	struct request_rr rr = { .owner = line->row->name };
-	uint8_t rdata[ROUTE_RDATA_MAX];
-	struct writer w = writer_make(rdata, sizeof rdata);
-	struct owner whois;
-
-	if (value.len == 0)
-		return OK;
-	const bool is_removal = blob_is(field->text, "-");
-	if (column == CSV_NAPTR_SIP) {
-		const char *error = is_removal ?
-		    NULL :
-		    route_template_encode(&w, value);
-		if (error != NULL) {
-			reason_set(&line->error->reason, "naptr_sip: %s",
-			    error);
-			return line_fail(line, field);
-		}
-		rr.type = TYPE_NAPTR;
-		rr.rclass = is_removal ? CLASS_ANY : CLASS_IN;
-	} else {
-		const char *name = csv_names[column];
-		const size_t len = is_removal ? 0 : 1 + value.len;
-		if (check_length(line, column, name) != OK)
-			return ERR_MALFORMED;
-		write_u8(&w, (uint8_t)(strlen(name) + len));
-		write_bytes(&w, name, strlen(name));
-		if (!is_removal) {
-			write_u8(&w, '=');
-			write_bytes(&w, value.data, value.len);
-		}
-		rr.type = TYPE_TXT;
-		rr.rclass = is_removal ? CLASS_NONE : CLASS_IN;
-	}
-	if (csv_is_whois(column, line->subject.is_block)) {
-		whois = subject_owner(line->subject, "", "w");
-		rr.owner = owner_blob(&whois);
-	}
-	rr.ttl = is_removal ? 0 : ROW_TTL;
-	rr.rdata = (struct blob){ rdata, writer_len(&w) };
-	row_add(line->row, line->arena, rr,
-	    (struct position){ line->record->line, field->column });
-	return OK;
-}
-
-static enum status
-read_line(struct csv_line *line)
-{
-	const struct blob from = column_text(line, CSV_FROM);
-	const struct blob carrier = column_text(line, CSV_CARRIER);
-
-	enum status status = read_number(line);
-	if (status == OK)
-		status = check_ocn(line);
-	if (status == OK && from.len > 0 && !ocn_is_valid(from)) {
-		reason_set(&line->error->reason,
-		    "'%.*s' in the column 'from' is not an OCN",
-		    (int)(from.len > 40 ? 40 : from.len),
-		    (const char *)from.data);
-		return line_fail(line, line->columns[CSV_FROM]);
-	}
-	if (status == OK)
-		status = check_length(line, CSV_CARRIER, "name");
-	if (from.len > 0)
-		line->row->from = arena_copy_blob(line->arena, from);
-	if (carrier.len > 0)
-		line->row->carrier = arena_copy_blob(line->arena, carrier);
-	for (unsigned c = CSV_OCN; c < CSV_COLUMNS && status == OK; c++)
-		status = add_value(line, (enum csv_column)c);
+	if (status == OK &&
+	    ((columns[CSV_FIRST] == NULL) != (columns[CSV_LAST] == NULL) ||
+		(columns[CSV_FIRST] == NULL && columns[CSV_NUMBER] == NULL)))
+		return fail(error, out, NULL,
+		    "the first line needs the column 'number', or both 'first' "
+		    "and 'last'");
 	return status;
 }
 
-enum status
-csv_read_row(struct row *out, struct arena *arena,
-    const struct csv_header *header, struct tn country,
-    struct fields_record *work, struct source *source, struct row_error *error)
+/* --- a line */
+
+bool
+csv_is_formula(struct blob text)
 {
-	enum status status = fields_read(work, source, header->form, error);
+	size_t n = 0;
+
+	while (n < text.len && text.data[n] == '\'')
+		n++;
+	return n < text.len && memchr("=+-@", text.data[n], 4) != NULL;
+}
+
+/* The unescaped text of a field; empty if the file has no such column. */
+static struct blob
+text_of(const struct field *field)
+{
+	if (field == NULL || field->text.len == 0)
+		return blob_of_text("");
+	if (field->text.data[0] == '\'' && csv_is_formula(field->text))
+		return (struct blob){ field->text.data + 1,
+			field->text.len - 1 };
+	return field->text;
+}
+
+static bool
+action_is_valid(struct blob text)
+{
+	return blob_is(text, "set") || blob_is(text, "delete");
+}
+
+static bool
+carrier_is_valid(struct blob text)
+{
+	return text.len <= ROW_TEXT_MAX - strlen("name=");
+}
+
+/* Check the columns that the importer reads itself. */
+static enum status
+check_columns(const struct csv_reader *reader, struct row_error *error)
+{
+	static const char not_ocn[] =
+	    "is not an OCN; expected 1 to 16 characters of 0-9 and A-Z";
+	static const struct {
+		enum csv_column column;
+		bool (*is_valid)(struct blob text);
+		const char *error;
+	} checks[] = {
+		{ CSV_ACTION, action_is_valid, "is neither set nor delete" },
+		{ CSV_OCN, ocn_is_valid, not_ocn },
+		{ CSV_FROM, ocn_is_valid, not_ocn },
+		{ CSV_SINCE, date_is_valid,
+		    "is not a date such as 2026-01-31" },
+		{ CSV_CARRIER, carrier_is_valid, "is too long" },
+	};
+
+	for (size_t i = 0; i < sizeof checks / sizeof checks[0]; i++) {
+		const struct field *field = reader->columns[checks[i].column];
+		if (field == NULL || field->text.len == 0 ||
+		    checks[i].is_valid(text_of(field)))
+			continue;
+		return fail(error, reader, field, "%s: '%.*s' %s",
+		    column_names[checks[i].column],
+		    (int)(field->text.len > 40 ? 40 : field->text.len),
+		    (const char *)field->text.data, checks[i].error);
+	}
+	return OK;
+}
+
+/* Read the column `number`, or else `first` and `last`. */
+static enum status
+read_range(struct csv_reader *reader, struct row_error *error)
+{
+	const struct field *field = reader->columns[CSV_NUMBER];
+	const struct blob first = text_of(reader->columns[CSV_FIRST]);
+	const struct blob last = text_of(reader->columns[CSV_LAST]);
+	struct blob text = text_of(field);
+	uint8_t joined[ROW_TEXT_MAX];
+	struct writer w = writer_make(joined, sizeof joined);
+	struct reason why;
+	struct range range;
+
+	if (first.len > 0 || last.len > 0) {
+		field = reader->columns[CSV_FIRST];
+		write_bytes(&w, first.data, first.len);
+		write_bytes(&w, "..", 2);
+		write_bytes(&w, last.data, last.len);
+		if (text.len > 0 || first.len == 0 || last.len == 0 || w.bad)
+			return fail(error, reader, field,
+			    "expected either 'number', or a number in both "
+			    "'first' and 'last'");
+		text = (struct blob){ joined, writer_len(&w) };
+	}
+	if (spelling_parse(&range, text, &reader->options.dial_plan, &why) !=
+	    OK)
+		return fail(error, reader, field, "%s", why.text);
+	reader->rest = range;
+	reader->range_digits = tn_compare(range.first, range.last) == 0 ?
+	    0 :
+	    tn_count(range.first);
+	return OK;
+}
+
+static enum status
+read_line(struct csv_reader *reader, struct row_error *error)
+{
+	const struct fields_record *line = &reader->line;
+
+	enum status status = read_fields(reader, error);
 	if (status != OK)
 		return status;
-	*out = (struct row){ .n = 0 };
-	if (work->n != header->n) {
-		reason_set(&error->reason,
-		    "the line has %zu fields, the first line %zu", work->n,
-		    header->n);
-		return csv_fail(error, source->path, work->line,
-		    work->fields[work->n - 1].column);
+	if (line->n != reader->n_fields)
+		return fail(error, reader, &line->fields[line->n - 1],
+		    "the line has %zu fields, the first line %zu", line->n,
+		    reader->n_fields);
+	status = check_columns(reader, error);
+	return status == OK ? read_range(reader, error) : status;
+}
+
+/* --- a row */
+
+/* Note the value of a field, unless it is empty. Invalid JSON becomes NULL,
+ * which values_convert refuses. */
+static void
+take_value(struct builder *builder, const struct field *field,
+    struct value value)
+{
+	if (field == NULL || field->text.len == 0)
+		return;
+	const struct blob text = text_of(field);
+	if (blob_is(field->text, "-"))
+		value.json = json_null();
+	else if (value_is_array(value.form))
+		value.json = json_loadb((const char *)text.data, text.len, 0,
+		    NULL);
+	else
+		value.json = json_stringn_nocheck((const char *)text.data,
+		    text.len);
+	builder->fields[builder->n] = field;
+	builder->values[builder->n++] = value;
+}
+
+static void
+add_change(struct value_sink *sink, struct request_rr rr)
+{
+	struct builder *builder = sink->arg;
+	struct owner whois;
+
+	rr.owner = builder->row->name;
+	if (sink->value->is_private) {
+		whois = subject_owner(builder->subject, "", "w");
+		rr.owner = owner_blob(&whois);
 	}
-	struct csv_line line = { .path = source->path,
-		.record = work,
-		.row = out,
-		.arena = arena,
-		.country = country,
-		.error = error };
-	for (size_t i = 0; i < work->n; i++)
-		if (header->column[i] != CSV_UNKNOWN)
-			line.columns[header->column[i]] = &work->fields[i];
-	struct field holder = { .column = 1 };
-	if (header->holder != NULL) {
-		holder.text = blob_of_text(header->holder);
-		line.columns[CSV_OCN] = &holder;
+	rr.ttl = rr.rclass == CLASS_IN ? ROW_TTL : 0;
+	row_add(builder->row, builder->arena, rr,
+	    position_of(builder->reader,
+		builder->fields[sink->value - builder->values]));
+}
+
+/* Give a row the changes that set the values of its line. */
+static enum status
+add_changes(struct builder *builder, struct row_error *error)
+{
+	const struct csv_reader *reader = builder->reader;
+	struct value_sink sink = { .add = add_change, .arg = builder };
+	const struct field *ocn = reader->columns[CSV_OCN];
+	struct field holder;
+
+	if (ocn == NULL && reader->options.holder != NULL) {
+		holder = (struct field){ blob_of_text(reader->options.holder),
+			1 };
+		ocn = &holder;
 	}
-	return read_line(&line);
+	builder->n = 0;
+	take_value(builder, ocn, (struct value){ .name = "ocn" });
+	if (builder->n > 0) /* lists also date the rows that have no holder */
+		take_value(builder, reader->columns[CSV_SINCE],
+		    (struct value){ .name = "since" });
+	take_value(builder, reader->columns[CSV_RESERVED],
+	    (struct value){ .name = "reserved" });
+	for (size_t i = 0; i < reader->n_values; i++) {
+		const struct csv_value_column *column = &reader->values[i];
+		take_value(builder, column->field,
+		    (struct value){ column->name, NULL, column->type->form,
+			value_is_private(column->type,
+			    builder->subject.is_block) });
+	}
+	if (builder->n == 0)
+		return fail(error, reader, ocn,
+		    "the row has neither an OCN nor any other value");
+	const bool is_valid = values_convert(&sink, builder->values,
+	    builder->n);
+	for (size_t i = 0; i < builder->n; i++)
+		json_decref(builder->values[i].json);
+	if (is_valid)
+		return OK;
+	return fail(error, reader,
+	    builder->fields[sink.value - builder->values], "%.40s: %s%s",
+	    sink.value->name, sink.error,
+	    sink.has_wrong_type && value_is_array(sink.value->form) ?
+		" in JSON" :
+		"");
+}
+
+static struct blob
+copy_text(struct arena *arena, const struct field *field)
+{
+	return field == NULL || field->text.len == 0 ?
+	    (struct blob){ .len = 0 } :
+	    arena_copy_blob(arena, text_of(field));
+}
+
+enum status
+csv_read_row(struct csv_reader *reader, struct row *out, struct arena *arena,
+    struct row_error *error)
+{
+	const struct field **columns = reader->columns;
+	struct builder builder; /* too large to be zeroed for every row */
+
+	enum status status = OK;
+	while (status == OK && !range_next(&reader->rest, &builder.subject))
+		status = read_line(reader, error);
+	if (status != OK)
+		return status;
+	if (++reader->n_rows > reader->options.rows_max) {
+		(void)fail(error, reader, NULL,
+		    "the file has more than %" PRIu64 " numbers and blocks: "
+		    "import it in parts",
+		    reader->options.rows_max);
+		return ERR_IO;
+	}
+	builder.reader = reader;
+	builder.row = out;
+	builder.arena = arena;
+	const struct owner name = subject_owner(builder.subject, "", "");
+	*out = (struct row){ .name = arena_copy_blob(arena, owner_blob(&name)),
+		.at = position_of(reader, NULL),
+		.range_digits = reader->range_digits,
+		.is_delete = blob_is(text_of(columns[CSV_ACTION]), "delete"),
+		.from = copy_text(arena, columns[CSV_FROM]),
+		.carrier = copy_text(arena, columns[CSV_CARRIER]) };
+	if (!out->is_delete)
+		status = add_changes(&builder, error);
+	else if (out->from.len == 0)
+		out->from = copy_text(arena, columns[CSV_OCN]);
+	if (status != OK) /* one error for the whole range */
+		reader->rest = (struct range){ 0 };
+	return status;
 }

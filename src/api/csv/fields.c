@@ -32,7 +32,7 @@ add_byte(struct fields_cursor *cursor, int c, uint64_t line, uint32_t column)
 {
 	if (cursor->used == FIELDS_RECORD_MAX)
 		return fields_fail(cursor, line, column,
-		    "the line is longer than 16384 bytes");
+		    "the line is longer than 64 KiB");
 	if (c < 0x20 || c == 0x7f)
 		return fields_fail(cursor, line, column,
 		    "control characters are not allowed");
@@ -151,8 +151,7 @@ convert_field(struct fields_cursor *cursor, struct field *field)
 			    "neither UTF-8 nor Windows-1252 text");
 		if (cursor->used + 3 > FIELDS_RECORD_MAX)
 			return fields_fail(cursor, cursor->record->line,
-			    field->column,
-			    "the line is longer than 16384 bytes");
+			    field->column, "the line is longer than 64 KiB");
 		uint8_t *out = cursor->record->bytes + cursor->used;
 		if (c < 0x80) {
 			out[0] = (uint8_t)c;
@@ -186,7 +185,7 @@ read_field(struct fields_cursor *cursor, bool *is_last)
 
 	if (record->n == FIELDS_MAX)
 		return fields_fail(cursor, source->line, source->column,
-		    "more than 32 fields");
+		    "more than 256 fields");
 	struct field *field = &record->fields[record->n];
 	field->column = source->column;
 	if (source_peek(source) == '"') {

@@ -15,8 +15,8 @@
 #include <stdbool.h>
 
 enum {
-	FIELDS_MAX = 32,
-	FIELDS_RECORD_MAX = 16 * 1024, /* bytes of a row, without quotes */
+	FIELDS_MAX = 256,
+	FIELDS_RECORD_MAX = 64 * 1024, /* bytes of a row, without quotes */
 };
 
 /* The field separator. */

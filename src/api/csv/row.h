@@ -33,7 +33,14 @@ struct row_record {
 /* A zeroed struct is empty. All that it points to is in the reader's arena. */
 struct row {
 	struct blob name; /* the records belong to it, or to its whois name */
-	struct blob from; /* the OCN that the number is ported from, or empty */
+	struct position at;
+	/* The length of the numbers in the range that the row is part of, or 0.
+	 * A block does not show it. */
+	unsigned range_digits;
+	bool is_delete; /* then it has no records */
+	/* The holder that the file expects to lose the number, by a port or a
+	 * delete; or empty. */
+	struct blob from;
 	struct blob carrier; /* the name of the row's carrier, or empty */
 	struct row_record *records;
 	size_t n;

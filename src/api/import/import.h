@@ -36,7 +36,6 @@ enum effect {
 /* The plan for one row: an effect, and these flags. */
 enum {
 	STEP_EFFECT = 0x07,
-	STEP_REROUTES = 0x08,   /* the row replaces a route */
 	STEP_IS_CERTAIN = 0x10, /* the rules accept it (rules/import_check.h) */
 };
 
@@ -53,7 +52,6 @@ struct import_options {
 	bool keeps_going;
 	bool takes_over;
 	bool forces;
-	bool deletes;
 	struct tn country; /* as for subject_parse_national */
 };
 
@@ -68,8 +66,7 @@ struct import {
 
 	/* rows.c */
 	struct source source;
-	struct csv_header header;
-	struct fields_record fields;
+	struct csv_reader csv;
 	struct raw_record next; /* read ahead, to see where a row ends */
 	enum status next_status;
 	struct reason next_reason;

@@ -32,8 +32,7 @@ struct finding {
 	bool is_vacant;     /* as in struct vacancy */
 	bool exists;        /* the name, or the whois data that the row sets */
 	bool is_aging;
-	bool differs;  /* the row would change a record */
-	bool reroutes; /* it has another route than the name */
+	bool differs; /* the row would change a record */
 };
 
 /* @return false: the import is interrupted. */
@@ -89,7 +88,6 @@ compare_record(struct finding *found, const struct request_rr *rr,
 {
 	struct rrset rrset;
 	struct blob rdata;
-	bool has_route = false;
 
 	if (!rrset_find(rrsets, rr->type, &rrset)) {
 		found->differs |= rr->rclass == CLASS_IN;
@@ -106,10 +104,8 @@ compare_record(struct finding *found, const struct request_rr *rr,
 			found->differs |= is_raw && rrset.ttl != rr->ttl;
 			return;
 		}
-		has_route |= rr->type == TYPE_NAPTR && route_is_plain(rdata);
 	}
 	found->differs = true;
-	found->reroutes |= has_route && !is_raw;
 }
 
 static enum status
@@ -161,6 +157,10 @@ compare(struct import *import, struct import_view *view, const struct row *row)
 			    &view->arena, &whois);
 			has_whois = true;
 		}
+		const struct blob rdata = row->records[i].rr.rdata;
+		found.differs |= blob_is(rdata, "\5naptr") ||
+		    (blob_is(rdata, "\5route") &&
+			row->records[row->n - 1].rr.type != TYPE_NAPTR);
 		if (status == OK)
 			compare_record(&found, &row->records[i].rr,
 			    is_own ? own.rrsets : whois.rrsets,
@@ -205,8 +205,7 @@ check_digits(struct import *import, const struct row *row)
 	    "the numbers and blocks of this zone begin with +%s and have more "
 	    "digits",
 	    apex_digits(digits, &import->apex));
-	import_refuse(import, row, row->records[0].at, ERROR_CODE_OUTSIDE_ZONE,
-	    why.text);
+	import_refuse(import, row, row->at, ERROR_CODE_OUTSIDE_ZONE, why.text);
 	return false;
 }
 
@@ -306,12 +305,11 @@ is_plain(const struct row *row)
 }
 
 static enum effect
-effect_of(const struct import *import, const struct finding *found,
-    bool is_port)
+effect_of(const struct row *row, const struct finding *found, bool is_port)
 {
 	const bool exists = found->exists && !found->is_aging;
 
-	if (import->options.deletes)
+	if (row->is_delete)
 		return exists ? EFFECT_RELEASE : EFFECT_NONE;
 	if (!found->differs)
 		return EFFECT_NONE;
@@ -328,9 +326,8 @@ plan_row(struct import *import, struct import_view *view, const struct row *row)
 	if (!check_digits(import, row) || !check_one_holder(import, row, ocn))
 		return EFFECT_REFUSED;
 	const struct finding found = compare(import, view, row);
-	const unsigned flags = found.reroutes ? STEP_REROUTES : 0;
 	if (import_is_by_carrier(import))
-		return effect_of(import, &found, false) | flags;
+		return effect_of(row, &found, false);
 
 	const bool is_foreign = ocn.len > 0 && found.holder.len > 0 &&
 	    !blob_equal(found.holder, ocn);
@@ -342,8 +339,20 @@ plan_row(struct import *import, struct import_view *view, const struct row *row)
 		refuse_port(import, row, found.holder);
 		return EFFECT_REFUSED;
 	}
-	if (options->deletes)
-		return effect_of(import, &found, false);
+	if (row->is_delete && row->from.len > 0 && found.is_held &&
+	    !options->takes_over && !blob_equal(found.holder, row->from)) {
+		char name[NAME_TEXT_MAX];
+		struct reason why;
+		reason_set(&why,
+		    "%s is held by %.*s: correct the row, or use --take-over",
+		    owner_describe(name, row->name, &import->apex),
+		    (int)found.holder.len, (const char *)found.holder.data);
+		import_refuse(import, row, row->at, ERROR_CODE_NOT_HOLDER,
+		    why.text);
+		return EFFECT_REFUSED;
+	}
+	if (row->is_delete)
+		return effect_of(row, &found, false);
 	const bool is_block = ocn.len > 0 &&
 	    name_classify(row->name).kind == NAME_BLOCK;
 	if (is_foreign && (is_block || (options->is_raw && found.is_held)))
@@ -360,7 +369,7 @@ plan_row(struct import *import, struct import_view *view, const struct row *row)
 	    note_carrier(import, view, ocn, row->carrier);
 	const bool is_certain = found.is_vacant && !found.exists &&
 	    is_foreign == is_port && !names_carrier && is_plain(row);
-	return effect_of(import, &found, is_port) | flags |
+	return effect_of(row, &found, is_port) |
 	    (is_certain ? STEP_IS_CERTAIN : 0);
 }
 
@@ -402,9 +411,6 @@ warn_of_file(struct import *import, uint64_t n_latin1)
 	const char *ocn;
 	json_t *name;
 
-	if (import->header.unknown.text[0] != '\0')
-		import_report(import, LINE_WARNING, NULL, nowhere, "format",
-		    "ignored the columns %s", import->header.unknown.text);
 	if (n_latin1 > 0)
 		import_report(import, LINE_WARNING, NULL, nowhere, "format",
 		    "lines that are not UTF-8 were read as Windows-1252 "
@@ -426,7 +432,6 @@ struct planner {
 	struct arena arena;
 	struct file_names names;
 	size_t cap; /* of import->steps */
-	uint64_t n_latin1;
 };
 
 /* Plan the next rows, with one version of the zone. @return false at the end of
@@ -457,8 +462,7 @@ plan_rows(struct import *import, struct import_view *view,
 		}
 		if (!import->options.is_raw)
 			file_names_add_line(&planner->names, row.name,
-			    row.records[0].at.line << 32 | import->n_steps);
-		planner->n_latin1 += import->fields.is_latin1;
+			    row.at.line << 32 | import->n_steps);
 		const unsigned step = plan_row(import, view, &row);
 		import->n_uncertain += (step & STEP_EFFECT) < EFFECT_NONE &&
 		    (step & STEP_IS_CERTAIN) == 0;
@@ -482,7 +486,7 @@ import_plan(struct import *import)
 		import_flush(import, false);
 	}
 	refuse_duplicates(import, &planner.names);
-	warn_of_file(import, planner.n_latin1);
+	warn_of_file(import, import->csv.n_latin1);
 	file_names_sort(&import->blocks);
 	file_names_clear(&planner.names);
 	arena_fini(&planner.arena);

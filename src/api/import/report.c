@@ -64,8 +64,8 @@ import_count(struct import *import, const struct row *row, enum effect effect)
 	if (!import->call->is_dry_run || effect >= EFFECT_NONE)
 		return;
 	const size_t at = json_array_size(import->lines);
-	import_report(import, LINE_DIFFERENCE, row, row->records[0].at,
-	    codes[effect], "it would be %s", codes[effect]);
+	import_report(import, LINE_DIFFERENCE, row, row->at, codes[effect],
+	    "it would be %s", codes[effect]);
 	json_t *line = json_array_get(import->lines, at);
 	if (line != NULL && effect <= EFFECT_CHANGE && import->describe != NULL)
 		json_object_set_new(line, "changes",

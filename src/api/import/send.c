@@ -172,7 +172,7 @@ build_request(struct request *out, const struct pass *pass, struct batch *batch)
 		const struct row *row = &rows[i].row;
 		struct blob ocn;
 		rows[i].first = out->n_changes;
-		if (options->deletes) {
+		if (row->is_delete) {
 			changes[out->n_changes++] = text_record(arena,
 			    row->name, ROW_TTL, ATTRIBUTE_STATUS,
 			    blob_of_text("released"));
@@ -239,7 +239,7 @@ row_of_change(struct batch *batch, size_t change, struct position *at)
 	while (row->first > change)
 		row--;
 	change -= row->first;
-	*at = row->row.records[change < row->row.n ? change : 0].at;
+	*at = change < row->row.n ? row->row.records[change].at : row->row.at;
 	return row;
 }
 
@@ -284,7 +284,7 @@ on_refused(struct pass *pass, struct batch *batch, size_t change,
 	if (text[0] == '\0')
 		text = error_code_text(error_code);
 	/* An earlier row may release the names that depend on a block. */
-	if (!pass->is_rehearsal || !import->options.deletes ||
+	if (!pass->is_rehearsal || !row->row.is_delete ||
 	    error_code != ERROR_CODE_IN_USE) {
 		import_refuse(import, &row->row, at, error_code, text);
 		http_log_refusal(import->call, error_code, text);
@@ -369,20 +369,6 @@ finish_batch(struct pass *pass, struct batch *batch)
 
 /* --- passes */
 
-/* Make a row delete the old route before it adds the new one. */
-static void
-replace_route(struct row *row, struct arena *arena)
-{
-	struct row_record *route = row->records;
-
-	while (route->rr.type != TYPE_NAPTR)
-		route++;
-	const struct row_record added = *route;
-	route->rr = (struct request_rr){ row->name, TYPE_TXT, CLASS_NONE, 0,
-		blob_of_text("\5route") };
-	row_add(row, arena, added.rr, added.at);
-}
-
 /* Add a row to a batch if this pass submits it. */
 static void
 take_row(struct pass *pass, struct batch *batch, struct row *row)
@@ -399,8 +385,6 @@ take_row(struct pass *pass, struct batch *batch, struct row *row)
 		import_count(import, row, effect);
 		return;
 	}
-	if ((step & STEP_REROUTES) != 0)
-		replace_route(row, &batch->arena);
 	batch->rows[batch->n++] = (struct batch_row){ *row, effect, 0 };
 }
 

@@ -6,6 +6,7 @@
 #include "unit/e164ctl/zonefile/fixture.h"
 
 #include "api/csv/csv.h"
+#include "dns/rdata.h"
 #include "e164ctl/zonefile/rdata_text.h"
 #include "e164ctl/zonefile/zone_read.h"
 
@@ -36,14 +37,27 @@ print_row(FILE *out, const struct row *row)
 	char name[NAME_TEXT_MAX];
 	char type[TYPE_TEXT_MAX];
 
-	fprintf(out, "%" PRIu64 ":", row->records[0].at.line);
+	fprintf(out, "%" PRIu64 ":",
+	    row->n > 0 ? row->records[0].at.line : row->at.line);
+	if (row->range_digits > 0)
+		fprintf(out, " (%u digits)", row->range_digits);
+	if (row->is_delete)
+		fprintf(out, " delete %s",
+		    owner_format(name, sizeof name, row->name, &root));
+	if (row->from.len > 0)
+		fprintf(out, " from %.*s", (int)row->from.len,
+		    (const char *)row->from.data);
 	for (size_t i = 0; i < row->n; i++) {
 		const struct request_rr *rr = &row->records[i].rr;
-		assert_int_equal(rr->rclass, 1);
-		(void)rdata_format(rdata_line, rr->type, rr->rdata);
-		fprintf(out, "%s %s %u %s %s", i > 0 ? " |" : "",
-		    owner_format(name, sizeof name, rr->owner, &root),
-		    (unsigned)rr->ttl, type_format(type, rr->type), rdata_line);
+		char ttl[16] = "delete";
+		if (rr->rclass == CLASS_IN)
+			snprintf(ttl, sizeof ttl, "%u", (unsigned)rr->ttl);
+		if (rr->rclass != CLASS_ANY)
+			(void)rdata_format(rdata_line, rr->type, rr->rdata);
+		fprintf(out, "%s %s %s %s %s", i > 0 ? " |" : "",
+		    owner_format(name, sizeof name, rr->owner, &root), ttl,
+		    type_format(type, rr->type),
+		    rr->rclass == CLASS_ANY ? "all" : rdata_line);
 	}
 	fputc('\n', out);
 }
@@ -72,22 +86,20 @@ print_result(FILE *out, enum status status, const struct row *row,
 static void
 read_csv(FILE *out, const char *name)
 {
-	static struct fields_record fields;
+	static struct csv_reader reader;
 	struct row_error error = { .path = name };
 	struct source source = { .path = NULL };
-	struct csv_header header;
+	const struct csv_options options = { .rows_max = 1000 };
 	struct arena arena;
 	struct row row;
 
 	arena_init(&arena);
 	if (source_open(&source, name, &error.reason) != OK ||
-	    csv_read_header(&header, NULL, &fields, &source, &error) != OK)
+	    csv_read_header(&reader, &source, options, &error) != OK)
 		print_row_error(out, &error);
 	else
 		while (print_result(out,
-		    csv_read_row(&row, &arena, &header, (struct tn){ 0 },
-			&fields, &source, &error),
-		    &row, &error))
+		    csv_read_row(&reader, &row, &arena, &error), &row, &error))
 			arena_reset(&arena);
 	source_close(&source);
 	arena_fini(&arena);

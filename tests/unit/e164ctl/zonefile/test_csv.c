@@ -1,18 +1,15 @@
 /*
- * Numbers as CSV (RFC 4180), reading and writing.
+ * Reading numbers from CSV (RFC 4180). tests/system/test_csv.py covers exports.
  */
 #include "unit/unit.h"
 
 #include "unit/e164ctl/zonefile/fixture.h"
 
-#include "dns/rdata.h"
-#include "model/rrset.h"
 #include "api/csv/csv.h"
-#include "e164ctl/zonefile/rdata_text.h"
 
 #include <stdlib.h>
 
-#define ALL "number,ocn,naptr_sip,lrn,cnam,otc,assignee,zip,location\n"
+#define ALL "number,ocn,route,lrn,cnam,otc,assignee,zip,location\n"
 
 /* Public attributes are stored at N, whois data at N.w; the location of a
  * number is whois data. */
@@ -23,12 +20,14 @@ csv_read_row__number__public_and_whois(void **state)
 	fixture_expect(IMPORT_CSV,
 	    ALL "12,1510,sip:a@b.example,13,ACME,99,Jo,10027,New York\n",
 	    "2: 2.1. 300 TXT \"ocn=1510\""
-	    " | 2.1. 300 NAPTR 100 10 \"u\" \"E2U+sip\" "
-	    "\"!^.*$!sip:a@b.example!\" ."
+	    " | 2.1. delete TXT \"route\""
 	    " | 2.1. 300 TXT \"lrn=13\" | 2.1. 300 TXT \"cnam=ACME\""
 	    " | 2.1. 300 TXT \"otc=99\" | 2.1.w. 300 TXT \"assignee=Jo\""
 	    " | 2.1.w. 300 TXT \"zip=10027\""
-	    " | 2.1.w. 300 TXT \"location=New York\"\nend\n");
+	    " | 2.1.w. 300 TXT \"location=New York\""
+	    " | 2.1. 300 NAPTR 100 10 \"u\" \"E2U+sip\" "
+	    "\"!^.*$!sip:a@b.example!\" ."
+	    "\nend\n");
 }
 
 /* A prefix with '*' is a block; its location is public. */
@@ -42,17 +41,17 @@ csv_read_row__block__location_is_public(void **state)
 	    " | *.0.2.1. 300 TXT \"location=Jersey\"\nend\n");
 }
 
-/* Only a block with another value may have no OCN. */
+/* A row without an OCN leaves the holder, so it needs another value. */
 static void
-csv_read_row__no_ocn__blocks_only(void **state)
+csv_read_row__no_ocn__needs_a_value(void **state)
 {
 	(void)state;
 	fixture_expect(IMPORT_CSV,
 	    "number,ocn,location,zip\n"
 	    "120*,,Jersey,\n12,,,1\n120*,,,\n120*,,,07605\n",
 	    "2: *.0.2.1. 300 TXT \"location=Jersey\"\n"
-	    "3:4! the OCN is missing; only a block may have none\n"
-	    "4:6! the block has neither an OCN nor anything else\n"
+	    "3: 2.1.w. 300 TXT \"zip=1\"\n"
+	    "4:6! the row has neither an OCN nor any other value\n"
 	    "5: *.0.2.1.w. 300 TXT \"zip=07605\"\nend\n");
 }
 
@@ -86,11 +85,13 @@ csv_read_row__naptr__uri_or_regexp(void **state)
 {
 	(void)state;
 	fixture_expect(IMPORT_CSV,
-	    "number,ocn,naptr_sip\n"
+	    "number,ocn,route\n"
 	    "12,1510,sips:\\1@b\n13,1510,!^x$!sip:y!i\n",
-	    "2: 2.1. 300 TXT \"ocn=1510\" | 2.1. 300 NAPTR 100 10 \"u\" "
+	    "2: 2.1. 300 TXT \"ocn=1510\" | 2.1. delete TXT \"route\""
+	    " | 2.1. 300 NAPTR 100 10 \"u\" "
 	    "\"E2U+sip\" \"!^(.*)$!sips:\\\\1@b!\" .\n"
-	    "3: 3.1. 300 TXT \"ocn=1510\" | 3.1. 300 NAPTR 100 10 \"u\" "
+	    "3: 3.1. 300 TXT \"ocn=1510\" | 3.1. delete TXT \"route\""
+	    " | 3.1. 300 NAPTR 100 10 \"u\" "
 	    "\"E2U+sip\" \"!^x$!sip:y!i\" .\nend\n");
 }
 
@@ -100,12 +101,12 @@ csv_read_row__bad_lines__said_and_passed(void **state)
 {
 	(void)state;
 	fixture_expect(IMPORT_CSV,
-	    "number,ocn,naptr_sip\n"
+	    "number,ocn,route\n"
 	    "12,1510\n"
 	    ",1510,\n"
 	    "12a,1510,\n"
 	    "1234567890123456,1510,\n"
-	    "12,15-01,\n"
+	    "12,-,\n"
 	    "12,abcd,\n"
 	    "12,1510,http://x\n"
 	    "12,1510,sip:a!b\n"
@@ -122,16 +123,16 @@ csv_read_row__bad_lines__said_and_passed(void **state)
 	    "3:1! the number is missing\n"
 	    "4:1! character 3 of the number, 'a', is not a digit\n"
 	    "5:1! a number has at most 15 digits\n"
-	    "6:4! '15-01' is not an OCN; expected 1 to 16 characters of 0-9 "
-	    "and A-Z\n"
-	    "7:4! 'abcd' is not an OCN; expected 1 to 16 characters of 0-9 "
-	    "and A-Z\n"
-	    "8:9! naptr_sip: expected a sip: or sips: URI, or a regexp that "
+	    "6:4! ocn: '-' is not an OCN; expected 1 to 16 characters of "
+	    "0-9 and A-Z\n"
+	    "7:4! ocn: 'abcd' is not an OCN; expected 1 to 16 characters of "
+	    "0-9 and A-Z\n"
+	    "8:9! route: expected a sip: or sips: URI, or a regexp that "
 	    "begins with '!'\n"
-	    "9:9! naptr_sip: a '!' in the URI: write it as %21\n"
-	    "10:9! naptr_sip: the placeholders are {number} or \\1, {digits} "
+	    "9:9! route: a '!' in the URI: write it as %21\n"
+	    "10:9! route: the placeholders are {number} or \\1, {digits} "
 	    "and {last4}\n"
-	    "11:9! naptr_sip: the URI has a blank or a character that is not "
+	    "11:9! route: the URI has a blank or a character that is not "
 	    "ASCII: percent-encode it\n"
 	    "12:9! the closing quote is missing\n"
 	    "13:16! expected a separator or the end of the line after the "
@@ -141,8 +142,7 @@ csv_read_row__bad_lines__said_and_passed(void **state)
 	    "15:4! control characters are not allowed\n"
 	    "16:4! neither UTF-8 nor Windows-1252 text\n"
 	    "17:1! it begins with 0, which no country code does: write the "
-	    "number with its country code, or name the country with "
-	    "--country\n"
+	    "number with its country code, or name the country\n"
 	    "18: 3.1. 300 TXT \"ocn=1510\"\nend\n");
 }
 
@@ -153,21 +153,21 @@ csv_read_header__bad__no_rows(void **state)
 	(void)state;
 	fixture_expect(IMPORT_CSV, "",
 	    "1:1! the file is empty; expected a first line such as "
-	    "number,ocn,naptr_sip\n");
-	fixture_expect(IMPORT_CSV, "number,cnam\n12,x\n",
-	    "1:1! the first line has no column 'ocn'; expected number, ocn, "
-	    "and "
-	    "any of naptr_sip, lrn, cnam, otc, assignee, zip, location, "
-	    "from, carrier\n");
+	    "number,ocn,route\n");
+	fixture_expect(IMPORT_CSV, "first,ocn\n",
+	    "1:1! the first line needs the column 'number', or both 'first' "
+	    "and 'last'\n");
+	fixture_expect(IMPORT_CSV, "number,route,naptr_sip\n",
+	    "1:14! the first line has two columns 'route'\n");
 	fixture_expect(IMPORT_CSV, "number,ocn,OCN\n",
-	    "1:12! the first line has two columns 'OCN'\n");
+	    "1:12! the first line has two columns 'ocn'\n");
 }
 
-/* A character-string has at most 255 bytes, a line 16 KiB. */
+/* A character-string has at most 255 bytes, a line 64 KiB. */
 static void
 csv_read_row__too_long__said(void **state)
 {
-	static char text[20 * 1024];
+	static char text[70 * 1024];
 	char value[300];
 
 	(void)state;
@@ -179,187 +179,25 @@ csv_read_row__too_long__said(void **state)
 	fixture_write("in", text, strlen(text));
 	char *got = fixture_read(IMPORT_CSV, "in");
 	assert_non_null(strstr(got,
-	    "\n3:9! the value of 'cnam' has 251 bytes; at most 250 are "
-	    "possible\nend\n"));
+	    "\n3:9! cnam: name and value are too long: at most 254 bytes "
+	    "together\nend\n"));
 	free(got);
 	int head = snprintf(text, sizeof text, "number,ocn,cnam\n12,1510,");
-	memset(text + head, 'x', 17 * 1024);
-	text[head + 17 * 1024] = '\0';
+	memset(text + head, 'x', 65 * 1024);
+	text[head + 65 * 1024] = '\0';
 	fixture_expect(IMPORT_CSV, text,
-	    "2:16387! the line is longer than 16384 bytes\nend\n");
-}
-
-/* ----------------------------------------------------------------- writing */
-
-/* Make the records of a name from lines "TYPE rdata". */
-static void
-write_node(struct csv_writer *writer, const char *name,
-    const char *const *lines, size_t n, bool is_derived)
-{
-	static uint8_t data[8][RDATA_MAX];
-	static const struct dname root = { .len = 1, .bytes = { 0 } };
-	struct record records[8];
-	struct dname dname;
-	struct owner owner;
-	struct arena arena;
-	struct node node = { 0 };
-
-	arena_init(&arena);
-	assert_true(n <= 8);
-	for (size_t i = 0; i < n; i++) {
-		char copy[256];
-		char *rest = copy;
-		struct word type;
-		size_t len = 0;
-		snprintf(copy, sizeof copy, "%s", lines[i]);
-		assert_true(word_next(&type, &rest));
-		assert_true(type_parse(&records[i].type, type.text));
-		assert_int_equal(rdata_parse(data[i], &len, records[i].type,
-				     rest, &root, NULL),
-		    OK);
-		records[i].ttl = 300;
-		records[i].rdata = (struct blob){ data[i], len };
-	}
-	assert_int_equal(rrsets_build(&arena,
-			     is_derived ? &node.inherited : &node.rrsets,
-			     records, n),
-	    OK);
-	assert_int_equal(dname_parse(&dname, name, strlen(name), &test_apex),
-	    OK);
-	assert_int_equal(owner_from_dname(&owner, &dname, &test_apex), OK);
-	csv_write_node(writer, owner_blob(&owner), &node);
-	arena_fini(&arena);
-}
-
-#define NODE(writer, name, ...)                                                \
-	do {                                                                   \
-		static const char *const node_lines[] = { __VA_ARGS__ };       \
-		write_node(writer, name, node_lines,                           \
-		    sizeof node_lines / sizeof node_lines[0], false);          \
-	} while (0)
-
-/* An export is read back as the same records; whois data is in the line of its
- * number. */
-static void
-csv_write_node__numbers_and_blocks__read_back(void **state)
-{
-	struct csv_writer writer;
-	char *text = NULL;
-	size_t len = 0;
-	FILE *out = open_memstream(&text, &len);
-
-	(void)state;
-	assert_int_equal(csv_write_start(&writer, out), OK);
-	NODE(&writer, "*.2.1", "TXT ocn=1510", "TXT \"location=X, Y\"",
-	    "NAPTR 100 10 u E2U+sip !^(.*)$!sip:\\\\1@b! .");
-	NODE(&writer, "*.2.1.w", "TXT \"assignee=A \\\"B\\\"\"");
-	NODE(&writer, "3.2.1", "TXT ocn=1511", "TXT cnam=C", "TXT lrn=14",
-	    "NAPTR 100 10 u E2U+sip !^.*$!sip:a@b! .",
-	    "NAPTR 50 50 u E2U+pstn:tel !^(.*)$!tel:\\\\1\\;npdi! .");
-	NODE(&writer, "3.2.1.w", "TXT zip=1", "TXT location=Z");
-	assert_int_equal(csv_write_end(&writer), OK);
-	fclose(out);
-	assert_string_equal(text,
-	    ALL "12*,1510,sip:\\1@b,,,,\"A \"\"B\"\"\",,\"X, Y\"\n"
-		"123,1511,sip:a@b,14,C,,,1,Z\n");
-	assert_int_equal(writer.n_without_column, 0);
-	assert_int_equal(writer.n_other_names, 0);
-	fixture_expect(IMPORT_CSV, text,
-	    "2: *.2.1. 300 TXT \"ocn=1510\" | *.2.1. 300 NAPTR 100 10 \"u\" "
-	    "\"E2U+sip\" \"!^(.*)$!sip:\\\\1@b!\" ."
-	    " | *.2.1.w. 300 TXT \"assignee=A \\\"B\\\"\""
-	    " | *.2.1. 300 TXT \"location=X, Y\"\n"
-	    "3: 3.2.1. 300 TXT \"ocn=1511\" | 3.2.1. 300 NAPTR 100 10 \"u\" "
-	    "\"E2U+sip\" \"!^.*$!sip:a@b!\" . | 3.2.1. 300 TXT \"lrn=14\""
-	    " | 3.2.1. 300 TXT \"cnam=C\" | 3.2.1.w. 300 TXT \"zip=1\""
-	    " | 3.2.1.w. 300 TXT \"location=Z\"\nend\n");
-	free(text);
-}
-
-/* Records without a column are counted; derived ones are not written. */
-static void
-csv_write_node__other_records__counted(void **state)
-{
-	static const char *const derived[] = { "TXT ocn=1510" };
-	struct csv_writer writer;
-	char *text = NULL;
-	size_t len = 0;
-	FILE *out = open_memstream(&text, &len);
-
-	(void)state;
-	assert_int_equal(csv_write_start(&writer, out), OK);
-	NODE(&writer, "2.1", "TXT ocn=1510", "TXT status=assigned", "TXT zip=9",
-	    "NAPTR 10 10 u E2U+sip !^.*$!sip:a@b! .", "A 192.0.2.1");
-	NODE(&writer, "3.1", "TXT cnam=nobody");
-	NODE(&writer, "ns1", "A 192.0.2.1");
-	write_node(&writer, "4.1", derived, 1, true);
-	assert_int_equal(csv_write_end(&writer), OK);
-	fclose(out);
-	assert_string_equal(text, ALL "12,1510,,,,,,,\n");
-	assert_int_equal(writer.n_without_column, 5);
-	assert_int_equal(writer.n_other_names, 1);
-	assert_int_equal(writer.rows, 1);
-	free(text);
-}
-
-/* Blocks without a holder are written, even with whois data alone. */
-static void
-csv_write_node__no_ocn__blocks_only(void **state)
-{
-	struct csv_writer writer;
-	char *text = NULL;
-	size_t len = 0;
-	FILE *out = open_memstream(&text, &len);
-
-	(void)state;
-	assert_int_equal(csv_write_start(&writer, out), OK);
-	NODE(&writer, "*.2.1", "TXT location=X");
-	NODE(&writer, "*.3.1", "TXT status=reserved");
-	NODE(&writer, "*.4.1.w", "TXT assignee=Y");
-	NODE(&writer, "5.1.w", "TXT assignee=Y");
-	assert_int_equal(csv_write_end(&writer), OK);
-	fclose(out);
-	assert_string_equal(text, ALL "12*,,,,,,,,X\n14*,,,,,,Y,,\n");
-	assert_int_equal(writer.n_without_column, 2);
-	assert_int_equal(writer.rows, 2);
-	free(text);
-}
-
-/* A regular expression that does not come from a URI is written as it is. */
-static void
-csv_write_node__odd_regexp__whole(void **state)
-{
-	struct csv_writer writer;
-	char *text = NULL;
-	size_t len = 0;
-	FILE *out = open_memstream(&text, &len);
-
-	(void)state;
-	assert_int_equal(csv_write_start(&writer, out), OK);
-	NODE(&writer, "2.1", "TXT ocn=1510",
-	    "NAPTR 100 10 u E2U+sip !^(.*)$!sip:a@b! .");
-	NODE(&writer, "3.1", "TXT ocn=1510",
-	    "NAPTR 100 10 u E2U+sip !^.*$!sip:a@b!i .");
-	NODE(&writer, "4.1", "TXT ocn=1510",
-	    "NAPTR 100 10 u E2U+sip !^.*$!tel:1! .");
-	assert_int_equal(csv_write_end(&writer), OK);
-	fclose(out);
-	assert_string_equal(text,
-	    ALL "12,1510,!^(.*)$!sip:a@b!,,,,,,\n"
-		"13,1510,!^.*$!sip:a@b!i,,,,,,\n"
-		"14,1510,!^.*$!tel:1!,,,,,,\n");
-	free(text);
+	    "2:65539! the line is longer than 64 KiB\nend\n");
 }
 
 /* Spreadsheets write semicolons or tabs, Windows-1252, and headings as people
- * like them. Columns that are not known are ignored. */
+ * like them. Columns that begin with # are ignored. */
 static void
 csv_read_row__from_a_spreadsheet__understood(void **state)
 {
 	static const char *const texts[] = {
-		"Number ;OCN;Remarks;CNAM\n+49 (0)30 1;1510;a,b;M\xfc"
+		"Number ;OCN;#Remarks;CNAM\n+49 30 1;1510;a,b;M\xfc"
 		"ller \x80\n",
-		"\"number\"\tocn\tx\tcnam\n0049301\t1510\t\tM\xc3\xbcller "
+		"\"number\"\tocn\t#\tcnam\n0049301\t1510\t\tM\xc3\xbcller "
 		"\xe2\x82\xac\n",
 	};
 
@@ -385,40 +223,118 @@ csv_read_header__sep_line__passed_over(void **state)
 		    "3: 2.1. 300 TXT \"ocn=1510\"\nend\n");
 }
 
-/* A value that a spreadsheet would calculate is exported with a ' before it,
- * and comes back as it was. */
+/* A range yields a row for each of its parts, but only one error. */
 static void
-csv_write_node__formula__made_text(void **state)
+csv_read_row__range__fewest_rows(void **state)
 {
-	static const char *const values[] = { "=1+1", "+1", "-", "@x", "'=1",
-		"''-", "'x", "1=1" };
-	static const char *const fields[] = { "'=1+1", "'+1", "'-", "'@x",
-		"''=1", "'''-", "'x", "1=1" };
+	(void)state;
+	fixture_expect(IMPORT_CSV,
+	    "number,first,last,ocn,route\n"
+	    "99909..99919,,,1510,\n"
+	    ",99920,99929,1510,\n"
+	    ",99930,99935,1510,sip:!\n"
+	    ",99940,,1510,\n"
+	    "99950,99950,99950,1510,\n"
+	    "9996*,,,1510,\n",
+	    "2: (5 digits) 9.0.9.9.9. 300 TXT \"ocn=1510\"\n"
+	    "2: (5 digits) *.1.9.9.9. 300 TXT \"ocn=1510\"\n"
+	    "3: (5 digits) *.2.9.9.9. 300 TXT \"ocn=1510\"\n"
+	    "4:19! route: a '!' in the URI: write it as %21\n"
+	    "5:2! expected either 'number', or a number in both 'first' and "
+	    "'last'\n"
+	    "6:7! expected either 'number', or a number in both 'first' and "
+	    "'last'\n"
+	    "7: *.6.9.9.9. 300 TXT \"ocn=1510\"\nend\n");
+}
+
+/* A delete has no records, and `since` goes only with a holder. */
+static void
+csv_read_row__action_and_since__read(void **state)
+{
+	(void)state;
+	fixture_expect(IMPORT_CSV,
+	    "action,number,ocn,since,reserved\n"
+	    "delete,12,1510,2020-01-31,\n"
+	    "set,12,1510,2020-01-31,\n"
+	    ",12,,2020-01-31,drama\n"
+	    "remove,12,,,\n"
+	    ",12,1510,31.1.2020,\n",
+	    "2: delete 2.1. from 1510\n"
+	    "3: 2.1. 300 TXT \"ocn=1510\" | 2.1. 300 TXT \"since=2020-01-31\"\n"
+	    "4: 2.1. 300 TXT \"reserved=drama\"\n"
+	    "5:1! action: 'remove' is neither set nor delete\n"
+	    "6:10! since: '31.1.2020' is not a date such as 2026-01-31\nend\n");
+}
+
+/* A list replaces the old one, a dash removes, and an apostrophe escapes. */
+static void
+csv_read_row__lists_and_dashes__replace_or_remove(void **state)
+{
+	(void)state;
+	fixture_expect(IMPORT_CSV,
+	    "number,contact,coordinates,x-a\n"
+	    "12,\"[\"\"a\"\",\"\"b\"\"]\",,\n"
+	    "12,[],-,'-\n"
+	    "12,a,,\n"
+	    "12,[1],,\n"
+	    "12,,[1],\n",
+	    "2: 2.1.w. delete TXT \"contact\" | 2.1.w. 300 TXT \"contact=a\""
+	    " | 2.1.w. 300 TXT \"contact=b\"\n"
+	    "3: 2.1.w. delete TXT \"contact\" | 2.1.w. delete LOC all"
+	    " | 2.1. 300 TXT \"x-a=-\"\n"
+	    "4:4! contact: expected an array in JSON\n"
+	    "5:4! contact: expected a string in JSON\n"
+	    "6:5! coordinates: expected [latitude, longitude] in JSON\nend\n");
+}
+
+/* Read a file of at most three rows. @return the status that ends it. */
+static enum status
+read_all(struct csv_reader *reader, const char *text)
+{
+	struct row_error error;
+	struct source source;
+	struct arena arena;
+	struct row row;
+
+	fixture_write("in", text, strlen(text));
+	assert_int_equal(source_open(&source, "in", &error.reason), OK);
+	arena_init(&arena);
+	enum status status = csv_read_header(reader, &source,
+	    (struct csv_options){ .rows_max = 3 }, &error);
+	while (status == OK)
+		status = csv_read_row(reader, &row, &arena, &error);
+	arena_fini(&arena);
+	source_close(&source);
+	return status;
+}
+
+/* The reader notes a last line without an end, whatever it holds. */
+static void
+csv_read_row__cut_off__noted(void **state)
+{
+	static const char *const texts[] = { "number,ocn", "number,ocn\n",
+		"number,ocn\n12,1510", "number,ocn\n12,1510\r\n",
+		"number,ocn\n12,1510\n," };
+	static struct csv_reader reader;
 
 	(void)state;
-	for (size_t i = 0; i < sizeof values / sizeof values[0]; i++) {
-		struct csv_writer writer;
-		char *text = NULL;
-		char cnam[64];
-		char expected[256];
-		size_t len = 0;
-		FILE *out = open_memstream(&text, &len);
-		assert_int_equal(csv_write_start(&writer, out), OK);
-		snprintf(cnam, sizeof cnam, "TXT cnam=%s", values[i]);
-		const char *const lines[] = { "TXT ocn=1510", cnam };
-		write_node(&writer, "3.2.1", lines, 2, 0);
-		assert_int_equal(csv_write_end(&writer), OK);
-		fclose(out);
-		snprintf(expected, sizeof expected, ALL "123,1510,,,%s,,,,\n",
-		    fields[i]);
-		assert_string_equal(text, expected);
-		snprintf(expected, sizeof expected,
-		    "2: 3.2.1. 300 TXT \"ocn=1510\" | 3.2.1. 300 TXT "
-		    "\"cnam=%s\"\nend\n",
-		    values[i]);
-		fixture_expect(IMPORT_CSV, text, expected);
-		free(text);
+	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+		assert_int_equal(read_all(&reader, texts[i]), ERR_NOT_FOUND);
+		assert_int_equal(reader.lacks_line_end, i % 2 == 0);
 	}
+}
+
+/* Each part of a range counts toward the limit of rows. */
+static void
+csv_read_row__too_many_rows__stops(void **state)
+{
+	static struct csv_reader reader;
+
+	(void)state;
+	assert_int_equal(read_all(&reader, "number,ocn\n99901..99903,1510\n"),
+	    ERR_NOT_FOUND);
+	assert_int_equal(read_all(&reader, "number,ocn\n99901..99904,1510\n"),
+	    ERR_IO);
 }
 
 int
@@ -427,20 +343,21 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(csv_read_row__number__public_and_whois),
 		cmocka_unit_test(csv_read_row__block__location_is_public),
-		cmocka_unit_test(csv_read_row__no_ocn__blocks_only),
+		cmocka_unit_test(csv_read_row__no_ocn__needs_a_value),
 		cmocka_unit_test(csv_read_header__other_order__same_meaning),
-		cmocka_unit_test(csv_read_header__sep_line__passed_over),
 		cmocka_unit_test(csv_read_row__quoted__quotes_removed),
 		cmocka_unit_test(csv_read_row__naptr__uri_or_regexp),
 		cmocka_unit_test(csv_read_row__bad_lines__said_and_passed),
 		cmocka_unit_test(csv_read_header__bad__no_rows),
 		cmocka_unit_test(csv_read_row__too_long__said),
 		cmocka_unit_test(csv_read_row__from_a_spreadsheet__understood),
-		cmocka_unit_test(csv_write_node__formula__made_text),
-		cmocka_unit_test(csv_write_node__numbers_and_blocks__read_back),
-		cmocka_unit_test(csv_write_node__other_records__counted),
-		cmocka_unit_test(csv_write_node__no_ocn__blocks_only),
-		cmocka_unit_test(csv_write_node__odd_regexp__whole),
+		cmocka_unit_test(csv_read_header__sep_line__passed_over),
+		cmocka_unit_test(csv_read_row__range__fewest_rows),
+		cmocka_unit_test(csv_read_row__action_and_since__read),
+		cmocka_unit_test(
+		    csv_read_row__lists_and_dashes__replace_or_remove),
+		cmocka_unit_test(csv_read_row__cut_off__noted),
+		cmocka_unit_test(csv_read_row__too_many_rows__stops),
 	};
 
 	return cmocka_run_group_tests(tests, temp_dir_enter, temp_dir_leave);

@@ -1,0 +1,179 @@
+/*
+ * Converts values into changes (doc/update.md). A single attribute replaces its
+ * old value by itself. All other forms delete theirs first.
+ */
+#include "api/csv/values.h"
+
+#include "dns/rdata.h"
+#include "model/rdata_value.h"
+#include "model/route_template.h"
+#include "model/rrset.h"
+
+#include <string.h>
+
+const struct value_type value_types[] = {
+	{ "route", FORM_ROUTE, GROUP_PROPERTIES },
+	{ "lrn", FORM_ATTRIBUTE, GROUP_PROPERTIES },
+	{ "cnam", FORM_ATTRIBUTE, GROUP_PROPERTIES },
+	{ "otc", FORM_ATTRIBUTE, GROUP_PROPERTIES },
+	{ "assignee", FORM_ATTRIBUTE, GROUP_SUBSCRIBER },
+	{ "zip", FORM_ATTRIBUTE, GROUP_SUBSCRIBER },
+	{ "location", FORM_ATTRIBUTE, GROUP_PROPERTIES | GROUP_SUBSCRIBER },
+	{ "coordinates", FORM_COORDINATES, GROUP_SUBSCRIBER },
+	{ "contact", FORM_ATTRIBUTES, GROUP_SUBSCRIBER },
+	{ "naptr", FORM_NAPTRS, GROUP_PROPERTIES },
+	{ "certificate", FORM_CERTIFICATE, GROUP_PROPERTIES },
+	{ "x-", FORM_ATTRIBUTE, GROUP_PROPERTIES },
+	{ .name = NULL },
+};
+
+const struct value_type *
+value_type_find(const char *name)
+{
+	if (strncmp(name, "x-", 2) == 0)
+		name = "x-";
+	for (const struct value_type *t = value_types; t->name != NULL; t++) {
+		if (strcmp(t->name, name) == 0)
+			return t;
+	}
+	return NULL;
+}
+
+static bool
+fail(struct value_sink *sink, const char *error)
+{
+	sink->error = error;
+	return false;
+}
+
+static bool
+fail_type(struct value_sink *sink, const char *error)
+{
+	sink->has_wrong_type = true;
+	return fail(sink, error);
+}
+
+/* Pass on the rdata that was written, unless that has failed with `error`. */
+static bool
+emit(struct value_sink *sink, uint16_t rclass, uint16_t type,
+    const struct writer *w, const char *error)
+{
+	if (error != NULL || w->bad)
+		return fail(sink,
+		    error != NULL ? error : "the value is too long");
+	sink->add(sink,
+	    (struct request_rr){ .type = type,
+		.rclass = rclass,
+		.rdata = { w->start, writer_len(w) } });
+	return true;
+}
+
+/* Add an attribute. @param text NULL: delete it by its name. */
+static bool
+emit_attribute(struct value_sink *sink, const char *text)
+{
+	const char *name = sink->value->name;
+	uint8_t rdata[1 + UINT8_MAX];
+	struct writer w = writer_make(rdata, sizeof rdata);
+
+	if (strchr(name, '=') != NULL)
+		return fail_type(sink, "expected a name without '='");
+	write_u8(&w, 0);
+	write_bytes(&w, name, strlen(name));
+	if (text != NULL) {
+		write_u8(&w, '=');
+		write_bytes(&w, text, strlen(text));
+	}
+	rdata[0] = (uint8_t)(writer_len(&w) - 1);
+	return emit(sink, text != NULL ? CLASS_IN : CLASS_NONE, TYPE_TXT, &w,
+	    w.bad ? "name and value are too long: at most 254 bytes together" :
+		    NULL);
+}
+
+static bool
+delete_value(struct value_sink *sink)
+{
+	const enum value_form form = sink->value->form;
+
+	if (form != FORM_CERTIFICATE && form != FORM_COORDINATES)
+		return emit_attribute(sink, NULL);
+	sink->add(sink,
+	    (struct request_rr){ .rclass = CLASS_ANY,
+		.type = form == FORM_CERTIFICATE ? TYPE_CERT : TYPE_LOC });
+	return true;
+}
+
+/* Add the record for a value, or for an element of a list. */
+static bool
+add_record(struct value_sink *sink, json_t *json)
+{
+	const enum value_form form = sink->value->form;
+	const char *text = json_string_value(json);
+	uint8_t rdata[RDATA_VALUE_MAX];
+	struct writer w = writer_make(rdata, sizeof rdata);
+	double north;
+	double east;
+
+	if (form == FORM_COORDINATES) {
+		if (json_unpack(json, "[FF!]", &north, &east) != 0)
+			return fail_type(sink,
+			    "expected [latitude, longitude]");
+		return emit(sink, CLASS_IN, TYPE_LOC, &w,
+		    loc_from_degrees(&w, north, east));
+	}
+	if (text == NULL)
+		return fail_type(sink, "expected a string");
+	if (form == FORM_CERTIFICATE)
+		return emit(sink, CLASS_IN, TYPE_CERT, &w,
+		    cert_from_text(&w, text));
+	if (form == FORM_NAPTRS)
+		return emit(sink, CLASS_IN, TYPE_NAPTR, &w,
+		    naptr_from_text(&w, text));
+	if (form == FORM_ROUTE && strcmp(text, "none") != 0)
+		return emit(sink, CLASS_IN, TYPE_NAPTR, &w,
+		    route_template_encode(&w, blob_of_text(text)));
+	return emit_attribute(sink, form == FORM_ROUTE ? "own" : text);
+}
+
+static bool
+add_value(struct value_sink *sink)
+{
+	const struct value *value = sink->value;
+
+	if (value->form != FORM_ATTRIBUTES && value->form != FORM_NAPTRS)
+		return add_record(sink, value->json);
+	if (!json_is_array(value->json))
+		return fail_type(sink, "expected an array");
+	if (json_array_size(value->json) > RRSET_RECORDS_MAX)
+		return fail(sink, "a list has at most 100 elements");
+	for (size_t i = 0; i < json_array_size(value->json); i++) {
+		sink->element = (int)i;
+		if (!add_record(sink, json_array_get(value->json, i)))
+			return false;
+	}
+	sink->element = -1;
+	return true;
+}
+
+bool
+values_convert(struct value_sink *sink, const struct value *values, size_t n)
+{
+	sink->element = -1;
+	for (size_t i = 0; i < n; i++) {
+		const bool replaces = values[i].form == FORM_ATTRIBUTE &&
+		    !json_is_null(values[i].json);
+		sink->value = &values[i];
+		if (!(replaces ? add_value(sink) : delete_value(sink)))
+			return false;
+	}
+	/* only now, because deleting `route` may delete elements of `naptr` */
+	for (unsigned form = FORM_ATTRIBUTE + 1; form < VALUE_FORMS; form++) {
+		for (size_t i = 0; i < n; i++) {
+			sink->value = &values[i];
+			if (values[i].form == form &&
+			    !json_is_null(values[i].json) && !add_value(sink))
+				return false;
+		}
+	}
+	return true;
+}

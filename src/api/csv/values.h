@@ -1,0 +1,81 @@
+/*
+ * Converts the properties and subscriber values of a number or block into the
+ * changes that set them, whatever was there before. Request bodies and CSV rows
+ * share it; api/number_json.c is its inverse. It reads no state, and leaves the
+ * checking of values to the rules. Any thread may call these functions.
+ */
+#ifndef API_CSV_VALUES_H
+#define API_CSV_VALUES_H
+
+#include "model/request.h"
+
+#include <jansson.h>
+
+/* Values are added in this order. NAPTR records are last, because the rules
+ * blame a conflict among them on the last change of a number. */
+enum value_form {
+	FORM_ATTRIBUTE,
+	FORM_CERTIFICATE,
+	FORM_COORDINATES,
+	FORM_ATTRIBUTES,
+	FORM_NAPTRS,
+	FORM_ROUTE,
+	VALUE_FORMS
+};
+
+enum value_group { GROUP_PROPERTIES = 1, GROUP_SUBSCRIBER = 2 };
+
+struct value_type {
+	const char *name;
+	enum value_form form;
+	unsigned groups; /* enum value_group */
+};
+
+/* The writable values, in the order of an export's columns. The last one, "x-",
+ * stands for all names that begin so; a NULL name follows it. */
+extern const struct value_type value_types[];
+
+struct value {
+	const char *name;
+	json_t *json; /* null removes the value */
+	enum value_form form;
+	bool is_private; /* the subscriber's */
+};
+
+/* Receives changes, or the reason why a value has none. */
+struct value_sink {
+	/* @param rr has no owner and no TTL, and is valid during the call. */
+	void (*add)(struct value_sink *sink, struct request_rr rr);
+	void *arg;
+	/* What the change or error is about: */
+	const struct value *value;
+	int element; /* of its array, or -1 */
+	const char *error;
+	bool has_wrong_type; /* the error is about the JSON type */
+};
+
+/* Look up a name. @return NULL if there is no such value. */
+const struct value_type *value_type_find(const char *name);
+
+/* Whether the JSON form of a value is an array rather than a string. */
+static inline bool
+value_is_array(enum value_form form)
+{
+	return form == FORM_COORDINATES || form == FORM_ATTRIBUTES ||
+	    form == FORM_NAPTRS;
+}
+
+/* Whether a CSV column is the subscriber's. `location` is, except at a block. */
+static inline bool
+value_is_private(const struct value_type *type, bool is_block)
+{
+	return is_block ? (type->groups & GROUP_PROPERTIES) == 0 :
+			  (type->groups & GROUP_SUBSCRIBER) != 0;
+}
+
+/* Pass the changes for the values of one number or block to a sink.
+ * @return false, with sink->error, at the first malformed value. */
+bool values_convert(struct value_sink *sink, const struct value *values,
+    size_t n);
+
+#endif

@@ -1,0 +1,355 @@
+/*
+ * Writes the CSV form, on a worker. Importing an export must change nothing,
+ * but a DNS UPDATE can store more than a value expresses, such as the altitude
+ * in a LOC record. So each value is converted back, and its field stays empty
+ * unless that gives the stored records. Records without a field are counted.
+ */
+#include "api/number_csv.h"
+
+#include "api/csv/csv.h"
+#include "api/number_lookup.h"
+#include "api/number_scan.h"
+#include "base/text.h"
+#include "dns/rdata.h"
+#include "model/attribute.h"
+#include "model/lrn.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+enum { OWN_COLUMNS_MAX = 200 }; /* named x-...; the reader must accept them */
+
+struct exporter {
+	FILE *out;
+	struct csv_value_column columns[FIELDS_MAX]; /* those after `number` */
+	size_t n_columns;
+	size_t n_fixed;   /* those before the first x-... */
+	size_t n_written; /* those that the header has */
+	json_t *carriers; /* CarrierName by OCN */
+	uint64_t n_skipped;
+
+	/* the current row */
+	struct arena arena;
+	bool is_block;
+	json_t *cells[FIELDS_MAX]; /* borrowed; NULL: empty */
+	struct row imported;       /* the records that an import would add */
+};
+
+static const struct value_type plain = { "", FORM_ATTRIBUTE, GROUP_PROPERTIES };
+
+/* --- choosing the values */
+
+static void
+add_column(struct exporter *exporter, const char *name,
+    const struct value_type *type)
+{
+	exporter->columns[exporter->n_columns++] = (struct csv_value_column){
+		.name = name, .type = type
+	};
+}
+
+/* Give each x-... value a column. @param arena keeps its name. */
+static void
+add_own_columns(struct exporter *exporter, json_t *values, struct arena *arena)
+{
+	const char *name;
+	json_t *value;
+
+	json_object_foreach(values, name, value)
+	{
+		const size_t len = strlen(name);
+		size_t i = exporter->n_fixed;
+		if (strncmp(name, "x-", 2) != 0 || name[len - 1] == ' ' ||
+		    !utf8_is_text((const uint8_t *)name, len) ||
+		    strchr(name, ';') !=
+			NULL) /* might pass for the separator */
+			continue;
+		while (i < exporter->n_columns &&
+		    strcmp(exporter->columns[i].name, name) != 0)
+			i++;
+		if (i == exporter->n_columns &&
+		    i < exporter->n_fixed + OWN_COLUMNS_MAX)
+			add_column(exporter, arena_copy(arena, name, len + 1),
+			    &plain);
+	}
+}
+
+static void
+note_imported(struct value_sink *sink, struct request_rr rr)
+{
+	struct exporter *exporter = sink->arg;
+
+	if (rr.rclass == CLASS_IN)
+		row_add(&exporter->imported, &exporter->arena, rr,
+		    (struct position){ 0, 0 });
+}
+
+static bool
+is_imported(const struct exporter *exporter, uint16_t type, struct blob rdata)
+{
+	for (size_t i = 0; i < exporter->imported.n; i++) {
+		const struct request_rr *rr = &exporter->imported.records[i].rr;
+		if (rr->type == type && blob_equal(rr->rdata, rdata))
+			return true;
+	}
+	return false;
+}
+
+/* Whether a field can hold a string: it has no control characters. */
+static bool
+is_text(const json_t *string)
+{
+	return json_string_length(string) > 0 &&
+	    utf8_is_text((const uint8_t *)json_string_value(string),
+		json_string_length(string));
+}
+
+/* Fill the public or the private cells, and note what they would import. */
+static void
+fill_cells(struct exporter *exporter, const json_t *values, bool is_private)
+{
+	struct value_sink sink = { .add = note_imported, .arg = exporter };
+
+	exporter->imported = (struct row){ .n = 0 };
+	for (size_t i = 0; i < exporter->n_written; i++) {
+		const struct csv_value_column *column = &exporter->columns[i];
+		if (value_is_private(column->type, exporter->is_block) !=
+		    is_private)
+			continue;
+		const struct value value = { column->name,
+			json_object_get(values, column->name),
+			column->type->form, is_private };
+		const bool fits = value.json != NULL &&
+		    (value.form != FORM_ATTRIBUTE || is_text(value.json)) &&
+		    values_convert(&sink, &value, 1);
+		exporter->cells[i] = fits ? value.json : NULL;
+	}
+}
+
+/* Remove the values whose import would replace a record. */
+static void
+spare_record(json_t *values, uint16_t type, struct blob rdata)
+{
+	struct attribute attribute;
+
+	if (type == TYPE_TXT && attribute_read(&attribute, rdata)) {
+		json_object_deln(values, (const char *)attribute.name.data,
+		    attribute.name.len);
+	} else if (type == TYPE_NAPTR) {
+		json_object_del(values, "route");
+		json_object_del(values, "naptr");
+	} else if (type == TYPE_CERT) {
+		json_object_del(values, "certificate");
+	} else if (type == TYPE_LOC) {
+		json_object_del(values, "coordinates");
+	}
+}
+
+/* Spare the records that the cells do not express. @return how many. */
+static size_t
+spare_records(const struct exporter *exporter, json_t *values,
+    struct blob rrsets)
+{
+	struct blob lrn = { .len = 0 };
+	struct rrset rrset;
+	struct blob rdata;
+	size_t n = 0;
+
+	(void)attribute_in(rrsets, ATTRIBUTE_LRN, &lrn);
+	while (rrset_next(&rrsets, &rrset)) {
+		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+			if (is_imported(exporter, rrset.type, rdata) ||
+			    (rrset.type == TYPE_NAPTR &&
+				lrn_is_naptr(lrn, rdata)))
+				continue;
+			spare_record(values, rrset.type, rdata);
+			n++;
+		}
+	}
+	return n;
+}
+
+/* Fill the cells of one name with those values that are exact. */
+static void
+choose_cells(struct exporter *exporter, json_t *values, struct blob rrsets,
+    bool is_private)
+{
+	size_t n_values;
+	size_t n_skipped;
+
+	do {
+		n_values = json_object_size(values);
+		fill_cells(exporter, values, is_private);
+		n_skipped = spare_records(exporter, values, rrsets);
+	} while (json_object_size(values) < n_values);
+	exporter->n_skipped += n_skipped;
+}
+
+/* Add the values that are no properties: ocn, carrier and reserved. */
+static void
+add_holder(json_t *values, struct number_scan *scan, struct blob rrsets)
+{
+	const struct exporter *exporter = scan->arg;
+	struct blob text;
+
+	if (attribute_in(rrsets, ATTRIBUTE_RESERVED, &text))
+		json_object_set_new(values, "reserved",
+		    http_string(text.data, text.len));
+	if (!attribute_in(rrsets, ATTRIBUTE_OCN, &text) || !ocn_is_valid(text))
+		return;
+	const char *ocn = (const char *)text.data;
+	json_t *carrier = json_object_getn(exporter->carriers, ocn, text.len);
+	if (carrier == NULL) {
+		carrier = http_describe_carrier(scan->call, scan->version,
+		    text);
+		json_object_setn_new(exporter->carriers, ocn, text.len,
+		    carrier);
+	}
+	json_object_set(values, "ocn", json_object_get(carrier, "ocn"));
+	json_object_set(values, "carrier", json_object_get(carrier, "name"));
+}
+
+/* --- writing */
+
+/* Write part of a field (RFC 4180 2.7). PEM gets spaces for its line ends. */
+static int
+write_text(const char *text, size_t len, void *arg)
+{
+	FILE *out = arg;
+
+	for (size_t i = 0; i < len; i++) {
+		if (text[i] == '"')
+			putc_unlocked('"', out);
+		if (text[i] == 0x7f) /* in an array; jansson leaves it */
+			fputs("\\u007f", out);
+		else
+			putc_unlocked(text[i] == '\n' ? ' ' : text[i], out);
+	}
+	return 0;
+}
+
+static void
+write_string(FILE *out, const char *text)
+{
+	const bool is_quoted = strpbrk(text, ",;\"") != NULL;
+
+	if (is_quoted)
+		putc_unlocked('"', out);
+	if (csv_is_formula(blob_of_text(text)))
+		putc_unlocked('\'', out);
+	(void)write_text(text, strlen(text), out);
+	if (is_quoted)
+		putc_unlocked('"', out);
+}
+
+static void
+write_row(const struct exporter *exporter, struct subject subject)
+{
+	FILE *out = exporter->out;
+	char number[SUBJECT_TEXT];
+	bool is_empty = true;
+
+	for (size_t i = 0; i < exporter->n_written && is_empty; i++)
+		is_empty = exporter->cells[i] == NULL;
+	if (is_empty)
+		return;
+	fputs(subject_format(number, subject) + 1, out);
+	for (size_t i = 0; i < exporter->n_written; i++) {
+		const json_t *cell = exporter->cells[i];
+		putc_unlocked(',', out);
+		if (json_is_string(cell)) {
+			write_string(out, json_string_value(cell));
+		} else if (cell != NULL) {
+			/* ten digits are finer than a LOC record */
+			putc_unlocked('"', out);
+			(void)json_dump_callback(cell, write_text, out,
+			    JSON_COMPACT | JSON_REAL_PRECISION(10));
+			putc_unlocked('"', out);
+		}
+	}
+	putc_unlocked('\n', out);
+}
+
+static enum status
+write_number(struct number_scan *scan, const struct scan_item *item)
+{
+	struct exporter *exporter = scan->arg;
+	json_t *properties = number_values_json(item->answer.rrsets, NULL);
+	json_t *subscriber = item->whois.len == 0 ?
+	    NULL :
+	    number_values_json(item->whois, NULL);
+
+	arena_reset(&exporter->arena);
+	exporter->is_block = item->subject.is_block;
+	add_own_columns(exporter, properties, &scan->call->arena);
+	add_holder(properties, scan, item->answer.rrsets);
+	choose_cells(exporter, properties, item->answer.rrsets, false);
+	choose_cells(exporter, subscriber, item->whois, true);
+	write_row(exporter, item->subject);
+	json_decref(properties);
+	json_decref(subscriber);
+	return http_spool_is_full(scan->call) ? ERR_CLOSED : OK;
+}
+
+/* Write the file from its beginning, with the columns known so far. */
+static enum status
+write_file(struct exporter *exporter, struct number_scan *scan)
+{
+	if (fseeko(exporter->out, 0, SEEK_SET) != 0)
+		return ERR_IO;
+	exporter->n_written = exporter->n_columns;
+	exporter->n_skipped = 0;
+	fputs("number", exporter->out);
+	for (size_t i = 0; i < exporter->n_written; i++) {
+		putc(',', exporter->out);
+		write_string(exporter->out, exporter->columns[i].name);
+	}
+	putc('\n', exporter->out);
+	scan->last = (struct subject){ .is_block = false };
+	scan->visit = write_number;
+	scan->arg = exporter;
+	return number_scan_run(scan);
+}
+
+static void
+reply_file(struct number_scan *scan, FILE *out)
+{
+	struct exporter exporter = { .out = out, .carriers = json_object() };
+	char skipped[24];
+
+	arena_init(&exporter.arena);
+	add_column(&exporter, "ocn", &plain);
+	for (const struct value_type *t = value_types; t[1].name != NULL; t++)
+		add_column(&exporter, t->name, t);
+	add_column(&exporter, "reserved", &plain);
+	add_column(&exporter, "carrier", &plain);
+	exporter.n_fixed = exporter.n_columns;
+	enum status status = write_file(&exporter, scan);
+	/* only now are the columns x-... known */
+	if (status == OK && exporter.n_columns > exporter.n_written)
+		status = write_file(&exporter, scan);
+	if (status != OK && status != ERR_CLOSED)
+		http_fail(scan->call, status, &scan->reason);
+	else
+		http_reply_spool(scan->call, "text/csv; charset=utf-8");
+	snprintf(skipped, sizeof skipped, "%" PRIu64, exporter.n_skipped);
+	http_reply_header(scan->call, "E164-Skipped", skipped);
+	json_decref(exporter.carriers);
+	arena_fini(&exporter.arena);
+}
+
+void
+number_reply_csv(struct http_call *call)
+{
+	struct number_scan scan;
+	FILE *out = NULL;
+
+	if (number_scan_init(&scan, call, http_version_acquire(call)) &&
+	    (scan.status != SCAN_AGING ||
+		http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "aging numbers have no CSV form: ask for JSON")))
+		out = http_spool_open(call);
+	if (out != NULL)
+		reply_file(&scan, out);
+	http_version_release(call);
+}

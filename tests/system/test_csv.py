@@ -1,0 +1,112 @@
+"""The CSV form (doc/csv.md): it has the API's values, and importing an export
+changes nothing."""
+
+import csv
+import io
+import pathlib
+import unittest
+
+import api
+import bed
+import update_bed
+
+PEM = "-----BEGIN CERTIFICATE-----\nMAMCAQE=\n-----END CERTIFICATE-----\n"
+NAPTRS = ['10 20 "u" "E2U+email:mailto" "!^(.*)$!mailto:\\\\1@a.test!" .',
+          '100 20 "u" "E2U+sip" "!^.*$!sip:backup@a.test!" .']
+VALUES = {
+    "12025550001": {
+        "properties": {"route": "sip:{last4}@a.test", "naptr": NAPTRS,
+                       "lrn": "+12025550000", "cnam": "-", "otc": "=1+1",
+                       "certificate": PEM, "x-note": "'@a", "x-list": "[1]"},
+        "subscriber": {"assignee": 'Müller, "Jo"', "zip": "'1", "location": " a;b ",
+                       "coordinates": [-33.8567844, 151.2152967],
+                       "contact": ["+12025550009", "jo@a.test"]}},
+    "12025550002": {"properties": {"route": "none",
+                                   "certificate": "https://a.test/c.pem"}},
+    "12025550003": {"subscriber": {"assignee": "Only private"}},
+    "1202555*": {"properties": {"location": "Washington", "lrn": "D2701"},
+                 "subscriber": {"zip": "20001"}},
+}
+
+
+def load(registrar, text, *words, expect=0):
+    return registrar.ctl("import", "-", "--format", "csv", *words, input=text,
+                         expect=expect)
+
+
+def export(registrar, prefix):
+    return registrar.ctl("export", prefix, "--format", "csv")
+
+
+def rows(text):
+    return [{name: value for name, value in row.items() if value}
+            for row in csv.DictReader(io.StringIO(text))]
+
+
+class Form(unittest.TestCase):
+    @classmethod
+    def running(cls):
+        registrar = bed.Registrar()
+        registrar.init()
+        registrar.start()
+        cls.addClassCleanup(registrar.stop)
+        return registrar
+
+    @classmethod
+    def setUpClass(cls):
+        cls.registrar = cls.running()
+        cls.operator = api.operator(cls.registrar)
+
+    def changes_nothing(self, text):
+        before = self.registrar.status()["slot_applied"]
+        self.assertIn("0 added, 0 changed", load(self.registrar, text).stderr)
+        self.assertEqual(self.registrar.status()["slot_applied"], before)
+
+    def test_example_of_the_reference(self):
+        page = pathlib.Path(bed.Options.top, "doc", "csv.md").read_text()
+        load(self.registrar, page.split("```csv\n")[1].split("```")[0])
+        text = export(self.registrar, "1201").stdout
+        self.assertEqual(len(rows(text)), 10)
+        self.assertEqual(rows(text)[-1], {"number": "1201911*",
+                                          "reserved": "emergency services"})
+        self.changes_nothing(text)
+        for column in text.split("\n")[0].split(","):
+            self.assertIn(f"`{column}`", page)
+
+    def test_every_value_survives_an_export(self):
+        load(self.registrar, "number,ocn,carrier\n1202555*,ACME1,\"Acme, Inc.\"\n")
+        for number, values in VALUES.items():
+            self.operator.ok("PATCH", f"/v1/numbers/{number}", values)
+        done = export(self.registrar, "1202")
+        self.assertEqual(done.stderr, "")
+        other = self.running()
+        load(other, done.stdout)
+        for number in VALUES:
+            given, copy = (api.operator(registrar).get(f"/v1/numbers/{number}")
+                           for registrar in (self.registrar, other))
+            for member in "carrier", "properties", "subscriber":
+                self.assertEqual(copy[member], given[member])
+        self.changes_nothing(done.stdout)
+
+    def test_inexact_values_are_left_out_and_counted(self):
+        """Importing them would replace the records with others."""
+        load(self.registrar, "number,ocn,route\n12035550001,1111,sip:a@a.test\n")
+        name = "1.0.0.0.5.5.5.3.0.2.1"
+        update = update_bed.message(update_bed.authority(self.registrar))
+        update.add(name, 300, "CERT", "PKIX 0 0 MAMCAQE=")
+        update.add(name, 300, "CERT", "PKIX 0 0 MAMCAQI=")
+        update.add(name, 300, "TXT", "x-empty=")
+        update.add(name + ".w", 300, "LOC", "40 30 N 74 15 W 120m")
+        self.assertEqual(update_bed.send(self.registrar.address, update).rcode,
+                         "NOERROR")
+        done = export(self.registrar, "1203")
+        self.assertIn(" 4 records", done.stderr)
+        self.assertEqual(list(rows(done.stdout)[0]),
+                         ["number", "ocn", "route", "carrier"])
+        self.changes_nothing(done.stdout)
+
+    def test_unknown_column_is_an_error(self):
+        done = load(self.registrar, "number,ocn,cname\n12045550001,1111,A\n",
+                    "--keep-going", expect=1)
+        self.assertIn(":1:12: unknown column 'cname'", done.stderr)
+        self.assertEqual(rows(export(self.registrar, "1204").stdout), [])
