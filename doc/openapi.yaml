@@ -154,13 +154,13 @@ paths:
       operationId: listNumbers
       summary: List or export numbers and blocks
       description: |
-        What is stored, so no number that only a block covers; aging ones only with `status=aging`. A carrier gets its own, with subscriber data.
+        What is stored, so no number that only a block covers; aging ones only with `status=aging`. A carrier gets its own, with subscriber data, or with `status=reserved` all reservations.
         The authority and readers get anybody's. The CSV form is what an import reads; it has no inherited values.
         A number in a block is stored if it has any value, also one that is not public. Items have no `last_released`.
       parameters:
         - {name: carrier, in: query, schema: {$ref: "#/components/schemas/Ocn"}}
         - {name: prefix, in: query, schema: {type: string}}
-        - {name: status, in: query, schema: {type: string, enum: [assigned, aging]}}
+        - {name: status, in: query, schema: {type: string, enum: [assigned, aging, reserved]}}
         - {name: only, in: query, description: "`own-route`: numbers with NAPTR records of their own", schema: {type: string, enum: [blocks, own-route, ported, locked]}}
         - {name: q, in: query, description: "Part of the number, or of any property or subscriber value; case does not count", schema: {type: string}}
         - {$ref: "#/components/parameters/limit"}
@@ -306,8 +306,8 @@ paths:
       operationId: getReport
       summary: Utilization of pools, blocks and carriers; activity by day
       description: |
-        `utilization` rows: `kind` (pool, range, block, carrier), `number` or `ocn`, `size`, `assigned`, `aging`, `available`, `exhaust_date`; `stored`, the numbers with records of their own,
-        and `ported`, those of them whose holder is not that of their block. What is not known is null. `activity` rows: `day`, `ocn`, `allocated`, `released`, `ported_in`, `ported_out`.
+        `utilization` rows: `kind` (pool, range, block, carrier), `number` or `ocn`, `size`, `assigned`, `aging`, `reserved`, `available`, `exhaust_date`; `stored`, the numbers with records of their own,
+        and `ported`, those of them whose holder is not that of their block, or not their donor. What is not known is null. `activity` rows: `day`, `ocn`, `allocated`, `released`, `ported_in`, `ported_out`.
         Both count numbers; a block counts by its size in the first, as one in the second. They may be a minute behind. A carrier gets its own.
       parameters:
         - {name: report, in: path, required: true, schema: {type: string, enum: [utilization, activity]}}
@@ -831,7 +831,7 @@ components:
     Problem:
       description: |
         RFC 9457. 400 malformed, or an unknown member or parameter; 401 no credentials, or wrong ones; 403 not this caller's right or number, wrong PIN or code; 404 no such route;
-        409 the state forbids it (taken, in no open pool, aging, locked, a limit); 413; 415; 422 invalid value or length; 429 wait. 503 means that the result is not known: look the number up.
+        409 the state forbids it (taken, in no open pool, aging, reserved, locked, a limit); 413; 415; 422 invalid value or length; 429 wait. 503 means that the result is not known: look the number up.
       content:
         application/problem+json:
           schema:
@@ -923,16 +923,19 @@ components:
         subscriber: {$ref: "#/components/schemas/Subscriber"}
         pin: {type: [string, "null"], description: "A new PIN, or `random`. A block has none"}
         locks: {$ref: "#/components/schemas/Locks"}
+        reserved: {type: [string, "null"], description: "The authority closes a number or block that has no holder, and says why. With `force` also an aging one, or a part of a carrier's block"}
         current_pin: {type: string, description: A carrier shows it to lock a number for its subscriber}
     Number:
       type: object
       required: [number, status]
       properties:
         number: {type: string}
-        status: {type: string, enum: [assigned, available, aging, unallocated, invalid], description: "`available`: nobody's, and in an open pool. `unallocated`: nobody's, and in no open pool. `invalid`: the plan has no number of this length there"}
+        status: {type: string, enum: [assigned, available, aging, reserved, unallocated, invalid], description: "`available`: nobody's, and in an open pool. `unallocated`: nobody's, and in no open pool. `invalid`: the plan has no number of this length there"}
         carrier: {$ref: "#/components/schemas/CarrierName"}
         block: {type: object, description: The innermost block around it, properties: {number: {type: string}, carrier: {$ref: "#/components/schemas/CarrierName"}}}
-        ported: {type: boolean, description: "Its holder is not that of the block"}
+        ported: {type: boolean, description: "Its holder is not that of the block, or not its donor"}
+        donor: {$ref: "#/components/schemas/CarrierName", description: "Who had it before its first port, if no block was around it. It gets it back after a release"}
+        reserved: {type: string, description: Why the authority has reserved it or a block around it}
         uri: {type: string, description: "What a caller dials: the result of the first NAPTR"}
         properties: {$ref: "#/components/schemas/Properties"}
         locks: {$ref: "#/components/schemas/Locks"}
@@ -987,6 +990,7 @@ components:
         registrar: {type: string, description: The one that proposed the slot}
         proof: {type: string}
         aging: {type: string, format: date}
+        since: {type: string, format: date}
         what: {type: array, items: {type: string}}
         lock: {type: string}
         attempts: {type: integer}

@@ -279,6 +279,9 @@ number_describe(struct http_call *call, struct arena *arena,
 		json_object_set_new(number, "published",
 		    number_values_json(node_served(arena, answer), NULL));
 	}
+	if (json_object_size(json_object_get(number, "published")) == 0 &&
+	    holder->is_reserved)
+		json_object_del(number, "published");
 	if (holder->is_reserved &&
 	    attribute_before(holder->by, ATTRIBUTE_RESERVED, &why))
 		json_object_set_new(number, "reserved",

@@ -165,14 +165,15 @@ describe_utilization(const struct report *report,
 	const struct subject subject = { row->prefix,
 		row->kind == UTILIZATION_BLOCK };
 
-	return json_pack("{ss,so*,ss*,so,so,so,so,so,so,so}", "kind",
+	return json_pack("{ss,so*,ss*,so,so,so,so,so,so,so,so}", "kind",
 	    kinds[row->kind], "number",
 	    is_carrier ? NULL : number_string(subject), "ocn",
 	    row->ocn[0] == '\0' ? NULL : row->ocn, "size",
 	    count_of(stats[STAT_SIZE]), "assigned",
 	    count_of(stats[STAT_IN_USE] +
 		(covered == UTILIZATION_UNKNOWN ? 0 : covered)),
-	    "aging", count_of(stats[STAT_AGING]), "available",
+	    "aging", count_of(stats[STAT_AGING]), "reserved",
+	    count_of(stats[STAT_RESERVED]), "available",
 	    count_of(is_carrier ? 0 : stats[STAT_AVAILABLE]), "exhaust_date",
 	    exhaust_date(report, row), "stored", count_of(stats[STAT_IN_USE]),
 	    "ported", count_of(stats[STAT_FOREIGN]));
@@ -370,7 +371,7 @@ http_get_report(struct http_call *call)
 	struct report report = { .call = call,
 		.columns = is_activity ?
 		    "day,ocn,allocated,released,ported_in,ported_out" :
-		    "kind,number,ocn,size,assigned,aging,available,"
+		    "kind,number,ocn,size,assigned,aging,reserved,available,"
 		    "exhaust_date,stored,ported",
 		.since_ms = clock_wall_ms() - WINDOW_DAYS * DAY_MS,
 		.cursor = "" };

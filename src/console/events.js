@@ -39,6 +39,9 @@ const WORDS = {
 		from
 			? `Released by ${carrierName(from)}${until ? `, aging until ${day(until)}` : ''}`
 			: 'Aging has ended',
+	reserved: () => 'Reserved',
+	unreserved: () => 'The reservation has ended',
+	backdated: ({ carrier, since }) => `Held by ${carrierName(carrier)} since ${day(since)}`,
 	changed: event => `Changed: ${changedNames(event).map(labelOf).join(', ')}`,
 	locked: ({ lock }) => (lock === 'all' ? 'Frozen' : 'Locked'),
 	unlocked: ({ lock }) => (lock === 'all' ? 'Unfrozen' : 'Unlocked'),

@@ -39,6 +39,7 @@ export function lookup(query) {
 const STATES = {
 	assigned: ['used', 'Assigned'],
 	aging: ['aging', 'Aging', 'No carrier holds this number'],
+	reserved: ['locked', 'Reserved', 'No carrier holds this number'],
 	available: [
 		'available',
 		'Available',
@@ -54,7 +55,7 @@ const STATES = {
 };
 
 async function answer(number) {
-	const { status, carrier, block, aging_until: until } = await api.getNumber(number);
+	const { status, carrier, block, reserved, aging_until: until } = await api.getNumber(number);
 	const [
 		look,
 		word,
@@ -75,6 +76,7 @@ async function answer(number) {
 			'Website',
 			html`<a href=${website} rel="noreferrer"><bdi>${website}</bdi></a>`,
 		],
+		reserved && ['Reason', html`<bdi>${reserved}</bdi>`],
 		carrier && ['Carrier code', carrier.ocn],
 		['Location', html`<bdi>${location ?? 'Not known'}</bdi>`],
 		block?.carrier && ['Block', tel(block.number)],

@@ -95,14 +95,11 @@ async function readRows(wanted, { isNew, onPage } = {}) {
 
 const inherits = (row, name) => row.inherited?.includes(name);
 
-function stateOf({ number, aging_until: until, locks, ported, block }) {
+function stateOf({ number, aging_until: until, locks, ported, block, donor = block?.carrier }) {
 	if (until) return state('aging', `Aging until ${day(until)}`);
 	if (locks?.all || locks?.port) return state('locked', locks.all ? 'Frozen' : 'Locked');
 	if (isBlock(number)) return sizeOf(number) ? `Block of ${figure(sizeOf(number))}` : 'Block';
-	return (
-		ported &&
-		(block?.carrier ? html`From <bdi>${carrierName(block.carrier.ocn)}</bdi>` : 'Ported in')
-	);
+	return ported && (donor ? html`From <bdi>${carrierName(donor.ocn)}</bdi>` : 'Ported in');
 }
 
 const ownBlock = ({ block }) => block?.carrier?.ocn === me.ocn && block.number;

@@ -80,10 +80,11 @@ async function usageNotes(block) {
 	return Object.fromEntries(names.map(name => [name, note(name)]));
 }
 
-function about({ number, carrier, aging_until: until, parent }, isOurs, history) {
+function about({ number, carrier, reserved, aging_until: until, parent }, isOurs, history) {
 	const lastHolder = isOurs && me.ocn ? 'you' : 'its last carrier';
 	if (until)
 		return `Released, and aging until ${day(until)}. Until then ${lastHolder} can reinstate it.`;
+	if (reserved) return html`Reserved by the authority: <bdi>${reserved}</bdi>`;
 	if (!carrier) return 'No carrier holds this number.';
 	if (!isOurs)
 		return html`${who(carrier.ocn)} holds it. With its PIN or a port code you can

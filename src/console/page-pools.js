@@ -122,7 +122,7 @@ export async function pools() {
 }
 
 export async function pool(query, prefix) {
-	const { size, available, aging, holders } = await utilizationOf(prefix);
+	const { size, available, aging, reserved, holders } = await utilizationOf(prefix);
 	holders.sort((a, b) => b.assigned - a.assigned);
 	const location = session.poolRule(prefix, 'location');
 	const cells = ({ ocn, assigned }) => [
@@ -134,7 +134,8 @@ export async function pool(query, prefix) {
 	return html`<p class="back"><a href="#/pools">Pools</a></p>
 		<h1>${tel(`${prefix}*`)}</h1>
 		<p class="hint">${location && html`<bdi>${location}</bdi>.`}
-			${available != null && `${figure(available)} available,`} ${figure(aging)} aging.
+			${available != null && `${figure(available)} available,`}
+			${reserved > 0 && `${figure(reserved)} reserved,`} ${figure(aging)} aging.
 			Released numbers age for ${session.agingDays(prefix)} days.</p>
 		${table('Holders', heads, holders, cells, 'No carrier holds a number here yet.')}`;
 }

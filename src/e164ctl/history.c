@@ -43,8 +43,8 @@ static void
 print_event(json_t *event)
 {
 	static const char *const members[] = { "from", "to", "proof", "aging",
-		"what", "lock", "attempts", "name", "pool", "available", "by",
-		"key", "registrar", "action_id" };
+		"since", "what", "lock", "attempts", "name", "pool",
+		"available", "by", "key", "registrar", "action_id" };
 	const struct terminal out = terminal_of(stdout);
 	json_t *changes = json_object_get(event, "changes");
 

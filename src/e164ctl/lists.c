@@ -56,6 +56,19 @@ pass_on(const struct tool *tool, json_t *query, const char *name)
 		json_object_set_new(query, name, json_string(value));
 }
 
+static const char *
+columns_of(const char *status)
+{
+	if (status != NULL && strcmp(status, "aging") == 0)
+		return "NUMBER=number,LAST HOLDER=last_carrier.ocn,"
+		       "AGING UNTIL=aging_until";
+	if (status != NULL && strcmp(status, "reserved") == 0)
+		return "NUMBER=number,REASON=reserved";
+	return "NUMBER=number,OCN=carrier.ocn,CNAM=properties.cnam,"
+	       "ROUTE=properties.route,LRN=properties.lrn,"
+	       "ASSIGNEE=subscriber.assignee";
+}
+
 int
 run_list(const struct tool *tool)
 {
@@ -72,13 +85,7 @@ run_list(const struct tool *tool)
 	if (code == EXIT_DONE && tool_flag(tool, "json"))
 		rest_print(list);
 	else if (code == EXIT_DONE)
-		table_print(status != NULL && strcmp(status, "aging") == 0 ?
-			"NUMBER=number,LAST HOLDER=last_carrier.ocn,"
-			"AGING UNTIL=aging_until" :
-			"NUMBER=number,OCN=carrier.ocn,CNAM=properties.cnam,"
-			"ROUTE=properties.route,LRN=properties.lrn,"
-			"ASSIGNEE=subscriber.assignee",
-		    json_object_get(list, "items"));
+		table_print(columns_of(status), json_object_get(list, "items"));
 	if (json_object_get(list, "next") != NULL)
 		fputs("note: there are more; raise --count, or use 'export'\n",
 		    stderr);
@@ -158,8 +165,8 @@ run_report(const struct tool *tool)
 {
 	return print_report(tool, "/v1/reports/utilization",
 	    "KIND=kind,PREFIX=number,OCN=ocn,SIZE=size,ASSIGNED=assigned,"
-	    "AGING=aging,AVAILABLE=available,STORED=stored,PORTED=ported,"
-	    "EXHAUSTED=exhaust_date");
+	    "AGING=aging,RESERVED=reserved,AVAILABLE=available,"
+	    "STORED=stored,PORTED=ported,EXHAUSTED=exhaust_date");
 }
 
 int

@@ -1,6 +1,6 @@
 /*
  * The commands that change numbers: allocate, set, unset, lock, unlock,
- * release, reinstate, port-code and port. The numbers on the command line make
+ * reserve, release, reinstate, port-code and port. The numbers on the command line make
  * one call, so all change or none. With --list each number is a call of its
  * own, and a refusal does not stop the others.
  */
@@ -492,6 +492,24 @@ run_unlock(const struct tool *tool)
 	return set_lock(tool, false);
 }
 
+int
+run_reserve(const struct tool *tool)
+{
+	const char *reason = tool_value(tool, "reason");
+	const bool cancels = tool_flag(tool, "cancel");
+	json_t *value = cancels ? json_null() : json_string(reason);
+
+	if (value == NULL || (cancels && reason != NULL))
+		return tool_usage(tool,
+		    "expected either --reason with a text in UTF-8, or "
+		    "--cancel");
+	struct job job = patch_job(tool,
+	    cancels ? "without a reservation of its own" : "reserved");
+	const int code = begin(&job, false);
+	json_object_set_new(values_of(&job), "reserved", value);
+	return finish(&job, code);
+}
+
 /* --- release, reinstate */
 
 /* A released number ages, belongs to its block again, or is available. */
@@ -511,9 +529,11 @@ print_release(const struct job *job, const json_t *answer)
 		    rest_text(number, "aging_until"));
 	else
 		snprintf(done, sizeof done, "released%s",
-		    strcmp(status, "assigned") == 0 ?
-			", and belongs to its block again" :
-			"");
+		    strcmp(status, "assigned") != 0 ?
+			"" :
+			json_is_true(json_object_get(number, "stored")) ?
+			", and belongs to its donor again" :
+			", and belongs to its block again");
 	print_numbers(&result, answer);
 	/* `reinstate` would bring back only what it names */
 	if (tool_flag(job->tool, "force") && !job->is_dry_run)

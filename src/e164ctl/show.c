@@ -73,9 +73,11 @@ print_summary(const struct terminal *out, const json_t *number)
 	    until[0] != '\0' ? " until " : "", until);
 	print_line(out, "status ", status.text,
 	    json_is_true(json_object_get(number, "ported")) ? "ported" : "");
+	print_line(out, "reason ", rest_text(number, "reserved"), "");
 	if (carrier == NULL && json_object_get(number, "delegated") == NULL)
 		print_line(out, "holder ", "nobody", "");
 	print_carrier(out, "holder ", carrier);
+	print_carrier(out, "donor  ", json_object_get(number, "donor"));
 	print_carrier(out, "last holder ",
 	    json_object_get(number, "last_carrier"));
 	print_line(out, "last released ", rest_text(number, "last_released"),
@@ -193,7 +195,8 @@ static bool
 is_unknown(const json_t *number)
 {
 	static const char *const members[] = { "carrier", "aging_until",
-		"block", "pool", "published", "delegated", "redirected" };
+		"reserved", "block", "pool", "published", "delegated",
+		"redirected" };
 
 	for (size_t i = 0; i < sizeof members / sizeof members[0]; i++) {
 		if (json_object_get(number, members[i]) != NULL)

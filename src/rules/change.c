@@ -150,6 +150,19 @@ note_since(struct validation *validation, struct write_set_name *name,
 	return OK;
 }
 
+/* Prepare for reserved=. If the authority forces it, it ends the name's aging. */
+static enum status
+reserve(struct validation *validation, struct write_set_name *name)
+{
+	enum status status = reservation_permit(validation, name);
+	struct blob date;
+
+	if (status == OK && attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date))
+		status = release_end_aging(validation, name, name->change,
+		    date);
+	return status;
+}
+
 /* Apply an attribute that has side effects on a number or block.
  * @param is_done out: true if the caller must not store the record. */
 static enum status
@@ -168,6 +181,8 @@ apply_side_effects(bool *is_done, struct validation *validation,
 	if (attribute->id == ATTRIBUTE_AGING_UNTIL)
 		return release_import_aging(validation, name, attribute->value);
 	*is_done = false;
+	if (attribute->id == ATTRIBUTE_RESERVED)
+		return reserve(validation, name);
 	enum status status = aging_permit(validation, name,
 	    attribute->id == ATTRIBUTE_OCN);
 	if (status != OK)
@@ -177,8 +192,6 @@ apply_side_effects(bool *is_done, struct validation *validation,
 		attribute_remove(&validation->write_set, name,
 		    ATTRIBUTE_RESERVED);
 		return OK;
-	case ATTRIBUTE_RESERVED:
-		return reservation_permit(validation, name);
 	case ATTRIBUTE_DONOR:
 		return donor_rule_add(validation, name, attribute->value);
 	case ATTRIBUTE_LOCK:

@@ -232,6 +232,8 @@ note_attribute(struct splitter *s, struct blob rdata)
 	    attribute.id == ATTRIBUTE_RESERVED) {
 		if (s->head.holder == 0)
 			s->head.holder = TEMPLATE_NOBODY;
+	} else if (attribute.id == ATTRIBUTE_DONOR) {
+		s->head.flags |= TEMPLATE_HAS_DONOR;
 	} else if (attribute.id == ATTRIBUTE_ROUTE) {
 		s->head.flags |= TEMPLATE_OWN_ROUTE;
 	} else if (attribute.id == ATTRIBUTE_DIGITS &&

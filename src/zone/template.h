@@ -72,9 +72,10 @@ enum {
 	TEMPLATE_HAS_CALL_ROUTE =
 	    0x04,                  /* it has a record in CATEGORY_CALL_ROUTE */
 	TEMPLATE_OWN_ROUTE = 0x08, /* it has route= */
+	TEMPLATE_HAS_DONOR = 0x10,
 };
 
-/* The holder of an aging name: the offset of an empty string, in `zero`. */
+/* The holder of an aging or reserved name: the offset of an empty string, in `zero`. */
 enum { TEMPLATE_NOBODY = 1 };
 
 /*

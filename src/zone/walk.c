@@ -365,8 +365,12 @@ numbers_next(struct numbers_walk *walk, struct image_number *out)
 			    tn_is_prefix(tn, prefix))
 				enter(walk, ref, tn);
 		} else if (tn_count(tn) > 0 && tn_is_prefix(prefix, tn)) {
+			const struct template
+			    *template = data_at(walk->base, ref).template;
 			*out = (struct image_number){ .tn = tn,
 				.is_block = group == GROUP_WILDCARDS,
+				.has_donor = (template->flags &
+						 TEMPLATE_HAS_DONOR) != 0,
 				.holder = data_holder(walk->base, ref) };
 			return NUMBERS_FOUND;
 		}

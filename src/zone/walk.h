@@ -82,6 +82,7 @@ struct selection {
 struct image_number {
 	struct tn tn;
 	bool is_block;
+	bool has_donor;
 	const char *holder; /* NULL: no ocn= */
 };
 

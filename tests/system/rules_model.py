@@ -122,17 +122,41 @@ class Registry:
 
     def around(self, name):
         """The innermost block or whole number that gives a name its holder, or
-        is aging."""
+        is aging or reserved."""
         return next((top for top in self.outwards(name)
-                     if (is_block(top) or self.is_whole(top)) and self.own_ocn(top)), None)
+                     if (is_block(top) or self.is_whole(top)) and self.is_taken(top)), None)
+
+    def is_taken(self, name):
+        return self.own_ocn(name) or self.reserved(name)
+
+    def reserved(self, name):
+        return value(self.own(name), "reserved")
+
+    def check_reserved(self, actor, name):
+        """No carrier gets a name at or inside a reserved one."""
+        while name and (name in self.aging or not self.is_taken(name)):
+            name = self.around(name)
+        if actor != AUTHORITY and self.reserved(name):
+            refuse(f"{name} is reserved")
+
+    def put(self, name, attribute, new):
+        """The registry sets an attribute, or removes it if new is None."""
+        records = without(self.records.pop(name, {}),
+                          lambda _, text: text.startswith(attribute + "="))
+        if new:
+            records = with_record(records, records.get("TXT", (MARK_TTL,))[0], "TXT",
+                                  f"{attribute}={new}")
+        if records:
+            self.records[name] = records
 
     def source(self, name):
         """The block or number whose records answer at a name, or None."""
         for top in self.outwards(name):
             if is_block(top) or self.is_whole(top):
                 return top if self.has_inside(top) else None
-            aging = (top if self.own_ocn(top) else self.around(top)) in self.aging
-            if self.said(top, "digits") is None and not aging and not (
+            by = top if self.is_taken(top) else self.around(top)
+            is_closed = by in self.aging or self.reserved(by)
+            if self.said(top, "digits") is None and not is_closed and not (
                     self.holder(top) and self.holder(top) == self.holder(self.source(top))):
                 return None
         return None
@@ -142,8 +166,8 @@ class Registry:
 
     def holder(self, name):
         """Its own ocn=, else the holder of what it is in. Nobody holds a name
-        that is aging."""
-        if name is None or name in self.aging:
+        that is aging or reserved."""
+        if name is None or name in self.aging or self.reserved(name):
             return None
         return self.own_ocn(name) or self.holder(self.around(name))
 
@@ -187,7 +211,7 @@ class Registry:
             return {"TXT": (MARK_TTL, frozenset({f"aging-until={self.aging[name]}"}))}
         own = self.own(name)
         top = self.source(name)
-        if top is None or own and self.holder(name) != self.holder(top):
+        if top is None or self.reserved(name) or own and self.holder(name) != self.holder(top):
             return own
         # a prefix that is too short for a number, above one that has records
         if not own and not is_block(name) and len(name) < (self.said(name, "digits") or [0])[0] \
@@ -195,7 +219,7 @@ class Registry:
             return {}
         places = {place(text) for text in own.get("NAPTR", (0, ()))[1]}
         has = {category(rrtype, text)
-               for rrtype in own for text in own[rrtype][1]}
+               for rrtype in own for text in own[rrtype][1]} | ({"donor="} if own else set())
         is_routed = value(own, "route") != "own"
         answer = dict(own)
         for rrtype, (ttl, texts) in self.answer(top).items():
@@ -288,7 +312,7 @@ class Registry:
         elif kind == "force":
             self.has_force, self.force = True, actor == AUTHORITY
         elif kind in ("nxdomain", "yxdomain"):  # is something written there?
-            is_there = name in self.records and name not in self.aging
+            is_there = name in self.records and name not in self.aging and not self.reserved(name)
             if is_there != (kind == "yxdomain"):
                 refuse("", "YXDOMAIN" if is_there else "NXDOMAIN")
         elif kind == "has":                     # the others see what callers see
@@ -330,7 +354,7 @@ class Registry:
             return
         for top in self.outwards(name):
             if not is_block(top) and self.said(top, "digits") is None and \
-                    self.own_ocn(top) and not self.acts_for(
+                    self.is_taken(top) and not self.acts_for(
                         self.holder(name) if actor == SUBSCRIBER else actor, self.holder(top)):
                 refuse(f"{top} is not yours")
 
@@ -369,9 +393,10 @@ class Registry:
     def do_add(self, actor, name, ttl, rrtype, text):
         attribute, _, new = text.partition("=")
         if rrtype == "TXT" and attribute == "status":
-            if new not in ("released", "reinstated"):
-                refuse("no such status")
-            return (self.release if new == "released" else self.restore)(actor, name)
+            do = {"released": self.release, "reinstated": self.restore, "returned": self.give_back}
+            return do[new](actor, name) if new in do else refuse("no such status")
+        if rrtype == "TXT" and attribute == "reserved":
+            return self.reserve(actor, name, ttl, text)
         if ttl > TTL_MAX and actor != AUTHORITY:
             refuse(f"callers would follow it for {ttl} s after a port")
         ttl = min(ttl, TTL_MAX)
@@ -397,7 +422,44 @@ class Registry:
             # in use from now on: two clerks cannot give it out twice
             ttl = records.get("TXT", (ttl,))[0]
             records = with_record(records, ttl, "TXT", "ocn=" + holder)
+        closes = text == "lock=all" and not (
+            self.has_own(name, text) or self.is_taken(name) or self.around(name))
         self.records[name] = records
+        if closes:
+            self.put(name, "reserved", "by lock")
+
+    def reserve(self, actor, name, ttl, text):
+        if actor != AUTHORITY or self.holder(name) and self.own_ocn(name) or \
+                self.last_holder(name) and not self.force:
+            refuse("the authority reserves what nobody holds")
+        self.check_place(name)
+        if name in self.aging:
+            self.forget(name)
+        holders = {one: self.holder(one) for one in {name, *self.behind(name)}}
+        self.records[name] = with_record(self.own(name), ttl, "TXT", text)
+        self.drop_orphans(holders)
+
+    def give_back(self, actor, name):
+        if actor != AUTHORITY:
+            refuse("only the authority returns")
+        if name not in self.records:
+            return
+        donor = value(self.own(name), "donor")
+        if not (donor or self.holder(self.around(name)) or self.force):
+            refuse("nobody takes it back")
+        holders = {one: self.holder(one) for one in self.behind(name) if self.around(one) == name}
+        if donor and self.holder(name):
+            self.move(name, self.holder(name), donor, True)
+        self.forget(name)
+        self.put(name, "ocn", donor)
+        self.drop_orphans(holders)
+
+    def drop_orphans(self, holders):
+        """Private data go with the holder that a name has by its block."""
+        for name, holder in holders.items():
+            if holder not in (None, self.holder(name)) and not self.own_ocn(name):
+                for part in self.pins, self.codes, self.whois:
+                    part.pop(name, None)
 
     def do_delete(self, actor, name, rrtype, text):
         """Own records go, and the block's are back. Never ocn=; a lock only by
@@ -408,9 +470,11 @@ class Registry:
         self.records[name] = without(
             self.records.get(name, {}), lambda kind, other:
             rrtype in (None, kind) and text in (None, other) and other[:4] != "ocn=" and
-            (text or other[:5] != "lock="))
+            (text or other[:5] != "lock=") and (actor == AUTHORITY or other[:6] != "donor="))
         if not self.records[name]:
             del self.records[name]
+        if text == "lock=all" and self.reserved(name) == "by lock":
+            self.put(name, "reserved", None)
 
     def do_unset(self, actor, name, attribute):
         """By name. "route" deletes all NAPTR for SIP, and "naptr" all NAPTR but
@@ -428,9 +492,11 @@ class Registry:
         """ocn=: allocation, port, or nothing new."""
         old = self.holder(name)
         secrets = {kind for kind, shown in self.shown if shown == name}
+        self.check_reserved(actor, name)
         if name in self.aging and (secrets or self.force):
             old = value(self.records[name], "ocn")
-        elif name in self.aging or not old and self.around(name) in self.aging and not self.force:
+        elif name in self.aging or not old and self.around(name) in self.aging and not (
+                self.force or self.reserved(name)):
             refuse("it is aging")
         if actor == AUTHORITY:
             if new not in (old, *self.ocns) and not self.force:
@@ -453,8 +519,12 @@ class Registry:
         self.check_place(name)
         self.check_above(actor, name)
         is_port = secrets or not self.acts_for(actor, old)
-        self.aging.pop(name, None)
+        was_aging = self.aging.pop(name, None)
+        self.put(name, "reserved", None)
         if old not in (None, new):
+            if is_port and not (was_aging and actor == AUTHORITY) and \
+                    not self.holder(self.around(name)):
+                self.put(name, "donor", value(self.own(name), "donor") or old)
             self.move(name, old, new, is_port)
             if is_port:
                 self.ported.add(name)
@@ -480,7 +550,7 @@ class Registry:
         for other in self.behind(name):
             if other in self.records and not self.acts_for(
                     actor, value(self.records[other], "ocn")) and \
-                    (value(self.records[other], "ocn") or not is_block(other)):
+                    (self.is_taken(other) or not is_block(other)):
                 refuse(f"{other} is not yours")
 
     def check_port(self, name, secrets):
@@ -497,7 +567,7 @@ class Registry:
         """The names that go along with a name: they are in it and have its
         holder, with no name of another in between."""
         return {name for name in self.behind(top) if self.has_inside(top) and all(
-            self.own_ocn(one) in (None, self.last_holder(top))
+            self.own_ocn(one) in (None, self.last_holder(top)) and not self.reserved(one)
             for one in [name, *filter(self.has_inside, self.outwards(name))]
             if is_behind(one, top))}
 
@@ -511,6 +581,8 @@ class Registry:
                 self.codes.pop(name, None)
             if value(records, "ocn") == old:
                 records = with_record(records, records["TXT"][0], "TXT", "ocn=" + new)
+            if name not in self.aging:
+                records = without(records, lambda _, text: text == "donor=" + new)
             self.records.pop(name, None)
             if records:
                 self.records[name] = records
@@ -521,7 +593,7 @@ class Registry:
         self.check_place(name)
         holder = self.holder(name)
         if holder is None:  # the authority removes its own records so
-            if {name, self.around(name)} & {*self.aging} or \
+            if {name, self.around(name)} & {*self.aging} and not self.reserved(name) or \
                     name not in self.records and not self.force:
                 refuse("nobody holds it")
             for other in self.behind(name):
@@ -529,14 +601,14 @@ class Registry:
                     self.whois.pop(other, None)
             return self.forget(name)
         if is_block(name) and self.is_inside_own(name):
-            return self.forget(name)  # the larger block answers there again
+            return self.vacate(name)  # the larger block answers there again
         if is_block(name) and "NAPTR" in self.answer(name) and not self.has_force:
             refuse("it routes calls: use _force")
         self.check_unused(name)
         days = self.said(name, "aging")
         days = AGING_DEFAULT if days is None else days
         if days == 0:
-            self.forget(name)
+            self.vacate(name)
         else:
             self.check_above(actor, name)
             records = self.records.get(name, {})
@@ -553,6 +625,11 @@ class Registry:
                     not is_block(name) or name in {*self.whois, *self.codes}:
                 refuse(f"{name} lives by it")
 
+    def vacate(self, name):
+        donor = value(self.own(name), "donor")
+        self.forget(name)
+        self.put(name, "ocn", donor)
+
     def forget(self, name):
         for part in self.STATE[:5]:
             getattr(self, part).pop(name, None)
@@ -564,7 +641,10 @@ class Registry:
         if actor != AUTHORITY and not self.acts_for(
                 actor, value(self.records[name], "ocn")):
             refuse("another had it")
+        self.check_reserved(actor, name)
         del self.aging[name]
+        if value(self.own(name), "donor") == self.own_ocn(name):
+            self.put(name, "donor", None)
         self.permit(actor, name)
 
     def do_pin(self, actor, name, pin):
@@ -642,6 +722,7 @@ class Registry:
                 self.forget(name)
 
     def permit_undo(self, actor, name, old_records):
+        self.check_reserved(actor, name)
         if self.last_holder(name):
             if not self.acts_for(actor, self.last_holder(name)):
                 refuse("another holds it now")

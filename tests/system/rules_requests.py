@@ -41,6 +41,7 @@ class Requests:
                       self.release: 7, self.restore: 4, self.whois: 4,
                       self.undo: 8, self.set_code: 6, self.use_code: 6,
                       self.set_pin: pin_weight, self.use_pin: 2 * pin_weight,
+                      self.reserve: 2, self.give_back: 2,
                       self.successor: 0.5, self.set_digits: 0.2}
 
     def opening(self):
@@ -145,6 +146,14 @@ class Requests:
     def release(self, name):
         return self.actor(name), self.maybe(0.4, FORCE), [
             ("add", name, 300, "TXT", "status=released")]
+
+    def reserve(self, name):
+        return self.mostly(AUTHORITY, OCNS), self.maybe(0.5, FORCE), [
+            ("add", name, 300, "TXT", "reserved=test")]
+
+    def give_back(self, name):
+        return self.mostly(AUTHORITY, OCNS), self.maybe(0.5, FORCE), [
+            ("add", name, 300, "TXT", "status=returned")]
 
     def restore(self, name):
         name = self.chance.choice([name, *self.model.aging])

@@ -35,6 +35,7 @@ struct range {
 	/* the innermost block that it is, or lies in: */
 	bool has_block;
 	bool is_aging;
+	bool is_reserved;
 	char holder[OCN_TEXT];
 	/* while the walk is inside it: */
 	size_t at;          /* its index among the shown rows */
@@ -43,7 +44,8 @@ struct range {
 	bool is_extension;  /* it extends a number that has its space */
 	uint64_t occupied;  /* space of numbers and blocks in it */
 	uint64_t in_blocks; /* space without records in blocks with a holder */
-	uint64_t aging_space; /* the same in aging blocks */
+	uint64_t aging_space;    /* the same in aging blocks */
+	uint64_t reserved_space; /* and in reserved ones */
 };
 
 struct utilization {
@@ -204,6 +206,7 @@ enter_range(struct utilization *utilization, const struct range *new)
 	if (!range->has_block) {
 		range->has_block = parent->has_block;
 		range->is_aging = parent->is_aging;
+		range->is_reserved = parent->is_reserved;
 		memcpy(range->holder, parent->holder, OCN_TEXT);
 	}
 	if (range->row.kind == UTILIZATION_RANGE)
@@ -241,8 +244,11 @@ fill_row(struct utilization *utilization, const struct range *range,
 	row->stats[STAT_SIZE] = space_of(len) / unit;
 	row->stats[STAT_IN_BLOCKS] = range->in_blocks / unit;
 	row->stats[STAT_AGING] += range->aging_space / unit;
+	row->stats[STAT_RESERVED] += range->reserved_space / unit;
 	if (range->is_aging)
 		row->stats[STAT_AGING] += blank / unit;
+	else if (range->is_reserved)
+		row->stats[STAT_RESERVED] += blank / unit;
 	else if (range->has_block && row->kind != UTILIZATION_BLOCK)
 		row->stats[STAT_IN_BLOCKS] += blank / unit;
 	else
@@ -270,11 +276,14 @@ leave_range(struct utilization *utilization)
 	parent->occupied += range->occupied;
 	parent->in_blocks += range->in_blocks;
 	parent->aging_space += range->aging_space;
+	parent->reserved_space += range->reserved_space;
 	if (range->row.kind != UTILIZATION_BLOCK)
 		return;
 	parent->occupied += blank;
 	if (range->is_aging)
 		parent->aging_space += blank;
+	else if (range->is_reserved)
+		parent->reserved_space += blank;
 	else
 		parent->in_blocks += blank;
 }
@@ -302,7 +311,7 @@ go_to(struct utilization *utilization, struct tn tn)
 
 /* --- the image */
 
-/* Enter the block at a prefix, if there is one that is held or aging. */
+/* Enter the block at a prefix, if it is held, aging or reserved. */
 static void
 count_block(struct utilization *utilization, struct tn tn)
 {
@@ -318,6 +327,8 @@ count_block(struct utilization *utilization, struct tn tn)
 		ocn_copy(block.holder, value);
 	else if (attribute_in(records, ATTRIBUTE_AGING_UNTIL, &value))
 		block.is_aging = true;
+	else if (attribute_in(records, ATTRIBUTE_RESERVED, &value))
+		block.is_reserved = true;
 	else
 		return;
 	memcpy(block.row.ocn, block.holder, OCN_TEXT);
@@ -328,7 +339,7 @@ count_block(struct utilization *utilization, struct tn tn)
 static void
 count_number(struct utilization *utilization, const struct image_number *number)
 {
-	struct blob date;
+	struct blob value;
 
 	go_to(utilization, number->tn);
 	struct range *range = utilization->subtree;
@@ -338,19 +349,26 @@ count_number(struct utilization *utilization, const struct image_number *number)
 		if (range->longest < tn_count(number->tn))
 			range->longest = tn_count(number->tn);
 	}
-	if (number->holder == NULL &&
-	    attribute_in(records_of(utilization,
-			     numbers_owner(number->tn, false)),
-		ATTRIBUTE_AGING_UNTIL, &date)) {
-		range->row.stats[STAT_AGING]++;
-		return;
+	if (number->holder == NULL) {
+		const struct blob records = records_of(utilization,
+		    numbers_owner(number->tn, false));
+		const bool is_aging = attribute_in(records,
+		    ATTRIBUTE_AGING_UNTIL, &value);
+		if (is_aging || range->is_reserved ||
+		    attribute_in(records, ATTRIBUTE_RESERVED, &value)) {
+			range->row
+			    .stats[is_aging ? STAT_AGING : STAT_RESERVED]++;
+			return;
+		}
 	}
 	const char *holder = number->holder != NULL ? number->holder :
 						      range->holder;
 	uint64_t *of_holder = carrier_stats(utilization, holder);
 	range->row.stats[STAT_IN_USE]++;
 	of_holder[STAT_IN_USE]++;
-	if (range->has_block && strcmp(holder, range->holder) != 0) {
+	if (number->has_donor ||
+	    (range->has_block && !range->is_reserved &&
+		strcmp(holder, range->holder) != 0)) {
 		range->row.stats[STAT_FOREIGN]++;
 		of_holder[STAT_FOREIGN]++;
 	}

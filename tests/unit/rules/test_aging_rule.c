@@ -207,8 +207,7 @@ aging__port_with_pin__as_if_in_use(void **state)
 	scene_done(scene);
 	assert_true(scene_has_txt(scene, "3.2.1", "ocn=5678"));
 	assert_true(scene_has_txt(scene, "3.2.1", "cnam=ACME"));
-	assert_int_equal(scene_count(scene, "3.2.1", TYPE_TXT),
-	    3); /* with donor= */
+	assert_int_equal(scene_count(scene, "3.2.1", TYPE_TXT), 3);
 	assert_int_equal(scene_count(scene, "3.2.1", TYPE_NAPTR), 1);
 	assert_false(scene_has_pin(scene, "3.2.1"));
 	assert_false(has_saved_records(scene, "3.2.1"));

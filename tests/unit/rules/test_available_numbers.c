@@ -125,12 +125,10 @@ available_numbers_find__block_with_holder__passed(void **state)
 	    "1208 1209 1220 1221");
 	expect(scene, "121", 4, 5,
 	    "+121 is unavailable: it or an enclosing block is held, aging, "
-	    "reserved or "
-	    "delegated");
+	    "reserved or delegated");
 	expect(scene, "1213", 5, 5,
 	    "+1213 is unavailable: it or an enclosing block is held, aging, "
-	    "reserved or "
-	    "delegated");
+	    "reserved or delegated");
 }
 
 /* A block that nobody holds (a location) occupies nothing. */
@@ -168,8 +166,7 @@ available_numbers_find__shorter_number_held__passed(void **state)
 	expect(scene, "12", 4, 2, "1210 1211");
 	expect(scene, "120", 5, 2,
 	    "+120 is unavailable: it or an enclosing block is held, aging, "
-	    "reserved or "
-	    "delegated");
+	    "reserved or delegated");
 }
 
 /* Delegated numbers are not available. */
@@ -183,8 +180,7 @@ available_numbers_find__delegated__passed(void **state)
 	expect(scene, "12", 4, 2, "1210 1211");
 	expect(scene, "1205", 5, 2,
 	    "+1205 is unavailable: it or an enclosing block is held, aging, "
-	    "reserved or "
-	    "delegated");
+	    "reserved or delegated");
 }
 
 /* Inside a pool, around one, around several, and where there is none. */
@@ -276,8 +272,7 @@ available_numbers_find__full__said(void **state)
 	    "no number is available in the open pools at +12");
 	expect(scene, "125", 3, 1,
 	    "+125 is unavailable: it or an enclosing block is held, aging, "
-	    "reserved or "
-	    "delegated");
+	    "reserved or delegated");
 }
 
 /* Numbers of 15 digits, the most there are. */
@@ -418,8 +413,7 @@ available_numbers_find__own_block__unused(void **state)
 	order.holder = "5678";
 	(void)expect_of(*state, order,
 	    "+121 is unavailable: it or an enclosing block is held, aging, "
-	    "reserved or "
-	    "delegated");
+	    "reserved or delegated");
 }
 
 int
