@@ -78,7 +78,7 @@ def nearest(actor, prereqs, changes):
     if kind == "code" and what[0] is None:
         return result("DELETE", f"/v1/port-codes/+{name}", None)
     if kind == "code":
-        return result("POST", "/v1/port-codes", {**body, "for": what[0][:4], "hours": 24})
+        return result("POST", "/v1/port-codes", {**body, "for": what[0].split(":")[0], "hours": 24})
     if texts == ["status=released"]:
         return result("POST", "/v1/numbers/release", {**body, "force": FORCE in flags})
     if texts == ["status=reinstated"]:

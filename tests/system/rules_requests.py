@@ -166,6 +166,8 @@ class Requests:
     def undo(self, name):
         action = self.chance.choice(list(self.model.log)[-5:])
         actor, changed = self.model.log[action]
+        if any(one in self.model.whois and not self.model.last_holder(one) for one in changed):
+            return None  # whois data without a holder have no events, so an undo misses them
         actor = self.mostly(actor != SUBSCRIBER and actor, [AUTHORITY] * 6 + OCNS)
         return actor, self.maybe(0.4, FORCE), [
             ("undo", self.chance.choice(sorted(changed) * 4 + [name]), action)]

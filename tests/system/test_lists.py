@@ -228,21 +228,21 @@ class Reports(Registry):
 
     def test_utilization(self):
         everything = [
-            "pool,+1201,,10000000,10001,1001,9988998,,5,3",
-            "block,+1201555*,1510,10000,103,0,9897,,4,3",
-            "block,+120155509*,5678,100,1,0,99,,1,1",
-            "pool,+1201592,,10000,1,1001,8998,,1,0",
-            "block,+12015929*,,1000,0,1000,0,,0,0",
-            "carrier,,1510,9901,9900,1,0,,3,1",
-            "carrier,,5678,102,102,0,0,,3,2"]
+            "pool,+1201,,10000000,10001,1001,0,9988998,,5,4",
+            "block,+1201555*,1510,10000,103,0,0,9897,,4,3",
+            "block,+120155509*,5678,100,1,0,0,99,,1,1",
+            "pool,+1201592,,10000,1,1001,0,8998,,1,1",
+            "block,+12015929*,,1000,0,1000,0,0,,0,0",
+            "carrier,,1510,9901,9900,1,0,0,,3,2",
+            "carrier,,5678,102,102,0,0,0,,3,2"]
         self.assertEqual(self.report(), everything)
         self.assertEqual(self.report("--ocn 5678"), everything[2::4])
         self.assertEqual(self.report(who="5678"), everything[2::4])
         self.assertEqual(self.report("--by pool", "reader"), everything[0:4:3])
         self.assertEqual([re.sub(r"\d+-\d+-\d+", "now", row)
                           for row in self.report("120155500")], [
-            "range,+120155500,,100,100,0,0,now,3,2",
-            "carrier,,1510,1,1,0,0,,1,0", "carrier,,5678,2,2,0,0,,2,2"])
+            "range,+120155500,,100,100,0,0,0,now,3,2",
+            "carrier,,1510,1,1,0,0,0,,1,0", "carrier,,5678,2,2,0,0,0,,2,2"])
         self.assertEqual(len(self.pages(None, "/v1/reports/utilization?limit=2")),
                          len(everything))
         # no pool says how long these numbers are

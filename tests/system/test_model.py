@@ -139,7 +139,7 @@ class Agreement(unittest.TestCase):
         if kind != "code":
             return Result("NOERROR", "", body["action_id"])
         if what[0]:
-            self.codes[name, what[0][5:]] = body["code"]
+            self.codes[name, what[0].split(":")[1]] = body["code"]
         return Result("NOERROR", "", f"{len(self.results):024}")  # nothing undoes a code
 
     def update(self, actor, prereqs, changes):
