@@ -99,14 +99,12 @@ trim(struct blob text)
 	return text;
 }
 
-/* Copy the name of a column in lower case. What follows x- keeps its case. */
+/* Copy the name of a column in lower case. */
 static const char *
 copy_name(char *out, struct blob text)
 {
 	for (size_t i = 0; i < text.len; i++)
-		out[i] = (char)(i >= 2 && memcmp(out, "x-", 2) == 0 ?
-			text.data[i] :
-			dns_lower(text.data[i]));
+		out[i] = (char)dns_lower(text.data[i]);
 	out[text.len] = '\0';
 	return strcmp(out, "naptr_sip") == 0 ? "route" : out;
 }
@@ -263,6 +261,11 @@ check_columns(const struct csv_reader *reader, struct row_error *error)
 		    (int)(field->text.len > 40 ? 40 : field->text.len),
 		    (const char *)field->text.data, checks[i].error);
 	}
+	const struct field *reserved = reader->columns[CSV_RESERVED];
+	if (text_of(reserved).len > 0 && !blob_is(reserved->text, "-") &&
+	    text_of(reader->columns[CSV_OCN]).len > 0)
+		return fail(error, reader, reserved,
+		    "a row has either 'ocn' or 'reserved', not both");
 	return OK;
 }
 

@@ -65,7 +65,7 @@ value_is_array(enum value_form form)
 	    form == FORM_NAPTRS;
 }
 
-/* Whether a CSV column is the subscriber's. `location` is, except at a block. */
+/* Whether a column is the subscriber's. `location` is, except at a block. */
 static inline bool
 value_is_private(const struct value_type *type, bool is_block)
 {

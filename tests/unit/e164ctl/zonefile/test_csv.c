@@ -258,12 +258,14 @@ csv_read_row__action_and_since__read(void **state)
 	    "set,12,1510,2020-01-31,\n"
 	    ",12,,2020-01-31,drama\n"
 	    "remove,12,,,\n"
-	    ",12,1510,31.1.2020,\n",
+	    ",12,1510,31.1.2020,\n"
+	    ",12,1510,,drama\n",
 	    "2: delete 2.1. from 1510\n"
 	    "3: 2.1. 300 TXT \"ocn=1510\" | 2.1. 300 TXT \"since=2020-01-31\"\n"
 	    "4: 2.1. 300 TXT \"reserved=drama\"\n"
 	    "5:1! action: 'remove' is neither set nor delete\n"
-	    "6:10! since: '31.1.2020' is not a date such as 2026-01-31\nend\n");
+	    "6:10! since: '31.1.2020' is not a date such as 2026-01-31\n"
+	    "7:11! a row has either 'ocn' or 'reserved', not both\nend\n");
 }
 
 /* A list replaces the old one, a dash removes, and an apostrophe escapes. */
