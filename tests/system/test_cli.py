@@ -106,7 +106,7 @@ class Verbs(unittest.TestCase):
     def test_import_show_export(self):
         path = write(self.directory, "one.csv", numbers.CSV_HEADER +
                      numbers.csv_row(NUMBER, "1510", f"sip:+{NUMBER}@a.example",
-                                     "12012000000", "ALICE", "1510",
+                                     "+12012000000", "ALICE", "1510",
                                      "Columbia University", "10027"))
         self.ctl("import", path)
         shown = self.ctl("show", NUMBER).stdout
@@ -305,7 +305,7 @@ class Verbs(unittest.TestCase):
         path = write(self.directory, "bad.csv", numbers.CSV_HEADER +
                      numbers.csv_row("12015550001", "1510") +
                      numbers.csv_row("1201555000x", "1510") +
-                     numbers.csv_row("12015550002", "151") +
+                     numbers.csv_row("12015550002", "15-1") +
                      "12015550003\n")
         done = self.ctl("import", path, expect=FAILED)
         self.assertRegex(done.stderr, r"bad\.csv:3:\d+: \S")
