@@ -344,9 +344,10 @@ paths:
         The whole file is checked before anything changes. A carrier imports its own numbers, one file of at most 64 MiB at a time, and may leave out the column `ocn`; `take_over` is the authority's. `e164ctl help import` has the columns and rules.
         Sent again with the same `Idempotency-Key`, an import goes on under its first `action_id`.
       parameters:
+        - {name: sync, in: query, description: "The name of the list that this file is the whole of. Only for the authority", schema: {type: string, pattern: "^[a-z0-9_-]{1,32}$"}}
         - {name: take_over, in: query, description: Port numbers from whoever holds them, schema: {type: boolean}}
         - {name: keep_going, in: query, description: Import the other rows if some are refused, schema: {type: boolean}}
-        - {name: force, in: query, description: "The authority's invalid values and lengths are only warnings, and `delete` releases blocks that route calls", schema: {type: boolean}}
+        - {name: force, in: query, description: "The authority's invalid values and lengths are only warnings, and `delete` releases blocks that route calls. With `sync`, it only lifts the limit of a tenth", schema: {type: boolean}}
         - {name: country, in: query, description: "The country code of numbers without `+` or `00`, such as `49`", schema: {type: string}}
         - {$ref: "#/components/parameters/dryRun"}
         - {$ref: "#/components/parameters/idempotencyKey"}

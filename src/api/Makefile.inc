@@ -30,9 +30,16 @@ noinst_LIBRARIES += src/libimport.a
 src_libimport_a_SOURCES = \
 	src/api/import/import.h \
 	src/api/import/plan.c \
+	src/api/import/planner.c \
+	src/api/import/planner.h \
 	src/api/import/report.c \
 	src/api/import/rows.c \
-	src/api/import/send.c
+	src/api/import/sandbox.c \
+	src/api/import/sandbox.h \
+	src/api/import/send.c \
+	src/api/import/spool.c \
+	src/api/import/spool.h \
+	src/api/import/sync.c
 
 noinst_LIBRARIES += src/libapi.a
 src_libapi_a_SOURCES = \

@@ -7,75 +7,14 @@
 #include "api/import/import.h"
 #include "api/number_lookup.h"
 #include "base/xalloc.h"
-#include "dns/rdata.h"
+#include "model/list_mark.h"
 
 #include <stdlib.h>
 
-/* Describe the values that a number has now, as far as the caller may see. */
 static json_t *
-present_values(struct http_call *call, struct arena *arena, struct blob name)
+values_of(struct blob rrsets)
 {
-	const struct image_version *version = http_version_acquire(call);
-	const struct name_class class = name_classify(name);
-	const struct subject subject = { class.tn, class.kind == NAME_BLOCK };
-	struct node node = { .rrsets.len = 0 };
-	struct whois whois;
-
-	if (version != NULL)
-		image_get(version, name, arena, &node);
-	json_t *values = number_values_json(node.rrsets, NULL);
-	if (version != NULL &&
-	    number_whois(&whois, call, arena, subject, true) == OK &&
-	    number_may_read(call, version, whois.holder))
-		json_object_update_new(values,
-		    number_values_json(whois.rrsets, NULL));
-	http_version_release(call);
-	return values;
-}
-
-/* Describe the value that a cell of a CSV row sets; null if it removes one. */
-static json_t *
-cell_value(struct arena *arena, const struct request_rr *rr)
-{
-	struct record record = { rr->type, rr->ttl, rr->rdata };
-	struct blob rrsets = { .len = 0 };
-
-	if (rr->rclass == CLASS_IN) {
-		(void)!rrsets_build(arena, &rrsets, &record, 1);
-		return number_values_json(rrsets, NULL);
-	}
-	if (rr->type != TYPE_TXT)
-		return json_pack("{sn}",
-		    rr->type == TYPE_CERT ? "certificate" : "coordinates");
-	return json_pack("{s%n}", rr->rdata.data + 1, rr->rdata.len - 1);
-}
-
-/* Describe what a row would change: [old, new] by property. */
-static json_t *
-describe_changes(struct http_call *call, const struct row *row)
-{
-	json_t *wanted = json_object();
-	json_t *changes = json_object();
-	struct arena arena;
-	const char *name;
-	json_t *value;
-
-	arena_init(&arena);
-	json_t *present = present_values(call, &arena, row->name);
-	for (size_t i = 0; i < row->n; i++)
-		json_object_update_new(wanted,
-		    cell_value(&arena, &row->records[i].rr));
-	json_object_foreach(wanted, name, value)
-	{
-		json_t *old = json_object_get(present, name);
-		if (!json_equal(old != NULL ? old : json_null(), value))
-			json_object_set_new(changes, name,
-			    json_pack("[O?O]", old, value));
-	}
-	json_decref(present);
-	json_decref(wanted);
-	arena_fini(&arena);
-	return changes;
+	return number_values_json(rrsets, NULL);
 }
 
 /* @return false: the call is refused. */
@@ -98,9 +37,40 @@ read_options(struct import_options *out, struct http_call *call)
 		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
 		    "only the authority takes numbers over: a carrier ports "
 		    "them with a PIN or port code");
+	out->list = http_parameter(call, "sync");
+	if (out->list != NULL && call->actor.role != ROLE_AUTHORITY)
+		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
+		    "only the authority syncs a list");
+	if (out->list != NULL && !list_name_is_valid(out->list))
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "sync: the name of a list has 1 to %d characters of a-z, "
+		    "0-9, '-' and '_'",
+		    LIST_NAME_MAX);
+	if (out->list != NULL) /* it must outlive the connection */
+		out->list = arena_copy(&call->arena, out->list,
+		    strlen(out->list) + 1);
 	/* a dry run shows all errors */
 	out->keeps_going = out->keeps_going || call->is_dry_run;
 	return true;
+}
+
+static void
+run_passes(struct import *import)
+{
+	http_stream_begin(import->call, "application/x-ndjson");
+	import_read(import);
+	if (import->options.list != NULL)
+		import_plan_sync(import);
+	else
+		import_plan(import);
+	if (import->n_lines[LINE_ERROR] > 0 && !import->options.keeps_going)
+		import->is_stopped = true;
+	spool_close(&import->rows);
+	file_names_clear(&import->names);
+	import_flush(import, true);
+	if (import_seal(import, &import->steps) && !import->call->is_dry_run)
+		import_send(import);
+	import_finish(import);
 }
 
 static void
@@ -113,33 +83,19 @@ run(struct http_call *call, struct import_options options)
 	service_status(call->service, &status);
 	import->call = call;
 	import->options = options;
-	import->describe = options.is_raw ? NULL : describe_changes;
+	import->values_of = values_of;
 	import->apex = status.apex;
 	import->carriers = json_object();
-	import->block_ocns = json_array();
 	import->lines = json_array();
-	http_stream_begin(call, "application/x-ndjson");
-
-	import_plan(import);
-	if (import->counts[EFFECT_REFUSED] > 0 && !options.keeps_going)
-		import->is_stopped = true;
-	/* A dry run cannot judge rows that depend on earlier ones, as the
-	 * records of a zone may. A single row needs none. */
-	if (import->n_uncertain > 0 && import->n_steps > 1 &&
-	    !options.keeps_going && !options.is_raw) {
-		import_rehearse(import);
-		import->is_stopped = import->counts[EFFECT_REFUSED] > 0;
-	}
-	import_flush(import, true);
-	import_apply(import);
-	import_finish(import);
+	if ((import->rows.file = http_temporary_open(call)) != NULL &&
+	    (import->steps.file = http_temporary_open(call)) != NULL)
+		run_passes(import);
 
 	json_decref(import->lines);
 	json_decref(import->carriers);
-	json_decref(import->block_ocns);
-	file_names_clear(&import->blocks);
+	spool_close(&import->rows);
+	spool_close(&import->steps);
 	source_close(&import->source);
-	free(import->steps);
 	free(import);
 }
 

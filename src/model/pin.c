@@ -18,7 +18,6 @@ _Static_assert(PIN_RDATA_LEN == 1 + 4 + 4 + PIN_SALT_LEN + PIN_HASH_LEN + 4,
 _Static_assert(CODE_RDATA_LEN == 1 + 8 + 8 + 1 + 4 + OCN_MAX, "as drawn");
 
 static const uint8_t long_mark[4] = { 'l', 'o', 'n', 'g' };
-static const uint8_t pin_subtree[] = "\11_registry\4_pin";
 
 bool
 pin_is_valid(struct blob pin)
@@ -154,23 +153,16 @@ code_parse(char ocn[OCN_TEXT], struct blob *text)
 void
 pin_owner(struct owner *out, struct blob number)
 {
-	enum { SUBTREE_LEN = sizeof pin_subtree - 1 };
-
-	require(number.len <= 2 * (TN_DIGITS_MAX + 1));
-	memcpy(out->bytes, pin_subtree, SUBTREE_LEN);
-	memcpy(out->bytes + SUBTREE_LEN, number.data, number.len);
-	out->len = (uint8_t)(SUBTREE_LEN + number.len);
+	*out = owner_join(pin_subtree, number);
 }
 
 bool
 pin_number(struct blob *number, struct blob owner)
 {
-	const struct blob subtree = { pin_subtree, sizeof pin_subtree - 1 };
-
-	if (!owner_is_at_or_below(owner, subtree))
+	if (!owner_is_at_or_below(owner, pin_subtree))
 		return false;
-	*number = (struct blob){ owner.data + subtree.len,
-		owner.len - subtree.len };
+	*number = (struct blob){ owner.data + pin_subtree.len,
+		owner.len - pin_subtree.len };
 	return true;
 }
 

@@ -15,6 +15,7 @@
 		(const uint8_t *)text, sizeof text - 1                         \
 	}
 const struct blob whois_subtree = LABEL("\1w");
+const struct blob pin_subtree = LABEL("\11_registry\4_pin");
 static const struct blob label_registry = LABEL("\11_registry");
 static const struct blob label_ocn = LABEL("\4_ocn");
 static const struct blob label_key = LABEL("\4_key");
@@ -283,6 +284,18 @@ owner_means_secret(struct blob owner)
 		rest.len -= len;
 	}
 	return false;
+}
+
+struct owner
+owner_join(struct blob parent, struct blob labels)
+{
+	struct owner owner;
+
+	require(labels.len > 0 && parent.len + labels.len <= OWNER_MAX);
+	owner_set(&owner, parent);
+	memcpy(owner.bytes + parent.len, labels.data, labels.len);
+	owner.len = (uint8_t)(parent.len + labels.len);
+	return owner;
 }
 
 struct owner

@@ -64,6 +64,9 @@ struct name_class {
  * number or block. */
 extern const struct blob whois_subtree;
 
+/* _pin._registry: PINs and port codes are below it in the same way. */
+extern const struct blob pin_subtree;
+
 /* The name above all pools. */
 extern const struct blob pool_subtree;
 
@@ -91,6 +94,9 @@ bool owner_means_secret(struct blob owner);
  * @return out. */
 char *owner_describe(char out[NAME_TEXT_MAX], struct blob owner,
     const struct dname *apex);
+
+/* Append labels to an owner, such as a number to whois_subtree. They must fit. */
+struct owner owner_join(struct blob parent, struct blob labels);
 
 /* The name of a pool's records: <prefix>._pool. */
 struct owner pool_owner(struct tn prefix);

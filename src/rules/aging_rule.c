@@ -175,7 +175,7 @@ aging_permit(struct validation *validation, struct write_set_name *name,
 	if (status != OK || !holder.ages)
 		return status;
 	bool may_port = is_ocn &&
-	    (validation_forces(validation) ||
+	    (validation_forces(validation) || validation->is_sync ||
 		(holder.is_own &&
 		    validation_pin_result(validation, name->owner) != NULL));
 	if (!may_port)

@@ -42,7 +42,7 @@ vacancy_accepts(const struct request_rr *rr)
 {
 	const enum name_kind kind = name_classify(rr->owner).kind;
 	struct attribute attribute;
-	struct reason reason;
+	struct reason reason = { "" };
 	enum error_code error_code;
 
 	if ((kind != NAME_NUMBER && kind != NAME_WHOIS_NUMBER) ||
@@ -59,7 +59,8 @@ vacancy_accepts(const struct request_rr *rr)
 	case ATTRIBUTE_LOCATION:
 		/* change_rule_text */
 		return attribute_check(&attribute, kind, &error_code,
-			   &reason) == OK;
+			   &reason) == OK &&
+		    reason.text[0] == '\0';
 	default:
 		return false;
 	}

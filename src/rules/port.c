@@ -152,6 +152,8 @@ port_inner_name(bool *stays, struct port *port, struct write_set_name *name)
 	if (status != OK || (record != NULL && record->is_added))
 		return status; /* the request itself names its holder */
 	if (record != NULL && records == name && validation->is_import) {
+		if (validation->is_sync) /* it names all that go along */
+			return OK;
 		validation_warn(validation, port->subtree->change, name->owner,
 		    "it stays with %.*s and gets nothing from %s any more, "
 		    "unless the file ports it, too",
@@ -248,7 +250,7 @@ follow_holder(struct validation *validation, struct write_set_name *name)
 		    pin_rule_void(validation, name->owner);
 	/* the authority may have imported a file that is older than a port */
 	if (validation_is_privileged(validation) && !name->is_returned &&
-	    name->before.rrsets.len > 0)
+	    !validation->is_sync && name->before.rrsets.len > 0)
 		validation_warn(validation, name->change, name->owner,
 		    "%.*s held it: it goes to another carrier, and its PIN is "
 		    "void",

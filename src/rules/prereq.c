@@ -331,6 +331,10 @@ check_pseudo(struct validation *validation, size_t at)
 	    blob_is(rr->rdata, "\6import") &&
 	    validation_is_privileged(validation))
 		validation->is_import = true;
+	else if (kind == NAME_FORCE && rr->type == TYPE_TXT &&
+	    blob_is(rr->rdata, "\4sync") &&
+	    validation_is_privileged(validation))
+		validation->is_import = validation->is_sync = true;
 	else
 		return fail(validation, at, ERROR_CODE_PREREQ_RRSET_MISSING);
 	return OK;

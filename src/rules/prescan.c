@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "dns/rdata.h"
 #include "model/key.h"
+#include "model/list_mark.h"
 #include "model/pin.h"
 #include "rules/transfer_rule.h"
 #include "rules/undo.h"
@@ -191,7 +192,9 @@ check_name(struct validation *validation, size_t at)
 		    ERROR_CODE_RESERVED_NAME, owner,
 		    "below w there are only numbers and blocks");
 	case SCOPE_PRIVATE:
-		if (validation_is_internal(validation))
+		if (validation_is_internal(validation) ||
+		    (validation->is_sync &&
+			owner_is_at_or_below(owner, list_mark_subtree)))
 			return OK;
 		return validation_refuse_name(validation, at,
 		    ERROR_CODE_RESERVED_NAME, owner,

@@ -8,9 +8,6 @@
 
 #include <string.h>
 
-static const struct blob pin_subtree = { (const uint8_t *)"\11_registry\4_pin",
-	15 };
-
 struct private_names_walk {
 	struct validation *validation;
 	const struct write_set_name *around; /* the block or number */

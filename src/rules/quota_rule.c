@@ -44,12 +44,9 @@ set_account(struct validation *validation, struct write_set_name *whois)
 enum status
 quota_rule_port(struct validation *validation, struct blob number)
 {
-	struct owner owner;
+	const struct owner owner = owner_join(whois_subtree, number);
 	struct write_set_name *whois;
 
-	owner_set(&owner, whois_subtree);
-	memcpy(owner.bytes + owner.len, number.data, number.len);
-	owner.len = (uint8_t)(owner.len + number.len);
 	enum status status = write_set_lookup(&whois, &validation->write_set,
 	    owner_blob(&owner));
 	return status == OK && whois != NULL ? set_account(validation, whois) :

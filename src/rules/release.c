@@ -108,12 +108,8 @@ static enum status
 refuse_whois(struct validation *validation, struct blob number)
 {
 	struct write_set_name *whois;
-	struct owner owner;
+	const struct owner owner = owner_join(whois_subtree, number);
 
-	owner_set(&owner, whois_subtree);
-	require(owner.len + number.len <= OWNER_MAX);
-	memcpy(owner.bytes + owner.len, number.data, number.len);
-	owner.len = (uint8_t)(owner.len + number.len);
 	enum status status = write_set_get(&whois, &validation->write_set,
 	    owner_blob(&owner));
 	if (status != OK || !write_set_has_explicit(whois))
@@ -148,7 +144,7 @@ release_rule_check(struct validation *validation, struct write_set_name *name,
 	require(holder->ocn.len > 0);
 	enum status status = pool_rule_has_inside(&has_inside, validation,
 	    name);
-	if (status != OK || !has_inside)
+	if (status != OK || !has_inside || validation->is_sync)
 		return status;
 	if (write_set_class(name)->kind == NAME_BLOCK &&
 	    write_set_has_type(name, TYPE_NAPTR) && !validation->forces)
@@ -476,7 +472,7 @@ release_return(struct validation *validation, struct write_set_name *name)
 	if (status != OK)
 		return status;
 	if (name->returns_to.len + around.ocn.len == 0 &&
-	    !validation_forces(validation))
+	    !validation->is_sync && !validation_forces(validation))
 		return validation_refuse_name(validation, name->change,
 		    ERROR_CODE_IN_USE, name->owner,
 		    "it has no block or donor to return to: release it, or "

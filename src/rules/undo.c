@@ -11,6 +11,7 @@
 #include "model/aging.h"
 #include "model/event.h"
 #include "model/failed_attempts.h"
+#include "model/list_mark.h"
 #include "model/pin.h"
 #include "rules/aging_rule.h"
 #include "rules/carrier_rule.h"
@@ -47,9 +48,6 @@ struct undone {
 	enum { STAYS, REVERTED, RELEASED } fate;
 };
 
-static const struct blob pin_subtree = { (const uint8_t *)"\11_registry\4_pin",
-	15 };
-
 bool
 undo_is_wanted(const struct request *request)
 {
@@ -61,7 +59,7 @@ undo_is_wanted(const struct request *request)
 
 /*
  * The subject of a name: the number or block that it belongs to, whether it is
- * that name itself, a name below it, or its whois, PIN or aging name.
+ * that name itself, a name below it, or its whois, PIN, aging name or mark.
  * @param space the result may point into it.
  * @return empty if there is none.
  */
@@ -79,6 +77,8 @@ undo_subject(struct owner *space, struct blob owner)
 		at = whois_subtree.len;
 	if (owner_is_at_or_below(owner, pin_subtree))
 		at = pin_subtree.len;
+	if (owner_is_at_or_below(owner, list_mark_subtree))
+		at = list_mark_subtree.len;
 	if (at >= owner.len)
 		return subject;
 	size_t len = e164_name_read(&tn, owner.data + at, owner.len - at);
@@ -644,8 +644,10 @@ decide(struct undo *undo, struct undone *subject)
 		return status;
 	const bool is_held = attribute_before(name, ATTRIBUTE_OCN, &value);
 	/* a number in a block goes back to the block, and stays reachable */
-	subject->fate = was_empty && is_held && around.ocn.len == 0 ? RELEASED :
-								      REVERTED;
+	subject->fate = was_empty && is_held && around.ocn.len == 0 &&
+		!around.is_reserved ?
+	    RELEASED :
+	    REVERTED;
 	if (!subject->has_effect)
 		fate = UNDO_UNCHANGED;
 	else if (was_empty && around.ocn.len == 0)

@@ -241,40 +241,16 @@ replica_get(struct replica *replica, struct blob owner, struct arena *arena,
 	return OK;
 }
 
-struct private_walk {
-	enum status (*each)(void *arg, struct blob owner);
-	void *arg;
-};
-
-static enum status
-walk_stored(void *arg, struct blob owner, const struct node *node)
-{
-	const struct private_walk *walk = arg;
-
-	(void)node; /* the candidate may have changed it */
-	return walk->each(walk->arg, owner);
-}
-
 enum status
 replica_walk_private(struct replica *replica, struct blob subtree,
     enum status (*each)(void *arg, struct blob owner), void *arg)
 {
-	struct private_walk walk = { .each = each, .arg = arg };
-	struct candidate *next = &replica->next;
-	struct blob *waiting = NULL;
-	struct reason unused;
+	enum status status = store_walk_owners(replica->store, subtree, each,
+	    arg);
 
-	/* Walk the stored names, the pending names and the candidate's names.
-	 * Waiting for the writer instead would keep the leader silent for too
-	 * long. */
-	size_t n = store_pending_below(replica->store, subtree, &next->arena,
-	    &waiting);
-	enum status status = store_walk(replica->store, subtree, walk_stored,
-	    &walk, &unused);
-	for (size_t i = 0; i < n && status == OK; i++)
-		status = each(arg, waiting[i]);
-	return status == OK ? overlay_walk(&next->overlay, subtree, each, arg) :
-			      status;
+	return status == OK ?
+	    overlay_walk(&replica->next.overlay, subtree, each, arg) :
+	    status;
 }
 
 /* --- changing the candidate */

@@ -243,7 +243,7 @@ class Resume(unittest.TestCase):
         number = "12015597000"
         alone = self.write(["number,ocn\n", f"{number},5678\n"], "csv", "one")
         done = self.registrar.ctl("import", alone, expect=1)
-        self.assertIn("1510 holds it", done.stderr)
+        self.assertIn("held by 1510", done.stderr)
         self.registrar.ctl("import", self.write(
             ["number,ocn,from\n", f"{number},5678,1510\n"], "csv", "from"))
         self.registrar.ctl("import", "--take-over", self.write(
@@ -432,19 +432,20 @@ class AllOrNothing(unittest.TestCase):
         self.prepare()
         before = self.registrar.status()["serial"]
         for row, why in [
-                ("12015559999,5678,,,,", "1510 holds it"),
-                ("12015559999,5678,,9999,,", "1510 holds it"),
+                ("12015559999,5678,,,,", "held by 1510"),
+                ("12015559999,5678,,9999,,", "held by 1510"),
                 ("12015559999,5678,12x,1510,,", "digits only"),
                 (f"12015559999,5678,,1510,{'1' * 17},", "1 to 16 bytes"),
                 ("12015559999,5678,,1510,,!^9$!sip:a@b.test!", "NAPTR"),
                 ("120155599999,5678,,1510,,", "11 digits"),
+                ("12075559999,,,,07605,", "nobody holds it"),
                 ("1207555999,5678,,,,", "11 digits"),
                 ("12025550100,5678,,1510,,", "is aging until"),
                 ("12035550100,5678,,1510,,", "is aging until"),
                 ("12045550100,5678,,,,", "delegated"),
                 ("12055550100,5678,,,,", "delegated"),
                 ("12065550100,5678,,,,", "CNAME"),
-                ("12015551*,5678,,,,", "1510 holds it")]:
+                ("12015551*,5678,,,,", "held by 1510")]:
             for ports in self.PORTS, []:
                 with self.subTest(row=row, ports=len(ports)):
                     done = self.registrar.ctl("import", self.write(

@@ -52,7 +52,6 @@ struct csv_reader {
 	char names[FIELDS_RECORD_MAX + FIELDS_MAX];
 	struct fields_record line;
 	struct range rest; /* of the line */
-	unsigned range_digits;
 	uint64_t n_rows;
 };
 

@@ -297,9 +297,6 @@ read_range(struct csv_reader *reader, struct row_error *error)
 	    OK)
 		return fail(error, reader, field, "%s", why.text);
 	reader->rest = range;
-	reader->range_digits = tn_compare(range.first, range.last) == 0 ?
-	    0 :
-	    tn_count(range.first);
 	return OK;
 }
 
@@ -437,7 +434,6 @@ csv_read_row(struct csv_reader *reader, struct row *out, struct arena *arena,
 	const struct owner name = subject_owner(builder.subject, "", "");
 	*out = (struct row){ .name = arena_copy_blob(arena, owner_blob(&name)),
 		.at = position_of(reader, NULL),
-		.range_digits = reader->range_digits,
 		.is_delete = blob_is(text_of(columns[CSV_ACTION]), "delete"),
 		.from = copy_text(arena, columns[CSV_FROM]),
 		.carrier = copy_text(arena, columns[CSV_CARRIER]) };

@@ -39,3 +39,17 @@ row_ocn(const struct row *row, struct blob *ocn)
 	*ocn = (struct blob){ .len = 0 };
 	return NULL;
 }
+
+bool
+row_reserves(const struct row *row)
+{
+	struct blob why;
+
+	for (size_t i = 0; i < row->n; i++) {
+		const struct request_rr *rr = &row->records[i].rr;
+		if (rr->type == TYPE_TXT &&
+		    attribute_is(rr->rdata, ATTRIBUTE_RESERVED, &why))
+			return true;
+	}
+	return false;
+}

@@ -34,9 +34,6 @@ struct row_record {
 struct row {
 	struct blob name; /* the records belong to it, or to its whois name */
 	struct position at;
-	/* The length of the numbers in the range that the row is part of, or 0.
-	 * A block does not show it. */
-	unsigned range_digits;
 	bool is_delete; /* then it has no records */
 	/* The holder that the file expects to lose the number, by a port or a
 	 * delete; or empty. */
@@ -65,5 +62,8 @@ void row_add(struct row *row, struct arena *arena, struct request_rr rr,
  * @return its record; NULL, with ocn empty, if there is none.
  */
 const struct row_record *row_ocn(const struct row *row, struct blob *ocn);
+
+/* Whether a row reserves its number or block. */
+bool row_reserves(const struct row *row);
 
 #endif

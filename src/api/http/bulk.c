@@ -55,8 +55,8 @@ http_bulk_claim(struct http_call *call)
 		"at a time: wait until the other has ended");
 }
 
-static FILE *
-open_temporary(struct http_call *call)
+FILE *
+http_temporary_open(struct http_call *call)
 {
 	char path[CONF_PATH_MAX + sizeof "/spool.XXXXXX"];
 	struct engine_status now;
@@ -90,7 +90,7 @@ http_upload_open(struct http_call *call, uint64_t len)
 		return http_refuse(call, 413, ERROR_CODE_TOO_LARGE, NULL,
 		    "a carrier's file has at most %d MiB: split it",
 		    HTTP_BULK_MAX >> 20);
-	call->upload = open_temporary(call);
+	call->upload = http_temporary_open(call);
 	return call->upload != NULL;
 }
 
@@ -98,7 +98,7 @@ FILE *
 http_spool_open(struct http_call *call)
 {
 	require(call->exchange->spool == NULL);
-	return call->exchange->spool = open_temporary(call);
+	return call->exchange->spool = http_temporary_open(call);
 }
 
 bool

@@ -242,6 +242,10 @@ bool http_is_cancelled(const struct http_call *call);
  * the authority may have several. @return false: the call is refused. */
 bool http_bulk_claim(struct http_call *call);
 
+/* Open an unnamed file in the state directory; the caller closes it. This
+ * includes http_bulk_claim. @return NULL: the call is refused. */
+FILE *http_temporary_open(struct http_call *call);
+
 /*
  * Open the call's temporary file for a whole list, so that a slow reader holds
  * no version of the zone. This includes http_bulk_claim.

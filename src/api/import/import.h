@@ -1,18 +1,17 @@
 /*
- * The importer. It reads a spooled file up to three times:
+ * The importer works in three passes:
  *
- * 1. plan.c compares each row with the registry, and notes what it would do.
- * 2. send.c has the rules validate, as a dry run, those rows that are not
- *    certain to be accepted.
- * 3. send.c submits the rows that change something.
+ * 1. rows.c reads the file into a spool, and sorts its names.
+ * 2. plan.c, or sync.c for a list, turns the rows into steps, and has the rules
+ *    validate them in a sandbox (planner.h). A dry run ends here.
+ * 3. send.c submits the steps that change something.
  *
  * Unless the caller keeps going, an error in the first two passes ends the
  * import before anything has changed. An interrupted import is resumed by
- * running it again, because the plan skips what is present. rows.c reads the
- * file, and report.c writes the progress stream.
+ * running it again. report.c writes the progress stream.
  *
- * An import runs on a worker of its own. It needs 17 bytes of memory for each
- * row, and a few megabytes for the requests in flight.
+ * An import runs on a thread of its own. It needs 17 bytes of memory for each
+ * row, and a copy of the names that it changes.
  */
 #ifndef API_IMPORT_IMPORT_H
 #define API_IMPORT_IMPORT_H
@@ -21,6 +20,7 @@
 #include "api/csv/file_names.h"
 #include "api/csv/raw.h"
 #include "api/http/call.h"
+#include "api/import/spool.h"
 
 /* What a row does to the registry. */
 enum effect {
@@ -30,21 +30,18 @@ enum effect {
 	EFFECT_RELEASE,
 	EFFECT_NONE,
 	EFFECT_REFUSED,
-	EFFECTS
+	EFFECTS /* also: the step is not counted */
 };
 
-/* The plan for one row: an effect, and these flags. */
-enum {
-	STEP_EFFECT = 0x07,
-	STEP_IS_CERTAIN = 0x10, /* the rules accept it (rules/import_check.h) */
-};
+/* The tag of a step in its spool: an effect, and this flag. */
+enum { STEP_EFFECT = 0x07, STEP_STARTS_PHASE = 0x08 };
 
 enum import_line { LINE_ERROR, LINE_WARNING, LINE_DIFFERENCE, LINE_TYPES };
 
 enum {
 	IMPORT_BATCH_ROWS = 1000,
 	IMPORT_BATCH_BYTES = 1 << 20, /* that its rows occupy in an arena */
-	IMPORT_LINES_MAX = 10000, /* of each type; others are only counted */
+	IMPORT_LINES_MAX = 10000, /* of each type, but a sync's differences */
 };
 
 struct import_options {
@@ -52,6 +49,7 @@ struct import_options {
 	bool keeps_going;
 	bool takes_over;
 	bool forces;
+	const char *list;  /* the name of the list to sync, or NULL */
 	struct tn country; /* as for subject_parse_national */
 };
 
@@ -59,8 +57,8 @@ struct import {
 	struct http_call *call;
 	struct import_options options;
 	struct dname apex;
-	/* Makes `changes` for a row of a dry run; may be NULL. */
-	json_t *(*describe)(struct http_call *call, const struct row *row);
+	/* Describes records as the API does, for a dry run. */
+	json_t *(*values_of)(struct blob rrsets);
 	bool is_stopped;     /* by an error in the file */
 	bool is_interrupted; /* the same file may succeed later */
 
@@ -71,19 +69,14 @@ struct import {
 	enum status next_status;
 	struct reason next_reason;
 	struct row soa; /* the apex's, in the call's arena; it is sent last */
-
-	/* plan.c */
-	uint8_t *steps; /* for each row that can be read */
-	size_t n_steps;
-	size_t n_uncertain;
-	/* A port affects the rows after it, so that they are sent even if they
-	 * were present before. */
-	bool sends_all;
-	struct file_names blocks; /* the file's, each with an index into: */
-	json_t *block_ocns;
-	/* OCN: true if the registry knows this carrier; else its name, which is
-	 * empty if the file has none */
+	struct spool rows;
+	struct file_names names; /* each with the offset of its row */
+	bool has_deletes;
+	/* OCN: [its name or null, line], or true if a zone file has its records */
 	json_t *carriers;
+
+	/* planner.c */
+	struct spool steps;
 
 	/* report.c */
 	json_t *lines; /* not yet written */
@@ -91,42 +84,35 @@ struct import {
 	uint64_t n_lines[LINE_TYPES];
 	uint64_t n_unlisted; /* warnings that the rules only counted */
 	uint64_t counts[EFFECTS];
+	uint64_t n_total;
 	uint64_t n_done; /* rows */
 	uint64_t slot;   /* of the last accepted request */
 };
 
 /* --- rows.c */
 
-/* Start reading the file from its beginning. @return false after reporting an
- * error. */
-bool import_rewind(struct import *import);
+/* The first pass: read the file, and report what is wrong with it. */
+void import_read(struct import *import);
 
-/*
- * Read the next row.
- * @return OK; ERR_NOT_FOUND at the end of the file; ERR_MALFORMED, after which
- * reading may continue; ERR_IO. The last two set error.
- */
-MUST_CHECK enum status import_read(struct import *import, struct row *out,
-    struct arena *arena, struct row_error *error);
+/* Read the row of a number or block. @return false: the file has none. */
+bool import_find_row(const struct import *import, struct arena *arena,
+    struct row *out, struct blob owner);
 
-/* --- plan.c */
+/* --- plan.c, sync.c */
 
-/* The first pass: fill in the plan, and report what is wrong with the file. */
+/* The second pass: fill import->steps, and report what the rules refuse. */
 void import_plan(struct import *import);
-
-/*
- * Compare import->soa with the zone's, and give it the next serial.
- * @return whether they differ in anything but the serial.
- */
-bool import_plan_soa(struct import *import);
+void import_plan_sync(struct import *import);
 
 /* --- send.c */
 
-/* The second pass: report the rows that the rules would refuse. */
-void import_rehearse(struct import *import);
+/* Give a request the records of some steps. Those at pseudo-names become
+ * prerequisites. @return false: they do not fit into one request. */
+bool import_request(struct request *request, const struct import *import,
+    struct arena *arena, const struct row *steps, size_t n);
 
-/* The third pass: carry out the plan, or try it in a dry run. */
-void import_apply(struct import *import);
+/* The third pass: carry out the plan. */
+void import_send(struct import *import);
 
 /* --- report.c */
 
@@ -142,9 +128,23 @@ void import_report(struct import *import, enum import_line type,
 void import_refuse(struct import *import, const struct row *row,
     struct position at, enum error_code error_code, const char *text);
 
+/* The same for a step that the rules have refused in a request of its own. */
+void import_refuse_step(struct import *import, const struct row *step,
+    const struct outcome *outcome);
+
+/* The position in the file of a change of such a request. */
+struct position step_position(const struct row *step, size_t change);
+
+/* Report what a step of a dry run would do.
+ * @param before, after its values, or NULL; `after` is consumed. */
+void import_report_change(struct import *import, const struct row *step,
+    enum effect effect, json_t *before, json_t *after);
+
 /* Count a row that is done. */
-void import_count(struct import *import, const struct row *row,
-    enum effect effect);
+void import_count(struct import *import, enum effect effect);
+
+/* Seal a spool. @return false: the import has ended. */
+bool import_seal(struct import *import, struct spool *spool);
 
 /* End the import because the registrar cannot go on. Only the first call
  * counts. */

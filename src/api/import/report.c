@@ -22,7 +22,8 @@ import_report(struct import *import, enum import_line type,
 	struct reason detail;
 	va_list args;
 
-	if (++import->n_lines[type] > IMPORT_LINES_MAX)
+	if (++import->n_lines[type] > IMPORT_LINES_MAX &&
+	    (type != LINE_DIFFERENCE || import->options.list == NULL))
 		return;
 	va_start(args, format);
 	reason_vset(&detail, format, args);
@@ -49,27 +50,91 @@ import_refuse(struct import *import, const struct row *row, struct position at,
 	    "%s", text);
 }
 
+struct position
+step_position(const struct row *step, size_t change)
+{
+	for (size_t i = 0; i < step->n; i++) {
+		if (owner_scope(step->records[i].rr.owner) !=
+			SCOPE_UPDATE_ONLY &&
+		    change-- == 0)
+			return step->records[i].at;
+	}
+	return step->at;
+}
+
 void
-import_count(struct import *import, const struct row *row, enum effect effect)
+import_refuse_step(struct import *import, const struct row *step,
+    const struct outcome *outcome)
+{
+	const char *text = outcome->reason.text[0] != '\0' ?
+	    outcome->reason.text :
+	    error_code_text(outcome->error_code);
+
+	if (outcome->error_code == ERROR_CODE_PREREQ_RRSET_MISSING)
+		text = "it has changed during the import: run the import again";
+	import_refuse(import, step, step_position(step, outcome->at),
+	    outcome->error_code, text);
+	if (import->n_lines[LINE_ERROR] <= IMPORT_LINES_MAX)
+		http_log_refusal(import->call, outcome->error_code, text);
+}
+
+/* Describe the values that differ, as [old, new]. */
+static json_t *
+changes_between(json_t *before, json_t *after)
+{
+	json_t *changes = json_object();
+	const char *name;
+	json_t *value;
+
+	for (int side = 0; side < 2; side++) {
+		json_object_foreach(side == 0 ? after : before, name, value)
+		{
+			json_t *old = json_object_get(before, name);
+			json_t *new = json_object_get(after, name);
+			if (!json_equal(old, new))
+				json_object_set_new(changes, name,
+				    json_pack("[O?O?]", old, new));
+		}
+	}
+	return changes;
+}
+
+void
+import_report_change(struct import *import, const struct row *step,
+    enum effect effect, json_t *before, json_t *after)
 {
 	static const char *const codes[] = { [EFFECT_ADD] = "added",
 		[EFFECT_CHANGE] = "changed",
 		[EFFECT_PORT] = "ported",
 		[EFFECT_RELEASE] = "removed" };
+	const size_t at = json_array_size(import->lines);
 
+	import_report(import, LINE_DIFFERENCE, step, step->at, codes[effect],
+	    "it would be %s", codes[effect]);
+	json_t *line = json_array_get(import->lines, at);
+	if (line != NULL && after != NULL)
+		json_object_set_new(line, "changes",
+		    changes_between(before, after));
+	json_decref(after);
+}
+
+void
+import_count(struct import *import, enum effect effect)
+{
 	if (effect == EFFECTS)
 		return;
 	import->counts[effect]++;
 	import->n_done++;
-	if (!import->call->is_dry_run || effect >= EFFECT_NONE)
-		return;
-	const size_t at = json_array_size(import->lines);
-	import_report(import, LINE_DIFFERENCE, row, row->at, codes[effect],
-	    "it would be %s", codes[effect]);
-	json_t *line = json_array_get(import->lines, at);
-	if (line != NULL && effect <= EFFECT_CHANGE && import->describe != NULL)
-		json_object_set_new(line, "changes",
-		    import->describe(import->call, row));
+}
+
+bool
+import_seal(struct import *import, struct spool *spool)
+{
+	if (!spool_seal(spool))
+		import_interrupt(import, ERR_IO,
+		    "the registrar cannot write a temporary file: its disk may "
+		    "be full");
+	return import_goes_on(import);
 }
 
 void
@@ -111,7 +176,7 @@ import_flush(struct import *import, bool is_urgent)
 	    json_pack("{ss so* sI sI}", "type", "progress", "action_id",
 		http_action_id(import->call), "done",
 		(json_int_t)import->n_done, "total",
-		(json_int_t)import->n_steps));
+		(json_int_t)import->n_total));
 	for (size_t i = 0; i < json_array_size(import->lines); i++)
 		write_line(import,
 		    json_incref(json_array_get(import->lines, i)));
@@ -128,7 +193,7 @@ import_finish(struct import *import)
 		return;
 	write_line(import,
 	    json_pack("{ss sb sI sI sI sI sI sI sI sI sb so*}", "type",
-		"result", "ok", counts[EFFECT_REFUSED] == 0, "added",
+		"result", "ok", import->n_lines[LINE_ERROR] == 0, "added",
 		(json_int_t)counts[EFFECT_ADD], "changed",
 		(json_int_t)(counts[EFFECT_CHANGE] + counts[EFFECT_PORT]),
 		"ported", (json_int_t)counts[EFFECT_PORT], "removed",

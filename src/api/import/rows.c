@@ -1,16 +1,18 @@
 /*
- * Reads the file of an import as a sequence of rows, whatever its format.
+ * The first pass of an import: reads the file, whatever its format, and refuses
+ * what is wrong regardless of the registry's state.
  */
 #include "api/import/import.h"
 
 #include <fcntl.h>
+#include <inttypes.h>
 
 /* A longer run of raw records with one owner is divided. No name can hold that
  * much, so it only bounds the memory. */
 enum { RAW_ROW_BYTES = REQUEST_BYTES_MAX / 2 };
 
 /* About as many as a carrier can upload without ranges. */
-enum { CARRIER_ROWS_MAX = 5000000 };
+enum { CARRIER_ROWS_MAX = 5000000, CARRIER_SPOOL_MAX = 6 * HTTP_BULK_MAX };
 
 /* Read ahead to the next raw record, and set the SOA aside. */
 static void
@@ -29,8 +31,9 @@ read_ahead(struct import *import)
 	}
 }
 
-bool
-import_rewind(struct import *import)
+/* @return false after reporting an error. */
+static bool
+open_file(struct import *import)
 {
 	const bool is_by_carrier = import_is_by_carrier(import);
 	struct csv_options options = {
@@ -42,7 +45,6 @@ import_rewind(struct import *import)
 
 	if (tn_digits(country, import->options.country) > 0)
 		(void)phone_country_of(&options.dial_plan.country, country);
-	source_close(&import->source);
 	enum status status = source_adopt(&import->source,
 	    fcntl(fileno(import->call->upload), F_DUPFD_CLOEXEC, 0), "",
 	    &error.reason);
@@ -84,11 +86,227 @@ read_raw_row(struct import *import, struct row *out, struct arena *arena,
 	return OK;
 }
 
-enum status
-import_read(struct import *import, struct row *out, struct arena *arena,
-    struct row_error *error)
+/* --- checks of a row; each returns false after refusing it */
+
+/* In the zone of a country, all numbers begin with its code. */
+static bool
+check_digits(struct import *import, const struct row *row)
 {
-	if (import->options.is_raw)
-		return read_raw_row(import, out, arena, error);
-	return csv_read_row(&import->csv, out, arena, error);
+	char digits[APEX_DIGITS_CAP];
+	struct reason why;
+	struct dname name;
+
+	if (import->apex.n_digits == 0 ||
+	    owner_to_dname(&name, row->name, &import->apex) != ERR_NOT_FOUND)
+		return true;
+	reason_set(&why,
+	    "the numbers and blocks of this zone begin with +%s and have more "
+	    "digits",
+	    apex_digits(digits, &import->apex));
+	import_refuse(import, row, row->at, ERROR_CODE_OUTSIDE_ZONE, why.text);
+	return false;
+}
+
+static bool
+check_holder(struct import *import, const struct row *row, struct blob ocn)
+{
+	struct reason why;
+	struct blob other;
+
+	for (size_t i = 0; i < row->n; i++) {
+		const struct request_rr *rr = &row->records[i].rr;
+		if (ocn.len > 0 && rr->type == TYPE_TXT &&
+		    attribute_is(rr->rdata, ATTRIBUTE_OCN, &other) &&
+		    !blob_equal(other, ocn)) {
+			reason_set(&why,
+			    "this name has the holder %.*s already: remove one "
+			    "of them",
+			    (int)ocn.len, (const char *)ocn.data);
+			import_refuse(import, row, row->records[i].at,
+			    ERROR_CODE_FORMAT, why.text);
+			return false;
+		}
+	}
+	if (import->options.list == NULL || ocn.len > 0 || row_reserves(row))
+		return true;
+	import_refuse(import, row, row->at, ERROR_CODE_FORMAT,
+	    row->is_delete ?
+		"a sync has no action 'delete': leave the row out" :
+		"each row of a sync needs a value in 'ocn' or 'reserved'");
+	return false;
+}
+
+/* --- the file */
+
+/* Note the carrier of a row. Its first name counts. */
+static void
+note_carrier(struct import *import, const struct row *row, struct blob ocn)
+{
+	const char *key = (const char *)ocn.data;
+
+	if (ocn.len == 0) {
+		const struct name_class class = name_classify(row->name);
+		if (class.kind == NAME_OCN)
+			json_object_set_new(import->carriers, class.ocn,
+			    json_true());
+		return;
+	}
+	const json_t *noted = json_object_getn(import->carriers, key, ocn.len);
+	if (noted == NULL ||
+	    (row->carrier.len > 0 && json_is_null(json_array_get(noted, 0))))
+		json_object_setn_new(import->carriers, key, ocn.len,
+		    json_pack("[oI]",
+			row->carrier.len == 0 ?
+			    json_null() :
+			    http_string(row->carrier.data, row->carrier.len),
+			(json_int_t)row->at.line));
+}
+
+static void
+add_row(struct import *import, struct arena *arena, const struct row *row)
+{
+	struct blob ocn;
+
+	(void)row_ocn(row, &ocn);
+	if (!check_digits(import, row) || !check_holder(import, row, ocn))
+		return;
+	file_names_add(&import->names,
+	    (struct file_name){ file_name_key(row->name), import->rows.len });
+	spool_add(&import->rows, arena, row, 0);
+	import->has_deletes |= row->is_delete;
+	if (!import_is_by_carrier(import)) {
+		note_carrier(import, row, ocn);
+	} else if (import->rows.len > CARRIER_SPOOL_MAX) {
+		import_refuse(import, row, row->at, ERROR_CODE_TOO_LARGE,
+		    "the ranges of this file stand for too much data: split "
+		    "it");
+		import->is_stopped = true;
+	}
+}
+
+static bool
+rows_equal(const struct row *a, const struct row *b)
+{
+	bool is_equal = a->n == b->n && a->is_delete == b->is_delete &&
+	    blob_equal(a->from, b->from);
+
+	for (size_t i = 0; i < a->n && is_equal; i++) {
+		const struct request_rr *x = &a->records[i].rr;
+		const struct request_rr *y = &b->records[i].rr;
+		is_equal = x->type == y->type && x->rclass == y->rclass &&
+		    blob_equal(x->owner, y->owner) &&
+		    blob_equal(x->rdata, y->rdata);
+	}
+	return is_equal;
+}
+
+/* Compare two rows of one name. @return false after refusing the second. */
+static bool
+check_duplicate(struct import *import, struct arena *arena,
+    uint64_t first_offset, uint64_t offset)
+{
+	char text[NAME_TEXT_MAX];
+	struct reason why;
+	struct row first;
+	struct row row;
+
+	arena_reset(arena);
+	(void)spool_get(&import->rows, arena, &first, &first_offset);
+	(void)spool_get(&import->rows, arena, &row, &offset);
+	if (rows_equal(&first, &row))
+		return true;
+	reason_set(&why,
+	    "%s has different values in line %" PRIu64
+	    ": remove one of the rows",
+	    owner_describe(text, row.name, &import->apex), first.at.line);
+	import_refuse(import, &row, row.at, ERROR_CODE_FORMAT, why.text);
+	return false;
+}
+
+/* Equal rows count as one. Of different ones none counts: nobody knows which is
+ * right. */
+static void
+drop_duplicates(struct import *import, struct arena *arena)
+{
+	struct file_name *names = import->names.names;
+	size_t n = 0;
+
+	for (size_t i = 0; i < import->names.n;) {
+		const struct file_name first = names[i++];
+		bool agree = true;
+		for (; i < import->names.n && names[i].key == first.key; i++)
+			agree &= check_duplicate(import, arena, first.value,
+			    names[i].value);
+		if (agree)
+			names[n++] = first;
+	}
+	import->names.n = n;
+}
+
+static void
+check_csv(struct import *import, struct arena *arena)
+{
+	const struct position nowhere = { 0, 0 };
+
+	drop_duplicates(import, arena);
+	if (import->csv.n_latin1 > 0)
+		import_report(import, LINE_WARNING, NULL, nowhere, "format",
+		    "lines that are not UTF-8 were read as Windows-1252 "
+		    "(Latin-1): %" PRIu64,
+		    import->csv.n_latin1);
+	if (import->options.list != NULL && import->csv.lacks_line_end) {
+		import_refuse(import, NULL,
+		    (struct position){
+			import->source.line, import->source.column },
+		    ERROR_CODE_FORMAT,
+		    "the last line has no end, so the file may be cut off: "
+		    "fetch it again, or end the line");
+		import->is_stopped = true;
+	}
+}
+
+void
+import_read(struct import *import)
+{
+	struct row_error error;
+	struct arena arena;
+	struct row row;
+
+	if (!open_file(import))
+		return;
+	arena_init(&arena);
+	for (unsigned i = 1; import_goes_on(import); i++) {
+		arena_reset(&arena);
+		const enum status status = import->options.is_raw ?
+		    read_raw_row(import, &row, &arena, &error) :
+		    csv_read_row(&import->csv, &row, &arena, &error);
+		if (status == ERR_NOT_FOUND)
+			break;
+		if (status == OK) {
+			add_row(import, &arena, &row);
+		} else {
+			import_refuse(import, NULL, error.at, ERROR_CODE_FORMAT,
+			    error.reason.text);
+			import->is_stopped = status != ERR_MALFORMED;
+		}
+		if (i % IMPORT_BATCH_ROWS == 0)
+			import_flush(import, false);
+	}
+	file_names_sort(&import->names);
+	if (import_seal(import, &import->rows) && !import->options.is_raw)
+		check_csv(import, &arena);
+	import->n_total = import->names.n;
+	arena_fini(&arena);
+}
+
+bool
+import_find_row(const struct import *import, struct arena *arena,
+    struct row *out, struct blob owner)
+{
+	uint64_t offset;
+
+	if (!file_names_find(&import->names, file_name_key(owner), &offset))
+		return false;
+	(void)spool_get(&import->rows, arena, out, &offset);
+	return true;
 }

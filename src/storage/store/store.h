@@ -153,6 +153,12 @@ MUST_CHECK enum status store_walk_after(struct store *store,
 size_t store_pending_below(struct store *store, struct blob subtree,
     struct arena *arena, struct blob **out);
 
+/* Visit the names of both, in any order, without waiting for the writer. Any
+ * thread. @return as store_walk. */
+MUST_CHECK enum status store_walk_owners(struct store *store,
+    struct blob subtree, enum status (*each)(void *arg, struct blob owner),
+    void *arg);
+
 /* Called before the nodes of a piece, with its position. Anything but OK aborts
  * the dump with that status. */
 typedef enum status store_piece_fn(void *arg, const struct store_position *at);

@@ -227,6 +227,39 @@ store_pending_below(struct store *store, struct blob subtree,
 	return n;
 }
 
+struct owner_walk {
+	enum status (*each)(void *arg, struct blob owner);
+	void *arg;
+};
+
+static enum status
+visit_owner(void *arg, struct blob owner, const struct node *node)
+{
+	const struct owner_walk *walk = arg;
+
+	(void)node; /* a pending change may replace it */
+	return walk->each(walk->arg, owner);
+}
+
+enum status
+store_walk_owners(struct store *store, struct blob subtree,
+    enum status (*each)(void *arg, struct blob owner), void *arg)
+{
+	struct owner_walk walk = { each, arg };
+	struct blob *pending = NULL;
+	struct reason unused;
+	struct arena arena;
+
+	arena_init(&arena);
+	const size_t n = store_pending_below(store, subtree, &arena, &pending);
+	enum status status = store_walk(store, subtree, visit_owner, &walk,
+	    &unused);
+	for (size_t i = 0; i < n && status == OK; i++)
+		status = each(arg, pending[i]);
+	arena_fini(&arena);
+	return status;
+}
+
 enum status
 store_dump(struct store *store, const struct store_dump *dump,
     struct reason *reason)

@@ -39,8 +39,6 @@ print_row(FILE *out, const struct row *row)
 
 	fprintf(out, "%" PRIu64 ":",
 	    row->n > 0 ? row->records[0].at.line : row->at.line);
-	if (row->range_digits > 0)
-		fprintf(out, " (%u digits)", row->range_digits);
 	if (row->is_delete)
 		fprintf(out, " delete %s",
 		    owner_format(name, sizeof name, row->name, &root));

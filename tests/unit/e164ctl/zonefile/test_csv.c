@@ -236,9 +236,9 @@ csv_read_row__range__fewest_rows(void **state)
 	    ",99940,,1510,\n"
 	    "99950,99950,99950,1510,\n"
 	    "9996*,,,1510,\n",
-	    "2: (5 digits) 9.0.9.9.9. 300 TXT \"ocn=1510\"\n"
-	    "2: (5 digits) *.1.9.9.9. 300 TXT \"ocn=1510\"\n"
-	    "3: (5 digits) *.2.9.9.9. 300 TXT \"ocn=1510\"\n"
+	    "2: 9.0.9.9.9. 300 TXT \"ocn=1510\"\n"
+	    "2: *.1.9.9.9. 300 TXT \"ocn=1510\"\n"
+	    "3: *.2.9.9.9. 300 TXT \"ocn=1510\"\n"
 	    "4:19! route: a '!' in the URI: write it as %21\n"
 	    "5:2! expected either 'number', or a number in both 'first' and "
 	    "'last'\n"
