@@ -291,9 +291,10 @@ owner_join(struct blob parent, struct blob labels)
 {
 	struct owner owner;
 
-	require(labels.len > 0 && parent.len + labels.len <= OWNER_MAX);
+	require(parent.len + labels.len <= OWNER_MAX);
 	owner_set(&owner, parent);
-	memcpy(owner.bytes + parent.len, labels.data, labels.len);
+	if (labels.len > 0)
+		memcpy(owner.bytes + parent.len, labels.data, labels.len);
 	owner.len = (uint8_t)(parent.len + labels.len);
 	return owner;
 }
