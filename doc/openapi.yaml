@@ -8,6 +8,8 @@ info:
     and a 2xx answer means the same as NOERROR: durable on a quorum, and served by this registrar.
 
     - Numbers are E.164 with `+`. A block is a prefix with `*`, as in `+1201555*`.
+    - With `?country=GB`, which every route takes, a number without `+` is read as it is dialled there, in paths, queries and bodies.
+    - A range `FIRST..LAST` stands for the fewest blocks and numbers that cover it. Where one number or block is expected, it must make exactly one.
     - The header `E164-Slot` of an answer names the slot that it reflects. Send it back as `E164-Min-Slot`, and any registrar first catches up with that slot, or answers 503 after five seconds.
     - Lists have `items` and, if there are more, `next`: pass it as `cursor`. With `Accept: text/csv` a list that has this form comes whole.
     - On the control socket the caller is the operator, and needs no key.
@@ -33,6 +35,7 @@ paths:
                 properties:
                   zone: {type: string, examples: [e164.example]}
                   prefix: {type: string, description: All numbers of a national zone begin with it, examples: ["+420"]}
+                  country: {type: string, description: The country code of that prefix, examples: ["420"]}
                   contact: {type: string, description: "The e-mail address of the authority, from the zone's SOA record"}
                   changes: {type: string, enum: [accepted, no-quorum, paused], description: "`paused`: the registrar's disk is nearly full"}
         default: {$ref: "#/components/responses/Problem"}
@@ -113,7 +116,7 @@ paths:
         "200": {description: A URL template or nothing, content: {text/plain: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/numbers/{number}:
-    parameters: [{$ref: "#/components/parameters/number"}]
+    parameters: [{$ref: "#/components/parameters/country"}, {$ref: "#/components/parameters/number"}]
     get:
       operationId: getNumber
       summary: Look up a number or block
@@ -150,6 +153,7 @@ paths:
         "200": {$ref: "#/components/responses/Changed"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/numbers:
+    parameters: [{$ref: "#/components/parameters/country"}]
     get:
       operationId: listNumbers
       summary: List or export numbers and blocks
@@ -205,6 +209,7 @@ paths:
         "200": {$ref: "#/components/responses/Changed"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/numbers/release:
+    parameters: [{$ref: "#/components/parameters/country"}]
     post:
       operationId: releaseNumbers
       summary: Release numbers or blocks; they begin to age
@@ -216,6 +221,7 @@ paths:
         "200": {$ref: "#/components/responses/Changed"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/numbers/reinstate:
+    parameters: [{$ref: "#/components/parameters/country"}]
     post:
       operationId: reinstateNumbers
       summary: Bring aging numbers back as they were
@@ -226,7 +232,28 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Changed"}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/spelling:
+    get:
+      operationId: readSpelling
+      summary: Convert a number, block or range as a person wrote it to E.164
+      security: [{}, {key: []}, {token: []}, {cookie: []}]
+      parameters:
+        - {name: text, in: query, required: true, schema: {type: string, examples: ["020 7946 0100..020 7946 0149"]}}
+        - {$ref: "#/components/parameters/country"}
+      responses:
+        "200":
+          description: The numbers and blocks that it stands for
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [numbers, formatted]
+                properties:
+                  numbers: {type: array, items: {type: string}}
+                  formatted: {$ref: "#/components/schemas/Formatted"}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/available:
+    parameters: [{$ref: "#/components/parameters/country"}]
     get:
       operationId: listAvailable
       summary: Find numbers or blocks that can be allocated
@@ -243,6 +270,7 @@ paths:
         "200": {description: "Numbers or blocks, the lowest first. A page may be short or empty and still have `next`", content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: string}}, next: {type: string}, note: {type: string, description: Why there are no items}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/port-codes:
+    parameters: [{$ref: "#/components/parameters/country"}]
     post:
       operationId: createPortCode
       summary: Let one carrier port these numbers
@@ -260,7 +288,7 @@ paths:
                 for: {$ref: "#/components/schemas/Ocn"}
                 hours: {type: integer, minimum: 1, maximum: 720, default: 168}
       responses:
-        "201": {description: The code, content: {application/json: {schema: {type: object, required: [code, expires], properties: {code: {type: string, description: Empty in a dry run}, expires: {type: string, format: date-time}, warnings: {$ref: "#/components/schemas/Warnings"}}}}}}
+        "201": {description: The code, content: {application/json: {schema: {type: object, required: [code, expires], properties: {numbers: {type: array, items: {type: string}}, formatted: {$ref: "#/components/schemas/Formatted"}, code: {type: string, description: Empty in a dry run}, expires: {type: string, format: date-time}, warnings: {$ref: "#/components/schemas/Warnings"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
     get:
       operationId: listPortCodes
@@ -270,6 +298,7 @@ paths:
         "200": {description: Without the codes themselves, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/PortCode"}}, next: {type: string}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/port-codes/{number}:
+    parameters: [{$ref: "#/components/parameters/country"}]
     delete:
       operationId: cancelPortCode
       summary: Cancel the open code of a number or block
@@ -279,6 +308,7 @@ paths:
         "204": {description: There is no code now}
         default: {$ref: "#/components/responses/Problem"}
   /v1/ports:
+    parameters: [{$ref: "#/components/parameters/country"}]
     post:
       operationId: createPort
       summary: Port numbers or blocks
@@ -302,6 +332,7 @@ paths:
         "201": {description: The port, content: {application/json: {schema: {$ref: "#/components/schemas/Port"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/reports/{report}:
+    parameters: [{$ref: "#/components/parameters/country"}]
     get:
       operationId: getReport
       summary: Utilization of pools, blocks and carriers; activity by day
@@ -321,6 +352,7 @@ paths:
         "200": {$ref: "#/components/responses/Rows"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/records:
+    parameters: [{$ref: "#/components/parameters/country"}]
     get:
       operationId: getRecords
       summary: Download raw DNS records
@@ -336,6 +368,7 @@ paths:
         "200": {description: The records, content: {text/dns: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/imports:
+    parameters: [{$ref: "#/components/parameters/country"}]
     post:
       operationId: import
       tags: [plan]
@@ -348,7 +381,6 @@ paths:
         - {name: take_over, in: query, description: Port numbers from whoever holds them, schema: {type: boolean}}
         - {name: keep_going, in: query, description: Import the other rows if some are refused, schema: {type: boolean}}
         - {name: force, in: query, description: "The authority's invalid values and lengths are only warnings, and `delete` releases blocks that route calls. With `sync`, it only lifts the limit of a tenth", schema: {type: boolean}}
-        - {name: country, in: query, description: "The country code of numbers without `+` or `00`, such as `49`", schema: {type: string}}
         - {$ref: "#/components/parameters/dryRun"}
         - {$ref: "#/components/parameters/idempotencyKey"}
       requestBody: {required: true, content: {text/csv: {schema: {type: string}}}}
@@ -391,6 +423,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
 
   /v1/events:
+    parameters: [{$ref: "#/components/parameters/country"}]
     get:
       operationId: listEvents
       tags: [history]
@@ -418,6 +451,7 @@ paths:
             text/csv: {schema: {type: string}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/changes:
+    parameters: [{$ref: "#/components/parameters/country"}]
     get:
       operationId: listChanges
       tags: [history]
@@ -438,6 +472,7 @@ paths:
             application/json: {schema: {type: object, required: [items, next, more], properties: {items: {type: array, items: {$ref: "#/components/schemas/Change"}}, next: {type: string}, more: {type: boolean}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/undo:
+    parameters: [{$ref: "#/components/parameters/country"}]
     post:
       operationId: undo
       tags: [history]
@@ -473,6 +508,7 @@ paths:
         "200": {$ref: "#/components/responses/Rows"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/pools/{prefix}:
+    parameters: [{$ref: "#/components/parameters/country"}]
     patch:
       operationId: updatePool
       summary: Create or change a pool
@@ -554,6 +590,7 @@ paths:
         "200": {description: All keys that ended, content: {application/json: {schema: {type: object, required: [revoked], properties: {revoked: {type: array, items: {type: string}}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/login:
+    parameters: [{$ref: "#/components/parameters/country"}]
     post:
       operationId: logIn
       summary: Sign in with a key, or as a subscriber with number and PIN
@@ -817,6 +854,7 @@ components:
     cookie: {type: apiKey, in: cookie, name: e164, description: "From POST /v1/login: HttpOnly, SameSite=Strict, Secure"}
   parameters:
     number: {name: number, in: path, required: true, description: "`+12015550123`, or a block `+1201555*`. The `+` may be left out", schema: {type: string}}
+    country: {name: country, in: query, description: "For numbers without `+`: an ISO 3166 code, or a country code such as `44`", schema: {type: string, examples: [GB]}}
     dryRun: {name: dry_run, in: query, schema: {type: boolean}}
     force: {name: force, in: query, description: "Confirms a change that would otherwise be refused as a likely mistake. For the authority, a broken rule of the registry becomes a warning", schema: {type: boolean}}
     ttl: {name: ttl, in: query, description: "Of the DNS records that are added, in seconds. Public ones have at most 900", schema: {type: integer, minimum: 0, maximum: 86400, default: 300}}
@@ -854,6 +892,7 @@ components:
             required: [numbers]
             properties:
               numbers: {type: array, items: {type: string}, description: The numbers and blocks that it was done to}
+              formatted: {$ref: "#/components/schemas/Formatted"}
               action_id: {$ref: "#/components/schemas/ActionId", description: Absent in a dry run}
               pins: {type: object, additionalProperties: {type: string}, description: "For `pin: \"random\"`, by number. Absent in a dry run"}
               warnings: {$ref: "#/components/schemas/Warnings"}
@@ -889,7 +928,8 @@ components:
     Ocn: {type: string, pattern: "^[0-9A-Z]{1,16}$", description: The id of a carrier}
     Size: {type: integer, enum: [1, 10, 100, 1000, 10000], default: 1, description: "1 for numbers, otherwise blocks of so many"}
     ActionId: {type: string, description: "Names one request, UPDATE, import or undo, with all its slots. It is never used again, also after a restore"}
-    Selectors: {type: array, description: "Numbers and blocks, each once. With a PIN, at most 16", minItems: 1, maxItems: 1000, items: {type: string}, examples: [["+12015550123", "+1201556*"]]}
+    Selectors: {type: array, description: "Numbers, blocks and ranges, each once. The parts of a range count towards the limit. With a PIN, at most 16", minItems: 1, maxItems: 1000, items: {type: string}, examples: [["+12015550123", "+1201556*", "+12015570130..+12015570149"]]}
+    Formatted: {type: array, description: "`numbers`, with the digits grouped for reading", items: {type: string}}
     Warnings: {type: array, items: {type: string}}
     CarrierName: {type: object, required: [ocn], properties: {ocn: {$ref: "#/components/schemas/Ocn"}, name: {type: string}}}
     Locks: {type: object, description: "Removing one needs a key with all rights", properties: {port: {type: boolean}, all: {type: boolean}}}
@@ -931,6 +971,7 @@ components:
       required: [number, status]
       properties:
         number: {type: string}
+        formatted: {type: string, examples: ["+44 20 7946 0123"]}
         status: {type: string, enum: [assigned, available, aging, reserved, unallocated, invalid], description: "`available`: nobody's, and in an open pool. `unallocated`: nobody's, and in no open pool. `invalid`: the plan has no number of this length there"}
         carrier: {$ref: "#/components/schemas/CarrierName"}
         block: {type: object, description: The innermost block around it, properties: {number: {type: string}, carrier: {$ref: "#/components/schemas/CarrierName"}}}
@@ -967,6 +1008,7 @@ components:
       properties:
         state: {type: string, enum: [completed]}
         numbers: {type: array, items: {type: string}}
+        formatted: {$ref: "#/components/schemas/Formatted"}
         from: {$ref: "#/components/schemas/CarrierName"}
         to: {$ref: "#/components/schemas/CarrierName"}
         proof: {type: string, enum: [pin, code, authority]}
@@ -1030,7 +1072,8 @@ components:
       properties:
         prefix: {type: string, readOnly: true}
         open: {type: boolean, default: true}
-        digits: {type: string, description: "`11` or `10-13`"}
+        digits: {type: string, description: "`11` or `10-13`. Without it a pool has the length of the pool around it, or takes that of its country if that has only one, and is refused otherwise"}
+        example: {type: string, readOnly: true, description: Shows how its numbers are grouped, examples: ["+44 20 7946 2222"]}
         block_digits: {type: integer, description: The shortest prefix of a carrier's block}
         aging_days: {type: integer, default: 45}
         location: {type: [string, "null"]}

@@ -121,6 +121,7 @@ src_libhttp_a_SOURCES = \
 	src/api/http/idempotency.c \
 	src/api/http/idempotency.h \
 	src/api/http/internal.h \
+	src/api/http/numbers.c \
 	src/api/http/resume.c \
 	src/api/http/server.c \
 	src/api/http/server.h \

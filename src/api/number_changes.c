@@ -232,7 +232,7 @@ read_choice(struct number_edit *edit)
 		    "expected either 'numbers', or 'prefix' and 'count'");
 	if (!http_unpack(call, "{ss,sI,s?I}", "prefix", &prefix, "count",
 		&count, "size", &size) ||
-	    !http_read_subject(call, prefix, "/prefix"))
+	    !http_read_prefix(call, prefix, "/prefix", &call->subject.tn))
 		return false;
 	if (count < 1 || count > EDIT_NUMBERS_MAX)
 		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE,

@@ -65,6 +65,31 @@ edit_read_string(struct number_edit *edit, const json_t *value,
 	return NULL;
 }
 
+/* Append the parts of a range. @return false: the call is refused. */
+static bool
+add_range(struct number_edit *edit, struct range range, const char *field)
+{
+	char text[SUBJECT_TEXT];
+
+	for (struct subject part; range_next(&range, &part);) {
+		if (edit->n_subjects == EDIT_NUMBERS_MAX)
+			return http_refuse(edit->call, 413,
+			    ERROR_CODE_TOO_LARGE, field,
+			    "the ranges make more than %d numbers and blocks: "
+			    "name fewer",
+			    EDIT_NUMBERS_MAX);
+		for (size_t i = 0; i < edit->n_subjects; i++) {
+			if (is_same(edit->subjects[i], part))
+				return http_refuse(edit->call, 422,
+				    ERROR_CODE_INVALID_VALUE, field,
+				    "%s is named twice",
+				    subject_format(text, part));
+		}
+		edit->subjects[edit->n_subjects++] = part;
+	}
+	return true;
+}
+
 bool
 edit_read_numbers(struct number_edit *edit)
 {
@@ -79,21 +104,18 @@ edit_read_numbers(struct number_edit *edit)
 		    "expected 1 to %d numbers or blocks, as in "
 		    "[\"+12015550123\"]",
 		    EDIT_NUMBERS_MAX);
-	edit->subjects = arena_alloc(&call->arena, n * sizeof *edit->subjects);
-	edit->n_subjects = n;
+	edit->subjects = arena_alloc(&call->arena,
+	    EDIT_NUMBERS_MAX * sizeof *edit->subjects);
+	edit->n_subjects = 0;
 	for (size_t i = 0; i < n; i++) {
 		const char *field = number_field(call, i);
 		const char *text = edit_read_string(edit,
 		    json_array_get(numbers, i), field);
-		if (text == NULL || !http_read_subject(call, text, field))
+		struct range range;
+		if (text == NULL ||
+		    !http_read_range(call, text, field, &range) ||
+		    !add_range(edit, range, field))
 			return false;
-		edit->subjects[i] = call->subject;
-		for (size_t j = 0; j < i; j++) {
-			if (is_same(edit->subjects[j], call->subject))
-				return http_refuse(call, 422,
-				    ERROR_CODE_INVALID_VALUE, field,
-				    "%s is named twice", text);
-		}
 	}
 	return true;
 }
@@ -361,24 +383,23 @@ void
 edit_reply(struct number_edit *edit, unsigned status, json_t *result)
 {
 	struct http_call *call = edit->call;
-	json_t *numbers = json_array();
+	json_t *changed = http_describe_numbers(edit->subjects,
+	    edit->n_subjects);
 	json_t *pins = edit->has_random_pins && !call->is_dry_run ?
 	    json_object() :
 	    NULL;
 	char pin[PIN_SUBSCRIBER_MIN + 1];
 	char text[SUBJECT_TEXT];
 
-	for (size_t i = 0; i < edit->n_subjects; i++) {
+	for (size_t i = 0; pins != NULL && i < edit->n_subjects; i++) {
 		subject_format(text, edit->subjects[i]);
-		json_array_append_new(numbers, json_string(text));
-		if (pins == NULL)
-			continue;
 		derive_pin(pin, call, edit->subjects[i].tn);
 		json_object_set_new(pins, text, json_string(pin));
 	}
 	sec_wipe(pin, sizeof pin);
-	json_t *changed = json_pack("{so,so*,so*}", "numbers", numbers,
-	    "action_id", http_action_id(call), "pins", pins);
+	json_object_update_new(changed,
+	    json_pack("{so*,so*}", "action_id", http_action_id(call), "pins",
+		pins));
 	json_object_update_new(changed, result);
 	http_change_reply(call, status, changed);
 }

@@ -100,6 +100,7 @@ add_number(struct number_scan *scan, const struct scan_item *item)
 	arena_reset(&page->arena);
 	json_t *number = number_describe(page->call, &page->arena,
 	    page->version, item->subject, &item->answer);
+	json_object_set_new(number, "formatted", http_formatted(item->subject));
 	json_array_append_new(page->items, number);
 	page->last = item->subject;
 	enum status status = number_add_private(number, &unused, page->call,

@@ -493,6 +493,7 @@ reply_number(struct http_call *call)
 	image_get_answer(version, owner_blob(&owner), &call->arena, &answer);
 	json_t *number = number_describe(call, &call->arena, version,
 	    call->subject, &answer);
+	json_object_set_new(number, "formatted", http_formatted(call->subject));
 	(void)etag_format(etag + 1, &answer, NULL);
 	if (call->caller != CALLER_ANONYMOUS)
 		status = add_restricted(number, etag + 1, call, version,
@@ -528,6 +529,21 @@ http_get_number(struct http_call *call)
 		reply_number(call);
 	else
 		http_continue(call, HTTP_QUEUED, reply_number);
+}
+
+void
+http_get_spelling(struct http_call *call)
+{
+	const char *text = http_parameter(call, "text");
+	struct subject parts[RANGE_PARTS_MAX];
+	struct range range;
+	size_t n = 0;
+
+	if (!http_read_range(call, text != NULL ? text : "", NULL, &range))
+		return;
+	while (range_next(&range, &parts[n]))
+		n++;
+	http_reply(call, 200, http_describe_numbers(parts, n));
 }
 
 void

@@ -15,7 +15,7 @@
 enum { WORK_WHOIS = 10, WORK_READ = 100, WORK_RANGE = 1000 };
 
 /* A walk over the image, with one name of lookahead. */
-struct range {
+struct scan_range {
 	struct number_scan *scan;
 	struct numbers_walk walk;
 	struct image_number next;
@@ -198,7 +198,7 @@ examine(struct number_scan *scan, struct subject subject, const char *ocn)
 /* --- all names with a prefix */
 
 static void
-advance(struct range *range)
+advance(struct scan_range *range)
 {
 	enum numbers_result result;
 
@@ -209,8 +209,8 @@ advance(struct range *range)
 }
 
 static void
-range_begin(struct range *range, struct number_scan *scan, struct tn prefix,
-    const char holder[OCN_TEXT])
+range_begin(struct scan_range *range, struct number_scan *scan,
+    struct tn prefix, const char holder[OCN_TEXT])
 {
 	struct selection selection = { .prefix = prefix,
 		.from = scan->last.tn };
@@ -223,7 +223,7 @@ range_begin(struct range *range, struct number_scan *scan, struct tn prefix,
 
 /* Examine the names of the image up to and including a limit; NULL: all. */
 static enum status
-examine_up_to(struct range *range, const struct subject *limit)
+examine_up_to(struct scan_range *range, const struct subject *limit)
 {
 	enum status status = OK;
 
@@ -240,7 +240,7 @@ examine_up_to(struct range *range, const struct subject *limit)
 static enum status
 on_whois(void *arg, struct blob owner, const struct node *node)
 {
-	struct range *range = arg;
+	struct scan_range *range = arg;
 	const struct name_class class = name_classify(owner);
 	const struct subject subject = { class.tn,
 		class.kind == NAME_WHOIS_BLOCK };
@@ -261,7 +261,7 @@ scan_prefix(struct number_scan *scan, struct tn prefix)
 	    subject_owner((struct subject){ .tn = prefix }, "", "w");
 	const struct owner after = subject_owner(scan->last, "", "w");
 	enum status status = OK;
-	struct range range;
+	struct scan_range range;
 
 	scan->work += WORK_RANGE;
 	range_begin(&range, scan, prefix, anybody);
@@ -302,7 +302,7 @@ static enum status
 scan_carrier(struct number_scan *scan)
 {
 	enum status status = scan_block_around(scan);
-	struct range own;
+	struct scan_range own;
 
 	range_begin(&own, scan, scan->prefix, scan->holder);
 	for (; own.has_next && status == OK; advance(&own)) {

@@ -102,6 +102,26 @@ read_members(json_t *object, const struct member *members, struct blob records)
 	}
 }
 
+/* A number of a pool, from which clients learn how its digits are grouped.
+ * @param digits the pool's length; NULL: the longest of its country. */
+static json_t *
+describe_example(struct tn number, const char *digits)
+{
+	struct digits_range range;
+	char text[TN_DIGITS_MAX + 1];
+	struct country country;
+	uint32_t lengths = 0;
+
+	(void)tn_digits(text, number);
+	if (digits != NULL && pool_digits_read(&range, blob_of_text(digits)))
+		lengths = 1u << range.min;
+	else if (phone_country_of(&country, text))
+		lengths = phone_lengths(&country, true);
+	while (lengths >> tn_count(number) > 1 && tn_push(&number, 2))
+		continue;
+	return http_formatted((struct subject){ .tn = number });
+}
+
 /* A pool has the values of the pools around it, unless it sets its own. Its
  * location may also come from a block. */
 static json_t *
@@ -125,6 +145,9 @@ describe_pool(const struct image_version *version, struct arena *arena,
 		read_members(pool, pool_members,
 		    records_at(version, arena, pool_owner(block.tn)));
 	}
+	const char *digits = json_string_value(json_object_get(pool, "digits"));
+	json_object_set_new(pool, "example",
+	    describe_example(class->tn, digits));
 	return pool;
 }
 
@@ -406,17 +429,54 @@ patch(struct http_call *call, const struct member *members)
 	http_change_submit_then(call, reply_with_result);
 }
 
+/*
+ * Put the length of its country into the body if a pool would be left without
+ * one. It is stored, because the rules must not depend on libphonenumber.
+ * @return false: the call is refused.
+ */
+static bool
+supply_digits(struct http_call *call, struct tn prefix)
+{
+	const json_t *given = json_object_get(call->body, "digits");
+	const unsigned count = tn_count(prefix);
+	char text[TN_DIGITS_MAX + 1];
+	struct country country;
+
+	if ((given != NULL && !json_is_null(given)) ||
+	    call->actor.role != ROLE_AUTHORITY ||
+	    http_pool_digits(call,
+		tn_prefix(prefix, given == NULL ? count : count - 1))
+		    .max != 0)
+		return true;
+	const bool has_zone = http_version_acquire(call) != NULL;
+	http_version_release(call);
+	if (!has_zone)
+		return http_refuse_no_zone(call);
+	(void)tn_digits(text, prefix);
+	const uint32_t lengths = phone_country_of(&country, text) ?
+	    phone_lengths(&country, false) :
+	    0;
+	for (unsigned n = count; n <= TN_DIGITS_MAX; n++) {
+		if (lengths == 1u << n) {
+			json_object_set_new(call->body, "digits",
+			    json_sprintf("%u", n));
+			return true;
+		}
+	}
+	return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/digits",
+	    "the length of numbers under +%s does not follow from the country: "
+	    "give it as digits (--digits), such as 12 or 10-13, counting the "
+	    "country code",
+	    text);
+}
+
 void
 http_update_pool(struct http_call *call)
 {
-	const char *text = call->args[0];
 	struct tn prefix;
 
-	if (tn_parse(&prefix, text, strlen(text), NULL) != OK) {
-		http_refuse(call, 400, ERROR_CODE_NOT_A_NUMBER, NULL,
-		    "expected a prefix of 1 to 15 digits, such as +1201");
+	if (!http_read_prefix(call, call->args[0], NULL, &prefix))
 		return;
-	}
 	const struct owner owner = pool_owner(prefix);
 	const json_t *open = json_object_get(call->body, "open");
 	call->state = arena_copy(&call->arena, &owner, sizeof owner);
@@ -426,6 +486,8 @@ http_update_pool(struct http_call *call)
 		    (struct request_rr){ .owner = owner_blob(&owner),
 			.type = TYPE_TXT,
 			.rclass = CLASS_ANY });
+	else if (!supply_digits(call, prefix))
+		return;
 	if (open == NULL && current_records(call, owner).len == 0)
 		json_object_set_new(call->body, "open", json_true());
 	patch(call, pool_members);

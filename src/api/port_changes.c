@@ -69,9 +69,12 @@ reply_code(struct http_call *call)
 		return;
 	if (!call->is_dry_run)
 		derive_code(code, call);
-	http_change_reply(call, 201,
+	json_t *result = http_describe_numbers(edit->subjects,
+	    edit->n_subjects);
+	json_object_update_new(result,
 	    json_pack("{ss,so}", "code", code, "expires",
 		http_time(time_ms + (uint64_t)edit->ttl * 1000)));
+	http_change_reply(call, 201, result);
 	sec_wipe(code, sizeof code);
 }
 

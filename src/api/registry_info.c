@@ -49,6 +49,7 @@ http_get_registry(struct http_call *call)
 	struct engine_status status;
 	struct node apex = { .rrsets.len = 0 };
 	struct blob soa = blob_of_text("");
+	struct country country;
 	struct rrset rrset;
 
 	service_status(call->service, &status);
@@ -63,10 +64,12 @@ http_get_registry(struct http_call *call)
 		http_refuse_no_zone(call);
 	else
 		http_reply(call, 200,
-		    json_pack("{so,ss*,so*,ss}", "zone",
+		    json_pack("{so,ss*,ss*,so*,ss}", "zone",
 			describe_name(&status.apex), "prefix",
-			prefix[1] != '\0' ? prefix : NULL, "contact",
-			describe_mailbox(soa), "changes",
+			prefix[1] != '\0' ? prefix : NULL, "country",
+			phone_country_of(&country, prefix + 1) ? country.code :
+								 NULL,
+			"contact", describe_mailbox(soa), "changes",
 			status.has_quorum ? changes : "no-quorum"));
 	http_version_release(call);
 }

@@ -33,7 +33,7 @@ addEventListener('stale', () => unanswered.clear());
 
 // A `detail` of the registrar as a sentence
 export function sentence(detail) {
-	const text = detail.replace(/^(\S+: )+/, '').replace(/\.$/, '');
+	const text = detail.replace(/^('.*': )?(\S+: )*/, '').replace(/\.$/, '');
 	return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
 
@@ -79,7 +79,31 @@ const whole = body =>
 	body.catch(() => {
 		throw new Outage('The answer of the registrar broke off.');
 	});
-const jsonOf = response => (response.status === 204 ? null : whole(response.json()));
+
+// The numbers that the registrar has grouped for reading, by their first digits
+const groupings = new Map();
+const GROUPING_DIGITS = 7;
+
+function noteGroupings(answer) {
+	for (const item of [answer, ...(answer.items ?? [])])
+		for (const text of [item.formatted ?? item.example ?? []].flat()) {
+			const digits = text.replace(/\D/g, '');
+			// One of a wrong length has no groups, and that of a block may lack the last.
+			const isModel = text.split(' ').length > 2 && !text.endsWith('*');
+			for (let n = text.indexOf(' ') - 1; n > 0 && n <= GROUPING_DIGITS; n++)
+				if (isModel || !groupingOf(digits.slice(0, n))) groupings.set(digits.slice(0, n), text);
+		}
+	return answer;
+}
+
+// The grouped number that shares most of these digits, and at least the country code
+export function groupingOf(digits) {
+	for (let n = GROUPING_DIGITS; n > 0; n--)
+		if (groupings.has(digits.slice(0, n))) return groupings.get(digits.slice(0, n));
+}
+
+const jsonOf = response =>
+	response.status === 204 ? null : whole(response.json()).then(noteGroupings);
 
 // ---- reading
 
@@ -116,8 +140,8 @@ export async function getAll(path, query) {
 // ---- changing
 
 // Sign-ins and dry runs have no Idempotency-Key.
-export const post = (path, body) =>
-	call('POST', path, null, JSON.stringify(body), null, []).then(jsonOf);
+export const post = (path, body, query) =>
+	call('POST', path, query, JSON.stringify(body), null, []).then(jsonOf);
 export const signOut = () => call('DELETE', 'login', null, null, null, READ_PAUSES_MS);
 
 // `consume` reads the Response. Until it has, the result counts as unknown.

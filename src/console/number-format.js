@@ -1,8 +1,11 @@
 // Telephone numbers as people write and read them. Everywhere else a number is written as in the
 // API: +12015550123, or +1201555* for a block.
+import * as api from './api.js';
 import { Problem } from './api.js';
 import { html } from './dom.js';
-import { poolRule, registry } from './session.js';
+import { poolRule, pools, registry } from './session.js';
+
+const INCOMPLETE = 'This is not a complete number.';
 
 export const isBlock = number => number.endsWith('*');
 export const prefixOf = number => number.replace('*', '');
@@ -21,80 +24,92 @@ export function sizeOf(block) {
 	return min === max ? 10 ** (max + 2 - block.length) : 0;
 }
 
-// Read a number in any spelling: (201) 555-0123, 00 1 201 ..., +49 (0)30 ..., sip:+1201...@host.
-// Without a country code it is of the zone's country, or North American.
-export function normalize(text) {
-	const only = text.replace(/@.*|\(0\)/g, '').replace(/\D/g, '');
-	const country = registry.prefix?.slice(1) ?? '';
-	if (text.includes('+')) return `+${only}`;
-	if (only.startsWith('00')) return `+${only.slice(2)}`;
-	if (!only.startsWith(country))
-		return `+${country}${KEEPS_ZERO.includes(country) ? only : only.replace(/^0/, '')}`;
-	const isAmerican = !country && /^[2-9]\d{9}$/.test(only) && !poolRule(`+${only}`, 'digits');
-	return isAmerican ? `+1${only}` : `+${only.replace(/^011/, '')}`;
+export const digitsOf = text => text.replace(/\D/g, '');
+const bare = text => text.replace(/^\s*(sips?|tel):|@.*/gi, '').trim();
+
+// The country code of the zone, or of all pools, or else that of North America
+function homeCountry() {
+	const codes = new Set(pools.map(pool => /^\+(\d+) /.exec(pool.example)?.[1]));
+	return registry.country ?? ((codes.size === 1 && [...codes][0]) || '1');
 }
 
-// Refuse what normalize() would misread: an extension, a spreadsheet's 4.93E+10, a doubtful 0.
-function checkSpelling(text, field) {
-	const bare = text.replace(/^\s*(sips?|tel):|@.*/gi, '');
-	if (/\p{L}/u.test(bare))
-		throw new Problem('This is not a complete number. Write it without letters.', field);
-	const [, code, zero] = /^\s*(?:\+|00)\s*(\d+)[\s./-]*(\(0\)|\(0|\b0)/.exec(bare) ?? [];
-	const isCountry = code && code === COUNTRY.exec(code + '00')[0];
-	if (isCountry && KEEPS_ZERO.includes(code) === (zero === '(0)'))
-		throw new Problem('It is not clear whether the 0 belongs to the number.', field);
+// What the registrar needs to read a text. People leave out the + also before a country code.
+export function spellingOf(typed) {
+	const text = bare(typed).replace(/\s/g, ' ').replace(/\p{Pd}/gu, '-').replace(/\p{Cf}/gu, '');
+	const number = `+${digitsOf(text.split('..')[0])}`;
+	const country = homeCountry();
+	const hasCode =
+		isBlock(text) ||
+		(poolRule(number, 'digits') && isWhole(number)) ||
+		(country === '1' && /^\d{11,15}$/.test(text));
+	return { text, country: hasCode && number[1] !== '0' ? '' : country };
 }
 
-// Read a complete number, or refuse the text at a field.
-export function parseNumber(text, field) {
-	checkSpelling(text, field);
-	const number = normalize(text);
+function isWhole(number) {
 	const [min, max] = lengths(number);
-	const length = number.length - 1;
-	if (!number.startsWith(registry.prefix ?? ''))
-		throw new Problem(`This registry has numbers that begin with ${registry.prefix}.`, field);
-	// A mistyped national number must not pass for one of another country.
-	const hasCountry =
-		registry.prefix ||
-		number[1] === '1' ||
-		/\+|^(00|011|\d{11,15}$)/.test(text.trim()) ||
-		poolRule(number, 'prefix');
-	if (number[1] === '0' || !hasCountry || length < min)
-		throw new Problem(
-			'This is not a complete number. Write it with its area code, or with + and its country code.',
-			field,
-		);
-	if (length > max)
-		throw new Problem(
-			`A number here has at most ${max} digits. This one has ${length}.`,
-			field,
-		);
+	return number.length > min && number.length <= max + 1;
+}
+
+// Have the registrar read a number, block or range in any spelling, or refuse the text at a field.
+// Returns the numbers and blocks that it stands for.
+export async function parseRange(text, field) {
+	// What the console has written itself needs no call.
+	const own = `+${digitsOf(text)}`;
+	const { numbers } = /^\+[1-9]\d*( [1-9].*)?$/.test(text) && [own, group(own)].includes(text)
+		? { numbers: [own] }
+		: await api.get('spelling', spellingOf(text)).catch(problem => {
+				if (problem.status !== 400) throw problem;
+				throw new Problem(`${INCOMPLETE} ${problem.message}`, field);
+			});
+	for (const number of numbers) {
+		if (!number.startsWith(registry.prefix ?? ''))
+			throw new Problem(`This registry has numbers that begin with ${registry.prefix}.`, field);
+		if (!isBlock(number) && !isWhole(number)) {
+			const digits = [...new Set(lengths(number))].join(' to ');
+			throw new Problem(`${INCOMPLETE} A number here has ${digits} digits.`, field);
+		}
+	}
+	return numbers;
+}
+
+export async function parseNumberOrBlock(text, field) {
+	const [number, more] = await parseRange(text, field);
+	if (more) throw new Problem('Write one number of this range.', field);
 	return number;
 }
 
-// The same, but a prefix with an asterisk is a block.
-export function parseNumberOrBlock(text, field) {
-	if (!isBlock(text.trim())) return parseNumber(text, field);
-	checkSpelling(text, field);
-	const prefix = normalize(/^\s*0/.test(text) ? text : `+${text}`);
-	if (/^\+[1-9]\d{0,13}$/.test(prefix)) return `${prefix}*`;
-	throw new Problem('This is not a block. Write it with + and its country code.', field);
+export async function parseNumber(text, field) {
+	const number = await parseNumberOrBlock(text, field);
+	if (isBlock(number)) throw new Problem('Write one number of this block.', field);
+	return number;
 }
 
-// Country codes have three digits, except for these (ITU-T E.164).
-const COUNTRY = /([17]|2[07]|3[0-469]|4[013-9]|5[1-8]|6[0-6]|8[1246]|9[0-58]|\d{0,3})/;
-// In these countries a number may begin with 0. src/dns/tn.c has the same list.
-const KEEPS_ZERO = ['39', '378', '225', '226', '229', '241', '242', '881', '992'];
-const GROUPS = new RegExp(`^\\+${COUNTRY.source}(\\d{0,3})(\\d{0,3})(.*)`);
+// Group digits as the registrar has grouped the most similar number.
+function group(number) {
+	const digits = [...digitsOf(number)];
+	const model = api.groupingOf(digitsOf(number)) ?? '+';
+	return prefixOf(model).replace(/\d/g, () => digits.shift() ?? '').trim() + digits.join('');
+}
+
+// The first or last number of a block
+const edge = (number, digit) =>
+	isBlock(number) ? prefixOf(number).padEnd(lengths(number)[0] + 1, digit) : number;
+
+// Whether one number or block begins where another ends
+export const follows = (next, number) => Number(edge(next, '0')) === Number(edge(number, '9')) + 1;
+
+// From one number or block to another: +1 201 555 0130 – 0152
+export function spellRange(from, to) {
+	const [first, last] = [group(edge(from, '0')), group(edge(to, '9'))];
+	const differs = [...first].findIndex((c, i) => c !== last[i]);
+	return `${first} – ${last.slice(last.lastIndexOf(' ', differs) + 1)}`;
+}
 
 // +1 201 555 0123; a block as a range: +1 201 555 0000 – 9999
 export function spell(number) {
-	if (!isBlock(number)) return '+' + GROUPS.exec(number).slice(1).filter(Boolean).join(' ');
-	const prefix = prefixOf(number);
+	if (!isBlock(number)) return group(number);
 	const size = sizeOf(number);
-	if (!size || size > 10000) return `${spell(prefix)} …`;
-	const edge = digit => prefix.padEnd(lengths(number)[0] + 1, digit);
-	return `${spell(edge('0'))} – ${edge('9').slice(-4)}`;
+	return !size || size > 10000 ? `${group(number)} …` : spellRange(number, number);
 }
 
 // A number or block. The digits that a number shares with its block are grey.

@@ -33,7 +33,7 @@ export function holders(query) {
 	const asked = query.get('n')?.replace(/\D/g, '');
 	const find = submitting(async ({ number: text, on }) => {
 		place.replaceChildren();
-		const number = parseNumber(text, 'number');
+		const number = await parseNumber(text, 'number');
 		if (!on || on > today()) throw new Problem('Choose today or an earlier day.', 'on');
 		history.replaceState(null, '', `#/holders?n=${number.slice(1)}&on=${on}`);
 		present(place, ...(await answer(number, on)));
@@ -92,9 +92,9 @@ async function answer(number, on) {
 // ---- changes
 
 // The filter of /v1/events for what a person typed: a number or block, an OCN, or a key
-function filterOf(text) {
+async function filterOf(text) {
 	if (carriers.has(text.toUpperCase())) return { carrier: text.toUpperCase() };
-	if (/^[\d\s()+.*-]+$/.test(text)) return { number: parseNumberOrBlock(text, 'q') };
+	if (/^[\d\s()+.*-]+$/.test(text)) return { number: await parseNumberOrBlock(text, 'q') };
 	return { key: text || undefined };
 }
 
@@ -133,7 +133,7 @@ export async function changes(query) {
 	const text = query.get('q')?.trim() ?? '';
 	const period = { since: `${on}T00:00:00Z`, until: `${on}T23:59:59Z`, order: 'newest' };
 	const events = [];
-	const filter = filterOf(text);
+	const filter = await filterOf(text);
 	let cursor; // null after the last page
 
 	// Read the next page. One that is empty may not be the last.

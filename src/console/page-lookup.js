@@ -9,7 +9,7 @@ export function lookup(query) {
 	const asked = query.get('q')?.replace(/\D/g, '');
 	const find = submitting(async values => {
 		place.replaceChildren();
-		const number = parseNumber(values.number);
+		const number = await parseNumber(values.number);
 		history.replaceState(null, '', `#/?q=${number.slice(1)}`);
 		place.replaceChildren(await answer(number));
 	});

@@ -21,7 +21,7 @@ import {
 import { readHistory } from './events.js';
 import { LABELS, patchOf } from './fields.js';
 import { Grid } from './grid.js';
-import { isBlock, lengths, normalize, numberAddress, sizeOf, spell, tel } from './number-format.js';
+import { follows, isBlock, numberAddress, parseNumber, sizeOf, spell, spellRange, tel } from './number-format.js';
 import { goPort } from './page-ports.js';
 import { agingDays, carrierName, me } from './session.js';
 
@@ -61,11 +61,25 @@ export function listAddress() {
 
 const isDigits = text => /^[\s()+.-]*\d[\d\s()+.-]*$/.test(text);
 
-// The complete number that was typed, if it is one
-function typedNumber() {
-	const number = normalize(list.q);
-	const [min, max] = lengths(number);
-	return isDigits(list.q) && number.length > min && number.length <= max + 1 && number;
+// ---- ranges: a row with `parts` stands for a block and its equal neighbors
+
+const opened = new Set(); // numbers and blocks that are shown one by one
+const partsOf = row => row.parts ?? [row];
+const valuesOf = ({ number, formatted, uri, has_pin, ...values }) => JSON.stringify(values);
+
+function joined(rows) {
+	const runs = [];
+	for (const row of rows) {
+		const last = runs.at(-1)?.at(-1);
+		if (last && follows(row.number, last.number) && valuesOf(row) === valuesOf(last))
+			runs.at(-1).push(row);
+		else runs.push([row]);
+	}
+	const isRange = run =>
+		run.length > 1 &&
+		run.some(row => isBlock(row.number)) &&
+		!run.some(row => opened.has(row.number));
+	return runs.flatMap(run => (isRange(run) ? { ...run[0], uri: null, parts: run } : run));
 }
 
 // The filter as parameters of /v1/numbers
@@ -84,20 +98,23 @@ async function readRows(wanted, { isNew, onPage } = {}) {
 	const query = parameters();
 	let [rows, cursor] = isNew ? [[], ''] : [list.found, list.next];
 	while (cursor !== null && rows.length < wanted) {
-		const limit = Math.min(api.PAGE_MAX, wanted - rows.length);
+		const limit = Math.min(api.PAGE_MAX, Math.max(PAGE_ROWS, wanted - rows.length));
 		const { items, next = null } = await api.get('numbers', { ...query, limit, cursor });
+		const isEmpty = !rows.length && !items.length && !next;
+		const typed = isEmpty && isDigits(list.q) && (await parseNumber(list.q).catch(() => {}));
 		if (own !== search) return;
-		rows.push(...items);
-		Object.assign(list, { found: rows, next: (cursor = next) });
+		rows.push(...joined(items));
+		Object.assign(list, { typed, found: rows, next: (cursor = next) });
 		onPage?.();
 	}
 }
 
 const inherits = (row, name) => row.inherited?.includes(name);
 
-function stateOf({ number, aging_until: until, locks, ported, block, donor = block?.carrier }) {
+function stateOf({ number, parts, aging_until: until, locks, ported, block, donor = block?.carrier }) {
 	if (until) return state('aging', `Aging until ${day(until)}`);
 	if (locks?.all || locks?.port) return state('locked', locks.all ? 'Frozen' : 'Locked');
+	if (parts) return `Range in ${figure(parts.length)} parts`;
 	if (isBlock(number)) return sizeOf(number) ? `Block of ${figure(sizeOf(number))}` : 'Block';
 	return ported && (donor ? html`From <bdi>${carrierName(donor.ocn)}</bdi>` : 'Ported in');
 }
@@ -120,8 +137,10 @@ function cellsOf(row) {
 	const { number, uri, properties: { cnam, location, route } = {} } = row;
 	const target = uri ?? route ?? (row.aging_until ? '' : 'No route');
 	const name = cnam ?? (isBlock(number) ? location : '');
-	return html`<span role="gridcell">
-			<a tabindex="-1" href=${numberAddress(number)}>${tel(number, ownBlock(row))}</a></span>
+	const title = row.parts
+		? html`<span class="tel" dir="ltr">${spellRange(number, row.parts.at(-1).number)}</span>`
+		: html`<a tabindex="-1" href=${numberAddress(number)}>${tel(number, ownBlock(row))}</a>`;
+	return html`<span role="gridcell">${title}</span>
 		<span role="gridcell">
 			<bdi class=${(!cnam || inherits(row, 'cnam')) && 'shared'} title=${name}>${name}</bdi></span>
 		<span role="gridcell" class=${route && !inherits(row, 'route') ? 'route' : 'route shared'}
@@ -136,8 +155,10 @@ export async function numberList(query) {
 	if (q !== list.q || kind !== list.kind) reset({ q, kind });
 	// Read again as far as the current row and the selected ones.
 	const last = list.found.findLastIndex(row => list.selected.has(row.number));
+	const before = selectedNumbers();
 	await readRows(Math.max(list.at, last) + PAGE_ROWS, { isNew: true });
-	list.selected = new Set(selectedRows().map(row => row.number));
+	const kept = list.found.filter(row => partsOf(row).every(part => before.has(part.number)));
+	list.selected = new Set(kept.map(row => row.number));
 	let loading = null; // the promise of the latest load
 	let failure = null;
 	let typing;
@@ -149,14 +170,23 @@ export async function numberList(query) {
 		cellsOf,
 		classOf: row => isBlock(row.number) && 'block',
 		empty,
-		onOpen: row => (location.hash = numberAddress(row.number)),
+		onOpen: row => (row.parts ? openRange(row) : (location.hash = numberAddress(row.number))),
 		onSelection: summary,
 		onSelectAll: selectAll,
 		onEnd: () => list.next && !loading && !failure && load(list.found.length + PAGE_ROWS),
 	});
 
+	function openRange(row) {
+		for (const { number } of row.parts) {
+			opened.add(number);
+			if (list.selected.has(row.number)) list.selected.add(number);
+		}
+		list.found.splice(list.found.indexOf(row), 1, ...row.parts);
+		draw();
+	}
+
 	function empty() {
-		const number = typedNumber();
+		const number = list.typed;
 		if (loading) return 'Searching …';
 		// A number of a block has no row until it has a value of its own.
 		if (number)
@@ -213,7 +243,7 @@ export async function numberList(query) {
 				actions(),
 				plain('Select none', () => select([])),
 			);
-		const total = count(found.length, 'number or block', 'numbers and blocks');
+		const total = count(found.flatMap(partsOf).length, 'number or block', 'numbers and blocks');
 		const incomplete =
 			failure &&
 			html`<span class="wrong">This list is incomplete. ${failure.message}
@@ -266,13 +296,14 @@ const reset = filter =>
 
 // ---- the selected rows
 
-const selectedRows = () => list.found.filter(row => list.selected.has(row.number));
+const selectedRows = () => list.found.filter(row => list.selected.has(row.number)).flatMap(partsOf);
+const selectedNumbers = () => new Set(selectedRows().map(row => row.number));
 
-const actions = () => html`<strong>${count(list.selected.size, 'number')} selected</strong>
+const actions = () => html`<strong>${count(selectedRows().length, 'number')} selected</strong>
 	<button data-write @click=${() => changeMany(selectedRows())}>Change</button>
-	<button data-write="all" @click=${() => goPort('out', list.selected)}>Port codes</button>
+	<button data-write="all" @click=${() => goPort('out', selectedNumbers())}>Port codes</button>
 	<button data-write="all" @click=${() => releaseMany(selectedRows())}>Release</button>
-	<button @click=${pressing(() => exportCsv(list.selected))}>Export</button>`;
+	<button @click=${pressing(() => exportCsv(selectedNumbers()))}>Export</button>`;
 
 // Send one request for each batch of the rows, and report the result.
 async function bulk(rows, title, verb, request, options) {

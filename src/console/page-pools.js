@@ -35,8 +35,7 @@ const openPool = () =>
 			{
 				label: 'Digits of a number',
 				name: 'digits',
-				value: session.pools[0]?.digits ?? '11',
-				hint: 'With the country code. Examples: 11, or 10-13',
+				hint: 'With the country code. Examples: 11, or 10-13. Optional if the country has one length',
 			},
 			{
 				label: 'Aging period, in days',
@@ -53,7 +52,7 @@ const openPool = () =>
 				throw new Problem('Write the first digits, with the country code.', 'prefix');
 			if (!/^\d+$/.test(days))
 				throw new Problem('Write a number of days. 0 means no aging.', 'aging_days');
-			await patch(prefix, { open: true, digits, aging_days: Number(days) });
+			await patch(prefix, { open: true, digits: digits || undefined, aging_days: Number(days) });
 			refresh(`Pool ${spell(prefix)} is open.`);
 		},
 	);

@@ -19,7 +19,7 @@ import {
 	wrong,
 } from './dom.js';
 import { patchOf } from './fields.js';
-import { isBlock, lengths, normalize, parseNumberOrBlock, spell, tel } from './number-format.js';
+import { digitsOf, isBlock, lengths, parseNumberOrBlock, parseRange, spell, spellingOf, tel } from './number-format.js';
 import { carrierName, me, readCarriers } from './session.js';
 
 let handed = []; // numbers from another page: there may be too many for an address
@@ -42,19 +42,41 @@ const linesOf = text =>
 		.map(line => line.trim())
 		.filter(Boolean);
 
-// Whether the text is a number to which no digit can be added
-function isFixedNumber(text) {
-	const number = normalize(text);
-	return lengths(number).every(length => length === number.length - 1);
+// Whether the text is a number or range to which no digit can be added
+function isComplete(line) {
+	const { text, country } = spellingOf(line.split('..').at(-1));
+	const digits = digitsOf(text).replace(/^0+/, '');
+	const hasCode = /^(\+|00)/.test(text) || text.startsWith(country);
+	const number = `+${hasCode ? '' : country}${digits}`;
+	return isBlock(text) || lengths(number).every(length => length === number.length - 1);
+}
+
+function unlessOutage(problem) {
+	if (problem instanceof api.Outage) throw problem;
 }
 
 // A number and its secret. The number ends where it is whole, or else before the last word.
 function split(line) {
 	for (const { index, 0: gap } of line.matchAll(/[\s,;]+|$/g))
-		if (/[\t,;]/.test(gap) || isFixedNumber(line.slice(0, index)))
+		if (/[\t,;]/.test(gap) || isComplete(line.slice(0, index)))
 			return { text: line.slice(0, index), secret: line.slice(index + gap.length) };
 	const [, text = line, secret = ''] = /^(.*\S)\s+(\S{6,})$/.exec(line) ?? [];
 	return { text, secret };
+}
+
+// An item for each number or block of a line. port() reports what cannot be read.
+async function itemsOf(line) {
+	const { text, secret } = split(line.replace(/(?<=\d) *\.\. *(?=[+(\d])/, '..'));
+	const parts = text.includes('..') && (await parseRange(text).catch(unlessOutage));
+	return (parts || [text]).map(text => ({ text, secret }));
+}
+
+// Read lines, a few at a time, and join the lists that result.
+async function readLines(lines, read) {
+	const all = [];
+	for (let at = 0; at < lines.length; at += 6)
+		all.push(...(await Promise.all(lines.slice(at, at + 6).map(read))));
+	return all.flat();
 }
 
 const CODE_MIN = 16; // characters; a PIN may have as many
@@ -75,7 +97,7 @@ function proofsOf(secret) {
 // Port a number to this carrier. One that is ours already counts as done, so a list can be sent
 // again; it gets the values only if it has no route.
 async function port(item, set) {
-	const number = (item.number = parseNumberOrBlock(item.text));
+	const number = (item.number = await parseNumberOrBlock(item.text));
 	const { status, carrier, uri, properties } = await api.getNumber(number);
 	const hadRoute = carrier?.ocn === me.ocn && !!(uri ?? properties.route);
 	item.wasOurs = carrier?.ocn === me.ocn;
@@ -161,8 +183,8 @@ export function portIn(query) {
 		</form>`;
 	}
 
-	const send = submitting(({ lines }) => {
-		const items = [...new Set(linesOf(lines))].filter(line => /\d/.test(line)).map(split);
+	const send = submitting(async ({ lines }) => {
+		const items = await readLines([...new Set(linesOf(lines))].filter(digitsOf), itemsOf);
 		if (!items.length)
 			throw new Problem('Write at least one number with its PIN or port code.', 'lines');
 		ported = [];
@@ -176,7 +198,7 @@ export function portIn(query) {
 			'data-find': true,
 			spellcheck: 'false',
 			value: numbers.map(n => `${written(n)} `).join('\n'),
-			hint: 'One number a line, then its PIN or code. You can paste two columns of a spreadsheet.',
+			hint: 'One number or range a line, then its PIN or code. You can paste two columns of a spreadsheet.',
 		},
 		{
 			label: 'Route',
@@ -222,15 +244,12 @@ export async function portOut(query) {
 	const numbers = given(query);
 	if (kept.out && !numbers.length) return kept.out;
 	await readCarriers();
-	function read(line) {
-		try {
-			return parseNumberOrBlock(line);
-		} catch (problem) {
+	const read = line =>
+		parseRange(line).catch(problem => {
 			throw new Problem(`${line}: ${problem.message}`, 'lines');
-		}
-	}
+		});
 	const make = submitting(async ({ lines, carrier }) => {
-		const all = new Set(linesOf(lines.replace(/[,;]/g, '\n')).map(read));
+		const all = new Set(await readLines(linesOf(lines.replace(/[,;]/g, '\n')), read));
 		if (!all.size) throw new Problem('Write at least one number.', 'lines');
 		const ocn = chosenCarrier(carrier, me.ocn);
 		const locked = new Set(
@@ -252,7 +271,7 @@ export async function portOut(query) {
 		name: 'lines',
 		area: 5,
 		'data-find': true,
-		hint: 'One number a line',
+		hint: 'One number a line, or a range: FIRST..LAST',
 		value: numbers.map(written).join('\n'),
 	});
 	const page = html`<div><h1>Port out</h1>

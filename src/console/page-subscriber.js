@@ -5,7 +5,7 @@ import { carrierField, chosenCarrier, contactLink, historyList, shownCode } from
 import { ask, day, facts, field, general, html, pressing, refresh, submitting } from './dom.js';
 import { readHistory } from './events.js';
 import { readContacts } from './fields.js';
-import { parseNumber, tel } from './number-format.js';
+import { spellingOf, tel } from './number-format.js';
 import { carriers, me, signOut } from './session.js';
 
 const PIN_MIN = 10; // characters: strangers could guess a shorter one
@@ -13,8 +13,8 @@ const WRONG_PIN =
 	'This PIN is not right for this number. After 5 wrong ones you wait a minute, then longer. ' +
 	'Your carrier can set a new PIN.';
 
-const signIn = (number, pin) =>
-	api.post('login', { number, pin }).catch(problem => {
+const signIn = (number, pin, country) =>
+	api.post('login', { number, pin }, { country }).catch(problem => {
 		throw problem.status === 401 ? new Problem(WRONG_PIN, 'pin') : problem;
 	});
 
@@ -23,13 +23,13 @@ export const subscriber = () => (me?.role === 'subscriber' ? overview(me.number)
 function signInForm() {
 	const enter = submitting(async values => {
 		const pin = values.pin.replace(/\s/g, '');
-		const number = parseNumber(values.number, 'number');
+		const { text, country } = spellingOf(values.number);
 		if (pin.length < PIN_MIN)
 			throw new Problem(
 				`Here a PIN needs ${PIN_MIN} characters or more. Your carrier can set a longer one.`,
 				'pin',
 			);
-		await signIn(number, pin);
+		await signIn(text, pin, country);
 		scrollTo(0, 0);
 		refresh();
 	});

@@ -124,17 +124,15 @@ json_t *
 export_query(const struct tool *tool)
 {
 	const char *ocn = tool_value(tool, "ocn");
-	char text[TN_TEXT_MAX];
 	char holder[OCN_TEXT];
-	struct tn prefix;
 
 	if (!tool_expect(tool, 0, 1, "at most one prefix") ||
-	    (tool->n_args > 0 && !tool_prefix(tool, tool->args[0], &prefix)) ||
+	    (tool->n_args > 0 && !tool_prefix(tool, tool->args[0])) ||
 	    (ocn != NULL && !tool_ocn(tool, ocn, holder)))
 		return NULL;
 	json_t *query = json_pack("{ss*,ss*,ss*}", "prefix",
-	    tool->n_args > 0 ? tn_format(text, prefix) : NULL, "carrier", ocn,
-	    "q", tool_value(tool, "search"));
+	    tool->n_args > 0 ? tool->args[0] : NULL, "carrier", ocn, "q",
+	    tool_value(tool, "search"));
 	if (query == NULL)
 		(void)tool_usage(tool, "--search: expected text in UTF-8");
 	return query;

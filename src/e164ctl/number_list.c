@@ -12,26 +12,34 @@ enum { NUMBERS_MAX = 1000000, LINE_LEN_MAX = 256 };
 
 static const char separators[] = " \t,;\r\n";
 
+bool
+number_is_spelling(const char *text)
+{
+	return text[strspn(text, "0123456789+ -./()*")] == '\0' &&
+	    strpbrk(text, "0123456789") != NULL;
+}
+
 enum status
 number_list_add(struct number_list *list, const char *text,
     struct reason *reason)
 {
-	struct subject subject;
-
 	if (list->n == NUMBERS_MAX) {
 		reason_set(reason, "more than %d numbers", NUMBERS_MAX);
 		return ERR_FULL;
 	}
-	enum status status = subject_parse_national(&subject, text,
-	    strlen(text), list->country, reason);
-	if (status != OK)
-		return status;
+	if (!number_is_spelling(text) || strlen(text) >= SPELLING_TEXT) {
+		reason_set(reason,
+		    "expected a number, a block PREFIX* or a range "
+		    "FIRST..LAST");
+		return ERR_MALFORMED;
+	}
 	if (list->n == list->cap) {
 		list->cap = list->cap * 2 + 16;
 		list->items = xrealloc(list->items,
 		    list->cap * sizeof *list->items);
 	}
-	list->items[list->n++] = (struct listed_number){ .subject = subject };
+	list->items[list->n] = (struct listed_number){ 0 };
+	strcpy(list->items[list->n++].text, text);
 	return OK;
 }
 
@@ -57,7 +65,8 @@ add_line(struct number_list *list, char *line, struct reason *reason)
 	while (code > line && strchr(separators, code[-1]) == NULL)
 		code--;
 	size_t len = strlen(code);
-	bool has_code = code > line && len >= CODE_MIN && len <= PIN_MAX;
+	bool has_code = code > line && len >= CODE_MIN && len <= PIN_MAX &&
+	    !(number_is_spelling(code) && strstr(code, "..") != NULL);
 	if (has_code)
 		(void)trim(line, code);
 	enum status status = number_list_add(list, line, reason);

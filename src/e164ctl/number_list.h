@@ -1,5 +1,5 @@
 /*
- * The numbers and blocks of one command, from its arguments or from a file.
+ * The numbers, blocks and ranges of one command, from its arguments or from a file.
  * Each line of a file has one number, and may have its port code behind it, as
  * `e164ctl code` prints them. Empty lines and lines that begin with # are
  * skipped.
@@ -7,23 +7,27 @@
 #ifndef E164CTL_NUMBER_LIST_H
 #define E164CTL_NUMBER_LIST_H
 
-#include "model/subject.h"
+#include "base/reason.h"
 #include "model/pin.h"
 
+enum { SPELLING_TEXT = 80 }; /* bytes, including the NUL */
+
 struct listed_number {
-	struct subject subject;
-	char code[PIN_MAX + 1]; /* "": none */
+	char text[SPELLING_TEXT]; /* as written: the registrar parses it */
+	char code[PIN_MAX + 1];   /* "": none */
 };
 
 /* An empty list is all zeros. */
 struct number_list {
-	struct tn country; /* of national numbers; may have no digits */
 	struct listed_number *items;
 	size_t n;
 	size_t cap;
 };
 
-/* Append a number. @return as subject_parse; ERR_FULL with reason. */
+/* Whether a text has digits, and only characters that numbers are written with. */
+bool number_is_spelling(const char *text);
+
+/* Append a number. @return OK; ERR_MALFORMED or ERR_FULL with reason. */
 MUST_CHECK enum status number_list_add(struct number_list *list,
     const char *text, struct reason *reason);
 

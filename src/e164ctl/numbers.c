@@ -105,7 +105,6 @@ static int
 begin(struct job *job, bool has_words)
 {
 	const struct tool *tool = job->tool;
-	const char *country = tool_value(tool, "country");
 	const char *list = tool_value(tool, "list");
 	struct reason reason = { "" };
 
@@ -114,9 +113,7 @@ begin(struct job *job, bool has_words)
 	job->is_dry_run = tool_flag(tool, "dry-run");
 	if (tool_flag(tool, "force"))
 		json_object_set_new(job->query, "force", json_true());
-	if (!copy_integer(tool, job->query, "ttl", 0, 86400) ||
-	    (country != NULL &&
-		!tool_country(tool, country, &job->numbers.country)))
+	if (!copy_integer(tool, job->query, "ttl", 0, 86400))
 		return EXIT_USAGE;
 	if (list != NULL &&
 	    number_list_read(&job->numbers, list, &reason) != OK)
@@ -145,7 +142,7 @@ group_of(struct job *job, const char *name)
 	    strcmp(name, "zip") == 0 || strcmp(name, "contact") == 0 ||
 	    strcmp(name, "coordinates") == 0 ||
 	    (strcmp(name, "location") == 0 &&
-		!job->numbers.items[0].subject.is_block);
+		strchr(job->numbers.items[0].text, '*') == NULL);
 
 	return member_of(values_of(job),
 	    is_private ? "subscriber" : "properties", json_object());
@@ -223,19 +220,6 @@ begin_with_values(struct job *job)
 
 /* --- answers */
 
-static const char *
-spell(char out[SUBJECT_TEXT], const json_t *number)
-{
-	struct subject subject;
-	struct reason reason;
-
-	return json_is_string(number) &&
-		subject_parse(&subject, json_string_value(number),
-		    json_string_length(number), &reason) == OK ?
-	    subject_spell(out, subject) :
-	    "?";
-}
-
 /* Print a line from the registrar without its control characters. */
 static void
 print_line(FILE *out, const char *front, const char *text)
@@ -253,21 +237,25 @@ print_line(FILE *out, const char *front, const char *text)
 static void
 print_numbers(const struct job *job, const json_t *answer)
 {
-	const bool is_alone = job->numbers.n == 1 &&
-	    !tool_flag(job->tool, "list") && !tool_flag(job->tool, "count");
 	const json_t *numbers = json_object_get(answer, "numbers");
 	const json_t *pins = json_object_get(answer, "pins");
-	char text[SUBJECT_TEXT];
+	const bool is_alone = json_array_size(numbers) == 1 &&
+	    !tool_flag(job->tool, "list") && !tool_flag(job->tool, "count");
+	struct reason done;
 
+	reason_set(&done, "%s %s", job->is_dry_run ? "would be" : "is",
+	    job->done);
 	for (size_t i = 0; i < json_array_size(numbers); i++) {
-		const json_t *number = json_array_get(numbers, i);
-		const char *plain = json_string_value(number);
-		if (pins != NULL && plain != NULL)
+		const char *plain = rest_text_at(answer, "numbers", i);
+		if (pins != NULL)
 			print_line(stdout, is_alone ? "" : plain,
 			    rest_text(pins, plain));
 		else
-			printf("%s %s %s\n", spell(text, number),
-			    job->is_dry_run ? "would be" : "is", job->done);
+			print_line(stdout,
+			    strchr(plain, '*') != NULL ?
+				plain :
+				rest_text_at(answer, "formatted", i),
+			    done.text);
 	}
 }
 
@@ -292,20 +280,15 @@ look_up(const struct job *job, const json_t *answer)
 static int
 call_for(struct job *job, const struct listed_number *first, size_t n)
 {
-	const bool has_body = strcmp(job->method, "DELETE") != 0;
 	json_t *numbers = json_array();
-	char text[SUBJECT_TEXT];
-	char path[REST_PATH_MAX];
 	struct rest_call call = { .method = job->method,
-		.path = path,
+		.path = job->path,
 		.query = json_copy(job->query),
-		.body = has_body ? json_copy(job->body) : NULL };
+		.body = json_copy(job->body) };
 
 	for (size_t i = 0; i < n; i++)
-		json_array_append_new(numbers,
-		    json_string(subject_format(text, first[i].subject)));
-	snprintf(path, sizeof path, "%s%s", job->path, has_body ? "" : text);
-	if (has_body && !tool_flag(job->tool, "count"))
+		json_array_append_new(numbers, json_string(first[i].text));
+	if (!tool_flag(job->tool, "count"))
 		json_object_set(call.body, "numbers", numbers);
 	if (first->code[0] != '\0' && strcmp(job->path, "/v1/ports") == 0)
 		json_object_set_new(call.body, "code",
@@ -322,10 +305,8 @@ call_for(struct job *job, const struct listed_number *first, size_t n)
 		if (call.answer != NULL && !job->is_silent)
 			rest_print(call.answer);
 	} else if (code == EXIT_DONE && !job->is_silent) {
-		json_t *answer = json_pack("{sO}", "numbers", numbers);
-		(void)json_object_update(answer, call.answer);
-		(job->print != NULL ? job->print : print_numbers)(job, answer);
-		json_decref(answer);
+		(job->print != NULL ? job->print : print_numbers)(job,
+		    call.answer);
 		for (size_t i = 0; i < json_array_size(warnings); i++) {
 			const char *warning =
 			    json_string_value(json_array_get(warnings, i));
@@ -340,19 +321,42 @@ call_for(struct job *job, const struct listed_number *first, size_t n)
 	return code;
 }
 
+/* Cancel the port code of each part of a range. @return the exit code. */
+static int
+cancel_codes(struct job *job, const char *text)
+{
+	json_t *parts = NULL;
+	int code = rest_spelling(job->tool, &parts, text);
+	const size_t n = json_array_size(json_object_get(parts, "numbers"));
+
+	for (size_t i = 0; i < n && code == EXIT_DONE; i++)
+		code = rest_json(job->tool, NULL, "DELETE",
+		    json_pack("{sb}", "dry_run", job->is_dry_run), NULL,
+		    "%s/%s", job->path, rest_text_at(parts, "numbers", i));
+	if (code == EXIT_DONE && !tool_flag(job->tool, "json"))
+		print_numbers(job, parts);
+	json_decref(parts);
+	job->is_hopeless = code == EXIT_NOT_RUNNING || code == EXIT_NO_QUORUM;
+	return code;
+}
+
 /* Make the command's calls. @return the exit code. */
 static int
 call_all(struct job *job)
 {
 	const struct number_list *list = &job->numbers;
+	const bool cancels = tool_flag(job->tool, "cancel");
 	size_t n_failed = 0;
 	size_t n_tried = 0;
 	int result = EXIT_DONE;
 
-	if (!tool_flag(job->tool, "list") && strcmp(job->method, "DELETE") != 0)
+	if (!tool_flag(job->tool, "list") && !cancels)
 		return call_for(job, list->items, list->n);
 	while (n_tried < list->n && !job->is_hopeless) {
-		const int code = call_for(job, &list->items[n_tried++], 1);
+		const int code = cancels ?
+		    cancel_codes(job, list->items[n_tried].text) :
+		    call_for(job, &list->items[n_tried], 1);
+		n_tried++;
 		n_failed += code != EXIT_DONE;
 		result = code != EXIT_DONE ? code : result;
 	}
@@ -385,7 +389,6 @@ run_allocate(const struct tool *tool)
 		.method = "POST",
 		.path = "/v1/numbers",
 		.done = "allocated" };
-	char prefix[TN_TEXT_MAX];
 
 	int code = begin_with_values(&job);
 	copy_option(&job, "ocn", "carrier");
@@ -396,7 +399,7 @@ run_allocate(const struct tool *tool)
 		return finish(&job,
 		    tool_usage(tool, "expected one prefix and --count N"));
 	json_object_set_new(job.body, "prefix",
-	    json_string(tn_format(prefix, job.numbers.items[0].subject.tn)));
+	    json_string(job.numbers.items[0].text));
 	return finish(&job,
 	    copy_integer(tool, job.body, "count", 1, COUNT_MAX) &&
 		    copy_integer(tool, job.body, "size", 1, 10000) ?
@@ -574,13 +577,15 @@ run_reinstate(const struct tool *tool)
 static void
 print_code(const struct job *job, const json_t *answer)
 {
-	const char *number =
-	    json_string_value(json_array_get(json_object_get(answer, "numbers"),
-		0));
+	const bool is_list = tool_flag(job->tool, "list");
+	const size_t n = is_list ?
+	    json_array_size(json_object_get(answer, "numbers")) :
+	    1;
 
-	print_line(stdout,
-	    tool_flag(job->tool, "list") && number != NULL ? number : "",
-	    rest_text(answer, "code"));
+	for (size_t i = 0; i < n; i++)
+		print_line(stdout,
+		    is_list ? rest_text_at(answer, "numbers", i) : "",
+		    rest_text(answer, "code"));
 }
 
 int
@@ -588,8 +593,8 @@ run_port_code(const struct tool *tool)
 {
 	const bool cancels = tool_flag(tool, "cancel");
 	struct job job = { .tool = tool,
-		.method = cancels ? "DELETE" : "POST",
-		.path = cancels ? "/v1/port-codes/" : "/v1/port-codes",
+		.method = "POST",
+		.path = "/v1/port-codes",
 		.done = cancels ? "without a port code" : "given a port code",
 		.print = cancels || tool_flag(tool, "dry-run") ? NULL :
 								 print_code };

@@ -19,21 +19,19 @@
 static int
 change_pool(const struct tool *tool, json_t *body)
 {
-	char text[TN_TEXT_MAX];
 	json_t *pool = NULL;
-	struct tn prefix;
 
 	if (!tool_expect(tool, 1, 1, "a prefix") ||
-	    !tool_prefix(tool, tool->args[0], &prefix)) {
+	    !tool_prefix(tool, tool->args[0])) {
 		json_decref(body);
 		return EXIT_USAGE;
 	}
 	const int code = rest_json(tool, &pool, "PATCH", NULL, body,
-	    "/v1/pools/%s", tn_format(text, prefix));
+	    "/v1/pools/%s", tool->args[0]);
 	if (code == EXIT_DONE && tool_flag(tool, "json"))
 		rest_print(pool);
 	else if (code == EXIT_DONE)
-		printf("the pool %s is %s\n", text,
+		printf("the pool %s is %s\n", rest_text(pool, "prefix"),
 		    json_is_true(json_object_get(pool, "open")) ? "open" :
 								  "closed");
 	json_decref(pool);

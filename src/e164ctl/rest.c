@@ -543,6 +543,14 @@ rest_run(const struct tool *tool, struct rest_call *call)
 		call->method = "GET";
 	call->answer = NULL;
 	call->error[0] = '\0';
+	if (tool_flag(tool, "country")) {
+		json_t *country = json_string(tool_value(tool, "country"));
+		if (call->query == NULL)
+			call->query = json_object();
+		/* what is not UTF-8 must be refused, not left out */
+		json_object_set_new(call->query, "country",
+		    country != NULL ? country : json_string("?"));
+	}
 	if (code == EXIT_DONE)
 		code = try_servers(tool, call);
 	json_decref(call->query);
@@ -744,4 +752,21 @@ bool
 rest_flag(const json_t *object, const char *name)
 {
 	return json_is_true(json_object_get(object, name));
+}
+
+const char *
+rest_text_at(const json_t *object, const char *name, size_t index)
+{
+	const char *text =
+	    json_string_value(json_array_get(json_object_get(object, name),
+		index));
+
+	return text != NULL ? text : "";
+}
+
+int
+rest_spelling(const struct tool *tool, json_t **answer, const char *text)
+{
+	return rest_json(tool, answer, "GET", json_pack("{ss}", "text", text),
+	    NULL, "/v1/spelling");
 }

@@ -48,7 +48,7 @@ struct rest_call {
 	unsigned long n_skipped; /* the header field E164-Skipped */
 };
 
-/* Make a call. @return the exit code. */
+/* Make a call, with the country of --country. @return the exit code. */
 int rest_run(const struct tool *tool, struct rest_call *call);
 
 /*
@@ -108,5 +108,12 @@ void rest_print(const json_t *value);
 const char *rest_text(const json_t *object, const char *name);
 uint64_t rest_number(const json_t *object, const char *name);
 bool rest_flag(const json_t *object, const char *name);
+
+/* A string in a member that is an array; "" if there is none. */
+const char *rest_text_at(const json_t *object, const char *name, size_t index);
+
+/* Have the registrar parse a number, block or range. @param answer as for
+ * rest_json; it has `numbers` and `formatted`. @return the exit code. */
+int rest_spelling(const struct tool *tool, json_t **answer, const char *text);
 
 #endif

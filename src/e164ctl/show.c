@@ -5,7 +5,7 @@
 #include "e164ctl/history.h"
 #include "e164ctl/rest.h"
 #include "e164ctl/terminal.h"
-#include "model/subject.h"
+#include "e164ctl/number_list.h"
 
 #include <string.h>
 
@@ -206,14 +206,13 @@ is_unknown(const json_t *number)
 }
 
 static int
-show_number(const struct tool *tool, struct subject subject)
+show_number(const struct tool *tool, const char *text)
 {
 	const struct terminal out = terminal_of(stdout);
-	char text[SUBJECT_TEXT];
 	json_t *number;
 
 	int code = rest_json(tool, &number, "GET", NULL, NULL, "/v1/numbers/%s",
-	    subject_format(text, subject));
+	    text);
 	if (code != EXIT_DONE)
 		return code;
 	if (is_unknown(number)) {
@@ -256,17 +255,27 @@ show_name(const struct tool *tool, const char *name)
 int
 run_show(const struct tool *tool)
 {
-	struct reason reason = { "" };
-	struct subject subject;
+	json_t *parts = NULL;
 
-	if (!tool_expect(tool, 1, 1, "one number, block or name"))
+	if (!tool_expect(tool, 1, 1, "one number, block, range or name"))
 		return EXIT_USAGE;
 	if (tool_flag(tool, "at"))
 		return history_show_at(tool);
 	const char *text = tool->args[0];
-	if (subject_parse(&subject, text, strlen(text), &reason) == OK)
-		return show_number(tool, subject);
-	if (text[strspn(text, "+0123456789 -()*")] == '\0')
-		return tool_usage(tool, "'%.100s': %s", text, reason.text);
-	return show_name(tool, text);
+	/* "*.1" and "1.0.2.1." are names */
+	if (!number_is_spelling(text) || text[0] == '*' ||
+	    text[strlen(text) - 1] == '.')
+		return show_name(tool, text);
+	int code = rest_spelling(tool, &parts, text);
+	const size_t n = json_array_size(json_object_get(parts, "numbers"));
+	for (size_t i = 0; i < n && (code == EXIT_DONE || code == EXIT_REFUSED);
+	     i++) {
+		if (i > 0 && !tool_flag(tool, "json"))
+			putchar('\n');
+		const int shown = show_number(tool,
+		    rest_text_at(parts, "numbers", i));
+		code = shown != EXIT_DONE ? shown : code;
+	}
+	json_decref(parts);
+	return code;
 }

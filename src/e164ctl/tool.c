@@ -3,6 +3,7 @@
  */
 #include "e164ctl/tool.h"
 
+#include "e164ctl/number_list.h"
 #include "model/attribute.h"
 
 #include <stdarg.h>
@@ -34,14 +35,9 @@ tool_fail(enum status status, const struct reason *reason)
 }
 
 bool
-tool_prefix(const struct tool *tool, const char *text, struct tn *out)
+tool_prefix(const struct tool *tool, const char *text)
 {
-	struct reason reason;
-	size_t len = strlen(text);
-
-	if (len > 0 && text[len - 1] == '*')
-		len--;
-	if (tn_parse(out, text, len, &reason) == OK)
+	if (number_is_spelling(text))
 		return true;
 	(void)tool_usage(tool, "'%.40s' is not a prefix of 1 to 15 digits",
 	    text);

@@ -8,6 +8,8 @@
 
 #include "model/subject.h"
 
+enum { RANGE_PARTS_MAX = 2 * 9 * TN_DIGITS_MAX };
+
 /* The ends have the same length, and first is not above last. They are equal
  * for a single number or block. */
 struct range {
@@ -16,7 +18,7 @@ struct range {
 	bool is_block; /* the ends are prefixes */
 };
 
-/* Remove the first block or number from a range; there are fewer than 270.
+/* Remove the first block or number from a range.
  * @return false: the range is empty. */
 bool range_next(struct range *range, struct subject *out);
 

@@ -68,8 +68,10 @@ def number_changes(rng):
 
 def fill(registrar, rng, count):
     """Put ODD and some numbers into the zone."""
-    registrar.ctl("pool", "open", registrar.status()["prefix"] or "1",
-                  "--aging", "0")
+    # unlike the API, an UPDATE can open a pool for numbers of any length
+    pool = (registrar.status()["prefix"] or "1").lstrip("+") + "._pool"
+    for text in ("pool=open", "aging=0"):
+        update(registrar, ("add", pool, 300, "TXT", text))
     for name, rrtype, text in ODD:
         rcode = update(registrar, ("add", name, 300, rrtype, text))
         if rcode != "NOERROR":

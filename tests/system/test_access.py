@@ -200,9 +200,10 @@ class Access(unittest.TestCase):
                                 "location": 'New "Jersey"'})
         self.assertEqual(outer, {
             "prefix": "+1201", "open": True, "digits": "11", "block_digits": 7,
-            "aging_days": 90, "location": 'New "Jersey"'})
+            "aging_days": 90, "location": 'New "Jersey"', "example": "+1 201 222 2222"})
         patch("+12015", {"open": False, "aging_days": 1})
-        inner = {**outer, "prefix": "+12015", "open": False, "block_digits": 8}
+        inner = {**outer, "prefix": "+12015", "open": False, "block_digits": 8,
+                 "example": "+1 201 522 2222"}
         self.assertEqual(patch("+12015", {"aging_days": None, "block_digits": 8}), inner)
         patch("+12015?dry_run=true", {"open": True})
         self.assertEqual(self.anybody.get("/v1/pools?limit=1"),

@@ -141,7 +141,7 @@ class Calls(unittest.TestCase):
         post = ("POST", "/v1/numbers", self.api.first)
         body = {"numbers": [number]}
         self.expect(400, "format", *post, body, {"If-Match": "1"})
-        for query in ("country=US", "dry_run=yes", "dry_run"):
+        for query in ("country=XX", "dry_run=yes", "dry_run"):
             self.expect(400, "format", "POST", f"/v1/numbers?{query}",
                         self.api.first, body)
         for text in ("", "[]", "{", '{"numbers": [], "numbers": []}',

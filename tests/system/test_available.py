@@ -22,7 +22,7 @@ class Available(unittest.TestCase):
         cls.ctl = cls.registrar.ctl
         cls.ctl("pool", "open", POOL)
         cls.ctl("pool", "open", "130150")
-        cls.ctl("pool", "open", "44")
+        cls.ctl("pool", "open", "44", "--digits", "11-12")
         path = os.path.join(cls.registrar.directory, "numbers.csv")
         with open(path, "w") as out:
             out.write(numbers.CSV_HEADER)
@@ -102,8 +102,7 @@ class Available(unittest.TestCase):
         self.assertIn("+12015929999", found)
         self.assertEqual(found, sorted(set(found)))
 
-    def test_length_has_to_be_said(self):
-        self.assertIn("--digits", self.available("44", expect=1).stderr)
+    def test_length_can_be_chosen(self):
         self.assertEqual(
             self.available("44", "--digits", 12, "--count", 1).stdout.split(),
             ["+440000000000"])
@@ -128,7 +127,7 @@ class Available(unittest.TestCase):
                       (POOL, "--count", "ten"), (POOL, "--digits", "16"),
                       (POOL, "--count", "100001")):
             self.available(*words, expect=2)
-        self.assertIn("have 7 to 15, not 5",
+        self.assertIn("not 5",
                       self.available(POOL, "--digits", 5, expect=1).stderr)
 
     def test_what_is_printed_can_be_allocated(self):

@@ -95,11 +95,11 @@ class Verbs(unittest.TestCase):
         self.ctl("pool", "open", "1201592")
         self.assertIn("1201592", self.ctl("pool", "list").stdout)
         name = "1201592._pool." + bed.ZONE
-        self.assertEqual(wire.txt_strings(self.answers(name, "TXT")[2][0][3]),
-                         [b"pool=open"])
+        self.assertCountEqual([wire.txt_strings(rr[3]) for rr in self.answers(name, "TXT")[2]],
+                              [[b"pool=open"], [b"digits=11"]])
         self.assertIn("holder nobody", self.ctl("show", "12015920001").stdout)
         self.ctl("pool", "close", "1201592")
-        self.assertNotIn("1201592", self.ctl("pool", "list").stdout)
+        self.assertRegex(self.ctl("pool", "list").stdout, r"1201592 +no +11")
         self.assertNotEqual(
             self.ctl("pool", "open", "12x", expect=None).returncode, DONE)
 
@@ -137,7 +137,7 @@ class Verbs(unittest.TestCase):
         serial = self.registrar.status()["serial"]
         self.assertRegex(self.ctl("show", "@").stdout, rf"SOA .* {serial} ")
         self.assertIn("at most 15 digits",
-                      self.ctl("show", "1" * 17, expect=USAGE).stderr)
+                      self.ctl("show", "1" * 17, expect=1).stderr)
 
     def test_explain(self):
         """Every id in a message can be asked for: offline, in any case, also
@@ -334,7 +334,7 @@ class Verbs(unittest.TestCase):
     def test_changes_that_changed_nothing(self):
         """A request that had no effect has a line that says so."""
         slot = self.registrar.status()["slot_applied"]
-        self.ctl("pool", "open", "4999")
+        self.ctl("pool", "open", "4999", "--digits", "7-15")
         self.ctl("pool", "open", "4999", expect=None)
         shown = self.ctl("history", "--raw", "--since", slot).stdout
         self.assertIn("  nothing changed\n", shown)

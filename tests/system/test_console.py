@@ -91,9 +91,9 @@ class Screens(ConsoleTest):
                 ("aging", "001 201 555 0199", "Aging", "is aging until"),
                 ("available", "sip:+12015566001@host1", "can allocate it"),
                 ("wrong", "555-0105", "This is not a complete number"),
-                ("letters", "4.930555123E9", "Write it without letters"),
-                ("zero", "+49 030 555123", "whether the 0 belongs"),
-                ("other", "+49 (0)30 555123", "+49 305 551 23", "Unallocated"),
+                ("letters", "4.930555123E9", "is not a digit"),
+                ("zero", "+39 (0)6 555123", "whether the 0 in parentheses"),
+                ("other", "+49 (0)30 555123", "+49 30 555123", "Unallocated"),
                 ("rtl", "12015570150", "شركة الاتصالات المتحدة"),
                 ("long", "12015570151", "Delaware Valley", "+1 609 555 0100")):
             page.fill(number=number)
@@ -377,6 +377,27 @@ class Screens(ConsoleTest):
         page.fill(on="2020-03-03")
         page.press("Find")
         page.sees("no record that anybody held +1 609 555 0144 on 3 Mar 2020")
+
+    def test_range_is_one_row(self):
+        """It is selected and ported as a whole, and opens into its parts."""
+        span = "(973) 555-0130 .. (973) 555-0151"
+        self.registrar.ctl("allocate", span, "--country", "US", "--ocn", "5678")
+        self.addCleanup(self.registrar.ctl, "release", span, "--country", "US", "--force")
+        page = self.sign_in("5678", "numbers?q=1973555")
+        self.screen("numbers-range", "+1 973 555 0130 – 0151", "Range in 4 parts")
+        page.press("Select all")
+        page.sees("4 numbers selected")
+        page.run("document.querySelector('#r0').click()")
+        page.sees("+1 973 555 0140 – 0149", "4 numbers selected")
+        page.press("Port out")
+        page.fill(lines=span, carrier="1510")
+        page.press("Create codes")
+        page.sees("can port 4 numbers")
+        code = page.run("document.querySelector('#result code').textContent")
+        self.sign_in("1510", "port-in")
+        page.fill(lines=f"{span} {code}", route="sip:{number}@gw.first.example")
+        page.press("Port in")
+        page.sees("4 ported, 0 not")
 
     def test_import_and_export(self):
         page = self.sign_in("1510", "import")

@@ -226,7 +226,7 @@ class Command(Events):
         bed.until("the first", lambda: first in events() and first in raw())
         self.registrar.stop()
         self.registrar.start()
-        self.registrar.ctl("pool", "open", "4999")
+        self.registrar.ctl("pool", "open", "4999", "--digits", "7-15")
         second = self.allocate()
         bed.until("the second", lambda: second in events() and second in raw())
         self.assertEqual(events().count("allocated"), 2)

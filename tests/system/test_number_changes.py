@@ -189,7 +189,8 @@ class Changes(unittest.TestCase):
     def test_a_dry_run_shows_no_secret(self):
         body = {"numbers": ["+12015550204"]}
         self.assertEqual(self.first.ok("POST", "/v1/numbers?dry_run=true",
-                                       {**body, "set": {"pin": "random"}}), body)
+                                       {**body, "set": {"pin": "random"}}),
+                         {**body, "formatted": ["+1 201 555 0204"]})
         self.allocate(*body["numbers"])
         self.assertEqual(self.first.ok("POST", "/v1/port-codes?dry_run=true",
                                        {**body, "for": "5678"})["code"], "")

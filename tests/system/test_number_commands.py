@@ -34,6 +34,37 @@ class Commands(unittest.TestCase):
     def shown(self, number):
         return api.operator(self.registrar).get(f"/v1/numbers/{number}")
 
+    def test_ranges_and_national_spellings(self):
+        """The registrar reads them for every command."""
+        self.registrar.ctl("pool", "open", "020", "--country", "GB", "--digits", 12)
+        span = "020 7946 0099..020 7946 0199"
+        self.assertEqual(self.by("1510", "allocate --country GB", span).stdout,
+                         "+44 20 7946 0099 is allocated\n+4420794601* is allocated\n")
+        self.assertEqual(self.shown("02079460150?country=GB")["formatted"], "+44 20 7946 0150")
+        self.assertEqual(self.by("1510", "show --country 44", span).stdout.count("ocn=1510"), 2)
+        self.assertIn("too few digits for its pool", self.by(
+            "1510", "release --force 44207946010..44207946019", expect=1).stderr)
+        self.assertIn("name one", self.by("1510", "history --country GB", span, expect=1).stderr)
+        self.by("1510", "port-code --for 5678 --country GB", span)
+        self.by("1510", "port-code --cancel --country GB", span)
+        self.assertNotIn("+4420", self.by("1510", "port-code list").stdout)
+        codes = self.by("1510", "port-code --for 5678 --country GB --list -", input=span).stdout
+        self.by("5678", "port --list -", input=codes)
+        for number in ("442079460099", "442079460199"):
+            self.assertEqual(self.shown(number)["carrier"]["ocn"], "5678")
+        many = [f"1201{n}000001..1201{n}999998" for n in range(10)]
+        self.assertIn("more than 1000", self.by("1510", "allocate", *many, expect=1).stderr)
+
+    def test_pool_knows_its_length(self):
+        """It is that of the country, or has to be given; it cannot be removed."""
+        self.registrar.ctl("pool", "open", "1203556")
+        self.assertIn("11 digits", self.by("1510", "allocate 1203556003", expect=1).stderr)
+        self.assertIn("--digits", self.registrar.ctl("pool", "open", "4940", expect=1).stderr)
+        self.registrar.ctl("pool", "open", "4940", "--digits", "10-13")
+        self.registrar.ctl("pool", "open", "49401")
+        self.assertEqual(api.operator(self.registrar).refusal(
+            "PATCH", "/v1/pools/4940", {"digits": None})[0], 422)
+
     def test_ids_of_any_length(self):
         """Carriers are distinct though one id begins with another, or is the number."""
         number, ids = "+79391234567", ["A", "A234567890123456", "A234567890123457", "9391234567"]

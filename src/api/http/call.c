@@ -281,20 +281,6 @@ http_parameter_time(struct http_call *call, const char *name, uint64_t *out)
 }
 
 bool
-http_parameter_prefix(struct http_call *call, const char *name, struct tn *out)
-{
-	const char *text = http_parameter(call, name);
-
-	if (text == NULL)
-		return true;
-	size_t len = strlen(text);
-	len -= len > 0 && text[len - 1] == '*';
-	return tn_parse(out, text, len, NULL) == OK ||
-	    http_refuse(call, 400, ERROR_CODE_NOT_A_NUMBER, NULL,
-		"%s: expected 1 to 15 digits, such as +1201", name);
-}
-
-bool
 http_check_members(struct http_call *call, json_t *object, const char *field,
     const char *known)
 {
@@ -327,20 +313,6 @@ http_unpack(struct http_call *call, const char *format, ...)
 		"a member is missing or has the wrong type (%s); this route "
 		"takes: %s",
 		error.text, call->exchange->route->body);
-}
-
-bool
-http_read_subject(struct http_call *call, const char *text, const char *field)
-{
-	struct reason reason = { "" };
-
-	if (strstr(text, "..") != NULL)
-		return http_refuse(call, 400, ERROR_CODE_FORMAT, field,
-		    "ranges are not supported: name one number or block");
-	return subject_parse(&call->subject, text, strlen(text), &reason) ==
-	    OK ||
-	    http_refuse(call, 400, ERROR_CODE_NOT_A_NUMBER, field, "%s",
-		reason.text);
 }
 
 /* --- the answer */

@@ -13,7 +13,7 @@
 #ifndef API_HTTP_CALL_H
 #define API_HTTP_CALL_H
 
-#include "model/subject.h"
+#include "api/phone/spelling.h"
 #include "base/sys/work_queue.h"
 #include "model/action.h"
 #include "replica/intake/update_reader.h"
@@ -107,6 +107,7 @@ struct http_call {
 
 	const char *args[HTTP_PATH_ARGS_MAX]; /* what the {names} stand for */
 	struct subject subject;               /* that of {number} */
+	struct dial_plan dial_plan;           /* ?country=, and the pools */
 	bool is_dry_run;
 	json_t *body;                   /* an object, if the route takes JSON */
 	FILE *upload;                   /* rewound, if it takes a file */
@@ -161,11 +162,6 @@ bool http_check_members(struct http_call *call, json_t *object,
 /* Read the body with json_unpack. @return false: the call is refused. */
 bool http_unpack(struct http_call *call, const char *format, ...);
 
-/* Parse a number or block into call->subject. @param field as in http_refuse.
- * @return false: the call is refused. */
-bool http_read_subject(struct http_call *call, const char *text,
-    const char *field);
-
 /*
  * Get the published version and set call->slot. Release it before the route
  * returns or waits, and in any case. Calls do not nest.
@@ -177,6 +173,30 @@ void http_version_release(struct http_call *call);
 /* Whether allow-query is unset, so that anybody may read public data
  * (auth.c). */
 bool http_is_registry_open(const struct http_call *call);
+
+/* --- numbers (numbers.c) */
+
+/*
+ * Parse a spelling: a number, block or range; one number or block, into
+ * call->subject; a prefix. In HTTP_INLINE, only the last may be called while a
+ * version is acquired.
+ * @param field as in http_refuse. @return false: the call is refused.
+ */
+bool http_read_range(struct http_call *call, const char *text,
+    const char *field, struct range *out);
+bool http_read_subject(struct http_call *call, const char *text,
+    const char *field);
+bool http_read_prefix(struct http_call *call, const char *text,
+    const char *field, struct tn *out);
+
+/* The length of numbers in the innermost pool that has one; max 0: none has. */
+struct digits_range http_pool_digits(struct http_call *call, struct tn prefix);
+
+/* Make a JSON string of a number or block, grouped for reading. */
+json_t *http_formatted(struct subject subject);
+
+/* Make an object with the arrays `numbers` and `formatted`. */
+json_t *http_describe_numbers(const struct subject *subjects, size_t n);
 
 /* --- the answer (call.c) */
 

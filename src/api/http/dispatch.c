@@ -70,8 +70,7 @@ find_route(struct http_call *call, const char *method, const char *path)
 		    !match_path(call, route->path, path))
 			continue;
 		call->exchange->route = route;
-		return strstr(route->path, "{number}") == NULL ||
-		    http_read_subject(call, call->args[0], NULL);
+		return true;
 	}
 	return http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
 	    "there is no route %.16s %.100s; /v1/openapi.json lists them",
@@ -90,7 +89,7 @@ read_parameter(void *arg, enum MHD_ValueKind kind, const char *name,
 	if (strcmp(name, "If-Match") == 0)
 		http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "If-Match is a header field, not a parameter");
-	else if (!http_list_has(known, name))
+	else if (!http_list_has(known, name) && strcmp(name, "country") != 0)
 		http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "the parameter '%.60s' is not supported; expected: %s",
 		    name, known[0] == '\0' ? "none" : known);
@@ -125,7 +124,10 @@ check_options(struct http_call *call)
 	(void)MHD_get_connection_values(call->exchange->mhd,
 	    MHD_GET_ARGUMENT_KIND, read_parameter, call);
 	return call->exchange->response == NULL &&
-	    http_parameter_flag(call, "dry_run", &call->is_dry_run);
+	    http_parameter_flag(call, "dry_run", &call->is_dry_run) &&
+	    http_read_country(call) &&
+	    (strstr(route->path, "{number}") == NULL ||
+		http_read_subject(call, call->args[0], NULL));
 }
 
 /* Make space for the body, or refuse it. A form on another web site cannot send

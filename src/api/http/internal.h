@@ -270,4 +270,7 @@ MUST_CHECK enum status control_socket_open(int *out, const char *path,
 /* The user at the other end of a Unix socket; (uid_t)-1 if it is not known. */
 uid_t control_socket_uid(int fd);
 
+/* Set call->dial_plan (numbers.c). @return false: the call is refused. */
+bool http_read_country(struct http_call *call);
+
 #endif

@@ -118,7 +118,7 @@ phone_is_valid(const char *digits)
 size_t
 phone_exit_code_len(const struct country *country, const char *dialled)
 {
-	for (size_t n = 1; n < strlen(dialled) && n <= EXIT_CODE_MAX; n++) {
+	for (size_t n = 1; n <= strlen(dialled) && n <= EXIT_CODE_MAX; n++) {
 		PhoneNumber number;
 		util().ParseAndKeepRawInput(string(dialled, n) + "97226791234",
 		    country->region, &number);

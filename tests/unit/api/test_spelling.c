@@ -1,0 +1,213 @@
+/*
+ * api/phone and model/range: what is clear is understood and the rest is
+ * refused. No spelling gives other numbers.
+ */
+#include "unit/unit.h"
+
+#include "api/phone/spelling.h"
+
+#include <stdio.h>
+#include <string.h>
+
+struct row {
+	const char *country;
+	const char *text;
+	const char *parts; /* "": refused */
+};
+
+/* Two pools of lengths that their countries do not have. */
+static struct digits_range
+pool_digits(void *arg, struct tn number)
+{
+	(void)arg;
+	if (tn_is_prefix(tn_of_nibbles(0x4758, 4), number))
+		return (struct digits_range){ 14, 14 };
+	if (tn_is_prefix(tn_of_nibbles(0x339, 3), number))
+		return (struct digits_range){ 7, 7 };
+	return (struct digits_range){ 0, 0 };
+}
+
+static void
+check(const struct row *row)
+{
+	for (; row->text != NULL; row++) {
+		struct dial_plan plan = { .pool_digits = pool_digits };
+		struct reason reason = { "" };
+		char parts[200] = "";
+		struct subject part;
+		struct range range;
+		assert_int_equal(phone_country_named(&plan.country,
+				     row->country),
+		    row->country[0] != '\0');
+		const enum status status = spelling_parse(&range,
+		    blob_of_text(row->text), &plan, &reason);
+		while (status == OK && range_next(&range, &part))
+			subject_format(parts + strlen(parts), part);
+		if (strcmp(parts, row->parts) != 0)
+			fail_msg("%s %s: %s%s", row->country, row->text, parts,
+			    reason.text);
+		assert_int_equal(status == OK, reason.text[0] == '\0');
+	}
+}
+
+static void
+spelling_parse__international__number(void **state)
+{
+	static const struct row rows[] = {
+		{ "", "+49 (0)30 555123", "+4930555123" },
+		{ "", "0049 (0)30/555123", "+4930555123" },
+		{ "", "0044 (020) 7946 0101", "+442079460101" },
+		{ "", "+49030555123", "+49030555123" },
+		{ "", "+39 06 1234567", "+39061234567" },
+		{ "", "+7 800 555-35-35", "+78005553535" },
+		{ "", "+1201555012", "+1201555012" },
+		{ "", "+39 (0)6 1234567", "" },
+		{ "", "+4930 (0)555123", "" },
+		{ "", "030 555123", "" },
+		{ "", "011 44 20 7946 0103", "" },
+		{ "", "4721100000-999", "" },
+		{ "", "+1 800 FLOWERS", "" },
+		{ "", "+12015550123 x12", "" },
+		{ "", "1234567890123456", "" },
+		{ "", "00", "" },
+		{ "", "", "" },
+		{ 0 },
+	};
+
+	(void)state;
+	check(rows);
+}
+
+static void
+spelling_parse__national__number(void **state)
+{
+	static const struct row rows[] = {
+		{ "DE", "(030) 555123", "+4930555123" },
+		{ "49", "30 555123", "+4930555123" },
+		{ "DE", "0043 1 555123", "+431555123" },
+		{ "DE", "4930 555123", "" },
+		{ "DE", "030 (0)555123", "" },
+		{ "IT", "06 1234567", "+39061234567" },
+		{ "RU", "8 900 000-00-01", "+79000000001" },
+		{ "RU", "812 123-45-67", "+78121234567" },
+		{ "RU", "8 10 44 20 7946 0123", "+442079460123" },
+		{ "hu", "06 30 123 4567", "+36301234567" },
+		{ "NO", "47 12 34 56", "+4747123456" },
+		{ "US", "(201) 555-0123", "+12015550123" },
+		{ "+1", "1 201 555 0123", "+12015550123" },
+		{ "US", "011 49 (0)30 555123", "+4930555123" },
+		{ "US", "555-0123", "" },
+		{ "US", "030 555 1234", "" },
+		{ "NO", "58 0000 000 001", "+47580000000001" },
+		{ "FR", "09 12 34", "+3391234" },
+		{ "FR", "09 12 34 56 78", "" },
+		{ 0 },
+	};
+
+	(void)state;
+	check(rows);
+}
+
+static void
+spelling_parse__block__prefix(void **state)
+{
+	static const struct row rows[] = {
+		{ "GB", "020 7946*", "+44207946*" },
+		{ "GB", "0113*", "+44113*" },
+		{ "GB", "001201555*", "+1201555*" },
+		{ "GB", "0049*", "+49*" },
+		{ "US", "011 44 20*", "+4420*" },
+		{ "US", "1201555*", "+1201555*" },
+		{ "US", "201555*", "+1201555*" },
+		{ "AU", "0011 44 20*", "+4420*" },
+		{ "RU", "8 939*", "+7939*" },
+		{ "RU", "812 123*", "+7812123*" },
+		{ "HU", "06 30*", "+3630*" },
+		{ "IT", "06*", "+3906*" },
+		{ "", "0044 20*", "+4420*" },
+		{ "GB", "4420*", "" },
+		{ "GB", "0*", "" },
+		{ "GB", "00*", "" },
+		{ "US", "011*", "" },
+		{ "RU", "810*", "" },
+		{ 0 },
+	};
+
+	(void)state;
+	check(rows);
+}
+
+static void
+spelling_parse__range__fewest_parts(void **state)
+{
+	static const struct row rows[] = {
+		{ "", "12015550099..12015550210",
+		    "+12015550099+120155501*+1201555020*+12015550210" },
+		{ "", "+12015550123..+12015550123", "+12015550123" },
+		{ "", "999999999999990..999999999999999", "+99999999999999*" },
+		{ "GB", "020 7946 0000 .. 020 7946 0999", "+442079460*" },
+		{ "", "3391000..3391999", "+3391*" },
+		{ "", "47590000000000..47599999999999", "+4759*" },
+		{ "", "12015550100..199", "" },
+		{ "", "12015550199..12015550100", "" },
+		{ "", "12015550100...12015550199", "" },
+		{ "", "1201555*..1201556*", "" },
+		{ "", "4500000000..4799999999", "" },
+		{ "", "12015550100..", "" },
+		{ 0 },
+	};
+
+	(void)state;
+	check(rows);
+}
+
+static void
+spelling_parse__range_lacks_a_digit__refused(void **state)
+{
+	static const struct row rows[] = {
+		{ "", "1201555000..1201555999", "" },
+		{ "", "44207946000..44207946999", "" },
+		{ "", "4758000000000..4758000000999", "" },
+		{ 0 },
+	};
+
+	(void)state;
+	check(rows);
+}
+
+static void
+spelling_format__any_number__same_digits_in_groups(void **state)
+{
+	static const char *const texts[] = { "+1 201 555 0123",
+		"+44 20 7946 0123", "+39 06 123 4567", "+44 20 7946*",
+		"+1 201 555*", "+44*", "+44", "+4", "+39 000", "+999123",
+		"+1 23456789012345*" };
+	char text[PHONE_TEXT];
+	struct subject subject;
+	struct range range;
+
+	(void)state;
+	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+		assert_int_equal(spelling_parse(&range, blob_of_text(texts[i]),
+				     &(struct dial_plan){ 0 }, NULL),
+		    OK);
+		assert_true(range_next(&range, &subject));
+		assert_string_equal(spelling_format(text, subject), texts[i]);
+	}
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(spelling_parse__international__number),
+		cmocka_unit_test(spelling_parse__national__number),
+		cmocka_unit_test(spelling_parse__block__prefix),
+		cmocka_unit_test(spelling_parse__range__fewest_parts),
+		cmocka_unit_test(spelling_parse__range_lacks_a_digit__refused),
+		cmocka_unit_test(
+		    spelling_format__any_number__same_digits_in_groups),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
