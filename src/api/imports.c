@@ -23,13 +23,8 @@ read_options(struct import_options *out, struct http_call *call)
 {
 	if (!http_parameter_flag(call, "keep_going", &out->keeps_going) ||
 	    !http_parameter_flag(call, "take_over", &out->takes_over) ||
-	    !http_parameter_flag(call, "force", &out->forces) ||
-	    !http_parameter_prefix(call, "country", &out->country))
+	    !http_parameter_flag(call, "force", &out->forces))
 		return false;
-	if (tn_count(out->country) > 3 ||
-	    (tn_count(out->country) > 0 && tn_digit(out->country, 0) == 0))
-		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "country: expected a country code such as 49");
 	if (call->caller == CALLER_SUBSCRIBER)
 		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
 		    "an import needs the key of a carrier or the authority");

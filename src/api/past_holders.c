@@ -188,7 +188,8 @@ reply_holders(struct http_call *call, json_t *holders, const char *status)
 	else
 		http_reply(call, 200,
 		    json_pack("{ss,so,ss,so*,sO}", "number",
-			subject_format(text, call->subject), "formatted", http_formatted(call->subject), "status",
+			subject_format(text, call->subject), "formatted",
+			http_formatted(call->subject), "status",
 			ocn != NULL ? "assigned" : status, "carrier",
 			ocn == NULL ? NULL :
 				      http_describe_carrier(call, version,

@@ -28,31 +28,15 @@ struct tn {
 struct reason;
 
 /*
- * Read a number as people write it: digits with spaces, '-', '.', '/' and
- * parentheses between them, or the digits of a prefix.
- *
- *	+49 30 555123, 0049 30 555123, 4930555123    with country code
- *	+49 (0)30 555123                             the 0 is dropped
- *	+49 030 555123                               refused: the 0 is national
- *	030 555123                                   refused: no country code
- *	                                             begins with 0
+ * Read a number or prefix that begins with its country code, with or without
+ * '+'. Spaces and punctuation between digits are ignored, but "(0" is refused.
+ * api/phone/spelling.h reads national spellings.
  *
  * @return OK; ERR_MALFORMED with reason, ERR_TOO_LONG with reason above 15
  * digits. Then *out is unchanged.
  */
 MUST_CHECK enum status tn_parse(struct tn *out, const char *text, size_t len,
     struct reason *reason);
-
-/*
- * The same for national numbers, where both 030 555123 and 30 555123 belong to
- * the given country. A number that starts with +, 00 or (in North America) 011
- * is still international. One that starts with the country's own code is
- * ambiguous, and is rejected.
- *
- * @param country the country code; if empty, as tn_parse.
- */
-MUST_CHECK enum status tn_parse_national(struct tn *out, const char *text,
-    size_t len, struct tn country, struct reason *reason);
 
 /* Format as in "+12015550123". @param out TN_TEXT_MAX bytes. @return out. */
 char *tn_format(char *out, struct tn tn);

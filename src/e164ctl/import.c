@@ -300,9 +300,7 @@ send_file(const struct tool *tool, struct upload *upload, FILE *file,
 	const uint64_t start_ms = clock_mono_ms();
 	struct rest_call call = { .method = "POST",
 		.path = is_zone ? "/v1/imports/records" : "/v1/imports",
-		.query = json_pack("{ss*,ss*}", "sync",
-		    tool_value(tool, "sync"), "country",
-		    tool_value(tool, "country")),
+		.query = json_pack("{ss*}", "sync", tool_value(tool, "sync")),
 		.upload = file,
 		.upload_type = is_zone ? "application/octet-stream" :
 					 "text/csv",
@@ -345,12 +343,9 @@ int
 run_import(const struct tool *tool)
 {
 	const char *format = tool_value(tool, "format");
-	struct tn country = { 0 };
 	FILE *file = NULL;
 
-	if (!tool_expect(tool, 1, 1, "a file, or - for standard input") ||
-	    (tool_flag(tool, "country") &&
-		!tool_country(tool, tool_value(tool, "country"), &country)))
+	if (!tool_expect(tool, 1, 1, "a file, or - for standard input"))
 		return EXIT_USAGE;
 	const char *path = tool->args[0];
 	const char *dot = strrchr(path, '.');

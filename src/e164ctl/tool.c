@@ -69,22 +69,3 @@ tool_number(uint64_t *out, const char *text, uint64_t min, uint64_t max)
 	*out = number;
 	return true;
 }
-
-bool
-tool_country(const struct tool *tool, const char *text, struct tn *out)
-{
-	if (text[0] == '+')
-		text++;
-	for (const char *c = text; *c != '\0'; c++) {
-		if (*c < '0' || *c > '9' || tn_count(*out) == 3 ||
-		    !tn_push(out, (unsigned)(*c - '0')))
-			*out = (struct tn){ 0 };
-	}
-	if (tn_count(*out) > 0 && tn_count(*out) == strlen(text) &&
-	    text[0] != '0')
-		return true;
-	(void)tool_usage(tool,
-	    "--country: expected a country code such as 49, found '%.40s'",
-	    text);
-	return false;
-}

@@ -125,8 +125,4 @@ bool tool_ocn(const struct tool *tool, const char *text, char out[OCN_TEXT]);
  * most. */
 bool tool_number(uint64_t *out, const char *text, uint64_t min, uint64_t max);
 
-/* Read --country: the digits of a country code. @param out has no digits yet.
- * @return false after printing an error. */
-bool tool_country(const struct tool *tool, const char *text, struct tn *out);
-
 #endif

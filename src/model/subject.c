@@ -12,13 +12,6 @@ enum status
 subject_parse(struct subject *out, const char *text, size_t len,
     struct reason *reason)
 {
-	return subject_parse_national(out, text, len, (struct tn){ 0 }, reason);
-}
-
-enum status
-subject_parse_national(struct subject *out, const char *text, size_t len,
-    struct tn country, struct reason *reason)
-{
 	bool is_block = len > 1 && text[len - 1] == '*';
 	struct tn tn;
 
@@ -26,8 +19,7 @@ subject_parse_national(struct subject *out, const char *text, size_t len,
 		reason_set(reason, "the number is missing");
 		return ERR_MALFORMED;
 	}
-	enum status status = tn_parse_national(&tn, text, len - is_block,
-	    country, reason);
+	enum status status = tn_parse(&tn, text, len - is_block, reason);
 	if (status == OK)
 		*out = (struct subject){ .tn = tn, .is_block = is_block };
 	return status;
@@ -39,21 +31,6 @@ subject_format(char *out, struct subject subject)
 	tn_format(out, subject.tn);
 	if (subject.is_block)
 		memcpy(out + strlen(out), "*", 2);
-	return out;
-}
-
-char *
-subject_spell(char *out, struct subject subject)
-{
-	char digits[TN_DIGITS_MAX + 1];
-
-	if (subject.is_block || tn_digits(digits, subject.tn) != 11 ||
-	    digits[0] != '1')
-		return subject_format(out, subject);
-	const char *next = digits;
-	const char *form = "+# ### ### ####";
-	for (size_t i = 0; i <= strlen(form); i++)
-		out[i] = form[i] == '#' ? *next++ : form[i];
 	return out;
 }
 

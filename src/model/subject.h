@@ -21,30 +21,13 @@ struct subject {
 	bool is_block;
 };
 
-/*
- * Parse a number or block in any notation that tn_parse_national accepts.
- *
- * @param country the country code of national numbers; if it has no digits,
- * every number must include its country code.
- * @return OK; ERR_MALFORMED or ERR_TOO_LONG with reason.
- */
-MUST_CHECK enum status subject_parse_national(struct subject *out,
-    const char *text, size_t len, struct tn country, struct reason *reason);
-
-/* Like subject_parse_national, but the country code is required. */
+/* Parse a number, or a prefix with '*'. @return as tn_parse. */
 MUST_CHECK enum status subject_parse(struct subject *out, const char *text,
     size_t len, struct reason *reason);
 
 /* Write "+12015550123" or "+1201555*". @param out SUBJECT_TEXT bytes.
  * @return out. */
 char *subject_format(char *out, struct subject subject);
-
-/*
- * Like subject_format, with digits grouped for reading: "+1 201 555 0123". Only
- * complete numbers of country code 1 are grouped; other countries have no fixed
- * grouping.
- */
-char *subject_spell(char *out, struct subject subject);
 
 /*
  * Build an owner name of the subject, relative to the zone.

@@ -49,8 +49,7 @@ struct import_options {
 	bool keeps_going;
 	bool takes_over;
 	bool forces;
-	const char *list;  /* the name of the list to sync, or NULL */
-	struct tn country; /* as for subject_parse_national */
+	const char *list; /* the name of the list to sync, or NULL */
 };
 
 struct import {

@@ -39,12 +39,10 @@ open_file(struct import *import)
 	struct csv_options options = {
 		.holder = is_by_carrier ? import->call->actor.ocn : NULL,
 		.rows_max = is_by_carrier ? CARRIER_ROWS_MAX : UINT32_MAX,
+		.dial_plan = import->call->dial_plan,
 	};
 	struct row_error error = { .path = NULL };
-	char country[TN_DIGITS_MAX + 1];
 
-	if (tn_digits(country, import->options.country) > 0)
-		(void)phone_country_of(&options.dial_plan.country, country);
 	enum status status = source_adopt(&import->source,
 	    fcntl(fileno(import->call->upload), F_DUPFD_CLOEXEC, 0), "",
 	    &error.reason);

@@ -49,69 +49,6 @@ tn_parse__plus_and_separators__same_number(void **state)
 		    tn_of("12015550123").packed);
 }
 
-/* People write a number in many ways. What is clear is understood, the rest is
- * refused; no spelling gives another number. */
-static void
-tn_parse_national__spellings__understood_or_refused(void **state)
-{
-	static const struct {
-		const char *country;
-		const char *text;
-		const char *number; /* "": refused */
-	} rows[] = {
-		{ "", "+49 (0)30 555123", "4930555123" },
-		{ "", "0049 30 555123", "4930555123" },
-		{ "", "0049 (0)30 555123", "4930555123" },
-		{ "", "49 (0)30/555123", "4930555123" },
-		{ "", " (49) 30 555123 ", "4930555123" },
-		{ "", "+44 (0)20 7946 0101", "442079460101" },
-		{ "", "+353 (0)1 234567", "3531234567" },
-		{ "", "030 555123", "" },
-		{ "", "011 44 20 7946 0103", "" }, /* or Delhi */
-		{ "", "+030 555123", "" },
-		{ "", "000 1", "" },
-		{ "", "+4930 (0)555123", "" },
-		{ "", "+39 (0)6 1234567", "" },
-		{ "", "+39 06 1234567", "39061234567" },
-		{ "49", "030 555123", "4930555123" },
-		{ "49", "(030) 555123", "4930555123" },
-		{ "49", "(0)30 555123", "4930555123" },
-		{ "49", "30 555123", "4930555123" },
-		{ "49", "+49 30 555123", "4930555123" },
-		{ "49", "0043 1 555123", "431555123" },
-		{ "49", "4930 555123", "" }, /* or 04930, in Frisia */
-		{ "49", "030 (0)555123", "" },
-		{ "39", "06 1234567", "39061234567" },
-		{ "229", "01 97 12 34 56", "2290197123456" },
-		{ "", "+229 01 97 12 34 56", "2290197123456" },
-		{ "", "+49 030 555123", "" },
-		{ "", "0044 (020) 7946 0101", "" },
-		{ "", "+49030555123", "49030555123" },
-		{ "1", "011 49 30 555123", "4930555123" },
-		{ "1", "011 49 (0)30 555123", "4930555123" },
-		{ "1", "030 555123", "" },
-		{ "1", "(201) 555-0123", "12015550123" },
-		{ "1", "1 201 555 0123", "12015550123" },
-		{ "49", "123456789012345", "" },
-	};
-
-	(void)state;
-	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-		struct tn country = { 0 };
-		struct tn tn = { 0 };
-		struct reason reason = { "" };
-		char digits[TN_DIGITS_MAX + 1];
-		for (const char *c = rows[i].country; *c != '\0'; c++)
-			assert_true(tn_push(&country, (unsigned)(*c - '0')));
-		enum status status = tn_parse_national(&tn, rows[i].text,
-		    strlen(rows[i].text), country, &reason);
-		(void)tn_digits(digits, tn);
-		assert_string_equal(digits, rows[i].number);
-		assert_int_equal(status == OK, rows[i].number[0] != '\0');
-		assert_int_equal(status == OK, reason.text[0] == '\0');
-	}
-}
-
 /* Rule: E.164 6.1: 15 digits at most; separators do not count. */
 static void
 tn_parse__15_digits__ok_16_too_long(void **state)
@@ -132,7 +69,8 @@ static void
 tn_parse__no_number__malformed(void **state)
 {
 	static const char *const texts[] = { "", "+", "++1", "1+", "1+2", "a",
-		"12a", "-1", "1-", "1_2", "1\n2", " ", "()", "\xc2\xb2", "1*" };
+		"12a", "-1", "1-", "1_2", "1\n2", " ", "()", "\xc2\xb2", "1*",
+		"030", "+49 (0)30" };
 	struct tn tn = { 77 };
 
 	(void)state;
@@ -281,8 +219,6 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(tn_parse__digits__packed_as_drawn),
 		cmocka_unit_test(tn_parse__plus_and_separators__same_number),
-		cmocka_unit_test(
-		    tn_parse_national__spellings__understood_or_refused),
 		cmocka_unit_test(tn_parse__15_digits__ok_16_too_long),
 		cmocka_unit_test(tn_parse__no_number__malformed),
 		cmocka_unit_test(tn_parse__bad_character__reason_says_where),

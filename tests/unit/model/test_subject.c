@@ -54,23 +54,6 @@ subject_parse__what_people_type__one_title(void **state)
 }
 
 static void
-subject_spell__country_code_1__clusters(void **state)
-{
-	static const char *const texts[] = { "+1 201 555 0123", "+1201555012",
-		"+120155501234", "+12015550123*", "+49305551234" };
-	struct subject subject;
-	char text[SUBJECT_TEXT];
-
-	(void)state;
-	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
-		assert_int_equal(subject_parse(&subject, texts[i],
-				     strlen(texts[i]), NULL),
-		    OK);
-		assert_string_equal(subject_spell(text, subject), texts[i]);
-	}
-}
-
-static void
 subject_parse__neither_number_nor_prefix__reason(void **state)
 {
 	static const char *const bad[] = { "", "*", "x", "12a", "1*2", "12**",
@@ -116,7 +99,6 @@ main(void)
 		cmocka_unit_test(subject_parse__what_people_type__one_title),
 		cmocka_unit_test(
 		    subject_parse__neither_number_nor_prefix__reason),
-		cmocka_unit_test(subject_spell__country_code_1__clusters),
 		cmocka_unit_test(subject_name__zone_without_space__root),
 	};
 
