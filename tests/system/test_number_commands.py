@@ -52,7 +52,7 @@ class Commands(unittest.TestCase):
         self.by("5678", "port --list -", input=codes)
         for number in ("442079460099", "442079460199"):
             self.assertEqual(self.shown(number)["carrier"]["ocn"], "5678")
-        many = [f"1201{n}000001..1201{n}999998" for n in range(10)]
+        many = [f"1201{n}0001..1201{n}9998" for n in range(700, 720)]
         self.assertIn("more than 1000", self.by("1510", "allocate", *many, expect=1).stderr)
 
     def test_pool_knows_its_length(self):
