@@ -91,7 +91,8 @@ function noteGroupings(answer) {
 			// One of a wrong length has no groups, and that of a block may lack the last.
 			const isModel = text.split(' ').length > 2 && !text.endsWith('*');
 			for (let n = text.indexOf(' ') - 1; n > 0 && n <= GROUPING_DIGITS; n++)
-				if (isModel || !groupingOf(digits.slice(0, n))) groupings.set(digits.slice(0, n), text);
+				if (isModel || !groupingOf(digits.slice(0, n)))
+					groupings.set(digits.slice(0, n), text);
 		}
 	return answer;
 }

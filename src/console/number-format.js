@@ -35,7 +35,10 @@ function homeCountry() {
 
 // What the registrar needs to read a text. People leave out the + also before a country code.
 export function spellingOf(typed) {
-	const text = bare(typed).replace(/\s/g, ' ').replace(/\p{Pd}/gu, '-').replace(/\p{Cf}/gu, '');
+	const text = bare(typed)
+		.replace(/\s/g, ' ')
+		.replace(/\p{Pd}/gu, '-')
+		.replace(/\p{Cf}/gu, '');
 	const number = `+${digitsOf(text.split('..')[0])}`;
 	const country = homeCountry();
 	const hasCode =
@@ -55,15 +58,19 @@ function isWhole(number) {
 export async function parseRange(text, field) {
 	// What the console has written itself needs no call.
 	const own = `+${digitsOf(text)}`;
-	const { numbers } = /^\+[1-9]\d*( [1-9].*)?$/.test(text) && [own, group(own)].includes(text)
-		? { numbers: [own] }
-		: await api.get('spelling', spellingOf(text)).catch(problem => {
-				if (problem.status !== 400) throw problem;
-				throw new Problem(`${INCOMPLETE} ${problem.message}`, field);
-			});
+	const { numbers } =
+		/^\+[1-9]\d*( [1-9].*)?$/.test(text) && [own, group(own)].includes(text)
+			? { numbers: [own] }
+			: await api.get('spelling', spellingOf(text)).catch(problem => {
+					if (problem.status !== 400) throw problem;
+					throw new Problem(`${INCOMPLETE} ${problem.message}`, field);
+				});
 	for (const number of numbers) {
 		if (!number.startsWith(registry.prefix ?? ''))
-			throw new Problem(`This registry has numbers that begin with ${registry.prefix}.`, field);
+			throw new Problem(
+				`This registry has numbers that begin with ${registry.prefix}.`,
+				field,
+			);
 		if (!isBlock(number) && !isWhole(number)) {
 			const digits = [...new Set(lengths(number))].join(' to ');
 			throw new Problem(`${INCOMPLETE} A number here has ${digits} digits.`, field);
@@ -88,7 +95,11 @@ export async function parseNumber(text, field) {
 function group(number) {
 	const digits = [...digitsOf(number)];
 	const model = api.groupingOf(digitsOf(number)) ?? '+';
-	return prefixOf(model).replace(/\d/g, () => digits.shift() ?? '').trim() + digits.join('');
+	return (
+		prefixOf(model)
+			.replace(/\d/g, () => digits.shift() ?? '')
+			.trim() + digits.join('')
+	);
 }
 
 // The first or last number of a block

@@ -21,7 +21,16 @@ import {
 import { readHistory } from './events.js';
 import { LABELS, patchOf } from './fields.js';
 import { Grid } from './grid.js';
-import { follows, isBlock, numberAddress, parseNumber, sizeOf, spell, spellRange, tel } from './number-format.js';
+import {
+	follows,
+	isBlock,
+	numberAddress,
+	parseNumber,
+	sizeOf,
+	spell,
+	spellRange,
+	tel,
+} from './number-format.js';
 import { goPort } from './page-ports.js';
 import { agingDays, carrierName, me } from './session.js';
 
@@ -111,7 +120,15 @@ async function readRows(wanted, { isNew, onPage } = {}) {
 
 const inherits = (row, name) => row.inherited?.includes(name);
 
-function stateOf({ number, parts, aging_until: until, locks, ported, block, donor = block?.carrier }) {
+function stateOf({
+	number,
+	parts,
+	aging_until: until,
+	locks,
+	ported,
+	block,
+	donor = block?.carrier,
+}) {
 	if (until) return state('aging', `Aging until ${day(until)}`);
 	if (locks?.all || locks?.port) return state('locked', locks.all ? 'Frozen' : 'Locked');
 	if (parts) return `Range in ${figure(parts.length)} parts`;

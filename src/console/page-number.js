@@ -17,7 +17,15 @@ import { editor } from './editor.js';
 import { changedNames, editsOf, inWords, isMove, labelOf, readHistory } from './events.js';
 import { LABELS, fieldValue, ownValues, readPoint, textOf } from './fields.js';
 import { map } from './map.js';
-import { digitsOf, isBlock, numberAddress, parseNumber, prefixOf, spell, tel } from './number-format.js';
+import {
+	digitsOf,
+	isBlock,
+	numberAddress,
+	parseNumber,
+	prefixOf,
+	spell,
+	tel,
+} from './number-format.js';
 import { agingNote, listAddress, neighbors } from './page-number-list.js';
 import { agingDays, me } from './session.js';
 
@@ -234,7 +242,10 @@ function askRelease({ number, parent }) {
 			${field({ label: `Type ${wanted} to confirm`, name: 'again', type: 'tel' })}`,
 		'Release',
 		async ({ again }) => {
-			if (digitsOf(again) !== digitsOf(number) && (await parseNumber(again).catch(() => {})) !== number)
+			if (
+				digitsOf(again) !== digitsOf(number) &&
+				(await parseNumber(again).catch(() => {})) !== number
+			)
 				throw new Problem(`This is another number. Type ${wanted}.`, 'again');
 			await api.change('POST', 'numbers/release', { numbers: [number], force: true });
 			refresh(`${spell(number)} is released.`);

@@ -52,7 +52,11 @@ const openPool = () =>
 				throw new Problem('Write the first digits, with the country code.', 'prefix');
 			if (!/^\d+$/.test(days))
 				throw new Problem('Write a number of days. 0 means no aging.', 'aging_days');
-			await patch(prefix, { open: true, digits: digits || undefined, aging_days: Number(days) });
+			await patch(prefix, {
+				open: true,
+				digits: digits || undefined,
+				aging_days: Number(days),
+			});
 			refresh(`Pool ${spell(prefix)} is open.`);
 		},
 	);

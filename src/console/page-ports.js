@@ -19,7 +19,16 @@ import {
 	wrong,
 } from './dom.js';
 import { patchOf } from './fields.js';
-import { digitsOf, isBlock, lengths, parseNumberOrBlock, parseRange, spell, spellingOf, tel } from './number-format.js';
+import {
+	digitsOf,
+	isBlock,
+	lengths,
+	parseNumberOrBlock,
+	parseRange,
+	spell,
+	spellingOf,
+	tel,
+} from './number-format.js';
 import { carrierName, me, readCarriers } from './session.js';
 
 let handed = []; // numbers from another page: there may be too many for an address
