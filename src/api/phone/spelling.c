@@ -296,7 +296,7 @@ check_range(struct range range, const struct dial_plan *plan,
 		return refuse(reason,
 		    "the ends of the range have different country codes");
 	for (struct range rest = range; range_next(&rest, &part);) {
-		if (!part.is_block)
+		if (part.is_block)
 			return check_range_end(plan, range.first, reason) &&
 			    check_range_end(plan, range.last, reason);
 	}
