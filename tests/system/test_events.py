@@ -135,7 +135,7 @@ class Pages(Events):
                 (self.client("1510"), "changes", 403),
                 *((self.client("1510"), f"events?{query}", 400) for query in (
                     "cursor=1", "cursor=1-1x", "cursor=-1-1", "type=", "type=x",
-                    "carrier=15100", "wait=61", "number=x", "since=soon"))):
+                    "carrier=15-10", "wait=61", "number=x", "since=soon"))):
             self.assertEqual(client.refusal("GET", f"/v1/{path}")[0], status, path)
 
     def test_values_for_who_could_read_both(self):

@@ -116,7 +116,7 @@ class Lists(Registry):
         path = "/v1/numbers/+12015550002"
         public = self.api["anybody"].call("GET", path)
         self.assertEqual(public.body, {
-            "number": "+12015550002", "status": "assigned",
+            "number": "+12015550002", "formatted": "+1 201 555 0002", "status": "assigned",
             "carrier": {"ocn": "5678", "name": "5678"},
             "ported": True, "stored": True,
             "block": {"number": "+1201555*",
@@ -245,11 +245,11 @@ class Reports(Registry):
             "carrier,,1510,1,1,0,0,0,,1,0", "carrier,,5678,2,2,0,0,0,,2,2"])
         self.assertEqual(len(self.pages(None, "/v1/reports/utilization?limit=2")),
                          len(everything))
-        # no pool says how long these numbers are
+        # the pool takes the length of its country
         self.by(None, "pool open 1399")
         self.addCleanup(self.by, None, "pool close 1399")
         rows = json.loads(self.by(None, "report 1399 --json"))["items"]
-        self.assertEqual([row["available"] for row in rows], [None])
+        self.assertEqual([row["available"] for row in rows], [10 ** 7])
 
     def test_with_demand_a_pool_runs_out(self):
         """A tenth in 30 days leaves 270. The last test: it adds rows."""
