@@ -928,7 +928,7 @@ components:
     Ocn: {type: string, pattern: "^[0-9A-Z]{1,16}$", description: The id of a carrier}
     Size: {type: integer, enum: [1, 10, 100, 1000, 10000], default: 1, description: "1 for numbers, otherwise blocks of so many"}
     ActionId: {type: string, description: "Names one request, UPDATE, import or undo, with all its slots. It is never used again, also after a restore"}
-    Selectors: {type: array, description: "Numbers, blocks and ranges, each once. The parts of a range count towards the limit. With a PIN, at most 16", minItems: 1, maxItems: 1000, items: {type: string}, examples: [["+12015550123", "+1201556*", "+12015570130..+12015570149"]]}
+    Selectors: {type: array, description: "Numbers, blocks and ranges, each once. The parts of a range count towards the limit. Except in an allocation or reservation, a part that no block covers stands for what is stored in it. With a PIN, at most 16", minItems: 1, maxItems: 1000, items: {type: string}, examples: [["+12015550123", "+1201556*", "+12015570130..+12015570149"]]}
     Formatted: {type: array, description: "`numbers`, with the digits grouped for reading", items: {type: string}}
     Warnings: {type: array, items: {type: string}}
     CarrierName: {type: object, required: [ocn], properties: {ocn: {$ref: "#/components/schemas/Ocn"}, name: {type: string}}}

@@ -89,9 +89,13 @@ void
 http_update_numbers(struct http_call *call)
 {
 	struct number_edit *edit = edit_create(call);
+	json_t *set = json_object_get(call->body, "set");
 
-	if (edit != NULL && edit_read_numbers(edit))
-		submit_values(edit, json_object_get(call->body, "set"), "/set");
+	if (edit == NULL)
+		return;
+	edit->creates = json_is_string(json_object_get(set, "reserved"));
+	if (edit_read_numbers(edit))
+		submit_values(edit, set, "/set");
 }
 
 /* --- allocating numbers that the registrar chooses */
@@ -269,8 +273,10 @@ http_allocate(struct http_call *call)
 	    json_object_get(call->body, "count") != NULL ||
 	    json_object_get(call->body, "size") != NULL;
 
-	if (edit == NULL ||
-	    !(chooses ? read_choice(edit) : edit_read_numbers(edit)))
+	if (edit == NULL)
+		return;
+	edit->creates = true;
+	if (!(chooses ? read_choice(edit) : edit_read_numbers(edit)))
 		return;
 	edit_add(edit,
 	    (struct edit_record){ .section = SECTION_PREREQ,

@@ -9,6 +9,7 @@
 #include "dns/rdata.h"
 #include "model/attribute.h"
 #include "model/pin.h"
+#include "rules/holder.h"
 
 #include <string.h>
 
@@ -65,29 +66,86 @@ edit_read_string(struct number_edit *edit, const json_t *value,
 	return NULL;
 }
 
-/* Append the parts of a range. @return false: the call is refused. */
+/* @return false, like the next three: the call is refused. */
 static bool
-add_range(struct number_edit *edit, struct range range, const char *field)
+add_subject(struct number_edit *edit, struct subject subject, const char *field)
 {
 	char text[SUBJECT_TEXT];
 
-	for (struct subject part; range_next(&range, &part);) {
-		if (edit->n_subjects == EDIT_NUMBERS_MAX)
-			return http_refuse(edit->call, 413,
-			    ERROR_CODE_TOO_LARGE, field,
-			    "the ranges make more than %d numbers and blocks: "
-			    "name fewer",
-			    EDIT_NUMBERS_MAX);
-		for (size_t i = 0; i < edit->n_subjects; i++) {
-			if (is_same(edit->subjects[i], part))
-				return http_refuse(edit->call, 422,
-				    ERROR_CODE_INVALID_VALUE, field,
-				    "%s is named twice",
-				    subject_format(text, part));
-		}
-		edit->subjects[edit->n_subjects++] = part;
+	if (edit->n_subjects == EDIT_NUMBERS_MAX)
+		return http_refuse(edit->call, 413, ERROR_CODE_TOO_LARGE, field,
+		    "the ranges make more than %d numbers and blocks: name "
+		    "fewer",
+		    EDIT_NUMBERS_MAX);
+	for (size_t i = 0; i < edit->n_subjects; i++) {
+		if (is_same(edit->subjects[i], subject))
+			return http_refuse(edit->call, 422,
+			    ERROR_CODE_INVALID_VALUE, field,
+			    "%s is named twice", subject_format(text, subject));
+	}
+	edit->subjects[edit->n_subjects++] = subject;
+	return true;
+}
+
+/* Add a part of a range if a block covers it, and else what is stored in it. */
+static bool
+add_stored(struct number_edit *edit, const struct image_version *version,
+    struct subject part, const char *field)
+{
+	struct arena *arena = &edit->call->arena;
+	const struct owner owner = subject_owner(part, "", "");
+	const struct blob digits = { owner.bytes, 2 * tn_count(part.tn) };
+	struct owner at = { .len = 0 };
+	struct node node;
+
+	image_get_answer(version, owner_blob(&owner), arena, &node);
+	if (holder_is_explicit_in(node_served(arena, &node)))
+		return add_subject(edit, part, field);
+	while (part.is_block &&
+	    image_next_below(version, digits, owner_blob(&at), &at)) {
+		const struct name_class class = name_classify(owner_blob(&at));
+		if (class.kind != NAME_NUMBER && class.kind != NAME_BLOCK)
+			continue;
+		image_get(version, owner_blob(&at), arena, &node);
+		if (!holder_is_explicit_in(node.rrsets))
+			continue;
+		if (!add_subject(edit,
+			(struct subject){ class.tn, class.kind == NAME_BLOCK },
+			field))
+			return false;
+		owner_subtree_end(&at, 2 * tn_count(class.tn));
 	}
 	return true;
+}
+
+static bool
+add_stored_parts(struct number_edit *edit, struct range range,
+    const char *field)
+{
+	const struct image_version *version = http_version_acquire(edit->call);
+	bool is_ok = version != NULL || http_refuse_no_zone(edit->call);
+
+	for (struct subject part; is_ok && range_next(&range, &part);)
+		is_ok = add_stored(edit, version, part, field);
+	http_version_release(edit->call);
+	return is_ok;
+}
+
+/* A range in which nothing is stored stands for its parts, so that the rules
+ * explain the refusal. */
+static bool
+add_range(struct number_edit *edit, struct range range, const char *field)
+{
+	const size_t n_before = edit->n_subjects;
+	bool is_ok = edit->creates ||
+	    tn_compare(range.first, range.last) == 0 ||
+	    add_stored_parts(edit, range, field);
+
+	if (edit->n_subjects > n_before)
+		return is_ok;
+	for (struct subject part; is_ok && range_next(&range, &part);)
+		is_ok = add_subject(edit, part, field);
+	return is_ok;
 }
 
 bool

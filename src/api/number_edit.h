@@ -38,6 +38,7 @@ struct number_edit {
 	size_t n_records;
 	size_t n_changes; /* the records that are no prerequisites */
 	uint32_t ttl;     /* of added records */
+	bool creates;     /* it allocates or reserves: ranges are taken whole */
 	bool is_forced;
 	bool has_random_pins;
 	/* What it means if a prerequisite about records fails: */

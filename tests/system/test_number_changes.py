@@ -51,6 +51,13 @@ class Changes(unittest.TestCase):
         got = client.call(*call).body
         return tuple(got.get(name) for name in ("status", "code", "number", "field"))
 
+    def test_a_range_without_a_block_stands_for_what_is_stored(self):
+        stored = ["+12015587003", "+1201558701*", "+12015587100"]
+        self.allocate(*stored)
+        for verb in "release", "reinstate":
+            self.assertEqual(self.first.ok("POST", f"/v1/numbers/{verb}", {
+                "numbers": ["+12015587000..+12015587101"]})["numbers"], stored)
+
     def test_values_are_set_served_and_removed(self):
         number = "+12015550201"
         properties = {"route": "sip:{last4}@a.example", "cnam": "A", "otc": "1",
