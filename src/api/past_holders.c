@@ -32,7 +32,7 @@ struct timeline {
 	uint64_t time_ms;
 };
 
-/* The innermost span, from an index outwards, that is held, aging or reserved. */
+/* The innermost span up to an index that is held, aging or reserved. */
 static const struct span *
 find_span(const struct timeline *line, size_t at)
 {

@@ -1,8 +1,8 @@
 /*
  * The commands that change numbers: allocate, set, unset, lock, unlock,
- * reserve, release, reinstate, port-code and port. The numbers on the command line make
- * one call, so all change or none. With --list each number is a call of its
- * own, and a refusal does not stop the others.
+ * reserve, release, reinstate, port-code and port. The numbers on the command
+ * line make one call, so all change or none. With --list each number is a call
+ * of its own, and a refusal does not stop the others.
  */
 #include "e164ctl/number_list.h"
 #include "e164ctl/pin_file.h"
@@ -345,7 +345,8 @@ static int
 call_all(struct job *job)
 {
 	const struct number_list *list = &job->numbers;
-	const bool cancels = tool_flag(job->tool, "cancel");
+	const bool cancels = tool_flag(job->tool, "cancel") &&
+	    strcmp(job->path, "/v1/port-codes") == 0;
 	size_t n_failed = 0;
 	size_t n_tried = 0;
 	int result = EXIT_DONE;

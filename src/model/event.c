@@ -255,3 +255,11 @@ history_event_was_available(const struct history_event *event)
 {
 	return event->kind == EVENT_ALLOCATED && event->from[0] == '\0';
 }
+
+bool
+history_event_same_name(const struct history_event *a,
+    const struct history_event *b)
+{
+	return tn_count(a->number) > 0 && a->is_block == b->is_block &&
+	    tn_compare(a->number, b->number) == 0;
+}

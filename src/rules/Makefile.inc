@@ -50,6 +50,7 @@ src_librules_a_SOURCES = \
 	src/rules/registrar_rule.h \
 	src/rules/release.c \
 	src/rules/release.h \
+	src/rules/request_events.c \
 	src/rules/reservation.c \
 	src/rules/reservation.h \
 	src/rules/rules.c \

@@ -168,10 +168,10 @@ refuse_overlap(struct validation *validation, const struct write_set_name *name,
 }
 
 /*
- * Refuse if a prefix of the name is a number that is aging, reserved or held by a carrier
- * other than `own`. Enclosing blocks need no check, because the name inherits
- * its holder from them. The same goes for enclosing numbers if a pool defines
- * their length.
+ * Refuse if a prefix of the name is a number that is aging, reserved or held by
+ * a carrier other than `own`. Enclosing blocks need no check, because the name
+ * inherits its holder from them. The same goes for enclosing numbers if a pool
+ * defines their length.
  */
 static enum status
 check_above(struct validation *validation, struct write_set_name *name,

@@ -150,7 +150,7 @@ note_since(struct validation *validation, struct write_set_name *name,
 	return OK;
 }
 
-/* Prepare for reserved=. If the authority forces it, it ends the name's aging. */
+/* Prepare for reserved=. With force, that ends the name's aging. */
 static enum status
 reserve(struct validation *validation, struct write_set_name *name)
 {

@@ -2,8 +2,8 @@
  * Derives the events of a transaction (model/event.h): what it did to numbers,
  * blocks and keys. They depend only on the records before and after it, so the
  * leader and every other registrar derive the same ones (verify.h). The leader
- * adds what no record shows: wrong PINs and how a port was authorized. The
- * engine thread calls this.
+ * adds what no record shows: wrong PINs, since=, and how a port was authorized.
+ * The engine thread calls this.
  *
  * A transaction has at most one event of each kind for a number. A number that
  * was allocated, ported or released has no event for the records that changed
@@ -18,7 +18,7 @@
  * Derive the events of a transaction. The result depends only on the view and
  * the records `before` and `now`. Any records are valid input.
  * @param out in the write set's arena, sorted by number. Ports lack their
- * authorization.
+ * authorization; their detail is for events_make_return.
  * @param write_set after pool_lookup_begin; none of its names is decoded.
  * @param changed the names whose records differ, in owner order.
  * @return OK; the error of the view.

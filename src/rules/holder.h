@@ -50,8 +50,8 @@ MUST_CHECK enum status attribute_put(struct write_set *write_set,
 void attribute_remove(struct write_set *write_set, struct write_set_name *name,
     enum attribute_id id);
 
-/* Whether the records have ocn=, aging-until= or reserved=, which make a number or block
- * unavailable. Any thread may call it. */
+/* Whether the records have ocn=, aging-until= or reserved=, which make a number
+ * or block unavailable. Any thread may call it. */
 bool holder_is_explicit_in(struct blob rrsets);
 
 /* The same for a name as it is now. */
@@ -60,8 +60,8 @@ bool holder_is_explicit_now(const struct write_set_name *name);
 /*
  * Find the holder of a number or block: its own ocn=, else that of the
  * innermost enclosing block or number that has one. An enclosing number counts
- * only if its pool allows that length (pool_rule.h). An aging or reserved name ends the
- * search.
+ * only if its pool allows that length (pool_rule.h). An aging or reserved name
+ * ends the search.
  * @param name of kind NAME_NUMBER or NAME_BLOCK.
  * @return OK, even if nobody holds it; ERR_IO or ERR_CORRUPT if the view
  * failed.

@@ -75,7 +75,8 @@ enum {
 	TEMPLATE_HAS_DONOR = 0x10,
 };
 
-/* The holder of an aging or reserved name: the offset of an empty string, in `zero`. */
+/* The holder of an aging or reserved name: the offset of an empty string, in
+ * `zero`. */
 enum { TEMPLATE_NOBODY = 1 };
 
 /*

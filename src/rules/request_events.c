@@ -1,0 +1,151 @@
+/*
+ * Completes the derived events with what only the request shows, and checks
+ * them against the rights of its key. The leader's engine thread calls this.
+ */
+#include "rules/events.h"
+
+#include "base/check.h"
+#include "dns/tn.h"
+
+#include <string.h>
+
+static const struct write_set_name *
+name_of(struct validation *validation, const struct history_event *event)
+{
+	uint8_t owner[E164_NAME_MAX + 2];
+	size_t len = e164_name_write(owner, event->number);
+
+	owner[len] = 1;
+	owner[len + 1] = '*';
+	const struct write_set_name *name = write_set_peek(&validation
+								->write_set,
+	    (struct blob){ owner, len + (event->is_block ? 2 : 0) });
+	ensure(name != NULL);
+	return name;
+}
+
+static const char *
+authorization_of(struct validation *validation,
+    const struct write_set_name *name, const struct history_event *event)
+{
+	if (name->is_reverted)
+		return "undo";
+	if (validation_is_privileged(validation))
+		return "authority";
+	if (name->ported_with != NULL)
+		name = name->ported_with;
+	if (validation_has_pin(validation, name->owner))
+		return "pin";
+	return validation_acts_for(validation, blob_of_text(event->from)) &&
+		!validation_has_code(validation, name->owner) ?
+	    "successor" :
+	    "code";
+}
+
+/* Add what the records do not show: the proof of a port, whether the donor got
+ * a number by a port or a release, and since=.
+ * @param is_dated some name has a since=. */
+static void
+complete_events(struct validation *validation, bool is_dated)
+{
+	struct history_events *events = &validation->events;
+	const size_t n = events->n;
+
+	if (is_dated && n > 0)
+		events->all = memcpy(arena_alloc(validation->arena,
+					 2 * n * sizeof *events->all),
+		    events->all, n * sizeof *events->all);
+	for (size_t i = 0; i < n; i++) {
+		struct history_event *event = &events->all[i];
+		if (event->kind != EVENT_PORTED &&
+		    !(is_dated && history_event_was_available(event)))
+			continue;
+		const struct write_set_name *name = name_of(validation, event);
+		if (name->returns_to.len > 0)
+			events_make_return(event);
+		if (event->kind == EVENT_PORTED)
+			event
+			    ->detail = blob_of_text(authorization_of(validation,
+			    name, event));
+		if (name->ported_with != NULL)
+			name = name->ported_with;
+		if (name->since.len == 0)
+			continue;
+		struct history_event *dated = &events->all[events->n++];
+		*dated = *event;
+		dated->kind = EVENT_BACKDATED;
+		dated->detail = name->since;
+		memset(dated->from, 0, sizeof dated->from);
+	}
+}
+
+enum status
+events_collect(struct validation *validation)
+{
+	struct write_set *write_set = &validation->write_set;
+	struct write_set_name **changed = arena_alloc(validation->arena,
+	    write_set->n_names * sizeof(struct write_set_name *));
+	bool is_dated = false;
+	size_t n = 0;
+
+	for (struct write_set_name *name = write_set->names; name != NULL;
+	     name = name->next) {
+		/* keep only the encoded records, as the other registrars see
+		 * them */
+		name->is_decoded = false;
+		name->before_release.len = 0;
+		is_dated |= name->since.len > 0;
+		if (!blob_equal(name->before.rrsets, name->now.rrsets))
+			changed[n++] = name;
+	}
+	enum status status = events_derive(&validation->events, write_set,
+	    changed, n);
+	if (status == OK)
+		complete_events(validation, is_dated);
+	return status;
+}
+
+enum status
+events_permit(struct validation *validation)
+{
+	const struct history_events *events = &validation->events;
+	const struct request *request = validation->request;
+	const bool is_undo = request->n_changes > 0 &&
+	    name_classify(request->changes[0].owner).kind == NAME_UNDO;
+	const struct history_event *first = NULL; /* of this number */
+
+	for (size_t i = 0; i < events->n && validation->may != KEY_MAY_ALL;
+	     i++) {
+		const struct history_event *event = &events->all[i];
+		if (first == NULL || !history_event_same_name(first, event))
+			first = event;
+		/* this undoes the first edit of a number in its block */
+		if (event->kind == EVENT_RELEASED && is_undo &&
+		    strcmp(event->from, event->to) == 0)
+			continue;
+		switch (event->kind) {
+		case EVENT_PIN_SET:
+			if (history_event_was_available(first) && !is_undo)
+				break;
+			return validation_refuse(validation, 0,
+			    ERROR_CODE_NOT_AUTHORISED,
+			    "this key changes numbers; it sets a PIN only when "
+			    "it allocates an available one, because a PIN "
+			    "ports the number");
+		case EVENT_PORTED:
+		case EVENT_RELEASED:
+		case EVENT_CODE_GIVEN:
+		case EVENT_UNLOCKED:
+		case EVENT_KEY_MADE:
+		case EVENT_KEY_REVOKED:
+			return validation_refuse(validation, 0,
+			    ERROR_CODE_NOT_AUTHORISED,
+			    "this key changes numbers; it may not release, "
+			    "port or unlock them, give out port codes, or make "
+			    "and revoke keys");
+		default:
+			break;
+		}
+	}
+	return OK;
+}
