@@ -8,10 +8,8 @@
 #include "base/check.h"
 #include "dns/rdata.h"
 #include "dns/tn.h"
-#include "model/aging.h"
 #include "model/event.h"
 #include "model/failed_attempts.h"
-#include "model/list_mark.h"
 #include "model/pin.h"
 #include "rules/aging_rule.h"
 #include "rules/carrier_rule.h"
@@ -26,7 +24,6 @@
 #include <string.h>
 
 enum {
-	LABEL_ONE = 2,     /* bytes of a digit or an asterisk in an owner */
 	NAMES_A_WORK = 32, /* names scanned in a slot per unit of work */
 };
 
@@ -56,40 +53,6 @@ undo_is_wanted(const struct request *request)
 }
 
 /* --- what belongs to a number or block */
-
-/*
- * The subject of a name: the number or block that it belongs to, whether it is
- * that name itself, a name below it, or its whois, PIN, aging name or mark.
- * @param space the result may point into it.
- * @return empty if there is none.
- */
-static struct blob
-undo_subject(struct owner *space, struct blob owner)
-{
-	struct blob subject = { .data = NULL };
-	struct blob date;
-	struct tn tn;
-	size_t at = 0;
-
-	if (aging_read(space, &date, owner))
-		return owner_blob(space);
-	if (owner_is_at_or_below(owner, whois_subtree))
-		at = whois_subtree.len;
-	if (owner_is_at_or_below(owner, pin_subtree))
-		at = pin_subtree.len;
-	if (owner_is_at_or_below(owner, list_mark_subtree))
-		at = list_mark_subtree.len;
-	if (at >= owner.len)
-		return subject;
-	size_t len = e164_name_read(&tn, owner.data + at, owner.len - at);
-	if (len == 0)
-		return subject;
-	subject = (struct blob){ owner.data + at, len };
-	if (owner.len - at >= len + LABEL_ONE && subject.data[len] == 1 &&
-	    subject.data[len + 1] == '*')
-		subject.len += LABEL_ONE;
-	return subject;
-}
 
 /* Whether a subject is this number or block, or inside it. */
 static bool

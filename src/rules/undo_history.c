@@ -2,6 +2,10 @@
  * spend on them. The engine thread calls this. */
 #include "rules/undo_history.h"
 
+#include "model/aging.h"
+#include "model/list_mark.h"
+#include "model/pin.h"
+
 enum {
 	/* The minimum cost of a slot and of a name, in bytes. */
 	SLOT_BYTES = 1024,
@@ -9,6 +13,34 @@ enum {
 	ROW_BYTES = 2048, /* the same for a row of the index */
 	FEW_SLOTS = 16, /* of an action: cheaper to read than to narrow down */
 };
+
+struct blob
+undo_subject(struct owner *space, struct blob owner)
+{
+	struct blob subject = { .data = NULL };
+	struct blob date;
+	struct tn tn;
+	size_t at = 0;
+
+	if (aging_read(space, &date, owner))
+		return owner_blob(space);
+	if (owner_is_at_or_below(owner, whois_subtree))
+		at = whois_subtree.len;
+	if (owner_is_at_or_below(owner, pin_subtree))
+		at = pin_subtree.len;
+	if (owner_is_at_or_below(owner, list_mark_subtree))
+		at = list_mark_subtree.len;
+	if (at >= owner.len)
+		return subject;
+	size_t len = e164_name_read(&tn, owner.data + at, owner.len - at);
+	if (len == 0)
+		return subject;
+	subject = (struct blob){ owner.data + at, len };
+	if (owner.len - at >= len + LABEL_ONE && subject.data[len] == 1 &&
+	    subject.data[len + 1] == '*')
+		subject.len += LABEL_ONE;
+	return subject;
+}
 
 enum status
 undo_refuse(struct undo *undo, const char *text)

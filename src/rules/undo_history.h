@@ -7,6 +7,8 @@
 
 #include "rules/validation.h"
 
+enum { LABEL_ONE = 2 }; /* bytes of a digit or an asterisk in an owner */
+
 /* A decoded changeset. */
 struct undo_slot {
 	uint64_t slot;
@@ -38,6 +40,14 @@ struct undo_walk {
 	struct arena arena;
 	enum status status;
 };
+
+/*
+ * The subject of a name: the number or block that it belongs to, whether it is
+ * that name itself, a name below it, or its whois, PIN, aging name or mark.
+ * @param space the result may point into it.
+ * @return empty if there is none.
+ */
+struct blob undo_subject(struct owner *space, struct blob owner);
 
 /* Refuse the undo. @return ERR_REFUSED. */
 MUST_CHECK enum status undo_refuse(struct undo *undo, const char *text);

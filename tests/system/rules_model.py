@@ -705,7 +705,8 @@ class Registry:
             if actor != AUTHORITY:
                 self.permit_undo(actor, name, changed[name][0][0])
         allocated = {name for name in names if not changed[name][0][0] and
-                     self.holder(name) and not self.holder(self.around(name))}
+                     self.holder(name) and not self.holder(self.around(name)) and
+                     not self.reserved(self.around(name))}
         for name in {*names} - allocated:
             old = changed[name][0]
             if self.pins.get(name) != old[2]:  # no PIN comes back
