@@ -160,7 +160,7 @@ change_owner(const struct key *key)
 	const struct key_record *record = &key->record;
 	const size_t skip = key_subtree().len;
 	struct owner owner = { .len = 0 };
-	char label[OCN_TEXT];
+	char label[1 + OCN_TEXT];
 
 	snprintf(label, sizeof label, "%s%s", record->ocn[0] != '\0' ? "" : "_",
 	    record->ocn[0] != '\0' ? record->ocn :
