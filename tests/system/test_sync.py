@@ -75,6 +75,14 @@ class Sync(unittest.TestCase):
         return [item["number"][8:] for item in self.boss.get(
             f"/v1/numbers?prefix={self.prefix}&limit=1000")["items"]]
 
+    def test_the_commands_dry_run_fails_while_there_is_a_difference(self):
+        for words, status in ((["--dry-run"], 1), (["--dry-run"], 1), ([], 0),
+                              (["--dry-run"], 0)):
+            self.registrar.ctl(
+                "import", "-", "--format", "csv", "--sync", "command", *words,
+                input=f"number,ocn\n{self.prefix}1*,A\n", expect=status)
+        self.expect("1000=A")
+
     def test_a_row_that_leaves_ages_and_can_come_back(self):
         self.sync("1*,A 2*,A 3*,,test")
         for block in "1*", "2*":
