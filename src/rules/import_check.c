@@ -5,6 +5,7 @@
 #include "rules/import_check.h"
 
 #include "dns/rdata.h"
+#include "model/lrn.h"
 #include "model/scope.h"
 #include "rules/holder.h"
 #include "rules/pool_rule.h"
@@ -48,6 +49,9 @@ vacancy_accepts(const struct request_rr *rr)
 	if ((kind != NAME_NUMBER && kind != NAME_WHOIS_NUMBER) ||
 	    rr->rclass != CLASS_IN || rr->type != TYPE_TXT ||
 	    !attribute_read(&attribute, rr->rdata))
+		return false;
+	if (attribute.id == ATTRIBUTE_LRN &&
+	    !lrn_fits(attribute.value, name_classify(rr->owner).tn))
 		return false;
 	switch (attribute.id) {
 	case ATTRIBUTE_OCN:

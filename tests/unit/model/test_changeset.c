@@ -281,14 +281,14 @@ changeset_encode__events__as_drawn(void **state)
 	data.len -= plain_len;
 	assert_blob(data,
 	    BLOB("\0\2"
-		 "1510"
+		 "\0041510"
 		 "\0"
 		 "\0\2"
 		 "\5\x12\x01\x50"
 		 "\x41\x60"
 		 "\1\7"
-		 "1510"
-		 "5678"
+		 "\0041510"
+		 "\0045678"
 		 "\3pin"
 		 "\0\1"
 		 "\4\x12\x01"));

@@ -120,7 +120,7 @@ key_decode__round_trip_and_corruption__checked(void **state)
 		{ 6, ROLE_AUTHORITY, ERR_MALFORMED },
 		{ 6, ROLE_REGISTRAR, ERR_MALFORMED }, { 7, 0, ERR_MALFORMED },
 		{ 7, 9, ERR_MALFORMED }, { 8, 'a', ERR_MALFORMED },
-		{ 11, 0, ERR_MALFORMED } };
+		{ 8, 0, ERR_MALFORMED } };
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		uint8_t was = rdata[rows[i].at];
 		rdata[rows[i].at] = rows[i].value;

@@ -77,7 +77,7 @@ rehearse(struct scene *scene, const char *number, struct blob holder)
 	}
 	snprintf(name, sizeof name, "%s.w", number);
 	scene_add_txt(scene, number, "ocn=5678");
-	scene_add_txt(scene, number, "lrn=12012000000");
+	scene_add_txt(scene, number, "lrn=+12012000000");
 	scene_add_txt(scene, name, "assignee=A");
 	return scene_send(scene);
 }
@@ -160,7 +160,9 @@ vacancy_accepts__changes__only_plain_attributes(void **state)
 		bool is_plain;
 	} rows[] = {
 		{ "9", "ocn=1510", true },
-		{ "9", "lrn=12012000000", true },
+		{ "9", "lrn=+12012000000", true },
+		{ "9", "lrn=D2701", false },
+		{ "7", "lrn=D2701", true },
 		{ "9.w", "zip=07605", true },
 		{ "9", "lrn=12", false },
 		{ "9", "zip=07605", false },

@@ -83,7 +83,7 @@ static struct node
 random_node(struct fixture *f)
 {
 	static const char *const holders[] = { "ocn=1510", "ocn=1510",
-		"ocn=1510", "ocn=5678", "aging-until=2027-01-01",
+		"ocn=1510", "ocn=1510ABCDEFGHIJKL", "aging-until=2027-01-01",
 		"location=X" };
 	static const char *const texts[] = { "cnam=A", "cnam=B", "x-a=1",
 		"X-A=2", "x-b=1", "route=own", "lrn=12015550000", "lock=port",

@@ -1621,14 +1621,18 @@ value_make__ported_number__abbreviated(void **state)
 		{ .rrsets = ported(f, lrn, lrn, 60) },
 		{ .rrsets = ported(f, lrn, "+12012000001", 300) },
 		{ .rrsets = ported(f, "x", lrn, 300) },
-		{ .rrsets = ported(f, "123", "123", 300) }, /* before ocn= */
+		{ .rrsets = ported(f, "+123", "+123", 300) }, /* before ocn= */
 		{ .rrsets = txt(f, 1, 20) },
 	};
 
 	assert_int_equal(open_it(f), OK);
 	for (unsigned i = 0; i < sizeof nodes / sizeof nodes[0]; i++) {
-		assert_int_equal(value_make(&nodes[i], &f->arena).len,
-		    i == 0 ? 20 : 1 + nodes[i].rrsets.len);
+		assert_int_equal(value_make(name(f, NULL, i), &nodes[i],
+				     &f->arena)
+				     .len,
+		    i == 0     ? 22 :
+			i == 4 ? 14 :
+				 1 + nodes[i].rrsets.len);
 		change(f, name(f, NULL, i), nothing, nodes[i].rrsets);
 		store_wait(f->store, f->at.slot);
 		expect(f, name(f, NULL, i), nodes[i].rrsets);
@@ -1639,17 +1643,18 @@ value_make__ported_number__abbreviated(void **state)
 static void
 value_decode__malformed__refused(void **state)
 {
-	static const char *const values[] = { "", "\1ttl", "\1ttl.151012",
-		"\1ttl.1510123x", "\1ttl.15101234567890123456",
-		"\2ttl.1510123" };
+	static const char *const values[] = { "", "\1ttl", "\1ttl.\004151012",
+		"\1ttl.\0041510123x", "\1ttl.\00415101234567890123456",
+		"\2ttl.\0041510123" };
 	struct fixture *f = *state;
 	struct node node;
 
-	assert_int_equal(value_decode(blob_of_text("\1ttl.1510123"), &f->arena,
+	assert_int_equal(value_decode(nothing,
+			     blob_of_text("\1ttl.\0041510123"), &f->arena,
 			     &node),
 	    0);
 	for (size_t i = 0; i < sizeof values / sizeof values[0]; i++)
-		assert_int_equal(value_decode(blob_of_text(values[i]),
+		assert_int_equal(value_decode(nothing, blob_of_text(values[i]),
 				     &f->arena, &node),
 		    DB_VERIFY_BAD);
 }
