@@ -36,8 +36,7 @@ struct state {
 struct entry {
 	bool is_listed;
 	struct blob ocn;
-	struct blob lrn;  /* its own */
-	struct blob home; /* its donor, or else the holder around it */
+	struct blob lrn; /* its own */
 };
 
 struct table {
@@ -97,13 +96,13 @@ look_up(struct state *state, struct subject subject)
 	ensure(write_set_get(&name, write_set, owner_blob(&owner)) == OK &&
 	    holder_find(&holder, write_set, name, BEFORE) == OK &&
 	    holder_find_around(&around, write_set, name, BEFORE) == OK);
-	struct entry entry = { .ocn = holder.ocn, .home = around.ocn };
+	struct entry entry = { .ocn = holder.ocn };
+	struct blob home = around.ocn;
 	if (entry.ocn.len == 0)
 		return entry;
-	(void)attribute_before(name, ATTRIBUTE_DONOR, &entry.home);
+	(void)attribute_before(name, ATTRIBUTE_DONOR, &home);
 	const bool has_lrn = attribute_before(name, ATTRIBUTE_LRN, &entry.lrn);
-	entry.is_listed = (entry.home.len > 0 &&
-			      !blob_equal(entry.home, entry.ocn)) ||
+	entry.is_listed = (home.len > 0 && !blob_equal(home, entry.ocn)) ||
 	    (has_lrn && around.by != NULL &&
 		!blob_equal(entry.lrn,
 		    lrn_around(write_set, subject.tn, &around)));
@@ -256,14 +255,10 @@ compare(struct table *table, struct subject subject)
 {
 	const struct entry then = look_up(&table->then, subject);
 	const struct entry now = look_up(&table->now, subject);
-	/* A block takes its holder's numbers along when it changes hands. So a
-	 * row is repeated if its number has stayed behind. */
-	const bool has_stayed = blob_equal(then.home, now.ocn) &&
-	    !blob_equal(then.home, now.home);
 
 	if (then.is_listed != now.is_listed ||
 	    (now.is_listed &&
-		(has_stayed || !blob_equal(then.ocn, now.ocn) ||
+		(!blob_equal(then.ocn, now.ocn) ||
 		    !blob_equal(then.lrn, now.lrn))))
 		file_names_add(&table->rows,
 		    (struct file_name){
@@ -278,8 +273,8 @@ name_at(struct subject *out, const struct file_names *list, size_t i)
 	return i == 0 || list->names[i - 1].key != list->names[i].key;
 }
 
-/* Deletions go from the inside out, and the other rows from the outside in, so
- * that no row undoes an earlier one when they are imported. */
+/* A deletion names the earlier holder. Otherwise a repeated import would
+ * release a number that is already back with its donor. */
 static void
 write_delta(struct table *table)
 {
@@ -300,14 +295,17 @@ write_delta(struct table *table)
 		}
 	}
 	file_names_sort(&table->rows);
-	for (size_t i = rows->n; i-- > 0;) {
-		if (name_at(&subject, rows, i) && rows->names[i].value == 0)
-			fprintf(table->out, "delete,%s,,\n",
-			    subject_format(text, subject) + 1);
-	}
 	for (size_t i = 0; i < rows->n; i++) {
-		if (name_at(&subject, rows, i))
+		if (!name_at(&subject, rows, i))
+			continue;
+		if (rows->names[i].value != 0) {
 			write_if_listed(table, subject);
+			continue;
+		}
+		fprintf(table->out, "delete,%s",
+		    subject_format(text, subject) + 1);
+		write_field(table->out, look_up(&table->then, subject).ocn);
+		fputs(",\n", table->out);
 	}
 }
 

@@ -55,8 +55,9 @@ class PortList(unittest.TestCase):
         self.registrar.ctl("release", "12015550123", "--force")
         self.assertEqual(self.delta("set,12015570000,CCCC,",
                                     "set,12015550124,AAAA,+12015550000"),
-                         ["delete,12015570000,,", "delete,12015550124,,",
-                          "delete,12015550123,,"])
+                         ["delete,12015550123,BBBB,",
+                          "delete,12015550124,AAAA,",
+                          "delete,12015570000,AAAA,"])
         self.assertEqual(self.rows(), [])
 
     def test_a_block_decides_about_the_names_inside(self):
@@ -65,10 +66,16 @@ class PortList(unittest.TestCase):
         self.rows()
         query = f"prefix=120155502&since={self.slot}"
         self.assertEqual(self.delta("set,12015550*,BBBB,D01"),
-                         ["delete,12015550123,,", "set,12015550*,BBBB,D01"])
+                         ["set,12015550*,BBBB,D01", "delete,12015550123,BBBB,"])
         self.assertEqual(self.rows(query), ["set,12015550*,BBBB,D01"])
         self.assertEqual(self.rows("prefix=120155502"),
                          ["set,12015550*,BBBB,D01", "set,12015550200,CCCC,-"])
+
+    def test_a_number_that_leaves_the_list_does_not_age(self):
+        load(self.registrar, "set,12015550124,AAAA,D09")
+        load(self.registrar, "delete,12015550124,AAAA,")
+        number = self.carrier.get("/v1/numbers/12015550124")
+        self.assertEqual(number.get("properties"), {"lrn": "+12015550000"})
 
     def test_refusals(self):
         for client, query, status in (
@@ -124,5 +131,6 @@ class PortList(unittest.TestCase):
                 else:
                     del switch[name]
             self.assertCountEqual(switch.values(), self.rows(), story)
-            load(second, *rows)
+            for _ in range(1 + turn % 2):  # a repeat does no harm
+                load(second, *rows)
             self.assertEqual(answers(second), answers(self.registrar), story)

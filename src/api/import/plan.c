@@ -154,7 +154,8 @@ is_ported(struct planner *planner, const struct view *view, struct blob owner,
 
 /* Whether a delete gives a name back at once, without aging. A port list also
  * deletes a number because its block has followed it to the same carrier, so
- * the state before the import counts as well. */
+ * the state before the import counts as well. With take_over any block will do:
+ * the number may have been listed only for its routing number. */
 static bool
 goes_back(struct planner *planner, struct blob owner, struct blob ocn)
 {
@@ -162,7 +163,9 @@ goes_back(struct planner *planner, struct blob owner, struct blob ocn)
 
 	image_view_init(&before, planner->sandbox.base);
 	return !import_is_by_carrier(planner->import) && ocn.len > 0 &&
-	    (is_ported(planner, &before.view, owner, ocn) ||
+	    ((planner->import->options.takes_over &&
+		 planner_around(planner, owner).ocn.len > 0) ||
+		is_ported(planner, &before.view, owner, ocn) ||
 		is_ported(planner, &planner->sandbox.view, owner, ocn));
 }
 
