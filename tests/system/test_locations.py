@@ -2,6 +2,7 @@
 blocks: the order of the imports does not matter, and DNS says of each number
 what the longest prefix says."""
 
+import csv
 import json
 import os
 import random
@@ -63,9 +64,8 @@ class Locations(unittest.TestCase):
         path = self.registrar.export(
             "csv", os.path.join(self.directory, "out.csv"))
         with open(path, encoding="utf-8") as text:
-            lines = text.readlines()
-        self.assertEqual(sum(not line.endswith(",\n") for line in lines[1:]),
-                         LOCATIONS)
+            count = sum(row["location"] != "" for row in csv.DictReader(text))
+        self.assertEqual(count, LOCATIONS)
         # what export wrote is what is there: nothing to do for import
         before = self.registrar.status()["slot_applied"]
         self.registrar.ctl("import", path, timeout=600)
@@ -96,7 +96,7 @@ class Locations(unittest.TestCase):
         shown = self.registrar.ctl("show", "8613012345678").stdout
         self.assertIn("in block +86130123*", shown)
         self.assertIn("location=Chongqing", shown)
-        self.assertRegex(shown, r"holder +[A-Z][0-9A-Z]{3}, China Unicom")
+        self.assertRegex(shown, r"holder +CHINAUNICOM, China Unicom")
         found = json.loads(self.registrar.ctl(
             "show", "8613012345678", "--json").stdout)
         self.assertEqual(found["inherited"], ["location"])
