@@ -5,8 +5,19 @@
 
 #include "base/check.h"
 
-#include <ctype.h>
 #include <string.h>
+
+static bool
+is_digit(uint8_t c)
+{
+	return c >= '0' && c <= '9';
+}
+
+static bool
+is_hex(uint8_t c)
+{
+	return is_digit(c) || (c >= 'A' && c <= 'F') || (c >= 'a' && c <= 'f');
+}
 
 static bool
 is_global(struct blob lrn)
@@ -22,7 +33,7 @@ lrn_is_valid(struct blob value)
 	if (value.len < first + 3 || value.len > first + TN_DIGITS_MAX)
 		return false;
 	for (size_t i = first; i < value.len; i++) {
-		if (!isxdigit(value.data[i]))
+		if (!is_hex(value.data[i]))
 			return false;
 	}
 	return first == 0 || (value.data[1] >= '1' && value.data[1] <= '9');
@@ -104,7 +115,7 @@ lrn_is_naptr(struct blob lrn, struct blob rdata)
 
 	while (at > 0 && rdata.data[at - 1] != '+')
 		at--;
-	while (at < rdata.len && isdigit(rdata.data[at]) &&
+	while (at < rdata.len && is_digit(rdata.data[at]) &&
 	    tn_push(&context, (unsigned)(rdata.data[at] - '0')))
 		at++;
 	return lrn_is_valid(lrn) &&
