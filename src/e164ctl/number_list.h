@@ -1,8 +1,8 @@
 /*
- * The numbers, blocks and ranges of one command, from its arguments or from a file.
- * Each line of a file has one number, and may have its port code behind it, as
- * `e164ctl code` prints them. Empty lines and lines that begin with # are
- * skipped.
+ * The numbers, blocks and ranges of one command, from its arguments or from a
+ * file. Each line of a file has one number, and may have its port code behind
+ * it, as `e164ctl code` prints them. Empty lines and lines that begin with #
+ * are skipped.
  */
 #ifndef E164CTL_NUMBER_LIST_H
 #define E164CTL_NUMBER_LIST_H
@@ -24,7 +24,8 @@ struct number_list {
 	size_t cap;
 };
 
-/* Whether a text has digits, and only characters that numbers are written with. */
+/* Whether a text has digits, and only characters that numbers are written
+ * with. */
 bool number_is_spelling(const char *text);
 
 /* Append a number. @return OK; ERR_MALFORMED or ERR_FULL with reason. */

@@ -95,7 +95,8 @@ bool owner_means_secret(struct blob owner);
 char *owner_describe(char out[NAME_TEXT_MAX], struct blob owner,
     const struct dname *apex);
 
-/* Append labels to an owner, such as a number to whois_subtree. They must fit. */
+/* Append labels to an owner, such as a number to whois_subtree. They must
+ * fit. */
 struct owner owner_join(struct blob parent, struct blob labels);
 
 /* The name of a pool's records: <prefix>._pool. */

@@ -63,8 +63,9 @@ struct validation {
 	uint32_t serial; /* the zone's, or the one that an SOA change set */
 	bool forces;     /* the request has the prerequisite _force */
 	bool is_import;  /* it is the authority's, and has _force "import" */
-	/* Likewise with "sync". A list overrules aging and writes marks, and the
-	 * importer has checked what depends on the names that it removes. */
+	/* Likewise with "sync". A list overrules aging and writes marks, and
+	 * the importer has checked what depends on the names that it
+	 * removes. */
 	bool is_sync;
 	const struct write_set_name *key; /* the signing key, or NULL */
 	enum key_may may;                 /* rights of that key */

@@ -114,7 +114,8 @@ carry_out(struct holding *holding, const struct op *op)
 		holding->blocks[what] = op->carrier;
 		return;
 	case OP_RELEASE:
-		holding->numbers[what] = 0;
+		holding->numbers[what] = holding->donors[what];
+		holding->donors[what] = 0;
 		holding->pins[what] = 0;
 		return;
 	case OP_RELEASE_BLOCK:
@@ -126,6 +127,11 @@ carry_out(struct holding *holding, const struct op *op)
 	case OP_PORT:
 		if (holder(holding, what) != op->carrier)
 			holding->pins[what] = 0;
+		if (holding->donors[what] == 0 &&
+		    block_holder(holding, what) == 0)
+			holding->donors[what] = holding->numbers[what];
+		if (holding->donors[what] == op->carrier)
+			holding->donors[what] = 0;
 		holding->numbers[what] = op->carrier;
 		return;
 	case OP_TICK:

@@ -11,6 +11,7 @@
 struct holding {
 	unsigned numbers[NUMBERS]; /* carrier; 0: available */
 	unsigned pins[NUMBERS];    /* 0: none */
+	unsigned donors[NUMBERS];  /* carrier; 0: none */
 	unsigned blocks[BLOCKS];
 };
 

@@ -9,6 +9,7 @@ doc/openapi.yaml.
 import base64
 import collections
 import functools
+import gzip
 import http.client
 import json
 import os
@@ -108,9 +109,12 @@ class Client:
                         body.encode() if isinstance(body, str) else body,
                         fields)
             answer = own.getresponse()
-            got = answer.read().decode(errors="replace") or None
+            got = answer.read()
         finally:
             own.close()
+        if got and answer.getheader("Content-Encoding") == "gzip":
+            got = gzip.decompress(got)
+        got = got.decode(errors="replace") or None
         kind = (answer.getheader("Content-Type") or "").split(";")[0]
         if re.search("[/+]json$", kind):
             got = json.loads(got)

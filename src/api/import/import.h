@@ -71,7 +71,8 @@ struct import {
 	struct spool rows;
 	struct file_names names; /* each with the offset of its row */
 	bool has_deletes;
-	/* OCN: [its name or null, line], or true if a zone file has its records */
+	/* OCN: [its name or null, line], or true if a zone file has its
+	 * records */
 	json_t *carriers;
 
 	/* planner.c */

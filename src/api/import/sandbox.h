@@ -29,7 +29,8 @@ struct sandbox {
 };
 
 /*
- * Make an empty sandbox, which must not be moved. Call sandbox_fini in any case.
+ * Make an empty sandbox, which must not be moved. Call sandbox_fini in any
+ * case.
  * @param len bytes of address space for the changed names.
  * @return OK; ERR_NO_SPACE.
  */
