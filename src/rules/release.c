@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "dns/rdata.h"
 #include "dns/tn.h"
+#include "model/list_mark.h"
 #include "model/pin.h"
 #include "rules/aging_rule.h"
 #include "rules/donor_rule.h"
@@ -38,6 +39,27 @@ refuse_for(struct validation *validation, size_t at, struct blob number,
 	*dependent = (struct dependent){ *validation->dependents, number };
 	*validation->dependents = dependent;
 	return OK;
+}
+
+/* Clear *is_in_use if a list has written the name, and the request is the
+ * authority's undo: only what a carrier has added prevents undoing a sync. */
+static enum status
+exempt_listed(bool *is_in_use, struct validation *validation,
+    const struct write_set_name *name)
+{
+	struct write_set_name *mark;
+
+	if (!*is_in_use || !validation_is_privileged(validation) ||
+	    validation->request->n_changes == 0 ||
+	    name_classify(validation->request->changes[0].owner).kind !=
+		NAME_UNDO)
+		return OK;
+	const struct owner owner = owner_join(list_mark_subtree, name->owner);
+	enum status status = write_set_get(&mark, &validation->write_set,
+	    owner_blob(&owner));
+	if (status == OK && write_set_has_explicit(mark))
+		*is_in_use = false;
+	return status;
 }
 
 /*
@@ -93,6 +115,8 @@ check_records(struct validation *validation, struct write_set_name *subtree,
 		if (status == OK && name != subtree)
 			status = look_inside(&needs, &is_boundary, validation,
 			    name, holder->ocn);
+		if (status == OK)
+			status = exempt_listed(&needs, validation, name);
 		if (status == OK && needs)
 			status = refuse_for(validation, subtree->change,
 			    name->owner,
@@ -146,8 +170,12 @@ release_rule_check(struct validation *validation, struct write_set_name *name,
 	    name);
 	if (status != OK || !has_inside || validation->is_sync)
 		return status;
-	if (write_set_class(name)->kind == NAME_BLOCK &&
-	    write_set_has_type(name, TYPE_NAPTR) && !validation->forces)
+	bool routes = write_set_class(name)->kind == NAME_BLOCK &&
+	    write_set_has_type(name, TYPE_NAPTR);
+	status = exempt_listed(&routes, validation, name);
+	if (status != OK)
+		return status;
+	if (routes && !validation->forces)
 		return validation_refuse_name(validation, name->change,
 		    ERROR_CODE_IN_USE, name->owner,
 		    "it routes calls: force the release if intended (--force, "
