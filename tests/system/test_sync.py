@@ -42,9 +42,10 @@ class Sync(unittest.TestCase):
                                   f"{head}\n{text}", CSV)
         return self.lines[-1]
 
-    def sync(self, rows, query="&force=true", name="plan", ok=True):
+    def sync(self, rows, query="&force=true", name="plan", ok=True,
+             columns="reserved,cnam"):
         result = self.send(rows, f"sync={name}{self.prefix}{query}",
-                           "number,ocn,reserved,cnam")
+                           f"number,ocn,{columns}")
         self.assertEqual(result["ok"], ok, self.lines)
         return result
 
@@ -133,6 +134,58 @@ class Sync(unittest.TestCase):
                              {"cnam": cnam, **ROUTE["properties"]})
         self.assertNotIn("uri", self.show("1101"))
         self.assertFalse({"1*", "22*"} & set(self.stored()))
+
+    def test_a_join_replaces_only_what_its_own_row_sets(self):
+        columns = "location,route,lrn"
+        mail = ['10 10 "u" "E2U+email:mailto" "!^.*$!mailto:a@a.example!" .']
+        self.sync("11*,A 1200..1201,A,Town 21*,A 31*,A,,,+12015550001", columns=columns)
+        self.edit("11*", ROUTE)
+        self.edit("1200", {"subscriber": {"location": "Main St"}})
+        self.edit("21*", {"properties": {"naptr": mail, **ROUTE["properties"]}})
+        self.edit("31*", ROUTE)
+        self.sync("1*,A,Town 2*,A,,sip:x@b.example 3*,A,,,+12015550002", columns=columns)
+        self.assertIn("uri", self.show("1100"))
+        self.assertEqual(self.show("1200")["subscriber"], {"location": "Main St"})
+        self.assertNotIn("1201", self.stored())
+        self.assertEqual(self.show("2100")["properties"],
+                         {"naptr": mail, "route": "sip:x@b.example"})
+        self.assertEqual(self.show("3100")["properties"],
+                         {"lrn": "+12015550002", **ROUTE["properties"]})
+
+    def test_a_part_keeps_its_route_inside_another_carriers_new_row(self):
+        self.sync("1*,A")
+        self.edit("1*", ROUTE)
+        self.sync("1*,A 10*,B 100*,A")
+        self.assertIn("uri", self.show("1000"))
+
+    def test_a_block_stays_around_one_that_is_kept(self):
+        self.sync("1*,A 10*,A 2*,A 20*,A")
+        self.edit("1*", ROUTE)
+        self.edit("1000", {"subscriber": {"zip": "07605"}})
+        self.sync("")
+        self.assertIn("uri", self.show("1000"))
+        self.expect("2000=aging 2100=aging")
+
+    def test_a_number_in_use_is_not_reserved(self):
+        self.sync("1*,A")
+        self.edit("1*", ROUTE)
+        self.edit("1000", {"properties": {"cnam": "X"}})
+        self.sync("1000,,test 1001..1999,A")
+        self.assertIn(("1000", "kept"), self.differences())
+        self.assertIn("uri", self.show("1000"))
+
+    def test_undo_takes_back_blocks_with_values_unless_they_are_in_use(self):
+        self.sync("11*,A")
+        for is_in_use in False, True:
+            result = self.sync(f"1*,A,Town {2 + is_in_use}*,A,,sip:x@a.example",
+                               columns="location,route")
+            if is_in_use:
+                self.edit("3000", {"properties": {"cnam": "X"}})
+            lines = self.boss.ok("POST", "/v1/undo",
+                                 {"action_id": result["action_id"]})
+            self.assertEqual(lines[-1]["ok"], not is_in_use, lines)
+            self.expect("1100=A 2000=aging")
+        self.assertIn("uri", self.show("3000"))
 
     def test_the_row_of_a_ported_number_is_its_donor(self):
         self.sync("0001,A 1*,A 2*,A")

@@ -15,6 +15,7 @@
 #include "dns/rdata.h"
 #include "model/account.h"
 #include "model/aging.h"
+#include "model/inherit.h"
 #include "model/list_mark.h"
 #include "model/lrn.h"
 #include "model/pin.h"
@@ -29,9 +30,9 @@ struct sync {
 	struct planner planner;
 	struct import *import;
 	struct file_names gone; /* marked, and not in the file */
-	json_t *columns;   /* true for each kind of value that a row sets */
-	uint64_t n_listed; /* names before the sync, except aging ones */
-	uint64_t n_lost;   /* those that lose or change their holder */
+	json_t *columns;        /* of all rows: see note_columns */
+	uint64_t n_listed;      /* names before the sync, except aging ones */
+	uint64_t n_lost;        /* those that lose or change their holder */
 };
 
 /* A number or block, as the sandbox has it. */
@@ -125,6 +126,16 @@ has_row(const struct sync *sync, struct blob owner)
 	    &offset);
 }
 
+static bool
+has_row_with_holder(struct sync *sync, struct blob owner)
+{
+	struct row row;
+
+	return import_find_row(sync->import, &sync->planner.arena, &row,
+		   owner) &&
+	    !row_reserves(&row);
+}
+
 static enum status
 note_if_gone(void *arg, struct blob owner, const struct node *node)
 {
@@ -198,9 +209,11 @@ is_ported_out(struct sync *sync, const struct entry *entry)
 }
 
 /* Find the next name inside a block that the block's holder has stored, and
- * that is in no list. @param at len 0 at first. */
+ * that has no row with a holder and is in no other list.
+ * @param at len 0 at first. */
 static bool
-next_own_name(struct sync *sync, const struct entry *block, struct owner *at)
+next_own_name(struct entry *out, struct sync *sync, const struct entry *block,
+    struct owner *at)
 {
 	struct planner *planner = &sync->planner;
 	const struct view *view = &planner->sandbox.view;
@@ -215,12 +228,15 @@ next_own_name(struct sync *sync, const struct entry *block, struct owner *at)
 		if (inner == name || !holder_is_explicit_now(inner) ||
 		    (kind != NAME_NUMBER && kind != NAME_BLOCK))
 			continue;
-		const struct entry entry = entry_at(sync, inner->owner);
-		if (holder_is(&entry.holder, block->holder.ocn) &&
-		    !entry.is_listed && !entry.is_in_other_list &&
-		    !has_row(sync, entry.owner))
+		*out = entry_at(sync, inner->owner);
+		const bool is_own = holder_is(&out->holder,
+					block->holder.ocn) &&
+		    !out->is_in_other_list &&
+		    !has_row_with_holder(sync, out->owner);
+		if (!is_own || out->is_listed) /* skip what is inside it */
+			owner_subtree_end(at, write_set_digits(inner).len);
+		if (is_own)
 			return true;
-		owner_subtree_end(at, write_set_digits(inner).len);
 	}
 	return false;
 }
@@ -231,7 +247,12 @@ static void
 step_port_inside(struct sync *sync, struct row *step, const struct entry *block,
     struct blob ocn)
 {
-	for (struct owner at = { .len = 0 }; next_own_name(sync, block, &at);) {
+	struct entry inner;
+
+	for (struct owner at = { .len = 0 };
+	     next_own_name(&inner, sync, block, &at);) {
+		if (inner.is_listed)
+			continue;
 		step_port_from(&sync->planner, step, owner_blob(&at),
 		    block->holder.ocn);
 		step_set(&sync->planner, step, owner_blob(&at), ATTRIBUTE_OCN,
@@ -279,10 +300,15 @@ is_in_use(struct sync *sync, const struct entry *block)
 		owner_join(pin_subtree, digits) };
 	struct subscriber_search search = { planner, block };
 	struct owner at = { .len = 0 };
+	enum status status = OK;
+	struct entry inner;
 
 	if (block->holder.ocn.len == 0)
 		return false;
-	enum status status = next_own_name(sync, block, &at) ? ERR_EXISTS : OK;
+	while (next_own_name(&inner, sync, block, &at)) {
+		if (!inner.is_listed || is_in_use(sync, &inner))
+			return true;
+	}
 	for (size_t i = 0; i < 2 && status == OK; i++)
 		status = view->walk_private(view->arg, owner_blob(&subtrees[i]),
 		    match_subscriber, &search);
@@ -355,7 +381,7 @@ next_value(struct values *values)
 	}
 }
 
-/* The key of a record in sync->columns: its attribute, or else its type. */
+/* The column that sets a record: its attribute, or else its type. */
 static struct blob
 column_of(uint16_t type, struct blob rdata)
 {
@@ -364,7 +390,22 @@ column_of(uint16_t type, struct blob rdata)
 
 	if (type == TYPE_TXT && attribute_read(&attribute, rdata))
 		return attribute.name;
+	if (type == TYPE_NAPTR &&
+	    inherit_category(type, rdata) == CATEGORY_CALL_ROUTE)
+		return blob_of_text("route");
 	return blob_of_text(mnemonic != NULL ? mnemonic : "");
+}
+
+/* Add the columns that a row sets to the keys of an object. */
+static void
+note_columns(json_t *columns, const struct row *row)
+{
+	for (size_t i = 0; i < row->n; i++) {
+		const struct request_rr *rr = &row->records[i].rr;
+		const struct blob key = column_of(rr->type, rr->rdata);
+		json_object_setn_new_nocheck(columns, (const char *)key.data,
+		    key.len, json_true());
+	}
 }
 
 /* Add values at an owner, as far as a name of its kind can have them. */
@@ -387,21 +428,39 @@ step_copy(struct sync *sync, struct row *step, struct blob owner,
 	}
 }
 
-/* A split: copy what a name inherits from a block that its holder will lose. */
+/* Whether a name will still inherit from a block around it: the block's row and
+ * all rows between them name the block's holder. */
+static bool
+keeps_inheriting(struct sync *sync, struct blob owner,
+    const struct entry *block)
+{
+	uint64_t around[TN_DIGITS_MAX];
+	const size_t n = file_names_around(&sync->import->names, owner, around);
+	struct blob ocn;
+	struct row row;
+
+	for (size_t i = 0; i < n; i++) {
+		(void)spool_get(&sync->import->rows, &sync->planner.arena, &row,
+		    &around[i]);
+		(void)row_ocn(&row, &ocn);
+		if (row.name.len >= block->owner.len &&
+		    !blob_equal(ocn, block->ocn))
+			return false;
+	}
+	return has_row(sync, block->owner);
+}
+
+/* A split: copy the values that a name will no longer inherit. */
 static void
 step_split(struct sync *sync, struct row *step, struct blob ocn)
 {
 	struct planner *planner = &sync->planner;
 	const struct view *view = &planner->sandbox.view;
 	struct entry block;
-	struct blob next;
 	struct node answer;
-	struct row row;
 
 	if (!find_listed_block(&block, sync, step->name, &ocn) ||
-	    (import_find_row(sync->import, &planner->arena, &row,
-		 block.owner) &&
-		row_ocn(&row, &next) != NULL && blob_equal(next, ocn)))
+	    keeps_inheriting(sync, step->name, &block))
 		return;
 	view->get_answer(view->arg, step->name, &planner->arena, &answer);
 	step_copy(sync, step, step->name, answer.inherited);
@@ -412,33 +471,76 @@ step_split(struct sync *sync, struct row *step, struct blob ocn)
 		    planner_records(planner, owner_blob(&from)));
 }
 
-/* A join: delete the values that the file has a column for, so that the
+/* Whether a block's row replaces a value of a name inside it. A subscriber's
+ * location is not the block's, unless they are equal.
+ * @param row empty if there is none: all columns of the file count then. */
+static bool
+is_replaced(const struct sync *sync, const struct row *row,
+    const struct values *value, bool is_private)
+{
+	const struct blob key = column_of(value->rrset.type, value->rdata);
+
+	for (size_t i = 0; i < row->n; i++) {
+		const struct request_rr *rr = &row->records[i].rr;
+		if (blob_equal(key, column_of(rr->type, rr->rdata)))
+			return !is_private ||
+			    !blob_equal(rr->owner, row->name) ||
+			    blob_equal(rr->rdata, value->rdata);
+	}
+	return row->n == 0 &&
+	    json_object_getn(sync->columns, (const char *)key.data, key.len) !=
+	    NULL;
+}
+
+/* Copy a row's route and routing number. A name that has one of them does not
+ * inherit the other. */
+static void
+step_copy_routing(struct sync *sync, struct row *step, const struct row *row)
+{
+	for (size_t i = 0; i < row->n; i++) {
+		struct request_rr rr = row->records[i].rr;
+		rr.owner = step->name;
+		if (rr.rclass == CLASS_IN &&
+		    inherit_category(rr.type, rr.rdata) == CATEGORY_CALL_ROUTE)
+			step_add(sync, step, rr);
+	}
+}
+
+/* A join: delete the values that the row of the block around sets, so that the
  * block's apply. @return whether the name has any others. */
 static bool
-step_join(struct sync *sync, struct row *step)
+step_join(struct sync *sync, struct row *step, struct blob ocn)
 {
 	const struct owner whois = owner_join(whois_subtree, step->name);
 	const struct owner pin = owner_join(pin_subtree, step->name);
 	const struct blob owners[] = { step->name, owner_blob(&whois) };
 	bool has_others = planner_records(&sync->planner, owner_blob(&pin))
 			      .len > 0;
+	bool has_routing = false;
+	struct row row = { .n = 0 };
+	struct entry block;
 
+	if (find_listed_block(&block, sync, step->name, &ocn))
+		(void)import_find_row(sync->import, &sync->planner.arena, &row,
+		    block.owner);
 	for (size_t i = 0; i < 2; i++) {
 		struct values at = values_in(planner_records(&sync->planner,
 		    owners[i]));
 		while (next_value(&at)) {
-			const struct blob key = column_of(at.rrset.type,
-			    at.rdata);
-			if (json_object_getn(sync->columns,
-				(const char *)key.data, key.len) == NULL)
-				has_others = true;
-			else
+			if (is_replaced(sync, &row, &at, i == 1)) {
 				step_add(sync, step,
 				    (struct request_rr){ owners[i],
 					at.rrset.type, CLASS_NONE, 0,
 					at.rdata });
+				continue;
+			}
+			has_others = true;
+			has_routing |= inherit_category(at.rrset.type,
+					   at.rdata) == CATEGORY_CALL_ROUTE;
 		}
 	}
+	if (has_routing)
+		step_copy_routing(sync, step, &row);
 	return has_others;
 }
 
@@ -527,7 +629,10 @@ plan_row(void *arg, struct file_name name)
 	struct row step = { .name = row.name, .at = row.at };
 
 	sync->n_listed += exists && entry.is_listed;
-	if (ocn.len == 0 && (entry.donor.len > 0 || is_in_use(sync, &entry))) {
+	if (ocn.len == 0 &&
+	    (entry.donor.len > 0 || is_in_use(sync, &entry) ||
+		(exists && !is_same && !entry.is_listed &&
+		    follows_list(sync, &entry)))) {
 		keep(sync, &row, &entry,
 		    "the list reserves it, but numbers in it are in use");
 		return;
@@ -546,13 +651,10 @@ plan_row(void *arg, struct file_name name)
 	sync->n_lost += !is_same && exists && entry.is_listed &&
 	    entry.ocn.len > 0;
 	const enum effect effect = step_prepare(sync, &step, &entry, ocn);
-	for (size_t i = 0; i < row.n; i++) {
-		const struct request_rr *rr = &row.records[i].rr;
-		const struct blob key = column_of(rr->type, rr->rdata);
-		json_object_setn_new_nocheck(sync->columns,
-		    (const char *)key.data, key.len, json_true());
-		row_add(&step, &planner->arena, *rr, row.records[i].at);
-	}
+	note_columns(sync->columns, &row);
+	for (size_t i = 0; i < row.n; i++)
+		row_add(&step, &planner->arena, row.records[i].rr,
+		    row.records[i].at);
 	step_mark(sync, &step, &entry, &ocn);
 	planner_try(planner, &step, effect);
 }
@@ -600,7 +702,7 @@ plan_removal(struct sync *sync, struct row *step, const struct entry *entry)
 		return;
 	}
 	const bool stays = !is_split && holder_is(holder, heir) &&
-	    step_join(sync, step);
+	    step_join(sync, step, heir);
 	if (!stays) {
 		step->n = 0;
 		step_remove(planner, step, "returned");
