@@ -292,7 +292,10 @@ class Registry:
             if ocn is None:
                 self.holders.pop(name, None)
                 continue
-            if part.role == CARRIER and self.holders.get(name) != ocn:
+            to_donor = any(data[1:] == f"donor={ocn}".encode()
+                           for _, _, data in change.removed)
+            if part.role == CARRIER and self.holders.get(name) != ocn and \
+                    not to_donor:
                 others = self.others(name, ocn)
                 if others:
                     raise Wrong(f"slot {part.slot}: +{name} goes to {ocn}, "

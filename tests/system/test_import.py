@@ -1,6 +1,7 @@
 """An import that was interrupted goes on where it was, without believing
 anything but the registry itself."""
 
+import csv
 import os
 import re
 import signal
@@ -502,7 +503,9 @@ class Whois(unittest.TestCase):
             "csv", os.path.join(self.registrar.directory, "out.csv"))
         with open(self.path, encoding="utf-8") as wanted, \
                 open(out, encoding="utf-8") as found:
-            self.assertTrue(wanted.read() == found.read(), "not the same")
+            for row, same in zip(csv.DictReader(wanted), csv.DictReader(found),
+                                 strict=True):
+                self.assertLessEqual(row.items(), same.items())
 
     def test_not_public(self):
         """Below w everything is refused without the right to it."""

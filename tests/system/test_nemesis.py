@@ -852,7 +852,7 @@ class Written(Small):
 
     @staticmethod
     def owner(name):
-        return ".".join(reversed(f"120155500{name}"))
+        return ".".join(reversed(f"1201555000{name}"))
 
     def check(self, found):
         journals.compare(journals.replay(journals.merge(found)), self.calls)
@@ -884,7 +884,7 @@ class Written(Small):
         # the second number becomes the first one, or the block around it
         self.finds("7 is held by .*1510",
                    changed(second, b"\x010\x018", b"\x010\x017"))
-        self.finds("to 5678, and there is {'1201555007': '1510'}",
+        self.finds("to 5678, and there is {'12015550007': '1510'}",
                    changed(second, b"\x010\x018", b"\x010\x01*"))
         self.finds("answered and not written", changed(second - 1, b"", b""))
         ended, self.calls[1][1].ended = self.calls[1][1].ended, 0
