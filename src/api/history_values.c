@@ -66,7 +66,7 @@ find_change(struct name_change *out, struct history_values *values,
 }
 
 static struct subject
-subject_of(const struct event_item *item)
+item_subject(const struct event_item *item)
 {
 	return (struct subject){ item->event.number, item->event.is_block };
 }
@@ -132,7 +132,7 @@ read_contact_events(struct history_page *page, struct history_values *values,
     const struct event_item *item, struct event_query query)
 {
 	query.is_authority = true;
-	query.number = subject_of(item);
+	query.number = item_subject(item);
 	query.kinds = EVENT_HOLDER_KINDS | 1 << EVENT_CHANGED;
 	query.what = "contact";
 	query.limit = CONTACT_CHANGES_MAX;
@@ -157,7 +157,7 @@ note_contacts_after(json_t *set, struct history_values *values,
     const struct event_item *item)
 {
 	struct http_call *call = values->call;
-	const struct owner whois = subject_owner(subject_of(item), "", "w");
+	const struct owner whois = subject_owner(item_subject(item), "", "w");
 	struct history_page page;
 	struct name_change change;
 	struct node present;
@@ -176,7 +176,7 @@ note_contacts_after(json_t *set, struct history_values *values,
 		if (!is_later(&page.items[i], item))
 			continue;
 		if (!find_change(&change, values, &page.items[i],
-			subject_of(item), "w"))
+			item_subject(item), "w"))
 			break;
 		note_contacts(set, change.removed, true);
 		note_contacts(set, change.added, false);
@@ -216,7 +216,7 @@ note_previous_contacts(json_t *set, json_t *recent,
 	const size_t work_max = values->work + PAGE_WORK_MAX;
 	for (size_t i = first; i < page.n && values->work < work_max; i++) {
 		if (!find_change(&change, values, &page.items[i],
-			subject_of(item), "w"))
+			item_subject(item), "w"))
 			continue;
 		note_contacts(set, change.removed, true);
 		note_contacts(recent, change.removed, false);
@@ -238,7 +238,7 @@ add_contacts(struct history_values *values, json_t *event,
 	json_t *added = json_object();
 	struct name_change change;
 
-	if (find_change(&change, values, item, subject_of(item), "w")) {
+	if (find_change(&change, values, item, item_subject(item), "w")) {
 		note_contacts(contacts, change.removed, true);
 		note_contacts(added, change.added, true);
 	}
@@ -327,13 +327,13 @@ add_changes(struct history_values *values, json_t *event,
 	struct name_change change;
 	enum status status = OK;
 
-	if (!find_change(&change, values, item, subject_of(item), ""))
+	if (!find_change(&change, values, item, item_subject(item), ""))
 		return OK;
 	json_t *changes = json_object();
 	add_pairs(changes, number_values_json(change.removed, NULL),
 	    number_values_json(change.added, NULL));
 	if (sees_subscriber(values->call, item) &&
-	    find_change(&change, values, item, subject_of(item), "w")) {
+	    find_change(&change, values, item, item_subject(item), "w")) {
 		/* what is left after aging may be another carrier's */
 		if (values->call->actor.role != ROLE_AUTHORITY &&
 		    item->event.kind != EVENT_CHANGED &&

@@ -9,7 +9,7 @@
 #include "api/rows.h"
 #include "base/check.h"
 #include "base/sys/clock.h"
-#include "base/sys/rfc3339.h"
+#include "base/rfc3339.h"
 #include "base/text.h"
 #include "crypto/crypto.h"
 #include "crypto/key_file.h"

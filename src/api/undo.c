@@ -8,7 +8,7 @@
 
 #include "base/sys/clock.h"
 #include "base/sys/duration.h"
-#include "base/sys/rfc3339.h"
+#include "base/rfc3339.h"
 #include "base/xalloc.h"
 #include "dns/rdata.h"
 #include "replica/engine.h"

@@ -20,6 +20,8 @@ src_libbase_a_SOURCES = \
 	src/base/quick_hash.h \
 	src/base/reason.c \
 	src/base/reason.h \
+	src/base/rfc3339.c \
+	src/base/rfc3339.h \
 	src/base/status.c \
 	src/base/status.def \
 	src/base/status.h \
@@ -48,8 +50,6 @@ src_libsys_a_SOURCES = \
 	src/base/sys/memory.h \
 	src/base/sys/parallel_sync.c \
 	src/base/sys/parallel_sync.h \
-	src/base/sys/rfc3339.c \
-	src/base/sys/rfc3339.h \
 	src/base/sys/thread.c \
 	src/base/sys/thread.h \
 	src/base/sys/tls.c \

@@ -5,7 +5,7 @@
 #include "e164ctl/tool.h"
 
 #include "base/sys/clock.h"
-#include "base/sys/rfc3339.h"
+#include "base/rfc3339.h"
 #include "base/text.h"
 #include "base/xalloc.h"
 

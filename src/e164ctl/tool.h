@@ -7,7 +7,7 @@
 
 #include "base/reason.h"
 #include "base/status.h"
-#include "base/sys/rfc3339.h"
+#include "base/rfc3339.h"
 #include "dns/name.h"
 #include "dns/tn.h"
 #include "model/scope.h"

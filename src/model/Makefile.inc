@@ -52,6 +52,8 @@ src_libmodel_a_SOURCES = \
 	src/model/pin.h \
 	src/model/range.c \
 	src/model/range.h \
+	src/model/port_order.c \
+	src/model/port_order.h \
 	src/model/rdata_value.c \
 	src/model/rdata_value.h \
 	src/model/registrar.c \

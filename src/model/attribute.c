@@ -8,6 +8,8 @@
 #include "model/lrn.h"
 #include "dns/name.h"
 #include "dns/rdata.h"
+#include "model/naptr.h"
+#include "model/route_template.h"
 #include "model/rrset.h"
 
 #include <string.h>
@@ -24,9 +26,12 @@ enum value_kind {
 	VALUE_RANGE,  /* the same, or a range "N-M" */
 	VALUE_PERCENT,
 	VALUE_GUESSES,
-	VALUE_DAYS, /* 0 to AGING_DAYS_MAX */
-	VALUE_DATE, /* "2027-02-18" */
-	VALUE_LOCK, /* "port" or "all" */
+	VALUE_HOURS,
+	VALUE_COUNT,
+	VALUE_ROUTE, /* a template (route_template.h) */
+	VALUE_DAYS,  /* 0 to AGING_DAYS_MAX */
+	VALUE_DATE,  /* "2027-02-18" */
+	VALUE_LOCK,  /* "port" or "all" */
 };
 
 enum valued { SINGLE, LIST };
@@ -255,7 +260,7 @@ read_number(unsigned *out, struct blob value, unsigned min, unsigned max)
 {
 	unsigned n = 0;
 
-	if (value.len == 0 || value.len > 4 || !is_digits(value))
+	if (value.len == 0 || value.len > 9 || !is_digits(value))
 		return false;
 	for (size_t i = 0; i < value.len; i++)
 		n = n * 10 + value.data[i] - '0';
@@ -269,6 +274,32 @@ bool
 quota_read(unsigned *percent, struct blob value)
 {
 	return read_number(percent, value, 1, 100);
+}
+
+bool
+consent_hours_read(unsigned *out, struct blob value)
+{
+	return read_number(out, value, 1, CONSENT_HOURS_MAX);
+}
+
+bool
+pending_limit_read(unsigned *out, struct blob value)
+{
+	return read_number(out, value, 0, 999999999);
+}
+
+/* Whether a template gives a valid route for any number. */
+static bool
+is_route(struct blob value)
+{
+	uint8_t rdata[ROUTE_RDATA_MAX];
+	struct writer w = writer_make(rdata, sizeof rdata);
+	struct reason reason;
+
+	return value.len > 0 && value.data[0] != '!' &&
+	    route_template_encode(&w, value) == NULL &&
+	    naptr_check_number((struct blob){ rdata, writer_len(&w) },
+		tn_of_nibbles(0x12015550123, 11), &reason) == OK;
 }
 
 bool
@@ -299,9 +330,7 @@ static const char *
 value_error(enum value_kind kind, struct blob value)
 {
 	struct digits_range range;
-	unsigned percent;
-	unsigned guesses;
-	unsigned days;
+	unsigned n;
 
 	switch (kind) {
 	case VALUE_OCN:
@@ -334,15 +363,21 @@ value_error(enum value_kind kind, struct blob value)
 		    NULL :
 		    "1 to 16";
 	case VALUE_PERCENT:
-		return quota_read(&percent, value) ? NULL : "1 to 100";
+		return quota_read(&n, value) ? NULL : "1 to 100";
 	case VALUE_GUESSES:
-		return guesses_read(&guesses, value) ? NULL : "1 to 9999";
+		return guesses_read(&n, value) ? NULL : "1 to 9999";
+	case VALUE_HOURS:
+		return consent_hours_read(&n, value) ? NULL : "1 to 719 hours";
+	case VALUE_COUNT:
+		return pending_limit_read(&n, value) ? NULL : "a count";
+	case VALUE_ROUTE:
+		return is_route(value) ? NULL : "a URI like sip:{number}@host";
 	case VALUE_RANGE:
 		return pool_digits_read(&range, value) ?
 		    NULL :
 		    "a number of digits such as 11, or 10-13";
 	case VALUE_DAYS:
-		return aging_days_read(&days, value) ?
+		return aging_days_read(&n, value) ?
 		    NULL :
 		    "a number of days from 0 to 3650";
 	case VALUE_DATE:

@@ -134,7 +134,13 @@ bool quota_read(unsigned *percent, struct blob value);
  */
 bool guesses_read(unsigned *out, struct blob value);
 
+/* Likewise for a pool's consent=, in hours, and a carrier's pending=, in
+ * numbers (model/port_order.h). */
+bool consent_hours_read(unsigned *out, struct blob value);
+bool pending_limit_read(unsigned *out, struct blob value);
+
 enum {
+	CONSENT_HOURS_MAX = 719, /* a pending order expires after 30 days */
 	AGING_DAYS_DEFAULT = 45, /* if no pool has aging= */
 	AGING_DAYS_MAX = 3650,
 };

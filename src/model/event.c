@@ -2,6 +2,7 @@
 #include "model/event.h"
 
 #include "base/check.h"
+#include "model/action.h"
 #include "model/attribute.h"
 
 #include <string.h>
@@ -10,7 +11,8 @@ enum {
 	HAS_FROM = 1,
 	HAS_TO = 2,
 	IS_BLOCK = 4,
-	FLAGS_ALL = HAS_FROM | HAS_TO | IS_BLOCK,
+	HAS_ORDER = 8,
+	FLAGS_ALL = HAS_FROM | HAS_TO | IS_BLOCK | HAS_ORDER,
 	/* kind, flags, two OCNs, length of the detail, count of numbers */
 	HEAD_MAX = 1 + 1 + 2 * (1 + OCN_MAX) + 1 + 2,
 	NUMBER_MAX = 1 + (TN_DIGITS_MAX + 1) / 2,
@@ -31,7 +33,7 @@ history_event_equal_but_number(const struct history_event *a,
 {
 	return a->kind == b->kind && a->is_block == b->is_block &&
 	    strcmp(a->from, b->from) == 0 && strcmp(a->to, b->to) == 0 &&
-	    blob_equal(a->detail, b->detail);
+	    blob_equal(a->detail, b->detail) && blob_equal(a->order, b->order);
 }
 
 /* Readers refuse anything but printable ASCII, and a detail may come from a
@@ -50,7 +52,8 @@ write_head(struct writer *w, const struct history_event *event, size_t n)
 {
 	uint8_t flags = (event->from[0] != '\0' ? HAS_FROM : 0) |
 	    (event->to[0] != '\0' ? HAS_TO : 0) |
-	    (event->is_block ? IS_BLOCK : 0);
+	    (event->is_block ? IS_BLOCK : 0) |
+	    (event->order.len > 0 ? HAS_ORDER : 0);
 
 	require(event->kind < EVENT_KINDS && event->detail.len <= DETAIL_MAX);
 	write_u8(w, (uint8_t)event->kind);
@@ -60,6 +63,10 @@ write_head(struct writer *w, const struct history_event *event, size_t n)
 	if (flags & HAS_TO)
 		write_string(w, blob_of_text(event->to));
 	write_string(w, event->detail);
+	if (flags & HAS_ORDER) {
+		write_u8(w, (uint8_t)event->order.len);
+		write_bytes(w, event->order.data, event->order.len);
+	}
 	write_u16(w, (uint16_t)n);
 }
 
@@ -85,7 +92,8 @@ events_encode(struct arena *arena, const struct history_event *events, size_t n)
 	size_t cap = 0;
 
 	for (size_t i = 0; i < n; i++)
-		cap += HEAD_MAX + events[i].detail.len + NUMBER_MAX;
+		cap += HEAD_MAX + events[i].detail.len + 1 +
+		    events[i].order.len + NUMBER_MAX;
 	struct writer w = writer_make(arena_alloc(arena, cap), cap);
 	for (size_t i = 0, end; i < n; i = end) {
 		struct tn before = { 0 };
@@ -148,6 +156,12 @@ read_head(struct event_reader *reader)
 	event.is_block = (flags & IS_BLOCK) != 0;
 	event.detail.len = read_u8(r);
 	event.detail.data = reader_advance(r, event.detail.len);
+	if (flags & HAS_ORDER) {
+		event.order.len = read_u8(r);
+		event.order.data = reader_advance(r, event.order.len);
+		if (event.order.len < ACTION_LEN)
+			return false;
+	}
 	reader->n_left = read_u16(r);
 	reader->event = event;
 	return !r->bad && reader->n_left > 0 && is_text(event.detail);

@@ -10,10 +10,12 @@
  * by the list of numbers, so an import costs two or three bytes per number:
  *
  *	0  1  kind, the row of event.def counted from 0
- *	1  1  flags: 1 has from, 2 has to, 4 the numbers are prefixes of blocks
+ *	1  1  flags: 1 has from, 2 has to, 4 the numbers are prefixes of blocks,
+ *	      8 has an order
  *	   1  length of from, and that OCN, if present
  *	   1  length of to, and that OCN, if present
  *	   1  length of the detail, and the detail, printable ASCII
+ *	   1  length of the order, and the order, if present
  *	   2  count of numbers, at least 1, and for each of them:
  *	      1  digits shared with the previous number (high 4 bits),
  *	         and digits that follow (low 4 bits)
@@ -51,6 +53,8 @@ struct history_event {
 	char from[OCN_TEXT]; /* "": nobody */
 	char to[OCN_TEXT];   /* "": nobody */
 	struct blob detail;  /* printable ASCII, at most 255 bytes */
+	/* The port order that names the number, for order_decode; or empty. */
+	struct blob order;
 };
 
 struct history_events {
@@ -64,6 +68,14 @@ enum event_weight {
 	WEIGHT_MIDDLE,
 	WEIGHT_HOLDER, /* allocated, ported, released */
 };
+
+/* Whether a kind is a step of a port order that leaves the holder as it is. Its
+ * `from` is the holder, and `to` the carrier that wants the number. */
+static inline bool
+history_event_is_order_step(enum event_kind kind)
+{
+	return kind >= EVENT_PORT_PENDING && kind <= EVENT_PORT_POSTPONED;
+}
 
 /* The weight of a kind. It is stored on disk
  * (storage/store/history_index.h). */

@@ -34,6 +34,7 @@ static const struct {
 	{ LABEL("\7_dryrun"), NAME_DRY_RUN },
 	{ LABEL("\6_force"), NAME_FORCE },
 	{ LABEL("\5_undo"), NAME_UNDO },
+	{ LABEL("\5_port"), NAME_PORT },
 };
 #undef LABEL
 
@@ -102,6 +103,7 @@ classify_public(struct name_class *class, struct blob rest)
 		class->scope = SCOPE_UPDATE_ONLY;
 		if (rest.len > 0 ||
 		    (pseudo[row].kind != NAME_UNDO &&
+			pseudo[row].kind != NAME_PORT &&
 			pseudo[row].kind != NAME_CODE))
 			return;
 		class->kind = pseudo[row].kind;
@@ -112,11 +114,12 @@ classify_public(struct name_class *class, struct blob rest)
 	if (row == PSEUDO_COUNT)
 		return;
 	class->scope = SCOPE_UPDATE_ONLY;
-	/* _dryrun and _force belong at the apex, _undo at the apex or a number,
-	 * and the others at a number */
+	/* _dryrun and _force belong at the apex, _undo and _port at the apex or
+	 * a number, and the others at a number */
 	enum name_kind kind = pseudo[row].kind;
 	bool is_of_apex = kind == NAME_DRY_RUN || kind == NAME_FORCE;
-	if (rest.len > 0 || (is_number == is_of_apex && kind != NAME_UNDO))
+	if (rest.len > 0 ||
+	    (is_number == is_of_apex && kind != NAME_UNDO && kind != NAME_PORT))
 		return;
 	class->kind = kind;
 	class->tn = tn;

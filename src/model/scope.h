@@ -30,8 +30,8 @@ enum scope {
 	SCOPE_WHOIS,   /* below w: in the store; w itself is public */
 	SCOPE_PRIVATE, /* _registry and below: in the store, never served */
 	/* pseudo-names, which occur in an UPDATE but are never stored: at or
-	 * below _has, _pin, _code, _dryrun, _force, _undo, and _key below an
-	 * OCN */
+	 * below _has, _pin, _code, _dryrun, _force, _undo, _port, and _key
+	 * below an OCN */
 	SCOPE_UPDATE_ONLY,
 };
 
@@ -49,6 +49,7 @@ enum name_kind {
 	NAME_DRY_RUN,      /* _dryrun, at the apex */
 	NAME_FORCE,        /* _force, at the apex */
 	NAME_UNDO,         /* _undo.N, _undo.*.P, and _undo at the apex */
+	NAME_PORT,         /* _port.N, _port.*.P, and _port at the apex */
 	NAME_KEY,          /* <key>._key.<ocn>._ocn, <key>._key._<role>._ocn */
 	NAME_OTHER,        /* hosts, aliases, delegations, ...; in any scope */
 };

@@ -67,3 +67,13 @@ subject_name(struct subject subject, const char *label, const char *top,
 		out = (struct dname){ .len = 1 };
 	return out;
 }
+
+struct subject
+subject_of(struct blob owner)
+{
+	struct subject subject;
+
+	subject.is_block = e164_name_read(&subject.tn, owner.data, owner.len) <
+	    owner.len;
+	return subject;
+}

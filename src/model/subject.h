@@ -29,6 +29,9 @@ MUST_CHECK enum status subject_parse(struct subject *out, const char *text,
  * @return out. */
 char *subject_format(char *out, struct subject subject);
 
+/* The subject of the name of a number or block. */
+struct subject subject_of(struct blob owner);
+
 /*
  * Build an owner name of the subject, relative to the zone.
  *

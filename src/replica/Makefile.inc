@@ -28,6 +28,8 @@ src_libreplica_a_SOURCES = \
 	src/replica/monitor.c \
 	src/replica/monitor.h \
 	src/replica/open.c \
+	src/replica/order_timer.c \
+	src/replica/order_timer.h \
 	src/replica/proposal.c \
 	src/replica/proposal.h \
 	src/replica/reconfigure.c \

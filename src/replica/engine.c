@@ -107,6 +107,11 @@ engine_run(struct engine *engine)
 		step(engine,
 		    consensus_can_write(&engine->consensus) ? &event : NULL);
 	}
+	struct queue ticks = { .first = NULL };
+	order_timer_next(&engine->order_timer, store,
+	    engine->dir.identity.registrar, &ticks);
+	while (ticks.first != NULL)
+		engine_submit(engine, queue_pop(&ticks));
 	uint64_t end_ms = clock_mono_ms() + TURN_MS;
 	bool is_over = false;
 	/* at least one batch, even if the process was suspended meanwhile */
@@ -123,7 +128,7 @@ engine_run(struct engine *engine)
 	const uint64_t resume_ms = ready_ms(engine); /* of a paused carrier */
 	if (resume_ms > clock_mono_ms() && resume_ms < engine->retry_ms)
 		engine->retry_ms = resume_ms;
-	if (can_decide(engine))
+	if (can_decide(engine) || order_timer_is_ready(&engine->order_timer))
 		engine->retry_ms = 0;
 	check_leader(engine);
 	forward_waiting(engine);
@@ -763,7 +768,7 @@ engine_tick(struct engine *engine)
 	if (own != NULL)
 		engine_submit(engine, own);
 	if ((status = maintenance_find_due(engine, &maintenance)) != OK)
-		fail(engine, "the aging index cannot be read", status);
+		fail(engine, "the timers cannot be read", status);
 	while ((own = queue_pop(&maintenance)) != NULL)
 		engine_submit(engine, own);
 	if (trim_on_tick(engine) && !replica->next.is_open)

@@ -24,6 +24,7 @@
 #include "replica/engine.h"
 #include "replica/membership_state.h"
 #include "replica/monitor.h"
+#include "replica/order_timer.h"
 #include "replica/reconfigure.h"
 #include "replica/requests.h"
 #include "replica/signing_clock.h"
@@ -49,6 +50,7 @@ struct engine {
 	struct membership_state membership_state;
 	struct reconfigure reconfigure;
 	struct aging_expiry aging_expiry;
+	struct order_timer order_timer;
 	struct signing_clock signing_clock;
 	struct clock_guard clock_guard;
 	struct monitor monitor;

@@ -30,5 +30,7 @@ maintenance_find_due(struct engine *engine, struct queue *out)
 	    self, &own);
 	if (own != NULL)
 		queue_append(out, own);
-	return status;
+	return status != OK ?
+	    status :
+	    order_timer_scan(&engine->order_timer, replica->store, now_ms);
 }

@@ -32,6 +32,13 @@ src_librules_a_SOURCES = \
 	src/rules/key_rule.h \
 	src/rules/lock_rule.c \
 	src/rules/lock_rule.h \
+	src/rules/open_orders.c \
+	src/rules/open_orders.h \
+	src/rules/order_command.c \
+	src/rules/order_command.h \
+	src/rules/order_conflicts.c \
+	src/rules/order_rule.c \
+	src/rules/order_rule.h \
 	src/rules/pin_rule.c \
 	src/rules/pin_rule.h \
 	src/rules/pool_lookup.c \

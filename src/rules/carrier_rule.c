@@ -106,6 +106,7 @@ permit_name(struct validation *validation, size_t at)
 	case NAME_PIN:
 	case NAME_CODE:
 	case NAME_UNDO:
+	case NAME_PORT:
 		return OK;
 	case NAME_OCN:
 	case NAME_KEY:

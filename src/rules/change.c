@@ -277,8 +277,8 @@ add(struct validation *validation, struct write_set_name *name, size_t at)
 
 /*
  * Whether the record is protected from all deletes: the ocn= of a number or
- * block, and the quota=, guesses=, lock= and successor= that the authority set
- * for a carrier. Only the authority deletes donor=.
+ * block, and the quota=, guesses=, pending=, lock= and successor= that the
+ * authority set for a carrier. Only the authority deletes donor=.
  */
 static bool
 is_protected(const struct validation *validation, struct write_set_name *name,
@@ -296,6 +296,7 @@ is_protected(const struct validation *validation, struct write_set_name *name,
 	return kind == NAME_OCN && !validation_is_privileged(validation) &&
 	    (attribute_is(rdata, ATTRIBUTE_QUOTA, &value) ||
 		attribute_is(rdata, ATTRIBUTE_GUESSES, &value) ||
+		attribute_is(rdata, ATTRIBUTE_PENDING, &value) ||
 		attribute_is(rdata, ATTRIBUTE_LOCK, &value) ||
 		attribute_is(rdata, ATTRIBUTE_SUCCESSOR, &value));
 }
@@ -460,10 +461,13 @@ apply_one(struct validation *validation, size_t at)
 	const struct request_rr *rr = &validation->request->changes[at];
 	struct write_set_name *name;
 
-	if (owner_scope(rr->owner) == SCOPE_UPDATE_ONLY)
-		return name_classify(rr->owner).kind == NAME_KEY ?
-		    key_rule_change(validation, at) :
-		    pin_rule_change(validation, at);
+	if (owner_scope(rr->owner) == SCOPE_UPDATE_ONLY) {
+		const enum name_kind kind = name_classify(rr->owner).kind;
+		if (kind == NAME_PORT)
+			return OK;
+		return kind == NAME_KEY ? key_rule_change(validation, at) :
+					  pin_rule_change(validation, at);
+	}
 	enum status status = write_set_get(&name, &validation->write_set,
 	    rr->owner);
 	if (status != OK)

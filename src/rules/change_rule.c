@@ -122,11 +122,13 @@ change_rule_text(struct validation *validation, struct write_set_name *name,
 		return validation_violation(validation, at, error_code,
 		    rr->owner, "%s", reason.text);
 	if ((attribute.id == ATTRIBUTE_QUOTA ||
-		attribute.id == ATTRIBUTE_GUESSES) &&
+		attribute.id == ATTRIBUTE_GUESSES ||
+		attribute.id == ATTRIBUTE_PENDING) &&
 	    !validation_is_privileged(validation))
 		return validation_refuse_name(validation, at,
 		    ERROR_CODE_NOT_AUTHORISED, rr->owner,
-		    "only the authority sets a carrier's quota= and guesses=");
+		    "only the authority sets a carrier's quota=, guesses= and "
+		    "pending=");
 	if (attribute.id == ATTRIBUTE_SUCCESSOR &&
 	    !validation_is_privileged(validation))
 		return validation_refuse_name(validation, at,

@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "dns/rdata.h"
 #include "model/pin.h"
+#include "model/port_order.h"
 #include "rules/holder.h"
 #include "rules/pool_rule.h"
 
@@ -209,7 +210,7 @@ lock_rule_is_port_locked(const struct write_set_name *number)
 }
 
 bool
-lock_rule_is_added(const struct write_set_name *number)
+lock_rule_adds(const struct write_set_name *number, const char *lock)
 {
 	struct blob value;
 
@@ -218,34 +219,46 @@ lock_rule_is_added(const struct write_set_name *number)
 		for (const struct write_set_record *one = set->records;
 		     set->type == TYPE_TXT && one != NULL; one = one->next) {
 			if (attribute_is(one->rdata, ATTRIBUTE_LOCK, &value) &&
-			    !has_lock(records_of(number),
-				blob_is(value, "all") ? "all" : "port"))
+			    blob_is(value, lock) &&
+			    !has_lock(records_of(number), lock))
 				return true;
 		}
 	}
 	return false;
 }
 
+bool
+lock_rule_is_added(const struct write_set_name *number)
+{
+	return lock_rule_adds(number, "port") || lock_rule_adds(number, "all");
+}
+
+/* Whether the holder agrees to the port of a locked number, or still has to. */
+static bool
+is_by_holder(const struct validation *validation,
+    const struct write_set_name *name)
+{
+	const struct port_order *order = validation->order;
+
+	if (validation->is_stored_port)
+		return order->proof == ORDER_UNPROVEN ||
+		    order->proof == ORDER_BY_APPROVAL ||
+		    (order->proof == ORDER_BY_CODE && !order->ends_with_pin &&
+			name->is_in_order);
+	/* The subscriber cannot cancel the code of an enclosing block or
+	 * number, so only the number's own code counts. */
+	return validation_has_code(validation, name->owner) &&
+	    name->code_maker != CODE_BY_SUBSCRIBER;
+}
+
 enum status
 lock_rule_port(struct validation *validation,
     const struct write_set_name *ported, const struct write_set_name *name)
 {
-	struct code_record code;
-	struct owner owner;
-
 	if (has_lock(records_of(name), "all"))
 		return refuse(validation, ported->change, name->owner,
 		    "the authority has frozen it");
-	if (!lock_rule_is_port_locked(name))
-		return OK;
-	/* The subscriber cannot cancel the code of an enclosing block or
-	 * number, so only the number's own code counts. */
-	pin_owner(&owner, name->owner);
-	const struct write_set_name
-	    *pin = write_set_peek(&validation->write_set, owner_blob(&owner));
-	if (validation_has_code(validation, name->owner) && pin != NULL &&
-	    code_read(&code, pin->before.rrsets) == OK &&
-	    code.maker != CODE_BY_SUBSCRIBER)
+	if (!lock_rule_is_port_locked(name) || is_by_holder(validation, name))
 		return OK;
 	return refuse(validation, ported->change, name->owner,
 	    "it is locked: it ports only with a port code that its holder "

@@ -1,10 +1,10 @@
 /*
  * Locks on numbers and blocks, stored as TXT records.
  *
- * lock=port: the number can be ported only with a port code that the holder
- * issued for it, not with its PIN or the code of an enclosing block. Setting
- * the lock requires the PIN, from the subscriber or from the holder on the
- * subscriber's behalf. The holder removes it.
+ * lock=port: the number can be ported only if the holder approves, or with a
+ * port code that it issued for it, not with its PIN or the code of an enclosing
+ * block. Setting the lock requires the PIN, from the subscriber or from the
+ * holder on the subscriber's behalf. The holder removes it.
  *
  * lock=all: only the authority can change anything, and only the authority sets
  * and removes the lock. At <ocn>._ocn it freezes everything that the carrier
@@ -48,6 +48,9 @@ bool lock_rule_is_port_locked(const struct write_set_name *number);
 
 /* Whether a number has a lock now that it did not have before the request. */
 bool lock_rule_is_added(const struct write_set_name *number);
+
+/* The same for one lock: "port" or "all". */
+bool lock_rule_adds(const struct write_set_name *number, const char *lock);
 
 /* Refuse if the authority has frozen a number or block.
  * @param at index of the change. @return see validation.h. */

@@ -78,6 +78,7 @@ static enum status
 try_code(struct pin_test *out, struct validation *validation,
     const struct pin_result *result)
 {
+	struct write_set_name *number;
 	struct code_record code;
 
 	enum status status = private_name(&out->attempts, validation,
@@ -87,7 +88,11 @@ try_code(struct pin_test *out, struct validation *validation,
 	out->counts = code_read(&code, out->attempts->before.rrsets) == OK &&
 	    validation->env->now_ms < code.until_ms;
 	out->is_good = out->counts && code.id == result->verifier;
-	return OK;
+	if (out->is_good &&
+	    (status = write_set_get(&number, &validation->write_set,
+		 result->number)) == OK)
+		number->code_maker = (uint8_t)code.maker;
+	return status;
 }
 
 static enum status
@@ -218,6 +223,12 @@ void_code(struct validation *validation, struct blob number, bool is_any)
 		code.maker == CODE_BY_SUBSCRIBER))
 		remove_code(&validation->write_set, pin);
 	return OK;
+}
+
+enum status
+pin_rule_spend_code(struct validation *validation, struct blob number)
+{
+	return void_code(validation, number, true);
 }
 
 enum status

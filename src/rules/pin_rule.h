@@ -65,6 +65,10 @@ MUST_CHECK enum status pin_rule_port(struct validation *validation,
 MUST_CHECK enum status pin_rule_void(struct validation *validation,
     struct blob number);
 
+/* Remove the port code that an order has used. @return see validation.h. */
+MUST_CHECK enum status pin_rule_spend_code(struct validation *validation,
+    struct blob number);
+
 /*
  * Remove all private records of a number that is released.
  * @return see validation.h.

@@ -12,6 +12,7 @@ struct pool {
 	bool is_open;
 	struct digits_range block; /* min: digits of a block's prefix */
 	unsigned aging_days;
+	unsigned consent_hours;
 };
 
 /* Find digits= of the innermost pool that has it, as the request leaves the
@@ -60,6 +61,9 @@ pool_find(struct pool *out, struct validation *validation, struct tn tn)
 			out->is_open = out->is_open || pool_is_open(value);
 		if (!has_block && attribute_now(pool, ATTRIBUTE_BLOCK, &value))
 			has_block = digits_range_read(&out->block, value);
+		if (out->consent_hours == 0 &&
+		    attribute_now(pool, ATTRIBUTE_CONSENT, &value))
+			(void)consent_hours_read(&out->consent_hours, value);
 		if (!has_aging && attribute_now(pool, ATTRIBUTE_AGING, &value))
 			has_aging = aging_days_read(&out->aging_days, value);
 	}
@@ -153,5 +157,36 @@ pool_rule_aging(unsigned *days, struct validation *validation, struct tn tn)
 
 	enum status status = pool_find(&pool, validation, tn);
 	*days = pool.aging_days;
+	return status;
+}
+
+enum status
+pool_rule_consent(unsigned *hours, struct validation *validation,
+    struct write_set_name *name)
+{
+	const struct view *view = validation->env->view;
+	const struct name_class *class = write_set_class(name);
+	struct pool pool;
+
+	enum status status = pool_find(&pool, validation, class->tn);
+	*hours = pool.consent_hours;
+	if (*hours == 0 || class->kind != NAME_BLOCK)
+		return status;
+	/* The pools inside the block: those of each length are adjacent. */
+	for (struct tn first = class->tn; status == OK && tn_push(&first, 0);) {
+		struct owner at = pool_owner(first);
+		at.bytes[at.len - 1]--;
+		while (status == OK &&
+		    view->next_below(view->arg, pool_subtree, owner_blob(&at),
+			&at)) {
+			const struct tn tn = name_classify(owner_blob(&at)).tn;
+			if (tn_count(tn) != tn_count(first) ||
+			    !tn_is_prefix(class->tn, tn))
+				break;
+			status = pool_find(&pool, validation, tn);
+			if (pool.consent_hours > *hours)
+				*hours = pool.consent_hours;
+		}
+	}
 	return status;
 }

@@ -7,6 +7,7 @@
  *	digits=10-13     numbers have 10 to 13 digits; digits=11 is 11-11
  *	block=7          the prefix of a carrier's block has 7 digits or more
  *	aging=45         the aging period, in days (aging_rule.h)
+ *	consent=24       hours until silence confirms a port order
  *
  * For each attribute, the longest prefix that has it wins. The length limits
  * keep one block, or one short number, from occupying a whole pool. The engine
@@ -95,5 +96,10 @@ MUST_CHECK enum status pool_rule_has_inside(bool *out,
  * soon as it is released. @return see validation.h. */
 MUST_CHECK enum status pool_rule_aging(unsigned *days,
     struct validation *validation, struct tn tn);
+
+/* Find the hours after which silence confirms the port of a number or block;
+ * 0: never. @return see validation.h. */
+MUST_CHECK enum status pool_rule_consent(unsigned *hours,
+    struct validation *validation, struct write_set_name *name);
 
 #endif

@@ -7,6 +7,9 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
+#include "model/inherit.h"
+#include "model/lrn.h"
+#include "model/route_template.h"
 #include "rules/aging_rule.h"
 #include "rules/holder.h"
 #include "rules/lock_rule.h"
@@ -222,6 +225,72 @@ port_inner_names(struct port *port)
 	return status;
 }
 
+/* --- the gaining carrier's route */
+
+/* Whether a name says itself where calls go, if only that they go nowhere. */
+static bool
+has_call_route(struct validation *validation, struct write_set_name *name)
+{
+	const struct write_set_rrset
+	    *set = write_set_find(&validation->write_set, name, TYPE_NAPTR);
+	struct blob value;
+
+	for (const struct write_set_record *one = set == NULL ? NULL :
+								set->records;
+	     one != NULL; one = one->next) {
+		if (inherit_category(TYPE_NAPTR, one->rdata) ==
+		    CATEGORY_CALL_ROUTE)
+			return true;
+	}
+	return attribute_now(name, ATTRIBUTE_LRN, &value) ||
+	    attribute_now(name, ATTRIBUTE_ROUTE, &value);
+}
+
+/* Give a ported name without a route its new holder's defaults, unless it comes
+ * home to a block that routes it. */
+static enum status
+set_default_route(struct validation *validation, struct write_set_name *name)
+{
+	struct write_set *write_set = &validation->write_set;
+	struct holder around = { .by = name };
+	struct write_set_name *carrier;
+	enum status status = OK;
+	struct blob value;
+	struct blob ocn;
+
+	if (!name->is_ordered || name->is_renamed ||
+	    !attribute_now(name, ATTRIBUTE_OCN, &ocn) || !ocn_is_valid(ocn))
+		return OK;
+	do {
+		if (has_call_route(validation, around.by))
+			return OK;
+		status = holder_find_around(&around, write_set, around.by, NOW);
+	} while (status == OK && holder_is(&around, ocn));
+	const struct owner owner = ocn_owner(ocn);
+	if (status != OK ||
+	    (status = write_set_get(&carrier, write_set, owner_blob(&owner))) !=
+		OK)
+		return status;
+	if (attribute_now(carrier, ATTRIBUTE_PORT_LRN, &value) &&
+	    lrn_is_valid(value) && lrn_fits(value, name->class.tn))
+		status = attribute_put(write_set, name, ATTRIBUTE_LRN, value);
+	if (status == OK &&
+	    attribute_now(carrier, ATTRIBUTE_PORT_ROUTE, &value)) {
+		struct writer w = writer_make(arena_alloc(validation->arena,
+						  ROUTE_RDATA_MAX),
+		    ROUTE_RDATA_MAX);
+		if (route_template_encode(&w, value) == NULL)
+			status = write_set_put(write_set, name,
+			    &(struct record){ TYPE_NAPTR,
+				write_set_find(write_set, name, TYPE_TXT)->ttl,
+				{ w.start, writer_len(&w) } });
+	}
+	if (validation->order != NULL && !has_call_route(validation, name))
+		validation_warn(validation, name->change, name->owner,
+		    "it has no route after the port: set its route or lrn");
+	return status;
+}
+
 /* --- all names of the request */
 
 static enum status
@@ -248,9 +317,12 @@ follow_holder(struct validation *validation, struct write_set_name *name)
 		return port.is_renaming && write_set_has_explicit(name) ?
 		    OK :
 		    pin_rule_void(validation, name->owner);
+	name->is_ordered = !validation->is_import && !name->is_removed;
+	name->is_renamed = port.is_renaming;
 	/* the authority may have imported a file that is older than a port */
 	if (validation_is_privileged(validation) && !name->is_returned &&
-	    !validation->is_sync && name->before.rrsets.len > 0)
+	    !validation->is_sync && validation->order == NULL &&
+	    name->before.rrsets.len > 0)
 		validation_warn(validation, name->change, name->owner,
 		    "%.*s held it: it goes to another carrier, and its PIN is "
 		    "void",
@@ -277,5 +349,7 @@ port_apply(struct validation *validation)
 		if (kind == NAME_NUMBER || kind == NAME_BLOCK)
 			status = follow_holder(validation, name);
 	}
-	return status;
+	return status == OK ?
+	    validation_each_written(validation, set_default_route) :
+	    status;
 }

@@ -4,7 +4,8 @@
  *
  * The old holder's NAPTR, CERT and URI records, lrn=, otc= and route= are
  * deleted, because they route calls to it. So are the PIN and the port code.
- * Records that the request adds remain, as does all other text.
+ * Records that the request adds remain, as does all other text. A name that is
+ * left without a route gets its new holder's port-route= and port-lrn=.
  *
  * The old holder's numbers, smaller blocks, extensions and aging names inside
  * are ported in the same way; otherwise they would lose their route. Other

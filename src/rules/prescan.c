@@ -206,6 +206,8 @@ check_name(struct validation *validation, size_t at)
 			return check_code(validation, at);
 		if (name_classify(owner).kind == NAME_KEY)
 			return check_key(validation, at);
+		if (name_classify(owner).kind == NAME_PORT)
+			return OK; /* order_command_read checks it */
 		if (name_classify(owner).kind == NAME_UNDO)
 			return check_undo(validation, at);
 		return validation_refuse_name(validation, at,

@@ -15,6 +15,7 @@
 #include "rules/donor_rule.h"
 #include "rules/holder.h"
 #include "rules/lock_rule.h"
+#include "rules/open_orders.h"
 #include "rules/pin_rule.h"
 #include "rules/pool_rule.h"
 
@@ -351,6 +352,7 @@ release(struct validation *validation, struct write_set_name *name,
 	char date[DATE_TEXT];
 	unsigned days;
 	bool is_smaller;
+	bool must_age;
 
 	enum status status = pool_rule_length(validation, name->change,
 	    name->owner);
@@ -369,8 +371,12 @@ release(struct validation *validation, struct write_set_name *name,
 	if (status == OK)
 		status = pool_rule_aging(&days, validation,
 		    write_set_class(name)->tn);
+	if (status == OK)
+		status = orders_check_release(&must_age, validation, name);
 	if (status != OK)
 		return status;
+	if (days == 0 && must_age)
+		days = 1;
 	if (days == 0) {
 		(void)attribute_now(name, ATTRIBUTE_DONOR, &name->returns_to);
 		return forget(validation, name);
@@ -457,6 +463,19 @@ release_import_aging(struct validation *validation, struct write_set_name *name,
 	    "status=released");
 }
 
+/* Let a name age until tomorrow. */
+static enum status
+prolong(struct validation *validation, struct write_set_name *name)
+{
+	char date[DATE_TEXT];
+
+	date_format(date, validation->env->now_ms + DAY_MS);
+	enum status status = aging_cancel(validation, name);
+	return status != OK ?
+	    status :
+	    aging_begin(validation, name, blob_of_text(""), blob_of_text(date));
+}
+
 enum status
 release_end_aging(struct validation *validation, struct write_set_name *name,
     size_t at, struct blob date)
@@ -473,8 +492,12 @@ release_end_aging(struct validation *validation, struct write_set_name *name,
 	if (!validation_is_privileged(validation) ||
 	    (!is_over && !validation->forces))
 		return aging_refuse(validation, at, name->owner);
-	enum status status = donor_rule_find(&name->returns_to, validation,
-	    name);
+	bool must_age;
+	enum status status = orders_check_release(&must_age, validation, name);
+	if (status == OK && must_age && !validation->forces)
+		return prolong(validation, name);
+	if (status == OK)
+		status = donor_rule_find(&name->returns_to, validation, name);
 	if (status == OK)
 		status = aging_drop(validation, name);
 	return status == OK ? forget(validation, name) : status;

@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "dns/tn.h"
+#include "rules/open_orders.h"
 
 #include <string.h>
 
@@ -24,22 +25,67 @@ name_of(struct validation *validation, const struct history_event *event)
 	return name;
 }
 
-static const char *
-authorization_of(struct validation *validation,
-    const struct write_set_name *name, const struct history_event *event)
+/* Add the proof to the event of a port, and the order if that names the number.
+ * A port without _port is an order too, with the id of its action. */
+static void
+describe_port(struct validation *validation, const struct write_set_name *name,
+    struct history_event *event)
 {
-	if (name->is_reverted)
-		return "undo";
-	if (validation_is_privileged(validation))
-		return "authority";
-	if (name->ported_with != NULL)
-		name = name->ported_with;
-	if (validation_has_pin(validation, name->owner))
-		return "pin";
-	return validation_acts_for(validation, blob_of_text(event->from)) &&
-		!validation_has_code(validation, name->owner) ?
-	    "successor" :
-	    "code";
+	struct port_order order = { .id = action_of(&validation->request->id),
+		.created_ms = validation->env->now_ms };
+
+	if (validation->order != NULL) {
+		order = *validation->order;
+	} else {
+		memcpy(order.from, event->from, sizeof order.from);
+		memcpy(order.to, event->to, sizeof order.to);
+		order.proof = orders_proof(validation,
+		    (name->ported_with != NULL ? name->ported_with : name)
+			->owner,
+		    blob_of_text(event->from));
+	}
+	if (order.proof == ORDER_UNPROVEN) /* it goes along with its block */
+		order.proof = ORDER_BY_CODE;
+	order.state = ORDER_COMPLETED;
+	event->detail = blob_of_text(name->is_reverted ?
+		"undo" :
+		order_proof_names[order.proof]);
+	if (name->is_ordered)
+		event->order = order_encode(validation->arena, &order);
+}
+
+/* Put the steps of orders before the other events, the earliest first. */
+static void
+add_order_steps(struct validation *validation)
+{
+	struct history_events *events = &validation->events;
+	const struct order_note *note;
+	size_t n = 0;
+
+	for (note = validation->order_notes; note != NULL; note = note->next)
+		n += note->order.n_numbers;
+	if (n == 0)
+		return;
+	struct history_event *all = arena_alloc(validation->arena,
+	    (n + events->n) * sizeof *all);
+	memcpy(all + n, events->all, events->n * sizeof *all);
+	*events = (struct history_events){ all, n + events->n };
+	for (note = validation->order_notes; note != NULL; note = note->next) {
+		const struct port_order *order = &note->order;
+		struct history_event event = { .kind = note->kind,
+			.detail = blob_of_text(note->kind ==
+				    EVENT_PORT_CONFIRMED ?
+				order_proof_names[order->proof] :
+				order->reason),
+			.order = order_encode(validation->arena, order) };
+		memcpy(event.from, order->from, sizeof event.from);
+		memcpy(event.to, order->to, sizeof event.to);
+		for (size_t i = order->n_numbers; i-- > 0;) {
+			event.number = order->numbers[i].tn;
+			event.is_block = order->numbers[i].is_block;
+			all[--n] = event;
+		}
+	}
 }
 
 /* Add what the records do not show: the proof of a port, whether the donor got
@@ -64,9 +110,7 @@ complete_events(struct validation *validation, bool is_dated)
 		if (name->returns_to.len > 0)
 			events_make_return(event);
 		if (event->kind == EVENT_PORTED)
-			event
-			    ->detail = blob_of_text(authorization_of(validation,
-			    name, event));
+			describe_port(validation, name, event);
 		if (name->ported_with != NULL)
 			name = name->ported_with;
 		if (name->since.len == 0)
@@ -75,6 +119,7 @@ complete_events(struct validation *validation, bool is_dated)
 		*dated = *event;
 		dated->kind = EVENT_BACKDATED;
 		dated->detail = name->since;
+		dated->order.len = 0;
 		memset(dated->from, 0, sizeof dated->from);
 	}
 }
@@ -100,9 +145,11 @@ events_collect(struct validation *validation)
 	}
 	enum status status = events_derive(&validation->events, write_set,
 	    changed, n);
-	if (status == OK)
-		complete_events(validation, is_dated);
-	return status;
+	if (status != OK)
+		return status;
+	complete_events(validation, is_dated);
+	add_order_steps(validation);
+	return OK;
 }
 
 enum status
@@ -133,6 +180,7 @@ events_permit(struct validation *validation)
 			    "it allocates an available one, because a PIN "
 			    "ports the number");
 		case EVENT_PORTED:
+		case EVENT_PORT_CANCELLED:
 		case EVENT_RELEASED:
 		case EVENT_CODE_GIVEN:
 		case EVENT_UNLOCKED:

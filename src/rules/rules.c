@@ -16,6 +16,8 @@
 #include "rules/implied_changes.h"
 #include "rules/key_rule.h"
 #include "rules/lock_rule.h"
+#include "rules/open_orders.h"
+#include "rules/order_rule.h"
 #include "rules/pin_rule.h"
 #include "rules/pool_rule.h"
 #include "rules/port.h"
@@ -301,20 +303,28 @@ ensure_between_steps(const struct validation *validation, enum status status)
 	}
 }
 
+/* @param steps ends with NULL. */
 static enum status
-validate(struct validation *validation)
+run_steps(struct validation *validation, apply_fn *const *steps)
 {
-	static enum status (*const steps[])(struct validation * validation) = {
-		key_rule_actor,
-		check_cached_reply,
-		check_time,
-		check_role,
-		lock_rule_actor,
-		read_pools,
-		prereq_permit,
-		pin_rule_results,
-		prereq_check,
-		prescan_check,
+	enum status status = OK;
+
+	for (; *steps != NULL && status == OK; steps++) {
+		status = (*steps)(validation);
+		/* the registry cannot add a record of its own to a name */
+		if (status == ERR_FULL)
+			status = validation_refuse(validation, 0,
+			    ERROR_CODE_LIMIT,
+			    "a name would have too many records");
+		ensure_between_steps(validation, status);
+	}
+	return status;
+}
+
+static enum status
+apply_changes(struct validation *validation)
+{
+	static apply_fn *const steps[] = {
 		carrier_permit,
 		change_apply,
 		key_rule_cascade,
@@ -325,6 +335,7 @@ validate(struct validation *validation)
 		pin_rule_check,
 		carrier_check,
 		authority_check,
+		orders_follow,
 		donor_rule_apply,
 		delegation_check,
 		dname_rule_check,
@@ -338,20 +349,40 @@ validate(struct validation *validation)
 		check_semantics,
 		events_collect,
 		events_permit,
+		NULL,
 	};
 
-	for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
-		enum status status = steps[i](validation);
-		/* the registry cannot add a record of its own to a name */
-		if (status == ERR_FULL)
-			status = validation_refuse(validation, 0,
-			    ERROR_CODE_LIMIT,
-			    "a name would have too many records");
-		ensure_between_steps(validation, status);
-		if (status != OK)
-			return status;
-	}
-	return validation->out->is_dry ? OK : transaction_fill(validation);
+	enum status status = run_steps(validation, steps);
+	return status != OK || validation->out->is_dry ?
+	    status :
+	    transaction_fill(validation);
+}
+
+static enum status
+apply_request(struct validation *validation)
+{
+	return order_rule_apply(validation, apply_changes);
+}
+
+static enum status
+validate(struct validation *validation)
+{
+	static apply_fn *const steps[] = {
+		key_rule_actor,
+		check_cached_reply,
+		check_time,
+		check_role,
+		lock_rule_actor,
+		read_pools,
+		prereq_permit,
+		pin_rule_results,
+		prereq_check,
+		prescan_check,
+		apply_request,
+		NULL,
+	};
+
+	return run_steps(validation, steps);
 }
 
 void

@@ -19,6 +19,7 @@
  *	pin_rule_results       count wrong PINs, accept correct ones
  *	prereq_check           RFC 2136 3.2: prerequisites
  *	prescan_check          RFC 2136 3.4.1: form, types, names
+ *	order_rule_apply       a step of a port order; it runs the steps below
  *	carrier_permit         a carrier may write these names
  *	change_apply           RFC 2136 3.4.2: update
  *	key_rule_cascade       no key outlives or exceeds its creator
@@ -29,6 +30,7 @@
  *	pin_rule_check         only the holder sets PINs and port codes
  *	carrier_check          holder, pool and block rules
  *	authority_check        the authority's assignments are plausible
+ *	orders_follow          ports, PINs and locks affect open orders
  *	donor_rule_apply       ports leave a donor; releases return to it
  *	delegation_check       nothing is held below a delegated prefix
  *	dname_rule_check       nothing is held below a redirected prefix

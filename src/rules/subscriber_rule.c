@@ -46,6 +46,11 @@ subscriber_rule_allows(const struct request_rr *rr, struct blob *number)
 	case NAME_CODE:
 		*number = owner_parent(rr->owner);
 		return rr->rclass == CLASS_IN || kind == NAME_CODE;
+	case NAME_PORT:
+		*number = owner_parent(rr->owner);
+		return blob_is(rr->rdata, "\6cancel") ||
+		    (rr->rdata.len > 4 &&
+			memcmp(rr->rdata.data + 1, "id=", 3) == 0);
 	default:
 		return false;
 	}

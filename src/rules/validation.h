@@ -71,6 +71,11 @@ struct validation {
 	enum key_may may;                 /* rights of that key */
 	const char
 	    *predecessor; /* another OCN that the key acted for, or NULL */
+	/* The order whose port the request is; NULL for a port without
+	 * _port. */
+	const struct port_order *order;
+	bool is_stored_port; /* its request stands for an open order */
+	struct order_note *order_notes;
 	struct pin_change *pins;
 	struct dependent **dependents; /* owned by release.c */
 	struct history_events events;  /* set by events_collect */

@@ -15,15 +15,17 @@
 
 static const char unreadable[] = "our own state cannot be read";
 
-/* Read the next event, leaving out what only the leader knows: wrong PINs, and
- * since=. */
+/* Read the next event, leaving out what only the leader knows: wrong PINs,
+ * orders and since=. */
 static bool
 next_derived(struct event_reader *reader, struct history_event *out)
 {
 	do {
 		if (!events_next(reader, out))
 			return false;
-	} while (out->kind == EVENT_PIN_WRONG || out->kind == EVENT_BACKDATED);
+	} while (out->kind == EVENT_PIN_WRONG || out->kind == EVENT_BACKDATED ||
+	    history_event_is_order_step(out->kind));
+	out->order.len = 0;
 	return true;
 }
 

@@ -74,6 +74,10 @@ struct write_set_name {
 	bool is_returned;     /* by status=returned (release.h) */
 	bool is_holder_known; /* a prerequisite names its holder */
 	bool includes_inside; /* in its release (prereq.h) */
+	bool is_in_order;     /* the request's order names it */
+	bool is_ordered;      /* ported by name, and not by an import */
+	bool is_renamed;      /* ported to its holder's successor */
+	uint8_t code_maker;   /* of the port code presented for it */
 	bool is_classified;
 };
 

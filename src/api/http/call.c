@@ -5,7 +5,7 @@
 
 #include "base/check.h"
 #include "base/sys/duration.h"
-#include "base/sys/rfc3339.h"
+#include "base/rfc3339.h"
 #include "base/xalloc.h"
 #include "crypto/crypto.h"
 #include "replica/intake/ocn_quota.h"

@@ -87,17 +87,24 @@ make_key(uint8_t buffer[KEY_LEN], uint32_t run, struct history_index_entry item)
 
 /* --- writing */
 
+static void
+note_action(struct history_index *index, const struct action *action,
+    uint64_t slot)
+{
+	append(&index->numbers,
+	    (struct history_index_entry){ .number = number_of_action(action),
+		.mark = slot * MARKS + WEIGHT_HOLDER });
+}
+
 void
 history_index_note(struct history_index *index,
     const struct history_entry *entry)
 {
+	struct action last = entry->action;
 	struct event_reader events;
 	struct history_event event;
 
-	append(&index->numbers,
-	    (struct history_index_entry){
-		.number = number_of_action(&entry->action),
-		.mark = entry->slot * MARKS + WEIGHT_HOLDER });
+	note_action(index, &last, entry->slot);
 	events_begin(&events, entry->events);
 	while (events_next(&events, &event)) {
 		struct history_index_entries *list = event.is_block ?
@@ -110,6 +117,11 @@ history_index_note(struct history_index *index,
 			.mark = entry->slot * MARKS +
 			    history_event_weight(event.kind)
 		};
+		if (event.order.len > 0 &&
+		    memcmp(event.order.data, last.bytes, ACTION_LEN) != 0) {
+			memcpy(last.bytes, event.order.data, ACTION_LEN);
+			note_action(index, &last, entry->slot);
+		}
 		if (tn_count(event.number) == 0)
 			continue;
 		/* the authority also reads events that concern no carrier */

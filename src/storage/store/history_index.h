@@ -10,8 +10,8 @@
  * one row per run. Blocks are few, and each history query needs a dozen, so all
  * of them are in run 0, one per row.
  *
- * Each history entry is also indexed by its action: the first 60 bits of the id
- * stand in for a number without digits.
+ * Each history entry is also indexed by its action, and by the port orders of
+ * its events: the first 60 bits of the id stand in for a number without digits.
  *
  *   key    4  run
  *          8  number of the row's last entry: count of digits in the highest

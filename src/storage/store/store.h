@@ -263,7 +263,8 @@ MUST_CHECK enum status store_find_slots(struct store *store,
     const struct history_query *query);
 
 /*
- * Look up the slots with history entries of an action. Any thread.
+ * Look up the slots with history entries of an action, or with steps of the
+ * port order that it made. Any thread.
  * @param slots, n out: ascending, in arena. Very rarely one has no such entry.
  * @return OK, also if there are none; as store_events_after.
  */

@@ -1,11 +1,11 @@
 /*
  * Parses and formats times (RFC 3339 5.6).
  */
-#include "base/sys/rfc3339.h"
+#include "base/rfc3339.h"
 
-#include <stdio.h>
+#include "base/text.h"
+
 #include <string.h>
-#include <time.h>
 
 static const uint64_t last_ms = 253402300799999; /* of the year 9999 */
 
@@ -59,38 +59,32 @@ read_time(const char **text, int64_t *out)
 bool
 rfc3339_parse(uint64_t *out, const char *text)
 {
-	int year, month, day;
+	uint64_t day_ms;
 	int64_t ms = 0;
 
-	if (!read_digits(&text, &year, 4, 9999) || !skip(&text, "-") ||
-	    !read_digits(&text, &month, 2, 12) || !skip(&text, "-") ||
-	    !read_digits(&text, &day, 2, 31) ||
-	    (skip(&text, "Tt ") && !read_time(&text, &ms)) || *text != '\0')
+	if (strlen(text) < DATE_LEN ||
+	    !date_parse(&day_ms,
+		(struct blob){ (const uint8_t *)text, DATE_LEN }))
 		return false;
-	struct tm utc = {
-		.tm_year = year - 1900, .tm_mon = month - 1, .tm_mday = day
-	};
-	ms += (int64_t)timegm(&utc) * 1000;
-	/* timegm turns February 30 into March 2 */
-	if (ms < 0 || utc.tm_mon != month - 1)
+	text += DATE_LEN;
+	if ((skip(&text, "Tt ") && !read_time(&text, &ms)) || *text != '\0' ||
+	    ms + (int64_t)day_ms < 0)
 		return false;
-	*out = (uint64_t)ms;
+	*out = (uint64_t)(ms + (int64_t)day_ms);
 	return true;
 }
 
 char *
 rfc3339_format(char out[RFC3339_TEXT], uint64_t time_ms)
 {
-	const time_t s = (time_t)((time_ms < last_ms ? time_ms : last_ms) /
-	    1000);
-	struct tm utc;
+	char *zone = strchr(time_format(out,
+				time_ms < last_ms ? time_ms : last_ms),
+	    'Z');
 
-	const size_t len = strftime(out, RFC3339_TEXT, "%Y-%m-%dT%H:%M:%S",
-	    gmtime_r(&s, &utc));
 	if (time_ms % 1000 == 0)
-		snprintf(out + len, RFC3339_TEXT - len, "Z");
-	else
-		snprintf(out + len, RFC3339_TEXT - len, ".%03uZ",
-		    (unsigned)(time_ms % 1000));
+		return out;
+	memcpy(zone, ".000Z", sizeof ".000Z");
+	for (unsigned i = 3; i > 0; i--, time_ms /= 10)
+		zone[i] = (char)('0' + time_ms % 10);
 	return out;
 }

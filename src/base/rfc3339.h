@@ -1,8 +1,8 @@
 /*
  * Times as text (RFC 3339). Thread-safe.
  */
-#ifndef BASE_SYS_RFC3339_H
-#define BASE_SYS_RFC3339_H
+#ifndef BASE_RFC3339_H
+#define BASE_RFC3339_H
 
 #include <stdbool.h>
 #include <stdint.h>

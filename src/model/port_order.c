@@ -1,0 +1,323 @@
+/* Encodes, names and looks up port orders. */
+#include "model/port_order.h"
+
+#include "base/check.h"
+#include "base/text.h"
+#include "model/attribute.h"
+
+#include <string.h>
+
+#define PRIVATE(label)                                                         \
+	{                                                                      \
+		(const uint8_t *)"\11_registry" label, sizeof label + 9        \
+	}
+const struct blob order_book_owner = PRIVATE("\7_orders");
+const struct blob order_subtree = PRIVATE("\6_order");
+const struct blob order_values_subtree = PRIVATE("\7_values");
+const struct blob order_index_subtree = PRIVATE("\10_ordered");
+const struct blob order_due_subtree = PRIVATE("\4_due");
+const struct blob order_consent_subtree = PRIVATE("\10_consent");
+const struct blob order_pending_subtree = PRIVATE("\10_pending");
+#undef PRIVATE
+
+const char *const order_state_names[] = { "pending", "confirmed", "rejected",
+	"cancelled", "expired", "failed", "completed" };
+const char *const order_proof_names[] = { NULL, "pin", "code", "approval",
+	"timer", "authority", "successor" };
+
+enum {
+	ENCODED_MAX = 255,
+	NUMBER_LEN = 9, /* bytes: struct tn, and whether it is a block */
+	TIME_DIGITS = 16,
+};
+
+static const char hex[] = "0123456789abcdef";
+
+/* --- orders */
+
+static void
+write_text(struct writer *w, const char *text)
+{
+	write_u8(w, (uint8_t)strlen(text));
+	write_bytes(w, text, strlen(text));
+}
+
+/* @param out zeroed. */
+static bool
+read_text(struct reader *r, char *out, size_t max)
+{
+	const size_t len = read_u8(r);
+
+	if (len <= max)
+		read_bytes(r, out, len);
+	return len <= max && utf8_is_text((const uint8_t *)out, len);
+}
+
+struct blob
+order_encode(struct arena *arena, const struct port_order *order)
+{
+	uint8_t bytes[ENCODED_MAX];
+	struct writer w = writer_make(bytes, sizeof bytes);
+
+	write_bytes(&w, order->id.bytes, ACTION_LEN);
+	write_u8(&w, (uint8_t)order->state);
+	write_u8(&w, (uint8_t)order->proof);
+	write_u8(&w,
+	    (uint8_t)(order->is_manual | order->is_forced << 1 |
+		order->ends_with_pin << 2 | order->has_new_pin << 3 |
+		order->is_obstructed << 4));
+	write_varint(&w, order->created_ms);
+	write_varint(&w, order->due_ms);
+	write_varint(&w, order->confirmed_ms);
+	write_varint(&w, order->consent_ms);
+	write_varint(&w, order->size);
+	write_text(&w, order->from);
+	write_text(&w, order->to);
+	write_text(&w, order->reference);
+	write_text(&w, order->reason);
+	ensure(!w.bad);
+	return arena_copy_blob(arena, (struct blob){ bytes, writer_len(&w) });
+}
+
+bool
+order_decode(struct port_order *out, struct blob data)
+{
+	struct reader r = reader_make(data.data, data.len);
+
+	*out = (struct port_order){ .numbers = NULL };
+	read_bytes(&r, out->id.bytes, ACTION_LEN);
+	out->state = read_u8(&r);
+	out->proof = read_u8(&r);
+	const uint8_t flags = read_u8(&r);
+	out->is_manual = flags & 1;
+	out->is_forced = flags & 2;
+	out->ends_with_pin = flags & 4;
+	out->has_new_pin = flags & 8;
+	out->is_obstructed = flags & 16;
+	out->created_ms = read_varint(&r);
+	out->due_ms = read_varint(&r);
+	out->confirmed_ms = read_varint(&r);
+	out->consent_ms = read_varint(&r);
+	out->size = read_varint(&r);
+	return read_text(&r, out->from, OCN_MAX) &&
+	    read_text(&r, out->to, OCN_MAX) &&
+	    read_text(&r, out->reference, ORDER_REFERENCE_MAX) &&
+	    read_text(&r, out->reason, ORDER_REASON_MAX) && reader_done(&r) &&
+	    out->state < ORDER_STATES && out->proof < ORDER_PROOFS &&
+	    ocn_is_valid(blob_of_text(out->from)) &&
+	    ocn_is_valid(blob_of_text(out->to));
+}
+
+struct blob
+order_encode_numbers(struct arena *arena, const struct port_order *order)
+{
+	const size_t len = order->n_numbers * NUMBER_LEN;
+	struct writer w = writer_make(arena_alloc(arena, len), len);
+
+	for (size_t i = 0; i < order->n_numbers; i++) {
+		write_u64(&w, order->numbers[i].tn.packed);
+		write_u8(&w, order->numbers[i].is_block);
+	}
+	return (struct blob){ w.start, len };
+}
+
+static bool
+read_number(struct reader *r, struct subject *out)
+{
+	const struct tn tn = { read_u64(r) };
+
+	*out = (struct subject){ tn_prefix(tn, tn_count(tn)), read_u8(r) != 0 };
+	for (unsigned i = 0; i < tn_count(tn); i++) {
+		if (tn_digit(tn, i) > 9)
+			return false;
+	}
+	return tn_count(tn) > 0;
+}
+
+bool
+order_read(struct port_order *out, struct arena *arena, struct blob rrsets)
+{
+	struct blob data;
+
+	if (rrset_only(rrsets, TYPE_ORDER_RECORD, &data) != OK ||
+	    !order_decode(out, data) || out->state >= ORDER_OPEN_STATES ||
+	    (out->state == ORDER_PENDING) != (out->proof == ORDER_UNPROVEN) ||
+	    rrset_only(rrsets, TYPE_ORDER_NUMBERS, &data) != OK)
+		return false;
+	struct reader r = reader_make(data.data, data.len);
+	out->n_numbers = data.len / NUMBER_LEN;
+	out->numbers = arena_alloc(arena,
+	    out->n_numbers * sizeof *out->numbers);
+	for (size_t i = 0; i < out->n_numbers; i++) {
+		if (!read_number(&r, &out->numbers[i]))
+			return false;
+	}
+	return out->n_numbers > 0 && out->n_numbers <= ORDER_NUMBERS_MAX;
+}
+
+uint64_t
+order_deadline_ms(const struct port_order *order)
+{
+	const uint64_t expiry_ms = (uint64_t)ORDER_EXPIRY_DAYS * DAY_MS;
+	const uint64_t ready_ms = order->due_ms > order->confirmed_ms ?
+	    order->due_ms :
+	    order->confirmed_ms;
+
+	if (order->state == ORDER_PENDING)
+		return order->created_ms + expiry_ms;
+	return order->is_manual ? ready_ms + expiry_ms : ready_ms;
+}
+
+/* --- the book */
+
+struct blob
+order_book_encode(struct arena *arena, const struct order_book *book)
+{
+	struct writer w = writer_make(arena_alloc(arena, 5 * VARINT_MAX),
+	    5 * VARINT_MAX);
+
+	write_varint(&w, book->n_open[ORDER_PENDING]);
+	write_varint(&w, book->n_open[ORDER_CONFIRMED]);
+	write_varint(&w, book->time_ms);
+	write_varint(&w, book->uptime_ms);
+	write_varint(&w, book->shapes);
+	return (struct blob){ w.start, writer_len(&w) };
+}
+
+struct order_book
+order_book_read(struct blob rrsets)
+{
+	struct order_book book = { .shapes = 0 };
+	struct blob data;
+
+	if (rrset_only(rrsets, TYPE_ORDER_RECORD, &data) != OK)
+		return book;
+	struct reader r = reader_make(data.data, data.len);
+	book.n_open[ORDER_PENDING] = read_varint(&r);
+	book.n_open[ORDER_CONFIRMED] = read_varint(&r);
+	book.time_ms = read_varint(&r);
+	book.uptime_ms = read_varint(&r);
+	book.shapes = read_varint(&r);
+	return book;
+}
+
+uint64_t
+order_book_uptime(const struct order_book *book, uint64_t now_ms)
+{
+	/* a clock that went back makes a huge gap */
+	const uint64_t gap_ms = now_ms - book->time_ms;
+
+	return book->uptime_ms + (gap_ms <= ORDER_GAP_MS ? gap_ms : 0);
+}
+
+uint64_t
+order_shape(struct subject subject)
+{
+	return UINT64_C(1) << (2 * tn_count(subject.tn) + subject.is_block);
+}
+
+/* --- names */
+
+struct owner
+order_owner(struct blob subtree, const struct action *id)
+{
+	char label[1 + ACTION_TEXT] = { ACTION_TEXT - 1 };
+
+	action_format(label + 1, id);
+	return owner_join(subtree, blob_of_text(label));
+}
+
+struct owner
+order_timer_owner(struct blob subtree, uint64_t time_ms,
+    const struct action *id)
+{
+	char label[1 + TIME_DIGITS + 1] = { TIME_DIGITS };
+
+	for (unsigned i = TIME_DIGITS; i > 0; i--, time_ms >>= 4)
+		label[i] = hex[time_ms & 15];
+	const struct owner time = owner_join(subtree, blob_of_text(label));
+	return order_owner(owner_blob(&time), id);
+}
+
+bool
+order_timer_read(uint64_t *time_ms, struct action *id, struct blob owner)
+{
+	if (owner_labels(owner) != 4)
+		return false;
+	const struct blob time = owner_last_label(owner_parent(owner));
+	*time_ms = 0;
+	for (size_t i = 0; i < time.len; i++) {
+		const char *digit = memchr(hex, time.data[i], sizeof hex - 1);
+		if (digit == NULL)
+			return false;
+		*time_ms = *time_ms << 4 | (uint64_t)(digit - hex);
+	}
+	return time.len == TIME_DIGITS &&
+	    action_parse(id, owner_last_label(owner));
+}
+
+/* --- look-ups */
+
+enum status
+order_load(struct port_order *out, const struct order_source *source,
+    const struct action *id)
+{
+	const struct owner owner = order_owner(order_subtree, id);
+	struct node node;
+
+	enum status status = source->get(source->arg, owner_blob(&owner),
+	    source->arena, &node);
+	if (status != OK)
+		return status;
+	return order_read(out, source->arena, node.rrsets) &&
+		action_equal(&out->id, id) ?
+	    OK :
+	    ERR_NOT_FOUND;
+}
+
+enum status
+order_load_at(struct port_order *out, const struct order_source *source,
+    struct subject subject)
+{
+	const struct owner number = subject_owner(subject, "", "");
+	const struct owner owner = owner_join(order_index_subtree,
+	    owner_blob(&number));
+	struct action id;
+	struct blob data;
+	struct node node;
+
+	enum status status = source->get(source->arg, owner_blob(&owner),
+	    source->arena, &node);
+	if (status != OK)
+		return status;
+	if (rrset_only(node.rrsets, TYPE_ORDER_RECORD, &data) != OK ||
+	    data.len != ACTION_LEN)
+		return ERR_NOT_FOUND;
+	memcpy(id.bytes, data.data, ACTION_LEN);
+	return order_load(out, source, &id);
+}
+
+enum status
+order_find(struct port_order *out, const struct order_source *source,
+    struct subject subject, struct blob holder)
+{
+	const unsigned own = 2 * tn_count(subject.tn) + subject.is_block;
+	struct node node;
+
+	enum status status = source->get(source->arg, order_book_owner,
+	    source->arena, &node);
+	if (status != OK)
+		return status;
+	const uint64_t shapes = order_book_read(node.rrsets).shapes;
+	for (unsigned at = own; at >= 2; at--) {
+		if ((shapes >> at & 1) == 0)
+			continue;
+		status = order_load_at(out, source,
+		    (struct subject){
+			tn_prefix(subject.tn, at / 2), at % 2 == 1 });
+		if (status == OK ? at == own || blob_is(holder, out->from) :
+				   status != ERR_NOT_FOUND)
+			return status;
+	}
+	return ERR_NOT_FOUND;
+}

@@ -1,0 +1,182 @@
+/*
+ * A port order moves numbers and blocks of one carrier to another, together or
+ * not at all (doc/porting.md). An open order is stored at private names:
+ *
+ *	ID._order._registry         the order, and its numbers
+ *	ID._values._registry        the changes of its port
+ *	N._ordered._registry        the id, for each of its numbers
+ *	ID.TIME._due._registry      its next deadline, in ms since 1970
+ *	ID.TIME._consent._registry  when silence confirms it, in uptime
+ *	OCN._pending._registry      the numbers in a carrier's pending orders
+ *	_orders._registry           the order book: totals and the uptime
+ *
+ * TIME has 16 hex digits, so the earliest timer comes first. A closed order
+ * exists only in the history: each of its events carries the order as that step
+ * left it, and the history index finds them by its id. An order is encoded as:
+ *
+ *	 0 12  id
+ *	12  1  state
+ *	13  1  proof
+ *	14  1  flags, from the lowest bit in the order of the struct
+ *	15     varints: created, due, confirmed, consent, size
+ *	       strings with a length byte: from, to, reference, reason
+ *
+ * Any thread may call these functions.
+ */
+#ifndef MODEL_PORT_ORDER_H
+#define MODEL_PORT_ORDER_H
+
+#include "model/action.h"
+#include "model/rrset.h"
+#include "model/scope.h"
+#include "model/subject.h"
+
+enum {
+	TYPE_ORDER_RECORD = 65286, /* private use, RFC 6895 3.1 */
+	TYPE_ORDER_NUMBERS = 65289,
+	ORDER_NUMBERS_MAX = 1000,
+	ORDER_REFERENCE_MAX = 64, /* bytes of UTF-8 */
+	ORDER_REASON_MAX = 32,
+	ORDER_DUE_DAYS = 90,    /* after the order was made, at most */
+	ORDER_EXPIRY_DAYS = 30, /* of waiting for an answer or an activation */
+	ORDER_PENDING_DEFAULT = 10000, /* numbers of one gaining carrier */
+	ORDER_GAP_MS = 10 * 60 * 1000, /* a longer silence is an outage */
+};
+
+/* In the order of their events in model/event.def. */
+enum order_state {
+	ORDER_PENDING,
+	ORDER_CONFIRMED,
+	ORDER_REJECTED,
+	ORDER_CANCELLED,
+	ORDER_EXPIRED,
+	ORDER_FAILED,
+	ORDER_COMPLETED,
+	ORDER_STATES,
+	ORDER_OPEN_STATES = ORDER_CONFIRMED + 1,
+};
+
+enum order_proof {
+	ORDER_UNPROVEN,
+	ORDER_BY_PIN,
+	ORDER_BY_CODE,
+	ORDER_BY_APPROVAL,
+	ORDER_BY_TIMER,
+	ORDER_BY_AUTHORITY,
+	ORDER_BY_SUCCESSOR,
+	ORDER_PROOFS
+};
+
+/* Their names in the API. That of ORDER_UNPROVEN is NULL. */
+extern const char *const order_state_names[ORDER_STATES];
+extern const char *const order_proof_names[ORDER_PROOFS];
+
+struct port_order {
+	struct action id; /* the action that made it */
+	enum order_state state;
+	enum order_proof proof;
+	bool is_manual;     /* the gaining carrier activates it */
+	bool is_forced;     /* it was made with _force */
+	bool ends_with_pin; /* its proof is a PIN, or a subscriber's code */
+	bool has_new_pin;   /* the losing carrier has set one since */
+	bool is_obstructed; /* its end counts as that carrier's rejection */
+	/* ms since 1970; 0: none */
+	uint64_t created_ms;
+	uint64_t due_ms;
+	uint64_t confirmed_ms;
+	uint64_t consent_ms; /* uptime at which silence confirms it; 0: never */
+	uint64_t size; /* numbers, blocks by their size; 0 if never open */
+	char from[OCN_TEXT];
+	char to[OCN_TEXT];
+	char reference[ORDER_REFERENCE_MAX + 1];
+	/* Of a rejection; the error code of a failure; or for a cancellation
+	 * that nobody asked for, "superseded", "pin-changed" or "locked". */
+	char reason[ORDER_REASON_MAX + 1];
+	/* Not encoded, and set only by order_read: */
+	struct subject *numbers;
+	size_t n_numbers;
+};
+
+/*
+ * The order book exists while an order is open. Its uptime is a clock that
+ * stands still during outages, so that they cannot consent for a carrier.
+ */
+struct order_book {
+	uint64_t n_open[ORDER_OPEN_STATES];
+	uint64_t time_ms;   /* when it was written */
+	uint64_t uptime_ms; /* at that time */
+	uint64_t shapes;    /* order_shape of each name that may be ordered */
+};
+
+extern const struct blob order_book_owner;
+extern const struct blob order_subtree;
+extern const struct blob order_values_subtree;
+extern const struct blob order_index_subtree;
+extern const struct blob order_due_subtree;
+extern const struct blob order_consent_subtree;
+extern const struct blob order_pending_subtree;
+
+/* Encode an order, its numbers, or the book. @return bytes in arena. */
+struct blob order_encode(struct arena *arena, const struct port_order *order);
+struct blob order_encode_numbers(struct arena *arena,
+    const struct port_order *order);
+struct blob order_book_encode(struct arena *arena,
+    const struct order_book *book);
+
+/* Decode an order, as in an event. @return false: empty or malformed. */
+bool order_decode(struct port_order *out, struct blob data);
+
+/* Read an open order and its numbers from the records of its name.
+ * @return false: there is none. */
+bool order_read(struct port_order *out, struct arena *arena,
+    struct blob rrsets);
+
+/* Read the book from the records of its name. It is zero if there are none. */
+struct order_book order_book_read(struct blob rrsets);
+
+/* The uptime at a time, in ms. */
+uint64_t order_book_uptime(const struct order_book *book, uint64_t now_ms);
+
+/* A bit for the length and the kind of a number or block. */
+uint64_t order_shape(struct subject subject);
+
+/* When an open order is due to complete, or else to expire; ms since 1970. */
+uint64_t order_deadline_ms(const struct port_order *order);
+
+/* The name of an order below a subtree; that of one of its timers. */
+struct owner order_owner(struct blob subtree, const struct action *id);
+struct owner order_timer_owner(struct blob subtree, uint64_t time_ms,
+    const struct action *id);
+
+/* Parse the name of a timer. @return false: it is none. */
+bool order_timer_read(uint64_t *time_ms, struct action *id, struct blob owner);
+
+/* Access to private names: the store, or a write set. */
+struct order_source {
+	void *arg;
+	enum status (*get)(void *arg, struct blob owner, struct arena *arena,
+	    struct node *out);
+	struct arena *arena;
+};
+
+/*
+ * Load an open order by its id, or the one that names exactly this number or
+ * block.
+ * @return OK; ERR_NOT_FOUND; the error of the source.
+ */
+MUST_CHECK enum status order_load(struct port_order *out,
+    const struct order_source *source, const struct action *id);
+MUST_CHECK enum status order_load_at(struct port_order *out,
+    const struct order_source *source, struct subject subject);
+
+/*
+ * Find the open order that names a number or block, or would port it with a
+ * name around it.
+ * @param holder its holder, or its last one while it ages.
+ * @return as order_load.
+ */
+MUST_CHECK enum status order_find(struct port_order *out,
+    const struct order_source *source, struct subject subject,
+    struct blob holder);
+
+#endif

@@ -1,0 +1,45 @@
+/*
+ * The leader runs the timers of port orders (model/port_order.h) with requests
+ * that are validated and decided like any other. The rules look at the slot's
+ * time, so a request that comes early or twice does nothing, and a new leader
+ * needs no state to continue.
+ *
+ * Only a few requests are in flight at a time, so other changes take turns with
+ * thousands of orders that are due together. Runs on the engine thread.
+ */
+#ifndef REPLICA_ORDER_TIMER_H
+#define REPLICA_ORDER_TIMER_H
+
+#include "model/action.h"
+#include "replica/submission.h"
+#include "storage/store/store.h"
+
+enum { ORDER_TIMER_BACKLOG = 16384 };
+
+/* Zeroed, it is idle. */
+struct order_timer {
+	struct action due[ORDER_TIMER_BACKLOG];
+	unsigned n_due;
+	unsigned next; /* the first of them that is not submitted */
+	unsigned n_in_flight;
+	bool wants_heartbeat; /* to keep the uptime running */
+	uint64_t scan_ms;     /* no scan before this time; monotonic */
+};
+
+/*
+ * Find the orders that are due. Call this about once a second on the leader.
+ * @param now_ms the time of the next slot.
+ * @return OK; as store_walk: the store cannot be read.
+ */
+MUST_CHECK enum status order_timer_scan(struct order_timer *timer,
+    struct store *store, uint64_t now_ms);
+
+/* Whether order_timer_next has something to do. */
+bool order_timer_is_ready(const struct order_timer *timer);
+
+/* Build the next requests. @param out receives them; the caller submits
+ * them. */
+void order_timer_next(struct order_timer *timer, struct store *store,
+    const char *registrar, struct queue *out);
+
+#endif

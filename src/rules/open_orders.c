@@ -1,0 +1,307 @@
+/* Writes an order, and keeps its index, its timers and the totals in step. */
+#include "rules/open_orders.h"
+
+#include "base/text.h"
+#include "model/account.h"
+#include "rules/aging_rule.h"
+
+#include <string.h>
+
+/* The changes of a port are split into records, each with its index first. */
+enum { CHUNK_LEN = 60000, CHUNKS_MAX = 16 };
+
+static const struct blob nothing = { .len = 0 };
+
+static enum status
+get_now(void *arg, struct blob owner, struct arena *arena, struct node *out)
+{
+	struct write_set_name *name;
+
+	(void)arena; /* the write set has the same one */
+	enum status status = write_set_get(&name, arg, owner);
+	if (status == OK && name->is_written)
+		return write_set_encode(out, arg, name);
+	if (status == OK)
+		*out = name->before;
+	return status;
+}
+
+/* Add a record to a name. */
+static enum status
+add(struct validation *validation, struct owner owner, uint16_t type,
+    struct blob rdata)
+{
+	struct write_set_name *name;
+
+	enum status status = write_set_get(&name, &validation->write_set,
+	    owner_blob(&owner));
+	return status != OK ?
+	    status :
+	    write_set_put(&validation->write_set, name,
+		&(struct record){
+		    type, 0, arena_copy_blob(validation->arena, rdata) });
+}
+
+/* Replace the records of a name by one, or by none if rdata is empty. */
+static enum status
+set(struct validation *validation, struct owner owner, struct blob rdata)
+{
+	struct write_set_name *name;
+
+	enum status status = write_set_get(&name, &validation->write_set,
+	    owner_blob(&owner));
+	if (status != OK)
+		return status;
+	write_set_clear(&validation->write_set, name);
+	return rdata.len == 0 ?
+	    OK :
+	    add(validation, owner, TYPE_ORDER_RECORD, rdata);
+}
+
+struct order_source
+orders_source(struct validation *validation)
+{
+	return (struct order_source){ &validation->write_set, get_now,
+		validation->arena };
+}
+
+enum status
+orders_find(struct port_order *out, struct validation *validation,
+    struct write_set_name *name)
+{
+	const struct order_source source = orders_source(validation);
+	struct holder holder;
+
+	enum status status = holder_find(&holder, &validation->write_set, name,
+	    BEFORE);
+	if (status == OK)
+		status = aging_find_last(&holder, validation, name);
+	return status != OK ?
+	    status :
+	    order_find(out, &source, subject_of(name->owner), holder.ocn);
+}
+
+/* --- totals */
+
+enum status
+orders_book(struct order_book *out, struct validation *validation)
+{
+	struct node node = { .rrsets.len = 0 };
+
+	enum status status = get_now(&validation->write_set, order_book_owner,
+	    NULL, &node);
+	*out = order_book_read(node.rrsets);
+	out->uptime_ms = order_book_uptime(out, validation->env->now_ms);
+	out->time_ms = validation->env->now_ms;
+	return status;
+}
+
+enum status
+orders_save_book(struct validation *validation, const struct order_book *book)
+{
+	const bool is_empty = book->n_open[ORDER_PENDING] +
+		book->n_open[ORDER_CONFIRMED] ==
+	    0;
+
+	return set(validation, owner_join(order_book_owner, nothing),
+	    is_empty ? nothing : order_book_encode(validation->arena, book));
+}
+
+static struct owner
+pending_owner(const char *ocn)
+{
+	struct owner owner;
+
+	owner_set(&owner, order_pending_subtree);
+	ensure(owner_push(&owner, ocn, strlen(ocn)) == OK);
+	return owner;
+}
+
+enum status
+orders_pending(uint64_t *out, struct validation *validation, const char *ocn)
+{
+	const struct owner owner = pending_owner(ocn);
+	struct blob data;
+	struct node node;
+
+	*out = 0;
+	enum status status = get_now(&validation->write_set, owner_blob(&owner),
+	    NULL, &node);
+	if (status == OK &&
+	    rrset_only(node.rrsets, TYPE_ORDER_RECORD, &data) == OK) {
+		struct reader r = reader_make(data.data, data.len);
+		*out = read_u64(&r);
+	}
+	return status;
+}
+
+/* Add an open order to the totals and start its timers, or do the opposite. */
+static enum status
+account_for(struct validation *validation, struct order_book *book,
+    const struct port_order *order, bool adds)
+{
+	const struct blob timer = adds ? blob_of_text("1") : nothing;
+	const uint64_t sign = adds ? 1 : UINT64_MAX; /* modulo 2^64 */
+	uint8_t count[8];
+	uint64_t n = 0;
+
+	book->n_open[order->state] += sign;
+	enum status status = set(validation,
+	    order_timer_owner(order_due_subtree, order_deadline_ms(order),
+		&order->id),
+	    timer);
+	if (status != OK || order->state != ORDER_PENDING)
+		return status;
+	if (order->consent_ms != 0)
+		status = set(validation,
+		    order_timer_owner(order_consent_subtree, order->consent_ms,
+			&order->id),
+		    timer);
+	if (status == OK)
+		status = orders_pending(&n, validation, order->to);
+	n += sign * order->size;
+	put_u64(count, n);
+	return status != OK ?
+	    status :
+	    set(validation, pending_owner(order->to),
+		(struct blob){ count, n == 0 ? 0 : sizeof count });
+}
+
+/* --- one order */
+
+static enum status
+index_numbers(struct validation *validation, struct order_book *book,
+    const struct port_order *order, bool is_open)
+{
+	const struct blob id = { order->id.bytes, is_open ? ACTION_LEN : 0 };
+	enum status status = OK;
+
+	for (size_t i = 0; i < order->n_numbers && status == OK; i++) {
+		const struct owner number = subject_owner(order->numbers[i], "",
+		    "");
+		book->shapes |= order_shape(order->numbers[i]);
+		status = set(validation,
+		    owner_join(order_index_subtree, owner_blob(&number)), id);
+	}
+	return status;
+}
+
+enum status
+orders_save(struct validation *validation, const struct port_order *order)
+{
+	const struct order_source source = orders_source(validation);
+	const struct owner owner = order_owner(order_subtree, &order->id);
+	const bool is_open = order->state < ORDER_OPEN_STATES;
+	struct order_book book;
+	struct port_order old;
+
+	enum status status = order_load(&old, &source, &order->id);
+	const bool was_open = status == OK;
+	if (!was_open && status != ERR_NOT_FOUND)
+		return status;
+	status = orders_book(&book, validation);
+	if (status == OK)
+		status = validation_charge(validation, 0,
+		    order->n_numbers * WORK_PRIVATE_NAME);
+	if (status == OK && was_open)
+		status = account_for(validation, &book, &old, false);
+	if (status == OK && is_open)
+		status = account_for(validation, &book, order, true);
+	if (status == OK && is_open != was_open)
+		status = index_numbers(validation, &book, order, is_open);
+	if (status == OK)
+		status = set(validation, owner,
+		    is_open ? order_encode(validation->arena, order) : nothing);
+	if (status == OK)
+		status = is_open ?
+		    add(validation, owner, TYPE_ORDER_NUMBERS,
+			order_encode_numbers(validation->arena, order)) :
+		    set(validation,
+			order_owner(order_values_subtree, &order->id), nothing);
+	return status == OK ? orders_save_book(validation, &book) : status;
+}
+
+void
+orders_note(struct validation *validation, const struct port_order *order,
+    enum event_kind kind)
+{
+	const struct order_note note = { validation->order_notes, kind,
+		*order };
+
+	validation->order_notes = arena_copy(validation->arena, &note,
+	    sizeof note);
+}
+
+_Static_assert(EVENT_PORT_FAILED - EVENT_PORT_PENDING == ORDER_FAILED,
+    "an event for each state");
+
+enum status
+orders_enter(struct validation *validation, struct port_order *order,
+    enum order_state state, const char *reason)
+{
+	require(strlen(reason) <= ORDER_REASON_MAX);
+	memcpy(order->reason, reason, strlen(reason) + 1);
+	order->state = state;
+	if (state != ORDER_COMPLETED) /* the port has its own events */
+		orders_note(validation, order,
+		    (enum event_kind)(EVENT_PORT_PENDING + (int)state));
+	return orders_save(validation, order);
+}
+
+/* --- the changes of its port */
+
+enum status
+orders_save_port(struct validation *validation, const struct port_order *order,
+    const struct request *port)
+{
+	const struct owner owner = order_owner(order_values_subtree,
+	    &order->id);
+	struct blob rest;
+
+	if (request_encode(validation->arena, &rest, port) != OK ||
+	    rest.len > CHUNKS_MAX * CHUNK_LEN)
+		return validation_refuse(validation, 0, ERROR_CODE_TOO_LARGE,
+		    "the values of an order have at most %d bytes: order fewer "
+		    "numbers at once",
+		    CHUNKS_MAX * CHUNK_LEN);
+	enum status status = add(validation, owner, TYPE_ACCOUNT_RECORD,
+	    blob_of_text(order->to));
+	for (uint8_t i = 0; rest.len > 0 && status == OK; i++) {
+		const size_t len = rest.len < CHUNK_LEN ? rest.len : CHUNK_LEN;
+		uint8_t *chunk = arena_alloc(validation->arena, 1 + len);
+		chunk[0] = i;
+		memcpy(chunk + 1, rest.data, len);
+		rest = (struct blob){ rest.data + len, rest.len - len };
+		status = add(validation, owner, TYPE_ORDER_RECORD,
+		    (struct blob){ chunk, 1 + len });
+	}
+	return status;
+}
+
+enum status
+orders_load_port(struct request *out, struct validation *validation,
+    const struct port_order *order)
+{
+	const struct owner owner = order_owner(order_values_subtree,
+	    &order->id);
+	struct rrset chunks = { .count = 0 };
+	struct reason reason;
+	struct blob chunk;
+	struct node node;
+
+	enum status status = get_now(&validation->write_set, owner_blob(&owner),
+	    NULL, &node);
+	if (status != OK)
+		return status;
+	struct writer w = writer_make(arena_alloc(validation->arena,
+					  node.rrsets.len),
+	    node.rrsets.len);
+	(void)rrset_find(node.rrsets, TYPE_ORDER_RECORD, &chunks);
+	while (rrset_next_rdata(&chunks.rdatas, &chunk) && chunk.len > 0)
+		write_bytes(&w, chunk.data + 1, chunk.len - 1);
+	if (request_decode(validation->arena, out,
+		(struct blob){ w.start, writer_len(&w) }, &reason) == OK)
+		return OK;
+	return validation_refuse(validation, 0, ERROR_CODE_FORMAT,
+	    "the values of the order cannot be read");
+}

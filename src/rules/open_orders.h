@@ -1,0 +1,84 @@
+/*
+ * Keeps the records of open port orders (model/port_order.h) in the write set,
+ * and applies what other changes do to them. Functions return as described in
+ * validation.h. The engine thread calls this.
+ */
+#ifndef RULES_OPEN_ORDERS_H
+#define RULES_OPEN_ORDERS_H
+
+#include "model/port_order.h"
+#include "rules/validation.h"
+
+/* A step of an order, which becomes an event for each of its numbers. */
+struct order_note {
+	struct order_note *next; /* an earlier one */
+	enum event_kind kind;
+	struct port_order order;
+};
+
+/* --- open_orders.c */
+
+/* The orders as the request has left them so far. */
+struct order_source orders_source(struct validation *validation);
+
+/* Read the book, with its uptime advanced to the slot's time; write it. */
+MUST_CHECK enum status orders_book(struct order_book *out,
+    struct validation *validation);
+MUST_CHECK enum status orders_save_book(struct validation *validation,
+    const struct order_book *book);
+
+/* Find the open order of a number or block, as order_find does.
+ * @return also ERR_NOT_FOUND. */
+MUST_CHECK enum status orders_find(struct port_order *out,
+    struct validation *validation, struct write_set_name *name);
+
+/* Count the numbers in a carrier's pending orders. */
+MUST_CHECK enum status orders_pending(uint64_t *out,
+    struct validation *validation, const char *ocn);
+
+/* Store a new or changed order with its timers, or remove a closed one. */
+MUST_CHECK enum status orders_save(struct validation *validation,
+    const struct port_order *order);
+
+/* Have a step reported to both carriers. */
+void orders_note(struct validation *validation, const struct port_order *order,
+    enum event_kind kind);
+
+/* Give an order a state, save it, and note that step. @param reason or "". */
+MUST_CHECK enum status orders_enter(struct validation *validation,
+    struct port_order *order, enum order_state state, const char *reason);
+
+/* Store the changes of an order's port, or load them into a request. */
+MUST_CHECK enum status orders_save_port(struct validation *validation,
+    const struct port_order *order, const struct request *port);
+MUST_CHECK enum status orders_load_port(struct request *out,
+    struct validation *validation, const struct port_order *order);
+
+/* --- order_conflicts.c */
+
+/*
+ * Make way for a new order of a number or block. One with a proof cancels the
+ * overlapping orders that are pending or that silence confirmed. Any other
+ * overlap refuses the request.
+ * @param new needs only its carriers and its proof.
+ */
+MUST_CHECK enum status orders_supersede(struct validation *validation,
+    struct write_set_name *name, const struct port_order *new);
+
+/* How the request is entitled to port a name from its holder. */
+enum order_proof orders_proof(struct validation *validation, struct blob owner,
+    struct blob from);
+
+/*
+ * Check the release of a name. It is refused if an ordered name inside would
+ * lose its holder.
+ * @param must_age out: the name itself is ordered, so it ages until that ends.
+ */
+MUST_CHECK enum status orders_check_release(bool *must_age,
+    struct validation *validation, struct write_set_name *name);
+
+/* After the request's changes are authorized: apply its ports, new PINs and
+ * locks to the open orders. */
+MUST_CHECK enum status orders_follow(struct validation *validation);
+
+#endif

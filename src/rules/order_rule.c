@@ -1,0 +1,686 @@
+/* Creates port orders, and takes them from state to state. */
+#include "rules/order_rule.h"
+
+#include "base/text.h"
+#include "dns/rdata.h"
+#include "model/pin.h"
+#include "rules/aging_rule.h"
+#include "rules/lock_rule.h"
+#include "rules/open_orders.h"
+#include "rules/order_command.h"
+#include "rules/pin_rule.h"
+#include "rules/pool_rule.h"
+#include "rules/prescan.h"
+#include "rules/subscriber_rule.h"
+
+#include <string.h>
+
+enum {
+	HOUR_MS = 3600 * 1000,
+	DIGITS_DEFAULT = 11, /* for the size of a block that is in no pool */
+};
+
+/* --- the names of an order */
+
+static enum status
+name_at(struct write_set_name **out, struct validation *validation,
+    struct subject subject)
+{
+	const struct owner owner = subject_owner(subject, "", "");
+
+	return write_set_get(out, &validation->write_set, owner_blob(&owner));
+}
+
+/* Find the holder of a name, or its last one while it ages. */
+static enum status
+find_loser(struct holder *out, struct validation *validation,
+    struct write_set_name *name)
+{
+	enum status status = holder_find(out, &validation->write_set, name,
+	    BEFORE);
+
+	return status == OK ? aging_find_last(out, validation, name) : status;
+}
+
+/* The number or block that a change of a port belongs to. */
+static struct blob
+number_of(struct blob owner)
+{
+	switch (name_classify(owner).kind) {
+	case NAME_WHOIS_NUMBER:
+	case NAME_WHOIS_BLOCK:
+		return (struct blob){ owner.data + whois_subtree.len,
+			owner.len - whois_subtree.len };
+	case NAME_PIN:
+	case NAME_PORT:
+		return owner_parent(owner);
+	default:
+		return owner;
+	}
+}
+
+/* Refuse an order that would do anything but port its numbers and set their
+ * values. */
+static enum status
+check_changes(struct validation *validation)
+{
+	const struct request *request = validation->request;
+	struct attribute value;
+
+	for (size_t i = 0; i < request->n_changes; i++) {
+		const struct request_rr *rr = &request->changes[i];
+		const struct write_set_name
+		    *name = write_set_peek(&validation->write_set,
+			number_of(rr->owner));
+		if (order_command_has(rr) && number_of(rr->owner).len == 0)
+			continue;
+		if (name == NULL || !name->is_in_order ||
+		    (rr->type == TYPE_TXT && rr->rclass == CLASS_IN &&
+			attribute_read(&value, rr->rdata) &&
+			(attribute_is_release(&value) ||
+			    attribute_is_return(&value) ||
+			    attribute_is_reinstate(&value))))
+			return validation_refuse_name(validation, i,
+			    ERROR_CODE_INVALID_VALUE, rr->owner,
+			    "an order adds ocn= to each of its numbers, and "
+			    "changes only their values and PINs");
+	}
+	return OK;
+}
+
+/* --- running a stored port */
+
+/* A validation of its own, so that a refusal leaves no trace in the
+ * request's. */
+struct trial {
+	struct validation validation;
+	struct outcome outcome;
+};
+
+static void
+trial_begin(struct trial *out, const struct validation *validation,
+    const struct port_order *order)
+{
+	out->outcome = *validation->out;
+	out->validation = (struct validation){ .arena = validation->arena,
+		.env = validation->env,
+		.request = validation->request,
+		.out = &out->outcome,
+		.serial = validation->serial,
+		.may = KEY_MAY_ALL,
+		.forces = order->is_forced,
+		.order = arena_copy(validation->arena, order, sizeof *order),
+		.is_stored_port = true,
+		.order_notes = validation->order_notes };
+	write_set_init(&out->validation.write_set, validation->arena,
+	    validation->env->view, order->n_numbers);
+	pool_lookup_begin(&out->validation.write_set, validation->request);
+}
+
+/* The port of an order, as its gaining carrier would send it. */
+static struct request
+port_request(const struct port_order *order, const struct request *changes)
+{
+	struct request port = { .channel = CHANNEL_UPDATE,
+		.actor.role = ROLE_AUTHORITY,
+		.changes = changes->changes,
+		.n_changes = changes->n_changes };
+
+	if (order->proof != ORDER_BY_AUTHORITY) {
+		port.actor.role = ROLE_CARRIER;
+		memcpy(port.actor.ocn, order->to, sizeof order->to);
+	}
+	return port;
+}
+
+/* Run the port, with the order in the place of a PIN or code. */
+static enum status
+trial_run(struct trial *trial, const struct request *changes, apply_fn *apply)
+{
+	struct validation *validation = &trial->validation;
+	const struct port_order *order = validation->order;
+	struct request *port = arena_alloc(validation->arena, sizeof *port);
+	struct pin_result *proofs = arena_alloc(validation->arena,
+	    order->n_numbers * sizeof *proofs);
+
+	*port = port_request(order, changes);
+	port->pin_results = proofs;
+	port->n_pin_results = order->proof == ORDER_BY_SUCCESSOR ?
+	    0 :
+	    order->n_numbers;
+	validation->request = port;
+	for (size_t i = 0; i < order->n_numbers; i++) {
+		struct write_set_name *name;
+		struct holder holder;
+		enum status status = name_at(&name, validation,
+		    order->numbers[i]);
+		if (status == OK)
+			status = find_loser(&holder, validation, name);
+		if (status != OK)
+			return status;
+		if (!blob_is(holder.ocn, order->from))
+			return validation_refuse_name(validation, 0,
+			    ERROR_CODE_NOT_HOLDER, name->owner,
+			    "%s no longer holds it", order->from);
+		name->is_in_order = name->is_holder_known = true;
+		proofs[i] = (struct pin_result){ name->owner, 1,
+			order->proof == ORDER_BY_PIN ? PIN_IS_RIGHT :
+						       PIN_IS_CODE };
+	}
+	/* what is stored may come from a dishonest registrar */
+	enum status status = prescan_check(validation);
+	if (status == OK)
+		status = check_changes(validation);
+	if (status == OK)
+		status = lock_rule_actor(validation);
+	return status == OK ? apply(validation) : status;
+}
+
+/* Finish a request that changes only orders. */
+static enum status
+finish(struct validation *validation, apply_fn *apply)
+{
+	struct request *rest = arena_copy(validation->arena,
+	    validation->request, sizeof *rest);
+
+	rest->n_changes = 0;
+	validation->request = rest;
+	for (struct write_set_name *name = validation->write_set.names;
+	     name != NULL; name = name->next)
+		name->change = 0;
+	return apply(validation);
+}
+
+/* Give an order a state, and finish the request. */
+static enum status
+finish_in(struct validation *validation, struct port_order *order,
+    enum order_state state, const char *reason, apply_fn *apply)
+{
+	enum status status = orders_enter(validation, order, state, reason);
+
+	return status == OK ? finish(validation, apply) : status;
+}
+
+/* Complete an order, or fail it if the rules refuse its port. The request must
+ * not have written anything yet. */
+static enum status
+complete(struct validation *validation, struct port_order *order,
+    apply_fn *apply)
+{
+	struct outcome *out = validation->out;
+	struct request port;
+	struct trial trial;
+
+	trial_begin(&trial, validation, order);
+	enum status status = orders_load_port(&port, &trial.validation, order);
+	if (status == OK)
+		status = orders_enter(&trial.validation, order, ORDER_COMPLETED,
+		    "");
+	if (status == OK)
+		status = trial_run(&trial, &port, apply);
+	if (status == ERR_REFUSED) {
+		reason_set(&out->reason, "the port has failed: %s",
+		    trial.outcome.reason.text);
+		return finish_in(validation, order, ORDER_FAILED,
+		    error_code_id(trial.outcome.error_code), apply);
+	}
+	*validation = trial.validation;
+	validation->out = out;
+	*out = trial.outcome;
+	for (size_t i = 0; i < OUTCOME_WARNINGS_MAX; i++)
+		out->warnings[i].change = 0;
+	return status;
+}
+
+static bool
+is_ready(const struct validation *validation, const struct port_order *order)
+{
+	return order->proof != ORDER_UNPROVEN && !order->is_manual &&
+	    order->due_ms <= validation->env->now_ms;
+}
+
+/* --- a new order */
+
+/* Add a name to a new order. @param at index of its change. */
+static enum status
+add_number(struct port_order *order, struct validation *validation, size_t at,
+    struct blob to)
+{
+	struct write_set_name *name;
+	enum error_code code = ERROR_CODE_NOT_HOLDER;
+	const char *error = NULL;
+	struct holder holder;
+
+	enum status status = write_set_get(&name, &validation->write_set,
+	    validation->request->changes[at].owner);
+	if (status == OK)
+		status = find_loser(&holder, validation, name);
+	if (status != OK)
+		return status;
+	const enum order_proof proof = orders_proof(validation, name->owner,
+	    holder.ocn);
+	if (holder.ages && (proof == ORDER_UNPROVEN || holder.ocn.len == 0))
+		return aging_refuse(validation, at, name->owner);
+	if (order->n_numbers == 0 && ocn_is_valid(holder.ocn) &&
+	    ocn_is_valid(to)) {
+		ocn_copy(order->from, holder.ocn);
+		ocn_copy(order->to, to);
+		order->proof = proof;
+	}
+	if (!ocn_is_valid(holder.ocn)) {
+		code = ERROR_CODE_NOT_ALLOCATED;
+		error = "nobody holds it, so there is nothing to port";
+	} else if (!ocn_is_valid(to) || !blob_is(to, order->to) ||
+	    (proof != ORDER_BY_AUTHORITY &&
+		!validation_acts_for(validation, to))) {
+		code = ERROR_CODE_FOREIGN_OCN;
+		error = "its ocn= must be that of the gaining carrier";
+	} else if (blob_equal(holder.ocn, to)) {
+		code = ERROR_CODE_IN_USE;
+		error = "the gaining carrier holds it already";
+	} else if (!blob_is(holder.ocn, order->from)) {
+		error = "it has another holder: an order moves the numbers of "
+			"one carrier";
+	} else if (proof != order->proof) {
+		error = "the numbers of an order all have a PIN, or all a port "
+			"code, or none has";
+	} else if (proof == ORDER_BY_AUTHORITY && !name->is_holder_known &&
+	    !validation->forces) {
+		error = "name its holder in the prerequisite _has";
+	} else if (order->n_numbers == ORDER_NUMBERS_MAX) {
+		code = ERROR_CODE_TOO_LARGE;
+		error = "an order has at most 1000 numbers and blocks";
+	}
+	if (error != NULL)
+		return validation_refuse_name(validation, at, code, name->owner,
+		    "%s", error);
+	if (!name->is_in_order)
+		order->numbers[order->n_numbers++] = subject_of(name->owner);
+	name->is_in_order = true;
+	name->change = at;
+	return OK;
+}
+
+/* The numbers of a new order are the names that get an ocn=. */
+static enum status
+read_numbers(struct port_order *order, struct validation *validation)
+{
+	const struct request *request = validation->request;
+	enum status status = OK;
+	struct blob to;
+
+	order->numbers = arena_alloc(validation->arena,
+	    request->n_changes * sizeof *order->numbers);
+	for (size_t i = 0; i < request->n_changes && status == OK; i++) {
+		const struct request_rr *rr = &request->changes[i];
+		const enum name_kind kind = name_classify(rr->owner).kind;
+		if ((kind == NAME_NUMBER || kind == NAME_BLOCK) &&
+		    rr->type == TYPE_TXT && rr->rclass == CLASS_IN &&
+		    attribute_is(rr->rdata, ATTRIBUTE_OCN, &to))
+			status = add_number(order, validation, i, to);
+	}
+	if (status == OK && order->n_numbers == 0)
+		return validation_refuse(validation, 0,
+		    ERROR_CODE_INVALID_VALUE,
+		    "an order adds the gaining carrier's ocn= to each of its "
+		    "numbers");
+	return status == OK ? check_changes(validation) : status;
+}
+
+/* Make way for one name of an order, spend its code, and count it.
+ * @param hours in and out: the longest consent= so far; 0: a pool has none. */
+static enum status
+claim(struct port_order *order, unsigned *hours, struct validation *validation,
+    struct subject subject)
+{
+	struct write_set_name *name;
+	struct digits_range digits;
+	unsigned own_hours;
+	uint64_t size = 1;
+
+	enum status status = name_at(&name, validation, subject);
+	if (status == OK)
+		status = orders_supersede(validation, name, order);
+	if (status == OK && order->proof == ORDER_BY_CODE)
+		status = pin_rule_spend_code(validation, name->owner);
+	if (status == OK)
+		status = pool_lookup_digits(&digits, &validation->write_set,
+		    subject.tn);
+	if (status == OK)
+		status = pool_rule_consent(&own_hours, validation, name);
+	if (status != OK)
+		return status;
+	for (unsigned n = digits.max == 0 ? DIGITS_DEFAULT : digits.min;
+	     subject.is_block && n > tn_count(subject.tn); n--)
+		size *= 10;
+	order->size += size;
+	if (*hours != 0 && (own_hours == 0 || own_hours > *hours))
+		*hours = own_hours;
+	return OK;
+}
+
+/* Silence can be abused, so the numbers in pending orders are limited. */
+static enum status
+check_pending(struct validation *validation, const struct port_order *order)
+{
+	const struct owner owner = ocn_owner(blob_of_text(order->to));
+	unsigned max = ORDER_PENDING_DEFAULT;
+	struct write_set_name *carrier;
+	struct blob value;
+	uint64_t n;
+
+	enum status status = orders_pending(&n, validation, order->to);
+	if (status == OK)
+		status = write_set_get(&carrier, &validation->write_set,
+		    owner_blob(&owner));
+	if (status == OK && attribute_now(carrier, ATTRIBUTE_PENDING, &value))
+		(void)pending_limit_read(&max, value);
+	if (status != OK || n + order->size <= max)
+		return status;
+	return validation_refuse(validation, 0, ERROR_CODE_LIMIT,
+	    "%s would have %llu numbers in pending orders, and may have %u: "
+	    "wait for "
+	    "answers, or ask the authority for a higher limit",
+	    order->to, (unsigned long long)(n + order->size), max);
+}
+
+/* Refuse an order whose port would be refused now, and pass its warnings on. */
+static enum status
+check_port(struct validation *validation, struct port_order *order,
+    apply_fn *apply)
+{
+	struct outcome *out = validation->out;
+	struct write_set_name *name;
+	enum status status = OK;
+	struct trial trial;
+
+	order->ends_with_pin = order->proof == ORDER_BY_PIN;
+	for (size_t i = 0;
+	     i < order->n_numbers && order->proof == ORDER_BY_CODE; i++) {
+		if ((status = name_at(&name, validation, order->numbers[i])) !=
+		    OK)
+			return status;
+		order->ends_with_pin |= name->code_maker == CODE_BY_SUBSCRIBER;
+	}
+	trial_begin(&trial, validation, order);
+	status = trial_run(&trial, validation->request, apply);
+	validation->work = trial.validation.work;
+	if (status == ERR_REFUSED)
+		return validation_refuse(validation, trial.outcome.at,
+		    trial.outcome.error_code, "%s", trial.outcome.reason.text);
+	memcpy(out->warnings, trial.outcome.warnings, sizeof out->warnings);
+	out->n_warnings = trial.outcome.n_warnings;
+	return status;
+}
+
+static enum status
+check_due(struct validation *validation, const struct port_order *order)
+{
+	const uint64_t last_ms = order->created_ms +
+	    (uint64_t)ORDER_DUE_DAYS * DAY_MS;
+	char text[TIME_TEXT];
+
+	if (order->due_ms <= last_ms)
+		return OK;
+	return validation_refuse(validation, 0, ERROR_CODE_INVALID_VALUE,
+	    "an order is due at most %d days after it was made: choose a time "
+	    "until %s",
+	    ORDER_DUE_DAYS, time_format(text, last_ms));
+}
+
+static enum status
+create(struct validation *validation, struct port_order *order, apply_fn *apply)
+{
+	struct order_book book;
+	unsigned hours = 1;
+
+	order->id = action_of(&validation->request->id);
+	order->created_ms = validation->env->now_ms;
+	order->is_forced = validation->forces;
+	enum status status = check_due(validation, order);
+	if (status == OK)
+		status = read_numbers(order, validation);
+	if (status != OK)
+		return status;
+	const bool is_pending = order->proof == ORDER_UNPROVEN;
+	order->confirmed_ms = is_pending ? 0 : order->created_ms;
+	if (is_ready(validation, order)) {
+		validation->order = arena_copy(validation->arena, order,
+		    sizeof *order);
+		return apply(validation);
+	}
+	const struct request port = port_request(order, validation->request);
+	status = check_port(validation, order, apply);
+	for (size_t i = 0; i < order->n_numbers && status == OK; i++)
+		status = claim(order, &hours, validation, order->numbers[i]);
+	if (status == OK && is_pending)
+		status = check_pending(validation, order);
+	if (status == OK)
+		status = orders_save_port(validation, order, &port);
+	if (status == OK)
+		status = orders_book(&book, validation);
+	if (status != OK)
+		return status;
+	if (is_pending && hours > 0)
+		order->consent_ms = book.uptime_ms + (uint64_t)hours * HOUR_MS;
+	return finish_in(validation, order,
+	    is_pending ? ORDER_PENDING : ORDER_CONFIRMED, "", apply);
+}
+
+/* --- timers */
+
+static enum status
+confirm(struct validation *validation, struct port_order *order,
+    enum order_proof proof, apply_fn *apply)
+{
+	order->proof = proof;
+	order->confirmed_ms = validation->env->now_ms;
+	if (!is_ready(validation, order))
+		return finish_in(validation, order, ORDER_CONFIRMED, "", apply);
+	order->state = ORDER_CONFIRMED;
+	orders_note(validation, order, EVENT_PORT_CONFIRMED);
+	return complete(validation, order, apply);
+}
+
+/* Find out whether a lock or a freeze keeps silence from confirming an order. A
+ * frozen carrier cannot object. */
+static enum status
+find_lock(bool *out, struct validation *validation, struct port_order order,
+    apply_fn *apply)
+{
+	struct request port;
+	struct trial trial;
+
+	order.proof = ORDER_BY_TIMER;
+	trial_begin(&trial, validation, &order);
+	enum status status = orders_load_port(&port, &trial.validation, &order);
+	if (status == OK)
+		status = trial_run(&trial, &port, apply);
+	*out = status == ERR_REFUSED &&
+	    trial.outcome.error_code == ERROR_CODE_LOCKED;
+	return status == ERR_REFUSED ? OK : status;
+}
+
+/* Do what is due at the slot's time. @param order NULL: none, or closed. */
+static enum status
+tick(struct validation *validation, struct port_order *order, apply_fn *apply)
+{
+	struct order_book book;
+	bool is_locked;
+
+	enum status status = orders_book(&book, validation);
+	if (status != OK)
+		return status;
+	if (order != NULL && order_deadline_ms(order) <= book.time_ms)
+		return is_ready(validation, order) ?
+		    complete(validation, order, apply) :
+		    finish_in(validation, order, ORDER_EXPIRED, "", apply);
+	if (order == NULL || order->state != ORDER_PENDING ||
+	    order->consent_ms == 0 || order->consent_ms > book.uptime_ms) {
+		status = orders_save_book(validation, &book);
+	} else if ((status = find_lock(&is_locked, validation, *order,
+			apply)) == OK) {
+		if (!is_locked)
+			return confirm(validation, order, ORDER_BY_TIMER,
+			    apply);
+		order->consent_ms = book.uptime_ms + HOUR_MS;
+		status = orders_save(validation, order);
+	}
+	return status == OK ? finish(validation, apply) : status;
+}
+
+/* --- the steps of carriers, subscribers and the authority */
+
+/* @return also ERR_NOT_FOUND. */
+static enum status
+find_order(struct port_order *out, struct validation *validation,
+    const struct order_command *command)
+{
+	const struct order_source source = orders_source(validation);
+	struct write_set_name *name;
+
+	if (command->number.len == 0)
+		return command->has_id ?
+		    order_load(out, &source, &command->given.id) :
+		    ERR_NOT_FOUND;
+	enum status status = write_set_get(&name, &validation->write_set,
+	    command->number);
+	if (status == OK)
+		status = orders_find(out, validation, name);
+	return status == OK && command->has_id &&
+		!action_equal(&out->id, &command->given.id) ?
+	    ERR_NOT_FOUND :
+	    status;
+}
+
+/* @return also ERR_NOT_FOUND: the client may not know of the order. */
+static enum status
+permit_step(struct validation *validation, const struct port_order *order,
+    enum order_verb verb)
+{
+	const bool is_answer = verb == VERB_APPROVE || verb == VERB_REJECT;
+	const bool gains = validation_acts_for(validation,
+	    blob_of_text(order->to));
+	const bool loses = validation_acts_for(validation,
+	    blob_of_text(order->from));
+
+	if (validation->request->actor.role == ROLE_CARRIER &&
+	    !(is_answer ? loses : gains))
+		return !gains && !loses ?
+		    ERR_NOT_FOUND :
+		    validation_refuse(validation, 0, ERROR_CODE_NOT_AUTHORISED,
+			"%s",
+			is_answer ? "only the losing carrier approves or "
+				    "rejects an order" :
+				    "only the gaining carrier cancels, "
+				    "postpones or activates an order");
+	if (is_answer && order->state != ORDER_PENDING)
+		return validation_refuse(validation, 0, ERROR_CODE_ORDER_STATE,
+		    "the order is confirmed already");
+	return OK;
+}
+
+static enum status
+postpone(struct validation *validation, struct port_order *order,
+    uint64_t due_ms, apply_fn *apply)
+{
+	const uint64_t now_ms = validation->env->now_ms;
+	const uint64_t old_ms = order->due_ms > now_ms ? order->due_ms : now_ms;
+	char text[TIME_TEXT];
+
+	if (due_ms <= old_ms)
+		return validation_refuse(validation, 0,
+		    ERROR_CODE_INVALID_VALUE,
+		    "an order is only postponed: choose a time after %s",
+		    time_format(text, old_ms));
+	order->due_ms = due_ms;
+	orders_note(validation, order, EVENT_PORT_POSTPONED);
+	enum status status = check_due(validation, order);
+	if (status == OK)
+		status = orders_save(validation, order);
+	return status == OK ? finish(validation, apply) : status;
+}
+
+static enum status
+activate(struct validation *validation, struct port_order *order,
+    apply_fn *apply)
+{
+	char text[TIME_TEXT];
+
+	if (order->state != ORDER_CONFIRMED || !order->is_manual)
+		return validation_refuse(validation, 0, ERROR_CODE_ORDER_STATE,
+		    "%s",
+		    order->is_manual ?
+			"the order is not confirmed yet" :
+			"the order is automatic: the registry activates it");
+	if (order->due_ms > validation->env->now_ms)
+		return validation_refuse(validation, 0, ERROR_CODE_ORDER_STATE,
+		    "the order is not due until %s",
+		    time_format(text, order->due_ms));
+	return complete(validation, order, apply);
+}
+
+static enum status
+take_step(struct validation *validation, const struct order_command *command,
+    apply_fn *apply)
+{
+	const enum role role = validation->request->actor.role;
+	struct port_order order;
+
+	enum status status = find_order(&order, validation, command);
+	if (command->verb == VERB_TICK &&
+	    (status == OK || status == ERR_NOT_FOUND))
+		return tick(validation, status == OK ? &order : NULL, apply);
+	if (status == OK)
+		status = permit_step(validation, &order, command->verb);
+	if (status == ERR_NOT_FOUND)
+		return validation_refuse(validation, 0, ERROR_CODE_NO_ORDER,
+		    "%s", error_code_text(ERROR_CODE_NO_ORDER));
+	if (status != OK)
+		return status;
+	switch (command->verb) {
+	case VERB_APPROVE:
+		return confirm(validation, &order, ORDER_BY_APPROVAL, apply);
+	case VERB_REJECT:
+		order.is_obstructed = role == ROLE_CARRIER;
+		return finish_in(validation, &order, ORDER_REJECTED,
+		    command->reason, apply);
+	case VERB_CANCEL:
+		order.is_obstructed = role == ROLE_NONE && order.has_new_pin;
+		return finish_in(validation, &order, ORDER_CANCELLED, "",
+		    apply);
+	case VERB_POSTPONE:
+		return postpone(validation, &order, command->given.due_ms,
+		    apply);
+	default:
+		return activate(validation, &order, apply);
+	}
+}
+
+enum status
+order_rule_apply(struct validation *validation, apply_fn *apply)
+{
+	const struct request *request = validation->request;
+	struct order_command command;
+
+	enum status status = order_command_read(&command, validation);
+	if (status != OK || command.verb == VERB_NONE)
+		return status == OK ? apply(validation) : status;
+	if (subscriber_rule_is_subscriber(validation))
+		status = subscriber_rule_permit(validation);
+	else if (validation->may != KEY_MAY_ALL)
+		return validation_refuse(validation, 0,
+		    ERROR_CODE_NOT_AUTHORISED,
+		    "this key changes numbers; it may not port them or act on "
+		    "orders");
+	else if (command.verb == VERB_TICK &&
+	    request->actor.role != ROLE_REGISTRAR)
+		return validation_refuse(validation, 0,
+		    ERROR_CODE_NOT_AUTHORISED,
+		    "only the registry runs the timers");
+	if (status != OK)
+		return status;
+	return command.verb == VERB_ORDER ?
+	    create(validation, &command.given, apply) :
+	    take_step(validation, &command, apply);
+}
