@@ -71,8 +71,8 @@ class Table(Carriers):
 
     def check_row(self, program, base):
         n = f"{number(base)}.{bed.ZONE}."
-        block = f"*.{number(base + 1)}.{bed.ZONE}."
-        inside = f"7.{number(base + 1)}.{bed.ZONE}."
+        block = f"*.{number(base // 10 + 9)}.{bed.ZONE}."
+        inside = f"7.{number(base // 10 + 9)}.{bed.ZONE}."
         pin = f"_pin.{n}"
 
         def absent(name):
@@ -155,7 +155,7 @@ class Table(Carriers):
         self.assertEqual(go("1510", absent(n),
                             f'update add {n} 300 TXT "ocn=1510"'), "NOERROR")
         # bulk: all or nothing
-        names = [f"{number(base * 1000 + i)}.{bed.ZONE}." for i in range(200)]
+        names = [f"{number(base + 500 + i)}.{bed.ZONE}." for i in range(200)]
         lines = [f'update add {name} 300 TXT "ocn=1510"' for name in names]
         self.assertEqual(go("1510", *lines,
                             f'update add {outside} 300 TXT "ocn=1510"'),
@@ -200,7 +200,7 @@ class Table(Carriers):
 class Race(Carriers):
     """Two at once: one winner."""
 
-    ROUNDS = 1000
+    ROUNDS = 1000 if bed.Options.is_long else 200
 
     def run_rounds(self, make):
         """make(i) -> the two scripts; how often each combination came."""
@@ -233,7 +233,7 @@ class Race(Carriers):
         """A block and a number inside it: never both."""
         def make(i):
             prefix = 12013000 + i
-            n = f"{number(prefix * 10 + 5)}.{bed.ZONE}."
+            n = f"{number(prefix * 1000 + 5)}.{bed.ZONE}."
             block = f"*.{number(prefix)}.{bed.ZONE}."
             return [[f"prereq nxdomain {n}",
                      f'update add {n} 300 TXT "ocn=1510"'],

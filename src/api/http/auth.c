@@ -375,8 +375,10 @@ http_authorize(struct http_call *call)
 			    "HTTP "
 			    "Basic, or sign in");
 	}
-	/* a PIN opens a closed registry only for its own number */
+	/* a PIN opens a closed registry only for its own number, and
+	 * spellings */
 	if (call->caller == CALLER_SUBSCRIBER && right == HTTP_PUBLIC &&
+	    strcmp(call->exchange->route->path, "/v1/spelling") != 0 &&
 	    (call->subject.is_block ||
 		tn_compare(call->subject.tn, call->subscriber) != 0) &&
 	    !check_allow_query(call))
