@@ -4,7 +4,7 @@ EXTRA_DIST += doc/architecture.md doc/consensus.md doc/disk-format.md \
 	doc/peer-protocol.md doc/rfc-map.md doc/scaling.md doc/security.md \
 	doc/history.md doc/reading.md doc/simulator.md doc/subscribers.md doc/update.md \
 	doc/console.md doc/console.png doc/dashboard.png doc/https.md \
-	doc/migration.md doc/words.md
+	doc/migration.md doc/porting.md doc/words.md
 
 # Manual pages and shell completion: doc/gen puts what the tables of settings,
 # commands and counters say into templates, at build time.

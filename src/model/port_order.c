@@ -173,13 +173,14 @@ order_deadline_ms(const struct port_order *order)
 struct blob
 order_book_encode(struct arena *arena, const struct order_book *book)
 {
-	struct writer w = writer_make(arena_alloc(arena, 5 * VARINT_MAX),
-	    5 * VARINT_MAX);
+	struct writer w = writer_make(arena_alloc(arena, 6 * VARINT_MAX),
+	    6 * VARINT_MAX);
 
 	write_varint(&w, book->n_open[ORDER_PENDING]);
 	write_varint(&w, book->n_open[ORDER_CONFIRMED]);
 	write_varint(&w, book->time_ms);
 	write_varint(&w, book->uptime_ms);
+	write_varint(&w, book->resumed_ms);
 	write_varint(&w, book->shapes);
 	return (struct blob){ w.start, writer_len(&w) };
 }
@@ -197,6 +198,7 @@ order_book_read(struct blob rrsets)
 	book.n_open[ORDER_CONFIRMED] = read_varint(&r);
 	book.time_ms = read_varint(&r);
 	book.uptime_ms = read_varint(&r);
+	book.resumed_ms = read_varint(&r);
 	book.shapes = read_varint(&r);
 	return book;
 }

@@ -39,8 +39,9 @@ enum {
 	ORDER_REASON_MAX = 32,
 	ORDER_DUE_DAYS = 90,    /* after the order was made, at most */
 	ORDER_EXPIRY_DAYS = 30, /* of waiting for an answer or an activation */
-	ORDER_PENDING_DEFAULT = 10000, /* numbers of one gaining carrier */
-	ORDER_GAP_MS = 10 * 60 * 1000, /* a longer silence is an outage */
+	ORDER_PENDING_DEFAULT = 10000,   /* numbers of one gaining carrier */
+	ORDER_GAP_MS = 10 * 60 * 1000,   /* a longer silence is an outage */
+	ORDER_LONG_GAP_MS = 3600 * 1000, /* or perhaps a wrong clock */
 };
 
 /* In the order of their events in model/event.def. */
@@ -103,9 +104,10 @@ struct port_order {
  */
 struct order_book {
 	uint64_t n_open[ORDER_OPEN_STATES];
-	uint64_t time_ms;   /* when it was written */
-	uint64_t uptime_ms; /* at that time */
-	uint64_t shapes;    /* order_shape of each name that may be ordered */
+	uint64_t time_ms;    /* when it was written */
+	uint64_t uptime_ms;  /* at that time */
+	uint64_t resumed_ms; /* the time after the last long gap, or 0 */
+	uint64_t shapes;     /* order_shape of each name that may be ordered */
 };
 
 extern const struct blob order_book_owner;

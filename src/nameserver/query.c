@@ -166,7 +166,8 @@ answer_whois(struct exchange *exchange, const struct query_name *name)
 			ANSWER_LATER };
 	}
 	if (!whois_may_read(key, whois) &&
-	    !successor_has_key(exchange->view->version, whois->holder, key))
+	    !successor_has_key(exchange->view->version, whois->holder, key) &&
+	    !successor_has_key(exchange->view->version, whois->gainer, key))
 		return refuse(RCODE_REFUSED, EDNS_ERROR_PROHIBITED);
 	if (reply->query->qclass == CLASS_IN)
 		reply->flags |= FLAG_AA;

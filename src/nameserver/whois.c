@@ -10,6 +10,7 @@
 #include "dns/rdata.h"
 #include "model/aging.h"
 #include "model/key.h"
+#include "model/port_order.h"
 #include "model/scope.h"
 #include "nameserver/section.h"
 #include "rules/holder.h"
@@ -147,10 +148,91 @@ find_once(struct whois *out, struct arena *arena,
 	return source->exists(source->arg, owner, &out->exists);
 }
 
+/* Describe an order as TXT records `attribute=value`, which nobody caches.
+ * @param consent_ms when silence confirms it; 0: never. */
+static struct blob
+order_records(struct arena *arena, const struct port_order *order,
+    uint64_t consent_ms)
+{
+	char id[ACTION_TEXT];
+	char times[3][TIME_TEXT];
+	uint8_t digits[DIGITS_MAX + 1] = { 0 };
+	const struct blob size = digits_of_number(digits, order->size);
+	const char *const pairs[][2] = {
+		{ "id=", action_format(id, &order->id) },
+		{ "state=", order_state_names[order->state] },
+		{ "from=", order->from },
+		{ "to=", order->to },
+		{ "size=", (const char *)size.data },
+		{ "proof=", order_proof_names[order->proof] },
+		{ "created=", time_format(times[0], order->created_ms) },
+		{ "due=",
+		    order->due_ms == 0 ? "" :
+					 time_format(times[1], order->due_ms) },
+		{ "consent-at=",
+		    consent_ms == 0 ? "" : time_format(times[2], consent_ms) },
+		{ "activation=", order->is_manual ? "manual" : "automatic" },
+		{ "reference=", order->reference },
+	};
+	struct record records[sizeof pairs / sizeof pairs[0]];
+	struct blob rrsets;
+	size_t n = 0;
+
+	for (size_t i = 0; i < sizeof pairs / sizeof pairs[0]; i++) {
+		if (pairs[i][1] == NULL || pairs[i][1][0] == '\0')
+			continue;
+		const size_t len = strlen(pairs[i][0]) + strlen(pairs[i][1]);
+		struct writer w = writer_make(arena_alloc(arena, 1 + len),
+		    1 + len);
+		write_u8(&w, (uint8_t)len);
+		write_bytes(&w, pairs[i][0], strlen(pairs[i][0]));
+		write_bytes(&w, pairs[i][1], strlen(pairs[i][1]));
+		records[n++] = (struct record){ TYPE_TXT, 0,
+			{ w.start, 1 + len } };
+	}
+	ensure(rrsets_build(arena, &rrsets, records, n) == OK);
+	return rrsets;
+}
+
+/* Look up _port.N.w. @param owner N.w. */
+static enum status
+find_order(struct whois *out, struct arena *arena,
+    const struct whois_source *source, struct blob owner)
+{
+	const struct order_source orders = { source->arg, source->get, arena };
+	const struct name_class class = name_classify(owner);
+	struct port_order order;
+	struct node node;
+
+	memset(out, 0, sizeof *out);
+	enum status status = find_holder(out->holder, arena, source, owner);
+	if (status == OK)
+		status = source->get(source->arg, order_book_owner, arena,
+		    &node);
+	if (status == OK)
+		status = order_find(&order, &orders,
+		    (struct subject){
+			class.tn, class.kind == NAME_WHOIS_BLOCK },
+		    blob_of_text(out->holder));
+	if (status != OK)
+		return status == ERR_NOT_FOUND ? OK : status;
+	const struct order_book book = order_book_read(node.rrsets);
+	memcpy(out->holder, order.from, sizeof out->holder);
+	memcpy(out->gainer, order.to, sizeof out->gainer);
+	out->exists = true;
+	out->rrsets = order_records(arena, &order,
+	    order.state != ORDER_PENDING || order.consent_ms == 0 ?
+		0 :
+		book.time_ms + order.consent_ms - book.uptime_ms);
+	return OK;
+}
+
 enum status
 whois_find(struct whois *out, struct arena *arena,
     const struct whois_source *source, struct blob owner)
 {
+	if (blob_is(owner_last_label(owner), "_port"))
+		return find_order(out, arena, source, owner_parent(owner));
 	for (unsigned i = 0; i < ATTEMPTS_MAX; i++) {
 		char holder[sizeof out->holder] = "";
 		enum status status = find_once(out, arena, source, owner);
@@ -173,7 +255,8 @@ whois_may_read(const struct keyring_key *key, const struct whois *whois)
 		return true;
 	case ROLE_CARRIER:
 		return whois->holder[0] != '\0' &&
-		    strcmp(whois->holder, key->ocn) == 0;
+		    (strcmp(whois->holder, key->ocn) == 0 ||
+			strcmp(whois->gainer, key->ocn) == 0);
 	case ROLE_NONE:
 	case ROLE_TRANSFER:
 	case ROLE_REGISTRAR:

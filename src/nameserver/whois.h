@@ -38,12 +38,14 @@ struct whois {
 	bool exists;           /* false: NXDOMAIN */
 	struct blob rrsets;    /* of the name or its block; empty: NODATA */
 	char holder[OCN_TEXT]; /* of the number or block; "": none */
+	char gainer[OCN_TEXT]; /* of an order, which it may read too */
 };
 
 /*
  * Look up whois data and their holder. A number without data of its own gets
  * those of the innermost enclosing block that has any, unless another OCN holds
- * the number. Query threads must not call it: it reads the store.
+ * the number. _port.N.w has the open port order of N. Query threads must not
+ * call it: it reads the store.
  * @param out in arena. @param owner of scope WHOIS.
  * @return OK; ERR_IO, ERR_CORRUPT; ERR_BUSY: the holder kept changing.
  */

@@ -24,13 +24,12 @@ maintenance_find_due(struct engine *engine, struct queue *out)
 	    replica, self, now_ms);
 	if (own != NULL)
 		queue_append(out, own);
-	if (!clock->is_trusted)
-		return OK;
-	enum status status = aging_expiry_next(&engine->aging_expiry, replica,
-	    self, &own);
+	enum status status = order_timer_scan(&engine->order_timer,
+	    replica->store, now_ms, clock->is_trusted);
+	if (status != OK || !clock->is_trusted)
+		return status;
+	status = aging_expiry_next(&engine->aging_expiry, replica, self, &own);
 	if (own != NULL)
 		queue_append(out, own);
-	return status != OK ?
-	    status :
-	    order_timer_scan(&engine->order_timer, replica->store, now_ms);
+	return status;
 }

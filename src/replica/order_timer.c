@@ -4,6 +4,7 @@
 #include "base/sys/clock.h"
 #include "dns/rdata.h"
 #include "model/port_order.h"
+#include "replica/clock_guard.h"
 
 enum {
 	IN_FLIGHT_MAX = 64, /* requests */
@@ -56,9 +57,18 @@ scan_subtree(struct scan *scan, struct blob subtree, uint64_t now_ms)
 	return status == ERR_CLOSED ? OK : status;
 }
 
+/* Whether the time has run on steadily while orders were open. An ordinary
+ * restart then need not delay them by the clock's probation. */
+static bool
+is_steady(const struct order_book *book, uint64_t now_ms)
+{
+	return now_ms <= book->time_ms + ORDER_LONG_GAP_MS &&
+	    now_ms - book->resumed_ms >= CLOCK_PROBATION_MS;
+}
+
 enum status
 order_timer_scan(struct order_timer *timer, struct store *store,
-    uint64_t now_ms)
+    uint64_t now_ms, bool is_trusted)
 {
 	struct scan scan = { .timer = timer, .store = store };
 	struct node node;
@@ -72,10 +82,11 @@ order_timer_scan(struct order_timer *timer, struct store *store,
 	    &node);
 	if (status == OK && node.rrsets.len > 0) {
 		const struct order_book book = order_book_read(node.rrsets);
-		timer->wants_heartbeat = book.n_open[ORDER_PENDING] > 0 &&
-		    now_ms - book.time_ms >= HEARTBEAT_MS;
-		status = scan_subtree(&scan, order_due_subtree, now_ms);
-		if (status == OK)
+		timer->wants_heartbeat = now_ms - book.time_ms >= HEARTBEAT_MS;
+		is_trusted = is_trusted || is_steady(&book, now_ms);
+		if (is_trusted)
+			status = scan_subtree(&scan, order_due_subtree, now_ms);
+		if (is_trusted && status == OK)
 			status = scan_subtree(&scan, order_consent_subtree,
 			    order_book_uptime(&book, now_ms));
 	}

@@ -29,10 +29,11 @@ struct order_timer {
 /*
  * Find the orders that are due. Call this about once a second on the leader.
  * @param now_ms the time of the next slot.
+ * @param is_trusted as in struct clock_state.
  * @return OK; as store_walk: the store cannot be read.
  */
 MUST_CHECK enum status order_timer_scan(struct order_timer *timer,
-    struct store *store, uint64_t now_ms);
+    struct store *store, uint64_t now_ms, bool is_trusted);
 
 /* Whether order_timer_next has something to do. */
 bool order_timer_is_ready(const struct order_timer *timer);

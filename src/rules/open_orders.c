@@ -92,6 +92,9 @@ orders_book(struct order_book *out, struct validation *validation)
 	    NULL, &node);
 	*out = order_book_read(node.rrsets);
 	out->uptime_ms = order_book_uptime(out, validation->env->now_ms);
+	if (node.rrsets.len > 0 &&
+	    validation->env->now_ms > out->time_ms + ORDER_LONG_GAP_MS)
+		out->resumed_ms = validation->env->now_ms;
 	out->time_ms = validation->env->now_ms;
 	return status;
 }

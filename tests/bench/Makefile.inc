@@ -18,7 +18,8 @@ dist_check_SCRIPTS += tests/bench/run tests/bench/resume tests/bench/run-updates
 	tests/bench/run-transfers tests/bench/run-events \
 	tests/bench/run-console tests/bench/run-cluster tests/bench/run-block \
 	tests/bench/run-country tests/bench/run-dnssec \
-	tests/bench/run-restart tests/bench/run-soak tests/bench/run-api
+	tests/bench/run-restart tests/bench/run-soak tests/bench/run-api \
+	tests/bench/run-orders
 
 # The cost of the image alone.
 EXTRA_PROGRAMS += tests/bench/bench_image
@@ -44,6 +45,7 @@ bench: all
 	$(srcdir)/tests/bench/run-updates --builddir $(builddir) --only tmpfs
 	$(srcdir)/tests/bench/run-updates --builddir $(builddir) --only e164d,tmpfs --realtime
 	$(srcdir)/tests/bench/run-api --builddir $(builddir)
+	$(srcdir)/tests/bench/run-orders --builddir $(builddir)
 	$(srcdir)/tests/bench/run-restart --builddir $(builddir)
 	$(srcdir)/tests/bench/run-events --builddir $(builddir)
 	$(srcdir)/tests/bench/run-transfers --builddir $(builddir)
