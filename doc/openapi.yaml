@@ -338,7 +338,7 @@ paths:
       summary: Utilization of pools, blocks and carriers; activity by day
       description: |
         `utilization` rows: `kind` (pool, range, block, carrier), `number` or `ocn`, `size`, `assigned`, `aging`, `reserved`, `available`, `exhaust_date`; `stored`, the numbers with records of their own,
-        and `ported`, those of them whose holder is not that of their block, or not their donor. What is not known is null. `activity` rows: `day`, `ocn`, `allocated`, `released`, `ported_in`, `ported_out`.
+        and `ported`, those of them whose holder is not that of their block, or not their donor. What is not known is null. `activity` rows: `day`, `ocn`, `allocated`, `released`, `ported_in`, `ported_out`, `by_timer` (of those ported in), `rejected` (by this carrier).
         Both count numbers; a block counts by its size in the first, as one in the second. They may be a minute behind. A carrier gets its own.
       parameters:
         - {name: report, in: path, required: true, schema: {type: string, enum: [utilization, activity]}}
@@ -1031,6 +1031,10 @@ components:
         by: {type: string, description: "An OCN, `authority`, `subscriber`, `registry` or `anonymous`"}
         key: {type: string, description: For the carrier that acted and for the authority}
         registrar: {type: string, description: The one that proposed the slot}
+        port: {type: string, description: "The id of the order that names the number, in `port-*` and `ported`"}
+        due: {type: string, format: date-time, description: Of that order}
+        activation: {type: string, enum: [manual], description: Absent if that order is automatic}
+        reason: {type: string}
         proof: {type: string}
         aging: {type: string, format: date}
         since: {type: string, format: date}
@@ -1042,7 +1046,7 @@ components:
         available: {type: integer}
         changes: {type: object, description: "By property, `[old, new]`; while the retention period lasts, and for who could read both. `null`: it had no value of its own. `naptr` has only the records that differ", additionalProperties: {type: array, minItems: 2, maxItems: 2}}
         contacts: {type: array, items: {type: string}, description: "For the operator: the subscriber's contacts just before and after, new ones last. Not in `allocated`, and in `changed` only if they changed"}
-        previous_contacts: {type: array, items: {type: string}, description: "For the operator, in `ported`: those that were removed in the 30 days before"}
+        previous_contacts: {type: array, items: {type: string}, description: "For the operator, in `ported` and `port-*`: those that were removed in the 30 days before"}
     Change:
       type: object
       required: [id, slot, time, serial, action_id, by, channel, result, names]

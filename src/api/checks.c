@@ -33,6 +33,8 @@ enum {
 	SIGNATURE_SHORT_S = 7 * 24 * HOUR_S, /* secondaries may lag this long */
 	BACKFILL_MS = 10000,                 /* since startup; normally ample */
 	BACKUP_OLD_S = 48 * HOUR_S,
+	OVERDUE_MS = 60 * 1000,
+	OVERDUE_CRITICAL_MS = 15 * 60 * 1000,
 };
 
 /* Append a name to a comma-separated list. */
@@ -455,6 +457,21 @@ check_dnssec(const struct health_sample *f, struct reason *text)
 	    "the rollover waits for the new DS at the parent: see 'e164ctl "
 	    "dnssec status'");
 	return HEALTH_WARNING;
+}
+
+static enum health_level
+check_orders(const struct health_sample *f, struct reason *text)
+{
+	if (f->overdue_ms < OVERDUE_MS || !f->status.has_quorum ||
+	    f->status.lag_ms >= LAG_MS ||
+	    llabs(f->status.skew_ms) > PAXOS_SKEW_MS)
+		return HEALTH_OK;
+	reason_set(text,
+	    "a port order is overdue by %" PRIu64 " s: run 'e164ctl check' on "
+	    "the leader %s, and see its clock and its log",
+	    f->overdue_ms / 1000, f->status.leader);
+	return f->overdue_ms < OVERDUE_CRITICAL_MS ? HEALTH_WARNING :
+						     HEALTH_CRITICAL;
 }
 
 static enum health_level

@@ -7,6 +7,7 @@
 
 #include "model/attribute.h"
 #include "model/key.h"
+#include "model/port_order.h"
 #include "nameserver/whois.h"
 
 #include <stdlib.h>
@@ -34,7 +35,7 @@ static const char kind_names[] =
 static const char *const columns[] = { "id", "slot", "time", "type", "number",
 	"from", "to", "carrier", "by", "key", "registrar", "action_id", "proof",
 	"aging", "what", "lock", "attempts", "name", "pool", "available",
-	"since" };
+	"since", "port", "due", "activation", "reason" };
 
 struct listing {
 	struct history_paging paging;
@@ -68,6 +69,34 @@ set_text(json_t *object, const char *name, const char *text)
 		json_object_set_new(object, name, json_string(text));
 }
 
+static void
+add_order(json_t *out, const struct history_event *event)
+{
+	struct port_order order;
+	char id[ACTION_TEXT];
+
+	if (!order_decode(&order, event->order))
+		return;
+	set_text(out, "port", action_format(id, &order.id));
+	if (order.due_ms != 0)
+		json_object_set_new(out, "due", http_time(order.due_ms));
+	set_text(out, "activation", order.is_manual ? "manual" : "");
+}
+
+/* If a third carrier's request ends an order, the event does not name that
+ * carrier: who is winning a customer is confidential. */
+static const char *
+actor_of(const struct event_item *item)
+{
+	const enum event_kind kind = item->event.kind;
+
+	if ((kind == EVENT_PORT_CANCELLED || kind == EVENT_PORT_FAILED) &&
+	    item->detail[0] != '\0' && item->entry.ocn[0] != '\0' &&
+	    !history_event_concerns(&item->event, item->entry.ocn))
+		return "registry";
+	return history_entry_actor(&item->entry, kind);
+}
+
 /* Only the carrier that acted and the authority see the action and the key;
  * keys are often named after people. */
 static json_t *
@@ -91,7 +120,8 @@ describe(const struct event_item *item, const struct event_query *query)
 	if (kinds[event->kind].detail != NULL && item->detail[0] != '\0')
 		json_object_set_new(out, kinds[event->kind].detail,
 		    describe_detail(item));
-	set_text(out, "by", history_entry_actor(entry, event->kind));
+	add_order(out, event);
+	set_text(out, "by", actor_of(item));
 	if (query->is_authority ||
 	    (query->ocn[0] != '\0' && strcmp(query->ocn, entry->ocn) == 0)) {
 		if (entry->key.len > 1) {

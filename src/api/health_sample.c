@@ -89,6 +89,76 @@ read_machine(struct health_sample *sample, const char *state)
 		    (uint64_t)cpu.tv_nsec / 1000;
 }
 
+struct timer_search {
+	struct store *store;
+	struct arena arena;
+	uint64_t now_ms; /* on the clock of the subtree */
+	uint64_t overdue_ms;
+};
+
+/* Note the first timer that is still set. ERR_CLOSED ends the walk. */
+static enum status
+note_timer(void *arg, struct blob owner, const struct node *stored)
+{
+	struct timer_search *search = arg;
+	struct action id;
+	struct node node;
+	uint64_t time_ms;
+
+	(void)stored; /* a pending change may have stopped the timer */
+	if (!order_timer_read(&time_ms, &id, owner))
+		return OK;
+	if (time_ms >= search->now_ms ||
+	    search->now_ms - time_ms <= search->overdue_ms)
+		return ERR_CLOSED;
+	enum status status = store_get(search->store, owner, &search->arena,
+	    &node);
+	if (status == OK && node.rrsets.len > 0)
+		search->overdue_ms = search->now_ms - time_ms;
+	return status;
+}
+
+static bool
+search_timers(struct timer_search *search, struct blob subtree, uint64_t now_ms)
+{
+	struct reason unused;
+
+	search->now_ms = now_ms;
+	enum status status = store_walk(search->store, subtree, note_timer,
+	    search, &unused);
+	return status == OK || status == ERR_CLOSED;
+}
+
+static void
+read_orders(struct health_sample *sample, struct store *store)
+{
+	struct timer_search search = { .store = store };
+	struct node node;
+
+	/* a disk that hangs or fails must not delay the report of it */
+	if (sample->status.problem[0] != '\0' ||
+	    health_sample_since_ms(sample, sample->status.sampled_ms) >
+		SILENT_MS)
+		return;
+	arena_init(&search.arena);
+	sample->has_orders = store_get(store, order_book_owner, &search.arena,
+				 &node) == OK;
+	if (sample->has_orders && node.rrsets.len > 0) {
+		sample->orders = order_book_read(node.rrsets);
+		/* without the leader's heartbeat, the time for consent stops */
+		const uint64_t stop_ms = sample->orders.time_ms + ORDER_GAP_MS;
+		if (sample->orders.n_open[ORDER_PENDING] > 0 &&
+		    stop_ms < sample->wall_ms)
+			search.overdue_ms = sample->wall_ms - stop_ms;
+		sample->has_orders = search_timers(&search, order_due_subtree,
+					 sample->wall_ms) &&
+		    search_timers(&search, order_consent_subtree,
+			order_book_uptime(&sample->orders, sample->wall_ms));
+		sample->overdue_ms = search.overdue_ms;
+	}
+	arena_fini(&search.arena);
+}
+
 struct health_sample *
 health_sample_gather(struct service *service, const char *state)
 {
@@ -111,6 +181,7 @@ health_sample_gather(struct service *service, const char *state)
 	scrubber_report(service->scrubber, &sample->scrub);
 	read_machine(sample, state);
 	read_backup(sample, state);
+	read_orders(sample, engine_store(service->engine));
 	return sample;
 }
 

@@ -6,6 +6,7 @@
 #ifndef API_HEALTH_SAMPLE_H
 #define API_HEALTH_SAMPLE_H
 
+#include "model/port_order.h"
 #include "replica/service/service.h"
 
 /* State of the file last-backup in the state directory. */
@@ -36,6 +37,9 @@ struct health_sample {
 	enum backup_note backup;
 	uint64_t backup_s; /* Unix time; 0 unless BACKUP_NOTED */
 	uint64_t backup_slot;
+	bool has_orders; /* the next two could be read */
+	struct order_book orders;
+	uint64_t overdue_ms; /* since the oldest timer of an order ran out */
 };
 
 /* Take a sample, without waiting for the engine thread.

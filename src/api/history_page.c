@@ -82,6 +82,12 @@ is_visible(const struct reading *reading, const struct history_entry *entry,
 		    history_event_concerns(event, query->ocn);
 	if (event->is_block || !is_about(event, query->number))
 		return false;
+	/* The new holder can set a PIN and sign in, and must not learn whose
+	 * order its port has superseded. */
+	if (history_event_is_order_step(event->kind) &&
+	    entry->slot == reading->holder.slot &&
+	    entry->at == reading->holder.at)
+		return false;
 	/* a carrier's port code outlives a new PIN */
 	if (event->kind == EVENT_CODE_GIVEN && entry->role != ROLE_NONE &&
 	    reading->current.time_ms <
@@ -132,6 +138,7 @@ keep(struct reading *reading, const struct history_entry *entry,
 	item->entry = *entry;
 	item->event = *event;
 	copy_text(item->detail, event->detail);
+	copy_text(item->order, event->order);
 	copy_text(item->proposer, entry->proposer);
 }
 
@@ -393,8 +400,11 @@ history_page_read(struct history_page *out, struct service *service,
 	enum status status = tn_count(query->number.tn) > 0 ?
 	    read_number(&reading, low, high) :
 	    read_all(&reading, low, high);
-	for (size_t i = 0; i < out->n; i++)
-		out->items[i].event.detail = blob_of_text(out->items[i].detail);
+	for (size_t i = 0; i < out->n; i++) {
+		struct event_item *item = &out->items[i];
+		item->event.detail = blob_of_text(item->detail);
+		item->event.order.data = (const uint8_t *)item->order;
+	}
 	if (out->n == reading.cap) {
 		out->n = query->limit;
 		out->next = out->items[out->n - 1].position;

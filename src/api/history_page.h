@@ -52,13 +52,14 @@ struct event_query {
 	size_t limit;           /* at least 1 */
 };
 
-/* It must not be moved: event.detail points into it. The blobs of `entry` are
- * not valid. */
+/* It must not be moved: the blobs of `event` point into it. Those of `entry`
+ * are not valid. */
 struct event_item {
 	struct position position;
 	struct history_entry entry;
 	struct history_event event;
 	char detail[UINT8_MAX + 1];
+	char order[UINT8_MAX + 1];
 	char proposer[REGISTRAR_NAME_MAX + 1];
 };
 

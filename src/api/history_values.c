@@ -243,7 +243,9 @@ add_contacts(struct history_values *values, json_t *event,
 		note_contacts(added, change.added, true);
 	}
 	enum status status = note_contacts_after(contacts, values, item);
-	if (status == OK && item->event.kind == EVENT_PORTED)
+	if (status == OK &&
+	    (item->event.kind == EVENT_PORTED ||
+		history_event_is_order_step(item->event.kind)))
 		status = note_previous_contacts(previous, recent, values, item);
 	json_object_update_new(recent, added);
 	move_to_end(contacts, recent);

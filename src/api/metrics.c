@@ -126,6 +126,14 @@ put_peers_lag(const struct page *page, const struct health_sample *f)
 	}
 }
 
+static void
+put_orders(const struct page *page, const struct health_sample *f)
+{
+	for (size_t i = 0; i < ORDER_OPEN_STATES && f->has_orders; i++)
+		put_value(page, "state", order_state_names[i],
+		    (double)f->orders.n_open[i]);
+}
+
 static size_t
 count_secondaries(const struct health_sample *f, const char *state)
 {

@@ -11,6 +11,7 @@
 #include "base/sys/clock.h"
 #include "base/text.h"
 #include "base/xalloc.h"
+#include "model/port_order.h"
 #include "replica/service/utilization.h"
 
 #include <limits.h>
@@ -243,9 +244,10 @@ count(struct activity *activity, const char *ocn, const char *column, size_t n)
 	json_t *row = json_object_get(activity->carriers, ocn);
 
 	if (row == NULL) {
-		row = json_pack("{ss,ss,si,si,si,si}", "day", activity->day,
-		    "ocn", ocn, "allocated", 0, "released", 0, "ported_in", 0,
-		    "ported_out", 0);
+		row = json_pack("{ss,ss,si,si,si,si,si,si}", "day",
+		    activity->day, "ocn", ocn, "allocated", 0, "released", 0,
+		    "ported_in", 0, "ported_out", 0, "by_timer", 0, "rejected",
+		    0);
 		json_object_set_new(activity->carriers, ocn, row);
 	}
 	json_t *value = json_object_get(row, column);
@@ -290,6 +292,7 @@ count_entry(void *arg, const struct history_entry *entry)
 	const struct report *report = activity->report;
 	struct event_reader events;
 	struct history_event event;
+	struct port_order order;
 	char day[DATE_TEXT];
 
 	if (strcmp(date_format(day, entry->time_ms), activity->day) > 0) {
@@ -310,7 +313,13 @@ count_entry(void *arg, const struct history_entry *entry)
 		if (n > 0 && event.kind == EVENT_PORTED) {
 			count(activity, event.to, "ported_in", n);
 			count(activity, event.from, "ported_out", n);
+			if (blob_is(event.detail,
+				order_proof_names[ORDER_BY_TIMER]))
+				count(activity, event.to, "by_timer", n);
 		}
+		if (n > 0 && history_event_is_order_step(event.kind) &&
+		    order_decode(&order, event.order) && order.is_obstructed)
+			count(activity, event.from, "rejected", n);
 	}
 	return !report->has_more && !http_is_cancelled(report->call);
 }
@@ -370,7 +379,8 @@ http_get_report(struct http_call *call)
 	const bool is_activity = strcmp(call->args[0], "activity") == 0;
 	struct report report = { .call = call,
 		.columns = is_activity ?
-		    "day,ocn,allocated,released,ported_in,ported_out" :
+		    "day,ocn,allocated,released,ported_in,ported_out,"
+		    "by_timer,rejected" :
 		    "kind,number,ocn,size,assigned,aging,reserved,available,"
 		    "exhaust_date,stored,ported",
 		.since_ms = clock_wall_ms() - WINDOW_DAYS * DAY_MS,

@@ -106,6 +106,7 @@ count_numbers(const struct history_entry *entry)
 		if (tn_count(event.number) == 0 ||
 		    event.kind == EVENT_PIN_WRONG ||
 		    event.kind == EVENT_BACKDATED ||
+		    history_event_is_order_step(event.kind) ||
 		    event.kind == EVENT_POOL_LOW)
 			continue;
 		n += event.number.packed != last;

@@ -42,9 +42,10 @@ print_value(const struct terminal *out, const json_t *value)
 static void
 print_event(json_t *event)
 {
-	static const char *const members[] = { "from", "to", "proof", "aging",
-		"since", "what", "lock", "attempts", "name", "pool",
-		"available", "by", "key", "registrar", "action_id" };
+	static const char *const members[] = { "from", "to", "proof", "reason",
+		"due", "activation", "aging", "since", "what", "lock",
+		"attempts", "name", "pool", "available", "by", "key",
+		"registrar", "port", "action_id" };
 	const struct terminal out = terminal_of(stdout);
 	json_t *changes = json_object_get(event, "changes");
 

@@ -174,5 +174,6 @@ run_report_activity(const struct tool *tool)
 {
 	return print_report(tool, "/v1/reports/activity",
 	    "DAY=day,OCN=ocn,ALLOCATED=allocated,RELEASED=released,"
-	    "PORTED IN=ported_in,PORTED OUT=ported_out");
+	    "PORTED IN=ported_in,PORTED OUT=ported_out,BY TIMER=by_timer,"
+	    "REJECTED=rejected");
 }

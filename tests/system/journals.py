@@ -190,13 +190,13 @@ class Part:
 def alike_events(cursor):
     """(kind, number or block) of events that stand together."""
     kind, flags = cursor.number(1), cursor.number(1)
-    for _ in range(bin(flags & 3).count("1") + 1):  # from, to, detail
+    for _ in range(bin(flags & 11).count("1") + 1):  # from, to, detail, order
         cursor.take(cursor.number(1))
     digits = ""
     for _ in range(cursor.number(2)):
         common, more = divmod(cursor.number(1), 16)
         digits = digits[:common] + cursor.take((more + 1) // 2).hex()[:more]
-        yield kind, digits + "*" * (flags >> 2)
+        yield kind, digits + "*" * (flags >> 2 & 1)
 
 
 def parts(slot, value):

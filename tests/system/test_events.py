@@ -20,6 +20,10 @@ def name(number, top=""):
     return ".".join([*reversed(number), *top, bed.ZONE, ""])
 
 
+def in_days(n):
+    return time.strftime("%Y-%m-%dT22:00:00Z", time.gmtime(time.time() + n * 86400))
+
+
 class Events(test_rules.Carriers):
     count = itertools.count(1)
 
@@ -55,6 +59,14 @@ class Events(test_rules.Carriers):
         self.client("5678").ok("POST", "/v1/ports", {
             "numbers": [number], "code": self.code(number), "set": values})
 
+    def step(self, ocn, number, text):
+        self.change(ocn, ("_port." + name(number[1:]), text))
+
+    def order(self, numbers, *options):
+        """5678 orders them without a proof."""
+        self.change("5678", *((name(one[1:]), "ocn=5678") for one in numbers),
+                    *(("_port", text) for text in ("order", *options)))
+
     def events(self, ocn, query="", path="/v1/events"):
         """Of all pages."""
         found, cursor = [], ""
@@ -67,6 +79,65 @@ class Events(test_rules.Carriers):
 
     def slot(self):
         return int(self.client(None).call("GET", "/v1/events").headers["E164-Slot"])
+
+
+class Orders(Events):
+    def activity(self, number, column):
+        return {row["ocn"]: row[column] for row in self.client(None).get(
+            f"/v1/reports/activity?prefix={number[1:]}")["items"] if row[column]}
+
+    def test_both_carriers_see_each_step(self):
+        """The gaining one sees nothing else, and never was the holder."""
+        number = self.allocate(contact=["jo@example.net"])
+        first, second = in_days(1), in_days(2)
+        self.order([number])
+        self.step("1510", number, "reject=data-mismatch")
+        self.order([number], f"due={first}")
+        self.patch(number, subscriber={"assignee": "Jo"})
+        self.step("1510", number, "approve")
+        self.step("5678", number, f"postpone={second}")
+        self.step("5678", number, "cancel")
+        seen = self.events("5678", f"number={number}")
+        self.assertEqual([(one["type"], one["by"], one.get("due", "")[:10],
+                           one.get("proof", one.get("reason"))) for one in seen], [
+            ("port-pending", "5678", "", None),
+            ("port-rejected", "1510", "", "data-mismatch"),
+            ("port-pending", "5678", first[:10], None),
+            ("port-confirmed", "1510", first[:10], "approval"),
+            ("port-postponed", "5678", second[:10], None),
+            ("port-cancelled", "5678", second[:10], None)])
+        self.assertNotRegex(str(seen), "@|Jo|admin.1510")
+        ids = [seen[0]["action_id"]] * 2 + [seen[2]["action_id"]] * 4
+        rows = csv.DictReader(self.client("1510").get(
+            f"/v1/events?number={number}&order=newest",
+            {"Accept": "text/csv"}).splitlines())
+        self.assertEqual([row["port"] for row in rows if row["port"]], ids[::-1])
+        self.assertRegex(self.registrar.ctl("history", number).stdout,
+                         f"port-rejected .* reason data-mismatch .* port {ids[0]}")
+        self.assertEqual(self.client("5678").call(
+            "GET", f"/v1/numbers/{number}?at={seen[3]['time']}").status, 403)
+        self.assertEqual(self.activity(number, "rejected"), {"1510": 1})
+        self.assertEqual(self.activity(number, "ported_in"), {})
+
+    def test_rivals_do_not_learn_of_each_other(self):
+        self.keys["9999"] = ub.Key.of_file(self.add_key("admin.9999", "9999"))
+        number, other = self.allocate(), self.allocate()
+        self.order([number, other])
+        code = self.client("1510").ok("POST", "/v1/port-codes", {
+            "numbers": [number], "for": "9999"})["code"]
+        self.client("9999").ok("POST", "/v1/ports", {
+            "numbers": [number], "code": code, "set": {"pin": "7150382946"}})
+        last = self.events("5678", f"number={number}")[-1]
+        self.assertEqual((last["reason"], last["by"], last.get("key")),
+                         ("superseded", "registry", None))
+        token = api.Client(self.registrar).ok("POST", "/v1/login", {
+            "number": number, "pin": "7150382946"})["token"]
+        for client in self.client("9999"), api.Client(
+                self.registrar, headers={"Authorization": f"Bearer {token}"}):
+            seen = str(client.get("/v1/events"))
+            self.assertIn("ported", seen)
+            self.assertNotIn("port-", seen)
+        self.assertEqual(self.activity(other, "rejected"), {"1510": 1})
 
 
 class Pages(Events):

@@ -14,7 +14,7 @@ import threading
 import time
 
 import bed
-from test_events import Events, name
+from test_events import Events, in_days, name
 
 NOTIFY = os.path.join(bed.Options.top, "contrib/notify/e164-notify")
 
@@ -127,6 +127,27 @@ class Notify(Events):
         text, = (mail.get_content() for mail in self.got["noc@example.org"])
         self.assertIn(f"{number} was ported from First to Next.", text)
         self.assertNotRegex(text, "@|admin.5678")
+
+    def test_order_says_how_to_cancel(self):
+        """Also to a contact that was just replaced. The daily limit never
+        leaves an all-clear as the last word on an open order."""
+        number = self.allocate(contact=["jo@example.net"])
+        self.patch(number, subscriber={"contact": ["thief@example.net"]})
+        for _ in range(3):
+            self.order([number], f"due={in_days(1)}")
+            self.step("1510", number, "reject=other")
+        self.order([number])
+        self.step("1510", number, "approve")
+        bed.run(self.command("--once", "--console", "https://example.org/",
+                             "--carrier", "5678=noc@example.org"))
+        self.assertRegex("|".join(self.subjects("jo@example.net")), "[^|]*".join((
+            "^New contact", r"\|", "has ordered", r"\|", "rejected", r"\|",
+            "has ordered", r"\|", "has moved", "$")))
+        self.assertRegex(
+            " ".join(self.got["jo@example.net"][1].get_content().split()),
+            "may move on .* 22:00 UTC.* sign in at https://example.org/ .* cancel")
+        self.assertRegex(self.got["noc@example.org"][0].get_content(),
+                         r"was rejected.\s+.*reason: other, due: .*, port: ")
 
     def test_other_contacts_do_not_bury_the_first(self):
         number = self.allocate(contact=["the.subscriber@example.net"])

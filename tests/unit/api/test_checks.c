@@ -93,6 +93,21 @@ health_evaluate__forwarded_request_timed_out__warns(void **state)
 	assert_only(HEALTH_CHECK_forwarding, HEALTH_OK, "");
 }
 
+/* Rule: an overdue order is reported, unless an outage explains it. */
+static void
+health_evaluate__order_overdue__by_age(void **state)
+{
+	(void)state;
+	f.overdue_ms = 59999;
+	assert_only(HEALTH_CHECK_orders, HEALTH_OK, "");
+	f.overdue_ms = 60000;
+	assert_only(HEALTH_CHECK_orders, HEALTH_WARNING, "overdue by 60 s");
+	f.overdue_ms = 900000;
+	assert_only(HEALTH_CHECK_orders, HEALTH_CRITICAL, "overdue by 900 s");
+	f.status.has_quorum = false;
+	assert_only(HEALTH_CHECK_majority, HEALTH_WARNING, "electing");
+}
+
 /* Rule: 9 of 20 down is not the same as 1 of 20. A voter that is behind is
  * lost, too; a learner is not. */
 static void
@@ -295,6 +310,7 @@ main(void)
 		TEST(health_evaluate__not_serving__critical),
 		TEST(health_evaluate__slot_missing__by_age),
 		TEST(health_evaluate__forwarded_request_timed_out__warns),
+		TEST(health_evaluate__order_overdue__by_age),
 		TEST(health_evaluate__no_voter_to_spare__says_so),
 		TEST(health_evaluate__no_leader__critical_after_an_election),
 		TEST(health_evaluate__cannot_write__critical),
