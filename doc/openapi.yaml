@@ -311,8 +311,8 @@ paths:
     parameters: [{$ref: "#/components/parameters/country"}]
     post:
       operationId: createPort
-      summary: Port numbers or blocks
-      description: By the gaining carrier, with `pin` or `code`, or by the authority. The port is `completed` when the answer comes. A dry run is the portability check; a wrong PIN counts there, too.
+      summary: Order a port
+      description: By the gaining carrier or the authority. With `pin` or `code`, and neither `due` nor manual activation, the port is `completed` when the answer comes. A carrier's order without either is `pending`. A dry run is the portability check; a wrong PIN counts there, too.
       parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}, {$ref: "#/components/parameters/force"}, {$ref: "#/components/parameters/ttl"}]
       requestBody:
         required: true
@@ -327,9 +327,56 @@ paths:
                 code: {type: string}
                 from: {$ref: "#/components/schemas/Ocn", description: Refused unless this carrier holds them. The authority must give it}
                 to: {$ref: "#/components/schemas/Ocn", description: The authority names the gaining carrier}
-                set: {$ref: "#/components/schemas/Values", description: Applied together with the port}
+                due: {type: string, format: date-time, description: At most 90 days ahead}
+                activation: {type: string, enum: [automatic, manual], description: Automatic by default}
+                reference: {type: string, maxLength: 64, description: At most 64 bytes; both carriers see it}
+                set: {$ref: "#/components/schemas/Values", description: "Checked now, applied at the moment of the port"}
       responses:
         "201": {description: The port, content: {application/json: {schema: {$ref: "#/components/schemas/Port"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    get:
+      operationId: listPorts
+      summary: List the caller's port orders, the newest first
+      description: Only carriers give a `direction`. `number` also finds the orders of blocks around it. Unless `state` is pending or confirmed, the history is searched, so a page may be empty and still have `next`.
+      parameters:
+        - {name: direction, in: query, schema: {type: string, enum: [in, out]}}
+        - {name: state, in: query, schema: {$ref: "#/components/schemas/PortState"}}
+        - {name: number, in: query, schema: {type: string}}
+        - {$ref: "#/components/parameters/limit"}
+        - {$ref: "#/components/parameters/cursor"}
+      responses:
+        "200": {description: Orders, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Port"}}, next: {type: string}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/ports/{id}:
+    parameters: [{name: id, in: path, required: true, schema: {type: string}}, {$ref: "#/components/parameters/country"}]
+    get:
+      operationId: getPort
+      summary: Show a port order
+      description: For both carriers, the authority and readers, and for a subscriber in it, who sees only the own number. Others get 404, also for its steps.
+      responses:
+        "200": {description: The order, content: {application/json: {schema: {$ref: "#/components/schemas/Port"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/ports/{id}/{step}:
+    parameters: [{$ref: "#/components/parameters/country"}]
+    post:
+      operationId: actOnPort
+      summary: Approve, reject, cancel, postpone or activate an order
+      description: The losing carrier approves or rejects, and the gaining one takes the other steps. A subscriber may cancel. A closed order gets 409. If the step starts a port that the rules refuse, the answer is 200 with the state `failed`.
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+        - {name: step, in: path, required: true, schema: {type: string, enum: [approve, reject, cancel, postpone, activate]}}
+        - {$ref: "#/components/parameters/dryRun"}
+        - {$ref: "#/components/parameters/idempotencyKey"}
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                reason: {type: string, enum: [subscriber-declined, data-mismatch, not-in-service, suspected-fraud, other], description: Required to reject}
+                due: {type: string, format: date-time, description: Required to postpone}
+      responses:
+        "200": {description: The order, content: {application/json: {schema: {$ref: "#/components/schemas/Port"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/reports/{report}:
     parameters: [{$ref: "#/components/parameters/country"}]
@@ -539,7 +586,7 @@ paths:
     patch:
       operationId: updateCarrier
       summary: Create or change a carrier
-      description: A carrier sets its own `name`, `contact` and `website`. The rest is the authority's.
+      description: A carrier sets its own `name`, `contact`, `website`, `port_route` and `port_lrn`. The rest is the authority's.
       parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Carrier"}}}}
       responses:
@@ -1002,17 +1049,36 @@ components:
       type: object
       required: [number, for, expires, by]
       properties: {number: {type: string}, for: {$ref: "#/components/schemas/Ocn"}, expires: {type: string, format: date-time}, by: {type: string, enum: [holder, subscriber, authority]}}
+    PortState: {type: string, enum: [pending, confirmed, completed, rejected, cancelled, expired, failed]}
     Port:
       type: object
       required: [state, numbers, from, to]
       properties:
-        state: {type: string, enum: [completed]}
+        id: {type: string, description: Absent in a dry run}
+        state: {$ref: "#/components/schemas/PortState"}
         numbers: {type: array, items: {type: string}}
         formatted: {$ref: "#/components/schemas/Formatted"}
         from: {$ref: "#/components/schemas/CarrierName"}
         to: {$ref: "#/components/schemas/CarrierName"}
-        proof: {type: string, enum: [pin, code, authority]}
-        action_id: {$ref: "#/components/schemas/ActionId", description: Absent in a dry run}
+        proof: {type: string, enum: [pin, code, approval, timer, authority, successor]}
+        created: {type: string, format: date-time}
+        consent_at: {type: string, format: date-time, description: "When silence confirms it, unless an outage or a lock defers that. Absent in the dry run of a new order"}
+        due: {type: string, format: date-time}
+        activation: {type: string, enum: [automatic, manual]}
+        reference: {type: string, description: Not shown to subscribers}
+        reason: {type: string, description: "Of a rejection; the error code of a failure; or superseded, pin-changed or locked for a cancellation"}
+        steps:
+          type: array
+          description: The oldest first; of a long series, the first and the last 100. Absent in lists and dry runs
+          items:
+            type: object
+            required: [time, type, by]
+            properties:
+              time: {type: string, format: date-time}
+              type: {type: string, description: That of its event}
+              by: {type: string, description: "An OCN, subscriber, authority or registry"}
+              reason: {type: string}
+        action_id: {$ref: "#/components/schemas/ActionId", description: "Of the port itself, once it is completed"}
         pins: {type: object, additionalProperties: {type: string}, description: "For `pin: \"random\"`, by number. Absent in a dry run"}
         warnings: {$ref: "#/components/schemas/Warnings"}
     Event:
@@ -1080,6 +1146,7 @@ components:
         example: {type: string, readOnly: true, description: Shows how its numbers are grouped, examples: ["+44 20 7946 2222"]}
         block_digits: {type: integer, description: The shortest prefix of a carrier's block}
         aging_days: {type: integer, default: 45}
+        consent_hours: {type: [integer, "null"], minimum: 1, maximum: 719, description: After this time silence confirms a port order}
         location: {type: [string, "null"]}
     Carrier:
       type: object
@@ -1090,6 +1157,9 @@ components:
         website: {type: [string, "null"]}
         frozen: {type: boolean}
         successor: {type: [string, "null"]}
+        port_route: {type: [string, "null"], description: The route of a port that sets neither route nor lrn}
+        port_lrn: {type: [string, "null"], description: The routing number of such a port}
+        pending_limit: {type: [integer, "null"], description: "Numbers in its pending orders; 10,000 by default"}
         quota_percent: {type: [integer, "null"]}
         guesses: {type: [integer, "null"], description: Its daily allowance of wrong PINs; 100 by default}
     Key:

@@ -81,6 +81,9 @@ src_libapi_a_SOURCES = \
 	src/api/plan.c \
 	src/api/plan.h \
 	src/api/port_changes.c \
+	src/api/port_lists.c \
+	src/api/port_view.c \
+	src/api/port_view.h \
 	src/api/ported.c \
 	src/api/rdap.c \
 	src/api/records_read.c \

@@ -171,7 +171,9 @@ on_entry(void *arg, const struct history_entry *entry)
 		reading->at.rank++;
 		if ((is_forward ? is_before(query->cursor, reading->at) :
 				  is_before(reading->at, query->cursor)) &&
-		    is_selected(query, entry, &event))
+		    is_selected(query, entry, &event) &&
+		    (query->select == NULL ||
+			query->select(query->select_arg, entry, &event)))
 			keep(reading, entry, &event);
 		if (is_forward && page->n + reading->n_found == reading->cap)
 			return false;

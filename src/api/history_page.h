@@ -45,6 +45,10 @@ struct event_query {
 	const char *what; /* `changed` only with this word */
 	uint64_t since_ms;
 	uint64_t until_ms; /* exclusive */
+	/* Sees the events that all other filters have passed. */
+	bool (*select)(void *arg, const struct history_entry *entry,
+	    const struct history_event *event);
+	void *select_arg;
 
 	bool is_newest_first;
 	struct position cursor; /* begin after it, or before if newest first */

@@ -322,13 +322,13 @@ check_records(struct number_edit *edit)
 	return true;
 }
 
-void
-edit_submit(struct number_edit *edit, http_route_fn *then)
+bool
+edit_expand(struct number_edit *edit)
 {
 	struct http_call *call = edit->call;
 
 	if (!check_records(edit))
-		return;
+		return false;
 	if (edit->is_forced)
 		http_change_add_flag(call, "_force");
 	for (size_t i = 0; i < edit->n_subjects; i++) {
@@ -336,7 +336,14 @@ edit_submit(struct number_edit *edit, http_route_fn *then)
 		     record != NULL; record = record->next)
 			expand(call, record, edit->subjects[i]);
 	}
-	http_change_submit_then(call, then);
+	return true;
+}
+
+void
+edit_submit(struct number_edit *edit, http_route_fn *then)
+{
+	if (edit_expand(edit))
+		http_change_submit_then(edit->call, then);
 }
 
 /* --- the answer */
@@ -459,5 +466,7 @@ edit_reply(struct number_edit *edit, unsigned status, json_t *result)
 	    json_pack("{so*,so*}", "action_id", http_action_id(call), "pins",
 		pins));
 	json_object_update_new(changed, result);
+	if (json_is_null(json_object_get(changed, "action_id")))
+		json_object_del(changed, "action_id");
 	http_change_reply(call, status, changed);
 }

@@ -79,8 +79,11 @@ const char *edit_read_ocn(struct number_edit *edit, const char *field,
  * @return as edit_read_ocn. */
 const char *edit_add_holder(struct number_edit *edit, const char *field);
 
-/* Submit the request, as http_change_submit_then
- * does. */
+/* Add the records of all numbers to the call's request.
+ * @return false: the call is refused. */
+bool edit_expand(struct number_edit *edit);
+
+/* Expand the edit, and submit it as http_change_submit_then does. */
 void edit_submit(struct number_edit *edit, http_route_fn *then);
 
 /* Whether the request was accepted. If not, the call is refused. */
@@ -96,7 +99,7 @@ bool edit_read_events(struct number_edit *edit, struct event_reader *out,
     uint64_t *time_ms);
 
 /* Answer with the members of the schema Changed, and those of `result`, which
- * is consumed. */
+ * is consumed. A null `action_id` in it omits that member. */
 void edit_reply(struct number_edit *edit, unsigned status, json_t *result);
 
 /* --- number_values.c */

@@ -33,6 +33,7 @@ static const struct member pool_members[] = {
 	{ "digits", "digits", JSON_STRING, true },
 	{ "block_digits", "block", JSON_INTEGER, true },
 	{ "aging_days", "aging", JSON_INTEGER, true },
+	{ "consent_hours", "consent", JSON_INTEGER, true },
 	{ "location", "location", JSON_STRING, true },
 	{ NULL, NULL, JSON_NULL, false },
 };
@@ -44,6 +45,9 @@ static const struct member carrier_members[] = {
 	{ "successor", "successor", JSON_STRING, true },
 	{ "quota_percent", "quota", JSON_INTEGER, true },
 	{ "guesses", "guesses", JSON_INTEGER, true },
+	{ "port_route", "port-route", JSON_STRING, false },
+	{ "port_lrn", "port-lrn", JSON_STRING, false },
+	{ "pending_limit", "pending", JSON_INTEGER, true },
 	{ NULL, NULL, JSON_NULL, false },
 };
 
@@ -249,7 +253,8 @@ void
 http_list_pools(struct http_call *call)
 {
 	static const char *const columns[] = { "prefix", "open", "digits",
-		"block_digits", "aging_days", "location", NULL };
+		"block_digits", "aging_days", "location", "consent_hours",
+		NULL };
 
 	list(call, pool_subtree, columns);
 }
@@ -259,7 +264,7 @@ http_list_carriers(struct http_call *call)
 {
 	static const char *const columns[] = { "ocn", "name", "contact",
 		"website", "frozen", "successor", "quota_percent", "guesses",
-		NULL };
+		"port_route", "port_lrn", "pending_limit", NULL };
 
 	list(call, blob_of_text("\4_ocn"), columns);
 }

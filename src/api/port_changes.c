@@ -1,11 +1,12 @@
 /*
- * The routes that make and cancel port codes, and that port numbers. Each
+ * The routes that make and cancel port codes, order ports, and act on orders. Each
  * builds the request that doc/update.md shows for nsupdate.
  */
 #include "api/routes.h"
 
 #include "api/number_edit.h"
-#include "api/number_lookup.h"
+#include "api/port_view.h"
+#include "base/rfc3339.h"
 #include "base/sys/clock.h"
 #include "base/text.h"
 #include "crypto/crypto.h"
@@ -13,6 +14,7 @@
 #include "model/aging.h"
 #include "model/pin.h"
 #include "rules/holder.h"
+#include "rules/order_command.h"
 
 #include <string.h>
 
@@ -142,11 +144,6 @@ http_cancel_code(struct http_call *call)
 
 /* --- ports */
 
-struct port {
-	const char *to;
-	const char *proof;
-};
-
 /* The holder of a number or block, or its last one if it is aging.
  * @return `otherwise` if this registrar knows none. */
 static struct blob
@@ -170,133 +167,321 @@ last_holder(struct http_call *call, struct subject subject,
 	return ocn;
 }
 
-/* A port removes the losing carrier's routes. Warn if there is no new one. */
-static void
-warn_of_no_route(struct number_edit *edit, json_t *result)
+/* The rules return only the verdict of a dry run, so its state is inferred. */
+static enum order_state
+expected_state(const struct port_order *order)
 {
-	const struct subject first = edit->subjects[0];
-	char text[SUBJECT_TEXT];
-	struct rrset rrset;
+	if (order->proof == ORDER_UNPROVEN)
+		return ORDER_PENDING;
+	return order->is_manual || order->due_ms > clock_wall_ms() ?
+	    ORDER_CONFIRMED :
+	    ORDER_COMPLETED;
+}
 
-	if (!rrset_find(served_at(edit->call, subject_owner(first, "", "")),
-		TYPE_NAPTR, &rrset))
-		json_object_set_new(result, "warnings",
-		    json_pack("[s+]", subject_format(text, first),
-			" has no route now: set its route or lrn"));
+/* Fill in what the rules would add to a new order. */
+static void
+predict_order(struct port_order *order, struct http_call *call)
+{
+	const struct blob from = last_holder(call, order->numbers[0],
+	    order->to);
+	struct blob successor;
+
+	ocn_copy(order->from, from);
+	if (call->actor.role == ROLE_AUTHORITY)
+		order->proof = ORDER_BY_AUTHORITY;
+	else if (order->proof == ORDER_UNPROVEN &&
+	    attribute_in(served_at(call, ocn_owner(from)), ATTRIBUTE_SUCCESSOR,
+		&successor) &&
+	    blob_is(successor, call->actor.ocn))
+		order->proof = ORDER_BY_SUCCESSOR;
+	order->state = expected_state(order);
 }
 
 static void
 reply_port(struct http_call *call)
 {
 	struct number_edit *edit = call->state;
-	const struct port *port = edit->state;
-	struct event_reader reader;
-	struct history_event event;
-	uint64_t time_ms;
+	struct port_reader reader = { .call = call, .sees_all = true };
+	struct history_entry entry = { .role = call->actor.role };
+	struct port_view *view = edit->state;
+	struct event_reader events;
 
 	if (!edit_is_accepted(edit))
 		return;
-	struct blob from = last_holder(call, edit->subjects[0], port->to);
-	if (!call->is_dry_run && !edit_read_events(edit, &reader, &time_ms))
-		return;
-	while (!call->is_dry_run && events_next(&reader, &event)) {
-		if (event.kind == EVENT_PORTED && event.from[0] != '\0') {
-			from = blob_of_text(event.from);
-			break;
-		}
+	if (!call->is_dry_run) {
+		if (!edit_read_events(edit, &events, &entry.time_ms))
+			return;
+		view->order.id = entry.action = http_action(call);
+		memcpy(entry.ocn, call->actor.ocn, sizeof entry.ocn);
+		port_view_add(view, &reader, &entry, events);
 	}
-	const struct image_version *version = http_version_acquire(call);
-	json_t *result = json_pack("{ss,ss,so,so}", "state", "completed",
-	    "proof", port->proof, "from",
-	    http_describe_carrier(call, version, from), "to",
-	    http_describe_carrier(call, version, blob_of_text(port->to)));
-	http_version_release(call);
-	if (!call->is_dry_run)
-		warn_of_no_route(edit, result);
+	view->order.numbers = edit->subjects;
+	view->order.n_numbers = edit->n_subjects;
+	if (view->last == NULL)
+		predict_order(&view->order, call);
+	json_t *result = port_view_describe(view, call);
+	if (view->order.state != ORDER_COMPLETED)
+		json_object_set_new(result, "action_id", json_null());
 	edit_reply(edit, 201, result);
 }
 
-/* Add the PIN or code as a prerequisite. Without either, the same records would
- * allocate an available number, so only the authority may omit them.
- * @return the kind of proof; NULL: the call is refused. */
-static const char *
-add_proof(struct number_edit *edit)
+/* Add the PIN or code, if there is one, as a prerequisite.
+ * @return false, like the next three: the call is refused. */
+static bool
+add_proof(struct number_edit *edit, struct port_order *order)
 {
 	struct http_call *call = edit->call;
 	const json_t *pin = json_object_get(call->body, "pin");
 	const json_t *code = json_object_get(call->body, "code");
 	const char *field = pin != NULL ? "/pin" : "/code";
 
-	if (pin == NULL && code == NULL && call->actor.role == ROLE_AUTHORITY)
-		return "authority";
-	if ((pin == NULL) == (code == NULL) ||
-	    (pin != NULL && edit->n_subjects > 1)) {
-		http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+	if (pin == NULL && code == NULL)
+		return true;
+	if (pin != NULL && (code != NULL || edit->n_subjects > 1))
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "expected either the 'pin' of one number, or a 'code' from "
 		    "the holder");
-		return NULL;
-	}
 	const char *secret = edit_read_string(edit, pin != NULL ? pin : code,
 	    field);
 	if (secret == NULL)
-		return NULL;
+		return false;
 	edit_add_text(edit,
 	    (struct edit_record){ .section = SECTION_PREREQ,
 		.label = pin != NULL ? "_pin" : "_code",
 		.rclass = CLASS_IN,
 		.field = field },
 	    secret);
-	return field + 1;
+	order->proof = pin != NULL ? ORDER_BY_PIN : ORDER_BY_CODE;
+	return true;
 }
 
 /* Name the losing carrier as a prerequisite. The authority must say who it is,
- * unless it forces the port. Several numbers must all have the first one's. */
+ * unless it forces the port. */
 static bool
 add_loser(struct number_edit *edit)
 {
 	struct http_call *call = edit->call;
-	struct blob ocn = { .len = 0 };
 	char text[sizeof "ocn=" + OCN_MAX];
 
-	if (json_object_get(call->body, "from") != NULL ||
-	    (call->actor.role == ROLE_AUTHORITY && !edit->is_forced)) {
-		const char *from = edit_read_ocn(edit, "/from", "");
-		if (from == NULL)
-			return false;
-		ocn = blob_of_text(from);
-	} else if (edit->n_subjects > 1) {
-		(void)attribute_in(served_at(call,
-				       subject_owner(edit->subjects[0], "",
-					   "")),
-		    ATTRIBUTE_OCN, &ocn);
-	}
-	if (!ocn_is_valid(ocn))
+	if (json_object_get(call->body, "from") == NULL &&
+	    (call->actor.role != ROLE_AUTHORITY || edit->is_forced))
 		return true;
-	snprintf(text, sizeof text, "ocn=%.*s", (int)ocn.len,
-	    (const char *)ocn.data);
+	const char *from = edit_read_ocn(edit, "/from", "");
+	if (from == NULL)
+		return false;
+	snprintf(text, sizeof text, "ocn=%s", from);
 	edit_add_text(edit,
 	    (struct edit_record){ .section = SECTION_PREREQ,
 		.label = "_has",
 		.rclass = CLASS_IN },
 	    text);
 	edit->missing = ERROR_CODE_NOT_HOLDER;
-	edit->missing_text =
-	    "the losing carrier does not hold it: a port moves "
-	    "the numbers of one carrier";
+	edit->missing_text = "the losing carrier does not hold it";
 	return true;
+}
+
+static bool
+read_due(struct http_call *call, const char *text, uint64_t *out)
+{
+	return text == NULL || rfc3339_parse(out, text) ||
+	    http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/due",
+		"expected a time with its zone, such as 2027-01-15T22:00:00Z");
+}
+
+static bool
+read_terms(struct http_call *call, struct port_order *order)
+{
+	const char *activation = "automatic";
+	const char *reference = "";
+	const char *due = NULL;
+
+	if (!http_unpack(call, "{s?s,s?s,s?s}", "due", &due, "activation",
+		&activation, "reference", &reference))
+		return false;
+	order->is_manual = strcmp(activation, "manual") == 0;
+	if (!order->is_manual && strcmp(activation, "automatic") != 0)
+		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE,
+		    "/activation", "expected automatic or manual");
+	const struct blob text = blob_of_text(reference);
+	if (text.len > ORDER_REFERENCE_MAX ||
+	    !utf8_is_text(text.data, text.len))
+		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE,
+		    "/reference", "expected a line of at most %d bytes",
+		    ORDER_REFERENCE_MAX);
+	memcpy(order->reference, reference, text.len + 1);
+	return read_due(call, due, &order->due_ms);
+}
+
+/* Add a record at _port: at a subscriber's number, or else at the apex.
+ * @param value NULL: the record is one word. */
+static void
+add_command(struct http_call *call, const char *name, const char *value)
+{
+	char text[ATTRIBUTE_RDATA_MAX];
+
+	snprintf(text, sizeof text, "%s%s%s", name, value != NULL ? "=" : "",
+	    value != NULL ? value : "");
+	http_change_add_txt(call, SECTION_UPDATE,
+	    subject_owner((struct subject){ .tn = call->subscriber }, "_port",
+		""),
+	    CLASS_IN, 0, text);
 }
 
 void
 http_port(struct http_call *call)
 {
 	struct number_edit *edit = edit_create(call);
-	struct port *port = arena_alloc(&call->arena, sizeof *port);
+	struct port_view view = { .last = NULL };
+	struct port_order *order = &view.order;
+	char due[RFC3339_TEXT];
+	const char *to;
 
 	if (edit == NULL || !edit_read_numbers(edit) ||
-	    (port->to = edit_add_holder(edit, "/to")) == NULL ||
-	    (port->proof = add_proof(edit)) == NULL || !add_loser(edit) ||
-	    !edit_add_values(edit, json_object_get(call->body, "set"), "/set"))
+	    (to = edit_add_holder(edit, "/to")) == NULL ||
+	    !read_terms(call, order) || !add_proof(edit, order) ||
+	    !add_loser(edit) ||
+	    !edit_add_values(edit, json_object_get(call->body, "set"),
+		"/set") ||
+	    !edit_expand(edit))
 		return;
-	edit->state = port;
-	edit_submit(edit, reply_port);
+	ocn_copy(order->to, blob_of_text(to));
+	add_command(call, "order", NULL);
+	if (order->due_ms != 0) {
+		add_command(call, "due", rfc3339_format(due, order->due_ms));
+		/* the rules refuse a distant time at the first record */
+		edit->records->field = "/due";
+	}
+	if (order->is_manual)
+		add_command(call, "activation", "manual");
+	if (order->reference[0] != '\0')
+		add_command(call, "reference", order->reference);
+	edit->state = arena_copy(&call->arena, &view, sizeof view);
+	http_change_submit_then(call, reply_port);
+}
+
+/* --- the steps of an order */
+
+static const struct {
+	const char *name;
+	const char *field; /* the member that it requires, or NULL */
+} verbs[] = {
+	[VERB_APPROVE] = { "approve", NULL },
+	[VERB_REJECT] = { "reject", "/reason" },
+	[VERB_CANCEL] = { "cancel", NULL },
+	[VERB_POSTPONE] = { "postpone", "/due" },
+	[VERB_ACTIVATE] = { "activate", NULL },
+};
+
+/* Apply the step of an accepted dry run. */
+static void
+predict_step(struct port_order *order, const struct http_call *call)
+{
+	const struct order_command *step = call->state;
+
+	if (step->verb == VERB_APPROVE) {
+		order->proof = ORDER_BY_APPROVAL;
+		order->state = expected_state(order);
+	} else if (step->verb == VERB_REJECT) {
+		order->state = ORDER_REJECTED;
+		snprintf(order->reason, sizeof order->reason, "%s",
+		    step->reason);
+	} else if (step->verb == VERB_POSTPONE) {
+		order->due_ms = step->given.due_ms;
+	} else {
+		order->state = step->verb == VERB_CANCEL ? ORDER_CANCELLED :
+							   ORDER_COMPLETED;
+	}
+	if (strstr(call->change->submission.outcome.reason.text,
+		ORDER_FAILED_REMARK) != NULL)
+		order->state = ORDER_FAILED;
+}
+
+/* The rules know only open orders. The history tells a closed one from one that
+ * the caller may not see. */
+static void
+refuse_step(struct http_call *call)
+{
+	const struct update_answer *answer = &call->change->answer;
+	const struct order_command *step = call->state;
+	struct port_view view;
+
+	if (http_status_of(answer->error_code) == 503)
+		http_change_reply(call, 0, NULL);
+	else if (!port_view_of_path(&view, call))
+		return;
+	else if (answer->error_code == ERROR_CODE_NO_ORDER)
+		http_refuse(call, 409, ERROR_CODE_ORDER_STATE, NULL,
+		    "the order is closed: its state is %s",
+		    order_state_names[view.order.state]);
+	else
+		http_refuse(call, http_status_of(answer->error_code),
+		    answer->error_code,
+		    answer->error_code == ERROR_CODE_INVALID_VALUE ?
+			verbs[step->verb].field :
+			NULL,
+		    "%s", answer->text);
+}
+
+static void
+reply_step(struct http_call *call)
+{
+	const struct order_command *step = call->state;
+	struct port_reader reader = { .call = call, .sees_all = true };
+	struct port_view view;
+
+	if (call->change->answer.rcode != RCODE_NOERROR) {
+		refuse_step(call);
+		return;
+	}
+	const enum status status = port_view_read(&view, &reader,
+	    &step->given.id,
+	    call->is_dry_run ? UINT64_MAX : call->change->submission.slot);
+	if (status != OK) {
+		http_refuse(call, 503, ERROR_CODE_NOT_DECIDED, NULL,
+		    "the step is accepted, but this registrar cannot read its "
+		    "result (%s): repeat it at another, with the same "
+		    "Idempotency-Key",
+		    status_text(status));
+		return;
+	}
+	if (call->is_dry_run) {
+		predict_step(&view.order, call);
+		view.last = NULL;
+	}
+	http_change_reply(call, 200, port_view_describe(&view, call));
+}
+
+void
+http_act_on_port(struct http_call *call)
+{
+	struct order_command step = { .verb = VERB_APPROVE };
+	const char *due = NULL;
+
+	while (step.verb <= VERB_ACTIVATE &&
+	    strcmp(verbs[step.verb].name, call->args[1]) != 0)
+		step.verb++;
+	if (step.verb > VERB_ACTIVATE ||
+	    !action_parse(&step.given.id, blob_of_text(call->args[0]))) {
+		http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
+		    "expected the id of an order, and one of approve, reject, "
+		    "cancel, postpone and activate");
+		return;
+	}
+	const char *field = verbs[step.verb].field;
+	if (!http_check_members(call, call->body, "",
+		field != NULL ? field + 1 : "") ||
+	    !http_unpack(call, "{s?s,s?s}", "reason", &step.reason, "due",
+		&due) ||
+	    !read_due(call, due, &step.given.due_ms))
+		return;
+	if (field != NULL && json_object_size(call->body) == 0) {
+		http_refuse(call, 400, ERROR_CODE_FORMAT, field,
+		    "'%s' is required to %s an order", field + 1,
+		    call->args[1]);
+		return;
+	}
+	add_command(call, call->args[1], due != NULL ? due : step.reason);
+	add_command(call, "id", call->args[0]);
+	call->state = arena_copy(&call->arena, &step, sizeof step);
+	http_change_submit_then(call, reply_step);
 }

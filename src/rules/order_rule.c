@@ -219,7 +219,7 @@ complete(struct validation *validation, struct port_order *order,
 	if (status == OK)
 		status = trial_run(&trial, &port, apply);
 	if (status == ERR_REFUSED) {
-		reason_set(&out->reason, "the port has failed: %s",
+		reason_set(&out->reason, ORDER_FAILED_REMARK "%s",
 		    trial.outcome.reason.text);
 		return finish_in(validation, order, ORDER_FAILED,
 		    error_code_id(trial.outcome.error_code), apply);

@@ -223,7 +223,6 @@ class Changes(unittest.TestCase):
         def new_code():
             return self.first.ok("POST", "/v1/port-codes", {**body, "for": "5678"})["code"]
         pin = self.allocate(number, pin="random")["pins"][number]
-        self.assertEqual(self.problem(*port, body)[0], 400)
         self.assertEqual(self.problem(*port, {**body, "pin": PIN}),
                          (403, "pin-wrong", number, "/pin"))
         self.patch(number, locks={"port": True}, current_pin=pin)

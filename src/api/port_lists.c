@@ -1,0 +1,280 @@
+/*
+ * The routes that read port orders. A list of open orders comes from the state,
+ * and its cursor is the creation time and id of an order; so is a subscriber's.
+ * Other lists search the history for the events that began orders, and have its
+ * cursors. Either way, an order keeps its place when its state changes.
+ */
+#include "api/routes.h"
+
+#include "api/history.h"
+#include "api/port_view.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	KEY_LEN = 16 + 2 * ACTION_LEN, /* hex digits */
+	NUMBER_WORK = 200,             /* to format a number */
+};
+
+enum { DIRECTION_IN, DIRECTION_OUT, DIRECTION_BOTH };
+
+struct candidate {
+	char key[KEY_LEN + 1];
+	struct action id;
+};
+
+struct listing {
+	struct port_reader reader;
+	unsigned direction;
+	unsigned state; /* ORDER_STATES: any */
+	size_t limit;
+	json_t *items;
+	json_t *next;
+	/* From the state: the newest limit + 1 orders before the cursor. */
+	const char *cursor;
+	struct candidate *newest;
+	size_t n_newest;
+	struct arena scratch;
+	/* From the history: the order that was selected last. */
+	struct action selected;
+};
+
+void
+http_get_port(struct http_call *call)
+{
+	struct port_view view;
+
+	if (port_view_of_path(&view, call))
+		http_reply(call, 200, port_view_describe(&view, call));
+}
+
+static bool
+has_direction(const struct listing *listing, const char *from, const char *to)
+{
+	return listing->reader.sees_all ||
+	    (listing->direction != DIRECTION_OUT &&
+		port_reader_acts_for(&listing->reader, to)) ||
+	    (listing->direction != DIRECTION_IN &&
+		port_reader_acts_for(&listing->reader, from));
+}
+
+static bool
+has_state(const struct listing *listing, const struct port_order *order)
+{
+	return listing->state == ORDER_STATES || listing->state == order->state;
+}
+
+/* Whether an order names the number of the call, or a block around it. */
+static bool
+has_number(const struct port_order *order, struct subject wanted)
+{
+	bool is_found = tn_count(wanted.tn) == 0;
+
+	for (size_t i = 0; i < order->n_numbers && !is_found; i++) {
+		const struct subject own = order->numbers[i];
+		is_found = tn_compare(own.tn, wanted.tn) == 0 ?
+		    own.is_block == wanted.is_block :
+		    own.is_block && tn_is_prefix(own.tn, wanted.tn);
+	}
+	return is_found;
+}
+
+static enum status
+add_item(struct listing *listing, const struct action *id)
+{
+	struct port_reader *reader = &listing->reader;
+	const struct order_source source = port_source(reader->call);
+	struct port_view view = { .last = NULL };
+
+	enum status status = order_load(&view.order, &source, id);
+	if (status == ERR_NOT_FOUND)
+		status = port_view_read(&view, reader, id, UINT64_MAX);
+	if (status != OK)
+		return status == ERR_NOT_FOUND ? OK : status;
+	reader->work += view.order.n_numbers * NUMBER_WORK;
+	if (has_state(listing, &view.order)) {
+		json_t *item = port_view_describe(&view, reader->call);
+		json_object_del(item, "steps");
+		json_array_append_new(listing->items, item);
+	}
+	return OK;
+}
+
+/* --- from the state */
+
+static void
+consider(struct listing *listing, const struct port_order *order)
+{
+	struct candidate new = { .id = order->id };
+	size_t at = listing->n_newest;
+	char id[ACTION_TEXT];
+
+	snprintf(new.key, sizeof new.key, "%016" PRIx64 "%s", order->created_ms,
+	    action_format(id, &order->id));
+	if (listing->cursor != NULL && strcmp(new.key, listing->cursor) >= 0)
+		return;
+	for (; at > 0 && strcmp(listing->newest[at - 1].key, new.key) < 0; at--)
+		listing->newest[at] = listing->newest[at - 1];
+	listing->newest[at] = new;
+	listing->n_newest += listing->n_newest <= listing->limit;
+}
+
+static enum status
+on_open_order(void *arg, struct blob owner, const struct node *node)
+{
+	struct listing *listing = arg;
+	struct port_order order;
+
+	(void)owner;
+	if (order_read(&order, &listing->scratch, node->rrsets) &&
+	    has_state(listing, &order) &&
+	    has_direction(listing, order.from, order.to) &&
+	    has_number(&order, listing->reader.call->subject))
+		consider(listing, &order);
+	arena_reset(&listing->scratch);
+	return OK;
+}
+
+/* @return false, like list_history: the call is refused, or waits. */
+static bool
+list_state(struct listing *listing, struct http_call *call)
+{
+	const char *cursor = listing->cursor = http_parameter(call, "cursor");
+	struct reason reason = { "" };
+	enum status status = OK;
+
+	if (cursor != NULL &&
+	    (strlen(cursor) != KEY_LEN ||
+		strspn(cursor, "0123456789abcdef") != KEY_LEN))
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "cursor: expected the `next` of a page of this list");
+	listing->newest = arena_alloc(&call->arena,
+	    (listing->limit + 2) * sizeof *listing->newest);
+	for (size_t i = 0; i < listing->reader.n_orders; i++)
+		consider(listing, &listing->reader.orders[i]);
+	arena_init(&listing->scratch);
+	if (call->caller != CALLER_SUBSCRIBER)
+		status = service_walk(call->service, order_subtree,
+		    on_open_order, listing, &reason);
+	arena_fini(&listing->scratch);
+	for (size_t i = 0; i < listing->n_newest && status == OK; i++) {
+		if (i == listing->limit ||
+		    listing->reader.work > PAGE_WORK_MAX) {
+			listing->next = json_string(listing->newest[i - 1].key);
+			break;
+		}
+		status = add_item(listing, &listing->newest[i].id);
+	}
+	return status == OK || http_fail(call, status, &reason);
+}
+
+/* --- from the history */
+
+/* Select the first event of each order. An order has the id of that action. */
+static bool
+begins_order(void *arg, const struct history_entry *entry,
+    const struct history_event *event)
+{
+	struct listing *listing = arg;
+	struct port_order order;
+
+	if (action_equal(&listing->selected, &entry->action) ||
+	    !has_direction(listing, event->from, event->to) ||
+	    !order_decode(&order, event->order) ||
+	    !action_equal(&order.id, &entry->action) ||
+	    (order.state == ORDER_COMPLETED && !has_state(listing, &order)))
+		return false;
+	listing->selected = order.id;
+	return true;
+}
+
+static bool
+list_history(struct listing *listing, struct http_call *call)
+{
+	struct history_paging paging;
+	struct history_page page;
+
+	if (!history_paging_read(&paging, call) ||
+	    !history_paging_begin(&paging, call))
+		return false;
+	/* a successor's events are those of several carriers */
+	struct event_query query = { .is_authority = listing->reader.n_ocns !=
+		    1,
+		.number = call->subject,
+		.kinds = 1u << EVENT_PORTED | 1u << EVENT_PORT_PENDING |
+		    1u << EVENT_PORT_CONFIRMED,
+		.select = begins_order,
+		.select_arg = listing,
+		.is_newest_first = true,
+		.cursor = paging.cursor,
+		.last = call->slot,
+		.limit = paging.limit };
+	memcpy(query.ocn, call->actor.ocn, sizeof query.ocn);
+	if (!paging.has_cursor)
+		query.cursor.slot = UINT64_MAX;
+	enum status status = history_page_read(&page, call->service, &query);
+	for (size_t i = 0; i < page.n && status == OK; i++) {
+		if (listing->reader.work > PAGE_WORK_MAX) {
+			page.next = page.items[i - 1].position;
+			page.has_more = true;
+			break;
+		}
+		status = add_item(listing, &page.items[i].entry.action);
+	}
+	free(page.items);
+	if (status == OK && page.has_more)
+		listing->next = history_position(page.next);
+	return status == OK || http_fail(call, status, NULL);
+}
+
+static bool
+read_listing(struct listing *out, struct http_call *call)
+{
+	const char *number = http_parameter(call, "number");
+
+	*out = (struct listing){ .direction = DIRECTION_BOTH,
+		.state = ORDER_STATES };
+	if (!http_parameter_word(call, "direction", &out->direction,
+		"in out") ||
+	    !http_parameter_word(call, "state", &out->state,
+		"pending confirmed rejected cancelled expired failed "
+		"completed") ||
+	    !http_parameter_limit(call, &out->limit) ||
+	    (number != NULL && !http_read_subject(call, number, NULL)))
+		return false;
+	if (out->direction != DIRECTION_BOTH &&
+	    call->actor.role != ROLE_CARRIER)
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "direction: only a carrier's orders have one");
+	if (call->caller == CALLER_SUBSCRIBER && number != NULL &&
+	    (call->subject.is_block ||
+		tn_compare(call->subject.tn, call->subscriber) != 0))
+		return http_refuse(call, 403, ERROR_CODE_NOT_HOLDER, NULL,
+		    "a subscriber reads only the orders of the own number");
+	if (call->caller != CALLER_SUBSCRIBER &&
+	    call->actor.role != ROLE_CARRIER &&
+	    call->actor.role != ROLE_AUTHORITY)
+		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
+		    "a transfer key reads no orders");
+	return port_reader_init(&out->reader, call);
+}
+
+void
+http_list_ports(struct http_call *call)
+{
+	struct listing listing;
+
+	if (!read_listing(&listing, call))
+		return;
+	listing.items = json_array();
+	if (listing.state < ORDER_OPEN_STATES ||
+		    call->caller == CALLER_SUBSCRIBER ?
+		list_state(&listing, call) :
+		list_history(&listing, call))
+		http_reply(call, 200,
+		    json_pack("{sO,so*}", "items", listing.items, "next",
+			listing.next));
+	json_decref(listing.items);
+}

@@ -1,0 +1,147 @@
+"""Port orders by the API and by e164ctl."""
+
+import datetime
+import itertools
+import pathlib
+import time
+import unittest
+
+import api
+import bed
+
+
+def in_days(days):
+    return time.strftime("%FT%TZ", time.gmtime(time.time() + days * 86400))
+
+
+class Orders(unittest.TestCase):
+    maxDiff = None
+    count = itertools.count(12015550100)
+
+    @classmethod
+    def setUpClass(cls):
+        cls.registrar = registrar = bed.Registrar()
+        registrar.init()
+        registrar.start()
+        cls.addClassCleanup(registrar.stop)
+        registrar.hurry_hasher()
+        cls.operator = api.operator(registrar)
+        cls.operator.ok("PATCH", "/v1/pools/+1201", {"consent_hours": 24})
+        cls.dir = pathlib.Path(registrar.directory)
+        cls.loser, cls.gainer, cls.third = map(cls.carrier, "LGT")
+
+    @classmethod
+    def carrier(cls, ocn):
+        key = cls.registrar.ctl("key", "add", f"api.{ocn}", "--role", "carrier", "--ocn", ocn).stdout
+        (cls.dir / ocn).write_text(key)
+        return api.Client(cls.registrar, key)
+
+    def numbers(self, n=1):
+        numbers = [f"+{next(self.count)}" for _ in range(n)]
+        return self.loser.ok("POST", "/v1/numbers", {"numbers": numbers})["numbers"]
+
+    def order(self, numbers=None, by=None, **terms):
+        """The path of a new order."""
+        return "/v1/ports/" + (by or self.gainer).ok(
+            "POST", "/v1/ports", {"numbers": numbers or self.numbers(2), **terms})["id"]
+
+    def code(self, numbers, ocn):
+        return self.loser.ok("POST", "/v1/port-codes", {"numbers": numbers, "for": ocn})["code"]
+
+    def new_pin(self, number):
+        return self.loser.ok("PATCH", f"/v1/numbers/{number}", {"pin": "random"})["pins"][number]
+
+    def subscriber(self, number):
+        client = api.Client(self.registrar)
+        client.headers["Authorization"] = "Bearer " + client.ok(
+            "POST", "/v1/login", {"number": number, "pin": self.new_pin(number)})["token"]
+        return client
+
+    def listed(self, client, query=""):
+        paths, cursor = [], ""
+        while True:
+            page = client.get(f"/v1/ports?limit=1{query}{cursor}")
+            paths += ["/v1/ports/" + item["id"] for item in page["items"]]
+            if "next" not in page:
+                return paths
+            cursor = "&cursor=" + page["next"]
+
+    def test_an_order_is_approved_and_activated(self):
+        self.gainer.ok("PATCH", "/v1/carriers/G", {"port_route": "sip:{digits}@g.example"})
+        body = {"numbers": self.numbers(2), "activation": "manual", "reference": "Müller 7"}
+        dry = self.gainer.ok("POST", "/v1/ports?dry_run=true", body)
+        call = "POST", "/v1/ports", body, {"Idempotency-Key": "order"}
+        made = self.gainer.ok(*call)
+        path = "/v1/ports/" + made["id"]
+        self.assertEqual((dry["state"], dry.get("id"), made.get("action_id")), ("pending", None, None))
+        self.assertEqual([self.gainer.ok(*call), self.loser.get(path)], [made, made])
+        parse = datetime.datetime.fromisoformat
+        self.assertEqual(parse(made["consent_at"]) - parse(made["created"]), datetime.timedelta(1))
+        self.assertEqual(self.loser.ok("POST", path + "/approve?dry_run=true")["state"], "confirmed")
+        self.assertEqual(self.gainer.refusal("POST", path + "/activate"), (409, "order-state"))
+        call = "POST", path + "/approve", None, {"Idempotency-Key": "approve"}
+        approved = self.loser.ok(*call)
+        done = self.gainer.ok("POST", path + "/activate")
+        self.assertEqual(self.loser.ok(*call), approved)
+        self.assertEqual([(step["type"], step["by"]) for step in done["steps"]],
+                         [("port-pending", "G"), ("port-confirmed", "L"), ("ported", "G")])
+        self.assertEqual(done, {**done, **body, "state": "completed", "proof": "approval"})
+        self.assertIn("@g.example", self.third.get("/v1/numbers/" + body["numbers"][1])["uri"])
+        self.assertEqual(self.gainer.refusal("POST", path + "/cancel"), (409, "order-state"))
+        self.operator.ok("POST", "/v1/undo", {"action_id": done["action_id"]})
+        self.assertEqual(self.listed(self.loser, "&number=" + body["numbers"][1]), [path])
+
+    def test_strangers_learn_nothing(self):
+        numbers = self.numbers()
+        path = self.order(numbers)
+        self.assertEqual(self.gainer.refusal("POST", path + "/approve")[0], 403)
+        self.assertEqual(self.loser.refusal("POST", path + "/cancel")[0], 403)
+        for is_open in True, False:
+            for client in self.third, self.subscriber(*self.numbers()):
+                self.assertEqual(client.refusal("GET", path)[0], 404)
+                self.assertEqual(client.refusal("POST", path + "/cancel")[0], 404)
+                self.assertNotIn(path, self.listed(client) + self.listed(client, "&state=pending"))
+            if is_open:
+                self.order(numbers, self.third, code=self.code(numbers, "T"))
+        last = self.gainer.get(path)["steps"][-1]
+        self.assertEqual((last["by"], last["reason"]), ("registry", "superseded"))
+
+    def test_a_subscriber_sees_one_number_and_cancels(self):
+        numbers = self.numbers(2)
+        path = self.order(numbers)
+        own = self.subscriber(numbers[1])
+        self.assertEqual(own.get(path)["numbers"], numbers[1:])
+        self.assertEqual(own.refusal("POST", path + "/approve")[0], 403)
+        done = own.ok("POST", path + "/cancel")
+        self.assertEqual((done["state"], done["numbers"]), ("cancelled", numbers[1:]))
+        self.assertEqual(self.listed(own), [path])
+        self.assertEqual(self.listed(self.subscriber(numbers[1])), [])  # maybe another person
+
+    def test_lists_have_the_newest_first(self):
+        own, heir = self.carrier("A"), self.carrier("B")
+        numbers = self.numbers(2)
+        first, second, third = (self.order(by=own) for _ in range(3))
+        ported = self.order(numbers, own, code=self.code(numbers, "A"))
+        out = self.order(numbers)
+        self.loser.ok("POST", second + "/reject", {"reason": "other"})
+        self.operator.ok("PATCH", "/v1/carriers/A", {"successor": "B"})
+        for query, paths in (("", [out, ported, third, second, first]),
+                             ("&direction=out", [out]), ("&state=rejected", [second]),
+                             ("&state=pending&direction=in", [third, first]),
+                             ("&number=" + numbers[1], [out, ported]),
+                             ("&state=pending&number=" + numbers[1], [out])):
+            self.assertEqual([self.listed(own, query), self.listed(heir, query)], [paths] * 2, query)
+        self.assertEqual(heir.ok("POST", out + "/approve")["state"], "completed")
+
+    def test_a_refusal_names_the_member(self):
+        path, new = self.order(due=in_days(2)), {"numbers": self.numbers()}
+        for url, body, field in (
+                ("/v1/ports", {**new, "due": in_days(91)}, "/due"),
+                ("/v1/ports", {**new, "due": "Friday"}, "/due"),
+                ("/v1/ports", {**new, "reference": "x" * 65}, "/reference"),
+                (path + "/postpone", {"due": in_days(1)}, "/due"),
+                (path + "/reject", {}, "/reason"), (path + "/reject", {"reason": "x"}, "/reason"),
+                (path + "/cancel", {"due": in_days(3)}, ""),
+                ("/v1/carriers/G", {"pending_limit": 1}, "/pending_limit")):
+            method = "PATCH" if "carriers" in url else "POST"
+            self.assertEqual(self.gainer.call(method, url, body).body.get("field"), field, body)
