@@ -177,7 +177,9 @@ aging_permit(struct validation *validation, struct write_set_name *name,
 	bool may_port = is_ocn &&
 	    (validation_forces(validation) || validation->is_sync ||
 		(holder.is_own &&
-		    validation_pin_result(validation, name->owner) != NULL));
+		    (name->is_in_order ||
+			validation_pin_result(validation, name->owner) !=
+			    NULL)));
 	if (!may_port)
 		return aging_refuse(validation, name->change, name->owner);
 	return holder.is_own ? aging_cancel(validation, name) : OK;

@@ -41,8 +41,8 @@ MUST_CHECK enum status aging_find_last(struct holder *holder,
 
 /*
  * Check that a number or block is not aging before its records change. A
- * carrier with the PIN or port code, or the authority with force, may still
- * write ocn= there, which cancels the aging.
+ * port order, a carrier with the PIN or port code, or the authority with force
+ * may still write ocn= there, which cancels the aging.
  * @param is_ocn the change adds an ocn=.
  * @return see validation.h.
  */

@@ -36,8 +36,7 @@ read_reason(struct order_command *out, struct blob value)
 			return NULL;
 	}
 	return "the reason of a rejection is subscriber-declined, "
-	       "data-mismatch, "
-	       "not-in-service, suspected-fraud or other";
+	       "data-mismatch, not-in-service, suspected-fraud or other";
 }
 
 /* @param verb out: the step that the attribute belongs to, if to only one. */

@@ -6,6 +6,7 @@
 #include "rules/open_orders.h"
 
 #include "model/pin.h"
+#include "rules/aging_rule.h"
 #include "rules/holder.h"
 #include "rules/lock_rule.h"
 #include "rules/pool_rule.h"
@@ -166,7 +167,7 @@ orders_check_release(bool *must_age, struct validation *validation,
 	*must_age = status == OK;
 	if (status != OK && status != ERR_NOT_FOUND)
 		return status;
-	if (*must_age || validation_is_privileged(validation))
+	if (validation_is_privileged(validation))
 		return OK;
 	return walk_inside((struct inner_walk){
 	    validation, name, NULL, check_dependent });
@@ -187,6 +188,8 @@ follow_port(struct validation *validation, struct write_set_name *name)
 	    BEFORE);
 	if (status == OK)
 		status = holder_find(&now, &validation->write_set, name, NOW);
+	if (status == OK) /* an undo can return it to a former holder's aging */
+		status = aging_find_last(&now, validation, name);
 	if (status != OK || !ocn_is_valid(before.ocn) ||
 	    !ocn_is_valid(now.ocn) || holder_same(&before, &now))
 		return status;

@@ -379,8 +379,7 @@ check_pending(struct validation *validation, const struct port_order *order)
 		return status;
 	return validation_refuse(validation, 0, ERROR_CODE_LIMIT,
 	    "%s would have %llu numbers in pending orders, and may have %u: "
-	    "wait for "
-	    "answers, or ask the authority for a higher limit",
+	    "wait for answers, or ask the authority for a higher limit",
 	    order->to, (unsigned long long)(n + order->size), max);
 }
 
@@ -428,6 +427,21 @@ check_due(struct validation *validation, const struct port_order *order)
 	    ORDER_DUE_DAYS, time_format(text, last_ms));
 }
 
+/* Requests can share an action id, but open orders cannot. */
+static enum status
+check_id(struct validation *validation, const struct action *id)
+{
+	const struct order_source source = orders_source(validation);
+	struct port_order other;
+
+	enum status status = order_load(&other, &source, id);
+	if (status != OK)
+		return status == ERR_NOT_FOUND ? OK : status;
+	return validation_refuse(validation, 0, ERROR_CODE_ORDER_OPEN,
+	    "this action has an open order already: send the next one as a "
+	    "new request, with an idempotency key of its own");
+}
+
 static enum status
 create(struct validation *validation, struct port_order *order, apply_fn *apply)
 {
@@ -450,7 +464,9 @@ create(struct validation *validation, struct port_order *order, apply_fn *apply)
 		return apply(validation);
 	}
 	const struct request port = port_request(order, validation->request);
-	status = check_port(validation, order, apply);
+	status = check_id(validation, &order->id);
+	if (status == OK)
+		status = check_port(validation, order, apply);
 	for (size_t i = 0; i < order->n_numbers && status == OK; i++)
 		status = claim(order, &hours, validation, order->numbers[i]);
 	if (status == OK && is_pending)

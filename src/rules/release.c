@@ -302,6 +302,27 @@ is_inner_block(bool *out, struct validation *validation,
 	return status;
 }
 
+/* Such a block does not age: the larger one covers it again, or it returns to
+ * its donor at once. The latter would make an open order fail. */
+static enum status
+release_inner_block(struct validation *validation, struct write_set_name *name)
+{
+	enum status status = OK;
+	bool is_ordered = false;
+
+	if (attribute_now(name, ATTRIBUTE_DONOR, &name->returns_to) &&
+	    !validation_is_privileged(validation))
+		status = orders_check_release(&is_ordered, validation, name);
+	if (status != OK)
+		return status;
+	if (is_ordered)
+		return validation_refuse_name(validation, name->change,
+		    ERROR_CODE_ORDER_OPEN, name->owner, "%s",
+		    error_code_text(ERROR_CODE_ORDER_OPEN));
+	clear(validation, name);
+	return clear_private(validation, name->owner);
+}
+
 /* Release a dependent as if the request had named it. */
 static enum status
 release_dependent(struct validation *validation, size_t at, struct blob owner)
@@ -360,11 +381,8 @@ release(struct validation *validation, struct write_set_name *name,
 		status = is_inner_block(&is_smaller, validation, name, holder);
 	if (status != OK)
 		return status;
-	if (is_smaller) { /* the larger block covers it again */
-		(void)attribute_now(name, ATTRIBUTE_DONOR, &name->returns_to);
-		clear(validation, name);
-		return clear_private(validation, name->owner);
-	}
+	if (is_smaller)
+		return release_inner_block(validation, name);
 	status = name->includes_inside ?
 	    release_dependents(validation, name, holder) :
 	    release_rule_check(validation, name, holder);

@@ -1,0 +1,894 @@
+/*
+ * States the rules of port orders (doc/porting.md) a second time, and plays
+ * random steps against both, on a simulated clock. After each request they must
+ * agree on its acceptance, the events, the holders and the open orders.
+ * scene_send checks that followers accept each transaction.
+ *
+ * SEED=N plays one game and prints its requests; GAMES=N plays more games.
+ */
+#include "unit/unit.h"
+
+#include "base/rfc3339.h"
+#include "model/aging.h"
+#include "model/attribute.h"
+#include "model/port_order.h"
+#include "unit/random.h"
+#include "unit/rules/scene.h"
+
+#define MINUTE UINT64_C(60000)
+#define HOUR (60 * MINUTE)
+#define DAY (24 * HOUR)
+#define BIT(i) (1u << (i))
+#define EACH_NAME(i, set)                                                      \
+	for (unsigned i = 0; i < NAMES; i++)                                   \
+		if (((set)&BIT(i)) != 0)
+#define EACH_ORDER(o)                                                          \
+	for (struct order *o = model.orders; o < model.orders + NAMES; o++)    \
+		if (o->names != 0)
+
+enum { GAMES = 20, STEPS = 500, PENDING_MAX = 102, LOG_TEXT = 256 };
+enum { NAMES = 8, ALL = 0xff, BLOCK = 5, INSIDE = 0xc0 };
+
+/* Actors. The first four are carriers, and HEIR is the successor of OLD. */
+enum { OLD = 2, HEIR, CARRIERS, AUTHORITY = CARRIERS, SUBSCRIBER, LEADER };
+static const char *const ocns[] = { "1000", "1001", "1002", "1003" };
+
+static const struct {
+	const char *owner;
+	unsigned size;
+	unsigned consent_hours;
+	bool has_aging;
+} plan[NAMES] = {
+	{ "1.0.0.2.1", 1, 1, false },
+	{ "1.0.0.3.1", 1, 2, true },
+	{ "2.0.0.3.1", 1, 2, true },
+	{ "1.0.0.4.1", 1, 0, true },
+	{ "*.6.2.1", 100, 1, false },
+	[BLOCK] = { "*.5.2.1", 100, 1, false },
+	{ "1.0.5.2.1", 1, 1, false },
+	{ "2.0.5.2.1", 1, 1, false },
+};
+
+struct name {
+	unsigned holder; /* the last one, while it ages */
+	bool ages, is_locked, is_frozen, has_pin;
+	uint64_t code, code_until_ms; /* the latter is 0 once it is void */
+	unsigned code_maker;
+	size_t port_slot; /* of its last change, if that can be undone */
+	unsigned porter, previous; /* of that port */
+};
+
+struct order {
+	unsigned names; /* a set; empty: no order */
+	unsigned from, to;
+	size_t slot;
+	enum order_proof proof;
+	bool is_manual, is_from_pin, loser_set_pin;
+	uint64_t made_ms, due_ms, confirmed_ms;
+	uint64_t consent_ms; /* in uptime; 0: never */
+};
+
+static struct model {
+	struct name names[NAMES];
+	struct order orders[NAMES];
+	bool is_frozen[LEADER + 1];   /* by actor */
+	char events[NAMES][LOG_TEXT]; /* of this request */
+} model, before;
+
+static struct scene *scene;
+static struct random dice;
+static uint64_t seed, uptime_ms;
+static unsigned actor;
+static unsigned seen_kinds, seen_proofs;
+
+/* --- the rules */
+
+static bool
+acts_for(unsigned who, unsigned carrier)
+{
+	return who == carrier || (who == HEIR && carrier == OLD);
+}
+
+static void
+log_event(char *log, enum event_kind kind, const char *id, const char *from,
+    const char *to, struct blob detail, bool is_obstructed)
+{
+	snprintf(log + strlen(log), LOG_TEXT - strlen(log),
+	    "[%d %s %s>%s %.*s %d]", kind, id, from, to, (int)detail.len,
+	    (const char *)detail.data, is_obstructed);
+}
+
+static void
+report(const struct order *o, enum event_kind kind, const char *detail,
+    bool is_obstructed)
+{
+	EACH_NAME(i, o->names)
+		log_event(model.events[i], kind, scene_action(scene, o->slot),
+		    ocns[o->from], ocns[o->to], blob_of_text(detail),
+		    is_obstructed);
+}
+
+static void
+end(struct order *o, enum event_kind kind, const char *why, bool is_obstructed)
+{
+	report(o, kind, why, is_obstructed);
+	o->names = 0;
+}
+
+/* The names that an order moves: a block takes its holder's numbers along. */
+static unsigned
+moved(const struct order *o)
+{
+	unsigned set = o->names;
+
+	EACH_NAME(i, (o->names & BIT(BLOCK)) != 0 ? INSIDE : 0)
+		set |= model.names[i].holder == o->from ? BIT(i) : 0;
+	return set;
+}
+
+static struct order *
+order_of(unsigned i)
+{
+	EACH_ORDER(o) {
+		if ((moved(o) & BIT(i)) != 0)
+			return o;
+	}
+	return NULL;
+}
+
+static bool
+is_in_own_block(unsigned i)
+{
+	return i > BLOCK && model.names[i].holder == model.names[BLOCK].holder;
+}
+
+static bool
+is_frozen(unsigned i)
+{
+	return model.names[i].is_frozen ||
+	    model.is_frozen[model.names[i].holder] ||
+	    (is_in_own_block(i) && model.names[BLOCK].is_frozen);
+}
+
+/* Why the port of an order would be refused now, or NULL. */
+static const char *
+obstacle(const struct order *o, enum order_proof proof)
+{
+	EACH_NAME(i, o->names) {
+		if (model.names[i].holder != o->from)
+			return "not-holder";
+	}
+	EACH_NAME(i, proof == ORDER_BY_AUTHORITY ? 0 : moved(o)) {
+		const bool heeds_lock = proof == ORDER_BY_TIMER ||
+		    o->is_from_pin ||
+		    (proof == ORDER_BY_CODE && (o->names & BIT(i)) == 0);
+		if (is_frozen(i) || model.is_frozen[o->to] ||
+		    (heeds_lock && model.names[i].is_locked &&
+			!model.names[i].ages))
+			return "locked";
+	}
+	EACH_NAME(i, proof == ORDER_BY_SUCCESSOR ? o->names : 0) {
+		if (is_in_own_block(i) && (o->names & BIT(BLOCK)) == 0)
+			return "in-use";
+	}
+	return NULL;
+}
+
+static void
+port(struct order *o)
+{
+	const char *why = obstacle(o, o->proof);
+	const unsigned set = why == NULL ? moved(o) : 0;
+
+	EACH_NAME(i, set) {
+		struct name *name = &model.names[i];
+		name->port_slot = name->ages ? 0 : scene->n_slots + 1;
+		name->porter = actor;
+		name->previous = o->from;
+		name->holder = o->to;
+		if (o->proof != ORDER_BY_SUCCESSOR)
+			name->has_pin = false;
+		if (o->proof != ORDER_BY_SUCCESSOR ||
+		    (name->ages && (o->names & BIT(i)) != 0))
+			name->code_until_ms = 0;
+		name->ages &= (o->names & BIT(i)) == 0;
+	}
+	end(o, why == NULL ? EVENT_PORTED : EVENT_PORT_FAILED,
+	    why == NULL ? order_proof_names[o->proof] : why, false);
+}
+
+static bool
+is_ready(const struct order *o)
+{
+	return o->proof != ORDER_UNPROVEN && !o->is_manual &&
+	    o->due_ms <= scene->now_ms;
+}
+
+static void
+confirm(struct order *o, enum order_proof proof)
+{
+	o->proof = proof;
+	o->confirmed_ms = scene->now_ms;
+	report(o, EVENT_PORT_CONFIRMED, order_proof_names[proof], false);
+	if (is_ready(o))
+		port(o);
+}
+
+/* One open order for a number. @return false: the new one is refused. */
+static bool
+make_way(const struct order *new, bool has_losers_code)
+{
+	EACH_ORDER(old) {
+		if ((moved(old) & moved(new)) == 0)
+			continue;
+		if (old->from != new->from)
+			end(old, EVENT_PORT_FAILED, "not-holder", false);
+		else if (new->proof == ORDER_UNPROVEN ||
+		    (old->proof != ORDER_UNPROVEN &&
+			old->proof != ORDER_BY_TIMER))
+			return false;
+		else
+			end(old, EVENT_PORT_CANCELLED, "superseded",
+			    old->to != new->to &&
+				(has_losers_code ||
+				    new->proof == ORDER_BY_SUCCESSOR ||
+				    (new->is_from_pin && old->loser_set_pin)));
+	}
+	return true;
+}
+
+static bool
+is_within_limit(unsigned carrier)
+{
+	unsigned n = 0;
+
+	EACH_ORDER(o) {
+		EACH_NAME(i, o->proof == ORDER_UNPROVEN ? o->names : 0)
+			n += o->to == carrier ? plan[i].size : 0;
+	}
+	return n <= PENDING_MAX;
+}
+
+/* @return false: the order is refused. */
+static bool
+place(struct order new, bool has_losers_code)
+{
+	struct order *o = model.orders;
+	bool has_consent = true;
+	unsigned hours = 0;
+
+	if (new.from == new.to || new.due_ms > new.made_ms + 90 * DAY ||
+	    obstacle(&new, new.proof) != NULL ||
+	    !make_way(&new, has_losers_code))
+		return false;
+	EACH_NAME(i, new.names) {
+		if (new.proof == ORDER_UNPROVEN && model.names[i].ages)
+			return false;
+		if (new.proof == ORDER_BY_CODE)
+			model.names[i].code_until_ms = 0;
+		has_consent &= plan[i].consent_hours > 0;
+		if (plan[i].consent_hours > hours)
+			hours = plan[i].consent_hours;
+	}
+	while (o->names != 0)
+		o++;
+	*o = new;
+	o->consent_ms = has_consent ? uptime_ms + hours * HOUR : 0;
+	if (o->proof == ORDER_UNPROVEN)
+		report(o, EVENT_PORT_PENDING, "", false);
+	else if (is_ready(o))
+		port(o);
+	else
+		confirm(o, o->proof);
+	return is_within_limit(new.to);
+}
+
+/* What a PIN has made ends with a new PIN, its removal, or a lock. */
+static void
+protect(unsigned i, bool is_lock)
+{
+	struct order *o = order_of(i);
+
+	if (model.names[i].code_maker == SUBSCRIBER)
+		model.names[i].code_until_ms = 0;
+	if (o == NULL)
+		return;
+	if (o->is_from_pin || (is_lock && o->proof == ORDER_BY_TIMER))
+		end(o, EVENT_PORT_CANCELLED, is_lock ? "locked" : "pin-changed",
+		    actor < CARRIERS ||
+			(actor == SUBSCRIBER && o->loser_set_pin));
+	o->loser_set_pin |= !is_lock && actor < CARRIERS;
+}
+
+/* @return whether a timer of the order has run out. */
+static bool
+run_timers(struct order *o)
+{
+	const uint64_t now_ms = scene->now_ms;
+	const bool is_pending = o->proof == ORDER_UNPROVEN;
+	const char *why = obstacle(o, ORDER_BY_TIMER);
+
+	if (is_ready(o))
+		port(o);
+	else if (is_pending ? now_ms >= o->made_ms + 30 * DAY :
+			      now_ms >= o->due_ms + 30 * DAY &&
+		    now_ms >= o->confirmed_ms + 30 * DAY)
+		end(o, EVENT_PORT_EXPIRED, "", false);
+	else if (!is_pending || o->consent_ms == 0 || uptime_ms < o->consent_ms)
+		return false;
+	else if (why != NULL && strcmp(why, "locked") == 0)
+		o->consent_ms = uptime_ms + HOUR;
+	else
+		confirm(o, ORDER_BY_TIMER);
+	return true;
+}
+
+/* --- comparing */
+
+#define AGREE(condition, format, ...)                                          \
+	do {                                                                   \
+		if (!(condition))                                              \
+			fail_msg("SEED=%u, slot %zu: " format, (unsigned)seed, \
+			    scene->n_slots, __VA_ARGS__);                      \
+	} while (0)
+
+static struct blob
+owner_of(unsigned i)
+{
+	return scene_owner(scene, plan[i].owner);
+}
+
+static bool
+stored_value(struct blob owner, enum attribute_id id, struct blob *out)
+{
+	return attribute_in(fake_view_get(&scene->fake, owner).rrsets, id, out);
+}
+
+static void
+compare_events(unsigned i)
+{
+	const struct subject subject = subject_of(owner_of(i));
+	char log[LOG_TEXT] = "", id[ACTION_TEXT];
+	struct event_reader reader;
+	struct history_event event;
+	struct port_order order;
+
+	events_begin(&reader, scene->out.transaction.events);
+	while (events_next(&reader, &event)) {
+		if (tn_compare(event.number, subject.tn) != 0 ||
+		    !order_decode(&order, event.order))
+			continue;
+		log_event(log, event.kind, action_format(id, &order.id),
+		    event.from, event.to, event.detail, order.is_obstructed);
+		seen_kinds |= BIT(event.kind);
+		seen_proofs |= event.kind == EVENT_PORTED ? BIT(order.proof) :
+							    0;
+	}
+	AGREE(strcmp(log, model.events[i]) == 0, "%s has events %s, not %s",
+	    plan[i].owner, log, model.events[i]);
+	model.events[i][0] = '\0';
+}
+
+static void
+compare_name(unsigned i)
+{
+	const struct name *name = &model.names[i];
+	struct blob owner = owner_of(i), value;
+	struct owner saved;
+
+	const bool ages = stored_value(owner, ATTRIBUTE_AGING_UNTIL, &value);
+	if (ages) {
+		aging_owner(&saved, owner, value);
+		owner = owner_blob(&saved);
+	}
+	AGREE((stored_value(owner, ATTRIBUTE_OCN, &value) ||
+		  (i > BLOCK &&
+		      stored_value(owner_of(BLOCK), ATTRIBUTE_OCN, &value))) &&
+		blob_is(value, ocns[name->holder]),
+	    "holder of %s", plan[i].owner);
+	AGREE(ages == name->ages, "aging of %s", plan[i].owner);
+	AGREE(scene_has_pin(scene, plan[i].owner) == name->has_pin, "PIN of %s",
+	    plan[i].owner);
+}
+
+static void
+compare_orders(void)
+{
+	const struct order_source source = { &scene->fake, scene->fake.view.get,
+		&scene->arena };
+	struct order_book book = order_book_read(fake_view_get(&scene->fake,
+	    order_book_owner)
+						     .rrsets);
+	struct port_order real;
+
+	EACH_ORDER(o) {
+		book.n_open[o->proof != ORDER_UNPROVEN]--;
+		EACH_NAME(i, moved(o))
+			AGREE(order_find(&real, &source,
+				  subject_of(owner_of(i)),
+				  blob_of_text(ocns[o->from])) == OK &&
+				get_u32(real.id.bytes + 4) == o->slot &&
+				real.proof == o->proof &&
+				real.due_ms == o->due_ms,
+			    "order of %s", plan[i].owner);
+	}
+	AGREE(book.n_open[0] == 0 && book.n_open[1] == 0, "%s", "totals");
+}
+
+/* Send the request that the model has carried out. A refusal rolls it back. */
+static void
+submit(bool is_allowed)
+{
+	is_allowed &= !model.is_frozen[actor];
+	AGREE((scene_send(scene) == NOERROR) == is_allowed, "%s %s",
+	    is_allowed ? "refused:" : "accepted", scene->out.reason.text);
+	if (!is_allowed)
+		model = before;
+	EACH_NAME(i, ALL) {
+		compare_events(i);
+		compare_name(i);
+	}
+	compare_orders();
+	before = model;
+}
+
+/* --- requests */
+
+static unsigned
+roll(unsigned n)
+{
+	return random_below(&dice, n);
+}
+
+static const char *
+join(const char *a, const char *b)
+{
+	const size_t cap = strlen(a) + strlen(b) + 1;
+	char *text = arena_alloc(&scene->arena, cap);
+
+	snprintf(text, cap, "%s%s", a, b);
+	return text;
+}
+
+static void
+trace(const char *owner, const char *text)
+{
+	if (getenv("SEED") != NULL)
+		printf("slot %zu, actor %u: %s %s\n", scene->n_slots + 1, actor,
+		    owner, text);
+}
+
+static void
+put(const char *owner, const char *text, bool adds)
+{
+	trace(owner, adds ? text : join("delete ", text));
+	if (adds)
+		scene_add_txt(scene, owner, text);
+	else
+		scene_delete(scene, owner, TYPE_TXT, scene_txt(scene, text));
+}
+
+static void
+become(unsigned who)
+{
+	actor = who;
+	scene->request.channel = who == LEADER ? CHANNEL_CONTROL :
+						 CHANNEL_UPDATE;
+	scene->request.actor = (struct actor){
+		.role = who == LEADER ? ROLE_REGISTRAR : ROLE_NONE
+	};
+	if (who < CARRIERS)
+		scene_as(scene, ocns[who]);
+	else if (who == AUTHORITY)
+		scene_as_authority(scene);
+}
+
+/* Act on a name as the likely actor, or as anybody. */
+static void
+become_mostly(unsigned who, unsigned i)
+{
+	if (roll(3) == 0)
+		who = roll(2) == 0 ? SUBSCRIBER : roll(SUBSCRIBER);
+	become(who == SUBSCRIBER && !model.names[i].has_pin ? roll(CARRIERS) :
+							      who);
+	if (actor == SUBSCRIBER)
+		scene_pin(scene, plan[i].owner, true);
+}
+
+static bool
+may_edit(unsigned i, bool heeds_freeze)
+{
+	return actor == AUTHORITY ||
+	    (!(heeds_freeze && is_frozen(i)) &&
+		(actor == SUBSCRIBER ||
+		    acts_for(actor, model.names[i].holder)));
+}
+
+static uint64_t
+put_time(const char *owner, const char *attribute)
+{
+	static const uint64_t spans_ms[] = { 0, 10 * MINUTE, HOUR, 3 * HOUR,
+		7 * DAY, 90 * DAY, 90 * DAY + 1000 };
+	const uint64_t time_ms = scene->now_ms + spans_ms[roll(7)];
+	char text[RFC3339_TEXT];
+
+	put(owner, join(attribute, rfc3339_format(text, time_ms)), true);
+	return time_ms;
+}
+
+/* Present the PINs or the codes of an order's names, if they all have one. The
+ * registry cannot tell whether they are stolen. */
+static void
+prove(struct order *new, unsigned maker)
+{
+	bool has_pins = true, has_codes = true;
+
+	EACH_NAME(i, new->names) {
+		has_pins &= model.names[i].has_pin;
+		has_codes &= model.names[i].code_until_ms > scene->now_ms &&
+		    model.names[i].code_maker == maker;
+	}
+	EACH_NAME(i, has_pins || has_codes ? new->names : 0) {
+		new->proof = has_codes ? ORDER_BY_CODE : ORDER_BY_PIN;
+		new->is_from_pin = !has_codes || maker == SUBSCRIBER;
+		trace(plan[i].owner, order_proof_names[new->proof]);
+		if (has_codes)
+			scene_code(scene, plan[i].owner, model.names[i].code);
+		else
+			scene_pin(scene, plan[i].owner, true);
+	}
+}
+
+static void
+play_order(unsigned first)
+{
+	const unsigned maker = model.names[first].code_maker;
+	struct order new = { .names = BIT(first),
+		.from = model.names[first].holder,
+		.to = roll(CARRIERS),
+		.slot = scene->n_slots + 1,
+		.made_ms = scene->now_ms };
+
+	EACH_NAME(i, ALL) {
+		if (roll(model.names[i].holder == new.from ? 5 : 80) == 0)
+			new.names |= BIT(i);
+	}
+	become(roll(12) == 0 ? AUTHORITY : new.to);
+	new.proof = actor == AUTHORITY ? ORDER_BY_AUTHORITY :
+	    acts_for(actor, new.from)  ? ORDER_BY_SUCCESSOR :
+					 ORDER_UNPROVEN;
+	if (actor != AUTHORITY && roll(4) != 0)
+		prove(&new, maker);
+	EACH_NAME(i, new.names)
+		put(plan[i].owner, join("ocn=", ocns[new.to]), true);
+	/* without _port, it is a plain port by UPDATE */
+	if (scene->request.n_pin_results != 1 || new.from == new.to ||
+	    roll(4) != 0) {
+		put("_port", "order", true);
+		if (roll(2) == 0)
+			new.due_ms = put_time("_port", "due=");
+		if ((new.is_manual = roll(3) == 0))
+			put("_port", "activation=manual", true);
+	}
+	submit(place(new, new.proof == ORDER_BY_CODE &&maker < CARRIERS));
+}
+
+/* A thief tries a wrong PIN, a void code, or a port without an order. */
+static void
+play_theft(unsigned i)
+{
+	const struct name *name = &model.names[i];
+
+	become(0);
+	scene_as(scene, "6666");
+	put(plan[i].owner, "ocn=6666", true);
+	if (name->code != 0 && name->code_until_ms == 0)
+		scene_code(scene, plan[i].owner, name->code);
+	else if (name->has_pin)
+		scene_pin(scene, plan[i].owner, false);
+	if (scene->request.n_pin_results > 0)
+		put("_port", "activation=manual", true);
+	submit(false);
+}
+
+static void
+play_step(unsigned i)
+{
+	enum { APPROVE, REJECT, CANCEL, POSTPONE, ACTIVATE, VERBS };
+	const char *at = join("_port.", plan[i].owner);
+	const unsigned verb = roll(VERBS);
+	struct order absent = { .names = 0 };
+	struct order *o = order_of(i) != NULL ? order_of(i) : &absent;
+	const struct order old = *o;
+	const unsigned party = verb <= REJECT ? o->from : o->to;
+	bool fits = o->proof == ORDER_UNPROVEN;
+
+	become_mostly(party, i);
+	if (actor != SUBSCRIBER && roll(2) == 0)
+		put(at = "_port", join("id=", scene_action(scene, o->slot)),
+		    true);
+	if (verb == APPROVE) {
+		put(at, "approve", true);
+		confirm(o, ORDER_BY_APPROVAL);
+	} else if (verb == REJECT) {
+		put(at, "reject=other", true);
+		end(o, EVENT_PORT_REJECTED, "other", actor < CARRIERS);
+	} else if (verb == CANCEL) {
+		put(at, "cancel", true);
+		fits = true;
+		end(o, EVENT_PORT_CANCELLED, "",
+		    actor == SUBSCRIBER && o->loser_set_pin);
+	} else if (verb == POSTPONE) {
+		o->due_ms = put_time(at, "postpone=");
+		fits = o->due_ms > old.due_ms && o->due_ms > scene->now_ms &&
+		    o->due_ms <= o->made_ms + 90 * DAY;
+		report(o, EVENT_PORT_POSTPONED, "", false);
+	} else {
+		put(at, "activate", true);
+		fits = !fits && o->is_manual && o->due_ms <= scene->now_ms;
+		if (fits)
+			port(o);
+	}
+	submit(old.names != 0 && fits &&
+	    (actor == AUTHORITY || acts_for(actor, party) ||
+		(actor == SUBSCRIBER && verb == CANCEL)));
+}
+
+static void
+play_secret(unsigned i)
+{
+	struct name *name = &model.names[i];
+	static uint8_t pins[NAMES];
+
+	become_mostly(name->holder, i);
+	bool is_allowed = may_edit(i, !name->ages);
+	name->port_slot = 0;
+	if (plan[i].size > 1 || roll(3) == 0) {
+		trace(plan[i].owner, "new code");
+		name->code = scene->n_slots;
+		name->code_maker = actor;
+		name->code_until_ms = scene->now_ms + DAY;
+		scene_set_code(scene, plan[i].owner, name->code, DAY / 1000);
+		is_allowed &= actor != SUBSCRIBER || !name->is_locked ||
+		    name->ages;
+	} else {
+		name->has_pin = !name->has_pin || actor == SUBSCRIBER ||
+		    roll(4) != 0;
+		trace(plan[i].owner, name->has_pin ? "new PIN" : "no PIN");
+		if (name->has_pin)
+			scene_set_pin(scene, plan[i].owner,
+			    (uint8_t)(1 + pins[i]++ % 128));
+		else
+			scene_delete_name(scene, join("_pin.", plan[i].owner));
+		protect(i, false);
+	}
+	submit(is_allowed);
+}
+
+static void
+play_lock(unsigned i)
+{
+	struct name *name = &model.names[i];
+
+	if (name->ages || plan[i].size > 1)
+		return;
+	name->port_slot = 0;
+	name->is_locked = !name->is_locked;
+	become(AUTHORITY);
+	if (name->is_locked && name->has_pin) {
+		become(roll(2) == 0 ? SUBSCRIBER : name->holder);
+		scene_pin(scene, plan[i].owner, true);
+	}
+	put(plan[i].owner, "lock=port", name->is_locked);
+	if (name->is_locked)
+		protect(i, true);
+	submit(may_edit(i, true));
+}
+
+/* Freeze or thaw a name or a carrier. Most stay thawed. */
+static void
+play_freeze(unsigned i)
+{
+	struct name *name = &model.names[i];
+	const bool freezes = roll(10) == 0;
+
+	become(AUTHORITY);
+	if (name->ages || roll(2) == 0) {
+		model.is_frozen[i % CARRIERS] = freezes;
+		put(join(ocns[i % CARRIERS], "._ocn"), "lock=all", freezes);
+	} else {
+		if (freezes && name->code_maker == SUBSCRIBER)
+			name->code_until_ms = 0;
+		name->is_frozen = freezes;
+		name->port_slot = 0;
+		put(plan[i].owner, "lock=all", freezes);
+	}
+	submit(true);
+}
+
+/* Release or reinstate a name, or try to end its aging during an order. */
+static void
+play_release(unsigned i)
+{
+	struct name *name = &model.names[i];
+	const struct order *o = order_of(i);
+	const bool is_ordered = o != NULL && (o->names & BIT(i)) != 0;
+	char now[RFC3339_TEXT], text[32];
+	struct blob date;
+
+	if (is_ordered &&
+	    stored_value(owner_of(i), ATTRIBUTE_AGING_UNTIL, &date)) {
+		become(LEADER);
+		snprintf(text, sizeof text, "aging-until=%.10s", date.data);
+		put(plan[i].owner, text, false);
+		submit(memcmp(date.data, rfc3339_format(now, scene->now_ms),
+			   date.len) <= 0);
+	} else if (i != BLOCK &&
+	    (name->ages || is_ordered || plan[i].has_aging)) {
+		become(name->holder);
+		put(plan[i].owner,
+		    name->ages ? "status=reinstated" : "status=released", true);
+		if (name->ages)
+			name->code_until_ms = 0;
+		name->ages = !name->ages;
+		name->port_slot = 0;
+		submit(may_edit(i, true));
+	}
+}
+
+/* The authority's undo of a port ignores orders; a carrier's cannot. */
+static void
+play_undo(unsigned i)
+{
+	struct name *name = &model.names[i];
+
+	if (name->port_slot == 0 || i >= BLOCK || name->has_pin)
+		return;
+	become(name->porter == name->holder && order_of(i) != NULL &&
+		    roll(2) == 0 ?
+		name->holder :
+		AUTHORITY);
+	put(join("_undo.", plan[i].owner), scene_action(scene, name->port_slot),
+	    true);
+	name->holder = name->previous;
+	name->code_until_ms = 0;
+	name->port_slot = 0;
+	submit(actor == AUTHORITY);
+}
+
+/* The slot of an order with a stored timer that has run out, or 0. */
+static size_t
+next_timer(void)
+{
+	const struct order_book book = order_book_read(
+	    fake_view_get(&scene->fake, order_book_owner).rrsets);
+	struct action id;
+	uint64_t time_ms;
+
+	for (size_t i = 0; i < scene->fake.n; i++) {
+		const struct blob owner = scene->fake.names[i].owner;
+		if (order_timer_read(&time_ms, &id, owner) &&
+		    time_ms <= (owner_is_at_or_below(owner, order_due_subtree) ?
+				       scene->now_ms :
+				       book.uptime_ms))
+			return get_u32(id.bytes + 4);
+	}
+	return 0;
+}
+
+/* Set the clock, and do what the leader does then. */
+static void
+set_clock(uint64_t now_ms)
+{
+	if (now_ms > scene->now_ms && now_ms <= scene->now_ms + 10 * MINUTE)
+		uptime_ms += now_ms - scene->now_ms;
+	scene->now_ms = now_ms;
+	become(LEADER);
+	scene_add_txt(scene, "_port", "tick");
+	scene_done(scene);
+	for (size_t slot; (slot = next_timer()) != 0;) {
+		bool is_due = false;
+		EACH_ORDER(o)
+			is_due |= o->slot == slot && run_timers(o);
+		AGREE(is_due, "early timer of order %zu", slot);
+		put("_port", "tick", true);
+		put("_port", join("id=", scene_action(scene, slot)), true);
+		submit(true);
+	}
+	EACH_ORDER(o)
+		AGREE(!run_timers(o), "no timer for order %zu", o->slot);
+}
+
+/* Time passes, the cluster is down, or its clock is wrong. */
+static void
+play_time(unsigned n)
+{
+	static const uint64_t gaps_ms[] = { 10 * MINUTE + 1000, 3 * HOUR,
+		7 * DAY, 30 * DAY };
+
+	if (n == 0)
+		set_clock(scene->now_ms - gaps_ms[roll(2)]);
+	if (n <= 2)
+		set_clock(scene->now_ms + gaps_ms[roll(4)]);
+	for (; n > 1; n--)
+		set_clock(scene->now_ms + 10 * MINUTE);
+}
+
+/* --- games */
+
+static void
+begin_game(void)
+{
+	static const char *const records[][2] = { { "1._pool", "pool=open" },
+		{ "1._pool", "digits=5" }, { "1._pool", "block=3" },
+		{ "12._pool", "aging=0" }, { "12._pool", "consent=1" },
+		{ "13._pool", "aging=2" }, { "13._pool", "consent=2" },
+		{ "1002._ocn", "successor=1003" } };
+
+	scene = scene_create();
+	scene->now_ms = 20000 * DAY;
+	dice = random_make(seed);
+	memset(&model, 0, sizeof model);
+	become(AUTHORITY);
+	for (size_t i = 0; i < sizeof records / sizeof records[0]; i++)
+		put(records[i][0], records[i][1], true);
+	for (unsigned i = 0; i < CARRIERS; i++)
+		put(join(ocns[i], "._ocn"), "pending=102", true);
+	EACH_NAME(i, ALL - INSIDE)
+		put(plan[i].owner, "ocn=1000", true);
+	submit(true);
+}
+
+/* Every order ends by itself, and leaves no record. */
+static void
+end_game(void)
+{
+	const struct blob subtrees[] = { order_book_owner, order_subtree,
+		order_values_subtree, order_index_subtree, order_due_subtree,
+		order_consent_subtree, order_pending_subtree };
+
+	set_clock(scene->now_ms + 121 * DAY);
+	for (size_t i = 0; i < scene->fake.n; i++) {
+		for (size_t j = 0; j < sizeof subtrees / sizeof *subtrees; j++)
+			AGREE(!owner_is_at_or_below(scene->fake.names[i].owner,
+				  subtrees[j]),
+			    "a record is left in subtree %zu", j);
+	}
+	scene_destroy(scene);
+}
+
+static void
+orders__random_steps__as_the_model(void **state)
+{
+	static void (*const plays[])(unsigned) = { play_order, play_order,
+		play_order, play_step, play_step, play_step, play_secret,
+		play_secret, play_theft, play_lock, play_freeze, play_release,
+		play_undo, play_time, play_time };
+	const char *one = getenv("SEED");
+	const char *last = one != NULL ? one : getenv("GAMES");
+	const uint64_t n = last != NULL ? strtoull(last, NULL, 10) : GAMES;
+
+	(void)state;
+	for (seed = one != NULL ? n : 1; seed <= n; seed++) {
+		begin_game();
+		for (unsigned step = 0; step < STEPS; step++) {
+			const unsigned i = roll(NAMES);
+			plays[roll(sizeof plays / sizeof plays[0])](i);
+		}
+		end_game();
+	}
+	if (last == NULL) { /* the games reach every step and every proof */
+		assert_int_equal(seen_kinds >> EVENT_PORT_PENDING, 0x7f);
+		assert_int_equal(seen_proofs, BIT(ORDER_PROOFS) - 2);
+	}
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(orders__random_steps__as_the_model),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

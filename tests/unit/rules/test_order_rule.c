@@ -1,0 +1,360 @@
+/*
+ * Port orders: encoding, limits, routes and abuse. test_order_model.c covers
+ * their states.
+ */
+#include "unit/unit.h"
+
+#include "model/port_order.h"
+#include "unit/rules/scene.h"
+
+/* Add a record as a carrier, or as the authority if ocn is NULL. */
+static void
+set(struct scene *scene, const char *ocn, const char *name, const char *text)
+{
+	if (ocn == NULL)
+		scene_as_authority(scene);
+	else
+		scene_as(scene, ocn);
+	scene_add_txt(scene, name, text);
+	scene_done(scene);
+}
+
+/* Begin an order of 5678. */
+static void
+order(struct scene *scene, const char *name)
+{
+	scene_as(scene, "5678");
+	scene_add_txt(scene, "_port", "order");
+	scene_add_txt(scene, name, "ocn=5678");
+}
+
+static void
+decode__encoded__same_but_not_if_cut(void **state)
+{
+	struct scene *scene = *state;
+	const struct port_order in = { .id = { { 1, 2 } },
+		.state = ORDER_CANCELLED,
+		.proof = ORDER_BY_CODE,
+		.is_manual = true,
+		.ends_with_pin = true,
+		.is_obstructed = true,
+		.created_ms = 3,
+		.due_ms = 4,
+		.confirmed_ms = 5,
+		.consent_ms = 6,
+		.size = 7,
+		.from = "1510",
+		.to = "5678",
+		.reference = "r",
+		.reason = "locked" };
+	struct blob data = order_encode(&scene->arena, &in);
+	struct port_order out;
+
+	assert_memory_equal(data.data + ACTION_LEN,
+	    "\3\2\25\3\4\5\6\7\0041510\0045678\1r\6locked", 27);
+	assert_true(order_decode(&out, data));
+	assert_true(blob_equal(order_encode(&scene->arena, &out), data));
+	while (data.len-- > 0)
+		assert_false(order_decode(&out, data));
+}
+
+static void
+timer_owner__later__sorts_behind(void **state)
+{
+	struct action id = { { 9 } };
+	const struct owner a = order_timer_owner(order_due_subtree, 0xff, &id);
+	const struct owner b = order_timer_owner(order_due_subtree, 0x100, &id);
+	uint64_t time_ms;
+
+	(void)state;
+	assert_true(owner_compare(owner_blob(&a), owner_blob(&b)) < 0);
+	assert_true(order_timer_read(&time_ms, &id, owner_blob(&a)));
+	assert_int_equal(time_ms, 0xff);
+}
+
+static void
+order__malformed_or_more_than_a_port__refused(void **state)
+{
+	static const char *const records[][2] = { { "_port", "approve" },
+		{ "_port", "due=friday" }, { "_port", "activation=soon" },
+		{ "_port", "reference=\377" }, { "_port", "" },
+		{ "_port.3.2.1", "order" }, { "4.2.1", "cnam=OTHER" },
+		{ "3.2.1", "status=released" }, { "5678._ocn", "name=Two" } };
+	struct scene *scene = *state;
+
+	for (size_t i = 0; i < sizeof records / sizeof records[0]; i++) {
+		order(scene, "3.2.1");
+		scene_add_txt(scene, records[i][0], records[i][1]);
+		scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
+	}
+}
+
+/* The 90 days count from the order, not from its postponement. */
+static void
+due__after_90_days__refused(void **state)
+{
+	struct scene *scene = *state;
+
+	order(scene, "3.2.1");
+	scene_add_txt(scene, "_port", "due=1970-04-01T00:16:41Z");
+	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
+	order(scene, "3.2.1");
+	scene_done(scene);
+	scene->now_ms *= 2;
+	set(scene, "5678", "_port.3.2.1", "postpone=1970-04-01T00:16:40Z");
+	scene_add_txt(scene, "_port.3.2.1", "postpone=1970-04-01T00:16:41Z");
+	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
+}
+
+static void
+pending__over_10000__only_if_the_authority_allows(void **state)
+{
+	struct scene *scene = *state;
+
+	set(scene, NULL, "125._pool", "digits=7");
+	order(scene, "*.5.2.1");
+	scene_done(scene);
+	order(scene, "3.2.1");
+	scene_expect(scene, REFUSED, ERROR_CODE_LIMIT);
+	scene_add_txt(scene, "5678._ocn", "pending=10001");
+	assert_int_equal(scene_send(scene), REFUSED);
+	set(scene, NULL, "5678._ocn", "pending=10001");
+	order(scene, "3.2.1");
+	scene_done(scene);
+}
+
+static void
+order__1000_numbers__ported_but_no_more(void **state)
+{
+	struct scene *scene = *state;
+	char name[32];
+
+	for (unsigned n = 1001; n >= 1000; n--) {
+		order(scene, "3.2.1");
+		for (unsigned i = 0; i < n - 1; i++) {
+			snprintf(name, sizeof name, "%u.%u.%u.5.2.1", i % 10,
+			    i / 10 % 10, i / 100);
+			scene_add_txt(scene, name, "ocn=5678");
+			scene_add(scene, name, TYPE_NAPTR,
+			    scene_naptr(scene, 10, "E2U+sip",
+				"!^.*$!sip:a@example.net!"));
+		}
+		(void)scene_send(scene);
+		assert_int_equal(scene->out.error_code,
+		    n > 1000 ? ERROR_CODE_TOO_LARGE : ERROR_CODE_NONE);
+	}
+	set(scene, "1510", "_port.3.2.1", "approve");
+	assert_true(scene_has_txt(scene, name, "ocn=5678"));
+}
+
+/* The defaults are those at the time of the port. */
+static void
+port__no_route__defaults_or_warning(void **state)
+{
+	struct scene *scene = *state;
+
+	order(scene, "3.2.1");
+	scene_done(scene);
+	assert_int_equal(scene->out.n_warnings, 1);
+	set(scene, "5678", "5678._ocn", "port-route=sip:{number}@example.org");
+	set(scene, "5678", "5678._ocn", "port-lrn=+12015550000");
+	set(scene, "1510", "_port.3.2.1", "approve");
+	assert_true(scene_has_txt(scene, "3.2.1", "lrn=+12015550000"));
+	order(scene, "1.5.2.1");
+	scene_add_txt(scene, "1.5.2.1", "lrn=+12015551111");
+	scene_done(scene);
+	set(scene, "1510", "_port.1.5.2.1", "approve");
+	assert_true(scene_has_txt(scene, "1.5.2.1", "lrn=+12015551111"));
+	assert_int_equal(scene_count(scene, "3.2.1", TYPE_NAPTR),
+	    scene_count(scene, "1.5.2.1", TYPE_NAPTR) + 1);
+}
+
+static void
+order__of_others__not_revealed(void **state)
+{
+	struct scene *scene = *state;
+
+	order(scene, "3.2.1");
+	scene_done(scene);
+	scene_as(scene, "9999");
+	scene_add_txt(scene, "_port.3.2.1", "cancel");
+	scene_expect(scene, REFUSED, ERROR_CODE_NO_ORDER);
+	scene_add_txt(scene, "_port", "order");
+	scene_add_txt(scene, "3.2.1", "ocn=9999");
+	scene_expect(scene, REFUSED, ERROR_CODE_ORDER_OPEN);
+	assert_null(strstr(scene->out.reason.text, "5678"));
+}
+
+static void
+order__id_of_an_open_one__refused(void **state)
+{
+	struct scene *scene = *state;
+
+	scene->import = UINT64_MAX; /* all requests have one action id */
+	order(scene, "3.2.1");
+	scene_done(scene);
+	order(scene, "1.5.2.1");
+	scene_expect(scene, REFUSED, ERROR_CODE_ORDER_OPEN);
+}
+
+/* The number would have no holder, so the order would fail. */
+static void
+release__block_around_ordered_number__refused(void **state)
+{
+	struct scene *scene = *state;
+
+	set(scene, NULL, "125._pool", "digits=4");
+	for (int with_block = 0; with_block < 2; with_block++) {
+		order(scene, "1.5.2.1");
+		if (with_block)
+			order(scene, "*.5.2.1");
+		scene_done(scene);
+		scene_as(scene, "1510");
+		scene_add_txt(scene, "*.5.2.1", "status=released");
+		scene_expect(scene, REFUSED, ERROR_CODE_ORDER_OPEN);
+		set(scene, "5678", "_port.1.5.2.1", "cancel");
+	}
+}
+
+/* A smaller block does not age: it would return to its donor at once. */
+static void
+release__ordered_inner_block_with_donor__refused(void **state)
+{
+	struct scene *scene = *state;
+
+	set(scene, NULL, "125._pool", "digits=6");
+	scene_add_txt(scene, "*.1.5.2.1", "ocn=1510");
+	set(scene, NULL, "*.1.5.2.1", "donor=9999");
+	order(scene, "*.1.5.2.1");
+	scene_done(scene);
+	scene_as(scene, "1510");
+	scene_add_txt(scene, "*.1.5.2.1", "status=released");
+	scene_expect(scene, REFUSED, ERROR_CODE_ORDER_OPEN);
+}
+
+/* An undo must not take an ordered number back to a former holder's aging, or
+ * make it available. */
+static void
+undo__by_losing_carrier__order_completes(void **state)
+{
+	struct scene *scene = *state;
+
+	set(scene, NULL, "123._pool", "aging=45");
+	set(scene, "1510", "3.2.1", "status=released");
+	scene_pin(scene, "3.2.1", true);
+	set(scene, "9999", "3.2.1", "ocn=9999");
+	set(scene, "9999", "7.2.1", "ocn=9999");
+	order(scene, "3.2.1");
+	order(scene, "7.2.1");
+	scene_done(scene);
+	set(scene, "9999", "_undo.7.2.1", "last");
+	scene_add_txt(scene, "_undo.3.2.1", "last");
+	scene_expect(scene, REFUSED, ERROR_CODE_ORDER_OPEN);
+	set(scene, "9999", "_port.3.2.1", "approve");
+	assert_true(scene_has_txt(scene, "7.2.1", "ocn=5678"));
+}
+
+/* Take steps without keeping their results. */
+static void
+try_steps(struct scene *scene)
+{
+	static const char *const steps[] = { "approve", "activate", "cancel",
+		"postpone=1970-02-01T00:00:00Z" };
+	const size_t n = scene->fake.n, len = n * sizeof *scene->fake.names;
+	const void *names = arena_copy(&scene->arena, scene->fake.names, len);
+
+	for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
+		scene_add_txt(scene, "_port.3.2.1", steps[i]);
+		(void)scene_send(scene);
+		const struct blob events = scene->out.transaction.events;
+		assert_true(events.len == 0 || events_check(events));
+		memcpy(scene->fake.names, names, len);
+		scene->fake.n = n;
+		fake_view_drop_image(&scene->fake);
+	}
+}
+
+/* Flip bits in each byte of the records at a name. */
+static void
+damage(struct scene *scene, struct blob owner)
+{
+	const struct node node = fake_view_get(&scene->fake, owner);
+	uint8_t *bytes = arena_copy(&scene->arena, node.rrsets.data,
+	    node.rrsets.len);
+	const struct node bad = { .rrsets = { bytes, node.rrsets.len } };
+	struct rrset rrset;
+	struct blob rdata;
+
+	for (struct blob rest = bad.rrsets; rrset_next(&rest, &rrset);) {
+		assert_true(rrset_next_rdata(&rrset.rdatas, &rdata));
+		uint8_t *at = bytes + (rdata.data - bytes);
+		for (size_t bit = 0; bit < 8 * rdata.len; bit += 3) {
+			at[bit / 8] ^= (uint8_t)(1 << bit % 8);
+			fake_view_put(&scene->fake, owner, &bad);
+			try_steps(scene);
+			at[bit / 8] ^= (uint8_t)(1 << bit % 8);
+		}
+	}
+	fake_view_put(&scene->fake, owner, &node);
+}
+
+/* A dishonest registrar can store any private record. */
+static void
+steps__damaged_records__valid_transactions(void **state)
+{
+	struct scene *scene = *state;
+	struct port_order stored;
+	struct node node = { .rrsets.len = 0 };
+
+	order(scene, "3.2.1");
+	scene_set_pin(scene, "3.2.1", 8);
+	scene_done(scene);
+	const struct action id = action_of(&scene->request.id);
+	const struct owner owner = order_owner(order_subtree, &id);
+	const struct owner values = order_owner(order_values_subtree, &id);
+	scene_as_authority(scene);
+	damage(scene, order_book_owner);
+	damage(scene, owner_blob(&owner));
+	damage(scene, owner_blob(&values));
+	assert_true(order_read(&stored, &scene->arena,
+	    fake_view_get(&scene->fake, owner_blob(&owner)).rrsets));
+	for (int i = 0; i < 2; i++) {
+		stored.due_ms = i == 0 ? UINT64_MAX : 0;
+		memcpy(stored.reason, i == 0 ? "\0" : "\303\244", 2);
+		struct record records[] = {
+			{ TYPE_ORDER_RECORD, 0,
+			    order_encode(&scene->arena, &stored) },
+			{ TYPE_ORDER_NUMBERS, 0,
+			    order_encode_numbers(&scene->arena, &stored) }
+		};
+		assert_int_equal(rrsets_build(&scene->arena, &node.rrsets,
+				     records, 2),
+		    OK);
+		fake_view_put(&scene->fake, owner_blob(&owner), &node);
+		try_steps(scene);
+	}
+}
+
+int
+main(void)
+{
+#define TEST(f)                                                                \
+	cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
+	const struct CMUnitTest tests[] = {
+		TEST(decode__encoded__same_but_not_if_cut),
+		TEST(timer_owner__later__sorts_behind),
+		TEST(order__malformed_or_more_than_a_port__refused),
+		TEST(due__after_90_days__refused),
+		TEST(pending__over_10000__only_if_the_authority_allows),
+		TEST(order__1000_numbers__ported_but_no_more),
+		TEST(port__no_route__defaults_or_warning),
+		TEST(order__of_others__not_revealed),
+		TEST(order__id_of_an_open_one__refused),
+		TEST(release__block_around_ordered_number__refused),
+		TEST(release__ordered_inner_block_with_donor__refused),
+		TEST(undo__by_losing_carrier__order_completes),
+		TEST(steps__damaged_records__valid_transactions),
+	};
+#undef TEST
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
