@@ -169,6 +169,27 @@ port__no_route__defaults_or_warning(void **state)
 	    scene_count(scene, "1.5.2.1", TYPE_NAPTR) + 1);
 }
 
+/* This is how the victim stops a thief who has made a code with the PIN. */
+static void
+order__subscribers_code_then_new_pin__cancelled(void **state)
+{
+	struct scene *scene = *state;
+
+	scene->request.actor = (struct actor){ .role = ROLE_NONE };
+	scene_pin(scene, "3.2.1", true);
+	scene_set_code(scene, "3.2.1", 77, 3600);
+	scene_done(scene);
+	order(scene, "3.2.1");
+	scene_code(scene, "3.2.1", 77);
+	set(scene, "5678", "_port", "activation=manual");
+	scene_as(scene, "1510");
+	scene_set_pin(scene, "3.2.1", 9);
+	scene_done(scene);
+	scene_as(scene, "5678");
+	scene_add_txt(scene, "_port.3.2.1", "activate");
+	scene_expect(scene, REFUSED, ERROR_CODE_NO_ORDER);
+}
+
 static void
 order__of_others__not_revealed(void **state)
 {
@@ -348,6 +369,7 @@ main(void)
 		TEST(pending__over_10000__only_if_the_authority_allows),
 		TEST(order__1000_numbers__ported_but_no_more),
 		TEST(port__no_route__defaults_or_warning),
+		TEST(order__subscribers_code_then_new_pin__cancelled),
 		TEST(order__of_others__not_revealed),
 		TEST(order__id_of_an_open_one__refused),
 		TEST(release__block_around_ordered_number__refused),
