@@ -467,8 +467,9 @@ check_orders(const struct health_sample *f, struct reason *text)
 	    llabs(f->status.skew_ms) > PAXOS_SKEW_MS)
 		return HEALTH_OK;
 	reason_set(text,
-	    "a port order is overdue by %" PRIu64 " s: run 'e164ctl check' on "
-	    "the leader %s, and see its clock and its log",
+	    "a port order is overdue by %" PRIu64 " s: after an outage, run "
+	    "'e164ctl clock accept' on the leader %s if its clock is right; "
+	    "otherwise see its log",
 	    f->overdue_ms / 1000, f->status.leader);
 	return f->overdue_ms < OVERDUE_CRITICAL_MS ? HEALTH_WARNING :
 						     HEALTH_CRITICAL;

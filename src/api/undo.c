@@ -49,6 +49,7 @@ struct undo_job {
 	uint64_t total; /* numbers */
 	uint64_t counts[UNDO_FATES];
 	bool has_failed;
+	bool has_order_step; /* an action has changed only a port order */
 };
 
 static bool
@@ -115,6 +116,18 @@ count_numbers(const struct history_entry *entry)
 	return n;
 }
 
+/* Steps of orders precede the other events of an entry. */
+static bool
+has_order_step(const struct history_entry *entry)
+{
+	struct event_reader reader;
+	struct history_event event;
+
+	events_begin(&reader, entry->events);
+	return events_next(&reader, &event) &&
+	    history_event_is_order_step(event.kind);
+}
+
 static bool
 is_wanted(const struct undo_job *job, const struct history_entry *entry)
 {
@@ -144,6 +157,10 @@ add_entry(void *arg, const struct history_entry *entry)
 		return true;
 	const uint32_t n = count_numbers(entry);
 	job->is_found = true;
+	if (n == 0 && has_order_step(entry)) {
+		job->has_order_step = true;
+		return true;
+	}
 	/* only the authority changes numbers without events */
 	if (n == 0 && entry->role != ROLE_AUTHORITY)
 		return true;
@@ -353,7 +370,11 @@ undo_parts(struct undo_job *job, const struct part *parts, size_t n)
 		if (!undo_part(job, &parts[n - 1]))
 			return;
 	}
-	job->has_failed |= !job->is_found;
+	job->has_failed |= !job->is_found || job->has_order_step;
+	if (job->has_order_step)
+		report(job, "error", ERROR_CODE_ORDER_STATE,
+		    "steps of port orders are not undone: cancel the orders "
+		    "that are still open, or order again");
 	if (!job->is_found)
 		report(job, "error", ERROR_CODE_NOT_FOUND,
 		    "found no action of this key since then: check its name "

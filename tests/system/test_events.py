@@ -77,15 +77,15 @@ class Events(test_rules.Carriers):
             if not page["more"]:
                 return found
 
+    def activity(self, number, column):
+        return {row["ocn"]: row[column] for row in self.client(None).get(
+            f"/v1/reports/activity?prefix={number[1:]}")["items"] if row[column]}
+
     def slot(self):
         return int(self.client(None).call("GET", "/v1/events").headers["E164-Slot"])
 
 
 class Orders(Events):
-    def activity(self, number, column):
-        return {row["ocn"]: row[column] for row in self.client(None).get(
-            f"/v1/reports/activity?prefix={number[1:]}")["items"] if row[column]}
-
     def test_both_carriers_see_each_step(self):
         """The gaining one sees nothing else, and never was the holder."""
         number = self.allocate(contact=["jo@example.net"])
@@ -118,6 +118,8 @@ class Orders(Events):
             "GET", f"/v1/numbers/{number}?at={seen[3]['time']}").status, 403)
         self.assertEqual(self.activity(number, "rejected"), {"1510": 1})
         self.assertEqual(self.activity(number, "ported_in"), {})
+        undo = self.registrar.ctl("undo", ids[0], expect=1)
+        self.assertIn("cancel the orders", undo.stdout + undo.stderr)
 
     def test_rivals_do_not_learn_of_each_other(self):
         self.keys["9999"] = ub.Key.of_file(self.add_key("admin.9999", "9999"))
@@ -277,6 +279,43 @@ class Later(Events):
                        for ocn in ("5678", None))
         self.assertEqual((seen["slot"], seen.get("changes")), (whole["slot"], None))
         self.assertEqual(whole["changes"], {"assignee": ["Jo", None]})
+
+
+@bed.slow
+class Timers(Events):
+    def restart(self, ahead_s):
+        one, clock = self.registrar, hosts.Clock()
+        one.stop()
+        clock.set(ahead_s)
+        one.child = bed.spawn([bed.program("e164d"), "--config", one.config],
+                              one.log, env={**os.environ, **clock.env})
+        one.ctl("wait")
+
+    def metrics(self):
+        """Pending orders, confirmed ones, and the seconds overdue."""
+        return [float(line.split()[1]) for line in
+                self.registrar.ctl("metrics").stdout.splitlines()
+                if line.startswith("e164d_port_orders")]
+
+    def test_silence_is_counted_and_delay_is_measured(self):
+        self.change(None, ("1201._pool", "consent=1"))
+        silent, manual = self.allocate(), self.allocate()
+        self.order([silent])
+        self.order([manual], "activation=manual")
+        self.assertEqual(self.metrics(), [2, 0, 0])
+        self.step("1510", manual, "approve")
+        self.assertEqual(self.metrics(), [1, 1, 0])
+        for minutes in range(9, 64, 9):  # a longer gap would be an outage
+            self.restart(minutes * 60)
+            bed.until("the heartbeat", lambda: self.registrar.status()[
+                "last_change_ms"] / 1000 > time.time() + (minutes - 4) * 60)
+        bed.until("the port", lambda: self.metrics() == [0, 1, 0])
+        self.assertEqual(self.activity(silent, "by_timer"), {"5678": 1})
+        self.restart(31 * 86400)
+        self.assertAlmostEqual(self.metrics()[2], 86400, delta=600)
+        self.assertIn("[orders]", self.registrar.ctl("check", expect=2).stdout)
+        self.registrar.ctl("clock", "accept")
+        bed.until("the expiry", lambda: self.metrics() == [0, 0, 0])
 
 
 class Command(Events):
