@@ -46,6 +46,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/pin_file.c \
 	src/e164ctl/pin_file.h \
 	src/e164ctl/plan.c \
+	src/e164ctl/port_orders.c \
+	src/e164ctl/port_orders.h \
 	src/e164ctl/progress.c \
 	src/e164ctl/progress.h \
 	src/e164ctl/rest.c \

@@ -6,6 +6,7 @@
 
 #include "crypto/crypto.h"
 #include "e164ctl/pin_file.h"
+#include "e164ctl/port_orders.h"
 #include "model/subject.h"
 
 #include <string.h>
@@ -91,6 +92,8 @@ change(const struct tool *tool, const char *number, json_t *values,
 	json_t *answer = NULL;
 	int code;
 
+	if (tool_flag(tool, "cancel-port"))
+		return port_order_step(tool, "cancel", NULL);
 	if (tool_flag(tool, "cancel-code"))
 		code = rest_json(tool, &answer, "DELETE", NULL, NULL,
 		    "/v1/port-codes/%s", number);
@@ -127,10 +130,12 @@ run_my(const struct tool *tool)
 	json_t *values = json_object();
 	int code = read_values(tool, values);
 	const int n_changes = (json_object_size(values) > 0) +
-	    tool_flag(tool, "code-for") + tool_flag(tool, "cancel-code");
+	    tool_flag(tool, "code-for") + tool_flag(tool, "cancel-code") +
+	    tool_flag(tool, "cancel-port");
 	if (code == EXIT_DONE && n_changes > 1)
 		code = tool_usage(tool,
-		    "--code-for and --cancel-code go with no other change");
+		    "--code-for, --cancel-code and --cancel-port go with no "
+		    "other change");
 	if (code == EXIT_DONE)
 		code = sign_in(tool, number);
 	if (code == EXIT_DONE && n_changes > 0)

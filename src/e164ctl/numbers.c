@@ -6,12 +6,12 @@
  */
 #include "e164ctl/number_list.h"
 #include "e164ctl/pin_file.h"
+#include "e164ctl/port_orders.h"
 #include "e164ctl/rest.h"
 #include "e164ctl/table.h"
 #include "e164ctl/terminal.h"
 
 #include "base/sys/clock.h"
-#include "base/sys/duration.h"
 #include "base/sys/file.h"
 #include "crypto/crypto.h"
 
@@ -21,9 +21,7 @@
 enum {
 	COUNT_MAX = 1000,
 	CERTIFICATE_MAX = 16384, /* bytes of PEM */
-	LATE_MS = 60 * 1000,     /* --at may name the present minute */
-	DRIFT_MS = 5000,
-	WAIT_STEP_MS = 200,
+	LATE_MS = 60 * 1000,     /* --due may name the present minute */
 };
 
 /* One run of a command. */
@@ -39,7 +37,6 @@ struct job {
 	json_t *query;
 	json_t *body; /* without the numbers */
 	bool is_dry_run;
-	bool is_silent;   /* print only refusals */
 	bool is_hopeless; /* further calls would fail as the last one did */
 };
 
@@ -302,9 +299,9 @@ call_for(struct job *job, const struct listed_number *first, size_t n)
 		      "'e164ctl show' before you repeat it\n",
 		    stderr);
 	if (tool_flag(job->tool, "json")) {
-		if (call.answer != NULL && !job->is_silent)
+		if (call.answer != NULL)
 			rest_print(call.answer);
-	} else if (code == EXIT_DONE && !job->is_silent) {
+	} else if (code == EXIT_DONE) {
 		(job->print != NULL ? job->print : print_numbers)(job,
 		    call.answer);
 		for (size_t i = 0; i < json_array_size(warnings); i++) {
@@ -621,35 +618,36 @@ run_port_code_list(const struct tool *tool)
 		"NUMBER=number,FOR=for,EXPIRES=expires,MADE BY=by");
 }
 
-/* --at: try all numbers in a dry run, then wait. @return the exit code. */
-static int
-rehearse_and_wait(struct job *job)
+static void
+print_port(const struct job *job, const json_t *order)
 {
-	const uint64_t offset_ms = clock_wall_ms() - clock_mono_ms();
-	char text[RFC3339_TEXT];
-	uint64_t at_ms = 0;
+	const bool is_open = strcmp(rest_text(order, "state"), "completed") !=
+	    0;
+	struct job result = *job;
 
-	if (!tool_time(job->tool, "at", TOOL_FUTURE, text))
+	result.done = is_open ? "ordered, not yet ported" : "ported";
+	print_numbers(&result, order);
+	/* new PINs stand alone, so that they can go into a file */
+	if (is_open)
+		port_order_print_state(tool_flag(job->tool, "new-pin") ?
+			stderr :
+			stdout,
+		    order);
+}
+
+/* A mistyped year must not port the numbers at once. @return the exit code. */
+static int
+copy_due(struct job *job)
+{
+	char text[RFC3339_TEXT];
+	uint64_t due_ms = 0;
+
+	if (!tool_time(job->tool, "due", TOOL_FUTURE, text))
 		return EXIT_USAGE;
-	if (!rfc3339_parse(&at_ms, text) || at_ms + LATE_MS <= clock_wall_ms())
-		return tool_usage(job->tool, "--at: %s is in the past", text);
-	if (job->is_dry_run)
-		return EXIT_DONE;
-	job->is_dry_run = job->is_silent = true;
-	const int code = call_all(job);
-	job->is_dry_run = job->is_silent = false;
-	if (code != EXIT_DONE) {
-		fputs("e164ctl: nothing was changed, and nothing will be\n",
-		    stderr);
-		return code;
-	}
-	fprintf(stderr, "the dry run has passed; leave this running until %s\n",
-	    text);
-	/* Both clocks must agree, so that a jump cannot bring the port forward.
-	 * The monotonic one may drift a little. */
-	while (clock_wall_ms() < at_ms ||
-	    clock_mono_ms() + offset_ms + DRIFT_MS < at_ms)
-		duration_sleep(WAIT_STEP_MS);
+	if (!rfc3339_parse(&due_ms, text) ||
+	    due_ms + LATE_MS <= clock_wall_ms())
+		return tool_usage(job->tool, "--due: %s is in the past", text);
+	json_object_set_new(job->body, "due", json_string(text));
 	return EXIT_DONE;
 }
 
@@ -659,19 +657,23 @@ run_port(const struct tool *tool)
 	struct job job = { .tool = tool,
 		.method = "POST",
 		.path = "/v1/ports",
-		.done = "ported" };
+		.print = print_port };
 
 	int code = begin_with_values(&job);
 	copy_option(&job, "code", "code");
 	copy_option(&job, "from", "from");
 	copy_option(&job, "ocn", "to");
+	copy_option(&job, "reference", "reference");
+	if (tool_flag(tool, "manual"))
+		json_object_set_new(job.body, "activation",
+		    json_string("manual"));
 	if (code == EXIT_DONE && tool_flag(tool, "code") &&
 	    tool_flag(tool, "pin-file"))
 		code = tool_usage(tool,
 		    "expected --pin-file or --code, not both");
 	if (code == EXIT_DONE)
 		code = copy_pin(&job, "pin-file", job.body, "pin");
-	if (code == EXIT_DONE && tool_flag(tool, "at"))
-		code = rehearse_and_wait(&job);
+	if (code == EXIT_DONE && tool_flag(tool, "due"))
+		code = copy_due(&job);
 	return finish(&job, code);
 }

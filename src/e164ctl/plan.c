@@ -11,7 +11,8 @@
 
 #define CARRIER_COLUMNS                                                        \
 	"OCN=ocn,NAME=name,CONTACT=contact,WEBSITE=website,FROZEN=frozen,"     \
-	"SUCCESSOR=successor,QUOTA (%)=quota_percent,GUESSES=guesses"
+	"SUCCESSOR=successor,QUOTA (%)=quota_percent,GUESSES=guesses,"         \
+	"PORT ROUTE=port_route,PORT LRN=port_lrn,PENDING LIMIT=pending_limit"
 
 /* --- pools */
 
@@ -42,24 +43,33 @@ int
 run_pool_open(const struct tool *tool)
 {
 	const char *digits = tool_value(tool, "digits");
+	const bool is_none = tool_flag(tool, "consent") &&
+	    strcmp(tool_value(tool, "consent"), "none") == 0;
 	struct digits_range range;
 	uint64_t block = 0;
 	uint64_t aging = 0;
+	uint64_t consent = 0;
 
 	if (!tool_integer(tool, "block", &block, 1, TN_DIGITS_MAX + 1) ||
-	    !tool_integer(tool, "aging", &aging, 0, AGING_DAYS_MAX))
+	    !tool_integer(tool, "aging", &aging, 0, AGING_DAYS_MAX) ||
+	    (!is_none &&
+		!tool_integer(tool, "consent", &consent, 1, CONSENT_HOURS_MAX)))
 		return EXIT_USAGE;
 	if (digits != NULL && !pool_digits_read(&range, blob_of_text(digits)))
 		return tool_usage(tool,
 		    "--digits: expected a number of digits such as 11, or "
 		    "10-13");
 	return change_pool(tool,
-	    json_pack("{sb,ss*,so*,so*,ss*}", "open", true, "digits", digits,
-		"block_digits",
+	    json_pack("{sb,ss*,so*,so*,so*,ss*}", "open", true, "digits",
+		digits, "block_digits",
 		block > 0 ? json_integer((json_int_t)block) : NULL,
 		"aging_days",
 		tool_flag(tool, "aging") ? json_integer((json_int_t)aging) :
 					   NULL,
+		"consent_hours",
+		consent > 0 ? json_integer((json_int_t)consent) :
+		    is_none ? json_null() :
+			      NULL,
 		"location", tool_value(tool, "location")));
 }
 
@@ -76,7 +86,8 @@ run_pool_list(const struct tool *tool)
 		return EXIT_USAGE;
 	return table_list(tool, "/v1/pools", NULL,
 	    "PREFIX=prefix,OPEN=open,DIGITS=digits,BLOCK (digits)=block_digits,"
-	    "AGING (days)=aging_days,LOCATION=location");
+	    "AGING (days)=aging_days,CONSENT "
+	    "(hours)=consent_hours,LOCATION=location");
 }
 
 /* --- carriers */
@@ -134,7 +145,8 @@ read_word(json_t *body, const char *word)
 	} else if (blob_is(name, "frozen")) {
 		if (strcmp(text, "yes") == 0 || strcmp(text, "no") == 0)
 			value = json_boolean(text[0] == 'y');
-	} else if (blob_is(name, "quota_percent") || blob_is(name, "guesses")) {
+	} else if (blob_is(name, "quota_percent") || blob_is(name, "guesses") ||
+	    blob_is(name, "pending_limit")) {
 		if (tool_number(&number, text, 0, INT32_MAX))
 			value = json_integer((json_int_t)number);
 	} else {
@@ -155,7 +167,7 @@ run_carrier_set(const struct tool *tool)
 		json_decref(body);
 		return tool_usage(tool,
 		    "'%.100s': expected NAME=VALUE; frozen is yes or no, and "
-		    "quota_percent and guesses are integers",
+		    "quota_percent, guesses and pending_limit are integers",
 		    tool->args[i]);
 	}
 	return call_carrier(tool, body);

@@ -2,9 +2,7 @@
 
 import json
 import os
-import pathlib
 import signal
-import subprocess
 import time
 import unittest
 
@@ -173,19 +171,3 @@ class Alone(Base):
         self.assertEqual(json.loads(self.first.ctl(
             "show", "12015550123", "--at", day, "--json").stdout)
             ["carrier"]["ocn"], "9999")
-
-    def test_scheduled_change(self):
-        """A jump of the client's clock does not bring --at forward."""
-        self.port(1510)
-        log = f"{self.first.directory}/client.log"
-        at = time.strftime("%FT%TZ", time.gmtime(time.time() + YEAR / 2))
-        client = bed.spawn(
-            [bed.program("e164ctl"), "--server", self.first.url,
-             "--key", f"{self.first.state}/authority.key", "port",
-             "12015550123", "--ocn", "5678", "--force", "--at", at],
-            log, env={**os.environ, **self.clock.env})
-        self.addCleanup(bed.stop, client)
-        bed.until("the dry run", lambda: "leave this running" in
-                  pathlib.Path(log).read_text(), log=log)
-        self.clock.set(YEAR)
-        self.assertRaises(subprocess.TimeoutExpired, client.wait, 2)

@@ -26,7 +26,7 @@ class Orders(unittest.TestCase):
         cls.addClassCleanup(registrar.stop)
         registrar.hurry_hasher()
         cls.operator = api.operator(registrar)
-        cls.operator.ok("PATCH", "/v1/pools/+1201", {"consent_hours": 24})
+        registrar.ctl("pool", "open", "+1201", "--consent", 24)
         cls.dir = pathlib.Path(registrar.directory)
         cls.loser, cls.gainer, cls.third = map(cls.carrier, "LGT")
 
@@ -145,3 +145,32 @@ class Orders(unittest.TestCase):
                 ("/v1/carriers/G", {"pending_limit": 1}, "/pending_limit")):
             method = "PATCH" if "carriers" in url else "POST"
             self.assertEqual(self.gainer.call(method, url, body).body.get("field"), field, body)
+
+    def by(self, ocn, words, **options):
+        return self.registrar.remote(self.dir / ocn, *words.split(), **options).stdout
+
+    def test_commands_name_an_order_by_id_or_number(self):
+        one, two = self.numbers(2)
+        said = self.by("G", f"port {one} {two} --due 48h --reference R7")
+        self.assertRegex(said, r"not yet ported\norder \w{24}: pending, due .*silence")
+        order = said.split("order ")[1][:24]
+        self.assertRegex(self.by("L", "port list --direction out"), order + ".* and 1 more +R7")
+        due = in_days(3)
+        self.assertIn(due, self.by("G", f"port postpone {order} --due {due}"))
+        self.assertIn("would be cancelled", self.by("G", f"port cancel {two} --dry-run"))
+        self.by("T", f"port show {two}", expect=1)
+        self.by("L", f"port reject {two} --reason data-mismatch")
+        self.assertRegex(self.by("G", f"port show {one}"), "port-rejected +L +data-mismatch")
+        self.assertNotIn(order, self.by("L", "port list"))
+        self.by("G", f"port {one}")
+        self.assertIn(": cancelled", self.by("T", f"my {one} --cancel-port", input=self.new_pin(one)))
+        self.registrar.ctl("carrier", "set", "T", "pending_limit=1")
+        self.by("T", f"port {one} {two}", expect=1)
+
+    def test_a_failed_port_does_not_exit_0(self):
+        number, = self.numbers()
+        self.by("G", f"port {number} --manual")
+        self.by("L", f"port approve {number}")
+        self.registrar.ctl("lock", number, "--all")
+        self.assertIn("failed", self.by("G", f"port activate {number} --dry-run", expect=1))
+        self.assertIn("failed, reason locked", self.by("G", f"port activate {number}", expect=1))

@@ -1,0 +1,220 @@
+/*
+ * `port list`, `port show`, and the steps of an order. `port` itself is in
+ * numbers.c. An order is named by its id, or by one of its numbers.
+ */
+#include "e164ctl/port_orders.h"
+
+#include "e164ctl/table.h"
+#include "e164ctl/terminal.h"
+#include "model/action.h"
+
+#include <string.h>
+
+static void
+print_field(const char *label, const char *text)
+{
+	const struct terminal terminal = terminal_of(stdout);
+
+	if (text[0] == '\0')
+		return;
+	printf("%-12s", label);
+	terminal_plain(&terminal, text);
+	putchar('\n');
+}
+
+static void
+print_order(const json_t *order)
+{
+	static const char *const members[] = { "id", "state", "reason", "from",
+		"to", "proof", "consent_at", "due", "activation", "reference",
+		"action_id" };
+	const json_t *steps = json_object_get(order, "steps");
+
+	for (size_t i = 0; i < sizeof members / sizeof members[0]; i++) {
+		const json_t *value = json_object_get(order, members[i]);
+		print_field(members[i],
+		    json_is_object(value) ? rest_text(value, "ocn") :
+					    rest_text(order, members[i]));
+	}
+	for (size_t i = 0; rest_text_at(order, "numbers", i)[0] != '\0'; i++)
+		print_field(i == 0 ? "numbers" : "",
+		    rest_text_at(order, "numbers", i));
+	if (steps != NULL) {
+		putchar('\n');
+		table_print("TIME=time,STEP=type,BY=by,REASON=reason", steps);
+	}
+}
+
+void
+port_order_print_state(FILE *out, const json_t *order)
+{
+	const char *const parts[][2] = { { " ", "id" },
+		{ rest_text(order, "id")[0] != '\0' ? ": " : " would be ",
+		    "state" },
+		{ ", reason ", "reason" }, { ", due ", "due" },
+		{ ", silence confirms it at ", "consent_at" } };
+	const struct terminal terminal = terminal_of(out);
+
+	fputs("order", out);
+	for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
+		const char *text = rest_text(order, parts[i][1]);
+		fputs(text[0] != '\0' ? parts[i][0] : "", out);
+		terminal_plain(&terminal, text);
+	}
+	putc('\n', out);
+}
+
+/* Find the order that the argument names: for a number its open order, or else
+ * its newest. @return the exit code. */
+static int
+find_order(const struct tool *tool, char id[ACTION_TEXT])
+{
+	struct action action;
+	json_t *orders = NULL;
+	size_t n_open = 0;
+
+	if (!tool_expect(tool, 1, 1,
+		"the id of an order, or one of its numbers"))
+		return EXIT_USAGE;
+	if (action_parse(&action, blob_of_text(tool->args[0]))) {
+		action_format(id, &action);
+		return EXIT_DONE;
+	}
+	json_t *query = json_pack("{ss}", "number", tool->args[0]);
+	if (query == NULL)
+		return tool_usage(tool, "the number is not UTF-8");
+	int code = rest_list(tool, "/v1/ports", query, &orders);
+	for (size_t i = 0; i < json_array_size(orders); i++) {
+		const json_t *order = json_array_get(orders, i);
+		const char *state = rest_text(order, "state");
+		const bool is_open = strcmp(state, "pending") == 0 ||
+		    strcmp(state, "confirmed") == 0;
+		if (i == 0 || is_open)
+			snprintf(id, ACTION_TEXT, "%s", rest_text(order, "id"));
+		n_open += is_open;
+	}
+	if (code == EXIT_DONE && (json_array_size(orders) == 0 || n_open > 1)) {
+		fprintf(stderr, "e164ctl: %s: %s\n", tool->args[0],
+		    n_open > 1 ? "several orders cover it: give an id from "
+				 "'e164ctl port list'" :
+				 "you have no port order for it");
+		code = EXIT_REFUSED;
+	}
+	json_decref(orders);
+	return code;
+}
+
+int
+port_order_step(const struct tool *tool, const char *step, json_t *body)
+{
+	const struct terminal errors = terminal_of(stderr);
+	json_t *order = NULL;
+	char id[ACTION_TEXT];
+
+	int code = find_order(tool, id);
+	if (code == EXIT_DONE)
+		code = rest_json(tool, &order, "POST",
+		    json_pack("{sb}", "dry_run", tool_flag(tool, "dry-run")),
+		    json_incref(body), "/v1/ports/%s/%s", id, step);
+	json_decref(body);
+	if (code != EXIT_DONE)
+		return code;
+	if (strcmp(rest_text(order, "state"), "failed") == 0)
+		code = EXIT_REFUSED;
+	if (tool_flag(tool, "json"))
+		rest_print(order);
+	else
+		port_order_print_state(stdout, order);
+	for (size_t i = 0; rest_text_at(order, "warnings", i)[0] != '\0'; i++) {
+		fputs(code == EXIT_DONE ? "warning: " : "e164ctl: ", stderr);
+		terminal_plain(&errors, rest_text_at(order, "warnings", i));
+		putc('\n', stderr);
+	}
+	json_decref(order);
+	return code;
+}
+
+int
+run_port_step(const struct tool *tool)
+{
+	const char *step = strchr(tool->verb, ' ') + 1;
+	char due[RFC3339_TEXT];
+
+	if (!tool_time(tool, "due", TOOL_FUTURE, due))
+		return EXIT_USAGE;
+	if (strcmp(step, "postpone") == 0 && due[0] == '\0')
+		return tool_usage(tool, "expected --due with the new time");
+	if (strcmp(step, "reject") == 0 && !tool_flag(tool, "reason"))
+		return tool_usage(tool,
+		    "expected --reason, such as data-mismatch");
+	return port_order_step(tool, step,
+	    json_pack("{ss*,ss*}", "reason", tool_value(tool, "reason"), "due",
+		due[0] != '\0' ? due : NULL));
+}
+
+int
+run_port_show(const struct tool *tool)
+{
+	json_t *order = NULL;
+	char id[ACTION_TEXT];
+
+	int code = find_order(tool, id);
+	if (code == EXIT_DONE)
+		code = rest_json(tool, &order, "GET", NULL, NULL,
+		    "/v1/ports/%s", id);
+	if (code == EXIT_DONE)
+		(tool_flag(tool, "json") ? rest_print : print_order)(order);
+	json_decref(order);
+	return code;
+}
+
+/* Keep only the first number of each order, so that it fits a line. */
+static void
+print_list(json_t *orders)
+{
+	for (size_t i = 0; i < json_array_size(orders); i++) {
+		json_t *order = json_array_get(orders, i);
+		const size_t n = json_array_size(json_object_get(order,
+		    "numbers"));
+		if (n > 1)
+			json_object_set_new(order, "numbers",
+			    json_sprintf("%s and %zu more",
+				rest_text_at(order, "numbers", 0), n - 1));
+	}
+	table_print("ID=id,STATE=state,FROM=from.ocn,TO=to.ocn,DUE=due,CONSENT="
+		    "consent_at,NUMBERS=numbers,REFERENCE=reference",
+	    orders);
+}
+
+int
+run_port_list(const struct tool *tool)
+{
+	const bool is_open = tool->n_args == 0 && !tool_flag(tool, "state") &&
+	    !tool_flag(tool, "all");
+	const char *const states[] = {
+		is_open ? "pending" : tool_value(tool, "state"), "confirmed"
+	};
+	int code = EXIT_DONE;
+
+	if (!tool_expect(tool, 0, 1, "at most one number"))
+		return EXIT_USAGE;
+	json_t *orders = json_array();
+	json_t *list = json_pack("{so}", "items", orders);
+	for (int i = 0; i < (is_open ? 2 : 1) && code == EXIT_DONE; i++) {
+		json_t *query = json_pack("{ss*,ss*,ss*}", "state", states[i],
+		    "number", tool->args[0], "direction",
+		    tool_value(tool, "direction"));
+		json_t *part = NULL;
+		code = query == NULL ?
+		    tool_usage(tool, "an argument is not UTF-8") :
+		    rest_list(tool, "/v1/ports", query, &part);
+		json_array_extend(orders, part);
+		json_decref(part);
+	}
+	if (code == EXIT_DONE && tool_flag(tool, "json"))
+		rest_print(list);
+	else if (code == EXIT_DONE)
+		print_list(orders);
+	json_decref(list);
+	return code;
+}
