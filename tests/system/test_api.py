@@ -84,10 +84,9 @@ class Calls(unittest.TestCase):
         self.assertEqual(len(steps), 6)
         for command, output in steps:
             def decided():
-                got = json.loads(bed.run([bed.tool("bash"), "-c", command],
-                                         env=env).stdout)
-                if "action_id" in got:
-                    got["action_id"] = "..."
+                got = json.loads(re.sub(
+                    r'("(action_id|id|created|time)": *)"[^"]*"', r'\1"..."',
+                    bed.run([bed.tool("bash"), "-c", command], env=env).stdout))
                 return None if got.get("status") == 503 else got
             self.assertEqual(bed.until("a decision", decided),
                              json.loads(output.replace("#", "")))

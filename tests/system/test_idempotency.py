@@ -42,6 +42,7 @@ class Repeats(unittest.TestCase):
             client = api.Client(registrar, self.keys[0])
             self.assertEqual([client.ok(*call) for call in calls], answers)
         port = ("POST", "/v1/ports", {"numbers": answers[0]["numbers"],
+                                      "set": {"properties": {"route": "sip:a@b.example"}},
                                       "code": answers[1]["code"]}, fresh())
         self.assertEqual(self.second.ok(*port),
                          api.Client(later, self.keys[1]).ok(*port))

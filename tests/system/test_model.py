@@ -129,6 +129,10 @@ class Agreement(unittest.TestCase):
         status, body, _ = client.call(
             call.method, f"{call.path}?{urllib.parse.urlencode(call.query)}", call.body,
             {"Idempotency-Key": str(len(self.results))})
+        if status >= 400 and re.search("holds it already|nothing to port", body["detail"]):
+            # an order must move its numbers; a plain UPDATE need not
+            return self.update(actor, [(*one[:2], call.body["code"]) if one[0] == "code" else one
+                                       for one in prereqs], changes)
         if status >= 400:
             # the API has words of its own for the prerequisites that it adds
             is_prereq = re.search("allocate it first|losing carrier does not", body["detail"])

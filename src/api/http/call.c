@@ -294,7 +294,7 @@ http_check_members(struct http_call *call, json_t *object, const char *field,
 			strncmp(name, "x-", 2) == 0 ? "x-" : name))
 			return http_refuse(call, 400, ERROR_CODE_FORMAT, field,
 			    "the member '%.60s' is not supported; expected: %s",
-			    name, known);
+			    name, known[0] != '\0' ? known : "none");
 	}
 	return true;
 }

@@ -6,6 +6,7 @@
 #include "base/counter.h"
 #include "base/sys/clock.h"
 #include "dns/message.h"
+#include "rules/order_command.h"
 
 enum { LOG_MAX = 2000 }; /* refusals that a handler logs in LOG_WINDOW_S */
 
@@ -60,11 +61,23 @@ update_count_refusal(struct update_counters *counters,
 		refusal->error_code, refusal->reason.text, NULL };
 }
 
+static bool
+is_about_order(const struct request *request)
+{
+	for (size_t i = 0; i < request->n_changes; i++) {
+		if (order_command_has(&request->changes[i]))
+			return true;
+	}
+	return false;
+}
+
 struct update_answer
 update_count_result(struct update_counters *counters,
     const struct submission *submission, const char **logged)
 {
 	const struct outcome *outcome = &submission->outcome;
+	const bool is_authority = submission->request.actor.role ==
+	    ROLE_AUTHORITY;
 	struct update_answer answer = { outcome->rcode, outcome->error_code,
 		outcome->reason.text, NULL };
 
@@ -84,14 +97,15 @@ update_count_result(struct update_counters *counters,
 		counter_add(&counters->done, 1);
 		/* The text of an undo already summarizes its warnings. */
 		if (outcome->n_warnings == 0 || answer.text[0] != '\0' ||
-		    submission->request.actor.role != ROLE_AUTHORITY)
+		    (!is_authority && !is_about_order(&submission->request)))
 			return answer;
 		answer.text = outcome->warnings[0].reason.text;
 		const struct log_field fields[] = {
 			log_text("warning", answer.text),
 			log_number("count", outcome->n_warnings),
 		};
-		if (!outcome->is_dry) /* nsupdate does not show the text */
+		/* nsupdate does not show the text */
+		if (is_authority && !outcome->is_dry)
 			log_event(LOG_UPDATE_WARNING, LOG_FIELDS(fields));
 		return answer;
 	}
