@@ -36,6 +36,11 @@ note_timer(void *arg, struct blob owner, const struct node *stored)
 	if (time_ms > scan->now_ms || timer->n_due == ORDER_TIMER_BACKLOG)
 		return ERR_CLOSED;
 	enum status status = store_get(scan->store, owner, &scan->arena, &node);
+	/* timers that a dishonest registrar left must not fill the backlog */
+	const struct owner order = order_owner(order_subtree, &id);
+	if (status == OK && node.rrsets.len > 0)
+		status = store_get(scan->store, owner_blob(&order),
+		    &scan->arena, &node);
 	if (status == OK && node.rrsets.len > 0)
 		timer->due[timer->n_due++] = id;
 	return status;
