@@ -375,14 +375,6 @@ http_authorize(struct http_call *call)
 			    "HTTP "
 			    "Basic, or sign in");
 	}
-	/* a PIN opens a closed registry only for its own number, and
-	 * spellings */
-	if (call->caller == CALLER_SUBSCRIBER && right == HTTP_PUBLIC &&
-	    strcmp(call->exchange->route->path, "/v1/spelling") != 0 &&
-	    (call->subject.is_block ||
-		tn_compare(call->subject.tn, call->subscriber) != 0) &&
-	    !check_allow_query(call))
-		return false;
 	const char *objection = find_objection(call, right);
 	if (objection != NULL)
 		return refuse_and_log(call, 403, ERROR_CODE_NOT_AUTHORISED,
@@ -393,4 +385,17 @@ http_authorize(struct http_call *call)
 	    http_connection_hold(call->exchange) ||
 	    refuse_and_log(call, 429, ERROR_CODE_BUSY,
 		"too many calls at the same time: try again");
+}
+
+bool
+http_authorize_number(struct http_call *call)
+{
+	const struct http_route *route = call->exchange->route;
+
+	return call->caller != CALLER_SUBSCRIBER ||
+	    route->right != HTTP_PUBLIC ||
+	    strcmp(route->path, "/v1/spelling") == 0 ||
+	    (!call->subject.is_block &&
+		tn_compare(call->subject.tn, call->subscriber) == 0) ||
+	    check_allow_query(call);
 }

@@ -196,7 +196,8 @@ admit(struct http_call *call)
 		return;
 	call->is_wait_over = false;
 	call->exchange->wait_until_ms = 0;
-	if (http_authorize(call) && check_options(call))
+	if (http_authorize(call) && check_options(call) &&
+	    http_authorize_number(call))
 		begin_body(call);
 }
 
