@@ -386,12 +386,13 @@ def compare(done, calls):
     was done between question and answer, if at all. {cluster: {name: holder}}"""
     by_id = {call.id: (cluster, call) for cluster, call in calls}
     holders = collections.defaultdict(dict)
+    donors = collections.defaultdict(dict)
     latest = 0  # when a call that is before this one began
     for part in done:
         if part.id not in by_id:
             continue
         cluster, call = by_id.pop(part.id)
-        answer = clerk.decide(holders[cluster], call)
+        answer = clerk.decide(holders[cluster], donors[cluster], call)
         if answer != part.rcode:
             raise Wrong(f"slot {part.slot}: {part.rcode}, and {answer} is "
                         f"right for {call}")
