@@ -528,6 +528,7 @@ paths:
         A carrier undoes its own actions, with the rights that the opposite change needs; those of others get 404. The authority undoes any. No PIN or code comes back.
         What has changed since stays and counts as `refused`, unless the authority uses `force`. What is undone already counts as `unchanged`.
         Name `action_id`; or `key` and `since`, for all actions of a key, the newest first; or `number` and `last`, for its last change.
+        For the authority, the id of a port order stands for its port, and `key` includes the ports of the orders that it made or approved. An order that is still open is an error.
       parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}]
       requestBody:
         required: true

@@ -6,11 +6,12 @@
  */
 #include "api/routes.h"
 
+#include "base/rfc3339.h"
 #include "base/sys/clock.h"
 #include "base/sys/duration.h"
-#include "base/rfc3339.h"
 #include "base/xalloc.h"
 #include "dns/rdata.h"
+#include "model/port_order.h"
 #include "replica/engine.h"
 
 #include <inttypes.h>
@@ -49,7 +50,10 @@ struct undo_job {
 	uint64_t total; /* numbers */
 	uint64_t counts[UNDO_FATES];
 	bool has_failed;
-	bool has_order_step; /* an action has changed only a port order */
+	bool has_order_step; /* an action has postponed or ended an order */
+	/* The orders that the actions made or approved, and that stand: */
+	struct action *orders;
+	size_t n_orders;
 };
 
 static bool
@@ -116,6 +120,63 @@ count_numbers(const struct history_entry *entry)
 	return n;
 }
 
+/* @return the index of an order in job->orders, or n_orders. */
+static size_t
+find_order(const struct undo_job *job, const struct action *id)
+{
+	for (size_t i = job->n_orders; i-- > 0;) {
+		if (action_equal(&job->orders[i], id))
+			return i;
+	}
+	return job->n_orders;
+}
+
+static void
+add_order(struct undo_job *job, const struct action *id)
+{
+	if (job->n_orders % 1024 == 0)
+		job->orders = xrealloc(job->orders,
+		    (job->n_orders + 1024) * sizeof *job->orders);
+	job->orders[job->n_orders++] = *id;
+}
+
+/* Track the orders that the wanted actions make or approve: their ports are
+ * later actions of others. @param is_own whether the entry is a wanted one.
+ * @return whether it is such a port, and the caller may undo it. */
+static bool
+follow_orders(struct undo_job *job, const struct history_entry *entry,
+    bool is_own)
+{
+	const bool may_undo = is_own || job->call->actor.role == ROLE_AUTHORITY;
+	struct event_reader reader;
+	struct history_event event;
+	struct port_order order;
+	bool is_port = false;
+	bool is_other_step = false;
+
+	events_begin(&reader, entry->events);
+	while ((is_own || job->n_orders > 0) && events_next(&reader, &event)) {
+		if (!order_decode(&order, event.order))
+			continue;
+		const size_t i = find_order(job, &order.id);
+		if (event.kind == EVENT_PORT_PENDING ||
+		    event.kind == EVENT_PORT_CONFIRMED) {
+			if (is_own && i == job->n_orders)
+				add_order(job, &order.id);
+			continue;
+		}
+		is_other_step |= history_event_is_order_step(event.kind);
+		if (i < job->n_orders && order.state >= ORDER_OPEN_STATES &&
+		    (may_undo || order.state != ORDER_COMPLETED)) {
+			job->orders[i] = job->orders[--job->n_orders];
+			is_port |= order.state == ORDER_COMPLETED;
+		}
+	}
+	job->has_order_step |= is_own && is_other_step &&
+	    count_numbers(entry) == 0;
+	return is_port;
+}
+
 /* Steps of orders precede the other events of an entry. */
 static bool
 has_order_step(const struct history_entry *entry)
@@ -153,14 +214,13 @@ add_entry(void *arg, const struct history_entry *entry)
 	if (entry->slot > job->last_slot || job->n_parts > PARTS_MAX ||
 	    http_is_cancelled(job->call))
 		return false;
-	if (!is_wanted(job, entry))
+	const bool is_own = is_wanted(job, entry);
+	if (!follow_orders(job, entry, is_own) && !is_own)
 		return true;
 	const uint32_t n = count_numbers(entry);
 	job->is_found = true;
-	if (n == 0 && has_order_step(entry)) {
-		job->has_order_step = true;
+	if (n == 0 && has_order_step(entry))
 		return true;
-	}
 	/* only the authority changes numbers without events */
 	if (n == 0 && entry->role != ROLE_AUTHORITY)
 		return true;
@@ -255,6 +315,27 @@ report(struct undo_job *job, const char *type, enum error_code error_code,
 		text[0] == '+' ? http_string(text, strcspn(text, ":")) : NULL,
 		"code", error_code_id(error_code), "detail",
 		http_string(text, strlen(text))));
+}
+
+static void
+report_orders(struct undo_job *job)
+{
+	char id[ACTION_TEXT];
+	char text[200];
+
+	job->has_failed |= job->has_order_step || job->n_orders > 0;
+	if (job->has_order_step)
+		report(job, "error", ERROR_CODE_ORDER_STATE,
+		    "an order that was postponed, rejected or cancelled stays "
+		    "so: the gaining carrier can order again");
+	for (size_t i = 0; i < job->n_orders; i++) {
+		snprintf(text, sizeof text,
+		    "the port order %s stands: cancel it if it is open; once "
+		    "it "
+		    "is completed, the authority can undo it by this id",
+		    action_format(id, &job->orders[i]));
+		report(job, "error", ERROR_CODE_ORDER_STATE, text);
+	}
 }
 
 /* Count and report the result of a request. @param n its numbers. */
@@ -370,11 +451,8 @@ undo_parts(struct undo_job *job, const struct part *parts, size_t n)
 		if (!undo_part(job, &parts[n - 1]))
 			return;
 	}
-	job->has_failed |= !job->is_found || job->has_order_step;
-	if (job->has_order_step)
-		report(job, "error", ERROR_CODE_ORDER_STATE,
-		    "steps of port orders are not undone: cancel the orders "
-		    "that are still open, or order again");
+	report_orders(job);
+	job->has_failed |= !job->is_found;
 	if (!job->is_found)
 		report(job, "error", ERROR_CODE_NOT_FOUND,
 		    "found no action of this key since then: check its name "
@@ -412,6 +490,9 @@ undo_actions(struct undo_job *job)
 	if (!http_action_begin(job->call) || !find_parts(job))
 		return;
 	if (job->has_number) {
+		/* the id of an order stands for its port */
+		if (job->n_parts > 0)
+			job->action = job->parts[job->n_parts - 1].action;
 		job->total = 1;
 		undo_parts(job,
 		    &(struct part){ .action = job->action, .n_numbers = 1 }, 1);
@@ -432,4 +513,5 @@ http_undo(struct http_call *call)
 	else
 		undo_actions(&job);
 	free(job.parts);
+	free(job.orders);
 }

@@ -174,3 +174,28 @@ class Orders(unittest.TestCase):
         self.registrar.ctl("lock", number, "--all")
         self.assertIn("failed", self.by("G", f"port activate {number} --dry-run", expect=1))
         self.assertIn("failed, reason locked", self.by("G", f"port activate {number}", expect=1))
+
+    def test_an_undo_follows_an_order_to_its_port(self):
+        thief, (one, two, three) = self.carrier("U"), self.numbers(3)
+        approved = [self.order([number], thief) for number in (one, two)]
+        ports = [self.loser.ok("POST", path + "/approve")["action_id"] for path in approved]
+        path = self.order([three], thief, code=self.code([three], "U"), due=in_days(1))
+        order = path.split("/")[-1]
+        self.assertIn(order, self.registrar.ctl("undo", order, expect=1).stderr)
+        self.by("L", f"undo {ports[0]}", expect=1)
+        self.by("U", "undo " + approved[0].split("/")[-1], expect=1)
+        self.assertIn("blocks undone: 1", self.registrar.ctl("undo", approved[0].split("/")[-1]).stdout)
+        by_key = "undo", "--by", "api.U", "--since", "1h"
+        self.assertIn(order, self.registrar.ctl(*by_key, expect=1).stderr)
+        for number in one, two:
+            self.assertIn("holder L", self.registrar.ctl("show", number).stdout)
+        self.operator.ok("POST", path + "/cancel")
+        self.registrar.ctl(*by_key)
+
+    def test_one_number_of_an_order_is_undone(self):
+        numbers = self.numbers(2)
+        path = self.order(numbers, code=self.code(numbers, "G"), activation="manual")
+        order = self.gainer.ok("POST", path + "/activate")["id"]
+        self.operator.ok("POST", "/v1/undo", {"action_id": order, "number": numbers[0]})
+        for number, ocn in zip(numbers, "LG"):
+            self.assertIn("holder " + ocn, self.registrar.ctl("show", number).stdout)
