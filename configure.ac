@@ -106,5 +106,17 @@ AC_LANG_POP([C++])
 AC_SUBST([PHONE_LIBS],
   ["-Wl,--push-state,--as-needed -lphonenumber $PROTOBUF_LIBS -lstdc++ -Wl,--pop-state"])
 
+# The console's libraries are compiled into e164d, like its other files.
+AC_ARG_WITH([javascript],
+  [AS_HELP_STRING([--with-javascript=DIR],
+    [has the directories chart.js and leaflet (/usr/share/javascript)])],
+  [], [with_javascript=/usr/share/javascript])
+for file in chart.js/chart.min.js leaflet/leaflet.min.js leaflet/leaflet.css; do
+  AS_IF([test -r "$with_javascript/$file"],
+    [CONSOLE_LIBS="$CONSOLE_LIBS $with_javascript/$file"],
+    [AC_MSG_ERROR([$with_javascript/$file is missing (Debian: libjs-${file%/*}; or use --with-javascript)])])
+done
+AC_SUBST([CONSOLE_LIBS])
+
 AC_CONFIG_FILES([Makefile])
 AC_OUTPUT

@@ -133,7 +133,8 @@ print_file(const char *path)
 {
 	const char *name = strrchr(path, '/') != NULL ? strrchr(path, '/') + 1 :
 							path;
-	const char *suffix = name + strcspn(name, ".");
+	const char *suffix = strrchr(name, '.') != NULL ? strrchr(name, '.') :
+							  "";
 	const bool is_yaml = strcmp(suffix, ".yaml") == 0;
 	const char *type = NULL;
 

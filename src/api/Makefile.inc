@@ -106,7 +106,7 @@ src_libapi_a_SOURCES = \
 EXTRA_DIST += src/console
 nodist_src_libapi_a_SOURCES = src/api/site_files.c
 CLEANFILES += src/api/site_files.c
-SITE = $(srcdir)/doc/openapi.yaml $(srcdir)/src/console/*
+SITE = $(srcdir)/doc/openapi.yaml $(srcdir)/src/console/* $(CONSOLE_LIBS)
 src/api/site_files.c: doc/gen/embed$(EXEEXT) $(srcdir)/src/console $(SITE)
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && doc/gen/embed $(SITE) >$@.new && mv $@.new $@
 
