@@ -167,6 +167,8 @@ paths:
         - {name: status, in: query, schema: {type: string, enum: [assigned, aging, reserved]}}
         - {name: only, in: query, description: "`own-route`: numbers with NAPTR records of their own", schema: {type: string, enum: [blocks, own-route, ported, locked]}}
         - {name: q, in: query, description: "Part of the number, or of any property or subscriber value; case does not count", schema: {type: string}}
+        - {name: field, in: query, description: "Search `q` only in this value", schema: {type: string, enum: [assignee, zip, contact, route, lrn, cnam, location]}}
+        - {name: range, in: query, description: "Only what lies wholly in `FIRST..LAST`, or in a block", schema: {type: string}}
         - {$ref: "#/components/parameters/limit"}
         - {$ref: "#/components/parameters/cursor"}
       responses:
@@ -238,7 +240,8 @@ paths:
       summary: Convert a number, block or range as a person wrote it to E.164
       security: [{}, {key: []}, {token: []}, {cookie: []}]
       parameters:
-        - {name: text, in: query, required: true, schema: {type: string, examples: ["020 7946 0100..020 7946 0149"]}}
+        - {name: text, in: query, schema: {type: string, examples: ["020 7946 0100..020 7946 0149"]}}
+        - {name: numbers, in: query, description: "In place of `text`: up to 100 numbers and blocks, separated by commas", schema: {type: string}}
         - {$ref: "#/components/parameters/country"}
       responses:
         "200":
@@ -478,7 +481,7 @@ paths:
       description: |
         A carrier sees what names it, and what happened to numbers while it held them; a subscriber sees the own number. `next` is always there, so a follower passes it back with `wait`.
         A page may be short or empty while `more` is true. An `id` is a cursor too, and `812-0` begins at slot 812. A cursor beyond the registrar's last slot gets 503.
-        The CSV form has no `changes` and no contacts.
+        The CSV form has `changes` as JSON, and no contacts.
       parameters:
         - {name: number, in: query, description: A number or block. The events of the blocks around it are included, schema: {type: string}}
         - {name: carrier, in: query, description: Only events that concern it. Its successor gets what it would see, schema: {$ref: "#/components/schemas/Ocn"}}

@@ -35,7 +35,7 @@ static const char kind_names[] =
 static const char *const columns[] = { "id", "slot", "time", "type", "number",
 	"from", "to", "carrier", "by", "key", "registrar", "action_id", "proof",
 	"aging", "what", "lock", "attempts", "name", "pool", "available",
-	"since", "port", "due", "activation", "reason" };
+	"since", "port", "due", "activation", "reason", "changes" };
 
 struct listing {
 	struct history_paging paging;
@@ -137,12 +137,13 @@ describe(const struct event_item *item, const struct event_query *query)
 
 /* --- CSV (RFC 4180) */
 
-/* A list is separated by spaces. Only the name of a key can need quotes. */
+/* A list is separated by spaces. An object is written as JSON. */
 static void
 write_field(FILE *file, const json_t *value)
 {
-	const char *text = json_is_string(value) ? json_string_value(value) :
-						   "";
+	char *json = json_is_object(value) ? json_dumps(value, JSON_COMPACT) :
+					     NULL;
+	const char *text = json != NULL ? json : json_string_value(value);
 
 	if (json_is_integer(value))
 		fprintf(file, "%" JSON_INTEGER_FORMAT,
@@ -151,14 +152,17 @@ write_field(FILE *file, const json_t *value)
 		fputs(i > 0 ? " " : "", file);
 		fputs(json_string_value(json_array_get(value, i)), file);
 	}
-	if (strpbrk(text, ",\"") == NULL) {
-		fputs(text, file);
+	if (text == NULL)
 		return;
+	const char *quote = strpbrk(text, ",\"") != NULL ? "\"" : "";
+	fputs(quote, file);
+	for (; *text != '\0'; text++) {
+		if (*text == '"')
+			fputc('"', file);
+		fputc(*text, file);
 	}
-	fputc('"', file);
-	for (; *text != '\0'; text++)
-		fprintf(file, *text == '"' ? "\"%c" : "%c", *text);
-	fputc('"', file);
+	fputs(quote, file);
+	free(json);
 }
 
 static void
@@ -167,6 +171,7 @@ reply_csv(struct http_call *call)
 	enum { COLUMNS = sizeof columns / sizeof columns[0] };
 	struct event_query *query = &((struct listing *)call->state)->query;
 	struct history_page page = { .has_more = true };
+	struct history_values values = { .call = call };
 	FILE *file = http_spool_open(call);
 	enum status status = OK;
 
@@ -175,10 +180,13 @@ reply_csv(struct http_call *call)
 	for (size_t i = 0; i < COLUMNS; i++)
 		fprintf(file, "%s%c", columns[i], i + 1 < COLUMNS ? ',' : '\n');
 	query->limit = CSV_PAGE;
+	arena_init(&values.arena);
 	while (page.has_more && status == OK && !http_spool_is_full(call)) {
 		status = history_page_read(&page, call->service, query);
-		for (size_t k = 0; k < page.n; k++) {
+		for (size_t k = 0; k < page.n && status == OK; k++) {
 			json_t *event = describe(&page.items[k], query);
+			status = history_values_add(&values, event,
+			    &page.items[k]);
 			for (size_t i = 0; i < COLUMNS; i++) {
 				write_field(file,
 				    json_object_get(event, columns[i]));
@@ -189,6 +197,7 @@ reply_csv(struct http_call *call)
 		free(page.items);
 		query->cursor = page.next;
 	}
+	arena_fini(&values.arena);
 	if (status == OK)
 		http_reply_spool(call, "text/csv");
 	else

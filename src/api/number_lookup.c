@@ -531,6 +531,30 @@ http_get_number(struct http_call *call)
 		http_continue(call, HTTP_QUEUED, reply_number);
 }
 
+/* Group a list of numbers and blocks, which commas separate. */
+static void
+reply_grouped(struct http_call *call, const char *list)
+{
+	enum { GROUPED_MAX = 100 };
+	struct subject subjects[GROUPED_MAX];
+	char *copy = arena_copy(&call->arena, list, strlen(list) + 1);
+	char *rest;
+	size_t n = 0;
+
+	for (char *one = strtok_r(copy, ",", &rest); one != NULL;
+	     one = strtok_r(NULL, ",", &rest)) {
+		if (n == GROUPED_MAX) {
+			http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+			    "numbers: expected at most %d", GROUPED_MAX);
+			return;
+		}
+		if (!http_read_subject(call, one, NULL))
+			return;
+		subjects[n++] = call->subject;
+	}
+	http_reply(call, 200, http_describe_numbers(subjects, n));
+}
+
 void
 http_get_spelling(struct http_call *call)
 {
@@ -539,6 +563,10 @@ http_get_spelling(struct http_call *call)
 	struct range range;
 	size_t n = 0;
 
+	if (text == NULL && http_parameter(call, "numbers") != NULL) {
+		reply_grouped(call, http_parameter(call, "numbers"));
+		return;
+	}
 	if (!http_read_range(call, text != NULL ? text : "", NULL, &range))
 		return;
 	while (range_next(&range, &parts[n]))

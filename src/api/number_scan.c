@@ -37,6 +37,24 @@ is_for_unheld(const struct number_scan *scan)
 	return scan->status == SCAN_AGING || scan->status == SCAN_RESERVED;
 }
 
+static struct tn
+padded(struct tn tn, unsigned digit)
+{
+	while (tn_push(&tn, digit))
+		continue;
+	return tn;
+}
+
+/* A block must lie wholly in the range, or a change of all that was found would
+ * reach beyond it. */
+static bool
+is_in_range(const struct number_scan *scan, struct tn tn)
+{
+	return tn_count(scan->low) == 0 ||
+	    (tn_compare(padded(tn, 0), scan->low) >= 0 &&
+		tn_compare(padded(tn, 9), scan->high) <= 0);
+}
+
 /* --- one name */
 
 /* Fold the case of a character of ASCII, Latin-1, Latin Extended-A, Greek or
@@ -72,9 +90,9 @@ text_contains(const char *text, const char *part)
 	}
 }
 
-/* Whether a value other than the holder contains the text. */
+/* Whether a value other than the holder contains the search text. */
 static bool
-has_text(struct blob rrsets, const char *text)
+has_text(const struct number_scan *scan, struct blob rrsets)
 {
 	json_t *values = number_values_json(rrsets, NULL);
 	bool is_found = false;
@@ -82,13 +100,16 @@ has_text(struct blob rrsets, const char *text)
 	for (void *at = json_object_iter(values); at != NULL && !is_found;
 	     at = json_object_iter_next(values, at)) {
 		json_t *value = json_object_iter_value(at);
+		if (scan->field != NULL &&
+		    strcmp(scan->field, json_object_iter_key(at)) != 0)
+			continue;
 		for (size_t i = 0; i == 0 || i < json_array_size(value); i++) {
 			const char
 			    *string = json_string_value(json_is_array(value) ?
 				    json_array_get(value, i) :
 				    value);
 			is_found |= string != NULL &&
-			    text_contains(string, text);
+			    text_contains(string, scan->search);
 		}
 	}
 	json_decref(values);
@@ -101,9 +122,11 @@ is_match(struct number_scan *scan, const struct scan_item *item)
 	char text[SUBJECT_TEXT];
 
 	return scan->search == NULL ||
-	    strstr(subject_format(text, item->subject), scan->search) != NULL ||
-	    has_text(item->whois, scan->search) ||
-	    has_text(node_served(&scan->arena, &item->answer), scan->search);
+	    (scan->field == NULL &&
+		strstr(subject_format(text, item->subject), scan->search) !=
+		    NULL) ||
+	    has_text(scan, item->whois) ||
+	    has_text(scan, node_served(&scan->arena, &item->answer));
 }
 
 static bool
@@ -188,7 +211,9 @@ examine(struct number_scan *scan, struct subject subject, const char *ocn)
 	const bool is_skipped = ocn != NULL &&
 	    (is_for_unheld(scan) ||
 		(scan->holder[0] != '\0' && strcmp(ocn, scan->holder) != 0));
-	enum status status = is_skipped ? OK : read_name(scan, subject, ocn);
+	enum status status = is_skipped || !is_in_range(scan, subject.tn) ?
+	    OK :
+	    read_name(scan, subject, ocn);
 	return status == OK && scan->work_max > 0 &&
 		scan->work > scan->work_max ?
 	    ERR_TOO_LONG :
@@ -326,17 +351,43 @@ number_scan_run(struct number_scan *scan)
 	return status;
 }
 
+static bool
+read_range(struct number_scan *scan)
+{
+	const char *text = http_parameter(scan->call, "range");
+	struct range range;
+
+	if (text == NULL)
+		return true;
+	if (!http_read_range(scan->call, text, NULL, &range))
+		return false;
+	scan->low = padded(range.first, 0);
+	scan->high = padded(range.last, 9);
+	struct tn shared = range.first;
+	while (!tn_is_prefix(shared, range.last))
+		shared = tn_prefix(shared, tn_count(shared) - 1);
+	if (tn_is_prefix(scan->prefix, shared))
+		scan->prefix = shared;
+	return true;
+}
+
 bool
 number_scan_init(struct number_scan *scan, struct http_call *call,
     const struct image_version *version)
 {
+	unsigned unused;
+
 	*scan = (struct number_scan){ .call = call,
 		.version = version,
 		.status = SCAN_STORED,
 		.only = ONLY_ANY,
-		.search = http_parameter(call, "q") };
+		.search = http_parameter(call, "q"),
+		.field = http_parameter(call, "field") };
 	return number_read_carrier(call, version, scan->holder) &&
 	    http_parameter_prefix(call, "prefix", &scan->prefix) &&
+	    read_range(scan) &&
+	    http_parameter_word(call, "field", &unused,
+		"assignee zip contact route lrn cnam location") &&
 	    http_parameter_word(call, "status", &scan->status,
 		"assigned aging reserved") &&
 	    http_parameter_word(call, "only", &scan->only,

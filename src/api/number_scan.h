@@ -39,9 +39,11 @@ struct number_scan {
 	const struct image_version *version;
 	char holder[OCN_TEXT]; /* also the last one of aging numbers; "": any */
 	struct tn prefix;
-	unsigned status;    /* enum scan_status */
-	unsigned only;      /* enum scan_only */
-	const char *search; /* part of the number or of a value; NULL: all */
+	struct tn low, high; /* the ends of the range, padded to all digits */
+	unsigned status;     /* enum scan_status */
+	unsigned only;       /* enum scan_only */
+	const char *search;  /* part of the number or of a value; NULL: all */
+	const char *field;   /* the only value that is searched, or NULL */
 	struct subject
 	    last;        /* in: begin after it; out: the last one examined */
 	size_t work_max; /* in units of some 50 ns; 0: no limit */
@@ -56,8 +58,8 @@ struct number_scan {
 };
 
 /*
- * Begin a scan with the parameters carrier, prefix, status, only and q. A
- * carrier may name only itself, or a carrier whose successor it is.
+ * Begin a scan with the parameters carrier, prefix, range, status, only, q and
+ * field. A carrier may name only itself, or a carrier whose successor it is.
  * @return false: the call is refused.
  */
 bool number_scan_init(struct number_scan *scan, struct http_call *call,
