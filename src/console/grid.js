@@ -1,5 +1,6 @@
 // A long list that draws only the rows in sight: an ARIA grid with one tab stop.
 import { $, html } from './dom.js';
+import { t } from './text.js';
 
 const MARGIN = 4; // rows drawn above and below those in sight
 export const GRID_MAX = 300000; // rows: browsers limit the height of an element
@@ -17,7 +18,7 @@ export class Grid {
 			aria-multiselectable="true" @scroll=${() => this.#draw()}
 			@keydown=${event => this.#onKey(event)} @click=${event => this.#onClick(event)}>
 			<div role="rowgroup" class="heads"><div role="row">
-				<span role="columnheader" class="pick"><span class="away">Selected</span></span>
+				<span role="columnheader" class="pick"><span class="away">${t('Selected')}</span></span>
 				${page.heads.map(head => html`<span role="columnheader">${head}</span>`)}
 			</div></div>
 			<div role="rowgroup" class="rows"></div>

@@ -4,8 +4,9 @@ import * as api from './api.js';
 import { Problem } from './api.js';
 import { html } from './dom.js';
 import { poolRule, pools, registry } from './session.js';
+import { t } from './text.js';
 
-const INCOMPLETE = 'This is not a complete number.';
+const INCOMPLETE = t('This is not a complete number.');
 
 export const isBlock = number => number.endsWith('*');
 export const prefixOf = number => number.replace('*', '');
@@ -27,10 +28,10 @@ export function sizeOf(block) {
 export const digitsOf = text => text.replace(/\D/g, '');
 const bare = text => text.replace(/^\s*(sips?|tel):|@.*/gi, '').trim();
 
-// The country code of the zone, or of all pools, or else that of North America
+// The country code of the zone, or of all pools; otherwise empty, and numbers need their own
 function homeCountry() {
 	const codes = new Set(pools.map(pool => /^\+(\d+) /.exec(pool.example)?.[1]));
-	return registry.country ?? ((codes.size === 1 && [...codes][0]) || '1');
+	return registry.country ?? ((codes.size === 1 && [...codes][0]) || '');
 }
 
 // What the registrar needs to read a text. People leave out the + also before a country code.
@@ -68,33 +69,73 @@ export async function parseRange(text, field) {
 	for (const number of numbers) {
 		if (!number.startsWith(registry.prefix ?? ''))
 			throw new Problem(
-				`This registry has numbers that begin with ${registry.prefix}.`,
+				t('This registry has numbers that begin with {prefix}.', registry),
 				field,
 			);
 		if (!isBlock(number) && !isWhole(number)) {
-			const digits = [...new Set(lengths(number))].join(' to ');
-			throw new Problem(`${INCOMPLETE} A number here has ${digits} digits.`, field);
+			const digits = [...new Set(lengths(number))].join('–');
+			throw new Problem(`${INCOMPLETE} ${t('A number here has {digits} digits.', { digits })}`, field);
 		}
 	}
 	return numbers;
 }
 
+// A range as the API writes it. Its end may have only the last digits: +1 201 555 0130 – 0152.
+export async function rangeBetween(firstText, lastText) {
+	const first = await parseNumber(firstText, 'first');
+	const end = digitsOf(lastText);
+	const last = /^\s*(\d\s*){1,6}$/.test(lastText)
+		? first.slice(0, -end.length) + end
+		: await parseNumber(lastText, 'last');
+	if (last.length !== first.length || last < first)
+		throw new Problem(t('The last number must be as long as the first, and not lower.'), 'last');
+	return `${first}..${last}`;
+}
+
 export async function parseNumberOrBlock(text, field) {
 	const [number, more] = await parseRange(text, field);
-	if (more) throw new Problem('Write one number of this range.', field);
+	if (more) throw new Problem(t('Write one number of this range.'), field);
 	return number;
 }
 
 export async function parseNumber(text, field) {
 	const number = await parseNumberOrBlock(text, field);
-	if (isBlock(number)) throw new Problem('Write one number of this block.', field);
+	if (isBlock(number)) throw new Problem(t('Write one number of this block.'), field);
 	return number;
+}
+
+// Countries group a number by its first digits and its length. Only the registrar knows how.
+const shapeOf = number => `${digitsOf(number).slice(0, 7)}/${digitsOf(number).length}`;
+const models = new Map(); // by shape: a number as the registrar has grouped it
+const asked = new Map(); // by shape: the promise of that
+const GROUPED_MAX = 100; // numbers in one call
+let batch; // the call that has not left yet
+
+// Learn how a number is grouped. Returns a promise, or nothing if that is known.
+function learnGrouping(number) {
+	const shape = shapeOf(number);
+	const seen = api.groupingOf(digitsOf(number));
+	if (seen && shapeOf(seen) === shape) models.set(shape, seen);
+	if (models.has(shape) || !/^\+[1-9]\d{6,14}$/.test(number)) return;
+	if (asked.has(shape)) return asked.get(shape);
+	if (!batch || batch.numbers.length === GROUPED_MAX) {
+		const numbers = [];
+		const send = async () => {
+			batch = null;
+			const { formatted = [] } = await api.get('spelling', { numbers }).catch(() => ({}));
+			for (const text of formatted) if (text.includes(' ')) models.set(shapeOf(text), text);
+		};
+		batch = { numbers, done: Promise.resolve().then(send) };
+	}
+	batch.numbers.push(number);
+	asked.set(shape, batch.done);
+	return batch.done;
 }
 
 // Group digits as the registrar has grouped the most similar number.
 function group(number) {
 	const digits = [...digitsOf(number)];
-	const model = api.groupingOf(digitsOf(number)) ?? '+';
+	const model = models.get(shapeOf(number)) ?? api.groupingOf(digitsOf(number)) ?? '+';
 	return (
 		prefixOf(model)
 			.replace(/\d/g, () => digits.shift() ?? '')
@@ -125,10 +166,16 @@ export function spell(number) {
 
 // A number or block. The digits that a number shares with its block are grey.
 export function tel(number, block) {
-	const text = spell(number);
-	const at = block && !isBlock(number) ? spell(prefixOf(block)).length : 0;
-	const shared = at > 0 && html`<span class="shared">${text.slice(0, at)}</span>`;
-	return html`<span class="tel" dir="ltr">${shared}${text.slice(at)}</span>`;
+	const node = html`<span class="tel" dir="ltr"></span>`.firstElementChild;
+	function draw() {
+		const text = spell(number);
+		const at = block && !isBlock(number) ? spell(prefixOf(block)).length : 0;
+		const shared = at > 0 && html`<span class="shared">${text.slice(0, at)}</span>`;
+		node.replaceChildren(html`${shared}${text.slice(at)}`);
+	}
+	if (isBlock(number) || isWhole(number)) learnGrouping(edge(number, '0'))?.then(draw);
+	draw();
+	return node;
 }
 
 // The address of a number's page

@@ -1,14 +1,15 @@
-// Allocate numbers. Ten thousand numbers of a pool are a square of hundreds, and a hundred is a
-// square of numbers: any available number in two clicks.
+// A carrier allocates numbers, ranges and blocks; the authority assigns and reserves them. For single
+// numbers, ten thousand are a square of hundreds, and a hundred is a square of numbers.
 import * as api from './api.js';
 import { Problem } from './api.js';
 import { inBatches } from './batch.js';
-import { contactLink, numberLink } from './components.js';
+import { carrierField, chosenCarrier, contactLink, numberLink } from './components.js';
 import {
 	$,
 	arrows,
-	count,
+	ask,
 	field,
+	general,
 	html,
 	present,
 	pressing,
@@ -17,9 +18,11 @@ import {
 	table,
 	wrong,
 } from './dom.js';
-import { isBlock, lengths, spell, tel } from './number-format.js';
+import { LABELS } from './fields.js';
+import { isBlock, lengths, parseRange, rangeBetween, spell, spellRange, tel } from './number-format.js';
 import { changeMany } from './page-number-list.js';
 import { carrierName, me, poolRule, readPools, registry } from './session.js';
+import { plural, t } from './text.js';
 
 const HUNDRED = Array.from({ length: 100 }, (_, i) => String(i).padStart(2, '0'));
 
@@ -29,9 +32,16 @@ async function readSquare(begin) {
 	const { items } = await api.get('available', { prefix: begin, limit: 1 });
 	const sample = items[0] ?? begin.padEnd(lengths(begin)[0] + 1, '0');
 	const prefix = sample.slice(0, -4);
-	const all = await api.getAll('available', {
-		prefix: begin.length > prefix.length ? begin : prefix,
-	});
+	const search = { prefix: begin.length > prefix.length ? begin : prefix, digits: sample.length - 1 };
+	// Whole hundreds need not be listed number by number. A pool may allow no such blocks.
+	const hundreds = await api.getAll('available', { ...search, size: 100 }).catch(() => []);
+	const all = hundreds.flatMap(block => HUNDRED.map(last => block.replace('*', last)));
+	const rest =
+		search.prefix === prefix
+			? [...'0123456789'].map(digit => prefix + digit).filter(one => hundreds.filter(block => block.startsWith(one)).length < 10)
+			: [search.prefix];
+	const found = await Promise.all(rest.map(one => api.getAll('available', { ...search, prefix: one })));
+	all.push(...found.flat());
 	return { prefix, available: new Set(all.filter(n => n.length === sample.length)) };
 }
 
@@ -43,18 +53,134 @@ async function allocateBatch(items) {
 		if (!carrier) throw problem;
 		throw new Problem(
 			carrier.ocn === me.ocn
-				? 'Your carrier holds it already.'
-				: `${carrierName(carrier.ocn)} was faster. Choose another one.`,
+				? t('Your carrier holds it already.')
+				: t('{carrier} was faster. Choose another one.', { carrier: carrierName(carrier.ocn) }),
 		);
 	});
 }
 
-export async function allocate() {
+export async function allocate(query) {
 	const pools = (await readPools()).filter(one => one.open);
-	if (!pools.length)
-		return html`<h1>Allocate numbers</h1>
-			<p class="empty">No pool is open. The authority opens pools:
-				${contactLink(registry.contact)}</p>`;
+	const modes = {
+		...(me.ocn && { numbers: [t('Single numbers'), squares] }),
+		range: [t('A range'), () => rangeForm(false)],
+		blocks: [t('Thousands-blocks'), blocks],
+		...(!me.ocn && { reserve: [t('Reservation'), () => rangeForm(true)] }),
+	};
+	const mode = Object.hasOwn(modes, query.get('mode')) ? query.get('mode') : Object.keys(modes)[0];
+	const tab = ([name, [label]]) => html`<button aria-pressed=${name === mode}
+		@click=${() => (location.hash = `#/${me.ocn ? 'allocate' : 'assign'}?mode=${name}`)}>${label}</button>`;
+	const body =
+		!pools.length && (me.ocn || mode === 'blocks')
+			? html`<p class="empty">${t('No pool is open. The authority opens pools: {contact}', { contact: contactLink(registry.contact) })}</p>`
+			: await modes[mode][1](pools);
+	return html`<div class="tools"><h1>${me.ocn ? t('Allocate numbers') : t('Assign or reserve numbers')}</h1>
+			<div class="kinds" role="group" aria-label=${t('What')}>${Object.entries(modes).map(tab)}</div>
+		</div>${body}`;
+}
+
+// ---- ranges and blocks
+
+const poolOptions = pools => pools.map(one => [one.prefix, `${spell(one.prefix)} ${one.location ?? ''}`]);
+
+const holderFields = () => [
+	!me.ocn && carrierField(t('Carrier')),
+	field({
+		label: LABELS.route,
+		name: 'route',
+		hint: t('Optional. Example: {example}', { example: 'sip:{number}@sbc.example' }),
+	}),
+];
+
+// Check an allocation or reservation, ask, and make it: all or nothing. `what` names the numbers.
+async function confirm(numbers, what, { carrier, route, reserved }, onDone) {
+	const ocn = carrier === undefined ? undefined : chosenCarrier(carrier);
+	const set = reserved ? { reserved } : route.trim() ? { properties: { route: route.trim() } } : undefined;
+	const send = query => api.change(reserved ? 'PATCH' : 'POST', 'numbers', { numbers, carrier: ocn, set }, { query });
+	const { warnings = [] } = await send({ dry_run: true });
+	const names = { numbers: what, carrier: ocn && carrierName(ocn) };
+	const [verb, question, result] = reserved
+		? [t('Reserve'), t('Reserve {numbers}?', names), t('Reserved: {numbers}', names)]
+		: ocn
+			? [t('Assign'), t('Assign {numbers} to {carrier}?', names), t('Assigned to {carrier}: {numbers}', names)]
+			: [t('Allocate'), t('Allocate {numbers}?', names), t('Allocated: {numbers}', names)];
+	const notes = [
+		reserved ? t('No carrier can allocate them until the reservation ends.') : !set && t('Calls reach them once they have a route.'),
+		...warnings,
+	];
+	ask(question, notes.map(note => note && html`<p>${note}</p>`), verb, async () => {
+		const done = await send();
+		present($('#allocated'), result, table(result, [t('Number or block')], done.numbers, one => [numberLink(one)]));
+		$('#allocated').scrollIntoView({ block: 'nearest' });
+		onDone();
+	});
+}
+
+function rangeForm(reserves) {
+	const send = submitting(async (values, form) => {
+		const { first, last } = values;
+		if (reserves && !values.reserved.trim())
+			throw new Problem(t('Say why these numbers are reserved.'), 'reserved');
+		const numbers = await parseRange(last.trim() ? await rangeBetween(first, last) : first, 'first');
+		const what = numbers.length > 1 ? spellRange(numbers[0], numbers.at(-1)) : spell(numbers[0]);
+		await confirm(numbers, what, values, () => form.reset());
+	});
+	return html`<form novalidate @submit=${send}>
+			${field({ label: t('First number'), name: 'first', type: 'tel', 'data-find': true, hint: t('For a whole block, write its first digits and *') })}
+			${field({ label: t('Last number'), name: 'last', type: 'tel', hint: t('Its last digits are enough. Leave it empty for one number or block.') })}
+			${reserves ? field({ label: t('Reason'), name: 'reserved', hint: t('Everybody can read it.') }) : holderFields()}
+			${general()}<p class="buttons"><button class="main" data-write>${t('Continue')}</button></p>
+		</form>
+		<div id="allocated"></div>`;
+}
+
+const BLOCKS_SHOWN = 40;
+
+async function blocks(pools) {
+	let latest; // the prefix that was asked for last
+	async function find(text) {
+		const prefix = (latest = '+' + text.replace(/\D/g, ''));
+		let [items, next, note] = [[], ''];
+		while (!items.length && next !== undefined)
+			({ items, next, note } = await api
+				.get('available', { prefix, size: 1000, limit: BLOCKS_SHOWN, cursor: next })
+				.catch(problem => ({ items: [], note: problem.message })));
+		if (prefix !== latest) return;
+		const box = block => html`<label><input type="checkbox" value=${block}> ${tel(block)}</label>`;
+		$('.offers', page).replaceChildren(...items.map(box));
+		$('#left', page).textContent = !items.length
+			? `${t('No whole thousand is available here.')} ${note ? api.sentence(note) : ''}`
+			: next
+				? t('These are the first available blocks. Type more digits to see others.')
+				: plural(items.length, '{n} block is available.', '{n} blocks are available.');
+	}
+	const send = submitting((values, form) => {
+		const numbers = [...form.querySelectorAll('.offers :checked')].map(box => box.value);
+		if (!numbers.length) throw new Problem(t('Select at least one block.'));
+		const what = plural(numbers.length, '{n} thousands-block', '{n} thousands-blocks');
+		return confirm(numbers, what, values, () => find(latest));
+	});
+	const onPool = ({ target }) => find(($('[name=begin]', page).value = spell(target.value)));
+	const page = html`<div>
+		<div class="row">
+			${field({ label: t('Pool'), name: 'pool', options: poolOptions(pools), '@change': onPool })}
+			${field({ label: t('Begins with'), name: 'begin', type: 'tel', value: spell(pools[0].prefix), '@input': ({ target }) => find(target.value) })}
+		</div>
+		<form novalidate @submit=${send}>
+			<p class="hint" id="left" role="status"></p>
+			<div class="offers" role="group" aria-label=${t('Available blocks')}></div>
+			${holderFields()}
+			${general()}<p class="buttons"><button class="main" data-write>${t('Continue')}</button></p>
+		</form>
+		<div id="allocated"></div>
+	</div>`.firstElementChild;
+	await find(pools[0].prefix);
+	return page;
+}
+
+// ---- single numbers
+
+async function squares(pools) {
 	const selected = new Set();
 	let { prefix, available } = await readSquare(pools[0].prefix);
 	let at; // the hundred that is open
@@ -74,15 +200,12 @@ export async function allocate() {
 		const cell = (hundred, i) => html`${i % 10 === 0 && html`<span>${hundred}00</span>`}
 			<button value=${hundred} aria-pressed=${hundred === at} disabled=${!left[i]}
 				data-available=${Math.ceil(left[i] / 25)}
-				aria-label=${`${spell(prefix + hundred)}: ${left[i]} available`}>
+				aria-label=${t('{prefix}: {n} available', { prefix: spell(prefix + hundred), n: left[i] })}>
 				${left[i] || '·'}</button>`;
 		const heads = HUNDRED.slice(0, 10).map(hundred => html`<span>${hundred * 100}</span>`);
-		const total = count(
-			left.reduce((a, b) => a + b),
-			'number',
-		);
+		const total = left.reduce((a, b) => a + b);
 		$('.hundreds', page).replaceChildren(html`<span></span>`, ...heads, ...HUNDRED.map(cell));
-		$('#left', page).textContent = `${total} available in ${spell(prefix + '*')}, by hundreds.`;
+		$('#left', page).textContent = plural(total, '{n} number available in {block}, by hundreds.', '{n} numbers available in {block}, by hundreds.', { block: spell(prefix + '*') });
 		arrows($('.hundreds', page));
 		drawSingles();
 	}
@@ -99,24 +222,24 @@ export async function allocate() {
 
 	function drawBasket() {
 		const first = [...selected].slice(0, 4).map(spell).join(', ');
-		const more = selected.size > 4 && ` and ${selected.size - 4} more`;
-		const hint = 'Select numbers, or allocate a hundred in which all are available.';
+		const more = selected.size > 4 && ', …';
+		const hint = t('Select numbers, or allocate a hundred in which all are available.');
 		const mayBeBlock = prefix.length + 1 >= (poolRule(prefix + at, 'block_digits') ?? 7);
 		const hundred = mayBeBlock ? [`${prefix}${at}*`] : availableIn(at);
 		$('.basket', page)
 			.replaceChildren(html`<button class="main" data-write data-off=${!selected.size}
 				@click=${allocator([...selected])}>
-					Allocate ${selected.size ? count(selected.size, 'number') : 'numbers'}</button>
+					${selected.size ? plural(selected.size, 'Allocate {n} number', 'Allocate {n} numbers') : t('Allocate numbers')}</button>
 				<button data-write data-off=${availableIn(at).length < 100}
 					@click=${allocator(hundred)}>
-					Allocate the whole hundred</button>
+					${t('Allocate the whole hundred')}</button>
 				<span class="hint">${first || hint}${more}</span>`);
 	}
 
 	const allocator = all =>
 		pressing(async () => {
 			const items = all.sort().map(number => ({ number }));
-			const { done } = await inBatches('Allocating numbers', items, allocateBatch);
+			const { done } = await inBatches(t('Allocating numbers'), items, allocateBatch);
 			for (const n of all)
 				for (const gone of isBlock(n) ? availableIn(at) : [n]) {
 					available.delete(gone);
@@ -130,7 +253,7 @@ export async function allocate() {
 		const begin = '+' + values.begin.replace(/\D/g, '').slice(0, 15);
 		const pool = pools.findLast(one => begin.startsWith(one.prefix));
 		if (!pool)
-			throw new Problem(`No open pool has these. Example: ${spell(values.pool)}`, 'begin');
+			throw new Problem(t('No open pool has these. Example: {prefix}', { prefix: spell(values.pool) }), 'begin');
 		form.elements.pool.value = pool.prefix;
 		({ prefix, available } = await readSquare(begin));
 		drawHundreds();
@@ -162,7 +285,7 @@ export async function allocate() {
 			.flatMap(availableIn)
 			.filter(n => !selected.has(n));
 		const first = next.findIndex((n, i) => n.slice(-2) <= 90 && next[i + 9] - n === 9);
-		if (first < 0) return say('From this hundred on, no ten in a row are available.');
+		if (first < 0) return say(t('From this hundred on, no ten in a row are available.'));
 		for (const n of next.slice(first, first + 10)) selected.add(n);
 		at = next[first].slice(-4, -2);
 		drawHundreds();
@@ -170,13 +293,13 @@ export async function allocate() {
 
 	const fields = [
 		{
-			label: 'Pool',
+			label: t('Pool'),
 			name: 'pool',
-			options: pools.map(one => [one.prefix, `${spell(one.prefix)} ${one.location ?? ''}`]),
+			options: poolOptions(pools),
 			'@change': onPool,
 		},
 		{
-			label: 'Begins with',
+			label: t('Begins with'),
 			name: 'begin',
 			type: 'tel',
 			size: 14,
@@ -184,27 +307,27 @@ export async function allocate() {
 			'@change': () => form.requestSubmit(),
 		},
 		{
-			label: 'Ends in',
+			label: t('Ends in'),
 			name: 'end',
 			size: 6,
 			maxlength: 4,
-			placeholder: 'any',
+			placeholder: t('any'),
 			'data-find': true,
 			'@input': drawHundreds,
 		},
 	];
-	const page = html`<div><h1>Allocate numbers</h1>
+	const page = html`<div>
 		<form class="row" @submit=${move}>
-			${fields.map(field)}<p class="hint">A question mark stands for any digit: 7?7?</p>
+			${fields.map(field)}<p class="hint">${t('A question mark stands for any digit: 7?7?')}</p>
 		</form>
 		<div class="squares">
-			<section><h2>Hundreds</h2><p class="hint" id="left" role="status"></p>
-				<div class="hundreds" role="group" aria-label="Hundreds" @click=${onHundred}></div>
+			<section><h2>${t('Hundreds')}</h2><p class="hint" id="left" role="status"></p>
+				<div class="hundreds" role="group" aria-label=${t('Hundreds')} @click=${onHundred}></div>
 			</section>
 			<section><h2 id="which"></h2>
-				<p class="hint">Select the numbers that you want.
-					<button class="plain" @click=${selectTen}>Select ten in a row</button></p>
-				<div class="singles" role="group" aria-label="Numbers" @click=${onSingle}></div>
+				<p class="hint">${t('Select the numbers that you want.')}
+					<button class="plain" @click=${selectTen}>${t('Select ten in a row')}</button></p>
+				<div class="singles" role="group" aria-label=${t('Numbers')} @click=${onSingle}></div>
 			</section>
 		</div>
 		<div class="basket buttons"></div>
@@ -218,15 +341,15 @@ export async function allocate() {
 function showAllocated(place, items, done) {
 	const cells = ({ number, why }) => [
 		tel(number),
-		why ? wrong(why) : numberLink(number, 'Yours. Set its name and route'),
+		why ? wrong(why) : numberLink(number, t('Yours. Set its name and route')),
 	];
 	present(
 		place,
-		`${count(done.length, isBlock(items[0].number) ? 'block' : 'number')} allocated`,
-		html`<p hidden=${done.length < 2}>Calls reach them once they have a route.
+		isBlock(items[0].number) ? plural(done.length, '{n} block allocated', '{n} blocks allocated') : plural(done.length, '{n} number allocated', '{n} numbers allocated'),
+		html`<p hidden=${done.length < 2}>${t('Calls reach them once they have a route.')}
 				<button class="plain" data-write @click=${() => changeMany(done)}>
-					Set it for all of them</button></p>
-			${table('Allocated numbers', ['Number', 'Result'], items, cells)}`,
+					${t('Set it for all of them')}</button></p>
+			${table(t('Allocated numbers'), [t('Number'), t('Result')], items, cells)}`,
 	);
 	place.scrollIntoView({ block: 'nearest' });
 }

@@ -1,31 +1,37 @@
-// The history pages: who held a number, and what was changed on a day. A carrier sees its own part.
+// The history pages: who held a number, and what was changed. A carrier sees its own part.
 import * as api from './api.js';
 import { Problem } from './api.js';
-import { inBatches } from './batch.js';
-import { failures, numberLink, who } from './components.js';
+import { numberLink, who } from './components.js';
 import {
 	$,
 	ask,
-	count,
 	day,
 	field,
-	figure,
 	html,
-	isoDay,
 	minute,
 	present,
 	pressing,
 	refresh,
+	saveFile,
 	submitting,
 	table,
 	whenShown,
 } from './dom.js';
-import { actorOf, inWords, isMove } from './events.js';
+import { actorOf, editsOf, inWords, isMove, labelOf } from './events.js';
+import { textOf } from './fields.js';
 import { parseNumber, parseNumberOrBlock, spell, tel } from './number-format.js';
-import { carriers, me, readCarriers } from './session.js';
+import { carriers, me } from './session.js';
+import { plural, t } from './text.js';
+import { undo } from './undo.js';
 
-const today = () => isoDay(api.now());
-const dayIn = query => (/^2\d{3}-\d\d-\d\d$/.test(query.get('on')) ? query.get('on') : today());
+const DAY_MS = 24 * 60 * 60 * 1000;
+const PAGE_EVENTS = 100;
+
+const utcDay = ms => new Date(ms).toISOString().slice(0, 10);
+const localDay = ms => utcDay(ms - new Date(ms).getTimezoneOffset() * 60000);
+const today = () => utcDay(api.now()); // the registry answers for days of UTC
+const dayIn = (query, name) =>
+	/^\d{4}-\d\d-\d\d$/.test(query.get(name)) && Date.parse(query.get(name)) > DAY_MS ? query.get(name) : '';
 
 // ---- who held a number
 
@@ -34,23 +40,23 @@ export function holders(query) {
 	const find = submitting(async ({ number: text, on }) => {
 		place.replaceChildren();
 		const number = await parseNumber(text, 'number');
-		if (!on || on > today()) throw new Problem('Choose today or an earlier day.', 'on');
+		if (!on || on > today()) throw new Problem(t('Choose today or an earlier day.'), 'on');
 		history.replaceState(null, '', `#/holders?n=${number.slice(1)}&on=${on}`);
 		present(place, ...(await answer(number, on)));
 	});
 	const fields = [
 		{
-			label: 'Telephone number',
+			label: t('Telephone number'),
 			name: 'number',
 			type: 'tel',
 			'data-find': true,
 			value: asked && spell(`+${asked}`),
 		},
-		{ label: 'Day', name: 'on', type: 'date', value: dayIn(query) },
+		{ label: t('Day (UTC)'), name: 'on', type: 'date', value: dayIn(query, 'on') || today() },
 	];
-	const page = html`<h1>Who held a number?</h1>
+	const page = html`<h1>${t('Who held a number?')}</h1>
 		<form class="held row" novalidate @submit=${find}>
-			${fields.map(field)}<p class="buttons"><button class="main">Find</button></p>
+			${fields.map(field)}<p class="buttons"><button class="main">${t('Find')}</button></p>
 		</form>
 		<div id="answer"></div>`;
 	const [form, place] = [$('form', page), $('#answer', page)];
@@ -69,23 +75,26 @@ async function answer(number, on) {
 		api.getAll('events', { number, order: 'newest' }),
 	]);
 	const ocns = then.holders.map(one => one.ocn).filter((ocn, i, all) => ocn !== all[i - 1]);
-	const subject = ocns.length
-		? html`${ocns.map((ocn, i) => html`${i > 0 && ', then '}${who(ocn)}`)} held`
-		: `The registry has no record that ${me.ocn ? 'you' : 'anybody'} held`;
+	const names = { number: tel(number), day: day(on) };
+	const heading = ocns.length
+		? t('{carriers} held {number} on {day}', { ...names, carriers: ocns.map(who).reduce((first, second) => t('{first}, then {second}', { first, second }).flat()) })
+		: me.ocn
+			? t('The registry has no record that you held {number} on {day}', names)
+			: t('The registry has no record that anybody held {number} on {day}', names);
 	const cells = event => [minute(event.time), tel(event.number), inWords(event)];
 	const none = me.ocn
-		? 'Your carrier has never held this number.'
-		: 'The registry knows no holder of this number.';
+		? t('Your carrier has never held this number.')
+		: t('The registry knows no holder of this number.');
 	const limit = me.ocn
-		? 'A carrier sees its own part of the history. The numbering authority sees all holders.'
-		: 'The registry knows nothing of the time before a number came into it.';
+		? t('A carrier sees its own part of the history. The numbering authority sees all holders.')
+		: t('The registry knows nothing of the time before a number came into it.');
 	return [
-		html`${subject} ${tel(number)} on ${day(on)}`,
-		html`${table('Allocations, ports and releases', ['Time', 'Number or block', 'What'], events.filter(isMove), cells, none)}
-			<p class="more">Today: ${who(now.carrier?.ocn)}</p>
-			<p class="hint">${limit} Times are UTC.</p>
-			<p class="buttons">${numberLink(number, 'Open the number', 'button')}
-				<button @click=${() => print()}>Print</button></p>`,
+		heading,
+		html`${table(t('Allocations, ports and releases'), [t('Time'), t('Number or block'), t('What')], events.filter(isMove), cells, none)}
+			<p class="more">${t('Today: {carrier}', { carrier: who(now.carrier?.ocn) })}</p>
+			<p class="hint">${limit}</p>
+			<p class="buttons">${numberLink(number, t('Open the number'), 'button')}
+				<button @click=${() => print()}>${t('Print')}</button></p>`,
 	];
 }
 
@@ -98,53 +107,78 @@ async function filterOf(text) {
 	return { key: text || undefined };
 }
 
-const mayUndo = event => event.action_id && (isMove(event) || /changed|locked/.test(event.type));
+const TYPES = [
+	['', t('Everything')],
+	['changed', t('Changed values')],
+	['allocated', t('Allocations')],
+	['ported', t('Ports')],
+	['released', t('Releases')],
+	['pin-wrong', t('Wrong PINs')],
+];
 
-// Undo actions one after another. Each of `actions` is a body for /v1/undo.
-async function undo(actions) {
-	const refused = [];
-	let undone = 0;
-	async function one([{ action_id, number }]) {
-		const errors = [];
-		const result = await api.stream('undo', { action_id, number }, null, line => {
-			if (line.detail) errors.push({ number: line.number, why: api.sentence(line.detail) });
-		});
-		refused.push(...errors);
-		undone += result.added + result.changed + result.removed;
-	}
-	const { failed } = await inBatches('Undoing', actions, one, { size: 1, lanes: 1 });
-	refused.push(...failed);
-	refresh(`${count(undone, 'change')} undone.`);
-	return failures(`${figure(undone)} undone, ${figure(refused.length)} not`, refused);
-}
-
-const askUndo = (what, actions) =>
-	ask(
-		'Undo?',
-		html`<p>${what}.</p>
-			<p>A number gets back its earlier values and its earlier carrier. One that was allocated
-				is released. A number that has changed since stays as it is.</p>`,
-		'Undo',
-		() => undo(actions),
+// The old and new values in an event, or in a line of an import's preview
+export const editList = (event, showsOld = true) =>
+	editsOf(event).map(
+		([name, from, to]) => html`<div>${labelOf(name)}:
+			${showsOld && html`<del><bdi>${textOf(from) || t('none')}</bdi></del> →`}
+			<ins><bdi>${textOf(to) || t('none')}</bdi></ins></div>`,
 	);
 
+const mayUndo = event => event.action_id && (isMove(event) || /changed|locked|reserved/.test(event.type));
+
+// `actionsOf` gets the values of the fields in `what`.
+const askUndo = (what, actionsOf) =>
+	ask(
+		t('Undo?'),
+		html`${what}<p>${t('A number gets back its earlier values and its earlier carrier. One that was allocated is released. A number that has changed since stays as it is.')}</p>`,
+		t('Undo'),
+		values => undo(actionsOf(values)),
+	);
+
+function askUndoEvent(event) {
+	const { action_id, number } = event;
+	const options = [
+		[number, t('Only {number}', { number: spell(number) })],
+		['', t('All numbers of the same request or import')],
+	];
+	askUndo(
+		html`<p>${inWords(event)}</p>${field({ label: t('Undo it for'), name: 'scope', options })}`,
+		({ scope }) => [{ action_id, number: scope || undefined }],
+	);
+}
+
+function cellsOf(event) {
+	const { time, number, pool, type } = event;
+	const edits = editList(event, type !== 'allocated');
+	return [
+		html`<time title=${time}>${minute(time)}</time>`,
+		number ? numberLink(number) : pool && spell(pool),
+		[(type !== 'changed' || edits.length < (event.what?.length ?? 1)) && inWords(event), edits],
+		html`<bdi title=${event.action_id}>${actorOf(event)}</bdi>`,
+		mayUndo(event) &&
+			html`<button class="plain" data-write @click=${() => askUndoEvent(event)}>${t('Undo')}</button>`,
+	];
+}
+
 export async function changes(query) {
-	const on = dayIn(query);
+	const from = query.has('from') ? dayIn(query, 'from') : localDay(api.now() - 30 * DAY_MS);
+	const to = dayIn(query, 'to');
 	const text = query.get('q')?.trim() ?? '';
-	const period = { since: `${on}T00:00:00Z`, until: `${on}T23:59:59Z`, order: 'newest' };
+	const type = query.get('type') ?? '';
+	const filter = {
+		...(await filterOf(text)),
+		type,
+		since: from && new Date(`${from}T00:00`).toISOString(),
+		until: to && new Date(`${to}T23:59:59.999`).toISOString(),
+		order: 'newest',
+	};
 	const events = [];
-	const filter = await filterOf(text);
 	let cursor; // null after the last page
 
 	// Read the next page. One that is empty may not be the last.
-	async function readMore() {
-		for (const n = events.length; cursor !== null && events.length === n;) {
-			const page = await api.get('events', {
-				...period,
-				...filter,
-				cursor,
-				limit: api.PAGE_MAX,
-			});
+	async function readMore(limit = PAGE_EVENTS) {
+		for (const n = events.length; cursor !== null && events.length === n; ) {
+			const page = await api.get('events', { ...filter, cursor, limit });
 			events.push(...page.items);
 			cursor = page.more ? page.next : null;
 		}
@@ -152,73 +186,59 @@ export async function changes(query) {
 
 	// A block's events are listed with a number, but undoing the number must not touch the block.
 	const undoAll = pressing(async () => {
-		while (cursor !== null) await readMore();
+		while (cursor !== null) await readMore(api.PAGE_MAX);
 		const { number } = filter;
 		const own = events.filter(event => mayUndo(event) && (!number || event.number === number));
-		const actions = [...new Set(own.map(event => event.action_id))];
+		const ids = [...new Set(own.map(event => event.action_id))];
+		const names = { text, time: minute(own.at(-1)?.time ?? api.now()) };
 		askUndo(
-			`All ${count(own.length, 'change')} found by “${text}”` +
-				(number ? '' : ', each with the rest of its request or import'),
-			actions.map(action_id => ({ action_id, number })),
+			html`<p><strong>${plural(own.length, '{n} change found by “{text}”, since {time}.', 'All {n} changes found by “{text}”, since {time}.', names)}</strong>
+				${!number && t('Each is undone with the rest of its request or import.')}</p>`,
+			() => ids.map(action_id => ({ action_id, number })),
 		);
 	});
 
-	function cells(event) {
-		const { time, number, pool, action_id } = event;
-		const undoOne = () =>
-			askUndo(`${spell(number)}: ${inWords(event)}`, [{ action_id, number }]);
-		return [
-			time.slice(11, 19),
-			html`<bdi>${actorOf(event)}</bdi>`,
-			number ? numberLink(number) : pool && spell(pool),
-			inWords(event),
-			action_id && html`<bdi class="hint">${action_id}</bdi>`,
-			mayUndo(event) &&
-				html`<button class="plain" data-write @click=${undoOne}>Undo</button>`,
-		];
-	}
+	const loadMore = pressing(async () => {
+		await readMore();
+		draw();
+		for (const more = $('[data-more]', place); more?.checkVisibility(); ) more.click();
+		$('#older', place)?.focus({ preventScroll: true });
+	});
 
 	function draw() {
-		const plain = (name, act, write) =>
-			html`<button class="plain" data-write=${write} @click=${act}>${name}</button>`;
-		const none = text ? 'No change matches.' : 'No changes on this day.';
-		const heads = ['Time (UTC)', 'By', 'Number', 'What', 'Action', ''];
+		const heads = [t('Time'), t('Number'), t('What'), t('By'), ''];
+		const n = events.length;
+		const offersUndo = (filter.key || filter.number) && events.filter(mayUndo).length > 1;
 		place.replaceChildren(html`<p class="hint">
-				${cursor && 'The latest '}${count(events.length, 'change')} on ${day(on)}.
-				${
-					cursor &&
-					plain(
-						'Load more',
-						pressing(() => readMore().then(draw)),
-					)
-				}
-				${(filter.key || filter.number) && events.filter(mayUndo).length > 1 && plain('Undo all of them', undoAll, true)}</p>
-			${table('Changes', heads, events, cells, none)}`);
+				${cursor ? plural(n, 'The latest {n} change.', 'The latest {n} changes.') : plural(n, '{n} change.', '{n} changes.')}
+				${t('Old and new values are shown until the retention period ends.')}
+				${offersUndo && html`<button class="plain" data-write @click=${undoAll}>${t('Undo all of them')}</button>`}</p>
+			${table(t('Changes'), heads, events, cellsOf, t('No change in this period matches.'))}
+			${cursor && html`<p class="buttons"><button id="older" @click=${loadMore}>${t('Load older changes')}</button></p>`}`);
 	}
 
-	const search = submitting(values => {
-		if (values.q.trim()) filterOf(values.q.trim()); // a wrong number is refused at its field
+	const search = submitting(async values => {
+		await filterOf(values.q.trim()); // a wrong number is refused at its field
+		if (values.to && values.to < values.from)
+			throw new Problem(t('The period ends before it begins.'), 'to');
 		history.replaceState(null, '', `#/changes?${new URLSearchParams(values)}`);
 		refresh();
 	});
+	const save = pressing(async () => saveFile('changes.csv', await api.getCsv('events', filter)));
 	const fields = [
-		{
-			label: 'Find',
-			name: 'q',
-			type: 'search',
-			'data-find': true,
-			placeholder: 'Number, OCN or key',
-			value: text,
-		},
-		{ label: 'Day', name: 'on', type: 'date', value: on },
+		{ label: t('Find'), name: 'q', type: 'search', 'data-find': true, placeholder: t('Number, OCN or key'), value: text },
+		{ label: t('Kind'), name: 'type', options: TYPES, value: type },
+		{ label: t('From'), name: 'from', type: 'date', value: from },
+		{ label: t('Until'), name: 'to', type: 'date', value: to },
 	];
-	const page = html`<h1>Changes</h1>
+	const page = html`<div class="tools"><h1>${t('Changes')}</h1>
+			<span class="right"><button @click=${save}>${t('Export')}</button></span></div>
 		<form class="row" @submit=${search}>
-			${fields.map(field)}<p class="buttons"><button>Show</button></p>
+			${fields.map(field)}<p class="buttons"><button class="main">${t('Show')}</button></p>
 		</form>
 		<div id="found"></div>`;
 	const place = $('#found', page);
-	await Promise.all([readMore(), readCarriers()]);
+	await readMore();
 	draw();
 	return page;
 }

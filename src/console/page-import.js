@@ -1,36 +1,55 @@
-// Import a CSV file: choose it, preview what it would change, confirm. The registrar reads and
+// Import or sync a CSV file: choose it, preview the changes, confirm. The registrar reads and
 // checks the file; the preview is its dry run.
 import * as api from './api.js';
-import { $, count, field, figure, html, present, pressing, say, submitting, table } from './dom.js';
-import { editsOf, labelOf } from './events.js';
-import { textOf } from './fields.js';
+import { Problem } from './api.js';
+import { $, field, figure, general, html, present, pressing, say, submitting, table } from './dom.js';
 import { tel } from './number-format.js';
+import { editList } from './page-history.js';
 import { goPort } from './page-ports.js';
+import { me, readCarriers } from './session.js';
+import { plural, t } from './text.js';
+import { undoButton } from './undo.js';
 
 const GROUPS = {
-	added: 'New',
-	changed: 'Changed',
-	removed: 'Released',
-	held: 'Held by others',
-	refused: 'Refused',
+	added: t('New'),
+	changed: t('Changed'),
+	ported: t('Ported'),
+	removed: t('Removed'),
+	kept: t('Kept as they are'),
+	held: t('Held by others'),
+	refused: t('Refused'),
 };
 
-export function importFile() {
-	const check = submitting(async ({ file }, form) => {
-		if (!file.name) return;
-		form.reset(); // so that the corrected file can be chosen again
+export const importFile = () => filePage(false);
+export const syncFile = () => filePage(true);
+
+function filePage(isSync) {
+	let chosen; // the name and content of the file
+	const check = submitting(async ({ file, sync, take_over, force }, form) => {
 		place.replaceChildren();
-		const csv = await readFile(file);
-		present(place, file.name, preview(place, csv, await run(csv, true)));
+		if (file.name) chosen = { name: file.name, csv: await readFile(file) };
+		if (!chosen) return;
+		if (isSync && !/^[a-z0-9_-]{1,32}$/.test(sync))
+			throw new Problem(t('Name the list with up to 32 lower-case letters, digits, - or _.'), 'sync');
+		form.elements.file.value = ''; // so that the corrected file can be chosen again
+		const job = { csv: chosen.csv, sync, take_over: !!take_over, force: !!force };
+		form.inert = true; // the preview must be that of the options shown
+		const found = await run(job, true).finally(() => (form.inert = false));
+		present(place, chosen.name, preview(place, job, found));
 	});
-	const hint =
-		'The first line names the columns, as in an export: number, route, lrn, cnam, assignee and ' +
-		'so on. Put # before the name of a column to ignore it. An empty cell leaves a value, and - ' +
-		'removes it. The word delete in a column named action releases the number. Nothing is ' +
-		'changed before you confirm.';
-	const page = html`<h1>Import numbers</h1>
+	const hint = isSync
+		? t('The first line names the columns. Each row needs number, and ocn or reserved. Nothing is changed before you confirm.')
+		: t('The first line names the columns, as in an export: number, route, lrn, cnam, assignee and so on. Put # before the name of a column to ignore it. An empty cell leaves a value, and - removes it. The word delete in a column named action releases the number. Nothing is changed before you confirm.');
+	const option = (name, label) =>
+		html`<p class="field"><label><input type="checkbox" name=${name}> ${label}</label></p>`;
+	const page = html`<h1>${isSync ? t('Sync a list') : t('Import numbers')}</h1>
+		${isSync && html`<p>${t('The registry follows the file: rows that have left it since the last sync are removed.')}</p>`}
 		<form @change=${check}>
-			${field({ label: 'CSV file', name: 'file', type: 'file', accept: '.csv,.txt', hint })}
+			${isSync && field({ label: t('Name of the list'), name: 'sync', hint: t('Use the same name for each version of the file. Example: plan') })}
+			${field({ label: t('CSV file'), name: 'file', type: 'file', accept: '.csv,.txt', hint })}
+			${!me.ocn && option('take_over', t('Port numbers that another carrier holds to the carrier in the file'))}
+			${isSync && option('force', t('Allow more than a tenth of the list to lose or change its holder'))}
+			${general()}
 		</form>
 		<div id="preview"></div>`;
 	const place = $('#preview', page);
@@ -48,13 +67,14 @@ async function readFile(file) {
 }
 
 // Import, or make a dry run. Returns the result, and the reported lines by group.
-async function run(csv, isDryRun) {
-	const lines = { added: [], changed: [], removed: [], held: [], refused: [], warning: [] };
-	const query = { keep_going: true, dry_run: isDryRun };
+async function run({ csv, ...options }, isDryRun) {
+	const lines = Object.fromEntries([...Object.keys(GROUPS), 'warning'].map(group => [group, []]));
+	// A sync is all or nothing: with skipped rows the registry would not match the list.
+	const query = { ...options, keep_going: !options.sync, dry_run: isDryRun };
 	const result = await api
 		.stream('imports', csv, query, line => {
 			const { type, code, done, total } = line;
-			if (type === 'progress') say(`${figure(done)} of ${count(total, 'number')} …`);
+			if (type === 'progress') say(t('{done} of {total} …', { done: figure(done), total: figure(total) }));
 			else if (type === 'error') lines[code === 'not-holder' ? 'held' : 'refused'].push(line);
 			else lines[type === 'difference' ? code : type]?.push(line);
 		})
@@ -63,72 +83,86 @@ async function run(csv, isDryRun) {
 	return { result, lines };
 }
 
-const problemOf = ({ line, detail }) => (line ? `Line ${line}: ` : '') + api.sentence(detail);
+function problemOf({ line, detail }) {
+	// The registrar names the options of e164ctl.
+	const text = detail.replace(/--(force|take-over)/, t('the option above'));
+	const problem = api.sentence(text);
+	return line ? t('Line {line}: {problem}', { line, problem }) : problem;
+}
 
 function describe(line) {
-	if (line.type !== 'difference') return problemOf(line);
-	if (line.code === 'removed') return 'Will be released.';
-	return editsOf(line).map(
-		([name, from, to]) => html`<div>${labelOf(name)}:
-			${line.code === 'changed' && html`<del><bdi>${textOf(from) || 'none'}</bdi></del> →`}
-			<ins><bdi>${textOf(to) || 'none'}</bdi></ins></div>`,
-	);
+	if (line.code === 'removed') return t('Will be released or removed.');
+	const edits = editList(line, line.code !== 'added');
+	return edits.length ? edits : problemOf(line);
 }
 
 const lineTable = (caption, lines, none) =>
 	table(
 		caption,
-		['Number', 'Details'],
+		[t('Number'), t('Details')],
 		lines,
 		line => [line.number && tel(line.number), describe(line)],
 		none,
 	);
 
-function preview(place, csv, { result, lines }) {
-	const held = lines.held.map(line => line.number);
+const portButton = ({ held }) =>
+	me.ocn &&
+	held.length > 0 &&
+	html`<button @click=${() => goPort('in', held.map(line => line.number))}>
+		${t('Port in {n} held by others', { n: figure(held.length) })}</button>`;
+
+async function apply(place, job) {
+	const { result, lines } = await run(job, false);
+	const failed = [...lines.refused, ...lines.held];
+	const [n, removed] = [result.added + result.changed, figure(result.removed)];
+	present(
+		place,
+		result.removed
+			? plural(n, '{n} number imported, {removed} removed', '{n} numbers imported, {removed} removed', { removed })
+			: plural(n, '{n} number imported', '{n} numbers imported'),
+		html`${result.stopped && html`<p class="wrong">${t('An error stopped the import. Run it again to finish it.')}</p>`}
+			${failed.length > 0 && [html`<p><strong>${t('Not imported')}</strong></p>`, lineTable(t('Not imported'), failed)]}
+			<p class="buttons"><a class="button" href="#/numbers">${t('Show the numbers')}</a>
+				${n + result.removed > 0 && undoButton([result.action_id])}${portButton(lines)}</p>`,
+	);
+	if (!me.ocn) readCarriers().catch(() => {}); // the file may have created some
+}
+
+function preview(place, job, { result, lines }) {
+	const { ported = 0, removed } = result;
+	const [held, kept] = [lines.held.length, lines.kept.length];
 	// The registrar counts all lines, but lists only the first thousands.
-	const counts = { ...result, held: held.length, refused: result.refused - held.length };
-	const groups = Object.entries(GROUPS).filter(([group]) => group !== 'removed' || result.removed);
-	const releases = result.removed > 0 ? ` and release ${figure(result.removed)}` : '';
-	const toDo = result.added + result.changed;
+	const refused = Math.max(result.refused - held - kept, lines.refused.length);
+	const counts = { ...result, changed: result.changed - ported, held, kept, refused };
+	const groups = Object.keys(GROUPS).filter(group => counts[group] || ['added', 'changed', 'refused'].includes(group));
+	const n = result.added + result.changed;
+	const isBlocked = !!result.stopped || (!!job.sync && !result.ok);
+	const verb = job.sync
+		? plural(n + removed, 'Apply {n} difference', 'Apply {n} differences')
+		: removed
+			? plural(n, 'Import {n} number and release {removed}', 'Import {n} numbers and release {removed}', { removed: figure(removed) })
+			: plural(n, 'Import {n} number', 'Import {n} numbers');
 	function show(group) {
 		for (const button of $('.kinds', part).children)
 			button.ariaPressed = button.value === group;
-		$('.shown', part).replaceChildren(
-			lineTable(GROUPS[group], lines[group], 'The file has no such line.'),
-		);
+		$('.shown', part).replaceChildren(lineTable(GROUPS[group], lines[group], t('The file has no such line.')));
 	}
-	const portButton = () =>
-		held.length > 0 &&
-		html`<button @click=${() => goPort('in', held)}>
-			Port in ${figure(held.length)} held by others</button>`;
-	const confirm = pressing(async () => {
-		const { result, lines } = await run(csv, false);
-		const failed = [...lines.refused, ...lines.held];
-		present(
-			place,
-			`${count(result.added + result.changed, 'number')} imported` +
-				(result.removed > 0 ? `, ${figure(result.removed)} released` : ''),
-			html`${failed.length > 0 && [html`<p><strong>Not imported</strong></p>`, lineTable('Not imported', failed)]}
-				<p class="buttons">
-					<a class="button" href="#/numbers">Our numbers</a>${portButton()}</p>`,
-		);
-	});
-	const groupButton = ([group, name]) => html`<button value=${group} @click=${() => show(group)}>
-		${name} <b>${figure(counts[group])}</b></button>`;
+	const groupButton = group => html`<button value=${group} @click=${() => show(group)}>
+		${GROUPS[group]} <b>${figure(counts[group])}</b></button>`;
+	const note = isBlocked
+		? t('Nothing can be applied until the errors are corrected.')
+		: refused > 0 && t('Refused lines are skipped. Correct them in the file and import it again: unchanged lines do nothing.');
 	const part = html`<div>
 		${lines.warning.slice(0, 10).map(line => html`<p>${problemOf(line)}</p>`)}
-		<p>${count(result.unchanged, 'number is', 'numbers are')} unchanged.</p>
-		<div class="kinds" role="group" aria-label="Show lines">
-			${groups.map(groupButton)}</div>
+		<p>${plural(result.unchanged, '{n} number is unchanged.', '{n} numbers are unchanged.')}</p>
+		<div class="kinds" role="group" aria-label=${t('Show lines')}>${groups.map(groupButton)}</div>
 		<div class="shown"></div>
-		<p class="buttons">
-			<button class="main" data-write data-off=${!toDo && !releases} @click=${confirm}>
-				Import ${count(toDo, 'number')}${releases}</button>${portButton()}
+		<p class="basket buttons">
+			<button class="main" data-write data-off=${isBlocked || (!job.sync && !n && !removed)}
+				@click=${pressing(() => apply(place, job))}>${verb}</button>${portButton(lines)}
 		</p>
-		<p class="hint">Refused lines are skipped. Correct them in the file and import it again:
-			unchanged lines do nothing.</p>
+		<p class="hint">${note}</p>
 	</div>`.firstElementChild;
-	show(Object.keys(GROUPS).find(group => counts[group]) ?? 'added');
+	show(isBlocked && refused ? 'refused' : (groups.find(group => counts[group]) ?? 'added'));
 	return part;
 }

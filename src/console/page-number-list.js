@@ -1,4 +1,4 @@
-// The list of the carrier's numbers and blocks, and what can be done with many of them at once.
+// The list of a carrier's numbers and blocks, and what can be done with many of them at once.
 // The registrar searches and filters; the page loads more rows as they scroll into sight.
 import * as api from './api.js';
 import { Problem } from './api.js';
@@ -7,7 +7,6 @@ import { failures, numberLink, state } from './components.js';
 import {
 	$,
 	ask,
-	count,
 	day,
 	field,
 	figure,
@@ -26,28 +25,35 @@ import {
 	isBlock,
 	numberAddress,
 	parseNumber,
+	parseNumberOrBlock,
+	rangeBetween,
 	sizeOf,
 	spell,
 	spellRange,
 	tel,
 } from './number-format.js';
 import { goPort } from './page-ports.js';
-import { agingDays, carrierName, me } from './session.js';
+import { agingDays, carrierName, carriers, me } from './session.js';
+import { plural, t } from './text.js';
+import { undoButton } from './undo.js';
 
 const FILTERS = {
-	all: ['All', {}],
-	block: ['Blocks', { only: 'blocks' }],
-	own: ['Own route', { only: 'own-route' }],
-	ported: ['Ported in', { only: 'ported' }],
-	locked: ['Locked', { only: 'locked' }],
-	aging: ['Aging', { status: 'aging' }],
+	all: [t('All'), {}],
+	block: [t('Blocks'), { only: 'blocks' }],
+	own: [t('Own route'), { only: 'own-route' }],
+	ported: [t('Ported in'), { only: 'ported' }],
+	locked: [t('Locked'), { only: 'locked' }],
+	aging: [t('Aging'), { status: 'aging' }],
+	reserved: [t('Reserved'), { status: 'reserved' }],
 };
-const PAGE_ROWS = 250;
+const SEARCHED = ['assignee', 'zip', 'route', 'lrn', 'cnam'];
+const NO_FILTER = { q: '', field: '', kind: 'all', carrier: '' };
+const PAGE_ROWS = 100;
 const TYPING_MS = 150;
 const SETTLE_MS = 300; // of scrolling
 
 // It is kept while one looks at a number. `next` is the cursor after the rows in `found`.
-const list = { q: '', kind: 'all', at: 0, top: 0, selected: new Set(), found: [], next: null };
+const list = { ...NO_FILTER, at: 0, top: 0, selected: new Set(), found: [], next: null };
 
 // The position of a number in what was found last, and the numbers before and after it
 export function neighbors(number) {
@@ -59,12 +65,11 @@ export function neighbors(number) {
 	return { at, total, before: found[at - 1]?.number, after: found[at + 1]?.number };
 }
 
+const changedFilters = other => Object.keys(NO_FILTER).filter(name => list[name] !== other[name]);
+
 // The address of the list with its filter
 export function listAddress() {
-	const query = new URLSearchParams({
-		...(list.q && { q: list.q }),
-		...(list.kind !== 'all' && { kind: list.kind }),
-	});
+	const query = new URLSearchParams(changedFilters(NO_FILTER).map(name => [name, list[name]]));
 	return `#/numbers${query.size ? '?' : ''}${query}`;
 }
 
@@ -92,11 +97,22 @@ function joined(rows) {
 }
 
 // The filter as parameters of /v1/numbers
-function parameters() {
-	const q = isDigits(list.q)
-		? list.q.replace(/\D/g, '').replace(/^0+(?=\d{7})/, '')
-		: list.q.trim();
-	return { q, status: 'assigned', ...FILTERS[list.kind][1] };
+async function parameters() {
+	const { field, carrier, kind } = list;
+	const text = list.q.trim();
+	// The authority also sees what has no holder: reservations, and the locations of blocks.
+	const query = { field, carrier, status: me.ocn && 'assigned', ...FILTERS[kind][1] };
+	if (field) return { ...query, q: text };
+	const ends = text.split(/\.\.|\s(?:\p{Pd}|to)\s/u);
+	if (ends.length === 2 && ends.every(isDigits))
+		return { ...query, range: await rangeBetween(...ends) };
+	if (/^[^*]+\*$/.test(text) && isDigits(text.slice(0, -1)))
+		return { ...query, range: await parseNumberOrBlock(text) };
+	const q = isDigits(text) ? text.replace(/\D/g, '').replace(/^0+(?=\d{7})/, '') : text;
+	// Digits with punctuation may also be a postal code or an IP address.
+	const isValue =
+		q !== text && !text.startsWith('+') && (await api.get('numbers', { ...query, q: text, limit: 1 })).items.length;
+	return { ...query, q: isValue ? text : q };
 }
 
 let search = 0; // only the latest search may fill the list
@@ -104,7 +120,7 @@ let search = 0; // only the latest search may fill the list
 // Read rows until the list has so many. A page of a search may be short or empty.
 async function readRows(wanted, { isNew, onPage } = {}) {
 	const own = ++search;
-	const query = parameters();
+	const query = isNew || !list.query ? await parameters() : list.query;
 	let [rows, cursor] = isNew ? [[], ''] : [list.found, list.next];
 	while (cursor !== null && rows.length < wanted) {
 		const limit = Math.min(api.PAGE_MAX, Math.max(PAGE_ROWS, wanted - rows.length));
@@ -113,7 +129,7 @@ async function readRows(wanted, { isNew, onPage } = {}) {
 		const typed = isEmpty && isDigits(list.q) && (await parseNumber(list.q).catch(() => {}));
 		if (own !== search) return;
 		rows.push(...joined(items));
-		Object.assign(list, { typed, found: rows, next: (cursor = next) });
+		Object.assign(list, { query, typed, found: rows, next: (cursor = next) });
 		onPage?.();
 	}
 }
@@ -125,18 +141,20 @@ function stateOf({
 	parts,
 	aging_until: until,
 	locks,
+	status,
 	ported,
 	block,
 	donor = block?.carrier,
 }) {
-	if (until) return state('aging', `Aging until ${day(until)}`);
-	if (locks?.all || locks?.port) return state('locked', locks.all ? 'Frozen' : 'Locked');
-	if (parts) return `Range in ${figure(parts.length)} parts`;
-	if (isBlock(number)) return sizeOf(number) ? `Block of ${figure(sizeOf(number))}` : 'Block';
-	return ported && (donor ? html`From <bdi>${carrierName(donor.ocn)}</bdi>` : 'Ported in');
+	if (until) return state('aging', t('Aging until {day}', { day: day(until) }));
+	if (status === 'reserved') return state('locked', t('Reserved'));
+	if (locks?.all || locks?.port) return state('locked', locks.all ? t('Frozen') : t('Locked'));
+	if (parts) return t('Range in {n} parts', { n: figure(parts.length) });
+	if (isBlock(number)) return sizeOf(number) ? t('Block of {n}', { n: figure(sizeOf(number)) }) : t('Block');
+	return ported && (donor ? t('From {carrier}', { carrier: carrierName(donor.ocn) }) : t('Ported in'));
 }
 
-const ownBlock = ({ block }) => block?.carrier?.ocn === me.ocn && block.number;
+const ownBlock = ({ block, carrier }) => carrier && block?.carrier?.ocn === carrier.ocn && block.number;
 
 // Lists have no dates. So the latest event is read for each row that stays in sight.
 function changedCell(row) {
@@ -152,14 +170,18 @@ function changedCell(row) {
 
 function cellsOf(row) {
 	const { number, uri, properties: { cnam, location, route } = {} } = row;
-	const target = uri ?? route ?? (row.aging_until ? '' : 'No route');
-	const name = cnam ?? (isBlock(number) ? location : '');
+	const target = uri ?? route ?? (row.carrier ? t('No route') : '');
+	const holder = (row.carrier ?? row.last_carrier)?.ocn;
+	const ownName = cnam ?? (isBlock(number) ? location : '');
+	const name = row.reserved ?? (me.ocn ? ownName : holder && carrierName(holder));
+	const subscriber = [row.subscriber?.assignee, row.subscriber?.zip].filter(Boolean).join(', ');
 	const title = row.parts
 		? html`<span class="tel" dir="ltr">${spellRange(number, row.parts.at(-1).number)}</span>`
 		: html`<a tabindex="-1" href=${numberAddress(number)}>${tel(number, ownBlock(row))}</a>`;
 	return html`<span role="gridcell">${title}</span>
 		<span role="gridcell">
-			<bdi class=${(!cnam || inherits(row, 'cnam')) && 'shared'} title=${name}>${name}</bdi></span>
+			<bdi class=${me.ocn && (!cnam || inherits(row, 'cnam')) && 'shared'} title=${name}>${name}</bdi></span>
+		<span role="gridcell"><bdi title=${subscriber}>${subscriber}</bdi></span>
 		<span role="gridcell" class=${route && !inherits(row, 'route') ? 'route' : 'route shared'}
 			title=${target}>${target}</span>
 		<span role="gridcell">${stateOf(row)}</span>
@@ -167,23 +189,31 @@ function cellsOf(row) {
 }
 
 export async function numberList(query) {
-	const q = query.get('q') ?? '';
-	const kind = Object.hasOwn(FILTERS, query.get('kind')) ? query.get('kind') : 'all';
-	if (q !== list.q || kind !== list.kind) reset({ q, kind });
+	const filter = {
+		q: query.get('q') ?? '',
+		field: SEARCHED.find(name => name === query.get('field')) ?? '',
+		kind: Object.hasOwn(FILTERS, query.get('kind')) ? query.get('kind') : 'all',
+		carrier: (!me.ocn && query.get('carrier')) || '',
+	};
+	if (changedFilters(filter).length) reset(filter);
+	const title = me.ocn ? t('Our numbers') : t('Numbers');
+	let failure = null;
 	// Read again as far as the current row and the selected ones.
 	const last = list.found.findLastIndex(row => list.selected.has(row.number));
 	const before = selectedNumbers();
-	await readRows(Math.max(list.at, last) + PAGE_ROWS, { isNew: true });
+	await readRows(Math.max(list.at, last) + PAGE_ROWS, { isNew: true }).catch(problem => {
+if (!problem.field) throw problem;
+failure = problem; // of the search text, which can be corrected on the page
+});
 	const kept = list.found.filter(row => partsOf(row).every(part => before.has(part.number)));
 	list.selected = new Set(kept.map(row => row.number));
 	let loading = null; // the promise of the latest load
-	let failure = null;
 	let typing;
 
 	const plain = (name, act) => html`<button class="plain" @click=${act}>${name}</button>`;
 	const grid = new Grid(list, {
-		label: 'Our numbers',
-		heads: ['Number', LABELS.cnam, LABELS.route, 'State', 'Changed'],
+		label: title,
+		heads: [t('Number'), me.ocn ? LABELS.cnam : t('Carrier'), LABELS.assignee, LABELS.route, t('State'), t('Changed')],
 		cellsOf,
 		classOf: row => isBlock(row.number) && 'block',
 		empty,
@@ -204,15 +234,18 @@ export async function numberList(query) {
 
 	function empty() {
 		const number = list.typed;
-		if (loading) return 'Searching …';
+		if (loading) return t('Searching …');
+		if (failure) return failure.message;
 		// A number of a block has no row until it has a value of its own.
 		if (number)
-			return html`This number has no row of its own. It may be in one of your blocks, or another
-				carrier may hold it. ${numberLink(number, `Open ${spell(number)}`)}`;
-		if (list.q || list.kind !== 'all')
-			return html`No number matches. ${plain('Show all', () => set({ q: '', kind: 'all' }))}`;
-		return html`Your carrier has no numbers yet. <a href="#/allocate">Allocate numbers</a> or
-			<a href="#/port-in">port some in</a>.`;
+			return html`${t('This number has no row of its own. It may be in a block, or another carrier may hold it.')}
+				${numberLink(number, t('Open {number}', { number: spell(number) }))}`;
+		if (changedFilters(NO_FILTER).length)
+			return html`${t('No number matches.')}
+				${list.query?.range && t('Numbers of a larger block are listed only if they have values of their own.')}
+				${plain(t('Show all'), () => set(NO_FILTER))}`;
+		if (!me.ocn) return html`${t('The registry has no numbers yet.')} <a href="#/assign">${t('Assign numbers')}</a>`;
+		return html`${t('Your carrier has no numbers yet.')} <a href="#/allocate">${t('Allocate numbers')}</a>`;
 	}
 
 	// Returns whether all that was wanted is there.
@@ -238,6 +271,7 @@ export async function numberList(query) {
 	function draw() {
 		if (!input.isConnected) return;
 		if (input.value !== list.q) input.value = list.q;
+		for (const choice of choices) choice.value = list[choice.name];
 		for (const button of kinds.children) button.ariaPressed = button.value === list.kind;
 		summary();
 		grid.show();
@@ -258,17 +292,18 @@ export async function numberList(query) {
 		if (selected.size)
 			return sum.replaceChildren(
 				actions(),
-				plain('Select none', () => select([])),
+				plain(t('Select none'), () => select([])),
 			);
-		const total = count(found.flatMap(partsOf).length, 'number or block', 'numbers and blocks');
+		const n = found.flatMap(partsOf).length;
+		const total = next ? t('The first {n} numbers and blocks', { n: figure(n) }) : plural(n, '{n} number or block', '{n} numbers and blocks');
 		const incomplete =
-			failure &&
-			html`<span class="wrong">This list is incomplete. ${failure.message}
-			${plain('Try again', () => refresh())}</span>`;
-		sum.replaceChildren(html`<span>${next && 'The first '}${total}</span>
-				${found.length > 0 && plain('Select all', selectAll)}
-				<span class="hint">${loading ? 'Loading …' : incomplete}</span>
-				<span class="legend hint">Grey: inherited from the block</span>`);
+			failure && !failure.field &&
+			html`<span class="wrong">${t('This list is incomplete.')} ${failure.message}
+			${plain(t('Try again'), () => refresh())}</span>`;
+		sum.replaceChildren(html`<span>${total}</span>
+				${found.length > 0 && plain(t('Select all'), selectAll)}
+				<span class="hint">${loading ? t('Loading …') : incomplete}</span>
+				<span class="legend hint">${t('Grey: inherited from the block')}</span>`);
 	}
 
 	function onInput() {
@@ -287,70 +322,146 @@ export async function numberList(query) {
 
 	const kindButton = ([value, [name]]) =>
 		html`<button value=${value} @click=${() => set({ kind: value })}>${name}</button>`;
+	const choice = (name, label, options) => {
+const node = html`<select name=${name} aria-label=${label}
+			@change=${({ target }) => set({ [name]: target.value })}>
+		</select>`.firstElementChild;
+node.append(...options.map(([value, text]) => new Option(text, value)));
+return node;
+};
+	const choices = [
+		choice('field', t('Search in'), [['', t('All fields')], ...SEARCHED.map(name => [name, LABELS[name]])]),
+	];
+	if (!me.ocn) {
+		const all = [...carriers.keys()].map(ocn => [ocn, `${carrierName(ocn)} (${ocn})`]);
+		all.sort((a, b) => a[1].localeCompare(b[1]));
+		choices.push(choice('carrier', t('Carrier'), [['', t('All carriers')], ...all]));
+	}
+	const link = (to, name) => html`<a class="button" href=${`#/${to}`}>${name}</a>`;
 	const page = html`<div class="tools">
-			<h1>Our numbers</h1>
-			<input id="q" name="q" type="search" aria-label="Find by number or name" data-find
-				placeholder="Number or name" autocomplete="off" @input=${onInput} @keydown=${onKey}>
-			<div class="kinds" role="group" aria-label="Show">
-				${Object.entries(FILTERS).map(kindButton)}</div>
-			<span class="right"><a class="button" href="#/import">Import</a>
-				<button @click=${pressing(() => exportCsv())}>Export</button></span>
+			<h1>${title}</h1>
+			<span class="right">
+				${!me.ocn && [link('assign', t('Assign')), link('assign?mode=reserve', t('Reserve')), link('sync', t('Sync'))]}
+				${link('import', t('Import'))}
+				<button @click=${pressing(() => exportCsv())}>${t('Export')}</button></span>
 		</div>
+		<div class="tools search" role="search">
+			<input id="q" name="q" type="search" aria-label=${t('Search')} data-find
+				placeholder=${t('Number, subscriber, postal code, route, or first..last')}
+				autocomplete="off" @input=${onInput} @keydown=${onKey}>
+			${choices}
+			<div class="kinds" role="group" aria-label=${t('Show')}>
+				${Object.entries(FILTERS).map(kindButton)}</div>
+		</div>
+		${lastEditBar()}
 		<p class="tools under" id="sum" role="status"></p>
 		${grid.node}`;
 	const [input, kinds, sum] = ['#q', '.kinds', '#sum'].map(selector => $(selector, page));
 	whenShown(() => {
 		draw();
 		grid.reveal();
-		(list.at ? grid.node : input).focus({ preventScroll: true });
+		// A phone's keyboard would cover the list.
+		(list.at || matchMedia('(pointer: coarse)').matches ? grid.node : input).focus({ preventScroll: true });
 	});
 	return page;
 }
 
 // Start over with another filter.
 const reset = filter =>
-	Object.assign(list, filter, { at: 0, top: 0, selected: new Set(), found: [], next: '' });
+	Object.assign(list, filter, { at: 0, top: 0, selected: new Set(), found: [], next: '', query: null });
 
 // ---- the selected rows
 
 const selectedRows = () => list.found.filter(row => list.selected.has(row.number)).flatMap(partsOf);
 const selectedNumbers = () => new Set(selectedRows().map(row => row.number));
 
-const actions = () => html`<strong>${count(selectedRows().length, 'number')} selected</strong>
-	<button data-write @click=${() => changeMany(selectedRows())}>Change</button>
-	<button data-write="all" @click=${() => goPort('out', selectedNumbers())}>Port codes</button>
-	<button data-write="all" @click=${() => releaseMany(selectedRows())}>Release</button>
-	<button @click=${pressing(() => exportCsv(selectedNumbers()))}>Export</button>`;
-
-// Send one request for each batch of the rows, and report the result.
-async function bulk(rows, title, verb, request, options) {
-	const items = rows.map(({ number }) => ({ number }));
-	const act = some => request(some.map(item => item.number));
-	const { done, failed } = await inBatches(title, items, act, options);
-	refresh(`${count(done.length, 'number')} ${verb}.`);
-	return failures(`${figure(done.length)} ${verb}, ${figure(failed.length)} not`, failed);
+function actions() {
+	const rows = selectedRows();
+	const button = (name, needs, act) =>
+		html`<button data-write=${needs} @click=${() => act(rows)}>${name}</button>`;
+	const all = status => rows.every(row => row.status === status);
+	const buttons = all('aging')
+		? button(t('Reinstate'), 'change', pressing(() => reinstateMany(rows)))
+		: all('reserved')
+			? !me.ocn && button(t('End reservation'), 'all', unreserveMany)
+			: [
+					button(t('Change'), 'change', changeMany),
+					me.ocn && button(t('Port codes'), 'all', () => goPort('out', selectedNumbers())),
+					button(t('Release'), 'all', releaseMany),
+				];
+	return html`<strong>${plural(rows.length, '{n} number selected', '{n} numbers selected')}</strong>
+		${buttons}<button @click=${pressing(() => exportCsv(selectedNumbers()))}>${t('Export')}</button>`;
 }
+
+let lastEdit; // the latest bulk edit: what it did, and the ids of its actions
+
+function lastEditBar() {
+	if (!lastEdit?.ids.length) return null;
+	function dismiss() {
+		lastEdit = null;
+		bar.remove();
+	}
+	const bar = html`<p class="tools last-edit"><strong>${lastEdit.text}</strong>
+		${undoButton(lastEdit.ids, dismiss)}
+		<button class="plain" @click=${dismiss}>${t('Dismiss')}</button></p>`.firstElementChild;
+	return bar;
+}
+
+// Send one request for each batch of the rows. `resultOf(n)` says what was done.
+async function bulk(rows, title, resultOf, request, options) {
+	const items = rows.map(({ number }) => ({ number }));
+	const ids = [];
+	const act = async some => ids.push((await request(some.map(item => item.number))).action_id);
+	const { done, failed } = await inBatches(title, items, act, options);
+	lastEdit = { text: resultOf(done.length), ids };
+	refresh(lastEdit.text);
+	return failures(t('{done} done, {failed} not', { done: figure(done.length), failed: figure(failed.length) }), failed);
+}
+
+async function reinstateMany(rows) {
+	const rest = await bulk(
+		rows,
+		t('Reinstating'),
+		n => plural(n, '{n} number reinstated.', '{n} numbers reinstated.'),
+		numbers => api.change('POST', 'numbers/reinstate', { numbers }),
+		{ lanes: 1 },
+	);
+	if (rest) ask(t('Not everything was reinstated'), rest);
+}
+
+const unreserveMany = rows =>
+	ask(
+		plural(rows.length, 'End {n} reservation?', 'End {n} reservations?'),
+		html`<p>${t('In an open pool, carriers can allocate these numbers at once.')}</p>`,
+		t('End reservation'),
+		() =>
+			bulk(
+				rows,
+				t('Ending reservations'),
+				n => plural(n, '{n} reservation ended.', '{n} reservations ended.'),
+				numbers => api.change('PATCH', 'numbers', { numbers, set: { reserved: null } }),
+			),
+	);
 
 // Ask for a value, and give it to many numbers.
 export function changeMany(rows) {
-	const title = `Change ${count(rows.length, 'number')}`;
+	const title = plural(rows.length, 'Change {n} number', 'Change {n} numbers');
 	const options = ['route', 'cnam', 'lrn', 'otc', 'assignee', 'zip'].map(name => [
 		name,
 		LABELS[name],
 	]);
 	const hint =
-		'Leave it empty to use the value of the block. ' +
-		'A route may have the number that is called: sip:{number}@pbx.example';
+t('Leave it empty to use the value of the block. A route may have the number that is called: {example}', { example: 'sip:{number}@pbx.example' });
 	ask(
 		title,
 		[
-			field({ label: 'What', name: 'what', options }),
-			field({ label: 'New value', name: 'value', hint, dir: 'auto' }),
+			field({ label: t('What'), name: 'what', options }),
+			field({ label: t('New value'), name: 'value', hint, dir: 'auto' }),
 		],
 		title,
 		async ({ what, value }) => {
 			if (what === 'route' && !value.trim() && !rows.every(ownBlock))
-				throw new Problem('Write a route. Not all of them get one from a block.', 'value');
+				throw new Problem(t('Write a route. Not all of them get one from a block.'), 'value');
 			const request = (numbers, options) =>
 				api.change(
 					'PATCH',
@@ -365,7 +476,7 @@ export function changeMany(rows) {
 				if (problem.field || problem.status === 422)
 					throw new Problem(problem.message, 'value');
 			}
-			return bulk(rows, 'Changing', 'changed', request);
+			return bulk(rows, t('Changing'), n => plural(n, '{n} number changed.', '{n} numbers changed.'), request);
 		},
 	);
 }
@@ -373,32 +484,32 @@ export function changeMany(rows) {
 // The end of a question before a release
 export const agingNote = days =>
 	days > 0
-		? `An aging period of ${count(days, 'day')} follows. Until it ends, you can reinstate what you release.`
-		: 'There is no aging period here: others can allocate at once what you release.';
+		? plural(days, 'An aging period of {n} day follows. Until it ends, you can reinstate what you release.', 'An aging period of {n} days follows. Until it ends, you can reinstate what you release.')
+		: t('There is no aging period here: others can allocate at once what you release.');
 
 function releaseMany(rows) {
 	const days = rows.reduce((min, { number }) => Math.min(min, agingDays(number)), Infinity);
 	const blocks = rows.filter(row => isBlock(row.number)).length;
 	const again = field({
-		label: `Type ${rows.length} to confirm`,
+		label: t('Type {n} to confirm', { n: rows.length }),
 		name: 'again',
 		inputmode: 'numeric',
 	});
 	ask(
-		`Release ${count(rows.length, 'number')}?`,
-		html`<p>${blocks > 0 && html`<strong>You selected ${count(blocks, 'whole block')}.</strong>`}
-			Calls to them end. ${agingNote(days)}</p>${again}`,
-		'Release',
+		plural(rows.length, 'Release {n} number?', 'Release {n} numbers?'),
+		html`<p>${blocks > 0 && html`<strong>${plural(blocks, 'You selected {n} whole block.', 'You selected {n} whole blocks.')}</strong>`}
+			${t('Calls to them end.')} ${agingNote(days)}</p>${again}`,
+		t('Release'),
 		values => {
 			if (values.again.replace(/\D/g, '') !== String(rows.length))
 				throw new Problem(
-					`You selected ${count(rows.length, 'number')}. Type ${rows.length}.`,
+					t('Type {n}, the count of the selected numbers.', { n: rows.length }),
 					'again',
 				);
 			const request = numbers =>
 				api.change('POST', 'numbers/release', { numbers, force: true });
 			// A block is released after what is in it.
-			return bulk(rows.toReversed(), 'Releasing', 'released', request, { lanes: 1 });
+			return bulk(rows.toReversed(), t('Releasing'), n => plural(n, '{n} number released.', '{n} numbers released.'), request, { lanes: 1 });
 		},
 		'danger',
 	);
@@ -406,11 +517,11 @@ function releaseMany(rows) {
 
 // Save the registrar's CSV of the current filter, or only the lines of the `selected` numbers.
 async function exportCsv(selected) {
-	if (list.kind === 'aging') throw new Problem('Aging numbers cannot be exported.');
-	const [head, ...lines] = (await api.getCsv('numbers', parameters())).split(
+	if (list.kind === 'aging') throw new Problem(t('Aging numbers cannot be exported.'));
+	const [head, ...lines] = (await api.getCsv('numbers', await parameters())).split(
 		/(?<=\n)(?='?\+?\d+\*?,)/,
 	);
 	const wanted = lines.filter(line => !selected || selected.has(`+${/[\d*]+/.exec(line)}`));
 	saveFile('numbers.csv', head + wanted.join(''));
-	say(`${count(wanted.length, 'line')} saved in numbers.csv.`);
+	say(plural(wanted.length, '{n} line saved in numbers.csv.', '{n} lines saved in numbers.csv.'));
 }

@@ -1,0 +1,35 @@
+// Undoing actions: from the history, or right after a bulk edit or an import.
+import * as api from './api.js';
+import { inBatches } from './batch.js';
+import { failures } from './components.js';
+import { figure, html, ask, pressing, refresh } from './dom.js';
+import { plural, t } from './text.js';
+
+// Undo `actions`, { action_id, number? } each, in their order. Returns a table of what stays.
+export async function undo(actions) {
+	const refused = [];
+	let [undone, kept] = [0, 0];
+	async function one([{ action_id, number }]) {
+		const errors = [];
+		const result = await api.stream('undo', { action_id, number }, null, line => {
+			if (line.detail) errors.push({ number: line.number, why: api.sentence(line.detail) });
+		});
+		refused.push(...errors);
+		undone += result.added + result.changed + result.removed;
+		kept += result.refused;
+	}
+	const { failed } = await inBatches(t('Undoing'), actions, one, { size: 1, lanes: 1 });
+	refresh(plural(undone, '{n} change undone.', '{n} changes undone.'));
+	const counts = { done: figure(undone), failed: figure(kept + failed.length) };
+	return failures(t('{done} undone, {failed} not', counts), [...refused, ...failed]);
+}
+
+// A button that undoes the actions with these ids, the last one first
+export function undoButton(ids, onPress) {
+	const act = pressing(async () => {
+		onPress?.();
+		const rest = await undo(ids.toReversed().map(action_id => ({ action_id })));
+		if (rest) ask(t('Not everything was undone'), rest);
+	});
+	return html`<button type="button" data-write @click=${act}>${t('Undo')}</button>`;
+}
