@@ -8,7 +8,7 @@ import { allocate } from './page-allocate.js';
 import { carrier, carriers } from './page-carriers.js';
 import { cluster } from './page-cluster.js';
 import { changes, holders } from './page-history.js';
-import { importFile } from './page-import.js';
+import { importFile, syncFile } from './page-import.js';
 import { lookup } from './page-lookup.js';
 import { numberList } from './page-number-list.js';
 import { numberPage } from './page-number.js';
@@ -26,9 +26,11 @@ const PAGES = new Map(
 		'': ['Who serves a number?', lookup],
 		'my-number': ['My number', subscriber],
 		'sign-in': ['Sign in', signIn],
-		numbers: ['Our numbers', numberList, 'carrier', 'Numbers'],
+		numbers: ['Numbers', numberList, 'staff', 'Numbers'],
 		'numbers/': ['Number', numberPage, 'staff'],
-		import: ['Import numbers', importFile, 'carrier'],
+		import: ['Import numbers', importFile, 'staff'],
+		sync: ['Sync a list', syncFile, 'authority'],
+		assign: ['Assign or reserve numbers', allocate, 'authority'],
 		allocate: ['Allocate numbers', allocate, 'carrier', 'Allocate'],
 		'port-in': ['Port in', portIn, 'carrier', 'Port in'],
 		'port-out': ['Port out', portOut, 'carrier', 'Port out'],

@@ -74,7 +74,10 @@ export async function parseRange(text, field) {
 			);
 		if (!isBlock(number) && !isWhole(number)) {
 			const digits = [...new Set(lengths(number))].join('–');
-			throw new Problem(`${INCOMPLETE} ${t('A number here has {digits} digits.', { digits })}`, field);
+			throw new Problem(
+				`${INCOMPLETE} ${t('A number here has {digits} digits.', { digits })}`,
+				field,
+			);
 		}
 	}
 	return numbers;
@@ -88,7 +91,10 @@ export async function rangeBetween(firstText, lastText) {
 		? first.slice(0, -end.length) + end
 		: await parseNumber(lastText, 'last');
 	if (last.length !== first.length || last < first)
-		throw new Problem(t('The last number must be as long as the first, and not lower.'), 'last');
+		throw new Problem(
+			t('The last number must be as long as the first, and not lower.'),
+			'last',
+		);
 	return `${first}..${last}`;
 }
 

@@ -19,7 +19,15 @@ import {
 	wrong,
 } from './dom.js';
 import { LABELS } from './fields.js';
-import { isBlock, lengths, parseRange, rangeBetween, spell, spellRange, tel } from './number-format.js';
+import {
+	isBlock,
+	lengths,
+	parseRange,
+	rangeBetween,
+	spell,
+	spellRange,
+	tel,
+} from './number-format.js';
 import { changeMany } from './page-number-list.js';
 import { carrierName, me, poolRule, readPools, registry } from './session.js';
 import { plural, t } from './text.js';
@@ -32,15 +40,22 @@ async function readSquare(begin) {
 	const { items } = await api.get('available', { prefix: begin, limit: 1 });
 	const sample = items[0] ?? begin.padEnd(lengths(begin)[0] + 1, '0');
 	const prefix = sample.slice(0, -4);
-	const search = { prefix: begin.length > prefix.length ? begin : prefix, digits: sample.length - 1 };
+	const search = {
+		prefix: begin.length > prefix.length ? begin : prefix,
+		digits: sample.length - 1,
+	};
 	// Whole hundreds need not be listed number by number. A pool may allow no such blocks.
 	const hundreds = await api.getAll('available', { ...search, size: 100 }).catch(() => []);
 	const all = hundreds.flatMap(block => HUNDRED.map(last => block.replace('*', last)));
 	const rest =
 		search.prefix === prefix
-			? [...'0123456789'].map(digit => prefix + digit).filter(one => hundreds.filter(block => block.startsWith(one)).length < 10)
+			? [...'0123456789']
+					.map(digit => prefix + digit)
+					.filter(one => hundreds.filter(block => block.startsWith(one)).length < 10)
 			: [search.prefix];
-	const found = await Promise.all(rest.map(one => api.getAll('available', { ...search, prefix: one })));
+	const found = await Promise.all(
+		rest.map(one => api.getAll('available', { ...search, prefix: one })),
+	);
 	all.push(...found.flat());
 	return { prefix, available: new Set(all.filter(n => n.length === sample.length)) };
 }
@@ -54,7 +69,9 @@ async function allocateBatch(items) {
 		throw new Problem(
 			carrier.ocn === me.ocn
 				? t('Your carrier holds it already.')
-				: t('{carrier} was faster. Choose another one.', { carrier: carrierName(carrier.ocn) }),
+				: t('{carrier} was faster. Choose another one.', {
+						carrier: carrierName(carrier.ocn),
+					}),
 		);
 	});
 }
@@ -67,7 +84,9 @@ export async function allocate(query) {
 		blocks: [t('Thousands-blocks'), blocks],
 		...(!me.ocn && { reserve: [t('Reservation'), () => rangeForm(true)] }),
 	};
-	const mode = Object.hasOwn(modes, query.get('mode')) ? query.get('mode') : Object.keys(modes)[0];
+	const mode = Object.hasOwn(modes, query.get('mode'))
+		? query.get('mode')
+		: Object.keys(modes)[0];
 	const tab = ([name, [label]]) => html`<button aria-pressed=${name === mode}
 		@click=${() => (location.hash = `#/${me.ocn ? 'allocate' : 'assign'}?mode=${name}`)}>${label}</button>`;
 	const body =
@@ -81,7 +100,8 @@ export async function allocate(query) {
 
 // ---- ranges and blocks
 
-const poolOptions = pools => pools.map(one => [one.prefix, `${spell(one.prefix)} ${one.location ?? ''}`]);
+const poolOptions = pools =>
+	pools.map(one => [one.prefix, `${spell(one.prefix)} ${one.location ?? ''}`]);
 
 const holderFields = () => [
 	!me.ocn && carrierField(t('Carrier')),
@@ -95,25 +115,50 @@ const holderFields = () => [
 // Check an allocation or reservation, ask, and make it: all or nothing. `what` names the numbers.
 async function confirm(numbers, what, { carrier, route, reserved }, onDone) {
 	const ocn = carrier === undefined ? undefined : chosenCarrier(carrier);
-	const set = reserved ? { reserved } : route.trim() ? { properties: { route: route.trim() } } : undefined;
-	const send = query => api.change(reserved ? 'PATCH' : 'POST', 'numbers', { numbers, carrier: ocn, set }, { query });
+	const set = reserved
+		? { reserved }
+		: route.trim()
+			? { properties: { route: route.trim() } }
+			: undefined;
+	const send = query =>
+		api.change(
+			reserved ? 'PATCH' : 'POST',
+			'numbers',
+			{ numbers, carrier: ocn, set },
+			{ query },
+		);
 	const { warnings = [] } = await send({ dry_run: true });
 	const names = { numbers: what, carrier: ocn && carrierName(ocn) };
 	const [verb, question, result] = reserved
 		? [t('Reserve'), t('Reserve {numbers}?', names), t('Reserved: {numbers}', names)]
 		: ocn
-			? [t('Assign'), t('Assign {numbers} to {carrier}?', names), t('Assigned to {carrier}: {numbers}', names)]
+			? [
+					t('Assign'),
+					t('Assign {numbers} to {carrier}?', names),
+					t('Assigned to {carrier}: {numbers}', names),
+				]
 			: [t('Allocate'), t('Allocate {numbers}?', names), t('Allocated: {numbers}', names)];
 	const notes = [
-		reserved ? t('No carrier can allocate them until the reservation ends.') : !set && t('Calls reach them once they have a route.'),
+		reserved
+			? t('No carrier can allocate them until the reservation ends.')
+			: !set && t('Calls reach them once they have a route.'),
 		...warnings,
 	];
-	ask(question, notes.map(note => note && html`<p>${note}</p>`), verb, async () => {
-		const done = await send();
-		present($('#allocated'), result, table(result, [t('Number or block')], done.numbers, one => [numberLink(one)]));
-		$('#allocated').scrollIntoView({ block: 'nearest' });
-		onDone();
-	});
+	ask(
+		question,
+		notes.map(note => note && html`<p>${note}</p>`),
+		verb,
+		async () => {
+			const done = await send();
+			present(
+				$('#allocated'),
+				result,
+				table(result, [t('Number or block')], done.numbers, one => [numberLink(one)]),
+			);
+			$('#allocated').scrollIntoView({ block: 'nearest' });
+			onDone();
+		},
+	);
 }
 
 function rangeForm(reserves) {
@@ -121,8 +166,12 @@ function rangeForm(reserves) {
 		const { first, last } = values;
 		if (reserves && !values.reserved.trim())
 			throw new Problem(t('Say why these numbers are reserved.'), 'reserved');
-		const numbers = await parseRange(last.trim() ? await rangeBetween(first, last) : first, 'first');
-		const what = numbers.length > 1 ? spellRange(numbers[0], numbers.at(-1)) : spell(numbers[0]);
+		const numbers = await parseRange(
+			last.trim() ? await rangeBetween(first, last) : first,
+			'first',
+		);
+		const what =
+			numbers.length > 1 ? spellRange(numbers[0], numbers.at(-1)) : spell(numbers[0]);
 		await confirm(numbers, what, values, () => form.reset());
 	});
 	return html`<form novalidate @submit=${send}>
@@ -146,7 +195,8 @@ async function blocks(pools) {
 				.get('available', { prefix, size: 1000, limit: BLOCKS_SHOWN, cursor: next })
 				.catch(problem => ({ items: [], note: problem.message })));
 		if (prefix !== latest) return;
-		const box = block => html`<label><input type="checkbox" value=${block}> ${tel(block)}</label>`;
+		const box = block =>
+			html`<label><input type="checkbox" value=${block}> ${tel(block)}</label>`;
 		$('.offers', page).replaceChildren(...items.map(box));
 		$('#left', page).textContent = !items.length
 			? `${t('No whole thousand is available here.')} ${note ? api.sentence(note) : ''}`
@@ -205,7 +255,12 @@ async function squares(pools) {
 		const heads = HUNDRED.slice(0, 10).map(hundred => html`<span>${hundred * 100}</span>`);
 		const total = left.reduce((a, b) => a + b);
 		$('.hundreds', page).replaceChildren(html`<span></span>`, ...heads, ...HUNDRED.map(cell));
-		$('#left', page).textContent = plural(total, '{n} number available in {block}, by hundreds.', '{n} numbers available in {block}, by hundreds.', { block: spell(prefix + '*') });
+		$('#left', page).textContent = plural(
+			total,
+			'{n} number available in {block}, by hundreds.',
+			'{n} numbers available in {block}, by hundreds.',
+			{ block: spell(prefix + '*') },
+		);
 		arrows($('.hundreds', page));
 		drawSingles();
 	}
@@ -253,7 +308,10 @@ async function squares(pools) {
 		const begin = '+' + values.begin.replace(/\D/g, '').slice(0, 15);
 		const pool = pools.findLast(one => begin.startsWith(one.prefix));
 		if (!pool)
-			throw new Problem(t('No open pool has these. Example: {prefix}', { prefix: spell(values.pool) }), 'begin');
+			throw new Problem(
+				t('No open pool has these. Example: {prefix}', { prefix: spell(values.pool) }),
+				'begin',
+			);
 		form.elements.pool.value = pool.prefix;
 		({ prefix, available } = await readSquare(begin));
 		drawHundreds();
@@ -345,7 +403,9 @@ function showAllocated(place, items, done) {
 	];
 	present(
 		place,
-		isBlock(items[0].number) ? plural(done.length, '{n} block allocated', '{n} blocks allocated') : plural(done.length, '{n} number allocated', '{n} numbers allocated'),
+		isBlock(items[0].number)
+			? plural(done.length, '{n} block allocated', '{n} blocks allocated')
+			: plural(done.length, '{n} number allocated', '{n} numbers allocated'),
 		html`<p hidden=${done.length < 2}>${t('Calls reach them once they have a route.')}
 				<button class="plain" data-write @click=${() => changeMany(done)}>
 					${t('Set it for all of them')}</button></p>

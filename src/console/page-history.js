@@ -31,7 +31,9 @@ const utcDay = ms => new Date(ms).toISOString().slice(0, 10);
 const localDay = ms => utcDay(ms - new Date(ms).getTimezoneOffset() * 60000);
 const today = () => utcDay(api.now()); // the registry answers for days of UTC
 const dayIn = (query, name) =>
-	/^\d{4}-\d\d-\d\d$/.test(query.get(name)) && Date.parse(query.get(name)) > DAY_MS ? query.get(name) : '';
+	/^\d{4}-\d\d-\d\d$/.test(query.get(name)) && Date.parse(query.get(name)) > DAY_MS
+		? query.get(name)
+		: '';
 
 // ---- who held a number
 
@@ -77,7 +79,14 @@ async function answer(number, on) {
 	const ocns = then.holders.map(one => one.ocn).filter((ocn, i, all) => ocn !== all[i - 1]);
 	const names = { number: tel(number), day: day(on) };
 	const heading = ocns.length
-		? t('{carriers} held {number} on {day}', { ...names, carriers: ocns.map(who).reduce((first, second) => t('{first}, then {second}', { first, second }).flat()) })
+		? t('{carriers} held {number} on {day}', {
+				...names,
+				carriers: ocns
+					.map(who)
+					.reduce((first, second) =>
+						t('{first}, then {second}', { first, second }).flat(),
+					),
+			})
 		: me.ocn
 			? t('The registry has no record that you held {number} on {day}', names)
 			: t('The registry has no record that anybody held {number} on {day}', names);
@@ -124,7 +133,8 @@ export const editList = (event, showsOld = true) =>
 			<ins><bdi>${textOf(to) || t('none')}</bdi></ins></div>`,
 	);
 
-const mayUndo = event => event.action_id && (isMove(event) || /changed|locked|reserved/.test(event.type));
+const mayUndo = event =>
+	event.action_id && (isMove(event) || /changed|locked|reserved/.test(event.type));
 
 // `actionsOf` gets the values of the fields in `what`.
 const askUndo = (what, actionsOf) =>
@@ -177,7 +187,7 @@ export async function changes(query) {
 
 	// Read the next page. One that is empty may not be the last.
 	async function readMore(limit = PAGE_EVENTS) {
-		for (const n = events.length; cursor !== null && events.length === n; ) {
+		for (const n = events.length; cursor !== null && events.length === n;) {
 			const page = await api.get('events', { ...filter, cursor, limit });
 			events.push(...page.items);
 			cursor = page.more ? page.next : null;
@@ -201,7 +211,7 @@ export async function changes(query) {
 	const loadMore = pressing(async () => {
 		await readMore();
 		draw();
-		for (const more = $('[data-more]', place); more?.checkVisibility(); ) more.click();
+		for (const more = $('[data-more]', place); more?.checkVisibility();) more.click();
 		$('#older', place)?.focus({ preventScroll: true });
 	});
 
@@ -226,7 +236,14 @@ export async function changes(query) {
 	});
 	const save = pressing(async () => saveFile('changes.csv', await api.getCsv('events', filter)));
 	const fields = [
-		{ label: t('Find'), name: 'q', type: 'search', 'data-find': true, placeholder: t('Number, OCN or key'), value: text },
+		{
+			label: t('Find'),
+			name: 'q',
+			type: 'search',
+			'data-find': true,
+			placeholder: t('Number, OCN or key'),
+			value: text,
+		},
 		{ label: t('Kind'), name: 'type', options: TYPES, value: type },
 		{ label: t('From'), name: 'from', type: 'date', value: from },
 		{ label: t('Until'), name: 'to', type: 'date', value: to },

@@ -2,7 +2,18 @@
 // checks the file; the preview is its dry run.
 import * as api from './api.js';
 import { Problem } from './api.js';
-import { $, field, figure, general, html, present, pressing, say, submitting, table } from './dom.js';
+import {
+	$,
+	field,
+	figure,
+	general,
+	html,
+	present,
+	pressing,
+	say,
+	submitting,
+	table,
+} from './dom.js';
 import { tel } from './number-format.js';
 import { editList } from './page-history.js';
 import { goPort } from './page-ports.js';
@@ -30,7 +41,10 @@ function filePage(isSync) {
 		if (file.name) chosen = { name: file.name, csv: await readFile(file) };
 		if (!chosen) return;
 		if (isSync && !/^[a-z0-9_-]{1,32}$/.test(sync))
-			throw new Problem(t('Name the list with up to 32 lower-case letters, digits, - or _.'), 'sync');
+			throw new Problem(
+				t('Name the list with up to 32 lower-case letters, digits, - or _.'),
+				'sync',
+			);
 		form.elements.file.value = ''; // so that the corrected file can be chosen again
 		const job = { csv: chosen.csv, sync, take_over: !!take_over, force: !!force };
 		form.inert = true; // the preview must be that of the options shown
@@ -38,8 +52,12 @@ function filePage(isSync) {
 		present(place, chosen.name, preview(place, job, found));
 	});
 	const hint = isSync
-		? t('The first line names the columns. Each row needs number, and ocn or reserved. Nothing is changed before you confirm.')
-		: t('The first line names the columns, as in an export: number, route, lrn, cnam, assignee and so on. Put # before the name of a column to ignore it. An empty cell leaves a value, and - removes it. The word delete in a column named action releases the number. Nothing is changed before you confirm.');
+		? t(
+				'The first line names the columns. Each row needs number, and ocn or reserved. Nothing is changed before you confirm.',
+			)
+		: t(
+				'The first line names the columns, as in an export: number, route, lrn, cnam, assignee and so on. Put # before the name of a column to ignore it. An empty cell leaves a value, and - removes it. The word delete in a column named action releases the number. Nothing is changed before you confirm.',
+			);
 	const option = (name, label) =>
 		html`<p class="field"><label><input type="checkbox" name=${name}> ${label}</label></p>`;
 	const page = html`<h1>${isSync ? t('Sync a list') : t('Import numbers')}</h1>
@@ -74,7 +92,8 @@ async function run({ csv, ...options }, isDryRun) {
 	const result = await api
 		.stream('imports', csv, query, line => {
 			const { type, code, done, total } = line;
-			if (type === 'progress') say(t('{done} of {total} …', { done: figure(done), total: figure(total) }));
+			if (type === 'progress')
+				say(t('{done} of {total} …', { done: figure(done), total: figure(total) }));
 			else if (type === 'error') lines[code === 'not-holder' ? 'held' : 'refused'].push(line);
 			else lines[type === 'difference' ? code : type]?.push(line);
 		})
@@ -108,7 +127,11 @@ const lineTable = (caption, lines, none) =>
 const portButton = ({ held }) =>
 	me.ocn &&
 	held.length > 0 &&
-	html`<button @click=${() => goPort('in', held.map(line => line.number))}>
+	html`<button @click=${() =>
+		goPort(
+			'in',
+			held.map(line => line.number),
+		)}>
 		${t('Port in {n} held by others', { n: figure(held.length) })}</button>`;
 
 async function apply(place, job) {
@@ -118,7 +141,12 @@ async function apply(place, job) {
 	present(
 		place,
 		result.removed
-			? plural(n, '{n} number imported, {removed} removed', '{n} numbers imported, {removed} removed', { removed })
+			? plural(
+					n,
+					'{n} number imported, {removed} removed',
+					'{n} numbers imported, {removed} removed',
+					{ removed },
+				)
 			: plural(n, '{n} number imported', '{n} numbers imported'),
 		html`${result.stopped && html`<p class="wrong">${t('An error stopped the import. Run it again to finish it.')}</p>`}
 			${failed.length > 0 && [html`<p><strong>${t('Not imported')}</strong></p>`, lineTable(t('Not imported'), failed)]}
@@ -134,24 +162,36 @@ function preview(place, job, { result, lines }) {
 	// The registrar counts all lines, but lists only the first thousands.
 	const refused = Math.max(result.refused - held - kept, lines.refused.length);
 	const counts = { ...result, changed: result.changed - ported, held, kept, refused };
-	const groups = Object.keys(GROUPS).filter(group => counts[group] || ['added', 'changed', 'refused'].includes(group));
+	const groups = Object.keys(GROUPS).filter(
+		group => counts[group] || ['added', 'changed', 'refused'].includes(group),
+	);
 	const n = result.added + result.changed;
 	const isBlocked = !!result.stopped || (!!job.sync && !result.ok);
 	const verb = job.sync
 		? plural(n + removed, 'Apply {n} difference', 'Apply {n} differences')
 		: removed
-			? plural(n, 'Import {n} number and release {removed}', 'Import {n} numbers and release {removed}', { removed: figure(removed) })
+			? plural(
+					n,
+					'Import {n} number and release {removed}',
+					'Import {n} numbers and release {removed}',
+					{ removed: figure(removed) },
+				)
 			: plural(n, 'Import {n} number', 'Import {n} numbers');
 	function show(group) {
 		for (const button of $('.kinds', part).children)
 			button.ariaPressed = button.value === group;
-		$('.shown', part).replaceChildren(lineTable(GROUPS[group], lines[group], t('The file has no such line.')));
+		$('.shown', part).replaceChildren(
+			lineTable(GROUPS[group], lines[group], t('The file has no such line.')),
+		);
 	}
 	const groupButton = group => html`<button value=${group} @click=${() => show(group)}>
 		${GROUPS[group]} <b>${figure(counts[group])}</b></button>`;
 	const note = isBlocked
 		? t('Nothing can be applied until the errors are corrected.')
-		: refused > 0 && t('Refused lines are skipped. Correct them in the file and import it again: unchanged lines do nothing.');
+		: refused > 0 &&
+			t(
+				'Refused lines are skipped. Correct them in the file and import it again: unchanged lines do nothing.',
+			);
 	const part = html`<div>
 		${lines.warning.slice(0, 10).map(line => html`<p>${problemOf(line)}</p>`)}
 		<p>${plural(result.unchanged, '{n} number is unchanged.', '{n} numbers are unchanged.')}</p>

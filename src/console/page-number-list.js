@@ -111,7 +111,9 @@ async function parameters() {
 	const q = isDigits(text) ? text.replace(/\D/g, '').replace(/^0+(?=\d{7})/, '') : text;
 	// Digits with punctuation may also be a postal code or an IP address.
 	const isValue =
-		q !== text && !text.startsWith('+') && (await api.get('numbers', { ...query, q: text, limit: 1 })).items.length;
+		q !== text &&
+		!text.startsWith('+') &&
+		(await api.get('numbers', { ...query, q: text, limit: 1 })).items.length;
 	return { ...query, q: isValue ? text : q };
 }
 
@@ -150,11 +152,16 @@ function stateOf({
 	if (status === 'reserved') return state('locked', t('Reserved'));
 	if (locks?.all || locks?.port) return state('locked', locks.all ? t('Frozen') : t('Locked'));
 	if (parts) return t('Range in {n} parts', { n: figure(parts.length) });
-	if (isBlock(number)) return sizeOf(number) ? t('Block of {n}', { n: figure(sizeOf(number)) }) : t('Block');
-	return ported && (donor ? t('From {carrier}', { carrier: carrierName(donor.ocn) }) : t('Ported in'));
+	if (isBlock(number))
+		return sizeOf(number) ? t('Block of {n}', { n: figure(sizeOf(number)) }) : t('Block');
+	return (
+		ported &&
+		(donor ? t('From {carrier}', { carrier: carrierName(donor.ocn) }) : t('Ported in'))
+	);
 }
 
-const ownBlock = ({ block, carrier }) => carrier && block?.carrier?.ocn === carrier.ocn && block.number;
+const ownBlock = ({ block, carrier }) =>
+	carrier && block?.carrier?.ocn === carrier.ocn && block.number;
 
 // Lists have no dates. So the latest event is read for each row that stays in sight.
 function changedCell(row) {
@@ -202,9 +209,9 @@ export async function numberList(query) {
 	const last = list.found.findLastIndex(row => list.selected.has(row.number));
 	const before = selectedNumbers();
 	await readRows(Math.max(list.at, last) + PAGE_ROWS, { isNew: true }).catch(problem => {
-if (!problem.field) throw problem;
-failure = problem; // of the search text, which can be corrected on the page
-});
+		if (!problem.field) throw problem;
+		failure = problem; // of the search text, which can be corrected on the page
+	});
 	const kept = list.found.filter(row => partsOf(row).every(part => before.has(part.number)));
 	list.selected = new Set(kept.map(row => row.number));
 	let loading = null; // the promise of the latest load
@@ -213,7 +220,14 @@ failure = problem; // of the search text, which can be corrected on the page
 	const plain = (name, act) => html`<button class="plain" @click=${act}>${name}</button>`;
 	const grid = new Grid(list, {
 		label: title,
-		heads: [t('Number'), me.ocn ? LABELS.cnam : t('Carrier'), LABELS.assignee, LABELS.route, t('State'), t('Changed')],
+		heads: [
+			t('Number'),
+			me.ocn ? LABELS.cnam : t('Carrier'),
+			LABELS.assignee,
+			LABELS.route,
+			t('State'),
+			t('Changed'),
+		],
 		cellsOf,
 		classOf: row => isBlock(row.number) && 'block',
 		empty,
@@ -244,7 +258,8 @@ failure = problem; // of the search text, which can be corrected on the page
 			return html`${t('No number matches.')}
 				${list.query?.range && t('Numbers of a larger block are listed only if they have values of their own.')}
 				${plain(t('Show all'), () => set(NO_FILTER))}`;
-		if (!me.ocn) return html`${t('The registry has no numbers yet.')} <a href="#/assign">${t('Assign numbers')}</a>`;
+		if (!me.ocn)
+			return html`${t('The registry has no numbers yet.')} <a href="#/assign">${t('Assign numbers')}</a>`;
 		return html`${t('Your carrier has no numbers yet.')} <a href="#/allocate">${t('Allocate numbers')}</a>`;
 	}
 
@@ -295,9 +310,12 @@ failure = problem; // of the search text, which can be corrected on the page
 				plain(t('Select none'), () => select([])),
 			);
 		const n = found.flatMap(partsOf).length;
-		const total = next ? t('The first {n} numbers and blocks', { n: figure(n) }) : plural(n, '{n} number or block', '{n} numbers and blocks');
+		const total = next
+			? t('The first {n} numbers and blocks', { n: figure(n) })
+			: plural(n, '{n} number or block', '{n} numbers and blocks');
 		const incomplete =
-			failure && !failure.field &&
+			failure &&
+			!failure.field &&
 			html`<span class="wrong">${t('This list is incomplete.')} ${failure.message}
 			${plain(t('Try again'), () => refresh())}</span>`;
 		sum.replaceChildren(html`<span>${total}</span>
@@ -323,14 +341,17 @@ failure = problem; // of the search text, which can be corrected on the page
 	const kindButton = ([value, [name]]) =>
 		html`<button value=${value} @click=${() => set({ kind: value })}>${name}</button>`;
 	const choice = (name, label, options) => {
-const node = html`<select name=${name} aria-label=${label}
+		const node = html`<select name=${name} aria-label=${label}
 			@change=${({ target }) => set({ [name]: target.value })}>
 		</select>`.firstElementChild;
-node.append(...options.map(([value, text]) => new Option(text, value)));
-return node;
-};
+		node.append(...options.map(([value, text]) => new Option(text, value)));
+		return node;
+	};
 	const choices = [
-		choice('field', t('Search in'), [['', t('All fields')], ...SEARCHED.map(name => [name, LABELS[name]])]),
+		choice('field', t('Search in'), [
+			['', t('All fields')],
+			...SEARCHED.map(name => [name, LABELS[name]]),
+		]),
 	];
 	if (!me.ocn) {
 		const all = [...carriers.keys()].map(ocn => [ocn, `${carrierName(ocn)} (${ocn})`]);
@@ -361,14 +382,23 @@ return node;
 		draw();
 		grid.reveal();
 		// A phone's keyboard would cover the list.
-		(list.at || matchMedia('(pointer: coarse)').matches ? grid.node : input).focus({ preventScroll: true });
+		(list.at || matchMedia('(pointer: coarse)').matches ? grid.node : input).focus({
+			preventScroll: true,
+		});
 	});
 	return page;
 }
 
 // Start over with another filter.
 const reset = filter =>
-	Object.assign(list, filter, { at: 0, top: 0, selected: new Set(), found: [], next: '', query: null });
+	Object.assign(list, filter, {
+		at: 0,
+		top: 0,
+		selected: new Set(),
+		found: [],
+		next: '',
+		query: null,
+	});
 
 // ---- the selected rows
 
@@ -381,12 +411,17 @@ function actions() {
 		html`<button data-write=${needs} @click=${() => act(rows)}>${name}</button>`;
 	const all = status => rows.every(row => row.status === status);
 	const buttons = all('aging')
-		? button(t('Reinstate'), 'change', pressing(() => reinstateMany(rows)))
+		? button(
+				t('Reinstate'),
+				'change',
+				pressing(() => reinstateMany(rows)),
+			)
 		: all('reserved')
 			? !me.ocn && button(t('End reservation'), 'all', unreserveMany)
 			: [
 					button(t('Change'), 'change', changeMany),
-					me.ocn && button(t('Port codes'), 'all', () => goPort('out', selectedNumbers())),
+					me.ocn &&
+						button(t('Port codes'), 'all', () => goPort('out', selectedNumbers())),
 					button(t('Release'), 'all', releaseMany),
 				];
 	return html`<strong>${plural(rows.length, '{n} number selected', '{n} numbers selected')}</strong>
@@ -415,7 +450,13 @@ async function bulk(rows, title, resultOf, request, options) {
 	const { done, failed } = await inBatches(title, items, act, options);
 	lastEdit = { text: resultOf(done.length), ids };
 	refresh(lastEdit.text);
-	return failures(t('{done} done, {failed} not', { done: figure(done.length), failed: figure(failed.length) }), failed);
+	return failures(
+		t('{done} done, {failed} not', {
+			done: figure(done.length),
+			failed: figure(failed.length),
+		}),
+		failed,
+	);
 }
 
 async function reinstateMany(rows) {
@@ -450,8 +491,10 @@ export function changeMany(rows) {
 		name,
 		LABELS[name],
 	]);
-	const hint =
-t('Leave it empty to use the value of the block. A route may have the number that is called: {example}', { example: 'sip:{number}@pbx.example' });
+	const hint = t(
+		'Leave it empty to use the value of the block. A route may have the number that is called: {example}',
+		{ example: 'sip:{number}@pbx.example' },
+	);
 	ask(
 		title,
 		[
@@ -461,7 +504,10 @@ t('Leave it empty to use the value of the block. A route may have the number tha
 		title,
 		async ({ what, value }) => {
 			if (what === 'route' && !value.trim() && !rows.every(ownBlock))
-				throw new Problem(t('Write a route. Not all of them get one from a block.'), 'value');
+				throw new Problem(
+					t('Write a route. Not all of them get one from a block.'),
+					'value',
+				);
 			const request = (numbers, options) =>
 				api.change(
 					'PATCH',
@@ -476,7 +522,12 @@ t('Leave it empty to use the value of the block. A route may have the number tha
 				if (problem.field || problem.status === 422)
 					throw new Problem(problem.message, 'value');
 			}
-			return bulk(rows, t('Changing'), n => plural(n, '{n} number changed.', '{n} numbers changed.'), request);
+			return bulk(
+				rows,
+				t('Changing'),
+				n => plural(n, '{n} number changed.', '{n} numbers changed.'),
+				request,
+			);
 		},
 	);
 }
@@ -484,7 +535,11 @@ t('Leave it empty to use the value of the block. A route may have the number tha
 // The end of a question before a release
 export const agingNote = days =>
 	days > 0
-		? plural(days, 'An aging period of {n} day follows. Until it ends, you can reinstate what you release.', 'An aging period of {n} days follows. Until it ends, you can reinstate what you release.')
+		? plural(
+				days,
+				'An aging period of {n} day follows. Until it ends, you can reinstate what you release.',
+				'An aging period of {n} days follows. Until it ends, you can reinstate what you release.',
+			)
 		: t('There is no aging period here: others can allocate at once what you release.');
 
 function releaseMany(rows) {
@@ -509,7 +564,13 @@ function releaseMany(rows) {
 			const request = numbers =>
 				api.change('POST', 'numbers/release', { numbers, force: true });
 			// A block is released after what is in it.
-			return bulk(rows.toReversed(), t('Releasing'), n => plural(n, '{n} number released.', '{n} numbers released.'), request, { lanes: 1 });
+			return bulk(
+				rows.toReversed(),
+				t('Releasing'),
+				n => plural(n, '{n} number released.', '{n} numbers released.'),
+				request,
+				{ lanes: 1 },
+			);
 		},
 		'danger',
 	);

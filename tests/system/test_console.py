@@ -54,6 +54,16 @@ class Routes(unittest.TestCase):
             self.assertEqual(
                 self.numbers(client, f"/v1/numbers?only={only}"), wanted)
 
+    def test_search_of_a_range_or_one_value(self):
+        for query, wanted in (
+                ("range=12015550001..12015559999", ["+12015550001"]),
+                ("range=12015540000..12015550000", ["+12015550000"]),
+                ("range=12015540000..12015559999&only=blocks", ["+1201555*"]),
+                ("q=first&field=route", ["+12015550000"]),
+                ("q=first&field=assignee", []), ("q=555&field=zip", [])):
+            self.assertEqual(
+                self.numbers(self.first, f"/v1/numbers?{query}"), wanted)
+
     def test_events_of_a_key_do_not_reveal_its_name_to_others(self):
         path = "/v1/events?type=ported&key="
         self.assertEqual(self.numbers(self.second, path + "admin.5678"),
@@ -430,9 +440,9 @@ class Screens(ConsoleTest):
         page.choose_file(export)
         page.sees("New 0", "Changed 0", "Refused 0")
         page.choose_file(self.file("gone.csv", "number,action\n12015563000,delete\n"))
-        page.sees("Released 1")
+        page.sees("Removed 1")
         page.press("Import 0 numbers and release 1")
-        page.sees("1 released")
+        page.sees("1 removed")
 
     def test_carrier_and_keys(self):
         page = self.sign_in("071A", "carrier")
@@ -534,7 +544,7 @@ class Screens(ConsoleTest):
         page.press("Changes")
         page.fill(q="admin.9031")
         page.press("Show")
-        self.screen("changes", "Allocated by Quick VoIP", "Changed: Caller name")
+        self.screen("changes", "Allocated by Quick VoIP", "none → YOUR BANK")
         page.press("Undo all of them", "Undo")
         page.sees("4 changes undone")
         self.assertNotIn("ocn=9031", self.answer("12015567000"))
@@ -615,9 +625,9 @@ class Screens(ConsoleTest):
 
     def test_long_list_is_loaded_page_by_page(self):
         page = self.sign_in("5678")
-        page.sees("The first 250 numbers")
+        page.sees("The first 100 numbers")
         page.run("document.querySelector('.list').scrollTop = 1e6")
-        page.sees("The first 500 numbers")
+        page.sees("The first 200 numbers")
         page.run("window.real = fetch; fetch = () => Promise.reject()")
         page.press("Select all")
         page.sees("This list is incomplete")
