@@ -995,7 +995,6 @@ components:
         otc: {type: [string, "null"]}
         certificate: {type: [string, "null"], description: "PEM, or an https URL"}
         status: {type: string, readOnly: true, description: "The carrier's note on the state of the number"}
-        coordinates: {type: array, readOnly: true, items: {type: number}, description: Of a LOC record}
         location: {type: [string, "null"], description: Of a block}
       patternProperties: {"^x-": {type: [string, "null"]}}
     Subscriber:

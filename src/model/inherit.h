@@ -7,7 +7,7 @@
  *	call route     NAPTR sip, pstn:*, voice:*, h323, iax; TXT lrn=
  *	a service      other NAPTR, by the name before the colon
  *	an attribute   TXT attribute=value; each lock= value separately
- *	a type         all others: CERT, URI, LOC
+ *	a type         all others: CERT, URI
  *
  * For example, a number with its own sms:tel still inherits the block's call
  * route, and one with its own cnam= still inherits x-site=. Any thread may call

@@ -14,8 +14,8 @@ enum { TYPES_IN_ROW = 6 };
 
 /* The types allowed at each kind of name; 0 ends a row. */
 static const uint16_t types_at[][TYPES_IN_ROW] = {
-	[NAME_NUMBER] = { TYPE_NAPTR, TYPE_TXT, TYPE_CERT, TYPE_URI, TYPE_LOC },
-	[NAME_BLOCK] = { TYPE_NAPTR, TYPE_TXT, TYPE_CERT, TYPE_URI, TYPE_LOC },
+	[NAME_NUMBER] = { TYPE_NAPTR, TYPE_TXT, TYPE_CERT, TYPE_URI },
+	[NAME_BLOCK] = { TYPE_NAPTR, TYPE_TXT, TYPE_CERT, TYPE_URI },
 	[NAME_OCN] = { TYPE_TXT, TYPE_URI, TYPE_RP, TYPE_CERT, TYPE_LOC },
 	[NAME_POOL] = { TYPE_TXT },
 	[NAME_WHOIS_NUMBER] = { TYPE_TXT, TYPE_URI, TYPE_LOC, TYPE_CERT },
@@ -86,6 +86,13 @@ change_rule_type(struct validation *validation, struct write_set_name *name,
 		    ERROR_CODE_TYPE_NOT_ALLOWED, rr->owner,
 		    "a block cannot be delegated by a wildcard; write NS at "
 		    "its prefix");
+	/* The numbers of a block would inherit its LOC. Force does not help:
+	 * what secondaries have copied cannot be made private again. */
+	if (rr->type == TYPE_LOC && (kind == NAME_NUMBER || kind == NAME_BLOCK))
+		return validation_refuse_name(validation, at,
+		    ERROR_CODE_TYPE_NOT_ALLOWED, rr->owner,
+		    "a position is subscriber data; write LOC at the whois "
+		    "name, which has the label w after the digits");
 	for (size_t i = 0; i < TYPES_IN_ROW && types_at[kind][i] != 0; i++) {
 		if (types_at[kind][i] == rr->type)
 			return rr->type == TYPE_NAPTR ?

@@ -408,6 +408,8 @@ class Registry:
                 is_block(name) and text == "lock=port" or \
                 not is_block(name) and attribute == "location":
             refuse("no such attribute or value there")
+        if rrtype == "LOC":
+            refuse("a position is subscriber data")
         self.permit(actor, name, text)
         if text == "lock=port" and actor != AUTHORITY and ("pin", name) not in self.shown:
             refuse("its subscriber locks it: show the PIN")  # a carrier must not keep its customers by it
