@@ -3,6 +3,7 @@
 import { Problem } from './api.js';
 import { day } from './dom.js';
 import { isBlock, prefixOf } from './number-format.js';
+import { t } from './text.js';
 
 // Object identifiers, as the bytes of their DER form
 const COMMON_NAME = '85,4,3';
@@ -56,7 +57,7 @@ function parse(der) {
 	const lines = btoa(String.fromCharCode(...der)).replace(/.{1,64}/g, '$&\n');
 	return {
 		pem: `-----BEGIN CERTIFICATE-----\n${lines}-----END CERTIFICATE-----\n`,
-		subject: titles.map(text).join(', ') || 'No name',
+		subject: titles.map(text).join(', ') || t('No name'),
 		until: timeOf(inside(validity)[1]),
 		ocns,
 		ranges,
@@ -75,20 +76,25 @@ export function readCertificate(bytes) {
 
 export function certificateTitle(pem) {
 	const { subject, until } = readCertificate(new TextEncoder().encode(pem)) ?? {};
-	return subject ? `${subject}, until ${day(until)}` : 'A certificate of another kind';
+	return subject
+		? t('{subject}, until {day}', { subject, day: day(until) })
+		: t('A certificate of another kind');
 }
 
 // Refuse a certificate that cannot speak for a number or block.
 export function checkCertificate(certificate, number, ocn, now) {
-	const problem = why => new Problem(`${why} Choose another file.`, 'certificate');
-	if (!certificate) throw problem('This is not a certificate in PEM or DER format.');
+	const problem = why => new Problem(`${why} ${t('Choose another file.')}`, 'certificate');
+	if (!certificate) throw problem(t('This is not a certificate in PEM or DER format.'));
 	const edge = (digit, { length }) =>
 		Number(isBlock(number) ? prefixOf(number).padEnd(length + 1, digit) : number);
 	const covers = ([first, last]) => first <= edge('0', first) && edge('9', first) <= last;
 	if (!certificate.ocns.includes(ocn) && !certificate.ranges.some(covers))
 		throw problem(
-			`“${certificate.subject}” names neither this number nor its carrier, ${ocn}.`,
+			t('“{subject}” names neither this number nor its carrier, {ocn}.', {
+				subject: certificate.subject,
+				ocn,
+			}),
 		);
 	if (!(certificate.until > now))
-		throw problem(`This certificate expired on ${day(certificate.until)}.`);
+		throw problem(t('This certificate expired on {day}.', { day: day(certificate.until) }));
 }

@@ -4,60 +4,55 @@ import * as api from './api.js';
 import { Problem } from './api.js';
 import { checkCertificate, readCertificate } from './certificate.js';
 import { who } from './components.js';
-import {
-	$,
-	ask,
-	count,
-	day,
-	facts,
-	field,
-	general,
-	html,
-	refresh,
-	refuse,
-	submitting,
-} from './dom.js';
+import { $, ask, day, facts, field, general, html, refresh, refuse, submitting } from './dom.js';
+import { readDraft, writeDraft } from './drafts.js';
 import { LABELS, isPublic, ownValues, patchOf, textOf } from './fields.js';
 import { prefixOf, spell } from './number-format.js';
 import { me } from './session.js';
+import { plural, t } from './text.js';
 
 const HINTS = {
-	cnam: 'Telephones show 15 letters',
-	route: 'sip: or sips:',
-	lrn: 'LRN, if ported: with + and country code, or national',
-	otc: 'OTC, if another one',
-	coordinates: 'Latitude, longitude',
-	certificate: 'A link, or a file',
+	cnam: t('Telephones show 15 letters'),
+	route: t('sip: or sips:'),
+	lrn: t('LRN, if ported: with + and country code, or national'),
+	otc: t('OTC, if another one'),
+	contact: t('E-mail or phone for notices; commas between several'),
+	coordinates: t('Latitude, longitude'),
+	certificate: t('A link, or a file'),
 };
 const SAVE_ATTEMPTS = 3;
 
-const unsaved = new Map(); // changes by number: they outlive the page
-
-// Save changes, all or none. Somebody else's change stops this only if it is at one of the same
-// fields; `num` then has the new values, so saving again replaces it.
-async function save(num, changed) {
+// Save changes, all or none. `seen` has the value that each changed field had when the person began
+// to edit it. Somebody else's change stops this only if it is at one of the same fields, and only
+// once: saving again replaces it.
+async function save(num, changed, seen) {
 	const names = Object.keys(changed);
 	const patch = patchOf(changed, num.number);
 	for (let left = SAVE_ATTEMPTS; left > 0; left--) {
+		const lost = names.find(name => ![seen[name], changed[name]].includes(num.values[name]));
+		if (lost) {
+			seen[lost] = num.values[lost];
+			const value = textOf(seen[lost]) || t('none');
+			throw new Problem(
+				t(
+					'Somebody else has changed this to “{value}” meanwhile. Save again to replace it.',
+					{ value },
+				),
+				lost,
+			);
+		}
 		try {
 			const headers = { 'If-Match': num.etag };
 			return await api.change('PATCH', `numbers/${num.number}`, patch, { headers });
 		} catch (problem) {
 			if (problem.status !== 412) throw problem;
 		}
-		const [shown, fresh] = [num.values, await api.getNumber(num.number)];
+		const fresh = await api.getNumber(num.number);
 		if (fresh.carrier?.ocn !== num.carrier.ocn)
-			throw new Problem('This number was ported or released meanwhile.');
+			throw new Problem(t('This number was ported or released meanwhile.'));
 		Object.assign(num, fresh, { values: ownValues(fresh) });
-		const lost = names.find(name => ![shown[name], changed[name]].includes(num.values[name]));
-		if (lost)
-			throw new Problem(
-				`Somebody else has changed this to “${textOf(num.values[lost]) || 'none'}” meanwhile. ` +
-					'Save again to replace it.',
-				lost,
-			);
 	}
-	throw new Problem('Somebody else is changing this number. Save again.');
+	throw new Problem(t('Somebody else is changing this number. Save again.'));
 }
 
 // `num` is a Number with its own `values` and those of its block, `defaults`. `notes` stand beside
@@ -65,27 +60,30 @@ async function save(num, changed) {
 // function that puts a value into a field.
 export function editor(num, notes, onPoint) {
 	const { number } = num;
-	const changed = unsaved.get(number) ?? {};
-	unsaved.set(number, changed);
+	const holder = num.carrier.ocn;
+	const draft = readDraft(number);
+	const { changed = {}, seen = {} } = draft?.holder === holder ? draft : {};
 
 	function source(name) {
 		if (name in changed)
 			return html`<button type="button" class="plain"
-				@click=${() => set(name, num.values[name]).focus()}>Undo</button>`;
+				@click=${() => set(name, num.values[name]).focus()}>${t('Undo')}</button>`;
 		if (num.values[name]) return notes[name] ?? '';
-		if (!isPublic(name, number) && num.defaults[name]) return 'The public value';
+		if (!isPublic(name, number) && num.defaults[name]) return t('The public value');
 		return num.defaults[name]
-			? `From block ${spell(prefixOf(num.block.number))}`
+			? t('From block {block}', { block: spell(prefixOf(num.block.number)) })
 			: (HINTS[name] ?? '');
 	}
 
 	function note(name, value) {
 		refuse(form, name);
+		if (!(name in changed)) seen[name] = num.values[name];
 		if (value === num.values[name]) delete changed[name];
 		else changed[name] = value;
+		writeDraft(number, Object.keys(changed).length > 0 && { holder, changed, seen });
 		form.elements[name].closest('.value').classList.toggle('changed', name in changed);
 		$('#s' + name, form).replaceChildren(source(name));
-		if (name === 'coordinates') onPoint(value || num.defaults.coordinates);
+		if (name === 'coordinates') onPoint(value);
 		drawBar();
 	}
 
@@ -102,9 +100,13 @@ export function editor(num, notes, onPoint) {
 
 	const submit = submitting(async () => {
 		if (!Object.keys(changed).length) return;
-		await save(num, changed).finally(drawBar);
-		unsaved.delete(number);
-		refresh(`${spell(number)} is saved. Callers see the change within minutes.`);
+		await save(num, changed, seen).finally(drawBar);
+		writeDraft(number);
+		refresh(
+			t('{number} is saved. Callers see the change within minutes.', {
+				number: spell(number),
+			}),
+		);
 	});
 
 	function discard(event) {
@@ -134,7 +136,7 @@ export function editor(num, notes, onPoint) {
 		}
 	}
 
-	const chooser = html`<label class="file button">Choose a file
+	const chooser = html`<label class="file button">${t('Choose a file')}
 		<input type="file" accept=".pem,.crt,.cer,.der" @change=${onFile}></label>`;
 	const row = name => html`<div class="value">
 		<label for=${'v' + name}>${LABELS[name]}</label>
@@ -149,11 +151,14 @@ export function editor(num, notes, onPoint) {
 		<span class="source" id=${'s' + name}>${source(name)}</span>
 	</div>`;
 	const names = Object.keys(LABELS);
+	const privateHeading = me.ocn
+		? t('Only for you, the subscriber and the authority')
+		: t('Only for its carrier, the subscriber and the authority');
 	const form = html`<form class="values" novalidate
 		@submit=${submit} @reset=${discard} @keydown=${onKey}>
-		<h2>Public</h2>
+		<h2>${t('Public')}</h2>
 		${names.filter(name => isPublic(name, number)).map(row)}
-		<h2>Only for ${me.ocn ? 'you' : 'its carrier'}, the subscriber and the authority</h2>
+		<h2>${privateHeading}</h2>
 		${names.filter(name => !isPublic(name, number)).map(row)}
 		${general()}
 		<div class="bar" hidden></div>
@@ -175,10 +180,12 @@ function curl({ number, etag }, changed) {
 function preview(num, changed, isOpen) {
 	const names = Object.keys(changed);
 	const fallback = name =>
-		num.defaults[name] ? `as the block: ${textOf(num.defaults[name])}` : 'none';
+		num.defaults[name]
+			? t('as the block: {value}', { value: textOf(num.defaults[name]) })
+			: t('none');
 	const cut = changed.cnam?.length > 15 && changed.cnam.slice(0, 15);
 	const item = name => html`<li><span>${LABELS[name]}</span>
-		<del><bdi>${textOf(num.values[name] || num.defaults[name] || 'none')}</bdi></del> →
+		<del><bdi>${textOf(num.values[name] || num.defaults[name] || t('none'))}</bdi></del> →
 		<ins><bdi>${changed[name] ? textOf(changed[name]) : fallback(name)}</bdi></ins></li>`;
 	let lines;
 	try {
@@ -188,46 +195,53 @@ function preview(num, changed, isOpen) {
 	}
 	const losesRoute = changed.lrn && num.defaults.route && !(changed.route ?? num.values.route);
 	return html`<ul>${names.map(item)}</ul>
-		<p hidden=${!losesRoute}>With a routing number of its own, calls no longer follow the route
-			of the block.</p>
-		<p hidden=${!cut}>Many telephones show 15 letters: ${cut}</p>
+		<p hidden=${!losesRoute}>
+			${t('With a routing number of its own, calls no longer follow the route of the block.')}</p>
+		<p hidden=${!cut}>${t('Many telephones show 15 letters: {name}', { name: cut })}</p>
 		<details open=${isOpen}>
-			<summary>Show as curl</summary><pre tabindex="0">${lines}</pre>
+			<summary>${t('Show as curl')}</summary><pre tabindex="0">${lines}</pre>
 		</details>
 		<p class="buttons">
 			<button class="main" data-write>
-				Save ${count(names.length, 'change')}</button>
-			<button type="reset">Discard</button><span class="hint">Ctrl Enter</span>
+				${plural(names.length, 'Save {n} change', 'Save {n} changes')}</button>
+			<button type="reset">${t('Discard')}</button><span class="hint">${t('Ctrl Enter')}</span>
 		</p>`;
 }
 
 // Show a chosen certificate. `use` gets it, or a link to it.
 function offer(certificate, use) {
 	const { subject, until, ocns, ranges } = certificate;
-	const range = ([first, last]) =>
-		html`<div>${spell(`+${first}`)}${first !== last && ` to ${spell(`+${last}`)}`}</div>`;
+	function range(ends) {
+		const [first, last] = ends.map(digits => spell(`+${digits}`));
+		return html`<div>${first === last ? first : t('{first} to {last}', { first, last })}</div>`;
+	}
 	ask(
-		'Use this certificate?',
+		t('Use this certificate?'),
 		[
 			facts([
-				['Subject', html`<bdi>${subject}</bdi>`],
-				['Expires', day(until)],
+				[t('Subject'), html`<bdi>${subject}</bdi>`],
+				[t('Expires'), day(until)],
 				[
-					'It is for',
+					t('It is for'),
 					[
-						ocns.map(ocn => html`<div>All numbers of ${who(ocn)}</div>`),
+						ocns.map(
+							ocn =>
+								html`<div>${t('All numbers of {carrier}', { carrier: who(ocn) })}</div>`,
+						),
 						ranges.map(range),
 					],
 				],
 			]),
 			field({
-				label: 'Link to it, if you publish it',
+				label: t('Link to it, if you publish it'),
 				name: 'link',
 				type: 'url',
-				hint: 'The registry then stores the link. Without one it stores the certificate.',
+				hint: t(
+					'The registry then stores the link. Without one it stores the certificate.',
+				),
 			}),
 		],
-		'Use certificate',
+		t('Use certificate'),
 		({ link }) => {
 			use(link.trim() || certificate.pem);
 		},

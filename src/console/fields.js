@@ -2,22 +2,25 @@
 import { Problem } from './api.js';
 import { certificateTitle } from './certificate.js';
 import { isBlock } from './number-format.js';
+import { t } from './text.js';
 
 export const LABELS = {
-	cnam: 'Caller name',
-	route: 'Route',
-	lrn: 'Routing number',
-	otc: 'Operating company',
-	certificate: 'Certificate',
-	assignee: 'Subscriber',
-	zip: 'ZIP code',
-	location: 'Location',
-	coordinates: 'Coordinates',
+	cnam: t('Caller name'),
+	route: t('Route'),
+	lrn: t('Routing number'),
+	otc: t('Operating company'),
+	certificate: t('Certificate'),
+	assignee: t('Subscriber'),
+	contact: t('Contact'),
+	zip: t('Postal code'),
+	location: t('Location'),
+	coordinates: t('Coordinates'),
 };
 
 // The location of a block is a property; that of a number is subscriber data.
 const groupOf = (name, number) =>
-	['assignee', 'zip', 'coordinates'].includes(name) || (name === 'location' && !isBlock(number))
+	['assignee', 'contact', 'zip', 'coordinates'].includes(name) ||
+	(name === 'location' && !isBlock(number))
 		? 'subscriber'
 		: 'properties';
 
@@ -49,9 +52,13 @@ export function readPoint(text) {
 function apiValue(name, text) {
 	if (!text) return null;
 	if (name === 'lrn') return text.replace(/[\s().-]/g, '');
+	if (name === 'contact') return readContacts(text.replace(/[,;]/g, '\n'));
 	if (name !== 'coordinates') return text;
 	if (readPoint(text)) return readPoint(text);
-	throw new Problem('Write latitude and longitude in degrees. Example: 40.8615, -73.9882', name);
+	throw new Problem(
+		t('Write latitude and longitude in degrees. Example: 40.8615, -73.9882'),
+		name,
+	);
 }
 
 // The merge patch for changed fields. An empty field brings the block's value back.

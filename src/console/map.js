@@ -1,73 +1,128 @@
-// A point on a map: enough to see a wrong sign. The map is an outline of the region around the
-// point. If the registrar names a tile server, a closer map follows.
-import { html } from './dom.js';
+// A map that shows and sets one position. It has the tiles of the server that the registrar names,
+// or else the built-in outline. Leaflet's controls and popups write markup, which the page's policy
+// forbids (Trusted Types), so the buttons are our own.
+import { $, html, say } from './dom.js';
+import { t } from './text.js';
 
-const [WIDTH, HEIGHT] = [336, 208];
-const TILE = 256; // pixels
-const OUTLINE_ZOOM = 4;
-const TILE_ZOOM = 11;
+const WORLD = [[25, 0], 0];
+const OUTLINE_ZOOM = { near: 4, max: 8 };
+const TILE_ZOOM = { near: 14, max: 18 };
+const DECIMALS = 5; // about a meter, which the registry stores without rounding
 
-// The place of a point in the picture of the whole world (Web Mercator)
-function project(latitude, longitude, zoom) {
-	const angle = (Math.max(-85, Math.min(85, latitude)) * Math.PI) / 180;
-	const size = TILE * 2 ** zoom;
-	return [
-		(longitude / 360 + 0.5) * size,
-		(0.5 - Math.asinh(Math.tan(angle)) / 2 / Math.PI) * size,
-	];
+const loadStyle = href =>
+	new Promise((onload, onerror) =>
+		document.head.append(
+			html`<link rel="stylesheet" href=${href} @load=${onload} @error=${onerror}>`,
+		),
+	);
+
+async function fetchText(path) {
+	const answer = await fetch(path);
+	if (!answer.ok) throw new Error(`${path}: ${answer.status}`);
+	return answer.text();
 }
 
 // contrib/outline explains the file.
-function pathOf(text) {
-	let path = '';
-	for (const line of text.split('\n').filter(one => one && one[0] !== '#')) {
-		const steps = line.split(' ').map(Number);
-		for (let i = 0, x = 0, y = 0; i < steps.length; i += 2) {
-			[x, y] = [x + steps[i], y + steps[i + 1]];
-			path +=
-				(i ? 'L' : 'M') + project(y / 10, x / 10, OUTLINE_ZOOM).map(one => one.toFixed(1));
-		}
-	}
-	return path;
+function strokeOf(line) {
+	const steps = line.split(' ').map(Number);
+	const points = [];
+	for (let i = 0, x = 0, y = 0; i < steps.length; i += 2)
+		points.push([(y += steps[i + 1]) / 10, (x += steps[i]) / 10]);
+	return points;
 }
 
-function picture(point, zoom, contentOf) {
-	const [x, y] = project(...point, zoom);
-	const [left, top] = [x - WIDTH / 2, y - HEIGHT / 2];
-	const svg = html`<svg class="map" role="img" aria-label=${`Map: ${point.join(', ')}`}></svg>`
-		.firstElementChild;
-	function draw(name, attributes) {
-		const node = svg.appendChild(document.createElementNS(svg.namespaceURI, name));
-		for (const pair of Object.entries(attributes)) node.setAttribute(...pair);
-	}
-	svg.setAttribute('viewBox', [left, top, WIDTH, HEIGHT].join(' '));
-	contentOf(draw, left, top);
-	draw('path', { class: 'point', d: `M${x} ${y}h0` });
-	return svg;
+async function load() {
+	const [tiles] = await Promise.all([
+		fetchText('tiles'),
+		import('./leaflet.min.js'),
+		loadStyle('leaflet.css'),
+	]);
+	const outline = !tiles && (await fetchText('outline.txt')).match(/^[-\d].*/gm).map(strokeOf);
+	return { L: globalThis.L, tiles, outline };
 }
 
-const tiled = (point, address) =>
-	picture(point, TILE_ZOOM, (draw, left, top) => {
-		for (let x = Math.floor(left / TILE); x * TILE < left + WIDTH; x++)
-			for (let y = Math.floor(top / TILE); y * TILE < top + HEIGHT; y++) {
-				const href = address
-					.replace('{z}', TILE_ZOOM)
-					.replace('{x}', x & (2 ** TILE_ZOOM - 1))
-					.replace('{y}', y);
-				draw('image', { href, x: x * TILE, y: y * TILE, width: TILE, height: TILE });
-			}
-	});
+let sources; // loaded when the first map comes into view
+let previous; // the map of the page before
 
-const fetchText = path =>
-	fetch(path).then(
-		answer => (answer.ok ? answer.text() : ''),
-		() => '',
-	);
-let sources; // fetched for the first map
+// `onPick` gets the [latitude, longitude] that the person chooses. Until there is a position, the
+// map shows the area `around` one, if given. Returns the element, and a function that moves the
+// marker; null removes it.
+export function positionMap(onPick, around) {
+	let map, marker, point;
 
-export async function map(point) {
-	sources ??= Promise.all([fetchText('outline.txt').then(pathOf), fetchText('tiles')]);
-	const [d, tiles] = await sources;
-	return html`${picture(point, OUTLINE_ZOOM, draw => draw('path', { d }))}
-		${tiles && html`${tiled(point, tiles)}<p class="hint">Map: ${tiles.split('/')[2]}</p>`}`;
+	function show(to) {
+		point = to;
+		if (!map) return;
+		if (!point) return marker.remove();
+		marker.setLatLng(point).addTo(map);
+		if (map.getZoom() < OUTLINE_ZOOM.near) map.setView(point, OUTLINE_ZOOM.near);
+		else if (!map.getBounds().contains(point)) map.panTo(point, { animate: false });
+	}
+
+	function pick(place) {
+		const { lat, lng } = place.wrap();
+		const picked = [lat, lng].map(degrees => Number(degrees.toFixed(DECIMALS)));
+		onPick(picked);
+		say(t('The position is {position}. It is not saved yet.', { position: picked.join(', ') }));
+	}
+
+	function draw({ L, tiles, outline }) {
+		if (!element.isConnected) return;
+		previous?.remove();
+		const zoom = tiles ? TILE_ZOOM : OUTLINE_ZOOM;
+		map = previous = L.map($('.canvas', element), {
+			attributionControl: false,
+			zoomControl: false,
+			doubleClickZoom: false,
+			scrollWheelZoom: false,
+			zoomAnimation: false,
+			keyboardPanDelta: 20,
+			maxZoom: zoom.max,
+			maxBounds: [
+				[-90, -200],
+				[90, 200],
+			],
+		});
+		map.setView(...((point ?? around) ? [point ?? around, zoom.near] : WORLD));
+		if (tiles) L.tileLayer(tiles).addTo(map);
+		else L.polyline(outline, { className: 'outline', interactive: false }).addTo(map);
+		if (tiles) $('.hint', element).append(' ', t('Map: {host}', { host: tiles.split('/')[2] }));
+		marker = L.circleMarker([0, 0], { className: 'point', radius: 7, interactive: false });
+		map.on({
+			click: ({ latlng }) => pick(latlng),
+			keydown: ({ originalEvent }) => originalEvent.key === 'Enter' && pick(map.getCenter()),
+			// The wheel scrolls the page unless the person works in the map.
+			focus: () => map.scrollWheelZoom.enable(),
+			blur: () => map.scrollWheelZoom.disable(),
+		});
+		show(point);
+	}
+
+	function fail() {
+		sources = null;
+		$('.map', element).remove();
+		$('.hint', element).textContent = t(
+			'The map could not be loaded. Type the coordinates instead.',
+		);
+	}
+
+	const element = html`<div>
+		<h2>${t('Position')}</h2>
+		<div class="map">
+			<div class="canvas" tabindex="0" role="application" aria-label=${t('Map')}
+				aria-describedby="map-help"></div>
+			<div class="zoom">
+				<button aria-label=${t('Zoom in')} @click=${() => map?.zoomIn()}>+</button>
+				<button aria-label=${t('Zoom out')} @click=${() => map?.zoomOut()}>−</button>
+			</div>
+		</div>
+		<p class="hint" id="map-help">
+			${t('Click to set the position, or move the map with the arrow keys and press Enter.')}</p>
+	</div>`.firstElementChild;
+	new IntersectionObserver((entries, observer) => {
+		if (!entries.some(one => one.isIntersecting)) return;
+		observer.disconnect();
+		(sources ??= load()).then(draw, fail);
+	}).observe(element);
+	return { element, show };
 }

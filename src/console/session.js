@@ -2,6 +2,7 @@
 // sign-in is a cookie that scripts cannot read, so the registrar says who we are.
 import * as api from './api.js';
 import { Problem } from './api.js';
+import { claimDrafts, forgetDrafts } from './drafts.js';
 
 const RENEW_MS = 5 * 60 * 1000;
 
@@ -61,6 +62,7 @@ export async function renew() {
 		return null;
 	});
 	const current = isStaff() ? me.name : undefined;
+	if (current) claimDrafts(current);
 	// Pages keep lists and unsaved edits, which another key must not see.
 	if (current && current !== (identity ??= current)) location.reload();
 	if (!registry?.changes)
@@ -98,6 +100,7 @@ export async function signIn(file) {
 
 // Reloading the page forgets all that was read with the sign-in.
 export async function signOut() {
+	forgetDrafts();
 	await renewal; // or it would set the cookie again
 	await api.signOut().catch(problem => {
 		if (problem.status !== 401) throw problem;

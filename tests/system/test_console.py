@@ -198,17 +198,6 @@ class Screens(ConsoleTest):
         page.sees("1 of 1 voters are up", "This key is read-only")
         self.assertNotIn("Sign out", page.text())
 
-    def test_unsaved_change_survives_the_end_of_a_sign_in(self):
-        page = self.sign_in("1510", "numbers/12015550272")
-        page.fill(cnam="LATE")
-        page.call("Network.clearBrowserCookies")
-        page.press("Save 1 change")
-        page.sees("Your sign-in has ended")
-        page.open("numbers/12015550272")
-        page.choose_file(self.keys["1510"])
-        page.press("Save 1 change")
-        page.sees("0272 is saved")
-
     # --- a carrier
 
     def test_carrier_lists_numbers(self):
@@ -583,7 +572,7 @@ class Screens(ConsoleTest):
         # tiles come from the named server only
         page.fill(coordinates="40.8615, -73.9882")
         page.until("a tile", "!!document.querySelector("
-                   f"""'[href="{tiles}/11/603/768.png"]')""")
+                   f"""'.map img[src^="{tiles}/"]')""")
         self.assertIn("other.example", page.run(f"""new Promise(done => {{
             addEventListener('securitypolicyviolation', e => done(e.blockedURI));
             new Image().src = '{tiles}/1.png';

@@ -1,0 +1,51 @@
+// Unsent edits. They are in the session storage of the tab, so they survive a reload and an expired
+// sign-in. Never put a PIN or another secret into a draft.
+
+const ITEM = 'drafts';
+const otherTabs = new BroadcastChannel(ITEM);
+let owner; // the name of the key whose drafts these are
+let drafts = {};
+
+function store() {
+	try {
+		sessionStorage.removeItem(ITEM);
+		if (Object.keys(drafts).length)
+			sessionStorage.setItem(ITEM, JSON.stringify({ owner, drafts }));
+	} catch {
+		// The storage is full or forbidden: drafts then last until a reload.
+	}
+}
+
+// Load the drafts of the key that is signed in, and delete those of any other.
+export function claimDrafts(key) {
+	if (key === owner) return;
+	[owner, drafts] = [key, {}];
+	try {
+		const stored = JSON.parse(sessionStorage.getItem(ITEM));
+		if (stored?.owner === key) drafts = { ...stored.drafts };
+	} catch {
+		// as in `store`
+	}
+	store();
+}
+
+export const readDraft = name => drafts[name];
+
+// Without a value, this deletes the draft.
+export function writeDraft(name, value) {
+	if (value) drafts[name] = value;
+	else delete drafts[name];
+	store();
+}
+
+function forget() {
+	drafts = {};
+	store();
+}
+otherTabs.onmessage = forget;
+
+// Delete the drafts of all tabs, since they share the sign-in.
+export function forgetDrafts() {
+	forget();
+	otherTabs.postMessage('forget');
+}
