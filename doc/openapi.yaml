@@ -597,6 +597,24 @@ paths:
         "200": {description: The carrier, content: {application/json: {schema: {$ref: "#/components/schemas/Carrier"}}}}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/authority:
+    get:
+      operationId: getAuthority
+      summary: Show the name, logo and links of the numbering authority
+      security: [{}, {key: []}, {token: []}, {cookie: []}]
+      responses:
+        "200": {description: The members that are set, content: {application/json: {schema: {$ref: "#/components/schemas/Authority"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    patch:
+      operationId: updateAuthority
+      summary: Change the name, logo and links of the numbering authority
+      description: By the authority. `null` removes a member. A link begins with `https://` or `/`.
+      parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Authority"}}}}
+      responses:
+        "200": {description: The members that are set, content: {application/json: {schema: {$ref: "#/components/schemas/Authority"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+
   /v1/keys:
     get:
       operationId: listKeys
@@ -974,7 +992,8 @@ components:
               ocn: {$ref: "#/components/schemas/Ocn"}
               number: {type: string}
               may: {type: string, enum: [read, change, all]}
-              token: {type: string}
+              token: {type: string, description: Absent when a cookie is renewed}
+              single_sign_on: {type: boolean, description: The proxy has named the caller}
   schemas:
     Ocn: {type: string, pattern: "^[0-9A-Z]{1,16}$", description: The id of a carrier}
     Size: {type: integer, enum: [1, 10, 100, 1000, 10000], default: 1, description: "1 for numbers, otherwise blocks of so many"}
@@ -1151,6 +1170,14 @@ components:
         aging_days: {type: integer, default: 45}
         consent_hours: {type: [integer, "null"], minimum: 1, maximum: 719, description: After this time silence confirms a port order}
         location: {type: [string, "null"]}
+    Authority:
+      type: object
+      properties:
+        name: {type: [string, "null"], maxLength: 200}
+        logo: {type: [string, "null"], maxLength: 16000, description: "A PNG image, as `data:image/png;base64,...`"}
+        help_url: {type: [string, "null"], maxLength: 200}
+        sign_on_url: {type: [string, "null"], maxLength: 200, description: Where the proxy begins a single sign-on}
+        sign_out_url: {type: [string, "null"], maxLength: 200, description: Where the proxy ends it}
     Carrier:
       type: object
       properties:
@@ -1174,7 +1201,7 @@ components:
         ocn: {$ref: "#/components/schemas/Ocn"}
         may: {type: string, enum: [read, change, all], default: change, description: Of a carrier's key}
         expires: {type: string, format: date-time}
-        user: {type: string, maxLength: 63, description: The name by which single sign-on knows its person. No two keys have the same}
+        user: {type: string, maxLength: 63, description: The name by which single sign-on knows its person. No two keys have the same. A carrier's key names users only in the e-mail domain of its own user}
         made_by: {type: string, readOnly: true}
         last_used: {type: string, format: date, readOnly: true}
         algorithm: {type: string, default: hmac-sha256}

@@ -43,6 +43,7 @@ src_libimport_a_SOURCES = \
 
 noinst_LIBRARIES += src/libapi.a
 src_libapi_a_SOURCES = \
+	src/api/authority.c \
 	src/api/available_search.c \
 	src/api/available_search.h \
 	src/api/backup.c \

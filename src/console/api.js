@@ -1,5 +1,6 @@
 // The client of the registrar's HTTP API (doc/openapi.yaml). Everything that goes wrong is thrown
 // as a Problem.
+import { language, t } from './text.js';
 
 // A sentence for the person at the page, and the name of the form field that it is about. `status`
 // and `code` are set if the registrar refused.
@@ -17,8 +18,8 @@ export class Outage extends Problem {}
 const TIMEOUT_MS = 30000; // until the head of an answer
 const READ_PAUSES_MS = [500];
 const CHANGE_PAUSES_MS = [500, 1000, 2000, 4000];
-const SILENT = 'The registrar does not answer.';
-const UNKNOWN = ' It is not known whether the change was made. It is safe to try again.';
+const SILENT = t('The registrar does not answer.');
+const UNKNOWN = t('It is not known whether the change was made. It is safe to try again.');
 
 let minSlot = 0; // the latest slot seen: a proxy may send the next call to another registrar
 let clockOffset = 0;
@@ -35,6 +36,15 @@ addEventListener('stale', () => unanswered.clear());
 export function sentence(detail) {
 	const text = detail.replace(/^('.*': )?(\S+: )*/, '').replace(/\.$/, '');
 	return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+}
+
+// The registrar speaks English. Other languages have a sentence for what subscribers meet most.
+function explain({ status, detail }, path) {
+	if (language === 'en') return sentence(detail);
+	if (status === 429 || status >= 500)
+		return t('This is not possible right now. Try again later.');
+	if (path === 'spelling') return t('This is not a valid number. Write it with its area code.');
+	return sentence(detail);
 }
 
 async function attempt(method, url, body, headers) {
@@ -67,17 +77,19 @@ async function call(method, path, query, body, headers, pauses) {
 	}
 	if (response?.ok) return response;
 	const problem = await response?.json().catch(() => null);
-	const message = problem?.detail ? sentence(problem.detail) : SILENT;
+	const message = problem?.detail ? explain(problem, path) : SILENT;
 	if (!problem || response.status >= 500)
-		throw new Outage(message + (headers?.['Idempotency-Key'] ? UNKNOWN : ''));
-	if (response.status === 401 && path !== 'login')
-		throw new Outage('Your sign-in has ended. Sign in again.', undefined, problem);
+		throw new Outage(headers?.['Idempotency-Key'] ? `${message} ${UNKNOWN}` : message);
+	if (response.status === 401 && path !== 'login') {
+		if (method !== 'GET') dispatchEvent(new Event('signed-out'));
+		throw new Outage(t('Your sign-in has ended. Sign in again.'), undefined, problem);
+	}
 	throw new Problem(message, problem.field?.match(/([a-z_]+)[\d/]*$/)?.[1], problem);
 }
 
 const whole = body =>
 	body.catch(() => {
-		throw new Outage('The answer of the registrar broke off.');
+		throw new Outage(t('The answer of the registrar broke off.'));
 	});
 
 // The numbers that the registrar has grouped for reading, by their first digits
@@ -173,7 +185,7 @@ export const stream = (path, body, query, onLine) =>
 		const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
 		for (let rest = ''; ;) {
 			const { value } = await reader.read().catch(() => ({}));
-			if (value === undefined) throw new Outage('The work was interrupted. Try again.');
+			if (value === undefined) throw new Outage(t('The work was interrupted. Try again.'));
 			const lines = (rest + value).split('\n');
 			rest = lines.pop();
 			for (const line of lines.map(text => JSON.parse(text))) {

@@ -2,7 +2,7 @@
 // shortcuts. README.md lists the modules.
 import { Problem } from './api.js';
 import { who } from './components.js';
-import { $, ask, day, html, pressing, say } from './dom.js';
+import { $, ask, html, pressing, say } from './dom.js';
 import { spell } from './number-format.js';
 import { allocate } from './page-allocate.js';
 import { carrier, carriers } from './page-carriers.js';
@@ -14,33 +14,36 @@ import { numberList } from './page-number-list.js';
 import { numberPage } from './page-number.js';
 import { pool, pools } from './page-pools.js';
 import { portIn, portOut } from './page-ports.js';
+import { settings } from './page-settings.js';
 import { signIn } from './page-sign-in.js';
 import { subscriber } from './page-subscriber.js';
 import * as session from './session.js';
-import { isStaff, me, registry } from './session.js';
+import { authority, isStaff, me, registry } from './session.js';
+import { LANGUAGES, STAFF_LANGUAGES, chooseLanguage, language, t } from './text.js';
 
 // address: title, page, who may see it, name in the header. An address that ends in a slash is
 // followed by digits.
 const PAGES = new Map(
 	Object.entries({
-		'': ['Who serves a number?', lookup],
-		'my-number': ['My number', subscriber],
-		'sign-in': ['Sign in', signIn],
-		numbers: ['Numbers', numberList, 'staff', 'Numbers'],
-		'numbers/': ['Number', numberPage, 'staff'],
-		import: ['Import numbers', importFile, 'staff'],
-		sync: ['Sync a list', syncFile, 'authority'],
-		assign: ['Assign or reserve numbers', allocate, 'authority'],
-		allocate: ['Allocate numbers', allocate, 'carrier', 'Allocate'],
-		'port-in': ['Port in', portIn, 'carrier', 'Port in'],
-		'port-out': ['Port out', portOut, 'carrier', 'Port out'],
-		holders: ['Who held a number?', holders, 'staff', 'Look up'],
-		pools: ['Pools', pools, 'authority', 'Pools'],
-		'pools/': ['Pool', pool, 'authority'],
-		carriers: ['Carriers', carriers, 'authority', 'Carriers'],
-		changes: ['Changes', changes, 'staff', 'Changes'],
-		carrier: ['Our carrier', carrier, 'carrier', 'Carrier'],
-		cluster: ['Cluster', cluster, 'authority', 'Cluster'],
+		'': [t('Who serves this number?'), lookup],
+		'my-number': [t('My number'), subscriber],
+		'sign-in': [t('Sign in'), signIn],
+		numbers: [t('Numbers'), numberList, 'staff', t('Numbers')],
+		'numbers/': [t('Number'), numberPage, 'staff'],
+		import: [t('Import numbers'), importFile, 'staff'],
+		sync: [t('Sync a list'), syncFile, 'authority'],
+		assign: [t('Assign or reserve numbers'), allocate, 'authority'],
+		allocate: [t('Allocate numbers'), allocate, 'carrier', t('Allocate')],
+		'port-in': [t('Port in'), portIn, 'carrier', t('Port in')],
+		'port-out': [t('Port out'), portOut, 'carrier', t('Port out')],
+		holders: [t('Who held a number?'), holders, 'staff', t('Look up')],
+		pools: [t('Pools'), pools, 'authority', t('Pools')],
+		'pools/': [t('Pool'), pool, 'authority'],
+		carriers: [t('Carriers'), carriers, 'authority', t('Carriers')],
+		changes: [t('Changes'), changes, 'staff', t('Changes')],
+		carrier: [t('Our carrier'), carrier, 'carrier', t('Carrier')],
+		cluster: [t('Cluster'), cluster, 'authority', t('Cluster')],
+		settings: [t('Settings'), settings, 'authority', t('Settings')],
 	}),
 );
 const WATCH_MS = 5000;
@@ -67,12 +70,12 @@ async function show({ isNew = true, news } = {}) {
 			return location.replace(start());
 		// The address stays, so its page comes after signing in.
 		if (readers && !isStaff())
-			[name, title, page, readers, digits] = ['sign-in', 'Sign in', signIn];
+			[name, title, page, readers, digits] = ['sign-in', t('Sign in'), signIn];
 		const number = digits && `+${digits}`;
 		look = `page ${number ? 'one' : name || 'home'}${readers ? '' : ' public'}`;
 		header(name);
 		watch();
-		document.title = `${number ? spell(number) : title} – ${registry.zone}`;
+		document.title = `${number ? spell(number) : title} – ${authority.name ?? registry.zone}`;
 		body = await page(new URLSearchParams(query), number);
 	} catch (error) {
 		if (!(error instanceof Problem)) reportError(error);
@@ -93,13 +96,13 @@ function fill(className, body) {
 
 const failed = (title, error) => html`<h1>${title}</h1>
 	<div class="empty">
-		<p><strong>This page could not be loaded.</strong> ${error.message}</p>
-		<p>Try again, or use the console of another registrar of the cluster.</p>
-		<p><button @click=${() => show()}>Try again</button></p>
+		<p><strong>${t('This page could not be loaded.')}</strong> ${error.message}</p>
+		<p>${t('Try again, or use the console of another registrar of the cluster.')}</p>
+		<p><button @click=${() => show()}>${t('Try again')}</button></p>
 	</div>`;
 
 const loading = title => html`<h1>${title}</h1>
-	<p class="hint" role="status">Loading …</p>
+	<p class="hint" role="status">${t('Loading …')}</p>
 	<div class="wait" aria-hidden="true">${Array.from({ length: 8 }, () => html`<i></i>`)}</div>`;
 
 // ---- the header
@@ -107,19 +110,19 @@ const loading = title => html`<h1>${title}</h1>
 function rights() {
 	const all = me.ocn
 		? [
-				'Read the numbers of the carrier',
-				'Change them, and allocate available numbers',
-				'Port and release numbers, add and revoke keys',
+				t('Read the numbers of the carrier'),
+				t('Change them, and allocate available numbers'),
+				t('Port and release numbers, add and revoke keys'),
 			]
 		: [
-				'Read every number and its history',
-				'Change every number',
-				'Open pools, create keys, freeze and undo',
+				t('Read every number and its history'),
+				t('Change every number'),
+				t('Open pools, create keys, freeze and undo'),
 			];
 	const granted = all.slice(0, session.mayChange() ? { change: 2 }[me.may] : 1);
 	ask(
-		`Key ${me.name}`,
-		html`<p>With this key you may${me.expires && `, until ${day(me.expires)}`}:</p>
+		t('Key {name}', me),
+		html`<p>${t('With this key you may:')}</p>
 			<ul class="may">${granted.map(what => html`<li>${what}</li>`)}</ul>`,
 	);
 }
@@ -131,18 +134,34 @@ function header(name) {
 			([to, page]) =>
 				html`<a href=${'#/' + to} aria-current=${to === name && 'page'}>${page[3]}</a>`,
 		);
-	// Single sign-on has no token, and only the proxy can end it.
+	// Only the proxy can end a single sign-on.
 	const corner = isStaff()
 		? html`<button class="who" @click=${rights}>
-				${me.ocn ? who(me.ocn) : html`<bdi>Numbering authority</bdi>`}</button>
-			<button class="plain" hidden=${!me.token} @click=${pressing(session.signOut)}>
-				Sign out</button>`
-		: html`<a href="#/my-number">My number</a><a href="#/sign-in">Sign in</a>`;
-	$('#top').replaceChildren(html`<a class="zone" href="#/">
-				<b aria-hidden="true">+</b>${registry.zone}</a>
-			${isStaff() && html`<nav aria-label="Pages">${links}</nav>`}
-			<div class="me">${corner}</div>`);
+				${me.ocn ? who(me.ocn) : html`<bdi>${t('Numbering authority')}</bdi>`}</button>
+			<button class="plain" hidden=${!!me.single_sign_on && !authority.sign_out_url}
+				@click=${pressing(session.signOut)}>${t('Sign out')}</button>`
+		: html`<a href="#/my-number">${t('My number')}</a><a href="#/sign-in">${t('Sign in')}</a>`;
+	const top = $('#top');
+	const toggle = ({ target }) => (target.ariaExpanded = top.classList.toggle('open'));
+	const { logo, help_url: helpUrl } = authority;
+	top.classList.remove('open');
+	top.replaceChildren(html`<a class="zone" href="#/">
+			${logo ? html`<img src=${logo} alt="">` : html`<b aria-hidden="true">+</b>`}
+			<bdi>${authority.name ?? registry.zone}</bdi></a>
+		${languageChooser(isStaff() ? STAFF_LANGUAGES : Object.keys(LANGUAGES))}
+		<button class="menu" aria-expanded="false" @click=${toggle}>${t('Menu')}</button>
+		${isStaff() && html`<nav aria-label=${t('Pages')}>${links}</nav>`}
+		<div class="me">
+			${helpUrl && html`<a href=${helpUrl} target="_blank">${t('Help')}</a>`}${corner}
+		</div>`);
 }
+
+const languageChooser = offered =>
+	offered.length > 1 &&
+	html`<select name="language" aria-label=${t('Language')}
+		@change=${({ target }) => chooseLanguage(target.value)}>
+		${offered.map(one => new Option(LANGUAGES[one], one, false, one === language))}
+	</select>`;
 
 // ---- the notice says once why nothing can be changed, and turns off the buttons that would
 
@@ -163,37 +182,37 @@ function guardButtons() {
 	for (const button of document.querySelectorAll('[data-write]')) {
 		const lacksRight = button.dataset.write === 'all' && me?.may === 'change';
 		button.disabled = isClosed || lacksRight || 'off' in button.dataset;
-		if (lacksRight) button.title = 'Your key may not do this.';
+		if (lacksRight) button.title = t('Your key may not do this.');
 	}
 }
 
 // ---- keyboard shortcuts
 
 const KEYS = [
-	['/', 'Find'],
-	['↑ ↓', 'Move in a list'],
-	['Space', 'Select a row'],
-	['Shift ↑ ↓', 'Select several'],
-	['Ctrl A', 'Select all'],
-	['Enter', 'Open'],
-	['J, K', 'Next or previous number'],
-	['Ctrl Enter', 'Save the changes'],
-	['Esc', 'Close, or clear the filter'],
-	['?', 'This list'],
+	['/', t('Find')],
+	['↑ ↓', t('Move in a list')],
+	[t('Space'), t('Select a row')],
+	[t('Shift ↑ ↓'), t('Select several')],
+	[t('Ctrl A'), t('Select all')],
+	[t('Enter'), t('Open')],
+	['J, K', t('Next or previous number')],
+	[t('Ctrl Enter'), t('Save the changes')],
+	[t('Esc'), t('Close, or clear the filter')],
+	['?', t('This list')],
 ];
 let hasShortcuts = true; // speech input sets them off by accident (WCAG 2.1.4)
 
 function help() {
 	const row = ([key, does]) => html`<div><dt><kbd>${key}</kbd></dt><dd>${does}</dd></div>`;
 	ask(
-		'Keyboard shortcuts',
+		t('Keyboard shortcuts'),
 		html`<dl class="keys">${KEYS.map(row)}</dl>
-			<p><label><input type="checkbox" checked @change=${() => (hasShortcuts = !hasShortcuts)}>
-				Use the keys /, ?, J and K</label></p>`,
+			<p><label><input type="checkbox" checked @change=${() => (hasShortcuts = !hasShortcuts)}>${t('Use the keys /, ?, J and K')}</label></p>`,
 	);
 }
 
 addEventListener('keydown', event => {
+	if (event.key === 'Escape') $('#top.open .menu')?.click();
 	if (!hasShortcuts || event.ctrlKey || event.metaKey || event.altKey) return;
 	if (event.target.closest('input, textarea, select, dialog')) return;
 	if (event.key === '/') {
@@ -204,6 +223,7 @@ addEventListener('keydown', event => {
 	if (event.key === '?') help();
 	$(`[data-key="${CSS.escape(event.key.toLowerCase())}"]`)?.click();
 });
+$('.skip').textContent = t('Skip to the page');
 $('.skip').addEventListener('click', event => {
 	event.preventDefault();
 	main.focus();

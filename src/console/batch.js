@@ -1,9 +1,11 @@
 // Work on many numbers, with a dialog that shows the progress. If the registry fails meanwhile, the
-// work waits and then resumes.
+// work resumes by itself.
 import { Outage, Problem } from './api.js';
 import { $, figure, html, openDialog } from './dom.js';
+import { t } from './text.js';
 
 const SHOW_AFTER_MS = 400;
+const RETRY_MS = 2000;
 
 // Call `act` with lists of at most `size` items, in so many `lanes` at once. The registrar refuses
 // a list as a whole, so a refused list is halved until each reason has its item. Afterwards each
@@ -12,18 +14,19 @@ export async function inBatches(title, items, act, { size = 100, lanes = 4 } = {
 	const waiting = []; // the next list last
 	for (let at = 0; at < items.length; at += size) waiting.push(items.slice(at, at + size));
 	waiting.reverse();
-	for (const item of items) item.why = 'You stopped before this one was done.';
+	for (const item of items) item.why = t('You stopped before this one was done.');
 	let finished = 0;
 	let isStopped = false;
 	let outage, dialog, wake;
+	const progress = () =>
+		t('{done} of {total}', { done: figure(finished), total: figure(items.length) });
 
 	const view = html`<div>
 		<p><progress max=${items.length} value="0" aria-label=${title}></progress></p>
-		<p class="done">0 of ${figure(items.length)}</p>
+		<p class="done">${progress()}</p>
 		<p class="wrong" role="alert"></p>
 		<p class="buttons">
-			<button class="main" hidden @click=${() => wake()}>Continue</button>
-			<button @click=${() => dialog.close()}>Stop</button>
+			<button @click=${() => dialog.close()}>${t('Stop')}</button>
 		</p>
 	</div>`.firstElementChild;
 
@@ -40,7 +43,8 @@ export async function inBatches(title, items, act, { size = 100, lanes = 4 } = {
 	function finish(list, why) {
 		for (const item of list) item.why = why;
 		$('progress', view).value = finished += list.length;
-		$('.done', view).textContent = `${figure(finished)} of ${figure(items.length)}`;
+		$('.done', view).textContent = progress();
+		$('.wrong', view).textContent = '';
 	}
 
 	async function lane() {
@@ -62,13 +66,10 @@ export async function inBatches(title, items, act, { size = 100, lanes = 4 } = {
 	}
 
 	async function pause() {
-		const [why, button] = [$('.wrong', view), $('.main', view)];
 		show();
-		why.textContent = `${outage.message} Continue resumes the work.`;
-		button.hidden = false;
-		button.focus();
-		await new Promise(resolve => (wake = resolve));
-		[outage, why.textContent, button.hidden] = [null, '', true];
+		$('.wrong', view).textContent = `${outage.message} ${t('The work resumes by itself.')}`;
+		await new Promise(resolve => setTimeout((wake = resolve), RETRY_MS));
+		outage = null;
 	}
 
 	const timer = setTimeout(show, SHOW_AFTER_MS);

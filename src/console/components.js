@@ -1,24 +1,13 @@
 // UI components that several pages share: carriers, secrets, confirmations, histories.
 import { Problem } from './api.js';
-import {
-	ask,
-	copy,
-	day,
-	field,
-	figure,
-	html,
-	minute,
-	refresh,
-	saveFile,
-	table,
-	wrong,
-} from './dom.js';
+import { ask, copy, field, figure, html, minute, refresh, saveFile, table, wrong } from './dom.js';
 import { actorOf, inWords } from './events.js';
 import { numberAddress, spell, tel } from './number-format.js';
 import { carrierName, carriers } from './session.js';
+import { t } from './text.js';
 
 export const who = ocn =>
-	ocn ? html`<bdi>${carrierName(ocn)}</bdi> <span class="code">${ocn}</span>` : 'Nobody';
+	ocn ? html`<bdi>${carrierName(ocn)}</bdi> <span class="code">${ocn}</span>` : t('Nobody');
 
 export const state = (look, word) => html`<span class=${`state ${look}`}>${word}</span>`;
 
@@ -43,7 +32,7 @@ export function carrierField(label, except) {
 	return field({
 		label,
 		name: 'carrier',
-		hint: 'Type a part of its name, or its OCN',
+		hint: t('Type a part of its name, or its OCN'),
 		suggestions,
 	});
 }
@@ -52,7 +41,7 @@ export function carrierField(label, except) {
 export function chosenCarrier(text, except) {
 	const plain = text => text.trim().replace(/\s+/g, ' ').toLowerCase();
 	const typed = plain(text);
-	if (!typed) throw new Problem('Choose the carrier that gets the number.', 'carrier');
+	if (!typed) throw new Problem(t('Choose the carrier that gets the number.'), 'carrier');
 	const all = [...carriers.keys()];
 	const found =
 		[
@@ -64,10 +53,10 @@ export function chosenCarrier(text, except) {
 			.find(some => some.length) ?? [];
 	if (found.length === 1 && found[0] !== except) return found[0];
 	const why = !found.length
-		? 'No carrier has this name or OCN.'
+		? t('No carrier has this name or OCN.')
 		: found.length > 1
-			? `${figure(found.length)} carriers match. Choose one from the list.`
-			: 'This carrier has the number now. Choose the new one.';
+			? t('{n} carriers match. Choose one from the list.', { n: figure(found.length) })
+			: t('This carrier has the number now. Choose the new one.');
 	throw new Problem(why, 'carrier');
 }
 
@@ -79,21 +68,26 @@ export const shownSecret = (
 	secret,
 	note,
 ) => html`<p class="secret"><output>${grouped(secret)}</output></p>
-	<p>${note} It is not shown again.</p>
-	<p><button type="button" @click=${() => copy(secret)}>Copy</button></p>`;
+	<p>${note} ${t('It is not shown again.')}</p>
+	<p><button type="button" @click=${() => copy(secret)}>${t('Copy')}</button></p>`;
 
 export const shownCode = ({ code, expires }, ocn) =>
 	shownSecret(
 		code,
-		html`Give it to ${who(ocn)}. It works once, for that carrier only, until ${day(expires)}.`,
+		t('Give it to {carrier}. It works once, for that carrier only, until {time}.', {
+			carrier: who(ocn),
+			time: minute(expires),
+		}),
 	);
 
 export function shownKey({ name, algorithm, secret }, note) {
 	const file = `${name}.key`;
 	const text = `key "${name}." {\n\talgorithm ${algorithm};\n\tsecret "${secret}";\n};\n`;
-	return html`<p>Save the key file now. It is not shown again. ${note}</p>
-		<p><button type="button" class="main" @click=${() => saveFile(file, text)}>
-			Save ${file}</button></p>
+	return html`<p>${t('Save the key file now, or put its name and secret into a password manager.')}
+		${t('It is not shown again.')} ${note}</p>
+		<p class="buttons"><button type="button" class="main" @click=${() => saveFile(file, text)}>
+			${t('Save {file}', { file })}</button>
+			<button type="button" @click=${() => copy(secret)}>${t('Copy the secret')}</button></p>
 		<pre tabindex="0">${text}</pre>`;
 }
 
@@ -111,21 +105,21 @@ export function confirmButton({
 }) {
 	const question = () =>
 		ask(
-			`${verb} ${object}?`,
+			t('{verb} {object}?', { verb, object }),
 			html`<p>${text}</p>`,
 			verb,
 			() => act().then(() => refresh(done)),
 			kind,
 		);
 	return html`<button type="button" class=${look} data-write=${needs}
-		aria-label=${`${verb} ${object}`} @click=${question}>${verb}</button>`;
+		aria-label=${t('{verb} {object}', { verb, object })} @click=${question}>${verb}</button>`;
 }
 
 // The items for which inBatches has a reason; nothing if there are none
 export const failures = (heading, failed) =>
 	failed.length > 0 &&
 	html`<p><strong>${heading}</strong></p>
-	${table(heading, ['Number', 'Reason'], failed, one => [one.number && tel(one.number), wrong(one.why)])}`;
+	${table(heading, [t('Number'), t('Reason')], failed, one => [one.number && tel(one.number), wrong(one.why)])}`;
 
 // The history of a number, the newest event first. `detailOf` may give an event a button, and other
 // words.
@@ -136,9 +130,9 @@ export function historyList(number, history, detailOf = () => ({})) {
 			<div class="hint">
 				<time>${minute(event.time)}</time>${button}<span><bdi>${actorOf(event)}</bdi></span>
 			</div>
-			<p>${event.number !== number && `Block ${spell(event.number)}. `}${words}</p>
+			<p>${event.number !== number && t('Block {number}.', { number: spell(event.number) })} ${words}</p>
 		</li>`;
 	}
 	return html`<ol class="history">${history.map(item)}</ol>
-		<p class="hint">${history.length ? 'Times are UTC.' : 'No events that you may see.'}</p>`;
+		<p class="hint" hidden=${history.length > 0}>${t('No events that you may see.')}</p>`;
 }

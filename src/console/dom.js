@@ -1,5 +1,6 @@
 // Makes pages. What is put into a template is set as text, as an attribute or as a listener, never
 // read as markup: a caller name of "<script>" is shown as it is.
+import { language, t } from './text.js';
 
 const ATTRIBUTE = /\s[@\w-]+=$/;
 const parsed = new WeakMap(); // templates, each read once
@@ -49,12 +50,25 @@ function attribute(node, name, value) {
 }
 
 export const $ = (selector, from = document) => from.querySelector(selector);
-export const figure = n => Number(n).toLocaleString('en');
+export const figure = n => Number(n).toLocaleString(language);
 export const count = (n, one, many = one + 's') => `${figure(n)} ${n === 1 ? one : many}`;
 
-// Days and times are those of the registry, UTC: 3 Mar 2024; 3 Mar 2024, 08:00; 2024-03-03
-export const day = time => new Date(time).toUTCString().slice(5, 16).replace(/^0/, '');
-export const minute = time => `${day(time)}, ${new Date(time).toISOString().slice(11, 16)}`;
+const LOCALE = language === 'en' ? 'en-GB' : language;
+const DAY = { day: 'numeric', month: 'short', year: 'numeric' };
+const localDays = new Intl.DateTimeFormat(LOCALE, DAY);
+const utcDays = new Intl.DateTimeFormat(LOCALE, { ...DAY, timeZone: 'UTC' });
+const clock = new Intl.DateTimeFormat(LOCALE, { timeStyle: 'short' });
+const zones = new Intl.DateTimeFormat(undefined, { timeZoneName: 'short' });
+const zone = date => zones.formatToParts(date).find(part => part.type === 'timeZoneName').value;
+
+// In the browser's time zone: 3 Mar 2024; 3 Mar 2024, 08:00 EST. A date without a time is the same
+// everywhere.
+export const day = time =>
+	(/^\d{4}-\d\d-\d\d$/.test(time) ? utcDays : localDays).format(new Date(time));
+export const minute = time =>
+	`${day(time)}, ${clock.format(new Date(time))} ${zone(new Date(time))}`;
+
+// The day in UTC, as the API takes it: 2024-03-03
 export const isoDay = time => new Date(time).toISOString().slice(0, 10);
 
 // Act once the page that is being made is in the window.
@@ -116,6 +130,8 @@ export function refuse(form, name, text = '') {
 	if (text) input.focus();
 }
 
+document.documentElement.style.setProperty('--working', JSON.stringify(t('Working …')));
+
 // One action at a time: a second click must not send the same again.
 async function alone(act, onProblem) {
 	if (document.body.ariaBusy) return;
@@ -146,7 +162,7 @@ export const submitting =
 
 // Make the listener of a button. A dialog shows what `act` throws.
 export const pressing = act => () =>
-	alone(act, problem => ask('This was not done', html`<p>${problem.message}</p>`));
+	alone(act, problem => ask(t('This was not done'), html`<p>${problem.message}</p>`));
 
 // ---- parts that all pages use
 
@@ -154,12 +170,12 @@ const TABLE_MAX = 200; // rows that a table shows at first
 
 // A table that becomes a list on a narrow screen. `cellsOf` makes the cells of an item, text or
 // nodes. Columns of figures are flush right.
-export function table(caption, heads, items, cellsOf, none = 'Nothing here yet.') {
+export function table(caption, heads, items, cellsOf, none = t('Nothing here yet.')) {
 	if (!items.length) return html`<p class="empty">${none}</p>`;
 	const first = items.slice(0, TABLE_MAX).map(cellsOf);
 	const kinds = heads.map((_, i) => first.every(cells => /^[\d,]+$/.test(cells[i])) && 'figures');
 	const head = (name, i) => html`<th scope="col" class=${kinds[i]}>
-		${name || html`<span class="away">Actions</span>`}</th>`;
+		${name || html`<span class="away">${t('Actions')}</span>`}</th>`;
 	const cell = (content, i) => html`<td data-head=${heads[i]} class=${kinds[i]}>${content}</td>`;
 	const row = cells => html`<tr>${cells.map(cell)}</tr>`;
 	function more({ target }) {
@@ -179,7 +195,7 @@ export function table(caption, heads, items, cellsOf, none = 'Nothing here yet.'
 		</table>
 		<p class="buttons" hidden=${items.length <= TABLE_MAX}>
 			<button type="button" data-more @click=${more}>
-				Show more of ${figure(items.length)}</button>
+				${t('Show more of {total}', { total: figure(items.length) })}</button>
 		</p>`;
 	const body = $('tbody', made);
 	return made;
@@ -216,8 +232,8 @@ for (const type of ['click', 'keydown', 'input'])
 
 export const copy = text =>
 	navigator.clipboard.writeText(text).then(
-		() => say('Copied.'),
-		() => say('The browser does not let this page copy. Select the text and copy it.'),
+		() => say(t('Copied.')),
+		() => say(t('The browser does not let this page copy. Select the text and copy it.')),
 	);
 
 export function saveFile(name, text) {
@@ -249,12 +265,12 @@ export function ask(title, body, button, act, kind = 'main') {
 	const send = submitting(async (values, form) => {
 		const result = await act(values);
 		if (!result) return dialog.close();
-		form.replaceChildren(html`${result}<p class="buttons">${closer('Done')}</p>`);
+		form.replaceChildren(html`${result}<p class="buttons">${closer(t('Done'))}</p>`);
 		$('button', form).focus();
 	});
 	const buttons = act
-		? html`<button class=${kind}>${button}</button>${closer('Cancel')}`
-		: closer('Close', 'main');
+		? html`<button class=${kind}>${button}</button>${closer(t('Cancel'))}`
+		: closer(t('Close'), 'main');
 	const dialog = openDialog(
 		title,
 		html`<form novalidate @submit=${send}>

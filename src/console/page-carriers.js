@@ -2,166 +2,242 @@
 import * as api from './api.js';
 import { Problem } from './api.js';
 import { confirmButton, contactLink, shownKey, state } from './components.js';
-import { $, ask, day, field, figure, general, html, refresh, submitting, table } from './dom.js';
+import {
+	$,
+	ask,
+	day,
+	field,
+	figure,
+	general,
+	html,
+	minute,
+	refresh,
+	submitting,
+	table,
+} from './dom.js';
 import { readContacts } from './fields.js';
 import * as session from './session.js';
 import { carrierName, me, readCarriers } from './session.js';
+import { t } from './text.js';
 
-const RIGHTS = { all: 'Everything', change: 'Change', read: 'Read' };
+const RIGHTS = { all: t('Everything'), change: t('Change'), read: t('Read') };
+
+const ROLES = { authority: t('Everything'), reader: t('Read'), transfer: t('Transfer the zone') };
 
 const patch = (ocn, values) => api.change('PATCH', `carriers/${ocn}`, values);
 
 function readName(text) {
-	if (!text.trim()) throw new Problem('Write the name of the carrier.', 'name');
+	if (!text.trim()) throw new Problem(t('Write the name of the carrier.'), 'name');
 	return text.trim();
+}
+
+function readLimit(text) {
+	const digits = text.replace(/[\s,]/g, '');
+	if (/\D/.test(digits)) throw new Problem(t('Write a whole number.'), 'pending_limit');
+	return digits ? Number(digits) : null;
 }
 
 function createKey(label, ocn, values) {
 	if (!/^[a-z0-9-]{1,63}$/.test(label))
-		throw new Problem('Use small letters, digits and hyphens.', 'label');
+		throw new Problem(t('Use small letters, digits and hyphens.'), 'label');
+	if (!ocn) return api.change('POST', 'keys', { name: label, ...values });
 	const name = `${label}.${ocn.toLowerCase()}`;
 	return api.change('POST', 'keys', { name, role: 'carrier', ocn, ...values });
 }
 
-// The keys of a carrier, with buttons that revoke and add
-function keyList(ocn, keys) {
+function creator({ made_by: name, ocn }) {
+	if (name) return t('by {name}', { name: html`<bdi>${name}</bdi>` });
+	return ocn ? t('by the authority') : t('by the operator');
+}
+
+// The keys of a carrier, or without `ocn` of the authority, with buttons that revoke and add
+export function keyList(keys, ocn) {
 	const descendants = ({ name }) =>
 		keys.filter(key => key.made_by === name).flatMap(key => [key.name, ...descendants(key)]);
-	const also = key =>
-		descendants(key).length > 0
-			? ` So do the keys that were created with it: ${descendants(key).join(', ')}.`
-			: '';
+	const consequence = names =>
+		names.length > 0
+			? t(
+					'It stops working at once, everywhere. So do the keys that were created with it: {names}. This cannot be undone.',
+					{ names: names.join(', ') },
+				)
+			: t('It stops working at once, everywhere. This cannot be undone.');
 	const revoke = key =>
 		!descendants(key).includes(me.name) &&
 		confirmButton({
-			verb: 'Revoke',
+			verb: t('Revoke'),
 			object: key.name,
 			kind: 'danger',
 			needs: 'all',
-			text: `It stops working at once, everywhere.${also(key)} This cannot be undone.`,
+			text: consequence(descendants(key)),
 			act: () => api.change('DELETE', `keys/${key.name}`),
-			done: `${key.name} is revoked.`,
+			done: t('{name} is revoked.', key),
 		});
 	const cells = key => [
-		html`<bdi>${key.name}</bdi>`,
-		RIGHTS[key.may] + (key.expires ? `, until ${day(key.expires)}` : ''),
-		html`${day(key.created)}${key.made_by && html` by <bdi>${key.made_by}</bdi>`}`,
+		html`<bdi>${key.name}</bdi><div class="hint"><bdi>${key.user}</bdi></div>`,
+		RIGHTS[key.may] ?? ROLES[key.role],
+		key.expires ? minute(key.expires) : t('Never'),
+		html`${day(key.created)}<div class="hint">${creator(key)}</div>`,
 		...(key.name === me.name
-			? ['Now, by you', '']
-			: [key.last_used ? day(key.last_used) : 'Not known', revoke(key)]),
+			? [t('Now, by you'), '']
+			: [key.last_used ? day(key.last_used) : t('Not known'), revoke(key)]),
 	];
 	const addKey = () =>
 		ask(
-			'Add a key',
+			t('Add a key'),
 			html`${[
-				{ label: 'Name', name: 'label', hint: 'Who or what uses it. Example: billing' },
 				{
-					label: 'May',
-					name: 'may',
-					options: Object.entries(RIGHTS),
-					value: 'change',
-					hint: 'Only Everything ports and releases numbers, and adds keys.',
+					label: t('Name'),
+					name: 'label',
+					hint: t('Who or what uses it. Example: billing'),
 				},
-				{ label: 'Expires', name: 'expires', type: 'date', hint: 'Optional' },
+				{
+					label: t('May'),
+					name: 'may',
+					options: Object.entries(ocn ? RIGHTS : ROLES),
+					value: ocn ? 'change' : 'reader',
+					hint: ocn && t('Only Everything ports and releases numbers, and adds keys.'),
+				},
+				{
+					label: t('Expires'),
+					name: 'expires',
+					type: 'date',
+					hint: t('Optional. The key ends when this day begins.'),
+				},
+				{
+					label: t('Single sign-on user'),
+					name: 'user',
+					hint: t('Optional. Example: jo@example.org'),
+				},
 			].map(field)}`,
-			'Add key',
-			async ({ label, may, expires }) => {
+			t('Add key'),
+			async ({ label, may, expires, user }) => {
 				const key = await createKey(label.trim(), ocn, {
-					may,
-					expires: expires ? `${expires}T00:00:00Z` : undefined,
+					[ocn ? 'may' : 'role']: may,
+					user: user.trim() || undefined,
+					expires: expires ? new Date(`${expires}T00:00`).toISOString() : undefined,
 				});
 				refresh();
-				return shownKey(key, 'Anybody who has it can act for the carrier.');
+				return shownKey(key, t('Anybody who has it can act with its rights.'));
 			},
 		);
-	return html`<h2>Keys</h2>
-		<p class="hint">Each administrator and each program has its own key.</p>
-		${table('Keys', ['Name', 'May', 'Created', 'Last used', ''], keys, cells, 'No key yet.')}
-		<p class="buttons"><button data-write="all" @click=${addKey}>Add a key</button></p>`;
+	return html`<h2>${t('Keys')}</h2>
+		<p class="hint">${t('Each administrator and each program has its own key.')}</p>
+		${table(t('Keys'), [t('Name'), t('May'), t('Expires'), t('Created'), t('Last used'), ''], keys, cells, t('No key yet.'))}
+		<p class="buttons"><button data-write="all" @click=${addKey}>${t('Add a key')}</button></p>`;
 }
 
 async function carrierPage(ocn, heading) {
-	const [{ name = ocn, contact = [], website }, keys] = await Promise.all([
+	const [{ name = ocn, contact = [], website, ...porting }, keys] = await Promise.all([
 		api.get(`carriers/${ocn}`),
-		api.getAll('keys'),
+		api.getAll('keys', { carrier: ocn }),
 	]);
 	const save = submitting(async values => {
 		await patch(ocn, {
 			name: readName(values.name),
 			contact: readContacts(values.contact),
 			website: values.website.trim() || null,
+			port_route: values.port_route.trim() || null,
+			port_lrn: values.port_lrn.replace(/[\s().-]/g, '') || null,
+			...(!me.ocn && { pending_limit: readLimit(values.pending_limit) }),
 		});
 		await readCarriers();
-		refresh('Saved. Everybody sees it now.');
+		refresh(t('Saved. Everybody sees it now.'));
 	});
 	const fields = [
-		{ label: 'Name', name: 'name', value: name, dir: 'auto' },
+		{ label: t('Name'), name: 'name', value: name, dir: 'auto' },
 		{
-			label: 'Contacts',
+			label: t('Contacts'),
 			name: 'contact',
 			area: 3,
 			value: contact.join('\n'),
-			hint: 'One a line: e-mail or telephone',
+			hint: t('One a line: e-mail or telephone'),
 		},
-		{ label: 'Website', name: 'website', type: 'url', value: website },
+		{ label: t('Website'), name: 'website', type: 'url', value: website },
 	];
-	const own = keys.filter(key => key.ocn === ocn);
+	const portFields = [
+		{
+			label: t('Default route'),
+			name: 'port_route',
+			hint: t('For a port that sets no route or routing number'),
+			placeholder: 'sip:{number}@gw.example',
+		},
+		{
+			label: t('Default routing number'),
+			name: 'port_lrn',
+			type: 'tel',
+			hint: t('For such a port, with country code'),
+		},
+		{
+			label: t('Limit of numbers in pending orders'),
+			name: 'pending_limit',
+			inputmode: 'numeric',
+			hint: t('The authority sets it.'),
+			placeholder: figure(10000),
+			disabled: !!me.ocn,
+		},
+	].map(one => field({ ...one, value: porting[one.name] }));
 	return html`${heading}
 		<div class="two even">
 			<form novalidate @submit=${save}>
-				<h2>Public profile</h2>
-				${fields.map(field)}${general()}
-				<p class="buttons"><button class="main" data-write>Save</button></p>
+				<h2>${t('Public profile')}</h2>
+				${fields.map(field)}
+				<h2>${t('Porting in')}</h2>
+				${portFields}${general()}
+				<p class="buttons"><button class="main" data-write>${t('Save')}</button></p>
 			</form>
-			<section>${keyList(ocn, own)}</section>
+			<section>${keyList(keys, ocn)}</section>
 		</div>`;
 }
 
-export const carrier = () => carrierPage(me.ocn, html`<h1>Our carrier</h1>`);
+export const carrier = () => carrierPage(me.ocn, html`<h1>${t('Our carrier')}</h1>`);
 
 // ---- the authority
 
 const addCarrier = () =>
 	ask(
-		'Add a carrier',
+		t('Add a carrier'),
 		[
 			field({
-				label: 'OCN',
+				label: t('OCN'),
 				name: 'ocn',
 				maxlength: 16,
-				hint: 'Carrier code: 1 to 16 digits or capital letters. Example: 5678',
+				hint: t('Carrier code: 1 to 16 digits or capital letters. Example: 5678'),
 			}),
-			field({ label: 'Name', name: 'name', dir: 'auto' }),
+			field({ label: t('Name'), name: 'name', dir: 'auto' }),
 		],
-		'Add and create its first key',
+		t('Add and create its first key'),
 		async values => {
 			const ocn = values.ocn.toUpperCase();
 			if (!/^[0-9A-Z]{1,16}$/.test(ocn))
-				throw new Problem('An OCN has 1 to 16 digits or capital letters.', 'ocn');
+				throw new Problem(t('An OCN has 1 to 16 digits or capital letters.'), 'ocn');
 			if (session.carriers.has(ocn))
-				throw new Problem(`${carrierName(ocn)} has this OCN.`, 'ocn');
+				throw new Problem(t('{name} has this OCN.', { name: carrierName(ocn) }), 'ocn');
 			await patch(ocn, { name: readName(values.name) });
 			const key = await createKey('admin', ocn, { may: 'all' });
 			refresh();
-			return shownKey(key, 'The carrier signs in with it: send it securely.');
+			return shownKey(key, t('The carrier signs in with it: send it securely.'));
 		},
 	);
 
 const freezeButton = ({ ocn, name = ocn, frozen }) =>
 	confirmButton({
-		verb: frozen ? 'Unfreeze' : 'Freeze',
+		verb: frozen ? t('Unfreeze') : t('Freeze'),
 		object: name,
 		kind: frozen ? 'main' : 'danger',
 		text: frozen
-			? 'The carrier can change its numbers again.'
-			: 'Its keys can change nothing, and its numbers cannot be ported. Calls still work.',
+			? t('The carrier can change its numbers again.')
+			: t('Its keys can change nothing, and its numbers cannot be ported. Calls still work.'),
 		act: () => patch(ocn, { frozen: !frozen }),
-		done: `${name} is ${frozen ? 'unfrozen' : 'frozen'}.`,
+		done: frozen ? t('{name} is unfrozen.', { name }) : t('{name} is frozen.', { name }),
 	});
 
 // The size of a block is not known unless a pool says how long its numbers are.
 const countOf = ({ assigned, size }) =>
-	size != null ? figure(assigned) : assigned > 0 ? `${figure(assigned)} and blocks` : 'Blocks';
+	size != null
+		? figure(assigned)
+		: assigned > 0
+			? t('{n} and blocks', { n: figure(assigned) })
+			: t('Blocks');
 
 export async function carriers(query) {
 	const all = await readCarriers();
@@ -169,7 +245,7 @@ export async function carriers(query) {
 	if (one)
 		return carrierPage(
 			one.ocn,
-			html`<p class="back"><a href="#/carriers">Carriers</a></p>
+			html`<p class="back"><a href="#/carriers">${t('Carriers')}</a></p>
 				<h1><bdi>${one.name}</bdi> <span class="code">${one.ocn}</span></h1>`,
 		);
 	const report = await api.getAll('reports/utilization', { by: 'carrier' });
@@ -179,8 +255,8 @@ export async function carriers(query) {
 		html`<bdi>${row.name}</bdi>`,
 		row.contact?.[0] && contactLink(row.contact[0]),
 		assigned.get(row.ocn) ?? '0',
-		row.frozen ? state('locked', 'Frozen') : 'Active',
-		html`<a href=${`#/carriers?ocn=${row.ocn}`} aria-label=${`Keys of ${row.name}`}>Keys</a>
+		row.frozen ? state('locked', t('Frozen')) : t('Active'),
+		html`<a href=${`#/carriers?ocn=${row.ocn}`} aria-label=${t('Profile and keys of {name}', row)}>${t('Profile and keys')}</a>
 			${freezeButton(row)}`,
 	];
 	function filter(text) {
@@ -189,11 +265,11 @@ export async function carriers(query) {
 		);
 		place.replaceChildren(
 			table(
-				'Carriers',
-				['OCN', 'Name', 'Contact', 'Numbers', 'State', ''],
+				t('Carriers'),
+				[t('OCN'), t('Name'), t('Contact'), t('Numbers'), t('State'), ''],
 				found,
 				cells,
-				all.length ? 'No carrier matches.' : 'No carrier yet.',
+				all.length ? t('No carrier matches.') : t('No carrier yet.'),
 			),
 		);
 	}
@@ -201,10 +277,10 @@ export async function carriers(query) {
 		history.replaceState(null, '', `#/carriers?q=${encodeURIComponent(target.value)}`);
 		filter(target.value);
 	}
-	const page = html`<div class="tools"><h1>Carriers</h1>
-			<input id="q" name="q" type="search" aria-label="Find by name or OCN" data-find
-				placeholder="Name or OCN" value=${query.get('q')} @input=${onInput}>
-			<button class="main" data-write @click=${addCarrier}>Add a carrier</button>
+	const page = html`<div class="tools"><h1>${t('Carriers')}</h1>
+			<input id="q" name="q" type="search" aria-label=${t('Find by name or OCN')} data-find
+				placeholder=${t('Name or OCN')} value=${query.get('q')} @input=${onInput}>
+			<button class="main" data-write @click=${addCarrier}>${t('Add a carrier')}</button>
 		</div>
 		<div id="found"></div>`;
 	const place = $('#found', page);

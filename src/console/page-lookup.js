@@ -3,7 +3,8 @@ import * as api from './api.js';
 import { contactLink, state } from './components.js';
 import { $, day, facts, field, html, submitting, whenShown } from './dom.js';
 import { parseNumber, spell, tel } from './number-format.js';
-import { isStaff, poolRule } from './session.js';
+import { isStaff, poolRule, pools } from './session.js';
+import { t } from './text.js';
 
 export function lookup(query) {
 	const asked = query.get('q')?.replace(/\D/g, '');
@@ -14,22 +15,23 @@ export function lookup(query) {
 		place.replaceChildren(await answer(number));
 	});
 	const input = field({
-		label: 'Telephone number',
+		label: t('Telephone number'),
 		name: 'number',
 		type: 'tel',
 		value: asked && spell(`+${asked}`),
-		hint: 'With area code, in any spelling. Example: (201) 555-0123',
+		hint: pools.length
+			? t('With area code, in any spelling. Example: {number}', { number: pools[0].example })
+			: t('With area code, in any spelling'),
 		'data-find': true,
 		autofocus: !asked,
 	});
-	const page = html`<h1>Who serves this number?</h1>
-		<form class="find" @submit=${find}>${input}<button class="main">Find</button></form>
+	const page = html`<h1>${t('Who serves this number?')}</h1>
+		<form class="find" @submit=${find}>${input}<button class="main">${t('Find')}</button></form>
 		<div id="answer" aria-live="polite"></div>
-		<p class="ways"><a href="#/my-number">My number</a>
-			<span>See what is stored about your number, lock it, or port it to another
-				carrier.</span></p>
-		<p class="ways" hidden=${isStaff()}><a href="#/sign-in">Sign in</a>
-			<span>For carriers and the numbering authority.</span></p>`;
+		<p class="ways"><a href="#/my-number">${t('My number')}</a>
+			<span>${t('See what is stored about your number, lock it, or port it to another carrier.')}</span></p>
+		<p class="ways" hidden=${isStaff()}><a href="#/sign-in">${t('Sign in')}</a>
+			<span>${t('For carriers and the numbering authority.')}</span></p>`;
 	const [form, place] = [$('form', page), $('#answer', page)];
 	if (asked) whenShown(() => form.requestSubmit());
 	return page;
@@ -37,20 +39,20 @@ export function lookup(query) {
 
 // By status: look, word, heading if no carrier holds the number, explanation
 const STATES = {
-	assigned: ['used', 'Assigned'],
-	aging: ['aging', 'Aging', 'No carrier holds this number'],
-	reserved: ['locked', 'Reserved', 'No carrier holds this number'],
+	assigned: ['used', t('Assigned')],
+	aging: ['aging', t('Aging'), t('No carrier holds this number')],
+	reserved: ['locked', t('Reserved'), t('No carrier holds this number')],
 	available: [
 		'available',
-		'Available',
-		'No carrier holds this number',
-		'A carrier can allocate it.',
+		t('Available'),
+		t('No carrier holds this number'),
+		t('A carrier can allocate it.'),
 	],
 	other: [
 		'none',
-		'Unallocated',
-		'This registry does not know this number',
-		'No carrier holds it here, and it is in no open pool.',
+		t('Unallocated'),
+		t('This registry does not know this number'),
+		t('No carrier holds it here, and it is in no open pool.'),
 	],
 };
 
@@ -60,7 +62,7 @@ async function answer(number) {
 		look,
 		word,
 		nobody,
-		note = until && `It was released, and is aging until ${day(until)}.`,
+		note = until && t('It was released, and is aging until {day}.', { day: day(until) }),
 	] = STATES[status] ?? STATES.other;
 	const {
 		name = carrier?.ocn,
@@ -71,18 +73,18 @@ async function answer(number) {
 	const location =
 		(around?.properties ?? around?.published)?.location ?? poolRule(number, 'location');
 	const list = facts([
-		contact?.length && ['Contact', contact.map(one => html`<div>${contactLink(one)}</div>`)],
+		contact?.length && [t('Contact'), contact.map(one => html`<div>${contactLink(one)}</div>`)],
 		/^https?:\/\//.test(website) && [
-			'Website',
+			t('Website'),
 			html`<a href=${website} rel="noreferrer"><bdi>${website}</bdi></a>`,
 		],
-		reserved && ['Reason', html`<bdi>${reserved}</bdi>`],
-		carrier && ['Carrier code', carrier.ocn],
-		['Location', html`<bdi>${location ?? 'Not known'}</bdi>`],
-		block?.carrier && ['Block', tel(block.number)],
+		reserved && [t('Reason'), html`<bdi>${reserved}</bdi>`],
+		carrier && [t('Carrier code'), carrier.ocn],
+		[t('Location'), html`<bdi>${location ?? t('Not known')}</bdi>`],
+		block?.carrier && [t('Block'), tel(block.number)],
 		isStaff() && [
-			'Earlier',
-			html`<a href=${`#/holders?n=${number.slice(1)}`}>Who held this number?</a>`,
+			t('Earlier'),
+			html`<a href=${`#/holders?n=${number.slice(1)}`}>${t('Who held this number?')}</a>`,
 		],
 	]);
 	return html`<h2><bdi>${name ?? nobody}</bdi></h2>

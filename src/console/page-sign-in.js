@@ -1,46 +1,97 @@
-// Sign in with a key file.
+// Sign in with a key's name and secret, with its file, or by single sign-on.
+import { Problem } from './api.js';
 import { contactLink } from './components.js';
-import { facts, field, html, refresh, submitting } from './dom.js';
+import { $, field, general, html, openDialog, refresh, refuse, say } from './dom.js';
 import * as session from './session.js';
+import { authority, isStaff, me } from './session.js';
+import { t } from './text.js';
 
-export function signIn() {
-	const useKey = submitting(async ({ key }, form) => {
-		if (!key.name) return;
+// The forms do not use `submitting`, because they must work while other work waits for them.
+function forms(done) {
+	async function attempt(form, readKey) {
+		for (const one of form.parentNode.querySelectorAll('form')) refuse(one);
+		try {
+			await session.signIn(await readKey());
+			await done();
+		} catch (problem) {
+			if (!(problem instanceof Problem)) throw problem;
+			refuse(form, null, problem.message);
+		}
+	}
+	function useSecret({ currentTarget: form }) {
+		const { username, secret } = form.elements;
+		attempt(form, () => ({ name: username.value.trim(), secret: secret.value.trim() }));
+	}
+	function useFile({ currentTarget: form, dataTransfer }) {
+		const [file] = (dataTransfer ?? form.elements.key).files;
 		form.reset(); // so that the same file can be chosen again
-		await session.signIn(key);
-		refresh();
-	});
-	function over(event) {
+		if (file) attempt(form, () => session.readKeyFile(file));
+	}
+	function drag(event) {
 		event.preventDefault();
 		event.currentTarget.classList.toggle('over', event.type === 'dragover');
+		if (event.type === 'drop') useFile(event);
 	}
-	function drop(event) {
-		over(event);
-		event.currentTarget.elements.key.files = event.dataTransfer.files;
-		useKey(event);
-	}
-	const input = field({
-		label: 'Key file',
-		name: 'key',
-		type: 'file',
-		hint: 'Choose the file, or drop it here. Example: admin.1510.key',
-	});
-	const roles = facts([
-		[
-			'Carrier',
-			'Change the numbers of the carrier, allocate available numbers, add and revoke keys',
-		],
-		['Authority', 'Open pools, create the first key of a carrier, freeze and undo'],
-	]);
-	return html`<h1>Sign in</h1>
-		<p>You sign in with the key file of your carrier. There is no account and no password.</p>
-		<form class="key" @change=${useKey} @dragover=${over} @dragleave=${over} @drop=${drop}>
-			${input}
+	const [name, secret, file] = [
+		{
+			label: t('Key name'),
+			name: 'username',
+			value: me?.name,
+			autocomplete: 'username',
+			autocapitalize: 'none',
+			spellcheck: 'false',
+			required: true,
+		},
+		{
+			label: t('Secret'),
+			name: 'secret',
+			type: 'password',
+			autocomplete: 'current-password',
+			required: true,
+		},
+		{
+			label: t('Or use a key file'),
+			name: 'key',
+			type: 'file',
+			hint: t('Choose the file, or drop it here.'),
+		},
+	].map(field);
+	return html`<form method="post" @submit=${useSecret}>
+			${name}${secret}${general()}
+			<p class="buttons"><button class="main">${t('Sign in')}</button></p>
 		</form>
-		<p class="hint">The browser does not keep the key. You stay signed in until you sign out or
-			are idle for 30 minutes, and for 12 hours at most.</p>
-		<h2>What a key may do</h2>${roles}
-		<h2>Get a key</h2>
-		<p>Ask another administrator of your carrier. The first key of a carrier comes from the
-			numbering authority: ${contactLink(session.registry.contact ?? '')}</p>`;
+		<form class="key" @change=${useFile} @dragover=${drag} @dragleave=${drag} @drop=${drag}>
+			${file}
+		</form>`;
 }
+
+const signOn = target =>
+	authority.sign_on_url &&
+	html`<p class="buttons sign-on"><a class="button" href=${authority.sign_on_url} target=${target}>${t('Use single sign-on')}</a></p>`;
+
+export function signIn() {
+	const { contact } = session.registry;
+	return html`<h1>${t('Sign in')}</h1>
+		<p>${t('For carriers and the numbering authority.')}</p>
+		${signOn()}${forms(refresh)}
+		<p class="hint">${t('You stay signed in until you sign out or are idle for 30 minutes, and for 12 hours at most.')}</p>
+		<h2>${t('Get a key')}</h2>
+		<p>${t('Ask an administrator of your carrier. The first key of a carrier comes from the numbering authority.')}
+			${contact && contactLink(contact)}</p>`;
+}
+
+// A change was refused because the sign-in has ended. The page stays, with all that was typed.
+addEventListener('signed-out', () => {
+	if (!isStaff() || $('dialog .key')) return;
+	async function resume() {
+		await session.renew();
+		dialog.close();
+		say(t('You are signed in again, and can continue.'));
+	}
+	const dialog = openDialog(
+		t('Your sign-in has ended'),
+		html`<p>${t('Sign in again to continue. Nothing that you typed is lost.')}</p>
+			${signOn('_blank')}${forms(resume)}
+			<p class="buttons"><button @click=${() => dialog.close()}>${t('Close')}</button></p>`,
+	);
+});

@@ -3,10 +3,12 @@
 import * as api from './api.js';
 import { Problem } from './api.js';
 import { claimDrafts, forgetDrafts } from './drafts.js';
+import { STAFF_LANGUAGES, language, t } from './text.js';
 
 const RENEW_MS = 5 * 60 * 1000;
 
 export let registry = null; // the answer of /v1/registry
+export let authority = {}; // the answer of /v1/authority
 export let me = null; // the answer of /v1/login
 export let pools = []; // outer ones first
 export let carriers = new Map(); // by OCN
@@ -21,6 +23,8 @@ export async function readPools() {
 	pools = (await api.getAll('pools')).sort((a, b) => (a.prefix < b.prefix ? -1 : 1));
 	return pools;
 }
+
+export const readAuthority = async () => (authority = await api.get('authority'));
 
 export async function readCarriers() {
 	carriers = new Map((await api.getAll('carriers')).map(one => [one.ocn, one]));
@@ -41,17 +45,21 @@ export const agingDays = number => poolRule(number, 'aging_days') ?? 45;
 
 // The reason why nothing can be changed now; empty if changes are possible
 export async function obstacle() {
-	if (!mayChange()) return 'This key is read-only.';
+	if (!mayChange()) return t('This key is read-only.');
 	const [{ changes }, carrier] = await Promise.all([
 		api.get('registry'),
 		me.role === 'carrier' && api.get(`carriers/${me.ocn}`),
 	]);
 	if (carrier.frozen)
-		return 'The authority has frozen your carrier. Reading and calls still work.';
+		return t('The authority has frozen your carrier. Reading and calls still work.');
 	if (changes === 'accepted') return '';
-	const why =
-		changes === 'paused' ? 'This registrar cannot store them.' : 'Too few registrars are up.';
-	return `Changes are not possible right now. Reading works. ${why} Try again in a few minutes.`;
+	return changes === 'paused'
+		? t(
+				'Changes are not possible right now. Reading works. This registrar cannot store them. Try again in a few minutes.',
+			)
+		: t(
+				'Changes are not possible right now. Reading works. Too few registrars are up. Try again in a few minutes.',
+			);
 }
 
 // Renew the sign-in, or learn that it has ended. The first call also reads the registry.
@@ -65,11 +73,14 @@ export async function renew() {
 	if (current) claimDrafts(current);
 	// Pages keep lists and unsaved edits, which another key must not see.
 	if (current && current !== (identity ??= current)) location.reload();
+	if (current && !STAFF_LANGUAGES.includes(language)) location.reload();
 	if (!registry?.changes)
-		[registry] = await Promise.all([api.get('registry'), readPools()]).catch(problem => {
-			if (me || !problem.status) throw problem;
-			return [{ zone: location.hostname }]; // a closed registry tells strangers nothing
-		});
+		[registry] = await Promise.all([api.get('registry'), readPools(), readAuthority()]).catch(
+			problem => {
+				if (me || !problem.status) throw problem;
+				return [{ zone: location.hostname }]; // a closed registry tells strangers nothing
+			},
+		);
 	if (me && !carriers.size) await readCarriers();
 }
 
@@ -82,20 +93,26 @@ export function keepAlive() {
 
 const KEY_FILE = /key\s+"?([^\s"{]+?)\.?"?\s*\{[^}]*secret\s+"?([\w+/=]+)/i;
 
-export async function signIn(file) {
+export async function readKeyFile(file) {
 	const [, name, secret] = KEY_FILE.exec(await file.slice(0, 4096).text()) ?? [];
-	if (!name)
-		throw new Problem(`${file.name} is not a key file. A key file begins with: key "name" {`);
+	if (name) return { name, secret };
+	throw new Problem(
+		t('{file} is not a key file. Choose one that ends in .key.', { file: file.name }),
+	);
+}
+
+export async function signIn({ name, secret }) {
 	const { role } = await api.post('login', { name, secret }).catch(problem => {
 		if (problem.status !== 401) throw problem;
 		throw new Problem(
-			'This key was revoked, has expired, or is for another registry. ' +
-				'Ask an administrator for a new one.',
+			t(
+				'The name or secret is wrong, or the key was revoked, has expired, or is for another registry.',
+			),
 		);
 	});
 	if (role !== 'transfer') return;
 	await api.signOut();
-	throw new Problem('This key is for zone transfers. Choose another file.');
+	throw new Problem(t('This key is for zone transfers. Use another one.'));
 }
 
 // Reloading the page forgets all that was read with the sign-in.
@@ -105,5 +122,5 @@ export async function signOut() {
 	await api.signOut().catch(problem => {
 		if (problem.status !== 401) throw problem;
 	});
-	location.replace(location.pathname);
+	location.replace((me?.single_sign_on && authority.sign_out_url) || location.pathname);
 }

@@ -285,6 +285,17 @@ change_add(struct validation *validation, size_t at,
 	return status != OK ? status : put(validation, name, at, key);
 }
 
+/* Whether two users are e-mail addresses in the same domain. */
+static bool
+is_same_domain(struct blob a, struct blob b)
+{
+	while (a.len > 0 && b.len > 0 && a.data[--a.len] == b.data[--b.len]) {
+		if (a.data[a.len] == '@')
+			return true;
+	}
+	return false;
+}
+
 /* Change a setting of a key that this request has added. @param key its current
  * record. */
 static enum status
@@ -292,7 +303,8 @@ change_setting(struct validation *validation, size_t at,
     struct write_set_name *name, struct key_record *key)
 {
 	const struct write_set_name *actor = related_signer(validation, key);
-	struct key_record own;
+	const struct blob old_user = key->user;
+	struct key_record own = { .version = 0 };
 
 	if (!key_apply_setting(key, validation->request->changes[at].rdata) ||
 	    (key->until_ms != 0 && key->until_ms <= validation->env->now_ms))
@@ -304,6 +316,14 @@ change_setting(struct validation *validation, size_t at,
 		    ERROR_CODE_NOT_AUTHORISED,
 		    "a key cannot grant more rights or a later expiry than it "
 		    "has itself");
+	/* or a carrier could claim the employees of another */
+	if (!validation_is_privileged(validation) && key->user.len > 0 &&
+	    !blob_equal(key->user, old_user) &&
+	    !is_same_domain(key->user, own.user))
+		return validation_refuse(validation, at,
+		    ERROR_CODE_NOT_AUTHORISED,
+		    "a carrier's key names users only in the e-mail domain of "
+		    "its own user; ask the authority for this key");
 	return put(validation, name, at, key);
 }
 

@@ -1,5 +1,6 @@
 """A cluster of three with carriers and numbers, and a browser."""
 
+import functools
 import os
 import pathlib
 import unittest
@@ -25,9 +26,25 @@ TRADES = "BAKERY DENTAL PLUMBING SCHOOL CLINIC HOTEL FLORIST".split()
 # name, width, medium, colours
 VIEWS = (("390", 390, "screen", "light"), ("dark", 1280, "screen", "dark"),
          ("print", 800, "print", "light"), ("1280", 1280, "screen", "light"))
-AXE = """axe.run({ runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa',
-    'wcag22aa', 'best-practice'] }).then(found => found.violations.map(
-        one => `${one.id}: ${one.nodes[0].html}`))"""
+AXE_PACKAGE = "axe-core@4.10.3"
+# The themes differ only in their colors.
+AXE_RULES = {
+    "dark": ["color-contrast", "link-in-text-block"],
+    "light": ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa",
+              "best-practice"]}
+AXE = """axe.run({ runOnly: %r, resultTypes: ['violations'], preload: false })
+    .then(found => found.violations.map(one =>
+        `${one.id}: ${one.nodes[0].html} ${one.nodes[0].failureSummary}`))"""
+
+
+@functools.cache
+def axe_script():
+    where = bed.scratch()
+    bed.run([bed.tool("npm"), "install", "--no-audit", "--no-fund",
+             "--ignore-scripts", "--prefer-offline", "--prefix", where,
+             AXE_PACKAGE])
+    return pathlib.Path(where, "node_modules/axe-core/axe.min.js").read_text(
+        encoding="utf-8")
 
 
 def name_of(number):
@@ -53,9 +70,11 @@ def sample_numbers():
 class ConsoleTest(unittest.TestCase):
     """The tests of a class share the registry, and each uses its own numbers."""
 
+    make_cluster = cluster_bed.Cluster
+
     @classmethod
     def setUpClass(cls):
-        cls.cluster = cluster_bed.Cluster()
+        cls.cluster = cls.make_cluster()
         cls.addClassCleanup(cls.cluster.stop)
         cls.registrar = cls.cluster.members[0]
         cls.keys = {"authority": f"{cls.registrar.state}/authority.key"}
@@ -143,31 +162,40 @@ class ConsoleTest(unittest.TestCase):
             "a secret", "document.querySelector('dialog output')?.innerText")
 
     def screen(self, name, *words):
-        """A screen says these words, and fits into 320 pixels. console-pictures
-        makes pictures of it."""
+        """A screen says these words, fits into 320 pixels, and passes
+        axe-core in both themes. console-pictures makes pictures of it."""
         page = self.page
         page.sees(*words)
         page.resize(320)
         width = page.run("document.documentElement.scrollWidth - innerWidth")
         page.resize(1280)
+        if os.environ.get("CONSOLE_PICTURES"):
+            self.make_pictures(name)
         with self.subTest(screen=name):
-            if os.environ.get("CONSOLE_PICTURES"):
-                self.assertEqual(self.review(name), [])
+            if found := self.violations():
+                self.fail("\n".join(found))
             self.assertLessEqual(width, 0, "it scrolls sideways")
 
-    def review(self, name):
-        """Make the pictures of a screen; what axe finds on it."""
-        page, axe, found = self.page, os.environ.get("CONSOLE_AXE"), []
-        if axe and not page.run("'axe' in window"):
-            page.run(pathlib.Path(axe).read_text(encoding="utf-8"))
+    def emulate(self, medium, colours):
+        self.page.call("Emulation.setEmulatedMedia", media=medium, features=[
+            {"name": "prefers-color-scheme", "value": colours}])
+
+    def violations(self):
+        """What axe-core finds on the screen."""
+        page, found = self.page, []
+        if not page.run("'axe' in window"):
+            page.run(axe_script())
+        for colours, rules in AXE_RULES.items():
+            self.emulate("screen", colours)
+            found += [f"{colours}: {one}" for one in page.run(AXE % rules)]
+        return found
+
+    def make_pictures(self, name):
+        page = self.page
         for view, width, medium, colours in VIEWS:
             page.resize(width)
-            page.call("Emulation.setEmulatedMedia", media=medium, features=[
-                {"name": "prefers-color-scheme", "value": colours}])
+            self.emulate(medium, colours)
             page.resize(width, min(1600, page.run(
                 "document.documentElement.scrollHeight")))
             page.picture(f"{os.environ['CONSOLE_PICTURES']}/{name}-{view}.png")
-            if axe and medium == "screen":
-                found += [f"{view}: {one}" for one in page.run(AXE)]
         page.resize(1280)
-        return found

@@ -73,7 +73,8 @@ class Access(unittest.TestCase):
 
     def test_cookie_and_single_sign_on_only_from_the_own_origin(self):
         field = self.sign_in(self.add(
-            self.first, "al.1510", user="al@example.org")).headers["Set-Cookie"]
+            self.authority, "al.1510", ocn="1510",
+            user="al@example.org")).headers["Set-Cookie"]
         self.assertRegex(field, "HttpOnly; SameSite=Strict; Secure")
         cookie, user = {"Cookie": field.split(";")[0]}, {"X-User": "al@example.org"}
         for proof in (cookie, user):
@@ -83,11 +84,33 @@ class Access(unittest.TestCase):
             for other in ({"Origin": "http://127.0.0.1:1"}, {"Origin": "null"},
                           {"Sec-Fetch-Site": "same-site"}):
                 self.assertEqual(self.who({**proof, **other}), 401)
-        self.assertNotIn("token", self.anybody.get("/v1/login", user))
+            self.assertNotIn("token", self.anybody.get("/v1/login", proof))
         self.assertIn("Max-Age=0", self.anybody.call(
             "DELETE", "/v1/login", None, cookie).headers["Set-Cookie"])
-        self.assertEqual(self.second.refusal("POST", "/v1/keys", {
+        self.assertEqual(self.authority.refusal("POST", "/v1/keys", {
             "name": "al.5678", "user": "al@example.org"}), (409, "key-exists"))
+
+    def test_carrier_names_users_of_its_own_domain(self):
+        admin = self.client(self.add(self.authority, "it.5678", ocn="5678",
+                                     may="all", user="it@b.example"))
+        for maker, user in ((self.second, "x@b.example"), (admin, "x@a.example"),
+                            (admin, "x@ab.example"), (admin, "b.example")):
+            self.assertEqual(maker.refusal("POST", "/v1/keys", {
+                "name": "x.5678", "user": user})[0], 403, user)
+        self.add(admin, "x.5678", user="x@b.example")
+
+    def test_only_the_authority_sets_its_profile_and_no_script(self):
+        path = "/v1/authority"
+        logo = {"logo": "data:image/png;base64,iVBORw0KGg".ljust(16000, "A")}
+        self.authority.ok("PATCH", path, {"name": "Ämt", **logo})
+        self.assertEqual(self.authority.ok("PATCH", path, {"name": None}), logo)
+        self.authority.ok("PATCH", path + "?dry_run=true", {"logo": None})
+        self.assertEqual(self.first.refusal("PATCH", path, {"name": "X"})[0], 403)
+        for body in ({"logo": logo["logo"] + "A"}, {"name": ""}, {"name": 1},
+                     {"logo": "data:image/svg+xml;base64,PHN2Zy8+"},
+                     {"help_url": "javascript:alert(1)"}):
+            self.assertEqual(self.authority.refusal("PATCH", path, body)[0], 422)
+        self.assertEqual(self.anybody.get(path), logo)
 
     def test_a_rebound_name_is_not_local(self):
         """A web page can make its own name lead to loopback."""

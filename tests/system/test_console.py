@@ -157,7 +157,7 @@ class Screens(ConsoleTest):
 
     def test_sign_in_and_out(self):
         page = self.visit("sign-in")
-        self.screen("sign-in", "You sign in with the key file")
+        self.screen("sign-in", "Or use a key file")
         key = ('key "%s" { algorithm hmac-sha256; '
                'secret "c2VjcmV0IG9mIG5vYm9keSBhdCBhbGw="; };')
         for name, text, words in (
@@ -180,7 +180,7 @@ class Screens(ConsoleTest):
         page.press("Sign out")
         page.sees("Who serves this number?", "For carriers")
         page.open("numbers")
-        page.sees("You sign in with the key file")
+        page.sees("Or use a key file")
 
     def test_single_sign_on_as_a_reader(self):
         registrar = bed.Registrar(extra=(
@@ -685,10 +685,9 @@ class Failures(ConsoleTest):
         self.screen("port-in-progress", f" of {size:,}")
         self.registrar.kill()
         page.run("openGate()")
-        self.screen("port-in-waits", "Continue resumes the work")
+        self.screen("port-in-waits", "The work resumes by itself")
         self.registrar.start()
         self.wait_for_majority()
-        page.press("Continue")
         page.sees(f"{size:,} ported, 0 not")
         self.registrar.kill()
         page.press("Numbers")

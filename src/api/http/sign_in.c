@@ -31,8 +31,9 @@ describe_caller(const struct http_call *call)
 	    key_may_name(call->only_reads ? KEY_MAY_READ : may));
 }
 
+/* @param is_shown false: only the cookie has the token. */
 static void
-reply_with_token(struct http_call *call)
+reply_with_token(struct http_call *call, bool is_shown)
 {
 	struct token *token = &call->exchange->token;
 	const uint64_t now_s = clock_wall_ms() / 1000;
@@ -40,7 +41,8 @@ reply_with_token(struct http_call *call)
 	char text[TOKEN_TEXT];
 
 	token_issue(text, token, engine_secrets(call->service->engine), now_s);
-	json_object_set_new(login, "token", json_string(text));
+	if (is_shown)
+		json_object_set_new(login, "token", json_string(text));
 	http_reply(call, 200, login);
 	http_set_cookie(call, text,
 	    token->ends_s > now_s ? token->ends_s - now_s : 0);
@@ -59,7 +61,7 @@ after_pin_check(struct http_call *call)
 		call->exchange->token = (struct token){
 			.version = job->verifier, .number = call->subscriber
 		};
-		reply_with_token(call);
+		reply_with_token(call, true);
 	} else if (job->result == SUBSCRIBER_BACKOFF) {
 		http_refuse(call, 429, ERROR_CODE_PIN_LOCKED, NULL,
 		    "too many wrong PINs from this address: try later");
@@ -140,7 +142,7 @@ http_sign_in(struct http_call *call)
 			.version = call->actor.key_version,
 			.key = call->actor.key
 		};
-		reply_with_token(call);
+		reply_with_token(call, true);
 	}
 }
 
@@ -149,10 +151,17 @@ http_sign_in(struct http_call *call)
 void
 http_who_am_i(struct http_call *call)
 {
-	if (call->exchange->token.began_s != 0)
-		reply_with_token(call);
-	else
-		http_reply(call, 200, describe_caller(call));
+	const bool has_field = http_header(call, "Authorization") != NULL;
+
+	if (call->exchange->token.began_s != 0) {
+		/* a script must not be able to exchange the cookie for a token */
+		reply_with_token(call, has_field);
+		return;
+	}
+	json_t *login = describe_caller(call);
+	if (call->caller == CALLER_KEY && !has_field)
+		json_object_set_new(login, "single_sign_on", json_true());
+	http_reply(call, 200, login);
 }
 
 void

@@ -636,6 +636,13 @@ user__of_an_active_key__refused_for_another(void **state)
 {
 	struct scene *scene = *state;
 
+	scene->request.actor = (struct actor){ .role = ROLE_AUTHORITY };
+	scene->request.channel = CHANNEL_CONTROL;
+	rotate(scene, "admin.1510");
+	line(scene, "admin.1510", "user=admin@example.org");
+	rotate(scene, "intern.1510");
+	line(scene, "intern.1510", "user=intern@example.org");
+	scene_done(scene);
 	make(scene, "intern.1510", "jo.1510", "user=jo@example.org");
 	make(scene, "jo.1510", "child.1510", NULL);
 	assert_int_equal(key_of(scene, "child.1510").user.len, 0);

@@ -1,0 +1,95 @@
+// The authority's settings: its name, logo and links, and its keys.
+import * as api from './api.js';
+import { $, field, general, html, refresh, refuse, submitting } from './dom.js';
+import { keyList } from './page-carriers.js';
+import { readAuthority } from './session.js';
+import { t } from './text.js';
+
+const LOGO_MAX = 16000; // bytes of its data URL
+const LOGO_HEIGHTS = [96, 64, 48, 32, 24]; // pixels; it is at most four times as wide
+
+// Draw an image as a small PNG. Only its pixels remain, and no script of an SVG file.
+async function logoOf(file) {
+	const [image, reader] = [new Image(), new FileReader()];
+	reader.readAsDataURL(file);
+	await new Promise(resolve => (reader.onloadend = resolve));
+	image.src = reader.result;
+	await image.decode();
+	for (const height of LOGO_HEIGHTS) {
+		const scale = height / Math.max(image.height, image.width / 4);
+		const canvas = document.createElement('canvas');
+		[canvas.width, canvas.height] = [image.width * scale, image.height * scale];
+		const context = Object.assign(canvas.getContext('2d'), { imageSmoothingQuality: 'high' });
+		context.drawImage(image, 0, 0, canvas.width, canvas.height);
+		if (canvas.toDataURL().length <= LOGO_MAX) return canvas.toDataURL();
+	}
+}
+
+const FIELDS = [
+	{ label: t('Name'), name: 'name', dir: 'auto', hint: t('Every page shows it in its header.') },
+	{
+		label: t('Help link'),
+		name: 'help_url',
+		type: 'url',
+		hint: t('Example: https://example.org/help'),
+	},
+	{ label: t('Sign-in link'), name: 'sign_on_url', hint: t('Example: /oauth2/start') },
+	{ label: t('Sign-out link'), name: 'sign_out_url', hint: t('Example: /oauth2/sign_out') },
+];
+
+export async function settings() {
+	const [saved, keys] = await Promise.all([readAuthority(), api.getAll('keys')]);
+	let logo;
+	function showLogo(url) {
+		logo = url;
+		preview.replaceChildren(
+			url
+				? html`<img class="logo" src=${url} alt=${t('Logo')}>
+				<button type="button" @click=${() => showLogo(null)}>${t('Remove the logo')}</button>`
+				: '',
+		);
+	}
+	async function choose({
+		target: {
+			files: [file],
+			form,
+		},
+	}) {
+		if (!file) return;
+		const url = await logoOf(file).catch(() => null);
+		refuse(
+			form,
+			'logo',
+			url ? '' : t('This image cannot be used. Choose a PNG, JPEG or SVG file.'),
+		);
+		if (url) showLogo(url);
+	}
+	const save = submitting(async values => {
+		const texts = FIELDS.map(({ name }) => [name, values[name].trim() || null]);
+		await api.change('PATCH', 'authority', { ...Object.fromEntries(texts), logo });
+		await readAuthority();
+		refresh(t('Saved. Everybody sees it now.'));
+	});
+	const [name, help, ...signOn] = FIELDS.map(one => field({ ...one, value: saved[one.name] }));
+	const file = field({
+		label: t('Logo'),
+		name: 'logo',
+		type: 'file',
+		accept: 'image/*',
+		'@change': choose,
+	});
+	const page = html`<h1>${t('Settings')}</h1>
+		<div class="two even">
+			<form novalidate @submit=${save}>
+				<h2>${t('Public profile')}</h2>
+				${name}${help}${file}<p class="buttons" id="logo"></p>
+				<h2>${t('Single sign-on')}</h2>
+				${signOn}${general()}
+				<p class="buttons"><button class="main" data-write>${t('Save')}</button></p>
+			</form>
+			<section>${keyList(keys.filter(key => !key.ocn))}</section>
+		</div>`;
+	const preview = $('#logo', page);
+	showLogo(saved.logo);
+	return page;
+}
