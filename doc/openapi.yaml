@@ -340,10 +340,11 @@ paths:
     get:
       operationId: listPorts
       summary: List the caller's port orders, the newest first
-      description: Only carriers give a `direction`. `number` also finds the orders of blocks around it. Unless `state` is pending or confirmed, the history is searched, so a page may be empty and still have `next`.
+      description: Only carriers give a `direction`. `number` also finds the orders of blocks around it. Unless `state` is open, pending or confirmed, the history is searched, so a page may be empty and still have `next`.
       parameters:
         - {name: direction, in: query, schema: {type: string, enum: [in, out]}}
-        - {name: state, in: query, schema: {$ref: "#/components/schemas/PortState"}}
+        - {name: state, in: query, description: "`open` is pending or confirmed; `closed` is any other", schema: {type: string, enum: [open, closed, pending, confirmed, completed, rejected, cancelled, expired, failed]}}
+        - {name: brief, in: query, description: "Items have only their first number, and `count`", schema: {type: boolean}}
         - {name: number, in: query, schema: {type: string}}
         - {$ref: "#/components/parameters/limit"}
         - {$ref: "#/components/parameters/cursor"}
@@ -1080,6 +1081,7 @@ components:
         state: {$ref: "#/components/schemas/PortState"}
         numbers: {type: array, items: {type: string}}
         formatted: {$ref: "#/components/schemas/Formatted"}
+        count: {type: integer, description: "In a `brief` list, how many numbers and blocks it has"}
         from: {$ref: "#/components/schemas/CarrierName"}
         to: {$ref: "#/components/schemas/CarrierName"}
         proof: {type: string, enum: [pin, code, approval, timer, authority, successor]}

@@ -19,6 +19,7 @@ enum {
 };
 
 enum { DIRECTION_IN, DIRECTION_OUT, DIRECTION_BOTH };
+enum { STATE_OPEN = ORDER_STATES, STATE_CLOSED, STATE_ANY };
 
 struct candidate {
 	char key[KEY_LEN + 1];
@@ -28,7 +29,8 @@ struct candidate {
 struct listing {
 	struct port_reader reader;
 	unsigned direction;
-	unsigned state; /* ORDER_STATES: any */
+	unsigned state; /* that of an order, or STATE_* */
+	unsigned is_brief;
 	size_t limit;
 	json_t *items;
 	json_t *next;
@@ -63,7 +65,11 @@ has_direction(const struct listing *listing, const char *from, const char *to)
 static bool
 has_state(const struct listing *listing, const struct port_order *order)
 {
-	return listing->state == ORDER_STATES || listing->state == order->state;
+	const unsigned state = order->state;
+
+	return listing->state == STATE_ANY || listing->state == state ||
+	    listing->state ==
+	    (state < ORDER_OPEN_STATES ? STATE_OPEN : STATE_CLOSED);
 }
 
 /* Whether an order names the number of the call, or a block around it. */
@@ -93,10 +99,18 @@ add_item(struct listing *listing, const struct action *id)
 		status = port_view_read(&view, reader, id, UINT64_MAX);
 	if (status != OK)
 		return status == ERR_NOT_FOUND ? OK : status;
-	reader->work += view.order.n_numbers * NUMBER_WORK;
+	const size_t count = reader->call->caller == CALLER_SUBSCRIBER ?
+	    1 :
+	    view.order.n_numbers;
+	if (listing->is_brief && count > 1)
+		view.order.n_numbers = 1;
+	reader->work += count + view.order.n_numbers * NUMBER_WORK;
 	if (has_state(listing, &view.order)) {
 		json_t *item = port_view_describe(&view, reader->call);
 		json_object_del(item, "steps");
+		if (listing->is_brief)
+			json_object_set_new(item, "count",
+			    json_integer((json_int_t)count));
 		json_array_append_new(listing->items, item);
 	}
 	return OK;
@@ -235,12 +249,13 @@ read_listing(struct listing *out, struct http_call *call)
 	const char *number = http_parameter(call, "number");
 
 	*out = (struct listing){ .direction = DIRECTION_BOTH,
-		.state = ORDER_STATES };
+		.state = STATE_ANY };
 	if (!http_parameter_word(call, "direction", &out->direction,
 		"in out") ||
 	    !http_parameter_word(call, "state", &out->state,
 		"pending confirmed rejected cancelled expired failed "
-		"completed") ||
+		"completed open closed") ||
+	    !http_parameter_word(call, "brief", &out->is_brief, "false true") ||
 	    !http_parameter_limit(call, &out->limit) ||
 	    (number != NULL && !http_read_subject(call, number, NULL)))
 		return false;
@@ -269,7 +284,7 @@ http_list_ports(struct http_call *call)
 	if (!read_listing(&listing, call))
 		return;
 	listing.items = json_array();
-	if (listing.state < ORDER_OPEN_STATES ||
+	if (listing.state < ORDER_OPEN_STATES || listing.state == STATE_OPEN ||
 		    call->caller == CALLER_SUBSCRIBER ?
 		list_state(&listing, call) :
 		list_history(&listing, call))

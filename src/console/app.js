@@ -13,7 +13,7 @@ import { lookup } from './page-lookup.js';
 import { numberList } from './page-number-list.js';
 import { numberPage } from './page-number.js';
 import { pool, pools } from './page-pools.js';
-import { portIn, portOut } from './page-ports.js';
+import { ports } from './page-ports.js';
 import { settings } from './page-settings.js';
 import { signIn } from './page-sign-in.js';
 import { subscriber } from './page-subscriber.js';
@@ -34,8 +34,7 @@ const PAGES = new Map(
 		sync: [t('Sync a list'), syncFile, 'authority'],
 		assign: [t('Assign or reserve numbers'), allocate, 'authority'],
 		allocate: [t('Allocate numbers'), allocate, 'carrier', t('Allocate')],
-		'port-in': [t('Port in'), portIn, 'carrier', t('Port in')],
-		'port-out': [t('Port out'), portOut, 'carrier', t('Port out')],
+		ports: [t('Ports'), ports, 'staff', t('Ports')],
 		holders: [t('Who held a number?'), holders, 'staff', t('Look up')],
 		pools: [t('Pools'), pools, 'authority', t('Pools')],
 		'pools/': [t('Pool'), pool, 'authority'],

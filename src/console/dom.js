@@ -259,7 +259,7 @@ export function openDialog(title, body) {
 
 // Ask in a dialog. `act` gets the values of its fields. The dialog shows what `act` throws; what it
 // returns takes the place of the question. Without `act` the dialog only tells.
-export function ask(title, body, button, act, kind = 'main') {
+export function ask(title, body, button, act, kind = 'main', no = t('Cancel')) {
 	const closer = (name, look) => html`<button type="button" class=${look}
 		@click=${() => dialog.close()}>${name}</button>`;
 	const send = submitting(async (values, form) => {
@@ -269,7 +269,7 @@ export function ask(title, body, button, act, kind = 'main') {
 		$('button', form).focus();
 	});
 	const buttons = act
-		? html`<button class=${kind}>${button}</button>${closer(t('Cancel'))}`
+		? html`<button class=${kind}>${button}</button>${closer(no)}`
 		: closer(t('Close'), 'main');
 	const dialog = openDialog(
 		title,

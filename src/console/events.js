@@ -1,8 +1,9 @@
 // Events (/v1/events) in words.
 import * as api from './api.js';
-import { count, day, minute } from './dom.js';
+import { day, minute } from './dom.js';
 import { LABELS, fieldValue } from './fields.js';
 import { carrierName } from './session.js';
+import { plural, t } from './text.js';
 
 const HISTORY_MAX = 500; // events
 
@@ -10,30 +11,38 @@ const HISTORY_MAX = 500; // events
 export const readHistory = async (number, limit = HISTORY_MAX) =>
 	(await api.get('events', { number, order: 'newest', limit })).items;
 
-const PROOFS = {
-	pin: ' with its PIN',
-	code: ' with a port code',
-	approval: ' with the holder’s approval',
-	timer: ', as the holder did not object in time',
-	authority: ' by the authority',
-	successor: ', its successor',
-	undo: ', to undo a change',
+// What allowed a port
+export const PROOFS = {
+	pin: t('with its PIN'),
+	code: t('with a port code'),
+	approval: t('with the holder’s approval'),
+	timer: t('the holder did not object in time'),
+	authority: t('by the authority'),
+	successor: t('as the holder’s successor'),
+	undo: t('to undo a change'),
+};
+export const REJECTIONS = {
+	'subscriber-declined': t('the subscriber declined'),
+	'data-mismatch': t('the subscriber’s data do not match'),
+	'not-in-service': t('the number is not in service'),
+	'suspected-fraud': t('fraud is suspected'),
+	other: t('another reason'),
 };
 const REASONS = {
-	'subscriber-declined': 'the subscriber declined',
-	'data-mismatch': 'the subscriber’s data do not match',
-	'not-in-service': 'the number is not in service',
-	superseded: 'another order replaced it',
-	'pin-changed': 'the PIN was changed',
-	locked: 'a number was locked',
-	'not-holder': 'a number has another holder',
-	other: 'no reason given',
+	...REJECTIONS,
+	superseded: t('another order replaced it'),
+	'pin-changed': t('the PIN was changed'),
+	locked: t('a number was locked'),
+	'not-holder': t('a number has another holder'),
 };
+export const reasonOf = ({ reason }) =>
+	reason && (REASONS[reason] ?? t('error {code}', { code: reason }));
+
 const RECORD_TYPES = { NAPTR: 'route', LOC: 'coordinates', CERT: 'certificate' };
 
 export const labelOf = name =>
 	LABELS[name] ??
-	{ contact: 'Contact', ocn: 'Entry', pin: 'PIN', code: 'Port code' }[name] ??
+	{ contact: t('Contact'), ocn: t('Entry'), pin: t('PIN'), code: t('Port code') }[name] ??
 	name;
 
 // The names of the values that an event changed
@@ -43,49 +52,61 @@ export const changedNames = ({ what = ['ocn'] }) => what.map(name => RECORD_TYPE
 export const editsOf = ({ changes = {} }) =>
 	Object.entries(changes).map(([name, pair]) => [name, ...pair.map(fieldValue)]);
 
-const orderGoesOn = (verb, { to, proof, due }) =>
-	`Port to ${carrierName(to)} ${verb}${PROOFS[proof] ?? ''}${due ? `, due ${minute(due)}` : ''}`;
-const orderEnds = (verb, { to, reason }) =>
-	`Port to ${carrierName(to)} ${verb}` +
-	(reason ? `: ${REASONS[reason] ?? reason.replaceAll('-', ' ')}` : '');
-
+// Each gets an event whose carriers and days are in words.
 const WORDS = {
-	allocated: ({ to, by }) => `Allocated ${by === to ? 'by' : 'to'} ${carrierName(to)}`,
-	ported: ({ from, to, proof }) =>
-		`Ported from ${carrierName(from)} to ${carrierName(to)}${PROOFS[proof] ?? ''}`,
-	released: ({ from, aging: until }) =>
-		from
-			? `Released by ${carrierName(from)}${until ? `, aging until ${day(until)}` : ''}`
-			: 'Aging has ended',
-	reserved: () => 'Reserved',
-	unreserved: () => 'The reservation has ended',
-	backdated: ({ carrier, since }) => `Held by ${carrierName(carrier)} since ${day(since)}`,
-	changed: event => `Changed: ${changedNames(event).map(labelOf).join(', ')}`,
-	locked: ({ lock }) => (lock === 'all' ? 'Frozen' : 'Locked'),
-	unlocked: ({ lock }) => (lock === 'all' ? 'Unfrozen' : 'Unlocked'),
-	'port-pending': event => orderGoesOn('ordered', event),
-	'port-confirmed': event => orderGoesOn('confirmed', event),
-	'port-postponed': event => orderGoesOn('postponed', event),
-	'port-rejected': event => orderEnds('rejected', event),
-	'port-cancelled': event => orderEnds('cancelled', event),
-	'port-expired': event => orderEnds('expired', event),
-	'port-failed': event => orderEnds('failed', event),
-	'pin-set': () => 'PIN changed',
-	'code-given': () => 'Port code created',
-	'pin-wrong': ({ attempts }) => count(attempts, 'wrong PIN or code', 'wrong PINs or codes'),
-	'key-made': ({ name }) => `Key ${name} created`,
-	'key-resealed': ({ name }) => `Key ${name} re-encrypted`,
-	'key-revoked': ({ name }) => `Key ${name} revoked`,
-	'pool-low': () => 'The pool has few available numbers left',
+	allocated: e => (e.isOwn ? t('Allocated by {to}', e) : t('Allocated to {to}', e)),
+	ported: e => t('Ported from {from} to {to}', e),
+	released: e =>
+		!e.from
+			? t('Aging has ended')
+			: e.aging
+				? t('Released by {from}, aging until {aging}', e)
+				: t('Released by {from}', e),
+	reserved: () => t('Reserved'),
+	unreserved: () => t('The reservation has ended'),
+	backdated: e => t('Held by {carrier} since {since}', e),
+	changed: e => t('Changed: {names}', { names: changedNames(e).map(labelOf).join(', ') }),
+	locked: e => (e.lock === 'all' ? t('Frozen') : t('Locked')),
+	unlocked: e => (e.lock === 'all' ? t('Unfrozen') : t('Unlocked')),
+	'port-pending': e => t('Port to {to} ordered', e),
+	'port-confirmed': e => t('Port to {to} confirmed', e),
+	'port-postponed': e => t('Port to {to} postponed', e),
+	'port-rejected': e => t('Port to {to} rejected', e),
+	'port-cancelled': e => t('Port to {to} cancelled', e),
+	'port-expired': e => t('Port to {to} expired', e),
+	'port-failed': e => t('Port to {to} failed', e),
+	'pin-set': () => t('PIN changed'),
+	'code-given': () => t('Port code created'),
+	'pin-wrong': e => plural(e.attempts, '{n} wrong PIN or code', '{n} wrong PINs or codes'),
+	'key-made': e => t('Key {name} created', e),
+	'key-resealed': e => t('Key {name} re-encrypted', e),
+	'key-revoked': e => t('Key {name} revoked', e),
+	'pool-low': () => t('The pool has few available numbers left'),
 };
-export const inWords = event => WORDS[event.type]?.(event) ?? event.type;
+
+function detailsOf(event) {
+	const { type, proof, due } = event;
+	if (type === 'ported') return [PROOFS[proof]];
+	if (/^port-(pending|confirmed|postponed)/.test(type))
+		return [PROOFS[proof], due && t('due {time}', { time: minute(due) })];
+	return [type.startsWith('port-') && reasonOf(event)];
+}
+
+export function inWords(event) {
+	const named = { ...event, isOwn: event.by === event.to };
+	for (const key of ['from', 'to', 'carrier']) named[key] &&= carrierName(event[key]);
+	for (const key of ['aging', 'since']) named[key] &&= day(event[key]);
+	const details = detailsOf(event).filter(Boolean).join(', ');
+	return (WORDS[event.type]?.(named) ?? event.type) + (details && ` (${details})`);
+}
 
 export const actorOf = ({ key, by }) =>
 	key ??
 	{
-		subscriber: 'the subscriber',
-		registry: 'the registry',
-		anonymous: 'somebody without a key',
+		subscriber: t('the subscriber'),
+		authority: t('the authority'),
+		registry: t('the registry'),
+		anonymous: t('somebody without a key'),
 	}[by] ??
 	carrierName(by);
 

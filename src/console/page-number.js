@@ -118,7 +118,7 @@ function about({ number, carrier, reserved, aging_until: until, parent }, isOurs
 	if (!carrier) return t('No carrier holds this number.');
 	if (!isOurs)
 		return html`${t('{carrier} holds it.', { carrier: who(carrier.ocn) })}
-			<a href=${`#/port-in?n=${number.slice(1)}`}>${t('Port it in')}</a>`;
+			<a href=${`#/ports?view=new&n=${number.slice(1)}`}>${t('Port it in')}</a>`;
 	const move = history.find(one => isMove(one) && one.to === carrier.ocn);
 	const values = { carrier: who(carrier.ocn), day: move && day(move.time) };
 	const yours = move ? t('Yours since {day}.', values) : t('Yours.');

@@ -2,16 +2,28 @@
 import * as api from './api.js';
 import { Problem } from './api.js';
 import { carrierField, chosenCarrier, contactLink, historyList, shownCode } from './components.js';
-import { ask, day, facts, field, general, html, pressing, refresh, submitting } from './dom.js';
+import {
+	ask,
+	day,
+	facts,
+	field,
+	general,
+	html,
+	minute,
+	pressing,
+	refresh,
+	submitting,
+} from './dom.js';
 import { readHistory } from './events.js';
-import { readContacts } from './fields.js';
+import { LABELS, readContacts } from './fields.js';
 import { spellingOf, tel } from './number-format.js';
-import { carriers, me, signOut } from './session.js';
+import { carrierName, carriers, me, signOut } from './session.js';
+import { t } from './text.js';
 
 const PIN_MIN = 10; // characters: strangers could guess a shorter one
-const WRONG_PIN =
-	'This PIN is not right for this number. After 5 wrong ones you wait a minute, then longer. ' +
-	'Your carrier can set a new PIN.';
+const WRONG_PIN = t(
+	'This PIN is not right for this number. After 5 wrong ones you wait a minute, then longer. Your carrier can set a new PIN.',
+);
 
 const signIn = (number, pin, country) =>
 	api.post('login', { number, pin }, { country }).catch(problem => {
@@ -26,56 +38,62 @@ function signInForm() {
 		const { text, country } = spellingOf(values.number);
 		if (pin.length < PIN_MIN)
 			throw new Problem(
-				`Here a PIN needs ${PIN_MIN} characters or more. Your carrier can set a longer one.`,
+				t('Here a PIN needs {n} characters or more. Your carrier can set a longer one.', {
+					n: PIN_MIN,
+				}),
 				'pin',
 			);
 		await signIn(text, pin, country);
 		scrollTo(0, 0);
 		refresh();
 	});
-	const hint = 'Your carrier gave it to you. It is not the PIN of your SIM card.';
-	return html`<div><h1>My number</h1>
-		<p>See what is stored about your number. Lock it, or get a code to port it to another
-			carrier.</p>
+	const hint = t('Your carrier gave it to you. It is not the PIN of your SIM card.');
+	return html`<div><h1>${t('My number')}</h1>
+		<p>${t('Stop a port that you did not ask for, lock your number, or get a code to change carriers.')}</p>
 		<form class="mine" @submit=${enter}>
-			${field({ label: 'Telephone number', name: 'number', type: 'tel', 'data-find': true })}
-			${field({ label: 'PIN', name: 'pin', type: 'password', hint })}
+			${field({ label: t('Telephone number'), name: 'number', type: 'tel', autocomplete: 'tel', 'data-find': true })}
+			${field({ label: t('PIN'), name: 'pin', type: 'password', hint })}
 			${general()}
-			<p class="buttons"><button class="main">Continue</button></p>
+			<p class="buttons"><button class="main">${t('Continue')}</button></p>
 		</form>
 	</div>`;
 }
 
 async function overview(number) {
-	const [num, history] = await Promise.all([api.getNumber(number), readHistory(number)]);
+	const [num, history, orders] = await Promise.all([
+		api.getNumber(number),
+		readHistory(number),
+		api.getAll('ports', { state: 'open' }),
+	]);
 	const { properties = {}, subscriber = {}, aging_until: until } = num;
 	const carrier = carriers.get(num.carrier?.ocn);
 	const name = () => html`<bdi>${num.carrier.name ?? num.carrier.ocn}</bdi>`;
 	const value = (text, hint) =>
-		html`<bdi>${text ?? 'None'}</bdi> <span class="hint">${hint}</span>`;
+		html`<bdi>${text ?? t('None')}</bdi> <span class="hint">${hint}</span>`;
 	const stored = facts([
-		['Caller name', value(properties.cnam, 'Shown to the people you call')],
+		[t('Caller name'), value(properties.cnam, t('Shown to the people you call'))],
 		[
-			'Subscriber',
-			value(subscriber.assignee, 'Only you, your carrier and the authority see it'),
+			t('Subscriber'),
+			value(subscriber.assignee, t('Only you, your carrier and the authority see it')),
 		],
-		['ZIP code', value(subscriber.zip)],
-		['Location', value(subscriber.location)],
+		[LABELS.zip, value(subscriber.zip)],
+		[t('Location'), value(subscriber.location)],
 	]);
 	const lead = until
-		? `This number was released. Until ${day(until)} you can port it to another carrier.`
-		: html`${name()} serves this number.`;
+		? t('This number was released. Until {day} you can port it to another carrier.', {
+				day: day(until),
+			})
+		: t('{carrier} serves this number.', { carrier: name() });
 	const help =
 		carrier?.contact?.[0] &&
-		html`<p class="hint">Is something wrong? Tell ${name()}:
-			${contactLink(carrier.contact[0])}</p>`;
+		html`<p class="hint">${t('Is something wrong? Tell {carrier}: {contact}', { carrier: name(), contact: contactLink(carrier.contact[0]) })}</p>`;
 	const tasks = until ? [portTask] : [lockTask, portTask, pinTask, contactTask];
-	if (num.port_code) tasks.push(cancelTask);
+	if (num.port_code) tasks.unshift(cancelTask);
 	return html`<div><h1>${tel(number)}</h1>
-		<p>${lead} <button class="plain" @click=${pressing(signOut)}>Sign out</button></p>
-		${tasks.map(make => make(num, history))}
-		<h2>What is stored</h2>${stored}${help}
-		<h2>History</h2>${historyList(number, history)}
+		<p>${lead} <button class="plain" @click=${pressing(signOut)}>${t('Sign out')}</button></p>
+		${orders.map(openOrder)}${tasks.map(make => make(num, history))}${help}
+		<h2>${t('What is stored')}</h2>${stored}
+		<h2>${t('History')}</h2>${historyList(number, history)}
 	</div>`;
 }
 
@@ -88,28 +106,71 @@ const task = (title, text, button, act) => html`<section class="task">
 	${button && html`<button data-write data-off=${!act} @click=${act || null}>${button}</button>`}
 </section>`;
 
+function outlookOf({ state, due, activation, consent_at: consent }) {
+	const start = state === 'pending' ? consent && [consent, due ?? consent].sort()[1] : due;
+	const values = { time: start && minute(start) };
+	if (state === 'pending')
+		return start && activation !== 'manual'
+			? t('Unless you or your carrier object, it moves by {time}.', values)
+			: t('Your carrier has not answered yet.');
+	if (!start) return t('It can move at any moment.');
+	return activation === 'manual'
+		? t('It can move at any moment from {time}.', values)
+		: t('It moves on {time}.', values);
+}
+
+function openOrder(order) {
+	const values = { carrier: carrierName(order.to.ocn) };
+	const cancel = () =>
+		ask(
+			t('Cancel the port to {carrier}?', values),
+			html`<p>${t('Your number stays where it is. So do any other numbers in the same order.')}</p>`,
+			t('Cancel the port'),
+			async () => {
+				await api.change('POST', `ports/${order.id}/cancel`, {}).finally(() => refresh());
+				const advice = ['pin', 'code'].includes(order.proof)
+					? t(
+							'If you did not ask for it, somebody may know your PIN. Change it now, and lock your number.',
+						)
+					: t('If you did not ask for it, lock your number.');
+				return html`<p><strong>${t('The port is cancelled.')}</strong></p><p>${advice}</p>`;
+			},
+			'main',
+			t('Back'),
+		);
+	return html`<section class="alarm">
+		<h2>${t('{carrier} has asked to take over your number', values)}</h2>
+		<p>${outlookOf(order)} ${t('If you asked for this, you need not do anything.')}</p>
+		<p class="buttons"><button class="main" data-write @click=${cancel}>
+			${t('Cancel the port')}</button></p>
+	</section>`;
+}
+
 function lockTask({ number, locks }) {
 	if (locks.all)
-		return task('Frozen', 'The numbering authority has frozen this number. Calls still work.');
+		return task(
+			t('Frozen'),
+			t('The numbering authority has frozen this number. Calls still work.'),
+		);
 	if (locks.port)
 		return task(
-			'Locked',
-			'Nobody can port this number with the PIN. Your carrier unlocks it when you ask.',
+			t('Locked'),
+			t('Nobody can port this number with the PIN. Your carrier unlocks it when you ask.'),
 		);
 	const lock = () =>
 		ask(
-			'Lock this number?',
-			html`<p>Then the PIN cannot port it. Only your carrier can unlock it.</p>`,
-			'Lock',
+			t('Lock this number?'),
+			html`<p>${t('Then the PIN cannot port it. Only your carrier can unlock it.')}</p>`,
+			t('Lock'),
 			() =>
 				patch(number, { locks: { port: true } }).then(() =>
-					refresh('The number is locked.'),
+					refresh(t('The number is locked.')),
 				),
 		);
 	return task(
-		'Not locked',
-		'Anybody with the PIN can port this number. Lock it unless you plan to change carriers.',
-		'Lock this number',
+		t('Not locked'),
+		t('Anybody with the PIN can port this number. Lock it unless you plan to change carriers.'),
+		t('Lock this number'),
 		lock,
 	);
 }
@@ -118,11 +179,10 @@ function portTask({ number, carrier: holder, locks }) {
 	const isLocked = locks?.port || locks?.all;
 	const port = () =>
 		ask(
-			'Port to another carrier',
-			html`<p>Choose your new carrier. You get a code for it. Give the code to that carrier,
-				and it ports your number.</p>
-				${carrierField('New carrier', holder?.ocn)}`,
-			'Get the code',
+			t('Port to another carrier'),
+			html`<p>${t('Choose your new carrier. You get a code for it. Give the code to that carrier, and it ports your number.')}</p>
+				${carrierField(t('New carrier'), holder?.ocn)}`,
+			t('Get the code'),
 			async ({ carrier }) => {
 				const ocn = chosenCarrier(carrier, holder?.ocn);
 				const made = await api.change('POST', 'port-codes', {
@@ -134,46 +194,53 @@ function portTask({ number, carrier: holder, locks }) {
 			},
 		);
 	return task(
-		'Port to another carrier',
-		isLocked ? 'This is not possible while the number is locked.' : 'You keep the number.',
-		'Get a code',
+		t('Port to another carrier'),
+		isLocked
+			? t('This is not possible while the number is locked.')
+			: t('You keep the number.'),
+		t('Get a code'),
 		!isLocked && port,
 	);
 }
 
 function cancelTask({ number, port_code: code }) {
-	const revoke = () =>
+	const cancel = () =>
 		ask(
-			'Revoke the code?',
-			html`<p>Then no carrier can port your number with it.</p>`,
-			'Revoke',
+			t('Cancel the code?'),
+			html`<p>${t('Then no carrier can port your number with it.')}</p>`,
+			t('Cancel the code'),
 			() =>
 				api
 					.change('DELETE', `port-codes/${number}`)
-					.then(() => refresh('The code is revoked.')),
+					.then(() => refresh(t('The code is cancelled.'))),
+			'main',
+			t('Back'),
 		);
 	return task(
-		'Port code',
-		`A code is valid until ${day(code.expires)}.`,
-		'Revoke the code',
-		revoke,
+		t('Port code'),
+		t('{carrier} can port your number with a code until {time}.', {
+			carrier: carrierName(code.for),
+			time: minute(code.expires),
+		}),
+		t('Cancel the code'),
+		cancel,
 	);
 }
 
 function pinTask({ number }, history) {
 	const last = history.find(one => one.type === 'pin-set');
-	const hint = `${PIN_MIN} to 64 characters, without spaces`;
+	const hint = t('{n} to 64 characters, without spaces', { n: PIN_MIN });
 	const change = () =>
 		ask(
-			'Change PIN',
+			t('Change PIN'),
 			[
-				field({ label: 'New PIN', name: 'pin', type: 'password', hint }),
-				field({ label: 'New PIN again', name: 'twice', type: 'password' }),
+				field({ label: t('New PIN'), name: 'pin', type: 'password', hint }),
+				field({ label: t('New PIN again'), name: 'twice', type: 'password' }),
 			],
-			'Change PIN',
+			t('Change PIN'),
 			async ({ pin, twice }) => {
-				if (pin.length < PIN_MIN) throw new Problem(`A PIN has ${hint}.`, 'pin');
-				if (pin !== twice) throw new Problem('The two PINs differ.', 'twice');
+				if (pin.length < PIN_MIN) throw new Problem(t('This PIN is too short.'), 'pin');
+				if (pin !== twice) throw new Problem(t('The two PINs differ.'), 'twice');
 				// The sign-in ends with the old PIN. So after a lost answer the repeat gets 401.
 				const ended = await patch(number, { pin }).catch(problem => {
 					if (problem.status !== 401) throw problem;
@@ -182,13 +249,15 @@ function pinTask({ number }, history) {
 				await signIn(number, pin).catch(problem => {
 					throw ended instanceof Problem ? ended : problem;
 				});
-				refresh('The PIN is changed.');
+				refresh(t('The PIN is changed.'));
 			},
 		);
 	return task(
-		'PIN',
-		last ? `Changed on ${day(last.time)}.` : 'It proves that the number is yours.',
-		'Change PIN',
+		t('PIN'),
+		last
+			? t('Changed on {day}.', { day: day(last.time) })
+			: t('It proves that the number is yours.'),
+		t('Change PIN'),
 		change,
 	);
 }
@@ -196,23 +265,30 @@ function pinTask({ number }, history) {
 function contactTask({ number, subscriber: { contact = [] } }) {
 	const change = () =>
 		ask(
-			'Change contact',
+			t('Change contact'),
 			field({
-				label: 'E-mail or telephone',
+				label: t('E-mail or telephone, one a line'),
 				name: 'contact',
-				value: contact[0],
-				hint: 'For notifications when somebody tries to port your number.',
+				area: 2,
+				autocapitalize: 'off',
+				spellcheck: 'false',
+				value: contact.join('\n'),
+				hint: t('For notifications when somebody tries to port your number.'),
 			}),
-			'Change contact',
+			t('Change contact'),
 			async values => {
 				await patch(number, { subscriber: { contact: readContacts(values.contact) } });
-				refresh('The contact is changed.');
+				refresh(t('The contact is changed.'));
 			},
 		);
 	return task(
-		'Contact',
-		html`Notifications about your number go to: <bdi>${contact.join(', ') || 'nobody yet'}</bdi>`,
-		'Change contact',
+		t('Contact'),
+		contact.length
+			? t('Notifications about your number go to {contact}.', {
+					contact: html`<bdi>${contact.join(', ')}</bdi>`,
+				})
+			: t('Nobody is notified when somebody tries to port your number.'),
+		t('Change contact'),
 		change,
 	);
 }

@@ -139,14 +139,14 @@ class Screens(ConsoleTest):
         page.fill(carrier="harbour m")
         page.press("Get the code")
         self.screen("my-number-code", "Give it to Harbour Mobile")
-        page.press("Done", "Revoke the code", "Revoke")
-        page.sees("The code is revoked")
+        page.press("Done", "Cancel the code", "Cancel the code")
+        page.sees("The code is cancelled")
         page.press("Lock this number", "Lock")
         self.screen("my-number-locked", "unlocks it when you ask")
         self.assertIn("lock=port", self.answer("12015550110"))
         page.press("Sign out", "My number")
         page.sees("It is not the PIN of your SIM card")
-        self.sign_in("1510", "port-out")
+        self.sign_in("1510", "ports?view=new-codes")
         page.fill(lines="201 555 0110", carrier="Harbour Mobile (5678)")
         page.press("Create codes")
         page.sees("can port 0 numbers", "It is locked")
@@ -325,7 +325,7 @@ class Screens(ConsoleTest):
         page.sees("1 block allocated")
         self.assertIn("ocn=1510", self.answer("12015562177"))
 
-    def test_port_out_and_in(self):
+    def test_ported_number_has_its_history(self):
         page = self.sign_in("5678", "numbers/16095550144")
         page.press("Set PIN", "Set PIN")
         pin = self.secret()
@@ -333,37 +333,14 @@ class Screens(ConsoleTest):
         page.fill(carrier="1510")
         page.press("Create code")
         revoked = self.secret()
-        page.press("Done", "Revoke the port code", "Revoke", "Port out")
-        page.fill(lines="609 555 0142\n+1 609 555 0143\n12015550100", carrier="1510")
-        page.press("Create codes")
-        self.screen("port-out", "First Telephone 1510 can port 2 numbers",
-                    "First Telephone holds this number")
-        page.press("Numbers", "Port out", "Save as a file")
-        codes = pathlib.Path(page.saved("port-codes.csv")).read_text()
-        # the last code comes over the telephone
-        codes = f"{codes[:-9]} {codes[-9:]}".lower()
-
-        self.sign_in("1510", "port-in")
-        self.screen("port-in-empty", "Port numbers from other carriers")
-        page.fill(lines=f"{codes}(609) 555-0144 493821\n+1 609 555 0145")
-        page.press("Port in")
-        page.sees("Without a route, calls to these numbers fail")
-        page.press("Port in")
-        page.sees("2 ported", "Calls fail until you set a route")
-        page.fill(route="sip:{number}@gw.first.example", lrn="+1 (201) 555-0000")
-        page.press("Port in")
-        self.screen("port-in", "2 ported, 2 not", "The PIN is wrong",
-                    "Write the PIN or port code", "Was yours already")
-        self.assertIn("rn=+12015550000", self.answer("16095550142", "NAPTR"))
-        page.fill(secret=revoked)
-        page.press("Try these 2 again")
-        page.sees("The code is wrong")
-        page.fill(secret=pin)
-        page.press("Try these 2 again")
-        page.sees("3 ported, 1 not")
-        self.assertIn("gw.first", self.answer("16095550144", "NAPTR"))
+        page.press("Done", "Revoke the port code", "Revoke", "Ports")
+        self.sign_in("1510", "ports?view=new")
+        page.fill(lines=f"609 555 0144 {revoked}\n609 555 0144 {pin}")
+        page.press("Check numbers")
+        page.fill(route="sip:{number}@gw.first.example")
+        page.press("Place 1 order")
+        page.sees("Completed", "The code is wrong")
         page.press("Numbers", "Ported in")
-        self.lists(3)
         page.sees("From Harbour Mobile")
         page.open("holders?n=16095550144&on=2020-03-03")
         self.screen("holders-carrier", "no record that you held", "with its PIN")
@@ -388,15 +365,17 @@ class Screens(ConsoleTest):
         page.sees("4 numbers selected")
         page.run("document.querySelector('#r0').click()")
         page.sees("+1 973 555 0140 – 0149", "4 numbers selected")
-        page.press("Port out")
+        page.press("Ports", "Create port codes")
         page.fill(lines=span, carrier="1510")
         page.press("Create codes")
         page.sees("can port 4 numbers")
         code = page.run("document.querySelector('#result code').textContent")
-        self.sign_in("1510", "port-in")
-        page.fill(lines=f"{span} {code}", route="sip:{number}@gw.first.example")
-        page.press("Port in")
-        page.sees("4 ported, 0 not")
+        self.sign_in("1510", "ports?view=new")
+        page.fill(lines=f"{span} {code}")
+        page.press("Check numbers")
+        page.fill(route="sip:{number}@gw.first.example")
+        page.press("Place 1 order")
+        page.sees("and 3 more", "Completed")
 
     def test_import_and_export(self):
         page = self.sign_in("1510", "import")
@@ -666,13 +645,13 @@ class Failures(ConsoleTest):
     def test_registrar_dies_during_a_port(self):
         """The port waits, and goes on where it was"""
         size = 3000 if bed.Options.is_long else 120
-        page = self.sign_in("5678", "port-out")
+        page = self.sign_in("5678", "ports?view=new-codes")
         page.fill(lines="\n".join(str(16095551000 + i) for i in range(size)),
                   carrier="1510")
         page.press("Create codes", "Save as a file")
         codes = pathlib.Path(page.saved("port-codes.csv")).read_text()
-        self.sign_in("1510", "port-in")
-        page.fill(lines=codes, route="sip:{number}@gw.first.example")
+        self.sign_in("1510", "ports?view=new")
+        page.fill(lines=codes)
         # hold the page's requests back after a while, until the registrar is dead
         page.run("""window.left = 100;
             const gate = new Promise(open => (window.openGate = open));
@@ -680,7 +659,7 @@ class Failures(ConsoleTest):
                 if (--left < 0) await gate;
                 return real(...all);
             })(fetch)""")
-        page.press("Port in")
+        page.press("Check numbers")
         page.until("a part is done", "left < 0")
         self.screen("port-in-progress", f" of {size:,}")
         self.registrar.kill()
@@ -688,7 +667,11 @@ class Failures(ConsoleTest):
         self.screen("port-in-waits", "The work resumes by itself")
         self.registrar.start()
         self.wait_for_majority()
-        page.sees(f"{size:,} ported, 0 not")
+        page.sees(f"{size:,} can be ported, 0 not")
+        page.fill(route="sip:{number}@gw.first.example")
+        orders = (size + 99) // 100  # one for each code
+        page.press(f"Place {orders} orders")
+        page.sees(f"{orders} orders placed")
         self.registrar.kill()
         page.press("Numbers")
         self.screen("numbers-error", "This page could not be loaded")

@@ -1,0 +1,99 @@
+// A list of the API as a table that grows page by page, with actions on the selected rows.
+import * as api from './api.js';
+import { $, figure, html, pressing, table } from './dom.js';
+import { t } from './text.js';
+
+const PAGE = 100; // items
+
+// An action is { label, fits(item), act(items) }. With `compare` the list is sorted, so its other
+// pages are loaded by themselves once the first is shown.
+export async function pagedTable({
+	path,
+	query,
+	caption,
+	none,
+	heads,
+	cellsOf,
+	nameOf,
+	compare,
+	actions = [],
+}) {
+	const view = html`<div class="paged"></div>`.firstElementChild;
+	const items = [];
+	const selected = new Set();
+	const isSelectable = item => actions.some(action => action.fits(item));
+	let cursor;
+
+	// A page of a search may be short or empty.
+	async function load(wanted) {
+		const goal = items.length + wanted;
+		do {
+			const limit = Math.min(goal - items.length, api.PAGE_MAX);
+			const page = await api.get(path, { ...query, limit, cursor });
+			items.push(...page.items);
+			cursor = page.next;
+		} while (cursor && items.length < goal);
+		if (compare) items.sort(compare);
+	}
+
+	function button({ label, fits, act }) {
+		const some = [...selected].filter(fits);
+		return (
+			items.some(fits) &&
+			html`<button data-write="all" data-off=${!some.length}
+			@click=${() => act(some)}>${label}${some.length > 0 && ` (${figure(some.length)})`}</button>`
+		);
+	}
+
+	function select(some, isOn) {
+		for (const item of some) selected[isOn ? 'add' : 'delete'](item);
+		const checked = selected.size === items.filter(isSelectable).length;
+		Object.assign($('[name=all]', view), {
+			checked,
+			indeterminate: !checked && selected.size > 0,
+		});
+		$('.actions', view).replaceChildren(html`${actions.map(button)}`);
+	}
+
+	function selectAll({ target: { checked } }) {
+		select(items.filter(isSelectable), checked);
+		for (const box of view.querySelectorAll('td input')) box.checked = checked;
+	}
+
+	function row(item) {
+		const [first, ...rest] = cellsOf(item);
+		const box =
+			isSelectable(item) &&
+			html`<input type="checkbox" checked=${selected.has(item)}
+			aria-label=${t('Select {name}', { name: nameOf(item) })}
+			@change=${({ target }) => select([item], target.checked)}>`;
+		return [html`<div class="choice">${box}<div>${first}</div></div>`, ...rest];
+	}
+
+	function draw({ isLoading, rows = 0 } = {}) {
+		const more = pressing(() =>
+			load(compare ? Infinity : PAGE).then(() => draw({ rows: items.length })),
+		);
+		view.replaceChildren(html`<div class="tools" hidden=${!items.some(isSelectable)}>
+				<label class="choice"><input type="checkbox" name="all" @change=${selectAll}>
+					${t('Select all')}</label>
+				<span class="actions"></span>
+				<span class="hint" hidden=${!cursor}>${t('The list is not complete yet.')}</span>
+			</div>
+			${table(caption, heads, items, row, none)}
+			<p class="buttons" hidden=${!cursor || !!isLoading}>
+				<button @click=${more}>${t('Load more')}</button></p>`);
+		while ($('tbody', view)?.rows.length < rows) $('[data-more]', view).click();
+		select([]);
+	}
+
+	await load(PAGE);
+	const isLoading = compare && cursor;
+	draw({ isLoading });
+	// After a failure the button remains, and says what is wrong.
+	if (isLoading)
+		load(Infinity)
+			.catch(() => {})
+			.then(() => draw());
+	return view;
+}

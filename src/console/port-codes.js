@@ -1,0 +1,143 @@
+// Port codes: create them for another carrier, list the open ones, and cancel them.
+import * as api from './api.js';
+import { Problem } from './api.js';
+import { inBatches } from './batch.js';
+import { carrierField, chosenCarrier, failures, grouped, numberLink, who } from './components.js';
+import {
+	$,
+	ask,
+	copy,
+	day,
+	field,
+	general,
+	html,
+	minute,
+	present,
+	refresh,
+	saveFile,
+	submitting,
+	table,
+} from './dom.js';
+import { actorOf } from './events.js';
+import { parseRange, spell, tel } from './number-format.js';
+import { pagedTable } from './paged-table.js';
+import { linesOf, readLines } from './port-list.js';
+import { carrierName, me } from './session.js';
+import { plural, t } from './text.js';
+
+function cancel(items) {
+	const title = plural(items.length, 'Cancel {n} port code?', 'Cancel {n} port codes?');
+	ask(
+		title,
+		html`<p>${t('Orders that were already placed with a code stay open.')}</p>`,
+		t('Cancel codes'),
+		async () => {
+			const one = ([{ number }]) => api.change('DELETE', `port-codes/${number}`);
+			const { done, failed } = await inBatches(t('Cancelling codes'), items, one, {
+				size: 1,
+			});
+			refresh(plural(done.length, '{n} code cancelled.', '{n} codes cancelled.'));
+			return failures(t('These codes are still open'), failed);
+		},
+		'danger',
+		t('Back'),
+	);
+}
+
+export const openCodes = () =>
+	pagedTable({
+		path: 'port-codes',
+		caption: t('Open port codes'),
+		none: t('None of your numbers has an open port code.'),
+		heads: [t('Number'), t('For'), t('Created by'), t('Valid until')],
+		cellsOf: code => [
+			numberLink(code.number),
+			who(code.for),
+			actorOf({ by: code.by === 'holder' ? me.ocn : code.by }),
+			minute(code.expires),
+		],
+		nameOf: code => spell(code.number),
+		actions: [{ label: t('Cancel codes'), fits: () => true, act: cancel }],
+	});
+
+// One code covers all the numbers of a batch.
+async function createCode(items, ocn, locked) {
+	const numbers = items.map(item => item.number);
+	if (numbers.some(number => locked.has(number)))
+		throw new Problem(
+			t('It is locked. If the subscriber agrees, create the code on its page.'),
+		);
+	const made = await api
+		.change('POST', 'port-codes', { numbers, for: ocn })
+		.catch(async problem => {
+			const { carrier } =
+				problem.status === 403 && items.length === 1 ? await api.getNumber(numbers[0]) : {};
+			if (!carrier || carrier.ocn === me.ocn) throw problem;
+			throw new Problem(
+				t('{carrier} holds this number.', { carrier: carrierName(carrier.ocn) }),
+			);
+		});
+	for (const item of items) Object.assign(item, made);
+}
+
+export function codeForm(text) {
+	const read = line =>
+		parseRange(line).catch(problem => {
+			throw new Problem(`${line}: ${problem.message}`, 'lines');
+		});
+	const make = submitting(async ({ lines, carrier }) => {
+		const all = new Set(await readLines(linesOf(lines.replace(/[,;]/g, '\n')), read));
+		if (!all.size) throw new Problem(t('Write at least one number.'), 'lines');
+		const ocn = chosenCarrier(carrier, me.ocn);
+		const locked = new Set(
+			(await api.getAll('numbers', { only: 'locked' })).map(one => one.number),
+		);
+		const items = [...all].map(number => ({ number }));
+		const { done, failed } = await inBatches(t('Creating codes'), items, some =>
+			createCode(some, ocn, locked),
+		);
+		present(
+			place,
+			plural(done.length, '{carrier} can port {n} number', '{carrier} can port {n} numbers', {
+				carrier: who(ocn),
+			}),
+			html`${done.length > 0 && codes(done)}
+				<div class="more">${failures(t('These got no code'), failed)}</div>`,
+		);
+	});
+	const lines = field({
+		label: t('Numbers'),
+		name: 'lines',
+		area: 5,
+		'data-find': true,
+		hint: t('One number a line, or a range: FIRST..LAST'),
+		value: text,
+	});
+	const page = html`<div>
+		<p>${t('Create codes with which another carrier ports numbers from yours.')}</p>
+		<div class="beside more">
+			<form class="port" @submit=${make}>
+				${lines}${carrierField(t('New carrier'), me.ocn)}${general()}
+				<p class="buttons"><button class="main" data-write="all">${t('Create codes')}</button></p>
+				<p class="hint">A number has one code: a new one replaces an earlier one.</p>
+			</form>
+			<div id="result"></div>
+		</div>
+	</div>`.firstElementChild;
+	const place = $('#result', page);
+	return page;
+}
+
+function codes(items) {
+	const cells = ({ number, code }) => [tel(number), html`<code>${grouped(code)}</code>`];
+	const all = () => copy(items.map(({ number, code }) => `${number}\t${code}`).join('\n'));
+	const save = () =>
+		saveFile('port-codes.csv', items.map(({ number, code }) => `${number},${code}\n`).join(''));
+	return html`<p>${t('Give them to the other carrier. A code works once for each of its numbers, until {day}. Reloading this page clears them.', { day: day(items[0].expires) })}</p>
+		${table(t('Port codes'), [t('Number'), t('Code')], items, cells)}
+		<p class="buttons">
+			<button @click=${all}>${t('Copy all')}</button>
+			<button @click=${save}>${t('Save as a file')}</button>
+			<button @click=${() => print()}>${t('Print')}</button>
+		</p>`;
+}

@@ -1,0 +1,250 @@
+// New port orders: a pasted list is checked, grouped into orders, and then ordered.
+import * as api from './api.js';
+import { Problem } from './api.js';
+import { inBatches } from './batch.js';
+import { carrierField, chosenCarrier, who } from './components.js';
+import { $, field, figure, general, html, present, submitting, table, wrong } from './dom.js';
+import { LABELS, patchOf } from './fields.js';
+import { digitsOf, parseNumberOrBlock, tel } from './number-format.js';
+import { itemsOf, linesOf, proofsOf, readLines } from './port-list.js';
+import { dueField, orderLink, outlookOf, readDue, stateOf } from './port-orders.js';
+import { carrierName, carriers, me } from './session.js';
+import { plural, t } from './text.js';
+
+const ORDER_MAX = 1000; // numbers and blocks
+
+// Wrong PINs and codes count, so checking a list again does not send them again.
+const wrongSecrets = new Set();
+addEventListener('hashchange', () => wrongSecrets.clear());
+
+// Give an item its number, its losing carrier and its proof, or throw why it cannot be ported.
+async function check(item, to) {
+	const number = (item.number = await parseNumberOrBlock(item.text));
+	const { status, last_carrier: last, carrier = last } = await api.getNumber(number);
+	if (status !== 'aging' && !carrier)
+		throw new Problem(t('No carrier holds this number. Check its digits.'));
+	if (carrier?.ocn === to)
+		throw new Problem(t('{carrier} already has this number.', { carrier: carrierName(to) }));
+	const proofs = item.secret ? proofsOf(item.secret.replace(/\s/g, '')) : [{}];
+	const attempt = `${number} ${item.secret}`;
+	for (const proof of wrongSecrets.has(attempt) ? [] : proofs)
+		try {
+			const body = { numbers: [number], from: carrier?.ocn, to, ...proof };
+			const { from, state } = await api.change('POST', 'ports', body, {
+				query: { dry_run: true },
+			});
+			return Object.assign(item, { body, from: from.ocn, isPending: state === 'pending' });
+		} catch (problem) {
+			if (problem.code !== 'pin-wrong') throw problem;
+		}
+	wrongSecrets.add(attempt);
+	throw new Problem(
+		proofs[0].pin
+			? t('The PIN is wrong, or the number has none. After 5 wrong ones you have to wait.')
+			: t('The code is wrong, used, replaced, expired, or for another carrier.'),
+	);
+}
+
+// An order has one losing carrier and one proof, and a PIN proves one number. Of a number that is
+// listed twice, the line with a proof counts.
+function ordersOf(items) {
+	const unique = new Map(
+		items.toSorted((a, b) => b.isPending - a.isPending).map(item => [item.number, item]),
+	);
+	const groups = Map.groupBy(unique.values(), ({ from, body, number }) =>
+		[from, body.code, body.pin && number].join(),
+	);
+	const orders = [];
+	for (const group of groups.values())
+		while (group.length)
+			orders.push({
+				...group[0],
+				numbers: group.splice(0, ORDER_MAX).map(item => item.number),
+			});
+	return orders.sort((a, b) => carrierName(a.from).localeCompare(carrierName(b.from)));
+}
+
+function plan(orders) {
+	const cells = ({ from, numbers, isPending }) => [
+		who(from),
+		numbers.length === 1
+			? tel(numbers[0])
+			: html`<details>
+			<summary>${plural(numbers.length, '{n} number', '{n} numbers')}</summary>
+			${numbers.map(number => html`<div>${tel(number)}</div>`)}</details>`,
+		isPending ? t('The carrier is asked') : t('Not needed'),
+	];
+	return table(t('Orders'), [t('Losing carrier'), t('Numbers'), t('Approval')], orders, cells);
+}
+
+// Make the form for what all orders share, which keeps its values from check to check. Returns a
+// function that readies it for orders and their gaining carrier.
+function termsForm(onDone) {
+	let orders, hasDefault, isWarned;
+	const send = submitting(async ({ when, due, activation, reference, ...rest }) => {
+		const values = Object.entries(rest)
+			.map(([name, text]) => [name, text.trim()])
+			.filter(pair => pair[1]);
+		const terms = {
+			due: when === 'later' ? readDue(due) : undefined,
+			activation,
+			reference,
+			set: patchOf(Object.fromEntries(values)),
+		};
+		if (!values.length && !hasDefault && !isWarned) {
+			isWarned = true;
+			throw new Problem(
+				t(
+					'Without a route, calls to these numbers fail. Write one, or order again without.',
+				),
+				'route',
+			);
+		}
+		let wrongField;
+		async function place([order]) {
+			const body = { ...order.body, numbers: order.numbers, ...terms };
+			order.placed = await api.change('POST', 'ports', body).catch(problem => {
+				if (form.elements[problem.field]) wrongField = problem;
+				throw problem;
+			});
+		}
+		const result = await inBatches(t('Placing orders'), orders, place, { size: 1 });
+		if (wrongField && !result.done.length) throw wrongField;
+		onDone(result);
+	});
+	const when = field({
+		label: t('When'),
+		name: 'when',
+		options: [
+			['now', t('As soon as it is confirmed')],
+			['later', t('At a due time')],
+		],
+		'@change': ({ target }) => ($('.due', form).hidden = target.value === 'now'),
+	});
+	const fields = [
+		{
+			label: t('Activation'),
+			name: 'activation',
+			options: [
+				['automatic', t('Automatic: the registry ports when it is due')],
+				['manual', t('Manual: you press Activate')],
+			],
+		},
+		{
+			label: LABELS.route,
+			name: 'route',
+			spellcheck: 'false',
+			hint: t('A port removes the route of the old carrier. Example: {route}', {
+				route: 'sip:{number}@pbx.example',
+			}),
+		},
+		{ label: LABELS.lrn, name: 'lrn', hint: t('LRN: with + and country code, or national') },
+		{
+			label: t('Reference'),
+			name: 'reference',
+			maxlength: 64,
+			hint: t('Optional. Both carriers see it.'),
+		},
+	];
+	const form = html`<form class="port more" novalidate @submit=${send}>
+		${when}<div class="due" hidden>${dueField(t('Due time'))}</div>
+		${fields.map(field)}${general()}
+		<p class="buttons"><button class="main" data-write="all"></button></p>
+	</form>`.firstElementChild;
+	return (checked, { port_route: route, port_lrn: lrn } = {}) => {
+		[orders, hasDefault, isWarned] = [checked, route || lrn, false];
+		form.elements.route.placeholder = route ?? '';
+		form.elements.lrn.placeholder = lrn ?? '';
+		$('button', form).textContent = plural(
+			orders.length,
+			'Place {n} order',
+			'Place {n} orders',
+		);
+		return form;
+	};
+}
+
+export function orderForm(text) {
+	let refused = []; // by the check
+
+	function refusals() {
+		const cells = item => [
+			item.number ? tel(item.number) : html`<bdi>${item.text}</bdi>`,
+			wrong(item.why),
+		];
+		return (
+			refused.length > 0 &&
+			html`<div class="more">
+			<p><strong>${t('These are left out. Correct the list and check it again.')}</strong></p>
+			${table(t('Left out'), [t('Number'), t('Reason')], refused, cells)}</div>`
+		);
+	}
+
+	const termsFor = termsForm(({ done, failed }) => {
+		const cells = ({ placed }) => [
+			orderLink(placed),
+			who(placed.from.ocn),
+			html`${stateOf(placed)}<div>${outlookOf(placed)}</div>`,
+		];
+		const left = failed.flatMap(({ numbers, why }) => numbers.map(number => ({ number, why })));
+		refused = [...left, ...refused];
+		present(place, plural(done.length, '{n} order placed', '{n} orders placed'), [
+			done.length > 0 &&
+				table(t('Orders'), [t('Numbers'), t('Losing carrier'), t('Status')], done, cells),
+			refusals(),
+		]);
+	});
+
+	const send = submitting(async ({ lines, carrier }) => {
+		const to = me.ocn ?? chosenCarrier(carrier);
+		const items = await readLines([...new Set(linesOf(lines))].filter(digitsOf), itemsOf);
+		if (!items.length) throw new Problem(t('Write at least one number.'), 'lines');
+		// One number a request: in a list that is halved, a wrong code would count many times.
+		const { done, failed } = await inBatches(
+			t('Checking numbers'),
+			items,
+			([item]) => check(item, to),
+			{ size: 1, lanes: 6 },
+		);
+		const orders = ordersOf(done);
+		const good = figure(orders.flatMap(order => order.numbers).length);
+		refused = failed;
+		present(
+			place,
+			t('{good} can be ported, {bad} not', { good, bad: figure(failed.length) }),
+			orders.length
+				? [plan(orders), refusals(), termsFor(orders, carriers.get(to))]
+				: refusals(),
+		);
+	});
+	// What was checked cannot be ordered once the list says something else.
+	const outdate = () => $('form', place)?.remove();
+	const lines = field({
+		label: t('Numbers'),
+		name: 'lines',
+		area: 10,
+		'data-find': true,
+		spellcheck: 'false',
+		value: text,
+		hint: t(
+			'One number or range a line, then its PIN or port code if you have one. You can paste two columns of a spreadsheet.',
+		),
+	});
+	const lead = me.ocn
+		? t(
+				'With a PIN or port code, an order is confirmed at once. Without, the losing carrier is asked.',
+			)
+		: t('An order of the authority needs no approval.');
+	const page = html`<div><p>${lead}</p>
+		<div class="beside more">
+			<form class="port" @submit=${send} @input=${outdate}>
+				${lines}${!me.ocn && carrierField(t('New carrier'))}${general()}
+				<p class="buttons"><button class="main" data-write="all">${t('Check numbers')}</button></p>
+				<p class="hint">${t('Nothing is ordered yet.')}</p>
+			</form>
+			<div id="result"></div>
+		</div>
+	</div>`.firstElementChild;
+	const place = $('#result', page);
+	return page;
+}

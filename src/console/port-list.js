@@ -1,0 +1,61 @@
+// Reads a pasted list of numbers, each with its PIN or port code if there is one.
+import * as api from './api.js';
+import { digitsOf, isBlock, lengths, parseRange, spellingOf } from './number-format.js';
+
+export const linesOf = text =>
+	text
+		.split('\n')
+		.map(line => line.trim())
+		.filter(Boolean);
+
+// Whether the text is a number or range to which no digit can be added
+function isComplete(line) {
+	const { text, country } = spellingOf(line.split('..').at(-1));
+	const digits = digitsOf(text).replace(/^0+/, '');
+	const hasCode = /^(\+|00)/.test(text) || text.startsWith(country);
+	const number = `+${hasCode ? '' : country}${digits}`;
+	return isBlock(text) || lengths(number).every(length => length === number.length - 1);
+}
+
+function unlessOutage(problem) {
+	if (problem instanceof api.Outage) throw problem;
+}
+
+// A number and its secret. The number ends where it is whole, or else before the last word.
+function split(line) {
+	for (const { index, 0: gap } of line.matchAll(/[\s,;]+|$/g))
+		if (/[\t,;]/.test(gap) || isComplete(line.slice(0, index)))
+			return { text: line.slice(0, index), secret: line.slice(index + gap.length) };
+	const [, text = line, secret = ''] = /^(.*\S)\s+(\S{6,})$/.exec(line) ?? [];
+	return { text, secret };
+}
+
+// An item for each number or block of a line. The caller reports what cannot be read.
+export async function itemsOf(line) {
+	const { text, secret } = split(line.replace(/(?<=\d) *\.\. *(?=[+(\d])/, '..'));
+	const parts = text.includes('..') && (await parseRange(text).catch(unlessOutage));
+	return (parts || [text]).map(text => ({ text, secret }));
+}
+
+// Read lines, a few at a time, and join the lists that result.
+export async function readLines(lines, read) {
+	const all = [];
+	for (let at = 0; at < lines.length; at += 6)
+		all.push(...(await Promise.all(lines.slice(at, at + 6).map(read))));
+	return all.flat();
+}
+
+const CODE_MIN = 16; // characters; a PIN may have as many
+
+// The ways to read a secret, as members of a port order. The registry's codes have 20 capitals and
+// digits; people write them in groups and in small letters. A stale list of codes must not count
+// as many wrong PINs.
+export function proofsOf(secret) {
+	const code = secret.replaceAll('-', '').toUpperCase();
+	const isCode = /^[0-9A-Z]{20}$/.test(code);
+	return [
+		isCode && code !== secret && { code },
+		secret.length >= CODE_MIN && { code: secret },
+		!/^([0-9A-Z]-?){20}$/.test(secret) && { pin: secret },
+	].filter(Boolean);
+}

@@ -1,0 +1,279 @@
+// Port orders: their lists, the page of one, and the steps that people take (doc/porting.md).
+import * as api from './api.js';
+import { Problem } from './api.js';
+import { inBatches } from './batch.js';
+import { contactLink, failures, numberLink, state, who } from './components.js';
+import { ask, copy, facts, field, html, minute, refresh, table } from './dom.js';
+import { PROOFS, REJECTIONS, actorOf, reasonOf } from './events.js';
+import { spell, tel } from './number-format.js';
+import { pagedTable } from './paged-table.js';
+import { carriers, mayChange, me } from './session.js';
+import { language, plural, t } from './text.js';
+
+const HOUR_MS = 3600 * 1000;
+const PENDING_MAX_MS = 30 * 24 * HOUR_MS;
+
+// The authority acts for every carrier, and a successor for its predecessor.
+const actsFor = ({ ocn }) => !me.ocn || [ocn, carriers.get(ocn)?.successor].includes(me.ocn);
+const isOpen = order => ['pending', 'confirmed'].includes(order.state);
+const mayAnswer = order => order.state === 'pending' && actsFor(order.from);
+const maySteer = order => isOpen(order) && actsFor(order.to);
+const isReady = ({ state, activation, due }) =>
+	state === 'confirmed' && activation === 'manual' && !(Date.parse(due) > api.now());
+const mayActivate = order => isReady(order) && actsFor(order.to);
+const sizeOf = order => order.count ?? order.numbers.length;
+
+export const STATES = {
+	pending: ['none', t('Awaiting approval')],
+	confirmed: ['available', t('Confirmed')],
+	completed: ['used', t('Completed')],
+	rejected: ['wrongly', t('Rejected')],
+	cancelled: ['none', t('Cancelled')],
+	expired: ['none', t('Expired')],
+	failed: ['wrongly', t('Failed')],
+};
+
+export function stateOf(order) {
+	if (me.ocn && mayAnswer(order)) return state('aging', t('Needs your answer'));
+	return mayActivate(order)
+		? state('aging', t('Ready to activate'))
+		: state(...STATES[order.state]);
+}
+
+function titleOf(order) {
+	const [number, more] = [tel(order.numbers[0]), sizeOf(order) - 1];
+	return more
+		? plural(more, '{number} and {n} more', '{number} and {n} more', { number })
+		: number;
+}
+
+export const orderLink = order => html`<a href=${`#/ports?id=${order.id}`}>${titleOf(order)}</a>`;
+
+// When the next thing happens to an open order by itself; 0 if nothing does
+function deadlineOf(order) {
+	if (order.state === 'pending')
+		return Date.parse(order.consent_at) || Date.parse(order.created) + PENDING_MAX_MS;
+	return isReady(order) ? 0 : Date.parse(order.due) || api.now();
+}
+
+function fromNow(time) {
+	const hours = Math.max(0, time - api.now()) / HOUR_MS;
+	const [n, unit] =
+		hours < 2 ? [hours * 60, 'minute'] : hours < 48 ? [hours, 'hour'] : [hours / 24, 'day'];
+	return new Intl.RelativeTimeFormat(language).format(Math.round(n), unit);
+}
+
+// What comes next, or why the order was closed
+export function outlookOf(order) {
+	if (!isOpen(order)) return order.reason && api.sentence(reasonOf(order));
+	const time = deadlineOf(order);
+	if (!time) return t('Ports when the gaining carrier activates it');
+	const values = { when: fromNow(time) };
+	const pending = order.consent_at
+		? t('Confirmed {when} unless rejected', values)
+		: t('Expires {when} unless approved', values);
+	const confirmed =
+		order.activation === 'manual'
+			? t('Can be activated {when}', values)
+			: t('Ports {when}', values);
+	return html`${order.state === 'pending' ? pending : confirmed}
+		<div class="hint">${minute(time)}</div>`;
+}
+
+// ---- steps
+
+export const dueField = label =>
+	field({
+		label,
+		name: 'due',
+		type: 'datetime-local',
+		hint: t('In your time zone, {zone}. At most 90 days after the order.', {
+			zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
+		}),
+	});
+
+// The value of a dueField for the API. One that is half filled in is empty.
+export function readDue(text) {
+	const time = new Date(text);
+	if (!(time > api.now())) throw new Problem(t('Choose a day and a time in the future.'), 'due');
+	return time.toISOString().replace('.000', '');
+}
+
+const STEPS = {
+	approve: {
+		label: t('Approve'),
+		fits: mayAnswer,
+		title: n => plural(n, 'Approve {n} order?', 'Approve {n} orders?'),
+		text: t(
+			'The numbers move at the due time, or at once if there is none. You cannot withdraw an approval.',
+		),
+		done: n => plural(n, '{n} order approved.', '{n} orders approved.'),
+	},
+	reject: {
+		label: t('Reject'),
+		fits: mayAnswer,
+		title: n => plural(n, 'Reject {n} order?', 'Reject {n} orders?'),
+		text: t('The gaining carrier and the authority see the reason.'),
+		input: () =>
+			field({
+				label: t('Reason'),
+				name: 'reason',
+				options: [['', ''], ...Object.entries(REJECTIONS)],
+			}),
+		read({ reason }) {
+			if (!reason) throw new Problem(t('Choose a reason.'), 'reason');
+			return { reason };
+		},
+		done: n => plural(n, '{n} order rejected.', '{n} orders rejected.'),
+	},
+	activate: {
+		label: t('Activate'),
+		fits: mayActivate,
+		title: n => plural(n, 'Activate {n} order?', 'Activate {n} orders?'),
+		text: t('The numbers move now, and calls take the new route.'),
+		done: n => plural(n, '{n} order activated.', '{n} orders activated.'),
+	},
+	postpone: {
+		label: t('Postpone'),
+		fits: maySteer,
+		title: n => plural(n, 'Postpone {n} order?', 'Postpone {n} orders?'),
+		text: t('A due time cannot be brought forward again.'),
+		input: () => dueField(t('New due time')),
+		read: ({ due }) => ({ due: readDue(due) }),
+		done: n => plural(n, '{n} order postponed.', '{n} orders postponed.'),
+	},
+	cancel: {
+		label: t('Cancel order'),
+		fits: maySteer,
+		title: n => plural(n, 'Cancel {n} order?', 'Cancel {n} orders?'),
+		text: t('The numbers stay where they are. A port code that was used stays spent.'),
+		done: n => plural(n, '{n} order cancelled.', '{n} orders cancelled.'),
+	},
+};
+
+function take(name, orders) {
+	const step = STEPS[name];
+	async function act(values) {
+		const body = step.read?.(values) ?? {};
+		const items = orders.map(({ id, numbers }) => ({ id, number: numbers[0] }));
+		let wrongField;
+		async function one([{ id }]) {
+			const order = await api.change('POST', `ports/${id}/${name}`, body).catch(problem => {
+				if (problem.field) wrongField = problem;
+				throw problem;
+			});
+			if (order.state === 'failed')
+				throw new Problem(t('The port failed: {reason}.', { reason: reasonOf(order) }));
+		}
+		const { done, failed } = await inBatches(step.label, items, one, { size: 1 });
+		if (wrongField && !done.length) throw wrongField;
+		refresh(step.done(done.length));
+		return failures(t('These did not succeed'), failed);
+	}
+	const count = orders.reduce((sum, order) => sum + sizeOf(order), 0);
+	const body = html`<p>${titleOf({ ...orders[0], count })}</p><p>${step.text}</p>${step.input?.()}`;
+	ask(step.title(orders.length), body, step.label, act, 'main', t('Back'));
+}
+
+const actions = () =>
+	Object.entries(mayChange() ? STEPS : {}).map(([name, step]) => ({
+		...step,
+		act: orders => take(name, orders),
+	}));
+
+// ---- pages
+
+function partiesOf({ from, to }) {
+	if (!me.ocn) return [who(from.ocn), who(to.ocn)];
+	return [
+		actsFor(to)
+			? t('In from {carrier}', { carrier: who(from.ocn) })
+			: t('Out to {carrier}', { carrier: who(to.ocn) }),
+	];
+}
+
+const needsUs = order => mayAnswer(order) || mayActivate(order);
+const byUrgency = (a, b) => needsUs(b) - needsUs(a) || deadlineOf(a) - deadlineOf(b);
+
+// `query` is that of GET /v1/ports.
+export const orderList = (query, areOpen) =>
+	pagedTable({
+		path: 'ports',
+		query: { ...query, brief: true },
+		caption: t('Port orders'),
+		none: areOpen ? t('No open orders found.') : t('No closed orders found.'),
+		heads: [
+			t('Numbers'),
+			...(me.ocn ? [t('Direction')] : [t('From'), t('To')]),
+			t('Status'),
+			areOpen ? t('Next') : t('Reason'),
+			areOpen ? t('Due') : t('Ordered'),
+		],
+		cellsOf: order => [
+			html`${orderLink(order)}<div class="hint"><bdi>${order.reference}</bdi></div>`,
+			...partiesOf(order),
+			stateOf(order),
+			outlookOf(order),
+			areOpen ? dueOf(order) : minute(order.created),
+		],
+		nameOf: order => spell(order.numbers[0]),
+		compare: areOpen && me.ocn && byUrgency,
+		actions: actions(),
+	});
+
+const dueOf = ({ due }) => (due ? minute(due) : t('Once confirmed'));
+
+function timeline(order) {
+	const words = {
+		'port-pending': t('Ordered'),
+		'port-postponed': t('Postponed'),
+		ported: t('Ported'),
+	};
+	function item(step, index) {
+		const word = words[step.type] ?? STATES[step.type.replace('port-', '')]?.[1];
+		const isFirst = index === 0 && step.type === 'port-confirmed';
+		return html`<li><strong>${isFirst ? t('Ordered and confirmed') : word}</strong>
+			${step.reason && `(${reasonOf(step)})`}
+			<div class="hint">${minute(step.time)} · <bdi>${actorOf(step)}</bdi></div></li>`;
+	}
+	return html`<ol class="timeline">${order.steps?.map(item)}
+		${isOpen(order) && html`<li class="ahead">${outlookOf(order)}</li>`}</ol>`;
+}
+
+// `orderAgain` gets the numbers of an order that came to nothing.
+export async function orderPage(id, orderAgain) {
+	const order = await api.get(`ports/${encodeURIComponent(id)}`).catch(problem => {
+		if (problem.status !== 404) throw problem;
+	});
+	if (!order)
+		return html`<h1>${t('No such order')}</h1>
+		<p>${t('The link is incomplete, or the order is between other carriers.')}</p>`;
+	const steps = actions().filter(step => step.fits(order));
+	if (!isOpen(order) && order.state !== 'completed' && order.to.ocn === me.ocn)
+		steps.push({ label: t('Order again'), act: () => orderAgain(order.numbers) });
+	const button = ({ label, act }) =>
+		html`<button data-write="all" @click=${() => act([order])}>${label}</button>`;
+	const party = ({ ocn }) => [
+		who(ocn),
+		carriers.get(ocn)?.contact?.map(one => html`<span class="hint">${contactLink(one)}</span>`),
+	];
+	const terms = facts([
+		[t('From'), party(order.from)],
+		[t('To'), party(order.to)],
+		[t('Due'), dueOf(order)],
+		[t('Activation'), order.activation === 'manual' ? t('Manual') : t('Automatic')],
+		order.proof && [t('Confirmed'), PROOFS[order.proof]],
+		order.reference && [t('Reference'), html`<bdi>${order.reference}</bdi>`],
+		[t('Order ID'), html`<code><bdi>${order.id}</bdi></code>`],
+	]);
+	return html`<div class="tools"><h1>${t('Port of {numbers}', { numbers: titleOf(order) })}</h1>
+			${stateOf(order)}<span class="right">${steps.map(button)}</span></div>
+		<div class="beside more">
+			<section><h2>${t('Timeline')}</h2>${timeline(order)}</section>
+			<section><h2>${t('Order')}</h2>${terms}
+				<div class="more">${table(t('Numbers'), [t('Number')], order.numbers, one => [numberLink(one)])}</div>
+				<p class="buttons"><button @click=${() => copy(order.numbers.join('\n'))}>
+					${t('Copy the numbers')}</button></p>
+			</section>
+		</div>`;
+}

@@ -1,0 +1,160 @@
+"""Port orders in the console: the day of a porting clerk, of the authority,
+and of a subscriber whose number somebody wants."""
+
+import datetime
+import pathlib
+
+import api
+from console_bed import HOSTILE, PIN, ConsoleTest
+
+ROUTE = "sip:{number}@gw.first.example"
+
+
+def in_days(days):
+    return datetime.date.today() + datetime.timedelta(days)
+
+
+class Ports(ConsoleTest):
+    def client(self, ocn):
+        return api.Client(self.registrar, pathlib.Path(self.keys[ocn]).read_text())
+
+    def order(self, ocn, *numbers, **terms):
+        return self.client(ocn).ok(
+            "POST", "/v1/ports", {"numbers": numbers, **terms})["id"]
+
+    def read(self, order):
+        return self.client("authority").ok("GET", f"/v1/ports/{order}")
+
+    def tick(self, selector):
+        self.page.until(selector, f"""(box => box && !box.click())(
+            document.querySelector('main:not([inert]) {selector}'))""")
+
+    def test_list_is_checked_and_then_ordered(self):
+        self.set_pin("16095550144", "5678")
+        page = self.sign_in("5678", "ports?view=new-codes")
+        page.fill(lines="12015550100\n609 555 0141\n609 555 0142\n+1 609 555 0143",
+                  carrier="1510")
+        page.press("Create codes")
+        self.screen("ports-new-codes", "First Telephone 1510 can port 3 numbers",
+                    "First Telephone holds this number")
+        page.press("Ports", "Port codes")
+        self.tick('[aria-label$="0141"]')
+        self.screen("ports-codes", "+1 609 555 0143", "First Telephone")
+        page.press("Cancel codes (1)", "Cancel codes")
+        page.sees("1 code cancelled")
+        page.press("Create port codes", "Save as a file")
+        codes = pathlib.Path(page.saved("port-codes.csv")).read_text()
+        # the last code comes over the telephone
+        codes = f"{codes[:-9]} {codes[-9:]}".lower()
+
+        self.sign_in("1510", "ports")
+        page.press("New port order")
+        page.fill(lines="(609) 555-0144 493821")
+        page.press(*["Check numbers"] * 7)  # must not lock the PIN
+        page.sees("The PIN is wrong")
+        lines = (f"{codes}(609) 555-0144 {PIN}\n+1 609 555 0145\n6095550145\n"
+                 "609 555 0146\n201 557 0151\n201 555 0100")
+        page.fill(lines=lines)
+        page.press("Check numbers")
+        self.screen("ports-checked", "6 can be ported, 2 not", "The code is wrong",
+                    "already has this number", "Place 4 orders")
+        self.assertIn("ocn=5678", self.answer("16095550142"))
+        page.fill(lines=lines)
+        self.assertNotIn("Place 4 orders", page.text())
+        page.press("Check numbers", "Place 4 orders")
+        page.sees("Without a route, calls to these numbers fail")
+        page.fill(route="nonsense")
+        page.press("Place 4 orders")
+        page.has_focus("[name=route][aria-invalid=true]")
+        page.fill(route=ROUTE, lrn="+1 (201) 555-0000")
+        page.press("Place 4 orders")
+        self.screen("ports-placed", "4 orders placed", "Completed", "Awaiting approval")
+        self.assertIn("rn=+12015550000", self.answer("16095550143", "NAPTR"))
+        self.assertIn("gw.first", self.answer("16095550144", "NAPTR"))
+        self.assertIn("ocn=5678", self.answer("16095550145"))
+
+    def test_due_time_is_local(self):
+        self.page.call("Emulation.setTimezoneOverride", timezoneId="Asia/Tokyo")
+        self.addCleanup(self.page.call, "Emulation.setTimezoneOverride", timezoneId="")
+        page = self.sign_in("1510", "ports?view=new&n=16095550200")
+        page.press("Check numbers")
+        page.fill(when="later", route=ROUTE, reference=HOSTILE)
+        page.press("Place 1 order")
+        page.sees("Choose a day and a time", "Asia/Tokyo")
+        page.fill(due=f"{in_days(3)}T22:00")
+        page.press("Place 1 order", "+1 609 555 0200", "Postpone")
+        order = page.run("location.hash").split("=")[1]
+        self.assertIn(f"{in_days(3)}T13:00:00", self.read(order)["due"])
+        page.fill(due=f"{in_days(5)}T10:00")
+        self.screen("ports-postpone", "Postpone 1 order?")
+        page.press("Postpone")
+        self.screen("ports-order", "Postponed", HOSTILE, "unless approved")
+        self.assertIn(f"{in_days(5)}T01:00:00", self.read(order)["due"])
+        page.press("Cancel order", "Cancel order", "Order again", "Check numbers")
+        page.sees("1 can be ported")
+
+    def test_many_are_answered_at_once(self):
+        orders = [self.order("9031", f"+1201555020{i}", f"+1201555021{i}",
+                             activation="manual", reference=f"Ticket {i}")
+                  for i in range(5)]
+        page = self.sign_in("1510", "ports?direction=out")
+        for last in ("0200", "0201"):
+            self.tick(f'[aria-label$="{last}"]')
+        self.screen("ports", "Needs your answer", "0200 and 1 more", "Out to Quick")
+        page.press("Reject (2)", "Reject")
+        self.screen("ports-reject", "Choose a reason")
+        page.fill(reason="data-mismatch")
+        page.press("Reject")
+        page.sees("2 orders rejected")
+        self.tick("[name=all]")
+        self.client("9031").ok("POST", f"/v1/ports/{orders[4]}/cancel", {})
+        page.press("Approve (3)", "Approve")
+        page.sees("2 orders approved", "The order is closed")
+        page.press("Done", "Closed orders")
+        self.screen("ports-closed", "data do not match")
+        self.assertNotIn("0202", page.text())
+
+        self.sign_in("9031", f"ports?id={orders[2]}").press("Activate", "Activate")
+        page.sees("Completed")
+        self.sign_in("2207", f"ports?id={orders[2]}").sees("No such order")
+        self.sign_in("authority", "ports")
+        self.screen("ports-authority", "Ready to activate", "Quick VoIP")
+        page.fill(number="201 555 0213")
+        page.press("Find")
+        page.until("one row", "location.hash.endsWith('n=12015550213')")
+        self.tick("[name=all]")
+        page.press("Cancel order (1)", "Cancel order")
+        page.sees("No open orders")
+        self.assertEqual([self.read(one)["state"] for one in orders],
+                         ["rejected"] * 2 + ["completed"] + ["cancelled"] * 2)
+
+    def test_most_urgent_order_comes_first_also_from_a_later_page(self):
+        self.order("9031", "+12015570150")
+        for i in range(100):
+            self.order("2207", f"+16095557{i:03}")
+        self.sign_in("2207", "ports").sees("Needs your answer")
+        self.assertIn("557 0150", self.page.run("document.querySelector('td').innerText"))
+
+    def test_authority_orders(self):
+        page = self.sign_in("authority", "ports?view=new&n=16095550300")
+        page.fill(carrier="Quick")
+        page.press("Check numbers")
+        page.fill(route=ROUTE)
+        page.press("Place 1 order")
+        page.sees("Completed")
+        self.assertIn("ocn=9031", self.answer("16095550300"))
+
+    def test_subscriber_cancels_an_order(self):
+        self.set_pin("12015550120", "1510")
+        order = self.order("9031", "+12015550120", pin=PIN,
+                           due=f"{in_days(2)}T12:00:00Z")
+        page = self.visit("my-number")
+        page.fill(number="201 555 0120", pin=PIN)
+        page.press("Continue")
+        self.screen("my-number-order", "Quick VoIP has asked", "It moves on")
+        page.resize(390, 660)
+        self.assertLess(page.run("document.querySelector('.alarm button')"
+                                 ".getBoundingClientRect().bottom"), 660)
+        page.press("Cancel the port", "Cancel the port")
+        self.screen("my-number-cancelled", "somebody may know your PIN")
+        self.assertEqual(self.read(order)["state"], "cancelled")
