@@ -38,13 +38,38 @@ export function sentence(detail) {
 	return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
 
-// The registrar speaks English. Other languages have a sentence for what subscribers meet most.
-function explain({ status, detail }, path) {
+const BAD_NUMBER = t('This is not a valid number. Write it with its area code.');
+const CLOSED = t(
+	'This order is no longer open. If your number has moved against your will, tell your carrier at once.',
+);
+// What a subscriber can meet, by error code
+const REFUSALS = {
+	aging: t('This is not possible for a number that was released.'),
+	length: BAD_NUMBER,
+	limit: t('This is too long. Shorten it.'),
+	locked: t('This is not possible while the number is locked.'),
+	'no-order': CLOSED,
+	'not-a-number': BAD_NUMBER,
+	'order-state': CLOSED,
+	'pin-invalid': t(
+		'Choose a PIN that is harder to guess, without spaces, accents or parts of your number.',
+	),
+	'pin-locked': t('Too many wrong PINs were tried. Try again later, or ask your carrier.'),
+	'unknown-ocn': t('No carrier has this name or OCN.'),
+	unprotected: t('This connection is not encrypted. Open the page with https.'),
+};
+
+// The registrar speaks English. Other languages have their own sentences.
+function explain({ status, code, field, detail }, path) {
 	if (language === 'en') return sentence(detail);
+	if (REFUSALS[code]) return REFUSALS[code];
 	if (status === 429 || status >= 500)
 		return t('This is not possible right now. Try again later.');
-	if (path === 'spelling') return t('This is not a valid number. Write it with its area code.');
-	return sentence(detail);
+	if (status === 401) return t('You have to sign in for this.');
+	if (field === '/number' || (path === 'spelling' && status === 400)) return BAD_NUMBER;
+	if (field?.includes('/contact'))
+		return t('Write an e-mail address, or a telephone number with + and country code.');
+	return t('The registry has refused this ({code}). Ask your carrier.', { code });
 }
 
 async function attempt(method, url, body, headers) {

@@ -78,6 +78,7 @@ async function overview(number) {
 		],
 		[LABELS.zip, value(subscriber.zip)],
 		[t('Location'), value(subscriber.location)],
+		subscriber.coordinates && [LABELS.coordinates, value(subscriber.coordinates.join(', '))],
 	]);
 	const lead = until
 		? t('This number was released. Until {day} you can port it to another carrier.', {
@@ -87,11 +88,14 @@ async function overview(number) {
 	const help =
 		carrier?.contact?.[0] &&
 		html`<p class="hint">${t('Is something wrong? Tell {carrier}: {contact}', { carrier: name(), contact: contactLink(carrier.contact[0]) })}</p>`;
+	const warning =
+		(orders.length > 0 || num.port_code) &&
+		html`<p>${t('This can also stop a port that you asked for.')}</p>`;
 	const tasks = until ? [portTask] : [lockTask, portTask, pinTask, contactTask];
 	if (num.port_code) tasks.unshift(cancelTask);
 	return html`<div><h1>${tel(number)}</h1>
 		<p>${lead} <button class="plain" @click=${pressing(signOut)}>${t('Sign out')}</button></p>
-		${orders.map(openOrder)}${tasks.map(make => make(num, history))}${help}
+		${orders.map(openOrder)}${tasks.map(make => make(num, { history, warning }))}${help}
 		<h2>${t('What is stored')}</h2>${stored}
 		<h2>${t('History')}</h2>${historyList(number, history)}
 	</div>`;
@@ -146,7 +150,7 @@ function openOrder(order) {
 	</section>`;
 }
 
-function lockTask({ number, locks }) {
+function lockTask({ number, locks }, { warning }) {
 	if (locks.all)
 		return task(
 			t('Frozen'),
@@ -160,7 +164,7 @@ function lockTask({ number, locks }) {
 	const lock = () =>
 		ask(
 			t('Lock this number?'),
-			html`<p>${t('Then the PIN cannot port it. Only your carrier can unlock it.')}</p>`,
+			html`<p>${t('Then the PIN cannot port it. Only your carrier can unlock it.')}</p>${warning}`,
 			t('Lock'),
 			() =>
 				patch(number, { locks: { port: true } }).then(() =>
@@ -227,7 +231,7 @@ function cancelTask({ number, port_code: code }) {
 	);
 }
 
-function pinTask({ number }, history) {
+function pinTask({ number }, { history, warning }) {
 	const last = history.find(one => one.type === 'pin-set');
 	const hint = t('{n} to 64 characters, without spaces', { n: PIN_MIN });
 	const change = () =>
@@ -236,6 +240,7 @@ function pinTask({ number }, history) {
 			[
 				field({ label: t('New PIN'), name: 'pin', type: 'password', hint }),
 				field({ label: t('New PIN again'), name: 'twice', type: 'password' }),
+				warning,
 			],
 			t('Change PIN'),
 			async ({ pin, twice }) => {

@@ -5,6 +5,7 @@ import datetime
 import pathlib
 
 import api
+import bed
 from console_bed import HOSTILE, PIN, ConsoleTest
 
 ROUTE = "sip:{number}@gw.first.example"
@@ -14,6 +15,7 @@ def in_days(days):
     return datetime.date.today() + datetime.timedelta(days)
 
 
+@bed.slow
 class Ports(ConsoleTest):
     def client(self, ocn):
         return api.Client(self.registrar, pathlib.Path(self.keys[ocn]).read_text())
@@ -94,13 +96,15 @@ class Ports(ConsoleTest):
         page.sees("1 can be ported")
 
     def test_many_are_answered_at_once(self):
+        self.registrar.ctl("pool", "open", "1201555", "--digits", "11", "--consent", "24")
         orders = [self.order("9031", f"+1201555020{i}", f"+1201555021{i}",
                              activation="manual", reference=f"Ticket {i}")
                   for i in range(5)]
         page = self.sign_in("1510", "ports?direction=out")
         for last in ("0200", "0201"):
             self.tick(f'[aria-label$="{last}"]')
-        self.screen("ports", "Needs your answer", "0200 and 1 more", "Out to Quick")
+        self.screen("ports", "Needs your answer", "0200 and 1 more", "Out to Quick",
+                    "Confirmed in 24 hours unless rejected")
         page.press("Reject (2)", "Reject")
         self.screen("ports-reject", "Choose a reason")
         page.fill(reason="data-mismatch")
@@ -158,3 +162,30 @@ class Ports(ConsoleTest):
         page.press("Cancel the port", "Cancel the port")
         self.screen("my-number-cancelled", "somebody may know your PIN")
         self.assertEqual(self.read(order)["state"], "cancelled")
+
+    def test_subscriber_reads_german_and_french(self):
+        self.set_pin("12015550121", "1510")
+        self.order("9031", "+12015550121")
+        page = self.visit("my-number")
+        page.fill(language="de")
+        page.sees("SIM-Karte")
+        page.fill(number="x", pin=PIN)
+        page.press("Weiter")
+        page.sees("Diese Nummer ist ungültig")
+        page.fill(number="201 555 0121")
+        page.press("Weiter")
+        self.screen("my-number-de", "Portierung zu Quick VoIP beauftragt")
+        page.press("PIN ändern")
+        page.fill(pin="1212121212", twice="1212121212")
+        page.press("PIN ändern")
+        page.sees("schwerer zu erratende PIN", "eine Portierung stoppen")
+        page.press("Abbrechen", "Kontakt ändern")
+        page.fill(contact="niemand")
+        page.press("Kontakt ändern")
+        page.sees("Geben Sie eine E-Mail-Adresse")
+        page.press("Abbrechen")
+        page.fill(language="fr")
+        page.press("Annuler la portabilité")
+        self.screen("my-number-fr", "Retour")
+        page.press("Annuler la portabilité")
+        page.sees("Portabilité vers Quick VoIP annulée")
