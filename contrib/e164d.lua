@@ -11,6 +11,7 @@ local peer = Proto("e164d", "e164d peer protocol")
 local types = {
 	[1] = "GREETING", [2] = "REFUSAL",
 	[16] = "PAXOS", [17] = "REQUEST", [18] = "RESULT", [19] = "DISK",
+	[20] = "HEALTH",
 	[32] = "PULL", [33] = "JOIN",
 	[48] = "CHANGESET", [49] = "STATE", [50] = "NODES", [51] = "WELCOME",
 	[53] = "REPLY_CACHE",

@@ -393,7 +393,7 @@ paths:
         Both count numbers; a block counts by its size in the first, as one in the second. They may be a minute behind. A carrier gets its own.
       parameters:
         - {name: report, in: path, required: true, schema: {type: string, enum: [utilization, activity]}}
-        - {name: by, in: query, schema: {type: string, enum: [pool, block, carrier]}}
+        - {name: by, in: query, description: "`utilization`: only the rows of each `pool`, `block` or `carrier`. `activity`: totals by `day` or by `carrier`; `top` has only the carriers among the first five in `ported_in`, `ported_out` or `rejected`", schema: {type: string, enum: [pool, block, carrier, day, top]}}
         - {name: since, in: query, description: "The first day of `activity`, and of the trend for `exhaust_date`; by default 30 days ago", schema: {type: string, format: date}}
         - {name: carrier, in: query, schema: {$ref: "#/components/schemas/Ocn"}}
         - {name: prefix, in: query, description: "Count only these numbers. Inside a pool or block, the prefix gets a `range` row. For a carrier's `utilization` it only selects the blocks", schema: {type: string}}
@@ -747,6 +747,34 @@ paths:
       responses:
         "200": {description: In the text format of Prometheus, content: {text/plain: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/cluster/checks:
+    get:
+      operationId: getClusterChecks
+      tags: [operations]
+      summary: Get the health of every voter and learner
+      description: Registrars send each other their failed checks every 2 seconds, so this call waits for none of them and needs no majority.
+      security: [{}, {key: []}]
+      responses:
+        "200":
+          description: As this registrar sees them
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [items]
+                properties:
+                  items:
+                    type: array
+                    items:
+                      type: object
+                      required: [name, status, level, failed]
+                      properties:
+                        name: {type: string}
+                        status: {type: string, enum: [up, silent, down], description: "`silent`: connected, but without a report in the last 6 seconds"}
+                        level: {type: integer, description: "The worst of its checks; 2 unless it is `up`"}
+                        failed: {type: array, description: "Its checks with a level above 0, as in `/v1/checks`", items: {type: object, properties: {name: {type: string}, level: {type: integer}, text: {type: string}}}}
+        default: {$ref: "#/components/responses/Problem"}
+
   /v1/members:
     get:
       operationId: listMembers

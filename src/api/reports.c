@@ -24,6 +24,7 @@ enum {
 	CACHE_RECORDS = 100000, /* a zone with more is large */
 	WINDOW_DAYS = 30,       /* without `since` */
 	FORECAST_DAYS = 36500,  /* the latest exhaust_date */
+	TOP_CARRIERS = 5,       /* in each column, with by=top */
 	KEY_TEXT = DATE_TEXT + OCN_TEXT,
 };
 
@@ -232,22 +233,32 @@ report_utilization(struct report *report, unsigned by, struct reason *reason)
 
 /* --- activity */
 
+enum activity_by { BY_DAY, BY_CARRIER, BY_TOP, BY_DAY_AND_CARRIER };
+
 struct activity {
 	struct report *report;
-	char day[DATE_TEXT];
-	json_t *carriers; /* the rows of that day, by OCN */
+	enum activity_by by;
+	bool has_days;
+	char day[DATE_TEXT]; /* "" unless has_days */
+	json_t *carriers; /* the rows of that day, by OCN; BY_DAY: one, at "" */
 };
 
 static void
 count(struct activity *activity, const char *ocn, const char *column, size_t n)
 {
-	json_t *row = json_object_get(activity->carriers, ocn);
+	const char *wanted = activity->report->carrier;
 
+	if (ocn[0] == '\0' || (wanted[0] != '\0' && strcmp(ocn, wanted) != 0))
+		return;
+	if (activity->by == BY_DAY)
+		ocn = "";
+	json_t *row = json_object_get(activity->carriers, ocn);
 	if (row == NULL) {
-		row = json_pack("{ss,ss,si,si,si,si,si,si}", "day",
-		    activity->day, "ocn", ocn, "allocated", 0, "released", 0,
-		    "ported_in", 0, "ported_out", 0, "by_timer", 0, "rejected",
-		    0);
+		row = json_pack("{ss*,ss*,si,si,si,si,si,si}", "day",
+		    activity->has_days ? activity->day : NULL, "ocn",
+		    activity->by == BY_DAY ? NULL : ocn, "allocated", 0,
+		    "released", 0, "ported_in", 0, "ported_out", 0, "by_timer",
+		    0, "rejected", 0);
 		json_object_set_new(activity->carriers, ocn, row);
 	}
 	json_t *value = json_object_get(row, column);
@@ -276,8 +287,7 @@ end_day(struct activity *activity)
 	qsort(ocns, n, sizeof *ocns, compare_ocns);
 	for (size_t i = 0; i < n; i++) {
 		snprintf(key, sizeof key, "%s-%s", activity->day, ocns[i]);
-		if (ocns[i][0] != '\0' &&
-		    is_wanted(activity->report, key, ocns[i]))
+		if (strcmp(key, activity->report->cursor) > 0)
 			add_row(activity->report, key,
 			    json_incref(json_object_get(carriers, ocns[i])));
 	}
@@ -295,7 +305,8 @@ count_entry(void *arg, const struct history_entry *entry)
 	struct port_order order;
 	char day[DATE_TEXT];
 
-	if (strcmp(date_format(day, entry->time_ms), activity->day) > 0) {
+	if (activity->has_days &&
+	    strcmp(date_format(day, entry->time_ms), activity->day) > 0) {
 		end_day(activity);
 		memcpy(activity->day, day, sizeof day);
 	}
@@ -324,13 +335,43 @@ count_entry(void *arg, const struct history_entry *entry)
 	return !report->has_more && !http_is_cancelled(report->call);
 }
 
+/* Add to `top` the rows that have the most in one column. */
+static void
+add_top(json_t *top, json_t *carriers, const char *column)
+{
+	json_t *rest = json_copy(carriers);
+
+	for (unsigned i = 0; i < TOP_CARRIERS; i++) {
+		const char *best = NULL;
+		json_int_t most = 0;
+		for (void *at = json_object_iter(rest); at != NULL;
+		     at = json_object_iter_next(rest, at)) {
+			const json_t *row = json_object_iter_value(at);
+			const json_int_t n =
+			    json_integer_value(json_object_get(row, column));
+			if (n > most) {
+				most = n;
+				best = json_object_iter_key(at);
+			}
+		}
+		if (best == NULL)
+			break;
+		json_object_set(top, best, json_object_get(rest, best));
+		json_object_del(rest, best);
+	}
+	json_decref(rest);
+}
+
 static enum status
-report_activity(struct report *report)
+report_activity(struct report *report, enum activity_by by)
 {
 	/* carriers together keep at most one processor busy */
 	static pthread_mutex_t carriers_mutex = PTHREAD_MUTEX_INITIALIZER;
 	const bool is_carrier = report->call->actor.role != ROLE_AUTHORITY;
-	struct activity activity = { report, "", json_object() };
+	struct activity activity = { .report = report,
+		.by = by,
+		.has_days = by == BY_DAY || by == BY_DAY_AND_CARRIER,
+		.carriers = json_object() };
 	uint64_t since_ms = report->since_ms / DAY_MS * DAY_MS;
 
 	if (strlen(report->cursor) >= DATE_LEN)
@@ -342,6 +383,14 @@ report_activity(struct report *report)
 	    since_ms, count_entry, &activity);
 	if (is_carrier)
 		pthread_mutex_unlock(&carriers_mutex);
+	if (by == BY_TOP) {
+		json_t *all = activity.carriers;
+		activity.carriers = json_object();
+		add_top(activity.carriers, all, "ported_in");
+		add_top(activity.carriers, all, "ported_out");
+		add_top(activity.carriers, all, "rejected");
+		json_decref(all);
+	}
 	end_day(&activity);
 	json_decref(activity.carriers);
 	return http_is_cancelled(report->call) ? ERR_CLOSED : status;
@@ -351,7 +400,7 @@ report_activity(struct report *report)
 
 /* @return false: the call is refused. */
 static bool
-report_begin(struct report *report, unsigned *by)
+report_begin(struct report *report, unsigned *by, const char *by_words)
 {
 	struct http_call *call = report->call;
 	const bool may_read = number_read_carrier(call,
@@ -359,7 +408,7 @@ report_begin(struct report *report, unsigned *by)
 
 	http_version_release(call);
 	if (!may_read || !http_parameter_limit(call, &report->limit) ||
-	    !http_parameter_word(call, "by", by, "pool block carrier") ||
+	    !http_parameter_word(call, "by", by, by_words) ||
 	    !http_parameter_prefix(call, "prefix", &report->prefix) ||
 	    !http_parameter_time(call, "since", &report->since_ms))
 		return false;
@@ -386,18 +435,19 @@ http_get_report(struct http_call *call)
 		.since_ms = clock_wall_ms() - WINDOW_DAYS * DAY_MS,
 		.cursor = "" };
 	struct reason reason = { "" };
-	unsigned by = 3; /* all three */
+	unsigned by = 3; /* none of the three words */
 
 	if (!is_activity && strcmp(call->args[0], "utilization") != 0) {
 		http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
 		    "the reports are utilization and activity");
 		return;
 	}
-	if (!report_begin(&report, &by))
+	if (!report_begin(&report, &by,
+		is_activity ? "day carrier top" : "pool block carrier"))
 		return;
 	report.items = json_array();
 	enum status status = is_activity ?
-	    report_activity(&report) :
+	    report_activity(&report, (enum activity_by)by) :
 	    report_utilization(&report, by, &reason);
 	if (status != OK)
 		http_fail(call, status, &reason);

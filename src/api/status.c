@@ -10,6 +10,7 @@
 #include "base/sys/clock.h"
 #include "base/sys/log.h"
 #include "replica/clock_guard.h"
+#include "replica/service/cluster_health.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -151,33 +152,121 @@ http_get_status(struct http_call *call)
 
 /* --- checks and metrics */
 
-void
-http_get_checks(struct http_call *call)
+/* Run the checks, and list those that have at least this level. */
+static json_t *
+run_checks(const struct health_sample *sample, enum health_level least)
 {
 	struct health_finding findings[HEALTH_CHECKS];
-	struct health_sample *sample = health_sample_gather(call->service,
-	    call->service->conf->state);
-	const struct engine_status *now = &sample->status;
-	enum health_level worst = HEALTH_OK;
 	json_t *checks = json_array();
-	char zone[NAME_TEXT_MAX];
 
 	health_evaluate(findings, sample);
 	for (size_t i = 0; i < HEALTH_CHECKS; i++) {
-		worst = findings[i].level > worst ? findings[i].level : worst;
-		json_array_append_new(checks,
-		    json_pack("{ss,si,so}", "name", findings[i].name, "level",
-			(int)findings[i].level, "text",
-			status_text_of(findings[i].text.text)));
+		if (findings[i].level >= least)
+			json_array_append_new(checks,
+			    json_pack("{ss,si,so}", "name", findings[i].name,
+				"level", (int)findings[i].level, "text",
+				status_text_of(findings[i].text.text)));
 	}
+	return checks;
+}
+
+/* @return -1 if this is not a list as run_checks makes it. */
+static int
+worst_level(const json_t *checks)
+{
+	int worst = json_is_array(checks) ? HEALTH_OK : -1;
+
+	for (size_t i = 0; i < json_array_size(checks); i++) {
+		const char *name;
+		const char *text;
+		json_int_t level;
+		if (json_unpack(json_array_get(checks, i), "{ss,sI,ss!}",
+			"name", &name, "level", &level, "text", &text) != 0 ||
+		    level < HEALTH_OK || level > HEALTH_CRITICAL)
+			return -1;
+		worst = level > worst ? (int)level : worst;
+	}
+	return worst;
+}
+
+void
+http_get_checks(struct http_call *call)
+{
+	struct health_sample *sample = health_sample_gather(call->service,
+	    call->service->conf->state);
+	const struct engine_status *now = &sample->status;
+	json_t *checks = run_checks(sample, HEALTH_OK);
+	char zone[NAME_TEXT_MAX];
+
 	http_reply(call, 200,
-	    json_pack("{si,so,ss,so}", "level", (int)worst, "summary",
+	    json_pack("{si,so,ss,so}", "level", worst_level(checks), "summary",
 		json_sprintf("%s serves %" PRIu64 " numbers at serial %" PRIu32
 			     ", leader: %s",
 		    now->registrar, now->usage.numbers, now->serial,
 		    now->leader[0] != '\0' ? now->leader : "none"),
 		"zone", dname_format(zone, sizeof zone, &now->apex), "checks",
 		checks));
+	free(sample);
+}
+
+void
+status_share_checks(struct service *service)
+{
+	if (!cluster_health_is_wanted(service->cluster))
+		return;
+	struct health_sample *sample = health_sample_gather(service,
+	    service->conf->state);
+	json_t *failed = run_checks(sample, HEALTH_WARNING);
+	char report[CLUSTER_HEALTH_MAX];
+	const size_t len = json_dumpb(failed, report, sizeof report,
+	    JSON_COMPACT);
+
+	if (len <= sizeof report)
+		cluster_health_send(service->cluster,
+		    (struct blob){ (const uint8_t *)report, len });
+	json_decref(failed);
+	free(sample);
+}
+
+static json_t *
+describe_health(struct http_call *call, const struct health_sample *sample,
+    unsigned member)
+{
+	const struct registrar *row = &sample->cluster.members.rows[member];
+	const bool is_up = health_sample_is_up(sample, member);
+	json_t *failed = NULL;
+
+	if (strcmp(row->name, sample->status.registrar) == 0) {
+		failed = run_checks(sample, HEALTH_WARNING);
+	} else if (is_up) {
+		const struct blob report = cluster_health_get(call->service
+								  ->cluster,
+		    row->record.id, &call->arena);
+		failed = json_loadb((const char *)report.data, report.len, 0,
+		    NULL);
+	}
+	const int level = worst_level(failed);
+	if (level >= 0)
+		return json_pack("{ss,ss,si,so}", "name", row->name, "status",
+		    "up", "level", level, "failed", failed);
+	json_decref(failed);
+	return json_pack("{ss,ss,si,s[]}", "name", row->name, "status",
+	    is_up ? "silent" : "down", "level", HEALTH_CRITICAL, "failed");
+}
+
+void
+http_get_cluster_checks(struct http_call *call)
+{
+	struct health_sample *sample = health_sample_gather(call->service,
+	    call->service->conf->state);
+	json_t *items = json_array();
+
+	for (unsigned i = 0; i < sample->cluster.members.n; i++) {
+		if (health_sample_is_active(sample, i))
+			json_array_append_new(items,
+			    describe_health(call, sample, i));
+	}
+	http_reply(call, 200, json_pack("{so}", "items", items));
 	free(sample);
 }
 

@@ -15,6 +15,10 @@ json_t *status_text_of(const char *text);
 /* Add the figures of DNSSEC to an object; their names begin with dnssec. */
 void status_add_dnssec(json_t *out, const struct engine_dnssec *now);
 
+/* Run the health checks, and send the failed ones to the other registrars. It
+ * reads files, so a query thread must not call it. */
+void status_share_checks(struct service *service);
+
 /* Log that the operator has asked for something that concerns the process.
  * @param what the command, such as "reload". */
 void status_log_request(const struct http_call *call, const char *what);

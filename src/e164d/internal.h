@@ -69,6 +69,8 @@ struct server {
 	struct hasher *hasher;
 	struct work_queue *reader; /* parses long UPDATE messages */
 	struct pin_worker *pins;
+	struct work_queue *health_queue;
+	struct work_item health_job;
 	struct work_queue *key_use_queue;
 	struct work_item key_use_job;
 	int signals;                        /* a signalfd */

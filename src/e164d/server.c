@@ -5,6 +5,7 @@
 #include "e164d/server.h"
 
 #include "api/routes.h"
+#include "api/status.h"
 #include "base/sys/clock.h"
 #include "base/sys/log.h"
 #include "base/xalloc.h"
@@ -15,6 +16,7 @@
 #include "e164d/query_thread.h"
 #include "e164d/tls_port.h"
 #include "replica/engine.h"
+#include "replica/service/cluster_health.h"
 #include "replica/service/systemd.h"
 
 #include <errno.h>
@@ -202,6 +204,16 @@ save_key_use(void *arg)
 }
 
 static void
+share_health(void *arg)
+{
+	struct server *server = arg;
+
+	status_share_checks(&server->service);
+	work_queue_schedule(server->health_queue, &server->health_job,
+	    CLUSTER_HEALTH_MS);
+}
+
+static void
 start_periodic_jobs(struct server *server)
 {
 	struct service *service = &server->service;
@@ -215,6 +227,10 @@ start_periodic_jobs(struct server *server)
 	server->key_use_job = (struct work_item){ .run = save_key_use,
 		.arg = server };
 	work_queue_add(server->key_use_queue, &server->key_use_job);
+	server->health_queue = work_queue_create("health", WORK_NORMAL);
+	server->health_job = (struct work_item){ .run = share_health,
+		.arg = server };
+	work_queue_add(server->health_queue, &server->health_job);
 }
 
 static enum status
@@ -269,6 +285,7 @@ stop_all(struct server *server)
 	http_server_stop(server->socket); /* first: they use all others */
 	http_server_stop(server->http);
 	notifier_mute(server->service.notifier);
+	work_queue_destroy(server->health_queue);
 	work_queue_destroy(server->key_use_queue);
 	pool_watch_stop(server->pool_watch);
 	trim_job_stop(server->trim_job);

@@ -71,6 +71,8 @@ src_libservice_a_SOURCES = \
 	src/replica/service/cluster.h \
 	src/replica/service/cluster_backfill.c \
 	src/replica/service/cluster_fetch.c \
+	src/replica/service/cluster_health.c \
+	src/replica/service/cluster_health.h \
 	src/replica/service/cluster_internal.h \
 	src/replica/service/cluster_join.c \
 	src/replica/service/cluster_serve.c \

@@ -274,5 +274,11 @@ class Reports(Registry):
                          {"1510": [1, 1, 1, 0], "5678": [2, 1, 0, 1]})
         self.assertEqual(totals("5678", "&prefix=1"), totals("5678", ""))
         self.assertEqual(list(totals("5678", "")), ["5678"])
+        self.assertEqual(totals(None, "&by=carrier"), totals(None, ""))
+        self.assertEqual(totals("5678", "&by=top"), totals("5678", ""))
+        for who, allocated in ((None, 3), ("5678", 2)):
+            days = self.pages(who, "/v1/reports/activity?by=day&prefix=1201592")
+            self.assertEqual(sum({row["day"]: row["allocated"]
+                                  for row in days}.values()), allocated)
         self.assertEqual(self.report("activity --since 2200-01-01"), [])
         self.assertRegex(self.by("1510", "report activity"), r"^DAY .*\n2.* 1510 ")

@@ -491,6 +491,7 @@ class Rights(unittest.TestCase):
                     (401 if who == "nobody" else 403, "not-authorised"),
                     (method, path, who))
         for path in ("/v1/status", "/v1/checks", "/v1/members", "/metrics",
+                     "/v1/cluster/checks",
                      "/v1/clock", "/v1/dnssec"):
             clients["reader"].get(path)
         self.assertEqual(clients["authority"].ok(

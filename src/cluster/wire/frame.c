@@ -27,6 +27,7 @@ is_type(uint8_t type)
 	case PEER_REQUEST:
 	case PEER_RESULT:
 	case PEER_DISK:
+	case PEER_HEALTH:
 	case PEER_PULL:
 	case PEER_JOIN:
 	case PEER_TRANSFER:

@@ -35,6 +35,7 @@ enum peer_frame {
 	PEER_REQUEST = 17, /* forwarded to the leader: cluster/wire/forward.h */
 	PEER_RESULT = 18,  /* of a forwarded request */
 	PEER_DISK = 19,    /* 8 bytes: free space (replica/voter_disks.h) */
+	PEER_HEALTH = 20,  /* failed health checks, as JSON */
 	/* RPCs: the first frame of a stream */
 	PEER_PULL = 32, /* changesets or a snapshot: cluster/wire/pull.h */
 	PEER_JOIN = 33, /* join with an invitation: cluster/wire/join.h */

@@ -11,6 +11,7 @@
 #include "cluster/wire/paxos_body.h"
 #include "crypto/crypto.h"
 #include "crypto/tls.h"
+#include "replica/service/cluster_health.h"
 #include "replica/service/cluster_internal.h"
 #include "storage/members.h"
 
@@ -187,6 +188,10 @@ on_receive(void *arg, uint32_t from, enum peer_frame type, struct blob body)
 	struct cluster *cluster = arg;
 	size_t len = sizeof(struct peer_message) + body.len;
 
+	if (type == PEER_HEALTH) {
+		cluster_health_receive(cluster, from, body);
+		return;
+	}
 	pthread_mutex_lock(&cluster->mutex);
 	bool has_space = cluster->message_bytes + len <= WAITING_MAX;
 	if (has_space)
@@ -474,6 +479,8 @@ open_peers(struct cluster *cluster, struct reason *reason)
 static void
 destroy(struct cluster *cluster)
 {
+	for (unsigned i = 0; i < REGISTRARS_MAX; i++)
+		free(cluster->health[i].report);
 	pthread_cond_destroy(&cluster->drained);
 	pthread_mutex_destroy(&cluster->fence_mutex);
 	pthread_mutex_destroy(&cluster->mutex);

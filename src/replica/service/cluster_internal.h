@@ -49,6 +49,12 @@ struct backfill_state {
 	struct backfill fetch;
 };
 
+/* The last report of another registrar (cluster_health.h). */
+struct peer_health {
+	struct peer_message *report; /* NULL: none */
+	uint64_t stale_ms;           /* monotonic */
+};
+
 struct cluster {
 	struct service *service;
 	struct tls tls;
@@ -70,6 +76,7 @@ struct cluster {
 	bool is_fetching_snapshot;
 	struct fence_list fence;
 	struct backfill_state backfill;
+	struct peer_health health[REGISTRARS_MAX];
 };
 
 /* A message from a peer, to be processed on the engine thread. */

@@ -1,0 +1,34 @@
+/*
+ * Registrars send each other the results of their health checks, so that any
+ * one of them can show those of all. A report is opaque here; api/status.c
+ * writes and reads it. Any thread may call these functions.
+ */
+#ifndef REPLICA_SERVICE_CLUSTER_HEALTH_H
+#define REPLICA_SERVICE_CLUSTER_HEALTH_H
+
+#include "base/arena.h"
+#include "base/bytes.h"
+
+enum {
+	CLUSTER_HEALTH_MS = 2000,       /* between reports */
+	CLUSTER_HEALTH_MAX = 32 * 1024, /* bytes; a longer report is ignored */
+};
+
+struct cluster;
+
+/* Whether there is another registrar to report to. NULL is allowed. */
+bool cluster_health_is_wanted(struct cluster *cluster);
+
+/* Send our report to all connected registrars. */
+void cluster_health_send(struct cluster *cluster, struct blob report);
+
+/* Keep a copy of a member's report, in place of its last one. */
+void cluster_health_receive(struct cluster *cluster, uint32_t from,
+    struct blob report);
+
+/* Copy a member's last report into the arena. NULL is allowed for cluster.
+ * @return empty if it has missed three reports in a row. */
+struct blob cluster_health_get(struct cluster *cluster, uint32_t registrar,
+    struct arena *arena);
+
+#endif
