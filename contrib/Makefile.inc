@@ -1,6 +1,6 @@
 EXTRA_DIST += README.md COPYING CONTRIBUTING.md NEWS .clang-format \
 	.editorconfig contrib/packages contrib/check contrib/demo \
-	contrib/outline \
+	contrib/demo-history contrib/outline \
 	contrib/grafana/e164d.json contrib/prometheus/alerts-test.yml \
 	contrib/prometheus/alerts.yml contrib/prometheus/prometheus.yml \
 	contrib/e164d.lua contrib/deb contrib/Containerfile \
