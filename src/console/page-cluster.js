@@ -1,24 +1,75 @@
-// The registrars of the cluster, as the one that serves this page sees them.
+// The registrars of the cluster and their health checks, as the one that answers sees them.
 import * as api from './api.js';
 import { state } from './components.js';
-import { count, html, minute, refresh, table } from './dom.js';
+import { html, table } from './dom.js';
+import { live } from './live.js';
+import { plural, t } from './text.js';
 
-const ROLES = { voter: 'Voter', learner: 'Learner' };
+const REFRESH_MS = 2000;
 
-export async function cluster() {
-	const [status, { items: members }] = await Promise.all([api.get('status'), api.get('members')]);
-	const up = members.filter(one => one.state === 'voter' && one.connected).length;
-	const cells = ({ name, state: role, connected, current, lag }) => [
-		name,
-		ROLES[role] ?? 'Joining',
-		!connected ? state('wrongly', 'Down') : name === status.leader ? 'Leader' : 'Up',
-		!connected || !current ? 'Not known' : lag > 0 ? count(lag, 'slot') : 'None',
+async function read() {
+	const [members, health] = await Promise.all([api.get('members'), api.get('cluster/checks')]);
+	return members.items.map(({ name, state: role, leader, address, version, current, lag }) => ({
+		...{ name, role, leader, address, version, lag: current ? lag : null, failed: [] },
+		...health.items.find(one => one.name === name),
+	}));
+}
+
+function summary(members) {
+	const voters = members.filter(one => one.role === 'voter');
+	return html`<p>${t('{up} of {voters} voters are up. Changes need {quorum}.', {
+		up: voters.filter(one => one.status !== 'down').length,
+		voters: voters.length,
+		quorum: Math.floor(voters.length / 2) + 1,
+	})}</p>`;
+}
+
+function roleOf({ role, leader, status }) {
+	if (leader && status !== 'down') return t('Leader');
+	return (
+		{ voter: t('Voter'), learner: t('Learner'), invited: t('Invited') }[role] ?? t('Joining')
+	);
+}
+
+function healthOf({ status, level }) {
+	if (!status) return null;
+	if (status === 'down') return state('wrongly', t('Down'));
+	if (status === 'silent') return state('aging', t('Not reporting'));
+	if (level === 0) return state('used', t('Healthy'));
+	return level === 1 ? state('aging', t('Warning')) : state('wrongly', t('Critical'));
+}
+
+const findings = ({ failed }) =>
+	failed.map(({ name, text }) => html`<p class="hint finding"><b>${name}</b>: ${text}</p>`);
+
+// The short form, for the overview
+export function clusterHealth() {
+	const item = one => html`<li>
+		<span><b>${one.name}</b> <span class="code">${roleOf(one)}</span></span>
+		${healthOf(one)}${findings(one)}
+	</li>`;
+	return live(
+		REFRESH_MS,
+		read,
+		members => html`${summary(members)}<ul class="lines">${members.map(item)}</ul>`,
+	);
+}
+
+export function cluster() {
+	const heads = [t('Registrar'), t('Role'), t('Health'), t('Address'), t('Version'), t('Lag')];
+	const cells = one => [
+		one.name,
+		roleOf(one),
+		[healthOf(one), findings(one)],
+		one.address,
+		one.version,
+		one.lag == null || one.status === 'down'
+			? t('Not known')
+			: plural(one.lag, '{n} slot', '{n} slots'),
 	];
-	return html`<div class="tools"><h1>Cluster</h1>
-			<button @click=${() => refresh()}>Refresh</button>
-		</div>
-		<p>${up} of ${status.voters} voters are up. Changes need ${status.quorum}.</p>
-		${table('Registrars', ['Registrar', 'Role', 'State', 'Lag'], members, cells)}
-		<p class="hint more">As ${status.registrar} saw it on ${minute(api.now())} UTC.
-			Only the leader knows the lag of all others.</p>`;
+	const show = all => html`${summary(all)}${table(t('Registrars'), heads, all, cells)}`;
+	return html`<h1>${t('Cluster')}</h1>
+		${live(REFRESH_MS, read, show)}
+		<p class="hint more">
+			${t('This page refreshes itself. Only the leader knows the lag of all others.')}</p>`;
 }

@@ -1,10 +1,11 @@
 // The authority's pools: how full they are, and who holds their numbers.
 import * as api from './api.js';
 import { Problem } from './api.js';
-import { confirmButton, state, who } from './components.js';
-import { ask, day, field, figure, html, refresh, table } from './dom.js';
+import { state, who } from './components.js';
+import { ask, facts, field, figure, html, refresh, table } from './dom.js';
 import { sizeOf, spell, tel } from './number-format.js';
 import * as session from './session.js';
+import { language, plural, t } from './text.js';
 
 const patch = (prefix, values) => api.change('PATCH', `pools/${prefix}`, values);
 const utilization = query => api.getAll('reports/utilization', query);
@@ -17,60 +18,138 @@ function usageBar(part, size) {
 	return bar;
 }
 
+const month = new Intl.DateTimeFormat(language, {
+	month: 'short',
+	year: 'numeric',
+	timeZone: 'UTC',
+});
+const SOON_MS = 365 * 24 * 3600 * 1000;
+
 function exhaustion({ available, exhaust_date: date }) {
-	if (available === 0) return state('wrongly', 'Now');
-	return date && `About ${day(date).slice(-8)}`;
+	if (available === 0) return state('wrongly', t('Now'));
+	if (!date) return t('Not in sight');
+	const text = t('About {month}', { month: month.format(new Date(date)) });
+	return Date.parse(date) - api.now() < SOON_MS ? state('aging', text) : text;
 }
+
+// The columns for a row of the utilization report
+export const poolHeads = () => [
+	t('Prefix'),
+	t('Location'),
+	t('Assigned'),
+	t('Available'),
+	t('Aging'),
+	t('Exhausted'),
+];
+export const poolCells = ({ open = true, ...row }) => [
+	html`<a href=${'#/pools/' + row.number.slice(1)}>${tel(row.number)}</a>`,
+	html`<bdi>${session.poolRule(row.number, 'location')}</bdi>`,
+	usageBar(row.assigned, row.size),
+	row.available != null ? figure(row.available) : open ? t('Not known') : '0',
+	figure(row.aging),
+	open && exhaustion(row),
+];
+
+const settingFields = pool =>
+	[
+		{ label: t('Location'), name: 'location', hint: t('Optional. Example: Newark, NJ') },
+		{
+			label: t('Aging period, in days'),
+			name: 'aging_days',
+			inputmode: 'numeric',
+			hint: t('How long a released number ages before another carrier can allocate it'),
+		},
+		{
+			label: t('Consent period, in hours'),
+			name: 'consent_hours',
+			inputmode: 'numeric',
+			hint: t(
+				'An unanswered port order counts as approved after this time. If empty: as in the pool around it, or never',
+			),
+		},
+	].map(one => field({ ...one, value: pool[one.name] }));
+
+function settingsOf({ location, aging_days: days, consent_hours: hours }) {
+	if (!/^\d+$/.test(days))
+		throw new Problem(t('Write a number of days. 0 means no aging.'), 'aging_days');
+	if (hours && !(/^\d+$/.test(hours) && hours >= 1 && hours <= 719))
+		throw new Problem(t('Write 1 to 719 hours, or leave it empty.'), 'consent_hours');
+	return {
+		location: location.trim() || null,
+		aging_days: Number(days),
+		consent_hours: Number(hours) || null,
+	};
+}
+
+// Send only the settings that differ from those that the form began with.
+const changedSettings = (values, old) =>
+	Object.fromEntries(
+		Object.entries(settingsOf(values)).filter(([name, value]) => value !== (old[name] ?? null)),
+	);
 
 const openPool = () =>
 	ask(
-		'Open a pool',
+		t('Open a pool'),
 		[
-			{
-				label: 'Prefix',
+			field({
+				label: t('Prefix'),
 				name: 'prefix',
 				type: 'tel',
-				hint: 'All numbers that begin with it. Example: +1 201 557',
-			},
-			{
-				label: 'Digits of a number',
+				hint: t('All numbers that begin with it. Example: +1 201 557'),
+			}),
+			field({
+				label: t('Digits of a number'),
 				name: 'digits',
-				hint: 'With the country code. Examples: 11, or 10-13. Optional if the country has one length',
-			},
-			{
-				label: 'Aging period, in days',
-				name: 'aging_days',
-				type: 'number',
-				value: 45,
-				hint: 'How long a released number ages before another carrier can allocate it',
-			},
-		].map(field),
-		'Open pool',
-		async ({ digits, aging_days: days, prefix: text }) => {
-			const prefix = `+${text.replace(/\D/g, '')}`;
+				hint: t(
+					'With the country code. Examples: 11, or 10-13. Optional if the country has one length',
+				),
+			}),
+			settingFields({ aging_days: 45 }),
+		],
+		t('Open pool'),
+		async values => {
+			const prefix = `+${values.prefix.replace(/\D/g, '')}`;
 			if (!/^\+[1-9]\d{0,13}$/.test(prefix))
-				throw new Problem('Write the first digits, with the country code.', 'prefix');
-			if (!/^\d+$/.test(days))
-				throw new Problem('Write a number of days. 0 means no aging.', 'aging_days');
+				throw new Problem(t('Write the first digits, with the country code.'), 'prefix');
 			await patch(prefix, {
 				open: true,
-				digits: digits || undefined,
-				aging_days: Number(days),
+				digits: values.digits || undefined,
+				...changedSettings(values, {}),
 			});
-			refresh(`Pool ${spell(prefix)} is open.`);
+			refresh(t('Pool {prefix} is open.', { prefix: spell(prefix) }));
 		},
 	);
 
-const toggleButton = (prefix, isOpen) =>
-	confirmButton({
-		verb: isOpen ? 'Close' : 'Open',
-		object: `pool ${spell(prefix)}`,
-		text: isOpen
-			? 'Carriers keep their numbers. Nobody can allocate new ones, unless a larger pool is open.'
-			: 'Every carrier can allocate numbers from it.',
-		act: () => patch(prefix, { open: !isOpen }),
-		done: `The pool is ${isOpen ? 'closed' : 'open'}.`,
+function editPool(pool) {
+	const old = { ...pool, aging_days: session.agingDays(pool.prefix) };
+	const title = t('Settings of pool {prefix}', { prefix: spell(pool.prefix) });
+	ask(title, settingFields(old), t('Save settings'), async values => {
+		await patch(pool.prefix, { open: pool.open, ...changedSettings(values, old) });
+		refresh(t('The settings are saved.'));
 	});
+}
+
+function toggleButton(pool) {
+	const prefix = spell(pool.prefix);
+	const [verb, title, text, done] = pool.open
+		? [
+				t('Close'),
+				t('Close pool {prefix}', { prefix }),
+				t(
+					'Carriers keep their numbers. Nobody can allocate new ones, unless a larger pool is open.',
+				),
+				t('The pool is closed.'),
+			]
+		: [
+				t('Open'),
+				t('Open pool {prefix}', { prefix }),
+				t('Every carrier can allocate numbers from it.'),
+				t('The pool is open.'),
+			];
+	const act = () => patch(pool.prefix, { open: !pool.open }).then(() => refresh(done));
+	return html`<button class="plain" data-write aria-label=${title}
+		@click=${() => ask(title, html`<p>${text}</p>`, verb, act)}>${verb}</button>`;
+}
 
 // The figures of one pool, and its holders. The report has no row for a closed pool.
 async function utilizationOf(prefix) {
@@ -79,6 +158,7 @@ async function utilizationOf(prefix) {
 	const sum = name => holders.reduce((total, row) => total + row[name], 0);
 	const own = rows.find(row => row.number === prefix);
 	return {
+		number: prefix,
 		size: sizeOf(`${prefix}*`),
 		assigned: sum('assigned'),
 		aging: sum('aging'),
@@ -92,53 +172,52 @@ export async function pools() {
 	const byPrefix = new Map(rows.map(row => [row.number, row]));
 	for (const { prefix } of all)
 		if (!byPrefix.has(prefix)) byPrefix.set(prefix, await utilizationOf(prefix));
-	function cells({ prefix, location, open }) {
-		const row = byPrefix.get(prefix);
-		return [
-			html`<a href=${'#/pools/' + prefix.slice(1)}>${tel(prefix)}</a>`,
-			html`<bdi>${location}</bdi>`,
-			usageBar(row.assigned, row.size),
-			row.available != null ? figure(row.available) : open ? 'Not known' : '0',
-			figure(row.aging),
-			open && exhaustion(row),
-			open ? 'Open' : 'Closed',
-			toggleButton(prefix, open),
-		];
-	}
-	const heads = [
-		'Prefix',
-		'Location',
-		'Assigned',
-		'Available',
-		'Aging',
-		'Exhausted',
-		'State',
-		'',
+	const cells = one => [
+		...poolCells({ ...byPrefix.get(one.prefix), open: one.open }),
+		one.open ? t('Open') : t('Closed'),
+		toggleButton(one),
 	];
-	const none = 'No pool yet. Carriers allocate numbers from pools: open the first one.';
-	return html`<div class="tools"><h1>Pools</h1>
-			<button class="main" data-write @click=${openPool}>Open a pool</button>
+	const none = t('No pool yet. Carriers allocate numbers from pools: open the first one.');
+	return html`<div class="tools"><h1>${t('Pools')}</h1>
+			<button class="main" data-write @click=${openPool}>${t('Open a pool')}</button>
 		</div>
-		${table('Pools', heads, all, cells, none)}
+		${table(t('Pools'), [...poolHeads(), t('State'), ''], all, cells, none)}
 		<p class="hint more" hidden=${!all.length}>
-			“Exhausted” assumes that carriers keep allocating at their recent rate.</p>`;
+			${t('“Exhausted” assumes that carriers keep allocating at their recent rate.')}</p>`;
 }
 
 export async function pool(query, prefix) {
-	const { size, available, aging, reserved, holders } = await utilizationOf(prefix);
+	const [all, row] = await Promise.all([session.readPools(), utilizationOf(prefix)]);
+	const own = all.find(one => one.prefix === prefix);
+	const { size, available, aging, reserved, holders } = row;
 	holders.sort((a, b) => b.assigned - a.assigned);
 	const location = session.poolRule(prefix, 'location');
+	const hours = session.poolRule(prefix, 'consent_hours');
 	const cells = ({ ocn, assigned }) => [
 		who(ocn),
 		figure(assigned),
 		size > 0 && usageBar(assigned, size),
 	];
-	const heads = ['Holder', 'Numbers', 'Utilization'];
-	return html`<p class="back"><a href="#/pools">Pools</a></p>
-		<h1>${tel(`${prefix}*`)}</h1>
-		<p class="hint">${location && html`<bdi>${location}</bdi>.`}
-			${available != null && `${figure(available)} available,`}
-			${reserved > 0 && `${figure(reserved)} reserved,`} ${figure(aging)} aging.
-			Released numbers age for ${session.agingDays(prefix)} days.</p>
-		${table('Holders', heads, holders, cells, 'No carrier holds a number here yet.')}`;
+	const heads = [t('Holder'), t('Numbers'), t('Utilization')];
+	const list = [
+		location && [t('Location'), html`<bdi>${location}</bdi>`],
+		[t('Assigned'), usageBar(row.assigned, size)],
+		available != null && [t('Available'), figure(available)],
+		reserved > 0 && [t('Reserved'), figure(reserved)],
+		[t('Aging'), figure(aging)],
+		own?.open && [t('Exhausted'), exhaustion(row)],
+		[t('Aging period'), plural(session.agingDays(prefix), '{n} day', '{n} days')],
+		[
+			t('Consent period'),
+			hours ? plural(hours, '{n} hour', '{n} hours') : t('None: silence approves no port'),
+		],
+	];
+	return html`<p class="back"><a href="#/pools">${t('Pools')}</a></p>
+		<div class="tools"><h1>${tel(`${prefix}*`)}</h1>
+			<button data-write hidden=${!own} @click=${() => editPool(own)}>
+				${t('Change settings')}</button>
+		</div>
+		<div class="beside">${facts(list)}<div>
+			${table(t('Holders'), heads, holders, cells, t('No carrier holds a number here yet.'))}
+		</div></div>`;
 }
