@@ -12,6 +12,7 @@ import { importFile, syncFile } from './page-import.js';
 import { lookup } from './page-lookup.js';
 import { numberList } from './page-number-list.js';
 import { numberPage } from './page-number.js';
+import { overview } from './page-overview.js';
 import { pool, pools } from './page-pools.js';
 import { ports } from './page-ports.js';
 import { settings } from './page-settings.js';
@@ -28,6 +29,7 @@ const PAGES = new Map(
 		'': [t('Who serves this number?'), lookup],
 		'my-number': [t('My number'), subscriber],
 		'sign-in': [t('Sign in'), signIn],
+		overview: [t('Overview'), overview, 'staff', t('Overview')],
 		numbers: [t('Numbers'), numberList, 'staff', t('Numbers')],
 		'numbers/': [t('Number'), numberPage, 'staff'],
 		import: [t('Import numbers'), importFile, 'staff'],
@@ -50,7 +52,7 @@ const WATCH_MS = 5000;
 const main = $('#main');
 // A reader's key gets the pages of the authority.
 const isFor = readers => isStaff() && ['staff', me.ocn ? 'carrier' : 'authority'].includes(readers);
-const start = () => (me.ocn ? '#/numbers' : '#/holders');
+const searchPage = () => (me.ocn ? '#/numbers' : '#/holders');
 let turn = 0; // only the page that was asked for last is shown
 
 async function show({ isNew = true, news } = {}) {
@@ -66,7 +68,7 @@ async function show({ isNew = true, news } = {}) {
 		await session.renew();
 		if (own !== turn) return;
 		if (isStaff() && (page === signIn || (readers && !isFor(readers))))
-			return location.replace(start());
+			return location.replace('#/overview');
 		// The address stays, so its page comes after signing in.
 		if (readers && !isStaff())
 			[name, title, page, readers, digits] = ['sign-in', t('Sign in'), signIn];
@@ -217,7 +219,7 @@ addEventListener('keydown', event => {
 	if (event.key === '/') {
 		event.preventDefault();
 		if ($('[data-find]')) $('[data-find]').focus();
-		else location.hash = isStaff() ? start() : '#/';
+		else location.hash = isStaff() ? searchPage() : '#/';
 	}
 	if (event.key === '?') help();
 	$(`[data-key="${CSS.escape(event.key.toLowerCase())}"]`)?.click();

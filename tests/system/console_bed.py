@@ -145,8 +145,10 @@ class ConsoleTest(unittest.TestCase):
         self.page.go(f"{(registrar or self.registrar).url}/#/{address}")
         return self.page
 
-    def sign_in(self, key, address="sign-in", registrar=None):
+    def sign_in(self, key, address=None, registrar=None):
         """With the key of an OCN, of the authority, or in a file."""
+        if address is None:
+            address = "holders" if key == "authority" else "numbers"
         self.visit(address, registrar).choose_file(self.keys.get(key, key))
         self.page.sees("Sign out")
         return self.page

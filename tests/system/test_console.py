@@ -167,7 +167,7 @@ class Screens(ConsoleTest):
             page.choose_file(self.file(f"{name}.key", text))
             self.screen(f"sign-in-{name}", words)
         page.choose_file(self.add_key("audit.1510", "--may", "read"))
-        page.sees("Our numbers")
+        page.sees("Needs attention")
         page.open("numbers/12015550111")
         self.screen("number-readonly", "This key is read-only.", "Release")
         self.assertTrue(page.run("document.querySelector('.danger').disabled"))
