@@ -78,10 +78,6 @@ export function positionMap(onPick, around) {
 			zoomAnimation: false,
 			keyboardPanDelta: 20,
 			maxZoom: zoom.max,
-			maxBounds: [
-				[-90, -200],
-				[90, 200],
-			],
 		});
 		map.setView(...((point ?? around) ? [point ?? around, zoom.near] : WORLD));
 		if (tiles) L.tileLayer(tiles).addTo(map);

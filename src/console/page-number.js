@@ -141,13 +141,10 @@ function about({ number, carrier, reserved, aging_until: until, parent }, isOurs
 function valuesIn(event, num, set) {
 	const edits = editsOf(event);
 	if (!edits.length) return {};
+	const shown = value => html`<bdi>${textOf(value) || t('none')}</bdi>`;
+	const old = value => (value || event.type === 'changed') && html`<del>${shown(value)}</del> →`;
 	const words = edits.map(
-		([
-			name,
-			from,
-			to,
-		]) => html`${labelOf(name)}: <del><bdi>${textOf(from) || t('none')}</bdi></del>
-			→ <ins><bdi>${textOf(to) || t('none')}</bdi></ins><br>`,
+		([name, from, to]) => html`${labelOf(name)}: ${old(from)} <ins>${shown(to)}</ins><br>`,
 	);
 	if (event.type !== 'changed') return { words: html`${inWords(event)}<br>${words}` };
 	const others = changedNames(event).filter(name => name !== 'ocn' && !(name in event.changes));
