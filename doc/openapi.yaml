@@ -166,7 +166,7 @@ paths:
         - {name: prefix, in: query, schema: {type: string}}
         - {name: status, in: query, schema: {type: string, enum: [assigned, aging, reserved]}}
         - {name: only, in: query, description: "`own-route`: numbers with NAPTR records of their own", schema: {type: string, enum: [blocks, own-route, ported, locked]}}
-        - {name: q, in: query, description: "Part of the number, or of any property or subscriber value; case does not count", schema: {type: string}}
+        - {name: q, in: query, description: "Part of the number, with any punctuation, or of any property or subscriber value; case does not count", schema: {type: string}}
         - {name: field, in: query, description: "Search `q` only in this value", schema: {type: string, enum: [assignee, zip, contact, route, lrn, cnam, location]}}
         - {name: range, in: query, description: "Only what lies wholly in `FIRST..LAST`, or in a block", schema: {type: string}}
         - {$ref: "#/components/parameters/limit"}

@@ -121,9 +121,9 @@ is_match(struct number_scan *scan, const struct scan_item *item)
 {
 	char text[SUBJECT_TEXT];
 
-	return scan->search == NULL ||
-	    (scan->field == NULL &&
-		strstr(subject_format(text, item->subject), scan->search) !=
+	return scan->search == NULL || scan->search[0] == '\0' ||
+	    (scan->digits[0] != '\0' &&
+		strstr(subject_format(text, item->subject), scan->digits) !=
 		    NULL) ||
 	    has_text(scan, item->whois) ||
 	    has_text(scan, node_served(&scan->arena, &item->answer));
@@ -351,6 +351,23 @@ number_scan_run(struct number_scan *scan)
 	return status;
 }
 
+/* Drop the punctuation of a number, and the zeros that are dialled before a
+ * long one. */
+static void
+read_digits(char out[SUBJECT_TEXT], const char *text)
+{
+	enum { LONG_DIGITS = 7 };
+	size_t n = 0;
+
+	for (; *text != '\0' && n + 1 < SUBJECT_TEXT; text++) {
+		if (strchr(" ()-./", *text) == NULL)
+			out[n++] = *text;
+	}
+	out[*text == '\0' ? n : 0] = '\0';
+	for (; out[0] == '0' && n > LONG_DIGITS; n--)
+		memmove(out, out + 1, n);
+}
+
 static bool
 read_range(struct number_scan *scan)
 {
@@ -383,6 +400,8 @@ number_scan_init(struct number_scan *scan, struct http_call *call,
 		.only = ONLY_ANY,
 		.search = http_parameter(call, "q"),
 		.field = http_parameter(call, "field") };
+	if (scan->search != NULL && scan->field == NULL)
+		read_digits(scan->digits, scan->search);
 	return number_read_carrier(call, version, scan->holder) &&
 	    http_parameter_prefix(call, "prefix", &scan->prefix) &&
 	    read_range(scan) &&

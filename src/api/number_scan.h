@@ -53,6 +53,7 @@ struct number_scan {
 	void *arg;
 	struct reason reason;
 	/* private: */
+	char digits[SUBJECT_TEXT]; /* `search` as a part of a number, or "" */
 	size_t work;
 	struct arena arena;
 };

@@ -127,7 +127,14 @@ async function confirm(numbers, what, { carrier, route, reserved }, onDone) {
 			{ numbers, carrier: ocn, set },
 			{ query },
 		);
-	const { warnings = [] } = await send({ dry_run: true });
+	const { warnings = [] } = await send({ dry_run: true }).catch(problem => {
+		if (problem.status !== 409 && problem.code !== 'not-holder') throw problem;
+		throw new Problem(
+			t('Not all of them are available. {reason} Choose other numbers.', {
+				reason: problem.message,
+			}),
+		);
+	});
 	const names = { numbers: what, carrier: ocn && carrierName(ocn) };
 	const [verb, question, result] = reserved
 		? [t('Reserve'), t('Reserve {numbers}?', names), t('Reserved: {numbers}', names)]
@@ -153,7 +160,7 @@ async function confirm(numbers, what, { carrier, route, reserved }, onDone) {
 			present(
 				$('#allocated'),
 				result,
-				table(result, [t('Number or block')], done.numbers, one => [numberLink(one)]),
+				table(result, [t('Numbers')], done.numbers, one => [numberLink(one)]),
 			);
 			$('#allocated').scrollIntoView({ block: 'nearest' });
 			onDone();

@@ -20,7 +20,7 @@ import {
 import { actorOf, editsOf, inWords, isMove, labelOf } from './events.js';
 import { textOf } from './fields.js';
 import { parseNumber, parseNumberOrBlock, spell, tel } from './number-format.js';
-import { carriers, me } from './session.js';
+import { carrierName, carriers, me } from './session.js';
 import { plural, t } from './text.js';
 import { undo } from './undo.js';
 
@@ -99,7 +99,7 @@ async function answer(number, on) {
 		: t('The registry knows nothing of the time before a number came into it.');
 	return [
 		heading,
-		html`${table(t('Allocations, ports and releases'), [t('Time'), t('Number or block'), t('What')], events.filter(isMove), cells, none)}
+		html`${table(t('Allocations, ports and releases'), [t('Time'), t('Number'), t('What')], events.filter(isMove), cells, none)}
 			<p class="more">${t('Today: {carrier}', { carrier: who(now.carrier?.ocn) })}</p>
 			<p class="hint">${limit}</p>
 			<p class="buttons">${numberLink(number, t('Open the number'), 'button')}
@@ -127,11 +127,13 @@ const TYPES = [
 
 // The old and new values in an event, or in a line of an import's preview
 export const editList = (event, showsOld = true) =>
-	editsOf(event).map(
-		([name, from, to]) => html`<div>${labelOf(name)}:
-			${showsOld && html`<del><bdi>${textOf(from) || t('none')}</bdi></del> →`}
-			<ins><bdi>${textOf(to) || t('none')}</bdi></ins></div>`,
-	);
+	editsOf(event).map(([name, from, to]) => {
+		const label = { ocn: t('Carrier'), reserved: t('Reserved') }[name] ?? labelOf(name);
+		const shown = value =>
+			html`<bdi>${(name === 'ocn' ? carrierName(value) : textOf(value)) || t('none')}</bdi>`;
+		return html`<div>${label}: ${showsOld && html`<del>${shown(from)}</del> →`}
+			<ins>${shown(to)}</ins></div>`;
+	});
 
 const mayUndo = event =>
 	event.action_id && (isMove(event) || /changed|locked|reserved/.test(event.type));

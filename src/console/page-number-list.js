@@ -108,13 +108,7 @@ async function parameters() {
 		return { ...query, range: await rangeBetween(...ends) };
 	if (/^[^*]+\*$/.test(text) && isDigits(text.slice(0, -1)))
 		return { ...query, range: await parseNumberOrBlock(text) };
-	const q = isDigits(text) ? text.replace(/\D/g, '').replace(/^0+(?=\d{7})/, '') : text;
-	// Digits with punctuation may also be a postal code or an IP address.
-	const isValue =
-		q !== text &&
-		!text.startsWith('+') &&
-		(await api.get('numbers', { ...query, q: text, limit: 1 })).items.length;
-	return { ...query, q: isValue ? text : q };
+	return { ...query, q: text };
 }
 
 let search = 0; // only the latest search may fill the list
@@ -368,7 +362,7 @@ export async function numberList(query) {
 		</div>
 		<div class="tools search" role="search">
 			<input id="q" name="q" type="search" aria-label=${t('Search')} data-find
-				placeholder=${t('Number, subscriber, postal code, route, or first..last')}
+				placeholder=${t('Number, first..last, name, postal code, route')}
 				autocomplete="off" @input=${onInput} @keydown=${onKey}>
 			${choices}
 			<div class="kinds" role="group" aria-label=${t('Show')}>
@@ -428,12 +422,14 @@ function actions() {
 		${buttons}<button @click=${pressing(() => exportCsv(selectedNumbers()))}>${t('Export')}</button>`;
 }
 
-let lastEdit; // the latest bulk edit: what it did, and the ids of its actions
+// The latest bulk edit survives a reload: what it did, and the ids of its actions.
+const lastEditKey = () => `last-edit ${me.name}`;
 
 function lastEditBar() {
-	if (!lastEdit?.ids.length) return null;
+	const lastEdit = JSON.parse(sessionStorage.getItem(lastEditKey()));
+	if (!lastEdit) return null;
 	function dismiss() {
-		lastEdit = null;
+		sessionStorage.removeItem(lastEditKey());
 		bar.remove();
 	}
 	const bar = html`<p class="tools last-edit"><strong>${lastEdit.text}</strong>
@@ -448,8 +444,9 @@ async function bulk(rows, title, resultOf, request, options) {
 	const ids = [];
 	const act = async some => ids.push((await request(some.map(item => item.number))).action_id);
 	const { done, failed } = await inBatches(title, items, act, options);
-	lastEdit = { text: resultOf(done.length), ids };
-	refresh(lastEdit.text);
+	const text = resultOf(done.length);
+	if (ids.length) sessionStorage.setItem(lastEditKey(), JSON.stringify({ text, ids }));
+	refresh(text);
 	return failures(
 		t('{done} done, {failed} not', {
 			done: figure(done.length),

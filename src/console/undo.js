@@ -6,7 +6,8 @@ import { figure, html, ask, pressing, refresh } from './dom.js';
 import { plural, t } from './text.js';
 
 // Undo `actions`, { action_id, number? } each, in their order. Returns a table of what stays.
-export async function undo(actions) {
+// `onDone` is called if the registrar has handled them all.
+export async function undo(actions, onDone) {
 	const refused = [];
 	let [undone, kept] = [0, 0];
 	async function one([{ action_id, number }]) {
@@ -19,16 +20,19 @@ export async function undo(actions) {
 		kept += result.refused;
 	}
 	const { failed } = await inBatches(t('Undoing'), actions, one, { size: 1, lanes: 1 });
+	if (!failed.length) onDone?.();
 	refresh(plural(undone, '{n} change undone.', '{n} changes undone.'));
 	const counts = { done: figure(undone), failed: figure(kept + failed.length) };
 	return failures(t('{done} undone, {failed} not', counts), [...refused, ...failed]);
 }
 
 // A button that undoes the actions with these ids, the last one first
-export function undoButton(ids, onPress) {
+export function undoButton(ids, onDone) {
 	const act = pressing(async () => {
-		onPress?.();
-		const rest = await undo(ids.toReversed().map(action_id => ({ action_id })));
+		const rest = await undo(
+			ids.toReversed().map(action_id => ({ action_id })),
+			onDone,
+		);
 		if (rest) ask(t('Not everything was undone'), rest);
 	});
 	return html`<button type="button" data-write @click=${act}>${t('Undo')}</button>`;

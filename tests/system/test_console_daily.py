@@ -32,7 +32,7 @@ class Daily(ConsoleTest):
         for field, text, rows in (
                 ("zip", "55501", 2), ("", "MÜLLER", 3), ("", "192.0.2.7", 2),
                 ("", "201 555 0195 – 0204", 10), ("", "55501-1234", 2),
-                ("", "+12015557*", 3)):
+                ("", "001 (201) 555-012", 10), ("", "+12015557*", 3)):
             page.fill(field=field, q=text)
             self.lists(rows)
         self.screen("numbers-search", "Ann Müller, 55501-1234")
@@ -71,7 +71,8 @@ class Daily(ConsoleTest):
         page.fill(**{"from": "2020-01-01", "to": "2020-12-31"})
         page.press("Show")
         page.sees("No change in this period")
-        page.press("Numbers", "Undo")
+        page.go(f"{self.registrar.url}/#/numbers")
+        page.press("Undo")
         page.sees("150 changes undone")
         for number in ("12015550100", "12015550249"):
             self.assertNotIn("OOPS", self.answer(number))
@@ -81,8 +82,7 @@ class Daily(ConsoleTest):
         page.press("A range")
         page.fill(first="201 556 0000", last="0019")
         page.press("Continue")
-        page.until("a refusal", "document.querySelector('.general').innerText")
-        self.screen("allocate-range")
+        self.screen("allocate-range", "Not all of them are available")
         page.fill(first="201 556 3005", last="3029", route="sip:a@pbx.example")
         page.press("Continue")
         self.screen("allocate-confirm", "Allocate +1 201 556 3005 – 3029?")
@@ -134,7 +134,7 @@ class Daily(ConsoleTest):
         self.tick("[name=force]")
         page.sees("Refused 0")
         page.press("Ported 1")
-        self.screen("sync", "New 1", "Removed 1")
+        self.screen("sync", "New 1", "Removed 1", "→ The Cooperative")
         self.assertIn("ocn=2207", self.answer("19082000000"))
         page.press("Apply 3 differences")
         page.sees("2 numbers imported, 1 removed")
