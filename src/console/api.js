@@ -106,7 +106,8 @@ async function call(method, path, query, body, headers, pauses) {
 	if (!problem || response.status >= 500)
 		throw new Outage(headers?.['Idempotency-Key'] ? `${message} ${UNKNOWN}` : message);
 	if (response.status === 401 && path !== 'login') {
-		if (method !== 'GET') dispatchEvent(new Event('signed-out'));
+		// A person waits for this call, unlike for one that only keeps a page current.
+		if (method !== 'GET' || document.body.ariaBusy) dispatchEvent(new Event('signed-out'));
 		throw new Outage(t('Your sign-in has ended. Sign in again.'), undefined, problem);
 	}
 	throw new Problem(message, problem.field?.match(/([a-z_]+)[\d/]*$/)?.[1], problem);

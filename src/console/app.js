@@ -171,7 +171,10 @@ let isWatching = false;
 async function watch() {
 	if (isWatching || document.hidden) return;
 	isWatching = true;
-	const why = me ? await session.obstacle().catch(error => error.message) : '';
+	// After a sign-in has ended, the buttons must stay on: they lead to signing in again.
+	const why = me
+		? await session.obstacle().catch(error => (error.status === 401 ? '' : error.message))
+		: '';
 	isWatching = false;
 	if (why !== $('#notice').textContent) $('#notice').textContent = why;
 }

@@ -2,19 +2,7 @@
 import * as api from './api.js';
 import { Problem } from './api.js';
 import { confirmButton, contactLink, shownKey, state } from './components.js';
-import {
-	$,
-	ask,
-	day,
-	field,
-	figure,
-	general,
-	html,
-	minute,
-	refresh,
-	submitting,
-	table,
-} from './dom.js';
+import { $, ask, day, field, figure, general, html, refresh, submitting, table } from './dom.js';
 import { readContacts } from './fields.js';
 import * as session from './session.js';
 import { carrierName, me, readCarriers } from './session.js';
@@ -75,7 +63,7 @@ export function keyList(keys, ocn) {
 	const cells = key => [
 		html`<bdi>${key.name}</bdi><div class="hint"><bdi>${key.user}</bdi></div>`,
 		RIGHTS[key.may] ?? ROLES[key.role],
-		key.expires ? minute(key.expires) : t('Never'),
+		key.expires ? day(key.expires) : t('Never'),
 		html`${day(key.created)}<div class="hint">${creator(key)}</div>`,
 		...(key.name === me.name
 			? [t('Now, by you'), '']
@@ -158,8 +146,9 @@ async function carrierPage(ocn, heading) {
 		{
 			label: t('Default route'),
 			name: 'port_route',
-			hint: t('For a port that sets no route or routing number'),
-			placeholder: 'sip:{number}@gw.example',
+			hint: t('For a port that sets none. Example: {route}', {
+				route: 'sip:{number}@gw.example',
+			}),
 		},
 		{
 			label: t('Default routing number'),
@@ -177,7 +166,7 @@ async function carrierPage(ocn, heading) {
 		},
 	].map(one => field({ ...one, value: porting[one.name] }));
 	return html`${heading}
-		<div class="two even">
+		<div class="two profile">
 			<form novalidate @submit=${save}>
 				<h2>${t('Public profile')}</h2>
 				${fields.map(field)}

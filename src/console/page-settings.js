@@ -79,7 +79,7 @@ export async function settings() {
 		'@change': choose,
 	});
 	const page = html`<h1>${t('Settings')}</h1>
-		<div class="two even">
+		<div class="two profile">
 			<form novalidate @submit=${save}>
 				<h2>${t('Public profile')}</h2>
 				${name}${help}${file}<p class="buttons" id="logo"></p>
