@@ -51,7 +51,6 @@ function attribute(node, name, value) {
 
 export const $ = (selector, from = document) => from.querySelector(selector);
 export const figure = n => Number(n).toLocaleString(language);
-export const count = (n, one, many = one + 's') => `${figure(n)} ${n === 1 ? one : many}`;
 
 const LOCALE = language === 'en' ? 'en-GB' : language;
 const DAY = { day: 'numeric', month: 'short', year: 'numeric' };

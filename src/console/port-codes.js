@@ -119,7 +119,7 @@ export function codeForm(text) {
 			<form class="port" @submit=${make}>
 				${lines}${carrierField(t('New carrier'), me.ocn)}${general()}
 				<p class="buttons"><button class="main" data-write="all">${t('Create codes')}</button></p>
-				<p class="hint">A number has one code: a new one replaces an earlier one.</p>
+				<p class="hint">${t('A number has one code: a new one replaces an earlier one.')}</p>
 			</form>
 			<div id="result"></div>
 		</div>
