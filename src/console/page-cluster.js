@@ -18,7 +18,7 @@ async function read() {
 function summary(members) {
 	const voters = members.filter(one => one.role === 'voter');
 	return html`<p>${t('{up} of {voters} voters are up. Changes need {quorum}.', {
-		up: voters.filter(one => one.status !== 'down').length,
+		up: voters.filter(one => one.status === 'up').length,
 		voters: voters.length,
 		quorum: Math.floor(voters.length / 2) + 1,
 	})}</p>`;
