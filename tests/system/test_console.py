@@ -607,9 +607,10 @@ class Screens(ConsoleTest):
         self.screen("numbers-loading", "Loading")
 
     def test_size(self):
+        """Half of the 300 kB of a page is left for libraries and data"""
         files = pathlib.Path(bed.Options.top, "src/console").glob("[a-z]*")
         self.assertLess(sum(len(zlib.compress(one.read_bytes(), 9))
-                            for one in files), 100000)
+                            for one in files), 150000)
 
     def test_cookie_does_not_count_for_another_origin(self):
         """Cookies ignore the port, so the browser sends ours along"""

@@ -154,7 +154,7 @@ http_who_am_i(struct http_call *call)
 	const bool has_field = http_header(call, "Authorization") != NULL;
 
 	if (call->exchange->token.began_s != 0) {
-		/* a script must not be able to exchange the cookie for a token */
+		/* no script may exchange the cookie for a token */
 		reply_with_token(call, has_field);
 		return;
 	}
