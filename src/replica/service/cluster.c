@@ -189,7 +189,8 @@ on_receive(void *arg, uint32_t from, enum peer_frame type, struct blob body)
 	size_t len = sizeof(struct peer_message) + body.len;
 
 	if (type == PEER_HEALTH) {
-		cluster_health_receive(cluster, from, body);
+		cluster_health_receive(peer_message_create(cluster, from, type,
+		    body));
 		return;
 	}
 	pthread_mutex_lock(&cluster->mutex);

@@ -39,18 +39,21 @@ cluster_health_send(struct cluster *cluster, struct blob report)
 }
 
 void
-cluster_health_receive(struct cluster *cluster, uint32_t from,
-    struct blob report)
+cluster_health_receive(struct peer_message *report)
 {
+	struct cluster *cluster = report->cluster;
+
 	pthread_mutex_lock(&cluster->mutex);
-	const struct registrar *row = registrar_by_id(&cluster->members, from);
-	if (row != NULL && report.len <= CLUSTER_HEALTH_MAX) {
+	const struct registrar *row = registrar_by_id(&cluster->members,
+	    report->from);
+	if (row != NULL && report->len <= CLUSTER_HEALTH_MAX) {
 		struct peer_health
 		    *last = &cluster->health[row - cluster->members.rows];
 		free(last->report);
-		last->report = peer_message_create(cluster, from, PEER_HEALTH,
-		    report);
+		last->report = report;
 		last->stale_ms = clock_mono_ms() + STALE_MS;
+	} else {
+		free(report);
 	}
 	pthread_mutex_unlock(&cluster->mutex);
 }

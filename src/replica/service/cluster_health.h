@@ -15,6 +15,7 @@ enum {
 };
 
 struct cluster;
+struct peer_message;
 
 /* Whether there is another registrar to report to. NULL is allowed. */
 bool cluster_health_is_wanted(struct cluster *cluster);
@@ -22,9 +23,8 @@ bool cluster_health_is_wanted(struct cluster *cluster);
 /* Send our report to all connected registrars. */
 void cluster_health_send(struct cluster *cluster, struct blob report);
 
-/* Keep a copy of a member's report, in place of its last one. */
-void cluster_health_receive(struct cluster *cluster, uint32_t from,
-    struct blob report);
+/* Keep a member's report in place of its last one. Takes ownership. */
+void cluster_health_receive(struct peer_message *report);
 
 /* Copy a member's last report into the arena. NULL is allowed for cluster.
  * @return empty if it has missed three reports in a row. */
