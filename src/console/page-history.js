@@ -8,6 +8,7 @@ import {
 	day,
 	field,
 	html,
+	isoDay,
 	minute,
 	present,
 	pressing,
@@ -27,9 +28,8 @@ import { undo } from './undo.js';
 const DAY_MS = 24 * 60 * 60 * 1000;
 const PAGE_EVENTS = 100;
 
-const utcDay = ms => new Date(ms).toISOString().slice(0, 10);
-const localDay = ms => utcDay(ms - new Date(ms).getTimezoneOffset() * 60000);
-const today = () => utcDay(api.now()); // the registry answers for days of UTC
+const localDay = ms => isoDay(ms - new Date(ms).getTimezoneOffset() * 60000);
+const today = () => isoDay(api.now()); // the registry answers for days of UTC
 const dayIn = (query, name) =>
 	/^\d{4}-\d\d-\d\d$/.test(query.get(name)) && Date.parse(query.get(name)) > DAY_MS
 		? query.get(name)

@@ -17,6 +17,7 @@ import {
 	say,
 	whenShown,
 } from './dom.js';
+import { readDraft, writeDraft } from './drafts.js';
 import { readHistory } from './events.js';
 import { LABELS, patchOf } from './fields.js';
 import { Grid } from './grid.js';
@@ -423,13 +424,13 @@ function actions() {
 }
 
 // The latest bulk edit survives a reload: what it did, and the ids of its actions.
-const lastEditKey = () => `last-edit ${me.name}`;
+const LAST_EDIT = 'last-edit';
 
 function lastEditBar() {
-	const lastEdit = JSON.parse(sessionStorage.getItem(lastEditKey()));
+	const lastEdit = readDraft(LAST_EDIT);
 	if (!lastEdit) return null;
 	function dismiss() {
-		sessionStorage.removeItem(lastEditKey());
+		writeDraft(LAST_EDIT);
 		bar.remove();
 	}
 	const bar = html`<p class="tools last-edit"><strong>${lastEdit.text}</strong>
@@ -445,7 +446,7 @@ async function bulk(rows, title, resultOf, request, options) {
 	const act = async some => ids.push((await request(some.map(item => item.number))).action_id);
 	const { done, failed } = await inBatches(title, items, act, options);
 	const text = resultOf(done.length);
-	if (ids.length) sessionStorage.setItem(lastEditKey(), JSON.stringify({ text, ids }));
+	if (ids.length) writeDraft(LAST_EDIT, { text, ids });
 	refresh(text);
 	return failures(
 		t('{done} done, {failed} not', {
