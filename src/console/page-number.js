@@ -157,10 +157,9 @@ function valuesIn(event, num, set) {
 
 // Back to the list, and on to its next number
 function navigation(number) {
-	if (!me.ocn) return html`<p class="back"><a href="#/holders">${t('Look up')}</a></p>`;
 	const { at, total, before, after } = neighbors(number) ?? {};
 	return html`<p class="back">
-		<a href=${listAddress()}>${t('Our numbers')}</a>
+		<a href=${listAddress()}>${me.ocn ? t('Our numbers') : t('Numbers')}</a>
 		${(before || after) && html`<span class="hint">${t('{n} of {total}', { n: figure(at + 1), total })}</span>`}
 		${before && html`<a data-key="k" href=${numberAddress(before)}>${t('Previous')}</a>`}
 		${after && html`<a data-key="j" href=${numberAddress(after)}>${t('Next')}</a>`}
