@@ -15,7 +15,7 @@ const ORDER_MAX = 1000; // numbers and blocks
 
 // Wrong PINs and codes count, so checking a list again does not send them again.
 const wrongSecrets = new Set();
-addEventListener('hashchange', () => wrongSecrets.clear());
+setInterval(() => wrongSecrets.clear(), 3 * 60 * 1000); // the holder may have set the PIN since
 
 // Give an item its number, its losing carrier and its proof, or throw why it cannot be ported.
 async function check(item, to) {
@@ -146,7 +146,8 @@ function termsForm(onDone) {
 			hint: t('Optional. Both carriers see it.'),
 		},
 	];
-	const form = html`<form class="port more" novalidate @submit=${send}>
+	const form = html`<form class="port more" novalidate @submit=${send}
+		@reset=${() => ($('.due', form).hidden = true)}>
 		${when}<div class="due" hidden>${dueField(t('Due time'))}</div>
 		${fields.map(field)}${general()}
 		<p class="buttons"><button class="main" data-write="all"></button></p>
@@ -188,6 +189,7 @@ export function orderForm(text) {
 		];
 		const left = failed.flatMap(({ numbers, why }) => numbers.map(number => ({ number, why })));
 		refused = [...left, ...refused];
+		if (!refused.length) for (const form of page.querySelectorAll('form')) form.reset();
 		present(place, plural(done.length, '{n} order placed', '{n} orders placed'), [
 			done.length > 0 &&
 				table(t('Orders'), [t('Numbers'), t('Losing carrier'), t('Status')], done, cells),
@@ -240,7 +242,7 @@ export function orderForm(text) {
 			<form class="port" @submit=${send} @input=${outdate}>
 				${lines}${!me.ocn && carrierField(t('New carrier'))}${general()}
 				<p class="buttons"><button class="main" data-write="all">${t('Check numbers')}</button></p>
-				<p class="hint">${t('Nothing is ordered yet.')}</p>
+				<p class="hint">${t('A check does not place an order.')}</p>
 			</form>
 			<div id="result"></div>
 		</div>
