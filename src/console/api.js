@@ -67,8 +67,6 @@ function explain({ status, code, field, detail }, path) {
 		return t('This is not possible right now. Try again later.');
 	if (status === 401) return t('You have to sign in for this.');
 	if (field === '/number' || (path === 'spelling' && status === 400)) return BAD_NUMBER;
-	if (field?.includes('/contact'))
-		return t('Write an e-mail address, or a telephone number with + and country code.');
 	return t('The registry has refused this ({code}). Ask your carrier.', { code });
 }
 

@@ -128,19 +128,31 @@ function attention([requests, keys, pins, ...failures]) {
 					[],
 					requestRow,
 					true,
-					'#/ports',
+					'#/ports?state=pending&direction=out',
 					t('More than {n} port-out requests need an answer', { n }),
 				)
-			: some(urgent, requestRow, false, '#/ports', t('All {n} port-out requests', { n })),
+			: some(
+					urgent,
+					requestRow,
+					false,
+					'#/ports?state=pending&direction=out',
+					t('All {n} port-out requests', { n }),
+				),
 		some(
 			groups(failed, 'port'),
 			failureRow,
 			failures.some(list => list.isCut),
-			'#/ports',
+			'#/ports?state=closed',
 			t('More failed ports'),
 		),
 		some(expiring, keyRow, false, '#/carrier', t('More expiring keys')),
-		some(groups(guessed, 'number'), pinRow, pins.isCut, '#/changes?type=pin-wrong', t('More wrong PINs')),
+		some(
+			groups(guessed, 'number'),
+			pinRow,
+			pins.isCut,
+			'#/changes?type=pin-wrong',
+			t('More wrong PINs'),
+		),
 	].flat(2);
 	return rows.length
 		? html`<ul class="lines attention">${rows}</ul>`

@@ -4,9 +4,10 @@ import { Problem } from './api.js';
 import { inBatches } from './batch.js';
 import { carrierField, chosenCarrier, who } from './components.js';
 import { $, field, figure, general, html, present, submitting, table, wrong } from './dom.js';
+import { readDraft, writeDraft } from './drafts.js';
 import { LABELS, patchOf } from './fields.js';
 import { digitsOf, parseNumberOrBlock, tel } from './number-format.js';
-import { itemsOf, linesOf, proofsOf, readLines } from './port-list.js';
+import { hasSecrets, itemsOf, linesOf, proofsOf, readLines } from './port-list.js';
 import { dueField, orderLink, outlookOf, readDue, stateOf } from './port-orders.js';
 import { carrierName, carriers, me } from './session.js';
 import { plural, t } from './text.js';
@@ -189,7 +190,10 @@ export function orderForm(text) {
 		];
 		const left = failed.flatMap(({ numbers, why }) => numbers.map(number => ({ number, why })));
 		refused = [...left, ...refused];
-		if (!refused.length) for (const form of page.querySelectorAll('form')) form.reset();
+		if (!refused.length) {
+			for (const form of page.querySelectorAll('form')) form.reset();
+			writeDraft('port-order');
+		}
 		present(place, plural(done.length, '{n} order placed', '{n} orders placed'), [
 			done.length > 0 &&
 				table(t('Orders'), [t('Numbers'), t('Losing carrier'), t('Status')], done, cells),
@@ -220,14 +224,17 @@ export function orderForm(text) {
 		);
 	});
 	// What was checked cannot be ordered once the list says something else.
-	const outdate = () => $('form', place)?.remove();
+	function outdate({ currentTarget: { lines } }) {
+		$('form', place)?.remove();
+		writeDraft('port-order', !hasSecrets(lines.value) && lines.value);
+	}
 	const lines = field({
 		label: t('Numbers'),
 		name: 'lines',
 		area: 10,
 		'data-find': true,
 		spellcheck: 'false',
-		value: text,
+		value: text || readDraft('port-order'),
 		hint: t(
 			'One number or range a line, then its PIN or port code if you have one. You can paste two columns of a spreadsheet.',
 		),

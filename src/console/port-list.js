@@ -30,6 +30,8 @@ function split(line) {
 	return { text, secret };
 }
 
+export const hasSecrets = text => linesOf(text).some(line => split(line).secret);
+
 // An item for each number or block of a line. The caller reports what cannot be read.
 export async function itemsOf(line) {
 	const { text, secret } = split(line.replace(/(?<=\d) *\.\. *(?=[+(\d])/, '..'));

@@ -51,7 +51,12 @@ class Ports(ConsoleTest):
 
         self.sign_in("1510", "ports")
         page.press("New port order")
+        page.fill(lines="(609) 555-0144")
+        page.go(f"{self.registrar.url}/#/ports?view=new")
+        page.press("Check numbers")
+        page.sees("1 can be ported")
         page.fill(lines="(609) 555-0144 493821")
+        self.assertNotIn("493821", page.run("JSON.stringify(sessionStorage)"))
         page.press(*["Check numbers"] * 7)  # must not lock the PIN
         page.sees("The PIN is wrong")
         lines = (f"{codes}(609) 555-0144 {PIN}\n+1 609 555 0145\n6095550145\n"
