@@ -1,10 +1,16 @@
-EXTRA_DIST += doc/architecture.md doc/consensus.md doc/disk-format.md \
-	doc/api.md doc/csv.md doc/openapi.yaml doc/dnssec.md \
-	doc/fuzzing.md doc/invariants.md doc/monitoring.md doc/operations.md \
-	doc/peer-protocol.md doc/rfc-map.md doc/scaling.md doc/security.md \
-	doc/history.md doc/reading.md doc/simulator.md doc/subscribers.md doc/update.md \
-	doc/console.md doc/console.png doc/dashboard.png doc/https.md \
-	doc/migration.md doc/porting.md doc/words.md
+# The documents are distributed and installed by pattern; mkdocs.yml lists them.
+DOCUMENTS = *.md *.png *.svg *.css *.yaml decisions/*.md examples/*
+each_document = cd $(srcdir)/doc && for f in $(DOCUMENTS); do \
+	test ! -f "$$f" || echo "$$f"; done
+copy_documents = for f in `$(each_document)`; do \
+	$(MKDIR_P) "$$to/`dirname $$f`" && \
+	$(INSTALL_DATA) $(srcdir)/doc/$$f "$$to/$$f" || exit; done
+dist-hook:
+	@to="$(distdir)/doc"; $(copy_documents)
+install-data-hook:
+	@to="$(DESTDIR)$(docdir)"; $(copy_documents)
+uninstall-hook:
+	@for f in `$(each_document)`; do rm -f "$(DESTDIR)$(docdir)/$$f"; done
 
 # Manual pages and shell completion: doc/gen puts what the tables of settings,
 # commands and counters say into templates, at build time.
@@ -41,15 +47,3 @@ doc/e164d.conf.5: doc/e164d.conf.5.in $(GENERATE)
 # Sample data, each file loaded by tests/system/test_samples.py
 EXTRA_DIST += zones/README.md zones/numbers.csv zones/2015926696.csv \
 	zones/2015926696.zone zones/plan.zone
-
-EXTRA_DIST += \
-	doc/decisions/0001-engine-is-a-layer.md \
-	doc/decisions/0002-readers-announce-slots.md \
-	doc/decisions/0003-store-only-what-was-written.md \
-	doc/decisions/0004-serial-outside-the-record.md \
-	doc/decisions/0005-private-environment.md \
-	doc/decisions/0006-mark-holds-last-record.md \
-	doc/decisions/0008-import-asks-the-registry.md \
-	doc/decisions/0009-own-code-that-stays.md \
-	doc/decisions/0010-plain-udp-sockets.md \
-	doc/decisions/README.md
