@@ -331,8 +331,7 @@ report_orders(struct undo_job *job)
 	for (size_t i = 0; i < job->n_orders; i++) {
 		snprintf(text, sizeof text,
 		    "the port order %s stands: cancel it if it is open; once "
-		    "it "
-		    "is completed, the authority can undo it by this id",
+		    "it is completed, the authority can undo it by this id",
 		    action_format(id, &job->orders[i]));
 		report(job, "error", ERROR_CODE_ORDER_STATE, text);
 	}

@@ -37,10 +37,9 @@ bench-lists: tests/bench/bench_lists
 
 bench: all
 	$(srcdir)/tests/bench/run-country --builddir $(builddir)
-	$(srcdir)/tests/bench/run-cluster --builddir $(builddir)
+	$(srcdir)/tests/bench/run-cluster --builddir $(builddir) --only idle
 	$(srcdir)/tests/bench/run-block --builddir $(builddir)
 	$(MAKE) $(AM_MAKEFLAGS) bench-lists
-	$(srcdir)/tests/bench/run --builddir $(builddir)
 	$(srcdir)/tests/bench/run-updates --builddir $(builddir)
 	$(srcdir)/tests/bench/run-updates --builddir $(builddir) --only tmpfs
 	$(srcdir)/tests/bench/run-updates --builddir $(builddir) --only e164d,tmpfs --realtime
@@ -50,6 +49,14 @@ bench: all
 	$(srcdir)/tests/bench/run-events --builddir $(builddir)
 	$(srcdir)/tests/bench/run-transfers --builddir $(builddir)
 	$(srcdir)/tests/bench/run-dnssec --builddir $(builddir)
+	$(MAKE) $(AM_MAKEFLAGS) bench-readme
+# The table of README.md.
+CLEANFILES += ratios.md
+bench-readme: all
+	rm -f ratios.md
+	$(srcdir)/tests/bench/run --builddir $(builddir) --ratios ratios.md
+	$(srcdir)/tests/bench/run-cluster --builddir $(builddir) --only allocation --ratios ratios.md
+	@cat ratios.md
 bench-api: all
 	$(srcdir)/tests/bench/run-api --builddir $(builddir)
 bench-country: all
@@ -65,7 +72,7 @@ bench-transfers: all
 bench-soak: all
 	$(srcdir)/tests/bench/run-soak --builddir $(builddir)
 .PHONY: bench bench-country bench-dnssec bench-cluster bench-image bench-soak \
-	bench-api bench-transfers bench-updates
+	bench-api bench-readme bench-transfers bench-updates
 
 EXTRA_PROGRAMS += tests/bench/bench_store
 tests_bench_bench_store_SOURCES = tests/bench/bench_store.c

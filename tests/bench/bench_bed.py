@@ -112,6 +112,27 @@ class PinnedKnot(stock.Knot):
         return on_cpu(0, super().command())
 
 
+class PinnedBind(stock.Bind):
+    def conf(self):
+        return super().conf().replace(
+            "recursion no;", "recursion no; minimal-responses yes;")
+
+    def command(self):
+        return on_cpu(0, super().command())
+
+
+def add_ratios(path, title, ratios):
+    """Append a row to the README's table. ratios: by name of the other server."""
+    others = ("Knot", "NSD", "BIND", "etcd")
+    with open(path, "a", encoding="utf-8") as out:
+        if out.tell() == 0:
+            print("| relative to e164d |", " | ".join(others), "|", file=out)
+            print("| --- |" + " ---: |" * len(others), file=out)
+        print(f"| {title} |", " | ".join(
+            f"{ratios[name]:.{int(ratios[name] < 10)}f}×" if name in ratios else ""
+            for name in others), "|", file=out)
+
+
 def null_responder(where):
     """Start udpnull on CPU 0; its process and its port."""
     port = bed.free_port()

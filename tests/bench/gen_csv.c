@@ -38,7 +38,7 @@ main(int argc, char **argv)
 			e164(b->id, x, num);
 			uint64_t h = mix64(seed ^ ((uint64_t)b->id * 1000 + x));
 			cnam_text(cnam, sizeof cnam, h, num, unshared);
-			printf("%s,%u,sip:+%s@sip.carrier%u.example,1%03u555%"
+			printf("%s,%u,sip:+%s@sip.carrier%u.example,+1%03u555%"
 			       "04u,%s,%u,,,\n",
 			    num, b->ocn, num, b->ocn, 200 + b->ocn % 800u,
 			    b->ocn, cnam, 1000 + (unsigned)(h >> 40) % 9000);

@@ -1,5 +1,6 @@
 """import --sync follows a list, by the table in doc/csv.md."""
 
+import concurrent.futures
 import itertools
 import random
 import unittest
@@ -236,6 +237,23 @@ class Sync(unittest.TestCase):
         self.assertFalse(self.send("1*,,delete 1000,A 2*,A", "",
                                    "number,ocn,action")["ok"])
         self.assertEqual(self.stored(), ["1*"])
+
+    @bed.slow
+    def test_a_second_run_finishes_an_interrupted_sync(self):
+        """1,000 blocks are split. The registrar dies when the first part is in."""
+        self.sync(" ".join(f"{i:03}*,A" for i in range(1000)))
+        self.edit("999*", ROUTE)
+        rows = " ".join(f"{i:03}0..{i:03}4,A {i:03}5..{i:03}9,B" for i in range(1000))
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            pool.submit(self.sync, rows)
+            bed.until("the first part", lambda: self.holder("0005") == "B")
+            self.registrar.kill()
+        self.registrar.start()
+        self.assertIn("uri", self.show("9990"))
+        self.sync(rows)
+        self.assertIn("uri", self.show("9990"))
+        self.expect("9990=A 9995=B")
+        self.assertNotIn("000*", self.stored())
 
     def test_random_files(self):
         """Whatever came before, the holders are those of the last file and of
