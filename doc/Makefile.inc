@@ -1,5 +1,5 @@
 # The documents are distributed and installed by pattern; mkdocs.yml lists them.
-DOCUMENTS = *.md *.png *.svg *.css *.yaml decisions/*.md examples/*
+DOCUMENTS = *.md *.png *.svg *.css *.yaml examples/*
 each_document = cd $(srcdir)/doc && for f in $(DOCUMENTS); do \
 	test ! -f "$$f" || echo "$$f"; done
 copy_documents = for f in `$(each_document)`; do \
@@ -11,6 +11,15 @@ install-data-hook:
 	@to="$(DESTDIR)$(docdir)"; $(copy_documents)
 uninstall-hook:
 	@for f in `$(each_document)`; do rm -f "$(DESTDIR)$(docdir)/$$f"; done
+
+# The documentation site. Browsers run its search only over HTTP.
+EXTRA_DIST += mkdocs.yml doc/gen/reference
+html-local:
+	mkdocs build --strict -f $(srcdir)/mkdocs.yml -d $(abs_builddir)/html
+	@cd html && rm -rf gen Makefile.inc *.in *.[58]
+	@echo 'To read it: python3 -m http.server -b 127.0.0.1 -d $(abs_builddir)/html'
+mostlyclean-local:
+	rm -rf html
 
 # Manual pages and shell completion: doc/gen puts what the tables of settings,
 # commands and counters say into templates, at build time.

@@ -1,0 +1,61 @@
+# The documentation site: `make html`. It loads nothing from the network.
+site_name: e164d
+docs_dir: doc
+site_dir: html
+use_directory_urls: false
+theme:
+  name: readthedocs
+  highlightjs: false
+extra_css: [site.css]
+markdown_extensions:
+  - toc: {permalink: "#"}
+nav:
+  - Overview: index.md
+  - Tutorials:
+      - A first registry: first-registry.md
+      - A carrier's first day: first-day.md
+      - Porting a number: first-port.md
+  - How-to for carriers:
+      - Use the HTTP API: api.md
+      - Look numbers up: reading.md
+      - Follow history and events: history.md
+      - Connect a SIP server: sip.md
+      - Serve subscribers: subscribers.md
+      - Use the web console: console.md
+  - How-to for operators:
+      - Deploy three registrars: deploy.md
+      - HTTPS and single sign-on: https.md
+      - Migrate existing data: migration.md
+      - Add secondaries: secondaries.md
+      - Sign the zone (DNSSEC): dnssec.md
+      - Monitor: monitoring.md
+      - Back up and restore: backup.md
+      - Operate a cluster: operations.md
+      - Troubleshoot: troubleshooting.md
+  - Reference:
+      - HTTP API: api-reference.md
+      - DNS UPDATE: update.md
+      - Port orders: porting.md
+      - Attributes: attributes.md
+      - CSV files: csv.md
+      - Configuration: configuration.md
+      - Commands: commands.md
+      - Error codes: errors.md
+      - Log messages: log-messages.md
+      - Metrics and checks: metrics.md
+      - Limits: limits.md
+      - Glossary: words.md
+  - Explanation:
+      - Architecture: architecture.md
+      - Blocks and wildcards: blocks.md
+      - Consensus: consensus.md
+      - Security model: security.md
+      - Scaling: scaling.md
+  - Internals:
+      - Design decisions: decisions.md
+      - Disk format: disk-format.md
+      - Peer protocol: peer-protocol.md
+      - Invariants: invariants.md
+      - RFC map: rfc-map.md
+      - Simulator: simulator.md
+      - Fuzzing: fuzzing.md
