@@ -556,17 +556,6 @@ tls_open(struct tls *out, const char *path, enum tls_use use,
 	return OK;
 }
 
-SSL *
-tls_client_session(const struct tls *tls)
-{
-	const struct context *context = tls->context;
-	SSL *ssl = SSL_new(context->ssl);
-
-	if (ssl != NULL)
-		SSL_set_read_ahead(ssl, 0); /* as in ssl_accept */
-	return ssl;
-}
-
 void
 tls_close(struct tls *tls)
 {

@@ -78,10 +78,6 @@ void tls_set_chain(const struct tls *tls, struct tls_chain *chain);
 /* tls_chain_expiry_s of the chain in use; 0 also if tls is not open. */
 uint64_t tls_expiry_s(const struct tls *tls);
 
-/* A client's session for a bufferevent of libevent, which owns it. NULL: no
- * memory. */
-struct ssl_st *tls_client_session(const struct tls *tls);
-
 /* The hash of the public key that the other end presented.
  * @return false: it presented none, or the handshake is incomplete. */
 bool tls_peer_key(const struct ssl_st *ssl, struct hash *out);

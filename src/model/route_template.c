@@ -94,13 +94,6 @@ route_template_encode(struct writer *out, struct blob text)
 	return NULL;
 }
 
-bool
-route_is_plain(struct blob rdata)
-{
-	return rdata.len >= sizeof front &&
-	    memcmp(rdata.data, front, sizeof front - 1) == 0;
-}
-
 /* Write a replacement with placeholders in place of its references. */
 static bool
 decode_uri(char out[ROUTE_TEXT_MAX], struct blob uri, unsigned n_groups)

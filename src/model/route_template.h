@@ -24,10 +24,6 @@ enum {
  */
 const char *route_template_encode(struct writer *out, struct blob text);
 
-/* Whether NAPTR rdata has the order, preference, flag and service that
- * route_template_encode writes. */
-bool route_is_plain(struct blob rdata);
-
 /* The template of a NAPTR record. @return false: no template expresses this
  * record. */
 bool route_template_decode(char out[ROUTE_TEXT_MAX], struct blob rdata);
