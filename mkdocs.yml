@@ -4,25 +4,26 @@ docs_dir: doc
 site_dir: html
 use_directory_urls: false
 theme:
-  name: readthedocs
+  name: mkdocs
+  navigation_depth: 3
   highlightjs: false
 extra_css: [site.css]
 markdown_extensions:
   - toc: {permalink: "#"}
 nav:
-  - Overview: index.md
+  - Home: index.md
   - Tutorials:
       - A first registry: first-registry.md
       - A carrier's first day: first-day.md
       - Porting a number: first-port.md
-  - How-to for carriers:
+  - For carriers:
       - Use the HTTP API: api.md
       - Look numbers up: reading.md
       - Follow history and events: history.md
       - Connect a SIP server: sip.md
       - Serve subscribers: subscribers.md
       - Use the web console: console.md
-  - How-to for operators:
+  - For operators:
       - Deploy three registrars: deploy.md
       - HTTPS and single sign-on: https.md
       - Migrate existing data: migration.md
