@@ -5,6 +5,7 @@ site_dir: html
 use_directory_urls: false
 theme:
   name: mkdocs
+  nav_style: dark
   navigation_depth: 3
   highlightjs: false
 extra_css: [site.css]
