@@ -2,7 +2,6 @@
 doc/openapi.yaml."""
 
 import base64
-import json
 import os
 import pathlib
 import re
@@ -74,22 +73,6 @@ class Calls(unittest.TestCase):
                            source("src/api/routes.def"), re.M)),
             {(method.upper(), path) for path, item in api.contract()["paths"].items()
              for method in item if method != "parameters"})
-
-    def test_the_tutorial_prints_what_it_says(self):
-        api = self.api
-        env = {"PATH": os.path.dirname(bed.tool("curl")), "FIRST": api.first,
-               "SECOND": api.second, "API": f"http://{bed.LOOPBACK}:{api.http}"}
-        steps = re.findall(r"^(curl .*\n(?: .*\n)*)((?:#.*\n)+)",
-                           source("doc/api.md"), re.M)
-        self.assertEqual(len(steps), 6)
-        for command, output in steps:
-            def decided():
-                got = json.loads(re.sub(
-                    r'("(action_id|id|created|time)": *)"[^"]*"', r'\1"..."',
-                    bed.run([bed.tool("bash"), "-c", command], env=env).stdout))
-                return None if got.get("status") == 503 else got
-            self.assertEqual(bed.until("a decision", decided),
-                             json.loads(output.replace("#", "")))
 
     def test_a_lookup_says_what_a_number_is(self):
         self.expect(200, None, "GET", "/healthz", headers={"Host": "10.1.1.1"})

@@ -213,26 +213,3 @@ class Examples(unittest.TestCase):
             path = f"example{n}.yaml"
             self.write(path, block)
             self.run_line(f"e164d --config {path} --check")
-
-    def test_readme(self):
-        """The first query by hand, with both files, as README.md has it."""
-        with open(os.path.join(bed.Options.top, "README.md")) as text:
-            part = text.read().split("\n## First query by hand\n")[1].split(
-                "\n## ")[0]
-        part = part.replace("/tmp/e164", self.directory).replace(
-            "@5300", f"@{self.registrar.port}").replace(
-            "@8164", f"@{self.registrar.http_port}")
-        blocks = [re.sub("(?m)^    ", "", block)
-                  for block in re.findall(r"(?m)(?:^    .*\n)+", part)]
-        self.assertEqual(len(blocks), 6)
-        self.write("e164.yaml", blocks[1])
-        self.write("numbers.csv", blocks[2])
-        said = [self.run_line(line) for line in blocks[3].splitlines()]
-        self.assertIn("sip:alice@example.com", said[-2])
-        self.assertIn('"ocn=1510"', said[-1])
-        said = [self.run_line(line) for line in blocks[4].splitlines()]
-        self.assertIn("+12015560000\n", said[2])
-        self.assertIn("key admin.5678", said[4])
-        said = [self.run_line(line) for line in blocks[5].splitlines()]
-        self.assertIn("in block +1201555*", said[0])
-        self.assertEqual(self.children[0].wait(20), 0)

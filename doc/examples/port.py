@@ -1,0 +1,19 @@
+# Ports a number. Without a PIN, the order is pending until the holder answers.
+# usage: API=URL KEY=NAME:SECRET python3 port.py NUMBER ROUTE [PIN]
+import base64, json, os, sys
+from urllib.error import HTTPError
+from urllib.request import Request, urlopen
+
+number, route, *pin = sys.argv[1:]
+body = {"numbers": [number], "set": {"properties": {"route": route}}}
+if pin:
+    body["pin"] = pin[0]
+request = Request(os.environ["API"] + "/v1/ports", json.dumps(body).encode(), {
+    "Authorization": "Basic " + base64.b64encode(os.environ["KEY"].encode()).decode(),
+    "Content-Type": "application/json",
+})
+try:
+    answer = json.load(urlopen(request))
+except HTTPError as error:
+    sys.exit("{code}: {detail}".format(**json.load(error)))
+print(answer["id"], answer["state"])
