@@ -260,9 +260,10 @@ enum { VARINT_MAX = 10 }; /* bytes */
 static inline void
 write_varint(struct writer *w, uint64_t v)
 {
-	for (; v > 0x7f; v >>= 7)
-		write_u8(w, (uint8_t)(v | 0x80));
-	write_u8(w, (uint8_t)v);
+	do {
+		write_u8(w, (uint8_t)(v > 0x7f ? v | 0x80 : v));
+		v >>= 7;
+	} while (v > 0);
 }
 
 /* Read a varint. An overlong one sets the reader's error flag. */
