@@ -70,6 +70,19 @@ AC_SUBST([AM_CFLAGS])
 AC_SUBST([AM_CPPFLAGS])
 AC_SUBST([AM_LDFLAGS])
 
+# --- the system: 64 bits, and what e164d needs beyond POSIX
+AC_COMPILE_IFELSE([AC_LANG_SOURCE([[_Static_assert(sizeof(void *) >= 8, "");]])], [],
+  [AC_MSG_ERROR([a 64-bit system is needed: e164d keeps all numbers in memory, and a country does not fit into a 32-bit address space])])
+for header in sys/queue.h sys/eventfd.h sys/prctl.h sys/signalfd.h; do
+  AC_CHECK_HEADER([$header], [],
+    [AC_MSG_ERROR([$header is missing: e164d needs Linux with glibc 2.34 or later])])
+done
+for function in accept4 closefrom getrandom malloc_trim malloc_usable_size \
+    pthread_timedjoin_np recvmmsg renameat2 sched_getaffinity secure_getenv; do
+  AC_CHECK_FUNC([$function], [],
+    [AC_MSG_ERROR([$function() is missing: e164d needs Linux with glibc 2.34 or later])])
+done
+
 # --- libraries
 PKG_CHECK_MODULES([LDNS], [ldns >= 1.8])
 PKG_CHECK_MODULES([EVENT], [libevent_core >= 2.1 libevent_extra >= 2.1 libevent_openssl >= 2.1])
