@@ -3,7 +3,7 @@ EXTRA_DIST += README.md COPYING CONTRIBUTING.md NEWS .clang-format \
 	contrib/demo-history contrib/outline \
 	contrib/grafana/e164d.json contrib/prometheus/alerts-test.yml \
 	contrib/prometheus/alerts.yml contrib/prometheus/prometheus.yml \
-	contrib/e164d.lua contrib/deb contrib/Containerfile \
+	contrib/e164d.lua contrib/Containerfile \
 	contrib/sip/README.md contrib/sip/kamailio.cfg \
 	contrib/sip/redirect.cfg \
 	contrib/notify/e164-notify.service.in \
@@ -12,6 +12,12 @@ EXTRA_DIST += README.md COPYING CONTRIBUTING.md NEWS .clang-format \
 	contrib/secondaries/nsd.conf contrib/secondaries/pdns-zone \
 	contrib/proxy/Caddyfile contrib/proxy/nginx.conf \
 	contrib/secondaries/pdns.conf contrib/secondaries/unbound.conf
+
+EXTRA_DIST += debian/README.source debian/changelog debian/control \
+	debian/copyright debian/e164ctl.install debian/e164d.docs \
+	debian/e164d.examples debian/e164d.install debian/e164d.postrm \
+	debian/e164d.prerm debian/rules debian/source/format \
+	debian/source/options
 
 # The unit and what belongs to it. systemd looks below /usr/local/lib, too.
 unitdir = $(prefix)/lib/systemd/system

@@ -14,13 +14,15 @@ ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin", "LC_ALL": "C",
                "DEBIAN_FRONTEND": "noninteractive"}
 
 
-def bootstrap():
+def bootstrap(release):
     """Fetch it from a mirror; its path."""
+    if not bed.Options.is_long or os.geteuid() != 0:
+        raise unittest.SkipTest("needs --long and root")
     root = os.path.join(bed.scratch(), "root")
     bed.run([bed.tool("mmdebstrap"), "--variant=apt", "--mode=root",
              "--skip=cleanup/apt/lists", "--aptopt",
-             'Acquire::Check-Valid-Until "false"', "bookworm", root,
-             "deb http://deb.debian.org/debian bookworm main"], FETCH_S)
+             'Acquire::Check-Valid-Until "false"', release, root,
+             f"deb http://deb.debian.org/debian {release} main"], FETCH_S)
     shutil.copy("/etc/hosts", f"{root}/etc")
     return root
 

@@ -1,9 +1,11 @@
-"""contrib/deb and contrib/Containerfile: what the packages have, and their life
+"""debian/ and contrib/Containerfile: what the packages have, and their life
 in a clean Debian: without systemd, with it, and in a container."""
 
 import os
 import pathlib
+import platform
 import re
+import shutil
 import unittest
 
 import bed
@@ -16,29 +18,50 @@ INSTALL = "apt-get install -y --no-install-recommends"
 PURGE = "apt-get purge -y e164d e164ctl"
 
 
-def build_packages(directory, revision):
-    """{name: path}"""
+def copy_source(target):
+    """Without Git's files and what builds have left."""
+    return pathlib.Path(shutil.copytree(
+        bed.Options.top, target, ignore=shutil.ignore_patterns(
+            ".git", "build", "autom4te.cache", "__pycache__")))
+
+
+def build_packages(directory, version, skipped=()):
+    """Run debian/rules on the build under test, so that nothing is compiled
+    again, and without the skipped steps. Return {name: path}."""
     if "san.so" in bed.run(["ldd", bed.program("e164d")]).stdout:
         raise unittest.SkipTest("nobody installs a build with sanitizers")
-    said = bed.run([f"{bed.Options.top}/contrib/deb", "--build",
-                    bed.Options.builddir, "--revision", str(revision),
-                    directory]).stdout
-    return {os.path.basename(path).split("_")[0]: path
-            for path in said.split()}
+    source = copy_source(f"{directory}/source")
+    (source / "debian/debhelper-build-stamp").write_text("e164d\ne164ctl\n")
+    with open(source / "debian/rules", "a") as rules:
+        # The units of that build name the directories of its own prefix.
+        rules.write(f"""
+BUILD = {bed.Options.builddir}
+VERSION = {version}
+execute_after_dh_auto_install:
+\tsed -Ei 's#/[^ ]*/(s?bin/e164)#/usr/\\1#' debian/tmp/lib/systemd/system/*
+""")
+        rules.writelines(f"override_dh_{step}:\n" for step in skipped)
+    bed.run(["debian/rules", "binary"], debian_bed.FETCH_S, cwd=source, env={
+        **os.environ, "DEB_BUILD_OPTIONS": "nostrip",
+        "DEB_RULES_REQUIRES_ROOT": "no", "DPKG_DEB_COMPRESSOR_TYPE": "none"})
+    shutil.rmtree(source)
+    return {path.name.split("_")[0]: path
+            for path in pathlib.Path(directory).glob("*.deb")}
 
 
 @bed.slow
 class Contents(unittest.TestCase):
     def test_each_has_its_program_manual_and_units(self):
         directory = bed.scratch()
-        packages = build_packages(directory, 1)
+        packages = build_packages(directory, 1, skipped=(
+            "perl", "strip_nondeterminism", "makeshlibs", "shlibdeps"))
         wanted = {
             "e164ctl": ("usr/bin/e164ctl", "usr/share/man/man8/e164ctl.8.gz",
                         "usr/bin/e164-plan",
                         "usr/share/man/man8/e164-plan.8.gz"),
             "e164d": ("usr/sbin/e164d", CONF[1:],
                       "usr/share/man/man5/e164d.conf.5.gz",
-                      "usr/share/doc/e164d/operations.md",
+                      "usr/share/doc/e164d/history.md",
                       "usr/share/doc/e164d/examples/sip/kamailio.cfg",
                       "lib/systemd/system/e164d-backup.timer")}
         self.assertEqual(set(packages), set(wanted))
@@ -46,9 +69,8 @@ class Contents(unittest.TestCase):
         for name, paths in wanted.items():
             listed = bed.run(["dpkg-deb", "-X", packages[name], root]).stdout
             for path in paths:
-                self.assertIn(f"./{path}\n", listed)
-        units = bed.run(["sh", "-c", "cat lib/systemd/system/*.service"],
-                        cwd=root).stdout
+                self.assertIn(f"/{path}\n", listed)
+        units = bed.run(["grep", "-rh", "--include=*.service", "", root]).stdout
         programs = set(re.findall(r"[=']/(\S*bin/\S+)", units))
         self.assertGreater(len(programs), 2)
         for program in programs:
@@ -62,15 +84,34 @@ def quoted(path, pattern):
     return found
 
 
+class Debian13(unittest.TestCase):
+    """Everything is built from the source, in a clean Debian 13."""
+
+    def setUp(self):
+        chroot = debian_bed.Chroot(debian_bed.bootstrap("trixie"))
+        copy_source(f"{chroot.root}/srv/e164d")
+        self.sh = lambda line: chroot.sh(f"cd /srv/e164d; {line}",
+                                         timeout=2 * debian_bed.FETCH_S)
+
+    def test_the_quick_tests_pass(self):
+        self.sh("contrib/check")
+
+    def test_packages_are_built_and_lintian_finds_no_error(self):
+        self.sh("apt-get build-dep -y ./; "
+                "DEB_BUILD_OPTIONS=nocheck dpkg-buildpackage --no-sign")
+        self.sh(f"{INSTALL} lintian ../*.deb; e164ctl --version; "
+                "lintian --fail-on error ../*.changes")
+
+
 class CleanRoot(unittest.TestCase):
     """It fetches a minimal Debian, so it needs a mirror, root and --long."""
 
     original = None
 
     def setUp(self):
-        if not bed.Options.is_long or os.geteuid() != 0:
-            self.skipTest("needs --long and root")
-        CleanRoot.original = CleanRoot.original or debian_bed.bootstrap()
+        # The build under test needs the libraries of this machine's release.
+        release = platform.freedesktop_os_release().get("VERSION_CODENAME")
+        CleanRoot.original = CleanRoot.original or debian_bed.bootstrap(release)
 
     def copy(self):
         chroot = debian_bed.Chroot(self.original)
