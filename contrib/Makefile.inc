@@ -4,7 +4,7 @@ EXTRA_DIST += README.md COPYING CONTRIBUTING.md NEWS .clang-format \
 	contrib/grafana/e164d.json contrib/prometheus/alerts-test.yml \
 	contrib/prometheus/alerts.yml contrib/prometheus/prometheus.yml \
 	contrib/e164d.lua contrib/Containerfile \
-	contrib/sip/README.md contrib/sip/kamailio.cfg \
+	contrib/sip/kamailio.cfg \
 	contrib/sip/redirect.cfg \
 	contrib/notify/e164-notify.service.in \
 	contrib/secondaries/dnsdist.conf contrib/secondaries/key \

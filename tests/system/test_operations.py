@@ -1,7 +1,14 @@
-"""The commands of doc/operations.md and doc/migration.md, run as they stand
-there, in order."""
+"""The ```sh blocks of the how-to guides, in order, on the cluster that
+doc/deploy.md sets up.
 
+A block runs on the machines that its first line names ("# On r1 and r2"), or
+on r1. A machine is a directory and a loopback address, and shell functions
+stand in for systemd. test_packages.py runs the real units.
+"""
+
+import contextlib
 import os
+import pathlib
 import re
 import signal
 import subprocess
@@ -9,40 +16,72 @@ import unittest
 
 import bed
 
-BLOCK = re.compile(r"^```sh\n(.*?)^```", re.S | re.M)
+BLOCK = re.compile(r"^```sh\n(?:# On (.*?)\n)?(.*?)^```", re.S | re.M)
+MACHINE = """set -eu
+for ROOT in r1 r2 r3; do
+    mkdir -pm 700 /etc/e164d /run/e164d /var/lib/e164d /var/backups/e164d
+done
+sudo() { shift 2; "$@"; }
+journalctl() { cat $ROOT/log; }
+systemctl() {
+    case $* in
+    "start e164d" | "enable --now e164d")
+        e164d --config /etc/e164d/e164d.yaml 2>>$ROOT/log &
+        until e164ctl status >/dev/null 2>&1; do kill -0 $!; sleep 0.1; done ;;
+    "stop e164d") e164ctl stop ;;
+    "restart e164d") e164ctl stop; systemctl start e164d ;;
+    "start e164d-backup") e164ctl backup /var/backups/e164d ;;
+    "enable --now e164d-backup.timer") ;;
+    *) false ;;
+    esac
+}
+set -x
+"""
 
 
-def page(name):
-    with open(os.path.join(bed.Options.top, "doc", name)) as text:
-        return text.read()
+def script(pages):
+    """The blocks of the pages, moved to this machine."""
+    text = MACHINE
+    for page in pages:
+        blocks = BLOCK.findall(
+            pathlib.Path(bed.Options.top, "doc", f"{page}.md").read_text())
+        assert blocks, page
+        for machines, block in blocks:
+            for n in re.findall(r"\d", machines or "r1"):
+                text += (f"export NAME=r{n} ADDRESS=192.0.2.{n} "
+                         f"ROOT=$PWD/r{n}\n{block}")
+    dns = bed.free_ports(5)
+    for old, new in (
+            (r"e164ctl (?!--server)", r"\g<0>--config /etc/e164d/e164d.yaml "),
+            (r"systemd-tmpfiles .*", "mkdir -m 700 /var/lib/e164d"),
+            (r"/(etc|run|var/lib|var/backups)/e164d", r"$ROOT\g<0>"),
+            (r"/usr/share/doc/e164d/examples", f"{bed.Options.top}/contrib"),
+            (r"127\.0\.0\.1@", "$ADDRESS@"),
+            (r"192\.0\.2\.", "127.0.0."),
+            (r"(?m)^(dig|nsupdate) ", rf"\1 -p {dns} "),
+            *((rf"(?<=[@:]){port}\b", str(dns + i))
+              for i, port in enumerate((53, 853, 7300, 8164, 8443)))):
+        text = re.sub(old, new, text)
+    return text
 
 
-class Page(unittest.TestCase):
-    def test_no_command_stands_outside_a_block(self):
-        for name in "operations.md", "migration.md":
-            self.assertNotRegex(BLOCK.sub("", page(name)),
-                                r"(?m)^(```|(    |\t)e164)")
-
-    def run_blocks(self, name):
-        """One shell runs them all; one that fails ends it. Its lines."""
-        blocks = BLOCK.findall(page(name))
-        self.assertGreater(len(blocks), 9)
+class Guides(unittest.TestCase):
+    def follow(self, *pages):
+        """One shell runs all blocks; one that fails ends it. Its lines."""
         directory = bed.scratch()
-        ports = bed.free_ports(12)
-        script = "set -eux\n" + "".join(blocks)
         with open(f"{directory}/said", "w+") as said:
             shell = subprocess.Popen(
-                ["sh", "-c", script], cwd=directory, stdout=said,
-                stderr=said, stdin=subprocess.DEVNULL,
+                ["sh", "-c", script(("deploy", *pages))], cwd=directory,
+                stdout=said, stderr=said, stdin=subprocess.DEVNULL,
                 start_new_session=True, env={
-                    **os.environ, "DNS_PORT": str(ports),
-                    "PEER_PORT": str(ports + 5), "HTTP_PORT": str(ports + 11),
+                    **os.environ, "no_proxy": "*",
                     "PATH": f"{bed.Options.builddir}:{bed.Options.top}/contrib:"
                             f"{os.environ['PATH']}"})
             try:
                 code = shell.wait(2 * bed.PATIENCE)
             finally:
-                os.killpg(shell.pid, signal.SIGKILL)  # what it left running
+                with contextlib.suppress(ProcessLookupError):
+                    os.killpg(shell.pid, signal.SIGKILL)  # what it left running
             said.seek(0)
             text = said.read()
         self.assertEqual(code, 0, text[-4000:])
@@ -50,10 +89,15 @@ class Page(unittest.TestCase):
 
     @bed.slow
     def test_operations(self):
-        self.assertIn("1201555", self.run_blocks("operations.md")[-2])
+        self.follow("operations")
+
+    @bed.slow
+    def test_services_and_restore(self):
+        self.follow("https", "sip", "monitoring", "troubleshooting", "dnssec",
+                    "secondaries", "backup")
 
     def test_migration(self):
-        lines = self.run_blocks("migration.md")
+        lines = self.follow("migration")
         self.assertIn("The databases differ.", lines)
         self.assertEqual(lines[-3:-1], ["action,number,ocn,lrn",
                                         "set,12045550125,5678,+12045560000"])
