@@ -461,7 +461,8 @@ state_dir_mark_lost(const struct state_dir *dir, const char *why)
 	(void)!state_dir_set_identity(&marked, &identity, &unused);
 }
 
-/* Hash tls.pem, with a prefix for domain separation. */
+/* Hash tls.pem up to the end of its key, with a prefix for domain separation.
+ * The certificate that follows is reissued whenever its names change. */
 static enum status
 hash_own_key(struct hash *out, const struct state_dir *dir,
     const uint8_t prefix[PEER_CLUSTER_LEN], struct reason *reason)
@@ -472,10 +473,16 @@ hash_own_key(struct hash *out, const struct state_dir *dir,
 
 	memcpy(text, prefix, PEER_CLUSTER_LEN);
 	enum status status = file_load(state_dir_file(path, dir, "tls.pem"),
-	    text + PEER_CLUSTER_LEN, sizeof text - PEER_CLUSTER_LEN, &len,
+	    text + PEER_CLUSTER_LEN, sizeof text - PEER_CLUSTER_LEN - 1, &len,
 	    reason);
-	if (status == OK)
+	if (status == OK) {
+		char *pem = (char *)text + PEER_CLUSTER_LEN;
+		pem[len] = '\0';
+		const char *end = strstr(pem, "-----END PRIVATE KEY-----");
+		if (end != NULL)
+			len = (size_t)(end - pem);
 		hash_ops_sodium.blake2b(out, text, PEER_CLUSTER_LEN + len);
+	}
 	sec_wipe(text, sizeof text);
 	return status;
 }

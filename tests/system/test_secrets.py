@@ -185,8 +185,10 @@ class Secrets(unittest.TestCase):
         self.begin(1)
         self.r1.ctl("secrets", "renew")
         self.r1.stop()
-        with open(os.path.join(self.r1.state, "tls.pem"), "a") as file:
-            file.write("\n")
+        with open(os.path.join(self.r1.state, "tls.pem"), "r+") as file:
+            text = file.read()
+            file.seek(0)
+            file.write("\n" + text)
         self.r1.start()
         self.assertIn("secrets-unreadable", self.r1.log_text())
         self.assertIn("put that file back",
