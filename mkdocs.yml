@@ -14,7 +14,7 @@ markdown_extensions:
 nav:
   - Home: index.md
   - Tutorials:
-      - A first registry: first-registry.md
+      - Your first registry: first-registry.md
       - A carrier's first day: first-day.md
       - Porting a number: first-port.md
   - For carriers:
@@ -26,7 +26,7 @@ nav:
       - Use the web console: console.md
   - For operators:
       - Deploy three registrars: deploy.md
-      - HTTPS and single sign-on: https.md
+      - Proxy and single sign-on: https.md
       - Migrate existing data: migration.md
       - Add secondaries: secondaries.md
       - Sign the zone (DNSSEC): dnssec.md
