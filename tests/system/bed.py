@@ -23,7 +23,7 @@ FAKETIME = "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1"
 # What is there after contrib/packages --quick.
 QUICK_TOOLS = {"bash", "curl", "dig", "drill", "ip", "kdig", "knsupdate",
                "mandoc", "mount", "nft", "nsenter", "nsupdate", "openssl",
-               "setpriv", "umount", "unshare"}
+               "prlimit", "setpriv", "umount", "unshare"}
 # A build with AddressSanitizer would refuse to run with a preloaded library.
 os.environ.setdefault("ASAN_OPTIONS", "verify_asan_link_order=0")
 

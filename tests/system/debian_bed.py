@@ -55,10 +55,11 @@ class Chroot(Shell):
     def __init__(self, original):
         self.root = os.path.join(bed.scratch(), "root")
         bed.run(["cp", "-a", original, self.root])
-        self.enter = [bed.tool("unshare"), "--mount", "sh", "-c",
-                      'mount -t proc proc "$0/proc" && '
-                      'mount --rbind /dev "$0/dev" && exec chroot "$0" "$@"',
-                      self.root]
+        # unshare and nsenter work in it only if it is mounted at /.
+        self.enter = [bed.tool("unshare"), "--mount", "sh", "-ec",
+                      'mount --bind "$0" "$0"; cd "$0"; '
+                      'mount -t proc proc proc; mount --rbind /dev dev; '
+                      'mount --move . /; exec chroot . "$@"', self.root]
 
 
 class Apart(Shell):

@@ -12,6 +12,7 @@ STORED = "JSON.stringify([{...sessionStorage}, {...localStorage}])"
 LOC = "LOC 40 30 0 N 74 15 0 W 0m"
 
 
+@bed.slow
 class NumberPage(ConsoleTest):
     def client(self, ocn):
         return api.Client(self.registrar, pathlib.Path(

@@ -4,10 +4,12 @@ import signal
 import time
 
 import api
+import bed
 import update_bed as ub
 from console_bed import ConsoleTest
 
 
+@bed.slow
 class Overview(ConsoleTest):
     def client(self, who):
         return api.Client(self.registrar, ub.Key.of_file(self.keys[who]))

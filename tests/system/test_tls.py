@@ -239,7 +239,7 @@ class Certificates(unittest.TestCase):
         bed.run([bed.tool("kdig"), "@127.0.0.1", "-p", str(registrar.tls_port),
                  f"+tls-pin={registrar.status()['tls_pin']}", bed.ZONE, "SOA"])
 
-        self.issue("old.example", "middle", days=-1)
+        self.issue("old.example", "middle", days=0)
         for certificate, key, why, code in (
                 ("missing", "root.key", "missing: No such file", 1),
                 ("csr", "root.key", "must contain a certificate", 1),
