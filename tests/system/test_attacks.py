@@ -9,6 +9,7 @@ import threading
 import time
 import unittest
 
+import api
 import bed
 import cluster_bed
 import journals
@@ -161,6 +162,32 @@ class Attack(unittest.TestCase):
         for ocn, free in ("5678", 1), ("1510", 0):
             bed.until("an allocation", lambda ocn=ocn, free=free:
                       allocate(ocn, free).rcode == "NOERROR")
+
+    def test_malformed_health(self):
+        """A malformed report counts as none, and is never passed on."""
+        one = self.sound[0]
+        client = api.Client(one, self.key)
+
+        def shows(status, body):
+            self.liar.hear(one, 0.001)
+            self.liar.report_health(one, body)
+            item, = (item for item in client.get("/v1/cluster/checks")["items"]
+                     if item["name"] == "r3")
+            return item["status"] == status and item
+
+        good = b'[{"name":"disk","level":1,"text":"low"}]'
+        for bad in (b"", b"{}", b"[1]", b"[" * 30000, good[:-1],
+                    good.replace(b"1", b"3"), good.replace(b"1", b"-1"),
+                    good.replace(b"1", b"4294967296"),
+                    good.replace(b"low", b"\xff"),
+                    good.replace(b"low", rb"\u0000"),
+                    good.replace(b"}", b',"more":0}')):
+            item = bed.until("the report", lambda: shows("up", good))
+            self.assertEqual(item["level"], 1)
+            item = bed.until(f"no report after {bad[:60]}",
+                             lambda bad=bad: shows("silent", bad))
+            self.assertEqual((item["level"], item["failed"]), (2, []))
+        self.change()
 
     def test_last_round(self):
         """No ballot is above it."""
