@@ -148,8 +148,12 @@ const read = (path, query, headers) => call('GET', path, query, null, headers, R
 
 export const get = (path, query) => read(path, query).then(jsonOf);
 
-export const getCsv = async (path, query) =>
-	whole((await read(path, query, { Accept: 'text/csv' })).text());
+// `skipped` counts the records that have no column.
+export async function getCsv(path, query) {
+	const response = await read(path, query, { Accept: 'text/csv' });
+	const skipped = Number(response.headers.get('E164-Skipped'));
+	return { text: await whole(response.text()), skipped };
+}
 
 // A number or block, with its ETag as `etag`
 export async function getNumber(number) {

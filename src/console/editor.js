@@ -69,7 +69,7 @@ export function editor(num, notes, onPoint) {
 			return html`<button type="button" class="plain"
 				@click=${() => set(name, num.values[name]).focus()}>${t('Undo')}</button>`;
 		if (num.values[name]) return notes[name] ?? '';
-		if (!isPublic(name, number) && num.defaults[name]) return t('The public value');
+		if (!isPublic(name, number) && num.defaults[name]) return t('From the public record');
 		return num.defaults[name]
 			? t('From block {block}', { block: spell(prefixOf(num.block.number)) })
 			: (HINTS[name] ?? '');
@@ -103,7 +103,7 @@ export function editor(num, notes, onPoint) {
 		await save(num, changed, seen).finally(drawBar);
 		writeDraft(number);
 		refresh(
-			t('{number} is saved. Callers see the change within minutes.', {
+			t('{number} is saved. Public values reach callers within minutes.', {
 				number: spell(number),
 			}),
 		);

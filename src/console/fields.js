@@ -69,7 +69,7 @@ export function patchOf(changed, number = '') {
 	return patch;
 }
 
-// The list of contacts in a text, one a line
+// The list of contacts in a text, one per line
 export const readContacts = text =>
 	text
 		.split('\n')

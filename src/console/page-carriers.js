@@ -79,7 +79,7 @@ export function keyList(keys, ocn) {
 					hint: t('Who or what uses it. Example: billing'),
 				},
 				{
-					label: t('May'),
+					label: t('Rights'),
 					name: 'may',
 					options: Object.entries(ocn ? RIGHTS : ROLES),
 					value: ocn ? 'change' : 'reader',
@@ -110,7 +110,7 @@ export function keyList(keys, ocn) {
 		);
 	return html`<h2>${t('Keys')}</h2>
 		<p class="hint">${t('Each administrator and each program has its own key.')}</p>
-		${table(t('Keys'), [t('Name'), t('May'), t('Expires'), t('Created'), t('Last used'), ''], keys, cells, t('No key yet.'))}
+		${table(t('Keys'), [t('Name'), t('Rights'), t('Expires'), t('Created'), t('Last used'), ''], keys, cells, t('No key yet.'))}
 		<p class="buttons"><button data-write="all" @click=${addKey}>${t('Add a key')}</button></p>`;
 }
 
@@ -138,7 +138,7 @@ async function carrierPage(ocn, heading) {
 			name: 'contact',
 			area: 3,
 			value: contact.join('\n'),
-			hint: t('One a line: e-mail or telephone'),
+			hint: t('One per line: e-mail or telephone'),
 		},
 		{ label: t('Website'), name: 'website', type: 'url', value: website },
 	];

@@ -236,7 +236,9 @@ export async function changes(query) {
 		history.replaceState(null, '', `#/changes?${new URLSearchParams(values)}`);
 		refresh();
 	});
-	const save = pressing(async () => saveFile('changes.csv', await api.getCsv('events', filter)));
+	const save = pressing(async () =>
+		saveFile('changes.csv', (await api.getCsv('events', filter)).text),
+	);
 	const fields = [
 		{
 			label: t('Find'),

@@ -47,7 +47,7 @@ const FILTERS = {
 	aging: [t('Aging'), { status: 'aging' }],
 	reserved: [t('Reserved'), { status: 'reserved' }],
 };
-const SEARCHED = ['assignee', 'zip', 'route', 'lrn', 'cnam'];
+const SEARCHED = ['assignee', 'contact', 'zip', 'route', 'lrn', 'cnam'];
 const NO_FILTER = { q: '', field: '', kind: 'all', carrier: '' };
 const PAGE_ROWS = 100;
 const TYPING_MS = 150;
@@ -104,7 +104,7 @@ async function parameters() {
 	// The authority also sees what has no holder: reservations, and the locations of blocks.
 	const query = { field, carrier, status: me.ocn && 'assigned', ...FILTERS[kind][1] };
 	if (field) return { ...query, q: text };
-	const ends = text.split(/\.\.|\s(?:\p{Pd}|to)\s/u);
+	const ends = text.split(/\.\.|\s(?:\p{Pd}|to)\s|(?<=\d{7})\p{Pd}(?=\+?\d{7})/u);
 	if (ends.length === 2 && ends.every(isDigits))
 		return { ...query, range: await rangeBetween(...ends) };
 	if (/^[^*]+\*$/.test(text) && isDigits(text.slice(0, -1)))
@@ -313,7 +313,7 @@ export async function numberList(query) {
 			!failure.field &&
 			html`<span class="wrong">${t('This list is incomplete.')} ${failure.message}
 			${plain(t('Try again'), () => refresh())}</span>`;
-		sum.replaceChildren(html`<span>${total}</span>
+		sum.replaceChildren(html`<span>${(n > 0 || !(loading || failure)) && total}</span>
 				${found.length > 0 && plain(t('Select all'), selectAll)}
 				<span class="hint">${loading ? t('Loading …') : incomplete}</span>
 				<span class="legend hint">${t('Grey: inherited from the block')}</span>`);
@@ -577,10 +577,15 @@ function releaseMany(rows) {
 // Save the registrar's CSV of the current filter, or only the lines of the `selected` numbers.
 async function exportCsv(selected) {
 	if (list.kind === 'aging') throw new Problem(t('Aging numbers cannot be exported.'));
-	const [head, ...lines] = (await api.getCsv('numbers', await parameters())).split(
-		/(?<=\n)(?='?\+?\d+\*?,)/,
-	);
+	const { text, skipped } = await api.getCsv('numbers', await parameters());
+	const [head, ...lines] = text.split(/(?<=\n)(?='?\+?\d+\*?,)/);
 	const wanted = lines.filter(line => !selected || selected.has(`+${/[\d*]+/.exec(line)}`));
 	saveFile('numbers.csv', head + wanted.join(''));
 	say(plural(wanted.length, '{n} line saved in numbers.csv.', '{n} lines saved in numbers.csv.'));
+	if (skipped)
+		ask(
+			t('CSV cannot hold every record'),
+			html`<p>${plural(skipped, 'The numbers in this list have {n} DNS record for which CSV has no column. It is not in numbers.csv.', 'The numbers in this list have {n} DNS records for which CSV has no column. They are not in numbers.csv.')}</p>
+				<p>${t('A zone file has all public records: {command}', { command: 'e164ctl export --format zone' })}</p>`,
+		);
 }

@@ -220,15 +220,21 @@ async function freeze(number, isOn) {
 		throw new Problem(t('Its whole block is frozen. Open the block, and unfreeze that.'));
 }
 
-const cancelButton = ({ number }) =>
-	confirmButton({
-		verb: t('Revoke'),
-		object: t('the port code'),
-		needs: 'all',
-		text: t('The code stops working.'),
-		act: () => api.change('DELETE', `port-codes/${number}`),
-		done: t('The number has no port code now.'),
-	});
+function cancelButton({ number }) {
+	const question = () =>
+		ask(
+			t('Cancel the code?'),
+			html`<p>${t('The code stops working.')}</p>`,
+			t('Cancel the code'),
+			() =>
+				api
+					.change('DELETE', `port-codes/${number}`)
+					.then(() => refresh(t('The code is cancelled.'))),
+			'main',
+			t('Back'),
+		);
+	return html`<button type="button" class="plain" data-write="all" @click=${question}>${t('Cancel the code')}</button>`;
+}
 
 const askCode = ({ number, carrier: holder, locks }) =>
 	ask(

@@ -42,7 +42,7 @@ async function readSome(path, query) {
 function readAttention() {
 	const since = new Date(api.now() - RECENT_DAYS * DAY_MS).toISOString().slice(0, 19) + 'Z';
 	return Promise.all([
-		readSome('ports', { direction: 'out', state: 'pending' }),
+		readSome('ports', { direction: 'out', state: 'pending', brief: true }),
 		api.getAll('keys').catch(problem => {
 			if (problem.status !== 403) throw problem;
 			return [me];
@@ -55,10 +55,10 @@ function readAttention() {
 
 const groups = (items, name) => [...Map.groupBy(items, item => item[name]).values()];
 
-const orderLink = (id, [first, ...rest]) =>
+const orderLink = (id, first, count) =>
 	html`<a href=${`#/ports?id=${encodeURIComponent(id)}`}>${
-		rest.length
-			? t('{number} and {n} more', { number: spell(first), n: figure(rest.length) })
+		count > 1
+			? t('{number} and {n} more', { number: spell(first), n: figure(count - 1) })
 			: spell(first)
 	}</a>`;
 
@@ -71,7 +71,7 @@ function requestRow(order) {
 		state('aging', t('Port-out request')),
 		t('{carrier} asks for {numbers}', {
 			carrier: carrierName(order.to.ocn),
-			numbers: orderLink(order.id, order.numbers),
+			numbers: orderLink(order.id, order.numbers[0], order.count),
 		}),
 		order.consent_at
 			? t('Counts as approved on {time}', { time })
@@ -82,7 +82,7 @@ function requestRow(order) {
 function failureRow(events) {
 	const [{ type, port, from, time }] = events;
 	const word = { 'port-rejected': t('Port rejected'), 'port-expired': t('Port expired') }[type];
-	const numbers = orderLink(port, events.map(event => event.number).sort());
+	const numbers = orderLink(port, events.map(event => event.number).sort()[0], events.length);
 	return [
 		state('wrongly', word ?? t('Port failed')),
 		t('{numbers} from {carrier}', { numbers, carrier: carrierName(from) }),

@@ -39,7 +39,7 @@ export const poolHeads = () => [
 	t('Assigned'),
 	t('Available'),
 	t('Aging'),
-	t('Exhausted'),
+	t('Exhaust date'),
 ];
 export const poolCells = ({ open = true, ...row }) => [
 	html`<a href=${'#/pools/' + row.number.slice(1)}>${tel(row.number)}</a>`,
@@ -183,7 +183,7 @@ export async function pools() {
 		</div>
 		${table(t('Pools'), [...poolHeads(), t('State'), ''], all, cells, none)}
 		<p class="hint more" hidden=${!all.length}>
-			${t('“Exhausted” assumes that carriers keep allocating at their recent rate.')}</p>`;
+			${t('The exhaust date assumes that carriers keep allocating at their recent rate.')}</p>`;
 }
 
 export async function pool(query, prefix) {
@@ -205,7 +205,7 @@ export async function pool(query, prefix) {
 		available != null && [t('Available'), figure(available)],
 		reserved > 0 && [t('Reserved'), figure(reserved)],
 		[t('Aging'), figure(aging)],
-		own?.open && [t('Exhausted'), exhaustion(row)],
+		own?.open && [t('Exhaust date'), exhaustion(row)],
 		[t('Aging period'), plural(session.agingDays(prefix), '{n} day', '{n} days')],
 		[
 			t('Consent period'),

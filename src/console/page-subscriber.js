@@ -272,7 +272,7 @@ function contactTask({ number, subscriber: { contact = [] } }) {
 		ask(
 			t('Change contact'),
 			field({
-				label: t('E-mail or telephone, one a line'),
+				label: t('E-mail or telephone, one per line'),
 				name: 'contact',
 				area: 2,
 				autocapitalize: 'off',

@@ -110,7 +110,7 @@ export function codeForm(text) {
 		name: 'lines',
 		area: 5,
 		'data-find': true,
-		hint: t('One number a line, or a range: FIRST..LAST'),
+		hint: t('One number per line, or a range: FIRST..LAST'),
 		value: text,
 	});
 	const page = html`<div>

@@ -236,7 +236,7 @@ export function orderForm(text) {
 		spellcheck: 'false',
 		value: text || readDraft('port-order'),
 		hint: t(
-			'One number or range a line, then its PIN or port code if you have one. You can paste two columns of a spreadsheet.',
+			'One number or range per line, then its PIN or port code if you have one. You can paste two columns of a spreadsheet.',
 		),
 	});
 	const lead = me.ocn

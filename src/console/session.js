@@ -16,6 +16,13 @@ let identity; // whose data this window holds
 let renewed = 0; // when the sign-in was last renewed
 let renewal; // the latest call of keepAlive
 
+// Tabs share the cookie. So a tab must neither show its data after another has signed out, nor
+// make its changes with a key that another has signed in with. The message is that key's name.
+const otherTabs = new BroadcastChannel('sign-in');
+otherTabs.onmessage = ({ data }) => {
+	if (identity ? data !== identity : me) location.replace(location.pathname);
+};
+
 export const isStaff = () => !!me && me.role !== 'subscriber';
 export const mayChange = () => me.role !== 'reader' && me.may !== 'read';
 
@@ -102,7 +109,7 @@ export async function readKeyFile(file) {
 }
 
 export async function signIn({ name, secret }) {
-	const { role } = await api.post('login', { name, secret }).catch(problem => {
+	const login = await api.post('login', { name, secret }).catch(problem => {
 		if (problem.status !== 401) throw problem;
 		throw new Problem(
 			t(
@@ -110,7 +117,7 @@ export async function signIn({ name, secret }) {
 			),
 		);
 	});
-	if (role !== 'transfer') return;
+	if (login.role !== 'transfer') return otherTabs.postMessage(login.name);
 	await api.signOut();
 	throw new Problem(t('This key is for zone transfers. Use another one.'));
 }
@@ -122,5 +129,6 @@ export async function signOut() {
 	await api.signOut().catch(problem => {
 		if (problem.status !== 401) throw problem;
 	});
+	otherTabs.postMessage(null);
 	location.replace((me?.single_sign_on && authority.sign_out_url) || location.pathname);
 }

@@ -333,7 +333,7 @@ class Screens(ConsoleTest):
         page.fill(carrier="1510")
         page.press("Create code")
         revoked = self.secret()
-        page.press("Done", "Revoke the port code", "Revoke", "Ports")
+        page.press("Done", "Cancel the code", "Cancel the code", "Ports")
         self.sign_in("1510", "ports?view=new")
         page.fill(lines=f"609 555 0144 {revoked}\n609 555 0144 {pin}")
         page.press("Check numbers")

@@ -5,6 +5,7 @@ import json
 import pathlib
 
 import bed
+import update_bed as ub
 from console_bed import ConsoleTest, name_of
 
 
@@ -32,11 +33,18 @@ class Daily(ConsoleTest):
         for field, text, rows in (
                 ("zip", "55501", 2), ("", "MÜLLER", 3), ("", "192.0.2.7", 2),
                 ("", "201 555 0195 – 0204", 10), ("", "55501-1234", 2),
-                ("", "001 (201) 555-012", 10), ("", "+12015557*", 3)):
+                ("", "001 (201) 555-012", 10), ("", "2015550100-2015550104", 5),
+                ("", "+12015557*", 3)):
             page.fill(field=field, q=text)
             self.lists(rows)
         self.screen("numbers-search", "Ann Müller, 55501-1234")
         self.assertEqual(len(self.export("numbers.csv")), 3)
+        self.assertNotIn("no column", page.text())
+        ub.nsupdate(self.registrar, [f"update add {name_of('12015557001')} 60 "
+                                     'URI 1 1 "https://a.example/"'])
+        self.export("numbers.csv")
+        page.sees("1 DNS record for which CSV has no column")
+        page.keys("Escape")
         page.fill(q="201 555 0195..0100")
         page.sees("and not lower")
 

@@ -42,6 +42,23 @@ class Shell(ProxyBed, ConsoleTest):
             (saved["port_route"], saved["port_lrn"], saved["pending_limit"]),
             ("sip:{number}@in.example", "+16095550000", 2500))
 
+    def test_signing_out_clears_the_other_tabs(self):
+        page = self.sign_in("1510")
+        page.sees("Columbia University")
+        first = page.session
+        tab = page.call("Target.createTarget", url=f"{self.registrar.url}/")
+        page.session = page.call("Target.attachToTarget", flatten=True,
+                                 **tab)["sessionId"]
+        try:
+            page.resize(1280)
+            page.press("Sign out")
+            page.sees("Sign in")
+        finally:
+            page.session = first
+            page.call("Target.closeTarget", **tab)
+        page.sees("Sign in")
+        self.assertNotIn("Columbia University", page.text())
+
     def test_authority_sets_name_logo_and_links(self):
         page = self.sign_in("authority", "settings")
         page.choose_file(self.keys["1510"])
