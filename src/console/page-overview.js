@@ -195,12 +195,14 @@ function portsCard(period, names) {
 
 function statuses([row]) {
 	if (!row) return nothing(html`<a href="#/allocate">${t('Allocate your first numbers')}</a>`);
-	return ringChart(t('Numbers by status'), [
+	const chart = ringChart(t('Numbers by status'), [
 		[t('Assigned one by one'), row.stored - row.ported],
 		[t('Aging'), row.aging],
 		[t('Ported in'), row.ported],
 		[t('Covered by a block'), row.assigned - row.stored],
 	]);
+	return html`${chart}
+		${row.size == null && html`<p class="hint">${t('Blocks of unknown size are not counted.')}</p>`}`;
 }
 
 function fullestPools(rows) {
