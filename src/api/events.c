@@ -263,7 +263,7 @@ read_listing(struct listing *out, struct http_call *call)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "carrier: expected an OCN such as 1510");
 	if (carrier != NULL)
-		memcpy(query->carrier, carrier, sizeof query->carrier);
+		ocn_copy(query->carrier, blob_of_text(carrier));
 	if (key != NULL &&
 	    dname_parse(&query->key, key, strlen(key), NULL) != OK)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,

@@ -240,7 +240,7 @@ range_begin(struct scan_range *range, struct number_scan *scan,
 	struct selection selection = { .prefix = prefix,
 		.from = scan->last.tn };
 
-	memcpy(selection.holder, holder, OCN_TEXT);
+	ocn_copy(selection.holder, blob_of_text(holder));
 	range->scan = scan;
 	numbers_begin(&range->walk, scan->version, &selection);
 	advance(range);

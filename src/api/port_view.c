@@ -51,7 +51,7 @@ add_ocn(struct port_reader *reader, const char *ocn)
 {
 	reader->ocns = grow(reader->call, reader->ocns, reader->n_ocns,
 	    OCN_TEXT);
-	memcpy(reader->ocns[reader->n_ocns++], ocn, OCN_TEXT);
+	ocn_copy(reader->ocns[reader->n_ocns++], blob_of_text(ocn));
 }
 
 static void
