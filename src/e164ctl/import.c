@@ -214,7 +214,7 @@ print_advice(const struct tool *tool, const struct upload *upload,
 	fprintf(stderr,
 	    "e164ctl: %s; correct the file and run the same command again%s\n",
 	    has_changed ? "the import stopped there" : "nothing was imported",
-	    tool_flag(tool, "keep-going") ?
+	    tool_flag(tool, "keep-going") || upload->is_sync ?
 		"" :
 		", or skip such rows with --keep-going");
 	if (is_zone && !has_changed)
