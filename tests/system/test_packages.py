@@ -244,10 +244,13 @@ class CleanRoot(unittest.TestCase):
 
     def port_with_pin_and_notice(self):
         """Other processes hash PINs and send mail, also in the sandbox."""
-        sendmail = pathlib.Path(self.root, "usr/sbin/sendmail")
-        sendmail.write_text("#!/bin/sh\ncat >>/var/mail/all\n")
-        sendmail.chmod(0o755)
-        self.sh("""install -o e164d /dev/null /var/mail/all; cd /root
+        pathlib.Path(self.root, "root/smtp").write_text(
+            "echo 220 ready; while read -r line; do case $line in data*) "
+            "echo 354 go; sed '/^[.].$/q' >>/var/mail/all; echo 250 ok;; "
+            "quit*) echo 221 bye;; *) echo 250 ok;; esac; done")
+        self.sh("systemd-run systemd-socket-activate --listen 127.0.0.1:25 "
+                "--accept --inetd sh /root/smtp")
+        self.sh("""cd /root
             e164ctl pool open 1201
             for ocn in 1510 5678; do
                 e164ctl key add k.$ocn --role carrier --ocn $ocn >$ocn
