@@ -188,7 +188,7 @@ class CleanRoot(unittest.TestCase):
         """A new administrator follows the documents."""
         self.copy()
         self.sh(f"{INSTALL} systemd dbus sudo adduser curl python3 "
-                "bind9-dnsutils")
+                "bind9-dnsutils openssl")
         build_packages(f"{self.root}/srv/1", 1)
         self.sh(f"{INSTALL} --download-only /srv/1/*")
         machine = debian_bed.Booted(self, self.root)
