@@ -14,7 +14,7 @@ export let pools = []; // outer ones first
 export let carriers = new Map(); // by OCN
 let identity; // whose data this window holds
 let renewed = 0; // when the sign-in was last renewed
-let renewal; // the latest call of keepAlive
+let renewal; // the latest call that renews it
 
 // Tabs share the cookie. So a tab must neither show its data after another has signed out, nor
 // make its changes with a key that another has signed in with. The message is that key's name.
@@ -72,7 +72,9 @@ export async function obstacle() {
 // Renew the sign-in, or learn that it has ended. The first call also reads the registry.
 export async function renew() {
 	renewed = Date.now();
-	me = await api.get('login').catch(problem => {
+	const login = api.get('login');
+	renewal = login.catch(() => {});
+	me = await login.catch(problem => {
 		if (problem.status !== 401) throw problem;
 		return null;
 	});

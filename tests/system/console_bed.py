@@ -141,6 +141,7 @@ class ConsoleTest(unittest.TestCase):
 
     def visit(self, address="", registrar=None):
         """Load a page, signed out."""
+        self.page.go("about:blank")  # or a late answer sets the cookie again
         self.page.call("Network.clearBrowserCookies")
         self.page.go(f"{(registrar or self.registrar).url}/#/{address}")
         return self.page
