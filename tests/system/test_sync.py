@@ -231,6 +231,12 @@ class Sync(unittest.TestCase):
         self.assertEqual(self.a.call("POST", "/v1/imports?sync=x", "number\n",
                                      CSV).status, 403)
 
+    def test_an_old_delete_spares_a_number_that_has_come_home(self):
+        self.sync("1*,A")
+        self.edit("1000", ROUTE)
+        self.send("1000,delete,C", "take_over=true", "number,action,ocn")
+        self.assertIn("uri", self.show("1000"))
+
     def test_a_failing_delete_stops_a_plain_import(self):
         """Only the file itself puts the block into use."""
         self.send("1*,A,X", "", "number,ocn,cnam")

@@ -154,17 +154,18 @@ is_ported(struct planner *planner, const struct view *view, struct blob owner,
 
 /* Whether a delete gives a name back at once, without aging. A port list also
  * deletes a number because its block has followed it to the same carrier, so
- * the state before the import counts as well. With take_over any block will do:
- * the number may have been listed only for its routing number. */
+ * the state before the import counts as well.
+ * @param to_any_block also to its own holder's: the number may have been listed
+ * only for its routing number. */
 static bool
-goes_back(struct planner *planner, struct blob owner, struct blob ocn)
+goes_back(struct planner *planner, struct blob owner, struct blob ocn,
+    bool to_any_block)
 {
 	struct image_view before;
 
 	image_view_init(&before, planner->sandbox.base);
 	return !import_is_by_carrier(planner->import) && ocn.len > 0 &&
-	    ((planner->import->options.takes_over &&
-		 planner_around(planner, owner).ocn.len > 0) ||
+	    ((to_any_block && planner_around(planner, owner).ocn.len > 0) ||
 		is_ported(planner, &before.view, owner, ocn) ||
 		is_ported(planner, &planner->sandbox.view, owner, ocn));
 }
@@ -183,7 +184,8 @@ plan_delete(void *arg, struct file_name name)
 	const bool is_other = !import_is_by_carrier(import) &&
 	    row.from.len > 0 && holder.ocn.len > 0 &&
 	    !holder_is(&holder, row.from);
-	const bool returns = goes_back(planner, row.name, holder.ocn);
+	const bool returns = goes_back(planner, row.name, holder.ocn,
+	    import->options.takes_over && !is_other);
 	/* A number that is back with its donor stays there if the same port
 	 * list is imported again. */
 	if (planner_records(planner, row.name).len == 0 ||
