@@ -4,10 +4,12 @@ import contextlib
 import gzip
 import http.client
 import json
+import os
 import pathlib
 import re
 import resource
 import select
+import signal
 import socket
 import ssl
 import threading
@@ -291,6 +293,21 @@ class Edge(unittest.TestCase):
             for _ in range(2):
                 for one in held:
                     one.sendall(PROBE)
+                for one in held:
+                    self.assertEqual(statuses(one.recv(65536)), [200])
+
+    def test_a_burst_that_fills_one_batch_of_events_is_answered(self):
+        """libmicrohttpd reads 128 events from epoll at a time."""
+        child = self.registrar.child
+        with contextlib.ExitStack() as stack:
+            held = [stack.enter_context(self.registrar.connect())
+                    for _ in range(128)]
+            for _ in range(3):
+                child.send_signal(signal.SIGSTOP)
+                os.waitid(os.P_PID, child.pid, os.WSTOPPED)
+                for one in held:
+                    one.sendall(PROBE)
+                child.send_signal(signal.SIGCONT)
                 for one in held:
                     self.assertEqual(statuses(one.recv(65536)), [200])
 

@@ -206,7 +206,7 @@ class Threads(unittest.TestCase):
                          f"secondaries: [{secondary}]\nthreads: 2\n")
         one.start()
         cluster.settle()
-        loops = ["MHD-single", "MHD-single", "e164d", "engine", "http-accept",
+        loops = ["e164d", "engine", "http", "http", "http-accept",
                  "notify", "peers", "query", "query", "store", "tls"]
         has_tsan = b"__tsan_init" in pathlib.Path(
             bed.program("e164d")).read_bytes()

@@ -67,7 +67,6 @@ http_connection_notify(void *arg, struct MHD_Connection *mhd, void **state,
 
 	if (code == MHD_CONNECTION_NOTIFY_STARTED) {
 		server->n_connections++;
-		server->n_queued--;
 		struct http_connection *connection = connection_create(mhd);
 		*state = connection;
 		if (server->listener < 0)

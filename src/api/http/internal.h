@@ -1,6 +1,6 @@
 /*
- * Shared by the files of the HTTP core. "The HTTP thread" is that of
- * libmicrohttpd; each server has one.
+ * Shared by the files of the HTTP core. "The HTTP thread" runs libmicrohttpd;
+ * each server has one.
  */
 #ifndef API_HTTP_INTERNAL_H
 #define API_HTTP_INTERNAL_H
@@ -33,6 +33,9 @@ struct http_server {
 	int listener;            /* of the Unix socket, else -1 */
 	struct fd_exhaustion exhaustion;
 	struct MHD_Daemon *daemon;
+	pthread_t thread; /* the HTTP thread */
+	bool has_thread;
+	int wakeup;
 	struct publish_reader *reader; /* the HTTP thread's */
 	struct unauth_table evictable; /* see connection.c */
 	unsigned n_strangers;          /* see http_connection_may_wait */
@@ -41,6 +44,7 @@ struct http_server {
 	struct work_queue *wait_queue; /* for wait_job */
 	struct work_item wait_job;
 	_Atomic bool is_stopping;
+	_Atomic bool is_drained;   /* the HTTP thread may end */
 	_Atomic unsigned n_queued; /* connections on their way to the library */
 	_Atomic unsigned n_connections;
 	_Atomic unsigned n_calls;
@@ -52,6 +56,7 @@ struct http_server {
 	char proxy_user_header[sizeof((struct conf *)NULL)->proxy_user_header];
 	struct ocn_quotas *quotas;
 	struct log_limit logged;
+	STAILQ_HEAD(, http_arrival) arrivals;
 	LIST_HEAD(, http_exchange) waiting; /* for a slot */
 	LIST_HEAD(, http_exchange) bulk;    /* carriers' calls with a file */
 };
@@ -250,6 +255,9 @@ bool http_advance(struct http_exchange *exchange);
 /* Give a call that was handed over back to the HTTP thread. Any thread. The
  * call may be gone afterwards. */
 void http_resume(struct http_exchange *exchange);
+
+/* Resume a suspended connection. Any thread, while n_away counts the call. */
+void http_server_resume(struct http_server *server, struct MHD_Connection *mhd);
 
 /* The job that resumes waiting calls. @param arg the server. */
 void http_check_waiting(void *arg);

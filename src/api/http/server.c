@@ -1,6 +1,9 @@
 /*
- * Starts and stops the HTTP API, and passes connections from the relay to
- * libmicrohttpd.
+ * Starts and stops the HTTP API, passes connections from the relay to
+ * libmicrohttpd, and runs the library on the HTTP thread.
+ *
+ * The library's own thread stalls: after a full batch of 128 events from epoll,
+ * it waits for more before it serves any. MHD_run never waits.
  */
 #include "api/http/server.h"
 
@@ -9,6 +12,7 @@
 #include "base/sys/clock.h"
 #include "base/sys/duration.h"
 #include "base/sys/log.h"
+#include "base/sys/thread.h"
 #include "base/xalloc.h"
 #include "replica/intake/ocn_quota.h"
 #include "net/relay.h"
@@ -38,8 +42,15 @@ enum {
 	DRAIN_MS = 2000,       /* for clients to read the last answers */
 };
 
-/* Take a connection, on the relay's thread. The library's queue is unbounded,
- * so a flood could use up all descriptors if the relay did not wait here. */
+/* A connection on its way to the HTTP thread. */
+struct http_arrival {
+	int fd;
+	struct net_address address;
+	STAILQ_ENTRY(http_arrival) entry;
+};
+
+/* Take a connection, on the relay's thread. A flood could use up all
+ * descriptors if the relay did not wait here. */
 static void
 give(void *arg, int fd, const struct net_client *client)
 {
@@ -53,12 +64,67 @@ give(void *arg, int fd, const struct net_client *client)
 		}
 		(void)poll(NULL, 0, 1);
 	}
+	struct http_arrival *arrival = xmalloc(sizeof *arrival);
+	arrival->fd = fd;
+	arrival->address = client->address;
 	server->n_queued++;
-	/* the library closes fd, even if it fails */
-	if (MHD_add_connection(server->daemon, fd,
-		(const struct sockaddr *)&client->address.storage,
-		client->address.len) != MHD_YES)
+	pthread_mutex_lock(&server->mutex);
+	STAILQ_INSERT_TAIL(&server->arrivals, arrival, entry);
+	pthread_mutex_unlock(&server->mutex);
+	wakeup_signal(server->wakeup);
+}
+
+static void
+add_arrivals(struct http_server *server)
+{
+	struct http_arrival *next;
+
+	pthread_mutex_lock(&server->mutex);
+	struct http_arrival *at = STAILQ_FIRST(&server->arrivals);
+	STAILQ_INIT(&server->arrivals);
+	pthread_mutex_unlock(&server->mutex);
+	for (; at != NULL; at = next) {
+		next = STAILQ_NEXT(at, entry);
+		/* the library closes fd, even if it fails */
+		(void)MHD_add_connection(server->daemon, at->fd,
+		    (const struct sockaddr *)&at->address.storage,
+		    at->address.len);
 		server->n_queued--;
+		free(at);
+	}
+}
+
+void
+http_server_resume(struct http_server *server, struct MHD_Connection *mhd)
+{
+	MHD_resume_connection(mhd);
+	/* a running MHD_run may swallow the library's own signal */
+	wakeup_signal(server->wakeup);
+}
+
+/* The HTTP thread. */
+static void *
+serve(void *arg)
+{
+	struct http_server *server = arg;
+	const union MHD_DaemonInfo *info = MHD_get_daemon_info(server->daemon,
+	    MHD_DAEMON_INFO_EPOLL_FD);
+	struct pollfd fds[] = { { .fd = server->wakeup, .events = POLLIN },
+		{ .fd = info->epoll_fd, .events = POLLIN } };
+
+	while (!server->is_drained) {
+		MHD_UNSIGNED_LONG_LONG ms;
+		const int timeout_ms = MHD_get_timeout(server->daemon, &ms) ==
+			MHD_YES ?
+		    (int)ms :
+		    -1;
+		if (poll(fds, 2, timeout_ms) > 0 && fds[0].revents != 0) {
+			wakeup_clear(server->wakeup);
+			add_arrivals(server);
+		}
+		(void)MHD_run(server->daemon);
+	}
+	return NULL;
 }
 
 /* Decode a path or parameter. %00 would cut it short, so such a text stays
@@ -75,8 +141,8 @@ unescape(void *arg, struct MHD_Connection *mhd, char *text)
 static struct MHD_Daemon *
 start_daemon(struct http_server *server)
 {
-	const unsigned flags = MHD_USE_EPOLL_INTERNAL_THREAD | MHD_USE_ITC |
-	    MHD_ALLOW_SUSPEND_RESUME | MHD_USE_NO_LISTEN_SOCKET;
+	const unsigned flags = MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME |
+	    MHD_USE_NO_LISTEN_SOCKET;
 	struct MHD_OptionItem options[] = {
 		{ MHD_OPTION_CONNECTION_LIMIT, CONNECTIONS_MAX, NULL },
 		{ MHD_OPTION_CONNECTION_MEMORY_LIMIT, BUFFER, NULL },
@@ -120,7 +186,11 @@ create(const struct http_env *env, int listener, struct reason *reason)
 	http_server_configure(server, env->service->conf);
 	json_object_seed(0); /* before several threads use jansson */
 	server->daemon = start_daemon(server);
-	if (server->daemon != NULL)
+	STAILQ_INIT(&server->arrivals);
+	server->wakeup = wakeup_open();
+	server->has_thread = server->daemon != NULL && server->wakeup >= 0 &&
+	    thread_spawn(&server->thread, "http", serve, server) == 0;
+	if (server->has_thread)
 		return server;
 	reason_set(reason, "HTTP: cannot start libmicrohttpd");
 	http_server_stop(server);
@@ -257,6 +327,12 @@ http_server_stop(struct http_server *server)
 	const uint64_t until_ms = clock_mono_ms() + DRAIN_MS;
 	while (server->n_calls > 0 && clock_mono_ms() < until_ms)
 		(void)poll(NULL, 0, 1);
+	if (server->has_thread) {
+		server->is_drained = true;
+		wakeup_signal(server->wakeup);
+		pthread_join(server->thread, NULL);
+		add_arrivals(server); /* so that the library closes them */
+	}
 	if (server->daemon != NULL)
 		MHD_stop_daemon(server->daemon);
 	for (size_t i = 0; i < 2; i++)
@@ -268,6 +344,8 @@ http_server_stop(struct http_server *server)
 		close(server->listener);
 		(void)unlink(server->env.service->conf->control);
 	}
+	if (server->wakeup >= 0)
+		close(server->wakeup);
 	ocn_quotas_destroy(server->quotas);
 	publish_unregister(server->reader);
 	pthread_mutex_destroy(&server->mutex);
