@@ -29,15 +29,18 @@ USABLE = """(selector => {
 class Page:
     """One page, and the keys of a person in front of it."""
 
-    def __init__(self):
+    def __init__(self, time_zone="UTC", languages="en-US,en"):
+        """DevTools could override both, but a new page may start before it
+        gets the override."""
         to_browser, self.out = os.pipe()
         self.into, from_browser = os.pipe()
         # the browser reads descriptor 3 and writes descriptor 4
         script = f'exec "$@" 3<&{to_browser} 4>&{from_browser}'
         self.child = subprocess.Popen(
             [bed.tool("bash"), "-c", script, "sh", bed.tool("chromium"),
-             "--headless=new", "--no-sandbox", "--disable-gpu",
-             "--disable-dev-shm-usage",
+             "--headless=new", "--no-sandbox",
+             "--disable-gpu", "--disable-dev-shm-usage",
+             f"--accept-lang={languages}",
              "--disable-component-update", "--no-proxy-server",
              "--host-resolver-rules=MAP *.example 127.0.0.1, MAP * ~NOTFOUND, "
              "EXCLUDE localhost, EXCLUDE 127.0.0.1", "--hide-scrollbars",
@@ -45,6 +48,7 @@ class Page:
              "--no-first-run", "--disable-background-networking",
              "--ignore-certificate-errors", "--remote-debugging-pipe",
              f"--user-data-dir={bed.scratch()}"],
+            env={**os.environ, "TZ": time_zone},
             pass_fds=(to_browser, from_browser), stdin=subprocess.DEVNULL,
             stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         os.close(to_browser)

@@ -139,6 +139,12 @@ class ConsoleTest(unittest.TestCase):
         errors, self.page.errors = self.page.errors, []
         self.assertEqual(errors, [])
 
+    def new_browser(self, **settings):
+        """For this test only."""
+        self.page = browser.Page(**settings)
+        self.addCleanup(self.page.close)
+        return self.page
+
     def visit(self, address="", registrar=None):
         """Load a page, signed out."""
         self.page.go("about:blank")  # or a late answer sets the cookie again

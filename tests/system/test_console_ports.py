@@ -81,8 +81,7 @@ class Ports(ConsoleTest):
         self.assertIn("ocn=5678", self.answer("16095550145"))
 
     def test_due_time_is_local(self):
-        self.page.call("Emulation.setTimezoneOverride", timezoneId="Asia/Tokyo")
-        self.addCleanup(self.page.call, "Emulation.setTimezoneOverride", timezoneId="")
+        self.new_browser(time_zone="Asia/Tokyo")
         page = self.sign_in("1510", "ports?view=new&n=16095550200")
         page.press("Check numbers")
         page.fill(when="later", route=ROUTE, reference=HOSTILE)

@@ -93,12 +93,7 @@ class Shell(ProxyBed, ConsoleTest):
         page.until("the menu is closed", "main.offsetTop <= 48")
 
     def test_language_and_time_zone_are_the_browsers(self):
-        page = self.page
-        page.call("Emulation.setUserAgentOverride", userAgent="test",
-                  acceptLanguage="it,de-CH,en")
-        self.addCleanup(page.call, "Emulation.setUserAgentOverride", userAgent="")
-        page.call("Emulation.setTimezoneOverride", timezoneId="America/New_York")
-        self.addCleanup(page.call, "Emulation.setTimezoneOverride", timezoneId="")
+        page = self.new_browser(time_zone="America/New_York", languages="it,de-CH,en")
         self.visit("?q=12015550123")
         self.screen("home-de", "Anmelden", "First Telephone")
         page.fill(language="fr")

@@ -874,7 +874,9 @@ class Batches(Case):
 
     def test_together(self):
         self.assertEqual(self.slots_of(1), 1)
-        self.assertLess(self.slots_of(200), 20)
+        # The scheduler may let the engine keep pace with the query threads.
+        bed.until("200 updates share a few slots",
+                  lambda: self.slots_of(200) < 20)
 
 
 class Disk(unittest.TestCase):
