@@ -14,6 +14,7 @@ import debian_bed
 CONF = "/etc/e164d/e164d.yaml"
 FILES = "find /etc /usr /var/lib /var/backups -name '*e164*' | sort"
 KEPT = "/var/backups/e164d\n/var/lib/e164d\n"
+INDENTED = r"(?m)(?:^    \S.*\n)+"  # a block of commands in a document
 INSTALL = "apt-get install -y --no-install-recommends"
 PURGE = "apt-get purge -y e164d e164ctl"
 
@@ -93,14 +94,23 @@ class Debian13(unittest.TestCase):
         self.sh = lambda line: chroot.sh(f"cd /srv/e164d; {line}",
                                          timeout=2 * debian_bed.FETCH_S)
 
-    def test_the_quick_tests_pass(self):
+    def test_the_tutorial_installs_it_and_the_quick_tests_pass(self):
+        (install,) = quoted("doc/first-registry.md", INDENTED)
+        self.sh(f"export HOME=/root CFLAGS=-O0\n{install}"
+                "e164d --version; e164ctl --version")
         self.sh("contrib/check")
 
     def test_packages_are_built_and_lintian_finds_no_error(self):
-        self.sh("apt-get build-dep -y ./; "
-                "DEB_BUILD_OPTIONS=nocheck dpkg-buildpackage --no-sign")
-        self.sh(f"{INSTALL} lintian ../*.deb; e164ctl --version; "
+        build, install = quoted("doc/deploy.md", INDENTED)
+        self.sh("echo 'APT::Get::Assume-Yes true;' >/etc/apt/apt.conf.d/yes; "
+                f"export DEB_BUILD_OPTIONS=nocheck\n{build}cd ..\n{install}")
+        self.sh(f"e164ctl --version; {INSTALL} lintian; "
+                "dpkg-buildpackage -S --no-sign; "
                 "lintian --fail-on error ../*.changes")
+        if platform.machine() == "x86_64":
+            self.sh(f"{INSTALL} gcc-multilib; autoreconf -fi")
+            self.assertIn("a 64-bit system is needed",
+                          self.sh("./configure CC='gcc -m32' 2>&1", 1))
 
 
 class CleanRoot(unittest.TestCase):
