@@ -174,7 +174,7 @@ metrics_format(const struct health_sample *f)
 #define VALUE(x) LABELLED("", "", x)
 #define COUNTED(label, text, name) put_counter(&page, f, label, text, name);
 #define BUCKETS(x, unit, min, max) put_buckets(&page, x, unit, min, max);
-#define EACH(function) function(&page, f);
+#define EACH(labels, function) function(&page, f);
 #include "api/metrics.def"
 	if (fclose(page.out) != 0)
 		check_fail("memory", "metrics", __FILE__, __LINE__);

@@ -147,7 +147,7 @@ class Alone(unittest.TestCase):
     @bed.slow
     def test_format(self):
         """promtool accepts the metrics. Each row of the table gives a
-        value."""
+        value, and the reference has each label."""
         text = self.scrape()
         promtool("check", "metrics", input=text)
         self.assertLessEqual(set(metrics(self.registrar)), set(samples(text)))
@@ -158,6 +158,10 @@ class Alone(unittest.TestCase):
             self.assertIn(counter, status)
         for name in re.findall(r'(?m)^METRIC\("(\w+)"', table):
             self.assertRegex(text, f"(?m)^{name}[ {{_]")
+        page = pathlib.Path(bed.Options.top, "doc/metrics.md").read_text()
+        for name, labels in re.findall(r"(?m)^(\w+){(?!le=)(.*)}", text):
+            for label in re.findall(r'(\w+)="', labels):
+                self.assertRegex(page, rf"\| `{name}` .* Label.*`{label}`")
 
     def test_counts(self):
         """Queries and changes move their metrics, and no label tells of
