@@ -1,6 +1,6 @@
 # Ports a number. Without a PIN, the order is pending until the holder answers.
 # usage: API=URL KEY=NAME:SECRET python3 port.py NUMBER ROUTE [PIN]
-import base64, json, os, sys
+import base64, json, os, sys, time, uuid
 from urllib.error import HTTPError
 from urllib.request import Request, urlopen
 
@@ -11,9 +11,14 @@ if pin:
 request = Request(os.environ["API"] + "/v1/ports", json.dumps(body).encode(), {
     "Authorization": "Basic " + base64.b64encode(os.environ["KEY"].encode()).decode(),
     "Content-Type": "application/json",
+    "Idempotency-Key": str(uuid.uuid4()),  # makes a retry safe
 })
-try:
-    answer = json.load(urlopen(request))
-except HTTPError as error:
-    sys.exit("{code}: {detail}".format(**json.load(error)))
+for retries in reversed(range(60)):
+    try:
+        answer = json.load(urlopen(request))
+        break
+    except HTTPError as error:
+        if error.code != 503 or not retries:
+            sys.exit("{code}: {detail}".format(**json.load(error)))
+        time.sleep(int(error.headers.get("Retry-After", 1)))
 print(answer["id"], answer["state"])

@@ -2,6 +2,8 @@
 from their recorded traffic and the secrets that SSLKEYLOGFILE asks for."""
 
 import os
+import pathlib
+import re
 import unittest
 
 import bed
@@ -31,12 +33,12 @@ wait $recorder
 @bed.slow
 class Dissector(unittest.TestCase):
     def read(self, directory, *options):
-        """Lines of tshark, about our frames."""
-        script = os.path.join(bed.Options.top, "contrib", "e164d.lua")
+        """What the documented command prints, from the recording."""
+        page = pathlib.Path(bed.Options.top, "doc/peer-protocol.md").read_text()
+        words = re.search(r"tshark -i lo (.*)", page)[1].replace(
+            "KEYS", f"{directory}/secrets").split()
         done = bed.run([bed.tool("tshark"), "-r", directory + "/traffic",
-                        "-X", "lua_script:" + script, "-o",
-                        f"tls.keylog_file:{directory}/secrets", "-Y", "e164d",
-                        *options])
+                        *words, *options], cwd=bed.Options.top)
         return done.stdout.splitlines()
 
     def test_recorded_traffic_is_read(self):

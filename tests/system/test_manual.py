@@ -19,7 +19,8 @@ TABLES = {"src/e164ctl/commands.def": r'^COMMAND\("([^"]+)"',
 
 def page(name):
     """Its source."""
-    with open(os.path.join(bed.Options.builddir, "doc", name)) as text:
+    top = bed.Options.builddir if name in PAGES else bed.Options.top
+    with open(os.path.join(top, "doc", name)) as text:
         return text.read()
 
 
@@ -161,7 +162,8 @@ class Examples(unittest.TestCase):
         line = line.replace("-p 5300", f"-p {self.registrar.port}").replace(
             "@5300", f"@{self.registrar.port}")
         line = line.replace(":8164", f":{self.registrar.http_port}")
-        path = os.path.abspath(bed.Options.builddir)
+        path = (f"{os.path.abspath(bed.Options.builddir)}:"
+                f"{bed.Options.top}/contrib:{bed.Options.top}/contrib/notify")
         options = {"cwd": self.directory,
                    "env": dict(os.environ, PATH=path + ":" + os.environ.get(
                        "PATH", "/usr/bin:/bin"))}
@@ -205,6 +207,20 @@ class Examples(unittest.TestCase):
             with self.subTest(line):
                 self.run_line(line)
         self.assertEqual(self.children[0].wait(20), 0)
+
+    @bed.slow
+    def test_plan_and_notify(self):
+        self.registrar.init()
+        self.addCleanup(self.registrar.start().stop)
+        for name, block in ("S7.csv", "7700 9"), ("S8.csv", "8081 57"):
+            self.write(name, "NMS Number Block: Number Block,Block Status,"
+                       "CP Name,Non Geo Number Length,Allocation Date\n"
+                       f"{block},Allocated,Acme Ltd,10 digit numbers,\n")
+        plan, = literals("e164-plan.8")
+        self.run_line(plan.replace("e164ctl", "e164ctl --config r1.yaml"))
+        self.assertIn("ACMELTD", self.registrar.ctl("show", "+448081570000").stdout)
+        notify, = literals("e164-notify.8")
+        self.run_line(notify.replace("800", "1 --socket control.sock"))
 
     def test_conf(self):
         blocks = literals("e164d.conf.5")

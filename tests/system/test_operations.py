@@ -16,6 +16,9 @@ import unittest
 
 import bed
 
+SERVICES = ("https", "sip", "monitoring", "troubleshooting", "dnssec",
+            "secondaries", "backup")
+PAGES = ("deploy", "operations", "migration", *SERVICES)
 BLOCK = re.compile(r"^```sh\n(?:# On (.*?)\n)?(.*?)^```", re.S | re.M)
 MACHINE = """set -eu
 for ROOT in r1 r2 r3; do
@@ -93,8 +96,7 @@ class Guides(unittest.TestCase):
 
     @bed.slow
     def test_services_and_restore(self):
-        self.follow("https", "sip", "monitoring", "troubleshooting", "dnssec",
-                    "secondaries", "backup")
+        self.follow(*SERVICES)
 
     def test_migration(self):
         lines = self.follow("migration")

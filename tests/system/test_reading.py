@@ -12,6 +12,8 @@ import bed
 import hosts
 import update_bed as ub
 
+PAGES = ("reading", "history", "subscribers")
+
 
 def plain(text):
     """Without slots and times, which differ from run to run."""
@@ -54,7 +56,7 @@ class Page(unittest.TestCase):
                 out.write(registrar.ctl("key", "add", name, "--role",
                                         *role).stdout)
         doc = pathlib.Path(bed.Options.top, "doc")
-        blocks = [block for page in ("reading", "history", "subscribers")
+        blocks = [block for page in PAGES
                   for block in re.findall(r"^```console\n(.*?)^```",
                                           (doc / f"{page}.md").read_text(),
                                           re.S | re.M)]

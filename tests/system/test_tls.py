@@ -2,6 +2,7 @@
 machines that are not the registrar's own."""
 
 import os
+import pathlib
 import socket
 import ssl
 import unittest
@@ -156,11 +157,15 @@ class StrictBind(stock.Bind):
 
     def __init__(self, registrar, authority, name):
         key = registrar.ctl("key", "add", name, "--role", "transfer").stdout
-        self.extra = (
-            f'{key}tls t {{ ca-file "{authority}"; '
-            f'remote-hostname "{name}"; }};\n'
-            f'zone "{bed.ZONE}" {{ type secondary; primaries {{ 127.0.0.1 '
-            f'port {registrar.tls_port} key "{name}" tls t; }}; }};\n')
+        page = pathlib.Path(bed.Options.top, "doc/secondaries.md").read_text()
+        lines = page.split("```text\n")[1].split("```")[0]
+        for old, new in (("192.0.2.1 port 853",
+                          f"127.0.0.1 port {registrar.tls_port}"),
+                         ('"r1"', f'"{name}"'), ('"secondary"', f'"{name}"'),
+                         ("r1.crt", authority)):
+            lines = lines.replace(old, new)
+        self.extra = (f'{key}{lines}zone "{bed.ZONE}" '
+                      "{ type secondary; primaries { registrars; }; };\n")
         super().__init__(None)
 
     def conf(self):
