@@ -419,6 +419,13 @@ check_due(struct validation *validation, const struct port_order *order)
 	    (uint64_t)ORDER_DUE_DAYS * DAY_MS;
 	char text[TIME_TEXT];
 
+	/* An order may arrive late, but a mistyped year must not port now. */
+	if (order->due_ms != 0 && order->due_ms + DAY_MS < order->created_ms)
+		return validation_refuse(validation, 0,
+		    ERROR_CODE_INVALID_VALUE,
+		    "the due time %s is more than a day ago: correct it, or "
+		    "leave it out",
+		    time_format(text, order->due_ms));
 	if (order->due_ms <= last_ms)
 		return OK;
 	return validation_refuse(validation, 0, ERROR_CODE_INVALID_VALUE,

@@ -137,6 +137,7 @@ class Orders(unittest.TestCase):
         path, new = self.order(due=in_days(2)), {"numbers": self.numbers()}
         for url, body, field in (
                 ("/v1/ports", {**new, "due": in_days(91)}, "/due"),
+                ("/v1/ports", {**new, "due": in_days(-2)}, "/due"),
                 ("/v1/ports", {**new, "due": "Friday"}, "/due"),
                 ("/v1/ports", {**new, "reference": "x" * 65}, "/reference"),
                 (path + "/postpone", {"due": in_days(1)}, "/due"),
