@@ -168,7 +168,7 @@ static void
 stream_feed(struct http_exchange *exchange)
 {
 	if (exchange->stream.is_starved)
-		http_server_resume(exchange->server, exchange->mhd);
+		http_connection_resume(exchange->server, exchange->mhd);
 	exchange->stream.is_starved = false;
 }
 
@@ -184,7 +184,7 @@ http_stream_begin(struct http_call *call, const char *type)
 	/* nginx would hold progress lines back */
 	http_reply_header(call, "X-Accel-Buffering", "no");
 	exchange->stream.bytes = xmalloc(STREAM_BUFFER);
-	http_server_resume(exchange->server, exchange->mhd);
+	http_connection_resume(exchange->server, exchange->mhd);
 }
 
 bool

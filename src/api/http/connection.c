@@ -8,6 +8,7 @@
 #include "api/http/internal.h"
 
 #include "base/sys/clock.h"
+#include "base/sys/thread.h"
 #include "base/xalloc.h"
 #include "replica/intake/ocn_quota.h"
 
@@ -134,4 +135,12 @@ http_connection_release(struct http_exchange *exchange)
 	/* clients without a key cannot evict connections of this class */
 	if (exchange->has_quota)
 		enter(exchange->server, exchange->connection, UNAUTH_EXPECTED);
+}
+
+void
+http_connection_resume(struct http_server *server, struct MHD_Connection *mhd)
+{
+	MHD_resume_connection(mhd);
+	/* a running MHD_run may swallow the library's own signal */
+	wakeup_signal(server->wakeup);
 }

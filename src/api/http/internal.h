@@ -257,7 +257,8 @@ bool http_advance(struct http_exchange *exchange);
 void http_resume(struct http_exchange *exchange);
 
 /* Resume a suspended connection. Any thread, while n_away counts the call. */
-void http_server_resume(struct http_server *server, struct MHD_Connection *mhd);
+void http_connection_resume(struct http_server *server,
+    struct MHD_Connection *mhd);
 
 /* The job that resumes waiting calls. @param arg the server. */
 void http_check_waiting(void *arg);

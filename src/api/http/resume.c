@@ -17,7 +17,7 @@ http_resume(struct http_exchange *exchange)
 {
 	struct http_server *server = exchange->server;
 
-	http_server_resume(server, exchange->mhd);
+	http_connection_resume(server, exchange->mhd);
 	server->n_away--;
 }
 
@@ -58,7 +58,7 @@ run_on_worker(void *arg)
 		 * suspended connection still holds a reference. */
 		struct MHD_Connection *mhd = exchange->mhd;
 		http_exchange_release(exchange);
-		http_server_resume(server, mhd);
+		http_connection_resume(server, mhd);
 	}
 	server->n_away--;
 }

@@ -94,14 +94,6 @@ add_arrivals(struct http_server *server)
 	}
 }
 
-void
-http_server_resume(struct http_server *server, struct MHD_Connection *mhd)
-{
-	MHD_resume_connection(mhd);
-	/* a running MHD_run may swallow the library's own signal */
-	wakeup_signal(server->wakeup);
-}
-
 /* The HTTP thread. */
 static void *
 serve(void *arg)
