@@ -340,18 +340,17 @@ class Floods(unittest.TestCase):
     def flood(self, data, port=None, is_spread=False):
         """DNS, the operator and a known carrier are served in the middle of it
         and afterwards. So is a new carrier, unless it is from many networks."""
-        with contextlib.ExitStack() as stack:
-            for i in range(1, self.FILES + 101):
-                one = stack.enter_context(socket.socket())
-                one.bind((f"127.{100 + i // 250}.{i % 250}.1" if is_spread else
-                          "127.9.9.9", 0))
-                one.setblocking(bool(data))
-                with contextlib.suppress(ConnectionError, BlockingIOError):
-                    one.connect((bed.LOOPBACK,
-                                 port or self.registrar.http_port))
-                    one.sendall(data)
-                if i % 1100 == 0:
-                    self.others_are_served(is_spread)
+        for i in range(1, self.FILES + 101):
+            one = self.enterContext(socket.socket())
+            one.bind((f"127.{100 + i // 250}.{i % 250}.1" if is_spread else
+                      "127.9.9.9", 0))
+            one.setblocking(bool(data))
+            with contextlib.suppress(ConnectionError, BlockingIOError):
+                one.connect((bed.LOOPBACK,
+                             port or self.registrar.http_port))
+                one.sendall(data)
+            if i % 1100 == 0:
+                self.others_are_served(is_spread)
         self.assertNotIn("Too many open files", self.registrar.log_text())
 
     def others_are_served(self, is_spread):
@@ -403,8 +402,8 @@ class Floods(unittest.TestCase):
         self.flood(b"GET /v1/events?type=ported&wait=30 HTTP/1.1\r\n"
                    b"Host: a\r\nAuthorization: " +
                    api.basic(self.registrar.third).encode() + b"\r\n\r\n")
-        self.assertEqual(self.registrar.client(self.registrar.third).call(
-            "GET", "/v1/events").status, 429)
+        bed.until("its quota is used up", lambda: self.registrar.client(
+            self.registrar.third).call("GET", "/v1/events").status == 429)
         self.registrar.client(self.registrar.first).get("/v1/events?wait=30")
 
     def test_unfinished_calls_of_a_subscriber(self):
