@@ -14,6 +14,7 @@
 
 #include <inttypes.h>
 #include <string.h>
+#include <unistd.h>
 
 enum { ROTATE_PASSES_MAX = 10 };
 
@@ -41,6 +42,21 @@ print_key(const struct tool *tool, const json_t *key)
 	      "revoke the key and make another one\n",
 	    stderr);
 	return EXIT_REFUSED;
+}
+
+/* Name the carrier of a new key, so that a person notices a mistyped OCN. */
+static void
+print_carrier(const struct tool *tool, const char *ocn)
+{
+	json_t *carrier = NULL;
+
+	if (rest_json(tool, &carrier, "GET", NULL, NULL, "/v1/carriers/%s",
+		ocn) != EXIT_DONE)
+		return;
+	const char *name = rest_text(carrier, "name");
+	fprintf(stderr, "the key is for carrier %s, %s\n", ocn,
+	    strcmp(name, ocn) == 0 ? "which is new or has no name" : name);
+	json_decref(carrier);
 }
 
 int
@@ -76,6 +92,8 @@ run_key_add(const struct tool *tool)
 	if (code == EXIT_DONE)
 		code = print_key(tool, key);
 	json_decref(key);
+	if (code == EXIT_DONE && ocn != NULL && isatty(STDERR_FILENO))
+		print_carrier(tool, ocn);
 	return code;
 }
 

@@ -342,6 +342,7 @@ run_join(const struct tool *tool)
 	const char *invitation = tool_value(tool, "invitation");
 	const char *server = tool_value(tool, "ns");
 	struct reason reason = { "" };
+	char line[INVITATION_TEXT] = "";
 	struct init_ns ns;
 
 	options.is_learner = tool_flag(tool, "learner");
@@ -351,7 +352,15 @@ run_join(const struct tool *tool)
 		return tool_usage(tool,
 		    "--invitation is missing: run 'e164ctl invite NAME' on a "
 		    "member of the cluster to get one");
-	if (invitation_parse(&options.invitation, invitation, &reason) != OK)
+	if (strcmp(invitation, "-") == 0 &&
+	    fgets(line, sizeof line, stdin) != NULL) {
+		line[strcspn(line, "\r\n")] = '\0';
+		invitation = line;
+	}
+	const enum status parsed = invitation_parse(&options.invitation,
+	    invitation, &reason);
+	sec_wipe(line, sizeof line);
+	if (parsed != OK)
 		return tool_usage(tool, "--invitation: %s", reason.text);
 	if (server != NULL) {
 		int code = ns_option_parse(tool, server,

@@ -20,6 +20,8 @@
 static int
 change_pool(const struct tool *tool, json_t *body)
 {
+	const char *digits = tool_value(tool, "digits");
+	struct digits_range range;
 	json_t *pool = NULL;
 
 	if (!tool_expect(tool, 1, 1, "a prefix") ||
@@ -27,6 +29,14 @@ change_pool(const struct tool *tool, json_t *body)
 		json_decref(body);
 		return EXIT_USAGE;
 	}
+	if (digits != NULL && !pool_digits_read(&range, blob_of_text(digits))) {
+		json_decref(body);
+		return tool_usage(tool,
+		    "--digits: expected a number of digits such as 11, or "
+		    "10-13");
+	}
+	if (digits != NULL)
+		json_object_set_new(body, "digits", json_string(digits));
 	const int code = rest_json(tool, &pool, "PATCH", NULL, body,
 	    "/v1/pools/%s", tool->args[0]);
 	if (code == EXIT_DONE && tool_flag(tool, "json"))
@@ -42,10 +52,8 @@ change_pool(const struct tool *tool, json_t *body)
 int
 run_pool_open(const struct tool *tool)
 {
-	const char *digits = tool_value(tool, "digits");
 	const bool is_none = tool_flag(tool, "consent") &&
 	    strcmp(tool_value(tool, "consent"), "none") == 0;
-	struct digits_range range;
 	uint64_t block = 0;
 	uint64_t aging = 0;
 	uint64_t consent = 0;
@@ -55,13 +63,8 @@ run_pool_open(const struct tool *tool)
 	    (!is_none &&
 		!tool_integer(tool, "consent", &consent, 1, CONSENT_HOURS_MAX)))
 		return EXIT_USAGE;
-	if (digits != NULL && !pool_digits_read(&range, blob_of_text(digits)))
-		return tool_usage(tool,
-		    "--digits: expected a number of digits such as 11, or "
-		    "10-13");
 	return change_pool(tool,
-	    json_pack("{sb,ss*,so*,so*,so*,ss*}", "open", true, "digits",
-		digits, "block_digits",
+	    json_pack("{sb,so*,so*,so*,ss*}", "open", true, "block_digits",
 		block > 0 ? json_integer((json_int_t)block) : NULL,
 		"aging_days",
 		tool_flag(tool, "aging") ? json_integer((json_int_t)aging) :

@@ -414,8 +414,8 @@ explain_failure(const struct rest *rest, struct rest_call *call, CURLcode code)
 		    rest->socket != NULL ? "e164d" : rest->urls[rest->current]);
 	else if (code == CURLE_PEER_FAILED_VERIFICATION)
 		SET_ERROR(call,
-		    "%s: %s; for a private certificate use --cacert or "
-		    "--pin-sha256",
+		    "%s: %s; give this registrar's own certificate, or its "
+		    "CA's, with --cacert, or use --pin-sha256",
 		    rest->urls[rest->current], why);
 	else
 		SET_ERROR(call, "%s: %s",

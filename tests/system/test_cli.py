@@ -246,6 +246,10 @@ class Verbs(unittest.TestCase):
                 self.assertEqual("\033[" in shown, is_coloured)
                 self.assertIn("ocn=1510", shown)
 
+    def test_a_person_sees_that_the_carrier_of_a_key_is_new(self):
+        self.assertIn("carrier 8341, which is new", self.at_terminal(
+            {}, "key", "add", "typo", "--role", "carrier", "--ocn", "8341"))
+
     def at_terminal(self, more, *words):
         """Output of e164ctl as a terminal gets it."""
         ours, theirs = pty.openpty()
@@ -254,7 +258,7 @@ class Verbs(unittest.TestCase):
         environment.update(more)
         child = subprocess.Popen(
             [bed.program("e164ctl"), "--config", self.registrar.config,
-             *words], stdout=theirs, env=environment)
+             *words], stdout=theirs, stderr=theirs, env=environment)
         os.close(theirs)
         shown = b""
         while True:

@@ -121,8 +121,8 @@ fail_unknown(struct row_error *error, const struct csv_reader *reader,
 	for (const struct value_type *t = value_types; t->name != NULL; t++)
 		end = stpcpy(stpcpy(end, ", "), t->name);
 	return fail(error, reader, field,
-	    "unknown column '%.40s': put # before its name to ignore it, or "
-	    "use one of %sNAME",
+	    "unknown column '%.40s': put # before its name to ignore it, "
+	    "convert the list with e164-plan, or use one of %sNAME",
 	    name, known + 2);
 }
 
