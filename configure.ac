@@ -78,7 +78,8 @@ for header in sys/queue.h sys/eventfd.h sys/prctl.h sys/signalfd.h; do
     [AC_MSG_ERROR([$header is missing: e164d needs Linux with glibc 2.34 or later])])
 done
 for function in accept4 closefrom getrandom malloc_trim malloc_usable_size \
-    pthread_timedjoin_np recvmmsg renameat2 sched_getaffinity secure_getenv; do
+    mallopt pthread_timedjoin_np recvmmsg renameat2 sched_getaffinity \
+    secure_getenv; do
   AC_CHECK_FUNC([$function], [],
     [AC_MSG_ERROR([$function() is missing: e164d needs Linux with glibc 2.34 or later])])
 done

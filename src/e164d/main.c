@@ -6,6 +6,7 @@
 #include "base/sys/clock.h"
 #include "base/sys/file.h"
 #include "base/sys/log.h"
+#include "base/sys/memory.h"
 #include "crypto/crypto.h"
 #include "crypto/tls.h"
 #include "e164d/server.h"
@@ -156,6 +157,7 @@ main(int argc, char **argv)
 
 	/* After restart, the kernel would call the process "exe". */
 	(void)prctl(PR_SET_NAME, "e164d");
+	memory_init();
 	if (!file_open_standard())
 		return EXIT_FAILURE;
 	while ((opt = getopt_long(argc, argv, "c:", options, NULL)) != -1) {

@@ -4,6 +4,10 @@
 #ifndef BASE_SYS_MEMORY_H
 #define BASE_SYS_MEMORY_H
 
+/* Limit the free memory that each thread's arena keeps. Call it before any
+ * thread starts. */
+void memory_init(void);
+
 /* Trim the heap, where the C library supports it (glibc). This costs about 1 ms
  * per 100 MB, so call it when idle. Thread-safe. */
 void memory_trim(void);
