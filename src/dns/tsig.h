@@ -154,10 +154,4 @@ MUST_CHECK enum status tsig_check_reply(struct tsig_state *state,
     const struct tsig_env *env, const struct message *m,
     const struct tsig *tsig, uint64_t now_s);
 
-/* Verify the next message of a multi-message response (5.3.1). Otherwise as
- * tsig_check_reply. */
-MUST_CHECK enum status tsig_check_next(struct tsig_state *state,
-    const struct tsig_env *env, const struct message *m,
-    const struct tsig *tsig, uint64_t now_s);
-
 #endif

@@ -56,18 +56,6 @@ subject_owner(struct subject subject, const char *label, const char *top)
 	return owner;
 }
 
-struct dname
-subject_name(struct subject subject, const char *label, const char *top,
-    const struct dname *zone)
-{
-	struct owner owner = subject_owner(subject, label, top);
-	struct dname out;
-
-	if (owner_to_dname(&out, owner_blob(&owner), zone) != OK)
-		out = (struct dname){ .len = 1 };
-	return out;
-}
-
 struct subject
 subject_of(struct blob owner)
 {

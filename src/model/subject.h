@@ -41,12 +41,4 @@ struct subject subject_of(struct blob owner);
 struct owner subject_owner(struct subject subject, const char *label,
     const char *top);
 
-/*
- * Build an absolute name of the subject; label and top as for subject_owner.
- * @return the root name "." if the result would be too long; servers refuse
- * that.
- */
-struct dname subject_name(struct subject subject, const char *label,
-    const char *top, const struct dname *zone);
-
 #endif

@@ -16,16 +16,18 @@ assert_name(const char *text, const char *label, const char *top,
     const char *expected)
 {
 	struct subject subject;
+	struct dname found;
 	char name[NAME_TEXT_MAX];
 
 	require(subject_parse(&subject, text, strlen(text), NULL) == OK);
-	struct dname found = subject_name(subject, label, top, &zone);
+	const struct owner owner = subject_owner(subject, label, top);
+	require(owner_to_dname(&found, owner_blob(&owner), &zone) == OK);
 	assert_string_equal(dname_format(name, sizeof name, &found), expected);
 }
 
 /* RFC 6116 3.2: digits reversed and dotted; a block is a wildcard. */
 static void
-subject_name__number_and_block__names_of_the_zone(void **state)
+subject_owner__number_and_block__names_of_the_zone(void **state)
 {
 	(void)state;
 	assert_name("+1 201", "", "", "1.0.2.1.e164.example.");
@@ -70,36 +72,15 @@ subject_parse__neither_number_nor_prefix__reason(void **state)
 	}
 }
 
-/* If the zone's name leaves no space for numbers, the result is the root
- * name. */
-static void
-subject_name__zone_without_space__root(void **state)
-{
-	struct dname large = { .len = 0 };
-	struct subject subject;
-
-	(void)state;
-	for (unsigned i = 0; i < 4; i++) {
-		large.bytes[large.len] = 58;
-		memset(large.bytes + large.len + 1, 'a', 58);
-		large.len = (uint8_t)(large.len + 59);
-	}
-	large.bytes[large.len++] = 0;
-	require(subject_parse(&subject, "12015550123", strlen("12015550123"),
-		    NULL) == OK);
-	assert_int_equal(subject_name(subject, "", "", &large).len, 1);
-}
-
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(
-		    subject_name__number_and_block__names_of_the_zone),
+		    subject_owner__number_and_block__names_of_the_zone),
 		cmocka_unit_test(subject_parse__what_people_type__one_title),
 		cmocka_unit_test(
 		    subject_parse__neither_number_nor_prefix__reason),
-		cmocka_unit_test(subject_name__zone_without_space__root),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
