@@ -169,7 +169,6 @@ on_request(struct connection *unauth)
 	served->link = unauth->link;
 	served->rpc = (struct peer_rpc){ .key = unauth->key,
 		.type = unauth->type,
-		.from = unauth->registrar,
 		.request = { served->request, body.len } };
 	connection_unwatch(unauth); /* the thread may use the socket at once */
 	if (stream_threads_run(&peers->threads,

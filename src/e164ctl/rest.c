@@ -313,8 +313,6 @@ make_headers(const struct rest *rest, const struct rest_call *call)
 		    call->upload != NULL ? call->upload_type :
 					   "application/json");
 	}
-	if (call->if_match != NULL)
-		add_header(&headers, "If-Match: %s", call->if_match);
 	if (rest->socket != NULL && person != NULL)
 		add_header(&headers, "E164-Person: %s", person);
 	if (rest->socket == NULL && rest->slot > 0)

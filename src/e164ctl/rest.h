@@ -28,8 +28,7 @@ struct rest_call {
 	json_t *body;       /* consumed */
 	FILE *upload;       /* a regular file, in place of the body */
 	const char *upload_type;
-	const char *accept; /* NULL: JSON */
-	const char *if_match;
+	const char *accept;  /* NULL: JSON */
 	unsigned timeout_ms; /* 0: none */
 	bool is_quiet;       /* do not print the error */
 

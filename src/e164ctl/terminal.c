@@ -47,7 +47,6 @@ terminal_put(const struct terminal *terminal, enum terminal_style style,
 		[STYLE_TITLE] = "\033[1m",
 		[STYLE_DIM] = "\033[2m",
 		[STYLE_VALUE] = "\033[32m",
-		[STYLE_WARNING] = "\033[33m",
 	};
 
 	if (terminal->has_colour)

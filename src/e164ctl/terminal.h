@@ -9,10 +9,9 @@
 #include <stdio.h>
 
 enum terminal_style {
-	STYLE_TITLE,   /* headings */
-	STYLE_DIM,     /* less important text */
-	STYLE_VALUE,   /* values */
-	STYLE_WARNING, /* warnings */
+	STYLE_TITLE, /* headings */
+	STYLE_DIM,   /* less important text */
+	STYLE_VALUE, /* values */
 };
 
 struct terminal {

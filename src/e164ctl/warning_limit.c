@@ -26,6 +26,5 @@ warning_limit_allows(struct warning_limit *limit, const char *text)
 	if (kind->n == WARNINGS_OF_KIND_MAX)
 		return false;
 	kind->n++;
-	limit->n_printed++;
 	return true;
 }

@@ -21,7 +21,6 @@ struct warning_kind {
 struct warning_limit {
 	struct warning_kind kinds[WARNING_KINDS_MAX];
 	unsigned n_kinds;
-	uint64_t n_printed;
 };
 
 /*

@@ -18,14 +18,6 @@
 
 enum {
 	CHANGESET_VERSION = 5,
-	/* offsets in the header */
-	AT_VERSION = 0,
-	AT_COUNT = 2,
-	AT_SERIAL = 4,
-	AT_SLOT = 8,
-	AT_TIME = 16,
-	AT_PREVIOUS = 24,
-	AT_BEFORE = AT_PREVIOUS + HASH_LEN,
 	DIGEST_LEN = 4 * 8,
 	CACHED_REPLY_LEN = HASH_LEN + 8 + 2 + 2,
 	/* length, channel, cached reply, count of changes; without the actor */
@@ -35,7 +27,9 @@ enum {
 	RCODE_MAX = 4095,           /* twelve bits, RFC 6891 6.1.3 */
 };
 
-_Static_assert(AT_BEFORE + DIGEST_LEN + 1 == CHANGESET_HEADER_LEN,
+/* version, count, serial, slot and time precede the previous hash */
+_Static_assert(2 + 2 + 4 + 8 + 8 + HASH_LEN + DIGEST_LEN + 1 ==
+	CHANGESET_HEADER_LEN,
     "as drawn in doc/disk-format.md");
 _Static_assert(CHANGESET_HEADER_LEN == 89, "as drawn in doc/disk-format.md");
 _Static_assert(CACHED_REPLY_LEN == 44, "as drawn in doc/disk-format.md");

@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-enum { BATCH = 1000, RECORDS = 5 };
+enum { BATCH = 1000 };
 
 static uint64_t
 now_ns(void)

@@ -6,12 +6,12 @@
 #define REPLICA_SERVICE_UTILIZATION_H
 
 #include "replica/service/service.h"
+
 enum utilization_kind {
 	UTILIZATION_POOL,
 	UTILIZATION_RANGE, /* the requested prefix, inside a pool or block */
 	UTILIZATION_BLOCK,
 	UTILIZATION_CARRIER,
-	UTILIZATION_KINDS
 };
 
 enum utilization_stat {

@@ -58,7 +58,6 @@ give_pieces(struct peer_end *end, struct stream *stream,
 
 	(void)end;
 	assert_int_equal(call->type, PEER_PULL);
-	assert_int_equal(call->from, 1);
 	assert_true(blob_equal(call->request, BLOB("all")));
 	for (unsigned i = 0; status == OK && i < PIECES; i++) {
 		memset(piece, (int)i, PIECE);

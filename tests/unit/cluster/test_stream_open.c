@@ -11,7 +11,6 @@ static void
 answer_joiner(struct peer_end *end, struct stream *stream,
     const struct peer_rpc *call)
 {
-	assert_int_equal(call->from, 0);
 	assert_int_equal(call->type, PEER_JOIN);
 	assert_memory_equal(&call->key, &end[1].entry.target.key,
 	    sizeof call->key);

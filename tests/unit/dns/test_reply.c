@@ -8,7 +8,7 @@
 #include "dns/reply.h"
 #include "unit/packet.h"
 
-enum { A = 1, NS = 2, SOA = 6, MX = 15, TXT = 16, QUESTION = 12 };
+enum { A = 1, NS = 2, SOA = 6, TXT = 16, QUESTION = 12 };
 
 static struct packet query;
 static struct message m;

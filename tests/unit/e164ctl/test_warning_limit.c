@@ -9,7 +9,7 @@
 static void
 warning_limit_allows__same_kind__three(void **state)
 {
-	struct warning_limit limit = { .n_printed = 0 };
+	struct warning_limit limit = { .n_kinds = 0 };
 
 	(void)state;
 	for (int i = 0; i < 10; i++) {
@@ -20,14 +20,13 @@ warning_limit_allows__same_kind__three(void **state)
 	assert_true(warning_limit_allows(&limit,
 	    "1.e164.example.: lrn: digits"));
 	assert_true(warning_limit_allows(&limit, "no kind"));
-	assert_int_equal(limit.n_printed, 5);
 }
 
 /* Warnings of more kinds than there is space for are not printed. */
 static void
 warning_limit_allows__many_kinds__bounded(void **state)
 {
-	struct warning_limit limit = { .n_printed = 0 };
+	struct warning_limit limit = { .n_kinds = 0 };
 	char text[200];
 
 	(void)state;
@@ -39,7 +38,7 @@ warning_limit_allows__many_kinds__bounded(void **state)
 	assert_true(warning_limit_allows(&limit, "x: kind 0"));
 	memset(text, 'y', sizeof text);
 	text[sizeof text - 1] = '\0';
-	limit = (struct warning_limit){ .n_printed = 0 };
+	limit = (struct warning_limit){ .n_kinds = 0 };
 	for (int i = 0; i < 4; i++)
 		assert_int_equal(warning_limit_allows(&limit, text), i < 3);
 }

@@ -12,7 +12,6 @@
 
 enum {
 	TEST_SEGMENT_LEN = 16 * 1024,
-	TEST_SLOTS_MAX = 4000,
 	TEST_REGISTRAR = 3,
 };
 
