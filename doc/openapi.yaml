@@ -1175,7 +1175,7 @@ components:
         serial: {type: integer}
         action_id: {type: string}
         by: {type: string, examples: [key admin.1510., alice (uid 0) at r1]}
-        channel: {type: string, enum: [init, control, update, console]}
+        channel: {type: string, enum: [init, control, update]}
         result: {type: string, description: "`done`, or an error code"}
         names:
           type: array

@@ -1,6 +1,6 @@
 /*
  * Result codes of all functions that can fail. A request's handler maps them to
- * a DNS RCODE, a control socket response or an exit code.
+ * a DNS RCODE, an HTTP status or an exit code.
  */
 #ifndef BASE_STATUS_H
 #define BASE_STATUS_H

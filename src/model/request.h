@@ -1,8 +1,8 @@
 /*
  * A request is the common form of every change, whichever channel it arrives
  * on. It has an actor, prerequisites and changes (RFC 2136 2.4, 2.5). Its
- * encoding (doc/disk-format.md) is sent over the control socket and forwarded
- * to the leader. Any thread may call these functions, each with its own arena.
+ * encoding (doc/disk-format.md) is forwarded to the leader. Any thread may call
+ * these functions, each with its own arena.
  */
 #ifndef MODEL_REQUEST_H
 #define MODEL_REQUEST_H
@@ -31,9 +31,8 @@ enum role {
 /* How a request arrived. */
 enum channel {
 	CHANNEL_BOOTSTRAP = 0, /* e164ctl init */
-	CHANNEL_CONTROL = 1,   /* the control socket */
-	CHANNEL_UPDATE = 2,    /* DNS UPDATE */
-	CHANNEL_CONSOLE = 3,
+	CHANNEL_CONTROL = 1,   /* the control socket, or a registrar itself */
+	CHANNEL_UPDATE = 2,    /* DNS UPDATE, or the API over the network */
 };
 
 enum {
@@ -54,8 +53,7 @@ struct actor {
 };
 
 /*
- * Record a local user as "person@registrar". Both share one field, so that
- * every version can read it. Registrar names never contain '@'.
+ * Record a local user as "person@registrar". Registrar names never contain '@'.
  * @param person "" if unknown. It is truncated to fit, and characters that the
  * field does not allow become '?'.
  */

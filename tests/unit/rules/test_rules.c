@@ -284,7 +284,7 @@ prescan__reserved_names__refused(void **state)
 	scene_add_txt(scene, "x._registry", "x-a=b");
 	assert_int_equal(scene_send(scene), NOERROR);
 	assert_false(scene->out.is_public);
-	scene->request.channel = CHANNEL_CONSOLE;
+	scene->request.channel = CHANNEL_UPDATE;
 	scene_add_txt(scene, "x._registry", "x-a=b");
 	assert_int_equal(scene_send(scene), REFUSED);
 }
