@@ -187,5 +187,5 @@ http_update_authority(struct http_call *call)
 	}
 	json_t *result = describe(call);
 	if (result != NULL)
-		http_change_submit(call, 200, result);
+		http_change_submit(call, result);
 }

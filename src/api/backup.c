@@ -64,7 +64,7 @@ http_note_backup(struct http_call *call)
 	snprintf(line, sizeof line, "%" PRIu64 " %" PRIu64 "\n",
 	    clock_wall_ms() / 1000, (uint64_t)slot);
 	const enum status status = file_replace(&file_ops_system, path, line,
-	    strlen(line), 0600, &reason);
+	    strlen(line), &reason);
 	if (status == OK)
 		http_reply(call, 204, NULL);
 	else

@@ -71,7 +71,7 @@ envelope_key_create(uint8_t public_key[ENVELOPE_KEY_LEN], const char *path,
 	    "e164d backup key 1\nid %016" PRIx64 "\nprivate %s\n",
 	    envelope_key_id(public_key), base64);
 	enum status status = file_replace(&file_ops_system, path, text,
-	    (size_t)len, 0600, reason);
+	    (size_t)len, reason);
 	sec_wipe(private_key, sizeof private_key);
 	sec_wipe(base64, sizeof base64);
 	sec_wipe(text, sizeof text);

@@ -91,7 +91,7 @@ secrets_save(const struct cluster_secrets *secrets, const char *path,
 
 	size_t len = secrets_write(text, secrets);
 	enum status status = file_replace(&file_ops_system, path, text, len,
-	    0600, reason);
+	    reason);
 	sec_wipe(text, sizeof text);
 	return status;
 }

@@ -100,7 +100,7 @@ write_file(const char *path, EVP_PKEY *key, X509 *certificate,
 	} else {
 		const long len = BIO_get_mem_data(out, &text);
 		status = file_replace(&file_ops_system, path, text, (size_t)len,
-		    0600, reason);
+		    reason);
 	}
 	BIO_free(out); /* wipes the key */
 	return status;

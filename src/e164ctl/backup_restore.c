@@ -136,7 +136,7 @@ write_note(const struct restore_job *job, uint32_t serial)
 
 	const int len = snprintf(text, sizeof text, "%" PRIu32 "\n", serial);
 	if (file_replace(&file_ops_system, note_path(path, job), text,
-		(size_t)len, 0600, &reason) != OK)
+		(size_t)len, &reason) != OK)
 		fprintf(stderr,
 		    "warning: %s; before you restore another backup, write "
 		    "%" PRIu32 " into the file %s\n",

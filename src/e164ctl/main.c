@@ -82,12 +82,6 @@ dispatch(struct tool *tool, const struct command *command)
 	return run(tool, command);
 }
 
-static bool
-is_any(const char *word, const char *one, const char *other)
-{
-	return strcmp(word, one) == 0 || strcmp(word, other) == 0;
-}
-
 /* Find the first word that is no option, nor the value of a common one. */
 static int
 find_verb(int argc, char **argv)
@@ -109,7 +103,8 @@ run_line(int argc, char **argv)
 
 	at += wants_help;
 	for (int i = 0; i < argc && strcmp(argv[i], "--") != 0; i++) {
-		wants_help |= is_any(argv[i], "-h", "--help");
+		wants_help |= strcmp(argv[i], "-h") == 0 ||
+		    strcmp(argv[i], "--help") == 0;
 		wants_version |= strcmp(argv[i], "--version") == 0;
 	}
 	if (wants_version)

@@ -95,8 +95,7 @@ put_rrset(struct answer *a, enum message_section section,
 static void
 put_negative(struct answer *a, uint16_t zone)
 {
-	enum status status = section_put_negative(a->reply, a->version, zone,
-	    TTL_MAX);
+	enum status status = section_put_negative(a->reply, a->version, zone);
 
 	if (status == ERR_NOT_FOUND)
 		a->rcode = RCODE_SERVFAIL;

@@ -37,7 +37,7 @@ section_put(struct reply *reply, enum message_section section,
 
 enum status
 section_put_negative(struct reply *reply, const struct image_version *version,
-    uint16_t owner, uint32_t ttl_max)
+    uint16_t owner)
 {
 	struct image_rrset soa UNINITIALIZED;
 
@@ -48,7 +48,7 @@ section_put_negative(struct reply *reply, const struct image_version *version,
 		uint8_t *tail = reply_tail(reply);
 		uint32_t minimum = get_u32(tail + len - SOA_MINIMUM_BACK);
 		uint32_t ttl = minimum < soa.ttl ? minimum : soa.ttl;
-		put_u32(tail + RECORD_TTL, ttl < ttl_max ? ttl : ttl_max);
+		put_u32(tail + RECORD_TTL, ttl);
 	}
 	return reply_commit(reply, SECTION_AUTHORITY, TYPE_SOA, 1, len) ?
 	    OK :

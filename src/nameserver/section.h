@@ -28,12 +28,11 @@ MUST_CHECK bool section_put(struct reply *reply, enum message_section section,
  * Add the SOA of a negative answer. RFC 2308 3: its TTL is the minimum of its
  * own TTL and its MINIMUM field.
  * @param owner offset of the zone's name: the apex or the whois zone.
- * @param ttl_max upper limit of the TTL, seconds.
  * @return OK; ERR_NO_SPACE: it does not fit, set TC; ERR_NOT_FOUND: the image
  * has no SOA, answer SERVFAIL.
  */
 MUST_CHECK enum status section_put_negative(struct reply *reply,
-    const struct image_version *version, uint16_t owner, uint32_t ttl_max);
+    const struct image_version *version, uint16_t owner);
 
 /*
  * Add the addresses of name servers: first all in-domain glue (RFC 9471), then

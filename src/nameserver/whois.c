@@ -313,8 +313,7 @@ whois_answer(struct reply *reply, const struct whois *whois,
 			reply_truncate(reply);
 		return RCODE_NOERROR;
 	}
-	enum status status = section_put_negative(reply, version, zone,
-	    TTL_MAX);
+	enum status status = section_put_negative(reply, version, zone);
 	if (status == ERR_NOT_FOUND)
 		return RCODE_SERVFAIL;
 	if (status != OK)

@@ -102,5 +102,5 @@ fence_list_save(const struct fence_list *list, const char *state,
 		len += (size_t)snprintf(text + len, sizeof text - len,
 		    "%" PRIu32 "\n", list->registrars[i]);
 	return file_replace(&file_ops_system, path_of(path, state), text, len,
-	    0600, reason);
+	    reason);
 }

@@ -127,7 +127,7 @@ key_use_save(struct key_use *use)
 			write_u64(&w, entry);
 	}
 	if (file_replace(&file_ops_system, use->path, use->file, writer_len(&w),
-		0600, &reason) != OK)
+		&reason) != OK)
 		atomic_store(&use->is_changed, true);
 }
 

@@ -52,8 +52,7 @@ repair_request(const char *state, const struct reason *corruption)
 	struct reason unused;
 
 	return file_replace(&file_ops_system, request_path(path, state),
-		   corruption->text, strlen(corruption->text), 0600,
-		   &unused) == OK;
+		   corruption->text, strlen(corruption->text), &unused) == OK;
 }
 
 bool

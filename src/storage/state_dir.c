@@ -234,7 +234,7 @@ state_dir_set_identity(struct state_dir *dir, const struct identity *identity,
 
 	size_t len = identity_write(text, identity);
 	enum status status = file_replace(&file_ops_system,
-	    state_dir_file(path, dir, "identity"), text, len, 0600, reason);
+	    state_dir_file(path, dir, "identity"), text, len, reason);
 	if (status == OK)
 		dir->identity = *identity;
 	return status;

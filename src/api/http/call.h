@@ -87,7 +87,6 @@ struct http_change {
 	bool is_too_large;
 	bool is_submitted; /* and returned, but not yet counted */
 	http_route_fn *then;
-	unsigned status;
 	json_t *result;
 };
 
@@ -323,9 +322,8 @@ void http_change_add_txt(struct http_call *call, enum request_section section,
 void http_change_add_flag(struct http_call *call, const char *label);
 
 /* Submit the request as the caller's, and answer when it is decided. Any mode.
- * @param status, result the answer if it is accepted; result is consumed. */
-void http_change_submit(struct http_call *call, unsigned status,
-    json_t *result);
+ * @param result the answer if it is accepted; it is consumed. */
+void http_change_submit(struct http_call *call, json_t *result);
 
 /* Submit the request, and continue in `then`, in the same mode, with
  * call->change->answer. `then` may submit another change. */
@@ -335,8 +333,8 @@ void http_change_submit_then(struct http_call *call, http_route_fn *then);
  * @return whether it was accepted. The call's answer is not set. */
 bool http_change_decide(struct http_call *call);
 
-/* Answer with the refusal in call->change->answer, or else as
- * http_change_submit does. */
+/* Answer with the refusal in call->change->answer, or else with status and
+ * result, which is consumed. */
 void http_change_reply(struct http_call *call, unsigned status, json_t *result);
 
 /* Make a request the caller's: set its channel, actor, id, action and time. For

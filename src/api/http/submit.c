@@ -316,14 +316,12 @@ http_change_submit_then(struct http_call *call, http_route_fn *then)
 static void
 reply_as_told(struct http_call *call)
 {
-	http_change_reply(call, call->change->status,
-	    json_incref(call->change->result));
+	http_change_reply(call, 200, json_incref(call->change->result));
 }
 
 void
-http_change_submit(struct http_call *call, unsigned status, json_t *result)
+http_change_submit(struct http_call *call, json_t *result)
 {
-	call->change->status = status;
 	call->change->result = result;
 	call->exchange->mode = HTTP_INLINE;
 	http_change_submit_then(call, reply_as_told);

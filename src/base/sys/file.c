@@ -171,7 +171,7 @@ file_install(const struct file_ops *ops, int fd, const char *temporary,
 
 enum status
 file_replace(const struct file_ops *ops, const char *path, const void *data,
-    size_t len, mode_t mode, struct reason *reason)
+    size_t len, struct reason *reason)
 {
 	char temporary[PATH_CAP];
 
@@ -184,7 +184,7 @@ file_replace(const struct file_ops *ops, const char *path, const void *data,
 	if (ops->unlink(temporary) != 0 && errno != ENOENT)
 		return file_error(reason, "remove", temporary);
 	int fd = ops->open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW,
-	    mode);
+	    0600);
 	if (fd < 0)
 		return file_error(reason, "create", temporary);
 	enum status status = file_write_at(ops, fd, temporary, data, len, 0,

@@ -93,13 +93,12 @@ MUST_CHECK enum status file_install(const struct file_ops *ops, int fd,
 
 /*
  * Replace a small file atomically, by writing and syncing PATH.new and renaming
- * it. After a crash the file has either its old or its new content.
- * @param mode of the file, such as 0600.
+ * it. After a crash the file has either its old or its new content. Its mode
+ * is 0600.
  * @return OK: durable; ERR_FULL, ERR_BUSY, ERR_IO with reason.
  */
 MUST_CHECK enum status file_replace(const struct file_ops *ops,
-    const char *path, const void *data, size_t len, mode_t mode,
-    struct reason *reason);
+    const char *path, const void *data, size_t len, struct reason *reason);
 
 /*
  * Read a small file whole.

@@ -95,8 +95,7 @@ save_authority(const struct state_dir *dir, const struct authority *authority,
 
 	size_t len = key_file_format(text, &authority->key);
 	enum status status = file_replace(&file_ops_system,
-	    state_dir_file(path, dir, "authority.key"), text, len, 0600,
-	    reason);
+	    state_dir_file(path, dir, "authority.key"), text, len, reason);
 	sec_wipe(text, sizeof text);
 	return status;
 }

@@ -71,7 +71,7 @@ on_file(void *arg, const char *name, struct blob content)
 		return make_directory(restoring, content);
 	return file_replace(&file_ops_system,
 	    state_dir_file(path, &restoring->dir, name), content.data,
-	    content.len, 0600, restoring->reason);
+	    content.len, restoring->reason);
 }
 
 /* --- the state */

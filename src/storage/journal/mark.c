@@ -151,7 +151,7 @@ mark_create(const struct journal_config *config, const struct header *header,
 	header_encode(halves, &copy, config->hash);
 	memcpy(halves + MARK_HALF, halves, HEADER_LEN);
 	enum status status = file_replace(config->files,
-	    mark_path(path, config), halves, MARK_LEN, 0600, reason);
+	    mark_path(path, config), halves, MARK_LEN, reason);
 	free(halves);
 	return status;
 }

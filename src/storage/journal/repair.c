@@ -209,7 +209,7 @@ install(const struct journal_config *config, struct header *header,
 	    &header->state.chain, &chain, config->hash);
 	enum status status = file_replace(config->files,
 	    segment_path(path, config, header->segment, ""), data,
-	    header->segment_len, 0600, reason);
+	    header->segment_len, reason);
 	free(data);
 	return status;
 }

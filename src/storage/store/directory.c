@@ -151,7 +151,7 @@ directory_mark_closed(const struct store *store)
 
 	if (describe(text, store) &&
 	    file_replace(&file_ops_system, file_path(path, store, closed_name),
-		text, strlen(text), 0600, &unused) != OK)
+		text, strlen(text), &unused) != OK)
 		(void)unlink(path);
 }
 
@@ -263,7 +263,7 @@ directory_open(struct store *store, struct reason *reason)
 			return status;
 		len = (size_t)snprintf(text, sizeof text, "%s%d\n",
 		    format_prefix, STORE_FORMAT);
-		status = file_replace(&file_ops_system, path, text, len, 0600,
+		status = file_replace(&file_ops_system, path, text, len,
 		    reason);
 	}
 	if (status != OK)

@@ -201,13 +201,13 @@ file_replace__each_call_fails__old_or_new(void **state)
 		char back[64] = "";
 		size_t len = 0;
 		assert_int_equal(file_replace(&file_ops_system, path, old,
-				     sizeof old, 0600, &reason),
+				     sizeof old, &reason),
 		    OK);
 		calls = 0;
 		fail_at = at;
 		reason.text[0] = '\0';
 		enum status status = file_replace(&broken, path, new,
-		    sizeof new, 0600, &reason);
+		    sizeof new, &reason);
 		bool is_over = calls < at;
 		fail_at = 0;
 		assert_int_equal(file_load(path, back, sizeof back, &len,
@@ -239,8 +239,7 @@ file_replace__leftover_and_mode__as_asked(void **state)
 	(void)state;
 	snprintf(temporary, sizeof temporary, "%s.new", path);
 	assert_int_equal(symlink("/nonexistent", temporary), 0);
-	assert_int_equal(file_replace(&file_ops_system, path, "a", 1, 0600,
-			     &reason),
+	assert_int_equal(file_replace(&file_ops_system, path, "a", 1, &reason),
 	    OK);
 	assert_int_equal(stat(path, &st), 0);
 	assert_int_equal(st.st_mode & 0777, 0600);
@@ -261,7 +260,7 @@ file_load__sizes__limits(void **state)
 	    ERR_NOT_FOUND);
 	assert_int_equal(len, 99);
 	assert_int_equal(file_replace(&file_ops_system, path, "12345678", 8,
-			     0600, &reason),
+			     &reason),
 	    OK);
 	assert_int_equal(file_load(path, back, sizeof back, &len, &reason), OK);
 	assert_int_equal(len, 8);
@@ -317,8 +316,7 @@ file_check_owner__others_may_write__refused(void **state)
 
 	(void)state;
 	assert_int_equal(file_check_owner(path, &reason), OK);
-	assert_int_equal(file_replace(&file_ops_system, path, "a", 1, 0600,
-			     &reason),
+	assert_int_equal(file_replace(&file_ops_system, path, "a", 1, &reason),
 	    OK);
 	assert_int_equal(file_check_owner(path, &reason), OK);
 	assert_int_equal(chmod(path, 0620), 0);
@@ -335,8 +333,7 @@ file_check_owner__of_another_user__refused(void **state)
 	(void)state;
 	if (geteuid() != 0)
 		skip(); /* only root can give a file away */
-	assert_int_equal(file_replace(&file_ops_system, path, "a", 1, 0600,
-			     &reason),
+	assert_int_equal(file_replace(&file_ops_system, path, "a", 1, &reason),
 	    OK);
 	assert_int_equal(chown(path, 12345, 12345), 0);
 	assert_int_equal(file_check_owner(path, &reason), ERR_REFUSED);
