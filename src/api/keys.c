@@ -39,14 +39,14 @@ describe(struct http_call *call, const struct dname *name,
 	struct dname creator;
 
 	return json_pack("{so,ss,ss*,ss*,so*,so*,so*,ss*,ss,so,sI}", "name",
-	    http_key_name(name), "role", key_role_name(key->role, key->may),
-	    "ocn", is_carrier ? key->ocn : NULL, "may",
+	    http_dname(name), "role", key_role_name(key->role, key->may), "ocn",
+	    is_carrier ? key->ocn : NULL, "may",
 	    is_carrier ? key_may_name(key->may) : NULL, "expires",
 	    key->until_ms == 0 ? NULL : http_time(key->until_ms), "user",
 	    key->user.len == 0 ? NULL :
 				 http_string(key->user.data, key->user.len),
 	    "made_by",
-	    key_name(&creator, key->creator) ? http_key_name(&creator) : NULL,
+	    key_name(&creator, key->creator) ? http_dname(&creator) : NULL,
 	    "last_used", /* an earlier day is about an earlier secret */
 	    day >= key->made_ms / DAY_MS && day > 0 ?
 		date_format(date, day * DAY_MS) :
@@ -397,7 +397,7 @@ add_descendants(json_t *names, const struct transaction *transaction,
 	for (size_t i = 0; i < transaction->n_changes; i++) {
 		if (key_name(&name, transaction->changes[i].owner) &&
 		    !dname_equal(&name, &key->name))
-			json_array_append_new(names, http_key_name(&name));
+			json_array_append_new(names, http_dname(&name));
 	}
 	return true;
 }
@@ -408,7 +408,7 @@ static void
 reply_revoked(struct http_call *call)
 {
 	const struct key *key = call->state;
-	json_t *names = json_pack("[o]", http_key_name(&key->name));
+	json_t *names = json_pack("[o]", http_dname(&key->name));
 	const struct transaction *transactions = NULL;
 	struct changeset_header header;
 	struct blob value;

@@ -10,16 +10,6 @@
 
 #include <string.h>
 
-/* Format a name without its final dot. */
-static json_t *
-describe_name(const struct dname *name)
-{
-	char text[NAME_TEXT_MAX];
-
-	dname_format(text, sizeof text, name);
-	return http_string(text, strlen(text) - 1);
-}
-
 /* Make an e-mail address of the SOA's second name (RFC 1035 3.3.13).
  * @return NULL if that is no mailbox. */
 static json_t *
@@ -65,7 +55,7 @@ http_get_registry(struct http_call *call)
 	else
 		http_reply(call, 200,
 		    json_pack("{so,ss*,ss*,so*,ss}", "zone",
-			describe_name(&status.apex), "prefix",
+			http_dname(&status.apex), "prefix",
 			prefix[1] != '\0' ? prefix : NULL, "country",
 			phone_country_of(&country, prefix + 1) ? country.code :
 								 NULL,

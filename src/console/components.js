@@ -1,5 +1,5 @@
 // UI components that several pages share: carriers, secrets, confirmations, histories.
-import { Problem } from './api.js';
+import { Problem, change } from './api.js';
 import { ask, copy, field, figure, html, minute, refresh, saveFile, table, wrong } from './dom.js';
 import { actorOf, inWords } from './events.js';
 import { numberAddress, spell, tel } from './number-format.js';
@@ -135,4 +135,25 @@ export function historyList(number, history, detailOf = () => ({})) {
 	}
 	return html`<ol class="history">${history.map(item)}</ol>
 		<p class="hint" hidden=${history.length > 0}>${t('No events that you may see.')}</p>`;
+}
+
+export const askCancelCode = (number, effect) =>
+	ask(
+		t('Cancel the code?'),
+		html`<p>${effect}</p>`,
+		t('Cancel the code'),
+		() =>
+			change('DELETE', `port-codes/${number}`).then(() =>
+				refresh(t('The code is cancelled.')),
+			),
+		'main',
+		t('Back'),
+	);
+
+// A page with a form, and beside it the place for the form's result
+export function formPage(lead, form) {
+	const page = html`<div><p>${lead}</p>
+		<div class="beside more">${form}<div id="result"></div></div>
+	</div>`.firstElementChild;
+	return { page, place: page.querySelector('#result') };
 }

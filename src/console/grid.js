@@ -3,7 +3,7 @@ import { $, html } from './dom.js';
 import { t } from './text.js';
 
 const MARGIN = 4; // rows drawn above and below those in sight
-export const GRID_MAX = 300000; // rows: browsers limit the height of an element
+const GRID_MAX = 300000; // rows: browsers limit the height of an element
 
 export class Grid {
 	#first = -1; // the row that is drawn first

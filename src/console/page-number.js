@@ -2,6 +2,7 @@
 import * as api from './api.js';
 import { Problem } from './api.js';
 import {
+	askCancelCode,
 	carrierField,
 	chosenCarrier,
 	confirmButton,
@@ -221,18 +222,7 @@ async function freeze(number, isOn) {
 }
 
 function cancelButton({ number }) {
-	const question = () =>
-		ask(
-			t('Cancel the code?'),
-			html`<p>${t('The code stops working.')}</p>`,
-			t('Cancel the code'),
-			() =>
-				api
-					.change('DELETE', `port-codes/${number}`)
-					.then(() => refresh(t('The code is cancelled.'))),
-			'main',
-			t('Back'),
-		);
+	const question = () => askCancelCode(number, t('The code stops working.'));
 	return html`<button type="button" class="plain" data-write="all" @click=${question}>${t('Cancel the code')}</button>`;
 }
 

@@ -1,7 +1,14 @@
 // The page of a subscriber, who signs in with number and PIN.
 import * as api from './api.js';
 import { Problem } from './api.js';
-import { carrierField, chosenCarrier, contactLink, historyList, shownCode } from './components.js';
+import {
+	askCancelCode,
+	carrierField,
+	chosenCarrier,
+	contactLink,
+	historyList,
+	shownCode,
+} from './components.js';
 import {
 	ask,
 	day,
@@ -208,18 +215,7 @@ function portTask({ number, carrier: holder, locks }) {
 }
 
 function cancelTask({ number, port_code: code }) {
-	const cancel = () =>
-		ask(
-			t('Cancel the code?'),
-			html`<p>${t('Then no carrier can port your number with it.')}</p>`,
-			t('Cancel the code'),
-			() =>
-				api
-					.change('DELETE', `port-codes/${number}`)
-					.then(() => refresh(t('The code is cancelled.'))),
-			'main',
-			t('Back'),
-		);
+	const cancel = () => askCancelCode(number, t('Then no carrier can port your number with it.'));
 	return task(
 		t('Port code'),
 		t('{carrier} can port your number with a code until {time}.', {

@@ -2,9 +2,16 @@
 import * as api from './api.js';
 import { Problem } from './api.js';
 import { inBatches } from './batch.js';
-import { carrierField, chosenCarrier, failures, grouped, numberLink, who } from './components.js';
 import {
-	$,
+	carrierField,
+	chosenCarrier,
+	failures,
+	formPage,
+	grouped,
+	numberLink,
+	who,
+} from './components.js';
+import {
 	ask,
 	copy,
 	day,
@@ -113,18 +120,14 @@ export function codeForm(text) {
 		hint: t('One number per line, or a range: FIRST..LAST'),
 		value: text,
 	});
-	const page = html`<div>
-		<p>${t('Create codes with which another carrier ports numbers from yours.')}</p>
-		<div class="beside more">
-			<form class="port" @submit=${make}>
-				${lines}${carrierField(t('New carrier'), me.ocn)}${general()}
-				<p class="buttons"><button class="main" data-write="all">${t('Create codes')}</button></p>
-				<p class="hint">${t('A number has one code: a new one replaces an earlier one.')}</p>
-			</form>
-			<div id="result"></div>
-		</div>
-	</div>`.firstElementChild;
-	const place = $('#result', page);
+	const { page, place } = formPage(
+		t('Create codes with which another carrier ports numbers from yours.'),
+		html`<form class="port" @submit=${make}>
+			${lines}${carrierField(t('New carrier'), me.ocn)}${general()}
+			<p class="buttons"><button class="main" data-write="all">${t('Create codes')}</button></p>
+			<p class="hint">${t('A number has one code: a new one replaces an earlier one.')}</p>
+		</form>`,
+	);
 	return page;
 }
 

@@ -2,7 +2,7 @@
 import * as api from './api.js';
 import { Problem } from './api.js';
 import { inBatches } from './batch.js';
-import { carrierField, chosenCarrier, who } from './components.js';
+import { carrierField, chosenCarrier, formPage, who } from './components.js';
 import { $, field, figure, general, html, present, submitting, table, wrong } from './dom.js';
 import { readDraft, writeDraft } from './drafts.js';
 import { LABELS, patchOf } from './fields.js';
@@ -244,16 +244,13 @@ export function orderForm(text) {
 				'With a PIN or port code, an order is confirmed at once. Without, the losing carrier is asked.',
 			)
 		: t('An order of the authority needs no approval.');
-	const page = html`<div><p>${lead}</p>
-		<div class="beside more">
-			<form class="port" @submit=${send} @input=${outdate}>
-				${lines}${!me.ocn && carrierField(t('New carrier'))}${general()}
-				<p class="buttons"><button class="main" data-write="all">${t('Check numbers')}</button></p>
-				<p class="hint">${t('A check does not place an order.')}</p>
-			</form>
-			<div id="result"></div>
-		</div>
-	</div>`.firstElementChild;
-	const place = $('#result', page);
+	const { page, place } = formPage(
+		lead,
+		html`<form class="port" @submit=${send} @input=${outdate}>
+			${lines}${!me.ocn && carrierField(t('New carrier'))}${general()}
+			<p class="buttons"><button class="main" data-write="all">${t('Check numbers')}</button></p>
+			<p class="hint">${t('A check does not place an order.')}</p>
+		</form>`,
+	);
 	return page;
 }

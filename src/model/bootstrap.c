@@ -30,12 +30,6 @@ add(struct builder *b, struct blob owner, uint16_t type, uint32_t ttl,
 		.rdata = rdata };
 }
 
-static struct blob
-copy_blob(struct arena *arena, const void *data, size_t len)
-{
-	return (struct blob){ arena_copy(arena, data, len), len };
-}
-
 static enum status
 add_soa(struct builder *b)
 {
@@ -60,7 +54,7 @@ add_soa(struct builder *b)
 	write_u32(&w, ZONE_MINIMUM_S);
 	ensure(!w.bad);
 	add(b, (struct blob){ .data = NULL }, TYPE_SOA, ROUTE_TTL_MAX,
-	    copy_blob(b->arena, rdata, writer_len(&w)));
+	    arena_copy_blob(b->arena, (struct blob){ rdata, writer_len(&w) }));
 	return OK;
 }
 
@@ -73,14 +67,14 @@ bootstrap_server_rrs(struct request_rr out[BOOTSTRAP_SERVER_RRS],
 	const struct request_rr ns = { .type = TYPE_NS,
 		.rclass = CLASS_IN,
 		.ttl = ZONE_TTL_S,
-		.rdata = copy_blob(arena, server->name.bytes,
-		    server->name.len) };
+		.rdata = arena_copy_blob(arena,
+		    (struct blob){ server->name.bytes, server->name.len }) };
 	const struct request_rr address = {
 		.type = server->address.len == 4 ? TYPE_A : TYPE_AAAA,
 		.rclass = CLASS_IN,
 		.ttl = ZONE_TTL_S,
-		.rdata = copy_blob(arena, server->address.bytes,
-		    server->address.len)
+		.rdata = arena_copy_blob(arena,
+		    (struct blob){ server->address.bytes, server->address.len })
 	};
 	struct owner owner;
 	size_t n = 0;
@@ -90,7 +84,7 @@ bootstrap_server_rrs(struct request_rr out[BOOTSTRAP_SERVER_RRS],
 	out[n++].owner = whois_subtree;
 	if (owner_from_dname(&owner, &server->name, apex) == OK) {
 		out[n] = address;
-		out[n++].owner = copy_blob(arena, owner.bytes, owner.len);
+		out[n++].owner = arena_copy_blob(arena, owner_blob(&owner));
 	}
 	out[n] = address;
 	out[n++].owner = (struct blob){ update, sizeof update - 1 };
@@ -173,9 +167,10 @@ add_registrar(struct builder *b)
 	member.state = REGISTRAR_VOTER;
 	member.server = b->bootstrap->servers[0].address;
 	member.server_name = b->bootstrap->servers[0].name;
-	add(b, copy_blob(b->arena, owner.bytes, owner.len),
+	add(b, arena_copy_blob(b->arena, owner_blob(&owner)),
 	    TYPE_REGISTRAR_RECORD, 0,
-	    copy_blob(b->arena, rdata, registrar_encode(rdata, &member)));
+	    arena_copy_blob(b->arena,
+		(struct blob){ rdata, registrar_encode(rdata, &member) }));
 	return OK;
 }
 

@@ -20,12 +20,6 @@ struct request_builder {
 	size_t n;
 };
 
-static struct blob
-copy_blob(struct arena *arena, const void *data, size_t len)
-{
-	return (struct blob){ arena_copy(arena, data, len), len };
-}
-
 static bool
 is_server(const struct registrar_record *record)
 {
@@ -113,7 +107,7 @@ add_prereq(struct request_builder *builder, struct blob owner,
 
 	if (rrset_only(before, TYPE_REGISTRAR_RECORD, &rdata) == OK)
 		add(builder, owner, CLASS_IN, TYPE_REGISTRAR_RECORD,
-		    copy_blob(builder->arena, rdata.data, rdata.len));
+		    arena_copy_blob(builder->arena, rdata));
 	else
 		add(builder, owner, CLASS_NONE, TYPE_ANY,
 		    (struct blob){ .data = NULL });
@@ -136,12 +130,13 @@ registrar_request(struct arena *arena, struct request *out,
 		return status;
 	builder.rrs = arena_alloc(arena,
 	    (1 + CHANGES_MAX) * sizeof *builder.rrs);
-	struct blob at = copy_blob(arena, owner.bytes, owner.len);
+	struct blob at = arena_copy_blob(arena, owner_blob(&owner));
 	add_prereq(&builder, at, step->before);
 	add(&builder, at, CLASS_ANY, TYPE_REGISTRAR_RECORD,
 	    (struct blob){ .data = NULL });
 	add(&builder, at, CLASS_IN, TYPE_REGISTRAR_RECORD,
-	    copy_blob(arena, rdata, registrar_encode(rdata, step->now)));
+	    arena_copy_blob(arena,
+		(struct blob){ rdata, registrar_encode(rdata, step->now) }));
 	bool is_same = step->is_record_only ||
 	    (is_server(&old) && is_server(step->now) &&
 		registrar_address_equal(&old.server, &step->now->server) &&

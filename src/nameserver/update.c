@@ -107,9 +107,8 @@ read_owner(struct parser *parser, const struct message_rr *from,
 		    "a name outside the zone");
 	if (!blob_equal(owner_blob(&owner), parser->owner) ||
 	    parser->owner.data == NULL)
-		parser->owner = (struct blob){ arena_copy(parser->arena,
-						   owner.bytes, owner.len),
-			owner.len };
+		parser->owner = arena_copy_blob(parser->arena,
+		    owner_blob(&owner));
 	*out = parser->owner;
 	return OK;
 }

@@ -381,6 +381,18 @@ pin_rule_void(struct validation *validation, struct blob number)
 }
 
 enum status
+pin_rule_void_inside(struct validation *validation, struct write_set_name *name)
+{
+	bool has_inside = false;
+
+	enum status status = pool_rule_has_inside(&has_inside, validation,
+	    name);
+	if (status != OK || !has_inside)
+		return status;
+	return private_names_each_pin(validation, name, pin_rule_void);
+}
+
+enum status
 pin_rule_port(struct validation *validation, struct blob number)
 {
 	const struct pin_result *result = validation_pin_result(validation,

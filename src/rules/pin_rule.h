@@ -65,6 +65,10 @@ MUST_CHECK enum status pin_rule_port(struct validation *validation,
 MUST_CHECK enum status pin_rule_void(struct validation *validation,
     struct blob number);
 
+/* The same for the numbers inside a block, or a number's extensions. */
+MUST_CHECK enum status pin_rule_void_inside(struct validation *validation,
+    struct write_set_name *name);
+
 /* Remove the port code that an order has used. @return see validation.h. */
 MUST_CHECK enum status pin_rule_spend_code(struct validation *validation,
     struct blob number);

@@ -95,7 +95,6 @@ remove_old_holder(const struct port *port, struct write_set_name *name,
     struct write_set_name *records)
 {
 	struct validation *validation = port->validation;
-	bool has_inside = false;
 
 	enum status status = quota_rule_port(validation, name->owner);
 	if (status != OK || port->is_renaming)
@@ -105,12 +104,7 @@ remove_old_holder(const struct port *port, struct write_set_name *name,
 		status = release_each_below(validation, name, drop_routing);
 	if (status == OK)
 		status = pin_rule_port(validation, name->owner);
-	if (status == OK)
-		status = pool_rule_has_inside(&has_inside, validation, name);
-	if (status == OK && has_inside)
-		status = private_names_each_pin(validation, name,
-		    pin_rule_void);
-	return status;
+	return status == OK ? pin_rule_void_inside(validation, name) : status;
 }
 
 /* --- the names inside */

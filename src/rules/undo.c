@@ -663,7 +663,6 @@ void_secrets(struct undo *undo, struct undone *subject)
 	struct write_set_name *name = subject->name;
 	struct holder before;
 	struct holder now;
-	bool has_inside = false;
 
 	if (subject->fate != REVERTED)
 		return OK;
@@ -677,12 +676,7 @@ void_secrets(struct undo *undo, struct undone *subject)
 	    subject->is_renamed)
 		return status;
 	status = pin_rule_void(validation, name->owner);
-	if (status == OK)
-		status = pool_rule_has_inside(&has_inside, validation, name);
-	if (status == OK && has_inside)
-		status = private_names_each_pin(validation, name,
-		    pin_rule_void);
-	return status;
+	return status == OK ? pin_rule_void_inside(validation, name) : status;
 }
 
 /* Release a name whose allocation is undone. It does not age if the authority

@@ -343,7 +343,7 @@ http_time(uint64_t time_ms)
 }
 
 json_t *
-http_key_name(const struct dname *name)
+http_dname(const struct dname *name)
 {
 	char text[NAME_TEXT_MAX];
 

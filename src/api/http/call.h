@@ -205,8 +205,8 @@ json_t *http_string(const void *bytes, size_t len);
 /* Make a JSON string of a time, in RFC 3339. Never NULL. */
 json_t *http_time(uint64_t time_ms);
 
-/* Make a JSON string of a key's name, without the final dot. Never NULL. */
-json_t *http_key_name(const struct dname *name);
+/* Make a JSON string of a domain name, without the final dot. Never NULL. */
+json_t *http_dname(const struct dname *name);
 
 /* Set the answer. @param body is consumed; NULL: there is none. */
 void http_reply(struct http_call *call, unsigned status, json_t *body);

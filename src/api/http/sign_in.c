@@ -26,7 +26,7 @@ describe_caller(const struct http_call *call)
 		return json_pack("{ss,ss}", "role", "subscriber", "number",
 		    tn_format(number, call->subscriber));
 	return json_pack("{ss,so,ss*,ss}", "role",
-	    key_role_name(actor->role, may), "name", http_key_name(&actor->key),
+	    key_role_name(actor->role, may), "name", http_dname(&actor->key),
 	    "ocn", actor->ocn[0] != '\0' ? actor->ocn : NULL, "may",
 	    key_may_name(call->only_reads ? KEY_MAY_READ : may));
 }

@@ -29,21 +29,6 @@ consensus_len(const struct paxos_message *m)
 }
 
 static void
-write_ballot(struct writer *w, struct ballot ballot)
-{
-	write_u64(w, ballot.round);
-	write_u32(w, ballot.registrar);
-}
-
-static struct ballot
-read_ballot(struct reader *r)
-{
-	uint64_t round = read_u64(r);
-
-	return (struct ballot){ round, read_u32(r) };
-}
-
-static void
 write_run(struct writer *w, const struct paxos_run *run)
 {
 	write_u64(w, run->incarnation);

@@ -36,23 +36,6 @@ is_zero(const uint8_t *data, size_t len)
 }
 
 static void
-write_ballot(struct writer *w, struct ballot ballot)
-{
-	write_u64(w, ballot.round);
-	write_u32(w, ballot.registrar);
-}
-
-static struct ballot
-read_ballot(struct reader *r)
-{
-	struct ballot ballot = { 0 };
-
-	ballot.round = read_u64(r);
-	ballot.registrar = read_u32(r);
-	return ballot;
-}
-
-static void
 write_hash(struct writer *w, const struct hash *hash)
 {
 	write_bytes(w, hash->bytes, HASH_LEN);

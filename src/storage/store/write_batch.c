@@ -105,9 +105,7 @@ batch_list(const struct batch *batch, struct blob subtree, struct arena *arena,
 			struct blob owner = name->owner;
 			if (!owner_is_at_or_below(owner, subtree))
 				continue;
-			out[n++] = (struct blob){ arena_copy(arena, owner.data,
-						      owner.len),
-				owner.len };
+			out[n++] = arena_copy_blob(arena, owner);
 		}
 	}
 	return n;
@@ -163,8 +161,7 @@ copy_blob(struct batch *batch, struct blob blob)
 {
 	if (blob.len == 0)
 		return (struct blob){ 0 };
-	return (struct blob){ arena_copy(&batch->arena, blob.data, blob.len),
-		blob.len };
+	return arena_copy_blob(&batch->arena, blob);
 }
 
 /* Append a change to its name's list. @param change its records are in the
