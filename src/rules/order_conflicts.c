@@ -255,67 +255,86 @@ has_other_pin(struct validation *validation, struct write_set_name *pin)
 	return now == NULL || !blob_equal(now->records->rdata, before);
 }
 
-enum change_kind { CHANGES_HOLDER, CHANGES_LOCK, CHANGES_PIN, CHANGES_OTHER };
+static bool
+is_written_subject(struct write_set_name *name)
+{
+	return name->is_written &&
+	    (write_set_class(name)->kind == NAME_NUMBER ||
+		write_set_class(name)->kind == NAME_BLOCK);
+}
 
-static enum change_kind
-kind_of_change(struct blob *number, struct validation *validation,
+/* Whether a number or block gets lock=port, other than with its port. */
+static bool
+gets_lock(struct write_set_name *name)
+{
+	return is_written_subject(name) && !name->is_ordered &&
+	    lock_rule_adds(name, "port");
+}
+
+/* Whether a number or block may have changed its holder in a way that competes
+ * with an order; follow_port finds out. */
+static bool
+may_be_ported(struct validation *validation, struct write_set_name *name)
+{
+	if (!is_written_subject(name))
+		return false;
+	if (name->is_ordered)
+		return true;
+	return !validation_is_privileged(validation) &&
+	    (name->is_reverted || gets_lock(name));
+}
+
+/* Whether the name holds the PIN of a number, and that PIN changes. */
+static bool
+changes_pin(struct blob *number, struct validation *validation,
     struct write_set_name *name)
 {
-	const enum name_kind kind = write_set_class(name)->kind;
+	return name->is_written && pin_number(number, name->owner) &&
+	    name_classify(*number).kind == NAME_NUMBER &&
+	    has_other_pin(validation, name);
+}
 
-	*number = name->owner;
-	if (kind == NAME_NUMBER || kind == NAME_BLOCK) {
-		if (name->is_ordered)
-			return CHANGES_HOLDER;
-		if (lock_rule_adds(name, "port"))
-			return CHANGES_LOCK;
-		return name->is_reverted &&
-			!validation_is_privileged(validation) ?
-		    CHANGES_HOLDER :
-		    CHANGES_OTHER;
+static bool
+concerns_orders(struct validation *validation)
+{
+	struct blob number;
+
+	for (struct write_set_name *name = validation->write_set.names;
+	     name != NULL; name = name->next) {
+		if (may_be_ported(validation, name) || gets_lock(name) ||
+		    changes_pin(&number, validation, name))
+			return true;
 	}
-	return pin_number(number, name->owner) &&
-		name_classify(*number).kind == NAME_NUMBER &&
-		has_other_pin(validation, name) ?
-	    CHANGES_PIN :
-	    CHANGES_OTHER;
+	return false;
 }
 
 enum status
 orders_follow(struct validation *validation)
 {
 	struct write_set_name *first = validation->write_set.names;
-	struct order_book book = { .shapes = 0 };
-	enum status status = OK;
+	struct write_set_name *name;
+	struct order_book book;
 	struct blob number;
 
 	/* An order has made way for its port when it was created. */
-	if (validation->is_stored_port)
+	if (validation->is_stored_port || !concerns_orders(validation))
 		return OK;
+	enum status status = orders_book(&book, validation);
+	if (status != OK || book.shapes == 0)
+		return status;
+
 	/* Ports come first: they void PINs, which must not end the very order
 	 * that forbids them. */
-	for (int pass = 0; pass < 2; pass++) {
-		for (struct write_set_name *name = first;
-		     name != NULL && status == OK; name = name->next) {
-			const enum change_kind kind = name->is_written ?
-			    kind_of_change(&number, validation, name) :
-			    CHANGES_OTHER;
-			if (kind == CHANGES_OTHER)
-				continue;
-			if (book.shapes == 0 &&
-			    ((status = orders_book(&book, validation)) != OK ||
-				book.shapes == 0))
-				return status;
-			if (pass == 0 && kind != CHANGES_PIN &&
-			    (kind == CHANGES_HOLDER ||
-				!validation_is_privileged(validation)))
-				status = follow_port(validation, name);
-			else if (pass == 1 && kind != CHANGES_HOLDER)
-				status = follow_protection(validation, number,
-				    kind == CHANGES_LOCK);
-		}
-		if (book.shapes == 0)
-			break;
+	for (name = first; name != NULL && status == OK; name = name->next) {
+		if (may_be_ported(validation, name))
+			status = follow_port(validation, name);
+	}
+	for (name = first; name != NULL && status == OK; name = name->next) {
+		if (gets_lock(name))
+			status = follow_protection(validation, name->owner,
+			    true);
+		else if (changes_pin(&number, validation, name))
+			status = follow_protection(validation, number, false);
 	}
 	return status;
 }
