@@ -13,7 +13,6 @@
 #include "e164ctl/soa_probe.h"
 #include "model/backup_key.h"
 #include "model/key.h"
-#include "model/scope.h"
 #include "replica/setup/restore.h"
 #include "storage/state_dir.h"
 

@@ -7,7 +7,6 @@
 #include "base/arena.h"
 #include "base/sys/work_queue.h"
 #include "base/xalloc.h"
-#include "crypto/crypto.h"
 #include "e164d/deferred.h"
 #include "replica/intake/ocn_quota.h"
 #include "nameserver/whois.h"

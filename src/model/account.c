@@ -5,7 +5,6 @@
 #include "dns/rdata.h"
 #include "model/attribute.h"
 #include "model/rrset.h"
-#include "model/scope.h"
 
 bool
 account_find(struct blob *ocn, struct blob rrsets)

@@ -4,7 +4,6 @@
  */
 #include "model/registrar.h"
 
-#include "base/check.h"
 #include "dns/rdata.h"
 #include "model/bootstrap.h"
 #include "model/rrset.h"

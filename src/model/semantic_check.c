@@ -8,7 +8,6 @@
 #include "model/backup_key.h"
 #include "model/key.h"
 #include "model/registrar.h"
-#include "model/scope.h"
 #include "model/secrets.h"
 #include "model/signing.h"
 

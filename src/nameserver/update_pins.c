@@ -5,7 +5,6 @@
  */
 #include "nameserver/update_pins.h"
 
-#include "base/check.h"
 #include "dns/rdata.h"
 #include "model/key.h"
 #include "model/pin.h"

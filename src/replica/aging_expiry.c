@@ -4,7 +4,6 @@
  */
 #include "replica/aging_expiry.h"
 
-#include "base/check.h"
 #include "base/sys/clock.h"
 #include "base/text.h"
 #include "dns/rdata.h"

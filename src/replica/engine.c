@@ -16,7 +16,6 @@
  */
 #include "replica/internal.h"
 
-#include "base/check.h"
 #include "base/sys/clock.h"
 #include "crypto/crypto.h"
 #include "replica/maintenance.h"

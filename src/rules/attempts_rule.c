@@ -5,7 +5,6 @@
  */
 #include "rules/attempts_rule.h"
 
-#include "base/check.h"
 #include "model/failed_attempts.h"
 #include "rules/events.h"
 #include "rules/holder.h"

@@ -4,7 +4,6 @@
  */
 #include "rules/authority_rule.h"
 
-#include "base/check.h"
 #include "dns/rdata.h"
 #include "rules/holder.h"
 #include "rules/pool_rule.h"

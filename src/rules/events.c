@@ -5,7 +5,6 @@
  */
 #include "rules/events.h"
 
-#include "base/check.h"
 #include "base/list_sort.h"
 #include "base/text.h"
 #include "dns/rdata.h"

@@ -4,7 +4,6 @@
  */
 #include "rules/lock_rule.h"
 
-#include "base/check.h"
 #include "dns/rdata.h"
 #include "model/pin.h"
 #include "model/port_order.h"

@@ -1,7 +1,6 @@
 /* Writes an order, and keeps its index, its timers and the totals in step. */
 #include "rules/open_orders.h"
 
-#include "base/text.h"
 #include "model/account.h"
 #include "rules/aging_rule.h"
 

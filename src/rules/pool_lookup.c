@@ -4,7 +4,6 @@
  */
 #include "rules/pool_rule.h"
 
-#include "base/check.h"
 #include "model/scope.h"
 
 /*

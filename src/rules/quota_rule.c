@@ -4,7 +4,6 @@
  */
 #include "rules/quota_rule.h"
 
-#include "base/check.h"
 #include "model/account.h"
 #include "model/pin.h"
 #include "rules/holder.h"

@@ -4,7 +4,6 @@
  */
 #include "rules/signing_rule.h"
 
-#include "base/check.h"
 #include "dns/rdata.h"
 #include "model/rollover_schedule.h"
 

@@ -16,7 +16,6 @@
 #include "rules/holder.h"
 #include "rules/lock_rule.h"
 #include "rules/pin_rule.h"
-#include "rules/pool_rule.h"
 #include "rules/release.h"
 #include "rules/reservation.h"
 #include "rules/undo_history.h"

@@ -4,7 +4,6 @@
 
 #include "model/aging.h"
 #include "model/list_mark.h"
-#include "model/pin.h"
 
 enum {
 	/* The minimum cost of a slot and of a name, in bytes. */

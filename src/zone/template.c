@@ -10,7 +10,6 @@
 #include "model/attribute.h"
 #include "model/inherit.h"
 #include "model/rrset.h"
-#include "model/scope.h"
 #include "zone/carrier_usage.h"
 
 #include <string.h>

@@ -11,7 +11,6 @@
  */
 #include "e164ctl/zonefile/rdata_text.h"
 
-#include "base/check.h"
 #include "dns/rdata.h"
 
 #include <ldns/ldns.h>

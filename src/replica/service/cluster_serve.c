@@ -5,7 +5,6 @@
  */
 #include "replica/service/cluster_internal.h"
 
-#include "base/check.h"
 #include "cluster/wire/pull.h"
 #include "storage/journal/journal.h"
 #include "storage/snapshot_send.h"

@@ -4,7 +4,6 @@
  */
 #include "replica/service/service.h"
 
-#include "base/check.h"
 #include "crypto/tls.h"
 #include "model/account.h"
 #include "model/scope.h"

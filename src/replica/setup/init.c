@@ -4,7 +4,6 @@
  */
 #include "replica/setup/init.h"
 
-#include "base/check.h"
 #include "base/sys/clock.h"
 #include "crypto/crypto.h"
 #include "crypto/envelope.h"

@@ -9,7 +9,6 @@
  */
 #include "replica/setup/join.h"
 
-#include "base/check.h"
 #include "base/sys/duration.h"
 #include "cluster/stream.h"
 #include "cluster/wire/pull.h"

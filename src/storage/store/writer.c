@@ -7,7 +7,6 @@
  */
 #include "storage/store/internal.h"
 
-#include "base/check.h"
 #include "base/sys/duration.h"
 #include "base/sys/thread.h"
 #include "model/scope.h"
