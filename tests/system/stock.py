@@ -143,6 +143,3 @@ stub-zone:
 
     def command(self):
         return [bed.tool("unbound"), "-d", "-c", self.config]
-
-
-ALL = (Nsd, Knot, Bind)

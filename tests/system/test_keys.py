@@ -29,10 +29,6 @@ def name_of(number, top=""):
     return ".".join(reversed(number)) + "." + top + bed.ZONE
 
 
-def spelled(number):
-    return f"+1 {number[1:4]} {number[4:7]} {number[7:]}"
-
-
 def key_of(text):
     """A dnspython key of a key file."""
     found = re.search(r'key "([^"]+)" \{\s*algorithm ([a-z0-9-]+);\s*'

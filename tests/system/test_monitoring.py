@@ -8,7 +8,6 @@ import re
 import shutil
 import signal
 import socket
-import struct
 import threading
 import time
 import unittest
