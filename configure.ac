@@ -86,7 +86,7 @@ done
 
 # --- libraries
 PKG_CHECK_MODULES([LDNS], [ldns >= 1.8])
-PKG_CHECK_MODULES([EVENT], [libevent_core >= 2.1 libevent_extra >= 2.1 libevent_openssl >= 2.1])
+PKG_CHECK_MODULES([EVENT], [libevent_core >= 2.1 libevent_openssl >= 2.1])
 PKG_CHECK_MODULES([SSL], [libssl >= 3.0 libcrypto >= 3.0])
 PKG_CHECK_MODULES([SODIUM], [libsodium >= 1.0.18])
 PKG_CHECK_MODULES([YAML], [yaml-0.1])
