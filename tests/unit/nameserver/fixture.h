@@ -1,5 +1,5 @@
 /*
- * A small zone in an image, and answers as text, for the tests of src/query.
+ * A small zone in an image, and answers as text, for the tests of src/nameserver.
  */
 #ifndef UNIT_NAMESERVER_FIXTURE_H
 #define UNIT_NAMESERVER_FIXTURE_H
