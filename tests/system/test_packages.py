@@ -91,8 +91,8 @@ class Debian13(unittest.TestCase):
     def setUp(self):
         chroot = debian_bed.Chroot(debian_bed.bootstrap("trixie"))
         copy_source(f"{chroot.root}/srv/e164d")
-        self.sh = lambda line: chroot.sh(f"cd /srv/e164d; {line}",
-                                         timeout=2 * debian_bed.FETCH_S)
+        self.sh = lambda line, expect=0: chroot.sh(
+            f"cd /srv/e164d; {line}", expect, 2 * debian_bed.FETCH_S)
 
     def test_the_tutorial_installs_it_and_the_quick_tests_pass(self):
         (install,) = quoted("doc/first-registry.md", INDENTED)
