@@ -19,7 +19,6 @@
 #include "model/list_mark.h"
 #include "model/lrn.h"
 #include "model/pin.h"
-#include "rules/pool_rule.h"
 #include "zone/walk.h"
 
 #include <inttypes.h>
@@ -34,7 +33,6 @@ struct sync {
 	json_t *columns;        /* of all rows: see note_columns */
 	uint64_t n_listed;      /* names before the sync, except aging ones */
 	uint64_t n_lost;        /* those that lose or change their holder */
-	bool lacks_length;      /* see warn_of_length */
 };
 
 /* A number or block, as the sandbox has it. */
@@ -612,24 +610,6 @@ step_prepare(struct sync *sync, struct row *step, const struct entry *entry,
 	return !exists ? EFFECT_ADD : is_port ? EFFECT_PORT : EFFECT_CHANGE;
 }
 
-/* Without a length, a mistyped number in a block passes for a real one, and a
- * short one hides the numbers that begin with it. Warn once. */
-static void
-warn_of_length(struct sync *sync, const struct row *row, struct subject subject)
-{
-	struct digits_range digits;
-
-	if (sync->lacks_length || !subject.is_block ||
-	    pool_lookup_digits(&digits, &sync->planner.write_set, subject.tn) !=
-		OK ||
-	    digits.max != 0)
-		return;
-	sync->lacks_length = true;
-	import_report(sync->import, LINE_WARNING, row, row->at, "warning",
-	    "no pool gives the length of these numbers, so carriers can port "
-	    "mistyped ones: run 'e164ctl pool close PREFIX --digits N'");
-}
-
 static void
 plan_row(void *arg, struct file_name name)
 {
@@ -648,7 +628,6 @@ plan_row(void *arg, struct file_name name)
 	    entry.holder.is_own ? entry.ocn : entry.holder.ocn);
 	struct row step = { .name = row.name, .at = row.at };
 
-	warn_of_length(sync, &row, file_name_subject(name.key));
 	sync->n_listed += exists && entry.is_listed;
 	if (ocn.len == 0 &&
 	    (entry.donor.len > 0 || is_in_use(sync, &entry) ||
