@@ -311,6 +311,23 @@ class Edge(unittest.TestCase):
                 for one in held:
                     self.assertEqual(statuses(one.recv(65536)), [200])
 
+    def test_the_control_socket_serves_exactly_32_clients_of_a_burst(self):
+        def connect():
+            one = stack.enter_context(socket.socket(socket.AF_UNIX))
+            one.connect(f"{self.registrar.directory}/control.sock")
+            one.settimeout(bed.PATIENCE)
+            return one
+
+        def is_served(one):
+            with contextlib.suppress(ConnectionError):
+                one.sendall(LAST)
+            return statuses(read_all(one)) == [200]
+        for _ in range(50):
+            with contextlib.ExitStack() as stack:
+                burst = [connect() for _ in range(48)]
+                # from the end, so that nobody leaves before all have arrived
+                self.assertEqual(sum(map(is_served, reversed(burst))), 32)
+
 
 def raise_file_limit():
     hard = resource.getrlimit(resource.RLIMIT_NOFILE)[1]

@@ -38,6 +38,7 @@ struct http_server {
 	int wakeup;
 	struct publish_reader *reader; /* the HTTP thread's */
 	struct unauth_table evictable; /* see connection.c */
+	unsigned n_connections;        /* that the library has reported */
 	unsigned n_strangers;          /* see http_connection_may_wait */
 	uint16_t strangers_of[UNAUTH_BUCKETS];
 	struct work_queue *queue;      /* for HTTP_QUEUED */
@@ -46,7 +47,6 @@ struct http_server {
 	_Atomic bool is_stopping;
 	_Atomic bool is_drained;   /* the HTTP thread may end */
 	_Atomic unsigned n_queued; /* connections on their way to the library */
-	_Atomic unsigned n_connections;
 	_Atomic unsigned n_calls;
 	_Atomic unsigned n_away; /* calls that have left the HTTP thread */
 	/* Under the mutex: */

@@ -49,8 +49,8 @@ struct http_arrival {
 	STAILQ_ENTRY(http_arrival) entry;
 };
 
-/* Take a connection, on the relay's thread. A flood could use up all
- * descriptors if the relay did not wait here. */
+/* Take a connection, on the thread that accepted it. A flood could use up all
+ * descriptors if that thread did not wait here. */
 static void
 give(void *arg, int fd, const struct net_client *client)
 {
@@ -77,6 +77,8 @@ give(void *arg, int fd, const struct net_client *client)
 static void
 add_arrivals(struct http_server *server)
 {
+	/* Since 1.0, the library reports a new connection only in MHD_run. */
+	unsigned n_clients = server->n_connections;
 	struct http_arrival *next;
 
 	pthread_mutex_lock(&server->mutex);
@@ -85,10 +87,20 @@ add_arrivals(struct http_server *server)
 	pthread_mutex_unlock(&server->mutex);
 	for (; at != NULL; at = next) {
 		next = STAILQ_NEXT(at, entry);
-		/* the library closes fd, even if it fails */
-		(void)MHD_add_connection(server->daemon, at->fd,
-		    (const struct sockaddr *)&at->address.storage,
-		    at->address.len);
+		if (server->listener >= 0 &&
+		    n_clients >= HTTP_SOCKET_CLIENTS_MAX) {
+			const struct log_field fields[] = {
+				log_number("clients", n_clients),
+			};
+			log_event(LOG_CONTROL_FULL, LOG_FIELDS(fields));
+			close(at->fd);
+		} else {
+			/* the library closes fd, even if it fails */
+			(void)MHD_add_connection(server->daemon, at->fd,
+			    (const struct sockaddr *)&at->address.storage,
+			    at->address.len);
+			n_clients++;
+		}
 		server->n_queued--;
 		free(at);
 	}
@@ -273,16 +285,10 @@ http_server_accept(struct http_server *server)
 	}
 	fd_exhaustion_succeeded(&server->exhaustion);
 	const uid_t uid = control_socket_uid(fd);
-	const unsigned n_clients = server->n_queued + server->n_connections;
 	if (uid != 0 && uid != geteuid()) {
 		const struct log_field fields[] = { log_number("uid", uid),
 			log_number("own_uid", geteuid()) };
 		log_event(LOG_CONTROL_REFUSED, LOG_FIELDS(fields));
-		close(fd);
-	} else if (n_clients >= HTTP_SOCKET_CLIENTS_MAX) {
-		const struct log_field fields[] = { log_number("clients",
-		    n_clients) };
-		log_event(LOG_CONTROL_FULL, LOG_FIELDS(fields));
 		close(fd);
 	} else {
 		give(server, fd, &client);
