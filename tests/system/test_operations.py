@@ -21,6 +21,7 @@ SERVICES = ("https", "sip", "monitoring", "troubleshooting", "dnssec",
 PAGES = ("deploy", "operations", "migration", *SERVICES)
 BLOCK = re.compile(r"^```sh\n(?:# On (.*?)\n)?(.*?)^```", re.S | re.M)
 MACHINE = """set -eu
+umask 022
 for ROOT in r1 r2 r3; do
     mkdir -pm 700 /etc/e164d /run/e164d /var/lib/e164d /var/backups/e164d
 done
@@ -88,6 +89,10 @@ class Guides(unittest.TestCase):
             said.seek(0)
             text = said.read()
         self.assertEqual(code, 0, text[-4000:])
+        files = pathlib.Path(directory)
+        for secret in (*files.glob("*key*"), *files.glob("*.invitation")):
+            self.assertEqual(secret.stat().st_mode & 0o077, 0, secret)
+        self.assertEqual((files / "r1.crt").stat().st_mode & 0o077, 0o044)
         return text.splitlines()
 
     @bed.slow
