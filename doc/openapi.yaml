@@ -330,7 +330,7 @@ paths:
                 code: {type: string}
                 from: {$ref: "#/components/schemas/Ocn", description: Refused unless this carrier holds them. The authority must give it}
                 to: {$ref: "#/components/schemas/Ocn", description: The authority names the gaining carrier}
-                due: {type: string, format: date-time, description: At most 90 days ahead}
+                due: {type: string, format: date-time, description: At most 90 days ahead. A time within the last 24 hours counts as now}
                 activation: {type: string, enum: [automatic, manual], description: Automatic by default}
                 reference: {type: string, maxLength: 64, description: At most 64 bytes; both carriers see it}
                 set: {$ref: "#/components/schemas/Values", description: "Checked now, applied at the moment of the port"}

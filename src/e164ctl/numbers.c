@@ -635,7 +635,8 @@ print_port(const struct job *job, const json_t *order)
 		    order);
 }
 
-/* A mistyped year must not port the numbers at once. @return the exit code. */
+/* The rules allow for an order that arrives a day late. A typed time that has
+ * passed is a mistake, and must not port at once. @return the exit code. */
 static int
 copy_due(struct job *job)
 {

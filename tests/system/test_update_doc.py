@@ -2,7 +2,6 @@
 
 import os
 import re
-import time
 import unittest
 
 import bed
@@ -27,9 +26,6 @@ class Lines(unittest.TestCase):
                                         "carrier", "--ocn", ocn).stdout)
         with open(os.path.join(bed.Options.top, "doc", "update.md")) as page:
             page_text = page.read()
-        # orders are due next month
-        page_text = re.sub(r"(due|postpone)=\d{4}-\d\d", r"\1=" + time.strftime(
-            "%Y-%m", time.gmtime(time.time() + 31 * 86400)), page_text)
         blocks = re.findall(r"^```nsupdate\n; (\w+): (\w+)\n(.*?)^```",
                             page_text, re.S | re.M)
         self.assertEqual(len(blocks), page_text.count("```nsupdate"))
