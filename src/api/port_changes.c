@@ -197,6 +197,29 @@ predict_order(struct port_order *order, struct http_call *call)
 	order->state = expected_state(order);
 }
 
+/* A port spends its proof, so the rules refuse a second one for a wrong PIN.
+ * Name the cause instead. @return false: the call is refused. */
+static bool
+check_repeated(struct number_edit *edit, const char *to)
+{
+	struct http_call *call = edit->call;
+	char number[SUBJECT_TEXT];
+	struct blob holder;
+
+	if (call->change->answer.error_code != ERROR_CODE_PIN_WRONG ||
+	    !attribute_in(served_at(call,
+			      subject_owner(edit->subjects[0], "", "")),
+		ATTRIBUTE_OCN, &holder) ||
+	    !blob_is(holder, to))
+		return true;
+	subject_format(number, edit->subjects[0]);
+	return http_refuse_with(call, 409, ERROR_CODE_IN_USE,
+	    json_pack("{ss+,ss}", "detail", number,
+		": the gaining carrier already holds it, and the PIN or code "
+		"is spent or wrong",
+		"number", number));
+}
+
 static void
 reply_port(struct http_call *call)
 {
@@ -206,7 +229,7 @@ reply_port(struct http_call *call)
 	struct port_view *view = edit->state;
 	struct event_reader events;
 
-	if (!edit_is_accepted(edit))
+	if (!check_repeated(edit, view->order.to) || !edit_is_accepted(edit))
 		return;
 	if (!call->is_dry_run) {
 		if (!edit_read_events(edit, &events, &entry.time_ms))
@@ -283,9 +306,10 @@ add_loser(struct number_edit *edit)
 static bool
 read_due(struct http_call *call, const char *text, uint64_t *out)
 {
-	return text == NULL || rfc3339_parse(out, text) ||
+	/* 0 would stand for no due time, and port at once */
+	return text == NULL || (rfc3339_parse(out, text) && *out != 0) ||
 	    http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/due",
-		"expected a time with its zone, such as 2027-01-15T22:00:00Z");
+		"expected a future time with its zone, as YYYY-MM-DDThh:mmZ");
 }
 
 static bool

@@ -19,9 +19,11 @@ read_time(uint64_t *out, struct blob value)
 	char text[UINT8_MAX + 1] = "";
 
 	memcpy(text, value.data, value.len);
-	return strlen(text) == value.len && rfc3339_parse(out, text) ?
+	/* 0 would stand for no due time, and port at once */
+	return strlen(text) == value.len && rfc3339_parse(out, text) &&
+		*out != 0 ?
 	    NULL :
-	    "expected a time with its zone, such as 2027-01-15T22:00:00Z";
+	    "expected a future time with its zone, as YYYY-MM-DDThh:mmZ";
 }
 
 static const char *

@@ -135,7 +135,8 @@ class Agreement(unittest.TestCase):
                                        for one in prereqs], changes)
         if status >= 400:
             # the API has words of its own for the prerequisites that it adds
-            is_prereq = re.search("allocate it first|losing carrier does not", body["detail"])
+            is_prereq = re.search("allocate it first|losing carrier does not|spent or wrong",
+                                  body["detail"])
             return Result("NXRRSET" if is_prereq else rcodes_of_errors()[body["code"]],
                           body["detail"], None)
         if "dry_run" in call.query:

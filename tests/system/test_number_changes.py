@@ -239,6 +239,8 @@ class Changes(unittest.TestCase):
             self.assertEqual(done["from"]["ocn"], "1510")
         self.assertIn("no route", done["warnings"][0])
         self.assertEqual(self.holder(number), "5678")
+        for spent in ({}, {"code": code}, {"pin": pin}):
+            self.assertEqual(self.problem(*port, {**body, **spent}), (409, "in-use", number, None))
 
     def test_the_authority_names_the_losing_carrier(self):
         body = {"numbers": ["+1201561*"], "to": "5678"}

@@ -138,6 +138,7 @@ class Orders(unittest.TestCase):
         for url, body, field in (
                 ("/v1/ports", {**new, "due": in_days(91)}, "/due"),
                 ("/v1/ports", {**new, "due": in_days(-2)}, "/due"),
+                ("/v1/ports", {**new, "due": "1970-01-01T00:00:00Z"}, "/due"),
                 ("/v1/ports", {**new, "due": "Friday"}, "/due"),
                 ("/v1/ports", {**new, "reference": "x" * 65}, "/reference"),
                 (path + "/postpone", {"due": in_days(1)}, "/due"),

@@ -76,6 +76,7 @@ static void
 order__malformed_or_more_than_a_port__refused(void **state)
 {
 	static const char *const records[][2] = { { "_port", "approve" },
+		{ "_port", "due=1970-01-01T00:00:00Z" },
 		{ "_port", "due=friday" }, { "_port", "activation=soon" },
 		{ "_port", "reference=\377" }, { "_port", "" },
 		{ "_port.3.2.1", "order" }, { "4.2.1", "cnam=OTHER" },
