@@ -77,10 +77,15 @@ class Sync(unittest.TestCase):
         return [item["number"][8:] for item in self.boss.get(
             f"/v1/numbers?prefix={self.prefix}&limit=1000")["items"]]
 
-    def test_a_closed_pool_gives_the_length_of_numbers(self):
+    def test_blocks_without_a_length_get_one_warning(self):
+        def warnings():
+            self.sync("1*,A 2*,A")
+            return [one for one in self.lines if one["type"] == "warning"]
         self.prefix = "1204200"
+        (warning,) = warnings()
+        self.assertIn("pool close", warning["detail"])
         self.registrar.ctl("pool", "close", "1204", "--digits", 11)
-        self.sync("1*,A 2*,A")
+        self.assertEqual(warnings(), [])
         self.assertEqual(self.a.refusal(
             "PATCH", "/v1/numbers/+1204200177", ROUTE)[1], "length")
         self.assertEqual(self.a.refusal(

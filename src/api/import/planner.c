@@ -137,6 +137,24 @@ planner_around(struct planner *planner, struct blob owner)
 	return holder;
 }
 
+void
+planner_check_length(struct planner *planner, const struct row *row,
+    struct subject subject)
+{
+	struct digits_range digits;
+
+	if (planner->lacks_length || !subject.is_block)
+		return;
+	const enum status status = pool_lookup_digits(&digits,
+	    &planner->write_set, subject.tn);
+	if (status != OK || digits.max != 0)
+		return;
+	planner->lacks_length = true;
+	import_report(planner->import, LINE_WARNING, row, row->at, "warning",
+	    "no pool gives the length of these numbers, so carriers can port "
+	    "mistyped ones: run 'e164ctl pool close PREFIX --digits N'");
+}
+
 /* --- building a step */
 
 static void

@@ -26,6 +26,7 @@ struct planner {
 	unsigned n_rows;
 	bool is_stale; /* the write set is older than the sandbox */
 	bool starts_phase;
+	bool lacks_length; /* planner_check_length has warned */
 };
 
 /* Begin a plan with the carriers that it creates, and end it. A failure
@@ -49,6 +50,11 @@ struct blob planner_records(struct planner *planner, struct blob owner);
 struct write_set_name *planner_name(struct planner *planner, struct blob owner);
 struct holder planner_holder(struct planner *planner, struct blob owner);
 struct holder planner_around(struct planner *planner, struct blob owner);
+
+/* Warn of the first block for which no pool has digits=. In it a mistyped
+ * number passes for a real one, and hides the numbers that begin with it. */
+void planner_check_length(struct planner *planner, const struct row *row,
+    struct subject subject);
 
 /* Add an attribute to a step, at its name or another. */
 void step_set(struct planner *planner, struct row *step, struct blob owner,

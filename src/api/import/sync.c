@@ -628,6 +628,7 @@ plan_row(void *arg, struct file_name name)
 	    entry.holder.is_own ? entry.ocn : entry.holder.ocn);
 	struct row step = { .name = row.name, .at = row.at };
 
+	planner_check_length(&sync->planner, &row, file_name_subject(name.key));
 	sync->n_listed += exists && entry.is_listed;
 	if (ocn.len == 0 &&
 	    (entry.donor.len > 0 || is_in_use(sync, &entry) ||
