@@ -145,25 +145,28 @@ class Podman(Apart):
         super().__init__(test)
         home = bed.scratch()
         with open(f"{home}/storage.conf", "w") as out:
-            out.write(f'[storage]\ndriver = "overlay"\nrunroot = "/run/store"\n'
-                      f'graphroot = "{home}/store"\n')
+            out.write('[storage]\ndriver = "overlay"\nrunroot = "/run/store"\n'
+                      'graphroot = "/run/home/store"\n')
         with open(f"{home}/containers.conf", "w") as out:
             # podman's own limits may be more than this machine allows.
             out.write('[containers]\ncgroups = "disabled"\ndefault_ulimits = '
                       '["nofile=4096:4096", "nproc=4096:4096"]\n'
                       '[engine]\ncgroup_manager = "cgroupfs"\n'
                       'events_logger = "none"\nlock_type = "file"\n'
-                      f'[network]\nnetwork_config_dir = "{home}"\n')
+                      '[network]\nnetwork_config_dir = "/run/home"\n')
         self.environment = {
-            **ENVIRONMENT, "CONTAINERS_CONF": f"{home}/containers.conf",
-            "CONTAINERS_STORAGE_CONF": f"{home}/storage.conf"}
+            **ENVIRONMENT, "CONTAINERS_CONF": "/run/home/containers.conf",
+            "CONTAINERS_STORAGE_CONF": "/run/home/storage.conf"}
+        # Both may be in /dev/shm, which is covered next.
+        self.sh(f"mount --mkdir --bind {home} /run/home; "
+                f"mount --mkdir --bind {root} /run/root")
         # It also writes below /var/lib and /dev/shm, whatever the configuration says.
         self.sh("mount -t tmpfs tmpfs /dev/shm; "
                 "for one in cni containers; do mkdir -p /var/lib/$one; "
                 "mount -t tmpfs tmpfs /var/lib/$one; done")
         # Like that image, it has no package lists.
         tried = bed.run([*self.enter, "sh", "-ec", (
-            f"tar -C {root} -c --exclude './var/lib/apt/lists/*' . | "
+            "tar -C /run/root -c --exclude './var/lib/apt/lists/*' . | "
             "podman import --change ENV=PATH=/usr/sbin:/usr/bin - "
             "docker.io/library/debian:12-slim; "
             "podman run --rm debian:12-slim true")], FETCH_S, None,

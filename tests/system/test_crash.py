@@ -12,6 +12,7 @@ from numbers_bed import rows_of
 
 SHORT, LONG = 100_000, 1_000_000  # numbers
 KILLS = 3                         # during the import
+IMPORT_S = 600                    # it validates all rows before the first slot
 
 
 def started_with_file(rows):
@@ -33,12 +34,12 @@ class Crash(unittest.TestCase):
         before = registrar.status()["slot_applied"]
         client = subprocess.Popen(
             [bed.program("e164ctl"), "--config", registrar.config, "import",
-             "--keep-going", path],  # no dry run: the first slot has rows
+             "--keep-going", path],
             stdout=subprocess.DEVNULL, stderr=subprocess.PIPE)
         try:
             bed.until("the import begins",
                       lambda: client.poll() is not None or
-                      registrar.status()["slot_applied"] > before, 60)
+                      registrar.status()["slot_applied"] > before, IMPORT_S)
             # up to half a second into it
             try:
                 client.wait(rng.random() / 2)
@@ -72,7 +73,7 @@ class Crash(unittest.TestCase):
             for number, fields in found.items():
                 self.assertEqual(fields, wanted.get(number), number)
         self.assertGreater(interrupted, 0, "no import was interrupted")
-        registrar.ctl("import", path, timeout=600)
+        registrar.ctl("import", path, timeout=IMPORT_S)
         registrar.kill()
         registrar.start()
         found = rows_of(registrar.export("csv", export))

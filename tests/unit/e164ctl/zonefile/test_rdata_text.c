@@ -124,8 +124,11 @@ rdata_format__all_bytes__read_back(void **state)
 	assert_reads_back(TYPE_URI, (struct blob){ wire, RDATA_MAX });
 	assert_reads_back(TYPE_CERT, (struct blob){ wire, RDATA_MAX });
 	assert_reads_back(65400, (struct blob){ wire, RDATA_MAX });
+	/* ldns reallocates for each string, and TSan runs out of mappings. */
+#ifndef __SANITIZE_THREAD__
 	memset(wire, 0, RDATA_MAX);
 	assert_reads_back(TYPE_TXT, (struct blob){ wire, RDATA_MAX });
+#endif
 }
 
 /* Bad text is refused with a reason, also where ldns would make another record
