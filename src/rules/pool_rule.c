@@ -71,6 +71,31 @@ pool_find(struct pool *out, struct validation *validation, struct tn tn)
 }
 
 enum status
+pool_rule_check_pools(struct validation *validation)
+{
+	enum status status = OK;
+
+	for (struct write_set_name *name = validation->write_set.names;
+	     name != NULL && status == OK; name = name->next) {
+		struct digits_range digits;
+		struct blob value;
+		if (!name->is_written ||
+		    write_set_class(name)->kind != NAME_POOL ||
+		    !attribute_now(name, ATTRIBUTE_POOL, &value) ||
+		    !pool_is_open(value))
+			continue;
+		status = find_digits(&digits, validation,
+		    write_set_class(name)->tn);
+		if (status == OK && digits.max == 0)
+			status = validation_violation(validation, name->change,
+			    ERROR_CODE_LENGTH, name->owner,
+			    "an open pool needs the length of its numbers: "
+			    "add digits=, such as digits=11");
+	}
+	return status;
+}
+
+enum status
 pool_rule_allocate(struct validation *validation, struct write_set_name *name)
 {
 	const struct name_class *class = write_set_class(name);

@@ -77,6 +77,13 @@ MUST_CHECK enum status pool_rule_allocate(struct validation *validation,
     struct write_set_name *name);
 
 /*
+ * Check that each open pool that the request writes has digits=, or lies in a
+ * pool that has. Otherwise a carrier could allocate a mistyped number.
+ * @return see validation.h; OK if the authority forces the request.
+ */
+MUST_CHECK enum status pool_rule_check_pools(struct validation *validation);
+
+/*
  * Check that a number or block has a valid length for its pool before it gets
  * records, whois data, a PIN or a code. Names that already have records are
  * exempt.

@@ -342,6 +342,7 @@ apply_changes(struct validation *validation)
 		quota_rule_apply,
 		registrar_rule_apply,
 		signing_rule_apply,
+		pool_rule_check_pools,
 		encode_names,
 		key_rule_records,
 		secrets_rule_check,

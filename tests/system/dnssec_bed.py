@@ -68,7 +68,7 @@ def number_changes(rng):
 
 def fill(registrar, rng, count):
     """Put ODD and some numbers into the zone."""
-    # unlike the API, an UPDATE can open a pool for numbers of any length
+    # only a forced UPDATE can open a pool for numbers of any length
     pool = (registrar.status()["prefix"] or "1").lstrip("+") + "._pool"
     for text in ("pool=open", "aging=0"):
         update(registrar, ("add", pool, 300, "TXT", text))

@@ -264,6 +264,9 @@ class Registry:
                 if change[0] in ("add", "delete", "unset", "undo"):
                     self.follow_lrn(change[1])
                     self.check_twins(change[1], before["records"].get(change[1], {}), change[0] == "undo")
+                if change[0] == "pool" and self.pools[change[1]].get("pool") == "open" and \
+                        not self.said(change[1], "digits") and not self.force:
+                    refuse("an open pool needs digits=")
             self.void_codes(before, changes)
             for name in self.records.keys() - before["records"].keys() - self.aging.keys():
                 self.check_extensions(actor, name, before["records"])

@@ -54,8 +54,10 @@ class Requests:
             pool, ocn = self.prefix + digit, pick(OCNS)
             said = {"pool": "open", "block": n, "digits": digits,
                     "aging": pick([None, 0, 7])}
-            yield AUTHORITY, [], [("pool", pool, what, one) for what, one
-                                  in said.items() if one is not None]
+            changes = [("pool", pool, what, one) for what, one in said.items() if one is not None]
+            yield AUTHORITY, [], changes
+            if digits is None:  # it was refused
+                yield AUTHORITY, [FORCE], changes
             block = pool + pick(["*", "0*"])
             yield ocn, [], [("add", block, 300, "TXT", "ocn=" + ocn),
                             ("add", block, 300, "NAPTR", pick(ROUTES))]

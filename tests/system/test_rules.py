@@ -144,7 +144,8 @@ class Table(Carriers):
         pool = f'update add 1{base % 1000}._pool.{bed.ZONE}. 3600 TXT ' \
             '"pool=open"'
         self.assertEqual(go("1510", pool), "REFUSED")
-        self.assertEqual(go("authority", pool), "NOERROR")
+        self.assertEqual(go("authority", pool, pool.replace(
+            "pool=open", "digits=11")), "NOERROR")
         # release
         release = f'update add {n} 300 TXT "status=released"'
         self.assertEqual(go("1510", release), "REFUSED")

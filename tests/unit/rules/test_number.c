@@ -114,7 +114,9 @@ attribute__table__authority_warned(void **state)
 		{ "*.9.w", "zip=10027", 0 },
 		{ "3.2.1", "zip=10027", 1 },
 		{ "3.2.1", "name=x", 1 },
-		{ "120._pool", "pool=open", 0 },
+		{ "130._pool", "pool=open", 1 }, /* it lacks digits= */
+		{ "13._pool", "digits=5", 0 },
+		{ "131._pool", "pool=open", 0 },
 		{ "120._pool", "pool=shut", 1 },
 		{ "3.2.1", "pool=open", 1 },
 		{ "3.2.1", "x-anything=", 0 },
