@@ -319,10 +319,10 @@ class Registrar:
         """As init tells the operator; `check` warns until then."""
         shutil.move(os.path.join(self.state, "backup.key"), self.backup_key)
 
-    def launch(self):
+    def launch(self, env=None):
         """Start without waiting."""
         self.child = spawn([program("e164d"), "--config", self.config],
-                           self.log)
+                           self.log, env=env)
         return self
 
     def start(self):
