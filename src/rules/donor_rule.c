@@ -40,7 +40,7 @@ donor_rule_find(struct blob *out, struct validation *validation,
 	return status;
 }
 
-/* Record the last holder as the donor if the request ports the name. */
+/* Record the last holder as the donor if the request ports the name itself. */
 static enum status
 follow_port(struct validation *validation, struct write_set_name *name,
     struct blob ocn)
@@ -48,7 +48,7 @@ follow_port(struct validation *validation, struct write_set_name *name,
 	struct holder around;
 	struct blob last;
 
-	if (name->is_removed ||
+	if (name->is_removed || name->ported_with != NULL ||
 	    !attribute_before(name, ATTRIBUTE_OCN, &last) ||
 	    blob_equal(last, ocn) || !ocn_is_valid(last))
 		return OK;

@@ -71,6 +71,24 @@ port__by_authority__donor_as_told(void **state)
 	refused(scene, "9.2.1", "donor=1510", ERROR_CODE_NOT_ALLOCATED);
 }
 
+/* A number that moves with its block returns to that block, even if a smaller
+ * one in between is aging. */
+static void
+port__with_block__no_donor(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_as_authority(scene);
+	set(scene, "12._pool", "aging=1");
+	set(scene, "*.1.9.2.1", "ocn=1510");
+	set(scene, "1.1.9.2.1", "ocn=1510");
+	set(scene, "*.1.9.2.1", "status=released");
+	set(scene, "*.9.2.1", "ocn=1510");
+	set(scene, "*.9.2.1", "ocn=5678");
+	assert_true(scene_has_txt(scene, "1.1.9.2.1", "ocn=5678"));
+	assert_false(scene_has_txt(scene, "1.1.9.2.1", "donor=1510"));
+}
+
 /* The donor gets it at once, and with nothing of the last holder. */
 static void
 release__no_aging__back_to_donor(void **state)
@@ -182,6 +200,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(port__no_block__leaves_donor),
 		TEST(port__by_authority__donor_as_told),
+		TEST(port__with_block__no_donor),
 		TEST(release__no_aging__back_to_donor),
 		TEST(release__aging_ends__back_to_donor),
 		TEST(returned__ported__goes_home),
