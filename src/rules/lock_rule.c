@@ -209,21 +209,32 @@ lock_rule_is_port_locked(const struct write_set_name *number)
 }
 
 bool
-lock_rule_adds(const struct write_set_name *number, const char *lock)
+lock_rule_has(const struct write_set_name *name, const char *lock,
+    enum moment moment)
 {
 	struct blob value;
 
-	for (const struct write_set_rrset *set = number->sets; set != NULL;
+	if (moment == BEFORE)
+		return has_lock(records_of(name), lock);
+	if (!name->is_decoded)
+		return has_lock(name->now.rrsets, lock);
+	for (const struct write_set_rrset *set = name->sets; set != NULL;
 	     set = set->next) {
 		for (const struct write_set_record *one = set->records;
 		     set->type == TYPE_TXT && one != NULL; one = one->next) {
 			if (attribute_is(one->rdata, ATTRIBUTE_LOCK, &value) &&
-			    blob_is(value, lock) &&
-			    !has_lock(records_of(number), lock))
+			    blob_is(value, lock))
 				return true;
 		}
 	}
 	return false;
+}
+
+bool
+lock_rule_adds(const struct write_set_name *number, const char *lock)
+{
+	return lock_rule_has(number, lock, NOW) &&
+	    !lock_rule_has(number, lock, BEFORE);
 }
 
 bool

@@ -20,6 +20,7 @@
 #ifndef RULES_LOCK_RULE_H
 #define RULES_LOCK_RULE_H
 
+#include "rules/holder.h"
 #include "rules/validation.h"
 
 /*
@@ -45,6 +46,10 @@ MUST_CHECK enum status lock_rule_check(struct validation *validation);
 
 /* Whether a number had lock=port before the request and was not aging. */
 bool lock_rule_is_port_locked(const struct write_set_name *number);
+
+/* Whether a name itself has a lock: "port" or "all". It may have both. */
+bool lock_rule_has(const struct write_set_name *name, const char *lock,
+    enum moment moment);
 
 /* Whether a number has a lock now that it did not have before the request. */
 bool lock_rule_is_added(const struct write_set_name *number);

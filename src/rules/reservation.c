@@ -2,6 +2,7 @@
 #include "rules/reservation.h"
 
 #include "rules/holder.h"
+#include "rules/lock_rule.h"
 
 enum status
 reservation_permit(struct validation *validation, struct write_set_name *name)
@@ -62,13 +63,14 @@ reservation_check_around(struct validation *validation,
 
 /* The reason that other attributes imply, or NULL. */
 static const char *
-implied_reason(const struct write_set_name *name, attribute_fn *find)
+implied_reason(const struct write_set_name *name, enum moment moment)
 {
+	attribute_fn *find = moment == NOW ? attribute_now : attribute_before;
 	struct blob value;
 
 	if (find(name, ATTRIBUTE_STATUS, &value) && blob_is(value, "reserved"))
 		return "by status";
-	if (find(name, ATTRIBUTE_LOCK, &value) && blob_is(value, "all"))
+	if (lock_rule_has(name, "all", moment))
 		return "by lock";
 	return NULL;
 }
@@ -83,8 +85,8 @@ reservation_imply(struct validation *validation, struct write_set_name *name)
 	if (!validation_is_privileged(validation) ||
 	    attribute_now(name, ATTRIBUTE_OCN, &why))
 		return OK;
-	const char *before = implied_reason(name, attribute_before);
-	const char *now = implied_reason(name, attribute_now);
+	const char *before = implied_reason(name, BEFORE);
+	const char *now = implied_reason(name, NOW);
 	if (before == now)
 		return OK;
 	if (before != NULL && attribute_now(name, ATTRIBUTE_RESERVED, &why) &&

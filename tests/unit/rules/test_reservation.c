@@ -115,6 +115,18 @@ lock__no_holder__reserves(void **state)
 	assert_true(scene_is_empty(scene, "*.9.2.1"));
 }
 
+/* Another lock does not hide it. */
+static void
+lock__beside_port_lock__reserves(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_as_authority(scene);
+	set(scene, "9.2.1", "lock=port");
+	set(scene, "9.2.1", "lock=all");
+	assert_true(scene_has_txt(scene, "9.2.1", "reserved=by lock"));
+}
+
 int
 main(void)
 {
@@ -126,6 +138,7 @@ main(void)
 		TEST(reserved__in_held_block__no_holder),
 		TEST(reserved__around_aging__not_reinstated),
 		TEST(lock__no_holder__reserves),
+		TEST(lock__beside_port_lock__reserves),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);
