@@ -250,7 +250,7 @@ class Registry:
         A prerequisite has the arguments of `check`. A change is a word, such
         as "add", with the arguments of its method, `do_add`."""
         before = {part: dict(getattr(self, part)) for part in self.STATE}
-        self.action = action
+        self.action, self.existed = action, before["records"].keys()
         self.ported = set()
         try:
             self.shown, self.known, self.has_force, self.force = set(), set(), False, False
@@ -348,7 +348,7 @@ class Registry:
         low, high = self.said(name, "digits") or (1, DIGITS_MAX)
         length = len(digits_of(name))
         is_good = length < high if is_block(name) else low <= length <= high
-        if not is_good and name not in self.records and not self.force:
+        if not is_good and name not in self.existed and not self.force:
             refuse(f"numbers there have {low} to {high} digits")
 
     def check_above(self, actor, name):
@@ -553,8 +553,7 @@ class Registry:
     def check_overlap(self, actor, name):
         self.check_above(actor, name)
         for other in self.behind(name):
-            if other in self.records and not self.acts_for(
-                    actor, value(self.records[other], "ocn")) and \
+            if other in self.records and not self.acts_for(actor, self.last_holder(other)) and \
                     (self.is_taken(other) or not is_block(other)):
                 refuse(f"{other} is not yours")
 
@@ -602,7 +601,8 @@ class Registry:
                     name not in self.records and not self.force:
                 refuse("nobody holds it")
             for other in self.behind(name):
-                if is_block(name) and not self.last_holder(other):
+                if is_block(name) and not self.is_taken(other) and \
+                        not is_behind(self.around(other) or name, name):
                     self.whois.pop(other, None)
             return self.forget(name)
         if is_block(name) and self.is_inside_own(name):
@@ -656,8 +656,8 @@ class Registry:
         self.do_secret(actor, name, self.pins, pin)
 
     def do_code(self, actor, name, code):
-        if code and actor == SUBSCRIBER and "lock=port" in \
-                self.records.get(name, {}).get("TXT", (0, ()))[1]:
+        if code and actor == SUBSCRIBER and name not in self.aging and \
+                self.has_own(name, "lock=port"):
             refuse("locked: its carrier gives out codes")
         self.do_secret(actor, name, self.codes, code and (*code.split(":"), actor == SUBSCRIBER))
 
