@@ -670,6 +670,8 @@ class Failures(ConsoleTest):
         self.screen("port-in-waits", "The work resumes by itself")
         self.registrar.start()
         self.wait_for_majority()
+        for n in range(500, size, 500):  # the timeout is for each part
+            page.until(f"{n} requests", f"100 - left >= {n}")
         page.sees(f"{size:,} can be ported, 0 not")
         page.fill(route="sip:{number}@gw.first.example")
         orders = (size + 99) // 100  # one for each code
