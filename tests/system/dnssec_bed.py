@@ -3,6 +3,7 @@
 import functools
 import os
 import struct
+import subprocess
 
 import dns.name
 import dns.query
@@ -161,9 +162,14 @@ def anchor_of(ds):
 
 def delv(address, ds, name, rrtype):
     """What delv says of an answer, with the DS as its trust anchor."""
-    done = bed.run([bed.tool("delv"), f"@{address[0]}", "-p", str(address[1]),
-                    "-a", anchor_of(ds), f"+root={ds.split()[0]}", "-q", name,
-                    "-t", f"TYPE{rrtype}"])
+    command = [bed.tool("delv"), f"@{address[0]}", "-p", str(address[1]),
+               "-a", anchor_of(ds), f"+root={ds.split()[0]}", "-q", name,
+               "-t", f"TYPE{rrtype}"]
+    try:
+        done = bed.run(command, 60)
+    except subprocess.TimeoutExpired:
+        # Rarely, delv 9.18 hangs. It gives up on a silent server much sooner.
+        done = bed.run(command)
     return done.stdout + done.stderr
 
 
