@@ -8,7 +8,7 @@ EXTRA_DIST += \
 	tests/bench/gen_csv.c \
 	tests/bench/gen_queries.c \
 	tests/bench/gen_zone.c \
-	tests/bench/heapsize.c \
+	tests/bench/heapcount.c \
 	tests/bench/numgen.h \
 	tests/bench/replay.c \
 	tests/bench/signloop.c \
