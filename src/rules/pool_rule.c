@@ -70,6 +70,54 @@ pool_find(struct pool *out, struct validation *validation, struct tn tn)
 	return OK;
 }
 
+/* Visit each pool that lay inside a prefix before the request, until a visit
+ * fails. The pools of one length are adjacent in the view. */
+static enum status
+visit_inner_pools(struct validation *validation, struct tn outer,
+    enum status (*visit)(struct validation *, struct tn, void *), void *arg)
+{
+	const struct view *view = validation->env->view;
+	enum status status = OK;
+
+	for (struct tn first = outer; status == OK && tn_push(&first, 0);) {
+		struct owner at = pool_owner(first);
+		at.bytes[at.len - 1]--;
+		while (status == OK &&
+		    view->next_below(view->arg, pool_subtree, owner_blob(&at),
+			&at)) {
+			const struct tn tn = name_classify(owner_blob(&at)).tn;
+			if (tn_count(tn) != tn_count(first) ||
+			    !tn_is_prefix(outer, tn))
+				break;
+			status = visit(validation, tn, arg);
+		}
+	}
+	return status;
+}
+
+/* An open pool needs a length. @param arg the written pool to blame. */
+static enum status
+check_pool(struct validation *validation, struct tn prefix, void *arg)
+{
+	const struct write_set_name *written = arg;
+	struct write_set_name *pool;
+	struct digits_range digits;
+	struct blob value;
+
+	enum status status = pool_lookup_name(&pool, &validation->write_set,
+	    prefix);
+	if (status != OK || !attribute_now(pool, ATTRIBUTE_POOL, &value) ||
+	    !pool_is_open(value))
+		return status;
+	status = find_digits(&digits, validation, prefix);
+	if (status != OK || digits.max != 0)
+		return status;
+	return validation_violation(validation, written->change,
+	    ERROR_CODE_LENGTH, pool->owner,
+	    "an open pool needs the length of its numbers: "
+	    "add digits=, such as digits=11");
+}
+
 enum status
 pool_rule_check_pools(struct validation *validation)
 {
@@ -77,20 +125,17 @@ pool_rule_check_pools(struct validation *validation)
 
 	for (struct write_set_name *name = validation->write_set.names;
 	     name != NULL && status == OK; name = name->next) {
-		struct digits_range digits;
 		struct blob value;
 		if (!name->is_written ||
-		    write_set_class(name)->kind != NAME_POOL ||
-		    !attribute_now(name, ATTRIBUTE_POOL, &value) ||
-		    !pool_is_open(value))
+		    write_set_class(name)->kind != NAME_POOL)
 			continue;
-		status = find_digits(&digits, validation,
-		    write_set_class(name)->tn);
-		if (status == OK && digits.max == 0)
-			status = validation_violation(validation, name->change,
-			    ERROR_CODE_LENGTH, name->owner,
-			    "an open pool needs the length of its numbers: "
-			    "add digits=, such as digits=11");
+		const struct tn prefix = write_set_class(name)->tn;
+		status = check_pool(validation, prefix, name);
+		if (status == OK &&
+		    attribute_before(name, ATTRIBUTE_DIGITS, &value) &&
+		    !attribute_now(name, ATTRIBUTE_DIGITS, &value))
+			status = visit_inner_pools(validation, prefix,
+			    check_pool, name);
 	}
 	return status;
 }
@@ -185,33 +230,28 @@ pool_rule_aging(unsigned *days, struct validation *validation, struct tn tn)
 	return status;
 }
 
+/* @param arg the longest consent= so far, in hours. */
+static enum status
+raise_consent(struct validation *validation, struct tn prefix, void *arg)
+{
+	unsigned *hours = arg;
+	struct pool pool;
+
+	enum status status = pool_find(&pool, validation, prefix);
+	if (pool.consent_hours > *hours)
+		*hours = pool.consent_hours;
+	return status;
+}
+
 enum status
 pool_rule_consent(unsigned *hours, struct validation *validation,
     struct write_set_name *name)
 {
-	const struct view *view = validation->env->view;
 	const struct name_class *class = write_set_class(name);
-	struct pool pool;
 
-	enum status status = pool_find(&pool, validation, class->tn);
-	*hours = pool.consent_hours;
-	if (*hours == 0 || class->kind != NAME_BLOCK)
+	*hours = 0;
+	enum status status = raise_consent(validation, class->tn, hours);
+	if (status != OK || *hours == 0 || class->kind != NAME_BLOCK)
 		return status;
-	/* The pools inside the block: those of each length are adjacent. */
-	for (struct tn first = class->tn; status == OK && tn_push(&first, 0);) {
-		struct owner at = pool_owner(first);
-		at.bytes[at.len - 1]--;
-		while (status == OK &&
-		    view->next_below(view->arg, pool_subtree, owner_blob(&at),
-			&at)) {
-			const struct tn tn = name_classify(owner_blob(&at)).tn;
-			if (tn_count(tn) != tn_count(first) ||
-			    !tn_is_prefix(class->tn, tn))
-				break;
-			status = pool_find(&pool, validation, tn);
-			if (pool.consent_hours > *hours)
-				*hours = pool.consent_hours;
-		}
-	}
-	return status;
+	return visit_inner_pools(validation, class->tn, raise_consent, hours);
 }

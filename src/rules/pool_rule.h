@@ -77,8 +77,9 @@ MUST_CHECK enum status pool_rule_allocate(struct validation *validation,
     struct write_set_name *name);
 
 /*
- * Check that each open pool that the request writes has digits=, or lies in a
- * pool that has. Otherwise a carrier could allocate a mistyped number.
+ * Check that the request leaves no open pool without digits=, its own or that
+ * of an enclosing pool. Otherwise a carrier could allocate a mistyped number.
+ * Looks at the pools that it writes, and inside those that lose digits=.
  * @return see validation.h; OK if the authority forces the request.
  */
 MUST_CHECK enum status pool_rule_check_pools(struct validation *validation);

@@ -145,6 +145,31 @@ attribute__table__authority_warned(void **state)
 	}
 }
 
+/* An open pool does not lose the length that an enclosing pool gives it. */
+static void
+pool__outer_length_deleted__violation(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_add_txt(scene, "13._pool", "digits=7");
+	scene_add_txt(scene, "130._pool", "aging=1");
+	scene_add_txt(scene, "131._pool", "pool=open");
+	scene_add_txt(scene, "132._pool", "digits=8");
+	scene_add_txt(scene, "1321._pool", "pool=open");
+	scene_add_txt(scene, "13400._pool", "pool=open");
+	assert_int_equal(scene_send(scene), NOERROR);
+	assert_int_equal(scene->out.n_warnings, 0);
+
+	scene_delete_type(scene, "13._pool", TYPE_TXT);
+	scene_add_txt(scene, "13._pool", "digits=6");
+	assert_int_equal(scene_send(scene), NOERROR);
+	assert_int_equal(scene->out.n_warnings, 0);
+
+	scene_delete_type(scene, "13._pool", TYPE_TXT);
+	assert_int_equal(scene_send(scene), NOERROR);
+	assert_int_equal(scene->out.n_warnings, 2); /* 131 and 13400 */
+}
+
 /* More warnings than are kept are counted. */
 static void
 attribute__many_warnings__counted(void **state)
@@ -601,6 +626,7 @@ main(void)
 		TEST(attribute__added__replaces_its_old_value),
 		TEST(attribute__in_capitals__kept_in_lower_case),
 		TEST(attribute__table__authority_warned),
+		TEST(pool__outer_length_deleted__violation),
 		TEST(attribute__many_warnings__counted),
 		TEST(type__at_registry_name__authority_warned),
 		TEST(naptr__outside_the_rules__authority_warned),
