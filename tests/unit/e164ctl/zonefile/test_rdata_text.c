@@ -124,7 +124,7 @@ rdata_format__all_bytes__read_back(void **state)
 	assert_reads_back(TYPE_URI, (struct blob){ wire, RDATA_MAX });
 	assert_reads_back(TYPE_CERT, (struct blob){ wire, RDATA_MAX });
 	assert_reads_back(65400, (struct blob){ wire, RDATA_MAX });
-	/* ldns reallocates for each string, and TSan runs out of mappings. */
+	/* 65,535 empty strings: this case fails under TSan only. */
 #ifndef __SANITIZE_THREAD__
 	memset(wire, 0, RDATA_MAX);
 	assert_reads_back(TYPE_TXT, (struct blob){ wire, RDATA_MAX });
