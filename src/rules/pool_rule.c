@@ -81,7 +81,7 @@ visit_inner_pools(struct validation *validation, struct tn outer,
 
 	for (struct tn first = outer; status == OK && tn_push(&first, 0);) {
 		struct owner at = pool_owner(first);
-		at.bytes[at.len - 1]--;
+		at.bytes[at.len - 1]--; /* just before the first */
 		while (status == OK &&
 		    view->next_below(view->arg, pool_subtree, owner_blob(&at),
 			&at)) {
@@ -110,8 +110,14 @@ check_pool(struct validation *validation, struct tn prefix, void *arg)
 	    !pool_is_open(value))
 		return status;
 	status = find_digits(&digits, validation, prefix);
-	if (status != OK || digits.max != 0)
+	if (status != OK || digits.max >= tn_count(prefix))
 		return status;
+	if (digits.max != 0)
+		return validation_violation(validation, written->change,
+		    ERROR_CODE_LENGTH, pool->owner,
+		    "no number of %u digits fits: digits= counts the whole "
+		    "number, with its country code",
+		    digits.max);
 	return validation_violation(validation, written->change,
 	    ERROR_CODE_LENGTH, pool->owner,
 	    "an open pool needs the length of its numbers: "
@@ -178,8 +184,7 @@ pool_rule_length(struct validation *validation, size_t at, struct blob owner)
 	struct write_set_name *name;
 	struct digits_range digits;
 
-	if (validation_is_privileged(validation) &&
-	    validation_forces(validation))
+	if (validation_forces(validation))
 		return OK;
 	enum status status = write_set_get(&name, &validation->write_set,
 	    owner);

@@ -79,6 +79,7 @@ MUST_CHECK enum status pool_rule_allocate(struct validation *validation,
 /*
  * Check that the request leaves no open pool without digits=, its own or that
  * of an enclosing pool. Otherwise a carrier could allocate a mistyped number.
+ * The prefix must fit into that length.
  * Looks at the pools that it writes, and inside those that lose digits=.
  * @return see validation.h; OK if the authority forces the request.
  */

@@ -98,8 +98,7 @@ validation_violation(struct validation *validation, size_t at,
 	va_list args;
 
 	va_start(args, format);
-	if (validation_is_privileged(validation) &&
-	    validation_forces(validation))
+	if (validation_forces(validation))
 		warn(validation, at, name, format, args);
 	else
 		status = refuse(validation, at, error_code, &name, format,

@@ -117,6 +117,8 @@ attribute__table__authority_warned(void **state)
 		{ "130._pool", "pool=open", 1 }, /* it lacks digits= */
 		{ "13._pool", "digits=5", 0 },
 		{ "131._pool", "pool=open", 0 },
+		{ "13111._pool", "pool=open", 0 },
+		{ "131111._pool", "pool=open", 1 }, /* no number fits */
 		{ "120._pool", "pool=shut", 1 },
 		{ "3.2.1", "pool=open", 1 },
 		{ "3.2.1", "x-anything=", 0 },
