@@ -337,6 +337,25 @@ report_orders(struct undo_job *job)
 	}
 }
 
+/* An undo that has found nothing to revert fails. */
+static void
+report_no_effect(struct undo_job *job)
+{
+	uint64_t n = 0;
+
+	for (size_t i = 0; i < UNDO_FATES; i++)
+		n += job->counts[i];
+	if (job->has_failed || (job->key.len > 0 ? job->is_found : n > 0))
+		return;
+	job->has_failed = true;
+	report(job, "error", ERROR_CODE_NOT_FOUND,
+	    job->key.len > 0 ?
+		"found no action of this key since then: check its name and "
+		"the time" :
+		"nothing to undo: only numbers and blocks are reverted; change "
+		"pools, carriers and keys with their own commands");
+}
+
 /* Count and report the result of a request. @param n its numbers. */
 static void
 note_result(struct undo_job *job, uint32_t n)
@@ -451,11 +470,7 @@ undo_parts(struct undo_job *job, const struct part *parts, size_t n)
 			return;
 	}
 	report_orders(job);
-	job->has_failed |= !job->is_found;
-	if (!job->is_found)
-		report(job, "error", ERROR_CODE_NOT_FOUND,
-		    "found no action of this key since then: check its name "
-		    "and the time");
+	report_no_effect(job);
 	write_result(job);
 }
 

@@ -229,6 +229,13 @@ class Undo(unittest.TestCase):
         action = ub.send(self.registrar.address, made).action
         self.assertEqual(self.undo(self.operator, action_id=action), {"removed": 1})
 
+    def test_an_action_without_numbers_is_not_undone(self):
+        action = action_of(self.registrar.ctl(
+            "import", "-", "--format", "zone",
+            input=f"4712._pool.{bed.ZONE}. 3600 TXT digits=10\n"))
+        self.assertIn("only numbers and blocks",
+                      self.registrar.ctl("undo", action, expect=1).stderr)
+
     def test_by_nsupdate(self):
         self.allocate(NUMBER, properties={"cnam": "BOB"})
         done = ub.nsupdate(self.registrar, [
