@@ -139,8 +139,10 @@ class Page:
         return self.run("document.body?.innerText ?? ''")
 
     def sees(self, *words):
+        """Wait for words, and for the end of the action: the preview of a
+        change has the same words as its result."""
         self.until(f"the page says {words}", f"""(text =>
-            !document.querySelector('[inert]') &&
+            !document.querySelector('[inert], [aria-busy=true]:not(:has(.batch))') &&
             {json.dumps(words)}.every(word => text?.includes(word))
             )(document.body?.innerText.replace(/\\s+/g, ' '))""")
 
