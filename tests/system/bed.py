@@ -8,12 +8,14 @@ import json
 import os
 import random
 import re
+import resource
 import shutil
 import signal
 import socket
 import subprocess
 import tempfile
 import time
+import unittest
 
 ZONE = "e164.example"
 LOOPBACK = "127.0.0.1"
@@ -42,6 +44,22 @@ def slow(test):
     waits for timeouts, or needs more than contrib/packages --quick."""
     test.is_slow = True
     return test
+
+
+def _raise_file_limit(ample=65536):
+    """An ordinary user's soft limit of 1024 is too low for floods of clients."""
+    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
+    resource.setrlimit(resource.RLIMIT_NOFILE,
+                       (max(soft, min(hard, ample)), hard))
+
+
+_raise_file_limit()
+
+
+def need_files(count):
+    """Skip the test if even the hard limit allows fewer open files."""
+    if resource.getrlimit(resource.RLIMIT_NOFILE)[0] < count:
+        raise unittest.SkipTest(f"needs {count} open files: raise ulimit -Hn")
 
 
 class Failure(AssertionError):

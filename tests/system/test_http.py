@@ -7,7 +7,6 @@ import json
 import os
 import pathlib
 import re
-import resource
 import select
 import signal
 import socket
@@ -285,8 +284,7 @@ class Edge(unittest.TestCase):
                 self.assertNotIn(200, statuses(read_all(one)))
 
     def test_a_thousand_visitors_keep_their_connections(self):
-        if raise_file_limit() < 20000:
-            self.skipTest("needs 20000 open files")
+        bed.need_files(20000)
         with contextlib.ExitStack() as stack:
             held = [stack.enter_context(self.registrar.connect())
                     for _ in range(1000)]
@@ -329,12 +327,6 @@ class Edge(unittest.TestCase):
                 self.assertEqual(sum(map(is_served, reversed(burst))), 32)
 
 
-def raise_file_limit():
-    hard = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-    resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
-    return hard
-
-
 class Floods(unittest.TestCase):
     """Each flood has more connections than the registrar may open files."""
 
@@ -343,8 +335,7 @@ class Floods(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        if raise_file_limit() < 4096:
-            raise unittest.SkipTest("needs 4096 open files")
+        bed.need_files(4096)
         cls.registrar = Registrar(files=cls.FILES)
         cls.addClassCleanup(cls.registrar.stop)
         cls.allocate("127.0.0.1")

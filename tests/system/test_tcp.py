@@ -98,6 +98,7 @@ class TcpClients(Base):
     def test_more_connections_than_allowed(self):
         """Past the limit unauthenticated clients still get in; memory stays
         bounded."""
+        bed.need_files(2048)
         clients = []
         try:
             for _ in range(1300):
@@ -122,6 +123,7 @@ class TcpClients(Base):
     def test_one_client_holds_all_connections(self):
         """Who holds every connection, each in the middle of a message, does
         not keep a client with another address out."""
+        bed.need_files(2048)
         clients = []
         try:
             for _ in range(1100):
