@@ -1,6 +1,7 @@
 """Regulators' real files. Their licenses are not known, so they are not part of
 the sources. The tests are skipped unless the files are in $PLAN_SAMPLES, by
-default ../shared/plans/samples. Its answers.csv has right answers."""
+default ../shared/plans. Its folders samples and more-samples each have the right
+answers in answers.csv."""
 
 import concurrent.futures
 import csv
@@ -13,8 +14,9 @@ import bed
 import wire
 from numbers_bed import convert
 
-SAMPLES = pathlib.Path(os.environ.get(
-    "PLAN_SAMPLES", f"{bed.Options.top}/../shared/plans/samples"))
+PLANS = pathlib.Path(os.environ.get(
+    "PLAN_SAMPLES", f"{bed.Options.top}/../shared/plans"))
+SAMPLES = PLANS / "samples"
 AVAILABLE = {"Available", "Free", "LEDIG"}
 TXT = 16
 
@@ -37,9 +39,29 @@ def holders(registrar, numbers):
 def edges(plan):
     """The numbers on both sides of each end of a row; all have 11 digits."""
     for row in csv.DictReader(plan.splitlines()):
-        ends = row["number"].rstrip("*").split("..")
+        ends = ([row["number"].rstrip("*")] if row.get("number") else
+                [row["first"], row["last"]])
         first, last = int(ends[0].ljust(11, "0")), int(ends[-1].ljust(11, "9"))
         yield from map(str, (first - 1, first, last, last + 1))
+
+
+def as_nanpa_files(path, directory):
+    """The US sample is a third party's table. Rewrite it as a file of codes
+    and one of blocks: that tests their nesting, but not NANPA's layout."""
+    codes = [("State", "NPA-NXX", "Use", "OCN", "Company", "RateCenter",
+              "AssignDate")]
+    blocks = [("State", "NPA", "NXX", "X", "Status", "OCN", "Assigned To",
+               "Rate Center", "Date Assigned")]
+    for row in csv.DictReader(path.read_text("utf-8").splitlines()):
+        rest = "AS", row["ocn"], row["company-name"], row["rc"], ""
+        if row["x"] == "A":
+            codes.append(("PR", f"{row['npa']}-{row['nxx']}", *rest))
+        else:
+            blocks.append(("PR", row["npa"], row["nxx"], row["x"], *rest))
+    for name, delimiter, rows in ("codes", "\t", codes), ("blocks", ",", blocks):
+        with open(directory / name, "w", encoding="utf-8", newline="") as out:
+            csv.writer(out, delimiter=delimiter).writerows(rows)
+    return directory / "codes", directory / "blocks"
 
 
 def sync(registrar, plan, *options, expect=0):
@@ -54,9 +76,11 @@ class RealPlans(unittest.TestCase):
             self.skipTest(f"there is no {SAMPLES}")
         self.directory = pathlib.Path(bed.scratch())
 
-    def plan(self, path):
-        return convert(path.name[:2], path,
-                       "--ids", self.directory / "ids").stdout
+    def plan(self, *paths):
+        form = paths[0].name[:2]
+        if form == "us":
+            paths = as_nanpa_files(*paths, self.directory)
+        return convert(form, *paths, "--ids", self.directory / "ids").stdout
 
     def registry(self, plan):
         registrar = bed.Registrar()
@@ -73,28 +97,49 @@ class RealPlans(unittest.TestCase):
         self.assertEqual(by_dns.get("ocn"), carrier.get("ocn"), row)
         if row["status"] in AVAILABLE:
             self.assertEqual((by_api["status"], by_dns), ("unallocated", {}))
-        elif not row["carrier"] or row["status"] == "BLOKKERT":
+        elif (not (row["carrier"] or row["carrier_id"]) or
+              row["status"] == "BLOKKERT"):
+            # samples/answers.csv has only the first word of a Spanish status
+            reason = {"Libre": "Libre con Portados"}.get(row["status"],
+                                                         row["status"])
             self.assertEqual((by_api["status"], by_dns),
-                             ("reserved", {"reserved": row["status"]}))
+                             ("reserved", {"reserved": reason}))
         elif row["carrier_id"]:
             self.assertEqual(carrier.get("ocn"), row["carrier_id"], row)
         else:
             self.assertEqual(carrier.get("name"), row["carrier"], row)
 
-    def test_answers_are_right_by_dns_and_by_the_api(self):
-        with open(SAMPLES / "answers.csv", encoding="utf-8") as text:
+    def check_answers(self, folder):
+        """DNS and the API give the right answers. Japan has no format, because
+        its sample is not the regulator's file."""
+        with open(folder / "answers.csv", encoding="utf-8") as text:
             rows = [row for row in csv.DictReader(text)
-                    if row["file"][:2] in ("ca", "uk", "fr", "ru", "no")]
-        self.assertGreater(len(rows), 400)
+                    if not row["file"].startswith("jp-")]
+        self.assertGreater(len(rows), 250)
         for name in sorted({row["file"] for row in rows}):
             with self.subTest(name):
-                plan = self.plan(SAMPLES / name)
+                plan = self.plan(*sorted(folder.glob(name)))
                 registrar = self.registry(plan)
                 for row in rows:
                     if row["file"] == name:
                         self.check_answer(registrar, row)
                 sync(registrar, plan, "--dry-run")  # finds no difference
                 registrar.stop()
+
+    def test_answers_of_samples(self):
+        self.check_answers(SAMPLES)
+
+    def test_answers_of_more_samples(self):
+        self.check_answers(PLANS / "more-samples")
+
+    def test_a_free_spanish_block_keeps_its_ported_numbers(self):
+        plan = self.plan(*PLANS.glob("more-samples/es-libre-*"))
+        registrar = self.registry(plan)
+        _, first, last, *_ = edges(plan)
+        registrar.ctl("import", "-", "--format", "csv", "--sync", "ports",
+                      input=f"number,ocn\n{first},GAINER\n")
+        sync(registrar, plan)
+        self.assertEqual(holders(registrar, [first, last]), {first: "GAINER"})
 
     def sync_while_asking(self, registrar, plan, numbers):
         """None of the numbers may be without a holder at any time."""
