@@ -43,6 +43,7 @@ nav:
       - Configuration: configuration.md
       - Commands: commands.md
       - Error codes: errors.md
+      - Warning codes: warnings.md
       - Log messages: log-messages.md
       - Metrics and checks: metrics.md
       - Limits: limits.md

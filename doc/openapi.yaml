@@ -1002,6 +1002,7 @@ components:
         An import lists at most 10,000 lines of each type. Its dry run has a `difference` for each row that would be `added`, `changed`, `ported` or `removed`, which is the `code`.
         For an added or changed row of a CSV file, `changes` has `[old, new]` by property, as in an event.
         Its result also has `ported` (of the `changed`), `warnings`, `slot` (for `E164-Min-Slot`), and `stopped` if an error has ended it.
+        A `warning` line has the `code`, `number` and `count` of a `Warning`, and its message as `detail`. In the result of an import, `warning_counts` has the total count for each code, unlisted warnings included.
       content: {application/x-ndjson: {schema: {type: string}}}
     Rows:
       description: A list of `Pool`, `Carrier` or `Key`, or the rows of a report
@@ -1029,7 +1030,15 @@ components:
     ActionId: {type: string, description: "Names one request, UPDATE, import or undo, with all its slots. It is never used again, also after a restore"}
     Selectors: {type: array, description: "Numbers, blocks and ranges, each once. The parts of a range count towards the limit. Except in an allocation or reservation, a part that no block covers stands for what is stored in it. With a PIN, at most 16", minItems: 1, maxItems: 1000, items: {type: string}, examples: [["+12015550123", "+1201556*", "+12015570130..+12015570149"]]}
     Formatted: {type: array, description: "`numbers`, with the digits grouped for reading", items: {type: string}}
-    Warnings: {type: array, items: {type: string}}
+    Warnings: {type: array, description: "After the first 1,000, the rest are summarized in one warning for each code. A repeated call has none", items: {$ref: "#/components/schemas/Warning"}}
+    Warning:
+      type: object
+      required: [code, message]
+      properties:
+        code: {type: string, description: "Stable. `e164ctl explain CODE` describes it", examples: [no-route]}
+        number: {type: string, description: "The number or block that it is about, if there is one"}
+        count: {type: integer, minimum: 1, description: "How many numbers it concerns. A warning without it counts as one"}
+        message: {type: string, description: For people. The wording may change}
     CarrierName: {type: object, required: [ocn], properties: {ocn: {$ref: "#/components/schemas/Ocn"}, name: {type: string}}}
     Locks: {type: object, description: "Removing one needs a key with all rights", properties: {port: {type: boolean}, all: {type: boolean}}}
     Properties:

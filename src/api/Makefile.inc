@@ -28,6 +28,8 @@ src_libcsv_a_SOURCES = \
 
 noinst_LIBRARIES += src/libimport.a
 src_libimport_a_SOURCES = \
+	src/api/http/warning.c \
+	src/api/http/warning.h \
 	src/api/import/import.h \
 	src/api/import/plan.c \
 	src/api/import/planner.c \

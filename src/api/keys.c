@@ -431,8 +431,6 @@ reply_revoked(struct http_call *call)
 		if (add_descendants(names, &transactions[i], key))
 			break;
 	}
-	if (call->change->answer.rcode == RCODE_NOERROR)
-		call->change->answer.text = ""; /* it is no warning */
 	http_change_reply(call, 200, json_pack("{so}", "revoked", names));
 }
 

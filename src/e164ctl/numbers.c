@@ -305,10 +305,10 @@ call_for(struct job *job, const struct listed_number *first, size_t n)
 		(job->print != NULL ? job->print : print_numbers)(job,
 		    call.answer);
 		for (size_t i = 0; i < json_array_size(warnings); i++) {
-			const char *warning =
-			    json_string_value(json_array_get(warnings, i));
-			print_line(stderr,
-			    "warning:", warning != NULL ? warning : "");
+			const char *warning = rest_text(json_array_get(warnings,
+							    i),
+			    "message");
+			print_line(stderr, "warning:", warning);
 		}
 	}
 	json_decref(call.answer);

@@ -125,9 +125,11 @@ port_order_step(const struct tool *tool, const char *step, json_t *body)
 		rest_print(order);
 	else
 		port_order_print_state(stdout, order);
-	for (size_t i = 0; rest_text_at(order, "warnings", i)[0] != '\0'; i++) {
+	const json_t *warnings = json_object_get(order, "warnings");
+	for (size_t i = 0; i < json_array_size(warnings); i++) {
 		fputs(code == EXIT_DONE ? "warning: " : "e164ctl: ", stderr);
-		terminal_plain(&errors, rest_text_at(order, "warnings", i));
+		terminal_plain(&errors,
+		    rest_text(json_array_get(warnings, i), "message"));
 		putc('\n', stderr);
 	}
 	json_decref(order);

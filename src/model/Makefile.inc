@@ -82,4 +82,7 @@ src_libmodel_a_SOURCES = \
 	src/model/subject.h \
 	src/model/ttl.c \
 	src/model/ttl.h \
-	src/model/view.h
+	src/model/view.h \
+	src/model/warning_code.c \
+	src/model/warning_code.def \
+	src/model/warning_code.h

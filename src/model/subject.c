@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "dns/tn.h"
+#include "model/scope.h"
 
 #include <string.h>
 
@@ -64,4 +65,16 @@ subject_of(struct blob owner)
 	subject.is_block = e164_name_read(&subject.tn, owner.data, owner.len) <
 	    owner.len;
 	return subject;
+}
+
+struct subject
+subject_at(struct blob name)
+{
+	const struct name_class class = name_classify(name);
+
+	if (class.kind == NAME_NUMBER || class.kind == NAME_WHOIS_NUMBER)
+		return (struct subject){ .tn = class.tn };
+	if (class.kind == NAME_BLOCK || class.kind == NAME_WHOIS_BLOCK)
+		return (struct subject){ .tn = class.tn, .is_block = true };
+	return (struct subject){ 0 };
 }

@@ -32,6 +32,10 @@ char *subject_format(char *out, struct subject subject);
 /* The subject of the name of a number or block. */
 struct subject subject_of(struct blob owner);
 
+/* The subject whose public or whois records are at a name. For any other name,
+ * it has no digits. */
+struct subject subject_at(struct blob name);
+
 /*
  * Build an owner name of the subject, relative to the zone.
  *

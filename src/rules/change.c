@@ -53,7 +53,8 @@ put(struct validation *validation, struct write_set_name *name, size_t at,
 		return validation_refuse_name(validation, at,
 		    ERROR_CODE_INVALID_VALUE, rr.owner, "%s", limit);
 	if (limit != NULL)
-		validation_warn(validation, at, rr.owner, "lowered: %s", limit);
+		validation_warn_change(validation, WARNING_CODE_TTL_LOWERED, at,
+		    "lowered: %s", limit);
 	const struct record record = {
 		.type = rr.type, .ttl = rr.ttl, .rdata = rr.rdata
 	};

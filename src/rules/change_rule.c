@@ -100,7 +100,7 @@ change_rule_type(struct validation *validation, struct write_set_name *name,
 			    OK;
 	}
 	if (validation_is_privileged(validation) && is_elsewhere(rr->type)) {
-		validation_warn(validation, at, rr->owner,
+		validation_warn_change(validation, WARNING_CODE_REDIRECTED, at,
 		    "%s: others answer for this name, or another name does",
 		    type_name(rr->type));
 		return OK;
@@ -142,6 +142,7 @@ change_rule_text(struct validation *validation, struct write_set_name *name,
 		    ERROR_CODE_NOT_AUTHORISED, rr->owner,
 		    "only the authority names a carrier's successor");
 	if (reason.text[0] != '\0')
-		validation_warn(validation, at, rr->owner, "%s", reason.text);
+		validation_warn_change(validation, WARNING_CODE_LONG_VALUE, at,
+		    "%s", reason.text);
 	return OK;
 }

@@ -116,7 +116,8 @@ check_name(struct validation *validation, struct write_set_name *name)
 	if (!hides_route(name->now.rrsets, routes, &rank))
 		return OK;
 	if (validation->forces || name->is_reverted) {
-		validation_warn(validation, name->change, name->owner,
+		validation_warn(validation, WARNING_CODE_ROUTE_HIDDEN,
+		    name->owner,
 		    "its NAPTR with order %u and preference %u hides the call "
 		    "route of its block",
 		    rank >> 16, rank & 0xffffu);

@@ -157,6 +157,7 @@ pin_rule_results(struct validation *validation)
 		struct outcome *out = validation->out;
 		enum error_code error_code = out->error_code;
 		struct reason reason = out->reason;
+		struct subject subject = out->subject;
 		enum status status = check_pin_result(validation,
 		    &request->pin_results[i]);
 		if (status != OK && status != ERR_REFUSED)
@@ -168,6 +169,7 @@ pin_rule_results(struct validation *validation)
 		out->error_code = error_code;
 		out->rcode = error_code_rcode(error_code);
 		out->reason = reason;
+		out->subject = subject;
 	}
 	return first;
 }

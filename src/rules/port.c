@@ -151,7 +151,8 @@ port_inner_name(bool *stays, struct port *port, struct write_set_name *name)
 	if (record != NULL && records == name && validation->is_import) {
 		if (validation->is_sync) /* it names all that go along */
 			return OK;
-		validation_warn(validation, port->subtree->change, name->owner,
+		validation_warn(validation, WARNING_CODE_LEFT_BEHIND,
+		    name->owner,
 		    "it stays with %.*s and gets nothing from %s any more, "
 		    "unless the file ports it, too",
 		    (int)ocn.len, (const char *)ocn.data,
@@ -280,7 +281,7 @@ set_default_route(struct validation *validation, struct write_set_name *name)
 				{ w.start, writer_len(&w) } });
 	}
 	if (validation->order != NULL && !has_call_route(validation, name))
-		validation_warn(validation, name->change, name->owner,
+		validation_warn(validation, WARNING_CODE_NO_ROUTE, name->owner,
 		    "it has no route after the port: set its route or lrn");
 	return status;
 }
@@ -317,7 +318,8 @@ follow_holder(struct validation *validation, struct write_set_name *name)
 	if (validation_is_privileged(validation) && !name->is_returned &&
 	    !validation->is_sync && validation->order == NULL &&
 	    name->before.rrsets.len > 0)
-		validation_warn(validation, name->change, name->owner,
+		validation_warn(validation, WARNING_CODE_HOLDER_CHANGED,
+		    name->owner,
 		    "%.*s held it: it goes to another carrier, and its PIN is "
 		    "void",
 		    (int)before.ocn.len, (const char *)before.ocn.data);

@@ -571,7 +571,7 @@ leave(struct undo *undo, const struct undone *subject, enum undo_fate fate)
 	if (!undo->is_whole)
 		return validation_refuse_name(validation, name->change,
 		    ERROR_CODE_UNDO, name->owner, "it has changed since");
-	validation_warn(validation, name->change, name->owner,
+	validation_warn(validation, WARNING_CODE_CHANGED_SINCE, name->owner,
 	    "it has changed since, and stays as it is");
 	reason_set(&validation->out->reason,
 	    "numbers that have changed since, and stay as they are: %u, such "

@@ -108,9 +108,30 @@ MUST_CHECK enum status validation_violation(struct validation *validation,
     size_t at, enum error_code error_code, struct blob name, const char *format,
     ...) __attribute__((format(printf, 5, 6)));
 
-/* Add a warning about a name to the outcome, whoever sent the request. */
-void validation_warn(struct validation *validation, size_t at, struct blob name,
-    const char *format, ...) __attribute__((format(printf, 4, 5)));
+/*
+ * Add a warning to the outcome. Its message is "NAME: " and the formatted text.
+ * The sender sees it, whatever its role, so the text must hold only public data
+ * and what the request itself contains.
+ * @param about the owner name that it concerns.
+ */
+void validation_warn(struct validation *validation, enum warning_code code,
+    struct blob about, const char *format, ...)
+    __attribute__((format(printf, 4, 5)));
+
+/* The same for `count` numbers, such as those inside a block. Clients add up
+ * the counts of a code when they summarize warnings. */
+void validation_warn_count(struct validation *validation,
+    enum warning_code code, struct blob about, uint64_t count,
+    const char *format, ...) __attribute__((format(printf, 5, 6)));
+
+/* The same for one record of the request. @param at index of its change. */
+void validation_warn_change(struct validation *validation,
+    enum warning_code code, size_t at, const char *format, ...)
+    __attribute__((format(printf, 4, 5)));
+
+/* Pass on the refusal of a trial as a warning of this request. */
+void validation_warn_refusal(struct validation *validation,
+    enum warning_code code, const struct outcome *refused);
 
 /*
  * Charge work to the request's budget before doing it. Every walk below a

@@ -22,7 +22,7 @@ no_hash(struct hash *out, const void *data, size_t len)
 
 static const struct hash_ops hash_ops = { no_hash };
 
-static uint8_t again[FORWARD_RESULT_MAX + JOIN_MAX];
+static uint8_t again[REASON_LEN_MAX + JOIN_MAX];
 
 /* Check that encoding gave the same bytes. */
 static void
@@ -69,16 +69,23 @@ try_request(struct blob body)
 static void
 try_result(struct blob body)
 {
-	static struct forward_result result;
-	struct writer w = writer_make(again, sizeof again);
+	struct forward_result result;
+	char number[SUBJECT_TEXT];
+	struct arena arena;
 
-	if (forward_result_read(&result, body) != OK)
-		return;
-	forward_result_write(&w, &result);
-	FUZZ_CHECK(writer_len(&w) <= FORWARD_RESULT_MAX);
-	FUZZ_CHECK(memcmp(again, body.data, 79) == 0); /* up to the texts */
-	(void)error_code_text(result.outcome.error_code);
-	(void)status_text(result.status);
+	arena_init(&arena);
+	if (forward_result_read(&arena, &result, body) == OK) {
+		const struct blob written = forward_result_write(&arena,
+		    &result);
+		/* up to the events and texts */
+		FUZZ_CHECK(memcmp(written.data, body.data, 124) == 0);
+		(void)error_code_text(result.outcome.error_code);
+		(void)status_text(result.status);
+		(void)subject_format(number, result.outcome.subject);
+		for (size_t i = 0; i < result.outcome.n_warnings; i++)
+			(void)warning_code_id(result.outcome.warnings[i].code);
+	}
+	arena_fini(&arena);
 }
 
 static void

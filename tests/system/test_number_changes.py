@@ -237,7 +237,7 @@ class Changes(unittest.TestCase):
         for path in ("/v1/ports?dry_run=true", "/v1/ports"):
             done = self.second.ok("POST", path, {**body, "code": code})
             self.assertEqual(done["from"]["ocn"], "1510")
-        self.assertIn("no route", done["warnings"][0])
+        self.assertEqual(done["warnings"][0]["code"], "no-route")
         self.assertEqual(self.holder(number), "5678")
         for spent in ({}, {"code": code}, {"pin": pin}):
             self.assertEqual(self.problem(*port, {**body, **spent}), (409, "in-use", number, None))

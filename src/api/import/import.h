@@ -82,7 +82,7 @@ struct import {
 	json_t *lines; /* not yet written */
 	uint64_t next_progress_ms;
 	uint64_t n_lines[LINE_TYPES];
-	uint64_t n_unlisted; /* warnings that the rules only counted */
+	uint64_t warning_counts[WARNING_CODE_COUNT]; /* listed or not */
 	uint64_t counts[EFFECTS];
 	uint64_t n_total;
 	uint64_t n_done; /* rows */
@@ -117,12 +117,20 @@ void import_send(struct import *import);
 /* --- report.c */
 
 /*
- * Queue a line of the progress stream.
+ * Queue an error or a difference for the progress stream.
  * @param row NULL if it is not about a row.
  */
 void import_report(struct import *import, enum import_line type,
     const struct row *row, struct position at, const char *code,
     const char *format, ...) __attribute__((format(printf, 6, 7)));
+
+/* Report and count a warning of the rules, or one of the importer itself.
+ * @param row NULL if it is not about a row. */
+void import_report_warning(struct import *import, const struct row *row,
+    const struct warning *warning);
+void import_warn(struct import *import, const struct row *row,
+    enum warning_code code, const char *format, ...)
+    __attribute__((format(printf, 4, 5)));
 
 /* Report and count an error of the file or of a row. */
 void import_refuse(struct import *import, const struct row *row,

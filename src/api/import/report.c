@@ -4,11 +4,22 @@
  */
 #include "api/import/import.h"
 
+#include "api/http/warning.h"
 #include "base/sys/clock.h"
 
 #include <string.h>
 
 enum { PROGRESS_MS = 200 }; /* between two progress lines */
+
+static void
+queue_line(struct import *import, json_t *line, struct position at)
+{
+	if (at.line > 0)
+		json_object_update_new(line,
+		    json_pack("{sI sI}", "line", (json_int_t)at.line, "column",
+			(json_int_t)at.column));
+	json_array_append_new(import->lines, line);
+}
 
 void
 import_report(struct import *import, enum import_line type,
@@ -34,11 +45,50 @@ import_report(struct import *import, enum import_line type,
 			  owner_describe(number, row->name, &import->apex),
 	    "code", code, "detail",
 	    http_string(detail.text, strlen(detail.text)));
-	if (at.line > 0)
-		json_object_update_new(line,
-		    json_pack("{sI sI}", "line", (json_int_t)at.line, "column",
-			(json_int_t)at.column));
-	json_array_append_new(import->lines, line);
+	queue_line(import, line, at);
+}
+
+void
+import_report_warning(struct import *import, const struct row *row,
+    const struct warning *warning)
+{
+	struct position at = { 0, 0 };
+
+	import->warning_counts[warning->code] += warning_weight(warning);
+	if (++import->n_lines[LINE_WARNING] > IMPORT_LINES_MAX)
+		return;
+	if (row != NULL)
+		at = step_position(row, warning->change);
+	queue_line(import, http_warning_line(warning), at);
+}
+
+void
+import_warn(struct import *import, const struct row *row,
+    enum warning_code code, const char *format, ...)
+{
+	struct warning warning = { .code = code, .change = SIZE_MAX };
+	va_list args;
+
+	if (row != NULL)
+		warning.subject = subject_at(row->name);
+	va_start(args, format);
+	reason_vset(&warning.reason, format, args);
+	va_end(args);
+	import_report_warning(import, row, &warning);
+}
+
+static json_t *
+describe_warning_counts(const struct import *import)
+{
+	json_t *out = json_object();
+
+	for (enum warning_code code = 0; code < WARNING_CODE_COUNT; code++) {
+		if (import->warning_counts[code] > 0)
+			json_object_set_new(out, warning_code_id(code),
+			    json_integer((json_int_t)
+					     import->warning_counts[code]));
+	}
+	return out;
 }
 
 void
@@ -192,7 +242,7 @@ import_finish(struct import *import)
 	if (import->is_interrupted)
 		return;
 	write_line(import,
-	    json_pack("{ss sb sI sI sI sI sI sI sI sI sb so*}", "type",
+	    json_pack("{ss sb sI sI sI sI sI sI sI so sI sb so*}", "type",
 		"result", "ok", import->n_lines[LINE_ERROR] == 0, "added",
 		(json_int_t)counts[EFFECT_ADD], "changed",
 		(json_int_t)(counts[EFFECT_CHANGE] + counts[EFFECT_PORT]),
@@ -200,8 +250,8 @@ import_finish(struct import *import)
 		(json_int_t)counts[EFFECT_RELEASE], "unchanged",
 		(json_int_t)counts[EFFECT_NONE], "refused",
 		(json_int_t)counts[EFFECT_REFUSED], "warnings",
-		(json_int_t)(import->n_lines[LINE_WARNING] +
-		    import->n_unlisted),
-		"slot", (json_int_t)import->slot, "stopped", import->is_stopped,
+		(json_int_t)import->n_lines[LINE_WARNING], "warning_counts",
+		describe_warning_counts(import), "slot",
+		(json_int_t)import->slot, "stopped", import->is_stopped,
 		"action_id", http_action_id(import->call)));
 }

@@ -244,11 +244,9 @@ drop_duplicates(struct import *import, struct arena *arena)
 static void
 check_csv(struct import *import, struct arena *arena)
 {
-	const struct position nowhere = { 0, 0 };
-
 	drop_duplicates(import, arena);
 	if (import->csv.n_latin1 > 0)
-		import_report(import, LINE_WARNING, NULL, nowhere, "format",
+		import_warn(import, NULL, WARNING_CODE_ENCODING,
 		    "lines that are not UTF-8 were read as Windows-1252 "
 		    "(Latin-1): %" PRIu64,
 		    import->csv.n_latin1);

@@ -148,8 +148,7 @@ on_undecided(struct import *import, const struct submission *submission,
 	if (!import_goes_on(import) || n_attempts == 0)
 		return;
 	if (n_attempts == 1 && retry->warning != NULL)
-		import_report(import, LINE_WARNING, NULL,
-		    (struct position){ 0, 0 }, "not-decided", "%s; %s",
+		import_warn(import, NULL, WARNING_CODE_IMPORT_WAITS, "%s; %s",
 		    text[0] != '\0' ? text : status_text(submission->status),
 		    retry->warning);
 	import_flush(import, retry->warning != NULL);

@@ -172,21 +172,30 @@ pool__outer_length_deleted__violation(void **state)
 	assert_int_equal(scene->out.n_warnings, 2); /* 131 and 13400 */
 }
 
-/* More warnings than are kept are counted. */
+/* Each warning has a code and a subject. Beyond the limit, they are summarized
+ * by code. */
 static void
 attribute__many_warnings__counted(void **state)
 {
 	struct scene *scene = *state;
-	char name[16];
+	char name[32];
 
-	for (unsigned i = 0; i < 50; i++) {
-		snprintf(name, sizeof name, "%u.%u.5", i % 10, i / 10);
+	for (unsigned i = 0; i < OUTCOME_WARNINGS_LISTED + 5; i++) {
+		snprintf(name, sizeof name, "%u.%u.%u.%u.5", i % 10,
+		    i / 10 % 10, i / 100 % 10, i / 1000);
 		scene_add_txt(scene, name, "ocn=bad");
 	}
+	scene_add_txt(scene, name, "cnam=LONGER THAN A DISPLAY");
 	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.n_warnings, 50);
-	assert_int_equal(scene->out.warnings[OUTCOME_WARNINGS_MAX - 1].change,
-	    OUTCOME_WARNINGS_MAX - 1);
+	assert_int_equal(scene->out.n_warnings, OUTCOME_WARNINGS_LISTED + 2);
+	const struct warning
+	    *last = &scene->out.warnings[OUTCOME_WARNINGS_LISTED - 1];
+	assert_int_equal(last->change, OUTCOME_WARNINGS_LISTED - 1);
+	assert_string_equal(subject_format(name, last->subject), "+50999");
+	assert_int_equal(last[1].code, WARNING_CODE_FORCED);
+	assert_int_equal(last[1].count, 5);
+	assert_int_equal(last[2].code, WARNING_CODE_LONG_VALUE);
+	assert_int_equal(last[2].count, 1);
 }
 
 /* Types that are not kept at a number: the authority is warned; a wildcard NS

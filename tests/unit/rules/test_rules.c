@@ -765,22 +765,23 @@ rules_validate__bulk__all_or_nothing(void **state)
 	assert_int_equal(scene->out.transaction.n_changes, 1000);
 }
 
-/* A refusal says which name it is about, also after more warnings than are
- * kept. */
+/* A refusal says which name it is about, also after warnings. */
 static void
 rules_validate__refused_after_warnings__names_number(void **state)
 {
 	struct scene *scene = *state;
 	char name[16];
 
-	for (unsigned i = 0; i < 2 * OUTCOME_WARNINGS_MAX; i++) {
+	for (unsigned i = 0; i < 32; i++) {
 		snprintf(name, sizeof name, "%u.%u.5", i % 10, i / 10);
 		scene_add_txt(scene, name, "no attribute");
 	}
 	scene_add(scene, "*.9.5", TYPE_NS, scene_name(scene, "ns1"));
 	scene_expect(scene, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
-	assert_int_equal(scene->out.n_warnings, 2 * OUTCOME_WARNINGS_MAX);
+	assert_int_equal(scene->out.n_warnings, 32);
 	assert_non_null(strstr(scene->out.warnings[0].reason.text, "+500: "));
+	char number[SUBJECT_TEXT];
+	assert_string_equal(subject_format(number, scene->out.subject), "+59*");
 	assert_ptr_equal(strstr(scene->out.reason.text, "+59*: "),
 	    scene->out.reason.text);
 }

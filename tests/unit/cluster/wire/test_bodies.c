@@ -8,9 +8,10 @@
 #include "cluster/wire/forward.h"
 #include "cluster/wire/join.h"
 #include "cluster/wire/pull.h"
+#include "model/event.h"
 #include "unit/blob.h"
 
-static uint8_t space[FORWARD_RESULT_MAX];
+static uint8_t space[8192];
 
 /* Every prefix of a body, and the body with a byte more, is malformed. */
 #define ASSERT_EXACT(read, out, body)                                          \
@@ -78,8 +79,74 @@ assert_same_outcome(const struct outcome *a, const struct outcome *b)
 	ASSERT_SAME(a, b, error_code);
 	ASSERT_SAME(a, b, at);
 	ASSERT_SAME(a, b, reason);
-	ASSERT_SAME(a, b, warnings);
+	ASSERT_SAME(a, b, subject.tn);
 	ASSERT_SAME(a, b, n_warnings);
+	assert_true(blob_equal(a->dry_events, b->dry_events));
+	for (size_t i = 0; i < a->n_warnings; i++) {
+		ASSERT_SAME(a, b, warnings[i].code);
+		ASSERT_SAME(a, b, warnings[i].change);
+		ASSERT_SAME(a, b, warnings[i].count);
+		ASSERT_SAME(a, b, warnings[i].subject.tn);
+		ASSERT_SAME(a, b, warnings[i].subject.is_block);
+		ASSERT_SAME(a, b, warnings[i].reason);
+	}
+}
+
+static struct arena results;
+
+static enum status
+read_result(struct forward_result *out, struct blob body)
+{
+	return forward_result_read(&results, out, body);
+}
+
+static struct blob
+one_event(void)
+{
+	const struct history_event event = { .kind = EVENT_PORTED,
+		.number = tn_of_nibbles(0x12, 2),
+		.to = "1510" };
+
+	return events_encode(&results, &event, 1);
+}
+
+static enum status
+forward_outcome(struct outcome outcome)
+{
+	struct forward_result result = { .tag = 1, .outcome = outcome };
+
+	return read_result(&result, forward_result_write(&results, &result));
+}
+
+/* Rule: subjects, warnings and events from a peer are checked. */
+static void
+forward_result_read__hostile__malformed(void **state)
+{
+	static struct warning many[OUTCOME_WARNINGS_MAX + 1];
+	struct warning bad[] = {
+		{ .subject.tn = tn_of_nibbles(0x1a, 2) },
+		{ .subject.tn = { tn_of_nibbles(0x12, 2).packed | 1 } },
+		{ .subject.is_block = true },
+		{ .code = WARNING_CODE_COUNT },
+		{ .count = UINT64_MAX },
+	};
+	const struct blob events = one_event();
+	const struct outcome outcomes[] = {
+		{ .subject = bad[0].subject },
+		{ .dry_events = events },
+		{ .is_dry = true,
+		    .dry_events = { events.data, events.len - 1 } },
+		{ .warnings = many, .n_warnings = OUTCOME_WARNINGS_MAX + 1 },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
+		struct outcome one = { .warnings = &bad[i], .n_warnings = 1 };
+		assert_int_equal(forward_outcome(one), ERR_MALFORMED);
+	}
+	for (size_t i = 0; i < sizeof outcomes / sizeof outcomes[0]; i++)
+		assert_int_equal(forward_outcome(outcomes[i]), ERR_MALFORMED);
+	arena_reset(&results);
 }
 
 /* Rule: a result has all that the handler needs for its answer. */
@@ -98,20 +165,27 @@ forward_result_read__written__same(void **state)
 		    .error_code = ERROR_CODE_PREREQ_RRSET_MISSING,
 		    .at = 4,
 		    .reason = { "why" },
-		    .n_warnings = 20 } };
+		    .is_dry = true,
+		    .n_warnings = OUTCOME_WARNINGS_MAX } };
+	static struct warning warnings[OUTCOME_WARNINGS_MAX];
 	static struct forward_result out;
-	struct writer w = writer_make(space, sizeof space);
 
 	(void)state;
+	in.outcome.warnings = warnings;
+	in.outcome.dry_events = one_event();
+	in.outcome.subject.tn = tn_of_nibbles(0x49, 2);
 	for (size_t i = 0; i < OUTCOME_WARNINGS_MAX; i++) {
+		warnings[i].code = WARNING_CODE_NO_ROUTE;
+		warnings[i].count = 2 * i;
+		warnings[i].subject = (struct subject){
+			tn_of_nibbles(i % 10, 1), i % 2
+		};
 		in.outcome.warnings[i].change = i;
 		memset(in.outcome.warnings[i].reason.text, 'w', REASON_CAP - 1);
 	}
 	memset(in.outcome.reason.text, 'r', REASON_CAP - 1);
-	forward_result_write(&w, &in);
-	struct blob body = { space, writer_len(&w) };
-	assert_int_equal(body.len, sizeof space); /* the longest there is */
-	assert_int_equal(forward_result_read(&out, body), OK);
+	struct blob body = forward_result_write(&results, &in);
+	assert_int_equal(read_result(&out, body), OK);
 	ASSERT_SAME(&in, &out, tag);
 	ASSERT_SAME(&in, &out, status);
 	ASSERT_SAME(&in, &out, leader);
@@ -120,7 +194,7 @@ forward_result_read__written__same(void **state)
 	ASSERT_SAME(&in, &out, n_changed);
 	assert_same_outcome(&in.outcome, &out.outcome);
 	body.len--;
-	assert_int_equal(forward_result_read(&out, body), ERR_MALFORMED);
+	assert_int_equal(read_result(&out, body), ERR_MALFORMED);
 }
 
 /* Rule: a failure comes as the failure that it was. */
@@ -134,12 +208,13 @@ forward_result_read__failed__status(void **state)
 	struct writer w = writer_make(space, sizeof space);
 
 	(void)state;
-	forward_result_write(&w, &in);
+	const struct blob written = forward_result_write(&results, &in);
+	write_bytes(&w, written.data, written.len);
 	struct blob body = { space, writer_len(&w) };
-	assert_int_equal(forward_result_read(&out, body), OK);
+	assert_int_equal(read_result(&out, body), OK);
 	assert_int_equal(out.status, ERR_NOT_LEADER);
 	assert_int_equal(out.leader, 2);
-	ASSERT_EXACT(forward_result_read, &out, body);
+	ASSERT_EXACT(read_result, &out, body);
 }
 
 /* Rule: three kinds of PULL; a snapshot has no first slot, but when it goes
@@ -374,6 +449,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(forward_read__written__same),
 		cmocka_unit_test(forward_result_read__written__same),
+		cmocka_unit_test(forward_result_read__hostile__malformed),
 		cmocka_unit_test(forward_result_read__failed__status),
 		cmocka_unit_test(pull_read__foreign__checked),
 		cmocka_unit_test(pull_read__resumed_snapshot__checked),
