@@ -14,6 +14,7 @@
 #include "crypto/crypto.h"
 #include "crypto/key_file.h"
 #include "dns/rdata.h"
+#include "model/event.h"
 #include "model/attribute.h"
 
 #include <string.h>
@@ -402,8 +403,26 @@ add_descendants(json_t *names, const struct transaction *transaction,
 	return true;
 }
 
+/* Append the keys that events revoke, except the first of `names`. */
+static void
+add_revoked(json_t *names, struct blob events)
+{
+	const char *first = json_string_value(json_array_get(names, 0));
+	struct event_reader reader;
+	struct history_event event;
+
+	events_begin(&reader, events);
+	while (events_next(&reader, &event)) {
+		if (event.kind == EVENT_KEY_REVOKED &&
+		    !blob_is(event.detail, first))
+			json_array_append_new(names,
+			    http_string((const char *)event.detail.data,
+				event.detail.len));
+	}
+}
+
 /* The journal says which keys have ended, also in a repeat. A dry run is not in
- * the journal, so there the list comes from the text of the rules. */
+ * the journal, so there the list comes from its events. */
 static void
 reply_revoked(struct http_call *call)
 {
@@ -415,11 +434,7 @@ reply_revoked(struct http_call *call)
 	size_t n = 0;
 
 	if (call->is_dry_run) {
-		for (const char *at = strchr(call->change->answer.text, ':');
-		     at != NULL && at[1] == ' ' && at[2] != '.';
-		     at = strchr(at + 1, ','))
-			json_array_append_new(names,
-			    http_string(at + 2, strcspn(at + 2, ",")));
+		add_revoked(names, call->change->submission.outcome.dry_events);
 	} else if (call->change->answer.rcode != RCODE_NOERROR ||
 	    service_changeset(call->service, call->change->submission.slot,
 		&call->arena, &value) != OK ||

@@ -6,6 +6,7 @@
  */
 #include "api/routes.h"
 
+#include "api/http/warning.h"
 #include "base/rfc3339.h"
 #include "base/sys/clock.h"
 #include "base/sys/duration.h"
@@ -305,14 +306,14 @@ find_parts(struct undo_job *job)
 
 /* --- undoing them */
 
-/* Write an error or a warning. The rules begin their text with the number. */
+/* Write an error line. @param number NULL if there is none; consumed. */
 static void
-report(struct undo_job *job, const char *type, enum error_code error_code,
+report_error(struct undo_job *job, json_t *number, enum error_code error_code,
     const char *text)
 {
+	job->has_failed = true;
 	http_stream_json(job->call,
-	    json_pack("{ss,so*,ss,so}", "type", type, "number",
-		text[0] == '+' ? http_string(text, strcspn(text, ":")) : NULL,
+	    json_pack("{ss,so*,ss,so}", "type", "error", "number", number,
 		"code", error_code_id(error_code), "detail",
 		http_string(text, strlen(text))));
 }
@@ -323,9 +324,8 @@ report_orders(struct undo_job *job)
 	char id[ACTION_TEXT];
 	char text[200];
 
-	job->has_failed |= job->has_order_step || job->n_orders > 0;
 	if (job->has_order_step)
-		report(job, "error", ERROR_CODE_ORDER_STATE,
+		report_error(job, NULL, ERROR_CODE_ORDER_STATE,
 		    "an order that was postponed, rejected or cancelled stays "
 		    "so: the gaining carrier can order again");
 	for (size_t i = 0; i < job->n_orders; i++) {
@@ -333,7 +333,7 @@ report_orders(struct undo_job *job)
 		    "the port order %s stands: cancel it if it is open; once "
 		    "it is completed, the authority can undo it by this id",
 		    action_format(id, &job->orders[i]));
-		report(job, "error", ERROR_CODE_ORDER_STATE, text);
+		report_error(job, NULL, ERROR_CODE_ORDER_STATE, text);
 	}
 }
 
@@ -347,8 +347,7 @@ report_no_effect(struct undo_job *job)
 		n += job->counts[i];
 	if (job->has_failed || (job->key.len > 0 ? job->is_found : n > 0))
 		return;
-	job->has_failed = true;
-	report(job, "error", ERROR_CODE_NOT_FOUND,
+	report_error(job, NULL, ERROR_CODE_NOT_FOUND,
 	    job->key.len > 0 ?
 		"found no action of this key since then: check its name and "
 		"the time" :
@@ -363,23 +362,27 @@ note_result(struct undo_job *job, uint32_t n)
 	const struct update_answer *answer = &job->call->change->answer;
 	const struct outcome *outcome = &job->call->change->submission.outcome;
 
-	if (answer->rcode != RCODE_NOERROR) {
-		/* one number that has changed since is kept, as in a whole
-		 * undo */
-		const bool is_kept = job->has_number &&
-		    outcome->undone[UNDO_REFUSED] > 0;
-		job->counts[UNDO_REFUSED] += n;
-		job->has_failed |= !is_kept;
-		report(job, is_kept ? "warning" : "error", answer->error_code,
-		    answer->text);
+	if (answer->rcode == RCODE_NOERROR) {
+		for (size_t i = 0; i < UNDO_FATES; i++)
+			job->counts[i] += outcome->undone[i];
+		for (size_t i = 0; i < outcome->n_warnings; i++)
+			http_stream_json(job->call,
+			    http_warning_line(&outcome->warnings[i]));
 		return;
 	}
-	for (size_t i = 0; i < UNDO_FATES; i++)
-		job->counts[i] += outcome->undone[i];
-	for (size_t i = 0; i < outcome->n_warnings && i < OUTCOME_WARNINGS_MAX;
-	     i++)
-		report(job, "warning", ERROR_CODE_UNDO,
-		    outcome->warnings[i].reason.text);
+	job->counts[UNDO_REFUSED] += n;
+	if (job->has_number && outcome->undone[UNDO_REFUSED] > 0) {
+		/* only a warning, as in the undo of a whole action */
+		const struct warning kept = {
+			.code = WARNING_CODE_CHANGED_SINCE,
+			.subject = outcome->subject,
+			.reason = outcome->reason
+		};
+		http_stream_json(job->call, http_warning_line(&kept));
+	} else {
+		report_error(job, http_subject(outcome->subject),
+		    answer->error_code, answer->text);
+	}
 }
 
 /* Send one request. @param text of its record at _undo.

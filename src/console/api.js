@@ -32,10 +32,27 @@ export const now = () => Date.now() + clockOffset;
 const unanswered = new Map();
 addEventListener('stale', () => unanswered.clear());
 
-// A `detail` of the registrar as a sentence
-export function sentence(detail) {
-	const text = detail.replace(/^('.*': )?(\S+: )*/, '').replace(/\.$/, '');
+// A message of the registrar as a sentence. `shown` are the number or field that the page shows
+// beside it, which the sentence need not repeat.
+export function sentence(message, ...shown) {
+	let text = message.replace(/\.$/, '');
+	for (const name of shown) if (name) text = text.replace(`${name}: `, '');
 	return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+}
+
+const WARNINGS_OF_CODE = 3;
+
+// Sentences for the first warnings of each code, and one that counts the rest. `totals` has the
+// count of each code if the registrar has not listed all warnings.
+export function summarize(warnings, describe, totals = {}) {
+	const sum = list => list.reduce((n, { count = 1 }) => n + count, 0);
+	const groups = Object.groupBy(warnings, warning => warning.code);
+	return Object.keys({ ...groups, ...totals }).flatMap(code => {
+		const shown = groups[code]?.slice(0, WARNINGS_OF_CODE) ?? [];
+		const n = (totals[code] ?? sum(groups[code])) - sum(shown);
+		const rest = n ? [t('The warning {code} applies to {n} more.', { code, n })] : [];
+		return [...shown.map(describe), ...rest];
+	});
 }
 
 const BAD_NUMBER = t('This is not a valid number. Write it with its area code.');
@@ -59,9 +76,12 @@ const REFUSALS = {
 	unprotected: t('This connection is not encrypted. Open the page with https.'),
 };
 
+// The form field for a JSON pointer
+const fieldOf = pointer => pointer?.match(/([a-z_]+)[\d/]*$/)?.[1];
+
 // The registrar speaks English. Other languages have their own sentences.
-function explain({ status, code, field, detail }, path) {
-	if (language === 'en') return sentence(detail);
+function explain({ status, code, number, field, detail }, path) {
+	if (language === 'en') return sentence(detail, number, fieldOf(field));
 	if (REFUSALS[code]) return REFUSALS[code];
 	if (status === 429 || status >= 500)
 		return t('This is not possible right now. Try again later.');
@@ -108,7 +128,7 @@ async function call(method, path, query, body, headers, pauses) {
 		if (method !== 'GET' || document.body.ariaBusy) dispatchEvent(new Event('signed-out'));
 		throw new Outage(t('Your sign-in has ended. Sign in again.'), undefined, problem);
 	}
-	throw new Problem(message, problem.field?.match(/([a-z_]+)[\d/]*$/)?.[1], problem);
+	throw new Problem(message, fieldOf(problem.field), problem);
 }
 
 const whole = body =>

@@ -149,7 +149,7 @@ async function confirm(numbers, what, { carrier, route, reserved }, onDone) {
 		reserved
 			? t('No carrier can allocate them until the reservation ends.')
 			: !set && t('Calls reach them once they have a route.'),
-		...warnings.map(warning => warning.message),
+		...api.summarize(warnings, warning => api.sentence(warning.message)),
 	];
 	ask(
 		question,

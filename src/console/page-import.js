@@ -102,10 +102,10 @@ async function run({ csv, ...options }, isDryRun) {
 	return { result, lines };
 }
 
-function problemOf({ line, detail }) {
+function problemOf({ line, number, detail }) {
 	// The registrar names the options of e164ctl.
 	const text = detail.replace(/--(force|take-over)/, t('the option above'));
-	const problem = api.sentence(text);
+	const problem = api.sentence(text, line && number);
 	return line ? t('Line {line}: {problem}', { line, problem }) : problem;
 }
 
@@ -193,7 +193,7 @@ function preview(place, job, { result, lines }) {
 				'Refused lines are skipped. Correct them in the file and import it again: unchanged lines do nothing.',
 			);
 	const part = html`<div>
-		${lines.warning.slice(0, 10).map(line => html`<p>${problemOf(line)}</p>`)}
+		${api.summarize(lines.warning, problemOf, result.warning_counts).map(text => html`<p>${text}</p>`)}
 		<p>${plural(result.unchanged, '{n} number is unchanged.', '{n} numbers are unchanged.')}</p>
 		<div class="kinds" role="group" aria-label=${t('Show lines')}>${groups.map(groupButton)}</div>
 		<div class="shown"></div>

@@ -13,7 +13,8 @@ export async function undo(actions, onDone) {
 	async function one([{ action_id, number }]) {
 		const errors = [];
 		const result = await api.stream('undo', { action_id, number }, null, line => {
-			if (line.detail) errors.push({ number: line.number, why: api.sentence(line.detail) });
+			if (line.detail)
+				errors.push({ number: line.number, why: api.sentence(line.detail, line.number) });
 		});
 		refused.push(...errors);
 		undone += result.added + result.changed + result.removed;

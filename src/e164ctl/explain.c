@@ -1,6 +1,6 @@
 /*
- * `explain`: what the ids in the log and in refusals mean. They come from the
- * tables of events (base/sys/log.def) and error codes (model/error_code.def);
+ * `explain`: what the ids in the log, in refusals and in warnings mean. They
+ * come from base/sys/log.def, model/error_code.def and model/warning_code.def;
  * no registrar is asked.
  */
 #include "e164ctl/terminal.h"
@@ -14,14 +14,25 @@
 #include <stdio.h>
 #include <string.h>
 
-enum {
-	SIMILAR_MAX = 3, /* ids that are suggested at most */
-	NOT_AN_EVENT = LOG_LEVELS,
+enum { SIMILAR_MAX = 3 }; /* ids that are suggested at most */
+
+enum topic_kind { TOPIC_EVENT, TOPIC_ERROR, TOPIC_WARNING };
+
+static const struct {
+	const char *json;
+	const char *singular;
+	const char *plural;
+} kinds[] = {
+	[TOPIC_EVENT] = { "event", "log event", "log events" },
+	[TOPIC_ERROR] = { "error", "reason for a refusal",
+	    "reasons for a refusal" },
+	[TOPIC_WARNING] = { "warning", "warning", "warnings" },
 };
 
 struct topic {
 	const char *id;
-	enum log_level level; /* of an event; NOT_AN_EVENT for an error code */
+	enum topic_kind kind;
+	enum log_level level; /* of an event */
 	uint16_t rcode;       /* the answer that an error code leads to */
 	const char *text;
 	const char *meaning;
@@ -30,13 +41,17 @@ struct topic {
 
 static const struct topic topics[] = {
 #define EVENT(code, id, level, from, text, meaning, action)                    \
-	{ id, LOG_LEVEL_##level, 0, text, meaning, action },
+	{ id, TOPIC_EVENT, LOG_LEVEL_##level, 0, text, meaning, action },
 #include "base/sys/log.def"
 #undef EVENT
 #define ERROR_CODE(code, id, rcode, text, meaning, action)                     \
-	{ id, (enum log_level)NOT_AN_EVENT, rcode, text, meaning, action },
+	{ id, TOPIC_ERROR, 0, rcode, text, meaning, action },
 #include "model/error_code.def"
 #undef ERROR_CODE
+#define WARNING_CODE(code, id, text, meaning, action)                          \
+	{ id, TOPIC_WARNING, 0, 0, text, meaning, action },
+#include "model/warning_code.def"
+#undef WARNING_CODE
 };
 
 enum { TOPICS = sizeof topics / sizeof topics[0] };
@@ -44,7 +59,7 @@ enum { TOPICS = sizeof topics / sizeof topics[0] };
 static bool
 is_event(const struct topic *topic)
 {
-	return (int)topic->level != NOT_AN_EVENT;
+	return topic->kind == TOPIC_EVENT;
 }
 
 /* Level of an event, or RCODE of an error code: "warning", "REFUSED". */
@@ -78,9 +93,7 @@ print_topic(const struct topic *topic)
 	const struct terminal terminal = terminal_of(stdout);
 
 	terminal_put(&terminal, STYLE_TITLE, topic->id);
-	printf(": %s, %s\n",
-	    is_event(topic) ? "log event" : "reason for a refusal",
-	    topic_class(topic));
+	printf(": %s, %s\n", kinds[topic->kind].singular, topic_class(topic));
 	print_lines(topic->text);
 	puts("\nWhat it means");
 	print_lines(topic->meaning);
@@ -94,10 +107,9 @@ print_all(void)
 	const struct terminal terminal = terminal_of(stdout);
 
 	for (size_t i = 0; i < TOPICS; i++) {
-		if (i == 0 || is_event(&topics[i]) != is_event(&topics[i - 1]))
+		if (i == 0 || topics[i].kind != topics[i - 1].kind)
 			printf("%s%s\n", i == 0 ? "" : "\n",
-			    is_event(&topics[i]) ? "log events" :
-						   "reasons for a refusal");
+			    kinds[topics[i].kind].plural);
 		printf("  ");
 		terminal_put(&terminal, STYLE_TITLE, topics[i].id);
 		printf("%*s %-8s %s\n", (int)(21 - strlen(topics[i].id)), "",
@@ -109,9 +121,9 @@ static json_t *
 describe(const struct topic *topic)
 {
 	return json_pack("{ss,ss,ss,ss,ss,ss}", "id", topic->id, "kind",
-	    is_event(topic) ? "event" : "error",
-	    is_event(topic) ? "level" : "rcode", topic_class(topic), "text",
-	    topic->text, "meaning", topic->meaning, "action", topic->action);
+	    kinds[topic->kind].json, is_event(topic) ? "level" : "rcode",
+	    topic_class(topic), "text", topic->text, "meaning", topic->meaning,
+	    "action", topic->action);
 }
 
 static void

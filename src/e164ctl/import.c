@@ -9,6 +9,7 @@
 #include "e164ctl/warning_limit.h"
 #include "e164ctl/zonefile/zone_convert.h"
 #include "model/action.h"
+#include "model/warning_code.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -51,8 +52,7 @@ print_message(struct upload *upload, const char *path, struct position at,
 {
 	const struct terminal errors = terminal_of(stderr);
 
-	if (is_warning ? !warning_limit_allows(&upload->warning_limit, text) :
-			 ++upload->n_errors > ERRORS_MAX)
+	if (!is_warning && ++upload->n_errors > ERRORS_MAX)
 		return;
 	fputs(path, stderr);
 	if (at.line > 0)
@@ -69,6 +69,12 @@ on_zone_message(void *arg, const struct row_error *error, bool is_warning)
 	struct upload *upload = arg;
 
 	upload->n_local[is_warning]++;
+	if (is_warning) { /* the parser has only this one */
+		const char *code = warning_code_id(WARNING_CODE_TTL_LOWERED);
+		warning_limit_add_total(&upload->warning_limit, code, 1);
+		if (!warning_limit_allows(&upload->warning_limit, code, 1))
+			return;
+	}
 	print_message(upload, error->path, error->at, is_warning,
 	    error->reason.text);
 }
@@ -142,15 +148,16 @@ on_line(void *arg, json_t *line)
 			print_difference(upload, line);
 		else
 			note_example(upload, line);
-	} else {
-		if (is_warning || strcmp(code, "format") == 0)
+	} else if (!is_warning ||
+	    warning_limit_allows(&upload->warning_limit, code,
+		rest_number(line, "count"))) {
+		if (strcmp(code, "format") == 0)
 			reason_set(&text, "%s", rest_text(line, "detail"));
 		else
 			reason_set(&text, "%s%.400s [%s]",
-			    at.line > 0 ? "refused: " : "",
+			    at.line > 0 && !is_warning ? "refused: " : "",
 			    rest_text(line, "detail"), code);
-		upload->lacks_quorum = !is_warning &&
-		    strcmp(code, "not-decided") == 0;
+		upload->lacks_quorum = strcmp(code, "not-decided") == 0;
 		print_message(upload, path != NULL ? path : upload->path, at,
 		    is_warning, text.text);
 	}
@@ -170,6 +177,18 @@ print_undo(const struct tool *tool, const char *action)
 			    tool_value(tool, options[i]));
 	}
 	fprintf(stderr, " undo %s\n", action);
+}
+
+static void
+summarize_warnings(struct warning_limit *limit, const json_t *result)
+{
+	json_t *totals = json_object_get(result, "warning_counts");
+	const char *code;
+	json_t *count;
+
+	json_object_foreach(totals, code, count) warning_limit_add_total(limit,
+	    code, (uint64_t)json_integer_value(count));
+	warning_limit_summarize(limit, stderr);
 }
 
 static void
@@ -319,6 +338,7 @@ send_file(const struct tool *tool, struct upload *upload, FILE *file,
 	if (call.answer == NULL && upload->action[0] != '\0') {
 		print_undo(tool, upload->action);
 	} else if (call.answer != NULL && !tool_flag(tool, "json")) {
+		summarize_warnings(&upload->warning_limit, call.answer);
 		print_result(tool, upload, call.answer,
 		    clock_mono_ms() - start_ms);
 		print_advice(tool, upload,

@@ -305,10 +305,12 @@ call_for(struct job *job, const struct listed_number *first, size_t n)
 		(job->print != NULL ? job->print : print_numbers)(job,
 		    call.answer);
 		for (size_t i = 0; i < json_array_size(warnings); i++) {
-			const char *warning = rest_text(json_array_get(warnings,
-							    i),
-			    "message");
-			print_line(stderr, "warning:", warning);
+			const json_t *warning = json_array_get(warnings, i);
+			struct reason text;
+			reason_set(&text, "%.440s [%s]",
+			    rest_text(warning, "message"),
+			    rest_text(warning, "code"));
+			print_line(stderr, "warning:", text.text);
 		}
 	}
 	json_decref(call.answer);

@@ -1,30 +1,65 @@
 /*
- * Counts the warnings of each kind.
+ * Counts the warnings of each code.
  */
 #include "e164ctl/warning_limit.h"
 
-#include <stdio.h>
+#include "base/reason.h"
+
+#include <inttypes.h>
 #include <string.h>
 
-bool
-warning_limit_allows(struct warning_limit *limit, const char *text)
+/* Find or add the tally of a code. @return NULL if the table is full. */
+static struct warning_tally *
+tally_of(struct warning_limit *limit, const char *code)
 {
-	struct warning_kind *kind = limit->kinds;
-	const struct warning_kind *end = limit->kinds + limit->n_kinds;
+	struct warning_tally *tally = limit->tallies;
 
-	for (const char *at; (at = strstr(text, ": ")) != NULL;)
-		text = at + 2; /* the kind */
-	while (kind < end &&
-	    strncmp(kind->text, text, WARNING_TEXT_MAX - 1) != 0)
-		kind++;
-	if (kind == end) {
-		if (limit->n_kinds == WARNING_KINDS_MAX)
-			return false;
-		limit->n_kinds++;
-		snprintf(kind->text, sizeof kind->text, "%s", text);
+	for (; tally < limit->tallies + limit->n_tallies; tally++) {
+		if (strncmp(tally->code, code, sizeof tally->code - 1) == 0)
+			return tally;
 	}
-	if (kind->n == WARNINGS_OF_KIND_MAX)
+	if (limit->n_tallies == WARNING_TALLIES_MAX)
+		return NULL;
+	limit->n_tallies++;
+	snprintf(tally->code, sizeof tally->code, "%s", code);
+	return tally;
+}
+
+bool
+warning_limit_allows(struct warning_limit *limit, const char *code,
+    uint64_t count)
+{
+	struct warning_tally *tally = tally_of(limit, code);
+
+	if (tally == NULL || tally->n_lines == WARNINGS_OF_CODE_MAX)
 		return false;
-	kind->n++;
+	tally->n_lines++;
+	tally->printed += count > 0 ? count : 1;
 	return true;
+}
+
+void
+warning_limit_add_total(struct warning_limit *limit, const char *code,
+    uint64_t count)
+{
+	struct warning_tally *tally = tally_of(limit, code);
+
+	if (tally != NULL)
+		tally->total += count;
+}
+
+void
+warning_limit_summarize(const struct warning_limit *limit, FILE *out)
+{
+	struct reason line; /* replaces control characters */
+
+	for (unsigned i = 0; i < limit->n_tallies; i++) {
+		const struct warning_tally *tally = &limit->tallies[i];
+		if (tally->total <= tally->printed)
+			continue;
+		reason_set(&line,
+		    "%s: %" PRIu64 " in all; see 'e164ctl explain %s'",
+		    tally->code, tally->total, tally->code);
+		fprintf(out, "note: %s\n", line.text);
+	}
 }

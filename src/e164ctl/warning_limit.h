@@ -1,35 +1,46 @@
 /*
- * Limits the warnings that an import prints to a few of each kind.
+ * Limits the warnings that an import prints to a few of each code, and
+ * summarizes the rest. Codes are strings here, because a newer registrar may
+ * know more of them.
  */
 #ifndef E164CTL_WARNING_LIMIT_H
 #define E164CTL_WARNING_LIMIT_H
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <stdio.h>
 
 enum {
-	WARNING_KINDS_MAX = 32,
-	WARNINGS_OF_KIND_MAX = 3,
-	WARNING_TEXT_MAX = 64, /* bytes of a kind, with its NUL */
+	WARNING_TALLIES_MAX = 64,
+	WARNINGS_OF_CODE_MAX = 3,
+	WARNING_ID_MAX = 32, /* bytes of a code, with its NUL */
 };
 
-struct warning_kind {
-	char text[WARNING_TEXT_MAX];
-	unsigned n;
+struct warning_tally {
+	char code[WARNING_ID_MAX];
+	unsigned n_lines; /* printed */
+	uint64_t printed; /* the sum of their counts */
+	uint64_t total;
 };
 
+/* All zero at first. */
 struct warning_limit {
-	struct warning_kind kinds[WARNING_KINDS_MAX];
-	unsigned n_kinds;
+	struct warning_tally tallies[WARNING_TALLIES_MAX];
+	unsigned n_tallies;
 };
 
 /*
- * Whether to print another warning of this kind. It is counted as printed if
- * so.
- *
- * @param limit all zero at first.
- * @param text "name: ...: kind"; the kind is what follows the last ": ".
+ * Whether to print another warning. If so, it is counted as printed.
+ * @param count the numbers that it concerns; 0 counts as 1.
  */
-bool warning_limit_allows(struct warning_limit *limit, const char *text);
+bool warning_limit_allows(struct warning_limit *limit, const char *code,
+    uint64_t count);
+
+/* Add to the total of a code, which includes the printed warnings. */
+void warning_limit_add_total(struct warning_limit *limit, const char *code,
+    uint64_t count);
+
+/* Print the total of each code whose warnings were not all printed. */
+void warning_limit_summarize(const struct warning_limit *limit, FILE *out);
 
 #endif

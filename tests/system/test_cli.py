@@ -293,6 +293,7 @@ class Verbs(unittest.TestCase):
         said = self.ctl("import", path).stderr
         self.assertEqual(said.count("warning: "), 3)
         self.assertIn("50 warnings", said)
+        self.assertIn("long-value: 50 in all", said)
 
     def test_show_of_nothing(self):
         done = self.ctl("show", "49301234567", expect=None)

@@ -83,7 +83,7 @@ class Sync(unittest.TestCase):
             return [one for one in self.lines if one["type"] == "warning"]
         self.prefix = "1204200"
         (warning,) = warnings()
-        self.assertIn("pool close", warning["detail"])
+        self.assertEqual(warning["code"], "no-length")
         self.registrar.ctl("pool", "close", "1204", "--digits", 11)
         self.assertEqual(warnings(), [])
         self.assertEqual(self.a.refusal(

@@ -22,6 +22,10 @@ static const struct row rows[] = {
 	{ id, text, meaning, action },
 #include "model/error_code.def"
 #undef ERROR_CODE
+#define WARNING_CODE(code, id, text, meaning, action)                          \
+	{ id, text, meaning, action },
+#include "model/warning_code.def"
+#undef WARNING_CODE
 };
 
 enum { ROWS = sizeof rows / sizeof rows[0] };

@@ -1,54 +1,52 @@
 /*
- * An import prints three warnings of each kind.
+ * An import prints three warnings of each code.
  */
 #include "unit/unit.h"
 
 #include "e164ctl/warning_limit.h"
 
-/* The kind is the text after the last colon. */
+/* Only a code with unprinted warnings gets a summary. */
 static void
-warning_limit_allows__same_kind__three(void **state)
+warning_limit_allows__same_code__three(void **state)
 {
-	struct warning_limit limit = { .n_kinds = 0 };
+	struct warning_limit limit = { .n_tallies = 0 };
+	char text[200] = "";
 
 	(void)state;
-	for (int i = 0; i < 10; i++) {
-		char text[64];
-		snprintf(text, sizeof text, "%d.e164.example.: cnam: long", i);
-		assert_int_equal(warning_limit_allows(&limit, text), i < 3);
-	}
-	assert_true(warning_limit_allows(&limit,
-	    "1.e164.example.: lrn: digits"));
-	assert_true(warning_limit_allows(&limit, "no kind"));
+	for (int i = 0; i < 10; i++)
+		assert_int_equal(warning_limit_allows(&limit, "a", 0), i < 3);
+	assert_true(warning_limit_allows(&limit, "b", 1000));
+	warning_limit_add_total(&limit, "a", 10);
+	warning_limit_add_total(&limit, "b", 1000);
+	FILE *out = fmemopen(text, sizeof text, "w");
+	warning_limit_summarize(&limit, out);
+	fclose(out);
+	assert_string_equal(text,
+	    "note: a: 10 in all; see 'e164ctl explain a'\n");
 }
 
-/* Warnings of more kinds than there is space for are not printed. */
+/* Warnings of more codes than there is space for are not printed. */
 static void
-warning_limit_allows__many_kinds__bounded(void **state)
+warning_limit_allows__many_codes__bounded(void **state)
 {
-	struct warning_limit limit = { .n_kinds = 0 };
-	char text[200];
+	struct warning_limit limit = { .n_tallies = 0 };
+	char code[200];
 
 	(void)state;
-	for (int i = 0; i < WARNING_KINDS_MAX; i++) {
-		snprintf(text, sizeof text, "x: kind %d", i);
-		assert_true(warning_limit_allows(&limit, text));
+	for (int i = 0; i < WARNING_TALLIES_MAX; i++) {
+		snprintf(code, sizeof code, "%-100d", i);
+		assert_true(warning_limit_allows(&limit, code, 0));
 	}
-	assert_false(warning_limit_allows(&limit, "x: one more"));
-	assert_true(warning_limit_allows(&limit, "x: kind 0"));
-	memset(text, 'y', sizeof text);
-	text[sizeof text - 1] = '\0';
-	limit = (struct warning_limit){ .n_kinds = 0 };
-	for (int i = 0; i < 4; i++)
-		assert_int_equal(warning_limit_allows(&limit, text), i < 3);
+	assert_false(warning_limit_allows(&limit, "one-more", 0));
+	assert_true(warning_limit_allows(&limit, code, 0));
 }
 
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(warning_limit_allows__same_kind__three),
-		cmocka_unit_test(warning_limit_allows__many_kinds__bounded),
+		cmocka_unit_test(warning_limit_allows__same_code__three),
+		cmocka_unit_test(warning_limit_allows__many_codes__bounded),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
