@@ -177,6 +177,16 @@ class Orders(unittest.TestCase):
         self.assertIn("failed", self.by("G", f"port activate {number} --dry-run", expect=1))
         self.assertIn("failed, reason locked", self.by("G", f"port activate {number}", expect=1))
 
+    def test_the_losing_carrier_learns_only_the_kind_of_a_failure(self):
+        number, = self.numbers()
+        path = self.order([number]) + "/approve?dry_run=true"
+        self.registrar.ctl("lock", number, "--all")
+        (full,), (brief,) = (client.ok("POST", path)["warnings"]
+                             for client in (self.operator, self.loser))
+        self.assertEqual((brief["code"], brief["number"]), ("port-failed", number))
+        self.assertIn(number, full["message"])
+        self.assertNotIn(number, brief["message"])
+
     def test_an_undo_follows_an_order_to_its_port(self):
         thief, (one, two, three) = self.carrier("U"), self.numbers(3)
         approved = [self.order([number], thief) for number in (one, two)]
