@@ -36,7 +36,7 @@ read_options(struct import_options *out, struct http_call *call)
 	if (out->list != NULL && call->actor.role != ROLE_AUTHORITY)
 		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
 		    "only the authority syncs a list");
-	if (out->list != NULL && !list_name_is_valid(out->list))
+	if (out->list != NULL && !list_name_is_valid(blob_of_text(out->list)))
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "sync: the name of a list has 1 to %d characters of a-z, "
 		    "0-9, '-' and '_'",

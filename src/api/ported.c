@@ -184,10 +184,11 @@ get_then(void *arg, struct blob owner, struct arena *arena, struct node *out)
 
 /* Any prefix may have had a block. */
 static uint32_t
-wildcards_then(void *arg, struct tn digits)
+prefixes_then(void *arg, struct tn digits)
 {
 	(void)arg;
-	return (2u << tn_count(digits)) - 2;
+	(void)digits;
+	return UINT32_MAX;
 }
 
 static enum status
@@ -319,7 +320,7 @@ reply_delta(struct table *table, uint64_t since)
 	arena_init(&then->arena);
 	image_view_init(&then->image, version);
 	then->image.view.get = get_then;
-	then->image.view.wildcards = wildcards_then;
+	then->image.view.prefixes = prefixes_then;
 	then->rewind = rewind_create(version, DIFF_REWIND_MAX);
 	const enum status status = then->rewind == NULL ?
 	    ERR_BUSY :

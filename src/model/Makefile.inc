@@ -48,6 +48,8 @@ src_libmodel_a_SOURCES = \
 	src/model/naptr.h \
 	src/model/node.c \
 	src/model/node.h \
+	src/model/numbering.c \
+	src/model/numbering.h \
 	src/model/pin.c \
 	src/model/pin.h \
 	src/model/range.c \

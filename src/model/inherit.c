@@ -28,8 +28,7 @@ hash_of(uint16_t type, struct blob text)
 static uint64_t
 naptr_category(struct blob rdata)
 {
-	static const char *const calls[] = { "sip", "pstn", "voice", "h323",
-		"iax" };
+	static const char *const calls[] = { "sip", "voice", "h323", "iax" };
 	struct naptr naptr;
 
 	if (!naptr_read(&naptr, rdata))
@@ -41,6 +40,8 @@ naptr_category(struct blob rdata)
 		if (use.data[i] == ':')
 			use.len = i;
 	}
+	if (use.len == 4 && dns_equal(use.data, "pstn", 4))
+		return CATEGORY_LRN;
 	for (size_t i = 0; i < sizeof calls / sizeof calls[0]; i++) {
 		if (use.len == strlen(calls[i]) &&
 		    dns_equal(use.data, calls[i], use.len))
@@ -64,6 +65,6 @@ inherit_category(uint16_t type, struct blob rdata)
 		return hash_of(type, rdata);
 	if (attribute.id == ATTRIBUTE_DONOR)
 		return CATEGORY_DONOR;
-	return attribute.id == ATTRIBUTE_LRN ? CATEGORY_CALL_ROUTE :
+	return attribute.id == ATTRIBUTE_LRN ? CATEGORY_LRN :
 					       hash_of(type, attribute.name);
 }

@@ -4,7 +4,8 @@
  * it has a record of its own (zone/inheritance.h).
  *
  *	category       records
- *	call route     NAPTR sip, pstn:*, voice:*, h323, iax; TXT lrn=
+ *	call route     NAPTR sip, voice:*, h323, iax
+ *	routing number NAPTR pstn:*; TXT lrn=
  *	a service      other NAPTR, by the name before the colon
  *	an attribute   TXT attribute=value; each lock= value separately
  *	a type         all others: CERT, URI
@@ -22,8 +23,9 @@
 #include <stdint.h>
 
 enum {
-	CATEGORY_ROUTE_BIT = 1, /* set in the call route and in all services */
+	CATEGORY_ROUTE_BIT = 1, /* set in all categories of NAPTR records */
 	CATEGORY_CALL_ROUTE = CATEGORY_ROUTE_BIT,
+	CATEGORY_LRN = 2 | CATEGORY_ROUTE_BIT,
 	CATEGORY_DONOR = 2, /* donor=, which no stored name inherits */
 };
 

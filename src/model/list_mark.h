@@ -12,16 +12,11 @@
 #ifndef MODEL_LIST_MARK_H
 #define MODEL_LIST_MARK_H
 
-#include "base/bytes.h"
+#include "model/numbering.h"
 
 #include <stdbool.h>
 
-enum { LIST_NAME_MAX = 32 }; /* characters */
-
 /* _list._registry, the parent of all marks. */
 extern const struct blob list_mark_subtree;
-
-/* Whether a name has 1 to LIST_NAME_MAX characters of a-z, 0-9, '-' and '_'. */
-bool list_name_is_valid(const char *name);
 
 #endif

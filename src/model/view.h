@@ -17,6 +17,16 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/*
+ * The position of a name among those that can enclose a number, from the
+ * outside in: the number with its first n digits, then the block with them.
+ */
+static inline unsigned
+prefix_position(unsigned n, bool is_block)
+{
+	return 2 * n + is_block;
+}
+
 struct view {
 	void *arg;
 	/*
@@ -45,11 +55,11 @@ struct view {
 	bool (*next_below)(void *arg, struct blob subtree, struct blob after,
 	    struct owner *out);
 	/*
-	 * Find the blocks that enclose a number.
-	 * @return a mask in which bit n is set if a public asterisk label with
-	 * records is directly below the first n digits.
+	 * Find the numbers and blocks whose digits are a prefix of these.
+	 * @return a mask with the bit prefix_position of each that has records.
+	 * Further bits only cost time.
 	 */
-	uint32_t (*wildcards)(void *arg, struct tn digits);
+	uint32_t (*prefixes)(void *arg, struct tn digits);
 	/* Whether the number, or a prefix of it, is delegated. */
 	bool (*is_delegated)(void *arg, struct tn digits);
 	/*

@@ -20,11 +20,11 @@ next_below(void *arg, struct blob subtree, struct blob after, struct owner *out)
 }
 
 static uint32_t
-wildcards(void *arg, struct tn digits)
+prefixes(void *arg, struct tn digits)
 {
 	const struct image_view *view = arg;
 
-	return image_wildcards(view->version, digits);
+	return image_prefixes(view->version, digits);
 }
 
 static bool
@@ -50,7 +50,7 @@ image_view_init(struct image_view *out, const struct image_version *version)
 		.view = { .arg = out,
 		    .get = get,
 		    .next_below = next_below,
-		    .wildcards = wildcards,
+		    .prefixes = prefixes,
 		    .is_delegated = is_delegated,
 		    .is_full = is_full,
 		    .serial = image_serial(version) },

@@ -32,6 +32,7 @@ src_librules_a_SOURCES = \
 	src/rules/key_rule.h \
 	src/rules/lock_rule.c \
 	src/rules/lock_rule.h \
+	src/rules/number_state.h \
 	src/rules/open_orders.c \
 	src/rules/open_orders.h \
 	src/rules/order_command.c \

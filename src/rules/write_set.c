@@ -142,8 +142,11 @@ write_set_wildcards(const struct write_set *write_set,
 	uint8_t asterisk[E164_NAME_MAX + 2];
 
 	if (!name->has_wildcards) {
-		name->wildcards = write_set->view
-				      ->wildcards(write_set->view->arg, tn);
+		const uint32_t all = write_set->view
+					 ->prefixes(write_set->view->arg, tn);
+		for (unsigned n = 0; n <= tn_count(tn); n++)
+			name->wildcards |= (all >> prefix_position(n, true) & 1)
+			    << n;
 		name->has_wildcards = true;
 	}
 	uint32_t wildcards = name->wildcards;

@@ -519,11 +519,11 @@ applied_next_below(void *arg, struct blob subtree, struct blob after,
 }
 
 static uint32_t
-applied_wildcards(void *arg, struct tn digits)
+applied_prefixes(void *arg, struct tn digits)
 {
 	const struct replica *replica = arg;
 
-	return image_wildcards(image_current(replica->image), digits);
+	return image_prefixes(image_current(replica->image), digits);
 }
 
 enum status
@@ -533,7 +533,7 @@ replica_check_value(struct replica *replica, uint64_t slot, struct blob value,
 	const struct view view = { .arg = replica,
 		.get = applied_get,
 		.next_below = applied_next_below,
-		.wildcards = applied_wildcards };
+		.prefixes = applied_prefixes };
 	const struct verify_env env = { &view, &replica->members, slot };
 	const struct transaction *transactions;
 	size_t n_transactions;

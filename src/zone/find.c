@@ -468,7 +468,7 @@ image_get_answer(const struct image_version *version, struct blob owner,
 }
 
 uint32_t
-image_wildcards(const struct image_version *version, struct tn tn)
+image_prefixes(const struct image_version *version, struct tn tn)
 {
 	const uint8_t *base = version_base(version);
 	unsigned count = tn_count(tn);
@@ -483,11 +483,20 @@ image_wildcards(const struct image_version *version, struct tn tn)
 		     depth++) {
 			unsigned key = near_key(tn, used, depth);
 			if (digit_node_get(node, GROUP_WILDCARDS, key) != 0)
-				out |= 1u << (used + depth);
+				out |= 1u
+				    << prefix_position(used + depth, true);
+			if (depth > 0 &&
+			    digit_node_get(node, GROUP_NEAR, key) != 0)
+				out |= 1u
+				    << prefix_position(used + depth, false);
 		}
-		ref = used + DIGIT_NODE_SPAN > count ?
-		    0 :
-		    digit_node_get(node, GROUP_CHILDREN, tn_triple(tn, used));
+		if (used + DIGIT_NODE_SPAN > count)
+			break;
+		const unsigned triple = tn_triple(tn, used);
+		if (digit_node_get(node, GROUP_FAR, triple) != 0)
+			out |= 1u
+			    << prefix_position(used + DIGIT_NODE_SPAN, false);
+		ref = digit_node_get(node, GROUP_CHILDREN, triple);
 	}
 	return out;
 }

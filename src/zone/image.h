@@ -241,10 +241,10 @@ bool image_find_exact(const struct image_version *version, struct blob owner,
     struct image_node *out);
 
 /*
- * Find all wildcards above a number in one walk.
- * @return bit n is set if '*' below the first n digits of tn has records.
+ * Find all numbers and wildcards at the prefixes of a number, in one walk.
+ * @return the bit prefix_position (model/view.h) of each that has records.
  */
-uint32_t image_wildcards(const struct image_version *version, struct tn tn);
+uint32_t image_prefixes(const struct image_version *version, struct tn tn);
 
 /* Whether the number, or one of its prefixes, is delegated. */
 bool image_is_delegated(const struct image_version *version, struct tn tn);

@@ -92,12 +92,12 @@ next_below(void *arg, struct blob subtree, struct blob after, struct owner *out)
 
 /* A deleted block keeps its bit, which only costs the caller a look-up. */
 static uint32_t
-wildcards(void *arg, struct tn digits)
+prefixes(void *arg, struct tn digits)
 {
 	const struct sandbox *sandbox = arg;
 
-	return image_wildcards(sandbox->base, digits) |
-	    image_wildcards(image_candidate(sandbox->image), digits);
+	return image_prefixes(sandbox->base, digits) |
+	    image_prefixes(image_candidate(sandbox->image), digits);
 }
 
 static bool
@@ -134,7 +134,7 @@ sandbox_init(struct sandbox *out, struct service *service, size_t len)
 		    .get = get,
 		    .get_answer = get_answer,
 		    .next_below = next_below,
-		    .wildcards = wildcards,
+		    .prefixes = prefixes,
 		    .is_delegated = is_delegated,
 		    .walk_private = walk_private },
 		.region = mmap(NULL, len, PROT_READ | PROT_WRITE,

@@ -129,20 +129,21 @@ next_below(void *arg, struct blob subtree, struct blob after, struct owner *out)
 }
 
 static uint32_t
-wildcards(void *arg, struct tn digits)
+prefixes(void *arg, struct tn digits)
 {
 	const struct fake_view *fake = arg;
 	uint32_t out = 0;
 
-	if (fake->n_asterisks == 0)
-		return 0;
 	for (unsigned n = 0; n <= tn_count(digits); n++) {
 		struct owner owner;
 		owner.len = (uint8_t)e164_name_write(owner.bytes,
 		    tn_prefix(digits, n));
-		require(owner_push(&owner, "*", 1) == OK);
 		if (fake_view_get(fake, owner_blob(&owner)).rrsets.len > 0)
-			out |= 1u << n;
+			out |= 1u << prefix_position(n, false);
+		require(owner_push(&owner, "*", 1) == OK);
+		if (fake->n_asterisks > 0 &&
+		    fake_view_get(fake, owner_blob(&owner)).rrsets.len > 0)
+			out |= 1u << prefix_position(n, true);
 	}
 	return out;
 }
@@ -190,7 +191,7 @@ fake_view_init(struct fake_view *fake)
 		.get = get,
 		.get_answer = get_answer,
 		.next_below = next_below,
-		.wildcards = wildcards,
+		.prefixes = prefixes,
 		.is_delegated = is_delegated,
 		.walk_private = walk_private,
 		.serial = 1 };

@@ -272,31 +272,33 @@ image_find__odd_names__found(void **state)
 	stop(&f);
 }
 
-/* Rule: bit n says that there is a '*' below the first n digits. */
+/* Rule: each number and each '*' at a prefix has its bit. */
 static void
-image_wildcards__every_set_of_prefixes__as_put(void **state)
+image_prefixes__every_set_of_prefixes__as_put(void **state)
 {
 	struct tn tn;
 
 	(void)state;
 	assert_int_equal(tn_parse(&tn, "123456789012345", 15, NULL), OK);
-	for (uint32_t set = 0; set < 0x10000; set += 1237) {
+	for (uint32_t i = 0; i < 53; i++) {
+		const uint32_t set = (uint32_t)(i * UINT64_C(2654435761)) & ~1u;
 		struct fixture f = start();
 		put_txt(&f, "*.3.1"); /* of others */
 		put_txt(&f, "_tcp.2.1");
 		for (unsigned n = 0; n <= TN_DIGITS_MAX; n++) {
 			char name[] = "*.5.4.3.2.1.0.9.8.7.6.5.4.3.2.1";
-			if ((set >> n & 1) == 0)
-				continue;
 			memmove(name + 1, name + sizeof name - 1 - 2 * n,
 			    2 * (size_t)n + 1);
-			put_txt(&f, name);
+			if ((set >> prefix_position(n, true) & 1) != 0)
+				put_txt(&f, name);
+			if ((set >> prefix_position(n, false) & 1) != 0)
+				put_txt(&f, name + 2);
 		}
 		publish(&f);
 		const struct image_version *version = image_current(f.image);
-		assert_int_equal(image_wildcards(version, tn), set);
-		assert_int_equal(image_wildcards(version, tn_prefix(tn, 7)),
-		    set & 0xff);
+		assert_int_equal(image_prefixes(version, tn), set);
+		assert_int_equal(image_prefixes(version, tn_prefix(tn, 7)),
+		    set & 0xffff);
 		stop(&f);
 	}
 }
@@ -494,8 +496,7 @@ main(void)
 		cmocka_unit_test(image_find__empty_wildcard__nodata),
 		cmocka_unit_test(image_find__cuts__nearest_to_apex),
 		cmocka_unit_test(image_find__odd_names__found),
-		cmocka_unit_test(
-		    image_wildcards__every_set_of_prefixes__as_put),
+		cmocka_unit_test(image_prefixes__every_set_of_prefixes__as_put),
 		cmocka_unit_test(image_is_delegated__each_length__at_and_below),
 		cmocka_unit_test(image_find__empty_zone__none),
 		cmocka_unit_test(image_prefetch__each_length__arrives_at_data),

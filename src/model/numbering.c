@@ -1,0 +1,124 @@
+/* Reads and writes the numbering record. Any thread may call this. */
+#include "model/numbering.h"
+
+#include "base/check.h"
+#include "dns/rdata.h"
+#include "model/rrset.h"
+
+enum { FLAG_BY_PORT = 1, FLAG_EDITED = 2 };
+
+static struct blob
+read_text(struct reader *r)
+{
+	const size_t len = read_u8(r);
+	const uint8_t *text = reader_advance(r, len);
+
+	return (struct blob){ text, text == NULL ? 0 : len };
+}
+
+static bool
+is_valid(const struct numbering *numbering, bool is_block)
+{
+	const struct digits_range digits = numbering->digits;
+
+	if (digits.min > digits.max || digits.max > TN_DIGITS_MAX ||
+	    (numbering->origin.len > 0 && !ocn_is_valid(numbering->origin)) ||
+	    (numbering->list.len > 0 && !list_name_is_valid(numbering->list)))
+		return false;
+	switch (numbering->kind) {
+	case NUMBERING_ALLOCATION:
+		return is_block;
+	case NUMBERING_SUB_BLOCK:
+		return is_block && digits.max == 0;
+	case NUMBERING_ASSIGNMENT:
+		return !is_block;
+	case NUMBERING_EXTENSION:
+		return digits.max == 0;
+	default:
+		return false;
+	}
+}
+
+struct numbering
+numbering_read(struct blob rdata, bool is_block)
+{
+	const struct numbering implied = {
+		.kind = is_block ? NUMBERING_ALLOCATION : NUMBERING_ASSIGNMENT,
+		.is_by_port = !is_block,
+	};
+	struct numbering out;
+
+	if (rdata.len == 0)
+		return implied;
+	struct reader r = reader_make(rdata.data, rdata.len);
+	out.kind = (enum numbering_kind)read_u8(&r);
+	out.digits.min = read_u8(&r);
+	out.digits.max = read_u8(&r);
+	const uint8_t flags = read_u8(&r);
+	out.is_by_port = (flags & FLAG_BY_PORT) != 0;
+	out.is_edited = (flags & FLAG_EDITED) != 0;
+	out.origin = read_text(&r);
+	out.list = read_text(&r);
+	return reader_done(&r) && is_valid(&out, is_block) ? out : implied;
+}
+
+struct numbering
+numbering_in(struct blob rrsets, bool is_block)
+{
+	struct blob rdata;
+
+	if (rrset_only(rrsets, TYPE_NUMBERING, &rdata) == OK)
+		return numbering_read(rdata, is_block);
+	if (attribute_in(rrsets, ATTRIBUTE_OCN, &rdata) ||
+	    attribute_in(rrsets, ATTRIBUTE_AGING_UNTIL, &rdata) ||
+	    attribute_in(rrsets, ATTRIBUTE_RESERVED, &rdata))
+		return numbering_read((struct blob){ .len = 0 }, is_block);
+	return (struct numbering){ .kind = NUMBERING_NONE };
+}
+
+size_t
+numbering_write(uint8_t *out, const struct numbering *numbering)
+{
+	struct writer w = writer_make(out, NUMBERING_RDATA_MAX);
+	const int flags = (numbering->is_by_port ? FLAG_BY_PORT : 0) |
+	    (numbering->is_edited ? FLAG_EDITED : 0);
+
+	require(numbering->origin.len <= OCN_MAX &&
+	    numbering->list.len <= LIST_NAME_MAX);
+	if (numbering->kind == NUMBERING_NONE ||
+	    (numbering->kind == NUMBERING_ASSIGNMENT && flags == FLAG_BY_PORT &&
+		numbering->digits.max == 0 && numbering->origin.len == 0 &&
+		numbering->list.len == 0))
+		return 0;
+	write_u8(&w, (uint8_t)numbering->kind);
+	write_u8(&w, (uint8_t)numbering->digits.min);
+	write_u8(&w, (uint8_t)numbering->digits.max);
+	write_u8(&w, (uint8_t)flags);
+	write_u8(&w, (uint8_t)numbering->origin.len);
+	write_bytes(&w, numbering->origin.data, numbering->origin.len);
+	write_u8(&w, (uint8_t)numbering->list.len);
+	write_bytes(&w, numbering->list.data, numbering->list.len);
+	return writer_len(&w);
+}
+
+uint64_t
+numbering_size(struct digits_range digits, unsigned n)
+{
+	uint64_t size = 1;
+
+	for (; n < digits.min; n++)
+		size *= 10;
+	return size;
+}
+
+bool
+list_name_is_valid(struct blob name)
+{
+	for (size_t i = 0; i < name.len; i++) {
+		const uint8_t c = name.data[i];
+		if ((c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-' &&
+		    c != '_')
+			return false;
+	}
+	return name.len > 0 && name.len <= LIST_NAME_MAX;
+}

@@ -1,0 +1,92 @@
+/*
+ * The numbering record says which numbering fact a stored name stands for
+ * (doc/blocks.md; RFC 8396 2). Allocations and assignments never share a name:
+ *
+ *	*.P   an allocation, or a carrier's sub-block inside its allocation
+ *	N     an assignment
+ *	both  an extension, if it is below an assignment
+ *
+ * An allocation has the numbers that begin with P and have one of its lengths.
+ * That includes P itself if the least length allows it, so the allocation of
+ * the single number N is *.N with the length of N.
+ *
+ * The record is stored beside the name's ocn=, reserved= or aging-until=, and
+ * is never served. Only the rules write it. Its TTL is 0.
+ *
+ *	0  1  kind
+ *	1  1  least length
+ *	2  1  greatest length
+ *	3  1  flags: 1 is_by_port, 2 is_edited
+ *	4  1  length of origin, then origin
+ *	   1  length of list, then list
+ *
+ * The most common fact in a country, an assignment that has nothing but
+ * is_by_port, is stored without a record. Any thread may call these functions.
+ */
+#ifndef MODEL_NUMBERING_H
+#define MODEL_NUMBERING_H
+
+#include "base/bytes.h"
+#include "model/attribute.h"
+
+#include <stdbool.h>
+
+enum {
+	TYPE_NUMBERING = 65300, /* private use, RFC 6895 3.1 */
+	LIST_NAME_MAX = 32,     /* characters */
+	NUMBERING_RDATA_MAX = 6 + OCN_MAX + LIST_NAME_MAX, /* bytes */
+};
+
+/* The values are stored. */
+enum numbering_kind {
+	NUMBERING_NONE, /* no records, or only the authority's, without ocn= */
+	NUMBERING_ALLOCATION, /* also a block that is reserved or aging */
+	NUMBERING_SUB_BLOCK,
+	NUMBERING_ASSIGNMENT, /* also a number that is reserved or aging */
+	NUMBERING_EXTENSION,
+};
+
+struct numbering {
+	enum numbering_kind kind;
+	/* Of an allocation: the lengths of its numbers, which only a
+	 * reservation may lack. Of an assignment that can have extensions: its
+	 * own length and their greatest. Otherwise both are 0. */
+	struct digits_range digits;
+	bool is_by_port; /* a port made the assignment, and not a list */
+	bool is_edited;  /* its carrier has written to this listed assignment */
+	/* The carrier that took the number by itself, outside any block. It
+	 * counts as the number's allocation until a carrier's block has the
+	 * number, and ends with the assignment. */
+	struct blob origin;
+	struct blob list; /* that wrote it (import --sync), or empty */
+};
+
+/* Parse a record. Blobs point into rdata.
+ * @param rdata empty if the name has ocn=, reserved= or aging-until= and no
+ * record. A malformed record counts as none.
+ * @param is_block the name is *.P. */
+struct numbering numbering_read(struct blob rdata, bool is_block);
+
+/* The fact that the stored records of a name stand for.
+ * @param rrsets see model/rrset.h. */
+struct numbering numbering_in(struct blob rrsets, bool is_block);
+
+/* Encode a record. @param out NUMBERING_RDATA_MAX bytes.
+ * @return its length in bytes; 0: the fact is stored without a record. */
+size_t numbering_write(uint8_t *out, const struct numbering *numbering);
+
+/* Whether a block's prefix of n digits is itself one of its numbers. */
+static inline bool
+numbering_has_prefix(const struct numbering *block, unsigned n)
+{
+	return block->digits.max != 0 && block->digits.min <= n;
+}
+
+/* Count the numbers that begin with a prefix of n digits. Where lengths vary,
+ * those of the least length count, because longer ones may be extensions. */
+uint64_t numbering_size(struct digits_range digits, unsigned n);
+
+/* Whether a name has 1 to LIST_NAME_MAX characters of a-z, 0-9, '-' and '_'. */
+bool list_name_is_valid(struct blob name);
+
+#endif
