@@ -158,13 +158,13 @@ paths:
       operationId: listNumbers
       summary: List or export numbers and blocks
       description: |
-        What is stored, so no number that only a block covers; aging ones only with `status=aging`. A carrier gets its own, with subscriber data, or with `status=reserved` all reservations.
+        Blocks, assigned numbers and their extensions; aging ones only with `status=aging`. A carrier gets its own, with subscriber data, or with `status=reserved` all reservations.
         The authority and readers get anybody's. The CSV form is what an import reads; it has no inherited values.
-        A number in a block is stored if it has any value, also one that is not public. Items have no `last_released`.
+        An unassigned number is not listed, but a search for it finds its block. Items have no `last_released`.
       parameters:
         - {name: carrier, in: query, schema: {$ref: "#/components/schemas/Ocn"}}
         - {name: prefix, in: query, schema: {type: string}}
-        - {name: status, in: query, schema: {type: string, enum: [assigned, aging, reserved]}}
+        - {name: status, in: query, schema: {type: string, enum: [assigned, allocated, aging, reserved]}}
         - {name: only, in: query, description: "`own-route`: numbers with NAPTR records of their own", schema: {type: string, enum: [blocks, own-route, ported, locked]}}
         - {name: q, in: query, description: "Part of the number, with any punctuation, or of any property or subscriber value; case does not count", schema: {type: string}}
         - {name: field, in: query, description: "Search `q` only in this value", schema: {type: string, enum: [assignee, zip, contact, route, lrn, cnam, location]}}
@@ -388,8 +388,8 @@ paths:
       operationId: getReport
       summary: Utilization of pools, blocks and carriers; activity by day
       description: |
-        `utilization` rows: `kind` (pool, range, block, carrier), `number` or `ocn`, `size`, `assigned`, `aging`, `reserved`, `available`, `exhaust_date`; `stored`, the numbers with records of their own,
-        and `ported`, those of them whose holder is not that of their block, or not their donor. What is not known is null. `activity` rows: `day`, `ocn`, `allocated`, `released`, `ported_in`, `ported_out`, `by_timer` (of those ported in), `rejected` (by this carrier).
+        `utilization` rows: `kind` (pool, range, block, carrier), `number` or `ocn`; the count of numbers with each status, `assigned`, `allocated`, `aging`, `reserved` and `available`, and their sum, `size`;
+        `ported`; `utilization`, the percentage that is assigned; `exhaust_date`. What is not known is null. `activity` rows: `day`, `ocn`, `allocated`, `released`, `ported_in`, `ported_out`, `by_timer` (of those ported in), `rejected` (by this carrier).
         Both count numbers; a block counts by its size in the first, as one in the second. They may be a minute behind. A carrier gets its own.
       parameters:
         - {name: report, in: path, required: true, schema: {type: string, enum: [utilization, activity]}}
@@ -464,13 +464,15 @@ paths:
       tags: [ports]
       summary: Download the routing table of ported numbers
       description: |
-        For every key. All numbers and blocks that are stored and `ported`, or whose own `lrn` differs from that of the block around them, as of the slot in `E164-Slot`.
-        With `since`, only what differs from the table of that slot; 410 if the registrar does not know that slot, or if too much has changed. An import with `take_over` reads both.
+        For every key. Each assignment that is `ported`, has its own `lrn`, or serves another `lrn` than its block, as of the slot in `E164-Slot`. A row has the `lrn` that DNS serves.
+        With `since`, only the rows that have appeared, changed or gone since that slot. The answer is 410 if the registrar does not know that slot, if too much has changed,
+        or if a carrier's default routing number has changed: download the full list then. An import with `take_over` reads both forms.
       parameters:
         - {name: since, in: query, schema: {type: integer}, description: The `E164-Slot` of an earlier answer.}
-        - {name: prefix, in: query, schema: {type: string}, description: "Only the rows with this prefix, and the blocks around it."}
+        - {name: prefix, in: query, schema: {type: string}, description: "Only the rows with this prefix, and those around it."}
+        - {name: allocations, in: query, schema: {type: boolean}, description: "Add the numbering plan: allocations, reservations, sub-blocks with another `lrn`, and numbers outside any block. Use the same value for a list and its deltas."}
       responses:
-        "200": {description: "Columns `action` (set, delete), `number`, `ocn`, `lrn` (`-` if there is none)", content: {text/csv: {schema: {type: string}}}}
+        "200": {description: "Columns `action` (set, delete), `number`, `ocn`, `lrn` (`-` if there is none); with `allocations` also `digits` and `reserved`", content: {text/csv: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/Problem"}
 
   /v1/events:
@@ -1079,16 +1081,20 @@ components:
       properties:
         number: {type: string}
         formatted: {type: string, examples: ["+44 20 7946 0123"]}
-        status: {type: string, enum: [assigned, available, aging, reserved, unallocated, invalid], description: "`available`: nobody's, and in an open pool. `unallocated`: nobody's, and in no open pool. `invalid`: the plan has no number of this length there"}
+        status: {type: string, enum: [assigned, allocated, available, aging, reserved, unallocated, invalid], description: "`assigned`: in use, or an extension of such a number. `allocated`: a carrier's block, or an unassigned number in it. `available`: any carrier can take it from its pool. `unallocated`: nobody holds it, and carriers cannot take it. `invalid`: the plan has no number of this length there"}
+        kind: {type: string, enum: [allocation, sub-block, assignment, extension], description: "What is stored at this very name, if it has a holder"}
         carrier: {$ref: "#/components/schemas/CarrierName"}
         block: {type: object, description: The innermost block around it, properties: {number: {type: string}, carrier: {$ref: "#/components/schemas/CarrierName"}}}
-        ported: {type: boolean, description: "Its holder is not that of the block, or not its donor"}
-        donor: {$ref: "#/components/schemas/CarrierName", description: "Who had it before its first port, if no block was around it. It gets it back after a release"}
+        allocation: {type: object, description: "The allocation that has it, which may be itself. It is a number if a carrier took that from a pool. A reserved or aging block has no carrier", properties: {number: {type: string}, carrier: {$ref: "#/components/schemas/CarrierName"}}}
+        digits: {type: string, examples: ["11", "10-13"], description: "The lengths of numbers in its allocation, or else in its pool"}
+        extension_of: {type: string, description: The assigned number whose extension it is}
+        ported: {type: boolean, description: "It is assigned, and not allocated to its holder"}
         reserved: {type: string, description: Why the authority has reserved it or a block around it}
         uri: {type: string, description: "What a caller dials: the result of the first NAPTR"}
         properties: {$ref: "#/components/schemas/Properties"}
         locks: {$ref: "#/components/schemas/Locks"}
-        inherited: {type: array, items: {type: string}, description: The properties that come from the block}
+        inherited: {type: array, items: {type: string}, description: The properties that are not its own}
+        from_carrier: {type: array, items: {type: string}, description: "Those of them that are its carrier's defaults. The others come from its block, or from the number that it extends"}
         aging_until: {type: string, format: date}
         last_released: {type: string, format: date, description: "It may have another subscriber since then"}
         subscriber: {$ref: "#/components/schemas/Subscriber"}
@@ -1100,10 +1106,9 @@ components:
         port_code: {$ref: "#/components/schemas/PortCode"}
         last_carrier: {$ref: "#/components/schemas/CarrierName", description: "Who released an aging number; for those who see `subscriber`"}
         stored: {type: boolean, description: It has public records of its own}
-        pool: {type: string, description: The prefix of the innermost open pool around it}
+        pool: {type: string, description: "The prefix of the innermost pool around it, if that is open"}
         published: {$ref: "#/components/schemas/Properties", description: "What DNS answers for a number without a holder, such as the `location` of its block"}
         delegated: {type: string, description: The prefix that is delegated to other name servers}
-        redirected: {type: string, description: The prefix whose DNAME redirects it}
         domain: {type: string, description: "Its name in DNS; for callers with credentials"}
     PortCode:
       type: object
