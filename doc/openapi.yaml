@@ -182,7 +182,9 @@ paths:
     post:
       operationId: allocateNumbers
       summary: Allocate numbers or blocks
-      description: Name the `numbers`, or let the registry choose `count` available ones that begin with `prefix`. Then no race is lost to another carrier.
+      description: |
+        Name the `numbers`, or let the registry choose `count` available ones that begin with `prefix`. Then no race is lost to another carrier. Numbers that are in use are never given out.
+        With `size`, the registry chooses blocks from a pool. Inside the caller's own block it assigns ranges of that size instead, up to 1,000 numbers in all.
       parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}, {$ref: "#/components/parameters/force"}, {$ref: "#/components/parameters/ttl"}]
       requestBody:
         required: true
@@ -196,6 +198,7 @@ paths:
                 count: {type: integer, minimum: 1, maximum: 1000}
                 size: {$ref: "#/components/schemas/Size"}
                 carrier: {$ref: "#/components/schemas/Ocn", description: The authority names the holder}
+                digits: {type: string, description: "The authority gives the length of a block's numbers, `11` or `10-13`. By default it is that of the pool or block around it, or else of the country"}
                 set: {$ref: "#/components/schemas/Values"}
       responses:
         "201": {$ref: "#/components/responses/Changed"}
@@ -214,11 +217,12 @@ paths:
     parameters: [{$ref: "#/components/parameters/country"}]
     post:
       operationId: releaseNumbers
-      summary: Release numbers or blocks; they begin to age
+      summary: Release numbers, or withdraw blocks
+      description: A number ages. The unassigned numbers of a block follow the block around it, or else age. Its assigned numbers stay as they are, and the warning `numbers-stay` counts them.
       parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}]
       requestBody:
         required: true
-        content: {application/json: {schema: {type: object, required: [numbers], properties: {numbers: {$ref: "#/components/schemas/Selectors"}, force: {type: boolean, description: Needed for a block that routes calls}, inside: {type: boolean, description: "Also release the numbers, smaller blocks and extensions that depend on them"}}}}}
+        content: {application/json: {schema: {type: object, required: [numbers], properties: {numbers: {$ref: "#/components/schemas/Selectors"}, force: {type: boolean, description: Needed for a block that routes calls}}}}}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
         default: {$ref: "#/components/responses/Problem"}
@@ -234,6 +238,28 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Changed"}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/transfers:
+    parameters: [{$ref: "#/components/parameters/country"}]
+    post:
+      operationId: transferBlocks
+      summary: Transfer blocks to another carrier
+      description: By the authority. The values of the blocks are cleared. Assigned numbers keep their carrier and their routes, and the warning `numbers-stay` counts those that are left behind.
+      parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}, {$ref: "#/components/parameters/force"}, {$ref: "#/components/parameters/ttl"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [numbers, from, ocn]
+              properties:
+                numbers: {$ref: "#/components/schemas/Selectors", description: Only blocks}
+                from: {$ref: "#/components/schemas/Ocn", description: Refused unless they are allocated to this carrier}
+                ocn: {$ref: "#/components/schemas/Ocn", description: The new carrier}
+                set: {$ref: "#/components/schemas/Values"}
+      responses:
+        "200": {$ref: "#/components/responses/Changed"}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/spelling:
     get:
       operationId: readSpelling
@@ -245,7 +271,7 @@ paths:
         - {$ref: "#/components/parameters/country"}
       responses:
         "200":
-          description: The numbers and blocks that it stands for
+          description: "For `text`, one item: a number, `PREFIX*` or `FIRST..LAST`"
           content:
             application/json:
               schema:
@@ -254,6 +280,9 @@ paths:
                 properties:
                   numbers: {type: array, items: {type: string}}
                   formatted: {$ref: "#/components/schemas/Formatted"}
+                  first: {type: string, description: "The first number of `text`. Absent, like `last` and `count`, for a block whose numbers do not have one known length"}
+                  last: {type: string}
+                  count: {type: integer}
         default: {$ref: "#/components/responses/Problem"}
   /v1/available:
     parameters: [{$ref: "#/components/parameters/country"}]
@@ -326,7 +355,7 @@ paths:
               required: [numbers]
               properties:
                 numbers: {$ref: "#/components/schemas/Selectors", description: All of one losing carrier}
-                pin: {type: string, description: For one number}
+                pin: {type: string, description: "That of the number, or one that was set for all the numbers in one call"}
                 code: {type: string}
                 from: {$ref: "#/components/schemas/Ocn", description: Refused unless this carrier holds them. The authority must give it}
                 to: {$ref: "#/components/schemas/Ocn", description: The authority names the gaining carrier}
@@ -566,7 +595,7 @@ paths:
     patch:
       operationId: updatePool
       summary: Create or change a pool
-      description: By the authority. A merge patch (RFC 7396). To close a pool that does not exist is 404.
+      description: By the authority. A merge patch (RFC 7396). To close a prefix that is in no pool is 404, unless the call gives another member.
       parameters: [{name: prefix, in: path, required: true, schema: {type: string}}, {$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Pool"}}}}
       responses:
@@ -600,6 +629,16 @@ paths:
         "200": {description: The carrier, content: {application/json: {schema: {$ref: "#/components/schemas/Carrier"}}}}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/carriers/{ocn}/merge:
+    parameters: [{name: ocn, in: path, required: true, schema: {$ref: "#/components/schemas/Ocn"}}]
+    post:
+      operationId: mergeCarrier
+      summary: Rename all that a carrier has to its successor
+      description: By the successor or the authority. Values, PINs, locks and open orders stay. It works in batches, and can be repeated. In the result, `changed` counts allocations and assignments, and `successor` is the OCN.
+      parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}]
+      responses:
+        "200": {$ref: "#/components/responses/Progress"}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/authority:
     get:
       operationId: getAuthority
@@ -1030,7 +1069,7 @@ components:
     Ocn: {type: string, pattern: "^[0-9A-Z]{1,16}$", description: The id of a carrier}
     Size: {type: integer, enum: [1, 10, 100, 1000, 10000], default: 1, description: "1 for numbers, otherwise blocks of so many"}
     ActionId: {type: string, description: "Names one request, UPDATE, import or undo, with all its slots. It is never used again, also after a restore"}
-    Selectors: {type: array, description: "Numbers, blocks and ranges, each once. The parts of a range count towards the limit. Except in an allocation or reservation, a part that no block covers stands for what is stored in it. With a PIN, at most 16", minItems: 1, maxItems: 1000, items: {type: string}, examples: [["+12015550123", "+1201556*", "+12015570130..+12015570149"]]}
+    Selectors: {type: array, description: "Numbers, blocks and ranges. A range stands for each of its numbers, and so does a block of one length in a port or port code. In all there are at most 1,000 numbers and blocks, each named once", minItems: 1, maxItems: 1000, items: {type: string}, examples: [["+12015550123", "+1201556*", "+12015570130..+12015570149"]]}
     Formatted: {type: array, description: "`numbers`, with the digits grouped for reading", items: {type: string}}
     Warnings: {type: array, description: "After the first 1,000, the rest are summarized in one warning for each code. A repeated call has none", items: {$ref: "#/components/schemas/Warning"}}
     Warning:
@@ -1058,7 +1097,7 @@ components:
       patternProperties: {"^x-": {type: [string, "null"]}}
     Subscriber:
       type: object
-      description: Not public; the whois data.
+      description: Not public; the whois data. A block has none.
       properties:
         assignee: {type: [string, "null"]}
         zip: {type: [string, "null"]}
@@ -1071,7 +1110,7 @@ components:
       properties:
         properties: {$ref: "#/components/schemas/Properties"}
         subscriber: {$ref: "#/components/schemas/Subscriber"}
-        pin: {type: [string, "null"], description: "A new PIN, or `random`. A block has none"}
+        pin: {type: [string, "null"], description: "A new PIN for all the numbers of the call, or `random` for a different one for each of up to 16 numbers and ranges. A block has none"}
         locks: {$ref: "#/components/schemas/Locks"}
         reserved: {type: [string, "null"], description: "The authority closes a number or block that has no holder, and says why. With `force` also an aging one, or a part of a carrier's block"}
         current_pin: {type: string, description: A carrier shows it to lock a number for its subscriber}
@@ -1207,7 +1246,7 @@ components:
       type: object
       properties:
         prefix: {type: string, readOnly: true}
-        open: {type: boolean, default: true}
+        open: {type: boolean, description: "The innermost pool decides. Without it, a new pool is as open or closed as the one around it, and open if there is none"}
         digits: {type: string, description: "`11` or `10-13`. Without it a pool has the length of the pool around it, or takes that of its country if that has only one, and is refused otherwise"}
         example: {type: string, readOnly: true, description: Shows how its numbers are grouped, examples: ["+44 20 7946 2222"]}
         block_digits: {type: integer, description: The shortest prefix of a carrier's block}
@@ -1231,11 +1270,12 @@ components:
         website: {type: [string, "null"]}
         frozen: {type: boolean}
         successor: {type: [string, "null"]}
-        port_route: {type: [string, "null"], description: The route of a port that sets neither route nor lrn}
-        port_lrn: {type: [string, "null"], description: The routing number of such a port}
+        port_route: {type: [string, "null"], description: "The default route, for its numbers that have no other"}
+        port_lrn: {type: [string, "null"], description: "The default routing number, for its ported numbers and its blocks inside another carrier's"}
         pending_limit: {type: [integer, "null"], description: "Numbers in its pending orders; 10,000 by default"}
         quota_percent: {type: [integer, "null"]}
         guesses: {type: [integer, "null"], description: Its daily allowance of wrong PINs; 100 by default}
+        warnings: {$ref: "#/components/schemas/Warnings", readOnly: true}
     Key:
       type: object
       required: [name]

@@ -120,7 +120,7 @@ describe_example(struct tn number, const char *digits)
 	if (digits != NULL && pool_digits_read(&range, blob_of_text(digits)))
 		lengths = 1u << range.min;
 	else if (phone_country_of(&country, text))
-		lengths = phone_lengths(&country, true);
+		lengths = phone_length_mask(&country, true);
 	while (lengths >> tn_count(number) > 1 && tn_push(&number, 2))
 		continue;
 	return http_formatted((struct subject){ .tn = number });
@@ -459,7 +459,7 @@ supply_digits(struct http_call *call, struct tn prefix)
 		return http_refuse_no_zone(call);
 	(void)tn_digits(text, prefix);
 	const uint32_t lengths = phone_country_of(&country, text) ?
-	    phone_lengths(&country, false) :
+	    phone_length_mask(&country, false) :
 	    0;
 	for (unsigned n = count; n <= TN_DIGITS_MAX; n++) {
 		if (lengths == 1u << n) {

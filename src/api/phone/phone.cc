@@ -91,7 +91,7 @@ number_of(const string &digits)
 }
 
 uint32_t
-phone_lengths(const struct country *country, bool only_subscribers)
+phone_length_mask(const struct country *country, bool only_subscribers)
 {
 	PhoneNumber number;
 	uint32_t lengths = 0;
@@ -151,7 +151,7 @@ phone_read_national(char out[PHONE_TEXT], const struct country *country,
 static string
 complete(const struct country *country, const string &prefix)
 {
-	const uint32_t lengths = phone_lengths(country, true);
+	const uint32_t lengths = phone_length_mask(country, true);
 	string longest = prefix;
 
 	for (string digits = prefix + '2'; lengths >> digits.size() != 0;

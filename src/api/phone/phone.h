@@ -30,7 +30,8 @@ bool phone_country_of(struct country *out, const char *digits);
 
 /* The lengths of a country's numbers, with its code: bit n for n digits.
  * @param only_subscribers count only fixed-line and mobile numbers. */
-uint32_t phone_lengths(const struct country *country, bool only_subscribers);
+uint32_t phone_length_mask(const struct country *country,
+    bool only_subscribers);
 
 /* Whether a number is in a part of its country's plan that is in use. */
 bool phone_is_valid(const char *digits);

@@ -69,7 +69,28 @@ read_written(struct written *out, struct blob text, struct reason *reason)
 
 /* --- lengths */
 
-/* The lengths that the pools allow, as in phone_lengths; 0: they name none. */
+bool
+phone_lengths(struct digits_range *out, struct tn prefix)
+{
+	char digits[TN_DIGITS_MAX + 1];
+	struct country country;
+
+	*out = (struct digits_range){ 0, 0 };
+	(void)tn_digits(digits, prefix);
+	if (!phone_country_of(&country, digits))
+		return false;
+	const uint32_t lengths = phone_length_mask(&country, false);
+	for (unsigned n = tn_count(prefix) + 1; n <= TN_DIGITS_MAX; n++) {
+		if ((lengths >> n & 1) == 0)
+			continue;
+		if (out->min == 0)
+			out->min = n;
+		out->max = n;
+	}
+	return out->max != 0;
+}
+
+/* The lengths that the pools allow, as in phone_length_mask; 0: they name none. */
 static uint32_t
 pool_lengths(const struct dial_plan *plan, const char *digits)
 {
@@ -93,7 +114,7 @@ check_length(const struct dial_plan *plan, const char *digits,
 	if (pool == 0 && !phone_country_of(&country, digits))
 		return true;
 	const uint32_t lengths = pool != 0 ? pool :
-					     phone_lengths(&country, false);
+					     phone_length_mask(&country, false);
 	if ((lengths >> n & 1) != 0)
 		return true;
 	reason_set(reason, "+%s has too %s digits for its %s", digits,
@@ -119,7 +140,7 @@ check_range_end(const struct dial_plan *plan, struct tn end,
 	if (pool_lengths(plan, digits) != 0)
 		return check_length(plan, digits, reason);
 	if (!phone_country_of(&country, digits) ||
-	    phone_lengths(&country, true) >> n <= 1)
+	    phone_length_mask(&country, true) >> n <= 1)
 		return true;
 	snprintf(longer, sizeof longer, "%s0", digits);
 	if (phone_is_valid(digits) || !phone_is_valid(longer))

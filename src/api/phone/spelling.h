@@ -42,6 +42,11 @@ MUST_CHECK enum status spelling_parse(struct range *out, struct blob text,
 MUST_CHECK enum status spelling_parse_prefix(struct tn *out, struct blob text,
     const struct dial_plan *plan, struct reason *reason);
 
+/* Find the least and greatest length of the numbers with a prefix, by its
+ * country alone. The prefix itself is not one of them.
+ * @return false: the country is unknown, or has no longer numbers. */
+bool phone_lengths(struct digits_range *out, struct tn prefix);
+
 /* Write "+44 20 7946 0123" or "+44 20 7946*". @return out. */
 char *spelling_format(char out[PHONE_TEXT], struct subject subject);
 
