@@ -8,7 +8,6 @@
 #include "model/lrn.h"
 #include "dns/name.h"
 #include "dns/rdata.h"
-#include "model/naptr.h"
 #include "model/route_template.h"
 #include "model/rrset.h"
 
@@ -288,20 +287,6 @@ pending_limit_read(unsigned *out, struct blob value)
 	return read_number(out, value, 0, 999999999);
 }
 
-/* Whether a template gives a valid route for any number. */
-static bool
-is_route(struct blob value)
-{
-	uint8_t rdata[ROUTE_RDATA_MAX];
-	struct writer w = writer_make(rdata, sizeof rdata);
-	struct reason reason;
-
-	return value.len > 0 && value.data[0] != '!' &&
-	    route_template_encode(&w, value) == NULL &&
-	    naptr_check_number((struct blob){ rdata, writer_len(&w) },
-		tn_of_nibbles(0x12015550123, 11), &reason) == OK;
-}
-
 bool
 guesses_read(unsigned *out, struct blob value)
 {
@@ -371,7 +356,9 @@ value_error(enum value_kind kind, struct blob value)
 	case VALUE_COUNT:
 		return pending_limit_read(&n, value) ? NULL : "a count";
 	case VALUE_ROUTE:
-		return is_route(value) ? NULL : "a URI like sip:{number}@host";
+		return route_template_fits_all(value) ?
+		    NULL :
+		    "a URI like sip:{number}@host";
 	case VALUE_RANGE:
 		return pool_digits_read(&range, value) ?
 		    NULL :

@@ -63,8 +63,6 @@ inherit_category(uint16_t type, struct blob rdata)
 	if (!attribute_read(&attribute, rdata) ||
 	    attribute.id == ATTRIBUTE_LOCK)
 		return hash_of(type, rdata);
-	if (attribute.id == ATTRIBUTE_DONOR)
-		return CATEGORY_DONOR;
 	return attribute.id == ATTRIBUTE_LRN ? CATEGORY_LRN :
 					       hash_of(type, attribute.name);
 }

@@ -26,7 +26,6 @@ enum {
 	CATEGORY_ROUTE_BIT = 1, /* set in all categories of NAPTR records */
 	CATEGORY_CALL_ROUTE = CATEGORY_ROUTE_BIT,
 	CATEGORY_LRN = 2 | CATEGORY_ROUTE_BIT,
-	CATEGORY_DONOR = 2, /* donor=, which no stored name inherits */
 };
 
 /*

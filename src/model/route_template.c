@@ -94,6 +94,25 @@ route_template_encode(struct writer *out, struct blob text)
 	return NULL;
 }
 
+bool
+route_template_fits_all(struct blob text)
+{
+	/* Digits matter only by their count and, in an address or a port, by
+	 * their value. So it is enough to try the extremes. */
+	const struct tn least = tn_of_nibbles(0x10000, 5);
+	const struct tn greatest = tn_of_nibbles(0x999999999999999,
+	    TN_DIGITS_MAX);
+	uint8_t bytes[ROUTE_RDATA_MAX];
+	struct writer w = writer_make(bytes, sizeof bytes);
+	struct reason reason;
+
+	if (begins_with(text, "!") || route_template_encode(&w, text) != NULL)
+		return false;
+	const struct blob rdata = { bytes, writer_len(&w) };
+	return naptr_check_number(rdata, least, &reason) == OK &&
+	    naptr_check_number(rdata, greatest, &reason) == OK;
+}
+
 /* Write a replacement with placeholders in place of its references. */
 static bool
 decode_uri(char out[ROUTE_TEXT_MAX], struct blob uri, unsigned n_groups)

@@ -24,6 +24,10 @@ enum {
  */
 const char *route_template_encode(struct writer *out, struct blob text);
 
+/* Whether text is a template, and not a regular expression, that gives a valid
+ * URI for numbers of any length and with any digits. */
+bool route_template_fits_all(struct blob text);
+
 /* The template of a NAPTR record. @return false: no template expresses this
  * record. */
 bool route_template_decode(char out[ROUTE_TEXT_MAX], struct blob rdata);

@@ -2,6 +2,8 @@ EXTRA_DIST += src/zone/README.md
 
 noinst_LIBRARIES += src/libzone.a
 src_libzone_a_SOURCES = \
+	src/zone/carrier_table.c \
+	src/zone/carrier_table.h \
 	src/zone/carrier_usage.c \
 	src/zone/carrier_usage.h \
 	src/zone/chain.c \

@@ -6,14 +6,16 @@
  * name adds its own records and drops these inherited ones:
  *
  * - those in a category in which it has a record (model/inherit.h);
- * - donor=;
  * - if it has route=own, all NAPTR records and lrn=;
  * - a NAPTR with the same order and preference as its own, because a client
  *   would pick either;
  * - all of a type, if the merged RRset would exceed the limits of standard
  *   secondaries.
  *
- * The merged RRset gets the lowest TTL. Any thread may call this.
+ * The holder's defaults come last, with the TTL of its ocn=. Order and
+ * preference never hide them: a carrier cannot check a new default against each
+ * of its numbers. The merged RRset gets the lowest TTL. Any thread may call
+ * this.
  */
 #include "zone/image.h"
 
@@ -21,6 +23,8 @@
 #include "base/compiler.h"
 #include "dns/rdata.h"
 #include "model/inherit.h"
+#include "model/numbering.h"
+#include "zone/carrier_table.h"
 #include "zone/region_layout.h"
 
 #include <string.h>
@@ -94,6 +98,10 @@ sent_len(const struct image_rrset *rrset)
 
 	for (unsigned i = 0; i < rrset->n_parts; i++)
 		len += part_sent_len(&rrset->parts[i]);
+	if (rrset->route_len > 0)
+		len += TEMPLATE_RECORD_HEAD + (size_t)rrset->route_len;
+	if (rrset->lrn_len > 0)
+		len += TEMPLATE_RECORD_HEAD + (size_t)rrset->lrn_len;
 	return len;
 }
 
@@ -105,7 +113,8 @@ overrides(const struct template *name, const struct template_rrset *own,
 {
 	const uint64_t category = template_category(inherited);
 
-	if (category == CATEGORY_DONOR ||
+	if ((category == CATEGORY_LRN &&
+		(name->flags & TEMPLATE_HAS_LRN) != 0) ||
 	    (category == CATEGORY_CALL_ROUTE &&
 		(name->flags & TEMPLATE_HAS_CALL_ROUTE) != 0) ||
 	    ((category & CATEGORY_ROUTE_BIT) != 0 &&
@@ -166,6 +175,75 @@ add_part(struct image_rrset *rrset, const struct template_rrset *entry,
 		rrset->ttl = entry->ttl;
 }
 
+static bool
+may_have_defaults(const struct image_node *node)
+{
+	return node->version->carriers != 0 && node->defaults != DEFAULTS_NONE;
+}
+
+/* Count a default record of len bytes, unless the RRset has no space for it.
+ * @return len, or 0. */
+static uint16_t
+count_default(struct image_rrset *rrset, size_t len, uint32_t ttl)
+{
+	if (len == 0)
+		return 0;
+	if (rrset->count == 0) {
+		rrset->n_parts = 0;
+		rrset->ttl = ttl;
+	} else if (rrset->count == RRSET_RECORDS_MAX ||
+	    sent_len(rrset) + TEMPLATE_RECORD_HEAD + len > RRSET_SENT_MAX) {
+		return 0;
+	}
+	rrset->count++;
+	if (ttl < rrset->ttl)
+		rrset->ttl = ttl;
+	return (uint16_t)len;
+}
+
+/* Add the holder's defaults to a TXT or NAPTR RRset, in the categories in which
+ * neither the name nor its sources have a record. */
+static void
+add_defaults(struct image_rrset *rrset, const struct image_node *node)
+{
+	enum {
+		STOP = TEMPLATE_OWN_ROUTE | TEMPLATE_HAS_CUT | TEMPLATE_IS_ALIAS
+	};
+	const struct template *held = NULL; /* the innermost one with ocn= */
+	unsigned n_rrsets = 0;
+	unsigned flags = 0;
+
+	for (unsigned i = node->first; i < node->end; i++) {
+		const struct template *source = node->data[i].template;
+		flags |= source->flags;
+		n_rrsets += source->n_rrsets;
+		if (source->holder != 0)
+			held = source;
+	}
+	const bool needs_route = rrset->type == TYPE_NAPTR &&
+	    (flags & (STOP | TEMPLATE_HAS_CALL_ROUTE)) == 0;
+	const bool needs_lrn = node->defaults == DEFAULTS_ALL &&
+	    (flags & (STOP | TEMPLATE_HAS_LRN)) == 0;
+	if ((!needs_route && !needs_lrn) || held == NULL ||
+	    n_rrsets == NODE_TYPES_MAX)
+		return;
+	const struct carrier_defaults *defaults =
+	    carrier_table_find(node->version, template_holder(held));
+	if (defaults == NULL)
+		return;
+	const struct template_rrset *txt = entry_find(held, TYPE_TXT);
+	ensure(txt != NULL);
+	rrset->route = defaults->route;
+	if (needs_route)
+		rrset->route_len = count_default(rrset, defaults->route_len,
+		    txt->ttl);
+	if (needs_lrn) {
+		const size_t len = carrier_defaults_lrn(rrset->lrn, defaults,
+		    rrset->type, node->tn);
+		rrset->lrn_len = count_default(rrset, len, txt->ttl);
+	}
+}
+
 bool
 image_rrset(const struct image_node *node, uint16_t type,
     struct image_rrset *out)
@@ -174,6 +252,10 @@ image_rrset(const struct image_node *node, uint16_t type,
 
 	out->type = type;
 	out->count = 0;
+	out->route_len = 0;
+	out->lrn_len = 0;
+	if (type == TYPE_NUMBERING)
+		return false;
 	for (unsigned i = node->first; i < node->end; i++) {
 		const struct image_data *data = &node->data[i];
 		entry = entry_find(data->template, type);
@@ -184,7 +266,9 @@ image_rrset(const struct image_node *node, uint16_t type,
 	}
 	out->n_own = entry != NULL && !node->is_derived ? entry->count : 0;
 	out->tn = node->tn;
-	out->serial = node->serial;
+	out->serial = node->version->serial;
+	if (may_have_defaults(node) && template_has_keys(type))
+		add_defaults(out, node);
 	return out->count > 0;
 }
 
@@ -194,6 +278,8 @@ image_rrset_next(const struct image_node *node, uint32_t *cursor,
 {
 	for (;;) {
 		uint32_t lowest = UINT32_MAX; /* type from the cursor on */
+		if (*cursor <= TYPE_NAPTR && may_have_defaults(node))
+			lowest = TYPE_NAPTR;
 		for (unsigned i = node->first; i < node->end; i++) {
 			const struct template *template = node->data[i]
 							      .template;
@@ -241,6 +327,17 @@ part_emit(const struct image_part *part, struct tn tn,
 	return out;
 }
 
+static uint8_t *
+default_emit(const uint8_t *rdata, uint16_t len,
+    const uint8_t head[TEMPLATE_RECORD_HEAD - 2], uint8_t *out)
+{
+	memcpy(out, head, TEMPLATE_RECORD_HEAD - 2);
+	out += TEMPLATE_RECORD_HEAD;
+	put_u16(out - 2, len);
+	memcpy(out, rdata, len);
+	return out + len;
+}
+
 size_t
 image_emit(const struct image_rrset *rrset, uint16_t owner_offset, uint8_t *out,
     size_t cap)
@@ -256,6 +353,10 @@ image_emit(const struct image_rrset *rrset, uint16_t owner_offset, uint8_t *out,
 	put_u32(head + 6, rrset->ttl);
 	for (unsigned i = rrset->n_parts; i > 0; i--)
 		p = part_emit(&rrset->parts[i - 1], rrset->tn, head, p);
+	if (rrset->route_len > 0)
+		p = default_emit(rrset->route, rrset->route_len, head, p);
+	if (rrset->lrn_len > 0)
+		p = default_emit(rrset->lrn, rrset->lrn_len, head, p);
 	if (rrset->type == TYPE_SOA && p - out > SOA_TAIL_LEN)
 		put_u32(p - SOA_TAIL_LEN, rrset->serial);
 	return (size_t)(p - out);
@@ -267,7 +368,7 @@ read_inherited(const struct image_node *node, struct arena *arena)
 {
 	struct image_rrset rrset UNINITIALIZED;
 	uint32_t cursor = 0;
-	size_t n = 0;
+	size_t n = 3; /* the default route, lrn= and its NAPTR */
 	struct blob out;
 
 	for (unsigned i = node->first; i < node->end; i++)
@@ -301,11 +402,11 @@ image_node_read(const struct image_node *node, struct arena *arena,
 
 	*out = (struct node){ 0 };
 	if (n > 0 && !node->is_derived)
-		out->rrsets = data_expand(node->data[node->end - 1], node->tn,
-		    arena);
-	if (n > 1)
+		out->rrsets = data_expand_served(node->data[node->end - 1],
+		    node->tn, arena);
+	if (n > 1 || (n == 1 && may_have_defaults(node)))
 		out->inherited = read_inherited(node, arena);
 	else if (n == 1 && node->is_derived)
-		out->inherited = data_expand(node->data[node->first], node->tn,
-		    arena);
+		out->inherited = data_expand_served(node->data[node->first],
+		    node->tn, arena);
 }

@@ -68,6 +68,16 @@ find_cut(struct finder *f, unsigned n)
 	return false;
 }
 
+/* The data of '*' below the apex, if that is the prefix. Whether '*' below
+ * digits exists is left to the second pass, even if it is stored. */
+static uint32_t
+apex_asterisk(const struct finder *f, unsigned depth)
+{
+	if (f->used + depth > 0)
+		return 0;
+	return digit_node_get(f->node, GROUP_WILDCARDS, KEY_SELF);
+}
+
 /*
  * The name does not exist: find its closest encloser among the digits, and the
  * wildcard below that (RFC 4592 3.3.1).
@@ -88,7 +98,7 @@ find_wildcard(struct finder *f, unsigned deepest)
 		return;
 	}
 	unsigned key = near_key(f->qname->tn, f->used, depth);
-	uint32_t asterisk = digit_node_get(f->node, GROUP_WILDCARDS, key);
+	uint32_t asterisk = apex_asterisk(f, depth);
 	if (asterisk != 0) {
 		set(f, MATCH_WILDCARD, asterisk, labels);
 		return;
@@ -98,9 +108,9 @@ find_wildcard(struct finder *f, unsigned deepest)
 	static const uint8_t ASTERISK[] = { 1, '*' };
 	const struct leaf *exact = NULL;
 	uint32_t trie = digit_node_get(f->node, GROUP_TRIES, key);
-	bool is_empty = trie_encloser(f->base, trie,
-			    (struct blob){ ASTERISK, sizeof ASTERISK },
-			    &exact) != 0;
+	bool is_empty = trie != 0 &&
+	    trie_encloser(f->base, trie,
+		(struct blob){ ASTERISK, sizeof ASTERISK }, &exact) != 0;
 	set(f, is_empty ? MATCH_EMPTY : MATCH_NONE, 0, labels);
 }
 
@@ -189,7 +199,7 @@ find_other(struct finder *f, unsigned depth)
 	struct blob rest = { owner.data + digits_len, owner.len - digits_len };
 	unsigned key = near_key(f->qname->tn, f->used, depth);
 	uint32_t trie = digit_node_get(f->node, GROUP_TRIES, key);
-	uint32_t asterisk = digit_node_get(f->node, GROUP_WILDCARDS, key);
+	uint32_t asterisk = apex_asterisk(f, depth);
 	const struct leaf *exact = NULL;
 	size_t known = trie_encloser(f->base, trie, rest, &exact);
 
@@ -256,38 +266,19 @@ find_stored(struct finder *f, const struct image_version *version)
 
 /* --- what is served */
 
-/* The digits= of the innermost pool that covers the first n digits of tn. */
-static struct digits_range
-find_digits(const struct image_version *version, struct tn tn, unsigned n)
+/* What is stored at the first n digits of tn. @param path the nodes along tn. */
+static inline struct stored
+stored_at(const uint8_t *base, const struct digit_node *const *path,
+    struct tn tn, unsigned n)
 {
-	struct digits_range digits = { 0 };
+	const struct digit_node *above = path[(n - 1) / DIGIT_NODE_SPAN];
+	const struct digit_node *node = prefix_node(base, above, tn, n);
 
-	for (; n > 0 && digits.max == 0; n--) {
-		if ((version->pool_prefix_mask >> n & 1) != 0)
-			pool_digits_set(&digits,
-			    position_pool(version, tn_prefix(tn, n)));
-	}
-	return digits;
-}
-
-/* Find the records of '*' below the first n digits of node->tn.
- * @return as inheritance_asterisk. */
-static inline struct inheritance
-serve_asterisk(const struct image_version *version,
-    const struct digit_node *const *path, struct inheritance outer,
-    struct image_node *node, unsigned n)
-{
-	const uint8_t *base = version_base(version);
-	const uint32_t number = prefix_number(path[(n - 1) / DIGIT_NODE_SPAN],
-	    node->tn, n);
-	struct stored stored = { .number = data_at(base, number),
+	return (struct stored){
+		.number = data_at(base, prefix_number(above, tn, n)),
 		.block = data_at(base,
-		    prefix_get(path[n / DIGIT_NODE_SPAN], GROUP_WILDCARDS,
-			node->tn, n)) };
-
-	if (number != 0)
-		stored.digits = find_digits(version, node->tn, n);
-	return inheritance_asterisk(outer, node, &stored, n);
+		    prefix_get(node, GROUP_WILDCARDS, tn, n)),
+	};
 }
 
 /* Bit i is set if a number or block is stored at the first i digits of tn, for
@@ -315,44 +306,52 @@ find_stored_above(const struct digit_node *const *path, struct tn tn,
 	return found & ((1u << n) - 2);
 }
 
+/* What to find at a prefix. */
+enum target {
+	TARGET_NUMBER,
+	TARGET_ASTERISK,
+	TARGET_BLOCK, /* as TARGET_ASTERISK, but see image_get_answer */
+};
+
 /*
  * Find the records of a prefix that exists, or of '*' below it.
  * @param path the nodes along node->tn. @param n at least 1 digit of it.
  * @return false if there are none.
  */
 static bool
-serve(const struct image_version *version, const struct digit_node *const *path,
-    struct image_node *node, unsigned n, bool is_asterisk)
+serve(const struct digit_node *const *path, struct image_node *node, unsigned n,
+    enum target target)
 {
+	const uint8_t *base = version_base(node->version);
 	struct inheritance outer = { 0 };
 
-	for (unsigned above = find_stored_above(path, node->tn, n); above != 0;
-	     above &= above - 1)
-		outer = serve_asterisk(version, path, outer, node,
-		    (unsigned)__builtin_ctz(above));
-	if (is_asterisk) {
-		(void)serve_asterisk(version, path, outer, node, n);
-		return node->first < node->end;
+	for (unsigned left = find_stored_above(path, node->tn, n) | 1u << n;
+	     left != 0; left &= left - 1) {
+		const unsigned i = (unsigned)__builtin_ctz(left);
+		const struct stored stored = stored_at(base, path, node->tn, i);
+		if (i == n && target == TARGET_NUMBER)
+			return inheritance_number(outer, node, &stored, n);
+		if (i == n && target == TARGET_BLOCK &&
+		    inheritance_block_is_first(outer, &stored, n))
+			return inheritance_select(inheritance_add(outer, node,
+						      stored.block),
+			    node, false);
+		outer = inheritance_asterisk(outer, node, &stored, i);
 	}
-	struct stored stored = {
-		.number = data_at(version_base(version),
-		    prefix_number(path[(n - 1) / DIGIT_NODE_SPAN], node->tn, n))
-	};
-	if (stored.number.template == NULL && outer.first < outer.end)
-		stored.digits = find_digits(version, node->tn, n);
-	return inheritance_number(outer, node, &stored, n);
+	/* A national routing number takes its context from the wildcard, not
+	 * from the query: a secondary has only the wildcard. */
+	if (node->defaults == DEFAULTS_ALL)
+		node->tn = tn_prefix(node->tn, n);
+	return node->first < node->end;
 }
 
 /* Set node to the records of a name that inherits nothing.
  * @param data 0: none. */
 static void
-serve_alone(const struct image_version *version, struct image_node *node,
-    uint32_t data)
+serve_alone(struct image_node *node, uint32_t data)
 {
-	node->data[0] = data_at(version_base(version), data);
-	node->first = 0;
-	node->end = data != 0;
-	node->is_derived = false;
+	inheritance_alone((struct inheritance){ 0 }, node,
+	    data_at(version_base(node->version), data));
 }
 
 void
@@ -364,7 +363,7 @@ image_find(const struct image_version *version, const struct qname *qname,
 	};
 
 	out->node.tn = qname->tn;
-	out->node.serial = version->serial;
+	out->node.version = version;
 	find_stored(&f, version);
 	/* Only digits and their '*' inherit. Are they the closest encloser? */
 	const unsigned n = out->encloser_labels < qname->n_digits ?
@@ -374,8 +373,9 @@ image_find(const struct image_version *version, const struct qname *qname,
 		qname->owner.len - 2 * n };
 	if (n == 0 || out->kind == MATCH_CUT ||
 	    out->encloser_labels > n + is_asterisk(rest)) {
-		serve_alone(version, &out->node, f.data);
-	} else if (!serve(version, f.path, &out->node, n, rest.len > 0)) {
+		serve_alone(&out->node, f.data);
+	} else if (!serve(f.path, &out->node, n,
+		       rest.len > 0 ? TARGET_ASTERISK : TARGET_NUMBER)) {
 		return;
 	} else if (!starts_with_asterisk(rest)) {
 		out->kind = rest.len == 0 ? MATCH_EXACT : MATCH_WILDCARD;
@@ -384,13 +384,14 @@ image_find(const struct image_version *version, const struct qname *qname,
 		out->kind = is_asterisk(rest) ? MATCH_EXACT : MATCH_NONE;
 		out->encloser_labels = (uint8_t)(n + 1);
 		if (out->kind == MATCH_NONE)
-			serve_alone(version, &out->node, 0);
+			serve_alone(&out->node, 0);
 	}
 }
 
-bool
-image_find_exact(const struct image_version *version, struct blob owner,
-    struct image_node *out)
+/* @param wildcard the target if the name is '*' below digits. */
+static bool
+find_exact(const struct image_version *version, struct blob owner,
+    enum target wildcard, struct image_node *out)
 {
 	const struct digit_node *path[DIGIT_NODE_LEVELS] = { NULL };
 	struct tree_position pos;
@@ -398,21 +399,29 @@ image_find_exact(const struct image_version *version, struct blob owner,
 	position_of(&pos, owner);
 	const unsigned n = pos.digits;
 	out->tn = pos.tn;
-	out->serial = version->serial;
+	out->version = version;
 	if (pos.kind != POSITION_SLOT || n == 0) {
-		serve_alone(version, out, position_data(version, &pos));
+		serve_alone(out, position_data(version, &pos));
 		return out->first < out->end;
 	}
 	path[0] = position_node(version, pos.tn, 0);
-	for (unsigned i = 1; i <= n / DIGIT_NODE_SPAN; i++)
+	for (unsigned i = 1; i <= (n - 1) / DIGIT_NODE_SPAN; i++)
 		path[i] = prefix_node(version_base(version), path[i - 1],
 		    pos.tn, i * DIGIT_NODE_SPAN);
 	const unsigned siblings = prefix_digits(path[(n - 1) / DIGIT_NODE_SPAN],
 	    pos.tn, n - 1);
 	if ((siblings >> tn_digit(pos.tn, n - 1) & 1) != 0)
-		return serve(version, path, out, n, pos.rest.len > 0);
-	serve_alone(version, out, 0);
+		return serve(path, out, n,
+		    pos.rest.len > 0 ? wildcard : TARGET_NUMBER);
+	serve_alone(out, 0);
 	return false;
+}
+
+bool
+image_find_exact(const struct image_version *version, struct blob owner,
+    struct image_node *out)
+{
+	return find_exact(version, owner, TARGET_ASTERISK, out);
 }
 
 bool
@@ -458,12 +467,15 @@ image_get_answer(const struct image_version *version, struct blob owner,
 	if (owner.len > 0)
 		(void)e164_name_read(&qname.tn, owner.data, owner.len);
 	qname.n_digits = (uint8_t)tn_count(qname.tn);
-	image_find(version, &qname, &match);
-	if (match.kind == MATCH_CUT) {
-		image_get(version, owner, arena, out);
-		return;
+	const bool is_block = qname.n_labels == qname.n_digits + 1 &&
+	    blob_is(owner_last_label(owner), "*");
+	if (!is_block ||
+	    !find_exact(version, owner, TARGET_BLOCK, &match.node)) {
+		image_find(version, &qname, &match);
+		if (match.kind == MATCH_CUT)
+			(void)image_find_exact(version, owner, &match.node);
+		match.node.is_derived |= match.kind == MATCH_WILDCARD;
 	}
-	match.node.is_derived |= match.kind == MATCH_WILDCARD;
 	image_node_read(&match.node, arena, out);
 }
 

@@ -6,6 +6,7 @@
 #include "zone/image.h"
 
 #include "base/check.h"
+#include "model/carrier_defaults.h"
 #include "zone/digit_node.h"
 #include "zone/region_layout.h"
 
@@ -29,7 +30,6 @@ check_versions(const struct image *image)
 	ensure(current->self == image->current);
 	ensure(oldest->self == image->oldest && oldest->slot <= current->slot);
 	ensure(current->numbers <= current->names);
-	ensure(current->names <= current->records);
 }
 
 void
@@ -60,8 +60,6 @@ image_check_invariants(const struct image *image)
 	if (image->candidate != 0) {
 		version = ref_at(base, image->candidate);
 		ensure(version->self == image->candidate);
-		ensure((current->pool_prefix_mask &
-			   ~version->pool_prefix_mask) == 0);
 	}
 	ensure((image->intern.templates == 0) ==
 	    (image->usage_table.bytes == 0));
@@ -110,7 +108,7 @@ image_layout(void)
 	static const uint16_t ORDER = 1; /* reveals the byte order */
 	static const size_t SIZES[] = { IMAGE_LAYOUT, sizeof(struct image),
 		sizeof(struct image_version), sizeof(struct digit_node),
-		TEMPLATE_HEAD };
+		sizeof(struct carrier_defaults), TEMPLATE_HEAD };
 	uint32_t out = *(const uint8_t *)&ORDER;
 
 	for (size_t i = 0; i < sizeof SIZES / sizeof SIZES[0]; i++)
@@ -166,7 +164,7 @@ image_begin(struct image *image)
 		.numbers = current->numbers,
 		.names = current->names,
 		.records = current->records,
-		.pool_prefix_mask = current->pool_prefix_mask,
+		.carriers = current->carriers,
 	};
 	image->candidate = ref;
 	debug_check(image_check_invariants(image));

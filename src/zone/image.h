@@ -16,7 +16,8 @@
  *
  * The image stores only the records that updates added. Inherited records, and
  * the derived names that keep a block's wildcard effective, are computed at
- * read time (inheritance.h).
+ * read time (inheritance.h). The numbering record (model/numbering.h) is stored
+ * but not served: only image_get returns it.
  *
  * Everything lives in one region of memory that the caller supplies (region.h).
  * References are offsets into it, so it can be written to a file and mapped at
@@ -31,6 +32,7 @@
 #include "dns/name.h"
 #include "dns/tn.h"
 #include "model/changeset.h"
+#include "model/lrn.h"
 #include "model/rrset.h"
 #include "model/scope.h"
 #include "model/view.h"
@@ -132,7 +134,7 @@ struct image_usage {
 	size_t max;       /* size of the region, bytes */
 	uint64_t numbers; /* names that are numbers */
 	uint64_t names;   /* names with stored records */
-	uint64_t records; /* stored ones, not inherited or derived ones */
+	uint64_t records; /* see image_records */
 };
 /* Memory usage and counts of the current version. Engine thread only. */
 struct image_usage image_usage(const struct image *image);
@@ -170,7 +172,7 @@ enum status image_count_private(struct image *image, struct blob ocn,
 uint64_t image_slot(const struct image_version *version);
 uint32_t image_serial(const struct image_version *version);
 
-/* The number of stored records. */
+/* The number of stored records, without numbering records. */
 uint64_t image_records(const struct image_version *version);
 
 /* A query name at or below the apex (nameserver/qname.h makes it). */
@@ -190,14 +192,18 @@ struct image_data {
 /* The apex or a number, and its '*', for each prefix; and one other name. */
 enum { IMAGE_DEPTH_MAX = 2 * (TN_DIGITS_MAX + 1) + 1 };
 
+/* Which defaults of its holder apply to a name (inheritance.h). */
+enum image_defaults { DEFAULTS_NONE, DEFAULTS_ROUTE, DEFAULTS_ALL };
+
 /*
  * The records that a name serves: those of data[first] to data[end - 1], from
- * the outermost block that it inherits from to the name itself. Valid as long
- * as its version. The members are private.
+ * the outermost block that it inherits from to the name itself, and its
+ * holder's defaults. Valid as long as its version. The members are private.
  */
 struct image_node {
-	struct tn tn; /* the leading digits of the name */
-	uint32_t serial;
+	const struct image_version *version;
+	struct tn tn;     /* the leading digits of the name */
+	uint8_t defaults; /* enum image_defaults */
 	uint8_t first;
 	uint8_t end;
 	bool is_derived; /* all its records are inherited */
@@ -270,6 +276,11 @@ struct image_rrset {
 	/* private: */
 	uint32_t serial;
 	struct tn tn;
+	/* The rdata of the holder's defaults; a length of 0: not included. */
+	uint16_t route_len;
+	uint16_t lrn_len;
+	const uint8_t *route;
+	uint8_t lrn[LRN_RDATA_MAX];
 	unsigned n_parts;
 	struct image_part parts[IMAGE_DEPTH_MAX];
 };
@@ -311,20 +322,22 @@ void image_node_read(const struct image_node *node, struct arena *arena,
     struct node *out);
 
 /*
- * Read the records stored at a name, as image_node_read does.
+ * Read the records stored at a name, including its numbering record.
  * @param out empty if the name has none.
  */
 void image_get(const struct image_version *version, struct blob owner,
     struct arena *arena, struct node *out);
 
-/* The same, plus inherited records. A derived name has only those. */
+/* Read the records served at exactly this name, as image_node_read does. A
+ * derived name has only inherited ones. */
 void image_get_served(const struct image_version *version, struct blob owner,
     struct arena *arena, struct node *out);
 
 /*
  * The same, as a query would see them. If a wildcard matches the name, all its
  * records count as inherited. Below a zone cut only the name's own records
- * count.
+ * count. A stored block always yields what its unassigned numbers serve, even
+ * if its '*' is not served because its prefix is a number (inheritance.h).
  */
 void image_get_answer(const struct image_version *version, struct blob owner,
     struct arena *arena, struct node *out);

@@ -10,6 +10,13 @@
  * number of which it is an extension. It inherits nothing if its holder differs
  * from the source's, or if it is aging, reserved, an alias or a zone cut.
  *
+ * Defaults. A name that still has no call route serves its holder's default
+ * route (model/carrier_defaults.h). The default routing number applies in the
+ * same way, but only where the digits alone would lead a call elsewhere. Of the
+ * nested names that have the same holder, the outermost one decides: it must
+ * lie directly in another carrier's block, or be an assignment in no carrier's
+ * block whose origin is not its carrier.
+ *
  * Derived records. A wildcard does not match below an existing name (RFC 4592
  * 3.3.1). If *.1.5 is a block and 8.7.1.5 gets records, a standard DNS server
  * would no longer answer for the other numbers below 7.1.5. So an empty
@@ -19,17 +26,20 @@
  *	*.1.5    stored: a block         *.7.1.5  derived
  *	8.7.1.5  stored: a number        7.1.5    derived; otherwise NODATA
  *
- * A prefix that is shorter than the numbers of its pool is not a number, and
- * gets no derived records. Nor does anything at or below a zone cut.
+ * A prefix that is shorter than the numbers of its allocation is not a number,
+ * and gets no derived records. Nor does anything at or below a zone cut.
  *
- * The names below a number that has records depend on the pool's digits=:
+ * Lengths come from the numbering records (model/numbering.h). They decide what
+ * lies below a number that has records:
  *
- *	the number has                 the source of longer names is
- *	the maximum length             none: they do not exist
- *	less, but enough digits        the number: they are its extensions
- *	too few digits                 the number's own source
- *	any, and no pool has digits=   the same if that has its holder or the
- *	                               number is aging, else none
+ *	the number                            the source of longer names is
+ *	can have extensions                   the number
+ *	is shorter than others in its block   the number's own source
+ *	otherwise                             none: they do not exist
+ *
+ * The block *.N normally lies inside the number N. But if N is one of the
+ * block's own numbers, the block encloses N. The name *.N then serves what lies
+ * below N, which is nothing if the block has no longer numbers.
  *
  * For each prefix, call inheritance_number for the name itself, and
  * inheritance_asterisk for its '*' and to descend. Any thread may call this.
@@ -38,7 +48,7 @@
 #define ZONE_INHERITANCE_H
 
 #include "base/check.h"
-#include "model/attribute.h"
+#include "model/numbering.h"
 #include "zone/image.h"
 #include "zone/template.h"
 
@@ -53,8 +63,12 @@
 struct inheritance {
 	uint8_t first;
 	uint8_t end;
-	uint8_t n_rrsets;   /* total of the sources */
-	bool is_cut;        /* a zone cut is above */
+	uint8_t n_rrsets; /* total of the sources */
+	bool is_cut;      /* a zone cut is above */
+	uint8_t defaults; /* enum image_defaults */
+	/* the innermost lengths above: of an allocation, or of extensions */
+	uint8_t min;
+	uint8_t max;
 	const char *holder; /* the innermost template_holder above */
 };
 
@@ -71,8 +85,6 @@ inheritance_has_holder(struct inheritance inheritance, const char *holder)
 struct stored {
 	struct image_data number; /* at the name itself */
 	struct image_data block;  /* at '*' below it */
-	/* of the innermost pool that has digits=; max is 0 if none has */
-	struct digits_range digits;
 };
 
 static inline struct inheritance
@@ -90,8 +102,21 @@ inheritance_select(struct inheritance inheritance, struct image_node *node,
 {
 	node->first = inheritance.first;
 	node->end = inheritance.end;
+	node->defaults = inheritance.defaults;
 	node->is_derived = is_derived;
 	return inheritance.first < inheritance.end;
+}
+
+/* The defaults of a name whose holder differs from the one around it. */
+static inline enum image_defaults
+inheritance_defaults(struct inheritance outer, const struct template *own)
+{
+	if (own->holder == TEMPLATE_NOBODY || outer.is_cut)
+		return DEFAULTS_NONE;
+	const bool has_carrier_around = outer.defaults != DEFAULTS_NONE;
+	if (has_carrier_around || (own->flags & TEMPLATE_OTHER_ORIGIN) != 0)
+		return DEFAULTS_ALL;
+	return DEFAULTS_ROUTE;
 }
 
 /* Push the records of a name onto the stack, after those that it inherits. */
@@ -102,10 +127,10 @@ inheritance_add(struct inheritance outer, struct image_node *node,
 	const struct template *own = data.template;
 
 	require(own != NULL && outer.end < IMAGE_DEPTH_MAX);
-	bool inherits = outer.first < outer.end &&
-	    (own->holder == 0 ||
-		(inheritance_has_holder(outer, template_holder(own)) &&
-		    own->holder != TEMPLATE_NOBODY)) &&
+	const bool keeps_holder = own->holder == 0 ||
+	    (own->holder != TEMPLATE_NOBODY &&
+		inheritance_has_holder(outer, template_holder(own)));
+	const bool inherits = keeps_holder && outer.first < outer.end &&
 	    (own->flags & (TEMPLATE_HAS_CUT | TEMPLATE_IS_ALIAS)) == 0 &&
 	    (node->data[outer.end - 1].template->flags & TEMPLATE_IS_ALIAS) ==
 		0 &&
@@ -114,78 +139,111 @@ inheritance_add(struct inheritance outer, struct image_node *node,
 
 	node->data[out.end++] = data;
 	out.n_rrsets = (uint8_t)(out.n_rrsets + own->n_rrsets);
-	if (own->holder != 0)
+	if (!keeps_holder) {
 		out.holder = template_holder(own);
+		out.defaults = (uint8_t)inheritance_defaults(outer, own);
+	}
+	if (own->max != 0) {
+		out.min = own->min;
+		out.max = own->max;
+	}
 	return out;
 }
 
-/* Set node to records that inherit nothing, preserving the stack below them. */
+/* Set node to the records of a name that is neither a number nor a block, if it
+ * has any. It inherits nothing, and the stack below it is preserved. */
 static inline void
 inheritance_alone(struct inheritance outer, struct image_node *node,
     struct image_data data)
 {
-	(void)inheritance_select(inheritance_add(inheritance_none(outer), node,
-				     data),
-	    node, false);
+	require(outer.end < IMAGE_DEPTH_MAX);
+	node->data[outer.end] = data;
+	node->first = outer.end;
+	node->end = (uint8_t)(outer.end + (data.template != NULL));
+	node->defaults = DEFAULTS_NONE;
+	node->is_derived = false;
+}
+
+/* Whether the block at a prefix of n digits encloses the prefix itself. */
+static inline bool
+inheritance_block_is_first(struct inheritance outer,
+    const struct stored *stored, unsigned n)
+{
+	const struct template *block = stored->block.template;
+
+	return block != NULL &&
+	    numbering_has_prefix(&(struct numbering){ .digits = { block->min,
+							  block->max } },
+		n) &&
+	    !outer.is_cut && (block->flags & TEMPLATE_HAS_CUT) == 0;
 }
 
 /*
  * Set node to the records served at an existing prefix.
  * @param outer the result of inheritance_asterisk for the prefix's parent.
- * @param n length of the prefix.
+ * @param n length of the prefix, at least 1.
  * @return false: it has no records.
  */
 static inline bool
 inheritance_number(struct inheritance outer, struct image_node *node,
     const struct stored *stored, unsigned n)
 {
+	if (inheritance_block_is_first(outer, stored, n))
+		outer = inheritance_add(outer, node, stored->block);
 	if (stored->number.template != NULL)
 		return inheritance_select(inheritance_add(outer, node,
 					      stored->number),
 		    node, false);
-	if (n < stored->digits.min)
+	if (n < outer.min)
 		outer = inheritance_none(outer);
 	return inheritance_select(outer, node, true);
 }
 
-/* The inheritance of the names below a number, by the table above. */
+/* The inheritance of the names below a number, by the table above.
+ * @param number empty if it has no records. */
 static inline struct inheritance
 inheritance_below_number(struct inheritance outer, struct image_node *node,
-    const struct stored *stored, unsigned n)
+    struct image_data number, unsigned n)
 {
-	struct inheritance number = inheritance_add(outer, node,
-	    stored->number);
+	const struct template *own = number.template;
 
-	if (outer.is_cut ||
-	    (stored->number.template->flags & TEMPLATE_HAS_CUT) != 0) {
+	if (own == NULL)
+		return n < outer.max ? outer : inheritance_none(outer);
+	if (outer.is_cut || (own->flags & TEMPLATE_HAS_CUT) != 0) {
 		outer.is_cut = true;
+		outer.defaults = DEFAULTS_NONE;
 		return inheritance_none(outer);
 	}
-	if (stored->digits.max == 0) {
-		/* Releasing a mistyped, short number must not hide the longer
-		 * ones. */
-		bool is_its = number.holder != NULL &&
-		    (number.holder[0] == '\0' ||
-			inheritance_has_holder(outer, number.holder));
-		return is_its ? outer : inheritance_none(outer);
-	}
-	if (n < stored->digits.min)
-		return outer;
-	return n < stored->digits.max ? number : inheritance_none(number);
+	if (n <
+	    ((own->flags & TEMPLATE_IS_EXTENSION) != 0 ? outer.max : own->max))
+		return inheritance_add(outer, node, number);
+	return n < outer.max ? outer : inheritance_none(outer);
 }
 
 /*
  * Set node to the records served at '*' below an existing prefix, if any.
- * @param outer, n as for inheritance_number. The pool's digits are needed only
- * if the prefix has a number.
+ * @param outer, n as for inheritance_number, but n may be 0.
  * @return the inheritance of the longer prefixes.
  */
 static inline struct inheritance
 inheritance_asterisk(struct inheritance outer, struct image_node *node,
     const struct stored *stored, unsigned n)
 {
+	if (n == 0) { /* '*' below the apex is not a block */
+		inheritance_alone(outer, node, stored->block);
+		return (struct inheritance){ .first = node->end,
+			.end = node->end };
+	}
+	if (inheritance_block_is_first(outer, stored, n)) {
+		outer = inheritance_add(outer, node, stored->block);
+		const struct inheritance inner = inheritance_below_number(outer,
+		    node, stored->number, n);
+		(void)inheritance_select(inner, node, inner.end != outer.end);
+		return inner;
+	}
 	if (stored->number.template != NULL)
-		outer = inheritance_below_number(outer, node, stored, n);
+		outer = inheritance_below_number(outer, node, stored->number,
+		    n);
 	if (stored->block.template == NULL) {
 		if (n == TN_DIGITS_MAX)
 			outer = inheritance_none(outer);
@@ -194,11 +252,7 @@ inheritance_asterisk(struct inheritance outer, struct image_node *node,
 	}
 	struct inheritance block = inheritance_add(outer, node, stored->block);
 	(void)inheritance_select(block, node, false);
-	/* '*' below the apex is not a block, and an inherited DNAME would
-	 * occlude the numbers below it */
-	if (n == 0)
-		return (struct inheritance){ .first = block.end,
-			.end = block.end };
+	/* an inherited NS or DNAME would occlude the numbers below it */
 	if (outer.is_cut ||
 	    (stored->block.template->flags & TEMPLATE_HAS_CUT) != 0)
 		return inheritance_none(block);

@@ -8,6 +8,7 @@
 #include "zone/region_layout.h"
 
 #include "base/check.h"
+#include "model/numbering.h"
 #include "model/rrset.h"
 
 #include <string.h>
@@ -177,8 +178,9 @@ expanded_max(const struct template *template, const uint8_t *values)
 	return sum;
 }
 
-struct blob
-data_expand(struct image_data data, struct tn tn, struct arena *arena)
+static struct blob
+expand(struct image_data data, struct tn tn, bool is_served,
+    struct arena *arena)
 {
 	struct template_digits digits;
 
@@ -190,6 +192,8 @@ data_expand(struct image_data data, struct tn tn, struct arena *arena)
 	uint8_t *out = start;
 	template_digits_set(&digits, tn);
 	for (unsigned i = 0; i < data.template->n_rrsets; i++, entry++) {
+		if (is_served && entry->type == TYPE_NUMBERING)
+			continue; /* it has no values to skip */
 		const uint8_t *pc = (const uint8_t *)entry + entry->bytecode;
 		put_u16(out, entry->type);
 		put_u32(out + 2, entry->ttl);
@@ -204,4 +208,16 @@ data_expand(struct image_data data, struct tn tn, struct arena *arena)
 	}
 	ensure((size_t)(out - start) <= cap);
 	return (struct blob){ start, (size_t)(out - start) };
+}
+
+struct blob
+data_expand(struct image_data data, struct tn tn, struct arena *arena)
+{
+	return expand(data, tn, false, arena);
+}
+
+struct blob
+data_expand_served(struct image_data data, struct tn tn, struct arena *arena)
+{
+	return expand(data, tn, true, arena);
 }

@@ -8,6 +8,7 @@
 #include "zone/image.h"
 
 #include "base/check.h"
+#include "zone/carrier_table.h"
 #include "zone/digit_node.h"
 #include "zone/position.h"
 #include "zone/region_layout.h"
@@ -167,21 +168,22 @@ count_name(struct image *image, const struct tree_position *pos, uint32_t data,
 		version->numbers += step;
 }
 
-/* Record the length of a pool's prefix, so that readers look for the pool. */
-static void
-note_pool(struct image_version *version, const struct tree_position *pos,
+/* If the name is that of a carrier, update its defaults. */
+static enum status
+update_carrier(struct image *image, const struct tree_position *pos,
     uint32_t data)
 {
-	const struct image_data pool = data_at(version_base(version), data);
-
-	if (pos->digits > 0 || data == 0 || pool.template->max == 0)
-		return;
+	if (pos->digits > 0)
+		return OK;
 	const struct name_class class = name_classify(pos->rest);
-	if (class.kind == NAME_POOL)
-		version->pool_prefix_mask |= 1u << tn_count(class.tn);
+	if (class.kind != NAME_OCN)
+		return OK;
+	return carrier_table_put(image, class.ocn,
+	    data_expand(data_at((const uint8_t *)image, data), pos->tn,
+		&image->scratch));
 }
 
-/* Assert invariants 8 and 9 of struct image, and those of the path's nodes.
+/* Assert invariants 7 and 8 of struct image, and those of the path's nodes.
  * @param data of the name after the change. */
 static void
 path_check_invariants(const struct path *path, uint32_t data)
@@ -232,6 +234,8 @@ replace(struct image *image, const struct tree_position *pos, uint32_t before,
 			status = path_prune(&path);
 		else if (path.ref[path.level] != own)
 			status = path_link(&path, path.level);
+		if (status == OK)
+			status = update_carrier(image, pos, after);
 		if (status != OK)
 			return status;
 		debug_check(path_check_invariants(&path, after));
@@ -239,7 +243,6 @@ replace(struct image *image, const struct tree_position *pos, uint32_t before,
 	ensure(position_data(image_candidate(image), pos) == after);
 	count_name(image, pos, before, -1);
 	count_name(image, pos, after, 1);
-	note_pool(path.version, pos, after);
 	if (before != 0)
 		data_retire(image, before);
 	return image->region.is_full ? ERR_FULL : OK;

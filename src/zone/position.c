@@ -66,13 +66,3 @@ position_data(const struct image_version *version,
 	    pos->rest);
 	return leaf == NULL ? 0 : leaf->data;
 }
-
-struct image_data
-position_pool(const struct image_version *version, struct tn prefix)
-{
-	const struct owner owner = pool_owner(prefix);
-	struct tree_position pos;
-
-	position_of(&pos, owner_blob(&owner));
-	return data_at(version_base(version), position_data(version, &pos));
-}

@@ -17,7 +17,6 @@
 
 #include "base/bytes.h"
 #include "dns/tn.h"
-#include "model/attribute.h"
 #include "zone/digit_node.h"
 #include "zone/region_layout.h"
 
@@ -59,19 +58,6 @@ const struct digit_node *position_node(const struct image_version *version,
 /* The data at a position; 0: none. */
 uint32_t position_data(const struct image_version *version,
     const struct tree_position *pos);
-
-/* The data of the pool with exactly this prefix. */
-struct image_data position_pool(const struct image_version *version,
-    struct tn prefix);
-
-/* Copy the digits= of a pool. *digits is unchanged if it has none. */
-static inline void
-pool_digits_set(struct digits_range *digits, struct image_data pool)
-{
-	if (pool.template != NULL && pool.template->max != 0)
-		*digits = (struct digits_range){ pool.template->min,
-			pool.template->max };
-}
 
 /*
  * Helpers for descending one digit at a time. The prefix is the first n digits

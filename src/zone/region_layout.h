@@ -8,6 +8,7 @@
  *
  *	version -- root ----> struct digit_node (digit_node.h)
  *	        -- apex ----> data of the apex
+ *	        -- carriers > their defaults (carrier_table.h)
  *	        -- retired -> blocks to free when it is released
  *
  * A reference to data is 0 if the name has no records.
@@ -24,7 +25,7 @@
 #include <stdint.h>
 
 /* Increment this whenever the format of the image changes. */
-enum { IMAGE_LAYOUT = 7 };
+enum { IMAGE_LAYOUT = 8 };
 
 struct image_version {
 	uint32_t self; /* reference to itself, for version_base */
@@ -35,9 +36,7 @@ struct image_version {
 	uint64_t numbers;
 	uint64_t names;
 	uint64_t records;
-	/* Bit n is set if some pool with an n-digit prefix has, or once had,
-	 * the attribute digits=. Look-ups skip the other prefix lengths. */
-	uint32_t pool_prefix_mask;
+	uint32_t carriers; /* 0: no carrier has defaults */
 	/* used by the engine thread only: */
 	uint32_t next;
 	struct ref_list retired;
@@ -51,16 +50,15 @@ struct image_version {
  * 2. `next` leads from `oldest` to `current`, and slots never decrease on the
  *    way. Each version's `self` refers to it.
  * 3. The current version has no successor and no retired blocks.
- * 4. In the current version, numbers <= names <= records.
+ * 4. In the current version, numbers <= names.
  * 5. The candidate may not modify the root of the current version.
- * 6. The candidate has all bits in the pool_prefix_mask of the current version.
- * 7. Memory is charged to usage_table exactly if there are templates, and there
+ * 6. Memory is charged to usage_table exactly if there are templates, and there
  *    are templates if there are names.
  *
  * For the path of each change, checked in patch.c:
  *
- * 8. Its nodes are private to the candidate, and only the root may be empty.
- * 9. Their Bloom filters contain the holder of the name.
+ * 7. Its nodes are private to the candidate, and only the root may be empty.
+ * 8. Their Bloom filters contain the holder of the name.
  *
  * V2 and V3 in doc/invariants.md need a walk of the whole region, so only the
  * tests check them (tests/unit/zone/verify.c).
@@ -164,6 +162,10 @@ size_t data_len(const uint8_t *base, uint32_t data);
  * @return in arena; empty if the data are.
  */
 struct blob data_expand(struct image_data data, struct tn tn,
+    struct arena *arena);
+
+/* The same without the numbering record, which is never served. */
+struct blob data_expand_served(struct image_data data, struct tn tn,
     struct arena *arena);
 
 struct tree_position;

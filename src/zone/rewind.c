@@ -13,6 +13,7 @@
 
 #include "base/check.h"
 #include "dns/tn.h"
+#include "model/carrier_defaults.h"
 #include "zone/digit_node.h"
 #include "zone/inheritance.h"
 #include "zone/position.h"
@@ -55,6 +56,7 @@ struct level {
 struct rewind {
 	const struct image_version *version;
 	struct image *overlay; /* its candidate stays open */
+	bool has_other_defaults;
 	bool is_comparing;
 	unsigned n_steps;
 	struct tn tn; /* the current prefix */
@@ -125,43 +127,31 @@ rewind_get(const struct rewind *rewind, struct blob owner, struct arena *arena)
 
 /* --- reverting changes */
 
-static enum status
-revert_change(struct rewind *rewind, const struct name_change *change)
-{
-	struct arena *scratch = &rewind->overlay->scratch;
-	struct tree_position pos;
-	struct blob rrsets;
-
-	arena_reset(scratch);
-	position_of(&pos, change->owner);
-	if (rrsets_patch(scratch, &rrsets,
-		data_expand(position_before(rewind, &pos), pos.tn, scratch),
-		change->added, change->removed) != OK)
-		return ERR_DIVERGED;
-	return image_put(rewind->overlay, &pos, rrsets);
-}
-
 enum status
 rewind_change(struct rewind *rewind, const struct name_change *change)
 {
-	struct blob value;
-	struct owner asterisk;
+	struct arena *scratch = &rewind->overlay->scratch;
+	struct tree_position pos;
+	struct blob before;
 
 	require(!rewind->is_comparing);
-	enum status status = revert_change(rewind, change);
-	if (status != OK || !owner_is_at_or_below(change->owner, pool_subtree))
-		return status;
-	const struct name_class class = name_classify(change->owner);
-	if (class.kind != NAME_POOL ||
-	    (!attribute_in(change->removed, ATTRIBUTE_DIGITS, &value) &&
-		!attribute_in(change->added, ATTRIBUTE_DIGITS, &value)))
-		return OK;
-	/* The pool's digits= affects everything below its prefix. An overlay
-	 * entry there makes the comparison visit it. */
-	asterisk.len = (uint8_t)e164_name_write(asterisk.bytes, class.tn);
-	ensure(owner_push(&asterisk, "*", 1) == OK);
-	return revert_change(rewind,
-	    &(struct name_change){ .owner = owner_blob(&asterisk) });
+	arena_reset(scratch);
+	position_of(&pos, change->owner);
+	const struct blob after = data_expand(position_before(rewind, &pos),
+	    pos.tn, scratch);
+	if (rrsets_patch(scratch, &before, after, change->added,
+		change->removed) != OK)
+		return ERR_DIVERGED;
+	if (pos.digits == 0 && name_classify(change->owner).kind == NAME_OCN &&
+	    carrier_defaults_differ(before, after))
+		rewind->has_other_defaults = true;
+	return image_put(rewind->overlay, &pos, before);
+}
+
+bool
+rewind_has_other_defaults(const struct rewind *rewind)
+{
+	return rewind->has_other_defaults;
 }
 
 /* --- comparing */
@@ -174,6 +164,7 @@ is_same_range(const struct rewind *rewind, struct inheritance before,
 	const size_t n = (size_t)(after.end - after.first);
 
 	return (size_t)(before.end - before.first) == n &&
+	    (n == 0 || before.defaults == after.defaults) &&
 	    memcmp(rewind->nodes[BEFORE].data + before.first,
 		rewind->nodes[AFTER].data + after.first,
 		n * sizeof(struct image_data)) == 0;
@@ -189,8 +180,8 @@ is_same_below(const struct rewind *rewind, const struct level *level)
 	return is_same_range(rewind, a->inner, b->inner) &&
 	    inheritance_has_holder(a->inner, b->inner.holder) &&
 	    a->inner.is_cut == b->inner.is_cut &&
-	    a->stored.digits.min == b->stored.digits.min &&
-	    a->stored.digits.max == b->stored.digits.max;
+	    a->inner.defaults == b->inner.defaults &&
+	    a->inner.min == b->inner.min && a->inner.max == b->inner.max;
 }
 
 /* Whether a trie of the version has a name that no change has touched. */
@@ -264,21 +255,8 @@ descend(struct rewind *rewind, unsigned digit)
 	after->number = data_at(base, prefix_number(above->node, tn, n));
 	before->number = data_before(rewind,
 	    prefix_number(above->overlay_node, tn, n), after->number);
-	for (enum side side = 0; side < SIDES; side++) {
+	for (enum side side = 0; side < SIDES; side++)
 		level->sides[side].outer = above->sides[side].inner;
-		level->sides[side].stored.digits = above->sides[side]
-						       .stored.digits;
-	}
-	if (((rewind->version->pool_prefix_mask | overlay->pool_prefix_mask) >>
-		    n &
-		1) != 0) {
-		const struct owner pool = pool_owner(tn);
-		struct tree_position pos;
-		position_of(&pos, owner_blob(&pool));
-		pool_digits_set(&before->digits, position_before(rewind, &pos));
-		pool_digits_set(&after->digits,
-		    position_pool(rewind->version, tn));
-	}
 	open_level(rewind, level);
 }
 
@@ -303,6 +281,9 @@ select_prefix(struct rewind *rewind, const struct level *level,
 		else if (is_asterisk)
 			(void)inheritance_asterisk(prefix->outer, node,
 			    &prefix->stored, n);
+		else if (n == 0)
+			inheritance_alone(prefix->outer, node,
+			    prefix->stored.number);
 		else
 			(void)inheritance_number(prefix->outer, node,
 			    &prefix->stored, n);
@@ -345,6 +326,7 @@ is_wanted(const struct rewind *rewind)
 		const struct image_node *node = &rewind->nodes[side];
 		ranges[side].first = node->first;
 		ranges[side].end = node->end;
+		ranges[side].defaults = node->defaults;
 	}
 	/* a new block may have exactly the records that were derived before */
 	return !is_same_range(rewind, ranges[BEFORE], ranges[AFTER]) ||
@@ -401,7 +383,10 @@ begin(struct rewind *rewind)
 	struct level *level = &rewind->levels[0];
 	struct stored *after = &level->sides[AFTER].stored;
 
+	require(!rewind->has_other_defaults);
 	rewind->is_comparing = true;
+	rewind->nodes[BEFORE].version = rewind->version;
+	rewind->nodes[AFTER].version = rewind->version;
 	level->node = position_node(rewind->version, rewind->tn, 0);
 	level->overlay_node = position_node(overlay, rewind->tn, 0);
 	open_level(rewind, level);

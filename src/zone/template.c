@@ -9,6 +9,7 @@
 #include "dns/rdata.h"
 #include "model/attribute.h"
 #include "model/inherit.h"
+#include "model/numbering.h"
 #include "model/rrset.h"
 #include "zone/carrier_usage.h"
 
@@ -37,7 +38,7 @@ _Static_assert(NARROW_LAST - NARROW_FIRST + 1 == 1 << NARROW_BITS, "range");
 
 /* Attributes whose values many numbers share: part of the template. */
 static const char *const SHARED_ATTRIBUTES[] = { "ocn", "lrn", "status", "pool",
-	"location", "donor", "reserved" };
+	"location", "reserved" };
 
 /* Binary types, whose rdata two numbers rarely share. */
 static const uint16_t OPAQUE_TYPES[] = { TYPE_A, TYPE_AAAA, TYPE_LOC, TYPE_CERT,
@@ -52,6 +53,8 @@ struct splitter {
 	struct template head;
 	struct template_rrset entry;
 	size_t key_at; /* where the next key goes in the body */
+	struct blob ocn;
+	struct blob numbering; /* its rdata */
 };
 
 void
@@ -220,27 +223,38 @@ static size_t
 note_attribute(struct splitter *s, struct blob rdata)
 {
 	struct attribute attribute;
-	struct digits_range digits;
 
 	if (!attribute_read(&attribute, rdata))
 		return 0;
-	if (attribute.id == ATTRIBUTE_OCN && ocn_is_valid(attribute.value))
+	if (attribute.id == ATTRIBUTE_OCN && ocn_is_valid(attribute.value)) {
+		s->ocn = attribute.value;
 		return attribute.value.len;
+	}
 	if (attribute.id == ATTRIBUTE_OCN ||
 	    attribute.id == ATTRIBUTE_AGING_UNTIL ||
 	    attribute.id == ATTRIBUTE_RESERVED) {
 		if (s->head.holder == 0)
 			s->head.holder = TEMPLATE_NOBODY;
-	} else if (attribute.id == ATTRIBUTE_DONOR) {
-		s->head.flags |= TEMPLATE_HAS_DONOR;
 	} else if (attribute.id == ATTRIBUTE_ROUTE) {
 		s->head.flags |= TEMPLATE_OWN_ROUTE;
-	} else if (attribute.id == ATTRIBUTE_DIGITS &&
-	    pool_digits_read(&digits, attribute.value)) {
-		s->head.min = (uint8_t)digits.min;
-		s->head.max = (uint8_t)digits.max;
 	}
 	return 0;
+}
+
+/* Likewise for the numbering fact, after all records. */
+static void
+note_numbering(struct splitter *s)
+{
+	const struct numbering numbering = numbering_read(s->numbering,
+	    s->n_digits == 0);
+
+	s->head.min = (uint8_t)numbering.digits.min;
+	s->head.max = (uint8_t)numbering.digits.max;
+	if (numbering.kind == NUMBERING_EXTENSION)
+		s->head.flags |= TEMPLATE_IS_EXTENSION;
+	if (numbering.kind == NUMBERING_ASSIGNMENT && s->ocn.len > 0 &&
+	    !blob_equal(numbering.origin, s->ocn))
+		s->head.flags |= TEMPLATE_OTHER_ORIGIN;
 }
 
 static void
@@ -254,6 +268,8 @@ put_key(struct splitter *s, uint16_t type, struct blob rdata)
 		key.rank = get_u32(rdata.data);
 	if (category == CATEGORY_CALL_ROUTE)
 		s->head.flags |= TEMPLATE_HAS_CALL_ROUTE;
+	if (category == CATEGORY_LRN)
+		s->head.flags |= TEMPLATE_HAS_LRN;
 	memcpy(s->body.start + s->key_at, &key, sizeof key);
 	s->key_at += sizeof key;
 }
@@ -272,6 +288,9 @@ put_rdata(struct splitter *s, uint16_t type, struct blob rdata)
 		put_bytes(s, rdata.data, rdata.len);
 		s->head.holder = (uint32_t)(TEMPLATE_HEAD +
 		    writer_len(&s->body) - ocn_len);
+	} else if (type == TYPE_NUMBERING) {
+		s->numbering = rdata;
+		put_bytes(s, rdata.data, rdata.len);
 	} else if (s->n_digits == 0) {
 		put_bytes(s, rdata.data, rdata.len);
 	} else if (attribute != 0) {
@@ -310,7 +329,9 @@ count(struct blob rrsets, struct template *head, size_t *n_keys)
 		    head->n_rrsets == NODE_TYPES_MAX)
 			return ERR_MALFORMED;
 		head->n_rrsets++;
-		head->n_records = (uint16_t)(head->n_records + rrset.count);
+		if (rrset.type != TYPE_NUMBERING)
+			head->n_records = (uint16_t)(head->n_records +
+			    rrset.count);
 		if (template_has_keys(rrset.type))
 			*n_keys += rrset.count;
 		head->flags |= type_flags(rrset.type);
@@ -359,6 +380,7 @@ template_split(struct arena *arena, struct template_parts *out,
 	(void)writer_advance(&s.body, tables);
 	for (; rrset_next(&rrsets, &rrset); entry_at += sizeof s.entry)
 		put_rrset(&s, rrset, entry_at);
+	note_numbering(&s);
 	ensure(s.key_at == tables && !s.body.bad && !s.values.bad);
 	memcpy(s.body.start, (const uint8_t *)&s.head + TEMPLATE_HEAD,
 	    sizeof s.head - TEMPLATE_HEAD);
@@ -733,7 +755,8 @@ check_entries(const struct template *template)
 		bytecode_at = entry_at + entry[i].bytecode;
 		if (template_has_keys(entry[i].type))
 			key_at += entry[i].count * sizeof(struct template_key);
-		n_records += entry[i].count;
+		if (entry[i].type != TYPE_NUMBERING)
+			n_records += entry[i].count;
 		n_values += entry[i].values;
 		flags |= type_flags(entry[i].type);
 		entry_at += sizeof *entry;

@@ -13,7 +13,7 @@
  *	20 4  values that it needs
  *	24 4  the carrier in its ocn= (carrier_usage.h); 0: none
  *	28    body:
- *	      0  2 RRsets, 2 records, 2 flags, 2 digits=, 4 holder
+ *	      0  2 RRsets, 2 records, 2 flags, 2 lengths, 4 holder
  *	      12 struct template_rrset of each, ascending types
  *	         struct template_key of each TXT and NAPTR record
  *	         bytecode: ops that write the rdata of each record
@@ -40,7 +40,8 @@
  * - the rdata of binary types: addresses, positions, keys, certificates,
  *   digests.
  *
- * Only numbers have values.
+ * Only numbers have values. The numbering record (model/numbering.h) is always
+ * part of the template, and the head repeats what readers need of it.
  *
  * The engine thread creates templates; any thread may read them.
  */
@@ -72,7 +73,10 @@ enum {
 	TEMPLATE_HAS_CALL_ROUTE =
 	    0x04,                  /* it has a record in CATEGORY_CALL_ROUTE */
 	TEMPLATE_OWN_ROUTE = 0x08, /* it has route= */
-	TEMPLATE_HAS_DONOR = 0x10,
+	TEMPLATE_HAS_LRN = 0x10,   /* it has a record in CATEGORY_LRN */
+	TEMPLATE_IS_EXTENSION = 0x20,
+	/* an assignment whose origin, if it has one, is not its carrier */
+	TEMPLATE_OTHER_ORIGIN = 0x40,
 };
 
 /* The holder of an aging or reserved name: the offset of an empty string, in
@@ -86,7 +90,8 @@ enum { TEMPLATE_NOBODY = 1 };
  * 2. The body has the entries, then the keys, then the bytecode. Each entry
  *    refers to its own keys and bytecode, in the order of the entries.
  * 3. No RRset is empty. n_records and `values` are the sums over all entries,
- *    and `before` is the sum of the values of the earlier ones.
+ *    and `before` is the sum of the values of the earlier ones. The numbering
+ *    record does not count in n_records.
  * 4. TEMPLATE_HAS_CUT and TEMPLATE_IS_ALIAS agree with the types.
  * 5. `usage` is set exactly if `holder` is an OCN, and belongs to that OCN.
  */
@@ -102,7 +107,7 @@ struct template
 	uint16_t n_rrsets;
 	uint16_t n_records;
 	uint16_t flags;
-	uint8_t min; /* of its digits=; 0: it has none */
+	uint8_t min; /* numbering.digits */
 	uint8_t max;
 	/* offset of its OCN in the template; TEMPLATE_NOBODY; 0: unspecified */
 	uint32_t holder;

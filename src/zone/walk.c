@@ -39,32 +39,25 @@ descend(struct image_walk *walk, unsigned digit)
 	if (walk->names == WALK_SERVED) {
 		level->outer = above->inner;
 		level->stored.number = data_at(base, number);
-		level->stored.digits = above->stored.digits;
-		if ((walk->version->pool_prefix_mask >> (n + 1) & 1) != 0)
-			pool_digits_set(&level->stored.digits,
-			    position_pool(walk->version, tn));
+		level->stored.block = data_at(base,
+		    prefix_get(level->node, GROUP_WILDCARDS, tn, n + 1));
 	}
 	return number != 0;
 }
 
-/* Find what '*' below the current prefix serves, and what longer ones inherit.
- * @return the data stored at '*'; 0: none. */
-static uint32_t
+/* Find what '*' below the current prefix serves, and what longer ones inherit. */
+static void
 find_asterisk(struct image_walk *walk)
 {
 	const unsigned n = tn_count(walk->node.tn);
 	struct walk_level *level = &walk->levels[n];
-	const uint32_t block = prefix_get(level->node, GROUP_WILDCARDS,
-	    walk->node.tn, n);
 
-	if (walk->names == WALK_STORED)
-		return block;
-	level->stored.block = data_at(version_base(walk->version), block);
 	level->inner = inheritance_asterisk(level->outer, &walk->node,
 	    &level->stored, n);
 	level->asterisk = (struct inheritance){ .first = walk->node.first,
-		.end = walk->node.end };
-	return block;
+		.end = walk->node.end,
+		.defaults = walk->node.defaults };
+	level->is_asterisk_derived = walk->node.is_derived;
 }
 
 /* The first digit whose label comes after the labels of rest. */
@@ -86,18 +79,23 @@ open_level(struct image_walk *walk, struct walk_level *level)
 	const unsigned n = tn_count(tn);
 
 	level->is_open = true;
-	level->has_asterisk = find_asterisk(walk) != 0;
 	level->digits = prefix_digits(level->node, tn, n);
 	level->trie = prefix_get(level->node, GROUP_TRIES, tn, n);
 	level->leaf = level->trie == 0 ?
 	    NULL :
 	    trie_next(version_base(walk->version), level->trie, level->after);
-	/* a walk may begin at a prefix that does not exist */
-	if (walk->names == WALK_SERVED &&
-	    level->asterisk.first < level->asterisk.end)
-		level->has_asterisk = level->has_asterisk ||
-		    level->digits != 0 || level->trie != 0 ||
-		    level->stored.number.template != NULL;
+	if (walk->names == WALK_SERVED) {
+		/* a walk may begin at a prefix that does not exist */
+		const bool exists = level->digits != 0 || level->trie != 0 ||
+		    level->stored.number.template != NULL ||
+		    level->stored.block.template != NULL;
+		find_asterisk(walk);
+		level->has_asterisk = exists &&
+		    level->asterisk.first < level->asterisk.end;
+	} else {
+		level->has_asterisk = prefix_get(level->node, GROUP_WILDCARDS,
+					  tn, n) != 0;
+	}
 	if (level->after.len > 0) {
 		level->digits &= ~0u << first_digit_after(level->after);
 		if (owner_compare(ASTERISK, level->after) <= 0)
@@ -160,7 +158,7 @@ image_walk_next(struct image_walk *walk)
 			level->has_asterisk = false;
 			if (is_served)
 				(void)inheritance_select(level->asterisk, node,
-				    level->stored.block.template == NULL);
+				    level->is_asterisk_derived);
 			return set_name(walk, ASTERISK);
 		}
 		if (level->digits == 0) {
@@ -199,9 +197,11 @@ image_walk_begin(struct image_walk *walk, const struct image_version *version,
 				   subtree.len) /
 	    2;
 	walk->node.tn = (struct tn){ 0 };
-	walk->node.serial = version->serial;
+	walk->node.version = version;
 	walk->levels[0] = (struct walk_level){ .node = position_node(version,
 						   tn, 0) };
+	walk->levels[0].stored.block = data_at(version_base(version),
+	    prefix_get(walk->levels[0].node, GROUP_WILDCARDS, tn, 0));
 	(void)e164_name_read(&tn, walk->start.bytes, walk->start.len);
 	for (unsigned n = 0;; n++) {
 		walk->levels[n].after = (struct blob){
@@ -210,7 +210,7 @@ image_walk_begin(struct image_walk *walk, const struct image_version *version,
 		if (n == tn_count(tn))
 			return;
 		if (names == WALK_SERVED)
-			(void)find_asterisk(walk);
+			find_asterisk(walk);
 		(void)descend(walk, tn_digit(tn, n));
 	}
 }
@@ -369,8 +369,9 @@ numbers_next(struct numbers_walk *walk, struct image_number *out)
 			    *template = data_at(walk->base, ref).template;
 			*out = (struct image_number){ .tn = tn,
 				.is_block = group == GROUP_WILDCARDS,
-				.has_donor = (template->flags &
-						 TEMPLATE_HAS_DONOR) != 0,
+				.has_other_origin =
+				    (template->flags & TEMPLATE_OTHER_ORIGIN) !=
+				    0,
 				.holder = data_holder(walk->base, ref) };
 			return NUMBERS_FOUND;
 		}

@@ -29,7 +29,8 @@ struct walk_level {
 	unsigned digits; /* bit d is set for the child with digit d */
 	const struct leaf *leaf;
 	uint32_t trie;
-	struct inheritance asterisk; /* what the '*' below it inherits */
+	struct inheritance asterisk; /* what the '*' below it serves */
+	bool is_asterisk_derived;
 };
 
 struct image_walk {
@@ -82,7 +83,8 @@ struct selection {
 struct image_number {
 	struct tn tn;
 	bool is_block;
-	bool has_donor;
+	/* an assignment whose origin, if it has one, is not its carrier */
+	bool has_other_origin;
 	const char *holder; /* NULL: no ocn= */
 };
 

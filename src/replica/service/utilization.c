@@ -366,9 +366,9 @@ count_number(struct utilization *utilization, const struct image_number *number)
 	uint64_t *of_holder = carrier_stats(utilization, holder);
 	range->row.stats[STAT_IN_USE]++;
 	of_holder[STAT_IN_USE]++;
-	if (number->has_donor ||
-	    (range->has_block && !range->is_reserved &&
-		strcmp(holder, range->holder) != 0)) {
+	if (range->has_block && !range->is_reserved ?
+		strcmp(holder, range->holder) != 0 :
+		number->has_other_origin) {
 		range->row.stats[STAT_FOREIGN]++;
 		of_holder[STAT_FOREIGN]++;
 	}

@@ -1,25 +1,31 @@
 /*
- * Each function answers one question of doc/update.md by looking at the names
- * above. Nothing is kept between two calls.
+ * Lists the written names around a name, and answers each question of
+ * doc/blocks.md by searching that list. Nothing is kept between two calls.
  */
 #include "unit/zone/model.h"
 
 #include "model/attribute.h"
+#include "model/numbering.h"
 #include "model/scope.h"
 
 #include <ctype.h>
 
 enum { CATEGORY_MAX = 300 };
 
-/* The records that a name passes on. */
-struct source {
-	struct blob rrsets; /* as served; empty: there is no source */
-	size_t n_rrsets;    /* of the names that contribute, each by itself */
+/* A written number or block. */
+struct layer {
+	struct blob own; /* without the numbering record */
+	struct numbering fact;
+	size_t n_rrsets;
 };
 
 struct model {
 	const struct zone *zone;
 	struct arena *arena;
+	struct layer layers[2 * TN_DIGITS_MAX]; /* from the outside in */
+	size_t n_layers;
+	size_t first_source; /* the layers before it pass nothing on */
+	bool is_cut_off;
 };
 
 static struct blob
@@ -48,20 +54,49 @@ has_type(struct blob rrsets, uint16_t type)
 	return rrset_find(rrsets, type, &rrset);
 }
 
-static struct digits_range
-digits_at(const struct model *m, struct blob prefix)
+/* Append the served ones of some records to an array. */
+static void
+list_records(struct record *out, size_t *n, struct blob rrsets)
 {
-	struct digits_range digits = { 0 };
-	struct blob value;
+	struct rrset rrset;
+	struct blob rdata;
 
-	for (; prefix.len > 0; prefix = owner_parent(prefix)) {
-		const struct owner pool = pool_owner(name_classify(prefix).tn);
-		if (attribute_in(written(m, owner_blob(&pool)),
-			ATTRIBUTE_DIGITS, &value) &&
-		    pool_digits_read(&digits, value))
-			break;
+	while (rrset_next(&rrsets, &rrset)) {
+		while (rrset.type != TYPE_NUMBERING &&
+		    rrset_next_rdata(&rrset.rdatas, &rdata))
+			out[(*n)++] = (struct record){ rrset.type, rrset.ttl,
+				rdata };
 	}
-	return digits;
+}
+
+static struct layer
+layer_at(const struct model *m, struct blob owner)
+{
+	struct layer layer = { .own = written(m, owner) };
+	struct rrset rrset;
+	size_t n = 0;
+
+	layer.fact = numbering_in(layer.own,
+	    name_classify(owner).kind == NAME_BLOCK);
+	for (struct blob rest = layer.own; rrset_next(&rest, &rrset);)
+		layer.n_rrsets++;
+	if (!has_type(layer.own, TYPE_NUMBERING))
+		return layer;
+	struct record *records = arena_alloc(m->arena,
+	    layer.own.len * sizeof *records);
+	list_records(records, &n, layer.own);
+	layer.own = node_of(m->arena, records, n).rrsets;
+	return layer;
+}
+
+static struct digits_range
+innermost_digits(const struct model *m)
+{
+	for (size_t i = m->n_layers; i-- > 0;) {
+		if (m->layers[i].fact.digits.max != 0)
+			return m->layers[i].fact.digits;
+	}
+	return (struct digits_range){ 0 };
 }
 
 /* --- holders: an OCN, "-" for aging, or nothing */
@@ -77,23 +112,35 @@ says_holder(struct blob rrsets, struct blob *out)
 	return true;
 }
 
-/* Who holds what begins with a prefix. @param with_block its '*' counts. */
-static struct blob
-holder_behind(const struct model *m, struct blob prefix, bool with_block)
+/* The innermost layer that names a holder, or NULL. */
+static const struct layer *
+innermost_holder(const struct model *m, struct blob *holder)
 {
-	struct blob holder = { .data = NULL };
-
-	for (; prefix.len > 0;
-	     prefix = owner_parent(prefix), with_block = true) {
-		const struct digits_range digits = digits_at(m, prefix);
-		if ((with_block &&
-			says_holder(written(m, asterisk_of(m, prefix)),
-			    &holder)) ||
-		    (digits.max != 0 && prefix.len / 2 >= digits.min &&
-			says_holder(written(m, prefix), &holder)))
-			break;
+	for (size_t i = m->n_layers; i-- > 0;) {
+		if (says_holder(m->layers[i].own, holder))
+			return &m->layers[i];
 	}
-	return holder;
+	return NULL;
+}
+
+/* Whether the digits alone do not lead a call to the holder. */
+static bool
+needs_lrn(const struct model *m, struct blob holder)
+{
+	struct numbering outermost = { .kind = NUMBERING_NONE };
+	struct blob other;
+
+	for (size_t i = m->n_layers; i-- > 0;) {
+		if (!says_holder(m->layers[i].own, &other))
+			continue;
+		if (blob_is(other, "-"))
+			break;
+		if (!blob_equal(other, holder))
+			return true;
+		outermost = m->layers[i].fact;
+	}
+	return outermost.kind == NUMBERING_ASSIGNMENT &&
+	    !blob_equal(outermost.origin, holder);
 }
 
 /* --- merging */
@@ -118,9 +165,8 @@ category_of(char out[CATEGORY_MAX], uint16_t type, struct blob rdata)
 	snprintf(out, CATEGORY_MAX, "%u %.*s", type, len, text);
 	for (char *p = out; *p != '\0'; p++)
 		*p = (char)tolower((unsigned char)*p);
-	if (strcmp(out, "35 e2u+sip") == 0 || strcmp(out, "35 e2u+pstn") == 0 ||
-	    strcmp(out, "16 lrn") == 0)
-		strcpy(out, "35 calls");
+	if (strcmp(out, "16 lrn") == 0)
+		strcpy(out, "35 e2u+pstn");
 }
 
 static bool
@@ -177,116 +223,192 @@ inherited_from(const struct model *m, struct blob source, struct blob own)
 	return node_of(m->arena, records, n).rrsets;
 }
 
-/*
- * Serve a name that has records.
- * @param around its holder if it names none. @param passed_on out.
- */
-static struct node
-serve(const struct model *m, struct blob own, struct source source,
-    struct blob around, struct source *passed_on)
+/* --- defaults */
+
+/* Whether no source has a record in a category, or forbids defaults. */
+static bool
+is_left_open(const struct model *m, const char *wanted)
 {
-	struct node node = { .rrsets = own };
-	struct blob holder;
+	char category[CATEGORY_MAX];
+	struct rrset rrset;
+	struct blob rdata;
+
+	for (size_t i = m->first_source; i < m->n_layers; i++) {
+		struct blob rest = m->layers[i].own;
+		if (attribute_in(rest, ATTRIBUTE_ROUTE, &rdata) ||
+		    rrsets_have_cut(rest) || has_type(rest, TYPE_CNAME))
+			return false;
+		while (rrset_next(&rest, &rrset)) {
+			while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+				category_of(category, rrset.type, rdata);
+				if (strcmp(category, wanted) == 0)
+					return false;
+			}
+		}
+	}
+	return true;
+}
+
+static void
+add_inherited(const struct model *m, struct node *node, struct record record)
+{
+	struct record *records = arena_alloc(m->arena,
+	    (node->inherited.len + 1) * sizeof *records);
 	struct rrset rrset;
 	size_t n = 0;
 
-	for (struct blob rest = own; rrset_next(&rest, &rrset);)
-		n++;
-	if (source.rrsets.len > 0 &&
-	    (!says_holder(own, &holder) ||
-		(blob_equal(holder, around) && !blob_is(holder, "-"))) &&
-	    !rrsets_have_cut(own) && !has_type(own, TYPE_CNAME) &&
-	    !has_type(source.rrsets, TYPE_CNAME) &&
-	    n + source.n_rrsets <= NODE_TYPES_MAX) {
-		node.inherited = inherited_from(m, source.rrsets, own);
-		n += source.n_rrsets;
+	if (rrset_find(node_served(m->arena, node), record.type, &rrset) &&
+	    rrset.ttl < record.ttl)
+		record.ttl = rrset.ttl;
+	list_records(records, &n, node->inherited);
+	records[n++] = record;
+	node->inherited = node_of(m->arena, records, n).rrsets;
+}
+
+/* The tests' default routes have no placeholder, and "?" is their only invalid
+ * value. */
+static void
+add_defaults(const struct model *m, struct node *node, struct tn tn)
+{
+	char text[ATTRIBUTE_RDATA_MAX];
+	struct blob holder;
+	struct blob value;
+	struct rrset txt;
+
+	const struct layer *held = innermost_holder(m, &holder);
+	if (held == NULL || held < &m->layers[m->first_source] || m->is_cut_off)
+		return;
+	assert_true(rrset_find(held->own, TYPE_TXT, &txt));
+	snprintf(text, sizeof text, "%.*s._ocn", (int)holder.len, holder.data);
+	const struct owner owner = owner_of(text);
+	const struct blob carrier = written(m, owner_blob(&owner));
+	struct record naptr = { TYPE_NAPTR, txt.ttl, { (uint8_t *)text, 0 } };
+	if (attribute_in(carrier, ATTRIBUTE_PORT_ROUTE, &value) &&
+	    !blob_is(value, "?") && is_left_open(m, "35 e2u+sip")) {
+		naptr.rdata.len = 1 +
+		    (size_t)snprintf(text, sizeof text,
+			"%c%c%c%c\1u\7E2U+sip%c!^.*$!%.*s!", 0, 100, 0, 10,
+			(int)value.len + 7, (int)value.len, value.data);
+		add_inherited(m, node, naptr);
 	}
-	*passed_on = (struct source){ node_served(m->arena, &node), n };
-	return node;
+	if (attribute_in(carrier, ATTRIBUTE_PORT_LRN, &value) &&
+	    !blob_is(value, "?") && is_left_open(m, "35 e2u+pstn") &&
+	    needs_lrn(m, holder) && lrn_fits(value, tn)) {
+		naptr.rdata.len = lrn_naptr((uint8_t *)text, value, tn);
+		add_inherited(m, node, naptr);
+		snprintf(text, sizeof text, "lrn=%.*s", (int)value.len,
+		    value.data);
+		add_inherited(m, node,
+		    (struct record){
+			TYPE_TXT, txt.ttl, record_txt(m->arena, text).rdata });
+	}
 }
 
 /* --- sources */
 
-static bool
-is_cut_off(const struct model *m, struct blob prefix)
+static void
+end_sources(struct model *m)
 {
-	for (; prefix.len > 0; prefix = owner_parent(prefix)) {
-		if (rrsets_have_cut(written(m, prefix)))
-			return true;
+	m->first_source = m->n_layers;
+}
+
+static void
+enter(struct model *m, struct layer layer)
+{
+	size_t n_rrsets = layer.n_rrsets;
+	struct blob holder;
+	struct blob around;
+
+	for (size_t i = m->first_source; i < m->n_layers; i++) {
+		n_rrsets += m->layers[i].n_rrsets;
+		if (has_type(m->layers[i].own, TYPE_CNAME))
+			end_sources(m);
 	}
+	if (says_holder(layer.own, &holder) &&
+	    (blob_is(holder, "-") || innermost_holder(m, &around) == NULL ||
+		!blob_equal(holder, around)))
+		end_sources(m);
+	if (rrsets_have_cut(layer.own) || has_type(layer.own, TYPE_CNAME) ||
+	    n_rrsets > NODE_TYPES_MAX)
+		end_sources(m);
+	m->layers[m->n_layers++] = layer;
+}
+
+/* Go below a number of n digits. @return whether it has extensions there. */
+static bool
+pass_number(struct model *m, struct layer number, unsigned n)
+{
+	const bool has_longer = n < innermost_digits(m).max;
+
+	m->is_cut_off |= rrsets_have_cut(number.own);
+	if (!m->is_cut_off &&
+	    (n < number.fact.digits.max ||
+		(number.fact.kind == NUMBERING_EXTENSION && has_longer))) {
+		enter(m, number);
+		return true;
+	}
+	if (m->is_cut_off || !has_longer)
+		end_sources(m);
 	return false;
 }
 
-static struct source source_of(const struct model *m, struct blob prefix);
-
-/* The source of '*' below a prefix. */
-static struct source
-source_behind(const struct model *m, struct blob prefix)
+/* Merge the sources. @param is_written the last one is the name itself. */
+static struct node
+serve(const struct model *m, struct tn tn, bool is_written)
 {
-	const struct source none = { .n_rrsets = 0 };
-	const struct blob own = written(m, prefix);
-	const struct digits_range digits = digits_at(m, prefix);
-	const struct blob around = holder_behind(m, owner_parent(prefix), true);
-	struct source source = source_of(m, prefix);
-	struct blob holder = around;
+	struct node node = { 0 };
 
-	if (is_cut_off(m, prefix))
-		return none;
-	if (own.len == 0 || prefix.len / 2 < digits.min)
-		return source;
-	if (digits.max == 0) {
-		(void)says_holder(own, &holder);
-		return blob_is(holder, "-") ||
-			(holder.len > 0 && blob_equal(holder, around)) ?
-		    source :
-		    none;
+	for (size_t i = m->first_source; i < m->n_layers; i++) {
+		const struct blob source = node_served(m->arena, &node);
+		node.rrsets = m->layers[i].own;
+		if (source.len > 0)
+			node.inherited = inherited_from(m, source, node.rrsets);
 	}
-	(void)serve(m, own, source, around, &source);
-	return prefix.len / 2 < digits.max ? source : none;
-}
-
-/* The source of a prefix of digits. */
-static struct source
-source_of(const struct model *m, struct blob prefix)
-{
-	const struct blob parent = owner_parent(prefix);
-	struct source source = { .n_rrsets = 0 };
-
-	if (parent.len == 0 || is_cut_off(m, parent))
-		return source;
-	const struct blob block = written(m, asterisk_of(m, parent));
-	if (block.len == 0)
-		return source_behind(m, parent);
-	if (!rrsets_have_cut(block))
-		(void)serve(m, block, source_behind(m, parent),
-		    holder_behind(m, parent, false), &source);
-	return source;
+	add_defaults(m, &node, tn);
+	if (is_written)
+		return node;
+	return (struct node){ .inherited = node_served(m->arena, &node) };
 }
 
 struct node
 model_served(const struct zone *zone, struct blob owner, struct arena *arena)
 {
-	const struct model m = { zone, arena };
-	const struct blob own = written(&m, owner);
-	const enum name_kind kind = name_classify(owner).kind;
-	struct source source;
+	struct model m = { .zone = zone, .arena = arena };
+	const struct name_class class = name_classify(owner);
+	const unsigned n_digits = tn_count(class.tn);
 
-	if (kind != NAME_NUMBER && kind != NAME_BLOCK)
-		return (struct node){ .rrsets = own };
-	const struct blob prefix = kind == NAME_BLOCK ? owner_parent(owner) :
-							owner;
-	if (!zone_has_at_or_below(zone, prefix))
+	if (class.kind != NAME_NUMBER && class.kind != NAME_BLOCK)
+		return (struct node){ .rrsets = layer_at(&m, owner).own };
+	if (!zone_has_at_or_below(zone,
+		(struct blob){ owner.data, 2 * n_digits }))
 		return (struct node){ 0 };
-	if (kind == NAME_BLOCK && own.len > 0)
-		return serve(&m, own, source_behind(&m, prefix),
-		    holder_behind(&m, prefix, false), &source);
-	if (own.len > 0)
-		return serve(&m, own, source_of(&m, prefix),
-		    holder_behind(&m, owner_parent(prefix), true), &source);
-	if (kind == NAME_BLOCK ? prefix.len / 2 == TN_DIGITS_MAX :
-				 prefix.len / 2 < digits_at(&m, prefix).min)
-		return (struct node){ 0 };
-	source = kind == NAME_BLOCK ? source_behind(&m, prefix) :
-				      source_of(&m, prefix);
-	return (struct node){ .inherited = source.rrsets };
+	for (unsigned n = 1;; n++) {
+		const struct blob prefix = { owner.data, 2 * n };
+		const struct layer number = layer_at(&m, prefix);
+		const struct layer block = layer_at(&m,
+		    asterisk_of(&m, prefix));
+		const bool has_prefix = numbering_has_prefix(&block.fact, n) &&
+		    !m.is_cut_off && !rrsets_have_cut(block.own);
+		bool is_extended = false;
+		if (has_prefix)
+			enter(&m, block);
+		if (n == n_digits && class.kind == NAME_NUMBER) {
+			if (number.own.len > 0)
+				enter(&m, number);
+			else if (n < innermost_digits(&m).min)
+				end_sources(&m);
+			return serve(&m, class.tn, number.own.len > 0);
+		}
+		if (number.own.len > 0 || has_prefix)
+			is_extended = pass_number(&m, number, n);
+		if (block.own.len == 0 && n == TN_DIGITS_MAX)
+			end_sources(&m);
+		if (block.own.len > 0 && !has_prefix)
+			enter(&m, block);
+		if (n == n_digits)
+			return serve(&m, class.tn,
+			    block.own.len > 0 && !(has_prefix && is_extended));
+		if (m.is_cut_off || rrsets_have_cut(block.own))
+			end_sources(&m);
+	}
 }

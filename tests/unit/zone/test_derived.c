@@ -16,8 +16,8 @@
 
 enum {
 	REGION = 4 << 20,
-	SEEDS = 40,
-	SEEDS_THOROUGH = 400,
+	SEEDS = 80,
+	SEEDS_THOROUGH = 1000,
 	SLOTS = 8,
 	CHANGES_MAX = 8, /* of a slot */
 	LOOKUPS = 15,
@@ -29,7 +29,8 @@ struct fixture {
 	void *region;
 	struct image *image;
 	struct zone zone;
-	unsigned depth; /* most digits of a name */
+	unsigned depth;        /* most digits of a name */
+	unsigned carrier_slot; /* the last one that changed a carrier */
 	/* of each slot: the zone after it, and its first change */
 	struct zone written[SLOTS + 1];
 	struct zone served[SLOTS + 1];
@@ -79,17 +80,51 @@ naptr(struct fixture *f, const char *service, const char *regexp)
 		{ (const uint8_t *)rdata, (size_t)len + 1 } };
 }
 
+/* Lengths are near that of the name, where they make a difference. */
+static struct record
+random_numbering(struct fixture *f, struct owner owner)
+{
+	const struct name_class class = name_classify(owner_blob(&owner));
+	struct numbering fact = { .kind = NUMBERING_ALLOCATION };
+
+	fact.digits.min = tn_count(class.tn);
+	if (class.kind == NAME_NUMBER) {
+		fact.kind = NUMBERING_ASSIGNMENT;
+		fact.origin = blob_of_text(pick(f, 2) == 0 ? "1510" : "");
+	} else {
+		fact.digits.min += pick(f, 3);
+	}
+	fact.digits.max = fact.digits.min + pick(f, 4);
+	if (pick(f, 4) == 0)
+		fact = (struct numbering){ .kind = NUMBERING_EXTENSION };
+	return record_numbering(&f->arena, fact);
+}
+
 static struct node
-random_node(struct fixture *f)
+random_carrier(struct fixture *f)
+{
+	static const char *const routes[] = { "port-route=sip:a@a.example",
+		"port-route=sip:b@b.example", "port-route=?", "name=A" };
+	static const char *const lrns[] = { "port-lrn=+12015559999",
+		"port-lrn=D123", "port-lrn=D123", "port-lrn=?" };
+	struct record records[2];
+
+	records[0] = record_txt(&f->arena, routes[pick(f, 4)]);
+	records[1] = record_txt(&f->arena, lrns[pick(f, 4)]);
+	return node_of(&f->arena, records, 2);
+}
+
+static struct node
+random_node(struct fixture *f, struct owner owner)
 {
 	static const char *const holders[] = { "ocn=1510", "ocn=1510",
-		"ocn=1510", "ocn=1510ABCDEFGHIJKL", "aging-until=2027-01-01",
-		"location=X" };
+		"ocn=1510ABCDEFGHIJKL", "ocn=1510ABCDEFGHIJKL",
+		"aging-until=2027-01-01", "location=X" };
 	static const char *const texts[] = { "cnam=A", "cnam=B", "x-a=1",
 		"X-A=2", "x-b=1", "route=own", "lrn=12015550000", "lock=port",
 		"lock=all" };
 	struct arena *arena = &f->arena;
-	struct record records[8];
+	struct record records[10];
 	size_t n = 0;
 
 	if (pick(f, 40) == 0) {
@@ -105,12 +140,16 @@ random_node(struct fixture *f)
 		records[n++] = naptr(f,
 		    pick(f, 2) == 0 ? "E2U+sms:tel" : "E2U+email:mailto",
 		    pick(f, 2) == 0 ? "!^.*$!tel:+11111!" : "!^.*$!tel:+2!");
+	if (pick(f, 8) == 0)
+		records[n++] = naptr(f, "E2U+pstn:tel", "!^.*$!tel:+3;npdi!");
 	if (pick(f, 5) == 0)
 		records[n++] = record_cert(arena, (uint8_t)pick(f, 2), 3);
 	if (pick(f, 25) == 0)
 		records[n++] = record_name(arena, TYPE_NS, "ns.example.");
 	for (size_t i = 0; i < n; i++)
 		records[i].ttl = pick(f, 4) == 0 ? 60 : 300;
+	if (pick(f, 4) > 0)
+		records[n++] = random_numbering(f, owner);
 	return node_of(arena, records, n);
 }
 
@@ -124,30 +163,45 @@ change(struct fixture *f, struct owner owner, struct node after)
 
 	assert_int_equal(image_apply(f->image, &out), OK);
 	zone_put(&f->zone, owner_blob(&owner), &after);
+	if (name_classify(out.owner).kind == NAME_OCN)
+		f->carrier_slot = (unsigned)f->zone.slot + 1;
 	return out;
 }
 
+/* Replace only the numbering record of a name, which is its last RRset. */
 static struct name_change
-random_change(struct fixture *f)
+change_numbering(struct fixture *f, struct owner owner)
 {
-	static const char *const pools[] = { "1._pool", "11._pool",
-		"1111._pool", "19._pool" };
-	struct owner owner = random_owner(f);
-	struct node after = random_node(f);
-	char text[32];
+	const struct record record = random_numbering(f, owner);
+	struct node node = zone_get(&f->zone, owner_blob(&owner));
+	struct rrset old;
 
-	if (pick(f, 10) == 0) {
-		const unsigned min = 1 + pick(f, f->depth - 1);
-		snprintf(text, sizeof text, "digits=%u-%u", min,
-		    min + pick(f, 3));
-		owner = owner_of(pools[pick(f, 4)]);
-		after = node_txt(&f->arena, text);
-	} else if (pick(f, 3) == 0 && f->zone.n > 0) {
-		owner = f->zone.names[pick(f, (unsigned)f->zone.n)].owner;
-		if (pick(f, 2) == 0)
-			after = (struct node){ 0 };
+	if (rrset_find(node.rrsets, TYPE_NUMBERING, &old))
+		node.rrsets.len -= RRSET_HEAD_LEN + old.rdatas.len;
+	node.inherited = node_of(&f->arena, &record, 1).rrsets;
+	return change(f, owner,
+	    (struct node){ .rrsets = node_served(&f->arena, &node) });
+}
+
+static struct name_change
+random_change(struct fixture *f, unsigned slot)
+{
+	static const char *const carriers[] = { "1510._ocn",
+		"1510abcdefghijkl._ocn" };
+	struct owner owner = random_owner(f);
+
+	if (slot == 1 || pick(f, 30) == 0) {
+		owner = owner_of(carriers[pick(f, 2)]);
+		return change(f, owner, random_carrier(f));
 	}
-	return change(f, owner, after);
+	if (f->zone.n > 5 && pick(f, 3) == 0) {
+		owner = f->zone.names[pick(f, (unsigned)f->zone.n)].owner;
+		if (pick(f, 3) == 0)
+			return change(f, owner, (struct node){ 0 });
+		if (pick(f, 2) == 0)
+			return change_numbering(f, owner);
+	}
+	return change(f, owner, random_node(f, owner));
 }
 
 /* List all names that the model serves: written ones, their ancestors, and the
@@ -202,7 +256,7 @@ check_walk(struct fixture *f, const struct zone *served, struct blob top,
 		assert_true(blob_equal(owner_blob(&walk.owner), owner));
 		image_node_read(&walk.node, &f->arena, &node);
 		assert_true(blob_equal(node.rrsets,
-		    zone_get(&f->zone, owner).rrsets));
+		    model_served(&f->zone, owner, &f->arena).rrsets));
 		assert_true(blob_equal(node_served(&f->arena, &node),
 		    served->names[i].node.rrsets));
 	}
@@ -257,6 +311,11 @@ check_rewind(struct fixture *f, unsigned from, unsigned to)
 	struct rewind_name name;
 	struct zone zone;
 
+	if (rewind_has_other_defaults(rewind)) {
+		assert_true(f->carrier_slot > from);
+		rewind_destroy(rewind);
+		return;
+	}
 	zone_copy(&zone, &f->served[from]);
 	while ((result = rewind_next(rewind, &f->arena, &name)) != REWIND_END) {
 		if (result == REWIND_PAUSE)
@@ -281,6 +340,9 @@ static void
 end_slot(struct fixture *f, unsigned slot)
 {
 	(void)image_commit(f->image, slot, 0);
+	f->zone.slot = slot;
+	assert_valid(f->image, image_current(f->image));
+	assert_shows(image_current(f->image), &f->zone);
 	zone_copy(&f->written[slot], &f->zone);
 	serve_all(f, &f->served[slot]);
 }
@@ -304,9 +366,10 @@ play_slot(struct fixture *f, unsigned slot)
 	const struct blob apex = { .data = NULL };
 	size_t n = f->first_change[slot];
 
+	const struct image_version *old = image_current(f->image);
 	image_begin(f->image);
 	for (unsigned i = 1 + pick(f, CHANGES_MAX); i > 0; i--)
-		f->changes[n++] = random_change(f);
+		f->changes[n++] = random_change(f, slot);
 	f->first_change[slot + 1] = n;
 	end_slot(f, slot);
 	check_walk(f, &f->served[slot], apex, apex);
@@ -315,6 +378,7 @@ play_slot(struct fixture *f, unsigned slot)
 		const struct owner top = random_owner(f);
 		assert_finds(image_current(f->image), &f->zone,
 		    owner_blob(&name));
+		assert_finds(old, &f->written[slot - 1], owner_blob(&name));
 		check_chain(f, &f->served[slot], owner_blob(&name));
 		check_walk(f, &f->served[slot],
 		    i % 2 == 0 ? apex : owner_blob(&top), owner_blob(&name));

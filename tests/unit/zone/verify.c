@@ -9,6 +9,7 @@
  */
 #include "unit/zone/verify.h"
 
+#include "zone/carrier_table.h"
 #include "zone/digit_node.h"
 #include "zone/trie.h"
 #include "zone/position.h"
@@ -176,6 +177,24 @@ check_trie(struct checker *c, uint32_t root)
 		stack[depth++] = fork->child[0];
 	}
 	return cuts;
+}
+
+/* Check a part of the table of carriers. OCNs are short, and so is the
+ * recursion. */
+static void
+check_carriers(struct checker *c, uint32_t ref)
+{
+	const struct leaf *leaf = ref_at(c->base, ref);
+	const struct fork *fork = ref_at(c->base, ref);
+
+	if ((ref & REF_MARK) != 0) {
+		if (claim(c, ref, LEAF_HEAD + (size_t)leaf->len, "leaf"))
+			claim(c, leaf->data, sizeof(struct carrier_defaults),
+			    "defaults");
+	} else if (claim(c, ref, sizeof *fork, "fork")) {
+		check_carriers(c, fork->child[0]);
+		check_carriers(c, fork->child[1]);
+	}
 }
 
 static void check_node(struct checker *c, uint32_t ref, unsigned level);
@@ -388,6 +407,8 @@ image_verify(const struct image *image, const struct image_version *version,
 		bad(&c, "version of another image", version->self);
 	if (!c.is_bad && version->apex != 0)
 		check_name(&c, version->apex, false);
+	if (!c.is_bad && version->carriers != 0)
+		check_carriers(&c, version->carriers);
 	if (!c.is_bad && version->root != 0)
 		check_node(&c, version->root, 0);
 	if (!c.is_bad &&

@@ -7,6 +7,7 @@
 #include "zone/region_layout.h"
 
 #include "base/reason.h"
+#include "model/numbering.h"
 #include "unit/qname.h"
 
 #include <stdlib.h>
@@ -165,7 +166,12 @@ exists(const struct zone *zone, struct blob owner, struct arena *arena,
     struct node *node)
 {
 	*node = model_served(zone, owner, arena);
-	return node->inherited.len > 0 || zone_has_at_or_below(zone, owner);
+	if (node->rrsets.len + node->inherited.len > 0)
+		return true;
+	/* a block that is written but not served does not count */
+	const size_t next = lower(zone, owner) + (index_of(zone, owner) >= 0);
+	return next < zone->n &&
+	    owner_is_at_or_below(owner_blob(&zone->names[next].owner), owner);
 }
 
 /* RFC 1034 4.3.2 and RFC 4592 over the served zone.
@@ -178,9 +184,10 @@ zone_find(const struct zone *zone, struct blob owner, struct arena *arena,
 
 	for (size_t i = 1; i <= n; i++) {
 		*encloser_labels = (unsigned)i;
-		*node = zone_get(zone, first_labels(owner, i));
-		if (is_cut(zone, first_labels(owner, i)))
-			return MATCH_CUT;
+		if (!is_cut(zone, first_labels(owner, i)))
+			continue;
+		*node = model_served(zone, first_labels(owner, i), arena);
+		return MATCH_CUT;
 	}
 	*encloser_labels = (unsigned)n;
 	if (exists(zone, owner, arena, node) || n == 0)
@@ -281,6 +288,15 @@ record_cert(struct arena *arena, uint8_t fill, size_t len)
 
 	memset(rdata, fill, 5 + len);
 	return (struct record){ TYPE_CERT, 300, { rdata, 5 + len } };
+}
+
+struct record
+record_numbering(struct arena *arena, struct numbering numbering)
+{
+	uint8_t *rdata = arena_alloc(arena, NUMBERING_RDATA_MAX);
+
+	return (struct record){ TYPE_NUMBERING, 0,
+		{ rdata, numbering_write(rdata, &numbering) } };
 }
 
 struct node
@@ -419,6 +435,7 @@ assert_same_records(const struct image_node *found, const struct node *node,
 		assert_same_rrset(&rrset, &served, node->rrsets, serial);
 	}
 	assert_false(image_rrset_next(found, &cursor, &rrset));
+	assert_false(image_rrset(found, TYPE_NUMBERING, &rrset));
 	image_node_read(found, arena, &read);
 	assert_true(blob_equal(read.rrsets, node->rrsets));
 	assert_true(blob_equal(read.inherited, node->inherited));

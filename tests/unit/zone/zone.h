@@ -12,6 +12,7 @@
 #include "dns/rdata.h"
 #include "zone/image.h"
 #include "model/changeset.h"
+#include "model/numbering.h"
 #include "model/rrset.h"
 
 struct zone_name {
@@ -49,6 +50,7 @@ struct record record_name(struct arena *arena, uint16_t type, const char *text);
 struct record record_a(struct arena *arena, uint32_t address);
 struct record record_soa(struct arena *arena);
 struct record record_cert(struct arena *arena, uint8_t fill, size_t len);
+struct record record_numbering(struct arena *arena, struct numbering numbering);
 
 struct node node_of(struct arena *arena, const struct record *records,
     size_t n);

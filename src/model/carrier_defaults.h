@@ -1,0 +1,45 @@
+/*
+ * A carrier's defaults: port-route= and port-lrn= at OCN._ocn, in the form in
+ * which its numbers serve them (zone/inheritance.h says which do). The
+ * authority can force any text into these attributes, so an invalid one counts
+ * as absent. Any thread may call these functions.
+ */
+#ifndef MODEL_CARRIER_DEFAULTS_H
+#define MODEL_CARRIER_DEFAULTS_H
+
+#include "base/bytes.h"
+#include "dns/tn.h"
+#include "model/lrn.h"
+#include "model/route_template.h"
+
+#include <stdbool.h>
+
+/* A length of 0 means that there is none. The image stores this struct, so it
+ * has no pointers. */
+struct carrier_defaults {
+	uint16_t route_len;
+	uint8_t lrn_len;
+	uint8_t lrn_naptr_len; /* 0 also if it depends on the number */
+	uint8_t lrn[1 + TN_DIGITS_MAX];
+	uint8_t lrn_naptr[LRN_RDATA_MAX];
+	uint8_t route[ROUTE_RDATA_MAX]; /* the rdata of a NAPTR */
+};
+
+/* Read the defaults from the records of a carrier (model/rrset.h).
+ * @return false if it has none. */
+bool carrier_defaults_read(struct carrier_defaults *out, struct blob rrsets);
+
+/* Whether two states of a carrier's records have different defaults. */
+bool carrier_defaults_differ(struct blob before, struct blob after);
+
+/*
+ * Write a record of the default routing number.
+ * @param out LRN_RDATA_MAX bytes.
+ * @param type TYPE_TXT or TYPE_NAPTR.
+ * @param number or the prefix of a block.
+ * @return its length in bytes; 0: there is none, or it does not fit (lrn_fits).
+ */
+size_t carrier_defaults_lrn(uint8_t *out,
+    const struct carrier_defaults *defaults, uint16_t type, struct tn number);
+
+#endif

@@ -1,0 +1,29 @@
+/*
+ * The defaults of all carriers, as part of each version of the image. The table
+ * repeats what the records at OCN._ocn say, already validated and encoded, so
+ * that a query needs one look-up and parses nothing.
+ *
+ *	version -- carriers -> trie, keyed by OCN -> struct carrier_defaults
+ *
+ * A carrier without defaults has no entry.
+ */
+#ifndef ZONE_CARRIER_TABLE_H
+#define ZONE_CARRIER_TABLE_H
+
+#include "model/carrier_defaults.h"
+#include "zone/image.h"
+
+/* Find the defaults of a carrier, or NULL. Any thread may call this. */
+const struct carrier_defaults *carrier_table_find(const struct image_version
+						      *version,
+    const char *ocn);
+
+/*
+ * Update a carrier's entry in the candidate. Engine thread only.
+ * @param rrsets its new records; may be empty.
+ * @return OK; ERR_FULL.
+ */
+MUST_CHECK enum status carrier_table_put(struct image *image, const char *ocn,
+    struct blob rrsets);
+
+#endif
