@@ -584,10 +584,10 @@ class StateDirectories(unittest.TestCase):
         registrar = self.prepared()
         path = os.path.join(registrar.state, "identity")
         text = open(path).read()
-        self.assertIn("e164d state 8\n", text)
+        self.assertIn("e164d state 9\n", text)
         write(registrar.state, "identity",
-              text.replace("e164d state 8\n", "e164d state 9\n"))
-        self.refused(registrar, "has format 9")
+              text.replace("e164d state 9\n", "e164d state 10\n"))
+        self.refused(registrar, "has format 10")
 
     def test_identity_damaged(self):
         registrar = self.prepared()
