@@ -18,4 +18,11 @@
 #define UNINITIALIZED
 #endif
 
+/* Inlines all calls in a function. Use it only where a profile shows a gain. */
+#ifdef __GNUC__
+#define FLATTEN __attribute__((flatten))
+#else
+#define FLATTEN
+#endif
+
 #endif

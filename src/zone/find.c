@@ -298,7 +298,7 @@ find_stored_above(const struct digit_node *const *path, struct tn tn,
 		unsigned here = digit_node_near_path(node, GROUP_WILDCARDS, tn,
 				    used) |
 		    digit_node_near_path(node, GROUP_NEAR, tn, used);
-		if (digit_node_find(node, GROUP_FAR, tn_triple(tn, used)) !=
+		if (used + DIGIT_NODE_SPAN < n && digit_node_find(node, GROUP_FAR, tn_triple(tn, used)) !=
 		    NULL)
 			here |= 1u << DIGIT_NODE_SPAN;
 		found |= here << used;
@@ -317,8 +317,10 @@ enum target {
  * Find the records of a prefix that exists, or of '*' below it.
  * @param path the nodes along node->tn. @param n at least 1 digit of it.
  * @return false if there are none.
+ *
+ * Inlining keeps the inheritance in registers.
  */
-static bool
+static FLATTEN bool
 serve(const struct digit_node *const *path, struct image_node *node, unsigned n,
     enum target target)
 {

@@ -78,7 +78,12 @@ inheritance_has_holder(struct inheritance inheritance, const char *holder)
 {
 	if (inheritance.holder == NULL || holder == NULL)
 		return inheritance.holder == holder;
-	return strcmp(inheritance.holder, holder) == 0;
+	/* OCNs are too short for a call of strcmp to pay off */
+	for (size_t i = 0; inheritance.holder[i] == holder[i]; i++) {
+		if (holder[i] == '\0')
+			return true;
+	}
+	return false;
 }
 
 /* What is stored at a prefix of digits. */

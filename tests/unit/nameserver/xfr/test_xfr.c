@@ -384,15 +384,79 @@ ixfr__large_slots__a_few_in_a_step(void **state)
 	check_content();
 }
 
-/* One change of a block or a pool alters many served names. They are compared
+/* A slot that gives the block 0* to 1510. */
+static void
+set_block(uint32_t ttl, struct digits_range digits)
+{
+	const struct numbering fact = { .kind = NUMBERING_ALLOCATION,
+		.digits = digits, .list = BLOB("hidden-list") };
+	uint8_t rdata[NUMBERING_RDATA_MAX];
+	char buffer[256];
+	const struct record records[] = { txt(buffer, "ocn=1510", ttl),
+		{ TYPE_NUMBERING, 0, { rdata, numbering_write(rdata, &fact) } } };
+
+	world_begin(&world);
+	world_set(&world, BLOB("\0010\1*"), records, 2);
+	world_end(&world);
+}
+
+static void
+follow(enum xfr_kind expected)
+{
+	assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
+	assert_int_equal(kind, expected);
+	check_content();
+}
+
+/* A secondary gets the effects of the numbering record, but never the record.
+ * The block has one number, then longer ones too, then only those. */
+static void
+ixfr__only_lengths_change__names_come_and_go(void **state)
+{
+	(void)state;
+	secret = "hidden-list";
+	set_block(300, (struct digits_range){ 1, 1 });
+	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
+	assert_int_equal(secondary.zone.n, 3);
+	assert_int_equal(image_records(image_current(world.image)), 3);
+	set_block(300, (struct digits_range){ 1, 2 });
+	follow(XFR_CHANGES);
+	assert_int_equal(secondary.zone.n, 4);
+	set_block(300, (struct digits_range){ 2, 2 });
+	follow(XFR_CHANGES);
+	assert_int_equal(secondary.zone.n, 3);
+}
+
+/* No changeset names the numbers that a default routes. Other changes of the
+ * carrier, and an invalid default, cost no full transfer. */
+static void
+ixfr__default_changes__whole_zone(void **state)
+{
+	const struct blob carrier = BLOB("\4_ocn\0041510");
+
+	(void)state;
+	set_block(300, (struct digits_range){ 5, 5 });
+	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
+	set_txt(carrier, "port-route=nonsense");
+	follow(XFR_CHANGES);
+	assert_int_equal(secondary.zone.n, 4);
+	set_txt(carrier, "port-route=sip:{number}@a.example");
+	follow(XFR_FULL);
+	assert_int_equal(secondary.zone.n, 5);
+	set_block(60, (struct digits_range){ 5, 5 });
+	follow(XFR_CHANGES);
+	set_txt(carrier, "");
+	follow(XFR_FULL);
+	assert_int_equal(secondary.zone.n, 3);
+}
+
+/* One change of a block alters many served names. They are compared
  * in slices, and only for the first secondary that asks. */
 static void
 ixfr__large_block_changes__sliced_and_shared(void **state)
 {
 	struct secondary other = { .serial = 0 };
-	static const char *const changes[][2] = { { "\0010\1*", "cnam=NEW" },
-		{ "\5_pool\0010", "digits=5" },
-		{ "\5_pool\0010", "digits=5-6" } };
+	static const struct digits_range changes[] = { { 4, 5 }, { 5, 5 }, { 5, 6 } };
 
 	(void)state;
 	SLOW_TEST();
@@ -401,7 +465,7 @@ ixfr__large_block_changes__sliced_and_shared(void **state)
 	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
 	assert_int_equal(transfer(&other, TYPE_AXFR), XFR_LAST);
 	for (size_t i = 0; i < sizeof changes / sizeof *changes; i++) {
-		set_txt(blob_of_text(changes[i][0]), changes[i][1]);
+		set_block(60, changes[i]);
 		assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
 		assert_int_equal(kind, XFR_CHANGES);
 		assert_true(n_pauses > 0 && longest_step > 0);
@@ -661,6 +725,8 @@ main(void)
 		CASE(ixfr__large_slots__a_few_in_a_step),
 		CASE(ixfr__large_block_changes__sliced_and_shared),
 		CASE(diff__first_user_leaves__second_goes_on),
+		CASE(ixfr__only_lengths_change__names_come_and_go),
+		CASE(ixfr__default_changes__whole_zone),
 		CASE(ixfr__history_trimmed__whole_zone),
 		CASE(ixfr__history_busy__tried_again),
 		CASE(ixfr__soa_changes__both_right),
