@@ -407,11 +407,40 @@ derived__random_zones__as_the_model(void **state)
 	}
 }
 
+/* +99 is less than a country code, so its wildcard cannot have a national
+ * routing number. A secondary answers from that wildcard, and so must we. */
+static void
+default_lrn__wildcard_above_country__not_served(void **state)
+{
+	struct fixture f = { .region = malloc(REGION) };
+	const struct owner number = owner_of("4.3.2.9.9");
+	struct blob lrn;
+	struct node node;
+
+	(void)state;
+	arena_init(&f.arena);
+	assert_int_equal(image_create(&f.image, f.region, REGION), OK);
+	image_begin(f.image);
+	change(&f, owner_of("b._ocn"), node_txt(&f.arena, "port-lrn=D123"));
+	change(&f, owner_of("*.9"), node_txt(&f.arena, "ocn=A"));
+	change(&f, owner_of("*.9.9"), node_txt(&f.arena, "ocn=B"));
+	image_get_answer(image_candidate(f.image), owner_blob(&number),
+	    &f.arena, &node);
+	assert_false(attribute_in(node.inherited, ATTRIBUTE_LRN, &lrn));
+	change(&f, owner_of("*.2.9.9"), node_txt(&f.arena, "ocn=B"));
+	image_get_answer(image_candidate(f.image), owner_blob(&number),
+	    &f.arena, &node);
+	assert_true(attribute_in(node.inherited, ATTRIBUTE_LRN, &lrn));
+	stop(&f);
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(derived__random_zones__as_the_model),
+		cmocka_unit_test(
+		    default_lrn__wildcard_above_country__not_served),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -389,11 +389,13 @@ static void
 set_block(uint32_t ttl, struct digits_range digits)
 {
 	const struct numbering fact = { .kind = NUMBERING_ALLOCATION,
-		.digits = digits, .list = BLOB("hidden-list") };
+		.digits = digits,
+		.list = BLOB("hidden-list") };
 	uint8_t rdata[NUMBERING_RDATA_MAX];
 	char buffer[256];
 	const struct record records[] = { txt(buffer, "ocn=1510", ttl),
-		{ TYPE_NUMBERING, 0, { rdata, numbering_write(rdata, &fact) } } };
+		{ TYPE_NUMBERING, 0,
+		    { rdata, numbering_write(rdata, &fact) } } };
 
 	world_begin(&world);
 	world_set(&world, BLOB("\0010\1*"), records, 2);
@@ -456,7 +458,8 @@ static void
 ixfr__large_block_changes__sliced_and_shared(void **state)
 {
 	struct secondary other = { .serial = 0 };
-	static const struct digits_range changes[] = { { 4, 5 }, { 5, 5 }, { 5, 6 } };
+	static const struct digits_range changes[] = { { 4, 5 }, { 5, 5 },
+		{ 5, 6 } };
 
 	(void)state;
 	SLOW_TEST();
