@@ -86,10 +86,11 @@ find_standing(struct arena *arena, const struct image_version *version,
 	    holder_find_around(&standing.around, &write_set, name, BEFORE) ==
 		OK &&
 	    pool_lookup_digits(&standing.digits, &write_set, subject.tn) == OK);
-	const uint32_t blocks = write_set_wildcards(&write_set, name);
+	const uint32_t blocks = write_set_prefixes(&write_set, name);
 	for (unsigned n = 1; n <= tn_count(subject.tn); n++) {
 		const struct tn prefix = tn_prefix(subject.tn, n);
-		if ((blocks >> n & 1) != 0 && n < tn_count(subject.tn))
+		if ((blocks >> prefix_position(n, true) & 1) != 0 &&
+		    n < tn_count(subject.tn))
 			standing.block.tn = prefix;
 		if ((write_set.pool_prefix_mask >> n & 1) != 0 &&
 		    pool_lookup_name(&name, &write_set, prefix) == OK &&

@@ -64,8 +64,9 @@ lrn_around(struct write_set *write_set, struct tn tn,
 	struct blob lrn = { .len = 0 };
 	struct write_set_name *inner;
 
-	for (unsigned n = (unsigned)around->prefix_len / 2; n < tn_count(tn);
-	     n++) {
+	for (unsigned n = around->by == NULL ? 0 :
+					       tn_count(around->by->class.tn);
+	     n < tn_count(tn); n++) {
 		const struct owner owner = numbers_owner(tn_prefix(tn, n),
 		    true);
 		ensure(write_set_get(&inner, write_set, owner_blob(&owner)) ==

@@ -338,7 +338,9 @@ value_error(enum value_kind kind, struct blob value)
 		    NULL :
 		    "UTF-8 without control codes";
 	case VALUE_OPEN:
-		return pool_is_open(value) ? NULL : "open";
+		if (pool_is_open(value) || blob_is(value, "closed"))
+			return NULL;
+		return "open or closed";
 	case VALUE_OWN:
 		return value.len == 3 && memcmp(value.data, "own", 3) == 0 ?
 		    NULL :

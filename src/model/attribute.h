@@ -95,8 +95,8 @@ bool attribute_is_release(const struct attribute *attribute);
 /* Whether it is `status=reinstated`, which reverses a release; never stored. */
 bool attribute_is_reinstate(const struct attribute *attribute);
 
-/* Whether it is `status=returned`, which gives a number back to its block or
- * its donor without aging; never stored. */
+/* Whether it is `status=returned`, which gives a number back to its block
+ * without aging; never stored. */
 bool attribute_is_return(const struct attribute *attribute);
 
 /* Whether `pool=value` opens the pool. The authority may store other values. */

@@ -20,8 +20,6 @@ src_librules_a_SOURCES = \
 	src/rules/default_rule.h \
 	src/rules/delegation.c \
 	src/rules/delegation.h \
-	src/rules/donor_rule.c \
-	src/rules/donor_rule.h \
 	src/rules/events.c \
 	src/rules/events.h \
 	src/rules/holder.c \
@@ -30,11 +28,18 @@ src_librules_a_SOURCES = \
 	src/rules/implied_changes.h \
 	src/rules/import_check.c \
 	src/rules/import_check.h \
+	src/rules/kept_routes.c \
+	src/rules/kept_routes.h \
 	src/rules/key_rule.c \
 	src/rules/key_rule.h \
+	src/rules/lineage.c \
+	src/rules/lineage.h \
 	src/rules/lock_rule.c \
 	src/rules/lock_rule.h \
+	src/rules/number_state.c \
 	src/rules/number_state.h \
+	src/rules/numbering_rule.c \
+	src/rules/numbering_rule.h \
 	src/rules/open_orders.c \
 	src/rules/open_orders.h \
 	src/rules/order_command.c \
@@ -53,7 +58,6 @@ src_librules_a_SOURCES = \
 	src/rules/prereq.h \
 	src/rules/prescan.c \
 	src/rules/prescan.h \
-	src/rules/private_names.c \
 	src/rules/quota_rule.c \
 	src/rules/quota_rule.h \
 	src/rules/registrar_rule.c \
@@ -63,6 +67,8 @@ src_librules_a_SOURCES = \
 	src/rules/request_events.c \
 	src/rules/reservation.c \
 	src/rules/reservation.h \
+	src/rules/route_rule.c \
+	src/rules/route_rule.h \
 	src/rules/rules.c \
 	src/rules/rules.h \
 	src/rules/secrets_rule.c \

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "dns/rdata.h"
 #include "model/aging.h"
+#include "rules/numbering_rule.h"
 #include "rules/reservation.h"
 
 #include <string.h>
@@ -28,9 +29,22 @@ aging_records(struct write_set_name **out, struct validation *validation,
 	return write_set_get(out, &validation->write_set, owner_blob(&owner));
 }
 
+static enum status
+begin_extension(struct validation *validation, struct write_set_name *name,
+    struct write_set_name *number)
+{
+	struct blob date;
+	struct blob ocn;
+
+	if (!attribute_now(name, ATTRIBUTE_OCN, &ocn) ||
+	    !attribute_now(number, ATTRIBUTE_AGING_UNTIL, &date))
+		return OK;
+	return aging_begin(validation, name, date);
+}
+
 enum status
 aging_begin(struct validation *validation, struct write_set_name *name,
-    struct blob ocn, struct blob date)
+    struct blob date)
 {
 	struct write_set_name *saved;
 	struct blob value;
@@ -46,19 +60,24 @@ aging_begin(struct validation *validation, struct write_set_name *name,
 		return status;
 	write_set_decode(&validation->write_set, name);
 	write_set_decode(&validation->write_set, saved);
+	const struct numbering numbering = numbering_of(name, NOW);
 	saved->sets = name->sets;
 	saved->is_written = true;
 	name->sets = NULL;
 	name->is_written = true;
-	if (ocn.len > 0 && !attribute_now(saved, ATTRIBUTE_OCN, &value))
-		status = attribute_put(&validation->write_set, saved,
-		    ATTRIBUTE_OCN, ocn);
-	else if (saved->sets == NULL) /* the leader must be able to find it */
+	if (saved->sets == NULL) /* the leader must be able to find it */
 		status = attribute_put(&validation->write_set, saved,
 		    ATTRIBUTE_AGING_UNTIL, date);
-	return status != OK ? status :
-			      attribute_put(&validation->write_set, name,
-				  ATTRIBUTE_AGING_UNTIL, date);
+	if (status == OK)
+		status = attribute_put(&validation->write_set, name,
+		    ATTRIBUTE_AGING_UNTIL, date);
+	if (status == OK)
+		status = numbering_put(&validation->write_set, name,
+		    &numbering);
+	if (status == OK)
+		status = numbering_each_extension(validation, name,
+		    begin_extension);
+	return status;
 }
 
 /* Make the rules treat the records as predating this request. */
@@ -83,6 +102,18 @@ mark_old(struct write_set_name *name)
 	}
 }
 
+static enum status
+cancel_extension(struct validation *validation, struct write_set_name *name,
+    struct write_set_name *number)
+{
+	struct blob date;
+
+	(void)number;
+	if (!attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date))
+		return OK;
+	return aging_cancel(validation, name);
+}
+
 enum status
 aging_cancel(struct validation *validation, struct write_set_name *name)
 {
@@ -104,7 +135,7 @@ aging_cancel(struct validation *validation, struct write_set_name *name)
 	saved->sets = NULL;
 	saved->is_written = true;
 	mark_old(name);
-	return OK;
+	return numbering_each_extension(validation, name, cancel_extension);
 }
 
 enum status

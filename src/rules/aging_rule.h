@@ -13,14 +13,13 @@
 #include "rules/validation.h"
 
 /*
- * Start aging a name: move its records to its private aging name.
+ * Start aging a name and its extensions: move its records to its private aging name.
  * @param name of kind NAME_NUMBER or NAME_BLOCK, not aging yet.
- * @param ocn its holder, possibly inherited from a block; empty: unknown.
  * @param date the day on which the aging period ends.
  * @return see validation.h.
  */
 MUST_CHECK enum status aging_begin(struct validation *validation,
-    struct write_set_name *name, struct blob ocn, struct blob date);
+    struct write_set_name *name, struct blob date);
 
 /*
  * Move the saved records back to an aging name. Later rules treat them as if

@@ -6,7 +6,7 @@
 
 #include "dns/rdata.h"
 #include "rules/holder.h"
-#include "rules/pool_rule.h"
+#include "rules/numbering_rule.h"
 
 /* Check that the new holder is a known carrier. */
 static enum status
@@ -39,29 +39,14 @@ check_given(struct validation *validation, struct write_set_name *name)
 	    BEFORE);
 	if (status != OK || blob_equal(before.ocn, ocn))
 		return status;
-	if (before.ocn.len > 0 && !name->is_holder_known)
+	if (name->losing.len > 0 && !name->is_holder_known)
 		return validation_violation(validation, name->change,
 		    ERROR_CODE_NOT_HOLDER, name->owner,
-		    "%.*s holds it: to port it, name the holder (the "
+		    "%.*s holds it: to change that, name the holder (the "
 		    "prerequisite _has; in an import the column 'from', or "
 		    "--take-over)",
 		    (int)before.ocn.len, (const char *)before.ocn.data);
 	return check_carrier(validation, name, ocn);
-}
-
-/* A new donor must be known too. An import may describe it later. */
-static enum status
-check_donor(struct validation *validation, struct write_set_name *name)
-{
-	struct blob before = { .data = NULL };
-	struct blob now;
-
-	if (validation->is_import ||
-	    !attribute_now(name, ATTRIBUTE_DONOR, &now))
-		return OK;
-	(void)attribute_before(name, ATTRIBUTE_DONOR, &before);
-	return blob_equal(before, now) ? OK :
-					 check_carrier(validation, name, now);
 }
 
 static enum status
@@ -75,18 +60,16 @@ check_name(struct validation *validation, struct write_set_name *name)
 	case NAME_NUMBER:
 	case NAME_BLOCK:
 		status = check_given(validation, name);
-		if (status == OK)
-			status = check_donor(validation, name);
 		/* a prefix of any length can be delegated or redirected */
 		if (status != OK || write_set_has_type(name, TYPE_NS) ||
 		    write_set_has_type(name, TYPE_DNAME))
 			return status;
-		return pool_rule_length(validation, name->change, subject);
+		return numbering_rule_length(validation, name->change, subject);
 	case NAME_WHOIS_NUMBER:
 	case NAME_WHOIS_BLOCK:
 		subject.data += whois_subtree.len;
 		subject.len -= whois_subtree.len;
-		return pool_rule_length(validation, name->change, subject);
+		return numbering_rule_length(validation, name->change, subject);
 	case NAME_OCN:
 		if (attribute_now(name, ATTRIBUTE_SUCCESSOR, &ocn) &&
 		    ocn_is_valid(ocn))

@@ -6,7 +6,7 @@
  * Besides the rules for values and lengths, two apply to the authority alone,
  * because it may assign numbers to anybody:
  *
- * - To port a number or block, it must name the current holder in the
+ * - To port a number or transfer a block, it must name the current holder in the
  *   prerequisite _has or _force.
  * - A new holder or successor must have a record at <ocn>._ocn.
  *

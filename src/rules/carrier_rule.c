@@ -10,13 +10,12 @@
 #include "rules/aging_rule.h"
 #include "rules/holder.h"
 #include "rules/lock_rule.h"
+#include "rules/numbering_rule.h"
 #include "rules/pool_rule.h"
 #include "rules/reservation.h"
 #include "rules/subscriber_rule.h"
 
 #include <string.h>
-
-enum { DIGIT_LABEL_LEN = 2 };
 
 static enum status
 refuse_foreign(struct validation *validation, size_t at, struct blob owner,
@@ -74,7 +73,8 @@ carrier_may_test(struct validation *validation, size_t at)
 	return refuse_foreign(validation, at, owner, &holder);
 }
 
-/* A carrier needs the port code to write at another carrier's block. */
+/* No carrier writes at another's block. The extensions of a number that it
+ * ports are checked later. */
 static enum status
 permit_block(struct validation *validation, size_t at)
 {
@@ -84,7 +84,8 @@ permit_block(struct validation *validation, size_t at)
 	enum status status = holder_find_at(&holder, &validation->write_set,
 	    owner, BEFORE);
 	if (status != OK || holder.ocn.len == 0 ||
-	    validation_has_code(validation, owner) ||
+	    write_set_class(holder.by)->kind == NAME_NUMBER ||
+	    numbering_of(holder.by, BEFORE).kind == NUMBERING_EXTENSION ||
 	    validation_acts_for(validation, holder.ocn))
 		return status;
 	return refuse_foreign(validation, at, owner, &holder);
@@ -168,49 +169,6 @@ refuse_overlap(struct validation *validation, const struct write_set_name *name,
 	    (const char *)ocn.data, validation_name(validation, other));
 }
 
-/*
- * Refuse if a prefix of the name is a number that is aging, reserved or held by
- * a carrier other than `own`. Enclosing blocks need no check, because the name
- * inherits its holder from them. The same goes for enclosing numbers if a pool
- * defines their length.
- */
-static enum status
-check_above(struct validation *validation, struct write_set_name *name,
-    struct blob own)
-{
-	struct blob digits = write_set_digits(name);
-
-	for (; digits.len > 0; digits.len -= DIGIT_LABEL_LEN) {
-		struct write_set_name *number;
-		struct blob ocn;
-		struct digits_range lengths;
-		enum status status = pool_lookup_digits(&lengths,
-		    &validation->write_set,
-		    tn_prefix(name->class.tn,
-			(unsigned)digits.len / DIGIT_LABEL_LEN));
-		if (status == OK && lengths.max != 0)
-			continue;
-		if (status == OK)
-			status = write_set_get(&number, &validation->write_set,
-			    digits);
-		if (status != OK)
-			return status;
-		if (attribute_now(number, ATTRIBUTE_OCN, &ocn) &&
-		    !blob_equal(ocn, own) &&
-		    !validation_acts_for(validation, ocn))
-			return refuse_overlap(validation, name, number->owner,
-			    ocn);
-		if (attribute_now(number, ATTRIBUTE_RESERVED, &ocn))
-			return reservation_refuse(validation, name->change,
-			    name->owner, number);
-		if (number != name &&
-		    attribute_now(number, ATTRIBUTE_AGING_UNTIL, &ocn))
-			return aging_refuse(validation, name->change,
-			    number->owner);
-	}
-	return OK;
-}
-
 /* Read a name below as the write set has it, without adding it to the write
  * set: there may be very many. */
 static enum status
@@ -245,7 +203,8 @@ check_unheld(struct validation *validation, struct write_set_name *subtree,
 	    owner, NOW);
 	if (status != OK ||
 	    (holder.ocn.len > 0 &&
-		holder.prefix_len > write_set_digits(subtree).len))
+		write_set_digits(holder.by).len >
+		    write_set_digits(subtree).len))
 		return status;
 	return refuse_overlap(validation, subtree, owner,
 	    (struct blob){ .data = NULL });
@@ -298,9 +257,9 @@ check_one_below(struct validation *validation, struct write_set_name *subtree,
 	    refuse_overlap(validation, subtree, owner, ocn);
 }
 
-/* Refuse if another carrier or the authority has something below. */
-static enum status
-check_below(struct validation *validation, struct write_set_name *name)
+enum status
+carrier_check_overlap(struct validation *validation,
+    struct write_set_name *name)
 {
 	const struct view *view = validation->env->view;
 	struct blob digits = write_set_digits(name);
@@ -319,25 +278,9 @@ check_below(struct validation *validation, struct write_set_name *name)
 }
 
 enum status
-carrier_check_overlap(struct validation *validation,
+carrier_check_available(struct validation *validation,
     struct write_set_name *name)
 {
-	enum status status = check_above(validation, name,
-	    validation_ocn(validation));
-
-	return status == OK ? check_below(validation, name) : status;
-}
-
-/* Check a name that nobody held: the request may allocate it. */
-static enum status
-check_allocation(struct validation *validation, struct write_set_name *name,
-    const struct holder *nobody)
-{
-	struct blob ocn;
-
-	if (nobody->is_reserved || !attribute_now(name, ATTRIBUTE_OCN, &ocn))
-		return refuse_foreign(validation, name->change, name->owner,
-		    nobody);
 	if (name->before.rrsets.len > 0)
 		return validation_refuse_name(validation, name->change,
 		    ERROR_CODE_NOT_ALLOCATED, name->owner,
@@ -351,70 +294,42 @@ static enum status
 check_own(struct validation *validation, struct write_set_name *name)
 {
 	struct holder holder;
-	enum status status = OK;
 
-	if (!write_set_has_explicit(name))
-		return OK; /* the request has released it */
-	/* Other carriers may hold longer or shorter numbers inside the block.
-	 * Aging numbers count too, because they can be reinstated. */
-	if (name->before.rrsets.len == 0)
-		status = check_above(validation, name,
-		    validation_ocn(validation));
-	if (status != OK || holder_is_explicit_now(name))
-		return status;
+	if (!write_set_has_explicit(name) || holder_is_explicit_now(name))
+		return OK;
 	/* the request may have released the block that gave the holder */
-	status = holder_find(&holder, &validation->write_set, name, NOW);
+	enum status status = holder_find(&holder, &validation->write_set, name,
+	    NOW);
 	if (status != OK || validation_acts_for(validation, holder.ocn))
 		return status;
 	return refuse_foreign(validation, name->change, name->owner, &holder);
 }
 
-/* A successor must rename whole blocks. A single name inside a block would lose
- * the block's route along with its old OCN. */
+/* Check a name that the request takes from its holder. */
 static enum status
-check_renamed(struct validation *validation, struct write_set_name *name,
-    struct blob old)
+check_move(struct validation *validation, struct write_set_name *name,
+    const struct holder *loser)
 {
 	struct holder around;
 
+	if (write_set_class(name)->kind == NAME_NUMBER &&
+	    validation_pin_result(validation, name->owner) != NULL)
+		return lock_rule_port(validation, name);
+	if (!name->is_renamed || !validation_acts_for(validation, loser->ocn))
+		return refuse_foreign(validation, name->change, name->owner,
+		    loser);
+	const enum numbering_kind kind = numbering_of(name, BEFORE).kind;
+	if (kind == NUMBERING_ALLOCATION || kind == NUMBERING_ASSIGNMENT)
+		return OK;
 	enum status status = holder_find_around(&around, &validation->write_set,
 	    name, NOW);
-	if (status != OK || !holder_is(&around, old))
+	if (status != OK || !holder_is(&around, loser->ocn))
 		return status;
 	return validation_refuse_name(validation, name->change,
 	    ERROR_CODE_IN_USE, name->owner,
-	    "it belongs to %s: write the new OCN there",
+	    "it belongs to %s: write the new OCN there, or run 'e164ctl "
+	    "carrier merge'",
 	    validation_name(validation, around.by->owner));
-}
-
-/* Check a name that another carrier held, and that now has the sender's OCN. */
-static enum status
-check_port(struct validation *validation, struct write_set_name *name,
-    const struct holder *loser)
-{
-	struct holder before;
-	struct holder now;
-
-	enum status status = holder_find_around(&before, &validation->write_set,
-	    name, BEFORE);
-	if (status == OK)
-		status = holder_find_around(&now, &validation->write_set, name,
-		    NOW);
-	if (status != OK)
-		return status;
-	/* the port of the enclosing block is checked separately */
-	bool goes_along = name->before_release.len == 0 &&
-	    holder_same(&before, loser) && !holder_same(&now, loser) &&
-	    validation_acts_for(validation, now.ocn);
-	if (!goes_along &&
-	    validation_pin_result(validation, name->owner) == NULL)
-		return refuse_foreign(validation, name->change, name->owner,
-		    loser);
-	if (!goes_along)
-		status = lock_rule_port(validation, name, name);
-	return status == OK && name->before.rrsets.len == 0 ?
-	    check_above(validation, name, validation_ocn(validation)) :
-	    status;
 }
 
 /* Check a number or block against the table of carrier_rule.h. */
@@ -427,7 +342,7 @@ check_held(struct validation *validation, struct write_set_name *name)
 	enum status status = holder_find(&holder, &validation->write_set, name,
 	    BEFORE);
 	if (status == OK && write_set_has_explicit(name))
-		status = pool_rule_length(validation, name->change,
+		status = numbering_rule_length(validation, name->change,
 		    name->owner);
 	if (status != OK)
 		return status;
@@ -437,19 +352,16 @@ check_held(struct validation *validation, struct write_set_name *name)
 		return validation_refuse_name(validation, name->change,
 		    ERROR_CODE_FOREIGN_OCN, name->owner, "%s",
 		    error_code_text(ERROR_CODE_FOREIGN_OCN));
-	if (holder.ocn.len == 0)
-		return check_allocation(validation, name, &holder);
-	bool is_held = validation_acts_for(validation, holder.ocn);
-	if (is_new &&
-	    (!is_held ||
-		validation_pin_result(validation, name->owner) != NULL))
-		return check_port(validation, name, &holder);
-	if (!is_held)
+	if (is_new && holder.ocn.len == 0 && !holder.is_reserved)
+		return carrier_check_available(validation, name);
+	if (name->losing.len > 0)
+		return check_move(validation, name, &holder);
+	if (is_new && holder.ocn.len > 0)
+		return OK; /* it follows the name around it, which is checked */
+	if (!validation_acts_for(validation, holder.ocn))
 		return refuse_foreign(validation, name->change, name->owner,
 		    &holder);
-	if (is_new)
-		status = check_renamed(validation, name, holder.ocn);
-	return status == OK ? check_own(validation, name) : status;
+	return check_own(validation, name);
 }
 
 /* Only the holder writes whois data, and a carrier that releases a number may
@@ -466,7 +378,7 @@ check_whois(struct validation *validation, struct write_set_name *name)
 		return status;
 	if (validation_acts_for(validation, holder.ocn))
 		return write_set_has_explicit(name) ?
-		    pool_rule_length(validation, name->change, subject) :
+		    numbering_rule_length(validation, name->change, subject) :
 		    OK;
 	if (!write_set_has_explicit(name)) {
 		/* a carrier that releases a number may also delete its whois
@@ -477,43 +389,6 @@ check_whois(struct validation *validation, struct write_set_name *name)
 			return status;
 	}
 	return refuse_foreign(validation, name->change, name->owner, &holder);
-}
-
-/*
- * Porting a number also ports its extensions, so a new number must not be a
- * prefix of existing ones. Their holder may force this with a key that could
- * give them away anyway. A number in a block that has a PIN or port code is not
- * new, even if it has no records yet.
- */
-static enum status
-check_extensions(struct validation *validation, struct write_set_name *name)
-{
-	const struct view *view = validation->env->view;
-	struct owner at = { .len = 0 };
-	bool has_inside = false;
-	struct blob ocn;
-
-	if (write_set_class(name)->kind != NAME_NUMBER ||
-	    name->before.rrsets.len > 0 ||
-	    !attribute_now(name, ATTRIBUTE_OCN, &ocn) ||
-	    validation_pin_result(validation, name->owner) != NULL ||
-	    (validation->forces && validation->may == KEY_MAY_ALL))
-		return OK;
-	enum status status = pool_rule_has_inside(&has_inside, validation,
-	    name);
-	while (status == OK && has_inside &&
-	    view->next_below(view->arg, name->owner, owner_blob(&at), &at)) {
-		enum name_kind kind = name_classify(owner_blob(&at)).kind;
-		if (kind == NAME_NUMBER || kind == NAME_BLOCK)
-			return validation_refuse_name(validation, name->change,
-			    ERROR_CODE_OVERLAP, name->owner,
-			    "%s would become its extension; if that is meant, "
-			    "its holder adds it with --force (the prerequisite "
-			    "_force) and a key with all rights",
-			    validation_name(validation, owner_blob(&at)));
-		status = validation_charge(validation, name->change, 1);
-	}
-	return status;
 }
 
 /* M9 in doc/invariants.md: after the checks above, the name is held by this
@@ -527,28 +402,11 @@ ensure_own(struct validation *validation, const struct write_set_name *name)
 	    validation_acts_for(validation, ocn));
 }
 
-/* Check a number that a subscriber locks. carrier_permit has authorized the
- * subscriber. A number without records of its own gets the ocn= of its
- * block. */
-static enum status
-check_locked(struct validation *validation, struct write_set_name *name)
-{
-	struct blob ocn;
-
-	if (write_set_class(name)->kind != NAME_NUMBER ||
-	    name->before.rrsets.len > 0 ||
-	    !attribute_now(name, ATTRIBUTE_OCN, &ocn))
-		return OK;
-	return check_above(validation, name, ocn);
-}
-
 static enum status
 check_name(struct validation *validation, struct write_set_name *name)
 {
 	enum status status = OK;
 
-	if (subscriber_rule_is_subscriber(validation))
-		return check_locked(validation, name);
 	switch (write_set_class(name)->kind) {
 	case NAME_NUMBER:
 	case NAME_BLOCK:
@@ -569,7 +427,9 @@ check_name(struct validation *validation, struct write_set_name *name)
 enum status
 carrier_check(struct validation *validation)
 {
-	if (validation_is_privileged(validation))
+	/* carrier_permit has authorized a subscriber */
+	if (validation_is_privileged(validation) ||
+	    subscriber_rule_is_subscriber(validation))
 		return OK;
 	/* Names loaded during the loop are prepended, so it skips them. No
 	 * change targets them. */
@@ -578,8 +438,6 @@ carrier_check(struct validation *validation)
 		enum status status = name->is_targeted ?
 		    check_name(validation, name) :
 		    OK;
-		if (status == OK && name->is_written)
-			status = check_extensions(validation, name);
 		if (status != OK)
 			return status;
 	}

@@ -3,17 +3,15 @@
  * validated by the net effect of the whole request:
  *
  *	holder before   ocn= after   allowed if
- *	this carrier    its own      always, but a new name must not begin
- *	                             with another carrier's number
+ *	this carrier    its own      always
  *	this carrier    none         the name was released and is empty
  *	nobody          its own      allocation: the number is in an open pool,
  *	                             is empty, and overlaps nothing of others
- *	another         its own      port: the request presents its PIN or port
- *	                             code, or that of the enclosing block
+ *	another         its own      port of a number, with its PIN or port code;
+ *	                             or renaming, by the successor
  *
  * A carrier that is registered as the successor of another may act for it.
- * holder.h defines who holds a name. A name overlaps another carrier's number
- * above it, another carrier's number or block below it, and any number below it
+ * holder.h defines who holds a name. A name overlaps another carrier's number or block below it, and any number below it
  * with records of the authority. The authority's records at a block without
  * ocn=, such as location=, exclude nobody.
  *
@@ -49,8 +47,13 @@ MUST_CHECK enum status carrier_permit(struct validation *validation);
  */
 MUST_CHECK enum status carrier_check(struct validation *validation);
 
+/* Check that the client may allocate a number or block that nobody holds, and
+ * that is neither aging nor reserved. @return see validation.h. */
+MUST_CHECK enum status carrier_check_available(struct validation *validation,
+    struct write_set_name *name);
+
 /*
- * Refuse if others hold anything above or below an unallocated number or block.
+ * Refuse if others hold anything below an unallocated number or block.
  * @return see validation.h.
  */
 MUST_CHECK enum status carrier_check_overlap(struct validation *validation,

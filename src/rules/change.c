@@ -14,7 +14,7 @@
 #include "model/ttl.h"
 #include "rules/aging_rule.h"
 #include "rules/change_rule.h"
-#include "rules/donor_rule.h"
+#include "rules/numbering_rule.h"
 #include "rules/key_rule.h"
 #include "rules/lock_rule.h"
 #include "rules/pin_rule.h"
@@ -181,6 +181,11 @@ apply_side_effects(bool *is_done, struct validation *validation,
 		return note_since(validation, name, attribute->value);
 	if (attribute->id == ATTRIBUTE_AGING_UNTIL)
 		return release_import_aging(validation, name, attribute->value);
+	if (attribute->id == ATTRIBUTE_DIGITS ||
+	    attribute->id == ATTRIBUTE_LIST ||
+	    attribute->id == ATTRIBUTE_ORIGIN)
+		return numbering_rule_give(validation, name, attribute->id,
+		    attribute->value);
 	*is_done = false;
 	if (attribute->id == ATTRIBUTE_RESERVED)
 		return reserve(validation, name);
@@ -193,8 +198,6 @@ apply_side_effects(bool *is_done, struct validation *validation,
 		attribute_remove(&validation->write_set, name,
 		    ATTRIBUTE_RESERVED);
 		return OK;
-	case ATTRIBUTE_DONOR:
-		return donor_rule_add(validation, name, attribute->value);
 	case ATTRIBUTE_LOCK:
 		return lock_rule_add(validation, name, name->change,
 		    attribute->value);
@@ -279,7 +282,7 @@ add(struct validation *validation, struct write_set_name *name, size_t at)
 /*
  * Whether the record is protected from all deletes: the ocn= of a number or
  * block, and the quota=, guesses=, pending=, lock= and successor= that the
- * authority set for a carrier. Only the authority deletes donor=.
+ * authority set for a carrier.
  */
 static bool
 is_protected(const struct validation *validation, struct write_set_name *name,
@@ -291,9 +294,7 @@ is_protected(const struct validation *validation, struct write_set_name *name,
 	if (type != TYPE_TXT)
 		return false;
 	if (kind == NAME_NUMBER || kind == NAME_BLOCK)
-		return attribute_is(rdata, ATTRIBUTE_OCN, &value) ||
-		    (!validation_is_privileged(validation) &&
-			attribute_is(rdata, ATTRIBUTE_DONOR, &value));
+		return attribute_is(rdata, ATTRIBUTE_OCN, &value);
 	return kind == NAME_OCN && !validation_is_privileged(validation) &&
 	    (attribute_is(rdata, ATTRIBUTE_QUOTA, &value) ||
 		attribute_is(rdata, ATTRIBUTE_GUESSES, &value) ||
@@ -310,7 +311,8 @@ delete_type(struct validation *validation, struct write_set_name *name,
 {
 	bool is_apex = name->owner.len == 0;
 
-	if (is_apex && (type == TYPE_SOA || type == TYPE_NS))
+	if (type == TYPE_NUMBERING ||
+	    (is_apex && (type == TYPE_SOA || type == TYPE_NS)))
 		return;
 	if (type != TYPE_TXT) {
 		write_set_remove_type(&validation->write_set, name, type);
@@ -446,6 +448,9 @@ apply_delete(struct validation *validation, struct write_set_name *name,
 		enum status status = aging_permit(validation, name, false);
 		if (status != OK)
 			return status;
+		if (rr->type == TYPE_TXT && blob_is(rr->rdata, "\4list"))
+			return numbering_rule_give(validation, name,
+			    ATTRIBUTE_LIST, (struct blob){ .len = 0 });
 	}
 	if (rr->rclass == CLASS_NONE)
 		delete_record(validation, name, rr);

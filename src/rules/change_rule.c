@@ -8,7 +8,7 @@
 #include "dns/rdata.h"
 #include "model/attribute.h"
 #include "model/naptr.h"
-#include "rules/pool_rule.h"
+#include "rules/holder.h"
 
 enum { TYPES_IN_ROW = 6 };
 
@@ -47,7 +47,6 @@ check_naptr(struct validation *validation, struct write_set_name *name,
 	const struct name_class *class = write_set_class(name);
 	struct reason reason = { "" };
 	size_t steps = 0;
-	bool has_inside;
 
 	require(class->kind == NAME_BLOCK || class->kind == NAME_NUMBER);
 	if (class->kind == NAME_NUMBER &&
@@ -55,9 +54,15 @@ check_naptr(struct validation *validation, struct write_set_name *name,
 		return validation_violation(validation, at,
 		    ERROR_CODE_INVALID_VALUE, rr->owner, "NAPTR: %s",
 		    reason.text);
-	enum status status = pool_rule_has_inside(&has_inside, validation,
-	    name);
-	if (status != OK || !has_inside)
+	enum status status = OK;
+	struct digits_range digits = numbering_of(name, BEFORE).digits;
+	if (class->kind == NAME_NUMBER && digits.max == 0)
+		status = holder_find_digits(&digits, &validation->write_set,
+		    name, NOW);
+	const unsigned count = tn_count(class->tn);
+	if (status != OK ||
+	    (class->kind == NAME_NUMBER &&
+		(count < digits.min || count >= digits.max)))
 		return status;
 	bool is_good = naptr_check_block(rr->rdata, class->tn, &steps,
 			   &reason) == OK;

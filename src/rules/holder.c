@@ -16,10 +16,7 @@ bool
 attribute_before(const struct write_set_name *name, enum attribute_id id,
     struct blob *value)
 {
-	return attribute_in(name->before_release.len > 0 ?
-		name->before_release :
-		name->before.rrsets,
-	    id, value);
+	return attribute_in(write_set_before(name), id, value);
 }
 
 bool
@@ -41,19 +38,106 @@ attribute_now(const struct write_set_name *name, enum attribute_id id,
 	return false;
 }
 
+bool
+attribute_at(const struct write_set_name *name, enum moment moment,
+    enum attribute_id id, struct blob *value)
+{
+	if (moment == BEFORE)
+		return attribute_before(name, id, value);
+	return attribute_now(name, id, value);
+}
+
+/* The TTL for a record that the registry adds: that of its RRset, or else of
+ * another one at the name. */
+static uint32_t
+ttl_for(struct write_set *write_set, struct write_set_name *name, uint16_t type)
+{
+	const struct write_set_rrset *set = write_set_find(write_set, name,
+	    type);
+
+	if (type == TYPE_NUMBERING)
+		return 0;
+	if (set == NULL)
+		set = name->sets;
+	if (set != NULL && set->type == TYPE_NUMBERING)
+		set = set->next;
+	return set == NULL ? FIRST_TTL_S : set->ttl;
+}
+
 enum status
 attribute_put(struct write_set *write_set, struct write_set_name *name,
     enum attribute_id id, struct blob value)
 {
-	const struct write_set_rrset *set = write_set_find(write_set, name,
-	    TYPE_TXT);
 	uint8_t rdata[ATTRIBUTE_RDATA_MAX];
 	const size_t len = attribute_write(rdata, id, value);
 	const struct record record = { .type = TYPE_TXT,
-		.ttl = set == NULL ? FIRST_TTL_S : set->ttl,
+		.ttl = ttl_for(write_set, name, TYPE_TXT),
 		.rdata = { arena_copy(write_set->arena, rdata, len), len } };
 
 	return write_set_put(write_set, name, &record);
+}
+
+enum status
+record_carry(struct write_set *write_set, struct write_set_name *name,
+    uint16_t type, struct blob rdata)
+{
+	const struct record record = { type, ttl_for(write_set, name, type),
+		rdata };
+
+	enum status status = write_set_put(write_set, name, &record);
+	if (status != OK)
+		return status;
+	const struct write_set_rrset *set = write_set_find(write_set, name,
+	    type);
+	for (struct write_set_record *one = set->records; one != NULL;
+	     one = one->next) {
+		if (one->rdata.data == rdata.data)
+			one->is_added = false;
+	}
+	return OK;
+}
+
+bool
+record_is_annotation(uint16_t type, struct blob rdata)
+{
+	struct blob value;
+
+	return type == TYPE_TXT &&
+	    (attribute_is(rdata, ATTRIBUTE_LOCATION, &value) ||
+		attribute_is(rdata, ATTRIBUTE_LOCK, &value));
+}
+
+struct numbering
+numbering_of(struct write_set_name *name, enum moment moment)
+{
+	const bool is_block = write_set_class(name)->kind == NAME_BLOCK;
+
+	if (moment == BEFORE)
+		return numbering_in(write_set_before(name), is_block);
+	if (!name->is_decoded)
+		return numbering_in(name->now.rrsets, is_block);
+	for (const struct write_set_rrset *set = name->sets; set != NULL;
+	     set = set->next) {
+		if (set->type == TYPE_NUMBERING)
+			return numbering_read(set->records->rdata, is_block);
+	}
+	if (holder_is_explicit_now(name))
+		return numbering_read((struct blob){ .len = 0 }, is_block);
+	return (struct numbering){ .kind = NUMBERING_NONE };
+}
+
+enum status
+numbering_put(struct write_set *write_set, struct write_set_name *name,
+    const struct numbering *numbering)
+{
+	uint8_t bytes[NUMBERING_RDATA_MAX];
+	const struct blob rdata = { bytes, numbering_write(bytes, numbering) };
+
+	write_set_remove_type(write_set, name, TYPE_NUMBERING);
+	if (rdata.len == 0)
+		return OK;
+	return record_carry(write_set, name, TYPE_NUMBERING,
+	    arena_copy_blob(write_set->arena, rdata));
 }
 
 void
@@ -88,40 +172,98 @@ holder_is_explicit_now(const struct write_set_name *name)
 	    attribute_now(name, ATTRIBUTE_RESERVED, &value);
 }
 
-/* Whether the name has an explicit holder: a carrier, or nobody because it is
- * aging or reserved. */
-static bool
-read_explicit_holder(struct holder *out, const struct write_set_name *name,
+bool
+holder_read_explicit(struct holder *out, const struct write_set_name *name,
     enum moment moment)
 {
-	attribute_fn *find = moment == BEFORE ? attribute_before :
-						attribute_now;
 	struct blob value;
 
-	if (find(name, ATTRIBUTE_OCN, &out->ocn))
+	if (attribute_at(name, moment, ATTRIBUTE_OCN, &out->ocn))
 		return true;
-	out->ages = find(name, ATTRIBUTE_AGING_UNTIL, &value);
-	out->is_reserved = !out->ages && find(name, ATTRIBUTE_RESERVED, &value);
+	out->ages = attribute_at(name, moment, ATTRIBUTE_AGING_UNTIL, &value);
+	out->is_reserved = !out->ages &&
+	    attribute_at(name, moment, ATTRIBUTE_RESERVED, &value);
 	return out->ages || out->is_reserved;
 }
 
-/* Read the explicit holder of the number or block with these digits. */
-static enum status
-ask_prefix(struct holder *out, struct write_set *write_set, struct blob digits,
-    bool is_block, enum moment moment)
+static bool
+has_records(const struct write_set_name *name, enum moment moment)
 {
-	uint8_t owner[2 * TN_DIGITS_MAX + 2];
-	struct write_set_name *name;
+	if (moment == BEFORE)
+		return name->before.rrsets.len > 0;
+	return name->is_decoded ? name->sets != NULL : name->now.rrsets.len > 0;
+}
 
-	require(digits.len <= 2 * TN_DIGITS_MAX);
-	memcpy(owner, digits.data, digits.len);
-	owner[digits.len] = 1;
-	owner[digits.len + 1] = '*';
-	enum status status = write_set_get(&name, write_set,
-	    (struct blob){ owner, digits.len + (is_block ? 2 : 0) });
-	if (status == OK && read_explicit_holder(out, name, moment)) {
-		out->by = name;
-		out->prefix_len = digits.len;
+static bool
+has_extensions(struct write_set_name *number, enum moment moment)
+{
+	const struct numbering numbering = numbering_of(number, moment);
+
+	return numbering.digits.max != 0 ||
+	    numbering.kind == NUMBERING_EXTENSION;
+}
+
+/* Whether a block encloses the number that is its prefix. Otherwise it is
+ * inside that number. */
+static bool
+has_prefix(struct write_set_name *block, enum moment moment)
+{
+	const struct numbering numbering = numbering_of(block, moment);
+
+	return numbering_has_prefix(&numbering, tn_count(block->class.tn));
+}
+
+/* Find the inner one of the two names with n digits that enclose a name. */
+static enum status
+find_parent_at(struct write_set_name **out, struct write_set *write_set,
+    struct write_set_name *name, unsigned n, enum moment moment)
+{
+	const uint32_t prefixes = write_set_prefixes(write_set, name);
+	struct write_set_name *number = NULL;
+	struct write_set_name *block = NULL;
+	enum status status = OK;
+
+	if (n == tn_count(name->class.tn) && name->class.kind == NAME_BLOCK)
+		block = name;
+	else if (n == tn_count(name->class.tn))
+		number = name;
+	if (block == NULL && (prefixes >> prefix_position(n, true) & 1) != 0)
+		status = write_set_get_prefix(&block, write_set, name, n, true);
+	if (status == OK && number == NULL &&
+	    (prefixes >> prefix_position(n, false) & 1) != 0)
+		status = write_set_get_prefix(&number, write_set, name, n,
+		    false);
+	if (status != OK)
+		return status;
+	if (block != NULL && block != name && !has_records(block, moment))
+		block = NULL;
+	if (number != NULL && number != name && !has_extensions(number, moment))
+		number = NULL;
+	const bool is_number_inner = block == NULL ||
+	    (number != NULL && has_prefix(block, moment));
+	struct write_set_name *inner = is_number_inner ? number : block;
+	struct write_set_name *outer = is_number_inner ? block : number;
+	if (outer != name)
+		*out = inner == name ? outer : inner;
+	return OK;
+}
+
+enum status
+holder_find_parent(struct write_set_name **out, struct write_set *write_set,
+    struct write_set_name *name, enum moment moment)
+{
+	const struct name_class *class = write_set_class(name);
+	const unsigned count = tn_count(class->tn);
+	uint32_t prefixes = write_set_prefixes(write_set, name);
+	enum status status = OK;
+
+	require(class->kind == NAME_NUMBER || class->kind == NAME_BLOCK);
+	prefixes &= ~(1u << prefix_position(count, class->kind == NAME_BLOCK));
+	*out = NULL;
+	for (unsigned n = count; n > 0 && status == OK && *out == NULL; n--) {
+		if ((prefixes >> prefix_position(n, false) & 3) != 0)
+			status = find_parent_at(out, write_set, name, n,
+			    moment);
 	}
 	return status;
 }
@@ -130,19 +272,13 @@ enum status
 holder_find(struct holder *out, struct write_set *write_set,
     struct write_set_name *name, enum moment moment)
 {
-	enum name_kind kind = write_set_class(name)->kind;
-	struct blob digits = name->owner;
+	const enum name_kind kind = write_set_class(name)->kind;
 
 	require(kind == NAME_NUMBER || kind == NAME_BLOCK);
-	if (kind == NAME_BLOCK)
-		digits.len -= 2; /* without the asterisk */
-	*out = (struct holder){ .ocn = { .data = NULL } };
-	if (read_explicit_holder(out, name, moment)) {
-		out->is_own = true;
-		out->by = name;
-		out->prefix_len = digits.len;
+	*out = (struct holder){ .is_own = true, .by = name };
+	if (has_records(name, moment) &&
+	    holder_read_explicit(out, name, moment))
 		return OK;
-	}
 	return holder_find_around(out, write_set, name, moment);
 }
 
@@ -150,27 +286,53 @@ enum status
 holder_find_around(struct holder *out, struct write_set *write_set,
     struct write_set_name *name, enum moment moment)
 {
-	const struct name_class *class = write_set_class(name);
-	unsigned count = tn_count(class->tn);
-	uint32_t blocks = write_set_wildcards(write_set, name) & ~(1u << count);
-	uint32_t numbers;
+	enum status status;
 
-	*out = (struct holder){ .ocn = { .data = NULL } };
-	enum status status = pool_lookup_number_prefixes(&numbers, write_set,
-	    class->tn);
-	if (class->kind == NAME_NUMBER)
-		numbers &= ~(1u << count);
-	for (unsigned n = count; n > 0 && status == OK && out->by == NULL;
-	     n--) {
-		/* a digit takes two bytes of an owner */
-		struct blob digits = { name->owner.data, 2 * (size_t)n };
-		if ((blocks >> n & 1) != 0)
-			status = ask_prefix(out, write_set, digits, true,
-			    moment);
-		if (status == OK && out->by == NULL && (numbers >> n & 1) != 0)
-			status = ask_prefix(out, write_set, digits, false,
-			    moment);
+	*out = (struct holder){ .by = name };
+	do
+		status = holder_find_parent(&out->by, write_set, out->by,
+		    moment);
+	while (out->by != NULL && !holder_read_explicit(out, out->by, moment));
+	return status;
+}
+
+enum status
+holder_find_digits(struct digits_range *out, struct write_set *write_set,
+    struct write_set_name *name, enum moment moment)
+{
+	struct write_set_name *at = name;
+	enum status status = OK;
+
+	*out = (struct digits_range){ 0 };
+	if (write_set_class(name)->kind == NAME_NUMBER)
+		status = holder_find_parent(&at, write_set, name, moment);
+	while (at != NULL) {
+		*out = numbering_of(at, moment).digits;
+		if (out->max != 0)
+			return OK;
+		status = holder_find_parent(&at, write_set, at, moment);
 	}
+	if (status != OK)
+		return status;
+	return pool_lookup_digits(out, write_set, name->class.tn);
+}
+
+enum status
+holder_is_successor(bool *out, struct write_set *write_set, struct blob from,
+    struct blob to)
+{
+	struct write_set_name *carrier;
+	struct blob successor;
+
+	*out = false;
+	if (!ocn_is_valid(from) || to.len == 0)
+		return OK;
+	const struct owner owner = ocn_owner(from);
+	enum status status = write_set_get(&carrier, write_set,
+	    owner_blob(&owner));
+	*out = status == OK &&
+	    attribute_now(carrier, ATTRIBUTE_SUCCESSOR, &successor) &&
+	    blob_equal(successor, to);
 	return status;
 }
 

@@ -1,17 +1,15 @@
 /*
- * Looks up the attributes of a name in the write set, the holder of a number or
- * block (the carrier that has it), and the private names (model/scope.h) inside
- * a block. The engine thread calls this.
+ * Looks up the facts of a number or block in the write set: its attributes, its
+ * numbering record, the names around it, its holder and its lengths. The thread
+ * that owns the write set calls this.
  */
 #ifndef RULES_HOLDER_H
 #define RULES_HOLDER_H
 
 #include "model/attribute.h"
+#include "model/numbering.h"
 #include "rules/validation.h"
 #include "rules/write_set.h"
-
-/* Before the request, or as the write set is now. */
-enum moment { BEFORE, NOW };
 
 /* The carrier that holds a number or block, and the name that determines it. */
 struct holder {
@@ -22,7 +20,6 @@ struct holder {
 	bool is_reserved;          /* likewise (reservation.h) */
 	bool is_own;               /* explicit at the name, not inherited */
 	struct write_set_name *by; /* the determining name, or NULL */
-	size_t prefix_len;         /* owner bytes of that name's digits */
 };
 
 /*
@@ -38,8 +35,26 @@ bool attribute_before(const struct write_set_name *name, enum attribute_id id,
     struct blob *value);
 
 /* Either of the two. */
-typedef bool attribute_fn(const struct write_set_name *name,
+bool attribute_at(const struct write_set_name *name, enum moment moment,
     enum attribute_id id, struct blob *value);
+
+/* Add a record that the registry carries over from another name. It does not
+ * count as the request's, so no quota can refuse it.
+ * @param rdata is not copied. @return as write_set_put. */
+MUST_CHECK enum status record_carry(struct write_set *write_set,
+    struct write_set_name *name, uint16_t type, struct blob rdata);
+
+/* Whether a record is location= or lock=, which describe a block whichever
+ * carrier holds it. */
+bool record_is_annotation(uint16_t type, struct blob rdata);
+
+/* The fact that a number or block stands for. That of a written name is final
+ * after numbering_rule_apply. */
+struct numbering numbering_of(struct write_set_name *name, enum moment moment);
+
+/* Replace the numbering record. @return as write_set_put. */
+MUST_CHECK enum status numbering_put(struct write_set *write_set,
+    struct write_set_name *name, const struct numbering *numbering);
 
 /* Add an attribute, with the TTL of the name's other TXT records.
  * @return as write_set_put. */
@@ -57,11 +72,25 @@ bool holder_is_explicit_in(struct blob rrsets);
 /* The same for a name as it is now. */
 bool holder_is_explicit_now(const struct write_set_name *name);
 
+/* Read the ocn=, aging-until= or reserved= of the name itself.
+ * @return false if it has none. */
+bool holder_read_explicit(struct holder *out, const struct write_set_name *name,
+    enum moment moment);
+
+/*
+ * Find the innermost name with records around a number or block: a block, or a
+ * number that has extensions.
+ * @param out NULL if there is none.
+ * @return as holder_find.
+ */
+MUST_CHECK enum status holder_find_parent(struct write_set_name **out,
+    struct write_set *write_set, struct write_set_name *name,
+    enum moment moment);
+
 /*
  * Find the holder of a number or block: its own ocn=, else that of the
- * innermost enclosing block or number that has one. An enclosing number counts
- * only if its pool allows that length (pool_rule.h). An aging or reserved name
- * ends the search.
+ * innermost name around it that has one. An aging or reserved name ends the
+ * search.
  * @param name of kind NAME_NUMBER or NAME_BLOCK.
  * @return OK, even if nobody holds it; ERR_IO or ERR_CORRUPT if the view
  * failed.
@@ -89,34 +118,18 @@ bool holder_is(const struct holder *holder, struct blob ocn);
 struct owner ocn_owner(struct blob ocn);
 
 /*
- * Numbers inside a block can have whois data and PINs without any public
- * records. These belong to the block's holder and are deleted when it releases
- * the block. Finding them requires a walk through the store, where they lie
- * below w and _pin._registry.
+ * Find the lengths of the numbers at a name: those of the assignment that it
+ * extends, else of its allocation, else of its pool.
+ * @param out max is 0 if nothing defines them.
+ * @return as holder_find.
  */
+MUST_CHECK enum status holder_find_digits(struct digits_range *out,
+    struct write_set *write_set, struct write_set_name *name,
+    enum moment moment);
 
-/* @param number owner of a number or smaller block. @return see
- * validation.h. */
-typedef enum status private_name_fn(struct validation *validation,
-    struct blob number);
-
-/*
- * Visit every number strictly inside a block that has whois data and inherits
- * its holder from this block, rather than from its own ocn= or a smaller block.
- * A number that this slot changed may be visited twice.
- * @param block or a number, for its extensions.
- * @return see validation.h; or what visit returned.
- */
-MUST_CHECK enum status private_names_each_whois(struct validation *validation,
-    struct write_set_name *block, private_name_fn *visit);
-
-/*
- * The same for numbers with a PIN or port code. Failed-attempt counters at
- * other numbers remain: anybody can create any number of them, so a holder that
- * had to remove them might be unable to release its block. Setting a PIN clears
- * them.
- */
-MUST_CHECK enum status private_names_each_pin(struct validation *validation,
-    struct write_set_name *block, private_name_fn *visit);
+/* Find out whether carrier `to` is the successor of `from`. Either may be
+ * empty. @return as holder_find. */
+MUST_CHECK enum status holder_is_successor(bool *out,
+    struct write_set *write_set, struct blob from, struct blob to);
 
 #endif

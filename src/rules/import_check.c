@@ -31,7 +31,7 @@ vacancy_find(struct vacancy *out, struct write_set *write_set,
 	    !write_set_has_explicit(name) &&
 	    /* aging_permit, carrier_check */
 	    !holder.ages && !holder.is_reserved &&
-	    /* pool_rule_length; the work of port_apply for extensions */
+	    /* numbering_rule_length; the work of port_apply for extensions */
 	    (digits.max == 0 || digits.max == tn_count(class->tn)) &&
 	    /* delegation_check, dname_rule_check */
 	    !write_set->view->is_delegated(write_set->view->arg, class->tn);

@@ -8,7 +8,7 @@
 #include "model/pin.h"
 #include "model/port_order.h"
 #include "rules/holder.h"
-#include "rules/pool_rule.h"
+#include "rules/lineage.h"
 
 #include <string.h>
 
@@ -44,15 +44,6 @@ has_lock(struct blob rrsets, const char *wanted)
 			return true;
 	}
 	return false;
-}
-
-/* The records of a name before the request; if it was aging, its saved
- * records. */
-static struct blob
-records_of(const struct write_set_name *name)
-{
-	return name->before_release.len > 0 ? name->before_release :
-					      name->before.rrsets;
 }
 
 enum status
@@ -113,42 +104,17 @@ lock_rule_actor(struct validation *validation)
 static enum status
 is_frozen(bool *out, struct validation *validation, struct write_set_name *name)
 {
-	struct write_set *write_set = &validation->write_set;
-	struct blob digits = write_set_digits(name);
-	struct holder holder;
-	struct holder other;
-	uint32_t numbers = 0;
+	struct lineage lineage;
 
-	*out = has_lock(records_of(name), "all");
-	enum status status = holder_find(&holder, write_set, name, BEFORE);
-	if (status == OK && !*out)
-		status = is_carrier_frozen(out, validation, holder.ocn);
-	if (status != OK || holder.ocn.len == 0)
+	*out = has_lock(write_set_before(name), "all");
+	enum status status = lineage_find(&lineage, &validation->write_set,
+	    name, BEFORE);
+	if (status != OK || lineage.carrier == NULL)
 		return status;
-	uint32_t blocks = write_set_wildcards(write_set, name);
-	status = pool_lookup_number_prefixes(&numbers, write_set,
-	    name->class.tn);
-	/* From the inside out: the number with n digits is at position 2n, and
-	 * the block below it at 2n + 1. */
-	for (size_t at = digits.len; at >= 2 && status == OK && !*out; at--) {
-		bool is_block = at % 2 == 1;
-		struct write_set_name *around;
-		struct owner owner;
-		if (((is_block ? blocks : numbers) >> at / 2 & 1) == 0)
-			continue;
-		owner_set(&owner, (struct blob){ digits.data, at / 2 * 2 });
-		if (is_block)
-			status = owner_push(&owner, "*", 1);
-		if (status == OK)
-			status = write_set_get(&around, write_set,
-			    owner_blob(&owner));
-		if (status == OK)
-			status = holder_find(&other, write_set, around, BEFORE);
-		if (status != OK || !holder_same(&other, &holder))
-			break;
-		*out = has_lock(around->before.rrsets, "all");
-	}
-	return status;
+	*out = *out || has_lock(lineage.carrier->before.rrsets, "all");
+	for (size_t i = 1; i < lineage.n && !*out; i++)
+		*out = has_lock(lineage.names[i]->before.rrsets, "all");
+	return OK;
 }
 
 enum status
@@ -215,7 +181,7 @@ lock_rule_has(const struct write_set_name *name, const char *lock,
 	struct blob value;
 
 	if (moment == BEFORE)
-		return has_lock(records_of(name), lock);
+		return has_lock(write_set_before(name), lock);
 	if (!name->is_decoded)
 		return has_lock(name->now.rrsets, lock);
 	for (const struct write_set_rrset *set = name->sets; set != NULL;
@@ -255,22 +221,19 @@ is_by_holder(const struct validation *validation,
 		    order->proof == ORDER_BY_APPROVAL ||
 		    (order->proof == ORDER_BY_CODE && !order->ends_with_pin &&
 			name->is_in_order);
-	/* The subscriber cannot cancel the code of an enclosing block or
-	 * number, so only the number's own code counts. */
 	return validation_has_code(validation, name->owner) &&
 	    name->code_maker != CODE_BY_SUBSCRIBER;
 }
 
 enum status
-lock_rule_port(struct validation *validation,
-    const struct write_set_name *ported, const struct write_set_name *name)
+lock_rule_port(struct validation *validation, const struct write_set_name *name)
 {
-	if (has_lock(records_of(name), "all"))
-		return refuse(validation, ported->change, name->owner,
+	if (has_lock(write_set_before(name), "all"))
+		return refuse(validation, name->change, name->owner,
 		    "the authority has frozen it");
 	if (!lock_rule_is_port_locked(name) || is_by_holder(validation, name))
 		return OK;
-	return refuse(validation, ported->change, name->owner,
+	return refuse(validation, name->change, name->owner,
 	    "it is locked: it ports only with a port code that its holder "
 	    "gives out for this number");
 }

@@ -64,11 +64,9 @@ MUST_CHECK enum status lock_rule_frozen(struct validation *validation,
 
 /*
  * Check that no lock prevents a carrier's port.
- * @param ported the number or block whose PIN or port code was presented.
- * @param name the same, or a name inside it that is ported with it.
  * @return see validation.h.
  */
 MUST_CHECK enum status lock_rule_port(struct validation *validation,
-    const struct write_set_name *ported, const struct write_set_name *name);
+    const struct write_set_name *name);
 
 #endif

@@ -14,7 +14,7 @@
 #include "rules/attempts_rule.h"
 #include "rules/holder.h"
 #include "rules/lock_rule.h"
-#include "rules/pool_rule.h"
+#include "rules/numbering_rule.h"
 #include "rules/subscriber_rule.h"
 
 /*
@@ -297,6 +297,11 @@ check_change(struct validation *validation, const struct pin_change *change)
 		return validation_refuse_name(validation, change->at,
 		    ERROR_CODE_NOT_ALLOCATED, change->number,
 		    "nobody holds it, so it has no PIN and no port code");
+	if (is_set && numbering_of(number, NOW).kind != NUMBERING_ASSIGNMENT)
+		return validation_refuse_name(validation, change->at,
+		    ERROR_CODE_INVALID_VALUE, change->number,
+		    "blocks and extensions have no PIN or port code: name each "
+		    "of the subscriber's numbers");
 	bool is_subscriber = subscriber_rule_is_subscriber(validation);
 	if (is_subscriber && is_set && change->type == TYPE_CODE_RECORD &&
 	    (lock_rule_is_port_locked(number) || lock_rule_is_added(number)))
@@ -309,7 +314,7 @@ check_change(struct validation *validation, const struct pin_change *change)
 		    ERROR_CODE_NOT_HOLDER, change->number,
 		    "only its holder sets its PIN and port code");
 	if (is_set)
-		status = pool_rule_length(validation, change->at,
+		status = numbering_rule_length(validation, change->at,
 		    change->number);
 	if (status != OK || change->type == TYPE_CODE_RECORD)
 		return status;
@@ -380,18 +385,6 @@ pin_rule_void(struct validation *validation, struct blob number)
 			    types[i]);
 	}
 	return OK;
-}
-
-enum status
-pin_rule_void_inside(struct validation *validation, struct write_set_name *name)
-{
-	bool has_inside = false;
-
-	enum status status = pool_rule_has_inside(&has_inside, validation,
-	    name);
-	if (status != OK || !has_inside)
-		return status;
-	return private_names_each_pin(validation, name, pin_rule_void);
 }
 
 enum status

@@ -3,7 +3,7 @@
  *
  * Only the holder of a number sets them. They become void when the number is
  * released or ported. A carrier that presents the PIN or code of another
- * carrier's number may port it. A block can have a port code, but no PIN.
+ * carrier's number may port it. Blocks and extensions have neither.
  *
  * A port code that the subscriber created with the PIN becomes void when the
  * PIN is replaced or removed, or the number is locked. Any code becomes void
@@ -64,10 +64,6 @@ MUST_CHECK enum status pin_rule_port(struct validation *validation,
  */
 MUST_CHECK enum status pin_rule_void(struct validation *validation,
     struct blob number);
-
-/* The same for the numbers inside a block, or a number's extensions. */
-MUST_CHECK enum status pin_rule_void_inside(struct validation *validation,
-    struct write_set_name *name);
 
 /* Remove the port code that an order has used. @return see validation.h. */
 MUST_CHECK enum status pin_rule_spend_code(struct validation *validation,

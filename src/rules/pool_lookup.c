@@ -4,6 +4,7 @@
  */
 #include "rules/pool_rule.h"
 
+#include "dns/rdata.h"
 #include "model/scope.h"
 
 /*
@@ -61,61 +62,59 @@ pool_lookup_name(struct write_set_name **out, struct write_set *write_set,
 	return status;
 }
 
-/* Read digits= of the pool whose prefix is the first n digits of tn.
- * @param out is not changed if there is no such pool or attribute. */
-static enum status
-read_pool(struct digits_range *out, struct write_set *write_set, struct tn tn,
-    unsigned n)
+/* Find an attribute of a pool, as the request leaves it. */
+static bool
+pool_has(const struct write_set_name *pool, enum attribute_id id,
+    struct blob *value)
 {
-	struct write_set_pool *last = &write_set->pools[n];
-	struct write_set_name *pool;
-	struct blob value;
+	struct record_cursor at = record_cursor_make(pool, NOW);
 
-	enum status status = pool_lookup_name(&pool, write_set,
-	    tn_prefix(tn, n));
-	if (status != OK)
-		return status;
-	if (!blob_equal(last->rrsets, pool->now.rrsets)) {
-		last->rrsets = pool->now.rrsets;
-		if (!attribute_in(last->rrsets, ATTRIBUTE_DIGITS, &value) ||
-		    !pool_digits_read(&last->digits, value))
-			last->digits.max = 0;
+	for (struct record record; record_cursor_next(&at, &record);) {
+		if (record.type == TYPE_TXT &&
+		    attribute_is(record.rdata, id, value))
+			return true;
 	}
-	if (last->digits.max != 0)
-		*out = last->digits;
-	return OK;
+	return false;
 }
 
 enum status
 pool_lookup_digits(struct digits_range *out, struct write_set *write_set,
     struct tn prefix)
 {
-	enum status status = OK;
-
 	*out = (struct digits_range){ 0 };
-	for (unsigned n = tn_count(prefix);
-	     n > 0 && out->max == 0 && status == OK; n--) {
-		if ((write_set->pool_prefix_mask >> n & 1) != 0)
-			status = read_pool(out, write_set, prefix, n);
+	for (unsigned n = tn_count(prefix); n > 0; n--) {
+		struct write_set_name *pool;
+		struct blob value;
+		if ((write_set->pool_prefix_mask >> n & 1) == 0)
+			continue;
+		enum status status = pool_lookup_name(&pool, write_set,
+		    tn_prefix(prefix, n));
+		if (status != OK ||
+		    (pool_has(pool, ATTRIBUTE_DIGITS, &value) &&
+			pool_digits_read(out, value)))
+			return status;
 	}
-	return status;
+	return OK;
 }
 
 enum status
-pool_lookup_number_prefixes(uint32_t *out, struct write_set *write_set,
-    struct tn tn)
+pool_lookup_open(struct tn *out, struct write_set *write_set, struct tn prefix)
 {
-	struct digits_range digits = { 0 };
-	enum status status = OK;
-
-	*out = 0;
-	if (write_set->pool_prefix_mask == 0)
-		return OK;
-	for (unsigned n = 1; n <= tn_count(tn) && status == OK; n++) {
-		if ((write_set->pool_prefix_mask >> n & 1) != 0)
-			status = read_pool(&digits, write_set, tn, n);
-		if (digits.max != 0 && n >= digits.min)
-			*out |= 1u << n;
+	*out = (struct tn){ 0 };
+	for (unsigned n = tn_count(prefix); n > 0; n--) {
+		struct write_set_name *pool;
+		struct blob value;
+		if ((write_set->pool_prefix_mask >> n & 1) == 0)
+			continue;
+		enum status status = pool_lookup_name(&pool, write_set,
+		    tn_prefix(prefix, n));
+		if (status != OK)
+			return status;
+		if (pool_has(pool, ATTRIBUTE_POOL, &value) &&
+		    pool_is_open(value))
+			*out = tn_prefix(prefix, n);
+		if (write_set_has_explicit(pool))
+			break;
 	}
-	return status;
+	return OK;
 }

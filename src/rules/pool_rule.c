@@ -9,33 +9,10 @@
 #include "rules/holder.h"
 
 struct pool {
-	bool is_open;
 	struct digits_range block; /* min: digits of a block's prefix */
 	unsigned aging_days;
 	unsigned consent_hours;
 };
-
-/* Find digits= of the innermost pool that has it, as the request leaves the
- * pools. @param out max is 0 if there is none. */
-static enum status
-find_digits(struct digits_range *out, struct validation *validation,
-    struct tn tn)
-{
-	*out = (struct digits_range){ 0 };
-	for (unsigned n = tn_count(tn); n > 0; n--) {
-		struct write_set_name *pool;
-		struct blob value;
-		if ((validation->write_set.pool_prefix_mask >> n & 1) == 0)
-			continue;
-		enum status status = pool_lookup_name(&pool,
-		    &validation->write_set, tn_prefix(tn, n));
-		if (status != OK ||
-		    (attribute_now(pool, ATTRIBUTE_DIGITS, &value) &&
-			pool_digits_read(out, value)))
-			return status;
-	}
-	return OK;
-}
 
 /* Collect the other attributes of the pools that enclose a number or block. */
 static enum status
@@ -57,8 +34,6 @@ pool_find(struct pool *out, struct validation *validation, struct tn tn)
 			return status;
 		if (!write_set_has_explicit(pool))
 			continue;
-		if (attribute_now(pool, ATTRIBUTE_POOL, &value))
-			out->is_open = out->is_open || pool_is_open(value);
 		if (!has_block && attribute_now(pool, ATTRIBUTE_BLOCK, &value))
 			has_block = digits_range_read(&out->block, value);
 		if (out->consent_hours == 0 &&
@@ -109,7 +84,7 @@ check_pool(struct validation *validation, struct tn prefix, void *arg)
 	if (status != OK || !attribute_now(pool, ATTRIBUTE_POOL, &value) ||
 	    !pool_is_open(value))
 		return status;
-	status = find_digits(&digits, validation, prefix);
+	status = pool_lookup_digits(&digits, &validation->write_set, prefix);
 	if (status != OK || digits.max >= tn_count(prefix))
 		return status;
 	if (digits.max != 0)
@@ -131,19 +106,37 @@ pool_rule_check_pools(struct validation *validation)
 
 	for (struct write_set_name *name = validation->write_set.names;
 	     name != NULL && status == OK; name = name->next) {
-		struct blob value;
+		struct blob before = { .len = 0 };
+		struct blob now = { .len = 0 };
 		if (!name->is_written ||
 		    write_set_class(name)->kind != NAME_POOL)
 			continue;
 		const struct tn prefix = write_set_class(name)->tn;
 		status = check_pool(validation, prefix, name);
-		if (status == OK &&
-		    attribute_before(name, ATTRIBUTE_DIGITS, &value) &&
-		    !attribute_now(name, ATTRIBUTE_DIGITS, &value))
+		(void)attribute_before(name, ATTRIBUTE_DIGITS, &before);
+		(void)attribute_now(name, ATTRIBUTE_DIGITS, &now);
+		if (status == OK && !blob_equal(before, now))
 			status = visit_inner_pools(validation, prefix,
 			    check_pool, name);
 	}
 	return status;
+}
+
+/* @param arg the name that is being allocated. */
+static enum status
+check_open(struct validation *validation, struct tn prefix, void *arg)
+{
+	const struct write_set_name *name = arg;
+	struct tn open;
+
+	enum status status = pool_lookup_open(&open, &validation->write_set,
+	    prefix);
+	if (status != OK || tn_count(open) > 0)
+		return status;
+	const bool is_inner = tn_count(prefix) > tn_count(name->class.tn);
+	return validation_refuse_name(validation, name->change,
+	    ERROR_CODE_NO_POOL, name->owner, "%s",
+	    is_inner ? "a pool inside it is closed" : "in no open pool");
 }
 
 enum status
@@ -156,14 +149,17 @@ pool_rule_allocate(struct validation *validation, struct write_set_name *name)
 	struct pool pool;
 
 	require(is_block || class->kind == NAME_NUMBER);
-	enum status status = pool_find(&pool, validation, class->tn);
+	enum status status = check_open(validation, class->tn, name);
+	if (status == OK && is_block)
+		status = visit_inner_pools(validation, class->tn, check_open,
+		    name);
 	if (status == OK)
-		status = find_digits(&digits, validation, class->tn);
+		status = pool_find(&pool, validation, class->tn);
+	if (status == OK)
+		status = pool_lookup_digits(&digits, &validation->write_set,
+		    class->tn);
 	if (status != OK)
 		return status;
-	if (!pool.is_open)
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_NO_POOL, name->owner, "in no open pool");
 	unsigned min = pool.block.min;
 	/* a long block= restricts blocks; with 16 there are none */
 	if (!is_block && min > BLOCK_DIGITS_DEFAULT)
@@ -176,53 +172,6 @@ pool_rule_allocate(struct validation *validation, struct write_set_name *name)
 		"a carrier's block begins with at least %u digits there" :
 		"a number has at least %u digits there",
 	    min);
-}
-
-enum status
-pool_rule_length(struct validation *validation, size_t at, struct blob owner)
-{
-	struct write_set_name *name;
-	struct digits_range digits;
-
-	if (validation_forces(validation))
-		return OK;
-	enum status status = write_set_get(&name, &validation->write_set,
-	    owner);
-	if (status != OK || name->before.rrsets.len > 0)
-		return status;
-	const struct name_class *class = write_set_class(name);
-	unsigned count = tn_count(class->tn);
-	require(class->kind == NAME_BLOCK || class->kind == NAME_NUMBER);
-	status = find_digits(&digits, validation, class->tn);
-	if (status != OK)
-		return status;
-	if (digits.max == 0)
-		digits = (struct digits_range){ 1, TN_DIGITS_MAX };
-	if (class->kind == NAME_BLOCK ?
-		count < digits.max :
-		count >= digits.min && count <= digits.max)
-		return OK;
-	if (digits.min == digits.max)
-		return validation_violation(validation, at, ERROR_CODE_LENGTH,
-		    owner, "numbers there have %u digits", digits.max);
-	return validation_violation(validation, at, ERROR_CODE_LENGTH, owner,
-	    "numbers there have %u to %u digits", digits.min, digits.max);
-}
-
-enum status
-pool_rule_has_inside(bool *out, struct validation *validation,
-    struct write_set_name *name)
-{
-	const struct name_class *class = write_set_class(name);
-	struct digits_range digits;
-
-	*out = true;
-	if (class->kind == NAME_BLOCK)
-		return OK;
-	enum status status = find_digits(&digits, validation, class->tn);
-	*out = status == OK && tn_count(class->tn) >= digits.min &&
-	    tn_count(class->tn) < digits.max;
-	return status;
 }
 
 enum status

@@ -9,7 +9,7 @@
  *	aging=45         the aging period, in days (aging_rule.h)
  *	consent=24       hours until silence confirms a port order
  *
- * For each attribute, the longest prefix that has it wins. The length limits
+ * The innermost pool decides whether allocation is open. For each other attribute, the longest prefix that has it wins. The length limits
  * keep one block, or one short number, from occupying a whole pool. The engine
  * thread calls this.
  */
@@ -26,12 +26,8 @@
 #include <stdint.h>
 
 /*
- * The pool_lookup_ functions find the number length at a prefix, as defined by
- * the innermost pool. It determines whether a number has extensions.
- *
- * They probe only prefix lengths that some pool has, so they are cheap enough
- * to run for every number. They see the request's own changes to pools only
- * after write_set_encode_all.
+ * The pool_lookup_ functions probe only prefix lengths that some pool has, so
+ * they are cheap enough to run for every number.
  */
 
 /* Set write_set->pool_prefix_mask from the existing pools and those that the
@@ -57,13 +53,12 @@ MUST_CHECK enum status pool_lookup_digits(struct digits_range *out,
     struct write_set *write_set, struct tn prefix);
 
 /*
- * Find the prefixes of a number that are long enough to be numbers themselves.
- * @param out bit n is set for the first n digits. No bit is set where no pool
- * has digits=.
+ * Find the innermost pool of a prefix.
+ * @param out has no digits if there is none, or it is closed.
  * @return as pool_lookup_digits.
  */
-MUST_CHECK enum status pool_lookup_number_prefixes(uint32_t *out,
-    struct write_set *write_set, struct tn tn);
+MUST_CHECK enum status pool_lookup_open(struct tn *out,
+    struct write_set *write_set, struct tn prefix);
 
 enum { BLOCK_DIGITS_DEFAULT = 7 }; /* if no pool has block= */
 
@@ -80,26 +75,10 @@ MUST_CHECK enum status pool_rule_allocate(struct validation *validation,
  * Check that the request leaves no open pool without digits=, its own or that
  * of an enclosing pool. Otherwise a carrier could allocate a mistyped number.
  * The prefix must fit into that length.
- * Looks at the pools that it writes, and inside those that lose digits=.
+ * Looks at the pools that it writes, and inside those whose digits= changes.
  * @return see validation.h; OK if the authority forces the request.
  */
 MUST_CHECK enum status pool_rule_check_pools(struct validation *validation);
-
-/*
- * Check that a number or block has a valid length for its pool before it gets
- * records, whois data, a PIN or a code. Names that already have records are
- * exempt.
- * @param at index of the change.
- * @return see validation.h; OK if the authority forces the request.
- */
-MUST_CHECK enum status pool_rule_length(struct validation *validation,
-    size_t at, struct blob owner);
-
-/* Find out whether other numbers can be inside a name: it is a block, or a
- * number with extensions. With digits=10-13 those are the numbers of 10 to 12
- * digits. @return see validation.h. */
-MUST_CHECK enum status pool_rule_has_inside(bool *out,
-    struct validation *validation, struct write_set_name *name);
 
 /* Find the aging period of a number or block, in days; 0: it is available as
  * soon as it is released. @return see validation.h. */

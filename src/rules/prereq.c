@@ -244,8 +244,7 @@ check_has(struct validation *validation, size_t at)
  * it at validation time; TXT "1" allows any holder. An import needs this,
  * because whether a block encloses N by then depends on how the file was split.
  * The prerequisite itself never fails; authority_check refuses to port N from
- * other holders. Anybody may use TXT "inside", which means something else
- * (prereq.h).
+ * other holders.
  */
 static enum status
 check_force_name(struct validation *validation, size_t at, bool is_yes)
@@ -254,10 +253,8 @@ check_force_name(struct validation *validation, size_t at, bool is_yes)
 	struct write_set_name *name;
 	struct holder holder;
 	struct blob ocn = { .len = 0 };
-	const bool is_inside = rr->type == TYPE_TXT &&
-	    blob_is(rr->rdata, "\6inside");
 
-	if (!is_yes && !is_inside &&
+	if (!is_yes &&
 	    (rr->type != TYPE_TXT ||
 		!attribute_is(rr->rdata, ATTRIBUTE_OCN, &ocn)))
 		return fail(validation, at, ERROR_CODE_PREREQ_RRSET_MISSING);
@@ -268,10 +265,6 @@ check_force_name(struct validation *validation, size_t at, bool is_yes)
 	enum name_kind kind = write_set_class(name)->kind;
 	if (kind != NAME_NUMBER && kind != NAME_BLOCK)
 		return fail(validation, at, ERROR_CODE_PREREQ_RRSET_MISSING);
-	if (is_inside) {
-		name->includes_inside = true;
-		return OK;
-	}
 	status = holder_find(&holder, &validation->write_set, name, BEFORE);
 	if (status == OK && (is_yes || blob_equal(holder.ocn, ocn)))
 		name->is_holder_known = true;
@@ -335,6 +328,10 @@ check_pseudo(struct validation *validation, size_t at)
 	    blob_is(rr->rdata, "\4sync") &&
 	    validation_is_privileged(validation))
 		validation->is_import = validation->is_sync = true;
+	else if (kind == NAME_FORCE && rr->type == TYPE_TXT &&
+	    blob_is(rr->rdata, "\13keep-routes") &&
+	    validation->request->n_pin_results == 0)
+		validation->only_keeps_routes = true;
 	else
 		return fail(validation, at, ERROR_CODE_PREREQ_RRSET_MISSING);
 	return OK;

@@ -8,11 +8,10 @@
  *	_dryrun.Z TXT "1"              validate the request, but change nothing
  *	_force.Z TXT "1"               force the request (authority_rule.h)
  *	_force.Z TXT "import"          the authority's records describe a state:
- *	                               none is ignored, and a port leaves inner
- *	                               names that have their own ocn=
- *	_force.N TXT "ocn=1510"        the authority may port N from 1510
- *	_force.N TXT "inside"          a release of N includes the names that
- *	                               depend on it
+ *	                               none is ignored
+ *	_force.Z TXT "sync"            they are rows of a list, too
+ *	_force.Z TXT "keep-routes"     only prepare the request (kept_routes.h)
+ *	_force.N TXT "ocn=1510"        the authority may take N from 1510
  *
  * The engine thread calls this.
  */

@@ -8,6 +8,7 @@
 #include "dns/rdata.h"
 #include "model/key.h"
 #include "model/list_mark.h"
+#include "model/numbering.h"
 #include "model/pin.h"
 #include "rules/transfer_rule.h"
 #include "rules/undo.h"
@@ -37,6 +38,10 @@ check_type(struct validation *validation, size_t at)
 {
 	const struct request_rr *rr = &validation->request->changes[at];
 
+	if (rr->type == TYPE_NUMBERING)
+		return validation_refuse_name(validation, at,
+		    ERROR_CODE_TYPE_NOT_ALLOWED, rr->owner,
+		    "the registry keeps type %d for itself", TYPE_NUMBERING);
 	if (rr->rclass != CLASS_IN)
 		return OK;
 	if (rr->rdata.len > RDATA_SENT_MAX)
@@ -186,11 +191,11 @@ check_name(struct validation *validation, size_t at)
 		    "no PIN or key belongs at such a name: check the number or "
 		    "OCN in it");
 	case SCOPE_WHOIS:
-		if (name_classify(owner).kind != NAME_OTHER)
+		if (name_classify(owner).kind == NAME_WHOIS_NUMBER)
 			return OK;
 		return validation_refuse_name(validation, at,
 		    ERROR_CODE_RESERVED_NAME, owner,
-		    "below w there are only numbers and blocks");
+		    "only numbers have subscriber data: name each, or a range");
 	case SCOPE_PRIVATE:
 		if (validation_is_internal(validation) ||
 		    (validation->is_sync &&

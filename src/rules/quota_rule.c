@@ -80,7 +80,8 @@ data_len(const struct write_set_name *name, bool *is_added)
 	*is_added = false;
 	for (const struct write_set_rrset *set = name->sets; set != NULL;
 	     set = set->next) {
-		if (set->type == TYPE_ACCOUNT_RECORD)
+		if (set->type == TYPE_ACCOUNT_RECORD ||
+		    set->type == TYPE_NUMBERING)
 			continue;
 		for (const struct write_set_record *record = set->records;
 		     record != NULL; record = record->next) {
@@ -99,7 +100,8 @@ data_len_before(const struct write_set_name *name)
 	struct rrset rrset;
 	size_t len = 0;
 
-	while (rrset_next(&rest, &rrset) && rrset.type != TYPE_ACCOUNT_RECORD)
+	while (rrset_next(&rest, &rrset) && rrset.type != TYPE_ACCOUNT_RECORD &&
+	    rrset.type != TYPE_NUMBERING)
 		len += rrset.rdatas.len - (size_t)rrset.count * RDATA_HEAD_LEN;
 	return len;
 }

@@ -65,18 +65,18 @@ reservation_check_around(struct validation *validation,
 static const char *
 implied_reason(const struct write_set_name *name, enum moment moment)
 {
-	attribute_fn *find = moment == NOW ? attribute_now : attribute_before;
 	struct blob value;
 
-	if (find(name, ATTRIBUTE_STATUS, &value) && blob_is(value, "reserved"))
+	if (attribute_at(name, moment, ATTRIBUTE_STATUS, &value) &&
+	    blob_is(value, "reserved"))
 		return "by status";
 	if (lock_rule_has(name, "all", moment))
 		return "by lock";
 	return NULL;
 }
 
-enum status
-reservation_imply(struct validation *validation, struct write_set_name *name)
+static enum status
+imply_at(struct validation *validation, struct write_set_name *name)
 {
 	struct write_set *write_set = &validation->write_set;
 	struct holder holder;
@@ -97,4 +97,10 @@ reservation_imply(struct validation *validation, struct write_set_name *name)
 		return status;
 	return attribute_put(write_set, name, ATTRIBUTE_RESERVED,
 	    blob_of_text(now));
+}
+
+enum status
+reservation_imply(struct validation *validation)
+{
+	return validation_each_written(validation, imply_at);
 }

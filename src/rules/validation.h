@@ -63,10 +63,11 @@ struct validation {
 	uint32_t serial; /* the zone's, or the one that an SOA change set */
 	bool forces;     /* the request has the prerequisite _force */
 	bool is_import;  /* it is the authority's, and has _force "import" */
-	/* Likewise with "sync". A list overrules aging and writes marks, and
-	 * the importer has checked what depends on the names that it
-	 * removes. */
+	/* Likewise with "sync". A list overrules aging, and withdraws blocks
+	 * that route calls. */
 	bool is_sync;
+	bool
+	    only_keeps_routes; /* it has _force "keep-routes" (kept_routes.h) */
 	const struct write_set_name *key; /* the signing key, or NULL */
 	enum key_may may;                 /* rights of that key */
 	const char
@@ -77,7 +78,6 @@ struct validation {
 	bool is_stored_port; /* its request stands for an open order */
 	struct order_note *order_notes;
 	struct pin_change *pins;
-	struct dependent **dependents; /* owned by release.c */
 	struct history_events events;  /* set by events_collect */
 	struct event_node *wrong_pins; /* their events, owned by events.c */
 	struct kept_attempts *kept_attempts; /* in owner order */

@@ -70,13 +70,6 @@ grow(struct write_set *write_set)
 	}
 }
 
-static bool
-is_asterisk(struct blob owner)
-{
-	return owner.len >= 2 && owner.data[owner.len - 2] == 1 &&
-	    owner.data[owner.len - 1] == '*';
-}
-
 enum status
 write_set_get(struct write_set_name **out, struct write_set *write_set,
     struct blob owner)
@@ -135,32 +128,82 @@ write_set_peek(const struct write_set *write_set, struct blob owner)
 }
 
 uint32_t
-write_set_wildcards(const struct write_set *write_set,
+write_set_prefixes(const struct write_set *write_set,
     struct write_set_name *name)
 {
-	const struct tn tn = write_set_class(name)->tn;
-	uint8_t asterisk[E164_NAME_MAX + 2];
+	const struct view *view = write_set->view;
 
-	if (!name->has_wildcards) {
-		const uint32_t all = write_set->view
-					 ->prefixes(write_set->view->arg, tn);
-		for (unsigned n = 0; n <= tn_count(tn); n++)
-			name->wildcards |= (all >> prefix_position(n, true) & 1)
-			    << n;
-		name->has_wildcards = true;
+	if (!name->has_prefixes) {
+		name->prefixes = view->prefixes(view->arg,
+		    write_set_class(name)->tn);
+		name->has_prefixes = true;
 	}
-	uint32_t wildcards = name->wildcards;
-	if (!write_set->has_new_wildcard)
-		return wildcards;
-	for (unsigned n = 1; n <= tn_count(tn); n++) {
-		size_t len = e164_name_write(asterisk, tn_prefix(tn, n));
-		asterisk[len] = 1;
-		asterisk[len + 1] = '*';
-		if (write_set_peek(write_set,
-			(struct blob){ asterisk, len + 2 }) != NULL)
-			wildcards |= 1u << n;
+	return name->prefixes | write_set->new_positions;
+}
+
+enum status
+write_set_get_prefix(struct write_set_name **out, struct write_set *write_set,
+    const struct write_set_name *name, unsigned n, bool is_block)
+{
+	uint8_t owner[2 * TN_DIGITS_MAX + 2];
+	const size_t len = 2 * (size_t)n; /* a digit takes two bytes */
+
+	require(n <= TN_DIGITS_MAX && len <= name->owner.len);
+	memcpy(owner, name->owner.data, len);
+	owner[len] = 1;
+	owner[len + 1] = '*';
+	return write_set_get(out, write_set,
+	    (struct blob){ owner, is_block ? len + 2 : len });
+}
+
+void
+write_set_note_new(struct write_set *write_set, struct write_set_name *name)
+{
+	if (name->before.rrsets.len > 0)
+		return;
+	const struct name_class *class = write_set_class(name);
+	if (class->kind == NAME_NUMBER || class->kind == NAME_BLOCK)
+		write_set->new_positions |= 1u
+		    << prefix_position(tn_count(class->tn),
+			   class->kind == NAME_BLOCK);
+}
+
+struct record_cursor
+record_cursor_make(const struct write_set_name *name, enum moment moment)
+{
+	struct record_cursor cursor = { .set = NULL };
+
+	if (moment == BEFORE)
+		cursor.rest = write_set_before(name);
+	else if (name->is_decoded)
+		cursor.set = name->sets;
+	else
+		cursor.rest = name->now.rrsets;
+	return cursor;
+}
+
+bool
+record_cursor_next(struct record_cursor *cursor, struct record *out)
+{
+	const struct write_set_rrset *set = cursor->set;
+
+	if (set != NULL) {
+		if (cursor->record == NULL)
+			cursor->record = set->records;
+		*out = (struct record){ set->type, set->ttl,
+			cursor->record->rdata };
+		cursor->record = cursor->record->next;
+		if (cursor->record == NULL)
+			cursor->set = set->next;
+		return true;
 	}
-	return wildcards;
+	while (!rrset_next_rdata(&cursor->rrset.rdatas, &out->rdata)) {
+		if (!rrset_next(&cursor->rest, &cursor->rrset))
+			return false;
+	}
+	out->type = cursor->rrset.type;
+	out->ttl = cursor->rrset.ttl;
+	return true;
 }
 
 const struct name_class *
@@ -303,8 +346,7 @@ write_set_put(struct write_set *write_set, struct write_set_name *name,
 	}
 	(*at)->rdata = record->rdata;
 	(*at)->is_added = true;
-	if (name->before.rrsets.len == 0 && is_asterisk(name->owner))
-		write_set->has_new_wildcard = true;
+	write_set_note_new(write_set, name);
 	set->ttl = record->ttl;
 	name->is_written = true;
 	check_name(name);

@@ -26,6 +26,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
+/* Before the request, or as the write set is now. */
+enum moment { BEFORE, NOW };
+
 struct write_set_record {
 	struct write_set_record *next;
 	struct blob rdata;
@@ -38,6 +41,14 @@ struct write_set_rrset {
 	uint32_t ttl;
 	uint16_t type;
 	uint16_t count;
+};
+
+/* The request's digits=, list= and origin= (numbering_rule.h). */
+struct given_numbering {
+	struct digits_range digits;
+	bool has_list; /* if list is empty, the name leaves its list */
+	struct blob list;
+	struct blob origin;
 };
 
 struct prereq_set;
@@ -58,14 +69,16 @@ struct write_set_name {
 	/* RRsets named by prerequisites; owned by prereq.c */
 	struct prereq_set *prereqs;
 	struct undone *undone; /* owned by undo.c */
-	/* the enclosing block or number that this name is ported with, or
-	 * NULL */
+	/* the number or block that an extension or sub-block moves with */
 	const struct write_set_name *ported_with;
-	struct blob returns_to; /* its donor, once the request has removed it */
-	struct blob since;      /* the request's since=, or empty */
-	size_t change;          /* index of the last change that touched it */
-	uint32_t wildcards;     /* of the view, if has_wildcards */
-	bool has_wildcards;
+	/* the carrier that a port, transfer or renaming takes it from */
+	struct blob losing;
+	struct given_numbering given;
+	struct blob lrn_of; /* the carrier whose lrn= it is; for route_rule.c */
+	struct blob since;  /* the request's since=, or empty */
+	size_t change;      /* index of the last change that touched it */
+	uint32_t prefixes;  /* of the view, if has_prefixes */
+	bool has_prefixes;
 	bool is_decoded;
 	bool is_written;      /* sets may differ from before */
 	bool is_targeted;     /* a change of the request targets this name */
@@ -73,20 +86,25 @@ struct write_set_name {
 	bool is_removed;      /* with its data; a new ocn= is then no port */
 	bool is_returned;     /* by status=returned (release.h) */
 	bool is_holder_known; /* a prerequisite names its holder */
-	bool includes_inside; /* in its release (prereq.h) */
 	bool is_in_order;     /* the request's order names it */
 	bool is_ordered;      /* ported by name, and not by an import */
-	bool is_renamed;      /* ported to its holder's successor */
-	uint8_t code_maker;   /* of the port code presented for it */
+	bool is_renamed;      /* it goes to its holder's successor */
+	/* owned by numbering_rule.c: */
+	bool gets_private_data;
+	bool is_new_fact;
+	/* owned by kept_routes.c: */
+	bool is_reallocated;
+	bool is_followed;
+	bool stays_behind;
+
+	uint8_t code_maker; /* of the port code presented for it */
 	bool is_classified;
 };
 
-/* Cache of the most recently used pool; owned by pool_rule.c. */
+/* Cache of the most recently used pool; owned by pool_lookup.c. */
 struct write_set_pool {
 	struct write_set_name *name; /* NULL: none */
 	struct tn prefix;
-	struct blob rrsets;         /* that `digits` was read from */
-	struct digits_range digits; /* max 0: it has no digits= */
 };
 
 /*
@@ -112,8 +130,8 @@ struct write_set {
 	uint32_t pool_prefix_mask;
 	struct write_set_pool
 	    pools[TN_DIGITS_MAX + 1]; /* by digits of the prefix */
-	/* a '*' name that is empty in the view got records */
-	bool has_new_wildcard;
+	/* the prefix_position of numbers and blocks that got first records */
+	uint32_t new_positions;
 };
 
 /*
@@ -141,13 +159,24 @@ struct write_set_name *write_set_peek(const struct write_set *write_set,
     struct blob owner);
 
 /*
- * Find the blocks that may enclose a number or block. Most prefixes have no
- * block, so this saves the caller look-ups.
- * @return bit n is set if '*' below the first n digits of the name may have
- * records, before the request or now.
+ * Find the numbers and blocks that may enclose a number or block. Most prefixes
+ * have none, so this saves the caller look-ups.
+ * @return the bit prefix_position of each that may have records, before the
+ * request or now.
  */
-uint32_t write_set_wildcards(const struct write_set *write_set,
+uint32_t write_set_prefixes(const struct write_set *write_set,
     struct write_set_name *name);
+
+/* Tell write_set_prefixes of a name that gets records other than by
+ * write_set_put. */
+void write_set_note_new(struct write_set *write_set,
+    struct write_set_name *name);
+
+/* Get the number or block that has the first n digits of a name.
+ * @return as write_set_get. */
+MUST_CHECK enum status write_set_get_prefix(struct write_set_name **out,
+    struct write_set *write_set, const struct write_set_name *name, unsigned n,
+    bool is_block);
 
 /* Classify the name. The result is cached. */
 const struct name_class *write_set_class(struct write_set_name *name);
@@ -211,6 +240,32 @@ MUST_CHECK enum status write_set_encode_all(struct write_set *write_set);
  * @return the first.
  */
 struct write_set_name *write_set_sort(struct write_set_name *names);
+
+/* The records of a name before the request. Those that the request has
+ * reinstated count as if they had been there. */
+static inline struct blob
+write_set_before(const struct write_set_name *name)
+{
+	if (name->before_release.len > 0)
+		return name->before_release;
+	return name->before.rrsets;
+}
+
+/* A position in the records of a name. The members are private. */
+struct record_cursor {
+	struct blob rest;
+	struct rrset rrset;
+	const struct write_set_rrset *set;
+	const struct write_set_record *record;
+};
+
+/* Start reading the records of a name. */
+struct record_cursor record_cursor_make(const struct write_set_name *name,
+    enum moment moment);
+
+/* Read the next record, which the caller may then remove from the name.
+ * @return false at the end. */
+bool record_cursor_next(struct record_cursor *cursor, struct record *out);
 
 /* The digits of a number, or of the prefix of a block, in owner bytes. */
 struct blob write_set_digits(struct write_set_name *name);
