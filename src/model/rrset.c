@@ -116,8 +116,7 @@ rrsets_have_cut(struct blob rrsets)
 {
 	struct rrset rrset;
 
-	return rrset_find(rrsets, TYPE_NS, &rrset) ||
-	    rrset_find(rrsets, TYPE_DNAME, &rrset);
+	return rrset_find(rrsets, TYPE_NS, &rrset);
 }
 
 /* Check that records are well formed, in ascending order and distinct. */

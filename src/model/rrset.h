@@ -87,8 +87,7 @@ bool rrset_has_rdata(const struct rrset *rrset, struct blob rdata);
 bool rrset_is_distinct(const struct rrset *rrset);
 
 /*
- * Whether the name redirects lookups below it, with NS records (a delegation,
- * RFC 1034 4.2.1) or a DNAME (RFC 6672). Do not call this for the apex.
+ * Whether the name is delegated: it has NS records (RFC 1034 4.2.1). Do not call this for the apex.
  */
 bool rrsets_have_cut(struct blob rrsets);
 

@@ -220,56 +220,6 @@ follow(struct answer *a, size_t start)
 	return STEP_FOLLOW;
 }
 
-/*
- * RFC 6672 3.2, 3c: the name is below a DNAME. Write the DNAME and a
- * synthesized CNAME, and look up the CNAME's target next.
- */
-static enum step
-redirect(struct answer *a, const struct image_match *match,
-    const struct image_rrset *dname)
-{
-	struct reply *reply = a->reply;
-	unsigned n_front = a->name.qname.n_labels - match->encloser_labels;
-	size_t owner = reply_suffix(reply, a->owner, n_front);
-	size_t at = reply->len + REPLY_RECORD_FIXED;
-	size_t name_at = a->owner;
-	struct dname name;
-	struct dname target;
-
-	if (!put_rrset(a, SECTION_ANSWER, match, dname, (uint16_t)owner))
-		return STEP_DONE;
-	if (dname_read(&target, reply->bytes, reply->len, &at) != OK ||
-	    dname_read(&name, reply->bytes, reply->len, &name_at) != OK) {
-		a->rcode = RCODE_SERVFAIL;
-		return STEP_DONE;
-	}
-	size_t front = 0; /* bytes of the labels that stay */
-	for (unsigned i = 0; i < n_front; i++)
-		front += 1u + name.bytes[front];
-	if (front + target.len > DNAME_MAX) {
-		a->rcode = RCODE_YXDOMAIN;
-		return STEP_DONE;
-	}
-	size_t start = reply->len;
-	struct writer w = writer_make(reply_tail(reply),
-	    reply_space(reply, TYPE_CNAME));
-	write_u16(&w, (uint16_t)(0xc000 | a->owner));
-	write_u16(&w, TYPE_CNAME);
-	write_u16(&w, CLASS_IN);
-	write_u32(&w, dname->ttl);
-	write_u16(&w, (uint16_t)(front + target.len));
-	write_bytes(&w, name.bytes, front);
-	write_bytes(&w, target.bytes, target.len);
-	if (w.bad ||
-	    !reply_commit(reply, SECTION_ANSWER, TYPE_CNAME, 1,
-		writer_len(&w))) {
-		reply_truncate(reply);
-		return STEP_DONE;
-	}
-	/* the CNAME is all that was asked for */
-	return a->qtype == TYPE_CNAME ? STEP_DONE : follow(a, start);
-}
-
 /* Answer QTYPE NSEC, or RRSIG with the signatures of one RRset (RFC 8482 7). */
 static void
 answer_on_demand(struct answer *a, const struct image_match *match)
@@ -342,7 +292,6 @@ static enum step
 answer_step(struct answer *a)
 {
 	struct image_match match UNINITIALIZED;
-	struct image_rrset dname UNINITIALIZED;
 
 	image_find(a->version, &a->name.qname, &match);
 	if (match.kind == MATCH_NONE && match.encloser_labels == 0 &&
@@ -362,14 +311,8 @@ answer_step(struct answer *a)
 		put_absent(a, &match);
 		return STEP_DONE;
 	case MATCH_CUT:
-		if (!image_rrset(&match.node, TYPE_DNAME, &dname)) {
-			answer_cut(a, &match);
-			return STEP_DONE;
-		}
-		/* RFC 6672 2.3: a DNAME does not redirect its own name */
-		return match.encloser_labels == a->name.qname.n_labels ?
-		    answer_node(a, &match) :
-		    redirect(a, &match, &dname);
+		answer_cut(a, &match);
+		return STEP_DONE;
 	}
 	return STEP_DONE;
 }

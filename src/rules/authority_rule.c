@@ -60,9 +60,8 @@ check_name(struct validation *validation, struct write_set_name *name)
 	case NAME_NUMBER:
 	case NAME_BLOCK:
 		status = check_given(validation, name);
-		/* a prefix of any length can be delegated or redirected */
-		if (status != OK || write_set_has_type(name, TYPE_NS) ||
-		    write_set_has_type(name, TYPE_DNAME))
+		/* a prefix of any length can be delegated */
+		if (status != OK || write_set_has_type(name, TYPE_NS))
 			return status;
 		return numbering_rule_length(validation, name->change, subject);
 	case NAME_WHOIS_NUMBER:

@@ -271,8 +271,6 @@ add(struct validation *validation, struct write_set_name *name, size_t at)
 		return add_beside_cname(validation, name, at);
 	if (rr->type == TYPE_SOA)
 		return add_soa(validation, name, at);
-	if (rr->type == TYPE_DNAME) /* RFC 6672 5.2: it replaces a DNAME */
-		write_set_remove_type(&validation->write_set, name, TYPE_DNAME);
 	if (rr->type == TYPE_TXT &&
 	    attribute_is_required_at(write_set_class(name)->kind))
 		return add_text(validation, name, at);

@@ -35,8 +35,7 @@ type_name(uint16_t type)
 static bool
 is_elsewhere(uint16_t type)
 {
-	return type == TYPE_NS || type == TYPE_DS || type == TYPE_DNAME ||
-	    type == TYPE_CNAME;
+	return type == TYPE_NS || type == TYPE_DS || type == TYPE_CNAME;
 }
 
 static enum status

@@ -1,7 +1,5 @@
-/*
- * Keeps held numbers out from under delegations, and all names out from under
- * DNAME records. The engine thread calls this.
- */
+/* Keeps held numbers out from under delegations. The engine thread calls
+ * this. */
 #include "rules/delegation.h"
 
 #include "base/check.h"
@@ -20,8 +18,7 @@ had_cut(const struct write_set_name *name)
 static bool
 has_cut(const struct write_set_name *name)
 {
-	return write_set_has_type(name, TYPE_NS) ||
-	    write_set_has_type(name, TYPE_DNAME);
+	return write_set_has_type(name, TYPE_NS);
 }
 
 static enum status
@@ -133,121 +130,6 @@ delegation_check(struct validation *validation)
 		if (!name->is_targeted)
 			continue;
 		enum status status = check_name(validation, name);
-		if (status != OK)
-			return status;
-	}
-	return OK;
-}
-
-/* --- DNAME */
-
-static enum status
-refuse(struct validation *validation, const struct write_set_name *name,
-    const char *what)
-{
-	return validation_refuse_name(validation, name->change,
-	    ERROR_CODE_TYPE_NOT_ALLOWED, name->owner, "DNAME: %s", what);
-}
-
-static enum status
-refuse_below(struct validation *validation, const struct write_set_name *name,
-    struct blob below)
-{
-	return validation_refuse_name(validation, name->change,
-	    ERROR_CODE_DELEGATED, name->owner,
-	    "cannot have a DNAME, %s is below it",
-	    validation_name(validation, below));
-}
-
-/* Refuse a DNAME with a name below it, after the request. */
-static enum status
-check_below_dname(struct validation *validation,
-    const struct write_set_name *name)
-{
-	const struct view *view = validation->env->view;
-	struct owner at = { .len = 0 };
-
-	require(name->owner.len > 0); /* everything is below the apex */
-	for (const struct write_set_name *other = validation->write_set.names;
-	     other != NULL; other = other->next) {
-		if (other != name && write_set_has_explicit(other) &&
-		    owner_scope(other->owner) == SCOPE_PUBLIC &&
-		    owner_is_at_or_below(other->owner, name->owner))
-			return refuse_below(validation, name, other->owner);
-	}
-	while (view->next_below(view->arg, name->owner, owner_blob(&at), &at)) {
-		enum status status = validation_charge(validation, name->change,
-		    1);
-		if (status != OK)
-			return status;
-		if (write_set_peek(&validation->write_set, owner_blob(&at)) ==
-		    NULL)
-			return refuse_below(validation, name, owner_blob(&at));
-	}
-	return OK;
-}
-
-static enum status
-check_owner(struct validation *validation, const struct write_set_name *name)
-{
-	struct rrset rrset;
-
-	if (name->owner.len == 0)
-		return refuse(validation, name, "not at the apex");
-	struct blob label = owner_last_label(name->owner);
-	if (label.len == 1 && label.data[0] == '*')
-		return refuse(validation, name, "not at a wildcard");
-	if (write_set_has_type(name, TYPE_NS))
-		return refuse(validation, name, "not beside NS");
-	return rrset_find(name->before.rrsets, TYPE_DNAME, &rrset) ?
-	    OK :
-	    check_below_dname(validation, name);
-}
-
-/* Refuse a new name below a DNAME. */
-static enum status
-check_dname_above(struct validation *validation,
-    const struct write_set_name *name)
-{
-	const struct view *view = validation->env->view;
-	struct write_set_name *above;
-	struct tn digits = { 0 };
-	size_t digits_len = e164_name_read(&digits, name->owner.data,
-	    name->owner.len);
-	/* one look-up covers all numeric prefixes; most requests end here */
-	bool is_cut = view->is_delegated(view->arg, digits);
-
-	for (struct blob owner = owner_parent(name->owner);
-	     owner.len > (is_cut ? 0 : digits_len);
-	     owner = owner_parent(owner)) {
-		enum status status = write_set_get(&above,
-		    &validation->write_set, owner);
-		if (status != OK)
-			return status;
-		if (write_set_has_type(above, TYPE_DNAME))
-			return validation_refuse_name(validation, name->change,
-			    ERROR_CODE_DELEGATED, name->owner,
-			    "is redirected by the DNAME at %s",
-			    validation_name(validation, owner));
-	}
-	return OK;
-}
-
-enum status
-dname_rule_check(struct validation *validation)
-{
-	for (struct write_set_name *name = validation->write_set.names;
-	     name != NULL; name = name->next) {
-		enum status status = OK;
-		if (!(name->is_targeted || name->is_reverted) ||
-		    !write_set_has_explicit(name) ||
-		    owner_scope(name->owner) != SCOPE_PUBLIC)
-			continue;
-		if (write_set_has_type(name, TYPE_DNAME))
-			status = check_owner(validation, name);
-		if (status == OK && name->owner.len > 0 &&
-		    name->before.rrsets.len == 0)
-			status = check_dname_above(validation, name);
 		if (status != OK)
 			return status;
 	}

@@ -1,7 +1,6 @@
 /*
- * Rules for prefixes that are delegated to another registry (NS) or redirected
- * to another prefix (DNAME). DNS does not find the numbers below them here (RFC
- * 1034 4.3.2, RFC 6672 3.2). So nothing can be held at or below such a prefix,
+ * Rules for prefixes that are delegated to another registry (NS). DNS does not
+ * find the numbers below them here (RFC 1034 4.3.2). So nothing can be held at or below such a prefix,
  * and a prefix cannot be delegated while something below it is held. This also
  * binds the authority. The engine thread calls this.
  */
@@ -15,13 +14,5 @@
  * @return see validation.h.
  */
 MUST_CHECK enum status delegation_check(struct validation *validation);
-
-/*
- * Check the DNAME rules for every name that the request changes. A DNAME (RFC
- * 6672) redirects all names below its owner, which is how area codes move.
- * Nothing may exist below the owner (2.4); Knot refuses such a zone.
- * @return see validation.h.
- */
-MUST_CHECK enum status dname_rule_check(struct validation *validation);
 
 #endif

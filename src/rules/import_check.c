@@ -33,7 +33,7 @@ vacancy_find(struct vacancy *out, struct write_set *write_set,
 	    !holder.ages && !holder.is_reserved &&
 	    /* numbering_rule_length; the work of port_apply for extensions */
 	    (digits.max == 0 || digits.max == tn_count(class->tn)) &&
-	    /* delegation_check, dname_rule_check */
+	    /* delegation_check */
 	    !write_set->view->is_delegated(write_set->view->arg, class->tn);
 	return OK;
 }

@@ -28,6 +28,9 @@ type_error(uint16_t type)
 	case TYPE_CDNSKEY:
 		return "the registry makes these records from its keys: see "
 		       "'e164ctl dnssec status'";
+	case TYPE_DNAME:
+		return "DNAME is not supported: DNS would disagree with the "
+		       "API and the port list about the numbers below it";
 	default:
 		return NULL;
 	}

@@ -2,8 +2,8 @@
  * The NSEC chain: the names of a version of the image (image.h) in the
  * canonical order of RFC 4034 6.1. It differs from owner order, where a shorter
  * label comes first: w < ns1 < _ocn there, and _ocn < ns1 < w here. The chain
- * contains every name with records that is not occluded by a zone cut or a
- * DNAME. Any thread may call these functions; they allocate nothing.
+ * contains every name with records that is not occluded by a zone cut.
+ * Any thread may call these functions; they allocate nothing.
  */
 #ifndef ZONE_CHAIN_H
 #define ZONE_CHAIN_H
@@ -29,10 +29,10 @@ void chain_next(const struct image_version *version, const struct dname *apex,
 void chain_previous(const struct image_version *version,
     const struct dname *apex, struct blob owner, struct owner *out);
 
-/* Whether NS or DNAME at this name would occlude the names below it. */
+/* Whether NS records at this name would occlude the names below it. */
 bool chain_may_occlude(struct blob owner);
 
-/* Whether the name has NS or DNAME that occlude the names below it. */
+/* Whether the name has NS records that occlude the names below it. */
 bool chain_is_cut(const struct image_version *version, struct blob owner);
 
 /* Whether the name is below such a name. */

@@ -125,7 +125,7 @@ data_holder(const uint8_t *base, uint32_t data)
 	return ref == 0 ? NULL : usage->ocn;
 }
 
-/* Whether the data have NS or DNAME, which redirect the names below. */
+/* Whether the data have NS records, which delegate the names below. */
 static inline bool
 data_has_cut(const uint8_t *base, uint32_t data)
 {

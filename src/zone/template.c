@@ -313,7 +313,7 @@ put_rdata(struct splitter *s, uint16_t type, struct blob rdata)
 static uint16_t
 type_flags(uint16_t type)
 {
-	if (type == TYPE_NS || type == TYPE_DNAME)
+	if (type == TYPE_NS)
 		return TEMPLATE_HAS_CUT;
 	return type == TYPE_CNAME ? TEMPLATE_IS_ALIAS : 0;
 }

@@ -68,7 +68,7 @@ enum {
 
 /* Flags. */
 enum {
-	TEMPLATE_HAS_CUT = 0x01,  /* it has NS or DNAME */
+	TEMPLATE_HAS_CUT = 0x01,  /* it has NS records */
 	TEMPLATE_IS_ALIAS = 0x02, /* it has a CNAME */
 	TEMPLATE_HAS_CALL_ROUTE =
 	    0x04,                  /* it has a record in CATEGORY_CALL_ROUTE */

@@ -70,7 +70,6 @@ static const struct line lines[] = {
 	{ "ns.far", TYPE_AAAA, RDATA("\40\1\15\270\0\0\0\0\0\0\0\0\0\0\0\4") },
 	{ "8.8", TYPE_NS, RDATA("\2ns\0018\0018" NAME "\0") },
 	{ "8.8", TYPE_DS, RDATA("\0\1\17\11digest") },
-	{ "6.6", TYPE_DNAME, RDATA("\0019\0011" NAME "\0") },
 	{ "ns.8.8", TYPE_A, RDATA("\300\0\2\3") },
 };
 

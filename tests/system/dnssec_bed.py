@@ -34,12 +34,12 @@ ODD = [
     ("mixed", "TYPE1000", r"\# 1 41"), ("mixed", "CAA", '0 issue ";"'),
     ("alias", "CNAME", "MIXED"), ("broken", "CNAME", "nothing"),
     ("*.wild", "CNAME", "9.9.5"), ("*.servers", "CNAME", "@"),
-    ("a.*.empty", "A", "127.0.0.3"), ("6.6", "DNAME", "5"),
+    ("a.*.empty", "A", "127.0.0.3"),
     ("a.b.c.deep", "AAAA", "::1"),
 ]
 WILDCARDS = ("*.5", "*.wild", "*.empty")
 LABELS = [*"0123456789", "*", "10", "1-", "a", "b", "c", "_tcp", "_sip", "zz"]
-TOPS = ["", "1.0.2.1", "5", "7.5", "6.6", "wild", "empty", "deep", "mixed",
+TOPS = ["", "1.0.2.1", "5", "7.5", "wild", "empty", "deep", "mixed",
         "alias", "broken", "_pool", "_ocn", "servers"]
 TYPES = [35, 35, 16, 16, 1, 2, 5, 15, 33, DS]
 
@@ -89,15 +89,13 @@ def random_question(rng, zone=bed.ZONE, for_unbound=True):
                              k=rng.randint(0, 7 if top == "1.0.2.1" else 3))
         name = ".".join(filter(None, [*labels, top]))
         rrtype = rng.choice(TYPES)
-        if f".{name}".endswith((".1.5", ".2.5", ".1.6.6", ".2.6.6")):
+        if f".{name}".endswith((".1.5", ".2.5")):
             continue
         if rrtype == DS and (not name or top == "servers"):
             continue  # for that of the apex a resolver asks the parent
-        # Unbound 1.17 rejects these from stock servers, too: the CNAME of a
-        # DNAME if it is asked for, and *.a.b from the wildcard *.b.
-        if for_unbound and (rrtype == 5 and name.endswith(".6.6") or
-                            name.startswith("*.") and
-                            name not in WILDCARDS):
+        # Unbound 1.17 rejects *.a.b from the wildcard *.b, also from stock
+        # servers.
+        if for_unbound and name.startswith("*.") and name not in WILDCARDS:
             continue
         return f"{name}.{zone}".lstrip("."), rrtype
 

@@ -204,10 +204,6 @@ class Verbs(unittest.TestCase):
                           shown)
             shown = json.loads(self.ctl("show", number, "--json").stdout)
             self.assertEqual(shown["delegated"], "+12577")
-        self.ctl("import", write(self.directory, "moved.zone",
-                                 "8.7.5.2.1 300 DNAME 9.7.5.2.1\n"))
-        self.assertIn("the DNAME at +12578 redirects",
-                      self.ctl("show", "125781").stdout)
         self.assertIn("in block +1253*", self.ctl("show", "125399").stdout)
         self.assertIn("no records",
                       self.ctl("show", "1258", expect=FAILED).stderr)

@@ -425,7 +425,7 @@ class AllOrNothing(unittest.TestCase):
             ["number,action\n", "1202555*,delete\n", "12035550100,delete\n"], "csv"))
         ctl("import", self.write(
             [f"{reverse('1204')} 300 NS ns.test.\n",
-             f"{reverse('1205')} 300 DNAME other.test.\n",
+             f"{reverse('1205')} 300 NS other.test.\n",
              f"{reverse('12065550100')} 300 CNAME other.test.\n"], "zone"))
 
     @bed.slow

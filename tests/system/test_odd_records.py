@@ -229,10 +229,9 @@ class OddRecords(unittest.TestCase):
         key = update_bed.authority(registrar)
         for owner, *records in (
                 ("*.a", "NS a."), ("*.2.1", "NS a."), ("@", "CNAME a."),
-                ("b", "SOA a. a. 99 1 1 1 1"), ("c", "DNAME a.", "CNAME a."),
+                ("b", "SOA a. a. 99 1 1 1 1"),
                 ("d", "CNAME a.", "DNSKEY 257 3 13 eA=="),
-                ("e", "CNAME a.", "DS 1 8 9 00"), ("f", "CNAME a.", "CNAME b."),
-                ("g", "DNAME a.", "DNAME b.")):
+                ("e", "CNAME a.", "DS 1 8 9 00"), ("f", "CNAME a.", "CNAME b.")):
             before = len(fleet.content(registrar.address, key)[1])
             made = update_bed.message(key)
             for text in records:

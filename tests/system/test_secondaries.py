@@ -13,7 +13,6 @@ import update_bed
 import wire
 
 SECRET = "PLANTED"  # in whois data and PINs
-CNAME, TXT, DNAME = 5, 16, 39
 
 
 def name_of(digits):
@@ -327,29 +326,6 @@ class Block(Fleet):
             for server in self.servers:
                 self.assertEqual(wire.gist(wire.ask_udp(
                     server.address, query)), ours, (server.name, digits))
-
-
-@bed.slow
-class Redirection(Fleet):
-    def test_area_code_moves(self):
-        """RFC 6672: numbers of the old area code are answered as those of the new
-        one, by all."""
-        path = f"{self.registrar.directory}/moved.zone"
-        with open(path, "w") as out:
-            out.write(f"{name_of('1202')} 300 DNAME {name_of('1203')}\n"
-                      f'{name_of("12035550000")} 300 TXT "ocn=1510"\n')
-        self.registrar.ctl("import", path)
-        self.assertEqual(self.update(
-            ("add", name_of("12025550001"), 300, "TXT", "ocn=1510")),
-            "REFUSED")
-        self.settle()
-        query = wire.query(name_of("12025550000"), "TXT")
-        for address in (self.registrar.address,
-                        *(server.address for server in self.servers)):
-            rcode, _, answer = wire.gist(wire.ask_udp(address, query))[:3]
-            self.assertEqual(rcode, 0)
-            self.assertEqual(sorted(record[1] for record in answer),
-                             [CNAME, TXT, DNAME], address)
 
 
 @bed.slow

@@ -27,7 +27,7 @@ enum {
 	TOPIC_NOBODY, /* aging-until=, reserved= */
 	TOPIC_DONOR,
 	TOPIC_ROUTE,
-	TOPIC_CUT,              /* NS, DNAME */
+	TOPIC_CUT,              /* NS */
 	TOPIC_WHOIS,            /* all whois data */
 	TOPIC_HASHED = 1 << 15, /* set in all other topics */
 	TOPIC_ROUTED = 1 << 14, /* set if route=own blocks inheritance */
@@ -56,7 +56,7 @@ topic_of(const struct request_rr *rr)
 
 	if (owner_scope(rr->owner) != SCOPE_PUBLIC)
 		return TOPIC_WHOIS;
-	if (rr->type == TYPE_NS || rr->type == TYPE_DNAME)
+	if (rr->type == TYPE_NS)
 		return TOPIC_CUT;
 	if (is_text && attribute_is(rr->rdata, ATTRIBUTE_OCN, &value))
 		return TOPIC_OCN;

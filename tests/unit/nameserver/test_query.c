@@ -313,46 +313,6 @@ query_answer__chain_of_17__16_followed(void **state)
 	assert_non_null(strstr(ask("c3", TYPE_TXT), "\"end\""));
 }
 
-/* RFC 6672 2.3, 3.2: a DNAME redirects the names below it, not its own; the
- * answer has it and a CNAME with its TTL. 3.3: YXDOMAIN if the new name is too
- * long. */
-static void
-query_answer__below_a_dname__redirected(void **state)
-{
-	static const struct row rows[] = {
-		{ "7.2.8", TYPE_TXT,
-		    "NOERROR aa\n"
-		    "AN 2.8.e164.example. 300 DNAME 3.8.e164.example.\n"
-		    "AN 7.2.8.e164.example. 300 CNAME 7.3.8.e164.example.\n"
-		    "AN 7.3.8.e164.example. 300 TXT \"new\"\n" },
-		{ "9.2.8", TYPE_TXT,
-		    "NXDOMAIN aa\n"
-		    "AN 2.8.e164.example. 300 DNAME 3.8.e164.example.\n"
-		    "AN 9.2.8.e164.example. 300 CNAME "
-		    "9.3.8.e164.example.\n" SOA_NEGATIVE },
-		{ "2.8", TYPE_DNAME,
-		    "NOERROR aa\n"
-		    "AN 2.8.e164.example. 300 DNAME 3.8.e164.example.\n" },
-		{ "2.8", TYPE_TXT, NODATA },
-		{ "old", TYPE_TXT,
-		    "NOERROR aa\n"
-		    "AN old.e164.example. 300 TXT \"own\"\n" },
-		{ "q.old", TYPE_CNAME,
-		    "NOERROR aa\n"
-		    "AN old.e164.example. 300 DNAME wild.e164.example.\n"
-		    "AN q.old.e164.example. 300 CNAME "
-		    "q.wild.e164.example.\n" },
-	};
-
-	(void)state;
-	ASK_ROWS(rows);
-	/* a ring ends after 16 names, which are too long for a datagram */
-	assert_string_equal(ask("a.ring", TYPE_TXT), "NOERROR aa tc\n");
-	assert_int_equal(strncmp(ask(LABEL_60 ".long", TYPE_TXT), "YXDOMAIN aa",
-			     11),
-	    0);
-}
-
 /* 4.3.2 3b: NS of the child, no AA, its servers' addresses. */
 static void
 query_answer__below_a_cut__referral(void **state)
@@ -900,7 +860,6 @@ main(void)
 		cmocka_unit_test(query_answer__cname__followed),
 		cmocka_unit_test(query_answer__cname_to_nowhere__alias_alone),
 		cmocka_unit_test(query_answer__chain_of_17__16_followed),
-		cmocka_unit_test(query_answer__below_a_dname__redirected),
 		cmocka_unit_test(query_answer__below_a_cut__referral),
 		cmocka_unit_test(query_answer__ds_at_cut__from_parent),
 		cmocka_unit_test(query_answer__apex__soa_and_ns),

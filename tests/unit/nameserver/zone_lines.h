@@ -4,8 +4,6 @@
 #ifndef UNIT_NAMESERVER_ZONE_LINES_H
 #define UNIT_NAMESERVER_ZONE_LINES_H
 
-#define LABEL_60 "012345678901234567890123456789012345678901234567890123456789"
-
 /* 100 bytes of text. */
 #define TEXT_100                                                               \
 	"0123456789012345678901234567890123456789012345678901234567890"        \
@@ -118,13 +116,6 @@ static const char *const zone_lines[] = {
 	"h8 600 AAAA 2001:db8::28",
 	"h9 600 A 192.0.2.29",
 	"h9 600 AAAA 2001:db8::29",
-	/* redirections: an area code, a name; 196 octets, in a loop */
-	"2.8 300 DNAME 3.8",
-	"7.3.8 300 TXT \"new\"",
-	"old 300 DNAME wild",
-	"old 300 TXT \"own\"",
-	"ring 300 DNAME x.ring",
-	"long 300 DNAME " LABEL_60 "." LABEL_60 "." LABEL_60,
 	/* aliases */
 	"alias 300 CNAME 5.5.1",
 	"alias2 300 CNAME alias",

@@ -131,7 +131,6 @@ ttl__above_its_limit__lowered(void **state)
 		{ "*", TYPE_TXT, "all", 900 },
 		{ "8.8", TYPE_CNAME, "target", 900 },
 		{ "target", TYPE_TXT, "x", 900 },
-		{ "6.6", TYPE_DNAME, "7.7", 900 },
 		{ "5.5", TYPE_NS, "ns", WEEK },
 		{ "5.5", TYPE_DS, "\1\1\15\11digest", WEEK },
 		{ "ns", TYPE_A, "\1\2\3\4", WEEK },

@@ -25,7 +25,6 @@ setup(void **state)
 	scene_add_txt(scene, "*.1.1.2", "ocn=5678");
 	scene_add_txt(scene, "2.2", "ocn=1510");
 	scene_add(scene, "1.3", TYPE_NS, scene_name(scene, "ns.test."));
-	scene_add(scene, "2.3", TYPE_DNAME, scene_name(scene, "1.1"));
 	scene_add(scene, "3.3", TYPE_CNAME, scene_name(scene, "1.1"));
 	scene_add_txt(scene, "4._pool", "digits=3");
 	scene_add_txt(scene, "41._pool", "digits=3-4");
