@@ -22,6 +22,32 @@ view_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 	return OK;
 }
 
+struct private_walk {
+	enum status (*each)(void *arg, struct blob owner);
+	void *arg;
+};
+
+static enum status
+visit_private(void *arg, struct blob owner, const struct node *node)
+{
+	const struct private_walk *walk = arg;
+
+	(void)node;
+	return walk->each(walk->arg, owner);
+}
+
+static enum status
+view_walk_private(void *arg, struct blob subtree,
+    enum status (*each)(void *each_arg, struct blob owner), void *each_arg)
+{
+	const struct full_view *view = arg;
+	struct private_walk walk = { each, each_arg };
+	struct reason reason;
+
+	return service_walk(view->service, subtree, visit_private, &walk,
+	    &reason);
+}
+
 enum status
 available_search(struct available_numbers *out, struct http_call *call,
     const struct image_version *version, struct available_numbers_query query,
@@ -34,6 +60,7 @@ available_search(struct available_numbers *out, struct http_call *call,
 							  NULL;
 	image_view_init(&view.image, version);
 	view.image.view.get = view_get;
+	view.image.view.walk_private = view_walk_private;
 	arena_init(&work);
 	const enum status status = available_numbers_find(out, &call->arena,
 	    &work, &view.image.view, &query, reason);

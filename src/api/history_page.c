@@ -67,7 +67,8 @@ is_about(const struct history_event *event, struct subject subject)
 	if (!event->is_block)
 		return !subject.is_block && event->kind != EVENT_POOL_LOW &&
 		    tn_compare(event->number, subject.tn) == 0;
-	return n < tn_count(subject.tn) + subject.is_block &&
+	return n <
+	    tn_count(subject.tn) + (subject.is_block || event->has_prefix) &&
 	    tn_compare(event->number, tn_prefix(subject.tn, n)) == 0;
 }
 

@@ -24,7 +24,7 @@ enum { PAGE_WORK_MAX = 2000000 };
 /* The kinds of events that change the holder, as in struct event_query. */
 enum {
 	EVENT_HOLDER_KINDS = 1 << EVENT_ALLOCATED | 1 << EVENT_PORTED |
-	    1 << EVENT_RELEASED
+	    1 << EVENT_TRANSFERRED | 1 << EVENT_RENAMED | 1 << EVENT_RELEASED
 };
 
 struct position {

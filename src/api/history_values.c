@@ -365,7 +365,8 @@ history_values_add(struct history_values *values, json_t *event,
 		status = add_changes(values, event, item);
 	/* imports make these events by the million, and nobody is notified */
 	if (status != OK || values->call->caller != CALLER_OPERATOR ||
-	    kind == EVENT_ALLOCATED ||
+	    kind == EVENT_ALLOCATED || kind == EVENT_RENAMED ||
+	    item->event.is_block ||
 	    (kind == EVENT_CHANGED &&
 		!history_event_names(&item->event, "contact")))
 		return status;

@@ -55,6 +55,7 @@ end_slot(struct timeline *line)
 	if (last != NULL && strcmp(span->holder, last->holder) == 0 &&
 	    strcmp(span->aging, last->aging) == 0 &&
 	    span->is_reserved == last->is_reserved &&
+	    span->subject.is_block == last->subject.is_block &&
 	    tn_compare(span->subject.tn, last->subject.tn) == 0)
 		return;
 	if ((line->n & (line->n + 1)) == 0)
@@ -89,10 +90,8 @@ add_event(struct timeline *line, const struct event_item *item)
 	if (event->kind == EVENT_RELEASED)
 		memcpy(span->aging, item->detail,
 		    strnlen(item->detail, DATE_LEN));
-	/* a release goes to the donor if it does not go to the block */
-	if (event->kind == EVENT_ALLOCATED || event->kind == EVENT_PORTED ||
-	    (event->kind == EVENT_RELEASED &&
-		strcmp(find_span(line, at)->holder, event->to) != 0))
+	else if (event->kind != EVENT_RESERVED &&
+	    event->kind != EVENT_UNRESERVED)
 		memcpy(span->holder, event->to, sizeof span->holder);
 	/* Aging outside of blocks ends without an event. It is over when
 	 * somebody allocates a block there after its day. */
@@ -172,12 +171,14 @@ list_holders(struct http_call *call, const struct timeline *line,
 static void
 reply_holders(struct http_call *call, json_t *holders, const char *status)
 {
-	const char
-	    *ocn = json_string_value(json_object_get(json_array_get(holders, 0),
-		"ocn"));
+	const json_t *first = json_array_get(holders, 0);
+	const char *ocn = json_string_value(json_object_get(first, "ocn"));
 	const struct image_version *version = http_version_acquire(call);
 	char text[SUBJECT_TEXT];
 
+	if (first != NULL)
+		status = json_object_get(first, "block") != NULL ? "allocated" :
+								   "assigned";
 	if (version == NULL)
 		http_refuse_no_zone(call);
 	else if (ocn == NULL && call->actor.role != ROLE_AUTHORITY)
@@ -189,8 +190,8 @@ reply_holders(struct http_call *call, json_t *holders, const char *status)
 		http_reply(call, 200,
 		    json_pack("{ss,so,ss,so*,sO}", "number",
 			subject_format(text, call->subject), "formatted",
-			http_formatted(call->subject), "status",
-			ocn != NULL ? "assigned" : status, "carrier",
+			http_formatted(call->subject), "status", status,
+			"carrier",
 			ocn == NULL ? NULL :
 				      http_describe_carrier(call, version,
 					  blob_of_text(ocn)),

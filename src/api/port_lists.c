@@ -72,17 +72,16 @@ has_state(const struct listing *listing, const struct port_order *order)
 	    (state < ORDER_OPEN_STATES ? STATE_OPEN : STATE_CLOSED);
 }
 
-/* Whether an order names the number of the call, or a block around it. */
+/* Whether an order names the number of the call, or one in its block. */
 static bool
 has_number(const struct port_order *order, struct subject wanted)
 {
 	bool is_found = tn_count(wanted.tn) == 0;
 
 	for (size_t i = 0; i < order->n_numbers && !is_found; i++) {
-		const struct subject own = order->numbers[i];
-		is_found = tn_compare(own.tn, wanted.tn) == 0 ?
-		    own.is_block == wanted.is_block :
-		    own.is_block && tn_is_prefix(own.tn, wanted.tn);
+		const struct tn own = order->numbers[i].tn;
+		is_found = wanted.is_block ? tn_is_prefix(wanted.tn, own) :
+					     tn_compare(own, wanted.tn) == 0;
 	}
 	return is_found;
 }

@@ -56,6 +56,8 @@ export const editsOf = ({ changes = {} }) =>
 const WORDS = {
 	allocated: e => (e.isOwn ? t('Allocated by {to}', e) : t('Allocated to {to}', e)),
 	ported: e => t('Ported from {from} to {to}', e),
+	transferred: e => t('Transferred from {from} to {to}', e),
+	renamed: e => t('Carrier renamed from {from} to {to}', e),
 	released: e =>
 		!e.from
 			? t('Aging has ended')

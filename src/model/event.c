@@ -12,7 +12,10 @@ enum {
 	HAS_TO = 2,
 	IS_BLOCK = 4,
 	HAS_ORDER = 8,
-	FLAGS_ALL = HAS_FROM | HAS_TO | IS_BLOCK | HAS_ORDER,
+	HAS_PREFIX = 16,
+	IS_KEPT = 32,
+	FLAGS_ALL = HAS_FROM | HAS_TO | IS_BLOCK | HAS_ORDER | HAS_PREFIX |
+	    IS_KEPT,
 	/* kind, flags, two OCNs, length of the detail, count of numbers */
 	HEAD_MAX = 1 + 1 + 2 * (1 + OCN_MAX) + 1 + 2,
 	NUMBER_MAX = 1 + (TN_DIGITS_MAX + 1) / 2,
@@ -32,6 +35,7 @@ history_event_equal_but_number(const struct history_event *a,
     const struct history_event *b)
 {
 	return a->kind == b->kind && a->is_block == b->is_block &&
+	    a->has_prefix == b->has_prefix && a->is_kept == b->is_kept &&
 	    strcmp(a->from, b->from) == 0 && strcmp(a->to, b->to) == 0 &&
 	    blob_equal(a->detail, b->detail) && blob_equal(a->order, b->order);
 }
@@ -53,6 +57,8 @@ write_head(struct writer *w, const struct history_event *event, size_t n)
 	uint8_t flags = (event->from[0] != '\0' ? HAS_FROM : 0) |
 	    (event->to[0] != '\0' ? HAS_TO : 0) |
 	    (event->is_block ? IS_BLOCK : 0) |
+	    (event->has_prefix ? HAS_PREFIX : 0) |
+	    (event->is_kept ? IS_KEPT : 0) |
 	    (event->order.len > 0 ? HAS_ORDER : 0);
 
 	require(event->kind < EVENT_KINDS && event->detail.len <= DETAIL_MAX);
@@ -154,6 +160,8 @@ read_head(struct event_reader *reader)
 	    ((flags & HAS_TO) && !read_ocn(r, event.to)))
 		return false;
 	event.is_block = (flags & IS_BLOCK) != 0;
+	event.has_prefix = (flags & HAS_PREFIX) != 0;
+	event.is_kept = (flags & IS_KEPT) != 0;
 	event.detail.len = read_u8(r);
 	event.detail.data = reader_advance(r, event.detail.len);
 	if (flags & HAS_ORDER) {
@@ -251,6 +259,8 @@ history_event_weight(enum event_kind kind)
 	switch (kind) {
 	case EVENT_ALLOCATED:
 	case EVENT_PORTED:
+	case EVENT_TRANSFERRED:
+	case EVENT_RENAMED:
 	case EVENT_RELEASED:
 	case EVENT_RESERVED:
 	case EVENT_UNRESERVED:

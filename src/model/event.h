@@ -11,7 +11,7 @@
  *
  *	0  1  kind, the row of event.def counted from 0
  *	1  1  flags: 1 has from, 2 has to, 4 the numbers are prefixes of blocks,
- *	      8 has an order
+ *	      8 has an order, 16 has_prefix, 32 is_kept
  *	   1  length of from, and that OCN, if present
  *	   1  length of to, and that OCN, if present
  *	   1  length of the detail, and the detail, printable ASCII
@@ -55,6 +55,9 @@ struct history_event {
 	struct blob detail;  /* printable ASCII, at most 255 bytes */
 	/* The port order that names the number, for order_decode; or empty. */
 	struct blob order;
+	bool has_prefix; /* the block's prefix is one of its numbers */
+	/* The request only made it keep values that it had inherited. */
+	bool is_kept;
 };
 
 struct history_events {
@@ -66,7 +69,7 @@ struct history_events {
 enum event_weight {
 	WEIGHT_LOW, /* changed, pin-wrong */
 	WEIGHT_MIDDLE,
-	WEIGHT_HOLDER, /* allocated, ported, released */
+	WEIGHT_HOLDER, /* the holder changes */
 };
 
 /* Whether a kind is a step of a port order that leaves the holder as it is. Its

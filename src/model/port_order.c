@@ -27,7 +27,7 @@ const char *const order_proof_names[] = { NULL, "pin", "code", "approval",
 
 enum {
 	ENCODED_MAX = 255,
-	NUMBER_LEN = 9, /* bytes: struct tn, and whether it is a block */
+	NUMBER_LEN = 8, /* bytes of a struct tn */
 	TIME_DIGITS = 16,
 };
 
@@ -114,10 +114,8 @@ order_encode_numbers(struct arena *arena, const struct port_order *order)
 	const size_t len = order->n_numbers * NUMBER_LEN;
 	struct writer w = writer_make(arena_alloc(arena, len), len);
 
-	for (size_t i = 0; i < order->n_numbers; i++) {
+	for (size_t i = 0; i < order->n_numbers; i++)
 		write_u64(&w, order->numbers[i].tn.packed);
-		write_u8(&w, order->numbers[i].is_block);
-	}
 	return (struct blob){ w.start, len };
 }
 
@@ -126,7 +124,7 @@ read_number(struct reader *r, struct subject *out)
 {
 	const struct tn tn = { read_u64(r) };
 
-	*out = (struct subject){ tn_prefix(tn, tn_count(tn)), read_u8(r) != 0 };
+	*out = (struct subject){ tn_prefix(tn, tn_count(tn)), false };
 	for (unsigned i = 0; i < tn_count(tn); i++) {
 		if (tn_digit(tn, i) > 9)
 			return false;
@@ -173,22 +171,21 @@ order_deadline_ms(const struct port_order *order)
 struct blob
 order_book_encode(struct arena *arena, const struct order_book *book)
 {
-	struct writer w = writer_make(arena_alloc(arena, 6 * VARINT_MAX),
-	    6 * VARINT_MAX);
+	struct writer w = writer_make(arena_alloc(arena, 5 * VARINT_MAX),
+	    5 * VARINT_MAX);
 
 	write_varint(&w, book->n_open[ORDER_PENDING]);
 	write_varint(&w, book->n_open[ORDER_CONFIRMED]);
 	write_varint(&w, book->time_ms);
 	write_varint(&w, book->uptime_ms);
 	write_varint(&w, book->resumed_ms);
-	write_varint(&w, book->shapes);
 	return (struct blob){ w.start, writer_len(&w) };
 }
 
 struct order_book
 order_book_read(struct blob rrsets)
 {
-	struct order_book book = { .shapes = 0 };
+	struct order_book book = { .time_ms = 0 };
 	struct blob data;
 
 	if (rrset_only(rrsets, TYPE_ORDER_RECORD, &data) != OK)
@@ -199,7 +196,6 @@ order_book_read(struct blob rrsets)
 	book.time_ms = read_varint(&r);
 	book.uptime_ms = read_varint(&r);
 	book.resumed_ms = read_varint(&r);
-	book.shapes = read_varint(&r);
 	return book;
 }
 
@@ -212,10 +208,10 @@ order_book_uptime(const struct order_book *book, uint64_t now_ms)
 	return book->uptime_ms + (gap_ms <= ORDER_GAP_MS ? gap_ms : 0);
 }
 
-uint64_t
-order_shape(struct subject subject)
+bool
+order_book_has_open(const struct order_book *book)
 {
-	return UINT64_C(1) << (2 * tn_count(subject.tn) + subject.is_block);
+	return book->n_open[ORDER_PENDING] + book->n_open[ORDER_CONFIRMED] > 0;
 }
 
 /* --- names */
@@ -227,6 +223,15 @@ order_owner(struct blob subtree, const struct action *id)
 
 	action_format(label + 1, id);
 	return owner_join(subtree, blob_of_text(label));
+}
+
+struct owner
+order_index_owner(struct tn number)
+{
+	const struct owner owner =
+	    subject_owner((struct subject){ .tn = number }, "", "");
+
+	return owner_join(order_index_subtree, owner_blob(&owner));
 }
 
 struct owner
@@ -278,12 +283,10 @@ order_load(struct port_order *out, const struct order_source *source,
 }
 
 enum status
-order_load_at(struct port_order *out, const struct order_source *source,
-    struct subject subject)
+order_find(struct port_order *out, const struct order_source *source,
+    struct tn number)
 {
-	const struct owner number = subject_owner(subject, "", "");
-	const struct owner owner = owner_join(order_index_subtree,
-	    owner_blob(&number));
+	const struct owner owner = order_index_owner(number);
 	struct action id;
 	struct blob data;
 	struct node node;
@@ -297,29 +300,4 @@ order_load_at(struct port_order *out, const struct order_source *source,
 		return ERR_NOT_FOUND;
 	memcpy(id.bytes, data.data, ACTION_LEN);
 	return order_load(out, source, &id);
-}
-
-enum status
-order_find(struct port_order *out, const struct order_source *source,
-    struct subject subject, struct blob holder)
-{
-	const unsigned own = 2 * tn_count(subject.tn) + subject.is_block;
-	struct node node;
-
-	enum status status = source->get(source->arg, order_book_owner,
-	    source->arena, &node);
-	if (status != OK)
-		return status;
-	const uint64_t shapes = order_book_read(node.rrsets).shapes;
-	for (unsigned at = own; at >= 2; at--) {
-		if ((shapes >> at & 1) == 0)
-			continue;
-		status = order_load_at(out, source,
-		    (struct subject){
-			tn_prefix(subject.tn, at / 2), at % 2 == 1 });
-		if (status == OK ? at == own || blob_is(holder, out->from) :
-				   status != ERR_NOT_FOUND)
-			return status;
-	}
-	return ERR_NOT_FOUND;
 }

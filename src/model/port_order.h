@@ -1,5 +1,5 @@
 /*
- * A port order moves numbers and blocks of one carrier to another, together or
+ * A port order moves numbers of one carrier to another, together or
  * not at all (doc/porting.md). An open order is stored at private names:
  *
  *	ID._order._registry         the order, and its numbers
@@ -86,7 +86,7 @@ struct port_order {
 	uint64_t due_ms;
 	uint64_t confirmed_ms;
 	uint64_t consent_ms; /* uptime at which silence confirms it; 0: never */
-	uint64_t size; /* numbers, blocks by their size; 0 if never open */
+	uint64_t size;       /* its numbers; 0 if never open */
 	char from[OCN_TEXT];
 	char to[OCN_TEXT];
 	char reference[ORDER_REFERENCE_MAX + 1];
@@ -94,7 +94,7 @@ struct port_order {
 	 * that nobody asked for, "superseded", "pin-changed" or "locked". */
 	char reason[ORDER_REASON_MAX + 1];
 	/* Not encoded, and set only by order_read: */
-	struct subject *numbers;
+	struct subject *numbers; /* no blocks */
 	size_t n_numbers;
 };
 
@@ -107,7 +107,6 @@ struct order_book {
 	uint64_t time_ms;    /* when it was written */
 	uint64_t uptime_ms;  /* at that time */
 	uint64_t resumed_ms; /* the time after the last long gap, or 0 */
-	uint64_t shapes;     /* order_shape of each name that may be ordered */
 };
 
 extern const struct blob order_book_owner;
@@ -139,8 +138,8 @@ struct order_book order_book_read(struct blob rrsets);
 /* The uptime at a time, in ms. */
 uint64_t order_book_uptime(const struct order_book *book, uint64_t now_ms);
 
-/* A bit for the length and the kind of a number or block. */
-uint64_t order_shape(struct subject subject);
+/* Whether any order is open. */
+bool order_book_has_open(const struct order_book *book);
 
 /* When an open order is due to complete, or else to expire; ms since 1970. */
 uint64_t order_deadline_ms(const struct port_order *order);
@@ -149,6 +148,9 @@ uint64_t order_deadline_ms(const struct port_order *order);
 struct owner order_owner(struct blob subtree, const struct action *id);
 struct owner order_timer_owner(struct blob subtree, uint64_t time_ms,
     const struct action *id);
+
+/* The name N._ordered of a number. Those of longer numbers lie below it. */
+struct owner order_index_owner(struct tn number);
 
 /* Parse the name of a timer. @return false: it is none. */
 bool order_timer_read(uint64_t *time_ms, struct action *id, struct blob owner);
@@ -162,23 +164,12 @@ struct order_source {
 };
 
 /*
- * Load an open order by its id, or the one that names exactly this number or
- * block.
+ * Load an open order by its id, or the one that names a number.
  * @return OK; ERR_NOT_FOUND; the error of the source.
  */
 MUST_CHECK enum status order_load(struct port_order *out,
     const struct order_source *source, const struct action *id);
-MUST_CHECK enum status order_load_at(struct port_order *out,
-    const struct order_source *source, struct subject subject);
-
-/*
- * Find the open order that names a number or block, or would port it with a
- * name around it.
- * @param holder its holder, or its last one while it ages.
- * @return as order_load.
- */
 MUST_CHECK enum status order_find(struct port_order *out,
-    const struct order_source *source, struct subject subject,
-    struct blob holder);
+    const struct order_source *source, struct tn number);
 
 #endif

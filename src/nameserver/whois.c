@@ -210,10 +210,7 @@ find_order(struct whois *out, struct arena *arena,
 		status = source->get(source->arg, order_book_owner, arena,
 		    &node);
 	if (status == OK)
-		status = order_find(&order, &orders,
-		    (struct subject){
-			class.tn, class.kind == NAME_WHOIS_BLOCK },
-		    blob_of_text(out->holder));
+		status = order_find(&order, &orders, class.tn);
 	if (status != OK)
 		return status == ERR_NOT_FOUND ? OK : status;
 	const struct order_book book = order_book_read(node.rrsets);

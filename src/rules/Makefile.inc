@@ -82,7 +82,9 @@ src_librules_a_SOURCES = \
 	src/rules/undo.c \
 	src/rules/undo.h \
 	src/rules/undo_history.c \
+	src/rules/undo_restore.c \
 	src/rules/undo_history.h \
+	src/rules/undo_restore.h \
 	src/rules/validation.c \
 	src/rules/validation.h \
 	src/rules/verify.c \

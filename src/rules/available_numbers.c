@@ -1,28 +1,21 @@
 /*
- * Finds available numbers. It goes through the open pools at the prefix in
- * dialling order. Unless the caller gives the number length, digits= or the
- * neighboring numbers determine it for each pool.
+ * Finds available numbers by a depth-first walk over the prefixes, in dialling
+ * order. On the way down, each pool and allocation overrides what the outer ones
+ * have said. The walk skips a prefix as soon as it can contain no result.
  *
- * Within a pool, the search takes the lowest number that matches the pattern as
- * a candidate, and looks for a name that occupies it. It then continues after
- * all numbers that this name occupies.
  * A block of 10^k numbers is searched like a number that is k digits shorter.
  * Any thread may call this.
  */
 #include "rules/available_numbers.h"
 
-#include "base/check.h"
-#include "dns/name.h"
-#include "dns/rdata.h"
-#include "dns/tn.h"
-#include "model/pin.h"
-#include "model/scope.h"
+#include "model/numbering.h"
+#include "model/port_order.h"
 #include "rules/holder.h"
 #include "rules/pool_rule.h"
 
 #include <string.h>
 
-enum { POOL_STEPS = 100 }; /* what it costs to enter a pool */
+enum { STORE_STEPS = 10 }; /* the store is slower than the zone */
 
 struct search {
 	const struct view *view;
@@ -30,90 +23,73 @@ struct search {
 	const struct available_numbers_query *query;
 	struct available_numbers *out;
 	const char *pattern;
-	unsigned zeros;      /* a result stands for 10^zeros numbers */
-	unsigned own_digits; /* of the holder's block around the prefix, or 0 */
-	unsigned digits;     /* of the results in the current pool */
+	unsigned zeros; /* a result stands for 10^zeros numbers */
 	size_t n_steps;
-	size_t n_pools;     /* open ones so far */
-	bool lacks_digits;  /* nothing tells the number length of a pool */
-	unsigned block_min; /* a pool allows only blocks with a longer prefix */
 	enum status status; /* the first error of the view */
+	/* Why there may be no result: */
+	bool has_open;      /* it has met an open pool or the holder's block */
+	bool has_length;    /* one of them has numbers of the wanted length */
+	unsigned block_min; /* a pool allows only blocks with a longer prefix */
 };
 
-/* --- candidates */
+/* What applies to the numbers with a prefix, unless a longer one overrides it. */
+struct area {
+	struct tn prefix;
+	uint32_t states; /* bit i: pattern + i may match what follows */
+	enum {
+		IN_NO_BLOCK,
+		IN_OWN_BLOCK,
+		IN_OTHER_BLOCK, /* held, aging or reserved */
+		IN_USE,         /* or delegated; nothing overrides this */
+	} place;
+	bool is_open;               /* its innermost pool */
+	struct digits_range digits; /* by its allocation, or else its pool */
+	unsigned block_min;         /* digits of a carrier's block */
+	/* What may lie at longer prefixes; most of the walk has none: */
+	bool has_pools;
+	bool has_names;
+	bool has_orders;
+};
 
-/* Whether the rest of a pattern matches any string of n digits. */
-static bool
-can_match(const char *pattern, unsigned n)
-{
-	unsigned n_fixed = 0;
+/* --- the pattern, as a nondeterministic automaton */
 
-	for (const char *c = pattern; *c != '\0'; c++)
-		n_fixed += *c != '*';
-	return n == n_fixed || (n > n_fixed && strchr(pattern, '*') != NULL);
-}
-
-/*
- * Run the pattern as a nondeterministic automaton for one digit.
- * @param states bit i is set if pattern + i may match what follows.
- * @return those that can still match n_left more digits.
- */
 static uint32_t
-pattern_step(const char *pattern, uint32_t states, unsigned digit,
-    unsigned n_left)
+pattern_step(const char *pattern, uint32_t states, unsigned digit)
 {
 	uint32_t next = 0;
 
 	for (unsigned i = 0; pattern[i] != '\0'; i++) {
 		if ((states >> i & 1) == 0)
 			continue;
-		unsigned to = i;
-		if (pattern[i] == '*')
+		if (pattern[i] == '*') {
 			states |= 1u << (i + 1);
-		else if (pattern[i] == '?' || pattern[i] == (char)('0' + digit))
-			to++;
-		else
-			continue;
-		if (can_match(pattern + to, n_left))
-			next |= 1u << to;
+			next |= 1u << i;
+		} else if (pattern[i] == '?' ||
+		    pattern[i] == (char)('0' + digit)) {
+			next |= 1u << (i + 1);
+		}
 	}
 	return next;
 }
 
-/*
- * Complete a number to the lowest one that matches the pattern and follows
- * `after`, or begins with it if `is_inclusive`.
- * @param tn in: the first digits, which lead to `states`.
- * @return false: there is none.
- */
+/* Whether the pattern can end after exactly n more digits. */
 static bool
-complete(const struct search *search, struct tn *tn, uint32_t states,
-    struct tn after, bool is_inclusive)
+pattern_can_end(const char *pattern, uint32_t states, unsigned n)
 {
-	const unsigned n = tn_count(*tn);
-	const bool is_bound = tn_is_prefix(*tn, after);
+	bool has_asterisk = false;
+	unsigned n_fixed = 0;
 
-	if (is_bound && !is_inclusive &&
-	    (n == tn_count(after) || n == search->digits))
-		return false;
-	if (n == search->digits)
-		return true;
-	for (unsigned digit =
-		 is_bound && n < tn_count(after) ? tn_digit(after, n) : 0;
-	     digit <= 9; digit++) {
-		const uint32_t next = pattern_step(search->pattern, states,
-		    digit, search->digits - n - 1);
-		struct tn longer = *tn;
-		if (next != 0 && tn_push(&longer, digit) &&
-		    complete(search, &longer, next, after, is_inclusive)) {
-			*tn = longer;
+	for (size_t i = strlen(pattern) + 1; i-- > 0;) {
+		has_asterisk |= pattern[i] == '*';
+		n_fixed += pattern[i] != '*' && pattern[i] != '\0';
+		if ((states >> i & 1) != 0 &&
+		    (n == n_fixed || (n > n_fixed && has_asterisk)))
 			return true;
-		}
 	}
 	return false;
 }
 
-/* --- names that occupy numbers */
+/* --- what is stored at a prefix */
 
 /* The records of a name. They are valid until the next call. */
 static struct blob
@@ -131,325 +107,241 @@ records_at(struct search *search, struct owner owner)
 static struct owner
 name_of(struct tn tn, bool is_block)
 {
-	struct owner owner;
-
-	owner.len = (uint8_t)e164_name_write(owner.bytes, tn);
-	if (is_block && owner_push(&owner, "*", 1) != OK)
-		never("the name of a number is short");
-	return owner;
+	return subject_owner((struct subject){ tn, is_block }, "", "");
 }
 
+/* The view sorts pools by the length of their prefix first, so this takes a
+ * look-up for each length. */
 static bool
-is_own(const struct search *search, struct blob records)
-{
-	struct blob ocn;
-
-	return search->query->holder != NULL &&
-	    attribute_in(records, ATTRIBUTE_OCN, &ocn) &&
-	    blob_is(ocn, search->query->holder);
-}
-
-/* Whether all longer numbers with a prefix are unavailable, because it or its
- * block has a holder, or is aging, reserved or delegated. */
-static bool
-is_closed(struct search *search, struct tn prefix)
-{
-	struct blob records = records_at(search, name_of(prefix, false));
-
-	if (holder_is_explicit_in(records) || rrsets_have_cut(records))
-		return true;
-	records = records_at(search, name_of(prefix, true));
-	return holder_is_explicit_in(records) &&
-	    !(search->own_digits > 0 && is_own(search, records));
-}
-
-/* Whether there are names at or below a candidate. Blocks without a holder,
- * such as those with only a location, do not count. */
-static bool
-has_names(struct search *search, struct tn tn)
+has_inner_pool(struct search *search, struct tn prefix)
 {
 	const struct view *view = search->view;
-	const struct owner name = name_of(tn, false);
-	struct owner at = { .len = 0 };
 
-	if (records_at(search, name).len > 0)
-		return true;
-	for (; view->next_below(view->arg, owner_blob(&name), owner_blob(&at),
-		 &at);
-	     search->n_steps++) {
-		if (name_classify(owner_blob(&at)).kind != NAME_BLOCK ||
-		    holder_is_explicit_in(records_at(search, at)))
+	for (struct tn first = prefix; tn_push(&first, 0); search->n_steps++) {
+		struct owner at = pool_owner(first);
+		struct name_class class;
+		at.bytes[at.len - 1]--; /* just before the first */
+		do {
+			if (!view->next_below(view->arg, pool_subtree,
+				owner_blob(&at), &at))
+				return false;
+			class = name_classify(owner_blob(&at));
+		} while (class.kind != NAME_POOL);
+		if (tn_is_prefix(prefix, class.tn))
 			return true;
 	}
-	if (search->own_digits == 0)
-		return false;
-	const struct owner own = name_of(tn, search->zeros > 0);
-	pin_owner(&at, owner_blob(&own));
-	if (records_at(search, at).len > 0)
-		return true;
-	owner_set(&at, whois_subtree);
-	memcpy(at.bytes + at.len, own.bytes, own.len);
-	at.len = (uint8_t)(at.len + own.len);
-	search->n_steps += 10; /* the store is slower than the zone */
-	return records_at(search, at).len > 0;
+	return false;
 }
 
-/*
- * Find the prefix of a candidate whose numbers are all occupied.
- * @param n_open so many of its first digits are known to be open.
- * @return its length; 0: the candidate is available.
- */
-static unsigned
-occupied_digits(struct search *search, struct tn tn, unsigned n_open)
+static void
+read_pool(struct search *search, struct area *area)
 {
-	const struct view *view = search->view;
-	const unsigned digits = search->digits;
+	const struct blob records = records_at(search,
+	    pool_owner(area->prefix));
+	struct digits_range range;
+	struct blob value;
 
-	for (unsigned n = n_open + 1; n < digits; n++) {
-		if (is_closed(search, tn_prefix(tn, n)))
-			return n;
-	}
-	if (!has_names(search, tn))
-		return 0;
-	return digits > 3 && n_open < digits - 3 && view->is_full != NULL &&
-		view->is_full(view->arg, tn_prefix(tn, digits - 3)) ?
-	    digits - 3 :
-	    digits;
+	if (records.len > 0)
+		area->is_open = attribute_in(records, ATTRIBUTE_POOL, &value) &&
+		    pool_is_open(value);
+	if (attribute_in(records, ATTRIBUTE_DIGITS, &value) &&
+	    pool_digits_read(&range, value))
+		area->digits = range;
+	if (attribute_in(records, ATTRIBUTE_BLOCK, &value) &&
+	    digits_range_read(&range, value))
+		area->block_min = range.min;
+	area->has_pools = has_inner_pool(search, area->prefix);
 }
 
-/* Note where the search stops, if it has enough results or has run too long.
- * @return whether it stops. */
-static bool
-stop_at(struct search *search, struct tn last)
+static void
+read_names(struct search *search, struct area *area)
 {
 	const struct available_numbers_query *query = search->query;
+	const struct owner number = name_of(area->prefix, false);
+	struct blob records = records_at(search, number);
+	struct owner below;
+	struct blob ocn;
 
-	if (search->out->n == query->count ||
-	    (query->steps_max > 0 && search->n_steps >= query->steps_max))
-		search->out->last = last;
-	return search->status != OK || tn_count(search->out->last) > 0;
+	if (holder_is_explicit_in(records) || rrsets_have_cut(records)) {
+		area->place = IN_USE;
+		return;
+	}
+	area->has_names = search->view->next_below(search->view->arg,
+	    owner_blob(&number), (struct blob){ .len = 0 }, &below);
+	records = records_at(search, name_of(area->prefix, true));
+	if (!holder_is_explicit_in(records))
+		return;
+	/* A search of pools does not enter the holder's blocks. */
+	const bool is_own = query->holder != NULL &&
+	    attribute_in(records, ATTRIBUTE_OCN, &ocn) &&
+	    blob_is(ocn, query->holder) &&
+	    (area->place == IN_OWN_BLOCK ||
+		tn_is_prefix(area->prefix, query->prefix));
+	const struct numbering block = numbering_in(records, true);
+	area->place = is_own ? IN_OWN_BLOCK : IN_OTHER_BLOCK;
+	area->has_pools = false; /* they do not apply in an allocation */
+	if (block.kind == NUMBERING_ALLOCATION)
+		area->digits = block.digits;
 }
 
-/* Collect the available numbers below a prefix. */
+static enum status
+stop_at_order(void *arg, struct blob owner)
+{
+	(void)arg;
+	(void)owner;
+	return ERR_EXISTS;
+}
+
 static void
-search_below(struct search *search, struct tn prefix)
+read_orders(struct search *search, struct area *area)
 {
-	const struct tn after = search->query->after;
-	const bool resumes = tn_count(after) > 0 &&
-	    (tn_is_prefix(prefix, after) || tn_is_prefix(after, prefix));
-	struct tn last = resumes ? after : prefix;
-	struct tn previous = tn_prefix(prefix, search->own_digits);
+	const struct owner index = order_index_owner(area->prefix);
+	const enum status status = search->view->walk_private(search->view->arg,
+	    owner_blob(&index), stop_at_order, search);
 
-	for (bool is_first = !resumes;; is_first = false) {
-		struct tn tn = { 0 };
-		if (!complete(search, &tn, 1, last, is_first) ||
-		    !tn_is_prefix(prefix, tn))
-			return;
-		unsigned n_open = tn_count(previous);
-		while (!tn_is_prefix(tn_prefix(previous, n_open), tn))
-			n_open--;
-		const unsigned n = occupied_digits(search, tn, n_open);
-		if (n == 0)
-			search->out->numbers[search->out->n++] = tn;
-		last = previous = n == 0 ? tn : tn_prefix(tn, n);
-		search->n_steps++;
-		if (stop_at(search, last))
-			return;
-	}
+	search->n_steps += STORE_STEPS;
+	area->has_orders = status == ERR_EXISTS;
+	if (status != OK && status != ERR_EXISTS)
+		search->status = status;
+	if (area->has_orders && records_at(search, index).len > 0)
+		area->place = IN_USE;
 }
 
-/* --- pools */
-
-/* The most common length of numbers below the prefix, in digits; 0 if there are
- * none. Looks at the first AVAILABLE_SAMPLE_NAMES names only. If two lengths
- * are equally common, returns the longer. */
-static unsigned
-usual_digits(const struct view *view, struct tn prefix)
+/* Go down by one digit. */
+static struct area
+enter(struct search *search, struct area area, unsigned digit)
 {
-	size_t counts[TN_DIGITS_MAX + 1] = { 0 };
-	const struct owner subtree = name_of(prefix, false);
-	struct owner at = { .len = 0 };
-	unsigned found = 0;
-
-	for (unsigned i = 0; i < AVAILABLE_SAMPLE_NAMES &&
-	     view->next_below(view->arg, owner_blob(&subtree), owner_blob(&at),
-		 &at);
-	     i++) {
-		struct name_class class = name_classify(owner_blob(&at));
-		if (class.kind == NAME_NUMBER)
-			counts[tn_count(class.tn)]++;
-	}
-	for (unsigned n = 1; n <= TN_DIGITS_MAX; n++) {
-		if (counts[n] > 0 && counts[n] >= counts[found])
-			found = n;
-	}
-	return found;
+	ensure(tn_push(&area.prefix, digit));
+	area.states = pattern_step(search->pattern, area.states, digit);
+	search->n_steps++;
+	if (area.has_pools)
+		read_pool(search, &area);
+	if (area.has_names && area.place != IN_USE)
+		read_names(search, &area);
+	/* outside a block, an ordered number has records */
+	if (area.has_orders && area.place == IN_OWN_BLOCK)
+		read_orders(search, &area);
+	return area;
 }
 
-/* The number of leading digits that suffice to identify the country. Country
- * codes have one to three digits; only 1 and 7 have a single digit. */
-static unsigned
-country_digits(struct tn prefix)
-{
-	require(tn_count(prefix) > 0);
-	unsigned first = tn_digit(prefix, 0);
-	return first == 1 || first == 7 ? 1 : 3;
-}
+/* --- the walk */
 
-/* The usual length of a pool's numbers, in digits. If the pool is empty, the
- * length of the nearest numbers of the same country. 0: unknown. */
+/* The number of digits of the results in an area; 0: it has none. */
 static unsigned
-digits_of_pool(const struct view *view, struct tn pool)
+result_digits(struct search *search, const struct area *area)
 {
-	unsigned min = country_digits(pool);
-	unsigned digits = usual_digits(view, pool);
+	const unsigned least = tn_count(search->query->prefix) + search->zeros;
+	const struct digits_range range = area->digits;
+	unsigned digits = search->query->digits;
 
-	for (unsigned n = tn_count(pool); digits == 0 && n > min; n--) {
-		digits = usual_digits(view, tn_prefix(pool, n - 1));
-		if (digits < tn_count(pool))
-			digits = 0;
+	if (area->place != IN_OWN_BLOCK && !area->is_open)
+		return 0;
+	search->has_open = true;
+	if (digits == 0 && range.max != 0)
+		digits = range.min > least ? range.min : least;
+	if (digits < least || digits < range.min ||
+	    (range.max != 0 && digits > range.max))
+		return 0;
+	search->has_length = true;
+	digits -= search->zeros;
+	if (search->zeros > 0 && area->place == IN_NO_BLOCK &&
+	    digits < area->block_min) {
+		search->block_min = area->block_min;
+		return 0;
 	}
 	return digits;
 }
 
-/* Find digits= or block= of the innermost pool that has it. max 0: none has. */
-static struct digits_range
-declared(struct search *search, struct tn pool, enum attribute_id id)
-{
-	struct digits_range range = { 0, 0 };
-	struct blob value;
-
-	for (unsigned n = tn_count(pool); n > 0 && range.max == 0; n--) {
-		if (attribute_in(records_at(search,
-				     pool_owner(tn_prefix(pool, n))),
-			id, &value))
-			(void)(id == ATTRIBUTE_DIGITS ?
-				pool_digits_read :
-				digits_range_read)(&range, value);
-	}
-	return range;
-}
-
-/* Search an open pool, a part of one, or a part of the holder's block. */
-static void
-search_pool(struct search *search, struct tn pool)
-{
-	const struct digits_range range = declared(search, pool,
-	    ATTRIBUTE_DIGITS);
-	unsigned digits = search->query->digits;
-
-	search->n_pools++;
-	search->n_steps += POOL_STEPS;
-	if (digits == 0 && range.min != range.max)
-		digits = usual_digits(search->view, pool);
-	if (digits == 0)
-		digits = range.max;
-	if (digits == 0)
-		digits = digits_of_pool(search->view, pool);
-	search->lacks_digits |= digits == 0;
-	if (digits < tn_count(pool) + search->zeros)
-		return;
-	search->digits = digits - search->zeros;
-	if (search->zeros > 0 && search->own_digits == 0) {
-		unsigned min = declared(search, pool, ATTRIBUTE_BLOCK).min;
-		min = min != 0 ? min : BLOCK_DIGITS_DEFAULT;
-		if (search->digits < min) {
-			search->block_min = min;
-			return;
-		}
-	}
-	search_below(search, pool);
-}
-
+/* Whether there is nothing at or below a candidate. Blocks with only a location
+ * do not count, nor does the allocation of the very number. */
 static bool
-is_open_pool(struct search *search, struct tn prefix)
+is_empty(struct search *search, const struct area *area)
 {
-	struct blob value;
+	const struct view *view = search->view;
+	const struct owner name = name_of(area->prefix, false);
+	const unsigned n = tn_count(area->prefix);
+	struct owner at = { .len = 0 };
 
-	return attribute_in(records_at(search, pool_owner(prefix)),
-		   ATTRIBUTE_POOL, &value) &&
-	    pool_is_open(value);
-}
-
-/* The outermost open pool at or around a prefix; empty if there is none. */
-static struct tn
-pool_around(struct search *search, struct tn prefix)
-{
-	for (unsigned n = 1; n <= tn_count(prefix); n++) {
-		if (is_open_pool(search, tn_prefix(prefix, n)))
-			return tn_prefix(prefix, n);
+	if (area->has_pools ||
+	    (area->has_orders && area->place == IN_OWN_BLOCK) ||
+	    records_at(search, name).len > 0)
+		return false;
+	while (area->has_names &&
+	    view->next_below(view->arg, owner_blob(&name), owner_blob(&at),
+		&at)) {
+		const struct name_class class = name_classify(owner_blob(&at));
+		search->n_steps++;
+		if (class.kind != NAME_BLOCK)
+			return false;
+		const struct numbering block = numbering_in(records_at(search,
+								at),
+		    true);
+		if (block.kind != NUMBERING_NONE &&
+		    (search->zeros > 0 || tn_count(class.tn) > n ||
+			!numbering_has_prefix(&block, n)))
+			return false;
 	}
-	return (struct tn){ 0 };
+	return true;
 }
 
-/*
- * Find the next pool in dialling order, open or not. The view sorts pools by
- * the length of their prefix first, so this takes a look-up for each length.
- * @param fill '/' to include the pools inside `after`, '9' to skip them.
- * @return empty if there is none.
- */
-static struct tn
-next_pool(const struct view *view, struct tn after, char fill)
+/* Add the prefix of an area to the results, if it is one.
+ * @return whether there may be results at longer prefixes. */
+static bool
+visit(struct search *search, const struct area *area)
 {
-	struct tn first = { 0 };
-	char label[TN_DIGITS_MAX + 1];
-	const size_t len = tn_digits(label, after);
+	const struct view *view = search->view;
+	const unsigned n = tn_count(area->prefix);
+	const unsigned digits = result_digits(search, area);
 
-	memset(label + len, fill, TN_DIGITS_MAX - len);
-	for (unsigned n = 1; n <= TN_DIGITS_MAX; n++) {
-		struct name_class class = { .kind = NAME_OTHER };
-		struct owner at;
-		owner_set(&at, pool_subtree);
-		if (owner_push(&at, label, n) != OK)
-			never("the name of a pool is short");
-		while (class.kind != NAME_POOL &&
-		    view->next_below(view->arg, pool_subtree, owner_blob(&at),
-			&at))
-			class = name_classify(owner_blob(&at));
-		if (class.kind == NAME_POOL && tn_count(class.tn) == n &&
-		    (tn_count(first) == 0 || tn_compare(class.tn, first) < 0))
-			first = class.tn;
+	if (area->place == IN_USE || area->place == IN_OTHER_BLOCK ||
+	    area->states == 0)
+		return false;
+	const bool can_match = digits >= n &&
+	    pattern_can_end(search->pattern, area->states, digits - n);
+	if (can_match && digits == n && is_empty(search, area)) {
+		search->out->numbers[search->out->n++] = area->prefix;
+		return false;
 	}
-	return first;
+	if (n == TN_DIGITS_MAX ||
+	    (digits + search->zeros == n + 3 && view->is_full != NULL &&
+		view->is_full(view->arg, area->prefix)))
+		return false;
+	/* inner pools and allocations may have other lengths */
+	return (can_match && digits > n) || area->has_pools ||
+	    (area->place == IN_OWN_BLOCK && area->has_names);
 }
 
-/* Search the open pools that begin with the prefix. */
-static void
-search_pools(struct search *search)
+/* Search an area, except what precedes the cursor.
+ * @return false: the search stops, with enough results or out of steps. */
+static bool
+walk(struct search *search, const struct area *area)
 {
 	const struct available_numbers_query *query = search->query;
-	struct tn pool = pool_around(search, query->after);
+	const unsigned n = tn_count(area->prefix);
+	unsigned digit = 0;
 
-	if (tn_count(query->after) == 0)
-		pool = next_pool(search->view, query->prefix, '/');
-	else if (tn_count(pool) == 0 || tn_compare(pool, query->after) == 0)
-		pool = next_pool(search->view, query->after, '9');
-	while (tn_count(pool) > 0 && tn_is_prefix(query->prefix, pool)) {
-		const bool is_open = is_open_pool(search, pool);
-		if (is_open)
-			search_pool(search, pool);
-		if (is_open &&
-		    (tn_count(search->out->last) > 0 || stop_at(search, pool)))
-			return;
-		pool = next_pool(search->view, pool, is_open ? '9' : '/');
+	if (tn_count(query->after) > 0 &&
+	    tn_is_prefix(query->after, area->prefix))
+		return true;
+	if (tn_is_prefix(area->prefix, query->after))
+		digit = tn_digit(query->after, n);
+	if (!visit(search, area)) {
+		if (search->out->n < query->count &&
+		    (query->steps_max == 0 ||
+			search->n_steps < query->steps_max))
+			return search->status == OK;
+		search->out->last = area->prefix;
+		return false;
 	}
+	for (; digit <= 9; digit++) {
+		const struct area inner = enter(search, *area, digit);
+		if (!walk(search, &inner))
+			return false;
+	}
+	return true;
 }
 
-/* --- search */
-
-/* The length of the block that gives the prefix to the holder, or 0. */
-static unsigned
-own_block_digits(struct search *search, struct tn prefix)
-{
-	for (unsigned n = tn_count(prefix);
-	     n > 0 && search->query->holder != NULL; n--) {
-		const struct blob records = records_at(search,
-		    name_of(tn_prefix(prefix, n), true));
-		if (holder_is_explicit_in(records))
-			return is_own(search, records) ? n : 0;
-	}
-	return 0;
-}
+/* --- the search */
 
 static enum status
 check_query(const struct search *search, struct reason *reason)
@@ -486,30 +378,27 @@ check_query(const struct search *search, struct reason *reason)
 	return ERR_BAD_VALUE;
 }
 
-/* Explain why nothing was found. */
+/* Explain why nothing was found. @param area that of the query. */
 static void
-explain_none(struct search *search, struct reason *reason)
+explain_none(const struct search *search, const struct area *area,
+    struct reason *reason)
 {
-	const struct tn tn = search->query->prefix;
-	const char *what = search->zeros > 0 ? "block" : "number";
+	const bool is_whole = tn_count(search->query->after) == 0;
 	char prefix[TN_TEXT_MAX];
-	unsigned n = search->own_digits + 1;
 
-	(void)tn_format(prefix, tn);
-	while (n <= tn_count(tn) && !is_closed(search, tn_prefix(tn, n)))
-		n++;
-	if (search->n_pools == 0 && tn_count(search->query->after) == 0)
+	(void)tn_format(prefix, area->prefix);
+	if (is_whole && !search->has_open)
 		reason_set(reason, "no pool is open at %s, around or below it",
 		    prefix);
-	else if (n <= tn_count(tn))
+	else if (area->place == IN_USE || area->place == IN_OTHER_BLOCK)
 		reason_set(reason,
 		    "%s is unavailable: it or an enclosing block is held, "
 		    "aging, reserved or delegated",
 		    prefix);
-	else if (search->lacks_digits)
+	else if (is_whole && !search->has_length)
 		reason_set(reason,
-		    "no number at or near %s shows yet how many "
-		    "digits they have there: say it, for example --digits 11",
+		    "no pool or block at %s has numbers of a suitable length: "
+		    "check the prefix, the digits and the size",
 		    prefix);
 	else if (search->block_min > 0)
 		reason_set(reason,
@@ -518,8 +407,10 @@ explain_none(struct search *search, struct reason *reason)
 		    search->block_min, prefix);
 	else
 		reason_set(reason, "no %s%s is available in %s at %s",
-		    search->query->pattern != NULL ? "such " : "", what,
-		    search->own_digits > 0 ? "the block" : "the open pools",
+		    search->query->pattern != NULL ? "such " : "",
+		    search->zeros > 0 ? "block" : "number",
+		    area->place == IN_OWN_BLOCK ? "the block" :
+						  "the open pools",
 		    prefix);
 }
 
@@ -542,14 +433,19 @@ available_numbers_find(struct available_numbers *out, struct arena *arena,
 		return status;
 	out->numbers = arena_alloc(arena,
 	    query->count * sizeof out->numbers[0]);
-	search.own_digits = own_block_digits(&search, query->prefix);
-	if (search.own_digits > 0 ||
-	    tn_count(pool_around(&search, query->prefix)) > 0)
-		search_pool(&search, query->prefix);
-	else
-		search_pools(&search);
+	struct owner book;
+	owner_set(&book, order_book_owner);
+	struct area area = { .states = 1,
+		.block_min = BLOCK_DIGITS_DEFAULT,
+		.has_pools = true,
+		.has_names = true,
+		.has_orders = query->holder != NULL &&
+		    records_at(&search, book).len > 0 };
+	for (unsigned i = 0; i < tn_count(query->prefix); i++)
+		area = enter(&search, area, tn_digit(query->prefix, i));
+	(void)walk(&search, &area);
 	if (out->n > 0 || tn_count(out->last) > 0)
 		return search.status;
-	explain_none(&search, reason);
+	explain_none(&search, &area, reason);
 	return search.status != OK ? search.status : ERR_NOT_FOUND;
 }

@@ -1,6 +1,6 @@
 /*
  * Search for available numbers and blocks (RFC 8396 3.2). A number is available
- * if it is in an open pool, has no records, and is below neither a held number
+ * if its innermost pool is open, it has no records, and it is below neither a held number
  * or block nor a delegation. A block is available if all its numbers are.
  *
  * The search skips a held block or a full thousand in one step, so its cost
@@ -9,8 +9,8 @@
  *	pool 12015   names  ...0001 ...0002 ...003* ...0040
  *	available, 11 digits:  ...0000, ...0003 to ...0029, then ...0041, ...
  *
- * If the caller gives no number length, it is inferred from the numbers in or
- * near the pool. Any thread may call this.
+ * Where lengths vary, it finds the shortest numbers unless the caller gives a
+ * length. Any thread may call this.
  */
 #ifndef RULES_AVAILABLE_NUMBERS_H
 #define RULES_AVAILABLE_NUMBERS_H
@@ -28,12 +28,11 @@
 enum {
 	AVAILABLE_NUMBERS_MAX = 10000, /* numbers that one search returns */
 	AVAILABLE_PATTERN_MAX = 31,    /* characters */
-	AVAILABLE_SAMPLE_NAMES = 1000, /* names sampled to infer the length */
 };
 
 struct available_numbers_query {
 	struct tn prefix; /* with which the numbers begin */
-	/* number length, 1 to 15; 0: infer it for each pool */
+	/* number length, 1 to 15; 0: that of each pool or allocation */
 	unsigned digits;
 	size_t count; /* numbers wanted, 1 to AVAILABLE_NUMBERS_MAX */
 	/* Find the prefixes of blocks of so many numbers: 10, 100, 1000 or
@@ -43,7 +42,7 @@ struct available_numbers_query {
 	 * any digits. NULL: none. */
 	const char *pattern;
 	/* An OCN, or NULL. If the prefix is in a block of this carrier, find
-	 * the numbers there that have no records, whois data or PIN. */
+	 * the numbers there that are not assigned, aging or ordered. */
 	const char *holder;
 	struct tn after;  /* `last` of the previous search, or empty */
 	size_t steps_max; /* a step takes about a microsecond; 0: no limit */

@@ -28,10 +28,6 @@ struct event_node {
 	struct history_event event;
 };
 
-/* The details that events_derive gives a port to the donor. */
-static const char to_donor[] = "donor";
-static const char aged_to_donor[] = "aged";
-
 struct deriving {
 	struct write_set *write_set;
 	struct event_node *list;
@@ -232,7 +228,8 @@ add_changes(struct deriving *deriving, struct write_set_name *name,
 	add_differences(&words, removed);
 	add_differences(&words, added);
 	if (must_report && words.len == 0 && deriving->list == last) {
-		bool is_ttl = removed.len > 0 && added.len > 0 &&
+		struct rrset rrset;
+		bool is_ttl = rrset_find(added, TYPE_TXT, &rrset) &&
 		    blob_equal(rdatas_of(&name->before, TYPE_TXT),
 			rdatas_of(&name->now, TYPE_TXT));
 		add_word(&words, blob_of_text(is_ttl ? "ttl" : "other"));
@@ -279,7 +276,7 @@ find_aged(struct blob *out, struct write_set *write_set,
 /*
  * Whether a name counts as allocated although its holder is the same: it is
  * reinstated, or it gets an explicit ocn= and so may stay behind when its block
- * is ported.
+ * is transferred.
  */
 static bool
 counts_as_allocated(const struct write_set_name *name)
@@ -292,34 +289,66 @@ counts_as_allocated(const struct write_set_name *name)
 		attribute_now(name, ATTRIBUTE_OCN, &value));
 }
 
-/* Mark a port to the donor for events_make_return. */
-static void
-mark_return(struct history_event *event, const struct write_set_name *name)
+/*
+ * Report a change of the numbering record of a name that stays. Its lengths
+ * decide which numbers it takes from the name around it, so the holder of that
+ * name sees the event too.
+ */
+static enum status
+derive_numbering(struct deriving *deriving, struct write_set_name *name,
+    struct blob ocn)
 {
-	struct blob donor;
+	const bool is_block = name->class.kind == NAME_BLOCK;
+	const struct numbering old = numbering_in(name->before.rrsets,
+	    is_block);
+	const struct numbering new = numbering_in(name->now.rrsets, is_block);
+	struct holder around = { .by = NULL };
+	enum status status = OK;
 
-	if (attribute_before(name, ATTRIBUTE_DONOR, &donor) &&
-	    blob_is(donor, event->to))
-		event->detail = blob_of_text(name->before_release.len > 0 ?
-			aged_to_donor :
-			to_donor);
+	if (old.kind == NUMBERING_NONE || new.kind == NUMBERING_NONE)
+		return OK;
+	struct words words = words_begin(deriving->write_set->arena);
+	if (old.kind != new.kind || old.digits.min != new.digits.min ||
+	    old.digits.max != new.digits.max) {
+		add_word(&words, blob_of_text("digits"));
+		status = holder_find_around(&around, deriving->write_set, name,
+		    BEFORE);
+	}
+	if (ocn.len > 0 && !blob_equal(old.list, new.list))
+		add_word(&words, blob_of_text("list"));
+	if (ocn.len > 0 && !blob_equal(old.origin, new.origin))
+		add_word(&words, blob_of_text("origin"));
+	if (words.len == 0)
+		return status;
+	struct history_event *event = add(deriving, EVENT_CHANGED, &name->class,
+	    ocn);
+	event->detail = words_blob(&words);
+	if (!holder_is(&around, ocn))
+		set_ocn(event->from, around.ocn);
+	return status;
 }
 
-void
-events_make_return(struct history_event *event)
+/* The event of a name that is given up, or whose holder changes. */
+static enum event_kind
+kind_of_move(struct write_set_name *name, const struct holder *before,
+    const struct holder *now)
 {
-	if (event->kind != EVENT_PORTED || event->detail.len == 0)
-		return;
-	if (blob_is(event->detail,
-		aged_to_donor)) /* its release is on record */
-		memset(event->from, 0, sizeof event->from);
-	event->kind = EVENT_RELEASED;
-	event->detail.len = 0;
+	if (before->ocn.len == 0 && now->is_own)
+		return EVENT_ALLOCATED;
+	/* the end of aging is a release too, to the enclosing block */
+	if (before->ocn.len == 0 || now->ocn.len == 0 ||
+	    (before->is_own && !now->is_own))
+		return EVENT_RELEASED;
+	if (name->class.kind == NAME_BLOCK &&
+	    numbering_of(name, NOW).kind != NUMBERING_EXTENSION)
+		return EVENT_TRANSFERRED;
+	return EVENT_PORTED;
 }
 
 static enum status
 derive_number(struct deriving *deriving, struct write_set_name *name)
 {
+	const struct event_node *last = deriving->list;
 	enum event_kind kind = EVENT_ALLOCATED;
 	struct holder before;
 	struct holder now;
@@ -328,46 +357,56 @@ derive_number(struct deriving *deriving, struct write_set_name *name)
 	    BEFORE);
 	if (status == OK)
 		status = holder_find(&now, deriving->write_set, name, NOW);
+	if (status == OK && before.is_own)
+		status = derive_numbering(deriving, name, now.ocn);
 	if (status != OK)
 		return status;
 	if (before.is_reserved && before.is_own && !now.is_own) {
-		add(deriving, EVENT_UNRESERVED, write_set_class(name), now.ocn);
+		add(deriving, EVENT_UNRESERVED, &name->class, now.ocn);
 		return OK;
 	}
 	if (now.is_reserved && now.is_own)
-		add(deriving, EVENT_RESERVED, write_set_class(name),
-		    before.ocn);
+		add(deriving, EVENT_RESERVED, &name->class, before.ocn);
 	if (before.ocn.len + now.ocn.len == 0)
 		return OK;
-	bool is_given_up = before.is_own && !now.is_own;
-	if (holder_same(&before, &now) && !is_given_up) {
+	if (holder_same(&before, &now) && (now.is_own || !before.is_own)) {
 		add_changes(deriving, name, now.ocn,
-		    !counts_as_allocated(name));
+		    !counts_as_allocated(name) && deriving->list == last);
 		if (!counts_as_allocated(name))
 			return OK;
-	} else if (before.ocn.len > 0 || !now.is_own) {
-		/* the end of aging is a release too, to the enclosing block */
-		kind = is_given_up || before.ocn.len == 0 || now.ocn.len == 0 ?
-		    EVENT_RELEASED :
-		    EVENT_PORTED;
+	} else {
+		kind = kind_of_move(name, &before, &now);
 	}
 	/* it stays in service in its block, but may have lost its lock */
-	if (is_given_up && holder_same(&before, &now))
+	if (kind == EVENT_RELEASED && holder_same(&before, &now))
 		add_locks(deriving, name, now.ocn, EVENT_UNLOCKED,
 		    &name->before, &name->now);
-	struct history_event *event = add(deriving, kind, write_set_class(name),
+	struct history_event *event = add(deriving, kind, &name->class,
 	    now.ocn);
 	set_ocn(event->from, before.ocn);
-	if (kind == EVENT_PORTED)
-		mark_return(event, name);
 	if (kind == EVENT_RELEASED)
 		(void)attribute_now(name, ATTRIBUTE_AGING_UNTIL,
 		    &event->detail);
 	return OK;
 }
 
+static enum status
+derive_block(struct deriving *deriving, struct write_set_name *name)
+{
+	const struct numbering old = numbering_of(name, BEFORE);
+	const struct numbering new = numbering_of(name, NOW);
+	const unsigned n = tn_count(name->class.tn);
+	const struct event_node *last = deriving->list;
+
+	enum status status = derive_number(deriving, name);
+	for (struct event_node *at = deriving->list; at != last; at = at->next)
+		at->event.has_prefix = numbering_has_prefix(&old, n) ||
+		    numbering_has_prefix(&new, n);
+	return status;
+}
+
 /*
- * Find the recipient of events about the private records of a number or block:
+ * Find the recipient of events about the private records of a number:
  * its holder, or the last holder while it ages.
  * @param is_steady out: there is a recipient, and it is the same as before.
  * Otherwise the event about the holder explains why records are gone.
@@ -508,7 +547,14 @@ derive_low_pool(struct deriving *deriving, const struct write_set_name *name)
 
 /* --- the whole transaction */
 
-/* Sort by number, then in the order of event.def. */
+/* The order of event.def, but a change of the holder precedes `changed`. */
+static int
+rank(enum event_kind kind)
+{
+	return kind == EVENT_TRANSFERRED ? EVENT_PORTED : (int)kind;
+}
+
+/* Sort by number, then by rank. */
 static int
 compare(const void *a, const void *b)
 {
@@ -518,7 +564,7 @@ compare(const void *a, const void *b)
 
 	if (order == 0)
 		order = (int)x->is_block - (int)y->is_block;
-	return order != 0 ? order : (int)x->kind - (int)y->kind;
+	return order != 0 ? order : rank(x->kind) - rank(y->kind);
 }
 
 /* Add the words of an event to those of another one about the same number. */
@@ -542,6 +588,8 @@ merge(struct arena *arena, struct history_event *into,
 		}
 	}
 	into->detail = words_blob(&words);
+	if (into->from[0] == '\0')
+		memcpy(into->from, event->from, sizeof into->from);
 }
 
 /*
@@ -553,6 +601,9 @@ static bool
 says_enough(const struct history_event *first,
     const struct history_event *changed)
 {
+	if (changed->from[0] != '\0' &&
+	    !history_event_concerns(first, changed->from))
+		return false;
 	return first->kind != EVENT_ALLOCATED ||
 	    history_event_was_available(first) ||
 	    (!history_event_names(changed, "contact") &&
@@ -602,8 +653,8 @@ prepare(struct write_set *write_set, struct write_set_name *name)
 
 	if (class->kind == NAME_POOL)
 		write_set->pool_prefix_mask |= 1u << tn_count(class->tn);
-	if (class->kind == NAME_BLOCK && name->before.rrsets.len == 0)
-		write_set->has_new_wildcard = true;
+	if (can_be_held(class))
+		write_set_note_new(write_set, name);
 	if (!can_be_held(class) || !attribute_now(name, ATTRIBUTE_OCN, &ocn))
 		return OK;
 	/* an aging name that gets an ocn= comes from its last holder */
@@ -618,9 +669,11 @@ derive_name(struct deriving *deriving, struct write_set_name *name)
 	struct owner aged;
 	struct blob date;
 
-	if (can_be_held(class))
+	if (class->kind == NAME_BLOCK)
+		return derive_block(deriving, name);
+	if (class->kind == NAME_NUMBER)
 		return derive_number(deriving, name);
-	if (class->kind == NAME_WHOIS_NUMBER || class->kind == NAME_WHOIS_BLOCK)
+	if (class->kind == NAME_WHOIS_NUMBER)
 		return derive_whois(deriving, name);
 	if (aging_read(&aged, &date, name->owner))
 		return derive_aged(deriving, name, owner_blob(&aged));

@@ -2,7 +2,8 @@
  * Derives the events of a transaction (model/event.h): what it did to numbers,
  * blocks and keys. They depend only on the records before and after it, so the
  * leader and every other registrar derive the same ones (verify.h). The leader
- * adds what no record shows: wrong PINs, since=, and how a port was authorized.
+ * adds what no record shows: wrong PINs, since=, how a port was authorized,
+ * and whether a move between merged carriers was a renaming.
  * The engine thread calls this.
  *
  * A transaction has at most one event of each kind for a number. A number that
@@ -18,7 +19,7 @@
  * Derive the events of a transaction. The result depends only on the view and
  * the records `before` and `now`. Any records are valid input.
  * @param out in the write set's arena, sorted by number. Ports lack their
- * authorization; their detail is for events_make_return.
+ * authorization, and renamings appear as ports or transfers.
  * @param write_set after pool_lookup_begin; none of its names is decoded.
  * @param changed the names whose records differ, in owner order.
  * @return OK; the error of the view.
@@ -54,9 +55,5 @@ MUST_CHECK enum status events_permit(struct validation *validation);
 /* Encode the events for the transaction; len 0: none.
  * @param is_done false: the request is refused, and only wrong PINs count. */
 struct blob events_of(struct validation *validation, bool is_done);
-
-/* If an event from events_derive is a port to the donor, turn it into a
- * release. Both can leave the same records, so the leader says which it was. */
-void events_make_return(struct history_event *event);
 
 #endif

@@ -337,6 +337,17 @@ holder_is_successor(bool *out, struct write_set *write_set, struct blob from,
 }
 
 enum status
+holder_are_merged(bool *out, struct write_set *write_set, struct blob a,
+    struct blob b)
+{
+	enum status status = holder_is_successor(out, write_set, a, b);
+
+	if (status != OK || *out)
+		return status;
+	return holder_is_successor(out, write_set, b, a);
+}
+
+enum status
 holder_find_at(struct holder *out, struct write_set *write_set,
     struct blob owner, enum moment moment)
 {

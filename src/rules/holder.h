@@ -132,4 +132,8 @@ MUST_CHECK enum status holder_find_digits(struct digits_range *out,
 MUST_CHECK enum status holder_is_successor(bool *out,
     struct write_set *write_set, struct blob from, struct blob to);
 
+/* The same in either direction, because an undo reverses a renaming. */
+MUST_CHECK enum status holder_are_merged(bool *out, struct write_set *write_set,
+    struct blob a, struct blob b);
+
 #endif

@@ -118,6 +118,7 @@ write_records(struct write_set *write_set, struct write_set_name *name,
 				is_written = true;
 		}
 	}
+	name->has_kept_values |= is_written;
 	return is_written;
 }
 

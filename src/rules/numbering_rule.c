@@ -292,6 +292,26 @@ numbering_rule_settle(struct validation *validation,
 	return numbering_put(&validation->write_set, name, &now);
 }
 
+enum status
+numbering_rule_assign(struct validation *validation,
+    struct write_set_name *number, struct blob ocn)
+{
+	struct write_set *write_set = &validation->write_set;
+	const unsigned count = tn_count(write_set_class(number)->tn);
+	struct numbering assignment = { .kind = NUMBERING_ASSIGNMENT };
+	struct digits_range digits;
+
+	enum status status = holder_find_digits(&digits, write_set, number,
+	    BEFORE);
+	if (status == OK)
+		status = attribute_put(write_set, number, ATTRIBUTE_OCN, ocn);
+	if (status != OK)
+		return status;
+	if (count >= digits.min && count < digits.max)
+		assignment.digits = (struct digits_range){ count, digits.max };
+	return numbering_put(write_set, number, &assignment);
+}
+
 /* --- all names of a request */
 
 /* Have a number settled because it gets whois data, a PIN or a port code. */

@@ -32,6 +32,11 @@ MUST_CHECK enum status numbering_rule_apply(struct validation *validation);
 MUST_CHECK enum status numbering_rule_settle(struct validation *validation,
     struct write_set_name *name);
 
+/* Assign an unassigned number to a carrier that its block no longer gives it. It
+ * keeps the lengths that it had. */
+MUST_CHECK enum status numbering_rule_assign(struct validation *validation,
+    struct write_set_name *number, struct blob ocn);
+
 /* Whether a number has one of these lengths, or a block has such numbers.
  * @param digits max 0: any length. */
 bool numbering_rule_fits(struct write_set_name *name,

@@ -2,7 +2,6 @@
 #include "rules/open_orders.h"
 
 #include "model/account.h"
-#include "rules/aging_rule.h"
 
 #include <string.h>
 
@@ -69,15 +68,26 @@ orders_find(struct port_order *out, struct validation *validation,
     struct write_set_name *name)
 {
 	const struct order_source source = orders_source(validation);
-	struct holder holder;
 
-	enum status status = holder_find(&holder, &validation->write_set, name,
-	    BEFORE);
-	if (status == OK)
-		status = aging_find_last(&holder, validation, name);
-	return status != OK ?
-	    status :
-	    order_find(out, &source, subject_of(name->owner), holder.ocn);
+	if (write_set_class(name)->kind != NAME_NUMBER)
+		return ERR_NOT_FOUND;
+	return order_find(out, &source, write_set_class(name)->tn);
+}
+
+enum status
+orders_has(bool *out, struct validation *validation,
+    struct write_set_name *name)
+{
+	struct write_set_name *index;
+
+	*out = false;
+	if (write_set_class(name)->kind != NAME_NUMBER)
+		return OK;
+	const struct owner owner = order_index_owner(name->class.tn);
+	enum status status = write_set_lookup(&index, &validation->write_set,
+	    owner_blob(&owner));
+	*out = status == OK && index != NULL && write_set_has_explicit(index);
+	return status;
 }
 
 /* --- totals */
@@ -101,12 +111,10 @@ orders_book(struct order_book *out, struct validation *validation)
 enum status
 orders_save_book(struct validation *validation, const struct order_book *book)
 {
-	const bool is_empty = book->n_open[ORDER_PENDING] +
-		book->n_open[ORDER_CONFIRMED] ==
-	    0;
-
 	return set(validation, owner_join(order_book_owner, nothing),
-	    is_empty ? nothing : order_book_encode(validation->arena, book));
+	    order_book_has_open(book) ?
+		order_book_encode(validation->arena, book) :
+		nothing);
 }
 
 static struct owner
@@ -172,19 +180,15 @@ account_for(struct validation *validation, struct order_book *book,
 /* --- one order */
 
 static enum status
-index_numbers(struct validation *validation, struct order_book *book,
-    const struct port_order *order, bool is_open)
+index_numbers(struct validation *validation, const struct port_order *order,
+    bool is_open)
 {
 	const struct blob id = { order->id.bytes, is_open ? ACTION_LEN : 0 };
 	enum status status = OK;
 
-	for (size_t i = 0; i < order->n_numbers && status == OK; i++) {
-		const struct owner number = subject_owner(order->numbers[i], "",
-		    "");
-		book->shapes |= order_shape(order->numbers[i]);
+	for (size_t i = 0; i < order->n_numbers && status == OK; i++)
 		status = set(validation,
-		    owner_join(order_index_subtree, owner_blob(&number)), id);
-	}
+		    order_index_owner(order->numbers[i].tn), id);
 	return status;
 }
 
@@ -210,7 +214,7 @@ orders_save(struct validation *validation, const struct port_order *order)
 	if (status == OK && is_open)
 		status = account_for(validation, &book, order, true);
 	if (status == OK && is_open != was_open)
-		status = index_numbers(validation, &book, order, is_open);
+		status = index_numbers(validation, order, is_open);
 	if (status == OK)
 		status = set(validation, owner,
 		    is_open ? order_encode(validation->arena, order) : nothing);

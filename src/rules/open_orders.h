@@ -27,10 +27,14 @@ MUST_CHECK enum status orders_book(struct order_book *out,
 MUST_CHECK enum status orders_save_book(struct validation *validation,
     const struct order_book *book);
 
-/* Find the open order of a number or block, as order_find does.
+/* Find the open order of a number.
  * @return also ERR_NOT_FOUND. */
 MUST_CHECK enum status orders_find(struct port_order *out,
     struct validation *validation, struct write_set_name *name);
+
+/* Find out whether a name is a number with an open order. */
+MUST_CHECK enum status orders_has(bool *out, struct validation *validation,
+    struct write_set_name *name);
 
 /* Count the numbers in a carrier's pending orders. */
 MUST_CHECK enum status orders_pending(uint64_t *out,
@@ -57,9 +61,8 @@ MUST_CHECK enum status orders_load_port(struct request *out,
 /* --- order_conflicts.c */
 
 /*
- * Make way for a new order of a number or block. One with a proof cancels the
- * overlapping orders that are pending or that silence confirmed. Any other
- * overlap refuses the request.
+ * Make way for a new order of a number. One with a proof cancels an order that
+ * is pending or that silence confirmed. Any other open order refuses it.
  * @param new needs only its carriers and its proof.
  */
 MUST_CHECK enum status orders_supersede(struct validation *validation,
@@ -69,13 +72,18 @@ MUST_CHECK enum status orders_supersede(struct validation *validation,
 enum order_proof orders_proof(struct validation *validation, struct blob owner,
     struct blob from);
 
-/*
- * Check the release of a name. It is refused if an ordered name inside would
- * lose its holder.
- * @param must_age out: the name itself is ordered, so it ages until that ends.
- */
-MUST_CHECK enum status orders_check_release(bool *must_age,
-    struct validation *validation, struct write_set_name *name);
+/* Find out whether a holder is the carrier `old`, apart from a renaming. */
+MUST_CHECK enum status orders_is_same_carrier(bool *out,
+    struct validation *validation, struct blob old, struct blob holder);
+
+/* Where lengths vary, refuse a name that would extend an ordered number, or make
+ * it an extension. Either would make its port fail. */
+MUST_CHECK enum status orders_check_nesting(struct validation *validation,
+    struct write_set_name *name);
+
+/* Before kept_routes_apply: assign the ordered numbers of a block that is
+ * transferred or withdrawn, so that they stay with the losing carrier. */
+MUST_CHECK enum status orders_keep_numbers(struct validation *validation);
 
 /* After the request's changes are authorized: apply its ports, new PINs and
  * locks to the open orders. */

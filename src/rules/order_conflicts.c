@@ -1,65 +1,207 @@
 /*
  * What other changes do to open orders. A number has one open order at most;
  * what a PIN has made ends with the PIN; and the losing carrier cannot escape
- * an order by giving the number up.
+ * an order by giving up the number or its block.
  */
 #include "rules/open_orders.h"
 
+#include "dns/rdata.h"
 #include "model/pin.h"
 #include "rules/aging_rule.h"
 #include "rules/holder.h"
 #include "rules/lock_rule.h"
-#include "rules/pool_rule.h"
+#include "rules/numbering_rule.h"
 
 #include <string.h>
 
-/* --- the orders inside a block */
+/* The refusal names no carrier: who is winning a customer is confidential. */
+static enum status
+refuse_ordered(struct validation *validation, size_t at,
+    const struct write_set_name *number)
+{
+	return validation_refuse_name(validation, at, ERROR_CODE_ORDER_OPEN,
+	    number->owner, "%s", error_code_text(ERROR_CODE_ORDER_OPEN));
+}
 
-struct inner_walk {
+/* Whether a new assignment or sub-block could get in the way of an order. The
+ * authority's imports ignore orders. */
+static bool
+is_new_use(const struct validation *validation, struct write_set_name *name)
+{
+	if (validation->is_import || !name->is_new_fact)
+		return false;
+	const enum numbering_kind kind = numbering_of(name, NOW).kind;
+	return kind == NUMBERING_ASSIGNMENT || kind == NUMBERING_SUB_BLOCK;
+}
+
+enum status
+orders_is_same_carrier(bool *out, struct validation *validation,
+    struct blob old, struct blob holder)
+{
+	*out = blob_equal(old, holder);
+	return *out ?
+	    OK :
+	    holder_are_merged(out, &validation->write_set, old, holder);
+}
+
+/* --- an ordered number is in use */
+
+struct ordered_walk {
 	struct validation *validation;
-	struct write_set_name *name;
-	const struct port_order *new;
-	enum status (*visit)(const struct inner_walk *walk,
-	    struct write_set_name *inner);
+	struct write_set_name *outer;
+	enum status (*visit)(const struct ordered_walk *walk,
+	    struct write_set_name *number);
 };
 
 static enum status
-visit_index(void *arg, struct blob owner)
+visit_index(void *arg, struct blob index)
 {
-	const struct inner_walk *walk = arg;
-	struct write_set *write_set = &walk->validation->write_set;
-	const struct blob number = { owner.data + order_index_subtree.len,
-		owner.len - order_index_subtree.len };
-	const enum name_kind kind = name_classify(number).kind;
-	struct write_set_name *name;
+	const struct ordered_walk *walk = arg;
+	struct validation *validation = walk->validation;
+	const struct blob owner = { index.data + order_index_subtree.len,
+		index.len - order_index_subtree.len };
+	struct write_set_name *number;
+	bool is_ordered = false;
 
-	enum status status = validation_charge(walk->validation,
-	    walk->name->change, WORK_PRIVATE_NAME);
+	if (name_classify(owner).kind != NAME_NUMBER)
+		return OK;
+	enum status status = validation_charge(validation, walk->outer->change,
+	    1);
 	if (status == OK)
-		status = write_set_get(&name, write_set, owner);
-	if (status != OK || !write_set_has_explicit(name) ||
-	    (kind != NAME_NUMBER && kind != NAME_BLOCK) ||
-	    owner_compare(number, walk->name->owner) <= 0)
-		return status;
-	status = write_set_get(&name, write_set, number);
-	return status == OK ? walk->visit(walk, name) : status;
+		status = write_set_get(&number, &validation->write_set, owner);
+	if (status == OK && number != walk->outer)
+		status = orders_has(&is_ordered, validation, number);
+	return is_ordered ? walk->visit(walk, number) : status;
 }
 
-/* Visit the ordered names inside a block, or a number's extensions. */
+/* Visit the other ordered numbers that begin with the digits of a name. */
 static enum status
-walk_inside(struct inner_walk walk)
+each_ordered(struct ordered_walk walk)
 {
 	const struct view *view = walk.validation->env->view;
-	const struct owner subtree = owner_join(order_index_subtree,
-	    write_set_digits(walk.name));
-	bool has_inside;
+	const struct owner subtree =
+	    order_index_owner(write_set_class(walk.outer)->tn);
 
-	enum status status = pool_rule_has_inside(&has_inside, walk.validation,
-	    walk.name);
-	if (status != OK || !has_inside)
-		return status;
 	return view->walk_private(view->arg, owner_blob(&subtree), visit_index,
 	    &walk);
+}
+
+static enum status
+refuse_inner(const struct ordered_walk *walk, struct write_set_name *number)
+{
+	return refuse_ordered(walk->validation, walk->outer->change, number);
+}
+
+enum status
+orders_check_nesting(struct validation *validation, struct write_set_name *name)
+{
+	const unsigned count = tn_count(write_set_class(name)->tn);
+	struct digits_range digits;
+
+	enum status status = holder_find_digits(&digits, &validation->write_set,
+	    name, NOW);
+	if (status != OK || digits.min == digits.max)
+		return status;
+	const bool is_block = name->class.kind == NAME_BLOCK;
+	for (unsigned n = digits.min; n < count + is_block && status == OK;
+	     n++) {
+		struct write_set_name *above;
+		bool is_ordered = false;
+		status = write_set_get_prefix(&above, &validation->write_set,
+		    name, n, false);
+		if (status == OK)
+			status = orders_has(&is_ordered, validation, above);
+		if (is_ordered)
+			return refuse_ordered(validation, name->change, above);
+	}
+	if (status != OK || is_block || count >= digits.max)
+		return status;
+	return each_ordered((struct ordered_walk){
+	    validation, name, refuse_inner });
+}
+
+/* Find the carrier that loses a name, other than by a renaming; or none. */
+static enum status
+find_loser(struct blob *out, struct validation *validation,
+    struct write_set_name *name)
+{
+	struct holder before;
+	struct holder now;
+	bool is_same = true;
+
+	enum status status = holder_find(&before, &validation->write_set, name,
+	    BEFORE);
+	if (status == OK)
+		status = holder_find(&now, &validation->write_set, name, NOW);
+	if (status == OK)
+		status = orders_is_same_carrier(&is_same, validation,
+		    before.ocn, now.ocn);
+	*out = is_same ? blob_of_text("") : before.ocn;
+	return status;
+}
+
+/* Assign an unassigned number to the carrier that loses its block. */
+static enum status
+keep_number(const struct ordered_walk *walk, struct write_set_name *number)
+{
+	struct blob loser;
+
+	if (holder_is_explicit_now(number))
+		return OK;
+	enum status status = find_loser(&loser, walk->validation, number);
+	if (status != OK || loser.len == 0 || number->is_removed ||
+	    number->is_reverted)
+		return status;
+	number->change = walk->outer->change;
+	return numbering_rule_assign(walk->validation, number, loser);
+}
+
+enum status
+orders_keep_numbers(struct validation *validation)
+{
+	enum status status = OK;
+
+	for (struct write_set_name *name = validation->write_set.names;
+	     name != NULL && status == OK; name = name->next) {
+		struct order_book book;
+		struct blob loser;
+		if (!name->is_written ||
+		    write_set_class(name)->kind != NAME_BLOCK)
+			continue;
+		status = orders_book(&book, validation);
+		if (status != OK || !order_book_has_open(&book))
+			break;
+		status = find_loser(&loser, validation, name);
+		if (status == OK && loser.len > 0)
+			status = each_ordered((struct ordered_walk){
+			    validation, name, keep_number });
+	}
+	return status;
+}
+
+/* Refuse to give an ordered number to a new subscriber. A client shows that it
+ * means to by the prerequisite that the name is not in use (RFC 2136 2.4.5). */
+static enum status
+check_unused(struct validation *validation)
+{
+	const struct request *request = validation->request;
+	enum status status = OK;
+
+	for (size_t i = 0; i < request->n_prereqs && status == OK; i++) {
+		const struct request_rr *rr = &request->prereqs[i];
+		bool is_ordered = false;
+		if (rr->rclass != CLASS_NONE || rr->type != TYPE_ANY)
+			continue;
+		struct write_set_name
+		    *name = write_set_peek(&validation->write_set, rr->owner);
+		if (name != NULL && name->losing.len == 0)
+			status = orders_has(&is_ordered, validation, name);
+		if (is_ordered)
+			return validation_refuse_name(validation, i,
+			    ERROR_CODE_PREREQ_NAME_IN_USE, rr->owner,
+			    "it is in use: an open port order names it");
+	}
+	return status;
 }
 
 /* --- a second order */
@@ -78,99 +220,38 @@ orders_proof(struct validation *validation, struct blob owner, struct blob from)
 						       ORDER_UNPROVEN;
 }
 
-/* The refusal names no carrier: who is winning a customer is confidential. */
-static enum status
-refuse_ordered(const struct inner_walk *walk, const struct write_set_name *name)
-{
-	return validation_refuse_name(walk->validation, walk->name->change,
-	    ERROR_CODE_ORDER_OPEN, name->owner, "%s",
-	    error_code_text(ERROR_CODE_ORDER_OPEN));
-}
-
 /* Whether the losing carrier has supplied the proof of the new order. */
 static bool
-is_losers_proof(const struct inner_walk *walk, const struct port_order *old)
+is_losers_proof(const struct port_order *new, enum code_maker maker,
+    const struct port_order *old)
 {
-	const enum code_maker maker = walk->name->code_maker;
-
-	if (walk->new->proof == ORDER_BY_CODE && maker != CODE_BY_SUBSCRIBER)
+	if (new->proof == ORDER_BY_CODE && maker != CODE_BY_SUBSCRIBER)
 		return maker == CODE_BY_HOLDER;
-	return walk->new->proof == ORDER_BY_SUCCESSOR ||
-	    (walk->new->proof != ORDER_BY_AUTHORITY && old->has_new_pin);
-}
-
-static enum status
-supersede_at(const struct inner_walk *walk, struct write_set_name *name)
-{
-	struct validation *validation = walk->validation;
-	const struct order_source source = orders_source(validation);
-	const struct port_order *new = walk->new;
-	struct port_order old;
-
-	enum status status = order_find(&old, &source, subject_of(name->owner),
-	    blob_of_text(new->from));
-	if (status != OK)
-		return status == ERR_NOT_FOUND ? OK : status;
-	if (strcmp(old.from, new->from) != 0) {
-		if (name != walk->name) /* it does not move with the block */
-			return OK;
-		/* an import or an undo has given it to another holder */
-		status = orders_enter(validation, &old, ORDER_FAILED,
-		    error_code_id(ERROR_CODE_NOT_HOLDER));
-		return status == OK ? supersede_at(walk, name) : status;
-	}
-	if (new->proof == ORDER_UNPROVEN ||
-	    (old.proof != ORDER_UNPROVEN && old.proof != ORDER_BY_TIMER))
-		return refuse_ordered(walk, name);
-	old.is_obstructed = strcmp(old.to, new->to) != 0 &&
-	    is_losers_proof(walk, &old);
-	return orders_enter(validation, &old, ORDER_CANCELLED, "superseded");
+	return new->proof != ORDER_BY_AUTHORITY && old->has_new_pin;
 }
 
 enum status
 orders_supersede(struct validation *validation, struct write_set_name *name,
     const struct port_order *new)
 {
-	const struct inner_walk walk = { validation, name, new, supersede_at };
+	struct port_order old;
+	bool is_current;
 
-	enum status status = supersede_at(&walk, name);
-	return status == OK ? walk_inside(walk) : status;
-}
-
-/* --- releases */
-
-static enum status
-check_dependent(const struct inner_walk *walk, struct write_set_name *inner)
-{
-	struct holder holder;
-
-	enum status status = holder_find(&holder, &walk->validation->write_set,
-	    inner, NOW);
-	return status == OK && holder.by == walk->name ?
-	    refuse_ordered(walk, inner) :
-	    status;
-}
-
-enum status
-orders_check_release(bool *must_age, struct validation *validation,
-    struct write_set_name *name)
-{
-	const struct order_source source = orders_source(validation);
-	struct order_book book;
-	struct port_order order;
-
-	*must_age = false;
-	enum status status = orders_book(&book, validation);
-	if (status != OK || book.shapes == 0)
-		return status;
-	status = order_load_at(&order, &source, subject_of(name->owner));
-	*must_age = status == OK;
-	if (status != OK && status != ERR_NOT_FOUND)
-		return status;
-	if (validation_is_privileged(validation))
-		return OK;
-	return walk_inside((struct inner_walk){
-	    validation, name, NULL, check_dependent });
+	enum status status = orders_find(&old, validation, name);
+	if (status == OK)
+		status = orders_is_same_carrier(&is_current, validation,
+		    blob_of_text(old.from), blob_of_text(new->from));
+	if (status != OK)
+		return status == ERR_NOT_FOUND ? OK : status;
+	if (!is_current) /* an import or an undo has moved the number */
+		return orders_enter(validation, &old, ORDER_FAILED,
+		    error_code_id(ERROR_CODE_NOT_HOLDER));
+	if (new->proof == ORDER_UNPROVEN ||
+	    (old.proof != ORDER_UNPROVEN && old.proof != ORDER_BY_TIMER))
+		return refuse_ordered(validation, name->change, name);
+	old.is_obstructed = strcmp(old.to, new->to) != 0 &&
+	    is_losers_proof(new, name->code_maker, &old);
+	return orders_enter(validation, &old, ORDER_CANCELLED, "superseded");
 }
 
 /* --- the changes of a request */
@@ -195,23 +276,9 @@ follow_port(struct validation *validation, struct write_set_name *name)
 		return status;
 	ocn_copy(new.from, before.ocn);
 	ocn_copy(new.to, now.ocn);
-	if (name->is_ordered) {
+	if (name->is_ordered)
 		new.proof = orders_proof(validation, name->owner, before.ocn);
-		if (new.proof == ORDER_UNPROVEN) /* it goes with its block */
-			return OK;
-	}
 	return orders_supersede(validation, name, &new);
-}
-
-static bool
-names_number(const struct port_order *order, struct subject number)
-{
-	for (size_t i = 0; i < order->n_numbers; i++) {
-		if (!order->numbers[i].is_block &&
-		    tn_compare(order->numbers[i].tn, number.tn) == 0)
-			return true;
-	}
-	return false;
 }
 
 /* A number has got lock=port, or else its PIN was replaced or removed. */
@@ -229,9 +296,7 @@ follow_protection(struct validation *validation, struct blob owner,
 		status = orders_find(&order, validation, name);
 	if (status != OK)
 		return status == ERR_NOT_FOUND ? OK : status;
-	if ((order.ends_with_pin &&
-		(is_lock || names_number(&order, subject_of(owner)))) ||
-	    (is_lock && order.proof == ORDER_BY_TIMER)) {
+	if (order.ends_with_pin || (is_lock && order.proof == ORDER_BY_TIMER)) {
 		order.is_obstructed = role == ROLE_CARRIER ||
 		    (role == ROLE_NONE && order.has_new_pin);
 		return orders_enter(validation, &order, ORDER_CANCELLED,
@@ -256,27 +321,25 @@ has_other_pin(struct validation *validation, struct write_set_name *pin)
 }
 
 static bool
-is_written_subject(struct write_set_name *name)
+is_written_number(struct write_set_name *name)
 {
-	return name->is_written &&
-	    (write_set_class(name)->kind == NAME_NUMBER ||
-		write_set_class(name)->kind == NAME_BLOCK);
+	return name->is_written && write_set_class(name)->kind == NAME_NUMBER;
 }
 
-/* Whether a number or block gets lock=port, other than with its port. */
+/* Whether a number gets lock=port, other than with its port. */
 static bool
 gets_lock(struct write_set_name *name)
 {
-	return is_written_subject(name) && !name->is_ordered &&
+	return is_written_number(name) && !name->is_ordered &&
 	    lock_rule_adds(name, "port");
 }
 
-/* Whether a number or block may have changed its holder in a way that competes
+/* Whether a number may have changed its holder in a way that competes
  * with an order; follow_port finds out. */
 static bool
 may_be_ported(struct validation *validation, struct write_set_name *name)
 {
-	if (!is_written_subject(name))
+	if (!is_written_number(name) || name->is_renamed)
 		return false;
 	if (name->is_ordered)
 		return true;
@@ -302,6 +365,7 @@ concerns_orders(struct validation *validation)
 	for (struct write_set_name *name = validation->write_set.names;
 	     name != NULL; name = name->next) {
 		if (may_be_ported(validation, name) || gets_lock(name) ||
+		    is_new_use(validation, name) ||
 		    changes_pin(&number, validation, name))
 			return true;
 	}
@@ -320,14 +384,18 @@ orders_follow(struct validation *validation)
 	if (validation->is_stored_port || !concerns_orders(validation))
 		return OK;
 	enum status status = orders_book(&book, validation);
-	if (status != OK || book.shapes == 0)
+	if (status != OK || !order_book_has_open(&book))
 		return status;
+	if (!validation->is_import)
+		status = check_unused(validation);
 
 	/* Ports come first: they void PINs, which must not end the very order
 	 * that forbids them. */
 	for (name = first; name != NULL && status == OK; name = name->next) {
 		if (may_be_ported(validation, name))
 			status = follow_port(validation, name);
+		if (status == OK && is_new_use(validation, name))
+			status = orders_check_nesting(validation, name);
 	}
 	for (name = first; name != NULL && status == OK; name = name->next) {
 		if (gets_lock(name))

@@ -184,28 +184,14 @@ pool_rule_aging(unsigned *days, struct validation *validation, struct tn tn)
 	return status;
 }
 
-/* @param arg the longest consent= so far, in hours. */
-static enum status
-raise_consent(struct validation *validation, struct tn prefix, void *arg)
-{
-	unsigned *hours = arg;
-	struct pool pool;
-
-	enum status status = pool_find(&pool, validation, prefix);
-	if (pool.consent_hours > *hours)
-		*hours = pool.consent_hours;
-	return status;
-}
-
 enum status
 pool_rule_consent(unsigned *hours, struct validation *validation,
     struct write_set_name *name)
 {
-	const struct name_class *class = write_set_class(name);
+	struct pool pool;
 
-	*hours = 0;
-	enum status status = raise_consent(validation, class->tn, hours);
-	if (status != OK || *hours == 0 || class->kind != NAME_BLOCK)
-		return status;
-	return visit_inner_pools(validation, class->tn, raise_consent, hours);
+	enum status status = pool_find(&pool, validation,
+	    write_set_class(name)->tn);
+	*hours = pool.consent_hours;
+	return status;
 }

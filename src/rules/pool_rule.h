@@ -85,7 +85,7 @@ MUST_CHECK enum status pool_rule_check_pools(struct validation *validation);
 MUST_CHECK enum status pool_rule_aging(unsigned *days,
     struct validation *validation, struct tn tn);
 
-/* Find the hours after which silence confirms the port of a number or block;
+/* Find the hours after which silence confirms the port of a number;
  * 0: never. @return see validation.h. */
 MUST_CHECK enum status pool_rule_consent(unsigned *hours,
     struct validation *validation, struct write_set_name *name);

@@ -67,8 +67,8 @@ drop_all_routes(struct validation *validation, struct write_set_name *name)
 	return release_each_below(validation, name, drop_routes);
 }
 
-static enum status
-move_extension(struct validation *validation, struct write_set_name *name,
+enum status
+port_move_extension(struct validation *validation, struct write_set_name *name,
     struct write_set_name *number)
 {
 	uint8_t rdata[ATTRIBUTE_RDATA_MAX];
@@ -100,7 +100,7 @@ move_number(struct validation *validation, struct write_set_name *name)
 
 	if (status == OK)
 		status = numbering_each_extension(validation, name,
-		    move_extension);
+		    port_move_extension);
 	if (status != OK || name->is_renamed)
 		return status;
 	name->is_ordered = !validation->is_import && !name->is_removed;

@@ -12,7 +12,7 @@
 
 /* --- accounts of whois data */
 
-/* The number or block that a name below w describes. */
+/* The number that a name below w describes. */
 static struct blob
 whois_subject(struct blob owner)
 {
@@ -61,7 +61,6 @@ data_max(enum name_kind kind)
 	case NAME_NUMBER:
 		return NUMBER_DATA_MAX;
 	case NAME_WHOIS_NUMBER:
-	case NAME_WHOIS_BLOCK:
 		return WHOIS_DATA_MAX;
 	case NAME_BLOCK:
 	case NAME_OCN:
@@ -251,12 +250,12 @@ quota_rule_apply(struct validation *validation)
 	for (struct write_set_name *name = validation->write_set.names;
 	     name != NULL; name = name->next) {
 		if (!name->is_written ||
-		    (!name->is_targeted && !name->is_reverted) ||
+		    (!name->is_targeted && !name->is_reverted &&
+			!name->gets_private_data) ||
 		    is_released(name))
 			continue;
 		enum name_kind kind = write_set_class(name)->kind;
-		bool is_whois = kind == NAME_WHOIS_NUMBER ||
-		    kind == NAME_WHOIS_BLOCK;
+		bool is_whois = kind == NAME_WHOIS_NUMBER;
 		enum status status = is_whois && name->is_targeted ?
 		    set_account(validation, name) :
 		    OK;

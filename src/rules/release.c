@@ -106,6 +106,12 @@ forget(struct validation *validation, struct write_set_name *name,
 	return status;
 }
 
+enum status
+release_remove(struct validation *validation, struct write_set_name *name)
+{
+	return forget(validation, name, NULL);
+}
+
 /* Let an assignment or allocation age for the period of its pool. */
 static enum status
 age(struct validation *validation, struct write_set_name *name)
@@ -117,7 +123,7 @@ age(struct validation *validation, struct write_set_name *name)
 	enum status status = pool_rule_aging(&days, validation,
 	    write_set_class(name)->tn);
 	if (status == OK)
-		status = orders_check_release(&must_age, validation, name);
+		status = orders_has(&must_age, validation, name);
 	if (status != OK)
 		return status;
 	if (days == 0 && must_age)
@@ -330,7 +336,7 @@ release_end_aging(struct validation *validation, struct write_set_name *name,
 	    (!is_over && !validation->forces))
 		return aging_refuse(validation, at, name->owner);
 	bool must_age;
-	enum status status = orders_check_release(&must_age, validation, name);
+	enum status status = orders_has(&must_age, validation, name);
 	if (status == OK && must_age && !validation->forces)
 		return prolong(validation, name);
 	return status == OK ? forget(validation, name, NULL) : status;

@@ -67,4 +67,9 @@ MUST_CHECK enum status release_each_below(struct validation *validation,
     struct write_set_name *name,
     void (*visit)(struct validation *validation, struct write_set_name *below));
 
+/* Remove a name with all its data and extensions, unconditionally.
+ * @return see validation.h. */
+MUST_CHECK enum status release_remove(struct validation *validation,
+    struct write_set_name *name);
+
 #endif

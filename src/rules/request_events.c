@@ -6,10 +6,12 @@
 
 #include "base/check.h"
 #include "dns/tn.h"
+#include "rules/holder.h"
 #include "rules/open_orders.h"
 
 #include <string.h>
 
+/* The number or block of an event, or NULL. */
 static const struct write_set_name *
 name_of(struct validation *validation, const struct history_event *event)
 {
@@ -21,16 +23,19 @@ name_of(struct validation *validation, const struct history_event *event)
 	const struct write_set_name *name = write_set_peek(&validation
 								->write_set,
 	    (struct blob){ owner, len + (event->is_block ? 2 : 0) });
-	ensure(name != NULL);
 	return name;
 }
 
 /* Add the proof to the event of a port, and the order if that names the number.
- * A port without _port is an order too, with the id of its action. */
+ * A port without _port is an order too, with the id of its action. A renaming
+ * that was sent as an order carries it as a receipt. */
 static void
 describe_port(struct validation *validation, const struct write_set_name *name,
     struct history_event *event)
 {
+	const struct write_set_name *number = name->ported_with != NULL ?
+	    name->ported_with :
+	    name;
 	struct port_order order = { .id = action_of(&validation->request->id),
 		.created_ms = validation->env->now_ms };
 
@@ -39,18 +44,17 @@ describe_port(struct validation *validation, const struct write_set_name *name,
 	} else {
 		memcpy(order.from, event->from, sizeof order.from);
 		memcpy(order.to, event->to, sizeof order.to);
-		order.proof = orders_proof(validation,
-		    (name->ported_with != NULL ? name->ported_with : name)
-			->owner,
+		order.proof = orders_proof(validation, number->owner,
 		    blob_of_text(event->from));
 	}
-	if (order.proof == ORDER_UNPROVEN) /* it goes along with its block */
-		order.proof = ORDER_BY_CODE;
 	order.state = ORDER_COMPLETED;
-	event->detail = blob_of_text(name->is_reverted ?
-		"undo" :
-		order_proof_names[order.proof]);
-	if (name->is_ordered)
+	if (event->kind == EVENT_RENAMED)
+		event->detail.len = 0;
+	else if (number->is_reverted)
+		event->detail = blob_of_text("undo");
+	else if (order.proof != ORDER_UNPROVEN)
+		event->detail = blob_of_text(order_proof_names[order.proof]);
+	if (name->is_ordered || name->is_in_order)
 		event->order = order_encode(validation->arena, &order);
 }
 
@@ -82,38 +86,59 @@ add_order_steps(struct validation *validation)
 		memcpy(event.to, order->to, sizeof event.to);
 		for (size_t i = order->n_numbers; i-- > 0;) {
 			event.number = order->numbers[i].tn;
-			event.is_block = order->numbers[i].is_block;
 			all[--n] = event;
 		}
 	}
 }
 
-/* Add what the records do not show: the proof of a port, whether the donor got
- * a number by a port or a release, and since=.
+/* Add what the records do not show about a port or transfer: whether it is a
+ * renaming, or else its proof. */
+static enum status
+describe_move(struct validation *validation, const struct write_set_name *name,
+    struct history_event *event)
+{
+	bool is_renamed = false;
+	enum status status = OK;
+
+	if (name->is_renamed)
+		status = holder_are_merged(&is_renamed, &validation->write_set,
+		    blob_of_text(event->from), blob_of_text(event->to));
+	if (is_renamed)
+		event->kind = EVENT_RENAMED;
+	if (event->kind == EVENT_PORTED || name->is_in_order)
+		describe_port(validation, name, event);
+	return status;
+}
+
+/* Complete the derived events, and append one for each since=.
  * @param is_dated some name has a since=. */
-static void
+static enum status
 complete_events(struct validation *validation, bool is_dated)
 {
 	struct history_events *events = &validation->events;
 	const size_t n = events->n;
+	enum status status = OK;
 
 	if (is_dated && n > 0)
 		events->all = memcpy(arena_alloc(validation->arena,
 					 2 * n * sizeof *events->all),
 		    events->all, n * sizeof *events->all);
-	for (size_t i = 0; i < n; i++) {
+	for (size_t i = 0; i < n && status == OK; i++) {
 		struct history_event *event = &events->all[i];
-		if (event->kind != EVENT_PORTED &&
-		    !(is_dated && history_event_was_available(event)))
-			continue;
 		const struct write_set_name *name = name_of(validation, event);
-		if (name->returns_to.len > 0)
-			events_make_return(event);
-		if (event->kind == EVENT_PORTED)
-			describe_port(validation, name, event);
+		if (name == NULL)
+			continue;
+		const bool is_move = event->kind == EVENT_PORTED ||
+		    event->kind == EVENT_TRANSFERRED;
+		if (is_move)
+			status = describe_move(validation, name, event);
+		else
+			event->is_kept = name->has_kept_values &&
+			    !name->is_targeted && !name->is_reverted;
 		if (name->ported_with != NULL)
 			name = name->ported_with;
-		if (name->since.len == 0)
+		if (name->since.len == 0 ||
+		    !(is_move || history_event_was_available(event)))
 			continue;
 		struct history_event *dated = &events->all[events->n++];
 		*dated = *event;
@@ -122,6 +147,7 @@ complete_events(struct validation *validation, bool is_dated)
 		dated->order.len = 0;
 		memset(dated->from, 0, sizeof dated->from);
 	}
+	return status;
 }
 
 enum status
@@ -145,11 +171,11 @@ events_collect(struct validation *validation)
 	}
 	enum status status = events_derive(&validation->events, write_set,
 	    changed, n);
-	if (status != OK)
-		return status;
-	complete_events(validation, is_dated);
-	add_order_steps(validation);
-	return OK;
+	if (status == OK)
+		status = complete_events(validation, is_dated);
+	if (status == OK)
+		add_order_steps(validation);
+	return status;
 }
 
 enum status
@@ -180,6 +206,8 @@ events_permit(struct validation *validation)
 			    "it allocates an available one, because a PIN "
 			    "ports the number");
 		case EVENT_PORTED:
+		case EVENT_TRANSFERRED:
+		case EVENT_RENAMED:
 		case EVENT_PORT_CANCELLED:
 		case EVENT_RELEASED:
 		case EVENT_CODE_GIVEN:

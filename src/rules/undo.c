@@ -9,39 +9,13 @@
 #include "dns/rdata.h"
 #include "dns/tn.h"
 #include "model/event.h"
-#include "model/failed_attempts.h"
-#include "model/pin.h"
-#include "rules/aging_rule.h"
-#include "rules/carrier_rule.h"
 #include "rules/holder.h"
-#include "rules/lock_rule.h"
-#include "rules/pin_rule.h"
-#include "rules/release.h"
-#include "rules/reservation.h"
-#include "rules/undo_history.h"
+#include "rules/undo_restore.h"
 
 #include <string.h>
 
 enum {
 	NAMES_A_WORK = 32, /* names scanned in a slot per unit of work */
-};
-
-/* A name that is undone. A number is undone together with its whois data, PIN
- * and aging name, or not at all. */
-struct undone {
-	struct undone *next;
-	struct write_set_name *name;
-	struct undone *subject; /* its number or block; may be this one */
-	struct node node;       /* the records at the point reached so far */
-	struct node after;      /* the records that the action left */
-	/* only of a subject: */
-	uint64_t first;  /* positions of the action's transactions that */
-	uint64_t last;   /* changed it */
-	bool is_changed; /* by the action */
-	bool is_changed_since;
-	bool has_effect; /* the undo would change one of its names */
-	bool is_renamed; /* the action gave it to a successor */
-	enum { STAYS, REVERTED, RELEASED } fate;
 };
 
 bool
@@ -84,32 +58,12 @@ refuse_unknown(struct undo *undo)
 		"authority can undo what others did");
 }
 
-/* The records that an undo compares and brings back: all except port codes and
- * failed-attempt counters. */
-static struct blob
-own_records(struct blob owner, struct blob records)
-{
-	struct blob rest = records;
-	struct rrset rrset;
-
-	if (owner_scope(owner) != SCOPE_PRIVATE)
-		return records;
-	size_t len = 0;
-	while (rrset_next(&rest, &rrset) && rrset.type <= TYPE_PIN_RECORD)
-		len = records.len - rest.len;
-	return (struct blob){ records.data, len };
-}
-
-_Static_assert(TYPE_CODE_RECORD > TYPE_PIN_RECORD &&
-	(int)TYPE_ATTEMPTS_RECORD > (int)TYPE_PIN_RECORD,
-    "codes and counts stand behind the PIN");
-
 /* Whether a change may affect such records. `revert` decides exactly. */
 static bool
 is_explicit(const struct name_change *change)
 {
-	return !blob_equal(own_records(change->owner, change->added),
-	    own_records(change->owner, change->removed));
+	return !blob_equal(undo_records(change->owner, change->added),
+	    undo_records(change->owner, change->removed));
 }
 
 /* The index misses changes of records that nobody holds, because they have no
@@ -131,17 +85,20 @@ check_indexed(struct undo *undo, struct write_set_name *name)
 	return status;
 }
 
-/* Whether a transaction changed the number or block, or one inside it. */
+/* Whether a transaction changed the block itself, or the number or one of its
+ * extensions. */
 static bool
 changes_subtree(const struct transaction *transaction, struct blob subtree)
 {
+	const bool is_block = name_classify(subtree).kind == NAME_BLOCK;
 	struct owner space;
 
 	for (size_t i = 0; i < transaction->n_changes; i++) {
 		const struct name_change *change = &transaction->changes[i];
+		const struct blob subject = undo_subject(&space, change->owner);
 		if (is_explicit(change) &&
-		    is_at_or_inside(undo_subject(&space, change->owner),
-			subtree))
+		    (is_block ? blob_equal(subject, subtree) :
+				is_at_or_inside(subject, subtree)))
 			return true;
 	}
 	return false;
@@ -240,7 +197,8 @@ add_name(struct undone **out, struct undo *undo, struct blob owner, size_t at)
 	**out = (struct undone){ .next = undo->names,
 		.name = name,
 		.node = name->before,
-		.after = name->before };
+		.after = name->before,
+		.unkept = name->before };
 	undo->names = *out;
 	name->undone = *out;
 	name->is_reverted = true;
@@ -359,18 +317,21 @@ revert(struct undo *undo, const struct name_change *change, uint64_t position,
 		return status;
 	undone->subject = subject;
 	status = rrsets_patch(arena, &before.rrsets,
-	    own_records(change->owner, undone->node.rrsets),
-	    own_records(change->owner, change->added),
-	    own_records(change->owner, change->removed));
+	    undo_records(change->owner, undone->node.rrsets),
+	    undo_records(change->owner, change->added),
+	    undo_records(change->owner, change->removed));
 	if (status != OK)
 		return ERR_DIVERGED;
 	/* copy it: it may point into the changeset, which is freed */
 	before.rrsets.data = arena_copy(arena, before.rrsets.data,
 	    before.rrsets.len);
 	if (position > subject->last) {
+		if (subject->kept_at == position &&
+		    blob_equal(undone->unkept.rrsets, undone->node.rrsets))
+			undone->unkept = before;
 		undone->after = before;
 	} else if (!blob_equal(before.rrsets,
-		       own_records(change->owner, undone->node.rrsets))) {
+		       undo_records(change->owner, undone->node.rrsets))) {
 		subject->is_changed |= is_of_action;
 		/* between two requests of the action */
 		subject->is_changed_since |= !is_of_action;
@@ -379,26 +340,32 @@ revert(struct undo *undo, const struct name_change *change, uint64_t position,
 	return OK;
 }
 
-/* Note the numbers and blocks that a request gave to a successor. */
+/* Note what the events of a transaction say about the subjects. */
 static void
-note_renamings(struct undo *undo, const struct transaction *transaction)
+note_events(struct undo *undo, const struct transaction *transaction,
+    uint64_t position, bool is_of_action)
 {
-	uint8_t owner[E164_NAME_MAX + LABEL_ONE];
 	struct event_reader reader;
 	struct history_event event;
 
 	events_begin(&reader, transaction->events);
 	while (events_next(&reader, &event)) {
-		size_t len = e164_name_write(owner, event.number);
-		if (event.is_block) {
-			owner[len++] = 1;
-			owner[len++] = '*';
-		}
-		struct undone *subject = find_subject(undo,
-		    (struct blob){ owner, len });
-		if (subject != NULL && event.kind == EVENT_PORTED)
-			subject->is_renamed = blob_is(event.detail,
-			    "successor");
+		const struct owner owner = subject_owner(
+		    (struct subject){ event.number, event.is_block }, "", "");
+		struct undone *subject = find_subject(undo, owner_blob(&owner));
+		if (subject == NULL || history_event_is_order_step(event.kind))
+			continue;
+		if (event.is_kept)
+			subject->kept_at = position;
+		if (!is_of_action)
+			continue;
+		subject->is_moved |= event.kind == EVENT_PORTED ||
+		    event.kind == EVENT_TRANSFERRED;
+		subject->is_renamed |= event.kind == EVENT_RENAMED;
+		subject->is_edited |= !event.is_kept;
+		if (position == subject->first && event.from[0] != '\0' &&
+		    event.kind != EVENT_CHANGED)
+			memcpy(subject->holder, event.from, sizeof event.from);
 	}
 }
 
@@ -411,8 +378,8 @@ revert_slot(struct undo *undo, const struct undo_slot *slot)
 	for (size_t i = slot->n_transactions; i-- > 0 && status == OK;) {
 		const struct transaction *transaction = &slot->transactions[i];
 		const bool is_of_action = is_meant(undo, transaction);
-		if (is_of_action)
-			note_renamings(undo, transaction);
+		note_events(undo, transaction, position_of(slot, i),
+		    is_of_action);
 		for (size_t k = 0; k < transaction->n_changes && status == OK;
 		     k++)
 			status = revert(undo, &transaction->changes[k],
@@ -432,18 +399,6 @@ revert_action(struct undo *undo, uint64_t after)
 	    undo->slots[undo->n_slots_left - 1].slot > after)
 		status = revert_slot(undo, &undo->slots[--undo->n_slots_left]);
 	return status;
-}
-
-/* Whether a name's current records differ from those in `node`. A PIN that is
- * gone makes no difference, since it would not come back. */
-static bool
-differs(const struct undone *undone, const struct node *node)
-{
-	const struct write_set_name *name = undone->name;
-	const struct blob now = own_records(name->owner, name->before.rrsets);
-
-	return !blob_equal(own_records(name->owner, node->rrsets), now) &&
-	    (now.len > 0 || !owner_is_at_or_below(name->owner, pin_subtree));
 }
 
 static enum status
@@ -486,9 +441,13 @@ go_back(struct undo *undo)
 	if (status != OK)
 		return status;
 	for (struct undone *one = undo->names; one != NULL; one = one->next) {
-		/* a later change that was reverted does not count */
-		one->subject->is_changed_since |= differs(one, &one->after);
-		one->subject->has_effect |= differs(one, &one->node);
+		/* A later change that was reverted does not count, nor do kept
+		 * values of the carrier that the undo takes the name from. */
+		if (!one->subject->is_moved ||
+		    !blob_equal(one->unkept.rrsets, one->after.rrsets))
+			one->subject->is_changed_since |= undo_differs(one,
+			    &one->after);
+		one->subject->has_effect |= undo_differs(one, &one->node);
 	}
 	return OK;
 }
@@ -512,6 +471,7 @@ find_earlier_records(struct undo *undo)
 				.subject = one->subject,
 				.node = one->name->before,
 				.after = one->name->before,
+				.unkept = one->name->before,
 				.first = one->first,
 				.last = one->last };
 		status = go_back(undo);
@@ -519,211 +479,6 @@ find_earlier_records(struct undo *undo)
 	if (status == ERR_DIVERGED)
 		return undo_refuse(undo,
 		    "the changes since do not lead to the present records");
-	return status;
-}
-
-/* --- the rules */
-
-/* Check that the carrier may write at a number or block that it has changed
- * before. */
-static enum status
-check_holder(struct validation *validation, const struct undone *subject)
-{
-	struct write_set_name *name = subject->name;
-	struct holder holder;
-
-	enum status status = holder_find(&holder, &validation->write_set, name,
-	    BEFORE);
-	if (status == OK)
-		status = aging_find_last(&holder, validation, name);
-	if (status == OK && holder.ages)
-		status = reservation_check_around(validation, name);
-	if (status != OK)
-		return status;
-	if (holder.is_reserved)
-		return reservation_refuse(validation, name->change, name->owner,
-		    holder.by);
-	if (validation_acts_for(validation, holder.ocn))
-		return lock_rule_frozen(validation, name->change, name->owner);
-	if (holder.ages)
-		return aging_refuse(validation, name->change, name->owner);
-	if (holder.ocn.len > 0)
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_NOT_HOLDER, name->owner, "%.*s holds it now",
-		    (int)holder.ocn.len, (const char *)holder.ocn.data);
-	if (subject->node.rrsets.len == 0)
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_NOT_ALLOCATED, name->owner,
-		    "nobody holds it now");
-	return carrier_check_overlap(validation, name);
-}
-
-/* Count a number or block that stays as it is. */
-static enum status
-leave(struct undo *undo, const struct undone *subject, enum undo_fate fate)
-{
-	struct validation *validation = undo->validation;
-	const struct write_set_name *name = subject->name;
-	const uint32_t n = ++validation->out->undone[fate];
-
-	if (fate != UNDO_REFUSED)
-		return OK;
-	if (!undo->is_whole)
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_UNDO, name->owner, "it has changed since");
-	validation_warn(validation, WARNING_CODE_CHANGED_SINCE, name->owner,
-	    "it has changed since, and stays as it is");
-	reason_set(&validation->out->reason,
-	    "numbers that have changed since, and stay as they are: %u, such "
-	    "as %s",
-	    (unsigned)n, validation_name(validation, name->owner));
-	return OK;
-}
-
-/* Decide the fate of a number or block. */
-static enum status
-decide(struct undo *undo, struct undone *subject)
-{
-	struct validation *validation = undo->validation;
-	struct write_set_name *name = subject->name;
-	const bool was_empty = subject->node.rrsets.len == 0;
-	enum undo_fate fate = UNDO_CHANGED;
-	struct holder around;
-	struct blob value;
-
-	if (!subject->is_changed)
-		return OK;
-	if (subject->is_changed_since && !validation_forces(validation)) {
-		const bool is_released = was_empty &&
-		    attribute_before(name, ATTRIBUTE_AGING_UNTIL, &value);
-		return leave(undo, subject,
-		    subject->has_effect && !is_released ? UNDO_REFUSED :
-							  UNDO_UNCHANGED);
-	}
-	enum status status = holder_find_around(&around, &validation->write_set,
-	    name, BEFORE);
-	if (status != OK)
-		return status;
-	const bool is_held = attribute_before(name, ATTRIBUTE_OCN, &value);
-	/* a number in a block goes back to the block, and stays reachable */
-	subject->fate = was_empty && is_held && around.ocn.len == 0 &&
-		!around.is_reserved ?
-	    RELEASED :
-	    REVERTED;
-	if (!subject->has_effect)
-		fate = UNDO_UNCHANGED;
-	else if (was_empty && around.ocn.len == 0)
-		fate = UNDO_REMOVED;
-	else if (!is_held && around.ocn.len == 0)
-		fate = UNDO_ADDED;
-	validation->out->undone[fate]++;
-	return validation_is_privileged(validation) ?
-	    OK :
-	    check_holder(validation, subject);
-}
-
-/* --- the changes */
-
-/* Give a name its earlier records. */
-static enum status
-write_name(struct undo *undo, struct undone *undone)
-{
-	struct write_set *write_set = &undo->validation->write_set;
-	struct blob rest = own_records(undone->name->owner,
-	    undone->node.rrsets);
-	struct rrset rrset;
-	struct blob rdata;
-
-	if (undone->subject->fate != REVERTED ||
-	    !differs(undone, &undone->node))
-		return OK;
-	write_set_clear(write_set, undone->name);
-	while (rrset_next(&rest, &rrset)) {
-		if (rrset.type == TYPE_PIN_RECORD)
-			continue;
-		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-			const struct record record = { .type = rrset.type,
-				.ttl = rrset.ttl,
-				.rdata = rdata };
-			enum status status = write_set_put(write_set,
-			    undone->name, &record);
-			ensure(status == OK); /* they were there before */
-		}
-	}
-	return OK;
-}
-
-/* If a number or block goes back to another holder, void the PINs and port
- * codes that the current holder has set there. */
-static enum status
-void_secrets(struct undo *undo, struct undone *subject)
-{
-	struct validation *validation = undo->validation;
-	struct write_set_name *name = subject->name;
-	struct holder before;
-	struct holder now;
-
-	if (subject->fate != REVERTED)
-		return OK;
-	enum status status = holder_find(&before, &validation->write_set, name,
-	    BEFORE);
-	if (status == OK)
-		status = holder_find(&now, &validation->write_set, name, NOW);
-	if (status == OK)
-		status = aging_find_last(&now, validation, name);
-	if (status != OK || before.ocn.len == 0 || holder_same(&before, &now) ||
-	    subject->is_renamed)
-		return status;
-	status = pin_rule_void(validation, name->owner);
-	return status == OK ? pin_rule_void_inside(validation, name) : status;
-}
-
-/* Release a name whose allocation is undone. It does not age if the authority
- * forces the undo. */
-static enum status
-release(struct undo *undo, struct undone *subject)
-{
-	struct validation *validation = undo->validation;
-	struct write_set_name *name = subject->name;
-	struct holder around;
-	struct blob date;
-
-	if (subject->fate != RELEASED)
-		return OK;
-	name->undone = NULL;
-	name->is_reverted = false;
-	name->is_targeted = true;
-	enum status status = holder_find_around(&around, &validation->write_set,
-	    name, NOW);
-	if (status != OK)
-		return status;
-	if (validation_is_privileged(validation)) {
-		attribute_remove(&validation->write_set, name, ATTRIBUTE_DONOR);
-		if (around.ocn.len > 0) /* the undo has restored its block */
-			return release_return(validation, name);
-	}
-	status = release_apply(validation, name);
-	if (status == OK && validation_forces(validation) &&
-	    attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date))
-		status = release_end_aging(validation, name, name->change,
-		    date);
-	return status;
-}
-
-/* Do each step at all names before the next one. */
-static enum status
-undo_names(struct undo *undo)
-{
-	static enum status (*const steps[])(struct undo * undo,
-	    struct undone * undone) = { decide, write_name, void_secrets,
-		release };
-	enum status status = OK;
-
-	for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
-		for (struct undone *undone = undo->names;
-		     undone != NULL && status == OK; undone = undone->next)
-			status = steps[i](undo, undone);
-	}
 	return status;
 }
 
@@ -760,5 +515,5 @@ undo_apply(struct validation *validation)
 	if (status != OK || undo.names == NULL)
 		return status;
 	status = find_earlier_records(&undo);
-	return status == OK ? undo_names(&undo) : status;
+	return status == OK ? undo_restore(&undo) : status;
 }

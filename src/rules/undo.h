@@ -1,6 +1,6 @@
 /*
- * An undo returns a number, or a block with everything inside it, to its state
- * before an earlier request.
+ * An undo returns a number or a block to its state before an earlier request,
+ * together with what that request changed inside it.
  *
  *	_undo.N TXT "ACTION_ID"       as before that action (model/action.h)
  *	_undo.N TXT "last"            as before the last request that changed it
@@ -20,7 +20,8 @@
  * name. What is undone already is skipped, too. If the authority forces the
  * undo, the later changes are lost too. No PIN or port code comes back, since a
  * thief may know it. Undoing the allocation of an available number releases it.
- * A number in a block goes back to the block.
+ * A number in a block goes back to the block; if that has moved since, the
+ * number is assigned to its earlier holder instead.
  *
  * An undo is alone in its message and is the first request of its slot. The
  * engine thread calls this.

@@ -3,7 +3,6 @@
 #include "rules/undo_history.h"
 
 #include "model/aging.h"
-#include "model/list_mark.h"
 
 enum {
 	/* The minimum cost of a slot and of a name, in bytes. */
@@ -27,8 +26,6 @@ undo_subject(struct owner *space, struct blob owner)
 		at = whois_subtree.len;
 	if (owner_is_at_or_below(owner, pin_subtree))
 		at = pin_subtree.len;
-	if (owner_is_at_or_below(owner, list_mark_subtree))
-		at = list_mark_subtree.len;
 	if (at >= owner.len)
 		return subject;
 	size_t len = e164_name_read(&tn, owner.data + at, owner.len - at);

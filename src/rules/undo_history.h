@@ -43,7 +43,7 @@ struct undo_walk {
 
 /*
  * The subject of a name: the number or block that it belongs to, whether it is
- * that name itself, a name below it, or its whois, PIN, aging name or mark.
+ * that name itself, a name below it, or its whois, PIN or aging name.
  * @param space the result may point into it.
  * @return empty if there is none.
  */

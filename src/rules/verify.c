@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "model/semantic_check.h"
 #include "rules/events.h"
+#include "rules/holder.h"
 #include "rules/pool_rule.h"
 
 #include <string.h>
@@ -16,7 +17,7 @@
 static const char unreadable[] = "our own state cannot be read";
 
 /* Read the next event, leaving out what only the leader knows: wrong PINs,
- * orders and since=. */
+ * orders, since= and kept values. */
 static bool
 next_derived(struct event_reader *reader, struct history_event *out)
 {
@@ -26,11 +27,27 @@ next_derived(struct event_reader *reader, struct history_event *out)
 	} while (out->kind == EVENT_PIN_WRONG || out->kind == EVENT_BACKDATED ||
 	    history_event_is_order_step(out->kind));
 	out->order.len = 0;
+	out->is_kept = false;
 	return true;
 }
 
+/* Subscribers get no notice of a renaming, so the leader may claim one only
+ * between a carrier and its successor. */
 static bool
-are_same_events(struct blob ours, struct blob theirs)
+may_be_renaming(struct write_set *write_set, const struct history_event *event)
+{
+	bool are_merged;
+
+	return (event->kind == EVENT_PORTED ||
+		   event->kind == EVENT_TRANSFERRED) &&
+	    holder_are_merged(&are_merged, write_set, blob_of_text(event->from),
+		blob_of_text(event->to)) == OK &&
+	    are_merged;
+}
+
+static bool
+are_same_events(struct write_set *write_set, struct blob ours,
+    struct blob theirs)
 {
 	struct event_reader a;
 	struct event_reader b;
@@ -44,8 +61,8 @@ are_same_events(struct blob ours, struct blob theirs)
 	while (next_derived(&a, &x)) {
 		if (!next_derived(&b, &y))
 			return false;
-		if (y.kind == EVENT_RELEASED)
-			events_make_return(&x);
+		if (y.kind == EVENT_RENAMED && may_be_renaming(write_set, &x))
+			x.kind = EVENT_RENAMED;
 		if (x.kind == EVENT_PORTED)
 			x.detail = y.detail; /* how the port was authorized */
 		if (!history_event_equal_but_number(&x, &y) ||
@@ -90,8 +107,8 @@ verify_transaction(struct write_set *write_set,
 	if (events_derive(&events, write_set, names, transaction->n_changes) !=
 	    OK)
 		return unreadable;
-	if (!are_same_events(events_encode(write_set->arena, events.all,
-				 events.n),
+	if (!are_same_events(write_set,
+		events_encode(write_set->arena, events.all, events.n),
 		transaction->events))
 		return "its events do not follow from its changes";
 	for (size_t i = 0; i < transaction->n_changes; i++) {

@@ -96,6 +96,7 @@ struct write_set_name {
 	bool is_reallocated;
 	bool is_followed;
 	bool stays_behind;
+	bool has_kept_values;
 
 	uint8_t code_maker; /* of the port code presented for it */
 	bool is_classified;
