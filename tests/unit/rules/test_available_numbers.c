@@ -7,6 +7,7 @@
 #include "unit/rules/scene.h"
 
 #include "rules/available_numbers.h"
+#include "rules/number_state.h"
 
 static int
 setup(void **state)
@@ -109,7 +110,7 @@ available_numbers_find__numbers__between_them(void **state)
 	scene_add(scene, "4.2.1", TYPE_A, scene_a(scene, "\1\2\3\4"));
 	assert_int_equal(scene_send(scene), NOERROR);
 	put(scene, "9.2.1", "ocn=1510");
-	expect(scene, "12", 0, 100, "121 122 125 126 127 128");
+	expect(scene, "12", 3, 100, "121 122 125 126 127 128");
 }
 
 /* Nothing is available inside a held block, wherever the search begins. */
@@ -192,8 +193,7 @@ available_numbers_find__pools__at_around_below(void **state)
 	put(scene, "139._pool", "pool=open");
 	put(scene, "1255._pool", "pool=open"); /* inside 12 */
 	expect(scene, "128", 4, 2, "1280 1281");
-	expect(scene, "1", 3, 100,
-	    "120 121 122 123 124 125 126 127 128 129 139");
+	expect(scene, "1", 3, 100, "120 121 122 123 124 126 127 128 129 139");
 	expect(scene, "13", 4, 2, "1390 1391");
 	expect(scene, "14", 4, 2, "no pool is open at +14, around or below it");
 	scene_delete(scene, "12._pool", TYPE_TXT,
@@ -207,23 +207,6 @@ available_numbers_find__pools__at_around_below(void **state)
 	    "no pool is open at +128, around or below it");
 }
 
-/* Without --digits: as most numbers of the pool; of two lengths the longer. */
-static void
-available_numbers_find__digits_not_given__as_in_the_pool(void **state)
-{
-	struct scene *scene = *state;
-
-	expect(scene, "12", 0, 1,
-	    "no number at or near +12 shows yet how many "
-	    "digits they have there: say it, for example --digits 11");
-	put(scene, "0.0.0.2.1", "ocn=1510");
-	expect(scene, "12", 0, 1, "12001");
-	put(scene, "9.9.9.9.2.1", "ocn=1510");
-	expect(scene, "12", 0, 1, "120010");
-	put(scene, "1.0.0.2.1", "ocn=1510");
-	expect(scene, "12", 0, 1, "12002");
-}
-
 /* The authority may store a digits= that no number can have: it is ignored. */
 static void
 available_numbers_find__pool_says_16_digits__ignored(void **state)
@@ -231,30 +214,12 @@ available_numbers_find__pool_says_16_digits__ignored(void **state)
 	struct scene *scene = *state;
 
 	put(scene, "12._pool", "digits=4");
+	put(scene, "123._pool", "pool=open");
+	put(scene, "1234._pool", "pool=open");
 	put(scene, "123._pool", "digits=16");
 	put(scene, "1234._pool", "digits=10-16");
 	expect(scene, "123", 0, 1, "1230");
 	expect(scene, "1234", 0, 1, "1234");
-}
-
-/* An empty pool is like its neighbours, but not like another country. */
-static void
-available_numbers_find__empty_pool__length_of_neighbors(void **state)
-{
-	struct scene *scene = *state;
-
-	put(scene, "1202._pool", "pool=open");
-	put(scene, "441._pool", "pool=open");
-	put(scene, "1.1.1.3.1", "ocn=1510");
-	expect(scene, "1202", 0, 1, "12020");
-	put(scene, "2.2.1.1.0.2.1", "ocn=1510"); /* nearer */
-	expect(scene, "1202", 0, 1, "1202000");
-	put(scene, "1.1.1.1.3.4.4", "ocn=1510"); /* 44, but it may be 443 */
-	expect(scene, "441", 0, 1,
-	    "no number at or near +441 shows yet how "
-	    "many digits they have there: say it, for example --digits 11");
-	put(scene, "1.1.1.1.2.1.4.4", "ocn=1510");
-	expect(scene, "441", 0, 1, "44100000");
 }
 
 /* A pool with nothing left says so. */
@@ -268,7 +233,7 @@ available_numbers_find__full__said(void **state)
 		name[0] = d;
 		put(scene, name, "ocn=1510");
 	}
-	expect(scene, "12", 0, 1,
+	expect(scene, "12", 3, 1,
 	    "no number is available in the open pools at +12");
 	expect(scene, "125", 3, 1,
 	    "+125 is unavailable: it or an enclosing block is held, aging, "
@@ -334,31 +299,6 @@ available_numbers_find__view_fails__its_status(void **state)
 	arena_fini(&work);
 }
 
-/* A search that runs out of steps goes on where it stopped, also in the next
- * pool. */
-static void
-available_numbers_find__steps_used_up__resumed(void **state)
-{
-	static const char *const pages[] = { "", "1380", "", "1390", "", "140",
-		"" };
-	struct available_numbers_query order = {
-		.prefix = tn("1"), .count = 9, .steps_max = 1, .pattern = "*0"
-	};
-
-	put(*state, "12._pool", "digits=3");
-	put(*state, "0.2.1", "ocn=1510");
-	put(*state, "13._pool", "digits=4");
-	put(*state, "138._pool", "pool=open");
-	put(*state, "139._pool", "pool=open");
-	put(*state, "14._pool", "pool=open");
-	put(*state, "14._pool", "digits=3");
-	order.after = expect_of(*state, order, "");
-	for (size_t i = 0; i < 7; i++)
-		order.after = expect_of(*state, order, pages[i]);
-	(void)expect_of(*state, order,
-	    "no such number is available in the open pools at +1");
-}
-
 /* The search jumps from match to match, however large the pool is. */
 static void
 available_numbers_find__pattern__whole_prefix(void **state)
@@ -416,6 +356,102 @@ available_numbers_find__own_block__unused(void **state)
 	    "reserved or delegated");
 }
 
+static void
+put_pool(struct scene *scene, const char *name, const char *digits)
+{
+	scene_add_txt(scene, name, "pool=open");
+	put(scene, name, digits);
+}
+
+static void
+available_numbers_find__digits_not_given__least_of_the_pool(void **state)
+{
+	struct scene *scene = *state;
+
+	put(scene, "0.0.0.2.1", "ocn=1510");
+	expect(scene, "12", 0, 1,
+	    "no pool or block at +12 has numbers of a suitable length: "
+	    "check the prefix, the digits and the size");
+	put(scene, "12._pool", "digits=4-6");
+	expect(scene, "12", 0, 1, "1201");
+	expect(scene, "12", 5, 1, "12001");
+}
+
+/* The search finds exactly the numbers whose state is available, even if it runs out of steps all the time. */
+static void
+available_numbers_find__nested_pools__agrees_with_number_state(void **state)
+{
+	struct scene *scene = *state;
+
+	struct available_numbers_query query = {
+		.prefix = tn("1"), .count = 1, .steps_max = 1
+	};
+	struct available_numbers found;
+	struct number_state number;
+	struct reason reason;
+	struct arena work;
+	bool is_found[14000] = { false };
+	char digits[TN_DIGITS_MAX + 1];
+
+	put(scene, "12._pool", "digits=4");
+	put(scene, "121._pool", "pool=closed");
+	put_pool(scene, "1213._pool", "digits=5");
+	put_pool(scene, "122._pool", "digits=5");
+	put(scene, "126._pool", "aging=3");
+	put_pool(scene, "139._pool", "digits=4");
+	put(scene, "*.3.2.1", "ocn=1510");
+	put(scene, "*.4.2.1", "reserved=Later");
+	put(scene, "1.5.2.1", "ocn=1510");
+	scene_add_txt(scene, "*.2.5.2.1", "digits=4");
+	put(scene, "*.2.5.2.1", "ocn=1510");
+	arena_init(&work);
+	while (available_numbers_find(&found, &scene->arena, &work,
+		   &scene->fake.view, &query, &reason) == OK) {
+		(void)tn_digits(digits, found.last);
+		is_found[atoi(digits) % 14000] = found.n > 0;
+		query.after = found.last;
+	}
+	arena_fini(&work);
+	struct number_reader *reader = number_reader_make(&scene->arena,
+	    &scene->fake.view);
+	for (unsigned i = 1; i < 14000; i++) {
+		snprintf(digits, sizeof digits, "%u", i);
+		assert_int_equal(number_state_find(&number, reader,
+				     (struct subject){ .tn = tn(digits) }),
+		    OK);
+		if (is_found[i] != (number.status == NUMBER_AVAILABLE))
+			fail_msg("%u is %s", i,
+			    number_status_name(number.status));
+	}
+	assert_true(is_found[12130] && !is_found[1210]);
+}
+
+/* Its allocation gives the length. Numbers with a PIN or an order are in use, and so are the blocks around them. */
+static void
+available_numbers_find__own_block__nothing_in_use(void **state)
+{
+	struct scene *scene = *state;
+
+	struct available_numbers_query query = {
+		.prefix = tn("131"), .count = 1, .holder = "1510"
+	};
+
+	scene_add_txt(scene, "*.1.3.1", "digits=5");
+	put(scene, "*.1.3.1", "ocn=1510");
+	scene_add_txt(scene, "*.2.3.1", "digits=3");
+	scene_set_pin(scene, "3.1.1.3.1", 7);
+	put(scene, "*.2.3.1", "ocn=1510");
+	scene_as(scene, "5678");
+	scene_add_txt(scene, "_port", "order");
+	put(scene, "0.0.1.3.1", "ocn=5678");
+	(void)expect_of(scene, query, "13101");
+	query.size = 10;
+	(void)expect_of(scene, query, "1312");
+	query.size = 1;
+	query.prefix = tn("132");
+	(void)expect_of(scene, query, "132");
+}
+
 int
 main(void)
 {
@@ -430,17 +466,19 @@ main(void)
 		TEST(available_numbers_find__shorter_number_held__passed),
 		TEST(available_numbers_find__delegated__passed),
 		TEST(available_numbers_find__pools__at_around_below),
-		TEST(available_numbers_find__digits_not_given__as_in_the_pool),
 		TEST(available_numbers_find__pool_says_16_digits__ignored),
-		TEST(available_numbers_find__empty_pool__length_of_neighbors),
 		TEST(available_numbers_find__full__said),
-		TEST(available_numbers_find__steps_used_up__resumed),
 		TEST(available_numbers_find__pattern__whole_prefix),
 		TEST(available_numbers_find__size__empty_blocks),
 		TEST(available_numbers_find__own_block__unused),
 		TEST(available_numbers_find__15_digits__found),
 		TEST(available_numbers_find__out_of_range__refused),
 		TEST(available_numbers_find__view_fails__its_status),
+		TEST(
+		    available_numbers_find__digits_not_given__least_of_the_pool),
+		TEST(
+		    available_numbers_find__nested_pools__agrees_with_number_state),
+		TEST(available_numbers_find__own_block__nothing_in_use),
 	};
 #undef TEST
 

@@ -129,6 +129,17 @@ release__below_a_delegation__refused(void **state)
 	expect(scene, NOERROR);
 }
 
+/* The API and the port list could not follow it. */
+static void
+dname__even_forced__refused(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_force(scene);
+	scene_add(scene, "9.1", TYPE_DNAME, scene_name(scene, "8.1"));
+	scene_expect(scene, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
+}
+
 int
 main(void)
 {
@@ -138,6 +149,7 @@ main(void)
 		CASE(delegate__one_message__net_effect),
 		CASE(delegated__inside_a_block__holder_refused),
 		CASE(release__below_a_delegation__refused),
+		CASE(dname__even_forced__refused),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -100,7 +100,7 @@ number__life__told_to_both(void **state)
 
 	scene_as(scene, "5678");
 	scene_add_txt(scene, "7.2.1", "status=released");
-	expect(scene, "released 127 from=5678 to=1510");
+	expect(scene, "released 127 from=5678");
 }
 
 /* Only the rules know who loses a number that had no records of its own. */
@@ -110,7 +110,7 @@ number__ported_out_of_block__block_holder_is_from(void **state)
 	struct scene *scene = *state;
 
 	scene_set_pin(scene, "1.5.2.1", 9);
-	expect(scene, "pin-set 1251");
+	expect(scene, "allocated 1251 to=1510; pin-set 1251");
 	scene_as(scene, "5678");
 	scene_pin(scene, "1.5.2.1", true);
 	scene_add_txt(scene, "1.5.2.1", "ocn=5678");
@@ -140,6 +140,7 @@ block__allocated__its_prefix_is_told(void **state)
 {
 	struct scene *scene = *state;
 
+	scene_as_authority(scene);
 	scene_add_txt(scene, "*.8.2.1", "ocn=1510");
 	expect(scene, "allocated 128* to=1510");
 	scene_add_txt(scene, "*.8.2.1", "cnam=ALL");
@@ -247,6 +248,8 @@ verify__events_differ__fault(void **state)
 		{ { ported, wrong }, 2, true },
 		{ { ported }, 0, false },
 		{ { wrong }, 1, false },
+		{ { { EVENT_RENAMED, tn, .from = "1510", .to = "5678" } }, 1,
+		    false },
 		{ { ported, ported }, 2, false },
 		{ { { EVENT_PORTED, tn, .from = "9999", .to = "5678" } }, 1,
 		    false },
@@ -383,7 +386,6 @@ lock__removed_by_limited_key__refused(void **state)
 	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 }
 
-/* The lock was the first record of a number in a block. */
 static void
 lock__undone_by_limited_key__refused(void **state)
 {
@@ -399,8 +401,7 @@ lock__undone_by_limited_key__refused(void **state)
 	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "_undo.1.5.2.1", "last");
-	expect(scene,
-	    "released 1251 from=1510 to=1510; unlocked 1251 lock=port");
+	expect(scene, "unlocked 1251 lock=port");
 }
 
 /* An event names its actor. Only the authority appears as "authority". */
@@ -430,6 +431,67 @@ actor__any__named(void **state)
 	}
 }
 
+static void
+block__other_carrier__transferred_without_its_assignments(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_add_txt(scene, "1.5.2.1", "cnam=STAYS");
+	scene_done(scene);
+	scene_as_authority(scene);
+	scene_add_txt(scene, "*.5.2.1", "ocn=5678");
+	expect(scene, "transferred 125* from=1510 to=5678");
+}
+
+static void
+merger__done_and_undone__renamed(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_as_authority(scene);
+	scene_add_txt(scene, "1510._ocn", "successor=5678");
+	scene_done(scene);
+	scene_add_txt(scene, "3.2.1", "ocn=5678");
+	scene_add_txt(scene, "*.5.2.1", "ocn=5678");
+	expect(scene,
+	    "renamed 123 from=1510 to=5678; "
+	    "renamed 125* from=1510 to=5678");
+	scene_add_txt(scene, "_undo", scene_action(scene, scene->n_slots));
+	expect(scene,
+	    "renamed 123 from=5678 to=1510; "
+	    "renamed 125* from=5678 to=1510");
+	assert_true(scene_has_pin(scene, "3.2.1"));
+}
+
+/* With a shorter length, a block takes the number that is its prefix from the block around it. Only its numbering record changes. */
+static void
+verify__lengths_take_a_number__loser_is_told(void **state)
+{
+	struct scene *scene = *state;
+
+	struct history_event event = { EVENT_CHANGED, tn_at(scene, "1.5.2.1"),
+		.is_block = true, .has_prefix = true, .to = "5678",
+		.detail = blob_of_text("digits") };
+	const struct blob owner = scene_owner(scene, "*.1.5.2.1");
+
+	scene_as_authority(scene);
+	scene_add_txt(scene, "*.1.5.2.1", "ocn=5678");
+	scene_add_txt(scene, "*.1.5.2.1", "digits=5");
+	scene_done(scene);
+	const struct node before = fake_view_get(&scene->fake, owner);
+	scene_add_txt(scene, "*.1.5.2.1", "digits=4-5");
+	expect(scene, "changed 1251* what=digits");
+	fake_view_put(&scene->fake, owner, &before);
+	struct transaction transaction = scene->out.transaction;
+	for (size_t n = 0; n < 2; n++) {
+		transaction.events = events_encode(&scene->arena, &event, n);
+		assert_non_null(verify(scene, &transaction, 1));
+	}
+	strcpy(event.from, "1510");
+	transaction.events = events_encode(&scene->arena, &event, 1);
+	assert_null(verify(scene, &transaction, 1));
+}
+
 int
 main(void)
 {
@@ -453,6 +515,9 @@ main(void)
 		TEST(lock__removed_by_limited_key__refused),
 		TEST(lock__undone_by_limited_key__refused),
 		TEST(actor__any__named),
+		TEST(block__other_carrier__transferred_without_its_assignments),
+		TEST(merger__done_and_undone__renamed),
+		TEST(verify__lengths_take_a_number__loser_is_told),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

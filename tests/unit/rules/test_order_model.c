@@ -26,8 +26,10 @@
 	for (struct order *o = model.orders; o < model.orders + NAMES; o++)    \
 		if (o->names != 0)
 
-enum { GAMES = 20, STEPS = 500, PENDING_MAX = 102, LOG_TEXT = 256 };
-enum { NAMES = 8, ALL = 0xff, BLOCK = 5, INSIDE = 0xc0 };
+enum { GAMES = 20, STEPS = 500, PENDING_MAX = 3, LOG_TEXT = 256 };
+enum { NAMES = 8, ALL = 0xff, INSIDE = 0xe0 };
+
+static const char block[] = "*.5.2.1"; /* around the numbers INSIDE */
 
 /* Actors. The first four are carriers, and HEIR is the successor of OLD. */
 enum { OLD = 2, HEIR, CARRIERS, AUTHORITY = CARRIERS, SUBSCRIBER, LEADER };
@@ -35,23 +37,22 @@ static const char *const ocns[] = { "1000", "1001", "1002", "1003" };
 
 static const struct {
 	const char *owner;
-	unsigned size;
 	unsigned consent_hours;
 	bool has_aging;
 } plan[NAMES] = {
-	{ "1.0.0.2.1", 1, 1, false },
-	{ "1.0.0.3.1", 1, 2, true },
-	{ "2.0.0.3.1", 1, 2, true },
-	{ "1.0.0.4.1", 1, 0, true },
-	{ "*.6.2.1", 100, 1, false },
-	[BLOCK] = { "*.5.2.1", 100, 1, false },
-	{ "1.0.5.2.1", 1, 1, false },
-	{ "2.0.5.2.1", 1, 1, false },
+	{ "1.0.0.2.1", 1, false },
+	{ "1.0.0.3.1", 2, true },
+	{ "2.0.0.3.1", 2, true },
+	{ "1.0.0.4.1", 0, true },
+	{ "2.0.0.2.1", 1, false },
+	{ "0.0.5.2.1", 1, false },
+	{ "1.0.5.2.1", 1, false },
+	{ "2.0.5.2.1", 1, false },
 };
 
 struct name {
 	unsigned holder; /* the last one, while it ages */
-	bool ages, is_locked, is_frozen, has_pin;
+	bool is_assigned, ages, is_locked, is_frozen, has_pin;
 	uint64_t code, code_until_ms; /* the latter is 0 once it is void */
 	unsigned code_maker;
 	size_t port_slot; /* of its last change, if that can be undone */
@@ -104,8 +105,9 @@ report(const struct order *o, enum event_kind kind, const char *detail,
 {
 	EACH_NAME(i, o->names)
 		log_event(model.events[i], kind, scene_action(scene, o->slot),
-		    ocns[o->from], ocns[o->to], blob_of_text(detail),
-		    is_obstructed);
+		    ocns[kind == EVENT_PORTED ? before.names[i].holder :
+						o->from],
+		    ocns[o->to], blob_of_text(detail), is_obstructed);
 }
 
 static void
@@ -115,39 +117,27 @@ end(struct order *o, enum event_kind kind, const char *why, bool is_obstructed)
 	o->names = 0;
 }
 
-/* The names that an order moves: a block takes its holder's numbers along. */
-static unsigned
-moved(const struct order *o)
+static bool
+is_same_carrier(unsigned a, unsigned b)
 {
-	unsigned set = o->names;
-
-	EACH_NAME(i, (o->names & BIT(BLOCK)) != 0 ? INSIDE : 0)
-		set |= model.names[i].holder == o->from ? BIT(i) : 0;
-	return set;
+	return acts_for(a, b) || acts_for(b, a);
 }
 
 static struct order *
 order_of(unsigned i)
 {
 	EACH_ORDER(o) {
-		if ((moved(o) & BIT(i)) != 0)
+		if ((o->names & BIT(i)) != 0)
 			return o;
 	}
 	return NULL;
 }
 
 static bool
-is_in_own_block(unsigned i)
-{
-	return i > BLOCK && model.names[i].holder == model.names[BLOCK].holder;
-}
-
-static bool
 is_frozen(unsigned i)
 {
 	return model.names[i].is_frozen ||
-	    model.is_frozen[model.names[i].holder] ||
-	    (is_in_own_block(i) && model.names[BLOCK].is_frozen);
+	    model.is_frozen[model.names[i].holder];
 }
 
 /* Why the port of an order would be refused now, or NULL. */
@@ -155,21 +145,17 @@ static const char *
 obstacle(const struct order *o, enum order_proof proof)
 {
 	EACH_NAME(i, o->names) {
-		if (model.names[i].holder != o->from)
+		if (!is_same_carrier(model.names[i].holder, o->from) ||
+		    model.names[i].holder == o->to)
 			return "not-holder";
 	}
-	EACH_NAME(i, proof == ORDER_BY_AUTHORITY ? 0 : moved(o)) {
+	EACH_NAME(i, proof == ORDER_BY_AUTHORITY ? 0 : o->names) {
 		const bool heeds_lock = proof == ORDER_BY_TIMER ||
-		    o->is_from_pin ||
-		    (proof == ORDER_BY_CODE && (o->names & BIT(i)) == 0);
+		    o->is_from_pin;
 		if (is_frozen(i) || model.is_frozen[o->to] ||
 		    (heeds_lock && model.names[i].is_locked &&
 			!model.names[i].ages))
 			return "locked";
-	}
-	EACH_NAME(i, proof == ORDER_BY_SUCCESSOR ? o->names : 0) {
-		if (is_in_own_block(i) && (o->names & BIT(BLOCK)) == 0)
-			return "in-use";
 	}
 	return NULL;
 }
@@ -178,20 +164,17 @@ static void
 port(struct order *o)
 {
 	const char *why = obstacle(o, o->proof);
-	const unsigned set = why == NULL ? moved(o) : 0;
+	const unsigned set = why == NULL ? o->names : 0;
 
 	EACH_NAME(i, set) {
 		struct name *name = &model.names[i];
 		name->port_slot = name->ages ? 0 : scene->n_slots + 1;
 		name->porter = actor;
-		name->previous = o->from;
+		name->previous = name->holder;
 		name->holder = o->to;
-		if (o->proof != ORDER_BY_SUCCESSOR)
-			name->has_pin = false;
-		if (o->proof != ORDER_BY_SUCCESSOR ||
-		    (name->ages && (o->names & BIT(i)) != 0))
-			name->code_until_ms = 0;
-		name->ages &= (o->names & BIT(i)) == 0;
+		name->is_assigned = true;
+		name->has_pin = name->ages = false;
+		name->code_until_ms = 0;
 	}
 	end(o, why == NULL ? EVENT_PORTED : EVENT_PORT_FAILED,
 	    why == NULL ? order_proof_names[o->proof] : why, false);
@@ -219,9 +202,9 @@ static bool
 make_way(const struct order *new, bool has_losers_code)
 {
 	EACH_ORDER(old) {
-		if ((moved(old) & moved(new)) == 0)
+		if ((old->names & new->names) == 0)
 			continue;
-		if (old->from != new->from)
+		if (!is_same_carrier(old->from, new->from))
 			end(old, EVENT_PORT_FAILED, "not-holder", false);
 		else if (new->proof == ORDER_UNPROVEN ||
 		    (old->proof != ORDER_UNPROVEN &&
@@ -231,7 +214,6 @@ make_way(const struct order *new, bool has_losers_code)
 			end(old, EVENT_PORT_CANCELLED, "superseded",
 			    old->to != new->to &&
 				(has_losers_code ||
-				    new->proof == ORDER_BY_SUCCESSOR ||
 				    (new->is_from_pin && old->loser_set_pin)));
 	}
 	return true;
@@ -244,9 +226,30 @@ is_within_limit(unsigned carrier)
 
 	EACH_ORDER(o) {
 		EACH_NAME(i, o->proof == ORDER_UNPROVEN ? o->names : 0)
-			n += o->to == carrier ? plan[i].size : 0;
+			n += o->to == carrier;
 	}
 	return n <= PENDING_MAX;
+}
+
+/* An order to the successor renames at once, and leaves other orders open. */
+static bool
+rename_all(struct order *o)
+{
+	if (!is_ready(o) || obstacle(o, o->proof) != NULL)
+		return false;
+	EACH_NAME(i, o->names) {
+		struct name *name = &model.names[i];
+		if (!name->is_assigned && o->proof != ORDER_BY_AUTHORITY)
+			return false;
+		if (name->ages)
+			name->code_until_ms = 0;
+		name->holder = o->to;
+		name->is_assigned = true;
+		name->ages = false;
+		name->port_slot = 0;
+	}
+	report(o, EVENT_RENAMED, "", false);
+	return true;
 }
 
 /* @return false: the order is refused. */
@@ -257,6 +260,12 @@ place(struct order new, bool has_losers_code)
 	bool has_consent = true;
 	unsigned hours = 0;
 
+	EACH_NAME(i, new.names) {
+		if (model.names[i].holder != new.from)
+			return false;
+	}
+	if (new.from == OLD &&new.to == HEIR &&new.proof >= ORDER_BY_AUTHORITY)
+		return rename_all(&new);
 	if (new.from == new.to || new.due_ms > new.made_ms + 90 * DAY ||
 	    obstacle(&new, new.proof) != NULL ||
 	    !make_way(&new, has_losers_code))
@@ -361,8 +370,9 @@ compare_events(unsigned i)
 		log_event(log, event.kind, action_format(id, &order.id),
 		    event.from, event.to, event.detail, order.is_obstructed);
 		seen_kinds |= BIT(event.kind);
-		seen_proofs |= event.kind == EVENT_PORTED ? BIT(order.proof) :
-							    0;
+		seen_proofs |= order.state == ORDER_COMPLETED ?
+		    BIT(order.proof) :
+		    0;
 	}
 	AGREE(strcmp(log, model.events[i]) == 0, "%s has events %s, not %s",
 	    plan[i].owner, log, model.events[i]);
@@ -381,9 +391,12 @@ compare_name(unsigned i)
 		aging_owner(&saved, owner, value);
 		owner = owner_blob(&saved);
 	}
-	AGREE((stored_value(owner, ATTRIBUTE_OCN, &value) ||
-		  (i > BLOCK &&
-		      stored_value(owner_of(BLOCK), ATTRIBUTE_OCN, &value))) &&
+	if (!name->is_assigned) {
+		AGREE(scene_is_empty(scene, plan[i].owner), "%s is assigned",
+		    plan[i].owner);
+		owner = scene_owner(scene, block);
+	}
+	AGREE(stored_value(owner, ATTRIBUTE_OCN, &value) &&
 		blob_is(value, ocns[name->holder]),
 	    "holder of %s", plan[i].owner);
 	AGREE(ages == name->ages, "aging of %s", plan[i].owner);
@@ -403,10 +416,9 @@ compare_orders(void)
 
 	EACH_ORDER(o) {
 		book.n_open[o->proof != ORDER_UNPROVEN]--;
-		EACH_NAME(i, moved(o))
+		EACH_NAME(i, o->names)
 			AGREE(order_find(&real, &source,
-				  subject_of(owner_of(i)),
-				  blob_of_text(ocns[o->from])) == OK &&
+				  subject_of(owner_of(i)).tn) == OK &&
 				get_u32(real.id.bytes + 4) == o->slot &&
 				real.proof == o->proof &&
 				real.due_ms == o->due_ms,
@@ -643,7 +655,8 @@ play_secret(unsigned i)
 	become_mostly(name->holder, i);
 	bool is_allowed = may_edit(i, !name->ages);
 	name->port_slot = 0;
-	if (plan[i].size > 1 || roll(3) == 0) {
+	name->is_assigned = true;
+	if (roll(3) == 0) {
 		trace(plan[i].owner, "new code");
 		name->code = scene->n_slots;
 		name->code_maker = actor;
@@ -670,9 +683,10 @@ play_lock(unsigned i)
 {
 	struct name *name = &model.names[i];
 
-	if (name->ages || plan[i].size > 1)
+	if (name->ages)
 		return;
 	name->port_slot = 0;
+	name->is_assigned = true;
 	name->is_locked = !name->is_locked;
 	become(AUTHORITY);
 	if (name->is_locked && name->has_pin) {
@@ -699,6 +713,7 @@ play_freeze(unsigned i)
 	} else {
 		if (freezes && name->code_maker == SUBSCRIBER)
 			name->code_until_ms = 0;
+		name->is_assigned |= freezes;
 		name->is_frozen = freezes;
 		name->port_slot = 0;
 		put(plan[i].owner, "lock=all", freezes);
@@ -723,13 +738,13 @@ play_release(unsigned i)
 		put(plan[i].owner, text, false);
 		submit(memcmp(date.data, rfc3339_format(now, scene->now_ms),
 			   date.len) <= 0);
-	} else if (i != BLOCK &&
-	    (name->ages || is_ordered || plan[i].has_aging)) {
+	} else if (name->ages || is_ordered || plan[i].has_aging) {
 		become(name->holder);
 		put(plan[i].owner,
 		    name->ages ? "status=reinstated" : "status=released", true);
 		if (name->ages)
 			name->code_until_ms = 0;
+		name->is_assigned = true;
 		name->ages = !name->ages;
 		name->port_slot = 0;
 		submit(may_edit(i, true));
@@ -742,7 +757,7 @@ play_undo(unsigned i)
 {
 	struct name *name = &model.names[i];
 
-	if (name->port_slot == 0 || i >= BLOCK || name->has_pin)
+	if (name->port_slot == 0 || (INSIDE & BIT(i)) != 0 || name->has_pin)
 		return;
 	become(name->porter == name->holder && order_of(i) != NULL &&
 		    roll(2) == 0 ?
@@ -754,6 +769,24 @@ play_undo(unsigned i)
 	name->code_until_ms = 0;
 	name->port_slot = 0;
 	submit(actor == AUTHORITY);
+}
+
+/* A transfer takes only the numbers that are not in use. */
+static void
+play_transfer(unsigned n)
+{
+	const unsigned to = n % CARRIERS;
+
+	become(AUTHORITY);
+	put(block, join("ocn=", ocns[to]), true);
+	EACH_NAME(i, INSIDE) {
+		struct name *name = &model.names[i];
+		if (order_of(i) != NULL && !is_same_carrier(name->holder, to))
+			name->is_assigned = true;
+		if (!name->is_assigned)
+			name->holder = to;
+	}
+	submit(true);
 }
 
 /* The slot of an order with a stored timer that has run out, or 0. */
@@ -833,9 +866,12 @@ begin_game(void)
 	for (size_t i = 0; i < sizeof records / sizeof records[0]; i++)
 		put(records[i][0], records[i][1], true);
 	for (unsigned i = 0; i < CARRIERS; i++)
-		put(join(ocns[i], "._ocn"), "pending=102", true);
-	EACH_NAME(i, ALL - INSIDE)
+		put(join(ocns[i], "._ocn"), "pending=3", true);
+	EACH_NAME(i, ALL - INSIDE) {
 		put(plan[i].owner, "ocn=1000", true);
+		model.names[i].is_assigned = true;
+	}
+	put(block, "ocn=1000", true);
 	submit(true);
 }
 
@@ -863,7 +899,7 @@ orders__random_steps__as_the_model(void **state)
 	static void (*const plays[])(unsigned) = { play_order, play_order,
 		play_order, play_step, play_step, play_step, play_secret,
 		play_secret, play_theft, play_lock, play_freeze, play_release,
-		play_undo, play_time, play_time };
+		play_undo, play_transfer, play_time, play_time };
 	const char *one = getenv("SEED");
 	const char *last = one != NULL ? one : getenv("GAMES");
 	const uint64_t n = last != NULL ? strtoull(last, NULL, 10) : GAMES;
@@ -878,7 +914,7 @@ orders__random_steps__as_the_model(void **state)
 		end_game();
 	}
 	if (last == NULL) { /* the games reach every step and every proof */
-		assert_int_equal(seen_kinds >> EVENT_PORT_PENDING, 0x7f);
+		assert_int_equal(seen_kinds >> EVENT_PORT_PENDING & 0x7f, 0x7f);
 		assert_int_equal(seen_proofs, BIT(ORDER_PROOFS) - 2);
 	}
 }

@@ -28,6 +28,15 @@ order(struct scene *scene, const char *name)
 	scene_add_txt(scene, name, "ocn=5678");
 }
 
+/* Allocate the block 129* to 1510, with a routing number. */
+static void
+allocate(struct scene *scene, const char *digits)
+{
+	scene_add_txt(scene, "*.9.2.1", "ocn=1510");
+	scene_add_txt(scene, "*.9.2.1", "lrn=+1290");
+	set(scene, NULL, "*.9.2.1", digits);
+}
+
 static void
 decode__encoded__same_but_not_if_cut(void **state)
 {
@@ -108,18 +117,19 @@ due__after_90_days__refused(void **state)
 }
 
 static void
-pending__over_10000__only_if_the_authority_allows(void **state)
+pending__over_the_limit__only_if_the_authority_allows(void **state)
 {
 	struct scene *scene = *state;
 
-	set(scene, NULL, "125._pool", "digits=7");
-	order(scene, "*.5.2.1");
+	set(scene, NULL, "5678._ocn", "pending=2");
+	order(scene, "1.5.2.1");
+	order(scene, "2.5.2.1");
 	scene_done(scene);
 	order(scene, "3.2.1");
 	scene_expect(scene, REFUSED, ERROR_CODE_LIMIT);
-	scene_add_txt(scene, "5678._ocn", "pending=10001");
+	scene_add_txt(scene, "5678._ocn", "pending=3");
 	assert_int_equal(scene_send(scene), REFUSED);
-	set(scene, NULL, "5678._ocn", "pending=10001");
+	set(scene, NULL, "5678._ocn", "pending=3");
 	order(scene, "3.2.1");
 	scene_done(scene);
 }
@@ -130,10 +140,11 @@ order__1000_numbers__ported_but_no_more(void **state)
 	struct scene *scene = *state;
 	char name[32];
 
+	allocate(scene, "digits=6");
 	for (unsigned n = 1001; n >= 1000; n--) {
 		order(scene, "3.2.1");
 		for (unsigned i = 0; i < n - 1; i++) {
-			snprintf(name, sizeof name, "%u.%u.%u.5.2.1", i % 10,
+			snprintf(name, sizeof name, "%u.%u.%u.9.2.1", i % 10,
 			    i / 10 % 10, i / 100);
 			scene_add_txt(scene, name, "ocn=5678");
 			scene_add(scene, name, TYPE_NAPTR,
@@ -216,41 +227,6 @@ order__id_of_an_open_one__refused(void **state)
 	order(scene, "3.2.1");
 	scene_done(scene);
 	order(scene, "1.5.2.1");
-	scene_expect(scene, REFUSED, ERROR_CODE_ORDER_OPEN);
-}
-
-/* The number would have no holder, so the order would fail. */
-static void
-release__block_around_ordered_number__refused(void **state)
-{
-	struct scene *scene = *state;
-
-	set(scene, NULL, "125._pool", "digits=4");
-	for (int with_block = 0; with_block < 2; with_block++) {
-		order(scene, "1.5.2.1");
-		if (with_block)
-			order(scene, "*.5.2.1");
-		scene_done(scene);
-		scene_as(scene, "1510");
-		scene_add_txt(scene, "*.5.2.1", "status=released");
-		scene_expect(scene, REFUSED, ERROR_CODE_ORDER_OPEN);
-		set(scene, "5678", "_port.1.5.2.1", "cancel");
-	}
-}
-
-/* A smaller block does not age: it would return to its donor at once. */
-static void
-release__ordered_inner_block_with_donor__refused(void **state)
-{
-	struct scene *scene = *state;
-
-	set(scene, NULL, "125._pool", "digits=6");
-	scene_add_txt(scene, "*.1.5.2.1", "ocn=1510");
-	set(scene, NULL, "*.1.5.2.1", "donor=9999");
-	order(scene, "*.1.5.2.1");
-	scene_done(scene);
-	scene_as(scene, "1510");
-	scene_add_txt(scene, "*.1.5.2.1", "status=released");
 	scene_expect(scene, REFUSED, ERROR_CODE_ORDER_OPEN);
 }
 
@@ -357,6 +333,97 @@ steps__damaged_records__valid_transactions(void **state)
 	}
 }
 
+static void
+order__block_or_extension__refused(void **state)
+{
+	struct scene *scene = *state;
+
+	allocate(scene, "digits=4-6");
+	order(scene, "*.9.2.1");
+	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
+	set(scene, "1510", "1.9.2.1", "cnam=COMPANY");
+	order(scene, "0.1.9.2.1");
+	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
+}
+
+/* It stays with the losing carrier, and keeps its route until the port. */
+static void
+ordered_number__block_leaves__order_completes(void **state)
+{
+	struct scene *scene = *state;
+
+	static const char *const ways[] = { "ocn=9999", "ocn=5678",
+		"status=released", "status=returned" };
+	char name[] = "_port.0.9.2.1";
+	const char *number = name + 6;
+
+	for (size_t i = 0; i < 4; i++, name[6]++) {
+		allocate(scene, "digits=4");
+		order(scene, number);
+		scene_done(scene);
+		set(scene, NULL, "*.9.2.1", ways[i]);
+		assert_true(scene_has_txt(scene, number, "ocn=1510"));
+		assert_true(scene_has_txt(scene, number, "lrn=+1290"));
+		set(scene, "1510", name, "approve");
+		assert_true(scene_has_txt(scene, number, "ocn=5678"));
+	}
+}
+
+/* Its holder may still edit it for the present subscriber. */
+static void
+ordered_number__allocated_again__refused(void **state)
+{
+	struct scene *scene = *state;
+
+	order(scene, "1.5.2.1");
+	scene_done(scene);
+	scene_as(scene, "1510");
+	scene_prereq(scene, "1.5.2.1", CLASS_NONE, TYPE_ANY, none);
+	scene_add_txt(scene, "1.5.2.1", "cnam=NEW");
+	scene_expect(scene, YXDOMAIN, ERROR_CODE_PREREQ_NAME_IN_USE);
+	set(scene, "1510", "1.5.2.1", "cnam=OLD");
+}
+
+/* The losing carrier could make the port fail that way. */
+static void
+ordered_number__name_above_or_below__refused(void **state)
+{
+	struct scene *scene = *state;
+
+	static const char *const names[] = { "1.9.2.1", "3.2.1.9.2.1",
+		"*.2.1.9.2.1" };
+
+	allocate(scene, "digits=4-6");
+	order(scene, "2.1.9.2.1");
+	scene_done(scene);
+	order(scene, names[0]);
+	scene_expect(scene, REFUSED, ERROR_CODE_ORDER_OPEN);
+	scene_as(scene, "1510");
+	for (size_t i = 0; i < 3; i++) {
+		scene_add_txt(scene, names[i], "cnam=NEW");
+		scene_expect(scene, REFUSED, ERROR_CODE_ORDER_OPEN);
+	}
+}
+
+static void
+order__both_carriers_merge__successors_complete_it(void **state)
+{
+	struct scene *scene = *state;
+
+	order(scene, "3.2.1");
+	order(scene, "1.5.2.1");
+	set(scene, "5678", "_port", "activation=manual");
+	set(scene, NULL, "1510._ocn", "successor=8888");
+	set(scene, NULL, "5678._ocn", "successor=9999");
+	set(scene, "8888", "*.5.2.1", "ocn=8888");
+	set(scene, NULL, "3.2.1", "ocn=8888");
+	assert_true(scene_is_empty(scene, "1.5.2.1"));
+	set(scene, "8888", "_port.3.2.1", "approve");
+	set(scene, "9999", "_port.3.2.1", "activate");
+	assert_true(scene_has_txt(scene, "3.2.1", "ocn=5678"));
+	assert_true(scene_has_txt(scene, "1.5.2.1", "ocn=5678"));
+}
+
 int
 main(void)
 {
@@ -367,16 +434,19 @@ main(void)
 		TEST(timer_owner__later__sorts_behind),
 		TEST(order__malformed_or_more_than_a_port__refused),
 		TEST(due__after_90_days__refused),
-		TEST(pending__over_10000__only_if_the_authority_allows),
+		TEST(pending__over_the_limit__only_if_the_authority_allows),
 		TEST(order__1000_numbers__ported_but_no_more),
 		TEST(port__no_route__defaults_or_warning),
 		TEST(order__subscribers_code_then_new_pin__cancelled),
 		TEST(order__of_others__not_revealed),
 		TEST(order__id_of_an_open_one__refused),
-		TEST(release__block_around_ordered_number__refused),
-		TEST(release__ordered_inner_block_with_donor__refused),
 		TEST(undo__by_losing_carrier__order_completes),
 		TEST(steps__damaged_records__valid_transactions),
+		TEST(order__block_or_extension__refused),
+		TEST(ordered_number__block_leaves__order_completes),
+		TEST(ordered_number__allocated_again__refused),
+		TEST(ordered_number__name_above_or_below__refused),
+		TEST(order__both_carriers_merge__successors_complete_it),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -282,10 +282,8 @@ undo__number_in_block__stays_reachable(void **state)
 	undo(scene, "_undo.7.5.2.1", scene->n_slots);
 	scene_done(scene);
 	assert_true(scene_is_empty(scene, "7.5.2.1"));
-	scene_set_pin(scene, "7.5.2.1", 3);
-	scene_done(scene);
-	scene_as(scene, "5678");
-	scene_pin(scene, "7.5.2.1", true);
+	scene_as_authority(scene);
+	scene_force(scene);
 	set(scene, "7.5.2.1", "ocn=5678");
 	scene_as_authority(scene);
 	undo(scene, "_undo.7.5.2.1", scene->n_slots);
@@ -472,6 +470,113 @@ undo__last__name_below_number(void **state)
 	assert_false(scene_has_txt(scene, "host.3.2.1", "text"));
 }
 
+/* Force a change as the authority. @return its slot. */
+static size_t
+force(struct scene *scene, const char *name, const char *text)
+{
+	scene_as_authority(scene);
+	scene_force(scene);
+	set(scene, name, text);
+	return scene->n_slots;
+}
+
+/* Allocate the block 129* to 1510. Its numbers can have extensions. */
+static void
+allocate(struct scene *scene)
+{
+	scene_add_txt(scene, "*.9.2.1", "ocn=1510");
+	scene_add_txt(scene, "*.9.2.1", "lrn=+1290");
+	(void)force(scene, "*.9.2.1", "digits=4-5");
+}
+
+/* Also if the number has had to keep its default route since. */
+static void
+undo__port_after_block_moved__earlier_holder(void **state)
+{
+	struct scene *scene = *state;
+
+	static const char *const ways[] = { "ocn=9999", "ocn=5678",
+		"status=returned", "status=released" };
+	char name[] = "0.9.2.1";
+
+	(void)force(scene, "5678._ocn", "port-lrn=+1260");
+	for (size_t i = 0; i < 4; i++, name[0]++) {
+		allocate(scene);
+		const size_t slot = force(scene, name, "ocn=5678");
+		(void)force(scene, "*.9.2.1", ways[i]);
+		set(scene, "_undo", scene_action(scene, slot));
+		assert_true(scene_has_txt(scene, name, "ocn=1510"));
+	}
+}
+
+static void
+undo__transfer__later_assignments_stay(void **state)
+{
+	struct scene *scene = *state;
+
+	allocate(scene);
+	set(scene, "1.9.2.1", "cnam=OLD");
+	scene_add_txt(scene, "*.9.2.1", "lrn=+1260");
+	(void)force(scene, "*.9.2.1", "ocn=5678");
+	set(scene, "2.9.2.1", "cnam=NEW");
+	set(scene, "_undo.*.9.2.1", "last");
+	assert_true(scene_has_txt(scene, "*.9.2.1", "lrn=+1290"));
+	assert_false(scene_has_txt(scene, "1.9.2.1", "lrn=+1290"));
+	assert_true(scene_has_txt(scene, "2.9.2.1", "ocn=5678"));
+	assert_true(scene_has_txt(scene, "2.9.2.1", "lrn=+1260"));
+}
+
+/* Its numbers would lose their routes, and its sub-block would take numbers. */
+static void
+undo__transferred_block_changed_since__inside_stays_too(void **state)
+{
+	struct scene *scene = *state;
+
+	allocate(scene);
+	set(scene, "1.9.2.1", "cnam=OLD");
+	set(scene, "*.2.9.2.1", "lrn=+1291");
+	const size_t slot = force(scene, "*.9.2.1", "ocn=5678");
+	set(scene, "*.9.2.1", "lrn=+1260");
+	set(scene, "_undo", scene_action(scene, slot));
+	assert_int_equal(scene->out.undone[UNDO_REFUSED], 3);
+	assert_int_equal(scene->out.transaction.n_changes, 0);
+}
+
+static void
+undo__port__newer_extensions_go_back_too(void **state)
+{
+	struct scene *scene = *state;
+
+	allocate(scene);
+	set(scene, "1.9.2.1", "cnam=COMPANY");
+	scene_add_txt(scene, "2.9.2.1", "ocn=5678");
+	const size_t slot = force(scene, "1.9.2.1", "ocn=5678");
+	set(scene, "0.1.9.2.1", "lrn=+1260");
+	set(scene, "0.2.9.2.1", "lrn=+1260");
+	set(scene, "_undo", scene_action(scene, slot));
+	assert_true(scene_has_txt(scene, "0.1.9.2.1", "ocn=1510"));
+	assert_false(scene_has_txt(scene, "0.1.9.2.1", "lrn=+1260"));
+	assert_true(scene_is_empty(scene, "0.2.9.2.1"));
+}
+
+/* The records that are saved during aging include the numbering record. */
+static void
+undo__reinstated_block__keeps_its_lengths(void **state)
+{
+	struct scene *scene = *state;
+
+	const struct blob owner = scene_owner(scene, "*.9.2.1");
+
+	allocate(scene);
+	const struct node before = fake_view_get(&scene->fake, owner);
+	(void)force(scene, "*.9.2.1", "status=released");
+	set(scene, "*.9.2.1", "status=reinstated");
+	set(scene, "_undo.*.9.2.1", "last");
+	set(scene, "*.9.2.1", "status=reinstated");
+	assert_true(blob_equal(fake_view_get(&scene->fake, owner).rrsets,
+	    before.rrsets));
+}
+
 int
 main(void)
 {
@@ -501,6 +606,11 @@ main(void)
 		TEST(undo__many_lines_for_a_large_slot__refused),
 		TEST(undo__slot_is_corrupt__refused),
 		TEST(undo__slots_do_not_fit__refused),
+		TEST(undo__port_after_block_moved__earlier_holder),
+		TEST(undo__transfer__later_assignments_stay),
+		TEST(undo__transferred_block_changed_since__inside_stays_too),
+		TEST(undo__port__newer_extensions_go_back_too),
+		TEST(undo__reinstated_block__keeps_its_lengths),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);
