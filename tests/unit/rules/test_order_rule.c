@@ -159,7 +159,7 @@ order__1000_numbers__ported_but_no_more(void **state)
 	assert_true(scene_has_txt(scene, name, "ocn=5678"));
 }
 
-/* The defaults are those at the time of the port. */
+/* A routing number in the order overrides only the default routing number. */
 static void
 port__no_route__defaults_or_warning(void **state)
 {
@@ -178,7 +178,7 @@ port__no_route__defaults_or_warning(void **state)
 	set(scene, "1510", "_port.1.5.2.1", "approve");
 	assert_true(scene_has_txt(scene, "1.5.2.1", "lrn=+12015551111"));
 	assert_int_equal(scene_count(scene, "3.2.1", TYPE_NAPTR),
-	    scene_count(scene, "1.5.2.1", TYPE_NAPTR) + 1);
+	    scene_count(scene, "1.5.2.1", TYPE_NAPTR));
 }
 
 /* This is how the victim stops a thief who has made a code with the PIN. */

@@ -521,7 +521,8 @@ undo__transfer__later_assignments_stay(void **state)
 	set(scene, "2.9.2.1", "cnam=NEW");
 	set(scene, "_undo.*.9.2.1", "last");
 	assert_true(scene_has_txt(scene, "*.9.2.1", "lrn=+1290"));
-	assert_false(scene_has_txt(scene, "1.9.2.1", "lrn=+1290"));
+	set(scene, "*.9.2.1", "lrn=+1291"); /* it is inherited again */
+	assert_true(scene_has_txt(scene, "1.9.2.1", "lrn=+1291"));
 	assert_true(scene_has_txt(scene, "2.9.2.1", "ocn=5678"));
 	assert_true(scene_has_txt(scene, "2.9.2.1", "lrn=+1260"));
 }
