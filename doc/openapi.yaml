@@ -329,13 +329,13 @@ paths:
       responses:
         "200": {description: Without the codes themselves, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/PortCode"}}, next: {type: string}}}}}}
         default: {$ref: "#/components/responses/Problem"}
-  /v1/port-codes/{number}:
+  /v1/port-codes/{numbers}:
     parameters: [{$ref: "#/components/parameters/country"}]
     delete:
       operationId: cancelPortCode
-      summary: Cancel the open code of a number or block
+      summary: Cancel the open codes of a number or range
       description: By anybody who may make one there, whoever made it.
-      parameters: [{$ref: "#/components/parameters/number"}, {$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}]
+      parameters: [{name: numbers, in: path, required: true, description: "A number, or a range or block of at most 1,000", schema: {type: string}}, {$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}]
       responses:
         "204": {description: There is no code now}
         default: {$ref: "#/components/responses/Problem"}
@@ -595,7 +595,7 @@ paths:
     patch:
       operationId: updatePool
       summary: Create or change a pool
-      description: By the authority. A merge patch (RFC 7396). To close a prefix that is in no pool is 404, unless the call gives another member.
+      description: By the authority. A merge patch (RFC 7396). To close a prefix that is neither a pool nor in an open one is 404, unless the call gives another member.
       parameters: [{name: prefix, in: path, required: true, schema: {type: string}}, {$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Pool"}}}}
       responses:
@@ -1246,7 +1246,7 @@ components:
       type: object
       properties:
         prefix: {type: string, readOnly: true}
-        open: {type: boolean, description: "The innermost pool decides. Without it, a new pool is as open or closed as the one around it, and open if there is none"}
+        open: {type: boolean, description: "The innermost pool decides. Without it, a new pool is as open or closed as the one around it. If there is none, it is open only if the call gives `digits`"}
         digits: {type: string, description: "`11` or `10-13`. Without it a pool has the length of the pool around it, or takes that of its country if that has only one, and is refused otherwise"}
         example: {type: string, readOnly: true, description: Shows how its numbers are grouped, examples: ["+44 20 7946 2222"]}
         block_digits: {type: integer, description: The shortest prefix of a carrier's block}

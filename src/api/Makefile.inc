@@ -64,10 +64,14 @@ src_libapi_a_SOURCES = \
 	src/api/history_values.c \
 	src/api/imports.c \
 	src/api/keys.c \
+	src/api/lost_routes.c \
+	src/api/lost_routes.h \
 	src/api/members.c \
+	src/api/merger.c \
 	src/api/metrics.c \
 	src/api/metrics.def \
 	src/api/metrics.h \
+	src/api/number_allocation.c \
 	src/api/number_changes.c \
 	src/api/number_csv.c \
 	src/api/number_csv.h \
@@ -79,6 +83,7 @@ src_libapi_a_SOURCES = \
 	src/api/number_lookup.h \
 	src/api/number_scan.c \
 	src/api/number_scan.h \
+	src/api/number_selection.c \
 	src/api/number_values.c \
 	src/api/past_holders.c \
 	src/api/plan.c \

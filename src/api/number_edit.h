@@ -10,10 +10,7 @@
 #include "api/http/call.h"
 #include "model/event.h"
 
-enum {
-	EDIT_NUMBERS_MAX = 1000,
-	EDIT_RECORDS_MAX = 128, /* for each number */
-};
+enum { EDIT_RECORDS_MAX = 128 }; /* for each number */
 
 struct edit_record {
 	struct edit_record *next;
@@ -24,7 +21,7 @@ struct edit_record {
 	uint16_t rclass;
 	uint32_t ttl;
 	struct blob rdata;
-	bool is_random_pin; /* its rdata differs for each number */
+	bool is_random_pin; /* its rdata differs for each range */
 	bool skips_blocks;
 	const char *field; /* a JSON pointer, or NULL */
 };
@@ -33,12 +30,14 @@ struct number_edit {
 	struct http_call *call;
 	struct subject *subjects;
 	size_t n_subjects;
+	/* by index: it is in the same range as the subject before it */
+	bool continues_range[RANGE_NUMBERS_MAX];
 	struct edit_record *records;
 	struct edit_record **end; /* the link behind the last record */
 	size_t n_records;
 	size_t n_changes; /* the records that are no prerequisites */
 	uint32_t ttl;     /* of added records */
-	bool creates;     /* it allocates or reserves: ranges are taken whole */
+	bool is_for_port; /* a block stands for its numbers */
 	bool is_forced;
 	bool has_random_pins;
 	/* What it means if a prerequisite about records fails: */
@@ -58,9 +57,6 @@ struct number_edit *edit_create(struct http_call *call);
 const char *edit_read_string(struct number_edit *edit, const json_t *value,
     const char *field);
 
-/* Read the member `numbers`. @return false: the call is refused. */
-bool edit_read_numbers(struct number_edit *edit);
-
 /* Append a copy of a record. @return the copy. */
 struct edit_record *edit_add(struct number_edit *edit,
     struct edit_record record);
@@ -78,6 +74,10 @@ const char *edit_read_ocn(struct number_edit *edit, const char *field,
 /* Append the new holder: that of the member, or else the caller's carrier.
  * @return as edit_read_ocn. */
 const char *edit_add_holder(struct number_edit *edit, const char *field);
+
+/* Make the carrier in the member `from` a prerequisite.
+ * @return as edit_read_ocn. */
+const char *edit_add_from(struct number_edit *edit);
 
 /* Add the records of all numbers to the call's request.
  * @return false: the call is refused. */
@@ -101,6 +101,19 @@ bool edit_read_events(struct number_edit *edit, struct event_reader *out,
 /* Answer with the members of the schema Changed, and those of `result`, which
  * is consumed. A null `action_id` in it omits that member. */
 void edit_reply(struct number_edit *edit, unsigned status, json_t *result);
+
+/* --- number_selection.c */
+
+/* Read the member `numbers`. @return false: the call is refused. */
+bool edit_read_numbers(struct number_edit *edit);
+
+/* Empty the edit's subjects, and make room for RANGE_NUMBERS_MAX. */
+void edit_select_none(struct number_edit *edit);
+
+/* Then add a block, or each number of a range.
+ * @param field as in http_refuse. @return false: the call is refused. */
+bool edit_select(struct number_edit *edit, struct range range,
+    const char *field);
 
 /* --- number_values.c */
 

@@ -560,9 +560,10 @@ void
 http_get_spelling(struct http_call *call)
 {
 	const char *text = http_parameter(call, "text");
-	struct subject parts[RANGE_PARTS_MAX];
+	char plain[RANGE_TEXT];
+	char first[PHONE_TEXT];
+	char last[PHONE_TEXT] = "";
 	struct range range;
-	size_t n = 0;
 
 	if (text == NULL && http_parameter(call, "numbers") != NULL) {
 		reply_grouped(call, http_parameter(call, "numbers"));
@@ -570,9 +571,21 @@ http_get_spelling(struct http_call *call)
 	}
 	if (!http_read_range(call, text != NULL ? text : "", NULL, &range))
 		return;
-	while (range_next(&range, &parts[n]))
-		n++;
-	http_reply(call, 200, http_describe_numbers(parts, n));
+	range_format(plain, range);
+	spelling_format(first, (struct subject){ range.first, range.is_block });
+	if (range_size(range) > 1)
+		spelling_format(last, (struct subject){ .tn = range.last });
+	if (!http_block_to_range(call, &range))
+		return;
+	json_t *answer = json_pack("{s[s],s[s++]}", "numbers", plain,
+	    "formatted", first, last[0] != '\0' ? ".." : "", last);
+	if (!range.is_block)
+		json_object_update_new(answer,
+		    json_pack("{ss,ss,sI}", "first",
+			tn_format(first, range.first), "last",
+			tn_format(last, range.last), "count",
+			(json_int_t)range_size(range)));
+	http_reply(call, 200, answer);
 }
 
 void

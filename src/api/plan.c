@@ -5,6 +5,7 @@
  */
 #include "api/plan.h"
 
+#include "api/lost_routes.h"
 #include "api/routes.h"
 #include "api/rows.h"
 #include "dns/rdata.h"
@@ -362,6 +363,10 @@ change_member(struct http_call *call, const struct member *member,
 	const struct owner *owner = call->state;
 	bool is_valid = json_is_array(value);
 
+	if (json_is_false(value) && strcmp(member->name, "open") == 0) {
+		change_txt(call, *owner, true, "pool=closed");
+		return true;
+	}
 	if (member->type == JSON_TRUE) {
 		change_txt(call, *owner, json_is_true(value),
 		    member->attribute);
@@ -385,13 +390,6 @@ reply_with_result(struct http_call *call)
 	const char *name;
 	json_t *value;
 
-	if (call->change->answer.error_code ==
-	    ERROR_CODE_PREREQ_RRSET_MISSING) {
-		http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
-		    "there is no pool %s; 'e164ctl pool list' shows them",
-		    call->args[0]);
-		return;
-	}
 	json_t *result = describe_current(call);
 	if (result == NULL)
 		result = json_object();
@@ -475,27 +473,72 @@ supply_digits(struct http_call *call, struct tn prefix)
 	    text);
 }
 
+/*
+ * The innermost pool with any records decides, so its first record could close
+ * it, and the loss of its last could open it. Put its present state into the body.
+ * Only an outermost pool that is created with `digits` is open by default.
+ * @return false: the call is refused.
+ */
+static bool
+supply_open(struct http_call *call, struct tn prefix)
+{
+	const struct owner owner = pool_owner(prefix);
+	const struct blob records = current_records(call, owner);
+	struct number_state state;
+	struct blob value;
+
+	if (json_object_get(call->body, "open") != NULL ||
+	    attribute_in(records, ATTRIBUTE_POOL, &value))
+		return true;
+	if (!http_find_state(call, (struct subject){ prefix, true }, &state))
+		return false;
+	bool is_founded = json_is_string(json_object_get(call->body, "digits"));
+	for (unsigned n = tn_count(prefix); n > 0 && is_founded; n--)
+		is_founded = current_records(call,
+				 pool_owner(tn_prefix(prefix, n)))
+				 .len == 0;
+	json_object_set_new(call->body, "open",
+	    json_boolean(is_founded || tn_count(state.pool) > 0));
+	/* another registrar may just have made the pool */
+	if (records.len == 0)
+		http_change_add(call, SECTION_PREREQ,
+		    (struct request_rr){ .owner = owner_blob(&owner),
+			.type = TYPE_ANY,
+			.rclass = CLASS_NONE });
+	return true;
+}
+
+/* A mistyped prefix must not look like a pool that has been closed.
+ * @return false: the call is refused. */
+static bool
+check_closable(struct http_call *call, struct tn prefix)
+{
+	struct number_state state;
+
+	if (!http_find_state(call, (struct subject){ prefix, true }, &state))
+		return false;
+	return tn_count(state.pool) > 0 ||
+	    current_records(call, pool_owner(prefix)).len > 0 ||
+	    http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
+		"there is no pool %s; 'e164ctl pool list' shows them",
+		call->args[0]);
+}
+
 void
 http_update_pool(struct http_call *call)
 {
+	const bool only_closes = json_object_size(call->body) == 1 &&
+	    json_is_false(json_object_get(call->body, "open"));
 	struct tn prefix;
 
 	if (!http_read_prefix(call, call->args[0], NULL, &prefix))
 		return;
 	const struct owner owner = pool_owner(prefix);
-	const json_t *open = json_object_get(call->body, "open");
 	call->state = arena_copy(&call->arena, &owner, sizeof owner);
-	/* a mistyped prefix must not look like a pool that has been closed */
-	if (json_is_false(open) && json_object_size(call->body) == 1)
-		http_change_add(call, SECTION_PREREQ,
-		    (struct request_rr){ .owner = owner_blob(&owner),
-			.type = TYPE_TXT,
-			.rclass = CLASS_ANY });
-	else if (!supply_digits(call, prefix))
-		return;
-	if (open == NULL && current_records(call, owner).len == 0)
-		json_object_set_new(call->body, "open", json_true());
-	patch(call, pool_members);
+	if (only_closes ?
+		check_closable(call, prefix) :
+		supply_open(call, prefix) && supply_digits(call, prefix))
+		patch(call, pool_members);
 }
 
 void
@@ -538,6 +581,34 @@ change_website(struct http_call *call, const struct owner *owner,
 	return true;
 }
 
+static const char *
+new_default(const struct http_call *call, const char *name)
+{
+	const json_t *value = json_object_get(call->body, name);
+
+	return json_is_null(value) ? "" : json_string_value(value);
+}
+
+/* Count the numbers that depend on a default before it is removed. */
+static void
+remove_defaults(struct http_call *call)
+{
+	const struct image_version *version = http_version_acquire(call);
+	struct warning warning = { .code = WARNING_CODE_NO_ROUTE };
+
+	if (version != NULL)
+		warning.count = lost_routes_count(version, call->args[0],
+		    new_default(call, "port_route"),
+		    new_default(call, "port_lrn"));
+	http_version_release(call);
+	reason_set(&warning.reason,
+	    "numbers of %s that have no route without this default: %llu",
+	    call->args[0], (unsigned long long)warning.count);
+	if (warning.count > 0)
+		http_warn(call, &warning);
+	patch(call, carrier_members);
+}
+
 void
 http_update_carrier(struct http_call *call)
 {
@@ -548,5 +619,10 @@ http_update_carrier(struct http_call *call)
 	    (website != NULL && !change_website(call, owner, website)))
 		return;
 	carrier_create_if_unknown(call, call->args[0]);
-	patch(call, carrier_members);
+	if (call->caller == CALLER_SUBSCRIBER ||
+	    (!json_is_null(json_object_get(call->body, "port_route")) &&
+		!json_is_null(json_object_get(call->body, "port_lrn"))))
+		patch(call, carrier_members);
+	else if (http_bulk_claim(call))
+		http_continue(call, HTTP_LONG, remove_defaults);
 }

@@ -15,6 +15,8 @@ src_libzonefile_a_SOURCES = \
 
 noinst_LIBRARIES += src/libe164ctl.a
 src_libe164ctl_a_SOURCES = \
+	src/e164ctl/answer.c \
+	src/e164ctl/answer.h \
 	src/e164ctl/backup.c \
 	src/e164ctl/backup_dir.c \
 	src/e164ctl/backup_dir.h \
@@ -39,6 +41,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/my.c \
 	src/e164ctl/ns_option.c \
 	src/e164ctl/ns_option.h \
+	src/e164ctl/number_job.c \
+	src/e164ctl/number_job.h \
 	src/e164ctl/number_list.c \
 	src/e164ctl/number_list.h \
 	src/e164ctl/numbers.c \

@@ -1,15 +1,13 @@
 /*
  * The commands that change numbers: allocate, set, unset, lock, unlock,
- * reserve, release, reinstate, port-code and port. The numbers on the command
- * line make one call, so all change or none. With --list each number is a call
- * of its own, and a refusal does not stop the others.
+ * reserve, release, reinstate, transfer, port-code and port. Each turns its command
+ * line into a job (number_job.h).
  */
-#include "e164ctl/number_list.h"
+#include "e164ctl/answer.h"
+#include "e164ctl/number_job.h"
 #include "e164ctl/pin_file.h"
 #include "e164ctl/port_orders.h"
-#include "e164ctl/rest.h"
 #include "e164ctl/table.h"
-#include "e164ctl/terminal.h"
 
 #include "base/sys/clock.h"
 #include "base/sys/file.h"
@@ -19,25 +17,8 @@
 #include <string.h>
 
 enum {
-	COUNT_MAX = 1000,
 	CERTIFICATE_MAX = 16384, /* bytes of PEM */
 	LATE_MS = 60 * 1000,     /* --due may name the present minute */
-};
-
-/* One run of a command. */
-struct job {
-	const struct tool *tool;
-	const char *method;
-	const char *path;
-	const char *done; /* what has happened if it succeeds */
-	/* Prints an answer. NULL: a line for each number says `done`. */
-	void (*print)(const struct job *job, const json_t *answer);
-	struct number_list numbers;
-	char **words; /* the arguments behind the numbers */
-	json_t *query;
-	json_t *body; /* without the numbers */
-	bool is_dry_run;
-	bool is_hopeless; /* further calls would fail as the last one did */
 };
 
 /* --- the command line */
@@ -139,7 +120,8 @@ group_of(struct job *job, const char *name)
 	    strcmp(name, "zip") == 0 || strcmp(name, "contact") == 0 ||
 	    strcmp(name, "coordinates") == 0 ||
 	    (strcmp(name, "location") == 0 &&
-		strchr(job->numbers.items[0].text, '*') == NULL);
+		(job->is_port ||
+		    strchr(job->numbers.items[0].text, '*') == NULL));
 
 	return member_of(values_of(job),
 	    is_private ? "subscriber" : "properties", json_object());
@@ -217,45 +199,6 @@ begin_with_values(struct job *job)
 
 /* --- answers */
 
-/* Print a line from the registrar without its control characters. */
-static void
-print_line(FILE *out, const char *front, const char *text)
-{
-	const struct terminal terminal = terminal_of(out);
-
-	terminal_plain(&terminal, front);
-	fputs(front[0] != '\0' ? " " : "", out);
-	terminal_plain(&terminal, text);
-	putc('\n', out);
-}
-
-/* Print a line for each number. A secret stands alone if the user has named
- * only one number, so that it can go into a file. */
-static void
-print_numbers(const struct job *job, const json_t *answer)
-{
-	const json_t *numbers = json_object_get(answer, "numbers");
-	const json_t *pins = json_object_get(answer, "pins");
-	const bool is_alone = json_array_size(numbers) == 1 &&
-	    !tool_flag(job->tool, "list") && !tool_flag(job->tool, "count");
-	struct reason done;
-
-	reason_set(&done, "%s %s", job->is_dry_run ? "would be" : "is",
-	    job->done);
-	for (size_t i = 0; i < json_array_size(numbers); i++) {
-		const char *plain = rest_text_at(answer, "numbers", i);
-		if (pins != NULL)
-			print_line(stdout, is_alone ? "" : plain,
-			    rest_text(pins, plain));
-		else
-			print_line(stdout,
-			    strchr(plain, '*') != NULL ?
-				plain :
-				rest_text_at(answer, "formatted", i),
-			    done.text);
-	}
-}
-
 /* Look up the number of an answer, if it has only one.
  * @return NULL: there is nothing to say. */
 static json_t *
@@ -271,115 +214,6 @@ look_up(const struct job *job, const json_t *answer)
 	return number;
 }
 
-/* --- calls */
-
-/* Call the API for n numbers of the list. @return the exit code. */
-static int
-call_for(struct job *job, const struct listed_number *first, size_t n)
-{
-	json_t *numbers = json_array();
-	struct rest_call call = { .method = job->method,
-		.path = job->path,
-		.query = json_copy(job->query),
-		.body = json_copy(job->body) };
-
-	for (size_t i = 0; i < n; i++)
-		json_array_append_new(numbers, json_string(first[i].text));
-	if (!tool_flag(job->tool, "count"))
-		json_object_set(call.body, "numbers", numbers);
-	if (first->code[0] != '\0' && strcmp(job->path, "/v1/ports") == 0)
-		json_object_set_new(call.body, "code",
-		    json_string(first->code));
-	if (job->is_dry_run)
-		json_object_set_new(call.query, "dry_run", json_true());
-	const int code = rest_run(job->tool, &call);
-	const json_t *warnings = json_object_get(call.answer, "warnings");
-	if (code == EXIT_NO_QUORUM && !job->is_dry_run)
-		fputs("the change may have been made all the same: check with "
-		      "'e164ctl show' before you repeat it\n",
-		    stderr);
-	if (tool_flag(job->tool, "json")) {
-		if (call.answer != NULL)
-			rest_print(call.answer);
-	} else if (code == EXIT_DONE) {
-		(job->print != NULL ? job->print : print_numbers)(job,
-		    call.answer);
-		for (size_t i = 0; i < json_array_size(warnings); i++) {
-			const json_t *warning = json_array_get(warnings, i);
-			struct reason text;
-			reason_set(&text, "%.440s [%s]",
-			    rest_text(warning, "message"),
-			    rest_text(warning, "code"));
-			print_line(stderr, "warning:", text.text);
-		}
-	}
-	json_decref(call.answer);
-	json_decref(numbers);
-	job->is_hopeless = call.status == 0 || call.status == 401 ||
-	    call.status >= 500;
-	return code;
-}
-
-/* Cancel the port code of each part of a range. @return the exit code. */
-static int
-cancel_codes(struct job *job, const char *text)
-{
-	json_t *parts = NULL;
-	int code = rest_spelling(job->tool, &parts, text);
-	const size_t n = json_array_size(json_object_get(parts, "numbers"));
-
-	for (size_t i = 0; i < n && code == EXIT_DONE; i++)
-		code = rest_json(job->tool, NULL, "DELETE",
-		    json_pack("{sb}", "dry_run", job->is_dry_run), NULL,
-		    "%s/%s", job->path, rest_text_at(parts, "numbers", i));
-	if (code == EXIT_DONE && !tool_flag(job->tool, "json"))
-		print_numbers(job, parts);
-	json_decref(parts);
-	job->is_hopeless = code == EXIT_NOT_RUNNING || code == EXIT_NO_QUORUM;
-	return code;
-}
-
-/* Make the command's calls. @return the exit code. */
-static int
-call_all(struct job *job)
-{
-	const struct number_list *list = &job->numbers;
-	const bool cancels = tool_flag(job->tool, "cancel") &&
-	    strcmp(job->path, "/v1/port-codes") == 0;
-	size_t n_failed = 0;
-	size_t n_tried = 0;
-	int result = EXIT_DONE;
-
-	if (!tool_flag(job->tool, "list") && !cancels)
-		return call_for(job, list->items, list->n);
-	while (n_tried < list->n && !job->is_hopeless) {
-		const int code = cancels ?
-		    cancel_codes(job, list->items[n_tried].text) :
-		    call_for(job, &list->items[n_tried], 1);
-		n_tried++;
-		n_failed += code != EXIT_DONE;
-		result = code != EXIT_DONE ? code : result;
-	}
-	if (n_failed > 0 && list->n > 1)
-		fprintf(stderr,
-		    "e164ctl: %zu of %zu numbers failed; not tried: %zu\n",
-		    n_failed, list->n, list->n - n_tried);
-	return result;
-}
-
-/* Make the calls unless `code` says that the command has failed, and free the
- * job. @return the exit code. */
-static int
-finish(struct job *job, int code)
-{
-	if (code == EXIT_DONE)
-		code = call_all(job);
-	number_list_fini(&job->numbers);
-	json_decref(job->query);
-	json_decref(job->body);
-	return code;
-}
-
 /* --- allocate, set, unset, lock, unlock */
 
 int
@@ -392,16 +226,17 @@ run_allocate(const struct tool *tool)
 
 	int code = begin_with_values(&job);
 	copy_option(&job, "ocn", "carrier");
+	copy_option(&job, "digits", "digits");
 	if (code != EXIT_DONE ||
 	    (!tool_flag(tool, "count") && !tool_flag(tool, "size")))
-		return finish(&job, code);
+		return job_finish(&job, code);
 	if (job.numbers.n > 1 || !tool_flag(tool, "count"))
-		return finish(&job,
+		return job_finish(&job,
 		    tool_usage(tool, "expected one prefix and --count N"));
 	json_object_set_new(job.body, "prefix",
 	    json_string(job.numbers.items[0].text));
-	return finish(&job,
-	    copy_integer(tool, job.body, "count", 1, COUNT_MAX) &&
+	return job_finish(&job,
+	    copy_integer(tool, job.body, "count", 1, RANGE_NUMBERS_MAX) &&
 		    copy_integer(tool, job.body, "size", 1, 10000) ?
 		EXIT_DONE :
 		EXIT_USAGE);
@@ -425,22 +260,21 @@ run_set(const struct tool *tool)
 	if (code == EXIT_DONE && json_object_size(values_of(&job)) == 0)
 		code = tool_usage(tool,
 		    "expected NAME=VALUE, such as cnam=ACME");
-	return finish(&job, code);
+	return job_finish(&job, code);
 }
 
-/* Without a value of its own, a number shows that of its block. */
+/* Without a value of its own, a number shows that of its block or carrier. */
 static void
 print_unset(const struct job *job, const json_t *answer)
 {
 	json_t *number = look_up(job, answer);
 
-	print_numbers(job, answer);
+	job_print_numbers(job, answer);
 	for (char **word = job->words; *word != NULL; word++) {
 		if (json_object_get(json_object_get(number, "properties"),
-			*word) != NULL ||
-		    json_object_get(json_object_get(number, "subscriber"),
 			*word) != NULL)
-			fprintf(stderr, "note: the %s of its block applies\n",
+			fprintf(stderr,
+			    "note: the %s of its block or carrier applies\n",
 			    *word);
 	}
 	json_decref(number);
@@ -465,7 +299,7 @@ run_unset(const struct tool *tool)
 			code = tool_usage(tool,
 			    "'%.100s': expected a name without a value", *word);
 	}
-	return finish(&job, code);
+	return job_finish(&job, code);
 }
 
 static int
@@ -480,7 +314,7 @@ set_lock(const struct tool *tool, bool is_locked)
 	if (code == EXIT_DONE)
 		code = copy_pin(&job, "pin-file", values_of(&job),
 		    "current_pin");
-	return finish(&job, code);
+	return job_finish(&job, code);
 }
 
 int
@@ -510,7 +344,7 @@ run_reserve(const struct tool *tool)
 	    cancels ? "without a reservation of its own" : "reserved");
 	const int code = begin(&job, false);
 	json_object_set_new(values_of(&job), "reserved", value);
-	return finish(&job, code);
+	return job_finish(&job, code);
 }
 
 /* --- release, reinstate */
@@ -532,15 +366,13 @@ print_release(const struct job *job, const json_t *answer)
 		    rest_text(number, "aging_until"));
 	else
 		snprintf(done, sizeof done, "released%s",
-		    strcmp(status, "assigned") != 0 ?
-			"" :
-			json_is_true(json_object_get(number, "stored")) ?
-			", and belongs to its donor again" :
-			", and belongs to its block again");
-	print_numbers(&result, answer);
-	/* `reinstate` would bring back only what it names */
+		    strcmp(status, "allocated") == 0 ?
+			", and belongs to its block again" :
+			"");
+	job_print_numbers(&result, answer);
+	/* a block that does not age cannot be reinstated */
 	if (tool_flag(job->tool, "force") && !job->is_dry_run)
-		print_line(stderr, "to undo it: e164ctl undo",
+		answer_print_line(stderr, "to undo it: e164ctl undo",
 		    rest_text(answer, "action_id"));
 	json_decref(number);
 }
@@ -555,9 +387,8 @@ run_release(const struct tool *tool)
 
 	const int code = begin(&job, false);
 	if (json_object_del(job.query, "force") == 0)
-		json_object_update_new(job.body,
-		    json_pack("{sb,sb}", "force", true, "inside", true));
-	return finish(&job, code);
+		json_object_set_new(job.body, "force", json_true());
+	return job_finish(&job, code);
 }
 
 int
@@ -568,23 +399,42 @@ run_reinstate(const struct tool *tool)
 		.path = "/v1/numbers/reinstate",
 		.done = "reinstated" };
 
-	return finish(&job, begin(&job, false));
+	return job_finish(&job, begin(&job, false));
 }
 
-/* --- port-code, port */
+/* --- transfer, port-code, port */
 
-/* With --list, print the lines that `port --list` reads. */
+int
+run_transfer(const struct tool *tool)
+{
+	struct job job = { .tool = tool,
+		.method = "POST",
+		.path = "/v1/transfers",
+		.done = "transferred" };
+
+	if (!tool_flag(tool, "from") || !tool_flag(tool, "ocn"))
+		return tool_usage(tool,
+		    "expected --from with the present carrier, and --ocn with "
+		    "the new one");
+	const int code = begin_with_values(&job);
+	copy_option(&job, "from", "from");
+	copy_option(&job, "ocn", "ocn");
+	return job_finish(&job, code);
+}
+
+/* If there are several codes, print the lines that `port --list` reads. */
 static void
 print_code(const struct job *job, const json_t *answer)
 {
-	const bool is_list = tool_flag(job->tool, "list");
-	const size_t n = is_list ?
-	    json_array_size(json_object_get(answer, "numbers")) :
-	    1;
+	char text[RANGE_TEXT];
+	struct range run;
 
-	for (size_t i = 0; i < n; i++)
-		print_line(stdout,
-		    is_list ? rest_text_at(answer, "numbers", i) : "",
+	if (!tool_flag(job->tool, "list") && !job->is_split) {
+		answer_print_line(stdout, "", rest_text(answer, "code"));
+		return;
+	}
+	for (size_t at = 0; answer_next_run(answer, &at, &run);)
+		answer_print_line(stdout, range_format(text, run),
 		    rest_text(answer, "code"));
 }
 
@@ -593,8 +443,9 @@ run_port_code(const struct tool *tool)
 {
 	const bool cancels = tool_flag(tool, "cancel");
 	struct job job = { .tool = tool,
-		.method = "POST",
+		.method = cancels ? "DELETE" : "POST",
 		.path = "/v1/port-codes",
+		.is_port = true,
 		.done = cancels ? "without a port code" : "given a port code",
 		.print = cancels || tool_flag(tool, "dry-run") ? NULL :
 								 print_code };
@@ -608,7 +459,7 @@ run_port_code(const struct tool *tool)
 	if (code == EXIT_DONE &&
 	    !copy_integer(tool, job.body, "hours", 1, CODE_TTL_MAX / 3600))
 		code = EXIT_USAGE;
-	return finish(&job, code);
+	return job_finish(&job, code);
 }
 
 int
@@ -628,7 +479,7 @@ print_port(const struct job *job, const json_t *order)
 	struct job result = *job;
 
 	result.done = is_open ? "ordered, not yet ported" : "ported";
-	print_numbers(&result, order);
+	job_print_numbers(&result, order);
 	/* new PINs stand alone, so that they can go into a file */
 	if (is_open)
 		port_order_print_state(tool_flag(job->tool, "new-pin") ?
@@ -660,6 +511,7 @@ run_port(const struct tool *tool)
 	struct job job = { .tool = tool,
 		.method = "POST",
 		.path = "/v1/ports",
+		.is_port = true,
 		.print = print_port };
 
 	int code = begin_with_values(&job);
@@ -678,5 +530,5 @@ run_port(const struct tool *tool)
 		code = copy_pin(&job, "pin-file", job.body, "pin");
 	if (code == EXIT_DONE && tool_flag(tool, "due"))
 		code = copy_due(&job);
-	return finish(&job, code);
+	return job_finish(&job, code);
 }

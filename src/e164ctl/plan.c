@@ -1,12 +1,14 @@
 /*
  * `pool open`, `pool close`, `pool list`: which numbers carriers may allocate.
- * `carrier list`, `carrier show`, `carrier set`: who the carriers are.
+ * `carrier list`, `carrier show`, `carrier set`, `carrier merge`: who the carriers are.
  */
 #include "e164ctl/rest.h"
 
+#include "e164ctl/answer.h"
 #include "e164ctl/table.h"
 #include "model/attribute.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 #define CARRIER_COLUMNS                                                        \
@@ -45,6 +47,7 @@ change_pool(const struct tool *tool, json_t *body)
 		printf("the pool %s is %s\n", rest_text(pool, "prefix"),
 		    json_is_true(json_object_get(pool, "open")) ? "open" :
 								  "closed");
+	answer_print_warnings(pool);
 	json_decref(pool);
 	return code;
 }
@@ -109,14 +112,17 @@ call_carrier(const struct tool *tool, json_t *body)
 {
 	json_t *carrier = NULL;
 	const int code = rest_json(tool, &carrier,
-	    body != NULL ? "PATCH" : "GET", NULL, body, "/v1/carriers/%s",
-	    tool->args[0]);
+	    body != NULL ? "PATCH" : "GET",
+	    tool_flag(tool, "dry-run") ? json_pack("{sb}", "dry_run", true) :
+					 NULL,
+	    body, "/v1/carriers/%s", tool->args[0]);
 	json_t *rows = json_pack("[o?]", carrier);
 
 	if (code == EXIT_DONE && tool_flag(tool, "json"))
 		rest_print(carrier);
 	else if (code == EXIT_DONE)
 		table_print(CARRIER_COLUMNS, rows);
+	answer_print_warnings(carrier);
 	json_decref(rows);
 	return code;
 }
@@ -174,4 +180,39 @@ run_carrier_set(const struct tool *tool)
 		    tool->args[i]);
 	}
 	return call_carrier(tool, body);
+}
+
+int
+run_carrier_merge(const struct tool *tool)
+{
+	const bool is_dry_run = tool_flag(tool, "dry-run");
+	char path[REST_PATH_MAX];
+	char ocn[OCN_TEXT];
+
+	if (!tool_expect(tool, 1, 1, "the OCN of the old carrier") ||
+	    !tool_ocn(tool, tool->args[0], ocn))
+		return EXIT_USAGE;
+	snprintf(path, sizeof path, "/v1/carriers/%s/merge", ocn);
+	struct rest_call call = { .method = "POST",
+		.path = path,
+		.query = json_pack("{sb}", "dry_run", is_dry_run),
+		.line = answer_print_notice };
+	const int code = rest_progress(tool, &call);
+	const uint64_t n = rest_number(call.answer, "changed");
+	if (call.answer != NULL && !tool_flag(tool, "json")) {
+		printf("numbers and blocks %s from %s to %s: %" PRIu64
+		       "; refused: %" PRIu64 "\n",
+		    is_dry_run ? "to rename" : "renamed", ocn,
+		    rest_text(call.answer, "successor"), n,
+		    rest_number(call.answer, "refused"));
+		if (n > 0 && !is_dry_run)
+			printf("this merger is action %s\n",
+			    rest_text(call.answer, "action_id"));
+	}
+	if (rest_flag(call.answer, "stopped"))
+		fputs("e164ctl: the merger stopped early: remove the cause, "
+		      "and run the command again\n",
+		    stderr);
+	json_decref(call.answer);
+	return code;
 }

@@ -4,6 +4,7 @@
  */
 #include "e164ctl/port_orders.h"
 
+#include "e164ctl/answer.h"
 #include "e164ctl/table.h"
 #include "e164ctl/terminal.h"
 #include "model/action.h"
@@ -29,6 +30,9 @@ print_order(const json_t *order)
 		"to", "proof", "consent_at", "due", "activation", "reference",
 		"action_id" };
 	const json_t *steps = json_object_get(order, "steps");
+	const char *label = "numbers";
+	char text[RANGE_TEXT];
+	struct range run;
 
 	for (size_t i = 0; i < sizeof members / sizeof members[0]; i++) {
 		const json_t *value = json_object_get(order, members[i]);
@@ -36,9 +40,8 @@ print_order(const json_t *order)
 		    json_is_object(value) ? rest_text(value, "ocn") :
 					    rest_text(order, members[i]));
 	}
-	for (size_t i = 0; rest_text_at(order, "numbers", i)[0] != '\0'; i++)
-		print_field(i == 0 ? "numbers" : "",
-		    rest_text_at(order, "numbers", i));
+	for (size_t at = 0; answer_next_run(order, &at, &run); label = "")
+		print_field(label, range_format(text, run));
 	if (steps != NULL) {
 		putchar('\n');
 		table_print("TIME=time,STEP=type,BY=by,REASON=reason", steps);
@@ -107,7 +110,6 @@ find_order(const struct tool *tool, char id[ACTION_TEXT])
 int
 port_order_step(const struct tool *tool, const char *step, json_t *body)
 {
-	const struct terminal errors = terminal_of(stderr);
 	json_t *order = NULL;
 	char id[ACTION_TEXT];
 
@@ -125,13 +127,7 @@ port_order_step(const struct tool *tool, const char *step, json_t *body)
 		rest_print(order);
 	else
 		port_order_print_state(stdout, order);
-	const json_t *warnings = json_object_get(order, "warnings");
-	for (size_t i = 0; i < json_array_size(warnings); i++) {
-		fputs(code == EXIT_DONE ? "warning: " : "e164ctl: ", stderr);
-		terminal_plain(&errors,
-		    rest_text(json_array_get(warnings, i), "message"));
-		putc('\n', stderr);
-	}
+	answer_print_warnings(order);
 	json_decref(order);
 	return code;
 }

@@ -761,10 +761,3 @@ rest_text_at(const json_t *object, const char *name, size_t index)
 
 	return text != NULL ? text : "";
 }
-
-int
-rest_spelling(const struct tool *tool, json_t **answer, const char *text)
-{
-	return rest_json(tool, answer, "GET", json_pack("{ss}", "text", text),
-	    NULL, "/v1/spelling");
-}

@@ -111,8 +111,4 @@ bool rest_flag(const json_t *object, const char *name);
 /* A string in a member that is an array; "" if there is none. */
 const char *rest_text_at(const json_t *object, const char *name, size_t index);
 
-/* Have the registrar parse a number, block or range. @param answer as for
- * rest_json; it has `numbers` and `formatted`. @return the exit code. */
-int rest_spelling(const struct tool *tool, json_t **answer, const char *text);
-
 #endif

@@ -1,6 +1,7 @@
 /*
  * `show`: prints a number or block, or the records of any other name.
  */
+#include "e164ctl/answer.h"
 #include "e164ctl/export.h"
 #include "e164ctl/history.h"
 #include "e164ctl/rest.h"
@@ -252,10 +253,32 @@ show_name(const struct tool *tool, const char *name)
 	return EXIT_REFUSED;
 }
 
+static int
+show_range(const struct tool *tool, const char *text)
+{
+	char number[RANGE_TEXT];
+	struct range range;
+
+	int code = answer_fetch_range(tool, &range, text);
+	if (range_size(range) > RANGE_NUMBERS_MAX)
+		return tool_usage(tool,
+		    "expected at most %d numbers; 'e164ctl list' shows more",
+		    RANGE_NUMBERS_MAX);
+	while (range_size(range) > 0 &&
+	    (code == EXIT_DONE || code == EXIT_REFUSED)) {
+		const int shown = show_number(tool,
+		    range_format(number, range_take(&range, 1)));
+		code = shown != EXIT_DONE ? shown : code;
+		if (range_size(range) > 0 && !tool_flag(tool, "json"))
+			putchar('\n');
+	}
+	return code;
+}
+
 int
 run_show(const struct tool *tool)
 {
-	json_t *parts = NULL;
+	json_t *spelling = NULL;
 
 	if (!tool_expect(tool, 1, 1, "one number, block, range or name"))
 		return EXIT_USAGE;
@@ -266,16 +289,12 @@ run_show(const struct tool *tool)
 	if (!number_is_spelling(text) || text[0] == '*' ||
 	    text[strlen(text) - 1] == '.')
 		return show_name(tool, text);
-	int code = rest_spelling(tool, &parts, text);
-	const size_t n = json_array_size(json_object_get(parts, "numbers"));
-	for (size_t i = 0; i < n && (code == EXIT_DONE || code == EXIT_REFUSED);
-	     i++) {
-		if (i > 0 && !tool_flag(tool, "json"))
-			putchar('\n');
-		const int shown = show_number(tool,
-		    rest_text_at(parts, "numbers", i));
-		code = shown != EXIT_DONE ? shown : code;
-	}
-	json_decref(parts);
+	if (strstr(text, "..") != NULL)
+		return show_range(tool, text);
+	int code = rest_json(tool, &spelling, "GET",
+	    json_pack("{ss}", "text", text), NULL, "/v1/spelling");
+	if (code == EXIT_DONE)
+		code = show_number(tool, rest_text_at(spelling, "numbers", 0));
+	json_decref(spelling);
 	return code;
 }

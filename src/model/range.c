@@ -1,10 +1,12 @@
 /*
- * Splits a range into blocks and numbers, as an address range is split into
- * CIDR prefixes.
+ * Counts, cuts and joins ranges. They are split into blocks as an address range
+ * is split into CIDR prefixes.
  */
 #include "model/range.h"
 
 #include "base/check.h"
+
+#include <string.h>
 
 static struct tn
 pad(struct tn tn, unsigned digit, unsigned count)
@@ -40,4 +42,79 @@ range_next(struct range *range, struct subject *out)
 	range->first = pad(tn_of_nibbles(tn_nibbles(first, n) + 1, n), 0,
 	    count);
 	return true;
+}
+
+struct range
+range_of_block(struct tn prefix, unsigned n_digits)
+{
+	require(tn_count(prefix) <= n_digits && n_digits <= TN_DIGITS_MAX);
+	return (struct range){ .first = pad(prefix, 0, n_digits),
+		.last = pad(prefix, 9, n_digits) };
+}
+
+static uint64_t
+to_integer(struct tn tn)
+{
+	uint64_t value = 0;
+
+	for (unsigned i = 0; i < tn_count(tn); i++)
+		value = 10 * value + tn_digit(tn, i);
+	return value;
+}
+
+static struct tn
+advance(struct tn tn, uint64_t n)
+{
+	uint64_t value = to_integer(tn) + n;
+	uint64_t nibbles = 0;
+
+	for (unsigned i = 0; i < tn_count(tn); i++, value /= 10)
+		nibbles |= value % 10 << 4 * i;
+	return tn_of_nibbles(nibbles, tn_count(tn));
+}
+
+uint64_t
+range_size(struct range range)
+{
+	if (tn_count(range.first) == 0)
+		return 0;
+	return to_integer(range.last) - to_integer(range.first) + 1;
+}
+
+struct range
+range_take(struct range *range, uint64_t n)
+{
+	struct range taken = *range;
+
+	require(n > 0 && tn_count(range->first) > 0);
+	if (n >= range_size(*range)) {
+		*range = (struct range){ 0 };
+	} else {
+		taken.last = advance(taken.first, n - 1);
+		range->first = advance(taken.first, n);
+	}
+	return taken;
+}
+
+bool
+range_extend(struct range *range, struct subject next)
+{
+	if (range->is_block || next.is_block ||
+	    tn_count(range->last) != tn_count(next.tn) ||
+	    to_integer(range->last) + 1 != to_integer(next.tn))
+		return false;
+	range->last = next.tn;
+	return true;
+}
+
+char *
+range_format(char out[RANGE_TEXT], struct range range)
+{
+	subject_format(out, (struct subject){ range.first, range.is_block });
+	if (range_size(range) > 1) {
+		const size_t len = strlen(out);
+		out[len] = out[len + 1] = '.';
+		tn_format(out + len + 2, range.last);
+	}
+	return out;
 }

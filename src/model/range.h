@@ -1,14 +1,18 @@
 /*
- * A range, "+12015550130..+12015550152", stands for the fewest blocks and
- * numbers that cover it: +1201555013*, +1201555014*, and three numbers. The
- * state has no ranges. api/phone/spelling.h parses them.
+ * A range, "+12015550130..+12015550152", stands for each of its numbers. Only a
+ * plan's range is stored as the fewest blocks that cover it. The state has no
+ * ranges. api/phone/spelling.h parses them.
  */
 #ifndef MODEL_RANGE_H
 #define MODEL_RANGE_H
 
 #include "model/subject.h"
 
-enum { RANGE_PARTS_MAX = 2 * 9 * TN_DIGITS_MAX };
+enum {
+	RANGE_PARTS_MAX = 2 * 9 * TN_DIGITS_MAX,
+	RANGE_NUMBERS_MAX = 1000, /* that one call changes, all or none */
+	RANGE_TEXT = 2 * TN_TEXT_MAX + 1, /* bytes, including the NUL */
+};
 
 /* The ends have the same length, and first is not above last. They are equal
  * for a single number or block. */
@@ -21,5 +25,22 @@ struct range {
 /* Remove the first block or number from a range.
  * @return false: the range is empty. */
 bool range_next(struct range *range, struct subject *out);
+
+/* The numbers of one length that begin with a prefix.
+ * @param n_digits at least those of the prefix. */
+struct range range_of_block(struct tn prefix, unsigned n_digits);
+
+/* Count the numbers of a range. A block counts as one. */
+uint64_t range_size(struct range range);
+
+/* Remove the first n numbers from a range that is not empty, or all if it has
+ * fewer. @return them. */
+struct range range_take(struct range *range, uint64_t n);
+
+/* Append a number to a range if it is the next one. @return whether it is. */
+bool range_extend(struct range *range, struct subject next);
+
+/* Write "+12015550130..+12015550152", or one number or block. @return out. */
+char *range_format(char out[RANGE_TEXT], struct range range);
 
 #endif

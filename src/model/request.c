@@ -110,7 +110,7 @@ write_tail(struct writer *w, const struct request *request)
 	for (size_t i = 0; i < request->n_pin_results; i++) {
 		const struct pin_result *result = &request->pin_results[i];
 		require(result->number.len <= OWNER_MAX);
-		require(result->outcome <= PIN_IS_CODE);
+		require(result->outcome <= PIN_SKIPPED);
 		write_u8(w, (uint8_t)result->number.len);
 		write_bytes(w, result->number.data, result->number.len);
 		write_u64(w, result->verifier);
@@ -242,7 +242,7 @@ read_rrs(struct arena *arena, struct reader *r, const struct request_rr **out,
 static bool
 pin_result_is_valid(const struct pin_result *result)
 {
-	if (result->outcome > PIN_IS_CODE || !owner_is_valid(result->number))
+	if (result->outcome > PIN_SKIPPED || !owner_is_valid(result->number))
 		return false;
 	enum name_kind kind = name_classify(result->number).kind;
 	return kind == NAME_NUMBER ||

@@ -75,6 +75,9 @@ enum pin_outcome {
 	PIN_IS_RIGHT = 1,
 	PIN_NOT_CHECKED = 2, /* the sender is in backoff */
 	PIN_IS_CODE = 3,     /* a port code, which the rules compare */
+	/* not tried: the same PIN has failed at the number before, or the
+	 * message has used up its hashes */
+	PIN_SKIPPED = 4,
 };
 
 /* Result of checking a PIN that came as a prerequisite. */

@@ -76,6 +76,28 @@ append(struct update_pins *out, const struct update_pin *pin)
 {
 	out->is_private = out->is_private || pin->class.kind != NAME_CODE;
 	out->pins[out->n++] = *pin;
+	if (out->n == 1 || pin->class.kind != NAME_PIN)
+		return;
+	const struct update_pin *before = &out->pins[out->n - 2];
+	out->pins[out->n - 1].is_repeat = before->class.kind == NAME_PIN &&
+	    (before->result == NULL) == (pin->result == NULL) &&
+	    blob_equal(before->pin, pin->pin);
+}
+
+static bool
+has_too_many_hashes(const struct update_pins *pins)
+{
+	size_t n_checks = 0;
+	size_t n_new = 0;
+
+	for (size_t i = 0; i < pins->n; i++) {
+		const struct update_pin *pin = &pins->pins[i];
+		if (pin->class.kind == NAME_CODE || pin->is_repeat)
+			continue;
+		n_checks += pin->result != NULL;
+		n_new += pin->result == NULL;
+	}
+	return n_checks > UPDATE_PINS_MAX || n_new > UPDATE_PINS_MAX;
 }
 
 /* Replace each PIN among the prerequisites by a PIN result, still to be filled
@@ -177,20 +199,21 @@ update_extract_pins(struct arena *arena, struct request *request,
 	    count(request->changes, request->n_changes, NAME_KEY);
 
 	*out = NULL;
-	if (n_checks > UPDATE_PINS_MAX || n_new > UPDATE_PINS_MAX)
-		return refuse(refusal, ERROR_CODE_LIMIT,
-		    "more than 16 PINs or keys in one message");
 	n_checks += count(request->prereqs, request->n_prereqs, NAME_CODE);
 	n_new += count(request->changes, request->n_changes, NAME_CODE);
 	if (n_checks > REQUEST_PIN_RESULTS_MAX ||
 	    n_new > REQUEST_PIN_RESULTS_MAX)
 		return refuse(refusal, ERROR_CODE_LIMIT,
-		    "more than 1000 port codes in one message");
+		    "more than 1000 PINs and port codes in one message");
 	if (n_checks + n_new == 0)
 		return OK;
 	*out = arena_alloc(arena, sizeof **out);
 	(*out)->pins = arena_alloc(arena,
 	    (n_checks + n_new) * sizeof *(*out)->pins);
 	extract_checks(arena, request, n_checks, *out);
-	return extract_new(arena, request, *out, refusal);
+	const enum status status = extract_new(arena, request, *out, refusal);
+	if (status == OK && has_too_many_hashes(*out))
+		return refuse(refusal, ERROR_CODE_LIMIT,
+		    "more than 16 different PINs or keys in one message");
+	return status;
 }

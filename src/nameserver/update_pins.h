@@ -17,7 +17,7 @@
 
 enum {
 	/* Limit on the PINs and keys that a message presents, and on those that
-	 * it sets. Port codes need no slow hash: their limit is
+	 * it sets. A PIN that is repeated for the next number counts once. Port codes need no slow hash: their limit is
 	 * REQUEST_PIN_RESULTS_MAX. */
 	UPDATE_PINS_MAX = 16,
 };
@@ -32,6 +32,8 @@ struct update_pin {
 	/* kind is NAME_PIN, NAME_CODE or NAME_KEY; ocn is the owner of the key,
 	 * or the OCN that the code is for */
 	struct name_class class;
+	bool
+	    is_repeat; /* the same PIN as the one before, in the same section */
 };
 
 struct update_pins {

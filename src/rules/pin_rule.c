@@ -46,7 +46,7 @@ check_stale(struct validation *validation, const struct pin_result *result)
 	uint64_t id = 0; /* no PIN is set */
 	bool is_good = true;
 
-	if (result->outcome == PIN_IS_CODE)
+	if (result->outcome == PIN_IS_CODE || result->outcome == PIN_SKIPPED)
 		return OK;
 	enum status status = private_name(&name, validation, result->number,
 	    pin_owner);
@@ -116,6 +116,11 @@ check_pin_result(struct validation *validation, const struct pin_result *result)
 {
 	struct pin_test test;
 
+	if (result->outcome == PIN_SKIPPED)
+		return validation_refuse_name(validation, 0, ERROR_CODE_LIMIT,
+		    result->number,
+		    "too many of the numbers got their PINs separately: "
+		    "name fewer, or use a port code");
 	enum status status = result->outcome == PIN_IS_CODE ?
 	    try_code(&test, validation, result) :
 	    try_pin(&test, validation, result);

@@ -117,6 +117,17 @@ void numbers_begin(struct numbers_walk *walk,
 enum numbers_result numbers_next(struct numbers_walk *walk,
     struct image_number *out);
 
+/* The same without pauses. @return false at the end. */
+static inline bool
+numbers_find_next(struct numbers_walk *walk, struct image_number *out)
+{
+	enum numbers_result result;
+
+	while ((result = numbers_next(walk, out)) == NUMBERS_PAUSE)
+		continue;
+	return result == NUMBERS_FOUND;
+}
+
 /* The owner name of a number or block. */
 struct owner numbers_owner(struct tn tn, bool is_block);
 

@@ -119,6 +119,7 @@ http_exchange_release(struct http_exchange *exchange)
 	sec_wipe(&exchange->idempotency, sizeof exchange->idempotency);
 	json_decref(exchange->parameters);
 	json_decref(call->body);
+	json_decref(call->warnings);
 	arena_fini(&call->arena);
 	pthread_cond_destroy(&exchange->changed);
 	pthread_mutex_destroy(&exchange->mutex);

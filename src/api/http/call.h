@@ -17,6 +17,7 @@
 #include "base/sys/work_queue.h"
 #include "model/action.h"
 #include "replica/intake/update_reader.h"
+#include "rules/number_state.h"
 
 #include <jansson.h>
 
@@ -85,7 +86,9 @@ struct http_change {
 	/* Private: */
 	size_t len; /* bytes of names and data */
 	bool is_too_large;
-	bool is_submitted; /* and returned, but not yet counted */
+	bool is_submitted;      /* and returned, but not yet counted */
+	bool only_keeps_routes; /* its last prerequisite says so */
+	unsigned n_rounds;      /* requests that went before it */
 	http_route_fn *then;
 	json_t *result;
 };
@@ -112,6 +115,7 @@ struct http_call {
 	FILE *upload;                   /* rewound, if it takes a file */
 	struct http_change *change;     /* empty, for HTTP_WRITER; else NULL */
 	uint64_t slot;                  /* for E164-Slot; 0: not known */
+	json_t *warnings;               /* see http_warn; may be NULL */
 	bool is_wait_over;              /* http_wait has timed out */
 	void *state;                    /* the route's own, in the arena */
 	struct http_exchange *exchange; /* private */
@@ -190,6 +194,15 @@ bool http_read_prefix(struct http_call *call, const char *text,
 
 /* The length of numbers in the innermost pool that has one; max 0: none has. */
 struct digits_range http_pool_digits(struct http_call *call, struct tn prefix);
+
+/* Find the state of a number or block now, in the call's arena. No version may be
+ * acquired. @return false: the call is refused. */
+bool http_find_state(struct http_call *call, struct subject subject,
+    struct number_state *out);
+
+/* Replace a block by its numbers, if they have one known length.
+ * @return as http_find_state. */
+bool http_block_to_range(struct http_call *call, struct range *range);
 
 /* Make a JSON string of a number or block, grouped for reading. */
 json_t *http_formatted(struct subject subject);
@@ -304,7 +317,12 @@ void http_continue(struct http_call *call, enum http_mode mode,
  */
 void http_wait(struct http_call *call, uint64_t slot, unsigned timeout_ms);
 
-/* --- changes (submit.c) */
+/*
+ * --- changes (submit.c)
+ *
+ * If the rules answer `keep-routes`, these functions write the routes in batches
+ * and send the request again. A route sees only the last answer.
+ */
 
 /* Give a call an empty change, in place of an earlier one. In a dry run it has
  * the prerequisite "_dryrun". */
@@ -336,6 +354,9 @@ bool http_change_decide(struct http_call *call);
 /* Answer with the refusal in call->change->answer, or else with status and
  * result, which is consumed. */
 void http_change_reply(struct http_call *call, unsigned status, json_t *result);
+
+/* Add a warning of the route's own to the answer of http_change_reply. */
+void http_warn(struct http_call *call, const struct warning *warning);
 
 /* Make a request the caller's: set its channel, actor, id, action and time. For
  * routes that submit to the engine themselves, after http_action_begin. */

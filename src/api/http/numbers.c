@@ -5,6 +5,7 @@
 #include "api/http/internal.h"
 
 #include "model/scope.h"
+#include "nameserver/image_view.h"
 #include "zone/image.h"
 
 struct digits_range
@@ -73,10 +74,10 @@ http_read_subject(struct http_call *call, const char *text, const char *field)
 
 	if (!http_read_range(call, text, field, &range))
 		return false;
-	(void)range_next(&range, &call->subject);
-	return tn_count(range.first) == 0 ||
+	call->subject = (struct subject){ range.first, range.is_block };
+	return range_size(range) == 1 ||
 	    http_refuse(call, 400, ERROR_CODE_FORMAT, field,
-		"this range is several blocks and numbers: name one of them");
+		"expected one number or block, not a range");
 }
 
 bool
@@ -97,6 +98,39 @@ http_parameter_prefix(struct http_call *call, const char *name, struct tn *out)
 	const char *text = http_parameter(call, name);
 
 	return text == NULL || http_read_prefix(call, text, NULL, out);
+}
+
+bool
+http_find_state(struct http_call *call, struct subject subject,
+    struct number_state *out)
+{
+	const struct image_version *version = http_version_acquire(call);
+	enum status status = ERR_BUSY;
+	struct image_view view;
+
+	if (version != NULL) {
+		image_view_init(&view, version);
+		status = number_state_find(out,
+		    number_reader_make(&call->arena, &view.view), subject);
+	}
+	http_version_release(call);
+	return status == OK || http_refuse_no_zone(call);
+}
+
+bool
+http_block_to_range(struct http_call *call, struct range *range)
+{
+	struct number_state state = { 0 };
+
+	if (!range->is_block)
+		return true;
+	if (!http_find_state(call, (struct subject){ range->first, true },
+		&state))
+		return false;
+	if (state.digits.min == state.digits.max &&
+	    state.digits.max >= tn_count(range->first))
+		*range = range_of_block(range->first, state.digits.max);
+	return true;
 }
 
 json_t *

@@ -32,13 +32,18 @@ describe(const struct warning *warning, const char *type, const char *text_key)
 }
 
 json_t *
+http_warning(const struct warning *warning)
+{
+	return describe(warning, NULL, "message");
+}
+
+json_t *
 http_warnings(const struct outcome *outcome)
 {
 	json_t *out = json_array();
 
 	for (size_t i = 0; i < outcome->n_warnings; i++)
-		json_array_append_new(out,
-		    describe(&outcome->warnings[i], NULL, "message"));
+		json_array_append_new(out, http_warning(&outcome->warnings[i]));
 	return out;
 }
 

@@ -14,6 +14,9 @@ json_t *http_subject(struct subject subject);
 /* The schema Warnings of doc/openapi.yaml. */
 json_t *http_warnings(const struct outcome *outcome);
 
+/* The schema Warning. */
+json_t *http_warning(const struct warning *warning);
+
 /* One warning as a line of a progress stream. */
 json_t *http_warning_line(const struct warning *warning);
 

@@ -124,9 +124,9 @@ check_length(const struct dial_plan *plan, const char *digits,
 }
 
 /*
- * The blocks of a range do not remember its length: with a digit missing at
- * both ends, it would cover ten times the numbers. Without a pool, a range may
- * be longer than the library expects, as those for machines often are.
+ * With a digit missing at both ends, a plan's range would give its blocks the
+ * wrong length. Without a pool, a range may be longer than the library expects,
+ * as those for machines often are.
  */
 static bool
 check_range_end(const struct dial_plan *plan, struct tn end,

@@ -26,7 +26,7 @@ struct dial_plan {
 };
 
 /*
- * Parse a number, block or range; range_next yields its parts.
+ * Parse a number, block or range.
  *
  * Where a typing error could pass for other numbers, the length must fit the
  * pool, or else the country: in ranges, national numbers and numbers with

@@ -87,7 +87,7 @@ is_locked_out(bool *out, struct pin_worker *worker,
 
 /* Compare a PIN with the verifier of its number. */
 static enum status
-check_pin(struct pin_worker *worker, const struct pin_job *job,
+check_pin(struct pin_worker *worker, struct pin_job *job,
     const struct update_pin *pin)
 {
 	struct submission *submission = job->submission;
@@ -98,6 +98,9 @@ check_pin(struct pin_worker *worker, const struct pin_job *job,
 	bool is_locked = false;
 	bool is_right = false;
 
+	result->outcome = PIN_SKIPPED;
+	if (pin->is_repeat && pin[-1].result->outcome != PIN_IS_RIGHT)
+		return OK;
 	pin_owner(&owner, result->number);
 	enum status status = service_get(worker->service, owner_blob(&owner),
 	    &submission->arena, &node);
@@ -105,6 +108,13 @@ check_pin(struct pin_worker *worker, const struct pin_job *job,
 		return status;
 	bool has_pin = pin_read(&verifier, node.rrsets) == OK;
 	result->verifier = has_pin ? pin_id(&verifier) : 0;
+	if (pin->is_repeat && result->verifier == pin[-1].result->verifier) {
+		result->outcome = PIN_IS_RIGHT;
+		return OK;
+	}
+	if (job->n_tried == UPDATE_PINS_MAX)
+		return OK;
+	job->n_tried++;
 	result->outcome = PIN_IS_WRONG;
 	/* In later rounds, validation has already found that the backoff is
 	 * over, whatever our clock says. */
@@ -171,6 +181,10 @@ make_record(struct pin_worker *worker, struct submission *submission,
 		return OK; /* made in an earlier round */
 	if (pin->class.kind == NAME_KEY)
 		return seal_key(worker, submission, pin);
+	if (pin->is_repeat) {
+		pin->change->rdata = pin[-1].change->rdata;
+		return OK;
+	}
 	enum status status = pin_verifier_make(&verifier, pin->pin,
 	    worker->secrets, worker->hasher);
 	if (status != OK)
@@ -282,9 +296,13 @@ run_turn(void *arg)
 	struct pin_worker *worker = job->worker;
 	enum status status = process_next(worker, job);
 
-	/* a port code costs microseconds, so do not yield for it */
+	/* Port codes cost microseconds, and so do repeats that need no hash.
+	 * Do not yield for them. */
+	const size_t n_tried = job->n_tried;
 	while (status == OK && job->n_done < job->pins->n &&
-	    job->pins->pins[job->n_done].class.kind == NAME_CODE)
+	    job->n_tried == n_tried &&
+	    (job->pins->pins[job->n_done].class.kind == NAME_CODE ||
+		job->pins->pins[job->n_done].is_repeat))
 		status = process_next(worker, job);
 	if (status != OK) {
 		return_unsubmitted(job->submission, status);
@@ -294,8 +312,11 @@ run_turn(void *arg)
 		work_queue_yield(worker->queue);
 		return;
 	}
-	const struct pin_result *last = job->pins->pins[job->n_done - 1].result;
-	bool must_wait = last != NULL && last->outcome == PIN_NOT_CHECKED &&
+	const struct update_pin *last = &job->pins->pins[job->n_done - 1];
+	while (last->is_repeat)
+		last--;
+	bool must_wait = last->result != NULL &&
+	    last->result->outcome == PIN_NOT_CHECKED &&
 	    work_queue_length(worker->queue) == 1;
 	/* the job may be gone after this call */
 	engine_thread_submit(worker->service->engine_thread, job->submission);
@@ -333,6 +354,7 @@ pin_worker_submit(struct pin_worker *worker, struct pin_job *job)
 {
 	job->worker = worker;
 	job->rounds = 1;
+	job->n_tried = 0;
 	job->queued = (struct work_item){ .run = run_turn,
 		.arg = job,
 		.account = ocn_account(&job->submission->request.actor) };
@@ -345,7 +367,7 @@ pin_worker_again(struct pin_worker *worker, struct pin_job *job)
 	if (job->rounds >= PIN_ROUNDS_MAX)
 		return false;
 	job->rounds++;
-	job->n_done = 0;
+	job->n_done = job->n_tried = 0;
 	work_queue_add(worker->queue, &job->queued);
 	return true;
 }

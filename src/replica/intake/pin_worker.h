@@ -3,6 +3,10 @@
  * 20 ms and 19 MiB, in a separate process (crypto/hasher.h). One work queue
  * serves all query threads, round-robin by OCN, one PIN at a time.
  *
+ * Numbers that get one PIN in one message share its verifier, so a range costs
+ * one hash to set and one to check. A PIN that is presented for several numbers
+ * is tried until it fails, and so counts as one failed attempt.
+ *
  * The PINs of an OCN in backoff are not hashed: the request is passed on as not
  * checked, and validation refuses it. A message that has waited for PIN_WAIT_MS
  * is dropped without any effect. Port codes (model/pin.h) and new keys go
@@ -38,6 +42,7 @@ struct pin_job {
 	struct submission *submission;
 	struct update_pins *pins;
 	size_t n_done;     /* PINs checked in this round */
+	size_t n_tried;    /* verifiers that they were compared with */
 	uint64_t since_ms; /* arrival of the message, monotonic */
 	unsigned rounds;   /* how often its PINs have been checked */
 };

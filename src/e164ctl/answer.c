@@ -1,0 +1,87 @@
+/*
+ * An answer lists each number; people read them joined into ranges.
+ */
+#include "e164ctl/answer.h"
+
+#include "e164ctl/terminal.h"
+
+#include <string.h>
+
+void
+answer_print_line(FILE *out, const char *front, const char *text)
+{
+	const struct terminal terminal = terminal_of(out);
+
+	terminal_plain(&terminal, front);
+	fputs(front[0] != '\0' ? " " : "", out);
+	terminal_plain(&terminal, text);
+	putc('\n', out);
+}
+
+/* @param member the one with the text. */
+static void
+print_coded(const char *type, const json_t *notice, const char *member)
+{
+	const struct terminal errors = terminal_of(stderr);
+	const char *const parts[] = { type, ": ", rest_text(notice, member),
+		" [", rest_text(notice, "code"), "]" };
+
+	for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++)
+		terminal_plain(&errors, parts[i]);
+	putc('\n', stderr);
+}
+
+void
+answer_print_warnings(const json_t *answer)
+{
+	const json_t *warnings = json_object_get(answer, "warnings");
+
+	for (size_t i = 0; i < json_array_size(warnings); i++)
+		print_coded("warning", json_array_get(warnings, i), "message");
+}
+
+bool
+answer_print_notice(void *unused, json_t *line)
+{
+	(void)unused;
+	if (strcmp(rest_text(line, "type"), "progress") != 0)
+		print_coded(rest_text(line, "type"), line, "detail");
+	return true;
+}
+
+int
+answer_fetch_range(const struct tool *tool, struct range *out, const char *text)
+{
+	struct rest_call call = { .path = "/v1/spelling",
+		.query = json_pack("{ss}", "text", text) };
+	const int code = rest_run(tool, &call);
+	const char *first = rest_text(call.answer, "first");
+	const char *last = rest_text(call.answer, "last");
+
+	out->is_block = false;
+	if (tn_parse(&out->first, first, strlen(first), NULL) != OK ||
+	    tn_parse(&out->last, last, strlen(last), NULL) != OK)
+		*out = (struct range){ 0 };
+	if (code != EXIT_DONE && call.answer != NULL && tool_flag(tool, "json"))
+		rest_print(call.answer);
+	json_decref(call.answer);
+	return code;
+}
+
+bool
+answer_next_run(const json_t *answer, size_t *at, struct range *out)
+{
+	const json_t *pins = json_object_get(answer, "pins");
+	const char *text = rest_text_at(answer, "numbers", *at);
+	const char *pin = rest_text(pins, text);
+	struct subject next;
+
+	if (subject_parse(&next, text, strlen(text), NULL) != OK)
+		return false;
+	*out = (struct range){ next.tn, next.tn, next.is_block };
+	do
+		text = rest_text_at(answer, "numbers", ++*at);
+	while (subject_parse(&next, text, strlen(text), NULL) == OK &&
+	    strcmp(rest_text(pins, text), pin) == 0 && range_extend(out, next));
+	return true;
+}

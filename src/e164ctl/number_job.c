@@ -1,0 +1,270 @@
+/*
+ * Divides the numbers of a command into calls, and reports what was done. Only the
+ * registrar reads spellings, so it is asked for the ends of each range.
+ */
+#include "e164ctl/number_job.h"
+
+#include "e164ctl/answer.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+enum {
+	SPLIT_NUMBERS_MAX = 1000000, /* more are probably a typing error */
+	PART_DIGITS = 3, /* a long range is cut at each full thousand */
+};
+
+/* What one command line, or one line of a list, is divided into. */
+struct parts {
+	json_t *calls; /* for each, the array of its numbers */
+	uint64_t room; /* numbers that still fit into the last one */
+	uint64_t n_numbers;
+};
+
+/* --- one call */
+
+void
+job_print_numbers(const struct job *job, const json_t *answer)
+{
+	const json_t *pins = json_object_get(answer, "pins");
+	/* the only secret stands alone, so that it can go into a file */
+	const bool is_alone = job->numbers.n == 1 && !job->is_split &&
+	    !tool_flag(job->tool, "list") && !tool_flag(job->tool, "count");
+	char text[RANGE_TEXT];
+	struct reason done;
+	struct range run;
+
+	for (size_t at = 0; answer_next_run(answer, &at, &run);) {
+		const bool is_range = range_size(run) > 1;
+		const char *verb = is_range ? "are" : "is";
+		range_format(text, run);
+		reason_set(&done, "%s %s", job->is_dry_run ? "would be" : verb,
+		    job->done);
+		if (pins != NULL)
+			answer_print_line(stdout, is_alone ? "" : text,
+			    rest_text(pins,
+				rest_text_at(answer, "numbers", at - 1)));
+		else if (is_range || run.is_block)
+			answer_print_line(stdout, text, done.text);
+		else
+			answer_print_line(stdout,
+			    rest_text_at(answer, "formatted", at - 1),
+			    done.text);
+	}
+}
+
+/* Send DELETE for a number or range. The path needs E.164, because a spelling may
+ * have a slash. @return the exit code, like all functions below. */
+static int
+delete_at(struct job *job, const char *text)
+{
+	json_t *spelling = NULL;
+	struct reason done;
+
+	int code = rest_json(job->tool, &spelling, "GET",
+	    json_pack("{ss}", "text", text), NULL, "/v1/spelling");
+	const char *verb = rest_number(spelling, "count") > 1 ? "are" : "is";
+	if (code == EXIT_DONE)
+		code = rest_json(job->tool, NULL, "DELETE",
+		    json_pack("{sb}", "dry_run", job->is_dry_run), NULL,
+		    "%s/%s", job->path, rest_text_at(spelling, "numbers", 0));
+	reason_set(&done, "%s %s", job->is_dry_run ? "would be" : verb,
+	    job->done);
+	if (code == EXIT_DONE && !tool_flag(job->tool, "json"))
+		answer_print_line(stdout,
+		    rest_text_at(spelling, "formatted", 0), done.text);
+	json_decref(spelling);
+	return code;
+}
+
+/* @param port_code from a line of a list, or "". */
+static int
+call_for(struct job *job, json_t *numbers, const char *port_code)
+{
+	if (strcmp(job->method, "DELETE") == 0)
+		return delete_at(job,
+		    json_string_value(json_array_get(numbers, 0)));
+	struct rest_call call = { .method = job->method,
+		.path = job->path,
+		.query = json_copy(job->query),
+		.body = json_copy(job->body) };
+	if (!tool_flag(job->tool, "count"))
+		json_object_set(call.body, "numbers", numbers);
+	if (port_code[0] != '\0')
+		json_object_set_new(call.body, "code", json_string(port_code));
+	if (job->is_dry_run)
+		json_object_set_new(call.query, "dry_run", json_true());
+	const int code = rest_run(job->tool, &call);
+	if (code == EXIT_NO_QUORUM && !job->is_dry_run)
+		fputs("the change may have been made all the same: check with "
+		      "'e164ctl show' before you repeat it\n",
+		    stderr);
+	if (tool_flag(job->tool, "json")) {
+		if (call.answer != NULL)
+			rest_print(call.answer);
+	} else if (code == EXIT_DONE) {
+		(job->print != NULL ? job->print : job_print_numbers)(job,
+		    call.answer);
+		fflush(stdout);
+		answer_print_warnings(call.answer);
+	}
+	json_decref(call.answer);
+	job->is_hopeless = call.status == 0 || call.status == 401 ||
+	    call.status >= 500;
+	return code;
+}
+
+/* --- parts */
+
+static void
+add_to_parts(struct parts *parts, const char *text, uint64_t n)
+{
+	if (n > parts->room) {
+		json_array_append_new(parts->calls, json_array());
+		parts->room = RANGE_NUMBERS_MAX;
+	}
+	json_array_append_new(json_array_get(parts->calls,
+				  json_array_size(parts->calls) - 1),
+	    json_string(text));
+	parts->room -= n;
+	parts->n_numbers += n;
+}
+
+/* Add a number, block or range. A range that fits into a call stays whole. */
+static int
+divide(struct parts *parts, const struct job *job, const char *text)
+{
+	struct range rest = { 0 };
+	char part[RANGE_TEXT];
+
+	if (!tool_flag(job->tool, "count") &&
+	    (strstr(text, "..") != NULL ||
+		(job->is_port && strchr(text, '*') != NULL))) {
+		const int code = answer_fetch_range(job->tool, &rest, text);
+		if (code != EXIT_DONE)
+			return code;
+	}
+	const uint64_t n = range_size(rest);
+	if (n > SPLIT_NUMBERS_MAX)
+		return tool_usage(job->tool,
+		    "%s has %" PRIu64 " numbers: expected at most %d", text, n,
+		    SPLIT_NUMBERS_MAX);
+	if (n <= RANGE_NUMBERS_MAX) {
+		add_to_parts(parts, text, n > 0 ? n : 1);
+		return EXIT_DONE;
+	}
+	while (range_size(rest) > 0) {
+		const unsigned n_digits = tn_count(rest.first);
+		struct range next = range_of_block(tn_prefix(rest.first,
+						       n_digits - PART_DIGITS),
+		    n_digits);
+		next.first = rest.first;
+		next = range_take(&rest, range_size(next));
+		add_to_parts(parts, range_format(part, next), range_size(next));
+	}
+	return EXIT_DONE;
+}
+
+/* List the numbers of some parts, as arguments for another command. */
+static void
+print_parts(const char *label, const json_t *calls, size_t from, size_t to)
+{
+	fprintf(stderr, "  %s:%s", label, from == to ? " none" : "");
+	for (size_t i = from; i < to; i++) {
+		const json_t *numbers = json_array_get(calls, i);
+		for (size_t k = 0; k < json_array_size(numbers); k++) {
+			const char *text =
+			    json_string_value(json_array_get(numbers, k));
+			const char *quote = strpbrk(text, " (*") != NULL ? "'" :
+									   "";
+			fprintf(stderr, " %s%s%s", quote, text, quote);
+		}
+	}
+	putc('\n', stderr);
+}
+
+static int
+call_parts(struct job *job, const struct parts *parts, const char *port_code)
+{
+	const size_t n = json_array_size(parts->calls);
+	int code = EXIT_DONE;
+	size_t n_tried = 0;
+
+	job->is_split = n > 1;
+	if (job->is_split &&
+	    (port_code[0] != '\0' || tool_flag(job->tool, "code")))
+		return tool_usage(job->tool,
+		    "a port code covers at most %d numbers: give the lines "
+		    "that 'port-code' printed to --list",
+		    RANGE_NUMBERS_MAX);
+	if (job->is_split)
+		fprintf(stderr,
+		    "note: these %" PRIu64 " numbers are split into %zu parts, "
+					   "each a change of its own\n",
+		    parts->n_numbers, n);
+	while (n_tried < n && code == EXIT_DONE)
+		code = call_for(job, json_array_get(parts->calls, n_tried++),
+		    port_code);
+	if (code == EXIT_DONE || !job->is_split)
+		return code;
+	fprintf(stderr, "e164ctl: part %zu of %zu failed\n", n_tried, n);
+	print_parts(job->is_dry_run ? "would be done" : "done", parts->calls, 0,
+	    n_tried - 1);
+	print_parts(code == EXIT_REFUSED && !job->is_hopeless ? "refused" :
+								"not confirmed",
+	    parts->calls, n_tried - 1, n_tried);
+	print_parts("not tried", parts->calls, n_tried, n);
+	return code;
+}
+
+/* --- the job */
+
+/* Make the calls for n items of the list. */
+static int
+call_together(struct job *job, const struct listed_number *first, size_t n)
+{
+	struct parts parts = { .calls = json_array() };
+	int code = EXIT_DONE;
+
+	for (size_t i = 0; i < n && code == EXIT_DONE; i++)
+		code = divide(&parts, job, first[i].text);
+	if (code == EXIT_DONE)
+		code = call_parts(job, &parts,
+		    strcmp(job->path, "/v1/ports") == 0 ? first->code : "");
+	json_decref(parts.calls);
+	job->is_hopeless |= code == EXIT_NOT_RUNNING || code == EXIT_NO_QUORUM;
+	return code;
+}
+
+static int
+call_all(struct job *job)
+{
+	const struct number_list *list = &job->numbers;
+	size_t n_failed = 0;
+	size_t n_tried = 0;
+	int result = EXIT_DONE;
+
+	if (!tool_flag(job->tool, "list") && strcmp(job->method, "DELETE") != 0)
+		return call_together(job, list->items, list->n);
+	while (n_tried < list->n && !job->is_hopeless) {
+		const int code = call_together(job, &list->items[n_tried++], 1);
+		n_failed += code != EXIT_DONE;
+		result = code != EXIT_DONE ? code : result;
+	}
+	if (n_failed > 0 && list->n > 1)
+		fprintf(stderr,
+		    "e164ctl: %zu of %zu numbers failed; not tried: %zu\n",
+		    n_failed, list->n, list->n - n_tried);
+	return result;
+}
+
+int
+job_finish(struct job *job, int code)
+{
+	if (code == EXIT_DONE)
+		code = call_all(job);
+	number_list_fini(&job->numbers);
+	json_decref(job->query);
+	json_decref(job->body);
+	return code;
+}
