@@ -51,12 +51,11 @@ class Changes(unittest.TestCase):
         got = client.call(*call).body
         return tuple(got.get(name) for name in ("status", "code", "number", "field"))
 
-    def test_a_range_without_a_block_stands_for_what_is_stored(self):
-        stored = ["+12015587003", "+1201558701*", "+12015587100"]
-        self.allocate(*stored)
-        for verb in "release", "reinstate":
-            self.assertEqual(self.first.ok("POST", f"/v1/numbers/{verb}", {
-                "numbers": ["+12015587000..+12015587101"]})["numbers"], stored)
+    def test_a_range_with_a_gap_changes_nothing(self):
+        self.allocate("+12015587000..+12015587008")
+        self.assertEqual(self.problem(self.first, "POST", "/v1/numbers/release", {
+            "numbers": ["+12015587000..+12015587009"]})[2], "+12015587009")
+        self.assertEqual(self.holder("+12015587000"), "1510")
 
     def test_values_are_set_served_and_removed(self):
         number = "+12015550201"
@@ -207,12 +206,13 @@ class Changes(unittest.TestCase):
         self.allocate(block, properties={"route": "sip:{number}@a.example"})
         self.patch(number, subscriber={"zip": "07605"})
         release = "POST", "/v1/numbers/release"
-        self.assertEqual(self.problem(self.first, *release, {"numbers": [block], "force": True}),
-                         (409, "in-use", number, None))
-        for body in ({"numbers": [block, number]}, {"numbers": [block], "inside": True}):
-            self.first.ok(*release, {**body, "force": True})
-            self.assertEqual(self.show(number)["status"], "aging")
-            self.first.ok("POST", "/v1/numbers/reinstate", {"numbers": [block, number]})
+        self.assertEqual(self.problem(self.first, *release, {"numbers": [block]}),
+                         (409, "in-use", block, None))
+        for named, status in ([block, number], "aging"), ([block], "assigned"):
+            self.first.ok(*release, {"numbers": named, "force": True})
+            self.assertEqual(self.show(number)["status"], status)
+            self.assertEqual(self.show("+12015600002")["status"], "aging")
+            self.first.ok("POST", "/v1/numbers/reinstate", {"numbers": named})
             self.assertEqual(self.show(number)["subscriber"], {"zip": "07605"})
 
     def test_a_port_needs_its_proof(self):
@@ -243,7 +243,7 @@ class Changes(unittest.TestCase):
             self.assertEqual(self.problem(*port, {**body, **spent}), (409, "in-use", number, None))
 
     def test_the_authority_names_the_losing_carrier(self):
-        body = {"numbers": ["+1201561*"], "to": "5678"}
+        body = {"numbers": ["+120156100*"], "to": "5678"}
         self.allocate("+1201561*")
         self.patch("+12015610001", properties={"cnam": "A"})
         self.assertEqual(self.problem(self.authority, "POST", "/v1/ports", body)[::3], (400, "/from"))

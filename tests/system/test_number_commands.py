@@ -39,12 +39,12 @@ class Commands(unittest.TestCase):
         self.registrar.ctl("pool", "open", "020", "--country", "GB", "--digits", 12)
         span = "020 7946 0099..020 7946 0199"
         self.assertEqual(self.by("1510", "allocate --country GB", span).stdout,
-                         "+44 20 7946 0099 is allocated\n+4420794601* is allocated\n")
+                         "+442079460099..+442079460199 are allocated\n")
         self.assertEqual(self.shown("02079460150?country=GB")["formatted"], "+44 20 7946 0150")
-        self.assertEqual(self.by("1510", "show --country 44", span).stdout.count("ocn=1510"), 2)
+        self.assertEqual(self.by("1510", "show --country 44", span).stdout.count("ocn=1510"), 101)
         self.assertIn("too few digits for its pool", self.by(
             "1510", "release --force 44207946010..44207946019", expect=1).stderr)
-        self.assertIn("name one", self.by("1510", "history --country GB", span, expect=1).stderr)
+        self.assertIn("not a range", self.by("1510", "history --country GB", span, expect=1).stderr)
         self.by("1510", "port-code --for 5678 --country GB", span)
         self.by("1510", "port-code --cancel --country GB", span)
         self.assertNotIn("+4420", self.by("1510", "port-code list").stdout)
@@ -52,8 +52,8 @@ class Commands(unittest.TestCase):
         self.by("5678", "port --list -", input=codes)
         for number in ("442079460099", "442079460199"):
             self.assertEqual(self.shown(number)["carrier"]["ocn"], "5678")
-        many = [f"1201{n}0001..1201{n}9998" for n in range(700, 720)]
-        self.assertIn("more than 1000", self.by("1510", "allocate", *many, expect=1).stderr)
+        self.assertIn("at most 1000000", self.by(
+            "1510", "allocate 12017000000..12018000000", expect=2).stderr)
 
     def test_pool_knows_its_length(self):
         """It is that of the country, or has to be given; it cannot be removed."""
@@ -94,7 +94,7 @@ class Commands(unittest.TestCase):
                          f"{spelled} would be allocated\n")
         self.by("1510", f"allocate {number} --new-pin-file -", input="493821\n")
         self.assertEqual(self.by("5678", f"allocate {number}", expect=1).stderr,
-                         f"e164ctl: refused: +{number}: it is already allocated [name-in-use]\n")
+                         f"e164ctl: refused: +{number}: it is already in use [name-in-use]\n")
         port = f"port {number} --pin-file -"
         self.by("1510", f"lock {number} --pin-file -", input="493821\n")
         self.assertIn("[locked]", self.by("5678", port, input="493821\n", expect=1).stderr)
@@ -161,7 +161,8 @@ class Commands(unittest.TestCase):
         self.by("1510", f"set {number} cnam=OWN")
         self.assertIn("routes calls", self.by("1510", f"release {block}", expect=1).stderr)
         self.assertRegex(self.by("1510", f"release {block} --force").stderr, r"undo \w{24}\n")
-        self.assertEqual(self.shown(number)["status"], "available")
+        self.assertEqual(self.shown(number)["uri"], "sip:a@a.example")
+        self.assertEqual(self.shown("12025950002")["status"], "available")
 
     def test_mistakes_are_usage_errors(self):
         for words, said in (("set 1 pin=493821", "--new-pin-file"), ("set 1", "NAME=VALUE"),

@@ -196,10 +196,26 @@ spelling_format__any_number__same_digits_in_groups(void **state)
 	}
 }
 
+static void
+phone_lengths__prefix__longer_numbers_of_its_country(void **state)
+{
+	struct digits_range digits;
+
+	(void)state;
+	assert_true(phone_lengths(&digits, tn_of_nibbles(0x1201, 4)));
+	assert_true(digits.min == 11 && digits.max == 11);
+	assert_true(phone_lengths(&digits, tn_of_nibbles(0x493023125, 9)));
+	assert_true(digits.min == 10 && digits.max == 15);
+	assert_false(phone_lengths(&digits, tn_of_nibbles(0x12015550123, 11)));
+	assert_false(phone_lengths(&digits, tn_of_nibbles(0x999, 3)));
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(
+		    phone_lengths__prefix__longer_numbers_of_its_country),
 		cmocka_unit_test(spelling_parse__international__number),
 		cmocka_unit_test(spelling_parse__national__number),
 		cmocka_unit_test(spelling_parse__block__prefix),
