@@ -128,7 +128,7 @@ class Table(Carriers):
         self.assertIn(go("5678", f'prereq yxrrset {pin} TXT "493821"',
                          port, f'update add {pin} 0 TXT "abc-defg"'),
                       ("NOERROR", "NXRRSET"))
-        self.assertEqual(self.texts(n), {"ocn=5678", "cnam=ACME", "donor=1510"})
+        self.assertEqual(self.texts(n), {"ocn=5678", "cnam=ACME"})
         self.assertEqual(go("1510", f'prereq yxrrset {pin} TXT "493821"',
                             f'update add {n} 300 TXT "ocn=1510"'), "NXRRSET")
         # whois data, OCN information, pools
@@ -442,7 +442,7 @@ class Codes(Carriers):
                 made.mac).rcode, "NOERROR")
             self.registrar.kill()
             self.registrar.start()
-        self.assertEqual(self.texts(number(12015000001)), {"ocn=5678", "donor=1510"})
+        self.assertEqual(self.texts(number(12015000001)), {"ocn=5678"})
         self.assertEqual(update_bed.send(
             self.registrar.address,
             self.port(12015000001, "0123456789abcdef")).rcode, "NXRRSET")
