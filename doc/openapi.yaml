@@ -437,7 +437,7 @@ paths:
       operationId: getRecords
       summary: Download raw DNS records
       description: |
-        A zone file as of one slot, with types and data in the generic form of RFC 3597, and without DNSSEC. Inherited and derived records end in `; derived`.
+        A zone file as of one slot, with types and data in the generic form of RFC 3597, and without DNSSEC. Inherited and derived records end in `; derived`. Comment lines that begin with `;e164d:` have what an import needs and DNS does not serve, such as lengths.
         The authority and readers get the public zone; a carrier gets its own numbers and blocks. The parameters select as at `GET /v1/numbers`.
       parameters:
         - {name: name, in: query, description: "Only this name, relative to the zone unless it ends in a dot. The authority and readers may name whois data", schema: {type: string, examples: [1510._ocn, "@"]}}
@@ -458,9 +458,10 @@ paths:
         Sent again with the same `Idempotency-Key`, an import goes on under its first `action_id`.
       parameters:
         - {name: sync, in: query, description: "The name of the list that this file is the whole of. Only for the authority", schema: {type: string, pattern: "^[a-z0-9_-]{1,32}$"}}
+        - {name: assignments, in: query, description: "A range in the column `number` stands for its numbers, each an assignment", schema: {type: boolean}}
         - {name: take_over, in: query, description: Port numbers from whoever holds them, schema: {type: boolean}}
         - {name: keep_going, in: query, description: Import the other rows if some are refused, schema: {type: boolean}}
-        - {name: force, in: query, description: "The authority's invalid values and lengths are only warnings, and `delete` releases blocks that route calls. With `sync`, it only lifts the limit of a tenth", schema: {type: boolean}}
+        - {name: force, in: query, description: "The authority's invalid values and lengths are only warnings, and `delete` releases blocks that route calls. With `sync`, it only overrules the guard against a damaged file", schema: {type: boolean}}
         - {$ref: "#/components/parameters/dryRun"}
         - {$ref: "#/components/parameters/idempotencyKey"}
       requestBody: {required: true, content: {text/csv: {schema: {type: string}}}}
@@ -1039,8 +1040,9 @@ components:
       description: |
         One JSON object a line. `{"type":"progress","action_id":…,"done":N,"total":N}`, the first before anything changes; `{"type":"error"|"warning"|"difference","line":N,"column":N,"number":…,"code":…,"detail":…}`;
         and last `{"type":"result","ok":true,"added":N,"changed":N,"removed":N,"unchanged":N,"refused":N,"action_id":…}`. Without that line the work was interrupted: send it again.
-        The counts are of numbers and blocks, not rows; what is kept and reported counts as `refused`. `ok` is false after an `error`; the status is 200 all the same. A dry run has no `action_id`.
+        The counts are of numbers and blocks, not rows; what is kept and reported counts as `refused`. `ok` is false after an `error`, or if a sync has kept something; the status is 200 all the same. A dry run has no `action_id`.
         An import lists at most 10,000 lines of each type. Its dry run has a `difference` for each row that would be `added`, `changed`, `ported` or `removed`, which is the `code`.
+        A sync also has the codes `kept` and, in the dry run of a list of assignments, `unlisted`: a ported number that no list has. The result counts these as `refused` and `unlisted`.
         For an added or changed row of a CSV file, `changes` has `[old, new]` by property, as in an event.
         Its result also has `ported` (of the `changed`), `warnings`, `slot` (for `E164-Min-Slot`), and `stopped` if an error has ended it.
         A `warning` line has the `code`, `number` and `count` of a `Warning`, and its message as `detail`. In the result of an import, `warning_counts` has the total count for each code, unlisted warnings included.

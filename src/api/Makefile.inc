@@ -31,6 +31,8 @@ src_libimport_a_SOURCES = \
 	src/api/http/warning.c \
 	src/api/http/warning.h \
 	src/api/import/import.h \
+	src/api/import/list_diff.c \
+	src/api/import/list_diff.h \
 	src/api/import/plan.c \
 	src/api/import/planner.c \
 	src/api/import/planner.h \
@@ -41,6 +43,8 @@ src_libimport_a_SOURCES = \
 	src/api/import/send.c \
 	src/api/import/spool.c \
 	src/api/import/spool.h \
+	src/api/import/step.c \
+	src/api/import/step.h \
 	src/api/import/sync.c
 
 noinst_LIBRARIES += src/libapi.a

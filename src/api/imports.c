@@ -7,7 +7,7 @@
 #include "api/import/import.h"
 #include "api/number_lookup.h"
 #include "base/xalloc.h"
-#include "model/list_mark.h"
+#include "model/numbering.h"
 
 #include <stdlib.h>
 
@@ -23,6 +23,7 @@ read_options(struct import_options *out, struct http_call *call)
 {
 	if (!http_parameter_flag(call, "keep_going", &out->keeps_going) ||
 	    !http_parameter_flag(call, "take_over", &out->takes_over) ||
+	    !http_parameter_flag(call, "assignments", &out->assigns) ||
 	    !http_parameter_flag(call, "force", &out->forces))
 		return false;
 	if (call->caller == CALLER_SUBSCRIBER)

@@ -37,7 +37,30 @@ struct exporter {
 
 static const struct value_type plain = { "", FORM_ATTRIBUTE, GROUP_PROPERTIES };
 
+enum { COLUMN_OCN = 0 };
+
 /* --- choosing the values */
+
+struct blob
+number_export_origin(const struct number_state *state)
+{
+	const struct blob none = { .len = 0 };
+	const struct blob origin = state->stored.origin;
+
+	if (state->stored.kind != NUMBERING_ASSIGNMENT ||
+	    state->status != NUMBER_ASSIGNED)
+		return none;
+	if (state->allocated_to.len == 0)
+		return blob_of_text("none");
+	return state->allocation.is_block || state->is_ported ? origin : none;
+}
+
+bool
+number_export_omits_holder(const struct number_state *state)
+{
+	return state->stored.kind == NUMBERING_SUB_BLOCK ||
+	    state->stored.kind == NUMBERING_EXTENSION;
+}
 
 static void
 add_column(struct exporter *exporter, const char *name,
@@ -82,17 +105,6 @@ note_imported(struct value_sink *sink, struct request_rr rr)
 	if (rr.rclass == CLASS_IN)
 		row_add(&exporter->imported, &exporter->arena, rr,
 		    (struct position){ 0, 0 });
-}
-
-static bool
-is_imported(const struct exporter *exporter, uint16_t type, struct blob rdata)
-{
-	for (size_t i = 0; i < exporter->imported.n; i++) {
-		const struct request_rr *rr = &exporter->imported.records[i].rr;
-		if (rr->type == type && blob_equal(rr->rdata, rdata))
-			return true;
-	}
-	return false;
 }
 
 /* Whether a field can hold a string: it has no control characters. */
@@ -158,7 +170,8 @@ spare_records(const struct exporter *exporter, json_t *values,
 	(void)attribute_in(rrsets, ATTRIBUTE_LRN, &lrn);
 	while (rrset_next(&rrsets, &rrset)) {
 		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-			if (is_imported(exporter, rrset.type, rdata) ||
+			if (rrset.type == TYPE_NUMBERING ||
+			    row_adds(&exporter->imported, rrset.type, rdata) ||
 			    (rrset.type == TYPE_NAPTR &&
 				lrn_is_naptr(lrn, rdata)))
 				continue;
@@ -187,8 +200,10 @@ choose_cells(struct exporter *exporter, json_t *values, struct blob rrsets,
 
 /* Add the values that are no properties: ocn, carrier and reserved. */
 static void
-add_holder(json_t *values, struct number_scan *scan, struct blob rrsets)
+add_holder(json_t *values, struct number_scan *scan,
+    const struct number_state *state)
 {
+	const struct blob rrsets = state->records;
 	const struct exporter *exporter = scan->arg;
 	struct blob text;
 
@@ -206,7 +221,34 @@ add_holder(json_t *values, struct number_scan *scan, struct blob rrsets)
 		    carrier);
 	}
 	json_object_set(values, "ocn", json_object_get(carrier, "ocn"));
-	json_object_set(values, "carrier", json_object_get(carrier, "name"));
+	if (!number_export_omits_holder(state))
+		json_object_set(values, "carrier",
+		    json_object_get(carrier, "name"));
+}
+
+/* Add digits and origin. A block that has its prefix as a number is written as
+ * a range from that number to itself. @return whether this is one. */
+static bool
+add_numbering(json_t *values, const struct scan_item *item)
+{
+	const struct numbering *stored = &item->state.stored;
+	const struct blob origin = number_export_origin(&item->state);
+	char digits[DIGITS_RANGE_TEXT];
+	char number[TN_DIGITS_MAX + 1];
+
+	if (origin.len > 0)
+		json_object_set_new(values, "origin",
+		    http_string(origin.data, origin.len));
+	if (stored->digits.max != 0)
+		json_object_set_new(values, "digits",
+		    json_string(digits_range_format(digits, stored->digits)));
+	if (!item->subject.is_block ||
+	    !numbering_has_prefix(stored, tn_count(item->subject.tn)))
+		return false;
+	(void)tn_digits(number, item->subject.tn);
+	json_object_set_new(values, "first", json_string(number));
+	json_object_set_new(values, "last", json_string(number));
+	return true;
 }
 
 /* --- writing */
@@ -243,7 +285,8 @@ write_string(FILE *out, const char *text)
 }
 
 static void
-write_row(const struct exporter *exporter, struct subject subject)
+write_row(const struct exporter *exporter, struct subject subject,
+    bool is_range)
 {
 	FILE *out = exporter->out;
 	char number[SUBJECT_TEXT];
@@ -253,7 +296,8 @@ write_row(const struct exporter *exporter, struct subject subject)
 		is_empty = exporter->cells[i] == NULL;
 	if (is_empty)
 		return;
-	fputs(subject_format(number, subject) + 1, out);
+	if (!is_range)
+		fputs(subject_format(number, subject) + 1, out);
 	for (size_t i = 0; i < exporter->n_written; i++) {
 		const json_t *cell = exporter->cells[i];
 		putc_unlocked(',', out);
@@ -274,7 +318,7 @@ static enum status
 write_number(struct number_scan *scan, const struct scan_item *item)
 {
 	struct exporter *exporter = scan->arg;
-	json_t *properties = number_values_json(item->answer.rrsets, NULL);
+	json_t *properties = number_values_json(item->state.records, NULL);
 	json_t *subscriber = item->whois.len == 0 ?
 	    NULL :
 	    number_values_json(item->whois, NULL);
@@ -282,10 +326,13 @@ write_number(struct number_scan *scan, const struct scan_item *item)
 	arena_reset(&exporter->arena);
 	exporter->is_block = item->subject.is_block;
 	add_own_columns(exporter, properties, &scan->call->arena);
-	add_holder(properties, scan, item->answer.rrsets);
-	choose_cells(exporter, properties, item->answer.rrsets, false);
+	add_holder(properties, scan, &item->state);
+	const bool is_range = add_numbering(properties, item);
+	choose_cells(exporter, properties, item->state.records, false);
 	choose_cells(exporter, subscriber, item->whois, true);
-	write_row(exporter, item->subject);
+	if (number_export_omits_holder(&item->state))
+		exporter->cells[COLUMN_OCN] = NULL;
+	write_row(exporter, item->subject, is_range);
 	json_decref(properties);
 	json_decref(subscriber);
 	return http_spool_is_full(scan->call) ? ERR_CLOSED : OK;
@@ -323,6 +370,10 @@ reply_file(struct number_scan *scan, FILE *out)
 		add_column(&exporter, t->name, t);
 	add_column(&exporter, "reserved", &plain);
 	add_column(&exporter, "carrier", &plain);
+	add_column(&exporter, "digits", &plain);
+	add_column(&exporter, "origin", &plain);
+	add_column(&exporter, "first", &plain);
+	add_column(&exporter, "last", &plain);
 	exporter.n_fixed = exporter.n_columns;
 	enum status status = write_file(&exporter, scan);
 	/* only now are the columns x-... known */

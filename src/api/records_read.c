@@ -6,14 +6,19 @@
  *	$ORIGIN e164.example.
  *	3.2.1 300 IN TYPE16 \# 9 086f636e3d31353130
  *
- * Derived records end in "; derived", so that an import skips them.
+ * Derived records end in "; derived", so that an import skips them. A line
+ * that begins with ";e164d: " is a comment to name servers, and a record to an
+ * import. It has what is stored but not served: lengths, origins, and blocks
+ * that include their prefix (model/numbering.h).
  */
 #include "api/routes.h"
 
+#include "api/number_csv.h"
 #include "api/number_scan.h"
 #include "dns/rdata.h"
 #include "model/signing.h"
 #include "model/soa.h"
+#include "nameserver/image_view.h"
 
 #include <string.h>
 
@@ -25,13 +30,26 @@ struct zone_file {
 	struct arena arena; /* for one name */
 };
 
+enum marking {
+	MARK_NOTHING,
+	MARK_HOLDER, /* ocn= is derived; it would make a sub-block an allocation */
+	MARK_DERIVED,
+	MARK_HIDDEN,
+};
+
+static const char hidden[] = ";e164d: ";
+
 static void
 write_rrset(struct zone_file *file, const char *name, struct rrset rrset,
-    const char *comment)
+    enum marking marking)
 {
 	struct blob rdata;
+	struct blob ocn;
 
 	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+		const bool is_derived = marking == MARK_DERIVED ||
+		    (marking == MARK_HOLDER && rrset.type == TYPE_TXT &&
+			attribute_is(rdata, ATTRIBUTE_OCN, &ocn));
 		if (rrset.type == TYPE_SOA)
 			rdata = soa_with_serial(&file->arena, rdata,
 			    image_serial(file->version));
@@ -40,36 +58,95 @@ write_rrset(struct zone_file *file, const char *name, struct rrset rrset,
 			hex[i] = "0123456789abcdef"[rdata.data[i / 2] >>
 				(i % 2 == 0 ? 4 : 0) &
 			    15];
-		fprintf(file->out, "%s %u IN TYPE%u \\# %zu %s%s\n", name,
-		    (unsigned)rrset.ttl, rrset.type, rdata.len, hex, comment);
+		fprintf(file->out, "%s%s %u IN TYPE%u \\# %zu %s%s\n",
+		    marking == MARK_HIDDEN ? hidden : "", name,
+		    (unsigned)rrset.ttl, rrset.type, rdata.len, hex,
+		    is_derived ? " ; derived" : "");
 	}
+}
+
+/* Format a name relative to the zone. @param out NAME_TEXT_MAX bytes. */
+static const char *
+format_name(char *out, const struct zone_file *file, struct blob owner)
+{
+	static const struct dname root = { .len = 1 };
+
+	if (owner.len == 0)
+		return "@";
+	(void)owner_format(out, NAME_TEXT_MAX,
+	    owner_below_apex(owner, file->apex.n_digits), &root);
+	out[strlen(out) - 1] = '\0';
+	return out;
+}
+
+/* Whether a stored block has its prefix as a number. */
+static bool
+has_prefix(struct zone_file *file, struct tn prefix)
+{
+	const struct owner owner = numbers_owner(prefix, true);
+	struct node node;
+
+	image_get(file->version, owner_blob(&owner), &file->arena, &node);
+	const struct numbering stored = numbering_in(node.rrsets, true);
+	return numbering_has_prefix(&stored, tn_count(prefix));
+}
+
+/* Write the hidden lines of a stored number or block.
+ * @return how to mark the records that it serves. */
+static enum marking
+write_hidden(struct zone_file *file, struct subject subject)
+{
+	const struct owner owner = subject_owner(subject, "", "");
+	char digits[DIGITS_RANGE_TEXT];
+	char text[NAME_TEXT_MAX];
+	const char *name = format_name(text, file, owner_blob(&owner));
+	struct number_state state;
+	struct image_view view;
+	struct rrset rrset;
+
+	image_view_init(&view, file->version);
+	ensure(number_state_find(&state,
+		   number_reader_make(&file->arena, &view.view),
+		   subject) == OK);
+	const struct blob origin = number_export_origin(&state);
+	if (state.stored.digits.max != 0)
+		fprintf(file->out, "%s%s 0 IN TXT \"digits=%s\"\n", hidden,
+		    name, digits_range_format(digits, state.stored.digits));
+	if (origin.len > 0)
+		fprintf(file->out, "%s%s 0 IN TXT \"origin=%.*s\"\n", hidden,
+		    name, (int)origin.len, (const char *)origin.data);
+	if (number_export_omits_holder(&state))
+		return MARK_HOLDER;
+	if (!subject.is_block || !has_prefix(file, subject.tn))
+		return MARK_NOTHING;
+	while (rrset_next(&state.records, &rrset)) {
+		if (rrset.type != TYPE_NUMBERING)
+			write_rrset(file, name, rrset, MARK_HIDDEN);
+	}
+	return MARK_DERIVED;
 }
 
 /* @return ERR_CLOSED: stop writing. */
 static enum status
-write_node(struct zone_file *file, struct blob owner, const struct node *node)
+write_node(struct zone_file *file, struct blob owner, const struct node *node,
+    enum marking marking)
 {
-	static const struct dname root = { .len = 1 };
-	char name[NAME_TEXT_MAX] = "@";
+	char text[NAME_TEXT_MAX];
+	const char *name = format_name(text, file, owner);
 	struct rrset rrset;
 
-	if (owner.len > 0) {
-		(void)owner_format(name, sizeof name,
-		    owner_below_apex(owner, file->apex.n_digits), &root);
-		name[strlen(name) - 1] = '\0'; /* it is relative */
-	}
 	/* some servers need the SOA before all other records */
 	if (owner.len == 0 && rrset_find(node->rrsets, TYPE_SOA, &rrset))
-		write_rrset(file, name, rrset, "");
+		write_rrset(file, name, rrset, marking);
 	for (struct blob rest = node->rrsets; rrset_next(&rest, &rrset);) {
 		/* keys without their signatures would only mislead */
 		if (owner.len > 0 ||
 		    (rrset.type != TYPE_SOA &&
 			!signing_is_key_type(rrset.type)))
-			write_rrset(file, name, rrset, "");
+			write_rrset(file, name, rrset, marking);
 	}
 	for (struct blob rest = node->inherited; rrset_next(&rest, &rrset);)
-		write_rrset(file, name, rrset, " ; derived");
+		write_rrset(file, name, rrset, MARK_DERIVED);
 	arena_reset(&file->arena);
 	return http_spool_is_full(file->call) ? ERR_CLOSED : OK;
 }
@@ -85,7 +162,28 @@ write_name(struct zone_file *file, struct blob owner)
 	else
 		status = service_get(file->call->service, owner, &file->arena,
 		    &node);
-	return status == OK ? write_node(file, owner, &node) : status;
+	return status == OK ? write_node(file, owner, &node, MARK_NOTHING) :
+			      status;
+}
+
+/* Write a served name with its hidden lines. A block that has its prefix as a
+ * number may not be served at all, so it is written with that number. */
+static enum status
+write_served(struct zone_file *file, struct blob owner, const struct node *node)
+{
+	const struct subject subject = subject_at(owner);
+	enum marking marking = MARK_NOTHING;
+
+	if (tn_count(subject.tn) == 0)
+		return write_node(file, owner, node, marking);
+	if (has_prefix(file, subject.tn)) {
+		if (subject.is_block)
+			return write_node(file, owner, node, MARK_DERIVED);
+		(void)write_hidden(file, (struct subject){ subject.tn, true });
+	}
+	if (node->rrsets.len > 0)
+		marking = write_hidden(file, subject);
+	return write_node(file, owner, node, marking);
 }
 
 static enum status
@@ -95,12 +193,13 @@ write_subtree(struct zone_file *file, struct tn prefix)
 	struct image_walk walk;
 	struct node node;
 
-	enum status status = write_name(file, owner_blob(&top));
+	image_get_served(file->version, owner_blob(&top), &file->arena, &node);
+	enum status status = write_served(file, owner_blob(&top), &node);
 	image_walk_begin(&walk, file->version, WALK_SERVED, owner_blob(&top),
 	    owner_blob(&top));
 	while (status == OK && image_walk_next(&walk)) {
 		image_node_read(&walk.node, &file->arena, &node);
-		status = write_node(file, owner_blob(&walk.owner), &node);
+		status = write_served(file, owner_blob(&walk.owner), &node);
 	}
 	return status;
 }
@@ -110,9 +209,8 @@ write_number(struct number_scan *scan, const struct scan_item *item)
 {
 	const struct owner owner = subject_owner(item->subject, "", "");
 
-	return item->answer.rrsets.len == 0 ?
-	    OK :
-	    write_node(scan->arg, owner_blob(&owner), &item->answer);
+	return write_node(scan->arg, owner_blob(&owner), &item->answer,
+	    write_hidden(scan->arg, item->subject));
 }
 
 /* Parse a name that the caller may read. @return false: it is refused. */

@@ -315,7 +315,7 @@ send_file(const struct tool *tool, struct upload *upload, FILE *file,
 {
 	static const char *const flags[][2] = { { "dry-run", "dry_run" },
 		{ "keep-going", "keep_going" }, { "take-over", "take_over" },
-		{ "force", "force" } };
+		{ "force", "force" }, { "assignments", "assignments" } };
 	const uint64_t start_ms = clock_mono_ms();
 	struct rest_call call = { .method = "POST",
 		.path = is_zone ? "/v1/imports/records" : "/v1/imports",
@@ -346,6 +346,7 @@ send_file(const struct tool *tool, struct upload *upload, FILE *file,
 		    is_zone);
 	}
 	/* with --json, on_line sees nothing */
+	upload->differs |= rest_number(call.answer, "unlisted") > 0;
 	for (size_t i = 0; i < KINDS; i++)
 		upload->differs |= i != UNCHANGED &&
 		    rest_number(call.answer, kinds[i].name) > 0;
@@ -379,9 +380,12 @@ run_import(const struct tool *tool)
 	if (!is_zone && strcmp(format, "csv") != 0)
 		return tool_usage(tool,
 		    "--format: expected csv or zone, found '%.100s'", format);
-	if (is_zone && (tool_flag(tool, "sync") || tool_flag(tool, "country")))
+	if (is_zone &&
+	    (tool_flag(tool, "sync") || tool_flag(tool, "country") ||
+		tool_flag(tool, "assignments")))
 		return tool_usage(tool,
-		    "--sync and --country need a CSV file, not a zone file");
+		    "--sync, --assignments and --country need a CSV file, not "
+		    "a zone file");
 
 	struct upload upload = { .path = is_stdin ? "(standard input)" : path,
 		.is_sync = tool_flag(tool, "sync") };

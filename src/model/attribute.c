@@ -11,6 +11,7 @@
 #include "model/route_template.h"
 #include "model/rrset.h"
 
+#include <stdio.h>
 #include <string.h>
 
 enum value_kind {
@@ -240,6 +241,17 @@ digits_range_read(struct digits_range *out, struct blob value)
 		return false;
 	*out = (struct digits_range){ min, max };
 	return true;
+}
+
+char *
+digits_range_format(char out[DIGITS_RANGE_TEXT], struct digits_range digits)
+{
+	if (digits.min == digits.max)
+		snprintf(out, DIGITS_RANGE_TEXT, "%u", digits.max);
+	else
+		snprintf(out, DIGITS_RANGE_TEXT, "%u-%u", digits.min,
+		    digits.max);
+	return out;
 }
 
 bool

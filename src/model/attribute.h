@@ -115,6 +115,12 @@ struct digits_range {
  */
 bool digits_range_read(struct digits_range *out, struct blob value);
 
+enum { DIGITS_RANGE_TEXT = 24 }; /* bytes, including the NUL */
+
+/* Write "11" or "10-13". @return out. */
+char *digits_range_format(char out[DIGITS_RANGE_TEXT],
+    struct digits_range digits);
+
 /*
  * Parse the value of digits=, which is at most 15. The authority may store
  * other values; the caller ignores them.

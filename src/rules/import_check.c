@@ -1,41 +1,43 @@
 /*
- * Finds the new numbers that the rules are certain to accept. Each test names
- * the rule that would refuse. Any thread may call this.
+ * Finds the new numbers that the rules are certain to accept. Any thread may
+ * call this.
  */
 #include "rules/import_check.h"
 
 #include "dns/rdata.h"
 #include "model/lrn.h"
 #include "model/scope.h"
-#include "rules/holder.h"
-#include "rules/pool_rule.h"
 
-enum status
-vacancy_find(struct vacancy *out, struct write_set *write_set,
-    struct write_set_name *name)
+bool
+vacancy_has(const struct view *view, struct subject subject,
+    const struct number_state *state)
 {
-	const struct name_class *class = write_set_class(name);
-	struct digits_range digits;
-	struct holder holder;
+	struct owner below;
 
-	*out = (struct vacancy){ .is_vacant = false };
-	if (class->kind != NAME_NUMBER && class->kind != NAME_BLOCK)
-		return OK;
-	enum status status = holder_find(&holder, write_set, name, BEFORE);
-	if (status == OK)
-		status = pool_lookup_digits(&digits, write_set, class->tn);
-	if (status != OK)
-		return status;
-	out->holder = holder.ocn;
-	out->is_vacant = class->kind == NAME_NUMBER &&
-	    !write_set_has_explicit(name) &&
-	    /* aging_permit, carrier_check */
-	    !holder.ages && !holder.is_reserved &&
-	    /* numbering_rule_length; the work of port_apply for extensions */
-	    (digits.max == 0 || digits.max == tn_count(class->tn)) &&
-	    /* delegation_check */
-	    !write_set->view->is_delegated(write_set->view->arg, class->tn);
-	return OK;
+	if (subject.is_block || state->records.len > 0 ||
+	    (state->status != NUMBER_ALLOCATED &&
+		state->status != NUMBER_AVAILABLE &&
+		state->status != NUMBER_UNALLOCATED) ||
+	    view->is_delegated(view->arg, subject.tn))
+		return false;
+	/* numbering_rule_nesting */
+	const uint32_t prefixes = view->prefixes(view->arg, subject.tn);
+	for (unsigned n = 1; n < tn_count(subject.tn); n++) {
+		if ((prefixes >> prefix_position(n, false) & 1) != 0)
+			return false;
+	}
+	if (tn_count(subject.tn) == state->digits.max)
+		return true;
+	const struct owner owner = subject_owner(subject, "", "");
+	return !view->next_below(view->arg, owner_blob(&owner),
+	    (struct blob){ .len = 0 }, &below);
+}
+
+bool
+vacancy_may_warn(enum warning_code code)
+{
+	return code == WARNING_CODE_NO_ROUTE ||
+	    code == WARNING_CODE_FOREIGN_LRN;
 }
 
 bool

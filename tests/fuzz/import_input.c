@@ -66,8 +66,11 @@ reads_back(const struct request_rr *rr)
 static void
 check_row(const struct row *row)
 {
-	FUZZ_CHECK(row->is_delete ? row->n == 0 :
-				    row->n > 0 && row->records[0].at.line > 0);
+	FUZZ_CHECK(row->is_delete ? row->n <= 1 :
+				    row->n > 0 || row->digits.max > 0);
+	FUZZ_CHECK(row->n == 0 || row->records[0].at.line > 0);
+	FUZZ_CHECK(row->digits.min <= row->digits.max &&
+	    row->digits.max <= TN_DIGITS_MAX);
 	for (size_t i = 0; i < row->n; i++) {
 		const struct request_rr *rr = &row->records[i].rr;
 		FUZZ_CHECK(owner_is_valid(rr->owner));
@@ -97,7 +100,8 @@ static void
 read_csv(struct source *source, struct row_error *error)
 {
 	static struct csv_reader reader;
-	const struct csv_options options = { .rows_max = 1000 };
+	const struct csv_options options = { .assigns = source->len % 2 == 0,
+		.rows_max = 1000 };
 	struct arena arena;
 	struct row row;
 

@@ -24,8 +24,7 @@ VALUES = {
     "12025550002": {"properties": {"route": "none",
                                    "certificate": "https://a.test/c.pem"}},
     "12025550003": {"subscriber": {"assignee": "Only private"}},
-    "1202555*": {"properties": {"location": "Washington", "lrn": "D2701"},
-                 "subscriber": {"zip": "20001"}},
+    "1202555*": {"properties": {"location": "Washington", "lrn": "D2701"}},
 }
 
 
@@ -85,8 +84,50 @@ class Form(unittest.TestCase):
             given, copy = (api.operator(registrar).get(f"/v1/numbers/{number}")
                            for registrar in (self.registrar, other))
             for member in "carrier", "properties", "subscriber":
-                self.assertEqual(copy[member], given[member])
+                self.assertEqual(copy.get(member), given.get(member))
         self.changes_nothing(done.stdout)
+
+    def test_numbers_mean_the_same_after_an_export(self):
+        load(self.registrar, """number,first,last,ocn,digits,cnam,reserved
+,49301000008,49301000199,A,,,
+,49301000200,49301000200,,,,test
+,49301000300,49301000300,A,11-13,EDGE,
+49301000009,,,B,,,
+49301000300,,,A,,OWN,
+4930100011*,,,,,SUB,
+4930100012*,,,A,,,
+49302*,,,A,9-12,,
+493020001,,,B,,,
+493020001*,,,,,EXTENSIONS,
+4930200012,,,,,DESK,
+49303000001,,,A,,,
+49303000002,,,A,,,
+""")
+        load(self.registrar, "number,ocn,from\n49303000002,B,A\n")
+        load(self.registrar, "number,ocn\n49303000003,B\n", "--sync", "ports")
+
+        def meaning(registrar):
+            items = api.operator(registrar).get("/v1/numbers?prefix=49&limit=100")["items"]
+            return {item["number"]: [item.get(name) for name in (
+                "status", "kind", "digits", "ported", "extension_of", "properties",
+                "carrier", "allocation")] for item in items}
+
+        wanted = meaning(self.registrar)
+        self.assertEqual(len({values[1] for values in wanted.values()}), 4)
+        for form in "csv", "zone":
+            with self.subTest(form):
+                text = self.registrar.ctl("export", "49", "--format", form).stdout
+                other = self.running()
+                other.ctl("import", "-", "--format", form, input=text)
+                self.assertEqual(meaning(other), wanted)
+                self.assertEqual(other.ctl("export", "49", "--format", form).stdout, text)
+                self.assertIn("0 added, 0 changed, 0 ported", self.registrar.ctl(
+                    "import", "-", "--format", form, input=text).stderr)
+        key = self.registrar.ctl("key", "add", "k.a", "--role", "carrier", "--ocn", "A")
+        text = self.registrar.ctl("export", "--format", "csv", "--ocn", "A").stdout
+        lines = api.Client(self.registrar, key.stdout).ok(
+            "POST", "/v1/imports", text, {"Content-Type": "text/csv"})
+        self.assertEqual(lines[-1]["unchanged"], len(rows(text)), lines)
 
     def test_inexact_values_are_left_out_and_counted(self):
         """Importing them would replace the records with others."""

@@ -36,7 +36,7 @@ def csv_lines():
 
 def block_lines():
     return ["number,ocn,carrier\n"] + [
-        f"88{i:05d}*,C{i % 300:03d},Carrier {i % 300}\n" for i in range(ROWS)]
+        f"49{i:05d}*,C{i % 300:03d},Carrier {i % 300}\n" for i in range(ROWS)]
 
 
 def zone_lines():
@@ -398,7 +398,7 @@ class Resume(unittest.TestCase):
         child.send_signal(signal.SIGKILL)
         child.communicate()
         self.registrar.ctl("import", path)
-        query = wire.query(f"5.{reverse('8829999')}.{bed.ZONE}", "TXT")
+        query = wire.query(f"5.{reverse('4929999')}.{bed.ZONE}", "TXT")
         answer = wire.gist(wire.ask_udp(self.registrar.address, query))
         self.assertEqual(answer[0], wire.NOERROR)
         self.assertEqual(len(answer[2]), 1)
@@ -571,7 +571,7 @@ class Carriers(unittest.TestCase):
         self.assertEqual(set(found), set(self.NAMES))
         self.assertEqual(len(set(found.values())), len(self.NAMES))
         for i, name in enumerate(self.NAMES):
-            shown = self.registrar.ctl("show", f"77{i:02d}5").stdout
+            shown = self.registrar.ctl("show", f"77{i:02d}5550100").stdout
             self.assertIn(f"ocn={found[name]}", shown)
             self.assertIn(f"holder {found[name]}, {name}", shown)
         before = self.registrar.status()

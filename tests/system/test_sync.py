@@ -3,6 +3,7 @@
 import concurrent.futures
 import itertools
 import random
+import re
 import unittest
 
 import api
@@ -34,13 +35,16 @@ class Sync(unittest.TestCase):
         self.prefix = str(next(self.prefixes))
 
     def send(self, rows, query, head):
-        """Rows are separated by spaces. Missing fields are empty."""
-        text = "".join(
-            self.prefix + row.replace("..", ".." + self.prefix) +
-            "," * (head.count(",") - row.count(",")) + "\n"
-            for row in rows.split())
-        self.lines = self.boss.ok("POST", f"/v1/imports?{query}",
-                                  f"{head}\n{text}", CSV)
+        """Rows are separated by spaces. Missing fields are empty. A-B stands
+        for the columns first and last."""
+        text = f"first,last,{head}\n"
+        for row in rows.split():
+            row += "," * (head.count(",") - row.count(","))
+            digits, _, values = row.partition(",")
+            digits = re.sub(r"\d+", lambda found: self.prefix + found[0], digits)
+            names = digits.replace("-", ",") + "," if "-" in digits else ",," + digits
+            text += f"{names},{values}\n"
+        self.lines = self.boss.ok("POST", f"/v1/imports?{query}", text, CSV)
         return self.lines[-1]
 
     def sync(self, rows, query="&force=true", name="plan", ok=True,
@@ -52,7 +56,7 @@ class Sync(unittest.TestCase):
 
     def differences(self):
         return sorted((line["number"][8:], line["code"]) for line in self.lines
-                      if line["type"] == "difference")
+                      if line["type"] == "difference" and self.prefix in line["number"])
 
     def show(self, digits):
         return self.boss.get(f"/v1/numbers/{self.prefix}{digits}")
@@ -77,19 +81,31 @@ class Sync(unittest.TestCase):
         return [item["number"][8:] for item in self.boss.get(
             f"/v1/numbers?prefix={self.prefix}&limit=1000")["items"]]
 
-    def test_blocks_without_a_length_get_one_warning(self):
-        def warnings():
-            self.sync("1*,A 2*,A")
-            return [one for one in self.lines if one["type"] == "warning"]
-        self.prefix = "1204200"
-        (warning,) = warnings()
-        self.assertEqual(warning["code"], "no-length")
-        self.registrar.ctl("pool", "close", "1204", "--digits", 11)
-        self.assertEqual(warnings(), [])
-        self.assertEqual(self.a.refusal(
-            "PATCH", "/v1/numbers/+1204200177", ROUTE)[1], "length")
-        self.assertEqual(self.a.refusal(
-            "POST", "/v1/numbers", {"numbers": ["+12043000000"]})[1], "no-pool")
+    def merging(self, n=2):
+        """Make carriers, each the successor of the one before."""
+        ocns = [f"M{i}X{self.prefix}" for i in range(n)]
+        self.send(" ".join(f"999{i},{ocn}" for i, ocn in enumerate(ocns)), "",
+                  "number,ocn")
+        for old, new in zip(ocns, ocns[1:]):
+            self.registrar.ctl("carrier", "set", old, f"successor={new}")
+        return ocns
+
+    def test_lengths_come_from_the_row_the_pool_or_the_country(self):
+        self.prefix = "4930200"
+        self.registrar.ctl("pool", "close", "49302003", "--digits", 12)
+        self.sync("1*,A,10-13 2000-2999,A 3*,A 4*,A", columns="digits")
+        self.assertEqual([self.show(f"{i}*")["digits"] for i in "1234"],
+                         ["10-13", "11", "12", "9-15"])
+        self.sync("200,B", name="ports", ok=False)
+        self.assertEqual(self.lines[-2]["code"], "length")
+        self.sync("1*,A,12", columns="digits")
+        self.assertEqual(self.show("1*")["digits"], "12")
+
+    def test_a_range_in_number_needs_to_be_called_assignments(self):
+        self.sync("1*,A")
+        self.sync("1000..1019,B", name="ports", ok=False)
+        self.sync("1000..1019,B", "&assignments=true", "ports")
+        self.assertEqual(self.stored(), ["1*", *map(str, range(1000, 1020))])
 
     def test_the_commands_dry_run_fails_while_there_is_a_difference(self):
         for words, status in ((["--dry-run"], 1), (["--dry-run"], 1), ([], 0),
@@ -116,34 +132,51 @@ class Sync(unittest.TestCase):
         self.sync("1*,B")
         self.expect("1100=B")
 
-    def test_a_block_in_use_is_kept(self):
-        self.sync("1*,A 2*,A 3*,A 4*,A")
-        self.edit("1000", ROUTE)
-        self.edit("2000", {"subscriber": {"zip": "07605"}})
-        self.edit("3000", ROUTE)
-        self.port("4000", "B")
-        self.assertEqual(self.sync("3*,,test 4*,,test")["refused"], 3)
-        self.assertEqual(self.differences(),
-                         [("1*", "kept"), ("2*", "kept"), ("3*", "kept")])
-        self.expect("1001=A 2001=A 3001=A 4000=B 4001=reserved")
+    def test_assignments_stay_whatever_happens_to_their_block(self):
+        plan = "1*,A 2*,A 3*,A 4*,A"
+        self.sync(plan)
+        for i in "1234":
+            self.edit(f"{i}*", ROUTE)
+            self.edit(f"{i}000", {"subscriber": {"zip": "07605"}})
+            self.port(f"{i}001", "B")
+        counts = self.sync("1*,B 3*,,test 4*,A 40*,C")["warning_counts"]
+        self.assertEqual(counts["numbers-stay"], 4)
+        self.assertGreaterEqual(counts["no-route"], 998 + 98)
+        self.expect("1002=B 2002=aging 3002=reserved 4002=C")
+        self.sync(plan)
+        for i in "1234":
+            self.expect(f"{i}000=A {i}001=B {i}002=A")
+            shown = self.show(f"{i}000")
+            self.assertEqual((shown["properties"], shown["subscriber"]),
+                             (ROUTE["properties"], {"zip": "07605"}))
 
-    def test_own_numbers_follow_their_row_and_ported_ones_stay(self):
-        self.sync("1*,A 21*,A 3*,A")
-        for digits in "1000", "2100", "3000", "3100":
-            self.edit(digits, ROUTE)
-        self.port("1001", "C")
-        self.sync("1002,A", name="other")
-        self.sync("1*,B 2*,B 3*,B 31*,A")
-        self.expect("1000=B 1001=C 1002=A 2100=B 3000=B 3100=A")
-        self.assertNotIn("uri", self.show("1000"))
-        self.assertIn("uri", self.show("3100"))
-        self.assertFalse(self.show("1*").get("ported"))
+    def test_ports_without_a_route_are_counted(self):
+        """Also those that skip the rehearsal."""
+        self.sync("1*,A")
+        self.edit("1*", ROUTE)
+        for query in "&dry_run=true", "":
+            result = self.sync("1000..1299,B", f"&assignments=true{query}", "ports")
+            self.assertEqual(result["warning_counts"], {"no-route": 300})
+
+    @bed.slow
+    def test_more_routes_are_kept_than_fit_a_request(self):
+        values = {"route": "sip:{number}@a.example",
+                  **{f"x-{i}": "x" * 240 for i in range(5)}}
+        self.prefix = "120190"
+        self.sync("1*,A")
+        self.edit("1*", {"properties": values})
+        before = self.send("10000..19998,A", "assignments=true", "number,ocn")
+        result = self.sync("1*,B")
+        self.assertGreater(result["slot"], before["slot"] + 1)
+        self.assertEqual(result["warning_counts"]["numbers-stay"], 9999)
+        self.assertEqual(self.show("19998")["properties"], values)
+        self.expect("19999=B")
 
     def test_a_split_copies_values_and_a_join_keeps_them(self):
         self.sync("1*,A,,OLD 21*,A,,OLD 22*,A,,OLD")
         self.edit("1*", ROUTE)
         self.edit("21*", ROUTE)
-        self.sync("1000..1100,A 1101..1999,B 2*,A,,NEW")
+        self.sync("1000-1100,A 1101-1999,B 2*,A,,NEW")
         for digits, cnam in ("1000", "OLD"), ("1100", "OLD"), ("2100", "NEW"):
             self.assertEqual(self.show(digits)["properties"],
                              {"cnam": cnam, **ROUTE["properties"]})
@@ -153,7 +186,7 @@ class Sync(unittest.TestCase):
     def test_a_join_replaces_only_what_its_own_row_sets(self):
         columns = "location,route,lrn"
         mail = ['10 10 "u" "E2U+email:mailto" "!^.*$!mailto:a@a.example!" .']
-        self.sync("11*,A 1200..1201,A,Town 21*,A 31*,A,,,+12015550001", columns=columns)
+        self.sync("11*,A 1200-1201,A,Town 21*,A 31*,A,,,+12015550001", columns=columns)
         self.edit("11*", ROUTE)
         self.edit("1200", {"subscriber": {"location": "Main St"}})
         self.edit("21*", {"properties": {"naptr": mail, **ROUTE["properties"]}})
@@ -161,7 +194,7 @@ class Sync(unittest.TestCase):
         self.sync("1*,A,Town 2*,A,,sip:x@b.example 3*,A,,,+12015550002", columns=columns)
         self.assertIn("uri", self.show("1100"))
         self.assertEqual(self.show("1200")["subscriber"], {"location": "Main St"})
-        self.assertNotIn("1201", self.stored())
+        self.assertNotIn("1201*", self.stored())
         self.assertEqual(self.show("2100")["properties"],
                          {"naptr": mail, "route": "sip:x@b.example"})
         self.assertEqual(self.show("3100")["properties"],
@@ -173,61 +206,165 @@ class Sync(unittest.TestCase):
         self.sync("1*,A 10*,B 100*,A")
         self.assertIn("uri", self.show("1000"))
 
-    def test_a_block_stays_around_one_that_is_kept(self):
-        self.sync("1*,A 10*,A 2*,A 20*,A")
-        self.edit("1*", ROUTE)
-        self.edit("1000", {"subscriber": {"zip": "07605"}})
-        self.sync("")
-        self.assertIn("uri", self.show("1000"))
-        self.expect("2000=aging 2100=aging")
+    def test_no_number_passes_through_a_third_carrier(self):
+        """It would lose its route on the way, in a sync or a plain import."""
+        for query in "sync=plan%s&force=true", "take_over=true%.0s":
+            self.setUp()
+            self.sync("1*,A")
+            self.edit("1*", ROUTE)
+            self.send("1*,B 10*,A 1100,A 1101-1101,A", query % self.prefix, "number,ocn")
+            self.expect("1102=B")
+            for digits in "1000", "1100", "1101":
+                self.assertIn("uri", self.show(digits))
 
     def test_a_number_in_use_is_not_reserved(self):
         self.sync("1*,A")
         self.edit("1*", ROUTE)
         self.edit("1000", {"properties": {"cnam": "X"}})
-        self.sync("1000,,test 1001..1999,A")
-        self.assertIn(("1000", "kept"), self.differences())
+        self.sync("1000,,test 1001-1999,A", ok=False)
+        self.assertEqual(self.differences(), [("1000", "kept")])
         self.assertIn("uri", self.show("1000"))
 
-    def test_undo_takes_back_blocks_with_values_unless_they_are_in_use(self):
-        self.sync("11*,A")
-        for is_in_use in False, True:
-            result = self.sync(f"1*,A,Town {2 + is_in_use}*,A,,sip:x@a.example",
-                               columns="location,route")
-            if is_in_use:
-                self.edit("3000", {"properties": {"cnam": "X"}})
-            lines = self.boss.ok("POST", "/v1/undo",
-                                 {"action_id": result["action_id"]})
-            self.assertEqual(lines[-1]["ok"], not is_in_use, lines)
-            self.expect("1100=A 2000=aging")
-        self.assertIn("uri", self.show("3000"))
-
-    def test_the_row_of_a_ported_number_is_its_donor(self):
-        self.sync("0001,A 1*,A 2*,A")
-        for digits in "0001", "1000", "2*":
-            self.port(digits, "C")
-        rows = "0001,B 1000,B 20*,B"
-        self.sync(rows)
-        self.expect("0001=C 1000=C 2000=C 1001=aging")
-        self.sync(rows, "&dry_run=true")
-        self.assertEqual(self.differences(), [])
-        for _ in range(2):
-            self.send("0001,delete,C 1000,delete,C", "take_over=true",
-                      "number,action,ocn")
-            self.expect("0001=B 1000=B")
+    def test_undo_restores_values_and_the_list(self):
+        self.sync("11*,A 2*,A")
+        self.edit("2*", ROUTE)
+        result = self.sync("1*,A,Town 2*,B 3*,A,,sip:x@a.example",
+                           columns="location,route")
+        lines = self.boss.ok("POST", "/v1/undo", {"action_id": result["action_id"]})
+        self.assertTrue(lines[-1]["ok"], lines)
+        self.expect("1100=A 2000=A 3000=aging")
+        self.assertIn("uri", self.show("2000"))
+        self.assertEqual(self.sync("")["removed"], 2)
 
     def test_two_lists_side_by_side(self):
-        plan = "0001,A 1*,A"
+        plan = "0001-0001,A 1*,A"
         self.sync(plan)
-        self.sync("0001,B 1000,B", name="ports")
-        self.assertEqual(self.differences(), [("0001", "kept")])
-        self.sync("0001,B 1000,B 1001,B", "&take_over=true", "ports")
+        self.edit("1000", ROUTE)
+        self.sync("0001,B 1000,B 1001,B 2000,B", name="ports")
         self.assertEqual(self.sync(plan)["unchanged"], 2)
+        self.expect("0001=B 1000=B")
         self.port("1001", "C")
         self.sync("", name="ports")
-        self.expect("0001=A 1000=A 1001=C")
+        self.expect("0001=A 1000=A 1001=C 2000=aging")
         self.sync("1*,A")
         self.expect("0001=aging")
+
+    def test_a_port_or_transfer_made_here_is_kept(self):
+        rows = "1*,A 1000,B 1001,B 2*,A"
+        self.sync(rows)
+        self.port("1000", "C")
+        self.port("1001", "A")
+        self.send("2*,C,A", "", "number,ocn,from")
+        self.send("3*,test", "", "number,reserved")
+        rows += " 3*,A 4*,A"
+        self.sync(rows, ok=False)
+        self.assertEqual(self.differences(), [
+            (one, "kept") for one in ("1000", "1001", "2*", "3*")])
+        self.expect("1000=C 1001=A 2000=C 3000=reserved 4000=A")
+        self.sync(rows, "&force=true&take_over=true")
+        self.expect("1000=B 1001=B 2000=A 3000=A")
+
+    def test_a_record_joins_a_list_only_by_a_take_over(self):
+        self.send("1*,A", "", "number,ocn")
+        for query, holder in ("", "A"), ("&take_over=true", "aging"):
+            self.sync("1*,A,,NEW", query)
+            self.assertEqual(self.show("1000")["properties"], {"cnam": "NEW"})
+            self.sync("")
+            self.expect(f"1000={holder}")
+
+    def test_only_an_empty_lrn_removes_that_of_an_assignment(self):
+        self.sync("1*,A,D2701 1000,B,D2702", columns="lrn")
+        self.assertEqual(self.sync("1*,A 1000,B")["unchanged"], 2)
+        self.sync("1*,A 1000,B", columns="lrn")
+        self.assertEqual([self.show(one)["properties"] for one in ("1*", "1000")],
+                         [{"lrn": "D2701"}, {}])
+
+    def test_each_changed_value_is_a_difference(self):
+        for values in "sip:a@a.test,X", "sip:b@a.test,X", "none,X", "-,X", "-,Y", "-,-":
+            for unchanged in 0, 1:
+                result = self.sync(f"1*,A,{values}", columns="route,cnam")
+                self.assertEqual(result["unchanged"], unchanged, values)
+
+    def test_a_number_that_its_own_carrier_uses_only_leaves_the_list(self):
+        self.sync("1*,A 1000,A 1001,A")
+        self.edit("1000", {"subscriber": {"zip": "07605"}})
+        self.sync("1*,A")
+        self.assertEqual(self.stored(), ["1*", "1000"])
+        self.assertEqual(self.sync("1*,A")["slot"], 0)
+
+    def test_a_dry_run_reports_ported_numbers_that_no_list_has(self):
+        self.sync("1*,A")
+        self.sync("1000,B", name="ports")
+        self.sync("1001,B", name="other")
+        self.edit("1002", ROUTE)
+        self.port("1003", "C")
+        self.assertEqual(self.sync("1*,A", "&dry_run=true")["unlisted"], 0)
+        self.sync("1000,B", "&dry_run=true", "ports")
+        self.assertEqual(self.differences(), [("1003", "unlisted")])
+        self.registrar.ctl(
+            "import", "-", "--format", "csv", "--sync", f"ports{self.prefix}",
+            "--dry-run", "--json", input=f"number,ocn\n{self.prefix}1000,B\n", expect=1)
+
+    def test_from_is_a_prerequisite_in_every_row(self):
+        head = "number,ocn,from,cnam,action"
+        self.sync("1*,A 1000,C")
+        for row in "1000,,B,X", "1000,A,B", "1000,,B,,delete", "1*,,B,X", "2000,A,B":
+            self.assertFalse(self.send(row, "take_over=true", head)["ok"], row)
+        self.sync("1*,A 1000,A,B", columns="from", ok=False)
+        for _ in range(2):
+            self.assertTrue(self.send("1*,B,A 1001,C,A 1000,,C,X", "", head)["ok"])
+        self.expect("1000=C 1001=C 1002=B")
+
+    def test_a_successors_row_renames_and_an_old_row_renames_nothing_back(self):
+        old, _, new = self.merging(3)
+        self.sync(" ".join(f"{one},{old},sip:x@a.test" for one in ("1*", "2*", "3000")),
+                  columns="route")
+        for ocn in new, old:
+            self.sync(f"1*,{ocn} 2000-2499,{ocn} 2500-2999,{ocn} 3000,{ocn}", "")
+            self.sync(f"1*,{ocn} 2000-2550,{ocn} 2551-2999,{ocn} 3000,{ocn}", "")
+            for digits in "1000", "2000", "2550", "3000":
+                self.expect(f"{digits}={new}")
+                self.assertIn("uri", self.show(digits))
+
+    def test_a_join_during_a_merger_keeps_routes(self):
+        old, new = self.merging()
+        self.sync(f"10*,{old},sip:x@a.test 20*,{new},sip:x@a.test", columns="route")
+        self.sync(f"1*,{new} 2*,{old}", "")
+        for digits in "1000", "2000":
+            self.expect(f"{digits}={new}")
+            self.assertIn("uri", self.show(digits))
+
+    def test_the_guard_counts_numbers(self):
+        for old, new, passes in (
+                ("0000-4999,A", "0000-3999,A", True),
+                ("0000-4999,A", "0000-3998,A", False),
+                ("0000-4999,A", "0000-3998,A 3999-4999,B", False),
+                ("0001-0098,A 1*,A", "0001-0098,A", False),
+                ("0001-0098,A 1*,A", "1*,A", True),
+                ("0000-0101,A", "0000-0050,A", True),
+                ("0000-0101,A", "0000-0049,A", False),
+                ("00*,A", "00*,B", True),
+                ("00*,A", "", False),
+                ("0000..0100,A", "0000..0100,B", False),
+                ("0000-4999,A", "0000-1234,A 1235-4999,A", True)):
+            with self.subTest(old=old, new=new):
+                self.setUp()
+                self.sync(old, "&assignments=true")
+                result = self.sync(new, "&assignments=true", ok=passes)
+                self.assertEqual(result["slot"] > 0, passes)
+
+    def test_the_guard_allows_two_percent_of_a_large_list(self):
+        self.prefix = "120191"
+        self.sync("00000-99999,A")
+        self.sync("00000-97998,A", "", ok=False)
+        self.sync("00000-97999,A", "")
+
+    def test_the_guard_keeps_a_routed_block_from_an_unknown_carrier(self):
+        self.sync("1*,A 20*,A 30*,A")
+        self.edit("20*", ROUTE)
+        for rows in "20*,TYPO", "2*,TYPO":
+            self.sync(f"1*,A {rows} 30*,A", "", ok=False)
+        self.sync("1*,A 20*,A 30*,TYPO", "")
 
     def test_a_damaged_file_removes_nothing(self):
         rows = [f"{i}*,A" for i in range(10)]
@@ -252,8 +389,7 @@ class Sync(unittest.TestCase):
         self.assertIn("uri", self.show("1000"))
 
     def test_a_failing_delete_stops_a_plain_import(self):
-        """Only the file itself puts the block into use."""
-        self.send("1*,A,X", "", "number,ocn,cnam")
+        self.send("1*,A,sip:x@a.example", "", "number,ocn,route")
         self.assertFalse(self.send("1*,,delete 1000,A 2*,A", "",
                                    "number,ocn,action")["ok"])
         self.assertEqual(self.stored(), ["1*"])
@@ -263,7 +399,7 @@ class Sync(unittest.TestCase):
         """1,000 blocks are split. The registrar dies when the first part is in."""
         self.sync(" ".join(f"{i:03}*,A" for i in range(1000)))
         self.edit("999*", ROUTE)
-        rows = " ".join(f"{i:03}0..{i:03}4,A {i:03}5..{i:03}9,B" for i in range(1000))
+        rows = " ".join(f"{i:03}0-{i:03}4,A {i:03}5-{i:03}9,B" for i in range(1000))
         with concurrent.futures.ThreadPoolExecutor() as pool:
             pool.submit(self.sync, rows)
             bed.until("the first part", lambda: self.holder("0005") == "B")
@@ -297,13 +433,12 @@ class Sync(unittest.TestCase):
                 ranges = [(first, end - 1, dice.choice(("A", "A", "B", "reserved")))
                           for first, end in zip(cuts, cuts[1:])
                           if dice.random() < 0.8]
-                rows = " ".join(f"{first:04}..{last:04},{ocn}" for first, last, ocn
+                rows = " ".join(f"{first:04}-{last:04},{ocn}" for first, last, ocn
                                 in ranges).replace("reserved", ",test")
                 result = self.sync(rows)
                 check(ranges, ported)
                 self.sync(rows, "&dry_run=true")
-                self.assertEqual([one for one in self.differences()
-                                  if one[1] != "kept"], [], seed)
+                self.assertEqual(self.differences(), [], seed)
                 if result["slot"] and dice.random() < 0.3:
                     undone = self.boss.ok("POST", "/v1/undo",
                                           {"action_id": result["action_id"]})

@@ -22,17 +22,21 @@ enum csv_column {
 	CSV_FROM,
 	CSV_SINCE,
 	CSV_RESERVED,
+	CSV_DIGITS,
+	CSV_ORIGIN,
 	CSV_COLUMNS
 };
 
 struct csv_options {
 	const char *holder; /* for a file without the column ocn; may be NULL */
 	struct dial_plan dial_plan;
+	bool assigns;      /* a range in `number` stands for its numbers */
 	uint64_t rows_max; /* ranges can make a small file very large */
 };
 
 /* It owns no memory, and must not be copied. */
 struct csv_reader {
+	bool has_lrn; /* as a column */
 	/* Of the lines that have been read: */
 	uint64_t n_latin1;   /* those that were not UTF-8 */
 	bool lacks_line_end; /* the last one: the file may be cut off */
@@ -51,7 +55,9 @@ struct csv_reader {
 	size_t n_values;
 	char names[FIELDS_RECORD_MAX + FIELDS_MAX];
 	struct fields_record line;
-	struct range rest; /* of the line */
+	struct range rest;          /* of the line */
+	struct digits_range digits; /* likewise; see struct row */
+	unsigned range_digits;
 	uint64_t n_rows;
 };
 
@@ -65,7 +71,8 @@ MUST_CHECK enum status csv_read_header(struct csv_reader *out,
     struct source *source, struct csv_options options, struct row_error *error);
 
 /*
- * Read the next number or block. A line with a range yields several rows.
+ * Read the next number or block. A line with a range yields several rows:
+ * the fewest blocks for `first` and `last`, and each number for `number`.
  * @param out allocated in arena.
  * @return OK; ERR_NOT_FOUND at the end of the file; ERR_MALFORMED, after which
  * reading may continue with the next line; ERR_IO. The last two set error.

@@ -18,7 +18,9 @@ static const char *const column_names[CSV_COLUMNS] = { [CSV_NUMBER] = "number",
 	[CSV_CARRIER] = "carrier",
 	[CSV_FROM] = "from",
 	[CSV_SINCE] = "since",
-	[CSV_RESERVED] = "reserved" };
+	[CSV_RESERVED] = "reserved",
+	[CSV_DIGITS] = "digits",
+	[CSV_ORIGIN] = "origin" };
 
 /* A row that is being built. */
 struct builder {
@@ -143,6 +145,7 @@ add_column(struct csv_reader *reader, const struct field *field,
 		for (size_t i = 0; i < reader->n_values; i++)
 			is_repeated |= strcmp(reader->values[i].name, name) ==
 			    0;
+		reader->has_lrn |= strcmp(name, "lrn") == 0;
 		reader->values[reader->n_values++] = (struct csv_value_column){
 			name, type, field
 		};
@@ -269,6 +272,26 @@ check_columns(const struct csv_reader *reader, struct row_error *error)
 	return OK;
 }
 
+/* Read the column `digits`. */
+static enum status
+read_digits(struct csv_reader *reader, struct row_error *error)
+{
+	const struct field *field = reader->columns[CSV_DIGITS];
+	const unsigned n = reader->range_digits;
+
+	reader->digits = (struct digits_range){ 0, 0 };
+	if (field == NULL || field->text.len == 0)
+		return OK;
+	if (!pool_digits_read(&reader->digits, text_of(field)))
+		return fail(error, reader, field,
+		    "digits: expected a length with the country code, such as "
+		    "11 or 10-13");
+	if (n > 0 && (n < reader->digits.min || n > reader->digits.max))
+		return fail(error, reader, field,
+		    "digits: 'first' and 'last' have another length, %u", n);
+	return OK;
+}
+
 /* Read the column `number`, or else `first` and `last`. */
 static enum status
 read_range(struct csv_reader *reader, struct row_error *error)
@@ -296,8 +319,32 @@ read_range(struct csv_reader *reader, struct row_error *error)
 	if (spelling_parse(&range, text, &reader->options.dial_plan, &why) !=
 	    OK)
 		return fail(error, reader, field, "%s", why.text);
-	reader->rest = range;
-	return OK;
+	if (first.len == 0 && !reader->options.assigns &&
+	    tn_compare(range.first, range.last) != 0)
+		return fail(error, reader, field,
+		    "a range in 'number' is ambiguous: use the columns 'first' "
+		    "and 'last' for an allocation, or --assignments for "
+		    "numbers in use");
+	reader->range_digits = first.len > 0 ? tn_count(range.first) : 0;
+	const enum status status = read_digits(reader, error);
+	if (status == OK)
+		reader->rest = range;
+	return status;
+}
+
+/* Take the next number or block of the line. @return false: there is none. */
+static bool
+next_subject(struct csv_reader *reader, struct subject *out)
+{
+	if (reader->range_digits > 0) {
+		const bool is_found = range_next(&reader->rest, out);
+		out->is_block = true;
+		return is_found;
+	}
+	if (tn_compare(reader->rest.first, reader->rest.last) == 0)
+		return range_next(&reader->rest, out);
+	*out = (struct subject){ range_take(&reader->rest, 1).first, false };
+	return true;
 }
 
 static enum status
@@ -370,6 +417,16 @@ add_changes(struct builder *builder, struct row_error *error)
 			1 };
 		ocn = &holder;
 	}
+	for (size_t i = 0; builder->subject.is_block && i < reader->n_values;
+	     i++) {
+		const struct csv_value_column *column = &reader->values[i];
+		if (column->field->text.len > 0 &&
+		    value_is_private(column->type, true))
+			return fail(error, reader, column->field,
+			    "%s: a block has no subscriber: assign its "
+			    "numbers, with --assignments",
+			    column->name);
+	}
 	builder->n = 0;
 	take_value(builder, ocn, (struct value){ .name = "ocn" });
 	if (builder->n > 0) /* lists also date the rows that have no holder */
@@ -377,6 +434,8 @@ add_changes(struct builder *builder, struct row_error *error)
 		    (struct value){ .name = "since" });
 	take_value(builder, reader->columns[CSV_RESERVED],
 	    (struct value){ .name = "reserved" });
+	take_value(builder, reader->columns[CSV_ORIGIN],
+	    (struct value){ .name = "origin" });
 	for (size_t i = 0; i < reader->n_values; i++) {
 		const struct csv_value_column *column = &reader->values[i];
 		take_value(builder, column->field,
@@ -384,7 +443,7 @@ add_changes(struct builder *builder, struct row_error *error)
 			value_is_private(column->type,
 			    builder->subject.is_block) });
 	}
-	if (builder->n == 0)
+	if (builder->n == 0 && reader->digits.max == 0)
 		return fail(error, reader, ocn,
 		    "the row has neither an OCN nor any other value");
 	const bool is_valid = values_convert(&sink, builder->values,
@@ -417,7 +476,7 @@ csv_read_row(struct csv_reader *reader, struct row *out, struct arena *arena,
 	struct builder builder; /* too large to be zeroed for every row */
 
 	enum status status = OK;
-	while (status == OK && !range_next(&reader->rest, &builder.subject))
+	while (status == OK && !next_subject(reader, &builder.subject))
 		status = read_line(reader, error);
 	if (status != OK)
 		return status;
@@ -435,12 +494,20 @@ csv_read_row(struct csv_reader *reader, struct row *out, struct arena *arena,
 	*out = (struct row){ .name = arena_copy_blob(arena, owner_blob(&name)),
 		.at = position_of(reader, NULL),
 		.is_delete = blob_is(text_of(columns[CSV_ACTION]), "delete"),
+		.digits = reader->digits,
+		.range_digits = reader->range_digits,
 		.from = copy_text(arena, columns[CSV_FROM]),
 		.carrier = copy_text(arena, columns[CSV_CARRIER]) };
+	/* a range that has N0 to N9 does not have N */
+	const unsigned n = tn_count(builder.subject.tn);
+	if (out->range_digits > 0 && out->digits.max != 0 &&
+	    out->digits.min <= n)
+		out->digits.min = n < out->range_digits ? n + 1 : n;
 	if (!out->is_delete)
 		status = add_changes(&builder, error);
-	else if (out->from.len == 0)
-		out->from = copy_text(arena, columns[CSV_OCN]);
+	else if (text_of(columns[CSV_OCN]).len > 0)
+		row_add_attribute(out, arena, out->name, ROW_TTL, ATTRIBUTE_OCN,
+		    text_of(columns[CSV_OCN]));
 	if (status != OK) /* one error for the whole range */
 		reader->rest = (struct range){ 0 };
 	return status;

@@ -90,6 +90,14 @@ file_name_subject(uint64_t key)
 	return subject;
 }
 
+bool
+file_name_is_block(uint64_t key)
+{
+	while (key != 0 && (key & 15) == 0)
+		key >>= 4;
+	return (key & 15) == NIBBLE_BLOCK;
+}
+
 void
 file_names_clear(struct file_names *names)
 {
@@ -115,15 +123,6 @@ file_names_add(struct file_names *names, struct file_name entry)
 		at--;
 	}
 	names->names[at] = entry;
-}
-
-void
-file_names_add_line(struct file_names *names, struct blob owner, uint64_t line)
-{
-	uint64_t key = key_of_owner(owner);
-
-	if (key != 0)
-		file_names_add(names, (struct file_name){ key, line });
 }
 
 static int
@@ -157,8 +156,9 @@ file_names_has_entry(const struct file_names *names, struct file_name entry)
 	    NULL;
 }
 
-bool
-file_names_find(const struct file_names *names, uint64_t key, uint64_t *value)
+/* The index of the first entry whose key is not less than this one. */
+static size_t
+lower_bound(const struct file_names *names, uint64_t key)
 {
 	size_t from = 0;
 	size_t to = names->n;
@@ -170,21 +170,40 @@ file_names_find(const struct file_names *names, uint64_t key, uint64_t *value)
 		else
 			to = middle;
 	}
-	if (key == 0 || from == names->n || names->names[from].key != key)
+	return from;
+}
+
+bool
+file_names_find(const struct file_names *names, uint64_t key, uint64_t *value)
+{
+	const size_t at = lower_bound(names, key);
+
+	if (key == 0 || at == names->n || names->names[at].key != key)
 		return false;
-	*value = names->names[from].value;
+	*value = names->names[at].value;
 	return true;
 }
 
+bool
+file_names_has_inside(const struct file_names *names, struct tn number)
+{
+	const uint64_t key = key_of(number, 0);
+	const size_t at = lower_bound(names, key + 1);
+
+	return at < names->n &&
+	    names->names[at].key <=
+	    (key | nibble(tn_count(number), NIBBLE_OTHER));
+}
+
 unsigned
-file_names_around(const struct file_names *names, struct blob owner,
+file_names_around(const struct file_names *names, struct subject subject,
     uint64_t *out)
 {
-	const struct tn tn = name_classify(owner).tn;
 	unsigned found = 0;
 
-	for (unsigned n = tn_count(tn); n > 1 && names->n > 0; n--)
+	for (unsigned n = tn_count(subject.tn) - subject.is_block; n > 0; n--)
 		found += file_names_find(names,
-		    key_of(tn_prefix(tn, n - 1), NIBBLE_BLOCK), &out[found]);
+		    key_of(tn_prefix(subject.tn, n), NIBBLE_BLOCK),
+		    &out[found]);
 	return found;
 }

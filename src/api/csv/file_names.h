@@ -29,10 +29,6 @@ struct file_names {
 /* Free the memory. */
 void file_names_clear(struct file_names *names);
 
-/* Add a number, a block or the name of its whois data, with its line number. */
-void file_names_add_line(struct file_names *names, struct blob owner,
-    uint64_t line);
-
 /* Add an entry. Duplicate keys are allowed. */
 void file_names_add(struct file_names *names, struct file_name entry);
 
@@ -49,11 +45,15 @@ bool file_names_find(const struct file_names *names, uint64_t key,
 
 /*
  * Get the values of the blocks that enclose a number or block, innermost first.
+ * For a number, that includes the block with the same digits.
  * @param out has space for TN_DIGITS_MAX values.
  * @return the number of values.
  */
-unsigned file_names_around(const struct file_names *names, struct blob owner,
-    uint64_t *out);
+unsigned file_names_around(const struct file_names *names,
+    struct subject subject, uint64_t *out);
+
+/* Whether there is an entry below a number: its block, or a longer name. */
+bool file_names_has_inside(const struct file_names *names, struct tn number);
 
 /* The key of any name. All names below a number that are neither numbers nor
  * blocks have the same key. It is 0 for a name that is not below a number. */
@@ -64,5 +64,8 @@ uint64_t file_name_key_of(struct subject subject);
 
 /* The number or block of a key. */
 struct subject file_name_subject(uint64_t key);
+
+/* Whether a key is that of a block. */
+bool file_name_is_block(uint64_t key);
 
 #endif

@@ -40,16 +40,54 @@ row_ocn(const struct row *row, struct blob *ocn)
 	return NULL;
 }
 
-bool
-row_reserves(const struct row *row)
+void
+row_add_attribute(struct row *row, struct arena *arena, struct blob owner,
+    uint32_t ttl, enum attribute_id id, struct blob value)
 {
-	struct blob why;
+	uint8_t rdata[ATTRIBUTE_RDATA_MAX];
 
+	row_add(row, arena,
+	    (struct request_rr){ owner, TYPE_TXT, CLASS_IN, ttl,
+		{ rdata, attribute_write(rdata, id, value) } },
+	    row->at);
+}
+
+bool
+row_adds(const struct row *row, uint16_t type, struct blob rdata)
+{
 	for (size_t i = 0; i < row->n; i++) {
 		const struct request_rr *rr = &row->records[i].rr;
-		if (rr->type == TYPE_TXT &&
-		    attribute_is(rr->rdata, ATTRIBUTE_RESERVED, &why))
+		if (rr->rclass == CLASS_IN && rr->type == type &&
+		    blob_equal(rr->rdata, rdata))
 			return true;
 	}
 	return false;
+}
+
+bool
+row_has(const struct row *row, enum attribute_id id)
+{
+	struct blob value;
+
+	for (size_t i = 0; i < row->n; i++) {
+		const struct request_rr *rr = &row->records[i].rr;
+		if (rr->type == TYPE_TXT && attribute_is(rr->rdata, id, &value))
+			return true;
+	}
+	return false;
+}
+
+bool
+row_reserves(const struct row *row)
+{
+	return row_has(row, ATTRIBUTE_RESERVED);
+}
+
+struct digits_range
+row_lengths(const struct row *row)
+{
+	if (row->digits.max != 0 || row->range_digits == 0 ||
+	    (!row_has(row, ATTRIBUTE_OCN) && !row_reserves(row)))
+		return row->digits;
+	return (struct digits_range){ row->range_digits, row->range_digits };
 }

@@ -8,6 +8,7 @@
 #include "base/arena.h"
 #include "base/reason.h"
 #include "dns/name.h"
+#include "model/attribute.h"
 #include "model/request.h"
 
 #include <stddef.h>
@@ -34,10 +35,10 @@ struct row_record {
 struct row {
 	struct blob name; /* the records belong to it, or to its whois name */
 	struct position at;
-	bool is_delete; /* then it has no records */
-	/* The holder that the file expects to lose the number, by a port or a
-	 * delete; or empty. */
-	struct blob from;
+	bool is_delete;             /* then it has no record but ocn= */
+	struct digits_range digits; /* as the file states them; max 0: none */
+	unsigned range_digits;      /* the length of `first` and `last`, or 0 */
+	struct blob from;    /* the holder that the file expects, or empty */
 	struct blob carrier; /* the name of the row's carrier, or empty */
 	struct row_record *records;
 	size_t n;
@@ -56,6 +57,18 @@ struct row_error {
 /* Append a record to a row. Its owner and rdata are copied to the arena. */
 void row_add(struct row *row, struct arena *arena, struct request_rr rr,
     struct position at);
+
+/* Append an attribute, at the row's position. */
+void row_add_attribute(struct row *row, struct arena *arena, struct blob owner,
+    uint32_t ttl, enum attribute_id id, struct blob value);
+
+/* Whether a row adds this record; any value of this attribute. */
+bool row_adds(const struct row *row, uint16_t type, struct blob rdata);
+bool row_has(const struct row *row, enum attribute_id id);
+
+/* The lengths that a row gives its numbers: those that it states, or else that
+ * of the range that it allocates or reserves. @return max 0: none. */
+struct digits_range row_lengths(const struct row *row);
 
 /*
  * Find the OCN that a row gives its number or block to.

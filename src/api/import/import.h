@@ -40,7 +40,8 @@ enum import_line { LINE_ERROR, LINE_WARNING, LINE_DIFFERENCE, LINE_TYPES };
 
 enum {
 	IMPORT_BATCH_ROWS = 1000,
-	IMPORT_BATCH_BYTES = 1 << 20, /* that its rows occupy in an arena */
+	IMPORT_BATCH_BYTES = 1 << 20,     /* that its rows occupy in an arena */
+	IMPORT_ROUTE_BATCHES_MAX = 10000, /* of kept routes, for one request */
 	IMPORT_LINES_MAX = 10000, /* of each type, but a sync's differences */
 };
 
@@ -49,6 +50,8 @@ struct import_options {
 	bool keeps_going;
 	bool takes_over;
 	bool forces;
+	bool
+	    assigns; /* a range in the column `number` stands for assignments */
 	const char *list; /* the name of the list to sync, or NULL */
 };
 
@@ -71,6 +74,7 @@ struct import {
 	struct spool rows;
 	struct file_names names; /* each with the offset of its row */
 	bool has_deletes;
+	bool has_assignments;
 	/* OCN: [its name or null, line], or true if a zone file has its
 	 * records */
 	json_t *carriers;
@@ -84,6 +88,7 @@ struct import {
 	uint64_t n_lines[LINE_TYPES];
 	uint64_t warning_counts[WARNING_CODE_COUNT]; /* listed or not */
 	uint64_t counts[EFFECTS];
+	uint64_t n_unlisted; /* ported numbers; see list_diff.h */
 	uint64_t n_total;
 	uint64_t n_done; /* rows */
 	uint64_t slot;   /* of the last accepted request */
@@ -98,6 +103,9 @@ void import_read(struct import *import);
 bool import_find_row(const struct import *import, struct arena *arena,
     struct row *out, struct blob owner);
 
+/* Whether the file has the column `lrn`, and a row sets none. */
+bool import_has_empty_lrn(const struct import *import, const struct row *row);
+
 /* --- plan.c, sync.c */
 
 /* The second pass: fill import->steps, and report what the rules refuse. */
@@ -106,10 +114,16 @@ void import_plan_sync(struct import *import);
 
 /* --- send.c */
 
+enum step_part {
+	STEP_WHOLE,
+	STEP_KEPT_ROUTES, /* only the next batch of them (rules/kept_routes.h) */
+};
+
 /* Give a request the records of some steps. Those at pseudo-names become
  * prerequisites. @return false: they do not fit into one request. */
 bool import_request(struct request *request, const struct import *import,
-    struct arena *arena, const struct row *steps, size_t n);
+    struct arena *arena, const struct row *steps, size_t n,
+    enum step_part part);
 
 /* The third pass: carry out the plan. */
 void import_send(struct import *import);

@@ -1,173 +1,214 @@
 /*
- * Plans an ordinary import: first the rows that set something, a block before
- * its numbers; then the deletions, a block after its numbers. The order of the
- * lines in the file does not matter.
+ * Plans an ordinary import. The order of the lines in the file does not matter:
  *
- * The rules decide what the caller may do. This file only adds which ports the
- * file asks for, so that an old file does not undo newer ports.
+ * 1. Blocks that leave their holder, and the rows inside them, inner ones
+ *    first. So no number passes through the hands of a third carrier.
+ * 2. The other rows that set something, a block before its numbers.
+ * 3. The deletions, a block after its numbers.
+ *
+ * The rules decide what the caller may do. This file only adds which ports and
+ * transfers the file asks for, so that an old file does not undo newer ones.
  */
-#include "api/import/planner.h"
+#include "api/import/step.h"
 
+#include "base/check.h"
 #include "nameserver/image_view.h"
-#include "rules/import_check.h"
-#include "rules/pool_rule.h"
+
+/* --- rows that set something */
 
 static void
-refuse_holder(struct import *import, const struct row *row, struct position at,
-    struct blob holder, struct blob ocn)
+refuse_holder(struct import *import, const struct target *target)
 {
-	char name[NAME_TEXT_MAX];
+	const struct blob holder = target->state.holder;
+	char number[SUBJECT_TEXT];
 	struct reason why;
+	struct blob ocn;
+	const struct position at = row_ocn(&target->row, &ocn)->at;
 
 	reason_set(&why,
 	    "%s is held by %.*s, not %.*s: to change that, write %.*s into a "
 	    "column 'from', or use --take-over",
-	    owner_describe(name, row->name, &import->apex), (int)holder.len,
+	    subject_format(number, target->subject), (int)holder.len,
 	    (const char *)holder.data, (int)ocn.len, (const char *)ocn.data,
 	    (int)holder.len, (const char *)holder.data);
-	import_refuse(import, row, at, ERROR_CODE_NOT_HOLDER, why.text);
+	import_refuse(import, &target->row, at, ERROR_CODE_NOT_HOLDER,
+	    why.text);
 }
 
-/* Whether the file says who holds this block. Other carriers' numbers inside it
- * are then no mistake. */
+/* Whether the row or the caller asks for a change of holder. */
 static bool
-is_held_by_file(struct planner *planner, const struct write_set_name *block)
+asks_to_take(const struct import *import, const struct row *row)
 {
-	struct row row;
-	struct blob ocn;
-
-	return import_find_row(planner->import, &planner->arena, &row,
-		   block->owner) &&
-	    row_ocn(&row, &ocn) != NULL;
+	return import->options.takes_over || row->from.len > 0;
 }
 
-/* Whether a row of the authority may skip the sandbox, as most rows of a port
- * list do. */
+/* Catch the likely mistakes that the rules would let the authority make.
+ * @return false after refusing the row. */
 static bool
-is_certain(struct planner *planner, const struct row *row)
+check_authority(struct planner *planner, const struct target *target)
 {
-	const struct import *import = planner->import;
-	const struct owner whois = owner_join(whois_subtree, row->name);
-	struct vacancy vacancy;
-	bool has_whois = false;
-
-	if (import->has_deletes || import->options.is_raw ||
-	    import->call->is_dry_run ||
-	    vacancy_find(&vacancy, &planner->write_set,
-		planner_name(planner, row->name)) != OK ||
-	    !vacancy.is_vacant)
-		return false;
-	for (size_t i = 0; i < row->n; i++) {
-		if (!vacancy_accepts(&row->records[i].rr))
-			return false;
-		has_whois |= row->records[i].rr.owner.len != row->name.len;
-	}
-	return !has_whois ||
-	    planner_records(planner, owner_blob(&whois)).len == 0;
-}
-
-/* Plan the authority's row that names the holder of a number or block. */
-static void
-plan_holder(struct planner *planner, struct row *row, enum effect effect)
-{
-	const struct import_options *options = &planner->import->options;
-	const struct holder holder = planner_holder(planner, row->name);
-	bool skips_sandbox = is_certain(planner, row);
-	struct blob ocn;
-	const struct position at = row_ocn(row, &ocn)->at;
-
-	if (holder.ocn.len > 0 && !holder_is(&holder, ocn)) {
-		if (options->takes_over || holder_is(&holder, row->from)) {
-			effect = EFFECT_PORT;
-		} else if (holder.is_own ||
-		    (!options->is_raw &&
-			!is_held_by_file(planner, holder.by))) {
-			refuse_holder(planner->import, row, at, holder.ocn,
-			    ocn);
-			return;
-		}
-		step_port_from(planner, row, row->name, holder.ocn);
-	}
-	if (skips_sandbox)
-		planner_add(planner, row, effect);
-	else
-		planner_try(planner, row, effect);
-}
-
-/* Whether a row would give values to a number without a holder. The rules let
- * the authority do that, but it has more likely forgotten the column. */
-static bool
-lacks_holder(struct planner *planner, const struct row *row)
-{
-	const struct import_options *options = &planner->import->options;
-
-	return !options->is_raw && !options->forces && !row_reserves(row) &&
-	    planner_holder(planner, row->name).by == NULL;
-}
-
-static void
-plan_set(void *arg, struct file_name name)
-{
-	struct planner *planner = arg;
 	struct import *import = planner->import;
-	struct blob value;
-	struct row row;
+	const struct number_state *state = &target->state;
+	const struct row *row = &target->row;
 
-	(void)spool_get(&import->rows, &planner->arena, &row, &name.value);
-	if (row.is_delete)
+	/* a file that has a block may give other carriers numbers inside it */
+	if (target_is_taken(target) && !asks_to_take(import, row) &&
+	    (target_is_stored(target) ||
+		(!import->options.is_raw &&
+		    !planner_file_allocates(planner, target->subject, state,
+			NULL)))) {
+		refuse_holder(import, target);
+		return false;
+	}
+	if (target->ocn.len > 0 || target->subject.is_block ||
+	    state->holder.len > 0 || state->records.len > 0 ||
+	    row_reserves(row) || import->options.is_raw ||
+	    import->options.forces)
+		return true;
+	import_refuse(import, row, row->at, ERROR_CODE_NOT_ALLOCATED,
+	    "nobody holds it: name its carrier in a column 'ocn'");
+	return false;
+}
+
+/* A single number at the edge of a range can be an allocation, but not a
+ * sub-block. @return false after refusing the row. */
+static bool
+check_edge(struct import *import, const struct target *target)
+{
+	const struct row *row = &target->row;
+
+	if (row->range_digits != tn_count(target->subject.tn) ||
+	    target_is_stored(target) ||
+	    (!import_is_by_carrier(import) &&
+		(target->ocn.len > 0 || row_reserves(row))))
+		return true;
+	import_refuse(import, row, row->at, ERROR_CODE_FORMAT,
+	    "the range does not consist of whole blocks: to assign its "
+	    "numbers, write FIRST..LAST into 'number', and use --assignments");
+	return false;
+}
+
+/* @param is_last no later step reads the result. */
+static void
+plan_row(struct planner *planner, struct row *row, bool is_last)
+{
+	struct import *import = planner->import;
+	const enum name_kind kind = name_classify(row->name).kind;
+	struct target target;
+
+	if (kind != NAME_NUMBER && kind != NAME_BLOCK) {
+		const bool is_new = planner_records(planner, row->name).len ==
+		    0;
+		planner_try(planner, row, is_new ? EFFECT_ADD : EFFECT_CHANGE);
 		return;
-	const enum name_kind kind = name_classify(row.name).kind;
-	const struct blob records = planner_records(planner, row.name);
-	const enum effect effect = records.len == 0 ||
-		attribute_in(records, ATTRIBUTE_AGING_UNTIL, &value) ?
-	    EFFECT_ADD :
-	    EFFECT_CHANGE;
-	const bool is_checked = !import_is_by_carrier(import) &&
-	    (kind == NAME_NUMBER || kind == NAME_BLOCK);
-	if (is_checked && row_ocn(&row, &value) != NULL)
-		plan_holder(planner, &row, effect);
-	else if (is_checked && kind == NAME_NUMBER && records.len == 0 &&
-	    lacks_holder(planner, &row))
-		import_refuse(import, &row, row.at, ERROR_CODE_NOT_ALLOCATED,
-		    "nobody holds it: name its carrier in a column 'ocn'");
+	}
+	target_find(&target, planner, row);
+	if (!target_check_from(planner, &target) ||
+	    !check_edge(import, &target) ||
+	    (!import_is_by_carrier(import) &&
+		!check_authority(planner, &target)))
+		return;
+	enum effect effect = target_effect(&target);
+	if (target_is_taken(&target) && asks_to_take(import, row))
+		effect = EFFECT_PORT;
+	struct row step = step_for(&target);
+	step_write(planner, &step, &target);
+	if (is_last && target_is_certain(planner, &target))
+		planner_add(planner, &step, effect);
 	else
-		planner_try(planner, &row, effect);
+		planner_try(planner, &step, effect);
 }
 
-/* Whether a name with this holder is ported, in a view. */
-static bool
-is_ported(struct planner *planner, const struct view *view, struct blob owner,
-    struct blob ocn)
-{
-	struct write_set write_set;
-	struct write_set_name *name;
-	struct holder around;
-	struct blob donor;
+struct plan {
+	struct planner planner;
+	struct file_names early; /* the rows of the first stage */
+};
 
-	write_set_init(&write_set, &planner->arena, view, 1);
-	pool_lookup_begin(&write_set, &(struct request){ .n_changes = 0 });
-	return write_set_get(&name, &write_set, owner) == OK &&
-	    holder_find_around(&around, &write_set, name, NOW) == OK &&
-	    (attribute_now(name, ATTRIBUTE_DONOR, &donor) ||
-		(around.ocn.len > 0 && !holder_is(&around, ocn)));
+static void
+plan_early(void *arg, struct file_name name)
+{
+	struct row row = planner_row(arg, name);
+
+	plan_row(arg, &row, false);
 }
 
-/* Whether a delete gives a name back at once, without aging. A port list also
- * deletes a number because its block has followed it to the same carrier, so
- * the state before the import counts as well.
- * @param to_any_block also to its own holder's: the number may have been listed
- * only for its routing number. */
-static bool
-goes_back(struct planner *planner, struct blob owner, struct blob ocn,
-    bool to_any_block)
+static void
+plan_other(void *arg, struct file_name name)
 {
-	struct image_view before;
+	struct plan *plan = arg;
+	struct row row = planner_row(&plan->planner, name);
 
-	image_view_init(&before, planner->sandbox.base);
-	return !import_is_by_carrier(planner->import) && ocn.len > 0 &&
-	    ((to_any_block && planner_around(planner, owner).ocn.len > 0) ||
-		is_ported(planner, &before.view, owner, ocn) ||
-		is_ported(planner, &planner->sandbox.view, owner, ocn));
+	if (!row.is_delete && !file_names_has_entry(&plan->early, name))
+		plan_row(&plan->planner, &row,
+		    !plan->planner.import->has_deletes);
+}
+
+/* Whether an entry is the row of a block that leaves its holder. */
+static bool
+is_transfer(struct planner *planner, struct file_name name)
+{
+	struct target target;
+
+	if (!file_name_is_block(name.key) || !planner_next_row(planner))
+		return false;
+	const struct row row = planner_row(planner, name);
+	if (row.is_delete || name_classify(row.name).kind != NAME_BLOCK)
+		return false;
+	target_find(&target, planner, &row);
+	return target_is_taken(&target) ||
+	    (target.state.holder.len > 0 && row_reserves(&row));
+}
+
+/* Collect the rows of the first stage. One that names no carrier is meant for
+ * the block's new holder, and waits. */
+static void
+find_early(struct plan *plan)
+{
+	struct planner *planner = &plan->planner;
+	const struct file_names *names = &planner->import->names;
+	struct blob ocn;
+
+	for (size_t i = 0; i < names->n;) {
+		if (!is_transfer(planner, names->names[i])) {
+			i++;
+			continue;
+		}
+		const struct tn tn = file_name_subject(names->names[i].key).tn;
+		const uint64_t number = file_name_key_of((struct subject){
+		    tn, false });
+		if (i > 0 && names->names[i - 1].key == number)
+			i--;
+		for (; i < names->n && planner_next_row(planner) &&
+		     tn_is_prefix(tn,
+			 file_name_subject(names->names[i].key).tn);
+		     i++) {
+			const struct row row = planner_row(planner,
+			    names->names[i]);
+			if (!row.is_delete &&
+			    (row_ocn(&row, &ocn) != NULL || row.from.len > 0 ||
+				row_reserves(&row)))
+				file_names_add(&plan->early, names->names[i]);
+		}
+	}
+}
+
+/* --- deletions */
+
+/* Whether a number is ported. A port list also deletes a number because its
+ * block has followed it, so the state before the import counts as well. */
+static bool
+is_or_was_ported(struct planner *planner, const struct target *target)
+{
+	struct image_view view;
+	struct number_state before;
+
+	if (target->state.is_ported)
+		return true;
+	image_view_init(&view, planner->sandbox.base);
+	ensure(number_state_find(&before,
+		   number_reader_make(&planner->arena, &view.view),
+		   target->subject) == OK);
+	return before.is_ported;
 }
 
 static void
@@ -175,41 +216,51 @@ plan_delete(void *arg, struct file_name name)
 {
 	struct planner *planner = arg;
 	struct import *import = planner->import;
-	struct row row;
+	const struct row row = planner_row(planner, name);
+	struct target target;
 
-	(void)spool_get(&import->rows, &planner->arena, &row, &name.value);
 	if (!row.is_delete)
 		return;
-	const struct holder holder = planner_holder(planner, row.name);
-	const bool is_other = !import_is_by_carrier(import) &&
-	    row.from.len > 0 && holder.ocn.len > 0 &&
-	    !holder_is(&holder, row.from);
-	const bool returns = goes_back(planner, row.name, holder.ocn,
-	    import->options.takes_over && !is_other);
-	/* A number that is back with its donor stays there if the same port
-	 * list is imported again. */
-	if (planner_records(planner, row.name).len == 0 ||
-	    (holder.ages && holder.is_own) ||
-	    (is_other && import->options.takes_over && !returns)) {
+	target_find(&target, planner, &row);
+	const struct number_state *state = &target.state;
+	const bool takes_over = import->options.takes_over;
+	const bool is_other = row.from.len == 0 && target_is_taken(&target);
+	/* a port list also has numbers that only have their own routing number */
+	const bool returns = !import_is_by_carrier(import) &&
+	    state->stored.kind == NUMBERING_ASSIGNMENT &&
+	    state->status == NUMBER_ASSIGNED &&
+	    (is_or_was_ported(planner, &target) ||
+		(takes_over && !is_other && state->allocation.is_block));
+	/* A number that has come home stays there if the same port list is
+	 * imported again. */
+	if (state->records.len == 0 || state->status == NUMBER_AGING ||
+	    (is_other && takes_over && !returns)) {
 		import_count(import, EFFECT_NONE);
-	} else if (is_other && !import->options.takes_over) {
-		refuse_holder(import, &row, row.at, holder.ocn, row.from);
-	} else {
-		step_remove(planner, &row, returns ? "returned" : "released");
-		planner_try(planner, &row, EFFECT_RELEASE);
+	} else if (is_other && !takes_over && !import_is_by_carrier(import)) {
+		refuse_holder(import, &target);
+	} else if (target_check_from(planner, &target)) {
+		struct row step = step_for(&target);
+		if (returns)
+			step_return(planner, &step, state);
+		else
+			step_remove(planner, &step, state, "released");
+		planner_try(planner, &step, EFFECT_RELEASE);
 	}
 }
 
 void
 import_plan(struct import *import)
 {
-	struct planner planner;
+	struct plan plan = { .early.n = 0 };
+	struct planner *planner = &plan.planner;
 
-	planner_begin(&planner, import);
-	planner_visit(&planner, &import->names, OUTER_FIRST, plan_set,
-	    &planner);
+	planner_begin(planner, import);
+	find_early(&plan);
+	planner_visit(planner, &plan.early, INNER_FIRST, plan_early, planner);
+	planner_visit(planner, &import->names, OUTER_FIRST, plan_other, &plan);
 	if (import->has_deletes)
-		planner_visit(&planner, &import->names, INNER_FIRST,
-		    plan_delete, &planner);
-	planner_end(&planner);
+		planner_visit(planner, &import->names, INNER_FIRST, plan_delete,
+		    planner);
+	planner_end(planner);
+	file_names_clear(&plan.early);
 }

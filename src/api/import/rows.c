@@ -39,6 +39,7 @@ open_file(struct import *import)
 	struct csv_options options = {
 		.holder = is_by_carrier ? import->call->actor.ocn : NULL,
 		.rows_max = is_by_carrier ? CARRIER_ROWS_MAX : UINT32_MAX,
+		.assigns = import->options.assigns,
 		.dial_plan = import->call->dial_plan,
 	};
 	struct row_error error = { .path = NULL };
@@ -59,6 +60,19 @@ open_file(struct import *import)
 	return false;
 }
 
+/* Whether a record gives a number or block its lengths. */
+static bool
+read_lengths(struct digits_range *out, const struct request_rr *rr)
+{
+	struct blob value;
+
+	return rr->type == TYPE_TXT &&
+	    attribute_is(rr->rdata, ATTRIBUTE_DIGITS, &value) &&
+	    owner_scope(rr->owner) == SCOPE_PUBLIC &&
+	    tn_count(subject_at(rr->owner).tn) > 0 &&
+	    pool_digits_read(out, value);
+}
+
 /* Consecutive records with one owner form a row. They must be in one request,
  * because the rules validate a name as a whole. */
 static enum status
@@ -76,7 +90,8 @@ read_raw_row(struct import *import, struct row *out, struct arena *arena,
 	*out = (struct row){ .name = arena_copy_blob(arena, next->rr.owner),
 		.at = next->at };
 	do {
-		row_add(out, arena, next->rr, next->at);
+		if (!read_lengths(&out->digits, &next->rr))
+			row_add(out, arena, next->rr, next->at);
 		read_ahead(import);
 	} while (import->next_status == OK &&
 	    blob_equal(next->rr.owner, out->name) &&
@@ -163,15 +178,18 @@ note_carrier(struct import *import, const struct row *row, struct blob ocn)
 static void
 add_row(struct import *import, struct arena *arena, const struct row *row)
 {
-	struct blob ocn;
+	const uint64_t key = file_name_key(row->name);
+	struct blob ocn = { .len = 0 };
 
-	(void)row_ocn(row, &ocn);
+	if (!row->is_delete)
+		(void)row_ocn(row, &ocn);
 	if (!check_digits(import, row) || !check_holder(import, row, ocn))
 		return;
 	file_names_add(&import->names,
-	    (struct file_name){ file_name_key(row->name), import->rows.len });
+	    (struct file_name){ key, import->rows.len });
 	spool_add(&import->rows, arena, row, 0);
 	import->has_deletes |= row->is_delete;
+	import->has_assignments |= ocn.len > 0 && !file_name_is_block(key);
 	if (!import_is_by_carrier(import)) {
 		note_carrier(import, row, ocn);
 	} else if (import->rows.len > CARRIER_SPOOL_MAX) {
@@ -185,7 +203,10 @@ add_row(struct import *import, struct arena *arena, const struct row *row)
 static bool
 rows_equal(const struct row *a, const struct row *b)
 {
-	bool is_equal = a->n == b->n && a->is_delete == b->is_delete &&
+	const struct digits_range lengths[] = { row_lengths(a),
+		row_lengths(b) };
+	bool is_equal = a->n == b->n && lengths[0].min == lengths[1].min &&
+	    lengths[0].max == lengths[1].max && a->is_delete == b->is_delete &&
 	    blob_equal(a->from, b->from);
 
 	for (size_t i = 0; i < a->n && is_equal; i++) {
@@ -305,4 +326,10 @@ import_find_row(const struct import *import, struct arena *arena,
 		return false;
 	(void)spool_get(&import->rows, arena, out, &offset);
 	return true;
+}
+
+bool
+import_has_empty_lrn(const struct import *import, const struct row *row)
+{
+	return import->csv.has_lrn && !row_has(row, ATTRIBUTE_LRN);
 }

@@ -1,6 +1,7 @@
 /* Implements a view (model/view.h) that merges a sandbox with the registry. */
 #include "api/import/sandbox.h"
 
+#include "rules/holder.h"
 #include "zone/walk.h"
 
 #include <sys/mman.h>
@@ -46,7 +47,24 @@ put(struct sandbox *sandbox, struct blob owner, struct arena *arena,
 	return image_apply(sandbox->image, &change);
 }
 
-/* An image computes inheritance, so copy the name's ancestors into ours. If it
+/* Copy a public name into our image, and the carrier that it names. */
+static void
+copy_name(struct sandbox *sandbox, struct owner name, struct arena *arena)
+{
+	struct node node;
+	struct blob ocn;
+
+	if (get(sandbox, owner_blob(&name), arena, &node) != OK ||
+	    node.rrsets.len == 0)
+		return;
+	(void)put(sandbox, owner_blob(&name), arena, &node);
+	if (name_classify(owner_blob(&name)).kind != NAME_OCN &&
+	    attribute_in(node.rrsets, ATTRIBUTE_OCN, &ocn) && ocn_is_valid(ocn))
+		copy_name(sandbox, ocn_owner(ocn), arena);
+}
+
+/* An image computes inheritance, so copy the name's ancestors and their
+ * carriers into ours. If it
  * is full, the next sandbox_apply says so. */
 static void
 get_answer(void *arg, struct blob owner, struct arena *arena, struct node *out)
@@ -55,16 +73,10 @@ get_answer(void *arg, struct blob owner, struct arena *arena, struct node *out)
 	const struct tn tn = name_classify(owner).tn;
 
 	for (unsigned n = 1; n <= tn_count(tn); n++) {
-		const struct tn prefix = tn_prefix(tn, n);
-		const struct owner names[] = { pool_owner(prefix),
-			numbers_owner(prefix, false),
-			numbers_owner(prefix, true) };
-		for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-			const struct blob name = owner_blob(&names[i]);
-			if (get(sandbox, name, arena, out) == OK &&
-			    out->rrsets.len > 0)
-				(void)put(sandbox, name, arena, out);
-		}
+		copy_name(sandbox, numbers_owner(tn_prefix(tn, n), false),
+		    arena);
+		copy_name(sandbox, numbers_owner(tn_prefix(tn, n), true),
+		    arena);
 	}
 	image_get_answer(image_candidate(sandbox->image), owner, arena, out);
 }

@@ -6,7 +6,8 @@
  * A batch is normally one request. The leader refuses one only if the registry
  * has changed since the plan, or a quota is exhausted. The request is then
  * halved until the step is found. Submitting a step twice is harmless, so a
- * request with an unknown result is simply repeated.
+ * request with an unknown result is simply repeated. If a request needs more
+ * kept routes than it can hold, these are sent first, in batches.
  */
 #include "api/import/import.h"
 
@@ -14,6 +15,7 @@
 #include "base/sys/duration.h"
 #include "base/xalloc.h"
 #include "model/soa.h"
+#include "rules/import_check.h"
 
 #include <semaphore.h>
 #include <stdlib.h>
@@ -43,6 +45,7 @@ struct batch {
 	size_t n;
 	size_t next; /* the first step that is not done */
 	size_t span; /* steps from there in the request; 0: none is in flight */
+	enum step_part part; /* of that request */
 	struct submission submission;
 	sem_t decided;
 };
@@ -59,10 +62,10 @@ force_record(const char *rdata)
 
 bool
 import_request(struct request *request, const struct import *import,
-    struct arena *arena, const struct row *steps, size_t n)
+    struct arena *arena, const struct row *steps, size_t n, enum step_part part)
 {
 	const struct import_options *options = &import->options;
-	size_t cap = 2;
+	size_t cap = 3;
 
 	for (size_t i = 0; i < n; i++)
 		cap += steps[i].n;
@@ -79,6 +82,8 @@ import_request(struct request *request, const struct import *import,
 			    NULL ?
 			"\4sync" :
 			"\6import");
+	if (part == STEP_KEPT_ROUTES)
+		prereqs[request->n_prereqs++] = force_record("\13keep-routes");
 	for (size_t i = 0; i < n; i++) {
 		for (size_t k = 0; k < steps[i].n; k++) {
 			const struct request_rr *rr = &steps[i].records[k].rr;
@@ -116,7 +121,7 @@ submit(struct import *import, struct batch *batch, size_t span)
 		.arg = &batch->decided };
 	http_request_init(import->call, request);
 	if (!import_request(request, import, &submission->arena,
-		batch->steps + batch->next, batch->span)) {
+		batch->steps + batch->next, batch->span, batch->part)) {
 		submission->status = ERR_TOO_LONG;
 		on_decided(submission);
 		return;
@@ -155,15 +160,50 @@ on_undecided(struct import *import, const struct submission *submission,
 	duration_sleep(retry->pause_ms);
 }
 
+/* The step of the request in flight that a warning is about, or NULL. */
+static const struct row *
+step_of(const struct batch *batch, const struct warning *warning)
+{
+	const struct owner owner = subject_owner(warning->subject, "", "");
+
+	for (size_t i = batch->next; i < batch->next + batch->span; i++) {
+		if (blob_equal(batch->steps[i].name, owner_blob(&owner)))
+			return &batch->steps[i];
+	}
+	return NULL;
+}
+
+/* Count the steps of an accepted request. The planner has reported the
+ * warnings, except those that it would miss where it skips the sandbox. */
+static void
+on_accepted(struct import *import, struct batch *batch)
+{
+	const struct submission *submission = &batch->submission;
+
+	for (size_t i = 0; i < submission->outcome.n_warnings; i++) {
+		struct warning warning = submission->outcome.warnings[i];
+		warning.change = SIZE_MAX;
+		if (vacancy_may_warn(warning.code))
+			import_report_warning(import, step_of(batch, &warning),
+			    &warning);
+	}
+	for (size_t i = 0; i < batch->span; i++)
+		import_count(import, batch->effects[batch->next++]);
+	if (submission->slot > import->slot)
+		import->slot = submission->slot;
+}
+
 /* Wait until all steps of a batch are done, or the import has ended. */
 static void
 finish_batch(struct import *import, struct batch *batch)
 {
 	struct submission *submission = &batch->submission;
 	unsigned n_attempts = 0;
+	unsigned n_route_batches = 0;
 
 	while (batch->span > 0) {
-		size_t span = (batch->span + 1) / 2;
+		const enum step_part part = batch->part;
+		size_t span = batch->span;
 		while (sem_wait(&batch->decided) != 0)
 			continue;
 		const enum status status = submission->status;
@@ -171,19 +211,24 @@ finish_batch(struct import *import, struct batch *batch)
 			submission->outcome.error_code = ERROR_CODE_TOO_LARGE;
 		else
 			http_count_result(import->call, submission);
+		batch->part = STEP_WHOLE;
 		if (status != OK && status != ERR_TOO_LONG) {
 			on_undecided(import, submission, n_attempts++);
-			span = batch->span;
 		} else if (status == OK &&
 		    submission->outcome.rcode == RCODE_NOERROR) {
-			for (size_t i = 0; i < batch->span; i++)
-				import_count(import,
-				    batch->effects[batch->next++]);
-			if (submission->slot > import->slot)
-				import->slot = submission->slot;
-			span = 2 * batch->span;
 			n_attempts = 0;
-		} else if (batch->span == 1) {
+			if (part == STEP_WHOLE) {
+				on_accepted(import, batch);
+				n_route_batches = 0;
+				span *= 2;
+			}
+		} else if (span > 1) {
+			span = (span + 1) / 2;
+		} else if (submission->outcome.error_code ==
+			ERROR_CODE_KEEP_ROUTES &&
+		    n_route_batches++ < IMPORT_ROUTE_BATCHES_MAX) {
+			batch->part = STEP_KEPT_ROUTES;
+		} else {
 			import_refuse_step(import, &batch->steps[batch->next++],
 			    &submission->outcome);
 			/* the removals of a sync rely on its earlier steps */

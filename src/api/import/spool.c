@@ -47,6 +47,9 @@ spool_add(struct spool *spool, struct arena *arena, const struct row *row,
 	struct writer w = writer_make(arena_alloc(arena, cap), cap);
 	write_u8(&w, (uint8_t)tag);
 	write_u8(&w, row->is_delete);
+	write_u8(&w, (uint8_t)row->digits.min);
+	write_u8(&w, (uint8_t)row->digits.max);
+	write_u8(&w, (uint8_t)row->range_digits);
 	write_position(&w, row->at);
 	write_blob(&w, row->name);
 	write_blob(&w, row->from);
@@ -88,6 +91,9 @@ spool_get(const struct spool *spool, struct arena *arena, struct row *out,
 	const unsigned tag = read_u8(&r);
 
 	*out = (struct row){ .is_delete = read_u8(&r) != 0 };
+	out->digits.min = read_u8(&r);
+	out->digits.max = read_u8(&r);
+	out->range_digits = read_u8(&r);
 	out->at = read_position(&r);
 	out->name = read_blob(&r);
 	out->from = read_blob(&r);

@@ -25,7 +25,6 @@ enum { KIND_OTHER, KIND_TXT, KIND_NAPTR, NAPTR_KINDS = 251 };
 enum {
 	TOPIC_OCN,
 	TOPIC_NOBODY, /* aging-until=, reserved= */
-	TOPIC_DONOR,
 	TOPIC_ROUTE,
 	TOPIC_CUT,              /* NS */
 	TOPIC_WHOIS,            /* all whois data */
@@ -64,8 +63,6 @@ topic_of(const struct request_rr *rr)
 	    (attribute_is(rr->rdata, ATTRIBUTE_AGING_UNTIL, &value) ||
 		attribute_is(rr->rdata, ATTRIBUTE_RESERVED, &value)))
 		return TOPIC_NOBODY;
-	if (is_text && attribute_is(rr->rdata, ATTRIBUTE_DONOR, &value))
-		return TOPIC_DONOR;
 	if (is_text && attribute_is(rr->rdata, ATTRIBUTE_ROUTE, &value))
 		return TOPIC_ROUTE;
 	const uint64_t subject = inherit_category(rr->type, rr->rdata);
@@ -315,8 +312,14 @@ digits_at(const struct derived *derived, struct tn tn)
 	return (struct digits_range){ 0 };
 }
 
-/* The source of the names below an explicit number, as in
- * zone/inheritance.h. */
+static bool
+is_taken(struct run name)
+{
+	return on_topic(name, TOPIC_OCN).n + on_topic(name, TOPIC_NOBODY).n > 0;
+}
+
+/* The source of the names below an explicit number, as in zone/inheritance.h.
+ * The file lacks the lengths of allocations: without a pool, any may fit. */
 static struct run
 source_below(const struct level *level, struct digits_range digits,
     struct run number)
@@ -324,12 +327,10 @@ source_below(const struct level *level, struct digits_range digits,
 	const struct run none = { NULL, 0 };
 	unsigned count = tn_count(level->tn);
 
-	if (digits.max == 0) {
-		bool is_its = on_topic(number, TOPIC_OCN).n > 0 ?
-		    agree(number, level->source, TOPIC_OCN) :
-		    on_topic(number, TOPIC_NOBODY).n > 0;
-		return is_its ? level->source : none;
-	}
+	if (!is_taken(number))
+		return none;
+	if (digits.max == 0)
+		return is_taken(level->source) ? number : none;
 	if (count < digits.min)
 		return level->source;
 	return count < digits.max ? number : none;
@@ -366,7 +367,8 @@ walk(const struct derived *derived, struct run *rest, struct level level,
 	    !equals_source(derived, block, level.source);
 	/* A derived prefix is long enough to be a number, and has an asterisk
 	 * label below it. */
-	bool may_be_derived = has_child && count >= digits.min &&
+	bool may_be_derived = has_child &&
+	    (count >= digits.min || !is_taken(level.source)) &&
 	    (block.n > 0 || count == TN_DIGITS_MAX);
 	level.is_cut |= on_topic(number, TOPIC_CUT).n > 0;
 	if (level.is_cut)

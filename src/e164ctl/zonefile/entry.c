@@ -21,18 +21,28 @@ scan_fail(struct entry_scan *scan, const char *error)
 		scan->error = error;
 }
 
-/* Skip the rest of a comment. @return whether it is "; derived". */
+/* Skip as much of a text as comes next. @return whether that was all of it. */
 static bool
-skip_comment(struct source *source)
+skip_text(struct source *source, const char *text)
 {
-	const char *rest = " derived";
+	for (; *text != '\0' && source_peek(source) == *text; text++)
+		(void)source_getc(source);
+	return *text == '\0';
+}
+
+/* Skip the rest of a comment, or only its marker if a hidden record follows. */
+static void
+skip_comment(struct entry *entry, struct source *source, bool begins_entry)
+{
 	int c;
 
-	while ((c = source_peek(source)) >= 0 && c != '\n') {
-		if (source_getc(source) != '\r' && rest != NULL)
-			rest = c != '\0' && c == *rest ? rest + 1 : NULL;
+	if (begins_entry && skip_text(source, "e164d: ")) {
+		entry->is_hidden = true;
+		return;
 	}
-	return rest != NULL && *rest == '\0';
+	entry->is_derived = skip_text(source, " derived");
+	while ((c = source_peek(source)) >= 0 && c != '\n')
+		entry->is_derived &= source_getc(source) == '\r';
 }
 
 /* Append a line to the entry, up to its newline. */
@@ -49,7 +59,7 @@ scan_line(struct entry_scan *scan, struct entry *entry, struct source *source)
 		} else if (c == '"') {
 			scan->is_quoted = !scan->is_quoted;
 		} else if (!scan->is_quoted && c == ';') {
-			entry->is_derived = skip_comment(source);
+			skip_comment(entry, source, scan->len == 0);
 			continue;
 		} else if (!scan->is_quoted && (c == '(' || c == ')')) {
 			if (scan->is_open == (c == '('))
@@ -85,7 +95,7 @@ entry_read(struct entry *out, struct source *source, struct row_error *error)
 		if (source_peek(source) == SOURCE_END)
 			return ERR_NOT_FOUND;
 		scan = (struct entry_scan){ .len = 0 };
-		out->is_derived = false;
+		out->is_derived = out->is_hidden = false;
 		error->path = source->path;
 		error->at = (struct position){ source->line, 1 };
 		int next;

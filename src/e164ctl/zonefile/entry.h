@@ -1,7 +1,8 @@
 /*
  * Splits a zone file into entries (RFC 1035 5.1). An entry is a record or a
  * directive, and may span several lines in parentheses. The file reader of ldns
- * is no use here: it drops comments, and we need to see "; derived".
+ * is no use here: it drops comments, and we need to see those of an export
+ * (api/records_read.c).
  */
 #ifndef E164CTL_ZONEFILE_ENTRY_H
 #define E164CTL_ZONEFILE_ENTRY_H
@@ -16,6 +17,7 @@ enum { ENTRY_BYTES_MAX = 256 * 1024 };
 
 struct entry {
 	bool is_derived; /* ends in the comment "; derived" */
+	bool is_hidden;  /* follows ";e164d: ", so name servers ignore it */
 	/* The entry as one line, without comments and parentheses. It has at
 	 * least one word, and begins with a space if the owner is omitted. */
 	char text[ENTRY_BYTES_MAX];

@@ -141,7 +141,7 @@ zone_convert(FILE **out, struct zone_conversion *zone, const char *path,
 	zone->n_signatures = zone_reader_signatures(zone->reader);
 	zone->n_derived = zone_reader_derived(zone->reader);
 	/* an export marks its derived records */
-	if (status == OK && zone->n_derived == 0) {
+	if (status == OK && !zone_reader_is_export(zone->reader)) {
 		derived_find(&derived);
 		if (derived.records.n > 0)
 			status = drop_derived(out, zone, &derived, reason);

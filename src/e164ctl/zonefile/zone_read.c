@@ -41,6 +41,7 @@ struct zone_reader {
 	bool has_default_ttl;
 	uint64_t n_signatures;
 	uint64_t n_derived;
+	bool is_export;
 	struct entry entry;
 	char *rest; /* the unread remainder of the entry */
 	uint8_t rdata[RDATA_MAX];
@@ -102,6 +103,12 @@ uint64_t
 zone_reader_derived(const struct zone_reader *reader)
 {
 	return reader->n_derived;
+}
+
+bool
+zone_reader_is_export(const struct zone_reader *reader)
+{
+	return reader->is_export;
 }
 
 static struct zone_file *
@@ -406,6 +413,8 @@ read_record(struct zone_reader *reader, struct row_record *out,
 		reader->n_signatures++;
 		return OK;
 	}
+	reader->is_export |= reader->entry.is_derived ||
+	    reader->entry.is_hidden;
 	if (reader->entry.is_derived) {
 		reader->n_derived++;
 		return OK;

@@ -44,4 +44,7 @@ MUST_CHECK enum status zone_reader_next(struct zone_reader *reader,
 uint64_t zone_reader_signatures(const struct zone_reader *reader);
 uint64_t zone_reader_derived(const struct zone_reader *reader);
 
+/* Whether the file has had one of the comments that only an export has. */
+bool zone_reader_is_export(const struct zone_reader *reader);
+
 #endif

@@ -5,7 +5,6 @@
 
 #include "unit/rules/scene.h"
 
-#include "rules/pool_rule.h"
 #include "rules/import_check.h"
 
 #include <stdio.h>
@@ -25,6 +24,7 @@ setup(void **state)
 	scene_add_txt(scene, "*.1.1.2", "ocn=5678");
 	scene_add_txt(scene, "2.2", "ocn=1510");
 	scene_add(scene, "1.3", TYPE_NS, scene_name(scene, "ns.test."));
+	scene_add_txt(scene, "*.2.3", "reserved=test");
 	scene_add(scene, "3.3", TYPE_CNAME, scene_name(scene, "1.1"));
 	scene_add_txt(scene, "4._pool", "digits=3");
 	scene_add_txt(scene, "41._pool", "digits=3-4");
@@ -40,26 +40,30 @@ setup(void **state)
 	return 0;
 }
 
+struct vacancy {
+	bool is_vacant;
+	struct blob holder;
+};
+
 static struct vacancy
 find(struct scene *scene, const char *number)
 {
-	struct vacancy vacancy;
-	struct write_set_name *name;
-	struct write_set write_set;
+	const struct subject subject = subject_of(scene_owner(scene, number));
+	const struct view *view = &scene->fake.view;
+	struct number_state state;
 
-	write_set_init(&write_set, &scene->arena, &scene->fake.view, 1);
-	pool_lookup_begin(&write_set, &(struct request){ .n_changes = 0 });
-	assert_int_equal(write_set_get(&name, &write_set,
-			     scene_owner(scene, number)),
+	assert_int_equal(number_state_find(&state,
+			     number_reader_make(&scene->arena, view), subject),
 	    OK);
-	assert_int_equal(vacancy_find(&vacancy, &write_set, name), OK);
-	return vacancy;
+	return (struct vacancy){ vacancy_has(view, subject, &state),
+		state.holder };
 }
 
 /* Give a number to 5678 in a dry run, as an import does. @param holder the
  * carrier that it may be ported from. @return the RCODE. */
 static uint16_t
-rehearse(struct scene *scene, const char *number, struct blob holder)
+rehearse(struct scene *scene, const char *number, struct blob holder,
+    bool is_sync)
 {
 	char name[32];
 	char text[32];
@@ -67,6 +71,8 @@ rehearse(struct scene *scene, const char *number, struct blob holder)
 	scene->request.channel = CHANNEL_CONTROL;
 	scene_prereq(scene, "_dryrun", CLASS_IN, TYPE_TXT,
 	    scene_txt(scene, "1"));
+	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT,
+	    scene_txt(scene, is_sync ? "sync" : "import"));
 	if (holder.len > 0) {
 		snprintf(name, sizeof name, "_force.%s", number);
 		snprintf(text, sizeof text, "ocn=%.4s",
@@ -76,7 +82,8 @@ rehearse(struct scene *scene, const char *number, struct blob holder)
 	}
 	snprintf(name, sizeof name, "%s.w", number);
 	scene_add_txt(scene, number, "ocn=5678");
-	scene_add_txt(scene, number, "lrn=+12012000000");
+	scene_add_txt(scene, number,
+	    is_sync ? "list=ports" : "lrn=+12012000000");
 	scene_add_txt(scene, name, "assignee=A");
 	return scene_send(scene);
 }
@@ -84,7 +91,7 @@ rehearse(struct scene *scene, const char *number, struct blob holder)
 /* Rule: the rules accept every vacant number. Tried for all numbers of up to
  * five digits from 1 to 4. */
 static void
-vacancy_find__vacant__rules_accept(void **state)
+vacancy_has__vacant__rules_accept(void **state)
 {
 	struct scene *scene = *state;
 	unsigned n_vacant = 0;
@@ -99,20 +106,24 @@ vacancy_find__vacant__rules_accept(void **state)
 		}
 		number[len - 1] = '\0';
 		const struct vacancy vacancy = find(scene, number);
-		const bool is_refused = rehearse(scene, number,
-					    vacancy.holder) != NOERROR;
+		const bool is_refused = rehearse(scene, number, vacancy.holder,
+					    i % 3 == 0) != NOERROR;
 		if (vacancy.is_vacant && is_refused)
 			fail_msg("%s: %s", number, scene->out.reason.text);
+		for (size_t k = 0;
+		     vacancy.is_vacant && k < scene->out.n_warnings; k++)
+			assert_true(vacancy_may_warn(scene->out.warnings[k]
+							 .code));
 		n_vacant += vacancy.is_vacant;
 		n_refused += is_refused;
 	}
 	assert_true(n_vacant > 500 && n_refused > 500);
 }
 
-/* Rule: a new number in a block is vacant and has the block's holder. Blocks
- * and numbers that allow extensions are left to the rules. */
+/* Rule: a new number in a block is vacant and has the block's holder. Blocks,
+ * and numbers above or below another, are left to the rules. */
 static void
-vacancy_find__kinds_of_names__only_plain_numbers(void **state)
+vacancy_has__kinds_of_names__only_plain_numbers(void **state)
 {
 	struct scene *scene = *state;
 
@@ -121,31 +132,30 @@ vacancy_find__kinds_of_names__only_plain_numbers(void **state)
 	assert_false(find(scene, "*.2.1.1").is_vacant);
 	assert_true(blob_is(find(scene, "*.2.1.1").holder, "1510"));
 	assert_false(find(scene, "1.1.1.1").is_vacant);
-	assert_false(find(scene, "3.1.4").is_vacant);
+	assert_false(find(scene, "1.1.1").is_vacant);
+	assert_false(find(scene, "1.1.1.4").is_vacant);
+	assert_true(find(scene, "3.1.4").is_vacant);
 	assert_true(find(scene, "1.3.1.4").is_vacant);
-	assert_false(find(scene, "host").is_vacant);
 }
 
-/* Rule: a write set that caches pools gives each number its own pool's
+/* Rule: a reader that caches pools gives each number its own pool's
  * digits. */
 static void
-vacancy_find__one_write_set__each_pool_counts(void **state)
+vacancy_has__one_reader__each_pool_counts(void **state)
 {
 	static const char *const numbers[] = { "2.2.2.4", "2.2.2.5",
 		"3.2.2.4" };
 	struct scene *scene = *state;
-	struct vacancy vacancy;
-	struct write_set_name *name;
-	struct write_set write_set;
+	const struct view *view = &scene->fake.view;
+	struct number_reader *reader = number_reader_make(&scene->arena, view);
+	struct number_state found;
 
-	write_set_init(&write_set, &scene->arena, &scene->fake.view, 1);
-	pool_lookup_begin(&write_set, &(struct request){ .n_changes = 0 });
 	for (size_t i = 0; i < 3; i++) {
-		assert_int_equal(write_set_get(&name, &write_set,
-				     scene_owner(scene, numbers[i])),
+		const struct subject subject = subject_of(scene_owner(scene,
+		    numbers[i]));
+		assert_int_equal(number_state_find(&found, reader, subject),
 		    OK);
-		assert_int_equal(vacancy_find(&vacancy, &write_set, name), OK);
-		assert_int_equal(vacancy.is_vacant, i == 1);
+		assert_int_equal(vacancy_has(view, subject, &found), i == 1);
 	}
 }
 
@@ -190,9 +200,9 @@ main(void)
 #define TEST(function)                                                         \
 	cmocka_unit_test_setup_teardown(function, setup, scene_teardown)
 	const struct CMUnitTest tests[] = {
-		TEST(vacancy_find__vacant__rules_accept),
-		TEST(vacancy_find__kinds_of_names__only_plain_numbers),
-		TEST(vacancy_find__one_write_set__each_pool_counts),
+		TEST(vacancy_has__vacant__rules_accept),
+		TEST(vacancy_has__kinds_of_names__only_plain_numbers),
+		TEST(vacancy_has__one_reader__each_pool_counts),
 		TEST(vacancy_accepts__changes__only_plain_attributes),
 	};
 

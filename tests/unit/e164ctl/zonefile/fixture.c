@@ -42,6 +42,9 @@ print_row(FILE *out, const struct row *row)
 	if (row->is_delete)
 		fprintf(out, " delete %s",
 		    owner_format(name, sizeof name, row->name, &root));
+	if (row_lengths(row).max != 0)
+		fprintf(out, " digits %s",
+		    digits_range_format(name, row_lengths(row)));
 	if (row->from.len > 0)
 		fprintf(out, " from %.*s", (int)row->from.len,
 		    (const char *)row->from.data);

@@ -35,9 +35,8 @@ static void
 csv_read_row__block__location_is_public(void **state)
 {
 	(void)state;
-	fixture_expect(IMPORT_CSV, ALL "+1 (2) 0*,1510,,,,,Jo,,Jersey\n",
+	fixture_expect(IMPORT_CSV, ALL "+1 (2) 0*,1510,,,,,,,Jersey\n",
 	    "2: *.0.2.1. 300 TXT \"ocn=1510\""
-	    " | *.0.2.1.w. 300 TXT \"assignee=Jo\""
 	    " | *.0.2.1. 300 TXT \"location=Jersey\"\nend\n");
 }
 
@@ -52,7 +51,8 @@ csv_read_row__no_ocn__needs_a_value(void **state)
 	    "2: *.0.2.1. 300 TXT \"location=Jersey\"\n"
 	    "3: 2.1.w. 300 TXT \"zip=1\"\n"
 	    "4:6! the row has neither an OCN nor any other value\n"
-	    "5: *.0.2.1.w. 300 TXT \"zip=07605\"\nend\n");
+	    "5:8! zip: a block has no subscriber: assign its numbers, with "
+	    "--assignments\nend\n");
 }
 
 /* Columns may be missing or in another order. CRLF, a byte order mark, empty
@@ -223,31 +223,53 @@ csv_read_header__sep_line__passed_over(void **state)
 		    "3: 2.1. 300 TXT \"ocn=1510\"\nend\n");
 }
 
-/* A range yields a row for each of its parts, but only one error. */
+/* `first` and `last` yield the fewest blocks, but only one error. A range in
+ * `number` is ambiguous. */
 static void
 csv_read_row__range__fewest_rows(void **state)
 {
 	(void)state;
 	fixture_expect(IMPORT_CSV,
 	    "number,first,last,ocn,route\n"
-	    "99909..99919,,,1510,\n"
+	    ",99909,99919,1510,\n"
 	    ",99920,99929,1510,\n"
 	    ",99930,99935,1510,sip:!\n"
 	    ",99940,,1510,\n"
 	    "99950,99950,99950,1510,\n"
-	    "9996*,,,1510,\n",
-	    "2: 9.0.9.9.9. 300 TXT \"ocn=1510\"\n"
-	    "2: *.1.9.9.9. 300 TXT \"ocn=1510\"\n"
-	    "3: *.2.9.9.9. 300 TXT \"ocn=1510\"\n"
+	    "9996*,,,1510,\n"
+	    "99970..99979,,,1510,\n",
+	    "2: digits 5 *.9.0.9.9.9. 300 TXT \"ocn=1510\"\n"
+	    "2: digits 5 *.1.9.9.9. 300 TXT \"ocn=1510\"\n"
+	    "3: digits 5 *.2.9.9.9. 300 TXT \"ocn=1510\"\n"
 	    "4:19! route: a '!' in the URI: write it as %21\n"
 	    "5:2! expected either 'number', or a number in both 'first' and "
 	    "'last'\n"
 	    "6:7! expected either 'number', or a number in both 'first' and "
 	    "'last'\n"
-	    "7: *.6.9.9.9. 300 TXT \"ocn=1510\"\nend\n");
+	    "7: *.6.9.9.9. 300 TXT \"ocn=1510\"\n"
+	    "8:1! a range in 'number' is ambiguous: use the columns 'first' "
+	    "and 'last' for an allocation, or --assignments for numbers in "
+	    "use\nend\n");
 }
 
-/* A delete has no records, and `since` goes only with a holder. */
+/* `digits` widens the lengths of a range, but adds no number outside it. */
+static void
+csv_read_row__digits__fit_the_range(void **state)
+{
+	(void)state;
+	fixture_expect(IMPORT_CSV,
+	    "first,last,ocn,digits\n"
+	    "99909,99919,A,4-7\n"
+	    "99920,99929,A,6\n"
+	    "99920,99929,A,16\n",
+	    "2: digits 5-7 *.9.0.9.9.9. 300 TXT \"ocn=A\"\n"
+	    "2: digits 5-7 *.1.9.9.9. 300 TXT \"ocn=A\"\n"
+	    "3:15! digits: 'first' and 'last' have another length, 5\n"
+	    "4:15! digits: expected a length with the country code, such as 11 "
+	    "or 10-13\nend\n");
+}
+
+/* A delete has no values, and `since` goes only with a holder. */
 static void
 csv_read_row__action_and_since__read(void **state)
 {
@@ -260,7 +282,7 @@ csv_read_row__action_and_since__read(void **state)
 	    "remove,12,,,\n"
 	    ",12,1510,31.1.2020,\n"
 	    ",12,1510,,drama\n",
-	    "2: delete 2.1. from 1510\n"
+	    "2: delete 2.1. 2.1. 300 TXT \"ocn=1510\"\n"
 	    "3: 2.1. 300 TXT \"ocn=1510\" | 2.1. 300 TXT \"since=2020-01-31\"\n"
 	    "4: 2.1. 300 TXT \"reserved=drama\"\n"
 	    "5:1! action: 'remove' is neither set nor delete\n"
@@ -302,7 +324,7 @@ read_all(struct csv_reader *reader, const char *text)
 	assert_int_equal(source_open(&source, "in", &error.reason), OK);
 	arena_init(&arena);
 	enum status status = csv_read_header(reader, &source,
-	    (struct csv_options){ .rows_max = 3 }, &error);
+	    (struct csv_options){ .assigns = true, .rows_max = 3 }, &error);
 	while (status == OK)
 		status = csv_read_row(reader, &row, &arena, &error);
 	arena_fini(&arena);
@@ -326,7 +348,7 @@ csv_read_row__cut_off__noted(void **state)
 	}
 }
 
-/* Each part of a range counts toward the limit of rows. */
+/* Each assigned number of a range counts toward the limit of rows. */
 static void
 csv_read_row__too_many_rows__stops(void **state)
 {
@@ -335,7 +357,7 @@ csv_read_row__too_many_rows__stops(void **state)
 	(void)state;
 	assert_int_equal(read_all(&reader, "number,ocn\n99901..99903,1510\n"),
 	    ERR_NOT_FOUND);
-	assert_int_equal(read_all(&reader, "number,ocn\n99901..99904,1510\n"),
+	assert_int_equal(read_all(&reader, "number,ocn\n99900..99909,1510\n"),
 	    ERR_IO);
 }
 
@@ -355,6 +377,7 @@ main(void)
 		cmocka_unit_test(csv_read_row__from_a_spreadsheet__understood),
 		cmocka_unit_test(csv_read_header__sep_line__passed_over),
 		cmocka_unit_test(csv_read_row__range__fewest_rows),
+		cmocka_unit_test(csv_read_row__digits__fit_the_range),
 		cmocka_unit_test(csv_read_row__action_and_since__read),
 		cmocka_unit_test(
 		    csv_read_row__lists_and_dashes__replace_or_remove),

@@ -128,8 +128,8 @@ derived_find__prefixes_of_a_number__only_they(void **state)
 		{ "1256*", 300, "ocn=C", true },
 		{ "12567", 300, "ocn=A", false },
 		{ "126", 300, "aging-until=2027-01-01", false },
-		{ "126*", 300, "ocn=A",
-		    true }, /* the block goes on behind it */
+		{ "126*", 300, "aging-until=2027-01-01",
+		    true }, /* extensions */
 		{ "13*", 300, "ocn=A", false },
 		{ "135", 300, "ocn=A", false },
 	};
@@ -217,6 +217,36 @@ draw(struct file *file, struct random *random, const char *prefix)
 	}
 }
 
+/* The numbering record that the rules give a name of a file, whose last record
+ * is its pool, if it has one. */
+static struct record
+numbering_at(struct blob owner, const struct file *file)
+{
+	const struct request_rr *last = &file->rrs[file->n - 1];
+	const struct subject subject = subject_of(owner);
+	const unsigned n = tn_count(subject.tn);
+	struct numbering numbering = { .kind = NUMBERING_ASSIGNMENT,
+		.digits = { 2, TN_DIGITS_MAX } };
+	struct digits_range *digits = &numbering.digits;
+	uint8_t *rdata = arena_alloc(&arena, NUMBERING_RDATA_MAX);
+	struct blob value;
+
+	if (last->type == TYPE_TXT &&
+	    attribute_is(last->rdata, ATTRIBUTE_DIGITS, &value))
+		assert_true(pool_digits_read(digits, value));
+	if (subject.is_block) {
+		numbering.kind = NUMBERING_ALLOCATION;
+		if (digits->min <= n)
+			digits->min = n + 1;
+	} else if (n >= digits->min && n < digits->max) {
+		digits->min = n;
+	} else {
+		*digits = (struct digits_range){ 0, 0 };
+	}
+	return (struct record){ TYPE_NUMBERING, 0,
+		{ rdata, numbering_write(rdata, &numbering) } };
+}
+
 /* Load a file without its derived records, and transfer the zone.
  * @return the number of names that were written. */
 static unsigned
@@ -242,6 +272,8 @@ transfer(struct file *out, const struct file *file,
 		if (n == 0 ||
 		    (i + 1 < file->n && blob_equal(rr->owner, rr[1].owner)))
 			continue;
+		if (name_classify(rr->owner).kind != NAME_POOL)
+			records[n++] = numbering_at(rr->owner, file);
 		assert_int_equal(rrsets_build(&arena, &node.rrsets, records, n),
 		    OK);
 		assert_int_equal(image_load(image, rr->owner, &node), OK);
@@ -295,10 +327,15 @@ derived_find__random_zones__import_serves_the_same(void **state)
 		struct random random = random_make(seed);
 		struct derived derived = { .records.n = 0 };
 		written.n = 0;
-		draw(&written, &random, "1");
-		if (seed % 4 < 3)
+		if (seed % 4 < 3) {
+			draw(&written, &random, "1");
 			written.rrs[written.n++] = record("1", 300,
 			    pools[seed % 4]);
+		} else { /* the lengths come from a block */
+			written.rrs[written.n++] = record("1*", 300,
+			    "ocn=1510");
+			draw(&written, &random, "11");
+		}
 		unsigned n_names = transfer(&served, &written, &derived,
 		    region);
 		for (size_t i = 0; i < served.n; i++)

@@ -23,8 +23,9 @@ file_names_sort__numbers_and_blocks__order_of_a_zone(void **state)
 		assert_int_equal(subject_parse(&subject, subjects[i - 1],
 				     strlen(subjects[i - 1]), NULL),
 		    OK);
-		const struct owner owner = subject_owner(subject, "", "w");
-		file_names_add_line(&names, owner_blob(&owner), i);
+		const uint64_t key = file_name_key_of(subject);
+		assert_int_equal(file_name_is_block(key), subject.is_block);
+		file_names_add(&names, (struct file_name){ key, i });
 	}
 	file_names_sort(&names);
 	assert_int_equal(names.n, N);

@@ -1,0 +1,251 @@
+/* Merges the sorted rows of a file with a walk over the image. */
+#include "api/import/list_diff.h"
+
+#include "model/lrn.h"
+#include "zone/walk.h"
+
+struct merge {
+	struct list_diff *diff;
+	struct planner *planner;
+	size_t next_row;     /* in import->names */
+	uint64_t last_key;   /* of the walk */
+	struct tn outermost; /* the last block that n_held includes */
+	bool reports_unlisted;
+};
+
+/* --- one row */
+
+/* Whether a change that deletes a value would also cover this record. */
+static bool
+may_delete(const struct request_rr *rr, uint16_t type, struct blob rdata)
+{
+	struct attribute attribute;
+
+	if (rr->rclass == CLASS_ANY)
+		return type == rr->type;
+	const struct attribute deleted = { .name = { rr->rdata.data + 1,
+					       rr->rdata.len - 1 } };
+	if (type == TYPE_NAPTR)
+		return blob_is(deleted.name, "route") ||
+		    blob_is(deleted.name, "naptr");
+	return type == TYPE_TXT && attribute_read(&attribute, rdata) &&
+	    attribute_same_name(&attribute, &deleted);
+}
+
+/* Whether a row adds again all that one of its changes deletes. */
+static bool
+deletes_nothing(const struct row *row, const struct request_rr *rr,
+    struct blob records)
+{
+	struct blob lrn = { .len = 0 };
+	struct rrset rrset;
+	struct blob rdata;
+
+	(void)attribute_in(records, ATTRIBUTE_LRN, &lrn);
+	while (rrset_next(&records, &rrset)) {
+		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+			if (may_delete(rr, rrset.type, rdata) &&
+			    !row_adds(row, rrset.type, rdata) &&
+			    (rrset.type != TYPE_NAPTR ||
+				!lrn_is_naptr(lrn, rdata)))
+				return false;
+		}
+	}
+	return true;
+}
+
+/* Whether a record of the list has all that its row says. "No" only means that
+ * the rules decide, as they do for subscriber data. */
+static bool
+is_unchanged(const struct import *import, const struct row *row,
+    struct blob records, const struct numbering *stored)
+{
+	const struct digits_range digits = row_lengths(row);
+	struct rrset rrset;
+	struct blob value;
+
+	if (digits.max != 0 &&
+	    (digits.min != stored->digits.min ||
+		digits.max != stored->digits.max))
+		return false;
+	for (size_t i = 0; i < row->n; i++) {
+		const struct request_rr *rr = &row->records[i].rr;
+		if (rr->owner.len != row->name.len)
+			return false;
+		if (rr->rclass != CLASS_IN) {
+			if (!deletes_nothing(row, rr, records))
+				return false;
+		} else if (!rrset_find(records, rr->type, &rrset) ||
+		    (!rrset_has_rdata(&rrset, rr->rdata) &&
+			(rr->type != TYPE_TXT ||
+			    !attribute_is(rr->rdata, ATTRIBUTE_SINCE,
+				&value)))) {
+			return false;
+		}
+	}
+	return stored->kind != NUMBERING_ASSIGNMENT ||
+	    !import_has_empty_lrn(import, row) ||
+	    !attribute_in(records, ATTRIBUTE_LRN, &value);
+}
+
+/* --- the merge */
+
+static struct list_changes *
+changes_of(struct list_diff *diff, uint64_t key)
+{
+	return file_name_is_block(key) ? &diff->blocks : &diff->numbers;
+}
+
+/* Note the rows before a key as differences.
+ * @return the next row, if it has that key. */
+static const struct file_name *
+pass_rows(struct merge *merge, uint64_t key)
+{
+	const struct file_names *rows = &merge->planner->import->names;
+
+	for (; merge->next_row < rows->n; merge->next_row++) {
+		const struct file_name *row = &rows->names[merge->next_row];
+		if (row->key >= key)
+			return row->key == key ? row : NULL;
+		file_names_add(&changes_of(merge->diff, row->key)->rows, *row);
+	}
+	return NULL;
+}
+
+static void
+count_held(struct merge *merge, struct subject subject,
+    const struct numbering *stored)
+{
+	if (tn_count(merge->outermost) > 0 &&
+	    tn_is_prefix(merge->outermost, subject.tn))
+		return;
+	merge->diff->n_held += numbering_size(stored->digits,
+	    tn_count(subject.tn));
+	if (subject.is_block)
+		merge->outermost = subject.tn;
+}
+
+static void
+report_if_ported(struct planner *planner, struct subject subject,
+    struct blob owner)
+{
+	const struct row row = { .name = owner };
+	struct number_state state;
+
+	planner_state(&state, planner, subject);
+	if (!state.is_ported)
+		return;
+	planner->import->n_unlisted++;
+	import_report(planner->import, LINE_DIFFERENCE, &row, row.at,
+	    "unlisted", "it is ported to %.*s, but no list has it",
+	    (int)state.holder.len, (const char *)state.holder.data);
+}
+
+/* Whether a name without a row leaves the registry or its list. A withdrawn
+ * block stops aging when a row around it allocates its numbers again. */
+static bool
+is_gone(struct planner *planner, const struct image_number *found,
+    bool is_listed)
+{
+	const struct subject subject = { found->tn, found->is_block };
+	uint64_t around[TN_DIGITS_MAX];
+	struct number_state state;
+
+	if (found->holder != NULL || (!is_listed && !subject.is_block))
+		return is_listed;
+	planner_state(&state, planner, subject);
+	if (state.status != NUMBER_AGING)
+		return is_listed;
+	return state.stored.kind == NUMBERING_ALLOCATION &&
+	    file_names_around(&planner->import->names, subject, around) > 0;
+}
+
+static void
+merge_name(struct merge *merge, const struct image_number *found)
+{
+	struct planner *planner = merge->planner;
+	struct import *import = planner->import;
+	const struct subject subject = { found->tn, found->is_block };
+	const struct owner owner = numbers_owner(subject.tn, subject.is_block);
+	const uint64_t key = file_name_key_of(subject);
+	struct node node;
+
+	if (key <= merge->last_key)
+		return;
+	merge->last_key = key;
+	image_get(planner->sandbox.base, owner_blob(&owner), &planner->arena,
+	    &node);
+	const struct numbering stored = numbering_in(node.rrsets,
+	    subject.is_block);
+	if (stored.kind != NUMBERING_ALLOCATION &&
+	    stored.kind != NUMBERING_ASSIGNMENT)
+		return;
+	const bool is_listed = blob_is(stored.list, import->options.list);
+	const struct file_name *entry = pass_rows(merge, key);
+	if (is_listed && found->holder != NULL)
+		count_held(merge, subject, &stored);
+	if (entry != NULL) {
+		const struct row row = planner_row(planner, *entry);
+		if ((is_listed || !import->options.takes_over) &&
+		    is_unchanged(import, &row, node.rrsets, &stored)) {
+			import_count(import, EFFECT_NONE);
+			merge->next_row++;
+		}
+	} else if (is_gone(planner, found, is_listed)) {
+		file_names_add(&changes_of(merge->diff, key)->gone,
+		    (struct file_name){ .key = key });
+	} else if (merge->reports_unlisted && !subject.is_block &&
+	    stored.list.len == 0) {
+		report_if_ported(planner, subject, owner_blob(&owner));
+	}
+}
+
+/* Merge the next names, from one version. @return false at the end. */
+static bool
+merge_batch(struct merge *merge)
+{
+	const struct selection rest = {
+		.from = file_name_subject(merge->last_key).tn
+	};
+	struct numbers_walk walk;
+	struct image_number found;
+
+	numbers_begin(&walk, merge->planner->sandbox.base, &rest);
+	for (unsigned n = 0; n < IMPORT_BATCH_ROWS;) {
+		const enum numbers_result result = numbers_next(&walk, &found);
+		if (result == NUMBERS_END)
+			return false;
+		if (result == NUMBERS_FOUND) {
+			merge_name(merge, &found);
+			n++;
+		}
+	}
+	return true;
+}
+
+void
+list_diff_find(struct list_diff *out, struct planner *planner)
+{
+	const struct import *import = planner->import;
+	struct merge merge = { .diff = out,
+		.planner = planner,
+		.reports_unlisted = import->call->is_dry_run &&
+		    (import->has_assignments || import->options.assigns) };
+
+	*out = (struct list_diff){ .n_held = 0 };
+	while (planner_next_batch(planner)) {
+		if (!merge_batch(&merge)) {
+			(void)pass_rows(&merge, UINT64_MAX);
+			return;
+		}
+	}
+}
+
+void
+list_diff_clear(struct list_diff *diff)
+{
+	file_names_clear(&diff->blocks.rows);
+	file_names_clear(&diff->blocks.gone);
+	file_names_clear(&diff->numbers.rows);
+	file_names_clear(&diff->numbers.gone);
+}

@@ -1,0 +1,287 @@
+/* Compares a row with the state of its name, and builds its step. */
+#include "api/import/step.h"
+
+#include "base/check.h"
+#include "rules/import_check.h"
+
+#include <string.h>
+
+/* --- a row and its name */
+
+void
+target_find(struct target *out, struct planner *planner, const struct row *row)
+{
+	out->row = *row;
+	out->subject = subject_of(row->name);
+	out->is_renaming = false;
+	planner_state(&out->state, planner, out->subject);
+	/* a row may bring lengths that the allocation around it lacks */
+	if (out->subject.is_block && out->state.status == NUMBER_INVALID &&
+	    out->state.allocation.is_block)
+		out->state.holder = out->state.allocated_to;
+	const struct blob holder = out->state.holder;
+	/* an unassigned number is ported, also between merged carriers */
+	if (row_ocn(row, &out->ocn) == NULL || blob_equal(out->ocn, holder) ||
+	    (!out->subject.is_block && !target_is_stored(out)))
+		return;
+	/* Only `from` takes it back from a successor. A file that also has the
+	 * successor's block, as an export may, means what it says. */
+	if (planner_succeeds(planner, holder, out->ocn)) {
+		if (!blob_equal(row->from, holder) &&
+		    (target_is_stored(out) ||
+			!planner_file_allocates(planner, out->subject,
+			    &out->state, &holder)))
+			out->ocn = holder;
+	} else {
+		out->is_renaming = planner_succeeds(planner, out->ocn, holder);
+	}
+}
+
+bool
+target_is_stored(const struct target *target)
+{
+	const enum numbering_kind kind = target->state.stored.kind;
+
+	return (kind == NUMBERING_ALLOCATION || kind == NUMBERING_ASSIGNMENT) &&
+	    target->state.status != NUMBER_AGING;
+}
+
+bool
+target_is_taken(const struct target *target)
+{
+	return target->ocn.len > 0 && target->state.holder.len > 0 &&
+	    !blob_equal(target->ocn, target->state.holder) &&
+	    !target->is_renaming;
+}
+
+enum effect
+target_effect(const struct target *target)
+{
+	if (target->state.records.len == 0 ||
+	    target->state.status == NUMBER_AGING)
+		return EFFECT_ADD;
+	return target_is_taken(target) ? EFFECT_PORT : EFFECT_CHANGE;
+}
+
+bool
+target_check_from(struct planner *planner, const struct target *target)
+{
+	const struct row *row = &target->row;
+	struct blob holder = target->state.holder;
+	char number[SUBJECT_TEXT];
+	struct reason why;
+
+	if (row->from.len == 0 || blob_equal(holder, row->from) ||
+	    planner_succeeds(planner, holder, row->from))
+		return true;
+	if (holder.len == 0)
+		holder = blob_of_text("nobody");
+	else if (!row->is_delete && blob_equal(holder, target->ocn))
+		return true;
+	reason_set(&why,
+	    "%s is held by %.*s, but 'from' expects %.*s: correct or remove "
+	    "the row",
+	    subject_format(number, target->subject), (int)holder.len,
+	    (const char *)holder.data, (int)row->from.len,
+	    (const char *)row->from.data);
+	import_refuse(planner->import, row, row->at, ERROR_CODE_NOT_HOLDER,
+	    why.text);
+	return false;
+}
+
+bool
+target_is_certain(struct planner *planner, const struct target *target)
+{
+	const struct import *import = planner->import;
+	const struct row *row = &target->row;
+	bool has_whois = false;
+
+	if (import_is_by_carrier(import) || import->options.is_raw ||
+	    import->call->is_dry_run || target->ocn.len == 0 ||
+	    !vacancy_has(&planner->sandbox.view, target->subject,
+		&target->state) ||
+	    file_names_has_inside(&import->names, target->subject.tn))
+		return false;
+	for (size_t i = 0; i < row->n; i++) {
+		if (!vacancy_accepts(&row->records[i].rr))
+			return false;
+		has_whois |= row->records[i].rr.owner.len != row->name.len;
+	}
+	if (!has_whois)
+		return true;
+	const struct owner whois = owner_join(whois_subtree, row->name);
+	return planner_records(planner, owner_blob(&whois)).len == 0;
+}
+
+/* --- records */
+
+void
+step_set(struct planner *planner, struct row *step, enum attribute_id id,
+    struct blob value)
+{
+	row_add_attribute(step, &planner->arena, step->name, ROW_TTL, id,
+	    value);
+}
+
+void
+step_unset(struct planner *planner, struct row *step, struct blob name)
+{
+	uint8_t rdata[1 + ROW_TEXT_MAX];
+
+	require(name.len > 0 && name.len <= ROW_TEXT_MAX);
+	rdata[0] = (uint8_t)name.len;
+	memcpy(rdata + 1, name.data, name.len);
+	row_add(step, &planner->arena,
+	    (struct request_rr){
+		step->name, TYPE_TXT, CLASS_NONE, 0, { rdata, 1 + name.len } },
+	    step->at);
+}
+
+static void
+add_prereq(struct planner *planner, struct row *step, const char *label,
+    enum attribute_id id, struct blob value)
+{
+	const struct owner name = owner_join(step->name, blob_of_text(label));
+
+	row_add_attribute(step, &planner->arena, owner_blob(&name), 0, id,
+	    value);
+}
+
+/* Let a step take its name from this holder, and from no other. */
+static void
+take_from(struct planner *planner, struct row *step, struct blob ocn)
+{
+	add_prereq(planner, step, "\6_force", ATTRIBUTE_OCN, ocn);
+}
+
+/* --- lengths */
+
+/* The lengths that a step has to state. @return max 0: the rules know them. */
+static struct digits_range
+lengths_to_write(const struct planner *planner, const struct target *target)
+{
+	const struct number_state *state = &target->state;
+	const struct digits_range none = { 0, 0 };
+	struct digits_range given = row_lengths(&target->row);
+
+	/* Carriers cannot set lengths, but their files may repeat them. */
+	if (import_is_by_carrier(planner->import)) {
+		const bool fits = given.min >= state->digits.min &&
+		    given.max <= state->digits.max;
+		if (target->row.digits.max == 0)
+			return fits || state->digits.max == 0 ? none : given;
+		return fits && given.max == state->digits.max ? none : given;
+	}
+	if (given.max == 0 && state->digits.max == 0 &&
+	    target->subject.is_block && target->ocn.len > 0 &&
+	    !phone_lengths(&given, target->subject.tn))
+		return none;
+	return given;
+}
+
+static void
+set_lengths(struct planner *planner, struct row *step,
+    struct digits_range digits)
+{
+	char text[DIGITS_RANGE_TEXT];
+
+	if (digits.max != 0)
+		step_set(planner, step, ATTRIBUTE_DIGITS,
+		    blob_of_text(digits_range_format(text, digits)));
+}
+
+/* --- whole steps */
+
+/* The rules rename only to the direct successor, so plan a step for each earlier
+ * merger. @return the last holder. */
+static struct blob
+prepare_renaming(struct planner *planner, const struct target *target)
+{
+	const char *list = planner->import->options.list;
+	struct blob holder = target->state.holder;
+
+	for (struct blob next = planner_successor(planner, holder);
+	     !blob_equal(next, target->ocn);
+	     next = planner_successor(planner, next)) {
+		struct row step = step_for(target);
+		take_from(planner, &step, holder);
+		step_set(planner, &step, ATTRIBUTE_OCN, next);
+		if (!target_is_stored(target)) {
+			set_lengths(planner, &step, row_lengths(&target->row));
+			if (list != NULL)
+				step_set(planner, &step, ATTRIBUTE_LIST,
+				    blob_of_text(list));
+		}
+		planner_try_first(planner, &step);
+		holder = next;
+	}
+	return holder;
+}
+
+/* Whether a record repeats the origin of an assignment, as exports do. */
+static bool
+repeats_origin(const struct target *target, struct blob rdata)
+{
+	const struct blob stored = target->state.stored.origin;
+	struct blob origin;
+
+	return target_is_stored(target) &&
+	    attribute_is(rdata, ATTRIBUTE_ORIGIN, &origin) &&
+	    blob_equal(origin, stored.len > 0 ? stored : blob_of_text("none"));
+}
+
+void
+step_write(struct planner *planner, struct row *step,
+    const struct target *target)
+{
+	const bool is_by_carrier = import_is_by_carrier(planner->import);
+	const struct row *row = &target->row;
+	struct blob ocn;
+	const struct row_record *named = row_ocn(row, &ocn);
+
+	if (target->is_renaming && !is_by_carrier)
+		take_from(planner, step, prepare_renaming(planner, target));
+	else if (target_is_taken(target) && !is_by_carrier)
+		take_from(planner, step, target->state.holder);
+	else if (row->from.len > 0)
+		add_prereq(planner, step, "\4_has", ATTRIBUTE_OCN,
+		    target->state.holder);
+	for (size_t i = 0; i < row->n; i++) {
+		const struct row_record *record = &row->records[i];
+		if (record == named && !blob_equal(ocn, target->ocn))
+			step_set(planner, step, ATTRIBUTE_OCN, target->ocn);
+		else if (record->rr.type != TYPE_TXT ||
+		    !repeats_origin(target, record->rr.rdata))
+			row_add(step, &planner->arena, record->rr, record->at);
+	}
+	set_lengths(planner, step, lengths_to_write(planner, target));
+}
+
+void
+step_remove(struct planner *planner, struct row *step,
+    const struct number_state *state, const char *status)
+{
+	static const enum attribute_id ids[] = { ATTRIBUTE_OCN,
+		ATTRIBUTE_AGING_UNTIL, ATTRIBUTE_RESERVED };
+	struct blob value;
+
+	for (size_t i = 0; i < sizeof ids / sizeof ids[0]; i++) {
+		if (attribute_in(state->records, ids[i], &value))
+			add_prereq(planner, step, "\4_has", ids[i], value);
+	}
+	step_set(planner, step, ATTRIBUTE_STATUS, blob_of_text(status));
+}
+
+void
+step_return(struct planner *planner, struct row *step,
+    const struct number_state *state)
+{
+	if (state->allocated_to.len == 0) {
+		step_remove(planner, step, state, "released");
+	} else if (state->allocation.is_block) {
+		step_remove(planner, step, state, "returned");
+	} else { /* this allocation would end with the assignment */
+		take_from(planner, step, state->holder);
+		step_set(planner, step, ATTRIBUTE_OCN, state->allocated_to);
+	}
+}

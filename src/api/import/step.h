@@ -1,0 +1,68 @@
+/*
+ * Builds the steps of a plan (planner.h): the records and prerequisites by
+ * which the rules carry out a row. All functions run on the import's thread.
+ */
+#ifndef API_IMPORT_STEP_H
+#define API_IMPORT_STEP_H
+
+#include "api/import/planner.h"
+
+/* A number or block, as the sandbox has it and as its row wants it. */
+struct target {
+	struct row row; /* has no records if the name has left its list */
+	struct subject subject;
+	struct number_state state;
+	/* The row's carrier, or the holder if that has succeeded it. */
+	struct blob ocn;
+	bool is_renaming; /* the row names a successor of the holder */
+};
+
+/* Look up the number or block of a row. */
+void target_find(struct target *out, struct planner *planner,
+    const struct row *row);
+
+/* Whether the name has an allocation, assignment or reservation of its own. */
+bool target_is_stored(const struct target *target);
+
+/* Whether the row takes the name from its holder by a port or block transfer. */
+bool target_is_taken(const struct target *target);
+
+/* What the row does, if it changes anything. */
+enum effect target_effect(const struct target *target);
+
+/* Check the column `from`. A port that is done already passes, so that an
+ * import can be repeated. @return false after refusing the row. */
+bool target_check_from(struct planner *planner, const struct target *target);
+
+/* Whether the rules are certain to accept a row (rules/import_check.h), and no
+ * row lies inside its number. */
+bool target_is_certain(struct planner *planner, const struct target *target);
+
+/* Make an empty step. */
+static inline struct row
+step_for(const struct target *target)
+{
+	return (struct row){ .name = target->row.name, .at = target->row.at };
+}
+
+/* Add an attribute to a step, or delete one by its name. */
+void step_set(struct planner *planner, struct row *step, enum attribute_id id,
+    struct blob value);
+void step_unset(struct planner *planner, struct row *step, struct blob name);
+
+/* Add the records of the row, with the lengths and prerequisites that they
+ * need. For a renaming, this may plan other steps first. */
+void step_write(struct planner *planner, struct row *step,
+    const struct target *target);
+
+/* Make a step remove its name, unless that changes hands first.
+ * @param status "released" or "returned" (rules/release.h). */
+void step_remove(struct planner *planner, struct row *step,
+    const struct number_state *state, const char *status);
+
+/* Make a step return an assigned number to its allocation at once, or release
+ * it if it has none. */
+void step_return(struct planner *planner, struct row *step,
+    const struct number_state *state);
+
+#endif
