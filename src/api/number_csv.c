@@ -13,6 +13,7 @@
 #include "dns/rdata.h"
 #include "model/attribute.h"
 #include "model/lrn.h"
+#include "nameserver/image_view.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -229,10 +230,11 @@ add_holder(json_t *values, struct number_scan *scan,
 /* Add digits and origin. A block that has its prefix as a number is written as
  * a range from that number to itself. @return whether this is one. */
 static bool
-add_numbering(json_t *values, const struct scan_item *item)
+add_numbering(json_t *values, struct subject subject,
+    const struct number_state *state)
 {
-	const struct numbering *stored = &item->state.stored;
-	const struct blob origin = number_export_origin(&item->state);
+	const struct numbering *stored = &state->stored;
+	const struct blob origin = number_export_origin(state);
 	char digits[DIGITS_RANGE_TEXT];
 	char number[TN_DIGITS_MAX + 1];
 
@@ -242,10 +244,10 @@ add_numbering(json_t *values, const struct scan_item *item)
 	if (stored->digits.max != 0)
 		json_object_set_new(values, "digits",
 		    json_string(digits_range_format(digits, stored->digits)));
-	if (!item->subject.is_block ||
-	    !numbering_has_prefix(stored, tn_count(item->subject.tn)))
+	if (!subject.is_block ||
+	    !numbering_has_prefix(stored, tn_count(subject.tn)))
 		return false;
-	(void)tn_digits(number, item->subject.tn);
+	(void)tn_digits(number, subject.tn);
 	json_object_set_new(values, "first", json_string(number));
 	json_object_set_new(values, "last", json_string(number));
 	return true;
@@ -318,19 +320,26 @@ static enum status
 write_number(struct number_scan *scan, const struct scan_item *item)
 {
 	struct exporter *exporter = scan->arg;
-	json_t *properties = number_values_json(item->state.records, NULL);
+	struct number_state state;
+	struct image_view view;
+
+	arena_reset(&exporter->arena);
+	image_view_init(&view, scan->version);
+	ensure(number_state_find(&state,
+		   number_reader_make(&exporter->arena, &view.view),
+		   item->subject) == OK);
+	json_t *properties = number_values_json(state.records, NULL);
 	json_t *subscriber = item->whois.len == 0 ?
 	    NULL :
 	    number_values_json(item->whois, NULL);
 
-	arena_reset(&exporter->arena);
 	exporter->is_block = item->subject.is_block;
 	add_own_columns(exporter, properties, &scan->call->arena);
-	add_holder(properties, scan, &item->state);
-	const bool is_range = add_numbering(properties, item);
-	choose_cells(exporter, properties, item->state.records, false);
+	add_holder(properties, scan, &state);
+	const bool is_range = add_numbering(properties, item->subject, &state);
+	choose_cells(exporter, properties, state.records, false);
 	choose_cells(exporter, subscriber, item->whois, true);
-	if (number_export_omits_holder(&item->state))
+	if (number_export_omits_holder(&state))
 		exporter->cells[COLUMN_OCN] = NULL;
 	write_row(exporter, item->subject, is_range);
 	json_decref(properties);
