@@ -40,8 +40,6 @@ src_libmodel_a_SOURCES = \
 	src/model/inherit.h \
 	src/model/key.c \
 	src/model/key.h \
-	src/model/list_mark.c \
-	src/model/list_mark.h \
 	src/model/low_pool.c \
 	src/model/low_pool.h \
 	src/model/lrn.c \

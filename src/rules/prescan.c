@@ -7,7 +7,6 @@
 #include "base/check.h"
 #include "dns/rdata.h"
 #include "model/key.h"
-#include "model/list_mark.h"
 #include "model/numbering.h"
 #include "model/pin.h"
 #include "rules/transfer_rule.h"
@@ -200,9 +199,7 @@ check_name(struct validation *validation, size_t at)
 		    ERROR_CODE_RESERVED_NAME, owner,
 		    "only numbers have subscriber data: name each, or a range");
 	case SCOPE_PRIVATE:
-		if (validation_is_internal(validation) ||
-		    (validation->is_sync &&
-			owner_is_at_or_below(owner, list_mark_subtree)))
+		if (validation_is_internal(validation))
 			return OK;
 		return validation_refuse_name(validation, at,
 		    ERROR_CODE_RESERVED_NAME, owner,

@@ -112,7 +112,7 @@ plan_row(struct planner *planner, struct row *row, bool is_last)
 	if (target_is_taken(&target) && asks_to_take(import, row))
 		effect = EFFECT_PORT;
 	struct row step = step_for(&target);
-	step_write(planner, &step, &target);
+	step_add_row(planner, &step, &target);
 	if (is_last && target_is_certain(planner, &target))
 		planner_add(planner, &step, effect);
 	else

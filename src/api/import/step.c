@@ -231,7 +231,7 @@ repeats_origin(const struct target *target, struct blob rdata)
 }
 
 void
-step_write(struct planner *planner, struct row *step,
+step_add_row(struct planner *planner, struct row *step,
     const struct target *target)
 {
 	const bool is_by_carrier = import_is_by_carrier(planner->import);

@@ -52,7 +52,7 @@ void step_unset(struct planner *planner, struct row *step, struct blob name);
 
 /* Add the records of the row, with the lengths and prerequisites that they
  * need. For a renaming, this may plan other steps first. */
-void step_write(struct planner *planner, struct row *step,
+void step_add_row(struct planner *planner, struct row *step,
     const struct target *target);
 
 /* Make a step remove its name, unless that changes hands first.
