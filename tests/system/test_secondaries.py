@@ -176,46 +176,82 @@ class Country(Fleet):
         self.assertEqual(theirs[1] ^ ours[1], set(), server.name)
         return True
 
-    def test_they_follow_by_ixfr(self):
-        """After ports, new routes, another digits= and the port of a block,
-        each has the whole zone, and answers 20,000 numbers as the registrar."""
+    def write(self, name, *texts):
+        self.assertEqual(self.update(*[("add", name, 300, "TXT", text)
+                                       for text in texts]), "NOERROR", (name, texts))
+
+    def compare(self, rng, near):
+        """Each has our zone, and answers 20,000 numbers as the registrar does;
+        all that the registrar answered."""
+        numbers = [(rng.choice(near)[:rng.choice((7, 9, 10, 11))] +
+                    f"{rng.randrange(10 ** 6):06}")[:rng.choice((9, 10, 11, 11, 11, 12, 13))]
+                   for _ in range(20000)]
+        queries = [wire.query(name_of(n)[:-1], rng.choice(("NAPTR", "TXT")))
+                   for n in numbers]
+        ours = wire.ask_many(self.registrar.address, queries)
+        for server in self.servers:
+            bed.until("the same zone", lambda s=server: self.has_our_zone(s))
+            theirs = wire.ask_many(server.address, queries)
+            self.assertEqual([n for n, a, b in zip(numbers, ours, theirs)
+                              if a != b and wire.gist(a) != wire.gist(b)][:5],
+                             [], server.name)
+        return b"".join(ours)
+
+    def test_they_follow(self):
+        """Ports, routes, other lengths and a block transfer arrive by IXFR, and
+        a carrier's new default route by a full transfer."""
         rng = random.Random(25)
         blocks = [f"1201{n}" for n in range(550, 555)]
         own = [rng.choice(blocks) + f"{n:04}" for n in rng.sample(range(10000), 200)]
+        edges = [f"1201555000{n}" for n in range(5)]  # allocations of one number
+        company = "1201556000"
 
         def route(host):
             self.load("number,ocn,route",
-                      (rf"{block}*,1510,sip:\1@{host}.example" for block in blocks))
+                      (rf"{block}*,1510,sip:\1@{host}.example" for block in blocks[:3]))
 
+        def allocate(prefixes, *texts):
+            for prefix in prefixes:
+                self.write("*." + name_of(prefix), *texts)
+
+        for ocn, lrn in (("1510", "D151"), ("5678", "+12015559999"), ("9012", "D901")):
+            self.write(f"{ocn}._ocn.{bed.ZONE}.", f"port-lrn={lrn}",
+                       f"port-route=sip:{{number}}@c{ocn}.example")
         if self.is_signed:
             self.registrar.ctl("dnssec", "enable")
         self.catch_up()
         n_full = self.counters()["full"]
         for step in (
+                lambda: allocate(blocks + edges, "ocn=1510", "digits=11"),
+                lambda: allocate([blocks[4] + "7"], "ocn=9012", "digits=11"),
+                lambda: allocate([company[:7]], "ocn=1510", "digits=10-12"),
                 lambda: route("old"),
                 lambda: self.load("number,ocn,lrn",
-                                  (f"{n},5678,+12012000000" for n in own[:100])),
+                                  (f"{n},5678,+12012000000" for n in own[:50])),
+                lambda: self.load("number,ocn", (
+                    f"{n},5678" for n in [*own[50:100], edges[0], company])),
                 lambda: self.load("number,ocn,cnam",
                                   (f"{n},1510,USER {n[7:]}" for n in own[100:])),
-                lambda: self.registrar.ctl("pool", "open", "1201", "--digits", "11"),
                 lambda: route("new"),
-                lambda: self.registrar.ctl("pool", "open", "12015", "--digits", "10-12"),
-                lambda: self.assertEqual(self.update(
-                    ("add", "*." + name_of(blocks[0]), 300, "TXT", "ocn=9012")), "NOERROR")):
+                lambda: allocate([blocks[1], edges[1]], "digits=11-12"),
+                lambda: allocate([blocks[0], edges[2]], "ocn=9012")):
             step()
             self.catch_up()
         self.assertEqual(self.counters()["full"], n_full)
-        numbers = [(rng.choice(own)[:rng.choice((7, 9, 10, 11))] +
-                    f"{rng.randrange(10 ** 6):06}")[:rng.choice((9, 10, 11, 11, 11, 12, 13))]
-                   for _ in range(20000)]
-        queries = [wire.query(name_of(n)[:-1], rng.choice(("NAPTR", "TXT")))
-                   for n in numbers]
-        ours = [wire.gist(a) for a in wire.ask_many(self.registrar.address, queries)]
-        for server in self.servers:
-            bed.until("the same zone", lambda s=server: self.has_our_zone(s))
-            theirs = map(wire.gist, wire.ask_many(server.address, queries))
-            self.assertEqual([n for n, a, b in zip(numbers, ours, theirs) if a != b][:5],
-                             [], server.name)
+        near = own + edges + [company] * 5
+        answers = self.compare(rng, near)
+        for text in (b"@new.", b"@c1510.", b"@c5678.", b"rn=+12015559999!",
+                     b"rn=D901;rn-context=+1!", b"lrn=D151"):
+            self.assertTrue(text in answers, text)
+
+        n_full = self.counters()["full"]
+        self.write(f"5678._ocn.{bed.ZONE}.", "port-route=sip:{number}@moved.example")
+        self.catch_up()
+        self.assertGreaterEqual(self.counters()["full"], n_full + len(self.servers))
+        answers = self.compare(rng, near)
+        self.assertTrue(b"@moved." in answers and b"@c5678." not in answers)
+        self.assertEqual([line for line in self.transfer(self.registrar.address)[1]
+                          if "type65300" in line], [])
 
 
 @bed.slow
