@@ -289,13 +289,13 @@ paths:
     get:
       operationId: listAvailable
       summary: Find numbers or blocks that can be allocated
-      description: Within a block of the caller, the numbers that have no values of their own. A pattern is searched in the whole prefix.
+      description: Within a block of the caller, the numbers that are not assigned, aging or ordered. A pattern is searched in the whole prefix.
       security: [{}, {key: []}, {token: []}, {cookie: []}]
       parameters:
         - {name: prefix, in: query, required: true, schema: {type: string}}
         - {name: pattern, in: query, description: "`*7777` ends in 7777; `?` is one digit", schema: {type: string}}
         - {name: size, in: query, schema: {$ref: "#/components/schemas/Size"}}
-        - {name: digits, in: query, description: "The length of the numbers. By default that of the pool, or of most numbers in or near it", schema: {type: integer, minimum: 1, maximum: 15}}
+        - {name: digits, in: query, description: "The length of the numbers. By default the least that the pool or allocation allows", schema: {type: integer, minimum: 1, maximum: 15}}
         - {$ref: "#/components/parameters/limit"}
         - {$ref: "#/components/parameters/cursor"}
       responses:

@@ -54,8 +54,7 @@ add(struct deriving *deriving, enum event_kind kind,
 		.event = { .kind = kind } };
 	if (class != NULL) {
 		node->event.number = class->tn;
-		node->event.is_block = class->kind == NAME_BLOCK ||
-		    class->kind == NAME_WHOIS_BLOCK;
+		node->event.is_block = class->kind == NAME_BLOCK;
 	}
 	set_ocn(node->event.to, to);
 	deriving->list = node;

@@ -85,20 +85,20 @@ check_indexed(struct undo *undo, struct write_set_name *name)
 	return status;
 }
 
-/* Whether a transaction changed the block itself, or the number or one of its
- * extensions. */
+/* Whether a transaction changed the number or block.
+ * @param or_inside also if it changed one inside it. */
 static bool
-changes_subtree(const struct transaction *transaction, struct blob subtree)
+changes_subject(const struct transaction *transaction, struct blob wanted,
+    bool or_inside)
 {
-	const bool is_block = name_classify(subtree).kind == NAME_BLOCK;
 	struct owner space;
 
 	for (size_t i = 0; i < transaction->n_changes; i++) {
 		const struct name_change *change = &transaction->changes[i];
 		const struct blob subject = undo_subject(&space, change->owner);
 		if (is_explicit(change) &&
-		    (is_block ? blob_equal(subject, subtree) :
-				is_at_or_inside(subject, subtree)))
+		    (blob_equal(subject, wanted) ||
+			(or_inside && is_at_or_inside(subject, wanted))))
 			return true;
 	}
 	return false;
@@ -109,9 +109,11 @@ match_slot(struct undo_walk *walk, const struct undo_slot *slot)
 {
 	for (size_t i = 0; i < slot->n_transactions; i++) {
 		const struct transaction *transaction = &slot->transactions[i];
-		if (!changes_subtree(transaction, walk->subtree))
+		if (!changes_subject(transaction, walk->subtree, true))
 			continue;
 		walk->found = slot->slot;
+		walk->is_inside = !changes_subject(transaction, walk->subtree,
+		    false);
 		walk->undo->action = action_of(&transaction->cached_reply.id);
 	}
 	return OK;
@@ -139,6 +141,12 @@ read_last(struct undo *undo, struct blob subtree)
 	    !validation_acts_for(undo->validation, holder.ocn))
 		return refuse_unknown(undo);
 	status = undo_walk_back(&walk, &number, 1);
+	/* the client may mean that change, or the last one of the block */
+	if (status == OK && walk.is_inside &&
+	    name_classify(subtree).kind == NAME_BLOCK)
+		return undo_refuse(undo,
+		    "the last change was inside the block, not of the block "
+		    "itself: name the action id that the history shows");
 	return status == OK && walk.found != 0 ?
 	    undo_read_action(undo, walk.found) :
 	    status;

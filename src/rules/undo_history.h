@@ -37,6 +37,7 @@ struct undo_walk {
 	uint64_t after;      /* it ends before this slot */
 	struct blob subtree; /* whose last change is sought; or empty */
 	uint64_t found;      /* a slot; ends the walk */
+	bool is_inside;      /* that change was only inside the subtree */
 	struct arena arena;
 	enum status status;
 };

@@ -257,7 +257,7 @@ inheritance_asterisk(struct inheritance outer, struct image_node *node,
 	}
 	struct inheritance block = inheritance_add(outer, node, stored->block);
 	(void)inheritance_select(block, node, false);
-	/* an inherited NS or DNAME would occlude the numbers below it */
+	/* an inherited NS would occlude the numbers below it */
 	if (outer.is_cut ||
 	    (stored->block.template->flags & TEMPLATE_HAS_CUT) != 0)
 		return inheritance_none(block);

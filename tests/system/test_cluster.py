@@ -118,7 +118,9 @@ class Together(Case):
         self.assertEqual(lines[0]["names"], [{
             "name": f"{'.'.join(reversed(str(number)))}.{bed.ZONE}.",
             "number": f"+{number}", "removed": [], "added": [
-                {"ttl": 300, "type": 16, "rdata": b"\10ocn=1510".hex()}]}])
+                {"ttl": 300, "type": 16, "rdata": b"\10ocn=1510".hex()},
+                {"ttl": 0, "type": 65300,  # the numbering record
+                 "rdata": b"\3\0\0\0\0041510\0".hex()}]}])
         self.assertEqual(lines[2]["names"], [{
             "name": f"k2._key._registry.{bed.ZONE}.", "removed": [],
             "added": [{"ttl": 0, "type": 16, "rdata": b"\13(not shown)".hex()}]}])

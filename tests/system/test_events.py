@@ -422,6 +422,16 @@ class Holders(Events):
         self.assertIn("ocn=" + self.at(number).body["carrier"]["ocn"],
                       self.texts(name(number)))
 
+    def test_the_allocation_of_one_number_is_in_its_history(self):
+        number = "12045560017"
+        block = "*." + name(number)
+        self.change(None, (block, "ocn=1510"), (block, "digits=11"))
+        self.change(None, (block, "ocn=5678"))
+        self.assertEqual([one["type"] for one in self.events(None, f"number={number}")],
+                         ["allocated", "transferred"])
+        then = self.at(number).body
+        self.assertEqual((then["status"], then["carrier"]["ocn"]), ("allocated", "5678"))
+
     def test_events_lead_to_the_present_holder(self):
         """Also after a reinstatement, and for a block whose name had the same
         records before, as a copy of the block around it."""

@@ -128,6 +128,15 @@ class Notify(Events):
         self.assertIn(f"{number} was ported from First to Next.", text)
         self.assertNotRegex(text, "@|admin.5678")
 
+    def test_a_renaming_is_reported_only_to_carriers(self):
+        number = self.allocate(contact=["merged@example.net"])
+        self.change(None, (name(number[1:]), "ocn=OLD"), ("OLD._ocn", "successor=5678"))
+        self.since = self.slot()
+        self.change(None, (name(number[1:]), "ocn=5678"))
+        bed.run(self.command("--once", "--carrier", "5678=noc@example.org"))
+        self.assertEqual(self.subjects("merged@example.net"), [])
+        self.assertIn(f"{number} was renamed", self.got["noc@example.org"][0].get_content())
+
     def test_order_says_how_to_cancel(self):
         """Also to a contact that was just replaced. The daily limit never
         leaves an all-clear as the last word on an open order."""

@@ -91,6 +91,34 @@ class Orders(unittest.TestCase):
         self.operator.ok("POST", "/v1/undo", {"action_id": done["action_id"]})
         self.assertEqual(self.listed(self.loser, "&number=" + body["numbers"][1]), [path])
 
+    def test_a_thousand_numbers_get_their_values_and_are_in_use_until_then(self):
+        self.loser.ok("POST", "/v1/numbers", {"numbers": ["+1201777*"]})
+        path = self.order(["+12017770000..+12017770999"], set={
+            "properties": {"route": "sip:{number}@sbc.clinic.example", "cnam": "CITY CLINIC",
+                           "lrn": "+12015550000"},
+            "subscriber": {"assignee": "City Clinic", "zip": "07605",
+                           "contact": ["telephony@clinic.example"]}})
+        self.assertEqual(self.loser.get("/v1/available?prefix=1201777&limit=1")["items"],
+                         ["+12017771000"])
+        self.assertEqual(self.loser.refusal("POST", "/v1/numbers", {"numbers": ["+12017770999"]})[0], 409)
+        self.assertIn("1000 assigned numbers stay", self.registrar.ctl(
+            "transfer", "+1201777*", "--from", "L", "--ocn", "T").stderr)
+        self.assertEqual(self.loser.ok("POST", path + "/approve")["state"], "completed")
+        last = self.gainer.get("/v1/numbers/+12017770999")
+        self.assertEqual((last["uri"], last["subscriber"]["zip"]),
+                         ("sip:+12017770999@sbc.clinic.example", "07605"))
+
+    def test_a_renaming_is_no_port_and_leaves_an_order_open(self):
+        old, new = self.carrier("OLD"), self.carrier("NEW")
+        numbers = old.ok("POST", "/v1/numbers", {"numbers": ["+12017780000"]})["numbers"]
+        path = self.order(numbers)
+        self.registrar.ctl("carrier", "set", "OLD", "successor=NEW")
+        self.assertEqual(new.refusal("POST", "/v1/ports", {"numbers": numbers, "due": in_days(1)})[0], 422)
+        renaming = new.get(self.order(numbers, new))
+        self.assertEqual([step["type"] for step in renaming["steps"]], ["renamed"])
+        self.assertEqual(self.listed(new), [path])
+        self.assertEqual(new.ok("POST", path + "/approve")["state"], "completed")
+
     def test_strangers_learn_nothing(self):
         numbers = self.numbers()
         path = self.order(numbers)

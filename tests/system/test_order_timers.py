@@ -98,12 +98,12 @@ class Alone(Base):
         number = 12015551234
         self.assertEqual([self.query(who, number) for who in "LGX"],
                          ["NXDOMAIN", "REFUSED", "REFUSED"])
-        self.order(["12015551*"], time.time() + 3600)
+        self.order([number, number + 1], time.time() + 3600)
         shown = self.query("G", number)
         self.assertEqual(self.query("L", number), shown)
         self.assertEqual(self.query("X", number), "REFUSED")
         self.assertEqual([shown[key] for key in ("state", "from", "to", "size")],
-                         ["pending", "L", "G", "1000"])
+                         ["pending", "L", "G", "2"])
         self.approve(number)
         self.assertEqual(self.query("authority", number)["proof"], "approval")
 

@@ -147,6 +147,41 @@ class Undo(unittest.TestCase):
         return {name: lines[-1][name] for name in (
             "added", "changed", "removed", "unchanged", "refused") if lines[-1][name]}
 
+    def test_a_wrong_plan_is_taken_back_with_all_values(self):
+        """It transfers, splits, joins and withdraws blocks."""
+        def sync(*rows):
+            return self.registrar.ctl("import", "-", "--format", "csv", "--sync", "plan", "--force",
+                                      input="\n".join(("number,ocn", *rows, "")))
+
+        blocks = ["1204551*", "1204552*", "12045530*", "1204554*"]
+        sync(*(block + ",1510" for block in blocks))
+        for block in blocks:
+            digits = block[:-1]
+            self.registrar.ctl("set", block, f"route=sip:{digits}@a.test", "cnam=BLOCK")
+            self.registrar.ctl("set", digits + "7*", "route=sip:part@a.test")
+            self.rename(digits.ljust(11, "1"), "NUMBER")
+        export = "export", "--format", "csv"
+        before = self.registrar.ctl(*export).stdout
+        wrong = sync("1204551*,5678", "12045520*,1510", "12045521*,5678", "1204553*,1510")
+        self.registrar.ctl("undo", action_of(wrong), "--force")
+        self.assertEqual(self.registrar.ctl(*export).stdout, before)
+        wrong = sync("1204551*,5678", "12045520*,1510", "12045521*,5678", "1204553*,1510")
+        self.registrar.ctl("undo", action_of(wrong))
+        self.assertEqual(set(before.splitlines()) - set(self.registrar.ctl(*export).stdout.splitlines()),
+                         set())
+
+    def test_the_undo_of_a_transfer_keeps_routes_in_batches(self):
+        values = [f"x-v{i}={'v' * 200}" for i in range(8)]
+        self.allocate("+1201888*")
+        self.registrar.ctl("transfer", "+1201888*", "--from", 1510, "--ocn", 5678,
+                           "route=sip:a@b.test", *values)
+        action = self.operator.get("/v1/events?number=1201888*")["items"][-1]["action_id"]
+        self.second.ok("POST", "/v1/numbers", {"numbers": ["+12018880000..+12018880999"]})
+        self.assertEqual(self.undo(self.operator, action_id=action), {"changed": 1})
+        self.assertEqual(self.show("+12018881000")["carrier"]["ocn"], "1510")
+        for number in "+12018880000", "+12018880999":
+            self.assertEqual(self.show(number)["uri"], "sip:a@b.test")
+
     def test_counts(self):
         numbers = [f"+1201555020{i}" for i in range(4)]
         action = self.allocate(*numbers)

@@ -517,9 +517,11 @@ undo__transfer__later_assignments_stay(void **state)
 	allocate(scene);
 	set(scene, "1.9.2.1", "cnam=OLD");
 	scene_add_txt(scene, "*.9.2.1", "lrn=+1260");
-	(void)force(scene, "*.9.2.1", "ocn=5678");
+	const size_t slot = force(scene, "*.9.2.1", "ocn=5678");
 	set(scene, "2.9.2.1", "cnam=NEW");
-	set(scene, "_undo.*.9.2.1", "last");
+	scene_add_txt(scene, "_undo.*.9.2.1", "last");
+	scene_expect(scene, REFUSED, ERROR_CODE_UNDO);
+	set(scene, "_undo.*.9.2.1", scene_action(scene, slot));
 	assert_true(scene_has_txt(scene, "*.9.2.1", "lrn=+1290"));
 	set(scene, "*.9.2.1", "lrn=+1291"); /* it is inherited again */
 	assert_true(scene_has_txt(scene, "1.9.2.1", "lrn=+1291"));
