@@ -50,7 +50,7 @@ nav:
       - Glossary: words.md
   - Explanation:
       - Architecture: architecture.md
-      - Blocks and wildcards: blocks.md
+      - Allocations and assignments: blocks.md
       - Consensus: consensus.md
       - Security model: security.md
       - Scaling: scaling.md
