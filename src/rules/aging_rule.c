@@ -55,6 +55,13 @@ aging_begin(struct validation *validation, struct write_set_name *name,
 		    ERROR_CODE_AGING, name->owner,
 		    "it has a holder and aging-until=; the authority can "
 		    "delete the latter");
+	/* carrier_check does not see the saved records */
+	if (!validation_is_privileged(validation) &&
+	    attribute_now(name, ATTRIBUTE_OCN, &value) &&
+	    !validation_acts_for(validation, value))
+		return validation_refuse_name(validation, name->change,
+		    ERROR_CODE_FOREIGN_OCN, name->owner, "%s",
+		    error_code_text(ERROR_CODE_FOREIGN_OCN));
 	enum status status = aging_records(&saved, validation, name, date);
 	if (status != OK)
 		return status;

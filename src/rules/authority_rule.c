@@ -65,7 +65,6 @@ check_name(struct validation *validation, struct write_set_name *name)
 			return status;
 		return numbering_rule_length(validation, name->change, subject);
 	case NAME_WHOIS_NUMBER:
-	case NAME_WHOIS_BLOCK:
 		subject.data += whois_subtree.len;
 		subject.len -= whois_subtree.len;
 		return numbering_rule_length(validation, name->change, subject);

@@ -103,7 +103,6 @@ permit_name(struct validation *validation, size_t at)
 		return permit_block(validation, at);
 	case NAME_NUMBER:
 	case NAME_WHOIS_NUMBER:
-	case NAME_WHOIS_BLOCK:
 	case NAME_PIN:
 	case NAME_CODE:
 	case NAME_UNDO:
@@ -127,6 +126,7 @@ permit_name(struct validation *validation, size_t at)
 		    "only the authority opens and closes pools");
 	case NAME_APEX:
 	case NAME_OTHER:
+	case NAME_WHOIS_BLOCK:
 	case NAME_HAS:
 	case NAME_DRY_RUN:
 	case NAME_FORCE:
@@ -305,6 +305,31 @@ check_own(struct validation *validation, struct write_set_name *name)
 	return refuse_foreign(validation, name->change, name->owner, &holder);
 }
 
+/* Check an extension that becomes a number of its own, because the request
+ * releases its number. The carrier allocates it anew. */
+static enum status
+check_detached(struct validation *validation, struct write_set_name *name)
+{
+	struct holder around;
+
+	enum status status = holder_find_around(&around, &validation->write_set,
+	    name, NOW);
+	if (status != OK || validation_acts_for(validation, around.ocn))
+		return status;
+	if (around.by == NULL)
+		return carrier_check_available(validation, name);
+	return refuse_foreign(validation, name->change, name->owner, &around);
+}
+
+/* Whether a name had its holder as an extension. */
+static bool
+was_extension(const struct holder *before)
+{
+	return before->ocn.len > 0 &&
+	    ((!before->is_own && before->by->class.kind == NAME_NUMBER) ||
+		numbering_of(before->by, BEFORE).kind == NUMBERING_EXTENSION);
+}
+
 /* Check a name that the request takes from its holder. */
 static enum status
 check_move(struct validation *validation, struct write_set_name *name,
@@ -354,6 +379,10 @@ check_held(struct validation *validation, struct write_set_name *name)
 		    error_code_text(ERROR_CODE_FOREIGN_OCN));
 	if (is_new && holder.ocn.len == 0 && !holder.is_reserved)
 		return carrier_check_available(validation, name);
+	if (name->is_new_fact && was_extension(&holder) &&
+	    numbering_of(name, NOW).kind == NUMBERING_ASSIGNMENT &&
+	    (status = check_detached(validation, name)) != OK)
+		return status;
 	if (name->losing.len > 0)
 		return check_move(validation, name, &holder);
 	if (is_new && holder.ocn.len > 0)
@@ -415,7 +444,6 @@ check_name(struct validation *validation, struct write_set_name *name)
 			ensure_own(validation, name);
 		break;
 	case NAME_WHOIS_NUMBER:
-	case NAME_WHOIS_BLOCK:
 		status = check_whois(validation, name);
 		break;
 	default:

@@ -30,7 +30,8 @@ struct keeper {
 	struct arena scratch; /* for one name of a walk */
 };
 
-/* Whether the request keeps too much. A dry run goes on, to count what stays. */
+/* Whether the request keeps too much. A dry run goes on, to count what
+ * stays. */
 static bool
 must_stop(const struct keeper *keeper)
 {
@@ -393,6 +394,12 @@ write_batch_only(struct keeper *keeper)
 	struct validation *validation = keeper->validation;
 	struct outcome *out = validation->out;
 
+	/* events_permit will not see the request that the batch prepares */
+	if (validation->may != KEY_MAY_ALL)
+		return validation_refuse(validation, 0,
+		    ERROR_CODE_NOT_AUTHORISED,
+		    "this key changes numbers; it may not release or rename "
+		    "blocks");
 	write_set_init(keeper->write_set, validation->arena,
 	    validation->env->view, 0);
 	pool_lookup_begin(keeper->write_set, validation->request);

@@ -148,7 +148,6 @@ lock_rule_check(struct validation *validation)
 			status = lock_rule_frozen(validation, i, owner);
 			break;
 		case NAME_WHOIS_NUMBER:
-		case NAME_WHOIS_BLOCK:
 			owner.data += whois_subtree.len;
 			owner.len -= whois_subtree.len;
 			status = lock_rule_frozen(validation, i, owner);
@@ -163,6 +162,37 @@ lock_rule_check(struct validation *validation)
 		}
 		if (status != OK)
 			return status;
+	}
+	return OK;
+}
+
+enum status
+lock_rule_check_inside(struct validation *validation)
+{
+	struct write_set *write_set = &validation->write_set;
+
+	if (validation_is_privileged(validation))
+		return OK;
+	for (struct write_set_name *name = write_set->names; name != NULL;
+	     name = name->next) {
+		struct holder before;
+		struct holder now;
+		if (name->is_targeted ||
+		    !(name->is_written || name->is_followed))
+			continue;
+		const enum name_kind kind = write_set_class(name)->kind;
+		if ((kind != NAME_NUMBER && kind != NAME_BLOCK) ||
+		    !has_lock(name->before.rrsets, "all"))
+			continue;
+		enum status status = holder_find(&before, write_set, name,
+		    BEFORE);
+		if (status == OK)
+			status = holder_find(&now, write_set, name, NOW);
+		if (status != OK)
+			return status;
+		if (!holder_same(&before, &now) || before.is_own != now.is_own)
+			return refuse(validation, name->change, name->owner,
+			    "the authority has frozen it");
 	}
 	return OK;
 }

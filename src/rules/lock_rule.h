@@ -69,4 +69,8 @@ MUST_CHECK enum status lock_rule_frozen(struct validation *validation,
 MUST_CHECK enum status lock_rule_port(struct validation *validation,
     const struct write_set_name *name);
 
+/* After kept_routes_apply: refuse a carrier's request if a frozen extension or
+ * part of a block would go along with the name around it. */
+MUST_CHECK enum status lock_rule_check_inside(struct validation *validation);
+
 #endif

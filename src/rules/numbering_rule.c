@@ -6,7 +6,9 @@
 #include "rules/numbering_rule.h"
 
 #include "dns/rdata.h"
+#include "rules/lock_rule.h"
 #include "rules/pool_rule.h"
+#include "rules/reservation.h"
 
 /* --- what the authority states */
 
@@ -63,11 +65,29 @@ struct settling {
 	bool is_ocn_implied;
 };
 
+/* Find the holder around a name. Extensions are skipped, because they have yet
+ * to follow a port of their number. */
+static enum status
+find_around(struct holder *out, struct write_set *write_set,
+    struct write_set_name *name)
+{
+	enum status status;
+
+	out->by = name;
+	do
+		status = holder_find_around(out, write_set, out->by, NOW);
+	while (out->by != NULL &&
+	    numbering_of(out->by, NOW).kind == NUMBERING_EXTENSION);
+	return status;
+}
+
 /* Whether the request adds a value that needs a carrier. */
 static bool
-gets_value(const struct validation *validation, struct write_set_name *name)
+gets_value(const struct settling *s)
 {
-	const bool may_annotate = validation_is_privileged(validation) &&
+	struct write_set_name *name = s->name;
+	const bool may_annotate = validation_is_privileged(s->validation) &&
+	    s->around.by->class.kind == NAME_BLOCK &&
 	    write_set_class(name)->kind == NAME_BLOCK;
 
 	if (write_set_has_type(name, TYPE_NS) ||
@@ -109,6 +129,16 @@ note_move(const struct settling *s)
 	    name->losing, s->ocn);
 }
 
+/* Whether the name is imported as aging, like the name around it. */
+static bool
+ages_along(const struct settling *s)
+{
+	struct blob date;
+
+	return s->around.ages && s->before.ocn.len == 0 &&
+	    attribute_now(s->name, ATTRIBUTE_AGING_UNTIL, &date);
+}
+
 static enum numbering_kind
 kind_of(const struct settling *s)
 {
@@ -123,13 +153,9 @@ kind_of(const struct settling *s)
 	if (s->old.kind != NUMBERING_NONE &&
 	    (name->losing.len == 0 || (name->is_renamed && is_at_home)))
 		return s->old.kind;
-	if (is_at_home && s->old.kind == NUMBERING_NONE) {
-		const enum numbering_kind outer =
-		    numbering_of(s->around.by, NOW).kind;
-		if (outer == NUMBERING_ASSIGNMENT ||
-		    outer == NUMBERING_EXTENSION)
-			return NUMBERING_EXTENSION;
-	}
+	if (s->old.kind == NUMBERING_NONE && (is_at_home || ages_along(s)) &&
+	    s->around.by->class.kind == NAME_NUMBER)
+		return NUMBERING_EXTENSION;
 	if (!is_block)
 		return NUMBERING_ASSIGNMENT;
 	if (s->old.kind == NUMBERING_ALLOCATION)
@@ -240,14 +266,15 @@ settling_begin(struct settling *s)
 	struct write_set *write_set = &s->validation->write_set;
 	struct write_set_name *name = s->name;
 
-	if (!name->is_removed)
+	/* a carrier cannot shed its list by a release and a new ocn= */
+	if (!name->is_removed || !validation_is_privileged(s->validation))
 		s->old = numbering_of(name, BEFORE);
 	enum status status = holder_find(&s->before, write_set, name, BEFORE);
 	if (status == OK)
-		status = holder_find_around(&s->around, write_set, name, NOW);
+		status = find_around(&s->around, write_set, name);
 	if (status != OK || attribute_now(name, ATTRIBUTE_OCN, &s->ocn) ||
 	    s->around.ocn.len == 0 || holder_is_explicit_now(name) ||
-	    !gets_value(s->validation, name))
+	    !gets_value(s))
 		return status;
 	s->ocn = s->around.ocn;
 	s->is_ocn_implied = true;
@@ -286,6 +313,7 @@ numbering_rule_settle(struct validation *validation,
 		status = settle_assignment(&now, &s);
 	name->is_new_fact = now.kind != s.old.kind ||
 	    now.digits.max > s.old.digits.max ||
+	    now.digits.min > s.old.digits.min ||
 	    (s.ocn.len > 0 && s.before.ocn.len == 0);
 	if (status != OK)
 		return status;
@@ -307,6 +335,8 @@ numbering_rule_assign(struct validation *validation,
 		status = attribute_put(write_set, number, ATTRIBUTE_OCN, ocn);
 	if (status != OK)
 		return status;
+	if (numbering_of(number, BEFORE).kind == NUMBERING_ASSIGNMENT)
+		digits = numbering_of(number, BEFORE).digits;
 	if (count >= digits.min && count < digits.max)
 		assignment.digits = (struct digits_range){ count, digits.max };
 	return numbering_put(write_set, number, &assignment);
@@ -454,7 +484,7 @@ demand_length(struct validation *validation, struct write_set_name *name,
 
 /* --- nesting */
 
-/* @param least the shortest number there. */
+/* @param least shorter numbers count only if they have extensions. */
 static enum status
 check_above(struct validation *validation, struct write_set_name *name,
     unsigned least)
@@ -478,9 +508,14 @@ check_above(struct validation *validation, struct write_set_name *name,
 			return status;
 		const struct numbering above = numbering_of(number, NOW);
 		if (above.kind != NUMBERING_ASSIGNMENT ||
-		    attribute_now(number, ATTRIBUTE_RESERVED, &why) ||
-		    (above.digits.max == 0 && (is_block || n < least)))
+		    (above.digits.max == 0 && n < least))
 			continue;
+		if (attribute_now(number, ATTRIBUTE_RESERVED, &why)) {
+			if (validation_is_privileged(validation))
+				continue;
+			return reservation_refuse(validation, name->change,
+			    name->owner, number);
+		}
 		return validation_violation(validation, name->change,
 		    ERROR_CODE_OVERLAP, name->owner,
 		    "it extends the number %s, and moves only with that",
@@ -521,10 +556,19 @@ numbering_rule_nesting(struct validation *validation,
 
 	enum status status = holder_find_digits(&digits, &validation->write_set,
 	    name, NOW);
+	unsigned least = digits.min;
+	if (status == OK && name->class.kind == NAME_BLOCK) {
+		/* the authority's plan may overlap a number; a carrier may
+		 * not */
+		status = pool_lookup_digits(&digits, &validation->write_set,
+		    name->class.tn);
+		least = validation_is_privileged(validation) ? count + 1 :
+							       digits.min;
+	}
 	if (status == OK)
-		status = check_above(validation, name, digits.min);
+		status = check_above(validation, name, least);
 	if (status != OK || name->class.kind == NAME_BLOCK ||
-	    (count == digits.max && name->given.digits.max == 0))
+	    (count == digits.max && numbering_of(name, NOW).digits.max == 0))
 		return status;
 	while ((status = next_below(&below, validation, name, &at)) == OK &&
 	    below != NULL) {
@@ -548,9 +592,10 @@ check_name(struct validation *validation, struct write_set_name *name)
 	enum status status = OK;
 	struct blob value;
 
-	if (!name->is_new_fact ||
-	    attribute_now(name, ATTRIBUTE_RESERVED, &value))
+	if (!name->is_new_fact)
 		return OK;
+	if (attribute_now(name, ATTRIBUTE_RESERVED, &value))
+		return check_above(validation, name, TN_DIGITS_MAX + 1);
 	const struct numbering numbering = numbering_of(name, NOW);
 	if (numbering.kind == NUMBERING_ALLOCATION ||
 	    numbering.kind == NUMBERING_ASSIGNMENT)
@@ -597,6 +642,81 @@ numbering_each_extension(struct validation *validation,
 			status = visit(validation, below, number);
 		if (status != OK)
 			break;
+	}
+	return status;
+}
+
+/* --- sub-blocks and extensions */
+
+/* Check that a sub-block lies in a block of its carrier, and an extension below
+ * a number of its carrier. */
+static enum status
+check_dependent(struct validation *validation, struct write_set_name *name,
+    enum name_kind wanted)
+{
+	struct blob ocn = { .len = 0 };
+	struct holder around;
+
+	(void)attribute_now(name, ATTRIBUTE_OCN, &ocn);
+	enum status status = find_around(&around, &validation->write_set, name);
+	if (status != OK ||
+	    (around.by != NULL && around.by->class.kind == wanted &&
+		blob_equal(around.ocn, ocn)))
+		return status;
+	return validation_refuse_name(validation, name->change,
+	    ERROR_CODE_NOT_ALLOCATED, name->owner,
+	    "its carrier would not hold the number or block around it");
+}
+
+static enum status
+check_still_fits(struct validation *validation,
+    struct write_set_name *extension, struct write_set_name *number)
+{
+	const struct digits_range digits = numbering_of(number, NOW).digits;
+
+	if (numbering_of(extension, NOW).kind != NUMBERING_EXTENSION ||
+	    (digits.max != 0 && numbering_rule_fits(extension, digits)))
+		return OK;
+	return validation_refuse_name(validation, number->change,
+	    ERROR_CODE_LENGTH, number->owner,
+	    "its extension %s would be too long: release that first",
+	    validation_name(validation, extension->owner));
+}
+
+static enum status
+check_dependents_at(struct validation *validation, struct write_set_name *name)
+{
+	const struct numbering old = numbering_of(name, BEFORE);
+	const struct numbering now = numbering_of(name, NOW);
+	const bool is_new = name->is_new_fact || name->is_removed;
+
+	if (now.kind == NUMBERING_EXTENSION && lock_rule_adds(name, "port"))
+		return validation_refuse_name(validation, name->change,
+		    ERROR_CODE_INVALID_VALUE, name->owner,
+		    "it is an extension: lock the number that it extends");
+	if (now.kind == NUMBERING_EXTENSION && is_new)
+		return check_dependent(validation, name, NAME_NUMBER);
+	if (now.kind == NUMBERING_SUB_BLOCK && is_new)
+		return check_dependent(validation, name, NAME_BLOCK);
+	if (now.digits.max < old.digits.max)
+		return numbering_each_extension(validation, name,
+		    check_still_fits);
+	return OK;
+}
+
+enum status
+numbering_rule_check_dependents(struct validation *validation)
+{
+	enum status status = OK;
+
+	/* unlike validation_each_written, this includes what an undo wrote */
+	for (struct write_set_name *name = validation->write_set.names;
+	     name != NULL && status == OK; name = name->next) {
+		if (!name->is_written)
+			continue;
+		const enum name_kind kind = write_set_class(name)->kind;
+		if (kind == NAME_NUMBER || kind == NAME_BLOCK)
+			status = check_dependents_at(validation, name);
 	}
 	return status;
 }

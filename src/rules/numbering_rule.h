@@ -1,6 +1,7 @@
 /*
  * Decides which numbering fact each written name stands for, and stores its
- * numbering record (model/numbering.h). A name keeps its kind while it keeps its
+ * numbering record (model/numbering.h). A name keeps its kind while it keeps
+ * its
  * carrier. A new one is:
  *
  *	an extension    below an assignment of its carrier
@@ -32,8 +33,8 @@ MUST_CHECK enum status numbering_rule_apply(struct validation *validation);
 MUST_CHECK enum status numbering_rule_settle(struct validation *validation,
     struct write_set_name *name);
 
-/* Assign an unassigned number to a carrier that its block no longer gives it. It
- * keeps the lengths that it had. */
+/* Assign an unassigned number to a carrier that its block no longer gives it.
+ * It keeps the lengths that it had. */
 MUST_CHECK enum status numbering_rule_assign(struct validation *validation,
     struct write_set_name *number, struct blob ocn);
 
@@ -58,6 +59,11 @@ MUST_CHECK enum status numbering_rule_nesting(struct validation *validation,
 /* After the request is authorized: check the nesting of its new facts, and that
  * each new allocation has a length. */
 MUST_CHECK enum status numbering_rule_check(struct validation *validation);
+
+/* After kept_routes_apply: check that no sub-block or extension is left without
+ * its allocation or assignment. Force does not overrule this. */
+MUST_CHECK enum status numbering_rule_check_dependents(struct validation
+	*validation);
 
 /* Visit the extensions that an assignment had before the request. */
 MUST_CHECK enum status numbering_each_extension(struct validation *validation,

@@ -302,11 +302,6 @@ check_change(struct validation *validation, const struct pin_change *change)
 		return validation_refuse_name(validation, change->at,
 		    ERROR_CODE_NOT_ALLOCATED, change->number,
 		    "nobody holds it, so it has no PIN and no port code");
-	if (is_set && numbering_of(number, NOW).kind != NUMBERING_ASSIGNMENT)
-		return validation_refuse_name(validation, change->at,
-		    ERROR_CODE_INVALID_VALUE, change->number,
-		    "blocks and extensions have no PIN or port code: name each "
-		    "of the subscriber's numbers");
 	bool is_subscriber = subscriber_rule_is_subscriber(validation);
 	if (is_subscriber && is_set && change->type == TYPE_CODE_RECORD &&
 	    (lock_rule_is_port_locked(number) || lock_rule_is_added(number)))
@@ -321,6 +316,12 @@ check_change(struct validation *validation, const struct pin_change *change)
 	if (is_set)
 		status = numbering_rule_length(validation, change->at,
 		    change->number);
+	if (status == OK && is_set &&
+	    numbering_of(number, NOW).kind != NUMBERING_ASSIGNMENT)
+		return validation_refuse_name(validation, change->at,
+		    ERROR_CODE_INVALID_VALUE, change->number,
+		    "blocks and extensions have no PIN or port code: name each "
+		    "of the subscriber's numbers");
 	if (status != OK || change->type == TYPE_CODE_RECORD)
 		return status;
 	status = void_code(validation, change->number, false);

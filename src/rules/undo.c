@@ -9,6 +9,7 @@
 #include "dns/rdata.h"
 #include "dns/tn.h"
 #include "model/event.h"
+#include "rules/aging_rule.h"
 #include "rules/holder.h"
 #include "rules/undo_restore.h"
 
@@ -72,14 +73,14 @@ static enum status
 check_indexed(struct undo *undo, struct write_set_name *name)
 {
 	struct holder holder;
-	struct blob date;
 
 	if (!validation_is_privileged(undo->validation) ||
-	    name->before.rrsets.len == 0 ||
-	    attribute_before(name, ATTRIBUTE_AGING_UNTIL, &date))
+	    name->before.rrsets.len == 0)
 		return OK;
 	enum status status = holder_find_at(&holder,
 	    &undo->validation->write_set, name->owner, BEFORE);
+	if (status == OK) /* imported aging has no last holder, and no event */
+		status = aging_find_last(&holder, undo->validation, name);
 	if (status == OK && holder.ocn.len == 0)
 		undo->is_indexed = false;
 	return status;
