@@ -107,6 +107,20 @@ scene_setup_carriers(void **state)
 }
 
 int
+scene_setup_lengths(void **state)
+{
+	const int failed = scene_setup_carriers(state);
+	struct scene *scene = *state;
+
+	scene_as_authority(scene);
+	scene_add_txt(scene, "12._pool", "digits=2-15");
+	scene_add_txt(scene, "44._pool", "digits=2-15");
+	scene_done(scene);
+	scene_as(scene, "1510");
+	return failed;
+}
+
+int
 scene_teardown(void **state)
 {
 	scene_destroy(*state);

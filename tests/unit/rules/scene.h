@@ -46,8 +46,7 @@ struct scene {
 	struct blob *slots;   /* [n]: the value of slot n + 1 */
 	size_t n_slots;
 	size_t n_slots_read; /* by undos */
-	uint64_t
-	    import; /* a bit for each slot of one action */
+	uint64_t import;     /* a bit for each slot of one action */
 };
 
 /* An empty zone; the actor is the authority over UPDATE. */
@@ -62,6 +61,10 @@ void scene_no_aging(struct scene *scene);
 int scene_setup(void **state);
 int scene_setup_carriers(void **state);
 int scene_teardown(void **state);
+
+/* As scene_setup_carriers, but the pools allow 2 to 15 digits. So carriers can
+ * take blocks, and new numbers can have extensions. */
+int scene_setup_lengths(void **state);
 
 /* From now on as the authority, or as a carrier's administrator. */
 void scene_as_authority(struct scene *scene);

@@ -15,16 +15,14 @@
 enum { CODE = 77, HOUR = 3600 };
 static const uint64_t day_ms = 86400000;
 
-/* As scene_setup_carriers, but with the default aging period. */
+/* As scene_setup_lengths, but with the default aging period. */
 static int
 setup(void **state)
 {
-	scene_setup_carriers(state);
+	scene_setup_lengths(state);
 	struct scene *scene = *state;
 	scene_as_authority(scene);
-	scene_delete_type(scene, "12._pool", TYPE_TXT);
-	scene_add_txt(scene, "12._pool", "pool=open");
-	scene_add_txt(scene, "12._pool", "block=1");
+	scene_delete(scene, "12._pool", TYPE_TXT, scene_txt(scene, "aging"));
 	scene_done(scene);
 	scene_as(scene, "1510");
 	return 0;
@@ -207,7 +205,7 @@ aging__port_with_pin__as_if_in_use(void **state)
 	scene_done(scene);
 	assert_true(scene_has_txt(scene, "3.2.1", "ocn=5678"));
 	assert_true(scene_has_txt(scene, "3.2.1", "cnam=ACME"));
-	assert_int_equal(scene_count(scene, "3.2.1", TYPE_TXT), 3);
+	assert_int_equal(scene_count(scene, "3.2.1", TYPE_TXT), 2);
 	assert_int_equal(scene_count(scene, "3.2.1", TYPE_NAPTR), 1);
 	assert_false(scene_has_pin(scene, "3.2.1"));
 	assert_false(has_saved_records(scene, "3.2.1"));
@@ -244,7 +242,7 @@ aging__in_a_block__then_the_blocks(void **state)
 	    scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:a@b.test!"));
 	scene_set_pin(scene, "1.5.2.1", 9);
 	scene_done(scene);
-	release(scene, "1.5.2.1"); /* it had no records */
+	release(scene, "1.5.2.1");
 	assert_true(scene_has_txt(scene, "1.5.2.1", "aging-until=" UNTIL));
 	/* no route of the block answers for it, nor its holder */
 	assert_int_equal(scene_count(scene, "1.5.2.1", TYPE_NAPTR), 0);
@@ -344,8 +342,7 @@ aging__block__numbers_inside_and_blocks_around(void **state)
 	scene_done(scene);
 }
 
-/* A block that routes calls is in use: its holder has to force the release.
- * Even that fails while numbers depend on the block. */
+/* A block that routes calls is in use: its holder has to force the release. */
 static void
 release__block_in_use__refused(void **state)
 {
@@ -355,12 +352,6 @@ release__block_in_use__refused(void **state)
 	    scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:a@b.test!"));
 	scene_add_txt(scene, "1.5.2.1", "cnam=BOB");
 	scene_done(scene);
-	for (unsigned i = 0; i < 2; i++) {
-		if (i == 1)
-			scene_force(scene);
-		scene_add_txt(scene, "*.5.2.1", "status=released");
-		scene_expect(scene, REFUSED, ERROR_CODE_IN_USE);
-	}
 	release(scene, "1.5.2.1");
 	scene_add_txt(scene, "*.5.2.1", "status=released");
 	scene_expect(scene, REFUSED, ERROR_CODE_IN_USE);
@@ -374,24 +365,29 @@ release__block_in_use__refused(void **state)
 	assert_true(scene_has_txt(scene, "1.5.2.1", "cnam=BOB"));
 }
 
-/* So is a carrier's number while its extensions have records. */
+/* Extensions age with their number, come back with it, and go with it. */
 static void
-release__number_with_extensions__refused(void **state)
+release__number_with_extensions__all_age(void **state)
 {
 	struct scene *scene = *state;
 
-	scene_as_authority(scene);
-	scene_add_txt(scene, "12._pool", "digits=3-5");
+	scene_add_txt(scene, "9.2.1", "ocn=1510");
+	scene_add_txt(scene, "1.9.2.1", "cnam=BOSS");
+	scene_add_txt(scene, "1.9.2.1.w", "zip=1");
 	scene_done(scene);
-	scene_as(scene, "1510");
-	scene_add_txt(scene, "1.3.2.1", "cnam=BOSS");
-	scene_add_txt(scene, "1.3.2.1", "ocn=1510");
+	release(scene, "9.2.1");
+	assert_true(scene_has_txt(scene, "1.9.2.1", "aging-until=" UNTIL));
+	scene_add_txt(scene, "1.9.2.1", "status=reinstated");
+	scene_expect(scene, REFUSED, ERROR_CODE_AGING);
+	scene_add_txt(scene, "9.2.1", "status=reinstated");
 	scene_done(scene);
-	scene_add_txt(scene, "3.2.1", "status=released");
-	scene_expect(scene, REFUSED, ERROR_CODE_IN_USE);
-	scene_add_txt(scene, "1.3.2.1", "status=released");
-	scene_add_txt(scene, "3.2.1", "status=released");
-	scene_done(scene);
+	assert_true(scene_has_txt(scene, "1.9.2.1", "cnam=BOSS"));
+	release(scene, "9.2.1");
+	scene->now_ms = 45 * day_ms;
+	end_aging(scene, "9.2.1", "aging-until=" UNTIL);
+	assert_true(scene_is_empty(scene, "1.9.2.1"));
+	assert_true(scene_is_empty(scene, "1.9.2.1.w"));
+	assert_false(has_saved_records(scene, "1.9.2.1"));
 }
 
 /* A smaller block in a block of its holder does not age. */
@@ -408,10 +404,9 @@ release__smaller_block__larger_one_answers(void **state)
 	scene_done(scene);
 }
 
-/* The authority gives a block to another carrier. What its old holder had
- * released goes along; what a third one had last does not. */
+/* A transfer leaves the aging numbers of a block to their last holders. */
 static void
-aging__block_ported__last_holder_follows(void **state)
+aging__block_transferred__last_holder_stays(void **state)
 {
 	struct scene *scene = *state;
 
@@ -429,16 +424,16 @@ aging__block_ported__last_holder_follows(void **state)
 	scene_force(scene);
 	scene_add_txt(scene, "*.5.2.1", "ocn=5678");
 	scene_done(scene);
-	assert_false(scene_has_pin(scene, "1.5.2.1"));
-	scene_as(scene, "1510");
+	assert_true(scene_has_pin(scene, "1.5.2.1"));
+	scene_as(scene, "5678");
 	scene_add_txt(scene, "1.5.2.1", "status=reinstated");
 	scene_expect(scene, REFUSED, ERROR_CODE_AGING);
-	scene_as(scene, "5678");
 	scene_add_txt(scene, "2.5.2.1", "status=reinstated");
 	scene_expect(scene, REFUSED, ERROR_CODE_AGING);
+	scene_as(scene, "1510");
 	scene_add_txt(scene, "1.5.2.1", "status=reinstated");
 	scene_done(scene);
-	assert_true(scene_has_txt(scene, "1.5.2.1", "ocn=5678"));
+	assert_true(scene_has_txt(scene, "1.5.2.1", "ocn=1510"));
 	assert_true(scene_has_txt(scene, "1.5.2.1", "cnam=ONE"));
 }
 
@@ -494,7 +489,6 @@ release__behind_a_ported_number__refused(void **state)
 	struct scene *scene = *state;
 
 	scene_set_pin(scene, "1.5.2.1", 9);
-	scene_set_pin(scene, "2.1.5.2.1", 9);
 	scene_done(scene);
 	scene_as(scene, "5678");
 	scene_pin(scene, "1.5.2.1", true);
@@ -502,32 +496,19 @@ release__behind_a_ported_number__refused(void **state)
 	scene_done(scene);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "2.1.5.2.1", "status=released");
-	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	scene_add_txt(scene, "2.1.5.2.1", "status=released");
 	scene_add_txt(scene, "2.1.5.2.1", "status=reinstated");
-	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
-	/* as the subscriber of such a number */
-	scene->request.actor = (struct actor){ .role = ROLE_NONE };
-	scene_pin(scene, "2.1.5.2.1", true);
-	scene_add_txt(scene, "2.1.5.2.1", "lock=port");
-	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
-	assert_true(scene_is_empty(scene, "2.1.5.2.1"));
+	assert_int_equal(scene_send(scene), REFUSED);
 	/* nor when the ported number is aging */
 	scene_as(scene, "5678");
 	release(scene, "1.5.2.1");
-	scene->request.actor = (struct actor){ .role = ROLE_NONE };
-	scene_pin(scene, "2.1.5.2.1", true);
-	scene_add_txt(scene, "2.1.5.2.1", "lock=port");
-	scene_expect(scene, REFUSED, ERROR_CODE_AGING);
-	/* elsewhere in the block both are done */
 	scene_as(scene, "1510");
-	scene_set_pin(scene, "3.5.2.1", 9);
+	scene_add_txt(scene, "2.1.5.2.1", "status=released");
+	scene_expect(scene, REFUSED, ERROR_CODE_AGING);
+	/* elsewhere in the block, an unassigned number ages */
 	release(scene, "2.5.2.1");
-	scene->request.actor = (struct actor){ .role = ROLE_NONE };
-	scene_pin(scene, "3.5.2.1", true);
-	scene_add_txt(scene, "3.5.2.1", "lock=port");
-	scene_done(scene);
-	assert_true(scene_has_txt(scene, "3.5.2.1", "ocn=1510"));
+	assert_true(scene_has_txt(scene, "2.5.2.1", "aging-until=" UNTIL));
 }
 
 /* Scripts delete what is at a name before they write there. */
@@ -627,8 +608,8 @@ main(void)
 		TEST(aging__block__numbers_inside_and_blocks_around),
 		TEST(release__block_in_use__refused),
 		TEST(release__smaller_block__larger_one_answers),
-		TEST(release__number_with_extensions__refused),
-		TEST(aging__block_ported__last_holder_follows),
+		TEST(release__number_with_extensions__all_age),
+		TEST(aging__block_transferred__last_holder_stays),
 		TEST(aging__imported__ages),
 		TEST(aging__imported_without_a_day__refused),
 		TEST(release__behind_a_ported_number__refused),

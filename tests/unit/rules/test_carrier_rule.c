@@ -83,8 +83,10 @@ allocate__digits_and_block_of_the_pool__kept(void **state)
 		/* no pool says anything */
 		{ "6.5.4.3.2.8.1", "ocn=1510", ERROR_CODE_NONE },
 		{ "5.4.3.2.8.1", "ocn=1510", ERROR_CODE_LENGTH },
-		{ "*.6.6.4.3.2.8.1", "ocn=1510", ERROR_CODE_NONE },
-		{ "*.6.4.3.2.8.1", "ocn=1510", ERROR_CODE_LENGTH },
+		{ "*.6.6.4.3.2.8.1", "ocn=1510", ERROR_CODE_LENGTH },
+		/* only the length of numbers */
+		{ "*.6.6.4.3.2.6.1", "ocn=1510", ERROR_CODE_NONE },
+		{ "*.6.4.3.2.6.1", "ocn=1510", ERROR_CODE_LENGTH },
 		/* no blocks, but numbers */
 		{ "6.5.4.3.2.9.1", "ocn=1510", ERROR_CODE_NONE },
 		{ "5.4.3.2.9.1", "ocn=1510", ERROR_CODE_LENGTH },
@@ -97,6 +99,9 @@ allocate__digits_and_block_of_the_pool__kept(void **state)
 	scene_add_txt(scene, "17._pool", "digits=4-5");
 	scene_add_txt(scene, "17._pool", "block=3");
 	scene_add_txt(scene, "173._pool", "digits=6");
+	scene_add_txt(scene, "173._pool", "pool=open");
+	scene_add_txt(scene, "16._pool", "pool=open");
+	scene_add_txt(scene, "16._pool", "digits=11");
 	scene_add_txt(scene, "18._pool", "pool=open");
 	scene_add_txt(scene, "19._pool", "pool=open");
 	scene_add_txt(scene, "19._pool", "block=16");
@@ -173,7 +178,8 @@ allocate__overlap_of_numbers__refused(void **state)
 	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 	scene_add_txt(scene, "0.0.0.4.2.1", "ocn=1510");
 	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
-	scene_add_txt(scene, "0.3.2.1", "ocn=1510");
+	scene_add_txt(scene, "0.3.2.1", "ocn=1510"); /* nor below its own */
+	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 	scene_add_txt(scene, "0.9.2.1", "ocn=1510");
 	scene_done(scene);
 	scene_as(scene, "5678");
@@ -313,7 +319,8 @@ allocate_block__inside_own_over_ported__done(void **state)
 }
 
 /* Extensions of a ported number are dialled through it. So the losing carrier
- * may not add one, although its block is around both. Existing ones stay. */
+ * may not add one, although its block is around both. An assignment that the
+ * authority has forced to nest stays. */
 static void
 add__inside_own_behind_ported__refused(void **state)
 {
@@ -326,19 +333,17 @@ add__inside_own_behind_ported__refused(void **state)
 	scene_done(scene);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "2.1.1.5.2.1", "cnam=NEW");
-	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	scene_add_txt(scene, "*.1.1.5.2.1", "cnam=NEW");
-	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	scene_add_txt(scene, "0.1.1.5.2.1", "cnam=SAME");
 	scene_done(scene);
 	/* nor for another to whom it gives a PIN, but for what was there */
 	scene_set_pin(scene, "2.1.1.5.2.1", 9);
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	scene_set_pin(scene, "0.1.1.5.2.1", 9);
 	scene_done(scene);
 	scene_as(scene, "9999");
-	scene_pin(scene, "2.1.1.5.2.1", true);
-	scene_add_txt(scene, "2.1.1.5.2.1", "ocn=9999");
-	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 	scene_pin(scene, "0.1.1.5.2.1", true);
 	scene_add_txt(scene, "0.1.1.5.2.1", "ocn=9999");
 	scene_done(scene);
@@ -520,8 +525,6 @@ whois__holder_only(void **state)
 	struct scene *scene = *state;
 
 	scene_add_txt(scene, "3.2.1.w", "assignee=Columbia University");
-	scene_add_txt(scene, "*.5.2.1.w", "zip=07605");
-	scene_add_txt(scene, "1.5.2.1.w", "zip=07605");
 	scene_done(scene);
 	assert_true(scene_has_txt(scene, "3.2.1.w",
 	    "assignee=Columbia University"));
@@ -533,7 +536,9 @@ whois__holder_only(void **state)
 	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	scene_add_txt(scene, "9.2.1.w", "zip=07605");
 	scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
-	scene_add_txt(scene, "*.6.2.1.w", "zip=07605");
+	scene_add_txt(scene, "*.5.2.1.w", "zip=07605");
+	scene_expect(scene, REFUSED, ERROR_CODE_RESERVED_NAME);
+	scene_add_txt(scene, "1.6.2.1.w", "zip=07605");
 	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 }
 
@@ -800,11 +805,12 @@ allocate__number_above_others__refused(void **state)
 	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 	scene_add_txt(scene, "1.8.2.1", "ocn=1510");
 	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
-	/* above one's own */
+	/* nor above one's own */
 	scene_as(scene, "5678");
 	scene_add_txt(scene, "7.2.1", "ocn=5678");
+	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 	scene_add_txt(scene, "1.8.2.1", "ocn=5678");
-	scene_done(scene);
+	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 }
 
 /* A block cannot be allocated around a number with records of the authority. */
@@ -904,7 +910,7 @@ int
 main(void)
 {
 #define TEST(f)                                                                \
-	cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
+	cmocka_unit_test_setup_teardown(f, scene_setup_lengths, scene_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(allocate__available_number_in_pool__held),
 		TEST(allocate__allocated__yxdomain),

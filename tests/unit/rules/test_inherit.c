@@ -191,8 +191,8 @@ inherit__block_has_lower_ttl__served_with_it(void **state)
 	assert_int_equal(scene_ttl(scene, number, TYPE_TXT), 300);
 }
 
-/* Rule: longer numbers than those of the pool do not exist. Where no pool says
- * how long numbers are, what begins with one answers as the block does. */
+/* Rule: longer numbers than those of the block do not exist. Behind a number
+ * without extensions, the block's longer numbers answer as the block does. */
 static void
 inherit__behind_a_number__by_length(void **state)
 {
@@ -202,8 +202,7 @@ inherit__behind_a_number__by_length(void **state)
 	scene_done(scene);
 	assert_true(scene_is_empty(scene, behind));
 	scene_as_authority(scene);
-	scene_delete_type(scene, "1201._pool", TYPE_TXT);
-	scene_add_txt(scene, "1201._pool", "pool=open");
+	scene_add_txt(scene, block, "digits=11-13");
 	scene_done(scene);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, number, "cnam=EVE");
@@ -219,7 +218,7 @@ inherit__extensions__follow_the_number(void **state)
 	struct scene *scene = *state;
 
 	scene_as_authority(scene);
-	scene_add_txt(scene, "1201._pool", "digits=11-13");
+	scene_add_txt(scene, block, "digits=11-13");
 	scene_done(scene);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, number, "cnam=ACME");
@@ -330,7 +329,7 @@ derived__number_in_block__levels_between(void **state)
 	assert_true(has_gateway(scene, "*.4.0.0.6.5.5.1.0.2.1"));
 	assert_true(has_gateway(scene, "*.0.6.5.5.1.0.2.1"));
 	assert_true(scene_is_empty(scene, prefix));
-	scene_add_txt(scene, "1201._pool", "digits=10-11");
+	scene_add_txt(scene, block, "digits=10-11");
 	scene_done(scene);
 	assert_true(has_gateway(scene, prefix));
 	assert_true(scene_is_empty(scene, prefix + 2));

@@ -167,7 +167,7 @@ lock_all__block__inherited(void **state)
 	scene_done(scene);
 	scene_as(scene, "1510");
 	expect_frozen(scene, "1.5.2.1", "1.5.2.1.w");
-	expect_frozen(scene, "9.1.5.2.1", "9.1.5.2.1.w");
+	expect_frozen(scene, "9.3.5.2.1", "9.3.5.2.1.w");
 	scene_add_txt(scene, "*.1.5.2.1", "cnam=PART");
 	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
 	scene_as(scene, "5678");

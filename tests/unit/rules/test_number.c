@@ -111,7 +111,7 @@ attribute__table__authority_warned(void **state)
 		{ "3.2.1.w", "location=here", 0 },
 		{ "3.2.1.w", "assignee=Zo\303\253", 0 },
 		{ "3.2.1.w", "assignee=\303", 1 },
-		{ "*.9.w", "zip=10027", 0 },
+		{ "9.w", "zip=10027", 0 },
 		{ "3.2.1", "zip=10027", 1 },
 		{ "3.2.1", "name=x", 1 },
 		{ "130._pool", "pool=open", 1 }, /* it lacks digits= */
@@ -266,7 +266,7 @@ holder__every_delete__stays(void **state)
 	scene_delete(scene, "3.2.1", TYPE_TXT, scene_txt(scene, "ocn=1510"));
 	scene_add_txt(scene, "3.2.1", "ocn=1511");
 	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene_count(scene, "3.2.1", TYPE_TXT), 2);
+	assert_int_equal(scene_count(scene, "3.2.1", TYPE_TXT), 1);
 	assert_true(scene_has_txt(scene, "3.2.1", "ocn=1511"));
 }
 
@@ -276,7 +276,7 @@ static void
 ocn__at_no_number__deleted(void **state)
 {
 	static const char *const names[] = { "host", "1510._ocn", "12._pool",
-		"3.2.1.w", "*.2.1.w" };
+		"3.2.1.w" };
 	struct scene *scene = *state;
 
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
@@ -332,7 +332,6 @@ release__block__numbers_stay(void **state)
 	struct scene *scene = *state;
 
 	scene_add_txt(scene, "*.2.1", "ocn=1510");
-	scene_add_txt(scene, "*.2.1.w", "zip=10027");
 	scene_add_txt(scene, "_x.*.2.1", "hello");
 	scene_add_txt(scene, "4.3.2.1", "ocn=1511");
 	assert_int_equal(scene_send(scene), NOERROR);
@@ -340,7 +339,6 @@ release__block__numbers_stay(void **state)
 	scene_add_txt(scene, "*.2.1", "status=released");
 	assert_int_equal(scene_send(scene), NOERROR);
 	assert_true(scene_is_empty(scene, "*.2.1"));
-	assert_true(scene_is_empty(scene, "*.2.1.w"));
 	assert_true(scene_is_empty(scene, "_x.*.2.1"));
 	assert_true(scene_is_empty(scene, "3.2.1"));
 	assert_true(scene_has_txt(scene, "4.3.2.1", "ocn=1511"));
@@ -395,7 +393,7 @@ port__ocn_changes__routing_of_the_loser_goes(void **state)
 	assert_int_equal(scene_count(scene, "3.2.1", TYPE_URI), 1);
 	assert_int_equal(scene_count(scene, "3.2.1", TYPE_CERT), 0);
 	assert_true(scene_is_empty(scene, "_sip.3.2.1"));
-	assert_int_equal(scene_count(scene, "3.2.1", TYPE_TXT), 3);
+	assert_int_equal(scene_count(scene, "3.2.1", TYPE_TXT), 2);
 	assert_true(scene_has_txt(scene, "3.2.1", "cnam=A"));
 	assert_true(scene_has_txt(scene, "3.2.1.w", "assignee=X"));
 	/* the same holder again is no port */

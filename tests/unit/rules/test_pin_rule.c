@@ -19,10 +19,10 @@ pin__set__holder_only(void **state)
 	struct scene *scene = *state;
 
 	scene_set_pin(scene, "1.5.2.1", 9); /* by a block */
-	scene_set_pin(scene, "3.2.1", 9);
 	scene_done(scene);
 	assert_true(scene_has_pin(scene, "1.5.2.1"));
-	assert_true(scene_is_empty(scene, "1.5.2.1"));
+	scene_set_pin(scene, "3.2.1", 9);
+	scene_done(scene);
 	assert_false(scene->out.is_public);
 	scene_set_pin(scene, "4.2.1", 9);
 	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
@@ -450,10 +450,10 @@ pin_result__stale__checked_again(void **state)
 	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 }
 
-/* The authority moves a block: PINs of its numbers are void, their whois data
- * stay. */
+/* A number with a PIN is assigned, so a transfer of its block leaves it
+ * alone. */
 static void
-port__block_by_the_authority__pins_void(void **state)
+transfer__number_with_pin__stays(void **state)
 {
 	struct scene *scene = *state;
 
@@ -463,8 +463,11 @@ port__block_by_the_authority__pins_void(void **state)
 	scene_as_authority(scene);
 	scene_add_txt(scene, "*.5.2.1", "ocn=5678");
 	scene_done(scene);
-	assert_int_equal(scene->out.n_warnings, 1); /* 1510 held it */
-	assert_false(scene_has_pin(scene, "2.5.2.1"));
+	assert_int_equal(scene->out.n_warnings, 1);
+	assert_int_equal(scene->out.warnings[0].code,
+	    WARNING_CODE_NUMBERS_STAY);
+	assert_true(scene_has_txt(scene, "2.5.2.1", "ocn=1510"));
+	assert_true(scene_has_pin(scene, "2.5.2.1"));
 	assert_true(scene_has_txt(scene, "2.5.2.1.w", "assignee=Two"));
 }
 
@@ -485,7 +488,7 @@ pin__number_in_block_gets_records__stays(void **state)
 static int
 setup_codes(void **state)
 {
-	(void)scene_setup_carriers(state);
+	(void)scene_setup_lengths(state);
 	struct scene *scene = *state;
 
 	scene_set_code(scene, "3.2.1", RIGHT, HOUR);
@@ -684,7 +687,7 @@ int
 main(void)
 {
 #define TEST(f)                                                                \
-	cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
+	cmocka_unit_test_setup_teardown(f, scene_setup_lengths, scene_teardown)
 #define CODE(f) cmocka_unit_test_setup_teardown(f, setup_codes, scene_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(pin__set__holder_only),
@@ -704,7 +707,7 @@ main(void)
 		TEST(attempts__available_number__not_counted),
 		TEST(pin_result__not_checked__waits_or_again),
 		TEST(pin_result__stale__checked_again),
-		TEST(port__block_by_the_authority__pins_void),
+		TEST(transfer__number_with_pin__stays),
 		TEST(pin__number_in_block_gets_records__stays),
 		CODE(code__shown__number_moves_once),
 		CODE(code__expired__wrong),

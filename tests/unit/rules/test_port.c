@@ -1,5 +1,5 @@
 /*
- * Ports of ranges and of numbers with extensions, and successors.
+ * Ports of numbers with extensions, block transfers, and renamings.
  */
 #include "unit/unit.h"
 
@@ -14,8 +14,8 @@ set(struct scene *scene, const char *name, const char *text)
 	scene_done(scene);
 }
 
-/* 1510's block 125* has the range 1257*, with an edited number, a number that
- * has only a PIN, and one of 9999. 5678 has the range's port code. */
+/* 1510's block 125* has a number with values, one that has only a PIN, and one
+ * of 9999. */
 static int
 setup(void **state)
 {
@@ -28,61 +28,62 @@ setup(void **state)
 	scene_add_txt(scene, "1.7.5.2.1", "lrn=12345");
 	scene_set_pin(scene, "2.7.5.2.1", 1);
 	scene_add_txt(scene, "3.7.5.2.1", "ocn=9999");
-	scene_set_code(scene, "*.7.5.2.1", CODE, DAY);
 	scene_done(scene);
 	return failed;
 }
 
+/* A transfer clears the block's values and ends its sub-blocks. Assignments
+ * stay. */
 static void
-port_range(struct scene *scene)
-{
-	scene_as(scene, "5678");
-	scene_code(scene, "*.7.5.2.1", CODE);
-	scene_add_txt(scene, "*.7.5.2.1", "ocn=5678");
-}
-
-/* The loser's numbers go along without its routes and PINs; those of others
- * stay. The message may give them new routes. */
-static void
-port__range__includes_its_numbers(void **state)
+transfer__block__only_unassigned_numbers_move(void **state)
 {
 	struct scene *scene = *state;
 
-	port_range(scene);
-	scene_add_txt(scene, "4.7.5.2.1", "lrn=999");
-	scene_done(scene);
-	assert_true(scene_has_txt(scene, "1.7.5.2.1", "ocn=5678"));
-	assert_true(scene_has_txt(scene, "1.7.5.2.1", "cnam=BOB"));
-	assert_int_equal(scene_count(scene, "1.7.5.2.1", TYPE_NAPTR), 0);
-	assert_false(scene_has_pin(scene, "2.7.5.2.1"));
+	set(scene, "*.5.2.1", "cnam=OLD");
+	set(scene, "*.5.2.1", "location=NEWARK NJ");
+	set(scene, "*.8.5.2.1", "lrn=888");
+	scene_add_txt(scene, "*.5.2.1", "lrn=999");
+	set(scene, "*.5.2.1", "ocn=5678");
+	assert_false(scene_has_txt(scene, "*.5.2.1", "cnam=OLD"));
+	assert_true(scene_has_txt(scene, "*.5.2.1", "location=NEWARK NJ"));
+	assert_true(scene_has_txt(scene, "*.5.2.1", "lrn=999"));
+	assert_true(scene_is_empty(scene, "*.8.5.2.1"));
+	assert_true(scene_has_txt(scene, "1.7.5.2.1", "ocn=1510"));
+	assert_true(scene_has_txt(scene, "1.7.5.2.1", "lrn=12345"));
+	assert_true(scene_has_pin(scene, "2.7.5.2.1"));
 	assert_true(scene_has_txt(scene, "3.7.5.2.1", "ocn=9999"));
-	assert_true(scene_has_txt(scene, "4.7.5.2.1", "ocn=5678"));
-	port_range(scene);
-	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 }
 
-/* The code gives no right to a third carrier's number, nor to one outside. */
+/* A PIN gives no right to another number or to a block, and blocks have no port
+ * code. */
 static void
-port__range_and_more__refused(void **state)
+port__number_and_more__refused(void **state)
+{
+	struct scene *scene = *state;
+	static const char *const names[] = { "3.7.5.2.1", "1.8.5.2.1",
+		"*.7.5.2.1", "*.5.2.1" };
+
+	scene_set_code(scene, "*.7.5.2.1", CODE, DAY);
+	assert_int_equal(scene_send(scene), REFUSED);
+	scene_as(scene, "5678");
+	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+		scene_pin(scene, "2.7.5.2.1", true);
+		scene_add_txt(scene, "2.7.5.2.1", "ocn=5678");
+		scene_add_txt(scene, names[i], "ocn=5678");
+		scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
+	}
+}
+
+/* One frozen extension keeps the number where it is. */
+static void
+port__frozen_extension__refused(void **state)
 {
 	struct scene *scene = *state;
 
-	port_range(scene);
-	scene_add_txt(scene, "3.7.5.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
-	port_range(scene);
-	scene_add_txt(scene, "1.8.5.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
-}
-
-/* One frozen number keeps the range where it is. */
-static void
-port__frozen_number_inside__refused(void **state)
-{
-	struct scene *scene = *state;
-
-	set(scene, "1.7.5.2.1", "lock=all");
-	port_range(scene);
+	set(scene, "1.2.7.5.2.1", "lock=all");
+	scene_as(scene, "5678");
+	scene_pin(scene, "2.7.5.2.1", true);
+	scene_add_txt(scene, "2.7.5.2.1", "ocn=5678");
 	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
 }
 
@@ -105,7 +106,7 @@ port__number__extensions_go_along(void **state)
 
 /* A port of the new number would port the other one too. */
 static void
-allocate__in_front_of_a_number__only_if_holder_forces(void **state)
+allocate__in_front_of_a_number__refused(void **state)
 {
 	struct scene *scene = *state;
 
@@ -114,7 +115,8 @@ allocate__in_front_of_a_number__only_if_holder_forces(void **state)
 	scene_add_txt(scene, "8.7.5.2.1", "ocn=1510");
 	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 	scene_force(scene);
-	set(scene, "8.7.5.2.1", "ocn=1510");
+	scene_add_txt(scene, "8.7.5.2.1", "ocn=1510");
+	scene_expect(scene, REFUSED, ERROR_CODE_OVERLAP);
 }
 
 /* A row of an import speaks for its own name only. */
@@ -131,8 +133,8 @@ port__by_import__warns_of_numbers_that_stay(void **state)
 	assert_true(scene_has_txt(scene, "1.7.5.2.1", "ocn=1510"));
 }
 
-/* A successor renames whole blocks; routes and PINs stay. Its own successor has
- * no right there. */
+/* A successor renames allocations and assignments; routes and PINs stay. Its
+ * own successor has no right there. */
 static void
 successor__writes_its_ocn__all_else_stays(void **state)
 {
@@ -147,9 +149,12 @@ successor__writes_its_ocn__all_else_stays(void **state)
 	scene_delete_name(scene, "1510._ocn");
 	scene_done(scene);
 	scene_as(scene, "5678");
-	scene_add_txt(scene, "1.7.5.2.1", "ocn=5678");
+	scene_add_txt(scene, "4.7.5.2.1", "ocn=5678"); /* unassigned */
 	scene_expect(scene, REFUSED, ERROR_CODE_IN_USE);
 	set(scene, "*.5.2.1", "ocn=5678");
+	assert_true(scene_has_txt(scene, "1.7.5.2.1", "ocn=1510"));
+	set(scene, "1.7.5.2.1", "ocn=5678");
+	set(scene, "2.7.5.2.1", "ocn=5678");
 	assert_true(scene_has_txt(scene, "1.7.5.2.1", "ocn=5678"));
 	assert_true(scene_has_txt(scene, "1.7.5.2.1", "lrn=12345"));
 	assert_true(scene_has_pin(scene, "2.7.5.2.1"));
@@ -160,11 +165,11 @@ main(void)
 {
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, scene_teardown)
 	const struct CMUnitTest tests[] = {
-		TEST(port__range__includes_its_numbers),
-		TEST(port__range_and_more__refused),
-		TEST(port__frozen_number_inside__refused),
+		TEST(transfer__block__only_unassigned_numbers_move),
+		TEST(port__number_and_more__refused),
+		TEST(port__frozen_extension__refused),
 		TEST(port__number__extensions_go_along),
-		TEST(allocate__in_front_of_a_number__only_if_holder_forces),
+		TEST(allocate__in_front_of_a_number__refused),
 		TEST(port__by_import__warns_of_numbers_that_stay),
 		TEST(successor__writes_its_ocn__all_else_stays),
 	};

@@ -4,7 +4,6 @@
  */
 #include "unit/unit.h"
 
-#include "rules/port.h"
 #include "unit/rules/scene.h"
 
 #include "rules/validation.h"
@@ -66,37 +65,6 @@ foreign_names__many_lines__no_walk(void **state)
 		/* a name that does not exist is looked up for each line */
 		assert_true(scene->fake.n_gets - n_gets < 500 * 4);
 	}
-}
-
-/* M12. A port of a block with too many edited numbers is refused before it
- * reads their private names. */
-static void
-port__too_many_inside__refused_at_once(void **state)
-{
-	struct scene *scene = *state;
-	const struct record record = { TYPE_TXT, 300,
-		scene_txt(scene, "ocn=5678") };
-	struct node node = { 0 };
-	char name[64];
-
-	assert_int_equal(rrsets_build(&scene->arena, &node.rrsets, &record, 1),
-	    OK);
-	for (unsigned i = 0; i <= PORT_INSIDE_MAX; i++) {
-		snprintf(name, sizeof name, "%u.%u.%u.%u.%u.6.2.1", i % 10,
-		    i / 10 % 10, i / 100 % 10, i / 1000 % 10, i / 10000);
-		fake_view_put(&scene->fake, scene_owner(scene, name), &node);
-	}
-	scene_as_authority(scene);
-	scene_add_txt(scene, "*.6.2.1", "ocn=1510");
-	scene->fake.n_gets = 0;
-	scene_expect(scene, REFUSED, ERROR_CODE_TOO_LARGE);
-	assert_non_null(strstr(scene->out.reason.text, "port smaller blocks"));
-	assert_in_range(scene->fake.n_gets, 1, PORT_INSIDE_MAX + 100);
-	fake_view_put(&scene->fake, scene_owner(scene, name),
-	    &(struct node){ 0 });
-	scene_add_txt(scene, "*.6.2.1", "ocn=1510");
-	scene_done(scene);
-	assert_true(scene_has_txt(scene, "9.9.9.4.2.6.2.1", "ocn=1510"));
 }
 
 /* Longer numbers and blocks are independent, with or without ocn=: releasing a
@@ -257,21 +225,20 @@ release__block_with_new_names_inside__refused(void **state)
 		scene_add_txt(scene, "*.5.2.1", "status=released");
 		scene_add_txt(scene, names[i], "cnam=ONE");
 		scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
-		/* held for itself it may stay */
-		scene_add_txt(scene, names[i], "ocn=1510");
-		scene_add_txt(scene, "*.5.2.1", "status=released");
-		scene_done(scene);
-		assert_true(scene_has_txt(scene, names[i], "ocn=1510"));
-		scene_add_txt(scene, names[i], "status=released");
-		scene_add_txt(scene, "*.5.2.1", "ocn=1510");
-		scene_done(scene);
 	}
+	/* an assignment stays, but a sub-block ends with its block */
+	scene_add_txt(scene, names[0], "ocn=1510");
+	scene_add_txt(scene, "*.2.5.2.1", "ocn=1510");
+	scene_add_txt(scene, "*.5.2.1", "status=released");
+	scene_done(scene);
+	assert_true(scene_has_txt(scene, names[0], "ocn=1510"));
+	assert_true(scene_is_empty(scene, "*.2.5.2.1"));
 }
 
-/* M12. A request's work is bounded: one that releases a block over and over is
- * refused before it stalls the others. */
+/* M12. A request that releases a block over and over walks through it only
+ * once. */
 static void
-release__own_block_again_and_again__too_large(void **state)
+release__own_block_again_and_again__one_walk(void **state)
 {
 	struct scene *scene = *state;
 	char name[64];
@@ -290,11 +257,8 @@ release__own_block_again_and_again__too_large(void **state)
 		scene_add_txt(scene, "*.5.2.1", "ocn=1510");
 		scene_add_txt(scene, "*.5.2.1", "status=released");
 	}
-	scene_expect(scene, REFUSED, ERROR_CODE_TOO_LARGE);
-	/* whois data count eight times */
-	assert_true(scene->fake.n_walked - n_walked <= WORK_MAX / 4);
-	scene_add_txt(scene, "*.5.2.1", "status=released");
 	scene_done(scene);
+	assert_true(scene->fake.n_walked - n_walked < 2 * 2000);
 	assert_true(scene_has_txt(scene, "0.0.0.0.5.2.1.w", "zip=07605"));
 }
 
@@ -441,20 +405,16 @@ release__inside_block__falls_back(void **state)
 	assert_true(scene_has_txt(scene, "1.5.2.1", "ocn=1510"));
 }
 
-/* Releasing a block keeps numbers ported out of it. A number with a PIN or
- * whois data that only the block gives a holder has to be released first. */
+/* Releasing a block keeps its assignments with their private data, ported or
+ * not. */
 static void
-release__block__ported_numbers_stay(void **state)
+release__block__assignments_stay(void **state)
 {
 	struct scene *scene = *state;
 
 	scene_set_pin(scene, "1.5.2.1", 9);
 	scene_set_pin(scene, "2.5.2.1", 9);
-	scene_set_pin(scene, "1.1.5.2.1", 9);
-	scene_add_txt(scene, "2.5.2.1.w", "assignee=Two");
-	scene_add_txt(scene, "*.5.2.1.w", "assignee=All");
-	scene_add_txt(scene, "*.1.5.2.1", "ocn=1510");
-	scene_add_txt(scene, "*.1.5.2.1.w", "assignee=Some");
+	scene_add_txt(scene, "3.5.2.1.w", "assignee=Three");
 	scene_done(scene);
 	scene_as(scene, "5678");
 	scene_pin(scene, "1.5.2.1", true);
@@ -462,29 +422,17 @@ release__block__ported_numbers_stay(void **state)
 	scene_set_pin(scene, "1.5.2.1", 9);
 	scene_add_txt(scene, "1.5.2.1.w", "assignee=One");
 	scene_done(scene);
-	scene_pin(scene, "2.5.2.1", false);
-	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	scene_as(scene, "1510");
-	scene_add_txt(scene, "*.5.2.1", "status=released");
-	scene_expect(scene, REFUSED, ERROR_CODE_IN_USE);
-	scene_delete_type(scene, "_pin.2.5.2.1", TYPE_TXT);
-	scene_done(scene);
-	scene_add_txt(scene, "*.5.2.1", "status=released");
-	scene_expect(scene, REFUSED, ERROR_CODE_IN_USE);
-	scene_add_txt(scene, "2.5.2.1", "status=released");
 	scene_add_txt(scene, "*.5.2.1", "status=released");
 	scene_done(scene);
 	assert_true(scene_is_empty(scene, "*.5.2.1"));
-	assert_true(scene_is_empty(scene, "*.5.2.1.w"));
 	assert_true(scene_has_txt(scene, "1.5.2.1", "ocn=5678"));
 	assert_true(scene_has_pin(scene, "1.5.2.1"));
 	assert_true(scene_has_txt(scene, "1.5.2.1.w", "assignee=One"));
-	assert_false(scene_has_pin(scene, "2.5.2.1"));
-	assert_int_equal(scene_attempts(scene, "2.5.2.1", "5678"), 0);
-	assert_true(scene_is_empty(scene, "2.5.2.1.w"));
-	/* the smaller block inside is held for itself */
-	assert_true(scene_has_pin(scene, "1.1.5.2.1"));
-	assert_true(scene_has_txt(scene, "*.1.5.2.1.w", "assignee=Some"));
+	assert_true(scene_has_txt(scene, "2.5.2.1", "ocn=1510"));
+	assert_true(scene_has_pin(scene, "2.5.2.1"));
+	assert_true(scene_has_txt(scene, "3.5.2.1", "ocn=1510"));
+	assert_true(scene_has_txt(scene, "3.5.2.1.w", "assignee=Three"));
 }
 
 /* Two thousand releases, and what belongs to them, in one request. */
@@ -520,82 +468,33 @@ release__many__no_quadratic_work(void **state)
 	assert_true(scene->fake.n_gets - n_gets < 30 * N);
 }
 
-static void
-release_with_inside(struct scene *scene)
-{
-	scene_force(scene);
-	scene_prereq(scene, "_force.*.5.2.1", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "inside"));
-	scene_add_txt(scene, "*.5.2.1", "status=released");
-}
-
-/* Each dependent ages by itself. A frozen one stops the whole release. */
-static void
-release__with_inside__dependents_go_too(void **state)
-{
-	static const char *const names[] = { "*.5.2.1", "1.5.2.1", "2.5.2.1",
-		"3.5.2.1", "1.4.5.2.1" };
-	struct scene *scene = *state;
-
-	scene_add_txt(scene, "*.5.2.1", "x-site=north");
-	scene_add_txt(scene, "1.5.2.1", "cnam=A");
-	scene_add_txt(scene, "1.5.2.1.w", "zip=1");
-	scene_add_txt(scene, "2.5.2.1.w", "zip=2");
-	scene_set_pin(scene, "2.5.2.1", 1);
-	scene_set_pin(scene, "3.5.2.1", 1);
-	scene_add_txt(scene, "*.4.5.2.1", "cnam=B");
-	scene_add_txt(scene, "1.4.5.2.1", "cnam=C");
-	scene_done(scene);
-	scene_as_authority(scene);
-	scene_add_txt(scene, "12._pool", "aging=7");
-	scene_add_txt(scene, "1.5.2.1", "lock=all");
-	scene_done(scene);
-	scene_as(scene, "1510");
-	release_with_inside(scene);
-	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
-	scene_as_authority(scene);
-	scene_delete(scene, "1.5.2.1", TYPE_TXT, scene_txt(scene, "lock=all"));
-	scene_done(scene);
-	scene_as(scene, "5678");
-	release_with_inside(scene);
-	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
-	scene_as(scene, "1510");
-	release_with_inside(scene);
-	scene_done(scene);
-	assert_false(scene_has_txt(scene, "*.4.5.2.1", "cnam=B"));
-	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-		scene_add_txt(scene, names[i], "status=reinstated");
-		scene_done(scene);
-	}
-	assert_true(scene_has_pin(scene, "3.5.2.1"));
-}
-
 int
 main(void)
 {
 #define TEST(f)                                                                \
 	cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
+#define WITH_LENGTHS(f)                                                        \
+	cmocka_unit_test_setup_teardown(f, scene_setup_lengths, scene_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(foreign_names__many_lines__no_walk),
-		TEST(port__too_many_inside__refused_at_once),
 		TEST(release__short_number__longer_ones_stay),
 		TEST(port__short_number__longer_ones_keep_routing),
 		TEST(port__records_older_than_the_block__routing_goes),
 		TEST(port__part_of_a_block_by_the_authority__warned),
 		TEST(release__written_below__only_its_own_go),
-		TEST(release__smaller_block__whois_data_stay),
-		TEST(release__block_with_new_names_inside__refused),
-		TEST(release__own_block_again_and_again__too_large),
+		WITH_LENGTHS(release__smaller_block__whois_data_stay),
+		WITH_LENGTHS(release__block_with_new_names_inside__refused),
+		TEST(release__own_block_again_and_again__one_walk),
 		TEST(naptr__long_patterns_at_a_block__too_large),
 		TEST(release__wrong_pins_of_others_inside__done),
 		TEST(derived__smaller_block_inside__passed_over),
 		TEST(release__number__nothing_left),
 		TEST(release__with_its_pin__nothing_left),
 		TEST(release__inside_block__falls_back),
-		TEST(release__block__ported_numbers_stay),
+		TEST(release__block__assignments_stay),
 		TEST(release__many__no_quadratic_work),
-		TEST(release__with_inside__dependents_go_too),
 	};
 #undef TEST
+#undef WITH_LENGTHS
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

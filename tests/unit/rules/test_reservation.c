@@ -57,7 +57,8 @@ reserved__assigned__ends(void **state)
 	assert_true(scene_has_txt(scene, "8.2.1", "reserved=x"));
 }
 
-/* Inside a carrier's block it needs force, and no port takes it along. */
+/* Inside a carrier's block it needs force, and no transfer takes it along.
+ * Assignments in it stay. */
 static void
 reserved__in_held_block__no_holder(void **state)
 {
@@ -69,13 +70,14 @@ reserved__in_held_block__no_holder(void **state)
 	refused(scene, "*.1.5.2.1", "reserved=x", ERROR_CODE_IN_USE);
 	scene->is_unforced = false;
 	set(scene, "*.1.5.2.1", "reserved=x");
-	assert_true(scene_is_empty(scene, "1.1.5.2.1.w"));
+	assert_true(scene_has_txt(scene, "1.1.5.2.1", "ocn=1510"));
+	assert_true(scene_has_txt(scene, "1.1.5.2.1.w", "assignee=Jo"));
 	set(scene, "2.1.5.2.1", "ocn=1510");
 	set(scene, "*.5.2.1", "ocn=5678");
 	assert_int_equal(scene_count(scene, "*.1.5.2.1", TYPE_TXT), 1);
 	assert_true(scene_has_txt(scene, "2.1.5.2.1", "ocn=1510"));
 	scene_as(scene, "5678");
-	refused(scene, "1.1.5.2.1", "cnam=X", ERROR_CODE_RESERVED);
+	refused(scene, "3.1.5.2.1", "cnam=X", ERROR_CODE_RESERVED);
 }
 
 /* What ages in a block that was reserved later does not come back. */

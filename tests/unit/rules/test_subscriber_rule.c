@@ -125,49 +125,18 @@ code__number_reinstated__void(void **state)
 	}
 }
 
-/* A code that was created with the PIN ports no locked extension. */
+/* An extension moves with its number, so a lock of its own would protect
+ * nothing. */
 static void
-code__locked_extension__refused(void **state)
+lock__extension__refused(void **state)
 {
 	struct scene *scene = *state;
 
 	scene_as_authority(scene);
-	scene_add_txt(scene, "12._pool", "digits=3-5");
+	scene_add_txt(scene, "3.2.1", "digits=3-5");
 	scene_done(scene);
 	scene_add_txt(scene, "7.3.2.1", "lock=port");
-	scene_done(scene);
-	make_code(scene);
-	scene_as(scene, "5678");
-	scene_code(scene, "3.2.1", CODE);
-	scene_add_txt(scene, "3.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
-}
-
-/* The subscriber can neither see nor cancel the code of a block, so a locked
- * number in it needs a code of its own. */
-static void
-code__of_a_block__ports_no_locked_number(void **state)
-{
-	struct scene *scene = *state;
-
-	scene_as_authority(scene);
-	scene_add_txt(scene, "1.5.2.1", "lock=port");
-	scene_done(scene);
-	for (int has_own = 0; has_own <= 1; has_own++) {
-		scene_as(scene, "1510");
-		scene_set_code(scene, has_own ? "1.5.2.1" : "*.5.2.1", CODE,
-		    HOUR);
-		scene_done(scene);
-		scene_as(scene, "5678");
-		scene_code(scene, "*.5.2.1", CODE);
-		if (has_own)
-			scene_code(scene, "1.5.2.1", CODE);
-		scene_add_txt(scene, "*.5.2.1", "ocn=5678");
-		assert_int_equal(scene_send(scene),
-		    has_own ? NOERROR : REFUSED);
-	}
-	assert_true(scene_has_txt(scene, "1.5.2.1", "ocn=5678"));
-	assert_true(scene_has_txt(scene, "1.5.2.1", "lock=port"));
+	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
 }
 
 /* A forced undo of an earlier change does not revive a PIN that was
@@ -317,8 +286,7 @@ main(void)
 		TEST(code__new_pin_or_lock__void),
 		TEST(code__of_the_carrier__stays_until_cancelled),
 		TEST(code__number_reinstated__void),
-		TEST(code__locked_extension__refused),
-		TEST(code__of_a_block__ports_no_locked_number),
+		TEST(lock__extension__refused),
 		TEST(pin__replaced_since__undo_does_not_revive_it),
 		TEST(subscriber__locked__no_code_and_no_unlock),
 		TEST(subscriber__anything_else__refused),
