@@ -194,8 +194,7 @@ add_number(json_t *name, struct blob owner)
 		    owner.data + top.len, owner.len - top.len });
 		part = kinds[i].text;
 	}
-	const bool is_block = class.kind == NAME_BLOCK ||
-	    class.kind == NAME_WHOIS_BLOCK;
+	const bool is_block = class.kind == NAME_BLOCK;
 	if (is_block || class.kind == NAME_NUMBER ||
 	    class.kind == NAME_WHOIS_NUMBER)
 		json_object_update_new(name,

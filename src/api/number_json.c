@@ -37,8 +37,7 @@ add_attribute(json_t *values, json_t *locks, struct blob rdata)
 	struct attribute a;
 
 	if (!attribute_read(&a, rdata) || a.id == ATTRIBUTE_OCN ||
-	    a.id == ATTRIBUTE_DONOR || a.id == ATTRIBUTE_RESERVED ||
-	    a.id == ATTRIBUTE_COUNT)
+	    a.id == ATTRIBUTE_RESERVED || a.id == ATTRIBUTE_COUNT)
 		return;
 	if (a.id == ATTRIBUTE_LOCK)
 		json_object_setn_new(locks, (const char *)a.value.data,

@@ -93,18 +93,20 @@ static enum status
 add_number(struct number_scan *scan, const struct scan_item *item)
 {
 	struct page *page = scan->arg;
+	const struct number_facts facts = { item->subject, &item->state,
+		&item->answer };
 	struct etag_private unused;
 
 	if (page_is_full(page))
 		return ERR_TOO_LONG;
 	arena_reset(&page->arena);
 	json_t *number = number_describe(page->call, &page->arena,
-	    page->version, item->subject, &item->answer);
+	    page->version, &facts);
 	json_object_set_new(number, "formatted", http_formatted(item->subject));
 	json_array_append_new(page->items, number);
 	page->last = item->subject;
 	enum status status = number_add_private(number, &unused, page->call,
-	    &page->arena, page->version, item->subject);
+	    &page->arena, page->version, &facts);
 	return status == ERR_REFUSED ? OK : status;
 }
 
@@ -205,8 +207,7 @@ add_code(void *arg, struct blob owner, const struct node *node)
 
 	if (!pin_number(&name, owner))
 		return OK;
-	const struct name_class class = name_classify(name);
-	const struct subject subject = { class.tn, class.kind == NAME_BLOCK };
+	const struct subject subject = subject_of(name);
 	/* Stop between two hundreds, so that the cursor does not reveal a
 	 * number that has a PIN. */
 	const unsigned len = tn_count(page->last.tn);
@@ -220,14 +221,12 @@ add_code(void *arg, struct blob owner, const struct node *node)
 	json_t *code = number_describe_code(subject, node->rrsets);
 	if (code != NULL) {
 		arena_reset(&page->arena);
-		status = number_whois(&whois, call, &page->arena, subject,
-		    true);
+		status = number_whois(&whois, call, &page->arena, subject.tn);
 		page->work += CODE_WORK;
 	}
 	if (code != NULL && status == OK &&
 	    (call->caller == CALLER_SUBSCRIBER ?
-		    !subject.is_block &&
-			tn_compare(subject.tn, call->subscriber) == 0 :
+		    tn_compare(subject.tn, call->subscriber) == 0 :
 		    number_may_read(call, page->version, whois.holder)))
 		json_array_append(page->items, code);
 	json_decref(code);

@@ -1,6 +1,6 @@
 /*
- * Looks up a number or block, and describes it by the schema Number. The holder
- * is found by the functions that the rules use, and the properties are the
+ * Looks up a number or block, and describes it by the schema Number. Its state
+ * comes from rules/number_state.h, and the properties are the
  * records that a DNS query gets. A look-up without credentials needs only the
  * image, and stays on the HTTP thread. All others read the store in the queue.
  */
@@ -14,21 +14,10 @@
 #include "dns/rdata.h"
 #include "model/naptr.h"
 #include "model/pin.h"
-#include "nameserver/image_view.h"
-#include "rules/holder.h"
-#include "rules/pool_rule.h"
+#include "nameserver/image_states.h"
 
 #include <stdlib.h>
 #include <string.h>
-
-/* What the zone says about a number or block. */
-struct standing {
-	struct holder holder;
-	struct holder around;       /* of the block around it */
-	struct subject block;       /* the innermost one; no digits: none */
-	struct digits_range digits; /* of its pool */
-	struct tn pool;             /* the innermost open one, or empty */
-};
 
 /* --- who may read */
 
@@ -64,64 +53,6 @@ number_read_carrier(struct http_call *call, const struct image_version *version,
 		"reader");
 }
 
-/* --- holder and status */
-
-static struct standing
-find_standing(struct arena *arena, const struct image_version *version,
-    struct subject subject)
-{
-	const struct owner owner = subject_owner(subject, "", "");
-	struct standing standing = { .block.is_block = true };
-	struct write_set_name *name;
-	struct write_set write_set;
-	struct image_view view;
-	struct blob value;
-
-	image_view_init(&view, version);
-	write_set_init(&write_set, arena, &view.view, 0);
-	pool_lookup_begin(&write_set, &(struct request){ .n_changes = 0 });
-	ensure(write_set_get(&name, &write_set,
-		   arena_copy_blob(arena, owner_blob(&owner))) == OK &&
-	    holder_find(&standing.holder, &write_set, name, BEFORE) == OK &&
-	    holder_find_around(&standing.around, &write_set, name, BEFORE) ==
-		OK &&
-	    pool_lookup_digits(&standing.digits, &write_set, subject.tn) == OK);
-	const uint32_t blocks = write_set_prefixes(&write_set, name);
-	for (unsigned n = 1; n <= tn_count(subject.tn); n++) {
-		const struct tn prefix = tn_prefix(subject.tn, n);
-		if ((blocks >> prefix_position(n, true) & 1) != 0 &&
-		    n < tn_count(subject.tn))
-			standing.block.tn = prefix;
-		if ((write_set.pool_prefix_mask >> n & 1) != 0 &&
-		    pool_lookup_name(&name, &write_set, prefix) == OK &&
-		    attribute_before(name, ATTRIBUTE_POOL, &value) &&
-		    pool_is_open(value))
-			standing.pool = prefix;
-	}
-	return standing;
-}
-
-static const char *
-status_of(const struct standing *standing, struct subject subject,
-    bool is_delegated)
-{
-	const unsigned count = tn_count(subject.tn);
-	const struct digits_range digits = standing->digits;
-
-	if (!standing->holder.is_own && digits.max != 0 &&
-	    (subject.is_block ? count >= digits.max :
-				count > digits.max || count < digits.min))
-		return "invalid";
-	if (standing->holder.ages)
-		return "aging";
-	if (standing->holder.is_reserved)
-		return "reserved";
-	if (standing->holder.ocn.len > 0)
-		return "assigned";
-	return tn_count(standing->pool) > 0 && !is_delegated ? "available" :
-							       "unallocated";
-}
-
 /* --- public values */
 
 json_t *
@@ -132,34 +63,19 @@ number_string(struct subject subject)
 	return json_string_nocheck(subject_format(text, subject));
 }
 
-/* Add the outermost delegation or DNAME that hides the name from DNS.
- * @return whether there is one. */
-static bool
+/* Add the outermost delegation, which hides the name from DNS. */
+static void
 add_delegation(json_t *number, const struct image_version *version,
-    struct subject subject)
+    struct tn tn)
 {
-	const struct owner owner = subject_owner(subject, "", "");
-	struct image_rrset rrset;
-	struct image_node node;
+	struct subject cut = { .is_block = false };
 
-	for (unsigned n = 1; n <= tn_count(subject.tn); n++) {
-		const struct blob prefix = { owner.bytes, 2 * (size_t)n };
-		const char *member = NULL;
-		if (!image_find_exact(version, prefix, &node))
-			continue;
-		if (image_rrset(&node, TYPE_NS, &rrset))
-			member = "delegated";
-		else if (prefix.len < owner.len &&
-		    image_rrset(&node, TYPE_DNAME, &rrset))
-			member = "redirected";
-		else
-			continue;
-		json_object_set_new(number, member,
-		    number_string((struct subject){
-			.tn = tn_prefix(subject.tn, n) }));
-		return true;
-	}
-	return false;
+	if (!image_is_delegated(version, tn))
+		return;
+	do
+		cut.tn = tn_prefix(tn, tn_count(cut.tn) + 1);
+	while (!image_is_delegated(version, cut.tn));
+	json_object_set_new(number, "delegated", number_string(cut));
 }
 
 /* Add the URI that a caller dials: that of the first NAPTR record, by order and
@@ -187,9 +103,10 @@ add_uri(json_t *number, struct tn tn, struct blob served)
 }
 
 static void
-add_properties(json_t *number, struct arena *arena, struct subject subject,
-    const struct node *answer)
+add_properties(json_t *number, struct arena *arena,
+    const struct number_facts *facts)
 {
+	const struct node *answer = facts->answer;
 	const struct blob served = node_served(arena, answer);
 	json_t *locks = json_pack("{sb,sb}", "port", false, "all", false);
 	json_t *properties = number_values_json(served, locks);
@@ -197,6 +114,7 @@ add_properties(json_t *number, struct arena *arena, struct subject subject,
 	    json_incref(properties) :
 	    number_values_json(answer->rrsets, NULL);
 	json_t *inherited = json_array();
+	json_t *from_carrier = json_array();
 
 	for (void *at = json_object_iter(properties); at != NULL;
 	     at = json_object_iter_next(properties, at)) {
@@ -205,91 +123,100 @@ add_properties(json_t *number, struct arena *arena, struct subject subject,
 			json_array_append_new(inherited, json_string(name));
 	}
 	json_decref(own);
-	if (!subject.is_block)
-		add_uri(number, subject.tn, served);
+	if (facts->state->is_default_route)
+		json_array_append_new(from_carrier, json_string("route"));
+	if (facts->state->is_default_lrn)
+		json_array_append_new(from_carrier, json_string("lrn"));
+	if (!facts->subject.is_block)
+		add_uri(number, facts->subject.tn, served);
 	json_object_set_new(number, "properties", properties);
 	json_object_set_new(number, "inherited", inherited);
+	json_object_set_new(number, "from_carrier", from_carrier);
 	json_object_set_new(number, "locks", locks);
+}
+
+/* @param ocn may be empty. @return NULL if the block has no digits. */
+static json_t *
+describe_block(struct http_call *call, const struct image_version *version,
+    struct subject block, struct blob ocn)
+{
+	if (tn_count(block.tn) == 0)
+		return NULL;
+	json_t *out = json_pack("{so}", "number", number_string(block));
+	if (ocn.len > 0)
+		json_object_set_new(out, "carrier",
+		    http_describe_carrier(call, version, ocn));
+	return out;
 }
 
 static void
 add_surroundings(json_t *number, struct http_call *call,
-    const struct image_version *version, const struct standing *standing)
+    const struct image_version *version, const struct number_facts *facts)
 {
-	const struct blob ocn = standing->around.ocn;
+	const struct number_state *state = facts->state;
+	const struct subject assignment = { .tn = state->assignment };
+	char digits[DIGITS_RANGE_TEXT];
 
-	if (tn_count(standing->block.tn) > 0)
-		json_object_set_new(number, "block",
-		    json_pack("{so,so*}", "number",
-			number_string(standing->block), "carrier",
-			ocn.len == 0 ?
-			    NULL :
-			    http_describe_carrier(call, version, ocn)));
-	if (tn_count(standing->pool) > 0)
+	if (tn_count(assignment.tn) > 0 &&
+	    subject_compare(assignment, facts->subject) != 0)
+		json_object_set_new(number, "extension_of",
+		    number_string(assignment));
+	json_object_set_new(number, "block",
+	    describe_block(call, version, state->block, state->block_holder));
+	json_object_set_new(number, "allocation",
+	    describe_block(call, version, state->allocation,
+		state->allocated_to));
+	if (state->digits.max != 0)
+		json_object_set_new(number, "digits",
+		    json_string(digits_range_format(digits, state->digits)));
+	if (tn_count(state->pool) > 0)
 		json_object_set_new(number, "pool",
-		    number_string((struct subject){ .tn = standing->pool }));
-}
-
-static void
-add_holder(json_t *number, struct http_call *call,
-    const struct image_version *version, const struct standing *standing)
-{
-	const struct holder *holder = &standing->holder;
-	struct blob home = standing->around.ocn;
-
-	json_object_set_new(number, "carrier",
-	    http_describe_carrier(call, version, holder->ocn));
-	if (holder->is_own &&
-	    attribute_before(holder->by, ATTRIBUTE_DONOR, &home))
-		json_object_set_new(number, "donor",
-		    http_describe_carrier(call, version, home));
-	json_object_set_new(number, "ported",
-	    json_boolean(home.len > 0 && !holder_is(holder, home)));
+		    number_string((struct subject){ .tn = state->pool }));
+	add_delegation(number, version, facts->subject.tn);
 }
 
 json_t *
 number_describe(struct http_call *call, struct arena *arena,
-    const struct image_version *version, struct subject subject,
-    const struct node *answer)
+    const struct image_version *version, const struct number_facts *facts)
 {
-	const struct standing standing = find_standing(arena, version, subject);
-	const struct holder *holder = &standing.holder;
-	json_t *number = json_pack("{so,sn}", "number", number_string(subject),
-	    "status");
-	/* a name with records of its own is not below a delegation, unless the
-	 * authority has left it there */
-	const bool is_delegated = (!holder->is_own ||
-				      image_is_delegated(version,
-					  subject.tn)) &&
-	    add_delegation(number, version, subject);
-	const char *status = status_of(&standing, subject, is_delegated);
-	struct blob date;
-	struct blob why;
+	static const char *const kinds[] = {
+		[NUMBERING_ALLOCATION] = "allocation",
+		[NUMBERING_SUB_BLOCK] = "sub-block",
+		[NUMBERING_ASSIGNMENT] = "assignment",
+		[NUMBERING_EXTENSION] = "extension"
+	};
+	const struct number_state *state = facts->state;
+	json_t *number = json_pack("{so,ss}", "number",
+	    number_string(facts->subject), "status",
+	    number_status_name(state->status));
 
-	json_object_set_new(number, "status", json_string_nocheck(status));
-	if (strcmp(status, "assigned") == 0) {
-		add_holder(number, call, version, &standing);
-		add_properties(number, arena, subject, answer);
-	} else if (holder->ages) {
-		if (attribute_before(holder->by, ATTRIBUTE_AGING_UNTIL,
-			&date) &&
-		    date_is_valid(date))
+	if (number_is_held(state)) {
+		json_object_set_new(number, "kind",
+		    json_string(kinds[state->stored.kind]));
+		json_object_set_new(number, "carrier",
+		    http_describe_carrier(call, version, state->holder));
+		json_object_set_new(number, "ported",
+		    json_boolean(state->is_ported));
+		add_properties(number, arena, facts);
+	} else if (state->status == NUMBER_AGING) {
+		if (date_is_valid(state->aging_until))
 			json_object_set_new(number, "aging_until",
-			    http_string(date.data, date.len));
-	} else if (answer->rrsets.len + answer->inherited.len > 0) {
-		json_object_set_new(number, "published",
-		    number_values_json(node_served(arena, answer), NULL));
+			    http_string(state->aging_until.data,
+				state->aging_until.len));
+	} else {
+		json_t *published = number_values_json(node_served(arena,
+							   facts->answer),
+		    NULL);
+		if (json_object_size(published) > 0)
+			json_object_set(number, "published", published);
+		json_decref(published);
 	}
-	if (json_object_size(json_object_get(number, "published")) == 0 &&
-	    holder->is_reserved)
-		json_object_del(number, "published");
-	if (holder->is_reserved &&
-	    attribute_before(holder->by, ATTRIBUTE_RESERVED, &why))
+	if (state->status == NUMBER_RESERVED)
 		json_object_set_new(number, "reserved",
-		    http_string(why.data, why.len));
+		    http_string(state->reserved.data, state->reserved.len));
 	json_object_set_new(number, "stored",
-	    json_boolean(answer->rrsets.len > 0));
-	add_surroundings(number, call, version, &standing);
+	    json_boolean(state->records.len > 0));
+	add_surroundings(number, call, version, facts);
 	return number;
 }
 
@@ -302,27 +229,36 @@ source_get(void *service, struct blob owner, struct arena *arena,
 	return service_get(service, owner, arena, out);
 }
 
-/* The API does not tell a name without data from one that does not exist. */
-static enum status
-source_exists(void *service, struct blob owner, bool *out)
+enum status
+number_whois(struct whois *out, struct http_call *call, struct arena *arena,
+    struct tn number)
 {
-	(void)service;
-	(void)owner;
-	*out = false;
-	return OK;
+	const struct owner owner =
+	    subject_owner((struct subject){ .tn = number }, "", "w");
+	const struct whois_source source = { .arg = call->service,
+		.get = source_get };
+
+	return whois_find(out, arena, &source, owner_blob(&owner));
 }
 
 enum status
-number_whois(struct whois *out, struct http_call *call, struct arena *arena,
-    struct subject subject, bool only_own)
+number_whois_of(struct whois *out, struct http_call *call, struct arena *arena,
+    const struct number_facts *facts)
 {
-	const struct owner owner = subject_owner(subject, "", "w");
 	const struct whois_source source = { .arg = call->service,
-		.get = source_get,
-		.exists = source_exists,
-		.only_own = only_own };
+		.get = source_get };
+	const struct number_state *state = facts->state;
 
-	return whois_find(out, arena, &source, owner_blob(&owner));
+	if (!facts->subject.is_block)
+		return number_whois(out, call, arena, facts->subject.tn);
+	*out = (struct whois){ .exists = false };
+	if (ocn_is_valid(state->holder))
+		ocn_copy(out->holder, state->holder);
+	if (state->status != NUMBER_AGING)
+		return OK;
+	const struct owner owner = subject_owner(facts->subject, "", "");
+	return whois_last_holder(out->holder, arena, &source,
+	    owner_blob(&owner), state->aging_until);
 }
 
 json_t *
@@ -355,8 +291,9 @@ get_records(struct blob *out, struct http_call *call, struct arena *arena,
 enum status
 number_add_private(json_t *number, struct etag_private *out,
     struct http_call *call, struct arena *arena,
-    const struct image_version *version, struct subject subject)
+    const struct image_version *version, const struct number_facts *facts)
 {
+	const struct subject subject = facts->subject;
 	const bool is_subscriber = call->caller == CALLER_SUBSCRIBER;
 	const struct owner public = subject_owner(subject, "", "");
 	struct owner owner = subject_owner(subject, "", "w");
@@ -372,13 +309,17 @@ number_add_private(json_t *number, struct etag_private *out,
 	if (status == OK)
 		status = get_records(&out->pin, call, arena, &owner);
 	if (status == OK)
-		status = number_whois(&whois, call, arena, subject,
-		    is_subscriber);
+		status = number_whois_of(&whois, call, arena, facts);
 	if (status != OK)
 		return status;
 	if (!is_subscriber && !number_may_read(call, version, whois.holder))
 		return ERR_REFUSED;
-	if (whois.holder[0] == '\0' && whois.rrsets.len == 0)
+	if (facts->state->status == NUMBER_AGING && whois.holder[0] != '\0')
+		json_object_set_new(number, "last_carrier",
+		    http_describe_carrier(call, version,
+			blob_of_text(whois.holder)));
+	if (subject.is_block ||
+	    (whois.holder[0] == '\0' && whois.rrsets.len == 0))
 		return OK;
 	json_object_set_new(number, "subscriber",
 	    number_values_json(whois.rrsets, NULL));
@@ -386,10 +327,6 @@ number_add_private(json_t *number, struct etag_private *out,
 	    json_boolean(pin_read(&pin, out->pin) == OK));
 	json_object_set_new(number, "port_code",
 	    number_describe_code(subject, out->pin));
-	if (json_object_get(number, "aging_until") != NULL)
-		json_object_set_new(number, "last_carrier",
-		    http_describe_carrier(call, version,
-			blob_of_text(whois.holder)));
 	return OK;
 }
 
@@ -454,7 +391,7 @@ add_last_release(json_t *number, struct http_call *call)
  * public values. */
 static enum status
 add_restricted(json_t *number, char etag[ETAG_TEXT], struct http_call *call,
-    const struct image_version *version, const struct node *answer)
+    const struct image_version *version, const struct number_facts *facts)
 {
 	const struct owner owner = subject_owner(call->subject, "", "");
 	char domain[NAME_TEXT_MAX];
@@ -467,9 +404,9 @@ add_restricted(json_t *number, char etag[ETAG_TEXT], struct http_call *call,
 		json_object_set_new(number, "domain",
 		    json_string(dname_format(domain, sizeof domain, &name)));
 	enum status status = number_add_private(number, &private, call,
-	    &call->arena, version, call->subject);
+	    &call->arena, version, facts);
 	if (status == OK)
-		(void)etag_format(etag, answer, &private);
+		(void)etag_format(etag, facts->answer, &private);
 	else if (status != ERR_REFUSED)
 		return status;
 	return call->caller == CALLER_SUBSCRIBER ?
@@ -484,6 +421,7 @@ reply_number(struct http_call *call)
 	const struct owner owner = subject_owner(call->subject, "", "");
 	enum status status = OK;
 	char etag[1 + ETAG_TEXT + 1] = "\"";
+	struct image_states states;
 	struct node answer;
 
 	if (version == NULL) {
@@ -492,13 +430,17 @@ reply_number(struct http_call *call)
 		return;
 	}
 	image_get_answer(version, owner_blob(&owner), &call->arena, &answer);
-	json_t *number = number_describe(call, &call->arena, version,
-	    call->subject, &answer);
+	image_states_init(&states, version);
+	const struct number_state state = image_states_find(&states,
+	    call->subject);
+	const struct number_facts facts = { call->subject, &state, &answer };
+	json_t *number = number_describe(call, &call->arena, version, &facts);
 	json_object_set_new(number, "formatted", http_formatted(call->subject));
 	(void)etag_format(etag + 1, &answer, NULL);
 	if (call->caller != CALLER_ANONYMOUS)
 		status = add_restricted(number, etag + 1, call, version,
-		    &answer);
+		    &facts);
+	image_states_fini(&states);
 	http_version_release(call);
 	if (status != OK) {
 		json_decref(number);
@@ -513,10 +455,15 @@ static void
 reply_past(struct http_call *call)
 {
 	const struct image_version *version = http_version_acquire(call);
-	const bool is_open = version != NULL &&
-	    tn_count(find_standing(&call->arena, version, call->subject).pool) >
-		0;
+	struct image_states states;
+	bool is_open = false;
 
+	if (version != NULL) {
+		image_states_init(&states, version);
+		is_open = tn_count(image_states_find(&states, call->subject)
+				       .pool) > 0;
+		image_states_fini(&states);
+	}
 	http_version_release(call);
 	http_reply_number_at(call, is_open ? "available" : "unallocated");
 }

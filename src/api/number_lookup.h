@@ -9,6 +9,14 @@
 #include "api/http/call.h"
 #include "model/etag.h"
 #include "nameserver/whois.h"
+#include "rules/number_state.h"
+
+/* The public facts about a number or block in one version of the image. */
+struct number_facts {
+	struct subject subject;
+	const struct number_state *state;
+	const struct node *answer; /* from image_get_answer */
+};
 
 /* --- number_json.c */
 
@@ -39,25 +47,29 @@ bool number_may_read(const struct http_call *call,
 bool number_read_carrier(struct http_call *call,
     const struct image_version *version, char out[OCN_TEXT]);
 
-/* Describe the public part of the schema Number.
- * @param answer from image_get_answer. @return a new object. */
+/* Describe the public part of the schema Number. @return a new object. */
 json_t *number_describe(struct http_call *call, struct arena *arena,
-    const struct image_version *version, struct subject subject,
-    const struct node *answer);
+    const struct image_version *version, const struct number_facts *facts);
 
 /*
- * Add the subscriber's data, has_pin and port_code from the store.
+ * Add the subscriber's data, has_pin, port_code and last_carrier from the store.
  * @param out the records that were read, in arena.
  * @return OK; ERR_REFUSED: the caller may not see them; as whois_find.
  */
 MUST_CHECK enum status number_add_private(json_t *number,
     struct etag_private *out, struct http_call *call, struct arena *arena,
-    const struct image_version *version, struct subject subject);
+    const struct image_version *version, const struct number_facts *facts);
 
-/* Read whois data from the store, with their present holder, as whois_find
- * does. @param only_own false: those of the block count if it has none. */
+/* Read the whois data of a number from the store, with their present holder.
+ * @return as whois_find. */
 MUST_CHECK enum status number_whois(struct whois *out, struct http_call *call,
-    struct arena *arena, struct subject subject, bool only_own);
+    struct arena *arena, struct tn number);
+
+/* The same for a number or block. A block has no whois data, only its holder,
+ * or its last holder while it is aging. */
+MUST_CHECK enum status number_whois_of(struct whois *out,
+    struct http_call *call, struct arena *arena,
+    const struct number_facts *facts);
 
 /* Describe a port code by the schema PortCode. @param rrsets those at
  * pin_owner. @return NULL if there is no open code. */

@@ -1,8 +1,7 @@
 /*
- * Merges two sorted sources: the numbers and blocks of the image, and the whois
- * names of the store. The image finds the names with a carrier's ocn= quickly,
- * so for a carrier the merge covers only its blocks. Only there can it have
- * numbers without that attribute.
+ * Walks the numbers and blocks of the image, which finds those of one carrier
+ * quickly. The authority can also store subscriber data at a number without a
+ * holder, so a scan of everything merges in the whois names of the store.
  */
 #include "api/number_scan.h"
 
@@ -11,8 +10,10 @@
 
 #include <string.h>
 
-/* Units of work. A name that is skipped by its ocn= counts as one. */
-enum { WORK_WHOIS = 10, WORK_READ = 100, WORK_RANGE = 1000 };
+/* Units of work. A name that is skipped unread counts as one. */
+enum { WORK_WHOIS = 10, WORK_READ = 100 };
+
+enum { COUNTRY_CODE_MAX = 3 }; /* digits */
 
 /* A walk over the image, with one name of lookahead. */
 struct scan_range {
@@ -21,14 +22,6 @@ struct scan_range {
 	struct image_number next;
 	bool has_next;
 };
-
-static int
-compare(struct subject a, struct subject b)
-{
-	const int order = tn_compare(a.tn, b.tn);
-
-	return order != 0 ? order : a.is_block - b.is_block;
-}
 
 /* Whether the scan looks for names that have no ocn=. */
 static bool
@@ -116,15 +109,52 @@ has_text(const struct number_scan *scan, struct blob rrsets)
 	return is_found;
 }
 
+/* Whether the item answers for a number that has no records of its own. */
+static bool
+answers_for(struct number_scan *scan, const struct scan_item *item,
+    struct tn number)
+{
+	if (!tn_is_prefix(item->subject.tn, number))
+		return false;
+	const struct number_state state = image_states_find(&scan->probes,
+	    (struct subject){ .tn = number });
+	struct subject around = state.block;
+	if (tn_count(state.assignment) > 0)
+		around = (struct subject){ .tn = state.assignment };
+	return state.status != NUMBER_INVALID &&
+	    state.stored.kind == NUMBERING_NONE &&
+	    subject_compare(around, item->subject) == 0;
+}
+
+/* Whether the search text is part of the item's digits, or a number in it. That
+ * number may lack its country code, unless it begins with a plus. */
+static bool
+has_digits(struct number_scan *scan, const struct scan_item *item)
+{
+	const bool is_global = scan->digits[0] == '+';
+	const unsigned missing_max = is_global ? 0 : COUNTRY_CODE_MAX;
+	const struct tn own = item->subject.tn;
+	char text[SUBJECT_TEXT];
+
+	if (strstr(subject_format(text, item->subject), scan->digits) != NULL)
+		return true;
+	for (unsigned n = 0; n <= missing_max && n < tn_count(own); n++) {
+		struct tn number = tn_prefix(own, n);
+		const char *c = scan->digits + is_global;
+		while (*c >= '0' && *c <= '9' &&
+		    tn_push(&number, (unsigned)(*c - '0')))
+			c++;
+		if (*c == '\0' && answers_for(scan, item, number))
+			return true;
+	}
+	return false;
+}
+
 static bool
 is_match(struct number_scan *scan, const struct scan_item *item)
 {
-	char text[SUBJECT_TEXT];
-
 	return scan->search == NULL || scan->search[0] == '\0' ||
-	    (scan->digits[0] != '\0' &&
-		strstr(subject_format(text, item->subject), scan->digits) !=
-		    NULL) ||
+	    (scan->digits[0] != '\0' && has_digits(scan, item)) ||
 	    has_text(scan, item->whois) ||
 	    has_text(scan, node_served(&scan->arena, &item->answer));
 }
@@ -141,15 +171,8 @@ is_of_kind(struct number_scan *scan, const struct scan_item *item)
 	case ONLY_OWN_ROUTE:
 		return !item->subject.is_block &&
 		    rrset_find(item->answer.rrsets, TYPE_NAPTR, &rrset);
-	case ONLY_PORTED: {
-		json_t *number = number_describe(scan->call, &scan->arena,
-		    scan->version, item->subject, &item->answer);
-		const bool is_ported = json_is_true(json_object_get(number,
-		    "ported"));
-		json_decref(number);
-		scan->work += WORK_READ;
-		return is_ported;
-	}
+	case ONLY_PORTED:
+		return item->state.is_ported;
 	case ONLY_LOCKED:
 		return attribute_in(node_served(&scan->arena, &item->answer),
 		    ATTRIBUTE_LOCK, &lock);
@@ -158,66 +181,72 @@ is_of_kind(struct number_scan *scan, const struct scan_item *item)
 	}
 }
 
-/* Visit a name if it is selected. @param ocn its own ocn=, or NULL. */
+static bool
+has_status(const struct number_scan *scan, const struct number_state *state)
+{
+	static const enum number_status wanted[] = {
+		[SCAN_ASSIGNED] = NUMBER_ASSIGNED,
+		[SCAN_ALLOCATED] = NUMBER_ALLOCATED,
+		[SCAN_AGING] = NUMBER_AGING,
+		[SCAN_RESERVED] = NUMBER_RESERVED,
+	};
+
+	if (scan->status == SCAN_STORED)
+		return state->status != NUMBER_AGING;
+	return state->status == wanted[scan->status] &&
+	    state->stored.kind != NUMBERING_NONE;
+}
+
+/* Visit a name if it is selected. */
 static enum status
-read_name(struct number_scan *scan, struct subject subject, const char *ocn)
+read_name(struct number_scan *scan, struct subject subject)
 {
 	const struct owner owner = numbers_owner(subject.tn, subject.is_block);
-	struct scan_item item = { .subject = subject };
+	struct scan_item item = { .subject = subject,
+		.state = image_states_find(&scan->states, subject) };
+	const struct number_facts facts = { subject, &item.state,
+		&item.answer };
 	struct whois whois;
-	struct blob date;
-	struct blob why;
 
+	scan->work += WORK_READ;
+	if (!has_status(scan, &item.state))
+		return OK;
 	arena_reset(&scan->arena);
 	image_get_answer(scan->version, owner_blob(&owner), &scan->arena,
 	    &item.answer);
-	scan->work += WORK_READ + scan->arena.total / 4;
-	const bool is_aging = attribute_in(item.answer.rrsets,
-	    ATTRIBUTE_AGING_UNTIL, &date);
-	if (is_aging != (scan->status == SCAN_AGING) ||
-	    (!is_aging && ocn == NULL &&
-		attribute_in(item.answer.inherited, ATTRIBUTE_AGING_UNTIL,
-		    &date)) ||
-	    !is_of_kind(scan, &item))
+	scan->work += scan->arena.total / 4;
+	if (!is_of_kind(scan, &item))
 		return OK;
-	if (scan->status == SCAN_RESERVED)
-		return attribute_in(item.answer.rrsets, ATTRIBUTE_RESERVED,
-			   &why) &&
-			is_match(scan, &item) ?
-		    scan->visit(scan, &item) :
-		    OK;
-	enum status status = number_whois(&whois, scan->call, &scan->arena,
-	    subject, true);
+	enum status status = number_whois_of(&whois, scan->call, &scan->arena,
+	    &facts);
 	if (status != OK)
 		return status;
 	/* after a port since the version, the data are the new holder's */
 	if (scan->holder[0] == '\0' || strcmp(whois.holder, scan->holder) == 0)
 		item.whois = whois.rrsets;
-	else if (ocn == NULL)
-		return OK;
-	if (scan->status == SCAN_ASSIGNED && whois.holder[0] == '\0')
+	else if (scan->status == SCAN_AGING)
 		return OK;
 	return is_match(scan, &item) ? scan->visit(scan, &item) : OK;
 }
 
-/* Examine the next name, unless the scan has passed it already. */
+/* Examine the next name, unless the scan has passed it already.
+ * @param ocn its own ocn=, or NULL. */
 static enum status
 examine(struct number_scan *scan, struct subject subject, const char *ocn)
 {
-	if (compare(subject, scan->last) <= 0)
+	if (subject_compare(subject, scan->last) <= 0)
 		return OK;
 	scan->last = subject;
 	scan->work++;
-	const bool is_skipped = ocn != NULL &&
-	    (is_for_unheld(scan) ||
-		(scan->holder[0] != '\0' && strcmp(ocn, scan->holder) != 0));
-	enum status status = is_skipped || !is_in_range(scan, subject.tn) ?
-	    OK :
-	    read_name(scan, subject, ocn);
-	return status == OK && scan->work_max > 0 &&
-		scan->work > scan->work_max ?
-	    ERR_TOO_LONG :
-	    status;
+	const bool is_skipped = (ocn != NULL && is_for_unheld(scan)) ||
+	    (!subject.is_block &&
+		(scan->only == ONLY_BLOCKS ||
+		    scan->status == SCAN_ALLOCATED)) ||
+	    !is_in_range(scan, subject.tn);
+	enum status status = is_skipped ? OK : read_name(scan, subject);
+	if (status == OK && scan->work_max > 0 && scan->work > scan->work_max)
+		return ERR_TOO_LONG;
+	return status;
 }
 
 /* --- all names with a prefix */
@@ -233,19 +262,6 @@ advance(struct scan_range *range)
 	range->has_next = result == NUMBERS_FOUND;
 }
 
-static void
-range_begin(struct scan_range *range, struct number_scan *scan,
-    struct tn prefix, const char holder[OCN_TEXT])
-{
-	struct selection selection = { .prefix = prefix,
-		.from = scan->last.tn };
-
-	ocn_copy(selection.holder, blob_of_text(holder));
-	range->scan = scan;
-	numbers_begin(&range->walk, scan->version, &selection);
-	advance(range);
-}
-
 /* Examine the names of the image up to and including a limit; NULL: all. */
 static enum status
 examine_up_to(struct scan_range *range, const struct subject *limit)
@@ -255,7 +271,7 @@ examine_up_to(struct scan_range *range, const struct subject *limit)
 	for (; range->has_next && status == OK; advance(range)) {
 		const struct subject next = { range->next.tn,
 			range->next.is_block };
-		if (limit != NULL && compare(next, *limit) > 0)
+		if (limit != NULL && subject_compare(next, *limit) > 0)
 			break;
 		status = examine(range->scan, next, range->next.holder);
 	}
@@ -267,86 +283,43 @@ on_whois(void *arg, struct blob owner, const struct node *node)
 {
 	struct scan_range *range = arg;
 	const struct name_class class = name_classify(owner);
-	const struct subject subject = { class.tn,
-		class.kind == NAME_WHOIS_BLOCK };
+	const struct subject subject = { .tn = class.tn };
 
 	(void)node;
-	if (!subject.is_block && class.kind != NAME_WHOIS_NUMBER)
+	if (class.kind != NAME_WHOIS_NUMBER)
 		return OK;
 	range->scan->work += WORK_WHOIS;
 	enum status status = examine_up_to(range, &subject);
 	return status == OK ? examine(range->scan, subject, NULL) : status;
 }
 
-static enum status
-scan_prefix(struct number_scan *scan, struct tn prefix)
-{
-	static const char anybody[OCN_TEXT] = "";
-	const struct owner subtree =
-	    subject_owner((struct subject){ .tn = prefix }, "", "w");
-	const struct owner after = subject_owner(scan->last, "", "w");
-	enum status status = OK;
-	struct scan_range range;
-
-	scan->work += WORK_RANGE;
-	range_begin(&range, scan, prefix, anybody);
-	if (!is_for_unheld(scan))
-		status = service_walk_after(scan->call->service,
-		    owner_blob(&subtree), owner_blob(&after), on_whois, &range,
-		    &scan->reason);
-	return status == OK ? examine_up_to(&range, NULL) : status;
-}
-
-/* --- the names of one carrier */
-
-/* Find the carrier's outermost block around the position of the scan, and scan
- * the rest of it. */
-static enum status
-scan_block_around(struct number_scan *scan)
-{
-	const struct tn at = tn_is_prefix(scan->prefix, scan->last.tn) ?
-	    scan->last.tn :
-	    scan->prefix;
-	struct node node;
-	struct blob ocn;
-
-	for (unsigned n = 1; n <= tn_count(at); n++) {
-		const struct tn prefix = tn_prefix(at, n);
-		const struct owner block = numbers_owner(prefix, true);
-		image_get(scan->version, owner_blob(&block), &scan->arena,
-		    &node);
-		if (attribute_in(node.rrsets, ATTRIBUTE_OCN, &ocn) &&
-		    blob_is(ocn, scan->holder))
-			return scan_prefix(scan,
-			    n < tn_count(scan->prefix) ? scan->prefix : prefix);
-	}
-	return OK;
-}
-
-static enum status
-scan_carrier(struct number_scan *scan)
-{
-	enum status status = scan_block_around(scan);
-	struct scan_range own;
-
-	range_begin(&own, scan, scan->prefix, scan->holder);
-	for (; own.has_next && status == OK; advance(&own)) {
-		const struct subject next = { own.next.tn, own.next.is_block };
-		const bool is_new = compare(next, scan->last) > 0;
-		status = examine(scan, next, own.next.holder);
-		if (status == OK && is_new && next.is_block)
-			status = scan_prefix(scan, next.tn);
-	}
-	return status;
-}
-
 enum status
 number_scan_run(struct number_scan *scan)
 {
+	const struct owner subtree =
+	    subject_owner((struct subject){ .tn = scan->prefix }, "", "w");
+	const struct owner after = subject_owner(scan->last, "", "w");
+	struct selection selection = { .prefix = scan->prefix,
+		.from = scan->last.tn };
+	struct scan_range range = { .scan = scan };
+	enum status status = OK;
+
 	arena_init(&scan->arena);
-	enum status status = scan->holder[0] == '\0' || is_for_unheld(scan) ?
-	    scan_prefix(scan, scan->prefix) :
-	    scan_carrier(scan);
+	image_states_init(&scan->states, scan->version);
+	image_states_init(&scan->probes, scan->version);
+	if (!is_for_unheld(scan))
+		memcpy(selection.holder, scan->holder, OCN_TEXT);
+	numbers_begin(&range.walk, scan->version, &selection);
+	advance(&range);
+	if (scan->holder[0] == '\0' && scan->status == SCAN_STORED &&
+	    scan->only == ONLY_ANY)
+		status = service_walk_after(scan->call->service,
+		    owner_blob(&subtree), owner_blob(&after), on_whois, &range,
+		    &scan->reason);
+	if (status == OK)
+		status = examine_up_to(&range, NULL);
+	image_states_fini(&scan->probes);
+	image_states_fini(&scan->states);
 	arena_fini(&scan->arena);
 	return status;
 }
@@ -408,7 +381,7 @@ number_scan_init(struct number_scan *scan, struct http_call *call,
 	    http_parameter_word(call, "field", &unused,
 		"assignee zip contact route lrn cnam location") &&
 	    http_parameter_word(call, "status", &scan->status,
-		"assigned aging reserved") &&
+		"assigned allocated aging reserved") &&
 	    http_parameter_word(call, "only", &scan->only,
 		"blocks own-route ported locked");
 }

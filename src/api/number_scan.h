@@ -1,6 +1,6 @@
 /*
  * Goes through the stored numbers and blocks in dialling order, for lists and
- * exports. A number inside a block counts even if it has only subscriber data.
+ * exports.
  *
  * Public records are those of one version. Subscriber data come from the store,
  * which has no versions, so they may be newer. The scan reads the disk, and
@@ -10,13 +10,15 @@
 #define API_NUMBER_SCAN_H
 
 #include "api/http/call.h"
+#include "nameserver/image_states.h"
 #include "zone/walk.h"
 
 enum scan_status {
 	SCAN_ASSIGNED,
+	SCAN_ALLOCATED,
 	SCAN_AGING,
 	SCAN_RESERVED, /* public, so every carrier sees them all */
-	SCAN_STORED,   /* assigned, or without a holder, such as a location */
+	SCAN_STORED,   /* all that is not aging, even without a holder */
 };
 
 enum scan_only {
@@ -30,6 +32,7 @@ enum scan_only {
 /* Valid during the visit. */
 struct scan_item {
 	struct subject subject;
+	struct number_state state;
 	struct node answer; /* as from image_get_answer */
 	struct blob whois;  /* its own subscriber data */
 };
@@ -56,6 +59,8 @@ struct number_scan {
 	char digits[SUBJECT_TEXT]; /* `search` as a part of a number, or "" */
 	size_t work;
 	struct arena arena;
+	struct image_states states;
+	struct image_states probes; /* of numbers that `digits` may stand for */
 };
 
 /*

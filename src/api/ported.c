@@ -1,51 +1,52 @@
 /*
- * GET /v1/ported: the routing table of ported numbers, or a delta of it. The
- * table has the exceptions to the numbering plan: the numbers and blocks whose
- * holder or routing number is not that of the block around them.
+ * GET /v1/ported: the port list, or a delta of it. The list has the exceptions
+ * to the numbering plan, and on request the plan itself. Then its longest match
+ * gives the holder and routing number that DNS gives (doc/api.md).
  *
- * So a change of a block can add or remove the rows of names inside it, which
- * have not changed. A delta therefore reverts the journal's changes
+ * A change of a block can add, change or remove the rows of unchanged names
+ * inside it. A delta therefore reverts the journal's changes
  * (zone/rewind.h), and compares both tables at and inside each changed name.
  * The call has a thread of its own.
  */
 #include "api/routes.h"
 
 #include "api/csv/file_names.h"
-#include "base/check.h"
-#include "nameserver/image_view.h"
+#include "nameserver/image_states.h"
 #include "nameserver/xfr/diff.h"
-#include "rules/holder.h"
-#include "rules/pool_rule.h"
 #include "storage/journal/journal.h"
 #include "zone/walk.h"
 
 #include <inttypes.h>
 
-enum { CACHED_NAMES = 256 };
+enum { POLL_NAMES = 256 }; /* between two checks for a full spool */
 
-/* The zone at one slot. */
-struct state {
-	struct image_view image; /* first: the argument of its view */
-	struct rewind *rewind;   /* NULL for the present */
-	struct write_set write_set;
-	struct arena arena;
-	size_t n_lookups;
+/* The zone at an earlier slot. */
+struct past {
+	struct image_states states; /* first: the argument of its view */
+	struct rewind *rewind;
+	struct arena arena; /* for one changeset */
 };
 
-/* Valid until the next look-up in its state. */
-struct entry {
+/* Valid until the next look-up in its states. */
+struct row {
 	bool is_listed;
 	struct blob ocn;
-	struct blob lrn; /* its own */
+	struct blob lrn;
+	/* Only with the allocations: */
+	struct digits_range digits;
+	struct blob reserved;
 };
 
 struct table {
 	struct http_call *call;
 	struct tn prefix;
+	bool has_allocations;
 	FILE *out;
-	struct state now;
+	struct image_states now;
 	/* Only for a delta: */
-	struct state then;
+	struct past then;
+	bool
+	    has_new_default; /* a carrier's default routing number has changed */
 	struct file_names changed; /* their own records differ */
 	struct file_names rows;    /* value: whether the name is listed now */
 };
@@ -54,60 +55,64 @@ typedef void visit_fn(struct table *table, struct subject subject);
 
 /* --- one name */
 
-/* The routing number of the innermost block around a name, if that block is at
- * or inside the name that determines the holder. */
-static struct blob
-lrn_around(struct write_set *write_set, struct tn tn,
-    const struct holder *around)
+/* Whether an assignment covers a length that its block lacks. */
+static bool
+exceeds_block(const struct number_state *state, unsigned len)
 {
-	const struct write_set_name *block = around->by;
-	struct blob lrn = { .len = 0 };
-	struct write_set_name *inner;
-
-	for (unsigned n = around->by == NULL ? 0 :
-					       tn_count(around->by->class.tn);
-	     n < tn_count(tn); n++) {
-		const struct owner owner = numbers_owner(tn_prefix(tn, n),
-		    true);
-		ensure(write_set_get(&inner, write_set, owner_blob(&owner)) ==
-		    OK);
-		if (inner->before.rrsets.len > 0)
-			block = inner;
-	}
-	(void)attribute_before(block, ATTRIBUTE_LRN, &lrn);
-	return lrn;
+	return !state->allocation.is_block || len < state->digits.min ||
+	    len > state->digits.max ||
+	    state->stored.digits.max > state->digits.max;
 }
 
-static struct entry
-look_up(struct state *state, struct subject subject)
+static bool
+is_listed(const struct table *table, struct subject subject,
+    const struct number_state *state)
 {
-	const struct owner owner = numbers_owner(subject.tn, subject.is_block);
-	struct write_set *write_set = &state->write_set;
-	struct write_set_name *name;
-	struct holder holder;
-	struct holder around;
+	const bool has_other_lrn = state->has_own_lrn ||
+	    !blob_equal(state->lrn, state->outer_lrn);
 
-	if (state->n_lookups++ % CACHED_NAMES == 0) {
-		arena_reset(&state->arena);
-		write_set_init(write_set, &state->arena, &state->image.view,
-		    CACHED_NAMES);
-		pool_lookup_begin(write_set,
-		    &(struct request){ .n_changes = 0 });
+	if (state->status == NUMBER_AGING)
+		return false;
+	switch (state->stored.kind) {
+	case NUMBERING_ALLOCATION:
+		return table->has_allocations;
+	case NUMBERING_SUB_BLOCK:
+		return table->has_allocations && has_other_lrn;
+	case NUMBERING_ASSIGNMENT:
+		if (state->status == NUMBER_RESERVED)
+			return table->has_allocations;
+		return state->is_ported || has_other_lrn ||
+		    (table->has_allocations &&
+			exceeds_block(state, tn_count(subject.tn)));
+	case NUMBERING_EXTENSION:
+		return has_other_lrn;
+	default:
+		return false;
 	}
-	ensure(write_set_get(&name, write_set, owner_blob(&owner)) == OK &&
-	    holder_find(&holder, write_set, name, BEFORE) == OK &&
-	    holder_find_around(&around, write_set, name, BEFORE) == OK);
-	struct entry entry = { .ocn = holder.ocn };
-	struct blob home = around.ocn;
-	if (entry.ocn.len == 0)
-		return entry;
-	(void)attribute_before(name, ATTRIBUTE_DONOR, &home);
-	const bool has_lrn = attribute_before(name, ATTRIBUTE_LRN, &entry.lrn);
-	entry.is_listed = (home.len > 0 && !blob_equal(home, entry.ocn)) ||
-	    (has_lrn && around.by != NULL &&
-		!blob_equal(entry.lrn,
-		    lrn_around(write_set, subject.tn, &around)));
-	return entry;
+}
+
+static struct row
+find_row(const struct table *table, struct image_states *states,
+    struct subject subject)
+{
+	const struct number_state state = image_states_find(states, subject);
+	const unsigned len = tn_count(subject.tn);
+
+	if (!is_listed(table, subject, &state))
+		return (struct row){ .is_listed = false };
+	struct row row = {
+		.is_listed = true, .ocn = state.holder, .lrn = state.lrn
+	};
+	if (!table->has_allocations)
+		return row;
+	if (state.status == NUMBER_RESERVED)
+		row.reserved = state.reserved;
+	row.digits = state.stored.digits;
+	/* without extensions, it must not match its block's longer numbers */
+	if (state.stored.kind == NUMBERING_ASSIGNMENT && row.digits.max == 0 &&
+	    state.allocation.is_block && state.digits.max > len)
+		row.digits = (struct digits_range){ len, len };
+	return row;
 }
 
 /* Write a comma and a field. A forced value may contain anything. */
@@ -128,22 +133,38 @@ write_field(FILE *out, struct blob value)
 }
 
 static void
-write_if_listed(struct table *table, struct subject subject)
+write_row(struct table *table, const char *action, struct subject subject,
+    const struct row *row)
 {
-	const struct entry entry = look_up(&table->now, subject);
+	char digits[DIGITS_RANGE_TEXT] = "";
 	char text[SUBJECT_TEXT];
 
-	if (!entry.is_listed)
-		return;
-	fprintf(table->out, "set,%s", subject_format(text, subject) + 1);
-	write_field(table->out, entry.ocn);
-	write_field(table->out,
-	    entry.lrn.len > 0 ? entry.lrn : blob_of_text("-"));
+	fprintf(table->out, "%s,%s", action, subject_format(text, subject) + 1);
+	write_field(table->out, row->ocn);
+	write_field(table->out, row->lrn);
+	if (table->has_allocations) {
+		if (row->digits.max != 0)
+			digits_range_format(digits, row->digits);
+		write_field(table->out, blob_of_text(digits));
+		write_field(table->out, row->reserved);
+	}
 	putc('\n', table->out);
 }
 
+static void
+write_if_listed(struct table *table, struct subject subject)
+{
+	struct row row = find_row(table, &table->now, subject);
+
+	/* an import would keep the old value for an empty field */
+	if (row.lrn.len == 0 && row.ocn.len > 0)
+		row.lrn = blob_of_text("-");
+	if (row.is_listed)
+		write_row(table, "set", subject, &row);
+}
+
 /* Visit the present numbers and blocks that begin with `top` and route numbers
- * with the table's prefix. That includes the blocks around the prefix. */
+ * with the table's prefix. That includes those around the prefix. */
 static void
 visit_from(struct table *table, struct tn top, visit_fn *visit)
 {
@@ -153,17 +174,18 @@ visit_from(struct table *table, struct tn top, visit_fn *visit)
 	struct image_number found;
 
 	for (unsigned n = 1; n < len; n++) {
-		if (n >= tn_count(top))
-			visit(table,
-			    (struct subject){
-				tn_prefix(table->prefix, n), true });
+		const struct tn outer = tn_prefix(table->prefix, n);
+		if (n < tn_count(top))
+			continue;
+		visit(table, (struct subject){ outer, false });
+		visit(table, (struct subject){ outer, true });
 	}
 	numbers_begin(&walk, table->now.image.version,
 	    &(struct selection){
 		.prefix = tn_count(top) > len ? top : table->prefix });
 	for (size_t i = 1;
 	     (result = numbers_next(&walk, &found)) != NUMBERS_END; i++) {
-		if (i % CACHED_NAMES == 0 && http_spool_is_full(table->call))
+		if (i % POLL_NAMES == 0 && http_spool_is_full(table->call))
 			break;
 		if (result == NUMBERS_FOUND)
 			visit(table,
@@ -176,14 +198,14 @@ visit_from(struct table *table, struct tn top, visit_fn *visit)
 static enum status
 get_then(void *arg, struct blob owner, struct arena *arena, struct node *out)
 {
-	const struct state *state = arg;
+	const struct past *past = arg;
 
-	*out = (struct node){ .rrsets = rewind_get(state->rewind, owner,
+	*out = (struct node){ .rrsets = rewind_get(past->rewind, owner,
 				  arena) };
 	return OK;
 }
 
-/* Any prefix may have had a block. */
+/* Any prefix may have had records. */
 static uint32_t
 prefixes_then(void *arg, struct tn digits)
 {
@@ -192,16 +214,28 @@ prefixes_then(void *arg, struct tn digits)
 	return UINT32_MAX;
 }
 
+static struct blob
+default_lrn_in(struct blob rrsets)
+{
+	struct blob lrn = { .len = 0 };
+
+	(void)attribute_in(rrsets, ATTRIBUTE_PORT_LRN, &lrn);
+	return lrn;
+}
+
 static enum status
 revert_change(struct table *table, const struct name_change *change)
 {
 	const struct name_class class = name_classify(change->owner);
 	const struct subject subject = { class.tn, class.kind != NAME_NUMBER };
 
-	/* a pool's digits= decides which numbers are extensions of others */
-	if ((class.kind != NAME_NUMBER && class.kind != NAME_BLOCK &&
-		class.kind != NAME_POOL) ||
-	    tn_count(class.tn) == 0 ||
+	if (class.kind == NAME_OCN &&
+	    !blob_equal(default_lrn_in(change->added),
+		default_lrn_in(change->removed))) {
+		table->has_new_default = true;
+		return ERR_FULL;
+	}
+	if ((class.kind != NAME_NUMBER && class.kind != NAME_BLOCK) ||
 	    (!tn_is_prefix(table->prefix, class.tn) &&
 		!tn_is_prefix(class.tn, table->prefix)))
 		return OK;
@@ -211,7 +245,7 @@ revert_change(struct table *table, const struct name_change *change)
 }
 
 /* Revert the slots after `since`, within the limits of an IXFR.
- * @return OK; ERR_NOT_FOUND, ERR_FULL: it is too long ago; other errors. */
+ * @return OK; ERR_NOT_FOUND: it is too long ago; ERR_FULL: too much has changed; other errors. */
 static enum status
 revert_slots(struct table *table, uint64_t since)
 {
@@ -255,13 +289,14 @@ revert_slots(struct table *table, uint64_t since)
 static void
 compare(struct table *table, struct subject subject)
 {
-	const struct entry then = look_up(&table->then, subject);
-	const struct entry now = look_up(&table->now, subject);
+	const struct row then = find_row(table, &table->then.states, subject);
+	const struct row now = find_row(table, &table->now, subject);
 
-	if (then.is_listed != now.is_listed ||
-	    (now.is_listed &&
-		(!blob_equal(then.ocn, now.ocn) ||
-		    !blob_equal(then.lrn, now.lrn))))
+	if (then.is_listed != now.is_listed || !blob_equal(then.ocn, now.ocn) ||
+	    !blob_equal(then.lrn, now.lrn) ||
+	    then.digits.min != now.digits.min ||
+	    then.digits.max != now.digits.max ||
+	    !blob_equal(then.reserved, now.reserved))
 		file_names_add(&table->rows,
 		    (struct file_name){
 			file_name_key_of(subject), now.is_listed });
@@ -276,20 +311,17 @@ name_at(struct subject *out, const struct file_names *list, size_t i)
 }
 
 /* A deletion names the earlier holder. Otherwise a repeated import would
- * release a number that is already back with its donor. */
+ * release a number that is already back with its block. */
 static void
 write_delta(struct table *table)
 {
 	const struct file_names *rows = &table->rows;
-	char text[SUBJECT_TEXT];
 	struct subject subject;
 	struct tn top = { 0 };
 
 	file_names_sort(&table->changed);
 	for (size_t i = 0; i < table->changed.n; i++) {
-		if (name_at(&subject, &table->changed, i) &&
-		    (subject.is_block ||
-			tn_is_prefix(table->prefix, subject.tn)))
+		if (name_at(&subject, &table->changed, i))
 			compare(table, subject); /* it may be gone */
 		if (i == 0 || !tn_is_prefix(top, subject.tn)) {
 			top = subject.tn;
@@ -304,11 +336,26 @@ write_delta(struct table *table)
 			write_if_listed(table, subject);
 			continue;
 		}
-		fprintf(table->out, "delete,%s",
-		    subject_format(text, subject) + 1);
-		write_field(table->out, look_up(&table->then, subject).ocn);
-		fputs(",\n", table->out);
+		const struct row then = find_row(table, &table->then.states,
+		    subject);
+		write_row(table, "delete", subject,
+		    &(struct row){ .ocn = then.ocn });
 	}
+}
+
+static void
+refuse_delta(const struct table *table, uint64_t since, enum status status)
+{
+	const char *why = "this registrar no longer knows";
+
+	if (since > table->call->slot)
+		why = "this registrar has not reached";
+	else if (table->has_new_default)
+		why = "a carrier's default routing number has changed since";
+	else if (status == ERR_FULL)
+		why = "too much has changed since";
+	http_refuse(table->call, 410, ERROR_CODE_NOT_FOUND, NULL,
+	    "%s slot %" PRIu64 ": download the full list", why, since);
 }
 
 static void
@@ -316,12 +363,12 @@ reply_delta(struct table *table, uint64_t since)
 {
 	const struct image_version *version = table->now.image.version;
 	struct http_call *call = table->call;
-	struct state *then = &table->then;
+	struct past *then = &table->then;
 
 	arena_init(&then->arena);
-	image_view_init(&then->image, version);
-	then->image.view.get = get_then;
-	then->image.view.prefixes = prefixes_then;
+	image_states_init(&then->states, version);
+	then->states.image.view.get = get_then;
+	then->states.image.view.prefixes = prefixes_then;
 	then->rewind = rewind_create(version, DIFF_REWIND_MAX);
 	const enum status status = then->rewind == NULL ?
 	    ERR_BUSY :
@@ -330,16 +377,12 @@ reply_delta(struct table *table, uint64_t since)
 		write_delta(table);
 		http_reply_spool(call, "text/csv");
 	} else if (status == ERR_NOT_FOUND || status == ERR_FULL) {
-		http_refuse(call, 410, ERROR_CODE_NOT_FOUND, NULL,
-		    "%s slot %" PRIu64 ": download the full list",
-		    since > call->slot     ? "this registrar has not reached" :
-			status == ERR_FULL ? "too much has changed since" :
-					     "this registrar no longer knows",
-		    since);
+		refuse_delta(table, since, status);
 	} else {
 		http_fail(call, status, NULL);
 	}
 	rewind_destroy(then->rewind);
+	image_states_fini(&then->states);
 	arena_fini(&then->arena);
 	file_names_clear(&table->changed);
 	file_names_clear(&table->rows);
@@ -358,21 +401,22 @@ http_list_ported(struct http_call *call)
 	else if (version == NULL)
 		http_refuse_no_zone(call);
 	else if (http_parameter_integer(call, "since", &since, 0, INT64_MAX) &&
+	    http_parameter_flag(call, "allocations", &table.has_allocations) &&
 	    http_parameter_prefix(call, "prefix", &table.prefix))
 		table.out = http_spool_open(call);
 	if (table.out == NULL) {
 		http_version_release(call);
 		return;
 	}
-	arena_init(&table.now.arena);
-	image_view_init(&table.now.image, version);
-	fputs("action,number,ocn,lrn\n", table.out);
+	image_states_init(&table.now, version);
+	fprintf(table.out, "action,number,ocn,lrn%s\n",
+	    table.has_allocations ? ",digits,reserved" : "");
 	if (http_parameter(call, "since") != NULL) {
 		reply_delta(&table, since);
 	} else {
 		visit_from(&table, (struct tn){ 0 }, write_if_listed);
 		http_reply_spool(call, "text/csv");
 	}
-	arena_fini(&table.now.arena);
+	image_states_fini(&table.now);
 	http_version_release(call);
 }

@@ -6,6 +6,7 @@
 
 #include "dns/rdata.h"
 #include "model/attribute.h"
+#include "nameserver/image_states.h"
 #include "replica/engine.h"
 #include "rules/holder.h"
 
@@ -120,21 +121,27 @@ static json_t *
 describe_number(struct http_call *call, const struct image_version *version,
     const struct owner *owner)
 {
+	struct image_states states;
+	json_t *domain = NULL;
 	struct node node;
-	struct blob value;
 
-	image_get_answer(version, owner_blob(owner), &call->arena, &node);
-	const struct blob served = node_served(&call->arena, &node);
-	if (attribute_in(served, ATTRIBUTE_AGING_UNTIL, &value))
-		return json_pack("{s[ss],s[{ss,ss%+}]}", "status", "inactive",
+	image_states_init(&states, version);
+	const struct number_state state = image_states_find(&states,
+	    subject_of(owner_blob(owner)));
+	if (state.status == NUMBER_AGING) {
+		domain = json_pack("{s[ss],s[{ss,ss%+}]}", "status", "inactive",
 		    "redemption period", "events", "eventAction", "expiration",
-		    "eventDate", (const char *)value.data, value.len,
-		    "T00:00:00Z");
-	if (!attribute_in(served, ATTRIBUTE_OCN, &value) ||
-	    !ocn_is_valid(value))
-		return NULL;
-	return json_pack("{so,s[o]}", "status", describe_status(served),
-	    "entities", describe_holder(call, version, value));
+		    "eventDate", (const char *)state.aging_until.data,
+		    state.aging_until.len, "T00:00:00Z");
+	} else if (number_is_held(&state) && ocn_is_valid(state.holder)) {
+		image_get_answer(version, owner_blob(owner), &call->arena,
+		    &node);
+		domain = json_pack("{so,s[o]}", "status",
+		    describe_status(node_served(&call->arena, &node)),
+		    "entities", describe_holder(call, version, state.holder));
+	}
+	image_states_fini(&states);
+	return domain;
 }
 
 void

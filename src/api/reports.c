@@ -76,7 +76,7 @@ add_row(struct report *report, const char *key, json_t *row)
 
 /* --- utilization */
 
-struct census {
+struct tally {
 	struct http_call *call; /* that is counting */
 	struct utilization_row *rows;
 	size_t n;
@@ -85,44 +85,44 @@ struct census {
 };
 
 static pthread_mutex_t cache_mutex = PTHREAD_MUTEX_INITIALIZER;
-static struct census cache; /* of the whole zone; under the mutex */
+static struct tally cache; /* of the whole zone; under the mutex */
 
 static enum status
 keep_row(void *arg, const struct utilization_row *row)
 {
-	struct census *census = arg;
+	struct tally *tally = arg;
 
-	if ((census->n & (census->n - 1)) == 0)
-		census->rows = xrealloc(census->rows,
-		    (2 * census->n + 1) * sizeof *row);
-	census->rows[census->n++] = *row;
+	if ((tally->n & (tally->n - 1)) == 0)
+		tally->rows = xrealloc(tally->rows,
+		    (2 * tally->n + 1) * sizeof *row);
+	tally->rows[tally->n++] = *row;
 	return OK;
 }
 
 static bool
 is_cancelled(void *arg)
 {
-	return http_is_cancelled(((const struct census *)arg)->call);
+	return http_is_cancelled(((const struct tally *)arg)->call);
 }
 
-/* Count the zone, unless the census is recent enough. */
+/* Count the zone, unless the tally is recent enough. */
 static enum status
-census_update(struct census *census, struct http_call *call,
+tally_update(struct tally *tally, struct http_call *call,
     const struct utilization_query *query, struct reason *reason)
 {
 	const struct image_version *version = http_version_acquire(call);
-	const struct utilization_sink sink = { census, keep_row, is_cancelled };
+	const struct utilization_sink sink = { tally, keep_row, is_cancelled };
 	enum status status = version == NULL ? ERR_BUSY : OK;
 
-	if (status == OK && census->slot != image_slot(version) &&
-	    (census->slot == 0 || image_records(version) < CACHE_RECORDS ||
-		clock_mono_ms() - census->made_ms > CACHE_MS)) {
-		census->call = call;
-		census->n = 0;
-		census->made_ms = clock_mono_ms();
+	if (status == OK && tally->slot != image_slot(version) &&
+	    (tally->slot == 0 || image_records(version) < CACHE_RECORDS ||
+		clock_mono_ms() - tally->made_ms > CACHE_MS)) {
+		tally->call = call;
+		tally->n = 0;
+		tally->made_ms = clock_mono_ms();
 		status = utilization_report(call->service, version, query,
 		    &sink, reason);
-		census->slot = status == OK ? image_slot(version) : 0;
+		tally->slot = status == OK ? image_slot(version) : 0;
 	}
 	http_version_release(call);
 	return status;
@@ -139,7 +139,7 @@ count_of(uint64_t count)
 static json_t *
 exhaust_date(const struct report *report, const struct utilization_row *row)
 {
-	const uint64_t left = row->stats[STAT_AVAILABLE];
+	const uint64_t left = row->counts[NUMBER_AVAILABLE];
 	const uint64_t now_ms = clock_wall_ms();
 	char date[DATE_TEXT];
 
@@ -154,42 +154,48 @@ exhaust_date(const struct report *report, const struct utilization_row *row)
 	    json_string(date_format(date, now_ms + (uint64_t)left_ms));
 }
 
+/* The percentage of the numbers that is assigned, rounded down. */
+static json_t *
+assigned_percent(const struct utilization_row *row)
+{
+	if (row->size == 0 || row->size == UTILIZATION_UNKNOWN)
+		return json_null();
+	return count_of(row->counts[NUMBER_ASSIGNED] * 100 / row->size);
+}
+
 static json_t *
 describe_utilization(const struct report *report,
     const struct utilization_row *row)
 {
 	static const char *const kinds[] = { "pool", "range", "block",
 		"carrier" };
-	const uint64_t *stats = row->stats;
+	const uint64_t *counts = row->counts;
 	const bool is_carrier = row->kind == UTILIZATION_CARRIER;
-	const uint64_t covered =
-	    stats[is_carrier ? STAT_AVAILABLE : STAT_IN_BLOCKS];
 	const struct subject subject = { row->prefix,
 		row->kind == UTILIZATION_BLOCK };
 
-	return json_pack("{ss,so*,ss*,so,so,so,so,so,so,so,so}", "kind",
+	return json_pack("{ss,so*,ss*,so,so,so,so,so,so,so,so,so}", "kind",
 	    kinds[row->kind], "number",
 	    is_carrier ? NULL : number_string(subject), "ocn",
-	    row->ocn[0] == '\0' ? NULL : row->ocn, "size",
-	    count_of(stats[STAT_SIZE]), "assigned",
-	    count_of(stats[STAT_IN_USE] +
-		(covered == UTILIZATION_UNKNOWN ? 0 : covered)),
-	    "aging", count_of(stats[STAT_AGING]), "reserved",
-	    count_of(stats[STAT_RESERVED]), "available",
-	    count_of(is_carrier ? 0 : stats[STAT_AVAILABLE]), "exhaust_date",
-	    exhaust_date(report, row), "stored", count_of(stats[STAT_IN_USE]),
-	    "ported", count_of(stats[STAT_FOREIGN]));
+	    row->ocn[0] == '\0' ? NULL : row->ocn, "size", count_of(row->size),
+	    "assigned", count_of(counts[NUMBER_ASSIGNED]), "allocated",
+	    count_of(counts[NUMBER_ALLOCATED]), "aging",
+	    count_of(counts[NUMBER_AGING]), "reserved",
+	    count_of(counts[NUMBER_RESERVED]), "available",
+	    count_of(counts[NUMBER_AVAILABLE]), "ported",
+	    count_of(row->n_ported), "utilization", assigned_percent(row),
+	    "exhaust_date", exhaust_date(report, row));
 }
 
 /* @param kinds a bit for each enum utilization_kind. */
 static void
-add_utilization(struct report *report, const struct census *census,
+add_utilization(struct report *report, const struct tally *tally,
     unsigned kinds)
 {
 	char key[KEY_TEXT];
 
-	for (size_t i = 0; i < census->n && !report->has_more; i++) {
-		const struct utilization_row *row = &census->rows[i];
+	for (size_t i = 0; i < tally->n && !report->has_more; i++) {
+		const struct utilization_row *row = &tally->rows[i];
 		const bool is_carrier = row->kind == UTILIZATION_CARRIER;
 		if ((kinds >> row->kind & 1) == 0 ||
 		    (!is_carrier && !tn_is_prefix(report->prefix, row->prefix)))
@@ -219,13 +225,13 @@ report_utilization(struct report *report, unsigned by, struct reason *reason)
 		.since_ms = is_cached ? clock_wall_ms() - WINDOW_DAYS * DAY_MS :
 					report->since_ms,
 	};
-	struct census own = { .n = 0 };
-	struct census *census = is_cached ? &cache : &own;
+	struct tally own = { .n = 0 };
+	struct tally *tally = is_cached ? &cache : &own;
 
 	pthread_mutex_lock(&cache_mutex);
-	enum status status = census_update(census, call, &query, reason);
+	enum status status = tally_update(tally, call, &query, reason);
 	if (status == OK)
-		add_utilization(report, census, kinds[by]);
+		add_utilization(report, tally, kinds[by]);
 	pthread_mutex_unlock(&cache_mutex);
 	free(own.rows);
 	return status;
@@ -430,8 +436,8 @@ http_get_report(struct http_call *call)
 		.columns = is_activity ?
 		    "day,ocn,allocated,released,ported_in,ported_out,"
 		    "by_timer,rejected" :
-		    "kind,number,ocn,size,assigned,aging,reserved,available,"
-		    "exhaust_date,stored,ported",
+		    "kind,number,ocn,size,assigned,allocated,aging,reserved,"
+		    "available,ported,utilization,exhaust_date",
 		.since_ms = clock_wall_ms() - WINDOW_DAYS * DAY_MS,
 		.cursor = "" };
 	struct reason reason = { "" };

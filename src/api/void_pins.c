@@ -59,15 +59,6 @@ get_public(void *arg, struct blob owner, struct arena *arena, struct node *out)
 	return OK;
 }
 
-static enum status
-has_none(void *arg, struct blob owner, bool *out)
-{
-	(void)arg;
-	(void)owner;
-	*out = false;
-	return OK;
-}
-
 static int
 compare(const void *left, const void *right)
 {
@@ -102,9 +93,7 @@ note_recent(void *recent, const struct history_entry *entry)
 static enum status
 consider(struct pin_walk *walk, struct secret secret, bool is_short)
 {
-	const struct whois_source source = {
-		.arg = walk, .get = get_public, .exists = has_none
-	};
+	const struct whois_source source = { .arg = walk, .get = get_public };
 	const struct owner owner = subject_owner(secret.subject, "", "w");
 	struct whois whois;
 	struct arena arena;

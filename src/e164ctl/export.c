@@ -178,6 +178,9 @@ run_ported(const struct tool *tool)
 	if (!tool_integer(tool, "since", &since, 0, INT64_MAX) ||
 	    (call.query = export_query(tool)) == NULL)
 		return EXIT_USAGE;
+	if (tool_flag(tool, "allocations"))
+		json_object_set_new(call.query, "allocations",
+		    json_string("true"));
 	if (tool_flag(tool, "since"))
 		json_object_set_new(call.query, "since",
 		    json_integer((json_int_t)since));

@@ -6,6 +6,7 @@
 #include "e164ctl/table.h"
 #include "e164ctl/terminal.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 enum {
@@ -69,6 +70,44 @@ columns_of(const char *status)
 	       "ASSIGNEE=subscriber.assignee";
 }
 
+/* Whether the second item is the number after the first. */
+static bool
+is_next_number(const json_t *item, const json_t *next)
+{
+	const char *a = rest_text(item, "number");
+	const char *b = rest_text(next, "number");
+
+	return strlen(a) == strlen(b) && strchr(a, '*') == NULL &&
+	    strchr(b, '*') == NULL &&
+	    strtoull(a, NULL, 10) + 1 == strtoull(b, NULL, 10);
+}
+
+/* Print consecutive numbers whose other cells are equal as FIRST..LAST. */
+static void
+print_joined(const char *columns, const json_t *items)
+{
+	const char *others = strchr(columns, ',') + 1;
+	json_t *rows = json_array();
+
+	for (size_t i = 0; i < json_array_size(items);) {
+		json_t *first = json_array_get(items, i);
+		const json_t *last = first;
+		const json_t *next;
+		while ((next = json_array_get(items, ++i)) != NULL &&
+		    is_next_number(last, next) &&
+		    table_rows_equal(others, first, next))
+			last = next;
+		json_t *row = json_copy(first);
+		if (last != first)
+			json_object_set_new(row, "number",
+			    json_sprintf("%s..%s", rest_text(first, "number"),
+				rest_text(last, "number")));
+		json_array_append_new(rows, row);
+	}
+	table_print(columns, rows);
+	json_decref(rows);
+}
+
 int
 run_list(const struct tool *tool)
 {
@@ -85,7 +124,8 @@ run_list(const struct tool *tool)
 	if (code == EXIT_DONE && tool_flag(tool, "json"))
 		rest_print(list);
 	else if (code == EXIT_DONE)
-		table_print(columns_of(status), json_object_get(list, "items"));
+		print_joined(columns_of(status),
+		    json_object_get(list, "items"));
 	if (json_object_get(list, "next") != NULL)
 		fputs("note: there are more; raise --count, or use 'export'\n",
 		    stderr);
@@ -165,8 +205,9 @@ run_report(const struct tool *tool)
 {
 	return print_report(tool, "/v1/reports/utilization",
 	    "KIND=kind,PREFIX=number,OCN=ocn,SIZE=size,ASSIGNED=assigned,"
-	    "AGING=aging,RESERVED=reserved,AVAILABLE=available,"
-	    "STORED=stored,PORTED=ported,EXHAUSTED=exhaust_date");
+	    "ALLOCATED=allocated,AGING=aging,RESERVED=reserved,"
+	    "AVAILABLE=available,PORTED=ported,USED%=utilization,"
+	    "EXHAUSTED=exhaust_date");
 }
 
 int

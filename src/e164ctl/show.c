@@ -40,7 +40,6 @@ static void
 print_source(const struct terminal *out, const json_t *number)
 {
 	const char *delegated = rest_text(number, "delegated");
-	const char *redirected = rest_text(number, "redirected");
 	struct reason text;
 
 	if (delegated[0] != '\0')
@@ -48,11 +47,6 @@ print_source(const struct terminal *out, const json_t *number)
 		    "from other servers: all numbers that begin with %s are "
 		    "delegated",
 		    delegated);
-	else if (redirected[0] != '\0')
-		reason_set(&text,
-		    "from another name: the DNAME at %s redirects all numbers "
-		    "that begin with it",
-		    redirected);
 	else if (json_is_true(json_object_get(number, "stored")))
 		reason_set(&text, "its own records");
 	else
@@ -61,10 +55,37 @@ print_source(const struct terminal *out, const json_t *number)
 }
 
 static void
+print_block(const struct terminal *out, const char *label, const json_t *block)
+{
+	print_line(out, label, rest_text(block, "number"),
+	    rest_text(json_object_get(block, "carrier"), "ocn"));
+}
+
+static void
+print_surroundings(const struct terminal *out, const json_t *number)
+{
+	const json_t *allocation = json_object_get(number, "allocation");
+	const json_t *block = json_object_get(number, "block");
+	const char *allocated = rest_text(allocation, "number");
+
+	print_line(out, "extension of ", rest_text(number, "extension_of"), "");
+	if (strlen(rest_text(block, "number")) > strlen(allocated)) {
+		print_block(out, "in sub-block ", block);
+		block = allocation;
+	}
+	print_block(out, "in block ", block);
+	if (strchr(allocated, '*') == NULL)
+		print_carrier(out, "allocated to ",
+		    json_object_get(allocation, "carrier"));
+	print_line(out, "in pool ", rest_text(number, "pool"), "");
+	print_line(out, "digits ", rest_text(number, "digits"), "");
+}
+
+static void
 print_summary(const struct terminal *out, const json_t *number)
 {
 	const json_t *carrier = json_object_get(number, "carrier");
-	const json_t *block = json_object_get(number, "block");
+	const char *remark = "";
 	const char *until = rest_text(number, "aging_until");
 	struct reason status;
 
@@ -72,28 +93,52 @@ print_summary(const struct terminal *out, const json_t *number)
 	fputc('\n', out->out);
 	reason_set(&status, "%s%s%s", rest_text(number, "status"),
 	    until[0] != '\0' ? " until " : "", until);
-	print_line(out, "status ", status.text,
-	    json_is_true(json_object_get(number, "ported")) ? "ported" : "");
+	if (json_is_true(json_object_get(number, "ported")))
+		remark = "ported";
+	else if (strcmp(rest_text(number, "kind"), "sub-block") == 0)
+		remark = "a sub-block";
+	print_line(out, "status ", status.text, remark);
 	print_line(out, "reason ", rest_text(number, "reserved"), "");
 	if (carrier == NULL && json_object_get(number, "delegated") == NULL)
 		print_line(out, "holder ", "nobody", "");
 	print_carrier(out, "holder ", carrier);
-	print_carrier(out, "donor  ", json_object_get(number, "donor"));
 	print_carrier(out, "last holder ",
 	    json_object_get(number, "last_carrier"));
 	print_line(out, "last released ", rest_text(number, "last_released"),
 	    "");
-	print_line(out, "in block ", rest_text(block, "number"),
-	    rest_text(json_object_get(block, "carrier"), "ocn"));
-	print_line(out, "in pool ", rest_text(number, "pool"), "");
+	print_surroundings(out, number);
 	print_line(out, "name   ", rest_text(number, "domain"), "");
 	print_source(out, number);
 	print_line(out, "dials  ", rest_text(number, "uri"), "");
 }
 
+static bool
+has_name(const json_t *names, const char *name)
+{
+	for (size_t i = 0; json_is_string(json_array_get(names, i)); i++) {
+		if (strcmp(json_string_value(json_array_get(names, i)), name) ==
+		    0)
+			return true;
+	}
+	return false;
+}
+
+/* Say where a property comes from. @return NULL if it is the number's own. */
+static const char *
+source_of(const json_t *number, const char *name)
+{
+	if (has_name(json_object_get(number, "from_carrier"), name))
+		return "  (from its carrier)";
+	if (!has_name(json_object_get(number, "inherited"), name))
+		return NULL;
+	if (json_object_get(number, "extension_of") != NULL)
+		return "  (from the number that it extends)";
+	return "  (from its block)";
+}
+
 static void
 print_value(const struct terminal *out, const char *name, const char *value,
-    bool is_inherited)
+    const char *source)
 {
 	struct reason text;
 
@@ -102,42 +147,35 @@ print_value(const struct terminal *out, const char *name, const char *value,
 	    strncmp(value, "-----", 5) == 0 ? "(PEM; --json has it)" : value);
 	fputs("  ", out->out);
 	terminal_put(out, STYLE_VALUE, text.text);
-	if (is_inherited)
-		terminal_put(out, STYLE_DIM, "  (from its block)");
+	if (source != NULL)
+		terminal_put(out, STYLE_DIM, source);
 	fputc('\n', out->out);
 }
 
-/* Print values as `set` takes them. @param inherited their names; may be
+/* Print values as `set` takes them. @param number whose properties they are, or
  * NULL. */
 static void
-print_values(const struct terminal *out, json_t *values,
-    const json_t *inherited)
+print_values(const struct terminal *out, json_t *values, const json_t *number)
 {
 	for (void *at = json_object_iter(values); at != NULL;
 	     at = json_object_iter_next(values, at)) {
 		const char *name = json_object_iter_key(at);
 		const json_t *value = json_object_iter_value(at);
 		const json_t *first = json_array_get(value, 0);
-		bool is_inherited = false;
+		const char *source = source_of(number, name);
 		char point[64];
-		for (size_t i = 0; i < json_array_size(inherited); i++) {
-			const char *other =
-			    json_string_value(json_array_get(inherited, i));
-			is_inherited |= other != NULL &&
-			    strcmp(other, name) == 0;
-		}
 		snprintf(point, sizeof point, "%.6f,%.6f",
 		    json_number_value(first),
 		    json_number_value(json_array_get(value, 1)));
 		if (json_is_string(value) || json_is_number(first))
 			print_value(out, name,
 			    first != NULL ? point : json_string_value(value),
-			    is_inherited);
+			    source);
 		for (size_t i = 0; json_is_string(json_array_get(value, i));
 		     i++)
 			print_value(out, name,
 			    json_string_value(json_array_get(value, i)),
-			    is_inherited);
+			    source);
 	}
 }
 
@@ -162,11 +200,11 @@ print_public(const struct terminal *out, const json_t *number)
 		return;
 	print_heading(out, "public");
 	if (carrier != NULL)
-		print_value(out, "ocn", rest_text(carrier, "ocn"), false);
-	print_values(out, values, json_object_get(number, "inherited"));
+		print_value(out, "ocn", rest_text(carrier, "ocn"), NULL);
+	print_values(out, values, number);
 	for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
 		if (json_is_true(json_object_get(locks, kinds[i])))
-			print_value(out, "lock", kinds[i], false);
+			print_value(out, "lock", kinds[i], NULL);
 	}
 }
 
@@ -196,14 +234,13 @@ static bool
 is_unknown(const json_t *number)
 {
 	static const char *const members[] = { "carrier", "aging_until",
-		"reserved", "block", "pool", "published", "delegated",
-		"redirected" };
+		"reserved", "block", "pool", "published", "delegated" };
 
 	for (size_t i = 0; i < sizeof members / sizeof members[0]; i++) {
 		if (json_object_get(number, members[i]) != NULL)
 			return false;
 	}
-	return true;
+	return !json_is_true(json_object_get(number, "stored"));
 }
 
 static int

@@ -138,6 +138,21 @@ table_print(const char *spec, const json_t *rows)
 		print_row(&out, columns, n, json_array_get(rows, i));
 }
 
+bool
+table_rows_equal(const char *spec, const json_t *a, const json_t *b)
+{
+	struct column columns[COLUMNS_MAX];
+	const size_t n = measure(columns, spec, NULL);
+
+	for (size_t i = 0; i < n; i++) {
+		const json_t *left = find_member(a, columns[i].member);
+		const json_t *right = find_member(b, columns[i].member);
+		if (left != right && !json_equal(left, right))
+			return false;
+	}
+	return true;
+}
+
 int
 table_list(const struct tool *tool, const char *path, json_t *query,
     const char *columns)

@@ -18,6 +18,9 @@
  */
 void table_print(const char *columns, const json_t *rows);
 
+/* Whether two rows have the same values in these columns. */
+bool table_rows_equal(const char *columns, const json_t *a, const json_t *b);
+
 /* Fetch a list, and print it as a table or, with --json, as {"items": [...]}.
  * @param query consumed; may be NULL. @return the exit code. */
 int table_list(const struct tool *tool, const char *path, json_t *query,

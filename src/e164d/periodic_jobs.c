@@ -147,7 +147,7 @@ on_row(void *arg, const struct utilization_row *row)
 	struct pool_watch *watch = arg;
 	struct request *request = &watch->submission->request;
 	struct arena *arena = &watch->submission->arena;
-	uint64_t n_available = row->stats[STAT_AVAILABLE];
+	uint64_t n_available = row->counts[NUMBER_AVAILABLE];
 	uint8_t space[DIGITS_MAX];
 	struct node mark;
 
@@ -155,7 +155,7 @@ on_row(void *arg, const struct utilization_row *row)
 	    n_available == UTILIZATION_UNKNOWN ||
 	    request->n_changes == MARKS_MAX)
 		return OK;
-	uint64_t percent = n_available * 100 / row->stats[STAT_SIZE];
+	const unsigned percent = row->available_percent;
 	const struct owner owner = low_pool_owner(row->prefix);
 	enum status status = service_get(watch->service, owner_blob(&owner),
 	    arena, &mark);

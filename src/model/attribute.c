@@ -69,7 +69,6 @@ static const unsigned allowed_at[] = {
 	[NAME_OCN] = AT_OCN,
 	[NAME_POOL] = AT_POOL,
 	[NAME_WHOIS_NUMBER] = AT_WHOIS,
-	[NAME_WHOIS_BLOCK] = AT_WHOIS,
 	[NAME_OTHER] = 0,
 };
 

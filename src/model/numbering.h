@@ -82,6 +82,16 @@ numbering_has_prefix(const struct numbering *block, unsigned n)
 	return block->digits.max != 0 && block->digits.min <= n;
 }
 
+/* Whether an assignment is ported.
+ * @param around the carrier of the innermost block that has it, or empty.
+ * @param has_other_origin it has no origin, or one that is not its holder. */
+static inline bool
+numbering_is_ported(struct blob holder, struct blob around,
+    bool has_other_origin)
+{
+	return around.len > 0 ? !blob_equal(holder, around) : has_other_origin;
+}
+
 /* Count the numbers that begin with a prefix of n digits. Where lengths vary,
  * those of the least length count, because longer ones may be extensions. */
 uint64_t numbering_size(struct digits_range digits, unsigned n);

@@ -132,14 +132,9 @@ classify_whois(struct name_class *class, struct blob rest)
 	struct tn tn = consume_digits(&rest);
 
 	class->scope = SCOPE_WHOIS;
-	if (tn_count(tn) == 0)
+	if (tn_count(tn) == 0 || rest.len > 0)
 		return;
-	if (rest.len == 0)
-		class->kind = NAME_WHOIS_NUMBER;
-	else if (consume_label(&rest, label_wildcard) && rest.len == 0)
-		class->kind = NAME_WHOIS_BLOCK;
-	else
-		return;
+	class->kind = NAME_WHOIS_NUMBER;
 	class->tn = tn;
 }
 
@@ -321,8 +316,7 @@ owner_describe(char out[NAME_TEXT_MAX], struct blob owner,
     const struct dname *apex)
 {
 	const struct name_class class = name_classify(owner);
-	const bool is_block = class.kind == NAME_BLOCK ||
-	    class.kind == NAME_WHOIS_BLOCK;
+	const bool is_block = class.kind == NAME_BLOCK;
 
 	if (!is_block && class.kind != NAME_NUMBER &&
 	    class.kind != NAME_WHOIS_NUMBER)

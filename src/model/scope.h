@@ -42,7 +42,6 @@ enum name_kind {
 	NAME_OCN,          /* <ocn>._ocn */
 	NAME_POOL,         /* <prefix>._pool: tn is the prefix */
 	NAME_WHOIS_NUMBER, /* N.w */
-	NAME_WHOIS_BLOCK,  /* *.P.w */
 	NAME_HAS,          /* _has.N */
 	NAME_PIN,          /* _pin.N */
 	NAME_CODE,         /* _code.N, _code.*.P */

@@ -74,7 +74,7 @@ subject_at(struct blob name)
 
 	if (class.kind == NAME_NUMBER || class.kind == NAME_WHOIS_NUMBER)
 		return (struct subject){ .tn = class.tn };
-	if (class.kind == NAME_BLOCK || class.kind == NAME_WHOIS_BLOCK)
+	if (class.kind == NAME_BLOCK)
 		return (struct subject){ .tn = class.tn, .is_block = true };
 	return (struct subject){ 0 };
 }

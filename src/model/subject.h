@@ -29,6 +29,16 @@ MUST_CHECK enum status subject_parse(struct subject *out, const char *text,
  * @return out. */
 char *subject_format(char *out, struct subject subject);
 
+/* Compare in dialling order, a number before the block with its digits.
+ * @return -1, 0 or 1. */
+static inline int
+subject_compare(struct subject a, struct subject b)
+{
+	const int order = tn_compare(a.tn, b.tn);
+
+	return order != 0 ? order : a.is_block - b.is_block;
+}
+
 /* The subject of the name of a number or block. */
 struct subject subject_of(struct blob owner);
 

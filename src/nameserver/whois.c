@@ -1,7 +1,6 @@
 /*
- * Looks up whois data and writes the answer. The holder is the number's own
- * ocn=, else that of the innermost explicit enclosing block that has one. While
- * a number or block is aging, it is the last holder.
+ * Looks up whois data and writes the answer. The data belong to the carrier that
+ * DNS names for the number, or to the last holder while the number is aging.
  */
 #include "nameserver/whois.h"
 
@@ -24,6 +23,25 @@ enum {
 
 /* --- look-up */
 
+enum status
+whois_last_holder(char holder[OCN_TEXT], struct arena *arena,
+    const struct whois_source *source, struct blob owner, struct blob until)
+{
+	struct node node = { 0 };
+	struct owner aging;
+	struct blob ocn;
+
+	if (!date_is_valid(until))
+		return OK;
+	aging_owner(&aging, owner, until);
+	enum status status = source->get(source->arg, owner_blob(&aging), arena,
+	    &node);
+	if (status == OK && attribute_in(node.rrsets, ATTRIBUTE_OCN, &ocn) &&
+	    ocn_is_valid(ocn))
+		ocn_copy(holder, ocn);
+	return status;
+}
+
 /*
  * Get the ocn= at a public name, or the last one if the name is aging. An
  * inherited ocn= counts: it identifies the holder of extensions.
@@ -37,47 +55,34 @@ holder_at(char holder[OCN_TEXT], bool *is_final, struct arena *arena,
 	struct blob value;
 
 	enum status status = source->get(source->arg, owner, arena, &node);
-	struct blob records = node.rrsets;
-	if (status == OK &&
-	    attribute_in(records, ATTRIBUTE_AGING_UNTIL, &value) &&
-	    date_is_valid(value)) {
-		struct owner aging;
-		*is_final = true;
-		aging_owner(&aging, owner, value);
-		node = (struct node){ 0 };
-		status = source->get(source->arg, owner_blob(&aging), arena,
-		    &node);
-		records = node.rrsets;
-	} else if (attribute_in(records, ATTRIBUTE_RESERVED, &value)) {
-		*is_final = true;
-	} else if (!attribute_in(records, ATTRIBUTE_OCN, &value)) {
-		records = node.inherited;
-	}
-	if (status != OK || !attribute_in(records, ATTRIBUTE_OCN, &value) ||
-	    !ocn_is_valid(value))
+	if (status != OK)
 		return status;
 	*is_final = true;
-	ocn_copy(holder, value);
+	if (attribute_in(node.rrsets, ATTRIBUTE_AGING_UNTIL, &value))
+		return whois_last_holder(holder, arena, source, owner, value);
+	if (attribute_in(node.rrsets, ATTRIBUTE_RESERVED, &value))
+		return OK;
+	*is_final = attribute_in(node.rrsets, ATTRIBUTE_OCN, &value) ||
+	    attribute_in(node.inherited, ATTRIBUTE_OCN, &value);
+	if (*is_final && ocn_is_valid(value))
+		ocn_copy(holder, value);
 	return OK;
 }
 
-/* Try the number or block itself, then the enclosing blocks. */
+/* Try the number itself, then the enclosing blocks. */
 static enum status
 find_holder(char holder[OCN_TEXT], struct arena *arena,
     const struct whois_source *source, struct blob owner)
 {
-	struct name_class class_ = name_classify(owner);
 	struct blob public = { owner.data + whois_subtree.len,
 		owner.len - whois_subtree.len };
 	struct owner block;
 	bool is_final = false;
 
-	if (class_.kind != NAME_WHOIS_NUMBER && class_.kind != NAME_WHOIS_BLOCK)
+	if (name_classify(owner).kind != NAME_WHOIS_NUMBER)
 		return OK;
 	enum status status = holder_at(holder, &is_final, arena, source,
 	    public);
-	if (class_.kind == NAME_WHOIS_BLOCK)
-	public = owner_parent(public); /* its prefix */
 	/* at most 15 times: one digit less each */
 	while (status == OK && !is_final && public.len > 2) {
 		public = owner_parent(public);
@@ -90,44 +95,10 @@ find_holder(char holder[OCN_TEXT], struct arena *arena,
 	return status;
 }
 
-/* Find the innermost enclosing block that has whois data. It answers for the
- * number if both have the same holder. */
-static enum status
-find_block(struct whois *out, struct arena *arena,
-    const struct whois_source *source, struct blob owner)
-{
-	char holder[sizeof out->holder] = "";
-	struct node node = { 0 };
-	struct owner block;
-	enum status status = OK;
-
-	if (name_classify(owner).kind == NAME_WHOIS_BLOCK)
-		owner = owner_parent(owner); /* its prefix */
-	/* at most 15 times: one digit less each */
-	while (status == OK && node.rrsets.len == 0 &&
-	    owner.len > whois_subtree.len + 2) {
-		owner = owner_parent(owner);
-		owner_set(&block, owner);
-		status = owner_push(&block, "*", 1);
-		if (status == OK)
-			status = source->get(source->arg, owner_blob(&block),
-			    arena, &node);
-	}
-	if (status != OK || node.rrsets.len == 0)
-		return status;
-	status = find_holder(holder, arena, source, owner_blob(&block));
-	if (status != OK || strcmp(holder, out->holder) != 0)
-		return status; /* the number was ported */
-	out->exists = true;
-	out->rrsets = node.rrsets;
-	return OK;
-}
-
 static enum status
 find_once(struct whois *out, struct arena *arena,
     const struct whois_source *source, struct blob owner)
 {
-	enum name_kind kind = name_classify(owner).kind;
 	struct node node = { 0 };
 
 	memset(out, 0, sizeof *out);
@@ -138,13 +109,8 @@ find_once(struct whois *out, struct arena *arena,
 		return status;
 	out->rrsets = node.rrsets;
 	out->exists = node.rrsets.len > 0;
-	if (source->only_own)
+	if (out->exists || source->exists == NULL)
 		return OK;
-	if (!out->exists &&
-	    (kind == NAME_WHOIS_NUMBER || kind == NAME_WHOIS_BLOCK))
-		status = find_block(out, arena, source, owner);
-	if (status != OK || out->exists)
-		return status;
 	return source->exists(source->arg, owner, &out->exists);
 }
 
@@ -205,6 +171,8 @@ find_order(struct whois *out, struct arena *arena,
 	struct node node;
 
 	memset(out, 0, sizeof *out);
+	if (class.kind != NAME_WHOIS_NUMBER)
+		return OK;
 	enum status status = find_holder(out->holder, arena, source, owner);
 	if (status == OK)
 		status = source->get(source->arg, order_book_owner, arena,

@@ -26,31 +26,37 @@ struct whois_source {
 	/* Get a node of any scope, as service_get does. */
 	enum status (*get)(void *arg, struct blob owner, struct arena *arena,
 	    struct node *out);
-	/* Find out whether there are records at or below a whois name.
+	/* Find out whether there are records at or below a whois name. NULL if the
+	 * caller need not tell NODATA from NXDOMAIN.
 	 * @return OK, ERR_IO, ERR_CORRUPT. */
 	enum status (*exists)(void *arg, struct blob owner, bool *out);
-	/* Look only at the name itself. The data of an enclosing block and of
-	 * longer numbers belong to other people. */
-	bool only_own;
 };
 
 struct whois {
 	bool exists;           /* false: NXDOMAIN */
-	struct blob rrsets;    /* of the name or its block; empty: NODATA */
-	char holder[OCN_TEXT]; /* of the number or block; "": none */
+	struct blob rrsets;    /* empty: NODATA */
+	char holder[OCN_TEXT]; /* of the number; "": none */
 	char gainer[OCN_TEXT]; /* of an order, which it may read too */
 };
 
 /*
- * Look up whois data and their holder. A number without data of its own gets
- * those of the innermost enclosing block that has any, unless another OCN holds
- * the number. _port.N.w has the open port order of N. Query threads must not
+ * Look up whois data and their holder. _port.N.w has the open port order of N. Query threads must not
  * call it: it reads the store.
  * @param out in arena. @param owner of scope WHOIS.
  * @return OK; ERR_IO, ERR_CORRUPT; ERR_BUSY: the holder kept changing.
  */
 MUST_CHECK enum status whois_find(struct whois *out, struct arena *arena,
     const struct whois_source *source, struct blob owner);
+
+/*
+ * Find the carrier that released an aging number or block, in the store.
+ * @param holder out; unchanged if there is none.
+ * @param owner its public name. @param until its aging-until=.
+ * @return OK; ERR_IO, ERR_CORRUPT.
+ */
+MUST_CHECK enum status whois_last_holder(char holder[OCN_TEXT],
+    struct arena *arena, const struct whois_source *source, struct blob owner,
+    struct blob until);
 
 /* Whether a key may read the data: the authority's, and those of the holder.
  * @param key NULL: the query is not signed. */

@@ -96,7 +96,6 @@ src_libservice_a_SOURCES = \
 	src/replica/service/systemd.h \
 	src/replica/service/update.def \
 	src/replica/service/utilization.c \
-	src/replica/service/utilization.def \
 	src/replica/service/utilization.h \
 	src/replica/service/xfr.def
 

@@ -18,8 +18,8 @@ note_border(struct lineage *lineage, struct write_set_name *outermost,
 	    lineage->moment);
 
 	if (numbering.kind == NUMBERING_ASSIGNMENT)
-		lineage->is_ported = around.len > 0 ||
-		    !blob_equal(numbering.origin, lineage->ocn);
+		lineage->is_ported = numbering_is_ported(lineage->ocn, around,
+		    !blob_equal(numbering.origin, lineage->ocn));
 	else
 		lineage->is_pooled = around.len > 0;
 }

@@ -36,46 +36,66 @@ number_reader_make(struct arena *arena, const struct view *view)
 	return reader;
 }
 
-/* Find the assignment and the allocation, and the block's routing number. */
+/* Note the fact at a name. Inner names come first, and count.
+ * @param is_around false: it is the subject itself. */
+static void
+note_fact(struct number_state *out, struct blob *origin,
+    struct write_set_name *name, bool is_around)
+{
+	const struct numbering numbering = is_around ?
+	    numbering_of(name, BEFORE) :
+	    out->stored;
+	const struct subject block = { write_set_class(name)->tn, true };
+	struct blob ocn = { .len = 0 };
+
+	if (numbering.kind == NUMBERING_NONE ||
+	    numbering.kind == NUMBERING_EXTENSION)
+		return;
+	(void)attribute_before(name, ATTRIBUTE_OCN, &ocn);
+	if (numbering.kind != NUMBERING_ASSIGNMENT && is_around &&
+	    !out->block.is_block) {
+		out->block = block;
+		out->block_holder = ocn;
+	}
+	if (out->allocation.is_block)
+		return;
+	if (numbering.kind == NUMBERING_ALLOCATION) {
+		out->allocation = block;
+		out->allocated_to = ocn;
+	} else if (numbering.kind == NUMBERING_ASSIGNMENT && ocn.len > 0 &&
+	    tn_count(out->assignment) == 0) {
+		out->assignment = block.tn;
+		*origin = numbering.origin;
+	}
+}
+
+/* Find the assignment, the allocation, the block and the outer routing number. */
 static enum status
 find_facts(struct number_state *out, struct write_set *write_set,
     struct write_set_name *name)
 {
-	struct write_set_name *block = NULL; /* the innermost one */
 	struct blob origin = { .len = 0 };
+	struct write_set_name *parent;
 	struct lineage lineage;
-	enum status status = OK;
 
-	while (name != NULL && status == OK) {
-		const struct numbering numbering = numbering_of(name, BEFORE);
-		struct blob ocn = { .len = 0 };
-		(void)attribute_before(name, ATTRIBUTE_OCN, &ocn);
-		if (numbering.kind == NUMBERING_ASSIGNMENT && ocn.len > 0 &&
-		    tn_count(out->assignment) == 0) {
-			out->assignment = name->class.tn;
-			origin = numbering.origin;
-		}
-		if (block == NULL && name->class.kind == NAME_BLOCK &&
-		    name->before.rrsets.len > 0 &&
-		    numbering.kind != NUMBERING_EXTENSION)
-			block = name;
-		if (numbering.kind == NUMBERING_ALLOCATION) {
-			out->allocation = (struct subject){ name->class.tn,
-				true };
-			out->allocated_to = ocn;
+	note_fact(out, &origin, name, false);
+	enum status status = holder_find_parent(&parent, write_set, name,
+	    BEFORE);
+	for (name = parent; name != NULL && status == OK;) {
+		note_fact(out, &origin, name, true);
+		if (out->allocation.is_block && out->block.is_block)
 			break;
-		}
 		status = holder_find_parent(&name, write_set, name, BEFORE);
 	}
 	if (out->allocated_to.len == 0 && origin.len > 0) {
 		out->allocation = (struct subject){ out->assignment, false };
 		out->allocated_to = origin;
 	}
-	if (status != OK || block == NULL)
+	if (status != OK || parent == NULL)
 		return status;
-	status = lineage_find(&lineage, write_set, block, BEFORE);
+	status = lineage_find(&lineage, write_set, parent, BEFORE);
 	if (status == OK)
-		out->block_lrn = lineage_lrn(&lineage);
+		out->outer_lrn = lineage_lrn(&lineage);
 	return status;
 }
 
@@ -94,6 +114,13 @@ find_routes(struct number_state *out, struct write_set *write_set,
 	if (!out->has_own_lrn)
 		out->lrn = lineage_lrn(&lineage);
 	out->has_route = out->lrn.len > 0 || lineage_has_route(&lineage);
+	if (out->has_route && lineage.carrier != NULL) {
+		out->is_default_route = lineage_source(&lineage,
+					    CATEGORY_CALL_ROUTE) ==
+		    lineage.carrier;
+		out->is_default_lrn = !out->has_own_lrn &&
+		    lineage_source(&lineage, CATEGORY_LRN) == lineage.carrier;
+	}
 	return OK;
 }
 

@@ -36,13 +36,18 @@ struct number_state {
 	/* That allocation, or the reserved or aging block in its place. It is a
 	 * number if a carrier took that by itself. */
 	struct subject allocation;
+	struct subject
+	    block; /* the innermost allocation or sub-block around it */
+	struct blob block_holder;
 	struct tn assignment; /* itself, or the number whose extension it is */
 	bool is_ported;       /* assigned, and not allocated to its holder */
 	struct blob lrn;      /* the routing number that DNS serves */
 	bool has_own_lrn;
-	bool has_route; /* DNS serves a call route or a routing number */
-	/* The routing number that its block gives to unassigned numbers. */
-	struct blob block_lrn;
+	bool has_route;        /* DNS serves a call route or a routing number */
+	bool is_default_route; /* its call route is its carrier's default */
+	bool is_default_lrn;   /* and so is its routing number */
+	/* The routing number of its block, or of the number that it extends. */
+	struct blob outer_lrn;
 	struct digits_range digits; /* by its allocation, or else its pool */
 	struct tn pool;             /* the innermost one, if that is open */
 	struct blob aging_until;    /* a date */
@@ -50,6 +55,14 @@ struct number_state {
 	struct blob records;        /* stored at this very name */
 	struct numbering stored;    /* what they stand for */
 };
+
+/* Whether a carrier holds the number or block. */
+static inline bool
+number_is_held(const struct number_state *state)
+{
+	return state->status == NUMBER_ALLOCATED ||
+	    state->status == NUMBER_ASSIGNED;
+}
 
 /* Caches the blocks, pools and carriers of a view that does not change. */
 struct number_reader;

@@ -177,6 +177,25 @@ check_digits(struct validation *validation, size_t at)
 	    digits);
 }
 
+/* Only numbers have subscriber data. */
+static enum status
+check_whois(struct validation *validation, size_t at)
+{
+	const struct blob owner = validation->request->changes[at].owner;
+	const struct blob public = { owner.data + whois_subtree.len,
+		owner.len - whois_subtree.len };
+
+	if (name_classify(owner).kind == NAME_WHOIS_NUMBER)
+		return OK;
+	if (name_classify(public).kind == NAME_BLOCK)
+		return validation_refuse_name(validation, at,
+		    ERROR_CODE_RESERVED_NAME, public,
+		    "a block has no subscriber: set subscriber data at its "
+		    "numbers, or at a range FIRST..LAST");
+	return validation_refuse_name(validation, at, ERROR_CODE_RESERVED_NAME,
+	    owner, "only numbers have subscriber data");
+}
+
 static enum status
 check_name(struct validation *validation, size_t at)
 {
@@ -193,11 +212,7 @@ check_name(struct validation *validation, size_t at)
 		    "no PIN or key belongs at such a name: check the number or "
 		    "OCN in it");
 	case SCOPE_WHOIS:
-		if (name_classify(owner).kind == NAME_WHOIS_NUMBER)
-			return OK;
-		return validation_refuse_name(validation, at,
-		    ERROR_CODE_RESERVED_NAME, owner,
-		    "only numbers have subscriber data: name each, or a range");
+		return check_whois(validation, at);
 	case SCOPE_PRIVATE:
 		if (validation_is_internal(validation))
 			return OK;

@@ -372,6 +372,8 @@ numbers_next(struct numbers_walk *walk, struct image_number *out)
 				.has_other_origin =
 				    (template->flags & TEMPLATE_OTHER_ORIGIN) !=
 				    0,
+				.is_extension = (template->flags &
+						    TEMPLATE_IS_EXTENSION) != 0,
 				.holder = data_holder(walk->base, ref) };
 			return NUMBERS_FOUND;
 		}

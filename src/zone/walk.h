@@ -85,6 +85,7 @@ struct image_number {
 	bool is_block;
 	/* an assignment whose origin, if it has one, is not its carrier */
 	bool has_other_origin;
+	bool is_extension;
 	const char *holder; /* NULL: no ocn= */
 };
 

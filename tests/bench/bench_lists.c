@@ -170,9 +170,9 @@ add_up(void *arg, const struct utilization_row *row)
 {
 	uint64_t *sums = arg;
 
-	for (size_t i = 0; row->kind == UTILIZATION_CARRIER && i < STAT_COUNT;
-	     i++)
-		sums[i] += row->stats[i];
+	for (size_t i = 0;
+	     row->kind == UTILIZATION_CARRIER && i < UTILIZATION_STATUSES; i++)
+		sums[i] += row->counts[i];
 	return OK;
 }
 
@@ -186,7 +186,7 @@ never_over(void *arg)
 static void
 report(const struct image_version *version)
 {
-	uint64_t sums[STAT_COUNT] = { 0 };
+	uint64_t sums[UTILIZATION_STATUSES] = { 0 };
 	struct service service = { .engine = NULL };
 	const struct utilization_sink sink = { sums, add_up, never_over };
 	const struct utilization_query order = { .since_ms = 0 };
@@ -195,7 +195,7 @@ report(const struct image_version *version)
 	ensure(utilization_report(&service, version, &order, &sink, &reason) ==
 	    OK);
 	printf("report: %.0f ms for %llu numbers (goal: 2000 ms)\n",
-	    cpu_ms() - start_ms, (unsigned long long)sums[STAT_IN_USE]);
+	    cpu_ms() - start_ms, (unsigned long long)sums[NUMBER_ASSIGNED]);
 }
 
 int

@@ -66,7 +66,7 @@ class Lists(Registry):
     def setUpClass(cls):
         super().setUpClass()
         first = cls.api["1510"]
-        # in a block, with nothing public of its own
+        # subscriber data alone assign a number
         first.ok("PATCH", "/v1/numbers/12015550003",
                  {"subscriber": {"assignee": "Zoë Müller"}})
         for who, number in ("1510", "+12015920008"), ("5678", "+12015920009"):
@@ -90,6 +90,15 @@ class Lists(Registry):
                 ("1510", "q=bob", ""),
                 ("1510", "q=1510", ""),
                 ("5678", "q=920002", "5920002"),
+                # an unassigned number is found as its innermost block
+                ("1510", "q=%2B12015550777", "555*"),
+                (None, "q=(201)555-0977", "55509*"),
+                ("1510", "q=12015550977", ""),
+                ("1510", "q=12015550001", "5550001"),
+                ("1510", "q=120155507777", ""),
+                (None, "status=allocated", "555* 55509*"),
+                ("1510", "status=assigned", "5550001 5550003 5550901 5920001"),
+                (None, "only=ported", "5550002 5550901"),
                 ("1510", "status=aging", "5920008"),
                 (None, "status=aging", "5920008 5920009")):
             for limit in 1, 2, 100:
@@ -118,7 +127,8 @@ class Lists(Registry):
         self.assertEqual(public.body, {
             "number": "+12015550002", "formatted": "+1 201 555 0002", "status": "assigned",
             "carrier": {"ocn": "5678", "name": "5678"},
-            "ported": True, "stored": True,
+            "ported": True, "stored": True, "kind": "assignment", "digits": "11",
+            "allocation": public.body["block"], "from_carrier": [],
             "block": {"number": "+1201555*",
                       "carrier": {"ocn": "1510", "name": "1510"}},
             "pool": "+1201", "properties": {"cnam": "ANVIL"}, "inherited": [],
@@ -146,7 +156,7 @@ class Lists(Registry):
 
     def test_port_codes(self):
         for who, number in ("1510", "+12015550001"), (None, "+12015920001"), \
-                ("5678", "+120155509*"):
+                ("5678", "+12015550002"):
             self.api[who].ok("POST", "/v1/port-codes",
                              {"numbers": [number], "for": "1510" if who == "5678"
                               else "5678"})
@@ -209,6 +219,60 @@ class Lists(Registry):
         self.assertEqual(shown["subscriber"], {"coordinates": [40.5, -74.25]})
 
 
+class Shapes(Registry):
+    def test_show_names_the_source_of_each_value(self):
+        self.by(None, "carrier set 5678 port-route=sip:{number}@second.test port-lrn=D01")
+        self.by("5678", "set 1201555095* lrn=D02")
+        shown = self.by("5678", "show 12015550955")
+        for line in ("status allocated", "in sub-block +1201555095*, 5678",
+                     "in block +120155509*, 5678", "digits 11", "lrn=D02  (from its block)",
+                     "route=sip:{number}@second.test  (from its carrier)"):
+            self.assertIn(line + "\n", shown)
+        self.assertIn("lrn=D01  (from its carrier)", self.by("5678", "show 12015550002"))
+        self.assertIn("allocated, a sub-block", self.by("5678", "show 1201555095*"))
+
+    def test_an_extension_belongs_to_its_number(self):
+        self.by(None, "pool open 4930 --digits 8-11")
+        self.by("1510", "allocate 49301234 assignee=Clinic")
+        self.by("1510", "set 4930123411 cnam=WARD")
+        self.assertIn("extension of +49301234\n", self.by("1510", "show 4930123422"))
+        self.assertIn("Clinic", self.by("1510", "list --search 4930123422"))
+        row, = self.api[None].get("/v1/reports/utilization?by=pool&prefix=49")["items"]
+        self.assertEqual((row["assigned"], row["available"]), (1, 9999))
+
+    def test_a_block_has_no_subscriber(self):
+        self.assertNotIn("subscriber", self.api["1510"].get("/v1/numbers/1201555*"))
+        for key in (update_bed.authority(self.registrar),
+                    update_bed.Key.of_file(f"{self.registrar.directory}/1510.key")):
+            update = update_bed.message(key)
+            update.add("*.5.5.5.1.0.2.1.w", 300, "TXT", "assignee=Jo")
+            answer = update_bed.send(self.registrar.address, update)
+            self.assertEqual(answer.rcode, "REFUSED")
+            self.assertIn(b"a block has no subscriber", answer.data)
+
+    def test_a_block_is_available_only_if_it_can_be_allocated(self):
+        for block, status, code in (("+12015920*", "unallocated", 409),
+                                    ("+12015921*", "available", 201)):
+            carrier = self.api["5678"]
+            self.assertEqual(carrier.get(f"/v1/numbers/{block}")["status"], status)
+            self.assertEqual(carrier.call("POST", "/v1/numbers?dry_run=true",
+                                          {"numbers": [block]}).status, code)
+
+    def test_a_list_joins_equal_neighbours(self):
+        self.by("1510", "allocate 12016000095..12016000124 12016000126 assignee=Firm")
+        self.by("1510", "set 12016000110 cnam=DESK")
+        self.assertEqual([line.split()[0] for line in self.by("1510", "list 12016").splitlines()],
+                         ["NUMBER", "+12016000095..+12016000109", "+12016000110",
+                          "+12016000111..+12016000124", "+12016000126"])
+        self.assertIn("Firm", self.by("1510", "list --search 12016000105"))
+
+    def test_a_closed_pool_is_not_available(self):
+        self.by(None, "pool open 1404555 --digits 11")
+        self.by(None, "pool close 14045559")
+        row, = self.api[None].get("/v1/reports/utilization?by=pool&prefix=14")["items"]
+        self.assertEqual((row["size"], row["available"]), (9000, 9000))
+
+
 class Reports(Registry):
     @classmethod
     def setUpClass(cls):
@@ -228,21 +292,21 @@ class Reports(Registry):
 
     def test_utilization(self):
         everything = [
-            "pool,+1201,,10000000,10001,1001,0,9988998,,5,4",
-            "block,+1201555*,1510,10000,103,0,0,9897,,4,3",
-            "block,+120155509*,5678,100,1,0,0,99,,1,1",
-            "pool,+1201592,,10000,1,1001,0,8998,,1,1",
-            "block,+12015929*,,1000,0,1000,0,0,,0,0",
-            "carrier,,1510,9901,9900,1,0,0,,3,2",
-            "carrier,,5678,102,102,0,0,0,,3,2"]
+            "pool,+1201,,10000000,5,9996,1001,0,9988998,4,0,",
+            "block,+1201555*,1510,10000,4,9996,0,0,0,3,0,",
+            "block,+120155509*,5678,100,1,99,0,0,0,1,1,",
+            "pool,+1201592,,10000,1,0,1001,0,8998,1,0,",
+            "block,+12015929*,,1000,0,0,1000,0,0,0,0,",
+            "carrier,,1510,9901,3,9897,1,0,0,2,0,",
+            "carrier,,5678,102,3,99,0,0,0,2,2,"]
         self.assertEqual(self.report(), everything)
         self.assertEqual(self.report("--ocn 5678"), everything[2::4])
         self.assertEqual(self.report(who="5678"), everything[2::4])
         self.assertEqual(self.report("--by pool", "reader"), everything[0:4:3])
         self.assertEqual([re.sub(r"\d+-\d+-\d+", "now", row)
                           for row in self.report("120155500")], [
-            "range,+120155500,,100,100,0,0,0,now,3,2",
-            "carrier,,1510,1,1,0,0,0,,1,0", "carrier,,5678,2,2,0,0,0,,2,2"])
+            "range,+120155500,,100,3,97,0,0,0,2,3,now",
+            "carrier,,1510,98,1,97,0,0,0,0,1,", "carrier,,5678,2,2,0,0,0,0,2,100,"])
         self.assertEqual(len(self.pages(None, "/v1/reports/utilization?limit=2")),
                          len(everything))
         # the pool takes the length of its country

@@ -1,19 +1,42 @@
 """The port list and its deltas, and a second registry that follows them."""
 
+import collections
+import csv
 import random
 import unittest
 
 import api
 import bed
+import update_bed
 
 HEADER = "action,number,ocn,lrn"
+WIDE_HEADER = HEADER + ",digits,reserved"
 PLAN = ("set,1201555*,AAAA,+12015550000", "set,1201556*,BBBB,",
         "set,12015570000,CCCC,")
 
 
-def load(registrar, *rows):
+def load(registrar, *rows, header=HEADER):
     registrar.ctl("import", "-", "--format", "csv", "--take-over",
-                  input="\n".join((HEADER, *rows, "")))
+                  input="\n".join((header, *rows, "")))
+
+
+def served(registrar, number):
+    """The attributes that DNS serves."""
+    return dict(text.split('"')[1].split("=") for text in update_bed.records(
+        registrar.address, ".".join(reversed(number)), "TXT"))
+
+
+def longest_match(rows, number):
+    """The holder and routing number that a switch finds, by doc/api.md."""
+    matches = [((0, False), (None, None))]
+    for _, name, ocn, lrn, digits, _ in csv.reader(rows):
+        prefix = name.rstrip("*")
+        is_block = name != prefix
+        lengths = [int(one) for one in digits.split("-")] if digits else [len(name), 15]
+        if number.startswith(prefix) and lengths[0] <= len(number) <= lengths[-1]:
+            rank = 0 if not is_block else -1 if digits else 1
+            matches.append(((len(prefix), rank), (ocn or None, lrn.strip("-") or None)))
+    return max(matches)[1]
 
 
 class PortList(unittest.TestCase):
@@ -35,7 +58,7 @@ class PortList(unittest.TestCase):
         self.assertEqual(got.status, 200, got.body)
         self.slot = got.headers["E164-Slot"]
         header, *rows = got.body.splitlines()
-        self.assertEqual(header, HEADER)
+        self.assertEqual(header, WIDE_HEADER if "allocations" in query else HEADER)
         return rows
 
     def delta(self, *changes):
@@ -46,7 +69,7 @@ class PortList(unittest.TestCase):
     def test_a_delta_has_only_what_differs(self):
         self.assertEqual(self.rows(), [])
         for row in ("set,12015550123,BBBB,D2701", "set,12015550123,BBBB,-",
-                    "set,12015570000,AAAA,-",  # from its donor
+                    "set,12015570000,AAAA,-",  # in no block
                     "set,12015550124,AAAA,D09"):  # to another switch
             self.assertEqual(self.delta(row), [row])
         self.registrar.ctl("set", "12015550123", "cnam=BOB")
@@ -54,22 +77,43 @@ class PortList(unittest.TestCase):
                                     "set,12015550125,AAAA,"), [])
         self.registrar.ctl("release", "12015550123", "--force")
         self.assertEqual(self.delta("set,12015570000,CCCC,",
-                                    "set,12015550124,AAAA,+12015550000"),
+                                    "set,12015550124,AAAA,-"),
                          ["delete,12015550123,BBBB,",
                           "delete,12015550124,AAAA,",
                           "delete,12015570000,AAAA,"])
         self.assertEqual(self.rows(), [])
 
     def test_a_block_decides_about_the_names_inside(self):
-        load(self.registrar, "set,12015550123,BBBB,", "set,12015550200,CCCC,",
+        load(self.registrar, "set,12015550123,BBBB,", "set,12015550200,AAAA,",
              "set,12015560000,CCCC,")
         self.rows()
-        query = f"prefix=120155502&since={self.slot}"
-        self.assertEqual(self.delta("set,12015550*,BBBB,D01"),
-                         ["set,12015550*,BBBB,D01", "delete,12015550123,BBBB,"])
-        self.assertEqual(self.rows(query), ["set,12015550*,BBBB,D01"])
-        self.assertEqual(self.rows("prefix=120155502"),
-                         ["set,12015550*,BBBB,D01", "set,12015550200,CCCC,-"])
+        query = f"allocations=true&prefix=120155502&since={self.slot}"
+        self.assertEqual(self.delta("set,12015550*,BBBB,"),
+                         ["delete,12015550123,BBBB,",
+                          "set,12015550200,AAAA,+12015550000"])
+        inside = ["set,12015550*,BBBB,-,11,", "set,12015550200,AAAA,+12015550000,,"]
+        self.assertEqual(self.rows(query), inside)
+        self.assertEqual(self.rows("allocations=true&prefix=120155502"),
+                         ["set,1201555*,AAAA,+12015550000,11,", *inside])
+
+    def test_numbers_outlive_their_block(self):
+        load(self.registrar, "set,12015560001,AAAA,D01", "set,12015560002,BBBB,")
+        before = self.rows()
+        left_behind = ["set,12015560002,BBBB,-"]
+        self.assertEqual(self.delta("delete,1201556*,BBBB,"), left_behind)
+        self.assertEqual(self.rows(), before + left_behind)
+
+    def test_no_delta_spans_a_new_default_routing_number(self):
+        load(self.registrar, "set,12015550123,BBBB,")
+        self.rows()
+        self.registrar.ctl("carrier", "set", "BBBB", "port-route=sip:{number}@b.test")
+        self.assertEqual(self.delta(), [])
+        self.registrar.ctl("carrier", "set", "BBBB", "port-lrn=D02")
+        refused = self.registrar.ctl("ported", "--since", self.slot, expect=1)
+        self.assertEqual(refused.stdout, "")
+        self.assertIn("download the full list", refused.stderr)
+        self.assertEqual(self.rows(), ["set,12015550123,BBBB,D02"])
+        self.assertEqual(self.delta(), [])
 
     def test_a_number_that_leaves_the_list_does_not_age(self):
         load(self.registrar, "set,12015550124,AAAA,D09")
@@ -94,43 +138,87 @@ class PortList(unittest.TestCase):
                                    full.stderr.split()[-1])
         self.assertEqual(delta.stdout, f"{HEADER}\nset,12015550124,CCCC,-\n")
 
-    def test_a_switch_and_a_second_registry_follow(self):
-        """After random ports, the deltas add up to the full list, and give a
-        second registry the same holders and routing numbers."""
-        donors = {"1201556*": "BBBB", "12015570000": "CCCC"}
-        names = ["12015550*", "120155501*", "12015550123", "12015550200",
-                 "12015551000", "12015560*", "12015560000", *donors]
+    # +4930 has numbers of 8 to 10 digits.
+    BLOCKS = ("1201555*", "12015550*", "120155501*", "1201556*", "12015550200*",
+              "49301*", "49301234*")
+    NUMBERS = ("12015550123", "12015550200", "12015551000", "12015560000",
+               "12015570000", "49301234", "493012345", "4930123456")
+    PROBES = (*NUMBERS, "12015550199", "12015550999", "12015559999", "12015569999",
+              "49301999", "493012349", "4930123459")
 
-        def answers(registrar):
-            client = api.Client(registrar)
-            found = {name: client.get("/v1/numbers/" +
-                                      name.rstrip("*").ljust(11, "9"))
-                     for name in names}
-            return {name: (one.get("carrier", {}).get("ocn"),
-                           one.get("properties", {}).get("lrn"))
-                    for name, one in found.items()}
-
+    def story(self, *more_changes):
+        """Make random changes. After each few, yield a switch's table, the
+        delta that it has applied, and the story so far."""
         rng = random.Random(31)
-        second = self.registry()
-        switch = {}
-        for turn in range(400 if bed.Options.is_long else 25):
-            changes = []
-            for name in rng.choices(names, k=rng.randint(1, 5)):
-                ocn = rng.choice(("AAAA", "BBBB", "CCCC"))
-                # the routing number of a block at home is part of the plan
-                lrn = "-" if donors.get(name) == ocn else \
-                    rng.choice(("-", "D01", "+12015550000"))
-                changes.append(f"set,{name},{ocn},{lrn}")
-                load(self.registrar, changes[-1])
-            rows = self.delta() if turn else self.rows()
-            story = f"turn {turn}: {[*switch.values()]}, {changes}, {rows}"
-            for row in rows:
+        key = update_bed.authority(self.registrar)
+        self.registrar.ctl("pool", "open", "1201", "--digits", "11", "--aging", "0")
+        self.registrar.ctl("pool", "open", "4930", "--digits", "8-10", "--aging", "0")
+        self.registrar.ctl("carrier", "set", "BBBB", "port-lrn=D0B")
+        changes = ("ocn=AAAA", "ocn=BBBB", "ocn=CCCC", "ocn=AAAA lrn=D01", "lrn=D02",
+                   "cnam=BOB", "status=released", "status=returned reserved=test",
+                   *more_changes)
+        table, done, since = {}, [], ""
+        turns = 400 if bed.Options.is_long else 40
+        for _ in range(turns):
+            for name in rng.choices(self.BLOCKS + self.NUMBERS, k=rng.randint(1, 5)):
+                texts = rng.choice(changes).split()
+                holder = self.carrier.get(f"/v1/numbers/{name}").get("carrier")
+                if not holder and not texts[0].startswith(("ocn", "status")):
+                    continue
+                if name == "12015550200*" and texts[0].startswith("ocn"):
+                    texts.append("digits=11")
+                owner = ".".join(reversed(name))
+                update = update_bed.message(key, bed.ZONE)
+                update.present("_force." + owner, "TXT", "1")
+                for text in texts:
+                    update.add(owner, 300, "TXT", text)
+                if update_bed.send(self.registrar.address, update).rcode == "NOERROR":
+                    done.append(" ".join((name, *texts)))
+            delta = self.rows("allocations=true" + since)
+            since = f"&since={self.slot}"
+            for row in delta:
                 action, name, _ = row.split(",", 2)
+                self.assertNotEqual(table.get(name), row)
                 if action == "set":
-                    switch[name] = row
+                    table[name] = row
                 else:
-                    del switch[name]
-            self.assertCountEqual(switch.values(), self.rows(), story)
+                    del table[name]
+            yield table.values(), delta, f"{done[-8:]}, {delta}, {sorted(table.values())}"
+        self.assertGreater(len(done), turns)
+
+    def test_every_reader_agrees_with_dns(self):
+        """The deltas add up to the full list. Its longest match, the look-up
+        and RDAP say what DNS says, and the report counts what is listed."""
+        operator = api.operator(self.registrar)
+        for table, _, story in self.story("route=own"):
+            self.assertCountEqual(table, self.rows("allocations=true"), story)
+            for number in self.PROBES:
+                dns = served(self.registrar, number)
+                found = self.carrier.get(f"/v1/numbers/{number}")
+                expected = dns.get("ocn"), dns.get("lrn")
+                self.assertEqual(longest_match(table, number), expected, (number, story))
+                self.assertEqual((found.get("carrier", {}).get("ocn"),
+                                  found.get("properties", {}).get("lrn")), expected, (number, story))
+                rdap = self.carrier.call("GET", "/rdap/domain/" + found["domain"]).body
+                self.assertEqual(rdap.get("entities", [{}])[0].get("handle"), dns.get("ocn"))
+            listed, counted = collections.Counter(), collections.Counter()
+            for item in operator.get("/v1/numbers?status=assigned")["items"]:
+                listed[item["carrier"]["ocn"], item["ported"]] += item["kind"] == "assignment"
+            for row in operator.get("/v1/reports/utilization?by=carrier")["items"]:
+                counted[row["ocn"], True] = row["ported"]
+                counted[row["ocn"], False] = row["assigned"] - row["ported"]
+            self.assertEqual(+counted, +listed, story)
+
+    def test_a_second_registry_follows(self):
+        """The deltas give it the same holders and routing numbers."""
+        second = self.registry()
+        for turn, (table, delta, story) in enumerate(self.story()):
             for _ in range(1 + turn % 2):  # a repeat does no harm
-                load(second, *rows)
-            self.assertEqual(answers(second), answers(self.registrar), story)
+                try:
+                    load(second, *delta, header=WIDE_HEADER)
+                except bed.Failure as failure:
+                    self.fail(f"{failure}\n{story}")
+            for number in self.PROBES:
+                dns = served(second, number)
+                self.assertEqual((dns.get("ocn"), dns.get("lrn")),
+                                 longest_match(table, number), (number, story))

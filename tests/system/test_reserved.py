@@ -1,4 +1,4 @@
-"""Reservations, donors and since=, as the API, e164ctl and DNS show them."""
+"""Reservations, origins and since=, as the API, e164ctl and DNS show them."""
 
 import unittest
 
@@ -60,37 +60,37 @@ class Plan(unittest.TestCase):
             "/v1/numbers?status=reserved")["items"]], ["drama", "emergency", "emergency"])
         self.assertEqual(len(self.carrier.get("/v1/numbers")["items"]), 1)
         self.ctl("allocate", "12049110001", "12049120000", "--ocn", "5678")
-        self.assertEqual([self.pool()[one] for one in ("reserved", "assigned", "available", "ported")],
-                         [10000, 10001, 9979999, 0])
+        self.assertEqual([self.pool()[one] for one in ("reserved", "assigned", "allocated", "available", "ported")],
+                         [10000, 2, 9999, 9979999, 0])
         self.ctl("reserve", "1204911*", "12045550100", "--cancel")
         self.assertEqual(self.number("12049110000")["status"], "available")
-        self.assertEqual(self.number("12045550100?at=2999-01-01")["status"], "assigned")
+        self.assertEqual(self.number("12045550100?at=2999-01-01")["status"], "allocated")
         self.ctl("undo", "12045550100")
         self.assertEqual(self.number("12045550100")["status"], "reserved")
 
-    def test_donor_and_since(self):
-        """The past follows since=, and a release gives the number to its donor."""
+    def test_origin_and_since(self):
+        """The past follows since=, and a release returns the number to its pool."""
         name = "12043000000"
         self.force(name, "ocn=1510", "since=2010-05-01")
         self.force(name, "ocn=5678", "since=2020-05-01")
         found = self.number(name)
-        self.assertEqual((found["ported"], found["donor"], found["properties"]),
+        self.assertEqual((found["ported"], found["allocation"]["carrier"], found["properties"]),
                          (True, {"ocn": "1510"}, {}))
         self.assertEqual(self.pool()["ported"], 1)
         self.carrier.ok("POST", "/v1/numbers/release", {"numbers": ["+" + name]})
         self.assertIn("last_released", self.number(name))
         for day, holders in (("2010-04-30", []), ("2020-04-30", ["1510"]),
-                             ("2020-05-01", ["5678"]), ("2999-01-01", ["1510"])):
+                             ("2020-05-01", ["5678"]), ("2999-01-01", [])):
             self.assertEqual([one["ocn"] for one in self.number(f"{name}?at={day}")["holders"]],
                              holders, day)
         self.assertIn("2020-05-01", self.ctl("history", name).stdout)
         self.api.get("/v1/events")
 
     def test_zone_file(self):
-        """A zone file carries donors and reservations to another registry."""
-        self.force("1204555*", "ocn=5678", "donor=1510")
-        self.force("12045550001", "cnam=NO-DONOR")
-        self.force("12045550002", "ocn=5678", "donor=1510")
+        """A zone file carries origins and reservations to another registry."""
+        self.force("1204555*", "ocn=5678")
+        self.force("12045550001", "cnam=BOB")
+        self.force("12046660002", "ocn=5678", "origin=1510")
         self.force("120455501*", "reserved=drama")
         self.force("12045550101", "ocn=5678")
         self.force("12045550200", "reserved=test")
@@ -98,4 +98,4 @@ class Plan(unittest.TestCase):
         other.ctl("import", "-", "--format", "zone",
                   input=self.ctl("export", "--format", "zone").stdout)
         self.assertEqual(api.operator(other).get("/v1/numbers"), self.api.get("/v1/numbers"))
-        self.assertNotIn("donor", self.number("12045550001"))
+        self.assertTrue(self.number("12046660002")["ported"])

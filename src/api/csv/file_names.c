@@ -52,9 +52,7 @@ key_of_owner(struct blob owner)
 
 	if (class.kind == NAME_NUMBER || class.kind == NAME_WHOIS_NUMBER)
 		return key_of(class.tn, 0);
-	return class.kind == NAME_BLOCK || class.kind == NAME_WHOIS_BLOCK ?
-	    key_of(class.tn, NIBBLE_BLOCK) :
-	    0;
+	return class.kind == NAME_BLOCK ? key_of(class.tn, NIBBLE_BLOCK) : 0;
 }
 
 uint64_t

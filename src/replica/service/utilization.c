@@ -6,8 +6,8 @@
  * aging numbers, and the events supply the growth.
  *
  * Numbers differ in length, and a short one occupies the space of many long
- * ones. So "space" is measured in numbers of 15 digits, and converted at the
- * end.
+ * ones. So "space" is measured in numbers of 15 digits, and converted when
+ * the walk leaves a range whose length is known.
  */
 #include "replica/service/utilization.h"
 
@@ -15,7 +15,7 @@
 #include "base/xalloc.h"
 #include "dns/rdata.h"
 #include "model/aging.h"
-#include "rules/holder.h"
+#include "nameserver/image_states.h"
 #include "zone/walk.h"
 
 #include <stdlib.h>
@@ -29,32 +29,30 @@ enum {
 /* A pool, a block, or the prefix of the report. */
 struct range {
 	struct utilization_row row;
-	unsigned digits; /* of the longest numbers that its pool allows, or 0 */
-	bool is_open;    /* it is an open pool, or lies in one */
+	unsigned digits; /* the least length of its numbers, or 0 */
 	bool is_shown;
-	/* the innermost block that it is, or lies in: */
-	bool has_block;
-	bool is_aging;
-	bool is_reserved;
+	bool has_block; /* it is a block, or lies in one */
+	/* of its numbers that have no records: */
+	enum number_status status;
 	char holder[OCN_TEXT];
 	/* while the walk is inside it: */
-	size_t at;          /* its index among the shown rows */
-	unsigned longest;   /* digits of the longest number so far */
-	struct tn last;     /* the last number that occupied space */
-	bool is_extension;  /* it extends a number that has its space */
-	uint64_t occupied;  /* space of numbers and blocks in it */
-	uint64_t in_blocks; /* space without records in blocks with a holder */
-	uint64_t aging_space;    /* the same in aging blocks */
-	uint64_t reserved_space; /* and in reserved ones */
+	size_t at;            /* its index among the shown rows */
+	unsigned longest;     /* digits of the longest number so far */
+	struct tn last;       /* the last number that occupied space */
+	bool is_covered;      /* it lies below a number that has its space */
+	uint64_t occupied;    /* space of the numbers and ranges in it */
+	uint64_t available;   /* space of available numbers */
+	uint64_t unallocated; /* and of unallocated ones */
+	uint64_t uncounted[UTILIZATION_STATUSES]; /* space of unknown length */
 };
 
 struct utilization {
 	const struct image_version *version;
 	const struct utilization_query *query;
 	const struct utilization_sink *sink;
-	struct arena arena;   /* for carriers */
-	struct arena scratch; /* for the records of one name */
-	struct range *pools;  /* in dialling order */
+	struct arena arena; /* for carriers */
+	struct image_states states;
+	struct range *pools; /* in dialling order */
 	size_t n_pools;
 	size_t next_pool; /* the first one that the walk has not reached */
 	struct range stack[DEPTH_MAX];
@@ -88,9 +86,18 @@ space_of(unsigned digits)
 	return space;
 }
 
-/* The statistics of a carrier. @param ocn "": nobody. */
-static uint64_t *
-carrier_stats(struct utilization *utilization, const char *ocn)
+static void
+add_count(uint64_t *sum, uint64_t n)
+{
+	if (n == UTILIZATION_UNKNOWN)
+		*sum = n;
+	else if (*sum != UTILIZATION_UNKNOWN)
+		*sum += n;
+}
+
+/* The row of a carrier. @param ocn "": nobody. */
+static struct utilization_row *
+carrier_row(struct utilization *utilization, const char *ocn)
 {
 	const size_t n = utilization->n_carriers;
 	const size_t item_len = sizeof(struct utilization_row *);
@@ -98,12 +105,12 @@ carrier_stats(struct utilization *utilization, const char *ocn)
 	size_t at = 0;
 
 	if (ocn[0] == '\0')
-		return utilization->nobody.stats;
+		return &utilization->nobody;
 	for (size_t high = n; at < high;) {
 		const size_t middle = at + (high - at) / 2;
 		const int order = strcmp(rows[middle]->ocn, ocn);
 		if (order == 0)
-			return rows[middle]->stats;
+			return rows[middle];
 		if (order < 0)
 			at = middle + 1;
 		else
@@ -115,19 +122,7 @@ carrier_stats(struct utilization *utilization, const char *ocn)
 	rows[at] = arena_alloc(&utilization->arena, sizeof **rows);
 	rows[at]->kind = UTILIZATION_CARRIER;
 	ocn_copy(rows[at]->ocn, blob_of_text(ocn));
-	return rows[at]->stats;
-}
-
-/* The explicit records of a name. They are valid until the next call. */
-static struct blob
-records_of(struct utilization *utilization, struct owner owner)
-{
-	struct node node;
-
-	arena_reset(&utilization->scratch);
-	image_get(utilization->version, owner_blob(&owner),
-	    &utilization->scratch, &node);
-	return node.rrsets;
+	return rows[at];
 }
 
 /* --- ranges */
@@ -142,15 +137,24 @@ compare_ranges(const void *left, const void *right)
 	return order != 0 ? order : (int)a->kind - (int)b->kind;
 }
 
-static struct range *
+static void
 add_pool(struct utilization *utilization, enum utilization_kind kind,
     struct tn prefix)
 {
+	const struct number_state state = image_states_find(&utilization
+								 ->states,
+	    (struct subject){ prefix, true });
+	const bool is_open = tn_count(state.pool) > 0;
+
 	utilization->pools = grow(utilization->pools, utilization->n_pools,
 	    sizeof *utilization->pools);
-	struct range *pool = &utilization->pools[utilization->n_pools++];
-	*pool = (struct range){ .row = { .kind = kind, .prefix = prefix } };
-	return pool;
+	utilization->pools[utilization->n_pools++] = (struct range){
+		.row = { .kind = kind, .prefix = prefix },
+		.digits = state.digits.min,
+		.status = is_open ? NUMBER_AVAILABLE : NUMBER_UNALLOCATED,
+		.is_shown = tn_compare(state.pool, prefix) == 0 &&
+		    tn_is_prefix(utilization->query->prefix, prefix),
+	};
 }
 
 /* List all pools, and the prefix of the report as if it were one. */
@@ -163,23 +167,11 @@ find_pools(struct utilization *utilization)
 	while (image_next_below(utilization->version, pool_subtree,
 	    owner_blob(&at), &at)) {
 		const struct name_class class = name_classify(owner_blob(&at));
-		if (class.kind != NAME_POOL)
-			continue;
-		struct range *pool = add_pool(utilization, UTILIZATION_POOL,
-		    class.tn);
-		const struct blob records = records_of(utilization, at);
-		struct digits_range digits;
-		struct blob value;
-		if (attribute_in(records, ATTRIBUTE_DIGITS, &value) &&
-		    pool_digits_read(&digits, value))
-			pool->digits = digits.max;
-		pool->is_open = attribute_in(records, ATTRIBUTE_POOL, &value) &&
-		    pool_is_open(value);
-		pool->is_shown = pool->is_open &&
-		    tn_is_prefix(prefix, class.tn);
+		if (class.kind == NAME_POOL)
+			add_pool(utilization, UTILIZATION_POOL, class.tn);
 	}
 	if (tn_count(prefix) > 0)
-		(void)add_pool(utilization, UTILIZATION_RANGE, prefix);
+		add_pool(utilization, UTILIZATION_RANGE, prefix);
 	if (utilization->n_pools > 0)
 		qsort(utilization->pools, utilization->n_pools,
 		    sizeof *utilization->pools, compare_ranges);
@@ -199,19 +191,15 @@ enter_range(struct utilization *utilization, const struct range *new)
 
 	ensure(range < utilization->stack + DEPTH_MAX);
 	*range = *new;
-	range->is_extension = extends_last(parent, range->row.prefix);
-	range->is_open |= parent->is_open;
-	if (range->digits == 0)
-		range->digits = parent->digits;
-	if (!range->has_block) {
-		range->has_block = parent->has_block;
-		range->is_aging = parent->is_aging;
-		range->is_reserved = parent->is_reserved;
+	range->is_covered = extends_last(parent, range->row.prefix);
+	if (!range->has_block && parent->has_block) {
+		range->has_block = true;
+		range->status = parent->status;
 		memcpy(range->holder, parent->holder, OCN_TEXT);
 	}
 	if (range->row.kind == UTILIZATION_RANGE)
 		range->is_shown = !parent->is_shown &&
-		    (range->is_open || range->has_block);
+		    range->status != NUMBER_UNALLOCATED;
 	if (!range->is_shown)
 		return;
 	utilization->rows = grow(utilization->rows, utilization->n_rows,
@@ -221,71 +209,79 @@ enter_range(struct utilization *utilization, const struct range *new)
 		utilization->lengths |= 1u << tn_count(range->row.prefix);
 }
 
-/* Make the row of a range. @param blank its unoccupied space. */
 static void
-fill_row(struct utilization *utilization, const struct range *range,
-    uint64_t blank)
+sum_size(struct utilization_row *row)
 {
+	for (size_t i = 0; i < UTILIZATION_STATUSES; i++) {
+		if (i != NUMBER_INVALID && i != NUMBER_UNALLOCATED)
+			add_count(&row->size, row->counts[i]);
+	}
+}
+
+/* Count the numbers of a range that have no records. */
+static void
+count_blank(struct utilization *utilization, struct range *range)
+{
+	const unsigned len = tn_count(range->row.prefix);
 	const unsigned digits = range->digits != 0 ? range->digits :
 						     range->longest;
-	const unsigned len = tn_count(range->row.prefix);
-	const uint64_t unit = space_of(digits);
-	struct utilization_row *row = &utilization->rows[range->at];
-	uint64_t *of_holder = carrier_stats(utilization, range->row.ocn);
+	const uint64_t unit = space_of(digits > len ? digits : len);
+	const uint64_t blank = space_of(len) - range->occupied;
+
+	range->uncounted[range->status] += blank;
+	if (range->status == NUMBER_AVAILABLE)
+		range->available += blank;
+	else if (range->status == NUMBER_UNALLOCATED)
+		range->unallocated += blank;
+	if (tn_is_prefix(utilization->query->prefix, range->row.prefix))
+		add_count(&carrier_row(utilization, range->holder)
+			       ->counts[NUMBER_ALLOCATED],
+		    digits == 0 ? UTILIZATION_UNKNOWN : blank / unit);
+	for (size_t i = 0; i < UTILIZATION_STATUSES && digits != 0; i++) {
+		range->row.counts[i] += range->uncounted[i] / unit;
+		range->uncounted[i] = 0;
+	}
+}
+
+static void
+fill_row(struct utilization_row *row, const struct range *range)
+{
+	const uint64_t space = space_of(tn_count(range->row.prefix)) -
+	    range->unallocated;
 
 	*row = range->row;
-	if (digits < len) {
-		row->stats[STAT_SIZE] = UTILIZATION_UNKNOWN;
-		row->stats[STAT_IN_BLOCKS] = UTILIZATION_UNKNOWN;
-		row->stats[STAT_AVAILABLE] = UTILIZATION_UNKNOWN;
-		of_holder[STAT_AVAILABLE] = UTILIZATION_UNKNOWN;
-		return;
+	for (size_t i = 0; i < UTILIZATION_STATUSES; i++) {
+		if (range->uncounted[i] > 0)
+			row->counts[i] = UTILIZATION_UNKNOWN;
 	}
-	row->stats[STAT_SIZE] = space_of(len) / unit;
-	row->stats[STAT_IN_BLOCKS] = range->in_blocks / unit;
-	row->stats[STAT_AGING] += range->aging_space / unit;
-	row->stats[STAT_RESERVED] += range->reserved_space / unit;
-	if (range->is_aging)
-		row->stats[STAT_AGING] += blank / unit;
-	else if (range->is_reserved)
-		row->stats[STAT_RESERVED] += blank / unit;
-	else if (range->has_block && row->kind != UTILIZATION_BLOCK)
-		row->stats[STAT_IN_BLOCKS] += blank / unit;
-	else
-		row->stats[STAT_AVAILABLE] = blank / unit;
-	if (of_holder[STAT_AVAILABLE] != UTILIZATION_UNKNOWN)
-		of_holder[STAT_AVAILABLE] += row->stats[STAT_AVAILABLE];
+	sum_size(row);
+	if (space > 0)
+		row->available_percent = (unsigned)(range->available * 100 /
+		    space);
 }
 
 static void
 leave_range(struct utilization *utilization)
 {
-	const struct range *range = utilization->subtree--;
+	struct range *range = utilization->subtree--;
 	struct range *parent = utilization->subtree;
-	const uint64_t blank = space_of(tn_count(range->row.prefix)) -
-	    range->occupied;
 
+	if (!range->is_covered)
+		count_blank(utilization, range);
 	if (range->is_shown)
-		fill_row(utilization, range, blank);
-	for (size_t i = 0; i < STAT_COUNT; i++)
-		parent->row.stats[i] += range->row.stats[i];
-	if (range->is_extension)
+		fill_row(&utilization->rows[range->at], range);
+	for (size_t i = 0; i < UTILIZATION_STATUSES; i++) {
+		parent->row.counts[i] += range->row.counts[i];
+		parent->uncounted[i] += range->uncounted[i];
+	}
+	parent->row.n_ported += range->row.n_ported;
+	if (range->is_covered)
 		return;
 	if (parent->longest < range->longest)
 		parent->longest = range->longest;
-	parent->occupied += range->occupied;
-	parent->in_blocks += range->in_blocks;
-	parent->aging_space += range->aging_space;
-	parent->reserved_space += range->reserved_space;
-	if (range->row.kind != UTILIZATION_BLOCK)
-		return;
-	parent->occupied += blank;
-	if (range->is_aging)
-		parent->aging_space += blank;
-	else if (range->is_reserved)
-		parent->reserved_space += blank;
-	else
-		parent->in_blocks += blank;
+	parent->occupied += space_of(tn_count(range->row.prefix));
+	parent->available += range->available;
+	parent->unallocated += range->unallocated;
 }
 
 /* Advance to a number: enter the pools up to it, and leave all ranges that do
@@ -311,73 +307,112 @@ go_to(struct utilization *utilization, struct tn tn)
 
 /* --- the image */
 
-/* Enter the block at a prefix, if it is held, aging or reserved. */
+/* Enter the block at a prefix, if it is an allocation. */
 static void
 count_block(struct utilization *utilization, struct tn tn)
 {
-	const struct blob records = records_of(utilization,
-	    numbers_owner(tn, true));
+	const struct number_state state = image_states_find(&utilization
+								 ->states,
+	    (struct subject){ tn, true });
 	struct range block = { .row = { .kind = UTILIZATION_BLOCK,
 				   .prefix = tn },
+		.digits = state.digits.min,
 		.is_shown = tn_is_prefix(utilization->query->prefix, tn),
-		.has_block = true };
-	struct blob value;
+		.has_block = true,
+		.status = state.status };
 
-	if (attribute_in(records, ATTRIBUTE_OCN, &value) && ocn_is_valid(value))
-		ocn_copy(block.holder, value);
-	else if (attribute_in(records, ATTRIBUTE_AGING_UNTIL, &value))
-		block.is_aging = true;
-	else if (attribute_in(records, ATTRIBUTE_RESERVED, &value))
-		block.is_reserved = true;
-	else
+	if (state.stored.kind != NUMBERING_ALLOCATION)
 		return;
+	if (ocn_is_valid(state.holder))
+		ocn_copy(block.holder, state.holder);
 	memcpy(block.row.ocn, block.holder, OCN_TEXT);
 	go_to(utilization, tn);
 	enter_range(utilization, &block);
 }
 
+/* Take the space of a number, or of a delegated prefix, from its range.
+ * @return that space. */
+static uint64_t
+occupy(struct range *range, struct tn tn)
+{
+	if (extends_last(range, tn))
+		return 0;
+	range->last = tn;
+	range->occupied += space_of(tn_count(tn));
+	return space_of(tn_count(tn));
+}
+
 static void
 count_number(struct utilization *utilization, const struct image_number *number)
 {
-	struct blob value;
+	enum number_status status = NUMBER_ASSIGNED;
 
+	if (number->is_extension)
+		return;
 	go_to(utilization, number->tn);
 	struct range *range = utilization->subtree;
-	if (!extends_last(range, number->tn)) {
-		range->last = number->tn;
-		range->occupied += space_of(tn_count(number->tn));
-		if (range->longest < tn_count(number->tn))
-			range->longest = tn_count(number->tn);
-	}
-	if (number->holder == NULL) {
-		const struct blob records = records_of(utilization,
-		    numbers_owner(number->tn, false));
-		const bool is_aging = attribute_in(records,
-		    ATTRIBUTE_AGING_UNTIL, &value);
-		if (is_aging || range->is_reserved ||
-		    attribute_in(records, ATTRIBUTE_RESERVED, &value)) {
-			range->row
-			    .stats[is_aging ? STAT_AGING : STAT_RESERVED]++;
+	if (number->holder != NULL) {
+		/* The walk has all the facts of an assignment. Looking each one up
+		 * would take many times as long. */
+		struct utilization_row *carrier = carrier_row(utilization,
+		    number->holder);
+		const bool is_ported =
+		    numbering_is_ported(blob_of_text(number->holder),
+			blob_of_text(range->holder), number->has_other_origin);
+		carrier->counts[status]++;
+		carrier->n_ported += is_ported;
+		range->row.n_ported += is_ported;
+	} else {
+		const struct number_state state =
+		    image_states_find(&utilization->states,
+			(struct subject){ .tn = number->tn });
+		status = state.status;
+		if (state.stored.kind == NUMBERING_NONE) {
+			if (range->status == NUMBER_AVAILABLE &&
+			    (status == NUMBER_UNALLOCATED ||
+				image_is_delegated(utilization->version,
+				    number->tn)))
+				range->unallocated += occupy(range, number->tn);
 			return;
 		}
 	}
-	const char *holder = number->holder != NULL ? number->holder :
-						      range->holder;
-	uint64_t *of_holder = carrier_stats(utilization, holder);
-	range->row.stats[STAT_IN_USE]++;
-	of_holder[STAT_IN_USE]++;
-	if (range->has_block && !range->is_reserved ?
-		strcmp(holder, range->holder) != 0 :
-		number->has_other_origin) {
-		range->row.stats[STAT_FOREIGN]++;
-		of_holder[STAT_FOREIGN]++;
+	range->row.counts[status]++;
+	if (occupy(range, number->tn) > 0 &&
+	    range->longest < tn_count(number->tn))
+		range->longest = tn_count(number->tn);
+}
+
+/* The walk finds N before N*, but that block may have N. So a number waits
+ * until the next name is known. @param waiting in, out; no digits: none. */
+static void
+count_name(struct utilization *utilization, struct image_number *waiting,
+    const struct image_number *next)
+{
+	bool is_around = false;
+
+	if (next->is_block && tn_compare(next->tn, waiting->tn) == 0) {
+		const struct number_state block =
+		    image_states_find(&utilization->states,
+			(struct subject){ next->tn, true });
+		is_around = numbering_has_prefix(&block.stored,
+		    tn_count(next->tn));
 	}
+	if (is_around)
+		count_block(utilization, next->tn);
+	if (tn_count(waiting->tn) > 0)
+		count_number(utilization, waiting);
+	waiting->tn = (struct tn){ 0 };
+	if (!next->is_block)
+		*waiting = *next;
+	else if (!is_around)
+		count_block(utilization, next->tn);
 }
 
 static enum status
 count_image(struct utilization *utilization)
 {
 	const struct selection all = { .prefix = utilization->query->prefix };
+	struct image_number waiting = { .is_block = false };
 	struct image_number number;
 	struct numbers_walk walk;
 	enum numbers_result result;
@@ -389,13 +424,13 @@ count_image(struct utilization *utilization)
 		count_block(utilization, tn_prefix(all.prefix, n));
 	numbers_begin(&walk, utilization->version, &all);
 	while ((result = numbers_next(&walk, &number)) != NUMBERS_END) {
-		if (result == NUMBERS_FOUND && number.is_block)
-			count_block(utilization, number.tn);
-		else if (result == NUMBERS_FOUND)
-			count_number(utilization, &number);
+		if (result == NUMBERS_FOUND)
+			count_name(utilization, &waiting, &number);
 		else if (utilization->sink->is_over(utilization->sink->arg))
 			return ERR_CLOSED;
 	}
+	if (tn_count(waiting.tn) > 0)
+		count_number(utilization, &waiting);
 	go_to(utilization, (struct tn){ 0 });
 	return OK;
 }
@@ -436,7 +471,8 @@ count_aging(void *arg, struct blob owner, const struct node *node)
 	const struct name_class class = name_classify(owner_blob(&subject));
 	if (class.kind == NAME_NUMBER &&
 	    tn_is_prefix(utilization->query->prefix, class.tn))
-		carrier_stats(utilization, ocn_copy(text, ocn))[STAT_AGING]++;
+		carrier_row(utilization, ocn_copy(text, ocn))
+		    ->counts[NUMBER_AGING]++;
 	return OK;
 }
 
@@ -454,7 +490,7 @@ count_growth(struct utilization *utilization, const struct history_event *event,
 		for (size_t i = first_row(utilization, prefix);
 		     i < utilization->n_rows; i++) {
 			struct utilization_row *row = &utilization->rows[i];
-			const uint64_t size = row->stats[STAT_SIZE];
+			const uint64_t size = row->size;
 			if (tn_compare(row->prefix, prefix) != 0)
 				break;
 			if (size != UTILIZATION_UNKNOWN)
@@ -494,14 +530,8 @@ count_events(void *arg, const struct history_entry *entry)
 static enum status
 put_row(const struct utilization *utilization, struct utilization_row *row)
 {
-	uint64_t *stats = row->stats;
-
 	if (row->kind == UTILIZATION_CARRIER)
-		stats[STAT_SIZE] = stats[STAT_AVAILABLE] ==
-			UTILIZATION_UNKNOWN ?
-		    UTILIZATION_UNKNOWN :
-		    stats[STAT_IN_USE] + stats[STAT_AGING] +
-			stats[STAT_AVAILABLE];
+		sum_size(row);
 	return utilization->sink->put(utilization->sink->arg, row);
 }
 
@@ -516,7 +546,7 @@ utilization_report(struct service *service, const struct image_version *version,
 
 	utilization.subtree = utilization.stack;
 	arena_init(&utilization.arena);
-	arena_init(&utilization.scratch);
+	image_states_init(&utilization.states, version);
 	enum status status = count_image(&utilization);
 	if (status == OK && !query->is_for_pools)
 		status = service_walk(service, aging_subtree, count_aging,
@@ -532,7 +562,7 @@ utilization_report(struct service *service, const struct image_version *version,
 	     i < utilization.n_carriers && !query->is_for_pools && status == OK;
 	     i++)
 		status = put_row(&utilization, utilization.carriers[i]);
-	arena_fini(&utilization.scratch);
+	image_states_fini(&utilization.states);
 	arena_fini(&utilization.arena);
 	free(utilization.carriers);
 	free(utilization.rows);

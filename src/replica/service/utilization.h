@@ -6,6 +6,7 @@
 #define REPLICA_SERVICE_UTILIZATION_H
 
 #include "replica/service/service.h"
+#include "rules/number_state.h"
 
 enum utilization_kind {
 	UTILIZATION_POOL,
@@ -14,12 +15,7 @@ enum utilization_kind {
 	UTILIZATION_CARRIER,
 };
 
-enum utilization_stat {
-#define STAT(id, name) STAT_##id,
-#include "replica/service/utilization.def"
-#undef STAT
-	STAT_COUNT
-};
+enum { UTILIZATION_STATUSES = NUMBER_ASSIGNED + 1 };
 
 /* The value of a statistic that cannot be computed, because the length of the
  * numbers is unknown. */
@@ -29,7 +25,12 @@ struct utilization_row {
 	enum utilization_kind kind;
 	struct tn prefix;
 	char ocn[OCN_TEXT]; /* the carrier, or the holder of the block; or "" */
-	uint64_t stats[STAT_COUNT];
+	uint64_t counts[UTILIZATION_STATUSES]; /* by enum number_status */
+	uint64_t size; /* their sum, without invalid and unallocated numbers */
+	uint64_t n_ported;
+	/* Of a pool. A short number weighs as much as the long ones that it
+	 * excludes. */
+	unsigned available_percent;
 	/* of a pool: numbers that carriers allocated, less those they
 	 * released */
 	int64_t growth;

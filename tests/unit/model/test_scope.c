@@ -56,7 +56,7 @@ static const struct scope_case cases[] = {
 	/* whois: the cut is public, all below it is not */
 	{ "w", SCOPE_PUBLIC, NAME_OTHER, "" },
 	{ "3.2.1.w", SCOPE_WHOIS, NAME_WHOIS_NUMBER, "123" },
-	{ "*.2.1.W", SCOPE_WHOIS, NAME_WHOIS_BLOCK, "12" },
+	{ "*.2.1.W", SCOPE_WHOIS, NAME_OTHER, "" },
 	{ DIGITS_15 ".w", SCOPE_WHOIS, NAME_WHOIS_NUMBER, "123456789012345" },
 	{ "6." DIGITS_15 ".w", SCOPE_WHOIS, NAME_OTHER, "" },
 	{ "*.w", SCOPE_WHOIS, NAME_OTHER, "" },

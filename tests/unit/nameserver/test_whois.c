@@ -27,7 +27,6 @@ static const struct line lines[] = {
 	{ "_registry _aging 2027-02-18 194", "ocn=4000", false },
 	{ "w 1 5 5", "zip=07605", false },
 	{ "w 1 9 4", "zip=4", false },
-	{ "w 1 9 *", "zip=1", false },
 	{ "w 1 9 7 7 7", "zip=2", false },
 };
 
@@ -122,22 +121,14 @@ whois_find__exact__records_and_holder(void **state)
 	assert_string_equal(whois.holder, "1510");
 }
 
-/* A number without data gets that of its block, whatever its neighbours
- * have. */
+/* A name without data exists only if there are data below it. */
 static void
-whois_find__no_own_data__those_of_the_block(void **state)
+whois_find__no_data__nothing(void **state)
 {
 	(void)state;
 	struct whois whois = find("w 1 9 1 2 3");
-	assert_true(whois.exists);
-	assert_true(has_text(&whois, "zip=1"));
+	assert_false(whois.exists);
 	assert_string_equal(whois.holder, "2000");
-	whois = find("w 1 9 7 1"); /* 1.9.7 has a name below */
-	assert_true(has_text(&whois, "zip=1"));
-	whois = find("w 1 9 7 7"); /* and so does this */
-	assert_true(has_text(&whois, "zip=1"));
-	whois = find("w 1 9 7 *");
-	assert_true(has_text(&whois, "zip=1"));
 	whois = find("w 1 5"); /* in no block, but there is a name below */
 	assert_true(whois.exists);
 	assert_int_equal(whois.rrsets.len, 0);
@@ -148,8 +139,8 @@ whois_find__no_own_data__those_of_the_block(void **state)
 	assert_false(whois.exists);
 }
 
-/* The data of a block is not given to another OCN that ported a number out of
- * it or holds a smaller block in it. */
+/* A block's carrier does not hold what is ported out of it, nor another
+ * carrier's block in it. */
 static void
 whois_find__anothers_number_in_block__nothing(void **state)
 {
@@ -199,9 +190,8 @@ whois_find__holder__innermost_block(void **state)
 {
 	(void)state;
 	assert_string_equal(find("w 1 9 7 7 7").holder, "2000");
-	assert_string_equal(find("w 1 9 7 *").holder, "2000");
 	assert_string_equal(find("w 1 9 8 1").holder, "9999");
-	assert_string_equal(find("w 1 9 *").holder, "2000");
+	assert_string_equal(find("w 1 9 *").holder, "");
 	assert_string_equal(find("w 1 5").holder, "");
 	assert_string_equal(find("w 1 5 5 5").holder, "");
 	assert_string_equal(find("w x").holder, "");
@@ -260,7 +250,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(whois_find__exact__records_and_holder),
-		cmocka_unit_test(whois_find__no_own_data__those_of_the_block),
+		cmocka_unit_test(whois_find__no_data__nothing),
 		cmocka_unit_test(whois_find__anothers_number_in_block__nothing),
 		cmocka_unit_test(whois_find__aging__last_holder),
 		cmocka_unit_test(whois_find__changes_hands__one_moment),

@@ -1,0 +1,34 @@
+/* A number_reader grows with each look-up, so this replaces it regularly. */
+#include "nameserver/image_states.h"
+
+#include "base/check.h"
+
+enum { READER_LOOKUPS = 256 };
+
+void
+image_states_init(struct image_states *out, const struct image_version *version)
+{
+	*out = (struct image_states){ .n_lookups = 0 };
+	image_view_init(&out->image, version);
+	arena_init(&out->arena);
+}
+
+void
+image_states_fini(struct image_states *states)
+{
+	arena_fini(&states->arena);
+}
+
+struct number_state
+image_states_find(struct image_states *states, struct subject subject)
+{
+	struct number_state state;
+
+	if (states->n_lookups++ % READER_LOOKUPS == 0) {
+		arena_reset(&states->arena);
+		states->reader = number_reader_make(&states->arena,
+		    &states->image.view);
+	}
+	ensure(number_state_find(&state, states->reader, subject) == OK);
+	return state;
+}
