@@ -28,6 +28,7 @@ nav:
       - Deploy three registrars: deploy.md
       - Proxy and single sign-on: https.md
       - Migrate existing data: migration.md
+      - Mergers and returned blocks: carrier-changes.md
       - Add secondaries: secondaries.md
       - Sign the zone (DNSSEC): dnssec.md
       - Monitor: monitoring.md

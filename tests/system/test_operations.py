@@ -18,7 +18,7 @@ import bed
 
 SERVICES = ("https", "sip", "monitoring", "troubleshooting", "dnssec",
             "secondaries", "backup")
-PAGES = ("deploy", "operations", "migration", *SERVICES)
+PAGES = ("deploy", "operations", "migration", "carrier-changes", *SERVICES)
 BLOCK = re.compile(r"^```sh\n(?:# On (.*?)\n)?(.*?)^```", re.S | re.M)
 MACHINE = """set -eu
 umask 022
@@ -43,8 +43,9 @@ set -x
 """
 
 
-def script(pages):
-    """The blocks of the pages, moved to this machine."""
+def script(pages, dns):
+    """The blocks of the pages, moved to this machine and to five ports, of
+    which `dns` is the first."""
     text = MACHINE
     for page in pages:
         blocks = BLOCK.findall(
@@ -54,7 +55,6 @@ def script(pages):
             for n in re.findall(r"\d", machines or "r1"):
                 text += (f"export NAME=r{n} ADDRESS=192.0.2.{n} "
                          f"ROOT=$PWD/r{n}\n{block}")
-    dns = bed.free_ports(5)
     for old, new in (
             (r"e164ctl (?!--server)", r"\g<0>--config /etc/e164d/e164d.yaml "),
             (r"systemd-tmpfiles .*", "mkdir -m 700 /var/lib/e164d"),
@@ -69,42 +69,47 @@ def script(pages):
     return text
 
 
-class Guides(unittest.TestCase):
-    def follow(self, *pages):
-        """One shell runs all blocks; one that fails ends it. Its lines."""
-        directory = bed.scratch()
-        with open(f"{directory}/said", "w+") as said:
-            shell = subprocess.Popen(
-                ["sh", "-c", script(("deploy", *pages))], cwd=directory,
-                stdout=said, stderr=said, stdin=subprocess.DEVNULL,
-                start_new_session=True, env={
-                    **os.environ, "no_proxy": "*",
-                    "PATH": f"{bed.Options.builddir}:{bed.Options.top}/contrib:"
-                            f"{os.environ['PATH']}"})
-            try:
-                code = shell.wait(2 * bed.PATIENCE)
-            finally:
-                with contextlib.suppress(ProcessLookupError):
-                    os.killpg(shell.pid, signal.SIGKILL)  # what it left running
-            said.seek(0)
-            text = said.read()
-        self.assertEqual(code, 0, text[-4000:])
-        files = pathlib.Path(directory)
-        for secret in (*files.glob("*key*"), *files.glob("*.invitation")):
-            self.assertEqual(secret.stat().st_mode & 0o077, 0, secret)
-        self.assertEqual((files / "r1.crt").stat().st_mode & 0o077, 0o044)
-        return text.splitlines()
+def follow(test, *pages, namespace=None):
+    """Run all blocks in one shell, and return its lines. A command that fails
+    ends it. The cluster runs until the test ends; in a namespace, on port 53."""
+    def kill():
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(shell.pid, signal.SIGKILL)
 
+    files = pathlib.Path(bed.scratch())
+    enter, dns = (namespace.enter, 53) if namespace else ([], bed.free_ports(5))
+    with open(files / "said", "w") as said:
+        shell = subprocess.Popen(
+            [*enter, "sh", "-c", 'cd "$0"\n' + script(("deploy", *pages), dns), files],
+            stdout=said, stderr=said, stdin=subprocess.DEVNULL,
+            start_new_session=True, env={
+                **os.environ, "no_proxy": "*",
+                "PATH": f"{bed.Options.builddir}:{bed.Options.top}/contrib:"
+                        f"{os.environ['PATH']}"})
+    test.addCleanup(kill)
+    code = shell.wait(2 * bed.PATIENCE)
+    text = (files / "said").read_text()
+    test.assertEqual(code, 0, text[-4000:])
+    for secret in (*files.glob("*key*"), *files.glob("*.invitation")):
+        test.assertEqual(secret.stat().st_mode & 0o077, 0, secret)
+    test.assertEqual((files / "r1.crt").stat().st_mode & 0o077, 0o044)
+    return text.splitlines()
+
+
+class Guides(unittest.TestCase):
     @bed.slow
     def test_operations(self):
-        self.follow("operations")
+        follow(self, "operations")
 
     @bed.slow
     def test_services_and_restore(self):
-        self.follow(*SERVICES)
+        follow(self, *SERVICES)
+
+    def test_carrier_changes(self):
+        follow(self, "carrier-changes")
 
     def test_migration(self):
-        lines = self.follow("migration")
+        lines = follow(self, "migration")
         self.assertIn("The databases differ.", lines)
         self.assertEqual(lines[-3:-1], ["action,number,ocn,lrn",
                                         "set,12045550125,5678,+12045560000"])

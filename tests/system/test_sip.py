@@ -1,5 +1,5 @@
 """contrib/sip: calls through Kamailio follow the registry. SIPp plays the
-caller and two carriers, in the network namespace of test_enum.py."""
+caller, two carriers and a gateway, in the network namespace of test_enum.py."""
 
 import os
 import re
@@ -7,10 +7,12 @@ import unittest
 
 import bed
 import test_enum
+import test_operations
 
 SIP = os.path.join(bed.Options.top, "contrib", "sip")
 NUMBER = "+12015550123"
-CARRIERS = {"1510": "127.0.0.2", "5678": "127.0.0.3"}
+CARRIERS = {"1510": "127.0.0.15", "5678": "127.0.0.56"}  # as in doc/migration.md
+GATEWAY = "127.0.0.2"
 
 # A whole call. Unlike SIPp's own caller, it follows Record-Route.
 REQUEST = """<send{retrans}><![CDATA[
@@ -55,23 +57,30 @@ QUERY = (REQUEST.format(method="INVITE", uri="sip:[service]@[remote_ip]", cseq=1
 
 
 class Kamailio(unittest.TestCase):
-    config = None
-
-    def setUp(self):
+    def start_registrar(self):
         self.registrar = test_enum.Registrar(test_enum.Namespace)
-        self.addCleanup(self.registrar.namespace.close)
-        self.directory = self.registrar.directory
+        self.namespace, self.directory = self.registrar.namespace, self.registrar.directory
+        self.addCleanup(self.namespace.close)
         self.registrar.init("--ns", "ns1=127.0.0.1")
         self.addCleanup(self.registrar.start().stop)
         self.registrar.ctl("pool", "open", "1201")
-        self.serve("127.0.0.1", bed.tool("kamailio"), "-f",
-                   f"{SIP}/{self.config}", "-A", 'GATEWAY="127.0.0.2"',
-                   "-A", 'CALLERS="127.0.0.0/29"',
-                   "-DD", "-E", "-n", "1", "-T", "-m", "32", "-M", "4", "-w",
-                   self.directory, "-Y", self.directory)
-        for ocn, address in CARRIERS.items():
+        for ocn in CARRIERS:
             self.write(f"{ocn}.key", self.registrar.ctl(
                 "key", "add", ocn, "--role", "carrier", "--ocn", ocn).stdout)
+
+    def start_kamailio(self, config):
+        self.serve("127.0.0.1", bed.tool("kamailio"), "-f", f"{SIP}/{config}",
+                   "-A", f'GATEWAY="{GATEWAY}"', "-A", 'CALLERS="127.0.0.0/29"',
+                   "-DD", "-E", "-n", "1", "-T", "-m", "32", "-M", "4", "-w",
+                   self.directory, "-Y", self.directory)
+
+    def start_proxy(self):
+        self.start_kamailio("kamailio.cfg")
+        for address in (*CARRIERS.values(), GATEWAY):
+            self.serve(address, *self.sipp(CALLED, address))
+
+    def inside(self, *command, **how):
+        return bed.run([*self.namespace.enter, *command], **how)
 
     def write(self, name, text):
         path = os.path.join(self.directory, name)
@@ -88,30 +97,20 @@ class Kamailio(unittest.TestCase):
 
     def serve(self, address, *command):
         log = f"{self.directory}/{address}.log"
-        child = bed.spawn([*self.registrar.namespace.enter, *command], log)
+        child = bed.spawn([*self.namespace.enter, *command], log)
         self.addCleanup(bed.stop, child)
         bed.until(f"a server at {address}", lambda: f"{address}:5060" in
-                  self.registrar.inside(bed.tool("ss"), "-uln").stdout,
+                  self.inside(bed.tool("ss"), "-uln").stdout,
                   child=child, log=log)
 
     def by(self, ocn, *words):
-        return self.registrar.inside(
+        return self.inside(
             bed.program("e164ctl"), "--server", self.registrar.url, "--key",
             f"{self.directory}/{ocn}.key", *words).stdout.strip()
 
-
-@bed.slow
-class Calls(Kamailio):
-    config = "kamailio.cfg"
-
-    def setUp(self):
-        super().setUp()
-        for address in CARRIERS.values():
-            self.serve(address, *self.sipp(CALLED, address))
-
     def call(self, number, address="127.0.0.4"):
         """The address that answered, or the code of the refusal."""
-        done = self.registrar.inside(
+        done = self.inside(
             *self.sipp(CALLER, address), "-s", number, "-m", "1", "-timeout",
             str(bed.PATIENCE // 2), "127.0.0.1", expect=None)
         with open(f"{self.directory}/{address}.sip") as text:
@@ -120,10 +119,30 @@ class Calls(Kamailio):
             return re.findall(r"(?m)^SIP/2.0 ([4-6]\d\d)", said)[0]
         return re.search(r"(?m)^BYE sip:([\d.]+)", said).group(1)
 
+    def ask(self, number, address="127.0.0.4"):
+        """The Contact of a 302, or the code of the refusal."""
+        self.inside(*self.sipp(QUERY, address), "-s", number, "-m", "1", "-timeout",
+                    str(bed.PATIENCE // 2), "127.0.0.1", expect=None)
+        with open(f"{self.directory}/{address}.sip") as text:
+            answer = text.read().partition("\nSIP/2.0 ")[2]
+        return re.search("Contact: (.*)", answer)[1] if answer[:3] == "302" else answer[:3]
+
+    def reaches_gateway(self, number, parameters=""):
+        self.assertEqual(self.call(number), GATEWAY)
+        with open(f"{self.directory}/{GATEWAY}.sip") as text:
+            self.assertEqual(re.findall(r"(?m)^INVITE (\S+)", text.read())[-1],
+                             f"sip:{number}{parameters}@{GATEWAY};user=phone")
+
+
+@bed.slow
+class Calls(Kamailio):
+    def setUp(self):
+        self.start_registrar()
+        self.start_proxy()
+
     def test_a_call_follows_the_port(self):
         def route(ocn):
             return f"route=sip:{{number}}@{CARRIERS[ocn]}"
-        self.assertEqual(self.call(NUMBER), "404")
         self.by("1510", "allocate", "1201555*", route("1510"))
         self.by("1510", "set", NUMBER, "cnam=BOB")
         self.assertEqual(self.call(NUMBER), CARRIERS["1510"])
@@ -132,16 +151,26 @@ class Calls(Kamailio):
         self.assertEqual(self.call(NUMBER), CARRIERS["5678"])
         self.assertEqual(self.call("+12015550124"), CARRIERS["1510"])
         with open(f"{self.directory}/{CARRIERS['5678']}.sip") as text:
-            self.assertIn(f"INVITE sip:{NUMBER}@127.0.0.3", text.read())
+            self.assertIn(f"INVITE sip:{NUMBER}@{CARRIERS['5678']}", text.read())
         self.assertEqual(self.call(NUMBER, "127.0.0.9"), "403")
         self.assertEqual(self.call("5550123"), "484")
-        # with only a routing number, the call goes to the gateway
-        self.registrar.ctl("port", "+12015550125", "--from", "1510", "--ocn", "5678",
+
+    def test_without_a_route_the_gateway_gets_the_call(self):
+        """It has npdi only if the registry answered with a routing number."""
+        self.by("1510", "allocate", "1201555*")
+        self.reaches_gateway(NUMBER)
+        self.registrar.ctl("port", NUMBER, "--from", "1510", "--ocn", "5678",
                            "lrn=+12012000000")
-        self.assertEqual(self.call("+12015550125"), "127.0.0.2")
-        with open(f"{self.directory}/127.0.0.2.sip") as text:
-            self.assertIn("INVITE sip:+12015550125;npdi;rn=+12012000000@127.0.0.2;user=phone",
-                          text.read())
+        self.reaches_gateway(NUMBER, ";npdi;rn=+12012000000")
+        self.registrar.stop()
+        self.reaches_gateway(NUMBER)
+
+    def test_the_routing_number_is_tried_after_the_route(self):
+        self.by("1510", "allocate", "1201555*", f"route=sip:a@{CARRIERS['1510']}")
+        self.by("1510", "set", NUMBER, "lrn=+12015550000")
+        self.assertEqual(self.call(NUMBER), CARRIERS["1510"])
+        self.by("1510", "set", NUMBER, "route=sip:nobody@127.0.0.5")
+        self.reaches_gateway(NUMBER, ";npdi;rn=+12015550000")
 
     def test_the_next_route_is_tried(self):
         """Nobody answers at the first one."""
@@ -149,22 +178,16 @@ class Calls(Kamailio):
             f"{test_enum.owner(NUMBER[1:])} 300 {record}\n" for record in (
                 'TXT "ocn=1510"',
                 'NAPTR 10 10 "u" "E2U+sip" "!^.*$!sip:a@127.0.0.5!" .',
-                'NAPTR 10 20 "u" "E2U+sip" "!^.*$!sip:a@127.0.0.3!" .',
+                'NAPTR 10 20 "u" "E2U+sip" "!^.*$!sip:a@127.0.0.56!" .',
                 'NAPTR 10 30 "u" "E2U+sip" "!^.*$!sip:a@127.0.0.2!" .'))))
-        self.assertEqual(self.call(NUMBER), "127.0.0.3")
+        self.assertEqual(self.call(NUMBER), "127.0.0.56")
 
 
 @bed.slow
 class Redirects(Kamailio):
-    config = "redirect.cfg"
-
-    def ask(self, number, address="127.0.0.4"):
-        """The Contact of a 302, or the code of the refusal."""
-        self.registrar.inside(*self.sipp(QUERY, address), "-s", number, "-m", "1", "-timeout",
-                              str(bed.PATIENCE // 2), "127.0.0.1", expect=None)
-        with open(f"{self.directory}/{address}.sip") as text:
-            answer = text.read().partition("\nSIP/2.0 ")[2]
-        return re.search("Contact: (.*)", answer)[1] if answer[:3] == "302" else answer[:3]
+    def setUp(self):
+        self.start_registrar()
+        self.start_kamailio("redirect.cfg")
 
     def test_npdi_is_only_given_if_the_registry_answered(self):
         route = "route=sip:{number}@a.example"
@@ -180,3 +203,31 @@ class Redirects(Kamailio):
         self.assertEqual(self.ask("5550123"), "484")
         self.registrar.stop()
         self.assertEqual(self.ask(NUMBER), "503")
+
+
+@bed.slow
+class AfterMigration(Kamailio):
+    """The registry has had nothing but the commands of doc/migration.md."""
+
+    def setUp(self):
+        self.directory = bed.scratch()
+        self.namespace = test_enum.Namespace(self.directory)
+        self.addCleanup(self.namespace.close)
+        test_operations.follow(self, "migration", namespace=self.namespace)
+
+    def test_calls_reach_the_holder(self):
+        self.start_proxy()
+        for kind, number, ocn in (
+                ("not ported", "+12045550100", "1510"),
+                ("in a block of a later plan", "+12045570100", "5678"),
+                ("in the list of ports", "+12045550123", "5678"),
+                ("in the list of ports", "+12045560199", "1510"),
+                ("ported after the switch", "+12045550125", "5678")):
+            self.assertEqual(self.call(number), CARRIERS[ocn], kind)
+
+    def test_only_ported_numbers_have_a_routing_number(self):
+        self.start_kamailio("redirect.cfg")
+        for number, more in (("+12045550100", ""), ("+12045550123", ";rn=+12045560000"),
+                             ("+12045550125", ";rn=+12045560000")):
+            self.assertEqual(self.ask(number),
+                             f"<sip:{number};npdi{more}@127.0.0.1;user=phone>")
