@@ -55,6 +55,9 @@ export function summarize(warnings, describe, totals = {}) {
 	});
 }
 
+// The warnings in the answer to a change, as sentences
+export const warningsOf = ({ warnings = [] }) => summarize(warnings, one => sentence(one.message));
+
 const BAD_NUMBER = t('This is not a valid number. Write it with its area code.');
 const CLOSED = t(
 	'This order is no longer open. If your number has moved against your will, tell your carrier at once.',
@@ -159,8 +162,26 @@ export function groupingOf(digits) {
 		if (groupings.has(digits.slice(0, n))) return groupings.get(digits.slice(0, n));
 }
 
+// The `digits` of the allocations that answers have named, by block
+const allocationDigits = new Map();
+
+function noteDigits(answer) {
+	for (const { allocation, digits } of [answer, ...(answer.items ?? [])])
+		if (digits && allocation?.number.endsWith('*'))
+			allocationDigits.set(allocation.number, digits);
+	return answer;
+}
+
+// Those of the innermost one around a number or block
+export function knownDigits(number) {
+	for (let n = number.length; n > 1; n--) {
+		const digits = allocationDigits.get(`${number.slice(0, n)}*`);
+		if (digits) return digits;
+	}
+}
+
 const jsonOf = response =>
-	response.status === 204 ? null : whole(response.json()).then(noteGroupings);
+	response.status === 204 ? null : whole(response.json()).then(noteGroupings).then(noteDigits);
 
 // ---- reading
 
@@ -227,7 +248,7 @@ async function submit(method, path, body, { query, headers }, consume) {
 export const change = (method, path, body, options = {}) =>
 	submit(method, path, body, options, jsonOf);
 
-// Start an import or an undo. `onLine` gets each line of its progress. Returns the last, the result.
+// Start an import, undo or merger. `onLine` gets each line of its progress. Returns the result.
 export const stream = (path, body, query, onLine) =>
 	submit('POST', path, body, { query }, async response => {
 		const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();

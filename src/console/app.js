@@ -34,7 +34,7 @@ const PAGES = new Map(
 		'numbers/': [t('Number'), numberPage, 'staff'],
 		import: [t('Import numbers'), importFile, 'staff'],
 		sync: [t('Sync a list'), syncFile, 'authority'],
-		assign: [t('Assign or reserve numbers'), allocate, 'authority'],
+		assign: [t('Allocate or reserve numbers'), allocate, 'authority'],
 		allocate: [t('Allocate numbers'), allocate, 'carrier', t('Allocate')],
 		ports: [t('Ports'), ports, 'staff', t('Ports')],
 		holders: [t('Who held a number?'), holders, 'staff', t('Look up')],

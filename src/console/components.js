@@ -1,5 +1,5 @@
 // UI components that several pages share: carriers, secrets, confirmations, histories.
-import { Problem, change } from './api.js';
+import { Problem, change, warningsOf } from './api.js';
 import { ask, copy, field, figure, html, minute, refresh, saveFile, table, wrong } from './dom.js';
 import { actorOf, inWords } from './events.js';
 import { numberAddress, spell, tel } from './number-format.js';
@@ -10,6 +10,8 @@ export const who = ocn =>
 	ocn ? html`<bdi>${carrierName(ocn)}</bdi> <span class="code">${ocn}</span>` : t('Nobody');
 
 export const state = (look, word) => html`<span class=${`state ${look}`}>${word}</span>`;
+
+export const paragraphs = texts => texts.filter(Boolean).map(text => html`<p>${text}</p>`);
 
 export const numberLink = (number, text = tel(number), look) =>
 	html`<a class=${look} href=${numberAddress(number)}>${text}</a>`;
@@ -114,6 +116,9 @@ export function confirmButton({
 	return html`<button type="button" class=${look} data-write=${needs}
 		aria-label=${t('{verb} {object}', { verb, object })} @click=${question}>${verb}</button>`;
 }
+
+// Refresh the page after a change, and say what was done and what the registrar warns of.
+export const report = (done, answer) => refresh([done, ...warningsOf(answer)].join(' '));
 
 // The items for which inBatches has a reason; nothing if there are none
 export const failures = (heading, failed) =>

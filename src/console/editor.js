@@ -1,13 +1,13 @@
-// The form with the values of one number or block. A field is empty if its value comes from the
-// block: that value is then its placeholder. Changes collect in a bar until they are saved.
+// The form with the values of one number or block. A field is empty if its value is inherited:
+// that value is then its placeholder. Changes collect in a bar until they are saved.
 import * as api from './api.js';
 import { Problem } from './api.js';
 import { checkCertificate, readCertificate } from './certificate.js';
-import { who } from './components.js';
-import { $, ask, day, facts, field, general, html, refresh, refuse, submitting } from './dom.js';
+import { report, who } from './components.js';
+import { $, ask, day, facts, field, general, html, refuse, submitting } from './dom.js';
 import { readDraft, writeDraft } from './drafts.js';
 import { LABELS, isPublic, ownValues, patchOf, textOf } from './fields.js';
-import { prefixOf, spell } from './number-format.js';
+import { isBlock, prefixOf, spell } from './number-format.js';
 import { me } from './session.js';
 import { plural, t } from './text.js';
 
@@ -55,7 +55,7 @@ async function save(num, changed, seen) {
 	throw new Problem(t('Somebody else is changing this number. Save again.'));
 }
 
-// `num` is a Number with its own `values` and those of its block, `defaults`. `notes` stand beside
+// `num` is a Number with its own `values` and inherited ones, `defaults`. `notes` stand beside
 // the own values. `onPoint` gets the coordinates while they are typed. Returns the form, and a
 // function that puts a value into a field.
 export function editor(num, notes, onPoint) {
@@ -70,9 +70,10 @@ export function editor(num, notes, onPoint) {
 				@click=${() => set(name, num.values[name]).focus()}>${t('Undo')}</button>`;
 		if (num.values[name]) return notes[name] ?? '';
 		if (!isPublic(name, number) && num.defaults[name]) return t('From the public record');
-		return num.defaults[name]
-			? t('From block {block}', { block: spell(prefixOf(num.block.number)) })
-			: (HINTS[name] ?? '');
+		if (!num.defaults[name]) return HINTS[name] ?? '';
+		if (num.from_carrier?.includes(name)) return t('The carrier’s default');
+		if (num.extension_of) return t('From {number}', { number: spell(num.extension_of) });
+		return t('From block {block}', { block: spell(prefixOf(num.block.number)) });
 	}
 
 	function note(name, value) {
@@ -100,12 +101,13 @@ export function editor(num, notes, onPoint) {
 
 	const submit = submitting(async () => {
 		if (!Object.keys(changed).length) return;
-		await save(num, changed, seen).finally(drawBar);
+		const answer = await save(num, changed, seen).finally(drawBar);
 		writeDraft(number);
-		refresh(
+		report(
 			t('{number} is saved. Public values reach callers within minutes.', {
 				number: spell(number),
 			}),
+			answer,
 		);
 	});
 
@@ -158,8 +160,7 @@ export function editor(num, notes, onPoint) {
 		@submit=${submit} @reset=${discard} @keydown=${onKey}>
 		<h2>${t('Public')}</h2>
 		${names.filter(name => isPublic(name, number)).map(row)}
-		<h2>${privateHeading}</h2>
-		${names.filter(name => !isPublic(name, number)).map(row)}
+		${!isBlock(number) && [html`<h2>${privateHeading}</h2>`, names.filter(name => !isPublic(name, number)).map(row)]}
 		${general()}
 		<div class="bar" hidden></div>
 	</form>`.firstElementChild;
@@ -180,9 +181,7 @@ function curl({ number, etag }, changed) {
 function preview(num, changed, isOpen) {
 	const names = Object.keys(changed);
 	const fallback = name =>
-		num.defaults[name]
-			? t('as the block: {value}', { value: textOf(num.defaults[name]) })
-			: t('none');
+		isPublic(name, num.number) ? t('the inherited value, if any') : t('none');
 	const cut = changed.cnam?.length > 15 && changed.cnam.slice(0, 15);
 	const item = name => html`<li><span>${LABELS[name]}</span>
 		<del><bdi>${textOf(num.values[name] || num.defaults[name] || t('none'))}</bdi></del> →
@@ -193,10 +192,7 @@ function preview(num, changed, isOpen) {
 	} catch (problem) {
 		lines = `# ${problem.message}`;
 	}
-	const losesRoute = changed.lrn && num.defaults.route && !(changed.route ?? num.values.route);
 	return html`<ul>${names.map(item)}</ul>
-		<p hidden=${!losesRoute}>
-			${t('With a routing number of its own, calls no longer follow the route of the block.')}</p>
 		<p hidden=${!cut}>${t('Many telephones show 15 letters: {name}', { name: cut })}</p>
 		<details open=${isOpen}>
 			<summary>${t('Show as curl')}</summary><pre tabindex="0">${lines}</pre>

@@ -112,4 +112,5 @@ export const actorOf = ({ key, by }) =>
 	}[by] ??
 	carrierName(by);
 
-export const isMove = ({ type }) => ['allocated', 'ported', 'released'].includes(type);
+export const isMove = ({ type }) =>
+	['allocated', 'ported', 'transferred', 'renamed', 'released'].includes(type);

@@ -61,7 +61,7 @@ function apiValue(name, text) {
 	);
 }
 
-// The merge patch for changed fields. An empty field brings the block's value back.
+// The merge patch for changed fields. An empty field brings the inherited value back.
 export function patchOf(changed, number = '') {
 	const patch = {};
 	for (const [name, text] of Object.entries(changed))

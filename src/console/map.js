@@ -44,10 +44,9 @@ async function load() {
 let sources; // loaded when the first map comes into view
 let previous; // the map of the page before
 
-// `onPick` gets the [latitude, longitude] that the person chooses. Until there is a position, the
-// map shows the area `around` one, if given. Returns the element, and a function that moves the
-// marker; null removes it.
-export function positionMap(onPick, around) {
+// `onPick` gets the [latitude, longitude] that the person chooses. Returns the element, and a
+// function that moves the marker; null removes it.
+export function positionMap(onPick) {
 	let map, marker, point;
 
 	function show(to) {
@@ -79,7 +78,7 @@ export function positionMap(onPick, around) {
 			keyboardPanDelta: 20,
 			maxZoom: zoom.max,
 		});
-		map.setView(...((point ?? around) ? [point ?? around, zoom.near] : WORLD));
+		map.setView(...(point ? [point, zoom.near] : WORLD));
 		if (tiles) L.tileLayer(tiles).addTo(map);
 		else L.polyline(outline, { className: 'outline', interactive: false }).addTo(map);
 		if (tiles) $('.hint', element).append(' ', t('Map: {host}', { host: tiles.split('/')[2] }));

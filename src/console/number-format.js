@@ -1,8 +1,8 @@
 // Telephone numbers as people write and read them. Everywhere else a number is written as in the
-// API: +12015550123, or +1201555* for a block.
+// API: +12015550123, +1201555* for a block, or +12015550100..+12015550149 for a range.
 import * as api from './api.js';
 import { Problem } from './api.js';
-import { html } from './dom.js';
+import { figure, html } from './dom.js';
 import { poolRule, pools, registry } from './session.js';
 import { t } from './text.js';
 
@@ -11,11 +11,23 @@ const INCOMPLETE = t('This is not a complete number.');
 export const isBlock = number => number.endsWith('*');
 export const prefixOf = number => number.replace('*', '');
 
-// The least and the most digits of the numbers that begin so
+export const RANGE_MAX = 1000; // numbers in one request or port order
+const PARTS_MAX = 1000; // requests for one range
+
+export const isRange = number => number.includes('..');
+
+// The numbers of a range; any other item stands for itself
+export function numbersOf(item) {
+	if (!isRange(item)) return [item];
+	const [first, last] = item.split('..').map(Number);
+	return Array.from({ length: last - first + 1 }, (_, i) => `+${first + i}`);
+}
+
+// The likely least and greatest length of the numbers that begin so. It serves to read and show
+// them; the registrar decides what is valid.
 export function lengths(number) {
-	const [min, max = min] = (poolRule(number, 'digits') ?? (number[1] === '1' ? '11' : '7-15'))
-		.split('-')
-		.map(Number);
+	const digits = api.knownDigits(number) ?? poolRule(number, 'digits');
+	const [min, max = min] = (digits ?? (number[1] === '1' ? '11' : '7-15')).split('-').map(Number);
 	return [min, max];
 }
 
@@ -55,33 +67,56 @@ function isWhole(number) {
 }
 
 // Have the registrar read a number, block or range in any spelling, or refuse the text at a field.
-// Returns the numbers and blocks that it stands for.
-export async function parseRange(text, field) {
+// Returns it as `item`. A range, or a block of one length, also has `first`, `last` and `count`.
+export async function parse(text, field) {
 	// What the console has written itself needs no call.
 	const own = `+${digitsOf(text)}`;
-	const { numbers } =
+	const {
+		numbers: [item],
+		...extent
+	} =
 		/^\+[1-9]\d*( [1-9].*)?$/.test(text) && [own, group(own)].includes(text)
 			? { numbers: [own] }
 			: await api.get('spelling', spellingOf(text)).catch(problem => {
 					if (problem.status !== 400) throw problem;
 					throw new Problem(`${INCOMPLETE} ${problem.message}`, field);
 				});
-	for (const number of numbers) {
-		if (!number.startsWith(registry.prefix ?? ''))
-			throw new Problem(
-				t('This registry has numbers that begin with {prefix}.', registry),
-				field,
-			);
-		if (!isBlock(number) && !isWhole(number)) {
-			const digits = [...new Set(lengths(number))].join('–');
-			throw new Problem(
-				`${INCOMPLETE} ${t('A number here has {digits} digits.', { digits })}`,
-				field,
-			);
-		}
+	if (!item.startsWith(registry.prefix ?? ''))
+		throw new Problem(
+			t('This registry has numbers that begin with {prefix}.', registry),
+			field,
+		);
+	if (!isBlock(item) && !isRange(item) && !isWhole(item)) {
+		const { status, digits } = await api.getNumber(item);
+		if (status === 'invalid') throw new Problem(`${INCOMPLETE} ${lengthNote(digits)}`, field);
 	}
-	return numbers;
+	return { item, ...extent };
 }
+
+export const lengthNote = digits =>
+	digits ? t('A number here has {digits} digits.', { digits: digits.replace('-', '–') }) : '';
+
+// The numbers of a result of `parse`, in ranges that each fit one request
+export function splitRange({ item, first, last, count }, field) {
+	if (!count) return [item];
+	if (count > PARTS_MAX * RANGE_MAX)
+		throw new Problem(
+			t('These are {n} numbers. Write a shorter range.', { n: figure(count) }),
+			field,
+		);
+	const parts = [];
+	for (let from = Number(first); from <= Number(last); from += RANGE_MAX) {
+		const to = Math.min(from + RANGE_MAX - 1, Number(last));
+		parts.push(from === to ? `+${from}` : `+${from}..+${to}`);
+	}
+	return parts;
+}
+
+export const splitNote = () =>
+	t(
+		'A range of more than {n} numbers is split into parts. Each part succeeds or fails as a whole.',
+		{ n: figure(RANGE_MAX) },
+	);
 
 // A range as the API writes it. Its end may have only the last digits: +1 201 555 0130 – 0152.
 export async function rangeBetween(firstText, lastText) {
@@ -99,9 +134,9 @@ export async function rangeBetween(firstText, lastText) {
 }
 
 export async function parseNumberOrBlock(text, field) {
-	const [number, more] = await parseRange(text, field);
-	if (more) throw new Problem(t('Write one number of this range.'), field);
-	return number;
+	const { item } = await parse(text, field);
+	if (isRange(item)) throw new Problem(t('Write one number of this range.'), field);
+	return item;
 }
 
 export async function parseNumber(text, field) {
@@ -157,7 +192,7 @@ const edge = (number, digit) =>
 export const follows = (next, number) => Number(edge(next, '0')) === Number(edge(number, '9')) + 1;
 
 // From one number or block to another: +1 201 555 0130 – 0152
-export function spellRange(from, to) {
+function spellRange(from, to) {
 	const [first, last] = [group(edge(from, '0')), group(edge(to, '9'))];
 	const differs = [...first].findIndex((c, i) => c !== last[i]);
 	return `${first} – ${last.slice(last.lastIndexOf(' ', differs) + 1)}`;
@@ -165,12 +200,14 @@ export function spellRange(from, to) {
 
 // +1 201 555 0123; a block as a range: +1 201 555 0000 – 9999
 export function spell(number) {
+	if (isRange(number)) return spellRange(...number.split('..'));
 	if (!isBlock(number)) return group(number);
 	const size = sizeOf(number);
+	if (size === 1) return `${group(number)}*`;
 	return !size || size > 10000 ? `${group(number)} …` : spellRange(number, number);
 }
 
-// A number or block. The digits that a number shares with its block are grey.
+// A number, block or range. The digits that a number shares with its block are grey.
 export function tel(number, block) {
 	const node = html`<span class="tel" dir="ltr"></span>`.firstElementChild;
 	function draw() {
@@ -179,10 +216,12 @@ export function tel(number, block) {
 		const shared = at > 0 && html`<span class="shared">${text.slice(0, at)}</span>`;
 		node.replaceChildren(html`${shared}${text.slice(at)}`);
 	}
-	if (isBlock(number) || isWhole(number)) learnGrouping(edge(number, '0'))?.then(draw);
+	const [first] = number.split('..');
+	if (isBlock(first) || isWhole(first)) learnGrouping(edge(first, '0'))?.then(draw);
 	draw();
 	return node;
 }
 
-// The address of a number's page
-export const numberAddress = number => `#/numbers/${number.slice(1)}`;
+// The address of a number's page, or of the list of a range
+export const numberAddress = number =>
+	isRange(number) ? `#/numbers?q=${encodeURIComponent(number)}` : `#/numbers/${number.slice(1)}`;

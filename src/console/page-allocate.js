@@ -1,14 +1,15 @@
-// A carrier allocates numbers, ranges and blocks; the authority assigns and reserves them. For single
+// A carrier allocates numbers, ranges and blocks; the authority also reserves them. For single
 // numbers, ten thousand are a square of hundreds, and a hundred is a square of numbers.
 import * as api from './api.js';
 import { Problem } from './api.js';
 import { inBatches } from './batch.js';
-import { carrierField, chosenCarrier, contactLink, numberLink } from './components.js';
+import { carrierField, chosenCarrier, contactLink, numberLink, paragraphs } from './components.js';
 import {
 	$,
 	arrows,
 	ask,
 	field,
+	figure,
 	general,
 	html,
 	present,
@@ -22,14 +23,16 @@ import { LABELS } from './fields.js';
 import {
 	isBlock,
 	lengths,
-	parseRange,
+	numbersOf,
+	parse,
 	rangeBetween,
 	spell,
-	spellRange,
+	splitNote,
+	splitRange,
 	tel,
 } from './number-format.js';
 import { changeMany } from './page-number-list.js';
-import { carrierName, me, poolRule, readPools, registry } from './session.js';
+import { carrierName, me, readPools, registry } from './session.js';
 import { plural, t } from './text.js';
 
 const HUNDRED = Array.from({ length: 100 }, (_, i) => String(i).padStart(2, '0'));
@@ -46,7 +49,9 @@ async function readSquare(begin) {
 	};
 	// Whole hundreds need not be listed number by number. A pool may allow no such blocks.
 	const hundreds = await api.getAll('available', { ...search, size: 100 }).catch(() => []);
-	const all = hundreds.flatMap(block => HUNDRED.map(last => block.replace('*', last)));
+	const all = hundreds.flatMap(block =>
+		HUNDRED.map(last => block.slice(0, prefix.length + 2) + last),
+	);
 	const rest =
 		search.prefix === prefix
 			? [...'0123456789']
@@ -68,7 +73,7 @@ async function allocateBatch(items) {
 		if (!carrier) throw problem;
 		throw new Problem(
 			carrier.ocn === me.ocn
-				? t('Your carrier holds it already.')
+				? t('Your carrier uses it already.')
 				: t('{carrier} was faster. Choose another one.', {
 						carrier: carrierName(carrier.ocn),
 					}),
@@ -90,10 +95,10 @@ export async function allocate(query) {
 	const tab = ([name, [label]]) => html`<button aria-pressed=${name === mode}
 		@click=${() => (location.hash = `#/${me.ocn ? 'allocate' : 'assign'}?mode=${name}`)}>${label}</button>`;
 	const body =
-		!pools.length && (me.ocn || mode === 'blocks')
+		!pools.length && ['numbers', 'blocks'].includes(mode)
 			? html`<p class="empty">${t('No pool is open. The authority opens pools: {contact}', { contact: contactLink(registry.contact) })}</p>`
 			: await modes[mode][1](pools);
-	return html`<div class="tools"><h1>${me.ocn ? t('Allocate numbers') : t('Assign or reserve numbers')}</h1>
+	return html`<div class="tools"><h1>${me.ocn ? t('Allocate numbers') : t('Allocate or reserve numbers')}</h1>
 			<div class="kinds" role="group" aria-label=${t('What')}>${Object.entries(modes).map(tab)}</div>
 		</div>${body}`;
 }
@@ -108,64 +113,81 @@ const holderFields = () => [
 	field({
 		label: LABELS.route,
 		name: 'route',
-		hint: t('Optional. Example: {example}', { example: 'sip:{number}@sbc.example' }),
+		hint: t('Optional: it overrides the default route. Example: {example}', {
+			example: 'sip:{number}@sbc.example',
+		}),
 	}),
 ];
 
-// Check an allocation or reservation, ask, and make it: all or nothing. `what` names the numbers.
-async function confirm(numbers, what, { carrier, route, reserved }, onDone) {
+// Check an allocation or reservation, ask, and make it. Each of the `requests` is a list of numbers,
+// ranges or blocks. `what` names them all.
+async function confirm(requests, what, { carrier, route, reserved, digits }, onDone) {
 	const ocn = carrier === undefined ? undefined : chosenCarrier(carrier);
 	const set = reserved
 		? { reserved }
 		: route.trim()
 			? { properties: { route: route.trim() } }
 			: undefined;
-	const send = query =>
+	const send = (numbers, query) =>
 		api.change(
 			reserved ? 'PATCH' : 'POST',
 			'numbers',
-			{ numbers, carrier: ocn, set },
+			{ numbers, carrier: ocn, digits: digits?.trim() || undefined, set },
 			{ query },
 		);
-	const { warnings = [] } = await send({ dry_run: true }).catch(problem => {
-		if (problem.status !== 409 && problem.code !== 'not-holder') throw problem;
-		throw new Problem(
-			t('Not all of them are available. {reason} Choose other numbers.', {
-				reason: problem.message,
-			}),
-		);
-	});
+	const check = numbers =>
+		send(numbers, { dry_run: true }).catch(problem => {
+			if (problem.status !== 409 && problem.code !== 'not-holder') throw problem;
+			throw new Problem(
+				t('Not all of them are available. {reason} Choose other numbers.', {
+					reason: problem.message,
+				}),
+			);
+		});
+	const warnings = [];
+	for (const numbers of requests) warnings.push(...((await check(numbers)).warnings ?? []));
 	const names = { numbers: what, carrier: ocn && carrierName(ocn) };
 	const [verb, question, result] = reserved
 		? [t('Reserve'), t('Reserve {numbers}?', names), t('Reserved: {numbers}', names)]
 		: ocn
 			? [
-					t('Assign'),
-					t('Assign {numbers} to {carrier}?', names),
-					t('Assigned to {carrier}: {numbers}', names),
+					t('Allocate'),
+					t('Allocate {numbers} to {carrier}?', names),
+					t('Allocated to {carrier}: {numbers}', names),
 				]
 			: [t('Allocate'), t('Allocate {numbers}?', names), t('Allocated: {numbers}', names)];
 	const notes = [
 		reserved
 			? t('No carrier can allocate them until the reservation ends.')
-			: !set && t('Calls reach them once they have a route.'),
-		...api.summarize(warnings, warning => api.sentence(warning.message)),
+			: isBlock(requests[0][0])
+				? t('The numbers of a block stay unassigned until they are given out.')
+				: t('Each number is assigned: it counts as in use.'),
+		requests.length > 1 && splitNote(),
+		...api.warningsOf({ warnings }),
 	];
-	ask(
-		question,
-		notes.map(note => note && html`<p>${note}</p>`),
-		verb,
-		async () => {
-			const done = await send();
-			present(
-				$('#allocated'),
-				result,
-				table(result, [t('Numbers')], done.numbers, one => [numberLink(one)]),
-			);
-			$('#allocated').scrollIntoView({ block: 'nearest' });
-			onDone();
-		},
-	);
+	ask(question, paragraphs(notes), verb, async () => {
+		const parts = requests.map(numbers => ({ numbers }));
+		const { done, failed } = await inBatches(verb, parts, ([part]) => send(part.numbers), {
+			size: 1,
+			lanes: 1,
+		});
+		if (!done.length) throw new Problem(failed[0].why);
+		const count = some => figure(some.flatMap(part => part.numbers.flatMap(numbersOf)).length);
+		const heading = failed.length
+			? t('{done} done, {failed} not', { done: count(done), failed: count(failed) })
+			: result;
+		const cells = ({ numbers, why }) => [
+			numbers.map(one => html`<div>${numberLink(one)}</div>`),
+			why ? wrong(why) : t('Done'),
+		];
+		present(
+			$('#allocated'),
+			heading,
+			table(heading, [t('Numbers'), t('Result')], parts, cells),
+		);
+		$('#allocated').scrollIntoView({ block: 'nearest' });
+		onDone();
+	});
 }
 
 function rangeForm(reserves) {
@@ -173,18 +195,20 @@ function rangeForm(reserves) {
 		const { first, last } = values;
 		if (reserves && !values.reserved.trim())
 			throw new Problem(t('Say why these numbers are reserved.'), 'reserved');
-		const numbers = await parseRange(
-			last.trim() ? await rangeBetween(first, last) : first,
-			'first',
+		const found = await parse(last.trim() ? await rangeBetween(first, last) : first, 'first');
+		const parts = isBlock(found.item) ? [found.item] : splitRange(found, 'last');
+		await confirm(
+			parts.map(part => [part]),
+			spell(found.item),
+			values,
+			() => form.reset(),
 		);
-		const what =
-			numbers.length > 1 ? spellRange(numbers[0], numbers.at(-1)) : spell(numbers[0]);
-		await confirm(numbers, what, values, () => form.reset());
 	});
 	return html`<form novalidate @submit=${send}>
 			${field({ label: t('First number'), name: 'first', type: 'tel', 'data-find': true, hint: t('For a whole block, write its first digits and *') })}
 			${field({ label: t('Last number'), name: 'last', type: 'tel', hint: t('Its last digits are enough. Leave it empty for one number or block.') })}
 			${reserves ? field({ label: t('Reason'), name: 'reserved', hint: t('Everybody can read it.') }) : holderFields()}
+			${!reserves && !me.ocn && field({ label: t('Digits'), name: 'digits', hint: t('Optional: the length of a block’s numbers with the country code, such as 11 or 10-13') })}
 			${general()}<p class="buttons"><button class="main" data-write>${t('Continue')}</button></p>
 		</form>
 		<div id="allocated"></div>`;
@@ -215,7 +239,7 @@ async function blocks(pools) {
 		const numbers = [...form.querySelectorAll('.offers :checked')].map(box => box.value);
 		if (!numbers.length) throw new Problem(t('Select at least one block.'));
 		const what = plural(numbers.length, '{n} thousands-block', '{n} thousands-blocks');
-		return confirm(numbers, what, values, () => find(latest));
+		return confirm([numbers], what, values, () => find(latest));
 	});
 	const onPool = ({ target }) => find(($('[name=begin]', page).value = spell(target.value)));
 	const page = html`<div>
@@ -286,14 +310,12 @@ async function squares(pools) {
 		const first = [...selected].slice(0, 4).map(spell).join(', ');
 		const more = selected.size > 4 && ', …';
 		const hint = t('Select numbers, or allocate a hundred in which all are available.');
-		const mayBeBlock = prefix.length + 1 >= (poolRule(prefix + at, 'block_digits') ?? 7);
-		const hundred = mayBeBlock ? [`${prefix}${at}*`] : availableIn(at);
 		$('.basket', page)
 			.replaceChildren(html`<button class="main" data-write data-off=${!selected.size}
 				@click=${allocator([...selected])}>
 					${selected.size ? plural(selected.size, 'Allocate {n} number', 'Allocate {n} numbers') : t('Allocate numbers')}</button>
 				<button data-write data-off=${availableIn(at).length < 100}
-					@click=${allocator(hundred)}>
+					@click=${allocator(availableIn(at))}>
 					${t('Allocate the whole hundred')}</button>
 				<span class="hint">${first || hint}${more}</span>`);
 	}
@@ -302,11 +324,10 @@ async function squares(pools) {
 		pressing(async () => {
 			const items = all.sort().map(number => ({ number }));
 			const { done } = await inBatches(t('Allocating numbers'), items, allocateBatch);
-			for (const n of all)
-				for (const gone of isBlock(n) ? availableIn(at) : [n]) {
-					available.delete(gone);
-					selected.delete(gone);
-				}
+			for (const gone of all) {
+				available.delete(gone);
+				selected.delete(gone);
+			}
 			drawHundreds();
 			showAllocated($('#allocated', page), items, done);
 		});
@@ -410,10 +431,8 @@ function showAllocated(place, items, done) {
 	];
 	present(
 		place,
-		isBlock(items[0].number)
-			? plural(done.length, '{n} block allocated', '{n} blocks allocated')
-			: plural(done.length, '{n} number allocated', '{n} numbers allocated'),
-		html`<p hidden=${done.length < 2}>${t('Calls reach them once they have a route.')}
+		plural(done.length, '{n} number allocated', '{n} numbers allocated'),
+		html`<p hidden=${done.length < 2}>${t('They have no route of their own yet.')}
 				<button class="plain" data-write @click=${() => changeMany(done)}>
 					${t('Set it for all of them')}</button></p>
 			${table(t('Allocated numbers'), [t('Number'), t('Result')], items, cells)}`,

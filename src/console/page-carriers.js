@@ -1,12 +1,23 @@
 // A carrier's own page, and the authority's list of all carriers.
 import * as api from './api.js';
 import { Problem } from './api.js';
-import { confirmButton, contactLink, shownKey, state } from './components.js';
+import { inBatches } from './batch.js';
+import {
+	carrierField,
+	chosenCarrier,
+	confirmButton,
+	contactLink,
+	failures,
+	report,
+	shownKey,
+	state,
+	who,
+} from './components.js';
 import { $, ask, day, field, figure, general, html, refresh, submitting, table } from './dom.js';
 import { readContacts } from './fields.js';
 import * as session from './session.js';
 import { carrierName, me, readCarriers } from './session.js';
-import { t } from './text.js';
+import { plural, t } from './text.js';
 
 const RIGHTS = { all: t('Everything'), change: t('Change'), read: t('Read') };
 
@@ -114,13 +125,81 @@ export function keyList(keys, ocn) {
 		<p class="buttons"><button data-write="all" @click=${addKey}>${t('Add a key')}</button></p>`;
 }
 
+// ---- mergers
+
+// Rename all that a carrier has to its successor. Returns a table of what was refused.
+async function merge(ocn) {
+	let [renamed, refused] = [0, []];
+	async function run() {
+		refused = [];
+		const result = await api.stream(
+			`carriers/${ocn}/merge`,
+			undefined,
+			null,
+			({ type, number, detail }) => {
+				if (type === 'error') refused.push({ number, why: api.sentence(detail, number) });
+			},
+		);
+		renamed = result.changed;
+	}
+	const { failed } = await inBatches(t('Merging'), [{}], run);
+	refresh(plural(renamed, '{n} number or block renamed.', '{n} numbers and blocks renamed.'));
+	return failures(t('The merger is not complete. You can run it again.'), [
+		...refused,
+		...failed,
+	]);
+}
+
+function askMerge(ocn, successor) {
+	const names = { old: carrierName(ocn), successor: carrierName(successor) };
+	ask(
+		t('Merge {old} into {successor}?', names),
+		html`<p>${t('All numbers and blocks of {old} go to {successor}. Routes, PINs, locks and open orders stay, and subscribers get no notice.', names)}</p>`,
+		t('Merge'),
+		async () => {
+			if (!me.ocn) await patch(ocn, { successor });
+			return merge(ocn);
+		},
+		'danger',
+	);
+}
+
+const askSuccessor = ocn =>
+	ask(
+		t('Choose the successor'),
+		carrierField(t('Successor'), ocn),
+		t('Continue'),
+		({ carrier }) => askMerge(ocn, chosenCarrier(carrier, ocn)),
+	);
+
+// The authority begins a merger. A successor can complete it.
+function mergers(ocn) {
+	const { successor } = session.carriers.get(ocn);
+	const button = (name, act) => html`<button data-write="all" @click=${act}>${name}</button>`;
+	const buttons = [...session.carriers.values()]
+		.filter(old => old.successor === ocn)
+		.map(old =>
+			button(t('Merge {old} into this carrier', { old: carrierName(old.ocn) }), () =>
+				askMerge(old.ocn, ocn),
+			),
+		);
+	if (!me.ocn) buttons.push(button(t('Merge into another carrier'), () => askSuccessor(ocn)));
+	if (!successor && !buttons.length) return null;
+	return html`<h2 class="more">${t('Merger')}</h2>
+		${successor && html`<p>${t('Its successor is {carrier}.', { carrier: who(successor) })}</p>`}
+		<p class="buttons">${buttons}</p>`;
+}
+
+// ---- a carrier's page
+
 async function carrierPage(ocn, heading) {
 	const [{ name = ocn, contact = [], website, ...porting }, keys] = await Promise.all([
 		api.get(`carriers/${ocn}`),
 		api.getAll('keys', { carrier: ocn }),
+		me.ocn && readCarriers(),
 	]);
 	const save = submitting(async values => {
-		await patch(ocn, {
+		const answer = await patch(ocn, {
 			name: readName(values.name),
 			contact: readContacts(values.contact),
 			website: values.website.trim() || null,
@@ -129,7 +208,7 @@ async function carrierPage(ocn, heading) {
 			...(!me.ocn && { pending_limit: readLimit(values.pending_limit) }),
 		});
 		await readCarriers();
-		refresh(t('Saved. Everybody sees it now.'));
+		report(t('Saved. Everybody sees it now.'), answer);
 	});
 	const fields = [
 		{ label: t('Name'), name: 'name', value: name, dir: 'auto' },
@@ -146,7 +225,7 @@ async function carrierPage(ocn, heading) {
 		{
 			label: t('Default route'),
 			name: 'port_route',
-			hint: t('For a port that sets none. Example: {route}', {
+			hint: t('For all its numbers that have no other. Example: {route}', {
 				route: 'sip:{number}@gw.example',
 			}),
 		},
@@ -154,7 +233,7 @@ async function carrierPage(ocn, heading) {
 			label: t('Default routing number'),
 			name: 'port_lrn',
 			type: 'tel',
-			hint: t('For such a port, with country code'),
+			hint: t('For ported numbers, and for blocks inside another carrier’s'),
 		},
 		{
 			label: t('Limit of numbers in pending orders'),
@@ -170,11 +249,11 @@ async function carrierPage(ocn, heading) {
 			<form novalidate @submit=${save}>
 				<h2>${t('Public profile')}</h2>
 				${fields.map(field)}
-				<h2>${t('Porting in')}</h2>
+				<h2>${t('Routing and porting')}</h2>
 				${portFields}${general()}
 				<p class="buttons"><button class="main" data-write>${t('Save')}</button></p>
 			</form>
-			<section>${keyList(keys, ocn)}</section>
+			<section>${keyList(keys, ocn)}${mergers(ocn)}</section>
 		</div>`;
 }
 
@@ -220,14 +299,6 @@ const freezeButton = ({ ocn, name = ocn, frozen }) =>
 		done: frozen ? t('{name} is unfrozen.', { name }) : t('{name} is frozen.', { name }),
 	});
 
-// The size of a block is not known unless a pool says how long its numbers are.
-const countOf = ({ assigned, size }) =>
-	size != null
-		? figure(assigned)
-		: assigned > 0
-			? t('{n} and blocks', { n: figure(assigned) })
-			: t('Blocks');
-
 export async function carriers(query) {
 	const all = await readCarriers();
 	const one = session.carriers.get(query.get('ocn'));
@@ -237,13 +308,13 @@ export async function carriers(query) {
 			html`<p class="back"><a href="#/carriers">${t('Carriers')}</a></p>
 				<h1><bdi>${one.name}</bdi> <span class="code">${one.ocn}</span></h1>`,
 		);
-	const report = await api.getAll('reports/utilization', { by: 'carrier' });
-	const assigned = new Map(report.map(row => [row.ocn, countOf(row)]));
+	const rows = await api.getAll('reports/utilization', { by: 'carrier' });
+	const held = new Map(rows.map(row => [row.ocn, row.assigned + row.allocated]));
 	const cells = row => [
 		html`<span class="code">${row.ocn}</span>`,
 		html`<bdi>${row.name}</bdi>`,
 		row.contact?.[0] && contactLink(row.contact[0]),
-		assigned.get(row.ocn) ?? '0',
+		figure(held.get(row.ocn) ?? 0),
 		row.frozen ? state('locked', t('Frozen')) : t('Active'),
 		html`<a href=${`#/carriers?ocn=${row.ocn}`} aria-label=${t('Profile and keys of {name}', row)}>${t('Profile and keys')}</a>
 			${freezeButton(row)}`,

@@ -99,7 +99,7 @@ async function answer(number, on) {
 		: t('The registry knows nothing of the time before a number came into it.');
 	return [
 		heading,
-		html`${table(t('Allocations, ports and releases'), [t('Time'), t('Number'), t('What')], events.filter(isMove), cells, none)}
+		html`${table(t('Changes of holder'), [t('Time'), t('Number'), t('What')], events.filter(isMove), cells, none)}
 			<p class="more">${t('Today: {carrier}', { carrier: who(now.carrier?.ocn) })}</p>
 			<p class="hint">${limit}</p>
 			<p class="buttons">${numberLink(number, t('Open the number'), 'button')}
@@ -121,6 +121,8 @@ const TYPES = [
 	['changed', t('Changed values')],
 	['allocated', t('Allocations')],
 	['ported', t('Ports')],
+	['transferred', t('Block transfers')],
+	['renamed', t('Mergers')],
 	['released', t('Releases')],
 	['pin-wrong', t('Wrong PINs')],
 ];

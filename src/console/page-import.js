@@ -2,6 +2,7 @@
 // checks the file; the preview is its dry run.
 import * as api from './api.js';
 import { Problem } from './api.js';
+import { paragraphs } from './components.js';
 import {
 	$,
 	field,
@@ -24,9 +25,10 @@ import { undoButton } from './undo.js';
 const GROUPS = {
 	added: t('New'),
 	changed: t('Changed'),
-	ported: t('Ported'),
+	ported: t('New holder'),
 	removed: t('Removed'),
 	kept: t('Kept as they are'),
+	unlisted: t('Ported, but in no list'),
 	held: t('Held by others'),
 	refused: t('Refused'),
 };
@@ -36,7 +38,7 @@ export const syncFile = () => filePage(true);
 
 function filePage(isSync) {
 	let chosen; // the name and content of the file
-	const check = submitting(async ({ file, sync, take_over, force }, form) => {
+	const check = submitting(async ({ file, sync, assignments, take_over, force }, form) => {
 		place.replaceChildren();
 		if (file.name) chosen = { name: file.name, csv: await readFile(file) };
 		if (!chosen) return;
@@ -46,14 +48,20 @@ function filePage(isSync) {
 				'sync',
 			);
 		form.elements.file.value = ''; // so that the corrected file can be chosen again
-		const job = { csv: chosen.csv, sync, take_over: !!take_over, force: !!force };
+		const job = {
+			csv: chosen.csv,
+			sync,
+			assignments: !!assignments,
+			take_over: !!take_over,
+			force: !!force,
+		};
 		form.inert = true; // the preview must be that of the options shown
 		const found = await run(job, true).finally(() => (form.inert = false));
 		present(place, chosen.name, preview(place, job, found));
 	});
 	const hint = isSync
 		? t(
-				'The first line names the columns. Each row needs number, and ocn or reserved. Nothing is changed before you confirm.',
+				'The first line names the columns. A row with first and last, or a block in number, is an allocation; one with a single number is an assignment. Each needs ocn or reserved. Nothing is changed before you confirm.',
 			)
 		: t(
 				'The first line names the columns, as in an export: number, route, lrn, cnam, assignee and so on. Put # before the name of a column to ignore it. An empty cell leaves a value, and - removes it. The word delete in a column named action releases the number. Nothing is changed before you confirm.',
@@ -65,8 +73,9 @@ function filePage(isSync) {
 		<form @change=${check}>
 			${isSync && field({ label: t('Name of the list'), name: 'sync', hint: t('Use the same name for each version of the file. Example: plan') })}
 			${field({ label: t('CSV file'), name: 'file', type: 'file', accept: '.csv,.txt', hint })}
-			${!me.ocn && option('take_over', t('Port numbers that another carrier holds to the carrier in the file'))}
-			${isSync && option('force', t('Allow more than a tenth of the list to lose or change its holder'))}
+			${option('assignments', t('Ranges in the column number are assignments: each of their numbers is in use'))}
+			${!me.ocn && option('take_over', t('Port numbers and transfer blocks that another carrier holds to the carrier in the file'))}
+			${isSync && option('force', t('Apply the file even if it looks incomplete or wrong'))}
 			${general()}
 		</form>
 		<div id="preview"></div>`;
@@ -104,10 +113,13 @@ async function run({ csv, ...options }, isDryRun) {
 
 function problemOf({ line, number, detail }) {
 	// The registrar names the options of e164ctl.
-	const text = detail.replace(/--(force|take-over)/, t('the option above'));
+	const text = detail.replace(/--(assignments|force|take-over)/, t('the option above'));
 	const problem = api.sentence(text, line && number);
 	return line ? t('Line {line}: {problem}', { line, problem }) : problem;
 }
+
+const warnings = (result, lines) =>
+	paragraphs(api.summarize(lines.warning, problemOf, result.warning_counts));
 
 function describe(line) {
 	if (line.code === 'removed') return t('Will be released or removed.');
@@ -136,7 +148,7 @@ const portButton = ({ held }) =>
 
 async function apply(place, job) {
 	const { result, lines } = await run(job, false);
-	const failed = [...lines.refused, ...lines.held];
+	const failed = [...lines.refused, ...lines.held, ...lines.kept];
 	const [n, removed] = [result.added + result.changed, figure(result.removed)];
 	present(
 		place,
@@ -149,6 +161,7 @@ async function apply(place, job) {
 				)
 			: plural(n, '{n} number imported', '{n} numbers imported'),
 		html`${result.stopped && html`<p class="wrong">${t('An error stopped the import. Run it again to finish it.')}</p>`}
+			${warnings(result, lines)}
 			${failed.length > 0 && [html`<p><strong>${t('Not imported')}</strong></p>`, lineTable(t('Not imported'), failed)]}
 			<p class="buttons"><a class="button" href="#/numbers">${t('Show the numbers')}</a>
 				${n + result.removed > 0 && undoButton([result.action_id])}${portButton(lines)}</p>`,
@@ -166,7 +179,7 @@ function preview(place, job, { result, lines }) {
 		group => counts[group] || ['added', 'changed', 'refused'].includes(group),
 	);
 	const n = result.added + result.changed;
-	const isBlocked = !!result.stopped || (!!job.sync && !result.ok);
+	const isBlocked = !!result.stopped || (!!job.sync && lines.refused.length + held > 0);
 	const verb = job.sync
 		? plural(n + removed, 'Apply {n} difference', 'Apply {n} differences')
 		: removed
@@ -193,7 +206,7 @@ function preview(place, job, { result, lines }) {
 				'Refused lines are skipped. Correct them in the file and import it again: unchanged lines do nothing.',
 			);
 	const part = html`<div>
-		${api.summarize(lines.warning, problemOf, result.warning_counts).map(text => html`<p>${text}</p>`)}
+		${warnings(result, lines)}
 		<p>${plural(result.unchanged, '{n} number is unchanged.', '{n} numbers are unchanged.')}</p>
 		<div class="kinds" role="group" aria-label=${t('Show lines')}>${groups.map(groupButton)}</div>
 		<div class="shown"></div>

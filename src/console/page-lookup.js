@@ -2,7 +2,7 @@
 import * as api from './api.js';
 import { contactLink, state } from './components.js';
 import { $, day, facts, field, html, submitting, whenShown } from './dom.js';
-import { parseNumber, spell, tel } from './number-format.js';
+import { lengthNote, parseNumber, spell, tel } from './number-format.js';
 import { isStaff, poolRule, pools } from './session.js';
 import { t } from './text.js';
 
@@ -40,6 +40,12 @@ export function lookup(query) {
 // By status: look, word, heading if no carrier holds the number, explanation
 const STATES = {
 	assigned: ['used', t('Assigned')],
+	allocated: [
+		'used',
+		t('Allocated'),
+		null,
+		t('It is in a block of this carrier. The registry does not know whether it is in use.'),
+	],
 	aging: ['aging', t('Aging'), t('No carrier holds this number')],
 	reserved: ['locked', t('Reserved'), t('No carrier holds this number')],
 	available: [
@@ -48,7 +54,8 @@ const STATES = {
 		t('No carrier holds this number'),
 		t('A carrier can allocate it.'),
 	],
-	other: [
+	invalid: ['none', t('Invalid'), t('No number here has this length')],
+	unallocated: [
 		'none',
 		t('Unallocated'),
 		t('This registry does not know this number'),
@@ -57,13 +64,22 @@ const STATES = {
 };
 
 async function answer(number) {
-	const { status, carrier, block, reserved, aging_until: until } = await api.getNumber(number);
+	const {
+		status,
+		carrier,
+		block,
+		reserved,
+		digits,
+		ported,
+		allocation,
+		aging_until: until,
+	} = await api.getNumber(number);
 	const [
 		look,
 		word,
 		nobody,
 		note = until && t('It was released, and is aging until {day}.', { day: day(until) }),
-	] = STATES[status] ?? STATES.other;
+	] = STATES[status];
 	const {
 		name = carrier?.ocn,
 		contact,
@@ -82,6 +98,11 @@ async function answer(number) {
 		carrier && [t('Carrier code'), carrier.ocn],
 		[t('Location'), html`<bdi>${location ?? t('Not known')}</bdi>`],
 		block?.carrier && [t('Block'), tel(block.number)],
+		ported &&
+			allocation?.carrier && [
+				t('Allocated to'),
+				html`<bdi>${allocation.carrier.name ?? allocation.carrier.ocn}</bdi>`,
+			],
 		isStaff() && [
 			t('Earlier'),
 			html`<a href=${`#/holders?n=${number.slice(1)}`}>${t('Who held this number?')}</a>`,
@@ -89,5 +110,5 @@ async function answer(number) {
 	]);
 	return html`<h2><bdi>${name ?? nobody}</bdi></h2>
 		<p>${tel(number)} ${state(look, word)}</p>
-		${note && html`<p>${note}</p>`}${list}`;
+		${note && html`<p>${note}</p>`}${status === 'invalid' && html`<p>${lengthNote(digits)}</p>`}${list}`;
 }

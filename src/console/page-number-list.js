@@ -22,6 +22,7 @@ import { readHistory } from './events.js';
 import { LABELS, patchOf } from './fields.js';
 import { Grid } from './grid.js';
 import {
+	RANGE_MAX,
 	follows,
 	isBlock,
 	numberAddress,
@@ -30,7 +31,6 @@ import {
 	rangeBetween,
 	sizeOf,
 	spell,
-	spellRange,
 	tel,
 } from './number-format.js';
 import { goPort } from './page-ports.js';
@@ -41,6 +41,7 @@ import { undoButton } from './undo.js';
 const FILTERS = {
 	all: [t('All'), {}],
 	block: [t('Blocks'), { only: 'blocks' }],
+	assigned: [t('Assigned'), { status: 'assigned' }],
 	own: [t('Own route'), { only: 'own-route' }],
 	ported: [t('Ported in'), { only: 'ported' }],
 	locked: [t('Locked'), { only: 'locked' }],
@@ -58,11 +59,11 @@ const list = { ...NO_FILTER, at: 0, top: 0, selected: new Set(), found: [], next
 
 // The position of a number in what was found last, and the numbers before and after it
 export function neighbors(number) {
-	const { found, next } = list;
+	const found = list.found.flatMap(partsOf);
 	const at = found.findIndex(row => row.number === number);
 	if (at < 0) return null;
-	list.at = at;
-	const total = figure(found.length) + (next ? '+' : '');
+	list.at = list.found.findIndex(row => partsOf(row).includes(found[at]));
+	const total = figure(found.length) + (list.next ? '+' : '');
 	return { at, total, before: found[at - 1]?.number, after: found[at + 1]?.number };
 }
 
@@ -76,33 +77,36 @@ export function listAddress() {
 
 const isDigits = text => /^[\s()+.-]*\d[\d\s()+.-]*$/.test(text);
 
-// ---- ranges: a row with `parts` stands for a block and its equal neighbors
+// ---- ranges: a row with `parts` stands for consecutive numbers or blocks with equal values
 
 const opened = new Set(); // numbers and blocks that are shown one by one
 const partsOf = row => row.parts ?? [row];
-const valuesOf = ({ number, formatted, uri, has_pin, ...values }) => JSON.stringify(values);
+const countOf = rows => rows.reduce((n, row) => n + partsOf(row).length, 0);
+const valuesOf = ({ number, formatted, domain, uri, has_pin, latest, allocation, ...values }) =>
+	JSON.stringify([values, allocation?.carrier]);
 
-function joined(rows) {
-	const runs = [];
-	for (const row of rows) {
-		const last = runs.at(-1)?.at(-1);
-		if (last && follows(row.number, last.number) && valuesOf(row) === valuesOf(last))
-			runs.at(-1).push(row);
-		else runs.push([row]);
-	}
-	const isRange = run =>
-		run.length > 1 &&
-		run.some(row => isBlock(row.number)) &&
-		!run.some(row => opened.has(row.number));
-	return runs.flatMap(run => (isRange(run) ? { ...run[0], uri: null, parts: run } : run));
+// Add an item to the rows. A selected row does not grow.
+function append(rows, item, selected) {
+	const row = rows.at(-1);
+	const last = row && partsOf(row).at(-1);
+	const joins =
+		last &&
+		partsOf(row).length < RANGE_MAX &&
+		!selected?.has(row.number) &&
+		!opened.has(last.number) &&
+		!opened.has(item.number) &&
+		follows(item.number, last.number) &&
+		valuesOf(item) === valuesOf(last);
+	if (!joins) rows.push(item);
+	else if (row.parts) row.parts.push(item);
+	else rows[rows.length - 1] = { ...row, uri: null, parts: [row, item] };
 }
 
 // The filter as parameters of /v1/numbers
 async function parameters() {
 	const { field, carrier, kind } = list;
 	const text = list.q.trim();
-	// The authority also sees what has no holder: reservations, and the locations of blocks.
-	const query = { field, carrier, status: me.ocn && 'assigned', ...FILTERS[kind][1] };
+	const query = { field, carrier, ...FILTERS[kind][1] };
 	if (field) return { ...query, q: text };
 	const ends = text.split(/\.\.|\s(?:\p{Pd}|to)\s|(?<=\d{7})\p{Pd}(?=\+?\d{7})/u);
 	if (ends.length === 2 && ends.every(isDigits))
@@ -114,18 +118,18 @@ async function parameters() {
 
 let search = 0; // only the latest search may fill the list
 
-// Read rows until the list has so many. A page of a search may be short or empty.
+// Read until the list has so many numbers and blocks. A page of a search may be short or empty.
 async function readRows(wanted, { isNew, onPage } = {}) {
 	const own = ++search;
 	const query = isNew || !list.query ? await parameters() : list.query;
 	let [rows, cursor] = isNew ? [[], ''] : [list.found, list.next];
-	while (cursor !== null && rows.length < wanted) {
-		const limit = Math.min(api.PAGE_MAX, Math.max(PAGE_ROWS, wanted - rows.length));
+	while (cursor !== null && countOf(rows) < wanted) {
+		const limit = Math.min(api.PAGE_MAX, Math.max(PAGE_ROWS, wanted - countOf(rows)));
 		const { items, next = null } = await api.get('numbers', { ...query, limit, cursor });
-		const isEmpty = !rows.length && !items.length && !next;
-		const typed = isEmpty && isDigits(list.q) && (await parseNumber(list.q).catch(() => {}));
+		const isUnlisted = !rows.length && !next && items.every(item => isBlock(item.number));
+		const typed = isUnlisted && isDigits(list.q) && (await parseNumber(list.q).catch(() => {}));
 		if (own !== search) return;
-		rows.push(...joined(items));
+		for (const item of items) append(rows, item, isNew ? null : list.selected);
 		Object.assign(list, { query, typed, found: rows, next: (cursor = next) });
 		onPage?.();
 	}
@@ -133,26 +137,22 @@ async function readRows(wanted, { isNew, onPage } = {}) {
 
 const inherits = (row, name) => row.inherited?.includes(name);
 
-function stateOf({
-	number,
-	parts,
-	aging_until: until,
-	locks,
-	status,
-	ported,
-	block,
-	donor = block?.carrier,
-}) {
+function stateOf({ number, parts, aging_until: until, locks, status, ported, allocation }) {
 	if (until) return state('aging', t('Aging until {day}', { day: day(until) }));
 	if (status === 'reserved') return state('locked', t('Reserved'));
 	if (locks?.all || locks?.port) return state('locked', locks.all ? t('Frozen') : t('Locked'));
-	if (parts) return t('Range in {n} parts', { n: figure(parts.length) });
+	if (parts && isBlock(number)) return t('{n} blocks', { n: figure(parts.length) });
 	if (isBlock(number))
 		return sizeOf(number) ? t('Block of {n}', { n: figure(sizeOf(number)) }) : t('Block');
-	return (
-		ported &&
-		(donor ? t('From {carrier}', { carrier: carrierName(donor.ocn) }) : t('Ported in'))
-	);
+	const from =
+		allocation?.carrier &&
+		t('From {carrier}', { carrier: carrierName(allocation.carrier.ocn) });
+	return [
+		parts && t('{n} numbers', { n: figure(parts.length) }),
+		ported && (from ?? t('Ported in')),
+	]
+		.filter(Boolean)
+		.join(' · ');
 }
 
 const ownBlock = ({ block, carrier }) =>
@@ -178,7 +178,7 @@ function cellsOf(row) {
 	const name = row.reserved ?? (me.ocn ? ownName : holder && carrierName(holder));
 	const subscriber = [row.subscriber?.assignee, row.subscriber?.zip].filter(Boolean).join(', ');
 	const title = row.parts
-		? html`<span class="tel" dir="ltr">${spellRange(number, row.parts.at(-1).number)}</span>`
+		? tel(`${number}..${row.parts.at(-1).number}`)
 		: html`<a tabindex="-1" href=${numberAddress(number)}>${tel(number, ownBlock(row))}</a>`;
 	return html`<span role="gridcell">${title}</span>
 		<span role="gridcell">
@@ -203,7 +203,8 @@ export async function numberList(query) {
 	// Read again as far as the current row and the selected ones.
 	const last = list.found.findLastIndex(row => list.selected.has(row.number));
 	const before = selectedNumbers();
-	await readRows(Math.max(list.at, last) + PAGE_ROWS, { isNew: true }).catch(problem => {
+	const shown = countOf(list.found.slice(0, Math.max(list.at, last) + 1));
+	await readRows(shown + PAGE_ROWS, { isNew: true }).catch(problem => {
 		if (!problem.field) throw problem;
 		failure = problem; // of the search text, which can be corrected on the page
 	});
@@ -229,8 +230,14 @@ export async function numberList(query) {
 		onOpen: row => (row.parts ? openRange(row) : (location.hash = numberAddress(row.number))),
 		onSelection: summary,
 		onSelectAll: selectAll,
-		onEnd: () => list.next && !loading && !failure && load(list.found.length + PAGE_ROWS),
+		onEnd: () => list.next && !loading && !failure && loadMore(),
 	});
+
+	// Where numbers join into ranges, a page of rows needs more of them.
+	function loadMore() {
+		const n = countOf(list.found);
+		load(n + (n > 10 * list.found.length ? api.PAGE_MAX : PAGE_ROWS));
+	}
 
 	function openRange(row) {
 		for (const { number } of row.parts) {
@@ -242,19 +249,14 @@ export async function numberList(query) {
 	}
 
 	function empty() {
-		const number = list.typed;
 		if (loading) return t('Searching …');
 		if (failure) return failure.message;
-		// A number of a block has no row until it has a value of its own.
-		if (number)
-			return html`${t('This number has no row of its own. It may be in a block, or another carrier may hold it.')}
-				${numberLink(number, t('Open {number}', { number: spell(number) }))}`;
 		if (changedFilters(NO_FILTER).length)
 			return html`${t('No number matches.')}
-				${list.query?.range && t('Numbers of a larger block are listed only if they have values of their own.')}
+				${list.query?.range && t('Numbers of a larger block are listed only if they are assigned.')}
 				${plain(t('Show all'), () => set(NO_FILTER))}`;
 		if (!me.ocn)
-			return html`${t('The registry has no numbers yet.')} <a href="#/assign">${t('Assign numbers')}</a>`;
+			return html`${t('The registry has no numbers yet.')} <a href="#/assign">${t('Allocate numbers')}</a>`;
 		return html`${t('Your carrier has no numbers yet.')} <a href="#/allocate">${t('Allocate numbers')}</a>`;
 	}
 
@@ -298,13 +300,13 @@ export async function numberList(query) {
 	}
 
 	function summary() {
-		const { selected, found, next } = list;
+		const { selected, found, next, typed } = list;
 		if (selected.size)
 			return sum.replaceChildren(
 				actions(),
 				plain(t('Select none'), () => select([])),
 			);
-		const n = found.flatMap(partsOf).length;
+		const n = countOf(found);
 		const total = next
 			? t('The first {n} numbers and blocks', { n: figure(n) })
 			: plural(n, '{n} number or block', '{n} numbers and blocks');
@@ -315,8 +317,9 @@ export async function numberList(query) {
 			${plain(t('Try again'), () => refresh())}</span>`;
 		sum.replaceChildren(html`<span>${(n > 0 || !(loading || failure)) && total}</span>
 				${found.length > 0 && plain(t('Select all'), selectAll)}
+				${typed && numberLink(typed, t('Open {number}', { number: spell(typed) }))}
 				<span class="hint">${loading ? t('Loading …') : incomplete}</span>
-				<span class="legend hint">${t('Grey: inherited from the block')}</span>`);
+				<span class="legend hint">${t('Grey: inherited')}</span>`);
 	}
 
 	function onInput() {
@@ -357,7 +360,7 @@ export async function numberList(query) {
 	const page = html`<div class="tools">
 			<h1>${title}</h1>
 			<span class="right">
-				${!me.ocn && [link('assign', t('Assign')), link('assign?mode=reserve', t('Reserve')), link('sync', t('Sync'))]}
+				${!me.ocn && [link('assign', t('Allocate')), link('assign?mode=reserve', t('Reserve')), link('sync', t('Sync'))]}
 				${link('import', t('Import'))}
 				<button @click=${pressing(() => exportCsv())}>${t('Export')}</button></span>
 		</div>
@@ -393,6 +396,7 @@ const reset = filter =>
 		found: [],
 		next: '',
 		query: null,
+		typed: null,
 	});
 
 // ---- the selected rows
@@ -416,6 +420,7 @@ function actions() {
 			: [
 					button(t('Change'), 'change', changeMany),
 					me.ocn &&
+						all('assigned') &&
 						button(t('Port codes'), 'all', () => goPort('out', selectedNumbers())),
 					button(t('Release'), 'all', releaseMany),
 				];
@@ -423,7 +428,7 @@ function actions() {
 		${buttons}<button @click=${pressing(() => exportCsv(selectedNumbers()))}>${t('Export')}</button>`;
 }
 
-// The latest bulk edit survives a reload: what it did, and the ids of its actions.
+// The latest bulk edit survives a reload: what it did, its warnings, and the ids of its actions.
 const LAST_EDIT = 'last-edit';
 
 function lastEditBar() {
@@ -433,7 +438,8 @@ function lastEditBar() {
 		writeDraft(LAST_EDIT);
 		bar.remove();
 	}
-	const bar = html`<p class="tools last-edit"><strong>${lastEdit.text}</strong>
+	const bar =
+		html`<p class="tools last-edit"><strong>${lastEdit.text}</strong> ${lastEdit.notes.join(' ')}
 		${undoButton(lastEdit.ids, dismiss)}
 		<button class="plain" @click=${dismiss}>${t('Dismiss')}</button></p>`.firstElementChild;
 	return bar;
@@ -442,12 +448,14 @@ function lastEditBar() {
 // Send one request for each batch of the rows. `resultOf(n)` says what was done.
 async function bulk(rows, title, resultOf, request, options) {
 	const items = rows.map(({ number }) => ({ number }));
-	const ids = [];
-	const act = async some => ids.push((await request(some.map(item => item.number))).action_id);
+	const answers = [];
+	const act = async some => answers.push(await request(some.map(item => item.number)));
 	const { done, failed } = await inBatches(title, items, act, options);
 	const text = resultOf(done.length);
-	if (ids.length) writeDraft(LAST_EDIT, { text, ids });
-	refresh(text);
+	const ids = answers.map(answer => answer.action_id);
+	const notes = api.warningsOf({ warnings: answers.flatMap(answer => answer.warnings ?? []) });
+	if (ids.length) writeDraft(LAST_EDIT, { text, notes, ids });
+	refresh([text, ...notes].join(' '));
 	return failures(
 		t('{done} done, {failed} not', {
 			done: figure(done.length),
@@ -485,12 +493,14 @@ const unreserveMany = rows =>
 // Ask for a value, and give it to many numbers.
 export function changeMany(rows) {
 	const title = plural(rows.length, 'Change {n} number', 'Change {n} numbers');
-	const options = ['route', 'cnam', 'lrn', 'otc', 'assignee', 'zip'].map(name => [
+	const subscriber = rows.some(row => isBlock(row.number)) ? [] : ['assignee', 'zip'];
+	let accepted; // the warnings that have been shown
+	const options = ['route', 'cnam', 'lrn', 'otc', ...subscriber].map(name => [
 		name,
 		LABELS[name],
 	]);
 	const hint = t(
-		'Leave it empty to use the value of the block. A route may have the number that is called: {example}',
+		'Leave it empty to use the inherited value. A route may have the number that is called: {example}',
 		{ example: 'sip:{number}@pbx.example' },
 	);
 	ask(
@@ -501,11 +511,6 @@ export function changeMany(rows) {
 		],
 		title,
 		async ({ what, value }) => {
-			if (what === 'route' && !value.trim() && !rows.every(ownBlock))
-				throw new Problem(
-					t('Write a route. Not all of them get one from a block.'),
-					'value',
-				);
 			const request = (numbers, options) =>
 				api.change(
 					'PATCH',
@@ -514,11 +519,16 @@ export function changeMany(rows) {
 					options,
 				);
 			// A wrong value is refused once, not at every number.
-			try {
-				await request([rows[0].number], { query: { dry_run: true } });
-			} catch (problem) {
+			const sample = rows.slice(0, RANGE_MAX).map(row => row.number);
+			const dryRun = await request(sample, { query: { dry_run: true } }).catch(problem => {
 				if (problem.field || problem.status === 422)
 					throw new Problem(problem.message, 'value');
+				return {};
+			});
+			const warnings = api.warningsOf(dryRun).join(' ');
+			if (warnings && warnings !== accepted) {
+				accepted = warnings;
+				throw new Problem(`${warnings} ${t('Submit again to go ahead.')}`, 'value');
 			}
 			return bulk(
 				rows,
@@ -550,8 +560,12 @@ function releaseMany(rows) {
 	});
 	ask(
 		plural(rows.length, 'Release {n} number?', 'Release {n} numbers?'),
-		html`<p>${blocks > 0 && html`<strong>${plural(blocks, 'You selected {n} whole block.', 'You selected {n} whole blocks.')}</strong>`}
-			${t('Calls to them end.')} ${agingNote(days)}</p>${again}`,
+		html`<p>${
+			blocks > 0 &&
+			html`<strong>${plural(blocks, 'You selected {n} whole block.', 'You selected {n} whole blocks.')}</strong>
+			${t('Assigned numbers stay unless you selected them too.')}`
+		}
+			${t('Calls to released numbers end.')} ${agingNote(days)}</p>${again}`,
 		t('Release'),
 		values => {
 			if (values.again.replace(/\D/g, '') !== String(rows.length))
@@ -578,8 +592,14 @@ function releaseMany(rows) {
 async function exportCsv(selected) {
 	if (list.kind === 'aging') throw new Problem(t('Aging numbers cannot be exported.'));
 	const { text, skipped } = await api.getCsv('numbers', await parameters());
-	const [head, ...lines] = text.split(/(?<=\n)(?='?\+?\d+\*?,)/);
-	const wanted = lines.filter(line => !selected || selected.has(`+${/[\d*]+/.exec(line)}`));
+	const [head, ...lines] = text.match(/(?:"[^"]*"|[^"\n])*\n/g);
+	const first = head.split(',').indexOf('first');
+	// A block of one number has `first` and `last` in place of `number`.
+	function numberOf(line) {
+		const cells = line.replace(/"[^"]*"/g, '').split(',');
+		return `+${/[\d*]+/.exec(cells[0] || `${cells[first]}*`)}`;
+	}
+	const wanted = lines.filter(line => !selected || selected.has(numberOf(line)));
 	saveFile('numbers.csv', head + wanted.join(''));
 	say(plural(wanted.length, '{n} line saved in numbers.csv.', '{n} lines saved in numbers.csv.'));
 	if (skipped)

@@ -8,6 +8,8 @@ import {
 	confirmButton,
 	historyList,
 	numberLink,
+	paragraphs,
+	report,
 	shownCode,
 	shownSecret,
 	state,
@@ -21,6 +23,7 @@ import { positionMap } from './map.js';
 import {
 	digitsOf,
 	isBlock,
+	lengthNote,
 	numberAddress,
 	parseNumber,
 	prefixOf,
@@ -28,10 +31,11 @@ import {
 	tel,
 } from './number-format.js';
 import { agingNote, listAddress, neighbors } from './page-number-list.js';
-import { agingDays, me } from './session.js';
+import { actsFor, agingDays, carrierName, me } from './session.js';
 import { plural, t } from './text.js';
 
 const USAGE_MAX = 500; // numbers of a block that are counted
+const STATUS_WORDS = { allocated: t('Allocated'), assigned: t('Assigned') };
 
 export async function numberPage(query, number) {
 	const [num, history, notes, ...orders] = await Promise.all([
@@ -40,14 +44,17 @@ export async function numberPage(query, number) {
 		usageNotes(number),
 		...['pending', 'confirmed'].map(state => api.getAll('ports', { number, state })),
 	]);
-	const { form, set, map } = num.carrier && num.subscriber ? editorWithMap(num, notes) : {};
+	const holder = num.carrier ?? num.last_carrier;
+	const isOurs = !!holder && actsFor(holder);
+	const makeEditor = isBlock(number) ? editor : editorWithMap;
+	const { form, set, map } = num.carrier && isOurs ? makeEditor(num, notes) : {};
 	const lastCode = num.port_code && history.find(one => one.type === 'code-given');
 	const detailOf = event =>
 		event === lastCode ? { button: cancelButton(num.port_code) } : valuesIn(event, num, set);
-	const isOurs = !!num.subscriber; // only those who may change a number get that
 	return html`${navigation(number)}
 		<div class="tools">
 			<h1>${tel(number, num.parent)}</h1>
+			${STATUS_WORDS[num.status] && state('used', STATUS_WORDS[num.status])}
 			${num.locks?.port && state('locked', t('Locked'))}
 			${num.locks?.all && state('locked', t('Frozen'))}
 			<span class="right">${isOurs && actions(num)}</span>
@@ -63,7 +70,7 @@ export async function numberPage(query, number) {
 }
 
 function editorWithMap(num, notes) {
-	const { element, show } = positionMap(point => set('coordinates', fieldValue(point)), num.area);
+	const { element, show } = positionMap(point => set('coordinates', fieldValue(point)));
 	show(readPoint(num.values.coordinates));
 	const { form, set } = editor(num, notes, text => show(readPoint(text)));
 	return { form, set, map: element };
@@ -80,14 +87,17 @@ function orderNotice({ id, state, to, due }) {
 		<a href=${`#/ports?id=${encodeURIComponent(id)}`}>${t('Open the port order')}</a></p>`;
 }
 
-// A Number with its own `values`, the block from which it inherits, `parent`, and the `defaults`
-// that apply where it has no value. `area` is the position of that block.
+// A Number with its own `values`, the `defaults` that apply where it has none, and the block of
+// the same carrier around it, `parent`
 async function readNumber(number) {
 	const found = await api.getNumber(number);
 	const { carrier, block } = found;
 	const parent = carrier && block?.carrier?.ocn === carrier.ocn ? block.number : undefined;
-	const { properties: defaults = {}, subscriber } = parent ? await api.getNumber(parent) : {};
-	return { ...found, values: ownValues(found), parent, defaults, area: subscriber?.coordinates };
+	const values = ownValues(found);
+	const defaults = Object.fromEntries(
+		Object.entries(found.properties ?? {}).filter(([name]) => !values[name]),
+	);
+	return { ...found, values, parent, defaults };
 }
 
 // For a block of the carrier: how many of its numbers override each value
@@ -105,7 +115,13 @@ async function usageNotes(block) {
 	return Object.fromEntries(names.map(name => [name, note(name)]));
 }
 
-function about({ number, carrier, reserved, aging_until: until, parent }, isOurs, history) {
+const isUnassigned = num => !isBlock(num.number) && num.status === 'allocated';
+const isPortable = num => !isBlock(num.number) && !num.extension_of;
+
+function about(num, isOurs, history) {
+	const { number, carrier, reserved, aging_until: until, parent, allocation } = num;
+	if (num.status === 'invalid')
+		return `${t('No number here has this length')}. ${lengthNote(num.digits)}`;
 	if (until)
 		return isOurs && me.ocn
 			? t('Released, and aging until {day}. Until then you can reinstate it.', {
@@ -119,7 +135,7 @@ function about({ number, carrier, reserved, aging_until: until, parent }, isOurs
 	if (!carrier) return t('No carrier holds this number.');
 	if (!isOurs)
 		return html`${t('{carrier} holds it.', { carrier: who(carrier.ocn) })}
-			<a href=${`#/ports?view=new&n=${number.slice(1)}`}>${t('Port it in')}</a>`;
+			<a hidden=${!isPortable(num)} href=${`#/ports?view=new&n=${number.slice(1)}`}>${t('Port it in')}</a>`;
 	const move = history.find(one => isMove(one) && one.to === carrier.ocn);
 	const values = { carrier: who(carrier.ocn), day: move && day(move.time) };
 	const yours = move ? t('Yours since {day}.', values) : t('Yours.');
@@ -130,6 +146,16 @@ function about({ number, carrier, reserved, aging_until: until, parent }, isOurs
 		me.ocn === carrier.ocn ? yours : theirs,
 		move?.type === 'ported' && t('Ported in from {carrier}.', { carrier: who(move.from) }),
 		parent && t('In the block {block}.', { block: numberLink(parent) }),
+		num.ported &&
+			allocation?.carrier &&
+			t('It is allocated to {carrier}.', { carrier: who(allocation.carrier.ocn) }),
+		num.extension_of &&
+			t('An extension of {number}.', { number: numberLink(num.extension_of) }),
+		isUnassigned(num) &&
+			t(
+				'It is not assigned, so it can be given out, and moves with its block. Any value or PIN assigns it.',
+			),
+		isBlock(number) && lengthNote(num.digits),
 		isBlock(number) &&
 			t('These values apply to every number of the block that has none of its own.'),
 		isBlock(number) &&
@@ -175,7 +201,7 @@ function actions(num) {
 	const { number, locks = {} } = num;
 	const button = (name, act, needs, look) => html`<button class=${look} data-write=${needs}
 		data-off=${!!(locks.all && me.ocn)} @click=${() => act(num)}>${name}</button>`;
-	const code = button(t('Port code'), askCode, 'all');
+	const code = isPortable(num) && button(t('Port code'), askCode, 'all');
 	const reinstate = pressing(async () => {
 		await api.change('POST', 'numbers/reinstate', { numbers: [number] });
 		refresh(t('{number} is reinstated.', { number: spell(number) }));
@@ -195,7 +221,8 @@ function actions(num) {
 				done: t('Unlocked.'),
 			}),
 		code,
-		!isBlock(number) && button(t('Set PIN'), askPin, 'change'),
+		isPortable(num) && button(t('Set PIN'), askPin, 'change'),
+		!me.ocn && num.kind === 'allocation' && button(t('Transfer'), askTransfer, 'all'),
 		!me.ocn &&
 			confirmButton({
 				verb: locks.all ? t('Unfreeze') : t('Freeze'),
@@ -211,7 +238,12 @@ function actions(num) {
 					? t('{number} is unfrozen.', { number: spell(number) })
 					: t('{number} is frozen.', { number: spell(number) }),
 			}),
-		button(t('Release'), askRelease, 'all', 'danger'),
+		button(
+			releaseVerb(num),
+			pressing(() => askRelease(num)),
+			'all',
+			'danger',
+		),
 	];
 }
 
@@ -264,17 +296,77 @@ const askPin = ({ number }) =>
 		},
 	);
 
-function askRelease({ number, parent }) {
-	const wanted = spell(prefixOf(number));
-	const loss =
-		isBlock(number) && parent
-			? t('Its numbers get the values of the larger block.')
-			: `${t('Calls to it end.')} ${agingNote(agingDays(number))}`;
+// What the dry run of a transfer or withdrawal says
+function consequences({ warnings = [] }) {
+	const { stay = [], other } = Object.groupBy(warnings, ({ code }) =>
+		code === 'numbers-stay' ? 'stay' : 'other',
+	);
+	const n = stay.reduce((sum, { count = 1 }) => sum + count, 0);
+	const behind = n
+		? plural(
+				n,
+				'{n} assigned number stays behind with its carrier and route.',
+				'{n} assigned numbers stay behind with their carrier and routes.',
+			)
+		: t('No assigned number stays behind.');
+	return [
+		html`<strong>${behind}</strong>`,
+		t('If other numbers of the block are in use, their carrier must assign them first.'),
+		...api.warningsOf({ warnings: other }),
+	];
+}
+
+function askTransfer({ number, carrier: { ocn: from } }) {
+	const block = spell(number);
 	ask(
-		t('Release {number}?', { number: spell(number) }),
-		html`<p>${loss}</p>
+		t('Transfer {block}', { block }),
+		carrierField(t('New carrier'), from),
+		t('Continue'),
+		async ({ carrier }) => {
+			const ocn = chosenCarrier(carrier, from);
+			const names = { block, carrier: carrierName(ocn) };
+			const send = query =>
+				api.change('POST', 'transfers', { numbers: [number], from, ocn }, { query });
+			ask(
+				t('Transfer {block} to {carrier}?', names),
+				paragraphs([
+					t('Its unassigned numbers move, and the values of the block are cleared.'),
+					...consequences(await send({ dry_run: true })),
+				]),
+				t('Transfer'),
+				async () => report(t('{block} is transferred to {carrier}.', names), await send()),
+				'danger',
+			);
+		},
+	);
+}
+
+const releaseVerb = ({ kind }) => (kind === 'allocation' && !me.ocn ? t('Withdraw') : t('Release'));
+
+function effectsOfRelease({ number, kind }, dryRun) {
+	if (kind === 'allocation')
+		return [
+			t(
+				'Its unassigned numbers follow the block around it. If there is none, calls to them end.',
+			),
+			...consequences(dryRun),
+		];
+	const effect = ['sub-block', 'extension'].includes(kind)
+		? t('Its own values are removed, and the inherited ones apply.')
+		: `${t('Calls to it end.')} ${agingNote(agingDays(number))}`;
+	return [effect, ...api.warningsOf(dryRun)];
+}
+
+async function askRelease(num) {
+	const { number } = num;
+	const [verb, wanted] = [releaseVerb(num), spell(prefixOf(number))];
+	const send = query =>
+		api.change('POST', 'numbers/release', { numbers: [number], force: true }, { query });
+	ask(
+		t('{verb} {object}?', { verb, object: spell(number) }),
+		html`${paragraphs(effectsOfRelease(num, await send({ dry_run: true })))}
 			${field({ label: t('Type {number} to confirm', { number: wanted }), name: 'again', type: 'tel' })}`,
-		t('Release'),
+		verb,
 		async ({ again }) => {
 			if (
 				digitsOf(again) !== digitsOf(number) &&
@@ -284,8 +376,7 @@ function askRelease({ number, parent }) {
 					t('This is another number. Type {number}.', { number: wanted }),
 					'again',
 				);
-			await api.change('POST', 'numbers/release', { numbers: [number], force: true });
-			refresh(t('{number} is released.', { number: spell(number) }));
+			report(t('{number} is released.', { number: spell(number) }), await send());
 		},
 		'danger',
 	);

@@ -6,7 +6,7 @@ import { day, figure, html, minute, table } from './dom.js';
 import { live } from './live.js';
 import { spell } from './number-format.js';
 import { clusterHealth } from './page-cluster.js';
-import { poolCells, poolHeads } from './page-pools.js';
+import { heldOf, poolCells, poolHeads } from './page-pools.js';
 import { carrierName, me } from './session.js';
 import { language, plural, t } from './text.js';
 
@@ -195,19 +195,17 @@ function portsCard(period, names) {
 
 function statuses([row]) {
 	if (!row) return nothing(html`<a href="#/allocate">${t('Allocate your first numbers')}</a>`);
-	const chart = ringChart(t('Numbers by status'), [
-		[t('Assigned one by one'), row.stored - row.ported],
+	return ringChart(t('Numbers by status'), [
+		[t('Assigned, not ported'), row.assigned - row.ported],
 		[t('Aging'), row.aging],
 		[t('Ported in'), row.ported],
-		[t('Covered by a block'), row.assigned - row.stored],
+		[t('Unassigned in blocks'), row.allocated],
 	]);
-	return html`${chart}
-		${row.size == null && html`<p class="hint">${t('Blocks of unknown size are not counted.')}</p>`}`;
 }
 
 function fullestPools(rows) {
 	const end = row => row.exhaust_date ?? '9999';
-	const share = row => (row.size ? row.assigned / row.size : 0);
+	const share = row => (row.size ? heldOf(row) / row.size : 0);
 	const first = rows
 		.toSorted((a, b) => end(a).localeCompare(end(b)) || share(b) - share(a))
 		.slice(0, POOLS_MAX);

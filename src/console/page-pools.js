@@ -10,6 +10,9 @@ import { language, plural, t } from './text.js';
 const patch = (prefix, values) => api.change('PATCH', `pools/${prefix}`, values);
 const utilization = query => api.getAll('reports/utilization', query);
 
+// How many numbers of a report's row have a holder
+export const heldOf = row => row.assigned + row.allocated;
+
 function usageBar(part, size) {
 	if (!size) return figure(part);
 	const percent = Math.round((part / size) * 100);
@@ -36,7 +39,7 @@ function exhaustion({ available, exhaust_date: date }) {
 export const poolHeads = () => [
 	t('Prefix'),
 	t('Location'),
-	t('Assigned'),
+	t('Held'),
 	t('Available'),
 	t('Aging'),
 	t('Exhaust date'),
@@ -44,7 +47,7 @@ export const poolHeads = () => [
 export const poolCells = ({ open = true, ...row }) => [
 	html`<a href=${'#/pools/' + row.number.slice(1)}>${tel(row.number)}</a>`,
 	html`<bdi>${session.poolRule(row.number, 'location')}</bdi>`,
-	usageBar(row.assigned, row.size),
+	usageBar(heldOf(row), row.size),
 	row.available != null ? figure(row.available) : open ? t('Not known') : '0',
 	figure(row.aging),
 	open && exhaustion(row),
@@ -161,6 +164,7 @@ async function utilizationOf(prefix) {
 		number: prefix,
 		size: sizeOf(`${prefix}*`),
 		assigned: sum('assigned'),
+		allocated: sum('allocated'),
 		aging: sum('aging'),
 		...own,
 		holders,
@@ -190,17 +194,14 @@ export async function pool(query, prefix) {
 	const [all, row] = await Promise.all([session.readPools(), utilizationOf(prefix)]);
 	const own = all.find(one => one.prefix === prefix);
 	const { size, available, aging, reserved, holders } = row;
-	holders.sort((a, b) => b.assigned - a.assigned);
+	holders.sort((a, b) => heldOf(b) - heldOf(a));
 	const location = session.poolRule(prefix, 'location');
 	const hours = session.poolRule(prefix, 'consent_hours');
-	const cells = ({ ocn, assigned }) => [
-		who(ocn),
-		figure(assigned),
-		size > 0 && usageBar(assigned, size),
-	];
+	const cells = one => [who(one.ocn), figure(heldOf(one)), usageBar(one.assigned, one.size)];
 	const heads = [t('Holder'), t('Numbers'), t('Utilization')];
 	const list = [
 		location && [t('Location'), html`<bdi>${location}</bdi>`],
+		[t('Held'), usageBar(heldOf(row), size)],
 		[t('Assigned'), usageBar(row.assigned, size)],
 		available != null && [t('Available'), figure(available)],
 		reserved > 0 && [t('Reserved'), figure(reserved)],

@@ -26,7 +26,7 @@ import {
 	table,
 } from './dom.js';
 import { actorOf } from './events.js';
-import { parseRange, spell, tel } from './number-format.js';
+import { numbersOf, parse, spell, splitNote, splitRange, tel } from './number-format.js';
 import { pagedTable } from './paged-table.js';
 import { linesOf, readLines } from './port-list.js';
 import { carrierName, me } from './session.js';
@@ -70,7 +70,7 @@ export const openCodes = () =>
 // One code covers all the numbers of a batch.
 async function createCode(items, ocn, locked) {
 	const numbers = items.map(item => item.number);
-	if (numbers.some(number => locked.has(number)))
+	if (numbers.flatMap(numbersOf).some(number => locked.has(number)))
 		throw new Problem(
 			t('It is locked. If the subscriber agrees, create the code on its page.'),
 		);
@@ -78,7 +78,9 @@ async function createCode(items, ocn, locked) {
 		.change('POST', 'port-codes', { numbers, for: ocn })
 		.catch(async problem => {
 			const { carrier } =
-				problem.status === 403 && items.length === 1 ? await api.getNumber(numbers[0]) : {};
+				problem.status === 403 && items.length === 1
+					? await api.getNumber(numbersOf(numbers[0])[0])
+					: {};
 			if (!carrier || carrier.ocn === me.ocn) throw problem;
 			throw new Problem(
 				t('{carrier} holds this number.', { carrier: carrierName(carrier.ocn) }),
@@ -89,11 +91,19 @@ async function createCode(items, ocn, locked) {
 
 export function codeForm(text) {
 	const read = line =>
-		parseRange(line).catch(problem => {
-			throw new Problem(`${line}: ${problem.message}`, 'lines');
-		});
+		parse(line)
+			.then(splitRange)
+			.catch(problem => {
+				throw new Problem(`${line}: ${problem.message}`, 'lines');
+			});
 	const make = submitting(async ({ lines, carrier }) => {
-		const all = new Set(await readLines(linesOf(lines.replace(/[,;]/g, '\n')), read));
+		const written = linesOf(lines.replace(/[,;]/g, '\n'));
+		const parts = await readLines(written, read);
+		const all = new Set(parts);
+		const numbers = [...all].flatMap(numbersOf);
+		// The second code of a number would replace its first.
+		if (new Set(numbers).size < numbers.length)
+			throw new Problem(t('A range overlaps another line. Write each number once.'), 'lines');
 		if (!all.size) throw new Problem(t('Write at least one number.'), 'lines');
 		const ocn = chosenCarrier(carrier, me.ocn);
 		const locked = new Set(
@@ -105,10 +115,16 @@ export function codeForm(text) {
 		);
 		present(
 			place,
-			plural(done.length, '{carrier} can port {n} number', '{carrier} can port {n} numbers', {
-				carrier: who(ocn),
-			}),
-			html`${done.length > 0 && codes(done)}
+			plural(
+				done.flatMap(item => numbersOf(item.number)).length,
+				'{carrier} can port {n} number',
+				'{carrier} can port {n} numbers',
+				{
+					carrier: who(ocn),
+				},
+			),
+			html`<p hidden=${parts.length === written.length}>${splitNote()}</p>
+				${done.length > 0 && codes(done)}
 				<div class="more">${failures(t('These got no code'), failed)}</div>`,
 		);
 	});

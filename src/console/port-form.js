@@ -6,22 +6,32 @@ import { carrierField, chosenCarrier, formPage, who } from './components.js';
 import { $, field, figure, general, html, present, submitting, table, wrong } from './dom.js';
 import { readDraft, writeDraft } from './drafts.js';
 import { LABELS, patchOf } from './fields.js';
-import { digitsOf, parseNumberOrBlock, tel } from './number-format.js';
+import {
+	RANGE_MAX,
+	digitsOf,
+	numbersOf,
+	parse,
+	splitNote,
+	splitRange,
+	tel,
+} from './number-format.js';
 import { hasSecrets, itemsOf, linesOf, proofsOf, readLines } from './port-list.js';
 import { dueField, orderLink, outlookOf, readDue, stateOf } from './port-orders.js';
 import { carrierName, carriers, me } from './session.js';
 import { plural, t } from './text.js';
 
-const ORDER_MAX = 1000; // numbers and blocks
-
 // Wrong PINs and codes count, so checking a list again does not send them again.
 const wrongSecrets = new Set();
 setInterval(() => wrongSecrets.clear(), 3 * 60 * 1000); // the holder may have set the PIN since
 
-// Give an item its number, its losing carrier and its proof, or throw why it cannot be ported.
+// Give an item its number or range, losing carrier and proof, or throw why it cannot be ported.
 async function check(item, to) {
-	const number = (item.number = await parseNumberOrBlock(item.text));
-	const { status, last_carrier: last, carrier = last } = await api.getNumber(number);
+	const number = (item.number ??= splitRange(await parse(item.text))[0]);
+	const {
+		status,
+		last_carrier: last,
+		carrier = last,
+	} = await api.getNumber(numbersOf(number)[0]);
 	if (status !== 'aging' && !carrier)
 		throw new Problem(t('No carrier holds this number. Check its digits.'));
 	if (carrier?.ocn === to)
@@ -46,22 +56,25 @@ async function check(item, to) {
 	);
 }
 
-// An order has one losing carrier and one proof, and a PIN proves one number. Of a number that is
-// listed twice, the line with a proof counts.
+// An order has one losing carrier and one proof, and a PIN proves one line. A range stays in one
+// order. Of a number that is listed twice, the line with a proof counts.
 function ordersOf(items) {
-	const unique = new Map(
-		items.toSorted((a, b) => b.isPending - a.isPending).map(item => [item.number, item]),
-	);
-	const groups = Map.groupBy(unique.values(), ({ from, body, number }) =>
-		[from, body.code, body.pin && number].join(),
-	);
 	const orders = [];
-	for (const group of groups.values())
-		while (group.length)
-			orders.push({
-				...group[0],
-				numbers: group.splice(0, ORDER_MAX).map(item => item.number),
-			});
+	const latest = new Map(); // by carrier and proof
+	const seen = new Set();
+	for (const item of items.toSorted((a, b) => a.isPending - b.isPending)) {
+		const numbers = numbersOf(item.number).filter(number => !seen.has(number));
+		if (!numbers.length) continue;
+		for (const number of numbers) seen.add(number);
+		const key = [item.from, item.body.code, item.body.pin && item.number].join();
+		const order = latest.get(key);
+		if (order && order.numbers.length + numbers.length <= RANGE_MAX)
+			order.numbers.push(...numbers);
+		else {
+			orders.push({ ...item, numbers });
+			latest.set(key, orders.at(-1));
+		}
+	}
 	return orders.sort((a, b) => carrierName(a.from).localeCompare(carrierName(b.from)));
 }
 
@@ -135,7 +148,7 @@ function termsForm(onDone) {
 			label: LABELS.route,
 			name: 'route',
 			spellcheck: 'false',
-			hint: t('A port removes the route of the old carrier. Example: {route}', {
+			hint: t('Leave it empty for the default route. Example: {route}', {
 				route: 'sip:{number}@pbx.example',
 			}),
 		},
@@ -205,7 +218,7 @@ export function orderForm(text) {
 		const to = me.ocn ?? chosenCarrier(carrier);
 		const items = await readLines([...new Set(linesOf(lines))].filter(digitsOf), itemsOf);
 		if (!items.length) throw new Problem(t('Write at least one number.'), 'lines');
-		// One number a request: in a list that is halved, a wrong code would count many times.
+		// One line a request: in a list that is halved, a wrong code would count many times.
 		const { done, failed } = await inBatches(
 			t('Checking numbers'),
 			items,
@@ -217,9 +230,17 @@ export function orderForm(text) {
 		refused = failed;
 		present(
 			place,
-			t('{good} can be ported, {bad} not', { good, bad: figure(failed.length) }),
+			t('{good} can be ported, {bad} not', {
+				good,
+				bad: figure(failed.flatMap(item => numbersOf(item.number ?? '')).length),
+			}),
 			orders.length
-				? [plan(orders), refusals(), termsFor(orders, carriers.get(to))]
+				? [
+						items.some(item => item.isPart) && html`<p>${splitNote()}</p>`,
+						plan(orders),
+						refusals(),
+						termsFor(orders, carriers.get(to)),
+					]
 				: refusals(),
 		);
 	});

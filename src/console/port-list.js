@@ -1,6 +1,6 @@
 // Reads a pasted list of numbers, each with its PIN or port code if there is one.
 import * as api from './api.js';
-import { digitsOf, isBlock, lengths, parseRange, spellingOf } from './number-format.js';
+import { digitsOf, isBlock, lengths, parse, spellingOf, splitRange } from './number-format.js';
 
 export const linesOf = text =>
 	text
@@ -32,11 +32,13 @@ function split(line) {
 
 export const hasSecrets = text => linesOf(text).some(line => split(line).secret);
 
-// An item for each number or block of a line. The caller reports what cannot be read.
+// The item of a line, or one for each part of a long range. The caller reports what cannot be read.
 export async function itemsOf(line) {
 	const { text, secret } = split(line.replace(/(?<=\d) *\.\. *(?=[+(\d])/, '..'));
-	const parts = text.includes('..') && (await parseRange(text).catch(unlessOutage));
-	return (parts || [text]).map(text => ({ text, secret }));
+	const parts = /\.\.|\*/.test(text) && (await parse(text).then(splitRange).catch(unlessOutage));
+	return parts
+		? parts.map(number => ({ number, secret, isPart: parts.length > 1 }))
+		: [{ text, secret }];
 }
 
 // Read lines, a few at a time, and join the lists that result.

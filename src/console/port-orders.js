@@ -7,14 +7,12 @@ import { ask, copy, facts, field, html, minute, refresh, table } from './dom.js'
 import { PROOFS, REJECTIONS, actorOf, reasonOf } from './events.js';
 import { spell, tel } from './number-format.js';
 import { pagedTable } from './paged-table.js';
-import { carriers, mayChange, me } from './session.js';
+import { actsFor, carriers, mayChange, me } from './session.js';
 import { language, plural, t } from './text.js';
 
 const HOUR_MS = 3600 * 1000;
 const PENDING_MAX_MS = 30 * 24 * HOUR_MS;
 
-// The authority acts for every carrier, and a successor for its predecessor.
-const actsFor = ({ ocn }) => !me.ocn || [ocn, carriers.get(ocn)?.successor].includes(me.ocn);
 const isOpen = order => ['pending', 'confirmed'].includes(order.state);
 const mayAnswer = order => order.state === 'pending' && actsFor(order.from);
 const maySteer = order => isOpen(order) && actsFor(order.to);

@@ -25,6 +25,8 @@ otherTabs.onmessage = ({ data }) => {
 
 export const isStaff = () => !!me && me.role !== 'subscriber';
 export const mayChange = () => me.role !== 'reader' && me.may !== 'read';
+// The authority acts for every carrier, and a successor for its predecessor.
+export const actsFor = ({ ocn }) => !me.ocn || [ocn, carriers.get(ocn)?.successor].includes(me.ocn);
 
 export async function readPools() {
 	pools = (await api.getAll('pools')).sort((a, b) => (a.prefix < b.prefix ? -1 : 1));

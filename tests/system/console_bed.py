@@ -161,9 +161,14 @@ class ConsoleTest(unittest.TestCase):
         return self.page
 
     def lists(self, rows):
-        """The list of numbers has so many rows."""
+        """The list of numbers has so many numbers and blocks."""
         self.page.until(f"{rows} rows", "window.sum?.innerText.startsWith("
                         f"'{rows} numbers and blocks')")
+
+    def open_range(self, words):
+        """The first row of the list is this range; show its numbers."""
+        self.page.sees(words)
+        self.page.run("r0.click()")
 
     def secret(self):
         """The code or PIN that a dialog shows."""

@@ -56,7 +56,7 @@ class Overview(ConsoleTest):
                     "+1 201 556 Hackensack")
         self.sign_in("1510", "sign-in")
         page.sees("Port rejected +1 201 556 0003 from Harbour Mobile",
-                  "Ported in 2 Ported out 0", "Covered by a block 9,800")
+                  "Ported in 2 Ported out 0", "Unassigned in blocks 9,800")
         self.assertNotRegex(page.text(), "Port-out request|Wrong PIN")
         self.sign_in("5678", "sign-in")
         self.draws("0,-2")
