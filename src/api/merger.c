@@ -8,7 +8,6 @@
 #include "api/routes.h"
 
 #include "api/http/warning.h"
-#include "base/check.h"
 #include "base/sys/duration.h"
 #include "dns/rdata.h"
 #include "rules/holder.h"
@@ -34,6 +33,8 @@ struct merger {
 	struct http_call *call;
 	struct selection rest; /* the old carrier, from the next batch on */
 	char successor[OCN_TEXT];
+	struct rrset
+	    settings; /* the old carrier's TXT records, which name it */
 	struct held_name names[BATCH_NAMES_MAX];
 	size_t n_names;
 	bool has_more;
@@ -63,7 +64,7 @@ begin(struct merger *merger, const struct image_version *version)
 		const struct owner owner = ocn_owner(old);
 		image_get(version, owner_blob(&owner), &call->arena, &carrier);
 	}
-	if (carrier.rrsets.len == 0)
+	if (!rrset_find(carrier.rrsets, TYPE_TXT, &merger->settings))
 		return http_refuse(call, 404, ERROR_CODE_UNKNOWN_OCN, NULL,
 		    "no carrier has the OCN %.40s", call->args[0]);
 	if (!attribute_in(carrier.rrsets, ATTRIBUTE_SUCCESSOR, &successor) ||
@@ -142,14 +143,13 @@ build_request(const struct merger *merger, const struct held_name *names,
 	snprintf(to, sizeof to, "ocn=%s", merger->successor);
 	http_change_create(call);
 	/* With another successor, the authority's request would be a port. */
-	struct owner carrier = ocn_owner(blob_of_text(merger->rest.holder));
-	char successor[sizeof "successor=" + OCN_MAX];
-	const enum status status = owner_push(&carrier, "_has", strlen("_has"));
-	ensure(status == OK);
-	snprintf(successor, sizeof successor, "successor=%s",
-	    merger->successor);
-	http_change_add_txt(call, SECTION_PREREQ, carrier, CLASS_IN, 0,
-	    successor);
+	const struct owner carrier = ocn_owner(blob_of_text(merger->rest
+								.holder));
+	for (struct blob rest = merger->settings.rdatas, rdata;
+	     rrset_next_rdata(&rest, &rdata);)
+		http_change_add(call, SECTION_PREREQ,
+		    (struct request_rr){
+			owner_blob(&carrier), TYPE_TXT, CLASS_IN, 0, rdata });
 	for (size_t i = 0; i < n; i++) {
 		http_change_add_txt(call, SECTION_PREREQ,
 		    subject_owner(names[i].subject, "_has", ""), CLASS_IN, 0,
@@ -199,7 +199,7 @@ report_refusal(struct http_call *call)
 	if (answer->error_code == ERROR_CODE_PREREQ_RRSET_MISSING)
 		reason_set(&text, "%s has changed meanwhile: repeat the merger",
 		    tn_count(subject.tn) > 0 ? subject_format(number, subject) :
-					       "the successor");
+					       "the carrier");
 	else
 		reason_set(&text, "%s", answer->text);
 	(void)http_stream_json(call,

@@ -589,7 +589,8 @@ new_default(const struct http_call *call, const char *name)
 	return json_is_null(value) ? "" : json_string_value(value);
 }
 
-/* Count the numbers that depend on a default before it is removed. */
+/* Count the numbers that depend on a default before it is removed. The rules
+ * warn too, but have no count. */
 static void
 remove_defaults(struct http_call *call)
 {

@@ -98,10 +98,8 @@ is_common(struct blob pin)
 	return others <= OTHERS_MAX && pin.len - others >= PIN_MIN;
 }
 
-/* Whether pin contains PIN_MIN consecutive digits of the number, or all digits
- * of a shorter number, ignoring other characters between them. */
-static bool
-has_number(struct blob pin, struct tn number)
+bool
+pin_has_number(struct blob pin, struct tn number)
 {
 	char digits[TN_DIGITS_MAX + 1];
 	uint8_t own[PIN_MAX];
@@ -124,7 +122,7 @@ const char *
 pin_weakness(struct blob pin, struct tn number)
 {
 	require(pin_is_valid(pin) && tn_count(number) > 0);
-	if (has_number(pin, number))
+	if (pin_has_number(pin, number))
 		return "this PIN contains part of the number: choose another";
 	bool is_easy = is_common(pin);
 	for (size_t n = 1; n <= pin.len / 2; n++)

@@ -84,6 +84,11 @@ bool pin_is_valid(struct blob pin);
  */
 const char *pin_weakness(struct blob pin, struct tn number);
 
+/* The part of pin_weakness that depends on the number, and is fast: whether pin
+ * contains PIN_MIN consecutive digits of it, or all digits of a shorter number,
+ * ignoring other characters between them. */
+bool pin_has_number(struct blob pin, struct tn number);
+
 /*
  * Parse a port code "5678:CODE". CODE has CODE_MIN to PIN_MAX printable ASCII
  * characters.

@@ -146,16 +146,17 @@ stored_type(enum name_kind kind)
 	return kind == NAME_CODE ? TYPE_CODE_RECORD : TYPE_PIN_RECORD;
 }
 
-/* Read a new PIN, port code or key. @return false: malformed. */
+/* Check a new PIN, or parse a new port code. @return false: malformed. */
 static bool
-read_new(struct update_pin *out, const struct request_rr *rr)
+read_new(struct update_pin *pin)
 {
-	out->pin = string_of(rr);
-	if (out->class.kind == NAME_CODE)
-		return code_parse(out->class.ocn, &out->pin);
-	return out->class.kind == NAME_KEY ||
-	    (pin_is_valid(out->pin) &&
-		pin_weakness(out->pin, out->class.tn) == NULL);
+	if (pin->class.kind == NAME_CODE)
+		return code_parse(pin->class.ocn, &pin->pin);
+	if (pin->is_repeat)
+		return !pin_has_number(pin->pin, pin->class.tn);
+	return pin->class.kind == NAME_KEY ||
+	    (pin_is_valid(pin->pin) &&
+		pin_weakness(pin->pin, pin->class.tn) == NULL);
 }
 
 /* Replace each new secret among the changes by the record that is stored for
@@ -174,14 +175,13 @@ extract_new(struct arena *arena, struct request *request,
 		struct request_rr *rr = &changes[i];
 		if (!is_pin(rr) && !is_secret(rr, NAME_KEY))
 			continue;
-		struct update_pin pin = { .change = rr,
+		struct update_pin pin = { .pin = string_of(rr),
+			.change = rr,
 			.class = name_classify(rr->owner) };
 		if (rr->rclass != CLASS_IN)
 			return refuse(refusal, ERROR_CODE_PIN_INVALID,
 			    "to delete a PIN, port code or key, delete all "
 			    "TXT records at its name");
-		if (!read_new(&pin, rr))
-			return refuse_new(refusal, &pin);
 		rr->type = stored_type(pin.class.kind);
 		rr->rdata = (struct blob){ .data = NULL };
 		append(out, &pin);
@@ -212,8 +212,15 @@ update_extract_pins(struct arena *arena, struct request *request,
 	    (n_checks + n_new) * sizeof *(*out)->pins);
 	extract_checks(arena, request, n_checks, *out);
 	const enum status status = extract_new(arena, request, *out, refusal);
-	if (status == OK && has_too_many_hashes(*out))
+	if (status != OK)
+		return status;
+	if (has_too_many_hashes(*out))
 		return refuse(refusal, ERROR_CODE_LIMIT,
 		    "more than 16 different PINs or keys in one message");
-	return status;
+	/* only now, because the search for weak PINs is slow */
+	for (size_t i = n_checks; i < (*out)->n; i++) {
+		if (!read_new(&(*out)->pins[i]))
+			return refuse_new(refusal, &(*out)->pins[i]);
+	}
+	return OK;
 }

@@ -9,6 +9,7 @@ import bed
 
 PIN = "tulip-4938"
 SBC = "sip:{number}@sbc.example"
+LONG = f"{SBC};x={'a' * 160}"  # a few thousand copies fill a request
 
 
 class Registry(unittest.TestCase):
@@ -124,6 +125,7 @@ class Ranges(Registry):
         self.assertEqual([self.routing(n)[0] for n in (12015040000, 12015040010, 12015040011)],
                          ["1510", "1510", "5678"])
 
+    @bed.slow
     def test_one_call_checks_at_most_16_verifiers(self):
         for number in range(12015090000, 12015090017):
             self.first.ok("POST", "/v1/numbers", {"numbers": [str(number)], "set": {"pin": PIN}})
@@ -186,16 +188,16 @@ class Blocks(Registry):
     def test_routes_are_kept_in_batches_and_a_repeat_finds_the_result(self):
         for prefix, path, body in (("120170", "/v1/transfers", {"from": "1510", "ocn": "5678"}),
                                    ("120171", "/v1/numbers/release", {"force": True})):
-            self.by("1510", f"allocate {prefix}* route={SBC}")
-            self.by("1510", f"allocate {prefix}00000..{prefix}39999")
+            self.by("1510", f"allocate {prefix}* route={LONG}")
+            self.by("1510", f"allocate {prefix}00000..{prefix}11999")
             body["numbers"] = [prefix + "*"]
             dry = self.operator.ok("POST", path + "?dry_run=true", body)
             done, again = (self.operator.ok("POST", path, body, {"Idempotency-Key": prefix})
                            for _ in range(2))
             for answer in dry, done:
-                self.assertEqual(self.counts(answer, "numbers-stay"), [40000])
+                self.assertEqual(self.counts(answer, "numbers-stay"), [12000])
             self.assertEqual(done["action_id"], again["action_id"])
-            self.assertEqual(self.routing(prefix + "39999"), ("1510", SBC))
+            self.assertEqual(self.routing(prefix + "11999"), ("1510", LONG))
             self.assertNotEqual(self.routing(prefix + "40000")[0], "1510")
 
     def test_the_innermost_pool_decides_and_only_open_changes_that(self):
@@ -250,10 +252,10 @@ class Mergers(Registry):
     @bed.slow
     def test_a_block_that_exceeds_a_request_keeps_its_routes(self):
         self.carrier("7003")
-        self.by("7003", f"allocate 120170* route={SBC}")
-        self.by("7003", "allocate 12017000000..12017039999")
+        self.by("7003", f"allocate 120170* route={LONG}")
+        self.by("7003", "allocate 12017000000..12017019999")
         self.ctl("carrier set 7003 successor=1510")
         for option in "--dry-run", "":
-            self.assertIn(": 40001;", self.by("1510", f"carrier merge 7003 {option}").stdout)
-        for number in 12017000000, 12017039999, 12017040000:
-            self.assertEqual(self.routing(number), ("1510", SBC))
+            self.assertIn(": 20001;", self.by("1510", f"carrier merge 7003 {option}").stdout)
+        for number in 12017000000, 12017019999, 12017040000:
+            self.assertEqual(self.routing(number), ("1510", LONG))

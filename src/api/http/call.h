@@ -355,7 +355,8 @@ bool http_change_decide(struct http_call *call);
  * result, which is consumed. */
 void http_change_reply(struct http_call *call, unsigned status, json_t *result);
 
-/* Add a warning of the route's own to the answer of http_change_reply. */
+/* Add a warning of the route's own to the answer of http_change_reply. It
+ * replaces those of the rules that have its code. */
 void http_warn(struct http_call *call, const struct warning *warning);
 
 /* Make a request the caller's: set its channel, actor, id, action and time. For
