@@ -437,7 +437,7 @@ class Sync(unittest.TestCase):
                                 in ranges).replace("reserved", ",test")
                 result = self.sync(rows)
                 check(ranges, ported)
-                self.sync(rows, "&dry_run=true")
+                self.sync(rows, "&dry_run=true&force=true")
                 self.assertEqual(self.differences(), [], seed)
                 if result["slot"] and dice.random() < 0.3:
                     undone = self.boss.ok("POST", "/v1/undo",
