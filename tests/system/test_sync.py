@@ -166,6 +166,7 @@ class Sync(unittest.TestCase):
         self.sync("1*,A")
         self.edit("1*", {"properties": values})
         before = self.send("10000..19998,A", "assignments=true", "number,ocn")
+        self.assertEqual(before["warning_counts"], {"range-split": 1})
         result = self.sync("1*,B")
         self.assertGreater(result["slot"], before["slot"] + 1)
         self.assertEqual(result["warning_counts"]["numbers-stay"], 9999)
@@ -330,7 +331,8 @@ class Sync(unittest.TestCase):
         old, new = self.merging()
         self.sync(f"10*,{old},sip:x@a.test 20*,{new},sip:x@a.test", columns="route")
         self.sync(f"1*,{new} 2*,{old}", "")
-        for digits in "1000", "2000":
+        self.sync(f"1001,{old}", name="ports")
+        for digits in "1000", "1001", "2000":
             self.expect(f"{digits}={new}")
             self.assertIn("uri", self.show(digits))
 

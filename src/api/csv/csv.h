@@ -38,8 +38,9 @@ struct csv_options {
 struct csv_reader {
 	bool has_lrn; /* as a column */
 	/* Of the lines that have been read: */
-	uint64_t n_latin1;   /* those that were not UTF-8 */
-	bool lacks_line_end; /* the last one: the file may be cut off */
+	uint64_t n_latin1;      /* those that were not UTF-8 */
+	uint64_t n_long_ranges; /* those that assign over RANGE_NUMBERS_MAX */
+	bool lacks_line_end;    /* the last one: the file may be cut off */
 
 	/* private: */
 	struct csv_options options;

@@ -10,6 +10,9 @@
 #include <inttypes.h>
 #include <string.h>
 
+/* A mistyped end must not fill the memory. */
+enum { ASSIGNED_RANGE_MAX = 1000000 };
+
 static const char *const column_names[CSV_COLUMNS] = { [CSV_NUMBER] = "number",
 	[CSV_FIRST] = "first",
 	[CSV_LAST] = "last",
@@ -319,12 +322,19 @@ read_range(struct csv_reader *reader, struct row_error *error)
 	if (spelling_parse(&range, text, &reader->options.dial_plan, &why) !=
 	    OK)
 		return fail(error, reader, field, "%s", why.text);
-	if (first.len == 0 && !reader->options.assigns &&
-	    tn_compare(range.first, range.last) != 0)
+	uint64_t n_assigned = 1;
+	if (first.len == 0 && tn_compare(range.first, range.last) != 0)
+		n_assigned = range_size(range);
+	if (n_assigned > 1 && !reader->options.assigns)
 		return fail(error, reader, field,
 		    "a range in 'number' is ambiguous: use the columns 'first' "
 		    "and 'last' for an allocation, or --assignments for "
 		    "numbers in use");
+	if (n_assigned > ASSIGNED_RANGE_MAX)
+		return fail(error, reader, field,
+		    "a row assigns at most a million numbers: check the ends "
+		    "of the range, or split it");
+	reader->n_long_ranges += n_assigned > RANGE_NUMBERS_MAX;
 	reader->range_digits = first.len > 0 ? tn_count(range.first) : 0;
 	const enum status status = read_digits(reader, error);
 	if (status == OK)

@@ -271,6 +271,11 @@ check_csv(struct import *import, struct arena *arena)
 		    "lines that are not UTF-8 were read as Windows-1252 "
 		    "(Latin-1): %" PRIu64,
 		    import->csv.n_latin1);
+	if (import->csv.n_long_ranges > 0)
+		import_warn(import, NULL, WARNING_CODE_RANGE_SPLIT,
+		    "ranges of more than %d numbers are split into parts: "
+		    "%" PRIu64,
+		    RANGE_NUMBERS_MAX, import->csv.n_long_ranges);
 	if (import->options.list != NULL && import->csv.lacks_line_end) {
 		import_refuse(import, NULL,
 		    (struct position){

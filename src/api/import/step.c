@@ -20,19 +20,18 @@ target_find(struct target *out, struct planner *planner, const struct row *row)
 	    out->state.allocation.is_block)
 		out->state.holder = out->state.allocated_to;
 	const struct blob holder = out->state.holder;
-	/* an unassigned number is ported, also between merged carriers */
-	if (row_ocn(row, &out->ocn) == NULL || blob_equal(out->ocn, holder) ||
-	    (!out->subject.is_block && !target_is_stored(out)))
+	if (row_ocn(row, &out->ocn) == NULL || blob_equal(out->ocn, holder))
 		return;
 	/* Only `from` takes it back from a successor. A file that also has the
 	 * successor's block, as an export may, means what it says. */
-	if (planner_succeeds(planner, holder, out->ocn)) {
+	if ((planner->has_merged_carrier || row->is_delete) &&
+	    planner_succeeds(planner, holder, out->ocn)) {
 		if (!blob_equal(row->from, holder) &&
 		    (target_is_stored(out) ||
 			!planner_file_allocates(planner, out->subject,
 			    &out->state, &holder)))
 			out->ocn = holder;
-	} else {
+	} else if (out->subject.is_block || target_is_stored(out)) {
 		out->is_renaming = planner_succeeds(planner, out->ocn, holder);
 	}
 }
@@ -63,27 +62,45 @@ target_effect(const struct target *target)
 	return target_is_taken(target) ? EFFECT_PORT : EFFECT_CHANGE;
 }
 
+/* Say who holds a name, or why nobody does. */
+static void
+describe_holder(struct reason *out, const struct number_state *state)
+{
+	char digits[DIGITS_RANGE_TEXT];
+
+	if (state->holder.len > 0)
+		reason_set(out, "is held by %.*s", (int)state->holder.len,
+		    (const char *)state->holder.data);
+	else if (state->status == NUMBER_AGING)
+		reason_set(out, "is aging until %.*s",
+		    (int)state->aging_until.len,
+		    (const char *)state->aging_until.data);
+	else if (state->status == NUMBER_INVALID && state->digits.max != 0)
+		reason_set(out, "has no holder (numbers there have %s digits)",
+		    digits_range_format(digits, state->digits));
+	else
+		reason_set(out, "is %s", number_status_name(state->status));
+}
+
 bool
 target_check_from(struct planner *planner, const struct target *target)
 {
 	const struct row *row = &target->row;
-	struct blob holder = target->state.holder;
+	const struct blob holder = target->state.holder;
 	char number[SUBJECT_TEXT];
-	struct reason why;
 
 	if (row->from.len == 0 || blob_equal(holder, row->from) ||
-	    planner_succeeds(planner, holder, row->from))
+	    planner_succeeds(planner, holder, row->from) ||
+	    (holder.len > 0 && !row->is_delete &&
+		blob_equal(holder, target->ocn)))
 		return true;
-	if (holder.len == 0)
-		holder = blob_of_text("nobody");
-	else if (!row->is_delete && blob_equal(holder, target->ocn))
-		return true;
+	struct reason found;
+	struct reason why;
+	describe_holder(&found, &target->state);
 	reason_set(&why,
-	    "%s is held by %.*s, but 'from' expects %.*s: correct or remove "
-	    "the row",
-	    subject_format(number, target->subject), (int)holder.len,
-	    (const char *)holder.data, (int)row->from.len,
-	    (const char *)row->from.data);
+	    "%s %.100s, but 'from' expects %.*s: correct or remove the row",
+	    subject_format(number, target->subject), found.text,
+	    (int)row->from.len, (const char *)row->from.data);
 	import_refuse(planner->import, row, row->at, ERROR_CODE_NOT_HOLDER,
 	    why.text);
 	return false;

@@ -42,6 +42,7 @@ struct run {
 struct level {
 	struct tn tn;
 	struct run source; /* empty: none */
+	bool is_allocated; /* a block above has lengths */
 	bool is_cut;       /* a zone cut here or above */
 };
 
@@ -330,7 +331,7 @@ source_below(const struct level *level, struct digits_range digits,
 	if (!is_taken(number))
 		return none;
 	if (digits.max == 0)
-		return is_taken(level->source) ? number : none;
+		return level->is_allocated ? number : none;
 	if (count < digits.min)
 		return level->source;
 	return count < digits.max ? number : none;
@@ -385,6 +386,7 @@ walk(const struct derived *derived, struct run *rest, struct level level,
 	} else if (block.n > 0) {
 		collect_inherited(derived, found, block, level.source);
 		level.source = block;
+		level.is_allocated |= is_taken(block);
 		if (on_topic(block, TOPIC_CUT).n > 0)
 			level.source.n = 0;
 	}

@@ -359,6 +359,9 @@ csv_read_row__too_many_rows__stops(void **state)
 	    ERR_NOT_FOUND);
 	assert_int_equal(read_all(&reader, "number,ocn\n99900..99909,1510\n"),
 	    ERR_IO);
+	assert_int_equal(read_all(&reader,
+			     "number,ocn\n9990000000..9991000000,1510\n"),
+	    ERR_MALFORMED);
 }
 
 int
