@@ -126,7 +126,6 @@ permit_name(struct validation *validation, size_t at)
 		    "only the authority opens and closes pools");
 	case NAME_APEX:
 	case NAME_OTHER:
-	case NAME_WHOIS_BLOCK:
 	case NAME_HAS:
 	case NAME_DRY_RUN:
 	case NAME_FORCE:

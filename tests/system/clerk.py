@@ -27,8 +27,8 @@ class Call:
     id: bytes = b""        # of the message, in journals
 
 
-def decide(held, donors, call):
-    """The clerk's answer; held, donors: {name: OCN}, before and afterwards."""
+def decide(held, call):
+    """The clerk's answer; held: {name: OCN}, before and afterwards."""
     if call.kind == "claim":
         if call.name in held:
             return "YXDOMAIN"
@@ -40,12 +40,6 @@ def decide(held, donors, call):
         return "NXRRSET"
     elif call.kind == "release":
         held.pop(call.name, None)
-        if call.name in donors:
-            held[call.name] = donors.pop(call.name)
     else:
         held[call.name] = call.to
-        if "*" not in held:
-            donors.setdefault(call.name, call.client)
-        if donors.get(call.name) == call.to:
-            del donors[call.name]
     return "NOERROR"

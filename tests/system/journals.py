@@ -292,10 +292,7 @@ class Registry:
             if ocn is None:
                 self.holders.pop(name, None)
                 continue
-            to_donor = any(data[1:] == f"donor={ocn}".encode()
-                           for _, _, data in change.removed)
-            if part.role == CARRIER and self.holders.get(name) != ocn and \
-                    not to_donor:
+            if part.role == CARRIER and self.holders.get(name) != ocn:
                 others = self.others(name, ocn)
                 if others:
                     raise Wrong(f"slot {part.slot}: +{name} goes to {ocn}, "
@@ -386,13 +383,12 @@ def compare(done, calls):
     was done between question and answer, if at all. {cluster: {name: holder}}"""
     by_id = {call.id: (cluster, call) for cluster, call in calls}
     holders = collections.defaultdict(dict)
-    donors = collections.defaultdict(dict)
     latest = 0  # when a call that is before this one began
     for part in done:
         if part.id not in by_id:
             continue
         cluster, call = by_id.pop(part.id)
-        answer = clerk.decide(holders[cluster], donors[cluster], call)
+        answer = clerk.decide(holders[cluster], call)
         if answer != part.rcode:
             raise Wrong(f"slot {part.slot}: {part.rcode}, and {answer} is "
                         f"right for {call}")

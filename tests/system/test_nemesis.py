@@ -274,7 +274,6 @@ class Nemesis(unittest.TestCase):
                 holder = holders[cluster].get(name, holders[cluster].get("*"))
                 texts = ub.records(self.cluster.members[0].address,
                                    self.owner(cluster, name), "TXT")
-                texts = [text for text in texts if "donor=" not in text]
                 self.assertEqual(texts, [f'300 TXT "ocn={holder}"']
                                  if holder else [])
         self.check_secondary()

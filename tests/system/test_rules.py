@@ -150,8 +150,6 @@ class Table(Carriers):
         release = f'update add {n} 300 TXT "status=released"'
         self.assertEqual(go("1510", release), "REFUSED")
         self.assertEqual(go("5678", release), "NOERROR")
-        self.assertEqual(self.texts(n), {"ocn=1510"})  # its donor
-        self.assertEqual(go("1510", release), "NOERROR")
         self.assertEqual(self.texts(n), set())
         self.assertEqual(go("1510", absent(n),
                             f'update add {n} 300 TXT "ocn=1510"'), "NOERROR")
