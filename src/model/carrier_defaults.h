@@ -1,8 +1,8 @@
 /*
  * A carrier's defaults: port-route= and port-lrn= at OCN._ocn, in the form in
- * which its numbers serve them (zone/inheritance.h says which do). The
- * authority can force any text into these attributes, so an invalid one counts
- * as absent. Any thread may call these functions.
+ * which its numbers serve them (zone/inheritance.h says which do). The rules
+ * refuse an invalid default; should one be stored anyway, it counts as absent.
+ * Any thread may call these functions.
  */
 #ifndef MODEL_CARRIER_DEFAULTS_H
 #define MODEL_CARRIER_DEFAULTS_H

@@ -83,7 +83,7 @@ default__limit_reached__others_go_on(void **state)
 	use_up(scene);
 }
 
-/* A carrier cannot set it. If the authority forces it, it is not served. */
+/* Not even force stores it, and the zone would not serve it. */
 static void
 default__invalid_for_some_numbers__not_served(void **state)
 {
@@ -100,6 +100,7 @@ default__invalid_for_some_numbers__not_served(void **state)
 	struct carrier_defaults defaults;
 	struct blob rrsets;
 
+	scene_as_authority(scene);
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		const struct record record = { TYPE_TXT, 300,
 			scene_txt(scene, texts[i]) };
@@ -107,6 +108,7 @@ default__invalid_for_some_numbers__not_served(void **state)
 				     1),
 		    OK);
 		assert_false(carrier_defaults_read(&defaults, rrsets));
+		scene_force(scene);
 		scene_add_txt(scene, "1510._ocn", texts[i]);
 		scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
 	}
