@@ -72,11 +72,13 @@ class Model:
 
     def __init__(self):
         self.blocks = {}
+        self.lengths = {}
         self.owned = {}
         self.inner = {()}  # names that exist because something is below them
 
-    def add_block(self, prefix, records):
+    def add_block(self, prefix, records, lengths=range(16)):
         labels = tuple(prefix)
+        self.lengths[labels] = lengths
         self.blocks[labels] = records
         for i in range(len(labels) + 1):
             self.inner.add(labels[:i])
@@ -87,15 +89,16 @@ class Model:
         for i in range(len(labels)):
             self.inner.add(labels[:i])
 
-    def _block_above(self, labels):
-        """Records of the innermost block strictly above a name. None answers
-        for what begins with a number of another carrier."""
-        for i in range(len(labels) - 1, -1, -1):
+    def _below(self, labels):
+        """(records or None, lengths) of the names below one: those of its
+        innermost block, or of a number in it that can have extensions."""
+        records, lengths = None, ()
+        for i in range(1, len(labels) + 1):
             if labels[:i] in self.blocks:
-                return self.blocks[labels[:i]]
-            if labels[:i] in self.owned:
-                return None
-        return None
+                records, lengths = self.blocks[labels[:i]], self.lengths[labels[:i]]
+            elif labels[:i] in self.owned:
+                records = self.owned[labels[:i]] if i + 1 in lengths else None
+        return records, lengths
 
     def expect(self, labels):
         """(rcode, records or {})"""
@@ -103,17 +106,11 @@ class Model:
         if labels in self.owned:
             return wire.NOERROR, self.owned[labels]
         if labels in self.inner:
-            return wire.NOERROR, self._block_above(labels) or {}
+            records, lengths = self._below(labels[:-1])
+            return wire.NOERROR, records if records and len(labels) >= lengths[0] else {}
         # RFC 4592: only the closest encloser's wildcard can match.
         encloser = labels
         while encloser not in self.inner and encloser not in self.owned:
             encloser = encloser[:-1]
-        if encloser not in self.inner:
-            return wire.NXDOMAIN, {}  # a number with nothing below it
-        if encloser in self.blocks:
-            return wire.NOERROR, self.blocks[encloser]
-        records = None if encloser in self.owned else \
-            self._block_above(encloser)
-        if records is None:
-            return wire.NXDOMAIN, {}
-        return wire.NOERROR, records
+        records, _ = self._below(encloser)
+        return (wire.NXDOMAIN, {}) if records is None else (wire.NOERROR, records)

@@ -1,10 +1,10 @@
 """Blocks stay whole: real carrier blocks with single numbers in them answer
 the same in e164d, in stock servers that load its export, and in a model."""
 
+import csv
 import os
 import pathlib
 import random
-import re
 import unittest
 
 import bed
@@ -40,6 +40,12 @@ class Blocks(unittest.TestCase):
         with open(path, "w", encoding="utf-8") as out:
             out.write(numbers.real_blocks_csv())
         cls.registrar.ctl("import", path, timeout=300)
+        cls.holders, cls.lengths = {}, {}
+        for row in csv.DictReader(
+                cls.registrar.ctl("export", "--format", "csv").stdout.splitlines()):
+            ends = [int(n) for n in row["digits"].split("-")]
+            cls.holders[row["number"][:-1]] = row["ocn"]
+            cls.lengths[row["number"][:-1]] = range(ends[0], ends[-1] + 1)
         cls.own = {}
         cls.fill()
         cls.zone_file = cls.registrar.export(
@@ -50,19 +56,34 @@ class Blocks(unittest.TestCase):
                     wire.ask_many(cls.registrar.address, cls.queries)]
 
     @classmethod
+    def assignable(cls, prefixes):
+        """{number: its block} of OWN numbers that have a length of their block,
+        and lie neither above a block nor above each other."""
+        found = {}
+        inner = {block[:n] for block in cls.lengths for n in range(len(block) + 1)}
+        while len(found) < OWN:
+            prefix = cls.rng.choice(prefixes)
+            number = prefix + "".join(cls.rng.choices(
+                "0123456789", k=cls.rng.choice(cls.lengths[prefix]) - len(prefix)))
+            path = [number[:n] for n in range(len(prefix) + 1, len(number) + 1)]
+            if number not in inner and not any(
+                    one in found or one in cls.lengths for one in path):
+                found[number] = prefix
+                inner.update(path)
+        return found
+
+    @classmethod
     def fill(cls):
         """Give numbers records of their own."""
-        while len(cls.own) < OWN:
-            prefix, _ = cls.rng.choice(cls.blocks)
-            number = inside(cls.rng, prefix)
+        for number in cls.assignable(sorted(cls.lengths)):
             cls.own[number] = f"sip:+{number}@own.example"
-        csv = os.path.join(cls.registrar.directory, "own.csv")
-        with open(csv, "w") as out:
+        path = os.path.join(cls.registrar.directory, "own.csv")
+        with open(path, "w") as out:
             out.write(numbers.CSV_HEADER)
             out.writelines(numbers.csv_row(n, "9999", uri, cnam=f"OWN {n}")
                            for n, uri in cls.own.items())
         # the numbers are in blocks of others
-        cls.registrar.ctl("import", "--take-over", csv, timeout=300)
+        cls.registrar.ctl("import", "--take-over", path, timeout=300)
 
     @classmethod
     def tearDownClass(cls):
@@ -152,7 +173,7 @@ class Blocks(unittest.TestCase):
         ocn = self.carriers()
         model = numbers.Model()
         for prefix, name in self.blocks:
-            model.add_block(prefix, {"TXT": {f"ocn={ocn[name]}"}})
+            model.add_block(prefix, {"TXT": {f"ocn={ocn[name]}"}}, self.lengths[prefix])
         for number, uri in self.own.items():
             model.add_number(number, {
                 "TXT": {"ocn=9999", f"cnam=OWN {number}"}, "NAPTR": {uri}})
@@ -189,19 +210,14 @@ class Heirs(Blocks):
                               input=numbers.CSV_HEADER + "".join(rows))
 
         def routes(host):
-            return [numbers.csv_row(f"{prefix}*", holder[prefix],
+            return [numbers.csv_row(f"{prefix}*", cls.holders[prefix],
                                     f"sip:{prefix}@{host}.example")
                     for prefix in cls.routed]
 
-        table = cls.registrar.ctl("export", "--format", "csv").stdout
-        holder = dict(re.findall(r"(?m)^(\d+)\*,(\w+),", table))
-        cls.routed = cls.rng.sample(sorted(holder), OWN // 5)
-        while len(cls.own) < OWN:
-            number = inside(cls.rng, cls.rng.choice(cls.routed))
-            cls.own[number] = next(number[:n] for n in range(len(number) - 1, 0, -1)
-                                   if number[:n] in holder)
+        cls.routed = cls.rng.sample(sorted(cls.holders), OWN // 5)
+        cls.own = cls.assignable(cls.routed)
         load(routes("old"))
-        load(numbers.csv_row(n, holder[prefix], "", cnam=f"OWN {n[:11]}")
+        load(numbers.csv_row(n, cls.holders[prefix], "", cnam=f"OWN {n[:11]}")
              for n, prefix in cls.own.items())
         load(routes("new"))
 
@@ -209,13 +225,9 @@ class Heirs(Blocks):
 
     def test_answers_equal_model(self):
         """A number has the present route of its block."""
-        routed = set(self.routed)
-        heirs = [n for n, prefix in self.own.items() if prefix in routed and
-                 not any(n[:end] in self.own for end in range(len(n)))]
-        self.assertGreater(len(heirs), OWN // 2)
         answers = wire.ask_many(self.registrar.address, [wire.query(
-            ".".join([*reversed(n), bed.ZONE]), "NAPTR") for n in heirs])
-        for number, answer in zip(heirs, answers):
+            ".".join([*reversed(n), bed.ZONE]), "NAPTR") for n in self.own])
+        for number, answer in zip(self.own, answers):
             self.assertEqual([naptr_uri(one[3]) for one in wire.gist(answer)[2]],
                              [f"sip:{self.own[number]}@new.example"], number)
 
@@ -275,6 +287,10 @@ class TakenBack(unittest.TestCase):
             rng.choice(("12", "13", "14")) +
             "".join(rng.choices("012", k=rng.randrange(3, 5))) +
             rng.choice(("", "", "0", "*")) for _ in range(250)}
+        # No transfer has the lengths of allocations. So only in the pool is it
+        # known whether N* extends the number N or inherits from around it.
+        subjects -= {one[:-1] for one in subjects
+                     if one.endswith("*") and not one.startswith("12")}
         for i, subject in enumerate(sorted(subjects)):
             records = [f'TXT "ocn={rng.choice((1510, 1510, 1510, 5678))}"']
             records += rng.sample((
