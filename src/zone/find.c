@@ -266,7 +266,8 @@ find_stored(struct finder *f, const struct image_version *version)
 
 /* --- what is served */
 
-/* What is stored at the first n digits of tn. @param path the nodes along tn. */
+/* What is stored at the first n digits of tn.
+ * @param path the nodes along tn. */
 static inline struct stored
 stored_at(const uint8_t *base, const struct digit_node *const *path,
     struct tn tn, unsigned n)
@@ -298,8 +299,9 @@ find_stored_above(const struct digit_node *const *path, struct tn tn,
 		unsigned here = digit_node_near_path(node, GROUP_WILDCARDS, tn,
 				    used) |
 		    digit_node_near_path(node, GROUP_NEAR, tn, used);
-		if (used + DIGIT_NODE_SPAN < n && digit_node_find(node, GROUP_FAR, tn_triple(tn, used)) !=
-		    NULL)
+		if (used + DIGIT_NODE_SPAN < n &&
+		    digit_node_find(node, GROUP_FAR, tn_triple(tn, used)) !=
+			NULL)
 			here |= 1u << DIGIT_NODE_SPAN;
 		found |= here << used;
 	}

@@ -45,7 +45,8 @@ descend(struct image_walk *walk, unsigned digit)
 	return number != 0;
 }
 
-/* Find what '*' below the current prefix serves, and what longer ones inherit. */
+/* Find what '*' below the current prefix serves, and what longer ones
+ * inherit. */
 static void
 find_asterisk(struct image_walk *walk)
 {
