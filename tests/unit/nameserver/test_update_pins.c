@@ -224,12 +224,16 @@ update_extract_pins__bad_ones__refused(void **state)
 	    ERR_REFUSED);
 	assert_int_equal(refusal.error_code, ERROR_CODE_PIN_INVALID);
 	assert_non_null(strstr(refusal.reason.text, "+123: "));
+	request.changes = rrs;
 	rrs[0] = (struct request_rr){ PIN_N, TYPE_TXT, CLASS_NONE, 0,
 		BLOB("\6"
 		     "493821") };
 	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
 	    ERR_REFUSED);
 	assert_int_equal(refusal.error_code, ERROR_CODE_PIN_INVALID);
+	/* a PIN that is repeated for the next number would count once */
+	for (size_t i = 2; i < 17; i += 2)
+		rrs[i].rdata = rrs[0].rdata;
 	request = (struct request){ .prereqs = rrs + 1, .n_prereqs = 16 };
 	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
 	    OK);
