@@ -235,10 +235,12 @@ update_extract_pins__bad_ones__refused(void **state)
 	for (size_t i = 2; i < 17; i += 2)
 		rrs[i].rdata = rrs[0].rdata;
 	request = (struct request){ .prereqs = rrs + 1, .n_prereqs = 16 };
+	request.actor.role = ROLE_CARRIER;
 	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
 	    OK);
 	rrs[0].rclass = CLASS_IN;
 	request = (struct request){ .prereqs = rrs, .n_prereqs = 17 };
+	request.actor.role = ROLE_CARRIER;
 	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
 	    ERR_REFUSED);
 	assert_int_equal(refusal.error_code, ERROR_CODE_LIMIT);
