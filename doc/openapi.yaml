@@ -9,7 +9,7 @@ info:
 
     - Numbers are E.164 with `+`. A block is a prefix with `*`, as in `+1201555*`.
     - With `?country=GB`, which every route takes, a number without `+` is read as it is dialled there, in paths, queries and bodies.
-    - A range `FIRST..LAST` stands for the fewest blocks and numbers that cover it. Where one number or block is expected, it must make exactly one.
+    - A range `FIRST..LAST` stands for each of its numbers. Only `PREFIX*` names a block.
     - The header `E164-Slot` of an answer names the slot that it reflects. Send it back as `E164-Min-Slot`, and any registrar first catches up with that slot, or answers 503 after five seconds.
     - Lists have `items` and, if there are more, `next`: pass it as `cursor`. With `Accept: text/csv` a list that has this form comes whole.
     - On the control socket the caller is the operator, and needs no key.

@@ -6,18 +6,15 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
-#include "nameserver/image_view.h"
+#include "nameserver/image_states.h"
 #include "rules/holder.h"
-#include "rules/number_state.h"
 #include "zone/walk.h"
 
 #include <stdio.h>
 #include <string.h>
 
-enum { NAMES_PER_READER = 1000 };
-
 struct future_view {
-	struct image_view image; /* first member */
+	struct image_states states; /* first member */
 	struct owner carrier;
 	struct blob defaults; /* in place of its records */
 };
@@ -27,7 +24,7 @@ future_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 {
 	const struct future_view *view = arg;
 
-	image_get(view->image.version, owner, arena, out);
+	image_get(view->states.image.version, owner, arena, out);
 	if (blob_equal(owner, owner_blob(&view->carrier)))
 		out->rrsets = view->defaults;
 	return OK;
@@ -103,31 +100,13 @@ count_unassigned(const struct image_version *version, struct tn prefix,
 	return n;
 }
 
-/* Count what one name loses. */
-static uint64_t
-count_lost(const struct image_version *version, struct number_reader *now,
-    struct number_reader *then, struct subject subject)
-{
-	struct number_state state;
-
-	if (number_state_find(&state, then, subject) != OK || state.has_route ||
-	    number_state_find(&state, now, subject) != OK || !state.has_route ||
-	    state.stored.kind == NUMBERING_EXTENSION)
-		return 0;
-	return subject.is_block ?
-	    count_unassigned(version, subject.tn, state.digits) :
-	    1;
-}
-
 uint64_t
 lost_routes_count(const struct image_version *version, const char *ocn,
     const char *route, const char *lrn)
 {
 	struct future_view future = { .carrier = ocn_owner(blob_of_text(ocn)) };
 	struct selection selection = { .holder = "" };
-	struct number_reader *now = NULL;
-	struct number_reader *then = NULL;
-	struct image_view present;
+	struct image_states present;
 	struct image_number name;
 	struct numbers_walk walk;
 	struct arena arena;
@@ -135,24 +114,26 @@ lost_routes_count(const struct image_version *version, const char *ocn,
 	uint64_t n_lost = 0;
 
 	arena_init(&arena);
-	image_view_init(&present, version);
-	image_view_init(&future.image, version);
-	future.image.view.get = future_get;
+	image_get(version, owner_blob(&future.carrier), &arena, &carrier);
+	future.defaults = make_defaults(&arena, carrier.rrsets, route, lrn);
+	image_states_init(&present, version);
+	image_states_init(&future.states, version);
+	future.states.image.view.get = future_get;
 	ocn_copy(selection.holder, blob_of_text(ocn));
 	numbers_begin(&walk, version, &selection);
-	for (size_t i = 0; numbers_find_next(&walk, &name); i++) {
-		if (i % NAMES_PER_READER == 0) {
-			arena_reset(&arena);
-			image_get(version, owner_blob(&future.carrier), &arena,
-			    &carrier);
-			future.defaults = make_defaults(&arena, carrier.rrsets,
-			    route, lrn);
-			now = number_reader_make(&arena, &present.view);
-			then = number_reader_make(&arena, &future.image.view);
-		}
-		n_lost += count_lost(version, now, then,
-		    (struct subject){ name.tn, name.is_block });
+	while (numbers_find_next(&walk, &name)) {
+		const struct subject subject = { name.tn, name.is_block };
+		if (image_states_find(&future.states, subject).has_route)
+			continue;
+		const struct number_state state = image_states_find(&present,
+		    subject);
+		if (state.has_route && state.stored.kind != NUMBERING_EXTENSION)
+			n_lost += name.is_block ?
+			    count_unassigned(version, name.tn, state.digits) :
+			    1;
 	}
+	image_states_fini(&future.states);
+	image_states_fini(&present);
 	arena_fini(&arena);
 	return n_lost;
 }

@@ -10,7 +10,7 @@
 #include "base/check.h"
 #include "crypto/crypto.h"
 #include "dns/rdata.h"
-#include "nameserver/image_view.h"
+#include "nameserver/image_states.h"
 #include "zone/walk.h"
 
 enum {
@@ -268,19 +268,15 @@ add_by_state(struct number_edit *edit, const struct image_version *version)
 {
 	struct http_call *call = edit->call;
 	const bool is_authority = call->actor.role == ROLE_AUTHORITY;
-	struct number_state state;
-	struct image_view view;
+	struct image_states states;
 
 	if (version == NULL)
 		return http_refuse_no_zone(call);
-	image_view_init(&view, version);
-	struct number_reader *reader = number_reader_make(&call->arena,
-	    &view.view);
+	image_states_init(&states, version);
 	for (size_t i = 0; i < edit->n_subjects; i++) {
 		const struct subject subject = edit->subjects[i];
-		const enum status status = number_state_find(&state, reader,
+		const struct number_state state = image_states_find(&states,
 		    subject);
-		ensure(status == OK);
 		/* the rules refuse what is another carrier's */
 		const bool is_own = !is_authority &&
 		    blob_is(state.holder, call->actor.ocn);
@@ -292,6 +288,7 @@ add_by_state(struct number_edit *edit, const struct image_version *version)
 		    state.digits.max == 0)
 			add_country_lengths(edit, subject);
 	}
+	image_states_fini(&states);
 	return true;
 }
 

@@ -9,7 +9,6 @@
 #include "model/subject.h"
 
 enum {
-	RANGE_PARTS_MAX = 2 * 9 * TN_DIGITS_MAX,
 	RANGE_NUMBERS_MAX = 1000, /* that one call changes, all or none */
 	RANGE_TEXT = 2 * TN_TEXT_MAX + 1, /* bytes, including the NUL */
 };

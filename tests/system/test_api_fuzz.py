@@ -39,7 +39,8 @@ VALUES = {
 # Members that a route takes together, which its schema does not say.
 SHAPES = ["numbers carrier set", "prefix count size carrier", "numbers pin to",
           "numbers code to", "numbers from to set", "action_id", "key since",
-          "number last", "number pin", "name role ocn"]
+          "number last", "number pin", "name role ocn",
+          "numbers from ocn set"]
 HOSTILE = [
     None, True, -1, 0, 256, 65536, 2**31, 2**32, 2**63 - 1, -2**63, 0.5, 1e308,
     [], [[]], [None], [""], {}, {"": {}}, {"x-": ""}, ["+12015550100"] * 1001,
@@ -105,6 +106,7 @@ class Fuzzer:
         numbers = [pool + end for end in (
             "5550100", "5550101", "5550102", "556*", "5560001", "5561*",
             "5550103", "5550104", "*")]
+        numbers += [f"{pool}5560010..{pool}5560029", f"{pool}5550100..{pool}5550102"]
         number = numbers[0]
         # after the first round, a random pool or block may be in the way
         call = api.Client.call if index > 0 else api.Client.ok

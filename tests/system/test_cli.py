@@ -171,11 +171,12 @@ class Verbs(unittest.TestCase):
                      numbers.csv_row("124355*", "INN1") +
                      numbers.csv_row("12435512", "NUM1") +
                      numbers.csv_row("124366", "NUM2") +
-                     numbers.csv_row("1243667*", "INN2"))
+                     numbers.csv_row("1243677*", "INN2"))
+        self.ctl("pool", "close", "1243", "--digits", "5-15")
         self.ctl("import", path)
         ends = ("", "2", "25", "5", "55", "551", "5512", "55123", "55129999",
-                "5513", "6", "66", "667", "6671", "668", "7", "70", "*",
-                "55*", "66*", "667*", "55123*")
+                "5513", "6", "66", "667", "677", "6771", "7", "70", "*",
+                "55*", "66*", "677*", "55123*")
         for number in ("1243" + end for end in ends):
             shown = json.loads(self.ctl("show", number, "--json",
                                         expect=None).stdout)
@@ -187,7 +188,7 @@ class Verbs(unittest.TestCase):
                       for text in wire.txt_strings(rdata)]
             with self.subTest(number):
                 self.assertEqual(shown["stored"], number in (
-                    "1243*", "124355*", "12435512", "124366", "1243667*"))
+                    "1243*", "124355*", "12435512", "124366", "1243677*"))
                 if served:
                     self.assertEqual(served, ["ocn=" + shown["carrier"]["ocn"]])
 

@@ -54,7 +54,10 @@ class National(unittest.TestCase):
     def test_shown_as_whole_numbers(self):
         shown = self.registrar.ctl("show", "+420212512345").stdout
         self.assertIn(f"name   {name_of('420212512345')}", shown)
-        self.assertIn("tel:+420212512345;npdi;rn=+420999", shown)
+        self.assertIn("dials  sip:212512345@b.test", shown)
+        self.as_carrier("allocate", "420212600001", "lrn=+420999")
+        self.assertIn("tel:+420212600001;npdi;rn=+420999",
+                      self.as_carrier("show", "420212600001"))
         self.assertIn("ocn=1510", self.as_carrier("show", "420212512345"))
         self.assertIn("+420212512345",
                       self.registrar.ctl("history", "--raw", "--since", "1").stdout)
@@ -111,7 +114,7 @@ class National(unittest.TestCase):
                 "zone", f"{self.registrar.directory}/two.zone"),
                 encoding="utf-8") as text:
             wanted = {line.split()[0] for line in text
-                      if not line.startswith("$")}
+                      if not line.startswith(("$", ";"))}
         host, port = self.registrar.address
         done = bed.run([bed.tool("dig"), "-k",
                         f"{self.registrar.state}/authority.key", f"@{host}",
