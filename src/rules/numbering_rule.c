@@ -594,9 +594,11 @@ check_name(struct validation *validation, struct write_set_name *name)
 
 	if (!name->is_new_fact)
 		return OK;
-	if (attribute_now(name, ATTRIBUTE_RESERVED, &value))
-		return check_above(validation, name, TN_DIGITS_MAX + 1);
 	const struct numbering numbering = numbering_of(name, NOW);
+	if (attribute_now(name, ATTRIBUTE_RESERVED, &value) &&
+	    (numbering.kind == NUMBERING_ALLOCATION ||
+		numbering.digits.max == 0))
+		return check_above(validation, name, TN_DIGITS_MAX + 1);
 	if (numbering.kind == NUMBERING_ALLOCATION ||
 	    numbering.kind == NUMBERING_ASSIGNMENT)
 		status = numbering_rule_nesting(validation, name);

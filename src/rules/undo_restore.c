@@ -1,5 +1,6 @@
 /*
- * Gives numbers and blocks their earlier records. The names around them may have
+ * Gives numbers and blocks their earlier records. The names around them may
+ * have
  * changed since, so each is written on trial, and stays as it was if the result
  * does not fit. The engine thread calls this.
  */
@@ -198,8 +199,8 @@ is_dependent(struct write_set_name *name)
 	return kind == NUMBERING_SUB_BLOCK || kind == NUMBERING_EXTENSION;
 }
 
-/* A sub-block or an extension cannot go back to a carrier without its allocation
- * or assignment. */
+/* A sub-block or an extension cannot go back to a carrier without its
+ * allocation or assignment. */
 static enum status
 check_dependent(struct undo *undo, struct undone *subject)
 {
@@ -223,8 +224,8 @@ check_dependent(struct undo *undo, struct undone *subject)
 	return take_back(undo, subject);
 }
 
-/* A name gives up the values that the action made it keep (kept_routes.h) only if
- * it inherits the same route again. */
+/* A name gives up the values that the action made it keep (kept_routes.h) only
+ * if it inherits the same route again. */
 static enum status
 check_kept(struct undo *undo, struct undone *subject)
 {
@@ -320,8 +321,8 @@ follow_number(struct validation *validation, struct write_set_name *extension,
 	return release_remove(validation, extension);
 }
 
-/* If a number goes back to another holder or to its block, void its PIN and port
- * code, and take its extensions along. */
+/* If a number goes back to another holder or to its block, void its PIN and
+ * port code, and take its extensions along. */
 static enum status
 follow_holder(struct undo *undo, struct undone *subject)
 {
@@ -345,7 +346,8 @@ follow_holder(struct undo *undo, struct undone *subject)
 	if (status == OK)
 		status = numbering_each_extension(validation, name,
 		    follow_number);
-	if (status == OK && !before.is_own && now.ocn.len > 0 &&
+	if (status == OK && !before.is_own &&
+	    (now.ocn.len > 0 || numbering_of(name, NOW).digits.max != 0) &&
 	    numbering_of(name, NOW).kind == NUMBERING_ASSIGNMENT)
 		status = numbering_rule_nesting(validation, name);
 	if (status != OK ||

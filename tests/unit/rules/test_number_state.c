@@ -232,6 +232,22 @@ value_in(struct blob records, enum attribute_id id)
 	return value;
 }
 
+/* Whether a number is too long for some allocation around it. The image may
+ * then cut off what it inherits (inheritance_below_number), and the rules do
+ * not. */
+static bool
+exceeds_a_block(const struct story *story, unsigned i)
+{
+	const unsigned count = tn_count(subject_for(i, false).tn);
+
+	for (; i >= FIRST; i /= 2) {
+		const unsigned max = story->states[i][true].stored.digits.max;
+		if (max != 0 && count > max)
+			return true;
+	}
+	return false;
+}
+
 static void
 check_answer(struct story *story, unsigned i)
 {
@@ -242,8 +258,7 @@ check_answer(struct story *story, unsigned i)
 	struct rrset naptrs;
 	struct node node;
 
-	/* A wildcard also matches names of other lengths, and the image cuts
-	 * off inheritance below the longest numbers of a block. */
+	/* a wildcard also matches names of other lengths */
 	if (state->status == NUMBER_INVALID ||
 	    tn_count(subject.tn) > state->digits.max)
 		return;
@@ -252,7 +267,8 @@ check_answer(struct story *story, unsigned i)
 	const struct blob answer = node_served(&scene->arena, &node);
 	EXPECT(blob_equal(state->holder, value_in(answer, ATTRIBUTE_OCN)));
 	/* the authority's wildcards without a holder follow RFC 4592 alone */
-	if (state->holder.len == 0 && state->stored.kind == NUMBERING_NONE)
+	if ((state->holder.len == 0 && state->stored.kind == NUMBERING_NONE) ||
+	    exceeds_a_block(story, i))
 		return;
 	EXPECT(blob_equal(state->lrn, value_in(answer, ATTRIBUTE_LRN)));
 	EXPECT(state->has_route == rrset_find(answer, TYPE_NAPTR, &naptrs));
@@ -363,7 +379,11 @@ check_rights(struct story *story, struct subject subject,
 		EXPECT(old->lrn.len == 0 || blob_equal(old->lrn, new->lrn));
 		EXPECT(new->has_route || !old->has_route);
 	} else if (new->stored.kind != NUMBERING_NONE) {
-		EXPECT(acts_for(story, last_holder(story, subject, new)));
+		/* a block that joins its successor's may stay as a sub-block */
+		EXPECT(acts_for(story, last_holder(story, subject, new)) ||
+		    (new->stored.kind == NUMBERING_SUB_BLOCK &&
+			story->actor == carriers[1] &&
+			blob_is(new->holder, carriers[2])));
 		/* an extension does not outlive its number in another's
 		 * block */
 		if (old->stored.kind != NUMBERING_ASSIGNMENT &&

@@ -317,6 +317,10 @@ nesting__assignment_above_a_fact__refused(void **state)
 	set(scene, "*.2.7.5.2.1", "cnam=A");
 	refused(scene, "2.7.5.2.1", "cnam=A", ERROR_CODE_OVERLAP);
 	refused(scene, "*.2.1.7.5.2.1", "list=plan", ERROR_CODE_OVERLAP);
+	/* a reserved number would cut them off from their block */
+	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT,
+	    scene_txt(scene, "import"));
+	refused(scene, number, "reserved=x", ERROR_CODE_OVERLAP);
 }
 
 /* A carrier cannot turn one ported number into several numbers, or a block,
