@@ -55,7 +55,7 @@ carrier_may_test(struct validation *validation, size_t at)
 	if (name_classify(owner).kind == NAME_OTHER)
 		return validation_refuse_name(validation, at,
 		    ERROR_CODE_RESERVED_NAME, owner,
-		    "below w there are only numbers and blocks");
+		    "below w there are only numbers");
 	if (validation->request->actor.role != ROLE_CARRIER)
 		return validation_refuse_name(validation, at,
 		    ERROR_CODE_NOT_AUTHORISED, owner,

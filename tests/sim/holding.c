@@ -46,20 +46,6 @@ may_allocate_block(const struct holding *holding, const struct op *op)
 	return true;
 }
 
-/* A number that only the block gives a holder would keep its PIN. */
-static bool
-may_release_block(const struct holding *holding, const struct op *op)
-{
-	if (holding->blocks[op->what] != op->carrier)
-		return false;
-	for (unsigned i = 0; i < NUMBERS; i++) {
-		if (block_of(i) == op->what && holding->numbers[i] == 0 &&
-		    holding->pins[i] != 0)
-			return false;
-	}
-	return true;
-}
-
 enum allowed { REFUSE, ALLOW, EITHER };
 
 /* Validate a request. EITHER: the registry may refuse it for reasons that this
@@ -83,7 +69,7 @@ validate(const struct holding *holding, const struct op *op)
 	case OP_SET_PIN:
 		return holder(holding, what) == op->carrier ? ALLOW : REFUSE;
 	case OP_RELEASE_BLOCK:
-		return may_release_block(holding, op) ? ALLOW : REFUSE;
+		return holding->blocks[what] == op->carrier ? ALLOW : REFUSE;
 	case OP_PORT:
 		return holding->pins[what] != 0 &&
 			holding->pins[what] == op->pin ?
@@ -114,8 +100,7 @@ carry_out(struct holding *holding, const struct op *op)
 		holding->blocks[what] = op->carrier;
 		return;
 	case OP_RELEASE:
-		holding->numbers[what] = holding->donors[what];
-		holding->donors[what] = 0;
+		holding->numbers[what] = 0;
 		holding->pins[what] = 0;
 		return;
 	case OP_RELEASE_BLOCK:
@@ -123,15 +108,11 @@ carry_out(struct holding *holding, const struct op *op)
 		return;
 	case OP_SET_PIN:
 		holding->pins[what] = op->pin;
+		holding->numbers[what] = op->carrier;
 		return;
 	case OP_PORT:
 		if (holder(holding, what) != op->carrier)
 			holding->pins[what] = 0;
-		if (holding->donors[what] == 0 &&
-		    block_holder(holding, what) == 0)
-			holding->donors[what] = holding->numbers[what];
-		if (holding->donors[what] == op->carrier)
-			holding->donors[what] = 0;
 		holding->numbers[what] = op->carrier;
 		return;
 	case OP_TICK:

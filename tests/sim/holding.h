@@ -9,9 +9,8 @@
 #include "op.h"
 
 struct holding {
-	unsigned numbers[NUMBERS]; /* carrier; 0: available */
+	unsigned numbers[NUMBERS]; /* carrier; 0: unassigned */
 	unsigned pins[NUMBERS];    /* 0: none */
-	unsigned donors[NUMBERS];  /* carrier; 0: none */
 	unsigned blocks[BLOCKS];
 };
 

@@ -100,6 +100,7 @@ make_fixed(void)
 	fixed.scene = scene_create();
 	make_names();
 	scene_add_txt(fixed.scene, "1201555._pool", "pool=open");
+	scene_add_txt(fixed.scene, "1201555._pool", "digits=11");
 	scene_add_txt(fixed.scene, "1201555._pool", "aging=0");
 	require(scene_send(fixed.scene) == 0);
 	sign_zone();

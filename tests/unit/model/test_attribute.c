@@ -35,7 +35,7 @@ static const struct row rows[] = {
 	{ "assignee=Bob", NAME_WHOIS_NUMBER, ERROR_CODE_NONE },
 	{ "assignee=Bob", NAME_NUMBER, ERROR_CODE_UNKNOWN_ATTRIBUTE },
 	{ "pool=open", NAME_POOL, ERROR_CODE_NONE },
-	{ "pool=closed", NAME_POOL, ERROR_CODE_INVALID_VALUE },
+	{ "pool=shut", NAME_POOL, ERROR_CODE_INVALID_VALUE },
 	{ "x-site=3", NAME_NUMBER, ERROR_CODE_NONE },
 	{ "site=3", NAME_NUMBER, ERROR_CODE_UNKNOWN_ATTRIBUTE },
 };
