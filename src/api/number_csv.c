@@ -13,7 +13,6 @@
 #include "dns/rdata.h"
 #include "model/attribute.h"
 #include "model/lrn.h"
-#include "nameserver/image_view.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -320,26 +319,20 @@ static enum status
 write_number(struct number_scan *scan, const struct scan_item *item)
 {
 	struct exporter *exporter = scan->arg;
-	struct number_state state;
-	struct image_view view;
-
-	arena_reset(&exporter->arena);
-	image_view_init(&view, scan->version);
-	ensure(number_state_find(&state,
-		   number_reader_make(&exporter->arena, &view.view),
-		   item->subject) == OK);
-	json_t *properties = number_values_json(state.records, NULL);
+	const struct number_state *state = &item->state;
+	json_t *properties = number_values_json(state->records, NULL);
 	json_t *subscriber = item->whois.len == 0 ?
 	    NULL :
 	    number_values_json(item->whois, NULL);
 
+	arena_reset(&exporter->arena);
 	exporter->is_block = item->subject.is_block;
 	add_own_columns(exporter, properties, &scan->call->arena);
-	add_holder(properties, scan, &state);
-	const bool is_range = add_numbering(properties, item->subject, &state);
-	choose_cells(exporter, properties, state.records, false);
+	add_holder(properties, scan, state);
+	const bool is_range = add_numbering(properties, item->subject, state);
+	choose_cells(exporter, properties, state->records, false);
 	choose_cells(exporter, subscriber, item->whois, true);
-	if (number_export_omits_holder(&state))
+	if (number_export_omits_holder(state))
 		exporter->cells[COLUMN_OCN] = NULL;
 	write_row(exporter, item->subject, is_range);
 	json_decref(properties);
