@@ -11,7 +11,6 @@
 #include "model/route_template.h"
 #include "model/rrset.h"
 
-#include <stdio.h>
 #include <string.h>
 
 enum value_kind {
@@ -242,14 +241,27 @@ digits_range_read(struct digits_range *out, struct blob value)
 	return true;
 }
 
+/* @return the end of the text. */
+static char *
+write_length(char *out, unsigned n)
+{
+	require(n < 100);
+	if (n >= 10)
+		*out++ = (char)('0' + n / 10);
+	*out++ = (char)('0' + n % 10);
+	return out;
+}
+
 char *
 digits_range_format(char out[DIGITS_RANGE_TEXT], struct digits_range digits)
 {
-	if (digits.min == digits.max)
-		snprintf(out, DIGITS_RANGE_TEXT, "%u", digits.max);
-	else
-		snprintf(out, DIGITS_RANGE_TEXT, "%u-%u", digits.min,
-		    digits.max);
+	char *end = write_length(out, digits.min);
+
+	if (digits.max != digits.min) {
+		*end++ = '-';
+		end = write_length(end, digits.max);
+	}
+	*end = '\0';
 	return out;
 }
 
