@@ -5,6 +5,8 @@
 #include "dns/rdata.h"
 #include "model/rrset.h"
 
+#include <string.h>
+
 enum { FLAG_BY_PORT = 1, FLAG_EDITED = 2 };
 
 static struct blob
@@ -76,10 +78,19 @@ numbering_in(struct blob rrsets, bool is_block)
 	return (struct numbering){ .kind = NUMBERING_NONE };
 }
 
+/* @return the bytes written. */
+static size_t
+write_text(uint8_t *out, struct blob text)
+{
+	out[0] = (uint8_t)text.len;
+	if (text.len > 0)
+		memcpy(out + 1, text.data, text.len);
+	return 1 + text.len;
+}
+
 size_t
 numbering_write(uint8_t *out, const struct numbering *numbering)
 {
-	struct writer w = writer_make(out, NUMBERING_RDATA_MAX);
 	const int flags = (numbering->is_by_port ? FLAG_BY_PORT : 0) |
 	    (numbering->is_edited ? FLAG_EDITED : 0);
 
@@ -90,15 +101,12 @@ numbering_write(uint8_t *out, const struct numbering *numbering)
 		numbering->digits.max == 0 && numbering->origin.len == 0 &&
 		numbering->list.len == 0))
 		return 0;
-	write_u8(&w, (uint8_t)numbering->kind);
-	write_u8(&w, (uint8_t)numbering->digits.min);
-	write_u8(&w, (uint8_t)numbering->digits.max);
-	write_u8(&w, (uint8_t)flags);
-	write_u8(&w, (uint8_t)numbering->origin.len);
-	write_bytes(&w, numbering->origin.data, numbering->origin.len);
-	write_u8(&w, (uint8_t)numbering->list.len);
-	write_bytes(&w, numbering->list.data, numbering->list.len);
-	return writer_len(&w);
+	out[0] = (uint8_t)numbering->kind;
+	out[1] = (uint8_t)numbering->digits.min;
+	out[2] = (uint8_t)numbering->digits.max;
+	out[3] = (uint8_t)flags;
+	const size_t len = 4 + write_text(out + 4, numbering->origin);
+	return len + write_text(out + len, numbering->list);
 }
 
 uint64_t
