@@ -369,7 +369,7 @@ paths:
     get:
       operationId: listPorts
       summary: List the caller's port orders, the newest first
-      description: Only carriers give a `direction`. `number` also finds the orders of blocks around it. Unless `state` is open, pending or confirmed, the history is searched, so a page may be empty and still have `next`.
+      description: Only carriers give a `direction`. `number` may be a range or block, and then finds the orders with any of its numbers. Unless `state` is open, pending or confirmed, the history is searched, so a page may be empty and still have `next`.
       parameters:
         - {name: direction, in: query, schema: {type: string, enum: [in, out]}}
         - {name: state, in: query, description: "`open` is pending or confirmed; `closed` is any other", schema: {type: string, enum: [open, closed, pending, confirmed, completed, rejected, cancelled, expired, failed]}}

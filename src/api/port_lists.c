@@ -28,6 +28,7 @@ struct candidate {
 
 struct listing {
 	struct port_reader reader;
+	struct range wanted; /* orders with one of these numbers; empty: all */
 	unsigned direction;
 	unsigned state; /* that of an order, or STATE_* */
 	unsigned is_brief;
@@ -72,18 +73,24 @@ has_state(const struct listing *listing, const struct port_order *order)
 	    (state < ORDER_OPEN_STATES ? STATE_OPEN : STATE_CLOSED);
 }
 
-/* Whether an order names the number of the call, or one in its block. */
 static bool
-has_number(const struct port_order *order, struct subject wanted)
+is_wanted(struct range wanted, struct tn number)
 {
-	bool is_found = tn_count(wanted.tn) == 0;
+	if (wanted.is_block || tn_count(wanted.first) == 0)
+		return tn_is_prefix(wanted.first, number);
+	return tn_count(number) == tn_count(wanted.first) &&
+	    tn_compare(wanted.first, number) <= 0 &&
+	    tn_compare(number, wanted.last) <= 0;
+}
 
-	for (size_t i = 0; i < order->n_numbers && !is_found; i++) {
-		const struct tn own = order->numbers[i].tn;
-		is_found = wanted.is_block ? tn_is_prefix(wanted.tn, own) :
-					     tn_compare(own, wanted.tn) == 0;
+static bool
+has_number(const struct port_order *order, struct range wanted)
+{
+	for (size_t i = 0; i < order->n_numbers; i++) {
+		if (is_wanted(wanted, order->numbers[i].tn))
+			return true;
 	}
-	return is_found;
+	return false;
 }
 
 static enum status
@@ -144,7 +151,7 @@ on_open_order(void *arg, struct blob owner, const struct node *node)
 	if (order_read(&order, &listing->scratch, node->rrsets) &&
 	    has_state(listing, &order) &&
 	    has_direction(listing, order.from, order.to) &&
-	    has_number(&order, listing->reader.call->subject))
+	    has_number(&order, listing->wanted))
 		consider(listing, &order);
 	arena_reset(&listing->scratch);
 	return OK;
@@ -194,6 +201,7 @@ begins_order(void *arg, const struct history_entry *entry,
 	struct port_order order;
 
 	if (action_equal(&listing->selected, &entry->action) ||
+	    !is_wanted(listing->wanted, event->number) ||
 	    !has_direction(listing, event->from, event->to) ||
 	    !order_decode(&order, event->order) ||
 	    !action_equal(&order.id, &entry->action) ||
@@ -256,15 +264,18 @@ read_listing(struct listing *out, struct http_call *call)
 		"completed open closed") ||
 	    !http_parameter_word(call, "brief", &out->is_brief, "false true") ||
 	    !http_parameter_limit(call, &out->limit) ||
-	    (number != NULL && !http_read_subject(call, number, NULL)))
+	    (number != NULL &&
+		!http_read_range(call, number, NULL, &out->wanted)))
 		return false;
+	/* the history has an index only for single numbers */
+	if (range_size(out->wanted) == 1 && !out->wanted.is_block)
+		call->subject.tn = out->wanted.first;
 	if (out->direction != DIRECTION_BOTH &&
 	    call->actor.role != ROLE_CARRIER)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "direction: only a carrier's orders have one");
 	if (call->caller == CALLER_SUBSCRIBER && number != NULL &&
-	    (call->subject.is_block ||
-		tn_compare(call->subject.tn, call->subscriber) != 0))
+	    tn_compare(call->subject.tn, call->subscriber) != 0)
 		return http_refuse(call, 403, ERROR_CODE_NOT_HOLDER, NULL,
 		    "a subscriber reads only the orders of the own number");
 	if (call->caller != CALLER_SUBSCRIBER &&

@@ -68,7 +68,7 @@ port_order_print_state(FILE *out, const json_t *order)
 }
 
 /* Find the order that the argument names: for a number its open order, or else
- * its newest. @return the exit code. */
+ * its newest; for a range or block its open order. @return the exit code. */
 static int
 find_order(const struct tool *tool, char id[ACTION_TEXT])
 {
@@ -83,7 +83,12 @@ find_order(const struct tool *tool, char id[ACTION_TEXT])
 		action_format(id, &action);
 		return EXIT_DONE;
 	}
-	json_t *query = json_pack("{ss}", "number", tool->args[0]);
+	const bool is_range = strchr(tool->args[0], '*') != NULL ||
+	    strstr(tool->args[0], "..") != NULL;
+	const char *none = is_range ? "you have no open port order there" :
+				      "you have no port order for it";
+	json_t *query = json_pack("{ss,ss*}", "number", tool->args[0], "state",
+	    is_range ? "open" : NULL);
 	if (query == NULL)
 		return tool_usage(tool, "the number is not UTF-8");
 	int code = rest_list(tool, "/v1/ports", query, &orders);
@@ -100,7 +105,7 @@ find_order(const struct tool *tool, char id[ACTION_TEXT])
 		fprintf(stderr, "e164ctl: %s: %s\n", tool->args[0],
 		    n_open > 1 ? "several orders cover it: give an id from "
 				 "'e164ctl port list'" :
-				 "you have no port order for it");
+				 none);
 		code = EXIT_REFUSED;
 	}
 	json_decref(orders);

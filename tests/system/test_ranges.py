@@ -159,6 +159,17 @@ class Ranges(Registry):
         self.assertIn("FIRST..LAST", self.by("5678", "port 4930231255*", expect=1).stderr)
         self.assertNotIn("shorter", self.by("1510", "allocate 12015070000..12015070099").stderr)
 
+    def test_an_order_is_found_as_it_was_named(self):
+        self.by("1510", "allocate 1201511*")
+        spans = "1201511001*", "12015110025..12015110040"
+        for span in spans:
+            self.by("5678", f"port {span}")
+        self.assertIn("several orders", self.by("1510", "port approve 1201511*", expect=1).stderr)
+        for span in spans:
+            self.by("1510", f"port approve {span}")
+            orders = self.first.get(f"/v1/ports?number={span}")["items"]
+            self.assertEqual([order["state"] for order in orders], ["completed"])
+
     def test_an_order_prints_its_warnings(self):
         self.by("1510", "allocate 1201510*")
         self.assertIn("[foreign-lrn]", self.by("5678", "port 12015100001 lrn=+12015100000").stderr)
