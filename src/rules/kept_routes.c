@@ -197,7 +197,8 @@ keep_values(struct keeper *keeper, struct write_set_name *name)
 		    before.ocn, now.ocn);
 	if (status != OK || (!is_same && !is_renamed))
 		return status;
-	name->stays_behind = is_same && !before.is_ported && now.is_ported &&
+	name->stays_behind = is_same && name->before.rrsets.len > 0 &&
+	    !before.is_ported && now.is_ported &&
 	    numbering_of(name, NOW).kind == NUMBERING_ASSIGNMENT;
 	if (keeper->n_bytes > KEPT_BYTES_MAX && !name->is_written)
 		return OK;

@@ -51,6 +51,7 @@ struct ordered_walk {
 	struct write_set_name *outer;
 	enum status (*visit)(const struct ordered_walk *walk,
 	    struct write_set_name *number);
+	unsigned *n_kept; /* for keep_number */
 };
 
 static enum status
@@ -117,7 +118,7 @@ orders_check_nesting(struct validation *validation, struct write_set_name *name)
 	if (status != OK || is_block || count >= digits.max)
 		return status;
 	return each_ordered((struct ordered_walk){
-	    validation, name, refuse_inner });
+	    validation, name, refuse_inner, NULL });
 }
 
 /* Find the carrier that loses a name, other than by a renaming; or none. */
@@ -153,6 +154,7 @@ keep_number(const struct ordered_walk *walk, struct write_set_name *number)
 	    number->is_reverted)
 		return status;
 	number->change = walk->outer->change;
+	++*walk->n_kept;
 	return numbering_rule_assign(walk->validation, number, loser);
 }
 
@@ -165,6 +167,7 @@ orders_keep_numbers(struct validation *validation)
 	     name != NULL && status == OK; name = name->next) {
 		struct order_book book;
 		struct blob loser;
+		unsigned n = 0;
 		if (!name->is_written ||
 		    write_set_class(name)->kind != NAME_BLOCK)
 			continue;
@@ -174,7 +177,13 @@ orders_keep_numbers(struct validation *validation)
 		status = find_loser(&loser, validation, name);
 		if (status == OK && loser.len > 0)
 			status = each_ordered((struct ordered_walk){
-			    validation, name, keep_number });
+			    validation, name, keep_number, &n });
+		if (status == OK && n > 0)
+			validation_warn_count(validation,
+			    WARNING_CODE_NUMBERS_STAY, name->owner, n,
+			    "%u ordered %s with %.*s", n,
+			    n == 1 ? "number stays" : "numbers stay",
+			    (int)loser.len, (const char *)loser.data);
 	}
 	return status;
 }

@@ -101,7 +101,7 @@ class Orders(unittest.TestCase):
         self.assertEqual(self.loser.get("/v1/available?prefix=1201777&limit=1")["items"],
                          ["+12017771000"])
         self.assertEqual(self.loser.refusal("POST", "/v1/numbers", {"numbers": ["+12017770999"]})[0], 409)
-        self.assertIn("1000 assigned numbers stay", self.registrar.ctl(
+        self.assertIn("1000 ordered numbers stay", self.registrar.ctl(
             "transfer", "+1201777*", "--from", "L", "--ocn", "T").stderr)
         self.assertEqual(self.loser.ok("POST", path + "/approve")["state"], "completed")
         last = self.gainer.get("/v1/numbers/+12017770999")

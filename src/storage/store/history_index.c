@@ -96,6 +96,17 @@ note_action(struct history_index *index, const struct action *action,
 		.mark = slot * MARKS + WEIGHT_HOLDER });
 }
 
+/* A block that includes its prefix is also found by that number. */
+static void
+note_event(struct history_index *index, const struct history_event *event,
+    struct history_index_entry item)
+{
+	if (event->is_block)
+		append(&index->blocks, item);
+	if (!event->is_block || event->has_prefix)
+		append(&index->numbers, item);
+}
+
 void
 history_index_note(struct history_index *index,
     const struct history_entry *entry)
@@ -107,9 +118,6 @@ history_index_note(struct history_index *index,
 	note_action(index, &last, entry->slot);
 	events_begin(&events, entry->events);
 	while (events_next(&events, &event)) {
-		struct history_index_entries *list = event.is_block ?
-		    &index->blocks :
-		    &index->numbers;
 		const uint32_t from = ocn_hash(event.from);
 		struct history_index_entry item = {
 			.number = number_of(event.number),
@@ -126,10 +134,10 @@ history_index_note(struct history_index *index,
 			continue;
 		/* the authority also reads events that concern no carrier */
 		if (item.carrier != 0 || from == 0)
-			append(list, item);
+			note_event(index, &event, item);
 		if (from != 0 && from != item.carrier) {
 			item.carrier = from;
-			append(list, item);
+			note_event(index, &event, item);
 		}
 	}
 }
