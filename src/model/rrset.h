@@ -87,7 +87,8 @@ bool rrset_has_rdata(const struct rrset *rrset, struct blob rdata);
 bool rrset_is_distinct(const struct rrset *rrset);
 
 /*
- * Whether the name is delegated: it has NS records (RFC 1034 4.2.1). Do not call this for the apex.
+ * Whether the name is delegated: it has NS records (RFC 1034 4.2.1). Do not
+ * call this for the apex.
  */
 bool rrsets_have_cut(struct blob rrsets);
 

@@ -1,7 +1,7 @@
 /*
  * Finds available numbers by a depth-first walk over the prefixes, in dialling
- * order. On the way down, each pool and allocation overrides what the outer ones
- * have said. The walk skips a prefix as soon as it can contain no result.
+ * order. On the way down, each pool and allocation overrides what the outer
+ * ones have said. The walk skips a prefix as soon as it can contain no result.
  *
  * A block of 10^k numbers is searched like a number that is k digits shorter.
  * Any thread may call this.
@@ -32,7 +32,8 @@ struct search {
 	unsigned block_min; /* a pool allows only blocks with a longer prefix */
 };
 
-/* What applies to the numbers with a prefix, unless a longer one overrides it. */
+/* What applies to the numbers with a prefix, unless a longer one overrides
+ * it. */
 struct area {
 	struct tn prefix;
 	uint32_t states; /* bit i: pattern + i may match what follows */

@@ -1,7 +1,8 @@
 /*
  * Search for available numbers and blocks (RFC 8396 3.2). A number is available
- * if its innermost pool is open, it has no records, and it is below neither a held number
- * or block nor a delegation. A block is available if all its numbers are.
+ * if its innermost pool is open, it has no records, and it is below neither a
+ * held number or block nor a delegation. A block is available if all its
+ * numbers are.
  *
  * The search skips a held block or a full thousand in one step, so its cost
  * depends on the names that precede the results, not on the size of the pool.

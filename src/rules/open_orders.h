@@ -76,8 +76,8 @@ enum order_proof orders_proof(struct validation *validation, struct blob owner,
 MUST_CHECK enum status orders_is_same_carrier(bool *out,
     struct validation *validation, struct blob old, struct blob holder);
 
-/* Where lengths vary, refuse a name that would extend an ordered number, or make
- * it an extension. Either would make its port fail. */
+/* Where lengths vary, refuse a name that would extend an ordered number, or
+ * make it an extension. Either would make its port fail. */
 MUST_CHECK enum status orders_check_nesting(struct validation *validation,
     struct write_set_name *name);
 

@@ -1,6 +1,6 @@
 /*
- * The second half of an undo (undo.h): once the earlier records are known, decide
- * which names get them back. The engine thread calls this.
+ * The second half of an undo (undo.h): once the earlier records are known,
+ * decide which names get them back. The engine thread calls this.
  */
 #ifndef RULES_UNDO_RESTORE_H
 #define RULES_UNDO_RESTORE_H

@@ -377,7 +377,8 @@ available_numbers_find__digits_not_given__least_of_the_pool(void **state)
 	expect(scene, "12", 5, 1, "12001");
 }
 
-/* The search finds exactly the numbers whose state is available, even if it runs out of steps all the time. */
+/* The search finds exactly the numbers whose state is available, even if it
+ * runs out of steps all the time. */
 static void
 available_numbers_find__nested_pools__agrees_with_number_state(void **state)
 {
@@ -426,7 +427,8 @@ available_numbers_find__nested_pools__agrees_with_number_state(void **state)
 	assert_true(is_found[12130] && !is_found[1210]);
 }
 
-/* Its allocation gives the length. Numbers with a PIN or an order are in use, and so are the blocks around them. */
+/* Its allocation gives the length. Numbers with a PIN or an order are in use,
+ * and so are the blocks around them. */
 static void
 available_numbers_find__own_block__nothing_in_use(void **state)
 {

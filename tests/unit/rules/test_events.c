@@ -463,7 +463,8 @@ merger__done_and_undone__renamed(void **state)
 	assert_true(scene_has_pin(scene, "3.2.1"));
 }
 
-/* With a shorter length, a block takes the number that is its prefix from the block around it. Only its numbering record changes. */
+/* With a shorter length, a block takes the number that is its prefix from the
+ * block around it. Only its numbering record changes. */
 static void
 verify__lengths_take_a_number__loser_is_told(void **state)
 {
