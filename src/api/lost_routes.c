@@ -1,6 +1,6 @@
 /*
- * Asks for the state of each of a carrier's numbers and blocks twice: in the zone
- * as it is, and in a view in which the carrier has its new defaults.
+ * Asks for the state of each of a carrier's numbers and blocks twice: in the
+ * zone as it is, and in a view in which the carrier has its new defaults.
  */
 #include "api/lost_routes.h"
 

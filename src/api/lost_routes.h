@@ -1,6 +1,6 @@
 /*
- * Counts the numbers that depend on a carrier's default route or routing number.
- * That visits all its numbers, so the rules cannot do it.
+ * Counts the numbers that depend on a carrier's default route or routing
+ * number. That visits all its numbers, so the rules cannot do it.
  */
 #ifndef API_LOST_ROUTES_H
 #define API_LOST_ROUTES_H

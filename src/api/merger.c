@@ -1,9 +1,9 @@
 /*
  * Renames all that a carrier has to its successor. Each batch is read from the
- * current zone and sent as one request, so memory is bounded, and a repeat finds
- * only what is left. A block goes in one request with its assignments where they
- * fit, because the rules otherwise copy its route to each of them. It runs on the
- * call's own thread.
+ * current zone and sent as one request, so memory is bounded, and a repeat
+ * finds only what is left. A block goes in one request with its assignments
+ * where they fit, because the rules otherwise copy its route to each of them.
+ * It runs on the call's own thread.
  */
 #include "api/routes.h"
 
@@ -160,7 +160,8 @@ build_request(const struct merger *merger, const struct held_name *names,
 	}
 }
 
-/* Send one request, and report its warnings. @return whether it was accepted. */
+/* Send one request, and report its warnings. @return whether it was
+ * accepted. */
 static bool
 rename_together(struct merger *merger, const struct held_name *names, size_t n)
 {

@@ -1,6 +1,6 @@
 /*
- * The route that allocates blocks and assigns numbers, which the caller names or
- * the registrar chooses. That they are not in use is a prerequisite, so the
+ * The route that allocates blocks and assigns numbers, which the caller names
+ * or the registrar chooses. That they are not in use is a prerequisite, so the
  * leader decides it, and a repeated call still finds its first result.
  */
 #include "api/routes.h"

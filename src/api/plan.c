@@ -475,8 +475,9 @@ supply_digits(struct http_call *call, struct tn prefix)
 
 /*
  * The innermost pool with any records decides, so its first record could close
- * it, and the loss of its last could open it. Put its present state into the body.
- * Only an outermost pool that is created with `digits` is open by default.
+ * it, and the loss of its last could open it. Put its present state into the
+ * body. Only an outermost pool that is created with `digits` is open by
+ * default.
  * @return false: the call is refused.
  */
 static bool

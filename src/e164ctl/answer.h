@@ -1,6 +1,6 @@
 /*
- * Reads and prints what the answers of many commands share: warnings, ranges and
- * lists of numbers.
+ * Reads and prints what the answers of many commands share: warnings, ranges
+ * and lists of numbers.
  */
 #ifndef E164CTL_ANSWER_H
 #define E164CTL_ANSWER_H
@@ -18,7 +18,8 @@ void answer_print_warnings(const json_t *answer);
 bool answer_print_notice(void *unused, json_t *line);
 
 /* Have the registrar parse a range, or a block as its numbers.
- * @param out empty if they do not have one known length. @return the exit code. */
+ * @param out empty if they do not have one known length. @return the exit
+ * code. */
 int answer_fetch_range(const struct tool *tool, struct range *out,
     const char *text);
 

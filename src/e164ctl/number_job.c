@@ -1,6 +1,6 @@
 /*
- * Divides the numbers of a command into calls, and reports what was done. Only the
- * registrar reads spellings, so it is asked for the ends of each range.
+ * Divides the numbers of a command into calls, and reports what was done. Only
+ * the registrar reads spellings, so it is asked for the ends of each range.
  */
 #include "e164ctl/number_job.h"
 
@@ -53,8 +53,8 @@ job_print_numbers(const struct job *job, const json_t *answer)
 	}
 }
 
-/* Send DELETE for a number or range. The path needs E.164, because a spelling may
- * have a slash. @return the exit code, like all functions below. */
+/* Send DELETE for a number or range. The path needs E.164, because a spelling
+ * may have a slash. @return the exit code, like all functions below. */
 static int
 delete_at(struct job *job, const char *text)
 {

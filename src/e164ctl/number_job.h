@@ -1,8 +1,8 @@
 /*
  * Makes the calls of a command that changes numbers. The numbers on the command
- * line make one call, so all change or none. If there are more than a call takes,
- * they are sent in parts, up to the first that fails. With --list each line is
- * treated in that way, and a refusal does not stop the other lines.
+ * line make one call, so all change or none. If there are more than a call
+ * takes, they are sent in parts, up to the first that fails. With --list each
+ * line is treated in that way, and a refusal does not stop the other lines.
  */
 #ifndef E164CTL_NUMBER_JOB_H
 #define E164CTL_NUMBER_JOB_H
@@ -22,13 +22,14 @@ struct job {
 	char **words; /* the arguments behind the numbers */
 	json_t *query;
 	json_t *body; /* without the numbers */
-	bool is_port; /* or a port code: a block stands for its numbers */
+	bool is_port; /* or a port code: PREFIX* is its numbers */
 	bool is_dry_run;
-	bool is_split;    /* the present call is one of several parts */
+	bool is_split;    /* the call is one of several parts */
 	bool is_hopeless; /* further calls would fail as the last one did */
 };
 
-/* Print a line for each run of consecutive numbers, with `done` or their PIN. */
+/* Print a line for each run of consecutive numbers, with `done` or their
+ * PIN. */
 void job_print_numbers(const struct job *job, const json_t *answer);
 
 /* Make the calls unless `code` says that the command has failed, and free the

@@ -1,7 +1,7 @@
 /*
  * The commands that change numbers: allocate, set, unset, lock, unlock,
- * reserve, release, reinstate, transfer, port-code and port. Each turns its command
- * line into a job (number_job.h).
+ * reserve, release, reinstate, transfer, port-code and port. Each turns its
+ * command line into a job (number_job.h).
  */
 #include "e164ctl/answer.h"
 #include "e164ctl/number_job.h"

@@ -1,6 +1,7 @@
 /*
  * `pool open`, `pool close`, `pool list`: which numbers carriers may allocate.
- * `carrier list`, `carrier show`, `carrier set`, `carrier merge`: who the carriers are.
+ * `carrier list`, `carrier show`, `carrier set`, `carrier merge`: who the
+ * carriers are.
  */
 #include "e164ctl/rest.h"
 

@@ -17,8 +17,8 @@
 
 enum {
 	/* Limit on the PINs and keys that a message presents, and on those that
-	 * it sets. A PIN that is repeated for the next number counts once. Port codes need no slow hash: their limit is
-	 * REQUEST_PIN_RESULTS_MAX. */
+	 * it sets. A PIN that is repeated for the next number counts once. Port
+	 * codes need no slow hash: their limit is REQUEST_PIN_RESULTS_MAX. */
 	UPDATE_PINS_MAX = 16,
 };
 

@@ -195,8 +195,8 @@ bool http_read_prefix(struct http_call *call, const char *text,
 /* The length of numbers in the innermost pool that has one; max 0: none has. */
 struct digits_range http_pool_digits(struct http_call *call, struct tn prefix);
 
-/* Find the state of a number or block now, in the call's arena. No version may be
- * acquired. @return false: the call is refused. */
+/* Find the state of a number or block now, in the call's arena. No version may
+ * be acquired. @return false: the call is refused. */
 bool http_find_state(struct http_call *call, struct subject subject,
     struct number_state *out);
 
@@ -320,8 +320,8 @@ void http_wait(struct http_call *call, uint64_t slot, unsigned timeout_ms);
 /*
  * --- changes (submit.c)
  *
- * If the rules answer `keep-routes`, these functions write the routes in batches
- * and send the request again. A route sees only the last answer.
+ * If the rules answer `keep-routes`, these functions write the routes in
+ * batches and send the request again. A route sees only the last answer.
  */
 
 /* Give a call an empty change, in place of an earlier one. In a dry run it has

@@ -90,7 +90,8 @@ phone_lengths(struct digits_range *out, struct tn prefix)
 	return out->max != 0;
 }
 
-/* The lengths that the pools allow, as in phone_length_mask; 0: they name none. */
+/* The lengths that the pools allow, as in phone_length_mask; 0: they name
+ * none. */
 static uint32_t
 pool_lengths(const struct dial_plan *plan, const char *digits)
 {
