@@ -11,7 +11,8 @@
 void number_reply_csv(struct http_call *call);
 
 /* The origin= that an export of a stored name needs, so that it is ported after
- * an import only if it is now. @return empty if the import's default is right. */
+ * an import only if it is now. @return empty if the import's default is
+ * right. */
 struct blob number_export_origin(const struct number_state *state);
 
 /* Whether an export must leave out the ocn= of a stored name, which has its

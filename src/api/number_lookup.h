@@ -52,7 +52,8 @@ json_t *number_describe(struct http_call *call, struct arena *arena,
     const struct image_version *version, const struct number_facts *facts);
 
 /*
- * Add the subscriber's data, has_pin, port_code and last_carrier from the store.
+ * Add the subscriber's data, has_pin, port_code and last_carrier from the
+ * store.
  * @param out the records that were read, in arena.
  * @return OK; ERR_REFUSED: the caller may not see them; as whois_find.
  */

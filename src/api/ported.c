@@ -45,8 +45,7 @@ struct table {
 	struct image_states now;
 	/* Only for a delta: */
 	struct past then;
-	bool
-	    has_new_default; /* a carrier's default routing number has changed */
+	bool has_new_default;      /* a default routing number has changed */
 	struct file_names changed; /* their own records differ */
 	struct file_names rows;    /* value: whether the name is listed now */
 };
@@ -245,7 +244,8 @@ revert_change(struct table *table, const struct name_change *change)
 }
 
 /* Revert the slots after `since`, within the limits of an IXFR.
- * @return OK; ERR_NOT_FOUND: it is too long ago; ERR_FULL: too much has changed; other errors. */
+ * @return OK; ERR_NOT_FOUND: it is too long ago; ERR_FULL: too much has
+ * changed; other errors. */
 static enum status
 revert_slots(struct table *table, uint64_t since)
 {

@@ -32,7 +32,7 @@ struct zone_file {
 
 enum marking {
 	MARK_NOTHING,
-	MARK_HOLDER, /* ocn= is derived; it would make a sub-block an allocation */
+	MARK_HOLDER, /* ocn= would make a sub-block an allocation */
 	MARK_DERIVED,
 	MARK_HIDDEN,
 };

@@ -1,6 +1,7 @@
 /*
- * Looks up whois data and writes the answer. The data belong to the carrier that
- * DNS names for the number, or to the last holder while the number is aging.
+ * Looks up whois data and writes the answer. The data belong to the carrier
+ * that DNS names for the number, or to the last holder while the number is
+ * aging.
  */
 #include "nameserver/whois.h"
 

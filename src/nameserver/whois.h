@@ -26,8 +26,8 @@ struct whois_source {
 	/* Get a node of any scope, as service_get does. */
 	enum status (*get)(void *arg, struct blob owner, struct arena *arena,
 	    struct node *out);
-	/* Find out whether there are records at or below a whois name. NULL if the
-	 * caller need not tell NODATA from NXDOMAIN.
+	/* Find out whether there are records at or below a whois name. NULL if
+	 * the caller need not tell NODATA from NXDOMAIN.
 	 * @return OK, ERR_IO, ERR_CORRUPT. */
 	enum status (*exists)(void *arg, struct blob owner, bool *out);
 };
@@ -40,8 +40,8 @@ struct whois {
 };
 
 /*
- * Look up whois data and their holder. _port.N.w has the open port order of N. Query threads must not
- * call it: it reads the store.
+ * Look up whois data and their holder. _port.N.w has the open port order of N.
+ * Query threads must not call it: it reads the store.
  * @param out in arena. @param owner of scope WHOIS.
  * @return OK; ERR_IO, ERR_CORRUPT; ERR_BUSY: the holder kept changing.
  */

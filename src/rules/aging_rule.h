@@ -13,7 +13,8 @@
 #include "rules/validation.h"
 
 /*
- * Start aging a name and its extensions: move its records to its private aging name.
+ * Start aging a name and its extensions: move its records to its private aging
+ * name.
  * @param name of kind NAME_NUMBER or NAME_BLOCK, not aging yet.
  * @param date the day on which the aging period ends.
  * @return see validation.h.

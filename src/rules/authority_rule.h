@@ -6,8 +6,8 @@
  * Besides the rules for values and lengths, two apply to the authority alone,
  * because it may assign numbers to anybody:
  *
- * - To port a number or transfer a block, it must name the current holder in the
- *   prerequisite _has or _force.
+ * - To port a number or transfer a block, it must name the current holder in
+ *   the prerequisite _has or _force.
  * - A new holder or successor must have a record at <ocn>._ocn.
  *
  * The engine thread calls this.

@@ -15,7 +15,8 @@ enum { LINEAGE_MAX = 2 * TN_DIGITS_MAX };
 struct lineage {
 	enum moment moment;
 	struct blob ocn; /* the holder, or empty */
-	/* the name itself, then those that it inherits from, inner ones first */
+	/* the name itself, then those that it inherits from, inner ones
+	 * first */
 	struct write_set_name *names[LINEAGE_MAX];
 	size_t n;
 	struct write_set_name *carrier; /* has the defaults; or NULL */

@@ -69,7 +69,8 @@ note_fact(struct number_state *out, struct blob *origin,
 	}
 }
 
-/* Find the assignment, the allocation, the block and the outer routing number. */
+/* Find the assignment, the allocation, the block and the outer routing
+ * number. */
 static enum status
 find_facts(struct number_state *out, struct write_set *write_set,
     struct write_set_name *name)

@@ -9,9 +9,10 @@
  *	aging=45         the aging period, in days (aging_rule.h)
  *	consent=24       hours until silence confirms a port order
  *
- * The innermost pool decides whether allocation is open. For each other attribute, the longest prefix that has it wins. The length limits
- * keep one block, or one short number, from occupying a whole pool. The engine
- * thread calls this.
+ * The innermost pool decides whether allocation is open. For each other
+ * attribute, the longest prefix that has it wins. The length limits keep one
+ * block, or one short number, from occupying a whole pool. The engine thread
+ * calls this.
  */
 #ifndef RULES_POOL_RULE_H
 #define RULES_POOL_RULE_H

@@ -26,8 +26,8 @@ MUST_CHECK enum status reservation_check_around(struct validation *validation,
     struct write_set_name *name);
 
 /*
- * Reserve each written name without a holder while it has lock=all or status=reserved.
- * The authority can only mean to close it.
+ * Reserve each written name without a holder while it has lock=all or
+ * status=reserved. The authority can only mean to close it.
  * @return see validation.h.
  */
 MUST_CHECK enum status reservation_imply(struct validation *validation);

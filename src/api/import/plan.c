@@ -225,7 +225,8 @@ plan_delete(void *arg, struct file_name name)
 	const struct number_state *state = &target.state;
 	const bool takes_over = import->options.takes_over;
 	const bool is_other = row.from.len == 0 && target_is_taken(&target);
-	/* a port list also has numbers that only have their own routing number */
+	/* a port list also has numbers that only have their own routing
+	 * number */
 	const bool returns = !import_is_by_carrier(import) &&
 	    state->stored.kind == NUMBERING_ASSIGNMENT &&
 	    state->status == NUMBER_ASSIGNED &&

@@ -209,8 +209,8 @@ set_lengths(struct planner *planner, struct row *step,
 
 /* --- whole steps */
 
-/* The rules rename only to the direct successor, so plan a step for each earlier
- * merger. @return the last holder. */
+/* The rules rename only to the direct successor, so plan a step for each
+ * earlier merger. @return the last holder. */
 static struct blob
 prepare_renaming(struct planner *planner, const struct target *target)
 {

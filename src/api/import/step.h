@@ -24,7 +24,8 @@ void target_find(struct target *out, struct planner *planner,
 /* Whether the name has an allocation, assignment or reservation of its own. */
 bool target_is_stored(const struct target *target);
 
-/* Whether the row takes the name from its holder by a port or block transfer. */
+/* Whether the row takes the name from its holder by a port or block
+ * transfer. */
 bool target_is_taken(const struct target *target);
 
 /* What the row does, if it changes anything. */

@@ -6,7 +6,8 @@
  * A record counts as derived if the rules of zone/inheritance.h regenerate it
  * from the other records of the file, which may come in any order. In doubt a
  * record counts as explicit, so the imported zone serves exactly what the file
- * contains, provided that its allocations get their old lengths again. Any thread.
+ * contains, provided that its allocations get their old lengths again. Any
+ * thread.
  */
 #ifndef E164CTL_ZONEFILE_DERIVED_H
 #define E164CTL_ZONEFILE_DERIVED_H

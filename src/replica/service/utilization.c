@@ -352,8 +352,8 @@ count_number(struct utilization *utilization, const struct image_number *number)
 	go_to(utilization, number->tn);
 	struct range *range = utilization->subtree;
 	if (number->holder != NULL) {
-		/* The walk has all the facts of an assignment. Looking each one up
-		 * would take many times as long. */
+		/* The walk has all the facts of an assignment. Looking each one
+		 * up would take many times as long. */
 		struct utilization_row *carrier = carrier_row(utilization,
 		    number->holder);
 		const bool is_ported =
