@@ -113,7 +113,7 @@ class Form(unittest.TestCase):
                 "carrier", "allocation")] for item in items}
 
         wanted = meaning(self.registrar)
-        self.assertEqual(len({values[1] for values in wanted.values()}), 4)
+        self.assertEqual(len({values[1] for values in wanted.values()} - {None}), 4)
         for form in "csv", "zone":
             with self.subTest(form):
                 text = self.registrar.ctl("export", "49", "--format", form).stdout

@@ -120,8 +120,13 @@ class Locations(unittest.TestCase):
                 place = place.strip('"').replace('""', '"')
                 blocks.setdefault(prefix[:-1], set()).add(f"location={place}")
         model = numbers.Model()
+        export = self.registrar.ctl("export", "--format", "csv", timeout=600).stdout
+        least = {row["number"][:-1]: int(row["digits"].split("-")[0])
+                 for row in csv.DictReader(export.splitlines()) if row["digits"]}
         for prefix, records in self.with_inherited(blocks).items():
-            model.add_block(prefix, records)
+            shortest = next((least[prefix[:n]] for n in range(len(prefix), 0, -1)
+                             if prefix[:n] in least), 0)
+            model.add_block(prefix, records, range(shortest, 16))
         rng = random.Random(24)
         prefixes = sorted(blocks)
         asked = []

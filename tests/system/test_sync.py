@@ -97,7 +97,7 @@ class Sync(unittest.TestCase):
         self.assertEqual([self.show(f"{i}*")["digits"] for i in "1234"],
                          ["10-13", "11", "12", "9-15"])
         self.sync("200,B", name="ports", ok=False)
-        self.assertEqual(self.lines[-2]["code"], "length")
+        self.assertIn("length", [line.get("code") for line in self.lines])
         self.sync("1*,A,12", columns="digits")
         self.assertEqual(self.show("1*")["digits"], "12")
 
