@@ -59,11 +59,12 @@ check_name(struct validation *validation, struct write_set_name *name)
 	switch (write_set_class(name)->kind) {
 	case NAME_NUMBER:
 	case NAME_BLOCK:
-		status = check_given(validation, name);
 		/* a prefix of any length can be delegated */
-		if (status != OK || write_set_has_type(name, TYPE_NS))
-			return status;
-		return numbering_rule_length(validation, name->change, subject);
+		if (write_set_has_type(name, TYPE_NS))
+			return check_given(validation, name);
+		status = numbering_rule_length(validation, name->change,
+		    subject);
+		return status == OK ? check_given(validation, name) : status;
 	case NAME_WHOIS_NUMBER:
 		subject.data += whois_subtree.len;
 		subject.len -= whois_subtree.len;
