@@ -56,10 +56,10 @@ number_export_origin(const struct number_state *state)
 }
 
 bool
-number_export_omits_holder(const struct number_state *state)
+number_export_omits_holder(const struct numbering *stored)
 {
-	return state->stored.kind == NUMBERING_SUB_BLOCK ||
-	    state->stored.kind == NUMBERING_EXTENSION;
+	return stored->kind == NUMBERING_SUB_BLOCK ||
+	    stored->kind == NUMBERING_EXTENSION;
 }
 
 static void
@@ -221,7 +221,7 @@ add_holder(json_t *values, struct number_scan *scan,
 		    carrier);
 	}
 	json_object_set(values, "ocn", json_object_get(carrier, "ocn"));
-	if (!number_export_omits_holder(state))
+	if (!number_export_omits_holder(&state->stored))
 		json_object_set(values, "carrier",
 		    json_object_get(carrier, "name"));
 }
@@ -332,7 +332,7 @@ write_number(struct number_scan *scan, const struct scan_item *item)
 	const bool is_range = add_numbering(properties, item->subject, state);
 	choose_cells(exporter, properties, state->records, false);
 	choose_cells(exporter, subscriber, item->whois, true);
-	if (number_export_omits_holder(state))
+	if (number_export_omits_holder(&state->stored))
 		exporter->cells[COLUMN_OCN] = NULL;
 	write_row(exporter, item->subject, is_range);
 	json_decref(properties);

@@ -17,6 +17,6 @@ struct blob number_export_origin(const struct number_state *state);
 
 /* Whether an export must leave out the ocn= of a stored name, which has its
  * holder from the allocation or assignment around it. */
-bool number_export_omits_holder(const struct number_state *state);
+bool number_export_omits_holder(const struct numbering *stored);
 
 #endif

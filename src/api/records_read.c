@@ -18,13 +18,14 @@
 #include "dns/rdata.h"
 #include "model/signing.h"
 #include "model/soa.h"
-#include "nameserver/image_view.h"
+#include "nameserver/image_states.h"
 
 #include <string.h>
 
 struct zone_file {
 	struct http_call *call;
 	const struct image_version *version;
+	struct image_states states;
 	FILE *out;
 	struct dname apex;
 	struct arena arena; /* for one name */
@@ -79,16 +80,14 @@ format_name(char *out, const struct zone_file *file, struct blob owner)
 	return out;
 }
 
-/* Whether a stored block has its prefix as a number. */
-static bool
-has_prefix(struct zone_file *file, struct tn prefix)
+/* Read what is stored at a number or block. */
+static struct numbering
+read_stored(struct node *out, struct zone_file *file, struct subject subject)
 {
-	const struct owner owner = numbers_owner(prefix, true);
-	struct node node;
+	const struct owner owner = numbers_owner(subject.tn, subject.is_block);
 
-	image_get(file->version, owner_blob(&owner), &file->arena, &node);
-	const struct numbering stored = numbering_in(node.rrsets, true);
-	return numbering_has_prefix(&stored, tn_count(prefix));
+	image_get(file->version, owner_blob(&owner), &file->arena, out);
+	return numbering_in(out->rrsets, subject.is_block);
 }
 
 /* Write the hidden lines of a stored number or block.
@@ -96,30 +95,34 @@ has_prefix(struct zone_file *file, struct tn prefix)
 static enum marking
 write_hidden(struct zone_file *file, struct subject subject)
 {
-	const struct owner owner = subject_owner(subject, "", "");
+	struct node node;
+	const struct numbering stored = read_stored(&node, file, subject);
+	const struct owner owner = numbers_owner(subject.tn, subject.is_block);
+	struct blob origin = { .len = 0 };
 	char digits[DIGITS_RANGE_TEXT];
 	char text[NAME_TEXT_MAX];
-	const char *name = format_name(text, file, owner_blob(&owner));
-	struct number_state state;
-	struct image_view view;
 	struct rrset rrset;
 
-	image_view_init(&view, file->version);
-	ensure(number_state_find(&state,
-		   number_reader_make(&file->arena, &view.view),
-		   subject) == OK);
-	const struct blob origin = number_export_origin(&state);
-	if (state.stored.digits.max != 0)
+	if (number_export_omits_holder(&stored))
+		return MARK_HOLDER;
+	if (stored.kind == NUMBERING_ASSIGNMENT) {
+		const struct number_state state =
+		    image_states_find(&file->states, subject);
+		origin = number_export_origin(&state);
+	}
+	if (stored.digits.max == 0 && origin.len == 0)
+		return MARK_NOTHING;
+	const char *name = format_name(text, file, owner_blob(&owner));
+	if (stored.digits.max != 0)
 		fprintf(file->out, "%s%s 0 IN TXT \"digits=%s\"\n", hidden,
-		    name, digits_range_format(digits, state.stored.digits));
+		    name, digits_range_format(digits, stored.digits));
 	if (origin.len > 0)
 		fprintf(file->out, "%s%s 0 IN TXT \"origin=%.*s\"\n", hidden,
 		    name, (int)origin.len, (const char *)origin.data);
-	if (number_export_omits_holder(&state))
-		return MARK_HOLDER;
-	if (!subject.is_block || !has_prefix(file, subject.tn))
+	if (!subject.is_block ||
+	    !numbering_has_prefix(&stored, tn_count(subject.tn)))
 		return MARK_NOTHING;
-	while (rrset_next(&state.records, &rrset)) {
+	while (rrset_next(&node.rrsets, &rrset)) {
 		if (rrset.type != TYPE_NUMBERING)
 			write_rrset(file, name, rrset, MARK_HIDDEN);
 	}
@@ -172,14 +175,18 @@ static enum status
 write_served(struct zone_file *file, struct blob owner, const struct node *node)
 {
 	const struct subject subject = subject_at(owner);
+	const struct subject block = { subject.tn, true };
 	enum marking marking = MARK_NOTHING;
+	struct node records;
 
-	if (tn_count(subject.tn) == 0)
+	if (tn_count(subject.tn) == 0 ||
+	    (subject.is_block && node->rrsets.len == 0))
 		return write_node(file, owner, node, marking);
-	if (has_prefix(file, subject.tn)) {
+	const struct numbering stored = read_stored(&records, file, block);
+	if (numbering_has_prefix(&stored, tn_count(subject.tn))) {
 		if (subject.is_block)
 			return write_node(file, owner, node, MARK_DERIVED);
-		(void)write_hidden(file, (struct subject){ subject.tn, true });
+		(void)write_hidden(file, block);
 	}
 	if (node->rrsets.len > 0)
 		marking = write_hidden(file, subject);
@@ -258,6 +265,7 @@ http_get_records(struct http_call *call)
 	fprintf(file.out, "$ORIGIN %s\n",
 	    dname_format(origin, sizeof origin, &file.apex));
 	arena_init(&file.arena);
+	image_states_init(&file.states, file.version);
 	scan.visit = write_number;
 	scan.arg = &file;
 	if (name != NULL)
@@ -266,6 +274,7 @@ http_get_records(struct http_call *call)
 		status = write_subtree(&file, scan.prefix);
 	else
 		status = number_scan_run(&scan);
+	image_states_fini(&file.states);
 	arena_fini(&file.arena);
 	http_version_release(call);
 	if (status == OK || status == ERR_CLOSED)
