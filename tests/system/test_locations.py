@@ -84,9 +84,9 @@ class Locations(unittest.TestCase):
         shown = self.registrar.ctl("show", "1201200*").stdout
         self.assertIn("location=Jersey City, NJ", shown)
         shown = self.registrar.ctl("show", "12012005555").stdout
-        self.assertIn("in block +1201200*", shown)
+        self.assertIn("status unallocated", shown)
         self.assertIn("location=Jersey City, NJ", shown)
-        self.assertNotIn("in block +1201*", shown)
+        self.assertNotIn("in block", shown)  # a location allocates nothing
         self.assertIn("location=Barrière, BC",
                       self.registrar.ctl("show", "1250672*").stdout)
 
@@ -94,7 +94,7 @@ class Locations(unittest.TestCase):
         """A location inside a carrier's block takes nothing from the carrier:
         the answer has both."""
         shown = self.registrar.ctl("show", "8613012345678").stdout
-        self.assertIn("in block +86130123*", shown)
+        self.assertIn("in block +86130*", shown)
         self.assertIn("location=Chongqing", shown)
         self.assertRegex(shown, r"holder +CHINAUNICOM, China Unicom")
         found = json.loads(self.registrar.ctl(
