@@ -282,15 +282,13 @@ class TakenBack(unittest.TestCase):
         """Nested blocks, numbers that inherit, and extensions: the copy has no
         record of its own that the first registry had derived."""
         rng = random.Random(13)
-        lines = ['12._pool 300 TXT "digits=5-7"']
+        # A transfer lacks the lengths of allocations. Without a pool, an N* that
+        # repeats the block around N is ambiguous, and counts as explicit.
+        lines = ['1._pool 300 TXT "digits=11"', '12._pool 300 TXT "digits=5-7"']
         subjects = {"12*", "13*"} | {
             rng.choice(("12", "13", "14")) +
             "".join(rng.choices("012", k=rng.randrange(3, 5))) +
             rng.choice(("", "", "0", "*")) for _ in range(250)}
-        # No transfer has the lengths of allocations. So only in the pool is it
-        # known whether N* extends the number N or inherits from around it.
-        subjects -= {one[:-1] for one in subjects
-                     if one.endswith("*") and not one.startswith("12")}
         for i, subject in enumerate(sorted(subjects)):
             records = [f'TXT "ocn={rng.choice((1510, 1510, 1510, 5678))}"']
             records += rng.sample((

@@ -320,19 +320,17 @@ is_taken(struct run name)
 }
 
 /* The source of the names below an explicit number, as in zone/inheritance.h.
- * The file lacks the lengths of allocations: without a pool, the '*' below the
- * number shows which case it is. */
+ * The file lacks the lengths of allocations: without a pool, a number in a
+ * block gets extensions when it is imported. */
 static struct run
 source_below(const struct level *level, struct digits_range digits,
-    struct run number, struct run asterisk)
+    struct run number)
 {
 	const struct run none = { NULL, 0 };
 	unsigned count = tn_count(level->tn);
 
 	if (!is_taken(number))
 		return none;
-	if (digits.max == 0 && is_same(asterisk, level->source))
-		return level->source;
 	if (digits.max == 0)
 		return level->is_allocated ? number : none;
 	if (count < digits.min)
@@ -381,7 +379,7 @@ walk(const struct derived *derived, struct run *rest, struct level level,
 		collect_derived(found, number);
 	} else if (number.n > 0 && !level.is_cut) {
 		collect_inherited(derived, found, number, level.source);
-		level.source = source_below(&level, digits, number, block);
+		level.source = source_below(&level, digits, number);
 		may_have_asterisk |= count < TN_DIGITS_MAX;
 	}
 	if (may_have_asterisk && equals_source(derived, block, level.source)) {
