@@ -2,13 +2,13 @@
 // as a Problem.
 import { language, t } from './text.js';
 
-// A sentence for the person at the page, and the name of the form field that it is about. `status`
-// and `code` are set if the registrar refused.
+// A sentence for the person at the page, and the name of the form field that it is about. `status`,
+// `code` and perhaps `number` are set if the registrar refused.
 export class Problem extends Error {
 	name = 'Problem';
-	constructor(message, field, { status, code } = {}) {
+	constructor(message, field, { status, code, number } = {}) {
 		super(message);
-		Object.assign(this, { field, status, code });
+		Object.assign(this, { field, status, code, number });
 	}
 }
 

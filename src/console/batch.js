@@ -2,10 +2,15 @@
 // work resumes by itself.
 import { Outage, Problem } from './api.js';
 import { $, figure, html, openDialog } from './dom.js';
+import { spell } from './number-format.js';
 import { t } from './text.js';
 
 const SHOW_AFTER_MS = 400;
 const RETRY_MS = 2000;
+
+// The message of a Problem, with its number unless that is `shown` beside it
+export const reasonFor = ({ message, number }, shown) =>
+	number && number !== shown ? `${spell(number)}: ${message}` : message;
 
 // Call `act` with lists of at most `size` items, in so many `lanes` at once. The registrar refuses
 // a list as a whole, so a refused list is halved until each reason has its item. Afterwards each
@@ -59,7 +64,7 @@ export async function inBatches(title, items, act, { size = 100, lanes = 4 } = {
 					outage = problem;
 					for (const item of list) item.why = problem.message;
 					waiting.push(list);
-				} else if (list.length === 1) finish(list, problem.message);
+				} else if (list.length === 1) finish(list, reasonFor(problem, list[0].number));
 				else waiting.push(list.slice(list.length >> 1), list.slice(0, list.length >> 1));
 			}
 		}

@@ -2,7 +2,7 @@
 // numbers, ten thousand are a square of hundreds, and a hundred is a square of numbers.
 import * as api from './api.js';
 import { Problem } from './api.js';
-import { inBatches } from './batch.js';
+import { inBatches, reasonFor } from './batch.js';
 import { carrierField, chosenCarrier, contactLink, numberLink, paragraphs } from './components.js';
 import {
 	$,
@@ -140,7 +140,7 @@ async function confirm(requests, what, { carrier, route, reserved, digits }, onD
 			if (problem.status !== 409 && problem.code !== 'not-holder') throw problem;
 			throw new Problem(
 				t('Not all of them are available. {reason} Choose other numbers.', {
-					reason: problem.message,
+					reason: reasonFor(problem),
 				}),
 			);
 		});

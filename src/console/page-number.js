@@ -152,9 +152,7 @@ function about(num, isOurs, history) {
 		num.extension_of &&
 			t('An extension of {number}.', { number: numberLink(num.extension_of) }),
 		isUnassigned(num) &&
-			t(
-				'It is not assigned, so it can be given out, and moves with its block. Any value or PIN assigns it.',
-			),
+			t('It is not assigned, so it moves with its block. Any value or PIN assigns it.'),
 		isBlock(number) && lengthNote(num.digits),
 		isBlock(number) &&
 			t('These values apply to every number of the block that has none of its own.'),
@@ -305,13 +303,15 @@ function consequences({ warnings = [] }) {
 	const behind = n
 		? plural(
 				n,
-				'{n} assigned number stays behind with its carrier and route.',
-				'{n} assigned numbers stay behind with their carrier and routes.',
+				'{n} assigned number stays behind with the old carrier.',
+				'{n} assigned numbers stay behind with the old carrier.',
 			)
-		: t('No assigned number stays behind.');
+		: t('No assigned number stays behind with the old carrier.');
 	return [
 		html`<strong>${behind}</strong>`,
-		t('If other numbers of the block are in use, their carrier must assign them first.'),
+		t(
+			'If it uses other numbers of the block, it must assign them first. Numbers that were ported out are not affected.',
+		),
 		...api.warningsOf({ warnings: other }),
 	];
 }

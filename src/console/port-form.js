@@ -41,10 +41,20 @@ async function check(item, to) {
 	for (const proof of wrongSecrets.has(attempt) ? [] : proofs)
 		try {
 			const body = { numbers: [number], from: carrier?.ocn, to, ...proof };
-			const { from, state } = await api.change('POST', 'ports', body, {
+			const {
+				from,
+				state,
+				warnings = [],
+			} = await api.change('POST', 'ports', body, {
 				query: { dry_run: true },
 			});
-			return Object.assign(item, { body, from: from.ocn, isPending: state === 'pending' });
+			const losesRoute = warnings.some(({ code }) => code === 'no-route');
+			return Object.assign(item, {
+				body,
+				losesRoute,
+				from: from.ocn,
+				isPending: state === 'pending',
+			});
 		} catch (problem) {
 			if (problem.code !== 'pin-wrong') throw problem;
 		}
@@ -68,9 +78,10 @@ function ordersOf(items) {
 		for (const number of numbers) seen.add(number);
 		const key = [item.from, item.body.code, item.body.pin && item.number].join();
 		const order = latest.get(key);
-		if (order && order.numbers.length + numbers.length <= RANGE_MAX)
+		if (order && order.numbers.length + numbers.length <= RANGE_MAX) {
 			order.numbers.push(...numbers);
-		else {
+			order.losesRoute ||= item.losesRoute;
+		} else {
 			orders.push({ ...item, numbers });
 			latest.set(key, orders.at(-1));
 		}
@@ -94,7 +105,7 @@ function plan(orders) {
 // Make the form for what all orders share, which keeps its values from check to check. Returns a
 // function that readies it for orders and their gaining carrier.
 function termsForm(onDone) {
-	let orders, hasDefault, isWarned;
+	let orders, isWarned;
 	const send = submitting(async ({ when, due, activation, reference, ...rest }) => {
 		const values = Object.entries(rest)
 			.map(([name, text]) => [name, text.trim()])
@@ -105,7 +116,7 @@ function termsForm(onDone) {
 			reference,
 			set: patchOf(Object.fromEntries(values)),
 		};
-		if (!values.length && !hasDefault && !isWarned) {
+		if (!values.length && orders.some(order => order.losesRoute) && !isWarned) {
 			isWarned = true;
 			throw new Problem(
 				t(
@@ -167,7 +178,7 @@ function termsForm(onDone) {
 		<p class="buttons"><button class="main" data-write="all"></button></p>
 	</form>`.firstElementChild;
 	return (checked, { port_route: route, port_lrn: lrn } = {}) => {
-		[orders, hasDefault, isWarned] = [checked, route || lrn, false];
+		[orders, isWarned] = [checked, false];
 		form.elements.route.placeholder = route ?? '';
 		form.elements.lrn.placeholder = lrn ?? '';
 		$('button', form).textContent = plural(

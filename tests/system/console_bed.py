@@ -163,7 +163,7 @@ class ConsoleTest(unittest.TestCase):
     def lists(self, rows):
         """The list of numbers has so many numbers and blocks."""
         self.page.until(f"{rows} rows", "window.sum?.innerText.startsWith("
-                        f"'{rows} numbers and blocks')")
+                        f"'{rows:,} numbers and blocks')")
 
     def open_range(self, words):
         """The first row of the list is this range; show its numbers."""

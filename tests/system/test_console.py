@@ -233,6 +233,7 @@ class Screens(ConsoleTest):
         page.press("Release", "Aging")
         self.lists(10)
         self.screen("numbers-aging", "Aging until")
+        self.open_range("+1 201 555 0280 – 0289")
         page.press("+1 201 555 0281")
         self.screen("number-aging", "you can reinstate it")
         page.press("Reinstate")
@@ -595,7 +596,9 @@ class Screens(ConsoleTest):
         self.assertIn('"cnam=A"', self.answer("12015550270"))
 
     def test_long_list_is_loaded_page_by_page(self):
-        page = self.sign_in("5678")
+        self.registrar.ctl("import", self.file("gaps.csv", "number,ocn\n" + "".join(
+            f"1908700{i:04},2207\n" for i in range(0, 1600, 2))))  # none are joined
+        page = self.sign_in("2207")
         page.sees("The first 100 numbers")
         page.run("document.querySelector('.list').scrollTop = 1e6")
         page.sees("The first 200 numbers")

@@ -21,7 +21,7 @@ class Numbering(ConsoleTest):
         self.add(name_of("12015564500"), "ocn=5678", by="5678")
         page.press("Allocate")
         self.screen("allocate-part", "1,010 done, 1,000 not", "3000 – 3999 Done",
-                    "4000 – 4999", "5000 – 5009 Done")
+                    "4000 – 4999 +1 201 556 4500: ", "5000 – 5009 Done")
         self.assertEqual(self.holders("12015563999", "12015564000", "12015565009",
                                       "12015565010"), ["1510", None, "1510", None])
         self.assertEqual(self.show("12015563500")["kind"], "assignment")
@@ -68,9 +68,10 @@ class Numbering(ConsoleTest):
         page.press("Transfer")
         self.screen("block-transferred", "Transferred from First Telephone to Harbour")
         self.assertEqual(self.holders("19084000111", "19084000112"), ["1510", "5678"])
+        self.registrar.ctl("set", "19084000200", "cnam=NEW")
         page.press("Withdraw")
         page.fill(again="1908400")
-        self.screen("block-withdraw", "assigned number")
+        self.screen("block-withdraw", "1 assigned number stays behind")
         page.press("Withdraw")
         page.sees("Reinstate")
         self.assertEqual(self.holders("19084000111", "19084000112"), ["1510", None])
