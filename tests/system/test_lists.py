@@ -221,7 +221,7 @@ class Lists(Registry):
 
 class Shapes(Registry):
     def test_show_names_the_source_of_each_value(self):
-        self.by(None, "carrier set 5678 port-route=sip:{number}@second.test port-lrn=D01")
+        self.by(None, "carrier set 5678 port_route=sip:{number}@second.test port_lrn=D01")
         self.by("5678", "set 1201555095* lrn=D02")
         shown = self.by("5678", "show 12015550955")
         for line in ("status allocated", "in sub-block +1201555095*, 5678",

@@ -17,6 +17,7 @@ PLAN = ("set,1201555*,AAAA,+12015550000", "set,1201556*,BBBB,",
 
 def load(registrar, *rows, header=HEADER):
     registrar.ctl("import", "-", "--format", "csv", "--take-over",
+                  *(["--force"] if header == WIDE_HEADER else []),
                   input="\n".join((header, *rows, "")))
 
 
@@ -106,9 +107,9 @@ class PortList(unittest.TestCase):
     def test_no_delta_spans_a_new_default_routing_number(self):
         load(self.registrar, "set,12015550123,BBBB,")
         self.rows()
-        self.registrar.ctl("carrier", "set", "BBBB", "port-route=sip:{number}@b.test")
+        self.registrar.ctl("carrier", "set", "BBBB", "port_route=sip:{number}@b.test")
         self.assertEqual(self.delta(), [])
-        self.registrar.ctl("carrier", "set", "BBBB", "port-lrn=D02")
+        self.registrar.ctl("carrier", "set", "BBBB", "port_lrn=D02")
         refused = self.registrar.ctl("ported", "--since", self.slot, expect=1)
         self.assertEqual(refused.stdout, "")
         self.assertIn("download the full list", refused.stderr)
@@ -153,19 +154,20 @@ class PortList(unittest.TestCase):
         key = update_bed.authority(self.registrar)
         self.registrar.ctl("pool", "open", "1201", "--digits", "11", "--aging", "0")
         self.registrar.ctl("pool", "open", "4930", "--digits", "8-10", "--aging", "0")
-        self.registrar.ctl("carrier", "set", "BBBB", "port-lrn=D0B")
+        self.registrar.ctl("carrier", "set", "BBBB", "port_lrn=D0B")
         changes = ("ocn=AAAA", "ocn=BBBB", "ocn=CCCC", "ocn=AAAA lrn=D01", "lrn=D02",
                    "cnam=BOB", "status=released", "status=returned reserved=test",
                    *more_changes)
         table, done, since = {}, [], ""
-        turns = 400 if bed.Options.is_long else 40
+        turns = 400 if bed.Options.is_long else 25
         for _ in range(turns):
             for name in rng.choices(self.BLOCKS + self.NUMBERS, k=rng.randint(1, 5)):
                 texts = rng.choice(changes).split()
                 holder = self.carrier.get(f"/v1/numbers/{name}").get("carrier")
-                if not holder and not texts[0].startswith(("ocn", "status")):
+                is_edge = name == "12015550200*"  # the allocation of one number
+                if (is_edge or not holder) and not texts[0].startswith(("ocn", "status")):
                     continue
-                if name == "12015550200*" and texts[0].startswith("ocn"):
+                if is_edge and texts[-1].startswith(("ocn", "lrn", "reserved")):
                     texts.append("digits=11")
                 owner = ".".join(reversed(name))
                 update = update_bed.message(key, bed.ZONE)

@@ -57,7 +57,7 @@ class Subscribers(test_rules.Carriers):
         number = number or f"1201592{next(self.count):04}"
         self.carrier().ok("POST", "/v1/numbers", {
             "numbers": [number], "set": {"subscriber": {"assignee": "Jo"}}})
-        return number, None if "*" in number else self.new_pin(number)
+        return number, self.new_pin(number)
 
     def client(self):
         return f"127.1.{next(self.count)}.1"
@@ -153,10 +153,10 @@ class Pin(Subscribers):
             self.assertIn(why, subscriber.call("PATCH", path, {"pin": new}).body["detail"])
 
     def test_number_in_a_block(self):
-        """The block's whois data are not the subscriber's. The first public
-        record of the number does not cut its history."""
+        """A PIN assigns the number, so its first property does not cut the
+        subscriber's history."""
         number = "12015928001"
-        self.allocate("12015928*")
+        self.carrier().ok("POST", "/v1/numbers", {"numbers": ["12015928*"]})
         pin = self.new_pin(number)
         self.change(number, {"properties": {"cnam": "ACME"}})
         self.assertFalse(self.subscriber(number, pin).get(
