@@ -5,10 +5,18 @@
  */
 #include "rules/number_state.h"
 
+#include "base/check.h"
 #include "rules/carrier_rule.h"
 #include "rules/lineage.h"
 #include "rules/numbering_rule.h"
 #include "rules/pool_rule.h"
+
+/* What a name passes on to the names directly inside it. */
+struct surroundings {
+	const struct write_set_name *name; /* NULL: there is none */
+	struct number_state state; /* only the members that find_facts sets */
+	struct blob origin;        /* of state.assignment */
+};
 
 /* The validation of an empty request. */
 struct number_reader {
@@ -16,6 +24,7 @@ struct number_reader {
 	struct rules_env env;
 	struct request request;
 	struct outcome outcome;
+	struct surroundings last; /* neighbours in a list share them */
 };
 
 struct number_reader *
@@ -36,68 +45,89 @@ number_reader_make(struct arena *arena, const struct view *view)
 	return reader;
 }
 
-/* Note the fact at a name. Inner names come first, and count.
- * @param is_around false: it is the subject itself. */
+/* Apply the fact at a name to those of the names around it. */
 static void
-note_fact(struct number_state *out, struct blob *origin,
-    struct write_set_name *name, bool is_around)
+enter_fact(struct number_state *state, struct blob *origin, struct tn tn,
+    const struct numbering *numbering, struct blob ocn)
 {
-	const struct numbering numbering = is_around ?
-	    numbering_of(name, BEFORE) :
-	    out->stored;
-	const struct subject block = { write_set_class(name)->tn, true };
-	struct blob ocn = { .len = 0 };
-
-	if (numbering.kind == NUMBERING_NONE ||
-	    numbering.kind == NUMBERING_EXTENSION)
-		return;
-	(void)attribute_before(name, ATTRIBUTE_OCN, &ocn);
-	if (numbering.kind != NUMBERING_ASSIGNMENT && is_around &&
-	    !out->block.is_block) {
-		out->block = block;
-		out->block_holder = ocn;
-	}
-	if (out->allocation.is_block)
-		return;
-	if (numbering.kind == NUMBERING_ALLOCATION) {
-		out->allocation = block;
-		out->allocated_to = ocn;
-	} else if (numbering.kind == NUMBERING_ASSIGNMENT && ocn.len > 0 &&
-	    tn_count(out->assignment) == 0) {
-		out->assignment = block.tn;
-		*origin = numbering.origin;
+	if (numbering->kind == NUMBERING_ALLOCATION) {
+		state->allocation = (struct subject){ tn, true };
+		state->allocated_to = ocn;
+		state->assignment = (struct tn){ 0 };
+		*origin = (struct blob){ .len = 0 };
+	} else if (numbering->kind == NUMBERING_ASSIGNMENT && ocn.len > 0) {
+		state->assignment = tn;
+		*origin = numbering->origin;
 	}
 }
 
-/* Find the assignment, the allocation, the block and the outer routing
- * number. */
+/* @param name may be NULL. @param out unchanged after an error. */
 static enum status
-find_facts(struct number_state *out, struct write_set *write_set,
+find_surroundings(struct surroundings *out, struct write_set *write_set,
     struct write_set_name *name)
 {
-	struct blob origin = { .len = 0 };
-	struct write_set_name *parent;
+	struct surroundings found = { .name = name };
+	struct write_set_name *chain[LINEAGE_MAX];
 	struct lineage lineage;
+	size_t n = 0;
 
-	note_fact(out, &origin, name, false);
-	enum status status = holder_find_parent(&parent, write_set, name,
-	    BEFORE);
-	for (name = parent; name != NULL && status == OK;) {
-		note_fact(out, &origin, name, true);
-		if (out->allocation.is_block && out->block.is_block)
-			break;
+	enum status status = lineage_find(&lineage, write_set, name, BEFORE);
+	while (name != NULL && status == OK) {
+		ensure(n < LINEAGE_MAX);
+		chain[n++] = name;
 		status = holder_find_parent(&name, write_set, name, BEFORE);
 	}
+	if (status != OK)
+		return status;
+	while (n > 0) {
+		name = chain[--n];
+		const struct numbering numbering = numbering_of(name, BEFORE);
+		struct blob ocn = { .len = 0 };
+		(void)attribute_before(name, ATTRIBUTE_OCN, &ocn);
+		enter_fact(&found.state, &found.origin, name->class.tn,
+		    &numbering, ocn);
+		if (numbering.digits.max != 0)
+			found.state.digits = numbering.digits;
+		if (numbering.kind == NUMBERING_ALLOCATION ||
+		    numbering.kind == NUMBERING_SUB_BLOCK) {
+			found.state.block = (struct subject){ name->class.tn,
+				true };
+			found.state.block_holder = ocn;
+		}
+	}
+	found.state.outer_lrn = lineage_lrn(&lineage);
+	*out = found;
+	return OK;
+}
+
+/* Begin a state with what is stored at the name and around it. */
+static enum status
+find_facts(struct number_state *out, struct number_reader *reader,
+    struct write_set_name *name)
+{
+	struct write_set *write_set = &reader->validation.write_set;
+	struct blob ocn = { .len = 0 };
+	struct write_set_name *parent;
+
+	enum status status = holder_find_parent(&parent, write_set, name,
+	    BEFORE);
+	if (status == OK && parent != reader->last.name)
+		status = find_surroundings(&reader->last, write_set, parent);
+	if (status != OK)
+		return status;
+	struct blob origin = reader->last.origin;
+	*out = reader->last.state;
+	out->records = name->before.rrsets;
+	out->stored = numbering_of(name, BEFORE);
+	(void)attribute_before(name, ATTRIBUTE_OCN, &ocn);
+	enter_fact(out, &origin, name->class.tn, &out->stored, ocn);
 	if (out->allocated_to.len == 0 && origin.len > 0) {
 		out->allocation = (struct subject){ out->assignment, false };
 		out->allocated_to = origin;
 	}
-	if (status != OK || parent == NULL)
-		return status;
-	status = lineage_find(&lineage, write_set, parent, BEFORE);
-	if (status == OK)
-		out->outer_lrn = lineage_lrn(&lineage);
-	return status;
+	if (name->class.kind == NAME_NUMBER && out->digits.max != 0)
+		return OK;
+	return holder_find_digits(&out->digits, write_set, name, BEFORE);
 }
 
 static enum status
@@ -171,13 +201,9 @@ number_state_find(struct number_state *out, struct number_reader *reader,
 	    owner_blob(&owner));
 	if (status != OK)
 		return status;
-	out->records = name->before.rrsets;
-	out->stored = numbering_of(name, BEFORE);
-	status = holder_find_digits(&out->digits, write_set, name, BEFORE);
+	status = find_facts(out, reader, name);
 	if (status == OK)
 		status = pool_lookup_open(&out->pool, write_set, subject.tn);
-	if (status == OK)
-		status = find_facts(out, write_set, name);
 	if (status != OK ||
 	    (out->records.len == 0 && !numbering_rule_fits(name, out->digits)))
 		return status;

@@ -21,6 +21,12 @@ def load(registrar, *rows, header=HEADER):
                   input="\n".join((header, *rows, "")))
 
 
+def open_pools(registrar):
+    """The list says nothing about aging numbers, so let none age."""
+    registrar.ctl("pool", "open", "1201", "--digits", "11", "--aging", "0")
+    registrar.ctl("pool", "open", "4930", "--digits", "8-10", "--aging", "0")
+
+
 def served(registrar, number):
     """The attributes that DNS serves."""
     return dict(text.split('"')[1].split("=") for text in update_bed.records(
@@ -35,7 +41,7 @@ def longest_match(rows, number):
         is_block = name != prefix
         lengths = [int(one) for one in digits.split("-")] if digits else [len(name), 15]
         if number.startswith(prefix) and lengths[0] <= len(number) <= lengths[-1]:
-            rank = 0 if not is_block else -1 if digits else 1
+            rank = 0 if not is_block else -1 if lengths[0] <= len(prefix) else 1
             matches.append(((len(prefix), rank), (ocn or None, lrn.strip("-") or None)))
     return max(matches)[1]
 
@@ -152,8 +158,7 @@ class PortList(unittest.TestCase):
         delta that it has applied, and the story so far."""
         rng = random.Random(31)
         key = update_bed.authority(self.registrar)
-        self.registrar.ctl("pool", "open", "1201", "--digits", "11", "--aging", "0")
-        self.registrar.ctl("pool", "open", "4930", "--digits", "8-10", "--aging", "0")
+        open_pools(self.registrar)
         self.registrar.ctl("carrier", "set", "BBBB", "port_lrn=D0B")
         changes = ("ocn=AAAA", "ocn=BBBB", "ocn=CCCC", "ocn=AAAA lrn=D01", "lrn=D02",
                    "cnam=BOB", "status=released", "status=returned reserved=test",
@@ -214,6 +219,7 @@ class PortList(unittest.TestCase):
     def test_a_second_registry_follows(self):
         """The deltas give it the same holders and routing numbers."""
         second = self.registry()
+        open_pools(second)
         for turn, (table, delta, story) in enumerate(self.story()):
             for _ in range(1 + turn % 2):  # a repeat does no harm
                 try:
