@@ -114,6 +114,15 @@ lineage_source(const struct lineage *lineage, uint64_t category)
 							 NULL;
 }
 
+bool
+lineage_is_default(const struct lineage *lineage, uint64_t category)
+{
+	struct blob value;
+
+	return find_default(&value, lineage, category) &&
+	    lineage_source(lineage, category) == lineage->carrier;
+}
+
 struct blob
 lineage_lrn(const struct lineage *lineage)
 {

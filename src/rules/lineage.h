@@ -34,6 +34,9 @@ MUST_CHECK enum status lineage_find(struct lineage *out,
 const struct write_set_name *lineage_source(const struct lineage *lineage,
     uint64_t category);
 
+/* Whether the carrier's default supplies the records of a category. */
+bool lineage_is_default(const struct lineage *lineage, uint64_t category);
+
 /* The routing number that is served, or empty. */
 struct blob lineage_lrn(const struct lineage *lineage);
 

@@ -145,13 +145,10 @@ find_routes(struct number_state *out, struct write_set *write_set,
 	if (!out->has_own_lrn)
 		out->lrn = lineage_lrn(&lineage);
 	out->has_route = out->lrn.len > 0 || lineage_has_route(&lineage);
-	if (out->has_route && lineage.carrier != NULL) {
-		out->is_default_route = lineage_source(&lineage,
-					    CATEGORY_CALL_ROUTE) ==
-		    lineage.carrier;
-		out->is_default_lrn = !out->has_own_lrn &&
-		    lineage_source(&lineage, CATEGORY_LRN) == lineage.carrier;
-	}
+	out->is_default_route = out->has_route &&
+	    lineage_is_default(&lineage, CATEGORY_CALL_ROUTE);
+	out->is_default_lrn = !out->has_own_lrn &&
+	    lineage_is_default(&lineage, CATEGORY_LRN);
 	return OK;
 }
 

@@ -128,6 +128,11 @@ class PortList(unittest.TestCase):
         number = self.carrier.get("/v1/numbers/12015550124")
         self.assertEqual(number.get("properties"), {"lrn": "+12015550000"})
 
+    def test_a_block_that_leaves_the_list_takes_its_routing_number_along(self):
+        load(self.registrar, "set,12015550*,AAAA,D09,,", header=WIDE_HEADER)
+        load(self.registrar, "delete,12015550*,AAAA,,,", header=WIDE_HEADER)
+        self.assertEqual(served(self.registrar, "12015550999")["lrn"], "+12015550000")
+
     def test_refusals(self):
         for client, query, status in (
                 (api.Client(self.registrar), "", 401),

@@ -211,6 +211,22 @@ is_or_was_ported(struct planner *planner, const struct target *target)
 	return before.is_ported;
 }
 
+/* A block that is withdrawn inside another of its carrier keeps its routing
+ * number, as a sub-block. A port list would still have a row for that, so its
+ * deletion must remove the routing number too. */
+static void
+drop_block_lrn(struct planner *planner, const struct target *target)
+{
+	const struct number_state *state = &target->state;
+	struct row step = step_for(target);
+
+	if (state->stored.kind != NUMBERING_ALLOCATION || !state->has_own_lrn ||
+	    !blob_equal(state->holder, state->block_holder))
+		return;
+	step_unset(planner, &step, blob_of_text("lrn"));
+	planner_try_first(planner, &step);
+}
+
 static void
 plan_delete(void *arg, struct file_name name)
 {
@@ -245,6 +261,8 @@ plan_delete(void *arg, struct file_name name)
 			step_return(planner, &step, state);
 		else
 			step_remove(planner, &step, state, "released");
+		if (takes_over && import->options.forces)
+			drop_block_lrn(planner, &target);
 		planner_try(planner, &step, EFFECT_RELEASE);
 	}
 }
