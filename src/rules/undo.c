@@ -144,10 +144,15 @@ read_last(struct undo *undo, struct blob subtree)
 	status = undo_walk_back(&walk, &number, 1);
 	/* the client may mean that change, or the last one of the block */
 	if (status == OK && walk.is_inside &&
-	    name_classify(subtree).kind == NAME_BLOCK)
+	    name_classify(subtree).kind == NAME_BLOCK) {
+		/* the numbers inside may be those of other carriers */
+		if (holder.ocn.len == 0 &&
+		    !validation_is_privileged(undo->validation))
+			return refuse_unknown(undo);
 		return undo_refuse(undo,
 		    "the last change was inside the block, not of the block "
 		    "itself: name the action id that the history shows");
+	}
 	return status == OK && walk.found != 0 ?
 	    undo_read_action(undo, walk.found) :
 	    status;
