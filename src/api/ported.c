@@ -311,7 +311,22 @@ name_at(struct subject *out, const struct file_names *list, size_t i)
 }
 
 /* A deletion names the earlier holder. Otherwise a repeated import would
- * release a number that is already back with its block. */
+ * release a number that is already back with its block. A number that was its
+ * own allocation has `digits`, so that an import ends that allocation too. */
+static void
+write_delete(struct table *table, struct subject subject)
+{
+	const struct number_state then = image_states_find(&table->then.states,
+	    subject);
+	const unsigned len = tn_count(subject.tn);
+	struct row row = { .ocn = then.holder };
+
+	if (then.stored.kind == NUMBERING_ASSIGNMENT &&
+	    then.block_holder.len == 0)
+		row.digits = (struct digits_range){ len, len };
+	write_row(table, "delete", subject, &row);
+}
+
 static void
 write_delta(struct table *table)
 {
@@ -336,10 +351,7 @@ write_delta(struct table *table)
 			write_if_listed(table, subject);
 			continue;
 		}
-		const struct row then = find_row(table, &table->then.states,
-		    subject);
-		write_row(table, "delete", subject,
-		    &(struct row){ .ocn = then.ocn });
+		write_delete(table, subject);
 	}
 }
 

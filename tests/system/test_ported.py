@@ -133,6 +133,15 @@ class PortList(unittest.TestCase):
         load(self.registrar, "delete,12015550*,AAAA,,,", header=WIDE_HEADER)
         self.assertEqual(served(self.registrar, "12015550999")["lrn"], "+12015550000")
 
+    def test_a_follower_releases_a_ported_number_in_no_block(self):
+        second = self.registry()
+        for registrar in self.registrar, second:
+            load(registrar, "set,12015570000,AAAA,")
+        self.rows()
+        self.registrar.ctl("release", "12015570000", "--force")
+        load(second, *self.rows(f"allocations=true&since={self.slot}"), header=WIDE_HEADER)
+        self.assertNotIn("ocn", served(second, "12015570000"))
+
     def test_refusals(self):
         for client, query, status in (
                 (api.Client(self.registrar), "", 401),

@@ -246,6 +246,7 @@ plan_delete(void *arg, struct file_name name)
 	const bool returns = !import_is_by_carrier(import) &&
 	    state->stored.kind == NUMBERING_ASSIGNMENT &&
 	    state->status == NUMBER_ASSIGNED &&
+	    (row.digits.max == 0 || state->allocation.is_block) &&
 	    (is_or_was_ported(planner, &target) ||
 		(takes_over && !is_other && state->allocation.is_block));
 	/* A number that has come home stays there if the same port list is
