@@ -139,6 +139,31 @@ make_sub_block(struct keeper *keeper, struct write_set_name *name,
 	    &(struct numbering){ .kind = NUMBERING_SUB_BLOCK });
 }
 
+/* Let a withdrawn block stay for its values. A sub-block has no lengths, and so
+ * cannot have the number that is its prefix. Such a block remains an allocation
+ * of its list, which withdraws it once its values no longer matter. */
+static enum status
+keep_block(struct keeper *keeper, struct write_set_name *name, struct blob ocn)
+{
+	const struct numbering old = numbering_of(name, BEFORE);
+
+	enum status status = make_sub_block(keeper, name, ocn);
+	if (status != OK)
+		return status;
+	if (!numbering_has_prefix(&old, tn_count(name->class.tn))) {
+		validation_warn(keeper->validation,
+		    WARNING_CODE_SUB_BLOCK_STAYS, name->owner,
+		    "it stays as a sub-block, so that its numbers keep their "
+		    "values");
+		return OK;
+	}
+	validation_warn(keeper->validation, WARNING_CODE_SUB_BLOCK_STAYS,
+	    name->owner,
+	    "it stays allocated, so that its number keeps its values: "
+	    "remove them before you withdraw it");
+	return numbering_put(keeper->write_set, name, &old);
+}
+
 static enum status
 write_losses(struct keeper *keeper, const struct kept *losses, struct blob ocn)
 {
@@ -153,13 +178,8 @@ write_losses(struct keeper *keeper, const struct kept *losses, struct blob ocn)
 	const bool can_go_ahead = !is_withdrawn && !name->is_reverted &&
 	    holder_is_explicit_in(name->before.rrsets) &&
 	    name->before_release.len == 0;
-	if (is_withdrawn) {
-		status = make_sub_block(keeper, name, ocn);
-		validation_warn(keeper->validation,
-		    WARNING_CODE_SUB_BLOCK_STAYS, name->owner,
-		    "it stays as a sub-block, so that its numbers keep their "
-		    "values");
-	}
+	if (is_withdrawn)
+		status = keep_block(keeper, name, ocn);
 	for (; losses != NULL; losses = losses->next) {
 		const struct kept kept = { keeper->batch, name->owner,
 			losses->category,

@@ -184,6 +184,23 @@ class Sync(unittest.TestCase):
         self.assertNotIn("uri", self.show("1101"))
         self.assertFalse({"1*", "22*"} & set(self.stored()))
 
+    def test_a_join_keeps_the_route_at_the_edge_of_a_range(self):
+        self.sync("1*,A")
+        self.edit("1*", ROUTE)
+        self.sync("1000-1100,A 1101-1999,B")
+        self.sync("1*,A")
+        self.assertEqual(self.show("1100")["properties"], ROUTE["properties"])
+        self.assertEqual(self.sync("1*,A")["slot"], 0)
+        self.sync("1*,B")
+        self.assertEqual(self.stored(), ["1*"])
+
+    def test_the_guard_counts_numbers_that_lose_their_length(self):
+        self.sync("10*,A,11 11*,A,11", columns="digits")
+        for rows in "10*,A,12 11*,A,12", "1*,A,12":
+            self.sync(rows, "", ok=False, columns="digits")
+            self.assertIn("sync-loss", [line.get("code") for line in self.lines])
+        self.sync("10*,A,11-12 11*,A,11-12", "", columns="digits")
+
     def test_a_join_replaces_only_what_its_own_row_sets(self):
         columns = "location,route,lrn"
         mail = ['10 10 "u" "E2U+email:mailto" "!^.*$!mailto:a@a.example!" .']
