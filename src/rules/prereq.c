@@ -61,9 +61,12 @@ fail(struct validation *validation, size_t at, enum error_code error_code)
 	const struct request_rr *rr = &validation->request->prereqs[at];
 	const char *type = rdata_mnemonic(rr->type);
 
-	return validation_refuse_name(validation, at, error_code, rr->owner,
-	    "%s%s%s", type == NULL ? "" : type, type == NULL ? "" : ": ",
-	    error_code_text(error_code));
+	const enum status status = validation_refuse_name(validation, at,
+	    error_code, rr->owner, "%s%s%s", type == NULL ? "" : type,
+	    type == NULL ? "" : ": ", error_code_text(error_code));
+	if (name_classify(rr->owner).kind == NAME_HAS)
+		validation->out->subject = subject_at(owner_parent(rr->owner));
+	return status;
 }
 
 /*

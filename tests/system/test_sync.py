@@ -323,6 +323,12 @@ class Sync(unittest.TestCase):
             "import", "-", "--format", "csv", "--sync", f"ports{self.prefix}",
             "--dry-run", "--json", input=f"number,ocn\n{self.prefix}1000,B\n", expect=1)
 
+    def test_a_refused_port_names_the_number_that_a_list_has_moved(self):
+        self.sync("1*,A 1005,B")
+        said = self.registrar.ctl("port", f"+{self.prefix}1000..+{self.prefix}1009",
+                                  "--from", "A", "--ocn", "C", expect=1)
+        self.assertIn(f"+{self.prefix}1005: the losing carrier", said.stderr)
+
     def test_from_is_a_prerequisite_in_every_row(self):
         head = "number,ocn,from,cnam,action"
         self.sync("1*,A 1000,C")
