@@ -650,10 +650,7 @@ prepare(struct write_set *write_set, struct write_set_name *name)
 	const struct name_class *class = write_set_class(name);
 	struct blob ocn;
 
-	if (class->kind == NAME_POOL)
-		write_set->pool_prefix_mask |= 1u << tn_count(class->tn);
-	if (can_be_held(class))
-		write_set_note_new(write_set, name);
+	write_set_note_new(write_set, name);
 	if (!can_be_held(class) || !attribute_now(name, ATTRIBUTE_OCN, &ocn))
 		return OK;
 	/* an aging name that gets an ocn= comes from its last holder */

@@ -20,7 +20,7 @@
  * the records `before` and `now`. Any records are valid input.
  * @param out in the write set's arena, sorted by number. Ports lack their
  * authorization, and renamings appear as ports or transfers.
- * @param write_set after pool_lookup_begin; none of its names is decoded.
+ * @param write_set none of its names is decoded.
  * @param changed the names whose records differ, in owner order.
  * @return OK; the error of the view.
  */

@@ -112,10 +112,17 @@ numbering_of(struct write_set_name *name, enum moment moment)
 {
 	const bool is_block = write_set_class(name)->kind == NAME_BLOCK;
 
-	if (moment == BEFORE)
-		return numbering_in(write_set_before(name), is_block);
-	if (!name->is_decoded)
-		return numbering_in(name->now.rrsets, is_block);
+	if (moment == BEFORE || !name->is_decoded) {
+		const struct blob rrsets = moment == BEFORE ?
+		    write_set_before(name) :
+		    name->now.rrsets;
+		if (rrsets.len == 0)
+			return (struct numbering){ .kind = NUMBERING_NONE };
+		if (name->numbering_input != rrsets.data)
+			name->numbering = numbering_in(rrsets, is_block);
+		name->numbering_input = rrsets.data;
+		return name->numbering;
+	}
 	for (const struct write_set_rrset *set = name->sets; set != NULL;
 	     set = set->next) {
 		if (set->type == TYPE_NUMBERING)
@@ -260,10 +267,12 @@ holder_find_parent(struct write_set_name **out, struct write_set *write_set,
 	require(class->kind == NAME_NUMBER || class->kind == NAME_BLOCK);
 	prefixes &= ~(1u << prefix_position(count, class->kind == NAME_BLOCK));
 	*out = NULL;
-	for (unsigned n = count; n > 0 && status == OK && *out == NULL; n--) {
-		if ((prefixes >> prefix_position(n, false) & 3) != 0)
-			status = find_parent_at(out, write_set, name, n,
-			    moment);
+	prefixes &= UINT32_MAX >> (31 - prefix_position(count, true));
+	while (prefixes >> prefix_position(1, false) != 0 && status == OK &&
+	    *out == NULL) {
+		const unsigned n = (31 - (unsigned)__builtin_clz(prefixes)) / 2;
+		prefixes &= ~(3u << prefix_position(n, false));
+		status = find_parent_at(out, write_set, name, n, moment);
 	}
 	return status;
 }

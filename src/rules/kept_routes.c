@@ -7,7 +7,6 @@
 
 #include "dns/rdata.h"
 #include "rules/lineage.h"
-#include "rules/pool_rule.h"
 
 #include <inttypes.h>
 
@@ -423,7 +422,6 @@ write_batch_only(struct keeper *keeper)
 		    "blocks");
 	write_set_init(keeper->write_set, validation->arena,
 	    validation->env->view, 0);
-	pool_lookup_begin(keeper->write_set, validation->request);
 	validation->pins = NULL;
 	validation->order_notes = NULL;
 	validation->serial = validation->env->view->serial;

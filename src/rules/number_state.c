@@ -25,6 +25,13 @@ struct number_reader {
 	struct request request;
 	struct outcome outcome;
 	struct surroundings last; /* neighbours in a list share them */
+	/* The unassigned numbers of one length in a block all have the same
+	 * state, and imports ask for them in order. */
+	struct {
+		const struct write_set_name *block;
+		unsigned n_digits;
+		struct number_state state;
+	} unassigned;
 };
 
 struct number_reader *
@@ -41,7 +48,6 @@ number_reader_make(struct arena *arena, const struct view *view)
 	validation->request = &reader->request;
 	validation->out = &reader->outcome;
 	write_set_init(&validation->write_set, arena, view, 0);
-	pool_lookup_begin(&validation->write_set, &reader->request);
 	return reader;
 }
 
@@ -183,24 +189,16 @@ find_unheld_status(struct number_state *out, struct validation *validation,
 	return status == ERR_REFUSED ? OK : status;
 }
 
-enum status
-number_state_find(struct number_state *out, struct number_reader *reader,
-    struct subject subject)
+static enum status
+find_state(struct number_state *out, struct number_reader *reader,
+    struct write_set_name *name)
 {
 	struct write_set *write_set = &reader->validation.write_set;
-	const struct owner owner = subject_owner(subject, "", "");
-	struct write_set_name *name;
 
-	*out = (struct number_state){ .status = NUMBER_INVALID };
-	if (tn_count(subject.tn) == 0)
-		return OK;
-	enum status status = write_set_get(&name, write_set,
-	    owner_blob(&owner));
-	if (status != OK)
-		return status;
-	status = find_facts(out, reader, name);
+	enum status status = find_facts(out, reader, name);
 	if (status == OK)
-		status = pool_lookup_open(&out->pool, write_set, subject.tn);
+		status = pool_lookup_open(&out->pool, write_set,
+		    write_set_class(name)->tn);
 	if (status != OK ||
 	    (out->records.len == 0 && !numbering_rule_fits(name, out->digits)))
 		return status;
@@ -210,6 +208,39 @@ number_state_find(struct number_state *out, struct number_reader *reader,
 	out->status = NUMBER_ALLOCATED;
 	if (tn_count(out->assignment) > 0)
 		out->status = NUMBER_ASSIGNED;
+	return status;
+}
+
+enum status
+number_state_find(struct number_state *out, struct number_reader *reader,
+    struct subject subject)
+{
+	struct write_set *write_set = &reader->validation.write_set;
+	const struct owner owner = subject_owner(subject, "", "");
+	const unsigned n_digits = tn_count(subject.tn);
+	struct write_set_name *block = NULL;
+	struct write_set_name *name;
+
+	*out = (struct number_state){ .status = NUMBER_INVALID };
+	if (n_digits == 0)
+		return OK;
+	enum status status = write_set_get(&name, write_set,
+	    owner_blob(&owner));
+	if (status == OK && !subject.is_block && name->before.rrsets.len == 0)
+		status = holder_find_parent(&block, write_set, name, BEFORE);
+	if (status != OK)
+		return status;
+	if (block != NULL && block == reader->unassigned.block &&
+	    n_digits == reader->unassigned.n_digits) {
+		*out = reader->unassigned.state;
+		return pool_lookup_open(&out->pool, write_set, subject.tn);
+	}
+	status = find_state(out, reader, name);
+	if (status == OK && block != NULL && out->status == NUMBER_ALLOCATED) {
+		reader->unassigned.block = block;
+		reader->unassigned.n_digits = n_digits;
+		reader->unassigned.state = *out;
+	}
 	return status;
 }
 

@@ -33,16 +33,13 @@ prefixes_in(const struct view *view)
 	return prefixes;
 }
 
-void
-pool_lookup_begin(struct write_set *write_set, const struct request *request)
+uint32_t
+pool_lookup_lengths(struct write_set *write_set)
 {
-	write_set->pool_prefix_mask = prefixes_in(write_set->view);
-	for (size_t i = 0; i < request->n_changes; i++) {
-		struct blob owner = request->changes[i].owner;
-		if (owner_is_at_or_below(owner, pool_subtree))
-			write_set->pool_prefix_mask |= 1u
-			    << tn_count(name_classify(owner).tn);
-	}
+	if (!write_set->has_stored_pools)
+		write_set->pool_prefix_mask |= prefixes_in(write_set->view);
+	write_set->has_stored_pools = true;
+	return write_set->pool_prefix_mask;
 }
 
 enum status
@@ -85,7 +82,7 @@ pool_lookup_digits(struct digits_range *out, struct write_set *write_set,
 	for (unsigned n = tn_count(prefix); n > 0; n--) {
 		struct write_set_name *pool;
 		struct blob value;
-		if ((write_set->pool_prefix_mask >> n & 1) == 0)
+		if ((pool_lookup_lengths(write_set) >> n & 1) == 0)
 			continue;
 		enum status status = pool_lookup_name(&pool, write_set,
 		    tn_prefix(prefix, n));
@@ -104,7 +101,7 @@ pool_lookup_open(struct tn *out, struct write_set *write_set, struct tn prefix)
 	for (unsigned n = tn_count(prefix); n > 0; n--) {
 		struct write_set_name *pool;
 		struct blob value;
-		if ((write_set->pool_prefix_mask >> n & 1) == 0)
+		if ((pool_lookup_lengths(write_set) >> n & 1) == 0)
 			continue;
 		enum status status = pool_lookup_name(&pool, write_set,
 		    tn_prefix(prefix, n));

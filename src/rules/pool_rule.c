@@ -24,7 +24,7 @@ pool_find(struct pool *out, struct validation *validation, struct tn tn)
 	*out = (struct pool){ .block = { BLOCK_DIGITS_DEFAULT, 0 },
 		.aging_days = AGING_DAYS_DEFAULT };
 	for (unsigned n = tn_count(tn); n > 0; n--) {
-		if ((validation->write_set.pool_prefix_mask >> n & 1) == 0)
+		if ((pool_lookup_lengths(&validation->write_set) >> n & 1) == 0)
 			continue;
 		struct write_set_name *pool;
 		struct blob value;

@@ -31,10 +31,8 @@
  * they are cheap enough to run for every number.
  */
 
-/* Set write_set->pool_prefix_mask from the existing pools and those that the
- * request names. Call it before the other functions. */
-void pool_lookup_begin(struct write_set *write_set,
-    const struct request *request);
+/* Find the lengths of the prefixes of pools: bit n stands for n digits. */
+uint32_t pool_lookup_lengths(struct write_set *write_set);
 
 /*
  * Get the name of the pool with this prefix, which may have no records. It is

@@ -10,7 +10,6 @@
 #include "model/semantic_check.h"
 #include "rules/events.h"
 #include "rules/holder.h"
-#include "rules/pool_rule.h"
 
 #include <string.h>
 
@@ -130,7 +129,6 @@ verify_transactions(struct arena *arena, const struct verify_env *env,
 	for (size_t i = 0; i < n_transactions; i++)
 		n_changes += transactions[i].n_changes;
 	write_set_init(&write_set, arena, env->view, n_changes);
-	pool_lookup_begin(&write_set, &(struct request){ .n_changes = 0 });
 	for (size_t i = 0; i < n_transactions && error == NULL; i++) {
 		if (registrars == NULL && env->registrars != NULL &&
 		    transaction_changes_below(&transactions[i],

@@ -143,17 +143,23 @@ write_set_prefixes(const struct write_set *write_set,
 
 enum status
 write_set_get_prefix(struct write_set_name **out, struct write_set *write_set,
-    const struct write_set_name *name, unsigned n, bool is_block)
+    struct write_set_name *name, unsigned n, bool is_block)
 {
 	uint8_t owner[2 * TN_DIGITS_MAX + 2];
 	const size_t len = 2 * (size_t)n; /* a digit takes two bytes */
 
 	require(n <= TN_DIGITS_MAX && len <= name->owner.len);
+	*out = name->prefix;
+	if (*out != NULL && tn_count(write_set_class(*out)->tn) == n &&
+	    ((*out)->class.kind == NAME_BLOCK) == is_block)
+		return OK;
 	memcpy(owner, name->owner.data, len);
 	owner[len] = 1;
 	owner[len + 1] = '*';
-	return write_set_get(out, write_set,
+	const enum status status = write_set_get(out, write_set,
 	    (struct blob){ owner, is_block ? len + 2 : len });
+	name->prefix = *out;
+	return status;
 }
 
 void
@@ -162,6 +168,8 @@ write_set_note_new(struct write_set *write_set, struct write_set_name *name)
 	if (name->before.rrsets.len > 0)
 		return;
 	const struct name_class *class = write_set_class(name);
+	if (class->kind == NAME_POOL)
+		write_set->pool_prefix_mask |= 1u << tn_count(class->tn);
 	if (class->kind == NAME_NUMBER || class->kind == NAME_BLOCK)
 		write_set->new_positions |= 1u
 		    << prefix_position(tn_count(class->tn),

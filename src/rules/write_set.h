@@ -18,6 +18,7 @@
 #include "base/bytes.h"
 #include "base/status.h"
 #include "model/attribute.h"
+#include "model/numbering.h"
 #include "model/rrset.h"
 #include "model/scope.h"
 #include "model/view.h"
@@ -74,6 +75,11 @@ struct write_set_name {
 	/* the carrier that a port, transfer or renaming takes it from */
 	struct blob losing;
 	struct given_numbering given;
+	/* the last results of numbering_of, with its input, and of
+	 * write_set_get_prefix */
+	struct numbering numbering;
+	const uint8_t *numbering_input;
+	struct write_set_name *prefix;
 	struct blob lrn_of; /* the carrier whose lrn= it is; for route_rule.c */
 	struct blob since;  /* the request's since=, or empty */
 	size_t change;      /* index of the last change that touched it */
@@ -129,6 +135,7 @@ struct write_set {
 	struct write_set_name *names;
 	/* bit n: a pool may have a prefix of n digits */
 	uint32_t pool_prefix_mask;
+	bool has_stored_pools; /* the mask includes those of the view */
 	struct write_set_pool
 	    pools[TN_DIGITS_MAX + 1]; /* by digits of the prefix */
 	/* the prefix_position of numbers and blocks that got first records */
@@ -168,7 +175,7 @@ struct write_set_name *write_set_peek(const struct write_set *write_set,
 uint32_t write_set_prefixes(const struct write_set *write_set,
     struct write_set_name *name);
 
-/* Tell write_set_prefixes of a name that gets records other than by
+/* Note a number, block or pool that gets records other than by
  * write_set_put. */
 void write_set_note_new(struct write_set *write_set,
     struct write_set_name *name);
@@ -176,7 +183,7 @@ void write_set_note_new(struct write_set *write_set,
 /* Get the number or block that has the first n digits of a name.
  * @return as write_set_get. */
 MUST_CHECK enum status write_set_get_prefix(struct write_set_name **out,
-    struct write_set *write_set, const struct write_set_name *name, unsigned n,
+    struct write_set *write_set, struct write_set_name *name, unsigned n,
     bool is_block);
 
 /* Classify the name. The result is cached. */

@@ -36,10 +36,11 @@ class Country:
             prefix = 1_000_000 + area * 1000 + 200 + self.below(800)
             self.holders.setdefault(prefix, self.carrier())
         self.blocks = sorted(self.holders)
-        self.lrns = {
-            str(1000 + rank): [self.pick(self.blocks) * BLOCK_SIZE
-                               for _ in range(2 + self.below(7))]
-            for rank in range(CARRIERS)}
+        self.lrns = {}
+        for ocn in map(str, range(1000, 1000 + CARRIERS)):
+            own = [block for block in self.blocks if self.holders[block] == ocn]
+            self.lrns[ocn] = [self.pick(own or self.blocks) * BLOCK_SIZE
+                              for _ in range(2 + self.below(7))]
         self.port(n_ports * 2 // 5, lambda: 10 + self.below(191))
         self.port(n_ports - len(self.ports))
 

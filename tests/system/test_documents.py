@@ -49,6 +49,7 @@ FOR_DEVELOPERS = [
 ]
 NOT_COMMANDS = [
     ("doc/api.md", "action,number"),
+    ("doc/api.md", "action,number"),
     ("doc/architecture.md", "changeset -->"),
     ("doc/disk-format.md", "e164d state"),
     ("doc/disk-format.md", "e164d secrets"),

@@ -183,9 +183,12 @@ on_accepted(struct import *import, struct batch *batch)
 	for (size_t i = 0; i < submission->outcome.n_warnings; i++) {
 		struct warning warning = submission->outcome.warnings[i];
 		warning.change = SIZE_MAX;
-		if (vacancy_may_warn(warning.code))
-			import_report_warning(import, step_of(batch, &warning),
-			    &warning);
+		if (!vacancy_may_warn(warning.code))
+			continue;
+		const bool is_listed = import->n_lines[LINE_WARNING] <
+		    IMPORT_LINES_MAX;
+		import_report_warning(import,
+		    is_listed ? step_of(batch, &warning) : NULL, &warning);
 	}
 	for (size_t i = 0; i < batch->span; i++)
 		import_count(import, batch->effects[batch->next++]);

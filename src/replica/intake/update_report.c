@@ -6,9 +6,8 @@
 #include "base/counter.h"
 #include "base/sys/clock.h"
 #include "dns/message.h"
-#include "rules/order_command.h"
 
-enum { LOG_MAX = 2000 }; /* refusals that a handler logs in LOG_WINDOW_S */
+enum { LOG_MAX = 2000 }; /* lines of an event in LOG_WINDOW_S */
 
 void
 update_log_refusal(enum log_id id, const struct dname *key, const char *client,
@@ -26,9 +25,9 @@ update_log_refusal(enum log_id id, const struct dname *key, const char *client,
 	log_event(id, LOG_FIELDS(fields));
 }
 
-void
-update_log_refused(struct log_limit *limit, const struct dname *key,
-    const char *client, enum error_code error_code, const char *text)
+/* Whether a line of the event with this id is within the limit. */
+static bool
+may_log(struct log_limit *limit, const char *id)
 {
 	uint64_t now_ms = clock_mono_ms();
 	uint64_t n_dropped = log_limit_end(limit, now_ms);
@@ -36,12 +35,19 @@ update_log_refused(struct log_limit *limit, const struct dname *key,
 	if (n_dropped > 0) {
 		const struct log_field fields[] = {
 			log_number("count", n_dropped),
-			log_text("of", "update-refused"),
+			log_text("of", id),
 			log_number("seconds", LOG_WINDOW_S),
 		};
 		log_event(LOG_REPEATED, LOG_FIELDS(fields));
 	}
-	if (log_limit_admit(limit, LOG_MAX, now_ms))
+	return log_limit_admit(limit, LOG_MAX, now_ms);
+}
+
+void
+update_log_refused(struct log_limit *limit, const struct dname *key,
+    const char *client, enum error_code error_code, const char *text)
+{
+	if (may_log(limit, "update-refused"))
 		update_log_refusal(LOG_UPDATE_REFUSED, key, client, error_code,
 		    text);
 }
@@ -59,16 +65,6 @@ update_count_refusal(struct update_counters *counters,
 		counter_add(&counters->malformed, 1);
 	return (struct update_answer){ error_code_rcode(refusal->error_code),
 		refusal->error_code, refusal->reason.text, NULL };
-}
-
-static bool
-is_about_order(const struct request *request)
-{
-	for (size_t i = 0; i < request->n_changes; i++) {
-		if (order_command_has(&request->changes[i]))
-			return true;
-	}
-	return false;
 }
 
 struct update_answer
@@ -96,8 +92,7 @@ update_count_result(struct update_counters *counters,
 	if (outcome->rcode == RCODE_NOERROR) {
 		counter_add(&counters->done, 1);
 		/* The text of an undo already summarizes its warnings. */
-		if (outcome->n_warnings == 0 || answer.text[0] != '\0' ||
-		    (!is_authority && !is_about_order(&submission->request)))
+		if (outcome->n_warnings == 0 || answer.text[0] != '\0')
 			return answer;
 		answer.text = outcome->warnings[0].reason.text;
 		const struct log_field fields[] = {
@@ -105,7 +100,8 @@ update_count_result(struct update_counters *counters,
 			log_number("count", outcome->n_warnings),
 		};
 		/* nsupdate does not show the text */
-		if (is_authority && !outcome->is_dry)
+		if (is_authority && !outcome->is_dry &&
+		    may_log(&counters->warnings, "update-warning"))
 			log_event(LOG_UPDATE_WARNING, LOG_FIELDS(fields));
 		return answer;
 	}

@@ -11,6 +11,7 @@
 #ifndef REPLICA_SERVICE_SERVICE_H
 #define REPLICA_SERVICE_SERVICE_H
 
+#include "base/sys/log_limit.h"
 #include "base/counter.h"
 #include "crypto/sign.h"
 #include "model/history_entry.h"
@@ -31,6 +32,7 @@ struct update_counters {
 #define UPDATE_COUNTER(name, text) struct counter name;
 #include "replica/service/update.def"
 #undef UPDATE_COUNTER
+	struct log_limit warnings; /* only the counting thread uses it */
 };
 
 struct xfr_counters {
