@@ -359,6 +359,8 @@ static void
 note_events(struct undo *undo, const struct transaction *transaction,
     uint64_t position, bool is_of_action)
 {
+	const struct action action = action_of(&transaction->cached_reply.id);
+	const struct action own = action_of(&undo->validation->request->id);
 	struct event_reader reader;
 	struct history_event event;
 
@@ -371,6 +373,9 @@ note_events(struct undo *undo, const struct transaction *transaction,
 			continue;
 		if (event.is_kept)
 			subject->kept_at = position;
+		if (event.is_kept && position > subject->last)
+			subject->is_kept_by_others |= !action_equal(&action,
+			    &own);
 		if (!is_of_action)
 			continue;
 		subject->is_moved |= event.kind == EVENT_PORTED ||
@@ -455,9 +460,11 @@ go_back(struct undo *undo)
 	if (status != OK)
 		return status;
 	for (struct undone *one = undo->names; one != NULL; one = one->next) {
-		/* A later change that was reverted does not count, nor do kept
-		 * values of the carrier that the undo takes the name from. */
-		if (!one->subject->is_moved ||
+		/* A later change that was reverted does not count. Nor do kept
+		 * values, if the undo takes the name from their carrier, or has
+		 * kept them itself while it reverted a later slot. */
+		if ((!one->subject->is_moved &&
+			one->subject->is_kept_by_others) ||
 		    !blob_equal(one->unkept.rrsets, one->after.rrsets))
 			one->subject->is_changed_since |= undo_differs(one,
 			    &one->after);

@@ -23,10 +23,11 @@ struct undone {
 	char holder[OCN_TEXT]; /* before the action, if an event names it */
 	bool is_changed;       /* by the action */
 	bool is_changed_since;
-	bool has_effect; /* the undo would change one of its names */
-	bool is_renamed; /* the action gave it to a successor */
-	bool is_moved;   /* the action ported or transferred it */
-	bool is_edited;  /* the action did more than keep its values */
+	bool is_kept_by_others; /* since the action, and not by this undo */
+	bool has_effect;        /* the undo would change one of its names */
+	bool is_renamed;        /* the action gave it to a successor */
+	bool is_moved;          /* the action ported or transferred it */
+	bool is_edited;         /* the action did more than keep its values */
 	enum undo_fate counted;
 	enum { STAYS, REVERTED, RELEASED } fate;
 };
