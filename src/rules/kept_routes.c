@@ -371,6 +371,8 @@ walk_block(struct keeper *keeper, struct write_set_name *block)
 		if (status == OK)
 			status = visit(keeper, &walk, owner_blob(&at));
 	}
+	if (walk.before.ocn.len == 0) /* they were taken from a pool */
+		walk.before.ocn = blob_of_text("the same carrier");
 	if (status == OK && walk.n_staying > 0)
 		validation_warn_count(validation, WARNING_CODE_NUMBERS_STAY,
 		    block->owner, walk.n_staying,
@@ -440,8 +442,8 @@ write_batch_only(struct keeper *keeper)
 	return OK;
 }
 
-enum status
-kept_routes_apply(struct validation *validation)
+static enum status
+keep_routes(struct validation *validation)
 {
 	struct keeper keeper = { .validation = validation,
 		.write_set = &validation->write_set };
@@ -478,4 +480,34 @@ kept_routes_apply(struct validation *validation)
 	    "\"keep-routes\", "
 	    "then try again",
 	    error_code_text(ERROR_CODE_KEEP_ROUTES));
+}
+
+/* A block that the request reinstates. */
+struct reinstated {
+	struct reinstated *next;
+	struct write_set_name *block;
+	struct blob before_release;
+};
+
+enum status
+kept_routes_apply(struct validation *validation)
+{
+	struct reinstated *list = NULL;
+
+	/* To the other rules, a reinstated block has always been there. But its
+	 * numbers keep the routes that they had while it was aging. */
+	for (struct write_set_name *name = validation->write_set.names;
+	     name != NULL; name = name->next) {
+		if (name->before_release.len == 0 ||
+		    numbering_of(name, BEFORE).kind != NUMBERING_ALLOCATION)
+			continue;
+		const struct reinstated one = { list, name,
+			name->before_release };
+		list = arena_copy(validation->arena, &one, sizeof one);
+		name->before_release.len = 0;
+	}
+	const enum status status = keep_routes(validation);
+	for (; list != NULL; list = list->next)
+		list->block->before_release = list->before_release;
+	return status;
 }
