@@ -11,7 +11,7 @@ from model_client import Switch, ocn_of
 from model_facts import (AGING, ALLOCATION, ASSIGNMENT, EXTENSION, HELD, RESERVED, SUB_BLOCK,
                          Fact, brief, covers)
 from model_steps import (AUTHORITY, Allocate, Decide, Merge, Open, Port, Refused, Release, Sync,
-                         SyncPorts, Transfer, Undo)
+                         SyncPorts, Transfer)
 from model_stories import CARRIERS, FIXED, NUMBERS, WRONG_LENGTHS
 
 
