@@ -214,6 +214,7 @@ class Verbs(unittest.TestCase):
         zone = os.path.join(bed.Options.top, "zones", "2015926696.zone")
         self.ctl("import", zone)
         self.ctl("pool", "open", "12015")
+        self.ctl("pool", "open", "1201592")  # test_pools closes it
         shown = self.ctl("show", "12015926696").stdout
         for text in ("holder 1510, Example Telephone Company",
                      "answer its own records", "subscriber, not public",

@@ -54,7 +54,7 @@ class Signed(unittest.TestCase):
         with open(path, "w") as out:
             out.write("number,ocn,assignee,zip\n"
                       f"{NUMBER},1510,Columbia University,07605\n"
-                      "1201555*,5678,A block,\n")
+                      "1201555*,5678,,\n")
         cls.registrar.ctl("import", path)
 
     @classmethod
@@ -354,9 +354,9 @@ class Signed(unittest.TestCase):
                     self.assertEqual("07605" in str(answer.answer),
                                      rcode == dns.rcode.NOERROR)
 
-    def test_whois_of_a_block_answers_for_its_numbers(self):
+    def test_only_its_holder_learns_that_a_number_has_no_whois_data(self):
         answer = self.ask("other.key", name_of("12015550001", "w."))
-        self.assertIn("A block", str(answer.answer))
+        self.assertEqual(answer.rcode(), dns.rcode.NXDOMAIN)
         answer = self.ask("sha256.Acme", name_of("12015550001", "w."))
         self.assertEqual(answer.rcode(), dns.rcode.REFUSED)
 

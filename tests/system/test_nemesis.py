@@ -672,9 +672,9 @@ class Accidents(Nemesis):
         complaints = self.complaints(one)
         if one in self.has_bad_log and re.match(
                 "store .*is repaired", complaints.get("scrub", "")):
-            self.has_bad_log.remove(one)
-            self.played["repaired"] += 1
-            one.ctl("scrub", expect=None)
+            if "no corruption" in one.ctl("scrub", expect=None).stdout:
+                self.has_bad_log.remove(one)
+                self.played["repaired"] += 1
         return not complaints
 
     def all_is_well(self):

@@ -390,11 +390,11 @@ class Pins(Carriers):
                          wrong.reason.split(": ", 1)[1])
 
     def test_seventeen(self):
-        """At most 16 PINs a message."""
+        """At most 16 different PINs a message."""
         made = update_bed.message(self.keys["5678"])
         for i in range(17):
             made.present(f"_pin.{number(12015000100 + i)}.{bed.ZONE}.", "TXT",
-                         '"123456"')
+                         f'"1234{i:02}"')
         self.assertEqual(update_bed.send(self.registrar.address, made).rcode,
                          "REFUSED")
 
