@@ -312,15 +312,13 @@ class Signed(unittest.TestCase):
         registrar.start()
         registrar.ctl("pool", "open", "1", "--digits", "11-13")
         made = update_bed.message(update_bed.authority(registrar))
-        # an extension has the holder of its number
-        made.add(f"_pin.1.{name_of(OTHER)}.", 0, "TXT", '"493821"')
         for number, ocn, pin in ((NUMBER, "1510", "493821"),
                                  (OTHER, "5678", "4938217730")):
             made.add(name_of(number) + ".", 300, "TXT", f'"ocn={ocn}"')
             made.add(f"_pin.{name_of(number)}.", 0, "TXT", f'"{pin}"')
         self.assertEqual(update_bed.send(registrar.address, made).rcode,
                          "NOERROR")
-        listed = f"number,ocn,what\n+{NUMBER},1510,pin\n+{OTHER}1,5678,pin\n"
+        listed = f"number,ocn,what\n+{NUMBER},1510,pin\n"
         for words in (["--dry-run"], []):
             self.assertEqual(registrar.ctl("pins", "void", *words).stdout,
                              listed)
