@@ -7,6 +7,7 @@
 
 #include "dns/rdata.h"
 #include "rules/lineage.h"
+#include "rules/undo_history.h"
 
 #include <inttypes.h>
 
@@ -167,11 +168,16 @@ static enum status
 write_losses(struct keeper *keeper, const struct kept *losses, struct blob ocn)
 {
 	struct arena *arena = keeper->validation->arena;
+	struct undo *undo = keeper->validation->undo;
 	struct write_set_name *name;
+	bool is_moved = false;
 
 	enum status status = write_set_get(&name, keeper->write_set,
 	    losses->owner);
-	if (status != OK)
+	/* what a name inherits half way through an undo was never its route */
+	if (status == OK && undo != NULL)
+		status = undo_has_moved(&is_moved, undo, name);
+	if (status != OK || is_moved)
 		return status;
 	const bool is_withdrawn = !write_set_has_explicit(name);
 	const bool can_go_ahead = !is_withdrawn && !name->is_reverted &&

@@ -535,6 +535,7 @@ undo_apply(struct validation *validation)
 		status = add_names(&undo);
 	if (status != OK || undo.names == NULL)
 		return status;
-	status = find_earlier_records(&undo);
-	return status == OK ? undo_restore(&undo) : status;
+	validation->undo = arena_copy(validation->arena, &undo, sizeof undo);
+	status = find_earlier_records(validation->undo);
+	return status == OK ? undo_restore(validation->undo) : status;
 }

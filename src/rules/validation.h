@@ -76,6 +76,7 @@ struct validation {
 	 * _port. */
 	const struct port_order *order;
 	bool is_stored_port; /* its request stands for an open order */
+	struct undo *undo;   /* NULL unless the request reverts names */
 	struct order_note *order_notes;
 	struct pin_change *pins;
 	struct history_events events;  /* set by events_collect */

@@ -160,6 +160,10 @@ class ShortStories(unittest.TestCase):
         self.tell(SetCarrier("A", "A", "lrn", "+49409990001"), plan({"0*": "C", "009..021": "A"}),
                   Undo(AUTHORITY, 3))
 
+    def test_an_undo_keeps_no_route_that_a_block_had_only_half_way(self):
+        self.tell(SetCarrier("B", "B", "lrn", "+49409990001"), plan({"00*": "B", "01*": "B"}), plan({"0*": "A"}),
+                  Undo(AUTHORITY, 4))
+
     def test_a_reinstated_block_changes_no_route(self):
         self.tell(SetCarrier("A", "A", "lrn", "+49409990001"), plan({"00*": "A"}),
                   Allocate("A", FIXED + "009", "A"), Release("A", FIXED + "00*"), Reinstate("A", FIXED + "00*"))
