@@ -388,6 +388,8 @@ delete_attribute(struct validation *validation, struct write_set_name *name,
 		else
 			at = &(*at)->next;
 	}
+	if (validation->is_sync && blob_is(text, "lrn"))
+		name->has_empty_lrn = name->class.kind == NAME_NUMBER;
 	if (blob_is(text, "route") || blob_is(text, "naptr"))
 		delete_naptrs(validation, name, blob_is(text, "route"));
 }

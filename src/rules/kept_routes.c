@@ -70,7 +70,8 @@ note_loss(struct kept **list, struct arena *arena, const struct lineage *before,
 	const struct write_set_name *new = lineage_source(now, category);
 	/* what the request itself writes or deletes is meant to change */
 	if (old == NULL || old == new || new == name ||
-	    (old == name && write_set_has_explicit(name)))
+	    (old == name && write_set_has_explicit(name)) ||
+	    (category == CATEGORY_LRN && name->has_empty_lrn))
 		return;
 	const struct blob rrsets = lineage_records(before, category, arena);
 	if (blob_equal(rrsets, lineage_records(now, category, arena)))

@@ -93,6 +93,7 @@ struct write_set_name {
 	bool is_removed;      /* with its data; a new ocn= is then no port */
 	bool is_returned;     /* by status=returned (release.h) */
 	bool is_holder_known; /* a prerequisite names its holder */
+	bool has_empty_lrn;   /* in its row of a list of assignments */
 	bool is_in_order;     /* the request's order names it */
 	bool is_ordered;      /* ported by name, and not by an import */
 	bool is_renamed;      /* it goes to its holder's successor */

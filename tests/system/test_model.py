@@ -23,7 +23,7 @@ import model_laws
 from model_client import Client, Switch
 from model_facts import EXTENSION, SUB_BLOCK, Pool
 from model_steps import (AUTHORITY, Allocate, Merge, Reinstate, Release, SetCarrier, SetPool, Sync,
-                         SyncPlan, Undo)
+                         SyncPlan, SyncPorts, Undo)
 from model_stories import FIXED, FIXED_DIGITS, VARIED, VARIED_DIGITS, Story, Thief
 
 STORY_LENGTH = 60
@@ -163,6 +163,11 @@ class ShortStories(unittest.TestCase):
     def test_an_undo_keeps_no_route_that_a_block_had_only_half_way(self):
         self.tell(SetCarrier("B", "B", "lrn", "+49409990001"), plan({"00*": "B", "01*": "B"}), plan({"0*": "A"}),
                   Undo(AUTHORITY, 4))
+
+    def test_a_row_that_renames_a_number_applies_its_empty_lrn_at_once(self):
+        ports = SyncPorts(AUTHORITY, {FIXED + "009": ("B", None)})
+        self.tell(Allocate("A", FIXED + "00*", "A", {"lrn": "+49409990001"}),
+                  SetCarrier(AUTHORITY, "A", "successor", "B"), ports, ports)
 
     def test_a_reinstated_block_changes_no_route(self):
         self.tell(SetCarrier("A", "A", "lrn", "+49409990001"), plan({"00*": "A"}),
