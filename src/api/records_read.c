@@ -36,6 +36,7 @@ enum marking {
 	MARK_HOLDER, /* ocn= would make a sub-block an allocation */
 	MARK_DERIVED,
 	MARK_HIDDEN,
+	MARK_HIDDEN_VALUES, /* hidden, and without ocn= */
 };
 
 static const char hidden[] = ";e164d: ";
@@ -44,13 +45,18 @@ static void
 write_rrset(struct zone_file *file, const char *name, struct rrset rrset,
     enum marking marking)
 {
+	const bool is_hidden = marking == MARK_HIDDEN ||
+	    marking == MARK_HIDDEN_VALUES;
 	struct blob rdata;
 	struct blob ocn;
 
 	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+		const bool is_ocn = rrset.type == TYPE_TXT &&
+		    attribute_is(rdata, ATTRIBUTE_OCN, &ocn);
 		const bool is_derived = marking == MARK_DERIVED ||
-		    (marking == MARK_HOLDER && rrset.type == TYPE_TXT &&
-			attribute_is(rdata, ATTRIBUTE_OCN, &ocn));
+		    (marking == MARK_HOLDER && is_ocn);
+		if (marking == MARK_HIDDEN_VALUES && is_ocn)
+			continue;
 		if (rrset.type == TYPE_SOA)
 			rdata = soa_with_serial(&file->arena, rdata,
 			    image_serial(file->version));
@@ -60,9 +66,8 @@ write_rrset(struct zone_file *file, const char *name, struct rrset rrset,
 				(i % 2 == 0 ? 4 : 0) &
 			    15];
 		fprintf(file->out, "%s%s %u IN TYPE%u \\# %zu %s%s\n",
-		    marking == MARK_HIDDEN ? hidden : "", name,
-		    (unsigned)rrset.ttl, rrset.type, rdata.len, hex,
-		    is_derived ? " ; derived" : "");
+		    is_hidden ? hidden : "", name, (unsigned)rrset.ttl,
+		    rrset.type, rdata.len, hex, is_derived ? " ; derived" : "");
 	}
 }
 
@@ -103,7 +108,8 @@ write_hidden(struct zone_file *file, struct subject subject)
 	char text[NAME_TEXT_MAX];
 	struct rrset rrset;
 
-	if (number_export_omits_holder(&stored))
+	const bool omits_holder = number_export_omits_holder(&stored);
+	if (omits_holder && stored.digits.max == 0)
 		return MARK_HOLDER;
 	if (stored.kind == NUMBERING_ASSIGNMENT) {
 		const struct number_state state =
@@ -124,7 +130,8 @@ write_hidden(struct zone_file *file, struct subject subject)
 		return MARK_NOTHING;
 	while (rrset_next(&node.rrsets, &rrset)) {
 		if (rrset.type != TYPE_NUMBERING)
-			write_rrset(file, name, rrset, MARK_HIDDEN);
+			write_rrset(file, name, rrset,
+			    omits_holder ? MARK_HIDDEN_VALUES : MARK_HIDDEN);
 	}
 	return MARK_DERIVED;
 }

@@ -29,9 +29,8 @@ is_valid(const struct numbering *numbering, bool is_block)
 		return false;
 	switch (numbering->kind) {
 	case NUMBERING_ALLOCATION:
-		return is_block;
 	case NUMBERING_SUB_BLOCK:
-		return is_block && digits.max == 0;
+		return is_block;
 	case NUMBERING_ASSIGNMENT:
 		return !is_block;
 	case NUMBERING_EXTENSION:

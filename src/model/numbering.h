@@ -50,7 +50,8 @@ struct numbering {
 	enum numbering_kind kind;
 	/* Of an allocation: the lengths of its numbers, which only a
 	 * reservation may lack. Of an assignment that can have extensions: its
-	 * own length and their greatest. Otherwise both are 0. */
+	 * own length and their greatest. Likewise of a sub-block that has its
+	 * prefix as a number. Otherwise both are 0. */
 	struct digits_range digits;
 	bool is_by_port; /* a port made the assignment, and not a list */
 	bool is_edited;  /* its carrier has written to this listed assignment */

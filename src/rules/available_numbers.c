@@ -181,7 +181,7 @@ read_names(struct search *search, struct area *area)
 	const struct numbering block = numbering_in(records, true);
 	area->place = is_own ? IN_OWN_BLOCK : IN_OTHER_BLOCK;
 	area->has_pools = false; /* they do not apply in an allocation */
-	if (block.kind == NUMBERING_ALLOCATION)
+	if (block.kind == NUMBERING_ALLOCATION || block.digits.max != 0)
 		area->digits = block.digits;
 }
 

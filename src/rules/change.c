@@ -187,6 +187,7 @@ apply_side_effects(bool *is_done, struct validation *validation,
 		return numbering_rule_give(validation, name, attribute->id,
 		    attribute->value);
 	*is_done = false;
+	name->given.has_ocn |= attribute->id == ATTRIBUTE_OCN;
 	if (attribute->id == ATTRIBUTE_RESERVED)
 		return reserve(validation, name);
 	enum status status = aging_permit(validation, name,

@@ -128,6 +128,8 @@ static enum status
 make_sub_block(struct keeper *keeper, struct write_set_name *name,
     struct blob ocn)
 {
+	const struct numbering old = numbering_of(name, BEFORE);
+	struct numbering sub_block = { .kind = NUMBERING_SUB_BLOCK };
 	uint8_t *rdata = arena_alloc(keeper->write_set->arena,
 	    ATTRIBUTE_RDATA_MAX);
 
@@ -136,33 +138,19 @@ make_sub_block(struct keeper *keeper, struct write_set_name *name,
 	    (struct blob){ rdata, attribute_write(rdata, ATTRIBUTE_OCN, ocn) });
 	if (status != OK)
 		return status;
-	return numbering_put(keeper->write_set, name,
-	    &(struct numbering){ .kind = NUMBERING_SUB_BLOCK });
+	if (numbering_has_prefix(&old, tn_count(name->class.tn)))
+		sub_block.digits = old.digits;
+	return numbering_put(keeper->write_set, name, &sub_block);
 }
 
-/* Let a withdrawn block stay for its values. A sub-block has no lengths, and so
- * cannot have the number that is its prefix. Such a block remains an allocation
- * of its list, which withdraws it once its values no longer matter. */
+/* Let a withdrawn block stay for its values. */
 static enum status
 keep_block(struct keeper *keeper, struct write_set_name *name, struct blob ocn)
 {
-	const struct numbering old = numbering_of(name, BEFORE);
-
-	enum status status = make_sub_block(keeper, name, ocn);
-	if (status != OK)
-		return status;
-	if (!numbering_has_prefix(&old, tn_count(name->class.tn))) {
-		validation_warn(keeper->validation,
-		    WARNING_CODE_SUB_BLOCK_STAYS, name->owner,
-		    "it stays as a sub-block, so that its numbers keep their "
-		    "values");
-		return OK;
-	}
 	validation_warn(keeper->validation, WARNING_CODE_SUB_BLOCK_STAYS,
 	    name->owner,
-	    "it stays allocated, so that its number keeps its values: "
-	    "remove them before you withdraw it");
-	return numbering_put(keeper->write_set, name, &old);
+	    "it stays as a sub-block, so that its numbers keep their values");
+	return make_sub_block(keeper, name, ocn);
 }
 
 static enum status

@@ -139,6 +139,21 @@ ages_along(const struct settling *s)
 	    attribute_now(s->name, ATTRIBUTE_AGING_UNTIL, &date);
 }
 
+/* Whether digits= only says that a sub-block has its prefix as a number. */
+static bool
+states_sub_block(const struct settling *s)
+{
+	const struct given_numbering *given = &s->name->given;
+
+	if (given->has_ocn || given->list.len > 0 ||
+	    given->digits.min != tn_count(s->name->class.tn) ||
+	    !holder_is(&s->around, s->ocn))
+		return false;
+	return s->old.kind == NUMBERING_SUB_BLOCK ||
+	    (s->old.kind == NUMBERING_NONE &&
+		s->around.by->class.kind == NAME_BLOCK);
+}
+
 static enum numbering_kind
 kind_of(const struct settling *s)
 {
@@ -149,7 +164,8 @@ kind_of(const struct settling *s)
 	const bool is_at_home = holder_is(&s->around, s->ocn);
 
 	if (is_stated)
-		return NUMBERING_ALLOCATION;
+		return states_sub_block(s) ? NUMBERING_SUB_BLOCK :
+					     NUMBERING_ALLOCATION;
 	if (s->old.kind != NUMBERING_NONE &&
 	    (name->losing.len == 0 || (name->is_renamed && is_at_home)))
 		return s->old.kind;
@@ -311,6 +327,9 @@ numbering_rule_settle(struct validation *validation,
 		status = settle_allocation(&now, &s);
 	else if (now.kind == NUMBERING_ASSIGNMENT)
 		status = settle_assignment(&now, &s);
+	else if (now.kind == NUMBERING_SUB_BLOCK)
+		now.digits = name->given.digits.max != 0 ? name->given.digits :
+							   s.old.digits;
 	name->is_new_fact = now.kind != s.old.kind ||
 	    now.digits.max > s.old.digits.max ||
 	    now.digits.min > s.old.digits.min ||

@@ -47,6 +47,7 @@ struct write_set_rrset {
 /* The request's digits=, list= and origin= (numbering_rule.h). */
 struct given_numbering {
 	struct digits_range digits;
+	bool has_ocn;  /* it also adds ocn=, perhaps the stored one */
 	bool has_list; /* if list is empty, the name leaves its list */
 	struct blob list;
 	struct blob origin;

@@ -163,12 +163,6 @@ class Facts:
     def has_merged(self, ocn, successor):
         return successor not in (None, ocn) and self.acts_for(successor, ocn)
 
-    def is_joined_edge(self, block):
-        """Whether it is the allocation of one number, in a block of the same
-        carrier. Its values can outlive it only if it stays allocated."""
-        return self.has_valid_length(block[:-1]) and self.around(block).state == HELD and \
-            self.acts_for(self.around(block).carrier, self.holder(block))
-
     def lineage(self, name):
         """The facts that a held name inherits from, and the first that it does not."""
         facts, holder = [*map(self.get, self.outwards(name)), self.get(None)], self.holder(name)

@@ -305,8 +305,6 @@ def a_sync_follows_its_list(play, turn):
             assert not after.has_merged(new.carrier, old.carrier) or old.kind == SUB_BLOCK, f"{name} is renamed back"
         elif step.moves_blocks and after.has_merged(after.around(name).carrier, old.carrier):
             pass  # to withdraw it would rename it back
-        elif step.moves_blocks and after.is_joined_edge(name) and new != Fact(*new[:4]):
-            pass  # it stays for its values
         elif is_listed and (step.moves_blocks or before.is_ported(name)):
             assert new.kind != old.kind or new.state == AGING or not step.moves_blocks and \
                 not after.is_ported(name), f"{name} has left the list, but stays"

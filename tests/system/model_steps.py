@@ -441,8 +441,6 @@ class Release(OnNames):
 
     def withdraw(self, facts, name):
         answer, outer = facts.answer(name), facts.around(name)
-        if facts.is_joined_edge(name):
-            raise Open
         is_join = (outer.state, outer.carrier) == (HELD, answer.holder)
         refuse_if((answer.route or answer.lrn) and not self.force and not is_join, "it routes calls")
         if outer.state in (HELD, RESERVED):

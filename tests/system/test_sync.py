@@ -194,6 +194,21 @@ class Sync(unittest.TestCase):
         self.sync("1*,B")
         self.assertEqual(self.stored(), ["1*"])
 
+    def test_a_joined_edge_is_a_sub_block(self):
+        self.sync("1100-1102,A")
+        for edge in "1100*", "1101*", "1102*":
+            self.edit(edge, ROUTE)
+        self.sync("1*,A")
+        self.edit("1100*", {"properties": {"cnam": "EDGE"}})
+        self.assertEqual(self.show("1100*")["kind"], "sub-block")
+        self.assertIn("uri", self.show("1100"))
+        for name in "1100*", "1101":
+            self.a.ok("POST", "/v1/numbers/release", {"numbers": [self.prefix + name]})
+            self.assertNotIn("uri", self.show(name[:4]))
+        self.send("1*,B,A", "", "number,ocn,from")
+        self.expect("1100=B 1101=aging 1102=B")
+        self.assertNotIn("1102*", self.stored())
+
     def test_the_guard_counts_numbers_that_lose_their_length(self):
         self.sync("10*,A,11 11*,A,11", columns="digits")
         for rows in "10*,A,12 11*,A,12", "1*,A,12":

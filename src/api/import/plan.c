@@ -70,8 +70,9 @@ check_authority(struct planner *planner, const struct target *target)
 	return false;
 }
 
-/* A single number at the edge of a range can be an allocation, but not a
- * sub-block. @return false after refusing the row. */
+/* A single number at the edge of a range becomes a sub-block only if the
+ * authority states its lengths, as an export does.
+ * @return false after refusing the row. */
 static bool
 check_edge(struct import *import, const struct target *target)
 {
@@ -79,8 +80,9 @@ check_edge(struct import *import, const struct target *target)
 
 	if (row->range_digits != tn_count(target->subject.tn) ||
 	    target_is_stored(target) ||
-	    (!import_is_by_carrier(import) &&
-		(target->ocn.len > 0 || row_reserves(row))))
+	    (target->state.holder.len > 0 &&
+		target->state.stored.digits.max != 0) ||
+	    (!import_is_by_carrier(import) && row_lengths(row).max != 0))
 		return true;
 	import_refuse(import, row, row->at, ERROR_CODE_FORMAT,
 	    "the range does not consist of whole blocks: to assign its "

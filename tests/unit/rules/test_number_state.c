@@ -328,6 +328,8 @@ check_record(struct story *story, unsigned i, bool is_block)
 	if (kind == NUMBERING_ALLOCATION && state->holder.len > 0)
 		EXPECT(state->stored.digits.min >= count);
 	if (kind == NUMBERING_SUB_BLOCK) {
+		if (numbering_has_prefix(&state->stored, count))
+			anchor = anchor_of(story, i / 2);
 		EXPECT(anchor->stored.kind == NUMBERING_ALLOCATION);
 		EXPECT(state->holder.len > 0 &&
 		    blob_equal(anchor->holder, state->holder));
