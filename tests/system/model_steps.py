@@ -371,6 +371,9 @@ class Port(OnNames):
         if fact.state == AGING and facts.around(name).state == RESERVED or \
                 not fact.kind and not facts.order_of(name) and facts.is_in_use(name):
             raise Open
+        order, holder = facts.order_of(name), facts.holder(name)
+        if order and not (facts.acts_for(holder, order.losing) or facts.acts_for(order.losing, holder)):
+            facts.orders.discard(order)  # it fails: an import or an undo has moved the number
         if self.has_proof:
             port(facts, name, self.gaining)
             write(facts, name, self.values)
