@@ -161,6 +161,9 @@ def law_8_the_undo_of_a_port_restores_the_holder(play, turn):
                          for later in since if not later.cause.moves_blocks
                          for name in {*later.changed, *later.step.names})
         if old and new and old != new and not is_touched:
+            heir = turn.after.facts.allocated_to(number)
+            if not port.before.facts.innermost(number, ASSIGNMENT) and turn.after.facts.has_merged(old, heir):
+                old = heir  # it was unassigned, and its block has been renamed
             same(turn.after.dns[number].holder, old, f"holder of {number}")
 
 
