@@ -83,6 +83,14 @@ numbering_has_prefix(const struct numbering *block, unsigned n)
 	return block->digits.max != 0 && block->digits.min <= n;
 }
 
+/* Whether the names below a number are inside it, and so inherit from it.
+ * Otherwise they inherit from what is around the number. */
+static inline bool
+numbering_has_extensions(const struct numbering *number)
+{
+	return number->digits.max != 0 || number->kind == NUMBERING_EXTENSION;
+}
+
 /* Whether an assignment is ported.
  * @param around the carrier of the innermost block that has it, or empty.
  * @param has_other_origin it has no origin, or one that is not its holder. */

@@ -206,8 +206,7 @@ has_extensions(struct write_set_name *number, enum moment moment)
 {
 	const struct numbering numbering = numbering_of(number, moment);
 
-	return numbering.digits.max != 0 ||
-	    numbering.kind == NUMBERING_EXTENSION;
+	return numbering_has_extensions(&numbering);
 }
 
 /* Whether a block encloses the number that is its prefix. Otherwise it is
@@ -324,6 +323,33 @@ holder_find_digits(struct digits_range *out, struct write_set *write_set,
 	if (status != OK)
 		return status;
 	return pool_lookup_digits(out, write_set, name->class.tn);
+}
+
+enum status
+holder_is_shadowed(bool *out, struct write_set *write_set,
+    struct write_set_name *name, enum moment moment)
+{
+	struct write_set_name *at;
+
+	*out = false;
+	if (has_records(name, moment))
+		return OK;
+	enum status status = holder_find_parent(&at, write_set, name, moment);
+	if (at == NULL)
+		return status;
+	unsigned n = tn_count(at->class.tn) + 1;
+	while (at != NULL && numbering_of(at, moment).digits.max == 0)
+		status = holder_find_parent(&at, write_set, at, moment);
+	if (at != NULL)
+		return status;
+	const uint32_t prefixes = write_set_prefixes(write_set, name);
+	for (; n <= tn_count(name->class.tn) && status == OK && !*out; n++) {
+		if ((prefixes >> prefix_position(n, false) & 1) == 0)
+			continue;
+		status = write_set_get_prefix(&at, write_set, name, n, false);
+		*out = status == OK && has_records(at, moment);
+	}
+	return status;
 }
 
 enum status

@@ -54,6 +54,14 @@ lineage_find(struct lineage *out, struct write_set *write_set,
 	}
 	if (outermost != NULL)
 		out->n = n_inherited;
+	if (out->ocn.len == 0 && out->n > 1) {
+		bool is_shadowed;
+		enum status status = holder_is_shadowed(&is_shadowed, write_set,
+		    out->names[0], moment);
+		if (is_shadowed)
+			out->n = 1;
+		return status;
+	}
 	if (!ocn_is_valid(out->ocn))
 		return OK;
 	note_border(out, outermost, around);

@@ -29,13 +29,10 @@
  * A prefix that is shorter than the numbers of its allocation is not a number,
  * and gets no derived records. Nor does anything at or below a zone cut.
  *
- * Lengths come from the numbering records (model/numbering.h). They decide what
- * lies below a number that has records:
- *
- *	the number                            the source of longer names is
- *	can have extensions                   the number
- *	is shorter than others in its block   the number's own source
- *	otherwise                             none: they do not exist
+ * Lengths come from the numbering records (model/numbering.h). Nothing is
+ * derived below a number that has records, unless the innermost lengths allow
+ * longer numbers. Lengths never change the source of a name that has records: a
+ * block of longer numbers below such a number inherits as it would without it.
  *
  * The block *.N normally lies inside the number N. But if N is one of the
  * block's own numbers, the block encloses N. The name *.N then serves what lies
@@ -65,6 +62,7 @@ struct inheritance {
 	uint8_t end;
 	uint8_t n_rrsets; /* total of the sources */
 	bool is_cut;      /* a zone cut is above */
+	bool is_too_long; /* a number above ends the derived records */
 	uint8_t defaults; /* enum image_defaults */
 	/* the innermost lengths above: of an allocation, or of extensions */
 	uint8_t min;
@@ -105,6 +103,8 @@ static inline bool
 inheritance_select(struct inheritance inheritance, struct image_node *node,
     bool is_derived)
 {
+	if (inheritance.is_too_long)
+		inheritance = inheritance_none(inheritance);
 	node->first = inheritance.first;
 	node->end = inheritance.end;
 	node->defaults = inheritance.defaults;
@@ -143,6 +143,7 @@ inheritance_add(struct inheritance outer, struct image_node *node,
 	struct inheritance out = inherits ? outer : inheritance_none(outer);
 
 	node->data[out.end++] = data;
+	out.is_too_long = false;
 	out.n_rrsets = (uint8_t)(out.n_rrsets + own->n_rrsets);
 	if (!keeps_holder) {
 		out.holder = template_holder(own);
@@ -204,25 +205,25 @@ inheritance_number(struct inheritance outer, struct image_node *node,
 	return inheritance_select(outer, node, true);
 }
 
-/* The inheritance of the names below a number, by the table above.
+/* The inheritance of the names below a number.
  * @param number empty if it has no records. */
 static inline struct inheritance
 inheritance_below_number(struct inheritance outer, struct image_node *node,
     struct image_data number, unsigned n)
 {
-	const struct template *own = number.template;
+	const unsigned flags = number.template != NULL ?
+	    number.template->flags :
+	    0;
 
-	if (own == NULL)
-		return n < outer.max ? outer : inheritance_none(outer);
-	if (outer.is_cut || (own->flags & TEMPLATE_HAS_CUT) != 0) {
+	if (outer.is_cut || (flags & TEMPLATE_HAS_CUT) != 0) {
 		outer.is_cut = true;
 		outer.defaults = DEFAULTS_NONE;
 		return inheritance_none(outer);
 	}
-	if (n <
-	    ((own->flags & TEMPLATE_IS_EXTENSION) != 0 ? outer.max : own->max))
-		return inheritance_add(outer, node, number);
-	return n < outer.max ? outer : inheritance_none(outer);
+	if ((flags & TEMPLATE_HAS_EXTENSIONS) != 0)
+		outer = inheritance_add(outer, node, number);
+	outer.is_too_long = n >= outer.max;
+	return outer;
 }
 
 /*

@@ -180,6 +180,7 @@ is_same_below(const struct rewind *rewind, const struct level *level)
 	return is_same_range(rewind, a->inner, b->inner) &&
 	    inheritance_has_holder(a->inner, b->inner.holder) &&
 	    a->inner.is_cut == b->inner.is_cut &&
+	    a->inner.is_too_long == b->inner.is_too_long &&
 	    a->inner.defaults == b->inner.defaults &&
 	    a->inner.min == b->inner.min && a->inner.max == b->inner.max;
 }

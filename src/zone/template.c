@@ -252,6 +252,8 @@ note_numbering(struct splitter *s)
 	s->head.max = (uint8_t)numbering.digits.max;
 	if (numbering.kind == NUMBERING_EXTENSION)
 		s->head.flags |= TEMPLATE_IS_EXTENSION;
+	if (numbering_has_extensions(&numbering))
+		s->head.flags |= TEMPLATE_HAS_EXTENSIONS;
 	if (numbering.kind == NUMBERING_ASSIGNMENT && s->ocn.len > 0 &&
 	    !blob_equal(numbering.origin, s->ocn))
 		s->head.flags |= TEMPLATE_OTHER_ORIGIN;

@@ -77,6 +77,7 @@ enum {
 	TEMPLATE_IS_EXTENSION = 0x20,
 	/* an assignment whose origin, if it has one, is not its carrier */
 	TEMPLATE_OTHER_ORIGIN = 0x40,
+	TEMPLATE_HAS_EXTENSIONS = 0x80, /* meaningful only for a number */
 };
 
 /* The holder of an aging or reserved name: the offset of an empty string, in

@@ -86,6 +86,23 @@ inherit__own_route__replaces_calls_only(void **state)
 	assert_int_equal(scene->out.transaction.n_changes, 0);
 }
 
+/* Rule: a block of longer numbers keeps its route when the number that is its
+ * prefix is assigned, and gets none of that number's values. */
+static void
+inherit__longer_block_below_number__keeps_route(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_as_authority(scene);
+	scene_add_txt(scene, behind, "digits=12");
+	scene_done(scene);
+	scene_as(scene, "1510");
+	scene_add_txt(scene, number, "cnam=BOB");
+	scene_done(scene);
+	assert_true(has_gateway(scene, behind));
+	assert_false(scene_has_txt(scene, behind, "cnam=BOB"));
+}
+
 /* Rule: route=own is no route from the block. */
 static void
 inherit__route_own__no_route(void **state)
@@ -346,6 +363,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(inherit__other_category__block_answers),
 		TEST(inherit__own_route__replaces_calls_only),
+		TEST(inherit__longer_block_below_number__keeps_route),
 		TEST(inherit__route_own__no_route),
 		TEST(inherit__own_naptr_hides_call_route__needs_force),
 		TEST(inherit__route_hidden_indirectly__needs_force),

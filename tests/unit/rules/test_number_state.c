@@ -232,22 +232,6 @@ value_in(struct blob records, enum attribute_id id)
 	return value;
 }
 
-/* Whether a number is too long for some allocation around it. The image may
- * then cut off what it inherits (inheritance_below_number), and the rules do
- * not. */
-static bool
-exceeds_a_block(const struct story *story, unsigned i)
-{
-	const unsigned count = tn_count(subject_for(i, false).tn);
-
-	for (; i >= FIRST; i /= 2) {
-		const unsigned max = story->states[i][true].stored.digits.max;
-		if (max != 0 && count > max)
-			return true;
-	}
-	return false;
-}
-
 static void
 check_answer(struct story *story, unsigned i)
 {
@@ -266,10 +250,6 @@ check_answer(struct story *story, unsigned i)
 	    &scene->arena, &node);
 	const struct blob answer = node_served(&scene->arena, &node);
 	EXPECT(blob_equal(state->holder, value_in(answer, ATTRIBUTE_OCN)));
-	/* the authority's wildcards without a holder follow RFC 4592 alone */
-	if ((state->holder.len == 0 && state->stored.kind == NUMBERING_NONE) ||
-	    exceeds_a_block(story, i))
-		return;
 	EXPECT(blob_equal(state->lrn, value_in(answer, ATTRIBUTE_LRN)));
 	EXPECT(state->has_route == rrset_find(answer, TYPE_NAPTR, &naptrs));
 }

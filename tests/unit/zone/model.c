@@ -26,6 +26,7 @@ struct model {
 	size_t n_layers;
 	size_t first_source; /* the layers before it pass nothing on */
 	bool is_cut_off;
+	bool is_too_long; /* for the last layer to answer */
 };
 
 static struct blob
@@ -332,24 +333,23 @@ enter(struct model *m, struct layer layer)
 	    n_rrsets > NODE_TYPES_MAX)
 		end_sources(m);
 	m->layers[m->n_layers++] = layer;
+	m->is_too_long = false;
 }
 
 /* Go below a number of n digits. @return whether it has extensions there. */
 static bool
 pass_number(struct model *m, struct layer number, unsigned n)
 {
-	const bool has_longer = n < innermost_digits(m).max;
-
 	m->is_cut_off |= rrsets_have_cut(number.own);
-	if (!m->is_cut_off &&
-	    (n < number.fact.digits.max ||
-		(number.fact.kind == NUMBERING_EXTENSION && has_longer))) {
-		enter(m, number);
-		return true;
-	}
-	if (m->is_cut_off || !has_longer)
+	if (m->is_cut_off) {
 		end_sources(m);
-	return false;
+		return false;
+	}
+	const bool is_extended = numbering_has_extensions(&number.fact);
+	if (is_extended)
+		enter(m, number);
+	m->is_too_long = n >= innermost_digits(m).max;
+	return is_extended;
 }
 
 /* Merge the sources. @param is_written the last one is the name itself. */
@@ -358,6 +358,8 @@ serve(const struct model *m, struct tn tn, bool is_written)
 {
 	struct node node = { 0 };
 
+	if (m->is_too_long)
+		return node;
 	for (size_t i = m->first_source; i < m->n_layers; i++) {
 		const struct blob source = node_served(m->arena, &node);
 		node.rrsets = m->layers[i].own;
