@@ -361,7 +361,9 @@ paths:
                 to: {$ref: "#/components/schemas/Ocn", description: The authority names the gaining carrier}
                 due: {type: string, format: date-time, description: At most 90 days ahead. A time within the last 24 hours counts as now}
                 activation: {type: string, enum: [automatic, manual], description: Automatic by default}
-                reference: {type: string, maxLength: 64, description: At most 64 bytes; both carriers see it}
+                reference: {type: string, maxLength: 64, description: At most 64 bytes; both carriers see it. Events keep it forever. Leave out personal data}
+                claimant: {$ref: "#/components/schemas/Claimant"}
+                note: {$ref: "#/components/schemas/Note"}
                 set: {$ref: "#/components/schemas/Values", description: "Checked now, applied at the moment of the port"}
       responses:
         "201": {description: The port, content: {application/json: {schema: {$ref: "#/components/schemas/Port"}}}}
@@ -408,6 +410,7 @@ paths:
               properties:
                 reason: {type: string, enum: [subscriber-declined, data-mismatch, not-in-service, suspected-fraud, other], description: Required to reject}
                 due: {type: string, format: date-time, description: Required to postpone}
+                note: {$ref: "#/components/schemas/Note"}
       responses:
         "200": {description: The order, content: {application/json: {schema: {$ref: "#/components/schemas/Port"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -1064,7 +1067,7 @@ components:
               name: {type: string}
               ocn: {$ref: "#/components/schemas/Ocn"}
               number: {type: string}
-              may: {type: string, enum: [read, change, all]}
+              may: {type: string, enum: [read, change, port, all]}
               token: {type: string, description: Absent when a cookie is renewed}
               single_sign_on: {type: boolean, description: The proxy has named the caller}
   schemas:
@@ -1156,6 +1159,14 @@ components:
       required: [number, for, expires, by]
       properties: {number: {type: string}, for: {$ref: "#/components/schemas/Ocn"}, expires: {type: string, format: date-time}, by: {type: string, enum: [holder, subscriber, authority]}}
     PortState: {type: string, enum: [pending, confirmed, completed, rejected, cancelled, expired, failed]}
+    Claimant:
+      type: object
+      description: Who asks for a port, according to the gaining carrier. Each member is a line of at most 200 bytes, and is read and erased like a `Note`.
+      properties:
+        name: {type: string, maxLength: 200}
+        account: {type: string, maxLength: 200, description: The account number at the losing carrier}
+        zip: {type: string, maxLength: 200, description: The postal code}
+    Note: {type: string, maxLength: 200, description: "A line of at most 200 bytes on an order or one of its steps. Only the two carriers, the authority and readers see it, until 30 days after the order has closed. Absent in the answer to a dry run"}
     Port:
       type: object
       required: [state, numbers, from, to]
@@ -1172,6 +1183,8 @@ components:
         consent_at: {type: string, format: date-time, description: "When silence confirms it, unless an outage or a lock defers that. Absent in the dry run of a new order"}
         due: {type: string, format: date-time}
         activation: {type: string, enum: [automatic, manual]}
+        claimant: {$ref: "#/components/schemas/Claimant"}
+        note: {$ref: "#/components/schemas/Note"}
         reference: {type: string, description: Not shown to subscribers}
         reason: {type: string, description: "Of a rejection; the error code of a failure; or superseded, pin-changed or locked for a cancellation"}
         steps:
@@ -1183,6 +1196,7 @@ components:
             properties:
               time: {type: string, format: date-time}
               type: {type: string, description: That of its event}
+              note: {$ref: "#/components/schemas/Note"}
               by: {type: string, description: "An OCN, subscriber, authority or registry"}
               reason: {type: string}
         action_id: {$ref: "#/components/schemas/ActionId", description: "Of the port itself, once it is completed"}
@@ -1285,7 +1299,7 @@ components:
         name: {type: string, description: "One that a carrier makes ends in its OCN, as `clerk.1510`. No final dot"}
         role: {type: string, enum: [authority, carrier, reader, transfer]}
         ocn: {$ref: "#/components/schemas/Ocn"}
-        may: {type: string, enum: [read, change, all], default: change, description: Of a carrier's key}
+        may: {type: string, enum: [read, change, port, all], default: change, description: Of a carrier's key}
         expires: {type: string, format: date-time}
         user: {type: string, maxLength: 63, description: The name by which single sign-on knows its person. No two keys have the same. A carrier's key names users only in the e-mail domain of its own user}
         made_by: {type: string, readOnly: true}

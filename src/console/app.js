@@ -113,14 +113,15 @@ function rights() {
 		? [
 				t('Read the numbers of the carrier'),
 				t('Change them, and allocate available numbers'),
-				t('Port and release numbers, add and revoke keys'),
+				t('Order and answer ports, issue PINs and port codes'),
+				t('Release and unlock numbers, add and revoke keys'),
 			]
 		: [
 				t('Read every number and its history'),
 				t('Change every number'),
 				t('Open pools, create keys, freeze and undo'),
 			];
-	const granted = all.slice(0, session.mayChange() ? { change: 2 }[me.may] : 1);
+	const granted = all.slice(0, session.mayChange() ? { change: 2, port: 3 }[me.may] : 1);
 	ask(
 		t('Key {name}', me),
 		html`<p>${t('With this key you may:')}</p>
@@ -179,12 +180,14 @@ async function watch() {
 	if (why !== $('#notice').textContent) $('#notice').textContent = why;
 }
 
-// data-write marks a button that changes something; "all" if it needs a key with all rights. With
+const LACKED_RIGHTS = { change: ['port', 'all'], port: ['all'] };
+
+// data-write marks a button that changes something; "port" or "all" if it needs that right. With
 // data-off it has a reason of its own to be off.
 function guardButtons() {
 	const isClosed = $('#notice').textContent !== '';
 	for (const button of document.querySelectorAll('[data-write]')) {
-		const lacksRight = button.dataset.write === 'all' && me?.may === 'change';
+		const lacksRight = LACKED_RIGHTS[me?.may]?.includes(button.dataset.write);
 		button.disabled = isClosed || lacksRight || 'off' in button.dataset;
 		if (lacksRight) button.title = t('Your key may not do this.');
 	}

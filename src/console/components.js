@@ -94,7 +94,7 @@ export function shownKey({ name, algorithm, secret }, note) {
 }
 
 // A button that asks before it acts, and then refreshes the page. `needs` is what the key must be
-// allowed: change, or all.
+// allowed: change, port or all.
 export function confirmButton({
 	verb,
 	object,

@@ -19,7 +19,12 @@ import * as session from './session.js';
 import { carrierName, me, readCarriers } from './session.js';
 import { plural, t } from './text.js';
 
-const RIGHTS = { all: t('Everything'), change: t('Change'), read: t('Read') };
+const RIGHTS = {
+	all: t('Everything'),
+	port: t('Change and port'),
+	change: t('Change'),
+	read: t('Read'),
+};
 
 const ROLES = { authority: t('Everything'), reader: t('Read'), transfer: t('Transfer the zone') };
 
@@ -94,7 +99,7 @@ export function keyList(keys, ocn) {
 					name: 'may',
 					options: Object.entries(ocn ? RIGHTS : ROLES),
 					value: ocn ? 'change' : 'reader',
-					hint: ocn && t('Only Everything ports and releases numbers, and adds keys.'),
+					hint: ocn && t('Only Everything releases numbers and adds keys.'),
 				},
 				{
 					label: t('Expires'),

@@ -421,7 +421,7 @@ function actions() {
 					button(t('Change'), 'change', changeMany),
 					me.ocn &&
 						all('assigned') &&
-						button(t('Port codes'), 'all', () => goPort('out', selectedNumbers())),
+						button(t('Port codes'), 'port', () => goPort('out', selectedNumbers())),
 					button(t('Release'), 'all', releaseMany),
 				];
 	return html`<strong>${plural(rows.length, '{n} number selected', '{n} numbers selected')}</strong>

@@ -199,7 +199,7 @@ function actions(num) {
 	const { number, locks = {} } = num;
 	const button = (name, act, needs, look) => html`<button class=${look} data-write=${needs}
 		data-off=${!!(locks.all && me.ocn)} @click=${() => act(num)}>${name}</button>`;
-	const code = isPortable(num) && button(t('Port code'), askCode, 'all');
+	const code = isPortable(num) && button(t('Port code'), askCode, 'port');
 	const reinstate = pressing(async () => {
 		await api.change('POST', 'numbers/reinstate', { numbers: [number] });
 		refresh(t('{number} is reinstated.', { number: spell(number) }));
@@ -219,7 +219,7 @@ function actions(num) {
 				done: t('Unlocked.'),
 			}),
 		code,
-		isPortable(num) && button(t('Set PIN'), askPin, 'change'),
+		isPortable(num) && button(t('Set PIN'), askPin, 'port'),
 		!me.ocn && num.kind === 'allocation' && button(t('Transfer'), askTransfer, 'all'),
 		!me.ocn &&
 			confirmButton({
@@ -253,7 +253,7 @@ async function freeze(number, isOn) {
 
 function cancelButton({ number }) {
 	const question = () => askCancelCode(number, t('The code stops working.'));
-	return html`<button type="button" class="plain" data-write="all" @click=${question}>${t('Cancel the code')}</button>`;
+	return html`<button type="button" class="plain" data-write="port" @click=${question}>${t('Cancel the code')}</button>`;
 }
 
 const askCode = ({ number, carrier: holder, locks }) =>

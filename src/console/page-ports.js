@@ -31,7 +31,7 @@ function head(current) {
 	return html`<div class="tools"><h1>${t('Ports')}</h1>
 			<span class="right" hidden=${!mayChange()}>
 				<a class="button" hidden=${!me.ocn} href="#/ports?view=new-codes">${t('Create port codes')}</a>
-				<button class="main" data-write="all" @click=${() => goPort('in', [])}>${t('New port order')}</button>
+				<button class="main" data-write="port" @click=${() => goPort('in', [])}>${t('New port order')}</button>
 			</span>
 		</div>
 		<nav class="port-tabs" aria-label=${t('Ports')}>

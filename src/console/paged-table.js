@@ -40,7 +40,7 @@ export async function pagedTable({
 		const some = [...selected].filter(fits);
 		return (
 			items.some(fits) &&
-			html`<button data-write="all" data-off=${!some.length}
+			html`<button data-write="port" data-off=${!some.length}
 			@click=${() => act(some)}>${label}${some.length > 0 && ` (${figure(some.length)})`}</button>`
 		);
 	}

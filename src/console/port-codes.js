@@ -140,7 +140,7 @@ export function codeForm(text) {
 		t('Create codes with which another carrier ports numbers from yours.'),
 		html`<form class="port" @submit=${make}>
 			${lines}${carrierField(t('New carrier'), me.ocn)}${general()}
-			<p class="buttons"><button class="main" data-write="all">${t('Create codes')}</button></p>
+			<p class="buttons"><button class="main" data-write="port">${t('Create codes')}</button></p>
 			<p class="hint">${t('A number has one code: a new one replaces an earlier one.')}</p>
 		</form>`,
 	);

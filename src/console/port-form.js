@@ -15,8 +15,9 @@ import {
 	splitRange,
 	tel,
 } from './number-format.js';
+import { CLAIMANT } from './port-claimant.js';
 import { hasSecrets, itemsOf, linesOf, proofsOf, readLines } from './port-list.js';
-import { dueField, orderLink, outlookOf, readDue, stateOf } from './port-orders.js';
+import { dueField, noteField, orderLink, outlookOf, readDue, stateOf } from './port-orders.js';
 import { carrierName, carriers, me } from './session.js';
 import { plural, t } from './text.js';
 
@@ -106,7 +107,8 @@ function plan(orders) {
 // function that readies it for orders and their gaining carrier.
 function termsForm(onDone) {
 	let orders, isWarned;
-	const send = submitting(async ({ when, due, activation, reference, ...rest }) => {
+	const send = submitting(async ({ when, due, activation, reference, note, ...more }) => {
+		const { name, account, zip, ...rest } = more;
 		const values = Object.entries(rest)
 			.map(([name, text]) => [name, text.trim()])
 			.filter(pair => pair[1]);
@@ -114,6 +116,8 @@ function termsForm(onDone) {
 			due: when === 'later' ? readDue(due) : undefined,
 			activation,
 			reference,
+			claimant: { name, account, zip },
+			note,
 			set: patchOf(Object.fromEntries(values)),
 		};
 		if (!values.length && orders.some(order => order.losesRoute) && !isWarned) {
@@ -170,12 +174,18 @@ function termsForm(onDone) {
 			maxlength: 64,
 			hint: t('Optional. Both carriers see it.'),
 		},
+		...Object.entries(CLAIMANT).map(([name, label]) => ({
+			label,
+			name,
+			maxlength: 200,
+			hint: name === 'name' && t('Optional. Your customer, for all of these orders.'),
+		})),
 	];
 	const form = html`<form class="port more" novalidate @submit=${send}
 		@reset=${() => ($('.due', form).hidden = true)}>
 		${when}<div class="due" hidden>${dueField(t('Due time'))}</div>
-		${fields.map(field)}${general()}
-		<p class="buttons"><button class="main" data-write="all"></button></p>
+		${fields.map(field)}${noteField()}${general()}
+		<p class="buttons"><button class="main" data-write="port"></button></p>
 	</form>`.firstElementChild;
 	return (checked, { port_route: route, port_lrn: lrn } = {}) => {
 		[orders, isWarned] = [checked, false];
@@ -280,7 +290,7 @@ export function orderForm(text) {
 		lead,
 		html`<form class="port" @submit=${send} @input=${outdate}>
 			${lines}${!me.ocn && carrierField(t('New carrier'))}${general()}
-			<p class="buttons"><button class="main" data-write="all">${t('Check numbers')}</button></p>
+			<p class="buttons"><button class="main" data-write="port">${t('Check numbers')}</button></p>
 			<p class="hint">${t('A check does not place an order.')}</p>
 		</form>`,
 	);

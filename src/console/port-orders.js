@@ -7,6 +7,7 @@ import { ask, copy, facts, field, html, minute, refresh, table } from './dom.js'
 import { PROOFS, REJECTIONS, actorOf, reasonOf } from './events.js';
 import { spell, tel } from './number-format.js';
 import { pagedTable } from './paged-table.js';
+import { claimantOf } from './port-claimant.js';
 import { actsFor, carriers, mayChange, me } from './session.js';
 import { language, plural, t } from './text.js';
 
@@ -90,6 +91,14 @@ export const dueField = label =>
 		}),
 	});
 
+export const noteField = () =>
+	field({
+		label: t('Note'),
+		name: 'note',
+		maxlength: 200,
+		hint: t('Optional. Both carriers and the authority see it.'),
+	});
+
 // The value of a dueField for the API. One that is half filled in is empty.
 export function readDue(text) {
 	const time = new Date(text);
@@ -152,7 +161,7 @@ const STEPS = {
 function take(name, orders) {
 	const step = STEPS[name];
 	async function act(values) {
-		const body = step.read?.(values) ?? {};
+		const body = { ...step.read?.(values), note: values.note.trim() };
 		const items = orders.map(({ id, numbers }) => ({ id, number: numbers[0] }));
 		let wrongField;
 		async function one([{ id }]) {
@@ -169,7 +178,8 @@ function take(name, orders) {
 		return failures(t('These did not succeed'), failed);
 	}
 	const count = orders.reduce((sum, order) => sum + sizeOf(order), 0);
-	const body = html`<p>${titleOf({ ...orders[0], count })}</p><p>${step.text}</p>${step.input?.()}`;
+	const body = html`<p>${titleOf({ ...orders[0], count })}</p><p>${step.text}</p>
+		${step.input?.()}${noteField()}`;
 	ask(step.title(orders.length), body, step.label, act, 'main', t('Back'));
 }
 
@@ -232,6 +242,7 @@ function timeline(order) {
 		const isFirst = index === 0 && step.type === 'port-confirmed';
 		return html`<li><strong>${isFirst ? t('Ordered and confirmed') : word}</strong>
 			${step.reason && `(${reasonOf(step)})`}
+			${step.note && html`<div><q><bdi>${step.note}</bdi></q></div>`}
 			<div class="hint">${minute(step.time)} · <bdi>${actorOf(step)}</bdi></div></li>`;
 	}
 	return html`<ol class="timeline">${order.steps?.map(item)}
@@ -250,7 +261,7 @@ export async function orderPage(id, orderAgain) {
 	if (!isOpen(order) && order.state !== 'completed' && order.to.ocn === me.ocn)
 		steps.push({ label: t('Order again'), act: () => orderAgain(order.numbers) });
 	const button = ({ label, act }) =>
-		html`<button data-write="all" @click=${() => act([order])}>${label}</button>`;
+		html`<button data-write="port" @click=${() => act([order])}>${label}</button>`;
 	const party = ({ ocn }) => [
 		who(ocn),
 		carriers.get(ocn)?.contact?.map(one => html`<span class="hint">${contactLink(one)}</span>`),
@@ -266,6 +277,7 @@ export async function orderPage(id, orderAgain) {
 	]);
 	return html`<div class="tools"><h1>${t('Port of {numbers}', { numbers: titleOf(order) })}</h1>
 			${stateOf(order)}<span class="right">${steps.map(button)}</span></div>
+		${await claimantOf(order, isOpen(order) && (!me.ocn || actsFor(order.from)))}
 		<div class="beside more">
 			<section><h2>${t('Timeline')}</h2>${timeline(order)}</section>
 			<section><h2>${t('Order')}</h2>${terms}

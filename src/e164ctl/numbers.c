@@ -528,6 +528,8 @@ run_port(const struct tool *tool)
 		    "expected --pin-file or --code, not both");
 	if (code == EXIT_DONE)
 		code = copy_pin(&job, "pin-file", job.body, "pin");
+	if (code == EXIT_DONE)
+		code = port_order_add_texts(tool, job.body);
 	if (code == EXIT_DONE && tool_flag(tool, "due"))
 		code = copy_due(&job);
 	return job_finish(&job, code);

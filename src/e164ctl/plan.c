@@ -24,11 +24,16 @@ static int
 change_pool(const struct tool *tool, json_t *body)
 {
 	const char *digits = tool_value(tool, "digits");
+	const char *consent = tool_value(tool, "consent");
+	const bool has_hours = consent != NULL && strcmp(consent, "none") != 0;
 	struct digits_range range;
+	uint64_t hours = 0;
 	json_t *pool = NULL;
 
 	if (!tool_expect(tool, 1, 1, "a prefix") ||
-	    !tool_prefix(tool, tool->args[0])) {
+	    !tool_prefix(tool, tool->args[0]) ||
+	    (has_hours &&
+		!tool_integer(tool, "consent", &hours, 1, CONSENT_HOURS_MAX))) {
 		json_decref(body);
 		return EXIT_USAGE;
 	}
@@ -40,6 +45,9 @@ change_pool(const struct tool *tool, json_t *body)
 	}
 	if (digits != NULL)
 		json_object_set_new(body, "digits", json_string(digits));
+	if (consent != NULL)
+		json_object_set_new(body, "consent_hours",
+		    has_hours ? json_integer((json_int_t)hours) : json_null());
 	const int code = rest_json(tool, &pool, "PATCH", NULL, body,
 	    "/v1/pools/%s", tool->args[0]);
 	if (code == EXIT_DONE && tool_flag(tool, "json"))
@@ -56,27 +64,18 @@ change_pool(const struct tool *tool, json_t *body)
 int
 run_pool_open(const struct tool *tool)
 {
-	const bool is_none = tool_flag(tool, "consent") &&
-	    strcmp(tool_value(tool, "consent"), "none") == 0;
 	uint64_t block = 0;
 	uint64_t aging = 0;
-	uint64_t consent = 0;
 
 	if (!tool_integer(tool, "block", &block, 1, TN_DIGITS_MAX + 1) ||
-	    !tool_integer(tool, "aging", &aging, 0, AGING_DAYS_MAX) ||
-	    (!is_none &&
-		!tool_integer(tool, "consent", &consent, 1, CONSENT_HOURS_MAX)))
+	    !tool_integer(tool, "aging", &aging, 0, AGING_DAYS_MAX))
 		return EXIT_USAGE;
 	return change_pool(tool,
-	    json_pack("{sb,so*,so*,so*,ss*}", "open", true, "block_digits",
+	    json_pack("{sb,so*,so*,ss*}", "open", true, "block_digits",
 		block > 0 ? json_integer((json_int_t)block) : NULL,
 		"aging_days",
 		tool_flag(tool, "aging") ? json_integer((json_int_t)aging) :
 					   NULL,
-		"consent_hours",
-		consent > 0 ? json_integer((json_int_t)consent) :
-		    is_none ? json_null() :
-			      NULL,
 		"location", tool_value(tool, "location")));
 }
 

@@ -7,7 +7,7 @@
 #include "e164ctl/answer.h"
 #include "e164ctl/table.h"
 #include "e164ctl/terminal.h"
-#include "model/action.h"
+#include "model/order_file.h"
 
 #include <string.h>
 
@@ -40,11 +40,16 @@ print_order(const json_t *order)
 		    json_is_object(value) ? rest_text(value, "ocn") :
 					    rest_text(order, members[i]));
 	}
+	const json_t *claimant = json_object_get(order, "claimant");
+	print_field("claimant", rest_text(claimant, "name"));
+	print_field("account", rest_text(claimant, "account"));
+	print_field("zip", rest_text(claimant, "zip"));
 	for (size_t at = 0; answer_next_run(order, &at, &run); label = "")
 		print_field(label, range_format(text, run));
 	if (steps != NULL) {
 		putchar('\n');
-		table_print("TIME=time,STEP=type,BY=by,REASON=reason", steps);
+		table_print("TIME=time,STEP=type,BY=by,REASON=reason,NOTE=note",
+		    steps);
 	}
 }
 
@@ -112,13 +117,42 @@ find_order(const struct tool *tool, char id[ACTION_TEXT])
 	return code;
 }
 
+static int
+copy_text(const struct tool *tool, const char *option, json_t *object,
+    const char *member)
+{
+	const char *text = tool_value(tool, option);
+
+	if (text != NULL &&
+	    json_object_set_new(object, member, json_string(text)) != 0)
+		return tool_usage(tool, "--%s: expected UTF-8", option);
+	return EXIT_DONE;
+}
+
+int
+port_order_add_texts(const struct tool *tool, json_t *body)
+{
+	json_t *claimant = json_object();
+	int code = copy_text(tool, "note", body, "note");
+
+	for (size_t i = 0; i < CLAIMANT_FIELDS && code == EXIT_DONE; i++)
+		code = copy_text(tool, claimant_fields[i].attribute, claimant,
+		    claimant_fields[i].member);
+	if (json_object_size(claimant) > 0)
+		json_object_set(body, "claimant", claimant);
+	json_decref(claimant);
+	return code;
+}
+
 int
 port_order_step(const struct tool *tool, const char *step, json_t *body)
 {
 	json_t *order = NULL;
 	char id[ACTION_TEXT];
 
-	int code = find_order(tool, id);
+	int code = copy_text(tool, "note", body, "note");
+	if (code == EXIT_DONE)
+		code = find_order(tool, id);
 	if (code == EXIT_DONE)
 		code = rest_json(tool, &order, "POST",
 		    json_pack("{sb}", "dry_run", tool_flag(tool, "dry-run")),

@@ -12,4 +12,8 @@ void port_order_print_state(FILE *out, const json_t *order);
  * @return the exit code: EXIT_REFUSED also if the port has failed. */
 int port_order_step(const struct tool *tool, const char *step, json_t *body);
 
+/* Copy --note and the claimant's options into the body of a request.
+ * @return the exit code. */
+int port_order_add_texts(const struct tool *tool, json_t *body);
+
 #endif

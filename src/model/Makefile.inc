@@ -50,6 +50,8 @@ src_libmodel_a_SOURCES = \
 	src/model/node.h \
 	src/model/numbering.c \
 	src/model/numbering.h \
+	src/model/order_file.c \
+	src/model/order_file.h \
 	src/model/pin.c \
 	src/model/pin.h \
 	src/model/range.c \

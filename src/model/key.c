@@ -276,6 +276,8 @@ key_may_name(enum key_may may)
 {
 	if (may == KEY_MAY_ALL)
 		return "all";
+	if (may == KEY_MAY_PORT)
+		return "port";
 	return may == KEY_MAY_CHANGE ? "change" : "read";
 }
 

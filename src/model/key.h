@@ -55,11 +55,12 @@ enum key_state {
 /* A key may have fewer permissions than its role. Higher values allow less. */
 enum key_may {
 	KEY_MAY_ALL = 0,
-	KEY_MAY_CHANGE = 1, /* no release, port, unlock, port code or key */
-	KEY_MAY_READ = 2,
+	KEY_MAY_PORT = 1,   /* no release, renaming, unlock or key */
+	KEY_MAY_CHANGE = 2, /* nor a port, port code or later PIN */
+	KEY_MAY_READ = 3,
 };
 
-/* The name of a permission level: "all", "change" or "read". */
+/* The name of a permission level: "all", "port", "change" or "read". */
 const char *key_may_name(enum key_may may);
 
 struct key_record {
@@ -84,8 +85,8 @@ const char *key_role_name(enum role role, enum key_may may);
 bool key_set_role(struct key_record *key, struct blob name);
 
 #define KEY_SETTINGS_TEXT                                                      \
-	"only a carrier's key has `may`: read, change or all; an expiry is a " \
-	"time in the future; a user has at most 63 bytes"
+	"only a carrier's key has `may`: read, change, port or all; an "       \
+	"expiry is a time in the future; a user has at most 63 bytes"
 
 /* Whether the rdata of a TXT record begins with "may=", "until=" or "user=". */
 bool key_is_setting(struct blob txt);

@@ -113,6 +113,8 @@ extern const struct blob order_book_owner;
 extern const struct blob order_subtree;
 extern const struct blob order_values_subtree;
 extern const struct blob order_index_subtree;
+extern const struct blob order_file_subtree;
+extern const struct blob order_erase_subtree;
 extern const struct blob order_due_subtree;
 extern const struct blob order_consent_subtree;
 extern const struct blob order_pending_subtree;

@@ -10,11 +10,12 @@
 #include "dns/rdata.h"
 #include "model/aging.h"
 #include "model/key.h"
-#include "model/port_order.h"
+#include "model/order_file.h"
 #include "model/scope.h"
 #include "nameserver/section.h"
 #include "rules/holder.h"
 
+#include <stdio.h>
 #include <string.h>
 
 enum {
@@ -115,11 +116,49 @@ find_once(struct whois *out, struct arena *arena,
 	return source->exists(source->arg, owner, &out->exists);
 }
 
+/* A TXT record of a prefix and a text, which fit one string. */
+static struct record
+text_record(struct arena *arena, const char *prefix, struct blob text)
+{
+	const size_t len = strlen(prefix) + text.len;
+	struct writer w = writer_make(arena_alloc(arena, 1 + len), 1 + len);
+
+	require(len <= UINT8_MAX);
+	write_u8(&w, (uint8_t)len);
+	write_bytes(&w, prefix, strlen(prefix));
+	write_bytes(&w, text.data, text.len);
+	return (struct record){ TYPE_TXT, 0, { w.start, 1 + len } };
+}
+
+/* Notes are numbered, because records have no order. @return how many. */
+static size_t
+file_records(struct record *out, struct arena *arena,
+    const struct order_file *file)
+{
+	char prefix[UINT8_MAX - ORDER_TEXT_MAX];
+	size_t n = 0;
+
+	for (size_t i = 0; i < CLAIMANT_FIELDS; i++) {
+		snprintf(prefix, sizeof prefix,
+		    "%s=", claimant_fields[i].attribute);
+		if (file->claimant[i].len > 0)
+			out[n++] = text_record(arena, prefix,
+			    file->claimant[i]);
+	}
+	for (size_t i = 0; i < file->n_notes; i++) {
+		const struct step_note *note = &file->notes[i];
+		snprintf(prefix, sizeof prefix, "note-%zu=%.*s: ", i + 1,
+		    (int)note->by.len, (const char *)note->by.data);
+		out[n++] = text_record(arena, prefix, note->text);
+	}
+	return n;
+}
+
 /* Describe an order as TXT records `attribute=value`, which nobody caches.
  * @param consent_ms when silence confirms it; 0: never. */
 static struct blob
 order_records(struct arena *arena, const struct port_order *order,
-    uint64_t consent_ms)
+    const struct order_file *file, uint64_t consent_ms)
 {
 	char id[ACTION_TEXT];
 	char times[3][TIME_TEXT];
@@ -141,21 +180,16 @@ order_records(struct arena *arena, const struct port_order *order,
 		{ "activation=", order->is_manual ? "manual" : "automatic" },
 		{ "reference=", order->reference },
 	};
-	struct record records[sizeof pairs / sizeof pairs[0]];
+	struct record records[sizeof pairs / sizeof pairs[0] + CLAIMANT_FIELDS +
+	    ORDER_NOTES_MAX];
 	struct blob rrsets;
-	size_t n = 0;
+	size_t n = file_records(records, arena, file);
 
 	for (size_t i = 0; i < sizeof pairs / sizeof pairs[0]; i++) {
 		if (pairs[i][1] == NULL || pairs[i][1][0] == '\0')
 			continue;
-		const size_t len = strlen(pairs[i][0]) + strlen(pairs[i][1]);
-		struct writer w = writer_make(arena_alloc(arena, 1 + len),
-		    1 + len);
-		write_u8(&w, (uint8_t)len);
-		write_bytes(&w, pairs[i][0], strlen(pairs[i][0]));
-		write_bytes(&w, pairs[i][1], strlen(pairs[i][1]));
-		records[n++] = (struct record){ TYPE_TXT, 0,
-			{ w.start, 1 + len } };
+		records[n++] = text_record(arena, pairs[i][0],
+		    blob_of_text(pairs[i][1]));
 	}
 	ensure(rrsets_build(arena, &rrsets, records, n) == OK);
 	return rrsets;
@@ -169,6 +203,7 @@ find_order(struct whois *out, struct arena *arena,
 	const struct order_source orders = { source->arg, source->get, arena };
 	const struct name_class class = name_classify(owner);
 	struct port_order order;
+	struct order_file file;
 	struct node node;
 
 	memset(out, 0, sizeof *out);
@@ -182,11 +217,14 @@ find_order(struct whois *out, struct arena *arena,
 		status = order_find(&order, &orders, class.tn);
 	if (status != OK)
 		return status == ERR_NOT_FOUND ? OK : status;
+	status = order_file_load(&file, &orders, &order.id);
+	if (status != OK && status != ERR_NOT_FOUND)
+		return status;
 	const struct order_book book = order_book_read(node.rrsets);
 	memcpy(out->holder, order.from, sizeof out->holder);
 	memcpy(out->gainer, order.to, sizeof out->gainer);
 	out->exists = true;
-	out->rrsets = order_records(arena, &order,
+	out->rrsets = order_records(arena, &order, &file,
 	    order.state != ORDER_PENDING || order.consent_ms == 0 ?
 		0 :
 		book.time_ms + order.consent_ms - book.uptime_ms);

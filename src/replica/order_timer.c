@@ -17,7 +17,8 @@ struct scan {
 	struct order_timer *timer;
 	struct store *store;
 	struct arena arena;
-	uint64_t now_ms; /* on the clock of the subtree */
+	struct blob targets; /* the subtree of what the timers belong to */
+	uint64_t now_ms;     /* on the clock of the subtree */
 };
 
 /* Note the order of a timer that has run out. ERR_CLOSED ends the walk. */
@@ -37,7 +38,7 @@ note_timer(void *arg, struct blob owner, const struct node *stored)
 		return ERR_CLOSED;
 	enum status status = store_get(scan->store, owner, &scan->arena, &node);
 	/* timers that a dishonest registrar left must not fill the backlog */
-	const struct owner order = order_owner(order_subtree, &id);
+	const struct owner order = order_owner(scan->targets, &id);
 	if (status == OK && node.rrsets.len > 0)
 		status = store_get(scan->store, owner_blob(&order),
 		    &scan->arena, &node);
@@ -75,7 +76,9 @@ enum status
 order_timer_scan(struct order_timer *timer, struct store *store,
     uint64_t now_ms, bool is_trusted)
 {
-	struct scan scan = { .timer = timer, .store = store };
+	struct scan scan = {
+		.timer = timer, .store = store, .targets = order_subtree
+	};
 	struct node node;
 
 	if (timer->next < timer->n_due || timer->n_in_flight > 0 ||
@@ -95,6 +98,9 @@ order_timer_scan(struct order_timer *timer, struct store *store,
 			status = scan_subtree(&scan, order_consent_subtree,
 			    order_book_uptime(&book, now_ms));
 	}
+	scan.targets = order_file_subtree;
+	if (is_trusted && status == OK)
+		status = scan_subtree(&scan, order_erase_subtree, now_ms);
 	arena_fini(&scan.arena);
 	return status;
 }
@@ -168,11 +174,11 @@ order_timer_next(struct order_timer *timer, struct store *store,
 	arena_init(&arena);
 	while (timer->next < timer->n_due &&
 	    timer->n_in_flight < IN_FLIGHT_MAX && n_numbers < NUMBERS_MAX) {
-		if (order_load(&order, &source, &timer->due[timer->next++]) !=
-		    OK)
-			continue;
-		n_numbers += order.size;
-		add_tick(timer, registrar, &order.id, out);
+		const struct action *id = &timer->due[timer->next++];
+		/* the tick of a closed order erases its file */
+		if (order_load(&order, &source, id) == OK)
+			n_numbers += order.size;
+		add_tick(timer, registrar, id, out);
 	}
 	arena_fini(&arena);
 }

@@ -45,6 +45,8 @@ src_librules_a_SOURCES = \
 	src/rules/order_command.c \
 	src/rules/order_command.h \
 	src/rules/order_conflicts.c \
+	src/rules/order_file_rule.c \
+	src/rules/order_file_rule.h \
 	src/rules/order_rule.c \
 	src/rules/order_rule.h \
 	src/rules/pin_rule.c \

@@ -205,6 +205,12 @@ orders_save(struct validation *validation, const struct port_order *order)
 	const bool was_open = status == OK;
 	if (!was_open && status != ERR_NOT_FOUND)
 		return status;
+	if (!is_open) {
+		const struct closed_order closed = { validation->closed_orders,
+			order->id };
+		validation->closed_orders = arena_copy(validation->arena,
+		    &closed, sizeof closed);
+	}
 	status = orders_book(&book, validation);
 	if (status == OK)
 		status = validation_charge(validation, 0,

@@ -16,6 +16,12 @@ struct order_note {
 	struct port_order order;
 };
 
+/* An order that the request has closed. */
+struct closed_order {
+	struct closed_order *next;
+	struct action id;
+};
+
 /* --- open_orders.c */
 
 /* The orders as the request has left them so far. */

@@ -41,6 +41,18 @@ read_reason(struct order_command *out, struct blob value)
 	       "data-mismatch, not-in-service, suspected-fraud or other";
 }
 
+static const char *
+read_text(struct blob *out, struct blob value)
+{
+	if (out->len > 0)
+		return "a step has one note, and an order one claimant";
+	if (!order_text_is_valid(value))
+		return "a note or a claimant's field is a line of at most 200 "
+		       "bytes of UTF-8";
+	*out = value;
+	return NULL;
+}
+
 /* @param verb out: the step that the attribute belongs to, if to only one. */
 static const char *
 read_attribute(struct order_command *out, enum order_verb *verb,
@@ -55,6 +67,8 @@ read_attribute(struct order_command *out, enum order_verb *verb,
 		    NULL :
 		    "expected the id of one order";
 	}
+	if (blob_is(pair.name, "note"))
+		return read_text(&out->note.text, pair.value);
 	*verb = blob_is(pair.name, "reject") ? VERB_REJECT :
 	    blob_is(pair.name, "postpone")   ? VERB_POSTPONE :
 					       VERB_ORDER;
@@ -68,8 +82,13 @@ read_attribute(struct order_command *out, enum order_verb *verb,
 		    NULL :
 		    "the activation is automatic or manual";
 	}
+	for (size_t i = 0; i < CLAIMANT_FIELDS; i++) {
+		if (blob_is(pair.name, claimant_fields[i].attribute))
+			return read_text(&out->claimant[i], pair.value);
+	}
 	if (!blob_is(pair.name, "reference"))
-		return "an order has due=, activation= and reference=";
+		return "an order has due=, activation=, reference=, note=, "
+		       "claimant=, claimant-account= and claimant-zip=";
 	if (pair.value.len > ORDER_REFERENCE_MAX ||
 	    !utf8_is_text(pair.value.data, pair.value.len))
 		return "a reference has at most 64 bytes of UTF-8";
@@ -135,6 +154,14 @@ order_command_read(struct order_command *out, struct validation *validation)
 		if (error != NULL)
 			return validation_refuse(validation, i,
 			    ERROR_CODE_INVALID_VALUE, "%s", error);
+	}
+	if (out->note.text.len > 0) {
+		out->note.action = action_of(&request->id);
+		out->note.time_ms = validation->env->now_ms;
+		out->note.by = blob_of_text(request->actor.role ==
+			    ROLE_CARRIER ?
+			request->actor.ocn :
+			"authority");
 	}
 	if (n > 0 && out->verb == VERB_NONE)
 		error = grammar;

@@ -185,6 +185,7 @@ events_permit(struct validation *validation)
 	const struct request *request = validation->request;
 	const bool is_undo = request->n_changes > 0 &&
 	    name_classify(request->changes[0].owner).kind == NAME_UNDO;
+	const bool may_port = validation->may == KEY_MAY_PORT;
 	const struct history_event *first = NULL; /* of this number */
 
 	for (size_t i = 0; i < events->n && validation->may != KEY_MAY_ALL;
@@ -198,7 +199,8 @@ events_permit(struct validation *validation)
 			continue;
 		switch (event->kind) {
 		case EVENT_PIN_SET:
-			if (history_event_was_available(first) && !is_undo)
+			if (may_port ||
+			    (history_event_was_available(first) && !is_undo))
 				break;
 			return validation_refuse(validation, 0,
 			    ERROR_CODE_NOT_AUTHORISED,
@@ -206,19 +208,24 @@ events_permit(struct validation *validation)
 			    "it allocates an available one, because a PIN "
 			    "ports the number");
 		case EVENT_PORTED:
+		case EVENT_PORT_CANCELLED:
+		case EVENT_CODE_GIVEN:
+			if (may_port)
+				break;
+			return validation_refuse(validation, 0,
+			    ERROR_CODE_NOT_AUTHORISED,
+			    "this key changes numbers; it may not port them or "
+			    "give out port codes");
 		case EVENT_TRANSFERRED:
 		case EVENT_RENAMED:
-		case EVENT_PORT_CANCELLED:
 		case EVENT_RELEASED:
-		case EVENT_CODE_GIVEN:
 		case EVENT_UNLOCKED:
 		case EVENT_KEY_MADE:
 		case EVENT_KEY_REVOKED:
 			return validation_refuse(validation, 0,
 			    ERROR_CODE_NOT_AUTHORISED,
 			    "this key changes numbers; it may not release, "
-			    "port or unlock them, give out port codes, or make "
-			    "and revoke keys");
+			    "rename or unlock them, or make and revoke keys");
 		default:
 			break;
 		}

@@ -78,6 +78,8 @@ struct validation {
 	bool is_stored_port; /* its request stands for an open order */
 	struct undo *undo;   /* NULL unless the request reverts names */
 	struct order_note *order_notes;
+	const struct order_command *command; /* its step at _port, or NULL */
+	struct closed_order *closed_orders;
 	struct pin_change *pins;
 	struct history_events events;  /* set by events_collect */
 	struct event_node *wrong_pins; /* their events, owned by events.c */

@@ -80,6 +80,29 @@ class Ports(ConsoleTest):
         self.assertIn("gw.first", self.answer("16095550144", "NAPTR"))
         self.assertIn("ocn=5678", self.answer("16095550145"))
 
+    def test_a_clerk_compares_the_claimant_and_answers(self):
+        numbers = [f"+120155503{i:02}" for i in range(12)]
+        for number, name in zip(numbers, ["Ada Lovelace"] * 11 + ["Somebody Else"]):
+            self.client("1510").ok("PATCH", f"/v1/numbers/{number}",
+                                   {"subscriber": {"assignee": name, "zip": "07030"}})
+        page = self.sign_in(self.add_key("clerk.5678", "--may", "port"),
+                            "ports?view=new&n=" + ",".join(one[1:] for one in numbers))
+        page.press("Check numbers")
+        page.fill(route=ROUTE, name="A. Lovelace", account="A-77", note=HOSTILE)
+        self.screen("ports-claimant-form", "Claimant")
+        page.press("Place 1 order", "+1 201 555 0300 and 11 more")
+        page.sees("Requested by", "A-77")
+        self.assertNotIn("on record", page.text())
+        self.sign_in(self.add_key("clerk.1510", "--may", "port"), page.run("location.hash")[2:])
+        self.screen("ports-claimant", "A. Lovelace", "Ada Lovelace", HOSTILE, "first 10 of 12")
+        page.press("Compare all")
+        page.sees("Somebody Else")
+        page.press("Reject")
+        page.fill(reason="data-mismatch", note="0311 is not hers")
+        self.screen("ports-note", "Note")
+        page.press("Reject")
+        page.sees("Rejected", "0311 is not hers")
+
     def test_due_time_is_local(self):
         self.new_browser(time_zone="Asia/Tokyo")
         page = self.sign_in("1510", "ports?view=new&n=16095550200")

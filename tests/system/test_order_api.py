@@ -66,6 +66,58 @@ class Orders(unittest.TestCase):
                 return paths
             cursor = "&cursor=" + page["next"]
 
+    def test_claimant_and_notes_are_for_the_carriers_and_the_authority(self):
+        numbers = self.numbers(2)
+        subscriber = self.subscriber(numbers[0])
+        claimant = {"name": "Secret Müller", "account": "Secret 7", "zip": "Secret".ljust(200, "0")}
+        path = self.order(numbers, claimant=claimant, note="Secret 1")
+        self.gainer.ok("POST", path + "/postpone", {"due": in_days(2)})
+        self.loser.ok("POST", path + "/approve?dry_run=true", {"note": "dry"})
+        self.assertEqual(subscriber.refusal("POST", path + "/cancel", {"note": "x"})[0], 403)
+        self.assertEqual(self.third.refusal("POST", path + "/cancel", {"note": "x"})[0], 404)
+        self.loser.ok("POST", path + "/reject", {"reason": "other", "note": "Secret 2"})
+        for client in self.loser, self.gainer, self.operator:
+            order = client.get(path)
+            self.assertEqual((order["claimant"], order["note"]), (claimant, "Secret 1"))
+            self.assertEqual([step.get("note") for step in order["steps"]], ["Secret 1", None, "Secret 2"])
+            self.assertNotIn("Secret", str(client.get(f"/v1/events?number={numbers[0][1:]}")))
+        self.assertNotIn("Secret", str([subscriber.get(path), subscriber.get("/v1/ports"),
+                                        self.third.get("/v1/ports")]))
+        for wrong in {"note": "ü" * 101}, {"note": "a\nb"}, {"claimant": {"zip": 7}}:
+            self.assertEqual(self.gainer.refusal("POST", "/v1/ports", {"numbers": numbers, **wrong}),
+                             (422, "invalid-value"))
+
+    def test_e164ctl_sends_and_shows_claimant_and_notes(self):
+        ctl, (number,) = self.registrar.ctl, self.numbers()
+        ctl("port", number, "--from", "L", "--ocn", "G", "--manual", "--claimant", "Ada",
+            "--claimant-account", "A-7", "--claimant-zip", "07030", "--note", "first")
+        ctl("port", "activate", number, "--note", "second")
+        self.assertRegex(ctl("port", "show", number).stdout, "(?s)Ada.*A-7.*07030.*first.*ported.*second")
+
+    def test_a_closed_pool_has_a_consent_period(self):
+        self.registrar.ctl("pool", "open", "1305")
+        self.loser.ok("POST", "/v1/numbers", {"numbers": ["+13055550100"]})
+        self.registrar.ctl("pool", "close", "1305", "--consent", 72)
+        self.assertIn("consent_at", self.loser.get(self.order(["+13055550100"])))
+
+    def test_a_clerk_ports_but_releases_nothing_and_makes_no_keys(self):
+        loser, gainer = (api.Client(self.registrar, self.registrar.ctl(
+            "key", "add", f"clerk.{ocn}", "--role", "carrier", "--ocn", ocn, "--may", "port").stdout)
+            for ocn in "LG")
+        loser.ok("POST", "/v1/numbers", {"numbers": ["+1201643*"]})
+        numbers = ["+12016430100"]
+        gainer.ok("POST", self.order(numbers, gainer) + "/cancel")
+        loser.ok("POST", self.order(numbers, gainer) + "/reject", {"reason": "other"})
+        done = loser.ok("POST", self.order(numbers, gainer) + "/approve", {"note": "ok"})
+        self.assertEqual([step.get("note") for step in done["steps"]], [None, "ok", None])
+        code = gainer.ok("POST", "/v1/port-codes", {"numbers": numbers, "for": "L"})["code"]
+        back = loser.get(self.order(numbers, loser, code=code, note="home", set={"pin": "random"}))
+        self.assertEqual((back["state"], back["note"]), ("completed", "home"))
+        for call in (("POST", "/v1/numbers/release?force=true", {"numbers": ["+1201643*"]}),
+                     ("POST", "/v1/numbers/release", {"numbers": numbers}),
+                     ("POST", "/v1/keys", {"name": "more.L"}), ("DELETE", "/v1/keys/api.L")):
+            self.assertEqual(loser.refusal(*call)[0], 403, call)
+
     def test_an_order_is_approved_and_activated(self):
         self.gainer.ok("PATCH", "/v1/carriers/G", {"port_route": "sip:{digits}@g.example"})
         body = {"numbers": self.numbers(2), "activation": "manual", "reference": "Müller 7"}

@@ -107,6 +107,18 @@ class Alone(Base):
         self.approve(number)
         self.assertEqual(self.query("authority", number)["proof"], "approval")
 
+    def test_claimant_and_notes_are_erased_30_days_after_the_order_closed(self):
+        number, day = 12015551234, 86400
+        self.send("G", [(name(number), "ocn=G"), ("_port", "claimant=Ada"), ("_port", "note=soon")])
+        shown = self.query("L", number)
+        self.assertEqual((shown["claimant"], shown["note-1"]), ("Ada", "G: soon"))
+        self.approve(number)
+        self.restart(31 * day)
+        registrar = self.cluster.members[0]
+        self.assertIn("Ada", registrar.ctl("port", "show", number).stdout)  # the clock may be wrong
+        registrar.ctl("clock", "accept")
+        bed.until("the erasure", lambda: "Ada" not in registrar.ctl("port", "show", number).stdout)
+
     @bed.slow
     def test_silence_confirms_after_an_hour_of_uptime(self):
         self.order([12015550001])

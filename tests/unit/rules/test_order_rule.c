@@ -4,7 +4,8 @@
  */
 #include "unit/unit.h"
 
-#include "model/port_order.h"
+#include "base/text.h"
+#include "model/order_file.h"
 #include "unit/rules/scene.h"
 
 /* Add a record as a carrier, or as the authority if ocn is NULL. */
@@ -87,7 +88,8 @@ order__malformed_or_more_than_a_port__refused(void **state)
 	static const char *const records[][2] = { { "_port", "approve" },
 		{ "_port", "due=1970-01-01T00:00:00Z" },
 		{ "_port", "due=friday" }, { "_port", "activation=soon" },
-		{ "_port", "reference=\377" }, { "_port", "" },
+		{ "_port", "reference=\377" }, { "_port", "note=\377" },
+		{ "_port", "claimant=a\nb" }, { "_port", "" },
 		{ "_port.3.2.1", "order" }, { "4.2.1", "cnam=OTHER" },
 		{ "3.2.1", "status=released" }, { "5678._ocn", "name=Two" } };
 	struct scene *scene = *state;
@@ -230,6 +232,55 @@ order__id_of_an_open_one__refused(void **state)
 	scene_expect(scene, REFUSED, ERROR_CODE_ORDER_OPEN);
 }
 
+/* A second losing carrier must not read the claimant of the first. */
+static void
+order__id_of_a_closed_one_with_a_file__refused(void **state)
+{
+	struct scene *scene = *state;
+
+	scene->import = UINT64_MAX;
+	order(scene, "3.2.1");
+	set(scene, "5678", "_port", "claimant=Ada");
+	set(scene, "5678", "_port.3.2.1", "cancel");
+	order(scene, "1.5.2.1");
+	scene_expect(scene, REFUSED, ERROR_CODE_ORDER_OPEN);
+}
+
+/* Run an order's timers some days later. @return the files and timers left. */
+static size_t
+files_after(struct scene *scene, const struct action *id, unsigned days)
+{
+	char text[3 + ACTION_TEXT] = "id=";
+	size_t n = 0;
+
+	action_format(text + 3, id);
+	scene->now_ms += days * DAY_MS;
+	scene->request.actor = (struct actor){ .role = ROLE_REGISTRAR };
+	scene_add_txt(scene, "_port", "tick");
+	scene_add_txt(scene, "_port", text);
+	scene_done(scene);
+	for (size_t i = 0; i < scene->fake.n; i++) {
+		const struct blob owner = scene->fake.names[i].owner;
+		n += owner_is_at_or_below(owner, order_file_subtree) ||
+		    owner_is_at_or_below(owner, order_erase_subtree);
+	}
+	return n;
+}
+
+static void
+file__30_days_after_the_order_closed__erased(void **state)
+{
+	struct scene *scene = *state;
+
+	order(scene, "3.2.1");
+	set(scene, "5678", "_port", "claimant=Ada");
+	const struct action id = action_of(&scene->request.id);
+	assert_int_equal(files_after(scene, &id, ORDER_EXPIRY_DAYS - 1), 1);
+	assert_int_equal(files_after(scene, &id, 1), 2);
+	assert_int_equal(files_after(scene, &id, ORDER_FILE_DAYS - 1), 2);
+	assert_int_equal(files_after(scene, &id, 1), 0);
+}
+
 /* An undo must not take an ordered number back to a former holder's aging, or
  * make it available. */
 static void
@@ -306,12 +357,14 @@ steps__damaged_records__valid_transactions(void **state)
 
 	order(scene, "3.2.1");
 	scene_set_pin(scene, "3.2.1", 8);
-	scene_done(scene);
+	set(scene, "5678", "_port", "note=n");
 	const struct action id = action_of(&scene->request.id);
 	const struct owner owner = order_owner(order_subtree, &id);
 	const struct owner values = order_owner(order_values_subtree, &id);
 	scene_as_authority(scene);
 	damage(scene, order_book_owner);
+	const struct owner file = order_owner(order_file_subtree, &id);
+	damage(scene, owner_blob(&file));
 	damage(scene, owner_blob(&owner));
 	damage(scene, owner_blob(&values));
 	assert_true(order_read(&stored, &scene->arena,
@@ -440,6 +493,8 @@ main(void)
 		TEST(order__subscribers_code_then_new_pin__cancelled),
 		TEST(order__of_others__not_revealed),
 		TEST(order__id_of_an_open_one__refused),
+		TEST(order__id_of_a_closed_one_with_a_file__refused),
+		TEST(file__30_days_after_the_order_closed__erased),
 		TEST(undo__by_losing_carrier__order_completes),
 		TEST(steps__damaged_records__valid_transactions),
 		TEST(order__block_or_extension__refused),

@@ -1,0 +1,97 @@
+/* Encodes and looks up the claimant and the notes of a port order. */
+#include "model/order_file.h"
+
+#include "base/check.h"
+#include "base/text.h"
+
+enum {
+	NOTE_LEN_MAX = ACTION_LEN + 8 + 2 * (1 + ORDER_TEXT_MAX),
+	ENCODED_MAX = 8 + (1 + CLAIMANT_FIELDS) * (1 + ORDER_TEXT_MAX) +
+	    ORDER_NOTES_MAX * NOTE_LEN_MAX,
+};
+
+const struct claimant_field claimant_fields[] = {
+	{ "name", "claimant" },
+	{ "account", "claimant-account" },
+	{ "zip", "claimant-zip" },
+};
+
+bool
+order_text_is_valid(struct blob text)
+{
+	return text.len <= ORDER_TEXT_MAX && utf8_is_text(text.data, text.len);
+}
+
+static void
+write_text(struct writer *w, struct blob text)
+{
+	write_u8(w, (uint8_t)text.len);
+	if (text.len > 0)
+		write_bytes(w, text.data, text.len);
+}
+
+static struct blob
+read_text(struct reader *r)
+{
+	const size_t len = read_u8(r);
+	const uint8_t *data = reader_advance(r, len);
+	const struct blob text = { data, r->bad ? 0 : len };
+
+	r->bad = r->bad || !order_text_is_valid(text);
+	return text;
+}
+
+struct blob
+order_file_encode(struct arena *arena, const struct order_file *file)
+{
+	uint8_t bytes[ENCODED_MAX];
+	struct writer w = writer_make(bytes, sizeof bytes);
+
+	write_u64(&w, file->erase_ms);
+	write_text(&w, file->from);
+	for (size_t i = 0; i < CLAIMANT_FIELDS; i++)
+		write_text(&w, file->claimant[i]);
+	for (size_t i = 0; i < file->n_notes; i++) {
+		const struct step_note *note = &file->notes[i];
+		write_bytes(&w, note->action.bytes, ACTION_LEN);
+		write_u64(&w, note->time_ms);
+		write_text(&w, note->by);
+		write_text(&w, note->text);
+	}
+	ensure(!w.bad);
+	return arena_copy_blob(arena, (struct blob){ bytes, writer_len(&w) });
+}
+
+enum status
+order_file_load(struct order_file *out, const struct order_source *source,
+    const struct action *id)
+{
+	const struct owner owner = order_owner(order_file_subtree, id);
+	struct order_file file = { .n_notes = 0 };
+	struct blob data;
+	struct node node;
+
+	*out = file;
+	enum status status = source->get(source->arg, owner_blob(&owner),
+	    source->arena, &node);
+	if (status != OK)
+		return status;
+	if (rrset_only(node.rrsets, TYPE_ORDER_RECORD, &data) != OK)
+		return ERR_NOT_FOUND;
+	struct reader r = reader_make(data.data, data.len);
+	file.erase_ms = read_u64(&r);
+	file.from = read_text(&r);
+	for (size_t i = 0; i < CLAIMANT_FIELDS; i++)
+		file.claimant[i] = read_text(&r);
+	while (!reader_done(&r) && file.n_notes < ORDER_NOTES_MAX) {
+		struct step_note *note = &file.notes[file.n_notes++];
+		read_bytes(&r, note->action.bytes, ACTION_LEN);
+		note->time_ms = read_u64(&r);
+		note->by = read_text(&r);
+		note->text = read_text(&r);
+	}
+	if (!reader_done(&r))
+		return ERR_NOT_FOUND;
+	*out = file;
+	return OK;
+}

@@ -1,0 +1,67 @@
+/*
+ * The file of a port order: who claims its numbers, and the notes on its steps.
+ * These are subscriber data, so they stay out of the order, which events carry
+ * forever. The file is erased ORDER_FILE_DAYS after the order has closed.
+ *
+ *	ID._file._registry        the file, charged to the gaining carrier
+ *	ID.TIME._erase._registry  its timer, once the order is closed
+ *
+ * Strings have a length byte. A file is encoded as:
+ *
+ *	 0  8  erase_ms
+ *	 8     strings: from, and the claimant's fields
+ *	       for each note: action (12), time (8); strings: by, text
+ *
+ * Any thread may call these functions.
+ */
+#ifndef MODEL_ORDER_FILE_H
+#define MODEL_ORDER_FILE_H
+
+#include "model/port_order.h"
+
+enum {
+	ORDER_TEXT_MAX = 200, /* bytes of a note, or of a claimant's field */
+	ORDER_NOTES_MAX = 16,
+	ORDER_FILE_DAYS = 30,
+	CLAIMANT_FIELDS = 3,
+};
+
+struct claimant_field {
+	const char *member;    /* of `claimant` in the API */
+	const char *attribute; /* at _port */
+};
+
+struct step_note {
+	/* These two identify the step in the history. */
+	struct action action;
+	uint64_t time_ms;
+	struct blob by; /* an OCN, or "authority" */
+	struct blob text;
+};
+
+struct order_file {
+	uint64_t erase_ms; /* since 1970; 0 while the order is open */
+	struct blob from;  /* the losing carrier */
+	struct blob claimant[CLAIMANT_FIELDS];
+	struct step_note notes[ORDER_NOTES_MAX]; /* the oldest first */
+	size_t n_notes;
+};
+
+extern const struct claimant_field claimant_fields[CLAIMANT_FIELDS];
+
+/* Whether a text may be a note, or a claimant's field. */
+bool order_text_is_valid(struct blob text);
+
+/* @return bytes in arena. */
+struct blob order_file_encode(struct arena *arena,
+    const struct order_file *file);
+
+/*
+ * Load the file with an order's id.
+ * @param out points into the source's arena; empty unless the result is OK.
+ * @return OK; ERR_NOT_FOUND, also if it is malformed; the error of the source.
+ */
+MUST_CHECK enum status order_file_load(struct order_file *out,
+    const struct order_source *source, const struct action *id);
+
+#endif
