@@ -113,7 +113,7 @@ class Orders(unittest.TestCase):
         code = gainer.ok("POST", "/v1/port-codes", {"numbers": numbers, "for": "L"})["code"]
         back = loser.get(self.order(numbers, loser, code=code, note="home", set={"pin": "random"}))
         self.assertEqual((back["state"], back["note"]), ("completed", "home"))
-        for call in (("POST", "/v1/numbers/release?force=true", {"numbers": ["+1201643*"]}),
+        for call in (("POST", "/v1/numbers/release", {"numbers": ["+1201643*"], "force": True}),
                      ("POST", "/v1/numbers/release", {"numbers": numbers}),
                      ("POST", "/v1/keys", {"name": "more.L"}), ("DELETE", "/v1/keys/api.L")):
             self.assertEqual(loser.refusal(*call)[0], 403, call)

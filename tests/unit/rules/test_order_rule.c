@@ -256,6 +256,7 @@ files_after(struct scene *scene, const struct action *id, unsigned days)
 	action_format(text + 3, id);
 	scene->now_ms += days * DAY_MS;
 	scene->request.actor = (struct actor){ .role = ROLE_REGISTRAR };
+	scene->request.channel = CHANNEL_CONTROL;
 	scene_add_txt(scene, "_port", "tick");
 	scene_add_txt(scene, "_port", text);
 	scene_done(scene);
