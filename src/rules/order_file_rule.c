@@ -6,6 +6,8 @@
 #include "rules/open_orders.h"
 #include "rules/order_command.h"
 
+#include <string.h>
+
 /* Replace the record of a type at a name. Empty rdata clears the name. */
 static enum status
 put(struct validation *validation, struct owner owner, uint16_t type,
@@ -86,10 +88,12 @@ file_command(struct validation *validation, const struct order_command *command)
 		return validation_refuse(validation, 0, ERROR_CODE_ORDER_OPEN,
 		    "this action has made an order already: send the next one "
 		    "with an idempotency key of its own");
-	if (has_text && file.n_notes == ORDER_NOTES_MAX)
-		return validation_refuse(validation, 0, ERROR_CODE_LIMIT,
-		    "an order has at most %d notes: leave this one out",
-		    ORDER_NOTES_MAX);
+	/* A full file must not fail a step. Keep the first and latest notes. */
+	if (has_text && file.n_notes == ORDER_NOTES_MAX) {
+		file.n_notes--;
+		memmove(&file.notes[1], &file.notes[2],
+		    (file.n_notes - 1) * sizeof file.notes[0]);
+	}
 	if (has_text)
 		file.notes[file.n_notes++] = command->note;
 	for (size_t i = 0; i < CLAIMANT_FIELDS; i++) {

@@ -102,6 +102,11 @@ class Ports(ConsoleTest):
         self.screen("ports-note", "Note")
         page.press("Reject")
         page.sees("Rejected", "0311 is not hers")
+        page.press("First Telephone 1510")
+        self.screen("rights-clerk", "Order and answer ports")
+        self.assertNotIn("revoke keys", page.text())
+        self.sign_in("1510", "carrier").press("Add a key")
+        self.screen("key-clerk", "Change and port")
 
     def test_due_time_is_local(self):
         self.new_browser(time_zone="Asia/Tokyo")

@@ -104,12 +104,14 @@ class Orders(unittest.TestCase):
         loser, gainer = (api.Client(self.registrar, self.registrar.ctl(
             "key", "add", f"clerk.{ocn}", "--role", "carrier", "--ocn", ocn, "--may", "port").stdout)
             for ocn in "LG")
+        self.registrar.ctl("pool", "open", "1201643", "--digits", "11-12")
         loser.ok("POST", "/v1/numbers", {"numbers": ["+1201643*"]})
         numbers = ["+12016430100"]
         gainer.ok("POST", self.order(numbers, gainer) + "/cancel")
         loser.ok("POST", self.order(numbers, gainer) + "/reject", {"reason": "other"})
         done = loser.ok("POST", self.order(numbers, gainer) + "/approve", {"note": "ok"})
         self.assertEqual([step.get("note") for step in done["steps"]], [None, "ok", None])
+        gainer.ok("PATCH", f"/v1/numbers/{numbers[0]}1", {"properties": {"cnam": "EXTENSION"}})
         code = gainer.ok("POST", "/v1/port-codes", {"numbers": numbers, "for": "L"})["code"]
         back = loser.get(self.order(numbers, loser, code=code, note="home", set={"pin": "random"}))
         self.assertEqual((back["state"], back["note"]), ("completed", "home"))
