@@ -414,6 +414,29 @@ paths:
       responses:
         "200": {description: The order, content: {application/json: {schema: {$ref: "#/components/schemas/Port"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/cancellation:
+    parameters: [{$ref: "#/components/parameters/country"}]
+    get:
+      operationId: readCancelLink
+      summary: Show what the link in a warning would cancel
+      description: The token is the only credential, also in a closed registry. It is sent in a header field because proxies log URLs. A wrong or expired one gets 404.
+      security: [{}]
+      parameters:
+        - {name: E164-Link, in: header, required: true, description: The token at the end of the link, schema: {type: string}}
+      responses:
+        "200": {description: The contact's part of the order, content: {application/json: {schema: {$ref: "#/components/schemas/Cancellation"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: confirmCancelLink
+      summary: Take a contact's numbers out of an order
+      description: The order goes on with its other numbers. A repeat succeeds and changes nothing. Once the port has begun, the answer is 409.
+      security: [{}]
+      requestBody:
+        required: true
+        content: {application/json: {schema: {type: object, required: [token], properties: {token: {type: string}}}}}
+      responses:
+        "200": {description: The order will not move these numbers, content: {application/json: {schema: {$ref: "#/components/schemas/Cancellation"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/reports/{report}:
     parameters: [{$ref: "#/components/parameters/country"}]
     get:
@@ -1167,6 +1190,18 @@ components:
         account: {type: string, maxLength: 200, description: The account number at the losing carrier}
         zip: {type: string, maxLength: 200, description: The postal code}
     Note: {type: string, maxLength: 200, description: "A line of at most 200 bytes on an order or one of its steps. Only the two carriers, the authority and readers see it, until 30 days after the order has closed. Absent in the answer to a dry run"}
+    Cancellation:
+      type: object
+      description: A former contact gets only the required members.
+      required: [state, numbers, formatted]
+      properties:
+        state: {type: string, enum: [pending, confirmed, cancelled, completed], description: "Of these numbers. `cancelled` stands for every end without a port"}
+        numbers: {type: array, items: {type: string}}
+        formatted: {$ref: "#/components/schemas/Formatted"}
+        to: {$ref: "#/components/schemas/CarrierName"}
+        consent_at: {type: string, format: date-time}
+        due: {type: string, format: date-time}
+        activation: {type: string, enum: [automatic, manual]}
     Port:
       type: object
       required: [state, numbers, from, to]
@@ -1189,7 +1224,7 @@ components:
         reason: {type: string, description: "Of a rejection; the error code of a failure; or superseded, pin-changed or locked for a cancellation"}
         steps:
           type: array
-          description: The oldest first; of a long series, the first and the last 100. Absent in lists and dry runs
+          description: The oldest first; of a long series, the first and the last 1,100. Absent in lists and dry runs
           items:
             type: object
             required: [time, type, by]
@@ -1233,6 +1268,7 @@ components:
         available: {type: integer}
         changes: {type: object, description: "By property, `[old, new]`; while the retention period lasts, and for who could read both. `null`: it had no value of its own. `naptr` has only the records that differ", additionalProperties: {type: array, minItems: 2, maxItems: 2}}
         contacts: {type: array, items: {type: string}, description: "For the operator: the subscriber's contacts just before and after, new ones last. Not in `allocated`, and in `changed` only if they changed"}
+        cancel_tokens: {type: object, additionalProperties: {type: string}, description: "For the operator, in a step that leaves an order open: by contact, the token for `/v1/cancellation`. It is the same in all events of the order"}
         previous_contacts: {type: array, items: {type: string}, description: "For the operator, in `ported` and `port-*`: those that were removed in the 30 days before"}
     Change:
       type: object
@@ -1244,7 +1280,7 @@ components:
         serial: {type: integer}
         action_id: {type: string}
         by: {type: string, examples: [key admin.1510., alice (uid 0) at r1]}
-        channel: {type: string, enum: [init, control, update]}
+        channel: {type: string, enum: [init, control, update, link]}
         result: {type: string, description: "`done`, or an error code"}
         names:
           type: array

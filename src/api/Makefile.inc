@@ -2,6 +2,8 @@ EXTRA_DIST += src/api/README.md
 
 noinst_LIBRARIES += src/libphone.a
 src_libphone_a_SOURCES = \
+	src/api/cancel_link.c \
+	src/api/cancel_link.h \
 	src/api/phone/phone.cc \
 	src/api/phone/phone.h \
 	src/api/phone/spelling.c \

@@ -5,6 +5,7 @@
 #include "api/history.h"
 #include "api/routes.h"
 
+#include "api/cancel_link.h"
 #include "model/attribute.h"
 #include "model/key.h"
 #include "model/port_order.h"
@@ -301,6 +302,9 @@ reply_page(struct http_call *call, struct listing *listing)
 		json_t *event = describe(&page.items[i], &listing->query);
 		json_array_append_new(items, event);
 		status = history_values_add(&values, event, &page.items[i]);
+		if (status == OK)
+			status = cancel_link_add_tokens(&values, event,
+			    &page.items[i]);
 	}
 	if (!listing->query.is_newest_first)
 		listing->query.cursor = page.next; /* if the call waits */

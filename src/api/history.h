@@ -7,6 +7,7 @@
 
 #include "api/history_page.h"
 #include "api/http/call.h"
+#include "model/port_order.h"
 
 /* --- history_paging.c: what /v1/events and /v1/changes have in common */
 
@@ -51,6 +52,13 @@ struct history_values {
  * @return OK; ERR_IO, ERR_CORRUPT, ERR_BUSY: the store cannot be read. */
 MUST_CHECK enum status history_values_add(struct history_values *values,
     json_t *event, const struct event_item *item);
+
+/* Find whom the first warning about an order was for, at one of its numbers.
+ * @param out an object that gets a member for each contact: true, or false for
+ * a former one. @return as history_values_add. */
+MUST_CHECK enum status history_contacts_at_order(json_t *out,
+    struct history_values *values, const struct port_order *order,
+    struct tn number);
 
 /* --- past_holders.c */
 

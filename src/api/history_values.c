@@ -238,7 +238,8 @@ add_contacts(struct history_values *values, json_t *event,
 	json_t *added = json_object();
 	struct name_change change;
 
-	if (find_change(&change, values, item, item_subject(item), "w")) {
+	if (item->event.kind != EVENT_PORT_PENDING && /* changes no contact */
+	    find_change(&change, values, item, item_subject(item), "w")) {
 		note_contacts(contacts, change.removed, true);
 		note_contacts(added, change.added, true);
 	}
@@ -259,6 +260,42 @@ add_contacts(struct history_values *values, json_t *event,
 	json_object_update_new(event,
 	    json_pack("{so*,so*}", "contacts", list_members(contacts),
 		"previous_contacts", list_members(previous)));
+	return status;
+}
+
+static void
+set_each(json_t *object, const json_t *names, json_t *value)
+{
+	for (size_t i = 0; i < json_array_size(names); i++)
+		json_object_set(object,
+		    json_string_value(json_array_get(names, i)), value);
+}
+
+enum status
+history_contacts_at_order(json_t *out, struct history_values *values,
+    const struct port_order *order, struct tn number)
+{
+	struct slots slots = { .n = 0 };
+	json_t *event = json_object();
+
+	enum status status = service_slots_of_number(values->call->service,
+	    &slots, &(struct slots_query){ .ocn = "", .action = &order->id });
+	if (status == OK && slots.n > 0) {
+		/* as if it were the last event of the order's first slot */
+		const struct event_item item = {
+			.entry = { .slot = slots.at[0],
+			    .at = UINT16_MAX,
+			    .time_ms = order->created_ms },
+			.event = { .kind = EVENT_PORT_PENDING,
+			    .number = number },
+		};
+		status = add_contacts(values, event, &item);
+	}
+	set_each(out, json_object_get(event, "contacts"), json_true());
+	set_each(out, json_object_get(event, "previous_contacts"),
+	    json_false());
+	json_decref(event);
+	free(slots.at);
 	return status;
 }
 

@@ -34,6 +34,8 @@ struct port_step {
 struct port_view {
 	struct port_order order; /* with its numbers */
 	struct port_step *last;  /* NULL: no step is known */
+	struct subject *removed; /* numbers that left while the order went on */
+	size_t n_removed;
 };
 
 /* Find out what the caller may see. @return false: the call is refused. */

@@ -59,7 +59,7 @@ export function summarize(warnings, describe, totals = {}) {
 export const warningsOf = ({ warnings = [] }) => summarize(warnings, one => sentence(one.message));
 
 const BAD_NUMBER = t('This is not a valid number. Write it with its area code.');
-const CLOSED = t(
+export const ORDER_CLOSED = t(
 	'This order is no longer open. If your number has moved against your will, tell your carrier at once.',
 );
 // What a subscriber can meet, by error code
@@ -68,9 +68,9 @@ const REFUSALS = {
 	length: BAD_NUMBER,
 	limit: t('This is too long. Shorten it.'),
 	locked: t('This is not possible while the number is locked.'),
-	'no-order': CLOSED,
+	'no-order': ORDER_CLOSED,
 	'not-a-number': BAD_NUMBER,
-	'order-state': CLOSED,
+	'order-state': ORDER_CLOSED,
 	'pin-invalid': t(
 		'Choose a PIN that is harder to guess, without spaces, accents or parts of your number.',
 	),
@@ -187,7 +187,7 @@ const jsonOf = response =>
 
 const read = (path, query, headers) => call('GET', path, query, null, headers, READ_PAUSES_MS);
 
-export const get = (path, query) => read(path, query).then(jsonOf);
+export const get = (path, query, headers) => read(path, query, headers).then(jsonOf);
 
 // `skipped` counts the records that have no column.
 export async function getCsv(path, query) {
@@ -221,7 +221,7 @@ export async function getAll(path, query) {
 
 // ---- changing
 
-// Sign-ins and dry runs have no Idempotency-Key.
+// Sign-ins, cancel links and dry runs have no Idempotency-Key.
 export const post = (path, body, query) =>
 	call('POST', path, query, JSON.stringify(body), null, []).then(jsonOf);
 export const signOut = () => call('DELETE', 'login', null, null, null, READ_PAUSES_MS);

@@ -5,6 +5,7 @@ import { who } from './components.js';
 import { $, ask, html, pressing, say } from './dom.js';
 import { spell } from './number-format.js';
 import { allocate } from './page-allocate.js';
+import { cancelLink } from './page-cancel.js';
 import { carrier, carriers } from './page-carriers.js';
 import { cluster } from './page-cluster.js';
 import { changes, holders } from './page-history.js';
@@ -28,6 +29,7 @@ const PAGES = new Map(
 	Object.entries({
 		'': [t('Who serves this number?'), lookup],
 		'my-number': [t('My number'), subscriber],
+		cancel: [t('Cancel the port'), cancelLink],
 		'sign-in': [t('Sign in'), signIn],
 		overview: [t('Overview'), overview, 'staff', t('Overview')],
 		numbers: [t('Numbers'), numberList, 'staff', t('Numbers')],
@@ -59,6 +61,9 @@ async function show({ isNew = true, news } = {}) {
 	const own = ++turn;
 	let [, name = '', digits, query] =
 		/^#\/([a-z-]*)(?:\/(\d{1,15}\*?))?(?:\?(.*))?$/.exec(location.hash) ?? [];
+	// A mail program may cut a link short, or add punctuation.
+	const token = /^#\/cancel\b\/?([\w-]*)/.exec(location.hash)?.[1];
+	if (token !== undefined) [name, digits] = ['cancel'];
 	if (!PAGES.has(digits ? `${name}/` : name)) [name, digits] = [''];
 	let [title, page, readers] = PAGES.get(digits ? `${name}/` : name);
 	const slow = setTimeout(() => own === turn && isNew && fill('page', loading(title)), 120);
@@ -77,7 +82,7 @@ async function show({ isNew = true, news } = {}) {
 		header(name);
 		watch();
 		document.title = `${number ? spell(number) : title} – ${authority.name ?? registry.zone}`;
-		body = await page(new URLSearchParams(query), number);
+		body = await page(new URLSearchParams(query), number ?? token);
 	} catch (error) {
 		if (!(error instanceof Problem)) reportError(error);
 		[look, body] = ['page', failed(title, error)];

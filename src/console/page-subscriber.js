@@ -117,7 +117,7 @@ const task = (title, text, button, act) => html`<section class="task">
 	${button && html`<button data-write data-off=${!act} @click=${act || null}>${button}</button>`}
 </section>`;
 
-function outlookOf({ state, due, activation, consent_at: consent }) {
+export function outlookOf({ state, due, activation, consent_at: consent }) {
 	const start = state === 'pending' ? consent && [consent, due ?? consent].sort()[1] : due;
 	const values = { time: start && minute(start) };
 	if (state === 'pending')

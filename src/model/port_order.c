@@ -67,12 +67,13 @@ order_encode(struct arena *arena, const struct port_order *order)
 	write_u8(&w,
 	    (uint8_t)(order->is_manual | order->is_forced << 1 |
 		order->ends_with_pin << 2 | order->has_new_pin << 3 |
-		order->is_obstructed << 4));
+		order->is_obstructed << 4 | order->is_partial << 5));
 	write_varint(&w, order->created_ms);
 	write_varint(&w, order->due_ms);
 	write_varint(&w, order->confirmed_ms);
 	write_varint(&w, order->consent_ms);
 	write_varint(&w, order->size);
+	write_varint(&w, order->secrets_version);
 	write_text(&w, order->from);
 	write_text(&w, order->to);
 	write_text(&w, order->reference);
@@ -96,11 +97,13 @@ order_decode(struct port_order *out, struct blob data)
 	out->ends_with_pin = flags & 4;
 	out->has_new_pin = flags & 8;
 	out->is_obstructed = flags & 16;
+	out->is_partial = flags & 32;
 	out->created_ms = read_varint(&r);
 	out->due_ms = read_varint(&r);
 	out->confirmed_ms = read_varint(&r);
 	out->consent_ms = read_varint(&r);
 	out->size = read_varint(&r);
+	out->secrets_version = (uint32_t)read_varint(&r);
 	return read_text(&r, out->from, OCN_MAX) &&
 	    read_text(&r, out->to, OCN_MAX) &&
 	    read_text(&r, out->reference, ORDER_REFERENCE_MAX) &&
@@ -153,6 +156,13 @@ order_read(struct port_order *out, struct arena *arena, struct blob rrsets)
 			return false;
 	}
 	return out->n_numbers > 0 && out->n_numbers <= ORDER_NUMBERS_MAX;
+}
+
+bool
+order_has_links(const struct port_order *order)
+{
+	return order->state < ORDER_OPEN_STATES &&
+	    order->proof != ORDER_BY_AUTHORITY;
 }
 
 uint64_t

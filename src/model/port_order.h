@@ -18,7 +18,7 @@
  *	12  1  state
  *	13  1  proof
  *	14  1  flags, from the lowest bit in the order of the struct
- *	15     varints: created, due, confirmed, consent, size
+ *	15     varints: created, due, confirmed, consent, size, secrets_version
  *	       strings with a length byte: from, to, reference, reason
  *
  * Any thread may call these functions.
@@ -81,12 +81,14 @@ struct port_order {
 	bool ends_with_pin; /* its proof is a PIN, or a subscriber's code */
 	bool has_new_pin;   /* the losing carrier has set one since */
 	bool is_obstructed; /* its end counts as that carrier's rejection */
+	bool is_partial; /* in an event: the order goes on with other numbers */
 	/* ms since 1970; 0: none */
 	uint64_t created_ms;
 	uint64_t due_ms;
 	uint64_t confirmed_ms;
 	uint64_t consent_ms; /* uptime at which silence confirms it; 0: never */
 	uint64_t size;       /* its numbers; 0 if never open */
+	uint32_t secrets_version; /* for its links (crypto/link_token.h) */
 	char from[OCN_TEXT];
 	char to[OCN_TEXT];
 	char reference[ORDER_REFERENCE_MAX + 1];
@@ -142,6 +144,9 @@ uint64_t order_book_uptime(const struct order_book *book, uint64_t now_ms);
 
 /* Whether any order is open. */
 bool order_book_has_open(const struct order_book *book);
+
+/* Whether the links in its warnings can cancel an order now. */
+bool order_has_links(const struct port_order *order);
 
 /* When an open order is due to complete, or else to expire; ms since 1970. */
 uint64_t order_deadline_ms(const struct port_order *order);

@@ -10,6 +10,8 @@ src_librules_a_SOURCES = \
 	src/rules/authority_rule.h \
 	src/rules/available_numbers.c \
 	src/rules/available_numbers.h \
+	src/rules/cancel_link_rule.c \
+	src/rules/cancel_link_rule.h \
 	src/rules/carrier_rule.c \
 	src/rules/carrier_rule.h \
 	src/rules/change.c \

@@ -260,7 +260,80 @@ orders_enter(struct validation *validation, struct port_order *order,
 	return orders_save(validation, order);
 }
 
+enum status
+orders_take_out(struct validation *validation, struct port_order *order,
+    struct subject *numbers, size_t n, const char *reason)
+{
+	struct port_order part = *order;
+	size_t n_kept = 0;
+
+	require(n > 0 && strlen(reason) <= ORDER_REASON_MAX);
+	if (n == order->n_numbers)
+		return orders_enter(validation, order, ORDER_CANCELLED, reason);
+	struct subject *kept = arena_alloc(validation->arena,
+	    order->n_numbers * sizeof *kept);
+	for (size_t i = 0; i < order->n_numbers; i++) {
+		size_t k = 0;
+		while (k < n &&
+		    tn_compare(numbers[k].tn, order->numbers[i].tn) != 0)
+			k++;
+		if (k == n)
+			kept[n_kept++] = order->numbers[i];
+	}
+	order->numbers = kept;
+	order->size = order->n_numbers = n_kept;
+	part.numbers = numbers;
+	part.size = part.n_numbers = n;
+	part.state = ORDER_CANCELLED;
+	part.is_partial = true;
+	memcpy(part.reason, reason, strlen(reason) + 1);
+	orders_note(validation, &part, EVENT_PORT_CANCELLED);
+	const enum status status = index_numbers(validation, &part, false);
+	return status == OK ? orders_save(validation, order) : status;
+}
+
 /* --- the changes of its port */
+
+struct blob
+orders_number_of(struct blob owner)
+{
+	switch (name_classify(owner).kind) {
+	case NAME_WHOIS_NUMBER:
+		return (struct blob){ owner.data + whois_subtree.len,
+			owner.len - whois_subtree.len };
+	case NAME_PIN:
+	case NAME_PORT:
+		return owner_parent(owner);
+	default:
+		return owner;
+	}
+}
+
+/* Keep only the changes at numbers that are still in the order. */
+static void
+keep_ordered(struct request *port, struct arena *arena,
+    const struct port_order *order)
+{
+	struct request_rr *kept = arena_alloc(arena,
+	    port->n_changes * sizeof *kept);
+	size_t n = 0;
+	size_t at = 0; /* the changes mostly follow the order of the numbers */
+
+	for (size_t i = 0; i < port->n_changes; i++) {
+		const struct name_class class =
+		    name_classify(orders_number_of(port->changes[i].owner));
+		bool is_kept = class.kind != NAME_NUMBER;
+		for (size_t k = 0; k < order->n_numbers && !is_kept; k++) {
+			is_kept = tn_compare(order->numbers[at].tn, class.tn) ==
+			    0;
+			at = (at + !is_kept) % order->n_numbers;
+		}
+		if (is_kept)
+			kept[n++] = port->changes[i];
+	}
+	port->changes = kept;
+	port->n_changes = n;
+}
 
 enum status
 orders_save_port(struct validation *validation, const struct port_order *order,
@@ -312,8 +385,10 @@ orders_load_port(struct request *out, struct validation *validation,
 	while (rrset_next_rdata(&chunks.rdatas, &chunk) && chunk.len > 0)
 		write_bytes(&w, chunk.data + 1, chunk.len - 1);
 	if (request_decode(validation->arena, out,
-		(struct blob){ w.start, writer_len(&w) }, &reason) == OK)
+		(struct blob){ w.start, writer_len(&w) }, &reason) == OK) {
+		keep_ordered(out, validation->arena, order);
 		return OK;
+	}
 	return validation_refuse(validation, 0, ERROR_CODE_FORMAT,
 	    "the values of the order cannot be read");
 }

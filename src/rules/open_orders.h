@@ -58,7 +58,18 @@ void orders_note(struct validation *validation, const struct port_order *order,
 MUST_CHECK enum status orders_enter(struct validation *validation,
     struct port_order *order, enum order_state state, const char *reason);
 
-/* Store the changes of an order's port, or load them into a request. */
+/* Cancel an open order for some of its numbers. It goes on with the others.
+ * @param numbers in the arena; distinct, and at least one. */
+MUST_CHECK enum status orders_take_out(struct validation *validation,
+    struct port_order *order, struct subject *numbers, size_t n,
+    const char *reason);
+
+/* The owner of the number that a change of a port belongs to; empty for the
+ * apex. */
+struct blob orders_number_of(struct blob owner);
+
+/* Store the changes of an order's port, or load them into a request, without
+ * those of numbers that have left the order. */
 MUST_CHECK enum status orders_save_port(struct validation *validation,
     const struct port_order *order, const struct request *port);
 MUST_CHECK enum status orders_load_port(struct request *out,

@@ -13,7 +13,9 @@ subscriber_rule_is_subscriber(const struct validation *validation)
 	const struct request *request = validation->request;
 
 	return request->actor.role == ROLE_NONE &&
-	    request->channel == CHANNEL_UPDATE && request->n_pin_results > 0;
+	    (request->channel == CHANNEL_LINK ||
+		(request->channel == CHANNEL_UPDATE &&
+		    request->n_pin_results > 0));
 }
 
 /* Whether the change adds or deletes a value of this attribute. */

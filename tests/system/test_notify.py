@@ -154,7 +154,7 @@ class Notify(Events):
             "has ordered", r"\|", "has moved", "$")))
         self.assertRegex(
             " ".join(self.got["jo@example.net"][1].get_content().split()),
-            "may move on .* 22:00 UTC.* sign in at https://example.org/ .* cancel")
+            "may move on .* 22:00 UTC.* open https://example.org/#/cancel/.{44} and cancel")
         self.assertRegex(self.got["noc@example.org"][0].get_content(),
                          r"was rejected.\s+.*reason: other, due: .*, port: ")
 

@@ -81,6 +81,7 @@ struct http_change {
 	struct submission submission;
 	struct update_reading reading;
 	struct http_records sections[2]; /* by enum request_section */
+	bool is_by_link; /* a cancel link authorizes it, not the caller */
 	/* The result, once the request is decided or refused: */
 	struct update_answer answer;
 	/* Private: */

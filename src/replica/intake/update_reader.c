@@ -98,7 +98,7 @@ update_reading_admit(struct update_reading *reading)
 	/* PINs leave the request here: only the PIN worker sees them */
 	enum status status = update_extract_pins(arena, request,
 	    &reading->pins.pins, refusal);
-	if (status == OK && is_subscriber)
+	if (status == OK && is_subscriber && request->channel != CHANNEL_LINK)
 		status = check_subscriber(reading);
 	if (status != OK || reading->pins.pins == NULL)
 		return status;

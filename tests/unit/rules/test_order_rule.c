@@ -53,6 +53,7 @@ decode__encoded__same_but_not_if_cut(void **state)
 		.confirmed_ms = 5,
 		.consent_ms = 6,
 		.size = 7,
+		.secrets_version = 8,
 		.from = "1510",
 		.to = "5678",
 		.reference = "r",
@@ -61,7 +62,7 @@ decode__encoded__same_but_not_if_cut(void **state)
 	struct port_order out;
 
 	assert_memory_equal(data.data + ACTION_LEN,
-	    "\3\2\25\3\4\5\6\7\0041510\0045678\1r\6locked", 27);
+	    "\3\2\25\3\4\5\6\7\10\0041510\0045678\1r\6locked", 28);
 	assert_true(order_decode(&out, data));
 	assert_true(blob_equal(order_encode(&scene->arena, &out), data));
 	while (data.len-- > 0)
@@ -478,6 +479,56 @@ order__both_carriers_merge__successors_complete_it(void **state)
 	assert_true(scene_has_txt(scene, "1.5.2.1", "ocn=5678"));
 }
 
+/* Begin the request of a cancel link. @param slot that of the order. */
+static void
+by_link(struct scene *scene, const char *name, size_t slot)
+{
+	char text[64];
+
+	scene->request.channel = CHANNEL_LINK;
+	scene->request.actor = (struct actor){ .role = ROLE_NONE };
+	snprintf(text, sizeof text, "id=%s", scene_action(scene, slot));
+	scene_add_txt(scene, name, text);
+}
+
+static void
+link__any_request__only_takes_numbers_out(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_as(scene, "5678");
+	scene_add_txt(scene, "_port.3.2.1", "order");
+	scene_add_txt(scene, "3.2.1", "ocn=5678");
+	scene_add_txt(scene, "1.5.2.1", "ocn=5678");
+	scene_done(scene);
+	const size_t slot = scene->n_slots;
+	by_link(scene, "_port.2.5.2.1", slot);
+	scene_expect(scene, REFUSED, ERROR_CODE_ORDER_STATE);
+	by_link(scene, "_port.3.2.1", slot);
+	scene_add_txt(scene, "3.2.1", "lock=port");
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
+	by_link(scene, "_port.3.2.1", slot);
+	scene->request.channel = CHANNEL_UPDATE;
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
+	by_link(scene, "_port.3.2.1", slot);
+	scene_done(scene);
+	scene->request.channel = CHANNEL_UPDATE;
+	set(scene, "1510", "_port.1.5.2.1", "approve");
+	assert_true(scene_has_txt(scene, "1.5.2.1", "ocn=5678"));
+	assert_true(scene_has_txt(scene, "3.2.1", "ocn=1510"));
+}
+
+static void
+link__order_of_the_authority__refused(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_add_txt(scene, "_port", "activation=manual");
+	set(scene, NULL, "3.2.1", "ocn=5678");
+	by_link(scene, "_port.3.2.1", scene->n_slots);
+	scene_expect(scene, REFUSED, ERROR_CODE_ORDER_STATE);
+}
+
 int
 main(void)
 {
@@ -492,6 +543,8 @@ main(void)
 		TEST(order__1000_numbers__ported_but_no_more),
 		TEST(port__no_route__defaults_or_warning),
 		TEST(order__subscribers_code_then_new_pin__cancelled),
+		TEST(link__any_request__only_takes_numbers_out),
+		TEST(link__order_of_the_authority__refused),
 		TEST(order__of_others__not_revealed),
 		TEST(order__id_of_an_open_one__refused),
 		TEST(order__id_of_a_closed_one_with_a_file__refused),

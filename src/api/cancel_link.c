@@ -1,0 +1,195 @@
+/* Issues the tokens of cancel links, and answers /v1/cancellation. */
+#include "api/cancel_link.h"
+
+#include "api/port_view.h"
+#include "api/routes.h"
+#include "crypto/link_token.h"
+#include "dns/rdata.h"
+
+/* What a verified token stands for. It lives in the arena of its call. */
+struct cancel_link {
+	struct link_token token;
+	const struct cluster_secrets *secrets;
+	struct port_view view;
+	struct subject *numbers; /* the contact's */
+	size_t n_numbers;
+	bool has_ended;  /* the order will not move them */
+	bool is_present; /* not only a former contact */
+};
+
+/* @return NULL if this registrar lacks that version. */
+static const struct cluster_secrets *
+secrets_of(const struct http_call *call, const struct port_order *order)
+{
+	return secrets_find(engine_secrets(call->service->engine),
+	    order->secrets_version);
+}
+
+enum status
+cancel_link_add_tokens(struct history_values *values, json_t *event,
+    const struct event_item *item)
+{
+	const struct cluster_secrets *secrets;
+	char text[LINK_TOKEN_TEXT];
+	struct port_order order;
+
+	if (values->call->caller != CALLER_OPERATOR ||
+	    !order_decode(&order, item->event.order) ||
+	    !order_has_links(&order) ||
+	    (secrets = secrets_of(values->call, &order)) == NULL)
+		return OK;
+	json_t *tokens = json_object();
+	const enum status status = history_contacts_at_order(tokens, values,
+	    &order, item->event.number);
+	for (void *at = json_object_iter(tokens); at != NULL;
+	     at = json_object_iter_next(tokens, at))
+		json_object_iter_set_new(tokens, at,
+		    json_string(link_token_issue(text, &order.id,
+			blob_of_text(json_object_iter_key(at)), secrets)));
+	if (json_object_size(tokens) > 0)
+		json_object_set(event, "cancel_tokens", tokens);
+	json_decref(tokens);
+	return status;
+}
+
+/* Set link->numbers to those among some numbers that had the link's contact. */
+static enum status
+select_numbers(struct cancel_link *link, struct http_call *call,
+    const struct subject *numbers, size_t n)
+{
+	struct history_values values = { .call = call };
+	enum status status = OK;
+
+	link->numbers = arena_alloc(&call->arena, n * sizeof *numbers);
+	arena_init(&values.arena);
+	for (size_t i = 0; i < n && status == OK; i++) {
+		json_t *contacts = json_object();
+		status = history_contacts_at_order(contacts, &values,
+		    &link->view.order, numbers[i].tn);
+		void *at = json_object_iter(contacts);
+		while (at != NULL &&
+		    !link_token_is_for(&link->token,
+			blob_of_text(json_object_iter_key(at)), link->secrets))
+			at = json_object_iter_next(contacts, at);
+		if (at != NULL) {
+			link->numbers[link->n_numbers++] = numbers[i];
+			if (json_is_true(json_object_iter_value(at)))
+				link->is_present = true;
+		}
+		json_decref(contacts);
+	}
+	arena_fini(&values.arena);
+	return status;
+}
+
+/* @return OK; ERR_NOT_FOUND: the token is wrong; an error of the store. */
+static enum status
+resolve(struct cancel_link *link, struct http_call *call, const char *text)
+{
+	struct port_reader reader = { .call = call, .sees_all = true };
+	const struct port_order *order = &link->view.order;
+
+	*link = (struct cancel_link){ .numbers = NULL };
+	if (text == NULL || !link_token_parse(&link->token, text))
+		return ERR_NOT_FOUND;
+	enum status status = port_view_read(&link->view, &reader,
+	    &link->token.order, UINT64_MAX);
+	if (status != OK)
+		return status;
+	link->secrets = secrets_of(call, order);
+	if (link->secrets == NULL ||
+	    !link_token_is_genuine(&link->token, link->secrets))
+		return ERR_NOT_FOUND;
+	status = select_numbers(link, call, order->numbers, order->n_numbers);
+	link->has_ended = link->n_numbers == 0 ||
+	    (order->state >= ORDER_OPEN_STATES &&
+		order->state != ORDER_COMPLETED);
+	if (status == OK && link->n_numbers == 0)
+		status = select_numbers(link, call, link->view.removed,
+		    link->view.n_removed);
+	return status == OK && link->n_numbers == 0 ? ERR_NOT_FOUND : status;
+}
+
+/* @return NULL: the call is refused. */
+static struct cancel_link *
+read_link(struct http_call *call, const char *text)
+{
+	struct cancel_link *link = arena_alloc(&call->arena, sizeof *link);
+	const enum status status = resolve(link, call, text);
+
+	if (status == ERR_NOT_FOUND)
+		http_refuse(call, 404, ERROR_CODE_NO_ORDER, NULL,
+		    "the link is incomplete or has expired: to stop a port, "
+		    "tell your carrier");
+	else if (status != OK)
+		http_fail(call, status, NULL);
+	return status == OK ? link : NULL;
+}
+
+/* Make an object of the schema Cancellation. */
+static json_t *
+describe(const struct cancel_link *link, struct http_call *call)
+{
+	static const char *const shown[] = { "to", "consent_at", "due",
+		"activation" };
+	json_t *out = http_describe_numbers(link->numbers, link->n_numbers);
+	enum order_state state = link->view.order.state;
+
+	if (link->has_ended)
+		state = ORDER_CANCELLED;
+	json_object_set_new(out, "state",
+	    json_string(order_state_names[state]));
+	if (!link->is_present || state >= ORDER_OPEN_STATES)
+		return out;
+	json_t *order = port_view_describe(&link->view, call);
+	for (size_t i = 0; i < sizeof shown / sizeof shown[0]; i++) {
+		json_t *value = json_object_get(order, shown[i]);
+		if (value != NULL)
+			json_object_set(out, shown[i], value);
+	}
+	json_decref(order);
+	return out;
+}
+
+void
+http_read_link(struct http_call *call)
+{
+	const struct cancel_link *link = read_link(call,
+	    http_header(call, "E164-Link"));
+
+	if (link != NULL)
+		http_reply(call, 200, describe(link, call));
+}
+
+void
+http_confirm_link(struct http_call *call)
+{
+	char text[sizeof "id=" + ACTION_TEXT];
+	char id[ACTION_TEXT];
+	struct cancel_link *link;
+	const char *token;
+
+	if (!http_unpack(call, "{ss}", "token", &token) ||
+	    (link = read_link(call, token)) == NULL)
+		return;
+	/* A used link causes no further requests. */
+	if (link->has_ended) {
+		http_reply(call, 200, describe(link, call));
+		return;
+	}
+	if (!order_has_links(&link->view.order)) {
+		http_refuse(call, 409, ERROR_CODE_ORDER_STATE, NULL,
+		    "it is too late to cancel the port: tell your carrier");
+		return;
+	}
+	http_change_create(call);
+	call->change->is_by_link = true;
+	snprintf(text, sizeof text, "id=%s",
+	    action_format(id, &link->token.order));
+	for (size_t i = 0; i < link->n_numbers; i++)
+		http_change_add_txt(call, SECTION_UPDATE,
+		    subject_owner(link->numbers[i], "_port", ""), CLASS_IN, 0,
+		    text);
+	link->has_ended = true;
+	http_change_submit(call, describe(link, call));
+}

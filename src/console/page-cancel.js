@@ -1,0 +1,39 @@
+// The page behind the link in a warning. Mail scanners open links, so only its button changes
+// anything. The token is all that it needs: no sign-in, and no public data of the registry.
+import * as api from './api.js';
+import { html, pressing, refresh } from './dom.js';
+import { outlookOf } from './page-subscriber.js';
+import { t } from './text.js';
+
+export async function cancelLink(_, token) {
+	const order = await api.get('cancellation', null, { 'E164-Link': token }).catch(problem => {
+		if (problem.status !== 404) throw problem;
+	});
+	if (!order)
+		return html`<div><h1>${t('This link does not work')}</h1>
+			<p>${t('It is incomplete or has expired. To stop a port, tell your carrier at once.')}</p>
+		</div>`;
+	const numbers = html`<ul class="ordered" tabindex="0">${order.formatted.map(text => html`<li><span class="tel" dir="ltr">${text}</span></li>`)}</ul>`;
+	if (order.state === 'completed')
+		return html`<div><h1>${t('Your number has moved')}</h1>
+			<p>${api.ORDER_CLOSED}</p>${numbers}
+		</div>`;
+	if (!['pending', 'confirmed'].includes(order.state))
+		return html`<div><h1>${t('The port is cancelled.')}</h1>
+			<p>${t('This order will not move your number, but a newer one could: look for a later warning. If you did not ask for it, ask your carrier to lock the number and to replace any PIN.')}</p>
+			${numbers}
+		</div>`;
+
+	// A carrier chooses its own name, but not its OCN.
+	const { name, ocn } = order.to ?? {};
+	const carrier = name ? html`<bdi>${name}</bdi> (${ocn})` : (ocn ?? t('Another carrier'));
+	const cancel = () => api.post('cancellation', { token }).finally(() => refresh());
+	return html`<div><h1>${t('Did you ask to change carriers?')}</h1>
+		<section class="alarm">
+			<h2>${t('{carrier} has asked to take over your number', { carrier })}</h2>
+			${numbers}
+			<p>${order.to && outlookOf(order)} ${t('If you asked for this, you need not do anything.')}</p>
+			<p class="buttons"><button class="main" @click=${pressing(cancel)}>${t('Cancel the port')}</button></p>
+		</section>
+	</div>`;
+}
