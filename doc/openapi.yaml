@@ -1131,7 +1131,7 @@ components:
         zip: {type: [string, "null"]}
         location: {type: [string, "null"]}
         coordinates: {type: [array, "null"], items: {type: number}, minItems: 2, maxItems: 2, description: Latitude and longitude}
-        contact: {type: [array, "null"], items: {type: string}, description: E-mail addresses or numbers that get notices}
+        contact: {type: [array, "null"], items: {type: string}, description: Up to 8 e-mail addresses in ASCII or numbers with `+` that get notices}
       patternProperties: {"^x-": {type: string, readOnly: true}}
     Values:
       type: object
@@ -1237,6 +1237,12 @@ components:
         action_id: {$ref: "#/components/schemas/ActionId", description: "Of the port itself, once it is completed"}
         pins: {type: object, additionalProperties: {type: string}, description: "For `pin: \"random\"`, by number. Absent in a dry run"}
         warnings: {$ref: "#/components/schemas/Warnings"}
+    Contact:
+      type: object
+      required: [type, address]
+      properties:
+        type: {type: string, enum: [mail, sms]}
+        address: {type: string}
     Event:
       type: object
       required: [id, slot, time, type, by]
@@ -1267,9 +1273,9 @@ components:
         pool: {type: string}
         available: {type: integer}
         changes: {type: object, description: "By property, `[old, new]`; while the retention period lasts, and for who could read both. `null`: it had no value of its own. `naptr` has only the records that differ", additionalProperties: {type: array, minItems: 2, maxItems: 2}}
-        contacts: {type: array, items: {type: string}, description: "For the operator: the subscriber's contacts just before and after, new ones last. Not in `allocated`, and in `changed` only if they changed"}
+        contacts: {type: array, items: {$ref: "#/components/schemas/Contact"}, description: "For the operator: the subscriber's contacts just before and after. Not in `allocated`, and in `changed` only if they changed"}
         cancel_tokens: {type: object, additionalProperties: {type: string}, description: "For the operator, in a step that leaves an order open: by contact, the token for `/v1/cancellation`. It is the same in all events of the order"}
-        previous_contacts: {type: array, items: {type: string}, description: "For the operator, in `ported` and `port-*`: those that were removed in the 30 days before"}
+        previous_contacts: {type: array, items: {$ref: "#/components/schemas/Contact"}, description: "For the operator, in `ported` and `port-*`: those that were removed in the 30 days before"}
     Change:
       type: object
       required: [id, slot, time, serial, action_id, by, channel, result, names]

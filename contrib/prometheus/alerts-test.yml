@@ -176,3 +176,21 @@ tests:
         eval_time: 15m
         exp_samples:
           - {labels: '{alertname="E164dPinGuessing", instance="bad"}', value: 1}
+  - name: notices do not arrive
+    interval: 1m
+    input_series:
+      - {series: 'up{instance="bad", job="e164-notify"}', values: 1x6 0x14}
+      - {series: 'e164_notify_oldest_seconds{instance="bad"}', values: 0+60x20}
+      - {series: 'e164_notify_oldest_seconds{instance="good"}', values: 5x20}
+      - {series: 'e164_notify_dropped_total{instance="bad"}', values: 0x10 1x10}
+      - {series: 'e164_notify_dropped_total{instance="good"}', values: 1x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 18m
+        exp_samples:
+          - {labels: '{alertname="E164NotifyDown", instance="bad"}', value: 1}
+          - {labels: '{alertname="E164NoticesLate", instance="bad"}', value: 1}
+          - {labels: '{alertname="E164NoticesDropped", instance="bad"}', value: 1}

@@ -97,3 +97,22 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} gets many wrong PINs"
           description: Look at e164ctl history --type pin-wrong, and for refusals in the log.
+      - alert: E164NotifyDown
+        expr: up{job="e164-notify"} == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "e164-notify on {{ $labels.instance }} does not answer"
+          description: Subscribers are not warned of port orders. Start it before a consent period ends.
+      - alert: E164NoticesLate
+        expr: e164_notify_oldest_seconds > 900 or e164_notify_unread_seconds > 900
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot deliver notices"
+          description: The log of e164-notify has the reply of the relay, gateway or registrar.
+      - alert: E164NoticesDropped
+        expr: increase(e164_notify_dropped_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has dropped notices ({{ $labels.reason }})"
+          description: The log of e164-notify names the events. Ask the carriers to warn their subscribers.

@@ -12,3 +12,6 @@ scrape_configs:
     basic_auth: {username: prometheus, password: THE-SECRET-OF-THAT-KEY}
     static_configs:
       - targets: [r1.example.net, r2.example.net, r3.example.net]
+  - job_name: e164-notify  # the address of its option --metrics
+    static_configs:
+      - targets: ["r1.example.net:9164"]

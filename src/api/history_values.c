@@ -9,17 +9,16 @@
 #include "api/history.h"
 
 #include "api/number_lookup.h"
-#include "base/text.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
+#include "model/contact.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 enum {
 	CHANGESET_WORK = 1000,     /* and one for every 16 bytes */
-	CONTACT_CHANGES_MAX = 256, /* read before or after one event */
-	PREVIOUS_DAYS = 30,
+	CONTACT_CHANGES_MAX = 256, /* read after one event */
 };
 
 /* --- the journal */
@@ -111,21 +110,6 @@ list_members(json_t *set)
 	return NULL;
 }
 
-/* Move the members of `recent` to the end of a set, in their order. */
-static void
-move_to_end(json_t *set, json_t *recent)
-{
-	for (void *at = json_object_iter(recent); at != NULL;
-	     at = json_object_iter_next(recent, at)) {
-		const char *contact = json_object_iter_key(at);
-		if (json_is_true(json_object_iter_value(at)) &&
-		    json_is_true(json_object_get(set, contact))) {
-			json_object_del(set, contact);
-			json_object_set_new(set, contact, json_true());
-		}
-	}
-}
-
 /* Read the events that may have changed the contacts of an event's number. */
 static enum status
 read_contact_events(struct history_page *page, struct history_values *values,
@@ -187,88 +171,88 @@ note_contacts_after(json_t *set, struct history_values *values,
 	return status;
 }
 
-/* Note the contacts that were removed in the days before a port, the oldest
- * first, so that a thief cannot bury the first under many changes.
- * @param recent out: those that were new in these days. */
+/* Add those whom the contact log names for the time of an event, as false. */
 static enum status
-note_previous_contacts(json_t *set, json_t *recent,
-    struct history_values *values, const struct event_item *item)
+add_logged_contacts(json_t *out, struct history_values *values,
+    const struct event_item *item)
 {
-	const uint64_t span_ms = PREVIOUS_DAYS * DAY_MS;
-	const uint64_t time_ms = item->entry.time_ms;
-	struct name_change change;
-	struct history_page page;
-	size_t first = 0;
+	const struct action id = contact_log_id(item->event.number);
+	const struct owner owner = order_owner(contact_log_subtree, &id);
+	struct contact_log log;
+	struct node node;
 
-	enum status status = read_contact_events(&page, values, item,
-	    (struct event_query){ .last = item->entry.slot,
-		.since_ms = time_ms > span_ms ? time_ms - span_ms : 0 });
-	while (page.n > 0 && !is_later(item, &page.items[page.n - 1]))
-		page.n--;
-	/* before it was available, the number had another subscriber */
-	for (size_t i = 0; i < page.n; i++) {
-		const struct history_event *event = &page.items[i].event;
-		if (event->is_block == item->event.is_block &&
-		    (event->kind == EVENT_RELEASED ||
-			history_event_was_available(event)))
-			first = i + 1;
+	const enum status status = service_get(values->call->service,
+	    owner_blob(&owner), &values->call->arena, &node);
+	if (status != OK)
+		return status;
+	contact_log_read(&log, node.rrsets);
+	for (size_t i = 0; i < log.n; i++) {
+		const struct logged_contact *one = &log.at[i];
+		if (one->since_ms <= item->entry.time_ms &&
+		    contact_expiry_ms(one) > item->entry.time_ms)
+			json_object_setn_new(out,
+			    (const char *)one->address.data, one->address.len,
+			    json_false());
 	}
-	const size_t work_max = values->work + PAGE_WORK_MAX;
-	for (size_t i = first; i < page.n && values->work < work_max; i++) {
-		if (!find_change(&change, values, &page.items[i],
-			item_subject(item), "w"))
-			continue;
-		note_contacts(set, change.removed, true);
-		note_contacts(recent, change.removed, false);
-		note_contacts(recent, change.added, true);
-	}
-	free(page.items);
-	return status;
+	return OK;
 }
 
-/* Add whom to notify: the contacts before and after the event. New ones come
- * last, because a notice goes only to the first few. */
+/* Find whom to notify of an event.
+ * @param out gets true for the contacts just before and after it. For a port or
+ * an order, it gets false for former ones. */
 static enum status
-add_contacts(struct history_values *values, json_t *event,
+find_recipients(json_t *out, struct history_values *values,
     const struct event_item *item)
 {
 	json_t *contacts = json_object();
-	json_t *previous = json_object();
-	json_t *recent = json_object();
-	json_t *added = json_object();
 	struct name_change change;
 
 	if (item->event.kind != EVENT_PORT_PENDING && /* changes no contact */
-	    find_change(&change, values, item, item_subject(item), "w")) {
+	    find_change(&change, values, item, item_subject(item), "w"))
 		note_contacts(contacts, change.removed, true);
-		note_contacts(added, change.added, true);
-	}
 	enum status status = note_contacts_after(contacts, values, item);
 	if (status == OK &&
 	    (item->event.kind == EVENT_PORTED ||
 		history_event_is_order_step(item->event.kind)))
-		status = note_previous_contacts(previous, recent, values, item);
-	json_object_update_new(recent, added);
-	move_to_end(contacts, recent);
-	move_to_end(previous, recent);
-	json_decref(recent);
+		status = add_logged_contacts(out, values, item);
 	for (void *at = json_object_iter(contacts); at != NULL;
 	     at = json_object_iter_next(contacts, at)) {
 		if (json_is_true(json_object_iter_value(at)))
-			json_object_del(previous, json_object_iter_key(at));
+			json_object_set(out, json_object_iter_key(at),
+			    json_true());
 	}
-	json_object_update_new(event,
-	    json_pack("{so*,so*}", "contacts", list_members(contacts),
-		"previous_contacts", list_members(previous)));
+	json_decref(contacts);
 	return status;
 }
 
-static void
-set_each(json_t *object, const json_t *names, json_t *value)
+/* Add `contacts` and `previous_contacts`, as objects of the schema Contact. */
+static enum status
+add_contacts(struct history_values *values, json_t *event,
+    const struct event_item *item)
 {
-	for (size_t i = 0; i < json_array_size(names); i++)
-		json_object_set(object,
-		    json_string_value(json_array_get(names, i)), value);
+	json_t *recipients = json_object();
+	const enum status status = find_recipients(recipients, values, item);
+
+	for (void *at = json_object_iter(recipients); at != NULL;
+	     at = json_object_iter_next(recipients, at)) {
+		const char *address = json_object_iter_key(at);
+		const enum contact_type type =
+		    contact_type_of(blob_of_text(address));
+		const bool is_present =
+		    json_is_true(json_object_iter_value(at));
+		const char *list = is_present ? "contacts" :
+						"previous_contacts";
+		if (type == CONTACT_INVALID)
+			continue; /* a dishonest registrar wrote it */
+		if (json_object_get(event, list) == NULL)
+			json_object_set_new(event, list, json_array());
+		json_array_append_new(json_object_get(event, list),
+		    json_pack("{ss,ss}", "type",
+			type == CONTACT_SMS ? "sms" : "mail", "address",
+			address));
+	}
+	json_decref(recipients);
+	return status;
 }
 
 enum status
@@ -276,7 +260,6 @@ history_contacts_at_order(json_t *out, struct history_values *values,
     const struct port_order *order, struct tn number)
 {
 	struct slots slots = { .n = 0 };
-	json_t *event = json_object();
 
 	enum status status = service_slots_of_number(values->call->service,
 	    &slots, &(struct slots_query){ .ocn = "", .action = &order->id });
@@ -289,12 +272,8 @@ history_contacts_at_order(json_t *out, struct history_values *values,
 			.event = { .kind = EVENT_PORT_PENDING,
 			    .number = number },
 		};
-		status = add_contacts(values, event, &item);
+		status = find_recipients(out, values, &item);
 	}
-	set_each(out, json_object_get(event, "contacts"), json_true());
-	set_each(out, json_object_get(event, "previous_contacts"),
-	    json_false());
-	json_decref(event);
 	free(slots.at);
 	return status;
 }

@@ -74,5 +74,4 @@ export const readContacts = text =>
 	text
 		.split('\n')
 		.map(line => line.trim())
-		.filter(Boolean)
-		.map(line => (line[0] === '+' ? line.replace(/[\s().-]/g, '') : line));
+		.filter(Boolean);

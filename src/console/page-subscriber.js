@@ -279,19 +279,15 @@ function contactTask({ number, subscriber: { contact = [] } }) {
 			t('Change contact'),
 			async values => {
 				const typed = readContacts(values.contact);
-				// The registry stores any text, but a notification would not arrive.
-				if (
-					!typed.every(
-						one => contact.includes(one) || /^(\S+@\S+\.\S+|\+\d{7,15})$/.test(one),
-					)
-				)
+				await patch(number, { subscriber: { contact: typed } }).catch(problem => {
+					if (problem.code !== 'invalid-value') throw problem;
 					throw new Problem(
 						t(
 							'Write an e-mail address, or a telephone number with + and country code.',
 						),
 						'contact',
 					);
-				await patch(number, { subscriber: { contact: typed } });
+				});
 				refresh(t('The contact is changed.'));
 			},
 		);

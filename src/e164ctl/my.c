@@ -35,23 +35,17 @@ sign_in(const struct tool *tool, char number[SUBJECT_TEXT])
 	return code;
 }
 
-/* Add "contact=ADDRESS" to a list, if notices can reach it. A telephone number
- * keeps only its digits. @return false: it is something else. */
+/* Add "contact=ADDRESS" to a list. @return false: it is something else. */
 static bool
 read_contact(json_t *contacts, const char *word)
 {
 	static const char start[] = "contact=";
-	char text[TN_TEXT_MAX];
-	struct tn tn;
 
 	if (strncmp(word, start, sizeof start - 1) != 0)
 		return false;
 	const char *value = word + sizeof start - 1;
-	if (value[0] == '+' && tn_parse(&tn, value, strlen(value), NULL) == OK)
-		value = tn_format(text, tn);
-	else if (strchr(value, '@') == NULL || strchr(value, ' ') != NULL)
-		return value[0] == '\0';
-	return json_array_append_new(contacts, json_string(value)) == 0;
+	return value[0] == '\0' ||
+	    json_array_append_new(contacts, json_string(value)) == 0;
 }
 
 /* Put the changes of the command line into an object of the schema Values.

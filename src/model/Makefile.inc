@@ -19,6 +19,8 @@ src_libmodel_a_SOURCES = \
 	src/model/carrier_defaults.h \
 	src/model/changeset.c \
 	src/model/changeset.h \
+	src/model/contact.c \
+	src/model/contact.h \
 	src/model/enum_uri.c \
 	src/model/enum_uri.h \
 	src/model/enumservice.def \

@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "base/text.h"
+#include "model/contact.h"
 #include "model/lrn.h"
 #include "dns/name.h"
 #include "dns/rdata.h"
@@ -152,13 +153,19 @@ attribute_equal(struct blob rdata_a, struct blob rdata_b)
 }
 
 struct blob
-attribute_normalise(struct arena *arena, struct blob rdata)
+attribute_normalise(struct arena *arena, struct blob rdata, enum name_kind kind)
 {
 	struct attribute attribute;
 
 	if (!attribute_read(&attribute, rdata) ||
 	    attribute.id == ATTRIBUTE_COUNT)
 		return rdata;
+	if (attribute.id == ATTRIBUTE_CONTACT && kind == NAME_WHOIS_NUMBER) {
+		uint8_t *out = arena_alloc(arena, ATTRIBUTE_RDATA_MAX);
+		const size_t len = attribute_write(out, attribute.id,
+		    contact_normalise(arena, attribute.value));
+		return (struct blob){ out, len };
+	}
 	for (size_t i = 0; i < attribute.name.len; i++) {
 		if (attribute.name.data[i] == dns_lower(attribute.name.data[i]))
 			continue;
@@ -432,6 +439,10 @@ attribute_check(const struct attribute *attribute, enum name_kind kind,
 		return ERR_BAD_VALUE;
 	}
 	const char *error = value_error(p->kind, attribute->value);
+	if (attribute->id == ATTRIBUTE_CONTACT && kind == NAME_WHOIS_NUMBER &&
+	    contact_type_of(attribute->value) == CONTACT_INVALID)
+		error = "a number such as +12015550100, or an e-mail address "
+			"in ASCII (xn-- for other domains)";
 	if (error != NULL) {
 		reason_set(reason, "%.*s: %s expected", name_len, name, error);
 		return ERR_BAD_VALUE;

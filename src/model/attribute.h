@@ -73,10 +73,12 @@ bool attribute_equal(struct blob rdata_a, struct blob rdata_b);
 
 /*
  * Canonicalize rdata for storage: convert the name of a known attribute to
- * lower case, so that records can be compared byte for byte.
+ * lower case and normalize a subscriber's contact, so that records can be
+ * compared byte for byte.
  * @return rdata itself, or a copy in arena.
  */
-struct blob attribute_normalise(struct arena *arena, struct blob rdata);
+struct blob attribute_normalise(struct arena *arena, struct blob rdata,
+    enum name_kind kind);
 
 /*
  * Check that an attribute is allowed at names of this kind and that its value

@@ -3,6 +3,7 @@
 
 #include "base/sys/clock.h"
 #include "dns/rdata.h"
+#include "model/contact.h"
 #include "model/port_order.h"
 #include "replica/clock_guard.h"
 
@@ -101,6 +102,9 @@ order_timer_scan(struct order_timer *timer, struct store *store,
 	scan.targets = order_file_subtree;
 	if (is_trusted && status == OK)
 		status = scan_subtree(&scan, order_erase_subtree, now_ms);
+	scan.targets = contact_log_subtree;
+	if (is_trusted && status == OK)
+		status = scan_subtree(&scan, contact_timer_subtree, now_ms);
 	arena_fini(&scan.arena);
 	return status;
 }

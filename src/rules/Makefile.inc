@@ -18,6 +18,8 @@ src_librules_a_SOURCES = \
 	src/rules/change.h \
 	src/rules/change_rule.c \
 	src/rules/change_rule.h \
+	src/rules/contact_rule.c \
+	src/rules/contact_rule.h \
 	src/rules/default_rule.c \
 	src/rules/default_rule.h \
 	src/rules/delegation.c \

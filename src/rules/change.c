@@ -233,7 +233,8 @@ add_text(struct validation *validation, struct write_set_name *name, size_t at)
 			replace_attribute(validation, name, &attribute);
 	}
 	return put(validation, name, at,
-	    attribute_normalise(validation->arena, rr->rdata));
+	    attribute_normalise(validation->arena, rr->rdata,
+		write_set_class(name)->kind));
 }
 
 /*
@@ -419,7 +420,8 @@ delete_record(struct validation *validation, struct write_set_name *name,
 		delete_attribute(validation, name,
 		    (struct blob){ rr->rdata.data + 1, rr->rdata.len - 1 });
 	write_set_remove(&validation->write_set, name, rr->type,
-	    is_attribute ? attribute_normalise(validation->arena, rr->rdata) :
+	    is_attribute ? attribute_normalise(validation->arena, rr->rdata,
+			       write_set_class(name)->kind) :
 			   rr->rdata);
 }
 

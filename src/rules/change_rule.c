@@ -128,9 +128,10 @@ change_rule_text(struct validation *validation, struct write_set_name *name,
 		    "TXT is one string attribute=value");
 	enum status status = attribute_check(&attribute,
 	    write_set_class(name)->kind, &error_code, &reason);
-	/* DNS would not serve it, so force would only take away routes */
+	/* it would not work, so force would only take away routes or notices */
 	if (status != OK &&
-	    (attribute.id == ATTRIBUTE_PORT_ROUTE ||
+	    (attribute.id == ATTRIBUTE_CONTACT ||
+		attribute.id == ATTRIBUTE_PORT_ROUTE ||
 		attribute.id == ATTRIBUTE_PORT_LRN))
 		return validation_refuse_name(validation, at, error_code,
 		    rr->owner, "%s", reason.text);

@@ -9,9 +9,11 @@ import json
 import os
 import pathlib
 import random
+import socket
 import socketserver
 import threading
 import time
+import urllib.request
 
 import bed
 from test_events import Events, in_days, name
@@ -118,14 +120,15 @@ class Notify(Events):
         self.assertEqual(self.subjects("jo@example.net"), [
             f"A move of your number {number} was requested",
             f"New contact for your number {number}",
-            f"Your number {number} has moved to Next"])
+            f"The number {number} has moved"])
+        self.assertNotRegex(self.got["jo@example.net"][-1].get_content(), "Next|5678")
         self.assertRegex(
-            " ".join(self.got["jo@example.net"][-1].get_content().split()),
-            r"moved from First to Next on \d+ \w+ 2.* call First now: \+12015550100")
+            " ".join(self.got["thief@example.net"][-1].get_content().split()),
+            r"to Next \(carrier 5678\) on \d+ \w+ 2.* call First .* now: \+12015550100")
         self.assertEqual(self.subjects("before@example.net"), [])
         self.assertNotIn("moved", str(self.subjects("later@example.net")))
         text, = (mail.get_content() for mail in self.got["noc@example.org"])
-        self.assertIn(f"{number} was ported from First to Next.", text)
+        self.assertIn(f"{number} was ported from First (carrier 1510) to Next", text)
         self.assertNotRegex(text, "@|admin.5678")
 
     def test_a_renaming_is_reported_only_to_carriers(self):
@@ -138,8 +141,8 @@ class Notify(Events):
         self.assertIn(f"{number} was renamed", self.got["noc@example.org"][0].get_content())
 
     def test_order_says_how_to_cancel(self):
-        """Also to a contact that was just replaced. The daily limit never
-        leaves an all-clear as the last word on an open order."""
+        """Also to a contact that was just replaced. No daily limit hides an
+        order."""
         number = self.allocate(contact=["jo@example.net"])
         self.patch(number, subscriber={"contact": ["thief@example.net"]})
         for _ in range(3):
@@ -149,11 +152,11 @@ class Notify(Events):
         self.step("1510", number, "approve")
         bed.run(self.command("--once", "--console", "https://example.org/",
                              "--carrier", "5678=noc@example.org"))
-        self.assertRegex("|".join(self.subjects("jo@example.net")), "[^|]*".join((
-            "^New contact", r"\|", "has ordered", r"\|", "rejected", r"\|",
-            "has ordered", r"\|", "has moved", "$")))
+        self.assertEqual([one.split()[-1] for one in self.subjects("jo@example.net")],
+                         [number, *["ordered"] * 4, "moved"])
+        self.assertIn("/#/cancel/", self.got["jo@example.net"][1].get_content())
         self.assertRegex(
-            " ".join(self.got["jo@example.net"][1].get_content().split()),
+            " ".join(self.got["thief@example.net"][1].get_content().split()),
             "may move on .* 22:00 UTC.* open https://example.org/#/cancel/.{44} and cancel")
         self.assertRegex(self.got["noc@example.org"][0].get_content(),
                          r"was rejected.\s+.*reason: other, due: .*, port: ")
@@ -163,12 +166,64 @@ class Notify(Events):
         many = [f"{letter}@example.net" for letter in "abcdef"]
         self.patch(number, subscriber={
             "contact": [*many, "the.subscriber@example.net"]})
-        for contacts in ["the.subscriber@example.net"], ["thief@example.net"]:
-            self.patch(number, subscriber={"contact": contacts})
-        self.port(number)
+        for i in range(6):  # more than the registry remembers
+            last = [f"{i}{one}" for one in many]
+            self.patch(number, subscriber={"contact": last})
+        self.since = self.slot()
+        self.order([number])
         bed.run(self.command("--once"))
-        subjects = self.subjects("the.subscriber@example.net")
-        self.assertEqual([one.split()[0] for one in subjects], ["New", "New", "Your"])
+        for contact in "the.subscriber@example.net", *last:
+            self.assertEqual(len(self.got[contact]), 1, contact)
+        self.step("1510", number, "approve")
+        self.assertNotIn("@", str(self.events("5678", f"number={number}")))
+
+    def test_one_notice_for_an_order(self):
+        """Also if its events span two pages."""
+        numbers = [self.allocate(contact=["o'hara@Example.NET", "+1 201 555 0177"])
+                   for _ in range(6)]
+        self.since = self.slot()
+        self.client("1510").ok("POST", "/v1/numbers", {
+            "numbers": [f"+12015940{i:03}" for i in range(997)]})
+        self.order(numbers)
+        bed.run(self.command("--once"))
+        mail, = self.got["o'hara@example.net"]
+        for number in numbers:
+            self.assertIn(number, mail.get_content())
+        (_, sms), = self.got["+12015550177"]
+        self.assertIn("and 2 more.", sms)
+
+    def test_undelivered_notices_are_counted(self):
+        """And a refused notice does not hold up the next."""
+        number = self.allocate(contact=["jo@example.net", "+8821234567"])
+        self.code(number)
+        self.order([number])
+        self.verdicts = {"jo@example.net": 554}
+        bed.run(self.command("--once"), expect=1)
+        self.assertGreaterEqual(self.attempts["jo@example.net"], 2)
+        self.step("1510", number, "reject=other")
+        with socket.create_server((bed.LOOPBACK, 0)) as free:
+            address = "{}:{}".format(*free.getsockname())
+        child = self.start("--metrics", address)
+        bed.until("the event", lambda: "not sent" in (self.dir / "log").read_text(),
+                  child=child)
+        direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        with direct.open(f"http://{address}/metrics") as answer:
+            text = answer.read().decode()
+        self.assertIn('e164_notify_queued{channel="mail"} 3\n', text)
+        self.assertIn('{channel="sms",reason="no-channel"} 1\n', text)
+
+    def test_password_of_a_webhook(self):
+        """It is sent, and neither logged nor stored."""
+        self.allocate()
+        hook = [one.replace("://", "://jo:tulip%2F@") for one in self.hook("/in")]
+        self.verdicts = {"/in": 401}
+        child = self.start(*hook)
+        bed.until("a failure", lambda: "HTTP 401" in (self.dir / "log").read_text())
+        for path in self.dir.iterdir():
+            self.assertNotIn(b"tulip", path.read_bytes())
+        self.verdicts = {}
+        bed.until("the retry", lambda: self.got["/in"], child=child)
+        self.assertEqual(self.got["/in"][0][0]["Authorization"], "Basic am86dHVsaXAv")
 
     def test_name_of_a_carrier_adds_no_header(self):
         self.change("5678", ("5678._ocn", "name==?utf-8?q?=0D=0AX:_1?="))
@@ -178,7 +233,7 @@ class Notify(Events):
         self.assertRegex(self.subjects("jo@example.net")[-1], "has moved to .*X:")
 
     def test_no_recipient_delays_another(self):
-        """A refusal is final; other failures are retried, also after a
+        """Refusals and other failures are retried, also after a
         restart, and nothing is sent twice."""
         self.verdicts = {
             "hangs@example.net": self.HANG, "+12015550001": self.HANG,
@@ -201,8 +256,7 @@ class Notify(Events):
         bed.until("the rest", lambda: bed.run(
             self.command("--once", *hooks), expect=None).returncode == 0)
         self.assertEqual({to: len(got) for to, got in self.got.items() if got}, {
-            "/good": 6, "/hangs": 6, **{to: 1 for to in failing + good if to not in (
-                "refused@example.net", "+12015550002")}})
+            "/good": 6, "/hangs": 6, **{to: 1 for to in failing + good}})
 
     def test_three_a_day(self):
         """Other messages do not hide a port."""

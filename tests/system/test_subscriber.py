@@ -143,7 +143,7 @@ class Pin(Subscribers):
         number, pin = self.allocate()
         self.my(number, pin, "contact=+1 (201) 555-0100")
         for contact in ("201 555 0100", "jo.example.org"):
-            self.my(number, pin, f"contact={contact}", expect=2)
+            self.my(number, pin, f"contact={contact}", expect=1)
         subscriber, path = self.subscriber(number, pin), f"/v1/numbers/{number}"
         self.assertEqual(subscriber.get(path)["subscriber"]["contact"], ["+12015550100"])
         self.assertIn("no carrier has the OCN 5687",
@@ -225,7 +225,7 @@ class Others(Subscribers):
                       self.send(update(number, pin)).data.replace(digits, b"")))
         self.assertEqual(len(seen), 1)
         made = update(own, pin)
-        made.add(name(numbers[0], "w"), 300, "TXT", "contact=thief")
+        made.add(name(numbers[0], "w"), 300, "TXT", "contact=thief@example.net")
         self.assertEqual(self.ask(made).rcode, "REFUSED")
 
     def test_subscriber_has_one_number(self):

@@ -562,12 +562,12 @@ contact__several_in_a_request__replace_the_old(void **state)
 {
 	struct scene *scene = *state;
 
-	scene_add_txt(scene, "7.7.7.w", "contact=a");
+	scene_add_txt(scene, "7.7.7.w", "contact=a@a.net");
 	scene_done(scene);
-	scene_add_txt(scene, "7.7.7.w", "contact=b");
-	scene_add_txt(scene, "7.7.7.w", "contact=c");
+	scene_add_txt(scene, "7.7.7.w", "contact=b@a.net");
+	scene_add_txt(scene, "7.7.7.w", "contact=c@a.net");
 	scene_done(scene);
-	assert_false(scene_has_txt(scene, "7.7.7.w", "contact=a"));
+	assert_false(scene_has_txt(scene, "7.7.7.w", "contact=a@a.net"));
 	assert_int_equal(scene_count(scene, "7.7.7.w", TYPE_TXT), 2);
 }
 

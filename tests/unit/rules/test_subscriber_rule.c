@@ -201,7 +201,7 @@ subscriber__anything_else__refused(void **state)
 		{ "3.2.1", "status=released" },
 		{ "3.2.1.w", "assignee=Me" },
 		{ "4.2.1", "lock=port" },
-		{ "4.2.1.w", "contact=me" },
+		{ "4.2.1.w", "contact=me@example.net" },
 		{ "1510._ocn", "contact=me" },
 		{ "*.5.2.1", "cnam=X" },
 		{ "host", "text" },

@@ -1,0 +1,73 @@
+/*
+ * A subscriber's contact is an address that notices can reach. The contact log
+ * of a number remembers who was a contact and when, so that a thief who changes
+ * the contact cannot hide a port. It is independent of the journal's retention
+ * period, and no key can read it.
+ *
+ *	ID._contacts._registry     the log; ID encodes the number
+ *	ID.TIME._forget._registry  its timer, in the form of an order's
+ *
+ * The log has one record of 8 bytes with TIME, and one for each contact:
+ *
+ *	 0  8  since_ms
+ *	 8  8  until_ms
+ *	16     the address
+ *
+ * Any thread may call these functions.
+ */
+#ifndef MODEL_CONTACT_H
+#define MODEL_CONTACT_H
+
+#include "model/port_order.h"
+
+enum {
+	CONTACTS_MAX = 8,     /* of a number at one time */
+	CONTACT_LOG_MAX = 32, /* present and former ones */
+	CONTACT_DAYS = 30,    /* for which a former contact is warned */
+};
+
+enum contact_type { CONTACT_INVALID, CONTACT_MAIL, CONTACT_SMS };
+
+struct logged_contact {
+	uint64_t since_ms; /* since 1970; 0: before the log began */
+	uint64_t until_ms; /* 0: it is still a contact */
+	struct blob address;
+};
+
+struct contact_log {
+	uint64_t timer_ms; /* 0: the number has no log */
+	struct logged_contact at[CONTACT_LOG_MAX]; /* the oldest first */
+	size_t n;
+};
+
+extern const struct blob contact_log_subtree;
+extern const struct blob contact_timer_subtree;
+
+/* Classify an address: an ASCII mailbox without quoting (RFC 5321 4.1.2), or a
+ * global telephone number, which may have visual separators. */
+enum contact_type contact_type_of(struct blob address);
+
+/*
+ * Convert a mailbox's domain to lower case, or remove a number's separators.
+ * @return bytes in arena; an invalid address is returned as it is.
+ */
+struct blob contact_normalise(struct arena *arena, struct blob address);
+
+/* The ID in the names of a number's log and timer. */
+struct action contact_log_id(struct tn number);
+
+/* The reverse. @return false: it is not the ID of a log. */
+bool contact_log_number(struct tn *out, const struct action *id);
+
+/* Decode the records of a log, and skip malformed ones.
+ * @param out points into rrsets. */
+void contact_log_read(struct contact_log *out, struct blob rrsets);
+
+/* Encode the record of a contact. @return bytes in arena. */
+struct blob contact_encode(struct arena *arena,
+    const struct logged_contact *contact);
+
+/* When a contact stops being warned; UINT64_MAX for a present one. */
+uint64_t contact_expiry_ms(const struct logged_contact *contact);
+
+#endif
