@@ -1222,6 +1222,8 @@ components:
         note: {$ref: "#/components/schemas/Note"}
         reference: {type: string, description: Not shown to subscribers}
         reason: {type: string, description: "Of a rejection; the error code of a failure; or superseded, pin-changed or locked for a cancellation"}
+        ended_by: {type: string, enum: [gaining, losing, subscriber, authority, registry, rival], description: "Who ended it without a port. `subscriber` is whoever had the PIN or the link; `rival` is a third carrier with a stronger order"}
+        removed: {type: array, items: {type: string}, description: "Numbers that left the order while it went on. They are not in `numbers`"}
         steps:
           type: array
           description: The oldest first; of a long series, the first and the last 1,100. Absent in lists and dry runs
@@ -1234,6 +1236,7 @@ components:
               note: {$ref: "#/components/schemas/Note"}
               by: {type: string, description: "An OCN, subscriber, authority or registry"}
               reason: {type: string}
+              removed: {type: array, items: {type: string}, description: "The step cancelled only these numbers"}
         action_id: {$ref: "#/components/schemas/ActionId", description: "Of the port itself, once it is completed"}
         pins: {type: object, additionalProperties: {type: string}, description: "For `pin: \"random\"`, by number. Absent in a dry run"}
         warnings: {$ref: "#/components/schemas/Warnings"}
@@ -1330,7 +1333,7 @@ components:
         successor: {type: [string, "null"]}
         port_route: {type: [string, "null"], description: "The default route, for its numbers that have no other"}
         port_lrn: {type: [string, "null"], description: "The default routing number, for its ported numbers and its blocks inside another carrier's"}
-        pending_limit: {type: [integer, "null"], description: "Numbers in its pending orders; 10,000 by default"}
+        pending_limit: {type: [integer, "null"], description: "Numbers in its orders without proof, open or closed in the last 7 days; 10,000 by default"}
         quota_percent: {type: [integer, "null"]}
         guesses: {type: [integer, "null"], description: Its daily allowance of wrong PINs; 100 by default}
         warnings: {$ref: "#/components/schemas/Warnings", readOnly: true}

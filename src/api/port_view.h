@@ -29,6 +29,8 @@ struct port_step {
 	enum event_kind kind;
 	struct action action;
 	char by[OCN_TEXT];
+	char reason[ORDER_REASON_MAX + 1];
+	size_t n_removed; /* the numbers that it took out of the order */
 };
 
 struct port_view {

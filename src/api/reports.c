@@ -335,7 +335,8 @@ count_entry(void *arg, const struct history_entry *entry)
 				count(activity, event.to, "by_timer", n);
 		}
 		if (n > 0 && history_event_is_order_step(event.kind) &&
-		    order_decode(&order, event.order) && order.is_obstructed)
+		    order_decode(&order, event.order) &&
+		    order.ended_by == PARTY_LOSING)
 			count(activity, event.from, "rejected", n);
 	}
 	return !report->has_more && !http_is_cancelled(report->call);

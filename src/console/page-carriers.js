@@ -241,7 +241,7 @@ async function carrierPage(ocn, heading) {
 			hint: t('For ported numbers, and for blocks inside another carrier’s'),
 		},
 		{
-			label: t('Limit of numbers in pending orders'),
+			label: t('Limit of numbers ordered without proof'),
 			name: 'pending_limit',
 			inputmode: 'numeric',
 			hint: t('The authority sets it.'),

@@ -135,7 +135,7 @@ function openOrder(order) {
 	const cancel = () =>
 		ask(
 			t('Cancel the port to {carrier}?', values),
-			html`<p>${t('Your number stays where it is. So do any other numbers in the same order.')}</p>`,
+			html`<p>${t('This number stays where it is. If the order has other numbers of yours, cancel those too.')}</p>`,
 			t('Cancel the port'),
 			async () => {
 				await api.change('POST', `ports/${order.id}/cancel`, {}).finally(() => refresh());

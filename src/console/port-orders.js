@@ -242,6 +242,7 @@ function timeline(order) {
 		const isFirst = index === 0 && step.type === 'port-confirmed';
 		return html`<li><strong>${isFirst ? t('Ordered and confirmed') : word}</strong>
 			${step.reason && `(${reasonOf(step)})`}
+			${step.removed && html`<div>${t('Only {numbers}', { numbers: step.removed.map(one => spell(one)).join(', ') })}</div>`}
 			${step.note && html`<div><q><bdi>${step.note}</bdi></q></div>`}
 			<div class="hint">${minute(step.time)} · <bdi>${actorOf(step)}</bdi></div></li>`;
 	}

@@ -26,9 +26,9 @@ print_field(const char *label, const char *text)
 static void
 print_order(const json_t *order)
 {
-	static const char *const members[] = { "id", "state", "reason", "from",
-		"to", "proof", "consent_at", "due", "activation", "reference",
-		"action_id" };
+	static const char *const members[] = { "id", "state", "reason",
+		"ended_by", "from", "to", "proof", "consent_at", "due",
+		"activation", "reference", "action_id" };
 	const json_t *steps = json_object_get(order, "steps");
 	const char *label = "numbers";
 	char text[RANGE_TEXT];
@@ -48,7 +48,8 @@ print_order(const json_t *order)
 		print_field(label, range_format(text, run));
 	if (steps != NULL) {
 		putchar('\n');
-		table_print("TIME=time,STEP=type,BY=by,REASON=reason,NOTE=note",
+		table_print("TIME=time,STEP=type,BY=by,REASON=reason,NOTE=note,"
+			    "REMOVED=removed",
 		    steps);
 	}
 }

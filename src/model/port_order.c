@@ -20,12 +20,15 @@ const struct blob order_erase_subtree = PRIVATE("\6_erase");
 const struct blob order_due_subtree = PRIVATE("\4_due");
 const struct blob order_consent_subtree = PRIVATE("\10_consent");
 const struct blob order_pending_subtree = PRIVATE("\10_pending");
+const struct blob order_declined_subtree = PRIVATE("\11_declined");
 #undef PRIVATE
 
 const char *const order_state_names[] = { "pending", "confirmed", "rejected",
 	"cancelled", "expired", "failed", "completed" };
 const char *const order_proof_names[] = { NULL, "pin", "code", "approval",
 	"timer", "authority", "successor" };
+const char *const order_party_names[] = { NULL, "gaining", "losing",
+	"subscriber", "authority", "registry", "rival" };
 
 enum {
 	ENCODED_MAX = 255,
@@ -66,8 +69,9 @@ order_encode(struct arena *arena, const struct port_order *order)
 	write_u8(&w, (uint8_t)order->proof);
 	write_u8(&w,
 	    (uint8_t)(order->is_manual | order->is_forced << 1 |
-		order->ends_with_pin << 2 | order->has_new_pin << 3 |
-		order->is_obstructed << 4 | order->is_partial << 5));
+		order->ends_with_pin << 2 | order->is_partial << 3));
+	write_u8(&w, (uint8_t)order->ended_by);
+	write_u8(&w, order->n_postponed);
 	write_varint(&w, order->created_ms);
 	write_varint(&w, order->due_ms);
 	write_varint(&w, order->confirmed_ms);
@@ -95,9 +99,9 @@ order_decode(struct port_order *out, struct blob data)
 	out->is_manual = flags & 1;
 	out->is_forced = flags & 2;
 	out->ends_with_pin = flags & 4;
-	out->has_new_pin = flags & 8;
-	out->is_obstructed = flags & 16;
-	out->is_partial = flags & 32;
+	out->is_partial = flags & 8;
+	out->ended_by = read_u8(&r);
+	out->n_postponed = read_u8(&r);
 	out->created_ms = read_varint(&r);
 	out->due_ms = read_varint(&r);
 	out->confirmed_ms = read_varint(&r);
@@ -109,6 +113,7 @@ order_decode(struct port_order *out, struct blob data)
 	    read_text(&r, out->reference, ORDER_REFERENCE_MAX) &&
 	    read_text(&r, out->reason, ORDER_REASON_MAX) && reader_done(&r) &&
 	    out->state < ORDER_STATES && out->proof < ORDER_PROOFS &&
+	    out->ended_by < ORDER_PARTIES &&
 	    ocn_is_valid(blob_of_text(out->from)) &&
 	    ocn_is_valid(blob_of_text(out->to));
 }
@@ -156,6 +161,16 @@ order_read(struct port_order *out, struct arena *arena, struct blob rrsets)
 			return false;
 	}
 	return out->n_numbers > 0 && out->n_numbers <= ORDER_NUMBERS_MAX;
+}
+
+enum order_strength
+order_strength(const struct port_order *order)
+{
+	if (order->proof == ORDER_BY_AUTHORITY)
+		return STRENGTH_AUTHORITY;
+	if (order->proof == ORDER_UNPROVEN || order->proof == ORDER_BY_TIMER)
+		return STRENGTH_CLAIM;
+	return order->ends_with_pin ? STRENGTH_SUBSCRIBER : STRENGTH_HOLDER;
 }
 
 bool
@@ -295,11 +310,10 @@ order_load(struct port_order *out, const struct order_source *source,
 }
 
 enum status
-order_find(struct port_order *out, const struct order_source *source,
+order_entry_load(struct order_entry *out, const struct order_source *source,
     struct tn number)
 {
 	const struct owner owner = order_index_owner(number);
-	struct action id;
 	struct blob data;
 	struct node node;
 
@@ -308,8 +322,19 @@ order_find(struct port_order *out, const struct order_source *source,
 	if (status != OK)
 		return status;
 	if (rrset_only(node.rrsets, TYPE_ORDER_RECORD, &data) != OK ||
-	    data.len != ACTION_LEN)
+	    data.len != ACTION_LEN + 1)
 		return ERR_NOT_FOUND;
-	memcpy(id.bytes, data.data, ACTION_LEN);
-	return order_load(out, source, &id);
+	memcpy(out->id.bytes, data.data, ACTION_LEN);
+	out->has_late_pin = data.data[ACTION_LEN] != 0;
+	return OK;
+}
+
+enum status
+order_find(struct port_order *out, const struct order_source *source,
+    struct tn number)
+{
+	struct order_entry entry;
+
+	const enum status status = order_entry_load(&entry, source, number);
+	return status == OK ? order_load(out, source, &entry.id) : status;
 }

@@ -4,10 +4,10 @@
  *
  *	ID._order._registry         the order, and its numbers
  *	ID._values._registry        the changes of its port
- *	N._ordered._registry        the id, for each of its numbers
+ *	N._ordered._registry        the id, for each of its numbers, and a byte:
+ *	                            whether its holder has set a PIN since
  *	ID.TIME._due._registry      its next deadline, in ms since 1970
  *	ID.TIME._consent._registry  when silence confirms it, in uptime
- *	OCN._pending._registry      the numbers in a carrier's pending orders
  *	_orders._registry           the order book: totals and the uptime
  *
  * TIME has 16 hex digits, so the earliest timer comes first. A closed order
@@ -18,7 +18,9 @@
  *	12  1  state
  *	13  1  proof
  *	14  1  flags, from the lowest bit in the order of the struct
- *	15     varints: created, due, confirmed, consent, size, secrets_version
+ *	15  1  ended_by
+ *	16  1  n_postponed
+ *	17     varints: created, due, confirmed, consent, size, secrets_version
  *	       strings with a length byte: from, to, reference, reason
  *
  * Any thread may call these functions.
@@ -39,7 +41,10 @@ enum {
 	ORDER_REASON_MAX = 32,
 	ORDER_DUE_DAYS = 90,    /* after the order was made, at most */
 	ORDER_EXPIRY_DAYS = 30, /* of waiting for an answer or an activation */
-	ORDER_PENDING_DEFAULT = 10000,   /* numbers of one gaining carrier */
+	ORDER_PENDING_DEFAULT = 10000, /* numbers of one gaining carrier */
+	ORDER_CLAIM_DAYS = 7, /* for which a closed order counts among them */
+	ORDER_DECLINED_DAYS = 30, /* without consent by silence */
+	ORDER_POSTPONEMENTS_MAX = 5,
 	ORDER_GAP_MS = 10 * 60 * 1000,   /* a longer silence is an outage */
 	ORDER_LONG_GAP_MS = 3600 * 1000, /* or perhaps a wrong clock */
 };
@@ -68,7 +73,28 @@ enum order_proof {
 	ORDER_PROOFS
 };
 
-/* Their names in the API. That of ORDER_UNPROVEN is NULL. */
+/* The stronger order gets a number. */
+enum order_strength {
+	STRENGTH_CLAIM,      /* no proof, or silence */
+	STRENGTH_HOLDER,     /* its code or approval */
+	STRENGTH_SUBSCRIBER, /* the PIN, or a code that was made with it */
+	STRENGTH_AUTHORITY,
+};
+
+/* Who has ended an order that did not complete. */
+enum order_party {
+	PARTY_NONE,
+	PARTY_GAINING,
+	PARTY_LOSING,
+	PARTY_SUBSCRIBER, /* whoever had the PIN or the link */
+	PARTY_AUTHORITY,
+	PARTY_REGISTRY, /* it expired or failed */
+	PARTY_RIVAL,    /* a third carrier, with a stronger order */
+	ORDER_PARTIES
+};
+
+/* Their names in the API. Those of ORDER_UNPROVEN and PARTY_NONE are NULL. */
+extern const char *const order_party_names[ORDER_PARTIES];
 extern const char *const order_state_names[ORDER_STATES];
 extern const char *const order_proof_names[ORDER_PROOFS];
 
@@ -79,9 +105,9 @@ struct port_order {
 	bool is_manual;     /* the gaining carrier activates it */
 	bool is_forced;     /* it was made with _force */
 	bool ends_with_pin; /* its proof is a PIN, or a subscriber's code */
-	bool has_new_pin;   /* the losing carrier has set one since */
-	bool is_obstructed; /* its end counts as that carrier's rejection */
 	bool is_partial; /* in an event: the order goes on with other numbers */
+	enum order_party ended_by;
+	uint8_t n_postponed;
 	/* ms since 1970; 0: none */
 	uint64_t created_ms;
 	uint64_t due_ms;
@@ -120,6 +146,7 @@ extern const struct blob order_erase_subtree;
 extern const struct blob order_due_subtree;
 extern const struct blob order_consent_subtree;
 extern const struct blob order_pending_subtree;
+extern const struct blob order_declined_subtree;
 
 /* Encode an order, its numbers, or the book. @return bytes in arena. */
 struct blob order_encode(struct arena *arena, const struct port_order *order);
@@ -145,6 +172,9 @@ uint64_t order_book_uptime(const struct order_book *book, uint64_t now_ms);
 /* Whether any order is open. */
 bool order_book_has_open(const struct order_book *book);
 
+/* The strength that its proof gives an order. */
+enum order_strength order_strength(const struct port_order *order);
+
 /* Whether the links in its warnings can cancel an order now. */
 bool order_has_links(const struct port_order *order);
 
@@ -169,6 +199,16 @@ struct order_source {
 	    struct node *out);
 	struct arena *arena;
 };
+
+/* The record of an ordered number. */
+struct order_entry {
+	struct action id;
+	bool has_late_pin; /* its holder has set its PIN after the order */
+};
+
+/* @return OK; ERR_NOT_FOUND: it has no open order; the error of the source. */
+MUST_CHECK enum status order_entry_load(struct order_entry *out,
+    const struct order_source *source, struct tn number);
 
 /*
  * Load an open order by its id, or the one that names a number.

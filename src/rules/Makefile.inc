@@ -46,6 +46,8 @@ src_librules_a_SOURCES = \
 	src/rules/numbering_rule.h \
 	src/rules/open_orders.c \
 	src/rules/open_orders.h \
+	src/rules/order_claims.c \
+	src/rules/order_claims.h \
 	src/rules/order_command.c \
 	src/rules/order_command.h \
 	src/rules/order_conflicts.c \

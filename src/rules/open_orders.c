@@ -2,6 +2,7 @@
 #include "rules/open_orders.h"
 
 #include "model/account.h"
+#include "rules/order_claims.h"
 
 #include <string.h>
 
@@ -117,34 +118,6 @@ orders_save_book(struct validation *validation, const struct order_book *book)
 		nothing);
 }
 
-static struct owner
-pending_owner(const char *ocn)
-{
-	struct owner owner;
-
-	owner_set(&owner, order_pending_subtree);
-	ensure(owner_push(&owner, ocn, strlen(ocn)) == OK);
-	return owner;
-}
-
-enum status
-orders_pending(uint64_t *out, struct validation *validation, const char *ocn)
-{
-	const struct owner owner = pending_owner(ocn);
-	struct blob data;
-	struct node node;
-
-	*out = 0;
-	enum status status = get_now(&validation->write_set, owner_blob(&owner),
-	    NULL, &node);
-	if (status == OK &&
-	    rrset_only(node.rrsets, TYPE_ORDER_RECORD, &data) == OK) {
-		struct reader r = reader_make(data.data, data.len);
-		*out = read_u64(&r);
-	}
-	return status;
-}
-
 /* Add an open order to the totals and start its timers, or do the opposite. */
 static enum status
 account_for(struct validation *validation, struct order_book *book,
@@ -152,43 +125,48 @@ account_for(struct validation *validation, struct order_book *book,
 {
 	const struct blob timer = adds ? blob_of_text("1") : nothing;
 	const uint64_t sign = adds ? 1 : UINT64_MAX; /* modulo 2^64 */
-	uint8_t count[8];
-	uint64_t n = 0;
 
 	book->n_open[order->state] += sign;
 	enum status status = set(validation,
 	    order_timer_owner(order_due_subtree, order_deadline_ms(order),
 		&order->id),
 	    timer);
-	if (status != OK || order->state != ORDER_PENDING)
+	if (status != OK || order->state != ORDER_PENDING ||
+	    order->consent_ms == 0)
 		return status;
-	if (order->consent_ms != 0)
-		status = set(validation,
-		    order_timer_owner(order_consent_subtree, order->consent_ms,
-			&order->id),
-		    timer);
-	if (status == OK)
-		status = orders_pending(&n, validation, order->to);
-	n += sign * order->size;
-	put_u64(count, n);
-	return status != OK ?
-	    status :
-	    set(validation, pending_owner(order->to),
-		(struct blob){ count, n == 0 ? 0 : sizeof count });
+	return set(validation,
+	    order_timer_owner(order_consent_subtree, order->consent_ms,
+		&order->id),
+	    timer);
 }
 
 /* --- one order */
+
+enum status
+orders_save_entry(struct validation *validation, struct tn number,
+    const struct order_entry *entry)
+{
+	uint8_t rdata[ACTION_LEN + 1];
+
+	if (entry == NULL)
+		return set(validation, order_index_owner(number), nothing);
+	memcpy(rdata, entry->id.bytes, ACTION_LEN);
+	rdata[ACTION_LEN] = entry->has_late_pin;
+	return set(validation, order_index_owner(number),
+	    (struct blob){ rdata, sizeof rdata });
+}
 
 static enum status
 index_numbers(struct validation *validation, const struct port_order *order,
     bool is_open)
 {
-	const struct blob id = { order->id.bytes, is_open ? ACTION_LEN : 0 };
-	enum status status = OK;
+	const struct order_entry entry = { .id = order->id };
+	enum status status = validation_charge(validation, 0,
+	    order->n_numbers * WORK_PRIVATE_NAME);
 
 	for (size_t i = 0; i < order->n_numbers && status == OK; i++)
-		status = set(validation,
-		    order_index_owner(order->numbers[i].tn), id);
+		status = orders_save_entry(validation, order->numbers[i].tn,
+		    is_open ? &entry : NULL);
 	return status;
 }
 
@@ -213,8 +191,10 @@ orders_save(struct validation *validation, const struct port_order *order)
 	}
 	status = orders_book(&book, validation);
 	if (status == OK)
-		status = validation_charge(validation, 0,
-		    order->n_numbers * WORK_PRIVATE_NAME);
+		status = validation_charge(validation, 0, order->n_numbers);
+	if (status == OK)
+		status = claims_count(validation, was_open ? &old : NULL,
+		    order);
 	if (status == OK && was_open)
 		status = account_for(validation, &book, &old, false);
 	if (status == OK && is_open)
@@ -247,17 +227,49 @@ orders_note(struct validation *validation, const struct port_order *order,
 _Static_assert(EVENT_PORT_FAILED - EVENT_PORT_PENDING == ORDER_FAILED,
     "an event for each state");
 
-enum status
-orders_enter(struct validation *validation, struct port_order *order,
+/* Who gives an order its state, if that ends it without a port. */
+static enum order_party
+ending_party(struct validation *validation, const struct port_order *order)
+{
+	const enum role role = validation->request->actor.role;
+
+	if (order->state < ORDER_OPEN_STATES || order->state == ORDER_COMPLETED)
+		return PARTY_NONE;
+	if (order->state == ORDER_FAILED || role == ROLE_REGISTRAR)
+		return PARTY_REGISTRY;
+	if (role != ROLE_CARRIER)
+		return role == ROLE_NONE ? PARTY_SUBSCRIBER : PARTY_AUTHORITY;
+	if (validation_acts_for(validation, blob_of_text(order->from)))
+		return PARTY_LOSING;
+	if (validation_acts_for(validation, blob_of_text(order->to)))
+		return PARTY_GAINING;
+	return PARTY_RIVAL;
+}
+
+/* Give a state to an order, or to the numbers that leave one. */
+static enum status
+note_state(struct validation *validation, struct port_order *order,
     enum order_state state, const char *reason)
 {
 	require(strlen(reason) <= ORDER_REASON_MAX);
 	memcpy(order->reason, reason, strlen(reason) + 1);
 	order->state = state;
+	order->ended_by = ending_party(validation, order);
 	if (state != ORDER_COMPLETED) /* the port has its own events */
 		orders_note(validation, order,
 		    (enum event_kind)(EVENT_PORT_PENDING + (int)state));
-	return orders_save(validation, order);
+	if (order->ended_by == PARTY_SUBSCRIBER)
+		return claims_decline(validation, order);
+	return OK;
+}
+
+enum status
+orders_enter(struct validation *validation, struct port_order *order,
+    enum order_state state, const char *reason)
+{
+	const enum status status = note_state(validation, order, state, reason);
+
+	return status == OK ? orders_save(validation, order) : status;
 }
 
 enum status
@@ -267,7 +279,7 @@ orders_take_out(struct validation *validation, struct port_order *order,
 	struct port_order part = *order;
 	size_t n_kept = 0;
 
-	require(n > 0 && strlen(reason) <= ORDER_REASON_MAX);
+	require(n > 0);
 	if (n == order->n_numbers)
 		return orders_enter(validation, order, ORDER_CANCELLED, reason);
 	struct subject *kept = arena_alloc(validation->arena,
@@ -284,11 +296,11 @@ orders_take_out(struct validation *validation, struct port_order *order,
 	order->size = order->n_numbers = n_kept;
 	part.numbers = numbers;
 	part.size = part.n_numbers = n;
-	part.state = ORDER_CANCELLED;
 	part.is_partial = true;
-	memcpy(part.reason, reason, strlen(reason) + 1);
-	orders_note(validation, &part, EVENT_PORT_CANCELLED);
-	const enum status status = index_numbers(validation, &part, false);
+	enum status status = note_state(validation, &part, ORDER_CANCELLED,
+	    reason);
+	if (status == OK)
+		status = index_numbers(validation, &part, false);
 	return status == OK ? orders_save(validation, order) : status;
 }
 

@@ -42,9 +42,9 @@ MUST_CHECK enum status orders_find(struct port_order *out,
 MUST_CHECK enum status orders_has(bool *out, struct validation *validation,
     struct write_set_name *name);
 
-/* Count the numbers in a carrier's pending orders. */
-MUST_CHECK enum status orders_pending(uint64_t *out,
-    struct validation *validation, const char *ocn);
+/* Write the record of an ordered number. @param entry NULL: remove it. */
+MUST_CHECK enum status orders_save_entry(struct validation *validation,
+    struct tn number, const struct order_entry *entry);
 
 /* Store a new or changed order with its timers, or remove a closed one. */
 MUST_CHECK enum status orders_save(struct validation *validation,
@@ -77,13 +77,14 @@ MUST_CHECK enum status orders_load_port(struct request *out,
 
 /* --- order_conflicts.c */
 
-/*
- * Make way for a new order of a number. One with a proof cancels an order that
- * is pending or that silence confirmed. Any other open order refuses it.
- * @param new needs only its carriers and its proof.
- */
+/* Take the numbers of a new order out of weaker ones. Any other open order
+ * refuses it. */
 MUST_CHECK enum status orders_supersede(struct validation *validation,
-    struct write_set_name *name, const struct port_order *new);
+    const struct port_order *new);
+
+/* Take the numbers whose PINs the request has out of an order. */
+MUST_CHECK enum status orders_cancel_by_pin(struct validation *validation,
+    struct port_order *order);
 
 /* How the request is entitled to port a name from its holder. */
 enum order_proof orders_proof(struct validation *validation, struct blob owner,

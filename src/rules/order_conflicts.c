@@ -12,8 +12,6 @@
 #include "rules/lock_rule.h"
 #include "rules/numbering_rule.h"
 
-#include <string.h>
-
 /* The refusal names no carrier: who is winning a customer is confidential. */
 static enum status
 refuse_ordered(struct validation *validation, size_t at,
@@ -213,6 +211,117 @@ check_unused(struct validation *validation)
 	return status;
 }
 
+/* --- numbers that leave their orders */
+
+/* An open order that the request meets. It is loaded and saved once, however
+ * many of its numbers leave. */
+struct conflict {
+	struct conflict *next;
+	struct port_order order;
+	struct subject *leaving;
+	size_t n_leaving;
+	bool has_failed; /* an import or an undo has moved a number */
+};
+
+/* Find the order of a number, and add it to a list.
+ * @return also ERR_NOT_FOUND. */
+static enum status
+conflict_find(struct conflict **out, struct order_entry *entry,
+    struct conflict **list, struct validation *validation, struct tn number)
+{
+	const struct order_source source = orders_source(validation);
+	struct conflict found = { .next = *list };
+
+	enum status status = order_entry_load(entry, &source, number);
+	if (status != OK)
+		return status;
+	for (*out = *list; *out != NULL; *out = (*out)->next) {
+		if (action_equal(&(*out)->order.id, &entry->id))
+			return OK;
+	}
+	if ((status = order_load(&found.order, &source, &entry->id)) != OK)
+		return status;
+	found.leaving = arena_alloc(validation->arena,
+	    found.order.n_numbers * sizeof *found.leaving);
+	*out = *list = arena_copy(validation->arena, &found, sizeof found);
+	return OK;
+}
+
+static void
+conflict_add(struct conflict *conflict, struct tn number)
+{
+	/* a dishonest registrar can index more numbers than an order has */
+	if (conflict->n_leaving < conflict->order.n_numbers)
+		conflict->leaving[conflict->n_leaving++] = (struct subject){
+			.tn = number
+		};
+}
+
+static enum status
+conflicts_settle(struct conflict *list, struct validation *validation,
+    const char *reason)
+{
+	enum status status = OK;
+
+	for (; list != NULL && status == OK; list = list->next) {
+		if (list->has_failed)
+			status = orders_enter(validation, &list->order,
+			    ORDER_FAILED, error_code_id(ERROR_CODE_NOT_HOLDER));
+		else if (list->n_leaving > 0)
+			status = orders_take_out(validation, &list->order,
+			    list->leaving, list->n_leaving, reason);
+	}
+	return status;
+}
+
+/* Refuse to let a number's PIN stop an order that is out of its reach. While an
+ * order is pending, the losing carrier could reject it anyway. */
+static enum status
+check_pin_stops(struct validation *validation, const struct port_order *order,
+    const struct order_entry *entry, struct blob number)
+{
+	if (order_strength(order) == STRENGTH_AUTHORITY)
+		return validation_refuse_name(validation, 0,
+		    ERROR_CODE_ORDER_STATE, number,
+		    "the authority has ordered this port: ask it to cancel");
+	if (entry->has_late_pin && order->state != ORDER_PENDING)
+		return validation_refuse_name(validation, 0,
+		    ERROR_CODE_ORDER_STATE, number,
+		    "a PIN that was issued after the order cannot stop it: use "
+		    "the link in your warning, or ask the gaining carrier or "
+		    "the authority");
+	return OK;
+}
+
+enum status
+orders_cancel_by_pin(struct validation *validation, struct port_order *order)
+{
+	const struct order_source source = orders_source(validation);
+	struct subject *own = arena_alloc(validation->arena,
+	    order->n_numbers * sizeof *own);
+	struct order_entry entry;
+	size_t n = 0;
+
+	for (size_t i = 0; i < order->n_numbers; i++) {
+		const struct subject number = order->numbers[i];
+		const struct owner owner = subject_owner(number, "", "");
+		if (!validation_has_pin(validation, owner_blob(&owner)))
+			continue;
+		enum status status = order_entry_load(&entry, &source,
+		    number.tn);
+		if (status == OK)
+			status = check_pin_stops(validation, order, &entry,
+			    owner_blob(&owner));
+		if (status != OK && status != ERR_NOT_FOUND)
+			return status;
+		own[n++] = number;
+	}
+	if (n == 0)
+		return validation_refuse(validation, 0, ERROR_CODE_NO_ORDER,
+		    "%s", error_code_text(ERROR_CODE_NO_ORDER));
+	return orders_take_out(validation, order, own, n, "");
+}
+
 /* --- a second order */
 
 enum order_proof
@@ -229,38 +338,66 @@ orders_proof(struct validation *validation, struct blob owner, struct blob from)
 						       ORDER_UNPROVEN;
 }
 
-/* Whether the losing carrier has supplied the proof of the new order. */
 static bool
-is_losers_proof(const struct port_order *new, enum code_maker maker,
-    const struct port_order *old)
+displaces(const struct port_order *new, const struct port_order *old,
+    const struct order_entry *entry)
 {
-	if (new->proof == ORDER_BY_CODE && maker != CODE_BY_SUBSCRIBER)
-		return maker == CODE_BY_HOLDER;
-	return new->proof != ORDER_BY_AUTHORITY && old->has_new_pin;
+	enum order_strength strength = order_strength(new);
+
+	if (strength == STRENGTH_SUBSCRIBER && entry->has_late_pin)
+		strength = STRENGTH_HOLDER;
+	/* The losing carrier knows the PIN too, and could park an order. */
+	if (strength == STRENGTH_SUBSCRIBER && new->state == ORDER_COMPLETED)
+		return strength >= order_strength(old);
+	return strength > order_strength(old);
+}
+
+/* @param new needs only its losing carrier, its proof and its state. */
+static enum status
+supersede(struct conflict **list, struct validation *validation,
+    struct write_set_name *name, const struct port_order *new)
+{
+	const struct tn number = write_set_class(name)->tn;
+	struct order_entry entry;
+	struct port_order own = *new;
+	struct conflict *old;
+	bool is_current;
+
+	/* one subscriber's code does not strengthen the other numbers */
+	own.ends_with_pin = new->proof == ORDER_BY_PIN ||
+	    name->code_maker == CODE_BY_SUBSCRIBER;
+	enum status status = conflict_find(&old, &entry, list, validation,
+	    number);
+	if (status == OK)
+		status = orders_is_same_carrier(&is_current, validation,
+		    blob_of_text(old->order.from), blob_of_text(new->from));
+	if (status != OK)
+		return status == ERR_NOT_FOUND ? OK : status;
+	if (!is_current)
+		old->has_failed = true;
+	else if (!displaces(&own, &old->order, &entry))
+		return refuse_ordered(validation, name->change, name);
+	conflict_add(old, number);
+	return OK;
 }
 
 enum status
-orders_supersede(struct validation *validation, struct write_set_name *name,
-    const struct port_order *new)
+orders_supersede(struct validation *validation, const struct port_order *new)
 {
-	struct port_order old;
-	bool is_current;
+	struct conflict *list = NULL;
+	struct write_set_name *name;
 
-	enum status status = orders_find(&old, validation, name);
-	if (status == OK)
-		status = orders_is_same_carrier(&is_current, validation,
-		    blob_of_text(old.from), blob_of_text(new->from));
-	if (status != OK)
-		return status == ERR_NOT_FOUND ? OK : status;
-	if (!is_current) /* an import or an undo has moved the number */
-		return orders_enter(validation, &old, ORDER_FAILED,
-		    error_code_id(ERROR_CODE_NOT_HOLDER));
-	if (new->proof == ORDER_UNPROVEN ||
-	    (old.proof != ORDER_UNPROVEN && old.proof != ORDER_BY_TIMER))
-		return refuse_ordered(validation, name->change, name);
-	old.is_obstructed = strcmp(old.to, new->to) != 0 &&
-	    is_losers_proof(new, name->code_maker, &old);
-	return orders_enter(validation, &old, ORDER_CANCELLED, "superseded");
+	for (size_t i = 0; i < new->n_numbers; i++) {
+		const struct owner owner = subject_owner(new->numbers[i], "",
+		    "");
+		enum status status = write_set_get(&name,
+		    &validation->write_set, owner_blob(&owner));
+		if (status == OK)
+			status = supersede(&list, validation, name, new);
+		if (status != OK)
+			return status;
+	}
+	return conflicts_settle(list, validation, "superseded");
 }
 
 /* --- the changes of a request */
@@ -268,9 +405,10 @@ orders_supersede(struct validation *validation, struct write_set_name *name,
 /* A port is an order that completes at once. So is a carrier's undo of one, but
  * it has no proof. */
 static enum status
-follow_port(struct validation *validation, struct write_set_name *name)
+follow_port(struct conflict **list, struct validation *validation,
+    struct write_set_name *name)
 {
-	struct port_order new = { .proof = ORDER_UNPROVEN };
+	struct port_order new = { .state = ORDER_COMPLETED };
 	struct holder before;
 	struct holder now;
 
@@ -284,37 +422,51 @@ follow_port(struct validation *validation, struct write_set_name *name)
 	    !ocn_is_valid(now.ocn) || holder_same(&before, &now))
 		return status;
 	ocn_copy(new.from, before.ocn);
-	ocn_copy(new.to, now.ocn);
 	if (name->is_ordered)
 		new.proof = orders_proof(validation, name->owner, before.ocn);
-	return orders_supersede(validation, name, &new);
+	return supersede(list, validation, name, &new);
 }
 
-/* A number has got lock=port, or else its PIN was replaced or removed. */
+/* lock=port stops every order but those of the holder and the authority. */
 static enum status
-follow_protection(struct validation *validation, struct blob owner,
-    bool is_lock)
+follow_lock(struct conflict **list, struct validation *validation,
+    struct write_set_name *name)
 {
-	const enum role role = validation->request->actor.role;
-	struct write_set_name *name;
-	struct port_order order;
+	struct order_entry entry;
+	struct conflict *open;
 
-	enum status status = write_set_get(&name, &validation->write_set,
-	    owner);
-	if (status == OK)
-		status = orders_find(&order, validation, name);
+	enum status status = conflict_find(&open, &entry, list, validation,
+	    name->class.tn);
 	if (status != OK)
 		return status == ERR_NOT_FOUND ? OK : status;
-	if (order.ends_with_pin || (is_lock && order.proof == ORDER_BY_TIMER)) {
-		order.is_obstructed = role == ROLE_CARRIER ||
-		    (role == ROLE_NONE && order.has_new_pin);
-		return orders_enter(validation, &order, ORDER_CANCELLED,
-		    is_lock ? "locked" : "pin-changed");
-	}
-	if (is_lock || role != ROLE_CARRIER || order.has_new_pin)
+	const enum order_strength strength = order_strength(&open->order);
+	if (strength == STRENGTH_HOLDER || strength == STRENGTH_AUTHORITY)
 		return OK;
-	order.has_new_pin = true;
-	return orders_save(validation, &order);
+	conflict_add(open, name->class.tn);
+	if (validation_is_privileged(validation))
+		return OK;
+	return check_pin_stops(validation, &open->order, &entry, name->owner);
+}
+
+/* The PIN of a number was replaced or removed. */
+static enum status
+follow_pin(struct conflict **list, struct validation *validation,
+    struct tn number)
+{
+	const enum role role = validation->request->actor.role;
+	struct order_entry entry;
+	struct conflict *open;
+
+	enum status status = conflict_find(&open, &entry, list, validation,
+	    number);
+	if (status != OK)
+		return status == ERR_NOT_FOUND ? OK : status;
+	if (open->order.ends_with_pin)
+		conflict_add(open, number);
+	if (role == ROLE_NONE) /* the new PIN is as good as the old one */
+		return OK;
+	entry.has_late_pin = role == ROLE_CARRIER;
+	return orders_save_entry(validation, number, &entry);
 }
 
 static bool
@@ -385,6 +537,7 @@ enum status
 orders_follow(struct validation *validation)
 {
 	struct write_set_name *first = validation->write_set.names;
+	struct conflict *ports = NULL, *locks = NULL, *pins = NULL;
 	struct write_set_name *name;
 	struct order_book book;
 	struct blob number;
@@ -402,16 +555,24 @@ orders_follow(struct validation *validation)
 	 * that forbids them. */
 	for (name = first; name != NULL && status == OK; name = name->next) {
 		if (may_be_ported(validation, name))
-			status = follow_port(validation, name);
-		if (status == OK && is_new_use(validation, name))
-			status = orders_check_nesting(validation, name);
+			status = follow_port(&ports, validation, name);
 	}
+	if (status == OK)
+		status = conflicts_settle(ports, validation, "superseded");
 	for (name = first; name != NULL && status == OK; name = name->next) {
-		if (gets_lock(name))
-			status = follow_protection(validation, name->owner,
-			    true);
-		else if (changes_pin(&number, validation, name))
-			status = follow_protection(validation, number, false);
+		if (is_new_use(validation, name))
+			status = orders_check_nesting(validation, name);
+		if (status == OK && gets_lock(name))
+			status = follow_lock(&locks, validation, name);
 	}
+	if (status == OK)
+		status = conflicts_settle(locks, validation, "locked");
+	for (name = first; name != NULL && status == OK; name = name->next) {
+		if (changes_pin(&number, validation, name))
+			status = follow_pin(&pins, validation,
+			    name_classify(number).tn);
+	}
+	if (status == OK)
+		status = conflicts_settle(pins, validation, "pin-changed");
 	return status;
 }

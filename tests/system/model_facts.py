@@ -142,6 +142,12 @@ class Facts:
     def order_of(self, number):
         return next((order for order in self.orders if number in order.numbers), None)
 
+    def leave_order(self, number):
+        if order := self.order_of(number):
+            self.orders.remove(order)
+            if rest := tuple(one for one in order.numbers if one != number):
+                self.orders.add(order._replace(numbers=rest))
+
     def is_ordered(self, number):
         return any(number.startswith(one) for order in self.orders for one in order.numbers)
 

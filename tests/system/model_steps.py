@@ -377,7 +377,7 @@ class Port(OnNames):
         if self.has_proof:
             port(facts, name, self.gaining)
             write(facts, name, self.values)
-            facts.orders.discard(facts.order_of(name))
+            facts.leave_order(name)
         refuse_if(facts.order_of(name), "it has an order")
 
 

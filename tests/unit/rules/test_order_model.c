@@ -55,6 +55,7 @@ struct name {
 	bool is_assigned, ages, is_locked, is_frozen, has_pin;
 	uint64_t code, code_until_ms; /* the latter is 0 once it is void */
 	unsigned code_maker;
+	uint64_t declined_until_ms[CARRIERS];
 	size_t port_slot; /* of its last change, if that can be undone */
 	unsigned porter, previous; /* of that port */
 };
@@ -64,7 +65,9 @@ struct order {
 	unsigned from, to;
 	size_t slot;
 	enum order_proof proof;
-	bool is_manual, is_from_pin, loser_set_pin;
+	bool is_manual, is_from_pin;
+	unsigned late_pins; /* a set: the holder has issued these since */
+	unsigned n_postponed;
 	uint64_t made_ms, due_ms, confirmed_ms;
 	uint64_t consent_ms; /* in uptime; 0: never */
 };
@@ -72,6 +75,11 @@ struct order {
 static struct model {
 	struct name names[NAMES];
 	struct order orders[NAMES];
+	struct {
+		unsigned carrier;
+		uint64_t day;
+	} closed_claims[STEPS];
+	size_t n_closed_claims;
 	bool is_frozen[LEADER + 1];   /* by actor */
 	char events[NAMES][LOG_TEXT]; /* of this request */
 } model, before;
@@ -92,29 +100,74 @@ acts_for(unsigned who, unsigned carrier)
 
 static void
 log_event(char *log, enum event_kind kind, const char *id, const char *from,
-    const char *to, struct blob detail, bool is_obstructed)
+    const char *to, struct blob detail, enum order_party ended_by)
 {
 	snprintf(log + strlen(log), LOG_TEXT - strlen(log),
 	    "[%d %s %s>%s %.*s %d]", kind, id, from, to, (int)detail.len,
-	    (const char *)detail.data, is_obstructed);
+	    (const char *)detail.data, ended_by);
 }
 
 static void
 report(const struct order *o, enum event_kind kind, const char *detail,
-    bool is_obstructed)
+    enum order_party ended_by)
 {
 	EACH_NAME(i, o->names)
 		log_event(model.events[i], kind, scene_action(scene, o->slot),
 		    ocns[kind == EVENT_PORTED ? before.names[i].holder :
 						o->from],
-		    ocns[o->to], blob_of_text(detail), is_obstructed);
+		    ocns[o->to], blob_of_text(detail), ended_by);
 }
 
-static void
-end(struct order *o, enum event_kind kind, const char *why, bool is_obstructed)
+static unsigned
+strength(const struct order *o)
 {
-	report(o, kind, why, is_obstructed);
-	o->names = 0;
+	if (o->proof == ORDER_UNPROVEN || o->proof == ORDER_BY_TIMER)
+		return 0;
+	return o->proof == ORDER_BY_AUTHORITY ? 3 :
+						1 + (unsigned)o->is_from_pin;
+}
+
+static enum order_party
+party_of(const struct order *o, enum event_kind kind)
+{
+	if (kind == EVENT_PORTED)
+		return PARTY_NONE;
+	if (kind == EVENT_PORT_FAILED || kind == EVENT_PORT_EXPIRED)
+		return PARTY_REGISTRY;
+	if (actor >= CARRIERS)
+		return actor == AUTHORITY ? PARTY_AUTHORITY : PARTY_SUBSCRIBER;
+	if (acts_for(actor, o->from))
+		return PARTY_LOSING;
+	return acts_for(actor, o->to) ? PARTY_GAINING : PARTY_RIVAL;
+}
+
+/* End an order for some of its names. */
+static void
+end(struct order *o, enum event_kind kind, const char *why, unsigned names)
+{
+	struct order part = *o;
+
+	part.names &= names;
+	o->names &= ~names;
+	report(&part, kind, why, party_of(o, kind));
+	EACH_NAME(i, part.names) {
+		if (actor == SUBSCRIBER)
+			model.names[i].declined_until_ms[o->to] = scene
+								      ->now_ms +
+			    30 * DAY;
+		if (strength(o) > 0)
+			continue;
+		const size_t at = model.n_closed_claims++;
+		model.closed_claims[at].carrier = o->to;
+		model.closed_claims[at].day = scene->now_ms / DAY;
+	}
+}
+
+static bool
+can_pin_stop(const struct order *o, unsigned i)
+{
+	return o->proof == ORDER_UNPROVEN ||
+	    (o->proof != ORDER_BY_AUTHORITY && (o->late_pins & BIT(i)) == 0);
 }
 
 static bool
@@ -177,7 +230,7 @@ port(struct order *o)
 		name->code_until_ms = 0;
 	}
 	end(o, why == NULL ? EVENT_PORTED : EVENT_PORT_FAILED,
-	    why == NULL ? order_proof_names[o->proof] : why, false);
+	    why == NULL ? order_proof_names[o->proof] : why, ALL);
 }
 
 static bool
@@ -192,29 +245,29 @@ confirm(struct order *o, enum order_proof proof)
 {
 	o->proof = proof;
 	o->confirmed_ms = scene->now_ms;
-	report(o, EVENT_PORT_CONFIRMED, order_proof_names[proof], false);
+	report(o, EVENT_PORT_CONFIRMED, order_proof_names[proof], PARTY_NONE);
 	if (is_ready(o))
 		port(o);
 }
 
 /* One open order for a number. @return false: the new one is refused. */
 static bool
-make_way(const struct order *new, bool has_losers_code)
+make_way(const struct order *new)
 {
 	EACH_ORDER(old) {
 		if ((old->names & new->names) == 0)
 			continue;
 		if (!is_same_carrier(old->from, new->from))
-			end(old, EVENT_PORT_FAILED, "not-holder", false);
-		else if (new->proof == ORDER_UNPROVEN ||
-		    (old->proof != ORDER_UNPROVEN &&
-			old->proof != ORDER_BY_TIMER))
-			return false;
-		else
-			end(old, EVENT_PORT_CANCELLED, "superseded",
-			    old->to != new->to &&
-				(has_losers_code ||
-				    (new->is_from_pin && old->loser_set_pin)));
+			end(old, EVENT_PORT_FAILED, "not-holder", ALL);
+		EACH_NAME(i, old->names & new->names) {
+			const bool is_late = new->is_from_pin &&
+			    (old->late_pins & BIT(i)) != 0;
+			const bool wins_tie = new->is_from_pin &&
+			    !is_late &&is_ready(new);
+			if (strength(new) - is_late + wins_tie <= strength(old))
+				return false;
+		}
+		end(old, EVENT_PORT_CANCELLED, "superseded", new->names);
 	}
 	return true;
 }
@@ -225,9 +278,12 @@ is_within_limit(unsigned carrier)
 	unsigned n = 0;
 
 	EACH_ORDER(o) {
-		EACH_NAME(i, o->proof == ORDER_UNPROVEN ? o->names : 0)
+		EACH_NAME(i, strength(o) == 0 ? o->names : 0)
 			n += o->to == carrier;
 	}
+	for (size_t i = 0; i < model.n_closed_claims; i++)
+		n += model.closed_claims[i].carrier == carrier &&
+		    scene->now_ms / DAY <= model.closed_claims[i].day + 7;
 	return n <= PENDING_MAX;
 }
 
@@ -248,13 +304,12 @@ rename_all(struct order *o)
 		name->ages = false;
 		name->port_slot = 0;
 	}
-	report(o, EVENT_RENAMED, "", false);
+	report(o, EVENT_RENAMED, "", PARTY_NONE);
 	return true;
 }
 
 /* @return false: the order is refused. */
-static bool
-place(struct order new, bool has_losers_code)
+static bool place(struct order new)
 {
 	struct order *o = model.orders;
 	bool has_consent = true;
@@ -267,15 +322,15 @@ place(struct order new, bool has_losers_code)
 	if (new.from == OLD &&new.to == HEIR &&new.proof >= ORDER_BY_AUTHORITY)
 		return rename_all(&new);
 	if (new.from == new.to || new.due_ms > new.made_ms + 90 * DAY ||
-	    obstacle(&new, new.proof) != NULL ||
-	    !make_way(&new, has_losers_code))
+	    obstacle(&new, new.proof) != NULL || !make_way(&new))
 		return false;
 	EACH_NAME(i, new.names) {
 		if (new.proof == ORDER_UNPROVEN && model.names[i].ages)
 			return false;
 		if (new.proof == ORDER_BY_CODE)
 			model.names[i].code_until_ms = 0;
-		has_consent &= plan[i].consent_hours > 0;
+		has_consent &= plan[i].consent_hours > 0 &&
+		    scene->now_ms >= model.names[i].declined_until_ms[new.to];
 		if (plan[i].consent_hours > hours)
 			hours = plan[i].consent_hours;
 	}
@@ -284,16 +339,17 @@ place(struct order new, bool has_losers_code)
 	*o = new;
 	o->consent_ms = has_consent ? uptime_ms + hours * HOUR : 0;
 	if (o->proof == ORDER_UNPROVEN)
-		report(o, EVENT_PORT_PENDING, "", false);
+		report(o, EVENT_PORT_PENDING, "", PARTY_NONE);
 	else if (is_ready(o))
 		port(o);
 	else
 		confirm(o, o->proof);
-	return is_within_limit(new.to);
+	return new.proof != ORDER_UNPROVEN || is_within_limit(new.to);
 }
 
-/* What a PIN has made ends with a new PIN, its removal, or a lock. */
-static void
+/* What a PIN has made ends with a new PIN, its removal, or a lock.
+ * @return false: that change is refused. */
+static bool
 protect(unsigned i, bool is_lock)
 {
 	struct order *o = order_of(i);
@@ -301,12 +357,17 @@ protect(unsigned i, bool is_lock)
 	if (model.names[i].code_maker == SUBSCRIBER)
 		model.names[i].code_until_ms = 0;
 	if (o == NULL)
-		return;
-	if (o->is_from_pin || (is_lock && o->proof == ORDER_BY_TIMER))
+		return true;
+	if (o->is_from_pin || (is_lock && strength(o) == 0)) {
 		end(o, EVENT_PORT_CANCELLED, is_lock ? "locked" : "pin-changed",
-		    actor < CARRIERS ||
-			(actor == SUBSCRIBER && o->loser_set_pin));
-	o->loser_set_pin |= !is_lock && actor < CARRIERS;
+		    BIT(i));
+		return actor == AUTHORITY || can_pin_stop(o, i);
+	}
+	if (!is_lock && actor < CARRIERS)
+		o->late_pins |= BIT(i);
+	if (!is_lock && actor == AUTHORITY)
+		o->late_pins &= ~BIT(i);
+	return true;
 }
 
 /* @return whether a timer of the order has run out. */
@@ -322,7 +383,7 @@ run_timers(struct order *o)
 	else if (is_pending ? now_ms >= o->made_ms + 30 * DAY :
 			      now_ms >= o->due_ms + 30 * DAY &&
 		    now_ms >= o->confirmed_ms + 30 * DAY)
-		end(o, EVENT_PORT_EXPIRED, "", false);
+		end(o, EVENT_PORT_EXPIRED, "", ALL);
 	else if (!is_pending || o->consent_ms == 0 || uptime_ms < o->consent_ms)
 		return false;
 	else if (why != NULL && strcmp(why, "locked") == 0)
@@ -368,7 +429,7 @@ compare_events(unsigned i)
 		    !order_decode(&order, event.order))
 			continue;
 		log_event(log, event.kind, action_format(id, &order.id),
-		    event.from, event.to, event.detail, order.is_obstructed);
+		    event.from, event.to, event.detail, order.ended_by);
 		seen_kinds |= BIT(event.kind);
 		seen_proofs |= order.state == ORDER_COMPLETED ?
 		    BIT(order.proof) :
@@ -582,7 +643,7 @@ play_order(unsigned first)
 		if ((new.is_manual = roll(3) == 0))
 			put("_port", "activation=manual", true);
 	}
-	submit(place(new, new.proof == ORDER_BY_CODE &&maker < CARRIERS));
+	submit(place(new));
 }
 
 /* A thief tries a wrong PIN, a void code, or a port without an order. */
@@ -624,17 +685,17 @@ play_step(unsigned i)
 		confirm(o, ORDER_BY_APPROVAL);
 	} else if (verb == REJECT) {
 		put(at, "reject=other", true);
-		end(o, EVENT_PORT_REJECTED, "other", actor < CARRIERS);
+		end(o, EVENT_PORT_REJECTED, "other", ALL);
 	} else if (verb == CANCEL) {
 		put(at, "cancel", true);
-		fits = true;
+		fits = actor != SUBSCRIBER || can_pin_stop(o, i);
 		end(o, EVENT_PORT_CANCELLED, "",
-		    actor == SUBSCRIBER && o->loser_set_pin);
+		    actor == SUBSCRIBER ? BIT(i) : ALL);
 	} else if (verb == POSTPONE) {
 		o->due_ms = put_time(at, "postpone=");
 		fits = o->due_ms > old.due_ms && o->due_ms > scene->now_ms &&
-		    o->due_ms <= o->made_ms + 90 * DAY;
-		report(o, EVENT_PORT_POSTPONED, "", false);
+		    o->due_ms <= o->made_ms + 90 * DAY && ++o->n_postponed <= 5;
+		report(o, EVENT_PORT_POSTPONED, "", PARTY_NONE);
 	} else {
 		put(at, "activate", true);
 		fits = !fits && o->is_manual && o->due_ms <= scene->now_ms;
@@ -694,9 +755,7 @@ play_lock(unsigned i)
 		scene_pin(scene, plan[i].owner, true);
 	}
 	put(plan[i].owner, "lock=port", name->is_locked);
-	if (name->is_locked)
-		protect(i, true);
-	submit(may_edit(i, true));
+	submit((!name->is_locked || protect(i, true)) && may_edit(i, true));
 }
 
 /* Freeze or thaw a name or a carrier. Most stay thawed. */
@@ -881,7 +940,7 @@ end_game(void)
 {
 	const struct blob subtrees[] = { order_book_owner, order_subtree,
 		order_values_subtree, order_index_subtree, order_due_subtree,
-		order_consent_subtree, order_pending_subtree };
+		order_consent_subtree };
 
 	set_clock(scene->now_ms + 121 * DAY);
 	for (size_t i = 0; i < scene->fake.n; i++) {

@@ -47,7 +47,8 @@ decode__encoded__same_but_not_if_cut(void **state)
 		.proof = ORDER_BY_CODE,
 		.is_manual = true,
 		.ends_with_pin = true,
-		.is_obstructed = true,
+		.ended_by = PARTY_LOSING,
+		.n_postponed = 1,
 		.created_ms = 3,
 		.due_ms = 4,
 		.confirmed_ms = 5,
@@ -62,7 +63,7 @@ decode__encoded__same_but_not_if_cut(void **state)
 	struct port_order out;
 
 	assert_memory_equal(data.data + ACTION_LEN,
-	    "\3\2\25\3\4\5\6\7\10\0041510\0045678\1r\6locked", 28);
+	    "\3\2\5\2\1\3\4\5\6\7\10\0041510\0045678\1r\6locked", 30);
 	assert_true(order_decode(&out, data));
 	assert_true(blob_equal(order_encode(&scene->arena, &out), data));
 	while (data.len-- > 0)
@@ -117,6 +118,41 @@ due__after_90_days__refused(void **state)
 	set(scene, "5678", "_port.3.2.1", "postpone=1970-04-01T00:16:40Z");
 	scene_add_txt(scene, "_port.3.2.1", "postpone=1970-04-01T00:16:41Z");
 	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
+}
+
+static void
+postpone__sixth_time__refused(void **state)
+{
+	struct scene *scene = *state;
+	char text[] = "postpone=1970-02-01T00:00:00Z";
+
+	order(scene, "3.2.1");
+	scene_done(scene);
+	for (int i = 0; i < 5; i++, text[18]++)
+		set(scene, "5678", "_port.3.2.1", text);
+	scene_add_txt(scene, "_port.3.2.1", text);
+	scene_expect(scene, REFUSED, ERROR_CODE_ORDER_STATE);
+}
+
+static void
+refusals__expired__do_not_pile_up(void **state)
+{
+	struct scene *scene = *state;
+	size_t n = 0;
+
+	for (int i = 0; i < 6; i++) {
+		scene->now_ms += (uint64_t)ORDER_DECLINED_DAYS * DAY_MS;
+		order(scene, "3.2.1");
+		scene_done(scene);
+		scene->request.actor = (struct actor){ .role = ROLE_NONE };
+		scene_pin(scene, "3.2.1", true);
+		scene_add_txt(scene, "_port.3.2.1", "cancel");
+		scene_done(scene);
+	}
+	for (size_t i = 0; i < scene->fake.n; i++)
+		n += owner_is_at_or_below(scene->fake.names[i].owner,
+		    order_declined_subtree);
+	assert_int_equal(n, 2);
 }
 
 static void
@@ -539,6 +575,8 @@ main(void)
 		TEST(timer_owner__later__sorts_behind),
 		TEST(order__malformed_or_more_than_a_port__refused),
 		TEST(due__after_90_days__refused),
+		TEST(postpone__sixth_time__refused),
+		TEST(refusals__expired__do_not_pile_up),
 		TEST(pending__over_the_limit__only_if_the_authority_allows),
 		TEST(order__1000_numbers__ported_but_no_more),
 		TEST(port__no_route__defaults_or_warning),
