@@ -168,9 +168,9 @@ follow_orders(struct undo_job *job, const struct history_entry *entry,
 		}
 		is_other_step |= history_event_is_order_step(event.kind);
 		if (i < job->n_orders && order.state >= ORDER_OPEN_STATES &&
-		    !order.is_partial &&
 		    (may_undo || order.state != ORDER_COMPLETED)) {
-			job->orders[i] = job->orders[--job->n_orders];
+			if (!order.is_partial)
+				job->orders[i] = job->orders[--job->n_orders];
 			is_port |= order.state == ORDER_COMPLETED;
 		}
 	}

@@ -69,7 +69,8 @@ order_encode(struct arena *arena, const struct port_order *order)
 	write_u8(&w, (uint8_t)order->proof);
 	write_u8(&w,
 	    (uint8_t)(order->is_manual | order->is_forced << 1 |
-		order->ends_with_pin << 2 | order->is_partial << 3));
+		order->ends_with_pin << 2 | order->is_partial << 3 |
+		order->is_porting << 4 | order->keeps_ocn << 5));
 	write_u8(&w, (uint8_t)order->ended_by);
 	write_u8(&w, order->n_postponed);
 	write_varint(&w, order->created_ms);
@@ -100,6 +101,8 @@ order_decode(struct port_order *out, struct blob data)
 	out->is_forced = flags & 2;
 	out->ends_with_pin = flags & 4;
 	out->is_partial = flags & 8;
+	out->is_porting = flags & 16;
+	out->keeps_ocn = flags & 32;
 	out->ended_by = read_u8(&r);
 	out->n_postponed = read_u8(&r);
 	out->created_ms = read_varint(&r);
@@ -176,7 +179,7 @@ order_strength(const struct port_order *order)
 bool
 order_has_links(const struct port_order *order)
 {
-	return order->state < ORDER_OPEN_STATES &&
+	return order->state < ORDER_OPEN_STATES && !order->is_porting &&
 	    order->proof != ORDER_BY_AUTHORITY;
 }
 
@@ -190,7 +193,8 @@ order_deadline_ms(const struct port_order *order)
 
 	if (order->state == ORDER_PENDING)
 		return order->created_ms + expiry_ms;
-	return order->is_manual ? ready_ms + expiry_ms : ready_ms;
+	return order->is_manual && !order->is_porting ? ready_ms + expiry_ms :
+							ready_ms;
 }
 
 /* --- the book */
@@ -198,14 +202,15 @@ order_deadline_ms(const struct port_order *order)
 struct blob
 order_book_encode(struct arena *arena, const struct order_book *book)
 {
-	struct writer w = writer_make(arena_alloc(arena, 5 * VARINT_MAX),
-	    5 * VARINT_MAX);
+	struct writer w = writer_make(arena_alloc(arena, 6 * VARINT_MAX),
+	    6 * VARINT_MAX);
 
 	write_varint(&w, book->n_open[ORDER_PENDING]);
 	write_varint(&w, book->n_open[ORDER_CONFIRMED]);
 	write_varint(&w, book->time_ms);
 	write_varint(&w, book->uptime_ms);
 	write_varint(&w, book->resumed_ms);
+	write_varint(&w, book->n_porting);
 	return (struct blob){ w.start, writer_len(&w) };
 }
 
@@ -223,6 +228,7 @@ order_book_read(struct blob rrsets)
 	book.time_ms = read_varint(&r);
 	book.uptime_ms = read_varint(&r);
 	book.resumed_ms = read_varint(&r);
+	book.n_porting = read_varint(&r);
 	return book;
 }
 

@@ -106,6 +106,8 @@ struct port_order {
 	bool is_forced;     /* it was made with _force */
 	bool ends_with_pin; /* its proof is a PIN, or a subscriber's code */
 	bool is_partial; /* in an event: the order goes on with other numbers */
+	bool is_porting; /* in parts (rules/stored_port.h) */
+	bool keeps_ocn;  /* `to` had a successor already when it ordered */
 	enum order_party ended_by;
 	uint8_t n_postponed;
 	/* ms since 1970; 0: none */
@@ -135,6 +137,7 @@ struct order_book {
 	uint64_t time_ms;    /* when it was written */
 	uint64_t uptime_ms;  /* at that time */
 	uint64_t resumed_ms; /* the time after the last long gap, or 0 */
+	uint64_t n_porting;  /* orders that are being ported in parts */
 };
 
 extern const struct blob order_book_owner;

@@ -55,6 +55,7 @@ src_librules_a_SOURCES = \
 	src/rules/order_file_rule.h \
 	src/rules/order_rule.c \
 	src/rules/order_rule.h \
+	src/rules/order_values.c \
 	src/rules/pin_rule.c \
 	src/rules/pin_rule.h \
 	src/rules/pool_lookup.c \
@@ -83,6 +84,8 @@ src_librules_a_SOURCES = \
 	src/rules/secrets_rule.h \
 	src/rules/signing_rule.c \
 	src/rules/signing_rule.h \
+	src/rules/stored_port.c \
+	src/rules/stored_port.h \
 	src/rules/subscriber_rule.c \
 	src/rules/subscriber_rule.h \
 	src/rules/transfer_rule.c \

@@ -18,6 +18,7 @@
 #include "rules/key_rule.h"
 #include "rules/lock_rule.h"
 #include "rules/pin_rule.h"
+#include "rules/port.h"
 #include "rules/release.h"
 #include "rules/reservation.h"
 #include "rules/undo.h"
@@ -547,11 +548,13 @@ change_apply(struct validation *validation)
 		if (status != OK)
 			return status;
 	}
-	for (size_t i = 0; i < n; i++) {
-		enum status status = is_done[i] ? OK : apply_one(validation, i);
-		if (status != OK)
-			return status;
+	enum status status = port_prepare(validation);
+	for (size_t i = 0; i < n && status == OK; i++) {
+		if (!is_done[i])
+			status = apply_one(validation, i);
 	}
+	if (status != OK)
+		return status;
 	ensure_apex(&validation->write_set);
 	return OK;
 }

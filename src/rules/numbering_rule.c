@@ -645,7 +645,8 @@ numbering_each_extension(struct validation *validation,
 	struct write_set_name *below;
 	enum status status;
 
-	if (numbering.kind != NUMBERING_ASSIGNMENT || numbering.digits.max == 0)
+	if (numbering.kind != NUMBERING_ASSIGNMENT ||
+	    numbering.digits.max == 0 || validation->skips_extensions)
 		return OK;
 	while ((status = next_below(&below, validation, number, &at)) == OK &&
 	    below != NULL) {

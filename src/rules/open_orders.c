@@ -127,6 +127,7 @@ account_for(struct validation *validation, struct order_book *book,
 	const uint64_t sign = adds ? 1 : UINT64_MAX; /* modulo 2^64 */
 
 	book->n_open[order->state] += sign;
+	book->n_porting += sign * order->is_porting;
 	enum status status = set(validation,
 	    order_timer_owner(order_due_subtree, order_deadline_ms(order),
 		&order->id),
@@ -171,6 +172,14 @@ index_numbers(struct validation *validation, const struct port_order *order,
 }
 
 enum status
+orders_refuse_porting(struct validation *validation)
+{
+	return validation_refuse(validation, 0, ERROR_CODE_ORDER_STATE,
+	    "the port has begun: its order and its numbers cannot be changed "
+	    "until it is completed");
+}
+
+enum status
 orders_save(struct validation *validation, const struct port_order *order)
 {
 	const struct order_source source = orders_source(validation);
@@ -183,6 +192,8 @@ orders_save(struct validation *validation, const struct port_order *order)
 	const bool was_open = status == OK;
 	if (!was_open && status != ERR_NOT_FOUND)
 		return status;
+	if (was_open && old.is_porting && !validation_is_privileged(validation))
+		return orders_refuse_porting(validation);
 	if (!is_open) {
 		const struct closed_order closed = { validation->closed_orders,
 			order->id };
@@ -304,48 +315,23 @@ orders_take_out(struct validation *validation, struct port_order *order,
 	return status == OK ? orders_save(validation, order) : status;
 }
 
+enum status
+orders_complete(struct validation *validation, struct port_order order,
+    size_t n)
+{
+	struct port_order part = order;
+
+	require(n > 0 && n <= order.n_numbers);
+	if (n == order.n_numbers)
+		return orders_enter(validation, &order, ORDER_COMPLETED, "");
+	part.n_numbers = n;
+	order.numbers += n;
+	order.size = order.n_numbers -= n;
+	const enum status status = index_numbers(validation, &part, false);
+	return status == OK ? orders_save(validation, &order) : status;
+}
+
 /* --- the changes of its port */
-
-struct blob
-orders_number_of(struct blob owner)
-{
-	switch (name_classify(owner).kind) {
-	case NAME_WHOIS_NUMBER:
-		return (struct blob){ owner.data + whois_subtree.len,
-			owner.len - whois_subtree.len };
-	case NAME_PIN:
-	case NAME_PORT:
-		return owner_parent(owner);
-	default:
-		return owner;
-	}
-}
-
-/* Keep only the changes at numbers that are still in the order. */
-static void
-keep_ordered(struct request *port, struct arena *arena,
-    const struct port_order *order)
-{
-	struct request_rr *kept = arena_alloc(arena,
-	    port->n_changes * sizeof *kept);
-	size_t n = 0;
-	size_t at = 0; /* the changes mostly follow the order of the numbers */
-
-	for (size_t i = 0; i < port->n_changes; i++) {
-		const struct name_class class =
-		    name_classify(orders_number_of(port->changes[i].owner));
-		bool is_kept = class.kind != NAME_NUMBER;
-		for (size_t k = 0; k < order->n_numbers && !is_kept; k++) {
-			is_kept = tn_compare(order->numbers[at].tn, class.tn) ==
-			    0;
-			at = (at + !is_kept) % order->n_numbers;
-		}
-		if (is_kept)
-			kept[n++] = port->changes[i];
-	}
-	port->changes = kept;
-	port->n_changes = n;
-}
 
 enum status
 orders_save_port(struct validation *validation, const struct port_order *order,
@@ -353,9 +339,11 @@ orders_save_port(struct validation *validation, const struct port_order *order,
 {
 	const struct owner owner = order_owner(order_values_subtree,
 	    &order->id);
+	struct request packed = *port;
 	struct blob rest;
 
-	if (request_encode(validation->arena, &rest, port) != OK ||
+	orders_pack_values(&packed, validation->arena, order);
+	if (request_encode(validation->arena, &rest, &packed) != OK ||
 	    rest.len > CHUNKS_MAX * CHUNK_LEN)
 		return validation_refuse(validation, 0, ERROR_CODE_TOO_LARGE,
 		    "the values of an order have at most %d bytes: order fewer "
@@ -397,10 +385,9 @@ orders_load_port(struct request *out, struct validation *validation,
 	while (rrset_next_rdata(&chunks.rdatas, &chunk) && chunk.len > 0)
 		write_bytes(&w, chunk.data + 1, chunk.len - 1);
 	if (request_decode(validation->arena, out,
-		(struct blob){ w.start, writer_len(&w) }, &reason) == OK) {
-		keep_ordered(out, validation->arena, order);
+		(struct blob){ w.start, writer_len(&w) }, &reason) == OK &&
+	    orders_unpack_values(out, validation->arena, order))
 		return OK;
-	}
 	return validation_refuse(validation, 0, ERROR_CODE_FORMAT,
 	    "the values of the order cannot be read");
 }

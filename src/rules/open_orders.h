@@ -64,9 +64,13 @@ MUST_CHECK enum status orders_take_out(struct validation *validation,
     struct port_order *order, struct subject *numbers, size_t n,
     const char *reason);
 
-/* The owner of the number that a change of a port belongs to; empty for the
- * apex. */
-struct blob orders_number_of(struct blob owner);
+/* Note that the first n numbers of an order are ported. The last ones close
+ * it. */
+MUST_CHECK enum status orders_complete(struct validation *validation,
+    struct port_order order, size_t n);
+
+/* Refuse a request that would disturb a port in parts. */
+MUST_CHECK enum status orders_refuse_porting(struct validation *validation);
 
 /* Store the changes of an order's port, or load them into a request, without
  * those of numbers that have left the order. */
@@ -74,6 +78,21 @@ MUST_CHECK enum status orders_save_port(struct validation *validation,
     const struct port_order *order, const struct request *port);
 MUST_CHECK enum status orders_load_port(struct request *out,
     struct validation *validation, const struct port_order *order);
+
+/* --- order_values.c */
+
+/* The owner of the number that a change of a port belongs to; empty for the
+ * apex. */
+struct blob orders_number_of(struct blob owner);
+
+/* Remove the changes of a port that only repeat those of its first number. */
+void orders_pack_values(struct request *port, struct arena *arena,
+    const struct port_order *order);
+
+/* Restore them, for the numbers that the order has now.
+ * @return false: the port is malformed. */
+bool orders_unpack_values(struct request *port, struct arena *arena,
+    const struct port_order *order);
 
 /* --- order_conflicts.c */
 

@@ -1,5 +1,5 @@
 /*
- * Removes the losing carrier's routes and secrets from what changes hands. The
+ * Removes the losing carrier's values and secrets from what changes hands. The
  * engine thread calls this.
  */
 #include "rules/port.h"
@@ -11,6 +11,9 @@
 #include "rules/pin_rule.h"
 #include "rules/quota_rule.h"
 #include "rules/release.h"
+
+/* Extensions that would overfill a changeset exhaust the work budget first. */
+enum { BYTES_A_WORK = CHANGESET_MAX / WORK_MAX };
 
 /* Whether the record routes calls to the holder who put it there, or says who
  * operates the number for it. */
@@ -24,6 +27,27 @@ ends_at_port(uint16_t type, struct blob rdata)
 		(attribute_is(rdata, ATTRIBUTE_LRN, &value) ||
 		    attribute_is(rdata, ATTRIBUTE_ROUTE, &value) ||
 		    attribute_is(rdata, ATTRIBUTE_OTC, &value)));
+}
+
+bool
+port_keeps(uint16_t type, struct blob rdata)
+{
+	struct blob value;
+
+	return lock_rule_is_lock(type, rdata) ||
+	    (type == TYPE_TXT && attribute_is(rdata, ATTRIBUTE_CNAM, &value));
+}
+
+/* Other types, such as NS, are the authority's. */
+static bool
+is_losers_value(uint16_t type, struct blob rdata)
+{
+	struct blob value;
+
+	if (type != TYPE_TXT)
+		return ends_at_port(type, rdata);
+	return !port_keeps(type, rdata) &&
+	    !attribute_is(rdata, ATTRIBUTE_OCN, &value);
 }
 
 static bool
@@ -65,6 +89,101 @@ drop_all_routes(struct validation *validation, struct write_set_name *name)
 		return OK;
 	drop_routes(validation, name);
 	return release_each_below(validation, name, drop_routes);
+}
+
+static enum status
+drop_whois(struct validation *validation, struct blob number)
+{
+	const struct owner owner = owner_join(whois_subtree, number);
+	struct write_set_name *whois;
+
+	const enum status status = write_set_get(&whois, &validation->write_set,
+	    owner_blob(&owner));
+	if (status == OK) {
+		write_set_clear(&validation->write_set, whois);
+		whois->is_replaced = true;
+	}
+	return status;
+}
+
+/* @param number the name itself, or the number that it extends. */
+static enum status
+drop_values(struct validation *validation, struct write_set_name *name,
+    struct write_set_name *number)
+{
+	enum status status = OK;
+	struct blob ocn;
+
+	if (!attribute_now(name, ATTRIBUTE_OCN, &ocn))
+		return OK;
+	name->is_replaced = true;
+	drop_old(validation, name, is_losers_value);
+	if (name != number)
+		status = validation_charge(validation, number->change,
+		    name->before.rrsets.len / BYTES_A_WORK);
+	if (status != OK || write_set_class(name)->kind != NAME_NUMBER)
+		return status;
+	return drop_whois(validation, name->owner);
+}
+
+static enum status
+prepare_number(struct validation *validation, struct write_set_name *name)
+{
+	bool is_renamed = false;
+	struct holder before;
+	struct blob ocn;
+
+	if (name->class.kind != NAME_NUMBER || !name->given.has_ocn ||
+	    !attribute_now(name, ATTRIBUTE_OCN, &ocn))
+		return OK;
+	enum status status = holder_find(&before, &validation->write_set, name,
+	    BEFORE);
+	if (status != OK || before.ocn.len == 0 || holder_is(&before, ocn))
+		return status;
+	if (validation_pin_result(validation, name->owner) == NULL)
+		status = holder_is_successor(&is_renamed,
+		    &validation->write_set, before.ocn, ocn);
+	if (status != OK || is_renamed)
+		return status;
+	status = drop_values(validation, name, name);
+	if (status != OK)
+		return status;
+	return numbering_each_extension(validation, name, drop_values);
+}
+
+/* A carrier that writes another's whois data either ports the number or will be
+ * refused. The kind of refusal must not depend on those data. */
+static enum status
+hide_whois(struct validation *validation, struct blob whois)
+{
+	const struct blob number = { whois.data + whois_subtree.len,
+		whois.len - whois_subtree.len };
+	struct holder holder;
+
+	const enum status status = holder_find_at(&holder,
+	    &validation->write_set, number, BEFORE);
+	if (status != OK || holder.by == NULL ||
+	    validation_acts_for(validation, holder.ocn))
+		return status;
+	return drop_whois(validation, number);
+}
+
+enum status
+port_prepare(struct validation *validation)
+{
+	const struct request *request = validation->request;
+
+	if (validation->is_import)
+		return OK;
+	enum status status = validation_each_written(validation,
+	    prepare_number);
+	for (size_t i = 0; i < request->n_changes && status == OK; i++) {
+		const struct blob owner = request->changes[i].owner;
+		if (request->actor.role == ROLE_CARRIER &&
+		    name_classify(owner).kind == NAME_WHOIS_NUMBER)
+			status = hide_whois(validation, owner);
+	}
+	return status;
 }
 
 enum status

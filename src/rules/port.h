@@ -1,9 +1,10 @@
 /*
  * The effects of a change of carrier:
  *
- *	port       An assignment moves, with its extensions. Its NAPTR, CERT and
- *	           URI records, lrn=, otc= and route= are deleted, because they
- *	           lead to the losing carrier. So are its PIN and port code.
+ *	port       An assignment moves, with its extensions. They lose all
+ *	           values and whois data, the PIN and the port code; only cnam=
+ *	           and locks stay. An import is no order: of the values, it
+ *	           deletes only those that lead to the losing carrier.
  *	transfer   An allocation moves, and loses all the old carrier's values.
  *	           The assignments in it stay (kept_routes.h).
  *	renaming   Either goes to its carrier's successor, and nothing else
@@ -16,6 +17,19 @@
 #define RULES_PORT_H
 
 #include "rules/validation.h"
+
+/* Records of a name for which port_keeps holds: cnam= and two locks. */
+enum { PORT_KEPT_MAX = 3 };
+
+/* Whether a record survives a port. It then counts against no limit. */
+bool port_keeps(uint16_t type, struct blob rdata);
+
+/*
+ * Drop the values of the numbers that the request ports. Call it after its ocn=
+ * and before its other changes, so that these never meet the losing carrier's.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status port_prepare(struct validation *validation);
 
 /*
  * Apply the effects of each change of carrier that numbering_rule_apply has

@@ -4,9 +4,12 @@
  */
 #include "rules/quota_rule.h"
 
+#include "dns/rdata.h"
 #include "model/account.h"
 #include "model/pin.h"
+#include "model/port_order.h"
 #include "rules/holder.h"
+#include "rules/port.h"
 
 #include <string.h>
 
@@ -91,7 +94,7 @@ data_len(const struct write_set_name *name, bool *is_added)
 	return len;
 }
 
-/* Bytes of data at a name before the request. */
+/* Bytes of the carrier's data at a name before the request. */
 static size_t
 data_len_before(const struct write_set_name *name)
 {
@@ -99,10 +102,45 @@ data_len_before(const struct write_set_name *name)
 	struct rrset rrset;
 	size_t len = 0;
 
+	if (name->is_replaced)
+		return 0;
 	while (rrset_next(&rest, &rrset) && rrset.type != TYPE_ACCOUNT_RECORD &&
 	    rrset.type != TYPE_NUMBERING)
 		len += rrset.rdatas.len - (size_t)rrset.count * RDATA_HEAD_LEN;
 	return len;
+}
+
+/* Refuse too much data at a name. A port leaves room for the records that it
+ * keeps, because the losing carrier may add them after the order. */
+static enum status
+check_size(struct validation *validation, struct write_set_name *name,
+    size_t len)
+{
+	const enum name_kind kind = write_set_class(name)->kind;
+	const struct write_set_rrset
+	    *set = write_set_find(&validation->write_set, name, TYPE_TXT);
+	size_t n = 0;
+
+	if (kind == NAME_NUMBER && set != NULL) {
+		for (const struct write_set_record *one = set->records;
+		     one != NULL; one = one->next) {
+			if (!port_keeps(TYPE_TXT, one->rdata))
+				n++;
+			else if (!one->is_added)
+				len -= one->rdata.len;
+		}
+	}
+	if (name->is_replaced && n > RRSET_RECORDS_MAX - PORT_KEPT_MAX)
+		return validation_refuse_name(validation, name->change,
+		    ERROR_CODE_LIMIT, name->owner,
+		    "a port sets at most %d attributes",
+		    RRSET_RECORDS_MAX - PORT_KEPT_MAX);
+	if (len <= data_max(kind))
+		return OK;
+	return validation_refuse_name(validation, name->change,
+	    ERROR_CODE_LIMIT, name->owner,
+	    "%zu bytes of data, but the limit there is %zu", len,
+	    data_max(kind));
 }
 
 /* --- the carrier's quota */
@@ -265,11 +303,9 @@ quota_rule_apply(struct validation *validation)
 			continue;
 		bool is_added;
 		size_t len = data_len(name, &is_added);
-		if (name->is_targeted && is_added && len > data_max(kind))
-			return validation_refuse_name(validation, name->change,
-			    ERROR_CODE_LIMIT, name->owner,
-			    "%zu bytes of data, but the limit there is %zu",
-			    len, data_max(kind));
+		if (name->is_targeted && is_added &&
+		    (status = check_size(validation, name, len)) != OK)
+			return status;
 		struct growth *growth = is_whois ? &private : &public;
 		growth->bytes += (int64_t)len - (int64_t)data_len_before(name);
 		growth->is_added = growth->is_added || is_added ||
@@ -277,6 +313,9 @@ quota_rule_apply(struct validation *validation)
 		if (is_added)
 			growth->at = name->change;
 	}
+	/* the quota was checked before the first part */
+	if (validation->order != NULL && validation->order->is_porting)
+		return OK;
 	enum status status = check_growth(validation,
 	    validation->request->actor.ocn, &public, &private);
 	if (status != OK || validation->predecessor == NULL)

@@ -55,8 +55,9 @@ check_hidden(struct validation *validation, const struct lineage *now)
 	uint32_t rank;
 
 	if (now->n == 1 || now->ocn.len == 0 ||
-	    (blob_equal(naptrs_in(name->now.rrsets),
-		 naptrs_in(name->before.rrsets)) &&
+	    (!name->is_replaced &&
+		blob_equal(naptrs_in(name->now.rrsets),
+		    naptrs_in(name->before.rrsets)) &&
 		!attribute_before(name, ATTRIBUTE_ROUTE, &own)))
 		return OK;
 	if (!hides(&rank, now, CATEGORY_CALL_ROUTE)) {

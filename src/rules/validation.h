@@ -76,7 +76,11 @@ struct validation {
 	 * _port. */
 	const struct port_order *order;
 	bool is_stored_port; /* its request stands for an open order */
-	struct undo *undo;   /* NULL unless the request reverts names */
+	/* see stored_port.h: */
+	bool needs_parts; /* its port has proved too large for one changeset */
+	bool skips_extensions; /* a check for which they are too many */
+	size_t shed_bytes;     /* of the extensions removed so far */
+	struct undo *undo;     /* NULL unless the request reverts names */
 	struct order_note *order_notes;
 	const struct order_command *command; /* its step at _port, or NULL */
 	struct closed_order *closed_orders;

@@ -97,6 +97,7 @@ struct write_set_name {
 	bool has_empty_lrn;   /* in its row of a list of assignments */
 	bool is_in_order;     /* the request's order names it */
 	bool is_ordered;      /* ported by name, and not by an import */
+	bool is_replaced;     /* a port has dropped its values (port.h) */
 	bool is_renamed;      /* it goes to its holder's successor */
 	/* owned by numbering_rule.c: */
 	bool gets_private_data;
