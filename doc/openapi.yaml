@@ -344,7 +344,7 @@ paths:
     post:
       operationId: createPort
       summary: Order a port
-      description: By the gaining carrier or the authority. With `pin` or `code`, and neither `due` nor manual activation, the port is `completed` when the answer comes. A carrier's order without either is `pending`. A dry run is the portability check; a wrong PIN counts there, too.
+      description: By the gaining carrier or the authority. With `pin` or `code`, and neither `due` nor manual activation, the port is `completed` when the answer comes; one of more than 4 MiB is `confirmed`, and follows in parts. `set` replaces all values and subscriber data; only the caller name and locks stay. A carrier's order without either is `pending`. A dry run is the portability check; a wrong PIN counts there, too.
       parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}, {$ref: "#/components/parameters/force"}, {$ref: "#/components/parameters/ttl"}]
       requestBody:
         required: true

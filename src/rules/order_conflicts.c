@@ -347,7 +347,8 @@ displaces(const struct port_order *new, const struct port_order *old,
 	if (strength == STRENGTH_SUBSCRIBER && entry->has_late_pin)
 		strength = STRENGTH_HOLDER;
 	/* The losing carrier knows the PIN too, and could park an order. */
-	if (strength == STRENGTH_SUBSCRIBER && new->state == ORDER_COMPLETED)
+	if (strength == STRENGTH_SUBSCRIBER &&
+	    (new->state == ORDER_COMPLETED || new->is_porting))
 		return strength >= order_strength(old);
 	return strength > order_strength(old);
 }

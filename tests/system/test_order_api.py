@@ -286,6 +286,30 @@ class Orders(unittest.TestCase):
         self.operator.ok("POST", path + "/cancel")
         self.registrar.ctl(*by_key)
 
+    def test_a_padded_range_is_ported_in_parts_across_a_crash(self):
+        def padding(letter, n):
+            return {f"x-{letter}{i}": "0" * 240 for i in range(n)}
+
+        numbers = [f"+{12017770000 + i}" for i in range(1000)]
+        for i in range(0, 1000, 250):
+            self.loser.ok("POST", "/v1/numbers",
+                          {"numbers": numbers[i:i + 250], "set": {"properties": padding("l", 12)}})
+        order = self.gainer.ok("POST", "/v1/ports", {
+            "numbers": numbers, "code": self.code(numbers, "G"), "set": {"properties": padding("g", 6)}})
+        self.assertEqual(order["state"], "confirmed")
+        path = "/v1/ports/" + order["id"]
+        bed.until("the first part", lambda: "x-g0" in str(self.gainer.get("/v1/numbers/" + numbers[0])))
+        self.registrar.kill()
+        self.registrar.start()
+        self.registrar.hurry_hasher()
+        bed.until("the last part", lambda: self.gainer.get(path)["state"] != "confirmed")
+        done = self.gainer.get(path)
+        self.assertEqual((done["state"], done["numbers"]), ("completed", order["numbers"]))
+        self.assertNotIn("x-l0", str(self.gainer.get("/v1/numbers/" + numbers[-1])))
+        self.registrar.ctl("undo", done["action_id"])
+        for number in numbers[0], numbers[-1]:
+            self.assertIn("x-l0", str(self.loser.get("/v1/numbers/" + number)))
+
     def test_one_number_of_an_order_is_undone(self):
         numbers = self.numbers(2)
         path = self.order(numbers, code=self.code(numbers, "G"), activation="manual")

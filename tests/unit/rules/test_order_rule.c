@@ -511,8 +511,8 @@ order__both_carriers_merge__successors_complete_it(void **state)
 	assert_true(scene_is_empty(scene, "1.5.2.1"));
 	set(scene, "8888", "_port.3.2.1", "approve");
 	set(scene, "9999", "_port.3.2.1", "activate");
-	assert_true(scene_has_txt(scene, "3.2.1", "ocn=5678"));
-	assert_true(scene_has_txt(scene, "1.5.2.1", "ocn=5678"));
+	assert_true(scene_has_txt(scene, "3.2.1", "ocn=9999"));
+	assert_true(scene_has_txt(scene, "1.5.2.1", "ocn=9999"));
 }
 
 /* Begin the request of a cancel link. @param slot that of the order. */
