@@ -395,7 +395,7 @@ port__ocn_changes__routing_of_the_loser_goes(void **state)
 	assert_true(scene_is_empty(scene, "_sip.3.2.1"));
 	assert_int_equal(scene_count(scene, "3.2.1", TYPE_TXT), 2);
 	assert_true(scene_has_txt(scene, "3.2.1", "cnam=A"));
-	assert_true(scene_has_txt(scene, "3.2.1.w", "assignee=X"));
+	assert_false(scene_has_txt(scene, "3.2.1.w", "assignee=X"));
 	/* the same holder again is no port */
 	scene_add_txt(scene, "3.2.1", "ocn=1511");
 	assert_int_equal(scene_send(scene), NOERROR);

@@ -69,7 +69,7 @@ port__pin_shown__number_moves(void **state)
 	assert_false(scene_has_txt(scene, "3.2.1", "ocn=1510"));
 	assert_int_equal(scene_count(scene, "3.2.1", TYPE_NAPTR), 0);
 	assert_true(scene_has_txt(scene, "3.2.1", "cnam=ACME"));
-	assert_true(scene_has_txt(scene, "3.2.1.w", "assignee=Jo"));
+	assert_false(scene_has_txt(scene, "3.2.1.w", "assignee=Jo"));
 	/* the PIN is void */
 	assert_false(scene_has_pin(scene, "3.2.1"));
 	scene_as(scene, "1510");
