@@ -48,6 +48,11 @@ MUST_CHECK enum status record_carry(struct write_set *write_set,
  * carrier holds it. */
 bool record_is_annotation(uint16_t type, struct blob rdata);
 
+enum { PORT_KEPT_MAX = 3 }; /* records of a name: cnam= and two locks */
+
+/* Whether a port keeps a record. It then counts against no limit. */
+bool record_survives_port(uint16_t type, struct blob rdata);
+
 /* The fact that a number or block stands for. That of a written name is final
  * after numbering_rule_apply. */
 struct numbering numbering_of(struct write_set_name *name, enum moment moment);

@@ -29,15 +29,6 @@ ends_at_port(uint16_t type, struct blob rdata)
 		    attribute_is(rdata, ATTRIBUTE_OTC, &value)));
 }
 
-bool
-port_keeps(uint16_t type, struct blob rdata)
-{
-	struct blob value;
-
-	return lock_rule_is_lock(type, rdata) ||
-	    (type == TYPE_TXT && attribute_is(rdata, ATTRIBUTE_CNAM, &value));
-}
-
 /* Other types, such as NS, are the authority's. */
 static bool
 is_losers_value(uint16_t type, struct blob rdata)
@@ -46,7 +37,7 @@ is_losers_value(uint16_t type, struct blob rdata)
 
 	if (type != TYPE_TXT)
 		return ends_at_port(type, rdata);
-	return !port_keeps(type, rdata) &&
+	return !record_survives_port(type, rdata) &&
 	    !attribute_is(rdata, ATTRIBUTE_OCN, &value);
 }
 

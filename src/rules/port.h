@@ -18,12 +18,6 @@
 
 #include "rules/validation.h"
 
-/* Records of a name for which port_keeps holds: cnam= and two locks. */
-enum { PORT_KEPT_MAX = 3 };
-
-/* Whether a record survives a port. It then counts against no limit. */
-bool port_keeps(uint16_t type, struct blob rdata);
-
 /*
  * Drop the values of the numbers that the request ports. Call it after its ocn=
  * and before its other changes, so that these never meet the losing carrier's.

@@ -9,7 +9,6 @@
 #include "model/pin.h"
 #include "model/port_order.h"
 #include "rules/holder.h"
-#include "rules/port.h"
 
 #include <string.h>
 
@@ -124,7 +123,7 @@ check_size(struct validation *validation, struct write_set_name *name,
 	if (kind == NAME_NUMBER && set != NULL) {
 		for (const struct write_set_record *one = set->records;
 		     one != NULL; one = one->next) {
-			if (!port_keeps(TYPE_TXT, one->rdata))
+			if (!record_survives_port(TYPE_TXT, one->rdata))
 				n++;
 			else if (!one->is_added)
 				len -= one->rdata.len;

@@ -111,6 +111,7 @@ account__whois__holder_pays(void **state)
 	scene_as(scene, "5678");
 	scene_pin(scene, "3.2.1", true);
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
+	scene_add_txt(scene, "3.2.1.w", "assignee=Ours");
 	scene_done(scene);
 	assert_account(scene, "3.2.1.w", "5678");
 	scene_delete_name(scene, "3.2.1.w");
