@@ -131,7 +131,8 @@ def port(facts, number, gaining):
     for name in with_extensions(facts, number):
         if facts.get(name).state == AGING:
             facts.change(name, cnam=ANY, is_locked=ANY, is_frozen=ANY, origin=ANY)
-        facts.change(name, carrier=gaining, state=HELD, route=None, lrn=None, has_pin=None, code=None)
+        facts.change(name, carrier=gaining, state=HELD, route=None, lrn=None, assignee=None,
+                     has_pin=None, code=None)
 
 
 def age(facts, name):
