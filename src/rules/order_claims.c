@@ -9,6 +9,8 @@
 #include <stdio.h>
 #include <string.h>
 
+enum { SWEPT_PERIODS = 12 };
+
 static const uint64_t period_ms = (uint64_t)ORDER_DECLINED_DAYS * DAY_MS;
 
 static struct owner
@@ -152,7 +154,6 @@ declined_owner(uint64_t until_ms, const char *ocn, struct subject number)
 
 struct sweep {
 	struct write_set *write_set;
-	struct owner end; /* the current period */
 	size_t n_left;
 };
 
@@ -163,8 +164,7 @@ sweep_name(void *arg, struct blob owner)
 	struct sweep *sweep = arg;
 	struct write_set_name *name;
 
-	if (sweep->n_left == 0 ||
-	    owner_compare(owner, owner_blob(&sweep->end)) >= 0)
+	if (sweep->n_left == 0)
 		return ERR_CLOSED;
 	sweep->n_left--;
 	enum status status = write_set_get(&name, sweep->write_set, owner);
@@ -173,21 +173,32 @@ sweep_name(void *arg, struct blob owner)
 	return status;
 }
 
+/* Delete up to n refusals of past periods. */
+static enum status
+sweep_expired(struct validation *validation, size_t n)
+{
+	const struct view *view = validation->env->view;
+	struct sweep sweep = { &validation->write_set, n };
+	enum status status = OK;
+
+	for (uint64_t age = SWEPT_PERIODS; age > 0 && status == OK; age--) {
+		const struct owner period =
+		    period_owner(validation->env->now_ms - age * period_ms);
+		status = view->walk_private(view->arg, owner_blob(&period),
+		    sweep_name, &sweep);
+	}
+	return status == ERR_CLOSED ? OK : status;
+}
+
 enum status
 claims_decline(struct validation *validation, const struct port_order *order)
 {
-	const struct view *view = validation->env->view;
 	const uint64_t until_ms = validation->env->now_ms + period_ms;
-	struct sweep sweep = { &validation->write_set,
-		period_owner(validation->env->now_ms), 2 * order->n_numbers };
 	struct write_set_name *name;
 	uint8_t bytes[8];
 
 	put_u64(bytes, until_ms);
-	enum status status = view->walk_private(view->arg,
-	    order_declined_subtree, sweep_name, &sweep);
-	if (status == ERR_CLOSED)
-		status = OK;
+	enum status status = sweep_expired(validation, 2 * order->n_numbers);
 	for (size_t i = 0; i < order->n_numbers && status == OK; i++) {
 		const struct owner owner = declined_owner(until_ms, order->to,
 		    order->numbers[i]);
