@@ -14,7 +14,7 @@ export const reasonFor = ({ message, number }, shown) =>
 
 // Call `act` with lists of at most `size` items, in so many `lanes` at once. The registrar refuses
 // a list as a whole, so a refused list is halved until each reason has its item. Afterwards each
-// item has `why`, which is empty if it was done.
+// item has `why`, which is empty if it was done. The result `isComplete` unless the user stopped.
 export async function inBatches(title, items, act, { size = 100, lanes = 4 } = {}) {
 	const waiting = []; // the next list last
 	for (let at = 0; at < items.length; at += size) waiting.push(items.slice(at, at + size));
@@ -88,5 +88,9 @@ export async function inBatches(title, items, act, { size = 100, lanes = 4 } = {
 		clearTimeout(timer);
 		dialog?.close();
 	}
-	return { done: items.filter(item => !item.why), failed: items.filter(item => item.why) };
+	return {
+		done: items.filter(item => !item.why),
+		failed: items.filter(item => item.why),
+		isComplete: !waiting.length,
+	};
 }

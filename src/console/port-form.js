@@ -1,6 +1,7 @@
-// New port orders: a pasted list is checked, grouped into orders, and then ordered.
+// New port orders: a pasted list is checked, grouped into orders, and then ordered. Wrong PINs
+// and codes count against the carrier, so the check sends none.
 import * as api from './api.js';
-import { Problem } from './api.js';
+import { Outage, Problem } from './api.js';
 import { inBatches } from './batch.js';
 import { carrierField, chosenCarrier, formPage, who } from './components.js';
 import { $, field, figure, general, html, present, submitting, table, wrong } from './dom.js';
@@ -16,14 +17,24 @@ import {
 	tel,
 } from './number-format.js';
 import { CLAIMANT } from './port-claimant.js';
-import { hasSecrets, itemsOf, linesOf, proofsOf, readLines } from './port-list.js';
+import { hasColumns, itemsOf, linesOf, proofsOf, readLines } from './port-list.js';
 import { dueField, noteField, orderLink, outlookOf, readDue, stateOf } from './port-orders.js';
 import { carrierName, carriers, me } from './session.js';
 import { plural, t } from './text.js';
 
-// Wrong PINs and codes count, so checking a list again does not send them again.
-const wrongSecrets = new Set();
-setInterval(() => wrongSecrets.clear(), 3 * 60 * 1000); // the holder may have set the PIN since
+const WRONG_PINS_MAX = 3; // in a row; then the column probably holds something else
+const COLUMNS = [2, 3, 4, 5, 6]; // that may have the secrets
+
+const wrongCode = () => t('The code is wrong, used, replaced, expired, or for another carrier.');
+
+// Note in an item what a dry run of its order says.
+async function dryRun(item, proof) {
+	const body = { numbers: [item.number], from: item.from, to: item.to, ...proof };
+	const order = await api.change('POST', 'ports', body, { query: { dry_run: true } });
+	item.from = order.from.ocn;
+	item.isPending = !item.secret && order.state === 'pending';
+	item.losesRoute = order.warnings?.some(({ code }) => code === 'no-route');
+}
 
 // Give an item its number or range, losing carrier and proof, or throw why it cannot be ported.
 async function check(item, to) {
@@ -37,34 +48,57 @@ async function check(item, to) {
 		throw new Problem(t('No carrier holds this number. Check its digits.'));
 	if (carrier?.ocn === to)
 		throw new Problem(t('{carrier} already has this number.', { carrier: carrierName(to) }));
-	const proofs = item.secret ? proofsOf(item.secret.replace(/\s/g, '')) : [{}];
-	const attempt = `${number} ${item.secret}`;
-	for (const proof of wrongSecrets.has(attempt) ? [] : proofs)
+	const [proof] = item.secret ? proofsOf(item.secret) : [{}];
+	Object.assign(item, { from: carrier?.ocn, to, proof, isPending: false });
+	await dryRun(item).catch(problem => {
+		if (!item.secret || problem instanceof Outage) throw problem;
+		// The proof may overcome this refusal.
+		item.doubt = problem.message;
+		item.losesRoute = !carriers.get(to)?.port_route;
+	});
+}
+
+// Try a line's code before ordering, so that one stale line does not fail the order of many. What
+// is no code may still be a long PIN.
+async function tryCode(item) {
+	for (const proof of proofsOf(item.secret))
 		try {
-			const body = { numbers: [number], from: carrier?.ocn, to, ...proof };
-			const {
-				from,
-				state,
-				warnings = [],
-			} = await api.change('POST', 'ports', body, {
-				query: { dry_run: true },
-			});
-			const losesRoute = warnings.some(({ code }) => code === 'no-route');
-			return Object.assign(item, {
-				body,
-				losesRoute,
-				from: from.ocn,
-				isPending: state === 'pending',
-			});
+			item.proof = proof;
+			if (proof.code) await dryRun(item, proof);
+			return;
 		} catch (problem) {
 			if (problem.code !== 'pin-wrong') throw problem;
 		}
-	wrongSecrets.add(attempt);
-	throw new Problem(
-		proofs[0].pin
-			? t('The PIN is wrong, or the number has none. After 5 wrong ones you have to wait.')
-			: t('The code is wrong, used, replaced, expired, or for another carrier.'),
-	);
+	throw new Problem(wrongCode());
+}
+
+// Place orders with the same terms. Each gets `placed`, or else `why` and perhaps `problem`.
+function placeAll(orders, terms) {
+	let wrongPins = 0;
+	async function place([order]) {
+		const { numbers, from, to, proof } = order;
+		if (proof.pin && wrongPins >= WRONG_PINS_MAX)
+			throw new Problem(t('Not sent, because several PINs in a row were wrong.'));
+		try {
+			order.placed = await api.change('POST', 'ports', {
+				numbers,
+				from,
+				to,
+				...proof,
+				...terms,
+			});
+			if (proof.pin) wrongPins = 0;
+		} catch (problem) {
+			if (problem.code !== 'pin-wrong') throw (order.problem = problem);
+			if (proof.code) throw new Problem(wrongCode());
+			wrongPins++;
+			throw new Problem(
+				t('The PIN is wrong, or the number has none. After 5 wrong ones you have to wait.'),
+			);
+		}
+	}
+	const lanes = orders.some(order => order.proof.pin) ? 1 : 4;
+	return inBatches(t('Placing orders'), orders, place, { size: 1, lanes });
 }
 
 // An order has one losing carrier and one proof, and a PIN proves one line. A range stays in one
@@ -77,36 +111,44 @@ function ordersOf(items) {
 		const numbers = numbersOf(item.number).filter(number => !seen.has(number));
 		if (!numbers.length) continue;
 		for (const number of numbers) seen.add(number);
-		const key = [item.from, item.body.code, item.body.pin && item.number].join();
+		const key = [item.from, item.proof.code, item.proof.pin && item.number].join();
 		const order = latest.get(key);
 		if (order && order.numbers.length + numbers.length <= RANGE_MAX) {
 			order.numbers.push(...numbers);
 			order.losesRoute ||= item.losesRoute;
+			order.doubt ??= item.doubt;
 		} else {
 			orders.push({ ...item, numbers });
 			latest.set(key, orders.at(-1));
 		}
 	}
-	return orders.sort((a, b) => carrierName(a.from).localeCompare(carrierName(b.from)));
+	return orders.sort((a, b) =>
+		carrierName(a.from ?? '').localeCompare(carrierName(b.from ?? '')),
+	);
 }
 
 function plan(orders) {
-	const cells = ({ from, numbers, isPending }) => [
-		who(from),
+	const cells = ({ from, numbers, isPending, secret, doubt }) => [
+		from && who(from),
 		numbers.length === 1
 			? tel(numbers[0])
 			: html`<details>
 			<summary>${plural(numbers.length, '{n} number', '{n} numbers')}</summary>
 			${numbers.map(number => html`<div>${tel(number)}</div>`)}</details>`,
+		secret
+			? html`<code>${secret}</code>
+			${doubt && html`<div>${wrong(t('Refused without it: {reason}', { reason: doubt }))}</div>`}`
+			: '',
 		isPending ? t('The carrier is asked') : t('Not needed'),
 	];
-	return table(t('Orders'), [t('Losing carrier'), t('Numbers'), t('Approval')], orders, cells);
+	const heads = [t('Losing carrier'), t('Numbers'), t('PIN or port code'), t('Approval')];
+	return table(t('Orders'), heads, orders, cells);
 }
 
 // Make the form for what all orders share, which keeps its values from check to check. Returns a
-// function that readies it for orders and their gaining carrier.
+// function that readies it for checked items and their gaining carrier.
 function termsForm(onDone) {
-	let orders, isWarned;
+	let items, isWarned, codes;
 	const send = submitting(async ({ when, due, activation, reference, note, ...more }) => {
 		const { name, account, zip, ...rest } = more;
 		const values = Object.entries(rest)
@@ -120,7 +162,7 @@ function termsForm(onDone) {
 			note,
 			set: patchOf(Object.fromEntries(values)),
 		};
-		if (!values.length && orders.some(order => order.losesRoute) && !isWarned) {
+		if (!values.length && items.some(item => item.losesRoute) && !isWarned) {
 			isWarned = true;
 			throw new Problem(
 				t(
@@ -129,17 +171,22 @@ function termsForm(onDone) {
 				'route',
 			);
 		}
-		let wrongField;
-		async function place([order]) {
-			const body = { ...order.body, numbers: order.numbers, ...terms };
-			order.placed = await api.change('POST', 'ports', body).catch(problem => {
-				if (form.elements[problem.field]) wrongField = problem;
-				throw problem;
-			});
-		}
-		const result = await inBatches(t('Placing orders'), orders, place, { size: 1 });
-		if (wrongField && !result.done.length) throw wrongField;
-		onDone(result);
+		// One line a request: in a list that is halved, a wrong code would count many times.
+		const tried =
+			codes ??
+			(await inBatches(
+				t('Placing orders'),
+				items.filter(item => item.proof.code),
+				([item]) => tryCode(item),
+				{ size: 1, lanes: 6 },
+			));
+		if (!tried.isComplete) return;
+		codes = tried;
+		const { done, failed } = await placeAll(ordersOf(items.filter(item => !item.why)), terms);
+		const atField = failed.find(({ problem }) => form.elements[problem?.field]);
+		if (atField && !done.length) throw atField.problem;
+		const left = failed.flatMap(({ numbers, why }) => numbers.map(number => ({ number, why })));
+		onDone(done, [...left, ...codes.failed]);
 	});
 	const when = field({
 		label: t('When'),
@@ -188,11 +235,11 @@ function termsForm(onDone) {
 		<p class="buttons"><button class="main" data-write="port"></button></p>
 	</form>`.firstElementChild;
 	return (checked, { port_route: route, port_lrn: lrn } = {}) => {
-		[orders, isWarned] = [checked, false];
+		[items, isWarned, codes] = [checked, false, null];
 		form.elements.route.placeholder = route ?? '';
 		form.elements.lrn.placeholder = lrn ?? '';
 		$('button', form).textContent = plural(
-			orders.length,
+			ordersOf(items).length,
 			'Place {n} order',
 			'Place {n} orders',
 		);
@@ -216,13 +263,12 @@ export function orderForm(text) {
 		);
 	}
 
-	const termsFor = termsForm(({ done, failed }) => {
+	const termsFor = termsForm((done, left) => {
 		const cells = ({ placed }) => [
 			orderLink(placed),
 			who(placed.from.ocn),
 			html`${stateOf(placed)}<div>${outlookOf(placed)}</div>`,
 		];
-		const left = failed.flatMap(({ numbers, why }) => numbers.map(number => ({ number, why })));
 		refused = [...left, ...refused];
 		if (!refused.length) {
 			for (const form of page.querySelectorAll('form')) form.reset();
@@ -235,11 +281,12 @@ export function orderForm(text) {
 		]);
 	});
 
-	const send = submitting(async ({ lines, carrier }) => {
+	const send = submitting(async ({ lines, column, carrier }) => {
 		const to = me.ocn ?? chosenCarrier(carrier);
-		const items = await readLines([...new Set(linesOf(lines))].filter(digitsOf), itemsOf);
+		const items = await readLines([...new Set(linesOf(lines))].filter(digitsOf), line =>
+			itemsOf(line, column),
+		);
 		if (!items.length) throw new Problem(t('Write at least one number.'), 'lines');
-		// One line a request: in a list that is halved, a wrong code would count many times.
 		const { done, failed } = await inBatches(
 			t('Checking numbers'),
 			items,
@@ -258,9 +305,12 @@ export function orderForm(text) {
 			orders.length
 				? [
 						items.some(item => item.isPart) && html`<p>${splitNote()}</p>`,
+						!column &&
+							hasColumns(lines) &&
+							html`<p><strong>${t('The text after the numbers is ignored. If it has PINs or port codes, choose their column.')}</strong></p>`,
 						plan(orders),
 						refusals(),
-						termsFor(orders, carriers.get(to)),
+						termsFor(done, carriers.get(to)),
 					]
 				: refusals(),
 		);
@@ -268,7 +318,7 @@ export function orderForm(text) {
 	// What was checked cannot be ordered once the list says something else.
 	function outdate({ currentTarget: { lines } }) {
 		$('form', place)?.remove();
-		writeDraft('port-order', !hasSecrets(lines.value) && lines.value);
+		writeDraft('port-order', !hasColumns(lines.value) && lines.value);
 	}
 	const lines = field({
 		label: t('Numbers'),
@@ -278,8 +328,13 @@ export function orderForm(text) {
 		spellcheck: 'false',
 		value: text || readDraft('port-order'),
 		hint: t(
-			'One number or range per line, then its PIN or port code if you have one. You can paste two columns of a spreadsheet.',
+			'One number or range per line. You can paste a spreadsheet whose first column has the numbers.',
 		),
+	});
+	const column = field({
+		label: t('PIN or port code'),
+		name: 'column',
+		options: [['', t('Not in the list')], ...COLUMNS.map(n => [n, t('In column {n}', { n })])],
 	});
 	const lead = me.ocn
 		? t(
@@ -289,9 +344,9 @@ export function orderForm(text) {
 	const { page, place } = formPage(
 		lead,
 		html`<form class="port" @submit=${send} @input=${outdate}>
-			${lines}${!me.ocn && carrierField(t('New carrier'))}${general()}
+			${lines}${column}${!me.ocn && carrierField(t('New carrier'))}${general()}
 			<p class="buttons"><button class="main" data-write="port">${t('Check numbers')}</button></p>
-			<p class="hint">${t('A check does not place an order.')}</p>
+			<p class="hint">${t('A check places no order, and sends no PIN or port code.')}</p>
 		</form>`,
 	);
 	return page;

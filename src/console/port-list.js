@@ -1,4 +1,4 @@
-// Reads a pasted list of numbers, each with its PIN or port code if there is one.
+// Reads a pasted list of numbers, which may have a column of PINs and port codes.
 import * as api from './api.js';
 import { digitsOf, isBlock, lengths, parse, spellingOf, splitRange } from './number-format.js';
 
@@ -21,20 +21,35 @@ function unlessOutage(problem) {
 	if (problem instanceof api.Outage) throw problem;
 }
 
-// A number and its secret. The number ends where it is whole, or else before the last word.
+// A number and the rest of its line. The number ends where it is whole, or else before the last word.
 function split(line) {
 	for (const { index, 0: gap } of line.matchAll(/[\s,;]+|$/g))
 		if (/[\t,;]/.test(gap) || isComplete(line.slice(0, index)))
-			return { text: line.slice(0, index), secret: line.slice(index + gap.length) };
-	const [, text = line, secret = ''] = /^(.*\S)\s+(\S{6,})$/.exec(line) ?? [];
-	return { text, secret };
+			return [line.slice(0, index), line.slice(index)];
+	return /^(.*\S)(\s+\S{6,})$/.exec(line)?.slice(1) ?? [line, ''];
 }
 
-export const hasSecrets = text => linesOf(text).some(line => split(line).secret);
+// The columns of a line. The tab, comma or semicolon after the number separates the others too,
+// except within quotes. After a space, the rest is one column.
+function cellsOf(line) {
+	const [number, rest] = split(line.replace(/(?<=\d) *\.\. *(?=[+(\d])/, '..'));
+	const [, mark] = /^ *([\t,;])/.exec(rest) ?? [];
+	if (!mark) return [number, rest.trim()];
+	const cells = rest.matchAll(`${mark} *(?:"((?:[^"]|"")*)"(?=${mark}|$)|([^${mark}]*))`);
+	return [
+		number,
+		...[...cells].map(([, quoted, plain]) => plain ?? quoted.replaceAll('""', '"')),
+	];
+}
+
+export const hasColumns = text => linesOf(text).some(line => cellsOf(line).slice(1).some(Boolean));
 
 // The item of a line, or one for each part of a long range. The caller reports what cannot be read.
-export async function itemsOf(line) {
-	const { text, secret } = split(line.replace(/(?<=\d) *\.\. *(?=[+(\d])/, '..'));
+// `column` has the secrets, and counts from 1; without it there are none.
+export async function itemsOf(line, column) {
+	const cells = cellsOf(line);
+	const [text] = cells;
+	const secret = column && cells[column - 1]?.replace(/\s/g, '');
 	const parts = /\.\.|\*/.test(text) && (await parse(text).then(splitRange).catch(unlessOutage));
 	return parts
 		? parts.map(number => ({ number, secret, isPart: parts.length > 1 }))

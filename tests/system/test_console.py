@@ -338,7 +338,7 @@ class Screens(ConsoleTest):
         revoked = self.secret()
         page.press("Done", "Cancel the code", "Cancel the code", "Ports")
         self.sign_in("1510", "ports?view=new")
-        page.fill(lines=f"609 555 0144 {revoked}\n609 555 0144 {pin}")
+        page.fill(lines=f"609 555 0144 {revoked}\n609 555 0144 {pin}", column="2")
         page.press("Check numbers")
         page.fill(route="sip:{number}@gw.first.example")
         page.press("Place 1 order")
@@ -374,7 +374,7 @@ class Screens(ConsoleTest):
         page.sees("can port 22 numbers")
         code = page.run("document.querySelector('#result code').textContent")
         self.sign_in("1510", "ports?view=new")
-        page.fill(lines=f"{span} {code}")
+        page.fill(lines=f"{span} {code}", column="2")
         page.press("Check numbers")
         page.fill(route="sip:{number}@gw.first.example")
         page.press("Place 1 order")
@@ -658,7 +658,7 @@ class Failures(ConsoleTest):
         page.press("Create codes", "Save as a file")
         codes = pathlib.Path(page.saved("port-codes.csv")).read_text()
         self.sign_in("1510", "ports?view=new")
-        page.fill(lines=codes)
+        page.fill(lines=codes, column="2")
         # hold the page's requests back after a while, until the registrar is dead
         page.run("""window.left = 100;
             const gate = new Promise(open => (window.openGate = open));

@@ -45,7 +45,7 @@ class Numbering(ConsoleTest):
         api.operator(self.registrar).ok(
             "PATCH", "/v1/numbers", {"numbers": [span], "set": {"pin": PIN}})
         page = self.sign_in("1510", "ports?view=new")
-        page.fill(lines=f"{span} {PIN}\n+16095553000..+16095554000")
+        page.fill(lines=f"{span} {PIN}\n+16095553000..+16095554000", column="2")
         page.press("Check numbers")
         page.sees("1,031 can be ported, 0 not", "is split into parts")
         page.fill(route="sip:{number}@gw.first.example")

@@ -55,15 +55,15 @@ class Ports(ConsoleTest):
         page.go(f"{self.registrar.url}/#/ports?view=new")
         page.press("Check numbers")
         page.sees("1 can be ported")
-        page.fill(lines="(609) 555-0144 493821")
+        page.fill(lines="(609) 555-0144 493821", column="2")
         self.assertNotIn("493821", page.run("JSON.stringify(sessionStorage)"))
         page.press(*["Check numbers"] * 7)  # must not lock the PIN
-        page.sees("The PIN is wrong")
+        page.sees("1 can be ported")
         lines = (f"{codes}(609) 555-0144 {PIN}\n+1 609 555 0145\n6095550145\n"
                  "609 555 0146\n201 557 0151\n201 555 0100")
         page.fill(lines=lines)
         page.press("Check numbers")
-        self.screen("ports-checked", "6 can be ported, 2 not", "The code is wrong",
+        self.screen("ports-checked", "7 can be ported, 1 not", PIN,
                     "already has this number", "Place 4 orders")
         self.assertIn("ocn=5678", self.answer("16095550142"))
         page.fill(lines=lines)
@@ -75,10 +75,36 @@ class Ports(ConsoleTest):
         page.has_focus("[name=route][aria-invalid=true]")
         page.fill(route=ROUTE, lrn="+1 (201) 555-0000")
         page.press("Place 4 orders")
-        self.screen("ports-placed", "4 orders placed", "Completed", "Awaiting approval")
+        self.screen("ports-placed", "4 orders placed", "Completed", "Awaiting approval",
+                    "The code is wrong")
         self.assertIn("rn=+12015550000", self.answer("16095550143", "NAPTR"))
         self.assertIn("gw.first", self.answer("16095550144", "NAPTR"))
         self.assertIn("ocn=5678", self.answer("16095550145"))
+
+    def test_company_names_are_not_spent_as_pins(self):
+        def alarms():
+            events = self.client("5678").ok("GET", "/v1/events?type=pin-wrong")
+            return sum(one["number"].startswith("+160955504") for one in events["items"])
+
+        self.set_pin("16095550400", "5678")
+        self.order("2207", "+16095550400")  # only the PIN gets past this order
+        page = self.sign_in("9031", "ports?view=new")
+        page.fill(lines="\n".join(f"1609555040{i}\tAcme Corp {i}" for i in range(1, 9)))
+        page.press("Check numbers")
+        page.sees("8 can be ported", "is ignored", "Place 1 order")
+        page.fill(column="2")
+        page.press("Check numbers")
+        page.sees("Place 8 orders")
+        self.assertEqual(alarms(), 0)
+        page.fill(route=ROUTE)
+        page.press("Place 8 orders")
+        page.sees("The PIN is wrong", "Not sent")
+        self.assertEqual(alarms(), 3)
+        page.fill(lines=f'16095550400,"Acme, Inc.",,{PIN},Trenton', column="4")
+        page.press("Check numbers")
+        self.screen("ports-pin-column", "Refused without it")
+        page.press("Place 1 order")
+        page.sees("Completed")
 
     def test_a_clerk_compares_the_claimant_and_answers(self):
         numbers = [f"+120155503{i:02}" for i in range(12)]
