@@ -8,6 +8,8 @@
 #include "model/attribute.h"
 #include "model/rrset.h"
 
+#include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 enum {
@@ -33,6 +35,15 @@ attempts_owner(struct owner *out, struct blob number)
 	memcpy(out->bytes, attempts_subtree, SUBTREE_LEN);
 	memcpy(out->bytes + SUBTREE_LEN, number.data, number.len);
 	out->len = (uint8_t)(SUBTREE_LEN + number.len);
+}
+
+void
+shared_attempts_owner(struct owner *out, uint64_t verifier)
+{
+	char label[1 + 16 + 1];
+
+	snprintf(label, sizeof label, "\20%016" PRIx64, verifier);
+	attempts_owner(out, blob_of_text(label));
 }
 
 void

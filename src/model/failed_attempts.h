@@ -1,6 +1,6 @@
 /*
  * Counts failed attempts (wrong PINs and port codes, model/pin.h) at private
- * names (model/scope.h), and computes the resulting backoff. Both counters are
+ * names (model/scope.h), and computes the resulting backoff. All counters are
  * per OCN, so a carrier that guesses locks out only itself. Any thread may call
  * these functions.
  *
@@ -14,6 +14,9 @@
  *
  * A record with the OCN "anon" causes no backoff. It records when wrong PINs
  * from unauthenticated clients were last reported to the holder.
+ *
+ * Per PIN, which the numbers of a range share, the same records are at
+ * <id>._attempts._registry, with the verifier's id as 16 hexadecimal digits.
  *
  * Across all numbers, at <ocn>._guesses._registry, one record:
  *
@@ -63,6 +66,9 @@ struct guesses_record {
  * @param number owner of kind NAME_NUMBER.
  */
 void attempts_owner(struct owner *out, struct blob number);
+
+/* The same for a PIN. @param verifier its pin_id. */
+void shared_attempts_owner(struct owner *out, uint64_t verifier);
 
 /* The same for an OCN. */
 void guesses_owner(struct owner *out, const char *ocn);

@@ -6,6 +6,7 @@
 #include "rules/attempts_rule.h"
 
 #include "model/failed_attempts.h"
+#include "model/pin.h"
 #include "rules/events.h"
 #include "rules/holder.h"
 
@@ -251,6 +252,64 @@ attempts_rule_right(struct validation *validation,
 	return put_attempts(validation, attempts, &none);
 }
 
+/* Add a failed attempt to the OCN's counter at a name. */
+static enum status
+count_attempt(struct validation *validation, struct write_set_name *name,
+    struct attempts_record *record)
+{
+	record->wrong += record->wrong < UINT32_MAX;
+	record->last_ms = validation->env->now_ms;
+	enum status status = put_attempts(validation, name, record);
+	return status == OK ? commit_counters(validation, name) : status;
+}
+
+enum status
+attempts_rule_shared(bool *is_barred, struct validation *validation,
+    const struct pin_result *result)
+{
+	const uint64_t now_ms = validation->env->now_ms;
+	struct attempts_record record;
+	struct write_set_name *name;
+	struct owner owner;
+	struct blob records;
+
+	*is_barred = false;
+	if (result->outcome == PIN_IS_CODE || result->verifier == 0)
+		return OK;
+	shared_attempts_owner(&owner, result->verifier);
+	enum status status = write_set_get(&name, &validation->write_set,
+	    owner_blob(&owner));
+	if (status == OK)
+		status = records_now(&records, validation, name);
+	if (status != OK)
+		return status;
+	attempts_find(&record, records, validation->request->actor.ocn, now_ms);
+	*is_barred = now_ms < attempts_until_ms(&record);
+	if (*is_barred)
+		return OK;
+	if (result->outcome == PIN_IS_RIGHT)
+		return attempts_rule_right(validation, name);
+	return count_attempt(validation, name, &record);
+}
+
+enum status
+attempts_rule_forget(struct validation *validation,
+    const struct write_set_name *pin)
+{
+	struct write_set_name *name;
+	struct pin_record verifier;
+	struct owner owner;
+
+	if (pin_read(&verifier, pin->before.rrsets) != OK)
+		return OK;
+	shared_attempts_owner(&owner, pin_id(&verifier));
+	enum status status = write_set_lookup(&name, &validation->write_set,
+	    owner_blob(&owner));
+	if (status == OK && name != NULL)
+		write_set_clear(&validation->write_set, name);
+	return status;
+}
+
 /* Count a failed attempt against the OCN's allowance across all numbers. */
 static enum status
 count_guess(struct validation *validation)
@@ -286,11 +345,7 @@ attempts_rule_wrong(struct validation *validation,
 		return status;
 	attempts_find(&record, records, validation->request->actor.ocn,
 	    validation->env->now_ms);
-	record.wrong += record.wrong < UINT32_MAX;
-	record.last_ms = validation->env->now_ms;
-	status = put_attempts(validation, attempts, &record);
-	if (status == OK)
-		status = commit_counters(validation, attempts);
+	status = count_attempt(validation, attempts, &record);
 	if (status == OK && result->outcome != PIN_IS_CODE)
 		status = count_guess(validation);
 	if (status == OK && result->outcome != PIN_IS_CODE &&

@@ -9,6 +9,10 @@
  * at its number, because a random code cannot be guessed. A carrier in PIN
  * backoff can therefore still port with codes.
  *
+ * The numbers of a range share a PIN, and each would add to the guesses at it.
+ * So a wrong PIN also counts at its verifier. During that backoff every PIN is
+ * treated as wrong: another answer would reveal which numbers belong together.
+ *
  * The counters are committed even if the request is refused; otherwise guessing
  * would cost nothing. The engine thread calls this.
  */
@@ -24,6 +28,19 @@
  */
 MUST_CHECK enum status attempts_rule_backoff(struct validation *validation,
     const struct pin_result *result, struct write_set_name *attempts);
+
+/*
+ * Count or reset the OCN's failed attempts at the verifier of a PIN.
+ * @param is_barred out: the OCN is in backoff there, so treat the PIN as wrong.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status attempts_rule_shared(bool *is_barred,
+    struct validation *validation, const struct pin_result *result);
+
+/* Delete the counters of a PIN that a number loses.
+ * @param pin the number's name at pin_owner. @return see validation.h. */
+MUST_CHECK enum status attempts_rule_forget(struct validation *validation,
+    const struct write_set_name *pin);
 
 /* The PIN or port code is correct: reset the OCN's counter at this number.
  * @return see validation.h. */

@@ -111,8 +111,10 @@ try_pin(struct pin_test *out, struct validation *validation,
 	    attempts_owner);
 }
 
+/* @param is_barred see attempts_rule_shared. */
 static enum status
-check_pin_result(struct validation *validation, const struct pin_result *result)
+check_pin_result(bool *is_barred, struct validation *validation,
+    const struct pin_result *result)
 {
 	struct pin_test test;
 
@@ -137,9 +139,11 @@ check_pin_result(struct validation *validation, const struct pin_result *result)
 				      attempts_rule_unauthenticated(validation,
 					  result, test.attempts);
 	status = attempts_rule_backoff(validation, result, test.attempts);
+	if (status == OK)
+		status = attempts_rule_shared(is_barred, validation, result);
 	if (status != OK)
 		return status;
-	return test.is_good ?
+	return test.is_good && !*is_barred ?
 	    attempts_rule_right(validation, test.attempts) :
 	    attempts_rule_wrong(validation, result, test.attempts);
 }
@@ -150,6 +154,7 @@ pin_rule_results(struct validation *validation)
 {
 	const struct request *request = validation->request;
 	enum status first = OK;
+	bool is_barred = false;
 
 	/* check before anything is counted, because the request is retried */
 	for (size_t i = 0; i < request->n_pin_results; i++) {
@@ -158,12 +163,14 @@ pin_rule_results(struct validation *validation)
 		if (status != OK)
 			return status;
 	}
-	for (size_t i = 0; i < request->n_pin_results; i++) {
+	/* The results after a barred PIN depend on whether it was right, so
+	 * they must leave no trace. */
+	for (size_t i = 0; i < request->n_pin_results && !is_barred; i++) {
 		struct outcome *out = validation->out;
 		enum error_code error_code = out->error_code;
 		struct reason reason = out->reason;
 		struct subject subject = out->subject;
-		enum status status = check_pin_result(validation,
+		enum status status = check_pin_result(&is_barred, validation,
 		    &request->pin_results[i]);
 		if (status != OK && status != ERR_REFUSED)
 			return status;
@@ -325,6 +332,8 @@ check_change(struct validation *validation, const struct pin_change *change)
 	if (status != OK || change->type == TYPE_CODE_RECORD)
 		return status;
 	status = void_code(validation, change->number, false);
+	if (status == OK)
+		status = attempts_rule_forget(validation, change->pin);
 	if (status != OK || !is_set)
 		return status;
 	/* the counters refer to the old PIN */
@@ -390,7 +399,7 @@ pin_rule_void(struct validation *validation, struct blob number)
 			write_set_remove_type(&validation->write_set, pin,
 			    types[i]);
 	}
-	return OK;
+	return attempts_rule_forget(validation, pin);
 }
 
 enum status

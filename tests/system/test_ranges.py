@@ -115,6 +115,15 @@ class Ranges(Registry):
         self.first.ok("POST", "/v1/ports", {**span, "pin": order["pins"]["+12015031499"]})
         self.assertEqual(self.routing(12015031499), ("1510", None))
 
+    def test_a_range_gives_no_more_guesses_than_a_number(self):
+        span = {"numbers": ["12015170000..12015170019"]}
+        self.first.ok("POST", "/v1/numbers", {**span, "set": {"pin": PIN}})
+        thief = self.carrier("6660")
+        for i, pin in enumerate([f"guess-{n}" for n in range(6)] + [PIN]):
+            self.assertEqual(thief.refusal("POST", "/v1/ports", {
+                "numbers": [str(12015170000 + i)], "pin": pin}), (403, "pin-wrong"))
+        self.second.ok("POST", "/v1/ports", {**span, "pin": PIN})
+
     def test_a_pin_proves_only_its_own_numbers(self):
         self.by("1510", "allocate 1201504*")
         pin = self.by("1510", "set 12015040000..12015040029 --new-pin").stdout

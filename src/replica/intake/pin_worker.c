@@ -85,6 +85,28 @@ is_locked_out(bool *out, struct pin_worker *worker,
 	return OK;
 }
 
+/* Whether the OCN is in backoff at a verifier (rules/attempts_rule.h). The PIN
+ * is then not compared, so that not even the timing tells if it is right. */
+static enum status
+is_barred_from(bool *out, struct pin_worker *worker,
+    struct submission *submission, uint64_t verifier)
+{
+	uint64_t now_ms = clock_wall_ms();
+	struct attempts_record attempts;
+	struct owner owner;
+	struct node node;
+
+	shared_attempts_owner(&owner, verifier);
+	enum status status = service_get(worker->service, owner_blob(&owner),
+	    &submission->arena, &node);
+	if (status != OK)
+		return status;
+	attempts_find(&attempts, node.rrsets, submission->request.actor.ocn,
+	    now_ms);
+	*out = now_ms < attempts_until_ms(&attempts);
+	return OK;
+}
+
 /* Compare a PIN with the verifier of its number. */
 static enum status
 check_pin(struct pin_worker *worker, struct pin_job *job,
@@ -96,6 +118,7 @@ check_pin(struct pin_worker *worker, struct pin_job *job,
 	struct owner owner;
 	struct node node;
 	bool is_locked = false;
+	bool is_barred = false;
 	bool is_right = false;
 
 	result->outcome = PIN_SKIPPED;
@@ -121,10 +144,13 @@ check_pin(struct pin_worker *worker, struct pin_job *job,
 	if (job->rounds == 1)
 		status = is_locked_out(&is_locked, worker, submission,
 		    result->number);
+	if (status == OK && !is_locked && job->rounds == 1)
+		status = is_barred_from(&is_barred, worker, submission,
+		    result->verifier);
 	if (status == OK && !is_locked)
 		status = pin_verifier_check(&is_right,
-		    has_pin ? &verifier : NULL, pin->pin, worker->secrets,
-		    worker->hasher);
+		    has_pin && !is_barred ? &verifier : NULL, pin->pin,
+		    worker->secrets, worker->hasher);
 	if (is_locked)
 		result->outcome = PIN_NOT_CHECKED;
 	else if (is_right)

@@ -78,6 +78,28 @@ port__pin_shown__number_moves(void **state)
 	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 }
 
+/* Numbers that share a PIN share its backoff, and do not say so. */
+static void
+pin__guessed_at_another_number__right_one_waits(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_set_pin(scene, "1.5.2.1", 9);
+	scene_set_pin(scene, "3.2.1", 9);
+	scene_done(scene);
+	scene_as(scene, "5678");
+	for (unsigned i = 0; i <= ATTEMPTS_ALLOWANCE; i++) {
+		scene_pin(scene, "1.5.2.1", false);
+		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
+	}
+	scene_pin(scene, "3.2.1", true);
+	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
+	scene->now_ms += 60 * 1000;
+	scene_pin(scene, "3.2.1", true);
+	scene_add_txt(scene, "3.2.1", "ocn=5678");
+	scene_done(scene);
+}
+
 /* New NAPTR and new PIN in the same message, whatever the order. */
 static void
 port__with_new_naptr_and_pin__kept(void **state)
@@ -369,8 +391,8 @@ attempts__many_in_one_message__all_count(void **state)
 	scene_pin(scene, "1.5.2.1", false);
 	scene_pin(scene, "3.2.1", false);
 	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
-	/* counts at two numbers, and those of the OCN */
-	assert_int_equal(scene->out.transaction.n_changes, 3);
+	/* counts at two numbers, at one PIN, and those of the OCN */
+	assert_int_equal(scene->out.transaction.n_changes, 4);
 	assert_int_equal(scene_attempts(scene, "3.2.1", "5678"), 2);
 	assert_int_equal(scene_attempts(scene, "1.5.2.1", "5678"), 1);
 	scene_prereq(scene, "ns1", CLASS_NONE, TYPE_ANY, none);
@@ -693,6 +715,7 @@ main(void)
 		TEST(pin__set__holder_only),
 		TEST(pin__authority_at_available_number__refused),
 		TEST(port__pin_shown__number_moves),
+		TEST(pin__guessed_at_another_number__right_one_waits),
 		TEST(port__with_new_naptr_and_pin__kept),
 		TEST(port__out_of_block__number_moves),
 		TEST(port__wrong_or_no_pin__refused),

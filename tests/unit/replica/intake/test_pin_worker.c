@@ -164,8 +164,8 @@ pin_worker_submit__no_pin_at_all__as_a_wrong_one(void **state)
 	pin_worker_submit(story->pool, &story->job);
 	wait_for(1);
 	assert_int_equal(story->result.outcome, PIN_IS_WRONG);
-	/* the verifier, the counts at the number and the OCN, and its limit */
-	assert_int_equal(n_looks, 4);
+	/* the verifier, the three counts, and the limit of the OCN */
+	assert_int_equal(n_looks, 5);
 }
 
 /* Rule: if checking a PIN took so long that the client has got SERVFAIL, the
