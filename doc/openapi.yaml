@@ -540,6 +540,7 @@ paths:
       description: |
         A carrier sees what names it, and what happened to numbers while it held them; a subscriber sees the own number. `next` is always there, so a follower passes it back with `wait`.
         A page may be short or empty while `more` is true. An `id` is a cursor too, and `812-0` begins at slot 812. A cursor beyond the registrar's last slot gets 503.
+        A cursor from history that a restore or recovery has lost gets 410 `history-lost`, with `lost_after` and `next`.
         The CSV form has `changes` as JSON, and no contacts.
       parameters:
         - {name: number, in: query, description: A number or block. The events of the blocks around it are included, schema: {type: string}}
@@ -1049,6 +1050,8 @@ components:
               detail: {type: string, description: What is wrong and what to do}
               number: {type: string}
               field: {type: string, description: JSON pointer into the request, examples: [/set/properties/cnam]}
+              lost_after: {type: integer, description: "With `history-lost`, the last slot that has survived"}
+              next: {type: string, description: "With `history-lost`, the cursor to continue with"}
     Changed:
       description: Done
       content:
@@ -1221,7 +1224,7 @@ components:
         claimant: {$ref: "#/components/schemas/Claimant"}
         note: {$ref: "#/components/schemas/Note"}
         reference: {type: string, description: Not shown to subscribers}
-        reason: {type: string, description: "Of a rejection; the error code of a failure; or superseded, pin-changed or locked for a cancellation"}
+        reason: {type: string, description: "Of a rejection; the error code of a failure; or superseded, pin-changed, locked or restored for a cancellation"}
         ended_by: {type: string, enum: [gaining, losing, subscriber, authority, registry, rival], description: "Who ended it without a port. `subscriber` is whoever had the PIN or the link; `rival` is a third carrier with a stronger order"}
         removed: {type: array, items: {type: string}, description: "Numbers that left the order while it went on. They are not in `numbers`"}
         steps:

@@ -373,7 +373,8 @@ http_list_changes(struct http_call *call)
 		if (!read_listing(listing, call))
 			return;
 	}
-	if (!history_paging_begin(&listing->paging, call))
+	if (!history_paging_begin(&listing->paging, call) ||
+	    !history_paging_check_lost(&listing->paging, call))
 		return;
 	struct position *cursor = &listing->paging.cursor;
 	listing->items = json_array();

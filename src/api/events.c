@@ -331,6 +331,9 @@ http_list_events(struct http_call *call)
 	}
 	if (!history_paging_begin(&listing->paging, call))
 		return;
+	if (!listing->query.is_newest_first &&
+	    !history_paging_check_lost(&listing->paging, call))
+		return;
 	listing->query.last = call->slot;
 	if (http_accepts(call, "text/csv"))
 		http_continue(call, HTTP_LONG, reply_csv);

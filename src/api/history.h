@@ -21,6 +21,11 @@ struct history_paging {
 /* Read `cursor`, `limit` and `wait`. @return false: the call is refused. */
 bool history_paging_read(struct history_paging *out, struct http_call *call);
 
+/* Refuse a follower that has read lost history (model/slot_gap.h). Call it
+ * after history_paging_begin. @return false: the call is refused. */
+bool history_paging_check_lost(const struct history_paging *paging,
+    struct http_call *call);
+
 /* Set call->slot to the last slot that can be read, which the cursor must not
  * be beyond. @return false: the call is refused, or waits and runs again. */
 bool history_paging_begin(const struct history_paging *paging,

@@ -4,6 +4,8 @@
  */
 #include "api/history.h"
 
+#include "model/slot_gap.h"
+
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -42,13 +44,46 @@ history_paging_read(struct history_paging *out, struct http_call *call)
 	    http_parameter_integer(call, "wait", &out->wait_s, 0, WAIT_MAX_S);
 }
 
+/* The last slot that a follower with this cursor has read, at least in part. */
+static uint64_t
+last_read(struct position cursor)
+{
+	return cursor.slot - (cursor.slot > 0 && cursor.rank == 0);
+}
+
+bool
+history_paging_check_lost(const struct history_paging *paging,
+    struct http_call *call)
+{
+	struct slot_gap gap;
+	struct node node;
+
+	if (!paging->has_cursor)
+		return true;
+	enum status status = service_get(call->service, slot_gap_owner,
+	    &call->arena, &node);
+	if (status != OK)
+		return http_fail(call, status, NULL);
+	if (!slot_gap_find(&gap, node.rrsets, last_read(paging->cursor)) ||
+	    paging->cursor.slot == gap.after)
+		return true;
+	json_t
+	    *detail = json_sprintf("the registry was restored or recovered, "
+				   "and what you have read after slot %" PRIu64
+				   " is lost: discard "
+				   "it, and continue at %" PRIu64 "-0",
+		gap.before, gap.after);
+	return http_refuse_with(call, 410, ERROR_CODE_HISTORY_LOST,
+	    json_pack("{so,sI,so}", "detail", detail, "lost_after",
+		(json_int_t)gap.before, "next",
+		history_position((struct position){ gap.after, 0 })));
+}
+
 bool
 history_paging_begin(const struct history_paging *paging,
     struct http_call *call)
 {
-	const struct position cursor = paging->cursor;
-	const uint64_t needed = cursor.slot -
-	    (cursor.slot > 0 && cursor.rank == 0);
+	const uint64_t needed = last_read(paging->cursor);
 	const bool is_serving = http_version_acquire(call) != NULL;
 
 	http_version_release(call);

@@ -83,15 +83,25 @@ run_undo(const struct tool *tool)
 
 	if (call.body == NULL)
 		return EXIT_USAGE;
-	const bool has_number = json_object_get(call.body, "number") != NULL;
 	call.query = json_pack("{sb}", "dry_run", tool_flag(tool, "dry-run"));
 	int code = rest_progress(tool, &call);
 	if (call.status == 200 && call.answer != NULL &&
 	    !tool_flag(tool, "json"))
 		print_result(tool, call.answer);
-	if (code == EXIT_DONE && has_number &&
-	    rest_number(call.answer, "refused") > 0)
+	if (code == EXIT_DONE && rest_number(call.answer, "refused") > 0) {
+		fflush(stdout);
+		fputs("e164ctl: the undo is incomplete: check the history of "
+		      "what is left\n",
+		    stderr);
+		if (tool_flag(tool, "by"))
+			fputs(
+			    "If the key was stolen, the thief may know the "
+			    "PINs of these numbers. Replace them,\nor have the "
+			    "authority revert the later changes too, with "
+			    "--force.\n",
+			    stderr);
 		code = EXIT_REFUSED;
+	}
 	json_decref(call.answer);
 	return code;
 }

@@ -82,6 +82,8 @@ src_libmodel_a_SOURCES = \
 	src/model/semantic_check.h \
 	src/model/signing.c \
 	src/model/signing.h \
+	src/model/slot_gap.c \
+	src/model/slot_gap.h \
 	src/model/soa.c \
 	src/model/soa.h \
 	src/model/subject.c \

@@ -30,7 +30,7 @@ enum role {
 
 /* How a request arrived. */
 enum channel {
-	CHANNEL_BOOTSTRAP = 0, /* e164ctl init */
+	CHANNEL_BOOTSTRAP = 0, /* e164ctl init, recover, backup restore */
 	CHANNEL_CONTROL = 1,   /* the control socket, or a registrar itself */
 	CHANNEL_UPDATE = 2,    /* DNS UPDATE, or the API over the network */
 	CHANNEL_LINK = 3,      /* a cancel link that the API has verified */

@@ -104,6 +104,9 @@ claims_count(struct validation *validation, const struct port_order *old,
 	const uint64_t today = validation->env->now_ms / DAY_MS;
 	const uint64_t n_before = count_open(old);
 	const uint64_t n_now = count_open(now);
+	/* the carrier must be able to repeat what a restore cancels */
+	const bool is_restore = validation->request->channel ==
+	    CHANNEL_BOOTSTRAP;
 	uint8_t bytes[(ORDER_CLAIM_DAYS + 3) * VARINT_MAX];
 	struct writer w = writer_make(bytes, sizeof bytes);
 	struct write_set_name *name;
@@ -118,7 +121,7 @@ claims_count(struct validation *validation, const struct port_order *old,
 	tally.n_open += n_now - n_before;
 	if (old == NULL)
 		status = check_limit(validation, now->to, &tally);
-	else if (now->proof != ORDER_BY_APPROVAL)
+	else if (now->proof != ORDER_BY_APPROVAL && !is_restore)
 		tally.n_closed[0] += n_before - n_now;
 	if (status != OK)
 		return status;

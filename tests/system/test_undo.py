@@ -93,8 +93,8 @@ class Backfill(unittest.TestCase):
             for since in 0, "2000-01-01":
                 after = one.ctl("history", "--raw", "--since", since).stdout
                 self.assertEqual(after[:len(before)], before)
-            self.assertEqual(one.ctl("history", "--raw", "--since", slot + 99).stdout,
-                             after[len(before):])
+            self.assertIn("history-lost", one.ctl(
+                "history", "--raw", "--since", slot + 99, expect=1).stderr)
         first.ctl("undo", "--dry-run", f"+{NUMBER}")
         first.ctl("undo", bad)
         self.assertIn("1510", first.ctl("show", NUMBER).stdout)
@@ -225,7 +225,7 @@ class Undo(unittest.TestCase):
         action = load("N")
         self.rename("12010000009", "LATER")
         self.assertIn("+12010000009: it has changed since",
-                      self.registrar.ctl("undo", action).stderr)
+                      self.registrar.ctl("undo", action, expect=1).stderr)
         for i in (0, 7, 999, 1000, 2499):
             self.assertEqual(self.cnam(f"1201{i:07d}"), str(i))
         self.assertEqual(self.cnam("12010000009"), "LATER")

@@ -3,6 +3,7 @@
  */
 #include "replica/setup/offline.h"
 
+#include "crypto/crypto.h"
 #include "storage/store/store.h"
 
 #include <stdio.h>
@@ -85,4 +86,19 @@ offline_decide(struct engine *engine, struct submission *submission,
 		return OK;
 	*reason = submission->outcome.reason;
 	return submission->status != OK ? submission->status : ERR_REFUSED;
+}
+
+enum status
+offline_decide_own(struct engine *engine, struct submission *submission,
+    struct reason *reason)
+{
+	struct request *request = &submission->request;
+
+	/* The rules allow more on the bootstrap channel. */
+	request->channel = CHANNEL_BOOTSTRAP;
+	request->actor = (struct actor){ .role = ROLE_REGISTRAR };
+	snprintf(request->actor.registrar, sizeof request->actor.registrar,
+	    "%s", engine_identity(engine)->registrar);
+	sec_random(&request->id, sizeof request->id);
+	return offline_decide(engine, submission, reason);
 }

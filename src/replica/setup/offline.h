@@ -29,4 +29,8 @@ MUST_CHECK enum status offline_open(struct engine **out,
 MUST_CHECK enum status offline_decide(struct engine *engine,
     struct submission *submission, struct reason *reason);
 
+/* The same for a request of the registrar itself: sets its actor and id. */
+MUST_CHECK enum status offline_decide_own(struct engine *engine,
+    struct submission *submission, struct reason *reason);
+
 #endif

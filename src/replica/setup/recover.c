@@ -9,7 +9,6 @@
  */
 #include "replica/setup/recover.h"
 
-#include "crypto/crypto.h"
 #include "dns/rdata.h"
 #include "model/registrar.h"
 #include "model/soa.h"
@@ -20,21 +19,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
-
-static enum status
-decide(struct engine *engine, struct submission *submission,
-    struct reason *reason)
-{
-	struct request *request = &submission->request;
-
-	/* The rules allow more on the bootstrap channel. */
-	request->channel = CHANNEL_BOOTSTRAP;
-	request->actor = (struct actor){ .role = ROLE_REGISTRAR };
-	snprintf(request->actor.registrar, sizeof request->actor.registrar,
-	    "%s", engine_identity(engine)->registrar);
-	sec_random(&request->id, sizeof request->id);
-	return offline_decide(engine, submission, reason);
-}
 
 /* Change the state of a registrar's record. @param is_record_only see struct
  * registrar_step. */
@@ -66,13 +50,15 @@ set_state(struct engine *engine, const struct registrar *row,
 		    &submission.request, &step);
 	}
 	if (status == OK)
-		status = decide(engine, &submission, reason);
+		status = offline_decide_own(engine, &submission, reason);
 	arena_fini(&submission.arena);
 	return status;
 }
 
+/* Record the gap, and raise the serial by `bump`. */
 static enum status
-raise_serial(struct engine *engine, uint32_t bump, struct reason *reason)
+record_gap(struct engine *engine, struct slot_gap gap, uint32_t bump,
+    struct reason *reason)
 {
 	struct submission submission = { .status = OK };
 	struct engine_status now;
@@ -97,9 +83,11 @@ raise_serial(struct engine *engine, uint32_t bump, struct reason *reason)
 		.rdata = soa_with_serial(&submission.arena, rdata,
 		    serial_next(now.serial + bump - 1)),
 	};
-	submission.request.changes = &soa;
-	submission.request.n_changes = 1;
-	enum status status = decide(engine, &submission, reason);
+	const struct request_rr changes[] = { soa,
+		slot_gap_change(&submission.arena, gap) };
+	submission.request.changes = changes;
+	submission.request.n_changes = 2;
+	enum status status = offline_decide_own(engine, &submission, reason);
 	arena_fini(&submission.arena);
 	return status;
 }
@@ -191,8 +179,8 @@ advance(const struct engine_config *config, const struct state_dir *dir,
 }
 
 enum status
-recover_as_sole_member(struct engine *engine, uint32_t bump,
-    unsigned *n_removed, struct reason *reason)
+recover_as_sole_member(struct engine *engine, struct slot_gap gap,
+    uint32_t bump, unsigned *n_removed, struct reason *reason)
 {
 	const struct registrar_table members = *engine_members(engine);
 	uint32_t own_id = engine_identity(engine)->id;
@@ -200,7 +188,7 @@ recover_as_sole_member(struct engine *engine, uint32_t bump,
 
 	enum status status = check_member(engine, reason);
 	if (status == OK)
-		status = raise_serial(engine, bump, reason);
+		status = record_gap(engine, gap, bump, reason);
 	if (status == OK && own->record.state != REGISTRAR_VOTER)
 		status = set_state(engine, own, REGISTRAR_VOTER, false, reason);
 	*n_removed = 0;
@@ -238,8 +226,14 @@ continue_alone(struct engine_config config, const struct state_dir *dir,
 		recovery->dropped_slot = gone;
 	recovery->first_slot = first;
 	engine_status(engine, &now);
-	/* That value has raised the serial by the bump already. */
-	status = recover_as_sole_member(engine,
+	/* an interrupted recovery may have skipped slots already */
+	const struct slot_gap gap = {
+		journal_slot_before(engine_journal(engine),
+		    old->slot_applied + 1),
+		old->slot_applied + bump + 1,
+	};
+	/* The renumbered value has raised the serial by the bump already. */
+	status = recover_as_sole_member(engine, gap,
 	    now.serial == old->serial ? bump : 1, &recovery->n_removed, reason);
 	engine_close(engine);
 	return status;

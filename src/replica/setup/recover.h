@@ -9,6 +9,7 @@
 #include "base/reason.h"
 #include "base/status.h"
 #include "dns/name.h"
+#include "model/slot_gap.h"
 #include "replica/setup/slot_bump.h"
 
 #include <stdint.h>
@@ -36,12 +37,14 @@ MUST_CHECK enum status recover_alone(const struct conf *conf,
 struct engine;
 
 /*
- * The last step of that: raise the serial, and remove all other registrars.
+ * The last step of that: record the gap, raise the serial, and remove all other
+ * registrars.
  * @param engine opened with is_sole_voter, in a cluster with a new id.
  * @param bump from slot_bump_store.
  * @return as offline_decide.
  */
 MUST_CHECK enum status recover_as_sole_member(struct engine *engine,
-    uint32_t bump, unsigned *n_removed, struct reason *reason);
+    struct slot_gap gap, uint32_t bump, unsigned *n_removed,
+    struct reason *reason);
 
 #endif

@@ -2,7 +2,7 @@
  * Restores a backup into an empty state directory. It writes the identity and
  * key files from the backup, loads the store, and bumps the slot number
  * (slot_bump.h). Then it runs an engine that removes all other registrars from
- * the membership. Offline, one thread.
+ * the membership, and ends open orders and port codes. Offline, one thread.
  */
 #include "replica/setup/restore.h"
 
@@ -21,6 +21,8 @@ struct restoring {
 	const struct conf *conf;
 	const struct restore_options *options;
 	struct reason *reason;
+	struct stale_ports ports;
+	uint64_t slot; /* the last one of the backup */
 	uint32_t bump; /* number of slots skipped */
 	struct state_dir dir;
 	bool has_dir;
@@ -89,8 +91,9 @@ on_remove(void *arg, const char *why, struct reason *reason)
 static enum status
 on_node(void *arg, struct blob owner, const struct node *node)
 {
-	const struct restoring *restoring = arg;
+	struct restoring *restoring = arg;
 
+	stale_ports_add(&restoring->ports, owner, node);
 	restoring->options->each(restoring->options->arg, owner, node);
 	return OK;
 }
@@ -118,6 +121,7 @@ write_state(struct restoring *restoring)
 	    restoring->options->key, reason);
 	if (status == OK)
 		status = store_load(source.store, on_node, restoring, reason);
+	restoring->slot = store_last_slot(source.store);
 	if (status == OK)
 		status = slot_bump_store(source, &restoring->dir,
 		    &restoring->options->known, &restoring->bump, reason);
@@ -132,6 +136,8 @@ continue_alone(struct restoring *restoring, struct restore_result *out)
 {
 	struct engine_config config = offline_config(restoring->conf);
 	struct reason *reason = restoring->reason;
+	const struct slot_gap gap = { restoring->slot,
+		restoring->slot + restoring->bump + 1 };
 	struct engine *engine = NULL;
 	struct engine_status now;
 	unsigned n_removed = 0;
@@ -152,8 +158,10 @@ continue_alone(struct restoring *restoring, struct restore_result *out)
 		status = ERR_REFUSED;
 	}
 	if (status == OK)
-		status = recover_as_sole_member(engine, restoring->bump,
+		status = recover_as_sole_member(engine, gap, restoring->bump,
 		    &n_removed, reason);
+	if (status == OK)
+		status = stale_ports_end(&restoring->ports, engine, reason);
 	engine_status(engine, &now);
 	*out = (struct restore_result){ now.slot_applied, now.serial };
 	engine_close(engine);
@@ -169,6 +177,7 @@ restore_alone(const struct conf *conf, const struct restore_options *options,
 	};
 	struct snapshot_sink sink = { .file = on_file, .arg = &restoring };
 
+	arena_init(&restoring.ports.arena);
 	enum status status = backup_file_read(options->path, options->key,
 	    &sink, reason);
 	if (status == OK && !restoring.has_dir) {
@@ -181,12 +190,13 @@ restore_alone(const struct conf *conf, const struct restore_options *options,
 	if (status == OK)
 		status = continue_alone(&restoring, out);
 	if (status == OK) {
-		options->made(options->arg, out);
+		options->made(options->arg, out, &restoring.ports);
 		status = state_dir_finish(&restoring.dir, reason);
 	}
 	if (status == OK)
 		state_dir_close(&restoring.dir);
 	else if (restoring.has_dir)
 		state_dir_discard(&restoring.dir);
+	arena_fini(&restoring.ports.arena);
 	return status;
 }

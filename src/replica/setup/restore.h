@@ -10,6 +10,7 @@
 #include "crypto/envelope.h"
 #include "model/rrset.h"
 #include "replica/setup/slot_bump.h"
+#include "replica/setup/stale_ports.h"
 
 struct restore_result {
 	uint64_t slot;
@@ -26,7 +27,8 @@ struct restore_options {
 	/* Called before the final step, which allows e164d to start. So even
 	 * after a crash, a state that can start reflects everything this
 	 * callback did. */
-	void (*made)(void *arg, const struct restore_result *result);
+	void (*made)(void *arg, const struct restore_result *result,
+	    const struct stale_ports *ended);
 	void *arg; /* of both */
 };
 

@@ -1,0 +1,33 @@
+/*
+ * The slots that a restore or `recover` has skipped. A client that knows one of
+ * them has seen history that is lost. The journal forgets its gaps, and a
+ * backup has no journal, so each is also a record at _gaps._registry:
+ *
+ *	0  8  the last slot before the gap
+ *	8  8  the first slot after it
+ *
+ * Any thread may call these functions.
+ */
+#ifndef MODEL_SLOT_GAP_H
+#define MODEL_SLOT_GAP_H
+
+#include "base/arena.h"
+#include "model/request.h"
+
+enum { TYPE_SLOT_GAP = 65298 }; /* private use, RFC 6895 3.1 */
+
+struct slot_gap {
+	uint64_t before;
+	uint64_t after;
+};
+
+extern const struct blob slot_gap_owner;
+
+/* The change that records a gap. @param arena holds its data. */
+struct request_rr slot_gap_change(struct arena *arena, struct slot_gap gap);
+
+/* Find the gap around a slot in the records at slot_gap_owner.
+ * @return false: the slot was not skipped. */
+bool slot_gap_find(struct slot_gap *out, struct blob rrsets, uint64_t slot);
+
+#endif

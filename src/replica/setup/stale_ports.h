@@ -1,0 +1,42 @@
+/*
+ * The open orders and port codes of a backup. Each may have been cancelled or
+ * used since, so a restore ends them before e164d can start. A port in parts
+ * that has begun goes on, or its numbers would be split between two carriers.
+ * Offline, one thread.
+ */
+#ifndef REPLICA_SETUP_STALE_PORTS_H
+#define REPLICA_SETUP_STALE_PORTS_H
+
+#include "base/reason.h"
+#include "model/port_order.h"
+
+struct engine;
+
+struct stale_order {
+	struct stale_order *next;
+	struct port_order order;
+};
+
+struct stale_code {
+	struct stale_code *next;
+	struct subject number;
+	char ocn[OCN_TEXT]; /* the gaining carrier */
+	uint64_t until_ms;
+};
+
+struct stale_ports {
+	struct arena arena; /* holds the lists; the caller owns it */
+	struct stale_order *orders;
+	struct stale_code *codes;
+};
+
+/* Add the order or port code at a name of the backup, if it has one. */
+void stale_ports_add(struct stale_ports *ports, struct blob owner,
+    const struct node *node);
+
+/* Cancel the orders and void the codes. These are ordinary requests, so the
+ * carriers get events. @return as offline_decide. */
+MUST_CHECK enum status stale_ports_end(const struct stale_ports *ports,
+    struct engine *engine, struct reason *reason);
+
+#endif
