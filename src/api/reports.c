@@ -1,5 +1,6 @@
 /*
- * GET /v1/reports/{report}: utilization and activity. Each call has a thread.
+ * GET /v1/reports/{report}: utilization, activity and ports. Each call has a
+ * thread.
  *
  * Utilization takes a walk over the whole zone, so the last report is cached.
  * It is reused until the next slot, and in a large zone for a minute. A carrier
@@ -8,6 +9,7 @@
 #include "api/routes.h"
 
 #include "api/number_lookup.h"
+#include "api/port_tally.h"
 #include "base/sys/clock.h"
 #include "base/text.h"
 #include "base/xalloc.h"
@@ -25,7 +27,7 @@ enum {
 	WINDOW_DAYS = 30,       /* without `since` */
 	FORECAST_DAYS = 36500,  /* the latest exhaust_date */
 	TOP_CARRIERS = 5,       /* in each column, with by=top */
-	KEY_TEXT = DATE_TEXT + OCN_TEXT,
+	KEY_TEXT = DATE_TEXT + PORT_TALLY_KEY_TEXT,
 };
 
 /* The answer. Rows arrive in the order of their keys, which are the cursors. */
@@ -41,6 +43,7 @@ struct report {
 	json_t *items;
 	char last[KEY_TEXT]; /* the key of the last item */
 	bool has_more;
+	struct reason reason; /* of a failure */
 };
 
 static bool
@@ -48,6 +51,15 @@ is_wanted(const struct report *report, const char *key, const char *ocn)
 {
 	return strcmp(key, report->cursor) > 0 &&
 	    (report->carrier[0] == '\0' || strcmp(ocn, report->carrier) == 0);
+}
+
+/* Name the columns of CSV, before the first row. */
+static void
+set_columns(struct report *report, const char *columns)
+{
+	report->columns = columns;
+	if (report->csv != NULL)
+		fprintf(report->csv, "%s\n", columns);
 }
 
 /* Add a row, which is consumed. No value needs quoting in CSV. */
@@ -211,7 +223,7 @@ add_utilization(struct report *report, const struct tally *tally,
 }
 
 static enum status
-report_utilization(struct report *report, unsigned by, struct reason *reason)
+report_utilization(struct report *report, unsigned by)
 {
 	static const unsigned kinds[] = { 1 << UTILIZATION_POOL |
 		    1 << UTILIZATION_RANGE,
@@ -228,13 +240,83 @@ report_utilization(struct report *report, unsigned by, struct reason *reason)
 	struct tally own = { .n = 0 };
 	struct tally *tally = is_cached ? &cache : &own;
 
+	set_columns(report,
+	    "kind,number,ocn,size,assigned,allocated,aging,reserved,"
+	    "available,ported,utilization,exhaust_date");
 	pthread_mutex_lock(&cache_mutex);
-	enum status status = tally_update(tally, call, &query, reason);
+	enum status status = tally_update(tally, call, &query, &report->reason);
 	if (status == OK)
 		add_utilization(report, tally, kinds[by]);
 	pthread_mutex_unlock(&cache_mutex);
 	free(own.rows);
 	return status;
+}
+
+/* --- reports that count events */
+
+/* Visit the history from the first moment of a day. */
+static enum status
+read_history(struct http_call *call, uint64_t since_ms, history_visit_fn *visit,
+    void *arg)
+{
+	/* carriers together keep at most one processor busy */
+	static pthread_mutex_t carriers_mutex = PTHREAD_MUTEX_INITIALIZER;
+	const bool is_carrier = call->actor.role != ROLE_AUTHORITY;
+
+	if (is_carrier)
+		pthread_mutex_lock(&carriers_mutex);
+	enum status status = service_events_since(call->service,
+	    since_ms / DAY_MS * DAY_MS, visit, arg);
+	if (is_carrier)
+		pthread_mutex_unlock(&carriers_mutex);
+	return http_is_cancelled(call) ? ERR_CLOSED : status;
+}
+
+/* Read the next event within the report's prefix.
+ * @return how many numbers it stands for; 0 at the end. */
+static size_t
+next_events(struct history_event *out, struct event_reader *events,
+    const struct report *report)
+{
+	while (events_next(events, out)) {
+		if (tn_count(report->prefix) == 0) {
+			const size_t n = 1 + events->n_left;
+			events_skip_run(events);
+			return n;
+		}
+		if (tn_is_prefix(report->prefix, out->number))
+			return 1;
+	}
+	return 0;
+}
+
+static int
+compare_names(const void *a, const void *b)
+{
+	return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+/* Move the members of an object to the report, sorted by their names.
+ * @param day begins their keys; or "". */
+static void
+move_rows(struct report *report, const char *day, json_t *rows)
+{
+	const char **names = xcalloc(json_object_size(rows) + 1, sizeof *names);
+	char key[KEY_TEXT];
+	size_t n = 0;
+
+	for (void *at = json_object_iter(rows); at != NULL;
+	     at = json_object_iter_next(rows, at))
+		names[n++] = json_object_iter_key(at);
+	qsort(names, n, sizeof *names, compare_names);
+	for (size_t i = 0; i < n; i++) {
+		snprintf(key, sizeof key, "%s-%s", day, names[i]);
+		if (strcmp(key, report->cursor) > 0)
+			add_row(report, key,
+			    json_incref(json_object_get(rows, names[i])));
+	}
+	free(names);
+	json_object_clear(rows);
 }
 
 /* --- activity */
@@ -260,45 +342,15 @@ count(struct activity *activity, const char *ocn, const char *column, size_t n)
 		ocn = "";
 	json_t *row = json_object_get(activity->carriers, ocn);
 	if (row == NULL) {
-		row = json_pack("{ss*,ss*,si,si,si,si,si,si}", "day",
+		row = json_pack("{ss*,ss*,si,si,si,si,si,si,si}", "day",
 		    activity->has_days ? activity->day : NULL, "ocn",
 		    activity->by == BY_DAY ? NULL : ocn, "allocated", 0,
 		    "released", 0, "ported_in", 0, "ported_out", 0, "by_timer",
-		    0, "rejected", 0);
+		    0, "rejected", 0, "stopped", 0);
 		json_object_set_new(activity->carriers, ocn, row);
 	}
 	json_t *value = json_object_get(row, column);
 	json_integer_set(value, json_integer_value(value) + (json_int_t)n);
-}
-
-static int
-compare_ocns(const void *a, const void *b)
-{
-	return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
-/* Add the rows of the day to the report. */
-static void
-end_day(struct activity *activity)
-{
-	json_t *carriers = activity->carriers;
-	const char **ocns = xcalloc(json_object_size(carriers) + 1,
-	    sizeof *ocns);
-	char key[KEY_TEXT];
-	size_t n = 0;
-
-	for (void *at = json_object_iter(carriers); at != NULL;
-	     at = json_object_iter_next(carriers, at))
-		ocns[n++] = json_object_iter_key(at);
-	qsort(ocns, n, sizeof *ocns, compare_ocns);
-	for (size_t i = 0; i < n; i++) {
-		snprintf(key, sizeof key, "%s-%s", activity->day, ocns[i]);
-		if (strcmp(key, activity->report->cursor) > 0)
-			add_row(activity->report, key,
-			    json_incref(json_object_get(carriers, ocns[i])));
-	}
-	free(ocns);
-	json_object_clear(carriers);
 }
 
 static bool
@@ -313,31 +365,28 @@ count_entry(void *arg, const struct history_entry *entry)
 
 	if (activity->has_days &&
 	    strcmp(date_format(day, entry->time_ms), activity->day) > 0) {
-		end_day(activity);
+		move_rows(activity->report, activity->day, activity->carriers);
 		memcpy(activity->day, day, sizeof day);
 	}
 	events_begin(&events, entry->events);
-	while (events_next(&events, &event)) {
-		size_t n = tn_is_prefix(report->prefix, event.number);
-		if (tn_count(report->prefix) == 0) {
-			n += events.n_left;
-			events_skip_run(&events);
-		}
-		if (n > 0 && event.kind == EVENT_ALLOCATED)
+	for (size_t n; (n = next_events(&event, &events, report)) > 0;) {
+		if (event.kind == EVENT_ALLOCATED)
 			count(activity, event.to, "allocated", n);
-		if (n > 0 && event.kind == EVENT_RELEASED)
+		if (event.kind == EVENT_RELEASED)
 			count(activity, event.from, "released", n);
-		if (n > 0 && event.kind == EVENT_PORTED) {
+		if (event.kind == EVENT_PORTED) {
 			count(activity, event.to, "ported_in", n);
 			count(activity, event.from, "ported_out", n);
 			if (blob_is(event.detail,
 				order_proof_names[ORDER_BY_TIMER]))
 				count(activity, event.to, "by_timer", n);
 		}
-		if (n > 0 && history_event_is_order_step(event.kind) &&
+		if (history_event_is_order_step(event.kind) &&
 		    order_decode(&order, event.order) &&
 		    order.ended_by == PARTY_LOSING)
 			count(activity, event.from, "rejected", n);
+		if (port_tally_is_stopped(&event))
+			count(activity, event.from, "stopped", n);
 	}
 	return !report->has_more && !http_is_cancelled(report->call);
 }
@@ -370,26 +419,22 @@ add_top(json_t *top, json_t *carriers, const char *column)
 }
 
 static enum status
-report_activity(struct report *report, enum activity_by by)
+report_activity(struct report *report, unsigned by)
 {
-	/* carriers together keep at most one processor busy */
-	static pthread_mutex_t carriers_mutex = PTHREAD_MUTEX_INITIALIZER;
-	const bool is_carrier = report->call->actor.role != ROLE_AUTHORITY;
 	struct activity activity = { .report = report,
-		.by = by,
+		.by = (enum activity_by)by,
 		.has_days = by == BY_DAY || by == BY_DAY_AND_CARRIER,
 		.carriers = json_object() };
-	uint64_t since_ms = report->since_ms / DAY_MS * DAY_MS;
+	uint64_t since_ms = report->since_ms;
 
+	set_columns(report,
+	    "day,ocn,allocated,released,ported_in,ported_out,"
+	    "by_timer,rejected,stopped");
 	if (strlen(report->cursor) >= DATE_LEN)
 		(void)date_parse(&since_ms,
 		    (struct blob){ (const uint8_t *)report->cursor, DATE_LEN });
-	if (is_carrier)
-		pthread_mutex_lock(&carriers_mutex);
-	enum status status = service_events_since(report->call->service,
-	    since_ms, count_entry, &activity);
-	if (is_carrier)
-		pthread_mutex_unlock(&carriers_mutex);
+	enum status status = read_history(report->call, since_ms, count_entry,
+	    &activity);
 	if (by == BY_TOP) {
 		json_t *all = activity.carriers;
 		activity.carriers = json_object();
@@ -398,12 +443,71 @@ report_activity(struct report *report, enum activity_by by)
 		add_top(activity.carriers, all, "rejected");
 		json_decref(all);
 	}
-	end_day(&activity);
+	move_rows(report, activity.day, activity.carriers);
 	json_decref(activity.carriers);
-	return http_is_cancelled(report->call) ? ERR_CLOSED : status;
+	return status;
+}
+
+/* --- ports */
+
+enum { PORTS_BY_CARRIER };
+
+struct ports {
+	struct report *report;
+	struct port_tally tally;
+};
+
+static bool
+count_ports(void *arg, const struct history_entry *entry)
+{
+	struct ports *ports = arg;
+	struct event_reader events;
+	struct history_event event;
+
+	events_begin(&events, entry->events);
+	for (size_t n; (n = next_events(&event, &events, ports->report)) > 0;)
+		port_tally_add(&ports->tally, &event, n);
+	return !http_is_cancelled(ports->report->call);
+}
+
+static enum status
+report_ports(struct report *report, unsigned by)
+{
+	struct ports ports = { report,
+		{ report->carrier, json_object(), json_object(),
+		    json_object() } };
+
+	enum status status = read_history(report->call, report->since_ms,
+	    count_ports, &ports);
+	if (by == PORTS_BY_CARRIER) {
+		set_columns(report,
+		    "ocn,ported_out,stopped,refused,ported_in,disputed,"
+		    "by_timer,unassigned");
+		move_rows(report, "", ports.tally.totals);
+	} else {
+		set_columns(report,
+		    "losing,gaining,outcome,ended_by,reason,orders,numbers,"
+		    "unassigned");
+		move_rows(report, "", ports.tally.rows);
+	}
+	json_decref(ports.tally.rows);
+	json_decref(ports.tally.totals);
+	json_decref(ports.tally.seen);
+	return status;
 }
 
 /* --- the route */
+
+static const struct report_kind {
+	const char *name;
+	const char *by_words;
+	enum status (*run)(struct report *report, unsigned by);
+} report_kinds[] = {
+	{ "utilization", "pool block carrier", report_utilization },
+	{ "activity", "day carrier top", report_activity },
+	{ "ports", "carrier", report_ports },
+	{ NULL, NULL, NULL },
+};
 
 /* @return false: the call is refused. */
 static bool
@@ -422,7 +526,6 @@ report_begin(struct report *report, unsigned *by, const char *by_words)
 	if (http_accepts(call, "text/csv")) {
 		if ((report->csv = http_spool_open(call)) == NULL)
 			return false;
-		fprintf(report->csv, "%s\n", report->columns);
 	} else if (http_parameter(call, "cursor") != NULL) {
 		report->cursor = http_parameter(call, "cursor");
 	}
@@ -432,32 +535,25 @@ report_begin(struct report *report, unsigned *by, const char *by_words)
 void
 http_get_report(struct http_call *call)
 {
-	const bool is_activity = strcmp(call->args[0], "activity") == 0;
+	const struct report_kind *kind = report_kinds;
 	struct report report = { .call = call,
-		.columns = is_activity ?
-		    "day,ocn,allocated,released,ported_in,ported_out,"
-		    "by_timer,rejected" :
-		    "kind,number,ocn,size,assigned,allocated,aging,reserved,"
-		    "available,ported,utilization,exhaust_date",
 		.since_ms = clock_wall_ms() - WINDOW_DAYS * DAY_MS,
 		.cursor = "" };
-	struct reason reason = { "" };
-	unsigned by = 3; /* none of the three words */
+	unsigned by = 3; /* none of the words */
 
-	if (!is_activity && strcmp(call->args[0], "utilization") != 0) {
+	while (kind->name != NULL && strcmp(kind->name, call->args[0]) != 0)
+		kind++;
+	if (kind->name == NULL) {
 		http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
-		    "the reports are utilization and activity");
+		    "the reports are utilization, activity and ports");
 		return;
 	}
-	if (!report_begin(&report, &by,
-		is_activity ? "day carrier top" : "pool block carrier"))
+	if (!report_begin(&report, &by, kind->by_words))
 		return;
 	report.items = json_array();
-	enum status status = is_activity ?
-	    report_activity(&report, (enum activity_by)by) :
-	    report_utilization(&report, by, &reason);
+	enum status status = kind->run(&report, by);
 	if (status != OK)
-		http_fail(call, status, &reason);
+		http_fail(call, status, &report.reason);
 	else if (report.csv != NULL)
 		http_reply_spool(call, "text/csv");
 	else

@@ -15,6 +15,7 @@ import { numberList } from './page-number-list.js';
 import { numberPage } from './page-number.js';
 import { overview } from './page-overview.js';
 import { pool, pools } from './page-pools.js';
+import { portReport } from './page-port-report.js';
 import { ports } from './page-ports.js';
 import { settings } from './page-settings.js';
 import { signIn } from './page-sign-in.js';
@@ -32,6 +33,7 @@ const PAGES = new Map(
 		cancel: [t('Cancel the port'), cancelLink],
 		'sign-in': [t('Sign in'), signIn],
 		overview: [t('Overview'), overview, 'staff', t('Overview')],
+		'port-report': [t('Port report'), portReport, 'staff'],
 		numbers: [t('Numbers'), numberList, 'staff', t('Numbers')],
 		'numbers/': [t('Number'), numberPage, 'staff'],
 		import: [t('Import numbers'), importFile, 'staff'],

@@ -77,6 +77,7 @@ const WORDS = {
 	'port-rejected': e => t('Port to {to} rejected', e),
 	'port-cancelled': e => t('Port to {to} cancelled', e),
 	'port-expired': e => t('Port to {to} expired', e),
+	'port-refused': e => t('Port to {to} could not be ordered', e),
 	'port-failed': e => t('Port to {to} failed', e),
 	'pin-set': () => t('PIN changed'),
 	'code-given': () => t('Port code created'),

@@ -7,6 +7,7 @@ import { live } from './live.js';
 import { spell } from './number-format.js';
 import { clusterHealth } from './page-cluster.js';
 import { heldOf, poolCells, poolHeads } from './page-pools.js';
+import { SUSPICIONS, suspects } from './page-port-report.js';
 import { carrierName, me } from './session.js';
 import { language, plural, t } from './text.js';
 
@@ -190,7 +191,11 @@ function portsCard(period, names) {
 			? barChart(title, labels, series)
 			: nothing(t('No ports in this period.'));
 	}
-	return card(title, live(REPORT_MS, activity('day', period), show), { look: 'wide' });
+	return card(title, live(REPORT_MS, activity('day', period), show), {
+		look: 'wide',
+		to: `#/port-report?since=${lastDays(period)[0]}`,
+		link: t('Port report'),
+	});
 }
 
 function statuses([row]) {
@@ -239,6 +244,14 @@ function rankings(rows) {
 	return html`<div class="cards">${Object.entries(titles).map(ranking)}</div>`;
 }
 
+function suspicions(period) {
+	const since = () => lastDays(period)[0];
+	const read = () => api.getAll('reports/ports', { by: 'carrier', since: since() });
+	const cards = totals =>
+		SUSPICIONS.map(one => card(one.title, suspects(one, totals, since()), { look: 'full' }));
+	return live(REPORT_MS, read, totals => html`<div class="cards">${cards(totals)}</div>`);
+}
+
 // ---- the page
 
 const carrierCards = period => [
@@ -259,6 +272,7 @@ const authorityCards = period => [
 		link: t('All pools'),
 	}),
 	html`<div class="full">${live(REPORT_MS, activity('top', period), rankings)}</div>`,
+	html`<div class="full">${suspicions(period)}</div>`,
 ];
 
 export function overview(query) {

@@ -216,5 +216,20 @@ run_report_activity(const struct tool *tool)
 	return print_report(tool, "/v1/reports/activity",
 	    "DAY=day,OCN=ocn,ALLOCATED=allocated,RELEASED=released,"
 	    "PORTED IN=ported_in,PORTED OUT=ported_out,BY TIMER=by_timer,"
-	    "REJECTED=rejected");
+	    "REJECTED=rejected,STOPPED=stopped");
+}
+
+int
+run_report_ports(const struct tool *tool)
+{
+	const char *columns = "LOSING=losing,GAINING=gaining,OUTCOME=outcome,"
+			      "ENDED BY=ended_by,REASON=reason,ORDERS=orders,"
+			      "NUMBERS=numbers,UNASSIGNED=unassigned";
+
+	if (tool_value(tool, "by") != NULL)
+		columns = "OCN=ocn,PORTED OUT=ported_out,STOPPED=stopped,"
+			  "REFUSED=refused,PORTED IN=ported_in,"
+			  "DISPUTED=disputed,BY TIMER=by_timer,"
+			  "UNASSIGNED=unassigned";
+	return print_report(tool, "/v1/reports/ports", columns);
 }

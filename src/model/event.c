@@ -14,8 +14,9 @@ enum {
 	HAS_ORDER = 8,
 	HAS_PREFIX = 16,
 	IS_KEPT = 32,
+	WAS_UNASSIGNED = 64,
 	FLAGS_ALL = HAS_FROM | HAS_TO | IS_BLOCK | HAS_ORDER | HAS_PREFIX |
-	    IS_KEPT,
+	    IS_KEPT | WAS_UNASSIGNED,
 	/* kind, flags, two OCNs, length of the detail, count of numbers */
 	HEAD_MAX = 1 + 1 + 2 * (1 + OCN_MAX) + 1 + 2,
 	NUMBER_MAX = 1 + (TN_DIGITS_MAX + 1) / 2,
@@ -36,6 +37,7 @@ history_event_equal_but_number(const struct history_event *a,
 {
 	return a->kind == b->kind && a->is_block == b->is_block &&
 	    a->has_prefix == b->has_prefix && a->is_kept == b->is_kept &&
+	    a->was_unassigned == b->was_unassigned &&
 	    strcmp(a->from, b->from) == 0 && strcmp(a->to, b->to) == 0 &&
 	    blob_equal(a->detail, b->detail) && blob_equal(a->order, b->order);
 }
@@ -59,6 +61,7 @@ write_head(struct writer *w, const struct history_event *event, size_t n)
 	    (event->is_block ? IS_BLOCK : 0) |
 	    (event->has_prefix ? HAS_PREFIX : 0) |
 	    (event->is_kept ? IS_KEPT : 0) |
+	    (event->was_unassigned ? WAS_UNASSIGNED : 0) |
 	    (event->order.len > 0 ? HAS_ORDER : 0);
 
 	require(event->kind < EVENT_KINDS && event->detail.len <= DETAIL_MAX);
@@ -162,6 +165,7 @@ read_head(struct event_reader *reader)
 	event.is_block = (flags & IS_BLOCK) != 0;
 	event.has_prefix = (flags & HAS_PREFIX) != 0;
 	event.is_kept = (flags & IS_KEPT) != 0;
+	event.was_unassigned = (flags & WAS_UNASSIGNED) != 0;
 	event.detail.len = read_u8(r);
 	event.detail.data = reader_advance(r, event.detail.len);
 	if (flags & HAS_ORDER) {
@@ -268,6 +272,7 @@ history_event_weight(enum event_kind kind)
 		return WEIGHT_HOLDER;
 	case EVENT_CHANGED:
 	case EVENT_PIN_WRONG:
+	case EVENT_PORT_REFUSED:
 		return WEIGHT_LOW;
 	default:
 		return WEIGHT_MIDDLE;

@@ -11,7 +11,7 @@
  *
  *	0  1  kind, the row of event.def counted from 0
  *	1  1  flags: 1 has from, 2 has to, 4 the numbers are prefixes of blocks,
- *	      8 has an order, 16 has_prefix, 32 is_kept
+ *	      8 has an order, 16 has_prefix, 32 is_kept, 64 was_unassigned
  *	   1  length of from, and that OCN, if present
  *	   1  length of to, and that OCN, if present
  *	   1  length of the detail, and the detail, printable ASCII
@@ -58,6 +58,7 @@ struct history_event {
 	bool has_prefix; /* the block's prefix is one of its numbers */
 	/* The request only made it keep values that it had inherited. */
 	bool is_kept;
+	bool was_unassigned; /* set only if silence has ported it */
 };
 
 struct history_events {
@@ -67,17 +68,19 @@ struct history_events {
 
 /* An event's importance. A search of the index can skip the light ones. */
 enum event_weight {
-	WEIGHT_LOW, /* changed, pin-wrong */
+	WEIGHT_LOW, /* changed, pin-wrong, port-refused */
 	WEIGHT_MIDDLE,
 	WEIGHT_HOLDER, /* the holder changes */
 };
 
 /* Whether a kind is a step of a port order that leaves the holder as it is. Its
- * `from` is the holder, and `to` the carrier that wants the number. */
+ * `from` is the holder, and `to` the carrier that wants the number. A refusal
+ * is the only step without an `order`. */
 static inline bool
 history_event_is_order_step(enum event_kind kind)
 {
-	return kind >= EVENT_PORT_PENDING && kind <= EVENT_PORT_POSTPONED;
+	return (kind >= EVENT_PORT_PENDING && kind <= EVENT_PORT_POSTPONED) ||
+	    kind == EVENT_PORT_REFUSED;
 }
 
 /* The weight of a kind. It is stored on disk

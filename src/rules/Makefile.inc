@@ -69,6 +69,8 @@ src_librules_a_SOURCES = \
 	src/rules/prescan.h \
 	src/rules/quota_rule.c \
 	src/rules/quota_rule.h \
+	src/rules/refused_port.c \
+	src/rules/refused_port.h \
 	src/rules/registrar_rule.c \
 	src/rules/registrar_rule.h \
 	src/rules/release.c \

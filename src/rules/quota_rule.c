@@ -215,6 +215,19 @@ check_history(struct validation *validation, const char *ocn, size_t at,
 	    ocn, (unsigned long long)(usage->history_bytes >> 10));
 }
 
+enum status
+quota_rule_history(struct validation *validation)
+{
+	const struct quotas_view *quotas = &validation->env->quotas;
+	const char *ocn = validation->request->actor.ocn;
+	struct carrier_usage usage;
+
+	if (quotas->find == NULL)
+		return OK;
+	quotas->find(quotas->arg, ocn, &usage);
+	return check_history(validation, ocn, 0, &usage);
+}
+
 static enum status
 check_growth(struct validation *validation, const char *ocn,
     const struct growth *public, const struct growth *private)

@@ -48,6 +48,10 @@ enum {
 	QUOTA_REPLACE = 2,
 };
 
+/* Refuse a carrier that may add no more events to the history today.
+ * @return see validation.h. */
+MUST_CHECK enum status quota_rule_history(struct validation *validation);
+
 /*
  * After the changes are applied: set the account of whois data, and check all
  * limits.

@@ -48,6 +48,9 @@ describe_port(struct validation *validation, const struct write_set_name *name,
 		    blob_of_text(event->from));
 	}
 	order.state = ORDER_COMPLETED;
+	event->was_unassigned = order.proof == ORDER_BY_TIMER &&
+	    numbering_in(name->before.rrsets, event->is_block).kind ==
+		NUMBERING_NONE;
 	if (event->kind == EVENT_RENAMED)
 		event->detail.len = 0;
 	else if (number->is_reverted)

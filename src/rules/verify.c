@@ -27,6 +27,7 @@ next_derived(struct event_reader *reader, struct history_event *out)
 	    history_event_is_order_step(out->kind));
 	out->order.len = 0;
 	out->is_kept = false;
+	out->was_unassigned = false;
 	return true;
 }
 

@@ -53,7 +53,11 @@ class Overview(ConsoleTest):
         self.draws("2,-1")
         self.screen("overview-authority", "gained First Telephone 1510 2",
                     "lost Harbour Mobile 5678 2", "rejected Harbour Mobile 5678 1",
-                    "+1 201 556 Hackensack")
+                    "+1 201 556 Hackensack", "Ported out Harbour Mobile 5678 1 1 2",
+                    "Ported in First Telephone 1510 1 0 0 2")
+        page.press("Harbour Mobile 5678")
+        self.screen("port-report", "Port report of Harbour Mobile",
+                    "Refused Registry the PIN or code was wrong or void 1 1 0")
         self.sign_in("1510", "sign-in")
         page.sees("Port rejected +1 201 556 0003 from Harbour Mobile",
                   "Ported in 2 Ported out 0", "Unassigned in blocks 9,800")

@@ -121,7 +121,8 @@ class Alone(Base):
 
     @bed.slow
     def test_silence_confirms_after_an_hour_of_uptime(self):
-        self.order([12015550001])
+        self.send("L", [(name(12015550002), "cnam=In use")])
+        self.order([12015550001, 12015550002, 12015550003])
         for minutes in range(8, 57, 8):
             slot = self.slot()
             self.restart(60 * minutes)
@@ -129,6 +130,9 @@ class Alone(Base):
         self.assertEqual(self.events("port-confirmed"), [])
         self.restart(60 * 61)
         bed.until("the port", lambda: self.events("ported"))
+        self.assertEqual(api.operator(self.cluster.members[0]).get("/v1/reports/ports")["items"], [{
+            "losing": "L", "gaining": "G", "outcome": "completed", "reason": "timer",
+            "orders": 1, "numbers": 3, "unassigned": 2}])
 
     @bed.slow
     def test_orders_that_are_due_together_leave_room_for_others(self):

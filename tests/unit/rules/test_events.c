@@ -156,7 +156,6 @@ pin__wrong__first_one_told(void **state)
 	scene_as(scene, "5678");
 	for (unsigned i = 1; i <= 5; i++) {
 		scene_pin(scene, "3.2.1", false);
-		scene_add_txt(scene, "3.2.1", "ocn=5678");
 		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 		assert_string_equal(events(scene),
 		    i == 1     ? "pin-wrong 123 attempts=1" :
