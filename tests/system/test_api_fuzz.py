@@ -29,7 +29,7 @@ VALUES = {
     "naptr": ['10 10 "u" "E2U+sip" "!^(.*)$!sip:\\\\1@a.example!" .'],
     "lrn": ["+12015550000"], "zip": ["07030"],
     "location": ["Hoboken, NJ", "40.7,-74.0"], "digits": ["11", "10-12"],
-    "contact": ["mailto:a@b.example", "tel:+12015550100"],
+    "contact": ["a@b.example", "+12015550100"],
     "certificate": ["https://a.example/c"], "website": ["https://a.example"],
     "address": ["127.0.0.1@53", "::1@7300"], "pattern": ["*00", "555?1"],
     "q": ["cnam=a", "a"], "type": ["allocated,ported", "changed", "help"],

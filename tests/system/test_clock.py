@@ -8,6 +8,7 @@ import unittest
 
 import dns.tsig
 
+import api
 import bed
 import cluster_bed
 import hosts
@@ -171,3 +172,21 @@ class Alone(Base):
         self.assertEqual(json.loads(self.first.ctl(
             "show", "12015550123", "--at", day, "--json").stdout)
             ["carrier"]["ocn"], "9999")
+
+
+class Contacts(Base):
+    size = 1
+
+    def test_a_former_contact_is_erased_in_time(self):
+        def former():
+            event, = api.operator(self.first).get("/v1/events?type=ported")["items"]
+            return event.get("previous_contacts")
+
+        for ocn, user in ("1510", "a"), ("1510", "b"), ("5678", "b"):
+            self.first.ctl("import", "-", "--format", "csv", "--take-over", input=(
+                f'number,ocn,contact\n+12015550100,{ocn},"[""{user}@example.net""]"\n'))
+        self.assertEqual(former(), [{"type": "mail", "address": "a@example.net"}])
+        self.clock.set(31 * 86400)
+        self.restart(self.members)
+        self.first.ctl("clock", "accept")
+        bed.until("its erasure", lambda: former() is None)
