@@ -88,7 +88,11 @@ run_undo(const struct tool *tool)
 	if (call.status == 200 && call.answer != NULL &&
 	    !tool_flag(tool, "json"))
 		print_result(tool, call.answer);
-	if (code == EXIT_DONE && rest_number(call.answer, "refused") > 0) {
+	/* such a dry run also counts what only the key has changed since */
+	const bool is_estimate = tool_flag(tool, "by") &&
+	    tool_flag(tool, "dry-run");
+	if (code == EXIT_DONE && !is_estimate &&
+	    rest_number(call.answer, "refused") > 0) {
 		fflush(stdout);
 		fputs("e164ctl: the undo is incomplete: check the history of "
 		      "what is left\n",
