@@ -140,7 +140,7 @@ class Orders(Events):
             seen = str(client.get("/v1/events"))
             self.assertIn("ported", seen)
             self.assertNotIn("port-", seen)
-        self.assertEqual(self.activity(other, "rejected"), {"1510": 1})
+        self.assertEqual(self.activity(number, "stopped"), {"1510": 1})
 
 
 class Pages(Events):
