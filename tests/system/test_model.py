@@ -7,6 +7,7 @@ UPDATE.
     model_steps.py    who may take each kind of step, and what it does
     model_stories.py  which steps a seed gives
     model_client.py   HTTP and DNS
+    model_rivals.py   stories of dishonest carriers, and the laws of port orders
 
 A failure prints its seed and story. STORIES=17 or STORIES=100-200 in the
 environment chooses the seeds."""
@@ -20,6 +21,7 @@ import unittest
 import bed
 import journals
 import model_laws
+import model_rivals as rivals
 from model_client import Client, Switch
 from model_facts import EXTENSION, SUB_BLOCK, Pool
 from model_steps import (AUTHORITY, Allocate, Merge, Reinstate, Release, SetCarrier, SetPool, Sync,
@@ -197,3 +199,46 @@ class Thieves(unittest.TestCase):
                 for step in thief.ports():
                     play.take(step, laws)
                     self.assertEqual(play.history[-1].after.dns[thief.number].holder, "A")
+
+
+@bed.slow
+class Rivals(unittest.TestCase):
+    def judge(self, law, feud, *evidence):
+        with self.subTest(law.__name__, seed=feud.seed):
+            try:
+                law(feud, *evidence)
+            except AssertionError as failure:
+                raise bed.Failure("\n".join([f"STORIES={feud.seed}: {failure}", *feud.told])) from None
+
+    def play(self, some_seeds, is_twin):
+        registry = rivals.Registry()
+        self.addCleanup(registry.close)
+        feuds = [rivals.Feud(registry, seed, is_twin) for seed in some_seeds]
+        for _ in range(3):
+            for feud in feuds:
+                for _ in range(STORY_LENGTH // 3):
+                    feud.step()
+                feud.told.append("an hour passes")
+            registry.pass_an_hour()
+        for feud in feuds:
+            feud.snoop_everywhere()
+        return registry, feuds
+
+    def test_stories(self):
+        done, every = collections.Counter(), seeds(5, 100)
+        for first in range(0, len(every), 20):
+            (registry, feuds), (_, twins) = (self.play(every[first:first + 20], is_twin)
+                                             for is_twin in (False, True))
+            mails = registry.mails()
+            for feud, twin in zip(feuds, twins):
+                self.judge(rivals.no_number_moves_without_a_notice, feud, mails)
+                self.judge(rivals.subscriber_data_changes_no_answer, feud, twin)
+            registry.pass_all_deadlines()
+            for feud in feuds:
+                self.judge(rivals.no_carrier_makes_an_order_fail_or_ends_the_authoritys, feud)
+                done.update(feud.done)
+            print(f"# {dict(done.most_common())}")
+            rows = registry.items("/v1/reports/ports?since=" + registry.time_in(-130 * rivals.DAY)[:10])
+            for feud in feuds:
+                self.judge(rivals.an_order_completes_or_shows_in_the_report, feud, rows)
+            self.doCleanups()
