@@ -45,6 +45,10 @@ class Base(unittest.TestCase):
     def code(self, number, holder, gaining):
         return self.must(holder, "POST", "/v1/port-codes", {"numbers": [number], "for": gaining})["code"]
 
+    def session(self, number, pin):
+        return ["Authorization: Bearer " +
+                self.must(SUBSCRIBER, "POST", "/v1/login", {"number": number, "pin": pin})["token"]]
+
     def state(self, order):
         return self.registry.get(order)["state"]
 
@@ -71,14 +75,13 @@ class Loser(Base):
 
     def test_its_secrets_and_sessions_end_with_the_port(self):
         number = self.number(pin=PIN)
-        token = self.must(SUBSCRIBER, "POST", "/v1/login", {"number": number, "pin": PIN})["token"]
+        session = self.session(number, PIN)
         order = self.order(number, pin=PIN, activation="manual")
         code = self.code(number, "L", "M")
         self.must("G", "POST", order + "/activate", {})
         for proof in {"pin": PIN}, {"code": code}:
             self.assert_refused("M", "POST", "/v1/ports", {"numbers": [number], **proof})
-        self.assert_refused(SUBSCRIBER, "POST", "/v1/port-codes", {"numbers": [number], "for": "M"},
-                            ["Authorization: Bearer " + token])
+        self.assert_refused(SUBSCRIBER, "POST", "/v1/port-codes", {"numbers": [number], "for": "M"}, session)
 
     def test_it_keeps_neither_route_nor_pin_at_an_extension(self):
         number = self.number()
@@ -124,6 +127,37 @@ class Loser(Base):
                 self.send("L", ("require", "_force", "1"), ("add", owner(name), text))
                 self.send("L", ("add", owner(name), text))
                 self.assertEqual(self.state(self.order(number, pin=PIN)), "completed")
+
+    def test_a_late_pin_stays_weak_however_it_is_renewed(self):
+        number, newer = self.number(), PIN + "0"
+        order = self.order(number, code=self.code(number, "L", "G"), activation="manual")
+        self.edit("L", number, pin=PIN)
+        self.must(SUBSCRIBER, "PATCH", f"/v1/numbers/{number}", {"pin": newer},
+                  self.session(number, PIN))
+        for path in "release", "reinstate":
+            self.must("L", "POST", "/v1/numbers/" + path, {"numbers": [number]})
+        session = self.session(number, newer)
+        self.ask(SUBSCRIBER, "POST", order + "/cancel", {}, session)
+        code = self.must(SUBSCRIBER, "POST", "/v1/port-codes", {"numbers": [number], "for": "M"}, session)
+        for proof in {"pin": newer}, {"code": code["code"]}:
+            self.assert_refused("M", "POST", "/v1/ports", {"numbers": [number], **proof})
+        self.assertEqual(self.state(order), "confirmed")
+
+    def test_an_undo_brings_back_no_lock_that_fails_an_order(self):
+        number = self.number(pin=PIN)
+        self.edit("L", number, current_pin=PIN, locks={"port": True})
+        unlocked = self.edit("L", number, current_pin=PIN, locks={"port": False})
+        order = self.order(number, pin=PIN, activation="manual")
+        self.ask("L", "POST", "/v1/undo", {"action_id": unlocked["action_id"]})
+        self.ask("G", "POST", order + "/activate", {})
+        self.assertIn(self.state(order), ("completed", "cancelled"))
+
+    def test_one_subscriber_stops_no_other_number_of_an_order(self):
+        own, other = self.number(pin=PIN), self.number(pin=PIN)
+        order = self.order(own, other, pin=PIN, activation="manual")
+        self.order(own, by="M", pin=PIN)
+        self.must("G", "POST", order + "/activate", {})
+        self.assertEqual([self.holder(own), self.holder(other)], ["M", "G"])
 
     def test_a_released_number_ages_until_its_order_closes(self):
         number = self.number()
@@ -212,6 +246,32 @@ class Gainer(Base):
         self.must(SUBSCRIBER, "POST", "/v1/cancellation", {"token": self.links(number)[-1]})
         self.registry.pass_an_hour()
         self.assertEqual(self.holder(number), "L")
+
+    def test_it_cannot_renew_its_limit_by_cancelling(self):
+        self.must(AUTHORITY, "PATCH", f"/v1/carriers/{self.registry.add_carrier('X')}", {"pending_limit": 1})
+        self.must("X", "POST", self.order(self.number(), by="X") + "/cancel", {})
+        self.registry.jump(6 * DAY)
+        self.assertEqual(self.assert_refused("X", "POST", "/v1/ports", {"numbers": [self.number()]}), "limit")
+
+    def test_it_digs_up_no_subscriber_data_after_the_port(self):
+        data = {"assignee": "secret", "contact": ["secret@example.org"]}
+        for is_aging in False, True:
+            number = self.number(subscriber=data, pin=PIN)
+            self.edit("L", number + "1", properties={"cnam": "DESK"}, subscriber=data)
+            if is_aging:
+                self.must("L", "POST", "/v1/numbers/release", {"numbers": [number], "force": True})
+            order = self.order(number, pin=PIN, set={"pin": PIN + "0"})
+            paths = [order, "/v1/changes", f"/v1/records?number={number[1:]}", *(
+                path + number[1:] + tail for path in ("/v1/numbers/+", "/v1/events?number=") for tail in ("", "1"))]
+            session = self.session(number, PIN + "0")
+            heard = [self.registry.fetch(path, SUBSCRIBER, fields=session) for path in paths]
+            undo = {"action_id": order.rpartition("/")[2]}
+            for path, body in (("undo?dry_run=true", undo), ("numbers/release", {"numbers": [number], "force": True}),
+                               ("numbers/reinstate", {"numbers": [number]}), ("undo", undo)):
+                heard += [self.registry.fetch("/v1/" + path, "G", "POST", body),
+                          *(self.registry.fetch(one, "G") for one in paths)]
+            for _, _, text in heard:
+                self.assertNotIn("secret", text)
 
     def test_it_cannot_outwait_the_link(self):
         number = self.number()
