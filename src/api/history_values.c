@@ -325,7 +325,8 @@ complete_contacts(json_t *changes, struct history_values *values,
 }
 
 /* Whether the caller could read the subscriber's data before and after an
- * event. What a carrier replaces may be the previous subscriber's. */
+ * event. What a carrier replaces may be the previous subscriber's. So may what
+ * a release leaves: it can be the undo of the port of an aging number. */
 static bool
 sees_subscriber(const struct http_call *call, const struct event_item *item)
 {
@@ -334,8 +335,7 @@ sees_subscriber(const struct http_call *call, const struct event_item *item)
 	if (call->actor.role != ROLE_CARRIER)
 		return call->actor.role == ROLE_AUTHORITY ||
 		    item->entry.role == ROLE_NONE;
-	return event->from[0] == '\0' || event->to[0] == '\0' ||
-	    strcmp(event->from, event->to) == 0;
+	return event->from[0] == '\0' || strcmp(event->from, event->to) == 0;
 }
 
 static enum status
