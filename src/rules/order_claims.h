@@ -8,7 +8,7 @@
  *	N.OCN.PERIOD._declined._registry  until when silence does not port N to
  *	                                  the carrier: 8 bytes, ms since 1970
  *
- * PERIOD counts spans of ORDER_DECLINED_DAYS, so expired names are easy to find.
+ * PERIOD counts spans of ORDER_DECLINED_DAYS, and so groups the expired names.
  * Functions return as described in validation.h. The engine thread calls this.
  */
 #ifndef RULES_ORDER_CLAIMS_H
