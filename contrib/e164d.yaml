@@ -4,16 +4,16 @@ registrar: r1
 state: /var/lib/e164d
 listen:
   # To serve other machines, use the addresses of this one and port 53.
-  dns: [127.0.0.1@5300, "::1@5300"]
-  # http: [127.0.0.1@8164]  # the API and the web console: doc/console.md
-  # https: [0.0.0.0@8443]   # the same, for other machines
+  dns: [127.0.0.1:5300, "[::1]:5300"]
+  # http: [127.0.0.1:8164]  # the API and the web console: doc/console.md
+  # https: [0.0.0.0:8443]   # the same, for other machines
   control: /run/e164d/control.sock
 
 # The settings below are optional. The values are the defaults, except for
 # advertise, secondaries, tls, proxy and chaos. e164d.conf(5) says which of
 # them 'e164ctl reload' can change.
-# advertise: 203.0.113.7@7300  # where others reach listen.peer through NAT
-# secondaries: [192.0.2.1@53]  # DNS servers that get NOTIFY
+# advertise: 203.0.113.7:7300  # where others reach listen.peer through NAT
+# secondaries: [192.0.2.1:53]  # DNS servers that get NOTIFY
 # log:
 #   format: auto      # text on a terminal, else keyvalue; or json
 #   level: info       # error, warning, info, debug

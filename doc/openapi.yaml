@@ -869,7 +869,7 @@ paths:
       operationId: locateMember
       tags: [operations]
       summary: Tell this registrar the new address of another one
-      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [address], properties: {address: {type: string, examples: ["192.0.2.2@7300"]}}}}}}
+      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [address], properties: {address: {type: string, examples: ["192.0.2.2:7300"]}}}}}}
       responses:
         "204": {description: Done}
         default: {$ref: "#/components/responses/Problem"}
@@ -918,7 +918,7 @@ paths:
       operationId: setNameServer
       tags: [operations]
       summary: Change the NS and address records of this registrar
-      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [name, address], properties: {name: {type: string, description: Relative to the zone unless it ends in a dot}, address: {type: string, examples: ["192.0.2.1@53"]}}}}}}
+      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [name, address], properties: {name: {type: string, description: Relative to the zone unless it ends in a dot}, address: {type: string, examples: ["192.0.2.1:53"]}}}}}}
       responses:
         "204": {description: Done}
         default: {$ref: "#/components/responses/Problem"}

@@ -311,7 +311,8 @@ read_server(struct http_call *call, struct bootstrap_server *out)
 		return false;
 	service_status(call->service, &now);
 	if (dname_parse(&out->name, name, strlen(name), &now.apex) != OK ||
-	    net_address_parse(&address, text, &reason) != OK ||
+	    (!net_address_parse_host(&address, text, strlen(text)) &&
+		net_address_parse(&address, text, &reason) != OK) ||
 	    !registrar_address_is_specified(&address) ||
 	    registrar_address_pack(&out->address, &address) != OK)
 		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, NULL,

@@ -28,13 +28,15 @@ void
 command_list(FILE *out)
 {
 	static const char *const titles[] = { "Numbers", "Porting", "History",
-		"Plan and access", "Cluster", "This registrar" };
+		"Login, keys and carriers", "For the authority",
+		"For operators: the cluster", "For operators: one registrar" };
 
 	fputs("usage: e164ctl [--config FILE] COMMAND [ARGUMENTS]\n"
 	      "       e164ctl --server URL[,URL...] [--key FILE] COMMAND "
 	      "[ARGUMENTS]\n\n"
 	      "Manages a registry of telephone numbers, through the API of "
-	      "e164d.\n",
+	      "e164d.\n"
+	      "Carriers begin with: e164ctl login --server URL --key FILE\n",
 	    out);
 	for (unsigned group = 0; group <= GROUP_REGISTRAR; group++) {
 		fprintf(out, "\n%s:\n", titles[group]);
@@ -60,7 +62,7 @@ command_list(FILE *out)
 	    "status\n"
 	    "  -h, --help         explain a command\n"
 	    "  --version          print the version\n"
-	    "E164_SERVER, E164_KEY and ~/.config/e164ctl/config.yaml give "
+	    "E164_SERVER and E164_KEY, or else 'login', give the "
 	    "defaults.\n\n"
 	    "Exit codes: 0 done, 1 refused or failed, 2 usage, 3 not running, "
 	    "4 no quorum.\n",

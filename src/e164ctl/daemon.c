@@ -24,25 +24,46 @@ enum {
 	RESTART_MS = 300 * 1000, /* to rebuild a large store */
 };
 
+static const char *
+summarize(const json_t *status)
+{
+	if (strcmp(rest_text(status, "role"), "removed") == 0)
+		return "was removed from its cluster";
+	if (rest_flag(status, "expired"))
+		return "answers no queries: its zone has expired";
+	if (rest_text(status, "problem")[0] != '\0')
+		return "needs attention";
+	if (rest_text(status, "leader")[0] == '\0')
+		return "accepts no changes: it cannot reach a quorum";
+	if (rest_number(status, "slot_applied") <
+	    rest_number(status, "slot_chosen"))
+		return "is catching up";
+	return "answers queries and accepts changes";
+}
+
 static void
 print_status(const json_t *reply)
 {
-	static const char *const names[] = { "registrar", "zone", "role",
-		"leader", "backfill", "largest_carrier", "head", "tls_pin",
-		"version", "problem", "serial", "slot_chosen", "slot_applied",
-		"slot_stored", "slot_first", "voters", "quorum", "numbers",
-		"aging", "names", "records", "image_bytes", "image_max",
-		"largest_memory", "largest_private", "uptime_s",
+	/* the most important first; "" begins a paragraph */
+	static const char *const names[] = { "problem", "zone", "numbers",
+		"aging", "serial", "", "registrar", "role", "leader", "voters",
+		"quorum", "version", "uptime_s", "tls_pin", "", "slot_chosen",
+		"slot_applied", "slot_stored", "slot_first", "backfill", "head",
+		"names", "records", "image_bytes", "image_max",
+		"largest_carrier", "largest_memory", "largest_private",
 		"dnssec_oldest_age_s", "dnssec_expires_in_s",
 		"dnssec_signatures_made", "dnssec_cache_entries" };
 	const uint64_t max = rest_number(reply, "image_max");
 	const json_t *item;
 	size_t i;
 
+	printf("%s %s\n\n", rest_text(reply, "registrar"), summarize(reply));
 	for (i = 0; i < sizeof names / sizeof names[0]; i++) {
 		const char *text = rest_text(reply, names[i]);
 		item = json_object_get(reply, names[i]);
-		if (json_is_integer(item))
+		if (names[i][0] == '\0')
+			putchar('\n');
+		else if (json_is_integer(item))
 			printf("%-15s %" PRIu64 "\n", names[i],
 			    rest_number(reply, names[i]));
 		else if (item != NULL)

@@ -42,9 +42,11 @@ run_here(struct tool *tool, const struct command *command)
 	if (path == NULL && file_is_missing(CONF_DEFAULT_PATH))
 		return tool_usage(tool,
 		    "%s is missing, and the default, " CONF_DEFAULT_PATH
-		    ", does not exist",
+		    ", does not exist%s",
 		    command->way == WAY_API ? "--server URL or --config FILE" :
-					      "--config FILE");
+					      "--config FILE",
+		    command->way == WAY_API ? "; see 'e164ctl help login'" :
+					      "");
 	struct conf *conf = xcalloc(1, sizeof *conf);
 	int code = EXIT_REFUSED;
 	tool->conf = conf;

@@ -96,9 +96,8 @@ run_name_server(const struct tool *tool)
 	if (equals == NULL || equals == text)
 		return tool_usage(tool, "expected NAME=ADDRESS");
 	const int code = rest_json(tool, NULL, "PUT", NULL,
-	    json_pack("{ss%,ss+}", "name", text, (size_t)(equals - text),
-		"address", equals + 1,
-		strchr(equals, '@') == NULL ? "@53" : ""),
+	    json_pack("{ss%,ss}", "name", text, (size_t)(equals - text),
+		"address", equals + 1),
 	    "/v1/name-server");
 	if (code == EXIT_DONE)
 		fprintf(stderr,
@@ -160,7 +159,7 @@ print_peers(const json_t *items)
 	    items);
 }
 
-/* Tell the registrar where another one is. @param text NAME=ADDRESS@PORT. */
+/* Tell the registrar where another one is. @param text NAME=ADDRESS:PORT. */
 static int
 locate_peer(const struct tool *tool, const char *text)
 {
@@ -170,8 +169,8 @@ locate_peer(const struct tool *tool, const char *text)
 
 	if (equals == NULL || equals == text)
 		return tool_usage(tool,
-		    "'%.100s': expected NAME=ADDRESS@PORT, such as "
-		    "r2=192.0.2.2@7300",
+		    "'%.100s': expected NAME=ADDRESS:PORT, such as "
+		    "r2=192.0.2.2:7300",
 		    text);
 	if (net_address_parse(&address, equals + 1, &reason) != OK)
 		return tool_usage(tool, "%s", reason.text);

@@ -10,7 +10,6 @@ int
 ns_option_parse(const struct tool *tool, const char *text,
     const struct dname *zone, struct init_ns *out)
 {
-	char address[256];
 	struct reason reason = { "" };
 	const char *equals = strchr(text, '=');
 
@@ -22,9 +21,10 @@ ns_option_parse(const struct tool *tool, const char *text,
 	if (dname_parse(&out->name, text, (size_t)(equals - text), zone) != OK)
 		return tool_usage(tool, "--ns: '%.*s' is not a domain name",
 		    (int)(equals - text), text);
-	snprintf(address, sizeof address, "%.200s%s", equals + 1,
-	    strchr(equals, '@') == NULL ? "@53" : "");
-	if (net_address_parse(&out->address, address, &reason) != OK)
+	if (net_address_parse_host(&out->address, equals + 1,
+		strlen(equals + 1)))
+		net_address_set_port(&out->address, 53);
+	else if (net_address_parse(&out->address, equals + 1, &reason) != OK)
 		return tool_usage(tool, "--ns: '%.100s' is not an IP address",
 		    equals + 1);
 	return EXIT_DONE;

@@ -1,7 +1,7 @@
 /*
  * The numbers, blocks and ranges of one command, from its arguments or from a
  * file. Each line of a file has one number, and may have its port code behind
- * it, as `e164ctl code` prints them. Empty lines and lines that begin with #
+ * it, as `port-code` prints them. Empty lines and lines that begin with #
  * are skipped.
  */
 #ifndef E164CTL_NUMBER_LIST_H

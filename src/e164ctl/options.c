@@ -17,9 +17,9 @@
 static const char common[] = "[--config FILE] [--server URL] [--key FILE] "
 			     "[--cacert FILE] [--pin-sha256 HASH]";
 
-enum option_kind { UNKNOWN, FLAG, VALUE };
+enum option_kind { UNKNOWN, FLAG, VALUE, VALUES };
 
-/* In a synopsis, "--name X" has a value. */
+/* In a synopsis, "--name X" has a value, and "--name X ..." can repeat. */
 static enum option_kind
 kind_in(const char *synopsis, const char *name, size_t len)
 {
@@ -29,8 +29,10 @@ kind_in(const char *synopsis, const char *name, size_t len)
 		    strchr(" ]|", at[len]) == NULL)
 			continue;
 		at += len;
-		return at[0] != ' ' || strchr("[-|", at[1]) != NULL ? FLAG :
-								      VALUE;
+		if (at[0] != ' ' || strchr("[-|", at[1]) != NULL)
+			return FLAG;
+		at += 1 + strcspn(at + 1, " ]");
+		return strncmp(at, " ...", 4) == 0 ? VALUES : VALUE;
 	}
 	return UNKNOWN;
 }
@@ -93,6 +95,10 @@ read_option(struct tool *tool, int argc, char **argv)
 		problem = "takes no value";
 	else if (kind != FLAG && value == NULL)
 		problem = "needs a value";
+	else if (kind == VALUE &&
+	    strcmp(value,
+		tool_value(tool, tool->options[tool->n_options - 1].name)) != 0)
+		problem = "is given twice, but takes only one value";
 	if (problem == NULL)
 		return n_words;
 	(void)tool_usage(tool, "--%.*s %s", len, name, problem);
@@ -153,11 +159,7 @@ tool_value_at(const struct tool *tool, const char *name, size_t index)
 const char *
 tool_value(const struct tool *tool, const char *name)
 {
-	for (size_t i = tool->n_options; i > 0; i--) {
-		if (strcmp(tool->options[i - 1].name, name) == 0)
-			return tool->options[i - 1].value;
-	}
-	return NULL;
+	return tool_value_at(tool, name, 0);
 }
 
 bool

@@ -29,10 +29,10 @@ enum {
 	URL_MAX = 300,        /* bytes, without path and query */
 	TEXT_MAX = 256 << 20, /* bytes of an answer or line in memory */
 	CONNECT_MS = 5000,
-	SILENCE_S = 90, /* for another registrar to begin a JSON answer */
-	ROUNDS = 3,     /* through all URLs, while they answer 503 */
+	PROBE_MS = 3000, /* for one of several registrars to show life */
+	SILENCE_S = 90,  /* for another registrar to begin a JSON answer */
+	ROUNDS = 3,      /* through all URLs, while they answer 503 */
 	ROUND_PAUSE_MS = 500,
-	KEY_FILE_READ_MAX = 8192, /* bytes of a key file */
 };
 
 struct rest {
@@ -40,7 +40,8 @@ struct rest {
 	char urls[SERVERS_MAX][URL_MAX];
 	bool is_direct[SERVERS_MAX]; /* no proxy may see its calls */
 	size_t n_urls;
-	size_t current;     /* the URL that answered last */
+	size_t current; /* the URL that answered last */
+	bool has_probed;
 	const char *socket; /* NULL: TCP */
 	uint64_t slot;      /* the highest E164-Slot so far */
 	char curl_error[CURL_ERROR_SIZE];
@@ -188,12 +189,8 @@ use_config(const struct tool *tool)
 		    conf->control);
 		return EXIT_REFUSED;
 	}
-	char *port = strchr(net_address_format(host, sizeof host, conf->http),
-	    '@');
-	*port++ = '\0';
-	snprintf(rest->urls[0], URL_MAX,
-	    strchr(host, ':') != NULL ? "http://[%s]:%s" : "http://%s:%s", host,
-	    port);
+	snprintf(rest->urls[0], URL_MAX, "http://%s",
+	    net_address_format(host, sizeof host, conf->http));
 	return EXIT_DONE;
 }
 
@@ -437,7 +434,8 @@ explain_problem(const struct tool *tool, struct rest_call *call)
 		SET_ERROR(call,
 		    "only root and the user of e164d may do this: try sudo");
 	else if (call->status == 401 && strcmp(code, "not-authorised") == 0)
-		SET_ERROR(call, "this needs a key: use --key FILE");
+		SET_ERROR(call,
+		    "this needs a key: use --key FILE, or 'e164ctl login'");
 	else
 		SET_ERROR(call, "%s%s [%s]",
 		    call->status < 500 ? "refused: " : "",
@@ -493,6 +491,25 @@ attempt(const struct tool *tool, struct rest_call *call, const char *body,
 	return explain_problem(tool, call);
 }
 
+/* Begin with the first registrar that serves. A call may take long, so its own
+ * timeout cannot tell a hung registrar from a working one. */
+static void
+probe_servers(const struct tool *tool)
+{
+	struct rest *rest = tool->rest;
+	struct rest_call probe = { .method = "GET", .path = "/healthz" };
+	bool has_failed = true;
+
+	rest->has_probed = true;
+	SET(rest, TIMEOUT_MS, (long)PROBE_MS);
+	for (size_t i = 0; i < rest->n_urls && has_failed; i++) {
+		(void)attempt(tool, &probe, NULL, &has_failed);
+		if (has_failed)
+			rest->current = (rest->current + 1) % rest->n_urls;
+	}
+	json_decref(probe.answer);
+}
+
 static int
 try_servers(const struct tool *tool, struct rest_call *call)
 {
@@ -506,6 +523,8 @@ try_servers(const struct tool *tool, struct rest_call *call)
 	bool is_undecided = false; /* for lack of a quorum */
 	int code = EXIT_DONE;
 
+	if (rest->n_urls > 1 && !rest->has_probed)
+		probe_servers(tool);
 	SET(rest, HTTPHEADER, headers);
 	SET(rest, TIMEOUT_MS,
 	    call->timeout_ms > 0                 ? (long)call->timeout_ms :

@@ -15,7 +15,7 @@
 
 #include <stdio.h>
 
-enum { REST_PATH_MAX = 512 }; /* bytes */
+enum { REST_PATH_MAX = 512, KEY_FILE_READ_MAX = 8192 }; /* bytes */
 
 /* Receives an item of a list or a line of a stream, which stays the caller's.
  * @return false to stop: the command has failed and has said why. */

@@ -65,7 +65,7 @@ bool tool_is_common_option(const char *word);
 void tool_set_option(struct tool *tool, const char *name, size_t len,
     const char *value);
 
-/* Whether an option is given; its last value, or NULL; one of its repeated
+/* Whether an option is given; its value, or NULL; one of its repeated
  * values.
  * @param name without the dashes. */
 bool tool_flag(const struct tool *tool, const char *name);

@@ -1,7 +1,7 @@
 /*
  * Parses and formats socket addresses as the configuration and the log write
- * them: "127.0.0.1@5300", "::1@5300". Numeric only; names are not resolved. Any
- * thread may call these functions.
+ * them: "127.0.0.1:5300", "[::1]:5300". Numeric only; names are not resolved.
+ * Any thread may call these functions.
  */
 #include "net/net.h"
 
@@ -66,12 +66,20 @@ enum status
 net_address_parse(struct net_address *out, const char *text,
     struct reason *reason)
 {
-	const char *at = strrchr(text, '@');
+	const char *at = strrchr(text, '@'); /* as Knot DNS and NSD write it */
+	const char *host = text;
+	const char *end = at;
 
+	if (at == NULL && text[0] == '[') {
+		end = strstr(++host, "]:");
+		at = end != NULL ? end + 1 : NULL;
+	} else if (at == NULL && strchr(text, ':') == strrchr(text, ':')) {
+		at = end = strchr(text, ':');
+	}
 	if (at == NULL) {
 		reason_set(reason,
 		    "\"%s\": port is missing, write it as "
-		    "127.0.0.1@5300 or ::1@5300",
+		    "127.0.0.1:5300 or [::1]:5300",
 		    text);
 		return ERR_MALFORMED;
 	}
@@ -80,7 +88,7 @@ net_address_parse(struct net_address *out, const char *text,
 		reason_set(reason, "\"%s\": the port must be 1 to 65535", text);
 		return ERR_MALFORMED;
 	}
-	if (!net_address_parse_host(out, text, (size_t)(at - text))) {
+	if (!net_address_parse_host(out, host, (size_t)(end - host))) {
 		reason_set(reason, "\"%s\": not an IPv4 or IPv6 address", text);
 		return ERR_MALFORMED;
 	}
@@ -105,7 +113,8 @@ net_address_format(char *out, size_t cap, const struct net_address *address)
 		inet_ntop(AF_INET, &in4.sin_addr, host, sizeof host);
 		port = ntohs(in4.sin_port);
 	}
-	snprintf(out, cap, "%s@%u", host, port);
+	snprintf(out, cap, strchr(host, ':') != NULL ? "[%s]:%u" : "%s:%u",
+	    host, port);
 	return out;
 }
 

@@ -199,7 +199,7 @@ is_among(const struct net_address *address, const struct net_address *list,
 }
 
 /* Whether one of our addresses includes this one or is included in it, as
- * 0.0.0.0@53 includes 127.0.0.1@53. */
+ * 0.0.0.0:53 includes 127.0.0.1:53. */
 static bool
 overlaps_ours(const struct net *net, const struct net_address *address)
 {

@@ -168,7 +168,7 @@ void net_release(struct net_ticket *ticket);
 
 /* --- addresses */
 
-/* Read "127.0.0.1@5300" or "::1@5300"; the port is 1 to 65535.
+/* Read "127.0.0.1:5300" or "[::1]:5300"; the port is 1 to 65535.
  * @return OK; ERR_MALFORMED with reason. */
 MUST_CHECK enum status net_address_parse(struct net_address *out,
     const char *text, struct reason *reason);
@@ -181,7 +181,7 @@ bool net_address_parse_host(struct net_address *out, const char *text,
 /* The 4 or 16 bytes of the IP address. They point into *address. */
 struct blob net_address_host(const struct net_address *address);
 
-/* Write "127.0.0.1@5300". @return out. */
+/* Write "127.0.0.1:5300". @return out. */
 char *net_address_format(char *out, size_t cap,
     const struct net_address *address);
 
@@ -248,7 +248,7 @@ void net_trust(struct net *net, const struct net_address *addresses, size_t n);
  * before old ones are closed, and the sockets of unchanged addresses are not
  * touched. Datagrams already queued on a closed socket are answered, and TCP
  * connections stay open. A failure changes nothing. A new address may overlap
- * an old one: 0.0.0.0@53 can replace 127.0.0.1@53.
+ * an old one: 0.0.0.0:53 can replace 127.0.0.1:53.
  * @param reason may also be set with OK: this machine does not have a new
  * address yet, or some threads had no memory for their sockets, so that only
  * the others serve the new addresses. Otherwise "".

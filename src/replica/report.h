@@ -114,7 +114,7 @@ enum { ENGINE_SECONDARIES_MAX = 64 };
 
 /* A DNS secondary that gets NOTIFY. */
 struct engine_secondary {
-	char address[64];  /* address@port */
+	char address[64];  /* address:port */
 	const char *state; /* see secondary_state_name */
 	uint32_t serial;   /* that it has, unless the state is unknown */
 	/* monotonic; 0: does not apply */

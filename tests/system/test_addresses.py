@@ -27,8 +27,8 @@ class Moved(unittest.TestCase):
         cluster.stop()
         for one in cluster.members:
             one.peer_port = bed.free_port()
-            one.write_config(f"  peer: {bed.LOOPBACK}@{one.peer_port}\n")
-        now = {one: f"{bed.LOOPBACK}@{one.peer_port}"
+            one.write_config(f"  peer: {bed.LOOPBACK}:{one.peer_port}\n")
+        now = {one: f"{bed.LOOPBACK}:{one.peer_port}"
                for one in cluster.members}
         for one in cluster.members:
             one.launch()  # the first one is told while the others are down
@@ -51,10 +51,10 @@ class Moved(unittest.TestCase):
         cluster = cluster_bed.Cluster(1)
         first = cluster.members[0]
         for words, code, said in (
-                ("r2", 2, "expected NAME=ADDRESS@PORT"),
+                ("r2", 2, "expected NAME=ADDRESS:PORT"),
                 ("r2=10.0.0.2", 2, "port is missing"),
-                ("r2=10.0.0.2@7300", 1, "no registrar of that name"),
-                ("r1=10.0.0.2@7300", 1, "other registrars")):
+                ("r2=10.0.0.2:7300", 1, "no registrar of that name"),
+                ("r1=10.0.0.2:7300", 1, "other registrars")):
             done = first.ctl("peers", words, expect=code)
             self.assertIn(said, done.stderr)
         cluster.stop()
@@ -69,8 +69,8 @@ class Translated(unittest.TestCase):
         first = bed.Registrar(name="r1")
         port = bed.free_port()
         line.target = port
-        first.write_config(f"  peer: 0.0.0.0@{port}\n"
-                           f"advertise: {bed.LOOPBACK}@{line.port}\n")
+        first.write_config(f"  peer: 0.0.0.0:{port}\n"
+                           f"advertise: {bed.LOOPBACK}:{line.port}\n")
         first.init("--ns", "ns1=203.0.113.7")
         first.start()
         new = cluster_bed.registrar("r2")
@@ -79,8 +79,8 @@ class Translated(unittest.TestCase):
         new.start()
         peers = json.loads(new.ctl("peers", "--json").stdout)["items"]
         self.assertEqual({peer["name"]: peer["address"] for peer in peers},
-                         {"r1": f"{bed.LOOPBACK}@{line.port}",
-                          "r2": f"{bed.LOOPBACK}@{new.peer_port}"})
+                         {"r1": f"{bed.LOOPBACK}:{line.port}",
+                          "r2": f"{bed.LOOPBACK}:{new.peer_port}"})
         for name, address in (("ns1", "203.0.113.7"), ("ns2", "203.0.113.8")):
             said = subprocess.run(
                 ["dig", "+short", f"@{bed.LOOPBACK}", "-p", str(first.port),

@@ -31,7 +31,7 @@ VALUES = {
     "location": ["Hoboken, NJ", "40.7,-74.0"], "digits": ["11", "10-12"],
     "contact": ["a@b.example", "+12015550100"],
     "certificate": ["https://a.example/c"], "website": ["https://a.example"],
-    "address": ["127.0.0.1@53", "::1@7300"], "pattern": ["*00", "555?1"],
+    "address": ["127.0.0.1:53", "[::1]:7300"], "pattern": ["*00", "555?1"],
     "q": ["cnam=a", "a"], "type": ["allocated,ported", "changed", "help"],
     "file": ["index.html", "app.js"], "wait": [0], "count": [1, 3],
     "Idempotency-Key": [str(i) for i in range(20)], "If-Match": ["*", '"1"'],

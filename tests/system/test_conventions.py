@@ -5,6 +5,7 @@ import json
 import os
 import pathlib
 import re
+import socket
 import threading
 import unittest
 
@@ -98,6 +99,34 @@ class Conventions(unittest.TestCase):
         path = os.path.join(bed.scratch(), "\udcfc.key")
         os.symlink(self.key, path)
         self.ctl("-s", self.address, "-k", path, "key", "list")
+
+    def test_a_repeated_option_is_not_dropped(self):
+        for words in (["list", "--ocn", "1510", "--ocn=5678"], ["-c", "other", "status"]):
+            self.assertIn("twice", self.registrar.ctl(*words, expect=2).stderr)
+
+    def test_a_hung_server_gets_no_call(self):
+        with socket.create_server((bed.LOOPBACK, 0)) as hung:
+            self.ctl("-s", f"{bed.LOOPBACK}:{hung.getsockname()[1]},{self.address}",
+                     "-k", self.key, "export")
+            with hung.accept()[0] as line:
+                self.assertIn(b"GET /healthz ", line.recv(100))
+
+    def test_status_leads_with_the_state(self):
+        self.assertIn("accepts changes", self.registrar.ctl("status").stdout.splitlines()[0])
+
+    def test_login(self):
+        home = bed.scratch()
+        key = pathlib.Path(home, "desk.key")
+        text = self.registrar.ctl("key", "add", "desk", "--role", "carrier", "--ocn", "1510").stdout
+        key.write_text(text)
+        self.ctl("login", "-s", self.address, "-k", key, HOME=home)
+        key.write_text(text.replace("desk", "nobody"))  # a failure keeps the earlier login
+        self.ctl("login", "-k", key, HOME=home, expect=1)
+        self.assertRegex(self.ctl("whoami", HOME=home).stdout, f"(?s){self.address}.*desk.*1510")
+        stored = pathlib.Path(home, ".config/e164ctl")
+        self.assertEqual({one.stat().st_mode & 0o777 for one in stored.iterdir()}, {0o600})
+        self.ctl("logout", HOME=home)
+        self.assertEqual(list(stored.iterdir()), [])
 
     def test_defaults(self):
         self.ctl("key", "list", E164_SERVER=self.address, E164_KEY=self.key)

@@ -199,7 +199,7 @@ class Limit(unittest.TestCase):
                         one.sendto(bytes([i]) + data[1:],
                                    self.registrar.address)
                     return self.registrar.status()["query_dropped"] > before \
-                        and "network of 127.0.2.1@" in self.registrar.log_text()
+                        and "network of 127.0.2.1:" in self.registrar.log_text()
                 bed.until("replays are limited", is_limited)
                 while select.select([one], [], [], 0)[0]:
                     one.recv(4096)

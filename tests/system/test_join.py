@@ -144,7 +144,7 @@ class Addresses(Case):
                 if kind == socket.SOCK_STREAM:
                     other.listen()
                 said = new.ctl(*words, expect=1).stderr
-            self.assertRegex(said, f"cannot listen on {bed.LOOPBACK}@{port} ")
+            self.assertRegex(said, f"cannot listen on {bed.LOOPBACK}:{port} ")
             self.assertEqual(os.listdir(new.state), [])
         new.ctl(*words)
         self.check_good(new)

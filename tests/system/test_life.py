@@ -132,7 +132,7 @@ class CleanEnd(unittest.TestCase):
                 config = text.read()
             with open(registrar.config, "w") as out:
                 out.write(config.replace(f"[127.0.0.1@{registrar.port}]",
-                                         f'["::1@{registrar.port}"]'))
+                                         f'["[::1]:{registrar.port}"]'))
         registrar.init("--ns", "ns1=127.0.0.1")
         for _ in range(rounds):
             registrar.start()
@@ -200,8 +200,8 @@ class Threads(unittest.TestCase):
         self.addCleanup(cluster.stop)
         one = cluster.members[1]
         one.stop()
-        tls, secondary = (f"{bed.LOOPBACK}@{bed.free_port()}" for _ in range(2))
-        one.write_config(f"  peer: {bed.LOOPBACK}@{one.peer_port}\n"
+        tls, secondary = (f"{bed.LOOPBACK}:{bed.free_port()}" for _ in range(2))
+        one.write_config(f"  peer: {bed.LOOPBACK}:{one.peer_port}\n"
                          f"  tls: [{tls}]\n"
                          f"secondaries: [{secondary}]\nthreads: 2\n")
         one.start()
@@ -252,7 +252,7 @@ class Reload(unittest.TestCase):
         with open(self.registrar.config, "w") as out:
             out.write(f"registrar: r1\nstate: {self.registrar.state}\n"
                       f"listen:\n  dns: [{', '.join(addresses)}]\n"
-                      f"  http: [127.0.0.1@{self.registrar.http_port}]\n"
+                      f"  http: [127.0.0.1:{self.registrar.http_port}]\n"
                       f"  control: {self.registrar.directory}/control.sock\n"
                       f"{bed.with_defaults(extra)}")
 
@@ -261,7 +261,7 @@ class Reload(unittest.TestCase):
         """Addresses come and go, limits change: the address that stays loses
         no query at all."""
         load = Load(self.registrar.port)
-        first = f'"127.0.0.1@{self.registrar.port}"'
+        first = f'"127.0.0.1:{self.registrar.port}"'
         second = f'"::1@{self.other}"'
         for i in range(12):
             self.rewrite([first, second] if i % 2 == 0 else [first],
@@ -290,7 +290,7 @@ class Reload(unittest.TestCase):
         load = Load(self.registrar.port)
         load.run(0.5)
         load.fill()
-        self.rewrite([f'"127.0.0.1@{self.other}"'], "")
+        self.rewrite([f'"127.0.0.1:{self.other}"'], "")
         self.registrar.ctl("reload")
         load.drain()
         self.assertEqual(load.lost(), 0, f"of {load.sent}")
@@ -307,15 +307,15 @@ class Reload(unittest.TestCase):
 
     def test_refused_as_a_whole(self):
         """A good change beside a bad one is not taken."""
-        first = f'"127.0.0.1@{self.registrar.port}"'
+        first = f'"127.0.0.1:{self.registrar.port}"'
         taken = socket.create_server(("127.0.0.1", 0))
         self.addCleanup(taken.close)
         port = taken.getsockname()[1]
         for addresses, extra, words in (
                 ([first], "log: {level: warning, format: xml}\n",
                  "log.format.: expected auto, text, keyvalue or json"),
-                ([first, f'"127.0.0.1@{port}"'], "log: {level: warning}\n",
-                 f"cannot listen on 127.0.0.1@{port}")):
+                ([first, f'"127.0.0.1:{port}"'], "log: {level: warning}\n",
+                 f"cannot listen on 127.0.0.1:{port}")):
             self.rewrite(addresses, extra)
             done = self.registrar.ctl("reload", expect=1)
             self.assertIn("nothing changed", done.stderr)
@@ -336,10 +336,10 @@ class Reload(unittest.TestCase):
         network = netns.Alone()
         self.addCleanup(network.close)
         port = self.registrar.port
-        self.rewrite([f'"127.0.0.1@{port}"', f'"192.0.2.77@{port}"'], "")
+        self.rewrite([f'"127.0.0.1:{port}"', f'"192.0.2.77:{port}"'], "")
         self.registrar.start()
         self.assertRegex(self.registrar.log_text(),
-                         f"address-missing.*192.0.2.77@{port}")
+                         f"address-missing.*192.0.2.77:{port}")
         bed.run([bed.tool("ip"), "address", "add", "192.0.2.77/32", "dev",
                  "lo"])
         answer = wire.ask_udp(("192.0.2.77", port), QUESTION)
@@ -348,7 +348,7 @@ class Reload(unittest.TestCase):
         self.registrar.stop()
 
     def test_needs_a_restart(self):
-        self.rewrite([f'"127.0.0.1@{self.registrar.port}"'],
+        self.rewrite([f'"127.0.0.1:{self.registrar.port}"'],
                      "threads: 7\nlog: {format: json}\n")
         said = self.registrar.ctl("reload").stdout
         self.assertIn("log.level, log.format changed"
@@ -424,7 +424,7 @@ class Log(unittest.TestCase):
         self.assertRegex(text, "\033\\[32minfo\033\\[0m ready: dns ")
         text = self.terminal(NO_COLOR="1")
         self.assertNotIn("\033", text)
-        self.assertRegex(text, r"(?m)^20\S+Z info ready: dns 127\.0\.0\.1@")
+        self.assertRegex(text, r"(?m)^20\S+Z info ready: dns 127\.0\.0\.1:")
 
     def test_file(self):
         """For programs: key=value, or JSON by setting; ids as in explain."""

@@ -160,13 +160,13 @@ class Examples(unittest.TestCase):
     def run_line(self, line):
         """As a person types it; & at the end is the background."""
         line = line.replace("-p 5300", f"-p {self.registrar.port}").replace(
-            "@5300", f"@{self.registrar.port}")
+            ":5300", f":{self.registrar.port}")
         line = line.replace(":8164", f":{self.registrar.http_port}")
         path = (f"{os.path.abspath(bed.Options.builddir)}:"
                 f"{bed.Options.top}/contrib:{bed.Options.top}/contrib/notify")
         options = {"cwd": self.directory,
-                   "env": dict(os.environ, PATH=path + ":" + os.environ.get(
-                       "PATH", "/usr/bin:/bin"))}
+                   "env": dict(os.environ, XDG_CONFIG_HOME=self.directory,
+                               PATH=path + ":" + os.environ.get("PATH", "/usr/bin:/bin"))}
         if " recover " in line:  # asks for the zone
             options["input"] = bed.ZONE + "\n"
         if line.endswith("&"):

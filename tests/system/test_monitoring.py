@@ -328,7 +328,7 @@ class Outages(unittest.TestCase):
         registrar = lone()
         self.addCleanup(registrar.stop)
         config = pathlib.Path(registrar.config)
-        address = f"{bed.LOOPBACK}@{(port := bed.free_port())}"
+        address = f"{bed.LOOPBACK}:{(port := bed.free_port())}"
         config.write_text(config.read_text().replace("]", f", {address}]"))
         self.assertIn(f"no answer at {address}", turns(registrar, queries=2))
         with socket.socket(type=socket.SOCK_DGRAM) as silent:
@@ -410,14 +410,14 @@ class Outages(unittest.TestCase):
         """It stays behind, it is silent, it is ahead."""
         stuck, silent, ahead = Secondary(), Secondary(), Secondary()
         stuck.serial = 1  # it must answer from the first question on
-        registrars = [lone(f"secondaries: [{bed.LOOPBACK}@{one.port}]\n")
+        registrars = [lone(f"secondaries: [{bed.LOOPBACK}:{one.port}]\n")
                       for one in (stuck, silent, ahead)]
         for one in registrars:
             self.addCleanup(one.stop)
         stuck.serial = registrars[0].status()["serial"]
         ahead.serial = 1000
         registrars[0].ctl("pool", "open", "1201")
-        self.assertIn(f"old answers come from {bed.LOOPBACK}@{stuck.port}",
+        self.assertIn(f"old answers come from {bed.LOOPBACK}:{stuck.port}",
                       self.outage(registrars[0], secondaries=1))
         self.assertGreater(
             metrics(registrars[0])["e164d_secondary_lag_seconds"], 0)

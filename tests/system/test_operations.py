@@ -60,7 +60,7 @@ def script(pages, dns):
             (r"systemd-tmpfiles .*", "mkdir -m 700 /var/lib/e164d"),
             (r"/(etc|run|var/lib|var/backups)/e164d", r"$ROOT\g<0>"),
             (r"/usr/share/doc/e164d/examples", f"{bed.Options.top}/contrib"),
-            (r"127\.0\.0\.1@", "$ADDRESS@"),
+            (r"\[127\.0\.0\.1:", "[$ADDRESS:"),
             (r"192\.0\.2\.", "127.0.0."),
             (r"(?m)^(dig|nsupdate) ", rf"\1 -p {dns} "),
             *((rf"(?<=[@:]){port}\b", str(dns + i))

@@ -290,7 +290,7 @@ class Orders(unittest.TestCase):
         def padding(letter, n):
             return {f"x-{letter}{i}": "0" * 240 for i in range(n)}
 
-        numbers = [f"+{12017770000 + i}" for i in range(1000)]
+        numbers = [f"+{12017790000 + i}" for i in range(1000)]
         for i in range(0, 1000, 250):
             self.loser.ok("POST", "/v1/numbers",
                           {"numbers": numbers[i:i + 250], "set": {"properties": padding("l", 12)}})

@@ -149,7 +149,7 @@ class CleanRoot(unittest.TestCase):
             self.sh("stat -c '%U %a' /var/lib/e164d /var/backups/e164d"),
             "e164d 700\n" * 2)
         port = bed.free_port()
-        self.sh(f"sed -i 's/dns: .*/dns: [127.0.0.1@{port}]/' {CONF}")
+        self.sh(f"sed -i 's/dns: .*/dns: [127.0.0.1:{port}]/' {CONF}")
         self.sh(as_user + "e164ctl init --zone e164.example")
         self.start()
         self.sh("e164ctl pool open 1201")
@@ -222,7 +222,7 @@ class CleanRoot(unittest.TestCase):
         self.purge()
 
     def begin(self):
-        self.sh("sed -i 's/@5300/@53/g; s/# http:/http:/' " + CONF)
+        self.sh("sed -i 's/:5300/:53/g; s/# http:/http:/' " + CONF)
         init = "e164ctl init --zone e164.example --ns ns1=127.0.0.1"
         self.assertIn("sudo -u e164d", self.sh(f"{init} 2>&1", 1))
         self.sh(f"sudo -u e164d {init}")
@@ -242,7 +242,7 @@ class CleanRoot(unittest.TestCase):
     def reload(self):
         self.sh(f"echo 'nonsense: 1' >>{CONF}")
         self.sh("systemctl reload e164d", 1)
-        self.sh(f"sed -i '$d; s/dns: \\[/&127.0.0.2@53, /' {CONF}")
+        self.sh(f"sed -i '$d; s/dns: \\[/&127.0.0.2:53, /' {CONF}")
         self.sh("systemctl reload e164d; dig @127.0.0.2 e164.example SOA")
 
     def watch_as_nagios(self):
@@ -279,7 +279,7 @@ class CleanRoot(unittest.TestCase):
 
     def serve_https(self):
         """At port 443, with the self-signed certificate."""
-        self.sh(f"sed -i 's/# https: .*/https: [0.0.0.0@443]/' {CONF}; "
+        self.sh(f"sed -i 's/# https: .*/https: [0.0.0.0:443]/' {CONF}; "
                 "systemctl restart e164d; "
                 "openssl x509 -in /var/lib/e164d/tls.pem -out /root/r1.crt")
         self.soon("curl -f --cacert /root/r1.crt https://127.0.0.1/healthz")

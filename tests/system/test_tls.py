@@ -207,7 +207,7 @@ class Certificates(unittest.TestCase):
 
     def configure(self, certificate, key):
         self.registrar.write_config(
-            f"  tls: [127.0.0.1@{self.registrar.tls_port}]\n"
+            f"  tls: [127.0.0.1:{self.registrar.tls_port}]\n"
             f"tls:\n  certificate: {self.path(certificate)}\n"
             f"  key: {self.path(key)}\n")
 
@@ -273,7 +273,7 @@ class Certificates(unittest.TestCase):
         self.assertEqual(restart(),
                          self.openssl("x509", "-in", "r1.crt", "-text"))
         self.registrar.write_config(
-            f"  tls: [127.0.0.2@{self.registrar.tls_port}]\n")
+            f"  tls: [127.0.0.2:{self.registrar.tls_port}]\n")
         self.assertIn("IP Address:127.0.0.2", restart())
         self.assertEqual(pin_of(self.registrar), pin)
 

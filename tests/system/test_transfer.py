@@ -224,7 +224,7 @@ class Notify(unittest.TestCase):
         self.secondary.settimeout(bed.PATIENCE)
         self.port = self.secondary.getsockname()[1]
         self.registrar = bed.Registrar(
-            extra=f"secondaries: [{bed.LOOPBACK}@{self.port}]\n")
+            extra=f"secondaries: [{bed.LOOPBACK}:{self.port}]\n")
         self.registrar.init("--ns", "ns1=127.0.0.1")
         self.registrar.start()
         self.addCleanup(self.registrar.stop)
@@ -283,11 +283,11 @@ class Notify(unittest.TestCase):
         self.registrar.stop()
         while select.select([self.secondary], [], [], 0)[0]:
             self.secondary.recv(4096)
-        secondaries = f"secondaries: [{bed.LOOPBACK}@{self.port}]\n"
+        secondaries = f"secondaries: [{bed.LOOPBACK}:{self.port}]\n"
         pipe = f"{self.registrar.directory}/pipe"
         os.mkfifo(pipe)
         self.registrar.write_config(
-            f"  tls: [{bed.LOOPBACK}@{bed.free_port()}]\n"
+            f"  tls: [{bed.LOOPBACK}:{bed.free_port()}]\n"
             f"tls: {{certificate: {pipe}}}\n{secondaries}")
         self.registrar.launch()
 
@@ -332,7 +332,7 @@ class Notify(unittest.TestCase):
         key = update_bed.Key(self.registrar.ctl(
             "key", "add", "notify", "--role", "transfer").stdout)
         self.registrar.write_config(
-            f'secondaries: ["{bed.LOOPBACK}@{self.port} notify"]\n')
+            f'secondaries: ["{bed.LOOPBACK}:{self.port} notify"]\n')
         self.registrar.ctl("reload")
         self.update("ocn=1510")
         message, sender, _ = self.hear(key.ring)
@@ -357,7 +357,7 @@ class Source(unittest.TestCase):
             secondary = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
             secondary.bind((bed.LOOPBACK, 0))
             secondary.settimeout(bed.PATIENCE)
-            address = f"{bed.LOOPBACK}@{secondary.getsockname()[1]}"
+            address = f"{bed.LOOPBACK}:{secondary.getsockname()[1]}"
             registrar = bed.Registrar(
                 extra=f"secondaries: [{address}]\n{setting}")
             registrar.init("--ns", "ns1=127.0.0.1")
@@ -395,11 +395,11 @@ class Source(unittest.TestCase):
             secondary.bind(("10.2.0.9", 0))
             secondary.settimeout(bed.PATIENCE)
             port = secondary.getsockname()[1]
-            registrar = bed.Registrar(extra=f"secondaries: [10.2.0.9@{port}]\n")
+            registrar = bed.Registrar(extra=f"secondaries: [10.2.0.9:{port}]\n")
             with open(registrar.config) as config:
                 text = config.read()
             own = f"{bed.LOOPBACK}@{registrar.port}"
-            others = f"10.1.0.1@{registrar.port}, 10.2.0.1@{registrar.port}"
+            others = f"10.1.0.1:{registrar.port}, 10.2.0.1:{registrar.port}"
             with open(registrar.config, "w") as config:
                 config.write(text.replace(own, f"{own}, {others}"))
             registrar.init("--ns", "ns1=127.0.0.1")
@@ -462,8 +462,8 @@ class Alone(unittest.TestCase):
             secondary.bind((bed.LOOPBACK, 0))
             secondary.settimeout(bed.PATIENCE)
             port = secondary.getsockname()[1]
-            here.write_config(f"  peer: {bed.LOOPBACK}@{here.peer_port}\n"
-                              f"secondaries: [{bed.LOOPBACK}@{port}]\n")
+            here.write_config(f"  peer: {bed.LOOPBACK}:{here.peer_port}\n"
+                              f"secondaries: [{bed.LOOPBACK}:{port}]\n")
             here.ctl("reload")
             other.start()
             told = dns.message.from_wire(notification(secondary)[0])

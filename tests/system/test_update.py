@@ -907,7 +907,7 @@ class Reasons(Case):
                  if "update-refused" in line and name in line]
         self.assertEqual(len(lines), 1)
         self.assertIn("name-missing", lines[0])
-        self.assertIn("127.0.0.1@", lines[0])
+        self.assertIn("127.0.0.1:", lines[0])
         self.assertIn("authority", lines[0])
         text = registrar.ctl("explain", "name-missing").stdout
         self.assertIn("NXDOMAIN", text)

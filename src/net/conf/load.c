@@ -238,9 +238,8 @@ report_yaml_error(struct loader *loader, const yaml_parser_t *parser)
 
 	if (parser->error == YAML_READER_ERROR)
 		location = (struct location){ 0 };
-	/* Explain the usual cause, an IPv6 address as in [127.0.0.1@53,
-	 * ::1@53]. The mark counts characters, which are nearly always bytes
-	 * here. */
+	/* Explain the usual cause, an IPv6 address such as [::1]:53. The mark
+	 * counts characters, which are nearly always bytes here. */
 	size_t at = parser->problem_mark.index;
 	bool is_colon = parser->error == YAML_PARSER_ERROR &&
 	    at + 1 < loader->diagnostics.len &&

@@ -165,7 +165,7 @@ parse_address(struct net_address *out, const struct option *option,
 	    !net_address_is_loopback(out)) {
 		reason_set(reason,
 		    "'%s': expected a loopback address, such as "
-		    "127.0.0.1@8164: clients send their secrets in clear text; "
+		    "127.0.0.1:8164: clients send their secrets in clear text; "
 		    "other machines need listen.https",
 		    option->path);
 		return ERR_BAD_VALUE;
@@ -206,16 +206,17 @@ static enum status
 add_source(struct conf *out, const struct option *option, const char *text,
     struct reason *reason)
 {
-	char address[128];
+	struct net_address host;
+	char address[NET_ADDRESS_TEXT];
 
-	if (strchr(text, '@') != NULL || strlen(text) > sizeof address - 4)
+	if (!net_address_parse_host(&host, text, strlen(text)))
 		return refuse(option, text, reason);
 	snprintf(address, sizeof address, "%s@53", text);
 	return add_address(out->notify_from, &out->n_notify_from, option,
 	    address, reason);
 }
 
-/* Parse "address@port" or "address@port KEYNAME", and append it. */
+/* Parse "address:port" or "address:port KEYNAME", and append it. */
 static enum status
 add_secondary(struct conf *out, const struct option *option, const char *text,
     struct reason *reason)

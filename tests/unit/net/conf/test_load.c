@@ -72,7 +72,7 @@ conf_load__example__all_fields(void **state)
 	assert_int_equal(loaded.n_dns, 1);
 	assert_string_equal(net_address_format(text, sizeof text,
 				&loaded.dns[0]),
-	    "127.0.0.1@5300");
+	    "127.0.0.1:5300");
 	assert_int_equal(loaded.n_tls, 1);
 	assert_true(loaded.has_peer);
 	assert_int_equal(loaded.n_secondaries, 2);
@@ -171,7 +171,7 @@ static const struct {
 	{ HEAD "secondaries: 127.0.0.1@5401\n",
 	    "f:5:14: error: 'secondaries': expected a list of addresses such "
 	    "as "
-	    "[127.0.0.1@5401], found '127.0.0.1@5401'\n"
+	    "[127.0.0.1:5401], found '127.0.0.1@5401'\n"
 	    "    5 | secondaries: 127.0.0.1@5401\n"
 	    "      |              ^^^^^^^^^^^^^^\n" },
 	{ HEAD "cache:\n",
