@@ -163,6 +163,11 @@ main(int argc, char **argv)
 	while ((opt = getopt_long(argc, argv, "c:", options, NULL)) != -1) {
 		switch (opt) {
 		case 'c':
+			if (config != NULL) {
+				fputs("e164d: --config is given twice\n",
+				    stderr);
+				return EXIT_USAGE;
+			}
 			config = optarg;
 			break;
 		case OPT_CHECK:

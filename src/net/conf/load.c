@@ -98,7 +98,7 @@ set_value(struct loader *loader, const struct option *option,
 	    (is_empty(value) && option->kind != KIND_TEXT))
 		report_form(loader, option->path,
 		    option_is_list(option->kind) ?
-			"an address" :
+			"an address (IPv6 needs quotes)" :
 			option_expected(option->kind),
 		    key, value);
 	else if (strncmp(tag, standard_tag, strlen(standard_tag)) != 0)
@@ -241,7 +241,7 @@ report_yaml_error(struct loader *loader, const yaml_parser_t *parser)
 	/* Explain the usual cause, an IPv6 address such as [::1]:53. The mark
 	 * counts characters, which are nearly always bytes here. */
 	size_t at = parser->problem_mark.index;
-	bool is_colon = parser->error == YAML_PARSER_ERROR &&
+	bool is_colon = parser->error != YAML_READER_ERROR &&
 	    at + 1 < loader->diagnostics.len &&
 	    loader->diagnostics.text[at] == ':' &&
 	    (unsigned char)loader->diagnostics.text[at + 1] > ' ';
@@ -249,7 +249,8 @@ report_yaml_error(struct loader *loader, const yaml_parser_t *parser)
 	    parser->context != NULL ? parser->context : "",
 	    parser->context != NULL ? ": " : "",
 	    parser->problem != NULL ? parser->problem : "cannot be read",
-	    is_colon ? "; a value that begins with ':' needs quotes" : "");
+	    is_colon ? "; write an IPv6 address in quotes, as \"[::1]:53\"" :
+		       "");
 }
 
 static void

@@ -373,7 +373,7 @@ net_change__address_in_use__as_it_was(void **state)
 	    0);
 	assert_int_equal(net_change(net, wanted, 3, &defaults, &reason),
 	    ERR_EXISTS);
-	assert_non_null(strstr(reason.text, "cannot listen on 127.0.0.1@"));
+	assert_non_null(strstr(reason.text, "cannot listen on 127.0.0.1:"));
 	int fd = dial(&good, SOCK_DGRAM);
 	assert_int_equal(send(fd, "x", 1, 0), 1);
 	assert_int_equal(recv(fd, got, 1, 0), 1);

@@ -117,7 +117,7 @@ net_start_tls__queries__answered(void **state)
 		assert_true(raw_peer_read(&link, got, 13));
 		assert_memory_equal(got, "\0\5hello\0\2ab\0", 12);
 		assert_true(raw_peer_read(&link, got, (size_t)got[12]));
-		assert_memory_equal(got, "private 127.0.0.1@", 18);
+		assert_memory_equal(got, "private 127.0.0.1:", 18);
 		link_close(&link);
 	}
 	assert_int_equal(net_counters(net).tcp_accepted, 10);

@@ -247,7 +247,7 @@ static const struct {
 	    "      |      ^\n" },
 	{ "listen:\n  dns: [127.0.0.1@53, ::1@53]\n",
 	    "f:2:23: error: while parsing a flow node: did not find expected "
-	    "node content; a value that begins with ':' needs quotes\n"
+	    "node content; write an IPv6 address in quotes, as \"[::1]:53\"\n"
 	    "    2 |   dns: [127.0.0.1@53, ::1@53]\n"
 	    "      |                       ^\n" },
 	{ "listen:\n\tdns: [127.0.0.1@53]\n",
