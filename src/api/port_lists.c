@@ -103,6 +103,8 @@ add_item(struct listing *listing, const struct action *id)
 	enum status status = order_load(&view.order, &source, id);
 	if (status == ERR_NOT_FOUND)
 		status = port_view_read(&view, reader, id, UINT64_MAX);
+	if (status == OK)
+		status = port_view_read_file(&view, reader->call);
 	if (status != OK)
 		return status == ERR_NOT_FOUND ? OK : status;
 	const size_t count = reader->call->caller == CALLER_SUBSCRIBER ?

@@ -10,6 +10,7 @@
 
 #include "api/http/call.h"
 #include "model/event.h"
+#include "model/order_file.h"
 #include "model/port_order.h"
 
 /* It lives in the arena of its call. */
@@ -38,6 +39,7 @@ struct port_view {
 	struct port_step *last;  /* NULL: no step is known */
 	struct subject *removed; /* numbers that left while the order went on */
 	size_t n_removed;
+	struct order_file file; /* empty before port_view_read_file */
 };
 
 /* Find out what the caller may see. @return false: the call is refused. */
@@ -61,6 +63,11 @@ void port_view_add(struct port_view *view, struct port_reader *reader,
  */
 MUST_CHECK enum status port_view_read(struct port_view *out,
     struct port_reader *reader, const struct action *id, uint64_t slot);
+
+/* Add the claimant and the notes, if the caller may see them. A subscriber may
+ * not: the claimant can be somebody else. @return OK; an error of the store. */
+MUST_CHECK enum status port_view_read_file(struct port_view *view,
+    struct http_call *call);
 
 /* Read the order that the path names. @return false: the call is refused. */
 bool port_view_of_path(struct port_view *out, struct http_call *call);
