@@ -99,8 +99,11 @@ add_item(struct listing *listing, const struct action *id)
 	struct port_reader *reader = &listing->reader;
 	const struct order_source source = port_source(reader->call);
 	struct port_view view = { .last = NULL };
+	enum status status = ERR_NOT_FOUND;
 
-	enum status status = order_load(&view.order, &source, id);
+	/* an open order may have ended for a subscriber's number */
+	if (reader->call->caller != CALLER_SUBSCRIBER)
+		status = order_load(&view.order, &source, id);
 	if (status == ERR_NOT_FOUND)
 		status = port_view_read(&view, reader, id, UINT64_MAX);
 	if (status == OK)

@@ -73,14 +73,26 @@ port_order_print_state(FILE *out, const json_t *order)
 	putc('\n', out);
 }
 
-/* Find the order that the argument names: for a number its open order, or else
- * its newest; for a range or block its open order. @return the exit code. */
+/* List the orders of the argument. @param state NULL: any that had it. */
 static int
-find_order(const struct tool *tool, char id[ACTION_TEXT])
+list_orders(const struct tool *tool, const char *state, json_t **out)
+{
+	json_t *query = json_pack("{ss,ss*}", "number", tool->args[0], "state",
+	    state);
+
+	if (query == NULL)
+		return tool_usage(tool, "the number is not UTF-8");
+	return rest_list(tool, "/v1/ports", query, out);
+}
+
+/* Find the order that the argument names: its open order, or else for a single
+ * number its newest. A step must not reach an order that goes on without the
+ * number. @return the exit code. */
+static int
+find_order(const struct tool *tool, char id[ACTION_TEXT], bool is_step)
 {
 	struct action action;
 	json_t *orders = NULL;
-	size_t n_open = 0;
 
 	if (!tool_expect(tool, 1, 1,
 		"the id of an order, or one of its numbers"))
@@ -91,21 +103,15 @@ find_order(const struct tool *tool, char id[ACTION_TEXT])
 	}
 	const bool is_range = strchr(tool->args[0], '*') != NULL ||
 	    strstr(tool->args[0], "..") != NULL;
-	const char *none = is_range ? "you have no open port order there" :
-				      "you have no port order for it";
-	json_t *query = json_pack("{ss,ss*}", "number", tool->args[0], "state",
-	    is_range ? "open" : NULL);
-	if (query == NULL)
-		return tool_usage(tool, "the number is not UTF-8");
-	int code = rest_list(tool, "/v1/ports", query, &orders);
-	for (size_t i = 0; i < json_array_size(orders); i++) {
-		const json_t *order = json_array_get(orders, i);
-		const char *state = rest_text(order, "state");
-		const bool is_open = strcmp(state, "pending") == 0 ||
-		    strcmp(state, "confirmed") == 0;
-		if (i == 0 || is_open)
-			snprintf(id, ACTION_TEXT, "%s", rest_text(order, "id"));
-		n_open += is_open;
+	const char *none = is_range || is_step ?
+	    "you have no open port order there" :
+	    "you have no port order for it";
+	int code = list_orders(tool, "open", &orders);
+	const size_t n_open = json_array_size(orders);
+	if (code == EXIT_DONE && n_open == 0 && !is_range) {
+		json_decref(orders);
+		orders = NULL;
+		code = list_orders(tool, is_step ? "closed" : NULL, &orders);
 	}
 	if (code == EXIT_DONE && (json_array_size(orders) == 0 || n_open > 1)) {
 		fprintf(stderr, "e164ctl: %s: %s\n", tool->args[0],
@@ -114,6 +120,8 @@ find_order(const struct tool *tool, char id[ACTION_TEXT])
 				 none);
 		code = EXIT_REFUSED;
 	}
+	snprintf(id, ACTION_TEXT, "%s",
+	    rest_text(json_array_get(orders, 0), "id"));
 	json_decref(orders);
 	return code;
 }
@@ -153,7 +161,7 @@ port_order_step(const struct tool *tool, const char *step, json_t *body)
 
 	int code = copy_text(tool, "note", body, "note");
 	if (code == EXIT_DONE)
-		code = find_order(tool, id);
+		code = find_order(tool, id, true);
 	if (code == EXIT_DONE)
 		code = rest_json(tool, &order, "POST",
 		    json_pack("{sb}", "dry_run", tool_flag(tool, "dry-run")),
@@ -196,7 +204,7 @@ run_port_show(const struct tool *tool)
 	json_t *order = NULL;
 	char id[ACTION_TEXT];
 
-	int code = find_order(tool, id);
+	int code = find_order(tool, id, false);
 	if (code == EXIT_DONE)
 		code = rest_json(tool, &order, "GET", NULL, NULL,
 		    "/v1/ports/%s", id);

@@ -94,6 +94,19 @@ class Orders(unittest.TestCase):
         ctl("port", "activate", number, "--note", "second")
         self.assertRegex(ctl("port", "show", number).stdout, "(?s)Ada.*A-7.*07030.*first.*ported.*second")
 
+    def test_a_number_that_left_an_order_no_longer_stands_for_it(self):
+        ctl, numbers = self.registrar.ctl, self.numbers(2)
+        subscriber = self.subscriber(numbers[0])
+        path = self.order(numbers)
+        subscriber.ok("POST", path + "/cancel")
+        self.assertEqual(self.listed(subscriber, "&state=open"), [])
+        self.assertIn("no open port order", ctl("port", "approve", numbers[0], expect=1).stderr)
+        self.assertIn("port-cancelled", ctl("port", "show", numbers[0]).stdout)
+        second = self.order(numbers[:1], self.third)
+        ctl("port", "approve", numbers[0])
+        self.assertEqual([self.loser.get(one)["state"] for one in (path, second)],
+                         ["pending", "completed"])
+
     def test_a_closed_pool_has_a_consent_period(self):
         self.registrar.ctl("pool", "open", "1305")
         self.loser.ok("POST", "/v1/numbers", {"numbers": ["+13055550100"]})
