@@ -1229,6 +1229,7 @@ components:
         reason: {type: string, description: "Of a rejection; the error code of a failure; or superseded, pin-changed, locked or restored for a cancellation"}
         ended_by: {type: string, enum: [gaining, losing, subscriber, authority, registry, rival], description: "Who ended it without a port. `subscriber` is whoever had the PIN or the link; `rival` is a third carrier with a stronger order"}
         removed: {type: array, items: {type: string}, description: "Numbers that left the order while it went on. They are not in `numbers`"}
+        ported: {type: array, items: {type: string}, description: "Those of `numbers` that a port in parts has moved, unless it is completed. A list of open orders has only the remaining `numbers` instead"}
         steps:
           type: array
           description: The oldest first; of a long series, the first and the last 1,100. Absent in lists and dry runs

@@ -100,6 +100,15 @@ resolve(struct cancel_link *link, struct http_call *call, const char *text)
 	if (link->secrets == NULL ||
 	    !link_token_is_genuine(&link->token, link->secrets))
 		return ERR_NOT_FOUND;
+	/* the authority may have stopped a port in parts after they moved */
+	if (order->state >= ORDER_OPEN_STATES &&
+	    order->state != ORDER_COMPLETED)
+		status = select_numbers(link, call, link->view.ported,
+		    link->view.n_ported);
+	if (status != OK || link->n_numbers > 0) {
+		link->view.order.state = ORDER_COMPLETED;
+		return status;
+	}
 	status = select_numbers(link, call, order->numbers, order->n_numbers);
 	link->has_ended = link->n_numbers == 0 ||
 	    (order->state >= ORDER_OPEN_STATES &&

@@ -39,6 +39,8 @@ struct port_view {
 	struct port_step *last;  /* NULL: no step is known */
 	struct subject *removed; /* numbers that left while the order went on */
 	size_t n_removed;
+	struct subject *ported; /* those of all parts but the last */
+	size_t n_ported;
 	struct order_file file; /* empty before port_view_read_file */
 };
 

@@ -273,6 +273,7 @@ export async function orderPage(id, orderAgain) {
 		[t('Due'), dueOf(order)],
 		[t('Activation'), order.activation === 'manual' ? t('Manual') : t('Automatic')],
 		order.proof && [t('Confirmed'), PROOFS[order.proof]],
+		order.ported && [t('Ported'), titleOf({ numbers: order.ported })],
 		order.reference && [t('Reference'), html`<bdi>${order.reference}</bdi>`],
 		[t('Order ID'), html`<code><bdi>${order.id}</bdi></code>`],
 	]);

@@ -23,6 +23,20 @@ print_field(const char *label, const char *text)
 	putchar('\n');
 }
 
+/* Print a list of numbers as ranges. */
+static void
+print_numbers(const json_t *order, const char *member)
+{
+	json_t *list = json_pack("{sO*}", "numbers",
+	    json_object_get(order, member));
+	char text[RANGE_TEXT];
+	struct range run;
+
+	for (size_t at = 0; answer_next_run(list, &at, &run); member = "")
+		print_field(member, range_format(text, run));
+	json_decref(list);
+}
+
 static void
 print_order(const json_t *order)
 {
@@ -30,9 +44,6 @@ print_order(const json_t *order)
 		"ended_by", "from", "to", "proof", "consent_at", "due",
 		"activation", "reference", "action_id" };
 	const json_t *steps = json_object_get(order, "steps");
-	const char *label = "numbers";
-	char text[RANGE_TEXT];
-	struct range run;
 
 	for (size_t i = 0; i < sizeof members / sizeof members[0]; i++) {
 		const json_t *value = json_object_get(order, members[i]);
@@ -44,8 +55,8 @@ print_order(const json_t *order)
 	print_field("claimant", rest_text(claimant, "name"));
 	print_field("account", rest_text(claimant, "account"));
 	print_field("zip", rest_text(claimant, "zip"));
-	for (size_t at = 0; answer_next_run(order, &at, &run); label = "")
-		print_field(label, range_format(text, run));
+	print_numbers(order, "numbers");
+	print_numbers(order, "ported");
 	if (steps != NULL) {
 		putchar('\n');
 		table_print("TIME=time,STEP=type,BY=by,REASON=reason,NOTE=note,"

@@ -1,6 +1,6 @@
 /*
- * A port order moves numbers of one carrier to another, together or
- * not at all (doc/porting.md). An open order is stored at private names:
+ * A port order moves numbers of one carrier to another (doc/porting.md).
+ * An open order is stored at private names:
  *
  *	ID._order._registry         the order, and its numbers
  *	ID._values._registry        the changes of its port

@@ -299,18 +299,33 @@ class Orders(unittest.TestCase):
         self.operator.ok("POST", path + "/cancel")
         self.registrar.ctl(*by_key)
 
-    def test_a_padded_range_is_ported_in_parts_across_a_crash(self):
+    def order_in_parts(self, first):
         def padding(letter, n):
             return {f"x-{letter}{i}": "0" * 240 for i in range(n)}
 
-        numbers = [f"+{12017790000 + i}" for i in range(1000)]
+        numbers = [f"+{first + i}" for i in range(1000)]
         for i in range(0, 1000, 250):
             self.loser.ok("POST", "/v1/numbers",
-                          {"numbers": numbers[i:i + 250], "set": {"properties": padding("l", 12)}})
+                          {"numbers": numbers[i:i + 250], "set": {
+                              "properties": padding("l", 12), "subscriber": {"contact": ["jo@example.net"]}}})
         order = self.gainer.ok("POST", "/v1/ports", {
             "numbers": numbers, "code": self.code(numbers, "G"), "set": {"properties": padding("g", 6)}})
         self.assertEqual(order["state"], "confirmed")
-        path = "/v1/ports/" + order["id"]
+        return numbers, order, "/v1/ports/" + order["id"]
+
+    def test_a_stopped_port_in_parts_lists_what_has_moved(self):
+        numbers, order, path = self.order_in_parts(12017780000)
+        self.gainer.get(f"/v1/events?number={numbers[0][1:]}&type=ported&wait=30")
+        if self.operator.call("POST", path + "/cancel").status == 409:
+            self.skipTest("the port was faster")
+        moved = [one["number"] for one in self.gainer.get(
+            "/v1/events?type=ported&order=newest&limit=1000")["items"] if one.get("port") == order["id"]]
+        self.assertCountEqual(self.gainer.get(path)["ported"], moved)
+        self.assertRegex(self.registrar.ctl("port", "show", order["id"]).stdout,
+                         r"\nported +\+12017780000\.\.")
+
+    def test_a_padded_range_is_ported_in_parts_across_a_crash(self):
+        numbers, order, path = self.order_in_parts(12017770000)
         bed.until("the first part", lambda: "x-g0" in str(self.gainer.get("/v1/numbers/" + numbers[0])))
         self.registrar.kill()
         self.registrar.start()
