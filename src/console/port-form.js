@@ -151,6 +151,13 @@ function termsForm(onDone) {
 	let items, isWarned, codes;
 	const send = submitting(async ({ when, due, activation, reference, note, ...more }) => {
 		const { name, account, zip, ...rest } = more;
+		if ((name || account || zip) && items.some(item => item.from !== items[0].from))
+			throw new Problem(
+				t(
+					'Several losing carriers would read this claimant. Order from each one separately.',
+				),
+				'name',
+			);
 		const values = Object.entries(rest)
 			.map(([name, text]) => [name, text.trim()])
 			.filter(pair => pair[1]);
@@ -162,7 +169,7 @@ function termsForm(onDone) {
 			note,
 			set: patchOf(Object.fromEntries(values)),
 		};
-		if (!values.length && items.some(item => item.losesRoute) && !isWarned) {
+		if (!terms.set.properties && items.some(item => item.losesRoute) && !isWarned) {
 			isWarned = true;
 			throw new Problem(
 				t(
@@ -227,6 +234,13 @@ function termsForm(onDone) {
 			maxlength: 200,
 			hint: name === 'name' && t('Optional. Your customer, for all of these orders.'),
 		})),
+		{
+			label: LABELS.contact,
+			name: 'contact',
+			hint: t(
+				'Optional. Gets future warnings for all of these numbers. A port removes the old contact.',
+			),
+		},
 	];
 	const form = html`<form class="port more" novalidate @submit=${send}
 		@reset=${() => ($('.due', form).hidden = true)}>

@@ -183,6 +183,20 @@ print_parts(const char *label, const json_t *calls, size_t from, size_t to)
 	putc('\n', stderr);
 }
 
+/* Several orders may go to several carriers, and a customer's account at one
+ * is no business of the others. @return false: the mistake is reported. */
+static bool
+check_claimant(const struct job *job)
+{
+	if (json_object_get(job->body, "claimant") == NULL ||
+	    tool_flag(job->tool, "from"))
+		return true;
+	tool_usage(job->tool,
+	    "a claimant for several orders needs --from, so that only that "
+	    "carrier reads it");
+	return false;
+}
+
 static int
 call_parts(struct job *job, const struct parts *parts, const char *port_code)
 {
@@ -197,10 +211,12 @@ call_parts(struct job *job, const struct parts *parts, const char *port_code)
 		    "a port code covers at most %d numbers: give the lines "
 		    "that 'port-code' printed to --list",
 		    RANGE_NUMBERS_MAX);
+	if (job->is_split && !check_claimant(job))
+		return EXIT_USAGE;
 	if (job->is_split)
 		fprintf(stderr,
 		    "note: these %" PRIu64 " numbers are split into %zu parts, "
-					   "each a change of its own\n",
+		    "each a change of its own\n",
 		    parts->n_numbers, n);
 	while (n_tried < n && code == EXIT_DONE)
 		code = call_for(job, json_array_get(parts->calls, n_tried++),
@@ -246,6 +262,8 @@ call_all(struct job *job)
 
 	if (!tool_flag(job->tool, "list") && strcmp(job->method, "DELETE") != 0)
 		return call_together(job, list->items, list->n);
+	if (list->n > 1 && !check_claimant(job))
+		return EXIT_USAGE;
 	while (n_tried < list->n && !job->is_hopeless) {
 		const int code = call_together(job, &list->items[n_tried++], 1);
 		n_failed += code != EXIT_DONE;

@@ -107,6 +107,17 @@ class Orders(unittest.TestCase):
         self.assertEqual([self.loser.get(one)["state"] for one in (path, second)],
                          ["pending", "completed"])
 
+    def test_e164ctl_sends_a_claimant_to_one_carrier(self):
+        numbers = self.numbers() + self.third.ok(
+            "POST", "/v1/numbers", {"numbers": [f"+{next(self.count)}"]})["numbers"]
+        (self.dir / "two").write_text("\n".join(numbers))
+        port = ("--server", self.registrar.url, "--key", self.dir / "G",
+                "port", "--list", self.dir / "two", "--claimant", "Grace")
+        self.assertIn("needs --from", self.registrar.ctl(*port, expect=2).stderr)
+        self.registrar.ctl(*port, "--from", "L", expect=1)
+        self.assertEqual(["Grace" in str(one.get("/v1/ports?state=open"))
+                          for one in (self.loser, self.third)], [True, False])
+
     def test_a_closed_pool_has_a_consent_period(self):
         self.registrar.ctl("pool", "open", "1305")
         self.loser.ok("POST", "/v1/numbers", {"numbers": ["+13055550100"]})
