@@ -59,7 +59,8 @@ async function check(item, to) {
 }
 
 // Try a line's code before ordering, so that one stale line does not fail the order of many. What
-// is no code may still be a long PIN.
+// is no code may still be a long PIN. A refused line is ordered alone: the report of ports counts
+// no dry runs.
 async function tryCode(item) {
 	for (const proof of proofsOf(item.secret))
 		try {
@@ -67,10 +68,16 @@ async function tryCode(item) {
 			if (proof.code) await dryRun(item, proof);
 			return;
 		} catch (problem) {
-			if (problem.code !== 'pin-wrong') throw problem;
+			if (problem instanceof Outage) throw problem;
+			if (problem.code !== 'pin-wrong') break;
 		}
-	throw new Problem(wrongCode());
+	item.isAlone = true;
 }
+
+const needsTrial = (item, items) =>
+	item.proof.code &&
+	(proofsOf(item.secret).length > 1 ||
+		items.some(other => other !== item && other.proof.code === item.proof.code));
 
 // Place orders with the same terms. Each gets `placed`, or else `why` and perhaps `problem`.
 function placeAll(orders, terms) {
@@ -111,7 +118,8 @@ function ordersOf(items) {
 		const numbers = numbersOf(item.number).filter(number => !seen.has(number));
 		if (!numbers.length) continue;
 		for (const number of numbers) seen.add(number);
-		const key = [item.from, item.proof.code, item.proof.pin && item.number].join();
+		const isAlone = item.isAlone || item.proof.pin;
+		const key = [item.from, item.proof.code, isAlone ? item.number : ''].join();
 		const order = latest.get(key);
 		if (order && order.numbers.length + numbers.length <= RANGE_MAX) {
 			order.numbers.push(...numbers);
@@ -183,17 +191,17 @@ function termsForm(onDone) {
 			codes ??
 			(await inBatches(
 				t('Placing orders'),
-				items.filter(item => item.proof.code),
+				items.filter(item => needsTrial(item, items)),
 				([item]) => tryCode(item),
 				{ size: 1, lanes: 6 },
 			));
 		if (!tried.isComplete) return;
 		codes = tried;
-		const { done, failed } = await placeAll(ordersOf(items.filter(item => !item.why)), terms);
+		const { done, failed } = await placeAll(ordersOf(items), terms);
 		const atField = failed.find(({ problem }) => form.elements[problem?.field]);
 		if (atField && !done.length) throw atField.problem;
 		const left = failed.flatMap(({ numbers, why }) => numbers.map(number => ({ number, why })));
-		onDone(done, [...left, ...codes.failed]);
+		onDone(done, left);
 	});
 	const when = field({
 		label: t('When'),

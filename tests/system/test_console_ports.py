@@ -77,6 +77,7 @@ class Ports(ConsoleTest):
         page.press("Place 5 orders")
         self.screen("ports-placed", "4 orders placed", "Completed", "Awaiting approval",
                     "The code is wrong")
+        self.assertIn("pin-wrong", str(self.client("1510").get("/v1/reports/ports")))
         self.assertIn("rn=+12015550000", self.answer("16095550143", "NAPTR"))
         self.assertIn("gw.first", self.answer("16095550144", "NAPTR"))
         self.assertIn("ocn=5678", self.answer("16095550145"))
