@@ -177,7 +177,8 @@ function termsForm(onDone) {
 			note,
 			set: patchOf(Object.fromEntries(values)),
 		};
-		if (!terms.set.properties && items.some(item => item.losesRoute) && !isWarned) {
+		const hasRouting = values.some(([name]) => name !== 'contact');
+		if (!hasRouting && items.some(item => item.losesRoute) && !isWarned) {
 			isWarned = true;
 			throw new Problem(
 				t(

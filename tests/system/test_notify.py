@@ -161,6 +161,14 @@ class Notify(Events):
         self.assertRegex(self.got["noc@example.org"][0].get_content(),
                          r"was rejected.\s+.*reason: other, due: .*, port: ")
 
+    def test_the_authoritys_order_offers_no_cancellation(self):
+        number = self.allocate(contact=["jo@example.net"])
+        self.registrar.ctl("port", number, "--from", "1510", "--ocn", "5678", "--manual")
+        self.client("5678").refusal("POST", "/v1/ports", {"numbers": [number]})
+        bed.run(self.command("--once", "--carrier", "5678=noc@example.org"))
+        self.assertNotIn("cancel", self.got["jo@example.net"][-1].get_content())
+        self.assertIn("was refused", self.got["noc@example.org"][0].get_content())
+
     def test_other_contacts_do_not_bury_the_first(self):
         number = self.allocate(contact=["the.subscriber@example.net"])
         many = [f"{letter}@example.net" for letter in "abcdef"]

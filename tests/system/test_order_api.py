@@ -111,10 +111,9 @@ class Orders(unittest.TestCase):
         numbers = self.numbers() + self.third.ok(
             "POST", "/v1/numbers", {"numbers": [f"+{next(self.count)}"]})["numbers"]
         (self.dir / "two").write_text("\n".join(numbers))
-        port = ("--server", self.registrar.url, "--key", self.dir / "G",
-                "port", "--list", self.dir / "two", "--claimant", "Grace")
-        self.assertIn("needs --from", self.registrar.ctl(*port, expect=2).stderr)
-        self.registrar.ctl(*port, "--from", "L", expect=1)
+        port = (self.dir / "G", "port", "--list", self.dir / "two", "--claimant", "Grace")
+        self.assertIn("needs --from", self.registrar.remote(*port, expect=2).stderr)
+        self.registrar.remote(*port, "--from", "L", expect=1)
         self.assertEqual(["Grace" in str(one.get("/v1/ports?state=open"))
                           for one in (self.loser, self.third)], [True, False])
 
@@ -317,15 +316,14 @@ class Orders(unittest.TestCase):
         numbers = [f"+{first + i}" for i in range(1000)]
         for i in range(0, 1000, 250):
             self.loser.ok("POST", "/v1/numbers",
-                          {"numbers": numbers[i:i + 250], "set": {
-                              "properties": padding("l", 12), "subscriber": {"contact": ["jo@example.net"]}}})
+                          {"numbers": numbers[i:i + 250], "set": {"properties": padding("l", 12)}})
         order = self.gainer.ok("POST", "/v1/ports", {
             "numbers": numbers, "code": self.code(numbers, "G"), "set": {"properties": padding("g", 6)}})
         self.assertEqual(order["state"], "confirmed")
         return numbers, order, "/v1/ports/" + order["id"]
 
     def test_a_stopped_port_in_parts_lists_what_has_moved(self):
-        numbers, order, path = self.order_in_parts(12017780000)
+        numbers, order, path = self.order_in_parts(12018620000)
         self.gainer.get(f"/v1/events?number={numbers[0][1:]}&type=ported&wait=30")
         if self.operator.call("POST", path + "/cancel").status == 409:
             self.skipTest("the port was faster")
@@ -333,10 +331,10 @@ class Orders(unittest.TestCase):
             "/v1/events?type=ported&order=newest&limit=1000")["items"] if one.get("port") == order["id"]]
         self.assertCountEqual(self.gainer.get(path)["ported"], moved)
         self.assertRegex(self.registrar.ctl("port", "show", order["id"]).stdout,
-                         r"\nported +\+12017780000\.\.")
+                         r"\nported +\+12018620000\.\.")
 
     def test_a_padded_range_is_ported_in_parts_across_a_crash(self):
-        numbers, order, path = self.order_in_parts(12017770000)
+        numbers, order, path = self.order_in_parts(12018610000)
         bed.until("the first part", lambda: "x-g0" in str(self.gainer.get("/v1/numbers/" + numbers[0])))
         self.registrar.kill()
         self.registrar.start()
