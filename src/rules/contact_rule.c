@@ -171,22 +171,32 @@ remember(struct contact_log *log, struct blob address, uint64_t since_ms)
 	log->at[log->n++] = (struct logged_contact){ since_ms, 0, address };
 }
 
-/* Whether the request ends the subscription of a number. */
 static bool
-is_released(const struct write_set_name *number)
+is_aging(const struct write_set_name *number, enum moment moment)
 {
+	struct record_cursor cursor = record_cursor_make(number, moment);
 	struct record record;
 	struct blob day;
 
-	if (number == NULL || !number->is_written)
-		return false;
-	struct record_cursor cursor = record_cursor_make(number, NOW);
 	while (record_cursor_next(&cursor, &record)) {
 		if (record.type == TYPE_TXT &&
 		    attribute_is(record.rdata, ATTRIBUTE_AGING_UNTIL, &day))
 			return true;
 	}
-	return number->is_removed || !write_set_has_explicit(number);
+	return false;
+}
+
+/* Whether the request ends the subscription of a number for good. Aging does
+ * not, or a thief would erase the log by releasing and reinstating it. */
+static bool
+is_given_up(const struct write_set_name *number)
+{
+	if (number == NULL || !number->is_written || is_aging(number, NOW))
+		return false;
+	if (number->is_removed || !write_set_has_explicit(number))
+		return true;
+	return is_aging(number, BEFORE) && number->before_release.len == 0 &&
+	    !number->is_reverted;
 }
 
 static enum status
@@ -211,7 +221,7 @@ log_change(struct validation *validation, struct write_set_name *whois)
 		return OK;
 	const struct subject number = subject_at(whois->owner);
 	const struct owner owner = subject_owner(number, "", "");
-	if (is_released(write_set_peek(write_set, owner_blob(&owner))))
+	if (is_given_up(write_set_peek(write_set, owner_blob(&owner))))
 		return OK;
 	enum status status = load(&draft, write_set, number.tn);
 	if (status != OK)
@@ -233,7 +243,7 @@ log_change(struct validation *validation, struct write_set_name *whois)
 	return status == OK ? save(validation, &draft) : status;
 }
 
-/* Forget the contacts that have expired. If the number is released, forget all:
+/* Forget the contacts that have expired. If the number is given up, forget all:
  * they must not cancel the orders of its next subscriber. */
 static enum status
 prune(struct validation *validation, struct tn number, bool is_all)
@@ -270,7 +280,7 @@ contact_rule_apply(struct validation *validation)
 		const struct name_class *class = write_set_class(name);
 		if (class->kind == NAME_WHOIS_NUMBER)
 			status = log_change(validation, name);
-		else if (class->kind == NAME_NUMBER && is_released(name))
+		else if (class->kind == NAME_NUMBER && is_given_up(name))
 			status = prune(validation, class->tn, true);
 	}
 	return status;

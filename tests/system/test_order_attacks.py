@@ -273,6 +273,17 @@ class Gainer(Base):
             for _, _, text in heard:
                 self.assertNotIn("secret", text)
 
+    def test_a_release_silences_a_former_contact_only_if_it_is_final(self):
+        kept, reused = numbers = [self.number(), self.number()]
+        for number in numbers:
+            self.edit("L", number, subscriber={"contact": ["thief@example.org"]})
+        self.must("L", "POST", "/v1/numbers/release", {"numbers": numbers})
+        self.must("L", "POST", "/v1/numbers/reinstate", {"numbers": [kept]})
+        self.registry.jump(3 * DAY)
+        bed.until("the end of aging", lambda: self.ask("L", "POST", "/v1/numbers", {"numbers": [reused]})[0])
+        self.order(*numbers)
+        self.assertEqual([len(self.links(one)) for one in numbers], [1, 0])
+
     def test_it_cannot_outwait_the_link(self):
         number = self.number()
         order = self.order(number, due=self.registry.time_in(80 * DAY))

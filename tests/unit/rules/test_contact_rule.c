@@ -142,12 +142,18 @@ log__number_released__erased(void **state)
 }
 
 static void
-log__number_aging__erased(void **state)
+log__number_aging__kept(void **state)
 {
-	scene_as_authority(*state);
-	scene_add_txt(*state, "123._pool", "aging=45");
-	scene_done(*state);
-	log__number_released__erased(state);
+	struct scene *scene = *state;
+
+	scene_as_authority(scene);
+	scene_add_txt(scene, "123._pool", "aging=45");
+	scene_done(scene);
+	set_contact(scene, "a@example.net");
+	set_contact(scene, "b@example.net");
+	scene_add_txt(scene, "3.2.1", "status=released");
+	scene_done(scene);
+	assert_int_equal(count_names(scene), 2);
 }
 
 #define TEST(name)                                                             \
@@ -164,7 +170,7 @@ main(void)
 		TEST(log__after_30_days__erased),
 		TEST(log__during_an_order__kept),
 		TEST(log__number_released__erased),
-		TEST(log__number_aging__erased),
+		TEST(log__number_aging__kept),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
