@@ -31,13 +31,27 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [zone, changes]
+                required: [zone, changes, limits]
                 properties:
                   zone: {type: string, examples: [e164.example]}
                   prefix: {type: string, description: All numbers of a national zone begin with it, examples: ["+420"]}
                   country: {type: string, description: The country code of that prefix, examples: ["420"]}
                   contact: {type: string, description: "The e-mail address of the authority, from the zone's SOA record"}
                   changes: {type: string, enum: [accepted, no-quorum, paused], description: "`paused`: the registrar's disk is nearly full"}
+                  limits:
+                    type: object
+                    description: For hints, and to divide work into calls. The registrar enforces them
+                    properties:
+                      numbers_max: {type: integer, description: Numbers in one change or port order}
+                      pin_min: {type: integer, description: Characters of a PIN}
+                      pin_max: {type: integer, description: Characters of a PIN or port code}
+                      subscriber_pin_min: {type: integer, description: Characters of a PIN with which a subscriber signs in}
+                      code_min: {type: integer, description: Characters of a port code}
+                      code_length: {type: integer, description: Capitals and digits of a port code that the API creates}
+                      due_days_max: {type: integer, description: From an order to its due time}
+                      logo_max: {type: integer, description: Bytes of the data URL of the authority's logo}
+                      default_aging_days: {type: integer, description: Where no pool has `aging_days`}
+                      default_pending_limit: {type: integer, description: For a carrier without `pending_limit`}
         default: {$ref: "#/components/responses/Problem"}
   /healthz:
     get:
@@ -1221,6 +1235,7 @@ components:
         proof: {type: string, enum: [pin, code, approval, timer, authority, successor]}
         created: {type: string, format: date-time}
         consent_at: {type: string, format: date-time, description: "When silence confirms it, unless an outage or a lock defers that. Absent in the dry run of a new order"}
+        expires: {type: string, format: date-time, description: When a pending order expires unless it is confirmed}
         due: {type: string, format: date-time}
         activation: {type: string, enum: [automatic, manual]}
         claimant: {$ref: "#/components/schemas/Claimant"}

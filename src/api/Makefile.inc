@@ -105,6 +105,7 @@ src_libapi_a_SOURCES = \
 	src/api/records_read.c \
 	src/api/reports.c \
 	src/api/registry_info.c \
+	src/api/route_limits.h \
 	src/api/routes.c \
 	src/api/routes.def \
 	src/api/routes.h \

@@ -6,6 +6,7 @@
  */
 #include "api/routes.h"
 
+#include "api/route_limits.h"
 #include "base/check.h"
 #include "dns/rdata.h"
 #include "model/rrset.h"
@@ -15,7 +16,7 @@
 #define PNG_URL "data:image/png;base64,"
 #define LINK_TEXT "a link that begins with https:// or /"
 
-enum { VALUE_MAX = 200, LOGO_MAX = 16000 }; /* bytes */
+enum { VALUE_MAX = 200 }; /* bytes */
 
 static bool
 begins_with(const char *text, const char *start)

@@ -4,11 +4,43 @@
  */
 #include "api/routes.h"
 
+#include "api/route_limits.h"
 #include "dns/rdata.h"
+#include "model/attribute.h"
+#include "model/pin.h"
+#include "model/port_order.h"
+#include "model/range.h"
 #include "model/rrset.h"
 #include "replica/service/service.h"
 
 #include <string.h>
+
+/* What clients show in hints, or need to divide their work into calls. */
+static json_t *
+describe_limits(void)
+{
+	static const struct {
+		const char *name;
+		int value;
+	} limits[] = {
+		{ "numbers_max", RANGE_NUMBERS_MAX },
+		{ "pin_min", PIN_MIN },
+		{ "pin_max", PIN_MAX },
+		{ "subscriber_pin_min", PIN_SUBSCRIBER_MIN },
+		{ "code_min", CODE_MIN },
+		{ "code_length", CODE_LEN },
+		{ "due_days_max", ORDER_DUE_DAYS },
+		{ "logo_max", LOGO_MAX },
+		{ "default_aging_days", AGING_DAYS_DEFAULT },
+		{ "default_pending_limit", ORDER_PENDING_DEFAULT },
+	};
+	json_t *out = json_object();
+
+	for (size_t i = 0; i < sizeof limits / sizeof limits[0]; i++)
+		json_object_set_new(out, limits[i].name,
+		    json_integer(limits[i].value));
+	return out;
+}
 
 /* Make an e-mail address of the SOA's second name (RFC 1035 3.3.13).
  * @return NULL if that is no mailbox. */
@@ -54,12 +86,13 @@ http_get_registry(struct http_call *call)
 		http_refuse_no_zone(call);
 	else
 		http_reply(call, 200,
-		    json_pack("{so,ss*,ss*,so*,ss}", "zone",
+		    json_pack("{so,ss*,ss*,so*,ss,so}", "zone",
 			http_dname(&status.apex), "prefix",
 			prefix[1] != '\0' ? prefix : NULL, "country",
 			phone_country_of(&country, prefix + 1) ? country.code :
 								 NULL,
 			"contact", describe_mailbox(soa), "changes",
-			status.has_quorum ? changes : "no-quorum"));
+			status.has_quorum ? changes : "no-quorum", "limits",
+			describe_limits()));
 	http_version_release(call);
 }

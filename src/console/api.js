@@ -15,6 +15,12 @@ export class Problem extends Error {
 // The request itself is not at fault: it may succeed later.
 export class Outage extends Problem {}
 
+// For `catch`: show a refusal at this field, if the registrar names `member`, or none.
+export const atField = (field, member) => problem => {
+	if (!(problem instanceof Outage) && problem.field === member) problem.field = field;
+	throw problem;
+};
+
 const TIMEOUT_MS = 30000; // until the head of an answer
 const READ_PAUSES_MS = [500];
 const CHANGE_PAUSES_MS = [500, 1000, 2000, 4000];

@@ -1,5 +1,6 @@
 // Makes pages. What is put into a template is set as text, as an attribute or as a listener, never
 // read as markup: a caller name of "<script>" is shown as it is.
+import { Problem } from './api.js';
 import { language, t } from './text.js';
 
 const ATTRIBUTE = /\s[@\w-]+=$/;
@@ -112,6 +113,13 @@ export function field({
 		<p class="wrong" id=${id + 'e'}></p>
 		${input}${list}
 	</div>`;
+}
+
+// The whole number in a field, for JSON; null if it is empty
+export function readInteger(values, name) {
+	const digits = values[name].replace(/\s|,(?=\d{3})/g, '');
+	if (/\D/.test(digits)) throw new Problem(t('Write a whole number.'), name);
+	return digits ? Number(digits) : null;
 }
 
 // The element for problems that are about no field

@@ -11,7 +11,6 @@ const INCOMPLETE = t('This is not a complete number.');
 export const isBlock = number => number.endsWith('*');
 export const prefixOf = number => number.replace('*', '');
 
-export const RANGE_MAX = 1000; // numbers in one request or port order
 const PARTS_MAX = 1000; // requests for one range
 
 export const isRange = number => number.includes('..');
@@ -99,14 +98,14 @@ export const lengthNote = digits =>
 // The numbers of a result of `parse`, in ranges that each fit one request
 export function splitRange({ item, first, last, count }, field) {
 	if (!count) return [item];
-	if (count > PARTS_MAX * RANGE_MAX)
+	if (count > PARTS_MAX * registry.limits.numbers_max)
 		throw new Problem(
 			t('These are {n} numbers. Write a shorter range.', { n: figure(count) }),
 			field,
 		);
 	const parts = [];
-	for (let from = Number(first); from <= Number(last); from += RANGE_MAX) {
-		const to = Math.min(from + RANGE_MAX - 1, Number(last));
+	for (let from = Number(first); from <= Number(last); from += registry.limits.numbers_max) {
+		const to = Math.min(from + registry.limits.numbers_max - 1, Number(last));
 		parts.push(from === to ? `+${from}` : `+${from}..+${to}`);
 	}
 	return parts;
@@ -115,7 +114,7 @@ export function splitRange({ item, first, last, count }, field) {
 export const splitNote = () =>
 	t(
 		'A range of more than {n} numbers is split into parts. Each part succeeds or fails as a whole.',
-		{ n: figure(RANGE_MAX) },
+		{ n: figure(registry.limits.numbers_max) },
 	);
 
 // A range as the API writes it. Its end may have only the last digits: +1 201 555 0130 – 0152.

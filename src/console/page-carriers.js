@@ -13,10 +13,21 @@ import {
 	state,
 	who,
 } from './components.js';
-import { $, ask, day, field, figure, general, html, refresh, submitting, table } from './dom.js';
+import {
+	ask,
+	day,
+	field,
+	figure,
+	general,
+	html,
+	readInteger,
+	refresh,
+	submitting,
+	table,
+} from './dom.js';
 import { readContacts } from './fields.js';
 import * as session from './session.js';
-import { carrierName, me, readCarriers } from './session.js';
+import { carrierName, me, readCarriers, registry } from './session.js';
 import { plural, t } from './text.js';
 
 const RIGHTS = {
@@ -28,25 +39,18 @@ const RIGHTS = {
 
 const ROLES = { authority: t('Everything'), reader: t('Read'), transfer: t('Transfer the zone') };
 
-const patch = (ocn, values) => api.change('PATCH', `carriers/${ocn}`, values);
+const patch = (ocn, values) => api.change('PATCH', `carriers/${encodeURIComponent(ocn)}`, values);
 
 function readName(text) {
 	if (!text.trim()) throw new Problem(t('Write the name of the carrier.'), 'name');
 	return text.trim();
 }
 
-function readLimit(text) {
-	const digits = text.replace(/[\s,]/g, '');
-	if (/\D/.test(digits)) throw new Problem(t('Write a whole number.'), 'pending_limit');
-	return digits ? Number(digits) : null;
-}
-
 function createKey(label, ocn, values) {
-	if (!/^[a-z0-9-]{1,63}$/.test(label))
-		throw new Problem(t('Use small letters, digits and hyphens.'), 'label');
-	if (!ocn) return api.change('POST', 'keys', { name: label, ...values });
-	const name = `${label}.${ocn.toLowerCase()}`;
-	return api.change('POST', 'keys', { name, role: 'carrier', ocn, ...values });
+	const owner = ocn && { name: `${label}.${ocn.toLowerCase()}`, role: 'carrier', ocn };
+	return api
+		.change('POST', 'keys', { name: label, ...owner, ...values })
+		.catch(api.atField('label', 'name'));
 }
 
 function creator({ made_by: name, ocn }) {
@@ -210,7 +214,7 @@ async function carrierPage(ocn, heading) {
 			website: values.website.trim() || null,
 			port_route: values.port_route.trim() || null,
 			port_lrn: values.port_lrn.replace(/[\s().-]/g, '') || null,
-			...(!me.ocn && { pending_limit: readLimit(values.pending_limit) }),
+			...(!me.ocn && { pending_limit: readInteger(values, 'pending_limit') }),
 		});
 		await readCarriers();
 		report(t('Saved. Everybody sees it now.'), answer);
@@ -245,7 +249,7 @@ async function carrierPage(ocn, heading) {
 			name: 'pending_limit',
 			inputmode: 'numeric',
 			hint: t('The authority sets it.'),
-			placeholder: figure(10000),
+			placeholder: figure(registry.limits.default_pending_limit),
 			disabled: !!me.ocn,
 		},
 	].map(one => field({ ...one, value: porting[one.name] }));
@@ -273,16 +277,14 @@ const addCarrier = () =>
 			field({
 				label: t('OCN'),
 				name: 'ocn',
-				maxlength: 16,
-				hint: t('Carrier code: 1 to 16 digits or capital letters. Example: 5678'),
+				hint: t('Carrier code. Example: 5678'),
 			}),
 			field({ label: t('Name'), name: 'name', dir: 'auto' }),
 		],
 		t('Add and create its first key'),
 		async values => {
 			const ocn = values.ocn.toUpperCase();
-			if (!/^[0-9A-Z]{1,16}$/.test(ocn))
-				throw new Problem(t('An OCN has 1 to 16 digits or capital letters.'), 'ocn');
+			if (!ocn) throw new Problem(t('Write the code of the carrier.'), 'ocn');
 			if (session.carriers.has(ocn))
 				throw new Problem(t('{name} has this OCN.', { name: carrierName(ocn) }), 'ocn');
 			await patch(ocn, { name: readName(values.name) });

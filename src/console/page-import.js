@@ -42,11 +42,7 @@ function filePage(isSync) {
 		place.replaceChildren();
 		if (file.name) chosen = { name: file.name, csv: await readFile(file) };
 		if (!chosen) return;
-		if (isSync && !/^[a-z0-9_-]{1,32}$/.test(sync))
-			throw new Problem(
-				t('Name the list with up to 32 lower-case letters, digits, - or _.'),
-				'sync',
-			);
+		if (isSync && !sync) throw new Problem(t('Name the list.'), 'sync');
 		form.elements.file.value = ''; // so that the corrected file can be chosen again
 		const job = {
 			csv: chosen.csv,

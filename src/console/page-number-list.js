@@ -22,7 +22,6 @@ import { readHistory } from './events.js';
 import { LABELS, patchOf } from './fields.js';
 import { Grid } from './grid.js';
 import {
-	RANGE_MAX,
 	follows,
 	isBlock,
 	numberAddress,
@@ -34,7 +33,7 @@ import {
 	tel,
 } from './number-format.js';
 import { goPort } from './page-ports.js';
-import { agingDays, carrierName, carriers, me } from './session.js';
+import { agingDays, carrierName, carriers, me, registry } from './session.js';
 import { plural, t } from './text.js';
 import { undoButton } from './undo.js';
 
@@ -91,7 +90,7 @@ function append(rows, item, selected) {
 	const last = row && partsOf(row).at(-1);
 	const joins =
 		last &&
-		partsOf(row).length < RANGE_MAX &&
+		partsOf(row).length < registry.limits.numbers_max &&
 		!selected?.has(row.number) &&
 		!opened.has(last.number) &&
 		!opened.has(item.number) &&
@@ -519,7 +518,7 @@ export function changeMany(rows) {
 					options,
 				);
 			// A wrong value is refused once, not at every number.
-			const sample = rows.slice(0, RANGE_MAX).map(row => row.number);
+			const sample = rows.slice(0, registry.limits.numbers_max).map(row => row.number);
 			const dryRun = await request(sample, { query: { dry_run: true } }).catch(problem => {
 				if (problem.field || problem.status === 422)
 					throw new Problem(problem.message, 'value');

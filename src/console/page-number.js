@@ -31,7 +31,7 @@ import {
 	tel,
 } from './number-format.js';
 import { agingNote, listAddress, neighbors } from './page-number-list.js';
-import { actsFor, agingDays, carrierName, me } from './session.js';
+import { actsFor, agingDays, carrierName, me, registry } from './session.js';
 import { plural, t } from './text.js';
 
 const USAGE_MAX = 500; // numbers of a block that are counted
@@ -280,7 +280,8 @@ const askPin = ({ number }) =>
 			label: t('New PIN'),
 			name: 'pin',
 			hint: t(
-				'Leave it empty for a random one, or write 6 to 64 characters. “My number” needs 10 or more.',
+				'Leave it empty for a random one, or write {pin_min} to {pin_max} characters. “My number” needs {subscriber_pin_min} or more.',
+				registry.limits,
 			),
 		}),
 		t('Set PIN'),

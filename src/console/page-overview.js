@@ -8,6 +8,7 @@ import { spell } from './number-format.js';
 import { clusterHealth } from './page-cluster.js';
 import { heldOf, poolCells, poolHeads } from './page-pools.js';
 import { SUSPICIONS, suspects } from './page-port-report.js';
+import { deadlineOf } from './port-orders.js';
 import { carrierName, me } from './session.js';
 import { language, plural, t } from './text.js';
 
@@ -17,7 +18,6 @@ const REPORT_MS = 5 * 60 * 1000;
 const PERIODS = [7, 30, 90]; // days
 const RECENT_DAYS = 7; // for failed ports and wrong PINs
 const EXPIRY_DAYS = 30; // of warning before a key expires
-const PENDING_DAYS = 30; // until an unanswered order expires
 const READ_MAX = 200; // items of one kind
 const SHOWN_MAX = 5;
 const POOLS_MAX = 8;
@@ -63,11 +63,8 @@ const orderLink = (id, first, count) =>
 			: spell(first)
 	}</a>`;
 
-const deadline = order =>
-	Date.parse(order.consent_at) || Date.parse(order.created) + PENDING_DAYS * DAY_MS;
-
 function requestRow(order) {
-	const time = minute(deadline(order));
+	const time = minute(deadlineOf(order));
 	return [
 		state('aging', t('Port-out request')),
 		t('{carrier} asks for {numbers}', {
@@ -112,7 +109,7 @@ function attention([requests, keys, pins, ...failures]) {
 		items.slice(0, SHOWN_MAX).map(rowOf).map(row),
 		isCut || items.length > SHOWN_MAX ? html`<li><a href=${to}>${link}</a></li>` : [],
 	];
-	const urgent = requests.items.toSorted((a, b) => deadline(a) - deadline(b));
+	const urgent = requests.items.toSorted((a, b) => deadlineOf(a) - deadlineOf(b));
 	const failed = failures
 		.flatMap(list => list.items)
 		.filter(event => event.to === me.ocn)

@@ -2,7 +2,7 @@
 import * as api from './api.js';
 import { Problem } from './api.js';
 import { state, who } from './components.js';
-import { ask, facts, field, figure, html, refresh, table } from './dom.js';
+import { ask, facts, field, figure, html, readInteger, refresh, table } from './dom.js';
 import { sizeOf, spell, tel } from './number-format.js';
 import * as session from './session.js';
 import { language, plural, t } from './text.js';
@@ -72,17 +72,11 @@ const settingFields = pool =>
 		},
 	].map(one => field({ ...one, value: pool[one.name] }));
 
-function settingsOf({ location, aging_days: days, consent_hours: hours }) {
-	if (!/^\d+$/.test(days))
-		throw new Problem(t('Write a number of days. 0 means no aging.'), 'aging_days');
-	if (hours && !(/^\d+$/.test(hours) && hours >= 1 && hours <= 719))
-		throw new Problem(t('Write 1 to 719 hours, or leave it empty.'), 'consent_hours');
-	return {
-		location: location.trim() || null,
-		aging_days: Number(days),
-		consent_hours: Number(hours) || null,
-	};
-}
+const settingsOf = values => ({
+	location: values.location.trim() || null,
+	aging_days: readInteger(values, 'aging_days'),
+	consent_hours: readInteger(values, 'consent_hours'),
+});
 
 // Send only the settings that differ from those that the form began with.
 const changedSettings = (values, old) =>
@@ -107,7 +101,7 @@ const openPool = () =>
 					'With the country code. Examples: 11, or 10-13. Optional if the country has one length',
 				),
 			}),
-			settingFields({ aging_days: 45 }),
+			settingFields({ aging_days: session.registry.limits.default_aging_days }),
 		],
 		t('Open pool'),
 		async values => {

@@ -2,10 +2,9 @@
 import * as api from './api.js';
 import { $, field, general, html, refresh, refuse, submitting } from './dom.js';
 import { keyList } from './page-carriers.js';
-import { readAuthority } from './session.js';
+import { readAuthority, registry } from './session.js';
 import { t } from './text.js';
 
-const LOGO_MAX = 16000; // bytes of its data URL
 const LOGO_HEIGHTS = [96, 64, 48, 32, 24]; // pixels; it is at most four times as wide
 
 // Draw an image as a small PNG. Only its pixels remain, and no script of an SVG file.
@@ -21,7 +20,7 @@ async function logoOf(file) {
 		[canvas.width, canvas.height] = [image.width * scale, image.height * scale];
 		const context = Object.assign(canvas.getContext('2d'), { imageSmoothingQuality: 'high' });
 		context.drawImage(image, 0, 0, canvas.width, canvas.height);
-		if (canvas.toDataURL().length <= LOGO_MAX) return canvas.toDataURL();
+		if (canvas.toDataURL().length <= registry.limits.logo_max) return canvas.toDataURL();
 	}
 }
 

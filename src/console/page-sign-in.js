@@ -74,7 +74,7 @@ export function signIn() {
 	return html`<h1>${t('Sign in')}</h1>
 		<p>${t('For carriers and the numbering authority.')}</p>
 		${signOn()}${forms(refresh)}
-		<p class="hint">${t('You stay signed in until you sign out or are idle for 30 minutes, and for 12 hours at most.')}</p>
+		<p class="hint">${t('You stay signed in until you sign out or your session expires.')}</p>
 		<h2>${t('Get a key')}</h2>
 		<p>${t('Ask an administrator of your carrier. The first key of a carrier comes from the numbering authority.')}
 			${contact && contactLink(contact)}</p>`;

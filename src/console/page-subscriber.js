@@ -24,17 +24,22 @@ import {
 import { readHistory } from './events.js';
 import { LABELS, readContacts } from './fields.js';
 import { spellingOf, tel } from './number-format.js';
-import { carrierName, carriers, me, signOut } from './session.js';
+import { carrierName, carriers, me, registry, signOut } from './session.js';
 import { t } from './text.js';
 
-const PIN_MIN = 10; // characters: strangers could guess a shorter one
 const WRONG_PIN = t(
-	'This PIN is not right for this number. After 5 wrong ones you wait a minute, then longer. Your carrier can set a new PIN.',
+	'This PIN is not right for this number. After several wrong ones you have to wait. Your carrier can set a new PIN.',
 );
 
 const signIn = (number, pin, country) =>
 	api.post('login', { number, pin }, { country }).catch(problem => {
-		throw problem.status === 401 ? new Problem(WRONG_PIN, 'pin') : problem;
+		if (problem.status !== 401) throw problem;
+		const n = registry.limits?.subscriber_pin_min;
+		const tooShort = t(
+			'Here a PIN needs {n} characters or more. Your carrier can set a longer one.',
+			{ n },
+		);
+		throw new Problem(pin.length < n ? tooShort : WRONG_PIN, 'pin');
 	});
 
 export const subscriber = () => (me?.role === 'subscriber' ? overview(me.number) : signInForm());
@@ -43,13 +48,6 @@ function signInForm() {
 	const enter = submitting(async values => {
 		const pin = values.pin.replace(/\s/g, '');
 		const { text, country } = spellingOf(values.number);
-		if (pin.length < PIN_MIN)
-			throw new Problem(
-				t('Here a PIN needs {n} characters or more. Your carrier can set a longer one.', {
-					n: PIN_MIN,
-				}),
-				'pin',
-			);
 		await signIn(text, pin, country);
 		scrollTo(0, 0);
 		refresh();
@@ -229,7 +227,8 @@ function cancelTask({ number, port_code: code }) {
 
 function pinTask({ number }, { history, warning }) {
 	const last = history.find(one => one.type === 'pin-set');
-	const hint = t('{n} to 64 characters, without spaces', { n: PIN_MIN });
+	const { subscriber_pin_min: min, pin_max: max } = registry.limits;
+	const hint = t('{min} to {max} characters, without spaces', { min, max });
 	const change = () =>
 		ask(
 			t('Change PIN'),
@@ -240,7 +239,7 @@ function pinTask({ number }, { history, warning }) {
 			],
 			t('Change PIN'),
 			async ({ pin, twice }) => {
-				if (pin.length < PIN_MIN) throw new Problem(t('This PIN is too short.'), 'pin');
+				if (pin.length < min) throw new Problem(t('This PIN is too short.'), 'pin');
 				if (pin !== twice) throw new Problem(t('The two PINs differ.'), 'twice');
 				// The sign-in ends with the old PIN. So after a lost answer the repeat gets 401.
 				const ended = await patch(number, { pin }).catch(problem => {

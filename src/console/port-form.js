@@ -7,25 +7,27 @@ import { carrierField, chosenCarrier, formPage, who } from './components.js';
 import { $, field, figure, general, html, present, submitting, table, wrong } from './dom.js';
 import { readDraft, writeDraft } from './drafts.js';
 import { LABELS, patchOf } from './fields.js';
-import {
-	RANGE_MAX,
-	digitsOf,
-	numbersOf,
-	parse,
-	splitNote,
-	splitRange,
-	tel,
-} from './number-format.js';
+import { digitsOf, numbersOf, parse, splitNote, splitRange, tel } from './number-format.js';
 import { CLAIMANT } from './port-claimant.js';
 import { hasColumns, itemsOf, linesOf, proofsOf, readLines } from './port-list.js';
 import { dueField, noteField, orderLink, outlookOf, readDue, stateOf } from './port-orders.js';
-import { carrierName, carriers, me } from './session.js';
+import { carrierName, carriers, me, registry } from './session.js';
 import { plural, t } from './text.js';
 
 const WRONG_PINS_MAX = 3; // in a row; then the column probably holds something else
 const COLUMNS = [2, 3, 4, 5, 6]; // that may have the secrets
 
-const wrongCode = () => t('The code is wrong, used, replaced, expired, or for another carrier.');
+// Why a secret was refused, for each way to read it
+function wrongSecret(secret) {
+	const reasons = proofsOf(secret).map(({ code }) =>
+		code
+			? t('The code is wrong, used, replaced, expired, or for another carrier.')
+			: t(
+					'The PIN is wrong, or the number has none. After several wrong ones you have to wait.',
+				),
+	);
+	return [...new Set(reasons)].join(' ');
+}
 
 // Note in an item what a dry run of its order says.
 async function dryRun(item, proof) {
@@ -59,25 +61,27 @@ async function check(item, to) {
 }
 
 // Try a line's code before ordering, so that one stale line does not fail the order of many. What
-// is no code may still be a long PIN. A refused line is ordered alone: the report of ports counts
-// no dry runs.
+// is no code may still be a long PIN.
 async function tryCode(item) {
-	for (const proof of proofsOf(item.secret))
+	for (item.proof of proofsOf(item.secret))
 		try {
-			item.proof = proof;
-			if (proof.code) await dryRun(item, proof);
+			if (item.proof.code) await dryRun(item, item.proof);
 			return;
 		} catch (problem) {
 			if (problem instanceof Outage) throw problem;
 			if (problem.code !== 'pin-wrong') break;
 		}
-	item.isAlone = true;
+	item.isRefused = true;
 }
 
 const needsTrial = (item, items) =>
 	item.proof.code &&
 	(proofsOf(item.secret).length > 1 ||
-		items.some(other => other !== item && other.proof.code === item.proof.code));
+		items.some(
+			other =>
+				other !== item &&
+				(other.proof.code === item.proof.code || other.number === item.number),
+		));
 
 // Place orders with the same terms. Each gets `placed`, or else `why` and perhaps `problem`.
 function placeAll(orders, terms) {
@@ -97,11 +101,8 @@ function placeAll(orders, terms) {
 			if (proof.pin) wrongPins = 0;
 		} catch (problem) {
 			if (problem.code !== 'pin-wrong') throw (order.problem = problem);
-			if (proof.code) throw new Problem(wrongCode());
-			wrongPins++;
-			throw new Problem(
-				t('The PIN is wrong, or the number has none. After 5 wrong ones you have to wait.'),
-			);
+			if (proof.pin) wrongPins++;
+			throw new Problem(wrongSecret(order.secret));
 		}
 	}
 	const lanes = orders.some(order => order.proof.pin) ? 1 : 4;
@@ -118,10 +119,9 @@ function ordersOf(items) {
 		const numbers = numbersOf(item.number).filter(number => !seen.has(number));
 		if (!numbers.length) continue;
 		for (const number of numbers) seen.add(number);
-		const isAlone = item.isAlone || item.proof.pin;
-		const key = [item.from, item.proof.code, isAlone ? item.number : ''].join();
+		const key = [item.from, item.proof.code, item.proof.pin && item.number].join();
 		const order = latest.get(key);
-		if (order && order.numbers.length + numbers.length <= RANGE_MAX) {
+		if (order && order.numbers.length + numbers.length <= registry.limits.numbers_max) {
 			order.numbers.push(...numbers);
 			order.losesRoute ||= item.losesRoute;
 			order.doubt ??= item.doubt;
@@ -156,7 +156,7 @@ function plan(orders) {
 // Make the form for what all orders share, which keeps its values from check to check. Returns a
 // function that readies it for checked items and their gaining carrier.
 function termsForm(onDone) {
-	let items, isWarned, codes;
+	let items, isWarned, areCodesTried;
 	const send = submitting(async ({ when, due, activation, reference, note, ...more }) => {
 		const { name, account, zip, ...rest } = more;
 		if ((name || account || zip) && items.some(item => item.from !== items[0].from))
@@ -188,17 +188,21 @@ function termsForm(onDone) {
 			);
 		}
 		// One line a request: in a list that is halved, a wrong code would count many times.
-		const tried =
-			codes ??
-			(await inBatches(
+		areCodesTried ||= (
+			await inBatches(
 				t('Placing orders'),
 				items.filter(item => needsTrial(item, items)),
 				([item]) => tryCode(item),
 				{ size: 1, lanes: 6 },
-			));
-		if (!tried.isComplete) return;
-		codes = tried;
-		const { done, failed } = await placeAll(ordersOf(items), terms);
+			)
+		).isComplete;
+		if (!areCodesTried) return;
+		// A refused line is still ordered, by itself: the port report counts no dry runs.
+		const orders = [
+			...items.filter(item => item.isRefused).flatMap(item => ordersOf([item])),
+			...ordersOf(items.filter(item => !item.isRefused)),
+		];
+		const { done, failed } = await placeAll(orders, terms);
 		const atField = failed.find(({ problem }) => form.elements[problem?.field]);
 		if (atField && !done.length) throw atField.problem;
 		const left = failed.flatMap(({ numbers, why }) => numbers.map(number => ({ number, why })));
@@ -234,13 +238,11 @@ function termsForm(onDone) {
 		{
 			label: t('Reference'),
 			name: 'reference',
-			maxlength: 64,
 			hint: t('Optional. Both carriers see it.'),
 		},
 		...Object.entries(CLAIMANT).map(([name, label]) => ({
 			label,
 			name,
-			maxlength: 200,
 			hint: name === 'name' && t('Optional. Your customer, for all of these orders.'),
 		})),
 		{
@@ -258,7 +260,7 @@ function termsForm(onDone) {
 		<p class="buttons"><button class="main" data-write="port"></button></p>
 	</form>`.firstElementChild;
 	return (checked, { port_route: route, port_lrn: lrn } = {}) => {
-		[items, isWarned, codes] = [checked, false, null];
+		[items, isWarned, areCodesTried] = [checked, false, false];
 		form.elements.route.placeholder = route ?? '';
 		form.elements.lrn.placeholder = lrn ?? '';
 		$('button', form).textContent = plural(

@@ -1,6 +1,7 @@
 // Reads a pasted list of numbers, which may have a column of PINs and port codes.
 import * as api from './api.js';
 import { digitsOf, isBlock, lengths, parse, spellingOf, splitRange } from './number-format.js';
+import { registry } from './session.js';
 
 export const linesOf = text =>
 	text
@@ -64,17 +65,15 @@ export async function readLines(lines, read) {
 	return all.flat();
 }
 
-const CODE_MIN = 16; // characters; a PIN may have as many
-
-// The ways to read a secret, as members of a port order. The registry's codes have 20 capitals and
-// digits; people write them in groups and in small letters. A stale list of codes must not count
-// as many wrong PINs.
+// The ways to read a secret, as members of a port order. People write the registry's codes in
+// groups and in small letters. A stale list of codes must not count as many wrong PINs.
 export function proofsOf(secret) {
+	const { code_length: length, code_min: min } = registry.limits;
 	const code = secret.replaceAll('-', '').toUpperCase();
-	const isCode = /^[0-9A-Z]{20}$/.test(code);
+	const isCode = code.length === length && /^[0-9A-Z]+$/.test(code);
 	return [
 		isCode && code !== secret && { code },
-		secret.length >= CODE_MIN && { code: secret },
-		!/^([0-9A-Z]-?){20}$/.test(secret) && { pin: secret },
+		secret.length >= min && { code: secret },
+		!(isCode && secret === secret.toUpperCase()) && { pin: secret },
 	].filter(Boolean);
 }

@@ -8,11 +8,10 @@ import { PROOFS, REJECTIONS, actorOf, reasonOf } from './events.js';
 import { spell, tel } from './number-format.js';
 import { pagedTable } from './paged-table.js';
 import { claimantOf } from './port-claimant.js';
-import { actsFor, carriers, mayChange, me } from './session.js';
+import { actsFor, carriers, mayChange, me, registry } from './session.js';
 import { language, plural, t } from './text.js';
 
 const HOUR_MS = 3600 * 1000;
-const PENDING_MAX_MS = 30 * 24 * HOUR_MS;
 
 const isOpen = order => ['pending', 'confirmed'].includes(order.state);
 const mayAnswer = order => order.state === 'pending' && actsFor(order.from);
@@ -49,9 +48,8 @@ function titleOf(order) {
 export const orderLink = order => html`<a href=${`#/ports?id=${order.id}`}>${titleOf(order)}</a>`;
 
 // When the next thing happens to an open order by itself; 0 if nothing does
-function deadlineOf(order) {
-	if (order.state === 'pending')
-		return Date.parse(order.consent_at) || Date.parse(order.created) + PENDING_MAX_MS;
+export function deadlineOf(order) {
+	if (order.state === 'pending') return Date.parse(order.consent_at ?? order.expires);
 	return isReady(order) ? 0 : Date.parse(order.due) || api.now();
 }
 
@@ -86,7 +84,8 @@ export const dueField = label =>
 		label,
 		name: 'due',
 		type: 'datetime-local',
-		hint: t('In your time zone, {zone}. At most 90 days after the order.', {
+		hint: t('In your time zone, {zone}. At most {days} days after the order.', {
+			days: registry.limits.due_days_max,
 			zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
 		}),
 	});
@@ -95,7 +94,6 @@ export const noteField = () =>
 	field({
 		label: t('Note'),
 		name: 'note',
-		maxlength: 200,
 		hint: t('Optional. Both carriers and the authority see it.'),
 	});
 

@@ -50,7 +50,8 @@ export function carrierName(ocn) {
 export const poolRule = (number, name) =>
 	pools.findLast(pool => number.startsWith(pool.prefix) && pool[name] != null)?.[name];
 
-export const agingDays = number => poolRule(number, 'aging_days') ?? 45;
+export const agingDays = number =>
+	poolRule(number, 'aging_days') ?? registry.limits.default_aging_days;
 
 // The reason why nothing can be changed now; empty if changes are possible
 export async function obstacle() {

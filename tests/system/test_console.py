@@ -39,10 +39,10 @@ class Routes(unittest.TestCase):
         return [one["number"] for one in client.get(path)["items"]]
 
     def test_registry(self):
-        self.assertEqual(
-            api.Client(self.registrar).get("/v1/registry"),
-            {"zone": bed.ZONE, "contact": f"hostmaster@{bed.ZONE}",
-             "changes": "accepted"})
+        found = api.Client(self.registrar).get("/v1/registry")
+        self.assertEqual([found[name] for name in ("zone", "contact", "changes")],
+                         [bed.ZONE, f"hostmaster@{bed.ZONE}", "accepted"])
+        self.assertEqual(found["limits"]["numbers_max"], 1000)
 
     def test_list_of_one_kind(self):
         for client, only, wanted in (

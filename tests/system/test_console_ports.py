@@ -82,6 +82,23 @@ class Ports(ConsoleTest):
         self.assertIn("gw.first", self.answer("16095550144", "NAPTR"))
         self.assertIn("ocn=5678", self.answer("16095550145"))
 
+    def test_refused_code_reaches_the_port_report(self):
+        numbers = [f"+1609555050{i}" for i in range(3)]
+        holder = self.client("5678")
+        code = holder.ok("POST", "/v1/port-codes",
+                         {"numbers": numbers, "for": "071A"})["code"]
+        holder.ok("DELETE", f"/v1/port-codes/{numbers[1]}")
+        page = self.sign_in("071A", "ports?view=new")
+        page.fill(lines="\n".join(f"{one},{code}" for one in numbers), column="2")
+        page.press("Check numbers")
+        page.fill(route=ROUTE)
+        page.press("Place 1 order")
+        page.sees("1 order placed", "0500 and 1 more", "The code is wrong")
+        rows = self.client("authority").get("/v1/reports/ports")["items"]
+        self.assertEqual([(row["reason"], row["orders"]) for row in rows
+                          if (row["gaining"], row["outcome"]) == ("071A", "refused")],
+                         [("pin-wrong", 1)])
+
     def test_company_names_are_not_spent_as_pins(self):
         def alarms():
             events = self.client("5678").ok("GET", "/v1/events?type=pin-wrong")
