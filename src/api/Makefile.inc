@@ -15,6 +15,8 @@ noinst_LIBRARIES += src/libcsv.a
 src_libcsv_a_SOURCES = \
 	src/api/csv/csv.h \
 	src/api/csv/csv_read.c \
+	src/api/csv/csv_write.c \
+	src/api/csv/csv_write.h \
 	src/api/csv/fields.c \
 	src/api/csv/fields.h \
 	src/api/csv/file_names.c \

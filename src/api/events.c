@@ -6,6 +6,7 @@
 #include "api/routes.h"
 
 #include "api/cancel_link.h"
+#include "api/csv/csv_write.h"
 #include "model/attribute.h"
 #include "model/key.h"
 #include "model/port_order.h"
@@ -36,7 +37,7 @@ static const char kind_names[] =
 static const char *const columns[] = { "id", "slot", "time", "type", "number",
 	"from", "to", "carrier", "by", "key", "registrar", "action_id", "proof",
 	"aging", "what", "lock", "attempts", "name", "pool", "available",
-	"since", "port", "due", "activation", "reason", "changes" };
+	"since", "port", "due", "activation", "reason", "changes", NULL };
 
 struct listing {
 	struct history_paging paging;
@@ -138,38 +139,9 @@ describe(const struct event_item *item, const struct event_query *query)
 
 /* --- CSV (RFC 4180) */
 
-/* A list is separated by spaces. An object is written as JSON. */
-static void
-write_field(FILE *file, const json_t *value)
-{
-	char *json = json_is_object(value) ? json_dumps(value, JSON_COMPACT) :
-					     NULL;
-	const char *text = json != NULL ? json : json_string_value(value);
-
-	if (json_is_integer(value))
-		fprintf(file, "%" JSON_INTEGER_FORMAT,
-		    json_integer_value(value));
-	for (size_t i = 0; i < json_array_size(value); i++) {
-		fputs(i > 0 ? " " : "", file);
-		fputs(json_string_value(json_array_get(value, i)), file);
-	}
-	if (text == NULL)
-		return;
-	const char *quote = strpbrk(text, ",\"") != NULL ? "\"" : "";
-	fputs(quote, file);
-	for (; *text != '\0'; text++) {
-		if (*text == '"')
-			fputc('"', file);
-		fputc(*text, file);
-	}
-	fputs(quote, file);
-	free(json);
-}
-
 static void
 reply_csv(struct http_call *call)
 {
-	enum { COLUMNS = sizeof columns / sizeof columns[0] };
 	struct event_query *query = &((struct listing *)call->state)->query;
 	struct history_page page = { .has_more = true };
 	struct history_values values = { .call = call };
@@ -178,8 +150,7 @@ reply_csv(struct http_call *call)
 
 	if (file == NULL)
 		return;
-	for (size_t i = 0; i < COLUMNS; i++)
-		fprintf(file, "%s%c", columns[i], i + 1 < COLUMNS ? ',' : '\n');
+	csv_write_header(file, columns);
 	query->limit = CSV_PAGE;
 	arena_init(&values.arena);
 	while (page.has_more && status == OK && !http_spool_is_full(call)) {
@@ -188,11 +159,7 @@ reply_csv(struct http_call *call)
 			json_t *event = describe(&page.items[k], query);
 			status = history_values_add(&values, event,
 			    &page.items[k]);
-			for (size_t i = 0; i < COLUMNS; i++) {
-				write_field(file,
-				    json_object_get(event, columns[i]));
-				fputc(i + 1 < COLUMNS ? ',' : '\n', file);
-			}
+			csv_write_object(file, columns, event);
 			json_decref(event);
 		}
 		free(page.items);

@@ -7,6 +7,7 @@
 #include "api/number_csv.h"
 
 #include "api/csv/csv.h"
+#include "api/csv/csv_write.h"
 #include "api/number_lookup.h"
 #include "api/number_scan.h"
 #include "base/text.h"
@@ -254,42 +255,11 @@ add_numbering(json_t *values, struct subject subject,
 
 /* --- writing */
 
-/* Write part of a field (RFC 4180 2.7). PEM gets spaces for its line ends. */
-static int
-write_text(const char *text, size_t len, void *arg)
-{
-	FILE *out = arg;
-
-	for (size_t i = 0; i < len; i++) {
-		if (text[i] == '"')
-			putc_unlocked('"', out);
-		if (text[i] == 0x7f) /* in an array; jansson leaves it */
-			fputs("\\u007f", out);
-		else
-			putc_unlocked(text[i] == '\n' ? ' ' : text[i], out);
-	}
-	return 0;
-}
-
-static void
-write_string(FILE *out, const char *text)
-{
-	const bool is_quoted = strpbrk(text, ",;\"") != NULL;
-
-	if (is_quoted)
-		putc_unlocked('"', out);
-	if (csv_is_formula(blob_of_text(text)))
-		putc_unlocked('\'', out);
-	(void)write_text(text, strlen(text), out);
-	if (is_quoted)
-		putc_unlocked('"', out);
-}
-
 static void
 write_row(const struct exporter *exporter, struct subject subject,
     bool is_range)
 {
-	FILE *out = exporter->out;
+	struct csv_writer writer = { .out = exporter->out };
 	char number[SUBJECT_TEXT];
 	bool is_empty = true;
 
@@ -297,22 +267,11 @@ write_row(const struct exporter *exporter, struct subject subject,
 		is_empty = exporter->cells[i] == NULL;
 	if (is_empty)
 		return;
-	if (!is_range)
-		fputs(subject_format(number, subject) + 1, out);
-	for (size_t i = 0; i < exporter->n_written; i++) {
-		const json_t *cell = exporter->cells[i];
-		putc_unlocked(',', out);
-		if (json_is_string(cell)) {
-			write_string(out, json_string_value(cell));
-		} else if (cell != NULL) {
-			/* ten digits are finer than a LOC record */
-			putc_unlocked('"', out);
-			(void)json_dump_callback(cell, write_text, out,
-			    JSON_COMPACT | JSON_REAL_PRECISION(10));
-			putc_unlocked('"', out);
-		}
-	}
-	putc_unlocked('\n', out);
+	csv_write_text(&writer,
+	    blob_of_text(is_range ? "" : subject_format(number, subject) + 1));
+	for (size_t i = 0; i < exporter->n_written; i++)
+		csv_write_value(&writer, exporter->cells[i]);
+	csv_end_row(&writer);
 }
 
 static enum status
@@ -344,16 +303,17 @@ write_number(struct number_scan *scan, const struct scan_item *item)
 static enum status
 write_file(struct exporter *exporter, struct number_scan *scan)
 {
+	struct csv_writer writer = { .out = exporter->out };
+
 	if (fseeko(exporter->out, 0, SEEK_SET) != 0)
 		return ERR_IO;
 	exporter->n_written = exporter->n_columns;
 	exporter->n_skipped = 0;
-	fputs("number", exporter->out);
-	for (size_t i = 0; i < exporter->n_written; i++) {
-		putc(',', exporter->out);
-		write_string(exporter->out, exporter->columns[i].name);
-	}
-	putc('\n', exporter->out);
+	csv_write_text(&writer, blob_of_text("number"));
+	for (size_t i = 0; i < exporter->n_written; i++)
+		csv_write_text(&writer,
+		    blob_of_text(exporter->columns[i].name));
+	csv_end_row(&writer);
 	scan->last = (struct subject){ .is_block = false };
 	scan->visit = write_number;
 	scan->arg = exporter;

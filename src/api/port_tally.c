@@ -49,7 +49,7 @@ find_row(char key[PORT_TALLY_KEY_TEXT], struct port_tally *tally,
 
 	snprintf(reason, sizeof reason, "%.*s", (int)event->detail.len,
 	    (const char *)event->detail.data);
-	/* it needs no quoting in CSV or a cursor, whichever leader wrote it */
+	/* it needs no quoting in a cursor, whichever leader wrote it */
 	reason[strspn(reason, "abcdefghijklmnopqrstuvwxyz-")] = '\0';
 	snprintf(key, PORT_TALLY_KEY_TEXT, "%s-%s-%s-%s-%s", event->from,
 	    event->to, outcome, party != NULL ? party : "", reason);

@@ -10,6 +10,7 @@
  */
 #include "api/routes.h"
 
+#include "api/csv/csv_write.h"
 #include "api/csv/file_names.h"
 #include "nameserver/image_states.h"
 #include "nameserver/xfr/diff.h"
@@ -114,40 +115,27 @@ find_row(const struct table *table, struct image_states *states,
 	return row;
 }
 
-/* Write a comma and a field. A forced value may contain anything. */
-static void
-write_field(FILE *out, struct blob value)
-{
-	bool is_quoted = false;
-
-	for (size_t i = 0; i < value.len; i++)
-		is_quoted |= value.data[i] == ',' || value.data[i] <= '"';
-	fputs(is_quoted ? ",\"" : ",", out);
-	for (size_t i = 0; i < value.len; i++) {
-		if (value.data[i] == '"')
-			putc('"', out);
-		putc(value.data[i], out);
-	}
-	fputs(is_quoted ? "\"" : "", out);
-}
-
 static void
 write_row(struct table *table, const char *action, struct subject subject,
     const struct row *row)
 {
 	char digits[DIGITS_RANGE_TEXT] = "";
 	char text[SUBJECT_TEXT];
+	struct csv_writer writer = { .out = table->out };
 
-	fprintf(table->out, "%s,%s", action, subject_format(text, subject) + 1);
-	write_field(table->out, row->ocn);
-	write_field(table->out, row->lrn);
+	/* switches load this table, so only free text gets an apostrophe */
+	csv_write_token(&writer, blob_of_text(action));
+	csv_write_token(&writer,
+	    blob_of_text(subject_format(text, subject) + 1));
+	csv_write_token(&writer, row->ocn);
+	csv_write_token(&writer, row->lrn);
 	if (table->has_allocations) {
 		if (row->digits.max != 0)
 			digits_range_format(digits, row->digits);
-		write_field(table->out, blob_of_text(digits));
-		write_field(table->out, row->reserved);
+		csv_write_token(&writer, blob_of_text(digits));
+		csv_write_text(&writer, row->reserved);
 	}
-	putc('\n', table->out);
+	csv_end_row(&writer);
 }
 
 static void
@@ -421,8 +409,9 @@ http_list_ported(struct http_call *call)
 		return;
 	}
 	image_states_init(&table.now, version);
-	fprintf(table.out, "action,number,ocn,lrn%s\n",
-	    table.has_allocations ? ",digits,reserved" : "");
+	const char *const columns[] = { "action", "number", "ocn", "lrn",
+		table.has_allocations ? "digits" : NULL, "reserved", NULL };
+	csv_write_header(table.out, columns);
 	if (http_parameter(call, "since") != NULL) {
 		reply_delta(&table, since);
 	} else {

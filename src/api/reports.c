@@ -8,6 +8,7 @@
  */
 #include "api/routes.h"
 
+#include "api/csv/csv_write.h"
 #include "api/number_lookup.h"
 #include "api/port_tally.h"
 #include "base/sys/clock.h"
@@ -30,10 +31,22 @@ enum {
 	KEY_TEXT = DATE_TEXT + PORT_TALLY_KEY_TEXT,
 };
 
+static const char *const utilization_columns[] = { "kind", "number", "ocn",
+	"size", "assigned", "allocated", "aging", "reserved", "available",
+	"ported", "utilization", "exhaust_date", NULL };
+static const char *const activity_columns[] = { "day", "ocn", "allocated",
+	"released", "ported_in", "ported_out", "by_timer", "rejected",
+	"stopped", NULL };
+static const char *const port_total_columns[] = { "ocn", "ported_out",
+	"stopped", "refused", "ported_in", "disputed", "by_timer", "unassigned",
+	NULL };
+static const char *const port_columns[] = { "losing", "gaining", "outcome",
+	"ended_by", "reason", "orders", "numbers", "unassigned", NULL };
+
 /* The answer. Rows arrive in the order of their keys, which are the cursors. */
 struct report {
 	struct http_call *call;
-	const char *columns; /* separated by commas */
+	const char *const *columns; /* the last one is NULL */
 	char carrier[OCN_TEXT];
 	struct tn prefix;
 	uint64_t since_ms;
@@ -55,29 +68,19 @@ is_wanted(const struct report *report, const char *key, const char *ocn)
 
 /* Name the columns of CSV, before the first row. */
 static void
-set_columns(struct report *report, const char *columns)
+set_columns(struct report *report, const char *const *columns)
 {
 	report->columns = columns;
 	if (report->csv != NULL)
-		fprintf(report->csv, "%s\n", columns);
+		csv_write_header(report->csv, columns);
 }
 
-/* Add a row, which is consumed. No value needs quoting in CSV. */
+/* Add a row, which is consumed. */
 static void
 add_row(struct report *report, const char *key, json_t *row)
 {
-	for (const char *name = report->columns;
-	     report->csv != NULL && name != NULL;) {
-		const size_t len = strcspn(name, ",");
-		const json_t *value = json_object_getn(row, name, len);
-		if (json_is_string(value))
-			fputs(json_string_value(value), report->csv);
-		else if (json_is_integer(value))
-			fprintf(report->csv, "%" JSON_INTEGER_FORMAT,
-			    json_integer_value(value));
-		fputc(name[len] == ',' ? ',' : '\n', report->csv);
-		name = name[len] == ',' ? name + len + 1 : NULL;
-	}
+	if (report->csv != NULL)
+		csv_write_object(report->csv, report->columns, row);
 	report->has_more = json_array_size(report->items) == report->limit;
 	if (report->csv == NULL && !report->has_more) {
 		json_array_append(report->items, row);
@@ -240,9 +243,7 @@ report_utilization(struct report *report, unsigned by)
 	struct tally own = { .n = 0 };
 	struct tally *tally = is_cached ? &cache : &own;
 
-	set_columns(report,
-	    "kind,number,ocn,size,assigned,allocated,aging,reserved,"
-	    "available,ported,utilization,exhaust_date");
+	set_columns(report, utilization_columns);
 	pthread_mutex_lock(&cache_mutex);
 	enum status status = tally_update(tally, call, &query, &report->reason);
 	if (status == OK)
@@ -427,9 +428,7 @@ report_activity(struct report *report, unsigned by)
 		.carriers = json_object() };
 	uint64_t since_ms = report->since_ms;
 
-	set_columns(report,
-	    "day,ocn,allocated,released,ported_in,ported_out,"
-	    "by_timer,rejected,stopped");
+	set_columns(report, activity_columns);
 	if (strlen(report->cursor) >= DATE_LEN)
 		(void)date_parse(&since_ms,
 		    (struct blob){ (const uint8_t *)report->cursor, DATE_LEN });
@@ -480,14 +479,10 @@ report_ports(struct report *report, unsigned by)
 	enum status status = read_history(report->call, report->since_ms,
 	    count_ports, &ports);
 	if (by == PORTS_BY_CARRIER) {
-		set_columns(report,
-		    "ocn,ported_out,stopped,refused,ported_in,disputed,"
-		    "by_timer,unassigned");
+		set_columns(report, port_total_columns);
 		move_rows(report, "", ports.tally.totals);
 	} else {
-		set_columns(report,
-		    "losing,gaining,outcome,ended_by,reason,orders,numbers,"
-		    "unassigned");
+		set_columns(report, port_columns);
 		move_rows(report, "", ports.tally.rows);
 	}
 	json_decref(ports.tally.rows);

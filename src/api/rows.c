@@ -3,7 +3,7 @@
  */
 #include "api/rows.h"
 
-#include <string.h>
+#include "api/csv/csv_write.h"
 
 bool
 rows_begin(struct rows *out, struct http_call *call, const char *const *columns)
@@ -18,25 +18,9 @@ rows_begin(struct rows *out, struct http_call *call, const char *const *columns)
 		return true;
 	}
 	out->csv = http_spool_open(call);
-	for (size_t i = 0; out->csv != NULL && columns[i] != NULL; i++)
-		fprintf(out->csv, "%s%c", columns[i],
-		    columns[i + 1] != NULL ? ',' : '\n');
+	if (out->csv != NULL)
+		csv_write_header(out->csv, columns);
 	return out->csv != NULL;
-}
-
-/* Write a value inside a field. A list is separated by spaces. */
-static void
-write_value(FILE *csv, const json_t *value)
-{
-	for (size_t i = 0; i < json_array_size(value); i++) {
-		fputs(i > 0 ? " " : "", csv);
-		write_value(csv, json_array_get(value, i));
-	}
-	if (json_is_integer(value) || json_is_boolean(value))
-		(void)json_dumpf(value, csv, JSON_ENCODE_ANY);
-	for (const char *c = json_string_value(value); c != NULL && *c != '\0';
-	     c++)
-		fprintf(csv, *c == '"' ? "%c\"" : "%c", *c);
 }
 
 bool
@@ -49,16 +33,7 @@ rows_add(struct rows *rows, json_t *row)
 		json_decref(row);
 		return !rows->has_more;
 	}
-	for (const char *const *name = rows->columns; *name != NULL; name++) {
-		const json_t *value = json_object_get(row, *name);
-		const char *text = json_string_value(value);
-		const bool is_quoted = json_array_size(value) > 0 ||
-		    (text != NULL && strpbrk(text, ",\"\r\n") != NULL);
-		fputs(is_quoted ? "\"" : "", rows->csv);
-		write_value(rows->csv, value);
-		fprintf(rows->csv, "%s%c", is_quoted ? "\"" : "",
-		    name[1] != NULL ? ',' : '\n');
-	}
+	csv_write_object(rows->csv, rows->columns, row);
 	json_decref(row);
 	return !http_spool_is_full(rows->call);
 }

@@ -244,6 +244,8 @@ export const copy = text =>
 	);
 
 export function saveFile(name, text) {
+	// Excel reads CSV as UTF-8 only after a byte order mark.
+	if (name.endsWith('.csv') && /[^\n -~]/.test(text)) text = `\ufeff${text}`;
 	const href = URL.createObjectURL(new Blob([text], { type: 'application/octet-stream' }));
 	Object.assign(document.createElement('a'), { href, download: name }).click();
 	setTimeout(() => URL.revokeObjectURL(href), 60000);

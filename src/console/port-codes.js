@@ -149,9 +149,9 @@ export function codeForm(text) {
 
 function codes(items) {
 	const cells = ({ number, code }) => [tel(number), html`<code>${grouped(code)}</code>`];
-	const all = () => copy(items.map(({ number, code }) => `${number}\t${code}`).join('\n'));
-	const save = () =>
-		saveFile('port-codes.csv', items.map(({ number, code }) => `${number},${code}\n`).join(''));
+	const text = items.map(({ number, code }) => `${number}\t${code}`).join('\n');
+	const all = () => copy(text);
+	const save = () => saveFile('port-codes.txt', `${text}\n`);
 	return html`<p>${t('Give them to the other carrier. A code works once for each of its numbers, until {day}. Reloading this page clears them.', { day: day(items[0].expires) })}</p>
 		${table(t('Port codes'), [t('Number'), t('Code')], items, cells)}
 		<p class="buttons">

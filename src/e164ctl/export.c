@@ -142,12 +142,9 @@ int
 run_export(const struct tool *tool)
 {
 	const char *format = tool_value(tool, "format");
-	const bool is_csv = format != NULL && strcmp(format, "csv") == 0;
+	const bool is_csv = format == NULL || strcmp(format, "csv") == 0;
 	uint64_t n_records;
 
-	if (format != NULL && !is_csv && strcmp(format, "zone") != 0)
-		return tool_usage(tool,
-		    "--format: expected csv or zone, found '%.100s'", format);
 	struct rest_call call = { .path = "/v1/numbers",
 		.query = export_query(tool),
 		.accept = "text/csv",

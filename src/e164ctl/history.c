@@ -5,6 +5,7 @@
 #include "e164ctl/history.h"
 
 #include "e164ctl/rest.h"
+#include "e164ctl/table.h"
 #include "e164ctl/terminal.h"
 #include "e164ctl/zonefile/rdata_text.h"
 
@@ -162,6 +163,12 @@ read_query(const struct tool *tool)
 {
 	char until[RFC3339_TEXT];
 
+	if (table_wants_csv(tool) &&
+	    (tool_flag(tool, "raw") || tool_flag(tool, "follow"))) {
+		(void)tool_usage(tool,
+		    "--raw and --follow have no CSV form: use --format json");
+		return NULL;
+	}
 	if (tool_flag(tool, "raw") &&
 	    (tool_flag(tool, "until") || tool_flag(tool, "ocn") ||
 		tool_flag(tool, "type"))) {
@@ -233,6 +240,8 @@ run_history(const struct tool *tool)
 	bool has_more = true;
 	size_t n = 0;
 
+	if (code == EXIT_DONE && table_wants_csv(tool))
+		return table_download(tool, "/v1/events", query);
 	while (code == EXIT_DONE && has_more) {
 		json_t *page = NULL;
 		code = fetch_page(tool, query, &page);

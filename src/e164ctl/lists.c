@@ -1,6 +1,7 @@
 /*
  * `list`, `available` and `report`: the commands that print pages of a list.
  */
+#include "e164ctl/answer.h"
 #include "e164ctl/export.h"
 #include "e164ctl/rest.h"
 #include "e164ctl/table.h"
@@ -123,6 +124,9 @@ run_list(const struct tool *tool)
 	const int code = fetch(tool, &list, "/v1/numbers", query, count);
 	if (code == EXIT_DONE && tool_flag(tool, "json"))
 		rest_print(list);
+	else if (code == EXIT_DONE && table_wants_csv(tool))
+		table_print_csv(columns_of(status),
+		    json_object_get(list, "items"));
 	else if (code == EXIT_DONE)
 		print_joined(columns_of(status),
 		    json_object_get(list, "items"));
@@ -133,10 +137,28 @@ run_list(const struct tool *tool)
 	return code;
 }
 
+/* The table has no head, so that a shell can substitute it. */
+static void
+print_available(const struct tool *tool, const json_t *items)
+{
+	json_t *rows = json_array();
+
+	for (size_t i = 0; i < json_array_size(items); i++) {
+		json_t *item = json_array_get(items, i);
+		if (table_wants_csv(tool))
+			json_array_append_new(rows,
+			    json_pack("{sO}", "number", item));
+		else if (json_is_string(item))
+			answer_print_line(stdout, "", json_string_value(item));
+	}
+	if (table_wants_csv(tool))
+		table_print_csv("NUMBER=number", rows);
+	json_decref(rows);
+}
+
 int
 run_available(const struct tool *tool)
 {
-	const struct terminal out = terminal_of(stdout);
 	uint64_t count = AVAILABLE_COUNT;
 	uint64_t checked;
 	json_t *query;
@@ -154,13 +176,8 @@ run_available(const struct tool *tool)
 	const json_t *items = json_object_get(list, "items");
 	if (code == EXIT_DONE && tool_flag(tool, "json"))
 		rest_print(list);
-	for (size_t i = 0; !tool_flag(tool, "json") &&
-	     json_is_string(json_array_get(items, i));
-	     i++) {
-		terminal_plain(&out,
-		    json_string_value(json_array_get(items, i)));
-		putchar('\n');
-	}
+	else if (code == EXIT_DONE)
+		print_available(tool, items);
 	if (code == EXIT_DONE && json_array_size(items) == 0) {
 		const struct terminal error = terminal_of(stderr);
 		fputs("e164ctl: ", stderr);
@@ -175,29 +192,16 @@ run_available(const struct tool *tool)
 static int
 print_report(const struct tool *tool, const char *path, const char *columns)
 {
-	const char *format = tool_value(tool, "format");
-	const bool is_csv = format != NULL && strcmp(format, "csv") == 0;
-	struct rest_call call = {
-		.path = path, .accept = "text/csv", .out = stdout
-	};
+	json_t *query;
 	char since[RFC3339_TEXT];
 
-	if (format != NULL && !is_csv && strcmp(format, "table") != 0)
-		return tool_usage(tool, "--format: expected table or csv");
-	if (format != NULL && tool_flag(tool, "json"))
-		return tool_usage(tool,
-		    "expected --format or --json, not both");
 	if (!tool_time(tool, "since", TOOL_PAST, since) ||
-	    (call.query = export_query(tool)) == NULL)
+	    (query = export_query(tool)) == NULL)
 		return EXIT_USAGE;
-	pass_on(tool, call.query, "by");
+	pass_on(tool, query, "by");
 	if (since[0] != '\0')
-		json_object_set_new(call.query, "since", json_string(since));
-	if (!is_csv)
-		return table_list(tool, path, call.query, columns);
-	const int code = rest_run(tool, &call);
-	json_decref(call.answer);
-	return code;
+		json_object_set_new(query, "since", json_string(since));
+	return table_list(tool, path, query, columns);
 }
 
 int
@@ -205,8 +209,8 @@ run_report(const struct tool *tool)
 {
 	return print_report(tool, "/v1/reports/utilization",
 	    "KIND=kind,PREFIX=number,OCN=ocn,SIZE=size,ASSIGNED=assigned,"
-	    "ALLOCATED=allocated,AGING=aging,RESERVED=reserved,"
-	    "AVAILABLE=available,PORTED=ported,USED%=utilization,"
+	    "?ALLOCATED=allocated,?AGING=aging,?RESERVED=reserved,"
+	    "AVAILABLE=available,?PORTED=ported,USED%=utilization,"
 	    "EXHAUSTED=exhaust_date");
 }
 

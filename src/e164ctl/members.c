@@ -134,7 +134,7 @@ run_transfer_leadership(const struct tool *tool)
 /* --- peers */
 
 static void
-print_peers(const json_t *items)
+print_peers(const struct tool *tool, const json_t *items)
 {
 	json_t *peer;
 	size_t i;
@@ -153,9 +153,11 @@ print_peers(const json_t *items)
 			json_object_del(peer, "lag");
 		}
 	}
-	table_print("NAME=name,ID=id,ROLE=state,ADDRESS=address,"
-		    "VERSION=version,STATUS=status,SLOT=slot_applied,"
-		    "LAG (slots)=lag",
+	(table_wants_csv(tool) ?
+		table_print_csv :
+		table_print)("NAME=name,?ID=id,ROLE=state,ADDRESS=address,"
+			     "?VERSION=version,STATUS=status,SLOT=slot_applied,"
+			     "LAG (slots)=lag",
 	    items);
 }
 
@@ -193,7 +195,7 @@ run_peers(const struct tool *tool)
 	if (code == EXIT_DONE && tool_flag(tool, "json"))
 		rest_print(reply);
 	else if (code == EXIT_DONE)
-		print_peers(json_object_get(reply, "items"));
+		print_peers(tool, json_object_get(reply, "items"));
 	json_decref(reply);
 	return code;
 }

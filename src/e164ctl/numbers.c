@@ -467,7 +467,7 @@ run_port_code_list(const struct tool *tool)
 {
 	return !tool_expect(tool, 0, 0, "no arguments") ?
 	    EXIT_USAGE :
-	    table_list(tool, "/v1/port-codes", NULL,
+	    table_list_pages(tool, "/v1/port-codes", NULL,
 		"NUMBER=number,FOR=for,EXPIRES=expires,MADE BY=by");
 }
 

@@ -119,6 +119,41 @@ is_sendable(const char *word)
 	return true;
 }
 
+/* Check --format against the synopsis. --format json is the same as --json. */
+static bool
+read_format(struct tool *tool)
+{
+	const char *format = tool_value(tool, "format");
+
+	if (format == NULL)
+		return true;
+	const char *choices = strstr(tool->arguments, "--format ") +
+	    strlen("--format ");
+	const char *end = choices + strcspn(choices, " ]");
+	bool is_known = false;
+	bool has_json = false;
+	for (const char *at = choices; at < end; at++) {
+		const struct blob choice = { (const uint8_t *)at,
+			strcspn(at, "| ]") };
+		is_known |= blob_is(choice, format);
+		has_json |= blob_is(choice, "json");
+		at += choice.len;
+	}
+	if (!is_known) {
+		(void)tool_usage(tool,
+		    "--format: expected %.*s, found '%.100s'",
+		    (int)(end - choices), choices, format);
+		return false;
+	}
+	if (strcmp(format, "json") == 0) {
+		tool_set_option(tool, "json", strlen("json"), "");
+	} else if (has_json && tool_flag(tool, "json")) {
+		(void)tool_usage(tool, "expected --format or --json, not both");
+		return false;
+	}
+	return true;
+}
+
 bool
 tool_parse(struct tool *tool, int argc, char **argv)
 {
@@ -143,7 +178,7 @@ tool_parse(struct tool *tool, int argc, char **argv)
 		else if ((n = read_option(tool, argc - i, argv + i)) == 0)
 			return false;
 	}
-	return true;
+	return read_format(tool);
 }
 
 const char *

@@ -225,6 +225,10 @@ run_port_show(const struct tool *tool)
 	return code;
 }
 
+static const char list_columns[] =
+    "ID=id,STATE=state,FROM=from.ocn,TO=to.ocn,?DUE=due,?CONSENT=consent_at,"
+    "NUMBERS=numbers,?REFERENCE=reference";
+
 /* Keep only the first number of each order, so that it fits a line. */
 static void
 print_list(json_t *orders)
@@ -238,9 +242,7 @@ print_list(json_t *orders)
 			    json_sprintf("%s and %zu more",
 				rest_text_at(order, "numbers", 0), n - 1));
 	}
-	table_print("ID=id,STATE=state,FROM=from.ocn,TO=to.ocn,DUE=due,CONSENT="
-		    "consent_at,NUMBERS=numbers,REFERENCE=reference",
-	    orders);
+	table_print(list_columns, orders);
 }
 
 int
@@ -270,6 +272,8 @@ run_port_list(const struct tool *tool)
 	}
 	if (code == EXIT_DONE && tool_flag(tool, "json"))
 		rest_print(list);
+	else if (code == EXIT_DONE && table_wants_csv(tool))
+		table_print_csv(list_columns, orders);
 	else if (code == EXIT_DONE)
 		print_list(orders);
 	json_decref(list);

@@ -1,24 +1,38 @@
 /*
- * Prints tables.
+ * Prints tables. One that is too wide for the terminal loses, until it fits:
+ * its empty columns, the ends of long texts, and whole columns. Numbers and the
+ * first column are never cut, because people paste them into commands.
  */
 #include "e164ctl/table.h"
 
+#include "api/csv/csv_write.h"
 #include "base/check.h"
 #include "e164ctl/rest.h"
 #include "e164ctl/terminal.h"
 
+#include <ctype.h>
+#include <limits.h>
+#include <locale.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
+#include <wchar.h>
 
 enum {
 	COLUMNS_MAX = 16,
 	CELL_MAX = 1024, /* bytes */
+	GAP = 2,         /* between columns */
+	CUT_WIDTH_MIN = 20,
 };
 
 struct column {
 	char head[64];
 	char member[64];
-	int width; /* characters */
+	int width;
+	int least_width; /* with its head on two lines, and its texts cut */
 	bool is_numeric;
+	bool is_empty;
+	bool is_optional;
 };
 
 static const json_t *
@@ -62,68 +76,224 @@ format_cell(char cell[CELL_MAX], const json_t *row, const struct column *column)
 	return cell[0] != '\0' ? cell : "-";
 }
 
-/* Count the characters of UTF-8 text. */
+/* Measure as much of a text as fits a width. @param len out: its bytes. */
 static int
-width_of(const char *text)
+width_within(const char *text, int max, size_t *len)
 {
 	int width = 0;
 
-	for (; *text != '\0'; text++)
-		width += ((uint8_t)*text & 0xc0) != 0x80;
+	for (*len = 0; text[*len] != '\0';) {
+		wchar_t c;
+		const int n = mbtowc(&c, text + *len,
+		    strnlen(text + *len, MB_LEN_MAX));
+		const int step = n > 0 && wcwidth(c) >= 0 ? wcwidth(c) : 1;
+		if (width + step > max)
+			break;
+		width += step;
+		*len += n > 0 ? (size_t)n : 1;
+	}
 	return width;
 }
 
-static size_t
-measure(struct column columns[COLUMNS_MAX], const char *spec,
-    const json_t *rows)
+static int
+width_of(const char *text)
 {
-	char cell[CELL_MAX];
+	size_t len;
+
+	return width_within(text, INT_MAX, &len);
+}
+
+static size_t
+read_columns(struct column columns[COLUMNS_MAX], const char *spec)
+{
 	size_t n = 0;
 
 	for (int len = 0; *spec != '\0'; spec += len + (spec[len] == ',')) {
 		require(n < COLUMNS_MAX);
 		struct column *column = &columns[n++];
+		*column = (struct column){ .is_optional = *spec == '?' };
+		spec += column->is_optional;
 		const int n_read = sscanf(spec, "%63[^=]=%63[^,]%n",
 		    column->head, column->member, &len);
 		require(n_read == 2);
-		column->width = width_of(column->head);
-		column->is_numeric = false;
-		for (size_t i = 0; i < json_array_size(rows); i++) {
-			const json_t *row = json_array_get(rows, i);
-			const int width = width_of(format_cell(cell, row,
-			    column));
-			if (width > column->width)
-				column->width = width;
-			if (json_is_number(find_member(row, column->member)))
-				column->is_numeric = true;
-		}
 	}
 	return n;
 }
 
-/* @param row NULL: the heads. */
+/* --- layout */
+
 static void
-print_row(const struct terminal *out, const struct column *columns, size_t n,
-    const json_t *row)
+widen(int *width, int least)
+{
+	if (*width < least)
+		*width = least;
+}
+
+static void
+measure(struct column *column, const json_t *rows, bool is_first)
 {
 	char cell[CELL_MAX];
 
+	column->width = width_of(column->head);
+	column->least_width = (int)strcspn(column->head, " ");
+	widen(&column->least_width, column->width - column->least_width - 1);
+	column->is_empty = json_array_size(rows) > 0;
+	for (size_t i = 0; i < json_array_size(rows); i++) {
+		const json_t *row = json_array_get(rows, i);
+		const int width = width_of(format_cell(cell, row, column));
+		const bool may_cut = !is_first && width > CUT_WIDTH_MIN &&
+		    cell[0] != '+' && !isdigit((unsigned char)cell[0]);
+		widen(&column->width, width);
+		widen(&column->least_width, may_cut ? CUT_WIDTH_MIN : width);
+		column->is_empty &= cell[0] == '\0';
+		column->is_numeric |= json_is_number(find_member(row,
+		    column->member));
+	}
+}
+
+static int
+table_width(const struct column *columns, size_t n, bool is_least)
+{
+	int width = -GAP;
+
+	for (size_t i = 0; i < n; i++)
+		width += GAP +
+		    (is_least ? columns[i].least_width : columns[i].width);
+	return width;
+}
+
+/* Move a column behind the n - 1 others. */
+static void
+hide(struct column *columns, size_t n, size_t at)
+{
+	const struct column hidden = columns[at];
+
+	memmove(columns + at, columns + at + 1, (n - at - 1) * sizeof *columns);
+	columns[n - 1] = hidden;
+}
+
+/* @return how many columns are shown. The hidden ones follow them. */
+static size_t
+fit(struct column *columns, size_t n, int room)
+{
+	for (size_t i = n - 1; i > 0; i--) {
+		if (columns[i].is_empty &&
+		    table_width(columns, n, false) > room)
+			hide(columns, n--, i);
+	}
+	for (size_t i = n - 1; i > 0; i--) {
+		if (columns[i].is_optional &&
+		    table_width(columns, n, true) > room)
+			hide(columns, n--, i);
+	}
+	while (n > 1 && table_width(columns, n, true) > room)
+		n--;
+	while (n > 1 && table_width(columns, n, false) > room) {
+		struct column *loosest = columns;
+		for (size_t i = 1; i < n; i++) {
+			if (columns[i].width - columns[i].least_width >
+			    loosest->width - loosest->least_width)
+				loosest = &columns[i];
+		}
+		loosest->width--;
+	}
+	return n;
+}
+
+/* --- printing */
+
+enum line { LINE_ABOVE_HEADS, LINE_HEADS, LINE_ROW };
+
+/* A head that is wider than its column has its first word on the line above. */
+static const char *
+format_head(char cell[CELL_MAX], const struct column *column, enum line line)
+{
+	const char *head = column->head;
+	const int n_above = width_of(head) > column->width ?
+	    (int)strcspn(head, " ") :
+	    0;
+
+	if (line == LINE_ABOVE_HEADS)
+		snprintf(cell, CELL_MAX, "%.*s", n_above, head);
+	else
+		snprintf(cell, CELL_MAX, "%s", head + n_above + (n_above > 0));
+	return cell;
+}
+
+static void
+print_line(const struct terminal *out, const struct column *columns, size_t n,
+    enum line line, const json_t *row)
+{
+	static const char ellipsis[] = "...";
+	char cell[CELL_MAX + sizeof ellipsis];
+	size_t len;
+
 	for (size_t i = 0; i < n; i++) {
-		const char *text = row == NULL ?
-		    columns[i].head :
-		    format_cell(cell, row, &columns[i]);
-		const int padding = columns[i].width - width_of(text);
-		printf("%*s", columns[i].is_numeric ? padding : 0, "");
-		if (row == NULL || text != cell)
-			terminal_put(out, row == NULL ? STYLE_TITLE : STYLE_DIM,
-			    text);
+		const struct column *column = &columns[i];
+		const char *text = line == LINE_ROW ?
+		    format_cell(cell, row, column) :
+		    format_head(cell, column, line);
+		if (width_of(text) > column->width) {
+			(void)width_within(cell,
+			    column->width - width_of(ellipsis), &len);
+			memcpy(cell + len, ellipsis, sizeof ellipsis);
+		}
+		const int padding = column->width - width_of(text);
+		printf("%*s", column->is_numeric ? padding : 0, "");
+		if (line != LINE_ROW)
+			terminal_put(out, STYLE_TITLE, text);
+		else if (text != cell)
+			terminal_put(out, STYLE_DIM, text);
 		else
 			terminal_plain(out, text);
 		if (i + 1 < n)
-			printf("%*s", 2 + (columns[i].is_numeric ? 0 : padding),
+			printf("%*s", GAP + (column->is_numeric ? 0 : padding),
 			    "");
 	}
 	putchar('\n');
+}
+
+static void
+print_fitted(const struct terminal *out, struct column *columns, size_t n_all,
+    const json_t *rows, int room)
+{
+	const size_t n = fit(columns, n_all, room);
+	bool has_long_head = false;
+	size_t n_hidden = 0;
+
+	for (size_t i = 0; i < n; i++)
+		has_long_head |= width_of(columns[i].head) > columns[i].width;
+	if (has_long_head)
+		print_line(out, columns, n, LINE_ABOVE_HEADS, NULL);
+	print_line(out, columns, n, LINE_HEADS, NULL);
+	for (size_t i = 0; i < json_array_size(rows); i++)
+		print_line(out, columns, n, LINE_ROW, json_array_get(rows, i));
+	for (size_t i = n; i < n_all; i++) {
+		if (!columns[i].is_empty)
+			fprintf(stderr, "%s %s",
+			    n_hidden++ == 0 ? "note: no room for" : ",",
+			    columns[i].head);
+	}
+	if (n_hidden > 0)
+		fputs("; '| less -S' shows all\n", stderr);
+}
+
+/* Print a single row with a line for each value, so that nothing is lost. */
+static void
+print_upright(const struct terminal *out, const struct column *columns,
+    size_t n, const json_t *row)
+{
+	char cell[CELL_MAX];
+	int width = 0;
+
+	for (size_t i = 0; i < n; i++)
+		widen(&width, width_of(columns[i].head));
+	for (size_t i = 0; i < n; i++) {
+		terminal_put(out, STYLE_TITLE, columns[i].head);
+		printf("%*s", width + GAP - width_of(columns[i].head), "");
+		terminal_plain(out, format_cell(cell, row, &columns[i]));
+		putchar('\n');
+	}
 }
 
 void
@@ -131,18 +301,62 @@ table_print(const char *spec, const json_t *rows)
 {
 	const struct terminal out = terminal_of(stdout);
 	struct column columns[COLUMNS_MAX];
-	const size_t n = measure(columns, spec, rows);
+	const size_t n = read_columns(columns, spec);
+	struct winsize size;
+	int room = INT_MAX;
 
-	print_row(&out, columns, n, NULL);
-	for (size_t i = 0; i < json_array_size(rows); i++)
-		print_row(&out, columns, n, json_array_get(rows, i));
+	if (ioctl(fileno(stdout), TIOCGWINSZ, &size) == 0 && size.ws_col > 0)
+		room = size.ws_col;
+	(void)setlocale(LC_CTYPE, "C.UTF-8"); /* for wcwidth */
+	for (size_t i = 0; i < n; i++)
+		measure(&columns[i], rows, i == 0);
+	if (json_array_size(rows) == 1 && table_width(columns, n, false) > room)
+		print_upright(&out, columns, n, json_array_get(rows, 0));
+	else
+		print_fitted(&out, columns, n, rows, room);
+}
+
+void
+table_print_csv(const char *spec, const json_t *rows)
+{
+	struct csv_writer writer = { .out = stdout };
+	struct column columns[COLUMNS_MAX];
+	const size_t n = read_columns(columns, spec);
+
+	for (size_t i = 0; i < n; i++) {
+		char *name = columns[i].member;
+		if (strchr(name, '.') != NULL)
+			name = columns[i].head;
+		for (char *c = name; *c != '\0'; c++)
+			*c = (char)(*c == ' ' ? '_' :
+						tolower((unsigned char)*c));
+		csv_write_text(&writer, blob_of_text(name));
+	}
+	csv_end_row(&writer);
+	for (size_t k = 0; k < json_array_size(rows); k++) {
+		const json_t *row = json_array_get(rows, k);
+		for (size_t i = 0; i < n; i++)
+			csv_write_cell(&writer,
+			    find_member(row, columns[i].member));
+		csv_end_row(&writer);
+	}
+}
+
+/* --- lists */
+
+bool
+table_wants_csv(const struct tool *tool)
+{
+	const char *format = tool_value(tool, "format");
+
+	return format != NULL && strcmp(format, "csv") == 0;
 }
 
 bool
 table_rows_equal(const char *spec, const json_t *a, const json_t *b)
 {
 	struct column columns[COLUMNS_MAX];
-	const size_t n = measure(columns, spec, NULL);
+	const size_t n = read_columns(columns, spec);
 
 	for (size_t i = 0; i < n; i++) {
 		const json_t *left = find_member(a, columns[i].member);
@@ -154,7 +368,29 @@ table_rows_equal(const char *spec, const json_t *a, const json_t *b)
 }
 
 int
+table_download(const struct tool *tool, const char *path, json_t *query)
+{
+	struct rest_call call = { .path = path,
+		.query = query,
+		.accept = "text/csv",
+		.out = stdout };
+	const int code = rest_run(tool, &call);
+
+	json_decref(call.answer);
+	return code;
+}
+
+int
 table_list(const struct tool *tool, const char *path, json_t *query,
+    const char *columns)
+{
+	if (table_wants_csv(tool))
+		return table_download(tool, path, query);
+	return table_list_pages(tool, path, query, columns);
+}
+
+int
+table_list_pages(const struct tool *tool, const char *path, json_t *query,
     const char *columns)
 {
 	json_t *items = NULL;
@@ -163,6 +399,8 @@ table_list(const struct tool *tool, const char *path, json_t *query,
 
 	if (code == EXIT_DONE && tool_flag(tool, "json"))
 		rest_print(list);
+	else if (code == EXIT_DONE && table_wants_csv(tool))
+		table_print_csv(columns, items);
 	else if (code == EXIT_DONE)
 		table_print(columns, items);
 	json_decref(list);

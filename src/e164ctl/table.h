@@ -1,6 +1,6 @@
 /*
  * Prints lists of JSON objects as tables, with column heads and, on a terminal,
- * color.
+ * color; or as CSV.
  */
 #ifndef E164CTL_TABLE_H
 #define E164CTL_TABLE_H
@@ -12,18 +12,35 @@
 /*
  * Print a table to standard output. Columns of numbers are aligned to the
  * right; arrays are joined with commas, and a missing value is "-".
+ * On a terminal, the table is fitted to the width; a pipe gets all of it.
  * @param columns "HEAD=member" for each, separated by commas, as in
- * "NUMBER=number,OCN=carrier.ocn,AGING (days)=aging_days".
+ * "NUMBER=number,OCN=carrier.ocn,AGING (days)=aging_days". A narrow terminal
+ * first loses the columns that begin with "?", then the last ones.
  * @param rows an array of objects.
  */
 void table_print(const char *columns, const json_t *rows);
 
+/* The same as CSV. A column has the name of its member; if that is nested, its
+ * head in lower case. */
+void table_print_csv(const char *columns, const json_t *rows);
+
+/* Whether the command has --format csv. */
+bool table_wants_csv(const struct tool *tool);
+
 /* Whether two rows have the same values in these columns. */
 bool table_rows_equal(const char *columns, const json_t *a, const json_t *b);
 
-/* Fetch a list, and print it as a table or, with --json, as {"items": [...]}.
+/* Fetch a list, and print it as a table, as CSV, or as {"items": [...]}.
  * @param query consumed; may be NULL. @return the exit code. */
 int table_list(const struct tool *tool, const char *path, json_t *query,
     const char *columns);
+
+/* The same for a list that the registrar does not offer as CSV. */
+int table_list_pages(const struct tool *tool, const char *path, json_t *query,
+    const char *columns);
+
+/* Print the registrar's CSV of a list. @param query consumed; may be NULL.
+ * @return the exit code. */
+int table_download(const struct tool *tool, const char *path, json_t *query);
 
 #endif

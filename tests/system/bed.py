@@ -3,6 +3,7 @@ ports that are free. Loopback only; processes are stopped by their pid."""
 
 import atexit
 import contextlib
+import csv
 import hashlib
 import json
 import os
@@ -226,6 +227,12 @@ def spawn_to(command, output):
                              stderr=subprocess.DEVNULL)
     _children.append(child)
     return child
+
+
+def csv_rows(lines):
+    """The rows of an export, without the apostrophes for spreadsheets."""
+    return [{name: value.removeprefix("'") for name, value in row.items()}
+            for row in csv.DictReader(lines)]
 
 
 def until(what, condition, timeout=PATIENCE, child=None, log=None):

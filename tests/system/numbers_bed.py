@@ -1,6 +1,5 @@
 """Made-up numbers and real blocks, and what DNS must say about them."""
 
-import csv
 import os
 import random
 
@@ -24,7 +23,7 @@ def real_blocks_csv():
 def real_blocks():
     """[(prefix, carrier name)] of the same."""
     return [(row["number"].rstrip("*"), row["carrier"])
-            for row in csv.DictReader(real_blocks_csv().splitlines())]
+            for row in bed.csv_rows(real_blocks_csv().splitlines())]
 
 
 def csv_row(number, ocn, sip="", lrn="", cnam="", otc="", assignee="",
@@ -38,7 +37,7 @@ def rows_of(path):
     names = CSV_HEADER.strip().split(",")[1:]
     with open(path, newline="", encoding="utf-8") as text:
         return {row["number"]: tuple(row[name].removeprefix("'") for name in names)
-                for row in csv.DictReader(text)}
+                for row in bed.csv_rows(text)}
 
 
 def generate(count, seed):

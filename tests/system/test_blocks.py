@@ -1,7 +1,6 @@
 """Blocks stay whole: real carrier blocks with single numbers in them answer
 the same in e164d, in stock servers that load its export, and in a model."""
 
-import csv
 import os
 import pathlib
 import random
@@ -41,7 +40,7 @@ class Blocks(unittest.TestCase):
             out.write(numbers.real_blocks_csv())
         cls.registrar.ctl("import", path, timeout=300)
         cls.holders, cls.lengths = {}, {}
-        for row in csv.DictReader(
+        for row in bed.csv_rows(
                 cls.registrar.ctl("export", "--format", "csv").stdout.splitlines()):
             ends = [int(n) for n in row["digits"].split("-")]
             cls.holders[row["number"][:-1]] = row["ocn"]
@@ -275,7 +274,7 @@ class TakenBack(unittest.TestCase):
         one.ctl("import", "--take-over", path)
         served = fleet.content(one.address, ub.authority(one))[1]
         return (sorted(line for line in served if " soa " not in line),
-                {line for line in one.ctl("export").stdout.lower().splitlines()
+                {line for line in one.ctl("export", "--format", "zone").stdout.lower().splitlines()
                  if "; derived" not in line and "hostmaster" not in line})
 
     def test_derived_records_are_recognised(self):

@@ -656,7 +656,7 @@ class Failures(ConsoleTest):
         page.fill(lines="\n".join(str(16095551000 + i) for i in range(size)),
                   carrier="1510")
         page.press("Create codes", "Save as a file")
-        codes = pathlib.Path(page.saved("port-codes.csv")).read_text()
+        codes = pathlib.Path(page.saved("port-codes.txt")).read_text()
         self.sign_in("1510", "ports?view=new")
         page.fill(lines=codes, column="2")
         # hold the page's requests back after a while, until the registrar is dead

@@ -14,7 +14,7 @@ class Daily(ConsoleTest):
     def export(self, name):
         self.page.press("Export")
         path = pathlib.Path(self.page.saved(name))
-        rows = list(csv.DictReader(path.read_text().splitlines()))
+        rows = list(csv.DictReader(path.read_text("utf-8-sig").splitlines()))
         path.unlink()
         return rows
 
@@ -71,7 +71,7 @@ class Daily(ConsoleTest):
         page.press("Load older changes")
         page.sees("150 changes.")
         rows = {row["number"]: row for row in self.export("changes.csv")}
-        self.assertEqual(json.loads(rows["+12015550123"]["changes"]),
+        self.assertEqual(json.loads(rows["'+12015550123"]["changes"]),
                          {"cnam": ["CHEN CLINIC", "OOPS"]})
         page.press("Undo")
         self.screen("changes-undo", "Undo it for")

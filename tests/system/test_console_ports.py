@@ -45,7 +45,7 @@ class Ports(ConsoleTest):
         page.press("Cancel codes (1)", "Cancel codes")
         page.sees("1 code cancelled")
         page.press("Create port codes", "Save as a file")
-        codes = pathlib.Path(page.saved("port-codes.csv")).read_text()
+        codes = pathlib.Path(page.saved("port-codes.txt")).read_text()
         # the last code comes over the telephone
         codes = f"{codes[:-9]} {codes[-9:]}".lower()
 

@@ -1,9 +1,15 @@
 """The CSV form (doc/csv.md): it has the API's values, and importing an export
-changes nothing."""
+changes nothing. Also the formats of e164ctl's lists."""
 
+import contextlib
 import csv
 import io
+import json
+import os
 import pathlib
+import subprocess
+import termios
+import unicodedata
 import unittest
 
 import api
@@ -34,7 +40,7 @@ def load(registrar, text, *words, expect=0):
 
 
 def export(registrar, prefix):
-    return registrar.ctl("export", prefix, "--format", "csv")
+    return registrar.ctl("export", prefix)
 
 
 def rows(text):
@@ -150,8 +156,89 @@ class Form(unittest.TestCase):
                          ["number", "ocn", "route", "carrier"])
         self.changes_nothing(done.stdout)
 
+    def test_what_a_spreadsheet_would_change_has_an_apostrophe(self):
+        changed = ["=1+1", " =1", "+1201", "-", "@a", "0210", "442079460123", "1E23",
+                   "1.50", "1,5", "10-13", "2026-01-31", "3/4", "9:30 pm", "MAY 1",
+                   "Sept2", "(5)", "5%", "true", "'007", "''=1"]
+        kept = ["0", "12015550123", "123E", "E5", "D2701", "May", "1 Main St",
+                "Mayor 1", "'s-Hertogenbosch", "'1", "'", "a=b", 'a,"b"']
+        values = {f"x-{i}": text for i, text in enumerate(changed + kept)}
+        load(self.registrar, "number,ocn,digits\n44207946*,0123,12-13\n442079460123,0123,\n")
+        self.operator.ok("PATCH", "/v1/numbers/+442079460123", {"properties": values})
+        text = export(self.registrar, "+44").stdout
+        block, number = rows(text)
+        self.assertEqual((block["ocn"], block["digits"], number["number"]),
+                         ("'0123", "'12-13", "'442079460123"))
+        self.assertEqual([number[name] for name in values],
+                         ["'" + one for one in changed] + kept)
+        self.changes_nothing(text)
+
     def test_unknown_column_is_an_error(self):
         done = load(self.registrar, "number,ocn,cname\n12045550001,1111,A\n",
                     "--keep-going", expect=1)
         self.assertIn(":1:12: unknown column 'cname'", done.stderr)
         self.assertEqual(rows(export(self.registrar, "1204").stdout), [])
+
+
+class Lists(unittest.TestCase):
+    ROUTE = "sip:{number}@a-session-border-controller.with-a-long-name.test"
+
+    @classmethod
+    def setUpClass(cls):
+        cls.registrar = bed.Registrar()
+        cls.registrar.init()
+        cls.registrar.start()
+        cls.addClassCleanup(cls.registrar.stop)
+        cls.ctl = cls.registrar.ctl
+        cls.ctl("pool", "open", "1201", "--digits", "11")
+        load(cls.registrar, f"""number,ocn,carrier,route,assignee,reserved
+12015550001,0123,=A(),{cls.ROUTE},=B(),
+12015550002,0123,,{cls.ROUTE},=B(),
+12015550004,0123,,{cls.ROUTE},{"東京" * 15},
+1201911*,,,,,=C()
+""")
+
+    def test_every_list_has_three_formats(self):
+        for command in ("list", "available 1201", "key list", "pool list", "carrier list",
+                        "port list", "port-code list", "peers", "history", "report",
+                        "report activity", "report ports"):
+            with self.subTest(command):
+                _, as_csv, as_json = (self.ctl(*command.split(), "--format", form).stdout
+                                      for form in ("table", "csv", "json"))
+                items = (as_json.splitlines() if command == "history" else
+                         json.loads(as_json)["items"])
+                self.assertRegex(as_csv, r"^[a-z_,]+\n")
+                self.assertEqual(len(rows(as_csv)), len(items))
+                self.assertNotRegex(as_csv, r'[\n,]"?[=+0][A-Z1-9]')
+        self.assertIn(",'=C()", self.ctl("ported", "--allocations").stdout)
+
+    def test_format_is_never_ignored(self):
+        for command in ("list --format cs", "list --format csv --json",
+                        "history --format csv --raw", "export --format json"):
+            self.ctl(*command.split(), expect=2)
+
+    def on_terminal(self, width, *words):
+        ours, theirs = os.openpty()
+        self.addCleanup(os.close, ours)
+        termios.tcsetwinsize(theirs, (24, width))
+        done = subprocess.run(
+            [bed.program("e164ctl"), "--config", self.registrar.config, *words],
+            stdout=theirs, stderr=subprocess.PIPE, text=True, check=True,
+            env={**os.environ, "NO_COLOR": "1"})
+        os.close(theirs)
+        shown = b""
+        with contextlib.suppress(OSError):  # how a terminal ends
+            while more := os.read(ours, 4096):
+                shown += more
+        for line in shown.decode().splitlines():
+            n_wide = sum(unicodedata.east_asian_width(c) == "W" for c in line)
+            self.assertLessEqual(len(line) + n_wide, width, line)
+        return shown.decode() + done.stderr
+
+    def test_tables_fit_the_terminal(self):
+        self.assertIn(self.ROUTE, self.ctl("list").stdout)
+        self.assertRegex(self.on_terminal(80, "list"),
+                         r"\+12015550001\.\.\+12015550002 +0123 +sip:\S+\.\.\. +=B")
+        self.assertIn("no room for ROUTE, ASSIGNEE", self.on_terminal(40, "list"))
+        self.assertIn(self.ROUTE, self.on_terminal(80, "list", "--count", "1"))
+        self.assertIn("USED%", self.on_terminal(80, "report").splitlines()[0])

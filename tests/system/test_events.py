@@ -168,7 +168,7 @@ class Pages(Events):
         rows = csv.DictReader(self.client(None).get(
             "/v1/events", {"Accept": "text/csv"}).splitlines())
         self.assertEqual([(row["id"], row["what"]) for row in rows], [
-            (one["id"], " ".join(one.get("what", []))) for one in whole])
+            ("'" + one["id"], " ".join(one.get("what", []))) for one in whole])
         self.assertEqual(self.events(None, "carrier=5678"), [
             one for one in whole if "5678" in map(one.get, ("from", "to", "carrier"))])
         raw = self.events(None, "limit=1000", "/v1/changes")

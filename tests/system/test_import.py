@@ -1,7 +1,6 @@
 """An import that was interrupted goes on where it was, without believing
 anything but the registry itself."""
 
-import csv
 import os
 import re
 import signal
@@ -503,7 +502,7 @@ class Whois(unittest.TestCase):
             "csv", os.path.join(self.registrar.directory, "out.csv"))
         with open(self.path, encoding="utf-8") as wanted, \
                 open(out, encoding="utf-8") as found:
-            for row, same in zip(csv.DictReader(wanted), csv.DictReader(found),
+            for row, same in zip(bed.csv_rows(wanted), bed.csv_rows(found),
                                  strict=True):
                 self.assertLessEqual(row.items(), same.items())
 

@@ -155,7 +155,7 @@ class Exports(unittest.TestCase):
             os.close(writer)
             self.assertEqual(select.select([reader], [], [],
                                            bed.PATIENCE)[0], [reader])
-        self.assertIn("SOA", registrar.ctl("export").stdout)
+        self.assertIn("SOA", registrar.ctl("export", "--format", "zone").stdout)
         self.assertIn("authority", registrar.ctl("key", "list").stdout)
         for reader, child in stalled:
             os.close(reader)

@@ -189,11 +189,11 @@ class Lists(Registry):
                          ["12015550002", "120155509*", "12015920002"])
         self.assertEqual(rows("5678", "12"), rows(None, "12 --ocn 5678"))
         self.assertIn("Bob", rows("5678", "--search anvil")[0])
-        zone = self.by(None, "export --search Bob")
+        zone = self.by(None, "export --format zone --search Bob")
         self.assertIn('2.0.0.0.5.5.5.1.0.2.1 300 IN TXT "cnam=ANVIL"\n', zone)
         self.assertNotIn("Bob", zone)
-        self.assertNotIn("1510", self.by("5678", "export"))
-        self.assertRegex(self.by("reader", "export"),
+        self.assertNotIn("1510", self.by("5678", "export --format zone"))
+        self.assertRegex(self.by("reader", "export --format zone"),
                          r'(?s)^\$ORIGIN \S+\n@ \d+ IN SOA .*" ; derived\n')
         self.by("1510", "export --ocn 5678", expect=1)
 
@@ -288,7 +288,8 @@ class Reports(Registry):
                   {"numbers": ["+12015929*"], "force": True})
 
     def report(self, words="", who=None):
-        return self.by(who, f"report {words} --format csv").splitlines()[1:]
+        text = self.by(who, f"report {words} --format csv")
+        return text.replace(",'+", ",+").splitlines()[1:]
 
     def test_utilization(self):
         everything = [

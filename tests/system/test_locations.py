@@ -2,7 +2,6 @@
 blocks: the order of the imports does not matter, and DNS says of each number
 what the longest prefix says."""
 
-import csv
 import json
 import os
 import random
@@ -64,7 +63,7 @@ class Locations(unittest.TestCase):
         path = self.registrar.export(
             "csv", os.path.join(self.directory, "out.csv"))
         with open(path, encoding="utf-8") as text:
-            count = sum(row["location"] != "" for row in csv.DictReader(text))
+            count = sum(row["location"] != "" for row in bed.csv_rows(text))
         self.assertEqual(count, LOCATIONS)
         # what export wrote is what is there: nothing to do for import
         before = self.registrar.status()["slot_applied"]
@@ -122,7 +121,7 @@ class Locations(unittest.TestCase):
         model = numbers.Model()
         export = self.registrar.ctl("export", "--format", "csv", timeout=600).stdout
         least = {row["number"][:-1]: int(row["digits"].split("-")[0])
-                 for row in csv.DictReader(export.splitlines()) if row["digits"]}
+                 for row in bed.csv_rows(export.splitlines()) if row["digits"]}
         for prefix, records in self.with_inherited(blocks).items():
             shortest = next((least[prefix[:n]] for n in range(len(prefix), 0, -1)
                              if prefix[:n] in least), 0)

@@ -123,7 +123,7 @@ class National(unittest.TestCase):
                  "@" for line in done.stdout.splitlines()}
         self.assertEqual(found, wanted)
         held = self.as_carrier("export", "--format", "csv")
-        self.assertIn("\n420212512345,1510,", held)
+        self.assertIn("\n'420212512345,1510,", held)
         self.assertIn("\n4202125*,1510,", held)
 
     def test_restart(self):

@@ -39,7 +39,7 @@ class SameProtocol(unittest.TestCase):
                      "--key", self.key, "allocate",
                      f"1201555{self.n_numbers:04}", "cnam=BOB"])
         self.cluster.settle()
-        zones = {one.ctl("export").stdout for one in self.cluster.alive()}
+        zones = {one.ctl("export", "--format", "zone").stdout for one in self.cluster.alive()}
         self.assertEqual(len(zones), 1)
         self.assertEqual(zones.pop().count("cnam=BOB"), self.n_numbers)
 
@@ -168,7 +168,7 @@ class NameServer(unittest.TestCase):
                               ("ns3", "2001:db8::3")):
             registrar.ctl("ns", f"{name}={address}")
             rows = [line.split() for line in
-                    registrar.ctl("export").stdout.splitlines()]
+                    registrar.ctl("export", "--format", "zone").stdout.splitlines()]
             rows = [(row[0].split(".")[0], row[-1].split(".e164")[0])
                     for row in rows if {"NS", "A", "AAAA"} & set(row)]
             self.assertEqual(len(rows), 4, rows)

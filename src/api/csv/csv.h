@@ -81,11 +81,4 @@ MUST_CHECK enum status csv_read_header(struct csv_reader *out,
 MUST_CHECK enum status csv_read_row(struct csv_reader *reader, struct row *out,
     struct arena *arena, struct row_error *error);
 
-/*
- * Whether text begins with =, +, - or @, after any apostrophes. Spreadsheets
- * evaluate such a cell as a formula, so an export puts an apostrophe before it,
- * and the reader removes one.
- */
-bool csv_is_formula(struct blob text);
-
 #endif

@@ -3,6 +3,7 @@
  */
 #include "api/csv/csv.h"
 
+#include "api/csv/csv_write.h"
 #include "base/text.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
@@ -204,23 +205,13 @@ csv_read_header(struct csv_reader *out, struct source *source,
 
 /* --- a line */
 
-bool
-csv_is_formula(struct blob text)
-{
-	size_t n = 0;
-
-	while (n < text.len && text.data[n] == '\'')
-		n++;
-	return n < text.len && memchr("=+-@", text.data[n], 4) != NULL;
-}
-
 /* The unescaped text of a field; empty if the file has no such column. */
 static struct blob
 text_of(const struct field *field)
 {
 	if (field == NULL || field->text.len == 0)
 		return blob_of_text("");
-	if (field->text.data[0] == '\'' && csv_is_formula(field->text))
+	if (field->text.data[0] == '\'' && csv_needs_apostrophe(field->text))
 		return (struct blob){ field->text.data + 1,
 			field->text.len - 1 };
 	return field->text;

@@ -266,8 +266,9 @@ replace_store(struct scrubber *scrubber)
 	    (now.voters < 2 || !now.has_quorum))
 		return finish(scrubber, SCRUB_AT_RISK,
 		    "the store is corrupt, too, and no peer can repair it: do "
-		    "not stop e164d; run 'e164ctl export' and 'e164ctl backup' "
-		    "now, then see 'e164ctl explain corruption-found'");
+		    "not stop e164d; run 'e164ctl export --format zone' and "
+		    "'e164ctl backup' now, then see 'e164ctl explain "
+		    "corruption-found'");
 	store_invalidate(engine_store(scrubber->service->engine));
 	service_restart();
 	return enter(pass, PHASE_RESTART);
@@ -291,7 +292,7 @@ read_files(struct scrubber *scrubber, struct trim *trim)
 		note_corruption(scrubber, &reason);
 		return finish(scrubber, SCRUB_AT_RISK,
 		    "the next start will fail, so without peers run 'e164ctl "
-		    "export' now");
+		    "export --format zone' now");
 	}
 	snprintf(path, sizeof path, "%s/image", state);
 	if (zone_cache_is_corrupt(path, engine_secrets(engine)->seal_key)) {
