@@ -377,9 +377,6 @@ run_import(const struct tool *tool)
 		format = dot != NULL && strcasecmp(dot, ".csv") == 0 ? "csv" :
 								       "zone";
 	const bool is_zone = strcmp(format, "zone") == 0;
-	if (!is_zone && strcmp(format, "csv") != 0)
-		return tool_usage(tool,
-		    "--format: expected csv or zone, found '%.100s'", format);
 	if (is_zone &&
 	    (tool_flag(tool, "sync") || tool_flag(tool, "country") ||
 		tool_flag(tool, "assignments")))

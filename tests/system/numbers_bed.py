@@ -36,7 +36,7 @@ def rows_of(path):
     """{number: the other fields of CSV_HEADER} of a file or an export."""
     names = CSV_HEADER.strip().split(",")[1:]
     with open(path, newline="", encoding="utf-8") as text:
-        return {row["number"]: tuple(row[name].removeprefix("'") for name in names)
+        return {row["number"]: tuple(row[name] for name in names)
                 for row in bed.csv_rows(text)}
 
 
