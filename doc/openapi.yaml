@@ -34,6 +34,7 @@ paths:
                 required: [zone, changes, limits]
                 properties:
                   zone: {type: string, examples: [e164.example]}
+                  fields: {type: object, additionalProperties: {type: object, properties: {public: {type: boolean}, private: {type: boolean}}}, description: "The writable values by name. One that is both `public` and `private` is public only at a block"}
                   prefix: {type: string, description: All numbers of a national zone begin with it, examples: ["+420"]}
                   country: {type: string, description: The country code of that prefix, examples: ["420"]}
                   contact: {type: string, description: "The e-mail address of the authority, from the zone's SOA record"}
@@ -181,7 +182,7 @@ paths:
         - {name: status, in: query, schema: {type: string, enum: [assigned, allocated, aging, reserved]}}
         - {name: only, in: query, description: "`own-route`: numbers with NAPTR records of their own", schema: {type: string, enum: [blocks, own-route, ported, locked]}}
         - {name: q, in: query, description: "Part of the number, with any punctuation, or of any property or subscriber value; case does not count", schema: {type: string}}
-        - {name: field, in: query, description: "Search `q` only in this value", schema: {type: string, enum: [assignee, zip, contact, route, lrn, cnam, location]}}
+        - {name: field, in: query, description: "Search `q` only in this value: a writable member of Properties or Subscriber, except `coordinates`", schema: {type: string}}
         - {name: range, in: query, description: "Only what lies wholly in `FIRST..LAST`, or in a block", schema: {type: string}}
         - {$ref: "#/components/parameters/limit"}
         - {$ref: "#/components/parameters/cursor"}
@@ -1155,6 +1156,7 @@ components:
     Values:
       type: object
       properties:
+        fields: {type: object, additionalProperties: {type: [string, array, "null"], items: {type: string}}, description: "In place of `properties` and `subscriber`: their members as a person types them, a list also as several texts. The registrar decides which are public. `subscriber.location` names the private location, which `location` alone leaves ambiguous at a range"}
         properties: {$ref: "#/components/schemas/Properties"}
         subscriber: {$ref: "#/components/schemas/Subscriber"}
         pin: {type: [string, "null"], description: "A new PIN for all the numbers of the call, or `random` for a different one for each of up to 16 numbers and ranges. A block has none"}

@@ -36,7 +36,7 @@ struct exporter {
 	struct row imported;       /* the records that an import would add */
 };
 
-static const struct value_type plain = { "", FORM_ATTRIBUTE, GROUP_PROPERTIES };
+static const struct value_type plain = { .groups = GROUP_PROPERTIES };
 
 enum { COLUMN_OCN = 0 };
 
@@ -131,7 +131,7 @@ fill_cells(struct exporter *exporter, const json_t *values, bool is_private)
 			continue;
 		const struct value value = { column->name,
 			json_object_get(values, column->name),
-			column->type->form, is_private };
+			column->type->form, is_private, false };
 		const bool fits = value.json != NULL &&
 		    (value.form != FORM_ATTRIBUTE || is_text(value.json)) &&
 		    values_convert(&sink, &value, 1);
@@ -328,7 +328,8 @@ reply_file(struct number_scan *scan, FILE *out)
 
 	arena_init(&exporter.arena);
 	add_column(&exporter, "ocn", &plain);
-	for (const struct value_type *t = value_types; t[1].name != NULL; t++)
+	for (const struct value_type *t = value_type_next(NULL);
+	     value_type_next(t) != NULL; t = value_type_next(t))
 		add_column(&exporter, t->name, t);
 	add_column(&exporter, "reserved", &plain);
 	add_column(&exporter, "carrier", &plain);

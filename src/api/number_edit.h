@@ -23,7 +23,8 @@ struct edit_record {
 	struct blob rdata;
 	bool is_random_pin; /* its rdata differs for each range */
 	bool skips_blocks;
-	const char *field; /* a JSON pointer, or NULL */
+	bool is_public_at_block; /* there it has no top */
+	const char *field;       /* a JSON pointer, or NULL */
 };
 
 struct number_edit {

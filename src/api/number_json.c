@@ -42,8 +42,8 @@ add_attribute(json_t *values, json_t *locks, struct blob rdata)
 	if (a.id == ATTRIBUTE_LOCK)
 		json_object_setn_new(locks, (const char *)a.value.data,
 		    a.value.len, json_true());
-	else if (a.id == ATTRIBUTE_CONTACT)
-		append(values, "contact",
+	else if (!attribute_is_single(a.id))
+		append(values, attribute_name(a.id),
 		    http_string(a.value.data, a.value.len));
 	else
 		json_object_setn_new(values, (const char *)a.name.data,

@@ -5,6 +5,7 @@
  */
 #include "api/number_scan.h"
 
+#include "api/csv/values.h"
 #include "api/number_lookup.h"
 #include "dns/rdata.h"
 
@@ -361,12 +362,22 @@ read_range(struct number_scan *scan)
 	return true;
 }
 
+static bool
+check_field(const struct number_scan *scan)
+{
+	if (scan->field == NULL)
+		return true;
+	const struct value_type *type = value_type_find(scan->field);
+	return (type != NULL && type->form != FORM_COORDINATES) ||
+	    http_refuse(scan->call, 400, ERROR_CODE_FORMAT, NULL,
+		"field: expected the name of a value that is text, such as "
+		"cnam");
+}
+
 bool
 number_scan_init(struct number_scan *scan, struct http_call *call,
     const struct image_version *version)
 {
-	unsigned unused;
-
 	*scan = (struct number_scan){ .call = call,
 		.version = version,
 		.status = SCAN_STORED,
@@ -377,9 +388,7 @@ number_scan_init(struct number_scan *scan, struct http_call *call,
 		read_digits(scan->digits, scan->search);
 	return number_read_carrier(call, version, scan->holder) &&
 	    http_parameter_prefix(call, "prefix", &scan->prefix) &&
-	    read_range(scan) &&
-	    http_parameter_word(call, "field", &unused,
-		"assignee zip contact route lrn cnam location") &&
+	    read_range(scan) && check_field(scan) &&
 	    http_parameter_word(call, "status", &scan->status,
 		"assigned allocated aging reserved") &&
 	    http_parameter_word(call, "only", &scan->only,

@@ -56,6 +56,7 @@ add_change(struct value_sink *sink, struct request_rr rr)
 	edit_add(group->edit,
 	    (struct edit_record){ .section = SECTION_UPDATE,
 		.top = sink->value->is_private ? "w" : NULL,
+		.is_public_at_block = sink->value->is_public_at_block,
 		.type = rr.type,
 		.rclass = rr.rclass,
 		.ttl = rr.rclass == CLASS_IN ? group->edit->ttl : 0,
@@ -84,17 +85,12 @@ set_group(struct number_edit *edit, enum value_group which, json_t *object,
     const char *field)
 {
 	struct value value = { .is_private = which == GROUP_SUBSCRIBER };
-	char known[256] = "";
-	char *end = known;
 	size_t n = 0;
 
 	if (object == NULL)
 		return true;
-	for (const struct value_type *t = value_types; t->name != NULL; t++) {
-		if ((t->groups & which) != 0)
-			end = stpcpy(stpcpy(end, " "), t->name);
-	}
-	if (!http_check_members(edit->call, object, field, known + 1))
+	if (!http_check_members(edit->call, object, field,
+		value_names(&edit->call->arena, which)))
 		return false;
 	struct value *values = arena_alloc(&edit->call->arena,
 	    json_object_size(object) * sizeof *values);
@@ -104,6 +100,92 @@ set_group(struct number_edit *edit, enum value_group which, json_t *object,
 		values[n++] = value;
 	}
 	return set_values(edit, values, n, field);
+}
+
+/* Convert a member of `fields`. A list may come as several texts.
+ * @return as value_from_text. */
+static json_t *
+read_texts(enum value_form form, json_t *given)
+{
+	if (json_is_string(given))
+		return value_from_text(form,
+		    blob_of_text(json_string_value(given)));
+	if (!json_is_array(given) || !value_is_list(form))
+		return json_incref(given);
+	json_t *list = json_array();
+	for (size_t i = 0; i < json_array_size(given); i++) {
+		const char *text = json_string_value(json_array_get(given, i));
+		json_t *part = NULL;
+		if (text != NULL)
+			part = value_from_text(form, blob_of_text(text));
+		if (json_array_extend(list, part) != 0)
+			json_array_append_new(list, json_null()); /* refused */
+		json_decref(part);
+	}
+	return list;
+}
+
+/* @param out owns its JSON. @return false: the call is refused. */
+static bool
+read_field(struct number_edit *edit, struct value *out, const char *key,
+    json_t *given, const char *field)
+{
+	static const char prefix[] = "subscriber.";
+	const bool has_prefix = strncmp(key, prefix, strlen(prefix)) == 0;
+	const char *name = has_prefix ? key + strlen(prefix) : key;
+	const enum value_group groups = has_prefix ? GROUP_SUBSCRIBER :
+						     GROUP_BOTH;
+	const struct value_type *type = value_type_find(name);
+	struct http_call *call = edit->call;
+
+	*out = (struct value){ .name = name };
+	if (type == NULL || (type->groups & groups) == 0)
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, field,
+		    "there is no value '%.60s'; expected: %s", key,
+		    value_names(&call->arena, groups));
+	if (json_is_array(given) && !value_is_list(type->form))
+		return http_refuse(call, 400, ERROR_CODE_FORMAT,
+		    member_field(edit, field, key),
+		    "%.60s takes one value, not several", key);
+	out->form = type->form;
+	out->is_private = value_is_private(type, false);
+	out->is_public_at_block = (type->groups & groups) == GROUP_BOTH;
+	out->json = read_texts(type->form, given);
+	return true;
+}
+
+/* Set values given as text, by name alone. @param fields may be NULL. */
+static bool
+set_fields(struct number_edit *edit, json_t *fields, const char *field)
+{
+	bool is_valid = true;
+	const char *key;
+	json_t *given;
+	size_t n = 0;
+
+	if (fields == NULL)
+		return true;
+	if (!json_is_object(fields))
+		return http_refuse(edit->call, 400, ERROR_CODE_FORMAT, field,
+		    "expected a JSON object");
+	struct value *values = arena_alloc(&edit->call->arena,
+	    json_object_size(fields) * sizeof *values);
+	json_object_foreach(fields, key, given)
+	{
+		struct value *value = &values[n++];
+		is_valid = read_field(edit, value, key, given, field);
+		if (is_valid && value->name != key &&
+		    json_object_get(fields, value->name) != NULL)
+			is_valid = http_refuse(edit->call, 400,
+			    ERROR_CODE_FORMAT, field, "%s is named twice",
+			    value->name);
+		if (!is_valid)
+			break;
+	}
+	is_valid = is_valid && set_values(edit, values, n, field);
+	for (size_t i = 0; i < n; i++)
+		json_decref(values[i].json);
+	return is_valid;
 }
 
 /* @param locks NULL: there are none. */
@@ -166,14 +248,21 @@ edit_add_values(struct number_edit *edit, json_t *values, const char *field)
 	if (values == NULL)
 		return true;
 	if (!http_check_members(edit->call, values, field,
-		"properties subscriber pin locks current_pin reserved"))
+		"fields properties subscriber pin locks current_pin reserved"))
 		return false;
+	json_t *fields = json_object_get(values, "fields");
+	if (fields != NULL &&
+	    (json_object_get(values, "properties") != NULL ||
+		json_object_get(values, "subscriber") != NULL))
+		return http_refuse(edit->call, 400, ERROR_CODE_FORMAT, field,
+		    "expected either fields, or properties and subscriber");
 	const struct value reserved = { .name = "reserved",
 		.json = json_object_get(values, "reserved") };
 	if (!set_values(edit, &reserved, reserved.json != NULL, field))
 		return false;
 	if (!set_locks(edit, json_object_get(values, "locks"),
 		member_field(edit, field, "locks")) ||
+	    !set_fields(edit, fields, member_field(edit, field, "fields")) ||
 	    !set_group(edit, GROUP_SUBSCRIBER,
 		json_object_get(values, "subscriber"),
 		member_field(edit, field, "subscriber")) ||

@@ -1,6 +1,6 @@
 /*
  * The routes of pools and carriers. Each is the records at one public name, and
- * a table maps its attributes to the members of its JSON object. A change is a
+ * model/attribute.def maps them to the members of a JSON object. A change is a
  * merge patch (RFC 7396), so records that have no member stay as they are.
  */
 #include "api/plan.h"
@@ -21,37 +21,6 @@ enum {
 	URI_HEAD_LEN = 4,
 };
 
-struct member {
-	const char *name;
-	const char *attribute;
-	/* JSON_TRUE: a flag, and the attribute has its one value */
-	json_type type;
-	bool is_authority_only;
-};
-
-static const struct member pool_members[] = {
-	{ "open", "pool=open", JSON_TRUE, true },
-	{ "digits", "digits", JSON_STRING, true },
-	{ "block_digits", "block", JSON_INTEGER, true },
-	{ "aging_days", "aging", JSON_INTEGER, true },
-	{ "consent_hours", "consent", JSON_INTEGER, true },
-	{ "location", "location", JSON_STRING, true },
-	{ NULL, NULL, JSON_NULL, false },
-};
-
-static const struct member carrier_members[] = {
-	{ "name", "name", JSON_STRING, false },
-	{ "contact", "contact", JSON_ARRAY, false },
-	{ "frozen", "lock=all", JSON_TRUE, true },
-	{ "successor", "successor", JSON_STRING, true },
-	{ "quota_percent", "quota", JSON_INTEGER, true },
-	{ "guesses", "guesses", JSON_INTEGER, true },
-	{ "port_route", "port-route", JSON_STRING, false },
-	{ "port_lrn", "port-lrn", JSON_STRING, false },
-	{ "pending_limit", "pending", JSON_INTEGER, true },
-	{ NULL, NULL, JSON_NULL, false },
-};
-
 /* --- reading */
 
 static struct blob
@@ -67,25 +36,26 @@ records_at(const struct image_version *version, struct arena *arena,
 
 /* Set a member if a TXT record is its attribute. */
 static void
-read_member(json_t *object, const struct member *member, struct blob rdata)
+read_member(json_t *object, const struct attribute_member *member,
+    struct blob rdata)
 {
 	struct attribute txt;
 	json_t *value;
 
 	if (!attribute_read(&txt, rdata) ||
-	    !blob_is(member->type == JSON_TRUE ?
+	    !blob_is(member->type == MEMBER_FLAG ?
 		    (struct blob){ rdata.data + 1, rdata.len - 1 } :
 		    txt.name,
 		member->attribute))
 		return;
 	json_t *text = http_string(txt.value.data, txt.value.len);
-	if (member->type == JSON_TRUE)
+	if (member->type == MEMBER_FLAG)
 		value = json_true();
-	else if (member->type == JSON_INTEGER)
+	else if (member->type == MEMBER_INTEGER)
 		value = json_integer(strtol(json_string_value(text), NULL, 10));
 	else
 		value = json_incref(text);
-	if (member->type == JSON_ARRAY)
+	if (member->type == MEMBER_LIST)
 		json_array_append_new(json_object_get(object, member->name),
 		    value);
 	else
@@ -94,7 +64,7 @@ read_member(json_t *object, const struct member *member, struct blob rdata)
 }
 
 static void
-read_members(json_t *object, const struct member *members, struct blob records)
+read_members(json_t *object, enum attribute_location where, struct blob records)
 {
 	struct rrset texts;
 	struct blob rdata;
@@ -102,8 +72,9 @@ read_members(json_t *object, const struct member *members, struct blob records)
 	if (!rrset_find(records, TYPE_TXT, &texts))
 		return;
 	while (rrset_next_rdata(&texts.rdatas, &rdata)) {
-		for (const struct member *at = members; at->name != NULL; at++)
-			read_member(object, at, rdata);
+		for (struct attribute_member at = { 0 };
+		     attribute_next_member(&at, where);)
+			read_member(object, &at, rdata);
 	}
 }
 
@@ -147,7 +118,7 @@ describe_pool(const struct image_version *version, struct arena *arena,
 			json_object_set_new(pool, "location",
 			    http_string(location.data, location.len));
 		json_object_set_new(pool, "open", json_false());
-		read_members(pool, pool_members,
+		read_members(pool, AT_POOL,
 		    records_at(version, arena, pool_owner(block.tn)));
 	}
 	const char *digits = json_string_value(json_object_get(pool, "digits"));
@@ -197,7 +168,7 @@ describe_carrier(const struct image_version *version, struct arena *arena,
 	json_t *carrier = json_pack("{ss,s[],sb}", "ocn", class->ocn, "contact",
 	    "frozen", false);
 
-	read_members(carrier, carrier_members, records);
+	read_members(carrier, AT_OCN, records);
 	if (website.len > 0)
 		json_object_set_new(carrier, "website",
 		    http_string(uri_target(website).data,
@@ -357,7 +328,7 @@ add_value(struct http_call *call, const char *attribute, const json_t *value,
 
 /* @return as add_value. */
 static bool
-change_member(struct http_call *call, const struct member *member,
+change_member(struct http_call *call, const struct attribute_member *member,
     const json_t *value)
 {
 	const struct owner *owner = call->state;
@@ -367,17 +338,19 @@ change_member(struct http_call *call, const struct member *member,
 		change_txt(call, *owner, true, "pool=closed");
 		return true;
 	}
-	if (member->type == JSON_TRUE) {
+	if (member->type == MEMBER_FLAG) {
 		change_txt(call, *owner, json_is_true(value),
 		    member->attribute);
 		return json_is_boolean(value);
 	}
-	if (json_is_null(value) || member->type == JSON_ARRAY)
+	if (json_is_null(value) || member->type == MEMBER_LIST)
 		change_txt(call, *owner, false, member->attribute);
 	if (json_is_null(value))
 		return true;
-	if (member->type != JSON_ARRAY)
-		return add_value(call, member->attribute, value, member->type);
+	if (member->type != MEMBER_LIST)
+		return add_value(call, member->attribute, value,
+		    member->type == MEMBER_INTEGER ? JSON_INTEGER :
+						     JSON_STRING);
 	for (size_t i = 0; i < json_array_size(value) && is_valid; i++)
 		is_valid = add_value(call, member->attribute,
 		    json_array_get(value, i), JSON_STRING);
@@ -406,26 +379,27 @@ reply_with_result(struct http_call *call)
 
 /* Turn the body into changes of the name in call->state, and submit them. */
 static void
-patch(struct http_call *call, const struct member *members)
+patch(struct http_call *call, enum attribute_location where)
 {
 	char field[32];
 
-	for (const struct member *at = members; at->name != NULL; at++) {
-		const json_t *value = json_object_get(call->body, at->name);
+	for (struct attribute_member at = { 0 };
+	     attribute_next_member(&at, where);) {
+		const json_t *value = json_object_get(call->body, at.name);
 		if (value == NULL)
 			continue;
-		snprintf(field, sizeof field, "/%s", at->name);
+		snprintf(field, sizeof field, "/%s", at.name);
 		/* the rules would ignore such a deletion without a word */
-		if (at->is_authority_only &&
+		if (at.is_authority_only &&
 		    call->actor.role != ROLE_AUTHORITY) {
 			http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, field,
-			    "only the authority sets %s", at->name);
+			    "only the authority sets %s", at.name);
 			return;
 		}
-		if (!change_member(call, at, value)) {
+		if (!change_member(call, &at, value)) {
 			http_refuse(call, 400, ERROR_CODE_FORMAT, field,
 			    "%s has the wrong type, or more than %d bytes",
-			    at->name, VALUE_MAX);
+			    at.name, VALUE_MAX);
 			return;
 		}
 	}
@@ -539,7 +513,7 @@ http_update_pool(struct http_call *call)
 	if (only_closes ?
 		check_closable(call, prefix) :
 		supply_open(call, prefix) && supply_digits(call, prefix))
-		patch(call, pool_members);
+		patch(call, AT_POOL);
 }
 
 void
@@ -608,7 +582,7 @@ remove_defaults(struct http_call *call)
 	    call->args[0], (unsigned long long)warning.count);
 	if (warning.count > 0)
 		http_warn(call, &warning);
-	patch(call, carrier_members);
+	patch(call, AT_OCN);
 }
 
 void
@@ -624,7 +598,7 @@ http_update_carrier(struct http_call *call)
 	if (call->caller == CALLER_SUBSCRIBER ||
 	    (!json_is_null(json_object_get(call->body, "port_route")) &&
 		!json_is_null(json_object_get(call->body, "port_lrn"))))
-		patch(call, carrier_members);
+		patch(call, AT_OCN);
 	else if (http_bulk_claim(call))
 		http_continue(call, HTTP_LONG, remove_defaults);
 }

@@ -4,6 +4,7 @@
  */
 #include "api/routes.h"
 
+#include "api/csv/values.h"
 #include "api/route_limits.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
@@ -64,6 +65,21 @@ describe_mailbox(struct blob soa)
 	return n_labels < 2 ? NULL : http_string(text, writer_len(&w));
 }
 
+/* Say of each value whether it can be public, and private. */
+static json_t *
+describe_fields(void)
+{
+	json_t *fields = json_object();
+
+	for (const struct value_type *t = NULL;
+	     (t = value_type_next(t)) != NULL;)
+		json_object_set_new(fields, t->name,
+		    json_pack("{sb,sb}", "public",
+			(t->groups & GROUP_PROPERTIES) != 0, "private",
+			(t->groups & GROUP_SUBSCRIBER) != 0));
+	return fields;
+}
+
 void
 http_get_registry(struct http_call *call)
 {
@@ -86,9 +102,9 @@ http_get_registry(struct http_call *call)
 		http_refuse_no_zone(call);
 	else
 		http_reply(call, 200,
-		    json_pack("{so,ss*,ss*,so*,ss,so}", "zone",
-			http_dname(&status.apex), "prefix",
-			prefix[1] != '\0' ? prefix : NULL, "country",
+		    json_pack("{so,so,ss*,ss*,so*,ss,so}", "fields",
+			describe_fields(), "zone", http_dname(&status.apex),
+			"prefix", prefix[1] != '\0' ? prefix : NULL, "country",
 			phone_country_of(&country, prefix + 1) ? country.code :
 								 NULL,
 			"contact", describe_mailbox(soa), "changes",

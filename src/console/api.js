@@ -86,7 +86,7 @@ const REFUSALS = {
 };
 
 // The form field for a JSON pointer
-const fieldOf = pointer => pointer?.match(/([a-z_]+)[\d/]*$/)?.[1];
+const fieldOf = pointer => pointer?.match(/([a-z][\w-]*)[\d/]*$/)?.[1];
 
 // The registrar speaks English. Other languages have their own sentences.
 function explain({ status, code, number, field, detail }, path) {

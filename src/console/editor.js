@@ -27,7 +27,7 @@ const SAVE_ATTEMPTS = 3;
 // once: saving again replaces it.
 async function save(num, changed, seen) {
 	const names = Object.keys(changed);
-	const patch = patchOf(changed, num.number);
+	const patch = patchOf(changed);
 	for (let left = SAVE_ATTEMPTS; left > 0; left--) {
 		const lost = names.find(name => ![seen[name], changed[name]].includes(num.values[name]));
 		if (lost) {
@@ -174,7 +174,7 @@ function curl({ number, etag }, changed) {
 	return [
 		`curl -u ${quote(me.name)} -X PATCH ${quote(`${location.origin}/v1/numbers/${number}`)}`,
 		`-H ${quote(`If-Match: ${etag}`)}`,
-		`--json ${quote(JSON.stringify(patchOf(changed, number)))}`,
+		`--json ${quote(JSON.stringify(patchOf(changed)))}`,
 	].join(' \\\n    ');
 }
 
@@ -186,16 +186,10 @@ function preview(num, changed, isOpen) {
 	const item = name => html`<li><span>${LABELS[name]}</span>
 		<del><bdi>${textOf(num.values[name] || num.defaults[name] || t('none'))}</bdi></del> →
 		<ins><bdi>${changed[name] ? textOf(changed[name]) : fallback(name)}</bdi></ins></li>`;
-	let lines;
-	try {
-		lines = curl(num, changed);
-	} catch (problem) {
-		lines = `# ${problem.message}`;
-	}
 	return html`<ul>${names.map(item)}</ul>
 		<p hidden=${!cut}>${t('Many telephones show 15 letters: {name}', { name: cut })}</p>
 		<details open=${isOpen}>
-			<summary>${t('Show as curl')}</summary><pre tabindex="0">${lines}</pre>
+			<summary>${t('Show as curl')}</summary><pre tabindex="0">${curl(num, changed)}</pre>
 		</details>
 		<p class="buttons">
 			<button class="main" data-write>

@@ -1,7 +1,7 @@
 // The values of a number or block as form fields. A field has the name of its member in the API.
-import { Problem } from './api.js';
 import { certificateTitle } from './certificate.js';
 import { isBlock } from './number-format.js';
+import { registry } from './session.js';
 import { t } from './text.js';
 
 export const LABELS = {
@@ -17,14 +17,16 @@ export const LABELS = {
 	coordinates: t('Coordinates'),
 };
 
-// The location of a block is a property; that of a number is subscriber data.
-const groupOf = (name, number) =>
-	['assignee', 'contact', 'zip', 'coordinates'].includes(name) ||
-	(name === 'location' && !isBlock(number))
-		? 'subscriber'
-		: 'properties';
+// A value that can be both is public at a block, and private at a number.
+export const isPublic = (name, number) =>
+	isBlock(number) ? registry.fields[name].public : !registry.fields[name].private;
 
-export const isPublic = (name, number) => groupOf(name, number) === 'properties';
+const groupOf = (name, number) => (isPublic(name, number) ? 'properties' : 'subscriber');
+
+// The fields that hold plain text, which lists search and change
+export const TEXT_FIELDS = [...new Set(['route', ...Object.keys(LABELS)])].filter(
+	name => !['certificate', 'coordinates'].includes(name),
+);
 
 // A value of the API as a field holds it, and as a person reads it
 export const fieldValue = value => [value ?? ''].flat().join(', ');
@@ -43,31 +45,16 @@ export const ownValues = found =>
 		]),
 	);
 
-// Latitude and longitude; null if the text is no point
+// Latitude and longitude for the map; null if the text is no point
 export function readPoint(text) {
 	const point = /^(-?[\d.]+)[, ]+(-?[\d.]+)$/.exec(text.trim())?.slice(1).map(Number);
 	return point && Math.abs(point[0]) <= 90 && Math.abs(point[1]) <= 180 ? point : null;
 }
 
-function apiValue(name, text) {
-	if (!text) return null;
-	if (name === 'lrn') return text.replace(/[\s().-]/g, '');
-	if (name === 'contact') return readContacts(text.replace(/[,;]/g, '\n'));
-	if (name !== 'coordinates') return text;
-	if (readPoint(text)) return readPoint(text);
-	throw new Problem(
-		t('Write latitude and longitude in degrees. Example: 40.8615, -73.9882'),
-		name,
-	);
-}
-
 // The merge patch for changed fields. An empty field brings the inherited value back.
-export function patchOf(changed, number = '') {
-	const patch = {};
-	for (const [name, text] of Object.entries(changed))
-		(patch[groupOf(name, number)] ??= {})[name] = apiValue(name, text);
-	return patch;
-}
+export const patchOf = changed => ({
+	fields: Object.fromEntries(Object.entries(changed).map(([name, text]) => [name, text || null])),
+});
 
 // The list of contacts in a text, one per line
 export const readContacts = text =>

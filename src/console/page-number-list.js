@@ -19,7 +19,7 @@ import {
 } from './dom.js';
 import { readDraft, writeDraft } from './drafts.js';
 import { readHistory } from './events.js';
-import { LABELS, patchOf } from './fields.js';
+import { LABELS, TEXT_FIELDS, isPublic, patchOf } from './fields.js';
 import { Grid } from './grid.js';
 import {
 	follows,
@@ -47,7 +47,6 @@ const FILTERS = {
 	aging: [t('Aging'), { status: 'aging' }],
 	reserved: [t('Reserved'), { status: 'reserved' }],
 };
-const SEARCHED = ['assignee', 'contact', 'zip', 'route', 'lrn', 'cnam'];
 const NO_FILTER = { q: '', field: '', kind: 'all', carrier: '' };
 const PAGE_ROWS = 100;
 const TYPING_MS = 150;
@@ -192,7 +191,7 @@ function cellsOf(row) {
 export async function numberList(query) {
 	const filter = {
 		q: query.get('q') ?? '',
-		field: SEARCHED.find(name => name === query.get('field')) ?? '',
+		field: TEXT_FIELDS.find(name => name === query.get('field')) ?? '',
 		kind: Object.hasOwn(FILTERS, query.get('kind')) ? query.get('kind') : 'all',
 		carrier: (!me.ocn && query.get('carrier')) || '',
 	};
@@ -347,7 +346,7 @@ export async function numberList(query) {
 	const choices = [
 		choice('field', t('Search in'), [
 			['', t('All fields')],
-			...SEARCHED.map(name => [name, LABELS[name]]),
+			...TEXT_FIELDS.map(name => [name, LABELS[name]]),
 		]),
 	];
 	if (!me.ocn) {
@@ -492,12 +491,12 @@ const unreserveMany = rows =>
 // Ask for a value, and give it to many numbers.
 export function changeMany(rows) {
 	const title = plural(rows.length, 'Change {n} number', 'Change {n} numbers');
-	const subscriber = rows.some(row => isBlock(row.number)) ? [] : ['assignee', 'zip'];
+	// With a block among them, only what is public at all of them
+	const names = rows.some(row => isBlock(row.number))
+		? TEXT_FIELDS.filter(name => rows.every(row => isPublic(name, row.number)))
+		: TEXT_FIELDS;
 	let accepted; // the warnings that have been shown
-	const options = ['route', 'cnam', 'lrn', 'otc', ...subscriber].map(name => [
-		name,
-		LABELS[name],
-	]);
+	const options = names.map(name => [name, LABELS[name]]);
 	const hint = t(
 		'Leave it empty to use the inherited value. A route may have the number that is called: {example}',
 		{ example: 'sip:{number}@pbx.example' },

@@ -18,7 +18,15 @@ import {
 import { ask, day, field, figure, html, minute, pressing, refresh } from './dom.js';
 import { editor } from './editor.js';
 import { changedNames, editsOf, inWords, isMove, labelOf, readHistory } from './events.js';
-import { LABELS, fieldValue, ownValues, readPoint, textOf } from './fields.js';
+import {
+	LABELS,
+	TEXT_FIELDS,
+	fieldValue,
+	isPublic,
+	ownValues,
+	readPoint,
+	textOf,
+} from './fields.js';
 import { positionMap } from './map.js';
 import {
 	digitsOf,
@@ -111,7 +119,7 @@ async function usageNotes(block) {
 			? plural(others, 'All but {n} number use it', 'All but {n} numbers use it')
 			: t('All its numbers use it');
 	}
-	const names = next ? [] : ['route', 'cnam', 'lrn', 'otc'];
+	const names = next ? [] : TEXT_FIELDS.filter(name => isPublic(name, prefixOf(block)));
 	return Object.fromEntries(names.map(name => [name, note(name)]));
 }
 

@@ -22,7 +22,7 @@ import {
 	submitting,
 } from './dom.js';
 import { readHistory } from './events.js';
-import { LABELS, readContacts } from './fields.js';
+import { LABELS, fieldValue, readContacts } from './fields.js';
 import { spellingOf, tel } from './number-format.js';
 import { carrierName, carriers, me, registry, signOut } from './session.js';
 import { t } from './text.js';
@@ -81,9 +81,9 @@ async function overview(number) {
 			t('Subscriber'),
 			value(subscriber.assignee, t('Only you, your carrier and the authority see it')),
 		],
-		[LABELS.zip, value(subscriber.zip)],
-		[t('Location'), value(subscriber.location)],
-		subscriber.coordinates && [LABELS.coordinates, value(subscriber.coordinates.join(', '))],
+		...Object.keys(LABELS)
+			.filter(name => name in subscriber && !['assignee', 'contact'].includes(name))
+			.map(name => [LABELS[name], value(fieldValue(subscriber[name]))]),
 	]);
 	const lead = until
 		? t('This number was released. Until {day} you can port it to another carrier.', {

@@ -112,38 +112,20 @@ begin(struct job *job, bool has_words)
 	    "'1201555*'");
 }
 
-/* The object in which an attribute belongs. A block's location is public. */
+/* The values by name, as text. The registrar knows what they mean. */
 static json_t *
-group_of(struct job *job, const char *name)
+fields_of(struct job *job)
 {
-	const bool is_private = strcmp(name, "assignee") == 0 ||
-	    strcmp(name, "zip") == 0 || strcmp(name, "contact") == 0 ||
-	    strcmp(name, "coordinates") == 0 ||
-	    (strcmp(name, "location") == 0 &&
-		(job->is_port ||
-		    strchr(job->numbers.items[0].text, '*') == NULL));
-
-	return member_of(values_of(job),
-	    is_private ? "subscriber" : "properties", json_object());
+	return member_of(values_of(job), "fields", json_object());
 }
 
-/* @return NULL, with reason, if the text is not such a value. */
+/* Get a text, or the file in certificate=@FILE. @return NULL, with reason. */
 static json_t *
-parse_value(const char *name, const char *text, struct reason *reason)
+load_value(const char *name, const char *text, struct reason *reason)
 {
 	char pem[CERTIFICATE_MAX];
-	double north;
-	double east;
 	size_t len;
-	char more;
 
-	if (strcmp(name, "coordinates") == 0) {
-		reason_set(reason,
-		    "expected degrees, such as 40.8615,-73.9882");
-		return sscanf(text, "%lf,%lf%c", &north, &east, &more) == 2 ?
-		    json_pack("[ff]", north, east) :
-		    NULL;
-	}
 	reason_set(reason, "the value is not UTF-8");
 	if (strcmp(name, "certificate") != 0 || text[0] != '@')
 		return json_string(text);
@@ -163,18 +145,19 @@ read_value(struct job *job, char *word)
 		return tool_usage(job->tool, "'%.100s': expected NAME=VALUE",
 		    word);
 	*text++ = '\0';
-	const char *name = strcmp(word, "naptr_sip") == 0 ? "route" : word;
-	if (strcmp(name, "pin") == 0)
+	if (strcmp(word, "pin") == 0)
 		return tool_usage(job->tool,
 		    "use --new-pin-file FILE for a PIN: others on this machine "
 		    "can read the command line");
-	json_t *group = group_of(job, name);
-	json_t *value = parse_value(name, text, &reason);
-	if ((strcmp(name, "naptr") == 0 || strcmp(name, "contact") == 0 ?
-		    json_array_append_new(member_of(group, name, json_array()),
-			value) :
-		    json_object_set_new(group, name, value)) != 0)
-		return tool_usage(job->tool, "%.100s: %s", name, reason.text);
+	json_t *earlier = json_object_get(fields_of(job), word);
+	json_t *value = load_value(word, text, &reason);
+	if (json_is_string(earlier))
+		value = json_pack("[Oo]", earlier, value);
+	const int result = json_is_array(earlier) ?
+	    json_array_append_new(earlier, value) :
+	    json_object_set_new(fields_of(job), word, value);
+	if (result != 0)
+		return tool_usage(job->tool, "%.100s: %s", word, reason.text);
 	return EXIT_DONE;
 }
 
@@ -294,7 +277,7 @@ run_unset(const struct tool *tool)
 		if (strchr(*word, '=') != NULL ||
 		    json_object_set_new(strcmp(*word, "pin") == 0 ?
 			    values_of(&job) :
-			    group_of(&job, *word),
+			    fields_of(&job),
 			*word, json_null()) != 0)
 			code = tool_usage(tool,
 			    "'%.100s': expected a name without a value", *word);

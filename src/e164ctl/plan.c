@@ -134,6 +134,18 @@ run_carrier_show(const struct tool *tool)
 						   EXIT_USAGE;
 }
 
+static enum member_type
+type_of(struct blob name)
+{
+	struct attribute_member member = { 0 };
+
+	while (attribute_next_member(&member, AT_OCN)) {
+		if (blob_is(name, member.name))
+			return member.type;
+	}
+	return MEMBER_STRING;
+}
+
 /* Put "name=value" into the body. @return false: it is malformed. */
 static bool
 read_word(json_t *body, const char *word)
@@ -145,17 +157,18 @@ read_word(json_t *body, const char *word)
 
 	if (word[name.len] != '=')
 		return false;
+	json_t *earlier = json_object_getn(body, word, name.len);
+	if (earlier != NULL && (!json_is_array(earlier) || text[0] == '\0'))
+		return false;
 	if (text[0] == '\0') {
 		value = json_null();
-	} else if (blob_is(name, "contact")) {
-		value = json_object_get(body, "contact");
-		value = value != NULL ? json_incref(value) : json_array();
+	} else if (type_of(name) == MEMBER_LIST) {
+		value = earlier != NULL ? json_incref(earlier) : json_array();
 		json_array_append_new(value, json_string(text));
-	} else if (blob_is(name, "frozen")) {
+	} else if (type_of(name) == MEMBER_FLAG) {
 		if (strcmp(text, "yes") == 0 || strcmp(text, "no") == 0)
 			value = json_boolean(text[0] == 'y');
-	} else if (blob_is(name, "quota_percent") || blob_is(name, "guesses") ||
-	    blob_is(name, "pending_limit")) {
+	} else if (type_of(name) == MEMBER_INTEGER) {
 		if (tool_number(&number, text, 0, INT32_MAX))
 			value = json_integer((json_int_t)number);
 	} else {
@@ -175,8 +188,8 @@ run_carrier_set(const struct tool *tool)
 			continue;
 		json_decref(body);
 		return tool_usage(tool,
-		    "'%.100s': expected NAME=VALUE; frozen is yes or no, and "
-		    "quota_percent, guesses and pending_limit are integers",
+		    "'%.100s': expected NAME=VALUE, and no name twice except "
+		    "contact; frozen is yes or no, and limits are integers",
 		    tool->args[i]);
 	}
 	return call_carrier(tool, body);

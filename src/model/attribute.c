@@ -45,12 +45,18 @@ struct attribute_kind {
 	size_t min;
 	size_t max;
 	size_t warn_above;
+	unsigned flags;
+	const char *member;
 };
 
 static const struct attribute_kind kinds[] = {
-#define ATTRIBUTE(id, name, allowed_at, valued, kind, min, max, warn)          \
-	{ name, sizeof name - 1, allowed_at, valued, kind, min, max, warn },
+#define ATTRIBUTE(id, name, at, valued, kind, min, max, warn, flags, label,    \
+    member, meaning)                                                           \
+	{ name, sizeof name - 1, at, valued, kind, min, max, warn, flags,      \
+		member },
+#define RECORD_VALUE(...)
 #include "model/attribute.def"
+#undef RECORD_VALUE
 #undef ATTRIBUTE
 };
 _Static_assert(sizeof kinds / sizeof kinds[0] == ATTRIBUTE_COUNT,
@@ -83,6 +89,71 @@ attribute_is_single(enum attribute_id id)
 {
 	require(id <= ATTRIBUTE_COUNT);
 	return id < ATTRIBUTE_COUNT && kinds[id].valued == SINGLE;
+}
+
+const char *
+attribute_name(enum attribute_id id)
+{
+	require(id < ATTRIBUTE_COUNT);
+	return kinds[id].name;
+}
+
+bool
+attribute_has(enum attribute_id id, enum attribute_flag flag)
+{
+	require(id <= ATTRIBUTE_COUNT);
+	return id < ATTRIBUTE_COUNT && (kinds[id].flags & flag) != 0;
+}
+
+bool
+attribute_record_has(uint16_t type, struct blob rdata, enum attribute_flag flag)
+{
+	struct attribute attribute;
+
+	return type == TYPE_TXT && attribute_read(&attribute, rdata) &&
+	    attribute_has(attribute.id, flag);
+}
+
+static enum member_type
+member_type_of(const struct attribute_kind *p)
+{
+	switch (p->kind) {
+	case VALUE_OPEN:
+	case VALUE_LOCK:
+		return MEMBER_FLAG;
+	case VALUE_LENGTH:
+	case VALUE_PERCENT:
+	case VALUE_GUESSES:
+	case VALUE_HOURS:
+	case VALUE_COUNT:
+	case VALUE_DAYS:
+		return MEMBER_INTEGER;
+	default:
+		return p->valued == LIST ? MEMBER_LIST : MEMBER_STRING;
+	}
+}
+
+bool
+attribute_next_member(struct attribute_member *member,
+    enum attribute_location where)
+{
+	require(where == AT_POOL || where == AT_OCN);
+	while (member->next_row < ATTRIBUTE_COUNT) {
+		const struct attribute_kind *p = &kinds[member->next_row++];
+		if ((p->allowed_at & where) == 0 || p->member[0] == '\0')
+			continue;
+		member->name = p->member;
+		member->attribute = p->name;
+		if (p->kind == VALUE_OPEN)
+			member->attribute = "pool=open";
+		if (p->kind == VALUE_LOCK)
+			member->attribute = "lock=all";
+		member->type = member_type_of(p);
+		member->is_authority_only = where == AT_POOL ||
+		    (p->flags & AUTHORITY_ONLY) != 0;
+		return true;
+	}
+	return false;
 }
 
 static enum attribute_id

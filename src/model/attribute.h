@@ -28,10 +28,28 @@ enum attribute_location {
 	AT_ANY = 0x1f,
 };
 
+enum attribute_flag {
+	/* The API, CSV files and e164ctl set it at numbers or blocks. */
+	CLIENT_VALUE = 0x01,
+	/* No rule looks beyond the record, so imports may take a shortcut. */
+	CHECKED_ALONE = 0x02,
+	/* Even an imported port, which keeps other values, removes it. */
+	ENDS_AT_PORT = 0x04,
+	/* Every port keeps it. It must be counted in PORT_KEPT_MAX. */
+	SURVIVES_PORT = 0x08,
+	/* It describes a block, whichever carrier holds that. */
+	ANNOTATION = 0x10,
+	/* At a carrier, only the authority sets or removes it. */
+	AUTHORITY_ONLY = 0x20,
+	/* An invalid value would cut off routes or notices: force fails too. */
+	NEVER_FORCED = 0x40,
+};
+
 enum attribute_id {
-#define ATTRIBUTE(id, name, allowed_at, valued, kind, min, max, warn)          \
-	ATTRIBUTE_##id,
+#define ATTRIBUTE(id, ...) ATTRIBUTE_##id,
+#define RECORD_VALUE(...)
 #include "model/attribute.def"
+#undef RECORD_VALUE
 #undef ATTRIBUTE
 	ATTRIBUTE_COUNT, /* also means: no such attribute */
 };
@@ -51,6 +69,34 @@ bool attribute_is_required_at(enum name_kind kind);
 
 /* Whether the attribute is single-valued: a new value replaces the old one. */
 bool attribute_is_single(enum attribute_id id);
+
+/* Get the name in lower case. @param id not ATTRIBUTE_COUNT. */
+const char *attribute_name(enum attribute_id id);
+
+/* Whether an attribute has a flag. ATTRIBUTE_COUNT has none. */
+bool attribute_has(enum attribute_id id, enum attribute_flag flag);
+
+/* Whether a record is an attribute that has a flag. */
+bool attribute_record_has(uint16_t type, struct blob rdata,
+    enum attribute_flag flag);
+
+enum member_type { MEMBER_STRING, MEMBER_INTEGER, MEMBER_LIST, MEMBER_FLAG };
+
+/* An attribute as a member of the JSON object of a pool or carrier. */
+struct attribute_member {
+	const char *name;
+	const char *attribute; /* of a flag: with the value that means true */
+	enum member_type type;
+	bool is_authority_only;
+	unsigned next_row;
+};
+
+/*
+ * Step through the members of a pool (AT_POOL) or a carrier (AT_OCN).
+ * @param member zeroed before the first call. @return false after the last.
+ */
+bool attribute_next_member(struct attribute_member *member,
+    enum attribute_location where);
 
 /*
  * Parse the rdata of a TXT record.

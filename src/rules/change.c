@@ -282,8 +282,7 @@ add(struct validation *validation, struct write_set_name *name, size_t at)
 
 /*
  * Whether the record is protected from all deletes: the ocn= of a number or
- * block, and the quota=, guesses=, pending=, lock= and successor= that the
- * authority set for a carrier.
+ * block, and what only the authority sets for a carrier.
  */
 static bool
 is_protected(const struct validation *validation, struct write_set_name *name,
@@ -297,11 +296,7 @@ is_protected(const struct validation *validation, struct write_set_name *name,
 	if (kind == NAME_NUMBER || kind == NAME_BLOCK)
 		return attribute_is(rdata, ATTRIBUTE_OCN, &value);
 	return kind == NAME_OCN && !validation_is_privileged(validation) &&
-	    (attribute_is(rdata, ATTRIBUTE_QUOTA, &value) ||
-		attribute_is(rdata, ATTRIBUTE_GUESSES, &value) ||
-		attribute_is(rdata, ATTRIBUTE_PENDING, &value) ||
-		attribute_is(rdata, ATTRIBUTE_LOCK, &value) ||
-		attribute_is(rdata, ATTRIBUTE_SUCCESSOR, &value));
+	    attribute_record_has(type, rdata, AUTHORITY_ONLY);
 }
 
 /* RFC 2136 3.4.2.3, class ANY with a type: delete an RRset, but not SOA or NS

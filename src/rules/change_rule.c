@@ -128,29 +128,20 @@ change_rule_text(struct validation *validation, struct write_set_name *name,
 		    "TXT is one string attribute=value");
 	enum status status = attribute_check(&attribute,
 	    write_set_class(name)->kind, &error_code, &reason);
-	/* it would not work, so force would only take away routes or notices */
-	if (status != OK &&
-	    (attribute.id == ATTRIBUTE_CONTACT ||
-		attribute.id == ATTRIBUTE_PORT_ROUTE ||
-		attribute.id == ATTRIBUTE_PORT_LRN))
+	if (status != OK && attribute_has(attribute.id, NEVER_FORCED))
 		return validation_refuse_name(validation, at, error_code,
 		    rr->owner, "%s", reason.text);
 	if (status != OK)
 		return validation_violation(validation, at, error_code,
 		    rr->owner, "%s", reason.text);
-	if ((attribute.id == ATTRIBUTE_QUOTA ||
-		attribute.id == ATTRIBUTE_GUESSES ||
-		attribute.id == ATTRIBUTE_PENDING) &&
+	/* lock_rule_add decides about locks */
+	if (attribute_has(attribute.id, AUTHORITY_ONLY) &&
+	    attribute.id != ATTRIBUTE_LOCK &&
 	    !validation_is_privileged(validation))
 		return validation_refuse_name(validation, at,
 		    ERROR_CODE_NOT_AUTHORISED, rr->owner,
-		    "only the authority sets a carrier's quota=, guesses= and "
-		    "pending=");
-	if (attribute.id == ATTRIBUTE_SUCCESSOR &&
-	    !validation_is_privileged(validation))
-		return validation_refuse_name(validation, at,
-		    ERROR_CODE_NOT_AUTHORISED, rr->owner,
-		    "only the authority names a carrier's successor");
+		    "only the authority sets a carrier's %.*s=",
+		    (int)attribute.name.len, (const char *)attribute.name.data);
 	if (reason.text[0] != '\0')
 		validation_warn_change(validation, WARNING_CODE_LONG_VALUE, at,
 		    "%s", reason.text);

@@ -97,26 +97,6 @@ record_carry(struct write_set *write_set, struct write_set_name *name,
 	return OK;
 }
 
-bool
-record_is_annotation(uint16_t type, struct blob rdata)
-{
-	struct blob value;
-
-	return type == TYPE_TXT &&
-	    (attribute_is(rdata, ATTRIBUTE_LOCATION, &value) ||
-		attribute_is(rdata, ATTRIBUTE_LOCK, &value));
-}
-
-bool
-record_survives_port(uint16_t type, struct blob rdata)
-{
-	struct blob value;
-
-	return type == TYPE_TXT &&
-	    (attribute_is(rdata, ATTRIBUTE_CNAM, &value) ||
-		attribute_is(rdata, ATTRIBUTE_LOCK, &value));
-}
-
 struct numbering
 numbering_of(struct write_set_name *name, enum moment moment)
 {

@@ -44,14 +44,8 @@ bool attribute_at(const struct write_set_name *name, enum moment moment,
 MUST_CHECK enum status record_carry(struct write_set *write_set,
     struct write_set_name *name, uint16_t type, struct blob rdata);
 
-/* Whether a record is location= or lock=, which describe a block whichever
- * carrier holds it. */
-bool record_is_annotation(uint16_t type, struct blob rdata);
-
+/* Records with the flag SURVIVES_PORT count against no limit after a port. */
 enum { PORT_KEPT_MAX = 3 }; /* records of a name: cnam= and two locks */
-
-/* Whether a port keeps a record. It then counts against no limit. */
-bool record_survives_port(uint16_t type, struct blob rdata);
 
 /* The fact that a number or block stands for. That of a written name is final
  * after numbering_rule_apply. */

@@ -55,19 +55,8 @@ vacancy_accepts(const struct request_rr *rr)
 	if (attribute.id == ATTRIBUTE_LRN &&
 	    !lrn_fits(attribute.value, name_classify(rr->owner).tn))
 		return false;
-	switch (attribute.id) {
-	case ATTRIBUTE_OCN:
-	case ATTRIBUTE_LRN:
-	case ATTRIBUTE_CNAM:
-	case ATTRIBUTE_OTC:
-	case ATTRIBUTE_ASSIGNEE:
-	case ATTRIBUTE_ZIP:
-	case ATTRIBUTE_LOCATION:
-		/* change_rule_text */
-		return attribute_check(&attribute, kind, &error_code,
-			   &reason) == OK &&
-		    reason.text[0] == '\0';
-	default:
-		return false;
-	}
+	/* change_rule_text */
+	return attribute_has(attribute.id, CHECKED_ALONE) &&
+	    attribute_check(&attribute, kind, &error_code, &reason) == OK &&
+	    reason.text[0] == '\0';
 }

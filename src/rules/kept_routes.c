@@ -47,7 +47,7 @@ is_keepable(struct write_set_name *name, const struct record *record)
 {
 	struct blob ocn;
 
-	if (record_is_annotation(record->type, record->rdata))
+	if (attribute_record_has(record->type, record->rdata, ANNOTATION))
 		return write_set_class(name)->kind == NAME_BLOCK;
 	if (record->type == TYPE_TXT)
 		return !attribute_is(record->rdata, ATTRIBUTE_OCN, &ocn);
@@ -241,7 +241,8 @@ follow_allocation(struct keeper *keeper, struct write_set_name *name)
 	}
 	struct record_cursor at = record_cursor_make(name, NOW);
 	for (struct record record; record_cursor_next(&at, &record);) {
-		if (!record_is_annotation(record.type, record.rdata))
+		if (!attribute_record_has(record.type, record.rdata,
+			ANNOTATION))
 			write_set_remove(keeper->write_set, name, record.type,
 			    record.rdata);
 	}

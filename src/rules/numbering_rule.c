@@ -99,7 +99,8 @@ gets_value(const struct settling *s)
 		     one != NULL; one = one->next) {
 			if (one->is_added &&
 			    !(may_annotate &&
-				record_is_annotation(set->type, one->rdata)))
+				attribute_record_has(set->type, one->rdata,
+				    ANNOTATION)))
 				return true;
 		}
 	}

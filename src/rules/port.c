@@ -20,13 +20,8 @@ enum { BYTES_A_WORK = CHANGESET_MAX / WORK_MAX };
 static bool
 ends_at_port(uint16_t type, struct blob rdata)
 {
-	struct blob value;
-
 	return type == TYPE_NAPTR || type == TYPE_CERT || type == TYPE_URI ||
-	    (type == TYPE_TXT &&
-		(attribute_is(rdata, ATTRIBUTE_LRN, &value) ||
-		    attribute_is(rdata, ATTRIBUTE_ROUTE, &value) ||
-		    attribute_is(rdata, ATTRIBUTE_OTC, &value)));
+	    attribute_record_has(type, rdata, ENDS_AT_PORT);
 }
 
 /* Other types, such as NS, are the authority's. */
@@ -37,14 +32,15 @@ is_losers_value(uint16_t type, struct blob rdata)
 
 	if (type != TYPE_TXT)
 		return ends_at_port(type, rdata);
-	return !record_survives_port(type, rdata) &&
+	return !attribute_record_has(type, rdata, SURVIVES_PORT) &&
 	    !attribute_is(rdata, ATTRIBUTE_OCN, &value);
 }
 
 static bool
 ends_at_transfer(uint16_t type, struct blob rdata)
 {
-	return type != TYPE_NUMBERING && !record_is_annotation(type, rdata);
+	return type != TYPE_NUMBERING &&
+	    !attribute_record_has(type, rdata, ANNOTATION);
 }
 
 /* Remove records, except those that the request added. */

@@ -123,7 +123,8 @@ check_size(struct validation *validation, struct write_set_name *name,
 	if (kind == NAME_NUMBER && set != NULL) {
 		for (const struct write_set_record *one = set->records;
 		     one != NULL; one = one->next) {
-			if (!record_survives_port(TYPE_TXT, one->rdata))
+			if (!attribute_record_has(TYPE_TXT, one->rdata,
+				SURVIVES_PORT))
 				n++;
 			else if (!one->is_added)
 				len -= one->rdata.len;

@@ -312,7 +312,7 @@ class Resume(unittest.TestCase):
                     "key", "add", f"k.{ocn}", "--role", "carrier", "--ocn",
                     ocn).stdout)
         rows = [f"1201{i:07d};1510;sip:{i}@b.test;{i:05d}\n" for i in range(900)]
-        path = self.write(["Number;OCN;NAPTR_SIP;Zip\n", *rows], "csv")
+        path = self.write(["Number;OCN;ROUTE;Zip\n", *rows], "csv")
         self.as_carrier("1510", "import", path)
         self.assertEqual(self.registrar.status()["numbers"], 900)
         shown = self.registrar.ctl("show", "12010000899").stdout

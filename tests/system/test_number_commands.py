@@ -168,7 +168,7 @@ class Commands(unittest.TestCase):
         for words, said in (("set 1 pin=493821", "--new-pin-file"), ("set 1", "NAME=VALUE"),
                             ("set 1 novalue", "NAME=VALUE"), ("unset 1 cnam=A", "without a value"),
                             ("set 1 cnam=A --pin-file x", "--pin-file"),
-                            ("set 1 coordinates=40", "degrees"), ("release 1 cnam=A", "cnam=A"),
+                            ("release 1 cnam=A", "cnam=A"),
                             ("allocate 1 2 --count 1", "one prefix"), ("port-code 1", "--for"),
                             ("port 1 --code x --pin-file x", "not both"),
                             ("port 1 --due 2020-01-01", "in the past")):

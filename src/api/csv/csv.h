@@ -11,7 +11,7 @@
 #include "api/csv/values.h"
 #include "api/phone/spelling.h"
 
-/* The columns that are not in value_types. */
+/* The columns that are not values (values.h). */
 enum csv_column {
 	CSV_NUMBER,
 	CSV_FIRST,

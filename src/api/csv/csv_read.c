@@ -10,6 +10,7 @@
 
 #include <inttypes.h>
 #include <string.h>
+#include <strings.h>
 
 /* A mistyped end must not fill the memory. */
 enum { ASSIGNED_RANGE_MAX = 1000000 };
@@ -105,27 +106,37 @@ trim(struct blob text)
 	return text;
 }
 
-/* Copy the name of a column in lower case. */
+/* Copy the name of a column in lower case. A label gives its value's name. */
 static const char *
 copy_name(char *out, struct blob text)
 {
 	for (size_t i = 0; i < text.len; i++)
 		out[i] = (char)dns_lower(text.data[i]);
 	out[text.len] = '\0';
-	return strcmp(out, "naptr_sip") == 0 ? "route" : out;
+	for (const struct value_type *t = NULL;
+	     (t = value_type_next(t)) != NULL;) {
+		if (text.len > 0 && strcasecmp(out, t->label) == 0)
+			return t->name;
+	}
+	return out;
 }
 
 static enum status
 fail_unknown(struct row_error *error, const struct csv_reader *reader,
     const struct field *field, const char *name)
 {
-	char known[sizeof error->reason.text];
-	char *end = known;
+	char known[sizeof error->reason.text] = "";
+	struct writer w = writer_make((uint8_t *)known, sizeof known - 1);
 
-	for (size_t i = 0; i < CSV_COLUMNS; i++)
-		end = stpcpy(stpcpy(end, ", "), column_names[i]);
-	for (const struct value_type *t = value_types; t->name != NULL; t++)
-		end = stpcpy(stpcpy(end, ", "), t->name);
+	for (size_t i = 0; i < CSV_COLUMNS; i++) {
+		write_bytes(&w, ", ", 2);
+		write_bytes(&w, column_names[i], strlen(column_names[i]));
+	}
+	for (const struct value_type *t = NULL;
+	     (t = value_type_next(t)) != NULL;) {
+		write_bytes(&w, ", ", 2);
+		write_bytes(&w, t->name, strlen(t->name));
+	}
 	return fail(error, reader, field,
 	    "unknown column '%.40s': put # before its name to ignore it, "
 	    "convert the list with e164-plan, or use one of %sNAME",
@@ -366,8 +377,7 @@ read_line(struct csv_reader *reader, struct row_error *error)
 
 /* --- a row */
 
-/* Note the value of a field, unless it is empty. Invalid JSON becomes NULL,
- * which values_convert refuses. */
+/* Note the value of a field, unless it is empty. */
 static void
 take_value(struct builder *builder, const struct field *field,
     struct value value)
@@ -377,12 +387,8 @@ take_value(struct builder *builder, const struct field *field,
 	const struct blob text = text_of(field);
 	if (blob_is(field->text, "-"))
 		value.json = json_null();
-	else if (value_is_array(value.form))
-		value.json = json_loadb((const char *)text.data, text.len, 0,
-		    NULL);
 	else
-		value.json = json_stringn_nocheck((const char *)text.data,
-		    text.len);
+		value.json = value_from_text(value.form, text);
 	builder->fields[builder->n] = field;
 	builder->values[builder->n++] = value;
 }
@@ -440,8 +446,9 @@ add_changes(struct builder *builder, struct row_error *error)
 	for (size_t i = 0; i < reader->n_values; i++) {
 		const struct csv_value_column *column = &reader->values[i];
 		take_value(builder, column->field,
-		    (struct value){ column->name, NULL, column->type->form,
-			value_is_private(column->type,
+		    (struct value){ .name = column->name,
+			.form = column->type->form,
+			.is_private = value_is_private(column->type,
 			    builder->subject.is_block) });
 	}
 	if (builder->n == 0 && reader->digits.max == 0)
@@ -454,11 +461,8 @@ add_changes(struct builder *builder, struct row_error *error)
 	if (is_valid)
 		return OK;
 	return fail(error, reader,
-	    builder->fields[sink.value - builder->values], "%.40s: %s%s",
-	    sink.value->name, sink.error,
-	    sink.has_wrong_type && value_is_array(sink.value->form) ?
-		" in JSON" :
-		"");
+	    builder->fields[sink.value - builder->values], "%.40s: %s",
+	    sink.value->name, sink.error);
 }
 
 static struct blob

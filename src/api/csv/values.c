@@ -5,38 +5,128 @@
 #include "api/csv/values.h"
 
 #include "dns/rdata.h"
+#include "model/attribute.h"
 #include "model/rdata_value.h"
 #include "model/route_template.h"
 #include "model/rrset.h"
 
 #include <string.h>
 
-const struct value_type value_types[] = {
-	{ "route", FORM_ROUTE, GROUP_PROPERTIES },
-	{ "lrn", FORM_ATTRIBUTE, GROUP_PROPERTIES },
-	{ "cnam", FORM_ATTRIBUTE, GROUP_PROPERTIES },
-	{ "otc", FORM_ATTRIBUTE, GROUP_PROPERTIES },
-	{ "assignee", FORM_ATTRIBUTE, GROUP_SUBSCRIBER },
-	{ "zip", FORM_ATTRIBUTE, GROUP_SUBSCRIBER },
-	{ "location", FORM_ATTRIBUTE, GROUP_PROPERTIES | GROUP_SUBSCRIBER },
-	{ "coordinates", FORM_COORDINATES, GROUP_SUBSCRIBER },
-	{ "contact", FORM_ATTRIBUTES, GROUP_SUBSCRIBER },
-	{ "naptr", FORM_NAPTRS, GROUP_PROPERTIES },
-	{ "certificate", FORM_CERTIFICATE, GROUP_PROPERTIES },
-	{ "x-", FORM_ATTRIBUTE, GROUP_PROPERTIES },
-	{ .name = NULL },
+enum { FORM_OF_SINGLE = FORM_ATTRIBUTE, FORM_OF_LIST = FORM_ATTRIBUTES };
+
+#define GROUPS_AT(at)                                                          \
+	(((at) & (AT_NUMBER | AT_BLOCK) ? GROUP_PROPERTIES : 0) |              \
+	    ((at)&AT_WHOIS ? GROUP_SUBSCRIBER : 0))
+
+/* Rows without groups are not for clients. Clients set x-... only in public. */
+static const struct value_type types[] = {
+#define RECORD_VALUE(name, at, form, label, meaning)                           \
+	{ name, form, GROUPS_AT(at), label },
+#define ATTRIBUTE(id, name, at, valued, kind, min, max, warn, flags, label,    \
+    ...)                                                                       \
+	{ name, (enum value_form)FORM_OF_##valued,                             \
+		(flags)&CLIENT_VALUE ?                                         \
+		    GROUPS_AT((at) == AT_ANY ? AT_NUMBER : (at)) :             \
+		    0,                                                         \
+		label },
+#include "model/attribute.def"
+#undef ATTRIBUTE
+#undef RECORD_VALUE
 };
+
+const struct value_type *
+value_type_next(const struct value_type *type)
+{
+	for (type = type == NULL ? types : type + 1;
+	     type < types + sizeof types / sizeof types[0]; type++) {
+		if (type->groups != 0)
+			return type;
+	}
+	return NULL;
+}
+
+const char *
+value_names(struct arena *arena, enum value_group groups)
+{
+	size_t size = 1;
+
+	for (const struct value_type *t = NULL;
+	     (t = value_type_next(t)) != NULL;)
+		size += 1 + strlen(t->name);
+	char *names = arena_alloc(arena, size);
+	char *end = names;
+	for (const struct value_type *t = NULL;
+	     (t = value_type_next(t)) != NULL;) {
+		if ((t->groups & groups) != 0)
+			end = stpcpy(stpcpy(end, " "), t->name);
+	}
+	return names + 1;
+}
 
 const struct value_type *
 value_type_find(const char *name)
 {
 	if (strncmp(name, "x-", 2) == 0)
 		name = "x-";
-	for (const struct value_type *t = value_types; t->name != NULL; t++) {
+	for (const struct value_type *t = NULL;
+	     (t = value_type_next(t)) != NULL;) {
 		if (strcmp(t->name, name) == 0)
 			return t;
 	}
 	return NULL;
+}
+
+static json_t *
+point_from_text(const char *text)
+{
+	double north;
+	double east;
+	char more;
+
+	if (sscanf(text, "%lf%*[, ]%lf %c", &north, &east, &more) != 2)
+		return NULL;
+	return json_pack("[ff]", north, east);
+}
+
+/* Split at commas and semicolons. Text without any element is malformed, so
+ * that it does not remove a list. */
+static json_t *
+list_from_text(const char *text)
+{
+	json_t *list = NULL;
+
+	while (*(text += strspn(text, ",; ")) != '\0') {
+		size_t len = strcspn(text, ",;");
+		while (text[len - 1] == ' ')
+			len--;
+		if (list == NULL)
+			list = json_array();
+		json_array_append_new(list, json_stringn_nocheck(text, len));
+		text += len;
+	}
+	return list;
+}
+
+json_t *
+value_from_text(enum value_form form, struct blob text)
+{
+	json_t *string = json_stringn_nocheck((const char *)text.data,
+	    text.len);
+	const char *at = json_string_value(string);
+	json_t *value;
+
+	if (at == NULL || (form != FORM_COORDINATES && !value_is_list(form)))
+		return string;
+	if (at[strspn(at, " ")] == '[')
+		value = json_loads(at, 0, NULL);
+	else if (form == FORM_COORDINATES)
+		value = point_from_text(at);
+	else if (form == FORM_ATTRIBUTES)
+		value = list_from_text(at);
+	else
+		value = json_pack("[O]", string);
+	json_decref(string);
+	return value;
 }
 
 static bool
@@ -117,7 +207,8 @@ add_record(struct value_sink *sink, json_t *json)
 	if (form == FORM_COORDINATES) {
 		if (json_unpack(json, "[FF!]", &north, &east) != 0)
 			return fail_type(sink,
-			    "expected [latitude, longitude]");
+			    "expected latitude and longitude in degrees, such "
+			    "as [40.8615, -73.9882]");
 		return emit(sink, CLASS_IN, TYPE_LOC, &w,
 		    loc_from_degrees(&w, north, east));
 	}
@@ -140,10 +231,10 @@ add_value(struct value_sink *sink)
 {
 	const struct value *value = sink->value;
 
-	if (value->form != FORM_ATTRIBUTES && value->form != FORM_NAPTRS)
+	if (!value_is_list(value->form))
 		return add_record(sink, value->json);
 	if (!json_is_array(value->json))
-		return fail_type(sink, "expected an array");
+		return fail_type(sink, "expected a list");
 	if (json_array_size(value->json) > RRSET_RECORDS_MAX)
 		return fail(sink, "a list has at most 100 elements");
 	for (size_t i = 0; i < json_array_size(value->json); i++) {

@@ -7,6 +7,7 @@
 #ifndef API_CSV_VALUES_H
 #define API_CSV_VALUES_H
 
+#include "base/arena.h"
 #include "model/request.h"
 
 #include <jansson.h>
@@ -23,23 +24,21 @@ enum value_form {
 	VALUE_FORMS
 };
 
-enum value_group { GROUP_PROPERTIES = 1, GROUP_SUBSCRIBER = 2 };
+enum value_group { GROUP_PROPERTIES = 1, GROUP_SUBSCRIBER = 2, GROUP_BOTH = 3 };
 
 struct value_type {
 	const char *name;
 	enum value_form form;
-	unsigned groups; /* enum value_group */
+	unsigned groups;   /* enum value_group */
+	const char *label; /* in the console; may be empty */
 };
-
-/* The writable values, in the order of an export's columns. The last one, "x-",
- * stands for all names that begin so; a NULL name follows it. */
-extern const struct value_type value_types[];
 
 struct value {
 	const char *name;
 	json_t *json; /* null removes the value */
 	enum value_form form;
-	bool is_private; /* the subscriber's */
+	bool is_private;         /* the subscriber's */
+	bool is_public_at_block; /* in spite of is_private */
 };
 
 /* Receives changes, or the reason why a value has none. */
@@ -54,15 +53,31 @@ struct value_sink {
 	bool has_wrong_type; /* the error is about the JSON type */
 };
 
+/*
+ * Step through the writable values, in the order of an export's columns. The
+ * last one, "x-", stands for all names that begin so.
+ * @param type NULL: get the first. @return NULL after the last.
+ */
+const struct value_type *value_type_next(const struct value_type *type);
+
+/* List the names of the values in some groups, with spaces between them.
+ * @return a string in arena. */
+const char *value_names(struct arena *arena, enum value_group groups);
+
+/*
+ * Convert a value as a person types it (doc/attributes.md) to its JSON form.
+ * @return a new reference; NULL, which values_convert refuses, if malformed.
+ */
+json_t *value_from_text(enum value_form form, struct blob text);
+
 /* Look up a name. @return NULL if there is no such value. */
 const struct value_type *value_type_find(const char *name);
 
-/* Whether the JSON form of a value is an array rather than a string. */
+/* Whether a value has any number of elements. */
 static inline bool
-value_is_array(enum value_form form)
+value_is_list(enum value_form form)
 {
-	return form == FORM_COORDINATES || form == FORM_ATTRIBUTES ||
-	    form == FORM_NAPTRS;
+	return form == FORM_ATTRIBUTES || form == FORM_NAPTRS;
 }
 
 /* Whether a column is the subscriber's. `location` is, except at a block. */

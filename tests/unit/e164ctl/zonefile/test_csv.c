@@ -157,8 +157,8 @@ csv_read_header__bad__no_rows(void **state)
 	fixture_expect(IMPORT_CSV, "first,ocn\n",
 	    "1:1! the first line needs the column 'number', or both 'first' "
 	    "and 'last'\n");
-	fixture_expect(IMPORT_CSV, "number,route,naptr_sip\n",
-	    "1:14! the first line has two columns 'route'\n");
+	fixture_expect(IMPORT_CSV, "number,cnam,Caller name\n",
+	    "1:13! the first line has two columns 'cnam'\n");
 	fixture_expect(IMPORT_CSV, "number,ocn,OCN\n",
 	    "1:12! the first line has two columns 'ocn'\n");
 }
@@ -299,16 +299,17 @@ csv_read_row__lists_and_dashes__replace_or_remove(void **state)
 	    "number,contact,coordinates,x-a\n"
 	    "12,\"[\"\"a\"\",\"\"b\"\"]\",,\n"
 	    "12,[],-,'-\n"
-	    "12,a,,\n"
+	    "12,[a,,\n"
 	    "12,[1],,\n"
 	    "12,,[1],\n",
 	    "2: 2.1.w. delete TXT \"contact\" | 2.1.w. 300 TXT \"contact=a\""
 	    " | 2.1.w. 300 TXT \"contact=b\"\n"
 	    "3: 2.1.w. delete TXT \"contact\" | 2.1.w. delete LOC all"
 	    " | 2.1. 300 TXT \"x-a=-\"\n"
-	    "4:4! contact: expected an array in JSON\n"
-	    "5:4! contact: expected a string in JSON\n"
-	    "6:5! coordinates: expected [latitude, longitude] in JSON\nend\n");
+	    "4:4! contact: expected a list\n"
+	    "5:4! contact: expected a string\n"
+	    "6:5! coordinates: expected latitude and longitude in degrees, "
+	    "such as [40.8615, -73.9882]\nend\n");
 }
 
 /* Read a file of at most three rows. @return the status that ends it. */
