@@ -153,16 +153,16 @@ class Ports(ConsoleTest):
         self.screen("key-clerk", "Change and port")
 
     def test_a_claimant_goes_to_one_carrier_and_the_contact_to_the_number(self):
-        page = self.sign_in("9031", "ports?view=new&n=16095550500,12015550500")
+        page = self.sign_in("9031", "ports?view=new&n=16095550570,12015550500")
         page.press("Check numbers")
         page.fill(route=ROUTE, account="A-77", contact="ada@example.net")
         page.press("Place 2 orders")
         page.sees("Several losing carriers")
-        page.fill(lines="16095550500")
+        page.fill(lines="16095550570")
         page.press("Check numbers", "Place 1 order")
         page.sees("1 order placed")
-        self.registrar.ctl("port", "approve", "16095550500")
-        self.assertIn("ada@example.net", str(self.client("9031").get("/v1/numbers/16095550500")))
+        self.registrar.ctl("port", "approve", "16095550570")
+        self.assertIn("ada@example.net", str(self.client("9031").get("/v1/numbers/16095550570")))
 
     def test_due_time_is_local(self):
         self.new_browser(time_zone="Asia/Tokyo")
