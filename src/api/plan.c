@@ -5,6 +5,7 @@
  */
 #include "api/plan.h"
 
+#include "api/csv/values.h"
 #include "api/lost_routes.h"
 #include "api/routes.h"
 #include "api/rows.h"
@@ -591,6 +592,7 @@ http_update_carrier(struct http_call *call)
 	const json_t *website = json_object_get(call->body, "website");
 	const struct owner *owner = read_ocn(call);
 
+	value_compact_lrn(json_object_get(call->body, "port_lrn"));
 	if (owner == NULL ||
 	    (website != NULL && !change_website(call, owner, website)))
 		return;

@@ -213,7 +213,7 @@ async function carrierPage(ocn, heading) {
 			contact: readContacts(values.contact),
 			website: values.website.trim() || null,
 			port_route: values.port_route.trim() || null,
-			port_lrn: values.port_lrn.replace(/[\s().-]/g, '') || null,
+			port_lrn: values.port_lrn.trim() || null,
 			...(!me.ocn && { pending_limit: readInteger(values, 'pending_limit') }),
 		});
 		await readCarriers();

@@ -101,6 +101,16 @@ class Attributes(unittest.TestCase):
             self.assertEqual(shown["coordinates"], [40.5, -73.5])
             self.assertCountEqual(shown["contact"], ["a@a.example", "+12015550199"])
 
+    def test_routing_number_may_have_punctuation(self):
+        lrn = "+1 (201) 555-0000"
+        self.ctl("set", "12015550601", f"lrn={lrn}")
+        self.load(f"number,ocn,lrn\n12015550602,1510,{lrn}\n")
+        for number in "12015550601", "12015550602":
+            self.assertEqual(self.shown(number, "properties")["lrn"], "+12015550000")
+        self.assertIn("+12015550000", self.ctl(
+            "carrier", "set", "1510", f"port_lrn={lrn}", "--json").stdout)
+        self.ctl("set", "12015550601", "lrn=1.2E11", expect=1)
+
     def test_location_follows_each_subject(self):
         self.ctl("set", "1201556*", "12015550300", "location=Newark")
         self.assertEqual(self.shown("1201556*", "properties")["location"], "Newark")

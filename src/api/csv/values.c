@@ -129,6 +129,27 @@ value_from_text(enum value_form form, struct blob text)
 	return value;
 }
 
+void
+value_compact_lrn(json_t *lrn)
+{
+	const char *text = json_string_value(lrn);
+	char compact[UINT8_MAX];
+	size_t len = 0;
+
+	if (text == NULL || json_string_length(lrn) > sizeof compact)
+		return;
+	/* without its dot, a spreadsheet's 1.2E11 would be a national one */
+	const char *ignored = text[0] == '+' ? " ()-." : " ()-";
+	/* +44 (0)20 stays invalid, rather than gaining a digit */
+	if (strpbrk(text, ignored) == NULL || strstr(text, "(0)") != NULL)
+		return;
+	for (; *text != '\0'; text++) {
+		if (strchr(ignored, *text) == NULL)
+			compact[len++] = *text;
+	}
+	json_string_setn_nocheck(lrn, compact, len);
+}
+
 static bool
 fail(struct value_sink *sink, const char *error)
 {
@@ -231,6 +252,8 @@ add_value(struct value_sink *sink)
 {
 	const struct value *value = sink->value;
 
+	if (strcmp(value->name, "lrn") == 0)
+		value_compact_lrn(value->json);
 	if (!value_is_list(value->form))
 		return add_record(sink, value->json);
 	if (!json_is_array(value->json))

@@ -70,6 +70,10 @@ const char *value_names(struct arena *arena, enum value_group groups);
  */
 json_t *value_from_text(enum value_form form, struct blob text);
 
+/* Remove the blanks and punctuation from a routing number, in place. Anything
+ * but a string, including NULL, is left alone. */
+void value_compact_lrn(json_t *lrn);
+
 /* Look up a name. @return NULL if there is no such value. */
 const struct value_type *value_type_find(const char *name);
 
