@@ -75,6 +75,8 @@ class Form(unittest.TestCase):
         self.assertEqual(rows(text)[-1], {"number": "1201911*",
                                           "reserved": "emergency services"})
         self.changes_nothing(text)
+        with open(f"{bed.Options.top}/doc/attributes.md", encoding="utf-8") as values:
+            page += values.read()
         for column in text.split("\n")[0].split(","):
             self.assertIn(f"`{column}`", page)
 
