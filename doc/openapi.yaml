@@ -145,8 +145,8 @@ paths:
           in: query
           description: |
             Only `status`, `carrier` and `holders`, as they were then. It needs a key. A carrier gets 403 for a time in which it was not the holder.
-            A date stands for the whole day, and `carrier` is its first holder. Today's pools tell `available` from `unallocated`.
-          schema: {type: string, format: date-time}
+            A date stands for the whole day in UTC, and `FIRST/LAST` for the period between two times; `carrier` is then the first holder. Today's pools tell `available` from `unallocated`.
+          schema: {type: string}
       responses:
         "200":
           description: The number
@@ -374,7 +374,7 @@ paths:
                 code: {type: string}
                 from: {$ref: "#/components/schemas/Ocn", description: Refused unless this carrier holds them. The authority must give it}
                 to: {$ref: "#/components/schemas/Ocn", description: The authority names the gaining carrier}
-                due: {type: string, format: date-time, description: At most 90 days ahead. A time within the last 24 hours counts as now}
+                due: {type: string, format: date-time, description: At most 90 days ahead. A time within the last 5 minutes counts as now. A date alone is refused}
                 activation: {type: string, enum: [automatic, manual], description: Automatic by default}
                 reference: {type: string, maxLength: 64, description: At most 64 bytes; both carriers see it. Events keep it forever. Leave out personal data}
                 claimant: {$ref: "#/components/schemas/Claimant"}
@@ -565,7 +565,7 @@ paths:
         - {name: key, in: query, description: Only what this key did. A carrier can ask for its own keys, schema: {type: string}}
         - {name: type, in: query, schema: {type: string}}
         - {name: since, in: query, schema: {type: string, format: date-time}}
-        - {name: until, in: query, description: Inclusive, schema: {type: string, format: date-time}}
+        - {name: until, in: query, description: Inclusive. A date includes that whole day in UTC, schema: {type: string, format: date-time}}
         - {name: order, in: query, schema: {type: string, enum: [oldest, newest], default: oldest}}
         - {name: wait, in: query, description: Seconds to wait for an event if there is none, schema: {type: integer, maximum: 60}}
         - {$ref: "#/components/parameters/limit"}
@@ -1041,7 +1041,7 @@ components:
     country: {name: country, in: query, description: "For numbers without `+`: an ISO 3166 code, or a country code such as `44`", schema: {type: string, examples: [GB]}}
     dryRun: {name: dry_run, in: query, schema: {type: boolean}}
     force: {name: force, in: query, description: "Confirms a change that would otherwise be refused as a likely mistake. For the authority, a broken rule of the registry becomes a warning", schema: {type: boolean}}
-    ttl: {name: ttl, in: query, description: "Of the DNS records that are added, in seconds. Public ones have at most 900", schema: {type: integer, minimum: 0, maximum: 86400, default: 300}}
+    ttl: {name: ttl, in: query, description: "Of the DNS records that are added, in seconds. For public ones, more than 900 is lowered with a warning", schema: {type: integer, minimum: 0, maximum: 2147483647, default: 300}}
     limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
     cursor: {name: cursor, in: query, description: Valid at every registrar, schema: {type: string}}
     idempotencyKey:

@@ -327,7 +327,7 @@ read_listing(struct listing *out, struct http_call *call)
 
 	*out = (struct listing){ .items = NULL };
 	if (!history_paging_read(&out->paging, call) ||
-	    !http_parameter_time(call, "since", &since_ms) ||
+	    !http_parameter_since(call, &since_ms) ||
 	    (number != NULL && !http_read_subject(call, number, NULL)))
 		return false;
 	out->number.len = (uint8_t)e164_name_write(out->number.bytes,

@@ -224,8 +224,8 @@ read_listing(struct listing *out, struct http_call *call)
 	    !read_reader(query, call) ||
 	    !http_parameter_word(call, "type", &kind, kind_names) ||
 	    !http_parameter_word(call, "order", &order, "oldest newest") ||
-	    !http_parameter_time(call, "since", &query->since_ms) ||
-	    !http_parameter_time(call, "until", &query->until_ms))
+	    !http_parameter_since(call, &query->since_ms) ||
+	    !http_parameter_until(call, &query->until_ms))
 		return false;
 	if (carrier != NULL && !ocn_is_valid(blob_of_text(carrier)))
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,

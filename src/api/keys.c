@@ -9,7 +9,6 @@
 #include "api/rows.h"
 #include "base/check.h"
 #include "base/sys/clock.h"
-#include "base/rfc3339.h"
 #include "base/text.h"
 #include "crypto/crypto.h"
 #include "crypto/key_file.h"
@@ -309,8 +308,6 @@ http_create_key(struct http_call *call)
 	const char *expires = NULL;
 	const char *user = NULL;
 	const char *algorithm = NULL;
-	char until[TIME_TEXT];
-	uint64_t until_ms;
 
 	key->record = (struct key_record){ .version = 1,
 		.algorithm = MAC_SHA256,
@@ -326,8 +323,6 @@ http_create_key(struct http_call *call)
 		    "expected a domain name of at most %d bytes", KEY_NAME_MAX);
 		return;
 	}
-	if (expires != NULL && rfc3339_parse(&until_ms, expires))
-		expires = time_format(until, until_ms);
 	if (may == NULL && key->record.role == ROLE_CARRIER)
 		may = key_may_name(KEY_MAY_CHANGE);
 	add_secret(call, key);

@@ -9,6 +9,9 @@
 #include "api/number_lookup.h"
 #include "dns/rdata.h"
 
+#include <utf8proc.h>
+
+#include <stdlib.h>
 #include <string.h>
 
 /* Units of work. A name that is skipped unread counts as one. */
@@ -51,37 +54,43 @@ is_in_range(const struct number_scan *scan, struct tn tn)
 
 /* --- one name */
 
-/* Fold the case of a character of ASCII, Latin-1, Latin Extended-A, Greek or
- * Cyrillic. @param text in, out: valid UTF-8. */
-static unsigned
-next_folded(const char **text)
+/* Turkish pairs I with a dotless i, and i with a dotted I. The language of a
+ * name is unknown, so all four match each other. */
+static utf8proc_int32_t
+merge_turkish_i(utf8proc_int32_t c, void *arg)
 {
-	unsigned c = (uint8_t) * (*text)++;
-
-	if ((c & 0xe0) != 0xc0)
-		return c < 0x80 ? dns_lower((uint8_t)c) : c << 16;
-	c = (c & 0x1f) << 6 | ((uint8_t) * (*text)++ & 0x3f);
-	if ((c >= 0xc0 && c <= 0xde) || (c >= 0x391 && c <= 0x3ab) ||
-	    (c >= 0x410 && c <= 0x42f))
-		return c + 0x20;
-	if ((c >= 0x139 && c <= 0x148) || (c >= 0x179 && c <= 0x17e))
-		return c + (c & 1);
-	return c >= 0x100 && c <= 0x177 ? c | 1 : c;
+	(void)arg;
+	return c == 0x130 || c == 0x131 ? 'i' : c;
 }
 
-/* Like strcasestr, which in the C locale knows only ASCII. */
+/* Fold case, and normalize to NFKC (Unicode 3.13, caseless matching).
+ * @return a string that the caller frees; NULL: no memory, or not UTF-8. */
+static char *
+fold(const char *text)
+{
+	utf8proc_uint8_t *folded = NULL;
+
+	(void)utf8proc_map_custom((const utf8proc_uint8_t *)text, 0, &folded,
+	    UTF8PROC_NULLTERM | UTF8PROC_CASEFOLD | UTF8PROC_COMPAT |
+		UTF8PROC_COMPOSE,
+	    merge_turkish_i, NULL);
+	return (char *)folded;
+}
+
+/* @param part is folded already. */
 static bool
 text_contains(const char *text, const char *part)
 {
-	for (;; (void)next_folded(&text)) {
-		const char *a = text;
-		const char *b = part;
-		bool is_equal = true;
-		while (is_equal && *b != '\0')
-			is_equal = next_folded(&a) == next_folded(&b);
-		if (is_equal || *text == '\0')
-			return is_equal;
-	}
+	const char *c = text;
+
+	while (*c != '\0' && (uint8_t)*c < 0x80)
+		c++;
+	if (*c == '\0') /* most values are ASCII, and need no copy */
+		return strcasestr(text, part) != NULL;
+	char *folded = fold(text);
+	const bool is_found = folded != NULL && strstr(folded, part) != NULL;
+	free(folded);
+	return is_found;
 }
 
 /* Whether a value other than the holder contains the search text. */
@@ -374,6 +383,22 @@ check_field(const struct number_scan *scan)
 		"cnam");
 }
 
+static bool
+fold_search(struct number_scan *scan)
+{
+	if (scan->search == NULL)
+		return true;
+	char *folded = fold(scan->search);
+	if (folded == NULL) { /* out of memory: parameters are UTF-8 */
+		http_fail(scan->call, ERR_FULL, NULL);
+		return false;
+	}
+	scan->search = arena_copy(&scan->call->arena, folded,
+	    strlen(folded) + 1);
+	free(folded);
+	return true;
+}
+
 bool
 number_scan_init(struct number_scan *scan, struct http_call *call,
     const struct image_version *version)
@@ -388,7 +413,7 @@ number_scan_init(struct number_scan *scan, struct http_call *call,
 		read_digits(scan->digits, scan->search);
 	return number_read_carrier(call, version, scan->holder) &&
 	    http_parameter_prefix(call, "prefix", &scan->prefix) &&
-	    read_range(scan) && check_field(scan) &&
+	    read_range(scan) && check_field(scan) && fold_search(scan) &&
 	    http_parameter_word(call, "status", &scan->status,
 		"assigned allocated aging reserved") &&
 	    http_parameter_word(call, "only", &scan->only,

@@ -4,6 +4,7 @@
  */
 #include "api/history.h"
 
+#include "base/rfc3339.h"
 #include "api/number_lookup.h"
 #include "base/text.h"
 #include "base/xalloc.h"
@@ -200,12 +201,32 @@ reply_holders(struct http_call *call, json_t *holders, const char *status)
 	json_decref(holders);
 }
 
+/* Read a time, a date, or FIRST/LAST (ISO 8601), with which a client names a
+ * day of its own time zone. */
+static bool
+read_at(struct http_call *call, struct period *out)
+{
+	const char *text = http_parameter(call, "at");
+	char *first = arena_copy(&call->arena, text, strlen(text) + 1);
+	char *slash = strchr(first, '/');
+	struct period end;
+
+	if (slash != NULL)
+		*slash = '\0';
+	if (!rfc3339_parse_period(out, first) ||
+	    !rfc3339_parse_period(&end, slash != NULL ? slash + 1 : first) ||
+	    end.last_ms < out->first_ms)
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "at: " RFC3339_EXPECTED_PERIOD ", or FIRST/LAST");
+	out->last_ms = end.last_ms;
+	return true;
+}
+
 void
 http_reply_number_at(struct http_call *call, const char *vacant)
 {
-	const bool is_day = strlen(http_parameter(call, "at")) == DATE_LEN;
 	struct timeline line = { .n = 0 };
-	uint64_t time_ms = 0;
+	struct period at = { 0 };
 
 	if (call->actor.role != ROLE_AUTHORITY &&
 	    call->actor.role != ROLE_CARRIER) {
@@ -215,12 +236,12 @@ http_reply_number_at(struct http_call *call, const char *vacant)
 		    "reader");
 		return;
 	}
-	if (!http_parameter_time(call, "at", &time_ms))
+	if (!read_at(call, &at))
 		return;
 	enum status status = read_timeline(&line, call);
 	if (status == OK) {
-		json_t *holders = list_holders(call, &line, time_ms,
-		    is_day ? time_ms + DAY_MS - 1 : time_ms, &vacant);
+		json_t *holders = list_holders(call, &line, at.first_ms,
+		    at.last_ms, &vacant);
 		reply_holders(call, holders, vacant);
 	} else {
 		http_fail(call, status, NULL);

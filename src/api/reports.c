@@ -516,7 +516,7 @@ report_begin(struct report *report, unsigned *by, const char *by_words)
 	if (!may_read || !http_parameter_limit(call, &report->limit) ||
 	    !http_parameter_word(call, "by", by, by_words) ||
 	    !http_parameter_prefix(call, "prefix", &report->prefix) ||
-	    !http_parameter_time(call, "since", &report->since_ms))
+	    !http_parameter_since(call, &report->since_ms))
 		return false;
 	if (http_accepts(call, "text/csv")) {
 		if ((report->csv = http_spool_open(call)) == NULL)

@@ -90,9 +90,11 @@ read_body(struct undo_job *job)
 	if (key != NULL && dname_parse(&job->key, key, strlen(key), NULL) != OK)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, "/key",
 		    "expected the name of a key");
-	if (since != NULL && !rfc3339_parse(&job->since_ms, since))
+	struct period period = { 0 };
+	if (since != NULL && !rfc3339_parse_period(&period, since))
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, "/since",
-		    "expected a time such as 2026-03-03T09:15:00Z, or a date");
+		    RFC3339_EXPECTED_PERIOD);
+	job->since_ms = period.first_ms;
 	return number == NULL || http_read_subject(call, number, "/number");
 }
 

@@ -67,10 +67,24 @@ rfc3339_parse(uint64_t *out, const char *text)
 		(struct blob){ (const uint8_t *)text, DATE_LEN }))
 		return false;
 	text += DATE_LEN;
-	if ((skip(&text, "Tt ") && !read_time(&text, &ms)) || *text != '\0' ||
+	if (!skip(&text, "Tt ") || !read_time(&text, &ms) || *text != '\0' ||
 	    ms + (int64_t)day_ms < 0)
 		return false;
 	*out = (uint64_t)(ms + (int64_t)day_ms);
+	return true;
+}
+
+bool
+rfc3339_parse_period(struct period *out, const char *text)
+{
+	uint64_t ms;
+
+	if (date_parse(&ms, blob_of_text(text)))
+		*out = (struct period){ ms, ms + DAY_MS - 1 };
+	else if (rfc3339_parse(&ms, text))
+		*out = (struct period){ ms, ms };
+	else
+		return false;
 	return true;
 }
 

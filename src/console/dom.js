@@ -68,6 +68,10 @@ export const day = time =>
 export const minute = time =>
 	`${day(time)}, ${clock.format(new Date(time))} ${zone(new Date(time))}`;
 
+// The first and last moment of a date in the browser's time zone, for the API
+export const dayStart = date => new Date(`${date}T00:00`).toISOString();
+export const dayEnd = date => new Date(new Date(`${date}T24:00`) - 1).toISOString();
+
 // The day in UTC, as the API takes it: 2024-03-03
 export const isoDay = time => new Date(time).toISOString().slice(0, 10);
 

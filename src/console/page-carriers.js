@@ -16,6 +16,7 @@ import {
 import {
 	ask,
 	day,
+	dayEnd,
 	field,
 	figure,
 	general,
@@ -109,7 +110,7 @@ export function keyList(keys, ocn) {
 					label: t('Expires'),
 					name: 'expires',
 					type: 'date',
-					hint: t('Optional. The key ends when this day begins.'),
+					hint: t('Optional. The key works until this day ends.'),
 				},
 				{
 					label: t('Single sign-on user'),
@@ -122,7 +123,7 @@ export function keyList(keys, ocn) {
 				const key = await createKey(label.trim(), ocn, {
 					[ocn ? 'may' : 'role']: may,
 					user: user.trim() || undefined,
-					expires: expires ? new Date(`${expires}T00:00`).toISOString() : undefined,
+					expires: expires ? dayEnd(expires) : undefined,
 				});
 				refresh();
 				return shownKey(key, t('Anybody who has it can act with its rights.'));

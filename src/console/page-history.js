@@ -6,6 +6,8 @@ import {
 	$,
 	ask,
 	day,
+	dayEnd,
+	dayStart,
 	field,
 	html,
 	isoDay,
@@ -29,7 +31,7 @@ const DAY_MS = 24 * 60 * 60 * 1000;
 const PAGE_EVENTS = 100;
 
 const localDay = ms => isoDay(ms - new Date(ms).getTimezoneOffset() * 60000);
-const today = () => isoDay(api.now()); // the registry answers for days of UTC
+const today = () => localDay(api.now());
 const dayIn = (query, name) =>
 	/^\d{4}-\d\d-\d\d$/.test(query.get(name)) && Date.parse(query.get(name)) > DAY_MS
 		? query.get(name)
@@ -54,7 +56,7 @@ export function holders(query) {
 			'data-find': true,
 			value: asked && spell(`+${asked}`),
 		},
-		{ label: t('Day (UTC)'), name: 'on', type: 'date', value: dayIn(query, 'on') || today() },
+		{ label: t('Day'), name: 'on', type: 'date', value: dayIn(query, 'on') || today() },
 	];
 	const page = html`<h1>${t('Who held a number?')}</h1>
 		<form class="held row" novalidate @submit=${find}>
@@ -69,7 +71,7 @@ export function holders(query) {
 // Heading and body of the answer
 async function answer(number, on) {
 	const [then, now, events] = await Promise.all([
-		api.get(`numbers/${number}`, { at: on }).catch(problem => {
+		api.get(`numbers/${number}`, { at: `${dayStart(on)}/${dayEnd(on)}` }).catch(problem => {
 			if (problem.status !== 403) throw problem;
 			return { holders: [] }; // the carrier did not hold it
 		}),
@@ -182,8 +184,8 @@ export async function changes(query) {
 	const filter = {
 		...(await filterOf(text)),
 		type,
-		since: from && new Date(`${from}T00:00`).toISOString(),
-		until: to && new Date(`${to}T23:59:59.999`).toISOString(),
+		since: from && dayStart(from),
+		until: to && dayEnd(to),
 		order: 'newest',
 	};
 	const events = [];

@@ -100,7 +100,7 @@ export const noteField = () =>
 // The value of a dueField for the API. One that is half filled in is empty.
 export function readDue(text) {
 	const time = new Date(text);
-	if (!(time > api.now())) throw new Problem(t('Choose a day and a time in the future.'), 'due');
+	if (isNaN(time)) throw new Problem(t('Choose a day and a time in the future.'), 'due');
 	return time.toISOString().replace('.000', '');
 }
 

@@ -2,8 +2,6 @@ EXTRA_DIST += src/e164ctl/README.md
 
 noinst_LIBRARIES += src/libzonefile.a
 src_libzonefile_a_SOURCES = \
-	src/e164ctl/zonefile/derived.c \
-	src/e164ctl/zonefile/derived.h \
 	src/e164ctl/zonefile/entry.c \
 	src/e164ctl/zonefile/entry.h \
 	src/e164ctl/zonefile/rdata_text.c \

@@ -153,7 +153,7 @@ read_since(const struct tool *tool, json_t *query)
 			       json_string(text) :
 			       json_sprintf("%llu-0",
 				   strtoull(text, NULL, 10) + 1)) == 0;
-	return tool_time(tool, "since", TOOL_PAST, time) &&
+	return tool_time(tool, "since", TOOL_SINCE, time) &&
 	    json_object_set_new(query, "since", json_string(time)) == 0;
 }
 
@@ -177,7 +177,7 @@ read_query(const struct tool *tool)
 		return NULL;
 	}
 	if (!tool_expect(tool, 0, 1, "one number or block") ||
-	    !tool_time(tool, "until", TOOL_PAST, until))
+	    !tool_time(tool, "until", TOOL_UNTIL, until))
 		return NULL;
 	json_t *query = json_pack("{si,si,ss*,ss*,ss*,ss*}", "limit", PAGE,
 	    "wait", tool_flag(tool, "follow") ? WAIT_S : 0, "number",
@@ -266,16 +266,17 @@ history_show_at(const struct tool *tool)
 {
 	const struct terminal out = terminal_of(stdout);
 	const char *at = tool_value(tool, "at");
-	char time[RFC3339_TEXT];
+	char first[RFC3339_TEXT];
+	char last[RFC3339_TEXT];
 	char line[256];
 	json_t *answer = NULL;
 
-	if (!tool_time(tool, "at", TOOL_PAST, time))
+	if (!tool_time(tool, "at", TOOL_SINCE, first) ||
+	    !tool_time(tool, "at", TOOL_UNTIL, last))
 		return EXIT_USAGE;
-	if (strlen(at) != strlen("2026-03-03") || at[4] != '-')
-		at = time; /* a date stands for the whole day */
-	int code = rest_json(tool, &answer, "GET", json_pack("{ss}", "at", at),
-	    NULL, "/v1/numbers/%s", tool->args[0]);
+	int code = rest_json(tool, &answer, "GET",
+	    json_pack("{ss++}", "at", first, "/", last), NULL, "/v1/numbers/%s",
+	    tool->args[0]);
 	const json_t *holders = json_object_get(answer, "holders");
 	if (code == EXIT_DONE && tool_flag(tool, "json"))
 		rest_print(answer);

@@ -302,6 +302,14 @@ open_zone(FILE **out, const struct tool *tool, struct upload *upload)
 		    "note: skipped %" PRIu64 " derived records: the registry "
 		    "makes them itself\n",
 		    zone->n_derived);
+	if (zone->n_copies > 0)
+		fprintf(stderr,
+		    "warning: this file seems to come from a secondary: it has "
+		    "wildcards that repeat the block around them (%" PRIu64
+		    "). "
+		    "Imported copies no longer follow their block. Prefer a "
+		    "backup, or the output of 'e164ctl export --format zone'\n",
+		    zone->n_copies);
 	if (upload->n_errors == 0 || tool_flag(tool, "keep-going") ||
 	    tool_flag(tool, "dry-run"))
 		return EXIT_DONE;

@@ -70,7 +70,7 @@ run_key_add(const struct tool *tool)
 	json_t *key = NULL;
 
 	if (!tool_expect(tool, 1, 1, "a name for the key") ||
-	    !tool_time(tool, "expires", TOOL_FUTURE, expires))
+	    !tool_time(tool, "expires", TOOL_EXPIRY, expires))
 		return EXIT_USAGE;
 	if (role == NULL || !key_set_role(&record, blob_of_text(role)))
 		return tool_usage(tool,

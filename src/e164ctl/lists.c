@@ -195,7 +195,7 @@ print_report(const struct tool *tool, const char *path, const char *columns)
 	json_t *query;
 	char since[RFC3339_TEXT];
 
-	if (!tool_time(tool, "since", TOOL_PAST, since) ||
+	if (!tool_time(tool, "since", TOOL_REPORT, since) ||
 	    (query = export_query(tool)) == NULL)
 		return EXIT_USAGE;
 	pass_on(tool, query, "by");

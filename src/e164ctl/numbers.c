@@ -9,7 +9,6 @@
 #include "e164ctl/port_orders.h"
 #include "e164ctl/table.h"
 
-#include "base/sys/clock.h"
 #include "base/sys/file.h"
 #include "crypto/crypto.h"
 
@@ -18,7 +17,6 @@
 
 enum {
 	CERTIFICATE_MAX = 16384, /* bytes of PEM */
-	LATE_MS = 60 * 1000,     /* --due may name the present minute */
 };
 
 /* --- the command line */
@@ -471,19 +469,14 @@ print_port(const struct job *job, const json_t *order)
 		    order);
 }
 
-/* The rules allow for an order that arrives a day late. A typed time that has
- * passed is a mistake, and must not port at once. @return the exit code. */
+/* @return the exit code. */
 static int
 copy_due(struct job *job)
 {
 	char text[RFC3339_TEXT];
-	uint64_t due_ms = 0;
 
-	if (!tool_time(job->tool, "due", TOOL_FUTURE, text))
+	if (!tool_time(job->tool, "due", TOOL_DUE, text))
 		return EXIT_USAGE;
-	if (!rfc3339_parse(&due_ms, text) ||
-	    due_ms + LATE_MS <= clock_wall_ms())
-		return tool_usage(job->tool, "--due: %s is in the past", text);
 	json_object_set_new(job->body, "due", json_string(text));
 	return EXIT_DONE;
 }

@@ -12,6 +12,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 /* What every command takes. */
 static const char common[] = "[--config FILE] [--server URL] [--key FILE] "
@@ -243,6 +244,25 @@ duration_ms(const char *text)
 	return strtoull(text, NULL, 10) * unit_s[unit - units] * 1000;
 }
 
+/* When a day begins in the local time zone. Summer time can skip or repeat
+ * midnight, where mktime would guess. @param day_ms when it begins in UTC. */
+static uint64_t
+local_day_ms(uint64_t day_ms)
+{
+	enum {
+		DAY_S = 86400,
+		STEP_S = 900
+	}; /* zones differ by quarter hours */
+	const time_t day_s = (time_t)(day_ms / 1000);
+	time_t at_s = day_s < DAY_S ? 0 : day_s - DAY_S;
+	struct tm local;
+
+	tzset();
+	while (localtime_r(&at_s, &local) != NULL && timegm(&local) < day_s)
+		at_s += STEP_S;
+	return (uint64_t)at_s * 1000;
+}
+
 bool
 tool_time(const struct tool *tool, const char *name, enum tool_tense tense,
     char out[RFC3339_TEXT])
@@ -254,15 +274,22 @@ tool_time(const struct tool *tool, const char *name, enum tool_tense tense,
 	if (text == NULL)
 		return true;
 	const uint64_t ms = duration_ms(text);
-	if (ms > 0 && tense == TOOL_FUTURE) {
+	if (ms > 0 && (tense == TOOL_EXPIRY || tense == TOOL_DUE)) {
 		time_ms += ms;
 	} else if (ms > 0) {
 		time_ms -= ms < time_ms ? ms : time_ms;
+	} else if (tense != TOOL_DUE &&
+	    date_parse(&time_ms, blob_of_text(text))) {
+		if (tense == TOOL_SINCE)
+			time_ms = local_day_ms(time_ms);
+		else if (tense != TOOL_REPORT)
+			time_ms = local_day_ms(time_ms + DAY_MS) - 1;
 	} else if (!rfc3339_parse(&time_ms, text)) {
 		(void)tool_usage(tool,
-		    "--%s: expected a time such as 2026-03-03T09:15:00Z, a "
-		    "date, or a duration such as 1h; found '%.40s'",
-		    name, text);
+		    "--%s: %s, or a duration such as 1h; found '%.40s'", name,
+		    tense == TOOL_DUE ? RFC3339_EXPECTED :
+					RFC3339_EXPECTED_PERIOD,
+		    text);
 		return false;
 	}
 	rfc3339_format(out, time_ms);

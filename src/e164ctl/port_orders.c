@@ -197,7 +197,7 @@ run_port_step(const struct tool *tool)
 	const char *step = strchr(tool->verb, ' ') + 1;
 	char due[RFC3339_TEXT];
 
-	if (!tool_time(tool, "due", TOOL_FUTURE, due))
+	if (!tool_time(tool, "due", TOOL_DUE, due))
 		return EXIT_USAGE;
 	if (strcmp(step, "postpone") == 0 && due[0] == '\0')
 		return tool_usage(tool, "expected --due with the new time");

@@ -83,8 +83,14 @@ bool tool_expect(const struct tool *tool, size_t min, size_t max,
 bool tool_integer(const struct tool *tool, const char *name, uint64_t *out,
     uint64_t min, uint64_t max);
 
-/* Whether a duration means "so long ago" or "so long from now". */
-enum tool_tense { TOOL_PAST, TOOL_FUTURE };
+/* What an option's time is for decides what a date and a duration mean. */
+enum tool_tense {
+	TOOL_SINCE,  /* the local day's first moment; so long ago */
+	TOOL_UNTIL,  /* its last moment; so long ago */
+	TOOL_EXPIRY, /* its last moment; so long from now */
+	TOOL_DUE,    /* a date is refused; so long from now */
+	TOOL_REPORT, /* reports count days in UTC; so long ago */
+};
 
 /* Read an option's time: RFC 3339, a date, or a duration such as 1h.
  * @param out for the API; "" if the option is not given.

@@ -20,7 +20,7 @@ read_arguments(const struct tool *tool)
 	char since[RFC3339_TEXT];
 	struct action unused;
 
-	if (!tool_time(tool, "since", TOOL_PAST, since))
+	if (!tool_time(tool, "since", TOOL_SINCE, since))
 		return NULL;
 	for (size_t i = 0; i < tool->n_args; i++) {
 		if (action_parse(&unused, blob_of_text(tool->args[i])))

@@ -4,6 +4,7 @@
  */
 #include "model/key.h"
 
+#include "base/rfc3339.h"
 #include "base/arena.h"
 #include "base/check.h"
 #include "base/text.h"
@@ -338,22 +339,20 @@ key_is_setting(struct blob txt)
 	    value_after(&value, "user=", txt);
 }
 
-/* Read a date, or a time as time_format writes it. */
+/* Read a time, or a date, which means the last second of that day. */
 static bool
-read_expiry(uint64_t *out_ms, struct blob text)
+read_expiry(uint64_t *out_ms, struct blob value)
 {
-	char again[TIME_TEXT];
-	unsigned seconds = 0;
+	char text[UINT8_MAX + 1] = "";
+	struct period period;
 
-	if (text.len != TIME_TEXT - 1)
-		return date_parse(out_ms, text);
-	if (!date_parse(out_ms, (struct blob){ text.data, DATE_LEN }))
+	if (value.len >= sizeof text)
 		return false;
-	for (size_t at = DATE_LEN + 1; at < text.len; at += 3)
-		seconds = 60 * seconds + 10 * (text.data[at] & 15u) +
-		    (text.data[at + 1] & 15u);
-	*out_ms += seconds * UINT64_C(1000);
-	return blob_is(text, time_format(again, *out_ms));
+	memcpy(text, value.data, value.len);
+	if (strlen(text) != value.len || !rfc3339_parse_period(&period, text))
+		return false;
+	*out_ms = period.last_ms / 1000 * 1000;
+	return true;
 }
 
 bool

@@ -22,8 +22,8 @@ enum { ROUTE_TTL_MAX = 900 }; /* seconds */
 /*
  * Clamp a record's TTL to its limit, and likewise the MINIMUM field of an SOA.
  * @param arena holds the new rdata of an SOA.
- * @return a description of the limit, for a warning or a refusal; NULL if the
- * record was within the limit and is unchanged.
+ * @return a description of the limit, for a warning; NULL if the record was
+ * within the limit and is unchanged.
  */
 const char *ttl_lower(struct arena *arena, struct request_rr *rr);
 

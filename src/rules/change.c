@@ -50,9 +50,6 @@ put(struct validation *validation, struct write_set_name *name, size_t at,
 	if (rr.ttl > TTL_MAX)
 		rr.ttl = 0; /* RFC 2181 8 */
 	const char *limit = ttl_lower(validation->arena, &rr);
-	if (limit != NULL && !validation_is_privileged(validation))
-		return validation_refuse_name(validation, at,
-		    ERROR_CODE_INVALID_VALUE, rr.owner, "%s", limit);
 	if (limit != NULL)
 		validation_warn_change(validation, WARNING_CODE_TTL_LOWERED, at,
 		    "lowered: %s", limit);
@@ -135,19 +132,19 @@ note_since(struct validation *validation, struct write_set_name *name,
     struct blob date)
 {
 	const uint64_t now_ms = validation->env->now_ms;
+	const uint64_t east_ms = 14 * DAY_MS / 24; /* days begin at UTC+14 */
 	uint64_t since_ms;
 
 	if (!validation_is_privileged(validation))
 		return validation_refuse_name(validation, name->change,
 		    ERROR_CODE_NOT_AUTHORISED, name->owner,
 		    "only the authority writes since=");
-	if (!date_parse(&since_ms, date) || since_ms > now_ms)
+	if (!date_parse(&since_ms, date) || since_ms > now_ms + east_ms)
 		return validation_refuse_name(validation, name->change,
 		    ERROR_CODE_INVALID_VALUE, name->owner,
 		    "since= is a day such as 2021-02-18, and not in the "
 		    "future");
-	if (now_ms - since_ms >=
-	    DAY_MS) /* today, the slot's time is more exact */
+	if (since_ms + DAY_MS <= now_ms) /* today, the slot's time is better */
 		name->since = date;
 	return OK;
 }

@@ -23,7 +23,7 @@ read_time(uint64_t *out, struct blob value)
 	return strlen(text) == value.len && rfc3339_parse(out, text) &&
 		*out != 0 ?
 	    NULL :
-	    "expected a future time with its zone, as YYYY-MM-DDThh:mmZ";
+	    RFC3339_EXPECTED;
 }
 
 static const char *

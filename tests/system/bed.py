@@ -29,6 +29,7 @@ QUICK_TOOLS = {"bash", "curl", "dig", "drill", "ip", "kdig", "knsupdate",
                "prlimit", "setpriv", "umount", "unshare"}
 # A build with AddressSanitizer would refuse to run with a preloaded library.
 os.environ.setdefault("ASAN_OPTIONS", "verify_asan_link_order=0")
+os.environ["TZ"] = "UTC"  # e164ctl reads dates in the local time zone
 
 
 class Options:

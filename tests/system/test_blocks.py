@@ -259,47 +259,26 @@ def unescape(text):
     return out.decode("utf-8", "replace")
 
 
-@bed.slow
 class TakenBack(unittest.TestCase):
     """A registry is set up again from the zone that a secondary has."""
 
     def load(self, lines):
-        """A new registry with these records: what it transfers, and the
-        records in it that are not derived."""
+        """A new registry with these records: what it transfers, and the import's warnings."""
         one = bed.Registrar()
         one.init("--ns", "ns1=127.0.0.1")
         self.addCleanup(one.start().stop)
         path = pathlib.Path(bed.scratch(), "zone")
         path.write_text("".join(f"{line}\n" for line in lines))
-        one.ctl("import", "--take-over", path)
+        said = one.ctl("import", path).stderr
         served = fleet.content(one.address, ub.authority(one))[1]
-        return (sorted(line for line in served if " soa " not in line),
-                {line for line in one.ctl("export", "--format", "zone").stdout.lower().splitlines()
-                 if "; derived" not in line and "hostmaster" not in line})
+        return sorted(line for line in served if " soa " not in line), said
 
-    def test_derived_records_are_recognised(self):
-        """Nested blocks, numbers that inherit, and extensions: the copy has no
-        record of its own that the first registry had derived."""
-        rng = random.Random(13)
-        # A transfer lacks the lengths of allocations. Without a pool, an N* that
-        # repeats the block around N is ambiguous, and counts as explicit.
-        lines = ['1._pool 300 TXT "digits=11"', '12._pool 300 TXT "digits=5-7"']
-        subjects = {"12*", "13*"} | {
-            rng.choice(("12", "13", "14")) +
-            "".join(rng.choices("012", k=rng.randrange(3, 5))) +
-            rng.choice(("", "", "0", "*")) for _ in range(250)}
-        for i, subject in enumerate(sorted(subjects)):
-            records = [f'TXT "ocn={rng.choice((1510, 1510, 1510, 5678))}"']
-            records += rng.sample((
-                f'TXT "cnam={i}"', f'TXT "x-site={i}"', 'TXT "route=own"',
-                f'NAPTR 100 10 "u" "E2U+sip" "!^.*$!sip:{i}@a.example!" .',
-                f'NAPTR 200 10 "u" "E2U+sms:tel" "!^.*$!tel:+1{i}!" .'), 2)
-            lines += [f"{'.'.join(reversed(subject))} 300 {record}"
-                      for record in records]
-        served, own = self.load(lines)
-        served_again, own_again = self.load(served)
-        self.assertEqual(set(served_again), set(served))
-        self.assertEqual(own_again - own, set())
-        # only this record can equal the one that its name would inherit
-        for line in own - own_again:
-            self.assertIn("route=own", line)
+    def test_copies_are_imported_with_a_warning(self):
+        served, said = self.load([
+            '1._pool 300 TXT "digits=6"', '*.2.1 300 TXT "ocn=1510"',
+            '*.9.2.1 300 TXT "ocn=1510"', '*.9.2.1 300 TXT "cnam=a"',
+            '6.5.4.3.2.1 300 TXT "ocn=5678"'])
+        self.assertNotIn("secondary", said)
+        again, said = self.load(served)
+        self.assertRegex(said, r"warning: .* from a secondary.*\(3\)")
+        self.assertEqual(again, served)

@@ -171,6 +171,6 @@ class Commands(unittest.TestCase):
                             ("release 1 cnam=A", "cnam=A"),
                             ("allocate 1 2 --count 1", "one prefix"), ("port-code 1", "--for"),
                             ("port 1 --code x --pin-file x", "not both"),
-                            ("port 1 --due 2020-01-01", "in the past")):
+                            ("port 1 --due 2020-01-01", "a time of day")):
             with self.subTest(words):
                 self.assertIn(said, self.by("1510", words, expect=2).stderr)

@@ -214,7 +214,7 @@ class Gainer(Base):
         for pool, consent in ("+4940", {"consent_hours": 48}), ("+4950", {}):
             self.must(AUTHORITY, "PATCH", f"/v1/pools/{pool}", {"open": True, "digits": "11", **consent})
             orders += [self.order(self.number(), self.number(pool), self.number(),
-                                  due=self.registry.time_in(-DAY // 2))]
+                                  due=self.registry.time_in(-60))]
         self.registry.pass_an_hour()
         self.assertEqual([self.state(one) for one in orders], ["pending"] * 2)
 

@@ -505,7 +505,7 @@ class Keys(Carriers):
         self.registrar.ctl("key", "rotate", "intern.1510")
         self.assertRegex(self.registrar.ctl("key", "list").stdout,
                          r"billing.1510 +carrier +1510 +read +"
-                         r"2999-03-31T00:00:00Z +- +intern.1510")
+                         r"2999-03-31T23:59:59Z +- +intern.1510")
         self.assertEqual(
             self.registrar.ctl("key", "revoke", "intern.1510").stdout,
             "also revoked: billing.1510\n")

@@ -270,15 +270,34 @@ http_parameter_limit(struct http_call *call, size_t *out)
 	return is_read;
 }
 
-bool
-http_parameter_time(struct http_call *call, const char *name, uint64_t *out)
+static bool
+read_period(struct http_call *call, const char *name, struct period *out)
 {
 	const char *text = http_parameter(call, name);
 
-	return text == NULL || rfc3339_parse(out, text) ||
+	return text == NULL || rfc3339_parse_period(out, text) ||
 	    http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		"%s: expected a time such as 2026-03-03T09:15:00Z, or a date",
-		name);
+		"%s: " RFC3339_EXPECTED_PERIOD, name);
+}
+
+bool
+http_parameter_since(struct http_call *call, uint64_t *out)
+{
+	struct period period = { .first_ms = *out };
+	const bool is_read = read_period(call, "since", &period);
+
+	*out = period.first_ms;
+	return is_read;
+}
+
+bool
+http_parameter_until(struct http_call *call, uint64_t *out)
+{
+	struct period period = { .last_ms = *out };
+	const bool is_read = read_period(call, "until", &period);
+
+	*out = period.last_ms;
+	return is_read;
 }
 
 bool

@@ -144,8 +144,8 @@ const char *http_parameter(const struct http_call *call, const char *name);
 bool http_parameter_flag(struct http_call *call, const char *name, bool *out);
 bool http_parameter_integer(struct http_call *call, const char *name,
     uint64_t *out, uint64_t min, uint64_t max);
-bool http_parameter_time(struct http_call *call, const char *name,
-    uint64_t *out);
+bool http_parameter_since(struct http_call *call, uint64_t *out);
+bool http_parameter_until(struct http_call *call, uint64_t *out);
 bool http_parameter_word(struct http_call *call, const char *name,
     unsigned *out, const char *words);
 bool http_parameter_prefix(struct http_call *call, const char *name,

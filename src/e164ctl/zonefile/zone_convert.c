@@ -1,17 +1,15 @@
 /*
- * Parses a zone file into a temporary file of raw records. Derived records can
- * be recognized only at the end, so they are removed by copying that file.
+ * Parses a zone file into a temporary file of raw records.
  */
 #include "e164ctl/zonefile/zone_convert.h"
 
+#include "api/csv/file_names.h"
 #include "api/csv/raw.h"
-#include "base/xalloc.h"
-#include "e164ctl/zonefile/derived.h"
+#include "base/quick_hash.h"
 #include "model/ttl.h"
 
 #include <errno.h>
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -28,7 +26,7 @@ zone_convert_path(const struct zone_conversion *zone, uint64_t *line)
 }
 
 static void
-write_record(FILE *out, struct zone_conversion *zone, struct derived *derived,
+write_record(FILE *out, struct zone_conversion *zone, struct file_names *blocks,
     struct row_record record, struct row_error *where)
 {
 	struct arena arena;
@@ -44,14 +42,18 @@ write_record(FILE *out, struct zone_conversion *zone, struct derived *derived,
 		index++;
 	zone->paths[index] = where->path;
 	record.at.line |= index << PATH_SHIFT;
-	derived_add(derived, &record.rr);
+	const uint64_t key = file_name_key(record.rr.owner);
+	if (key != 0 && file_name_is_block(key))
+		file_names_add(blocks,
+		    (struct file_name){
+			key, mix_bytes(record.rr.type, record.rr.rdata) });
 	raw_write(out, &record);
 	arena_fini(&arena);
 }
 
 static enum status
-write_records(FILE *out, struct zone_conversion *zone, struct derived *derived,
-    struct reason *reason)
+write_records(FILE *out, struct zone_conversion *zone,
+    struct file_names *blocks, struct reason *reason)
 {
 	struct owner name = { .len = 0 }; /* of the last records */
 	off_t name_start = 0;
@@ -76,7 +78,7 @@ write_records(FILE *out, struct zone_conversion *zone, struct derived *derived,
 		if (is_faulty)
 			(void)fseeko(out, name_start, SEEK_SET);
 		else
-			write_record(out, zone, derived, record, &error);
+			write_record(out, zone, blocks, record, &error);
 	}
 	if (status == ERR_NOT_FOUND)
 		return OK;
@@ -97,37 +99,35 @@ finish(FILE *file, struct reason *reason)
 	return ERR_IO;
 }
 
-/* Replace a file of raw records with a copy that lacks the derived ones. */
-static enum status
-drop_derived(FILE **file, struct zone_conversion *zone,
-    const struct derived *derived, struct reason *reason)
+/* Count the wildcards that only repeat the wildcard one digit above them.
+ * @param blocks an entry for each record of a wildcard, with its hash. */
+static uint64_t
+count_copies(struct file_names *blocks)
 {
-	struct raw_record *raw = xmalloc(sizeof *raw);
-	struct source source = { .path = NULL };
-	FILE *copy = tmpfile();
+	uint64_t n = 0;
 
-	enum status status = copy == NULL ?
-	    finish(copy, reason) :
-	    source_adopt(&source, dup(fileno(*file)), "", reason);
-	while (status == OK &&
-	    (status = raw_read(raw, &source, reason)) == OK) {
-		if (derived_has(derived, &raw->record.rr))
-			zone->n_derived++;
-		else
-			raw_write(copy, &raw->record);
+	file_names_sort(blocks);
+	for (size_t i = 0; i < blocks->n;) {
+		const uint64_t key = blocks->names[i].key;
+		struct subject above = file_name_subject(key);
+		bool is_copy = tn_count(above.tn) > 1;
+
+		if (is_copy)
+			above.tn = tn_prefix(above.tn, tn_count(above.tn) - 1);
+		for (; i < blocks->n && blocks->names[i].key == key; i++)
+			is_copy &= file_names_has_entry(blocks,
+			    (struct file_name){ file_name_key_of(above),
+				blocks->names[i].value });
+		n += is_copy;
 	}
-	source_close(&source);
-	free(raw);
-	fclose(*file);
-	*file = copy;
-	return status == ERR_NOT_FOUND ? finish(copy, reason) : status;
+	return n;
 }
 
 enum status
 zone_convert(FILE **out, struct zone_conversion *zone, const char *path,
     const struct dname *apex, struct reason *reason)
 {
-	struct derived derived = { .records.n = 0 };
+	struct file_names blocks = { .n = 0 };
 
 	enum status status = zone_reader_open(&zone->reader, path, apex,
 	    reason);
@@ -135,17 +135,14 @@ zone_convert(FILE **out, struct zone_conversion *zone, const char *path,
 		return status;
 	*out = tmpfile();
 	if (*out != NULL)
-		status = write_records(*out, zone, &derived, reason);
+		status = write_records(*out, zone, &blocks, reason);
 	if (status == OK)
 		status = finish(*out, reason);
 	zone->n_signatures = zone_reader_signatures(zone->reader);
 	zone->n_derived = zone_reader_derived(zone->reader);
 	/* an export marks its derived records */
-	if (status == OK && !zone_reader_is_export(zone->reader)) {
-		derived_find(&derived);
-		if (derived.records.n > 0)
-			status = drop_derived(out, zone, &derived, reason);
-	}
-	derived_clear(&derived);
+	if (status == OK && !zone_reader_is_export(zone->reader))
+		zone->n_copies = count_copies(&blocks);
+	file_names_clear(&blocks);
 	return status;
 }

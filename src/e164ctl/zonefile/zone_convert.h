@@ -1,8 +1,9 @@
 /*
  * Converts a zone file to the raw records that the registrar imports
  * (api/csv/raw.h). TTLs are lowered as the registry would lower them. DNSSEC
- * records and derived records are left out, and so are the records next to a
- * faulty one with the same name: a name is imported whole or not at all.
+ * records and those that an export marks as derived are left out. So are the
+ * records next to a faulty one with the same name: a name is imported whole or
+ * not at all.
  */
 #ifndef E164CTL_ZONEFILE_ZONE_CONVERT_H
 #define E164CTL_ZONEFILE_ZONE_CONVERT_H
@@ -20,6 +21,7 @@ struct zone_conversion {
 	const char *paths[1 + ZONE_INCLUDES_MAX];
 	uint64_t n_signatures; /* records that were left out */
 	uint64_t n_derived;
+	uint64_t n_copies; /* wildcards that look derived, but have no mark */
 };
 
 /*

@@ -385,8 +385,9 @@ ttl__of_a_carrier__900_s_at_most(void **state)
 
 	scene_change(scene, "3.2.1", CLASS_IN, TYPE_TXT, 900, text);
 	scene_done(scene);
-	scene_change(scene, "3.2.1", CLASS_IN, TYPE_TXT, 901, text);
-	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
+	scene_change(scene, "3.2.1", CLASS_IN, TYPE_TXT, 3600,
+	    scene_txt(scene, "cnam=B"));
+	scene_done(scene);
 	assert_int_equal(scene_ttl(scene, "3.2.1", TYPE_TXT), 900);
 	scene_change(scene, "1510._ocn", CLASS_IN, TYPE_TXT, 86400,
 	    scene_txt(scene, "name=A"));

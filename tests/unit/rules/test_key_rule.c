@@ -385,11 +385,12 @@ static void
 limits__of_a_new_key__within_its_creators(void **state)
 {
 	static const char *const bad[] = { "may=", "may=most", "until=soon",
-		"until=1970-01-01" };
+		"until=1970-01-01T00:00Z" };
 	struct scene *scene = *state;
 
 	assert_int_equal(key_of(scene, "robot.1510").may, KEY_MAY_CHANGE);
-	assert_int_equal(key_of(scene, "robot.1510").until_ms, 10 * DAY_MS);
+	assert_int_equal(key_of(scene, "robot.1510").until_ms,
+	    11 * DAY_MS - 1000);
 	sign_with(scene, "intern.1510");
 	scene_add_key(scene, "new.1510", "1510");
 	line(scene, "new.1510", "until=1970-01-12");
@@ -497,7 +498,8 @@ rotate__a_key__keeps_creator_limits_and_descendants(void **state)
 	rotate(scene, "robot.1510");
 	scene_done(scene);
 	assert_true(is_active(scene, "billing.1510"));
-	assert_int_equal(key_of(scene, "intern.1510").until_ms, 10 * DAY_MS);
+	assert_int_equal(key_of(scene, "intern.1510").until_ms,
+	    11 * DAY_MS - 1000);
 	assert_int_equal(key_of(scene, "robot.1510").may, KEY_MAY_CHANGE);
 	sign_with(scene, "billing.1510");
 	rotate(scene, "billing.1510");
@@ -527,7 +529,8 @@ rotate__other_limits__between_creator_and_descendants(void **state)
 	rotate(scene, "intern.1510");
 	line(scene, "intern.1510", "until=1970-01-12");
 	scene_done(scene);
-	assert_int_equal(key_of(scene, "intern.1510").until_ms, 11 * DAY_MS);
+	assert_int_equal(key_of(scene, "intern.1510").until_ms,
+	    12 * DAY_MS - 1000);
 }
 
 /* A name that is used again is another key, with other relatives. */
@@ -617,7 +620,7 @@ role_key__made_by_the_authority__ends_with_its_creator(void **state)
 	add_role_key(scene, "deputy", "authority");
 	scene_done(scene);
 	assert_int_equal(key_of(scene, "audit").may, KEY_MAY_READ);
-	assert_int_equal(key_of(scene, "audit").until_ms, 10 * DAY_MS);
+	assert_int_equal(key_of(scene, "audit").until_ms, 11 * DAY_MS - 1000);
 	scene->request.actor.key = name("deputy.");
 	assert_int_equal(revoke_key(scene, "boss", "_authority"), REFUSED);
 	scene_use_key(scene, "admin.1510", ROLE_CARRIER, "1510");

@@ -89,11 +89,12 @@ order__malformed_or_more_than_a_port__refused(void **state)
 {
 	static const char *const records[][2] = { { "_port", "approve" },
 		{ "_port", "due=1970-01-01T00:00:00Z" },
-		{ "_port", "due=friday" }, { "_port", "activation=soon" },
-		{ "_port", "reference=\377" }, { "_port", "note=\377" },
-		{ "_port", "claimant=a\nb" }, { "_port", "" },
-		{ "_port.3.2.1", "order" }, { "4.2.1", "cnam=OTHER" },
-		{ "3.2.1", "status=released" }, { "5678._ocn", "name=Two" } };
+		{ "_port", "due=1970-01-05" }, { "_port", "due=friday" },
+		{ "_port", "activation=soon" }, { "_port", "reference=\377" },
+		{ "_port", "note=\377" }, { "_port", "claimant=a\nb" },
+		{ "_port", "" }, { "_port.3.2.1", "order" },
+		{ "4.2.1", "cnam=OTHER" }, { "3.2.1", "status=released" },
+		{ "5678._ocn", "name=Two" } };
 	struct scene *scene = *state;
 
 	for (size_t i = 0; i < sizeof records / sizeof records[0]; i++) {
