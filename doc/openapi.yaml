@@ -8,7 +8,7 @@ info:
     and a 2xx answer means the same as NOERROR: durable on a quorum, and served by this registrar.
 
     - Numbers are E.164 with `+`. A block is a prefix with `*`, as in `+1201555*`.
-    - With `?country=GB`, which every route takes, a number without `+` is read as it is dialled there, in paths, queries and bodies.
+    - With `?country=GB`, which every route takes, a number without `+` is read as it is dialled there, in paths, queries and bodies. Otherwise it is E.164, or a national number of the registry's country.
     - A range `FIRST..LAST` stands for each of its numbers. Only `PREFIX*` names a block.
     - The header `E164-Slot` of an answer names the slot that it reflects. Send it back as `E164-Min-Slot`, and any registrar first catches up with that slot, or answers 503 after five seconds.
     - Lists have `items` and, if there are more, `next`: pass it as `cursor`. With `Accept: text/csv` a list that has this form comes whole.
@@ -36,7 +36,7 @@ paths:
                   zone: {type: string, examples: [e164.example]}
                   fields: {type: object, additionalProperties: {type: object, properties: {public: {type: boolean}, private: {type: boolean}}}, description: "The writable values by name. One that is both `public` and `private` is public only at a block"}
                   prefix: {type: string, description: All numbers of a national zone begin with it, examples: ["+420"]}
-                  country: {type: string, description: The country code of that prefix, examples: ["420"]}
+                  country: {type: string, description: "The country code of that prefix, or else the one that all numbers or pools share", examples: ["420"]}
                   contact: {type: string, description: "The e-mail address of the authority, from the zone's SOA record"}
                   changes: {type: string, enum: [accepted, no-quorum, paused], description: "`paused`: the registrar's disk is nearly full"}
                   limits:
@@ -298,6 +298,50 @@ paths:
                   first: {type: string, description: "The first number of `text`. Absent, like `last` and `count`, for a block whose numbers do not have one known length"}
                   last: {type: string}
                   count: {type: integer}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: readList
+      summary: Read a list of numbers, blocks and ranges as a person wrote it
+      description: It changes nothing. Lines, tabs, commas and semicolons separate the items; so do blanks, where the lengths leave no doubt.
+      security: [{}, {key: []}, {token: []}, {cookie: []}]
+      parameters:
+        - {name: force, in: query, description: Accept lengths that the country does not have, schema: {type: boolean}}
+        - {$ref: "#/components/parameters/country"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [text]
+              properties:
+                text: {type: string, examples: ["+1 201 555 0123, +1 201 556*"]}
+                columns: {type: boolean, description: "Unless it is false, other columns may follow a number, and lines that begin with `#` are skipped"}
+      responses:
+        "200":
+          description: Each item has either `error`, or `number` and its parts
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [items]
+                properties:
+                  items:
+                    type: array
+                    items:
+                      type: object
+                      required: [line, text, cells]
+                      properties:
+                        line: {type: integer}
+                        text: {type: string, description: As it was written}
+                        cells: {type: array, items: {type: string}, description: The columns that follow it}
+                        error: {type: string}
+                        number: {type: string, description: "A number, `PREFIX*` or `FIRST..LAST`"}
+                        first: {type: string, description: "Absent, like `last` and `count`, for a block whose numbers do not have one known length"}
+                        last: {type: string}
+                        count: {type: integer}
+                        parts: {type: array, items: {type: string}, description: "Its numbers, in ranges that each fit a call"}
+                        sizes: {type: array, items: {type: integer}, description: How many numbers each part has}
         default: {$ref: "#/components/responses/Problem"}
   /v1/available:
     parameters: [{$ref: "#/components/parameters/country"}]

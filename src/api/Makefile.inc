@@ -7,6 +7,8 @@ src_libphone_a_SOURCES = \
 	src/api/phone/phone.cc \
 	src/api/phone/phone.h \
 	src/api/phone/spelling.c \
+	src/api/phone/spelling_list.c \
+	src/api/phone/spelling_list.h \
 	src/api/phone/spelling.h
 # phone.cc is built like the library that it calls, without sanitizers.
 AM_CXXFLAGS = -Wall -Wextra -fPIE -fstack-protector-strong $(PROTOBUF_CFLAGS)
@@ -92,6 +94,7 @@ src_libapi_a_SOURCES = \
 	src/api/number_scan.c \
 	src/api/number_scan.h \
 	src/api/number_selection.c \
+	src/api/number_spelling.c \
 	src/api/number_values.c \
 	src/api/past_holders.c \
 	src/api/plan.c \

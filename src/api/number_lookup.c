@@ -479,62 +479,6 @@ http_get_number(struct http_call *call)
 		http_continue(call, HTTP_QUEUED, reply_number);
 }
 
-/* Group a list of numbers and blocks, which commas separate. */
-static void
-reply_grouped(struct http_call *call, const char *list)
-{
-	enum { GROUPED_MAX = 100 };
-	struct subject subjects[GROUPED_MAX];
-	char *copy = arena_copy(&call->arena, list, strlen(list) + 1);
-	char *rest;
-	size_t n = 0;
-
-	for (char *one = strtok_r(copy, ",", &rest); one != NULL;
-	     one = strtok_r(NULL, ",", &rest)) {
-		if (n == GROUPED_MAX) {
-			http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-			    "numbers: expected at most %d", GROUPED_MAX);
-			return;
-		}
-		if (!http_read_subject(call, one, NULL))
-			return;
-		subjects[n++] = call->subject;
-	}
-	http_reply(call, 200, http_describe_numbers(subjects, n));
-}
-
-void
-http_get_spelling(struct http_call *call)
-{
-	const char *text = http_parameter(call, "text");
-	char plain[RANGE_TEXT];
-	char first[PHONE_TEXT];
-	char last[PHONE_TEXT] = "";
-	struct range range;
-
-	if (text == NULL && http_parameter(call, "numbers") != NULL) {
-		reply_grouped(call, http_parameter(call, "numbers"));
-		return;
-	}
-	if (!http_read_range(call, text != NULL ? text : "", NULL, &range))
-		return;
-	range_format(plain, range);
-	spelling_format(first, (struct subject){ range.first, range.is_block });
-	if (range_size(range) > 1)
-		spelling_format(last, (struct subject){ .tn = range.last });
-	if (!http_block_to_range(call, &range))
-		return;
-	json_t *answer = json_pack("{s[s],s[s++]}", "numbers", plain,
-	    "formatted", first, last[0] != '\0' ? ".." : "", last);
-	if (!range.is_block)
-		json_object_update_new(answer,
-		    json_pack("{ss,ss,sI}", "first",
-			tn_format(first, range.first), "last",
-			tn_format(last, range.last), "count",
-			(json_int_t)range_size(range)));
-	http_reply(call, 200, answer);
-}
-
 void
 http_get_health(struct http_call *call)
 {

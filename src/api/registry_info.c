@@ -87,7 +87,7 @@ http_get_registry(struct http_call *call)
 	struct engine_status status;
 	struct node apex = { .rrsets.len = 0 };
 	struct blob soa = blob_of_text("");
-	struct country country;
+	const struct country country = call->dial_plan.home(call);
 	struct rrset rrset;
 
 	service_status(call->service, &status);
@@ -105,8 +105,7 @@ http_get_registry(struct http_call *call)
 		    json_pack("{so,so,ss*,ss*,so*,ss,so}", "fields",
 			describe_fields(), "zone", http_dname(&status.apex),
 			"prefix", prefix[1] != '\0' ? prefix : NULL, "country",
-			phone_country_of(&country, prefix + 1) ? country.code :
-								 NULL,
+			country.code[0] != '\0' ? country.code : NULL,
 			"contact", describe_mailbox(soa), "changes",
 			status.has_quorum ? changes : "no-quorum", "limits",
 			describe_limits()));

@@ -49,25 +49,6 @@ answer_print_notice(void *unused, json_t *line)
 	return true;
 }
 
-int
-answer_fetch_range(const struct tool *tool, struct range *out, const char *text)
-{
-	struct rest_call call = { .path = "/v1/spelling",
-		.query = json_pack("{ss}", "text", text) };
-	const int code = rest_run(tool, &call);
-	const char *first = rest_text(call.answer, "first");
-	const char *last = rest_text(call.answer, "last");
-
-	out->is_block = false;
-	if (tn_parse(&out->first, first, strlen(first), NULL) != OK ||
-	    tn_parse(&out->last, last, strlen(last), NULL) != OK)
-		*out = (struct range){ 0 };
-	if (code != EXIT_DONE && call.answer != NULL && tool_flag(tool, "json"))
-		rest_print(call.answer);
-	json_decref(call.answer);
-	return code;
-}
-
 bool
 answer_next_run(const json_t *answer, size_t *at, struct range *out)
 {

@@ -17,12 +17,6 @@ void answer_print_warnings(const json_t *answer);
 /* A rest_item_fn that prints the errors and warnings of a stream to stderr. */
 bool answer_print_notice(void *unused, json_t *line);
 
-/* Have the registrar parse a range, or a block as its numbers.
- * @param out empty if they do not have one known length. @return the exit
- * code. */
-int answer_fetch_range(const struct tool *tool, struct range *out,
-    const char *text);
-
 /* Join the consecutive `numbers` of an answer, as far as they share a PIN.
  * @param at in: the index of the first; out: that behind the last.
  * @return false at the end. */

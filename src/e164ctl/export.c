@@ -127,7 +127,6 @@ export_query(const struct tool *tool)
 	char holder[OCN_TEXT];
 
 	if (!tool_expect(tool, 0, 1, "at most one prefix") ||
-	    (tool->n_args > 0 && !tool_prefix(tool, tool->args[0])) ||
 	    (ocn != NULL && !tool_ocn(tool, ocn, holder)))
 		return NULL;
 	json_t *query = json_pack("{ss*,ss*,ss*}", "prefix",

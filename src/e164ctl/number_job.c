@@ -1,6 +1,5 @@
 /*
- * Divides the numbers of a command into calls, and reports what was done. Only
- * the registrar reads spellings, so it is asked for the ends of each range.
+ * Divides the numbers of a command into calls, and reports what was done.
  */
 #include "e164ctl/number_job.h"
 
@@ -8,11 +7,6 @@
 
 #include <inttypes.h>
 #include <string.h>
-
-enum {
-	SPLIT_NUMBERS_MAX = 1000000, /* more are probably a typing error */
-	PART_DIGITS = 3, /* a long range is cut at each full thousand */
-};
 
 /* What one command line, or one line of a list, is divided into. */
 struct parts {
@@ -28,8 +22,9 @@ job_print_numbers(const struct job *job, const json_t *answer)
 {
 	const json_t *pins = json_object_get(answer, "pins");
 	/* the only secret stands alone, so that it can go into a file */
-	const bool is_alone = job->numbers.n == 1 && !job->is_split &&
-	    !tool_flag(job->tool, "list") && !tool_flag(job->tool, "count");
+	const bool is_alone = json_array_size(job->numbers) == 1 &&
+	    !job->is_split && !tool_flag(job->tool, "list") &&
+	    !tool_flag(job->tool, "count");
 	char text[RANGE_TEXT];
 	struct reason done;
 	struct range run;
@@ -53,27 +48,21 @@ job_print_numbers(const struct job *job, const json_t *answer)
 	}
 }
 
-/* Send DELETE for a number or range. The path needs E.164, because a spelling
- * may have a slash. @return the exit code, like all functions below. */
+/* Send DELETE for a number or range.
+ * @return the exit code, like all functions below. */
 static int
 delete_at(struct job *job, const char *text)
 {
-	json_t *spelling = NULL;
+	const char *verb = strstr(text, "..") != NULL ? "are" : "is";
 	struct reason done;
 
-	int code = rest_json(job->tool, &spelling, "GET",
-	    json_pack("{ss}", "text", text), NULL, "/v1/spelling");
-	const char *verb = rest_number(spelling, "count") > 1 ? "are" : "is";
-	if (code == EXIT_DONE)
-		code = rest_json(job->tool, NULL, "DELETE",
-		    json_pack("{sb}", "dry_run", job->is_dry_run), NULL,
-		    "%s/%s", job->path, rest_text_at(spelling, "numbers", 0));
+	const int code = rest_json(job->tool, NULL, "DELETE",
+	    json_pack("{sb}", "dry_run", job->is_dry_run), NULL, "%s/%s",
+	    job->path, text);
 	reason_set(&done, "%s %s", job->is_dry_run ? "would be" : verb,
 	    job->done);
 	if (code == EXIT_DONE && !tool_flag(job->tool, "json"))
-		answer_print_line(stdout,
-		    rest_text_at(spelling, "formatted", 0), done.text);
-	json_decref(spelling);
+		answer_print_line(stdout, text, done.text);
 	return code;
 }
 
@@ -126,43 +115,23 @@ add_to_parts(struct parts *parts, const char *text, uint64_t n)
 	json_array_append_new(json_array_get(parts->calls,
 				  json_array_size(parts->calls) - 1),
 	    json_string(text));
-	parts->room -= n;
+	parts->room -= n < parts->room ? n : parts->room;
 	parts->n_numbers += n;
 }
 
-/* Add a number, block or range. A range that fits into a call stays whole. */
-static int
-divide(struct parts *parts, const struct job *job, const char *text)
+static void
+add_item(struct parts *parts, const struct job *job, const json_t *item)
 {
-	struct range rest = { 0 };
-	char part[RANGE_TEXT];
+	const json_t *sizes = json_object_get(item, "sizes");
+	const char *number = rest_text(item, "number");
 
-	if (!tool_flag(job->tool, "count") &&
-	    (strstr(text, "..") != NULL ||
-		(job->is_port && strchr(text, '*') != NULL))) {
-		const int code = answer_fetch_range(job->tool, &rest, text);
-		if (code != EXIT_DONE)
-			return code;
+	if (!job->is_port && strchr(number, '*') != NULL) {
+		add_to_parts(parts, number, 1);
+		return;
 	}
-	const uint64_t n = range_size(rest);
-	if (n > SPLIT_NUMBERS_MAX)
-		return tool_usage(job->tool,
-		    "%s has %" PRIu64 " numbers: expected at most %d", text, n,
-		    SPLIT_NUMBERS_MAX);
-	if (n <= RANGE_NUMBERS_MAX) {
-		add_to_parts(parts, text, n > 0 ? n : 1);
-		return EXIT_DONE;
-	}
-	while (range_size(rest) > 0) {
-		const unsigned n_digits = tn_count(rest.first);
-		struct range next = range_of_block(tn_prefix(rest.first,
-						       n_digits - PART_DIGITS),
-		    n_digits);
-		next.first = rest.first;
-		next = range_take(&rest, range_size(next));
-		add_to_parts(parts, range_format(part, next), range_size(next));
-	}
-	return EXIT_DONE;
+	for (size_t i = 0; i < json_array_size(sizes); i++)
+		add_to_parts(parts, rest_text_at(item, "parts", i),
+		    (uint64_t)json_integer_value(json_array_get(sizes, i)));
 }
 
 /* List the numbers of some parts, as arguments for another command. */
@@ -237,16 +206,17 @@ call_parts(struct job *job, const struct parts *parts, const char *port_code)
 
 /* Make the calls for n items of the list. */
 static int
-call_together(struct job *job, const struct listed_number *first, size_t n)
+call_together(struct job *job, size_t first, size_t n)
 {
 	struct parts parts = { .calls = json_array() };
-	int code = EXIT_DONE;
+	const char *port_code = "";
 
-	for (size_t i = 0; i < n && code == EXIT_DONE; i++)
-		code = divide(&parts, job, first[i].text);
-	if (code == EXIT_DONE)
-		code = call_parts(job, &parts,
-		    strcmp(job->path, "/v1/ports") == 0 ? first->code : "");
+	if (strcmp(job->path, "/v1/ports") == 0)
+		port_code = rest_text_at(json_array_get(job->numbers, first),
+		    "cells", 0);
+	for (size_t i = first; i < first + n; i++)
+		add_item(&parts, job, json_array_get(job->numbers, i));
+	const int code = call_parts(job, &parts, port_code);
 	json_decref(parts.calls);
 	job->is_hopeless |= code == EXIT_NOT_RUNNING || code == EXIT_NO_QUORUM;
 	return code;
@@ -255,33 +225,53 @@ call_together(struct job *job, const struct listed_number *first, size_t n)
 static int
 call_all(struct job *job)
 {
-	const struct number_list *list = &job->numbers;
+	const size_t n = json_array_size(job->numbers);
 	size_t n_failed = 0;
 	size_t n_tried = 0;
 	int result = EXIT_DONE;
 
 	if (!tool_flag(job->tool, "list") && strcmp(job->method, "DELETE") != 0)
-		return call_together(job, list->items, list->n);
-	if (list->n > 1 && !check_claimant(job))
+		return call_together(job, 0, n);
+	if (n > 1 && !check_claimant(job))
 		return EXIT_USAGE;
-	while (n_tried < list->n && !job->is_hopeless) {
-		const int code = call_together(job, &list->items[n_tried++], 1);
+	while (n_tried < n && !job->is_hopeless) {
+		const int code = call_together(job, n_tried++, 1);
 		n_failed += code != EXIT_DONE;
 		result = code != EXIT_DONE ? code : result;
 	}
-	if (n_failed > 0 && list->n > 1)
+	if (n_failed > 0 && n > 1)
 		fprintf(stderr,
 		    "e164ctl: %zu of %zu numbers failed; not tried: %zu\n",
-		    n_failed, list->n, list->n - n_tried);
+		    n_failed, n, n - n_tried);
 	return result;
+}
+
+static int
+read_and_call(struct job *job)
+{
+	const struct tool *tool = job->tool;
+	int code = EXIT_DONE;
+
+	job->numbers = json_array();
+	if (tool_flag(tool, "list"))
+		code = number_list_of_file(tool, job->numbers,
+		    tool_value(tool, "list"));
+	if (code == EXIT_DONE)
+		code = number_list_of_args(tool, job->numbers,
+		    (size_t)(job->words - tool->args));
+	if (code == EXIT_DONE && json_array_size(job->numbers) == 0)
+		code = tool_usage(tool, "the list has no numbers");
+	return code == EXIT_DONE ? call_all(job) : code;
 }
 
 int
 job_finish(struct job *job, int code)
 {
-	if (code == EXIT_DONE)
-		code = call_all(job);
-	number_list_fini(&job->numbers);
+	if (code == EXIT_DONE && tool_flag(job->tool, "count"))
+		code = call_for(job, NULL, "");
+	else if (code == EXIT_DONE)
+		code = read_and_call(job);
+	json_decref(job->numbers);
 	json_decref(job->query);
 	json_decref(job->body);
 	return code;

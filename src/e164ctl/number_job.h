@@ -18,8 +18,8 @@ struct job {
 	const char *done; /* what has happened if it succeeds */
 	/* Prints an answer. NULL: job_print_numbers. */
 	void (*print)(const struct job *job, const json_t *answer);
-	struct number_list numbers;
-	char **words; /* the arguments behind the numbers */
+	json_t *numbers; /* number_list.h; job_finish reads them */
+	char **words;    /* the arguments behind the numbers */
 	json_t *query;
 	json_t *body; /* without the numbers */
 	bool is_port; /* or a port code: PREFIX* is its numbers */

@@ -1,112 +1,120 @@
-/* Reads the lists of number_list.h. */
+/* Sends the text of a list to the registrar, in pieces that fit a call. */
 #include "e164ctl/number_list.h"
 
-#include "base/xalloc.h"
+#include "e164ctl/answer.h"
+#include "model/pin.h"
 
 #include <errno.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
-enum { NUMBERS_MAX = 1000000, LINE_LEN_MAX = 256 };
+enum {
+	PIECE_LEN = 24 * 1024, /* bytes after which a piece is sent */
+	LINE_LEN_MAX = 24 * 1024,
+};
 
-static const char separators[] = " \t,;\r\n";
+struct piece {
+	const struct tool *tool;
+	const char *path; /* NULL: the command line */
+	size_t n_lines;   /* of the earlier pieces */
+	size_t len;
+	char text[PIECE_LEN + LINE_LEN_MAX];
+};
 
-bool
-number_is_spelling(const char *text)
+/* @return false after printing its error. */
+static bool
+check_item(const struct piece *piece, const json_t *item)
 {
-	return text[strspn(text, "0123456789+ -./()*")] == '\0' &&
-	    strpbrk(text, "0123456789") != NULL;
+	const size_t n_cells = json_array_size(json_object_get(item, "cells"));
+	const char *error = rest_text(item, "error");
+	char place[256] = "";
+	struct reason line;
+
+	/* a mistyped number must not pass for a column that nobody reads */
+	if (error[0] == '\0' && n_cells > 0 &&
+	    (n_cells > 1 || strlen(rest_text_at(item, "cells", 0)) < CODE_MIN))
+		error = "only a port code may follow it on its line";
+	if (error[0] == '\0')
+		return true;
+	if (piece->path != NULL)
+		snprintf(place, sizeof place, "%.150s:%zu: ", piece->path,
+		    piece->n_lines + (size_t)rest_number(item, "line"));
+	reason_set(&line, "%s'%.80s': %s", place, rest_text(item, "text"),
+	    error);
+	answer_print_line(stderr, "e164ctl:", line.text);
+	return false;
 }
 
-enum status
-number_list_add(struct number_list *list, const char *text,
-    struct reason *reason)
+static int
+send_piece(struct piece *piece, json_t *list)
 {
-	if (list->n == NUMBERS_MAX) {
-		reason_set(reason, "more than %d numbers", NUMBERS_MAX);
-		return ERR_FULL;
+	const struct tool *tool = piece->tool;
+	json_t *answer = NULL;
+
+	if (piece->len == 0)
+		return EXIT_DONE;
+	json_t *body = json_pack("{ss%,sb}", "text", piece->text, piece->len,
+	    "columns", piece->path != NULL);
+	piece->len = 0;
+	if (body == NULL)
+		return tool_usage(tool, "the list is not UTF-8: convert it");
+	int code = rest_json(tool, &answer, "POST",
+	    json_pack("{sb}", "force", tool_flag(tool, "force")), body,
+	    "/v1/spelling");
+	json_t *items = json_object_get(answer, "items");
+	for (size_t i = 0; i < json_array_size(items); i++) {
+		if (!check_item(piece, json_array_get(items, i)))
+			code = EXIT_USAGE;
 	}
-	if (!number_is_spelling(text) || strlen(text) >= SPELLING_TEXT) {
-		reason_set(reason,
-		    "expected a number, a block PREFIX* or a range "
-		    "FIRST..LAST");
-		return ERR_MALFORMED;
-	}
-	if (list->n == list->cap) {
-		list->cap = list->cap * 2 + 16;
-		list->items = xrealloc(list->items,
-		    list->cap * sizeof *list->items);
-	}
-	list->items[list->n] = (struct listed_number){ 0 };
-	strcpy(list->items[list->n++].text, text);
-	return OK;
+	json_array_extend(list, items);
+	json_decref(answer);
+	return code;
 }
 
-/* Cut a text off before the separators in front of `end`. @return its end. */
-static char *
-trim(const char *text, char *end)
+int
+number_list_of_args(const struct tool *tool, json_t *list, size_t n)
 {
-	while (end > text && strchr(separators, end[-1]) != NULL)
-		end--;
-	*end = '\0';
-	return end;
+	struct piece piece = { .tool = tool };
+
+	for (size_t i = 0; i < n; i++) {
+		const char *word = tool->args[i];
+		const size_t room = sizeof piece.text - piece.len;
+		/* a word with blanks was quoted, and so stands alone */
+		const int len = snprintf(piece.text + piece.len, room,
+		    strchr(word, ' ') != NULL ? "\n%s\n" : "%s ", word);
+		if ((size_t)len >= room)
+			return tool_usage(tool,
+			    "too many numbers for a command line: use ranges, "
+			    "or --list");
+		piece.len += (size_t)len;
+	}
+	return send_piece(&piece, list);
 }
 
-/* A number may have spaces, too. But no part of it is as long as a code. */
-static enum status
-add_line(struct number_list *list, char *line, struct reason *reason)
+int
+number_list_of_file(const struct tool *tool, json_t *list, const char *path)
 {
-	line += strspn(line, separators);
-	char *code = trim(line, line + strlen(line));
+	FILE *in = strcmp(path, "-") == 0 ? stdin : fopen(path, "re");
+	struct piece piece = { .tool = tool, .path = path };
+	int code = EXIT_DONE;
+	size_t n_lines = 0;
 
-	if (line[0] == '\0' || line[0] == '#')
-		return OK;
-	while (code > line && strchr(separators, code[-1]) == NULL)
-		code--;
-	size_t len = strlen(code);
-	bool has_code = code > line && len >= CODE_MIN && len <= PIN_MAX &&
-	    !(number_is_spelling(code) && strstr(code, "..") != NULL);
-	if (has_code)
-		(void)trim(line, code);
-	enum status status = number_list_add(list, line, reason);
-	if (status == OK && has_code)
-		memcpy(list->items[list->n - 1].code, code, len);
-	return status;
-}
-
-enum status
-number_list_read(struct number_list *list, const char *path,
-    struct reason *reason)
-{
-	FILE *in = strcmp(path, "-") == 0 ? stdin : fopen(path, "r");
-	struct reason why;
-	char line[LINE_LEN_MAX];
-	enum status status = OK;
-
-	for (size_t n = 1;
-	     in != NULL && status == OK && fgets(line, sizeof line, in) != NULL;
-	     n++) {
-		reason_set(&why, "the line is too long, or not text");
-		status = strchr(line, '\n') != NULL || feof(in) ?
-		    add_line(list, line, &why) :
-		    ERR_TOO_LONG;
-		if (status != OK)
-			reason_set(reason, "%.200s:%zu: %.250s", path, n,
-			    why.text);
+	if (in == NULL)
+		return tool_usage(tool, "%s: %s", path, strerror(errno));
+	for (int c; code == EXIT_DONE && (c = getc(in)) != EOF;) {
+		piece.text[piece.len++] = (char)c;
+		n_lines += c == '\n';
+		if (c == '\n' && piece.len >= PIECE_LEN) {
+			code = send_piece(&piece, list);
+			piece.n_lines = n_lines;
+		} else if (c == '\0' || piece.len == sizeof piece.text) {
+			code = tool_usage(tool,
+			    "%s:%zu: the line is too long, or not text", path,
+			    n_lines + 1);
+		}
 	}
-	if (in == NULL || ferror(in)) {
-		reason_set(reason, "%.200s: %s", path, strerror(errno));
-		status = ERR_IO;
-	}
-	if (in != NULL && in != stdin)
+	if (ferror(in))
+		code = tool_usage(tool, "%s: %s", path, strerror(errno));
+	if (in != stdin)
 		fclose(in);
-	return status;
-}
-
-void
-number_list_fini(struct number_list *list)
-{
-	free(list->items);
-	*list = (struct number_list){ .items = NULL };
+	return code == EXIT_DONE ? send_piece(&piece, list) : code;
 }

@@ -75,14 +75,20 @@ copy_pin(struct job *job, const char *option, json_t *object,
 	return status == OK ? EXIT_DONE : tool_fail(status, &reason);
 }
 
-/* Read the numbers, and the options that all commands share. The words behind
- * the numbers begin with a letter. @return the exit code. */
+/* Whether an argument is NAME or NAME=VALUE, and no part of the numbers. */
+static bool
+is_name(const char *word)
+{
+	return isalpha((uint8_t)word[0]) && word[strcspn(word, ":=")] != ':' &&
+	    strcmp(word, "to") != 0;
+}
+
+/* Find the end of the numbers, and read the options that all commands share.
+ * @return the exit code. */
 static int
 begin(struct job *job, bool has_words)
 {
 	const struct tool *tool = job->tool;
-	const char *list = tool_value(tool, "list");
-	struct reason reason = { "" };
 
 	job->body = json_object();
 	job->query = json_object();
@@ -91,19 +97,10 @@ begin(struct job *job, bool has_words)
 		json_object_set_new(job->query, "force", json_true());
 	if (!copy_integer(tool, job->query, "ttl", 0, 86400))
 		return EXIT_USAGE;
-	if (list != NULL &&
-	    number_list_read(&job->numbers, list, &reason) != OK)
-		return tool_usage(tool, "%s", reason.text);
-	for (job->words = tool->args; *job->words != NULL; job->words++) {
-		const char *word = *job->words;
-		if (number_list_add(&job->numbers, word, &reason) == OK)
-			continue;
-		if (has_words && job->numbers.n > 0 &&
-		    isalpha((uint8_t)word[0]))
-			break;
-		return tool_usage(tool, "'%.100s': %s", word, reason.text);
-	}
-	if (job->numbers.n > 0)
+	job->words = tool->args;
+	while (*job->words != NULL && !(has_words && is_name(*job->words)))
+		job->words++;
+	if (job->words > tool->args || tool_flag(tool, "list"))
 		return EXIT_DONE;
 	return tool_usage(tool,
 	    "expected a number such as +12015550123, or a block such as "
@@ -165,8 +162,9 @@ begin_with_values(struct job *job)
 {
 	int code = begin(job, true);
 
-	while (code == EXIT_DONE && *job->words != NULL)
-		code = read_value(job, *job->words++);
+	for (char **word = job->words; code == EXIT_DONE && *word != NULL;
+	     word++)
+		code = read_value(job, *word);
 	if (code != EXIT_DONE)
 		return code;
 	if (!tool_flag(job->tool, "new-pin"))
@@ -211,14 +209,14 @@ run_allocate(const struct tool *tool)
 	if (code != EXIT_DONE ||
 	    (!tool_flag(tool, "count") && !tool_flag(tool, "size")))
 		return job_finish(&job, code);
-	if (job.numbers.n > 1 || !tool_flag(tool, "count"))
+	if (job.words != tool->args + 1 || tool_flag(tool, "list") ||
+	    !tool_flag(tool, "count"))
 		return job_finish(&job,
 		    tool_usage(tool, "expected one prefix and --count N"));
-	json_object_set_new(job.body, "prefix",
-	    json_string(job.numbers.items[0].text));
+	json_object_set_new(job.body, "prefix", json_string(tool->args[0]));
 	return job_finish(&job,
-	    copy_integer(tool, job.body, "count", 1, RANGE_NUMBERS_MAX) &&
-		    copy_integer(tool, job.body, "size", 1, 10000) ?
+	    copy_integer(tool, job.body, "count", 1, INT32_MAX) &&
+		    copy_integer(tool, job.body, "size", 1, INT32_MAX) ?
 		EXIT_DONE :
 		EXIT_USAGE);
 }
@@ -438,7 +436,7 @@ run_port_code(const struct tool *tool)
 		    "expected --for with the gaining carrier's OCN, or "
 		    "--cancel");
 	if (code == EXIT_DONE &&
-	    !copy_integer(tool, job.body, "hours", 1, CODE_TTL_MAX / 3600))
+	    !copy_integer(tool, job.body, "hours", 1, INT32_MAX))
 		code = EXIT_USAGE;
 	return job_finish(&job, code);
 }

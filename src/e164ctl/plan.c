@@ -31,7 +31,6 @@ change_pool(const struct tool *tool, json_t *body)
 	json_t *pool = NULL;
 
 	if (!tool_expect(tool, 1, 1, "a prefix") ||
-	    !tool_prefix(tool, tool->args[0]) ||
 	    (has_hours &&
 		!tool_integer(tool, "consent", &hours, 1, CONSENT_HOURS_MAX))) {
 		json_decref(body);

@@ -8,6 +8,7 @@
 #include "e164ctl/terminal.h"
 #include "e164ctl/number_list.h"
 
+#include <ctype.h>
 #include <string.h>
 
 /* Print a line of the summary, unless its text is empty.
@@ -291,12 +292,18 @@ show_name(const struct tool *tool, const char *name)
 }
 
 static int
-show_range(const struct tool *tool, const char *text)
+show_item(const struct tool *tool, const json_t *item)
 {
+	const char *first = rest_text(item, "first");
+	const char *last = rest_text(item, "last");
+	struct range range = { .is_block = false };
 	char number[RANGE_TEXT];
-	struct range range;
+	int code = EXIT_DONE;
 
-	int code = answer_fetch_range(tool, &range, text);
+	if (strchr(rest_text(item, "number"), '*') != NULL ||
+	    tn_parse(&range.first, first, strlen(first), NULL) != OK ||
+	    tn_parse(&range.last, last, strlen(last), NULL) != OK)
+		return show_number(tool, rest_text(item, "number"));
 	if (range_size(range) > RANGE_NUMBERS_MAX)
 		return tool_usage(tool,
 		    "expected at most %d numbers; 'e164ctl list' shows more",
@@ -312,26 +319,37 @@ show_range(const struct tool *tool, const char *text)
 	return code;
 }
 
+/* Whether an argument is a domain name, such as "ns1", "*.1" or "1.0.2.1.". */
+static bool
+is_name(const char *text)
+{
+	if (text[0] == '\0' || strpbrk(text, "+: ") != NULL)
+		return false;
+	for (const char *c = text; *c != '\0'; c++) {
+		if (isalpha((uint8_t)*c) || *c == '@')
+			return true;
+	}
+	return text[0] == '*' || text[strlen(text) - 1] == '.';
+}
+
 int
 run_show(const struct tool *tool)
 {
-	json_t *spelling = NULL;
+	static const char expected[] = "one number, block, range or name";
 
-	if (!tool_expect(tool, 1, 1, "one number, block, range or name"))
+	if (!tool_expect(tool, 1, tool_flag(tool, "at") ? 1 : SIZE_MAX,
+		expected))
 		return EXIT_USAGE;
 	if (tool_flag(tool, "at"))
 		return history_show_at(tool);
-	const char *text = tool->args[0];
-	/* "*.1" and "1.0.2.1." are names */
-	if (!number_is_spelling(text) || text[0] == '*' ||
-	    text[strlen(text) - 1] == '.')
-		return show_name(tool, text);
-	if (strstr(text, "..") != NULL)
-		return show_range(tool, text);
-	int code = rest_json(tool, &spelling, "GET",
-	    json_pack("{ss}", "text", text), NULL, "/v1/spelling");
+	if (tool->n_args == 1 && is_name(tool->args[0]))
+		return show_name(tool, tool->args[0]);
+	json_t *list = json_array();
+	int code = number_list_of_args(tool, list, tool->n_args);
+	if (code == EXIT_DONE && json_array_size(list) != 1)
+		code = tool_usage(tool, "expected %s", expected);
 	if (code == EXIT_DONE)
-		code = show_number(tool, rest_text_at(spelling, "numbers", 0));
-	json_decref(spelling);
+		code = show_item(tool, json_array_get(list, 0));
+	json_decref(list);
 	return code;
 }

@@ -3,7 +3,6 @@
  */
 #include "e164ctl/tool.h"
 
-#include "e164ctl/number_list.h"
 #include "model/attribute.h"
 
 #include <stdarg.h>
@@ -32,16 +31,6 @@ tool_fail(enum status status, const struct reason *reason)
 	if (status == ERR_NOT_RUNNING)
 		return EXIT_NOT_RUNNING;
 	return status == ERR_NO_QUORUM ? EXIT_NO_QUORUM : EXIT_REFUSED;
-}
-
-bool
-tool_prefix(const struct tool *tool, const char *text)
-{
-	if (number_is_spelling(text))
-		return true;
-	(void)tool_usage(tool, "'%.40s' is not a prefix of 1 to 15 digits",
-	    text);
-	return false;
 }
 
 bool

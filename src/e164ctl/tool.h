@@ -120,10 +120,6 @@ int tool_fail(enum status status, const struct reason *reason);
  * 0 good, 1 warning, 2 critical, 3 unknown. Prints the line for 3. */
 int check_exit_code(int code);
 
-/* Check that a text may be a prefix; the registrar parses it. @return false
- * after printing an error. */
-bool tool_prefix(const struct tool *tool, const char *text);
-
 /* Read an OCN. @return false after printing an error. */
 bool tool_ocn(const struct tool *tool, const char *text, char out[OCN_TEXT]);
 

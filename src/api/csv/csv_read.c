@@ -307,6 +307,7 @@ read_range(struct csv_reader *reader, struct row_error *error)
 	struct blob text = text_of(field);
 	uint8_t joined[ROW_TEXT_MAX];
 	struct writer w = writer_make(joined, sizeof joined);
+	struct digits_range stated;
 	struct reason why;
 	struct range range;
 
@@ -321,8 +322,15 @@ read_range(struct csv_reader *reader, struct row_error *error)
 			    "'first' and 'last'");
 		text = (struct blob){ joined, writer_len(&w) };
 	}
-	if (spelling_parse(&range, text, &reader->options.dial_plan, &why) !=
-	    OK)
+	/* A plan may have lengths that the library does not know. They then
+	 * also hold for the numbers further down in the file. */
+	struct dial_plan *known = &reader->options.dial_plan;
+	if (pool_digits_read(&stated, text_of(reader->columns[CSV_DIGITS])))
+		known->lengths |= (2u << stated.max) - (1u << stated.min);
+	struct dial_plan plan = *known;
+	if (first.len > 0)
+		plan.lengths = UINT32_MAX;
+	if (spelling_parse(&range, text, &plan, &why) != OK)
 		return fail(error, reader, field, "%s", why.text);
 	uint64_t n_assigned = 1;
 	if (first.len == 0 && tn_compare(range.first, range.last) != 0)
@@ -338,6 +346,7 @@ read_range(struct csv_reader *reader, struct row_error *error)
 		    "of the range, or split it");
 	reader->n_long_ranges += n_assigned > RANGE_NUMBERS_MAX;
 	reader->range_digits = first.len > 0 ? tn_count(range.first) : 0;
+	known->lengths |= 1u << reader->range_digits;
 	const enum status status = read_digits(reader, error);
 	if (status == OK)
 		reader->rest = range;

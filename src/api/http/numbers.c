@@ -1,21 +1,49 @@
 /*
- * Reads the numbers in a call, in the spelling of the country that it names.
- * The functions run on the thread of their call.
+ * Reads the numbers in a call, in the spelling of the country that it names,
+ * or else of the registry's. The functions run on the thread of their call.
  */
 #include "api/http/internal.h"
 
+#include "base/check.h"
 #include "model/scope.h"
-#include "nameserver/image_view.h"
+#include "nameserver/image_states.h"
 #include "zone/image.h"
+
+#include <string.h>
+
+enum { HOME_POOLS_MAX = 100 }; /* read to find the registry's country */
+
+/* A look at the zone that leaves the call as it was. */
+struct glance {
+	const struct image_version *version; /* NULL: there is no zone */
+	bool was_held;
+	uint64_t slot;
+};
+
+static struct glance
+glance_begin(struct http_call *call)
+{
+	struct glance glance = { call->exchange->version,
+		call->exchange->version != NULL, call->slot };
+
+	if (!glance.was_held)
+		glance.version = http_version_acquire(call);
+	return glance;
+}
+
+static void
+glance_end(struct http_call *call, struct glance glance)
+{
+	if (!glance.was_held)
+		http_version_release(call);
+	call->slot = glance.slot;
+}
 
 struct digits_range
 http_pool_digits(struct http_call *call, struct tn prefix)
 {
-	const struct image_version *held = call->exchange->version;
-	const uint64_t slot = call->slot;
-	const struct image_version *version = held != NULL ?
-	    held :
-	    http_version_acquire(call);
+	const struct glance glance = glance_begin(call);
+	const struct image_version *version = glance.version;
 	struct digits_range digits = { 0, 0 };
 	struct arena arena;
 
@@ -30,25 +58,125 @@ http_pool_digits(struct http_call *call, struct tn prefix)
 			(void)pool_digits_read(&digits, value);
 	}
 	arena_fini(&arena);
-	if (held == NULL)
-		http_version_release(call);
-	call->slot = slot;
+	glance_end(call, glance);
 	return digits;
 }
 
-static struct digits_range
-pool_digits(void *call, struct tn number)
+static struct plan_entry
+find_entry(void *call, struct tn number)
 {
-	return http_pool_digits(call, number);
+	const struct glance glance = glance_begin(call);
+	struct plan_entry entry = { .depth = 0 };
+	struct image_states states;
+
+	if (glance.version != NULL) {
+		image_states_init(&states, glance.version);
+		const struct number_state state = image_states_find(&states,
+		    (struct subject){ .tn = number });
+		const struct number_state block = image_states_find(&states,
+		    (struct subject){ number, true });
+		const unsigned n = tn_count(number);
+		entry.digits = state.digits.max != 0 ? state.digits :
+						       block.digits;
+		entry.depth = tn_count(state.block.tn);
+		if (tn_count(state.pool) > entry.depth)
+			entry.depth = tn_count(state.pool);
+		if (state.records.len > 0 || block.records.len > 0)
+			entry.depth = n;
+		/* whatever is stored can be named */
+		if (state.records.len > 0 && entry.digits.max == 0)
+			entry.digits = (struct digits_range){ n, n };
+		image_states_fini(&states);
+	}
+	glance_end(call, glance);
+	return entry;
+}
+
+/* Find the country that all numbers and blocks share; it is empty if they have
+ * several. @return false: there are none. */
+static bool
+find_numbers_country(struct country *out, const struct image_version *version)
+{
+	char code[sizeof out->code] = "";
+	struct owner prefix = { .len = 0 };
+	struct owner below;
+
+	for (size_t n = 0; !phone_country_of(out, code) && n + 1 < sizeof code;
+	     n++) {
+		unsigned n_used = 0;
+		for (char digit = '0'; digit <= '9'; digit++) {
+			struct owner child = prefix;
+			ensure(owner_push(&child, &digit, 1) == OK);
+			if (!image_next_below(version, owner_blob(&child),
+				blob_of_text(""), &below))
+				continue;
+			code[n] = digit;
+			n_used++;
+		}
+		if (n_used != 1)
+			return n + n_used > 0;
+		ensure(owner_push(&prefix, &code[n], 1) == OK);
+	}
+	return true;
+}
+
+static struct country
+pools_country(const struct image_version *version)
+{
+	char digits[TN_DIGITS_MAX + 1];
+	struct country shared = { .code = "" };
+	struct owner last = { .len = 0 };
+	struct owner pool;
+
+	for (size_t n = 0; n < HOME_POOLS_MAX &&
+	     image_next_below(version, blob_of_text("\5_pool"),
+		 owner_blob(&last), &pool);
+	     n++, last = pool) {
+		(void)tn_digits(digits, name_classify(owner_blob(&pool)).tn);
+		if (n == 0)
+			(void)phone_country_of(&shared, digits);
+		else if (strncmp(digits, shared.code, strlen(shared.code)) != 0)
+			return (struct country){ .code = "" };
+	}
+	return shared;
+}
+
+/* It is found once, so that all rows of an import are read alike. */
+static struct country
+home_country(void *arg)
+{
+	struct http_call *call = arg;
+	struct country *home = &call->exchange->home;
+	char prefix[APEX_DIGITS_CAP];
+
+	if (call->exchange->knows_home)
+		return *home;
+	call->exchange->knows_home = true;
+	const struct glance glance = glance_begin(call);
+	if (glance.version != NULL) {
+		apex_digits(prefix, image_apex(glance.version));
+		if (!phone_country_of(home, prefix) &&
+		    !find_numbers_country(home, glance.version))
+			*home = pools_country(glance.version);
+	}
+	glance_end(call, glance);
+	return *home;
 }
 
 bool
 http_read_country(struct http_call *call)
 {
 	const char *name = http_parameter(call, "country");
+	bool forces = false;
 
-	call->dial_plan = (struct dial_plan){ .pool_digits = pool_digits,
-		.arg = call };
+	if (!http_parameter_flag(call, "force", &forces))
+		return false;
+	call->dial_plan = (struct dial_plan){
+		.find = find_entry, .home = home_country, .arg = call
+	};
+	/* in a sync, force only overrules the guard */
+	if (forces && http_parameter(call, "sync") == NULL)
+		call->dial_plan.lengths = UINT32_MAX;
 	return name == NULL ||
 	    phone_country_named(&call->dial_plan.country, name) ||
 	    http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,

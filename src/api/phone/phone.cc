@@ -16,12 +16,13 @@ extern "C" {
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <mutex>
 
 using i18n::phonenumbers::PhoneNumber;
 using std::string;
 using Util = i18n::phonenumbers::PhoneNumberUtil;
 
-enum { DIGITS_MAX = 15, CODE_MAX = 3, EXIT_CODE_MAX = 6 };
+enum { DIGITS_MAX = 15, CODE_MAX = 3, CODES = 1000, EXIT_CODE_MAX = 6 };
 
 static const Util &
 util()
@@ -45,19 +46,66 @@ describe(struct country *out, const string &region, int code)
 	return true;
 }
 
+static uint32_t
+find_lengths(const struct country *country, bool only_subscribers)
+{
+	PhoneNumber number;
+	uint32_t lengths = 0;
+
+	number.set_country_code(atoi(country->code));
+	for (size_t n = strlen(country->code) + 1; n <= DIGITS_MAX; n++) {
+		number.set_national_number(10 * number.national_number() + 2);
+		if (util().IsPossibleNumberForTypeWithReason(number,
+			only_subscribers ? Util::FIXED_LINE_OR_MOBILE :
+					   Util::UNKNOWN) == Util::IS_POSSIBLE)
+			lengths |= 1u << n;
+	}
+	return lengths;
+}
+
+/* What every number of an import needs, by country code. */
+struct code_facts {
+	struct country country;
+	uint32_t lengths[2]; /* of all numbers; of subscribers */
+};
+
+static const code_facts &
+facts_of(int code)
+{
+	static std::once_flag once[CODES];
+	static code_facts all[CODES];
+
+	std::call_once(once[code], [code] {
+		code_facts &facts = all[code];
+		string region;
+		util().GetRegionCodeForCountryCode(code, &region);
+		if (!describe(&facts.country, region, code))
+			return;
+		facts.lengths[0] = find_lengths(&facts.country, false);
+		facts.lengths[1] = find_lengths(&facts.country, true);
+	});
+	return all[code];
+}
+
 bool
 phone_country_of(struct country *out, const char *digits)
 {
-	string region = "ZZ";
 	int code = 0;
 
-	for (int i = 0; i < CODE_MAX && region == "ZZ" && digits[0] != '0' &&
-	     digits[i] >= '0' && digits[i] <= '9';
+	*out = {};
+	for (int i = 0; i < CODE_MAX && out->code[0] == '\0' &&
+	     digits[0] != '0' && digits[i] >= '0' && digits[i] <= '9';
 	     i++) {
 		code = 10 * code + digits[i] - '0';
-		util().GetRegionCodeForCountryCode(code, &region);
+		*out = facts_of(code).country;
 	}
-	return describe(out, region, code);
+	return out->code[0] != '\0';
+}
+
+uint32_t
+phone_length_mask(const struct country *country, bool only_subscribers)
+{
+	return facts_of(atoi(country->code)).lengths[only_subscribers];
 }
 
 bool
@@ -88,23 +136,6 @@ number_of(const string &digits)
 	number.set_number_of_leading_zeros((int)strspn(national, "0") -
 	    (number.national_number() == 0));
 	return number;
-}
-
-uint32_t
-phone_length_mask(const struct country *country, bool only_subscribers)
-{
-	PhoneNumber number;
-	uint32_t lengths = 0;
-
-	number.set_country_code(atoi(country->code));
-	for (size_t n = strlen(country->code) + 1; n <= DIGITS_MAX; n++) {
-		number.set_national_number(10 * number.national_number() + 2);
-		if (util().IsPossibleNumberForTypeWithReason(number,
-			only_subscribers ? Util::FIXED_LINE_OR_MOBILE :
-					   Util::UNKNOWN) == Util::IS_POSSIBLE)
-			lengths |= 1u << n;
-	}
-	return lengths;
 }
 
 bool

@@ -3,10 +3,11 @@
  * '.', '/' and parentheses between them.
  *
  *	+44 20 7946 0123, 0044 20 7946 0123, +44 (0)20 7946 0123
- *	442079460123                     if no country is given
+ *	442079460123                     unless the caller names a country
  *	020 7946 0123                    in the country GB
  *	+44 20 7946*, 020 7946*          a block
  *	+442079460100..+442079460149     a range; each end is spelled in full
+ *	+44 20 7946 0100 - 0149          after a dash, the last digits suffice
  *
  * Any thread may call these functions.
  */
@@ -17,25 +18,32 @@
 #include "model/attribute.h"
 #include "model/range.h"
 
-/* What a spelling is read against. All zero: no country and no pools. */
+/* What the registry has at or around a number or prefix. */
+struct plan_entry {
+	struct digits_range digits; /* of its numbers; max 0: unknown */
+	unsigned depth; /* digits of the innermost name or pool; 0: none */
+};
+
+/* What a spelling is read against. All zero: an empty registry. */
 struct dial_plan {
-	struct country country; /* of numbers without '+' */
-	/* The length that the pools give a number; max 0: none. May be NULL. */
-	struct digits_range (*pool_digits)(void *arg, struct tn number);
+	struct country country; /* as the caller names it */
+	uint32_t lengths; /* that the caller vouches for: bit n for n digits */
+	struct plan_entry (*find)(void *arg, struct tn number);
+	struct country (*home)(void *arg); /* the registry's, or empty */
 	void *arg;
 };
 
 /*
- * Parse a number, block or range.
- *
- * Where a typing error could pass for other numbers, the length must fit the
- * pool, or else the country: in ranges, national numbers and numbers with
- * punctuation. Plain E.164 is left to the rules, and costs no library call.
- *
+ * Parse a number, block or range. Where the registry has lengths, its rules
+ * check them. Elsewhere the length must be one of the country's.
  * @return OK; ERR_MALFORMED with reason.
  */
 MUST_CHECK enum status spelling_parse(struct range *out, struct blob text,
     const struct dial_plan *plan, struct reason *reason);
+
+/* Whether a number or range has a right length, by the registry or else by its
+ * country; and whether a block is no longer than that. */
+bool spelling_fits(struct range range, const struct dial_plan *plan);
 
 /* Parse the first digits of numbers, with or without '*'.
  * @return as spelling_parse. */

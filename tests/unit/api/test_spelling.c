@@ -4,7 +4,7 @@
  */
 #include "unit/unit.h"
 
-#include "api/phone/spelling.h"
+#include "api/phone/spelling_list.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -16,27 +16,38 @@ struct row {
 };
 
 /* Two pools of lengths that their countries do not have. */
-static struct digits_range
-pool_digits(void *arg, struct tn number)
+static struct plan_entry
+find_entry(void *arg, struct tn number)
 {
 	(void)arg;
 	if (tn_is_prefix(tn_of_nibbles(0x4758, 4), number))
-		return (struct digits_range){ 14, 14 };
+		return (struct plan_entry){ .digits = { 14, 14 } };
 	if (tn_is_prefix(tn_of_nibbles(0x339, 3), number))
-		return (struct digits_range){ 7, 7 };
-	return (struct digits_range){ 0, 0 };
+		return (struct plan_entry){ .digits = { 7, 7 } };
+	return (struct plan_entry){ .digits = { 0, 0 } };
 }
 
+static struct country
+home_country(void *country)
+{
+	return *(struct country *)country;
+}
+
+/* @param is_named the caller names the country; else it is the registry's. */
 static void
-check(const struct row *row)
+check(const struct row *row, bool is_named)
 {
 	for (; row->text != NULL; row++) {
-		struct dial_plan plan = { .pool_digits = pool_digits };
+		struct country home = { .code = "" };
+		struct dial_plan plan = {
+			.find = find_entry, .home = home_country, .arg = &home
+		};
 		struct reason reason = { "" };
 		char parts[200] = "";
 		struct subject part;
 		struct range range;
-		assert_int_equal(phone_country_named(&plan.country,
+		assert_int_equal(phone_country_named(is_named ? &plan.country :
+								&home,
 				     row->country),
 		    row->country[0] != '\0');
 		const enum status status = spelling_parse(&range,
@@ -46,7 +57,7 @@ check(const struct row *row)
 		if (strcmp(parts, row->parts) != 0)
 			fail_msg("%s %s: %s%s", row->country, row->text, parts,
 			    reason.text);
-		assert_int_equal(status == OK, reason.text[0] == '\0');
+		assert_true(status == OK || reason.text[0] != '\0');
 	}
 }
 
@@ -57,10 +68,18 @@ spelling_parse__international__number(void **state)
 		{ "", "+49 (0)30 555123", "+4930555123" },
 		{ "", "0049 (0)30/555123", "+4930555123" },
 		{ "", "0044 (020) 7946 0101", "+442079460101" },
-		{ "", "+49030555123", "+49030555123" },
+		{ "", "+49030555123", "+4930555123" },
 		{ "", "+39 06 1234567", "+39061234567" },
 		{ "", "+7 800 555-35-35", "+78005553535" },
-		{ "", "+1201555012", "+1201555012" },
+		{ "", "+1201555012", "" },
+		{ "", "+1", "" },
+		{ "", "+50", "" },
+		{ "", "493023125101.0", "" },
+		{ "", "4.42079E+11", "" },
+		{ "", "'+1.2015550123", "+12015550123" },
+		{ "", "tel:+1-201-555-0123", "+12015550123" },
+		{ "", "+1\u00a0201\u202f555\u20110123\u200e", "+12015550123" },
+		{ "", "+49 30 23125 - 200", "+493023125200" },
 		{ "", "+39 (0)6 1234567", "" },
 		{ "", "+4930 (0)555123", "" },
 		{ "", "030 555123", "" },
@@ -75,7 +94,7 @@ spelling_parse__international__number(void **state)
 	};
 
 	(void)state;
-	check(rows);
+	check(rows, true);
 }
 
 static void
@@ -105,7 +124,68 @@ spelling_parse__national__number(void **state)
 	};
 
 	(void)state;
-	check(rows);
+	check(rows, true);
+}
+
+static void
+spelling_parse__in_the_registrys_country__clear_or_refused(void **state)
+{
+	static const struct row rows[] = {
+		{ "US", "2125550101", "+12125550101" },
+		{ "US", "6463123456", "+16463123456" },
+		{ "US", "12125550101", "+12125550101" },
+		{ "US", "1212555010", "" },
+		{ "US", "442079460123", "+442079460123" },
+		{ "US", "212555*", "" },
+		{ "US", "44*", "+44*" },
+		{ "DE", "030 555123", "+4930555123" },
+		{ "DE", "4930555123", "+4930555123" },
+		{ "DE", "030*", "+4930*" },
+		{ "NO", "47123456", "+4747123456" },
+		{ "RU", "8 900 000-00-01", "+79000000001" },
+		{ 0 },
+	};
+
+	(void)state;
+	check(rows, false);
+}
+
+/* An error is written "!", and a further column in brackets. */
+static void
+check_list(bool has_columns, const char *text, const char *expected)
+{
+	char found[200] = "";
+	struct arena arena;
+
+	arena_init(&arena);
+	for (const struct list_item *item =
+		 spelling_parse_list(&arena, blob_of_text(text), has_columns,
+		     &(struct dial_plan){ .find = find_entry });
+	     item != NULL; item = item->next) {
+		if (item->error != NULL)
+			strcat(found, "!");
+		else
+			range_format(found + strlen(found), item->range);
+		for (size_t i = 0; i < item->n_cells; i++)
+			snprintf(found + strlen(found), 40, "[%.*s]",
+			    (int)item->cells[i].len, item->cells[i].data);
+	}
+	arena_fini(&arena);
+	assert_string_equal(found, expected);
+}
+
+static void
+spelling_parse_list__blanks__no_number_is_cut_or_dropped(void **state)
+{
+	(void)state;
+	check_list(false, "+1 201 592 0050 +1 201*", "+12015920050+1201*");
+	check_list(false, "3391234 3391235", "+3391234+3391235");
+	check_list(false, "+1 201 592 0050 7", "!");
+	check_list(false, "4930555123 4930*", "!");
+	check_list(true, "+1 201 592 0050 - 0040", "!");
+	check_list(true, "# a\r\n3391234, 3391235", "+3391234+3391235");
+	check_list(true, "+1 201 592 0050 493821", "+12015920050[493821]");
+	check_list(true, "3391234;\"A, Inc\";;7", "+3391234[A, Inc][][7]");
 }
 
 static void
@@ -134,7 +214,7 @@ spelling_parse__block__prefix(void **state)
 	};
 
 	(void)state;
-	check(rows);
+	check(rows, true);
 }
 
 static void
@@ -147,7 +227,10 @@ spelling_parse__range__fewest_parts(void **state)
 		{ "", "999999999999990..999999999999999", "+99999999999999*" },
 		{ "GB", "020 7946 0000 .. 020 7946 0999", "+442079460*" },
 		{ "", "3391000..3391999", "+3391*" },
-		{ "", "47590000000000..47599999999999", "+4759*" },
+		{ "", "47580000000000..47589999999999", "+4758*" },
+		{ "", "+1 201 555 0130 \u2013 0139", "+1201555013*" },
+		{ "US", "201-555-0130-201-555-0139", "+1201555013*" },
+		{ "", "+49 30 23125 \u2013 100", "" },
 		{ "", "12015550100..199", "" },
 		{ "", "12015550199..12015550100", "" },
 		{ "", "12015550100...12015550199", "" },
@@ -158,7 +241,7 @@ spelling_parse__range__fewest_parts(void **state)
 	};
 
 	(void)state;
-	check(rows);
+	check(rows, true);
 }
 
 static void
@@ -172,7 +255,7 @@ spelling_parse__range_lacks_a_digit__refused(void **state)
 	};
 
 	(void)state;
-	check(rows);
+	check(rows, true);
 }
 
 static void
@@ -189,7 +272,9 @@ spelling_format__any_number__same_digits_in_groups(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		assert_int_equal(spelling_parse(&range, blob_of_text(texts[i]),
-				     &(struct dial_plan){ 0 }, NULL),
+				     &(struct dial_plan){
+					 .lengths = UINT32_MAX },
+				     NULL),
 		    OK);
 		assert_true(range_next(&range, &subject));
 		assert_string_equal(spelling_format(text, subject), texts[i]);
@@ -218,6 +303,10 @@ main(void)
 		    phone_lengths__prefix__longer_numbers_of_its_country),
 		cmocka_unit_test(spelling_parse__international__number),
 		cmocka_unit_test(spelling_parse__national__number),
+		cmocka_unit_test(
+		    spelling_parse__in_the_registrys_country__clear_or_refused),
+		cmocka_unit_test(
+		    spelling_parse_list__blanks__no_number_is_cut_or_dropped),
 		cmocka_unit_test(spelling_parse__block__prefix),
 		cmocka_unit_test(spelling_parse__range__fewest_parts),
 		cmocka_unit_test(spelling_parse__range_lacks_a_digit__refused),

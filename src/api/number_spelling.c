@@ -1,0 +1,176 @@
+/*
+ * The routes of /v1/spelling. They read what people write, so that no client
+ * needs a parser of its own.
+ */
+#include "api/routes.h"
+
+#include "api/phone/spelling_list.h"
+
+#include <string.h>
+
+enum {
+	SPLIT_NUMBERS_MAX = 1000000, /* more are probably a typing error */
+	PART_DIGITS = 3,   /* a long range is cut at each full thousand */
+	PARTS_MAX = 50000, /* in one answer */
+};
+
+/* Group a list of numbers and blocks, which commas separate. */
+static void
+reply_grouped(struct http_call *call, const char *list)
+{
+	enum { GROUPED_MAX = 100 };
+	struct subject subjects[GROUPED_MAX];
+	char *copy = arena_copy(&call->arena, list, strlen(list) + 1);
+	char *rest;
+	size_t n = 0;
+
+	for (char *one = strtok_r(copy, ",", &rest); one != NULL;
+	     one = strtok_r(NULL, ",", &rest)) {
+		if (n == GROUPED_MAX) {
+			http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+			    "numbers: expected at most %d", GROUPED_MAX);
+			return;
+		}
+		if (!http_read_subject(call, one, NULL))
+			return;
+		subjects[n++] = call->subject;
+	}
+	http_reply(call, 200, http_describe_numbers(subjects, n));
+}
+
+/* The ends and the count of a range; nothing for a block. */
+static json_t *
+describe_extent(struct range range)
+{
+	char first[TN_TEXT_MAX];
+	char last[TN_TEXT_MAX];
+
+	if (range.is_block)
+		return json_object();
+	return json_pack("{ss,ss,sI}", "first", tn_format(first, range.first),
+	    "last", tn_format(last, range.last), "count",
+	    (json_int_t)range_size(range));
+}
+
+static json_t *
+describe_grouped(struct range range)
+{
+	char first[PHONE_TEXT];
+	char last[PHONE_TEXT];
+
+	spelling_format(first, (struct subject){ range.first, range.is_block });
+	if (range_size(range) == 1)
+		return json_string(first);
+	return json_sprintf("%s..%s", first,
+	    spelling_format(last, (struct subject){ .tn = range.last }));
+}
+
+void
+http_get_spelling(struct http_call *call)
+{
+	const char *text = http_parameter(call, "text");
+	char plain[RANGE_TEXT];
+	struct range range;
+
+	if (text == NULL && http_parameter(call, "numbers") != NULL) {
+		reply_grouped(call, http_parameter(call, "numbers"));
+		return;
+	}
+	if (!http_read_range(call, text != NULL ? text : "", NULL, &range))
+		return;
+	struct range numbers = range;
+	if (!http_block_to_range(call, &numbers))
+		return;
+	json_t *answer = json_pack("{s[s],s[o]}", "numbers",
+	    range_format(plain, range), "formatted", describe_grouped(range));
+	json_object_update_new(answer, describe_extent(numbers));
+	http_reply(call, 200, answer);
+}
+
+/* Divide numbers into parts that each fit a call. Too many stay in one, which
+ * that call refuses. */
+static json_t *
+describe_parts(struct range rest)
+{
+	const uint64_t n = range_size(rest);
+	const unsigned n_digits = tn_count(rest.first);
+	json_t *parts = json_array();
+	json_t *sizes = json_array();
+	char text[RANGE_TEXT];
+
+	while (range_size(rest) > 0) {
+		struct range next = rest;
+		if (n > RANGE_NUMBERS_MAX && n <= SPLIT_NUMBERS_MAX)
+			next.last = range_of_block(tn_prefix(rest.first,
+						       n_digits - PART_DIGITS),
+			    n_digits)
+					.last;
+		next = range_take(&rest, range_size(next));
+		json_array_append_new(parts,
+		    json_string(range_format(text, next)));
+		json_array_append_new(sizes,
+		    json_integer((json_int_t)range_size(next)));
+	}
+	return json_pack("{so,so}", "parts", parts, "sizes", sizes);
+}
+
+/* @param numbers those of the item, if it is a block of one length. */
+static json_t *
+describe_item(const struct list_item *item, struct range numbers)
+{
+	json_t *cells = json_array();
+	char text[RANGE_TEXT];
+
+	for (size_t i = 0; i < item->n_cells; i++)
+		json_array_append_new(cells,
+		    http_string(item->cells[i].data, item->cells[i].len));
+	json_t *out = json_pack("{sI,so,so,ss*}", "line",
+	    (json_int_t)item->line, "text",
+	    http_string(item->text.data, item->text.len), "cells", cells,
+	    "error", item->error);
+	if (item->error != NULL)
+		return out;
+	if (range_size(item->range) > SPLIT_NUMBERS_MAX) {
+		json_object_set_new(out, "error",
+		    json_sprintf(
+			"a range has at most %d numbers: check its ends",
+			SPLIT_NUMBERS_MAX));
+		return out;
+	}
+	json_object_set_new(out, "number",
+	    json_string(range_format(text, item->range)));
+	json_object_update_new(out, describe_extent(numbers));
+	json_object_update_new(out, describe_parts(numbers));
+	return out;
+}
+
+void
+http_read_list(struct http_call *call)
+{
+	const char *text = NULL;
+	int has_columns = true;
+	size_t n_parts = 0;
+	bool is_good = true;
+
+	if (!http_unpack(call, "{ss,s?b}", "text", &text, "columns",
+		&has_columns))
+		return;
+	json_t *items = json_array();
+	for (const struct list_item *item = spelling_parse_list(&call->arena,
+		 blob_of_text(text), has_columns, &call->dial_plan);
+	     item != NULL && is_good; item = item->next) {
+		struct range numbers = item->range;
+		is_good = item->error != NULL ||
+		    http_block_to_range(call, &numbers);
+		json_t *described = describe_item(item, numbers);
+		n_parts += json_array_size(json_object_get(described, "parts"));
+		json_array_append_new(items, described);
+		if (is_good && n_parts > PARTS_MAX)
+			is_good = http_refuse(call, 413, ERROR_CODE_TOO_LARGE,
+			    "/text",
+			    "the list covers too many numbers: divide it");
+	}
+	if (is_good)
+		http_reply(call, 200, json_pack("{sO}", "items", items));
+	json_decref(items);
+}
