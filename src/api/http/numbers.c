@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "model/scope.h"
 #include "nameserver/image_states.h"
+#include "replica/service/service.h"
 #include "zone/image.h"
 
 #include <string.h>
@@ -154,7 +155,8 @@ home_country(void *arg)
 	call->exchange->knows_home = true;
 	const struct glance glance = glance_begin(call);
 	if (glance.version != NULL) {
-		apex_digits(prefix, image_apex(glance.version));
+		apex_digits(prefix,
+		    &engine_identity(call->service->engine)->zone);
 		if (!phone_country_of(home, prefix) &&
 		    !find_numbers_country(home, glance.version))
 			*home = pools_country(glance.version);
