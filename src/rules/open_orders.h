@@ -96,8 +96,8 @@ bool orders_unpack_values(struct request *port, struct arena *arena,
 
 /* --- order_conflicts.c */
 
-/* Take the numbers of a new order out of weaker ones. Any other open order
- * refuses it. */
+/* Take the numbers of a new order out of weaker ones, and likewise the numbers
+ * above and below them. Any other open order of these refuses it. */
 MUST_CHECK enum status orders_supersede(struct validation *validation,
     const struct port_order *new);
 
@@ -112,11 +112,6 @@ enum order_proof orders_proof(struct validation *validation, struct blob owner,
 /* Find out whether a holder is the carrier `old`, apart from a renaming. */
 MUST_CHECK enum status orders_is_same_carrier(bool *out,
     struct validation *validation, struct blob old, struct blob holder);
-
-/* Where lengths vary, refuse a name that would extend an ordered number, or
- * make it an extension. Either would make its port fail. */
-MUST_CHECK enum status orders_check_nesting(struct validation *validation,
-    struct write_set_name *name);
 
 /* Before kept_routes_apply: assign the ordered numbers of a block that is
  * transferred or withdrawn, so that they stay with the losing carrier. */

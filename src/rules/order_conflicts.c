@@ -46,10 +46,13 @@ orders_is_same_carrier(bool *out, struct validation *validation,
 
 struct ordered_walk {
 	struct validation *validation;
-	struct write_set_name *outer;
+	struct write_set_name *name;
 	enum status (*visit)(const struct ordered_walk *walk,
 	    struct write_set_name *number);
 	unsigned *n_kept; /* for keep_number */
+	/* for supersede_nested: */
+	const struct port_order *new;
+	struct conflict **list;
 };
 
 static enum status
@@ -64,11 +67,11 @@ visit_index(void *arg, struct blob index)
 
 	if (name_classify(owner).kind != NAME_NUMBER)
 		return OK;
-	enum status status = validation_charge(validation, walk->outer->change,
+	enum status status = validation_charge(validation, walk->name->change,
 	    1);
 	if (status == OK)
 		status = write_set_get(&number, &validation->write_set, owner);
-	if (status == OK && number != walk->outer)
+	if (status == OK && number != walk->name)
 		status = orders_has(&is_ordered, validation, number);
 	return is_ordered ? walk->visit(walk, number) : status;
 }
@@ -79,21 +82,25 @@ each_ordered(struct ordered_walk walk)
 {
 	const struct view *view = walk.validation->env->view;
 	const struct owner subtree =
-	    order_index_owner(write_set_class(walk.outer)->tn);
+	    order_index_owner(write_set_class(walk.name)->tn);
 
 	return view->walk_private(view->arg, owner_blob(&subtree), visit_index,
 	    &walk);
 }
 
 static enum status
-refuse_inner(const struct ordered_walk *walk, struct write_set_name *number)
+refuse_nested(const struct ordered_walk *walk, struct write_set_name *number)
 {
-	return refuse_ordered(walk->validation, walk->outer->change, number);
+	return refuse_ordered(walk->validation, walk->name->change, number);
 }
 
-enum status
-orders_check_nesting(struct validation *validation, struct write_set_name *name)
+/* Where lengths vary, visit the ordered numbers that a name would extend, or
+ * make its extensions. Either would make their ports fail. */
+static enum status
+each_nested(struct ordered_walk walk)
 {
+	struct validation *validation = walk.validation;
+	struct write_set_name *name = walk.name;
 	const unsigned count = tn_count(write_set_class(name)->tn);
 	struct digits_range digits;
 
@@ -111,12 +118,11 @@ orders_check_nesting(struct validation *validation, struct write_set_name *name)
 		if (status == OK)
 			status = orders_has(&is_ordered, validation, above);
 		if (is_ordered)
-			return refuse_ordered(validation, name->change, above);
+			status = walk.visit(&walk, above);
 	}
 	if (status != OK || is_block || count >= digits.max)
 		return status;
-	return each_ordered((struct ordered_walk){
-	    validation, name, refuse_inner, NULL });
+	return each_ordered(walk);
 }
 
 /* Find the carrier that loses a name, other than by a renaming; or none. */
@@ -151,7 +157,7 @@ keep_number(const struct ordered_walk *walk, struct write_set_name *number)
 	if (status != OK || loser.len == 0 || number->is_removed ||
 	    number->is_reverted)
 		return status;
-	number->change = walk->outer->change;
+	number->change = walk->name->change;
 	++*walk->n_kept;
 	return numbering_rule_assign(walk->validation, number, loser);
 }
@@ -175,7 +181,10 @@ orders_keep_numbers(struct validation *validation)
 		status = find_loser(&loser, validation, name);
 		if (status == OK && loser.len > 0)
 			status = each_ordered((struct ordered_walk){
-			    validation, name, keep_number, &n });
+			    .validation = validation,
+			    .name = name,
+			    .visit = keep_number,
+			    .n_kept = &n });
 		if (status == OK && n > 0)
 			validation_warn_count(validation,
 			    WARNING_CODE_NUMBERS_STAY, name->owner, n,
@@ -250,6 +259,10 @@ conflict_find(struct conflict **out, struct order_entry *entry,
 static void
 conflict_add(struct conflict *conflict, struct tn number)
 {
+	for (size_t i = 0; i < conflict->n_leaving; i++) {
+		if (conflict->leaving[i].tn.packed == number.packed)
+			return;
+	}
 	/* a dishonest registrar can index more numbers than an order has */
 	if (conflict->n_leaving < conflict->order.n_numbers)
 		conflict->leaving[conflict->n_leaving++] = (struct subject){
@@ -382,6 +395,43 @@ supersede(struct conflict **list, struct validation *validation,
 	return OK;
 }
 
+/* A PIN or code proves only its own number. For one above or below, it shows no
+ * more than that their common holder agrees. */
+static enum status
+displace_nested(const struct ordered_walk *walk, struct write_set_name *number)
+{
+	const struct tn tn = write_set_class(number)->tn;
+	struct port_order own = *walk->new;
+	struct order_entry entry;
+	struct conflict *old;
+	bool may_compete = true;
+
+	own.ends_with_pin = false;
+	enum status status = conflict_find(&old, &entry, walk->list,
+	    walk->validation, tn);
+	if (status == OK && own.proof != ORDER_BY_AUTHORITY)
+		status = orders_is_same_carrier(&may_compete, walk->validation,
+		    blob_of_text(old->order.from), blob_of_text(own.from));
+	if (status != OK)
+		return status == ERR_NOT_FOUND ? OK : status;
+	if (!may_compete || !displaces(&own, &old->order, &entry))
+		return refuse_nested(walk, number);
+	conflict_add(old, tn);
+	return OK;
+}
+
+/* As supersede, for the ordered numbers above and below a name. */
+static enum status
+supersede_nested(struct conflict **list, struct validation *validation,
+    struct write_set_name *name, const struct port_order *new)
+{
+	return each_nested((struct ordered_walk){ .validation = validation,
+	    .name = name,
+	    .visit = displace_nested,
+	    .new = new,
+	    .list = list });
+}
+
 enum status
 orders_supersede(struct validation *validation, const struct port_order *new)
 {
@@ -395,6 +445,8 @@ orders_supersede(struct validation *validation, const struct port_order *new)
 		    &validation->write_set, owner_blob(&owner));
 		if (status == OK)
 			status = supersede(&list, validation, name, new);
+		if (status == OK)
+			status = supersede_nested(&list, validation, name, new);
 		if (status != OK)
 			return status;
 	}
@@ -425,7 +477,10 @@ follow_port(struct conflict **list, struct validation *validation,
 	ocn_copy(new.from, before.ocn);
 	if (name->is_ordered)
 		new.proof = orders_proof(validation, name->owner, before.ocn);
-	return supersede(list, validation, name, &new);
+	status = supersede(list, validation, name, &new);
+	if (status == OK && is_new_use(validation, name))
+		status = supersede_nested(list, validation, name, &new);
+	return status;
 }
 
 /* lock=port stops every order but those of the holder and the authority. */
@@ -562,7 +617,10 @@ orders_follow(struct validation *validation)
 		status = conflicts_settle(ports, validation, "superseded");
 	for (name = first; name != NULL && status == OK; name = name->next) {
 		if (is_new_use(validation, name))
-			status = orders_check_nesting(validation, name);
+			status = each_nested((struct ordered_walk){
+			    .validation = validation,
+			    .name = name,
+			    .visit = refuse_nested });
 		if (status == OK && gets_lock(name))
 			status = follow_lock(&locks, validation, name);
 	}
