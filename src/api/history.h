@@ -53,7 +53,7 @@ struct history_values {
 };
 
 /* Add `changes` to the object of an event, as far as the journal still has
- * them, and for the operator `contacts` and `previous_contacts`.
+ * them, and for the operator the lists of contacts.
  * @return OK; ERR_IO, ERR_CORRUPT, ERR_BUSY: the store cannot be read. */
 MUST_CHECK enum status history_values_add(struct history_values *values,
     json_t *event, const struct event_item *item);

@@ -9,9 +9,11 @@
 #include "api/history.h"
 
 #include "api/number_lookup.h"
+#include "api/port_view.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
 #include "model/contact.h"
+#include "model/numbering.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -19,6 +21,8 @@
 enum {
 	CHANGESET_WORK = 1000,     /* and one for every 16 bytes */
 	CONTACT_CHANGES_MAX = 256, /* read after one event */
+	EXTENSION_WORK = 200,
+	EXTENSION_CONTACTS_MAX = 10000, /* in one event */
 };
 
 /* --- the journal */
@@ -151,8 +155,12 @@ note_contacts_after(json_t *set, struct history_values *values,
 	    &call->arena, &present);
 	if (status != OK)
 		return status;
+	/* An import has thousands of events in a transaction. Do not scan them
+	 * again for each, if nothing follows in their slot. */
+	const bool ends_slot = values->slot == item->entry.slot &&
+	    values->n_transactions == item->entry.at + 1u;
 	status = read_contact_events(&page, values, item,
-	    (struct event_query){ .cursor.slot = item->entry.slot,
+	    (struct event_query){ .cursor.slot = item->entry.slot + ends_slot,
 		.last = service_history_last(call->service) });
 	const size_t work_max = values->work + PAGE_WORK_MAX;
 	size_t i = 0;
@@ -225,33 +233,119 @@ find_recipients(json_t *out, struct history_values *values,
 	return status;
 }
 
-/* Add `contacts` and `previous_contacts`, as objects of the schema Contact. */
+struct extension_walk {
+	struct history_values *values;
+	struct blob whois; /* of the number itself */
+	json_t *contacts;
+	struct arena arena;
+};
+
+static enum status
+note_extension(void *arg, struct blob owner)
+{
+	struct extension_walk *walk = arg;
+	struct node node;
+
+	if (json_object_size(walk->contacts) >= EXTENSION_CONTACTS_MAX)
+		return ERR_TOO_LONG;
+	walk->values->work += EXTENSION_WORK;
+	arena_reset(&walk->arena);
+	const enum status status = service_get(walk->values->call->service,
+	    owner, &walk->arena, &node);
+	if (status == OK && !blob_equal(owner, walk->whois))
+		note_contacts(walk->contacts, node.rrsets, true);
+	return status;
+}
+
+/* Whether the names below a number are its extensions. */
+static bool
+has_extensions(struct http_call *call, struct subject number)
+{
+	const struct owner owner = subject_owner(number, "", "");
+	const struct image_version
+	    *version = publish_acquire_shared(call->service->publish);
+	struct node node;
+
+	if (version == NULL)
+		return false;
+	image_get(version, owner_blob(&owner), &call->arena, &node);
+	const struct numbering numbering = numbering_in(node.rrsets, false);
+	publish_release_shared(call->service->publish, version);
+	return numbering_has_extensions(&numbering);
+}
+
+/* Note the present contacts of the extensions of an ordered number. Once the
+ * number has left the order, they may be another subscriber's. */
+static enum status
+note_extension_contacts(json_t *set, struct history_values *values,
+    const struct event_item *item)
+{
+	struct http_call *call = values->call;
+	const struct owner whois = subject_owner(item_subject(item), "", "w");
+	struct extension_walk walk = {
+		.values = values, .whois = owner_blob(&whois), .contacts = set
+	};
+	const struct order_source source = port_source(call);
+	struct order_entry entry;
+	struct port_order order;
+
+	if (!order_decode(&order, item->event.order) ||
+	    !has_extensions(call, item_subject(item)))
+		return OK;
+	enum status status = order_entry_load(&entry, &source,
+	    item->event.number);
+	if (status != OK || !action_equal(&entry.id, &order.id))
+		return status == ERR_NOT_FOUND ? OK : status;
+	arena_init(&walk.arena);
+	status = store_walk_owners(engine_store(call->service->engine),
+	    walk.whois, note_extension, &walk);
+	arena_fini(&walk.arena);
+	return status == ERR_TOO_LONG ? OK : status;
+}
+
+/* Append an object of the schema Contact to a list in an event. */
+static void
+add_contact(json_t *event, const char *list, const char *address)
+{
+	const enum contact_type type = contact_type_of(blob_of_text(address));
+
+	if (type == CONTACT_INVALID)
+		return; /* a dishonest registrar wrote it */
+	if (json_object_get(event, list) == NULL)
+		json_object_set_new(event, list, json_array());
+	json_array_append_new(json_object_get(event, list),
+	    json_pack("{ss,ss}", "type", type == CONTACT_SMS ? "sms" : "mail",
+		"address", address));
+}
+
+/* Add `contacts`, `previous_contacts` and `extension_contacts`. */
 static enum status
 add_contacts(struct history_values *values, json_t *event,
     const struct event_item *item)
 {
-	json_t *recipients = json_object();
-	const enum status status = find_recipients(recipients, values, item);
+	const enum event_kind kind = item->event.kind;
+	json_t *own = json_object();
+	json_t *extensions = json_object();
 
-	for (void *at = json_object_iter(recipients); at != NULL;
-	     at = json_object_iter_next(recipients, at)) {
-		const char *address = json_object_iter_key(at);
-		const enum contact_type type =
-		    contact_type_of(blob_of_text(address));
+	enum status status = find_recipients(own, values, item);
+	if (status == OK &&
+	    (kind == EVENT_PORT_PENDING || kind == EVENT_PORT_CONFIRMED))
+		status = note_extension_contacts(extensions, values, item);
+	for (void *at = json_object_iter(own); at != NULL;
+	     at = json_object_iter_next(own, at)) {
 		const bool is_present =
 		    json_is_true(json_object_iter_value(at));
-		const char *list = is_present ? "contacts" :
-						"previous_contacts";
-		if (type == CONTACT_INVALID)
-			continue; /* a dishonest registrar wrote it */
-		if (json_object_get(event, list) == NULL)
-			json_object_set_new(event, list, json_array());
-		json_array_append_new(json_object_get(event, list),
-		    json_pack("{ss,ss}", "type",
-			type == CONTACT_SMS ? "sms" : "mail", "address",
-			address));
+		add_contact(event,
+		    is_present ? "contacts" : "previous_contacts",
+		    json_object_iter_key(at));
+		json_object_del(extensions, json_object_iter_key(at));
 	}
-	json_decref(recipients);
+	for (void *at = json_object_iter(extensions); at != NULL;
+	     at = json_object_iter_next(extensions, at))
+		add_contact(event, "extension_contacts",
+		    json_object_iter_key(at));
+	json_decref(own);
+	json_decref(extensions);
 	return status;
 }
 

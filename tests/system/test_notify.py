@@ -161,6 +161,20 @@ class Notify(Events):
         self.assertRegex(self.got["noc@example.org"][0].get_content(),
                          r"was rejected.\s+.*reason: other, due: .*, port: ")
 
+    def test_ended_orders_do_not_bury_a_warning(self):
+        """The first warning stays, because one of its numbers is still ordered."""
+        number, other = (self.allocate(contact=["jo@example.net"]) for _ in range(2))
+        self.order([number, other])
+        self.registrar.ctl("port", number, "--from", "1510", "--ocn", "5678", "--manual")
+        self.step(None, number, "cancel")
+        for _ in range(10):
+            self.order([number])
+            self.step("5678", number, "cancel")
+        self.order([number])
+        bed.run(self.command("--once"))
+        self.assertEqual([one.split()[-1] for one in self.subjects("jo@example.net")],
+                         ["more)", *[number, "cancelled"] * 3, number])
+
     def test_the_authoritys_order_offers_no_cancellation(self):
         number = self.allocate(contact=["jo@example.net"])
         self.registrar.ctl("port", number, "--from", "1510", "--ocn", "5678", "--manual")

@@ -306,6 +306,31 @@ class Gainer(Base):
         self.must("L", "POST", self.order(number) + "/approve", {})
         self.assertIn("has moved", str(self.registry.mails()[contact_of(number + "1")]))
 
+    def test_the_contact_of_an_extension_is_warned_while_the_order_is_open(self):
+        for number in self.number(), self.block() + "000":
+            desk = contact_of(number + "1")
+            self.edit("L", number, properties={"cnam": "COMPANY"})
+            self.edit("L", number + "1", subscriber={"contact": [desk]})
+            self.must("G", "POST", self.order(number) + "/cancel", {})
+            self.order(number)
+            warning, = (one for one in self.registry.mails()[desk] if "ordered" in one)
+            self.assertIn(f"extension of the number {number}", warning)
+            self.assertNotIn("cancel", warning)
+
+    def test_an_order_above_or_below_yields_only_to_a_stronger_one(self):
+        for (weak, strong), terms in itertools.product(
+                [(["000"], ["0001", "0002"]), (["0001", "0002"], ["000"])],
+                [{}, {"activation": "manual"}]):
+            block = self.block()
+            weak, strong = ([block + end for end in ends] for ends in (weak, strong))
+            old = self.order(*weak, block + "555", by="H")
+            self.assertEqual(self.assert_refused(
+                "G", "POST", "/v1/ports", {"numbers": strong, **terms}), "order-open")
+            new = self.order(*strong, by=AUTHORITY, to="G", **{"from": "L"}, **terms)
+            self.assertEqual((self.state(new), self.state(old), self.registry.get(old)["numbers"]),
+                             ("confirmed" if terms else "completed", "pending", [block + "555"]))
+            self.assert_refused("H", "POST", "/v1/ports", {"numbers": weak})
+
     def test_a_contact_that_comes_after_the_order_is_warned(self):
         number = self.block() + "000"
         self.order(number, due=self.registry.time_in(80 * DAY))
