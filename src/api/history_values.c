@@ -34,6 +34,16 @@ compare_owner(const void *owner, const void *change)
 	    ((const struct name_change *)change)->owner);
 }
 
+/* @return NULL: the transaction does not change the name. */
+static const struct name_change *
+change_in(const struct transaction *transaction, struct blob owner)
+{
+	if (transaction->n_changes == 0)
+		return NULL;
+	return bsearch(&owner, transaction->changes, transaction->n_changes,
+	    sizeof *transaction->changes, compare_owner);
+}
+
 /* Find what an event's transaction did to the public or whois name of a number.
  * @param out valid until the next call.
  * @return false: the journal does not have it, or cannot read it. */
@@ -59,11 +69,8 @@ find_change(struct name_change *out, struct history_values *values,
 	}
 	if (item->entry.at >= values->n_transactions)
 		return false;
-	const struct transaction *one = &values->transactions[item->entry.at];
-	const struct name_change *found = one->n_changes == 0 ?
-	    NULL :
-	    bsearch(&key, one->changes, one->n_changes, sizeof *one->changes,
-		compare_owner);
+	const struct name_change
+	    *found = change_in(&values->transactions[item->entry.at], key);
 	*out = found != NULL ? *found : (struct name_change){ .owner.len = 0 };
 	return true;
 }
@@ -155,12 +162,22 @@ note_contacts_after(json_t *set, struct history_values *values,
 	    &call->arena, &present);
 	if (status != OK)
 		return status;
-	/* An import has thousands of events in a transaction. Do not scan them
-	 * again for each, if nothing follows in their slot. */
-	const bool ends_slot = values->slot == item->entry.slot &&
-	    values->n_transactions == item->entry.at + 1u;
+	/* An import has thousands of events in a slot. If its changeset is at
+	 * hand, do not scan them again for each. */
+	const bool has_slot = values->slot == item->entry.slot &&
+	    values->n_transactions > 0;
+	for (size_t at = item->entry.at + 1u;
+	     has_slot && at < values->n_transactions; at++) {
+		const struct name_change *later =
+		    change_in(&values->transactions[at], owner_blob(&whois));
+		values->work++;
+		if (later != NULL) {
+			note_contacts(set, later->removed, true);
+			note_contacts(set, later->added, false);
+		}
+	}
 	status = read_contact_events(&page, values, item,
-	    (struct event_query){ .cursor.slot = item->entry.slot + ends_slot,
+	    (struct event_query){ .cursor.slot = item->entry.slot + has_slot,
 		.last = service_history_last(call->service) });
 	const size_t work_max = values->work + PAGE_WORK_MAX;
 	size_t i = 0;
