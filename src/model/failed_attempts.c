@@ -4,12 +4,11 @@
  */
 #include "model/failed_attempts.h"
 
+#include "base/text.h"
 #include "base/check.h"
 #include "model/attribute.h"
 #include "model/rrset.h"
 
-#include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 
 enum {
@@ -17,7 +16,6 @@ enum {
 	GUESSES_LAYOUT = 2,
 	MINUTE_MS = 60 * 1000,
 	HOUR_MS = 60 * MINUTE_MS,
-	DAY_MS = 24 * HOUR_MS,
 	EXPIRY_DAYS = 30, /* failed attempts expire after this */
 	MARK_STEP = 10,
 };
@@ -40,10 +38,12 @@ attempts_owner(struct owner *out, struct blob number)
 void
 shared_attempts_owner(struct owner *out, uint64_t verifier)
 {
-	char label[1 + 16 + 1];
+	uint8_t space[DIGITS_MAX];
+	const struct blob label = digits_of_number(space, verifier);
+	struct owner name = { .len = 0 };
 
-	snprintf(label, sizeof label, "\20%016" PRIx64, verifier);
-	attempts_owner(out, blob_of_text(label));
+	ensure(owner_push(&name, (const char *)label.data, label.len) == OK);
+	attempts_owner(out, owner_blob(&name));
 }
 
 void

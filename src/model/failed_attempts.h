@@ -16,7 +16,7 @@
  * from unauthenticated clients were last reported to the holder.
  *
  * Per PIN, which the numbers of a range share, the same records are at
- * <id>._attempts._registry, with the verifier's id as 16 hexadecimal digits.
+ * <id>._attempts._registry, with the verifier's id in decimal.
  *
  * Across all numbers, at <ocn>._guesses._registry, one record:
  *

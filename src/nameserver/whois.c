@@ -15,7 +15,6 @@
 #include "nameserver/section.h"
 #include "rules/holder.h"
 
-#include <stdio.h>
 #include <string.h>
 
 enum {
@@ -135,21 +134,20 @@ static size_t
 file_records(struct record *out, struct arena *arena,
     const struct order_file *file)
 {
-	char prefix[UINT8_MAX - ORDER_TEXT_MAX];
+	struct reason prefix;
 	size_t n = 0;
 
 	for (size_t i = 0; i < CLAIMANT_FIELDS; i++) {
-		snprintf(prefix, sizeof prefix,
-		    "%s=", claimant_fields[i].attribute);
+		reason_set(&prefix, "%s=", claimant_fields[i].attribute);
 		if (file->claimant[i].len > 0)
-			out[n++] = text_record(arena, prefix,
+			out[n++] = text_record(arena, prefix.text,
 			    file->claimant[i]);
 	}
 	for (size_t i = 0; i < file->n_notes; i++) {
 		const struct step_note *note = &file->notes[i];
-		snprintf(prefix, sizeof prefix, "note-%zu=%.*s: ", i + 1,
-		    (int)note->by.len, (const char *)note->by.data);
-		out[n++] = text_record(arena, prefix, note->text);
+		reason_set(&prefix, "note-%zu=%.*s: ", i + 1, (int)note->by.len,
+		    (const char *)note->by.data);
+		out[n++] = text_record(arena, prefix.text, note->text);
 	}
 	return n;
 }

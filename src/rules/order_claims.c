@@ -6,20 +6,18 @@
 #include "rules/holder.h"
 
 #include <inttypes.h>
-#include <stdio.h>
-#include <string.h>
 
 enum { SWEPT_PERIODS = 12 };
 
 static const uint64_t period_ms = (uint64_t)ORDER_DECLINED_DAYS * DAY_MS;
 
 static struct owner
-child_of(struct blob parent, const char *label)
+child_of(struct blob parent, struct blob label)
 {
 	struct owner owner;
 
 	owner_set(&owner, parent);
-	ensure(owner_push(&owner, label, strlen(label)) == OK);
+	ensure(owner_push(&owner, (const char *)label.data, label.len) == OK);
 	return owner;
 }
 
@@ -100,7 +98,8 @@ enum status
 claims_count(struct validation *validation, const struct port_order *old,
     const struct port_order *now)
 {
-	const struct owner owner = child_of(order_pending_subtree, now->to);
+	const struct owner owner = child_of(order_pending_subtree,
+	    blob_of_text(now->to));
 	const uint64_t today = validation->env->now_ms / DAY_MS;
 	const uint64_t n_before = count_open(old);
 	const uint64_t n_now = count_open(now);
@@ -139,17 +138,18 @@ claims_count(struct validation *validation, const struct port_order *old,
 static struct owner
 period_owner(uint64_t time_ms)
 {
-	char label[17];
+	uint8_t space[DIGITS_MAX];
 
-	snprintf(label, sizeof label, "%06" PRIx64, time_ms / period_ms);
-	return child_of(order_declined_subtree, label);
+	return child_of(order_declined_subtree,
+	    digits_of_number(space, time_ms / period_ms));
 }
 
 static struct owner
 declined_owner(uint64_t until_ms, const char *ocn, struct subject number)
 {
 	const struct owner period = period_owner(until_ms);
-	const struct owner carrier = child_of(owner_blob(&period), ocn);
+	const struct owner carrier = child_of(owner_blob(&period),
+	    blob_of_text(ocn));
 	const struct owner digits = subject_owner(number, "", "");
 
 	return owner_join(owner_blob(&carrier), owner_blob(&digits));

@@ -287,8 +287,7 @@ conflicts_settle(struct conflict *list, struct validation *validation,
 	return status;
 }
 
-/* Refuse to let a number's PIN stop an order that is out of its reach. While an
- * order is pending, the losing carrier could reject it anyway. */
+/* Refuse to let a number's PIN stop an order that is out of its reach. */
 static enum status
 check_pin_stops(struct validation *validation, const struct port_order *order,
     const struct order_entry *entry, struct blob number)
@@ -297,11 +296,11 @@ check_pin_stops(struct validation *validation, const struct port_order *order,
 		return validation_refuse_name(validation, 0,
 		    ERROR_CODE_ORDER_STATE, number,
 		    "the authority has ordered this port: ask it to cancel");
-	if (entry->has_late_pin && order->state != ORDER_PENDING)
+	if (entry->has_late_pin)
 		return validation_refuse_name(validation, 0,
 		    ERROR_CODE_ORDER_STATE, number,
 		    "a PIN that was issued after the order cannot stop it: use "
-		    "the link in your warning, or ask the gaining carrier or "
+		    "the link in your warning, or ask one of the carriers or "
 		    "the authority");
 	return OK;
 }

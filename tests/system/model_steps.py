@@ -112,10 +112,7 @@ def make(facts, name, carrier=None):
 def write(facts, name, values):
     values = dict(values)
     if values.get("is_locked") and facts.order_of(name):
-        if facts.get(name).is_locked is ANY:
-            raise Open
-        if not facts.get(name).is_locked:
-            facts.leave_order(name)
+        raise Open  # it depends on the age of the PIN; test_order_model.c covers that
     if ("pin" in values or values.get("is_locked")) and SUBSCRIBER in (facts.get(name).code or ()):
         values["code"] = None  # what a PIN has made ends with the PIN
     if "pin" in values:

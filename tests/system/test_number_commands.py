@@ -55,6 +55,11 @@ class Commands(unittest.TestCase):
         self.assertIn("at most 1000000", self.by(
             "1510", "allocate 12017000000..12018000000", expect=2).stderr)
 
+    def test_what_is_printed_can_be_pasted(self):
+        self.registrar.ctl("allocate", *"+1 201 598 0050".split(), "lrn=+1 201 598 0000", "--ocn", "1510")
+        self.assertIn("lrn=+12015980000", self.registrar.ctl("show", *"+1 201 598 0050".split()).stdout)
+        self.registrar.ctl("reserve", "+1", "--reason", "typo", expect=2)
+
     def test_pool_knows_its_length(self):
         """It is that of the country, or has to be given; it cannot be removed."""
         self.registrar.ctl("pool", "open", "1203556")

@@ -166,8 +166,7 @@ end(struct order *o, enum event_kind kind, const char *why, unsigned names)
 static bool
 can_pin_stop(const struct order *o, unsigned i)
 {
-	return o->proof == ORDER_UNPROVEN ||
-	    (o->proof != ORDER_BY_AUTHORITY && (o->late_pins & BIT(i)) == 0);
+	return o->proof != ORDER_BY_AUTHORITY && (o->late_pins & BIT(i)) == 0;
 }
 
 static bool
