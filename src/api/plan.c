@@ -314,16 +314,12 @@ add_value(struct http_call *call, const char *attribute, const json_t *value,
     json_type type)
 {
 	char text[ATTRIBUTE_RDATA_MAX];
-	char lrn[PHONE_TEXT];
 
 	if (json_typeof(value) != type || json_string_length(value) > VALUE_MAX)
 		return false;
 	if (type == JSON_INTEGER)
 		snprintf(text, sizeof text, "%s=%" JSON_INTEGER_FORMAT,
 		    attribute, json_integer_value(value));
-	else if (strcmp(attribute, "port-lrn") == 0)
-		snprintf(text, sizeof text, "%s=%s", attribute,
-		    spelling_compact_lrn(lrn, json_string_value(value)));
 	else
 		snprintf(text, sizeof text, "%s=%s", attribute,
 		    json_string_value(value));

@@ -95,7 +95,7 @@ begin(struct job *job, bool has_words)
 	job->is_dry_run = tool_flag(tool, "dry-run");
 	if (tool_flag(tool, "force"))
 		json_object_set_new(job->query, "force", json_true());
-	if (!copy_integer(tool, job->query, "ttl", 0, 86400))
+	if (!copy_integer(tool, job->query, "ttl", 0, INT32_MAX))
 		return EXIT_USAGE;
 	job->words = tool->args;
 	while (*job->words != NULL && !(has_words && is_name(*job->words)))

@@ -4,7 +4,6 @@
  */
 #include "api/csv/values.h"
 
-#include "api/phone/spelling.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
 #include "model/rdata_value.h"
@@ -187,10 +186,7 @@ emit_attribute(struct value_sink *sink, const char *text)
 	const char *name = sink->value->name;
 	uint8_t rdata[1 + UINT8_MAX];
 	struct writer w = writer_make(rdata, sizeof rdata);
-	char lrn[PHONE_TEXT];
 
-	if (text != NULL && strcmp(name, "lrn") == 0)
-		text = spelling_compact_lrn(lrn, text);
 	if (strchr(name, '=') != NULL)
 		return fail_type(sink, "expected a name without '='");
 	write_u8(&w, 0);

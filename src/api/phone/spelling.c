@@ -4,8 +4,6 @@
  */
 #include "api/phone/spelling.h"
 
-#include "model/lrn.h"
-
 #include <stdio.h>
 #include <string.h>
 
@@ -646,22 +644,4 @@ spelling_format(char out[PHONE_TEXT], struct subject subject)
 	if (subject.is_block)
 		memcpy(out + strlen(out), "*", 2);
 	return out;
-}
-
-const char *
-spelling_compact_lrn(char out[PHONE_TEXT], const char *text)
-{
-	char buffer[PLAIN_MAX];
-	const char *c = make_plain(buffer, blob_of_text(text), NULL);
-	size_t n = 0;
-
-	if (c == NULL || strlen(c) >= PHONE_TEXT)
-		return text;
-	/* not the dot: 210.0 must not become 2100 */
-	for (; *c != '\0'; c++) {
-		if (strchr(" ()-", *c) == NULL)
-			out[n++] = *c;
-	}
-	out[n] = '\0';
-	return lrn_is_valid(blob_of_text(out)) ? out : text;
 }

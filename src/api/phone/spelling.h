@@ -58,8 +58,4 @@ bool phone_lengths(struct digits_range *out, struct tn prefix);
 /* Write "+44 20 7946 0123" or "+44 20 7946*". @return out. */
 char *spelling_format(char out[PHONE_TEXT], struct subject subject);
 
-/* Remove the visual separators of a routing number (RFC 4694 4).
- * @return out; or text, if it is no routing number. */
-const char *spelling_compact_lrn(char out[PHONE_TEXT], const char *text);
-
 #endif
