@@ -156,7 +156,7 @@ paths:
     patch:
       operationId: updateNumber
       summary: Change a number or block
-      description: A merge patch (RFC 7396). `null` removes a value, and the block's applies again. A subscriber may set `subscriber.contact`, `pin` and add the lock `port`.
+      description: A merge patch (RFC 7396). `null` removes a value, and the block's applies again. A subscriber may set `subscriber.contact`, `pin` and add the lock `port`. The body may also be a `Number` that is written back, and then only what differs is changed.
       parameters:
         - {$ref: "#/components/parameters/dryRun"}
         - {$ref: "#/components/parameters/idempotencyKey"}
@@ -548,7 +548,7 @@ paths:
         - {name: assignments, in: query, description: "A range in the column `number` stands for its numbers, each an assignment", schema: {type: boolean}}
         - {name: take_over, in: query, description: Port numbers from whoever holds them, schema: {type: boolean}}
         - {name: keep_going, in: query, description: Import the other rows if some are refused, schema: {type: boolean}}
-        - {name: force, in: query, description: "The authority's invalid values and lengths are only warnings, and `delete` releases blocks that route calls. With `sync`, it only overrules the guard against a damaged file", schema: {type: boolean}}
+        - {name: force, in: query, description: "The authority's invalid values and lengths are only warnings, and `delete` releases blocks that route calls. With `sync`, it only overrules the guard against a damaged file. Either way, held numbers may go to a new carrier without a name", schema: {type: boolean}}
         - {$ref: "#/components/parameters/dryRun"}
         - {$ref: "#/components/parameters/idempotencyKey"}
       requestBody: {required: true, content: {text/csv: {schema: {type: string}}}}
@@ -669,6 +669,7 @@ paths:
                 since: {type: string, format: date-time}
       responses:
         "200": {$ref: "#/components/responses/Progress"}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/pools:
     get:
       operationId: listPools
@@ -677,14 +678,14 @@ paths:
       security: [{}, {key: []}, {token: []}, {cookie: []}]
       parameters: [{$ref: "#/components/parameters/limit"}, {$ref: "#/components/parameters/cursor"}]
       responses:
-        "200": {$ref: "#/components/responses/Rows"}
+        "200": {$ref: "#/components/responses/Pools"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/pools/{prefix}:
     parameters: [{$ref: "#/components/parameters/country"}]
     patch:
       operationId: updatePool
       summary: Create or change a pool
-      description: By the authority. A merge patch (RFC 7396). To close a prefix that is neither a pool nor in an open one is 404, unless the call gives another member.
+      description: By the authority. A merge patch (RFC 7396). To close a prefix that is neither a pool nor in an open one is 404, unless the call gives another member. With `prefix`, the body is an answer that is written back, and only what differs is changed.
       parameters: [{name: prefix, in: path, required: true, schema: {type: string}}, {$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Pool"}}}}
       responses:
@@ -697,7 +698,7 @@ paths:
       security: [{}, {key: []}, {token: []}, {cookie: []}]
       parameters: [{$ref: "#/components/parameters/limit"}, {$ref: "#/components/parameters/cursor"}]
       responses:
-        "200": {$ref: "#/components/responses/Rows"}
+        "200": {$ref: "#/components/responses/Carriers"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/carriers/{ocn}:
     parameters: [{name: ocn, in: path, required: true, schema: {$ref: "#/components/schemas/Ocn"}}]
@@ -708,10 +709,27 @@ paths:
       responses:
         "200": {description: The carrier, content: {application/json: {schema: {$ref: "#/components/schemas/Carrier"}}}}
         default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: addCarrier
+      summary: Create a carrier
+      description: By the authority. 409 if it exists. Without `name`, its name is its OCN.
+      parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Carrier"}}}}
+      responses:
+        "200": {description: The carrier, content: {application/json: {schema: {$ref: "#/components/schemas/Carrier"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: removeCarrier
+      summary: Remove a carrier that holds nothing
+      description: By the authority. 409 if it has numbers, blocks, keys or open port orders, or is the successor of another.
+      parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}]
+      responses:
+        "200": {description: Its OCN, content: {application/json: {schema: {$ref: "#/components/schemas/Carrier"}}}}
+        default: {$ref: "#/components/responses/Problem"}
     patch:
       operationId: updateCarrier
-      summary: Create or change a carrier
-      description: A carrier sets its own `name`, `contact`, `website`, `port_route` and `port_lrn`. The rest is the authority's.
+      summary: Change a carrier
+      description: A carrier sets its own `name`, `contact`, `website`, `port_route` and `port_lrn`. The rest is the authority's. 404 if there is no such carrier. With `ocn`, the body is an answer that is written back, and only what differs is changed.
       parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Carrier"}}}}
       responses:
@@ -753,7 +771,7 @@ paths:
       description: A carrier gets its own. The authority and readers get all.
       parameters: [{name: carrier, in: query, schema: {$ref: "#/components/schemas/Ocn"}}, {$ref: "#/components/parameters/limit"}, {$ref: "#/components/parameters/cursor"}]
       responses:
-        "200": {$ref: "#/components/responses/Rows"}
+        "200": {$ref: "#/components/responses/Keys"}
         default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: createKey
@@ -1135,10 +1153,25 @@ components:
         A sync also has the codes `kept` and, in the dry run of a list of assignments, `unlisted`: a ported number that no list has. The result counts these as `refused` and `unlisted`.
         For an added or changed row of a CSV file, `changes` has `[old, new]` by property, as in an event.
         Its result also has `ported` (of the `changed`), `warnings`, `slot` (for `E164-Min-Slot`), and `stopped` if an error has ended it.
-        A `warning` line has the `code`, `number` and `count` of a `Warning`, and its message as `detail`. In the result of an import, `warning_counts` has the total count for each code, unlisted warnings included.
+        A `warning` line has the `code`, `number` and `count` of a `Warning`, and its message as `detail`. In the result of an import, `warning_counts` has the total count for each code, unlisted warnings included, and `new_carriers` has a `CarrierName` for each carrier that it creates.
       content: {application/x-ndjson: {schema: {type: string}}}
+    Pools:
+      description: A page of pools
+      content:
+        application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Pool"}}, next: {type: string}}}}
+        text/csv: {schema: {type: string}}
+    Carriers:
+      description: A page of carriers
+      content:
+        application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Carrier"}}, next: {type: string}}}}
+        text/csv: {schema: {type: string}}
+    Keys:
+      description: A page of keys
+      content:
+        application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Key"}}, next: {type: string}}}}
+        text/csv: {schema: {type: string}}
     Rows:
-      description: A list of `Pool`, `Carrier` or `Key`, or the rows of a report
+      description: The rows of a report
       content:
         application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object}}, next: {type: string}}}}
         text/csv: {schema: {type: string}}
@@ -1379,9 +1412,10 @@ components:
         digits: {type: string, description: "`11` or `10-13`. Without it a pool has the length of the pool around it, or takes that of its country if that has only one, and is refused otherwise"}
         example: {type: string, readOnly: true, description: Shows how its numbers are grouped, examples: ["+44 20 7946 2222"]}
         block_digits: {type: integer, description: The shortest prefix of a carrier's block}
-        aging_days: {type: integer, default: 45}
+        aging_days: {type: [integer, "null"], description: "Without it, that of the pool around it, or 45"}
         consent_hours: {type: [integer, "null"], minimum: 1, maximum: 719, description: After this time silence confirms a port order}
         location: {type: [string, "null"]}
+        warnings: {$ref: "#/components/schemas/Warnings", readOnly: true}
     Authority:
       type: object
       properties:

@@ -59,6 +59,8 @@ src_libapi_a_SOURCES = \
 	src/api/available_search.c \
 	src/api/available_search.h \
 	src/api/backup.c \
+	src/api/carrier_removal.c \
+	src/api/carrier_removal.h \
 	src/api/changes.c \
 	src/api/checks.c \
 	src/api/checks.def \
@@ -122,7 +124,9 @@ src_libapi_a_SOURCES = \
 	src/api/status.c \
 	src/api/status.h \
 	src/api/undo.c \
-	src/api/void_pins.c
+	src/api/void_pins.c \
+	src/api/write_back.c \
+	src/api/write_back.h
 
 # The files that e164d serves. The directory changes when one is removed.
 EXTRA_DIST += src/console

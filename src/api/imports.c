@@ -61,6 +61,8 @@ run_passes(struct import *import)
 		import_plan(import);
 	if (import->n_lines[LINE_ERROR] > 0 && !import->options.keeps_going)
 		import->is_stopped = true;
+	if (import->is_stopped)
+		json_array_clear(import->new_carriers);
 	spool_close(&import->rows);
 	file_names_clear(&import->names);
 	import_flush(import, true);
@@ -82,12 +84,14 @@ run(struct http_call *call, struct import_options options)
 	import->values_of = values_of;
 	import->apex = status.apex;
 	import->carriers = json_object();
+	import->new_carriers = json_array();
 	import->lines = json_array();
 	if ((import->rows.file = http_temporary_open(call)) != NULL &&
 	    (import->steps.file = http_temporary_open(call)) != NULL)
 		run_passes(import);
 
 	json_decref(import->lines);
+	json_decref(import->new_carriers);
 	json_decref(import->carriers);
 	spool_close(&import->rows);
 	spool_close(&import->steps);

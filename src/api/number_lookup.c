@@ -414,20 +414,19 @@ add_restricted(json_t *number, char etag[ETAG_TEXT], struct http_call *call,
 	    add_last_release(number, call);
 }
 
-static void
-reply_number(struct http_call *call)
+json_t *
+number_look_up(struct http_call *call, char etag[ETAG_TEXT])
 {
 	const struct image_version *version = http_version_acquire(call);
 	const struct owner owner = subject_owner(call->subject, "", "");
 	enum status status = OK;
-	char etag[1 + ETAG_TEXT + 1] = "\"";
 	struct image_states states;
 	struct node answer;
 
 	if (version == NULL) {
 		http_version_release(call);
 		http_refuse_no_zone(call);
-		return;
+		return NULL;
 	}
 	image_get_answer(version, owner_blob(&owner), &call->arena, &answer);
 	image_states_init(&states, version);
@@ -436,17 +435,27 @@ reply_number(struct http_call *call)
 	const struct number_facts facts = { call->subject, &state, &answer };
 	json_t *number = number_describe(call, &call->arena, version, &facts);
 	json_object_set_new(number, "formatted", http_formatted(call->subject));
-	(void)etag_format(etag + 1, &answer, NULL);
+	(void)etag_format(etag, &answer, NULL);
 	if (call->caller != CALLER_ANONYMOUS)
-		status = add_restricted(number, etag + 1, call, version,
-		    &facts);
+		status = add_restricted(number, etag, call, version, &facts);
 	image_states_fini(&states);
 	http_version_release(call);
 	if (status != OK) {
 		json_decref(number);
 		http_fail(call, status, NULL);
-		return;
+		return NULL;
 	}
+	return number;
+}
+
+static void
+reply_number(struct http_call *call)
+{
+	char etag[1 + ETAG_TEXT + 1] = "\"";
+	json_t *number = number_look_up(call, etag + 1);
+
+	if (number == NULL)
+		return;
 	http_reply(call, 200, number);
 	http_reply_header(call, "ETag", strcat(etag, "\""));
 }

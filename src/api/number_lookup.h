@@ -47,6 +47,10 @@ bool number_may_read(const struct http_call *call,
 bool number_read_carrier(struct http_call *call,
     const struct image_version *version, char out[OCN_TEXT]);
 
+/* Describe call->subject as its caller sees it. With credentials, this reads
+ * the store. @param etag out. @return a new object; NULL: it is refused. */
+json_t *number_look_up(struct http_call *call, char etag[ETAG_TEXT]);
+
 /* Describe the public part of the schema Number. @return a new object. */
 json_t *number_describe(struct http_call *call, struct arena *arena,
     const struct image_version *version, const struct number_facts *facts);

@@ -6,6 +6,7 @@
 #include "api/number_edit.h"
 
 #include "api/csv/values.h"
+#include "api/routes.h"
 #include "dns/rdata.h"
 
 #include <string.h>
@@ -247,8 +248,7 @@ edit_add_values(struct number_edit *edit, json_t *values, const char *field)
 
 	if (values == NULL)
 		return true;
-	if (!http_check_members(edit->call, values, field,
-		"fields properties subscriber pin locks current_pin reserved"))
+	if (!http_check_members(edit->call, values, field, VALUES_MEMBERS))
 		return false;
 	json_t *fields = json_object_get(values, "fields");
 	if (fields != NULL &&

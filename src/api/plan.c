@@ -5,10 +5,12 @@
  */
 #include "api/plan.h"
 
+#include "api/carrier_removal.h"
 #include "api/csv/values.h"
 #include "api/lost_routes.h"
 #include "api/routes.h"
 #include "api/rows.h"
+#include "api/write_back.h"
 #include "dns/rdata.h"
 #include "rules/holder.h"
 #include "rules/pool_rule.h"
@@ -279,6 +281,15 @@ read_ocn(struct http_call *call)
 	return call->state = arena_copy(&call->arena, &owner, sizeof owner);
 }
 
+static void
+refuse_unknown_carrier(struct http_call *call)
+{
+	http_refuse(call, 404, ERROR_CODE_UNKNOWN_OCN, NULL,
+	    "no carrier has the OCN %s; see 'e164ctl carrier list' and "
+	    "'carrier add'",
+	    call->args[0]);
+}
+
 void
 http_get_carrier(struct http_call *call)
 {
@@ -290,8 +301,7 @@ http_get_carrier(struct http_call *call)
 	if (version == NULL)
 		http_refuse_no_zone(call);
 	else if (records_at(version, &call->arena, *owner).len == 0)
-		http_refuse(call, 404, ERROR_CODE_UNKNOWN_OCN, NULL,
-		    "no carrier has the OCN %s", call->args[0]);
+		refuse_unknown_carrier(call);
 	else
 		http_reply(call, 200,
 		    describe(version, &call->arena, owner_blob(owner)));
@@ -358,12 +368,63 @@ change_member(struct http_call *call, const struct attribute_member *member,
 	return is_valid;
 }
 
+/* Let the leader check whether the name in call->state has records. */
+static void
+expect_existence(struct http_call *call, bool exists)
+{
+	http_change_add(call, SECTION_PREREQ,
+	    (struct request_rr){ .owner = owner_blob(call->state),
+		.type = TYPE_ANY,
+		.rclass = exists ? CLASS_ANY : CLASS_NONE });
+}
+
+/* Explain why that check has failed for a carrier.
+ * @return false: the call is refused. */
+static bool
+check_existence(struct http_call *call)
+{
+	const unsigned rcode = call->change->answer.rcode;
+
+	if (name_classify(owner_blob(call->state)).kind != NAME_OCN)
+		return true;
+	if (rcode == RCODE_NXDOMAIN) {
+		refuse_unknown_carrier(call);
+		return false;
+	}
+	return rcode != RCODE_YXDOMAIN ||
+	    http_refuse(call, 409, ERROR_CODE_IN_USE, NULL,
+		"carrier %s exists already; 'e164ctl carrier set' changes it",
+		call->args[0]);
+}
+
+/* If the body has the member `id`, reduce it to what the client has edited.
+ * @return false: the call is refused. */
+static bool
+reduce_body(struct http_call *call, const char *id)
+{
+	if (json_object_get(call->body, id) == NULL)
+		return true;
+	json_t *current = describe_current(call);
+	if (current == NULL)
+		return http_refuse_no_zone(call);
+	/* what does not exist has no values to compare */
+	if (current_records(call, *(struct owner *)call->state).len == 0) {
+		json_t *bare = json_pack("{sO}", id,
+		    json_object_get(current, id));
+		json_decref(current);
+		current = bare;
+	}
+	return write_back_reduce(call, current, id);
+}
+
 static void
 reply_with_result(struct http_call *call)
 {
 	const char *name;
 	json_t *value;
 
+	if (!check_existence(call))
+		return;
 	json_t *result = describe_current(call);
 	if (result == NULL)
 		result = json_object();
@@ -421,7 +482,6 @@ supply_digits(struct http_call *call, struct tn prefix)
 	struct country country;
 
 	if ((given != NULL && !json_is_null(given)) ||
-	    call->actor.role != ROLE_AUTHORITY ||
 	    http_pool_digits(call,
 		tn_prefix(prefix, given == NULL ? count : count - 1))
 		    .max != 0)
@@ -477,43 +537,49 @@ supply_open(struct http_call *call, struct tn prefix)
 	    json_boolean(is_founded || tn_count(state.pool) > 0));
 	/* another registrar may just have made the pool */
 	if (records.len == 0)
-		http_change_add(call, SECTION_PREREQ,
-		    (struct request_rr){ .owner = owner_blob(&owner),
-			.type = TYPE_ANY,
-			.rclass = CLASS_NONE });
+		expect_existence(call, false);
 	return true;
 }
 
-/* A mistyped prefix must not look like a pool that has been closed.
- * @return false: the call is refused. */
 static bool
-check_closable(struct http_call *call, struct tn prefix)
+check_pool_exists(struct http_call *call, struct tn prefix)
 {
-	struct number_state state;
-
-	if (!http_find_state(call, (struct subject){ prefix, true }, &state))
-		return false;
-	return tn_count(state.pool) > 0 ||
-	    current_records(call, pool_owner(prefix)).len > 0 ||
+	return current_records(call, pool_owner(prefix)).len > 0 ||
 	    http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
 		"there is no pool %s; 'e164ctl pool list' shows them",
 		call->args[0]);
 }
 
+/* Complete the body of a pool. @return false: the call is refused. */
+static bool
+prepare_pool(struct http_call *call, struct tn prefix)
+{
+	const size_t n = json_object_size(call->body);
+	struct number_state state;
+
+	if (call->actor.role != ROLE_AUTHORITY)
+		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
+		    "only the authority opens and closes pools");
+	if (n == 0)
+		return check_pool_exists(call, prefix);
+	if (n > 1 || !json_is_false(json_object_get(call->body, "open")))
+		return supply_open(call, prefix) && supply_digits(call, prefix);
+	/* a mistyped prefix must not look like a pool that has been closed */
+	return http_find_state(call, (struct subject){ prefix, true },
+		   &state) &&
+	    (tn_count(state.pool) > 0 || check_pool_exists(call, prefix));
+}
+
 void
 http_update_pool(struct http_call *call)
 {
-	const bool only_closes = json_object_size(call->body) == 1 &&
-	    json_is_false(json_object_get(call->body, "open"));
 	struct tn prefix;
 
 	if (!http_read_prefix(call, call->args[0], NULL, &prefix))
 		return;
 	const struct owner owner = pool_owner(prefix);
 	call->state = arena_copy(&call->arena, &owner, sizeof owner);
-	if (only_closes ?
-		check_closable(call, prefix) :
-		supply_open(call, prefix) && supply_digits(call, prefix))
+	if (reduce_body(call, "prefix") && prepare_pool(call, prefix))
 		patch(call, AT_POOL);
 }
 
@@ -586,21 +652,61 @@ remove_defaults(struct http_call *call)
 	patch(call, AT_OCN);
 }
 
-void
-http_update_carrier(struct http_call *call)
+static void
+change_carrier(struct http_call *call, bool is_new)
 {
 	const json_t *website = json_object_get(call->body, "website");
-	const struct owner *owner = read_ocn(call);
+	const json_t *name = json_object_get(call->body, "name");
 
 	value_compact_lrn(json_object_get(call->body, "port_lrn"));
-	if (owner == NULL ||
-	    (website != NULL && !change_website(call, owner, website)))
+	if (website != NULL && !change_website(call, call->state, website))
 		return;
-	carrier_create_if_unknown(call, call->args[0]);
+	/* a carrier exists as long as it has a record */
+	if (json_is_null(name) || (is_new && name == NULL))
+		json_object_set_new(call->body, "name",
+		    json_string(call->args[0]));
+	/* a carrier's key proves that it exists */
+	if (strcmp(call->actor.ocn, call->args[0]) != 0)
+		expect_existence(call, !is_new);
 	if (call->caller == CALLER_SUBSCRIBER ||
 	    (!json_is_null(json_object_get(call->body, "port_route")) &&
 		!json_is_null(json_object_get(call->body, "port_lrn"))))
 		patch(call, AT_OCN);
 	else if (http_bulk_claim(call))
 		http_continue(call, HTTP_LONG, remove_defaults);
+}
+
+void
+http_update_carrier(struct http_call *call)
+{
+	if (read_ocn(call) != NULL && reduce_body(call, "ocn"))
+		change_carrier(call, false);
+}
+
+void
+http_add_carrier(struct http_call *call)
+{
+	http_change_create(call);
+	if (read_ocn(call) != NULL)
+		change_carrier(call, true);
+}
+
+void
+http_remove_carrier(struct http_call *call)
+{
+	const struct owner *owner = read_ocn(call);
+
+	if (owner == NULL || !carrier_check_unused(call, call->args[0]))
+		return;
+	http_change_create(call);
+	expect_existence(call, true);
+	http_change_add(call, SECTION_UPDATE,
+	    (struct request_rr){ .owner = owner_blob(owner),
+		.type = TYPE_ANY,
+		.rclass = CLASS_ANY });
+	/* only its exact text deletes a lock */
+	change_txt(call, *owner, false, "lock=all");
+	if (http_change_decide(call) || check_existence(call))
+		http_change_reply(call, 200,
+		    json_pack("{ss}", "ocn", call->args[0]));
 }

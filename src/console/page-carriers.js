@@ -288,7 +288,9 @@ const addCarrier = () =>
 			if (!ocn) throw new Problem(t('Write the code of the carrier.'), 'ocn');
 			if (session.carriers.has(ocn))
 				throw new Problem(t('{name} has this OCN.', { name: carrierName(ocn) }), 'ocn');
-			await patch(ocn, { name: readName(values.name) });
+			await api.change('POST', `carriers/${encodeURIComponent(ocn)}`, {
+				name: readName(values.name),
+			});
 			const key = await createKey('admin', ocn, { may: 'all' });
 			refresh();
 			return shownKey(key, t('The carrier signs in with it: send it securely.'));

@@ -71,7 +71,7 @@ function filePage(isSync) {
 			${field({ label: t('CSV file'), name: 'file', type: 'file', accept: '.csv,.txt', hint })}
 			${option('assignments', t('Ranges in the column number are assignments: each of their numbers is in use'))}
 			${!me.ocn && option('take_over', t('Port numbers and transfer blocks that another carrier holds to the carrier in the file'))}
-			${isSync && option('force', t('Apply the file even if it looks incomplete or wrong'))}
+			${!me.ocn && option('force', t('Apply the file even if it looks incomplete or wrong'))}
 			${general()}
 		</form>
 		<div id="preview"></div>`;
@@ -114,8 +114,11 @@ function problemOf({ line, number, detail }) {
 	return line ? t('Line {line}: {problem}', { line, problem }) : problem;
 }
 
-const warnings = (result, lines) =>
-	paragraphs(api.summarize(lines.warning, problemOf, result.warning_counts));
+function warnings({ warning_counts: counts, new_carriers: carriers }, lines) {
+	const names = carriers.map(({ ocn, name }) => (name ? `${name} (${ocn})` : ocn)).join(', ');
+	return html`${names && html`<p>${t('New carriers: {names}', { names })}</p>`}
+		${paragraphs(api.summarize(lines.warning, problemOf, counts))}`;
+}
 
 function describe(line) {
 	if (line.code === 'removed') return t('Will be released or removed.');

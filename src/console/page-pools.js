@@ -121,7 +121,7 @@ function editPool(pool) {
 	const old = { ...pool, aging_days: session.agingDays(pool.prefix) };
 	const title = t('Settings of pool {prefix}', { prefix: spell(pool.prefix) });
 	ask(title, settingFields(old), t('Save settings'), async values => {
-		await patch(pool.prefix, { open: pool.open, ...changedSettings(values, old) });
+		await patch(pool.prefix, changedSettings(values, old));
 		refresh(t('The settings are saved.'));
 	});
 }

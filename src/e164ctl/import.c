@@ -192,6 +192,24 @@ summarize_warnings(struct warning_limit *limit, const json_t *result)
 }
 
 static void
+print_new_carriers(const json_t *result, bool is_dry_run)
+{
+	const json_t *carriers = json_object_get(result, "new_carriers");
+	FILE *out = is_dry_run ? stdout : stderr;
+	const size_t n = json_array_size(carriers);
+	const struct terminal terminal = terminal_of(out);
+
+	if (n > 0)
+		fputs(is_dry_run ? "carriers to create: " : "new carriers: ",
+		    out);
+	for (size_t i = 0; i < n; i++) {
+		terminal_plain(&terminal,
+		    rest_text(json_array_get(carriers, i), "ocn"));
+		fputs(i + 1 < n ? ", " : "\n", out);
+	}
+}
+
+static void
 print_result(const struct tool *tool, struct upload *upload,
     const json_t *result, uint64_t elapsed_ms)
 {
@@ -233,7 +251,8 @@ print_advice(const struct tool *tool, const struct upload *upload,
 	fprintf(stderr,
 	    "e164ctl: %s; correct the file and run the same command again%s\n",
 	    has_changed ? "the import stopped there" : "nothing was imported",
-	    tool_flag(tool, "keep-going") || upload->is_sync ?
+	    tool_flag(tool, "keep-going") || upload->is_sync ||
+		    upload->counts[REFUSED] == 0 ?
 		"" :
 		", or skip such rows with --keep-going");
 	if (is_zone && !has_changed)
@@ -347,6 +366,7 @@ send_file(const struct tool *tool, struct upload *upload, FILE *file,
 		print_undo(tool, upload->action);
 	} else if (call.answer != NULL && !tool_flag(tool, "json")) {
 		summarize_warnings(&upload->warning_limit, call.answer);
+		print_new_carriers(call.answer, tool_flag(tool, "dry-run"));
 		print_result(tool, upload, call.answer,
 		    clock_mono_ms() - start_ms);
 		print_advice(tool, upload,

@@ -1,7 +1,6 @@
 /*
  * `pool open`, `pool close`, `pool list`: which numbers carriers may allocate.
- * `carrier list`, `carrier show`, `carrier set`, `carrier merge`: who the
- * carriers are.
+ * The commands `carrier ...`: who the carriers are.
  */
 #include "e164ctl/rest.h"
 
@@ -105,13 +104,12 @@ run_carrier_list(const struct tool *tool)
 	    EXIT_USAGE;
 }
 
-/* Print a carrier. @param body is consumed; if not NULL, change it first. */
+/* Call the route of a carrier, and print it. @param body is consumed. */
 static int
-call_carrier(const struct tool *tool, json_t *body)
+call_carrier(const struct tool *tool, const char *method, json_t *body)
 {
 	json_t *carrier = NULL;
-	const int code = rest_json(tool, &carrier,
-	    body != NULL ? "PATCH" : "GET",
+	const int code = rest_json(tool, &carrier, method,
 	    tool_flag(tool, "dry-run") ? json_pack("{sb}", "dry_run", true) :
 					 NULL,
 	    body, "/v1/carriers/%s", tool->args[0]);
@@ -119,6 +117,9 @@ call_carrier(const struct tool *tool, json_t *body)
 
 	if (code == EXIT_DONE && tool_flag(tool, "json"))
 		rest_print(carrier);
+	else if (code == EXIT_DONE && strcmp(method, "DELETE") == 0)
+		printf("carrier %s %s removed\n", tool->args[0],
+		    tool_flag(tool, "dry-run") ? "would be" : "is");
 	else if (code == EXIT_DONE)
 		table_print(CARRIER_COLUMNS, rows);
 	answer_print_warnings(carrier);
@@ -129,8 +130,9 @@ call_carrier(const struct tool *tool, json_t *body)
 int
 run_carrier_show(const struct tool *tool)
 {
-	return tool_expect(tool, 1, 1, "an OCN") ? call_carrier(tool, NULL) :
-						   EXIT_USAGE;
+	return tool_expect(tool, 1, 1, "an OCN") ?
+	    call_carrier(tool, "GET", NULL) :
+	    EXIT_USAGE;
 }
 
 static enum member_type
@@ -176,11 +178,9 @@ read_word(json_t *body, const char *word)
 	return json_object_setn_new(body, word, name.len, value) == 0;
 }
 
-int
-run_carrier_set(const struct tool *tool)
+static int
+send_settings(const struct tool *tool, const char *method)
 {
-	if (!tool_expect(tool, 2, SIZE_MAX, "an OCN and NAME=VALUE"))
-		return EXIT_USAGE;
 	json_t *body = json_object();
 	for (size_t i = 1; i < tool->n_args; i++) {
 		if (read_word(body, tool->args[i]))
@@ -191,7 +191,31 @@ run_carrier_set(const struct tool *tool)
 		    "contact; frozen is yes or no, and limits are integers",
 		    tool->args[i]);
 	}
-	return call_carrier(tool, body);
+	return call_carrier(tool, method, body);
+}
+
+int
+run_carrier_add(const struct tool *tool)
+{
+	if (!tool_expect(tool, 1, SIZE_MAX, "an OCN"))
+		return EXIT_USAGE;
+	return send_settings(tool, "POST");
+}
+
+int
+run_carrier_set(const struct tool *tool)
+{
+	if (!tool_expect(tool, 2, SIZE_MAX, "an OCN and NAME=VALUE"))
+		return EXIT_USAGE;
+	return send_settings(tool, "PATCH");
+}
+
+int
+run_carrier_remove(const struct tool *tool)
+{
+	if (!tool_expect(tool, 1, 1, "an OCN"))
+		return EXIT_USAGE;
+	return call_carrier(tool, "DELETE", NULL);
 }
 
 int

@@ -22,8 +22,7 @@ check_carrier(struct validation *validation, const struct write_set_name *name,
 		return status;
 	return validation_violation(validation, name->change,
 	    ERROR_CODE_UNKNOWN_OCN, name->owner,
-	    "no carrier has the OCN %.*s; 'e164ctl key add --ocn' and an "
-	    "import make one",
+	    "no carrier has the OCN %.*s; 'e164ctl carrier add' makes one",
 	    (int)ocn.len, (const char *)ocn.data);
 }
 

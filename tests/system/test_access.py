@@ -257,7 +257,7 @@ class Access(unittest.TestCase):
             self.registrar.ctl("carrier", "set", "5678", f"frozen={frozen}")
             self.assertEqual(self.second.call("PATCH", path, own).status, status)
         self.assertEqual(self.anybody.refusal("GET", "/v1/carriers/ABCD")[0], 404)
-        self.authority.ok("PATCH", "/v1/carriers/ABCD", {"successor": "5678"})
+        self.authority.ok("POST", "/v1/carriers/ABCD", {"successor": "5678"})
         self.assertEqual(json.loads(self.registrar.ctl(
             "carrier", "show", "ABCD", "--json").stdout)["name"], "ABCD")
         self.assertRegex(self.registrar.remote(None, "carrier", "list").stdout,

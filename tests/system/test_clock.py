@@ -154,7 +154,7 @@ class Alone(Base):
         self.assertEqual(self.send(self.change("after")), "NOERROR")
 
     def port(self, ocn):
-        self.first.ctl("import", "-", "--format", "csv", "--take-over",
+        self.first.ctl("import", "-", "--format", "csv", "--take-over", "--force",
                        input=f"number,ocn\n12015550123,{ocn}\n")
 
     def test_events_from_the_future(self):
@@ -183,7 +183,7 @@ class Contacts(Base):
             return event.get("previous_contacts")
 
         for ocn, user in ("1510", "a"), ("1510", "b"), ("5678", "b"):
-            self.first.ctl("import", "-", "--format", "csv", "--take-over", input=(
+            self.first.ctl("import", "-", "--format", "csv", "--take-over", "--force", input=(
                 f'number,ocn,contact\n+12015550100,{ocn},"[""{user}@example.net""]"\n'))
         self.assertEqual(former(), [{"type": "mail", "address": "a@example.net"}])
         self.clock.set(31 * 86400)

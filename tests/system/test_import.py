@@ -211,7 +211,7 @@ class Resume(unittest.TestCase):
                           "12015550102,1510\n"], "csv", "old")
         self.registrar.ctl("import", old)
         self.registrar.ctl("import", "--take-over", self.write(
-            ["number,ocn\n", "12015550101,5678\n"], "csv", "port"))
+            ["number,ocn,carrier\n", "12015550101,5678,Next\n"], "csv", "port"))
         done = self.registrar.ctl("import", old, expect=1)
         self.assertIn("old.csv:2:13: refused: +12015550101 is held by 5678",
                       done.stderr)
@@ -245,7 +245,7 @@ class Resume(unittest.TestCase):
         done = self.registrar.ctl("import", alone, expect=1)
         self.assertIn("held by 1510", done.stderr)
         self.registrar.ctl("import", self.write(
-            ["number,ocn,from\n", f"{number},5678,1510\n"], "csv", "from"))
+            ["number,ocn,from,carrier\n", f"{number},5678,1510,Next\n"], "csv", "from"))
         self.registrar.ctl("import", "--take-over", self.write(
             ["number,ocn\n", "12015597001,5678\n"], "csv", "take"))
         for one in (number, "12015597001"):
@@ -272,7 +272,7 @@ class Resume(unittest.TestCase):
                            "12015550104,1510,\n"], "csv")
         self.registrar.ctl("import", path)
         self.registrar.ctl("import", "--take-over", self.write(
-            ["number,ocn\n", "12015550102,5678\n"], "csv", "port"))
+            ["number,ocn,carrier\n", "12015550102,5678,Next\n"], "csv", "port"))
         path = self.write(["action,number,ocn\n", *(
             f"delete,{number},1510\n" for number in (
                 "12015550101", "12015550102", "1201777*", "12015550104"))], "csv")

@@ -137,7 +137,7 @@ class RealPlans(unittest.TestCase):
         registrar = self.registry(plan)
         _, first, last, *_ = edges(plan)
         registrar.ctl("import", "-", "--format", "csv", "--sync", "ports",
-                      input=f"number,ocn\n{first},GAINER\n")
+                      input=f"number,ocn,carrier\n{first},GAINER,Gainer\n")
         sync(registrar, plan)
         self.assertEqual(holders(registrar, [first, last]), {first: "GAINER"})
 

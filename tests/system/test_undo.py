@@ -29,7 +29,7 @@ class Backfill(unittest.TestCase):
         self.addCleanup(cluster.stop)
         first = cluster.members[0]
         for ocn in ("1510", "6666"):
-            bad = action_of(first.ctl("import", "-", "--format", "csv", "--take-over",
+            bad = action_of(first.ctl("import", "-", "--format", "csv", "--take-over", "--force",
                                       input=f"number,ocn\n{NUMBER},{ocn}\n"))
         asked = ("history", "--raw", "--since", "2000-01-01", NUMBER)
         changes = first.ctl(*asked).stdout
@@ -79,7 +79,7 @@ class Backfill(unittest.TestCase):
         self.addCleanup(cluster.stop)
         first = cluster.members[0]
         for ocn in ("1510", "6666"):
-            bad = action_of(first.ctl("import", "-", "--format", "csv", "--take-over",
+            bad = action_of(first.ctl("import", "-", "--format", "csv", "--take-over", "--force",
                                       input=f"number,ocn\n{NUMBER},{ocn}\n"))
         slot = first.status()["slot_applied"]
         before = first.ctl("history", "--raw", "--since", 0).stdout

@@ -300,6 +300,14 @@ http_parameter_until(struct http_call *call, uint64_t *out)
 	return is_read;
 }
 
+const char *
+http_read_only_members(const struct http_call *call)
+{
+	const char *bar = strstr(call->exchange->route->body, " | ");
+
+	return bar != NULL ? bar + 3 : "";
+}
+
 bool
 http_check_members(struct http_call *call, json_t *object, const char *field,
     const char *known)

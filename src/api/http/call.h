@@ -163,6 +163,12 @@ bool http_parameter_limit(struct http_call *call, size_t *out);
 bool http_check_members(struct http_call *call, json_t *object,
     const char *field, const char *known);
 
+/* Whether a list of words, which are separated by spaces, has this one. */
+bool http_list_has(const char *list, const char *word);
+
+/* List the read-only members of the call's body (api/routes.def), or "". */
+const char *http_read_only_members(const struct http_call *call);
+
 /* Read the body with json_unpack. @return false: the call is refused. */
 bool http_unpack(struct http_call *call, const char *format, ...);
 

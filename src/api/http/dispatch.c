@@ -203,6 +203,25 @@ admit(struct http_call *call)
 
 /* --- the body */
 
+/* List the members that the body may have. Read-only ones come only with the
+ * first of them, which marks an answer that is written back. */
+static const char *
+allowed_members(struct http_call *call)
+{
+	const char *all = call->exchange->route->body;
+	const char *id = http_read_only_members(call);
+
+	if (id[0] == '\0')
+		return all;
+	char *list = arena_copy(&call->arena, all, strlen(all) + 1);
+	char *bar = strchr(list, '|');
+	if (json_object_getn(call->body, id, strcspn(id, " ")) != NULL)
+		strcpy(bar, id);
+	else
+		bar[-1] = '\0';
+	return list;
+}
+
 static bool
 parse_body(struct http_call *call)
 {
@@ -218,8 +237,7 @@ parse_body(struct http_call *call)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "invalid JSON, or a repeated member, at byte %d",
 		    error.position);
-	return http_check_members(call, call->body, "",
-	    call->exchange->route->body);
+	return http_check_members(call, call->body, "", allowed_members(call));
 }
 
 static void

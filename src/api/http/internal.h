@@ -229,9 +229,6 @@ const struct actor *http_payer(const struct http_call *call);
 /* Wipe and free a change. NULL is allowed. */
 void http_change_destroy(struct http_change *change);
 
-/* Whether a list of words, which are separated by spaces, has this one. */
-bool http_list_has(const char *list, const char *word);
-
 /* Set the answer, with the header fields that all answers have.
  * @param type NULL: there is no body. @param response is consumed. */
 void http_respond(struct http_call *call, unsigned status, const char *type,

@@ -80,6 +80,7 @@ struct import {
 	json_t *carriers;
 
 	/* planner.c */
+	json_t *new_carriers; /* an array of the schema CarrierName */
 	struct spool steps;
 
 	/* report.c */

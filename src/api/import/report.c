@@ -242,7 +242,7 @@ import_finish(struct import *import)
 	if (import->is_interrupted)
 		return;
 	write_line(import,
-	    json_pack("{ss sb sI sI sI sI sI sI sI sI so sI sb so*}", "type",
+	    json_pack("{ss sb sI sI sI sI sI sI sI sI so sI sb sO so*}", "type",
 		"result", "ok",
 		import->n_lines[LINE_ERROR] + counts[EFFECT_REFUSED] == 0,
 		"added", (json_int_t)counts[EFFECT_ADD], "changed",
@@ -255,5 +255,6 @@ import_finish(struct import *import)
 		(json_int_t)import->n_lines[LINE_WARNING], "warning_counts",
 		describe_warning_counts(import), "slot",
 		(json_int_t)import->slot, "stopped", import->is_stopped,
-		"action_id", http_action_id(import->call)));
+		"new_carriers", import->new_carriers, "action_id",
+		http_action_id(import->call)));
 }

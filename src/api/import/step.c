@@ -256,6 +256,8 @@ step_add_row(struct planner *planner, struct row *step,
 	struct blob ocn;
 	const struct row_record *named = row_ocn(row, &ocn);
 
+	if (target_is_taken(target))
+		planner_note_move(planner, target->subject, target->ocn);
 	if (target->is_renaming && !is_by_carrier)
 		take_from(planner, step, prepare_renaming(planner, target));
 	else if (target_is_taken(target) && !is_by_carrier)
