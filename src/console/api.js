@@ -168,26 +168,8 @@ export function groupingOf(digits) {
 		if (groupings.has(digits.slice(0, n))) return groupings.get(digits.slice(0, n));
 }
 
-// The `digits` of the allocations that answers have named, by block
-const allocationDigits = new Map();
-
-function noteDigits(answer) {
-	for (const { allocation, digits } of [answer, ...(answer.items ?? [])])
-		if (digits && allocation?.number.endsWith('*'))
-			allocationDigits.set(allocation.number, digits);
-	return answer;
-}
-
-// Those of the innermost one around a number or block
-export function knownDigits(number) {
-	for (let n = number.length; n > 1; n--) {
-		const digits = allocationDigits.get(`${number.slice(0, n)}*`);
-		if (digits) return digits;
-	}
-}
-
 const jsonOf = response =>
-	response.status === 204 ? null : whole(response.json()).then(noteGroupings).then(noteDigits);
+	response.status === 204 ? null : whole(response.json()).then(noteGroupings);
 
 // ---- reading
 

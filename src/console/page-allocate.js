@@ -22,17 +22,16 @@ import {
 import { LABELS } from './fields.js';
 import {
 	isBlock,
-	lengths,
 	numbersOf,
 	parse,
-	rangeBetween,
+	parseList,
+	parsePrefix,
 	spell,
 	splitNote,
-	splitRange,
 	tel,
 } from './number-format.js';
 import { changeMany } from './page-number-list.js';
-import { carrierName, me, readPools, registry } from './session.js';
+import { carrierName, me, poolRule, readPools, registry } from './session.js';
 import { plural, t } from './text.js';
 
 const HUNDRED = Array.from({ length: 100 }, (_, i) => String(i).padStart(2, '0'));
@@ -41,7 +40,7 @@ const HUNDRED = Array.from({ length: 100 }, (_, i) => String(i).padStart(2, '0')
 // the digits that they share, and the available ones.
 async function readSquare(begin) {
 	const { items } = await api.get('available', { prefix: begin, limit: 1 });
-	const sample = items[0] ?? begin.padEnd(lengths(begin)[0] + 1, '0');
+	const sample = items[0] ?? begin.padEnd(parseInt(poolRule(begin, 'digits')) + 1, '0');
 	const prefix = sample.slice(0, -4);
 	const search = {
 		prefix: begin.length > prefix.length ? begin : prefix,
@@ -195,11 +194,13 @@ function rangeForm(reserves) {
 		const { first, last } = values;
 		if (reserves && !values.reserved.trim())
 			throw new Problem(t('Say why these numbers are reserved.'), 'reserved');
-		const found = await parse(last.trim() ? await rangeBetween(first, last) : first, 'first');
-		const parts = isBlock(found.item) ? [found.item] : splitRange(found, 'last');
+		let item = await parse(first, 'first');
+		if (last.trim()) item = await parse(`${first}..${last}`, 'last');
+		const [{ parts, error }] = isBlock(item) ? [{ parts: [item] }] : await parseList(item);
+		if (error) throw new Problem(api.sentence(error), 'last');
 		await confirm(
 			parts.map(part => [part]),
-			spell(found.item),
+			spell(item),
 			values,
 			() => form.reset(),
 		);
@@ -219,7 +220,7 @@ const BLOCKS_SHOWN = 40;
 async function blocks(pools) {
 	let latest; // the prefix that was asked for last
 	async function find(text) {
-		const prefix = (latest = '+' + text.replace(/\D/g, ''));
+		const prefix = (latest = text);
 		let [items, next, note] = [[], ''];
 		while (!items.length && next !== undefined)
 			({ items, next, note } = await api
@@ -333,7 +334,7 @@ async function squares(pools) {
 		});
 
 	const move = submitting(async values => {
-		const begin = '+' + values.begin.replace(/\D/g, '').slice(0, 15);
+		const begin = await parsePrefix(values.begin, 'begin');
 		const pool = pools.findLast(one => begin.startsWith(one.prefix));
 		if (!pool)
 			throw new Problem(

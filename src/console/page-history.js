@@ -114,7 +114,7 @@ async function answer(number, on) {
 // The filter of /v1/events for what a person typed: a number or block, an OCN, or a key
 async function filterOf(text) {
 	if (carriers.has(text.toUpperCase())) return { carrier: text.toUpperCase() };
-	if (/^[\d\s()+.*-]+$/.test(text)) return { number: await parseNumberOrBlock(text, 'q') };
+	if (/^\P{L}+$/u.test(text)) return { number: await parseNumberOrBlock(text, 'q') };
 	return { key: text || undefined };
 }
 

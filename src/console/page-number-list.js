@@ -22,12 +22,13 @@ import { readHistory } from './events.js';
 import { LABELS, TEXT_FIELDS, isPublic, patchOf } from './fields.js';
 import { Grid } from './grid.js';
 import {
+	digitsOf,
 	follows,
 	isBlock,
+	isRange,
 	numberAddress,
-	parseNumber,
-	parseNumberOrBlock,
-	rangeBetween,
+	parse,
+	rangeOf,
 	sizeOf,
 	spell,
 	tel,
@@ -73,8 +74,6 @@ export function listAddress() {
 	return `#/numbers${query.size ? '?' : ''}${query}`;
 }
 
-const isDigits = text => /^[\s()+.-]*\d[\d\s()+.-]*$/.test(text);
-
 // ---- ranges: a row with `parts` stands for consecutive numbers or blocks with equal values
 
 const opened = new Set(); // numbers and blocks that are shown one by one
@@ -93,11 +92,20 @@ function append(rows, item, selected) {
 		!selected?.has(row.number) &&
 		!opened.has(last.number) &&
 		!opened.has(item.number) &&
-		follows(item.number, last.number) &&
+		follows(item, last) &&
 		valuesOf(item) === valuesOf(last);
 	if (!joins) rows.push(item);
 	else if (row.parts) row.parts.push(item);
 	else rows[rows.length - 1] = { ...row, uri: null, parts: [row, item] };
+}
+
+// The number, block or range that the search text is, if any
+async function searchedItem() {
+	const { field, q } = list;
+	if (field || !digitsOf(q)) return;
+	return parse(q, 'q').catch(problem => {
+		if (!problem.field || isRange(q)) throw problem;
+	});
 }
 
 // The filter as parameters of /v1/numbers
@@ -105,13 +113,10 @@ async function parameters() {
 	const { field, carrier, kind } = list;
 	const text = list.q.trim();
 	const query = { field, carrier, ...FILTERS[kind][1] };
-	if (field) return { ...query, q: text };
-	const ends = text.split(/\.\.|\s(?:\p{Pd}|to)\s|(?<=\d{7})\p{Pd}(?=\+?\d{7})/u);
-	if (ends.length === 2 && ends.every(isDigits))
-		return { ...query, range: await rangeBetween(...ends) };
-	if (/^[^*]+\*$/.test(text) && isDigits(text.slice(0, -1)))
-		return { ...query, range: await parseNumberOrBlock(text) };
-	return { ...query, q: text };
+	const item = await searchedItem();
+	return item && (isRange(item) || isBlock(item))
+		? { ...query, range: item }
+		: { ...query, q: text };
 }
 
 let search = 0; // only the latest search may fill the list
@@ -125,7 +130,7 @@ async function readRows(wanted, { isNew, onPage } = {}) {
 		const limit = Math.min(api.PAGE_MAX, Math.max(PAGE_ROWS, wanted - countOf(rows)));
 		const { items, next = null } = await api.get('numbers', { ...query, limit, cursor });
 		const isUnlisted = !rows.length && !next && items.every(item => isBlock(item.number));
-		const typed = isUnlisted && isDigits(list.q) && (await parseNumber(list.q).catch(() => {}));
+		const typed = isUnlisted && query.q && (await searchedItem());
 		if (own !== search) return;
 		for (const item of items) append(rows, item, isNew ? null : list.selected);
 		Object.assign(list, { query, typed, found: rows, next: (cursor = next) });
@@ -135,13 +140,13 @@ async function readRows(wanted, { isNew, onPage } = {}) {
 
 const inherits = (row, name) => row.inherited?.includes(name);
 
-function stateOf({ number, parts, aging_until: until, locks, status, ported, allocation }) {
+function stateOf({ number, digits, parts, aging_until: until, locks, status, ported, allocation }) {
 	if (until) return state('aging', t('Aging until {day}', { day: day(until) }));
 	if (status === 'reserved') return state('locked', t('Reserved'));
 	if (locks?.all || locks?.port) return state('locked', locks.all ? t('Frozen') : t('Locked'));
 	if (parts && isBlock(number)) return t('{n} blocks', { n: figure(parts.length) });
-	if (isBlock(number))
-		return sizeOf(number) ? t('Block of {n}', { n: figure(sizeOf(number)) }) : t('Block');
+	const size = sizeOf({ number, digits });
+	if (isBlock(number)) return size ? t('Block of {n}', { n: figure(size) }) : t('Block');
 	const from =
 		allocation?.carrier &&
 		t('From {carrier}', { carrier: carrierName(allocation.carrier.ocn) });
@@ -176,7 +181,7 @@ function cellsOf(row) {
 	const name = row.reserved ?? (me.ocn ? ownName : holder && carrierName(holder));
 	const subscriber = [row.subscriber?.assignee, row.subscriber?.zip].filter(Boolean).join(', ');
 	const title = row.parts
-		? tel(`${number}..${row.parts.at(-1).number}`)
+		? tel(rangeOf(row.parts))
 		: html`<a tabindex="-1" href=${numberAddress(number)}>${tel(number, ownBlock(row))}</a>`;
 	return html`<span role="gridcell">${title}</span>
 		<span role="gridcell">

@@ -3,7 +3,7 @@ import * as api from './api.js';
 import { Problem } from './api.js';
 import { state, who } from './components.js';
 import { ask, facts, field, figure, html, readInteger, refresh, table } from './dom.js';
-import { sizeOf, spell, tel } from './number-format.js';
+import { parsePrefix, sizeOf, spell, tel } from './number-format.js';
 import * as session from './session.js';
 import { language, plural, t } from './text.js';
 
@@ -105,9 +105,7 @@ const openPool = () =>
 		],
 		t('Open pool'),
 		async values => {
-			const prefix = `+${values.prefix.replace(/\D/g, '')}`;
-			if (!/^\+[1-9]\d{0,13}$/.test(prefix))
-				throw new Problem(t('Write the first digits, with the country code.'), 'prefix');
+			const prefix = await parsePrefix(values.prefix, 'prefix');
 			await patch(prefix, {
 				open: true,
 				digits: values.digits || undefined,
@@ -156,7 +154,7 @@ async function utilizationOf(prefix) {
 	const own = rows.find(row => row.number === prefix);
 	return {
 		number: prefix,
-		size: sizeOf(`${prefix}*`),
+		size: sizeOf({ number: prefix, digits: session.poolRule(prefix, 'digits') }),
 		assigned: sum('assigned'),
 		allocated: sum('allocated'),
 		aging: sum('aging'),

@@ -1,7 +1,7 @@
 // Ports. `id` in the address is one order; `view` is new, codes or new-codes; `state`, `direction`
 // and `n` filter the list of orders.
 import { field, html, refresh, submitting } from './dom.js';
-import { isBlock, parseNumberOrBlock, spell } from './number-format.js';
+import { parseNumberOrBlock, spell } from './number-format.js';
 import { codeForm, openCodes } from './port-codes.js';
 import { orderForm } from './port-form.js';
 import { STATES, orderList, orderPage } from './port-orders.js';
@@ -17,11 +17,10 @@ export function goPort(direction, numbers) {
 	location.hash = `#/ports?view=${direction === 'in' ? 'new' : 'new-codes'}`;
 }
 
-const written = number => (isBlock(number) ? number : spell(number));
 const back = () => html`<p class="back"><a href="#/ports">${t('All port orders')}</a></p>`;
 
 function formPage(title, make, numbers = handed.splice(0)) {
-	if (numbers.length || !kept.has(make)) kept.set(make, make(numbers.map(written).join('\n')));
+	if (numbers.length || !kept.has(make)) kept.set(make, make(numbers.map(spell).join('\n')));
 	return html`${back()}<h1>${title}</h1>${kept.get(make)}`;
 }
 

@@ -23,7 +23,7 @@ import {
 } from './dom.js';
 import { readHistory } from './events.js';
 import { LABELS, fieldValue, readContacts } from './fields.js';
-import { spellingOf, tel } from './number-format.js';
+import { tel } from './number-format.js';
 import { carrierName, carriers, me, registry, signOut } from './session.js';
 import { t } from './text.js';
 
@@ -31,8 +31,8 @@ const WRONG_PIN = t(
 	'This PIN is not right for this number. After several wrong ones you have to wait. Your carrier can set a new PIN.',
 );
 
-const signIn = (number, pin, country) =>
-	api.post('login', { number, pin }, { country }).catch(problem => {
+const signIn = (number, pin) =>
+	api.post('login', { number, pin }).catch(problem => {
 		if (problem.status !== 401) throw problem;
 		const n = registry.limits?.subscriber_pin_min;
 		const tooShort = t(
@@ -47,8 +47,7 @@ export const subscriber = () => (me?.role === 'subscriber' ? overview(me.number)
 function signInForm() {
 	const enter = submitting(async values => {
 		const pin = values.pin.replace(/\s/g, '');
-		const { text, country } = spellingOf(values.number);
-		await signIn(text, pin, country);
+		await signIn(values.number, pin);
 		scrollTo(0, 0);
 		refresh();
 	});

@@ -26,9 +26,8 @@ import {
 	table,
 } from './dom.js';
 import { actorOf } from './events.js';
-import { numbersOf, parse, spell, splitNote, splitRange, tel } from './number-format.js';
+import { numbersOf, parseList, spell, splitNote, tel } from './number-format.js';
 import { pagedTable } from './paged-table.js';
-import { linesOf, readLines } from './port-list.js';
 import { carrierName, me } from './session.js';
 import { plural, t } from './text.js';
 
@@ -90,15 +89,15 @@ async function createCode(items, ocn, locked) {
 }
 
 export function codeForm(text) {
-	const read = line =>
-		parse(line)
-			.then(splitRange)
-			.catch(problem => {
-				throw new Problem(`${line}: ${problem.message}`, 'lines');
-			});
 	const make = submitting(async ({ lines, carrier }) => {
-		const written = linesOf(lines.replace(/[,;]/g, '\n'));
-		const parts = await readLines(written, read);
+		const written = await parseList(lines);
+		const bad = written.find(line => line.error || line.cells?.some(Boolean));
+		if (bad)
+			throw new Problem(
+				`${bad.text}: ${bad.error ? api.sentence(bad.error, bad.text) : t('Write one number or range per line.')}`,
+				'lines',
+			);
+		const parts = written.flatMap(line => line.parts);
 		const all = new Set(parts);
 		const numbers = [...all].flatMap(numbersOf);
 		// The second code of a number would replace its first.

@@ -7,9 +7,9 @@ import { carrierField, chosenCarrier, formPage, who } from './components.js';
 import { $, field, figure, general, html, present, submitting, table, wrong } from './dom.js';
 import { readDraft, writeDraft } from './drafts.js';
 import { LABELS, patchOf } from './fields.js';
-import { digitsOf, numbersOf, parse, splitNote, splitRange, tel } from './number-format.js';
+import { numbersOf, parseList, splitNote, tel } from './number-format.js';
 import { CLAIMANT } from './port-claimant.js';
-import { hasColumns, itemsOf, linesOf, proofsOf, readLines } from './port-list.js';
+import { itemsOf, proofsOf } from './port-list.js';
 import { dueField, noteField, orderLink, outlookOf, readDue, stateOf } from './port-orders.js';
 import { carrierName, carriers, me, registry } from './session.js';
 import { plural, t } from './text.js';
@@ -38,9 +38,10 @@ async function dryRun(item, proof) {
 	item.losesRoute = order.warnings?.some(({ code }) => code === 'no-route');
 }
 
-// Give an item its number or range, losing carrier and proof, or throw why it cannot be ported.
+// Give an item its losing carrier and proof, or throw why it cannot be ported.
 async function check(item, to) {
-	const number = (item.number ??= splitRange(await parse(item.text))[0]);
+	const { number, error } = item;
+	if (error) throw new Problem(error);
 	const {
 		status,
 		last_carrier: last,
@@ -308,9 +309,11 @@ export function orderForm(text) {
 
 	const send = submitting(async ({ lines, column, carrier }) => {
 		const to = me.ocn ?? chosenCarrier(carrier);
-		const items = await readLines([...new Set(linesOf(lines))].filter(digitsOf), line =>
-			itemsOf(line, column),
-		);
+		const list = await parseList(lines);
+		const hasColumns = list.some(line => line.cells?.some(Boolean));
+		// Only the registrar can tell that a list has no secrets.
+		if (!hasColumns && !list.some(line => line.error)) writeDraft('port-order', lines);
+		const items = list.flatMap(line => itemsOf(line, column));
 		if (!items.length) throw new Problem(t('Write at least one number.'), 'lines');
 		const { done, failed } = await inBatches(
 			t('Checking numbers'),
@@ -331,7 +334,7 @@ export function orderForm(text) {
 				? [
 						items.some(item => item.isPart) && html`<p>${splitNote()}</p>`,
 						!column &&
-							hasColumns(lines) &&
+							hasColumns &&
 							html`<p><strong>${t('The text after the numbers is ignored. If it has PINs or port codes, choose their column.')}</strong></p>`,
 						plan(orders),
 						refusals(),
@@ -341,9 +344,9 @@ export function orderForm(text) {
 		);
 	});
 	// What was checked cannot be ordered once the list says something else.
-	function outdate({ currentTarget: { lines } }) {
+	function outdate() {
 		$('form', place)?.remove();
-		writeDraft('port-order', !hasColumns(lines.value) && lines.value);
+		writeDraft('port-order');
 	}
 	const lines = field({
 		label: t('Numbers'),

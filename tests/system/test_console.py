@@ -97,7 +97,7 @@ class Screens(ConsoleTest):
         self.screen("home", "Who serves this number?")
         for name, number, *words in (
                 ("answer", "(201) 555-0123", "First Telephone", "Assigned",
-                 "noc@first.example", "Hackensack", "+1 201 555 0000 – 9999"),
+                 "noc@first.example", "Hackensack", "+1 201 555*"),
                 ("aging", "001 201 555 0199", "Aging", "is aging until"),
                 ("available", "sip:+12015566001@host1", "can allocate it"),
                 ("wrong", "555-0105", "This is not a complete number"),
@@ -277,7 +277,7 @@ class Screens(ConsoleTest):
         page.fill(again="201 555 0124")
         page.press("Release")
         self.screen("number-release", "This is another number")
-        page.press("Cancel", "+1 201 555 0000 – 9999")
+        page.press("Cancel", "+1 201 555*")
         page.fill(otc="1234")
         page.press("Save 1 change")
         self.screen("number-block", "none → 1234", "All but ")
@@ -352,7 +352,7 @@ class Screens(ConsoleTest):
         page.fill(number="609 555 0144")
         page.press("Find")
         self.screen("holders", "First Telephone 1510 held +1 609 555 0144",
-                    "0000 – 9999 Allocated to Harbour Mobile")
+                    "555* Allocated to Harbour Mobile")
         page.fill(on="2020-03-03")
         page.press("Find")
         page.sees("no record that anybody held +1 609 555 0144 on 3 Mar 2020")

@@ -46,7 +46,7 @@ class Daily(ConsoleTest):
         page.sees("1 DNS record for which CSV has no column")
         page.keys("Escape")
         page.fill(q="201 555 0195..0100")
-        page.sees("and not lower")
+        page.sees("ends before it begins")
 
     def test_first_number_is_on_the_first_screen_of_a_phone(self):
         self.addCleanup(self.page.resize, 1280)
@@ -116,7 +116,7 @@ class Daily(ConsoleTest):
         page.press("Reservation")
         page.fill(reserved="for films", first="+1 201 556 9*")
         page.press("Continue", "Reserve")
-        self.screen("reserve", "Reserved: +1 201 556 9000 – 9999")
+        self.screen("reserve", "Reserved: +1 201 556 9*")
         page.press("Numbers")
         self.screen("numbers-authority", "Block of 10,000")
         page.fill(carrier="9031")

@@ -52,6 +52,8 @@ class Ports(ConsoleTest):
         self.sign_in("1510", "ports")
         page.press("New port order")
         page.fill(lines="(609) 555-0144")
+        page.press("Check numbers")
+        page.sees("1 can be ported")
         page.go(f"{self.registrar.url}/#/ports?view=new")
         page.press("Check numbers")
         page.sees("1 can be ported")
