@@ -317,6 +317,7 @@ paths:
               properties:
                 text: {type: string, examples: ["+1 201 555 0123, +1 201 556*"]}
                 columns: {type: boolean, description: "Unless it is false, other columns may follow a number, and lines that begin with `#` are skipped"}
+                table: {type: boolean, description: "A line has one item. All that follows is columns, even a PIN that looks like a number"}
       responses:
         "200":
           description: Each item has either `error`, or `number` and its parts

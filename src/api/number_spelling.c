@@ -149,15 +149,19 @@ http_read_list(struct http_call *call)
 {
 	const char *text = NULL;
 	int has_columns = true;
+	int is_table = false;
 	size_t n_parts = 0;
 	bool is_good = true;
 
-	if (!http_unpack(call, "{ss,s?b}", "text", &text, "columns",
-		&has_columns))
+	if (!http_unpack(call, "{ss,s?b,s?b}", "text", &text, "columns",
+		&has_columns, "table", &is_table))
 		return;
+	enum list_layout layout = has_columns ? LIST_MIXED : LIST_NUMBERS;
+	if (is_table)
+		layout = LIST_TABLE;
 	json_t *items = json_array();
 	for (const struct list_item *item = spelling_parse_list(&call->arena,
-		 blob_of_text(text), has_columns, &call->dial_plan);
+		 blob_of_text(text), layout, &call->dial_plan);
 	     item != NULL && is_good; item = item->next) {
 		struct range numbers = item->range;
 		is_good = item->error != NULL ||

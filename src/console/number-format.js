@@ -36,9 +36,17 @@ export async function parse(text, field) {
 export const parsePrefix = (text, field) =>
 	parse(text.replace(/\*?\s*$/, '*'), field).then(prefixOf);
 
-// Have the registrar read a list. Each item has its `text` and the further `cells` of its line, and
-// either `error`, or `number` and the `parts` that each fit one request.
-export const parseList = async text => (await api.post('spelling', { text })).items;
+const LIST_PIECE = /[^]{1,12000}[^\n]*/g; // whole lines for one request
+
+// Have the registrar read a list; `layout` has more members of the request. Each item has its `text`
+// and the further `cells` of its line, and either `error`, or `number` and the `parts` that each fit
+// one request.
+export async function parseList(list, layout) {
+	const all = [];
+	for (const [text] of list.matchAll(LIST_PIECE))
+		all.push(...(await api.post('spelling', { text, ...layout })).items);
+	return all;
+}
 
 export const lengthNote = digits =>
 	digits ? t('A number here has {digits} digits.', { digits: digits.replace('-', '–') }) : '';

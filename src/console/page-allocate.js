@@ -195,7 +195,7 @@ function rangeForm(reserves) {
 		if (reserves && !values.reserved.trim())
 			throw new Problem(t('Say why these numbers are reserved.'), 'reserved');
 		let item = await parse(first, 'first');
-		if (last.trim()) item = await parse(`${first}..${last}`, 'last');
+		if (last.trim()) item = await parse(`${first} to ${last.trim()}`, 'last');
 		const [{ parts, error }] = isBlock(item) ? [{ parts: [item] }] : await parseList(item);
 		if (error) throw new Problem(api.sentence(error), 'last');
 		await confirm(

@@ -90,13 +90,9 @@ async function createCode(items, ocn, locked) {
 
 export function codeForm(text) {
 	const make = submitting(async ({ lines, carrier }) => {
-		const written = await parseList(lines);
-		const bad = written.find(line => line.error || line.cells?.some(Boolean));
-		if (bad)
-			throw new Problem(
-				`${bad.text}: ${bad.error ? api.sentence(bad.error, bad.text) : t('Write one number or range per line.')}`,
-				'lines',
-			);
+		const written = await parseList(lines, { columns: false });
+		const bad = written.find(line => line.error);
+		if (bad) throw new Problem(`${bad.text}: ${api.sentence(bad.error)}`, 'lines');
 		const parts = written.flatMap(line => line.parts);
 		const all = new Set(parts);
 		const numbers = [...all].flatMap(numbersOf);

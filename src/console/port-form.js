@@ -309,11 +309,14 @@ export function orderForm(text) {
 
 	const send = submitting(async ({ lines, column, carrier }) => {
 		const to = me.ocn ?? chosenCarrier(carrier);
-		const list = await parseList(lines);
-		const hasColumns = list.some(line => line.cells?.some(Boolean));
+		const list = await parseList(lines, { table: true });
+		const hasColumns = list.some(line => line.cells.some(Boolean));
 		// Only the registrar can tell that a list has no secrets.
 		if (!hasColumns && !list.some(line => line.error)) writeDraft('port-order', lines);
-		const items = list.flatMap(line => itemsOf(line, column));
+		// A heading has no digits.
+		const items = list
+			.filter(line => /\p{N}/u.test(line.text))
+			.flatMap(line => itemsOf(line, column));
 		if (!items.length) throw new Problem(t('Write at least one number.'), 'lines');
 		const { done, failed } = await inBatches(
 			t('Checking numbers'),

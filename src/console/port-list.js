@@ -4,7 +4,7 @@ import { registry } from './session.js';
 
 // The items for a line of `parseList`: one for each part of a range, or one with `error`. `column`
 // has the secrets, and counts from 1; without it there are none.
-export function itemsOf({ text, error, parts, cells = [] }, column) {
+export function itemsOf({ text, error, parts, cells }, column) {
 	if (error) return [{ text, error: sentence(error) }];
 	const secret = column && cells[column - 2]?.replace(/\s/g, '');
 	return parts.map(number => ({ number, secret, isPart: parts.length > 1 }));

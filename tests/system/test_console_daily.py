@@ -45,7 +45,7 @@ class Daily(ConsoleTest):
         self.export("numbers.csv")
         page.sees("1 DNS record for which CSV has no column")
         page.keys("Escape")
-        page.fill(q="201 555 0195..0100")
+        page.fill(q="201 555 0195..201 555 0100")
         page.sees("ends before it begins")
 
     def test_first_number_is_on_the_first_screen_of_a_phone(self):
@@ -61,7 +61,7 @@ class Daily(ConsoleTest):
             page.resize(1280)
 
     def test_bulk_edit_is_in_the_history_and_undone_in_one_step(self):
-        page = self.sign_in("1510", "numbers?q=2015550100..0249")
+        page = self.sign_in("1510", "numbers?q=2015550100..2015550249")
         page.press("Select all", "Change")
         page.fill(what="cnam", value="OOPS")
         page.press("Change 150 numbers")

@@ -139,6 +139,14 @@ class Programs(ReadBackTest):
                 self.check(country, item, country.outputs(item), country.inputs())
             self.doCleanups()
 
+    def test_columns_of_a_table_are_never_numbers(self):
+        items = Country(self, *POOLS[0]).api.ok("POST", "/v1/spelling", {
+            "text": "201 555 0100 4938217730\n2015550101\tAcme, Inc.\t+12015550102",
+            "table": True})["items"]
+        self.assertEqual([(one["number"], *one["cells"]) for one in items], [
+            ("+12015550100", "4938217730"),
+            ("+12015550101", "Acme, Inc.", "+12015550102")])
+
 
 @bed.slow
 class Console(ReadBackTest):

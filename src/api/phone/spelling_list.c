@@ -12,7 +12,7 @@ enum {
 struct list {
 	struct arena *arena;
 	const struct dial_plan *plan;
-	bool has_columns;
+	enum list_layout layout;
 	size_t line;
 	struct list_item *last; /* of this line, or NULL */
 	struct list_item **end;
@@ -53,20 +53,34 @@ take_until(struct blob *rest, const char *separators)
 	return trim(piece);
 }
 
+/* In a table, the first separator of a line is its only one: spreadsheets do
+ * not quote a comma between tabs. */
+static const char *
+separators_of(struct blob line, enum list_layout layout)
+{
+	for (size_t i = 0; layout == LIST_TABLE && i < line.len; i++) {
+		if (line.data[i] == '\t')
+			return "\t";
+		if (is_one_of(line.data[i], ",;"))
+			return line.data[i] == ',' ? "," : ";";
+	}
+	return "\t,;";
+}
+
 /* Remove the first cell of a line. Quotes protect separators, as in CSV. */
 static struct blob
-take_cell(struct blob *line)
+take_cell(struct blob *line, const char *separators)
 {
 	*line = trim(*line);
 	if (line->len > 0 && line->data[0] == '"') {
 		struct blob rest = skip(*line, 1);
 		const struct blob cell = take_until(&rest, "\"");
-		if (take_until(&rest, "\t,;").len == 0) {
+		if (take_until(&rest, separators).len == 0) {
 			*line = rest;
 			return cell;
 		}
 	}
-	return take_until(line, "\t,;");
+	return take_until(line, separators);
 }
 
 /* Whether the text behind a number is the rest of a range. */
@@ -122,7 +136,7 @@ read_run(struct list_item *out, struct blob cell, const struct list *list,
 	}
 	rest = trim(skip(cell, out->text.len));
 	if (rest.len == 0 || rest.data[0] == '+' || n_words == 1 ||
-	    (list->has_columns && fits))
+	    (list->layout != LIST_NUMBERS && fits))
 		return true;
 	reason_set(reason,
 	    "it is not clear where the number ends: check its "
@@ -159,12 +173,15 @@ add_cell(struct list *list, struct blob cell)
 static struct blob
 read_piece(struct list *list, struct blob cell)
 {
-	const struct list_item *last = list->has_columns ? list->last : NULL;
+	const struct list_item *last = list->layout != LIST_NUMBERS ?
+	    list->last :
+	    NULL;
 	struct list_item item = { .line = list->line };
 	struct reason reason;
 
 	if (last != NULL &&
-	    (last->n_cells > 0 || last->error != NULL || cell.len == 0)) {
+	    (list->layout == LIST_TABLE || last->n_cells > 0 ||
+		last->error != NULL || cell.len == 0)) {
 		add_cell(list, cell);
 		return skip(cell, cell.len);
 	}
@@ -187,22 +204,24 @@ read_piece(struct list *list, struct blob cell)
 }
 
 struct list_item *
-spelling_parse_list(struct arena *arena, struct blob text, bool has_columns,
-    const struct dial_plan *plan)
+spelling_parse_list(struct arena *arena, struct blob text,
+    enum list_layout layout, const struct dial_plan *plan)
 {
 	struct list_item *first = NULL;
-	struct list list = { arena, plan, has_columns, .end = &first };
+	struct list list = { arena, plan, layout, .end = &first };
 
 	for (list.line = 1; text.len > 0; list.line++) {
 		struct blob line = take_until(&text, "\r\n");
 		if (text.len > 0 && text.data[-1] == '\r' &&
 		    text.data[0] == '\n')
 			text = skip(text, 1);
-		if (has_columns && line.len > 0 && line.data[0] == '#')
+		if (layout != LIST_NUMBERS && line.len > 0 &&
+		    line.data[0] == '#')
 			continue;
 		list.last = NULL;
+		const char *separators = separators_of(line, layout);
 		while (line.len > 0) {
-			struct blob cell = take_cell(&line);
+			struct blob cell = take_cell(&line, separators);
 			do
 				cell = read_piece(&list, cell);
 			while (cell.len > 0);

@@ -11,6 +11,13 @@
 
 enum { LIST_CELLS_MAX = 32 }; /* further columns are ignored */
 
+/* What a line has. Except in LIST_NUMBERS, # begins a comment line. */
+enum list_layout {
+	LIST_NUMBERS, /* only items */
+	LIST_MIXED,   /* items, and then columns that look like none */
+	LIST_TABLE,   /* one item, and then columns: a PIN may look like one */
+};
+
 struct list_item {
 	struct list_item *next;
 	size_t line; /* from 1 */
@@ -22,12 +29,11 @@ struct list_item {
 };
 
 /*
- * Read a list. Lines that are empty or begin with '#' are skipped. Tabs, commas
+ * Read a list. Empty lines are skipped. Tabs, commas
  * and semicolons separate items and columns.
- * @param has_columns false: whatever is not a number is an error.
  * @return the first item, in arena; NULL: there is none.
  */
 struct list_item *spelling_parse_list(struct arena *arena, struct blob text,
-    bool has_columns, const struct dial_plan *plan);
+    enum list_layout layout, const struct dial_plan *plan);
 
 #endif
