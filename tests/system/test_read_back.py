@@ -132,6 +132,7 @@ class ReadBackTest(unittest.TestCase):
 
 
 class Programs(ReadBackTest):
+    @bed.slow
     def test_every_output_goes_through_every_input(self):
         for pool in POOLS:
             country = Country(self, *pool)
@@ -178,8 +179,8 @@ class Console(ReadBackTest):
             for item, row in zip(sorted(country.items), rows):
                 # other programs add marks of direction, and change the blanks
                 copied = "\u2066" + row.replace(" ", "\u202f") + "\u2069"
-                self.check(country, item, {"console": [row], "copied": [copied]},
-                           country.inputs() | fields)
-                self.check(country, item, country.outputs(item), fields)
+                self.check(country, item, {"console": [row]}, country.inputs() | fields)
+                self.check(country, item,
+                           country.outputs(item) | {"copied": [copied]}, fields)
             page.go("about:blank")
             self.doCleanups()
