@@ -25,7 +25,6 @@ export const digitsOf = text => text.replace(/\D/g, '');
 
 // Have the registrar read a number, block or range, or refuse the text at a field.
 export async function parse(text, field) {
-	if (!text.trim()) throw new Problem(t('Write a number.'), field);
 	const { numbers } = await api.get('spelling', { text }).catch(problem => {
 		throw problem instanceof api.Outage ? problem : new Problem(problem.message, field);
 	});
