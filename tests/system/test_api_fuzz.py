@@ -161,7 +161,9 @@ class Fuzzer:
 
     def members(self, schema):
         """Those that a random object has, with their schemas."""
-        known = dict(schema["properties"])
+        known = dict(schema.get("properties") or dict.fromkeys(
+            ("cnam", "lrn", "route", "naptr", "contact", "location", "coordinates"),
+            schema["additionalProperties"]))
         if "patternProperties" in schema:
             known["x-a"] = schema["patternProperties"]["^x-"]
         known = {key: one for key, one in known.items()
