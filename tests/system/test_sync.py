@@ -404,7 +404,7 @@ class Sync(unittest.TestCase):
         self.edit("20*", ROUTE)
         for rows in "20*,TYPO", "2*,TYPO":
             self.sync(f"1*,A {rows} 30*,A", "", ok=False)
-        self.sync("1*,A 20*,A 30*,TYPO", "")
+        self.sync("1*,A 20*,A 30*,TYPO,Named", "", columns="carrier")
 
     def test_a_damaged_file_removes_nothing(self):
         rows = [f"{i}*,A" for i in range(10)]
