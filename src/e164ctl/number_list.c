@@ -20,6 +20,15 @@ struct piece {
 	char text[PIECE_LEN + LINE_LEN_MAX];
 };
 
+/* Whether a column is neither words nor a mistyped number or range. */
+static bool
+looks_like_code(const char *cell)
+{
+	return strlen(cell) >= CODE_MIN && strchr(cell, ' ') == NULL &&
+	    strstr(cell, "..") == NULL &&
+	    cell[strspn(cell, "0123456789+-./()*")] != '\0';
+}
+
 /* @return false after printing its error. */
 static bool
 check_item(const struct piece *piece, const json_t *item)
@@ -31,7 +40,7 @@ check_item(const struct piece *piece, const json_t *item)
 
 	/* a mistyped number must not pass for a column that nobody reads */
 	if (error[0] == '\0' && n_cells > 0 &&
-	    (n_cells > 1 || strlen(rest_text_at(item, "cells", 0)) < CODE_MIN))
+	    (n_cells > 1 || !looks_like_code(rest_text_at(item, "cells", 0))))
 		error = "only a port code may follow it on its line";
 	if (error[0] == '\0')
 		return true;

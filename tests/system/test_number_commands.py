@@ -148,6 +148,8 @@ class Commands(unittest.TestCase):
         self.by("1510", "allocate 12015940002")
         self.by("1510", f"allocate {numbers}", expect=1)
         self.assertEqual(self.shown("12015940001")["status"], "available")
+        for rest in ("through +1 201 592 0059", "12015920060..1201592006"):
+            self.by("1510", "allocate --list -", input=f"12015920050 {rest}\n", expect=2)
         done = self.by("1510", "allocate --list -", input=listed, expect=1)
         self.assertIn("1 of 3 numbers failed; not tried: 0", done.stderr)
         code = self.by("1510", f"port-code {numbers} --for 5678").stdout
