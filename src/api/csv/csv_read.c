@@ -297,6 +297,19 @@ read_digits(struct csv_reader *reader, struct row_error *error)
 	return OK;
 }
 
+/* Whether a range has the length of a prefix, and nobody vouches for it. */
+static bool
+is_too_short(struct range range, const struct dial_plan *plan)
+{
+	struct range prefix = range;
+	struct digits_range longer;
+
+	prefix.is_block = true;
+	return (plan->lengths >> tn_count(range.first) & 1) == 0 &&
+	    !spelling_fits(range, plan) && spelling_fits(prefix, plan) &&
+	    phone_lengths(&longer, range.first);
+}
+
 /* Read the column `number`, or else `first` and `last`. */
 static enum status
 read_range(struct csv_reader *reader, struct row_error *error)
@@ -332,6 +345,10 @@ read_range(struct csv_reader *reader, struct row_error *error)
 		plan.lengths = UINT32_MAX;
 	if (spelling_parse(&range, text, &plan, &why) != OK)
 		return fail(error, reader, field, "%s", why.text);
+	if (first.len > 0 && is_too_short(range, known))
+		return fail(error, reader, field,
+		    "the numbers have too few digits: check their country "
+		    "code, or give their length in the column 'digits'");
 	uint64_t n_assigned = 1;
 	if (first.len == 0 && tn_compare(range.first, range.last) != 0)
 		n_assigned = range_size(range);

@@ -261,12 +261,16 @@ csv_read_row__digits__fit_the_range(void **state)
 	    "first,last,ocn,digits\n"
 	    "99909,99919,A,4-7\n"
 	    "99920,99929,A,6\n"
-	    "99920,99929,A,16\n",
+	    "99920,99929,A,16\n"
+	    "2125930001,2125930005,A,\n",
 	    "2: digits 5-7 *.9.0.9.9.9. 300 TXT \"ocn=A\"\n"
 	    "2: digits 5-7 *.1.9.9.9. 300 TXT \"ocn=A\"\n"
 	    "3:15! digits: 'first' and 'last' have another length, 5\n"
 	    "4:15! digits: expected a length with the country code, such as 11 "
-	    "or 10-13\nend\n");
+	    "or 10-13\n"
+	    "5:1! the numbers have too few digits: check their country code, "
+	    "or "
+	    "give their length in the column 'digits'\nend\n");
 }
 
 /* A delete has no values, and `since` goes only with a holder. */
