@@ -81,11 +81,13 @@ make_plain(char buffer[PLAIN_MAX], struct blob text, struct reason *reason)
 {
 	size_t len = 0;
 
-	for (size_t i = 0, n; i<text.len; i += n> 0 ? n : 1) {
+	for (size_t i = 0; i < text.len;) {
 		char c = (char)text.data[i];
-		n = read_typography(&c, text.data + i, text.len - i);
+		const size_t n = read_typography(&c, text.data + i,
+		    text.len - i);
 		if (n == 0 && (text.data[i] < ' ' || text.data[i] > '~'))
 			c = '?';
+		i += n > 0 ? n : 1;
 		if (c != 0)
 			buffer[len++] = c;
 		if (len == PLAIN_MAX) {
@@ -426,6 +428,9 @@ choose_for_number(const struct written *written, const struct dial_plan *home)
 		return INTERNATIONAL;
 	const enum evidence here = weigh_number(home, national);
 	const enum evidence abroad = weigh_number(home, digits);
+	/* a typing error, a new area code, or an Italian 0 that was lost */
+	if (here == RIGHT_LENGTH && abroad < IN_USE && country->trunk[0] != '0')
+		return AMBIGUOUS;
 	if (here == WRONG_LENGTH || here < abroad)
 		return INTERNATIONAL;
 	/* where people write a trunk prefix, its absence speaks against it */
@@ -443,16 +448,21 @@ choose_for_prefix(const struct written *written, const struct dial_plan *home)
 	char national[PHONE_TEXT];
 	struct country other;
 
-	(void)phone_country_of(&other, digits);
-	if (begins_with(digits, country->code) ||
-	    strcmp(digits, other.code) == 0 ||
+	const bool is_known = phone_country_of(&other, digits);
+	/* 212 is the code of Morocco, and an area code of New York */
+	const bool is_country = strcmp(digits, other.code) == 0 &&
+	    (strlen(digits) < 3 || country->trunk[0] == '0');
+	if (begins_with(digits, country->code) || is_country ||
 	    pool_lengths(home, digits) != 0 ||
 	    !read_national_prefix(national, country, digits) ||
 	    !is_in_use(country, national + strlen(country->code)))
 		return INTERNATIONAL;
 	if (pool_lengths(home, national) != 0)
 		return country->trunk[0] == '0' ? AMBIGUOUS : NATIONAL;
-	return country->trunk[0] == '0' ? INTERNATIONAL : AMBIGUOUS;
+	if (country->trunk[0] == '0' && is_known &&
+	    is_in_use(&other, digits + strlen(other.code)))
+		return INTERNATIONAL;
+	return AMBIGUOUS;
 }
 
 /* @param plan gets the registry's country if it has none. */
@@ -584,6 +594,19 @@ read_range(struct range *out, const char *text, const char *at, size_t len,
 	    check_range(*out, plan, reason);
 }
 
+/* Whether a text ends as "4500 - 99" does, and would be a range of numbers. */
+static bool
+is_round_range(const char *text, const struct dial_plan *plan)
+{
+	const char *at = strstr(text, "0 - 9");
+	struct subject block;
+	struct range range;
+
+	return at != NULL && read_range(&range, text, at + 2, 1, plan, NULL) &&
+	    spelling_fits(range, plan) && range_next(&range, &block) &&
+	    range_size(range) == 0;
+}
+
 /* A hyphen is punctuation if that gives a number, and else separates a range.
  * For a dash between blanks, as the console writes it, it is the reverse. */
 static bool
@@ -609,8 +632,13 @@ read_plain(struct range *out, const char *text, const struct dial_plan *plan,
 	    plan, reason);
 	out->last = out->first;
 	at = strpbrk(text, "-~");
-	if (at == NULL || (is_read && spelling_fits(*out, plan)))
+	if (at == NULL)
 		return is_read;
+	if (is_read && spelling_fits(*out, plan))
+		return !is_round_range(text, plan) ||
+		    refuse(reason,
+			"it could be an extension or a range: remove the "
+			"hyphen, or write 'to' in its place");
 	for (; at != NULL; at = strpbrk(at + 1, "-~")) {
 		if (read_range(&range, text, at, 1, plan, NULL) &&
 		    spelling_fits(range, plan)) {

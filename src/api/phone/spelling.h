@@ -8,6 +8,7 @@
  *	+44 20 7946*, 020 7946*          a block
  *	+442079460100..+442079460149     a range; each end is spelled in full
  *	+44 20 7946 0100 - 0149          after a dash, the last digits suffice
+ *	+49 30 23125 - 200               one number, since it has a right length
  *
  * Any thread may call these functions.
  */

@@ -7,6 +7,7 @@ enum {
 	WORDS_MAX = 16,     /* of one number or range */
 	WHOLE_WORD_MIN = 9, /* characters of a word that is no area code */
 	AREA_DIGITS = 4,
+	ALIKE_LEN = 3, /* first characters that the numbers of a list share */
 };
 
 struct list {
@@ -94,6 +95,18 @@ continues_range(struct blob rest)
 	    (word.len >= 2 && memcmp(word.data, "..", 2) == 0);
 }
 
+/* Whether the words behind a number at the start of a cell may be something
+ * else, although they would also make it a longer number. */
+static bool
+may_end_here(struct blob cell, struct blob number, size_t n_words)
+{
+	const struct blob rest = trim(skip(cell, number.len));
+
+	return (n_words == 1 && number.len >= WHOLE_WORD_MIN) ||
+	    (rest.len > ALIKE_LEN &&
+		memcmp(rest.data, cell.data, ALIKE_LEN) == 0);
+}
+
 /* Read the longest run of words at the start of a cell that has a right length,
  * or else the longest that can be read at all. @return false, with reason. */
 static bool
@@ -117,7 +130,7 @@ read_run(struct list_item *out, struct blob cell, const struct list *list,
 		const bool is_whole = spelling_fits(range, list->plan);
 		if (fits && !is_whole)
 			continue;
-		if (fits && n_words == 1 && out->text.len >= WHOLE_WORD_MIN) {
+		if (fits && may_end_here(cell, out->text, n_words)) {
 			reason_set(reason,
 			    "this could be one number or two things: "
 			    "remove the blank, or write a comma");
@@ -135,7 +148,10 @@ read_run(struct list_item *out, struct blob cell, const struct list *list,
 		    OK;
 	}
 	rest = trim(skip(cell, out->text.len));
-	if (rest.len == 0 || rest.data[0] == '+' || n_words == 1 ||
+	/* without a right length, only a '+' says that words belong together */
+	const bool is_delimited = (fits || cell.data[0] == '+') &&
+	    (rest.len == 0 || rest.data[0] == '+');
+	if (is_delimited || n_words == 1 ||
 	    (list->layout != LIST_NUMBERS && fits))
 		return true;
 	reason_set(reason,
