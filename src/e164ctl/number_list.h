@@ -1,7 +1,7 @@
 /*
  * The numbers, blocks and ranges of a command. The registrar reads them (POST
- * /v1/spelling); a list is the JSON array of its items. Both functions append to
- * one, and return the exit code after printing any errors.
+ * /v1/spelling); a list is the JSON array of its items. Both functions append
+ * to one, and return the exit code after printing any errors.
  */
 #ifndef E164CTL_NUMBER_LIST_H
 #define E164CTL_NUMBER_LIST_H

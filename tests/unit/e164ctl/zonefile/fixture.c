@@ -90,7 +90,9 @@ read_csv(FILE *out, const char *name)
 	static struct csv_reader reader;
 	struct row_error error = { .path = name };
 	struct source source = { .path = NULL };
-	const struct csv_options options = { .rows_max = 1000 };
+	/* the tests write numbers of up to 7 digits for brevity */
+	const struct csv_options options = { .rows_max = 1000,
+		.dial_plan.lengths = 0xff };
 	struct arena arena;
 	struct row row;
 

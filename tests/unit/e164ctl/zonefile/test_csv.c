@@ -329,7 +329,9 @@ read_all(struct csv_reader *reader, const char *text)
 	assert_int_equal(source_open(&source, "in", &error.reason), OK);
 	arena_init(&arena);
 	enum status status = csv_read_header(reader, &source,
-	    (struct csv_options){ .assigns = true, .rows_max = 3 }, &error);
+	    (struct csv_options){
+		.assigns = true, .rows_max = 3, .dial_plan.lengths = 0xff },
+	    &error);
 	while (status == OK)
 		status = csv_read_row(reader, &row, &arena, &error);
 	arena_fini(&arena);
