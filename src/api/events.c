@@ -82,6 +82,9 @@ add_order(json_t *out, const struct history_event *event)
 	set_text(out, "port", action_format(id, &order.id));
 	if (order.due_ms != 0)
 		json_object_set_new(out, "due", http_time(order.due_ms));
+	if (event->kind == EVENT_PORT_POSTPONED &&
+	    order.proof != ORDER_UNPROVEN)
+		set_text(out, "proof", order_proof_names[order.proof]);
 	set_text(out, "activation", order.is_manual ? "manual" : "");
 }
 

@@ -8,8 +8,8 @@
 #include <string.h>
 
 enum {
-	PIECE_LEN = 24 * 1024, /* bytes after which a piece is sent */
-	LINE_LEN_MAX = 24 * 1024,
+	PIECE_LEN = 8 * 1024, /* bytes after which a piece is sent */
+	LINE_LEN_MAX = 40 * 1024,
 };
 
 struct piece {

@@ -123,10 +123,11 @@ class Available(unittest.TestCase):
         self.assertEqual(done.stdout, "")
 
     def test_usage(self):
-        for words in ((), ("12", "13"), ("x",), (POOL, "--count", "0"),
+        for words in ((), ("12", "13"), (POOL, "--count", "0"),
                       (POOL, "--count", "ten"), (POOL, "--digits", "16"),
                       (POOL, "--count", "100001")):
             self.available(*words, expect=2)
+        self.available("x", expect=1)
         self.assertIn("not 5",
                       self.available(POOL, "--digits", 5, expect=1).stderr)
 

@@ -43,7 +43,7 @@ class Commands(unittest.TestCase):
         self.assertEqual(self.shown("02079460150?country=GB")["formatted"], "+44 20 7946 0150")
         self.assertEqual(self.by("1510", "show --country 44", span).stdout.count("ocn=1510"), 101)
         self.assertIn("too few digits for its pool", self.by(
-            "1510", "release --force 44207946010..44207946019", expect=1).stderr)
+            "1510", "release --force 44207946010..44207946019", expect=2).stderr)
         self.assertIn("not a range", self.by("1510", "history --country GB", span, expect=1).stderr)
         self.by("1510", "port-code --for 5678 --country GB", span)
         self.by("1510", "port-code --cancel --country GB", span)
@@ -59,6 +59,10 @@ class Commands(unittest.TestCase):
         self.registrar.ctl("allocate", *"+1 201 598 0050".split(), "lrn=+1 201 598 0000", "--ocn", "1510")
         self.assertIn("lrn=+12015980000", self.registrar.ctl("show", *"+1 201 598 0050".split()).stdout)
         self.registrar.ctl("reserve", "+1", "--reason", "typo", expect=2)
+
+    def test_a_list_costs_bounded_work(self):
+        self.assertIn("too long", self.by("1510", "release --list -", expect=2,
+                                          input="2-2-2-2-2-2 2 2 2 2 2 2 2\n" * 400).stderr)
 
     def test_pool_knows_its_length(self):
         """It is that of the country, or has to be given; it cannot be removed."""

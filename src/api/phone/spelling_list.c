@@ -7,6 +7,8 @@ enum {
 	WORDS_MAX = 16,     /* of one number or range */
 	WHOLE_WORD_MIN = 9, /* characters of a word that is no area code */
 	AREA_DIGITS = 4,
+	RUN_DIGITS_MAX = 40,  /* of a range with its exit codes */
+	READINGS_MAX = 20000, /* that are tried in one list */
 	ALIKE_LEN = 3, /* first characters that the numbers of a list share */
 };
 
@@ -15,6 +17,7 @@ struct list {
 	const struct dial_plan *plan;
 	enum list_layout layout;
 	size_t line;
+	size_t n_readings;
 	struct list_item *last; /* of this line, or NULL */
 	struct list_item **end;
 };
@@ -107,10 +110,28 @@ may_end_here(struct blob cell, struct blob number, size_t n_words)
 		memcmp(rest.data, cell.data, ALIKE_LEN) == 0);
 }
 
+/* Count the readings that a run may cost: two more for each dash.
+ * @return false: it has too many digits to be worth any. */
+static bool
+charge(struct list *list, struct blob run)
+{
+	size_t n_digits = 0;
+	size_t n_dashes = 0;
+
+	for (size_t i = 0; i < run.len; i++) {
+		n_digits += is_one_of(run.data[i], "0123456789");
+		n_dashes += is_one_of(run.data[i], "-~\xe2");
+	}
+	if (n_digits > RUN_DIGITS_MAX)
+		return false;
+	list->n_readings += 1 + 2 * n_dashes;
+	return true;
+}
+
 /* Read the longest run of words at the start of a cell that has a right length,
  * or else the longest that can be read at all. @return false, with reason. */
 static bool
-read_run(struct list_item *out, struct blob cell, const struct list *list,
+read_run(struct list_item *out, struct blob cell, struct list *list,
     struct reason *reason)
 {
 	struct blob rest = cell;
@@ -124,6 +145,8 @@ read_run(struct list_item *out, struct blob cell, const struct list *list,
 		rest = trim(rest);
 		const struct blob run = trim((struct blob){
 		    cell.data, cell.len - rest.len });
+		if (!charge(list, run))
+			break;
 		if (continues_range(rest) ||
 		    spelling_parse(&range, run, list->plan, NULL) != OK)
 			continue;
@@ -236,11 +259,17 @@ spelling_parse_list(struct arena *arena, struct blob text,
 			continue;
 		list.last = NULL;
 		const char *separators = separators_of(line, layout);
-		while (line.len > 0) {
+		while (line.len > 0 && list.n_readings <= READINGS_MAX) {
 			struct blob cell = take_cell(&line, separators);
 			do
 				cell = read_piece(&list, cell);
-			while (cell.len > 0);
+			while (cell.len > 0 && list.n_readings <= READINGS_MAX);
+		}
+		if (list.n_readings > READINGS_MAX) {
+			const struct list_item refusal = { .line = list.line,
+				.text = blob_of_text("..."),
+				.error = "the list is too long: divide it" };
+			return arena_copy(arena, &refusal, sizeof refusal);
 		}
 	}
 	return first;

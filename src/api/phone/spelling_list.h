@@ -31,7 +31,8 @@ struct list_item {
 /*
  * Read a list. Empty lines are skipped. Tabs, commas
  * and semicolons separate items and columns.
- * @return the first item, in arena; NULL: there is none.
+ * @return the first item, in arena; NULL: there is none. A list that takes too
+ * much work yields one item, with an error.
  */
 struct list_item *spelling_parse_list(struct arena *arena, struct blob text,
     enum list_layout layout, const struct dial_plan *plan);
