@@ -24,6 +24,7 @@ reply_grouped(struct http_call *call, const char *list)
 	char *rest;
 	size_t n = 0;
 
+	call->dial_plan.lengths = UINT32_MAX; /* they are only displayed */
 	for (char *one = strtok_r(copy, ",", &rest); one != NULL;
 	     one = strtok_r(NULL, ",", &rest)) {
 		if (n == GROUPED_MAX) {

@@ -35,7 +35,7 @@ def csv_lines():
 
 def block_lines():
     return ["number,ocn,carrier\n"] + [
-        f"49{i:05d}*,C{i % 300:03d},Carrier {i % 300}\n" for i in range(ROWS)]
+        f"493{i:05d}*,C{i % 300:03d},Carrier {i % 300}\n" for i in range(ROWS)]
 
 
 def zone_lines():
@@ -397,7 +397,7 @@ class Resume(unittest.TestCase):
         child.send_signal(signal.SIGKILL)
         child.communicate()
         self.registrar.ctl("import", path)
-        query = wire.query(f"5.{reverse('4929999')}.{bed.ZONE}", "TXT")
+        query = wire.query(f"5.{reverse('49329999')}.{bed.ZONE}", "TXT")
         answer = wire.gist(wire.ask_udp(self.registrar.address, query))
         self.assertEqual(answer[0], wire.NOERROR)
         self.assertEqual(len(answer[2]), 1)

@@ -667,8 +667,10 @@ spelling_format(char out[PHONE_TEXT], struct subject subject)
 {
 	char digits[TN_DIGITS_MAX + 1];
 
-	(void)tn_digits(digits, subject.tn);
-	phone_format(out, digits, subject.is_block);
+	const size_t n = tn_digits(digits, subject.tn);
+	/* such as the prefix of a pool */
+	const bool is_short = (country_lengths(digits) >> n & 1) == 0;
+	phone_format(out, digits, subject.is_block || is_short);
 	if (subject.is_block)
 		memcpy(out + strlen(out), "*", 2);
 	return out;

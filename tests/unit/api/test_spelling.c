@@ -271,8 +271,8 @@ spelling_format__any_number__same_digits_in_groups(void **state)
 {
 	static const char *const texts[] = { "+1 201 555 0123",
 		"+44 20 7946 0123", "+39 06 123 4567", "+44 20 7946*",
-		"+1 201 555*", "+44*", "+44", "+4", "+39 000", "+999123",
-		"+1 23456789012345*" };
+		"+1 201 555*", "+1 201 555", "+44*", "+44", "+4", "+39 000",
+		"+999123", "+1 23456789012345*" };
 	char text[PHONE_TEXT];
 	struct subject subject;
 	struct range range;
