@@ -151,7 +151,8 @@ const GROUPING_DIGITS = 7;
 
 function noteGroupings(answer) {
 	for (const item of [answer, ...(answer.items ?? [])])
-		for (const text of [item.formatted ?? item.example ?? []].flat()) {
+		for (const grouped of [item.formatted ?? item.example ?? []].flat()) {
+			const [text] = grouped.split('..');
 			const digits = text.replace(/\D/g, '');
 			// One of a wrong length has no groups, and that of a block may lack the last.
 			const isModel = text.split(' ').length > 2 && !text.endsWith('*');

@@ -14,6 +14,7 @@ import {
 	who,
 } from './components.js';
 import {
+	$,
 	ask,
 	day,
 	dayEnd,

@@ -1,6 +1,5 @@
 // The authority's pools: how full they are, and who holds their numbers.
 import * as api from './api.js';
-import { Problem } from './api.js';
 import { state, who } from './components.js';
 import { ask, facts, field, figure, html, readInteger, refresh, table } from './dom.js';
 import { parsePrefix, sizeOf, spell, tel } from './number-format.js';

@@ -58,7 +58,7 @@ async function listPage(query, number) {
 			name: 'number',
 			type: 'tel',
 			'data-find': true,
-			value: number && written(number),
+			value: number && spell(number),
 		},
 		{ label: t('Status'), name: 'state', value: state, options: [[tab, t('All')], ...states] },
 		me.ocn && {

@@ -100,7 +100,7 @@ class Daily(ConsoleTest):
         self.assertNotIn("ocn=", self.answer("12015563030"))
         page.press("Thousands-blocks")
         self.tick("[value='+12015564*']")
-        self.assertNotIn("556 3000", page.text())
+        self.assertNotIn("556 3*", page.text())
         page.press("Continue")
         page.sees("Allocate 1 thousands-block?")
         page.press("Allocate")

@@ -43,9 +43,9 @@ def metrics(registrar):
     return samples(registrar.ctl("metrics").stdout)
 
 
-def check(registrar, *words):
+def check(registrar, *words, seconds=bed.PATIENCE):
     """(exit code, line)"""
-    done = registrar.ctl("check", "--timeout", bed.PATIENCE, *words,
+    done = registrar.ctl("check", "--timeout", seconds, *words,
                          expect=None)
     return done.returncode, done.stdout
 
@@ -123,7 +123,7 @@ class Alone(unittest.TestCase):
     def test_hangs(self):
         self.registrar.child.send_signal(signal.SIGSTOP)
         try:
-            code, line = check(self.registrar, "--timeout", 1)
+            code, line = check(self.registrar, seconds=1)
         finally:
             self.registrar.child.send_signal(signal.SIGCONT)
         self.assertEqual(code, 2)
@@ -333,7 +333,7 @@ class Outages(unittest.TestCase):
         self.assertIn(f"no answer at {address}", turns(registrar, queries=2))
         with socket.socket(type=socket.SOCK_DGRAM) as silent:
             silent.bind((bed.LOOPBACK, port))
-            self.assertEqual(check(registrar, "--timeout", 1)[0], 2)
+            self.assertEqual(check(registrar, seconds=1)[0], 2)
         registrar.ctl("reload")
         turns(registrar)
 

@@ -68,15 +68,19 @@ class National(unittest.TestCase):
         self.as_carrier("set", "420212512345", "zip=11000")
         self.assertIn("zip=11000", self.as_carrier("show", "420212512345"))
 
+    def test_the_zone_gives_the_country(self):
+        self.assertIn("+420 212 345 678", self.registrar.ctl(
+            "reserve", "212", "345", "678", "--reason", "drama", "--dry-run").stdout)
+
     def test_other_countries_are_refused(self):
-        for number in ("212345678", "420", "4912345678"):
+        for number in ("+212522123456", "4912345678"):
             with self.subTest(number=number):
                 path = f"{self.registrar.directory}/other.csv"
                 with open(path, "w", encoding="utf-8") as out:
                     out.write(f"number,ocn\n{number},1510\n")
                 done = self.registrar.ctl("import", path, expect=1)
                 self.assertIn("begin with +420", done.stderr)
-        done = self.registrar.ctl("pool", "open", "212", expect=1)
+        done = self.registrar.ctl("pool", "open", "+212", expect=1)
         self.assertIn("begin with +420", done.stderr)
 
     @bed.slow

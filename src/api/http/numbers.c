@@ -93,8 +93,8 @@ find_entry(void *call, struct tn number)
 	return entry;
 }
 
-/* Find the country that all numbers and blocks share; it is empty if they have
- * several. @return false: there are none. */
+/* Find the country that all numbers and blocks share.
+ * @return false: there is none. */
 static bool
 find_numbers_country(struct country *out, const struct image_version *version)
 {
@@ -115,10 +115,10 @@ find_numbers_country(struct country *out, const struct image_version *version)
 			n_used++;
 		}
 		if (n_used != 1)
-			return n + n_used > 0;
+			return false;
 		ensure(owner_push(&prefix, &code[n], 1) == OK);
 	}
-	return true;
+	return out->code[0] != '\0';
 }
 
 static struct country
