@@ -445,6 +445,8 @@ explain_problem(const struct tool *tool, struct rest_call *call)
 	if (call->status == 502 || call->status == 504 ||
 	    (call->status == 503 && code[0] == '\0'))
 		return EXIT_NOT_RUNNING; /* behind a proxy */
+	if (call->status == 400 && strcmp(code, "not-a-number") == 0)
+		return EXIT_USAGE;
 	return strcmp(code, "not-decided") == 0 ? EXIT_NO_QUORUM : EXIT_REFUSED;
 }
 

@@ -127,7 +127,7 @@ class Available(unittest.TestCase):
                       (POOL, "--count", "ten"), (POOL, "--digits", "16"),
                       (POOL, "--count", "100001")):
             self.available(*words, expect=2)
-        self.available("x", expect=1)
+        self.available("x", expect=2)
         self.assertIn("not 5",
                       self.available(POOL, "--digits", 5, expect=1).stderr)
 

@@ -137,7 +137,7 @@ class Verbs(unittest.TestCase):
         serial = self.registrar.status()["serial"]
         self.assertRegex(self.ctl("show", "@").stdout, rf"SOA .* {serial} ")
         self.assertIn("at most 15 digits",
-                      self.ctl("show", "1" * 17, expect=1).stderr)
+                      self.ctl("show", "1" * 17, expect=2).stderr)
 
     def test_explain(self):
         """Every id in a message can be asked for: offline, in any case, also
@@ -198,7 +198,7 @@ class Verbs(unittest.TestCase):
                      '*.3.5.2.1 TXT "ocn=1510"\n'
                      "7.7.5.2.1 NS ns.other.example.\n")
         self.ctl("import", zone)
-        for number in ("12577", "125771", "1257700*"):
+        for number in ("12577", "12577100000", "1257700*"):
             shown = self.ctl("show", number).stdout
             self.assertIn("answer from other servers: all numbers that begin with "
                       "+12577 are delegated",
@@ -207,7 +207,7 @@ class Verbs(unittest.TestCase):
             self.assertEqual(shown["delegated"], "+12577")
         self.assertIn("in block +1253*", self.ctl("show", "125399").stdout)
         self.assertIn("no records",
-                      self.ctl("show", "1258", expect=FAILED).stderr)
+                      self.ctl("show", "12580000000", expect=FAILED).stderr)
 
     def test_show_of_everything(self):
         """A number with all that there can be, an OCN, a pool, a host."""

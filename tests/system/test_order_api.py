@@ -213,8 +213,8 @@ class Orders(unittest.TestCase):
 
     def test_a_subscriber_sees_one_number_and_cancels(self):
         numbers = self.numbers(2)
-        path = self.order(numbers)
         own = self.subscriber(numbers[1])
+        path = self.order(numbers)
         self.assertEqual(own.get(path)["numbers"], numbers[1:])
         self.assertEqual(own.refusal("POST", path + "/approve")[0], 403)
         done = own.ok("POST", path + "/cancel")
@@ -269,8 +269,9 @@ class Orders(unittest.TestCase):
         self.by("L", f"port reject {two} --reason data-mismatch")
         self.assertRegex(self.by("G", f"port show {one}"), "port-rejected +L +data-mismatch")
         self.assertNotIn(order, self.by("L", "port list"))
+        pin = self.new_pin(one)
         self.by("G", f"port {one}")
-        self.assertIn(": cancelled", self.by("T", f"my {one} --cancel-port", input=self.new_pin(one)))
+        self.assertIn(": cancelled", self.by("T", f"my {one} --cancel-port", input=pin))
         self.registrar.ctl("carrier", "set", "T", "pending_limit=1")
         self.by("T", f"port {one} {two}", expect=1)
 

@@ -146,7 +146,7 @@ class OtherFormat(unittest.TestCase):
                                 registrar.config], expect=1).stderr
                 self.assertRegex(
                     said, f"{name} has format {number}, but this e164d reads "
-                    r"only format \d: use the version .*Nothing was changed.*"
+                    r"only format \d+: use the version .*Nothing was changed.*"
                     "restore a backup that this version has made")
                 self.assertEqual(bed.fingerprint(registrar.state), before, name)
                 file.seek(0)
