@@ -104,7 +104,7 @@ class Orders(Events):
             ("port-rejected", "1510", "", "data-mismatch"),
             ("port-pending", "5678", first[:10], None),
             ("port-confirmed", "1510", first[:10], "approval"),
-            ("port-postponed", "5678", second[:10], None),
+            ("port-postponed", "5678", second[:10], "approval"),
             ("port-cancelled", "5678", second[:10], None)])
         self.assertNotRegex(str(seen), "@|Jo|admin.1510")
         ids = [seen[0]["action_id"]] * 2 + [seen[2]["action_id"]] * 4
