@@ -92,13 +92,18 @@ resolve(struct cancel_link *link, struct http_call *call, const char *text)
 	*link = (struct cancel_link){ .numbers = NULL };
 	if (text == NULL || !link_token_parse(&link->token, text))
 		return ERR_NOT_FOUND;
+	/* a forgery must cost no read, nor reveal whether its order exists */
+	link->secrets = engine_secrets(call->service->engine);
+	while (link->secrets != NULL &&
+	    !link_token_is_genuine(&link->token, link->secrets))
+		link->secrets = link->secrets->newer;
+	if (link->secrets == NULL)
+		return ERR_NOT_FOUND;
 	enum status status = port_view_read(&link->view, &reader,
 	    &link->token.order, UINT64_MAX);
 	if (status != OK)
 		return status;
-	link->secrets = secrets_of(call, order);
-	if (link->secrets == NULL ||
-	    !link_token_is_genuine(&link->token, link->secrets))
+	if (link->secrets->version != order->secrets_version)
 		return ERR_NOT_FOUND;
 	/* the authority may have stopped a port in parts after they moved */
 	if (order->state >= ORDER_OPEN_STATES &&

@@ -191,9 +191,6 @@ read_reader(struct event_query *query, struct http_call *call)
 	if (query->is_authority || query->ocn[0] != '\0')
 		return true;
 	query->number = (struct subject){ .tn = call->subscriber };
-	if (call->caller != CALLER_SUBSCRIBER)
-		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
-		    "a transfer key reads no events");
 	return number == NULL ||
 	    (!call->subject.is_block &&
 		tn_compare(call->subject.tn, call->subscriber) == 0) ||

@@ -26,9 +26,6 @@ read_options(struct import_options *out, struct http_call *call)
 	    !http_parameter_flag(call, "assignments", &out->assigns) ||
 	    !http_parameter_flag(call, "force", &out->forces))
 		return false;
-	if (call->caller == CALLER_SUBSCRIBER)
-		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
-		    "an import needs the key of a carrier or the authority");
 	if (out->takes_over && call->actor.role != ROLE_AUTHORITY)
 		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
 		    "only the authority takes numbers over: a carrier ports "

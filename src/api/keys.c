@@ -119,12 +119,6 @@ http_list_keys(struct http_call *call)
 	struct reason reason = { "" };
 	enum status status = ERR_BAD_VALUE;
 
-	if (call->actor.role != ROLE_AUTHORITY &&
-	    call->actor.role != ROLE_CARRIER) {
-		http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
-		    "this needs a key of a carrier, the authority or a reader");
-		return;
-	}
 	if (!rows_begin(&listing.rows, call, columns))
 		return;
 	if (listing.rows.cursor == NULL ||

@@ -30,6 +30,8 @@ edit_select(struct number_edit *edit, struct range range, const char *field)
 	struct http_call *call = edit->call;
 	char text[RANGE_TEXT];
 
+	if (!http_authorize_range(call, range))
+		return false;
 	if (edit->is_for_port && !http_block_to_range(call, &range))
 		return false;
 	if (edit->is_for_port && range.is_block)

@@ -228,8 +228,7 @@ http_reply_number_at(struct http_call *call, const char *vacant)
 	struct timeline line = { .n = 0 };
 	struct period at = { 0 };
 
-	if (call->actor.role != ROLE_AUTHORITY &&
-	    call->actor.role != ROLE_CARRIER) {
+	if ((call->grants & GRANT_READ) == 0) {
 		http_refuse(call, call->caller == CALLER_ANONYMOUS ? 401 : 403,
 		    ERROR_CODE_NOT_AUTHORISED, NULL,
 		    "at: this needs the key of a carrier, the authority or a "

@@ -557,9 +557,6 @@ prepare_pool(struct http_call *call, struct tn prefix)
 	const size_t n = json_object_size(call->body);
 	struct number_state state;
 
-	if (call->actor.role != ROLE_AUTHORITY)
-		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
-		    "only the authority opens and closes pools");
 	if (n == 0)
 		return check_pool_exists(call, prefix);
 	if (n > 1 || !json_is_false(json_object_get(call->body, "open")))
@@ -575,6 +572,7 @@ http_update_pool(struct http_call *call)
 {
 	struct tn prefix;
 
+	http_change_create(call);
 	if (!http_read_prefix(call, call->args[0], NULL, &prefix))
 		return;
 	const struct owner owner = pool_owner(prefix);
@@ -668,9 +666,8 @@ change_carrier(struct http_call *call, bool is_new)
 	/* a carrier's key proves that it exists */
 	if (strcmp(call->actor.ocn, call->args[0]) != 0)
 		expect_existence(call, !is_new);
-	if (call->caller == CALLER_SUBSCRIBER ||
-	    (!json_is_null(json_object_get(call->body, "port_route")) &&
-		!json_is_null(json_object_get(call->body, "port_lrn"))))
+	if (!json_is_null(json_object_get(call->body, "port_route")) &&
+	    !json_is_null(json_object_get(call->body, "port_lrn")))
 		patch(call, AT_OCN);
 	else if (http_bulk_claim(call))
 		http_continue(call, HTTP_LONG, remove_defaults);

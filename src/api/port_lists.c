@@ -283,11 +283,6 @@ read_listing(struct listing *out, struct http_call *call)
 	    tn_compare(call->subject.tn, call->subscriber) != 0)
 		return http_refuse(call, 403, ERROR_CODE_NOT_HOLDER, NULL,
 		    "a subscriber reads only the orders of the own number");
-	if (call->caller != CALLER_SUBSCRIBER &&
-	    call->actor.role != ROLE_CARRIER &&
-	    call->actor.role != ROLE_AUTHORITY)
-		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
-		    "a transfer key reads no orders");
 	return port_reader_init(&out->reader, call);
 }
 

@@ -8,7 +8,7 @@
  *	12  9  keyed BLAKE2b of the id and the contact
  *	21 12  keyed BLAKE2b of the above
  *
- * The last field lets a registrar refuse a forgery without reading contacts.
+ * The last field lets a registrar refuse a forgery without reading anything.
  */
 #ifndef CRYPTO_LINK_TOKEN_H
 #define CRYPTO_LINK_TOKEN_H

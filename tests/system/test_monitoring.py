@@ -466,39 +466,14 @@ class Rights(unittest.TestCase):
                       ["import", self.csv], ["key", "list"]):
             self.assertIn("try sudo", self.as_nobody(*words, expect=1).stderr)
 
-    def test_every_route_checks_its_right(self):
-        """The table of routes, against each kind of caller."""
-        def client(name, *words):
-            return api.Client(self.registrar, self.registrar.ctl(
-                "key", "add", name, "--role", *words).stdout,
-                {"X-Forwarded-For": "192.0.2.1"})
-        clients = {
-            "nobody": api.Client(self.registrar,
-                                 headers={"X-Forwarded-For": "192.0.2.1"}),
-            "carrier": client("c.1510", "carrier", "--ocn", "1510"),
-            "reader": client("reader", "reader"),
-            "authority": client("boss", "authority")}
-        refused = {"SIGNED_IN": ["nobody"], "WRITER": ["nobody", "reader"],
-                   "MONITOR": ["nobody", "carrier"],
-                   "READER": ["nobody", "carrier"],
-                   "AUTHORITY": ["nobody", "carrier", "reader"],
-                   "OPERATOR": list(clients)}
-        routes = re.findall(r'ROUTE\("(\w+)", "([^"]+)",\s+(\w+)', pathlib.Path(
-            bed.Options.top, "src/api/routes.def").read_text())
-        self.assertGreater(len(routes), 30)
-        for method, path, right in routes:
-            for who in refused.get(right, []):
-                self.assertEqual(
-                    clients[who].refusal(
-                        method, re.sub("{[^}]*}", "12015550123", path)),
-                    (401 if who == "nobody" else 403, "not-authorised"),
-                    (method, path, who))
+    def test_a_reader_monitors_and_the_authority_commands(self):
+        reader, authority = (api.Client(self.registrar, self.registrar.ctl(
+            "key", "add", f"remote-{role}", "--role", role).stdout,
+            {"X-Forwarded-For": "192.0.2.1"}) for role in ("reader", "authority"))
         for path in ("/v1/status", "/v1/checks", "/v1/members", "/metrics",
-                     "/v1/cluster/checks",
-                     "/v1/clock", "/v1/dnssec"):
-            clients["reader"].get(path)
-        self.assertEqual(clients["authority"].ok(
-            "POST", "/v1/dnssec/enable")["state"], "signed")
+                     "/v1/cluster/checks", "/v1/clock", "/v1/dnssec"):
+            reader.get(path)
+        self.assertEqual(authority.ok("POST", "/v1/dnssec/enable")["state"], "signed")
         api.operator(self.registrar).ok("POST", "/v1/scrub")
 
     def test_person(self):

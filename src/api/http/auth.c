@@ -285,7 +285,7 @@ http_is_registry_open(const struct http_call *call)
 }
 
 static bool
-check_allow_query(struct http_call *call)
+is_in_allow_query(const struct http_call *call)
 {
 	struct http_server *server = call->exchange->server;
 	const struct net_address *client = &call->client;
@@ -297,10 +297,7 @@ check_allow_query(struct http_call *call)
 	    network_acl_has(&server->allow_query,
 		(struct blob){ host.bytes, host.len });
 	pthread_mutex_unlock(&server->mutex);
-	return is_allowed ||
-	    http_refuse(call, call->caller == CALLER_ANONYMOUS ? 401 : 403,
-		ERROR_CODE_NOT_AUTHORISED, NULL,
-		"allow-query does not list this address: use a key");
+	return is_allowed;
 }
 
 /* Only root and the user of e164d can connect. They could write any name into
@@ -311,6 +308,7 @@ identify_operator(struct http_call *call)
 	const char *person = http_header(call, "E164-Person");
 
 	call->caller = CALLER_OPERATOR;
+	call->grants = ~0u;
 	call->is_local = call->is_private = true;
 	call->actor = (struct actor){ .role = ROLE_AUTHORITY,
 		.uid = control_socket_uid(call->exchange->connection->fd) };
@@ -329,27 +327,64 @@ refuse_and_log(struct http_call *call, unsigned status,
 	return http_refuse(call, status, error_code, NULL, "%s", text);
 }
 
-/* @return why a caller with credentials lacks a right; NULL: it has it. */
-static const char *
-find_objection(const struct http_call *call, enum http_right right)
+static unsigned
+find_grants(const struct http_call *call)
 {
-	const char *body = call->exchange->route->body;
+	const enum key_may may = call->exchange->may;
+	unsigned grants = GRANT_NOTHING;
 
-	if (call->caller == CALLER_SUBSCRIBER && body != NULL &&
-	    strchr(body, '/') != NULL)
-		return "a subscriber cannot upload files";
+	if (call->is_local)
+		grants |= GRANT_LOOPBACK;
+	if (call->caller == CALLER_SUBSCRIBER)
+		grants |= GRANT_PIN;
+	if (call->caller != CALLER_KEY)
+		return is_in_allow_query(call) ? grants | GRANT_QUERY : grants;
+	grants |= GRANT_KEY | GRANT_QUERY;
+	if (call->actor.role == ROLE_TRANSFER)
+		return grants;
+	grants |= GRANT_READ;
+	if (may <= KEY_MAY_CHANGE)
+		grants |= GRANT_CHANGE;
+	if (may <= KEY_MAY_PORT)
+		grants |= GRANT_PORT;
+	if (may == KEY_MAY_ALL)
+		grants |= GRANT_ALL;
+	if (call->actor.role == ROLE_AUTHORITY)
+		grants |= GRANT_READER;
+	if (call->actor.role == ROLE_AUTHORITY && may == KEY_MAY_ALL)
+		grants |= GRANT_AUTHORITY;
+	return grants;
+}
+
+/* Say what a caller lacks. */
+static const char *
+describe_need(const struct http_call *call, enum http_right right)
+{
+	if (right & GRANT_QUERY)
+		return "allow-query does not list this address: use a key";
+	if (call->caller == CALLER_ANONYMOUS)
+		return "this needs a key: send its name and secret by HTTP "
+		       "Basic, or sign in";
 	if (right == HTTP_OPERATOR)
 		return "only the operator may do this: run e164ctl on the "
 		       "registrar's machine, without --server";
-	if ((right == HTTP_WRITER || right == HTTP_AUTHORITY) &&
-	    call->only_reads)
+	if (call->caller == CALLER_SUBSCRIBER)
+		return "a subscriber may not do this: ask your carrier";
+	if (right & GRANT_READ)
+		return "this needs a key of a carrier, the authority or a "
+		       "reader";
+	if (right & GRANT_READER)
+		return "this needs a key of the authority or of a reader";
+	if (call->only_reads)
 		return "this key may only read";
-	if (right >= HTTP_MONITOR && call->actor.role != ROLE_AUTHORITY &&
-	    !(right == HTTP_MONITOR && call->is_local))
-		return right == HTTP_AUTHORITY ?
-		    "this needs a key of the authority" :
-		    "this needs a key of the authority or of a reader";
-	return NULL;
+	if (right & GRANT_PORT)
+		return "this key changes numbers; ports, orders and port codes "
+		       "need one with may=port or may=all";
+	if (right & GRANT_ALL)
+		return "this key changes numbers; releases, mergers and "
+		       "changes "
+		       "of keys need one with may=all";
+	return "this needs a key of the authority";
 }
 
 bool
@@ -361,24 +396,19 @@ http_authorize(struct http_call *call)
 		identify_operator(call);
 		return true;
 	}
-	if (right == HTTP_ANYBODY)
-		return true;
-	if (!authenticate(call))
+	if (right != HTTP_ANYBODY && !authenticate(call))
 		return false;
-	if (call->caller == CALLER_ANONYMOUS) {
-		if (right == HTTP_PUBLIC)
-			return check_allow_query(call);
-		if (right != HTTP_MONITOR || !call->is_local)
+	call->grants = find_grants(call);
+	if ((call->grants & right) == 0) {
+		const char *need = describe_need(call, right);
+		if (call->caller == CALLER_ANONYMOUS)
 			return http_refuse(call, 401, ERROR_CODE_NOT_AUTHORISED,
-			    NULL,
-			    "this needs a key: send its name and secret by "
-			    "HTTP "
-			    "Basic, or sign in");
-	}
-	const char *objection = find_objection(call, right);
-	if (objection != NULL)
+			    NULL, "%s", need);
 		return refuse_and_log(call, 403, ERROR_CODE_NOT_AUTHORISED,
-		    objection);
+		    need);
+	}
+	if (call->caller == CALLER_ANONYMOUS && right != HTTP_MONITOR)
+		return true;
 	/* Anybody can become a subscriber. With a quota in common, one could
 	 * keep out all others, so they have the limits of strangers. */
 	return call->caller == CALLER_SUBSCRIBER ||
@@ -388,14 +418,22 @@ http_authorize(struct http_call *call)
 }
 
 bool
+http_authorize_range(struct http_call *call, struct range range)
+{
+	return call->caller != CALLER_SUBSCRIBER ||
+	    (!range.is_block && range_size(range) == 1 &&
+		tn_compare(range.first, call->subscriber) == 0) ||
+	    http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
+		"a PIN works only for its own number");
+}
+
+bool
 http_authorize_number(struct http_call *call)
 {
-	const struct http_route *route = call->exchange->route;
+	const struct subject named = call->subject;
 
-	return call->caller != CALLER_SUBSCRIBER ||
-	    route->right != HTTP_PUBLIC ||
-	    strcmp(route->path, "/v1/spelling") == 0 ||
-	    (!call->subject.is_block &&
-		tn_compare(call->subject.tn, call->subscriber) == 0) ||
-	    check_allow_query(call);
+	return tn_count(named.tn) == 0 ||
+	    (call->grants & call->exchange->route->right) != GRANT_PIN ||
+	    http_authorize_range(call,
+		(struct range){ named.tn, named.tn, named.is_block });
 }

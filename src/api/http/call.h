@@ -29,17 +29,46 @@ enum {
 	HTTP_BULK_MAX = 64 << 20, /* bytes of a carrier's upload or list */
 };
 
-/* Who may call a route. The operator may call all. */
-enum http_right {
-	HTTP_ANYBODY,   /* credentials are not examined */
-	HTTP_PUBLIC,    /* any caller, or an address in allow-query */
-	HTTP_SIGNED_IN, /* any key, or a subscriber */
-	HTTP_WRITER,    /* the same, except keys that only read */
-	HTTP_MONITOR,   /* as HTTP_READER, or loopback without a proxy */
-	HTTP_READER,    /* the authority and readers */
-	HTTP_AUTHORITY,
-	HTTP_OPERATOR, /* only on the Unix socket */
+/* What a caller has shown. It may have several of these. */
+enum http_grant {
+	GRANT_NOTHING = 1 << 0,  /* every caller has it */
+	GRANT_QUERY = 1 << 1,    /* a key, or an address in allow-query */
+	GRANT_LOOPBACK = 1 << 2, /* without a proxy */
+	GRANT_PIN = 1 << 3,      /* it counts only for the own number */
+	GRANT_KEY = 1 << 4,
+	/* The authority has all of the following, and a carrier's key the first
+	 * four as far as its `may` goes. */
+	GRANT_READ = 1 << 5, /* also a reader */
+	GRANT_CHANGE = 1 << 6,
+	GRANT_PORT = 1 << 7,
+	GRANT_ALL = 1 << 8,
+	GRANT_READER = 1 << 9, /* also a reader */
+	GRANT_AUTHORITY = 1 << 10,
 };
+
+/* Who may call a route: the operator, and whoever has one of these grants. A
+ * route checks only what depends on its arguments. */
+enum http_right {
+	HTTP_ANYBODY = GRANT_NOTHING, /* credentials are not examined */
+	HTTP_PUBLIC = GRANT_QUERY,
+	HTTP_PUBLIC_OR_PIN = GRANT_QUERY | GRANT_PIN,
+	HTTP_SIGNED_IN = GRANT_KEY | GRANT_PIN,
+	HTTP_KEY = GRANT_KEY,
+	HTTP_MAY_READ = GRANT_READ,
+	HTTP_MAY_READ_OR_PIN = GRANT_READ | GRANT_PIN,
+	HTTP_MAY_CHANGE = GRANT_CHANGE,
+	HTTP_MAY_CHANGE_OR_PIN = GRANT_CHANGE | GRANT_PIN,
+	HTTP_MAY_PORT = GRANT_PORT,
+	HTTP_MAY_PORT_OR_PIN = GRANT_PORT | GRANT_PIN,
+	HTTP_MAY_ALL = GRANT_ALL,
+	HTTP_MONITOR = GRANT_READER | GRANT_LOOPBACK,
+	HTTP_READER = GRANT_READER,
+	HTTP_AUTHORITY = GRANT_AUTHORITY,
+	HTTP_OPERATOR = 0, /* only on the Unix socket */
+};
+
+/* A route with one of these begins with an empty call->change. */
+enum { GRANTS_TO_WRITE = GRANT_CHANGE | GRANT_PORT | GRANT_ALL };
 
 /* Where a route runs. */
 enum http_mode {
@@ -101,6 +130,7 @@ struct http_call {
 	/* The operator has ROLE_AUTHORITY; callers without a key ROLE_NONE. */
 	struct actor actor;
 	bool only_reads;
+	unsigned grants;           /* of enum http_grant */
 	struct tn subscriber;      /* the number of CALLER_SUBSCRIBER */
 	struct net_address client; /* behind a trusted proxy: its client */
 	const char
@@ -114,7 +144,7 @@ struct http_call {
 	bool is_dry_run;
 	json_t *body;                   /* an object, if the route takes JSON */
 	FILE *upload;                   /* rewound, if it takes a file */
-	struct http_change *change;     /* empty, for HTTP_WRITER; else NULL */
+	struct http_change *change;     /* see GRANTS_TO_WRITE; may be NULL */
 	uint64_t slot;                  /* for E164-Slot; 0: not known */
 	json_t *warnings;               /* see http_warn; may be NULL */
 	bool is_wait_over;              /* http_wait has timed out */
@@ -184,6 +214,10 @@ void http_version_release(struct http_call *call);
  * (auth.c). */
 bool http_is_registry_open(const struct http_call *call);
 
+/* Refuse a subscriber who names anything but the own number (auth.c). Call this
+ * before reading about the numbers. @return false: the call is refused. */
+bool http_authorize_range(struct http_call *call, struct range range);
+
 /* --- numbers (numbers.c) */
 
 /*
@@ -207,8 +241,8 @@ struct digits_range http_pool_digits(struct http_call *call, struct tn prefix);
 bool http_find_state(struct http_call *call, struct subject subject,
     struct number_state *out);
 
-/* Replace a block by its numbers, if they have one known length.
- * @return as http_find_state. */
+/* Replace a block by its numbers, if they have one length that the caller may
+ * know. @return as http_find_state. */
 bool http_block_to_range(struct http_call *call, struct range *range);
 
 /* Make a JSON string of a number or block, grouped for reading. */
@@ -271,8 +305,8 @@ unsigned http_status_of(enum error_code error_code);
 void http_log_refusal(struct http_call *call, enum error_code error_code,
     const char *text);
 
-/* Whether long work should end: e164d stops, or the client of a stream has
- * gone. */
+/* Whether long work should end: e164d stops, the caller's key or session has
+ * ended, or the client of a stream has gone. */
 bool http_is_cancelled(const struct http_call *call);
 
 /* --- long answers (bulk.c) */

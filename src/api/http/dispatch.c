@@ -266,7 +266,7 @@ begin_route(struct http_call *call)
 	}
 	if (strcmp(route->method, "GET") != 0 && !idempotency_begin(call))
 		return;
-	if (route->right == HTTP_WRITER)
+	if (route->right & GRANTS_TO_WRITE)
 		http_change_create(call);
 	if (call->caller == CALLER_SUBSCRIBER)
 		http_continue(call, HTTP_QUEUED, begin_subscriber_route);
@@ -364,7 +364,8 @@ http_dispatch_end(void *arg, struct MHD_Connection *mhd, void **state,
 	if (exchange->response == NULL) /* the client has gone */
 		http_change_collect(&exchange->call);
 	if (exchange->status >= 400 && !exchange->is_counted &&
-	    exchange->route != NULL && exchange->route->right == HTTP_WRITER &&
+	    exchange->route != NULL &&
+	    (exchange->route->right & GRANTS_TO_WRITE) &&
 	    exchange->call.caller != CALLER_OPERATOR)
 		count_refusal(exchange);
 	/* the client's next call may arrive before the worker has let go */

@@ -181,8 +181,8 @@ void http_dispatch_end(void *arg, struct MHD_Connection *mhd, void **state,
  * @return false: the call is refused. */
 bool http_authorize(struct http_call *call);
 
-/* Once the path is parsed: a PIN opens a closed registry only for its own
- * number, and for spellings. @return false: the call is refused. */
+/* Once {number} is parsed, check that a PIN which admitted the call is that
+ * number's. @return false: the call is refused. */
 bool http_authorize_number(struct http_call *call);
 
 /* Make a key the caller. @param secret in base64.

@@ -179,6 +179,11 @@ http_read_country(struct http_call *call)
 	/* in a sync, force only overrules the guard */
 	if (forces && http_parameter(call, "sync") == NULL)
 		call->dial_plan.lengths = UINT32_MAX;
+	/* how a number is read would reveal what a closed registry stores */
+	if ((call->grants & GRANT_QUERY) == 0) {
+		call->dial_plan.find = NULL;
+		call->dial_plan.lengths = UINT32_MAX;
+	}
 	return name == NULL ||
 	    phone_country_named(&call->dial_plan.country, name) ||
 	    http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
@@ -252,7 +257,7 @@ http_block_to_range(struct http_call *call, struct range *range)
 {
 	struct number_state state = { 0 };
 
-	if (!range->is_block)
+	if (!range->is_block || (call->grants & GRANT_QUERY) == 0)
 		return true;
 	if (!http_find_state(call, (struct subject){ range->first, true },
 		&state))
