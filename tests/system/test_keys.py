@@ -227,9 +227,10 @@ class Signed(unittest.TestCase):
                 rdata = dns.rdata.from_wire_parser(rdclass, rdtype, parser)
         return rdata
 
-    def cut(self, wire, length):
+    @classmethod
+    def cut(cls, wire, length):
         """The same message with its MAC cut."""
-        tsig = self.tsig_of(wire)
+        tsig = cls.tsig_of(wire)
         at = wire.rindex(tsig.mac)
         rdlen_at = wire.rindex(tsig.algorithm.to_wire()) - 2
         lost = len(tsig.mac) - length

@@ -2,6 +2,8 @@
 a network gets (rate-limit.signatures)."""
 
 import itertools
+import pathlib
+import re
 import ssl
 
 import dns.edns
@@ -48,6 +50,10 @@ class Clients(test_subscriber.Subscribers):
         self.registrar.write_config(f"{self.listen}{conf}\n")
         self.registrar.ctl("reload")
 
+    def wait_for_log(self, pattern):
+        log = pathlib.Path(self.registrar.log)
+        bed.until(pattern, lambda: re.search(pattern, log.read_text()), log=log)
+
     def over(self, transport, made, source):
         if transport == "tls":
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
@@ -60,6 +66,11 @@ class Clients(test_subscriber.Subscribers):
 
 
 class Closed(Clients):
+    @classmethod
+    def conf(cls):
+        cls.listen = super().conf() + "chaos: {version-bind: v, id-server: i}\n"
+        return cls.listen
+
     def test_networks(self):
         """Over each transport only the listed networks and keys get answers.
         A reload applies the list."""
@@ -73,6 +84,9 @@ class Closed(Clients):
                          (query(), "127.0.9.1"), (query(), "127.0.10.1"),
                          (query(key=self.keys["1510"]), "127.0.10.1"))],
                     [inside, PROHIBITED, ANSWERED], transport)
+        self.assertEqual(outcome(self.over("udp", query(), bed.LOOPBACK)),
+                         PROHIBITED)
+        self.wait_for_log("event=query-denied")
         self.configure("")
         self.assertEqual(outcome(self.over("udp", query(), "127.0.10.1")),
                          ANSWERED)
@@ -82,6 +96,8 @@ class Closed(Clients):
         self.configure("allow-query: [127.0.9.1]")
         for *question, anonymous in (
                 (bed.ZONE, "SOA", ANSWERED),
+                ("version.bind", "TXT", "CH", ANSWERED),
+                ("id.server", "TXT", "CH", ANSWERED),
                 (bed.ZONE, "NS", PROHIBITED), (NS1, "SOA", PROHIBITED)):
             self.assertEqual(
                 [outcome(self.over("tcp", query(*question), source))
@@ -164,6 +180,7 @@ class Signatures(Clients):
                 self.assertEqual(outcome(self.over("tcp", made, source)),
                                  ANSWERED)
         self.assertGreater(self.registrar.status()["query_over_budget"], 0)
+        self.wait_for_log(r"event=signatures-limited.*127\.0\.")
 
     def test_walk_without_signatures(self):
         """An NSEC query without DO counts too."""

@@ -228,6 +228,26 @@ tn_at(struct scene *scene, const char *name)
 	return name_classify(scene_owner(scene, name)).tn;
 }
 
+/* A leader cannot hide that it has changed a block or made a key. */
+static void
+verify__block_or_key_without_event__fault(void **state)
+{
+	struct scene *scene = *state;
+	struct transaction silent = transaction_adding(scene, "*.5.2.1",
+	    "x-more=1", NULL, 0);
+
+	assert_non_null(verify(scene, &silent, 1));
+	scene_add_key(scene, "jo.1510", "1510");
+	scene_done(scene);
+	silent = scene->out.transaction;
+	for (size_t i = 0; i < silent.n_changes; i++)
+		fake_view_put(&scene->fake, silent.changes[i].owner,
+		    &(struct node){ 0 });
+	assert_null(verify(scene, &silent, 1));
+	silent.events.len = 0;
+	assert_non_null(verify(scene, &silent, 1));
+}
+
 /* The leader chooses the proof and tells of wrong PINs, and nothing else. */
 static void
 verify__events_differ__fault(void **state)
@@ -508,6 +528,7 @@ main(void)
 		TEST(lock__stored_with_odd_bytes__printable),
 		TEST(verify__events_differ__fault),
 		TEST(verify__block_of_an_earlier_transaction__has_a_holder),
+		TEST(verify__block_or_key_without_event__fault),
 		TEST(verify__odd_record_without_event__fault),
 		TEST(verify__lock_in_capitals__locked),
 		TEST(verify__forged_aging__still_ported),
