@@ -152,6 +152,7 @@ src_libhttp_a_SOURCES = \
 	src/api/http/internal.h \
 	src/api/http/numbers.c \
 	src/api/http/resume.c \
+	src/api/http/revocation.c \
 	src/api/http/server.c \
 	src/api/http/server.h \
 	src/api/http/sign_in.c \

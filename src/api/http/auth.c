@@ -176,14 +176,25 @@ http_subscriber_check(struct http_call *call)
 			      http_fail(call, status, NULL);
 }
 
+static bool
+is_current(const struct keyring_key *key, uint64_t version)
+{
+	return key != NULL && key->version == version && !is_expired(key);
+}
+
+static uint32_t
+secrets_version(const struct http_call *call)
+{
+	return secrets_newest(engine_secrets(call->service->engine))->version;
+}
+
 /* Accept a key if it is still active in this version. */
 static bool
 check_key_version(struct http_call *call, struct dname name, uint64_t version)
 {
 	const struct keyring *keyring = acquire_keys(call);
 	const struct keyring_key *key = keyring_find(keyring, &name);
-	const bool is_active = key != NULL && key->version == version &&
-	    !is_expired(key);
+	const bool is_active = is_current(key, version);
 
 	if (is_active)
 		accept_key(call, key);
@@ -193,11 +204,20 @@ check_key_version(struct http_call *call, struct dname name, uint64_t version)
 	return is_active;
 }
 
+/* A call may outlast its token, which the client renews meanwhile. */
 bool
-http_key_check(struct http_call *call)
+http_is_caller_valid(const struct http_call *call,
+    const struct keyring *keyring)
 {
+	const struct token *token = &call->exchange->token;
+
+	if (token->began_s != 0 &&
+	    (clock_wall_ms() / 1000 >= token->began_s + TOKEN_RENEWABLE_S ||
+		call->exchange->secrets_version != secrets_version(call)))
+		return false;
 	return call->caller != CALLER_KEY ||
-	    check_key_version(call, call->actor.key, call->actor.key_version);
+	    is_current(keyring_find(keyring, &call->actor.key),
+		call->actor.key_version);
 }
 
 /* A subscriber's token is not yet proof: see http_subscriber_check. */
@@ -206,6 +226,7 @@ check_token(struct http_call *call, const char *text)
 {
 	struct token *token = &call->exchange->token;
 
+	call->exchange->secrets_version = secrets_version(call);
 	if (!token_verify(token, text, engine_secrets(call->service->engine),
 		clock_wall_ms() / 1000))
 		return refuse_token(call);
@@ -398,6 +419,8 @@ http_authorize(struct http_call *call)
 	}
 	if (right != HTTP_ANYBODY && !authenticate(call))
 		return false;
+	if (call->caller != CALLER_ANONYMOUS)
+		http_revocation_watch(call->exchange);
 	call->grants = find_grants(call);
 	if ((call->grants & right) == 0) {
 		const char *need = describe_need(call, right);

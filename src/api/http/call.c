@@ -130,7 +130,8 @@ http_exchange_release(struct http_exchange *exchange)
 bool
 http_is_cancelled(const struct http_call *call)
 {
-	return call->exchange->is_gone || call->exchange->server->is_stopping;
+	return call->exchange->is_gone || call->exchange->is_revoked ||
+	    call->exchange->server->is_stopping;
 }
 
 const struct image_version *

@@ -138,6 +138,20 @@ http_connection_release(struct http_exchange *exchange)
 }
 
 void
+http_connection_disown(struct http_exchange *exchange)
+{
+	struct http_server *server = exchange->server;
+
+	if (!exchange->has_quota)
+		return;
+	pthread_mutex_lock(&server->mutex);
+	ocn_quotas_release(server->quotas, http_payer(&exchange->call), 1);
+	pthread_mutex_unlock(&server->mutex);
+	exchange->has_quota = false;
+	enter(server, exchange->connection, UNAUTH_SPEAKING);
+}
+
+void
 http_connection_resume(struct http_server *server, struct MHD_Connection *mhd)
 {
 	MHD_resume_connection(mhd);

@@ -297,6 +297,8 @@ count_refusal(struct http_exchange *exchange)
 static enum MHD_Result
 answer(struct http_exchange *exchange)
 {
+	(void)http_revocation_check(exchange);
+	exchange->is_answered = true;
 	return MHD_queue_response(exchange->mhd, exchange->status,
 	    exchange->response);
 }
@@ -340,7 +342,8 @@ http_dispatch(void *arg, struct MHD_Connection *mhd, const char *path,
 		*len = 0;
 		return MHD_YES;
 	}
-	if (exchange->response == NULL && !exchange->has_run)
+	if (exchange->response == NULL && !exchange->has_run &&
+	    http_revocation_check(exchange))
 		begin_route(call);
 	exchange->has_run = true;
 	if (exchange->response == NULL)
@@ -372,6 +375,7 @@ http_dispatch_end(void *arg, struct MHD_Connection *mhd, void **state,
 	if (code == MHD_REQUEST_TERMINATED_COMPLETED_OK)
 		http_bulk_release(exchange);
 	http_connection_release(exchange);
+	http_revocation_forget(exchange);
 	http_stream_cancel(exchange);
 	http_exchange_release(exchange);
 	*state = NULL;

@@ -49,6 +49,10 @@ struct http_server {
 	_Atomic unsigned n_queued; /* connections on their way to the library */
 	_Atomic unsigned n_calls;
 	_Atomic unsigned n_away; /* calls that have left the HTTP thread */
+	/* For revocation.c: */
+	LIST_HEAD(, http_exchange) watched;
+	uintptr_t swept_keyring; /* only compared */
+	uint64_t swept_ms;
 	/* Under the mutex: */
 	pthread_mutex_t mutex;
 	struct network_acl allow_query;
@@ -108,6 +112,13 @@ struct http_exchange {
 	LIST_ENTRY(http_exchange) bulk_entry;
 	const struct image_version *version; /* held by a worker */
 
+	/* For revocation.c: */
+	bool is_watched;
+	bool is_answered; /* the library has the answer */
+	_Atomic bool is_revoked;
+	uint32_t secrets_version; /* that verified the token */
+	LIST_ENTRY(http_exchange) watch_entry;
+
 	/* What runs next, and where (resume.c): */
 	http_route_fn *next;
 	http_route_fn *running;
@@ -145,6 +156,10 @@ bool http_connection_may_wait(struct http_exchange *exchange);
 
 /* Undo the two functions above, when the call has ended. */
 void http_connection_release(struct http_exchange *exchange);
+
+/* Stop charging a call to its account, and let its connection be evicted. The
+ * call must have its answer. */
+void http_connection_disown(struct http_exchange *exchange);
 
 /* --- framing.c, on the HTTP thread */
 
@@ -200,9 +215,26 @@ void http_set_cookie(struct http_call *call, const char *token,
  * answer. */
 bool http_subscriber_check(struct http_call *call);
 
-/* Check that the caller's key, if any, is still active after a wait. Only on
- * the HTTP thread. @return false: the call is refused. */
-bool http_key_check(struct http_call *call);
+/* Whether the caller's key and session, if any, are still valid. A subscriber's
+ * PIN is left to http_subscriber_check. */
+bool http_is_caller_valid(const struct http_call *call,
+    const struct keyring *keyring);
+
+/* --- revocation.c, on the HTTP thread */
+
+/* Begin to watch the credentials of a call, and stop, if it is watched. */
+void http_revocation_watch(struct http_exchange *exchange);
+void http_revocation_forget(struct http_exchange *exchange);
+
+/* Check the credentials again, unless the call may have changed something.
+ * @return false: the call is refused, in place of any earlier answer. */
+bool http_revocation_check(struct http_exchange *exchange);
+
+/* End the calls whose credentials have ended, if it is time to look. */
+void http_revocation_sweep(struct http_server *server);
+
+/* Shorten a timeout of poll(2) for the next sweep. */
+int http_revocation_timeout(const struct http_server *server, int timeout_ms);
 
 /* --- sign_in.c */
 

@@ -100,7 +100,7 @@ http_advance(struct http_exchange *exchange)
 	if (exchange->response != NULL)
 		return true; /* the writer of a stream may still be running */
 	exchange->is_away = false;
-	if (exchange->wait_until_ms != 0 && !http_key_check(&exchange->call))
+	if (exchange->wait_until_ms != 0 && !http_revocation_check(exchange))
 		return true;
 	while (exchange->response == NULL && exchange->hand_over == NULL &&
 	    exchange->next != NULL && exchange->mode == HTTP_INLINE)
@@ -170,7 +170,7 @@ http_check_waiting(void *arg)
 	for (struct http_exchange *at = LIST_FIRST(&server->waiting);
 	     at != NULL; at = next) {
 		next = LIST_NEXT(at, wait_entry);
-		at->call.is_wait_over = server->is_stopping ||
+		at->call.is_wait_over = http_is_cancelled(&at->call) ||
 		    now_ms >= at->wait_until_ms;
 		if (!at->call.is_wait_over && slot < at->wait_slot)
 			continue;

@@ -122,10 +122,13 @@ serve(void *arg)
 			MHD_YES ?
 		    (int)ms :
 		    -1;
-		if (poll(fds, 2, timeout_ms) > 0 && fds[0].revents != 0) {
+		if (poll(fds, 2, http_revocation_timeout(server, timeout_ms)) >
+			0 &&
+		    fds[0].revents != 0) {
 			wakeup_clear(server->wakeup);
 			add_arrivals(server);
 		}
+		http_revocation_sweep(server);
 		(void)MHD_run(server->daemon);
 	}
 	return NULL;
