@@ -729,10 +729,14 @@ update_handler_tick(struct update_handler *handler)
 {
 	static const char text[] = "not decided in time: try again";
 	uint64_t now_ms = clock_mono_ms();
-	struct update *update;
+	struct update *next = TAILQ_FIRST(&handler->unanswered);
 
-	while ((update = TAILQ_FIRST(&handler->unanswered)) != NULL &&
-	    now_ms - update->since_ms >= UPDATE_TIMEOUT_MS) {
+	while (next != NULL && now_ms - next->since_ms >= UPDATE_TIMEOUT_MS) {
+		struct update *update = next;
+		next = TAILQ_NEXT(update, entry);
+		if (update->reading.pins.finished_ms >
+		    now_ms - UPDATE_TIMEOUT_MS)
+			continue;
 		counter_add(&handler->counters->undecided, 1);
 		log_refused_update(update, ERROR_CODE_NOT_DECIDED, text);
 		send_answer(update,

@@ -74,7 +74,8 @@ size_t update_handler_accept(struct update_handler *handler,
     const uint8_t *in, size_t in_len, uint8_t *out, size_t cap,
     struct tsig_state *tsig);
 
-/* Answer SERVFAIL to updates that have waited for UPDATE_TIMEOUT_MS. The query
+/* Answer SERVFAIL to updates that have waited for UPDATE_TIMEOUT_MS. That time
+ * starts when their PINs are hashed, or a batch could never succeed. The query
  * thread calls this several times a second while it has tickets. */
 void update_handler_tick(struct update_handler *handler);
 

@@ -126,10 +126,11 @@ class Client:
         return Answer(answer.status, got, answer.headers)
 
     def call(self, *args, **kwargs):
-        """Again after 503: on a busy machine the check of a PIN has to wait."""
+        """Again after 503, and if a PIN found no turn on a busy machine."""
         def decided():
             got = self.call_once(*args, **kwargs)
-            return None if got.status == 503 else got
+            has_no_turn = got.status == 429 and "PINs at the same time" in str(got.body)
+            return None if got.status == 503 or has_no_turn else got
         return bed.until("a decision", decided)
 
     def ok(self, method, path, body=None, headers=None):

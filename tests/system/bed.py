@@ -369,13 +369,15 @@ class Registrar:
         if code != 0:
             raise Failure(f"e164d ended with {code}\n{self.log_text()}")
 
-    def hurry_hasher(self):
-        """A check of a PIN that takes over a second is abandoned, and other
-        tests may overload the machine. So the hashers get priority."""
+    def hashers(self):
         pid = self.child.pid
         with open(f"/proc/{pid}/task/{pid}/children") as children:
-            hashers = [int(child) for child in children.read().split()]
-        for hasher in hashers:
+            return [int(child) for child in children.read().split()]
+
+    def hurry_hasher(self):
+        """A subscriber's PIN that waits for a second is not checked, and other
+        tests may overload the machine. So the hashers get priority."""
+        for hasher in self.hashers():
             with contextlib.suppress(PermissionError):
                 os.setpriority(os.PRIO_PROCESS, hasher, -15)
 

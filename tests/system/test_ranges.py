@@ -136,8 +136,6 @@ class Ranges(Registry):
 
     @bed.slow
     def test_one_call_checks_at_most_16_verifiers(self):
-        if not bed.Options.is_long:
-            self.skipTest("only with --long: on a busy machine, 16 hashes time out")
         for number in range(12015090000, 12015090017):
             self.first.ok("POST", "/v1/numbers", {"numbers": [str(number)], "set": {"pin": PIN}})
         self.assertEqual(self.second.refusal("POST", "/v1/ports", {

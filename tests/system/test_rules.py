@@ -3,12 +3,19 @@ clients: each row of the table, PINs, the reply cache, races."""
 
 import collections
 import concurrent.futures
+import contextlib
+import json
+import os
+import pathlib
+import signal
 import socket
+import time
 import unittest
 
 import dns.message
 import dns.rcode
 
+import api
 import bed
 import update_bed
 import wire
@@ -363,18 +370,34 @@ class Pins(Carriers):
         self.assertEqual(last.rcode, "REFUSED")
         self.assertIn("6 wrong PINs; try again", last.reason)
 
-    def test_more_than_there_is_time_for(self):
-        """PINs that nobody could look at: the client hears that it may ask
-        again."""
-        guesses = [self.guess("5678", 12015002000 + i, "123456").to_wire()
-                   for i in range(250)]
+    def test_slow_hashes_are_not_wasted(self):
+        """A batch succeeds although it outlasts the timeout of an UPDATE. The
+        next one is not begun, because its client has left meanwhile."""
+        def slow_down(seconds):
+            for _ in range(int(seconds * 200)):
+                for hasher in self.registrar.hashers():
+                    os.kill(hasher, signal.SIGSTOP)  # the registrar resumes it
+                time.sleep(0.005)
+
+        made = update_bed.message(self.keys["1510"])
+        for i in range(8):
+            name = f"{number(12015002000 + i)}.{bed.ZONE}."
+            made.add(name, 300, "TXT", '"ocn=1510"')
+            made.add(f"_pin.{name}", 300, "TXT", f'"tulip-493{i}"')
+        body = {"numbers": ["+12015002100", "+12015002102", "+12015002104"],
+                "set": {"pin": "random"}}
+        client = api.Client(self.registrar, pathlib.Path(self.files["5678"]).read_text())
         with wire.Tcp(self.registrar.address, 60) as connection:
-            connection.send(*guesses)
-            answers = [connection.recv() for _ in guesses]
-        late = [one for one in answers if one[3] & 15 == wire.SERVFAIL]
-        self.assertNotEqual(late, [])
-        for answer in late:
-            self.assertIn(b" again", answer)
+            connection.send(made.to_wire())
+            slow_down(0.5)
+            with contextlib.closing(client.connect()) as leaving:
+                leaving.request("POST", "/v1/numbers", json.dumps(body),
+                                {"Content-Type": "application/json", **client.headers})
+                slow_down(0.5)
+            slow_down(1)
+            self.assertEqual(connection.recv()[3] & 15, dns.rcode.NOERROR)
+        client.ok("POST", "/v1/numbers", body)
+        self.assertIn("too many PINs", self.registrar.log_text())
 
     def test_no_pin_like_wrong(self):
         """A number without a PIN answers like a wrong PIN."""

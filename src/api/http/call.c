@@ -4,6 +4,7 @@
 #include "api/http/internal.h"
 
 #include "base/check.h"
+#include "base/sys/clock.h"
 #include "base/sys/duration.h"
 #include "base/rfc3339.h"
 #include "base/xalloc.h"
@@ -12,6 +13,7 @@
 #include "replica/intake/update_report.h"
 
 #include <inttypes.h>
+#include <poll.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
@@ -20,6 +22,7 @@ enum {
 	DETAIL_MAX = 1024, /* bytes */
 	LIMIT_DEFAULT = 100,
 	LIMIT_MAX = 1000,
+	PROBE_MS = 1000, /* see http_client_has_left */
 };
 
 /* --- the life of a call */
@@ -37,6 +40,7 @@ http_exchange_create(struct http_server *server, struct MHD_Connection *mhd)
 	exchange->mhd = mhd;
 	exchange->connection = info->socket_context;
 	exchange->n_references = 1;
+	exchange->probe_ms = clock_mono_ms() + PROBE_MS;
 	pthread_mutex_init(&exchange->mutex, NULL);
 	duration_cond_init(&exchange->changed);
 	call->exchange = exchange;
@@ -125,6 +129,25 @@ http_exchange_release(struct http_exchange *exchange)
 	pthread_mutex_destroy(&exchange->mutex);
 	free(exchange);
 	server->n_calls--;
+}
+
+/* The library does not watch a suspended connection. A client that has closed
+ * only its sending side looks the same as one that has left, so the first probe
+ * waits until most calls are answered. */
+bool
+http_client_has_left(struct http_exchange *exchange)
+{
+	if (exchange->stream.bytes != NULL)
+		return exchange->is_gone;
+	const uint64_t now_ms = clock_mono_ms();
+	if (now_ms < exchange->probe_ms)
+		return false;
+	struct pollfd end = { .fd = exchange->connection->fd,
+		.events = POLLRDHUP };
+	if (poll(&end, 1, 0) > 0)
+		return true;
+	exchange->probe_ms = now_ms + PROBE_MS;
+	return false;
 }
 
 bool
@@ -556,6 +579,7 @@ http_status_of(enum error_code error_code)
 	case ERROR_CODE_IDEMPOTENCY_KEY:
 		return 422;
 	case ERROR_CODE_PIN_LOCKED:
+	case ERROR_CODE_BUSY:
 		return 429;
 	case ERROR_CODE_NOT_DECIDED:
 	case ERROR_CODE_BAD_TIME: /* by this registrar's clock */

@@ -90,7 +90,7 @@ struct http_exchange {
 	struct http_call call;
 	struct http_server *server;
 	struct MHD_Connection *mhd;
-	struct http_connection *connection; /* only for the HTTP thread */
+	struct http_connection *connection; /* a stream may outlive it */
 	const struct http_route *route;
 	_Atomic unsigned n_references; /* the library's, and a worker's */
 	_Atomic bool is_gone;          /* the library has dropped its own */
@@ -127,6 +127,7 @@ struct http_exchange {
 	/* Passes the call to somebody who will call http_resume. */
 	void (*hand_over)(struct http_exchange *exchange);
 	struct work_item job;
+	uint64_t probe_ms; /* when http_client_has_left looks next */
 	uint64_t wait_slot;
 	uint64_t wait_until_ms; /* monotonic; 0: it has never waited */
 	LIST_ENTRY(http_exchange) wait_entry;
@@ -257,6 +258,10 @@ void http_exchange_release(struct http_exchange *exchange);
 
 /* The actor against whose quota a call counts. */
 const struct actor *http_payer(const struct http_call *call);
+
+/* Whether the client has closed its connection. It may take a second to notice.
+ * For the thread that has the call. */
+bool http_client_has_left(struct http_exchange *exchange);
 
 /* Wipe and free a change. NULL is allowed. */
 void http_change_destroy(struct http_change *change);

@@ -66,7 +66,7 @@ after_pin_check(struct http_call *call)
 		http_refuse(call, 429, ERROR_CODE_PIN_LOCKED, NULL,
 		    "too many wrong PINs from this address: try later");
 	} else if (job->result == SUBSCRIBER_BUSY) {
-		http_refuse(call, 503, ERROR_CODE_BUSY, NULL,
+		http_refuse(call, 429, ERROR_CODE_BUSY, NULL,
 		    "too many PINs at the same time: try again");
 	} else {
 		http_refuse(call, 401, ERROR_CODE_PIN_WRONG, NULL,

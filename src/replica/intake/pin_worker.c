@@ -3,7 +3,8 @@
  * reaches the engine. Each PIN or port code that the client presents becomes a
  * struct pin_result (model/request.h). Each new PIN, port code or TSIG secret
  * becomes a hashed or encrypted record. Then the request is submitted to the
- * engine. Runs on the "pin" work queue.
+ * engine. Runs on the "pin" work queue, to which the "pin-batch" queue admits
+ * one batch at a time.
  */
 #include "replica/intake/pin_worker.h"
 
@@ -19,6 +20,7 @@
 #include "model/pin.h"
 #include "rules/holder.h"
 
+#include <semaphore.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -26,13 +28,15 @@ enum {
 	/* How long the worker sleeps after it submits a request whose PIN it
 	 * skipped because the sender is in backoff. Skipping is fast, so such
 	 * requests can arrive by the thousand. The delay lets them share a
-	 * batch and its disk sync. */
-	BATCH_MS = 20,
-	/* Time budget for one PIN. A message with less time left is dropped
-	 * unchecked; otherwise every check would finish too late during a
-	 * flood. */
-	CHECK_MS = 200,
+	 * slot and its disk sync. */
+	SKIP_DELAY_MS = 20,
+	/* The fewest PINs that make a batch. A port that sets a PIN has two. */
+	BATCH_PINS_MIN = 3,
 };
+
+/* The running batch has an account of its own in the "pin" queue. Behind its
+ * sender's other jobs, it would hold up everybody's batches. */
+static const uint64_t batch_account = UINT64_MAX;
 
 struct pin_worker {
 	struct service *service;
@@ -40,6 +44,8 @@ struct pin_worker {
 	const struct conf *conf;
 	struct hasher *hasher;
 	struct work_queue *queue;
+	struct work_queue *batches;
+	sem_t batch_finished;
 };
 
 /* --- checking PINs */
@@ -114,6 +120,7 @@ check_pin(struct pin_worker *worker, struct pin_job *job,
 {
 	struct submission *submission = job->submission;
 	struct pin_result *result = pin->result;
+	const struct pin_result earlier = *result;
 	struct pin_record verifier;
 	struct owner owner;
 	struct node node;
@@ -138,6 +145,11 @@ check_pin(struct pin_worker *worker, struct pin_job *job,
 	if (job->n_tried == UPDATE_PINS_MAX)
 		return OK;
 	job->n_tried++;
+	if (job->rounds > 1 && earlier.outcome == PIN_IS_RIGHT &&
+	    earlier.verifier == result->verifier) {
+		result->outcome = PIN_IS_RIGHT;
+		return OK;
+	}
 	result->outcome = PIN_IS_WRONG;
 	/* In later rounds, validation has already found that the backoff is
 	 * over, whatever our clock says. */
@@ -259,46 +271,64 @@ identify_code(struct pin_worker *worker, struct submission *submission,
 
 /* --- the job */
 
-/* Whether the client will have received SERVFAIL in_ms from now. */
-static bool
-is_too_late(const struct pin_job *job, uint64_t in_ms)
-{
-	return clock_mono_ms() - job->since_ms + in_ms >= PIN_WAIT_MS;
-}
-
-/* Process the next PIN of a job. @return OK; ERR_BUSY if it is too late. */
 static enum status
 process_next(struct pin_worker *worker, struct pin_job *job)
 {
-	const struct update_pin *pin = &job->pins->pins[job->n_done];
-	enum status status = OK;
+	const struct update_pin *pin = &job->pins->pins[job->n_done++];
 
-	if (is_too_late(job, CHECK_MS))
-		return ERR_BUSY;
 	if (pin->class.kind == NAME_CODE)
-		status = identify_code(worker, job->submission, pin);
-	else if (pin->result != NULL)
-		status = check_pin(worker, job, pin);
-	else
-		status = make_record(worker, job->submission, pin);
-	job->n_done++;
-	/* after a SERVFAIL, the change must not be applied later */
-	return status == OK && is_too_late(job, 0) ? ERR_BUSY : status;
+		return identify_code(worker, job->submission, pin);
+	if (pin->result != NULL)
+		return check_pin(worker, job, pin);
+	return make_record(worker, job->submission, pin);
 }
 
-/* Complete a message without submitting it. A malformed or disallowed key is
- * refused; any other failure is answered with SERVFAIL. */
-static void
-return_unsubmitted(struct submission *submission, enum status status)
+/* Whether a secret certainly costs a hash. A repeat does only if its number has
+ * another verifier. */
+static bool
+needs_hash(const struct update_pin *pin)
 {
+	return pin->class.kind == NAME_PIN && !pin->is_repeat;
+}
+
+/* Process the secrets of a job, up to and including its next hash. */
+static enum status
+process_turn(struct pin_worker *worker, struct pin_job *job)
+{
+	const size_t n_tried = job->n_tried;
+	enum status status;
+
+	if (!job->has_begun &&
+	    (clock_mono_ms() - job->since_ms >= PIN_WAIT_MS ||
+		(job->is_abandoned != NULL &&
+		    job->is_abandoned(job->submission))))
+		return ERR_BUSY;
+	job->has_begun = true;
+	do
+		status = process_next(worker, job);
+	while (status == OK && job->n_done < job->pins->n &&
+	    job->n_tried == n_tried &&
+	    !needs_hash(&job->pins->pins[job->n_done - 1]));
+	return status;
+}
+
+/* Complete a job without submitting it. It is refused if it has not begun, or
+ * has a malformed or disallowed key; anything else is our own failure. */
+static void
+return_unsubmitted(struct pin_job *job, enum status status)
+{
+	struct submission *submission = job->submission;
 	struct outcome *outcome = &submission->outcome;
 
 	memset(outcome, 0, sizeof *outcome);
 	submission->status = status;
-	if (status == ERR_BUSY)
+	if (!job->has_begun) {
+		submission->status = OK;
+		outcome->error_code = ERROR_CODE_BUSY;
+		outcome->rcode = error_code_rcode(outcome->error_code);
 		reason_set(&outcome->reason,
-		    "its OCN has sent more PINs than can be checked in time");
-	if (status == ERR_MALFORMED || status == ERR_UNSUPPORTED ||
+		    "too many PINs at the same time: try again");
+	} else if (status == ERR_MALFORMED || status == ERR_UNSUPPORTED ||
 	    status == ERR_REFUSED) {
 		submission->status = OK;
 		outcome->error_code = ERROR_CODE_INVALID_VALUE;
@@ -320,22 +350,17 @@ run_turn(void *arg)
 {
 	struct pin_job *job = arg;
 	struct pin_worker *worker = job->worker;
-	enum status status = process_next(worker, job);
+	enum status status = process_turn(worker, job);
 
-	/* Port codes cost microseconds, and so do repeats that need no hash.
-	 * Do not yield for them. */
-	const size_t n_tried = job->n_tried;
-	while (status == OK && job->n_done < job->pins->n &&
-	    job->n_tried == n_tried &&
-	    (job->pins->pins[job->n_done].class.kind == NAME_CODE ||
-		job->pins->pins[job->n_done].is_repeat))
-		status = process_next(worker, job);
-	if (status != OK) {
-		return_unsubmitted(job->submission, status);
+	if (status == OK && job->n_done < job->pins->n) {
+		work_queue_yield(worker->queue);
 		return;
 	}
-	if (job->n_done < job->pins->n) {
-		work_queue_yield(worker->queue);
+	job->finished_ms = clock_mono_ms();
+	if (job->is_batch)
+		sem_post(&worker->batch_finished);
+	if (status != OK) {
+		return_unsubmitted(job, status);
 		return;
 	}
 	const struct update_pin *last = &job->pins->pins[job->n_done - 1];
@@ -347,7 +372,37 @@ run_turn(void *arg)
 	/* the job may be gone after this call */
 	engine_thread_submit(worker->service->engine_thread, job->submission);
 	if (must_wait)
-		duration_sleep(BATCH_MS);
+		duration_sleep(SKIP_DELAY_MS);
+}
+
+/* Move a batch to the "pin" queue, and keep the next one waiting. */
+static void
+run_batch(void *arg)
+{
+	struct pin_job *job = arg;
+	struct pin_worker *worker = job->worker;
+
+	job->queued = (struct work_item){
+		.run = run_turn, .arg = job, .account = batch_account
+	};
+	work_queue_add(worker->queue, &job->queued);
+	while (sem_wait(&worker->batch_finished) != 0)
+		continue; /* interrupted */
+}
+
+static void
+begin_round(struct pin_worker *worker, struct pin_job *job)
+{
+	job->rounds++;
+	job->n_tried = 0;
+	job->finished_ms = UINT64_MAX;
+	job->queued = (struct work_item){ .run = run_turn,
+		.arg = job,
+		.account = ocn_account(&job->submission->request.actor) };
+	if (job->is_batch)
+		job->queued.run = run_batch;
+	work_queue_add(job->is_batch ? worker->batches : worker->queue,
+	    &job->queued);
 }
 
 /* --- for other threads */
@@ -363,6 +418,8 @@ pin_worker_start(struct service *service, const struct cluster_secrets *secrets,
 	worker->conf = conf;
 	worker->hasher = hasher;
 	worker->queue = work_queue_create("pin", WORK_NORMAL);
+	worker->batches = work_queue_create("pin-batch", WORK_NORMAL);
+	sem_init(&worker->batch_finished, 0, 0);
 	return worker;
 }
 
@@ -371,20 +428,22 @@ pin_worker_stop(struct pin_worker *worker)
 {
 	if (worker == NULL)
 		return;
+	work_queue_destroy(worker->batches);
 	work_queue_destroy(worker->queue);
+	sem_destroy(&worker->batch_finished);
 	free(worker);
 }
 
 void
 pin_worker_submit(struct pin_worker *worker, struct pin_job *job)
 {
+	size_t n_hashes = 0;
+
+	for (size_t i = job->n_done; i < job->pins->n; i++)
+		n_hashes += needs_hash(&job->pins->pins[i]);
 	job->worker = worker;
-	job->rounds = 1;
-	job->n_tried = 0;
-	job->queued = (struct work_item){ .run = run_turn,
-		.arg = job,
-		.account = ocn_account(&job->submission->request.actor) };
-	work_queue_add(worker->queue, &job->queued);
+	job->is_batch = n_hashes >= BATCH_PINS_MIN;
+	begin_round(worker, job);
 }
 
 bool
@@ -392,8 +451,7 @@ pin_worker_again(struct pin_worker *worker, struct pin_job *job)
 {
 	if (job->rounds >= PIN_ROUNDS_MAX)
 		return false;
-	job->rounds++;
-	job->n_done = job->n_tried = 0;
-	work_queue_add(worker->queue, &job->queued);
+	job->n_done = 0;
+	begin_round(worker, job);
 	return true;
 }

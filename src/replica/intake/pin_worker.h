@@ -1,15 +1,19 @@
 /*
  * Verifies and hashes PINs off the query threads. One Argon2id hash costs about
  * 20 ms and 19 MiB, in a separate process (crypto/hasher.h). One work queue
- * serves all query threads, round-robin by OCN, one PIN at a time.
+ * serves UPDATE and the API. Accounts take turns in it, one hash at a time.
+ *
+ * Overload wastes no hash. A job is refused only before its first one, if it
+ * has waited for PIN_WAIT_MS or its client has left. Once begun, it is finished
+ * however long that takes. Batches, which are jobs with many PINs, run one
+ * after the other: if they took turns, all would finish as late as the last.
  *
  * Numbers that get one PIN in one message share its verifier, so a range costs
  * one hash to set and one to check. A PIN that is presented for several numbers
  * is tried until it fails, and so counts as one failed attempt.
  *
  * The PINs of an OCN in backoff are not hashed: the request is passed on as not
- * checked, and validation refuses it. A message that has waited for PIN_WAIT_MS
- * is dropped without any effect. Port codes (model/pin.h) and new keys go
+ * checked, and validation refuses it. Port codes (model/pin.h) and new keys go
  * through the same queue, but cost almost nothing.
  *
  *	query thread         worker                           engine thread
@@ -31,7 +35,7 @@
 
 enum {
 	PIN_ROUNDS_MAX = 3, /* after that, a stale request fails */
-	PIN_WAIT_MS = 1400, /* less than UPDATE_TIMEOUT_MS */
+	PIN_WAIT_MS = 5000, /* for a job to begin */
 };
 
 /* A message with PINs. The PIN worker owns it from pin_worker_submit until its
@@ -45,6 +49,13 @@ struct pin_job {
 	size_t n_tried;    /* verifiers that they were compared with */
 	uint64_t since_ms; /* arrival of the message, monotonic */
 	unsigned rounds;   /* how often its PINs have been checked */
+	/* Whether the client has left; NULL: that cannot be known. */
+	bool (*is_abandoned)(struct submission *submission);
+	bool has_begun;
+	bool is_batch;
+	/* When the worker let go of the job, monotonic. 0: it never had it;
+	 * UINT64_MAX: it still has. Any thread may read this. */
+	_Atomic uint64_t finished_ms;
 };
 
 /*
@@ -61,7 +72,8 @@ struct pin_worker *pin_worker_start(struct service *service,
 void pin_worker_stop(struct pin_worker *worker);
 
 /*
- * Check the PINs of a message, then submit its request.
+ * Check the PINs of a message, then submit its request. A job that does not
+ * begin is refused with ERROR_CODE_BUSY.
  * @param job submission, pins and since_ms are set. n_done counts the PINs that
  * are already checked; at least one must remain.
  */
@@ -69,7 +81,8 @@ void pin_worker_submit(struct pin_worker *worker, struct pin_job *job);
 
 /*
  * Check the PINs again after the request came back with ERR_STALE, which means
- * that a PIN changed between the check and validation.
+ * that a PIN changed between the check and validation. Only the PINs that are
+ * not known to be right are hashed again.
  * @return false if that has happened PIN_ROUNDS_MAX times.
  */
 bool pin_worker_again(struct pin_worker *worker, struct pin_job *job);

@@ -105,7 +105,10 @@ update_count_result(struct update_counters *counters,
 			log_event(LOG_UPDATE_WARNING, LOG_FIELDS(fields));
 		return answer;
 	}
-	counter_add(&counters->refused, 1);
+	if (outcome->error_code == ERROR_CODE_BUSY)
+		counter_add(&counters->undecided, 1);
+	else
+		counter_add(&counters->refused, 1);
 	if (answer.text[0] == '\0')
 		answer.text = error_code_text(outcome->error_code);
 	if (outcome->validated != VALIDATED_REPEAT)

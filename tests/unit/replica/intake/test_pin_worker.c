@@ -1,8 +1,9 @@
 /*
- * replica/intake/pin_worker, with a disk that is as slow as a test wants.
+ * replica/intake/pin_worker, with a hash that is as slow as a test wants.
  */
 #include "unit/unit.h"
 
+#include "base/sys/duration.h"
 #include "model/pin.h"
 #include "model/failed_attempts.h"
 #include "model/rrset.h"
@@ -10,6 +11,7 @@
 #include "unit/fake_clock.h"
 
 #include <pthread.h>
+#include <string.h>
 
 static const struct blob number = { (const uint8_t *)"\0011\0012", 4 };
 static struct attempts_record attempts; /* of the only carrier */
@@ -18,13 +20,38 @@ static pthread_cond_t came = PTHREAD_COND_INITIALIZER;
 static const struct conf conf;
 static unsigned n_submitted;
 static unsigned n_undone;
-static unsigned n_looks; /* reads of the store */
-static uint64_t slow_ms; /* time that each read takes */
+static unsigned n_looks;           /* reads of the store */
+static uint64_t slow_ms;           /* time that each hash takes */
+static struct pin_record verifier; /* of the number; no passes: it has none */
+static char hashed[32];            /* the first character of each PIN */
+static void (*during_hash)(void);  /* called once */
+
+enum status __wrap_pin_verifier_check(bool *is_right,
+    const struct pin_record *against, struct blob pin,
+    const struct cluster_secrets *secrets, struct hasher *hasher);
+
+/* Every PIN is right, if the number has one. */
+enum status
+__wrap_pin_verifier_check(bool *is_right, const struct pin_record *against,
+    struct blob pin, const struct cluster_secrets *secrets,
+    struct hasher *hasher)
+{
+	(void)secrets;
+	(void)hasher;
+	hashed[strlen(hashed)] = pin.len > 0 ? (char)pin.data[0] : '-';
+	clock_pass(slow_ms);
+	if (during_hash != NULL)
+		during_hash();
+	during_hash = NULL;
+	duration_sleep(2); /* work queues go by the real clock */
+	*is_right = against != NULL;
+	return OK;
+}
 
 enum status __wrap_service_get(struct service *arg, struct blob owner,
     struct arena *arena, struct node *out);
 
-/* The number has no PIN, but a count of failed attempts. */
+/* The store has the verifier and a count of failed attempts. */
 enum status
 __wrap_service_get(struct service *arg, struct blob owner, struct arena *arena,
     struct node *out)
@@ -36,8 +63,15 @@ __wrap_service_get(struct service *arg, struct blob owner, struct arena *arena,
 
 	(void)arg;
 	n_looks++;
-	clock_pass(slow_ms);
 	*out = (struct node){ 0 };
+	pin_owner(&wanted, number);
+	if (blob_equal(owner, owner_blob(&wanted)) && verifier.passes > 0) {
+		uint8_t bytes[PIN_RDATA_LEN];
+		const struct record pin = { .type = TYPE_PIN_RECORD,
+			.rdata = { bytes, sizeof bytes } };
+		pin_encode(bytes, &verifier);
+		return rrsets_build(arena, &out->rrsets, &pin, 1);
+	}
 	attempts_owner(&wanted, number);
 	if (!blob_equal(owner, owner_blob(&wanted)))
 		return OK;
@@ -83,52 +117,67 @@ wait_for(unsigned n)
 	pthread_mutex_unlock(&mutex);
 }
 
-/* A message of a carrier with one PIN, and the worker that checks it. */
-struct story {
-	struct pin_result result;
-	struct update_pin pin;
+enum { STORIES = 3 };
+
+/* A carrier's message. It presents the carrier's OCN as its PIN, pins.n times. */
+static struct story {
+	struct pin_result results[UPDATE_PINS_MAX];
+	struct update_pin pin[UPDATE_PINS_MAX];
 	struct update_pins pins;
 	struct submission submission;
 	struct pin_job job;
-	struct pin_worker *pool;
-};
+} stories[STORIES];
+static struct pin_worker *worker;
+
+static void
+story_init(struct story *story, const char *ocn)
+{
+	*story = (struct story){
+		.pins = { .pins = story->pin, .n = 1 },
+		.submission = { .done = done,
+		    .request.actor.role = ROLE_CARRIER },
+		.job = { .submission = &story->submission,
+		    .pins = &story->pins,
+		    .since_ms = clock_mono_ms() },
+	};
+	ocn_copy(story->submission.request.actor.ocn, blob_of_text(ocn));
+	arena_init(&story->submission.arena);
+	for (size_t i = 0; i < UPDATE_PINS_MAX; i++) {
+		story->results[i].number = number;
+		story->pin[i] = (struct update_pin){ .pin = blob_of_text(ocn),
+			.result = &story->results[i],
+			.class.kind = NAME_PIN };
+	}
+}
 
 static int
 setup(void **state)
 {
 	static struct service service;
 	static const struct cluster_secrets secrets = { .pepper = { 1 } };
-	static struct story story;
 
-	story = (struct story){
-		.result = { .number = number },
-		.pin = { .result = &story.result,
-		    .pin = { (const uint8_t *)"493821", 6 } },
-		.pins = { .pins = &story.pin, .n = 1 },
-		.submission = { .done = done,
-		    .request.actor = { .role = ROLE_CARRIER, .ocn = "1510" } },
-		.job = { .submission = &story.submission,
-		    .pins = &story.pins,
-		    .since_ms = clock_mono_ms() },
-	};
+	story_init(&stories[0], "1510");
+	story_init(&stories[1], "2510");
+	story_init(&stories[2], "3510");
 	attempts = (struct attempts_record){ .ocn = "1510" };
+	verifier = (struct pin_record){ 0 };
+	memset(hashed, 0, sizeof hashed);
 	n_submitted = 0;
 	n_undone = 0;
 	n_looks = 0;
 	slow_ms = 0;
-	arena_init(&story.submission.arena);
-	*state = &story;
-	story.pool = pin_worker_start(&service, &secrets, &conf, NULL);
+	*state = &stories[0];
+	worker = pin_worker_start(&service, &secrets, &conf, NULL);
 	return 0;
 }
 
 static int
 teardown(void **state)
 {
-	struct story *story = *state;
-
-	pin_worker_stop(story->pool);
-	arena_fini(&story->submission.arena);
+	(void)state;
+	pin_worker_stop(worker);
+	for (size_t i = 0; i < STORIES; i++)
+		arena_fini(&stories[i].submission.arena);
 	return 0;
 }
 
@@ -144,13 +193,13 @@ pin_worker_again__clock_is_behind__checked(void **state)
 
 	attempts.wrong = ATTEMPTS_ALLOWANCE + 1;
 	attempts.last_ms = clock_wall_ms() + UINT64_C(3600) * 1000;
-	pin_worker_submit(story->pool, &story->job);
+	pin_worker_submit(worker, &story->job);
 	wait_for(1);
-	assert_int_equal(story->result.outcome, PIN_NOT_CHECKED);
+	assert_int_equal(story->results[0].outcome, PIN_NOT_CHECKED);
 	clock_pass(1000);
-	assert_true(pin_worker_again(story->pool, &story->job));
+	assert_true(pin_worker_again(worker, &story->job));
 	wait_for(2);
-	assert_int_equal(story->result.outcome, PIN_IS_WRONG);
+	assert_int_equal(story->results[0].outcome, PIN_IS_WRONG);
 }
 
 /* Rule: a try that is counted as wrong has cost a hash, also if its text cannot
@@ -161,40 +210,90 @@ pin_worker_submit__no_pin_at_all__as_a_wrong_one(void **state)
 	struct story *story = *state;
 
 	story->pins.pins[0].pin = (struct blob){ .data = NULL };
-	pin_worker_submit(story->pool, &story->job);
+	pin_worker_submit(worker, &story->job);
 	wait_for(1);
-	assert_int_equal(story->result.outcome, PIN_IS_WRONG);
+	assert_int_equal(story->results[0].outcome, PIN_IS_WRONG);
 	/* the verifier, the three counts, and the limit of the OCN */
 	assert_int_equal(n_looks, 5);
 }
 
-/* Rule: if checking a PIN took so long that the client has got SERVFAIL, the
- * request is not submitted. */
+/* Rule: a job that has begun is finished, however long it takes. */
 static void
-pin_worker_submit__checked_too_late__given_up(void **state)
+pin_worker_submit__slow_hashes__finished(void **state)
 {
 	struct story *story = *state;
 
 	slow_ms = PIN_WAIT_MS;
-	pin_worker_submit(story->pool, &story->job);
+	story->pins.n = UPDATE_PINS_MAX;
+	pin_worker_submit(worker, &story->job);
 	wait_for(1);
-	assert_int_equal(n_submitted, 0);
-	assert_int_equal(story->submission.status, ERR_BUSY);
+	assert_int_equal(n_submitted, 1);
 }
 
-/* Rule: a PIN that cannot be checked in the time that is left is not checked at
- * all. Otherwise, in a flood, every check would end too late. */
+static bool
+has_left(struct submission *submission)
+{
+	(void)submission;
+	return true;
+}
+
+/* Rule: a job that has waited too long, or whose client has left, costs no
+ * hash. The next batch goes on. */
 static void
-pin_worker_submit__hardly_time_left__not_looked_at(void **state)
+pin_worker_submit__late_or_abandoned__not_begun(void **state)
+{
+	(void)state;
+	clock_pass(PIN_WAIT_MS);
+	stories[1].job.since_ms = stories[2].job.since_ms = clock_mono_ms();
+	stories[1].job.is_abandoned = has_left;
+	for (size_t i = 0; i < STORIES; i++) {
+		stories[i].pins.n = 3;
+		pin_worker_submit(worker, &stories[i].job);
+	}
+	wait_for(STORIES);
+	assert_string_equal(hashed, "333");
+	assert_int_equal(stories[0].submission.outcome.error_code,
+	    ERROR_CODE_BUSY);
+}
+
+static void
+submit_others(void)
+{
+	pin_worker_submit(worker, &stories[1].job);
+	pin_worker_submit(worker, &stories[2].job);
+}
+
+/* Rule: batches run one after the other, and a single PIN waits for one hash. */
+static void
+pin_worker_submit__during_a_batch__only_batches_wait(void **state)
+{
+	(void)state;
+	stories[0].pins.n = stories[1].pins.n = 5;
+	during_hash = submit_others;
+	pin_worker_submit(worker, &stories[0].job);
+	wait_for(STORIES);
+	assert_string_equal(hashed, "13111122222");
+}
+
+/* Rule: a right PIN is hashed again only if its verifier has changed. */
+static void
+pin_worker_again__same_verifier__not_hashed(void **state)
 {
 	struct story *story = *state;
 
-	clock_pass(PIN_WAIT_MS - 1);
-	pin_worker_submit(story->pool, &story->job);
+	verifier = (struct pin_record){
+		.memory_kib = 8, .passes = 1, .salt = { 1 }
+	};
+	pin_worker_submit(worker, &story->job);
 	wait_for(1);
-	assert_int_equal(n_submitted, 0);
-	assert_int_equal(story->submission.status, ERR_BUSY);
-	assert_int_equal(n_looks, 0);
+	assert_true(pin_worker_again(worker, &story->job));
+	wait_for(2);
+	assert_int_equal(story->results[0].outcome, PIN_IS_RIGHT);
+	assert_string_equal(hashed, "1");
+	verifier.salt[0]++;
+	assert_true(pin_worker_again(worker, &story->job));
+	wait_for(3);
+	assert_string_equal(hashed, "11");
 }
 
 #define CASE(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
@@ -205,8 +304,10 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		CASE(pin_worker_again__clock_is_behind__checked),
 		CASE(pin_worker_submit__no_pin_at_all__as_a_wrong_one),
-		CASE(pin_worker_submit__checked_too_late__given_up),
-		CASE(pin_worker_submit__hardly_time_left__not_looked_at),
+		CASE(pin_worker_submit__slow_hashes__finished),
+		CASE(pin_worker_submit__late_or_abandoned__not_begun),
+		CASE(pin_worker_submit__during_a_batch__only_batches_wait),
+		CASE(pin_worker_again__same_verifier__not_hashed),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
