@@ -139,6 +139,7 @@ src/api/site_files.c: doc/gen/embed$(EXEEXT) $(srcdir)/src/console $(SITE)
 noinst_LIBRARIES += src/libhttp.a
 src_libhttp_a_SOURCES = \
 	src/api/http/auth.c \
+	src/api/http/body.c \
 	src/api/http/bulk.c \
 	src/api/http/call.c \
 	src/api/http/call.h \
@@ -146,6 +147,8 @@ src_libhttp_a_SOURCES = \
 	src/api/http/connection.c \
 	src/api/http/control_socket.c \
 	src/api/http/dispatch.c \
+	src/api/http/fields.c \
+	src/api/http/fields.h \
 	src/api/http/framing.c \
 	src/api/http/idempotency.c \
 	src/api/http/idempotency.h \

@@ -3,6 +3,7 @@
  * Event, in JSON or CSV.
  */
 #include "api/history.h"
+#include "api/http/fields.h"
 #include "api/routes.h"
 
 #include "api/cancel_link.h"

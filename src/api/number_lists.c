@@ -6,6 +6,7 @@
 #include "api/number_lookup.h"
 
 #include "api/available_search.h"
+#include "api/http/fields.h"
 #include "api/number_csv.h"
 #include "api/number_scan.h"
 #include "api/routes.h"

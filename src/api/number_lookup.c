@@ -9,13 +9,16 @@
 #include "api/history.h"
 #include "api/routes.h"
 #include "base/check.h"
+#include "base/quick_hash.h"
 #include "base/sys/clock.h"
 #include "base/text.h"
+#include "crypto/crypto.h"
 #include "dns/rdata.h"
 #include "model/naptr.h"
 #include "model/pin.h"
 #include "nameserver/image_states.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -448,16 +451,27 @@ number_look_up(struct http_call *call, char etag[ETAG_TEXT])
 	return number;
 }
 
+/* The answer also depends on the pool, the carrier and the history. The suffix
+ * of the tag covers these, so that 304 is never stale. */
 static void
 reply_number(struct http_call *call)
 {
-	char etag[1 + ETAG_TEXT + 1] = "\"";
-	json_t *number = number_look_up(call, etag + 1);
+	char etag[ETAG_TEXT];
+	char field[ETAG_TEXT + sizeof "\"-0123456789abcdef\""];
+	json_t *number = number_look_up(call, etag);
 
 	if (number == NULL)
 		return;
-	http_reply(call, 200, number);
-	http_reply_header(call, "ETag", strcat(etag, "\""));
+	char *text = json_dumps(number, 0);
+	ensure(text != NULL);
+	const struct blob body = { (const uint8_t *)text, strlen(text) + 1 };
+	text[body.len - 1] = '\n';
+	http_reply_bytes(call, 200, "application/json", body);
+	snprintf(field, sizeof field, "\"%s-%016" PRIx64 "\"", etag,
+	    fnv_add(FNV_START, body));
+	http_reply_header(call, "ETag", field);
+	sec_free(text);
+	json_decref(number);
 }
 
 static void

@@ -9,6 +9,7 @@
 #include "api/routes.h"
 
 #include "api/csv/csv_write.h"
+#include "api/http/fields.h"
 #include "api/number_lookup.h"
 #include "api/port_tally.h"
 #include "base/sys/clock.h"

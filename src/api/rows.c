@@ -4,6 +4,7 @@
 #include "api/rows.h"
 
 #include "api/csv/csv_write.h"
+#include "api/http/fields.h"
 
 bool
 rows_begin(struct rows *out, struct http_call *call, const char *const *columns)

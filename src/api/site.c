@@ -4,6 +4,7 @@
  */
 #include "api/site.h"
 
+#include "api/http/fields.h"
 #include "api/routes.h"
 
 #include <string.h>
@@ -36,10 +37,7 @@ add_policy(struct http_call *call)
 static void
 reply_file(struct http_call *call, const char *name)
 {
-	const char *encodings = http_header(call, "Accept-Encoding");
-	const char *tags = http_header(call, "If-None-Match");
-	const bool is_gzip = encodings != NULL &&
-	    strstr(encodings, "gzip") != NULL;
+	const bool is_gzip = http_accepts_gzip(call);
 	const struct site_file *file = site_files;
 
 	while (file->name != NULL && strcmp(file->name, name) != 0)
@@ -51,14 +49,10 @@ reply_file(struct http_call *call, const char *name)
 		    name);
 		return;
 	}
-	if (tags != NULL && strstr(tags, file->tag) != NULL) {
-		http_reply(call, 304, NULL);
-	} else {
-		http_reply_constant(call, file->type,
-		    is_gzip ? file->gzip : file->plain);
-		if (is_gzip)
-			http_reply_header(call, "Content-Encoding", "gzip");
-	}
+	http_reply_constant(call, file->type,
+	    is_gzip ? file->gzip : file->plain);
+	if (is_gzip)
+		http_reply_header(call, "Content-Encoding", "gzip");
 	http_reply_header(call, "ETag", file->tag);
 	http_reply_header(call, "Cache-Control", "no-cache");
 	http_reply_header(call, "Vary", "Accept-Encoding");

@@ -1,6 +1,6 @@
 // The client of the registrar's HTTP API (doc/openapi.yaml). Everything that goes wrong is thrown
 // as a Problem.
-import { language, t } from './text.js';
+import { FROM_CONSOLE, language, t } from './text.js';
 
 // A sentence for the person at the page, and the name of the form field that it is about. `status`,
 // `code` and perhaps `number` are set if the registrar refused.
@@ -105,7 +105,7 @@ async function attempt(method, url, body, headers) {
 	const response = await fetch(url, {
 		method,
 		body,
-		headers: { ...(minSlot && { 'E164-Min-Slot': minSlot }), ...headers },
+		headers: { ...FROM_CONSOLE, ...(minSlot && { 'E164-Min-Slot': minSlot }), ...headers },
 		cache: 'no-store',
 		signal: abort.signal,
 	}).catch(() => null);

@@ -6,8 +6,11 @@ export const LANGUAGES = { en: 'English', de: 'Deutsch', fr: 'Français' };
 // The languages that also have the staff's pages. Nobody should get a page in two languages.
 export const STAFF_LANGUAGES = ['en'];
 
+// Marks a request as the console's, so that 401 opens no password dialog.
+export const FROM_CONSOLE = { 'X-Requested-With': 'console' };
+
 const fetchJson = url =>
-	fetch(url)
+	fetch(url, { headers: FROM_CONSOLE })
 		.then(response => (response.ok ? response.json() : null))
 		.catch(() => null);
 const base = tag => tag.split('-')[0];

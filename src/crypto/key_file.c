@@ -282,3 +282,19 @@ private_file_load(char *out, size_t cap, const char *path, const char *missing,
 	out[len] = '\0';
 	return OK;
 }
+
+const char *
+key_basic_parse(char *name, size_t cap, const char *base64)
+{
+	size_t len;
+
+	if (sodium_base642bin((uint8_t *)name, cap - 1, base64, strlen(base64),
+		" \t", &len, NULL, sodium_base64_VARIANT_ORIGINAL) != 0)
+		return NULL;
+	name[len] = '\0';
+	char *colon = strchr(name, ':');
+	if (colon == NULL || strlen(name) != len)
+		return NULL;
+	*colon = '\0';
+	return colon + 1;
+}

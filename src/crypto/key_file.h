@@ -70,4 +70,11 @@ MUST_CHECK enum status key_file_parse(struct key_file *out, const char *text,
 MUST_CHECK enum status private_file_load(char *out, size_t cap,
     const char *path, const char *missing, struct reason *reason);
 
+/*
+ * Decode the credentials of HTTP Basic (RFC 7617): "NAME:SECRET" in base64.
+ * @param name out, cap bytes. The caller wipes all of it.
+ * @return the secret, which is stored behind the name; NULL if malformed.
+ */
+const char *key_basic_parse(char *name, size_t cap, const char *base64);
+
 #endif

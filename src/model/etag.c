@@ -9,6 +9,8 @@
 #include "model/attribute.h"
 #include "model/pin.h"
 
+#include <string.h>
+
 static uint64_t
 add_number(uint64_t sum, uint64_t number)
 {
@@ -68,4 +70,22 @@ etag_format(char out[ETAG_TEXT], const struct node *answer,
 		sum = add_number(sum, code.until_ms);
 	put_hex(out + ETAG_PUBLIC_LEN, sum);
 	return out;
+}
+
+bool
+etag_is_listed(struct blob list, const char *current)
+{
+	for (size_t at = 0; at < list.len; at++) {
+		const size_t start = at;
+		while (at < list.len && list.data[at] != ',' &&
+		    list.data[at] != '-')
+			at++;
+		const size_t len = at - start;
+		if ((len == ETAG_PUBLIC_LEN || len == strlen(current)) &&
+		    memcmp(list.data + start, current, len) == 0)
+			return true;
+		while (at < list.len && list.data[at] != ',')
+			at++;
+	}
+	return false;
 }

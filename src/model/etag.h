@@ -7,6 +7,9 @@
  *	 0 16  hash of the public values, in hexadecimal
  *	16 16  hash of the private values, only for a reader who may see them
  *
+ * The API appends a hyphen and a hash of its whole answer, which conditional
+ * changes ignore.
+ *
  * Any thread may call this.
  */
 #ifndef MODEL_ETAG_H
@@ -33,5 +36,9 @@ struct etag_private {
  */
 char *etag_format(char out[ETAG_TEXT], const struct node *answer,
     const struct etag_private *private);
+
+/* Whether a list of tags, separated by commas, has this one or its public part.
+ * @param current from etag_format. */
+bool etag_is_listed(struct blob list, const char *current);
 
 #endif

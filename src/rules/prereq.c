@@ -186,7 +186,7 @@ load_private(struct etag_private *out, bool *may_read,
 	return status;
 }
 
-/* Test `_has.N TXT "etag=TAG"`. */
+/* Test `_has.N TXT "etag=TAG,..."`. */
 static enum status
 check_etag(struct validation *validation, size_t at, struct blob tag)
 {
@@ -204,12 +204,12 @@ check_etag(struct validation *validation, size_t at, struct blob tag)
 		return fail(validation, at, ERROR_CODE_PREREQ_RRSET_MISSING);
 	enum status status = write_set_get(&name, &validation->write_set,
 	    owner);
-	if (status == OK && tag.len > ETAG_PUBLIC_LEN)
+	if (status == OK)
 		status = load_private(&private, &may_read, validation, name);
 	if (status != OK)
 		return status;
 	view->get_answer(view->arg, owner, validation->arena, &answer);
-	if (blob_is(tag,
+	if (etag_is_listed(tag,
 		etag_format(text, &answer, may_read ? &private : NULL)))
 		return OK;
 	return validation_refuse_name(validation, at, ERROR_CODE_ETAG, owner,

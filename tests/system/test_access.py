@@ -65,7 +65,8 @@ class Access(unittest.TestCase):
         password."""
         for headers in ({"Authorization": "Bearer AAAA"}, {"Cookie": "e164=x"},
                         {"X-User": "nobody"}):
-            got = self.anybody.call("GET", "/v1/pools", None, headers)
+            got = self.anybody.call("GET", "/v1/pools", None,
+                                    {**headers, "Sec-Fetch-Site": "same-origin"})
             self.assertEqual(got.status, 401)
             self.assertNotIn("Basic", got.headers["WWW-Authenticate"])
         for body in ({}, {"name": "boss"}, {"name": "boss", "pin": "1"}):

@@ -122,14 +122,14 @@ class Calls(unittest.TestCase):
         number = "+12015550205"
         post = ("POST", "/v1/numbers", self.api.first)
         body = {"numbers": [number]}
-        self.expect(400, "format", *post, body, {"If-Match": "1"})
+        self.expect(412, "format", *post, body, {"If-Match": "1"})
         for query in ("country=XX", "dry_run=yes", "dry_run"):
             self.expect(400, "format", "POST", f"/v1/numbers?{query}",
                         self.api.first, body)
         for text in ("", "[]", "{", '{"numbers": [], "numbers": []}',
                      "[" * 3000):
             self.expect(400, "format", *post, text)
-        self.expect(415, "format", *post, body, {"Content-Type": "text/plain"})
+        self.expect(415, "format", *post, body, {"Content-Type": "text/xml"})
         self.expect(422, "invalid-value", *post,
                     {**body, "set": {"properties": {"route": "sip:{x}@a"}}})
         self.expect(413, "too-large", *post, {**body, "set": {"properties": {

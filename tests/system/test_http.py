@@ -262,7 +262,7 @@ class Edge(unittest.TestCase):
                      length + chunked + b"\r\n0\r\n\r\n",
                      chunked + b"\r\n1;\nx\r\n0\r\n\r\n",
                      b"\0x: y\r\n", b": y\r\n",
-                     b"Content-Length: 99999\r\n\r\n"):
+                     b"Content-Length: 99999999\r\n\r\n"):
             for first, is_late in (b"", False), (PROBE, False), (b"", True):
                 with self.subTest(form[:40], first=first, is_late=is_late), \
                         self.registrar.connect() as one:

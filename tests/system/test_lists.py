@@ -138,8 +138,8 @@ class Lists(Registry):
             is_private = who not in ("1510", "transfer")
             self.assertEqual(got.body.get("subscriber"),
                              {"assignee": "Bob"} if is_private else None, who)
-            self.assertEqual(got.headers["ETag"] != public.headers["ETag"],
-                             is_private)
+            self.assertEqual(got.headers["ETag"].split("-")[0] !=
+                             public.headers["ETag"].split("-")[0], is_private)
         own = self.api["1510"].get("/v1/numbers/12015550001")
         self.assertEqual((own["uri"], own["inherited"], own["ported"]),
                          ("sip:+12015550001@first.test", ["route"], False))

@@ -6,12 +6,13 @@
  *  2. a cookie with such a token;
  *  3. the name of a person, from a trusted proxy.
  *
- * A browser adds the last two to any request, so they count only if it comes
- * from the console's own origin. Callers without a key are subject to
- * allow-query.
+ * A browser adds all but a bearer token to any request, Basic once it has
+ * cached it. So they do not count if the request comes from a page of another
+ * origin. Callers without a key are subject to allow-query.
  */
 #include "api/http/internal.h"
 
+#include "api/http/fields.h"
 #include "base/sys/clock.h"
 #include "crypto/crypto.h"
 #include "crypto/key_file.h"
@@ -114,22 +115,28 @@ http_authenticate_key(struct http_call *call, const char *name,
 	return call->caller == CALLER_KEY;
 }
 
-static bool
-check_basic(struct http_call *call)
+/* The credentials behind the scheme of an Authorization field. */
+static const char *
+skip_scheme(const char *field)
 {
-	char *secret = NULL;
-	char *user = MHD_basic_auth_get_username_password(call->exchange->mhd,
-	    &secret);
+	field += strcspn(field, " ");
+	return field + strspn(field, " ");
+}
 
-	const bool is_accepted = user != NULL && secret != NULL ?
-	    http_authenticate_key(call, user, secret) :
+static bool
+check_basic(struct http_call *call, const char *field)
+{
+	char name[NAME_TEXT_MAX + KEY_FILE_MAX];
+	const char *secret = key_basic_parse(name, sizeof name,
+	    skip_scheme(field));
+
+	const bool is_accepted = http_value_is(field, "Basic") &&
+		secret != NULL ?
+	    http_authenticate_key(call, name, secret) :
 	    http_refuse(call, 401, ERROR_CODE_BAD_SIGNATURE, NULL,
 		"expected HTTP Basic with a key's name and secret, or a token "
 		"from /v1/login");
-	if (secret != NULL)
-		sec_wipe(secret, strlen(secret));
-	MHD_free(secret);
-	MHD_free(user);
+	sec_wipe(name, sizeof name);
 	return is_accepted;
 }
 
@@ -263,7 +270,7 @@ is_cross_origin(const struct http_call *call)
 {
 	const char *site = http_header(call, "Sec-Fetch-Site");
 	const char *origin = http_header(call, "Origin");
-	const char *host = http_header(call, "Host");
+	const char *host = call->exchange->host;
 
 	if (site != NULL)
 		return strcmp(site, "same-origin") != 0 &&
@@ -278,17 +285,16 @@ is_cross_origin(const struct http_call *call)
 static bool
 authenticate(struct http_call *call)
 {
-	static const char bearer[] = "Bearer ";
 	const char *field = http_header(call, "Authorization");
 	const char *cookie = MHD_lookup_connection_value(call->exchange->mhd,
 	    MHD_COOKIE_KIND, HTTP_COOKIE);
 
-	if (field != NULL)
-		return strncasecmp(field, bearer, sizeof bearer - 1) == 0 ?
-		    check_token(call, field + sizeof bearer - 1) :
-		    check_basic(call);
+	if (http_value_is(field, "Bearer"))
+		return check_token(call, skip_scheme(field));
 	if (is_cross_origin(call))
 		return true;
+	if (field != NULL)
+		return check_basic(call, field);
 	if (cookie != NULL && cookie[0] != '\0')
 		return check_token(call, cookie);
 	return call->proxy_user == NULL || check_user(call, call->proxy_user);

@@ -84,14 +84,12 @@ http_temporary_open(struct http_call *call)
 }
 
 bool
-http_upload_open(struct http_call *call, uint64_t len)
+http_upload_check(struct http_call *call, uint64_t len)
 {
-	if (is_limited(call) && len > HTTP_BULK_MAX)
-		return http_refuse(call, 413, ERROR_CODE_TOO_LARGE, NULL,
-		    "a carrier's file has at most %d MiB: split it",
-		    HTTP_BULK_MAX >> 20);
-	call->upload = http_temporary_open(call);
-	return call->upload != NULL;
+	return !is_limited(call) || len <= HTTP_BULK_MAX ||
+	    http_refuse(call, 413, ERROR_CODE_TOO_LARGE, NULL,
+		"a carrier's file has at most %d MiB: split it",
+		HTTP_BULK_MAX >> 20);
 }
 
 FILE *

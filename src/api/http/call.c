@@ -47,6 +47,10 @@ http_exchange_create(struct http_server *server, struct MHD_Connection *mhd)
 	call->service = server->env.service;
 	call->client = exchange->connection->client;
 	arena_init(&call->arena);
+	/* the console sends the last, for browsers without Sec-Fetch-Site */
+	exchange->is_browser = http_header(call, "Sec-Fetch-Site") != NULL ||
+	    http_header(call, "Origin") != NULL ||
+	    http_header(call, "X-Requested-With") != NULL;
 	(void)http_version_acquire(call); /* for the slot */
 	http_version_release(call);
 	return exchange;
@@ -200,14 +204,6 @@ http_header(const struct http_call *call, const char *name)
 	require(call->exchange->stream.bytes == NULL);
 	return MHD_lookup_connection_value(call->exchange->mhd, MHD_HEADER_KIND,
 	    name);
-}
-
-bool
-http_accepts(const struct http_call *call, const char *type)
-{
-	const char *accept = http_header(call, "Accept");
-
-	return accept != NULL && strcasestr(accept, type) != NULL;
 }
 
 const char *
@@ -449,7 +445,11 @@ http_respond(struct http_call *call, unsigned status, const char *type,
 	snprintf(slot, sizeof slot, "%" PRIu64, call->slot);
 	if (call->slot > 0)
 		add_header(call, "E164-Slot", slot);
-	/* "Basic" would make a browser open its password dialog */
+	/* Many clients send their key only after a Basic challenge. But a
+	 * browser would open its password dialog, and a client whose route has
+	 * run would repeat a wrong PIN. */
+	if (status == 401 && !exchange->is_browser && !exchange->has_run)
+		add_header(call, "WWW-Authenticate", "Basic realm=\"e164d\"");
 	if (status == 401)
 		add_header(call, "WWW-Authenticate", "Bearer realm=\"e164d\"");
 	if (exchange->server->is_stopping || !exchange->may_keep_alive)

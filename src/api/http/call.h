@@ -157,9 +157,6 @@ struct http_call {
 /* The value of a header field, or NULL. Not after http_stream_begin. */
 const char *http_header(const struct http_call *call, const char *name);
 
-/* Whether the Accept field names this media type. */
-bool http_accepts(const struct http_call *call, const char *type);
-
 /* The value of a query parameter, or NULL. A space at its beginning has become
  * '+', because clients rarely escape that of a number. */
 const char *http_parameter(const struct http_call *call, const char *name);

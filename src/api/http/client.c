@@ -70,7 +70,7 @@ read_field(void *arg, enum MHD_ValueKind kind, const char *name,
 static bool
 has_literal_host(const struct http_call *call)
 {
-	const char *host = http_header(call, "Host");
+	const char *host = call->exchange->host;
 	struct net_address address;
 
 	if (host == NULL || host[0] == '[')

@@ -1,9 +1,6 @@
 /*
  * The life of a call, on the HTTP thread. Everything that the head can tell is
- * checked before any of the body is kept. A short body of a refused call is
- * discarded, so that the client gets its answer. If the body is long, or it is
- * unclear where it ends, the answer goes out at once, and the library closes
- * the connection.
+ * checked before any of the body is kept.
  */
 #include "api/http/internal.h"
 
@@ -13,21 +10,9 @@
 #include <string.h>
 #include <strings.h>
 
-enum {
-	BODY_MAX = 64 * 1024,          /* bytes of JSON */
-	ANONYMOUS_BODY_MAX = 4 * 1024, /* from a caller without credentials */
-	CATCH_UP_MS = 5000,            /* for E164-Min-Slot */
-};
+enum { CATCH_UP_MS = 5000 }; /* for E164-Min-Slot */
 
 /* --- the head */
-
-static uint64_t
-body_len(const struct http_call *call)
-{
-	const char *length = http_header(call, "Content-Length");
-
-	return length == NULL ? 0 : strtoull(length, NULL, 10);
-}
 
 /* Compare a path with that of a route, and set call->args if it matches. */
 static bool
@@ -58,23 +43,71 @@ match_path(struct http_call *call, const char *pattern, const char *path)
 	return *path == '\0';
 }
 
-static bool
-find_route(struct http_call *call, const char *method, const char *path)
+/* Set the call's host. A target in absolute form overrides the Host field (RFC
+ * 9112 3.2.2). @return the path. */
+static const char *
+read_target(struct http_call *call, const char *target)
 {
+	call->exchange->host = http_header(call, "Host");
+	if (strncasecmp(target, "http://", strlen("http://")) != 0 &&
+	    strncasecmp(target, "https://", strlen("https://")) != 0)
+		return target;
+	target = strchr(target, '/') + 2;
+	const size_t len = strcspn(target, "/");
+	char *host = arena_copy(&call->arena, target, len + 1);
+	host[len] = '\0';
+	call->exchange->host = host;
+	return target[len] == '\0' ? "/" : target + len;
+}
+
+static const struct http_route *
+match_route(struct http_call *call, const char *method, const char *path)
+{
+	const struct http_route *route = call->exchange->server->env.routes;
 	const char *wanted = strcmp(method, "HEAD") == 0 ? "GET" : method;
 
-	for (const struct http_route *route =
-		 call->exchange->server->env.routes;
-	     route->method != NULL; route++) {
-		if (strcmp(route->method, wanted) != 0 ||
-		    !match_path(call, route->path, path))
-			continue;
-		call->exchange->route = route;
-		return true;
+	for (; route->method != NULL; route++) {
+		if (strcmp(route->method, wanted) == 0 &&
+		    match_path(call, route->path, path))
+			return route;
 	}
-	return http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
-	    "there is no route %.16s %.100s; /v1/openapi.json lists them",
-	    method, path);
+	return NULL;
+}
+
+/* An unknown method gets 405 too, since a proxy may take 501 for a failure.
+ * @return false: the call is answered. */
+static bool
+find_route(struct http_call *call, const char *method, const char *target)
+{
+	static const char methods[][8] = { "GET", "HEAD", "POST", "PUT",
+		"PATCH", "DELETE" };
+	const char *path = read_target(call, target);
+	const bool is_options = strcmp(method, "OPTIONS") == 0;
+	char allowed[sizeof methods + sizeof "OPTIONS"];
+	char *end = allowed;
+
+	call->exchange->route = match_route(call, method, path);
+	if (call->exchange->route != NULL)
+		return true;
+	for (size_t i = 0; i < sizeof methods / sizeof methods[0]; i++) {
+		if ((is_options && strcmp(path, "*") == 0) ||
+		    match_route(call, methods[i], path) != NULL)
+			end = stpcpy(stpcpy(end, methods[i]), ", ");
+	}
+	if (end == allowed)
+		return http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
+		    "there is no route %.16s %.100s; /v1/openapi.json lists "
+		    "them",
+		    method, path);
+	strcpy(end, "OPTIONS");
+	if (is_options)
+		http_reply(call, 204, NULL);
+	else
+		http_refuse(call, 405, ERROR_CODE_FORMAT, NULL,
+		    "the method %.16s is not supported here; expected: %s",
+		    method, allowed);
+	http_reply_header(call, "Allow", allowed);
+	return false;
 }
 
 static enum MHD_Result
@@ -116,51 +149,14 @@ check_options(struct http_call *call)
 	if (route->parameters == NULL ||
 	    (route->right == HTTP_ANYBODY && route->body == NULL))
 		return true; /* probes and browsers add parameters */
-	/* ignoring it would break what it promises to the caller */
-	if (http_header(call, "If-Match") != NULL &&
-	    !http_list_has(route->parameters, "If-Match"))
-		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "this route does not support If-Match");
 	(void)MHD_get_connection_values(call->exchange->mhd,
 	    MHD_GET_ARGUMENT_KIND, read_parameter, call);
 	return call->exchange->response == NULL &&
+	    http_check_conditions(call) &&
 	    http_parameter_flag(call, "dry_run", &call->is_dry_run) &&
 	    http_read_country(call) &&
 	    (strstr(route->path, "{number}") == NULL ||
 		http_read_subject(call, call->args[0], NULL));
-}
-
-/* Make space for the body, or refuse it. A form on another web site cannot send
- * the types that are required here. */
-static void
-begin_body(struct http_call *call)
-{
-	const char *body = call->exchange->route->body;
-	const char *type = http_header(call, "Content-Type");
-	const uint64_t len = body_len(call);
-	const bool is_file = body != NULL && strchr(body, '/') != NULL;
-	const char *wanted = is_file ? body : "application/json";
-	const int max = call->caller == CALLER_ANONYMOUS ? ANONYMOUS_BODY_MAX :
-							   BODY_MAX;
-
-	if (len == 0 && !is_file)
-		return; /* it stands for an empty object */
-	if (body == NULL)
-		http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "this route takes no body");
-	else if (type == NULL || strcspn(type, "; ") != strlen(wanted) ||
-	    strncasecmp(type, wanted, strlen(wanted)) != 0)
-		http_refuse(call, 415, ERROR_CODE_FORMAT, NULL,
-		    "expected Content-Type: %s", wanted);
-	else if (is_file)
-		(void)http_upload_open(call, len);
-	else if (len > (uint64_t)max)
-		http_refuse(call, 413, ERROR_CODE_TOO_LARGE, NULL,
-		    "a body has at most %d bytes", max);
-	else
-		call->exchange->text = writer_make(arena_alloc(&call->arena,
-						       (size_t)len),
-		    (size_t)len);
 }
 
 /* Wait for E164-Min-Slot before anything else, because the caller's key may be
@@ -198,47 +194,10 @@ admit(struct http_call *call)
 	call->exchange->wait_until_ms = 0;
 	if (http_authorize(call) && check_options(call) &&
 	    http_authorize_number(call))
-		begin_body(call);
+		http_body_begin(call);
 }
 
-/* --- the body */
-
-/* List the members that the body may have. Read-only ones come only with the
- * first of them, which marks an answer that is written back. */
-static const char *
-allowed_members(struct http_call *call)
-{
-	const char *all = call->exchange->route->body;
-	const char *id = http_read_only_members(call);
-
-	if (id[0] == '\0')
-		return all;
-	char *list = arena_copy(&call->arena, all, strlen(all) + 1);
-	char *bar = strchr(list, '|');
-	if (json_object_getn(call->body, id, strcspn(id, " ")) != NULL)
-		strcpy(bar, id);
-	else
-		bar[-1] = '\0';
-	return list;
-}
-
-static bool
-parse_body(struct http_call *call)
-{
-	const struct writer *text = &call->exchange->text;
-	json_error_t error;
-
-	call->body = text->start == NULL ?
-	    json_object() :
-	    json_loadb((const char *)text->start, writer_len(text),
-		JSON_REJECT_DUPLICATES, &error);
-	/* error.text is not shown, because it may quote a PIN */
-	if (call->body == NULL)
-		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "invalid JSON, or a repeated member, at byte %d",
-		    error.position);
-	return http_check_members(call, call->body, "", allowed_members(call));
-}
+/* --- the route */
 
 static void
 begin_subscriber_route(struct http_call *call)
@@ -254,16 +213,8 @@ begin_route(struct http_call *call)
 {
 	const struct http_route *route = call->exchange->route;
 
-	if (call->upload != NULL) {
-		if (fflush(call->upload) != 0 || ferror(call->upload) != 0) {
-			http_refuse(call, 507, ERROR_CODE_FAILED, NULL,
-			    "the registrar cannot write the file to its disk");
-			return;
-		}
-		rewind(call->upload);
-	} else if (route->body != NULL && !parse_body(call)) {
+	if (!http_body_end(call))
 		return;
-	}
 	if (strcmp(route->method, "GET") != 0 && !idempotency_begin(call))
 		return;
 	if (route->right & GRANTS_TO_WRITE)
@@ -310,10 +261,10 @@ on_head(struct http_exchange *exchange)
 	if (!http_advance(exchange))
 		return MHD_YES;
 	exchange->is_admitted = true;
-	return exchange->response != NULL &&
-		body_len(&exchange->call) > BODY_MAX ?
-	    answer(exchange) :
-	    MHD_YES;
+	if (exchange->response == NULL ||
+	    http_body_should_discard(&exchange->call))
+		return MHD_YES;
+	return answer(exchange); /* the library then closes the connection */
 }
 
 enum MHD_Result
@@ -335,10 +286,9 @@ http_dispatch(void *arg, struct MHD_Connection *mhd, const char *path,
 	if (!exchange->is_admitted)
 		return on_head(exchange);
 	if (*len > 0) {
-		if (call->upload != NULL)
-			(void)fwrite(data, 1, *len, call->upload);
-		else if (exchange->response == NULL)
-			write_bytes(&exchange->text, data, *len);
+		/* the library cannot answer in the middle of a body */
+		if (!http_body_add(call, data, *len))
+			return MHD_NO;
 		*len = 0;
 		return MHD_YES;
 	}
@@ -351,6 +301,7 @@ http_dispatch(void *arg, struct MHD_Connection *mhd, const char *path,
 	if (!http_advance(exchange))
 		return MHD_YES;
 	ensure(exchange->response != NULL); /* the route has answered */
+	http_select_answer(call);
 	return answer(exchange);
 }
 

@@ -1,14 +1,20 @@
 /*
- * Defends against request smuggling (RFC 9112 6.3, 11.2). libmicrohttpd 1.0
- * refuses ambiguous requests itself. Debian 12 has 0.9.75, which does not.
+ * Decides where a request ends, and defends against request smuggling (RFC 9112
+ * 6.3, 11.2). libmicrohttpd 1.0 refuses malformed lines and chunks itself.
+ * Debian 12 has 0.9.75, which does not, and needs the workarounds here.
  */
 #include "api/http/internal.h"
+
+#include "api/http/fields.h"
 
 #include <string.h>
 #include <strings.h>
 
+#if HTTP_HAS_WORKAROUNDS
+
 enum { PAGE = 4096 }; /* bytes; no machine has smaller ones */
 
+/* The library may have been upgraded since the build. */
 static bool
 is_old_library(void)
 {
@@ -53,69 +59,115 @@ http_inspect_head(void *arg, const char *uri, struct MHD_Connection *mhd)
 						 ->socket_context;
 
 	(void)arg;
-	connection->is_head_clean = !is_old_library() ||
-	    (uri != NULL && is_head_clean(uri));
+	connection->is_head_clean = is_old_library() && uri != NULL &&
+	    is_head_clean(uri);
 	return NULL;
 }
 
-struct framing {
-	unsigned n_lengths;
-	bool is_ambiguous;
-	const char *end; /* of the last field, in the library's buffer */
-};
+static bool
+extends(const char *name, const char *prefix)
+{
+	const size_t len = strlen(prefix);
 
-/* libmicrohttpd 0.9.75 takes the first of several lengths, appends a folded
- * line to the field's name, and allows a bare CR. A proxy in front may read
- * these differently, and would then let a hidden request through. */
+	return strncasecmp(name, prefix, len) == 0 && name[len] != '\0';
+}
+
+/*
+ * The old library appends a folded line to the field's name, and allows a bare
+ * CR. A proxy in front may read these differently, and would then let a hidden
+ * request through.
+ * @param arg out: the end of the field in the buffer; NULL if it is malformed.
+ */
 static enum MHD_Result
-check_field(void *arg, enum MHD_ValueKind kind, const char *name,
+check_line(void *arg, enum MHD_ValueKind kind, const char *name,
     const char *value)
 {
-	static const char length[] = "Content-Length";
-	static const char encoding[] = "Transfer-Encoding";
-	struct framing *framing = arg;
+	const char **end = arg;
 
 	(void)kind;
-	if (strcasecmp(name, length) == 0)
-		framing->n_lengths++;
-	else if (strncasecmp(name, length, sizeof length - 1) == 0 ||
-	    strncasecmp(name, encoding, sizeof encoding - 1) == 0)
-		framing->is_ambiguous = true;
-	if (strpbrk(name, " \t\r") != NULL || strchr(value, '\r') != NULL)
-		framing->is_ambiguous = true;
-	framing->end = value + strlen(value);
+	*end = NULL;
+	if (extends(name, "Content-Length") ||
+	    extends(name, "Transfer-Encoding") ||
+	    strpbrk(name, " \t\r") != NULL || strchr(value, '\r') != NULL)
+		return MHD_NO;
+	*end = value + strlen(value);
 	return MHD_YES;
 }
 
-/* Before 1.0, the library ends the head at a line that begins with NUL or a
- * colon. Such a line shows as a gap behind the last field, because the head is
- * parsed in place, beginning at the method. */
+/* The old library ends the head at a line that begins with NUL or a colon. Such
+ * a line shows as a gap behind the last field, because the head is parsed in
+ * place, beginning at the method. */
 static bool
-ends_early(struct http_call *call, const char *method, const char *end)
+has_malformed_line(struct MHD_Connection *mhd, const char *method,
+    const char *version)
 {
-	const union MHD_ConnectionInfo
-	    *info = MHD_get_connection_info(call->exchange->mhd,
-		MHD_CONNECTION_INFO_REQUEST_HEADER_SIZE);
+	const union MHD_ConnectionInfo *info = MHD_get_connection_info(mhd,
+	    MHD_CONNECTION_INFO_REQUEST_HEADER_SIZE);
+	const char *end = version + strlen(version);
 
-	return is_old_library() && info != NULL &&
-	    (uintptr_t)method + info->header_size - (uintptr_t)end >
-	    strlen("\r\n\r\n");
+	(void)MHD_get_connection_values(mhd, MHD_HEADER_KIND, check_line, &end);
+	return end == NULL ||
+	    (info != NULL &&
+		(uintptr_t)method + info->header_size - (uintptr_t)end >
+		    strlen("\r\n\r\n"));
+}
+
+#endif /* HTTP_HAS_WORKAROUNDS */
+
+/* Repeated lines are joined by commas, which these fields must not have. */
+static bool
+is_repeated(struct http_call *call, const char *name)
+{
+	const char *list = http_header_list(call, name);
+
+	return list != NULL && strchr(list, ',') != NULL;
+}
+
+/* RFC 9112 6.1 */
+static bool
+check_codings(struct http_call *call, const char *codings, const char *version)
+{
+	const char *comma = strrchr(codings, ',');
+	const char *last = comma == NULL ? codings :
+					   comma + strspn(comma, ", \t");
+
+	if (strcasecmp(last, "chunked") != 0 ||
+	    strcmp(version, MHD_HTTP_VERSION_1_0) == 0 ||
+	    http_header(call, "Content-Length") != NULL)
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "Transfer-Encoding: expected chunked, with HTTP/1.1 and "
+		    "without Content-Length");
+	return comma == NULL ||
+	    http_refuse(call, 501, ERROR_CODE_FORMAT, NULL,
+		"Transfer-Encoding: only chunked is supported");
 }
 
 bool
 http_check_framing(struct http_call *call, const char *method,
     const char *version)
 {
-	struct framing framing = { .end = version + strlen(version) };
+	struct http_exchange *exchange = call->exchange;
+	const char *codings = http_header_list(call, "Transfer-Encoding");
 
-	(void)MHD_get_connection_values(call->exchange->mhd, MHD_HEADER_KIND,
-	    check_field, &framing);
-	if (framing.is_ambiguous || framing.n_lengths > 1 ||
-	    ends_early(call, method, framing.end))
+	if (is_repeated(call, "Content-Length") || is_repeated(call, "Host"))
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "expected well-formed header fields, at most one "
-		    "Content-Length, and no Transfer-Encoding");
-	call->exchange->may_keep_alive = call->exchange->connection
-					     ->is_head_clean;
+		    "expected one Host, and at most one Content-Length");
+	if (codings != NULL && !check_codings(call, codings, version))
+		return false;
+	exchange->is_chunked = codings != NULL;
+#if HTTP_HAS_WORKAROUNDS
+	if (is_old_library()) {
+		if (has_malformed_line(exchange->mhd, method, version))
+			return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+			    "a header field is malformed");
+		/* its parser of chunks is lax too */
+		if (exchange->is_chunked ||
+		    !exchange->connection->is_head_clean)
+			return true;
+	}
+#else
+	(void)method;
+#endif
+	exchange->may_keep_alive = true;
 	return true;
 }

@@ -4,6 +4,7 @@
  */
 #include "api/http/idempotency.h"
 
+#include "api/http/fields.h"
 #include "api/http/internal.h"
 #include "base/check.h"
 #include "base/sys/clock.h"
@@ -125,7 +126,7 @@ hash_request(struct hash *out, struct http_call *call)
 	mix_text(out, exchange->route->path);
 	for (size_t i = 0; i < HTTP_PATH_ARGS_MAX && call->args[i] != NULL; i++)
 		mix_text(out, call->args[i]);
-	mix_text(out, http_header(call, "If-Match"));
+	mix_text(out, http_header_list(call, "If-Match"));
 	mix(out, exchange->text.start,
 	    exchange->text.start == NULL ? 0 : writer_len(&exchange->text));
 	for (void *at = json_object_iter(parameters); at != NULL;

@@ -26,6 +26,9 @@ enum {
 
 #define HTTP_COOKIE "e164"
 
+/* Whether framing.c has its workarounds for libmicrohttpd before 1.0. */
+#define HTTP_HAS_WORKAROUNDS (MHD_VERSION < 0x01000000)
+
 struct http_server {
 	struct http_env env;
 	struct relay *relays[2]; /* HTTP and HTTPS; NULL: not configured */
@@ -106,7 +109,12 @@ struct http_exchange {
 	bool knows_home;
 	struct country home; /* the registry's */
 	struct idempotency idempotency;
-	struct writer text; /* of a JSON body */
+	struct writer text;     /* of a JSON body */
+	uint64_t body_len;      /* bytes so far */
+	uint64_t discarded_len; /* those of them after a refusal */
+	bool is_chunked;
+	bool is_browser;
+	const char *host; /* that the request names, or NULL */
 	FILE *spool;
 	bool is_bulk; /* it is in the server's list */
 	LIST_ENTRY(http_exchange) bulk_entry;
@@ -164,14 +172,40 @@ void http_connection_disown(struct http_exchange *exchange);
 
 /* --- framing.c, on the HTTP thread */
 
+#if HTTP_HAS_WORKAROUNDS
 /* The library's callback for a request line. @return NULL. */
 void *http_inspect_head(void *arg, const char *uri, struct MHD_Connection *mhd);
+#endif
 
 /* Check that every parser would agree where the request ends.
  * @param method, version as the library passes them.
  * @return false: the call is refused. */
 bool http_check_framing(struct http_call *call, const char *method,
     const char *version);
+
+/* --- body.c, on the HTTP thread */
+
+/* Make space for the body that the head announces, or refuse the call. */
+void http_body_begin(struct http_call *call);
+
+/* Whether to read the body of a refused call before answering it. */
+bool http_body_should_discard(const struct http_call *call);
+
+/* Take a piece of the body. This may refuse the call.
+ * @return false: too much was discarded, so close the connection. */
+bool http_body_add(struct http_call *call, const char *data, size_t len);
+
+/* Set call->body, or rewind call->upload. @return false: it is refused. */
+bool http_body_end(struct http_call *call);
+
+/* --- fields.c, on the HTTP thread */
+
+/* Refuse a change with a precondition that its route does not evaluate.
+ * @return false: the call is refused. */
+bool http_check_conditions(struct http_call *call);
+
+/* Turn the answer of a GET into 304, 406 or 412, if the request says so. */
+void http_select_answer(struct http_call *call);
 
 /* --- client.c, on the HTTP thread */
 
@@ -273,8 +307,8 @@ void http_respond(struct http_call *call, unsigned status, const char *type,
 
 /* --- bulk.c */
 
-/* Open call->upload for a body of len bytes. @return false: it is refused. */
-bool http_upload_open(struct http_call *call, uint64_t len);
+/* Check the length of an upload. @return false: the call is refused. */
+bool http_upload_check(struct http_call *call, uint64_t len);
 
 /* End the stream, after its route has returned. */
 void http_stream_end(struct http_exchange *exchange);

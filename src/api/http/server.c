@@ -159,10 +159,15 @@ start_daemon(struct http_server *server)
 		{ MHD_OPTION_END, 0, NULL },
 	};
 
+	/* an old library has the same soname, and would allow smuggling */
+	if (!HTTP_HAS_WORKAROUNDS && MHD_get_version()[0] == '0')
+		return NULL;
 	return MHD_start_daemon(flags, 0, NULL, NULL, http_dispatch, server,
 	    MHD_OPTION_NOTIFY_COMPLETED, http_dispatch_end, server,
 	    MHD_OPTION_NOTIFY_CONNECTION, http_connection_notify, server,
+#if HTTP_HAS_WORKAROUNDS
 	    MHD_OPTION_URI_LOG_CALLBACK, http_inspect_head, server,
+#endif
 	    MHD_OPTION_UNESCAPE_CALLBACK, unescape, server, MHD_OPTION_ARRAY,
 	    options, MHD_OPTION_END);
 }
@@ -199,7 +204,8 @@ create(const struct http_env *env, int listener, struct reason *reason)
 	    thread_spawn(&server->thread, "http", serve, server) == 0;
 	if (server->has_thread)
 		return server;
-	reason_set(reason, "HTTP: cannot start libmicrohttpd");
+	reason_set(reason, "HTTP: cannot start libmicrohttpd %s",
+	    MHD_get_version());
 	http_server_stop(server);
 	return NULL;
 }
