@@ -67,7 +67,7 @@ MUST_CHECK enum status history_contacts_at_order(json_t *out,
 
 /* --- past_holders.c */
 
-/* Answer GET /v1/numbers/{number}?at=, as a step of that route in HTTP_QUEUED.
+/* Answer GET /v1/numbers/{number}?at=, as a step of that route in HTTP_READ.
  * @param vacant the status of the number while nobody held it. */
 void http_reply_number_at(struct http_call *call, const char *vacant);
 

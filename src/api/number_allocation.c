@@ -355,7 +355,7 @@ http_allocate(struct http_call *call)
 	    !edit_add_values(edit, json_object_get(call->body, "set"), "/set"))
 		return;
 	if (chooses)
-		http_continue(call, HTTP_QUEUED, allocate_chosen);
+		http_continue(call, HTTP_CHANGE, allocate_chosen);
 	else
 		allocate_named(edit);
 }

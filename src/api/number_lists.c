@@ -137,7 +137,7 @@ http_list_numbers(struct http_call *call)
 	if (http_accepts(call, "text/csv"))
 		http_continue(call, HTTP_LONG, number_reply_csv);
 	else
-		http_continue(call, HTTP_QUEUED, reply_page);
+		http_continue(call, HTTP_READ, reply_page);
 }
 
 /* --- GET /v1/available */

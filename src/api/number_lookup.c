@@ -495,11 +495,9 @@ void
 http_get_number(struct http_call *call)
 {
 	if (http_parameter(call, "at") != NULL)
-		http_continue(call, HTTP_QUEUED, reply_past);
-	else if (call->caller == CALLER_ANONYMOUS)
-		reply_number(call);
+		http_continue(call, HTTP_READ, reply_past);
 	else
-		http_continue(call, HTTP_QUEUED, reply_number);
+		http_continue(call, HTTP_READ, reply_number);
 }
 
 void

@@ -30,7 +30,7 @@
 #include "crypto/crypto.h"
 #include "dns/message.h"
 #include "e164d/deferred.h"
-#include "replica/intake/ocn_quota.h"
+#include "replica/intake/account_quota.h"
 #include "replica/intake/pin_worker.h"
 #include "replica/intake/subscriber_worker.h"
 #include "replica/intake/update_reader.h"
@@ -68,8 +68,8 @@ struct update_handler {
 	struct update_list unanswered; /* oldest first */
 	struct update_list spares;     /* not in use */
 	unsigned n_spares;
-	struct ocn_quotas *quotas;
-	struct ocn_quotas *pin_quotas;
+	struct account_quotas *quotas;
+	struct account_quotas *pin_quotas;
 	struct update_counters *counters;
 	struct log_limit logged;
 	uint8_t out[UPDATE_REPLY_MAX];
@@ -114,9 +114,9 @@ update_handler_create(const struct update_env *env,
 	handler->counters = counters;
 	TAILQ_INIT(&handler->unanswered);
 	TAILQ_INIT(&handler->spares);
-	handler->quotas = ocn_quotas_create(UPDATE_MESSAGES_MAX,
+	handler->quotas = account_quotas_create(UPDATE_MESSAGES_MAX,
 	    UPDATE_BYTES_MAX);
-	handler->pin_quotas = ocn_quotas_create(UPDATE_PIN_MESSAGES_MAX,
+	handler->pin_quotas = account_quotas_create(UPDATE_PIN_MESSAGES_MAX,
 	    UPDATE_BYTES_MAX);
 	return handler;
 }
@@ -134,8 +134,8 @@ update_handler_destroy(struct update_handler *handler)
 		arena_fini(&update->submission.arena);
 		free(update);
 	}
-	ocn_quotas_destroy(handler->quotas);
-	ocn_quotas_destroy(handler->pin_quotas);
+	account_quotas_destroy(handler->quotas);
+	account_quotas_destroy(handler->pin_quotas);
 	free(handler);
 }
 
@@ -173,11 +173,13 @@ update_destroy(struct update *update)
 	if (update->key.mac != NULL)
 		handler->env->tsig.mac->release(update->key.mac);
 	update->key.mac = NULL;
-	const struct actor *actor = &update->submission.request.actor;
+	const uint64_t account = account_of_actor(&update->submission.request
+						       .actor);
 	if (update->has_pin_space)
-		ocn_quotas_release(handler->pin_quotas, actor, update->bytes);
+		account_quotas_release(handler->pin_quotas, account,
+		    update->bytes);
 	if (update->bytes > 0)
-		ocn_quotas_release(handler->quotas, actor, update->bytes);
+		account_quotas_release(handler->quotas, account, update->bytes);
 	update->has_pin_space = false;
 	update->bytes = 0;
 	if (handler->n_spares == SPARES_MAX) {
@@ -425,8 +427,8 @@ reserve_space(struct update *update, const struct message *m)
 {
 	size_t bytes = update_read_space(m);
 
-	if (!ocn_quotas_acquire(update->handler->quotas,
-		&update->submission.request.actor, bytes))
+	if (!account_quotas_acquire(update->handler->quotas,
+		account_of_actor(&update->submission.request.actor), bytes))
 		return false;
 	update->bytes = bytes;
 	return true;
@@ -437,9 +439,10 @@ static bool
 reserve_pin_space(struct update *update)
 {
 	if (update->reading.pins.pins != NULL)
-		update->has_pin_space = ocn_quotas_acquire(update->handler
-							       ->pin_quotas,
-		    &update->submission.request.actor, update->bytes);
+		update->has_pin_space = account_quotas_acquire(update->handler
+								   ->pin_quotas,
+		    account_of_actor(&update->submission.request.actor),
+		    update->bytes);
 	return update->reading.pins.pins == NULL || update->has_pin_space;
 }
 

@@ -28,7 +28,7 @@
 enum {
 	UPDATE_TIMEOUT_MS = 1500, /* then SERVFAIL: clients give up after 2 s */
 	/* capacity of one query thread for undecided requests, divided among
-	 * the OCNs (replica/intake/ocn_quota.h) */
+	 * the OCNs (replica/intake/account_quota.h) */
 	UPDATE_MESSAGES_MAX = NET_TICKETS_MAX,
 	UPDATE_BYTES_MAX = 64 * 1024 * 1024,
 	/* how many of them may have PINs; more cannot be checked in time */

@@ -8,7 +8,7 @@
 #include "base/sys/work_queue.h"
 #include "base/xalloc.h"
 #include "e164d/deferred.h"
-#include "replica/intake/ocn_quota.h"
+#include "replica/intake/account_quota.h"
 #include "nameserver/whois.h"
 
 #include <pthread.h>
@@ -37,7 +37,8 @@ struct whois_handler {
 	struct service *service;
 	struct work_queue *queue;
 	pthread_mutex_t mutex;
-	struct ocn_quotas *quotas; /* of unanswered queries; under the mutex */
+	struct account_quotas
+	    *quotas; /* of unanswered queries; under the mutex */
 };
 
 /* --- on a worker */
@@ -96,7 +97,7 @@ job_destroy(struct job *job)
 	struct whois_handler *handler = job->handler;
 
 	pthread_mutex_lock(&handler->mutex);
-	ocn_quotas_release(handler->quotas, &job->actor, 0);
+	account_quotas_release(handler->quotas, job->queued.account, 0);
 	pthread_mutex_unlock(&handler->mutex);
 	arena_fini(&job->arena);
 	free(job);
@@ -134,7 +135,8 @@ job_create(struct whois_handler *handler, const struct keyring_key *key)
 
 	memcpy(actor.ocn, key->ocn, sizeof actor.ocn);
 	pthread_mutex_lock(&handler->mutex);
-	bool has_space = ocn_quotas_acquire(handler->quotas, &actor, 0);
+	bool has_space = account_quotas_acquire(handler->quotas,
+	    account_of_key(key), 0);
 	pthread_mutex_unlock(&handler->mutex);
 	if (!has_space)
 		return NULL;
@@ -143,7 +145,7 @@ job_create(struct whois_handler *handler, const struct keyring_key *key)
 	job->handler = handler;
 	job->actor = actor;
 	job->queued = (struct work_item){
-		.run = look_up, .arg = job, .account = ocn_account(&actor)
+		.run = look_up, .arg = job, .account = account_of_key(key)
 	};
 	arena_init(&job->arena);
 	return job;
@@ -182,7 +184,7 @@ whois_handler_start(const struct query_env *env, struct service *service)
 	handler->service = service;
 	handler->queue = work_queue_create("whois", WORK_NORMAL);
 	pthread_mutex_init(&handler->mutex, NULL);
-	handler->quotas = ocn_quotas_create(WHOIS_JOBS_MAX, 0);
+	handler->quotas = account_quotas_create(WHOIS_JOBS_MAX, 0);
 	return handler;
 }
 
@@ -193,6 +195,6 @@ whois_handler_stop(struct whois_handler *handler)
 		return;
 	work_queue_destroy(handler->queue);
 	pthread_mutex_destroy(&handler->mutex);
-	ocn_quotas_destroy(handler->quotas);
+	account_quotas_destroy(handler->quotas);
 	free(handler);
 }

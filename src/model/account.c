@@ -1,10 +1,66 @@
-/* Finds the record that says whose quota a name counts against (account.h), and
- * hides it from clients. */
+/* Numbers the accounts, and finds the record that says whose quota a name
+ * counts against. */
 #include "model/account.h"
 
+#include "base/quick_hash.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
+#include "model/key.h"
+#include "model/request.h"
 #include "model/rrset.h"
+
+/* An account's number is its kind, then 60 bits that identify it. */
+enum kind { KIND_CARRIER = 1, KIND_SUBSCRIBER, KIND_NETWORK, KIND_KEY };
+
+static uint64_t
+account_make(enum kind kind, struct blob name)
+{
+	return (uint64_t)kind << 60 | fnv_add(FNV_START, name) << 4 >> 4;
+}
+
+uint64_t
+account_of_carrier(const char *ocn)
+{
+	return account_make(KIND_CARRIER, blob_of_text(ocn));
+}
+
+uint64_t
+account_of_subscriber(struct tn number)
+{
+	char text[TN_TEXT_MAX];
+
+	return account_make(KIND_SUBSCRIBER,
+	    blob_of_text(tn_format(text, number)));
+}
+
+uint64_t
+account_of_network(struct blob host)
+{
+	if (host.len > 56 / 8)
+		host.len = 56 / 8;
+	return account_make(KIND_NETWORK, host);
+}
+
+uint64_t
+account_of_key(const struct keyring_key *key)
+{
+	if (key->role == ROLE_CARRIER)
+		return account_of_carrier(key->ocn);
+	if (key->role == ROLE_AUTHORITY && !key->only_reads)
+		return ACCOUNT_AUTHORITY;
+	return account_make(KIND_KEY,
+	    (struct blob){ key->tsig.name.bytes, key->tsig.name.len });
+}
+
+uint64_t
+account_of_actor(const struct actor *actor)
+{
+	if (actor->role == ROLE_CARRIER)
+		return account_of_carrier(actor->ocn);
+	if (actor->role == ROLE_AUTHORITY || actor->role == ROLE_REGISTRAR)
+		return ACCOUNT_AUTHORITY;
+	return ACCOUNT_ANONYMOUS;
+}
 
 bool
 account_find(struct blob *ocn, struct blob rrsets)

@@ -1,4 +1,8 @@
 /*
+ * An account is who is charged for work and storage. Every queue and quota
+ * names it by the number that one of the account_of functions returns. Accounts
+ * of different kinds never collide. The number is the same on every host.
+ *
  * Records that are stored but not published (model/scope.h) count against the
  * disk quota of one carrier, called their account (rules/quota_rule.h). Whois
  * data and port codes (model/pin.h) name their account in a record that clients
@@ -13,8 +17,35 @@
 #define MODEL_ACCOUNT_H
 
 #include "base/bytes.h"
+#include "dns/tn.h"
 
 #include <stdbool.h>
+
+struct actor;
+struct keyring_key;
+
+enum {
+	/* The authority, the operator and the registrars: they have no quota. */
+	ACCOUNT_AUTHORITY = 0,
+	/* Clients that cannot be told apart. */
+	ACCOUNT_ANONYMOUS = 1,
+};
+
+/* The account of a carrier, for all its keys. */
+uint64_t account_of_carrier(const char *ocn);
+
+/* The account of a subscriber who has proved the number's PIN. */
+uint64_t account_of_subscriber(struct tn number);
+
+/* The account of an unauthenticated client: its IPv4 address or IPv6 /56.
+ * @param host 4 or 16 bytes. */
+uint64_t account_of_network(struct blob host);
+
+/* The account of a key. A reader's or a secondary's key has its own. */
+uint64_t account_of_key(const struct keyring_key *key);
+
+/* The account of the sender of a request; ACCOUNT_ANONYMOUS without a key. */
+uint64_t account_of_actor(const struct actor *actor);
 
 /* Private use, RFC 6895 3.1. Higher than any type that clients can write at
  * whois names, so it sorts last. */

@@ -4,8 +4,6 @@
  */
 #include "net/network.h"
 
-#include "base/quick_hash.h"
-
 #include <stdlib.h>
 #include <string.h>
 
@@ -60,14 +58,4 @@ network_acl_has(const struct network_acl *acl, struct blob host)
 			return true;
 	}
 	return false;
-}
-
-uint64_t
-network_host_hash(const struct net_address *address, uint64_t seed)
-{
-	struct blob host = net_address_host(address);
-
-	if (host.len > 56 / 8)
-		host.len = 56 / 8;
-	return mix_bytes(seed, host);
 }

@@ -35,8 +35,4 @@ bool network_has(const struct network *network, struct blob host);
 /* Whether an address is in one of the list's networks. */
 bool network_acl_has(const struct network_acl *acl, struct blob host);
 
-/* Hash the bits of an address that identify one host: all of an IPv4 address,
- * the /56 of an IPv6 address. */
-uint64_t network_host_hash(const struct net_address *address, uint64_t seed);
-
 #endif

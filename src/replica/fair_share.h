@@ -13,7 +13,7 @@
  * is paused after a slow request, long enough to hold it to its share. This
  * happens only while others are active. Its requests stay in order, and the
  * handlers refuse more once its queue quota is full
- * (replica/intake/ocn_quota.h).
+ * (replica/intake/account_quota.h).
  *
  * Elapsed time counts, not CPU time, because others also wait while a request
  * reads the disk. On a loaded machine that may delay an honest carrier, so a

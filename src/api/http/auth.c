@@ -80,6 +80,7 @@ accept_key(struct http_call *call, const struct keyring_key *key)
 {
 	call->caller = CALLER_KEY;
 	keyring_actor(&call->actor, key);
+	call->account = account_of_key(key);
 	call->only_reads = key->only_reads;
 	call->exchange->may = key->may;
 	key_use_note(call->service->key_use, &key->tsig.name, clock_wall_ms());
@@ -240,6 +241,7 @@ check_token(struct http_call *call, const char *text)
 	if (token->key.len == 0) {
 		call->caller = CALLER_SUBSCRIBER;
 		call->subscriber = token->number;
+		call->account = account_of_subscriber(token->number);
 		return true;
 	}
 	return check_key_version(call, token->key, token->version);
@@ -336,6 +338,7 @@ identify_operator(struct http_call *call)
 
 	call->caller = CALLER_OPERATOR;
 	call->grants = ~0u;
+	call->account = ACCOUNT_AUTHORITY;
 	call->is_local = call->is_private = true;
 	call->actor = (struct actor){ .role = ROLE_AUTHORITY,
 		.uid = control_socket_uid(call->exchange->connection->fd) };
@@ -438,8 +441,6 @@ http_authorize(struct http_call *call)
 	}
 	if (call->caller == CALLER_ANONYMOUS && right != HTTP_MONITOR)
 		return true;
-	/* Anybody can become a subscriber. With a quota in common, one could
-	 * keep out all others, so they have the limits of strangers. */
 	return call->caller == CALLER_SUBSCRIBER ||
 	    http_connection_hold(call->exchange) ||
 	    refuse_and_log(call, 429, ERROR_CODE_BUSY,

@@ -8,7 +8,7 @@
 #include "base/check.h"
 #include "base/sys/duration.h"
 #include "base/xalloc.h"
-#include "replica/intake/ocn_quota.h"
+#include "model/account.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -36,12 +36,11 @@ http_bulk_claim(struct http_call *call)
 	struct http_server *server = exchange->server;
 	struct http_exchange *other;
 
-	if (!is_limited(call) && !call->only_reads)
+	if (call->account == ACCOUNT_AUTHORITY)
 		return true;
 	pthread_mutex_lock(&server->mutex);
 	LIST_FOREACH(other, &server->bulk, bulk_entry) {
-		if (ocn_account(&other->call.actor) ==
-		    ocn_account(&call->actor))
+		if (other->call.account == call->account)
 			break;
 	}
 	if (other == NULL) {

@@ -9,7 +9,6 @@
 #include "base/rfc3339.h"
 #include "base/xalloc.h"
 #include "crypto/crypto.h"
-#include "replica/intake/ocn_quota.h"
 #include "replica/intake/update_report.h"
 
 #include <inttypes.h>
@@ -56,18 +55,6 @@ http_exchange_create(struct http_server *server, struct MHD_Connection *mhd)
 	return exchange;
 }
 
-/* Transfer keys and readers have no OCN, and share one quota. Only the
- * authority has none. */
-const struct actor *
-http_payer(const struct http_call *call)
-{
-	static const struct actor nobody = { .role = ROLE_NONE };
-
-	return call->only_reads && call->actor.role != ROLE_CARRIER ?
-	    &nobody :
-	    &call->actor;
-}
-
 void
 http_change_destroy(struct http_change *change)
 {
@@ -109,11 +96,7 @@ http_exchange_release(struct http_exchange *exchange)
 	if (--exchange->n_references > 0)
 		return;
 	http_bulk_release(exchange);
-	if (exchange->has_quota) {
-		pthread_mutex_lock(&server->mutex);
-		ocn_quotas_release(server->quotas, http_payer(call), 1);
-		pthread_mutex_unlock(&server->mutex);
-	}
+	http_connection_refund(exchange);
 	http_change_destroy(call->change);
 	if (exchange->response != NULL)
 		MHD_destroy_response(exchange->response);

@@ -70,12 +70,13 @@ enum http_right {
 /* A route with one of these begins with an empty call->change. */
 enum { GRANTS_TO_WRITE = GRANT_CHANGE | GRANT_PORT | GRANT_ALL };
 
-/* Where a route runs. */
+/* Where a route runs. Each mode but the first has its own work queue, in which
+ * accounts share the time. */
 enum http_mode {
-	HTTP_INLINE, /* on the server's one thread: it must not block */
-	HTTP_QUEUED, /* in a work queue, where carriers take turns: it may read
-	              * the disk, but must not wait for anybody */
-	HTTP_LONG,   /* on a thread of its own: it may block, and stream */
+	HTTP_INLINE, /* on the server's one thread: only constant work */
+	HTTP_READ,   /* it may read the disk, but must not wait for anybody */
+	HTTP_CHANGE, /* the same, and it never waits behind a read */
+	HTTP_LONG,   /* it may block, and stream */
 };
 
 enum http_caller {
@@ -129,6 +130,7 @@ struct http_call {
 	enum http_caller caller;
 	/* The operator has ROLE_AUTHORITY; callers without a key ROLE_NONE. */
 	struct actor actor;
+	uint64_t account; /* charged for the call (model/account.h) */
 	bool only_reads;
 	unsigned grants;           /* of enum http_grant */
 	struct tn subscriber;      /* the number of CALLER_SUBSCRIBER */

@@ -1,20 +1,25 @@
 /*
  * Bounds the connections of the HTTP API. The library would keep any client
  * that sends a byte now and then. Here a new connection evicts an old one
- * (net/unauth.h), unless that has a call with a key in progress. Such calls
- * have a quota per OCN. The quota counts calls and not connections, because one
- * connection from a proxy carries the calls of many carriers.
+ * (net/unauth.h), unless that has a call with a key in progress.
+ *
+ * Calls that have a key or wait count against a quota of their account. It
+ * counts calls and not connections, because one connection from a proxy carries
+ * the calls of many carriers. Keys, subscribers and unauthenticated clients
+ * each divide a capacity of their own, so no kind can crowd out another.
  */
 #include "api/http/internal.h"
 
 #include "base/sys/clock.h"
 #include "base/sys/thread.h"
 #include "base/xalloc.h"
-#include "replica/intake/ocn_quota.h"
+#include "replica/intake/account_quota.h"
 
 #include <netinet/in.h>
 #include <stdlib.h>
 #include <string.h>
+
+enum { SUBSCRIBER_CALLS_MAX = 12 }; /* in progress; a browser makes fewer */
 
 static void
 leave(struct http_server *server, struct http_connection *connection)
@@ -83,18 +88,75 @@ http_connection_notify(void *arg, struct MHD_Connection *mhd, void **state,
 	}
 }
 
+void
+http_connection_refund(struct http_exchange *exchange)
+{
+	struct http_charge *charge = &exchange->charge;
+
+	pthread_mutex_lock(&exchange->server->mutex);
+	while (charge->n > 0)
+		account_quotas_release(charge->quotas,
+		    charge->accounts[--charge->n], 0);
+	pthread_mutex_unlock(&exchange->server->mutex);
+}
+
+static bool
+charge_add(struct http_charge *charge, uint64_t account)
+{
+	if (!account_quotas_acquire(charge->quotas, account, 0))
+		return false;
+	charge->accounts[charge->n++] = account;
+	return true;
+}
+
+/* One client can have many numbers, so its network counts too. A number has its
+ * limit in each network, or the thief of a PIN could keep its owner out. */
+static bool
+charge_subscriber(struct http_charge *charge, const struct http_call *call)
+{
+	const uint64_t network =
+	    account_of_network(net_address_host(&call->client));
+	const uint64_t own = call->account ^ network;
+
+	return account_quotas_used(charge->quotas, own) <
+	    SUBSCRIBER_CALLS_MAX &&
+	    charge_add(charge, own) && charge_add(charge, network);
+}
+
+/* Count a call against its account. If it has waited before its caller was
+ * known, its network gets a refund. @return false: the quota is used up. */
+static bool
+charge_call(struct http_exchange *exchange)
+{
+	const struct http_call *call = &exchange->call;
+	struct http_charge *charge = &exchange->charge;
+	struct account_quotas *quotas = exchange->server->quotas[call->caller];
+	bool is_charged;
+
+	if (charge->n > 0 && charge->quotas == quotas)
+		return true;
+	http_connection_refund(exchange);
+	pthread_mutex_lock(&exchange->server->mutex);
+	charge->quotas = quotas;
+	if (call->caller == CALLER_SUBSCRIBER)
+		is_charged = charge_subscriber(charge, call);
+	else
+		is_charged = charge_add(charge, call->account);
+	pthread_mutex_unlock(&exchange->server->mutex);
+	if (!is_charged)
+		http_connection_refund(exchange);
+	return is_charged;
+}
+
 bool
 http_connection_hold(struct http_exchange *exchange)
 {
 	struct http_server *server = exchange->server;
 	struct http_connection *connection = exchange->connection;
 
-	pthread_mutex_lock(&server->mutex);
 	/* an evicted client would not learn the result of its change */
-	exchange->has_quota = !connection->is_evicted &&
-	    ocn_quotas_acquire(server->quotas, http_payer(&exchange->call), 1);
-	pthread_mutex_unlock(&server->mutex);
-	if (!exchange->has_quota)
+	exchange->is_held = !connection->is_evicted && charge_call(exchange);
+	if (!exchange->is_held)
 		return false;
 	leave(server, connection);
 	if (!connection->is_known)
@@ -105,50 +167,28 @@ http_connection_hold(struct http_exchange *exchange)
 }
 
 /* Eviction does not close a suspended connection, so these need a limit of
- * their own. A host gets no more of them than it leaves for others. */
+ * their own. */
 bool
 http_connection_may_wait(struct http_exchange *exchange)
 {
-	struct http_server *server = exchange->server;
-
-	if (exchange->has_quota || exchange->strangers != NULL ||
-	    server->listener >= 0)
-		return true;
-	uint16_t *own =
-	    &server->strangers_of[network_host_hash(&exchange->call.client, 0) %
-		UNAUTH_BUCKETS];
-	if (server->n_strangers + *own >= server->evictable.max)
-		return false;
-	server->n_strangers++;
-	(*own)++;
-	exchange->strangers = own;
-	return true;
+	return exchange->server->listener >= 0 || charge_call(exchange);
 }
 
 void
 http_connection_release(struct http_exchange *exchange)
 {
-	if (exchange->strangers != NULL) {
-		exchange->server->n_strangers--;
-		(*exchange->strangers)--;
-	}
 	/* clients without a key cannot evict connections of this class */
-	if (exchange->has_quota)
+	if (exchange->is_held)
 		enter(exchange->server, exchange->connection, UNAUTH_EXPECTED);
 }
 
 void
 http_connection_disown(struct http_exchange *exchange)
 {
-	struct http_server *server = exchange->server;
-
-	if (!exchange->has_quota)
-		return;
-	pthread_mutex_lock(&server->mutex);
-	ocn_quotas_release(server->quotas, http_payer(&exchange->call), 1);
-	pthread_mutex_unlock(&server->mutex);
-	exchange->has_quota = false;
-	enter(server, exchange->connection, UNAUTH_SPEAKING);
+	http_connection_refund(exchange);
+	if (exchange->is_held)
+		enter(exchange->server, exchange->connection, UNAUTH_SPEAKING);
+	exchange->is_held = false;
 }
 
 void

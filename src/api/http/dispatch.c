@@ -188,6 +188,7 @@ catch_up(struct http_call *call)
 static void
 admit(struct http_call *call)
 {
+	call->account = account_of_network(net_address_host(&call->client));
 	if (!catch_up(call))
 		return;
 	call->is_wait_over = false;
@@ -199,17 +200,8 @@ admit(struct http_call *call)
 
 /* --- the route */
 
-static void
-begin_subscriber_route(struct http_call *call)
-{
-	const struct http_route *route = call->exchange->route;
-
-	if (http_subscriber_check(call))
-		http_continue(call, route->mode, route->run);
-}
-
-static void
-begin_route(struct http_call *call)
+void
+http_begin_route(struct http_call *call)
 {
 	const struct http_route *route = call->exchange->route;
 
@@ -219,10 +211,19 @@ begin_route(struct http_call *call)
 		return;
 	if (route->right & GRANTS_TO_WRITE)
 		http_change_create(call);
-	if (call->caller == CALLER_SUBSCRIBER)
-		http_continue(call, HTTP_QUEUED, begin_subscriber_route);
-	else
+	if (call->caller != CALLER_SUBSCRIBER || http_subscriber_check(call))
 		http_continue(call, route->mode, route->run);
+}
+
+/* The check of a subscriber reads the store, so it is never inline. */
+static enum http_mode
+first_mode(const struct http_call *call)
+{
+	const enum http_mode mode = call->exchange->route->mode;
+
+	return mode == HTTP_INLINE && call->caller == CALLER_SUBSCRIBER ?
+	    HTTP_READ :
+	    mode;
 }
 
 /* Count a change that was refused before it became a request. */
@@ -294,7 +295,7 @@ http_dispatch(void *arg, struct MHD_Connection *mhd, const char *path,
 	}
 	if (exchange->response == NULL && !exchange->has_run &&
 	    http_revocation_check(exchange))
-		begin_route(call);
+		http_continue(call, first_mode(call), http_begin_route);
 	exchange->has_run = true;
 	if (exchange->response == NULL)
 		http_change_collect(call);

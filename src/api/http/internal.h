@@ -11,6 +11,7 @@
 #include "base/sys/fd_exhaustion.h"
 #include "base/sys/log_limit.h"
 #include "crypto/token.h"
+#include "model/account.h"
 #include "net/unauth.h"
 
 #include <microhttpd.h>
@@ -19,7 +20,7 @@
 #include <sys/queue.h>
 
 enum {
-	/* Calls in progress that have a key, divided among the OCNs. */
+	/* Calls in progress that have a key, divided among the accounts. */
 	HTTP_CALLS_MAX = 1024,
 	HTTP_SOCKET_CLIENTS_MAX = 32, /* connections to the Unix socket */
 };
@@ -28,6 +29,16 @@ enum {
 
 /* Whether framing.c has its workarounds for libmicrohttpd before 1.0. */
 #define HTTP_HAS_WORKAROUNDS (MHD_VERSION < 0x01000000)
+
+/* The work queues of a server. Unauthenticated clients can have any number of
+ * accounts, so their reads stay apart from those of other callers. */
+enum http_queue {
+	QUEUE_PUBLIC,
+	QUEUE_READ,
+	QUEUE_CHANGE,
+	QUEUE_LONG,
+	HTTP_QUEUES
+};
 
 struct http_server {
 	struct http_env env;
@@ -42,9 +53,7 @@ struct http_server {
 	struct publish_reader *reader; /* the HTTP thread's */
 	struct unauth_table evictable; /* see connection.c */
 	unsigned n_connections;        /* that the library has reported */
-	unsigned n_strangers;          /* see http_connection_may_wait */
-	uint16_t strangers_of[UNAUTH_BUCKETS];
-	struct work_queue *queue;      /* for HTTP_QUEUED */
+	struct work_queue *queues[HTTP_QUEUES];
 	struct work_queue *wait_queue; /* for wait_job */
 	struct work_item wait_job;
 	_Atomic bool is_stopping;
@@ -61,7 +70,8 @@ struct http_server {
 	struct network_acl allow_query;
 	struct network_acl proxy_trusted;
 	char proxy_user_header[sizeof((struct conf *)NULL)->proxy_user_header];
-	struct ocn_quotas *quotas;
+	/* Calls in progress, by enum http_caller; the operator has no limit */
+	struct account_quotas *quotas[CALLER_OPERATOR];
 	struct log_limit logged;
 	STAILQ_HEAD(, http_arrival) arrivals;
 	LIST_HEAD(, http_exchange) waiting; /* for a slot */
@@ -88,6 +98,13 @@ struct http_stream {
 	bool is_aborted;
 };
 
+/* The accounts that a call in progress counts against. */
+struct http_charge {
+	struct account_quotas *quotas;
+	uint64_t accounts[2];
+	size_t n;
+};
+
 /* The core's part of a call. */
 struct http_exchange {
 	struct http_call call;
@@ -100,8 +117,8 @@ struct http_exchange {
 	bool is_admitted;              /* the head has been checked */
 	bool has_run;                  /* the route has begun */
 	bool may_keep_alive; /* it is certain where the request ends */
-	uint16_t *strangers; /* the count that includes it, or NULL */
-	bool has_quota;
+	bool is_held;        /* see http_connection_hold */
+	struct http_charge charge;
 	bool is_counted;    /* its result is in the counters of UPDATE */
 	struct token token; /* of the caller; began_s 0: it has none */
 	enum key_may may;   /* of the caller's key */
@@ -155,15 +172,18 @@ struct http_exchange {
 void http_connection_notify(void *arg, struct MHD_Connection *mhd, void **state,
     enum MHD_ConnectionNotificationCode code);
 
-/* Count a call with a key against its OCN's quota, and protect its
+/* Count a call with a key against its account's quota, and protect its
  * connection from eviction. @return false: the quota is used up. */
 bool http_connection_hold(struct http_exchange *exchange);
 
 /* Count a call that is about to be suspended.
- * @return false: too many without a key are. */
+ * @return false: its account has too many. */
 bool http_connection_may_wait(struct http_exchange *exchange);
 
-/* Undo the two functions above, when the call has ended. */
+/* Return the call's part of the quota, when its work has ended. Any thread. */
+void http_connection_refund(struct http_exchange *exchange);
+
+/* Make the connection evictable again, when the call has ended. */
 void http_connection_release(struct http_exchange *exchange);
 
 /* Stop charging a call to its account, and let its connection be evicted. The
@@ -220,6 +240,9 @@ bool http_identify_client(struct http_call *call);
 enum MHD_Result http_dispatch(void *arg, struct MHD_Connection *mhd,
     const char *path, const char *method, const char *version, const char *data,
     size_t *len, void **state);
+
+/* The step before a route's own, on any thread: parse the body. */
+void http_begin_route(struct http_call *call);
 
 /* The library's callback for a call that is answered or aborted. */
 void http_dispatch_end(void *arg, struct MHD_Connection *mhd, void **state,
@@ -289,9 +312,6 @@ void http_bulk_release(struct http_exchange *exchange);
 
 /* Drop a reference. The last one frees the call, and returns its quota. */
 void http_exchange_release(struct http_exchange *exchange);
-
-/* The actor against whose quota a call counts. */
-const struct actor *http_payer(const struct http_call *call);
 
 /* Whether the client has closed its connection. It may take a second to notice.
  * For the thread that has the call. */

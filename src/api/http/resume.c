@@ -1,14 +1,12 @@
 /*
  * Moves a call between threads. Each step of a call is a function, which may
- * name the next step and its mode. Between two steps that are not inline, the
+ * name the next step and its mode. Between two steps of different modes, the
  * call returns to the HTTP thread, so only that thread suspends connections.
  */
 #include "api/http/internal.h"
 
 #include "base/check.h"
 #include "base/sys/clock.h"
-#include "base/sys/thread.h"
-#include "replica/intake/ocn_quota.h"
 
 enum { WAIT_TICK_MS = 10 }; /* between two looks at the waiting calls */
 
@@ -30,12 +28,23 @@ http_continue(struct http_call *call, enum http_mode mode, http_route_fn *next)
 
 /* --- workers */
 
+/* Run the steps that follow each other in one mode. */
 static void
-run_step(struct http_exchange *exchange)
+run_steps(struct http_exchange *exchange, enum http_mode mode)
 {
-	exchange->running = exchange->next;
-	exchange->next = NULL;
-	exchange->running(&exchange->call);
+	while (exchange->response == NULL && exchange->hand_over == NULL &&
+	    exchange->next != NULL && exchange->mode == mode) {
+		exchange->running = exchange->next;
+		exchange->next = NULL;
+		exchange->running(&exchange->call);
+	}
+}
+
+static void
+refuse_stopping(struct http_exchange *exchange)
+{
+	http_refuse(&exchange->call, 503, ERROR_CODE_NOT_DECIDED, NULL,
+	    "this registrar is stopping: ask another");
 }
 
 static void
@@ -43,8 +52,12 @@ run_on_worker(void *arg)
 {
 	struct http_exchange *exchange = arg;
 	struct http_server *server = exchange->server;
+	const enum http_mode mode = exchange->mode;
 
-	run_step(exchange);
+	/* a stop does not wait for the backlog */
+	if (server->is_stopping && exchange->next == http_begin_route)
+		refuse_stopping(exchange);
+	run_steps(exchange, mode);
 	/* after a new PIN, what was read may be the next subscriber's */
 	if (exchange->call.caller == CALLER_SUBSCRIBER &&
 	    exchange->call.change == NULL && exchange->stream.bytes == NULL &&
@@ -63,33 +76,31 @@ run_on_worker(void *arg)
 	server->n_away--;
 }
 
-static void *
-run_on_thread(void *arg)
+static enum http_queue
+queue_of(const struct http_exchange *exchange)
 {
-	run_on_worker(arg);
-	return NULL;
+	if (exchange->mode == HTTP_LONG)
+		return QUEUE_LONG;
+	if (exchange->mode == HTTP_CHANGE)
+		return QUEUE_CHANGE;
+	return exchange->call.caller == CALLER_ANONYMOUS ? QUEUE_PUBLIC :
+							   QUEUE_READ;
 }
 
 static void
 hand_to_worker(struct http_exchange *exchange)
 {
-	pthread_t thread;
-
 	exchange->n_references++;
-	if (exchange->mode == HTTP_QUEUED) {
-		exchange->job = (struct work_item){ .run = run_on_worker,
-			.arg = exchange,
-			.account = ocn_account(&exchange->call.actor) };
-		work_queue_add(exchange->server->queue, &exchange->job);
-	} else if (thread_spawn(&thread, "call", run_on_thread, exchange) ==
-	    0) {
-		(void)pthread_detach(thread);
-	} else {
-		exchange->n_references--;
-		http_refuse(&exchange->call, 503, ERROR_CODE_BUSY, NULL,
-		    "this registrar cannot start a thread: try again");
-		http_resume(exchange);
-	}
+	exchange->job = (struct work_item){ .run = run_on_worker,
+		.arg = exchange,
+		.account = exchange->call.account };
+	/* The authority must be able to remove a registrar during its imports
+	 * and backups, so each of its long calls counts by itself. */
+	if (exchange->mode == HTTP_LONG &&
+	    exchange->call.account == ACCOUNT_AUTHORITY)
+		exchange->job.account = (uintptr_t)exchange;
+	work_queue_add(exchange->server->queues[queue_of(exchange)],
+	    &exchange->job);
 }
 
 bool
@@ -102,9 +113,7 @@ http_advance(struct http_exchange *exchange)
 	exchange->is_away = false;
 	if (exchange->wait_until_ms != 0 && !http_revocation_check(exchange))
 		return true;
-	while (exchange->response == NULL && exchange->hand_over == NULL &&
-	    exchange->next != NULL && exchange->mode == HTTP_INLINE)
-		run_step(exchange);
+	run_steps(exchange, HTTP_INLINE);
 	if (exchange->response != NULL || exchange->next == NULL)
 		return true;
 	void (*hand_over)(struct http_exchange *) = exchange->hand_over;
@@ -118,8 +127,7 @@ http_advance(struct http_exchange *exchange)
 	server->n_away++;
 	if (server->is_stopping) {
 		server->n_away--;
-		http_refuse(&exchange->call, 503, ERROR_CODE_NOT_DECIDED, NULL,
-		    "this registrar is stopping: ask another");
+		refuse_stopping(exchange);
 		return true;
 	}
 	exchange->is_away = true;

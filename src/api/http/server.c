@@ -14,7 +14,7 @@
 #include "base/sys/log.h"
 #include "base/sys/thread.h"
 #include "base/xalloc.h"
-#include "replica/intake/ocn_quota.h"
+#include "replica/intake/account_quota.h"
 #include "net/relay.h"
 #include "net/sockets.h"
 
@@ -40,6 +40,19 @@ enum {
 	    600, /* the same for the operator, who may use a pager */
 	ACCEPT_RETRY_MS = 100, /* after accept has failed */
 	DRAIN_MS = 2000,       /* for clients to read the last answers */
+};
+
+/* One account never fills a queue, so others need not wait for its slow call. */
+static const struct {
+	const char *name;
+	unsigned width;
+	unsigned account_width;
+} queues[HTTP_QUEUES] = {
+	[QUEUE_PUBLIC] = { "api-public", 2, 1 },
+	[QUEUE_READ] = { "api-read", 4, 1 },
+	[QUEUE_CHANGE] = { "api-change", 4, 1 },
+	/* a bulk call (http_bulk_claim), and one more */
+	[QUEUE_LONG] = { "call", 200, 2 },
 };
 
 /* A connection on its way to the HTTP thread. */
@@ -189,8 +202,12 @@ create(const struct http_env *env, int listener, struct reason *reason)
 	server->known = clients_create(EVICTABLE_MAX, 0);
 	if (server->known == NULL)
 		check_fail("memory", "HTTP clients", __FILE__, __LINE__);
-	server->quotas = ocn_quotas_create(HTTP_CALLS_MAX, HTTP_CALLS_MAX);
-	server->queue = work_queue_create("api", WORK_NORMAL);
+	for (size_t i = 0; i < HTTP_QUEUES; i++) {
+		server->queues[i] = work_queue_create(queues[i].name,
+		    WORK_NORMAL);
+		work_queue_widen(server->queues[i], queues[i].width,
+		    queues[i].account_width);
+	}
 	server->wait_queue = work_queue_create("api-wait", WORK_NORMAL);
 	server->wait_job = (struct work_item){ .run = http_check_waiting,
 		.arg = server };
@@ -211,16 +228,17 @@ create(const struct http_env *env, int listener, struct reason *reason)
 }
 
 /* Fit the connections into the descriptors that DNS leaves: those of the calls
- * with credentials, two classes of evictable ones, and waiting strangers. */
+ * with a key, two classes of evictable ones, and the waiting calls of
+ * subscribers and of unauthenticated clients. */
 static unsigned
 count_evictable(const struct conf *conf)
 {
 	const unsigned n = descriptors_for_http(conf->tcp.tcp_clients) /
 	    FOR_TLS_CLIENT;
 
-	if (n < HTTP_CALLS_MAX + 3 * UNAUTH_MAX)
+	if (n < HTTP_CALLS_MAX + 4 * UNAUTH_MAX)
 		return UNAUTH_MAX;
-	const unsigned each = (n - HTTP_CALLS_MAX) / 3;
+	const unsigned each = (n - HTTP_CALLS_MAX) / 4;
 	return each < EVICTABLE_MAX ? each : EVICTABLE_MAX;
 }
 
@@ -235,6 +253,12 @@ http_server_start(struct http_server **out, const struct http_env *env,
 	if (server == NULL)
 		return ERR_FULL;
 	server->evictable.max = count_evictable(conf);
+	for (enum http_caller kind = 0; kind < CALLER_OPERATOR; kind++)
+		server->quotas[kind] = account_quotas_create(kind ==
+			    CALLER_KEY ?
+			HTTP_CALLS_MAX :
+			server->evictable.max,
+		    0);
 	struct relay_config config = { .addresses = conf->http,
 		.n = conf->n_http,
 		.is_http = true,
@@ -345,7 +369,8 @@ http_server_stop(struct http_server *server)
 	for (size_t i = 0; i < 2; i++)
 		relay_stop(server->relays[i]); /* delivers the last answers */
 	clients_destroy(server->known);
-	work_queue_destroy(server->queue);
+	for (size_t i = 0; i < HTTP_QUEUES; i++)
+		work_queue_destroy(server->queues[i]);
 	work_queue_destroy(server->wait_queue);
 	if (server->listener >= 0) {
 		close(server->listener);
@@ -353,7 +378,8 @@ http_server_stop(struct http_server *server)
 	}
 	if (server->wakeup >= 0)
 		close(server->wakeup);
-	ocn_quotas_destroy(server->quotas);
+	for (enum http_caller kind = 0; kind < CALLER_OPERATOR; kind++)
+		account_quotas_destroy(server->quotas[kind]);
 	publish_unregister(server->reader);
 	pthread_mutex_destroy(&server->mutex);
 	free(server);

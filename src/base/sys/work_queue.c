@@ -1,12 +1,13 @@
 /*
  * Work queues and their worker pools. There is one pool per priority, and one
- * mutex guards a pool and all its queues. Invariant: while a queue has waiting
- * jobs but no running one, some worker is idle and has been told about them.
+ * mutex guards a pool and all its queues. Invariant: while a queue has a job
+ * that may start, some worker is idle and has been told about it.
  * Code that might break this calls keep_one_idle and signals `wake`.
  */
 #include "base/sys/work_queue.h"
 
 #include "base/check.h"
+#include "base/sys/clock.h"
 #include "base/sys/duration.h"
 #include "base/sys/thread.h"
 #include "base/xalloc.h"
@@ -15,19 +16,33 @@
 #include <unistd.h>
 
 enum {
-	WORKERS_MAX = 32, /* more than e164d has queues */
+	WORKERS_MAX = 512,      /* more than all queues of e164d are wide */
+	ACCOUNT_BUCKETS = 1021, /* accounts that collide share their debt */
 	BACKGROUND_WORKERS_MAX = 2,
 	LINGER_MS = 2000, /* idle time after which a spare worker exits */
+};
+
+/* A running job. The job itself may be gone. */
+struct run {
+	uint64_t account;
+	LIST_ENTRY(run) entry;
 };
 
 struct work_queue {
 	struct worker_pool *pool;
 	TAILQ_ENTRY(work_queue) entry;
 	const char *name;
-	TAILQ_HEAD(, work_item) turns; /* the first job of each account */
+	TAILQ_HEAD(, work_item) turns; /* each account's first job, by start */
 	size_t n_waiting;
 	uint64_t due_ms; /* no job starts earlier */
-	bool is_running;
+	LIST_HEAD(, run) runs;
+	unsigned n_running;
+	unsigned width;
+	unsigned account_width;
+	/* In virtual time: the start of the latest job, and until when each
+	 * account has been served. */
+	uint64_t now;
+	uint64_t served[ACCOUNT_BUCKETS];
 	bool has_yielded;
 	bool is_closed;
 	pthread_cond_t job_done;
@@ -70,6 +85,22 @@ first_of_account(struct work_queue *queue, uint64_t account)
 	return first;
 }
 
+/* Give an account's first job its place among the accounts. */
+static void
+insert_turn(struct work_queue *queue, struct work_item *first)
+{
+	const uint64_t served = queue->served[first->account % ACCOUNT_BUCKETS];
+	struct work_item *later = TAILQ_FIRST(&queue->turns);
+
+	first->start = served > queue->now ? served : queue->now;
+	while (later != NULL && later->start <= first->start)
+		later = TAILQ_NEXT(later, turn);
+	if (later != NULL)
+		TAILQ_INSERT_BEFORE(later, first, turn);
+	else
+		TAILQ_INSERT_TAIL(&queue->turns, first, turn);
+}
+
 static void
 append(struct work_queue *queue, struct work_item *job)
 {
@@ -78,7 +109,7 @@ append(struct work_queue *queue, struct work_item *job)
 	job->next = NULL;
 	if (first == NULL) {
 		first = job;
-		TAILQ_INSERT_TAIL(&queue->turns, job, turn);
+		insert_turn(queue, job);
 	} else {
 		first->last->next = job;
 	}
@@ -87,12 +118,37 @@ append(struct work_queue *queue, struct work_item *job)
 	queue->n_waiting++;
 }
 
+/* The job that may start next; NULL: none. */
+static struct work_item *
+next_job(struct work_queue *queue)
+{
+	struct work_item *job;
+	const struct run *run;
+
+	if (queue->n_running == queue->width)
+		return NULL;
+	TAILQ_FOREACH(job, &queue->turns, turn) {
+		unsigned n_own = 0;
+		LIST_FOREACH(run, &queue->runs, entry)
+			n_own += run->account == job->account;
+		if (n_own < queue->account_width)
+			break;
+	}
+	return job;
+}
+
 static struct work_item *
 begin_turn(struct work_queue *queue)
 {
-	struct work_item *job = TAILQ_FIRST(&queue->turns);
+	struct work_item *job = next_job(queue);
 
+	if (queue->now < job->start)
+		queue->now = job->start;
+	uint64_t *served = &queue->served[job->account % ACCOUNT_BUCKETS];
+	if (*served < job->start)
+		*served = job->start;
 	if (job->next != NULL) {
+		job->next->start = job->start;
 		job->next->last = job->last;
 		TAILQ_INSERT_AFTER(&queue->turns, job, job->next, turn);
 	}
@@ -102,12 +158,15 @@ begin_turn(struct work_queue *queue)
 	return job;
 }
 
-/* Move an account to the end. @param yielded runs first there; NULL: none. */
+/* Charge an account for a job, and move it back accordingly.
+ * @param yielded runs first there; NULL: none. */
 static void
-end_turn(struct work_queue *queue, uint64_t account, struct work_item *yielded)
+end_turn(struct work_queue *queue, uint64_t account, uint64_t spent_ms,
+    struct work_item *yielded)
 {
 	struct work_item *first = first_of_account(queue, account);
 
+	queue->served[account % ACCOUNT_BUCKETS] += spent_ms + 1;
 	if (first != NULL)
 		TAILQ_REMOVE(&queue->turns, first, turn);
 	if (yielded != NULL) {
@@ -119,7 +178,7 @@ end_turn(struct work_queue *queue, uint64_t account, struct work_item *yielded)
 		first = yielded;
 	}
 	if (first != NULL)
-		TAILQ_INSERT_TAIL(&queue->turns, first, turn);
+		insert_turn(queue, first);
 }
 
 /* --- the workers; the pool's mutex is held */
@@ -148,7 +207,7 @@ next_queue(struct worker_pool *pool)
 	struct work_queue *queue;
 
 	TAILQ_FOREACH(queue, &pool->queues, entry) {
-		if (queue->n_waiting > 0 && !queue->is_running &&
+		if (next_job(queue) != NULL &&
 		    (next == NULL || queue->due_ms < next->due_ms))
 			next = queue;
 	}
@@ -162,8 +221,10 @@ run_job(struct work_queue *queue, const char **name)
 	struct worker_pool *pool = queue->pool;
 	struct work_item *job = begin_turn(queue);
 	const struct work_item copy = *job; /* the job may free itself */
+	struct run run = { .account = job->account };
 
-	queue->is_running = true;
+	LIST_INSERT_HEAD(&queue->runs, &run, entry);
+	queue->n_running++;
 	queue->has_yielded = false;
 	pool->n_busy++;
 	if (next_queue(pool) != NULL) {
@@ -174,12 +235,16 @@ run_job(struct work_queue *queue, const char **name)
 	if (*name != queue->name)
 		(void)pthread_setname_np(pthread_self(), queue->name);
 	*name = queue->name;
+	const uint64_t began_us = clock_mono_us();
 	copy.run(copy.arg);
+	const uint64_t spent_ms = (clock_mono_us() - began_us) / 1000;
 	pthread_mutex_lock(&pool->mutex);
 	pool->n_busy--;
-	queue->is_running = false;
+	LIST_REMOVE(&run, entry);
+	queue->n_running--;
 	if (!queue->is_closed)
-		end_turn(queue, copy.account, queue->has_yielded ? job : NULL);
+		end_turn(queue, run.account, spent_ms,
+		    queue->has_yielded ? job : NULL);
 	pthread_cond_broadcast(&queue->job_done);
 }
 
@@ -263,6 +328,7 @@ work_queue_create(const char *name, enum work_priority priority)
 	struct work_queue *queue = xcalloc(1, sizeof *queue);
 
 	queue->name = name;
+	queue->width = queue->account_width = 1;
 	TAILQ_INIT(&queue->turns);
 	pthread_cond_init(&queue->job_done, NULL);
 	pthread_mutex_lock(&pools_mutex);
@@ -278,6 +344,17 @@ work_queue_create(const char *name, enum work_priority priority)
 	pthread_mutex_unlock(&pool->mutex);
 	pthread_mutex_unlock(&pools_mutex);
 	return queue;
+}
+
+void
+work_queue_widen(struct work_queue *queue, unsigned width,
+    unsigned account_width)
+{
+	require(account_width > 0 && account_width <= width);
+	pthread_mutex_lock(&queue->pool->mutex);
+	queue->width = width;
+	queue->account_width = account_width;
+	pthread_mutex_unlock(&queue->pool->mutex);
 }
 
 void
@@ -330,16 +407,17 @@ work_queue_schedule(struct work_queue *queue, struct work_item *job,
 	const uint64_t due_ms = now_ms() + delay_ms;
 
 	pthread_mutex_lock(&pool->mutex);
-	const bool was_idle = queue->n_waiting == 0 && !queue->is_running;
+	const bool was_idle = next_job(queue) == NULL;
 	if (queue->due_ms < due_ms)
 		queue->due_ms = due_ms;
 	if (!job->is_queued && !queue->is_closed)
 		append(queue, job);
-	if (was_idle)
+	const bool needs_worker = was_idle && next_job(queue) != NULL;
+	if (needs_worker)
 		keep_one_idle(pool);
 	pthread_mutex_unlock(&pool->mutex);
 	/* after unlocking, or the worker would wake only to wait again */
-	if (was_idle)
+	if (needs_worker)
 		pthread_cond_signal(&pool->wake);
 }
 
@@ -352,6 +430,7 @@ work_queue_add(struct work_queue *queue, struct work_item *job)
 void
 work_queue_yield(struct work_queue *queue)
 {
+	require(queue->width == 1);
 	queue->has_yielded = true; /* only this worker reads it */
 }
 
@@ -359,7 +438,7 @@ size_t
 work_queue_length(struct work_queue *queue)
 {
 	pthread_mutex_lock(&queue->pool->mutex);
-	const size_t n = queue->n_waiting + queue->is_running;
+	const size_t n = queue->n_waiting + queue->n_running;
 	pthread_mutex_unlock(&queue->pool->mutex);
 	return n;
 }
@@ -368,7 +447,7 @@ void
 work_queue_wait(struct work_queue *queue)
 {
 	pthread_mutex_lock(&queue->pool->mutex);
-	while (queue->n_waiting > 0 || queue->is_running)
+	while (queue->n_waiting > 0 || queue->n_running > 0)
 		pthread_cond_wait(&queue->job_done, &queue->pool->mutex);
 	pthread_mutex_unlock(&queue->pool->mutex);
 }

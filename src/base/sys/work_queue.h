@@ -2,16 +2,17 @@
  * Work queues, and the pool of worker threads that serves them. Each class of
  * work has a queue; doc/architecture.md lists them.
  *
- * A queue runs one job at a time, so its jobs share data without locks, and a
- * flood of jobs occupies only one worker. The pool starts another worker when a
- * queue has work and all workers are busy, so a job may block without delaying
- * other queues. Spare workers exit after two idle seconds. Serial dispatch
- * queues and the workqueues of Linux follow the same model.
+ * A queue runs one job at a time unless it is widened, so its jobs share data
+ * without locks, and a flood of jobs occupies only one worker. The pool starts
+ * another worker when a queue has work and all workers are busy, so a job may
+ * block without delaying other queues. Spare workers exit after two idle
+ * seconds. Dispatch queues and the workqueues of Linux follow the same model.
  *
- * Each job has an account: a number that says on whose behalf it runs, such as
- * the OCN of a carrier. A queue serves its accounts round-robin, and the jobs
- * of one account in order. So a carrier that sends many jobs delays only
- * itself. Here 1510, 5678 and 9ABC are accounts:
+ * Each job has an account (model/account.h), which is charged for the time that
+ * the job takes. Accounts with waiting jobs get equal shares of the time (Goyal,
+ * Vin, Cheng: "Start-time fair queueing", 1996), and the jobs of one account
+ * start in order. So a carrier that sends many or slow jobs delays only itself.
+ * Here 1510, 5678 and 9ABC are accounts:
  *
  *	queue -> job of 1510 -> job of 5678 -> job of 9ABC
  *	           |              |
@@ -49,6 +50,7 @@ struct work_item {
 	bool is_queued;
 	struct work_item *next;      /* of the same account */
 	struct work_item *last;      /* in an account's first job only */
+	uint64_t start;              /* likewise: in virtual time */
 	TAILQ_ENTRY(work_item) turn; /* likewise */
 };
 
@@ -63,6 +65,11 @@ struct work_queue;
  */
 struct work_queue *work_queue_create(const char *name,
     enum work_priority priority);
+
+/* Let a new queue of normal priority run `width` jobs at a time, and at most
+ * `account_width` of one account. Its jobs must not yield or add themselves. */
+void work_queue_widen(struct work_queue *queue, unsigned width,
+    unsigned account_width);
 
 /* Close a queue, wait for its running job, and free it. The last one stops the
  * pool. Its own jobs must not call this. NULL is allowed. */

@@ -6,7 +6,7 @@
 #include "replica/intake/update_reader.h"
 
 #include "base/check.h"
-#include "replica/intake/ocn_quota.h"
+#include "replica/intake/account_quota.h"
 #include "model/pin.h"
 #include "rules/subscriber_rule.h"
 
@@ -145,6 +145,6 @@ update_reader_submit(struct work_queue *queue, struct update_reading *reading)
 
 	pins->queued = (struct work_item){ .run = read_long,
 		.arg = reading,
-		.account = ocn_account(&pins->submission->request.actor) };
+		.account = account_of_actor(&pins->submission->request.actor) };
 	work_queue_add(queue, &pins->queued);
 }

@@ -4,6 +4,7 @@
 #include "unit/unit.h"
 
 #include "base/sys/work_queue.h"
+#include "unit/fake_clock.h"
 
 #include <limits.h>
 #include <pthread.h>
@@ -21,6 +22,7 @@ struct step {
 	struct work_queue *queue;
 	char letter;
 	unsigned n_yields;
+	unsigned takes_ms;
 };
 
 /* A job that blocks its worker until the test opens the gate. */
@@ -40,6 +42,7 @@ run_step(void *arg)
 	struct step *step = arg;
 
 	trace[strlen(trace)] = step->letter;
+	clock_pass(step->takes_ms);
 	if (step->n_yields > 0) {
 		step->n_yields--;
 		work_queue_yield(step->queue);
@@ -116,6 +119,47 @@ work_queue__many_of_one__other_next(void **state)
 	assert_int_equal(work_queue_length(queue), 8);
 	finish(queue, &gate);
 	assert_string_equal(trace, "XMaYbcd");
+}
+
+/* Rule: accounts share the time, not the number of jobs. */
+static void
+work_queue__slow_jobs__fewer_turns(void **state)
+{
+	struct step steps[7];
+	struct gate gate;
+
+	(void)state;
+	struct work_queue *queue = blocked_queue(&gate, WORK_NORMAL);
+	for (size_t i = 0; i < 7; i++) {
+		work_queue_add(queue,
+		    make_step(&steps[i], queue, i < 2 ? 1 : 2, "XYabcde"[i]));
+		steps[i].takes_ms = i < 2 ? 350 : 100;
+	}
+	finish(queue, &gate);
+	assert_string_equal(trace, "XabcdYe");
+}
+
+/* Rule: in a wide queue, a slow job holds up only its own account. */
+static void
+work_queue_widen__one_blocks__others_run(void **state)
+{
+	struct work_queue *queue = work_queue_create("wide", WORK_NORMAL);
+	struct gate slow, other;
+	struct step own;
+
+	(void)state;
+	memset(trace, 0, sizeof trace);
+	work_queue_widen(queue, 2, 1);
+	work_queue_add(queue, make_gate(&slow));
+	sem_wait(&slow.entered);
+	work_queue_add(queue, make_step(&own, queue, 0, 'a'));
+	make_gate(&other)->account = 1;
+	work_queue_add(queue, &other.item);
+	sem_wait(&other.entered);
+	assert_string_equal(trace, "");
+	sem_post(&other.opened);
+	finish(queue, &slow);
+	assert_string_equal(trace, "a");
 }
 
 /* Rule: a job that yields lets other accounts run, but not its own. */
@@ -265,6 +309,8 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(work_queue__many_of_one__other_next),
+		cmocka_unit_test(work_queue__slow_jobs__fewer_turns),
+		cmocka_unit_test(work_queue_widen__one_blocks__others_run),
 		cmocka_unit_test(
 		    work_queue_yield__others_wait__keeps_its_place),
 		cmocka_unit_test(work_queue_add__twice__runs_once_more),

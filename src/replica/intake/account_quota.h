@@ -1,0 +1,39 @@
+/*
+ * Divides a handler's capacity among the accounts. An account may use up to half
+ * as much as is currently free, so there is space for one more while many are
+ * flooding: four of them leave a third free (Choudhury, Hahne: "Dynamic queue
+ * length thresholds", 1998). The caller does the locking.
+ */
+#ifndef REPLICA_INTAKE_ACCOUNT_QUOTA_H
+#define REPLICA_INTAKE_ACCOUNT_QUOTA_H
+
+#include "model/account.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+struct account_quotas;
+
+/* @param messages, bytes the total capacity. @return never NULL. */
+struct account_quotas *account_quotas_create(size_t messages, size_t bytes);
+
+/* Free the quotas. NULL is allowed. */
+void account_quotas_destroy(struct account_quotas *quotas);
+
+/*
+ * Reserve space for a message. ACCOUNT_AUTHORITY may use all free space.
+ * @return false, with nothing reserved, if there is not enough.
+ */
+bool account_quotas_acquire(struct account_quotas *quotas, uint64_t account,
+    size_t bytes);
+
+/* Release a message's reservation. @param bytes as in account_quotas_acquire. */
+void account_quotas_release(struct account_quotas *quotas, uint64_t account,
+    size_t bytes);
+
+/* The number of messages that an account has reserved. */
+size_t account_quotas_used(const struct account_quotas *quotas,
+    uint64_t account);
+
+#endif

@@ -1,0 +1,78 @@
+/*
+ * replica/intake/account_quota: carriers that send without end leave space for
+ * others.
+ */
+#include "unit/unit.h"
+
+#include "replica/intake/account_quota.h"
+
+static uint64_t
+carrier(unsigned n)
+{
+	char ocn[] = "AAAA";
+
+	ocn[3] = (char)('A' + n);
+	return account_of_carrier(ocn);
+}
+
+/* Acquire as much as possible for one carrier. @return messages acquired. */
+static unsigned
+flood(struct account_quotas *quotas, unsigned n, size_t bytes)
+{
+	const uint64_t account = carrier(n);
+	unsigned acquired = 0;
+
+	while (account_quotas_acquire(quotas, account, bytes))
+		acquired++;
+	return acquired;
+}
+
+/* Rule: however many OCNs exhaust their quotas, another one gets something, and
+ * the authority gets all that is left. */
+static void
+account_quotas__many_ocns_flood__others_admitted(void **state)
+{
+	struct account_quotas *quotas = account_quotas_create(4096, 1 << 26);
+	unsigned acquired = 0;
+
+	(void)state;
+	for (unsigned n = 0; n < 20; n++) {
+		unsigned own = flood(quotas, n, 100);
+		assert_true(own > 0);
+		acquired += own;
+	}
+	assert_true(acquired < 4096);
+	while (account_quotas_acquire(quotas, ACCOUNT_AUTHORITY, 100))
+		acquired++;
+	assert_int_equal(acquired, 4096);
+	account_quotas_destroy(quotas);
+}
+
+/* Rule: long messages count by their bytes, and released space can be acquired
+ * again. */
+static void
+account_quotas__long_messages__limited_by_bytes(void **state)
+{
+	struct account_quotas *quotas = account_quotas_create(4096, 3000);
+	const uint64_t first = carrier(0);
+
+	(void)state;
+	assert_int_equal(flood(quotas, 0, 100), 10);
+	assert_false(account_quotas_acquire(quotas, first, 100));
+	account_quotas_release(quotas, first, 100);
+	assert_true(account_quotas_acquire(quotas, first, 100));
+	account_quotas_destroy(quotas);
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(
+		    account_quotas__many_ocns_flood__others_admitted),
+		cmocka_unit_test(
+		    account_quotas__long_messages__limited_by_bytes),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
