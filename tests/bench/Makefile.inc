@@ -20,7 +20,7 @@ dist_check_SCRIPTS += tests/bench/run tests/bench/resume tests/bench/run-updates
 	tests/bench/run-console tests/bench/run-cluster tests/bench/run-block \
 	tests/bench/run-country tests/bench/run-dnssec \
 	tests/bench/run-restart tests/bench/run-soak tests/bench/run-api \
-	tests/bench/run-orders
+	tests/bench/run-orders tests/bench/run-flood
 
 # The cost of the image alone.
 EXTRA_PROGRAMS += tests/bench/bench_image
@@ -45,6 +45,7 @@ bench: all
 	$(srcdir)/tests/bench/run-updates --builddir $(builddir) --only tmpfs
 	$(srcdir)/tests/bench/run-updates --builddir $(builddir) --only e164d,tmpfs --realtime
 	$(srcdir)/tests/bench/run-api --builddir $(builddir)
+	$(srcdir)/tests/bench/run-flood --builddir $(builddir)
 	$(srcdir)/tests/bench/run-orders --builddir $(builddir)
 	$(srcdir)/tests/bench/run-restart --builddir $(builddir)
 	$(srcdir)/tests/bench/run-events --builddir $(builddir)
@@ -60,6 +61,8 @@ bench-readme: all
 	@cat ratios.md
 bench-api: all
 	$(srcdir)/tests/bench/run-api --builddir $(builddir)
+bench-flood: all
+	$(srcdir)/tests/bench/run-flood --builddir $(builddir)
 bench-country: all
 	$(srcdir)/tests/bench/run-country --builddir $(builddir)
 bench-dnssec: all
@@ -73,7 +76,7 @@ bench-transfers: all
 bench-soak: all
 	$(srcdir)/tests/bench/run-soak --builddir $(builddir)
 .PHONY: bench bench-country bench-dnssec bench-cluster bench-image bench-soak \
-	bench-api bench-readme bench-transfers bench-updates
+	bench-api bench-flood bench-readme bench-transfers bench-updates
 
 EXTRA_PROGRAMS += tests/bench/bench_store
 tests_bench_bench_store_SOURCES = tests/bench/bench_store.c
