@@ -366,6 +366,15 @@ http_rotate_keys(struct http_call *call)
 			json_string_value(json_array_get(names, i))) ||
 		    !read_algorithm(call, &keys[i], algorithm))
 			return;
+		/* the new secret would outlive the session */
+		if (call->is_session &&
+		    dname_equal(&keys[i].name, &call->actor.key)) {
+			http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED,
+			    "/names",
+			    "a session cannot rotate its own key: send the "
+			    "key's secret, or ask its creator");
+			return;
+		}
 		add_change(call, &keys[i], NULL);
 		add_secret(call, &keys[i]);
 	}

@@ -213,7 +213,8 @@ export async function getAll(path, query) {
 // Sign-ins, cancel links and dry runs have no Idempotency-Key.
 export const post = (path, body, query) =>
 	call('POST', path, query, JSON.stringify(body), null, []).then(jsonOf);
-export const signOut = () => call('DELETE', 'login', null, null, null, READ_PAUSES_MS);
+// Even a failure removes the cookie, so a repeat would only hide that failure.
+export const signOut = () => call('DELETE', 'login', null, null, null, []);
 
 // `consume` reads the Response. Until it has, the result counts as unknown.
 async function submit(method, path, body, { query, headers }, consume) {

@@ -2,6 +2,7 @@
 // sign-in is a cookie that scripts cannot read, so the registrar says who we are.
 import * as api from './api.js';
 import { Problem } from './api.js';
+import { ask, html } from './dom.js';
 import { claimDrafts, forgetDrafts } from './drafts.js';
 import { STAFF_LANGUAGES, language, t } from './text.js';
 
@@ -131,9 +132,20 @@ export async function signIn({ name, secret }) {
 export async function signOut() {
 	forgetDrafts();
 	await renewal; // or it would set the cookie again
-	await api.signOut().catch(problem => {
-		if (problem.status !== 401) throw problem;
-	});
+	const failure = await api.signOut().then(
+		() => null,
+		problem => problem.status !== 401 && problem,
+	);
+	// The call may not have reached a registrar, and then the cookie is still there.
+	if (failure && (await api.get('login').catch(problem => problem)).status !== 401) throw failure;
 	otherTabs.postMessage(null);
-	location.replace((me?.single_sign_on && authority.sign_out_url) || location.pathname);
+	const leave = () =>
+		location.replace((me?.single_sign_on && authority.sign_out_url) || location.pathname);
+	if (!failure) return leave();
+	document.querySelector('main').hidden = true;
+	addEventListener('close', leave, true);
+	const warning = t(
+		'This browser is signed out, but the registry could not confirm that the session has ended. If nobody uses it, it expires within 30 minutes.',
+	);
+	ask(t('Sign out'), html`<p>${warning}</p>`);
 }

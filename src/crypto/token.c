@@ -10,7 +10,7 @@
 #include <string.h>
 
 enum {
-	HEAD_LEN = 32,
+	HEAD_LEN = 40,
 	TAG_LEN = 16,
 	BYTES_MAX = HEAD_LEN + DNAME_MAX + TAG_LEN,
 	B64 = sodium_base64_VARIANT_URLSAFE_NO_PADDING,
@@ -45,6 +45,7 @@ token_issue(char out[TOKEN_TEXT], struct token *token,
 	put_u64(bytes + 8, token->ends_s);
 	put_u64(bytes + 16, token->version);
 	put_u64(bytes + 24, token->number.packed);
+	put_u64(bytes + 32, token->session);
 	memcpy(bytes + HEAD_LEN, token->key.bytes, token->key.len);
 	make_tag(bytes + len, bytes, len, secrets);
 	return sodium_bin2base64(out, TOKEN_TEXT, bytes, len + TAG_LEN, B64);
@@ -72,6 +73,7 @@ token_verify(struct token *out, const char *text,
 	out->ends_s = read_u64(&r);
 	out->version = read_u64(&r);
 	out->number.packed = read_u64(&r);
+	out->session = read_u64(&r);
 	read_bytes(&r, out->key.bytes, out->key.len);
 	return now_s < out->ends_s;
 }

@@ -8,7 +8,8 @@
  *	 8  8  expiry, likewise
  *	16  8  version of the key, or id of the PIN's verifier
  *	24  8  the subscriber's number, packed; else 0
- *	32  n  the key's name, in wire form; else nothing
+ *	32  8  id of the session, which renewals keep (model/sign_outs.h)
+ *	40  n  the key's name, in wire form; else nothing
  *	   16  keyed BLAKE2b of the above
  */
 #ifndef CRYPTO_TOKEN_H
@@ -21,13 +22,14 @@
 enum {
 	TOKEN_LIFE_S = 30 * 60,
 	TOKEN_RENEWABLE_S = 12 * 3600, /* from the sign-in */
-	TOKEN_TEXT = 408,              /* bytes, with the NUL */
+	TOKEN_TEXT = 420,              /* bytes, with the NUL */
 };
 
 struct token {
 	uint64_t began_s;
 	uint64_t ends_s;
 	uint64_t version;
+	uint64_t session;
 	struct tn number;
 	struct dname key; /* len 0: it is a subscriber's */
 };
@@ -39,7 +41,7 @@ struct token {
 char *token_issue(char out[TOKEN_TEXT], struct token *token,
     const struct cluster_secrets *secrets, uint64_t now_s);
 
-/* Read a token. The caller must still check its version.
+/* Read a token. The caller must still check its version and session.
  * @return false: it is malformed, forged or expired. */
 MUST_CHECK bool token_verify(struct token *out, const char *text,
     const struct cluster_secrets *secrets, uint64_t now_s);

@@ -98,7 +98,7 @@ change_is_storable(const struct name_change *change,
 void
 transaction_check_invariants(const struct transaction *transaction)
 {
-	ensure(transaction->channel <= CHANNEL_LINK);
+	ensure(transaction->channel <= CHANNEL_LAST);
 	ensure(actor_is_valid(&transaction->actor));
 	ensure(transaction->cached_reply.rcode <= RCODE_MAX);
 	for (size_t i = 0; i < transaction->n_changes; i++) {
@@ -144,7 +144,7 @@ write_change(struct writer *w, const struct name_change *change)
 static void
 write_transaction(struct writer *w, const struct transaction *transaction)
 {
-	require(transaction->channel <= CHANNEL_LINK &&
+	require(transaction->channel <= CHANNEL_LAST &&
 	    transaction->cached_reply.rcode <= RCODE_MAX);
 	write_u32(w, (uint32_t)(transaction_len(transaction) - 4));
 	write_u8(w, (uint8_t)transaction->channel);
@@ -248,7 +248,7 @@ read_transaction(struct arena *arena, struct reader *whole,
 	struct reader r = reader_make(own.data, own.len);
 
 	uint8_t channel = read_u8(&r);
-	if (whole->bad || channel > CHANNEL_LINK)
+	if (whole->bad || channel > CHANNEL_LAST)
 		return false;
 	transaction->channel = (enum channel)channel;
 	if (!actor_read(&r, &transaction->actor))

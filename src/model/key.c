@@ -516,6 +516,16 @@ keyring_put(struct keyring *keyring, const struct keyring_key *key)
 }
 
 void
+keyring_set_sign_outs(struct keyring *keyring, const struct dname *name,
+    struct blob rrsets)
+{
+	size_t at;
+
+	if (search(keyring, name, &at))
+		sign_outs_read(&keyring->keys[at]->sign_outs, rrsets);
+}
+
+void
 keyring_drop(struct keyring *keyring, const struct dname *name)
 {
 	size_t at;

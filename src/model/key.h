@@ -34,6 +34,7 @@
 #include "dns/tsig.h"
 #include "model/request.h"
 #include "model/rrset.h"
+#include "model/sign_outs.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -203,6 +204,7 @@ struct keyring_key {
 	enum key_may may;
 	bool only_reads;
 	char user[KEY_USER_MAX + 1]; /* "": none */
+	struct sign_outs sign_outs;
 };
 
 /*
@@ -221,6 +223,11 @@ void keyring_destroy(struct keyring *keyring);
  * @param key copied; the keyring takes ownership of its tsig.mac.
  */
 void keyring_put(struct keyring *keyring, const struct keyring_key *key);
+
+/* Replace the sign-outs of the key of this name, if any. Only before
+ * publication. @param rrsets the records at its sign_outs_key_owner. */
+void keyring_set_sign_outs(struct keyring *keyring, const struct dname *name,
+    struct blob rrsets);
 
 /* Remove the key of this name, if any. Only before publication. */
 void keyring_drop(struct keyring *keyring, const struct dname *name);

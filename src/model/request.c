@@ -134,7 +134,7 @@ request_encode(struct arena *arena, struct blob *out,
 	    request->n_changes > REQUEST_RRS_MAX ||
 	    request->n_pin_results > REQUEST_PIN_RESULTS_MAX)
 		return ERR_TOO_LONG;
-	require(request->channel <= CHANNEL_LINK);
+	require(request->channel <= CHANNEL_LAST);
 	size_t len = request_len(request);
 	if (len > REQUEST_BYTES_MAX)
 		return ERR_TOO_LONG;
@@ -263,7 +263,7 @@ check_section(const struct request_rr *rrs, size_t n,
 void
 request_check_invariants(const struct request *request)
 {
-	ensure(request->channel <= CHANNEL_LINK);
+	ensure(request->channel <= CHANNEL_LAST);
 	ensure(actor_is_valid(&request->actor));
 	check_section(request->prereqs, request->n_prereqs, SECTION_PREREQ);
 	check_section(request->changes, request->n_changes, SECTION_UPDATE);
@@ -326,7 +326,7 @@ read_head(struct reader *r, struct request *out, struct reason *reason)
 	read_bytes(r, out->id.bytes, HASH_LEN);
 	out->n_prereqs = read_u16(r);
 	out->n_changes = read_u16(r);
-	if (channel > CHANNEL_LINK || !actor_read(r, &out->actor)) {
+	if (channel > CHANNEL_LAST || !actor_read(r, &out->actor)) {
 		reason_set(reason, "the start of the request is malformed");
 		return ERR_MALFORMED;
 	}

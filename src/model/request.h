@@ -34,6 +34,8 @@ enum channel {
 	CHANNEL_CONTROL = 1,   /* the control socket, or a registrar itself */
 	CHANNEL_UPDATE = 2,    /* DNS UPDATE, or the API over the network */
 	CHANNEL_LINK = 3,      /* a cancel link that the API has verified */
+	CHANNEL_SIGN_OUT = 4,  /* the end of a session of the API */
+	CHANNEL_LAST = CHANNEL_SIGN_OUT,
 };
 
 enum {

@@ -89,7 +89,7 @@ void requests_on_applied(struct requests *requests, uint64_t applied_slot);
  * Answer a request that was decided here. The reply to a TSIG key change is
  * delayed until all connected registrars have applied it, for at most
  * PAXOS_ELECTION_MS, so that a new key then works everywhere and a revoked one
- * nowhere.
+ * nowhere. So is the reply to a sign-out.
  */
 void requests_answer(struct requests *requests, struct submission *submission,
     uint64_t slot, const struct consensus *consensus);

@@ -84,6 +84,8 @@ src_librules_a_SOURCES = \
 	src/rules/rules.h \
 	src/rules/secrets_rule.c \
 	src/rules/secrets_rule.h \
+	src/rules/sign_out_rule.c \
+	src/rules/sign_out_rule.h \
 	src/rules/signing_rule.c \
 	src/rules/signing_rule.h \
 	src/rules/stored_port.c \

@@ -15,6 +15,7 @@
 #include "rules/holder.h"
 #include "rules/lock_rule.h"
 #include "rules/numbering_rule.h"
+#include "rules/sign_out_rule.h"
 #include "rules/subscriber_rule.h"
 
 /*
@@ -334,6 +335,8 @@ check_change(struct validation *validation, const struct pin_change *change)
 	status = void_code(validation, change->number, false);
 	if (status == OK)
 		status = attempts_rule_forget(validation, change->pin);
+	if (status == OK)
+		status = sign_out_rule_forget(validation, change->pin);
 	if (status != OK || !is_set)
 		return status;
 	/* the counters refer to the old PIN */
@@ -399,7 +402,8 @@ pin_rule_void(struct validation *validation, struct blob number)
 			write_set_remove_type(&validation->write_set, pin,
 			    types[i]);
 	}
-	return attempts_rule_forget(validation, pin);
+	status = attempts_rule_forget(validation, pin);
+	return status == OK ? sign_out_rule_forget(validation, pin) : status;
 }
 
 enum status

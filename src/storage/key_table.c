@@ -56,7 +56,7 @@ open_secret(const struct key_table *table, const struct dname *name,
 	return key->sealed.len - SEAL_EXTRA;
 }
 
-/* Update the keyring from the records of the key at `owner`. */
+/* Update the keyring from the records of a key, or of its sign-outs. */
 static void
 update_key(const struct key_table *table, struct keyring *keyring,
     struct blob owner, struct blob rrsets)
@@ -65,8 +65,13 @@ update_key(const struct key_table *table, struct keyring *keyring,
 	struct key_record key;
 	uint8_t secret[KEY_SEALED_MAX];
 
+	if (sign_outs_key_name(&entry.tsig.name, owner))
+		keyring_set_sign_outs(keyring, &entry.tsig.name, rrsets);
 	if (!key_name(&entry.tsig.name, owner))
 		return;
+	const struct keyring_key *old = keyring_find(keyring, &entry.tsig.name);
+	if (old != NULL)
+		entry.sign_outs = old->sign_outs;
 	keyring_drop(keyring, &entry.tsig.name);
 	enum status status = key_read(&key, rrsets);
 	if (status != OK && status != ERR_NOT_FOUND)
@@ -106,7 +111,12 @@ key_table_load(struct key_table *table, struct store *store, uint64_t slot,
 	require(table->keyring == NULL);
 	store_wait(store, slot);
 	table->keyring = keyring_create(&mac_ops_openssl, NULL);
-	return store_walk(store, key_subtree(), load_node, table, reason);
+	const enum status status = store_walk(store, key_subtree(), load_node,
+	    table, reason);
+	if (status != OK)
+		return status;
+	return store_walk(store, key_sign_outs_subtree, load_node, table,
+	    reason);
 }
 
 void
@@ -121,7 +131,8 @@ key_table_follow(struct key_table *table,
 	for (size_t i = 0; i < n_transactions; i++) {
 		for (size_t k = 0; k < transactions[i].n_changes; k++) {
 			struct blob owner = transactions[i].changes[k].owner;
-			if (!owner_is_at_or_below(owner, key_subtree()))
+			if (!owner_is_at_or_below(owner, key_subtree()) &&
+			    !owner_is_at_or_below(owner, key_sign_outs_subtree))
 				continue;
 			ensure(overlay_get(overlay, owner, &node));
 			if (keyring == NULL)

@@ -19,7 +19,6 @@
 #include "replica/intake/subscriber_worker.h"
 #include "replica/intake/update_report.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -141,19 +140,6 @@ check_basic(struct http_call *call, const char *field)
 	return is_accepted;
 }
 
-void
-http_set_cookie(struct http_call *call, const char *token, uint64_t life_s)
-{
-	char field[TOKEN_TEXT + 80];
-
-	snprintf(field, sizeof field,
-	    HTTP_COOKIE "=%s; Max-Age=%" PRIu64
-			"; Path=/; HttpOnly; SameSite=Strict; Secure",
-	    token, life_s);
-	http_reply_header(call, "Set-Cookie", field);
-	sec_wipe(field, sizeof field);
-}
-
 static bool
 refuse_token(struct http_call *call)
 {
@@ -171,11 +157,14 @@ http_subscriber_check(struct http_call *call)
 	const struct owner number =
 	    subject_owner((struct subject){ .tn = call->subscriber }, "", "");
 	struct pin_record verifier;
+	bool is_ended = true;
 	uint64_t id;
 
 	enum status status = subscriber_verifier(&verifier, &id, call->service,
 	    owner_blob(&number));
 	if (status == OK && id == exchange->token.version)
+		status = http_subscriber_signed_out(&is_ended, call);
+	if (status == OK && !is_ended)
 		return true;
 	if (exchange->response != NULL)
 		MHD_destroy_response(exchange->response);
@@ -185,9 +174,13 @@ http_subscriber_check(struct http_call *call)
 }
 
 static bool
-is_current(const struct keyring_key *key, uint64_t version)
+is_current(const struct http_call *call, const struct keyring_key *key,
+    uint64_t version)
 {
-	return key != NULL && key->version == version && !is_expired(key);
+	const uint64_t session = call->exchange->token.session;
+
+	return key != NULL && key->version == version && !is_expired(key) &&
+	    (session == 0 || !sign_outs_has(&key->sign_outs, version, session));
 }
 
 static uint32_t
@@ -202,7 +195,7 @@ check_key_version(struct http_call *call, struct dname name, uint64_t version)
 {
 	const struct keyring *keyring = acquire_keys(call);
 	const struct keyring_key *key = keyring_find(keyring, &name);
-	const bool is_active = is_current(key, version);
+	const bool is_active = is_current(call, key, version);
 
 	if (is_active)
 		accept_key(call, key);
@@ -224,7 +217,7 @@ http_is_caller_valid(const struct http_call *call,
 		call->exchange->secrets_version != secrets_version(call)))
 		return false;
 	return call->caller != CALLER_KEY ||
-	    is_current(keyring_find(keyring, &call->actor.key),
+	    is_current(call, keyring_find(keyring, &call->actor.key),
 		call->actor.key_version);
 }
 
@@ -238,6 +231,7 @@ check_token(struct http_call *call, const char *text)
 	if (!token_verify(token, text, engine_secrets(call->service->engine),
 		clock_wall_ms() / 1000))
 		return refuse_token(call);
+	call->is_session = true;
 	if (token->key.len == 0) {
 		call->caller = CALLER_SUBSCRIBER;
 		call->subscriber = token->number;
@@ -253,6 +247,7 @@ check_user(struct http_call *call, const char *user)
 	const struct keyring *keyring = acquire_keys(call);
 	const struct keyring_key *key = keyring_find_user(keyring, user);
 
+	call->is_session = true;
 	if (key != NULL && !is_expired(key))
 		accept_key(call, key);
 	else if (keyring != NULL)
@@ -288,8 +283,7 @@ static bool
 authenticate(struct http_call *call)
 {
 	const char *field = http_header(call, "Authorization");
-	const char *cookie = MHD_lookup_connection_value(call->exchange->mhd,
-	    MHD_COOKIE_KIND, HTTP_COOKIE);
+	const char *cookie = http_cookie(call);
 
 	if (http_value_is(field, "Bearer"))
 		return check_token(call, skip_scheme(field));

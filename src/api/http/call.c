@@ -52,6 +52,8 @@ http_exchange_create(struct http_server *server, struct MHD_Connection *mhd)
 	    http_header(call, "X-Requested-With") != NULL;
 	(void)http_version_acquire(call); /* for the slot */
 	http_version_release(call);
+	exchange->is_https = server->listener < 0 &&
+	    exchange->connection->is_tls;
 	return exchange;
 }
 
@@ -425,6 +427,9 @@ http_respond(struct http_call *call, unsigned status, const char *type,
 		add_header(call, "Content-Type", type);
 	add_header(call, "Cache-Control", "no-store");
 	add_header(call, "X-Content-Type-Options", "nosniff");
+	if (exchange->is_https) /* RFC 6797; one year */
+		add_header(call, "Strict-Transport-Security",
+		    "max-age=31536000");
 	snprintf(slot, sizeof slot, "%" PRIu64, call->slot);
 	if (call->slot > 0)
 		add_header(call, "E164-Slot", slot);

@@ -112,6 +112,7 @@ struct http_change {
 	struct update_reading reading;
 	struct http_records sections[2]; /* by enum request_section */
 	bool is_by_link; /* a cancel link authorizes it, not the caller */
+	bool is_sign_out;
 	/* The result, once the request is decided or refused: */
 	struct update_answer answer;
 	/* Private: */
@@ -132,6 +133,8 @@ struct http_call {
 	struct actor actor;
 	uint64_t account; /* charged for the call (model/account.h) */
 	bool only_reads;
+	bool
+	    is_session; /* a token or single sign-on stands in for the secret */
 	unsigned grants;           /* of enum http_grant */
 	struct tn subscriber;      /* the number of CALLER_SUBSCRIBER */
 	struct net_address client; /* behind a trusted proxy: its client */

@@ -14,6 +14,7 @@ struct forwarding {
 	bool is_malformed;
 	bool is_present; /* the request has passed some proxy */
 	bool is_clear;   /* it came there without TLS */
+	bool has_scheme;
 };
 
 /*
@@ -57,11 +58,12 @@ read_field(void *arg, enum MHD_ValueKind kind, const char *name,
 		forwarding->is_present = true;
 	if (forwarding->trusted == NULL)
 		return MHD_YES;
-	if (strcasecmp(name, "X-Forwarded-For") == 0)
+	if (strcasecmp(name, "X-Forwarded-For") == 0) {
 		read_clients(forwarding, value);
-	else if (strcasecmp(name, "X-Forwarded-Proto") == 0 &&
-	    strcasecmp(value, "https") != 0)
-		forwarding->is_clear = true;
+	} else if (strcasecmp(name, "X-Forwarded-Proto") == 0) {
+		forwarding->has_scheme = true;
+		forwarding->is_clear |= strcasecmp(value, "https") != 0;
+	}
 	return MHD_YES;
 }
 
@@ -99,6 +101,8 @@ http_identify_client(struct http_call *call)
 	if (forwarding.trusted != NULL && server->proxy_user_header[0] != '\0')
 		call->proxy_user = http_header(call, server->proxy_user_header);
 	pthread_mutex_unlock(&server->mutex);
+	if (forwarding.has_scheme)
+		exchange->is_https = !forwarding.is_clear;
 	if (forwarding.is_malformed)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "X-Forwarded-For: expected the client's IP address as the "
@@ -115,8 +119,7 @@ http_identify_client(struct http_call *call)
 	return call->is_private ||
 	    (exchange->route->body == NULL && call->proxy_user == NULL &&
 		http_header(call, "Authorization") == NULL &&
-		MHD_lookup_connection_value(exchange->mhd, MHD_COOKIE_KIND,
-		    HTTP_COOKIE) == NULL) ||
+		http_cookie(call) == NULL) ||
 	    http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
 		"this call reached the proxy in clear text: send keys and PINs "
 		"by HTTPS");

@@ -60,6 +60,12 @@ connection_create(struct MHD_Connection *mhd)
 	memcpy(&client->storage, info->client_addr, client->len);
 	info = MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_CONNECTION_FD);
 	connection->fd = info->connect_fd;
+	/* the relay passes what it has decrypted through a socket pair */
+	struct net_address own = { .len = sizeof own.storage };
+	connection->is_tls = getsockname(connection->fd,
+				 (struct sockaddr *)&own.storage,
+				 &own.len) == 0 &&
+	    own.storage.ss_family == AF_UNIX;
 	connection->unauth.owner = connection;
 	connection->unauth.key = client_key_of(&client->storage);
 	return connection;

@@ -25,8 +25,6 @@ enum {
 	HTTP_SOCKET_CLIENTS_MAX = 32, /* connections to the Unix socket */
 };
 
-#define HTTP_COOKIE "e164"
-
 /* Whether framing.c has its workarounds for libmicrohttpd before 1.0. */
 #define HTTP_HAS_WORKAROUNDS (MHD_VERSION < 0x01000000)
 
@@ -83,6 +81,7 @@ struct http_connection {
 	int fd;
 	bool is_evictable; /* it is in the server's table */
 	bool is_evicted;
+	bool is_tls;
 	bool is_known;      /* it has shown credentials */
 	bool is_head_clean; /* see http_inspect_head */
 	struct unauth_conn unauth;
@@ -114,8 +113,9 @@ struct http_exchange {
 	const struct http_route *route;
 	_Atomic unsigned n_references; /* the library's, and a worker's */
 	_Atomic bool is_gone;          /* the library has dropped its own */
-	bool is_admitted;              /* the head has been checked */
-	bool has_run;                  /* the route has begun */
+	bool is_https;    /* between the client and us, or its trusted proxy */
+	bool is_admitted; /* the head has been checked */
+	bool has_run;     /* the route has begun */
 	bool may_keep_alive; /* it is certain where the request ends */
 	bool is_held;        /* see http_connection_hold */
 	struct http_charge charge;
@@ -263,10 +263,6 @@ bool http_authorize_number(struct http_call *call);
 bool http_authenticate_key(struct http_call *call, const char *name,
     const char *secret);
 
-/* Add the cookie to the answer. @param life_s 0 removes it. */
-void http_set_cookie(struct http_call *call, const char *token,
-    uint64_t life_s);
-
 /* Check that the subscriber's PIN is still that of the sign-in. That reads the
  * store, so it runs on a worker: before each route, and again after a read.
  * @return false: the call is refused, in place of any earlier
@@ -295,6 +291,18 @@ void http_revocation_sweep(struct http_server *server);
 int http_revocation_timeout(const struct http_server *server, int timeout_ms);
 
 /* --- sign_in.c */
+
+/* The token in the request's cookie, or NULL. */
+const char *http_cookie(const struct http_call *call);
+
+/* Add the cookie to the answer. @param life_s 0 removes it. */
+void http_set_cookie(struct http_call *call, const char *token,
+    uint64_t life_s);
+
+/* Find out whether the subscriber's session was ended by a sign-out. On a
+ * worker. @return as service_get. */
+MUST_CHECK enum status http_subscriber_signed_out(bool *out,
+    struct http_call *call);
 
 /* The routes of /v1/login. */
 void http_sign_in(struct http_call *call);

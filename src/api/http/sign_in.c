@@ -1,15 +1,75 @@
 /*
  * The routes of /v1/login. They issue tokens (crypto/token.h), which auth.c
- * accepts. They run on the HTTP thread.
+ * accepts. A sign-out is a request like any change, so every registrar learns
+ * of it (model/sign_outs.h).
  */
 #include "api/http/internal.h"
 
 #include "base/sys/clock.h"
 #include "crypto/crypto.h"
+#include "dns/rdata.h"
 #include "model/pin.h"
+#include "model/sign_outs.h"
 #include "replica/intake/subscriber_worker.h"
 
+#include <inttypes.h>
 #include <string.h>
+
+_Static_assert(SIGN_OUT_KEPT_S >= 2 * TOKEN_RENEWABLE_S,
+    "a sign-out outlasts its token, even if clocks differ");
+
+/* --- the cookie */
+
+/* The prefix keeps other hosts of the domain from planting a session. Not all
+ * browsers accept it from http://localhost. */
+static const char *
+cookie_name(const struct http_call *call)
+{
+	return call->exchange->is_https ? "__Host-e164" : "e164";
+}
+
+struct cookie {
+	const char *name;
+	const char *value;
+};
+
+static enum MHD_Result
+match_cookie(void *arg, enum MHD_ValueKind kind, const char *name,
+    const char *value)
+{
+	struct cookie *cookie = arg;
+
+	(void)kind;
+	if (strcmp(name, cookie->name) != 0)
+		return MHD_YES;
+	cookie->value = value;
+	return MHD_NO;
+}
+
+/* The library's look-up ignores case, but older browsers guard only the exact
+ * prefix. */
+const char *
+http_cookie(const struct http_call *call)
+{
+	struct cookie cookie = { .name = cookie_name(call) };
+
+	(void)MHD_get_connection_values(call->exchange->mhd, MHD_COOKIE_KIND,
+	    match_cookie, &cookie);
+	return cookie.value;
+}
+
+void
+http_set_cookie(struct http_call *call, const char *token, uint64_t life_s)
+{
+	char field[TOKEN_TEXT + 100];
+
+	snprintf(field, sizeof field,
+	    "%s=%s; Max-Age=%" PRIu64
+	    "; Path=/; HttpOnly; SameSite=Strict; Secure",
+	    cookie_name(call), token, life_s);
+	http_reply_header(call, "Set-Cookie", field);
+	sec_wipe(field, sizeof field);
+}
 
 /* --- answers */
 
@@ -49,7 +109,88 @@ reply_with_token(struct http_call *call, bool is_shown)
 	sec_wipe(text, sizeof text);
 }
 
+static uint64_t
+new_session(void)
+{
+	uint32_t salt;
+
+	sec_random(&salt, sizeof salt);
+	return session_id(clock_wall_ms(), salt);
+}
+
+/* @param is_ended the floor of the caller's sign-outs covers the session. */
+static void
+reply_signed_in(struct http_call *call, bool is_ended)
+{
+	if (is_ended)
+		http_refuse(call, 429, ERROR_CODE_BUSY, NULL,
+		    "too many sign-outs in a short time: try again");
+	else
+		reply_with_token(call, true);
+}
+
+/* --- a key */
+
+static void
+begin_key_session(struct http_call *call)
+{
+	struct token *token = &call->exchange->token;
+	const struct keyring_key *key = NULL;
+
+	*token = (struct token){ .version = call->actor.key_version,
+		.session = new_session(),
+		.key = call->actor.key };
+	if (http_version_acquire(call) != NULL)
+		key = keyring_find(publish_keyring(call->exchange->server
+						       ->reader),
+		    &token->key);
+	reply_signed_in(call,
+	    key != NULL &&
+		sign_outs_has(&key->sign_outs, token->version, token->session));
+	http_version_release(call);
+}
+
 /* --- the subscriber */
+
+enum status
+http_subscriber_signed_out(bool *out, struct http_call *call)
+{
+	const struct token *token = &call->exchange->token;
+	const struct owner number =
+	    subject_owner((struct subject){ .tn = token->number }, "", "");
+	const struct owner owner = owner_join(subscriber_sign_outs_subtree,
+	    owner_blob(&number));
+	struct sign_outs list;
+	struct arena arena;
+	struct node node;
+
+	arena_init(&arena);
+	const enum status status = service_get(call->service,
+	    owner_blob(&owner), &arena, &node);
+	if (status == OK) {
+		sign_outs_read(&list, node.rrsets);
+		*out = sign_outs_has(&list, token->version, token->session);
+	}
+	arena_fini(&arena);
+	return status;
+}
+
+static void
+begin_subscriber_session(struct http_call *call)
+{
+	const struct subscriber_job *job = call->state;
+	bool is_ended = false;
+
+	call->caller = CALLER_SUBSCRIBER;
+	call->exchange->token = (struct token){ .version = job->verifier,
+		.session = new_session(),
+		.number = call->subscriber };
+	const enum status status = http_subscriber_signed_out(&is_ended, call);
+	if (status == OK)
+		reply_signed_in(call, is_ended);
+	else
+		http_fail(call, status, NULL);
+}
 
 static void
 after_pin_check(struct http_call *call)
@@ -57,11 +198,7 @@ after_pin_check(struct http_call *call)
 	const struct subscriber_job *job = call->state;
 
 	if (job->result == SUBSCRIBER_RIGHT) {
-		call->caller = CALLER_SUBSCRIBER;
-		call->exchange->token = (struct token){
-			.version = job->verifier, .number = call->subscriber
-		};
-		reply_with_token(call, true);
+		http_continue(call, HTTP_QUEUED, begin_subscriber_session);
 	} else if (job->result == SUBSCRIBER_BACKOFF) {
 		http_refuse(call, 429, ERROR_CODE_PIN_LOCKED, NULL,
 		    "too many wrong PINs from this address: try later");
@@ -138,11 +275,7 @@ http_sign_in(struct http_call *call)
 		if (http_read_subject(call, number, "/number"))
 			check_pin(call, blob_of_text(pin));
 	} else if (http_authenticate_key(call, name, secret)) {
-		call->exchange->token = (struct token){
-			.version = call->actor.key_version,
-			.key = call->actor.key
-		};
-		reply_with_token(call, true);
+		begin_key_session(call);
 	}
 }
 
@@ -164,9 +297,34 @@ http_who_am_i(struct http_call *call)
 	http_reply(call, 200, login);
 }
 
+/* The cookie goes even without a quorum, because the person may be about to
+ * leave a shared computer. */
+static void
+reply_signed_out(struct http_call *call)
+{
+	if (call->change != NULL)
+		http_change_reply(call, 204, NULL);
+	else
+		http_reply(call, 204, NULL);
+	http_set_cookie(call, "", 0);
+}
+
 void
 http_sign_out(struct http_call *call)
 {
-	http_reply(call, 204, NULL);
-	http_set_cookie(call, "", 0);
+	uint8_t session[sizeof(uint64_t)];
+
+	if (call->exchange->token.began_s == 0) {
+		reply_signed_out(call);
+		return;
+	}
+	put_u64(session, call->exchange->token.session);
+	http_change_create(call);
+	call->change->is_sign_out = true;
+	http_change_add(call, SECTION_UPDATE,
+	    (struct request_rr){ .owner = key_sign_outs_subtree,
+		.type = TYPE_SIGN_OUTS,
+		.rclass = CLASS_IN,
+		.rdata = { session, sizeof session } });
+	http_change_submit_then(call, reply_signed_out);
 }

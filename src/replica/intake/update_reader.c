@@ -89,7 +89,8 @@ update_reading_admit(struct update_reading *reading)
 
 	debug_check(request_check_invariants(request));
 	bool is_subscriber = request->actor.role == ROLE_NONE;
-	if (!is_subscriber && request->actor.role != ROLE_CARRIER &&
+	if (!is_subscriber && request->channel != CHANNEL_SIGN_OUT &&
+	    request->actor.role != ROLE_CARRIER &&
 	    request->actor.role != ROLE_AUTHORITY) {
 		refusal->error_code = ERROR_CODE_NOT_AUTHORISED;
 		reason_set(&refusal->reason, "this key may change nothing");
@@ -98,7 +99,8 @@ update_reading_admit(struct update_reading *reading)
 	/* PINs leave the request here: only the PIN worker sees them */
 	enum status status = update_extract_pins(arena, request,
 	    &reading->pins.pins, refusal);
-	if (status == OK && is_subscriber && request->channel != CHANNEL_LINK)
+	if (status == OK && is_subscriber && request->channel != CHANNEL_LINK &&
+	    request->channel != CHANNEL_SIGN_OUT)
 		status = check_subscriber(reading);
 	if (status != OK || reading->pins.pins == NULL)
 		return status;
