@@ -7,6 +7,8 @@
 static enum status
 end_session(struct validation *validation, struct owner owner, uint64_t version)
 {
+	const struct blob session = validation->request->changes[0].rdata;
+	struct reader r = reader_make(session.data, session.len);
 	uint8_t *rdata = arena_alloc(validation->arena, SIGN_OUTS_RDATA_MAX);
 	struct write_set_name *name;
 	struct sign_outs list;
@@ -16,9 +18,7 @@ end_session(struct validation *validation, struct owner owner, uint64_t version)
 	if (status != OK)
 		return status;
 	sign_outs_read(&list, name->before.rrsets);
-	sign_outs_add(&list, version,
-	    get_u64(validation->request->changes[0].rdata.data),
-	    validation->env->now_ms);
+	sign_outs_add(&list, version, read_u64(&r), validation->env->now_ms);
 	const struct record record = { .type = TYPE_SIGN_OUTS,
 		.rdata = { rdata, sign_outs_encode(rdata, &list) } };
 	write_set_clear(&validation->write_set, name);

@@ -2,10 +2,18 @@
 pools and carriers. test_subscriber.py has the sign-in with a PIN."""
 
 import csv
+import http.client
 import io
 import json
+import os
 import socket
 import unittest
+
+import dns.message
+import dns.query
+import dns.rcode
+import dns.tsig
+import dns.update
 
 import api
 import bed
@@ -120,6 +128,65 @@ class Access(unittest.TestCase):
                              ("127.0.0.1.evil.example", 401), ("local", 401)):
             self.assertEqual(self.anybody.call(
                 "GET", "/v1/status", None, {"Host": host}).status, status, host)
+
+    # --- who is trusted
+
+    def by_dns(self, key, message):
+        if key:
+            message.use_tsig(dns.tsig.Key(key["name"], key["secret"]))
+        return dns.query.tcp(message, bed.LOOPBACK, bed.PATIENCE, self.registrar.port)
+
+    def test_only_the_control_socket_is_the_operator(self):
+        found = os.stat(os.path.join(self.registrar.directory, "control.sock"))
+        self.assertEqual((found.st_mode & 0o777, found.st_uid), (0o600, os.getuid()))
+        for client, status in ((self.anybody, 401), (self.authority, 403)):
+            self.assertEqual(client.call("POST", "/v1/members", {"name": "spy"},
+                                         {"E164-Person": "root"}).status, status)
+
+    def test_only_a_trusted_proxy_names_a_person(self):
+        self.add(self.authority, "eve.1510", ocn="1510", user="eve@example.org")
+        forged = {"X-User": "eve@example.org", "X-Forwarded-For": "127.0.0.1"}
+        outsider = api.Client(None, None, forged, lambda: http.client.HTTPConnection(
+            bed.LOOPBACK, self.registrar.http_port, source_address=("127.0.0.9", 0)))
+        self.assertEqual(outsider.call("GET", "/v1/login").status, 401)
+        self.assertEqual(self.who(forged), "eve.1510")
+        for user in ("", "boss", "eve", "eve.1510"):
+            self.assertEqual(self.who({"X-User": user}), 401)
+
+    def test_no_query_returns_private_records(self):
+        for key in (None, self.add(self.authority, "nosy", role="authority")):
+            for name in ("boss._key._registry", "r1._registrar._registry"):
+                for kind in ("ANY", "TYPE65280", "TYPE65281"):
+                    query = dns.message.make_query(f"{name}.{bed.ZONE}", kind)
+                    self.assertEqual(self.by_dns(key, query).answer, [])
+
+    def test_limited_keys_gain_nothing_by_update(self):
+        """The last key of each row shows that the update itself is valid."""
+        self.authority.ok("POST", "/v1/carriers/OLD", {})
+        self.authority.ok("POST", "/v1/numbers", {"numbers": ["+4940334"], "carrier": "OLD"})
+        self.authority.ok("PATCH", "/v1/carriers/OLD", {"successor": "1510"})
+        self.authority.ok("POST", "/v1/numbers", {"numbers": ["+4940333"], "carrier": "1510"})
+        keys = {role: self.add(self.authority, f"only-{role}", role=role)
+                for role in ("transfer", "reader")}
+        keys.update({may: self.add(self.first, f"{may}.1510", may=may)
+                     for may in ("read", "change", "port", "all")})
+        for needed, verb, name, *rest in (
+                ("port", "add", "_pin.3.3.3.0.4.9.4", 0, "TXT", "7391826450"),
+                ("port", "add", "_code.3.3.3.0.4.9.4", 60, "TXT", "5678:ABCDEFGH12345678"),
+                ("change", "add", "3.3.3.0.4.9.4", 60, "TXT", "lock=port"),
+                ("all", "delete", "3.3.3.0.4.9.4", "TXT", "lock=port"),
+                ("all", "add", "4.3.3.0.4.9.4", 60, "TXT", "ocn=1510"),
+                ("all", "add", "3.3.3.0.4.9.4", 60, "TXT", "status=released"),
+                ("all", "add", "new.1510._key.1510._ocn", 0, "TXT",
+                 "hmac-sha256:" + keys["all"]["secret"]),
+                ("all", "delete", "new.1510._key.1510._ocn")):
+            for kind in list(keys)[:list(keys).index(needed) + 1]:
+                update = dns.update.UpdateMessage(bed.ZONE)
+                getattr(update, verb)(name, *rest)
+                answer = self.by_dns(keys[kind], update)
+                with self.subTest(kind=kind, name=name, rest=rest):
+                    self.assertEqual(answer.rcode(), dns.rcode.NOERROR if kind == needed
+                                     else dns.rcode.REFUSED, answer)
 
     # --- long polls
 

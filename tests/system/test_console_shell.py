@@ -59,6 +59,23 @@ class Shell(ProxyBed, ConsoleTest):
         page.sees("Sign in")
         self.assertNotIn("Columbia University", page.text())
 
+    def test_a_sign_out_that_fails_says_so(self):
+        page = self.sign_in("1510")
+        page.sees("Columbia University")
+        page.run("""(real => window.fetch = async (url, how) => {
+            if (how?.method !== 'DELETE') return real(url, how);
+            if (window.arrives) await real(url, how);
+            return new Response(null, {status: 503});
+        })(fetch), 0""")
+        page.press("Sign out")
+        page.sees("This was not done")
+        page.run("window.arrives = true")
+        page.press("Close", "Sign out")
+        page.sees("could not confirm")
+        self.assertNotIn("Columbia University", page.text())
+        page.press("Close")
+        page.sees("Sign in")
+
     def test_authority_sets_name_logo_and_links(self):
         page = self.sign_in("authority", "settings")
         page.choose_file(self.keys["1510"])

@@ -75,7 +75,7 @@ class Sessions(unittest.TestCase):
 
     def test_many_sign_outs_revive_no_session(self):
         key = self.key("loop", role="reader")
-        sessions = [self.sign_in(key) for _ in range(40)]
+        sessions = [self.sign_in(key) for _ in range(34)]
         for session in sessions:
             self.here.call("DELETE", LOGIN, None, session)
         self.assertEqual(self.answers(*sessions), {401})

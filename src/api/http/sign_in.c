@@ -28,7 +28,7 @@ cookie_name(const struct http_call *call)
 	return call->exchange->is_https ? "__Host-e164" : "e164";
 }
 
-struct cookie {
+struct cookie_search {
 	const char *name;
 	const char *value;
 };
@@ -37,7 +37,7 @@ static enum MHD_Result
 match_cookie(void *arg, enum MHD_ValueKind kind, const char *name,
     const char *value)
 {
-	struct cookie *cookie = arg;
+	struct cookie_search *cookie = arg;
 
 	(void)kind;
 	if (strcmp(name, cookie->name) != 0)
@@ -51,7 +51,7 @@ match_cookie(void *arg, enum MHD_ValueKind kind, const char *name,
 const char *
 http_cookie(const struct http_call *call)
 {
-	struct cookie cookie = { .name = cookie_name(call) };
+	struct cookie_search cookie = { .name = cookie_name(call) };
 
 	(void)MHD_get_connection_values(call->exchange->mhd, MHD_COOKIE_KIND,
 	    match_cookie, &cookie);
