@@ -142,6 +142,10 @@ class Rights(unittest.TestCase):
         self.upload_ends(self.session("renewed"), lambda: self.operator.ok(
             "POST", "/v1/secrets/renew"))
 
+    def test_sign_out_ends_an_upload_but_gets_its_own_answer(self):
+        client = self.session("gone")
+        self.upload_ends(client, lambda: client.ok("DELETE", "/v1/login"))
+
     def test_a_late_body_does_not_command_the_cluster(self):
         """No rule checks the key of this call."""
         body = b'{"name": "r1"}'

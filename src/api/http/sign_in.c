@@ -198,7 +198,7 @@ after_pin_check(struct http_call *call)
 	const struct subscriber_job *job = call->state;
 
 	if (job->result == SUBSCRIBER_RIGHT) {
-		http_continue(call, HTTP_QUEUED, begin_subscriber_session);
+		http_continue(call, HTTP_CHANGE, begin_subscriber_session);
 	} else if (job->result == SUBSCRIBER_BACKOFF) {
 		http_refuse(call, 429, ERROR_CODE_PIN_LOCKED, NULL,
 		    "too many wrong PINs from this address: try later");
