@@ -51,6 +51,7 @@ struct update {
 	struct net_ticket *ticket;
 	TAILQ_ENTRY(update) entry; /* in unanswered or spares */
 	uint64_t since_ms;
+	uint64_t account;
 	size_t bytes; /* reserved in the quota; 0: none */
 	bool has_pin_space;
 	bool is_answered;
@@ -173,13 +174,12 @@ update_destroy(struct update *update)
 	if (update->key.mac != NULL)
 		handler->env->tsig.mac->release(update->key.mac);
 	update->key.mac = NULL;
-	const uint64_t account = account_of_actor(&update->submission.request
-						       .actor);
 	if (update->has_pin_space)
-		account_quotas_release(handler->pin_quotas, account,
+		account_quotas_release(handler->pin_quotas, update->account,
 		    update->bytes);
 	if (update->bytes > 0)
-		account_quotas_release(handler->quotas, account, update->bytes);
+		account_quotas_release(handler->quotas, update->account,
+		    update->bytes);
 	update->has_pin_space = false;
 	update->bytes = 0;
 	if (handler->n_spares == SPARES_MAX) {
@@ -427,8 +427,8 @@ reserve_space(struct update *update, const struct message *m)
 {
 	size_t bytes = update_read_space(m);
 
-	if (!account_quotas_acquire(update->handler->quotas,
-		account_of_actor(&update->submission.request.actor), bytes))
+	if (!account_quotas_acquire(update->handler->quotas, update->account,
+		bytes))
 		return false;
 	update->bytes = bytes;
 	return true;
@@ -441,8 +441,7 @@ reserve_pin_space(struct update *update)
 	if (update->reading.pins.pins != NULL)
 		update->has_pin_space = account_quotas_acquire(update->handler
 								   ->pin_quotas,
-		    account_of_actor(&update->submission.request.actor),
-		    update->bytes);
+		    update->account, update->bytes);
 	return update->reading.pins.pins == NULL || update->has_pin_space;
 }
 
@@ -545,8 +544,25 @@ read_later(struct update *update, const struct net_origin *origin)
 		return &no_space;
 	update->deferred.resume = on_read;
 	update->reading.ticket = update->ticket;
-	update_reader_submit(update->handler->env->reader, &update->reading);
+	update_reader_submit(update->handler->env->reader, &update->reading,
+	    update->account);
 	return NULL;
+}
+
+/*
+ * Mark the sender of a fresh signature as a known client. A stale signature
+ * says nothing about its sender, since an eavesdropper can replay it for ever.
+ * The message still goes to the leader, because our own clock may be wrong.
+ * @return the account that the message is charged to.
+ */
+static uint64_t
+admit_signer(const struct net_origin *origin, const struct keyring_key *key,
+    struct tsig_state tsig)
+{
+	if (!tsig_check_time(&tsig, clock_wall_ms() / 1000))
+		return ACCOUNT_STALE;
+	net_origin_trust(origin);
+	return account_of_key(key);
 }
 
 /* Convert a message with a valid signature to a request, and submit it.
@@ -565,12 +581,13 @@ on_verified(struct update_handler *handler, const struct arrival *arrival,
 	*request = (struct request){ .channel = CHANNEL_UPDATE };
 	update->is_signed = tsig != NULL;
 	if (tsig != NULL) {
-		net_origin_trust(arrival->origin);
 		request->time_signed_s = tsig->time_signed_s;
 		request->fudge_s = tsig->fudge_s;
 		keyring_actor(&request->actor, key);
 		set_request_id(&request->id, handler->env, key, tsig);
+		update->account = admit_signer(arrival->origin, key, *tsig);
 	} else {
+		update->account = ACCOUNT_ANONYMOUS;
 		sec_random(&request->id, sizeof request->id);
 	}
 	if (key != NULL && key->only_reads) {

@@ -29,6 +29,8 @@ enum {
 	ACCOUNT_AUTHORITY = 0,
 	/* Clients that cannot be told apart. */
 	ACCOUNT_ANONYMOUS = 1,
+	/* Senders of UPDATEs whose signatures are out of date. */
+	ACCOUNT_STALE = 2,
 };
 
 /* The account of a carrier, for all its keys. */

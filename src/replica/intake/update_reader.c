@@ -6,7 +6,6 @@
 #include "replica/intake/update_reader.h"
 
 #include "base/check.h"
-#include "replica/intake/account_quota.h"
 #include "model/pin.h"
 #include "rules/subscriber_rule.h"
 
@@ -141,12 +140,13 @@ read_long(void *arg)
 }
 
 void
-update_reader_submit(struct work_queue *queue, struct update_reading *reading)
+update_reader_submit(struct work_queue *queue, struct update_reading *reading,
+    uint64_t account)
 {
 	struct pin_job *pins = &reading->pins;
 
-	pins->queued = (struct work_item){ .run = read_long,
-		.arg = reading,
-		.account = account_of_actor(&pins->submission->request.actor) };
+	pins->queued = (struct work_item){
+		.run = read_long, .arg = reading, .account = account
+	};
 	work_queue_add(queue, &pins->queued);
 }

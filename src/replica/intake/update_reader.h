@@ -43,6 +43,6 @@ MUST_CHECK enum status update_reading_admit(struct update_reading *reading);
 /* Read a long message on a worker, then post its ticket. Any thread; the queue
  * owns *reading until then. */
 void update_reader_submit(struct work_queue *queue,
-    struct update_reading *reading);
+    struct update_reading *reading, uint64_t account);
 
 #endif

@@ -42,7 +42,8 @@ static struct keyring *keyring;
 static struct tsig_key key;
 static struct net *net;
 static int client;
-static bool only_reads; /* the next key */
+static _Atomic bool is_trusted; /* the client */
+static bool only_reads;         /* the next key */
 
 static void
 finish(struct submission *submission)
@@ -74,6 +75,15 @@ __wrap_engine_thread_submit(struct engine_thread *arg,
 		finish(submission);
 	}
 	pthread_mutex_unlock(&mutex);
+}
+
+void __wrap_net_origin_trust(const struct net_origin *origin);
+
+void
+__wrap_net_origin_trust(const struct net_origin *origin)
+{
+	(void)origin;
+	is_trusted = true;
 }
 
 static void
@@ -254,7 +264,7 @@ send_update(void)
 
 /* Send an UPDATE of 54 KB that deletes so many record sets. */
 static void
-send_long_update(unsigned type)
+send_long_update(unsigned type, unsigned age_s)
 {
 	begin_update();
 	for (unsigned i = 0; i < LONG; i++) {
@@ -265,7 +275,7 @@ send_long_update(unsigned type)
 		packet_u16(&p, 0);
 	}
 	packet_count(&p, 2, LONG);
-	sign_and_send(clock_wall_ms() / 1000);
+	sign_and_send(clock_wall_ms() / 1000 - age_s);
 }
 
 /* Check the signature of the answer. @return the bytes of the answer. */
@@ -412,11 +422,11 @@ static void
 update_handler__long_message__read_and_answered(void **state)
 {
 	(void)state;
-	send_long_update(TYPE_TXT);
+	send_long_update(TYPE_TXT, 0);
 	expect(RCODE_NOERROR, 0);
 	assert_int_equal(seen.n_changes, LONG + 1);
 	memset(&seen, 0, sizeof seen);
-	send_long_update(TYPE_AXFR);
+	send_long_update(TYPE_AXFR, 0);
 	expect(RCODE_FORMERR, 0);
 	assert_int_equal(seen.n_changes, 0);
 }
@@ -452,12 +462,35 @@ update_handler__too_much_of_one_carrier__refused_unread(void **state)
 	(void)state;
 	writer.is_silent = true;
 	do
-		send_long_update(TYPE_TXT);
+		send_long_update(TYPE_TXT, 0);
 	while (!has_no_space() && ++n < 100);
 	assert_in_range(n, 1, 99);
-	send_long_update(TYPE_AXFR);
+	send_long_update(TYPE_AXFR, 0);
 	assert_true(has_no_space());
 	release_kept();
+}
+
+/* Rule: whoever replays an old message neither uses up the quota of its
+ * carrier, nor becomes a known client. */
+static void
+update_handler__old_message_replayed__carrier_served(void **state)
+{
+	unsigned n = 0;
+
+	(void)state;
+	writer.is_silent = true;
+	is_trusted = false;
+	do
+		send_long_update(TYPE_TXT, 3600);
+	while (!has_no_space() && ++n < 100);
+	const bool was_trusted = is_trusted;
+	send_long_update(TYPE_TXT, 0);
+	const bool is_refused = has_no_space();
+	release_kept();
+	assert_in_range(n, 1, 99);
+	assert_false(is_refused);
+	assert_false(was_trusted);
+	assert_true(is_trusted);
 }
 
 /* Rule: a wrong secret gets BADSIG, unsigned, and nothing is submitted. */
@@ -508,6 +541,7 @@ main(void)
 		CASE(update_handler__writer_stands_still__servfail_in_time),
 		CASE(update_handler__long_message__read_and_answered),
 		CASE(update_handler__too_much_of_one_carrier__refused_unread),
+		CASE(update_handler__old_message_replayed__carrier_served),
 		CASE(update_handler__bad_signature__not_handed_in),
 		CASE(update_handler__key_only_reads__not_submitted),
 	};
