@@ -205,7 +205,7 @@ fetch_page(const struct tool *tool, json_t *query, json_t **page)
 		if (code == EXIT_DONE)
 			return code;
 		const bool is_final = !tool_flag(tool, "follow") ||
-		    (code != EXIT_NOT_RUNNING &&
+		    (code != EXIT_NOT_RUNNING && call.status != 429 &&
 			(call.status != 503 || ++n_refusals > REFUSALS_MAX));
 		if ((n == 0 || is_final) && call.error[0] != '\0') {
 			const struct terminal errors = terminal_of(stderr);

@@ -33,6 +33,8 @@ enum {
 	SILENCE_S = 90,  /* for another registrar to begin a JSON answer */
 	ROUNDS = 3,      /* through all URLs, while they answer 503 */
 	ROUND_PAUSE_MS = 500,
+	BUSY_TRIES = 5, /* while the caller's own account is at its limit */
+	BUSY_PAUSE_MS = 1000,
 };
 
 struct rest {
@@ -512,6 +514,15 @@ probe_servers(const struct tool *tool)
 	json_decref(probe.answer);
 }
 
+/* Whether the caller has too much work in progress. The registrar is healthy,
+ * so the call waits and does not fail over. */
+static bool
+is_account_busy(const struct rest_call *call)
+{
+	return call->status == 429 &&
+	    strcmp(rest_text(call->answer, "code"), "busy") == 0;
+}
+
 static int
 try_servers(const struct tool *tool, struct rest_call *call)
 {
@@ -534,6 +545,11 @@ try_servers(const struct tool *tool, struct rest_call *call)
 						   0L);
 	for (size_t i = 1; may_repeat; i++) {
 		code = attempt(tool, call, body, &may_repeat);
+		for (unsigned n = 1; n < BUSY_TRIES && is_account_busy(call);
+		     n++) {
+			duration_sleep(BUSY_PAUSE_MS);
+			code = attempt(tool, call, body, &may_repeat);
+		}
 		is_up |= call->status == 503 && code != EXIT_NOT_RUNNING;
 		is_undecided |= code == EXIT_NO_QUORUM;
 		if (may_repeat)
