@@ -30,6 +30,11 @@ struct relay_config {
 	/* Gives a connection to a query thread. @param fd the callee closes
 	 * it. */
 	void (*give)(void *arg, int fd, const struct net_client *client);
+	/* Whether an address is that of a trusted proxy; may be NULL. A proxy's
+	 * handshakes have no rate limit: one of its clients could use that up,
+	 * and the proxy would take this server for dead. */
+	bool (*is_proxy)(void *arg, const struct net_address *address);
+	unsigned proxy_slots; /* unauth_table.max for all proxies together */
 	void *arg;
 };
 

@@ -231,7 +231,7 @@ enum { RESERVED = 1024 };
 
 /* More for HTTP. It is off by default, and makes do with what is left, so a
  * hard limit without room for them costs no DNS clients. */
-enum { FOR_HTTP = 32768 };
+enum { FOR_HTTP = 33792 };
 
 unsigned
 descriptors_for_clients(unsigned wanted, unsigned each)

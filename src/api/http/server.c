@@ -39,6 +39,7 @@ enum {
 	SOCKET_IDLE_S =
 	    600, /* the same for the operator, who may use a pager */
 	ACCEPT_RETRY_MS = 100, /* after accept has failed */
+	PROXY_SLOTS_MIN = 256, /* concurrent handshakes of trusted proxies */
 	DRAIN_MS = 2000,       /* for clients to read the last answers */
 };
 
@@ -85,6 +86,18 @@ give(void *arg, int fd, const struct net_client *client)
 	STAILQ_INSERT_TAIL(&server->arrivals, arrival, entry);
 	pthread_mutex_unlock(&server->mutex);
 	wakeup_signal(server->wakeup);
+}
+
+static bool
+is_proxy(void *arg, const struct net_address *address)
+{
+	struct http_server *server = arg;
+
+	pthread_mutex_lock(&server->mutex);
+	const bool is_trusted = network_acl_has(&server->proxy_trusted,
+	    net_address_host(address));
+	pthread_mutex_unlock(&server->mutex);
+	return is_trusted;
 }
 
 static void
@@ -229,17 +242,22 @@ create(const struct http_env *env, int listener, struct reason *reason)
 
 /* Fit the connections into the descriptors that DNS leaves: those of the calls
  * with a key, two classes of evictable ones, and the waiting calls of
- * subscribers and of unauthenticated clients. */
+ * subscribers and of unauthenticated clients.
+ * @param proxy_slots out: the rest, for the handshakes of proxies. */
 static unsigned
-count_evictable(const struct conf *conf)
+count_evictable(const struct conf *conf, unsigned *proxy_slots)
 {
 	const unsigned n = descriptors_for_http(conf->tcp.tcp_clients) /
 	    FOR_TLS_CLIENT;
+	const unsigned fixed = HTTP_CALLS_MAX + PROXY_SLOTS_MIN;
 
-	if (n < HTTP_CALLS_MAX + 4 * UNAUTH_MAX)
+	*proxy_slots = PROXY_SLOTS_MIN;
+	if (n < fixed + 4 * UNAUTH_MAX)
 		return UNAUTH_MAX;
-	const unsigned each = (n - HTTP_CALLS_MAX) / 4;
-	return each < EVICTABLE_MAX ? each : EVICTABLE_MAX;
+	if (n < fixed + 4 * EVICTABLE_MAX)
+		return (n - fixed) / 4;
+	*proxy_slots = n - HTTP_CALLS_MAX - 4 * EVICTABLE_MAX;
+	return EVICTABLE_MAX;
 }
 
 enum status
@@ -252,7 +270,8 @@ http_server_start(struct http_server **out, const struct http_env *env,
 
 	if (server == NULL)
 		return ERR_FULL;
-	server->evictable.max = count_evictable(conf);
+	unsigned proxy_slots;
+	server->evictable.max = count_evictable(conf, &proxy_slots);
 	for (enum http_caller kind = 0; kind < CALLER_OPERATOR; kind++)
 		server->quotas[kind] = account_quotas_create(kind ==
 			    CALLER_KEY ?
@@ -264,6 +283,8 @@ http_server_start(struct http_server **out, const struct http_env *env,
 		.is_http = true,
 		.clients = server->known,
 		.give = give,
+		.is_proxy = is_proxy,
+		.proxy_slots = proxy_slots,
 		.arg = server };
 	if (config.n > 0)
 		status = relay_start(&server->relays[0], &config, reason);
