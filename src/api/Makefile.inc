@@ -158,5 +158,6 @@ src_libhttp_a_SOURCES = \
 	src/api/http/revocation.c \
 	src/api/http/server.c \
 	src/api/http/server.h \
+	src/api/http/session_cookie.c \
 	src/api/http/sign_in.c \
 	src/api/http/submit.c

@@ -517,12 +517,12 @@ keyring_put(struct keyring *keyring, const struct keyring_key *key)
 
 void
 keyring_set_sign_outs(struct keyring *keyring, const struct dname *name,
-    struct blob rrsets)
+    const struct sign_outs *list)
 {
 	size_t at;
 
 	if (search(keyring, name, &at))
-		sign_outs_read(&keyring->keys[at]->sign_outs, rrsets);
+		keyring->keys[at]->sign_outs = *list;
 }
 
 void

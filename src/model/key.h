@@ -225,9 +225,9 @@ void keyring_destroy(struct keyring *keyring);
 void keyring_put(struct keyring *keyring, const struct keyring_key *key);
 
 /* Replace the sign-outs of the key of this name, if any. Only before
- * publication. @param rrsets the records at its sign_outs_key_owner. */
+ * publication. */
 void keyring_set_sign_outs(struct keyring *keyring, const struct dname *name,
-    struct blob rrsets);
+    const struct sign_outs *list);
 
 /* Remove the key of this name, if any. Only before publication. */
 void keyring_drop(struct keyring *keyring, const struct dname *name);

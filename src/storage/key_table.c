@@ -65,8 +65,12 @@ update_key(const struct key_table *table, struct keyring *keyring,
 	struct key_record key;
 	uint8_t secret[KEY_SEALED_MAX];
 
-	if (sign_outs_key_name(&entry.tsig.name, owner))
-		keyring_set_sign_outs(keyring, &entry.tsig.name, rrsets);
+	if (sign_outs_key_name(&entry.tsig.name, owner)) {
+		sign_outs_read(&entry.sign_outs, rrsets);
+		keyring_set_sign_outs(keyring, &entry.tsig.name,
+		    &entry.sign_outs);
+		return;
+	}
 	if (!key_name(&entry.tsig.name, owner))
 		return;
 	const struct keyring_key *old = keyring_find(keyring, &entry.tsig.name);

@@ -172,9 +172,9 @@ class Access(unittest.TestCase):
                      for may in ("read", "change", "port", "all")})
         for needed, verb, name, *rest in (
                 ("port", "add", "_pin.3.3.3.0.4.9.4", 0, "TXT", "7391826450"),
-                ("port", "add", "_code.3.3.3.0.4.9.4", 60, "TXT", "5678:ABCDEFGH12345678"),
                 ("change", "add", "3.3.3.0.4.9.4", 60, "TXT", "lock=port"),
                 ("all", "delete", "3.3.3.0.4.9.4", "TXT", "lock=port"),
+                ("port", "add", "_code.3.3.3.0.4.9.4", 60, "TXT", "5678:ABCDEFGH12345678"),
                 ("all", "add", "4.3.3.0.4.9.4", 60, "TXT", "ocn=1510"),
                 ("all", "add", "3.3.3.0.4.9.4", 60, "TXT", "status=released"),
                 ("all", "add", "new.1510._key.1510._ocn", 0, "TXT",
@@ -186,7 +186,7 @@ class Access(unittest.TestCase):
                 answer = self.by_dns(keys[kind], update)
                 with self.subTest(kind=kind, name=name, rest=rest):
                     self.assertEqual(answer.rcode(), dns.rcode.NOERROR if kind == needed
-                                     else dns.rcode.REFUSED, answer)
+                                     else dns.rcode.REFUSED)
 
     # --- long polls
 

@@ -150,6 +150,29 @@ refuse_token(struct http_call *call)
 	return false;
 }
 
+enum status
+http_subscriber_signed_out(bool *out, struct http_call *call)
+{
+	const struct token *token = &call->exchange->token;
+	const struct owner number =
+	    subject_owner((struct subject){ .tn = token->number }, "", "");
+	const struct owner owner = owner_join(subscriber_sign_outs_subtree,
+	    owner_blob(&number));
+	struct sign_outs list;
+	struct arena arena;
+	struct node node;
+
+	arena_init(&arena);
+	const enum status status = service_get(call->service,
+	    owner_blob(&owner), &arena, &node);
+	if (status == OK) {
+		sign_outs_read(&list, node.rrsets);
+		*out = sign_outs_has(&list, token->version, token->session);
+	}
+	arena_fini(&arena);
+	return status;
+}
+
 bool
 http_subscriber_check(struct http_call *call)
 {

@@ -263,6 +263,11 @@ bool http_authorize_number(struct http_call *call);
 bool http_authenticate_key(struct http_call *call, const char *name,
     const char *secret);
 
+/* Find out whether the subscriber's session was ended by a sign-out. On a
+ * worker. @return as service_get. */
+MUST_CHECK enum status http_subscriber_signed_out(bool *out,
+    struct http_call *call);
+
 /* Check that the subscriber's PIN is still that of the sign-in. That reads the
  * store, so it runs on a worker: before each route, and again after a read.
  * @return false: the call is refused, in place of any earlier
@@ -290,7 +295,7 @@ void http_revocation_sweep(struct http_server *server);
 /* Shorten a timeout of poll(2) for the next sweep. */
 int http_revocation_timeout(const struct http_server *server, int timeout_ms);
 
-/* --- sign_in.c */
+/* --- session_cookie.c */
 
 /* The token in the request's cookie, or NULL. */
 const char *http_cookie(const struct http_call *call);
@@ -299,10 +304,7 @@ const char *http_cookie(const struct http_call *call);
 void http_set_cookie(struct http_call *call, const char *token,
     uint64_t life_s);
 
-/* Find out whether the subscriber's session was ended by a sign-out. On a
- * worker. @return as service_get. */
-MUST_CHECK enum status http_subscriber_signed_out(bool *out,
-    struct http_call *call);
+/* --- sign_in.c */
 
 /* The routes of /v1/login. */
 void http_sign_in(struct http_call *call);

@@ -12,64 +12,10 @@
 #include "model/sign_outs.h"
 #include "replica/intake/subscriber_worker.h"
 
-#include <inttypes.h>
 #include <string.h>
 
 _Static_assert(SIGN_OUT_KEPT_S >= 2 * TOKEN_RENEWABLE_S,
     "a sign-out outlasts its token, even if clocks differ");
-
-/* --- the cookie */
-
-/* The prefix keeps other hosts of the domain from planting a session. Not all
- * browsers accept it from http://localhost. */
-static const char *
-cookie_name(const struct http_call *call)
-{
-	return call->exchange->is_https ? "__Host-e164" : "e164";
-}
-
-struct cookie_search {
-	const char *name;
-	const char *value;
-};
-
-static enum MHD_Result
-match_cookie(void *arg, enum MHD_ValueKind kind, const char *name,
-    const char *value)
-{
-	struct cookie_search *cookie = arg;
-
-	(void)kind;
-	if (strcmp(name, cookie->name) != 0)
-		return MHD_YES;
-	cookie->value = value;
-	return MHD_NO;
-}
-
-/* The library's look-up ignores case, but older browsers guard only the exact
- * prefix. */
-const char *
-http_cookie(const struct http_call *call)
-{
-	struct cookie_search cookie = { .name = cookie_name(call) };
-
-	(void)MHD_get_connection_values(call->exchange->mhd, MHD_COOKIE_KIND,
-	    match_cookie, &cookie);
-	return cookie.value;
-}
-
-void
-http_set_cookie(struct http_call *call, const char *token, uint64_t life_s)
-{
-	char field[TOKEN_TEXT + 100];
-
-	snprintf(field, sizeof field,
-	    "%s=%s; Max-Age=%" PRIu64
-	    "; Path=/; HttpOnly; SameSite=Strict; Secure",
-	    cookie_name(call), token, life_s);
-	http_reply_header(call, "Set-Cookie", field);
-	sec_wipe(field, sizeof field);
-}
 
 /* --- answers */
 
@@ -151,29 +97,6 @@ begin_key_session(struct http_call *call)
 }
 
 /* --- the subscriber */
-
-enum status
-http_subscriber_signed_out(bool *out, struct http_call *call)
-{
-	const struct token *token = &call->exchange->token;
-	const struct owner number =
-	    subject_owner((struct subject){ .tn = token->number }, "", "");
-	const struct owner owner = owner_join(subscriber_sign_outs_subtree,
-	    owner_blob(&number));
-	struct sign_outs list;
-	struct arena arena;
-	struct node node;
-
-	arena_init(&arena);
-	const enum status status = service_get(call->service,
-	    owner_blob(&owner), &arena, &node);
-	if (status == OK) {
-		sign_outs_read(&list, node.rrsets);
-		*out = sign_outs_has(&list, token->version, token->session);
-	}
-	arena_fini(&arena);
-	return status;
-}
 
 static void
 begin_subscriber_session(struct http_call *call)

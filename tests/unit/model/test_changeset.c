@@ -416,7 +416,7 @@ changeset_decode__bad_values__malformed(void **state)
 		SECOND = FIRST + 1 + 2 + 4 + 4 + 12,
 	};
 	static const struct patch patches[] = {
-		PATCH(TRANSACTION_CHANNEL_AT, "\4"), /* no such channel */
+		PATCH(TRANSACTION_CHANNEL_AT, "\5"), /* no such channel */
 		PATCH(ACTOR, "\5"),                  /* no such role */
 		PATCH(ACTOR, "\1"),    /* an OCN, but no carrier */
 		PATCH(ACTOR + 2, "a"), /* lower case */
