@@ -166,13 +166,13 @@ class Access(unittest.TestCase):
         self.authority.ok("POST", "/v1/numbers", {"numbers": ["+4940334"], "carrier": "OLD"})
         self.authority.ok("PATCH", "/v1/carriers/OLD", {"successor": "1510"})
         self.authority.ok("POST", "/v1/numbers", {"numbers": ["+4940333"], "carrier": "1510"})
+        self.authority.ok("PATCH", "/v1/numbers/+4940333", {"locks": {"port": True}})
         keys = {role: self.add(self.authority, f"only-{role}", role=role)
                 for role in ("transfer", "reader")}
         keys.update({may: self.add(self.first, f"{may}.1510", may=may)
                      for may in ("read", "change", "port", "all")})
         for needed, verb, name, *rest in (
                 ("port", "add", "_pin.3.3.3.0.4.9.4", 0, "TXT", "7391826450"),
-                ("change", "add", "3.3.3.0.4.9.4", 60, "TXT", "lock=port"),
                 ("all", "delete", "3.3.3.0.4.9.4", "TXT", "lock=port"),
                 ("port", "add", "_code.3.3.3.0.4.9.4", 60, "TXT", "5678:ABCDEFGH12345678"),
                 ("all", "add", "4.3.3.0.4.9.4", 60, "TXT", "ocn=1510"),

@@ -288,7 +288,7 @@ request_decode__bad_head__malformed(void **state)
 	} cases[] = {
 		{ 0, 0 }, /* version */
 		{ 0, 2 },
-		{ 1, 4 },    /* handler */
+		{ 1, 5 },    /* channel */
 		{ 42, 255 }, /* prerequisites: more than there are */
 		{ 44, 255 }, /* changes */
 		{ 46, 5 },   /* role */
