@@ -503,7 +503,7 @@ http_get_number(struct http_call *call)
 void
 http_get_health(struct http_call *call)
 {
-	if (http_version_acquire(call) == NULL || http_is_cancelled(call))
+	if (http_version_acquire(call) == NULL || http_is_stopping(call))
 		http_refuse_no_zone(call);
 	else
 		http_reply(call, 200, json_pack("{ss}", "status", "ok"));

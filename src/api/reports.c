@@ -115,10 +115,11 @@ keep_row(void *arg, const struct utilization_row *row)
 	return OK;
 }
 
+/* A tally is finished even if its client has left, because a retry uses it. */
 static bool
 is_cancelled(void *arg)
 {
-	return http_is_cancelled(((const struct tally *)arg)->call);
+	return http_is_stopping(((const struct tally *)arg)->call);
 }
 
 /* Count the zone, unless the tally is recent enough. */

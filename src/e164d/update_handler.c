@@ -175,8 +175,8 @@ update_destroy(struct update *update)
 		handler->env->tsig.mac->release(update->key.mac);
 	update->key.mac = NULL;
 	if (update->has_pin_space)
-		account_quotas_release(handler->pin_quotas, update->account,
-		    update->bytes);
+		account_quotas_release(handler->pin_quotas,
+		    update->reading.pins.account, update->bytes);
 	if (update->bytes > 0)
 		account_quotas_release(handler->quotas, update->account,
 		    update->bytes);
@@ -434,15 +434,22 @@ reserve_space(struct update *update, const struct message *m)
 	return true;
 }
 
-/* Likewise in the PIN quota, if the message has PINs. */
+/* Likewise in the PIN quota, if the message needs the PIN worker. A subscriber
+ * has proved the number by now. */
 static bool
 reserve_pin_space(struct update *update)
 {
-	if (update->reading.pins.pins != NULL)
-		update->has_pin_space = account_quotas_acquire(update->handler
-								   ->pin_quotas,
-		    update->account, update->bytes);
-	return update->reading.pins.pins == NULL || update->has_pin_space;
+	struct account_quotas *quotas = update->handler->pin_quotas;
+	struct pin_job *job = &update->reading.pins;
+
+	if (job->pins == NULL || job->n_done == job->pins->n)
+		return true;
+	job->account = update->is_signed ?
+	    update->account :
+	    account_of_subscriber(job->pins->pins[0].class.tn);
+	update->has_pin_space = account_quotas_acquire(quotas, job->account,
+	    update->bytes);
+	return update->has_pin_space;
 }
 
 /* Defer the answer. @return false: too many are deferred. */

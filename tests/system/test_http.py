@@ -414,6 +414,15 @@ class Floods(unittest.TestCase):
             self.registrar.third).call("GET", "/v1/events").status == 429)
         self.registrar.client(self.registrar.first).get("/v1/events?wait=30")
 
+    def test_a_read_ends_when_its_client_leaves(self):
+        """This client closes only one direction, to see the end."""
+        with socket.create_connection((bed.LOOPBACK, self.registrar.http_port), 30) as one:
+            one.sendall(b"GET /v1/events?type=ported&wait=60 HTTP/1.1\r\n"
+                        b"Host: a\r\nAuthorization: " +
+                        api.basic(self.registrar.first).encode() + b"\r\n\r\n")
+            one.shutdown(socket.SHUT_WR)
+            self.assertEqual(one.recv(12), b"HTTP/1.1 429")
+
     def test_unfinished_calls_of_a_subscriber(self):
         number, pin = f"+{next(self.numbers)}", "tulip-49382177"
         self.registrar.hurry_hasher()

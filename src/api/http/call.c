@@ -140,10 +140,28 @@ http_client_has_left(struct http_exchange *exchange)
 }
 
 bool
+http_is_unwanted(struct http_exchange *exchange)
+{
+	const struct http_route *route = exchange->route;
+
+	return (route->mode == HTTP_READ ||
+		   strcmp(route->method, "GET") == 0) &&
+	    http_client_has_left(exchange);
+}
+
+bool
+http_is_stopping(const struct http_call *call)
+{
+	return call->exchange->server->is_stopping;
+}
+
+bool
 http_is_cancelled(const struct http_call *call)
 {
-	return call->exchange->is_gone || call->exchange->is_revoked ||
-	    call->exchange->server->is_stopping;
+	struct http_exchange *exchange = call->exchange;
+
+	return exchange->is_gone || exchange->is_revoked ||
+	    exchange->server->is_stopping || http_is_unwanted(exchange);
 }
 
 const struct image_version *

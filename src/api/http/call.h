@@ -307,8 +307,11 @@ unsigned http_status_of(enum error_code error_code);
 void http_log_refusal(struct http_call *call, enum error_code error_code,
     const char *text);
 
+/* Whether e164d is stopping. */
+bool http_is_stopping(const struct http_call *call);
+
 /* Whether long work should end: e164d stops, the caller's key or session has
- * ended, or the client of a stream has gone. */
+ * ended, or the client of a read or stream has gone. */
 bool http_is_cancelled(const struct http_call *call);
 
 /* --- long answers (bulk.c) */

@@ -327,6 +327,10 @@ void http_exchange_release(struct http_exchange *exchange);
  * For the thread that has the call. */
 bool http_client_has_left(struct http_exchange *exchange);
 
+/* Likewise, but only for a read. A lock or a sign-out is wanted even if nobody
+ * waits for the answer. */
+bool http_is_unwanted(struct http_exchange *exchange);
+
 /* Wipe and free a change. NULL is allowed. */
 void http_change_destroy(struct http_change *change);
 

@@ -57,6 +57,10 @@ run_on_worker(void *arg)
 	/* a stop does not wait for the backlog */
 	if (server->is_stopping && exchange->next == http_begin_route)
 		refuse_stopping(exchange);
+	else if (http_is_unwanted(exchange))
+		http_refuse(&exchange->call, 429, ERROR_CODE_BUSY, NULL,
+		    "the connection was closed while the call waited: keep it "
+		    "open until the answer arrives");
 	run_steps(exchange, mode);
 	/* after a new PIN, what was read may be the next subscriber's */
 	if (exchange->call.caller == CALLER_SUBSCRIBER &&

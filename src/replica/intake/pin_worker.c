@@ -14,7 +14,6 @@
 #include "crypto/crypto.h"
 #include "crypto/key_file.h"
 #include "crypto/pin_hash.h"
-#include "replica/intake/account_quota.h"
 #include "model/failed_attempts.h"
 #include "model/key.h"
 #include "model/pin.h"
@@ -396,9 +395,9 @@ begin_round(struct pin_worker *worker, struct pin_job *job)
 	job->rounds++;
 	job->n_tried = 0;
 	job->finished_ms = UINT64_MAX;
-	job->queued = (struct work_item){ .run = run_turn,
-		.arg = job,
-		.account = account_of_actor(&job->submission->request.actor) };
+	job->queued = (struct work_item){
+		.run = run_turn, .arg = job, .account = job->account
+	};
 	if (job->is_batch)
 		job->queued.run = run_batch;
 	work_queue_add(job->is_batch ? worker->batches : worker->queue,

@@ -45,6 +45,7 @@ struct pin_job {
 	struct pin_worker *worker;
 	struct submission *submission;
 	struct update_pins *pins;
+	uint64_t account;  /* is charged for the hashes */
 	size_t n_done;     /* PINs checked in this round */
 	size_t n_tried;    /* verifiers that they were compared with */
 	uint64_t since_ms; /* arrival of the message, monotonic */
@@ -74,8 +75,8 @@ void pin_worker_stop(struct pin_worker *worker);
 /*
  * Check the PINs of a message, then submit its request. A job that does not
  * begin is refused with ERROR_CODE_BUSY.
- * @param job submission, pins and since_ms are set. n_done counts the PINs that
- * are already checked; at least one must remain.
+ * @param job submission, pins, account and since_ms are set. n_done counts the
+ * PINs that are already checked; at least one must remain.
  */
 void pin_worker_submit(struct pin_worker *worker, struct pin_job *job);
 

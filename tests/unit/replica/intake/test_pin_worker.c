@@ -3,7 +3,7 @@
  */
 #include "unit/unit.h"
 
-#include "base/sys/duration.h"
+#include "model/account.h"
 #include "model/pin.h"
 #include "model/failed_attempts.h"
 #include "model/rrset.h"
@@ -43,7 +43,6 @@ __wrap_pin_verifier_check(bool *is_right, const struct pin_record *against,
 	if (during_hash != NULL)
 		during_hash();
 	during_hash = NULL;
-	duration_sleep(2); /* work queues go by the real clock */
 	*is_right = against != NULL;
 	return OK;
 }
@@ -138,6 +137,7 @@ story_init(struct story *story, const char *ocn)
 		    .request.actor.role = ROLE_CARRIER },
 		.job = { .submission = &story->submission,
 		    .pins = &story->pins,
+		    .account = account_of_carrier(ocn),
 		    .since_ms = clock_mono_ms() },
 	};
 	ocn_copy(story->submission.request.actor.ocn, blob_of_text(ocn));
