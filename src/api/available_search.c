@@ -3,6 +3,7 @@
  */
 #include "api/available_search.h"
 
+#include "model/zone_prefix.h"
 #include "nameserver/image_view.h"
 
 struct full_view {
@@ -54,8 +55,13 @@ available_search(struct available_numbers *out, struct http_call *call,
     struct reason *reason)
 {
 	struct full_view view = { .service = call->service };
+	const struct tn own =
+	    zone_prefix(&engine_identity(call->service->engine)->zone);
 	struct arena work;
 
+	/* a pool may be wider than the zone */
+	if (tn_count(query.prefix) > 0 && tn_is_prefix(query.prefix, own))
+		query.prefix = own;
 	query.holder = call->actor.role == ROLE_CARRIER ? call->actor.ocn :
 							  NULL;
 	image_view_init(&view.image, version);

@@ -18,6 +18,7 @@
 #include "dns/rdata.h"
 #include "model/signing.h"
 #include "model/soa.h"
+#include "model/zone_prefix.h"
 #include "nameserver/image_states.h"
 
 #include <string.h>
@@ -206,9 +207,13 @@ write_subtree(struct zone_file *file, struct tn prefix)
 	const struct owner top = numbers_owner(prefix, false);
 	struct image_walk walk;
 	struct node node;
+	enum status status = OK;
 
-	image_get_served(file->version, owner_blob(&top), &file->arena, &node);
-	enum status status = write_served(file, owner_blob(&top), &node);
+	if (zone_admits_owner(&file->apex, owner_blob(&top), NULL)) {
+		image_get_served(file->version, owner_blob(&top), &file->arena,
+		    &node);
+		status = write_served(file, owner_blob(&top), &node);
+	}
 	image_walk_begin(&walk, file->version, WALK_SERVED, owner_blob(&top),
 	    owner_blob(&top));
 	while (status == OK && image_walk_next(&walk)) {

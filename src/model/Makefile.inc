@@ -95,4 +95,6 @@ src_libmodel_a_SOURCES = \
 	src/model/view.h \
 	src/model/warning_code.c \
 	src/model/warning_code.def \
-	src/model/warning_code.h
+	src/model/warning_code.h \
+	src/model/zone_prefix.c \
+	src/model/zone_prefix.h

@@ -6,6 +6,7 @@
 #include "rules/numbering_rule.h"
 
 #include "dns/rdata.h"
+#include "model/zone_prefix.h"
 #include "rules/lock_rule.h"
 #include "rules/pool_rule.h"
 #include "rules/reservation.h"
@@ -224,7 +225,12 @@ settle_allocation(struct numbering *out, const struct settling *s)
 	if (out->digits.max != 0 &&
 	    (out->digits.min == count || out->digits.max == count)) {
 		out->digits.min = count;
-		return OK;
+		if (zone_admits_subject(s->validation->env->apex,
+			(struct subject){ .tn = s->name->class.tn }, NULL))
+			return OK;
+		return validation_refuse_name(s->validation, s->name->change,
+		    ERROR_CODE_OUTSIDE_ZONE, s->name->owner,
+		    "the numbers of this zone have more than %u digits", count);
 	}
 	if (out->digits.max == 0)
 		status = find_outer_digits(&out->digits, s);

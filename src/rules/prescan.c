@@ -9,6 +9,7 @@
 #include "model/key.h"
 #include "model/numbering.h"
 #include "model/pin.h"
+#include "model/zone_prefix.h"
 #include "rules/transfer_rule.h"
 #include "rules/undo.h"
 
@@ -148,33 +149,16 @@ check_key(struct validation *validation, size_t at)
 	    rr->owner, "TXT \"algorithm:secret\" is added, or all are deleted");
 }
 
-/* In the zone of a country or area, numbers, blocks and pools must begin with
- * the zone's prefix. */
 static enum status
 check_digits(struct validation *validation, size_t at)
 {
-	const struct dname *apex = validation->env->apex;
-	struct blob owner = validation->request->changes[at].owner;
-	const struct name_class class = name_classify(owner);
-	char digits[APEX_DIGITS_CAP];
-	struct dname name;
+	const struct blob owner = validation->request->changes[at].owner;
+	struct reason why;
 
-	if (apex->n_digits == 0)
-		return OK;
-	(void)apex_digits(digits, apex);
-	bool is_inside = owner_to_dname(&name, owner, apex) != ERR_NOT_FOUND;
-	for (unsigned i = 0; class.kind == NAME_POOL && i < apex->n_digits &&
-	     i < tn_count(class.tn);
-	     i++)
-		is_inside = is_inside &&
-		    tn_digit(class.tn, i) == (unsigned)(digits[i] - '0');
-	if (is_inside)
+	if (zone_admits_owner(validation->env->apex, owner, &why))
 		return OK;
 	return validation_refuse_name(validation, at, ERROR_CODE_OUTSIDE_ZONE,
-	    owner,
-	    "the numbers and blocks of this zone begin with +%s and have more "
-	    "digits",
-	    digits);
+	    owner, "%s", why.text);
 }
 
 /* Only numbers have subscriber data. */

@@ -3,6 +3,7 @@
 import random
 import unittest
 
+import api
 import bed
 import cluster_bed
 import stock
@@ -82,6 +83,32 @@ class National(unittest.TestCase):
                 self.assertIn("begin with +420", done.stderr)
         done = self.registrar.ctl("pool", "open", "+212", expect=1)
         self.assertIn("begin with +420", done.stderr)
+
+    def test_the_api_checks_what_it_reads(self):
+        operator = api.operator(self.registrar)
+        for path in ("/v1/records?prefix=+49", "/v1/available?prefix=+421",
+                     "/v1/events?number=+4930123456", "/v1/changes?number=+42*"):
+            with self.subTest(path=path):
+                self.assertEqual(operator.call("GET", path).body["code"],
+                                 "outside-zone")
+        self.assertEqual(operator.ok("GET", "/v1/numbers/+4930123456")["status"],
+                         "unallocated")
+
+    def test_a_prefix_may_enclose_the_zone(self):
+        operator = api.operator(self.registrar)
+        self.registrar.ctl("pool", "open", "+4", "--digits", "12")
+        for prefix in ("+4", "+420"):
+            self.assertIn("*.5.2.1.2 ", str(
+                operator.ok("GET", f"/v1/records?prefix={prefix}")))
+            self.assertIn("+420000000000", str(
+                operator.ok("GET", f"/v1/available?prefix={prefix}")))
+
+    def test_the_apex_is_no_number(self):
+        """A block with such lengths would have its prefix as a number."""
+        answer = api.operator(self.registrar).call(
+            "POST", "/v1/numbers?force=true",
+            {"numbers": ["+420*"], "carrier": "1510", "digits": "3-12"})
+        self.assertEqual(answer.body.get("code"), "outside-zone")
 
     @bed.slow
     def test_others_get_the_same_zone(self):

@@ -1,11 +1,13 @@
 /*
  * Reads the numbers in a call, in the spelling of the country that it names,
- * or else of the registry's. The functions run on the thread of their call.
+ * or else of the registry's, and refuses those that the zone cannot have. The
+ * functions run on the thread of their call.
  */
 #include "api/http/internal.h"
 
 #include "base/check.h"
 #include "model/scope.h"
+#include "model/zone_prefix.h"
 #include "nameserver/image_states.h"
 #include "replica/service/service.h"
 #include "zone/image.h"
@@ -13,6 +15,12 @@
 #include <string.h>
 
 enum { HOME_POOLS_MAX = 100 }; /* read to find the registry's country */
+
+static const struct dname *
+apex_of(const struct http_call *call)
+{
+	return &engine_identity(call->service->engine)->zone;
+}
 
 /* A look at the zone that leaves the call as it was. */
 struct glance {
@@ -155,8 +163,7 @@ home_country(void *arg)
 	call->exchange->knows_home = true;
 	const struct glance glance = glance_begin(call);
 	if (glance.version != NULL) {
-		apex_digits(prefix,
-		    &engine_identity(call->service->engine)->zone);
+		apex_digits(prefix, apex_of(call));
 		if (!phone_country_of(home, prefix) &&
 		    !find_numbers_country(home, glance.version))
 			*home = pools_country(glance.version);
@@ -190,15 +197,31 @@ http_read_country(struct http_call *call)
 		"country: expected a country code such as GB or 44");
 }
 
+/* A look-up and a spelling have an answer for every number in the world. */
+static bool
+takes_any_number(const struct http_route *route)
+{
+	return strcmp(route->method, "GET") == 0 &&
+	    (strcmp(route->path, "/v1/numbers/{number}") == 0 ||
+		strcmp(route->path, "/v1/spelling") == 0);
+}
+
 bool
 http_read_range(struct http_call *call, const char *text, const char *field,
     struct range *out)
 {
 	struct reason reason;
 
-	return spelling_parse(out, blob_of_text(text), &call->dial_plan,
-		   &reason) == OK ||
-	    http_refuse(call, 400, ERROR_CODE_NOT_A_NUMBER, field,
+	if (spelling_parse(out, blob_of_text(text), &call->dial_plan,
+		&reason) != OK)
+		return http_refuse(call, 400, ERROR_CODE_NOT_A_NUMBER, field,
+		    "'%.80s': %s", text, reason.text);
+	const struct subject first = { out->first, out->is_block };
+	if (zone_admits_subject(apex_of(call), first, &reason) &&
+	    zone_admits_prefix(apex_of(call), out->last, &reason))
+		return true;
+	return takes_any_number(call->exchange->route) ||
+	    http_refuse(call, 409, ERROR_CODE_OUTSIDE_ZONE, field,
 		"'%.80s': %s", text, reason.text);
 }
 
@@ -221,10 +244,14 @@ http_read_prefix(struct http_call *call, const char *text, const char *field,
 {
 	struct reason reason;
 
-	return spelling_parse_prefix(out, blob_of_text(text), &call->dial_plan,
-		   &reason) == OK ||
-	    http_refuse(call, 400, ERROR_CODE_NOT_A_NUMBER, field,
-		"'%.40s' is not a prefix such as +1201: %s", text, reason.text);
+	if (spelling_parse_prefix(out, blob_of_text(text), &call->dial_plan,
+		&reason) != OK)
+		return http_refuse(call, 400, ERROR_CODE_NOT_A_NUMBER, field,
+		    "'%.40s' is not a prefix such as +1201: %s", text,
+		    reason.text);
+	return zone_admits_prefix(apex_of(call), *out, &reason) ||
+	    http_refuse(call, 409, ERROR_CODE_OUTSIDE_ZONE, field,
+		"'%.80s': %s", text, reason.text);
 }
 
 bool

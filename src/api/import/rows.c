@@ -4,6 +4,8 @@
  */
 #include "api/import/import.h"
 
+#include "model/zone_prefix.h"
+
 #include <fcntl.h>
 #include <inttypes.h>
 
@@ -105,17 +107,10 @@ read_raw_row(struct import *import, struct row *out, struct arena *arena,
 static bool
 check_digits(struct import *import, const struct row *row)
 {
-	char digits[APEX_DIGITS_CAP];
 	struct reason why;
-	struct dname name;
 
-	if (import->apex.n_digits == 0 ||
-	    owner_to_dname(&name, row->name, &import->apex) != ERR_NOT_FOUND)
+	if (zone_admits_owner(&import->apex, row->name, &why))
 		return true;
-	reason_set(&why,
-	    "the numbers and blocks of this zone begin with +%s and have more "
-	    "digits",
-	    apex_digits(digits, &import->apex));
 	import_refuse(import, row, row->at, ERROR_CODE_OUTSIDE_ZONE, why.text);
 	return false;
 }

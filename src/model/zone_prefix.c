@@ -1,0 +1,61 @@
+/* Checks numbers, blocks and prefixes against the digits of the apex. */
+#include "model/zone_prefix.h"
+
+#include "model/scope.h"
+
+static bool
+refuse(const struct dname *apex, struct reason *reason)
+{
+	char digits[APEX_DIGITS_CAP];
+
+	reason_set(reason,
+	    "the numbers and blocks of this zone begin with +%s and have more "
+	    "digits",
+	    apex_digits(digits, apex));
+	return false;
+}
+
+struct tn
+zone_prefix(const struct dname *apex)
+{
+	char digits[APEX_DIGITS_CAP];
+	struct tn prefix = { 0 };
+
+	for (const char *c = apex_digits(digits, apex); *c != '\0'; c++)
+		(void)tn_push(&prefix, (unsigned)(*c - '0'));
+	return prefix;
+}
+
+bool
+zone_admits_prefix(const struct dname *apex, struct tn prefix,
+    struct reason *reason)
+{
+	const struct tn own = zone_prefix(apex);
+
+	return tn_is_prefix(own, prefix) || tn_is_prefix(prefix, own) ||
+	    refuse(apex, reason);
+}
+
+bool
+zone_admits_owner(const struct dname *apex, struct blob owner,
+    struct reason *reason)
+{
+	struct dname name;
+
+	if (apex->n_digits == 0)
+		return true;
+	if (owner_to_dname(&name, owner, apex) == ERR_NOT_FOUND)
+		return refuse(apex, reason);
+	const struct name_class class = name_classify(owner);
+	return class.kind != NAME_POOL ||
+	    zone_admits_prefix(apex, class.tn, reason);
+}
+
+bool
+zone_admits_subject(const struct dname *apex, struct subject subject,
+    struct reason *reason)
+{
+	const struct owner owner = subject_owner(subject, "", "");
+
+	return zone_admits_owner(apex, owner_blob(&owner), reason);
+}

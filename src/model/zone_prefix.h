@@ -1,0 +1,27 @@
+/*
+ * The zone of a country or area has only the numbers that begin with the digits
+ * of its apex. The API, imports and the rules all ask here. Any thread.
+ */
+#ifndef MODEL_ZONE_PREFIX_H
+#define MODEL_ZONE_PREFIX_H
+
+#include "model/subject.h"
+
+/* The digits of the apex; none in a zone of all numbers. */
+struct tn zone_prefix(const struct dname *apex);
+
+/* Whether the zone can have an owner. The apex's own digits are not a number.
+ * @param reason out, if it cannot; may be NULL. */
+bool zone_admits_owner(const struct dname *apex, struct blob owner,
+    struct reason *reason);
+
+/* The same for a number or block. */
+bool zone_admits_subject(const struct dname *apex, struct subject subject,
+    struct reason *reason);
+
+/* Whether the zone can have some number with a prefix. The prefix may be
+ * shorter than the zone's, and so need not have a name. */
+bool zone_admits_prefix(const struct dname *apex, struct tn prefix,
+    struct reason *reason);
+
+#endif
