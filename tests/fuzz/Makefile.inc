@@ -18,6 +18,7 @@ FUZZ_ENTRIES = \
 	tests/fuzz/fuzz_raw \
 	tests/fuzz/fuzz_query \
 	tests/fuzz/fuzz_request \
+	tests/fuzz/fuzz_routes \
 	tests/fuzz/fuzz_conf \
 	tests/fuzz/fuzz_tcp \
 	tests/fuzz/fuzz_tsig \
@@ -117,3 +118,11 @@ tests_fuzz_fuzz_snapshot_LDFLAGS = $(FUZZ_LINK)
 
 tests_fuzz_fuzz_link_SOURCES = tests/fuzz/fuzz_link.c $(FUZZ_COMMON)
 tests_fuzz_fuzz_link_LDFLAGS = $(FUZZ_LINK)
+
+# an input is dozens of calls
+tests_fuzz_fuzz_routes_SOURCES = tests/fuzz/fuzz_routes.c tests/fuzz/calls.c \
+	tests/fuzz/calls.h $(FUZZ_COMMON)
+tests_fuzz_fuzz_routes_CPPFLAGS = $(AM_CPPFLAGS) -DREPLAY_VARIANTS=200
+tests_fuzz_fuzz_routes_LDFLAGS = $(FUZZ_LINK) -Wl,--wrap=hasher_create \
+	-Wl,--wrap=hasher_run,--wrap=http_wait,--wrap=service_stop \
+	-Wl,--wrap=priority_lower
