@@ -91,7 +91,7 @@ class National(unittest.TestCase):
             with self.subTest(path=path):
                 self.assertEqual(operator.call("GET", path).body["code"],
                                  "outside-zone")
-        self.assertEqual(operator.ok("GET", "/v1/numbers/+4930123456")["status"],
+        self.assertEqual(operator.ok("GET", "/v1/numbers/+12015550100")["status"],
                          "unallocated")
 
     def test_a_prefix_may_enclose_the_zone(self):
