@@ -146,6 +146,10 @@ class Rights(unittest.TestCase):
         client = self.session("gone")
         self.upload_ends(client, lambda: client.ok("DELETE", "/v1/login"))
 
+    def test_signing_out_ends_an_upload(self):
+        session = self.session("left")
+        self.upload_ends(session, lambda: session.ok("DELETE", "/v1/login"))
+
     def test_a_late_body_does_not_command_the_cluster(self):
         """No rule checks the key of this call."""
         body = b'{"name": "r1"}'
@@ -162,6 +166,18 @@ class Rights(unittest.TestCase):
         self.carrier.ok("PATCH", f"/v1/numbers/{number}", {"pin": PIN[::-1]})
         call.send(body)
         self.assertEqual(call.getresponse().status, 401)
+
+    def test_a_new_pin_ends_a_long_poll(self):
+        number, began = "+12015550203", time.time()
+        self.carrier.ok("POST", "/v1/numbers", {"numbers": [number], "set": {"pin": PIN}})
+        thief = self.sign_in(number=number, pin=PIN)
+        own = thief.connect()
+        self.addCleanup(own.close)
+        own.request("GET", "/v1/events?type=released&order=oldest&wait=30", None, thief.headers)
+        thief.get("/v1/events")
+        self.carrier.ok("PATCH", f"/v1/numbers/{number}", {"pin": PIN[::-1]})
+        self.assertEqual(own.getresponse().status, 401)
+        self.assertLess(time.time(), began + 30)
 
     def test_expiry_ends_a_long_poll(self):
         began = time.time()

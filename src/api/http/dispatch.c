@@ -205,6 +205,10 @@ http_begin_route(struct http_call *call)
 {
 	const struct http_route *route = call->exchange->route;
 
+	if (call->exchange->is_revoked) { /* while it was in the queue */
+		http_refuse_revoked(call);
+		return;
+	}
 	if (!http_body_end(call))
 		return;
 	if (strcmp(route->method, "GET") != 0 && !idempotency_begin(call))

@@ -289,6 +289,9 @@ void http_revocation_forget(struct http_exchange *exchange);
  * @return false: the call is refused, in place of any earlier answer. */
 bool http_revocation_check(struct http_exchange *exchange);
 
+/* Refuse a call whose credentials have ended. On the call's own thread. */
+void http_refuse_revoked(struct http_call *call);
+
 /* End the calls whose credentials have ended, if it is time to look. */
 void http_revocation_sweep(struct http_server *server);
 

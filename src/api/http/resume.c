@@ -65,7 +65,7 @@ run_on_worker(void *arg)
 	/* after a new PIN, what was read may be the next subscriber's */
 	if (exchange->call.caller == CALLER_SUBSCRIBER &&
 	    exchange->call.change == NULL && exchange->stream.bytes == NULL &&
-	    exchange->status == 200)
+	    (exchange->status == 200 || exchange->wait_until_ms != 0))
 		(void)http_subscriber_check(&exchange->call);
 	if (exchange->stream.bytes != NULL) {
 		http_stream_end(exchange);

@@ -1,9 +1,10 @@
 /*
  * Ends the calls of a key that is revoked, rotated or expired, and those of a
- * session that has ended. All of it runs on the HTTP thread. What happens
+ * session that has ended. The checks run on the HTTP thread. What happens
  * depends on how far a call has come:
  *
  *	its body arrives   the rest is discarded, and the answer is 401
+ *	it is in a queue   its route does not begin, and the answer is 401
  *	it reads or waits  it is cancelled, and the answer is 401
  *	it changes         it is cancelled, but keeps its answer: the change may
  *	                   be durable. The leader checks the key of each request
@@ -66,6 +67,13 @@ is_read(const struct http_exchange *exchange)
 	return strcmp(exchange->route->method, "GET") == 0;
 }
 
+void
+http_refuse_revoked(struct http_call *call)
+{
+	http_refuse(call, 401, ERROR_CODE_BAD_SIGNATURE, NULL,
+	    "the key or the sign-in has ended during the call");
+}
+
 /* Replace the answer, and free what the account's other keys need. */
 static void
 refuse(struct http_exchange *exchange)
@@ -75,8 +83,7 @@ refuse(struct http_exchange *exchange)
 	if (exchange->response != NULL)
 		MHD_destroy_response(exchange->response);
 	exchange->response = NULL;
-	http_refuse(call, 401, ERROR_CODE_BAD_SIGNATURE, NULL,
-	    "the key or the sign-in has ended during the call");
+	http_refuse_revoked(call);
 	if (call->upload != NULL)
 		(void)fclose(call->upload);
 	call->upload = NULL;
