@@ -146,10 +146,6 @@ class Rights(unittest.TestCase):
         client = self.session("gone")
         self.upload_ends(client, lambda: client.ok("DELETE", "/v1/login"))
 
-    def test_signing_out_ends_an_upload(self):
-        session = self.session("left")
-        self.upload_ends(session, lambda: session.ok("DELETE", "/v1/login"))
-
     def test_a_late_body_does_not_command_the_cluster(self):
         """No rule checks the key of this call."""
         body = b'{"name": "r1"}'
