@@ -142,9 +142,10 @@ class PlainHttp(unittest.TestCase):
     def test_unclear_framing_ends_the_connection(self):
         for fields, version, allowed in (
                 ([CHUNKED], "1.0", [400]), ([CHUNKED, "Content-Length: 5"], "1.1", [400]),
-                ([CHUNKED, "Transfer-Encoding: gzip"], "1.1", [400]),
-                (["Transfer-Encoding: identity"], "1.1", [400]), (["Host: b"], "1.1", [400]),
-                # libmicrohttpd 1.0 refuses this itself
+                (["Host: b"], "1.1", [400]),
+                # libmicrohttpd 1.0 refuses these itself, and chooses the status
+                ([CHUNKED, "Transfer-Encoding: gzip"], "1.1", [400, 501]),
+                (["Transfer-Encoding: identity"], "1.1", [400, 501]),
                 (["Transfer-Encoding: gzip, chunked"], "1.1", [400, 501])):
             status, = set(statuses(self.send("GET /healthz", *fields, body=b"0\r\n\r\n",
                                              version=version)))
