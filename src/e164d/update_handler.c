@@ -72,7 +72,7 @@ struct update_handler {
 	struct account_quotas *quotas;
 	struct account_quotas *pin_quotas;
 	struct update_counters *counters;
-	struct log_limit logged;
+	struct refusal_log logged;
 	uint8_t out[UPDATE_REPLY_MAX];
 };
 
@@ -202,8 +202,9 @@ log_refused_update(const struct update *update, enum error_code error_code,
 
 	net_ticket_format(client, sizeof client, update->ticket);
 	if (update->is_signed)
-		update_log_refused(&update->handler->logged, &update->key.name,
-		    client, error_code, text);
+		update_log_refused(&update->handler->logged,
+		    account_of_request(&update->submission.request),
+		    &update->key.name, client, error_code, text);
 	else
 		update_log_refusal(LOG_UPDATE_UNVERIFIED, NULL, client,
 		    error_code, text);
@@ -613,7 +614,8 @@ on_verified(struct update_handler *handler, const struct arrival *arrival,
 		    refusal->error_code, refusal->reason.text);
 	} else {
 		answer = update_count_refusal(handler->counters, refusal);
-		update_log_refused(&handler->logged, &tsig->key->name,
+		update_log_refused(&handler->logged,
+		    account_of_request(request), &tsig->key->name,
 		    net_origin_format(client, sizeof client, arrival->origin),
 		    answer.error_code, answer.text);
 	}

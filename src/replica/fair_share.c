@@ -1,54 +1,52 @@
 /*
- * Accounts for the leader's time that the busiest carriers use. Runs on the
+ * Accounts for the leader's time that the busiest accounts use. Runs on the
  * engine thread.
  */
 #include "replica/fair_share.h"
 
+#include "model/account.h"
 #include "paxos/paxos.h"
 #include "replica/submission.h"
-
-#include <string.h>
 
 _Static_assert((int)FAIR_SHARE_PAUSE_MS < PAXOS_IDLE_MS / 2,
     "followers replace a leader that keeps their requests waiting");
 
 static void
-note_sender(struct fair_share *fair_share, const struct actor *actor,
-    uint64_t now_ms)
+note_sender(struct fair_share *fair_share, uint64_t account, uint64_t now_ms)
 {
-	if (actor->role == ROLE_REGISTRAR)
-		return;
-	if (strcmp(fair_share->last_ocn, actor->ocn) != 0) {
-		memcpy(fair_share->last_ocn, actor->ocn, sizeof actor->ocn);
+	if (fair_share->last_account != account) {
+		fair_share->last_account = account;
 		fair_share->others_until_ms = fair_share->last_until_ms;
 	}
 	fair_share->last_until_ms = now_ms + FAIR_SHARE_OTHERS_MS;
 }
 
 void
-fair_share_charge(struct fair_share *fair_share, const struct actor *actor,
+fair_share_charge(struct fair_share *fair_share, uint64_t account,
     uint64_t spent_ms, uint64_t now_ms)
 {
 	uint64_t paid_ms = now_ms;
 	size_t at = 0;
 
-	note_sender(fair_share, actor, now_ms);
+	note_sender(fair_share, account, now_ms);
 	/* Most requests last microseconds; about one in a hundred sees the
 	 * clock tick. */
-	if (spent_ms == 0 || actor->role != ROLE_CARRIER)
+	if (spent_ms == 0 || account == ACCOUNT_AUTHORITY)
 		return;
-	for (size_t i = 0; i < FAIR_SHARE_CARRIERS_MAX; i++) {
-		if (strcmp(fair_share->carriers[i].ocn, actor->ocn) == 0) {
+	for (size_t i = 0; i < FAIR_SHARE_ACCOUNTS_MAX; i++) {
+		if (fair_share->accounts[i].account == account) {
 			at = i;
-			if (fair_share->carriers[i].paid_ms > now_ms)
-				paid_ms = fair_share->carriers[i].paid_ms;
+			if (fair_share->accounts[i].paid_ms > now_ms)
+				paid_ms = fair_share->accounts[i].paid_ms;
 			break;
 		}
-		if (fair_share->carriers[i].paid_ms <
-		    fair_share->carriers[at].paid_ms)
+		if (fair_share->accounts[i].paid_ms <
+		    fair_share->accounts[at].paid_ms)
 			at = i;
 	}
-	memcpy(fair_share->carriers[at].ocn, actor->ocn, sizeof actor->ocn);
+	if (fair_share->accounts[at].account != account)
+		fair_share->accounts[at].resume_ms = 0;
+	fair_share->accounts[at].account = account;
 	/* use the debt before this request: one slow request is not abuse */
 	bool must_pause = paid_ms > now_ms + FAIR_SHARE_BURST_MS &&
 	    spent_ms >= FAIR_SHARE_SLOW_MS &&
@@ -56,21 +54,21 @@ fair_share_charge(struct fair_share *fair_share, const struct actor *actor,
 	paid_ms += spent_ms * FAIR_SHARE_DIVISOR;
 	if (paid_ms > now_ms + FAIR_SHARE_DEBT_MS)
 		paid_ms = now_ms + FAIR_SHARE_DEBT_MS;
-	fair_share->carriers[at].paid_ms = paid_ms;
+	fair_share->accounts[at].paid_ms = paid_ms;
 	uint64_t pause_ms = spent_ms * (FAIR_SHARE_DIVISOR - 1);
 	if (pause_ms > FAIR_SHARE_PAUSE_MS)
 		pause_ms = FAIR_SHARE_PAUSE_MS;
-	fair_share->carriers[at].resume_ms = must_pause ? now_ms + pause_ms : 0;
+	if (must_pause)
+		fair_share->accounts[at].resume_ms = now_ms + pause_ms;
 }
 
 uint64_t
-fair_share_resume_ms(const struct fair_share *fair_share,
-    const struct actor *actor)
+fair_share_resume_ms(const struct fair_share *fair_share, uint64_t account)
 {
-	for (size_t i = 0; i < FAIR_SHARE_CARRIERS_MAX; i++) {
-		if (fair_share->carriers[i].resume_ms != 0 &&
-		    strcmp(fair_share->carriers[i].ocn, actor->ocn) == 0)
-			return fair_share->carriers[i].resume_ms;
+	for (size_t i = 0; i < FAIR_SHARE_ACCOUNTS_MAX; i++) {
+		if (fair_share->accounts[i].resume_ms != 0 &&
+		    fair_share->accounts[i].account == account)
+			return fair_share->accounts[i].resume_ms;
 	}
 	return 0;
 }
@@ -79,12 +77,12 @@ bool
 fair_share_yields(const struct fair_share *fair_share,
     const struct submission *submission, uint64_t now_ms)
 {
-	const struct actor *actor = &submission->request.actor;
+	const uint64_t account = account_of_request(&submission->request);
 
-	for (size_t i = 0; i < FAIR_SHARE_CARRIERS_MAX; i++) {
-		if (fair_share->carriers[i].paid_ms >
+	for (size_t i = 0; i < FAIR_SHARE_ACCOUNTS_MAX; i++) {
+		if (fair_share->accounts[i].paid_ms >
 			now_ms + FAIR_SHARE_BURST_MS &&
-		    strcmp(fair_share->carriers[i].ocn, actor->ocn) == 0)
+		    fair_share->accounts[i].account == account)
 			return true;
 	}
 	return false;

@@ -1,7 +1,8 @@
 /*
  * Divides the leader's time fairly among carriers. Validating one change to a
  * large block can last 250 ms, and thousands of such requests may be queued. A
- * carrier that has exceeded its share yields to the requests of others.
+ * carrier that has exceeded its share yields to the requests of others. The
+ * same holds for each subscriber (model/account.h).
  *
  * The accounting is a leaky bucket. Each millisecond spent on a carrier's
  * requests adds FAIR_SHARE_DIVISOR ms to its debt, which drains in real time.
@@ -35,29 +36,29 @@ enum {
 	FAIR_SHARE_SLOW_MS = 25,      /* a request that others notice */
 	FAIR_SHARE_PAUSE_MS = 750,    /* at most: half of UPDATE_TIMEOUT_MS */
 	FAIR_SHARE_OTHERS_MS = 2000,  /* another client counts as active */
-	FAIR_SHARE_CARRIERS_MAX = 16, /* the lowest debt is evicted */
+	FAIR_SHARE_ACCOUNTS_MAX = 16, /* the lowest debt is evicted */
 };
 
 struct fair_share {
 	struct {
-		char ocn[OCN_TEXT];
+		uint64_t account;
 		uint64_t paid_ms;   /* when the debt is paid off; monotonic */
 		uint64_t resume_ms; /* when its pause ends; monotonic */
-	} carriers[FAIR_SHARE_CARRIERS_MAX];
-	/* the sender of the last request; "": the authority or a subscriber */
-	char last_ocn[OCN_TEXT];
+	} accounts[FAIR_SHARE_ACCOUNTS_MAX];
+	uint64_t last_account;    /* of the last request */
 	uint64_t last_until_ms;   /* it counts as active until then */
 	uint64_t others_until_ms; /* the same for the sender before it */
 };
 
-/* Charge an actor for a request that ran for spent_ms and ended at now_ms. */
-void fair_share_charge(struct fair_share *fair_share, const struct actor *actor,
+/* Charge an account for a request that ran for spent_ms and ended at now_ms.
+ * The authority never gets into debt. */
+void fair_share_charge(struct fair_share *fair_share, uint64_t account,
     uint64_t spent_ms, uint64_t now_ms);
 
-/* When the pause of this actor ends; monotonic. Not in the future if it has
+/* When the pause of an account ends; monotonic. Not in the future if it has
  * none. */
 uint64_t fair_share_resume_ms(const struct fair_share *fair_share,
-    const struct actor *actor);
+    uint64_t account);
 
 /* Whether a request must yield to others. */
 bool fair_share_yields(const struct fair_share *fair_share,

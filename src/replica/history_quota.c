@@ -1,72 +1,198 @@
-/* Decaying per-carrier counters of the bytes written. Runs on the engine
+/* Decaying per-account counters of the bytes written. Runs on the engine
  * thread. */
 #include "replica/history_quota.h"
 
-#include <string.h>
+#include "base/check.h"
+#include "base/xalloc.h"
+#include "dns/rdata.h"
+#include "model/account.h"
+#include "model/event.h"
+#include "rules/quota_rule.h"
+
+#include <stdlib.h>
 
 enum {
 	HOUR_MS = 3600 * 1000,
 	DAY_HOURS = 24,
 	TRANSACTION_BYTES = 64, /* its time, sender, position and action */
 	COPIES = 2, /* an event is stored in its entry and in an index */
+	ENTRIES = 2 * HISTORY_QUOTA_SETS * HISTORY_QUOTA_WAYS,
 };
 
-static void
-age(struct history_quota *quota, uint64_t now_ms)
+struct entry {
+	uint64_t account;
+	struct daily_usage usage;
+};
+
+struct history_quota {
+	uint64_t seed;
+	uint64_t hour; /* of the last decay; monotonic */
+	struct entry entries[ENTRIES];
+	size_t n_pending;
+	size_t n_pending_max;
+	struct pending {
+		size_t at;
+		struct entry before;
+	} pending[];
+};
+
+struct history_quota *
+history_quota_create(uint64_t seed, size_t n_pending_max)
 {
-	for (; quota->hour < now_ms / HOUR_MS; quota->hour++) {
-		for (size_t i = 0; i < HISTORY_QUOTA_CARRIERS_MAX; i++) {
-			struct daily_usage *usage = &quota->carriers[i].usage;
+	struct history_quota *quota = xcalloc(1,
+	    sizeof *quota + n_pending_max * sizeof(struct pending));
+
+	quota->seed = seed | 1;
+	quota->n_pending_max = n_pending_max;
+	return quota;
+}
+
+void
+history_quota_destroy(struct history_quota *quota)
+{
+	free(quota);
+}
+
+static uint64_t
+total_bytes(struct daily_usage usage)
+{
+	return usage.written_bytes + usage.wasted_bytes;
+}
+
+void
+history_quota_advance(struct history_quota *quota, uint64_t now_ms)
+{
+	const uint64_t hour = now_ms / HOUR_MS;
+
+	if (quota->n_pending > 0 || hour <= quota->hour)
+		return;
+	for (size_t i = 0; i < ENTRIES; i++) {
+		struct daily_usage *usage = &quota->entries[i].usage;
+		for (uint64_t n = hour - quota->hour;
+		     n > 0 && total_bytes(*usage) >= 2 * DAY_HOURS; n--) {
 			usage->history_bytes -= usage->history_bytes /
 			    DAY_HOURS;
 			usage->written_bytes -= usage->written_bytes /
 			    DAY_HOURS;
+			usage->wasted_bytes -= usage->wasted_bytes / DAY_HOURS;
 		}
 	}
+	quota->hour = hour;
 }
 
-/* The index of a carrier's entry; if it has none, that of the smallest
- * entry. */
+/* The index of an account's entry, or else of the smallest in its set. */
 static size_t
-index_of(const struct history_quota *quota, const char *ocn)
+index_of(const struct history_quota *quota, uint64_t account)
 {
-	size_t min = 0;
+	const struct entry *entries = quota->entries;
+	/* multiply-shift hashing, which uses the high bits */
+	size_t set = (size_t)((account * quota->seed >> 32) *
+		HISTORY_QUOTA_SETS >>
+	    32);
 
-	for (size_t i = 0; i < HISTORY_QUOTA_CARRIERS_MAX; i++) {
-		if (strcmp(quota->carriers[i].ocn, ocn) == 0)
+	if (account_is_subscriber(account))
+		set += HISTORY_QUOTA_SETS;
+	const size_t first = set * HISTORY_QUOTA_WAYS;
+	size_t min = first;
+	for (size_t i = first; i < first + HISTORY_QUOTA_WAYS; i++) {
+		if (entries[i].account == account)
 			return i;
-		if (quota->carriers[i].usage.written_bytes <
-		    quota->carriers[min].usage.written_bytes)
+		if (total_bytes(entries[i].usage) <
+		    total_bytes(entries[min].usage))
 			min = i;
 	}
 	return min;
 }
 
-void
-history_quota_charge(struct history_quota *quota,
-    const struct transaction *transaction, uint64_t now_ms)
+struct daily_usage
+history_quota_usage(const struct history_quota *quota, uint64_t account)
 {
-	const char *ocn = transaction->actor.ocn;
-
-	if (transaction->actor.role != ROLE_CARRIER ||
-	    transaction->events.len == 0)
-		return;
-	struct daily_usage usage = history_quota_usage(quota, ocn, now_ms);
-	size_t at = index_of(quota, ocn);
-	usage.history_bytes += TRANSACTION_BYTES +
-	    COPIES * transaction->events.len;
-	usage.written_bytes += transaction_len(transaction);
-	ocn_copy(quota->carriers[at].ocn, blob_of_text(ocn));
-	quota->carriers[at].usage = usage;
+	return quota->entries[index_of(quota, account)].usage;
 }
 
-struct daily_usage
-history_quota_usage(struct history_quota *quota, const char *ocn,
-    uint64_t now_ms)
+static bool
+has_effect(const struct outcome *outcome)
 {
-	age(quota, now_ms);
-	size_t at = index_of(quota, ocn);
-	return strcmp(quota->carriers[at].ocn, ocn) == 0 ?
-	    quota->carriers[at].usage :
-	    (struct daily_usage){ 0 };
+	return outcome->rcode == 0 && outcome->transaction.n_changes > 0;
+}
+
+/*
+ * Whether a subscriber locks the number, or cancels an order or a port code. A
+ * thief with the PIN shares the account, so these steps are free. None can be
+ * repeated until somebody has been charged for an unlock, an order or a code.
+ */
+static bool
+is_protective(const struct request *request, const struct outcome *outcome)
+{
+	struct event_reader events;
+	struct history_event event;
+
+	if (request->actor.role != ROLE_NONE || !has_effect(outcome))
+		return false;
+	events_begin(&events, outcome->transaction.events);
+	while (events_next(&events, &event)) {
+		if (event.kind == EVENT_LOCKED ||
+		    event.kind == EVENT_PORT_CANCELLED)
+			return true;
+	}
+	return request->n_changes == 1 &&
+	    request->changes[0].rclass != CLASS_IN &&
+	    name_classify(request->changes[0].owner).kind == NAME_CODE;
+}
+
+bool
+history_quota_throttles(const struct history_quota *quota,
+    const struct request *request, const struct outcome *outcome,
+    uint64_t disk_free)
+{
+	const struct daily_usage usage = history_quota_usage(quota,
+	    outcome->account);
+
+	if (request->actor.role == ROLE_CARRIER)
+		return !has_effect(outcome) &&
+		    usage.wasted_bytes > HISTORY_QUOTA_WASTE_MIN &&
+		    usage.wasted_bytes > disk_free / QUOTA_HISTORY;
+	return account_is_subscriber(outcome->account) &&
+	    total_bytes(usage) > HISTORY_QUOTA_SUBSCRIBER &&
+	    !is_protective(request, outcome);
+}
+
+void
+history_quota_charge(struct history_quota *quota, const struct request *request,
+    const struct outcome *outcome)
+{
+	const struct transaction *transaction = &outcome->transaction;
+	const size_t at = index_of(quota, outcome->account);
+	struct entry *entry = &quota->entries[at];
+
+	require(quota->n_pending < quota->n_pending_max);
+	if (outcome->account == ACCOUNT_AUTHORITY ||
+	    (account_is_subscriber(outcome->account) &&
+		is_protective(request, outcome)))
+		return;
+	quota->pending[quota->n_pending++] = (struct pending){ at, *entry };
+	entry->account = outcome->account;
+	if (transaction->events.len > 0)
+		entry->usage.history_bytes += TRANSACTION_BYTES +
+		    COPIES * transaction->events.len;
+	if (has_effect(outcome))
+		entry->usage.written_bytes += transaction_len(transaction);
+	else
+		entry->usage.wasted_bytes += transaction_len(transaction);
+}
+
+void
+history_quota_commit(struct history_quota *quota)
+{
+	quota->n_pending = 0;
+}
+
+void
+history_quota_abort(struct history_quota *quota)
+{
+	while (quota->n_pending > 0) {
+		const struct pending *last = &quota
+						  ->pending[--quota->n_pending];
+		quota->entries[last->at] = last->before;
+	}
 }

@@ -1,8 +1,16 @@
 /*
- * Counts how much history each carrier has generated recently. Events are never
- * deleted (storage/store/store.h), so a program that keeps changing the same
- * few numbers would fill the disks of all registrars. rules/quota_rule.h sets
- * the limit.
+ * Counts what each account (model/account.h) has written recently. Events are
+ * never deleted (storage/store/store.h), and even a refusal takes space in the
+ * journal and the reply cache. So a program that keeps sending the same few
+ * requests would fill the disks of all registrars. rules/quota_rule.h limits a
+ * carrier's events. This module throttles the rest: a carrier's requests that
+ * have no effect, and a subscriber's requests.
+ *
+ * The table is set-associative. A new account replaces the smallest of its set
+ * and inherits its count (Metwally et al.: "Efficient computation of frequent
+ * and top-k elements in data streams", 2005). So no account gains by being
+ * evicted, and whoever controls a million numbers gets no more than one quota
+ * for each entry. Subscribers and carriers have separate sets.
  *
  * Each counter decays by 1/24 per hour, so it covers about one day. The
  * counters are not replicated: a new leader starts at 0. Runs on the engine
@@ -11,33 +19,55 @@
 #ifndef REPLICA_HISTORY_QUOTA_H
 #define REPLICA_HISTORY_QUOTA_H
 
-#include "model/changeset.h"
+#include "rules/rules.h"
 
 #include <stdint.h>
 
-enum { HISTORY_QUOTA_CARRIERS_MAX = 32 }; /* the smallest is evicted */
+enum {
+	HISTORY_QUOTA_SETS = 2048,
+	HISTORY_QUOTA_WAYS = 8,
+	/* bytes of changesets a day: */
+	HISTORY_QUOTA_SUBSCRIBER = 64 * 1024,
+	HISTORY_QUOTA_WASTE_MIN = 4 * 1024 * 1024, /* however full the disk */
+};
 
-/* What a carrier's changes have used in about a day. */
+/* What an account has used in about a day. */
 struct daily_usage {
-	uint64_t history_bytes; /* of disk, for their events */
-	uint64_t written_bytes; /* of changesets */
+	uint64_t history_bytes; /* of disk, for its events */
+	uint64_t written_bytes; /* of changesets, for requests with an effect */
+	uint64_t wasted_bytes;  /* the same for refusals, dry runs and no-ops */
 };
 
-/* All zero is empty. */
-struct history_quota {
-	struct {
-		char ocn[OCN_TEXT];
-		struct daily_usage usage;
-	} carriers[HISTORY_QUOTA_CARRIERS_MAX];
-	uint64_t hour; /* of the last decay; monotonic */
-};
+struct history_quota;
 
-/* Count a transaction, if a carrier made it. @param now_ms monotonic. */
+/* @param seed random. @param n_pending_max charges between two commits.
+ * @return never NULL. */
+struct history_quota *history_quota_create(uint64_t seed, size_t n_pending_max);
+
+/* Free the counters. NULL is allowed. */
+void history_quota_destroy(struct history_quota *quota);
+
+/* Let the counters decay, unless charges are pending. @param now_ms
+ * monotonic. */
+void history_quota_advance(struct history_quota *quota, uint64_t now_ms);
+
+/* Whether a validated request must be refused for now. A subscriber's lock or
+ * cancellation never is. @param disk_free bytes. */
+bool history_quota_throttles(const struct history_quota *quota,
+    const struct request *request, const struct outcome *outcome,
+    uint64_t disk_free);
+
+/* Charge a transaction to the outcome's account. It counts at once, but is
+ * pending until its batch is decided. */
 void history_quota_charge(struct history_quota *quota,
-    const struct transaction *transaction, uint64_t now_ms);
+    const struct request *request, const struct outcome *outcome);
 
-/* The counts of a carrier. @param now_ms monotonic. */
-struct daily_usage history_quota_usage(struct history_quota *quota,
-    const char *ocn, uint64_t now_ms);
+/* Keep the pending charges, or refund them. */
+void history_quota_commit(struct history_quota *quota);
+void history_quota_abort(struct history_quota *quota);
+
+/* The counts of an account. */
+struct daily_usage history_quota_usage(const struct history_quota *quota,
+    uint64_t account);
 
 #endif

@@ -9,6 +9,7 @@
 #include "model/pin.h"
 #include "model/port_order.h"
 #include "rules/holder.h"
+#include "rules/order_command.h"
 
 #include <string.h>
 
@@ -202,6 +203,10 @@ check_history(struct validation *validation, const char *ocn, size_t at,
 {
 	unsigned percent;
 
+	/* An order that the quota has admitted must not fail when it is due. */
+	if (validation->is_stored_port &&
+	    validation->command->verb != VERB_ORDER)
+		return OK;
 	if (usage->history_bytes <= usage->disk_free / 100)
 		return OK;
 	enum status status = find_quota(&percent, validation, ocn);
@@ -336,4 +341,36 @@ quota_rule_apply(struct validation *validation)
 	/* the records are charged to the OCN that they name */
 	return check_growth(validation, validation->predecessor, &public,
 	    &private);
+}
+
+/* Whether a request makes events that it could repeat without adding data. */
+static bool
+is_repeatable(const struct validation *validation)
+{
+	for (size_t i = 0; i < validation->events.n; i++) {
+		const enum event_kind kind = validation->events.all[i].kind;
+		if (kind == EVENT_PIN_SET || kind == EVENT_KEY_MADE ||
+		    kind == EVENT_PORT_POSTPONED)
+			return true;
+	}
+	/* a new TTL */
+	for (const struct write_set_name *name = validation->write_set.names;
+	     name != NULL; name = name->next) {
+		if (name->now.rrsets.len == name->before.rrsets.len &&
+		    (name->is_targeted || name->is_reverted) &&
+		    owner_scope(name->owner) != SCOPE_PRIVATE &&
+		    !blob_equal(name->now.rrsets, name->before.rrsets) &&
+		    !is_released(name))
+			return true;
+	}
+	return false;
+}
+
+enum status
+quota_rule_events(struct validation *validation)
+{
+	if (validation->request->actor.role != ROLE_CARRIER ||
+	    !is_repeatable(validation))
+		return OK;
+	return quota_rule_history(validation);
 }

@@ -1,7 +1,8 @@
 /*
  * Quotas keep one carrier from filling the memory or disks of all registrars.
- * They refuse only carriers' requests that add data; releases, deletes and the
- * authority's requests always pass.
+ * They refuse only carriers' requests that add data or could be repeated
+ * without end. Releases, deletes, answers to orders and the authority's
+ * requests always pass.
  *
  * Each name is limited to a few KiB, so a carrier's usage depends on what it
  * holds:
@@ -51,6 +52,10 @@ enum {
 /* Refuse a carrier that may add no more events to the history today.
  * @return see validation.h. */
 MUST_CHECK enum status quota_rule_history(struct validation *validation);
+
+/* After the events are derived: apply the history quota to new PINs, keys, TTLs
+ * and due times. @return see validation.h. */
+MUST_CHECK enum status quota_rule_events(struct validation *validation);
 
 /*
  * After the changes are applied: set the account of whois data, and check all

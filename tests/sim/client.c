@@ -224,7 +224,7 @@ client_answered(struct world *world, const struct packet *packet)
 	self->op = NULL;
 	wake_after(world, packet->client,
 	    packet->client == OPERATOR ? OPERATES_US : THINKS_US);
-	if (packet->result.validated == VALIDATED_LATE)
+	if (packet->result.validated == VALIDATED_DROPPED)
 		return;
 	bool is_done = packet->result.rcode == 0;
 	trace(world, "     request %u: %s", packet->op->index,

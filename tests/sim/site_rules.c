@@ -27,7 +27,7 @@ answer(struct world *world, struct site *site, const struct waiting *waiting)
 	packet->op = waiting->op;
 	packet->client = (uint32_t)(waiting - site->waiting);
 	packet->result = waiting->result;
-	if (waiting->result.validated != VALIDATED_LATE)
+	if (waiting->result.validated != VALIDATED_DROPPED)
 		truth_answered(world, site, waiting->op, &waiting->result);
 	network_send(world, packet);
 }
@@ -200,7 +200,7 @@ put_aside(struct world *world, struct site *site, const struct asked *asked,
 {
 	static const enum counted counted[] = {
 		[VALIDATED_REPEAT] = COUNT_REPEATS,
-		[VALIDATED_LATE] = COUNT_BAD_TIME,
+		[VALIDATED_DROPPED] = COUNT_BAD_TIME,
 		[VALIDATED_STALE] = COUNT_STALE,
 	};
 	struct result result = { .validated = outcome->validated,

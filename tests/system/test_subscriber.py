@@ -137,6 +137,25 @@ class Pin(Subscribers):
         self.my(number, pin, "--cancel-code")
         self.assertEqual(self.port(number, code), 403)
 
+    def test_endless_changes_stop_only_themselves(self):
+        number, pin = self.allocate()
+        own, path = self.subscriber(number, pin), f"/v1/numbers/{number}"
+        for i in range(400):
+            values = {"subscriber": {"contact": [f"jo{i % 2}@example.org"]}}
+            answer = own.call_once("PATCH", path, values)
+            if answer.status == 429:
+                break
+        self.assertEqual((answer.status, answer.body.get("code")), (429, "throttled"))
+        self.assertGreater(i, 50)
+        print("COUNT", i, self.send(update(number, pin)), self.my(number, pin, "contact=a@example.org", expect=1))
+        self.my(*self.allocate(), "contact=jo@example.org")
+        code = self.new_code(number)
+        self.my(number, pin, "--cancel-code")
+        self.assertEqual(self.port(number, code), 403)
+        self.carrier("5678").ok("POST", "/v1/ports", {"numbers": [number]})
+        self.my(number, pin, "--cancel-port")
+        self.my(number, pin, "--lock")
+
     def test_mistakes_of_a_subscriber(self):
         """A contact is one that notices can reach, and a code is for a carrier
         that exists. A refusal of a PIN says why."""

@@ -498,10 +498,11 @@ http_refuse_with(struct http_call *call, unsigned status,
 
 	json_object_update_new(body, problem);
 	http_reply(call, status, body);
-	/* the backoff after wrong PINs lasts a minute at least */
+	/* these do not end within seconds */
+	const bool is_long = error_code == ERROR_CODE_PIN_LOCKED ||
+	    error_code == ERROR_CODE_THROTTLED;
 	if (status == 429 || status == 503)
-		add_header(call, "Retry-After",
-		    error_code == ERROR_CODE_PIN_LOCKED ? "60" : "1");
+		add_header(call, "Retry-After", is_long ? "60" : "1");
 	return false;
 }
 
@@ -584,6 +585,7 @@ http_status_of(enum error_code error_code)
 	case ERROR_CODE_UNKNOWN_OCN:
 	case ERROR_CODE_IDEMPOTENCY_KEY:
 		return 422;
+	case ERROR_CODE_THROTTLED:
 	case ERROR_CODE_PIN_LOCKED:
 	case ERROR_CODE_BUSY:
 		return 429;
@@ -606,7 +608,7 @@ http_log_refusal(struct http_call *call, enum error_code error_code,
 		return;
 	net_address_format(client, sizeof client, &call->client);
 	pthread_mutex_lock(&server->mutex);
-	update_log_refused(&server->logged, &call->actor.key, client,
-	    error_code, text);
+	update_log_refused(&server->logged, call->account, &call->actor.key,
+	    client, error_code, text);
 	pthread_mutex_unlock(&server->mutex);
 }

@@ -9,10 +9,10 @@
 #include "api/http/idempotency.h"
 #include "api/http/server.h"
 #include "base/sys/fd_exhaustion.h"
-#include "base/sys/log_limit.h"
 #include "crypto/token.h"
 #include "model/account.h"
 #include "net/unauth.h"
+#include "replica/intake/update_report.h"
 
 #include <microhttpd.h>
 
@@ -70,7 +70,7 @@ struct http_server {
 	char proxy_user_header[sizeof((struct conf *)NULL)->proxy_user_header];
 	/* Calls in progress, by enum http_caller; the operator has no limit */
 	struct account_quotas *quotas[CALLER_OPERATOR];
-	struct log_limit logged;
+	struct refusal_log logged;
 	STAILQ_HEAD(, http_arrival) arrivals;
 	LIST_HEAD(, http_exchange) waiting; /* for a slot */
 	LIST_HEAD(, http_exchange) bulk;    /* carriers' calls with a file */

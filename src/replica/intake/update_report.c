@@ -7,7 +7,9 @@
 #include "base/sys/clock.h"
 #include "dns/message.h"
 
-enum { LOG_MAX = 2000 }; /* lines of an event in LOG_WINDOW_S */
+#include <string.h>
+
+enum { LOG_MAX = 4000 }; /* lines of an event in LOG_WINDOW_S */
 
 void
 update_log_refusal(enum log_id id, const struct dname *key, const char *client,
@@ -25,9 +27,10 @@ update_log_refusal(enum log_id id, const struct dname *key, const char *client,
 	log_event(id, LOG_FIELDS(fields));
 }
 
-/* Whether a line of the event with this id is within the limit. */
+/* Whether a line of the event with this id is within the limit.
+ * @param n_own lines of its account in the window. */
 static bool
-may_log(struct log_limit *limit, const char *id)
+may_log(struct log_limit *limit, const char *id, unsigned n_own)
 {
 	uint64_t now_ms = clock_mono_ms();
 	uint64_t n_dropped = log_limit_end(limit, now_ms);
@@ -40,16 +43,22 @@ may_log(struct log_limit *limit, const char *id)
 		};
 		log_event(LOG_REPEATED, LOG_FIELDS(fields));
 	}
-	return log_limit_admit(limit, LOG_MAX, now_ms);
+	return log_limit_admit(limit, LOG_MAX - n_own, now_ms);
 }
 
 void
-update_log_refused(struct log_limit *limit, const struct dname *key,
-    const char *client, enum error_code error_code, const char *text)
+update_log_refused(struct refusal_log *log, uint64_t account,
+    const struct dname *key, const char *client, enum error_code error_code,
+    const char *text)
 {
-	if (may_log(limit, "update-refused"))
-		update_log_refusal(LOG_UPDATE_REFUSED, key, client, error_code,
-		    text);
+	uint16_t *n_own = &log->n_of[account % REFUSAL_LOG_BUCKETS];
+
+	if (!may_log(&log->limit, "update-refused", *n_own))
+		return;
+	if (log->limit.n == 1) /* a new window */
+		memset(log->n_of, 0, sizeof log->n_of);
+	++*n_own;
+	update_log_refusal(LOG_UPDATE_REFUSED, key, client, error_code, text);
 }
 
 struct update_answer
@@ -101,7 +110,7 @@ update_count_result(struct update_counters *counters,
 		};
 		/* nsupdate does not show the text */
 		if (is_authority && !outcome->is_dry &&
-		    may_log(&counters->warnings, "update-warning"))
+		    may_log(&counters->warnings, "update-warning", 0))
 			log_event(LOG_UPDATE_WARNING, LOG_FIELDS(fields));
 		return answer;
 	}

@@ -15,10 +15,20 @@
 void update_log_refusal(enum log_id id, const struct dname *key,
     const char *client, enum error_code error_code, const char *text);
 
-/* Log a refusal for a known key. Above a limit, refusals are only counted, so
- * that a runaway client cannot fill the disk. */
-void update_log_refused(struct log_limit *limit, const struct dname *key,
-    const char *client, enum error_code error_code, const char *text);
+enum { REFUSAL_LOG_BUCKETS = 1021 }; /* a prime */
+
+/* The lines of the current window. Initialize with zeroes. */
+struct refusal_log {
+	struct log_limit limit;
+	uint16_t n_of[REFUSAL_LOG_BUCKETS]; /* by account; a few collide */
+};
+
+/* Log a refusal for a known caller. An account may use as many lines as are
+ * still free; further ones are only counted. So a runaway client can neither
+ * fill the disk nor hide the refusals of others. */
+void update_log_refused(struct refusal_log *log, uint64_t account,
+    const struct dname *key, const char *client, enum error_code error_code,
+    const char *text);
 
 /* Count a change that is refused before it reaches the engine.
  * @return the answer, which points into refusal. */

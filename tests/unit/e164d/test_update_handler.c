@@ -361,7 +361,7 @@ update_handler__late__badtime(void **state)
 	(void)state;
 	writer.rcode = RCODE_NOTAUTH;
 	writer.error_code = ERROR_CODE_BAD_TIME;
-	writer.validated = VALIDATED_LATE;
+	writer.validated = VALIDATED_DROPPED;
 	send_update();
 	expect(RCODE_NOTAUTH, RCODE_BADTIME);
 }

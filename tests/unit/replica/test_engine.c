@@ -6,6 +6,7 @@
 #include "unit/replica/home.h"
 
 #include "replica/internal.h"
+#include "model/account.h"
 #include "model/key.h"
 #include "crypto/crypto.h"
 #include "crypto/seal.h"
@@ -1392,19 +1393,26 @@ make_carrier_add(struct submission *submission, const struct dname *key,
 		.registrar = "r1" };
 }
 
+static uint64_t
+history_bytes(const struct engine *engine)
+{
+	return history_quota_usage(engine->batch.history_quota,
+	    account_of_carrier("1510"))
+	    .history_bytes;
+}
+
 /* Submit a carrier's change. @return the history that it was charged. */
 static uint64_t
 charge_of(struct engine *engine, struct submission *submission)
 {
-	struct history_quota *quota = &engine->batch.history_quota;
+	const uint64_t before = history_bytes(engine);
 
-	*quota = (struct history_quota){ .hour = 0 };
 	engine_submit(engine, submission);
 	while (submission->arg == NULL)
 		engine_run(engine);
 	assert_string_equal(submission->outcome.reason.text, "");
 	arena_fini(&submission->arena);
-	return quota->carriers[0].usage.history_bytes;
+	return history_bytes(engine) - before;
 }
 
 /* Rule: a carrier is charged once for a request that is validated twice,
@@ -1424,6 +1432,8 @@ batch_fill__validated_twice__charged_once(void **state)
 	add_number(engine, "12346", "ocn=1510");
 	add_number(engine, "12347", "ocn=1510");
 	make_carrier_add(&submission, &key, "12345");
+	/* no decay during the test */
+	history_quota_advance(engine->batch.history_quota, UINT64_MAX);
 	const uint64_t once = charge_of(engine, &submission);
 	assert_true(once > 0);
 
@@ -1437,10 +1447,42 @@ batch_fill__validated_twice__charged_once(void **state)
 	assert_int_equal(batch_fill(&engine->batch, &waiting, &reason), OK);
 	assert_int_equal(engine->batch.n, 1);
 	batch_return(&engine->batch, &waiting);
-	assert_in_range(engine->batch.history_quota.carriers[0]
-			    .usage.history_bytes,
-	    1, once);
+	assert_int_equal(history_bytes(engine), 2 * once);
 	arena_fini(&submission.arena);
+	engine_close(engine);
+}
+
+/* Rule: without space in the reply cache a request is throttled and takes no
+ * slot, but a repeat still gets its first result. */
+static void
+batch_fill__reply_cache_full__only_repeats_pass(void **state)
+{
+	struct engine *engine = open_engine();
+	const uint64_t now_s = clock_wall_ms() / 1000;
+	struct submission all[3]; /* a request, its repeat, and another */
+	struct dname key;
+
+	(void)state;
+	assert_int_equal(dname_parse(&key, "acme.", 5, NULL), OK);
+	change_key(engine, &key, KEY_ADD);
+	add_number(engine, "12345", "ocn=1510");
+	engine->batch.replica->reply_cache
+	    .max = engine->batch.replica->reply_cache.n + 1;
+	for (size_t i = 0; i < 3; i++) {
+		make_carrier_add(&all[i], &key, "12345");
+		memset(&all[i].request.id, i < 2 ? 1 : 2,
+		    sizeof all[i].request.id);
+		all[i].request.time_signed_s = now_s;
+		all[i].request.fudge_s = FUDGE_MAX_S;
+		engine_submit(engine, &all[i]);
+		while (all[i].arg == NULL)
+			engine_run(engine);
+		assert_int_equal(all[i].status, OK);
+		assert_int_equal(all[i].slot, all[0].slot);
+		assert_int_equal(all[i].outcome.error_code,
+		    i < 2 ? ERROR_CODE_NONE : ERROR_CODE_THROTTLED);
+		arena_fini(&all[i].arena);
+	}
 	engine_close(engine);
 }
 
@@ -1472,9 +1514,9 @@ engine_run__carrier_paused__its_requests_wait(void **state)
 	}
 	(void)charge_of(engine, &all[0]);
 
-	memcpy(fair_share->carriers[0].ocn, "1510", sizeof "1510");
-	fair_share->carriers[0].paid_ms = end_ms;
-	fair_share->carriers[0].resume_ms = end_ms;
+	fair_share->accounts[0].account = account_of_carrier("1510");
+	fair_share->accounts[0].paid_ms = end_ms;
+	fair_share->accounts[0].resume_ms = end_ms;
 	engine_submit(engine, &all[1]);
 	engine_submit(engine, &all[2]);
 	add_number(engine, "12347", "ocn=5678");
@@ -1488,7 +1530,7 @@ engine_run__carrier_paused__its_requests_wait(void **state)
 	engine_run(engine);
 	assert_true(engine->retry_ms > 0 && engine->retry_ms <= end_ms);
 
-	fair_share->carriers[0].resume_ms = clock_mono_ms();
+	fair_share->accounts[0].resume_ms = clock_mono_ms();
 	while (!engine_is_idle(engine))
 		engine_run(engine);
 	for (size_t i = 1; i < 3; i++) {
@@ -1511,6 +1553,7 @@ main(void)
 		CASE(engine_run__same_add_again__serial_stays),
 		CASE(engine_run__batch__one_slot),
 		CASE(batch_fill__validated_twice__charged_once),
+		CASE(batch_fill__reply_cache_full__only_repeats_pass),
 		CASE(engine_run__carrier_paused__its_requests_wait),
 		CASE(engine_run__number_released__whois_data_gone),
 		CASE(engine_run__much_work__several_slots),

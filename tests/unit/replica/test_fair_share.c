@@ -5,6 +5,7 @@
 #include "unit/unit.h"
 
 #include "replica/submission.h"
+#include "model/account.h"
 #include "replica/fair_share.h"
 
 #include <string.h>
@@ -61,7 +62,7 @@ fair_share_pop__much_time__others_first(void **state)
 	enum {
 		FREE_MS = FAIR_SHARE_BURST_MS / FAIR_SHARE_DIVISOR
 	}; /* of validation */
-	struct fair_share fair_share = { .carriers = { { .paid_ms = 0 } } };
+	struct fair_share fair_share = { .accounts = { { .paid_ms = 0 } } };
 	const struct actor one = { .role = ROLE_CARRIER, .ocn = "5678" };
 	const struct actor two = { .role = ROLE_CARRIER, .ocn = "1510" };
 	const struct actor authority = { .role = ROLE_AUTHORITY };
@@ -69,16 +70,17 @@ fair_share_pop__much_time__others_first(void **state)
 	(void)state;
 	expect(&fair_share, 1000, "012345|");
 	for (unsigned i = 0; i < FREE_MS; i++)
-		fair_share_charge(&fair_share, &one, 1, 1000);
-	fair_share_charge(&fair_share, &two, 0, 1000);
-	fair_share_charge(&fair_share, &authority, 100000, 1000);
+		fair_share_charge(&fair_share, account_of_actor(&one), 1, 1000);
+	fair_share_charge(&fair_share, account_of_actor(&two), 0, 1000);
+	fair_share_charge(&fair_share, account_of_actor(&authority), 100000,
+	    1000);
 	expect(&fair_share, 1000, "012345|");
-	fair_share_charge(&fair_share, &one, 1, 1000);
+	fair_share_charge(&fair_share, account_of_actor(&one), 1, 1000);
 	expect(&fair_share, 1000, "245|013");
 	expect(&fair_share, 1000 + FAIR_SHARE_DIVISOR, "012345|");
-	fair_share_charge(&fair_share, &two, 100000, 2000);
+	fair_share_charge(&fair_share, account_of_actor(&two), 100000, 2000);
 	expect(&fair_share, 2000, "0135|24");
-	fair_share_charge(&fair_share, &one, 100000, 3000);
+	fair_share_charge(&fair_share, account_of_actor(&one), 100000, 3000);
 	expect(&fair_share, 3000, "5|01234");
 	expect(&fair_share, 2000 + FAIR_SHARE_DEBT_MS - FAIR_SHARE_BURST_MS,
 	    "245|013");
@@ -91,19 +93,20 @@ fair_share_pop__much_time__others_first(void **state)
 static void
 fair_share_charge__many__least_forgotten(void **state)
 {
-	struct fair_share fair_share = { .carriers = { { .paid_ms = 0 } } };
+	struct fair_share fair_share = { .accounts = { { .paid_ms = 0 } } };
 	struct actor actor = { .role = ROLE_CARRIER, .ocn = "5678" };
 
 	(void)state;
-	fair_share_charge(&fair_share, &actor, 1000, 1);
+	fair_share_charge(&fair_share, account_of_actor(&actor), 1000, 1);
 	memcpy(actor.ocn, "A000", 5);
-	for (unsigned i = 1; i < FAIR_SHARE_CARRIERS_MAX; i++) {
+	for (unsigned i = 1; i < FAIR_SHARE_ACCOUNTS_MAX; i++) {
 		actor.ocn[3] = (char)('A' + i);
-		fair_share_charge(&fair_share, &actor, 1001, 1);
+		fair_share_charge(&fair_share, account_of_actor(&actor), 1001,
+		    1);
 	}
 	expect(&fair_share, 100, "245|013");
 	actor.ocn[3] = 'Z';
-	fair_share_charge(&fair_share, &actor, 1, 100);
+	fair_share_charge(&fair_share, account_of_actor(&actor), 1, 100);
 	expect(&fair_share, 100, "012345|");
 }
 
@@ -111,7 +114,8 @@ static bool
 is_paused(const struct fair_share *fair_share, const struct actor *actor,
     uint64_t now_ms)
 {
-	return fair_share_resume_ms(fair_share, actor) > now_ms;
+	return fair_share_resume_ms(fair_share, account_of_actor(actor)) >
+	    now_ms;
 }
 
 /* Rule: slow requests pause a carrier that is over its budget, but only while
@@ -119,33 +123,38 @@ is_paused(const struct fair_share *fair_share, const struct actor *actor,
 static void
 fair_share_charge__slow_requests__only_beside_others(void **state)
 {
-	struct fair_share fair_share = { .carriers = { { .paid_ms = 0 } } };
+	struct fair_share fair_share = { .accounts = { { .paid_ms = 0 } } };
 	const struct actor one = { .role = ROLE_CARRIER, .ocn = "5678" };
 	const struct actor two = { .role = ROLE_CARRIER, .ocn = "1510" };
-	const struct actor maintenance = { .role = ROLE_REGISTRAR };
 	uint64_t now_ms = 0;
 
 	(void)state;
 	while (now_ms < 60000) {
-		fair_share_charge(&fair_share, &maintenance, 0, now_ms);
-		fair_share_charge(&fair_share, &one, 100, now_ms += 100);
+		fair_share_charge(&fair_share, account_of_actor(&one), 100,
+		    now_ms += 100);
 		assert_false(is_paused(&fair_share, &one, now_ms));
 	}
-	fair_share_charge(&fair_share, &two, 200, now_ms += 200);
+	fair_share_charge(&fair_share, account_of_actor(&two), 200,
+	    now_ms += 200);
 	assert_false(is_paused(&fair_share, &two, now_ms));
-	fair_share_charge(&fair_share, &one, FAIR_SHARE_SLOW_MS - 1, now_ms);
+	fair_share_charge(&fair_share, account_of_actor(&one),
+	    FAIR_SHARE_SLOW_MS - 1, now_ms);
 	assert_false(is_paused(&fair_share, &one, now_ms));
-	fair_share_charge(&fair_share, &one, 100, now_ms += 100);
+	fair_share_charge(&fair_share, account_of_actor(&one), 100,
+	    now_ms += 100);
 	assert_true(is_paused(&fair_share, &one, now_ms + 299));
 	assert_false(is_paused(&fair_share, &two, now_ms));
 	assert_false(is_paused(&fair_share, &one, now_ms + 300));
 	now_ms += FAIR_SHARE_OTHERS_MS;
-	fair_share_charge(&fair_share, &one, 100, now_ms += 100);
+	fair_share_charge(&fair_share, account_of_actor(&one), 100,
+	    now_ms += 100);
 	assert_false(is_paused(&fair_share, &one, now_ms));
 	/* however slow the machine is, a pause is short */
-	fair_share_charge(&fair_share, &two, 0, now_ms);
-	fair_share_charge(&fair_share, &one, 3000, now_ms += 3000);
-	assert_int_equal(fair_share_resume_ms(&fair_share, &one),
+	fair_share_charge(&fair_share, account_of_actor(&two), 0, now_ms);
+	fair_share_charge(&fair_share, account_of_actor(&one), 3000,
+	    now_ms += 3000);
+	assert_int_equal(fair_share_resume_ms(&fair_share,
+			     account_of_actor(&one)),
 	    now_ms + FAIR_SHARE_PAUSE_MS);
 }
 

@@ -115,7 +115,7 @@ outcome_check_invariants__broken__detected(void **state)
 	ASSERT_DETECTS(CHECK, out.error_code, ERROR_CODE_LIMIT);
 	ASSERT_DETECTS(CHECK, out.transaction.cached_reply.rcode, REFUSED);
 	ASSERT_DETECTS(CHECK, out.is_dry, true);
-	ASSERT_DETECTS(CHECK, out.validated, VALIDATED_LATE);
+	ASSERT_DETECTS(CHECK, out.validated, VALIDATED_DROPPED);
 	ASSERT_DETECTS(CHECK, out.is_public, false);
 	ASSERT_DETECTS(CHECK, out.at, 1);
 #undef CHECK

@@ -221,6 +221,72 @@ quota__much_history__has_to_wait(void **state)
 	scene_done(scene);
 }
 
+static void
+use_up_history(struct scene *scene)
+{
+	scene->has_usage = true;
+	scene->usage = (struct carrier_usage){ .disk_free = MIB,
+		.history_bytes = MIB };
+}
+
+/* These add no data, but each makes an event. */
+static void
+quota__much_history__no_pin_key_or_ttl(void **state)
+{
+	struct scene *scene = *state;
+
+	use_up_history(scene);
+	scene_set_pin(scene, "3.2.1", 9);
+	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
+	scene_add_key(scene, "more.1510", "1510");
+	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
+	scene_change(scene, "3.2.1", CLASS_IN, TYPE_TXT, 77,
+	    scene_txt(scene, "ocn=1510"));
+	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
+}
+
+/* An order's author pays for its steps, so it cannot use up the holder's quota.
+ * Nor can the holder make it pay for refusals. An open order always ends. */
+static void
+quota__steps_of_an_order__author_pays(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_as(scene, "5678");
+	scene_add_txt(scene, "_port", "order");
+	scene_add_txt(scene, "3.2.1", "ocn=5678");
+	scene_done(scene);
+	use_up_history(scene);
+	scene_add_txt(scene, "_port", "order");
+	scene_add_txt(scene, "1.5.2.1", "ocn=5678");
+	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
+	scene_add_txt(scene, "_port.3.2.1", "postpone=1970-02-01T00:00:00Z");
+	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
+	scene_as(scene, "1510");
+	scene_add_txt(scene, "_port.3.2.1", "cancel");
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
+	assert_int_equal(scene->out.account, account_of_carrier("1510"));
+	scene_add_txt(scene, "_port.3.2.1", "approve");
+	scene_done(scene);
+	assert_int_equal(scene->out.account, account_of_carrier("5678"));
+	assert_true(scene_has_txt(scene, "3.2.1", "ocn=5678"));
+}
+
+/* A guesser does not spend the subscriber's quota. */
+static void
+account__wrong_pin__not_the_subscriber(void **state)
+{
+	struct scene *scene = *state;
+
+	scene->request.actor = (struct actor){ .role = ROLE_NONE };
+	for (int is_right = 0; is_right < 2; is_right++) {
+		scene_pin(scene, "3.2.1", is_right);
+		scene_send(scene);
+		assert_int_equal(account_is_subscriber(scene->out.account),
+		    is_right);
+	}
+}
+
 /* quota= is the authority's word: more, or less, than others have. */
 static void
 quota__given_by_the_authority__counts(void **state)
@@ -366,6 +432,9 @@ main(void)
 		TEST(quota__memory_used_up__nothing_more),
 		TEST(quota__disk_used_up__no_more_whois_data),
 		TEST(quota__much_history__has_to_wait),
+		TEST(quota__much_history__no_pin_key_or_ttl),
+		TEST(quota__steps_of_an_order__author_pays),
+		TEST(account__wrong_pin__not_the_subscriber),
 		TEST(quota__given_by_the_authority__counts),
 		TEST(quota__release__works_and_frees_nothing),
 		TEST(quota__undo_of_a_delete__refused),

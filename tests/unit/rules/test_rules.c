@@ -687,7 +687,7 @@ rules_validate__time_signed__within_fudge(void **state)
 			fail_msg("row %zu: %d", i, scene->out.rcode);
 		bool is_late = rows[i].rcode != NOERROR;
 		assert_int_equal(scene->out.validated,
-		    is_late ? VALIDATED_LATE : VALIDATED);
+		    is_late ? VALIDATED_DROPPED : VALIDATED);
 		assert_int_equal(scene->out.error_code,
 		    is_late ? ERROR_CODE_BAD_TIME : ERROR_CODE_NONE);
 	}
