@@ -34,6 +34,8 @@ cancel_link_add_tokens(struct history_values *values, json_t *event,
 	struct port_order order;
 
 	if (values->call->caller != CALLER_OPERATOR ||
+	    (json_object_get(event, "contacts") == NULL &&
+		json_object_get(event, "previous_contacts") == NULL) ||
 	    !order_decode(&order, item->event.order) ||
 	    !order_has_links(&order) ||
 	    (secrets = secrets_of(values->call, &order)) == NULL)

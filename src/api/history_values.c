@@ -222,6 +222,32 @@ add_logged_contacts(json_t *out, struct history_values *values,
 	return OK;
 }
 
+/* Find out whether a number has a contact, or a log of former ones. */
+static enum status
+is_reachable(bool *out, struct http_call *call, struct subject number)
+{
+	const struct owner whois = subject_owner(number, "", "w");
+	const struct action id = contact_log_id(number.tn);
+	const struct owner log = order_owner(contact_log_subtree, &id);
+	struct node node;
+
+	/* in this order, because a removed contact moves to the log */
+	enum status status = service_get(call->service, owner_blob(&whois),
+	    &call->arena, &node);
+	if (status != OK)
+		return status;
+	json_t *present = json_object();
+	note_contacts(present, node.rrsets, true);
+	*out = json_object_size(present) > 0;
+	json_decref(present);
+	if (*out)
+		return OK;
+	status = service_get(call->service, owner_blob(&log), &call->arena,
+	    &node);
+	*out = status == OK && node.rrsets.len > 0;
+	return status;
+}
+
 /* Find whom to notify of an event.
  * @param out gets true for the contacts just before and after it. For a port or
  * an order, it gets false for former ones. */
@@ -231,12 +257,20 @@ find_recipients(json_t *out, struct history_values *values,
 {
 	json_t *contacts = json_object();
 	struct name_change change;
+	enum status status = OK;
+	bool has_any = true;
 
 	if (item->event.kind != EVENT_PORT_PENDING && /* changes no contact */
 	    find_change(&change, values, item, item_subject(item), "w"))
 		note_contacts(contacts, change.removed, true);
-	enum status status = note_contacts_after(contacts, values, item);
-	if (status == OK &&
+	/* Any carrier can cause a thousand steps with one call, so search the
+	 * history only if there is somebody to warn. */
+	if (history_event_is_order_step(item->event.kind))
+		status = is_reachable(&has_any, values->call,
+		    item_subject(item));
+	if (status == OK && has_any)
+		status = note_contacts_after(contacts, values, item);
+	if (status == OK && has_any &&
 	    (item->event.kind == EVENT_PORTED ||
 		history_event_is_order_step(item->event.kind)))
 		status = add_logged_contacts(out, values, item);

@@ -147,7 +147,9 @@ class Pin(Subscribers):
                 break
         self.assertEqual((answer.status, answer.body.get("code")), (429, "throttled"))
         self.assertGreater(i, 50)
-        print("COUNT", i, self.send(update(number, pin)), self.my(number, pin, "contact=a@example.org", expect=1))
+        print("COUNT", i)
+        bed.until("the same by UPDATE", lambda: "too many changes" in self.ask(update(number, pin)).reason)
+        self.assertIn("[throttled]", self.my(number, pin, "contact=a@example.org", expect=1))
         self.my(*self.allocate(), "contact=jo@example.org")
         code = self.new_code(number)
         self.my(number, pin, "--cancel-code")
