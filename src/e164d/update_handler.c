@@ -35,6 +35,7 @@
 #include "replica/intake/subscriber_worker.h"
 #include "replica/intake/update_reader.h"
 #include "replica/intake/update_report.h"
+#include "model/account.h"
 #include "nameserver/update.h"
 
 #include <stdlib.h>

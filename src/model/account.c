@@ -62,6 +62,33 @@ account_of_actor(const struct actor *actor)
 	return ACCOUNT_ANONYMOUS;
 }
 
+uint64_t
+account_of_request(const struct request *request)
+{
+	struct blob number;
+
+	if (request->actor.role != ROLE_NONE)
+		return account_of_actor(&request->actor);
+	if (request->n_pin_results > 0 &&
+	    request->pin_results[0].outcome == PIN_IS_RIGHT)
+		number = request->pin_results[0].number;
+	else if (request->channel == CHANNEL_LINK && request->n_changes > 0 &&
+	    request->changes[0].owner.len > 0)
+		number = owner_parent(request->changes[0].owner);
+	else
+		return ACCOUNT_ANONYMOUS;
+	const struct name_class class = name_classify(number);
+	if (class.kind != NAME_NUMBER)
+		return ACCOUNT_ANONYMOUS;
+	return account_of_subscriber(class.tn);
+}
+
+bool
+account_is_subscriber(uint64_t account)
+{
+	return account >> 60 == KIND_SUBSCRIBER;
+}
+
 bool
 account_find(struct blob *ocn, struct blob rrsets)
 {

@@ -23,6 +23,7 @@
 
 struct actor;
 struct keyring_key;
+struct request;
 
 enum {
 	/* The authority, the operator and the registrars: they have no quota. */
@@ -48,6 +49,12 @@ uint64_t account_of_key(const struct keyring_key *key);
 
 /* The account of the sender of a request; ACCOUNT_ANONYMOUS without a key. */
 uint64_t account_of_actor(const struct actor *actor);
+
+/* The same, but a correct PIN or a cancel link identifies a subscriber. */
+uint64_t account_of_request(const struct request *request);
+
+/* Whether an account is that of a subscriber. */
+bool account_is_subscriber(uint64_t account);
 
 /* Private use, RFC 6895 3.1. Higher than any type that clients can write at
  * whois names, so it sorts last. */
