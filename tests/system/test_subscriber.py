@@ -157,6 +157,7 @@ class Pin(Subscribers):
         self.carrier("5678").ok("POST", "/v1/ports", {"numbers": [number]})
         self.my(number, pin, "--cancel-port")
         self.my(number, pin, "--lock")
+        own.ok("DELETE", "/v1/login")
 
     def test_mistakes_of_a_subscriber(self):
         """A contact is one that notices can reach, and a code is for a carrier
