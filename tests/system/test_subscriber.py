@@ -147,7 +147,6 @@ class Pin(Subscribers):
                 break
         self.assertEqual((answer.status, answer.body.get("code")), (429, "throttled"))
         self.assertGreater(i, 50)
-        print("COUNT", i)
         bed.until("the same by UPDATE", lambda: "too many changes" in self.ask(update(number, pin)).reason)
         self.assertIn("[throttled]", self.my(number, pin, "contact=a@example.org", expect=1))
         self.my(*self.allocate(), "contact=jo@example.org")
