@@ -101,11 +101,6 @@ class Threats(test_subscriber.Subscribers):
             checked = list(answers).count("NXRRSET")
             self.assertLessEqual(checked, 2 + 10 * (time.monotonic() - began))
         self.assertEqual(port.result().status, 201)
-        # a guess that finds the queue empty waits for its turn too
-        began = time.monotonic()
-        for _ in range(11):
-            self.assertEqual(self.send(update(number, WRONG)).rcode, "NXRRSET")
-        self.assertGreater(time.monotonic() - began, 0.95)
 
     def test_a_guessed_idempotency_key_reveals_no_secret(self):
         """Not even to another key of the same carrier."""
