@@ -26,7 +26,8 @@ struct keyring_key;
 struct request;
 
 enum {
-	/* The authority, the operator and the registrars: they have no quota. */
+	/* The authority, the operator and the registrars: they have no
+	 * quota. */
 	ACCOUNT_AUTHORITY = 0,
 	/* Clients that cannot be told apart. */
 	ACCOUNT_ANONYMOUS = 1,

@@ -445,8 +445,6 @@ http_authorize(struct http_call *call)
 	}
 	if (right != HTTP_ANYBODY && !authenticate(call))
 		return false;
-	if (call->caller != CALLER_ANONYMOUS)
-		http_revocation_watch(call->exchange);
 	call->grants = find_grants(call);
 	if ((call->grants & right) == 0) {
 		const char *need = describe_need(call, right);

@@ -193,18 +193,27 @@ admit(struct http_call *call)
 		return;
 	call->is_wait_over = false;
 	call->exchange->wait_until_ms = 0;
-	if (http_authorize(call) && check_options(call) &&
-	    http_authorize_number(call))
+	if (!http_authorize(call))
+		return;
+	if (call->caller == CALLER_KEY || call->caller == CALLER_SUBSCRIBER)
+		http_revocation_watch(call->exchange);
+	if (check_options(call) && http_authorize_number(call))
 		http_body_begin(call);
 }
 
 /* --- the route */
 
-void
-http_begin_route(struct http_call *call)
+/* The step before a route's own, on any thread: parse the body. */
+static void
+begin_route(struct http_call *call)
 {
 	const struct http_route *route = call->exchange->route;
 
+	/* a stop does not wait for the backlog */
+	if (call->exchange->is_away && call->exchange->server->is_stopping) {
+		http_refuse_stopping(call);
+		return;
+	}
 	if (call->exchange->is_revoked) { /* while it was in the queue */
 		http_refuse_revoked(call);
 		return;
@@ -299,7 +308,7 @@ http_dispatch(void *arg, struct MHD_Connection *mhd, const char *path,
 	}
 	if (exchange->response == NULL && !exchange->has_run &&
 	    http_revocation_check(exchange))
-		http_continue(call, first_mode(call), http_begin_route);
+		http_continue(call, first_mode(call), begin_route);
 	exchange->has_run = true;
 	if (exchange->response == NULL)
 		http_change_collect(call);

@@ -241,9 +241,6 @@ enum MHD_Result http_dispatch(void *arg, struct MHD_Connection *mhd,
     const char *path, const char *method, const char *version, const char *data,
     size_t *len, void **state);
 
-/* The step before a route's own, on any thread: parse the body. */
-void http_begin_route(struct http_call *call);
-
 /* The library's callback for a call that is answered or aborted. */
 void http_dispatch_end(void *arg, struct MHD_Connection *mhd, void **state,
     enum MHD_RequestTerminationCode code);
@@ -358,6 +355,9 @@ void http_stream_cancel(struct http_exchange *exchange);
 /* Run what comes next, on the HTTP thread. @return false: the connection is
  * suspended, and the library will call again when it is resumed. */
 bool http_advance(struct http_exchange *exchange);
+
+/* Refuse with 503, because the registrar stops. */
+void http_refuse_stopping(struct http_call *call);
 
 /* Give a call that was handed over back to the HTTP thread. Any thread. The
  * call may be gone afterwards. */

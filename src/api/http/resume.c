@@ -40,10 +40,10 @@ run_steps(struct http_exchange *exchange, enum http_mode mode)
 	}
 }
 
-static void
-refuse_stopping(struct http_exchange *exchange)
+void
+http_refuse_stopping(struct http_call *call)
 {
-	http_refuse(&exchange->call, 503, ERROR_CODE_NOT_DECIDED, NULL,
+	http_refuse(call, 503, ERROR_CODE_NOT_DECIDED, NULL,
 	    "this registrar is stopping: ask another");
 }
 
@@ -54,10 +54,7 @@ run_on_worker(void *arg)
 	struct http_server *server = exchange->server;
 	const enum http_mode mode = exchange->mode;
 
-	/* a stop does not wait for the backlog */
-	if (server->is_stopping && exchange->next == http_begin_route)
-		refuse_stopping(exchange);
-	else if (http_is_unwanted(exchange))
+	if (http_is_unwanted(exchange))
 		http_refuse(&exchange->call, 429, ERROR_CODE_BUSY, NULL,
 		    "the connection was closed while the call waited: keep it "
 		    "open until the answer arrives");
@@ -131,7 +128,7 @@ http_advance(struct http_exchange *exchange)
 	server->n_away++;
 	if (server->is_stopping) {
 		server->n_away--;
-		refuse_stopping(exchange);
+		http_refuse_stopping(&exchange->call);
 		return true;
 	}
 	exchange->is_away = true;

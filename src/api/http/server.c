@@ -43,7 +43,8 @@ enum {
 	DRAIN_MS = 2000,       /* for clients to read the last answers */
 };
 
-/* One account never fills a queue, so others need not wait for its slow call. */
+/* One account never fills a queue, so others need not wait for its slow
+ * call. */
 static const struct {
 	const char *name;
 	unsigned width;

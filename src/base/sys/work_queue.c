@@ -142,6 +142,7 @@ begin_turn(struct work_queue *queue)
 {
 	struct work_item *job = next_job(queue);
 
+	ensure(job != NULL);
 	if (queue->now < job->start)
 		queue->now = job->start;
 	uint64_t *served = &queue->served[job->account % ACCOUNT_BUCKETS];

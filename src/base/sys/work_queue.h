@@ -9,10 +9,10 @@
  * seconds. Dispatch queues and the workqueues of Linux follow the same model.
  *
  * Each job has an account (model/account.h), which is charged for the time that
- * the job takes. Accounts with waiting jobs get equal shares of the time (Goyal,
- * Vin, Cheng: "Start-time fair queueing", 1996), and the jobs of one account
- * start in order. So a carrier that sends many or slow jobs delays only itself.
- * Here 1510, 5678 and 9ABC are accounts:
+ * the job takes. Accounts with waiting jobs get equal shares of the time
+ * (Goyal, Vin, Cheng: "Start-time fair queueing", 1996), and the jobs of one
+ * account start in order. So a carrier that sends many or slow jobs delays only
+ * itself. Here 1510, 5678 and 9ABC are accounts:
  *
  *	queue -> job of 1510 -> job of 5678 -> job of 9ABC
  *	           |              |

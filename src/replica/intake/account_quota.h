@@ -1,8 +1,8 @@
 /*
- * Divides a handler's capacity among the accounts. An account may use up to half
- * as much as is currently free, so there is space for one more while many are
- * flooding: four of them leave a third free (Choudhury, Hahne: "Dynamic queue
- * length thresholds", 1998). The caller does the locking.
+ * Divides a handler's capacity among the accounts. An account may use up to
+ * half as much as is currently free, so there is space for one more while many
+ * are flooding: four of them leave a third free (Choudhury, Hahne: "Dynamic
+ * queue length thresholds", 1998). The caller does the locking.
  */
 #ifndef REPLICA_INTAKE_ACCOUNT_QUOTA_H
 #define REPLICA_INTAKE_ACCOUNT_QUOTA_H
@@ -28,7 +28,8 @@ void account_quotas_destroy(struct account_quotas *quotas);
 bool account_quotas_acquire(struct account_quotas *quotas, uint64_t account,
     size_t bytes);
 
-/* Release a message's reservation. @param bytes as in account_quotas_acquire. */
+/* Release a message's reservation. @param bytes as in
+ * account_quotas_acquire. */
 void account_quotas_release(struct account_quotas *quotas, uint64_t account,
     size_t bytes);
 
