@@ -46,7 +46,7 @@ static const struct {
 	    "0|1|20|1970-01-01T00:00:00Z|2020-02-29|2020-01-01/2999-01-01|"
 	    "2999-01-01T00:00:00.5+01:00|9999-12-31T23:59:60Z|0000-01-01" },
 	{ "pin current_pin",
-	    "tulip-49382177|tulip-49382177|8351|daisy-7710394" },
+	    "tulip-49382177|tulip-49382177|8351|random|daisy-7710394" },
 	{ "set",
 	    "{fields properties properties subscriber pin locks reserved" },
 	{ "properties", "{route naptr lrn cnam otc certificate location x-a" },
@@ -81,6 +81,8 @@ static const struct {
 	{ "step", "approve|reject|cancel|postpone|activate" },
 	{ "reason", "subscriber-declined|suspected-fraud|other" },
 	{ "activation", "automatic|manual" },
+	{ "action", "set|delete" },
+	{ "sync", "plan|ports|b" },
 	{ "direction", "in|out" },
 	{ "state", "open|closed|pending|completed" },
 	{ "report", "utilization|activity|ports" },
@@ -103,6 +105,7 @@ static const char fields[] =
     "Accept-Encoding: gzip|Idempotency-Key: 1|Idempotency-Key: 2|If-Match: *|"
     "If-Match: \"1\"|If-None-Match: W/\"1\", *|E164-Min-Slot: 99|"
     "E164-Person: a|E164-Link: $token|Origin: null|X-User: a@b.example|"
+    "Cookie: e164=$token|Content-Type: text/plain; charset=utf-8|"
     "X-Forwarded-For: 192.0.2.1, ::1|X-Forwarded-Proto: http";
 
 static unsigned random_state;
@@ -262,7 +265,7 @@ write_table(FILE *out)
 	for (size_t i = 1 + (below(4) != 0); i < n; i++)
 		pick(columns[i], NAME_CAP,
 		    "digits digits route lrn cnam assignee contact location "
-		    "lock reserved origin x-a",
+		    "lock reserved origin x-a action action from since naptr",
 		    " ");
 	for (size_t i = 0; i < n; i++)
 		fprintf(out, "%s%s", columns[i], i + 1 < n ? "," : "%0a");

@@ -147,7 +147,7 @@ learn_values(struct registry *registry, const char *answer)
 		snprintf(name, sizeof name, "\"%s\":", variables[i]);
 		const char *at = strstr(answer, name);
 		if (at != NULL)
-			(void)sscanf(at + strlen(name), " \"%511[^\"\r]",
+			(void)sscanf(at + strlen(name), " \"%511[^\" \r]",
 			    registry->values[i]);
 	}
 }
