@@ -3,8 +3,7 @@
  * reaches the engine. Each PIN or port code that the client presents becomes a
  * struct pin_result (model/request.h). Each new PIN, port code or TSIG secret
  * becomes a hashed or encrypted record. Then the request is submitted to the
- * engine. Runs on the "pin" work queue, to which the "pin-batch" queue admits
- * one batch at a time.
+ * engine. Runs on the "pin" work queue.
  */
 #include "replica/intake/pin_worker.h"
 
@@ -14,6 +13,7 @@
 #include "crypto/crypto.h"
 #include "crypto/key_file.h"
 #include "crypto/pin_hash.h"
+#include "model/account.h"
 #include "model/failed_attempts.h"
 #include "model/key.h"
 #include "model/pin.h"
@@ -33,9 +33,13 @@ enum {
 	BATCH_PINS_MIN = 3,
 };
 
-/* The running batch has an account of its own in the "pin" queue. Behind its
- * sender's other jobs, it would hold up everybody's batches. */
-static const uint64_t batch_account = UINT64_MAX;
+/* Admits jobs of one kind to the "pin" queue, one at a time. There the gate is
+ * their account: behind its sender's other jobs, one would hold up the rest. */
+struct pin_gate {
+	struct work_queue *queue;
+	uint64_t account;
+	sem_t finished;
+};
 
 struct pin_worker {
 	struct service *service;
@@ -43,8 +47,8 @@ struct pin_worker {
 	const struct conf *conf;
 	struct hasher *hasher;
 	struct work_queue *queue;
-	struct work_queue *batches;
-	sem_t batch_finished;
+	struct pin_gate batches;
+	struct pin_gate subscribers;
 };
 
 /* --- checking PINs */
@@ -356,8 +360,8 @@ run_turn(void *arg)
 		return;
 	}
 	job->finished_ms = clock_mono_ms();
-	if (job->is_batch)
-		sem_post(&worker->batch_finished);
+	if (job->gate != NULL)
+		sem_post(&job->gate->finished);
 	if (status != OK) {
 		return_unsubmitted(job, status);
 		return;
@@ -374,19 +378,34 @@ run_turn(void *arg)
 		duration_sleep(SKIP_DELAY_MS);
 }
 
-/* Move a batch to the "pin" queue, and keep the next one waiting. */
+/* Move a job from its gate to the "pin" queue, and keep the next one waiting. */
 static void
-run_batch(void *arg)
+pass_gate(void *arg)
 {
 	struct pin_job *job = arg;
-	struct pin_worker *worker = job->worker;
+	struct pin_gate *gate = job->gate;
 
 	job->queued = (struct work_item){
-		.run = run_turn, .arg = job, .account = batch_account
+		.run = run_turn, .arg = job, .account = gate->account
 	};
-	work_queue_add(worker->queue, &job->queued);
-	while (sem_wait(&worker->batch_finished) != 0)
+	work_queue_add(job->worker->queue, &job->queued);
+	while (sem_wait(&gate->finished) != 0)
 		continue; /* interrupted */
+}
+
+static void
+gate_init(struct pin_gate *gate, const char *name, uint64_t account)
+{
+	gate->account = account;
+	gate->queue = work_queue_create(name, WORK_NORMAL);
+	sem_init(&gate->finished, 0, 0);
+}
+
+static void
+gate_fini(struct pin_gate *gate)
+{
+	work_queue_destroy(gate->queue);
+	sem_destroy(&gate->finished);
 }
 
 static void
@@ -398,9 +417,9 @@ begin_round(struct pin_worker *worker, struct pin_job *job)
 	job->queued = (struct work_item){
 		.run = run_turn, .arg = job, .account = job->account
 	};
-	if (job->is_batch)
-		job->queued.run = run_batch;
-	work_queue_add(job->is_batch ? worker->batches : worker->queue,
+	if (job->gate != NULL)
+		job->queued.run = pass_gate;
+	work_queue_add(job->gate != NULL ? job->gate->queue : worker->queue,
 	    &job->queued);
 }
 
@@ -417,8 +436,8 @@ pin_worker_start(struct service *service, const struct cluster_secrets *secrets,
 	worker->conf = conf;
 	worker->hasher = hasher;
 	worker->queue = work_queue_create("pin", WORK_NORMAL);
-	worker->batches = work_queue_create("pin-batch", WORK_NORMAL);
-	sem_init(&worker->batch_finished, 0, 0);
+	gate_init(&worker->batches, "pin-batch", UINT64_MAX);
+	gate_init(&worker->subscribers, "pin-own", UINT64_MAX - 1);
 	return worker;
 }
 
@@ -427,9 +446,9 @@ pin_worker_stop(struct pin_worker *worker)
 {
 	if (worker == NULL)
 		return;
-	work_queue_destroy(worker->batches);
+	gate_fini(&worker->batches);
+	gate_fini(&worker->subscribers);
 	work_queue_destroy(worker->queue);
-	sem_destroy(&worker->batch_finished);
 	free(worker);
 }
 
@@ -441,7 +460,11 @@ pin_worker_submit(struct pin_worker *worker, struct pin_job *job)
 	for (size_t i = job->n_done; i < job->pins->n; i++)
 		n_hashes += needs_hash(&job->pins->pins[i]);
 	job->worker = worker;
-	job->is_batch = n_hashes >= BATCH_PINS_MIN;
+	job->gate = NULL;
+	if (account_is_subscriber(job->account))
+		job->gate = &worker->subscribers;
+	else if (n_hashes >= BATCH_PINS_MIN)
+		job->gate = &worker->batches;
 	begin_round(worker, job);
 }
 

@@ -7,6 +7,8 @@
  * has waited for PIN_WAIT_MS or its client has left. Once begun, it is finished
  * however long that takes. Batches, which are jobs with many PINs, run one
  * after the other: if they took turns, all would finish as late as the last.
+ * So do the jobs of subscribers, because one client can have many numbers.
+ * Together they get the share of one carrier.
  *
  * Numbers that get one PIN in one message share its verifier, so a range costs
  * one hash to set and one to check. A PIN that is presented for several numbers
@@ -53,7 +55,7 @@ struct pin_job {
 	/* Whether the client has left; NULL: that cannot be known. */
 	bool (*is_abandoned)(struct submission *submission);
 	bool has_begun;
-	bool is_batch;
+	struct pin_gate *gate; /* where it waits first; NULL: nowhere */
 	/* When the worker let go of the job, monotonic. 0: it never had it;
 	 * UINT64_MAX: it still has. Any thread may read this. */
 	_Atomic uint64_t finished_ms;

@@ -275,6 +275,19 @@ pin_worker_submit__during_a_batch__only_batches_wait(void **state)
 	assert_string_equal(hashed, "13111122222");
 }
 
+/* Rule: however many subscribers wait, a carrier waits for one of them. */
+static void
+pin_worker_submit__many_subscribers__one_share(void **state)
+{
+	(void)state;
+	stories[0].job.account = account_of_subscriber((struct tn){ 0 });
+	stories[1].job.account = stories[0].job.account ^ 1;
+	during_hash = submit_others;
+	pin_worker_submit(worker, &stories[0].job);
+	wait_for(STORIES);
+	assert_string_equal(hashed, "132");
+}
+
 /* Rule: a right PIN is hashed again only if its verifier has changed. */
 static void
 pin_worker_again__same_verifier__not_hashed(void **state)
@@ -307,6 +320,7 @@ main(void)
 		CASE(pin_worker_submit__slow_hashes__finished),
 		CASE(pin_worker_submit__late_or_abandoned__not_begun),
 		CASE(pin_worker_submit__during_a_batch__only_batches_wait),
+		CASE(pin_worker_submit__many_subscribers__one_share),
 		CASE(pin_worker_again__same_verifier__not_hashed),
 	};
 
