@@ -279,6 +279,8 @@ http_server_start(struct http_server **out, const struct http_env *env,
 			HTTP_CALLS_MAX :
 			server->evictable.max,
 		    0);
+	account_quotas_keep_half(server->quotas[CALLER_ANONYMOUS]);
+	account_quotas_keep_half(server->quotas[CALLER_SUBSCRIBER]);
 	struct relay_config config = { .addresses = conf->http,
 		.n = conf->n_http,
 		.is_http = true,

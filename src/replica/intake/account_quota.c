@@ -21,6 +21,7 @@ struct usage {
 struct account_quotas {
 	size_t free_messages;
 	size_t free_bytes;
+	size_t kept_messages;
 	LIST_HEAD(, usage) buckets[BUCKETS];
 };
 
@@ -32,6 +33,12 @@ account_quotas_create(size_t messages, size_t bytes)
 	quotas->free_messages = messages;
 	quotas->free_bytes = bytes;
 	return quotas;
+}
+
+void
+account_quotas_keep_half(struct account_quotas *quotas)
+{
+	quotas->kept_messages = quotas->free_messages / 2;
 }
 
 void
@@ -59,6 +66,17 @@ find_usage(const struct account_quotas *quotas, uint64_t account)
 	return usage;
 }
 
+/* How many messages an account may have now. */
+static size_t
+messages_max(const struct account_quotas *quotas)
+{
+	const size_t kept = quotas->kept_messages;
+
+	if (kept > 0 && quotas->free_messages < kept + 2 * ACCOUNT_QUOTA_FEW)
+		return ACCOUNT_QUOTA_FEW;
+	return (quotas->free_messages - kept) / 2;
+}
+
 bool
 account_quotas_acquire(struct account_quotas *quotas, uint64_t account,
     size_t bytes)
@@ -69,7 +87,7 @@ account_quotas_acquire(struct account_quotas *quotas, uint64_t account,
 	if (quotas->free_messages == 0 || bytes > quotas->free_bytes)
 		return false;
 	if (account != ACCOUNT_AUTHORITY &&
-	    (used.messages >= quotas->free_messages / 2 ||
+	    (used.messages >= messages_max(quotas) ||
 		used.bytes + bytes > quotas->free_bytes / 2))
 		return false;
 	if (usage == NULL) {

@@ -13,10 +13,17 @@
 #include <stddef.h>
 #include <stdint.h>
 
+enum { ACCOUNT_QUOTA_FEW = 2 };
+
 struct account_quotas;
 
 /* @param messages, bytes the total capacity. @return never NULL. */
 struct account_quotas *account_quotas_create(size_t messages, size_t bytes);
+
+/* Keep half of a new capacity for each account's first ACCOUNT_QUOTA_FEW
+ * messages. Use this where accounts are cheap: otherwise about twenty that
+ * flood one after the other take it all. */
+void account_quotas_keep_half(struct account_quotas *quotas);
 
 /* Free the quotas. NULL is allowed. */
 void account_quotas_destroy(struct account_quotas *quotas);

@@ -27,7 +27,7 @@ flood(struct account_quotas *quotas, unsigned n, size_t bytes)
 	return acquired;
 }
 
-/* Rule: however many OCNs exhaust their quotas, another one gets something, and
+/* Rule: if twenty OCNs exhaust their quotas, another one gets something, and
  * the authority gets all that is left. */
 static void
 account_quotas__many_ocns_flood__others_admitted(void **state)
@@ -45,6 +45,25 @@ account_quotas__many_ocns_flood__others_admitted(void **state)
 	while (account_quotas_acquire(quotas, ACCOUNT_AUTHORITY, 100))
 		acquired++;
 	assert_int_equal(acquired, 4096);
+	account_quotas_destroy(quotas);
+}
+
+/* Rule: all the networks of an IPv6 /48 leave space for others. */
+static void
+account_quotas_keep_half__many_networks__others_admitted(void **state)
+{
+	struct account_quotas *quotas = account_quotas_create(2000, 0);
+	uint8_t host[16] = { 0 };
+
+	(void)state;
+	account_quotas_keep_half(quotas);
+	do {
+		const uint64_t account = account_of_network((struct blob){
+		    host, sizeof host });
+		while (account_quotas_acquire(quotas, account, 0))
+			continue;
+	} while (++host[6] != 0);
+	assert_int_equal(flood(quotas, 0, 0), ACCOUNT_QUOTA_FEW);
 	account_quotas_destroy(quotas);
 }
 
@@ -68,6 +87,8 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(
+		    account_quotas_keep_half__many_networks__others_admitted),
 		cmocka_unit_test(
 		    account_quotas__many_ocns_flood__others_admitted),
 		cmocka_unit_test(
