@@ -1,8 +1,10 @@
 """Each call is charged to one account, and an account delays only itself."""
 
+import contextlib
 import http.client
 import json
 import select
+import socket
 import unittest
 
 import api
@@ -63,3 +65,15 @@ class Accounts(unittest.TestCase):
         self.assertEqual(stolen.call_once("PATCH", f"/v1/numbers/{FIRST}", LOCK).status, 200)
         lock, = self.send(1, neighbor, "PATCH", f"/v1/numbers/{SECOND}", json.dumps(LOCK))
         self.assertEqual(lock.getresponse().status, 200)
+
+    def test_tiny_chunks_do_not_occupy_the_http_thread(self):
+        def answer(path, chunks):
+            with socket.create_connection((bed.LOOPBACK, self.registrar.http_port), 120) as own:
+                own.sendall(b"POST %s HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n" % path
+                            + b"1\r\n \r\n" * chunks + b'c\r\n{"text":"1"}\r\n0\r\n\r\n')
+                return own.recv(12)[9:]
+        self.assertEqual(answer(b"/v1/spelling", 200), b"200")
+        self.assertEqual(answer(b"/v1/spelling", 400), b"413")
+        self.assertEqual(answer(b"/no/route", 400), b"404")
+        with contextlib.suppress(ConnectionError):
+            self.assertEqual(answer(b"/no/route", 600), b"")

@@ -17,6 +17,9 @@ enum {
 	JSON_MAX = 64 * 1024,          /* bytes */
 	ANONYMOUS_JSON_MAX = 4 * 1024, /* from a caller without credentials */
 	DISCARD_MAX = HTTP_BULK_MAX,
+	/* A body may have CHUNKS_FREE chunks, and one more for each CHUNK_BYTES. */
+	CHUNKS_FREE = 256,
+	CHUNK_BYTES = 256,
 };
 
 /* @return 0 for a chunked body. */
@@ -137,12 +140,32 @@ http_body_should_discard(const struct http_call *call)
 	    declared_len(call) <= DISCARD_MAX;
 }
 
+/* The library parses a whole buffer of tiny chunks before it serves the next
+ * connection. An upload may have any number, since an account has only one.
+ * @return false: there are too many even to discard. */
+static bool
+count_chunk(struct http_call *call)
+{
+	struct http_exchange *exchange = call->exchange;
+	const uint64_t max = CHUNKS_FREE + exchange->body_len / CHUNK_BYTES;
+
+	if (!exchange->is_chunked || call->upload != NULL)
+		return true;
+	if (++exchange->n_chunks > max && exchange->response == NULL)
+		http_refuse(call, 413, ERROR_CODE_TOO_LARGE, NULL,
+		    "too many small chunks: send %d bytes or more in each",
+		    CHUNK_BYTES);
+	return exchange->n_chunks <= max + CHUNKS_FREE;
+}
+
 bool
 http_body_add(struct http_call *call, const char *data, size_t len)
 {
 	struct http_exchange *exchange = call->exchange;
 
 	exchange->body_len += len;
+	if (!count_chunk(call))
+		return false;
 	if (exchange->response != NULL || !check_len(call, exchange->body_len))
 		exchange->discarded_len += len;
 	else if (call->upload != NULL)

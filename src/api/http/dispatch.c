@@ -232,11 +232,11 @@ begin_route(struct http_call *call)
 static enum http_mode
 first_mode(const struct http_call *call)
 {
-	const enum http_mode mode = call->exchange->route->mode;
+	const struct http_route *route = call->exchange->route;
 
-	return mode == HTTP_INLINE && call->caller == CALLER_SUBSCRIBER ?
-	    HTTP_READ :
-	    mode;
+	if (route->mode != HTTP_INLINE || call->caller != CALLER_SUBSCRIBER)
+		return route->mode;
+	return strcmp(route->method, "GET") == 0 ? HTTP_READ : HTTP_CHANGE;
 }
 
 /* Count a change that was refused before it became a request. */

@@ -129,6 +129,7 @@ struct http_exchange {
 	struct writer text;     /* of a JSON body */
 	uint64_t body_len;      /* bytes so far */
 	uint64_t discarded_len; /* those of them after a refusal */
+	uint64_t n_chunks;
 	bool is_chunked;
 	bool is_browser;
 	const char *host; /* that the request names, or NULL */
@@ -215,7 +216,8 @@ bool http_body_should_discard(const struct http_call *call);
  * @return false: too much was discarded, so close the connection. */
 bool http_body_add(struct http_call *call, const char *data, size_t len);
 
-/* Set call->body, or rewind call->upload. @return false: it is refused. */
+/* Set call->body, or rewind call->upload, on the route's thread.
+ * @return false: the call is refused. */
 bool http_body_end(struct http_call *call);
 
 /* --- fields.c, on the HTTP thread */
