@@ -160,4 +160,5 @@ src_libhttp_a_SOURCES = \
 	src/api/http/server.h \
 	src/api/http/session_cookie.c \
 	src/api/http/sign_in.c \
+	src/api/http/turns.c \
 	src/api/http/submit.c

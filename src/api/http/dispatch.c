@@ -188,7 +188,6 @@ catch_up(struct http_call *call)
 static void
 admit(struct http_call *call)
 {
-	call->account = account_of_network(net_address_host(&call->client));
 	if (!catch_up(call))
 		return;
 	call->is_wait_over = false;
@@ -295,6 +294,8 @@ http_dispatch(void *arg, struct MHD_Connection *mhd, const char *path,
 		if (find_route(&exchange->call, method, path) &&
 		    http_identify_client(&exchange->call))
 			http_continue(&exchange->call, HTTP_INLINE, admit);
+		exchange->call.account = account_of_network(
+		    net_address_host(&exchange->call.client));
 	}
 	struct http_call *call = &exchange->call;
 	if (!exchange->is_admitted)
@@ -315,6 +316,8 @@ http_dispatch(void *arg, struct MHD_Connection *mhd, const char *path,
 	if (!http_advance(exchange))
 		return MHD_YES;
 	ensure(exchange->response != NULL); /* the route has answered */
+	if (!http_turn_await(exchange))
+		return MHD_YES;
 	http_select_answer(call);
 	return answer(exchange);
 }

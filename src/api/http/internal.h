@@ -22,6 +22,7 @@
 enum {
 	/* Calls in progress that have a key, divided among the accounts. */
 	HTTP_CALLS_MAX = 1024,
+	HTTP_TURN_BUCKETS = 1021,     /* accounts that collide share turns */
 	HTTP_SOCKET_CLIENTS_MAX = 32, /* connections to the Unix socket */
 };
 
@@ -51,6 +52,8 @@ struct http_server {
 	struct publish_reader *reader; /* the HTTP thread's */
 	struct unauth_table evictable; /* see connection.c */
 	unsigned n_connections;        /* that the library has reported */
+	uint8_t n_answers[HTTP_TURN_BUCKETS]; /* in this round; see turns.c */
+	TAILQ_HEAD(, http_exchange) deferred;
 	struct work_queue *queues[HTTP_QUEUES];
 	struct work_queue *wait_queue; /* for wait_job */
 	struct work_item wait_job;
@@ -157,6 +160,8 @@ struct http_exchange {
 	uint64_t wait_slot;
 	uint64_t wait_until_ms; /* monotonic; 0: it has never waited */
 	LIST_ENTRY(http_exchange) wait_entry;
+	bool has_turn; /* its answer may go out */
+	TAILQ_ENTRY(http_exchange) deferred_entry;
 
 	unsigned status;
 	struct MHD_Response *response; /* NULL: there is no answer yet */
@@ -371,6 +376,15 @@ void http_connection_resume(struct http_server *server,
 
 /* The job that resumes waiting calls. @param arg the server. */
 void http_check_waiting(void *arg);
+
+/* --- turns.c, on the HTTP thread */
+
+/* Ask whether an answer may go out. @return false: the connection is suspended
+ * until a later round, in which the library calls again. */
+bool http_turn_await(struct http_exchange *exchange);
+
+/* Resume the calls whose turn it is, before each run of the library. */
+void http_turn_begin_round(struct http_server *server);
 
 /* --- submit.c */
 

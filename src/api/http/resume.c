@@ -121,7 +121,7 @@ http_advance(struct http_exchange *exchange)
 	exchange->hand_over = NULL;
 	if (!http_connection_may_wait(exchange)) {
 		http_refuse(&exchange->call, 429, ERROR_CODE_BUSY, NULL,
-		    "too many calls without a key at the same time: try again");
+		    "too many calls at the same time: try again");
 		return true;
 	}
 	/* Count first: http_server_stop does the two in the opposite order. */

@@ -156,7 +156,10 @@ serve(void *arg)
 			add_arrivals(server);
 		}
 		http_revocation_sweep(server);
+		http_turn_begin_round(server);
 		(void)MHD_run(server->daemon);
+		if (!TAILQ_EMPTY(&server->deferred))
+			wakeup_signal(server->wakeup);
 	}
 	return NULL;
 }
@@ -229,6 +232,7 @@ create(const struct http_env *env, int listener, struct reason *reason)
 	http_server_configure(server, env->service->conf);
 	json_object_seed(0); /* before several threads use jansson */
 	server->daemon = start_daemon(server);
+	TAILQ_INIT(&server->deferred);
 	STAILQ_INIT(&server->arrivals);
 	server->wakeup = wakeup_open();
 	server->has_thread = server->daemon != NULL && server->wakeup >= 0 &&
