@@ -10,8 +10,9 @@
 
 enum {
 	SPLIT_NUMBERS_MAX = 1000000, /* more are probably a typing error */
-	PART_DIGITS = 3,   /* a long range is cut at each full thousand */
-	PARTS_MAX = 50000, /* in one answer */
+	PART_DIGITS = 3,        /* a long range is cut at each full thousand */
+	PARTS_MAX = 50000,      /* in one answer */
+	PUBLIC_TEXT_MAX = 4096, /* bytes of a list, without a key */
 };
 
 /* Group a list of numbers and blocks, which commas separate. */
@@ -157,6 +158,14 @@ http_read_list(struct http_call *call)
 	if (!http_unpack(call, "{ss,s?b,s?b}", "text", &text, "columns",
 		&has_columns, "table", &is_table))
 		return;
+	/* a few numbers' sessions must not occupy all workers for seconds */
+	if (call->caller == CALLER_SUBSCRIBER &&
+	    strlen(text) > PUBLIC_TEXT_MAX) {
+		http_refuse(call, 413, ERROR_CODE_TOO_LARGE, "/text",
+		    "without a key, a list has at most %d bytes",
+		    PUBLIC_TEXT_MAX);
+		return;
+	}
 	enum list_layout layout = has_columns ? LIST_MIXED : LIST_NUMBERS;
 	if (is_table)
 		layout = LIST_TABLE;

@@ -66,6 +66,11 @@ class Accounts(unittest.TestCase):
         lock, = self.send(1, neighbor, "PATCH", f"/v1/numbers/{SECOND}", json.dumps(LOCK))
         self.assertEqual(lock.getresponse().status, 200)
 
+    def test_only_a_key_sends_a_long_list(self):
+        call = ("POST", "/v1/spelling", {"text": f"{FIRST}\n" * 400})
+        self.assertEqual(self.sign_in(FIRST).call(*call).status, 413)
+        self.carrier.ok(*call)
+
     def test_tiny_chunks_do_not_occupy_the_http_thread(self):
         def answer(path, chunks):
             with socket.create_connection((bed.LOOPBACK, self.registrar.http_port), 120) as own:

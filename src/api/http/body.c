@@ -17,7 +17,7 @@ enum {
 	JSON_MAX = 64 * 1024,          /* bytes */
 	ANONYMOUS_JSON_MAX = 4 * 1024, /* from a caller without credentials */
 	DISCARD_MAX = HTTP_BULK_MAX,
-	/* A body may have CHUNKS_FREE chunks, and one more for each CHUNK_BYTES. */
+	/* A body gets CHUNKS_FREE chunks, plus one for each CHUNK_BYTES. */
 	CHUNKS_FREE = 256,
 	CHUNK_BYTES = 256,
 };

@@ -311,12 +311,14 @@ read_international(char out[PHONE_TEXT], const struct written *written,
 static bool
 is_in_use(const struct country *country, const char *national)
 {
+	const uint32_t lengths = phone_length_mask(country, false);
 	char digits[PHONE_TEXT] = "";
 
 	snprintf(digits, sizeof digits, "%s%.24s", country->code, national);
 	for (size_t n = strlen(digits); n < TN_DIGITS_MAX; n++) {
 		digits[n] = '2';
-		if (phone_is_valid(digits))
+		/* the library is slow, even for an impossible length */
+		if ((lengths >> (n + 1) & 1) != 0 && phone_is_valid(digits))
 			return true;
 	}
 	return false;

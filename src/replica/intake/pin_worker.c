@@ -378,7 +378,7 @@ run_turn(void *arg)
 		duration_sleep(SKIP_DELAY_MS);
 }
 
-/* Move a job from its gate to the "pin" queue, and keep the next one waiting. */
+/* Move a job to the "pin" queue, and keep the next one waiting. */
 static void
 pass_gate(void *arg)
 {
