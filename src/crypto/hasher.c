@@ -15,10 +15,9 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
 
-enum { SECOND_NS = 1000000000, WAKE_MS = 200 };
+enum { WAKE_MS = 200 };
 
 struct hasher {
 	int fd; /* -1: the child has exited */
@@ -41,17 +40,6 @@ run_here(uint8_t out[PIN_HASH_LEN], const struct hasher_request *request)
 	return error == 0 ? OK : ERR_FULL;
 }
 
-/* Sleep for as long as the hash ran. If the child exhausted a container's CPU
- * quota, the whole container would be throttled. */
-static void
-throttle(clock_t began)
-{
-	int64_t ns = (int64_t)(clock() - began) * (SECOND_NS / CLOCKS_PER_SEC);
-	const struct timespec pause = { ns / SECOND_NS, ns % SECOND_NS };
-
-	nanosleep(&pause, NULL);
-}
-
 static void
 serve(int fd)
 {
@@ -59,13 +47,11 @@ serve(int fd)
 	struct answer answer = { .status = OK };
 
 	while (recv(fd, &request, sizeof request, 0) == sizeof request) {
-		clock_t began = clock();
 		answer.status = run_here(answer.hash, &request);
 		sec_wipe(&request, sizeof request);
 		if (send(fd, &answer, sizeof answer, MSG_NOSIGNAL) < 0)
 			break;
 		sec_wipe(&answer, sizeof answer);
-		throttle(began);
 	}
 }
 

@@ -1,8 +1,7 @@
 /*
  * Computes Argon2id in a child process. Each hash maps and unmaps 19 MiB, which
  * would stall all threads of the server. The child runs at normal priority, so
- * that PINs are checked even on a busy machine. After each hash it sleeps for
- * as long as the hash ran, which limits it to half a CPU.
+ * that PINs are checked even on a busy machine.
  *
  * A stopped child is resumed. If the child has exited, the calling process
  * computes the hash itself. A hasher is not thread-safe.
