@@ -19,6 +19,7 @@ dist_check_SCRIPTS += tests/bench/run tests/bench/resume tests/bench/run-updates
 	tests/bench/run-transfers tests/bench/run-events \
 	tests/bench/run-console tests/bench/run-cluster tests/bench/run-block \
 	tests/bench/run-country tests/bench/run-dnssec \
+	tests/bench/run-retention \
 	tests/bench/run-restart tests/bench/run-soak tests/bench/run-api \
 	tests/bench/run-orders tests/bench/run-flood
 
@@ -48,6 +49,7 @@ bench: all
 	$(srcdir)/tests/bench/run-flood --builddir $(builddir)
 	$(srcdir)/tests/bench/run-orders --builddir $(builddir)
 	$(srcdir)/tests/bench/run-restart --builddir $(builddir)
+	$(srcdir)/tests/bench/run-retention --builddir $(builddir)
 	$(srcdir)/tests/bench/run-events --builddir $(builddir)
 	$(srcdir)/tests/bench/run-transfers --builddir $(builddir)
 	$(srcdir)/tests/bench/run-dnssec --builddir $(builddir)

@@ -2,6 +2,8 @@
 
 import json
 import os
+import pathlib
+import resource
 import sys
 import time
 
@@ -64,6 +66,27 @@ def wait_idle(pid):
         time.sleep(1)
         return cpu_seconds(pid) - before < 0.025
     bed.until("an idle server", is_idle, 1800)
+
+
+def ended_cpu_seconds():
+    """CPU time of all our children that have ended."""
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return usage.ru_utime + usage.ru_stime
+
+
+def megabytes(directory):
+    return sum(path.stat().st_size for path in
+               pathlib.Path(directory).rglob("*") if path.is_file()) / 1e6
+
+
+def wait_stored(registrar):
+    """The store collects changes for some seconds before it writes them."""
+    def is_stored():
+        time.sleep(0.5)  # asking costs CPU time, too
+        status = registrar.status()
+        return status["slot_stored"] >= status["slot_applied"]
+    bed.until("the store", is_stored, 3600)
+    wait_idle(registrar.child.pid)
 
 
 def stolen_seconds():
