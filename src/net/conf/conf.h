@@ -51,13 +51,13 @@ struct conf {
 	bool is_notifying_ns; /* notify the name servers of the zone, too */
 	enum log_format log_format;
 	enum log_level log_level;
-	unsigned threads;       /* query threads */
-	bool is_realtime;       /* they may have real-time priority */
-	uint64_t cache_bytes;   /* of Berkeley DB */
-	uint64_t image_bytes;   /* largest size of the image */
-	uint64_t journal_bytes; /* of changes that are not compressed */
-	uint64_t segment_bytes; /* of one file of the journal */
-	uint64_t archive_bytes; /* of compressed changes */
+	unsigned threads;         /* query threads */
+	bool is_realtime;         /* they may have real-time priority */
+	uint64_t cache_bytes;     /* of Berkeley DB */
+	uint64_t image_bytes;     /* largest size of the image */
+	uint64_t journal_bytes;   /* of changes that are not compressed */
+	uint64_t segment_bytes;   /* of one file of the journal */
+	uint64_t retention_bytes; /* of compressed changes */
 	uint64_t retention_ms;
 	uint64_t ballast_bytes;  /* of a file that reserves disk space */
 	uint64_t low_disk_bytes; /* with less free, updates are refused */
