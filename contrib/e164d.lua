@@ -14,7 +14,6 @@ local types = {
 	[20] = "HEALTH",
 	[32] = "PULL", [33] = "JOIN",
 	[48] = "CHANGESET", [49] = "STATE", [50] = "NODES", [51] = "WELCOME",
-	[53] = "REPLY_CACHE",
 	[54] = "EVENTS",
 	[52] = "END",
 }
@@ -24,7 +23,7 @@ local kinds = { "HELLO", "REMEMBER", "PREVOTE", "GRANTED", "PREPARE", "PROMISE",
 local purposes = { "messages", "a call" }
 local refusals = { "another cluster", "unknown key", "another version",
 	"not now", "removed" }
-local pulls = { "since slot", "backwards", "snapshot" }
+local pulls = { [1] = "since slot", [3] = "snapshot" }
 
 local HEAD = 8
 

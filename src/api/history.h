@@ -41,7 +41,7 @@ json_t *history_position(struct position position);
 
 /* --- history_values.c */
 
-/* Reads from the journal what events do not store. Zero it, and set `call`. */
+/* Reads from changesets what events do not store. Zero it, and set `call`. */
 struct history_values {
 	struct http_call *call;
 	size_t work; /* as PAGE_WORK_MAX counts it */
@@ -52,7 +52,7 @@ struct history_values {
 	size_t n_transactions;
 };
 
-/* Add `changes` to the object of an event, as far as the journal still has
+/* Add `changes` to the object of an event, as far as the store still has
  * them, and for the operator the lists of contacts.
  * @return OK; ERR_IO, ERR_CORRUPT, ERR_BUSY: the store cannot be read. */
 MUST_CHECK enum status history_values_add(struct history_values *values,

@@ -238,7 +238,7 @@ on_first_entry(void *arg, const struct history_entry *entry)
 }
 
 /* Binary search for the last slot with events before a time, in the history
- * because the journal may not reach back so far.
+ * because those changesets may have expired.
  * @param slot in: the latest one to consider; out: 0 if there is none. */
 static enum status
 find_before(struct reading *reading, uint64_t time_ms, uint64_t *slot)

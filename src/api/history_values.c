@@ -1,6 +1,6 @@
 /*
  * Events are kept for ever, so they contain no values. Old and new values come
- * from the journal, for as long as it retains the event's changeset.
+ * from the store, for as long as it retains the event's changeset.
  *
  * A changeset has only differences. So the whole list of contacts at an event
  * follows from the present list and the later changes: the first of these that
@@ -25,7 +25,7 @@ enum {
 	EXTENSION_CONTACTS_MAX = 10000, /* in one event */
 };
 
-/* --- the journal */
+/* --- changesets */
 
 static int
 compare_owner(const void *owner, const void *change)
@@ -46,7 +46,7 @@ change_in(const struct transaction *transaction, struct blob owner)
 
 /* Find what an event's transaction did to the public or whois name of a number.
  * @param out valid until the next call.
- * @return false: the journal does not have it, or cannot read it. */
+ * @return false: the store does not have it, or cannot read it. */
 static bool
 find_change(struct name_change *out, struct history_values *values,
     const struct event_item *item, struct subject subject, const char *top)

@@ -419,8 +419,8 @@ add_revoked(json_t *names, struct blob events)
 	}
 }
 
-/* The journal says which keys have ended, also in a repeat. A dry run is not in
- * the journal, so there the list comes from its events. */
+/* A changeset says which keys have ended, also in a repeat. A dry run is not in
+ * the store, so there the list comes from its events. */
 static void
 reply_revoked(struct http_call *call)
 {

@@ -91,7 +91,7 @@ void edit_submit(struct number_edit *edit, http_route_fn *then);
 bool edit_is_accepted(struct number_edit *edit);
 
 /*
- * Read from the journal what the accepted request did. For a repeated call this
+ * Read from the store what the accepted request did. For a repeated call this
  * is what the first one did. Not in a dry run, nor in HTTP_INLINE.
  * @param time_ms out: the time of its slot.
  * @return false: the call is refused.

@@ -270,7 +270,7 @@ find_actions_of_key(struct undo_job *job)
 
 	if (!service_slot_at(service, job->since_ms, &slot))
 		return OK;
-	/* Times before the journal may be unknown. Search all events then, so
+	/* Times of expired slots may be unknown. Search all events then, so
 	 * that actions which are too old are reported and not overlooked. */
 	service_status(service, &now);
 	if (slot < now.slot_first)

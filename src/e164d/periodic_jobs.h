@@ -2,8 +2,8 @@
  * The server's periodic background jobs: journal trimming and the pool watch,
  * which reports pools that run low (model/low_pool.h).
  *
- * The trim job compresses and deletes old changesets according to the settings
- * `journal`, `archive` and `retention` (replica/trim.h). It runs at low
+ * The trim job deletes old segments and changesets according to the settings
+ * `journal`, `retention` and `retention-size` (replica/trim.h). It runs at low
  * priority. It first checks the store, unless startup has already done so, and
  * it also runs the steps of scrubs (replica/service/scrubber.h).
  */

@@ -1,7 +1,7 @@
 /*
  * A subscriber's contact is an address that notices can reach. The contact log
  * of a number remembers who was a contact and when, so that a thief who changes
- * the contact cannot hide a port. It is independent of the journal's retention
+ * the contact cannot hide a port. It is independent of changeset retention
  * period, and no key can read it.
  *
  *	ID._contacts._registry     the log; ID encodes the number

@@ -7,7 +7,7 @@
  *	_undo.Z TXT "ACTION_ID"       all that the action changed
  *	_undo.Z TXT "ACTION_ID SLOT"  its part in one slot, for a large action
  *
- * The leader reconstructs the earlier records from its own journal by reverting
+ * The leader reconstructs the earlier records from its own store by reverting
  * each change since the action, so a client cannot forge them. The result is an
  * ordinary transaction, which the other registrars apply. The leader reads only
  * the slots that the event index lists for these numbers. It reads all slots if

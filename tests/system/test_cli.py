@@ -582,10 +582,10 @@ class StateDirectories(unittest.TestCase):
         registrar = self.prepared()
         path = os.path.join(registrar.state, "identity")
         text = open(path).read()
-        self.assertIn("e164d state 10\n", text)
+        self.assertIn("e164d state 11\n", text)
         write(registrar.state, "identity",
-              text.replace("e164d state 10\n", "e164d state 11\n"))
-        self.refused(registrar, "has format 11")
+              text.replace("e164d state 11\n", "e164d state 12\n"))
+        self.refused(registrar, "has format 12")
 
     def test_identity_damaged(self):
         registrar = self.prepared()

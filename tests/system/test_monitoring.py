@@ -182,7 +182,7 @@ class Alone(unittest.TestCase):
                        'e164d_numbers{state="in_use"}'):
             self.assertGreater(after[series], before[series], series)
         for series in ("e164d_resident_memory_bytes", "e164d_disk_headroom_bytes",
-                       'e164d_journal_bytes{directory="journal"}'):
+                       "e164d_journal_bytes"):
             self.assertGreater(after[series], 1 << 20, series)
         self.assertNotRegex(" ".join(after), r"1201|example|127\.0")
 

@@ -198,6 +198,18 @@ health_evaluate__large_disk__warns_late(void **state)
 	assert_only(HEALTH_CHECK_disk, HEALTH_WARNING, "5119 MiB");
 }
 
+/* Rule: the warning comes while a snapshot can still be written. */
+static void
+health_evaluate__large_snapshot__warns_early(void **state)
+{
+	(void)state;
+	f.measurements.snapshot_bytes = UINT64_C(4) << 30;
+	f.measurements.disk_space = UINT64_C(12) << 30;
+	assert_only(HEALTH_CHECK_disk, HEALTH_OK, "");
+	f.measurements.disk_space--;
+	assert_only(HEALTH_CHECK_disk, HEALTH_WARNING, "next snapshot");
+}
+
 /* Rule: a change of the future stops signed changes, whatever the clocks. */
 static void
 health_evaluate__slot_ahead__critical(void **state)
@@ -315,6 +327,7 @@ main(void)
 		TEST(health_evaluate__no_leader__critical_after_an_election),
 		TEST(health_evaluate__cannot_write__critical),
 		TEST(health_evaluate__large_disk__warns_late),
+		TEST(health_evaluate__large_snapshot__warns_early),
 		TEST(
 		    health_evaluate__signing_clock_stands__warns_then_critical),
 		TEST(health_evaluate__slot_ahead__critical),
