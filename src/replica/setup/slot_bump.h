@@ -38,9 +38,9 @@ uint32_t slot_bump_size(const struct store_position *at,
  * Bump the slot number of a store that has no other writer. Its state is saved
  * as snapshot.fetched, so the next engine starts a new journal after it. The
  * hash is unchanged: the next changeset names the last old one as its
- * predecessor, and journal_reset preserves the retained changes and an accepted
- * value. A crash leaves either the old slot or the new one.
- * @param source only store, reply_cache and arg are set.
+ * predecessor. The snapshot preserves the retained changes, and journal_reset
+ * an accepted value. A crash leaves either the old slot or the new one.
+ * @param source only `store` is set.
  * @param bump out: how far the caller must increase the serial.
  * @return OK: durable; as snapshot_save.
  */

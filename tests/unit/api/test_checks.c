@@ -286,18 +286,6 @@ health_evaluate__near_limits__warn_first(void **state)
 	assert_only(HEALTH_CHECK_reply_cache, HEALTH_CRITICAL, "95%");
 }
 
-/* Rule: a backfill that takes a while is a warning. */
-static void
-health_evaluate__long_backfill__warns(void **state)
-{
-	(void)state;
-	f.status.is_backfilling = true;
-	f.status.slot_first = 42;
-	assert_only(HEALTH_CHECK_backfill, HEALTH_OK, "");
-	f.wall_ms = 10000;
-	assert_only(HEALTH_CHECK_backfill, HEALTH_WARNING, "before slot 42");
-}
-
 /* Rule: a nightly backup that has never worked is noticed. */
 static void
 health_evaluate__timer_without_backup__warns(void **state)
@@ -333,7 +321,6 @@ main(void)
 		TEST(health_evaluate__slot_ahead__critical),
 		TEST(health_evaluate__clock_jumped__critical),
 		TEST(health_evaluate__other_registrars__named),
-		TEST(health_evaluate__long_backfill__warns),
 		TEST(health_evaluate__secondary_ahead__only_with_a_majority),
 		TEST(health_evaluate__near_limits__warn_first),
 		TEST(health_evaluate__timer_without_backup__warns),

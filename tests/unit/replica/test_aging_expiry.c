@@ -89,7 +89,8 @@ change(struct leader *leader, const unsigned *which, unsigned n, bool is_added)
 		*(is_added ? &changes[i].added : &changes[i].removed) = rrsets;
 	}
 	at.slot++;
-	store_submit(leader->replica.store, &at, &transaction, 1);
+	store_submit(leader->replica.store, &at, (struct blob){ .len = 0 },
+	    &transaction, 1);
 	store_close(leader->replica.store);
 	open_store(leader);
 }

@@ -1206,7 +1206,7 @@ engine_load_reply_cache__store_gone__last_slot_too(void **state)
 }
 
 /* M10: the same for the slots before the snapshot from which the store was
- * rebuilt. The store does not know their times. */
+ * rebuilt, as after a join. */
 static void
 engine_load_reply_cache__from_snapshot__earlier_slots_too(void **state)
 {

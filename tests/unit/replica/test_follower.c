@@ -18,7 +18,7 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
-enum { MAIL_MAX = 64, SLOTS_MAX = 32 };
+enum { MAIL_MAX = 64 };
 
 /* A registrar, and its messages to the other one. */
 struct member {
@@ -39,7 +39,6 @@ static struct member r1;
 static struct member r2;
 static uint64_t r2_nonce; /* of its start */
 static struct arena slots_arena;
-static struct blob slots[SLOTS_MAX]; /* the changesets of r1 */
 
 static void
 on_send(void *arg, uint32_t to, const struct paxos_message *message)
@@ -91,16 +90,16 @@ on_membership_state(void *arg, enum engine_membership_state membership_state)
 	node->membership_state = membership_state;
 }
 
-static void
-on_applied(void *arg, uint64_t slot, uint32_t serial, struct blob value)
+/* The changeset of a slot that r1 has applied. */
+static struct blob
+value_of(uint64_t slot)
 {
-	(void)serial;
-	if (arg != &r1)
-		return;
-	assert_in_range(slot, 1, SLOTS_MAX - 1);
-	slots[slot] = (struct blob){
-		arena_copy(&slots_arena, value.data, value.len), value.len
-	};
+	struct blob value;
+
+	assert_int_equal(store_changeset(engine_store(r1.engine), slot,
+			     &slots_arena, &value),
+	    OK);
+	return value;
 }
 
 static struct engine_config
@@ -111,7 +110,6 @@ config_of(struct member *node, const char *name)
 		.registrar = name,
 		.image_bytes = conf.image_bytes,
 		.segment_len = conf.segment_bytes,
-		.applied = on_applied,
 		.send = on_send,
 		.forward = on_forward,
 		.fetch = on_fetch,
@@ -230,7 +228,8 @@ catch_up(void)
 
 	for (uint64_t slot = status_of(r2.engine).slot_applied + 1;
 	     slot <= last; slot++)
-		assert_int_equal(engine_on_changeset(r2.engine, 1, slots[slot]),
+		assert_int_equal(engine_on_changeset(r2.engine, 1,
+				     value_of(slot)),
 		    OK);
 }
 
@@ -261,18 +260,6 @@ teardown(void **state)
 	return 0;
 }
 
-/* The first slot was made before the callback was set. */
-static void
-read_first_slot(void)
-{
-	struct blob value;
-
-	assert_int_equal(journal_read(engine_journal(r1.engine), 1,
-			     &slots_arena, &value),
-	    OK);
-	slots[1] = value;
-}
-
 static void
 hear_leader(void)
 {
@@ -288,7 +275,6 @@ static void
 join(void)
 {
 	engine_tick(r1.engine);
-	read_first_slot();
 	step(REGISTRAR_INVITED);
 	step(REGISTRAR_JOINING);
 	make_r2();
@@ -450,12 +436,6 @@ engine_run__own_clock_off__dated_by_the_leaders(void **state)
 	assert_int_equal(signed_s, word->wall_ms / 1000);
 }
 
-static enum status
-read_slot(void *arg, uint64_t slot, struct arena *arena, struct blob *value)
-{
-	return journal_read(engine_journal(arg), slot, arena, value);
-}
-
 /* An operator accepts a clock of r1 that is so far off. */
 static void
 accept_clock(uint64_t off_ms)
@@ -476,10 +456,7 @@ static void
 trim_is_expired__time_went_back__own_time(void **state)
 {
 	const uint64_t retention_ms = 3600 * 1000;
-	const struct xfr_source history = { .arg = r1.engine,
-		.changeset = read_slot };
 	const struct trim trim = { .engine = r1.engine,
-		.history = &history,
 		.retention_ms = retention_ms };
 
 	(void)state;
@@ -603,13 +580,13 @@ engine_on_changeset__not_the_next__refused(void **state)
 	struct submission *there = submit(r1.engine, add_number());
 	struct submission *more = submit(r1.engine, add_number());
 	uint64_t at = status_of(r2.engine).slot_applied;
-	assert_int_equal(engine_on_changeset(r2.engine, 1, slots[at + 2]),
+	assert_int_equal(engine_on_changeset(r2.engine, 1, value_of(at + 2)),
 	    ERR_STALE);
-	assert_int_equal(engine_on_changeset(r2.engine, 1, slots[at]), OK);
-	assert_in_range(slots[at + 1].len, 1, sizeof spoilt);
-	memcpy(spoilt, slots[at + 1].data, slots[at + 1].len);
+	assert_int_equal(engine_on_changeset(r2.engine, 1, value_of(at)), OK);
+	assert_in_range(value_of(at + 1).len, 1, sizeof spoilt);
+	memcpy(spoilt, value_of(at + 1).data, value_of(at + 1).len);
 	assert_int_equal(engine_on_changeset(r2.engine, 1,
-			     (struct blob){ spoilt, slots[at + 1].len - 1 }),
+			     (struct blob){ spoilt, value_of(at + 1).len - 1 }),
 	    ERR_MALFORMED);
 	assert_int_equal(status_of(r2.engine).slot_applied, at);
 	catch_up();
@@ -634,7 +611,7 @@ engine_on_changeset__of_another_state__refused(void **state)
 	join();
 	struct submission *there = submit(r1.engine, add_number());
 	uint64_t at = status_of(r2.engine).slot_applied;
-	struct blob value = slots[at + 1];
+	struct blob value = value_of(at + 1);
 	assert_in_range(value.len, 1, sizeof other);
 	memcpy(other, value.data, value.len);
 	other[24] ^= 1; /* the hash of the slot before */
@@ -666,7 +643,7 @@ engine_on_message__value_spoilt__refused(void **state)
 	assert_int_equal(m.kind, PAXOS_HEARTBEAT);
 	m.kind = PAXOS_ACCEPT;
 	m.slot = slot;
-	m.value = slots[slot];
+	m.value = value_of(slot);
 	m.value.len--;
 	assert_int_equal(engine_on_message(r2.engine, &m), ERR_BAD_VALUE);
 	m.value.len++;
@@ -725,7 +702,7 @@ value_with(struct arena *arena, struct transaction transaction,
 	transaction.channel = CHANNEL_CONTROL;
 	transaction.actor = (struct actor){ .role = ROLE_AUTHORITY,
 		.registrar = "r1" };
-	const struct blob last = slots[now.slot_applied];
+	const struct blob last = value_of(now.slot_applied);
 	hash_ops_sodium.blake2b(&header.previous, last.data, last.len);
 	assert_int_equal(changeset_encode(arena, &value, &header, &transaction,
 			     1),
@@ -791,7 +768,7 @@ static enum paxos_message_kind
 answer_to(struct paxos_message m)
 {
 	const struct engine_status now = status_of(r2.engine);
-	const struct blob last = slots[now.slot_applied];
+	const struct blob last = value_of(now.slot_applied);
 
 	m.run = (struct paxos_run){ .incarnation = 100, .nonce = 1 };
 	m.applied_slot = now.slot_applied;
@@ -1187,7 +1164,7 @@ engine_on_changeset__disk_low__ignored_until_there_is_space(void **state)
 	assert_int_equal(engine_on_changeset(r2.engine, 1,
 			     (struct blob){ bad, sizeof bad }),
 	    OK);
-	assert_int_equal(engine_on_changeset(r2.engine, 1, slots[slot + 1]),
+	assert_int_equal(engine_on_changeset(r2.engine, 1, value_of(slot + 1)),
 	    OK);
 	assert_int_equal(status_of(r2.engine).slot_applied, slot);
 	r2.engine->monitor.low_disk_bytes = 0;

@@ -10,22 +10,11 @@
 #include "storage/snapshot_file.h"
 
 /* A name with so many records has a frame of its own. */
-enum { RECORDS = 5, NAMES = 5, SLOTS_MAX = 64 };
+enum { RECORDS = 5, NAMES = 5 };
 
 static struct engine *engine;
 static struct arena arena;
-static struct blob slots[SLOTS_MAX]; /* changesets */
 static char path[2 * TEMP_PATH_MAX]; /* of the snapshot */
-
-static void
-on_applied(void *arg, uint64_t slot, uint32_t serial, struct blob value)
-{
-	(void)arg;
-	(void)serial;
-	assert_in_range(slot, 1, SLOTS_MAX - 1);
-	slots[slot] = (struct blob){ arena_copy(&arena, value.data, value.len),
-		value.len };
-}
 
 static int
 setup(void **state)
@@ -35,7 +24,6 @@ setup(void **state)
 	home_make(1);
 	temp_dir_file(path, &dir, "snapshot");
 	struct engine_config config = home_config();
-	config.applied = on_applied;
 	engine = home_open(&config);
 	return 0;
 }
@@ -48,15 +36,6 @@ teardown(void **state)
 	arena_fini(&arena);
 	temp_dir_remove(&dir);
 	return 0;
-}
-
-static enum status
-changeset(void *arg, uint64_t slot, struct arena *unused, struct blob *value)
-{
-	(void)arg;
-	(void)unused;
-	*value = slots[slot];
-	return value->len > 0 ? OK : ERR_NOT_FOUND;
 }
 
 /* A connection that breaks after one frame. */
@@ -78,8 +57,7 @@ put_one(void *arg, enum peer_frame type, struct blob body, struct reason *why)
 static bool
 bring_one_frame(struct store *store, struct pull *rest)
 {
-	const struct xfr_source history = { .changeset = changeset };
-	struct snapshot_source source = { .store = store, .history = &history };
+	struct snapshot_source source = { .store = store };
 	struct line line = { .n = 0 };
 
 	assert_int_equal(snapshot_file_resume(&line.file, path, &reason), OK);
@@ -164,7 +142,7 @@ add_events(struct store *store, struct store_position *at)
 	const struct changeset_header header = { .slot = ++at->slot,
 		.time_ms = ++at->time_ms,
 		.previous = at->hash };
-	struct blob *value = &slots[at->slot];
+	struct blob value;
 	char detail[32];
 
 	for (unsigned i = 0; i < EVENT_ENTRIES; i++) {
@@ -175,11 +153,11 @@ add_events(struct store *store, struct store_position *at)
 			.detail = blob_of_text(detail) };
 		transactions[i].events = events_encode(&arena, &event, 1);
 	}
-	assert_int_equal(changeset_encode(&arena, value, &header, transactions,
+	assert_int_equal(changeset_encode(&arena, &value, &header, transactions,
 			     EVENT_ENTRIES),
 	    OK);
-	hash_ops_sodium.blake2b(&at->hash, value->data, value->len);
-	store_submit(store, at, transactions, EVENT_ENTRIES);
+	hash_ops_sodium.blake2b(&at->hash, value.data, value.len);
+	store_submit(store, at, value, transactions, EVENT_ENTRIES);
 }
 
 static bool
@@ -201,7 +179,7 @@ all_events(struct store *store)
 
 /* Rule: the receiver ends up with exactly the sender's events, whether they
  * came in frames of their own or in the changesets that were chosen meanwhile.
- */
+ * It also has all the changesets. */
 static void
 snapshot_send__one_frame_each_time__same_events(void **state)
 {
@@ -225,7 +203,44 @@ snapshot_send__one_frame_each_time__same_events(void **state)
 	assert_int_equal(rebuild_fill(receiver, path, NULL, &reason), OK);
 	assert_int_equal(store_last_slot(receiver), at.slot);
 	assert_true(blob_equal(all_events(receiver), all_events(sender)));
+	assert_int_equal(store_first_slot(receiver), 1);
+	for (uint64_t slot = 1; slot <= at.slot; slot++) {
+		struct blob sent;
+		struct blob got;
+		assert_int_equal(store_changeset(sender, slot, &arena, &sent),
+		    OK);
+		assert_int_equal(store_changeset(receiver, slot, &arena, &got),
+		    OK);
+		assert_true(blob_equal(got, sent));
+	}
 	store_close(receiver);
+	store_close(sender);
+}
+
+/* Rule: if the next changeset has expired, the sender refuses to resume; it
+ * does not leave a hole. */
+static void
+snapshot_send__next_changeset_expired__not_found(void **state)
+{
+	struct store *sender = open_store("sender");
+	struct store_position at = { .slot = 0 };
+	struct line line = { .n = 0 };
+	const struct snapshot_source source = { .store = sender,
+		.slot = 3,
+		.wanted = { .kind = PULL_STATE,
+		    .value = 3,
+		    .last_slot = 3,
+		    .names = PULL_ALL_NAMES,
+		    .events_slot = 3,
+		    .changes_slot = 1 } };
+
+	(void)state;
+	while (at.slot < 3)
+		add_events(sender, &at);
+	store_wait(sender, 3);
+	assert_int_equal(store_expire(sender, 2, 0, &reason), OK);
+	assert_int_equal(snapshot_send(&source, put_one, &line, &reason),
+	    ERR_NOT_FOUND);
 	store_close(sender);
 }
 
@@ -255,10 +270,8 @@ snapshot_file_resume__all_but_its_name__whole(void **state)
 static void
 snapshot_send__other_has_more__busy(void **state)
 {
-	const struct xfr_source history = { .changeset = changeset };
 	struct line line = { .n = 0 };
 	struct snapshot_source source = { .store = engine_store(engine),
-		.history = &history,
 		.slot = 1,
 		.wanted = { .kind = PULL_STATE, .value = 1, .last_slot = 2 } };
 
@@ -272,6 +285,9 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(
+		    snapshot_send__next_changeset_expired__not_found, setup,
+		    teardown),
 		cmocka_unit_test_setup_teardown(
 		    snapshot_send__one_frame_each_time__same_events, setup,
 		    teardown),

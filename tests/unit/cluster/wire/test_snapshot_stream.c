@@ -27,7 +27,7 @@ struct fixture {
 	struct frame frames[FRAMES_MAX];
 	size_t n;
 	struct digest digest; /* after slot 3 */
-	struct hash hashes[5];
+	struct hash hashes[8];
 	struct snapshot_stream parser;
 	struct reason reason;
 	/* what the sink saw */
@@ -236,7 +236,7 @@ snapshot_stream_feed__ranges_of_three_slots__last_one(void **state)
 {
 	struct fixture *f = *state;
 	const struct snapshot_stream_sink sink = { f, on_begin, on_node,
-		on_slot, NULL };
+		on_slot, NULL, NULL };
 
 	assert_int_equal(receive_all(f, &sink), OK);
 	assert_int_equal(f->parser.phase, SNAPSHOT_DONE);
@@ -411,10 +411,74 @@ snapshot_stream_feed__went_on_later__last_slot(void **state)
 	assert_int_equal(f->parser.at.slot, 4);
 }
 
+/* An empty state at slot 6, with the changesets 1, 2, 5 and 6 as frames 2 to 5.
+ * The slots 3 and 4 were skipped. */
+static void
+make_retained(struct fixture *f)
+{
+	static const char *const no_names[NAMES] = { NULL };
+	static const unsigned slots[] = { 1, 2, 5, 6 };
+	const struct digest none = { { 0 } };
+
+	f->n = 2;
+	for (size_t i = 0; i < 4; i++) {
+		add_slot(f, slots[i], (const unsigned[2]){ 0, 3 }, NULL, "x");
+		f->hashes[4] = f->hashes[2];
+	}
+	add_state(f, 6, &none);
+	f->n = 0;
+	add_state(f, 6, &none);
+	add_names(f, 6, 0, NAMES, no_names);
+	f->n = 7;
+}
+
+/* Rule: the retained changesets may begin anywhere, but must reach the state
+ * without a hole. */
+static void
+snapshot_stream_feed__retained_changeset_missing__refused(void **state)
+{
+	struct fixture *f = *state;
+
+	for (size_t i = 2; i <= 5; i++) {
+		make_retained(f);
+		assert_int_equal(receive_all(f, NULL), OK);
+		memmove(f->frames + i, f->frames + i + 1,
+		    (--f->n - i) * sizeof f->frames[0]);
+		assert_int_equal(receive_all(f, NULL),
+		    i == 2 ? OK : ERR_MALFORMED);
+	}
+}
+
+/* Rule: a peer cannot alter a retained changeset, although no digest covers
+ * it. */
+static void
+snapshot_stream_feed__retained_changeset_altered__refused(void **state)
+{
+	struct fixture *f = *state;
+
+	make_retained(f);
+	for (size_t i = 2; i <= 5; i++) {
+		uint8_t *body = (uint8_t *)(uintptr_t)f->frames[i].body.data;
+		for (size_t k = 0; k < f->frames[i].body.len; k++) {
+			body[k] ^= 1;
+			if (receive_all(f, NULL) == OK)
+				fail_msg("frame %zu, byte %zu", i, k);
+			body[k] ^= 1;
+		}
+	}
+	assert_int_equal(receive_all(f, NULL), OK);
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(
+		    snapshot_stream_feed__retained_changeset_missing__refused,
+		    set_up, tear_down),
+		cmocka_unit_test_setup_teardown(
+		    snapshot_stream_feed__retained_changeset_altered__refused,
+		    set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
 		    snapshot_stream_feed__ranges_of_three_slots__last_one,
 		    set_up, tear_down),

@@ -158,7 +158,8 @@ submit(struct fixture *f, const struct name_change *changes, size_t n)
 	f->at.serial = (uint32_t)(f->at.slot / 2 + 7);
 	memset(f->at.hash.bytes, (int)(f->at.slot & 0xff), HASH_LEN);
 	f->at.digest.lane[3] = f->at.slot;
-	store_submit(f->store, &f->at, &transaction, 1);
+	store_submit(f->store, &f->at, (struct blob){ .len = 0 }, &transaction,
+	    1);
 }
 
 /* Submit a slot that changes one name from `before` to `after`. */
@@ -549,7 +550,7 @@ store_slot_at__time_went_back__slots_in_order(void **state)
 		change(f, name(f, NULL, i), nothing, txt(f, i, 20));
 	f->at.slot++;
 	f->at.time_ms = 25;
-	store_submit(f->store, &f->at, NULL, 0);
+	store_submit(f->store, &f->at, (struct blob){ .len = 0 }, NULL, 0);
 	store_wait(f->store, 6);
 	assert_true(store_slot_at(f->store, 21, &slot));
 	assert_int_equal(slot, 3);
