@@ -99,7 +99,7 @@ load_block(struct image *image, struct store *store, const struct stock *stock,
 	transactions[0] = (struct transaction){ .events = events_encode(&arena,
 						    events, n) };
 	store_submit(store, &(struct store_position){ .slot = slot },
-	    transactions, n_transactions);
+	    (struct blob){ .len = 0 }, transactions, n_transactions);
 	arena_reset(&arena);
 }
 

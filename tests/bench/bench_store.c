@@ -119,7 +119,8 @@ import(struct store *store, uint64_t n, uint64_t per_slot)
 		at.slot++;
 		at.time_ms++;
 		at.serial++;
-		store_submit(store, &at, &transaction, 1);
+		store_submit(store, &at, (struct blob){ .len = 0 },
+		    &transaction, 1);
 		arena_reset(&arena);
 	}
 	double submitted = now_s() - start;

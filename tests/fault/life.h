@@ -43,7 +43,7 @@ life_fn life_import;  /* start, an import, queries, stop */
 life_fn life_keys;    /* start, keys made and revoked, queries, stop */
 life_fn life_restart; /* start, queries, stop */
 life_fn life_spare;   /* start, wait for the next segment, stop */
-life_fn life_trim;    /* start, archive old segments, stop */
+life_fn life_trim;    /* start, write a snapshot, prune, stop */
 life_fn life_killed;  /* as life_import, but without a stop */
 
 /*

@@ -95,7 +95,7 @@ enum start_name {
 	START_BEHIND,   /* the store is older than the journal */
 	START_NO_STORE,
 	START_BROKEN,  /* the store failed in the run before */
-	START_TRIMMED, /* and the history is in the archive */
+	START_TRIMMED, /* and a snapshot has replaced the old segments */
 	STARTS,
 };
 
@@ -114,7 +114,7 @@ static const struct story {
 	{ "broken", START_BROKEN, life_restart },
 	{ "spare", START_NO_SPARE, life_spare },
 	{ "trim", START_FULL, life_trim },
-	{ "unpack", START_TRIMMED, life_restart },
+	{ "refill", START_TRIMMED, life_restart },
 };
 
 enum { STORIES = sizeof stories / sizeof stories[0] };

@@ -229,24 +229,17 @@ use(struct journal *journal, const struct paxos_durable *durable)
 	struct arena arena;
 	struct reason reason = { "" };
 	struct paxos_durable after;
-	struct blob value;
 	struct paxos_write write = { .kind = PAXOS_WRITE_PROMISE,
 		.ballot = { durable->promised.round + 1, REGISTRAR } };
 
 	arena_init(&arena);
-	for (uint64_t i = 0; i < 4 && i < durable->applied_slot; i++) {
-		enum status read = journal_read(journal,
-		    durable->applied_slot - i, &arena, &value);
-		FUZZ_CHECK(read == OK || read == ERR_CORRUPT ||
-		    read == ERR_NOT_FOUND || read == ERR_IO);
-	}
 	bool has_next = durable->promised.round != UINT64_MAX;
 	if (has_next)
 		FUZZ_CHECK(journal_append(journal, &write, 1, &reason) == OK);
 	journal_close(journal);
 	/* older records were not read, and may be corrupt */
-	FUZZ_CHECK(journal_check(&config, durable->applied_slot, &reason) ==
-	    OK);
+	FUZZ_CHECK(journal_check(&config, durable->applied_slot, NULL,
+		       &reason) == OK);
 	FUZZ_CHECK(journal_open(&journal, &config, &arena,
 		       durable->applied_slot, NULL, NULL, &after,
 		       &reason) == OK);
@@ -271,7 +264,7 @@ try_files(uint8_t mode, const uint8_t *data, size_t len)
 	make_files(mode, data, len);
 	n_changes = 0;
 	arena_init(&arena);
-	enum status checked = journal_check(&config, from_slot, &reason);
+	enum status checked = journal_check(&config, from_slot, NULL, &reason);
 	FUZZ_CHECK(n_changes == 0);
 	FUZZ_CHECK(checked == OK || reason.text[0] != '\0');
 	enum status opened = journal_open(&journal, &config, &arena, from_slot,

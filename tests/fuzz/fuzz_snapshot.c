@@ -21,8 +21,9 @@ static const struct hash_ops hash_ops = { easy_hash };
 /* Names and slots that were read so far. */
 struct seen {
 	struct owner last;
-	uint64_t slot;  /* 0: nothing yet */
-	uint64_t event; /* slot of the last history entry */
+	uint64_t slot;     /* 0: nothing yet */
+	uint64_t event;    /* slot of the last history entry */
+	uint64_t retained; /* slot of the last retained changeset */
 	bool has_names;
 	bool has_slots;
 };
@@ -79,6 +80,16 @@ on_events(void *arg, const struct history_entry *entry)
 	return OK;
 }
 
+static void
+on_retained(void *arg, const struct changeset_header *header, struct blob value)
+{
+	struct seen *seen = arg;
+
+	FUZZ_CHECK(!seen->has_slots && value.len >= CHANGESET_HEADER_LEN);
+	FUZZ_CHECK(header->slot > seen->retained && header->slot <= seen->slot);
+	seen->retained = header->slot;
+}
+
 /* After a lost connection the receiver can ask for the rest. */
 static void
 check_remaining(const struct snapshot_stream *parser)
@@ -93,6 +104,7 @@ check_remaining(const struct snapshot_stream *parser)
 	FUZZ_CHECK(pull_read(&read, (struct blob){ body, writer_len(&w) }) ==
 	    OK);
 	FUZZ_CHECK(read.value == rest.value && read.names == rest.names);
+	FUZZ_CHECK(read.changes_slot == rest.changes_slot);
 }
 
 /* The next frame. @return false: there is none. */
@@ -100,7 +112,7 @@ static bool
 next_frame(struct reader *r, enum peer_frame *type, struct blob *body)
 {
 	static const enum peer_frame types[] = { PEER_STATE, PEER_NODES,
-		PEER_CHANGESET, PEER_REPLY_CACHE, PEER_EVENTS };
+		PEER_CHANGESET, PEER_END, PEER_EVENTS };
 
 	if (reader_left(r) < 3)
 		return false;
@@ -117,7 +129,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
 	struct seen seen = { .slot = 0 };
 	const struct snapshot_stream_sink sink = { &seen, on_begin, on_node,
-		on_slot, on_events };
+		on_slot, on_events, on_retained };
 	struct reader r = reader_make(data, len);
 	struct reason reason = { "" };
 	struct arena kept;

@@ -8,8 +8,8 @@
  *	4  4  bytes of the header, lowest byte first
  *	8     the header, then the compressed data
  */
-#ifndef STORAGE_JOURNAL_ZSTD_FILE_H
-#define STORAGE_JOURNAL_ZSTD_FILE_H
+#ifndef STORAGE_STORE_ZSTD_FILE_H
+#define STORAGE_STORE_ZSTD_FILE_H
 
 #include "base/bytes.h"
 #include "base/reason.h"

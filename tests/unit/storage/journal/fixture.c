@@ -166,16 +166,14 @@ fixture_fill(struct fixture *f, uint64_t last)
 void
 fixture_expect_slot(struct fixture *f, uint64_t slot)
 {
-	struct hash hash;
-	struct blob want = slot_value(slot, &hash);
-	struct blob got = { 0 };
-	struct arena arena;
+	struct fixture seen = { .n_replayed = 0 };
 
-	arena_init(&arena);
-	assert_int_equal(journal_read(f->journal, slot, &arena, &got), OK);
-	assert_int_equal(got.len, want.len);
-	assert_memory_equal(got.data, want.data, want.len);
-	arena_fini(&arena);
+	assert_int_equal(journal_preview(&f->config, slot - 1, slot, on_replay,
+			     &seen, &f->reason),
+	    OK);
+	assert_int_equal(seen.n_replayed, 1);
+	assert_int_equal(seen.replayed_last, slot);
+	assert_false(seen.is_replay_wrong);
 }
 
 char *

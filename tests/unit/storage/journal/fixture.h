@@ -1,6 +1,6 @@
 /*
  * A journal with small segments in a temporary directory, filled with known
- * values, and functions that examine and corruption its files.
+ * values, and functions that examine and corrupt its files.
  */
 #ifndef UNIT_STORAGE_JOURNAL_FIXTURE_H
 #define UNIT_STORAGE_JOURNAL_FIXTURE_H

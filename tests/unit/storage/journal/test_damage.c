@@ -219,7 +219,7 @@ journal_open__learnt_slot_cut__put_back_and_replayed(void **state)
 	file_put(f, "journal/00000001.seg", end - sizeof zeroes, zeroes,
 	    sizeof zeroes);
 	struct hash old = directory_hash(f);
-	assert_int_equal(journal_check(&f->config, 0, &f->reason), OK);
+	assert_int_equal(journal_check(&f->config, 0, NULL, &f->reason), OK);
 	struct hash new = directory_hash(f);
 	assert_memory_equal(&old, &new, sizeof old);
 	assert_int_equal(fixture_open(f, 0), OK);
@@ -364,23 +364,16 @@ journal_open__flip_in_header__corrupt(void **state)
 
 /* Rule: corruption in an old segment is found when its slots are read. */
 static void
-journal_read__flip_in_old_segment__corrupt(void **state)
+journal_open__flip_in_old_segment__corrupt_if_needed(void **state)
 {
 	struct fixture *f = *state;
-	struct blob value;
-	unsigned n_bad = 0;
 
 	fixture_fill(f, SLOTS);
 	fixture_close(f);
 	file_flip(f, "journal/00000001.seg", 9000);
 	assert_int_equal(fixture_open(f, SLOTS - 1), OK);
-	for (uint64_t slot = 1; slot < SLOTS; slot++) {
-		enum status status = journal_read(f->journal, slot, &f->arena,
-		    &value);
-		assert_true(status == OK || status == ERR_CORRUPT);
-		n_bad += status == ERR_CORRUPT;
-	}
-	assert_in_range(n_bad, 1, SLOTS / 2);
+	fixture_close(f);
+	expect_refused(f, ERR_CORRUPT, ERR_CORRUPT, "00000001.seg");
 }
 
 /* Rule: with an old mark, a corrupt record in the middle is not removed. */
@@ -757,7 +750,7 @@ main(void)
 		TEST(journal_open__flip_in_last_record__put_back),
 		TEST(journal_open__flip_in_middle__refused),
 		TEST(journal_open__flip_in_header__corrupt),
-		TEST(journal_read__flip_in_old_segment__corrupt),
+		TEST(journal_open__flip_in_old_segment__corrupt_if_needed),
 		TEST(journal_open__later_records_behind_corruption__corrupt),
 		TEST(journal_open__segment_deleted__refused),
 		TEST(journal_open__file_cut_short__refused_or_made_again),

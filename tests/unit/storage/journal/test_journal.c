@@ -93,8 +93,6 @@ journal_open__many_segments__from_any_slot(void **state)
 
 	fixture_fill(f, LAST);
 	assert_true(f->journal->n_segments > 6);
-	for (uint64_t slot = 1; slot < LAST; slot++)
-		fixture_expect_slot(f, slot);
 	fixture_close(f);
 	for (uint64_t from = 0; from < LAST; from += 23) {
 		assert_int_equal(fixture_open(f, from), OK);
@@ -181,22 +179,17 @@ journal_open__replay_fails__nothing_changed(void **state)
 	assert_memory_equal(&before, &after, sizeof before);
 }
 
-/* Rule: only chosen slots can be read. */
+/* Rule: a preview reaches the accepted slot, and no further. */
 static void
-journal_read__not_chosen__not_found(void **state)
+journal_preview__beyond_accepted__not_found(void **state)
 {
 	struct fixture *f = *state;
-	struct blob value;
 
 	fixture_fill(f, 3);
-	assert_int_equal(journal_read(f->journal, 0, &f->arena, &value),
+	fixture_expect_slot(f, 3);
+	assert_int_equal(journal_preview(&f->config, 0, 4, refuse, NULL,
+			     &f->reason),
 	    ERR_NOT_FOUND);
-	assert_int_equal(journal_read(f->journal, 3, &f->arena, &value),
-	    ERR_NOT_FOUND);
-	assert_int_equal(journal_read(f->journal, UINT64_MAX, &f->arena,
-			     &value),
-	    ERR_NOT_FOUND);
-	fixture_expect_slot(f, 2);
 }
 
 /* Rule: a value that was not accepted before is in the CHOSEN record. */
@@ -299,6 +292,15 @@ journal_append__disk_full__goes_on_when_there_is_space(void **state)
 	assert_int_equal(fixture_open(f, 0), OK);
 }
 
+static enum status
+note_len(void *arg, uint64_t slot, struct hash hash, struct blob value)
+{
+	(void)slot;
+	(void)hash;
+	*(size_t *)arg = value.len;
+	return OK;
+}
+
 /* Rule: a value can have any length up to that of a segment. */
 static void
 journal_append__every_length__read_back(void **state)
@@ -325,11 +327,11 @@ journal_append__every_length__read_back(void **state)
 				     &f->reason),
 		    OK);
 		slot++;
-		struct blob value;
-		assert_int_equal(journal_read(f->journal, slot, &f->arena,
-				     &value),
+		size_t got = SIZE_MAX;
+		assert_int_equal(journal_preview(&f->config, slot - 1, slot,
+				     note_len, &got, &f->reason),
 		    OK);
-		assert_int_equal(value.len, len);
+		assert_int_equal(got, len);
 	}
 	fixture_close(f);
 	assert_int_equal(journal_open(&f->journal, &f->config, &f->arena, slot,
@@ -373,7 +375,7 @@ main(void)
 		TEST(journal_open__many_starts__accepted_kept),
 		TEST(journal_open__store_ahead__by_the_accepted_only),
 		TEST(journal_open__replay_fails__nothing_changed),
-		TEST(journal_read__not_chosen__not_found),
+		TEST(journal_preview__beyond_accepted__not_found),
 		TEST(journal_append__chosen_with_value__kept),
 		TEST(journal_append__larger_than_segment__too_long),
 		TEST(journal_append__disk_full__goes_on_when_there_is_space),

@@ -1,5 +1,5 @@
 /*
- * journal: a scrub finds corruption, a corrupt segment is discarded, and a
+ * journal: a scrub finds corruption, a corrupt segment is pruned, and a
  * corrupt journal is replaced without losing a promise or a vote.
  */
 #include "fixture.h"
@@ -33,7 +33,7 @@ scrub(struct fixture *f)
 }
 
 /* Rule: a scrub finds a flipped bit in any header or record, also in the last
- * one, and in the archive. */
+ * one. */
 static void
 journal_verify__flipped_bit__found(void **state)
 {
@@ -49,59 +49,26 @@ journal_verify__flipped_bit__found(void **state)
 		assert_int_equal(scrub(f), 0);
 		flip_segment(f, places[i].segment, places[i].offset);
 		assert_int_equal(scrub(f), places[i].segment);
-		assert_int_equal(journal_headers_are_intact(f->journal),
-		    places[i].offset >= HEADER_LEN);
 		flip_segment(f, places[i].segment, places[i].offset);
 	}
-	flip_segment(f, 1, HEADER_LEN + 60);
-	while (journal_archive(f->journal, SLOTS - 1, 0, &f->reason) == OK)
-		continue;
-	assert_int_equal(scrub(f), 1);
-	file_flip(f, "journal/archive/00000002.seg.zst", 8 + HEADER_LEN + 50);
-	assert_int_equal(scrub(f), 2);
 }
 
-/* Rule: after a discard the journal opens, has all later slots, and is
- * clean. */
+/* Rule: a corrupt segment is pruned like any other. The journal then opens, has
+ * all later slots, and is clean. */
 static void
-journal_discard__corrupt_segment__rest_stays(void **state)
+journal_prune__corrupt_segment__rest_stays(void **state)
 {
 	struct fixture *f = *state;
-	struct journal_extent extent;
-	uint64_t end = 0;
 
 	fixture_fill(f, SLOTS);
-	const uint32_t current = f->journal->current.number;
-	assert_false(journal_segment_end(f->journal, current, &end));
-	assert_int_equal(journal_discard(f->journal, current - 1, &f->reason),
-	    ERR_NOT_FOUND);
+	const uint64_t end = f->journal->segments[3].after_slot;
 	flip_segment(f, 3, 40);
-	assert_true(journal_segment_end(f->journal, 3, &end));
-	assert_int_equal(journal_discard(f->journal, 3, &f->reason), OK);
+	while (journal_prune(f->journal, end, &f->reason) == OK)
+		continue;
 	fixture_close(f);
 	assert_int_equal(fixture_open(f, end), OK);
-	journal_extent(f->journal, 0, &extent);
-	assert_int_equal(extent.first_slot, end + 1);
-	for (uint64_t slot = end + 1; slot < SLOTS; slot++)
-		fixture_expect_slot(f, slot);
+	assert_int_equal(f->n_replayed, SLOTS - 1 - end);
 	assert_int_equal(scrub(f), 0);
-}
-
-/* Rule: the opening needs the archived copy that a discard leaves of the oldest
- * segment, so a scrub repairs that, too. */
-static void
-journal_verify__corrupt_copy__written_again(void **state)
-{
-	struct fixture *f = *state;
-	uint64_t end = 0;
-
-	fixture_fill(f, SLOTS);
-	assert_true(journal_segment_end(f->journal, 3, &end));
-	assert_int_equal(journal_discard(f->journal, 3, &f->reason), OK);
-	file_flip(f, "journal/archive/00000004.seg.zst", 100);
-	assert_int_equal(scrub(f), 0);
-	fixture_close(f);
-	assert_int_equal(fixture_open(f, end), OK);
 }
 
 static void
@@ -112,7 +79,7 @@ promise_again(struct fixture *f)
 }
 
 /* Fill the journal, end with a promise above the last vote, close it, and
- * corruption a record before the last. @return what it had. */
+ * corrupt a record before the last. @return what it had. */
 static struct journal_state
 fill_and_damage(struct fixture *f)
 {
@@ -223,8 +190,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(journal_verify__flipped_bit__found),
-		TEST(journal_discard__corrupt_segment__rest_stays),
-		TEST(journal_verify__corrupt_copy__written_again),
+		TEST(journal_prune__corrupt_segment__rest_stays),
 		TEST(journal_repair__records_corrupt__promise_and_vote_kept),
 		TEST(journal_repair__accepted_value_corrupt__state_lost),
 		TEST(journal_repair__mark_corrupt_too__state_lost),

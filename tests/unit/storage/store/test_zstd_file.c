@@ -163,10 +163,55 @@ zstd_file_resume__zeroes_in_a_piece__piece_before(void **state)
 	}
 }
 
+/* Rule: the same bytes are read, whatever their number and the size of
+ * reads. */
+static void
+zstd_file_read__any_length__as_written(void **state)
+{
+	enum { LEN_MAX = 300000 };
+	uint8_t *bytes = malloc(LEN_MAX);
+	uint8_t *back = malloc(LEN_MAX + 1);
+
+	(void)state;
+	assert_true(bytes != NULL && back != NULL);
+	for (size_t i = 0; i < LEN_MAX; i++)
+		bytes[i] = (uint8_t)(i * i >> 7);
+	for (size_t len = 0; len <= LEN_MAX; len += len < 9 ? 1 : len / 3) {
+		struct zstd_file_writer *out = NULL;
+		struct zstd_file_reader *in = NULL;
+		uint64_t written;
+		size_t got = 0;
+		size_t piece = len < 7 ? 1 : len / 7;
+		assert_int_equal(zstd_file_create(&out, &file_ops_system, path,
+				     3, &reason),
+		    OK);
+		assert_int_equal(zstd_file_write(out, bytes, len, &reason), OK);
+		assert_int_equal(zstd_file_finish(out, "abc", &written,
+				     &reason),
+		    OK);
+		assert_int_equal(zstd_file_open(&in, &file_ops_system, path,
+				     &reason),
+		    OK);
+		for (size_t at = 0; at <= len; at += piece) {
+			size_t want = len - at < piece ? len - at : piece;
+			assert_int_equal(zstd_file_read(in, back + at, piece,
+					     &got, &reason),
+			    OK);
+			assert_int_equal(got, want);
+		}
+		assert_memory_equal(back, bytes, len);
+		zstd_file_close(in);
+	}
+	free(bytes);
+	free(back);
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(
+		    zstd_file_read__any_length__as_written, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 		    zstd_file_resume__truncated__last_flush, setup, teardown),
 		cmocka_unit_test_setup_teardown(
