@@ -39,7 +39,7 @@ struct rebuild {
 	void (*fatal)(void *arg, const char *why);
 	void *arg;                     /* of both */
 	struct corruption *corruption; /* out */
-	bool is_superseded; /* a fetched snapshot replaces the store */
+	bool is_superseded; /* a newer snapshot replaces the store */
 };
 
 /* The configuration of the journal in the state directory. */
