@@ -48,6 +48,13 @@ sec_equal(const void *a, const void *b, size_t len)
 	return sodium_memcmp(a, b, len) == 0;
 }
 
+void
+sec_stream_xor(uint8_t *data, size_t len, const uint8_t nonce[SEC_NONCE_LEN],
+    const uint8_t key[SEC_KEY_LEN])
+{
+	ensure(crypto_stream_chacha20_xor(data, data, len, nonce, key) == 0);
+}
+
 /* --- hashes: BLAKE2b-256 (RFC 7693) and SHA-256 */
 
 static void

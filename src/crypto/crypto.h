@@ -28,6 +28,13 @@ void sec_wipe(void *data, size_t len);
 /* Wipe and free a block from malloc that may hold a secret. NULL is allowed. */
 void sec_free(void *data);
 
+enum { SEC_KEY_LEN = 32, SEC_NONCE_LEN = 8 }; /* bytes */
+
+/* Encrypt or decrypt in place with ChaCha20, without authentication.
+ * @param nonce never encrypt twice with the same nonce and key. */
+void sec_stream_xor(uint8_t *data, size_t len,
+    const uint8_t nonce[SEC_NONCE_LEN], const uint8_t key[SEC_KEY_LEN]);
+
 /* libsodium's implementation of base/hash.h. Call sec_init first. */
 extern const struct hash_ops hash_ops_sodium;
 

@@ -185,6 +185,9 @@ SERVES = {
                                    c.size("store/" + name) // 2, b"x" * 600),
         AGAIN) for name in ("records.db", "meta.db", "events.db",
                             "index.db")},
+    "store: KEYS deleted": (lambda c: c.remove("store/KEYS"), AGAIN),
+    "store: KEYS of another registrar":
+        (lambda c: c.take(c.other, "store/KEYS"), AGAIN),
     "store: first page of records.db zero":
         (lambda c: c.put("store/records.db", 0, bytes(8192)), AGAIN),
     "store: records.db cut":

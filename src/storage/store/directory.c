@@ -4,6 +4,7 @@
  * directory, and foreign files are never touched.
  *
  *   FORMAT   "e164d store 6\n"; locked by the process that uses the store.
+ *   KEYS     See keyring.h.
  *   BROKEN   Empty; a write has failed. Pages may be torn, or exist only in
  *            memory although the kernel considers them clean, so the
  *            databases are rebuilt from the journal. It is not synced: a
@@ -188,7 +189,7 @@ is_database(const char *name)
 	    (strcmp(dot, ".db") == 0 || strncmp(name, "log.", 4) == 0);
 }
 
-/* Remove the databases and their log, and BROKEN last. */
+/* Remove the databases, their log and their keys, and BROKEN last. */
 static enum status
 remove_databases(struct store *store, struct reason *reason)
 {
@@ -203,7 +204,8 @@ remove_databases(struct store *store, struct reason *reason)
 		struct dirent *e = readdir(directory);
 		if (e == NULL)
 			break;
-		if (is_database(e->d_name) &&
+		if ((is_database(e->d_name) ||
+			strcmp(e->d_name, KEYRING_FILE) == 0) &&
 		    unlink(file_path(path, store, e->d_name)) != 0)
 			error = errno;
 	}

@@ -17,8 +17,8 @@
 enum { GET_LEN = 512 }; /* initial buffer size for a node */
 
 int
-cursor_get(DBC *cursor, struct blob owner, struct arena *arena,
-    struct node *out)
+cursor_get(const struct store *store, DBC *cursor, struct blob owner,
+    struct arena *arena, struct node *out)
 {
 	DBT key = { .data = (void *)(uintptr_t)owner.data,
 		.size = (uint32_t)owner.len };
@@ -36,7 +36,7 @@ cursor_get(DBC *cursor, struct blob owner, struct arena *arena,
 		return 0;
 	if (error != 0)
 		return error;
-	return value_decode(owner, (struct blob){ value.data, value.size },
+	return value_decode(&store->keyring, owner, value.data, value.size,
 	    arena, out);
 }
 
@@ -98,7 +98,7 @@ store_read(struct store_reader *reader, struct blob owner, struct arena *arena,
 	struct node node = { 0 };
 	struct reason reason;
 
-	int error = cursor_get(reader->cursor, owner, arena, &node);
+	int error = cursor_get(store, reader->cursor, owner, arena, &node);
 	enum status status = env_read_status(store, error, "read a name",
 	    &reason);
 	if (status != OK)

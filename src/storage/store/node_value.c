@@ -4,10 +4,10 @@
  * one TTL. The store keeps only what differs between such nodes, a fifth of
  * their bytes, and computes the records when it reads them.
  *
- *	any node         1 FORM_PLAIN, RRsets
+ *	any node         its RRsets, encrypted (keyring.h)
  *	ported number    1 FORM_PORTED, 4 TTL, 1 length of the OCN, OCN, LRN
  *
- * Any thread may call these functions.
+ * The short form names only a carrier and its switch, so it needs no erasure.
  */
 #include "storage/store/internal.h"
 
@@ -17,8 +17,7 @@
 #include "model/lrn.h"
 
 enum {
-	FORM_PLAIN = 0,
-	FORM_PORTED = 1,
+	FORM_PORTED = 1,  /* less than KEYRING_TAG_MIN */
 	PORTED_MAX = 256, /* bytes of the RRsets of a ported number */
 };
 
@@ -92,9 +91,10 @@ is_ported(struct ported *out, struct blob rrsets)
 }
 
 struct blob
-value_make(struct blob owner, const struct node *node, struct arena *arena)
+value_make(struct keyring *keyring, struct blob owner, const struct node *node,
+    struct arena *arena)
 {
-	const size_t cap = 1 + node->rrsets.len;
+	const size_t cap = KEYRING_HEADER_LEN + node->rrsets.len;
 	struct writer w = writer_make(arena_alloc(arena, cap), cap);
 	struct ported ported = { .owner = owner };
 
@@ -105,24 +105,24 @@ value_make(struct blob owner, const struct node *node, struct arena *arena)
 		write_bytes(&w, ported.ocn.data, ported.ocn.len);
 		write_bytes(&w, ported.lrn.data, ported.lrn.len);
 	} else {
-		write_u8(&w, FORM_PLAIN);
+		const uint8_t header[KEYRING_HEADER_LEN] = { 0 };
+		write_bytes(&w, header, sizeof header);
 		write_bytes(&w, node->rrsets.data, node->rrsets.len);
+		keyring_encrypt(keyring, w.start, cap);
 	}
 	return (struct blob){ w.start, writer_len(&w) };
 }
 
 int
-value_decode(struct blob owner, struct blob value, struct arena *arena,
-    struct node *out)
+value_decode(const struct keyring *keyring, struct blob owner, uint8_t *value,
+    size_t len, struct arena *arena, struct node *out)
 {
-	struct reader r = reader_make(value.data, value.len);
+	struct reader r = reader_make(value, len);
 	const uint8_t form = read_u8(&r);
 	struct ported ported = { .owner = owner };
 
-	if (form == FORM_PLAIN && reader_left(&r) > 0) {
-		out->rrsets = (struct blob){ r.pos, reader_left(&r) };
+	if (keyring_decrypt(keyring, value, len, &out->rrsets))
 		return 0;
-	}
 	ported.ttl = read_u32(&r);
 	ported.ocn.len = read_u8(&r);
 	ported.ocn.data = reader_advance(&r, ported.ocn.len);

@@ -1628,16 +1628,27 @@ value_make__ported_number__abbreviated(void **state)
 
 	assert_int_equal(open_it(f), OK);
 	for (unsigned i = 0; i < sizeof nodes / sizeof nodes[0]; i++) {
-		assert_int_equal(value_make(name(f, NULL, i), &nodes[i],
-				     &f->arena)
+		assert_int_equal(value_make(&f->store->keyring,
+				     name(f, NULL, i), &nodes[i], &f->arena)
 				     .len,
 		    i == 0     ? 22 :
 			i == 4 ? 14 :
-				 1 + nodes[i].rrsets.len);
+				 KEYRING_HEADER_LEN + nodes[i].rrsets.len);
 		change(f, name(f, NULL, i), nothing, nodes[i].rrsets);
 		store_wait(f->store, f->at.slot);
 		expect(f, name(f, NULL, i), nodes[i].rrsets);
 	}
+}
+
+static int
+decode_text(struct fixture *f, const char *text)
+{
+	const struct keyring keyring = { .current.tag = KEYRING_TAG_MIN };
+	struct node node;
+
+	return value_decode(&keyring, nothing,
+	    arena_copy(&f->arena, text, strlen(text) + 1), strlen(text),
+	    &f->arena, &node);
 }
 
 /* Rule: a value without records, or of an unknown form, is corruption. */
@@ -1646,18 +1657,12 @@ value_decode__malformed__refused(void **state)
 {
 	static const char *const values[] = { "", "\1ttl", "\1ttl.\004151012",
 		"\1ttl.\0041510123x", "\1ttl.\00415101234567890123456",
-		"\2ttl.\0041510123" };
+		"\2ttl.\0041510123", "\200no data.", "\201an unknown key" };
 	struct fixture *f = *state;
-	struct node node;
 
-	assert_int_equal(value_decode(nothing,
-			     blob_of_text("\1ttl.\0041510123"), &f->arena,
-			     &node),
-	    0);
+	assert_int_equal(decode_text(f, "\1ttl.\0041510123"), 0);
 	for (size_t i = 0; i < sizeof values / sizeof values[0]; i++)
-		assert_int_equal(value_decode(nothing, blob_of_text(values[i]),
-				     &f->arena, &node),
-		    DB_VERIFY_BAD);
+		assert_int_equal(decode_text(f, values[i]), DB_VERIFY_BAD);
 }
 
 /* Searches in the databases so far: pages that were found in the cache. */
@@ -1763,82 +1768,6 @@ store_get__failed_store_in_a_known_gap__io(void **state)
 	    ERR_IO);
 }
 
-enum { ERASE_NAMES = 20000 }; /* several times the cache */
-
-static const uint64_t FORMER = UINT64_C(0x594c52454d524f46);
-
-/* Whether any file of the store has these eight bytes. */
-static bool
-has_anywhere(struct fixture *f, uint64_t number)
-{
-	static uint8_t data[2 * STORE_LOG_FILE];
-	DIR *directory = opendir(f->path);
-	bool has = false;
-
-	assert_non_null(directory);
-	for (struct dirent *e; (e = readdir(directory)) != NULL;) {
-		int fd = openat(dirfd(directory), e->d_name, O_RDONLY);
-		ssize_t len = read(fd, data, sizeof data);
-		assert_true(len < (ssize_t)sizeof data);
-		has |= len > 0 && memmem(data, (size_t)len, &number, 8) != NULL;
-		close(fd);
-	}
-	closedir(directory);
-	return has;
-}
-
-/* Add names between two steps of an erasure, so that pages split. */
-static bool
-write_meanwhile(void *arg)
-{
-	struct fixture *f = arg;
-
-	for (unsigned i = 0; i < 500; i++)
-		change(f, name(f, NULL, (unsigned)f->at.slot * 7), nothing,
-		    txt(f, 2, 200));
-	store_wait(f->store, f->at.slot);
-	return false;
-}
-
-static enum status
-visit_any(void *arg, struct blob owner, const struct node *node)
-{
-	(void)arg;
-	(void)owner;
-	(void)node;
-	return OK;
-}
-
-/* Rule: after an erasure no file has deleted or replaced records, and all
- * others are as they were. */
-static void
-store_secure_erase__while_it_is_written__no_remains(void **state)
-{
-	struct fixture *f = *state;
-
-	SLOW_TEST();
-	assert_int_equal(open_it(f), OK);
-	for (unsigned i = 0; i < ERASE_NAMES; i++)
-		change(f, name(f, NULL, i), nothing,
-		    txt(f, FORMER, 9 + i % 200));
-	store_wait(f->store, f->at.slot);
-	for (unsigned i = 0; i < ERASE_NAMES; i++)
-		change(f, name(f, NULL, i), txt(f, FORMER, 9 + i % 200),
-		    i % 3 == 0 && i % 1000 < 500 ? txt(f, 1, 50) : nothing);
-	store_wait(f->store, f->at.slot);
-	assert_true(has_anywhere(f, FORMER));
-	assert_int_equal(store_secure_erase(f->store, write_meanwhile, f,
-			     &f->reason),
-	    OK);
-	assert_false(has_anywhere(f, FORMER));
-	(void)write_meanwhile(f);
-	close_it(f);
-	assert_false(has_anywhere(f, FORMER));
-	assert_int_equal(open_it(f), OK);
-	assert_int_equal(store_load(f->store, visit_any, NULL, &f->reason), OK);
-	assert_int_equal(n_removals, 0);
-}
-
 int
 main(void)
 {
@@ -1884,7 +1813,6 @@ main(void)
 		TEST(store_submit__disk_full__waits_for_space),
 		TEST(store_close__disk_full__valid_afterwards),
 		TEST(store_dump__while_it_is_written__pieces_of_one_slot),
-		TEST(store_secure_erase__while_it_is_written__no_remains),
 		TEST(store_fill__dump_of_another__same),
 		TEST(store_fill__not_finished__begins_again),
 		TEST(value_make__ported_number__abbreviated),
