@@ -273,7 +273,7 @@ find_actions_of_key(struct undo_job *job)
 	/* Times of expired slots may be unknown. Search all events then, so
 	 * that actions which are too old are reported and not overlooked. */
 	service_status(service, &now);
-	if (slot < now.slot_first)
+	if (slot < now.slot_readable)
 		slot = 1;
 	job->last_slot = UINT64_MAX;
 	return service_events_after(service, slot - 1, add_entry, job);

@@ -10,6 +10,7 @@ with no code of the server, and gone through change by change.
 """
 
 import collections
+import contextlib
 import glob
 import hashlib
 import mmap
@@ -26,6 +27,7 @@ import clerk
 BLOCK_LEN = 4096
 BEGINS_HERE = 2
 ACCEPTED, CHOSEN = 3, 4
+CHANGESET = 48  # a frame of a snapshot
 TXT = 16
 CARRIER = 2
 PIN_RECORD, PINS, KEYS = 65282, b"\11_registry\4_pin", b"\11_registry\4_key"
@@ -48,17 +50,14 @@ def blake2b(data):
 
 def segments(state):
     """Contents of a journal's segments, the oldest first."""
-    for name in sorted({os.path.basename(path)[:8] for path in
-                        glob.glob(f"{state}/journal/*.seg") +
-                        glob.glob(f"{state}/journal/archive/*.seg.zst")}):
-        try:
-            with open(f"{state}/journal/{name}.seg", "rb") as file, mmap.mmap(
-                    file.fileno(), 0, access=mmap.ACCESS_READ) as data:
+    with contextlib.ExitStack() as stack:
+        files = []
+        with contextlib.suppress(FileNotFoundError):  # the oldest go first
+            for path in sorted(glob.glob(f"{state}/journal/*.seg"), reverse=True):
+                files.append(stack.enter_context(open(path, "rb")))
+        for file in reversed(files):
+            with mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ) as data:
                 yield data
-        except FileNotFoundError:  # also when it was archived just now
-            yield subprocess.run(
-                [bed.tool("zstd"), "-dc", f"{state}/journal/archive/{name}.seg.zst"],
-                stdout=subprocess.PIPE, check=True).stdout
 
 
 def records(data, chain):
@@ -96,17 +95,22 @@ def entries_of(state):
             yield from entries
 
 
-def chunks(state):
-    """{slot: value} of the older slots that a registrar has fetched."""
-    values = {}
-    for path in glob.glob(f"{state}/journal/chunks/*.zst"):
-        cursor = Cursor(subprocess.run([bed.tool("zstd"), "-dc", path],
-                                       stdout=subprocess.PIPE,
-                                       check=True).stdout)
-        while cursor.at < len(cursor.data):
-            value = cursor.take(cursor.number(4))
-            values[struct.unpack_from("!Q", value, 8)[0]] = value
-    return values
+def frames(snapshot):
+    """(type, bytes with the head) of each frame of a snapshot file."""
+    data = subprocess.check_output([bed.tool("zstd"), "-dc", snapshot])
+    at = 0
+    while at < len(data):
+        length, kind = struct.unpack_from("!IxB", data, at)
+        yield kind, data[at:at + 8 + length]
+        at += 8 + length
+
+
+def retained(state):
+    """{slot: value} of the snapshot, which covers the deleted segments."""
+    if not os.path.exists(f"{state}/snapshot"):
+        return {}
+    return {struct.unpack_from("!Q", frame, 16)[0]: frame[8:]
+            for kind, frame in frames(f"{state}/snapshot") if kind == CHANGESET}
 
 
 def read(state):
@@ -127,7 +131,10 @@ def read(state):
                 raise Wrong(f"{state}: another value in slot {slot}")
             values[slot] = value
             accepted.clear()
-    return chunks(state) | values
+    older = retained(state)
+    if any(values.get(slot, value) != value for slot, value in older.items()):
+        raise Wrong(f"{state}: snapshot and journal have different values")
+    return older | values
 
 
 def votes(state):

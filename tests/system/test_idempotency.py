@@ -37,7 +37,7 @@ class Repeats(unittest.TestCase):
         self.leader.stop()
         self.leader.start()
         later = self.cluster.add("r2", "--learner")
-        bed.until("the backfill", lambda: later.status()["slot_first"] == 1)
+        self.assertEqual(later.status()["slot_first"], 1)
         for registrar in self.leader, later:
             client = api.Client(registrar, self.keys[0])
             self.assertEqual([client.ok(*call) for call in calls], answers)

@@ -732,11 +732,10 @@ class Accidents(Nemesis):
         if is_down:
             self.random.choice((one.kill, one.stop))()
         kinds = [found for pattern in (
-            "journal/*.seg", "journal/archive/*", "journal/chunks/*",
-            "store/*.db", "store/log.*", "snapshot", "image", "mark")
+            "journal/*.seg", "store/*.db", "store/log.*", "snapshot", "image", "mark")
             if (found := glob.glob(f"{one.state}/{pattern}"))]
         path = self.random.choice(self.random.choice(kinds))
-        with contextlib.suppress(FileNotFoundError):  # archived just now
+        with contextlib.suppress(FileNotFoundError):  # deleted just now
             flip_bit(path, self.random)
         if "/log." in path:
             self.has_bad_log.add(one)

@@ -1,0 +1,37 @@
+/*
+ * Remembers which changesets peers are fetching, so that they do not expire in
+ * the middle of a transfer. A hold lasts for an hour after the last frame. In
+ * that time the peer can resume a broken transfer, or build its store and ask
+ * for the slots that it has missed meanwhile.
+ *
+ * A peer can renew a hold forever, so replica/trim.c limits its effect. Any
+ * thread.
+ */
+#ifndef REPLICA_EXPIRY_HOLD_H
+#define REPLICA_EXPIRY_HOLD_H
+
+#include <pthread.h>
+#include <stdint.h>
+
+enum { EXPIRY_HOLD_MINUTES = 60 };
+
+struct expiry_hold {
+	pthread_mutex_t mutex;
+	struct {
+		uint64_t end_minute; /* since 1970 */
+		uint64_t after_slot; /* the lowest of the holds that end then */
+	} ring[EXPIRY_HOLD_MINUTES];
+};
+
+/* Begin without holds; free the mutex. */
+void expiry_hold_init(struct expiry_hold *hold);
+void expiry_hold_fini(struct expiry_hold *hold);
+
+/* Hold all changesets after a slot. @param now_ms since 1970. */
+void expiry_hold_renew(struct expiry_hold *hold, uint64_t after_slot,
+    uint64_t now_ms);
+
+/* The last slot that may expire; UINT64_MAX: nothing is held. */
+uint64_t expiry_hold_limit(struct expiry_hold *hold, uint64_t now_ms);
+
+#endif

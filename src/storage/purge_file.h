@@ -1,0 +1,33 @@
+/*
+ * <state>/purge records the latest purge of expired data (replica/trim.h), so
+ * that a restart neither abandons nor repeats it.
+ *
+ *	 0   8  slot
+ *	 8   8  began_ms
+ *	16   8  first_slot
+ *	24  32  hash of the above
+ */
+#ifndef STORAGE_PURGE_FILE_H
+#define STORAGE_PURGE_FILE_H
+
+#include "storage/state_dir.h"
+
+struct purge {
+	uint64_t slot;     /* the last one that it covers */
+	uint64_t began_ms; /* since 1970 */
+	/* the oldest changeset when it began; 0: it has ended */
+	uint64_t first_slot;
+};
+
+/* Read the file. If it is missing or corrupt, the result is zeroed, which only
+ * makes the next purge due sooner. */
+struct purge purge_file_load(const struct state_dir *dir);
+
+/* Replace the file, and sync the state directory. @return as file_replace. */
+MUST_CHECK enum status purge_file_save(const struct state_dir *dir,
+    const struct purge *purge, struct reason *reason);
+
+/* Forget all purges, because a peer's snapshot may bring old changes back. */
+void purge_file_remove(const struct state_dir *dir);
+
+#endif
