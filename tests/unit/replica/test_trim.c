@@ -6,6 +6,7 @@
 
 #include "storage/snapshot_file.h"
 #include "base/check.h"
+#include "base/sys/duration.h"
 #include "base/sys/file.h"
 #include "replica/internal.h"
 #include "replica/trim.h"
@@ -150,8 +151,10 @@ trim_after(uint64_t delay_ms)
 
 	now_ms += delay_ms;
 	do {
-		if (trim.is_waiting)
+		if (trim.is_waiting) {
 			(void)trim_on_tick(trim.engine);
+			duration_sleep(1); /* a worker makes the next segment */
+		}
 		trim.engine->clock_ms = now_ms;
 		status = trim_step(&trim, &reason);
 		if (status == OK)
