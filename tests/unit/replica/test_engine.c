@@ -6,6 +6,7 @@
 #include "unit/replica/home.h"
 
 #include "replica/internal.h"
+#include "replica/trim.h"
 #include "model/account.h"
 #include "model/key.h"
 #include "crypto/crypto.h"
@@ -1236,6 +1237,28 @@ engine_load_reply_cache__from_snapshot__earlier_slots_too(void **state)
 	engine_close(engine);
 }
 
+/* M10: the size limit spares the changesets whose replies are cached. */
+static void
+engine_load_reply_cache__size_limit_0__first_result(void **state)
+{
+	struct engine *engine = open_engine();
+	struct trim trim = { .engine = engine, .journal_bytes = 1 << 30 };
+	const uint64_t now_s = (uint64_t)time(NULL);
+	uint64_t first = 0;
+	uint64_t again = 0;
+
+	(void)state;
+	assert_int_equal(send_signed(engine, "123", now_s, &first), 0);
+	store_wait(engine_store(engine), first);
+	assert_int_equal(trim_step(&trim, &reason), ERR_NOT_FOUND);
+	engine_close(engine);
+	engine = open_engine();
+	assert_int_equal(engine_load_reply_cache(engine, &reason), OK);
+	assert_int_equal(send_signed(engine, "124", now_s, &again), 0);
+	assert_int_equal(again, first);
+	engine_close(engine);
+}
+
 /* Rule: retries in one batch produce one transaction, and get its answer. */
 static void
 engine_submit__repeat_in_the_batch__waits(void **state)
@@ -1582,6 +1605,7 @@ main(void)
 		CASE(engine_open__chosen_slot_not_applicable__state_before_it),
 		CASE(engine_open__no_first_slot__refused),
 		CASE(engine_submit__repeat__first_result),
+		CASE(engine_load_reply_cache__size_limit_0__first_result),
 		CASE(engine_load_reply_cache__store_gone__last_slot_too),
 		CASE(engine_load_reply_cache__from_snapshot__earlier_slots_too),
 		CASE(engine_submit__repeat_in_the_batch__waits),

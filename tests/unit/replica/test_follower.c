@@ -92,7 +92,7 @@ on_membership_state(void *arg, enum engine_membership_state membership_state)
 
 /* The changeset of a slot that r1 has applied. */
 static struct blob
-value_of(uint64_t slot)
+applied_value(uint64_t slot)
 {
 	struct blob value;
 
@@ -229,7 +229,7 @@ catch_up(void)
 	for (uint64_t slot = status_of(r2.engine).slot_applied + 1;
 	     slot <= last; slot++)
 		assert_int_equal(engine_on_changeset(r2.engine, 1,
-				     value_of(slot)),
+				     applied_value(slot)),
 		    OK);
 }
 
@@ -450,24 +450,42 @@ accept_clock(uint64_t off_ms)
 	store_wait(engine_store(r1.engine), status_of(r1.engine).slot_applied);
 }
 
+static bool
+never_stop(void *arg)
+{
+	(void)arg;
+	return false;
+}
+
+/* Accept a clock that is ten hours behind, and then one that is off_ms off.
+ * @return whether slot 1 expires, with a retention period of one hour. */
+static bool
+expires_after_rewind(uint64_t off_ms)
+{
+	struct trim trim = { .engine = r1.engine,
+		.journal_bytes = 1 << 30,
+		.retention_bytes = 1 << 30,
+		.retention_ms = 3600 * 1000,
+		.should_stop = never_stop };
+
+	accept_clock(0 - 10 * trim.retention_ms);
+	assert_true(status_of(r1.engine).time_ms <
+	    fake_clock_ms - trim.retention_ms);
+	accept_clock(off_ms);
+	while (trim_step(&trim, &reason) == OK)
+		continue;
+	accept_clock(0);
+	return store_first_slot(engine_store(r1.engine)) > 1;
+}
+
 /* Rule: if a clock that is behind was accepted by mistake, changes still expire
  * by their own time. One that is dated in the future does not stay for ever. */
 static void
-trim_is_expired__time_went_back__own_time(void **state)
+trim_step__time_went_back__own_time(void **state)
 {
-	const uint64_t retention_ms = 3600 * 1000;
-	const struct trim trim = { .engine = r1.engine,
-		.retention_ms = retention_ms };
-
 	(void)state;
-	accept_clock(0 - 10 * retention_ms);
-	assert_true(status_of(r1.engine).time_ms <
-	    fake_clock_ms - retention_ms);
-	accept_clock(0 - 8 * retention_ms);
-	const bool does_future_expire = trim_is_expired(&trim, 1);
-	accept_clock(0);
-	assert_true(does_future_expire);
-	assert_false(trim_is_expired(&trim, 1));
+	assert_false(expires_after_rewind(0));
+	assert_true(expires_after_rewind(0 - UINT64_C(8) * 3600 * 1000));
 }
 
 /* Rule: if our wall clock jumps, the cluster's time does not jump with it, not
@@ -580,13 +598,16 @@ engine_on_changeset__not_the_next__refused(void **state)
 	struct submission *there = submit(r1.engine, add_number());
 	struct submission *more = submit(r1.engine, add_number());
 	uint64_t at = status_of(r2.engine).slot_applied;
-	assert_int_equal(engine_on_changeset(r2.engine, 1, value_of(at + 2)),
-	    ERR_STALE);
-	assert_int_equal(engine_on_changeset(r2.engine, 1, value_of(at)), OK);
-	assert_in_range(value_of(at + 1).len, 1, sizeof spoilt);
-	memcpy(spoilt, value_of(at + 1).data, value_of(at + 1).len);
 	assert_int_equal(engine_on_changeset(r2.engine, 1,
-			     (struct blob){ spoilt, value_of(at + 1).len - 1 }),
+			     applied_value(at + 2)),
+	    ERR_STALE);
+	assert_int_equal(engine_on_changeset(r2.engine, 1, applied_value(at)),
+	    OK);
+	assert_in_range(applied_value(at + 1).len, 1, sizeof spoilt);
+	memcpy(spoilt, applied_value(at + 1).data, applied_value(at + 1).len);
+	assert_int_equal(engine_on_changeset(r2.engine, 1,
+			     (struct blob){
+				 spoilt, applied_value(at + 1).len - 1 }),
 	    ERR_MALFORMED);
 	assert_int_equal(status_of(r2.engine).slot_applied, at);
 	catch_up();
@@ -611,7 +632,7 @@ engine_on_changeset__of_another_state__refused(void **state)
 	join();
 	struct submission *there = submit(r1.engine, add_number());
 	uint64_t at = status_of(r2.engine).slot_applied;
-	struct blob value = value_of(at + 1);
+	struct blob value = applied_value(at + 1);
 	assert_in_range(value.len, 1, sizeof other);
 	memcpy(other, value.data, value.len);
 	other[24] ^= 1; /* the hash of the slot before */
@@ -643,7 +664,7 @@ engine_on_message__value_spoilt__refused(void **state)
 	assert_int_equal(m.kind, PAXOS_HEARTBEAT);
 	m.kind = PAXOS_ACCEPT;
 	m.slot = slot;
-	m.value = value_of(slot);
+	m.value = applied_value(slot);
 	m.value.len--;
 	assert_int_equal(engine_on_message(r2.engine, &m), ERR_BAD_VALUE);
 	m.value.len++;
@@ -702,7 +723,7 @@ value_with(struct arena *arena, struct transaction transaction,
 	transaction.channel = CHANNEL_CONTROL;
 	transaction.actor = (struct actor){ .role = ROLE_AUTHORITY,
 		.registrar = "r1" };
-	const struct blob last = value_of(now.slot_applied);
+	const struct blob last = applied_value(now.slot_applied);
 	hash_ops_sodium.blake2b(&header.previous, last.data, last.len);
 	assert_int_equal(changeset_encode(arena, &value, &header, &transaction,
 			     1),
@@ -768,7 +789,7 @@ static enum paxos_message_kind
 answer_to(struct paxos_message m)
 {
 	const struct engine_status now = status_of(r2.engine);
-	const struct blob last = value_of(now.slot_applied);
+	const struct blob last = applied_value(now.slot_applied);
 
 	m.run = (struct paxos_run){ .incarnation = 100, .nonce = 1 };
 	m.applied_slot = now.slot_applied;
@@ -1164,7 +1185,8 @@ engine_on_changeset__disk_low__ignored_until_there_is_space(void **state)
 	assert_int_equal(engine_on_changeset(r2.engine, 1,
 			     (struct blob){ bad, sizeof bad }),
 	    OK);
-	assert_int_equal(engine_on_changeset(r2.engine, 1, value_of(slot + 1)),
+	assert_int_equal(engine_on_changeset(r2.engine, 1,
+			     applied_value(slot + 1)),
 	    OK);
 	assert_int_equal(status_of(r2.engine).slot_applied, slot);
 	r2.engine->monitor.low_disk_bytes = 0;
@@ -1485,8 +1507,7 @@ recover_alone__ended_before_new_cluster__nothing_decided(void **state)
 	assert_int_equal(done.n_removed, 1);
 	assert_int_equal(engine_open(&r1.engine, &config, &reason), OK);
 	/* The value has neither its old slot nor its old serial. */
-	struct journal *journal = engine_journal(r1.engine);
-	const uint64_t moved = journal_slot_after(journal, slot);
+	const uint64_t moved = store_slot_after(engine_store(r1.engine), slot);
 	assert_true(moved > slot + SLOT_BUMP_MIN);
 	/* after it: the serial, and the removal of r2 */
 	assert_int_equal(status_of(r1.engine).slot_applied, moved + 2);
@@ -1682,7 +1703,7 @@ main(void)
 		CASE(engine_on_result__not_leader__asked_again),
 		CASE(engine_on_result__asked_before_the_restart__ignored),
 		CASE(engine_run__own_clock_off__dated_by_the_leaders),
-		CASE(trim_is_expired__time_went_back__own_time),
+		CASE(trim_step__time_went_back__own_time),
 		CASE(engine_tick__own_clock_jumps__cluster_time_stays),
 		CASE(engine_run__turn_over_at_once__one_batch_decided),
 		CASE(engine_run__long_validation__heard_meanwhile),

@@ -158,8 +158,8 @@ submit(struct fixture *f, const struct name_change *changes, size_t n)
 	f->at.serial = (uint32_t)(f->at.slot / 2 + 7);
 	memset(f->at.hash.bytes, (int)(f->at.slot & 0xff), HASH_LEN);
 	f->at.digest.lane[3] = f->at.slot;
-	store_submit(f->store, &f->at, (struct blob){ .len = 0 }, &transaction,
-	    1);
+	store_submit(f->store, &f->at,
+	    (struct blob){ f->at.hash.bytes, HASH_LEN }, &transaction, 1);
 }
 
 /* Submit a slot that changes one name from `before` to `after`. */
@@ -1238,8 +1238,8 @@ check_node(void *arg, struct blob owner, const struct node *node)
 	return OK;
 }
 
-/* E2: after kill -9 at any moment, position, records and indices are of one
- * slot. */
+/* E2: after kill -9 at any moment, position, records, changesets and indices
+ * are of one slot. */
 static void
 store_open__killed_anywhere__consistent(void **state)
 {
@@ -1285,6 +1285,16 @@ store_open__killed_anywhere__consistent(void **state)
 		assert_int_equal(slot, f->at.slot);
 		assert_false(store_slot_at(f->store, f->at.slot * 10 + 1,
 		    &slot));
+		struct blob value;
+		for (slot = 1; slot <= f->at.slot; slot++) {
+			assert_int_equal(store_changeset(f->store, slot,
+					     &f->arena, &value),
+			    OK);
+			assert_int_equal(value.data[0], slot & 0xff);
+		}
+		assert_int_equal(store_changeset(f->store, slot, &f->arena,
+				     &value),
+		    ERR_NOT_FOUND);
 		close_it(f);
 	}
 	assert_true(before > 1000);
