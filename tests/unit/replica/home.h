@@ -80,9 +80,9 @@ on_done(struct submission *submission)
 
 enum { LONG_RDATA = 60000, LONG_MAX = 15 }; /* bytes; records */
 
-/* Have n records of LONG_RDATA bytes added at a name, each of another type. */
+/* Have n records of len bytes added at a name, each of another type. */
 static inline void
-home_add_long(struct engine *engine, const char *name, size_t n)
+home_add(struct engine *engine, const char *name, size_t n, size_t len)
 {
 	static uint8_t rdata[LONG_MAX][LONG_RDATA];
 	struct submission submission = { .done = on_done };
@@ -99,7 +99,7 @@ home_add_long(struct engine *engine, const char *name, size_t n)
 			.type = (uint16_t)(1000 + i),
 			.rclass = CLASS_IN,
 			.ttl = 300,
-			.rdata = { rdata[i], LONG_RDATA } };
+			.rdata = { rdata[i], len } };
 	}
 	arena_init(&submission.arena);
 	submission.request = (struct request){
@@ -114,6 +114,12 @@ home_add_long(struct engine *engine, const char *name, size_t n)
 		engine_run(engine);
 	assert_int_equal(submission.outcome.rcode, 0);
 	arena_fini(&submission.arena);
+}
+
+static inline void
+home_add_long(struct engine *engine, const char *name, size_t n)
+{
+	home_add(engine, name, n, LONG_RDATA);
 }
 
 #endif

@@ -139,7 +139,7 @@ add_after(uint64_t delay_ms, const char *name)
 	struct store *store = engine_store(trim.engine);
 
 	now_ms += delay_ms;
-	home_add_long(trim.engine, name, 1);
+	home_add(trim.engine, name, 1, 250);
 	store_wait(store, store_last_slot(store));
 }
 
@@ -152,6 +152,7 @@ trim_after(uint64_t delay_ms)
 	now_ms += delay_ms;
 	do {
 		if (trim.is_waiting) {
+			engine_run(trim.engine);
 			(void)trim_on_tick(trim.engine);
 			duration_sleep(1); /* a worker makes the next segment */
 		}
@@ -297,11 +298,8 @@ trim_step__row_beyond_the_limit__waits(void **state)
 	(void)state;
 	open_engine();
 	add_after(DAY, "a");
-	add_after(2 * MINUTE, "b");
+	add_after(2 * MINUTE, "b"); /* in the same row */
 	add_after(50 * DAY, "c");
-	engine_close(trim.engine);
-	break_store(); /* the new one has slots 2 and 3 in one row */
-	store_wait(engine_store(open_engine()), 4);
 	assert_int_equal(trim_after(49 * DAY - 3 * MINUTE), 1);
 	assert_int_equal(n_erased, 0);
 	assert_int_equal(trim_after(DAY + 2 * MINUTE), 2);
