@@ -57,10 +57,8 @@ struct slots {
 	size_t n;
 };
 
-/*
- * A search for the slots that may have changed the given numbers or blocks:
- * slots with events for the same digits or for a prefix of them.
- */
+/* A search for the slots that changed a number or block with the given digits
+ * (subject_name), or have an event for it. */
 struct history_query {
 	const struct tn *numbers;
 	size_t n_numbers;

@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "dns/tn.h"
+#include "model/aging.h"
 #include "model/scope.h"
 
 #include <string.h>
@@ -77,4 +78,30 @@ subject_at(struct blob name)
 	if (class.kind == NAME_BLOCK)
 		return (struct subject){ .tn = class.tn, .is_block = true };
 	return (struct subject){ 0 };
+}
+
+struct blob
+subject_name(struct owner *space, struct blob owner)
+{
+	struct blob subject = { .data = NULL };
+	struct blob date;
+	struct tn tn;
+	size_t at = 0;
+
+	if (aging_read(space, &date, owner))
+		return owner_blob(space);
+	if (owner_is_at_or_below(owner, whois_subtree))
+		at = whois_subtree.len;
+	if (owner_is_at_or_below(owner, pin_subtree))
+		at = pin_subtree.len;
+	if (at >= owner.len)
+		return subject;
+	size_t len = e164_name_read(&tn, owner.data + at, owner.len - at);
+	if (len == 0)
+		return subject;
+	subject = (struct blob){ owner.data + at, len };
+	if (owner.len - at >= len + LABEL_ONE && subject.data[len] == 1 &&
+	    subject.data[len + 1] == '*')
+		subject.len += LABEL_ONE;
+	return subject;
 }

@@ -15,6 +15,7 @@
 #include <stddef.h>
 
 enum { SUBJECT_TEXT = TN_TEXT_MAX + 1 }; /* including the NUL */
+enum { LABEL_ONE = 2 }; /* bytes of a digit or an asterisk in an owner */
 
 struct subject {
 	struct tn tn; /* the number, or the prefix of a block */
@@ -45,6 +46,14 @@ struct subject subject_of(struct blob owner);
 /* The subject whose public or whois records are at a name. For any other name,
  * it has no digits. */
 struct subject subject_at(struct blob name);
+
+/*
+ * The name of the number or block that an owner belongs to, whether it is that
+ * name itself, a name below it, or its whois, PIN or aging name.
+ * @param space the result may point into it.
+ * @return empty if there is none.
+ */
+struct blob subject_name(struct owner *space, struct blob owner);
 
 /*
  * Build an owner name of the subject, relative to the zone.

@@ -18,8 +18,6 @@
 
 #include <string.h>
 
-enum { LABEL_ONE = 2 }; /* bytes of a digit or an asterisk in an owner name */
-
 /* Whether a name strictly below `name` is a longer number or a block, or below
  * one, and so does not belong to it. Digits after the 15th are no number. */
 static bool

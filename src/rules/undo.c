@@ -9,7 +9,7 @@
 #include "dns/rdata.h"
 #include "dns/tn.h"
 #include "model/event.h"
-#include "rules/aging_rule.h"
+#include "model/subject.h"
 #include "rules/holder.h"
 #include "rules/undo_restore.h"
 
@@ -67,25 +67,6 @@ is_explicit(const struct name_change *change)
 	    undo_records(change->owner, change->removed));
 }
 
-/* The index misses changes of records that nobody holds, because they have no
- * events. If a subject has such records, the authority reads all slots. */
-static enum status
-check_indexed(struct undo *undo, struct write_set_name *name)
-{
-	struct holder holder;
-
-	if (!validation_is_privileged(undo->validation) ||
-	    name->before.rrsets.len == 0)
-		return OK;
-	enum status status = holder_find_at(&holder,
-	    &undo->validation->write_set, name->owner, BEFORE);
-	if (status == OK) /* imported aging has no last holder, and no event */
-		status = aging_find_last(&holder, undo->validation, name);
-	if (status == OK && holder.ocn.len == 0)
-		undo->is_indexed = false;
-	return status;
-}
-
 /* Whether a transaction changed the number or block.
  * @param or_inside also if it changed one inside it. */
 static bool
@@ -96,7 +77,7 @@ changes_subject(const struct transaction *transaction, struct blob wanted,
 
 	for (size_t i = 0; i < transaction->n_changes; i++) {
 		const struct name_change *change = &transaction->changes[i];
-		const struct blob subject = undo_subject(&space, change->owner);
+		const struct blob subject = subject_name(&space, change->owner);
 		if (is_explicit(change) &&
 		    (blob_equal(subject, wanted) ||
 			(or_inside && is_at_or_inside(subject, wanted))))
@@ -130,9 +111,6 @@ read_last(struct undo *undo, struct blob subtree)
 	const struct tn number = name_classify(subtree).tn;
 	struct holder holder;
 
-	/* the authority also writes names below a number, without events */
-	if (validation_is_privileged(undo->validation))
-		undo->is_indexed = false;
 	/* the search time would reveal the age of the change */
 	enum status status = holder_find_at(&holder,
 	    &undo->validation->write_set, subtree, BEFORE);
@@ -180,8 +158,6 @@ read_text(struct undo *undo, const struct request_rr *rr)
 			id.len = ACTION_TEXT - 1;
 	}
 	undo->is_part = slot != 0;
-	/* or each part of a large action would read all the later ones */
-	undo->is_indexed |= undo->is_part;
 	if (!action_parse(&undo->action, id))
 		return validation_refuse(undo->validation, 0, ERROR_CODE_UNDO,
 		    "expected an action id%s",
@@ -261,7 +237,7 @@ add_subjects(size_t *n, struct undo *undo, const struct undo_slot *slot,
 			continue;
 		for (size_t k = 0; k < transaction->n_changes; k++) {
 			struct blob owner = transaction->changes[k].owner;
-			struct blob subject = undo_subject(&space, owner);
+			struct blob subject = subject_name(&space, owner);
 			struct undone *undone;
 			if (subject.len == 0 ||
 			    !is_explicit(&transaction->changes[k]) ||
@@ -318,7 +294,7 @@ revert(struct undo *undo, const struct name_change *change, uint64_t position,
 {
 	struct owner space;
 	struct undone *subject = find_subject(undo,
-	    undo_subject(&space, change->owner));
+	    subject_name(&space, change->owner));
 	struct arena *arena = undo->validation->arena;
 	struct node before = { 0 };
 	struct undone *undone;
@@ -407,8 +383,8 @@ revert_slot(struct undo *undo, const struct undo_slot *slot)
 	return status;
 }
 
-/* Revert the action's slots that are later than `after`. The index does not
- * report them if they have no events. */
+/* Revert the action's slots that are later than `after`. They have been read
+ * already. */
 static enum status
 revert_action(struct undo *undo, uint64_t after)
 {
@@ -434,12 +410,11 @@ revert_later_slot(struct undo_walk *walk, const struct undo_slot *slot)
 }
 
 static enum status
-go_back(struct undo *undo)
+find_earlier_records(struct undo *undo)
 {
 	struct undo_walk walk = { .undo = undo,
 		.visit = revert_later_slot,
 		.after = undo->slots[0].slot };
-	enum status status = OK;
 	size_t n = 0;
 	size_t i = 0;
 
@@ -447,16 +422,15 @@ go_back(struct undo *undo)
 		n++;
 	struct tn *numbers = arena_alloc(undo->validation->arena,
 	    n * sizeof *numbers);
-	for (struct undone *one = undo->names;
-	     one != NULL && status == OK && undo->is_indexed; one = one->next) {
-		numbers[i++] = name_classify(one->name->owner).tn;
-		status = check_indexed(undo, one->name);
-	}
+	for (struct undone *one = undo->names; one != NULL; one = one->next)
+		numbers[i++] = subject_of(one->name->owner).tn;
 	undo->n_slots_left = undo->n_slots;
-	if (status == OK)
-		status = undo_walk_back(&walk, numbers, i);
+	enum status status = undo_walk_back(&walk, numbers, n);
 	if (status == OK)
 		status = revert_action(undo, 0);
+	if (status == ERR_DIVERGED)
+		return undo_refuse(undo,
+		    "the changes since do not lead to the present records");
 	if (status != OK)
 		return status;
 	for (struct undone *one = undo->names; one != NULL; one = one->next) {
@@ -473,36 +447,6 @@ go_back(struct undo *undo)
 	return OK;
 }
 
-/*
- * If the slots found in the index are inconsistent, some change between them
- * has no event, such as the end of an aging period. Read all slots in that
- * case.
- */
-static enum status
-find_earlier_records(struct undo *undo)
-{
-	enum status status = go_back(undo);
-
-	if (status == ERR_DIVERGED && undo->is_indexed) {
-		undo->is_indexed = false;
-		for (struct undone *one = undo->names; one != NULL;
-		     one = one->next)
-			*one = (struct undone){ .next = one->next,
-				.name = one->name,
-				.subject = one->subject,
-				.node = one->name->before,
-				.after = one->name->before,
-				.unkept = one->name->before,
-				.first = one->first,
-				.last = one->last };
-		status = go_back(undo);
-	}
-	if (status == ERR_DIVERGED)
-		return undo_refuse(undo,
-		    "the changes since do not lead to the present records");
-	return status;
-}
-
 enum status
 undo_apply(struct validation *validation)
 {
@@ -512,9 +456,6 @@ undo_apply(struct validation *validation)
 		.bytes_left = validation_is_privileged(validation) ?
 		    UNDO_BYTES_MAX :
 		    UNDO_CARRIER_BYTES_MAX,
-		/* a forced undo must also revert changes without events */
-		.is_indexed = !validation_is_privileged(validation) ||
-		    !validation_forces(validation),
 		.is_whole = tn_count(name_classify(first->owner).tn) == 0 };
 
 	require(undo_is_wanted(request));

@@ -10,10 +10,7 @@
  * The leader reconstructs the earlier records from its own store by reverting
  * each change since the action, so a client cannot forge them. The result is an
  * ordinary transaction, which the other registrars apply. The leader reads only
- * the slots that the event index lists for these numbers. It reads all slots if
- * those are inconsistent, or if the authority asks for "last", names records
- * without a holder, or forces the undo, because some of the authority's changes
- * have no events. A forced undo of one part still relies on the index.
+ * the slots that the index lists for these numbers.
  *
  * Only the carrier that acted and the authority may undo an action. If the name
  * has changed since, the undo is refused; an undo of a whole action skips the

@@ -7,8 +7,6 @@
 
 #include "rules/validation.h"
 
-enum { LABEL_ONE = 2 }; /* bytes of a digit or an asterisk in an owner */
-
 /* A decoded changeset. */
 struct undo_slot {
 	uint64_t slot;
@@ -26,7 +24,6 @@ struct undo {
 	size_t n_slots_left; /* the first ones, which are not reverted yet */
 	struct undone *names;
 	size_t bytes_left; /* of changesets that may still be read */
-	bool is_indexed;   /* read only the slots that the index names */
 	/* For undo_has_moved, the unread slots of its earlier requests: */
 	uint64_t *own_slots;
 	size_t n_own_slots;
@@ -46,14 +43,6 @@ struct undo_walk {
 	struct arena arena;
 	enum status status;
 };
-
-/*
- * The subject of a name: the number or block that it belongs to, whether it is
- * that name itself, a name below it, or its whois, PIN or aging name.
- * @param space the result may point into it.
- * @return empty if there is none.
- */
-struct blob undo_subject(struct owner *space, struct blob owner);
 
 /* Refuse the undo. @return ERR_REFUSED. */
 MUST_CHECK enum status undo_refuse(struct undo *undo, const char *text);

@@ -5,17 +5,17 @@
  *
  *   events.db   slot, index in it -> history entries (history_rows.h)
  *   index.db    number, carrier -> slots (history_index.h)
- *   meta.db     "events" -> 8 last slot with events; 8 last slot and
- *               4 last run of the index
+ *   meta.db     "events" -> 8 last slot with events
  */
 #include "storage/store/internal.h"
 
 #include "base/xalloc.h"
 
+#include <errno.h>
 #include <stdlib.h>
 
 enum {
-	HEAD_LEN = 8 + 8 + 4,
+	HEAD_LEN = 8,
 	EVENT_EXTRA = 64, /* memory overhead per entry, bytes */
 };
 
@@ -140,19 +140,9 @@ enum status
 store_slots_of_number(struct store *store, struct slots *out,
     const struct slots_query *query)
 {
-	struct history_search search = { .query = query };
 	struct reason unused;
 
-	pthread_rwlock_rdlock(&store->pages);
-	int error = history_search_runs(&search, &store->index, store->runs);
-	history_search_pending(&search, &store->index);
-	pthread_mutex_lock(&store->lock);
-	if (store->writing != NULL)
-		history_search_pending(&search, &store->writing->index);
-	history_search_pending(&search, &store->filling->index);
-	pthread_mutex_unlock(&store->lock);
-	pthread_rwlock_unlock(&store->pages);
-	*out = history_search_end(&search);
+	const int error = history_index_find_events(store, out, query);
 	return read_status(store, error, &unused);
 }
 
@@ -173,34 +163,18 @@ store_find_action(struct store *store, const struct action *action,
 enum status
 store_find_slots(struct store *store, const struct history_query *query)
 {
-	struct history_scan scan;
+	struct slots found;
 	struct reason unused;
 
-	history_scan_begin(&scan, query);
-	pthread_rwlock_rdlock(&store->pages);
-	uint32_t run = store->index.n_runs;
-	scan.unknown = store->index.last_slot;
-	int error = history_scan_run(&scan, store->runs, 0);
-	history_scan_pending(&scan, &store->index);
-	pthread_mutex_lock(&store->lock);
-	if (store->writing != NULL)
-		history_scan_pending(&scan, &store->writing->index);
-	history_scan_pending(&scan, &store->filling->index);
-	pthread_mutex_unlock(&store->lock);
-	pthread_rwlock_unlock(&store->pages);
-	for (; error == 0 && scan.n_rows <= scan.rows_max; run--) {
-		if (run == 0)
-			scan.unknown = 0;
-		if (!history_scan_report(&scan, query) ||
-		    scan.unknown <= query->after)
-			break;
-		pthread_rwlock_rdlock(&store->pages);
-		error = history_scan_run(&scan, store->runs, run);
-		pthread_rwlock_unlock(&store->pages);
-	}
-	history_scan_end(&scan);
-	return scan.n_rows > scan.rows_max ? ERR_TOO_LONG :
-					     read_status(store, error, &unused);
+	const int error = history_index_find_changes(store, &found, query);
+	enum status status = ERR_TOO_LONG;
+	if (error != E2BIG)
+		status = read_status(store, error, &unused);
+	while (status == OK && found.n > 0 &&
+	    query->visit(query->arg, found.at[found.n - 1]))
+		found.n--;
+	free(found.at);
+	return status;
 }
 
 /* --- writing */
@@ -231,8 +205,6 @@ put_head(struct store *store, DB_TXN *txn, uint64_t last_slot)
 	DBT value = { .data = data, .size = sizeof data };
 
 	put_u64(data, last_slot);
-	put_u64(data + 8, store->index.last_slot);
-	put_u32(data + 16, store->index.n_runs);
 	pthread_rwlock_wrlock(&store->pages);
 	int error = store->meta->put(store->meta, txn, &key, &value, 0);
 	pthread_rwlock_unlock(&store->pages);
@@ -242,7 +214,6 @@ put_head(struct store *store, DB_TXN *txn, uint64_t last_slot)
 int
 events_write(struct store *store, DB_TXN *txn, const struct batch *batch)
 {
-	struct history_index *index = &store->index;
 	int error = 0;
 
 	if (batch->n_events == 0)
@@ -259,26 +230,11 @@ events_write(struct store *store, DB_TXN *txn, const struct batch *batch)
 		pthread_rwlock_unlock(&store->pages);
 		i += n;
 	}
-	pthread_rwlock_wrlock(&store->pages);
-	history_index_add(index, &batch->index);
-	pthread_rwlock_unlock(&store->pages);
 	const uint64_t last_slot = batch->events[batch->n_events - 1].slot;
-	if (error == 0 && index->numbers.n + index->blocks.n >= HISTORY_RUN) {
-		space_wait(store);
-		error = history_index_write(index, last_slot, store->runs, txn,
-		    &store->pages);
-	}
 	return error != 0 ? error : put_head(store, txn, last_slot);
 }
 
 /* --- opening and checking */
-
-static bool
-note_entry(void *arg, const struct history_entry *entry)
-{
-	history_index_note(arg, entry);
-	return true;
-}
 
 int
 events_open(struct store *store)
@@ -302,12 +258,7 @@ events_open(struct store *store)
 	struct reader r = reader_make(data, sizeof data);
 	if (read_u64(&r) != last_slot || last_slot > store->applied.slot)
 		return DB_VERIFY_BAD;
-	store->index.last_slot = read_u64(&r);
-	store->index.n_runs = read_u32(&r);
-	error = history_index_check(&store->index, store->runs);
-	return error != 0 ? error :
-			    read_slots(store, store->index.last_slot + 1,
-				last_slot, note_entry, &store->index);
+	return history_index_check(store);
 }
 
 /* Berkeley DB verifies the checksum of each page that it reads. */
@@ -335,5 +286,5 @@ events_check_pages(struct store *store, struct reason *reason)
 	int error = check_pages(store, store->events);
 
 	return read_status(store,
-	    error != 0 ? error : check_pages(store, store->runs), reason);
+	    error != 0 ? error : check_pages(store, store->index), reason);
 }

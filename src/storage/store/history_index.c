@@ -1,20 +1,36 @@
 /*
- * Builds and searches the sorted runs of index.db, which map numbers to the
- * slots of their events. The layout is in history_index.h.
+ * Writes and searches index.db (history_index.h). A batch collects its entries
+ * in memory, and the writer inserts them in order, so that they share rows and
+ * pages.
  */
 #include "storage/store/history_index.h"
 
 #include "base/bytes.h"
 #include "base/xalloc.h"
+#include "model/subject.h"
+#include "storage/store/internal.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
 enum {
-	KEY_LEN = 4 + 8 + 4 + 8,
-	ROW_LEN = 480, /* bytes: eight rows fill a page of 4 KiB */
-	MARKS = 4,     /* of a slot */
+	KEY_LEN = 8 + 4 + 8,
+	ROW_ENTRIES = 64,
+	ROW_MAX = ROW_ENTRIES * 3 * VARINT_MAX, /* bytes */
+	INSERTS_AT_ONCE = 8 * ROW_ENTRIES,      /* per hold of `pages` */
+	MARKS = 4,                              /* of a slot */
+	TAG_BLOCK = 1 << 27,                    /* above each ocn_hash */
+	TAG_CHANGE = 1 << 28,
 };
+
+struct row {
+	struct index_entry key;
+	struct index_entry at[ROW_ENTRIES + INSERTS_AT_ONCE];
+	size_t n;
+};
+
+static char position_key[1];
 
 static uint64_t
 number_of(struct tn tn)
@@ -33,501 +49,495 @@ number_of_action(const struct action *action)
 	return read_u64(&r) >> 4;
 }
 
+static bool
+is_before(const struct index_entry *a, const struct index_entry *b)
+{
+	if (a->number != b->number)
+		return a->number < b->number;
+	return a->tag != b->tag ? a->tag < b->tag : a->mark < b->mark;
+}
+
+/* How many of n sorted entries are before `item`. */
+static size_t
+count_before(const struct index_entry *at, size_t n,
+    const struct index_entry *item)
+{
+	size_t low = 0;
+
+	while (low < n) {
+		const size_t middle = low + (n - low) / 2;
+		if (is_before(&at[middle], item))
+			low = middle + 1;
+		else
+			n = middle;
+	}
+	return low;
+}
+
+/* Merge sorted entries into n others, which have space behind them. */
 static void
-append(struct history_index_entries *list, struct history_index_entry item)
+merge(struct index_entry *at, size_t n, const struct index_entry *more,
+    size_t n_more)
+{
+	for (size_t end = n + n_more; n_more > 0;) {
+		if (n > 0 && is_before(&more[n_more - 1], &at[n - 1]))
+			at[--end] = at[--n];
+		else
+			at[--end] = more[--n_more];
+	}
+}
+
+/* --- entries in memory */
+
+/* The length of the run that ends after n entries: the lowest bit of n. */
+static size_t
+run_before(size_t n)
+{
+	return n & (~n + 1);
+}
+
+static void
+add(struct index_entries *list, struct index_entry item)
 {
 	if (list->n == list->cap) {
-		list->cap = list->cap == 0 ? 64 : 2 * list->cap;
-		list->at = xrealloc(list->at, list->cap * sizeof *list->at);
+		list->cap = list->cap == 0 ? 16 : 2 * list->cap;
+		/* a merge uses up to half as much again */
+		list->at = xrealloc(list->at, list->cap / 2 * 3 * sizeof item);
 	}
 	list->at[list->n++] = item;
-}
-
-static int
-compare(const void *left, const void *right)
-{
-	const struct history_index_entry *a = left;
-	const struct history_index_entry *b = right;
-
-	if (a->number != b->number)
-		return a->number < b->number ? -1 : 1;
-	if (a->carrier != b->carrier)
-		return a->carrier < b->carrier ? -1 : 1;
-	return (a->mark > b->mark) - (a->mark < b->mark);
-}
-
-/* Sort entries and remove duplicates. */
-static void
-sort(struct history_index_entries *list)
-{
-	size_t n = 1;
-
-	if (list->n == 0)
-		return;
-	qsort(list->at, list->n, sizeof *list->at, compare);
-	for (size_t i = 1; i < list->n; i++) {
-		if (compare(&list->at[n - 1], &list->at[i]) != 0)
-			list->at[n++] = list->at[i];
+	struct index_entry *end = list->at + list->n;
+	for (size_t n = 1; n < run_before(list->n); n *= 2) {
+		if (!is_before(end - n, end - n - 1))
+			continue;
+		memcpy(end, end - n, n * sizeof item);
+		merge(end - 2 * n, n, end, n);
 	}
-	list->n = n;
 }
 
-static DBT
-make_key(uint8_t buffer[KEY_LEN], uint32_t run, struct history_index_entry item)
+/* Copy the entries in order, without duplicates.
+ * @param out the caller frees it. @return how many. */
+static size_t
+copy_sorted(struct index_entry **out, const struct index_entries *list)
 {
-	put_u32(buffer, run);
-	put_u64(buffer + 4, item.number);
-	put_u32(buffer + 12, item.carrier);
-	put_u64(buffer + 16, item.mark);
-	return (DBT){ .data = buffer,
-		.size = KEY_LEN,
-		.ulen = KEY_LEN,
-		.flags = DB_DBT_USERMEM };
+	struct index_entry *at = xmalloc((list->n + 1) * sizeof *at);
+	size_t n = 0;
+
+	for (size_t end = list->n; end > 0; end -= run_before(end))
+		merge(at, list->n - end, list->at + end - run_before(end),
+		    run_before(end));
+	for (size_t i = 0; i < list->n; i++) {
+		if (n == 0 || is_before(&at[n - 1], &at[i]))
+			at[n++] = at[i];
+	}
+	*out = at;
+	return n;
 }
 
-/* --- writing */
+void
+history_index_clear(struct index_entries *list)
+{
+	free(list->at);
+	*list = (struct index_entries){ .n = 0 };
+}
 
 static void
-note_action(struct history_index *index, const struct action *action,
+note_action(struct index_entries *list, const struct action *action,
     uint64_t slot)
 {
-	append(&index->numbers,
-	    (struct history_index_entry){ .number = number_of_action(action),
+	add(list,
+	    (struct index_entry){ .number = number_of_action(action),
 		.mark = slot * MARKS + WEIGHT_HOLDER });
 }
 
 /* A block that includes its prefix is also found by that number. */
 static void
-note_event(struct history_index *index, const struct history_event *event,
-    struct history_index_entry item)
+note_event(struct index_entries *list, const struct history_event *event,
+    struct index_entry item)
 {
-	if (event->is_block)
-		append(&index->blocks, item);
 	if (!event->is_block || event->has_prefix)
-		append(&index->numbers, item);
+		add(list, item);
+	item.tag += TAG_BLOCK;
+	if (event->is_block)
+		add(list, item);
 }
 
 void
-history_index_note(struct history_index *index,
+history_index_note(struct index_entries *list,
     const struct history_entry *entry)
 {
 	struct action last = entry->action;
 	struct event_reader events;
 	struct history_event event;
 
-	note_action(index, &last, entry->slot);
+	note_action(list, &last, entry->slot);
 	events_begin(&events, entry->events);
 	while (events_next(&events, &event)) {
 		const uint32_t from = ocn_hash(event.from);
-		struct history_index_entry item = {
-			.number = number_of(event.number),
-			.carrier = ocn_hash(event.to),
+		struct index_entry item = { .number = number_of(event.number),
+			.tag = ocn_hash(event.to),
 			.mark = entry->slot * MARKS +
-			    history_event_weight(event.kind)
-		};
+			    history_event_weight(event.kind) };
 		if (event.order.len > 0 &&
 		    memcmp(event.order.data, last.bytes, ACTION_LEN) != 0) {
 			memcpy(last.bytes, event.order.data, ACTION_LEN);
-			note_action(index, &last, entry->slot);
+			note_action(list, &last, entry->slot);
 		}
 		if (tn_count(event.number) == 0)
 			continue;
 		/* the authority also reads events that concern no carrier */
-		if (item.carrier != 0 || from == 0)
-			note_event(index, &event, item);
-		if (from != 0 && from != item.carrier) {
-			item.carrier = from;
-			note_event(index, &event, item);
+		if (item.tag != 0 || from == 0)
+			note_event(list, &event, item);
+		if (from != 0 && from != item.tag) {
+			item.tag = from;
+			note_event(list, &event, item);
 		}
 	}
 }
 
-static void
-append_all(struct history_index_entries *list,
-    const struct history_index_entries *more)
-{
-	for (size_t i = 0; i < more->n; i++)
-		append(list, more->at[i]);
-}
-
 void
-history_index_add(struct history_index *index, const struct history_index *more)
+history_index_note_changes(struct index_entries *list, uint64_t slot,
+    const struct transaction *transaction)
 {
-	append_all(&index->numbers, &more->numbers);
-	append_all(&index->blocks, &more->blocks);
-}
+	struct index_entry item = { .tag = TAG_CHANGE, .mark = slot * MARKS };
+	struct index_entries with_event = { .n = 0 };
+	struct index_entry *known;
+	struct event_reader events;
+	struct history_event event;
+	struct owner space;
 
-/* Sort a copy, because readers search the list concurrently. */
-static int
-write_run(const struct history_index_entries *waiting, uint32_t run, DB *db,
-    DB_TXN *txn, pthread_rwlock_t *lock)
-{
-	struct history_index_entries list = { .n = 0 };
-	uint8_t buffer[KEY_LEN];
-	uint8_t row[ROW_LEN];
-	int error = 0;
-
-	append_all(&list, waiting);
-	sort(&list);
-	for (size_t i = 0; i < list.n && error == 0;) {
-		struct writer w = writer_make(row, sizeof row);
-		struct history_index_entry last = { 0 };
-		do {
-			write_varint(&w, list.at[i].number - last.number);
-			write_varint(&w, list.at[i].carrier ^ last.carrier);
-			write_varint(&w, list.at[i].mark);
-			last = list.at[i++];
-		} while (run > 0 && i < list.n &&
-		    writer_len(&w) + 3 * VARINT_MAX <= sizeof row);
-		DBT key = make_key(buffer, run, last);
-		DBT value = { .data = row, .size = (uint32_t)writer_len(&w) };
-		pthread_rwlock_wrlock(lock);
-		error = db->put(db, txn, &key, &value, 0);
-		pthread_rwlock_unlock(lock);
+	events_begin(&events, transaction->events);
+	while (events_next(&events, &event)) {
+		item.number = number_of(event.number);
+		add(&with_event, item);
 	}
-	free(list.at);
-	return error;
+	const size_t n = copy_sorted(&known, &with_event);
+	for (size_t i = 0; i < transaction->n_changes; i++) {
+		const struct blob name = subject_name(&space,
+		    transaction->changes[i].owner);
+		if (name.len == 0)
+			continue;
+		item.number = number_of(subject_of(name).tn);
+		const size_t at = count_before(known, n, &item);
+		if (at == n || known[at].number != item.number)
+			add(list, item);
+	}
+	free(known);
+	history_index_clear(&with_event);
 }
 
-int
-history_index_write(struct history_index *index, uint64_t last_slot, DB *db,
-    DB_TXN *txn, pthread_rwlock_t *lock)
-{
-	int error = write_run(&index->blocks, 0, db, txn, lock);
+/* --- rows */
 
-	if (error == 0)
-		error = write_run(&index->numbers, index->n_runs + 1, db, txn,
-		    lock);
+static DBT
+make_key(uint8_t buffer[KEY_LEN], struct index_entry item)
+{
+	put_u64(buffer, item.number);
+	put_u32(buffer + 8, item.tag);
+	put_u64(buffer + 12, item.mark);
+	return (DBT){ .data = buffer,
+		.size = KEY_LEN,
+		.ulen = KEY_LEN,
+		.flags = DB_DBT_USERMEM };
+}
+
+/* Read the row in which an entry belongs. Under `pages`. */
+static int
+get_row(struct row *out, DB *db, DB_TXN *txn, struct index_entry wanted)
+{
+	uint8_t buffer[KEY_LEN];
+	uint8_t data[ROW_MAX];
+	DBT key = make_key(buffer, wanted);
+	DBT value = {
+		.data = data, .ulen = sizeof data, .flags = DB_DBT_USERMEM
+	};
+	struct index_entry item = { 0 };
+	DBC *cursor;
+
+	out->key = (struct index_entry){ UINT64_MAX, UINT32_MAX, UINT64_MAX };
+	out->n = 0;
+	int error = db->cursor(db, txn, &cursor, 0);
 	if (error != 0)
 		return error;
-	pthread_rwlock_wrlock(lock);
-	index->n_runs += index->numbers.n > 0;
-	index->last_slot = last_slot;
-	history_index_clear(index);
-	pthread_rwlock_unlock(lock);
+	error = cursor->get(cursor, &key, &value, DB_SET_RANGE);
+	(void)cursor->close(cursor);
+	if (error == DB_BUFFER_SMALL || key.size != KEY_LEN)
+		return DB_VERIFY_BAD;
+	if (error != 0)
+		return error == DB_NOTFOUND ? 0 : error;
+	struct reader r = reader_make(buffer, KEY_LEN);
+	out->key.number = read_u64(&r);
+	out->key.tag = read_u32(&r);
+	out->key.mark = read_u64(&r);
+	r = reader_make(data, value.size);
+	while (reader_left(&r) > 0 && out->n < ROW_ENTRIES) {
+		item.number += read_varint(&r);
+		item.tag ^= (uint32_t)read_varint(&r);
+		item.mark ^= read_varint(&r);
+		out->at[out->n++] = item;
+	}
+	if (r.bad || reader_left(&r) > 0 || is_before(&out->key, &wanted))
+		return DB_VERIFY_BAD;
 	return 0;
 }
 
-void
-history_index_clear(struct history_index *index)
-{
-	free(index->numbers.at);
-	free(index->blocks.at);
-	index->numbers = index->blocks = (struct history_index_entries){
-		.n = 0
-	};
-}
-
-/* --- reading */
-
-int
-history_index_check(const struct history_index *index, DB *db)
-{
-	uint8_t buffer[KEY_LEN];
-	DBT key = make_key(buffer, 0, (struct history_index_entry){ 0 });
-	DBT nothing = { .flags = DB_DBT_USERMEM | DB_DBT_PARTIAL };
-	DBC *cursor;
-
-	int error = db->cursor(db, NULL, &cursor, 0);
-	if (error != 0)
-		return error;
-	error = cursor->get(cursor, &key, &nothing, DB_LAST);
-	(void)cursor->close(cursor);
-	if (error == DB_NOTFOUND)
-		return index->last_slot == 0 ? 0 : DB_VERIFY_BAD;
-	return error == 0 && get_u32(buffer) != index->n_runs ? DB_VERIFY_BAD :
-								error;
-}
-
-/* Add an entry if it has the wanted number and carrier; carrier 0: any. */
-static void
-collect(struct history_index_entries *found, struct history_index_entry item,
-    struct history_index_entry wanted)
-{
-	if (item.number != wanted.number ||
-	    (wanted.carrier != 0 && item.carrier != wanted.carrier))
-		return;
-	append(found, (struct history_index_entry){ .mark = item.mark });
-}
-
-/* Decode the entry that follows `item` in a row. */
-static void
-read_entry(struct reader *r, struct history_index_entry *item)
-{
-	item->number += read_varint(r);
-	item->carrier ^= (uint32_t)read_varint(r);
-	item->mark = read_varint(r);
-}
-
+/* Write a row back, split evenly if it is too long. Under `pages`. */
 static int
-find_in_run(struct history_index_entries *found, DBC *cursor, uint32_t run,
-    struct history_index_entry wanted)
+put_row(DB *db, DB_TXN *txn, const struct row *row)
 {
+	const size_t n_parts = (row->n + ROW_ENTRIES - 1) / ROW_ENTRIES;
 	uint8_t buffer[KEY_LEN];
-	uint8_t row[ROW_LEN];
-	DBT key = make_key(buffer, run, wanted);
-	DBT value = {
-		.data = row, .ulen = sizeof row, .flags = DB_DBT_USERMEM
-	};
+	uint8_t data[ROW_MAX];
+	size_t i = 0;
+	int error = 0;
 
-	int error = cursor->get(cursor, &key, &value, DB_SET_RANGE);
-	while (error == 0 && get_u32(buffer) == run) {
-		struct reader r = reader_make(row, value.size);
-		struct history_index_entry item = { 0 };
-		while (reader_left(&r) > 0) {
-			read_entry(&r, &item);
-			if (r.bad)
-				return DB_VERIFY_BAD;
-			if (item.number > wanted.number ||
-			    (item.number == wanted.number &&
-				wanted.carrier != 0 &&
-				item.carrier > wanted.carrier))
-				return 0;
-			collect(found, item, wanted);
+	for (size_t part = 1; part <= n_parts && error == 0; part++) {
+		const size_t end = row->n * part / n_parts;
+		struct writer w = writer_make(data, sizeof data);
+		struct index_entry last = { 0 };
+		for (; i < end; last = row->at[i++]) {
+			write_varint(&w, row->at[i].number - last.number);
+			write_varint(&w, row->at[i].tag ^ last.tag);
+			write_varint(&w, row->at[i].mark ^ last.mark);
 		}
-		error = cursor->get(cursor, &key, &value, DB_NEXT);
+		DBT key = make_key(buffer, part < n_parts ? last : row->key);
+		DBT value = { .data = data, .size = (uint32_t)writer_len(&w) };
+		error = db->put(db, txn, &key, &value, 0);
 	}
-	return error == DB_NOTFOUND ? 0 : error;
-}
-
-/* The entry for the first n digits of a query's number. */
-static struct history_index_entry
-wanted_by(const struct slots_query *query, unsigned n)
-{
-	const uint64_t number = query->action != NULL ?
-	    number_of_action(query->action) :
-	    number_of(tn_prefix(query->number, n));
-
-	return (struct history_index_entry){ .number = number,
-		.carrier = ocn_hash(query->ocn) };
-}
-
-int
-history_search_runs(struct history_search *search,
-    const struct history_index *index, DB *db)
-{
-	const struct slots_query *query = search->query;
-	const unsigned n = tn_count(query->number);
-	DBC *cursor = NULL;
-
-	int error = db->cursor(db, NULL, &cursor, 0);
-	for (unsigned i = 1; i < n + query->is_block && error == 0; i++)
-		error = find_in_run(&search->found, cursor, 0,
-		    wanted_by(query, i));
-	for (uint32_t run = 1;
-	     !query->is_block && run <= index->n_runs && error == 0; run++)
-		error = find_in_run(&search->found, cursor, run,
-		    wanted_by(query, n));
-	if (cursor != NULL)
-		(void)cursor->close(cursor);
 	return error;
 }
 
-void
-history_search_pending(struct history_search *search,
-    const struct history_index *index)
+int
+history_index_write(struct store *store, DB_TXN *txn,
+    const struct index_entries *list, uint64_t slot)
 {
-	const struct slots_query *query = search->query;
+	uint8_t data[8];
+	DBT key = { .data = position_key, .size = sizeof position_key };
+	DBT value = { .data = data, .size = sizeof data };
+	struct row *row = xmalloc(sizeof *row);
+	struct index_entry *sorted; /* a copy: readers search the list */
+	const size_t n = copy_sorted(&sorted, list);
+
+	put_u64(data, slot);
+	space_wait(store);
+	pthread_rwlock_wrlock(&store->pages);
+	int error = store->index->put(store->index, txn, &key, &value, 0);
+	pthread_rwlock_unlock(&store->pages);
+	for (size_t i = 0, n_rows = 1; i < n && error == 0; n_rows++) {
+		const size_t from = i;
+		if (n_rows % PUTS_AT_ONCE == 0)
+			space_wait(store);
+		pthread_rwlock_wrlock(&store->pages);
+		error = get_row(row, store->index, txn, sorted[i]);
+		while (i < n && i - from < INSERTS_AT_ONCE &&
+		    !is_before(&row->key, &sorted[i]))
+			i++;
+		merge(row->at, row->n, sorted + from, i - from);
+		row->n += i - from;
+		if (error == 0)
+			error = put_row(store->index, txn, row);
+		pthread_rwlock_unlock(&store->pages);
+	}
+	free(sorted);
+	free(row);
+	return error;
+}
+
+int
+history_index_check(struct store *store)
+{
+	uint8_t data[8] = { 0 };
+	DBT key = { .data = position_key, .size = sizeof position_key };
+	DBT value = {
+		.data = data, .ulen = sizeof data, .flags = DB_DBT_USERMEM
+	};
+
+	int error = store->index->get(store->index, NULL, &key, &value, 0);
+	if (error != 0 && error != DB_NOTFOUND)
+		return error == DB_BUFFER_SMALL ? DB_VERIFY_BAD : error;
+	struct reader r = reader_make(data, sizeof data);
+	return read_u64(&r) == store->applied.slot ? 0 : DB_VERIFY_BAD;
+}
+
+/* --- searching */
+
+struct range {
+	struct index_entry low;
+	struct index_entry end; /* exclusive */
+};
+
+struct search {
+	struct range *ranges; /* ascending and disjoint */
+	size_t n_ranges;
+	uint64_t after; /* only later slots */
+	enum event_weight lightest;
+	size_t rows_max;
+	struct index_entries found; /* each mark is a slot */
+	uint64_t last_found;
+};
+
+/* Collect the slots of a range from n sorted entries. */
+static void
+collect(struct search *search, const struct range *range,
+    const struct index_entry *at, size_t n)
+{
+	for (size_t i = count_before(at, n, &range->low);
+	     i < n && is_before(&at[i], &range->end); i++) {
+		const uint64_t slot = at[i].mark / MARKS;
+		if (slot <= search->after || slot == search->last_found ||
+		    at[i].mark % MARKS < search->lightest)
+			continue;
+		add(&search->found, (struct index_entry){ .mark = slot });
+		search->last_found = slot;
+	}
+}
+
+static void
+search_pending(struct search *search, const struct index_entries *list)
+{
+	for (size_t end = list->n; end > 0; end -= run_before(end)) {
+		const size_t n = run_before(end);
+		for (size_t i = 0; i < search->n_ranges; i++)
+			collect(search, &search->ranges[i], list->at + end - n,
+			    n);
+	}
+}
+
+/* Lock for one row at a time. A split in between loses nothing, because the
+ * search continues by key. */
+static int
+search_rows(struct search *search, struct store *store)
+{
+	struct row *row = xmalloc(sizeof *row);
+	size_t n_rows = 0;
+	int error = 0;
+
+	for (size_t i = 0; i < search->n_ranges && error == 0;) {
+		struct range *range = &search->ranges[i];
+		if (n_rows == 0 || is_before(&row->key, &range->low)) {
+			pthread_rwlock_rdlock(&store->pages);
+			error = get_row(row, store->index, NULL, range->low);
+			pthread_rwlock_unlock(&store->pages);
+			if (error == 0 && ++n_rows > search->rows_max)
+				error = E2BIG;
+		}
+		collect(search, range, row->at, row->n);
+		if (is_before(&row->key, &range->end)) {
+			range->low = row->key;
+			if (++range->low.mark == 0)
+				error = DB_VERIFY_BAD;
+		} else {
+			i++;
+		}
+	}
+	free(row);
+	return error;
+}
+
+/* Search the batches first: one is retired only once the database has all its
+ * entries, so none can slip between the two. */
+static int
+find(struct slots *out, struct search *search, struct store *store)
+{
+	struct index_entry *sorted;
+
+	pthread_mutex_lock(&store->lock);
+	search_pending(search, &store->filling->index);
+	if (store->writing != NULL)
+		search_pending(search, &store->writing->index);
+	pthread_mutex_unlock(&store->lock);
+	const int error = search_rows(search, store);
+	out->n = copy_sorted(&sorted, &search->found);
+	out->at = xcalloc(out->n + 1, sizeof *out->at);
+	for (size_t i = 0; i < out->n; i++)
+		out->at[i] = sorted[i].mark;
+	free(sorted);
+	history_index_clear(&search->found);
+	return error;
+}
+
+/* The events of a number or block that concern a carrier; "": any. */
+static struct range
+range_of_events(uint64_t number, bool is_block, const char *ocn)
+{
+	const uint32_t tag = ocn_hash(ocn) + (is_block ? TAG_BLOCK : 0);
+	const uint32_t n_tags = ocn[0] == '\0' ? TAG_BLOCK : 1;
+
+	return (struct range){ { number, tag, 0 },
+		{ number, tag + n_tags, 0 } };
+}
+
+int
+history_index_find_events(struct store *store, struct slots *out,
+    const struct slots_query *query)
+{
 	const unsigned n = tn_count(query->number);
-	const struct history_index_entry wanted = wanted_by(query, n);
+	struct range ranges[TN_DIGITS_MAX];
+	struct search search = { .ranges = ranges,
+		.n_ranges = n,
+		.lightest = query->lightest,
+		.rows_max = SIZE_MAX };
 
-	for (size_t i = 0; i < index->blocks.n; i++) {
-		const unsigned len = (unsigned)(index->blocks.at[i].number >>
-		    60);
-		if (len < n + query->is_block)
-			collect(&search->found, index->blocks.at[i],
-			    wanted_by(query, len));
+	for (unsigned len = 1; len <= n; len++) {
+		const uint64_t number = number_of(tn_prefix(query->number,
+		    len));
+		ranges[len - 1] = range_of_events(number,
+		    len < n || query->is_block, query->ocn);
 	}
-	for (size_t i = 0; !query->is_block && i < index->numbers.n; i++) {
-		if (index->numbers.at[i].number == wanted.number)
-			collect(&search->found, index->numbers.at[i], wanted);
+	if (query->action != NULL) {
+		ranges[0] = range_of_events(number_of_action(query->action),
+		    false, query->ocn);
+		search.n_ranges = 1;
 	}
+	return find(out, &search, store);
 }
 
-struct slots
-history_search_end(struct history_search *search)
+/* All entries of the numbers of `len` digits that start with tn. */
+static struct range
+range_of_digits(struct tn tn, unsigned len)
 {
-	struct history_index_entries *found = &search->found;
-	struct slots slots = { xcalloc(found->n + 1, sizeof *slots.at), 0 };
+	const unsigned n = tn_count(tn);
+	const unsigned bits = 4 * (len - n);
+	const uint64_t low = (uint64_t)len << 60 | tn_nibbles(tn, n) << bits;
 
-	sort(found);
-	for (size_t i = 0; i < found->n; i++) {
-		const uint64_t slot = found->at[i].mark / MARKS;
-		if (found->at[i].mark % MARKS >= search->query->lightest &&
-		    (slots.n == 0 || slots.at[slots.n - 1] != slot))
-			slots.at[slots.n++] = slot;
-	}
-	free(found->at);
-	return slots;
+	return (struct range){ .low.number = low,
+		.end.number = low + (UINT64_C(1) << bits) };
 }
-
-/* --- reading for an undo */
 
 static int
 compare_ranges(const void *left, const void *right)
 {
-	const struct history_range *a = left;
-	const struct history_range *b = right;
+	const struct range *a = left;
+	const struct range *b = right;
 
-	return (a->low > b->low) - (a->low < b->low);
+	return is_before(&b->low, &a->low) - is_before(&a->low, &b->low);
 }
 
-void
-history_scan_begin(struct history_scan *scan, const struct history_query *query)
+int
+history_index_find_changes(struct store *store, struct slots *out,
+    const struct history_query *query)
 {
-	struct history_range *ranges = xcalloc(query->n_numbers *
-		    TN_DIGITS_MAX +
-		1,
-	    sizeof *ranges);
+	const size_t cap = query->n_numbers * (TN_DIGITS_MAX + 1) + 1;
+	struct range *ranges = xcalloc(cap, sizeof *ranges);
+	struct search search = { .ranges = ranges,
+		.after = query->after,
+		.rows_max = query->rows_max };
 	size_t n = 0;
 
 	for (size_t i = 0; i < query->n_numbers; i++) {
 		const struct tn tn = query->numbers[i];
-		struct history_range range = { 0 };
-		for (unsigned len = 1; len <= TN_DIGITS_MAX; len++) {
-			if (len <= tn_count(tn)) {
-				range.low = number_of(tn_prefix(tn, len));
-				range.high = range.low;
-			} else if (query->with_longer) {
-				const unsigned bits = 4 * (len - tn_count(tn));
-				range.low = (uint64_t)len << 60 |
-				    tn_nibbles(tn, tn_count(tn)) << bits;
-				range.high = range.low + (UINT64_C(1) << bits) -
-				    1;
-			} else {
-				break;
-			}
-			ranges[n++] = range;
-		}
+		unsigned len = tn_count(tn);
+		do
+			ranges[n++] = range_of_digits(tn, len);
+		while (query->with_longer && ++len <= TN_DIGITS_MAX);
 	}
 	qsort(ranges, n, sizeof *ranges, compare_ranges);
-	*scan = (struct history_scan){ .ranges = ranges,
-		.after = query->after,
-		.unknown = UINT64_MAX,
-		.reported = UINT64_MAX,
-		.rows_max = query->rows_max };
 	for (size_t i = 0; i < n; i++) { /* merge those that overlap */
-		const size_t end = scan->n_ranges;
-		if (end == 0 || ranges[end - 1].high < ranges[i].low)
-			ranges[scan->n_ranges++] = ranges[i];
-		else if (ranges[end - 1].high < ranges[i].high)
-			ranges[end - 1].high = ranges[i].high;
+		const size_t end = search.n_ranges;
+		if (end == 0 || is_before(&ranges[end - 1].end, &ranges[i].low))
+			ranges[search.n_ranges++] = ranges[i];
+		else if (is_before(&ranges[end - 1].end, &ranges[i].end))
+			ranges[end - 1].end = ranges[i].end;
 	}
-}
-
-void
-history_scan_end(struct history_scan *scan)
-{
-	free(scan->ranges);
-	free(scan->found.at);
-}
-
-/* Keep the slot of an entry if it is wanted.
- * @return the first range that does not end before the entry, or n_ranges. */
-static size_t
-scan_entry(struct history_scan *scan, struct history_index_entry item)
-{
-	struct history_index_entries *found = &scan->found;
-	const uint64_t slot = item.mark / MARKS;
-	size_t low = 0;
-
-	for (size_t high = scan->n_ranges; low < high;) {
-		const size_t middle = low + (high - low) / 2;
-		if (scan->ranges[middle].high < item.number)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	if (low < scan->n_ranges && scan->ranges[low].low <= item.number &&
-	    slot > scan->after &&
-	    (found->n == 0 || found->at[found->n - 1].mark != slot))
-		append(found, (struct history_index_entry){ .mark = slot });
-	return low;
-}
-
-void
-history_scan_pending(struct history_scan *scan,
-    const struct history_index *index)
-{
-	const struct history_index_entries *lists[] = { &index->numbers,
-		&index->blocks };
-	const uint64_t first_mark = (scan->after + 1) * MARKS;
-	/* bounds for each number length, to reject most entries quickly */
-	struct history_range spans[TN_DIGITS_MAX + 1] = { { 0, 0 } };
-
-	for (size_t i = 0; i < scan->n_ranges; i++) {
-		struct history_range *span = &spans[scan->ranges[i].low >> 60];
-		if (span->low == 0)
-			span->low = scan->ranges[i].low;
-		span->high = scan->ranges[i].high;
-	}
-	for (size_t i = 0; i < 2; i++) {
-		const struct history_index_entry *at = lists[i]->at;
-		/* they are in the order of their slots */
-		for (size_t k = lists[i]->n;
-		     k-- > 0 && at[k].mark >= first_mark;) {
-			const struct history_range
-			    *span = &spans[at[k].number >> 60];
-			if (at[k].number >= span->low &&
-			    at[k].number <= span->high)
-				(void)scan_entry(scan, at[k]);
-		}
-	}
-}
-
-int
-history_scan_run(struct history_scan *scan, DB *db, uint32_t run)
-{
-	uint8_t buffer[KEY_LEN];
-	uint8_t row[ROW_LEN];
-	DBT value = {
-		.data = row, .ulen = sizeof row, .flags = DB_DBT_USERMEM
-	};
-	struct history_index_entry item = { 0 };
-	DBC *cursor = NULL;
-	size_t at = 0;
-
-	int error = db->cursor(db, NULL, &cursor, 0);
-	while (error == 0 && at < scan->n_ranges &&
-	    ++scan->n_rows <= scan->rows_max) {
-		const uint64_t low = scan->ranges[at].low;
-		DBT key = make_key(buffer, run,
-		    (struct history_index_entry){ .number = low });
-		error = cursor->get(cursor, &key, &value,
-		    item.number < low ? DB_SET_RANGE : DB_NEXT);
-		if (error != 0 || get_u32(buffer) != run)
-			break;
-		struct reader r = reader_make(row, value.size);
-		item = (struct history_index_entry){ 0 };
-		while (reader_left(&r) > 0 && !r.bad) {
-			read_entry(&r, &item);
-			at = scan_entry(scan, item);
-			/* older runs end before each slot of this one */
-			if (run > 0 && item.mark / MARKS <= scan->unknown)
-				scan->unknown = item.mark / MARKS - 1;
-		}
-		error = r.bad ? DB_VERIFY_BAD : 0;
-	}
-	if (cursor != NULL)
-		(void)cursor->close(cursor);
-	return error == DB_NOTFOUND ? 0 : error;
-}
-
-bool
-history_scan_report(struct history_scan *scan,
-    const struct history_query *query)
-{
-	struct history_index_entries *found = &scan->found;
-
-	sort(found);
-	while (found->n > 0 && found->at[found->n - 1].mark > scan->unknown) {
-		const uint64_t slot = found->at[--found->n].mark;
-		/* a batch that is being written may be in a run already */
-		if (slot >= scan->reported)
-			continue;
-		scan->reported = slot;
-		if (!query->visit(query->arg, slot))
-			return false;
-	}
-	return true;
+	const int error = find(out, &search, store);
+	free(ranges);
+	return error;
 }

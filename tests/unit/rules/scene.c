@@ -470,21 +470,35 @@ read_history(void *arg, uint64_t slot, struct arena *arena, struct blob *value)
 }
 
 static bool
-has_event_for(struct blob events, const struct history_query *query)
+is_wanted(struct tn number, const struct history_query *query)
+{
+	for (size_t i = 0; i < query->n_numbers; i++) {
+		const struct tn tn = query->numbers[i];
+		if (tn_is_prefix(tn, number) &&
+		    (query->with_longer || tn_count(tn) == tn_count(number)))
+			return true;
+	}
+	return false;
+}
+
+static bool
+matches(const struct transaction *transaction,
+    const struct history_query *query)
 {
 	struct event_reader reader;
 	struct history_event event;
+	struct owner space;
 
-	events_begin(&reader, events);
+	events_begin(&reader, transaction->events);
 	while (events_next(&reader, &event)) {
-		for (size_t i = 0; i < query->n_numbers; i++) {
-			const struct tn tn = query->numbers[i];
-			if (tn_count(event.number) > 0 &&
-			    (tn_is_prefix(event.number, tn) ||
-				(query->with_longer &&
-				    tn_is_prefix(tn, event.number))))
-				return true;
-		}
+		if (is_wanted(event.number, query))
+			return true;
+	}
+	for (size_t i = 0; i < transaction->n_changes; i++) {
+		const struct blob name = subject_name(&space,
+		    transaction->changes[i].owner);
+		if (name.len > 0 && is_wanted(subject_of(name).tn, query))
+			return true;
 	}
 	return false;
 }
@@ -508,7 +522,7 @@ scene_action(struct scene *scene, size_t slot)
 	return action_format(arena_alloc(&scene->arena, ACTION_TEXT), &action);
 }
 
-/* The event index. A slot that a test has corrupted always matches. */
+/* The index. A slot that a test has corrupted always matches. */
 static enum status
 find_slots(void *arg, const struct history_query *query)
 {
@@ -520,7 +534,7 @@ find_slots(void *arg, const struct history_query *query)
 		size_t n_transactions;
 		if ((changeset_decode(&scene->arena, &header, &transactions,
 			 &n_transactions, scene->slots[slot - 1]) != OK ||
-			has_event_for(transactions[0].events, query)) &&
+			matches(&transactions[0], query)) &&
 		    !query->visit(query->arg, slot))
 			break;
 	}

@@ -253,6 +253,22 @@ undo__part_of_import__later_slots_not_read(void **state)
 	assert_true(scene_is_empty(scene, "9.2.1"));
 }
 
+/* Rule: the authority's undo reads no slots of other numbers either. */
+static void
+undo__last_of_authority__other_slots_not_read(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_as_authority(scene);
+	set(scene, "9.9.9.9", "cnam=A");
+	for (unsigned i = 0; i < 20; i++)
+		set(scene, "7.5.2.1", i % 2 ? "cnam=B" : "cnam=C");
+	scene->n_slots_read = 0;
+	set(scene, "_undo.9.9.9.9", "last");
+	assert_in_range(scene->n_slots_read, 1, 2);
+	assert_true(scene_is_empty(scene, "9.9.9.9"));
+}
+
 /* For one number of a large action, only its own slot is read. */
 static void
 undo__number_of_large_import__one_slot_read(void **state)
@@ -600,6 +616,7 @@ main(void)
 		TEST(undo__whole_action__own_changes_that_stand),
 		TEST(undo__import__only_its_requests),
 		TEST(undo__part_of_import__later_slots_not_read),
+		TEST(undo__last_of_authority__other_slots_not_read),
 		TEST(undo__number_of_large_import__one_slot_read),
 		TEST(undo__number_in_block__stays_reachable),
 		TEST(undo__reinstate__can_be_reinstated_again),

@@ -4,6 +4,7 @@
  */
 #include "unit/unit.h"
 
+#include "model/subject.h"
 #include "storage/store/internal.h"
 #include "unit/temp_dir.h"
 
@@ -67,14 +68,14 @@ submit(struct fixture *f, uint64_t slot, const struct blob *events, size_t n)
 	struct transaction transactions[3];
 
 	if (store_last_slot(f->store) < at.slot)
-		store_submit(f->store, &at, NULL, 0);
+		store_submit(f->store, &at, (struct blob){ 0 }, NULL, 0);
 	for (size_t i = 0; i < n; i++)
 		transactions[i] = (struct transaction){
 			.actor = { .role = ROLE_CARRIER, .ocn = "1510" },
 			.events = events[i]
 		};
 	at.slot = slot;
-	store_submit(f->store, &at, transactions, n);
+	store_submit(f->store, &at, blob_of_text("value"), transactions, n);
 }
 
 static int
@@ -278,13 +279,11 @@ visit_nth(void *arg, const struct history_entry *entry)
 
 /* Rows end anywhere, also inside a slot; each entry is read once. */
 static void
-add__several_runs__all_found(void **state)
+add__many_rows__all_found(void **state)
 {
 	struct fixture *f = *state;
 	unsigned n_read = 0;
 
-	_Static_assert(MANY / 30 * LONG_ENTRY > 3 * HISTORY_RUN,
-	    "several runs");
 	for (unsigned i = 0; i < MANY; i += 3) {
 		struct blob events[3];
 		for (unsigned k = 0; k < 3; k++)
@@ -299,7 +298,6 @@ add__several_runs__all_found(void **state)
 	assert_int_equal(n_read, MANY);
 	store_close(f->store);
 	open_store(f);
-	assert_in_range(f->store->index.n_runs, 2, 3);
 	n_read = 0;
 	assert_int_equal(store_events_after(f->store, 0, visit_nth, &n_read),
 	    OK);
@@ -345,11 +343,11 @@ add_event(struct fixture *f, uint64_t slot, struct history_event event)
 	submit(f, slot, &events, 1);
 }
 
-/* Add so many events of other numbers that the index writes a run. */
+/* Add many events of other numbers, and wait until all is written. */
 static void
-fill_run(struct fixture *f, uint64_t slot)
+add_others(struct fixture *f, uint64_t slot)
 {
-	for (unsigned i = 0; i <= HISTORY_RUN / LONG_ENTRY; i++) {
+	for (unsigned i = 0; i < 3; i++) {
 		const struct history_entry entry = nth_entry(&f->arena, 30 * i);
 		submit(f, slot + i, &entry.events, 1);
 	}
@@ -380,45 +378,86 @@ slots_of(struct fixture *f, const char *digits, struct history_query query)
 	return store_find_slots(f->store, &query) == OK ? f->found : "failed";
 }
 
-/* Rule: the slots of a number and of its prefixes come newest first, from runs
- * and from memory, and old runs are not read for a recent change. */
+/* Rule: the slots of a number come newest first, written or not. */
 static void
-find_slots__runs_and_waiting__newest_first(void **state)
+find_slots__written_and_waiting__newest_first(void **state)
 {
 	struct fixture *f = *state;
 	struct history_query query = { .rows_max = 20 };
-	uint64_t slot = 1;
-	char expected[64];
-	int at[3];
 
-	for (size_t i = 0; i < 3; i++) {
-		at[i] = (int)slot;
+	for (uint64_t slot = 10; slot <= 30; slot += 10) {
 		add(f, slot, "771", "8");
-		add_event(f, slot + 1,
-		    (struct history_event){ .kind = EVENT_CHANGED,
-			.is_block = true,
-			.to = "1510" });
-		add(f, slot + 2, "77123", NULL);
-		if (i < 2)
-			fill_run(f, slot + 3);
-		slot = store_last_slot(f->store) + 1;
+		add(f, slot + 1, "77", "772");
+		add(f, slot + 2, "77199", NULL);
+		if (slot < 30)
+			add_others(f, slot + 3);
 	}
-	assert_int_equal(f->store->index.n_runs, 2);
-	snprintf(expected, sizeof expected, "%d %d %d %d 2 1 ", at[2] + 1,
-	    at[2], at[1] + 1, at[1]);
-	assert_string_equal(slots_of(f, "771", query), expected);
-	query = (struct history_query){
-		.rows_max = 20, .with_longer = true, .after = (uint64_t)at[1]
-	};
-	snprintf(expected, sizeof expected, "%d %d %d %d %d ", at[2] + 2,
-	    at[2] + 1, at[2], at[1] + 2, at[1] + 1);
-	assert_string_equal(slots_of(f, "7712", query), expected);
-	query = (struct history_query){ .rows_max = 4,
-		.after = (uint64_t)at[2] };
-	snprintf(expected, sizeof expected, "%d ", at[2] + 1);
-	assert_string_equal(slots_of(f, "771", query), expected);
-	query.after = 0;
-	assert_string_equal(slots_of(f, "771", query), "failed");
+	assert_string_equal(slots_of(f, "771", query), "30 20 10 ");
+	query.with_longer = true;
+	query.after = 20;
+	assert_string_equal(slots_of(f, "771", query), "32 30 22 ");
+	assert_string_equal(slots_of(f, "1", query), "failed");
+}
+
+/* Rule: a lookup reads the rows of its numbers only, however many batches there
+ * were and in whatever order the numbers came. */
+static void
+find_slots__scattered_numbers__few_rows(void **state)
+{
+	enum { NUMBERS = 1009, STEP = 389 };
+	struct fixture *f = *state;
+	const struct history_query query = { .rows_max = 3 };
+	char digits[16];
+	char wanted[64];
+
+	for (unsigned slot = 1; slot <= 3 * NUMBERS; slot++) {
+		snprintf(digits, sizeof digits, "1%04u", slot * STEP % NUMBERS);
+		add(f, slot, digits, NULL);
+		if (slot % 50 == 0 && slot < 2 * NUMBERS)
+			store_wait(f->store, slot);
+	}
+	for (unsigned slot = 1; slot <= NUMBERS; slot++) {
+		snprintf(digits, sizeof digits, "1%04u", slot * STEP % NUMBERS);
+		snprintf(wanted, sizeof wanted, "%u %u %u ", slot + 2 * NUMBERS,
+		    slot + NUMBERS, slot);
+		assert_string_equal(slots_of(f, digits, query), wanted);
+	}
+}
+
+/* Rule: an undo finds a change without an event, also after a join and after a
+ * restart. The history does not. */
+static void
+find_slots__change_without_event__found(void **state)
+{
+	struct fixture *f = *state;
+	const struct history_query query = { .rows_max = 1 };
+	const struct owner owner =
+	    subject_owner((struct subject){ .tn = number("771") }, "below", "");
+	const struct changeset_header header = { .slot = 1 };
+	const uint8_t txt[] = { 0, 16, 0, 0, 0, 60, 0, 1, 0, 2, 1, 'x' };
+	const struct name_change change = { .owner = owner_blob(&owner),
+		.added = { txt, sizeof txt } };
+	const struct transaction transaction = { .actor.role = ROLE_AUTHORITY,
+		.changes = &change,
+		.n_changes = 1,
+		.events = events_of(f, "772", NULL, false) };
+	struct store_fill *fill = store_fill_begin(f->store);
+	struct blob value;
+
+	assert_int_equal(changeset_encode(&f->arena, &value, &header,
+			     &transaction, 1),
+	    OK);
+	store_fill_changeset(fill, &header, value);
+	store_fill_end(fill, &(struct store_position){ .slot = 1 });
+	store_fill_finish(f->store);
+	store_submit(f->store, &(struct store_position){ .slot = 2 }, value,
+	    &transaction, 1);
+	for (unsigned i = 0; i < 2; i++) {
+		assert_string_equal(slots_of(f, "771", query), "2 1 ");
+		assert_string_equal(of_number(f, "771", false), "");
+		store_close(f->store);
+		open_store(f);
+	}
 }
 
 /* A carrier could time its question, and so count the events of others. */
@@ -446,10 +485,10 @@ of_number__events_of_others__not_read(void **state)
 			add_event(f, slot++, event);
 		}
 	}
-	/* a number and a block; from memory, then from a run */
+	/* a number and a block; from memory, then from the database */
 	for (unsigned i = 0; i < 4; i++) {
 		if (i == 2)
-			fill_run(f, slot);
+			add_others(f, slot);
 		assert_int_equal(count_slots(f, i % 2, "5678", WEIGHT_LOW), 0);
 		assert_int_equal(count_slots(f, i % 2, "ZZZZ", WEIGHT_LOW), 92);
 		assert_int_equal(count_slots(f, i % 2, "0000", WEIGHT_LOW), 72);
@@ -476,7 +515,7 @@ open__file_lost_or_old__store_emptied(void **state)
 		    f->path);
 		assert_int_equal(system(command), 0);
 		open_store(f);
-		fill_run(f, 5);
+		add_others(f, 5);
 		store_close(f->store);
 		snprintf(command, sizeof command, "cd %s && %s", f->path,
 		    harms[i]);
@@ -489,7 +528,7 @@ open__file_lost_or_old__store_emptied(void **state)
 
 /* Rule: a store that is filled from a snapshot has the same events. */
 static void
-fill__several_runs__all_found(void **state)
+fill__many_rows__all_found(void **state)
 {
 	struct fixture *f = *state;
 	struct store_fill *fill = store_fill_begin(f->store);
@@ -556,12 +595,14 @@ main(void)
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 	const struct CMUnitTest tests[] = {
 		TEST(read__written_or_waiting__slots_in_order),
-		TEST(add__several_runs__all_found),
+		TEST(add__many_rows__all_found),
 		TEST(of_number__light_events__skipped_on_request),
-		TEST(find_slots__runs_and_waiting__newest_first),
+		TEST(find_slots__written_and_waiting__newest_first),
+		TEST(find_slots__scattered_numbers__few_rows),
+		TEST(find_slots__change_without_event__found),
 		TEST(of_number__events_of_others__not_read),
 		TEST(open__file_lost_or_old__store_emptied),
-		TEST(fill__several_runs__all_found),
+		TEST(fill__many_rows__all_found),
 		TEST(open__events_behind_position__store_emptied),
 		TEST(fill__long_entry_of_any_time__read_again),
 	};
