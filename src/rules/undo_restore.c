@@ -300,6 +300,11 @@ restore_holder(struct undo *undo, struct undone *subject)
 	if (holder_is(&before, earlier) &&
 	    (is_undone(&before) || is_undone(&now)))
 		return OK;
+	/* A forced undo of an assignment ends it, even if the block is gone. An
+	 * earlier undo without force may have released the block. */
+	if (now.ocn.len == 0 && validation_forces(undo->validation) &&
+	    !subject->is_moved && !subject->is_renamed)
+		return OK;
 	return numbering_rule_assign(undo->validation, name, earlier);
 }
 
