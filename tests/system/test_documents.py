@@ -43,6 +43,7 @@ FOR_DEVELOPERS = [
     ("CONTRIBUTING.md", "contrib/check"),
     ("CONTRIBUTING.md", "autoreconf"),
     ("doc/fuzzing.md", "mkdir build-fuzz"),
+    ("doc/fuzzing.md", "TMPDIR=/dev/shm tests/fuzz/fuzz_routes"),
     ("doc/fuzzing.md", "SEED="),
     ("doc/simulator.md", "CHECK_ALL="),
     ("src/console/README.md", "tests/system/run"),
