@@ -276,6 +276,9 @@ trim_step__killed_at_each_point__purge_completes(void **state)
 		if (n % 2 == 1)
 			break_store();
 		struct engine *engine = open_engine();
+		/* no purge begins while the store writes expired slots */
+		if (engine->purge.first_slot == 0)
+			store_wait(engine_store(engine), 3);
 		const bool has_ended = trim_first_slot(engine) != 1;
 		if (has_ended)
 			expect_purged(2);
