@@ -14,6 +14,12 @@ store_expire(struct store *store, uint64_t slot, uint64_t keep_len,
 	struct store_position at;
 	int error = 0;
 
+	/* A write that waited for space would block the readers, and the job
+	 * that frees space. */
+	if (!space_is_enough(store)) {
+		reason_set(reason, "there is no space to remove old changes");
+		return ERR_FULL;
+	}
 	writer_count_dump(store, 1);
 	while (error == 0 && store_changes_len(store) > keep_len) {
 		writer_pause(store, &at);

@@ -27,6 +27,7 @@ enum {
 static _Atomic uint64_t now_ms;
 static _Thread_local unsigned kill_in; /* kill points; 0: never */
 static uint64_t extra_len;             /* of the changesets, pretended */
+static bool is_disk_full;
 static unsigned n_erased;
 static struct trim trim;
 
@@ -38,6 +39,7 @@ kill_point(void)
 }
 
 uint64_t __wrap_clock_wall_ms(void);
+bool __wrap_space_is_enough(const struct store *store);
 __typeof__(rename) __real_rename, __wrap_rename;
 __typeof__(unlink) __real_unlink, __wrap_unlink;
 __typeof__(store_secure_erase) __real_store_secure_erase,
@@ -49,6 +51,13 @@ uint64_t
 __wrap_clock_wall_ms(void)
 {
 	return now_ms;
+}
+
+bool
+__wrap_space_is_enough(const struct store *store)
+{
+	(void)store;
+	return !is_disk_full;
 }
 
 int
@@ -90,6 +99,7 @@ setup(void **state)
 	(void)state;
 	now_ms = 20000 * DAY;
 	n_erased = 0;
+	is_disk_full = false;
 	home_make(1);
 	return 0;
 }
@@ -330,6 +340,27 @@ trim_step__deleted_by_size__purged_in_time(void **state)
 	engine_close(trim.engine);
 }
 
+/* Rule: on a full disk, expiry does not wait in a write, and segments still go. */
+static void
+trim_step__full_disk__only_prunes(void **state)
+{
+	(void)state;
+	struct engine *engine = open_engine();
+	for (unsigned i = 0; i < NAMES / 2; i++)
+		add_much(engine, i);
+	add_after(DAY, "a");
+	assert_int_equal(trim_write_snapshot(&trim, &reason), OK);
+	trim.retention_bytes = 0;
+	is_disk_full = true;
+	assert_int_equal(trim_step(&trim, &reason), ERR_FULL);
+	trim.journal_bytes = 0;
+	assert_int_equal(trim_step(&trim, &reason), OK);
+	assert_int_equal(trim_first_slot(engine), 1);
+	is_disk_full = false;
+	assert_int_equal(trim_after(0), 2 + NAMES / 2);
+	engine_close(engine);
+}
+
 /* Rule: a hold suspends the size limit for its slots, until it lapses or the
  * changesets have grown too much. */
 static void
@@ -379,6 +410,7 @@ main(void)
 		TEST(trim_step__killed_at_each_point__purge_completes),
 		TEST(trim_step__row_beyond_the_limit__waits),
 		TEST(trim_step__deleted_by_size__purged_in_time),
+		TEST(trim_step__full_disk__only_prunes),
 		TEST(trim_hold__size_limit__bounded),
 		TEST(trim_hold__renewed_forever__purge_only_delayed),
 	};
