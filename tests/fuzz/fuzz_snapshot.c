@@ -60,8 +60,8 @@ on_slot(void *arg, const struct changeset_header *header,
 
 	FUZZ_CHECK(header->slot == ++seen->slot);
 	for (size_t i = 0; i < slot->n_transactions; i++)
-		for (size_t k = 0; k < slot->transactions[i].n_changes; k++)
-			FUZZ_CHECK(owner_is_valid(slot->transactions[i]
+		for (size_t k = 0; k < slot->missing[i].n_changes; k++)
+			FUZZ_CHECK(owner_is_valid(slot->missing[i]
 						      .changes[k]
 						      .owner));
 	seen->has_slots = true;

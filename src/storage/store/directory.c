@@ -3,7 +3,7 @@
  * whether it can trust the databases. A store is only created in an empty
  * directory, and foreign files are never touched.
  *
- *   FORMAT   "e164d store VERSION\n"; locked by the process that uses the store.
+ *   FORMAT   "e164d store N\n"; locked by the process that uses the store.
  *   KEYS     See keyring.h.
  *   BROKEN   Empty; a write has failed. Pages may be torn, or exist only in
  *            memory although the kernel considers them clean, so the

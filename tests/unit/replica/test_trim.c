@@ -340,7 +340,7 @@ trim_step__deleted_by_size__purged_in_time(void **state)
 	engine_close(trim.engine);
 }
 
-/* Rule: on a full disk, expiry does not wait in a write, and segments still go. */
+/* Rule: on a full disk, expiry does not block, and segments still go. */
 static void
 trim_step__full_disk__only_prunes(void **state)
 {

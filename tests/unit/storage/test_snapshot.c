@@ -5,6 +5,7 @@
 #include "unit/replica/home.h"
 
 #include "crypto/crypto.h"
+#include "model/subject.h"
 #include "storage/rebuild.h"
 #include "storage/snapshot_send.h"
 #include "storage/snapshot_file.h"
@@ -217,6 +218,69 @@ snapshot_send__one_frame_each_time__same_events(void **state)
 	store_close(sender);
 }
 
+/* Decide a slot in which the authority adds a record to +1, with no event. */
+static void
+add_record(struct store *store, struct store_position *at)
+{
+	static const uint8_t owner[] = { 1, '1' };
+	static const uint8_t text[] = { 0, TYPE_TXT, 0, 0, 0, 60, 0, 1, 0, 2, 1,
+		'x' };
+	const struct name_change change = { .owner = { owner, sizeof owner },
+		.added = { text, sizeof text } };
+	const struct transaction transaction = {
+		.actor.role = ROLE_AUTHORITY, .changes = &change, .n_changes = 1
+	};
+	const struct changeset_header header = { .slot = ++at->slot,
+		.time_ms = ++at->time_ms,
+		.previous = at->hash };
+	struct blob value;
+
+	assert_int_equal(changeset_encode(&arena, &value, &header, &transaction,
+			     1),
+	    OK);
+	hash_ops_sodium.blake2b(&at->hash, value.data, value.len);
+	digest_change(&at->digest, &hash_ops_sodium, &change);
+	store_submit(store, at, value, &transaction, 1);
+}
+
+static bool
+note_slot(void *out, uint64_t slot)
+{
+	*(uint64_t *)out = slot;
+	return false;
+}
+
+/* Rule: a change during the transfer is in the history and the index, even if
+ * the names already include it. */
+static void
+rebuild_fill__names_include_a_change__history_has_it(void **state)
+{
+	struct store *sender = open_store("sender");
+	struct store *receiver = open_store("receiver");
+	struct store_position at = { .slot = 0 };
+	const struct tn number = subject_of(blob_of_text("\0011")).tn;
+	uint64_t found = 0;
+	const struct history_query query = { .numbers = &number,
+		.n_numbers = 1,
+		.rows_max = SIZE_MAX,
+		.visit = note_slot,
+		.arg = &found };
+	struct pull rest;
+
+	(void)state;
+	add_events(sender, &at);
+	assert_false(bring_one_frame(sender, &rest));
+	add_record(sender, &at);
+	while (!bring_one_frame(sender, &rest))
+		continue;
+	assert_int_equal(rebuild_fill(receiver, path, NULL, &reason), OK);
+	assert_int_equal(store_find_slots(receiver, &query), OK);
+	assert_int_equal(found, at.slot);
+	assert_true(blob_equal(all_events(receiver), all_events(sender)));
+	store_close(receiver);
+	store_close(sender);
+}
+
 /* Rule: if the next changeset has expired, the sender refuses to resume; it
  * does not leave a hole. */
 static void
@@ -285,6 +349,9 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(
+		    rebuild_fill__names_include_a_change__history_has_it, setup,
+		    teardown),
 		cmocka_unit_test_setup_teardown(
 		    snapshot_send__next_changeset_expired__not_found, setup,
 		    teardown),

@@ -208,9 +208,9 @@ on_slot(void *arg, const struct changeset_header *header,
 	f->n_slots++;
 	assert_int_equal(header->slot, 1 + f->n_slots);
 	for (size_t i = 0; i < slot->n_transactions; i++) {
-		for (size_t k = 0; k < slot->transactions[i].n_changes; k++)
+		for (size_t k = 0; k < slot->missing[i].n_changes; k++)
 			owner_set(&f->changed[f->n_changes++],
-			    slot->transactions[i].changes[k].owner);
+			    slot->missing[i].changes[k].owner);
 	}
 	return OK;
 }
