@@ -55,7 +55,7 @@ struct conf {
 	bool is_realtime;         /* they may have real-time priority */
 	uint64_t cache_bytes;     /* of Berkeley DB */
 	uint64_t image_bytes;     /* largest size of the image */
-	uint64_t journal_bytes;   /* of changes that are not compressed */
+	uint64_t journal_bytes;   /* of the write-ahead log */
 	uint64_t segment_bytes;   /* of one file of the journal */
 	uint64_t retention_bytes; /* of compressed changes */
 	uint64_t retention_ms;

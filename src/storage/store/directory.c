@@ -4,7 +4,7 @@
  * directory, and foreign files are never touched.
  *
  *   FORMAT   "e164d store N\n"; locked by the process that uses the store.
- *   KEYS     See keyring.h.
+ *   KEYS     See cipher.h.
  *   BROKEN   Empty; a write has failed. Pages may be torn, or exist only in
  *            memory although the kernel considers them clean, so the
  *            databases are rebuilt from the journal. It is not synced: a
@@ -205,7 +205,7 @@ remove_databases(struct store *store, struct reason *reason)
 		if (e == NULL)
 			break;
 		if ((is_database(e->d_name) ||
-			strcmp(e->d_name, KEYRING_FILE) == 0) &&
+			strcmp(e->d_name, CIPHER_FILE) == 0) &&
 		    unlink(file_path(path, store, e->d_name)) != 0)
 			error = errno;
 	}

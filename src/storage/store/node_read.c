@@ -36,7 +36,7 @@ cursor_get(const struct store *store, DBC *cursor, struct blob owner,
 		return 0;
 	if (error != 0)
 		return error;
-	return value_decode(&store->keyring, owner, value.data, value.size,
+	return value_decode(&store->cipher, owner, value.data, value.size,
 	    arena, out);
 }
 

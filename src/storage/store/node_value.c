@@ -4,7 +4,7 @@
  * one TTL. The store keeps only what differs between such nodes, a fifth of
  * their bytes, and computes the records when it reads them.
  *
- *	any node         its RRsets, encrypted (keyring.h)
+ *	any node         its RRsets, encrypted (cipher.h)
  *	ported number    1 FORM_PORTED, 4 TTL, 1 length of the OCN, OCN, LRN
  *
  * The short form names only a carrier and its switch, so it needs no erasure.
@@ -17,7 +17,7 @@
 #include "model/lrn.h"
 
 enum {
-	FORM_PORTED = 1,  /* less than KEYRING_TAG_MIN */
+	FORM_PORTED = 1,  /* less than CIPHER_TAG_MIN */
 	PORTED_MAX = 256, /* bytes of the RRsets of a ported number */
 };
 
@@ -91,10 +91,10 @@ is_ported(struct ported *out, struct blob rrsets)
 }
 
 struct blob
-value_make(struct keyring *keyring, struct blob owner, const struct node *node,
+value_make(struct cipher *cipher, struct blob owner, const struct node *node,
     struct arena *arena)
 {
-	const size_t cap = KEYRING_HEADER_LEN + node->rrsets.len;
+	const size_t cap = CIPHER_HEADER_LEN + node->rrsets.len;
 	struct writer w = writer_make(arena_alloc(arena, cap), cap);
 	struct ported ported = { .owner = owner };
 
@@ -105,23 +105,23 @@ value_make(struct keyring *keyring, struct blob owner, const struct node *node,
 		write_bytes(&w, ported.ocn.data, ported.ocn.len);
 		write_bytes(&w, ported.lrn.data, ported.lrn.len);
 	} else {
-		const uint8_t header[KEYRING_HEADER_LEN] = { 0 };
+		const uint8_t header[CIPHER_HEADER_LEN] = { 0 };
 		write_bytes(&w, header, sizeof header);
 		write_bytes(&w, node->rrsets.data, node->rrsets.len);
-		keyring_encrypt(keyring, w.start, cap);
+		cipher_encrypt(cipher, w.start, cap);
 	}
 	return (struct blob){ w.start, writer_len(&w) };
 }
 
 int
-value_decode(const struct keyring *keyring, struct blob owner, uint8_t *value,
+value_decode(const struct cipher *cipher, struct blob owner, uint8_t *value,
     size_t len, struct arena *arena, struct node *out)
 {
 	struct reader r = reader_make(value, len);
 	const uint8_t form = read_u8(&r);
 	struct ported ported = { .owner = owner };
 
-	if (keyring_decrypt(keyring, value, len, &out->rrsets))
+	if (cipher_decrypt(cipher, value, len, &out->rrsets))
 		return 0;
 	ported.ttl = read_u32(&r);
 	ported.ocn.len = read_u8(&r);

@@ -98,7 +98,7 @@ decode_bulk(struct walk *walk, DBT *value)
 			return DB_VERIFY_BAD;
 		struct found *found = arena_alloc(&walk->arena, sizeof *found);
 		*found = (struct found){ .owner = owner };
-		int error = value_decode(&walk->store->keyring, owner, data,
+		int error = value_decode(&walk->store->cipher, owner, data,
 		    data_len, &walk->arena, &found->node);
 		if (error != 0)
 			return error;

@@ -151,15 +151,15 @@ leave_residue(struct fixture *f, unsigned n)
 
 /* Search as an examiner would: try to decrypt at every offset. */
 static bool
-reveals(const struct keyring *keyring, const uint8_t *data, size_t len)
+reveals(const struct cipher *cipher, const uint8_t *data, size_t len)
 {
 	for (size_t i = 0; i + MARK_WITHIN <= len; i++) {
 		uint8_t value[MARK_WITHIN];
 		struct blob plain;
-		if (data[i] < KEYRING_TAG_MIN)
+		if (data[i] < CIPHER_TAG_MIN)
 			continue;
 		memcpy(value, data + i, sizeof value);
-		if (keyring_decrypt(keyring, value, sizeof value, &plain) &&
+		if (cipher_decrypt(cipher, value, sizeof value, &plain) &&
 		    memmem(plain.data, plain.len, former, MARK_LEN) != NULL)
 			return true;
 	}
@@ -171,21 +171,21 @@ is_recoverable(struct fixture *f)
 {
 	static uint8_t data[2 * STORE_LOG_FILE];
 	DIR *directory = opendir(f->path);
-	struct keyring keyring;
+	struct cipher cipher;
 	bool is_found = false;
 
 	assert_non_null(directory);
-	assert_int_equal(keyring_load(&keyring, f->path, &f->reason), OK);
+	assert_int_equal(cipher_load(&cipher, f->path, &f->reason), OK);
 	/* a tag is no secret, so try the key on older values too */
-	if (keyring.previous.tag == 0) {
-		keyring.previous = keyring.current;
-		keyring.previous.tag--;
+	if (cipher.previous.tag == 0) {
+		cipher.previous = cipher.current;
+		cipher.previous.tag--;
 	}
 	for (struct dirent *e; (e = readdir(directory)) != NULL;) {
 		int fd = openat(dirfd(directory), e->d_name, O_RDONLY);
 		ssize_t len = read(fd, data, sizeof data);
 		assert_true(len < (ssize_t)sizeof data);
-		is_found |= len > 0 && reveals(&keyring, data, (size_t)len);
+		is_found |= len > 0 && reveals(&cipher, data, (size_t)len);
 		close(fd);
 	}
 	closedir(directory);

@@ -1638,12 +1638,12 @@ value_make__ported_number__abbreviated(void **state)
 
 	assert_int_equal(open_it(f), OK);
 	for (unsigned i = 0; i < sizeof nodes / sizeof nodes[0]; i++) {
-		assert_int_equal(value_make(&f->store->keyring,
-				     name(f, NULL, i), &nodes[i], &f->arena)
+		assert_int_equal(value_make(&f->store->cipher, name(f, NULL, i),
+				     &nodes[i], &f->arena)
 				     .len,
 		    i == 0     ? 22 :
 			i == 4 ? 14 :
-				 KEYRING_HEADER_LEN + nodes[i].rrsets.len);
+				 CIPHER_HEADER_LEN + nodes[i].rrsets.len);
 		change(f, name(f, NULL, i), nothing, nodes[i].rrsets);
 		store_wait(f->store, f->at.slot);
 		expect(f, name(f, NULL, i), nodes[i].rrsets);
@@ -1653,10 +1653,10 @@ value_make__ported_number__abbreviated(void **state)
 static int
 decode_text(struct fixture *f, const char *text)
 {
-	const struct keyring keyring = { .current.tag = KEYRING_TAG_MIN };
+	const struct cipher cipher = { .current.tag = CIPHER_TAG_MIN };
 	struct node node;
 
-	return value_decode(&keyring, nothing,
+	return value_decode(&cipher, nothing,
 	    arena_copy(&f->arena, text, strlen(text) + 1), strlen(text),
 	    &f->arena, &node);
 }

@@ -1,5 +1,5 @@
 /* Encrypts the store's values, and keeps their keys in the file KEYS. */
-#include "storage/store/keyring.h"
+#include "storage/store/cipher.h"
 
 #include "base/check.h"
 #include "base/sys/file.h"
@@ -12,28 +12,28 @@ struct keys_file {
 	struct hash sum;
 };
 
-_Static_assert(sizeof(struct keys_file) == 98, "the layout in keyring.h");
+_Static_assert(sizeof(struct keys_file) == 98, "the layout in cipher.h");
 
 void
-keyring_rotate(struct keyring *keyring)
+cipher_rotate(struct cipher *cipher)
 {
-	require(keyring->previous.tag == 0);
-	keyring->previous = keyring->current;
-	keyring->current.tag = (uint8_t)((keyring->previous.tag + 1) |
-	    KEYRING_TAG_MIN);
-	sec_random(keyring->current.secret, SEC_KEY_LEN);
-	sec_random(&keyring->nonce, sizeof keyring->nonce);
+	require(cipher->previous.tag == 0);
+	cipher->previous = cipher->current;
+	cipher->current.tag = (uint8_t)((cipher->previous.tag + 1) |
+	    CIPHER_TAG_MIN);
+	sec_random(cipher->current.secret, SEC_KEY_LEN);
+	sec_random(&cipher->nonce, sizeof cipher->nonce);
 }
 
 static char *
 keys_path(char out[PATH_MAX], const char *directory)
 {
-	snprintf(out, PATH_MAX, "%s/" KEYRING_FILE, directory);
+	snprintf(out, PATH_MAX, "%s/" CIPHER_FILE, directory);
 	return out;
 }
 
 enum status
-keyring_load(struct keyring *out, const char *directory, struct reason *reason)
+cipher_load(struct cipher *out, const char *directory, struct reason *reason)
 {
 	char path[PATH_MAX];
 	struct keys_file file = { .keys[0].tag = 0 };
@@ -57,12 +57,12 @@ keyring_load(struct keyring *out, const char *directory, struct reason *reason)
 }
 
 enum status
-keyring_save(const struct keyring *keyring, const char *directory,
+cipher_save(const struct cipher *cipher, const char *directory,
     struct reason *reason)
 {
 	char path[PATH_MAX];
 	struct keys_file file = {
-		.keys = { keyring->current, keyring->previous },
+		.keys = { cipher->current, cipher->previous },
 	};
 
 	hash_ops_sodium.blake2b(&file.sum, file.keys, sizeof file.keys);
@@ -73,29 +73,29 @@ keyring_save(const struct keyring *keyring, const char *directory,
 }
 
 void
-keyring_encrypt(struct keyring *keyring, uint8_t *value, size_t len)
+cipher_encrypt(struct cipher *cipher, uint8_t *value, size_t len)
 {
-	require(keyring->current.tag != 0 && len > KEYRING_HEADER_LEN);
-	value[0] = keyring->current.tag;
-	put_u64(value + 1, keyring->nonce++);
-	sec_stream_xor(value + KEYRING_HEADER_LEN, len - KEYRING_HEADER_LEN,
-	    value + 1, keyring->current.secret);
+	require(cipher->current.tag != 0 && len > CIPHER_HEADER_LEN);
+	value[0] = cipher->current.tag;
+	put_u64(value + 1, cipher->nonce++);
+	sec_stream_xor(value + CIPHER_HEADER_LEN, len - CIPHER_HEADER_LEN,
+	    value + 1, cipher->current.secret);
 }
 
 bool
-keyring_decrypt(const struct keyring *keyring, uint8_t *value, size_t len,
+cipher_decrypt(const struct cipher *cipher, uint8_t *value, size_t len,
     struct blob *out)
 {
-	const struct value_key *key = &keyring->current;
+	const struct value_key *key = &cipher->current;
 
-	if (len <= KEYRING_HEADER_LEN || value[0] < KEYRING_TAG_MIN)
+	if (len <= CIPHER_HEADER_LEN || value[0] < CIPHER_TAG_MIN)
 		return false;
 	if (value[0] != key->tag)
-		key = &keyring->previous;
+		key = &cipher->previous;
 	if (value[0] != key->tag)
 		return false;
-	uint8_t *data = value + KEYRING_HEADER_LEN;
-	*out = (struct blob){ data, len - KEYRING_HEADER_LEN };
+	uint8_t *data = value + CIPHER_HEADER_LEN;
+	*out = (struct blob){ data, len - CIPHER_HEADER_LEN };
 	sec_stream_xor(data, out->len, value + 1, key->secret);
 	return true;
 }
