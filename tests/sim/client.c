@@ -57,7 +57,9 @@ void
 client_send(struct world *world, uint32_t client, struct op *op)
 {
 	uint32_t first = world_random(world, world->n_sites);
-	uint64_t healed = world->faults.healed;
+	/* an open value may have removed one of the healed registrars since */
+	uint64_t healed = world->faults.healed &
+	    voters_mask(&world->truth.membership);
 	char text[128];
 
 	for (uint32_t i = 0; i < world->n_sites; i++) {
