@@ -208,6 +208,8 @@ main(int argc, char **argv)
 		return 2;
 	}
 	runs_directory(directory);
+	if (options.runs.hours > 0)
+		options.is_one = false; /* --seed says where to begin */
 	int result = options.is_one ? run_one(&options, &plan) :
 				      run_many(&options.runs);
 	(void)rmdir(directory);
