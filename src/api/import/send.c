@@ -23,6 +23,8 @@
 enum {
 	WINDOW = 8,         /* batches in flight */
 	CARRIER_WINDOW = 2, /* the same for a carrier */
+	/* in a carrier's batch: the changes of others wait for its slot */
+	CARRIER_ROWS = 250,
 	SOA_ATTEMPTS = 8,
 };
 
@@ -249,8 +251,11 @@ finish_batch(struct import *import, struct batch *batch)
 
 /* Read steps into an empty batch. @return false at the end of the phase. */
 static bool
-fill_batch(const struct spool *steps, struct batch *batch, uint64_t *offset)
+fill_batch(const struct import *import, struct batch *batch, uint64_t *offset)
 {
+	const struct spool *steps = &import->steps;
+	const size_t max = import_is_by_carrier(import) ? CARRIER_ROWS :
+							  IMPORT_BATCH_ROWS;
 	const uint64_t start = *offset;
 	struct row step;
 
@@ -259,8 +264,7 @@ fill_batch(const struct spool *steps, struct batch *batch, uint64_t *offset)
 		    &next);
 		if (batch->n > 0 && (tag & STEP_STARTS_PHASE) != 0)
 			return false;
-		if (batch->n == IMPORT_BATCH_ROWS ||
-		    *offset - start > IMPORT_BATCH_BYTES / 2)
+		if (batch->n == max || *offset - start > IMPORT_BATCH_BYTES / 2)
 			return true;
 		batch->effects[batch->n] = tag & STEP_EFFECT;
 		batch->steps[batch->n++] = step;
@@ -337,7 +341,7 @@ import_send(struct import *import)
 		     has_more && import_goes_on(import);) {
 			struct batch *batch = &batches[turn++ % window];
 			finish_batch(import, batch);
-			has_more = fill_batch(&import->steps, batch, &offset);
+			has_more = fill_batch(import, batch, &offset);
 			submit(import, batch, batch->n);
 		}
 		for (size_t i = 0; i < window; i++)
