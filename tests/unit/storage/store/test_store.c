@@ -810,7 +810,13 @@ store_open__short_log__begins_again(void **state)
 		    f->path);
 		assert_int_equal(system(command), 0);
 	}
+#ifdef __SANITIZE_ADDRESS__
+	__lsan_disable(); /* Berkeley DB does not free a failed environment */
+#endif
 	assert_int_equal(open_it(f), OK);
+#ifdef __SANITIZE_ADDRESS__
+	__lsan_enable();
+#endif
 	assert_int_equal(f->at.slot, 0);
 }
 
