@@ -170,6 +170,8 @@ class Changes(unittest.TestCase):
         plan = "number,ocn\n1201800*,{}\n"
         self.assertIn("carriers to create: E\n", self.load(plan.format("E"), "--dry-run").stdout)
         self.assertIn("new carriers: E\n", self.load(plan.format("E"), "--sync", "p").stderr)
+        first_list = self.load("number,ocn\n12018000002,J\n", "--sync", "ports")
+        self.assertIn("new carriers: J\n", first_list.stderr)
         for text, words in ((plan.format("F"), "--take-over --keep-going"),
                             ("number,ocn\n12018000001,F\n", "--sync ports")):
             said = self.load(text, *words.split(), expect=1).stderr
