@@ -20,7 +20,7 @@ dist_check_SCRIPTS += tests/bench/run tests/bench/resume tests/bench/run-updates
 	tests/bench/run-console tests/bench/run-cluster tests/bench/run-block \
 	tests/bench/run-country tests/bench/run-dnssec \
 	tests/bench/run-retention \
-	tests/bench/run-restart tests/bench/run-soak tests/bench/run-api \
+	tests/bench/run-restart tests/bench/run-soak tests/bench/run-growth \
 	tests/bench/run-orders tests/bench/run-flood
 
 # The cost of the image alone.
@@ -29,23 +29,14 @@ tests_bench_bench_image_SOURCES = tests/bench/bench_image.c
 bench-image: tests/bench/bench_image
 	tests/bench/bench_image
 
-# A carrier's list and a report in a large zone.
-EXTRA_PROGRAMS += tests/bench/bench_lists
-tests_bench_bench_lists_SOURCES = tests/bench/bench_lists.c
-tests_bench_bench_lists_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=service_walk,--wrap=service_events_since
-bench-lists: tests/bench/bench_lists
-	tests/bench/bench_lists
-.PHONY: bench-lists
-
 bench: all
 	$(srcdir)/tests/bench/run-country --builddir $(builddir)
 	$(srcdir)/tests/bench/run-cluster --builddir $(builddir) --only idle
 	$(srcdir)/tests/bench/run-block --builddir $(builddir)
-	$(MAKE) $(AM_MAKEFLAGS) bench-lists
 	$(srcdir)/tests/bench/run-updates --builddir $(builddir)
 	$(srcdir)/tests/bench/run-updates --builddir $(builddir) --only tmpfs
 	$(srcdir)/tests/bench/run-updates --builddir $(builddir) --only e164d,tmpfs --realtime
-	$(srcdir)/tests/bench/run-api --builddir $(builddir)
+	$(srcdir)/tests/bench/run-growth --builddir $(builddir)
 	$(srcdir)/tests/bench/run-flood --builddir $(builddir)
 	$(srcdir)/tests/bench/run-orders --builddir $(builddir)
 	$(srcdir)/tests/bench/run-restart --builddir $(builddir)
@@ -59,10 +50,10 @@ CLEANFILES += ratios.md
 bench-readme: all
 	rm -f ratios.md
 	$(srcdir)/tests/bench/run --builddir $(builddir) --ratios ratios.md
-	$(srcdir)/tests/bench/run-cluster --builddir $(builddir) --only allocation --ratios ratios.md
+	$(srcdir)/tests/bench/run-cluster --builddir $(builddir) --only allocation,distant --ratios ratios.md
 	@cat ratios.md
-bench-api: all
-	$(srcdir)/tests/bench/run-api --builddir $(builddir)
+bench-growth: all
+	$(srcdir)/tests/bench/run-growth --builddir $(builddir)
 bench-flood: all
 	$(srcdir)/tests/bench/run-flood --builddir $(builddir)
 bench-country: all
@@ -78,7 +69,7 @@ bench-transfers: all
 bench-soak: all
 	$(srcdir)/tests/bench/run-soak --builddir $(builddir)
 .PHONY: bench bench-country bench-dnssec bench-cluster bench-image bench-soak \
-	bench-api bench-flood bench-readme bench-transfers bench-updates
+	bench-growth bench-flood bench-readme bench-transfers bench-updates
 
 EXTRA_PROGRAMS += tests/bench/bench_store
 tests_bench_bench_store_SOURCES = tests/bench/bench_store.c

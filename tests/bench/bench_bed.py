@@ -9,6 +9,7 @@ import time
 
 import bed
 import stock
+import wire
 
 TICK = os.sysconf("SC_CLK_TCK")
 TURN_MS = 40
@@ -16,6 +17,22 @@ TURN_MS = 40
 
 def say(text):
     print(text, file=sys.stderr, flush=True)
+
+
+def expect(condition, complaint):
+    if not condition:
+        raise bed.Failure(complaint)
+
+
+def transfer(address, query):
+    """Yield the messages of a transfer. The answer to a second query on the
+    same connection marks the end."""
+    marker = (query[0] ^ 1) << 8 | query[1]
+    with wire.Tcp(address, 3600) as connection:
+        connection.send(query, wire.query(bed.ZONE, "SOA", marker))
+        while (message := connection.recv())[:2] == query[:2]:
+            expect(message[3] & 15 == wire.NOERROR, "a transfer has failed")
+            yield message
 
 
 def build_tool(where, name, *libraries):

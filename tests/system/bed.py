@@ -391,13 +391,13 @@ class Registrar:
         with open(self.log, errors="replace") as text:
             return text.read()[-4000:]
 
-    def export(self, form, path):
+    def export(self, form, path, timeout=PATIENCE):
         """Export into a file; its path."""
         with open(path, "wb") as out:
             done = subprocess.run(
                 [program("e164ctl"), "--config", self.config, "export",
                  "--format", form], stdout=out, stderr=subprocess.PIPE,
-                timeout=PATIENCE)
+                timeout=timeout)
         if done.returncode != 0:
             raise Failure(f"export: {done.stderr.decode(errors='replace')}")
         return path
