@@ -153,6 +153,7 @@ src_libhttp_a_SOURCES = \
 	src/api/http/idempotency.c \
 	src/api/http/idempotency.h \
 	src/api/http/internal.h \
+	src/api/http/list.c \
 	src/api/http/numbers.c \
 	src/api/http/resume.c \
 	src/api/http/revocation.c \

@@ -149,7 +149,7 @@ reply_csv(struct http_call *call)
 	struct event_query *query = &((struct listing *)call->state)->query;
 	struct history_page page = { .has_more = true };
 	struct history_values values = { .call = call };
-	FILE *file = http_spool_open(call);
+	FILE *file = http_list_open(call, "text/csv");
 	enum status status = OK;
 
 	if (file == NULL)
@@ -157,7 +157,7 @@ reply_csv(struct http_call *call)
 	csv_write_header(file, columns);
 	query->limit = CSV_PAGE;
 	arena_init(&values.arena);
-	while (page.has_more && status == OK && !http_spool_is_full(call)) {
+	while (page.has_more && status == OK && http_list_poll(call) == OK) {
 		status = history_page_read(&page, call->service, query);
 		for (size_t k = 0; k < page.n && status == OK; k++) {
 			json_t *event = describe(&page.items[k], query);
@@ -170,10 +170,7 @@ reply_csv(struct http_call *call)
 		query->cursor = page.next;
 	}
 	arena_fini(&values.arena);
-	if (status == OK)
-		http_reply_spool(call, "text/csv");
-	else
-		http_fail(call, status, NULL);
+	http_list_close(call, status, NULL);
 }
 
 /* --- the route */

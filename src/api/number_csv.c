@@ -15,7 +15,6 @@
 #include "model/attribute.h"
 #include "model/lrn.h"
 
-#include <inttypes.h>
 #include <string.h>
 
 enum { OWN_COLUMNS_MAX = 200 }; /* named x-...; the reader must accept them */
@@ -25,7 +24,6 @@ struct exporter {
 	struct csv_value_column columns[FIELDS_MAX]; /* those after `number` */
 	size_t n_columns;
 	size_t n_fixed;   /* those before the first x-... */
-	size_t n_written; /* those that the header has */
 	json_t *carriers; /* CarrierName by OCN */
 	uint64_t n_skipped;
 
@@ -72,10 +70,13 @@ add_column(struct exporter *exporter, const char *name,
 	};
 }
 
-/* Give each x-... value a column. @param arena keeps its name. */
-static void
-add_own_columns(struct exporter *exporter, json_t *values, struct arena *arena)
+/* Give each x-... value of an item a column. */
+static enum status
+add_own_columns(struct number_scan *scan, const struct scan_item *item)
 {
+	struct exporter *exporter = scan->arg;
+	struct arena *arena = &scan->call->arena;
+	json_t *values = number_values_json(item->state.records, NULL);
 	const char *name;
 	json_t *value;
 
@@ -96,6 +97,8 @@ add_own_columns(struct exporter *exporter, json_t *values, struct arena *arena)
 			add_column(exporter, arena_copy(arena, name, len + 1),
 			    &plain);
 	}
+	json_decref(values);
+	return http_list_poll(scan->call);
 }
 
 static void
@@ -124,7 +127,7 @@ fill_cells(struct exporter *exporter, const json_t *values, bool is_private)
 	struct value_sink sink = { .add = note_imported, .arg = exporter };
 
 	exporter->imported = (struct row){ .n = 0 };
-	for (size_t i = 0; i < exporter->n_written; i++) {
+	for (size_t i = 0; i < exporter->n_columns; i++) {
 		const struct csv_value_column *column = &exporter->columns[i];
 		if (value_is_private(column->type, exporter->is_block) !=
 		    is_private)
@@ -263,13 +266,13 @@ write_row(const struct exporter *exporter, struct subject subject,
 	char number[SUBJECT_TEXT];
 	bool is_empty = true;
 
-	for (size_t i = 0; i < exporter->n_written && is_empty; i++)
+	for (size_t i = 0; i < exporter->n_columns && is_empty; i++)
 		is_empty = exporter->cells[i] == NULL;
 	if (is_empty)
 		return;
 	csv_write_text(&writer,
 	    blob_of_text(is_range ? "" : subject_format(number, subject) + 1));
-	for (size_t i = 0; i < exporter->n_written; i++)
+	for (size_t i = 0; i < exporter->n_columns; i++)
 		csv_write_value(&writer, exporter->cells[i]);
 	csv_end_row(&writer);
 }
@@ -286,7 +289,6 @@ write_number(struct number_scan *scan, const struct scan_item *item)
 
 	arena_reset(&exporter->arena);
 	exporter->is_block = item->subject.is_block;
-	add_own_columns(exporter, properties, &scan->call->arena);
 	add_holder(properties, scan, state);
 	const bool is_range = add_numbering(properties, item->subject, state);
 	choose_cells(exporter, properties, state->records, false);
@@ -296,27 +298,27 @@ write_number(struct number_scan *scan, const struct scan_item *item)
 	write_row(exporter, item->subject, is_range);
 	json_decref(properties);
 	json_decref(subscriber);
-	return http_spool_is_full(scan->call) ? ERR_CLOSED : OK;
+	return http_list_poll(scan->call);
 }
 
-/* Write the file from its beginning, with the columns known so far. */
+/* The header names the x-... columns, so a first scan looks for those. */
 static enum status
 write_file(struct exporter *exporter, struct number_scan *scan)
 {
 	struct csv_writer writer = { .out = exporter->out };
 
-	if (fseeko(exporter->out, 0, SEEK_SET) != 0)
-		return ERR_IO;
-	exporter->n_written = exporter->n_columns;
-	exporter->n_skipped = 0;
+	scan->visit = add_own_columns;
+	scan->arg = exporter;
+	const enum status status = number_scan_run(scan);
+	if (status != OK)
+		return status;
 	csv_write_text(&writer, blob_of_text("number"));
-	for (size_t i = 0; i < exporter->n_written; i++)
+	for (size_t i = 0; i < exporter->n_columns; i++)
 		csv_write_text(&writer,
 		    blob_of_text(exporter->columns[i].name));
 	csv_end_row(&writer);
 	scan->last = (struct subject){ .is_block = false };
 	scan->visit = write_number;
-	scan->arg = exporter;
 	return number_scan_run(scan);
 }
 
@@ -324,7 +326,6 @@ static void
 reply_file(struct number_scan *scan, FILE *out)
 {
 	struct exporter exporter = { .out = out, .carriers = json_object() };
-	char skipped[24];
 
 	arena_init(&exporter.arena);
 	add_column(&exporter, "ocn", &plain);
@@ -338,16 +339,8 @@ reply_file(struct number_scan *scan, FILE *out)
 	add_column(&exporter, "first", &plain);
 	add_column(&exporter, "last", &plain);
 	exporter.n_fixed = exporter.n_columns;
-	enum status status = write_file(&exporter, scan);
-	/* only now are the columns x-... known */
-	if (status == OK && exporter.n_columns > exporter.n_written)
-		status = write_file(&exporter, scan);
-	if (status != OK && status != ERR_CLOSED)
-		http_fail(scan->call, status, &scan->reason);
-	else
-		http_reply_spool(scan->call, "text/csv; charset=utf-8");
-	snprintf(skipped, sizeof skipped, "%" PRIu64, exporter.n_skipped);
-	http_reply_header(scan->call, "E164-Skipped", skipped);
+	http_list_close(scan->call, write_file(&exporter, scan), &scan->reason);
+	http_list_add_count(scan->call, "E164-Skipped", exporter.n_skipped);
 	json_decref(exporter.carriers);
 	arena_fini(&exporter.arena);
 }
@@ -362,7 +355,7 @@ number_reply_csv(struct http_call *call)
 	    (scan.status != SCAN_AGING ||
 		http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "aging numbers have no CSV form: ask for JSON")))
-		out = http_spool_open(call);
+		out = http_list_open(call, "text/csv; charset=utf-8");
 	if (out != NULL)
 		reply_file(&scan, out);
 	http_version_release(call);

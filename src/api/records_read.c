@@ -137,7 +137,7 @@ write_hidden(struct zone_file *file, struct subject subject)
 	return MARK_DERIVED;
 }
 
-/* @return ERR_CLOSED: stop writing. */
+/* @return as http_list_poll. */
 static enum status
 write_node(struct zone_file *file, struct blob owner, const struct node *node,
     enum marking marking)
@@ -159,7 +159,7 @@ write_node(struct zone_file *file, struct blob owner, const struct node *node,
 	for (struct blob rest = node->inherited; rrset_next(&rest, &rrset);)
 		write_rrset(file, name, rrset, MARK_DERIVED);
 	arena_reset(&file->arena);
-	return http_spool_is_full(file->call) ? ERR_CLOSED : OK;
+	return http_list_poll(file->call);
 }
 
 static enum status
@@ -269,7 +269,7 @@ http_get_records(struct http_call *call)
 	file.apex = now.apex;
 	if (number_scan_init(&scan, call, file.version) &&
 	    (name == NULL || read_name(&file, &owner, name)))
-		file.out = http_spool_open(call);
+		file.out = http_list_open(call, "text/dns");
 	if (file.out == NULL) {
 		http_version_release(call);
 		return;
@@ -289,8 +289,5 @@ http_get_records(struct http_call *call)
 	image_states_fini(&file.states);
 	arena_fini(&file.arena);
 	http_version_release(call);
-	if (status == OK || status == ERR_CLOSED)
-		http_reply_spool(call, "text/dns");
-	else
-		http_fail(call, status, &scan.reason);
+	http_list_close(call, status, &scan.reason);
 }

@@ -521,7 +521,7 @@ report_begin(struct report *report, unsigned *by, const char *by_words)
 	    !http_parameter_since(call, &report->since_ms))
 		return false;
 	if (http_accepts(call, "text/csv")) {
-		if ((report->csv = http_spool_open(call)) == NULL)
+		if ((report->csv = http_list_open(call, "text/csv")) == NULL)
 			return false;
 	} else if (http_parameter(call, "cursor") != NULL) {
 		report->cursor = http_parameter(call, "cursor");
@@ -549,10 +549,10 @@ http_get_report(struct http_call *call)
 		return;
 	report.items = json_array();
 	enum status status = kind->run(&report, by);
-	if (status != OK)
+	if (report.csv != NULL)
+		http_list_close(call, status, &report.reason);
+	else if (status != OK)
 		http_fail(call, status, &report.reason);
-	else if (report.csv != NULL)
-		http_reply_spool(call, "text/csv");
 	else
 		http_reply(call, 200,
 		    json_pack("{sO,ss*}", "items", report.items, "next",

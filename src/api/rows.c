@@ -18,7 +18,7 @@ rows_begin(struct rows *out, struct http_call *call, const char *const *columns)
 		out->items = json_array();
 		return true;
 	}
-	out->csv = http_spool_open(call);
+	out->csv = http_list_open(call, "text/csv");
 	if (out->csv != NULL)
 		csv_write_header(out->csv, columns);
 	return out->csv != NULL;
@@ -36,7 +36,7 @@ rows_add(struct rows *rows, json_t *row)
 	}
 	csv_write_object(rows->csv, rows->columns, row);
 	json_decref(row);
-	return !http_spool_is_full(rows->call);
+	return http_list_poll(rows->call) == OK;
 }
 
 void
@@ -46,10 +46,10 @@ rows_end(struct rows *rows, enum status status, const struct reason *reason)
 	    json_array_get(rows->items, rows->limit - 1) :
 	    NULL;
 
-	if (status != OK)
+	if (rows->csv != NULL)
+		http_list_close(rows->call, status, reason);
+	else if (status != OK)
 		http_fail(rows->call, status, reason);
-	else if (rows->csv != NULL)
-		http_reply_spool(rows->call, "text/csv");
 	else
 		http_reply(rows->call, 200,
 		    json_pack("{sO,sO*}", "items", rows->items, "next",

@@ -178,11 +178,24 @@ const read = (path, query, headers) => call('GET', path, query, null, headers, R
 
 export const get = (path, query, headers) => read(path, query, headers).then(jsonOf);
 
-// `skipped` counts the records that have no column.
-export async function getCsv(path, query) {
+// A whole list as `pieces` of whole lines, because it may be too long for one string. `keep` gets
+// each row and the header, and selects the `n` rows. `skipped` counts the records that have no
+// column; it is null for a long list, because browsers cannot read a trailer.
+export async function getCsv(path, query, keep = () => true) {
 	const response = await read(path, query, { Accept: 'text/csv' });
-	const skipped = Number(response.headers.get('E164-Skipped'));
-	return { text: await whole(response.text()), skipped };
+	const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+	const skipped = JSON.parse(response.headers.get('E164-Skipped'));
+	const pieces = [];
+	for (let rest = '', n = 0; ;) {
+		const { value, done } = await whole(reader.read());
+		if (done) return { pieces, n, skipped };
+		const lines = (rest + value).split('\n');
+		rest = lines.pop();
+		if (lines.length && !pieces.length) pieces.push(`${lines.shift()}\n`);
+		const rows = lines.filter(line => keep(line, pieces[0]));
+		if (rows.length) pieces.push(`${rows.join('\n')}\n`);
+		n += rows.length;
+	}
 }
 
 // A number or block, with its ETag as `etag`

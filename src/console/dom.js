@@ -247,10 +247,13 @@ export const copy = text =>
 		() => say(t('The browser does not let this page copy. Select the text and copy it.')),
 	);
 
+// `text` is a string, or an array of its pieces.
 export function saveFile(name, text) {
+	const pieces = [text].flat();
 	// Excel reads CSV as UTF-8 only after a byte order mark.
-	if (name.endsWith('.csv') && /[^\n -~]/.test(text)) text = `\ufeff${text}`;
-	const href = URL.createObjectURL(new Blob([text], { type: 'application/octet-stream' }));
+	if (name.endsWith('.csv') && pieces.some(piece => /[^\n -~]/.test(piece)))
+		pieces.unshift('\ufeff');
+	const href = URL.createObjectURL(new Blob(pieces, { type: 'application/octet-stream' }));
 	Object.assign(document.createElement('a'), { href, download: name }).click();
 	setTimeout(() => URL.revokeObjectURL(href), 60000);
 }

@@ -241,7 +241,7 @@ export async function changes(query) {
 		refresh();
 	});
 	const save = pressing(async () =>
-		saveFile('changes.csv', (await api.getCsv('events', filter)).text),
+		saveFile('changes.csv', (await api.getCsv('events', filter)).pieces),
 	);
 	const fields = [
 		{

@@ -594,17 +594,17 @@ function releaseMany(rows) {
 // Save the registrar's CSV of the current filter, or only the lines of the `selected` numbers.
 async function exportCsv(selected) {
 	if (list.kind === 'aging') throw new Problem(t('Aging numbers cannot be exported.'));
-	const { text, skipped } = await api.getCsv('numbers', await parameters());
-	const [head, ...lines] = text.match(/(?:"[^"]*"|[^"\n])*\n/g);
-	const first = head.split(',').indexOf('first');
 	// A block of one number has `first` and `last` in place of `number`.
-	function numberOf(line) {
+	function numberOf(line, head) {
 		const cells = line.replace(/"[^"]*"/g, '').split(',');
-		return `+${/[\d*]+/.exec(cells[0] || `${cells[first]}*`)}`;
+		return `+${/[\d*]+/.exec(cells[0] || `${cells[head.split(',').indexOf('first')]}*`)}`;
 	}
-	const wanted = lines.filter(line => !selected || selected.has(numberOf(line)));
-	saveFile('numbers.csv', head + wanted.join(''));
-	say(plural(wanted.length, '{n} line saved in numbers.csv.', '{n} lines saved in numbers.csv.'));
+	const keep = (line, head) => !selected || selected.has(numberOf(line, head));
+	const { pieces, n, skipped } = await api.getCsv('numbers', await parameters(), keep);
+	saveFile('numbers.csv', pieces);
+	const saved = plural(n, '{n} line saved in numbers.csv.', '{n} lines saved in numbers.csv.');
+	const caveat = t('CSV omits some kinds of records, such as locks.');
+	say(skipped === null ? `${saved} ${caveat}` : saved);
 	if (skipped)
 		ask(
 			t('CSV cannot hold every record'),

@@ -88,22 +88,6 @@ on_data(void *arg, struct blob bytes)
 	return true;
 }
 
-/* Make a call that prints its answer. @return the exit code. */
-static int
-download(const struct tool *tool, struct rest_call *call)
-{
-	int code = rest_run(tool, call);
-
-	json_decref(call->answer);
-	if (fflush(stdout) != 0 || ferror(stdout) != 0) {
-		fputs("e164ctl: the output could not be written\n", stderr);
-		code = EXIT_REFUSED;
-	}
-	if (code != EXIT_DONE && call->status == 200)
-		fputs("e164ctl: the export is not complete\n", stderr);
-	return code;
-}
-
 int
 export_records(const struct tool *tool, json_t *query, uint64_t *n_records)
 {
@@ -114,7 +98,7 @@ export_records(const struct tool *tool, json_t *query, uint64_t *n_records)
 		.data = on_data,
 		.arg = converter };
 
-	const int code = download(tool, &call);
+	const int code = rest_download(tool, &call);
 	*n_records = converter->n_records;
 	free(converter);
 	return code;
@@ -153,13 +137,17 @@ run_export(const struct tool *tool)
 	(void)setvbuf(stdout, NULL, _IOFBF, OUTPUT_BYTES);
 	if (!is_csv)
 		return export_records(tool, call.query, &n_records);
-	const int code = download(tool, &call);
+	const int code = rest_download(tool, &call);
 	if (call.n_skipped > 0)
 		fprintf(stderr,
-		    "e164ctl: warning: %lu records of numbers have no column "
+		    "e164ctl: warning: %ld records of numbers have no column "
 		    "in CSV and were skipped; --format zone has the public "
 		    "ones\n",
 		    call.n_skipped);
+	else if (call.n_skipped < 0 && code == EXIT_DONE)
+		fputs("e164ctl: warning: records that have no column in CSV "
+		      "are skipped, and a proxy has dropped their count\n",
+		    stderr);
 	return code;
 }
 
@@ -180,7 +168,7 @@ run_ported(const struct tool *tool)
 	if (tool_flag(tool, "since"))
 		json_object_set_new(call.query, "since",
 		    json_integer((json_int_t)since));
-	const int code = download(tool, &call);
+	const int code = rest_download(tool, &call);
 	if (code == EXIT_DONE)
 		fprintf(stderr, "as of slot %" PRIu64 "\n", call.slot);
 	return code;

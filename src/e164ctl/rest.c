@@ -474,9 +474,10 @@ attempt(const struct tool *tool, struct rest_call *call, const char *body,
 		call->slot = strtoull(field->value, NULL, 10);
 	if (call->slot > rest->slot)
 		rest->slot = call->slot;
-	if (curl_easy_header(rest->curl, "E164-Skipped", 0, CURLH_HEADER, -1,
-		&field) == CURLHE_OK)
-		call->n_skipped = strtoul(field->value, NULL, 10);
+	call->n_skipped = -1;
+	if (curl_easy_header(rest->curl, "E164-Skipped", 0,
+		CURLH_HEADER | CURLH_TRAILER, -1, &field) == CURLHE_OK)
+		call->n_skipped = strtol(field->value, NULL, 10);
 	json_decref(call->answer);
 	call->answer = transfer.len == 0 ?
 	    NULL :
@@ -639,6 +640,25 @@ rest_try(const struct tool *tool, json_t **answer, const char *method,
 	return code == EXIT_NOT_RUNNING ? ERR_NOT_RUNNING :
 	    code == EXIT_NO_QUORUM      ? ERR_NO_QUORUM :
 					  ERR_REFUSED;
+}
+
+int
+rest_download(const struct tool *tool, struct rest_call *call)
+{
+	int code = rest_run(tool, call);
+
+	json_decref(call->answer);
+	call->answer = NULL;
+	/* an open quote is a syntax error in CSV and in a zone file */
+	if (code != EXIT_DONE && call->status == 200)
+		fputs("\n\"e164ctl: the download was cut off here\n", stdout);
+	if (fflush(stdout) != 0 || ferror(stdout) != 0) {
+		fputs("e164ctl: the output could not be written\n", stderr);
+		code = EXIT_REFUSED;
+	}
+	if (code != EXIT_DONE && call->status == 200)
+		fputs("e164ctl: the export is not complete\n", stderr);
+	return code;
 }
 
 int

@@ -43,8 +43,8 @@ struct rest_call {
 	long status;    /* of HTTP; 0: no answer */
 	json_t *answer; /* or the problem; may be NULL; the caller frees it */
 	char error[1200];
-	uint64_t slot;           /* the header field E164-Slot */
-	unsigned long n_skipped; /* the header field E164-Skipped */
+	uint64_t slot;  /* the header field E164-Slot */
+	long n_skipped; /* the field E164-Skipped; -1: there is none */
 };
 
 /* Make a call, with the country of --country. @return the exit code. */
@@ -67,6 +67,10 @@ int rest_json(const struct tool *tool, json_t **answer, const char *method,
  */
 MUST_CHECK enum status rest_try(const struct tool *tool, json_t **answer,
     const char *method, json_t *body, const char *path, struct reason *reason);
+
+/* Make a call that prints a whole list to standard output. If it is cut off, a
+ * last line makes the output invalid. @return the exit code. */
+int rest_download(const struct tool *tool, struct rest_call *call);
 
 /* Run a command that has no arguments: make a call, and print its answer with
  * `print` or, with --json, as it is. @return the exit code. */

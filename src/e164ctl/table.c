@@ -374,10 +374,8 @@ table_download(const struct tool *tool, const char *path, json_t *query)
 		.query = query,
 		.accept = "text/csv",
 		.out = stdout };
-	const int code = rest_run(tool, &call);
 
-	json_decref(call.answer);
-	return code;
+	return rest_download(tool, &call);
 }
 
 int

@@ -45,6 +45,21 @@ class Daily(ConsoleTest):
         self.export("numbers.csv")
         page.sees("1 DNS record for which CSV has no column")
         page.keys("Escape")
+        # a long list arrives in pieces, and may break off
+        answer = """window.real ??= fetch; void (fetch = async (path, options) =>
+            options.headers.Accept !== 'text/csv' ? real(path, options) :
+            new Response(new ReadableStream({start(body) {
+                for (const piece of ['num', 'ber\\n12', '3\\n456\\n'])
+                    body.enqueue(new TextEncoder().encode(piece));
+                setTimeout(() => body.%s());
+            }})))"""
+        page.run(answer % "error")
+        page.press("Export")
+        page.sees("broke off")
+        page.run(answer % "close")
+        self.assertEqual(self.export("numbers.csv"), [{"number": "123"}, {"number": "456"}])
+        page.sees("CSV omits some kinds of records")
+        page.run("void (fetch = real)")
         page.fill(q="201 555 0195..201 555 0100")
         page.sees("ends before it begins")
 

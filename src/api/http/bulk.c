@@ -1,7 +1,6 @@
 /*
- * Bodies that do not fit into memory: uploads and whole lists, which go through
- * a temporary file in the state directory, and streams, which go through a
- * small buffer.
+ * Bodies that do not fit into memory: uploads, which go through a temporary
+ * file in the state directory, and streams, which go through a small buffer.
  */
 #include "api/http/internal.h"
 
@@ -22,12 +21,6 @@ enum {
 };
 
 /* --- temporary files */
-
-static bool
-is_limited(const struct http_call *call)
-{
-	return call->actor.role != ROLE_AUTHORITY;
-}
 
 bool
 http_bulk_claim(struct http_call *call)
@@ -58,17 +51,11 @@ FILE *
 http_temporary_open(struct http_call *call)
 {
 	char path[CONF_PATH_MAX + sizeof "/spool.XXXXXX"];
-	struct engine_status now;
 
 	if (!http_bulk_claim(call))
 		return NULL;
-	service_status(call->service, &now);
-	/* an export is the operator's last resort if the state directory
-	 * fails */
-	const bool is_failing = call->caller == CALLER_OPERATOR &&
-	    (now.is_disk_full || now.problem[0] != '\0');
 	snprintf(path, sizeof path, "%s/spool.XXXXXX",
-	    is_failing ? "/var/tmp" : call->service->conf->state);
+	    call->service->conf->state);
 	const int fd = mkostemp(path, O_CLOEXEC);
 	FILE *file = fd < 0 ? NULL : fdopen(fd, "w+");
 	if (file == NULL)
@@ -85,48 +72,10 @@ http_temporary_open(struct http_call *call)
 bool
 http_upload_check(struct http_call *call, uint64_t len)
 {
-	return !is_limited(call) || len <= HTTP_BULK_MAX ||
+	return call->actor.role == ROLE_AUTHORITY || len <= HTTP_BULK_MAX ||
 	    http_refuse(call, 413, ERROR_CODE_TOO_LARGE, NULL,
 		"a carrier's file has at most %d MiB: split it",
 		HTTP_BULK_MAX >> 20);
-}
-
-FILE *
-http_spool_open(struct http_call *call)
-{
-	require(call->exchange->spool == NULL);
-	return call->exchange->spool = http_temporary_open(call);
-}
-
-bool
-http_spool_is_full(const struct http_call *call)
-{
-	FILE *spool = call->exchange->spool;
-
-	return ferror(spool) != 0 || http_is_cancelled(call) ||
-	    (is_limited(call) && ftello(spool) > HTTP_BULK_MAX);
-}
-
-void
-http_reply_spool(struct http_call *call, const char *type)
-{
-	FILE *spool = call->exchange->spool;
-	int fd = -1;
-
-	if (http_is_cancelled(call))
-		http_fail(call, ERR_CLOSED, NULL);
-	else if (fflush(spool) != 0 || ferror(spool) != 0)
-		http_refuse(call, 507, ERROR_CODE_FAILED, NULL,
-		    "the registrar cannot write the list to its disk");
-	else if (http_spool_is_full(call))
-		http_refuse(call, 413, ERROR_CODE_TOO_LARGE, NULL,
-		    "the list has more than %d MiB: ask for a part of it",
-		    HTTP_BULK_MAX >> 20);
-	else if ((fd = fcntl(fileno(spool), F_DUPFD_CLOEXEC, 0)) < 0)
-		http_fail(call, ERR_BUSY, NULL);
-	else /* the library closes fd */
-		http_respond(call, 200, type,
-		    MHD_create_response_from_fd64((uint64_t)ftello(spool), fd));
 }
 
 /* --- streams */
@@ -146,12 +95,17 @@ stream_read(void *arg, uint64_t position, char *out, size_t cap)
 		len = (ssize_t)(left < cap ? left : cap);
 		memcpy(out, stream->bytes + stream->start, (size_t)len);
 		stream->start += (size_t)len;
-		if (stream->start == stream->end)
+		if (stream->start == stream->end) {
 			stream->start = stream->end = 0;
-		pthread_cond_signal(&exchange->changed);
+			pthread_cond_signal(&exchange->changed);
+		}
+	} else if (stream->is_ended && stream->is_aborted) {
+		len = MHD_CONTENT_READER_END_WITH_ERROR;
 	} else if (stream->is_ended) {
-		len = stream->is_aborted ? MHD_CONTENT_READER_END_WITH_ERROR :
-					   MHD_CONTENT_READER_END_OF_STREAM;
+		if (stream->trailer != NULL)
+			(void)MHD_add_response_footer(exchange->response,
+			    stream->trailer_name, stream->trailer);
+		len = MHD_CONTENT_READER_END_OF_STREAM;
 	} else {
 		stream->is_starved = true;
 		MHD_suspend_connection(exchange->mhd);
@@ -178,6 +132,10 @@ http_stream_begin(struct http_call *call, const char *type)
 	http_respond(call, 200, type,
 	    MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, 16 * 1024,
 		stream_read, exchange, NULL));
+	/* the library would send a last chunk, although there is no body */
+	if (exchange->is_head)
+		(void)MHD_set_response_options(exchange->response,
+		    MHD_RF_HTTP_VERSION_1_0_ONLY, MHD_RO_END);
 	/* nginx would hold progress lines back */
 	http_reply_header(call, "X-Accel-Buffering", "no");
 	exchange->stream.bytes = xmalloc(STREAM_BUFFER);
@@ -185,30 +143,40 @@ http_stream_begin(struct http_call *call, const char *type)
 }
 
 bool
-http_stream_write(struct http_call *call, const void *bytes, size_t len)
+http_stream_offer(struct http_exchange *exchange, struct blob *bytes)
 {
-	struct http_exchange *exchange = call->exchange;
 	struct http_stream *stream = &exchange->stream;
-	const uint8_t *from = bytes;
 
 	pthread_mutex_lock(&exchange->mutex);
-	while (len > 0 && !exchange->is_gone && !stream->is_aborted) {
-		const size_t space = STREAM_BUFFER - stream->end;
-		const size_t n = len < space ? len : space;
-		memcpy(stream->bytes + stream->end, from, n);
-		stream->end += n;
-		from += n;
-		len -= n;
-		stream_feed(exchange);
-		if (len == 0)
-			break;
+	if (stream->end == STREAM_BUFFER && !exchange->is_gone &&
+	    !stream->is_aborted) {
 		const struct timespec until = duration_deadline(STREAM_POLL_MS);
 		(void)pthread_cond_timedwait(&exchange->changed,
 		    &exchange->mutex, &until);
 		stream->is_aborted = exchange->server->is_stopping;
 	}
+	const bool is_open = !exchange->is_gone && !stream->is_aborted;
+	if (is_open) {
+		const size_t space = STREAM_BUFFER - stream->end;
+		const size_t n = bytes->len < space ? bytes->len : space;
+		memcpy(stream->bytes + stream->end, bytes->data, n);
+		stream->end += n;
+		bytes->data += n;
+		bytes->len -= n;
+		stream_feed(exchange);
+	}
 	pthread_mutex_unlock(&exchange->mutex);
-	return len == 0;
+	return is_open;
+}
+
+bool
+http_stream_write(struct http_call *call, const void *bytes, size_t len)
+{
+	struct blob rest = { bytes, len };
+
+	while (rest.len > 0 && http_stream_offer(call->exchange, &rest))
+		continue;
+	return rest.len == 0;
 }
 
 bool
@@ -237,12 +205,7 @@ void
 http_stream_end(struct http_exchange *exchange)
 {
 	/* The client may begin its next import as soon as it sees the end. */
-	pthread_mutex_lock(&exchange->server->mutex);
-	if (exchange->is_bulk)
-		LIST_REMOVE(exchange, bulk_entry);
-	exchange->is_bulk = false;
-	pthread_mutex_unlock(&exchange->server->mutex);
-
+	http_bulk_release(exchange);
 	pthread_mutex_lock(&exchange->mutex);
 	exchange->stream.is_ended = true;
 	stream_feed(exchange);

@@ -84,9 +84,11 @@ http_bulk_release(struct http_exchange *exchange)
 	if (!exchange->is_bulk)
 		return;
 	pthread_mutex_lock(&exchange->server->mutex);
-	LIST_REMOVE(exchange, bulk_entry);
-	pthread_mutex_unlock(&exchange->server->mutex);
+	/* the writer of a stream and the HTTP thread may both get here */
+	if (exchange->is_bulk)
+		LIST_REMOVE(exchange, bulk_entry);
 	exchange->is_bulk = false;
+	pthread_mutex_unlock(&exchange->server->mutex);
 }
 
 void
@@ -104,8 +106,6 @@ http_exchange_release(struct http_exchange *exchange)
 		MHD_destroy_response(exchange->response);
 	if (exchange->text.start != NULL)
 		sec_wipe(exchange->text.start, writer_len(&exchange->text));
-	if (exchange->spool != NULL)
-		(void)fclose(exchange->spool);
 	if (call->upload != NULL)
 		(void)fclose(call->upload);
 	free(exchange->stream.bytes);
@@ -126,17 +126,22 @@ http_exchange_release(struct http_exchange *exchange)
 bool
 http_client_has_left(struct http_exchange *exchange)
 {
-	if (exchange->stream.bytes != NULL)
-		return exchange->is_gone;
 	const uint64_t now_ms = clock_mono_ms();
-	if (now_ms < exchange->probe_ms)
-		return false;
-	struct pollfd end = { .fd = exchange->connection->fd,
-		.events = POLLRDHUP };
-	if (poll(&end, 1, 0) > 0)
-		return true;
-	exchange->probe_ms = now_ms + PROBE_MS;
-	return false;
+	bool has_left = true;
+
+	if (now_ms < exchange->probe_ms ||
+	    (exchange->stream.bytes != NULL && exchange->list == NULL))
+		return exchange->is_gone;
+	pthread_mutex_lock(&exchange->mutex); /* keeps a stream's connection */
+	if (!exchange->is_gone) {
+		struct pollfd end = { .fd = exchange->connection->fd,
+			.events = POLLRDHUP };
+		has_left = poll(&end, 1, 0) > 0;
+	}
+	pthread_mutex_unlock(&exchange->mutex);
+	if (!has_left)
+		exchange->probe_ms = now_ms + PROBE_MS;
+	return has_left;
 }
 
 bool

@@ -26,7 +26,7 @@
 enum {
 	HTTP_TTL_S = 300,         /* of the records that a change adds */
 	HTTP_PATH_ARGS_MAX = 2,   /* {names} in a path */
-	HTTP_BULK_MAX = 64 << 20, /* bytes of a carrier's upload or list */
+	HTTP_BULK_MAX = 64 << 20, /* bytes of a carrier's upload */
 };
 
 /* What a caller has shown. It may have several of these. */
@@ -324,20 +324,6 @@ bool http_bulk_claim(struct http_call *call);
  * includes http_bulk_claim. @return NULL: the call is refused. */
 FILE *http_temporary_open(struct http_call *call);
 
-/*
- * Open the call's temporary file for a whole list, so that a slow reader holds
- * no version of the zone. This includes http_bulk_claim.
- * @return NULL: the call is refused.
- */
-FILE *http_spool_open(struct http_call *call);
-
-/* Whether to stop writing: the file is too long for this caller, a write has
- * failed, or the call is cancelled. http_reply_spool then refuses. */
-bool http_spool_is_full(const struct http_call *call);
-
-/* Answer 200 with the temporary file. */
-void http_reply_spool(struct http_call *call, const char *type);
-
 /* Answer 200 now, and send the body as it is written. Only in HTTP_LONG. */
 void http_stream_begin(struct http_call *call, const char *type);
 
@@ -348,6 +334,31 @@ bool http_stream_json(struct http_call *call, json_t *line);
 
 /* End the stream so that the client sees that it is incomplete. */
 void http_stream_abort(struct http_call *call);
+
+/* --- whole lists (list.c) */
+
+/*
+ * Open a file whose content becomes the answer. This includes http_bulk_claim.
+ * In HTTP_LONG, each write and poll may begin a stream and wait for the client,
+ * so the route must hold no lock then. It may hold a version. In HTTP_READ, the
+ * whole list stays in memory: that is for tables that only the authority fills.
+ * @param type a literal. @return NULL: the call is refused.
+ */
+FILE *http_list_open(struct http_call *call, const char *type);
+
+/* Keep the call's list moving, if it has one. Call this often, also while no
+ * rows are found. @return anything but OK: stop, and close the list. */
+enum status http_list_poll(struct http_call *call);
+
+/* Close the file, and complete the answer. Unless the status and all polls were
+ * OK, this cuts off the stream or refuses as http_fail does. */
+void http_list_close(struct http_call *call, enum status status,
+    const struct reason *reason);
+
+/* Add a field to a closed list: to its header, or to the trailer of a stream.
+ * @param name a literal. */
+void http_list_add_count(struct http_call *call, const char *name,
+    uint64_t count);
 
 /* --- passing a call on (resume.c) */
 

@@ -154,6 +154,8 @@ http_check_framing(struct http_call *call, const char *method,
 		    "expected one Host, and at most one Content-Length");
 	if (codings != NULL && !check_codings(call, codings, version))
 		return false;
+	exchange->is_http_1_0 = strcmp(version, MHD_HTTP_VERSION_1_0) == 0;
+	exchange->is_head = strcmp(method, "HEAD") == 0;
 	exchange->is_chunked = codings != NULL;
 #if HTTP_HAS_WORKAROUNDS
 	if (is_old_library()) {
@@ -165,8 +167,6 @@ http_check_framing(struct http_call *call, const char *method,
 		    !exchange->connection->is_head_clean)
 			return true;
 	}
-#else
-	(void)method;
 #endif
 	exchange->may_keep_alive = true;
 	return true;

@@ -61,7 +61,8 @@ struct http_server {
 	_Atomic bool is_drained;   /* the HTTP thread may end */
 	_Atomic unsigned n_queued; /* connections on their way to the library */
 	_Atomic unsigned n_calls;
-	_Atomic unsigned n_away; /* calls that have left the HTTP thread */
+	_Atomic unsigned n_away;  /* calls that have left the HTTP thread */
+	_Atomic unsigned n_lists; /* that are being streamed */
 	/* For revocation.c: */
 	LIST_HEAD(, http_exchange) watched;
 	uintptr_t swept_keyring; /* only compared */
@@ -76,7 +77,7 @@ struct http_server {
 	struct refusal_log logged;
 	STAILQ_HEAD(, http_arrival) arrivals;
 	LIST_HEAD(, http_exchange) waiting; /* for a slot */
-	LIST_HEAD(, http_exchange) bulk;    /* carriers' calls with a file */
+	LIST_HEAD(, http_exchange) bulk;    /* see http_bulk_claim */
 };
 
 struct http_connection {
@@ -98,6 +99,9 @@ struct http_stream {
 	bool is_starved; /* the connection is suspended until there is more */
 	bool is_ended;
 	bool is_aborted;
+	/* A field after the last chunk, or NULL. Read once it has ended. */
+	const char *trailer_name;
+	const char *trailer;
 };
 
 /* The accounts that a call in progress counts against. */
@@ -136,8 +140,10 @@ struct http_exchange {
 	bool is_chunked;
 	bool is_browser;
 	const char *host; /* that the request names, or NULL */
-	FILE *spool;
-	bool is_bulk; /* it is in the server's list */
+	bool is_http_1_0;
+	bool is_head; /* the method */
+	struct http_list *list; /* while one is open */
+	_Atomic bool is_bulk;   /* it is in the server's list */
 	LIST_ENTRY(http_exchange) bulk_entry;
 	const struct image_version *version; /* held by a worker */
 
@@ -350,6 +356,10 @@ void http_respond(struct http_call *call, unsigned status, const char *type,
 
 /* Check the length of an upload. @return false: the call is refused. */
 bool http_upload_check(struct http_call *call, uint64_t len);
+
+/* Send as many bytes as fit, after a short wait if none do.
+ * @param bytes out: the rest. @return as http_stream_write. */
+bool http_stream_offer(struct http_exchange *exchange, struct blob *bytes);
 
 /* End the stream, after its route has returned. */
 void http_stream_end(struct http_exchange *exchange);

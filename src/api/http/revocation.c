@@ -8,7 +8,7 @@
  *	it reads or waits  it is cancelled, and the answer is 401
  *	it changes         it is cancelled, but keeps its answer: the change may
  *	                   be durable. The leader checks the key of each request
- *	it sends a list    the connection is closed, as that of a stream is
+ *	it streams         the connection is closed
  *
  * No connection is closed before its answer has begun, because a proxy would
  * take that for a failure of the registrar.
@@ -109,7 +109,7 @@ static void
 end_call(struct http_exchange *exchange)
 {
 	if (exchange->is_answered) {
-		if (exchange->stream.bytes != NULL || exchange->spool != NULL)
+		if (exchange->stream.bytes != NULL)
 			(void)shutdown(exchange->connection->fd, SHUT_RDWR);
 		http_connection_disown(exchange);
 		http_revocation_forget(exchange);
