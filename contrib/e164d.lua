@@ -9,7 +9,7 @@
 local peer = Proto("e164d", "e164d peer protocol")
 
 local types = {
-	[1] = "GREETING", [2] = "REFUSAL",
+	[1] = "GREETING", [2] = "REFUSAL", [3] = "COMPRESSED",
 	[16] = "PAXOS", [17] = "REQUEST", [18] = "RESULT", [19] = "DISK",
 	[20] = "HEALTH",
 	[32] = "PULL", [33] = "JOIN",

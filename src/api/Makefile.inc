@@ -39,6 +39,8 @@ src_libimport_a_SOURCES = \
 	src/api/import/import.h \
 	src/api/import/list_diff.c \
 	src/api/import/list_diff.h \
+	src/api/import/pace.c \
+	src/api/import/pace.h \
 	src/api/import/plan.c \
 	src/api/import/planner.c \
 	src/api/import/planner.h \

@@ -34,6 +34,8 @@ noinst_LIBRARIES += src/libsys.a
 src_libsys_a_SOURCES = \
 	src/base/sys/clock.c \
 	src/base/sys/clock.h \
+	src/base/sys/compress.c \
+	src/base/sys/compress.h \
 	src/base/sys/duration.c \
 	src/base/sys/duration.h \
 	src/base/sys/fd_exhaustion.c \

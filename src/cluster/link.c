@@ -5,6 +5,7 @@
  */
 #include "cluster/link.h"
 
+#include "base/sys/compress.h"
 #include "base/xalloc.h"
 #include "crypto/crypto.h"
 
@@ -17,8 +18,14 @@
 #include <unistd.h>
 
 enum {
-	RECORD_MAX = 16 * 1024, /* bytes of a TLS record (RFC 8446 5.1) */
+	RECORD_MAX = 16 * 1024,       /* bytes of a TLS record (RFC 8446 5.1) */
+	WRAPPER_HEAD = PEER_HEAD + 4, /* bytes before a compressed body */
+	/* Bounds the work and memory that a peer can cause with each byte. */
+	EXPANSION_MAX = 32,
 };
+
+_Static_assert((int)PEER_FIRST_MAX <= (int)COMPRESS_ABOVE,
+    "nothing from an unknown sender is decompressed");
 
 /* --- buffers */
 
@@ -75,20 +82,75 @@ link_close(struct link *link)
 	close(link->fd);
 	sec_free(link->in.data);
 	sec_free(link->out.data);
+	sec_free(link->expanded.data);
 	*link = (struct link){ .fd = -1 };
 }
 
 /* --- frames */
 
+/* Write the body of a PEER_COMPRESSED frame. @param out body.len bytes.
+ * @return its length; 0: the frame is better sent as it is. */
+static size_t
+wrap(uint8_t *out, enum peer_frame type, struct blob body)
+{
+	const size_t least = body.len / EXPANSION_MAX;
+	size_t len;
+
+	if (body.len <= COMPRESS_ABOVE ||
+	    !compress_blob(out + WRAPPER_HEAD, body.len - WRAPPER_HEAD, &len,
+		body))
+		return 0;
+	peer_head_write(out, type, body.len);
+	put_u32(out + PEER_HEAD, (uint32_t)len);
+	len += WRAPPER_HEAD;
+	if (len >= least)
+		return len;
+	memset(out + len, 0, least - len);
+	return least;
+}
+
+/* Replace a PEER_COMPRESSED frame by the one inside. @return as link_next. */
+static enum status
+unwrap(struct link *link, enum peer_frame *type, struct blob *body)
+{
+	struct reader r = reader_make(body->data, body->len);
+	const uint8_t *inner = reader_advance(&r, PEER_HEAD);
+	struct blob compressed = { .len = read_u32(&r) };
+	struct peer_head head;
+	size_t len;
+
+	compressed.data = reader_advance(&r, compressed.len);
+	if (r.bad)
+		return ERR_MALFORMED;
+	enum status status = peer_head_read(&head, inner, link->max);
+	if (status != OK)
+		return status;
+	if (head.type == PEER_COMPRESSED || head.len <= COMPRESS_ABOVE ||
+	    head.len / EXPANSION_MAX > body->len)
+		return ERR_MALFORMED;
+	uint8_t *data = reserve(&link->expanded, head.len);
+	if (!decompress_blob(data, head.len, &len, compressed) ||
+	    len != head.len)
+		return ERR_MALFORMED;
+	*type = head.type;
+	*body = (struct blob){ data, len };
+	return OK;
+}
+
 void
 link_put(struct link *link, enum peer_frame type, struct blob body)
 {
 	uint8_t *p = reserve(&link->out, PEER_HEAD + body.len);
+	size_t len = wrap(p + PEER_HEAD, type, body);
 
-	peer_head_write(p, type, body.len);
-	if (body.len > 0)
-		memcpy(p + PEER_HEAD, body.data, body.len);
-	link->out.end += PEER_HEAD + body.len;
+	if (len > 0) {
+		type = PEER_COMPRESSED;
+	} else if (body.len > 0) {
+		len = body.len;
+		memcpy(p + PEER_HEAD, body.data, len);
+	}
+	peer_head_write(p, type, len);
+	link->out.end += PEER_HEAD + len;
 }
 
 enum tls_result
@@ -111,6 +173,7 @@ link_fill(struct link *link)
 	size_t got = 0;
 
 	consume(&link->in, 0); /* free the frame from link_next */
+	consume(&link->expanded, 0);
 	uint8_t *p = reserve(&link->in, RECORD_MAX);
 
 	enum tls_result result = link->tls->ops->read(link->session, p,
@@ -137,7 +200,7 @@ link_next(struct link *link, enum peer_frame *type, struct blob *body)
 	*type = head.type;
 	*body = (struct blob){ p + PEER_HEAD, head.len };
 	link->in.start += PEER_HEAD + head.len; /* its bytes stay valid */
-	return OK;
+	return head.type == PEER_COMPRESSED ? unwrap(link, type, body) : OK;
 }
 
 void

@@ -9,6 +9,13 @@
  *
  *	link_put -> out --link_flush--> TLS -> socket
  *	link_next <- in <--link_fill--- TLS <- socket
+ *
+ * A frame above COMPRESS_ABOVE travels inside a PEER_COMPRESSED frame if that
+ * is shorter. Callers never see the wrapper. Its body:
+ *
+ *	 0  8  header of the frame
+ *	 8  4  length of its compressed body
+ *	12     that body; then zeroes, up to 1/32 of the uncompressed length
  */
 #ifndef CLUSTER_LINK_H
 #define CLUSTER_LINK_H
@@ -37,6 +44,7 @@ struct link {
 	size_t max; /* maximum body of a received frame, in bytes */
 	struct byte_queue in;
 	struct byte_queue out;
+	struct byte_queue expanded; /* space for a decompressed body */
 };
 
 /* How long the other end may be silent. */
@@ -88,7 +96,7 @@ enum tls_result link_fill(struct link *link);
 
 /*
  * Dequeue the next complete frame.
- * @param body out: valid until link_fill.
+ * @param body out: valid until link_fill or the next call.
  * @return OK; ERR_NOT_FOUND: none yet; ERR_MALFORMED, ERR_TOO_LONG: not a
  * frame, close the link.
  */

@@ -12,6 +12,7 @@
 #include "storage/zone_cache.h"
 
 #include "base/check.h"
+#include "base/sys/clock.h"
 #include "base/sys/file.h"
 #include "base/sys/log.h"
 #include "base/xalloc.h"
@@ -44,7 +45,10 @@ enum {
 	MAC_AT = HEAD_LEN - HASH_LEN,
 	PIECE_LEN = 1 << 20, /* written or read at once */
 	REPLAY_FRACTION =
-	    4, /* a start replays up to 1/4 of the image's length */
+	    4,            /* a start replays up to 1/4 of the image's length */
+	BULK_FACTOR = 2,  /* or twice that length, after a crash in an import */
+	BULK_NAMES = 100, /* in a slot of an import */
+	BULK_MS = 2000,   /* without such a slot: the import has ended */
 };
 
 static const uint8_t MAGIC[MAGIC_LEN] = "e164img\2";
@@ -371,6 +375,8 @@ zone_cache_on_slot(struct zone_cache *cache, size_t len)
 {
 	cache->replay_len += len +
 	    cache->replica->n_changed * REPLAY_NAME_BYTES;
+	if (cache->replica->n_changed >= BULK_NAMES)
+		cache->bulk_until_ms = clock_mono_ms() + BULK_MS;
 }
 
 bool
@@ -381,8 +387,11 @@ zone_cache_is_due(const struct zone_cache *cache)
 	const size_t len = image_memory(cache->replica->image).len;
 	/* Without a file, all of the image counts as changed. */
 	const bool has_none = cache->slot == 0 && !cache->has_begun;
+	const bool is_bulk = clock_mono_ms() < cache->bulk_until_ms;
+	const size_t limit = is_bulk ? len * BULK_FACTOR :
+				       len / REPLAY_FRACTION;
 	return cache->replay_len + (has_none ? len : 0) >=
-	    len / REPLAY_FRACTION + ZONE_CACHE_SLACK_LEN;
+	    limit + ZONE_CACHE_SLACK_LEN;
 }
 
 void

@@ -8,6 +8,10 @@
  * old cache once the store has reached its slot. Startup uses the cache only if
  * it is intact and the journal has all slots between it and the store.
  *
+ * That rule writes four bytes for each byte of changes, which would be most of
+ * an import's I/O. So while bulk changes keep coming, the limit is twice the
+ * image instead of a quarter.
+ *
  * Runs on the engine thread.
  */
 #ifndef STORAGE_ZONE_CACHE_H
@@ -39,9 +43,10 @@ struct zone_cache {
 	/* The work, in bytes, that startup would have to replay after the
 	 * newest file, complete or not. See REPLAY_NAME_BYTES. */
 	uint64_t replay_len;
-	bool has_begun;    /* a write started since startup or removal */
-	uint64_t new_slot; /* of image.new; 0: there is none */
-	pid_t writer;      /* of image.new; 0: it has ended */
+	uint64_t bulk_until_ms; /* the higher limit applies; monotonic */
+	bool has_begun;         /* a write started since startup or removal */
+	uint64_t new_slot;      /* of image.new; 0: there is none */
+	pid_t writer;           /* of image.new; 0: it has ended */
 };
 
 /* Load the file into the replica's region, and replay the journal up to the

@@ -28,6 +28,7 @@ BLOCK_LEN = 4096
 BEGINS_HERE = 2
 ACCEPTED, CHOSEN = 3, 4
 CHANGESET = 48  # a frame of a snapshot
+ZSTD_MAGIC = b"\x28\xb5\x2f\xfd"
 TXT = 16
 CARRIER = 2
 PIN_RECORD, PINS, KEYS = 65282, b"\11_registry\4_pin", b"\11_registry\4_key"
@@ -127,6 +128,8 @@ def read(state):
             value = body[40:] or accepted.get(body[8:40])
             if value is None and not values:
                 continue  # accepted in a segment that is gone
+            if value and value.startswith(ZSTD_MAGIC):
+                value = subprocess.check_output([bed.tool("zstd"), "-dc"], input=value)
             if blake2b(value or b"") != body[8:40]:
                 raise Wrong(f"{state}: another value in slot {slot}")
             values[slot] = value

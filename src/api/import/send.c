@@ -1,7 +1,7 @@
 /*
  * The last pass of an import submits its steps. They are collected in batches,
  * and several batches of a phase are in flight, so that one slot can commit
- * them together.
+ * them together. Their size and count follow the commit time (pace.h).
  *
  * A batch is normally one request. The leader refuses one only if the registry
  * has changed since the plan, or a quota is exhausted. The request is then
@@ -11,7 +11,9 @@
  */
 #include "api/import/import.h"
 
+#include "api/import/pace.h"
 #include "base/check.h"
+#include "base/sys/clock.h"
 #include "base/sys/duration.h"
 #include "base/xalloc.h"
 #include "model/soa.h"
@@ -21,10 +23,11 @@
 #include <stdlib.h>
 
 enum {
-	WINDOW = 8,         /* batches in flight */
+	WINDOW = 8,         /* batches in flight, at most */
 	CARRIER_WINDOW = 2, /* the same for a carrier */
 	/* in a carrier's batch: the changes of others wait for its slot */
 	CARRIER_ROWS = 250,
+	RECORD_HEAD_LEN = 11, /* bytes in a request, beside owner and data */
 	SOA_ATTEMPTS = 8,
 };
 
@@ -50,6 +53,20 @@ struct batch {
 	enum step_part part; /* of that request */
 	struct submission submission;
 	sem_t decided;
+	size_t len;        /* bytes of the steps in a request */
+	size_t in_flight;  /* bytes of this batch and those ahead of it */
+	uint64_t begun_ms; /* monotonic, as the next */
+	uint64_t decided_ms;
+};
+
+/* A ring of the batches in flight. */
+struct flight {
+	struct batch *batches;
+	size_t cap;
+	size_t oldest;
+	size_t n;
+	size_t len; /* bytes */
+	struct pace pace;
 };
 
 /* --- requests */
@@ -103,7 +120,10 @@ import_request(struct request *request, const struct import *import,
 static void
 on_decided(struct submission *submission)
 {
-	sem_post(submission->arg);
+	struct batch *batch = submission->arg;
+
+	batch->decided_ms = clock_mono_ms();
+	sem_post(&batch->decided);
 }
 
 /* Submit up to `span` of the steps that are not done. */
@@ -118,9 +138,9 @@ submit(struct import *import, struct batch *batch, size_t span)
 	if (batch->span == 0)
 		return;
 	arena_reset(&submission->arena);
-	*submission = (struct submission){ .arena = submission->arena,
-		.done = on_decided,
-		.arg = &batch->decided };
+	*submission = (struct submission){
+		.arena = submission->arena, .done = on_decided, .arg = batch
+	};
 	http_request_init(import->call, request);
 	if (!import_request(request, import, &submission->arena,
 		batch->steps + batch->next, batch->span, batch->part)) {
@@ -249,27 +269,73 @@ finish_batch(struct import *import, struct batch *batch)
 
 /* --- the pass */
 
-/* Read steps into an empty batch. @return false at the end of the phase. */
+/* Read steps into an empty batch, until it has `len` bytes.
+ * @return false at the end of the phase. */
 static bool
-fill_batch(const struct import *import, struct batch *batch, uint64_t *offset)
+fill_batch(const struct import *import, struct batch *batch, size_t len,
+    uint64_t *offset)
 {
 	const struct spool *steps = &import->steps;
 	const size_t max = import_is_by_carrier(import) ? CARRIER_ROWS :
 							  IMPORT_BATCH_ROWS;
-	const uint64_t start = *offset;
 	struct row step;
 
-	for (uint64_t next = start; next < steps->len; *offset = next) {
+	if (len > IMPORT_BATCH_BYTES / 2)
+		len = IMPORT_BATCH_BYTES / 2;
+	batch->len = 0;
+	for (uint64_t next = *offset; next < steps->len; *offset = next) {
 		const unsigned tag = spool_get(steps, &batch->arena, &step,
 		    &next);
 		if (batch->n > 0 && (tag & STEP_STARTS_PHASE) != 0)
 			return false;
-		if (batch->n == max || *offset - start > IMPORT_BATCH_BYTES / 2)
+		if (batch->n == max || batch->len >= len)
 			return true;
 		batch->effects[batch->n] = tag & STEP_EFFECT;
 		batch->steps[batch->n++] = step;
+		for (size_t i = 0; i < step.n; i++) {
+			const struct request_rr *rr = &step.records[i].rr;
+			batch->len += RECORD_HEAD_LEN + rr->owner.len +
+			    rr->rdata.len;
+		}
 	}
 	return false;
+}
+
+static void
+finish_oldest(struct import *import, struct flight *flight)
+{
+	struct batch *batch = &flight->batches[flight->oldest];
+
+	finish_batch(import, batch);
+	if (import_goes_on(import))
+		pace_on_commit(&flight->pace, batch->in_flight,
+		    batch->decided_ms - batch->begun_ms);
+	flight->oldest = (flight->oldest + 1) % flight->cap;
+	flight->n--;
+	flight->len -= batch->len;
+}
+
+/* Submit the steps from `offset` to the end of their phase, and await them. */
+static void
+send_phase(struct import *import, struct flight *flight, uint64_t *offset)
+{
+	for (bool has_more = true; has_more && import_goes_on(import);) {
+		while (flight->n == flight->cap ||
+		    flight->len >= flight->pace.window)
+			finish_oldest(import, flight);
+		const size_t next = (flight->oldest + flight->n++) %
+		    flight->cap;
+		struct batch *batch = &flight->batches[next];
+		/* half, so that one batch is ready when the other commits */
+		has_more = fill_batch(import, batch, flight->pace.window / 2,
+		    offset);
+		flight->len += batch->len;
+		batch->in_flight = flight->len;
+		batch->begun_ms = clock_mono_ms();
+		submit(import, batch, batch->n);
+	}
+	while (flight->n > 0)
+		finish_oldest(import, flight);
 }
 
 /* Compare import->soa with the zone's, and give it the next serial.
@@ -329,24 +395,17 @@ import_send(struct import *import)
 							     WINDOW;
 	struct batch *batches = xcalloc(window, sizeof *batches);
 	uint64_t offset = 0;
-	size_t turn = 0;
+	struct flight flight = {
+		.batches = batches, .cap = window, .pace = pace_make()
+	};
 
 	for (size_t i = 0; i < window; i++) {
 		arena_init(&batches[i].arena);
 		arena_init(&batches[i].submission.arena);
 		sem_init(&batches[i].decided, 0, 0);
 	}
-	while (offset < import->steps.len && import_goes_on(import)) {
-		for (bool has_more = true;
-		     has_more && import_goes_on(import);) {
-			struct batch *batch = &batches[turn++ % window];
-			finish_batch(import, batch);
-			has_more = fill_batch(import, batch, &offset);
-			submit(import, batch, batch->n);
-		}
-		for (size_t i = 0; i < window; i++)
-			finish_batch(import, &batches[turn++ % window]);
-	}
+	while (offset < import->steps.len && import_goes_on(import))
+		send_phase(import, &flight, &offset);
 	if (import->soa.n > 0)
 		set_soa(import, &batches[0]);
 	for (size_t i = 0; i < window; i++) {

@@ -52,6 +52,9 @@
  *	          CHOSEN       8 slot, 32 hash, value (left out if it is the
  *	                       accepted one)
  *
+ * A value above COMPRESS_ABOVE may be stored as a zstd frame; no changeset
+ * begins like one. The hash is always that of the uncompressed value.
+ *
  * Any thread may call these functions.
  */
 #ifndef STORAGE_JOURNAL_LAYOUT_H

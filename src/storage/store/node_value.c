@@ -6,8 +6,11 @@
  *
  *	any node         its RRsets, encrypted (cipher.h)
  *	ported number    1 FORM_PORTED, 4 TTL, 1 length of the OCN, OCN, LRN
+ *	one from a list  1 FORM_LISTED, 1 length of the numbering record, its
+ *	                 data, then as above from the TTL on
  *
- * The short form names only a carrier and its switch, so it needs no erasure.
+ * The short forms name only carriers, a switch and a list, so they need no
+ * erasure.
  */
 #include "storage/store/internal.h"
 
@@ -15,17 +18,20 @@
 #include "dns/rdata.h"
 #include "model/attribute.h"
 #include "model/lrn.h"
+#include "model/numbering.h"
 
 enum {
-	FORM_PORTED = 1,  /* less than CIPHER_TAG_MIN */
+	FORM_PORTED = 1, /* less than CIPHER_TAG_MIN */
+	FORM_LISTED = 2,
 	PORTED_MAX = 256, /* bytes of the RRsets of a ported number */
 };
 
 struct ported {
 	uint32_t ttl;
 	struct blob owner;
-	struct blob ocn; /* valid */
-	struct blob lrn; /* valid */
+	struct blob ocn;       /* valid */
+	struct blob lrn;       /* valid */
+	struct blob numbering; /* up to NUMBERING_RDATA_MAX bytes; or none */
 };
 
 static void
@@ -70,6 +76,10 @@ ported_rrsets(uint8_t *out, const struct ported *ported)
 	write_rrset_head(&w, TYPE_NAPTR, ported->ttl, 1);
 	write_rdata(&w, naptr,
 	    lrn_naptr(naptr, ported->lrn, name_classify(ported->owner).tn));
+	if (ported->numbering.len > 0) {
+		write_rrset_head(&w, TYPE_NUMBERING, 0, 1);
+		write_rdata(&w, ported->numbering.data, ported->numbering.len);
+	}
 	ensure(!w.bad);
 	return (struct blob){ out, writer_len(&w) };
 }
@@ -80,6 +90,7 @@ is_ported(struct ported *out, struct blob rrsets)
 {
 	uint8_t computed[PORTED_MAX];
 	struct rrset texts;
+	struct rrset numbering;
 
 	if (!rrset_find(rrsets, TYPE_TXT, &texts) ||
 	    !attribute_in(rrsets, ATTRIBUTE_LRN, &out->lrn) ||
@@ -87,7 +98,10 @@ is_ported(struct ported *out, struct blob rrsets)
 	    !lrn_is_valid(out->lrn) || !ocn_is_valid(out->ocn))
 		return false;
 	out->ttl = texts.ttl;
-	return blob_equal(rrsets, ported_rrsets(computed, out));
+	if (rrset_find(rrsets, TYPE_NUMBERING, &numbering))
+		(void)rrset_next_rdata(&numbering.rdatas, &out->numbering);
+	return out->numbering.len <= NUMBERING_RDATA_MAX &&
+	    blob_equal(rrsets, ported_rrsets(computed, out));
 }
 
 struct blob
@@ -99,7 +113,12 @@ value_make(struct cipher *cipher, struct blob owner, const struct node *node,
 	struct ported ported = { .owner = owner };
 
 	if (is_ported(&ported, node->rrsets)) {
-		write_u8(&w, FORM_PORTED);
+		const struct blob numbering = ported.numbering;
+		write_u8(&w, numbering.len > 0 ? FORM_LISTED : FORM_PORTED);
+		if (numbering.len > 0) {
+			write_u8(&w, (uint8_t)numbering.len);
+			write_bytes(&w, numbering.data, numbering.len);
+		}
 		write_u32(&w, ported.ttl);
 		write_u8(&w, (uint8_t)ported.ocn.len);
 		write_bytes(&w, ported.ocn.data, ported.ocn.len);
@@ -123,12 +142,17 @@ value_decode(const struct cipher *cipher, struct blob owner, uint8_t *value,
 
 	if (cipher_decrypt(cipher, value, len, &out->rrsets))
 		return 0;
+	if (form == FORM_LISTED)
+		ported.numbering.len = read_u8(&r);
+	else if (form != FORM_PORTED)
+		return DB_VERIFY_BAD;
+	ported.numbering.data = reader_advance(&r, ported.numbering.len);
 	ported.ttl = read_u32(&r);
 	ported.ocn.len = read_u8(&r);
 	ported.ocn.data = reader_advance(&r, ported.ocn.len);
 	ported.lrn = (struct blob){ r.pos, reader_left(&r) };
-	if (form != FORM_PORTED || r.bad || !ocn_is_valid(ported.ocn) ||
-	    !lrn_is_valid(ported.lrn))
+	if (r.bad || ported.numbering.len > NUMBERING_RDATA_MAX ||
+	    !ocn_is_valid(ported.ocn) || !lrn_is_valid(ported.lrn))
 		return DB_VERIFY_BAD;
 	out->rrsets = ported_rrsets(arena_alloc(arena, PORTED_MAX), &ported);
 	return 0;

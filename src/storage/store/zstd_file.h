@@ -96,14 +96,4 @@ MUST_CHECK enum status zstd_file_read(struct zstd_file_reader *file, void *data,
 /* Close the file, and free `file`. */
 void zstd_file_close(struct zstd_file_reader *file);
 
-/* Compress data in memory. @param len out: bytes at `out`.
- * @return false: they need more than `cap` bytes, or memory is short. */
-MUST_CHECK bool zstd_file_compress(void *out, size_t cap, size_t *len,
-    struct blob data);
-
-/* Decompress data in memory. @return as zstd_file_compress; also false for
- * corrupt data. */
-MUST_CHECK bool zstd_file_decompress(void *out, size_t cap, size_t *len,
-    struct blob data);
-
 #endif

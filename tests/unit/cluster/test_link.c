@@ -1,9 +1,10 @@
 /*
- * cluster/link: no frame stays behind in freed memory.
+ * cluster/link: long frames are compressed, and none stays in freed memory.
  */
 #include "unit/unit.h"
 
 #include "cluster/link.h"
+#include "unit/random.h"
 
 #include <fcntl.h>
 #include <malloc.h>
@@ -71,11 +72,80 @@ link_put__buffer_is_freed__wiped(void **state)
 	assert_int_equal(n_leaks, 0);
 }
 
+enum { LONG = 64 * 1024 };
+
+/* A link that has received a frame with this body. */
+static struct link
+received(const uint8_t body[LONG])
+{
+	struct link link = { .fd = open("/dev/null", O_RDONLY), .max = LONG };
+
+	link_put(&link, PEER_PAXOS, (struct blob){ body, LONG });
+	link.in = link.out;
+	link.out = (struct byte_queue){ 0 };
+	return link;
+}
+
+/* Rule: a frame arrives as it was sent, in as few bytes as it compresses to. */
+static void
+link_next__long_frame__same_in_fewer_bytes(void **state)
+{
+	static uint8_t sent[LONG];
+
+	(void)state;
+	for (size_t noise = 0; noise <= LONG; noise += LONG / 4) {
+		enum peer_frame type;
+		struct blob body;
+		random_fill(sent, noise, 1);
+		struct link link = received(sent);
+		assert_in_range(link.in.end, noise, noise + LONG / 30);
+		assert_int_equal(link_next(&link, &type, &body), OK);
+		assert_int_equal(type, PEER_PAXOS);
+		assert_true(blob_equal(body, (struct blob){ sent, LONG }));
+		assert_false(link_has_partial_frame(&link));
+		link_close(&link);
+	}
+}
+
+/* Rule: the wrapper gets no frame past a check, and carries no bomb. */
+static void
+link_next__forged_wrapper__refused(void **state)
+{
+	static const uint8_t sent[LONG];
+	static const struct {
+		size_t at;
+		uint32_t value;
+		enum status status;
+	} edits[] = {
+		{ 0, 100, ERR_MALFORMED }, /* without the padding */
+		{ 0, 5, ERR_MALFORMED },   /* without a header inside */
+		{ 8, LONG + 2, ERR_TOO_LONG }, { 8, LONG + 1, ERR_MALFORMED },
+		{ 8, LONG - 1, ERR_MALFORMED },
+		{ 12, 0x01030000, ERR_MALFORMED }, /* nested */
+		{ 16, LONG, ERR_MALFORMED },       /* data beyond the end */
+		{ 20, 0, ERR_MALFORMED },          /* not zstd */
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof edits / sizeof edits[0]; i++) {
+		struct link link = received(sent);
+		enum peer_frame type;
+		struct blob body;
+		link.max = LONG + 1;
+		put_u32(link.in.data + edits[i].at, edits[i].value);
+		assert_int_equal(link_next(&link, &type, &body),
+		    edits[i].status);
+		link_close(&link);
+	}
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(link_put__buffer_is_freed__wiped),
+		cmocka_unit_test(link_next__long_frame__same_in_fewer_bytes),
+		cmocka_unit_test(link_next__forged_wrapper__refused),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -881,6 +881,28 @@ engine_run__many_changes__cache_replaced_after_the_store(void **state)
 	engine_close(engine);
 }
 
+/* Rule: an import postpones the cache until it ends, but not without limit. */
+static void
+zone_cache_is_due__during_an_import__later(void **state)
+{
+	(void)state;
+	struct engine *engine = open_engine();
+	struct zone_cache cache = engine->zone_cache;
+	const size_t len = image_memory(engine->replica.image).len;
+	engine->replica.n_changed = 1;
+	zone_cache_on_slot(&cache, ZONE_CACHE_SLACK_LEN + len / 2);
+	assert_true(zone_cache_is_due(&cache));
+	engine->replica.n_changed = 1000;
+	zone_cache_on_slot(&cache, 0);
+	assert_int_not_equal(cache.bulk_until_ms, 0);
+	cache.bulk_until_ms = UINT64_MAX;
+	cache.replay_len = ZONE_CACHE_SLACK_LEN + len / 2;
+	assert_false(zone_cache_is_due(&cache));
+	cache.replay_len += 2 * len;
+	assert_true(zone_cache_is_due(&cache));
+	engine_close(engine);
+}
+
 static bool is_child_limited;
 
 /* Let the writes of a new child fail with EFBIG. */
@@ -1594,6 +1616,7 @@ main(void)
 		    engine_open__zone_cache_ahead_of_the_store__made_of_the_store),
 		CASE(engine_tick__image_expired__waiting_file_removed),
 		CASE(engine_run__many_changes__cache_replaced_after_the_store),
+		CASE(zone_cache_is_due__during_an_import__later),
 		CASE(engine_run__cache_writer_fails__old_cache_stays),
 		CASE(
 		    engine_run__store_catches_up_meanwhile__request_not_forgotten),

@@ -4,6 +4,7 @@
  * opening that fails changes nothing (J5).
  */
 #include "fixture.h"
+#include "unit/random.h"
 
 #include <stdlib.h>
 #include <unistd.h>
@@ -167,6 +168,7 @@ accept_long(struct fixture *f, size_t len)
 		.value = { value, len } };
 
 	assert_non_null(value);
+	random_fill(value, len, 1);
 	f->config.hash->blake2b(&write.hash, value, len);
 	assert_int_equal(fixture_promise(f), OK);
 	write.ballot = f->ballot;

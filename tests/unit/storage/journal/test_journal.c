@@ -230,6 +230,37 @@ journal_append__larger_than_segment__too_long(void **state)
 	assert_int_equal(fixture_promise(f), OK);
 }
 
+/* Rule: a long value is stored compressed, and read back as it was. Damage
+ * never yields another value. */
+static void
+journal_append__long_value__compressed(void **state)
+{
+	struct fixture *f = *state;
+	static const uint8_t big[4 * TEST_SEGMENT_LEN] = "a changeset";
+	struct paxos_write write = { .kind = PAXOS_WRITE_ACCEPTED,
+		.slot = 1,
+		.ballot = { 1, 1 },
+		.value = { big, sizeof big } };
+
+	f->config.hash->blake2b(&write.hash, big, sizeof big);
+	assert_int_equal(fixture_open(f, 0), OK);
+	assert_int_equal(journal_append(f->journal, &write, 1, &f->reason), OK);
+	fixture_close(f);
+	assert_int_equal(fixture_open(f, 0), OK);
+	assert_true(blob_equal(f->durable.accepted.value, write.value));
+	const struct location at = f->journal->state.accepted_at;
+	assert_in_range(at.len, 1, 100);
+	for (uint32_t i = 0; i < at.len; i++) {
+		struct blob value;
+		struct hash hash;
+		file_flip(f, "journal/00000001.seg", at.offset + i);
+		assert_true(value_read(&f->config, at, NULL, &f->arena, &value,
+				&hash, &f->reason) == ERR_CORRUPT ||
+		    blob_equal(value, write.value));
+		file_flip(f, "journal/00000001.seg", at.offset + i);
+	}
+}
+
 static atomic_int space; /* writes until the disk is full */
 
 static ssize_t
@@ -378,6 +409,7 @@ main(void)
 		TEST(journal_preview__beyond_accepted__not_found),
 		TEST(journal_append__chosen_with_value__kept),
 		TEST(journal_append__larger_than_segment__too_long),
+		TEST(journal_append__long_value__compressed),
 		TEST(journal_append__disk_full__goes_on_when_there_is_space),
 		TEST(journal_append__every_length__read_back),
 	};

@@ -5,6 +5,7 @@
 
 #include "dns/rdata.h"
 #include "model/lrn.h"
+#include "model/numbering.h"
 #include "model/attribute.h"
 #include "storage/store/internal.h"
 #include "unit/temp_dir.h"
@@ -1656,6 +1657,63 @@ value_make__ported_number__abbreviated(void **state)
 	}
 }
 
+/* Rule: the numbering record of a port list keeps a number in a short form. */
+static void
+value_make__listed_number__abbreviated(void **state)
+{
+	static const uint8_t rdata[200] = "\3\0\0\0\0\5ports";
+	static const size_t lens[] = { 11, NUMBERING_RDATA_MAX, sizeof rdata,
+		0 };
+	struct fixture *f = *state;
+	const char *lrn = "+12012000000";
+
+	assert_int_equal(open_it(f), OK);
+	for (unsigned i = 0; i < sizeof lens / sizeof lens[0]; i++) {
+		const struct record record = { TYPE_NUMBERING, 0,
+			{ rdata, lens[i] } };
+		const struct blob owner = name(f, NULL, i);
+		struct node node = { 0 };
+		struct blob numbering;
+		assert_int_equal(rrsets_build(&f->arena, &numbering, &record,
+				     1),
+		    OK);
+		assert_int_equal(rrsets_patch(&f->arena, &node.rrsets,
+				     ported(f, lrn, lrn, 300), nothing,
+				     numbering),
+		    OK);
+		const struct blob value = value_make(&f->store->cipher, owner,
+		    &node, &f->arena);
+		assert_int_equal(value.len,
+		    i < 2 ? 23 + lens[i] : CIPHER_HEADER_LEN + node.rrsets.len);
+		change(f, owner, nothing, node.rrsets);
+		store_wait(f->store, f->at.slot);
+		expect(f, owner, node.rrsets);
+	}
+}
+
+/* Rule: only rows without a signed request are known to have no replies. */
+static void
+store_may_have_replies__row_is_extended__remembered(void **state)
+{
+	const struct transaction signed_one = {
+		.cached_reply.time_signed_s = 1
+	};
+	struct fixture *f = *state;
+
+	assert_int_equal(open_it(f), OK);
+	submit(f, NULL, 0);
+	store_wait(f->store, 1);
+	assert_false(store_may_have_replies(f->store, 1));
+	f->at.slot = 2;
+	store_submit(f->store, &f->at, blob_of_text("value"), &signed_one, 1);
+	assert_true(store_may_have_replies(f->store, 2));
+	store_wait(f->store, 2);
+	submit(f, NULL, 0);
+	close_it(f);
+	assert_int_equal(open_it(f), OK);
+	assert_true(store_may_have_replies(f->store, 2));
+}
+
 static int
 decode_text(struct fixture *f, const char *text)
 {
@@ -1832,6 +1890,8 @@ main(void)
 		TEST(store_fill__dump_of_another__same),
 		TEST(store_fill__not_finished__begins_again),
 		TEST(value_make__ported_number__abbreviated),
+		TEST(value_make__listed_number__abbreviated),
+		TEST(store_may_have_replies__row_is_extended__remembered),
 		TEST(value_decode__malformed__refused),
 		TEST(store_get__in_a_known_gap__no_search),
 		TEST(store_get__added_in_a_known_gap__found),

@@ -1,0 +1,32 @@
+/*
+ * Compresses data in memory with zstd (RFC 8878). Any thread.
+ */
+#ifndef BASE_SYS_COMPRESS_H
+#define BASE_SYS_COMPRESS_H
+
+#include "base/bytes.h"
+#include "base/status.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+
+enum {
+	COMPRESS_LEVEL = 1, /* the fastest: other threads need the CPU */
+	/* Bytes above which compression pays even while a commit waits. */
+	COMPRESS_ABOVE = 16 * 1024,
+};
+
+/* Compress data into one frame. @param len out: bytes at `out`.
+ * @return false: they need more than `cap` bytes, or memory is short. */
+MUST_CHECK bool compress_blob(void *out, size_t cap, size_t *len,
+    struct blob data);
+
+/* The reverse. @return as compress_blob; also false for corrupt data. */
+MUST_CHECK bool decompress_blob(void *out, size_t cap, size_t *len,
+    struct blob data);
+
+/* The length that a frame claims for its content; SIZE_MAX: it is no frame of
+ * compress_blob. */
+size_t decompressed_len(struct blob data);
+
+#endif
