@@ -37,13 +37,10 @@ static enum status
 find_order(void *arg, struct blob owner, const struct node *node)
 {
 	struct carrier_search *search = arg;
-	struct port_order order;
 
 	(void)owner;
-	arena_reset(&search->scratch);
-	if (order_read(&order, &search->scratch, node->rrsets) &&
-	    strcmp(order.to, search->ocn) == 0)
-		reason_set(&search->use, "has open port orders: cancel them");
+	(void)node;
+	reason_set(&search->use, "has open port orders: cancel them");
 	return OK;
 }
 
@@ -89,9 +86,12 @@ carrier_check_unused(struct http_call *call, const char *ocn)
 	arena_init(&search.scratch);
 	enum status status = service_walk(call->service, key_subtree(),
 	    find_key, &search, &reason);
-	if (status == OK)
-		status = service_walk(call->service, order_subtree, find_order,
-		    &search, &reason);
+	for (enum order_state state = 0;
+	     state < ORDER_OPEN_STATES && status == OK; state++) {
+		const struct owner list = order_list_owner(state, SIDE_IN, ocn);
+		status = service_walk(call->service, owner_blob(&list),
+		    find_order, &search, &reason);
+	}
 	/* last, so that an order that has just completed shows here */
 	const struct image_version *version = http_version_acquire(call);
 	if (version != NULL)

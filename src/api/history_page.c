@@ -1,21 +1,22 @@
 /*
- * The store reads entries forward only, so a page is made of scans over ranges
- * of slots: one range for the oldest events first, a series of short ones for
- * the newest first, and single slots from the index for a number.
+ * The index names the slots of a number, or of a carrier and some kinds of
+ * events. A page is made of scans over these slots. The store reads entries
+ * forward only, so a page with the newest first scans one slot at a time.
  */
 #include "api/history_page.h"
 
 #include "base/xalloc.h"
 #include "model/pin.h"
+#include "replica/engine.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 enum {
 	ENTRY_WORK = 10,
-	SCAN_WORK = 500,   /* to decode a row of events.db */
-	INDEX_WORK = 4000, /* to look up a number */
-	BACKWARD_SLOTS = 32,
+	SCAN_WORK = 500,             /* to decode a row of events.db */
+	INDEX_WORK = 4000,           /* to look up a number or topics */
+	SKIPPED_BYTES = 64,          /* of events, for one unit of work */
 	SUBSCRIBER_SLOTS_MAX = 2000, /* searched for where a history begins */
 };
 
@@ -164,6 +165,11 @@ on_entry(void *arg, const struct history_entry *entry)
 		reading->at = (struct position){ entry->slot, 0 };
 	}
 	page->work += ENTRY_WORK;
+	if (!query->is_authority && query->ocn[0] != '\0' &&
+	    !events_may_concern(entry->events, query->ocn)) {
+		page->work += entry->events.len / SKIPPED_BYTES;
+		return true;
+	}
 	events_begin(&events, entry->events);
 	for (; events_next(&events, &event); page->work++) {
 		if (event.kind >= EVENT_KINDS ||
@@ -259,30 +265,64 @@ find_before(struct reading *reading, uint64_t time_ms, uint64_t *slot)
 	return status;
 }
 
+/* Scan the slots that the index has found, and remove them from the search. */
+static enum status
+scan_slots(struct reading *reading, struct topic_query *search,
+    const struct slots *slots)
+{
+	enum status status = OK;
+
+	for (size_t i = 0; i < slots->n && status == OK && has_space(reading);
+	     i++) {
+		const uint64_t first =
+		    slots->at[search->wants_last ? slots->n - 1 - i : i];
+		uint64_t last = first;
+		if (search->wants_last) {
+			search->high = first - 1;
+		} else {
+			while (i + 1 < slots->n && slots->at[i + 1] == last + 1)
+				last = slots->at[++i];
+			search->low = last + 1;
+		}
+		status = scan(reading, first, last);
+	}
+	return status;
+}
+
 static enum status
 read_all(struct reading *reading, uint64_t low, uint64_t high)
 {
+	struct store *store = engine_store(reading->service->engine);
 	const struct event_query *query = reading->query;
+	const char *ocn = query->is_authority ? query->carrier : query->ocn;
+	struct topic_query search = {
+		.ocns = query->n_parties > 0 ? query->parties : &ocn,
+		.n_ocns = query->n_parties > 0 ? query->n_parties : 1,
+		.topics = query->kinds != 0 ? query->kinds :
+					      (1u << EVENT_KINDS) - 1,
+		.low = low,
+		.high = high,
+		.wants_last = query->is_newest_first,
+	};
+	struct slots slots = { .n = TOPIC_SLOTS };
 	enum status status = OK;
 
+	if (query->wants_new_orders)
+		search.topics = 1u << TOPIC_NEW_ORDER;
 	if (query->until_ms != 0)
-		status = find_before(reading, query->until_ms, &high);
+		status = find_before(reading, query->until_ms, &search.high);
 	if (query->since_ms != 0 && status == OK) {
-		uint64_t before = high;
+		uint64_t before = search.high;
 		status = find_before(reading, query->since_ms, &before);
-		low = low > before ? low : before + 1;
+		search.low = low > before ? low : before + 1;
 	}
-	if (!query->is_newest_first && status == OK && low <= high)
-		return scan(reading, low, high);
-	while (status == OK && low <= high && has_space(reading)) {
-		const uint64_t first = high - low < BACKWARD_SLOTS ?
-		    low :
-		    high - BACKWARD_SLOTS + 1;
-		status = scan(reading, first, high);
-		high = first - 1;
-		/* a recovery leaves a gap of many slots */
-		if (status == OK && reading->at.slot == 0)
-			status = find_before(reading, UINT64_MAX, &high);
+	while (status == OK && slots.n == TOPIC_SLOTS &&
+	    search.low <= search.high && has_space(reading)) {
+		reading->page->work += INDEX_WORK;
+		status = store_slots_of_topics(store, &slots, &search);
+		if (status == OK)
+			status = scan_slots(reading, &search, &slots);
+		free(slots.at);
 	}
 	return status;
 }

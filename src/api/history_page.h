@@ -45,6 +45,11 @@ struct event_query {
 	const char *what; /* `changed` only with this word */
 	uint64_t since_ms;
 	uint64_t until_ms; /* exclusive */
+	/* Hints for the index, which `select` must enforce: only slots in which
+	 * an order is made; only those that concern one of these carriers. */
+	bool wants_new_orders;
+	const char *const *parties;
+	size_t n_parties;
 	/* Sees the events that all other filters have passed. */
 	bool (*select)(void *arg, const struct history_entry *entry,
 	    const struct history_event *event);

@@ -14,6 +14,7 @@
 #include "dns/rdata.h"
 #include "model/port_order.h"
 #include "replica/engine.h"
+#include "replica/trim.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -254,6 +255,10 @@ find_action(struct undo_job *job)
 	enum status status = store_find_action(engine_store(service->engine),
 	    &job->action, &job->call->arena, &slots, &n);
 	for (size_t i = 0; i < n && status == OK; i++) {
+		/* The rules find the slots of one number. They only need the
+		 * action, which for an order is that of its port. */
+		if (job->has_number && job->n_parts > 0 && job->n_orders == 0)
+			break;
 		job->last_slot = slots[i];
 		status = service_events_after(service, slots[i] - 1, add_entry,
 		    job);
@@ -472,6 +477,10 @@ undo_parts(struct undo_job *job, const struct part *parts, size_t n)
 		}
 		if (n == 0)
 			break;
+		/* the undo's own changesets must not displace those it needs */
+		if (n > 1 && !call->is_dry_run &&
+		    call->actor.role == ROLE_AUTHORITY)
+			trim_hold(call->service->engine, parts[0].slot - 1);
 		if (!undo_part(job, &parts[n - 1]))
 			return;
 	}

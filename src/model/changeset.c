@@ -279,6 +279,52 @@ changeset_peek(struct changeset_header *header, struct blob data)
 	return status;
 }
 
+bool
+changeset_part_next(struct changeset_part *part, struct blob data,
+    size_t min_len)
+{
+	struct reader r = reader_make(data.data, data.len);
+	struct changeset_header header;
+	size_t n;
+
+	if (part->n > 0)
+		(void)reader_advance(&r,
+		    (size_t)(part->bytes.data - data.data) + part->bytes.len);
+	else if (read_header(&r, &header, &n) != OK)
+		return false;
+	*part = (struct changeset_part){ .first = part->first + part->n,
+		.bytes.data = r.pos };
+	for (; !r.bad && reader_left(&r) > 0 && part->bytes.len < min_len;
+	     part->n++)
+		part->bytes.len += 4 + read_blob(&r, read_u32(&r)).len;
+	return !r.bad && part->n > 0;
+}
+
+static bool
+decode_part(struct changeset_part *part, struct arena *arena,
+    struct blob proposer)
+{
+	struct reader r = reader_make(part->bytes.data, part->bytes.len);
+
+	if (part->n > CHANGESET_TRANSACTIONS_MAX ||
+	    part->n > part->bytes.len / TRANSACTION_LEN_MIN)
+		return false;
+	struct transaction *all = arena_alloc(arena, part->n * sizeof *all);
+	for (size_t i = 0; i < part->n; i++) {
+		if (!read_transaction(arena, &r, &all[i]))
+			return false;
+		all[i].proposer = proposer;
+	}
+	part->transactions = all;
+	return reader_done(&r);
+}
+
+bool
+changeset_part_decode(struct changeset_part *part, struct arena *arena)
+{
+	return decode_part(part, arena, (struct blob){ .len = 0 });
+}
+
 enum status
 changeset_decode(struct arena *arena, struct changeset_header *header,
     const struct transaction **transactions, size_t *n_transactions,
@@ -293,20 +339,13 @@ changeset_decode(struct arena *arena, struct changeset_header *header,
 	enum status status = read_header(&r, &head, &n);
 	if (status != OK)
 		return status;
-	if (n > CHANGESET_TRANSACTIONS_MAX ||
-	    n > reader_left(&r) / TRANSACTION_LEN_MIN)
+	struct changeset_part all = { .n = n,
+		.bytes = { r.pos, reader_left(&r) } };
+	if (!decode_part(&all, arena, head.proposer))
 		return ERR_MALFORMED;
-	struct transaction *all = arena_alloc(arena, n * sizeof *all);
-	for (size_t i = 0; i < n; i++) {
-		if (!read_transaction(arena, &r, &all[i]))
-			return ERR_MALFORMED;
-		all[i].proposer = head.proposer;
-	}
-	if (!reader_done(&r))
-		return ERR_MALFORMED;
-	debug_check(changeset_check_invariants(&head, all, n));
+	debug_check(changeset_check_invariants(&head, all.transactions, n));
 	*header = head;
-	*transactions = all;
+	*transactions = all.transactions;
 	*n_transactions = n;
 	return OK;
 }

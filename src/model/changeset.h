@@ -128,6 +128,27 @@ MUST_CHECK enum status changeset_decode(struct arena *arena,
 MUST_CHECK enum status changeset_peek(struct changeset_header *header,
     struct blob data);
 
+/* Consecutive transactions of a changeset. */
+struct changeset_part {
+	size_t first; /* index in the slot */
+	size_t n;
+	struct blob bytes;
+	const struct transaction *transactions; /* once it is decoded */
+};
+
+/*
+ * Advance to the next part of an encoded changeset, without decoding it. Each
+ * but the last has at least min_len bytes.
+ * @param part in, out; zero it to get the first, which follows the header.
+ * @return false at the end, or at malformed bytes.
+ */
+bool changeset_part_next(struct changeset_part *part, struct blob data,
+    size_t min_len);
+
+/* Decode and validate the transactions of a part. They lack their proposer.
+ * @return false if they are malformed. */
+bool changeset_part_decode(struct changeset_part *part, struct arena *arena);
+
 /*
  * Encoded length of a transaction in bytes. A changeset is as long as its
  * transactions plus CHANGESET_HEADER_LEN and the proposer's name.

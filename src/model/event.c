@@ -237,6 +237,18 @@ events_check(struct blob events)
 }
 
 bool
+events_may_concern(struct blob events, const char *ocn)
+{
+	const size_t len = strlen(ocn);
+	uint8_t encoded[1 + OCN_MAX] = { (uint8_t)len };
+
+	require(len <= OCN_MAX);
+	memcpy(encoded + 1, ocn, len);
+	return events.len > 0 &&
+	    memmem(events.data, events.len, encoded, 1 + len) != NULL;
+}
+
+bool
 history_event_concerns(const struct history_event *event, const char *ocn)
 {
 	return strcmp(event->from, ocn) == 0 || strcmp(event->to, ocn) == 0;

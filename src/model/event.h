@@ -130,6 +130,9 @@ bool history_event_was_available(const struct history_event *event);
 /* Whether bytes from a disk or a peer encode one or more valid events. */
 bool events_check(struct blob events);
 
+/* Whether encoded events may concern a carrier. Much faster than decoding. */
+bool events_may_concern(struct blob events, const char *ocn);
+
 /* Whether a word is in the comma-separated detail of an event. */
 bool history_event_names(const struct history_event *event, const char *word);
 

@@ -74,8 +74,6 @@ history_entry_decode(struct history_entry *out, struct blob data)
 	entry.events.len = reader_left(&r) - ACTION_LEN;
 	entry.events.data = reader_advance(&r, entry.events.len);
 	read_bytes(&r, entry.action.bytes, ACTION_LEN);
-	if (entry.events.len > 0 && !events_check(entry.events))
-		return false;
 	*out = entry;
 	return true;
 }

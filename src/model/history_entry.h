@@ -57,11 +57,33 @@ struct slots {
 	size_t n;
 };
 
+/* What a slot can be found by: each enum event_kind, and these. Topics are
+ * stored on disk. */
+enum {
+	TOPIC_NEW_ORDER = 30, /* an event of the action that made its order */
+	TOPIC_NO_EVENT = 31,  /* a number or block changed without an event */
+	TOPICS = 32,
+	TOPIC_SLOTS = 64, /* that one search finds, at most */
+};
+
+_Static_assert((int)EVENT_KINDS <= TOPIC_NEW_ORDER, "a topic for each kind");
+
+/* A search for the first or last TOPIC_SLOTS slots in which one of some topics
+ * concerns one of some carriers. */
+struct topic_query {
+	const char *const *ocns; /* "": anybody */
+	size_t n_ocns;
+	uint32_t topics; /* a bit for each */
+	uint64_t low;    /* slots, inclusive */
+	uint64_t high;
+	bool wants_last;
+};
+
 /* A search for the slots that changed a number or block with the given digits
  * (subject_name), or have an event for it. */
 struct history_query {
 	const struct tn *numbers;
-	size_t n_numbers;
+	size_t n_numbers; /* 0: any number; rows_max does not apply */
 	bool with_longer; /* also match longer numbers with these prefixes */
 	uint64_t after;   /* only later slots */
 	size_t rows_max;  /* index rows to scan; each costs microseconds */
@@ -83,7 +105,8 @@ void history_entry_make(struct history_entry *out, uint64_t slot,
 struct blob history_entry_encode(struct arena *arena,
     const struct history_entry *entry);
 
-/* Decode and validate an entry.
+/* Decode an entry. If it comes from a peer, the caller must also apply
+ * events_check to its events.
  * @param out its blobs point into data; `slot` and `at` are not set.
  * @return false if it is malformed. */
 bool history_entry_decode(struct history_entry *out, struct blob data);

@@ -15,6 +15,7 @@ const struct blob order_book_owner = PRIVATE("\7_orders");
 const struct blob order_subtree = PRIVATE("\6_order");
 const struct blob order_values_subtree = PRIVATE("\7_values");
 const struct blob order_index_subtree = PRIVATE("\10_ordered");
+const struct blob order_lists_subtree = PRIVATE("\5_open");
 const struct blob order_file_subtree = PRIVATE("\5_file");
 const struct blob order_erase_subtree = PRIVATE("\6_erase");
 const struct blob order_due_subtree = PRIVATE("\4_due");
@@ -279,11 +280,9 @@ order_timer_owner(struct blob subtree, uint64_t time_ms,
 	return order_owner(owner_blob(&time), id);
 }
 
-bool
-order_timer_read(uint64_t *time_ms, struct action *id, struct blob owner)
+static bool
+read_time_and_id(uint64_t *time_ms, struct action *id, struct blob owner)
 {
-	if (owner_labels(owner) != 4)
-		return false;
 	const struct blob time = owner_last_label(owner_parent(owner));
 	*time_ms = 0;
 	for (size_t i = 0; i < time.len; i++) {
@@ -294,6 +293,46 @@ order_timer_read(uint64_t *time_ms, struct action *id, struct blob owner)
 	}
 	return time.len == TIME_DIGITS &&
 	    action_parse(id, owner_last_label(owner));
+}
+
+bool
+order_timer_read(uint64_t *time_ms, struct action *id, struct blob owner)
+{
+	return owner_labels(owner) == 4 && read_time_and_id(time_ms, id, owner);
+}
+
+struct owner
+order_list_owner(enum order_state state, enum order_side side, const char *ocn)
+{
+	static const char *const sides[] = { "-in-", "-out-", "" };
+	const char *const words[] = { order_state_names[state], sides[side],
+		side == SIDE_ANY ? "" : ocn };
+	uint8_t label[LABEL_MAX];
+	struct writer w = writer_make(label, sizeof label);
+	struct owner owner;
+
+	for (size_t i = 0; i < sizeof words / sizeof *words; i++)
+		write_bytes(&w, words[i], strlen(words[i]));
+	owner_set(&owner, order_lists_subtree);
+	ensure(owner_push(&owner, label, writer_len(&w)) == OK);
+	return owner;
+}
+
+struct owner
+order_listed_owner(const struct owner *list, uint64_t created_ms,
+    const struct action *id)
+{
+	return order_timer_owner(owner_blob(list), ~created_ms, id);
+}
+
+bool
+order_listed_read(uint64_t *created_ms, struct action *id, struct blob owner)
+{
+	if (owner_labels(owner) != 5 ||
+	    !read_time_and_id(created_ms, id, owner))
+		return false;
+	*created_ms = ~*created_ms;
+	return true;
 }
 
 /* --- look-ups */

@@ -8,7 +8,11 @@
  *	                            whether its holder has set a PIN since
  *	ID.TIME._due._registry      its next deadline, in ms since 1970
  *	ID.TIME._consent._registry  when silence confirms it, in uptime
+ *	ID.AGE.LIST._open._registry its place in each list of open orders
  *	_orders._registry           the order book: totals and the uptime
+ *
+ * A LIST has the orders of one state and side, as in "pending-in-1510". AGE is
+ * the complement of the creation time, so the newest order comes first.
  *
  * TIME has 16 hex digits, so the earliest timer comes first. A closed order
  * exists only in the history: each of its events carries the order as that step
@@ -93,6 +97,10 @@ enum order_party {
 	ORDER_PARTIES
 };
 
+/* The lists of an open order: the gaining carrier's, the losing carrier's, and
+ * that of all carriers. */
+enum order_side { SIDE_IN, SIDE_OUT, SIDE_ANY, ORDER_SIDES };
+
 /* Their names in the API. Those of ORDER_UNPROVEN and PARTY_NONE are NULL. */
 extern const char *const order_party_names[ORDER_PARTIES];
 extern const char *const order_state_names[ORDER_STATES];
@@ -145,6 +153,7 @@ extern const struct blob order_book_owner;
 extern const struct blob order_subtree;
 extern const struct blob order_values_subtree;
 extern const struct blob order_index_subtree;
+extern const struct blob order_lists_subtree;
 extern const struct blob order_file_subtree;
 extern const struct blob order_erase_subtree;
 extern const struct blob order_due_subtree;
@@ -195,6 +204,18 @@ struct owner order_index_owner(struct tn number);
 
 /* Parse the name of a timer. @return false: it is none. */
 bool order_timer_read(uint64_t *time_ms, struct action *id, struct blob owner);
+
+/* The name of a list of open orders. @param ocn ignored for SIDE_ANY. */
+struct owner order_list_owner(enum order_state state, enum order_side side,
+    const char *ocn);
+
+/* The name of an order in such a list. */
+struct owner order_listed_owner(const struct owner *list, uint64_t created_ms,
+    const struct action *id);
+
+/* Parse that name. @return false: it is none. */
+bool order_listed_read(uint64_t *created_ms, struct action *id,
+    struct blob owner);
 
 /* Access to private names: the store, or a write set. */
 struct order_source {

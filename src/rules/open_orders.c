@@ -118,12 +118,13 @@ orders_save_book(struct validation *validation, const struct order_book *book)
 		nothing);
 }
 
-/* Add an open order to the totals and start its timers, or do the opposite. */
+/* Add an open order to the totals and the lists and start its timers, or do the
+ * opposite. */
 static enum status
 account_for(struct validation *validation, struct order_book *book,
     const struct port_order *order, bool adds)
 {
-	const struct blob timer = adds ? blob_of_text("1") : nothing;
+	const struct blob mark = adds ? blob_of_text("1") : nothing;
 	const uint64_t sign = adds ? 1 : UINT64_MAX; /* modulo 2^64 */
 
 	book->n_open[order->state] += sign;
@@ -131,14 +132,22 @@ account_for(struct validation *validation, struct order_book *book,
 	enum status status = set(validation,
 	    order_timer_owner(order_due_subtree, order_deadline_ms(order),
 		&order->id),
-	    timer);
+	    mark);
+	for (enum order_side side = 0; side < ORDER_SIDES && status == OK;
+	     side++) {
+		const struct owner list = order_list_owner(order->state, side,
+		    side == SIDE_IN ? order->to : order->from);
+		status = set(validation,
+		    order_listed_owner(&list, order->created_ms, &order->id),
+		    mark);
+	}
 	if (status != OK || order->state != ORDER_PENDING ||
 	    order->consent_ms == 0)
 		return status;
 	return set(validation,
 	    order_timer_owner(order_consent_subtree, order->consent_ms,
 		&order->id),
-	    timer);
+	    mark);
 }
 
 /* --- one order */

@@ -222,6 +222,26 @@ class Orders(unittest.TestCase):
         self.assertEqual(self.listed(own), [path])
         self.assertEqual(self.listed(self.subscriber(numbers[1])), [])  # maybe another person
 
+    def test_open_lists_agree_with_the_history(self):
+        gainer = self.carrier("MANY")
+        paths = [self.order([number], gainer, due=in_days(2)) for number in self.numbers(70)]
+        for path in paths[::3]:
+            self.loser.ok("POST", path + "/approve", {})
+        for path in paths[::4]:
+            gainer.ok("POST", path + "/cancel", {})
+        self.assertEqual(["/v1/ports/" + one["id"] for one in gainer.get("/v1/ports")["items"]], paths[::-1])
+        self.assertEqual(["/v1/ports/" + one["port"]
+                          for one in gainer.get("/v1/events?type=port-pending")["items"]], paths)
+        for client, query in ((gainer, ""), (gainer, "&direction=out"),
+                              (self.loser, "&direction=out"), (self.operator, "")):
+            orders = client.get("/v1/ports?limit=1000" + query)["items"]
+            for state, states in (("open", ("pending", "confirmed")), ("confirmed", ("confirmed",))):
+                self.assertCountEqual(self.listed(client, f"&state={state}{query}"),
+                                      ["/v1/ports/" + one["id"] for one in orders if one["state"] in states])
+        number = gainer.get(paths[1])["numbers"][0]
+        self.assertEqual([self.listed(client, "&state=open&number=" + number[1:])
+                          for client in (gainer, self.third)], [[paths[1]], []])
+
     def test_lists_have_the_newest_first(self):
         own, heir = self.carrier("A"), self.carrier("B")
         numbers = self.numbers(2)

@@ -4,7 +4,7 @@
  * where the database ends, so it never waits for the writer.
  *
  *   events.db   slot, index in it -> history entries (history_rows.h)
- *   index.db    number, carrier -> slots (history_index.h)
+ *   index.db    number, carrier, topic -> slots (history_index.h)
  *   meta.db     "events" -> 8 last slot with events
  */
 #include "storage/store/internal.h"
@@ -147,6 +147,16 @@ store_slots_of_number(struct store *store, struct slots *out,
 }
 
 enum status
+store_slots_of_topics(struct store *store, struct slots *out,
+    const struct topic_query *query)
+{
+	struct reason unused;
+
+	const int error = history_index_find_topics(store, out, query);
+	return read_status(store, error, &unused);
+}
+
+enum status
 store_find_action(struct store *store, const struct action *action,
     struct arena *arena, uint64_t **slots, size_t *n)
 {
@@ -160,12 +170,39 @@ store_find_action(struct store *store, const struct action *action,
 	return status;
 }
 
+static enum status
+find_slots_of_any(struct store *store, const struct history_query *query)
+{
+	const char *const anybody = "";
+	struct topic_query all = { .ocns = &anybody,
+		.n_ocns = 1,
+		.topics = UINT32_MAX,
+		.low = query->after + 1,
+		.high = store_last_slot(store),
+		.wants_last = true };
+	enum status status = OK;
+
+	for (bool goes_on = true; goes_on;) {
+		struct slots found;
+		status = store_slots_of_topics(store, &found, &all);
+		goes_on = status == OK && found.n > 0;
+		while (goes_on && found.n > 0) {
+			all.high = found.at[--found.n] - 1;
+			goes_on = query->visit(query->arg, all.high + 1);
+		}
+		free(found.at);
+	}
+	return status;
+}
+
 enum status
 store_find_slots(struct store *store, const struct history_query *query)
 {
 	struct slots found;
 	struct reason unused;
 
+	if (query->n_numbers == 0)
+		return find_slots_of_any(store, query);
 	const int error = history_index_find_changes(store, &found, query);
 	enum status status = ERR_TOO_LONG;
 	if (error != E2BIG)

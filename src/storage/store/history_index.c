@@ -22,6 +22,7 @@ enum {
 	MARKS = 4,                              /* of a slot */
 	TAG_BLOCK = 1 << 27,                    /* above each ocn_hash */
 	TAG_CHANGE = 1 << 28,
+	SEEN_TOPICS = 1021, /* a prime */
 };
 
 struct row {
@@ -47,6 +48,14 @@ number_of_action(const struct action *action)
 	struct reader r = reader_make(action->bytes, ACTION_LEN);
 
 	return read_u64(&r) >> 4;
+}
+
+static struct index_entry
+topic_entry(uint32_t carrier, unsigned topic, uint64_t slot)
+{
+	const uint64_t base = UINT64_C(1) << 60 | UINT64_C(1) << 32;
+
+	return (struct index_entry){ base + carrier, topic, slot * MARKS };
 }
 
 static bool
@@ -161,10 +170,33 @@ note_event(struct index_entries *list, const struct history_event *event,
 		add(list, item);
 }
 
+/* The topics of a history entry. An import repeats a few of them many times. */
+struct topics {
+	uint64_t slot;
+	uint32_t seen[SEEN_TOPICS]; /* a cache of carrier and topic, plus 1 */
+	struct index_entries entries;
+};
+
+static void
+note_topic(struct topics *topics, unsigned topic, uint32_t from, uint32_t to)
+{
+	const uint32_t carriers[] = { 0, from, to };
+
+	for (size_t i = 0; i < sizeof carriers / sizeof *carriers; i++) {
+		const uint32_t key = carriers[i] * TOPICS + topic + 1;
+		if (topics->seen[key % SEEN_TOPICS] == key)
+			continue;
+		topics->seen[key % SEEN_TOPICS] = key;
+		add(&topics->entries,
+		    topic_entry(carriers[i], topic, topics->slot));
+	}
+}
+
 void
 history_index_note(struct index_entries *list,
     const struct history_entry *entry)
 {
+	struct topics topics = { .slot = entry->slot };
 	struct action last = entry->action;
 	struct event_reader events;
 	struct history_event event;
@@ -177,6 +209,12 @@ history_index_note(struct index_entries *list,
 			.tag = ocn_hash(event.to),
 			.mark = entry->slot * MARKS +
 			    history_event_weight(event.kind) };
+		if ((int)event.kind < TOPIC_NEW_ORDER)
+			note_topic(&topics, event.kind, from, item.tag);
+		if (event.order.len > 0 &&
+		    memcmp(event.order.data, entry->action.bytes, ACTION_LEN) ==
+			0)
+			note_topic(&topics, TOPIC_NEW_ORDER, from, item.tag);
 		if (event.order.len > 0 &&
 		    memcmp(event.order.data, last.bytes, ACTION_LEN) != 0) {
 			memcpy(last.bytes, event.order.data, ACTION_LEN);
@@ -192,6 +230,10 @@ history_index_note(struct index_entries *list,
 			note_event(list, &event, item);
 		}
 	}
+	/* last, because numbers that come in order need no merging */
+	for (size_t i = 0; i < topics.entries.n; i++)
+		add(list, topics.entries.at[i]);
+	history_index_clear(&topics.entries);
 }
 
 void
@@ -200,6 +242,7 @@ history_index_note_changes(struct index_entries *list, uint64_t slot,
 {
 	struct index_entry item = { .tag = TAG_CHANGE, .mark = slot * MARKS };
 	struct index_entries with_event = { .n = 0 };
+	const size_t n_before = list->n;
 	struct index_entry *known;
 	struct event_reader events;
 	struct history_event event;
@@ -221,6 +264,8 @@ history_index_note_changes(struct index_entries *list, uint64_t slot,
 		if (at == n || known[at].number != item.number)
 			add(list, item);
 	}
+	if (list->n > n_before)
+		add(list, topic_entry(0, TOPIC_NO_EVENT, slot));
 	free(known);
 	history_index_clear(&with_event);
 }
@@ -239,9 +284,11 @@ make_key(uint8_t buffer[KEY_LEN], struct index_entry item)
 		.flags = DB_DBT_USERMEM };
 }
 
-/* Read the row in which an entry belongs. Under `pages`. */
+/* Read the row in which an entry belongs, or the row before that. It is empty
+ * if there is none. Under `pages`. */
 static int
-get_row(struct row *out, DB *db, DB_TXN *txn, struct index_entry wanted)
+get_row(struct row *out, DB *db, DB_TXN *txn, struct index_entry wanted,
+    bool is_previous)
 {
 	uint8_t buffer[KEY_LEN];
 	uint8_t data[ROW_MAX];
@@ -258,7 +305,11 @@ get_row(struct row *out, DB *db, DB_TXN *txn, struct index_entry wanted)
 	if (error != 0)
 		return error;
 	error = cursor->get(cursor, &key, &value, DB_SET_RANGE);
+	if (error == 0 && is_previous)
+		error = cursor->get(cursor, &key, &value, DB_PREV);
 	(void)cursor->close(cursor);
+	if (error == 0 && is_previous && key.size == sizeof position_key)
+		return 0;
 	if (error == DB_BUFFER_SMALL || key.size != KEY_LEN)
 		return DB_VERIFY_BAD;
 	if (error != 0)
@@ -274,7 +325,8 @@ get_row(struct row *out, DB *db, DB_TXN *txn, struct index_entry wanted)
 		item.mark ^= read_varint(&r);
 		out->at[out->n++] = item;
 	}
-	if (r.bad || reader_left(&r) > 0 || is_before(&out->key, &wanted))
+	if (r.bad || reader_left(&r) > 0 ||
+	    is_before(&out->key, &wanted) != is_previous)
 		return DB_VERIFY_BAD;
 	return 0;
 }
@@ -326,7 +378,7 @@ history_index_write(struct store *store, DB_TXN *txn,
 		if (n_rows % PUTS_AT_ONCE == 0)
 			space_wait(store);
 		pthread_rwlock_wrlock(&store->pages);
-		error = get_row(row, store->index, txn, sorted[i]);
+		error = get_row(row, store->index, txn, sorted[i], false);
 		while (i < n && i - from < INSERTS_AT_ONCE &&
 		    !is_before(&row->key, &sorted[i]))
 			i++;
@@ -374,6 +426,17 @@ struct search {
 	uint64_t last_found;
 };
 
+/* As get_row, but not under `pages`. */
+static int
+read_row(struct row *out, struct store *store, struct index_entry wanted,
+    bool is_previous)
+{
+	pthread_rwlock_rdlock(&store->pages);
+	const int error = get_row(out, store->index, NULL, wanted, is_previous);
+	pthread_rwlock_unlock(&store->pages);
+	return error;
+}
+
 /* Collect the slots of a range from n sorted entries. */
 static void
 collect(struct search *search, const struct range *range,
@@ -413,9 +476,7 @@ search_rows(struct search *search, struct store *store)
 	for (size_t i = 0; i < search->n_ranges && error == 0;) {
 		struct range *range = &search->ranges[i];
 		if (n_rows == 0 || is_before(&row->key, &range->low)) {
-			pthread_rwlock_rdlock(&store->pages);
-			error = get_row(row, store->index, NULL, range->low);
-			pthread_rwlock_unlock(&store->pages);
+			error = read_row(row, store, range->low, false);
 			if (error == 0 && ++n_rows > search->rows_max)
 				error = E2BIG;
 		}
@@ -515,7 +576,9 @@ int
 history_index_find_changes(struct store *store, struct slots *out,
     const struct history_query *query)
 {
-	const size_t cap = query->n_numbers * (TN_DIGITS_MAX + 1) + 1;
+	const size_t cap = query->n_numbers *
+		(query->with_longer ? TN_DIGITS_MAX + 1 : 1) +
+	    1;
 	struct range *ranges = xcalloc(cap, sizeof *ranges);
 	struct search search = { .ranges = ranges,
 		.after = query->after,
@@ -539,5 +602,143 @@ history_index_find_changes(struct store *store, struct slots *out,
 	}
 	const int error = find(out, &search, store);
 	free(ranges);
+	return error;
+}
+
+/* --- searching by topic */
+
+struct topic_search {
+	struct topic_query query; /* narrows once there are enough slots */
+	struct slots found;       /* the best first */
+	uint32_t carrier;         /* and topic that are being searched */
+	unsigned topic;
+	struct row
+	    row; /* the last one read: a carrier's topics often share it */
+};
+
+static struct range
+range_of_topic(const struct topic_search *search)
+{
+	return (struct range){ topic_entry(search->carrier, search->topic,
+				   search->query.low),
+		topic_entry(search->carrier, search->topic,
+		    search->query.high + 1) };
+}
+
+/* Add a slot to those found. @return false: there are enough better ones. */
+static bool
+keep_slot(struct topic_search *search, uint64_t slot)
+{
+	struct topic_query *query = &search->query;
+	uint64_t *at = search->found.at;
+	size_t i = search->found.n;
+
+	if (slot < query->low || slot > query->high)
+		return false;
+	while (i > 0 &&
+	    (query->wants_last ? at[i - 1] < slot : at[i - 1] > slot))
+		i--;
+	if (i > 0 && at[i - 1] == slot)
+		return true;
+	search->found.n += search->found.n < TOPIC_SLOTS;
+	memmove(at + i + 1, at + i, (search->found.n - 1 - i) * sizeof *at);
+	at[i] = slot;
+	if (search->found.n == TOPIC_SLOTS)
+		*(query->wants_last ? &query->low :
+				      &query->high) = at[TOPIC_SLOTS - 1];
+	return true;
+}
+
+static void
+collect_topic(struct topic_search *search, const struct index_entry *at,
+    size_t n)
+{
+	const struct range range = range_of_topic(search);
+	size_t low = count_before(at, n, &range.low);
+	size_t end = count_before(at, n, &range.end);
+
+	while (low < end) {
+		const size_t i = search->query.wants_last ? --end : low++;
+		if (!keep_slot(search, at[i].mark / MARKS))
+			break;
+	}
+}
+
+static int
+search_topic_pending(struct topic_search *search, struct store *store)
+{
+	pthread_mutex_lock(&store->lock);
+	const struct batch *batches[] = { store->filling, store->writing,
+		NULL };
+	for (size_t i = 0; batches[i] != NULL; i++) {
+		const struct index_entries *list = &batches[i]->index;
+		for (size_t end = list->n; end > 0; end -= run_before(end))
+			collect_topic(search, list->at + end - run_before(end),
+			    run_before(end));
+	}
+	pthread_mutex_unlock(&store->lock);
+	return 0;
+}
+
+static int
+search_topic_rows(struct topic_search *search, struct store *store)
+{
+	const bool wants_last = search->query.wants_last;
+	struct range range = range_of_topic(search);
+	struct index_entry from = wants_last ? range.end : range.low;
+	struct row *row = &search->row;
+	int error = 0;
+
+	if (row->n == 0 || is_before(&from, &row->at[0]) ||
+	    is_before(&row->key, &from))
+		error = read_row(row, store, from, false);
+	while (error == 0 && row->n > 0) {
+		collect_topic(search, row->at, row->n);
+		range = range_of_topic(search);
+		from = wants_last ? row->at[0] : row->key;
+		if (wants_last ? !is_before(&range.low, &from) :
+				 !is_before(&from, &range.end))
+			break;
+		if (is_before(&row->key, &from) ||
+		    (!wants_last && ++from.mark == 0))
+			return DB_VERIFY_BAD;
+		error = read_row(row, store, from, wants_last);
+	}
+	return error;
+}
+
+static int
+each_topic(struct topic_search *search, struct store *store,
+    int (*visit)(struct topic_search *, struct store *))
+{
+	int error = 0;
+
+	for (size_t i = 0; i < search->query.n_ocns; i++) {
+		search->carrier = ocn_hash(search->query.ocns[i]);
+		for (unsigned k = 0; k < TOPICS && error == 0; k++) {
+			search->topic = k;
+			if (search->query.topics >> k & 1)
+				error = visit(search, store);
+		}
+	}
+	return error;
+}
+
+/* The batches come first, as in `find`. */
+int
+history_index_find_topics(struct store *store, struct slots *out,
+    const struct topic_query *query)
+{
+	struct topic_search *search = xcalloc(1, sizeof *search);
+	uint64_t best[TOPIC_SLOTS];
+
+	search->query = *query;
+	search->found.at = best;
+	(void)each_topic(search, store, search_topic_pending);
+	const int error = each_topic(search, store, search_topic_rows);
+	*out = (struct slots){ xmalloc(sizeof best), search->found.n };
+	for (size_t i = 0; i < out->n; i++)
+		out->at[i] = best[query->wants_last ? out->n - 1 - i : i];
+	free(search);
 	return error;
 }

@@ -9,6 +9,10 @@
  *              for a block. 2^28: a change without an event.
  *   8  mark    slot * 4 + enum event_weight
  *
+ * The same tree lists the slots of each carrier by topic. The number is then
+ * 2^60 + 2^32 + ocn_hash, which no digit can make, and the tag is the topic.
+ * The hash 0 stands for anybody.
+ *
  * A carrier's lookup skips other carriers' entries, so its timing does not
  * reveal how many there are. Long OCNs may collide, so the caller checks whom
  * the events of a slot concern.
@@ -70,6 +74,10 @@ int history_index_check(struct store *store);
  * @param out the caller frees it, also on failure. */
 int history_index_find_events(struct store *store, struct slots *out,
     const struct slots_query *query);
+
+/* The same for carriers and topics. It reads a few rows for each pair. */
+int history_index_find_topics(struct store *store, struct slots *out,
+    const struct topic_query *query);
 
 /* The same for an undo; the query's callback is not called.
  * @return also E2BIG: it needs more than rows_max rows. */

@@ -478,7 +478,7 @@ is_wanted(struct tn number, const struct history_query *query)
 		    (query->with_longer || tn_count(tn) == tn_count(number)))
 			return true;
 	}
-	return false;
+	return query->n_numbers == 0;
 }
 
 static bool
@@ -528,6 +528,9 @@ find_slots(void *arg, const struct history_query *query)
 {
 	struct scene *scene = arg;
 
+	if (scene->has_huge_blocks && query->with_longer &&
+	    query->n_numbers > 0)
+		return ERR_TOO_LONG;
 	for (size_t slot = scene->n_slots; slot > query->after; slot--) {
 		struct changeset_header header;
 		const struct transaction *transactions;

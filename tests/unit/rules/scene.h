@@ -45,8 +45,9 @@ struct scene {
 	struct arena history; /* of the changesets */
 	struct blob *slots;   /* [n]: the value of slot n + 1 */
 	size_t n_slots;
-	size_t n_slots_read; /* by undos */
-	uint64_t import;     /* a bit for each slot of one action */
+	bool has_huge_blocks; /* too large for a search of the index */
+	size_t n_slots_read;  /* by undos */
+	uint64_t import;      /* a bit for each slot of one action */
 };
 
 /* An empty zone; the actor is the authority over UPDATE. */

@@ -939,7 +939,7 @@ end_game(void)
 {
 	const struct blob subtrees[] = { order_book_owner, order_subtree,
 		order_values_subtree, order_index_subtree, order_due_subtree,
-		order_consent_subtree };
+		order_consent_subtree, order_lists_subtree };
 
 	set_clock(scene->now_ms + 121 * DAY);
 	for (size_t i = 0; i < scene->fake.n; i++) {

@@ -596,6 +596,28 @@ undo__reinstated_block__keeps_its_lengths(void **state)
 	    before.rrsets));
 }
 
+static void
+undo__huge_block__done_without_its_index(void **state)
+{
+	struct scene *scene = *state;
+
+	scene->has_huge_blocks = true;
+	set(scene, "*.5.2.1", "cnam=BLOCK");
+	set(scene, "3.2.1", "cnam=OUTSIDE");
+	set(scene, "_undo.*.5.2.1", "last");
+	assert_false(scene_has_txt(scene, "*.5.2.1", "cnam=BLOCK"));
+	assert_true(scene_has_txt(scene, "3.2.1", "cnam=OUTSIDE"));
+
+	/* an action of twenty slots */
+	scene->import = UINT64_C(0xfffff) << (scene->n_slots + 1);
+	set(scene, "*.5.2.1", "cnam=BLOCK");
+	for (int i = 1; i < 20; i++)
+		set(scene, "3.2.1", i % 2 ? "cnam=ODD" : "cnam=EVEN");
+	undo(scene, "_undo.*.5.2.1", scene->n_slots);
+	scene_done(scene);
+	assert_false(scene_has_txt(scene, "*.5.2.1", "cnam=BLOCK"));
+}
+
 int
 main(void)
 {
@@ -612,6 +634,7 @@ main(void)
 		TEST(undo__anothers__refused),
 		TEST(undo__port__holder_and_route_as_before),
 		TEST(undo__port_by_the_authority__pin_stays_void),
+		TEST(undo__huge_block__done_without_its_index),
 		TEST(undo__block__numbers_inside_too),
 		TEST(undo__whole_action__own_changes_that_stand),
 		TEST(undo__import__only_its_requests),

@@ -336,6 +336,89 @@ store_changeset__during_writes_and_expiry__no_hole(void **state)
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
+enum { TRANSACTIONS = 1000 };
+
+/* A changeset of 1 MB. The error code of each transaction is its index. */
+static struct blob
+large_changeset(void)
+{
+	static const uint8_t txt[10 + 1024] = { 0, 16, 0, 0, 0, 60, 0, 1, 4,
+		0 };
+	const struct name_change change = { .owner = blob_of_text("\1a"),
+		.added = { txt, sizeof txt } };
+	struct transaction *all = arena_alloc(&arena,
+	    TRANSACTIONS * sizeof *all);
+	struct blob value;
+
+	for (uint16_t i = 0; i < TRANSACTIONS; i++)
+		all[i] = (struct transaction){ .actor.role = ROLE_AUTHORITY,
+			.cached_reply.error_code = i,
+			.changes = &change,
+			.n_changes = 1 };
+	assert_int_equal(changeset_encode(&arena, &value,
+			     &(struct changeset_header){ .slot = 1 }, all,
+			     TRANSACTIONS),
+	    OK);
+	return value;
+}
+
+/* Rule: reading one transaction does not unpack its whole slot. */
+static void
+store_transactions__large_slot__only_its_part(void **state)
+{
+	const struct blob value = large_changeset();
+	struct changeset_part part;
+	struct blob read;
+	struct arena own;
+
+	(void)state;
+	writer_pause(store, &at);
+	at.slot++;
+	store_submit(store, &at, value, NULL, 0);
+	for (int is_stored = 0; is_stored < 2; is_stored++) {
+		for (size_t i = 0; i < TRANSACTIONS; i += 9) {
+			arena_init(&own);
+			assert_int_equal(store_transactions(store, 1, i, &own,
+					     &part),
+			    OK);
+			assert_in_range(i, part.first, part.first + part.n - 1);
+			assert_int_equal(part.transactions[i - part.first]
+					     .cached_reply.error_code,
+			    i);
+			assert_true(!is_stored || own.total < value.len / 4);
+			arena_fini(&own);
+		}
+		assert_int_equal(store_transactions(store, 1, TRANSACTIONS,
+				     &arena, &part),
+		    ERR_NOT_FOUND);
+		assert_int_equal(store_changeset(store, 1, &arena, &read), OK);
+		assert_true(blob_equal(read, value));
+		if (!is_stored)
+			writer_resume(store);
+		reopen();
+	}
+	assert_int_equal(expire(1, 0), 2);
+	assert_int_equal(store_transactions(store, 1, 0, &arena, &part),
+	    ERR_NOT_FOUND);
+}
+
+static void
+store_is_older__any_row__never_for_a_younger_slot(void **state)
+{
+	uint64_t slot = 1;
+
+	(void)state;
+	submit(5, SMALL);
+	at.time_ms = 599999;
+	submit(5, SMALL);
+	write_slots(1, CHANGESET_MAX);
+	assert_false(store_is_older(store, &slot, at.time_ms));
+	assert_true(store_is_older(store, &slot, at.time_ms + 1));
+	assert_int_equal(slot++, 10);
+	assert_false(store_is_older(store, &slot, at.time_ms));
+	assert_true(store_is_older(store, &slot, at.time_ms + 1));
+}
+
 int
 main(void)
 {
@@ -344,6 +427,8 @@ main(void)
 		TEST(store_submit__small_batches__one_row),
 		TEST(store_slot_after__bump__passed_over),
 		TEST(store_expire__by_slot_or_size__whole_rows),
+		TEST(store_transactions__large_slot__only_its_part),
+		TEST(store_is_older__any_row__never_for_a_younger_slot),
 		TEST(store_changeset__row_missing__corrupt),
 		TEST(store_open__first_or_last_row_missing__emptied),
 		TEST(store_changeset__key_corrupt__corrupt),

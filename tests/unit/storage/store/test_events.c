@@ -455,6 +455,11 @@ find_slots__change_without_event__found(void **state)
 	for (unsigned i = 0; i < 2; i++) {
 		assert_string_equal(slots_of(f, "771", query), "2 1 ");
 		assert_string_equal(of_number(f, "771", false), "");
+		assert_int_equal(store_find_slots(f->store,
+				     &(struct history_query){
+					 .visit = visit_slot, .arg = f }),
+		    OK);
+		assert_string_equal(f->found, "2 1 ");
 		store_close(f->store);
 		open_store(f);
 	}
@@ -589,6 +594,122 @@ fill__long_entry_of_any_time__read_again(void **state)
 	assert_int_equal(n, 3);
 }
 
+enum { TOPIC_TEST_SLOTS = 1500 };
+
+static const char *const parties[] = { "", "1000", "2000", "3000", "4000" };
+static const struct action own_order; /* as `submit` has it */
+static const struct action other_order = { { 1 } };
+
+static unsigned
+next_random(unsigned *seed, unsigned n)
+{
+	*seed = *seed * 1103515245 + 12345;
+	return (*seed >> 16) % n;
+}
+
+static bool
+has_topic(const struct history_event *event, const struct topic_query *query)
+{
+	uint32_t topics = 1u << event->kind;
+	bool concerns = false;
+
+	if (event->order.len > 0 && event->order.data[0] == own_order.bytes[0])
+		topics |= 1u << TOPIC_NEW_ORDER;
+	for (size_t i = 0; i < query->n_ocns; i++)
+		concerns |= query->ocns[i][0] == '\0' ||
+		    history_event_concerns(event, query->ocns[i]);
+	return concerns && (topics & query->topics) != 0;
+}
+
+/* @param events one for each slot. */
+static void
+expect_topics(struct fixture *f, const struct history_event *events)
+{
+	uint64_t wanted[TOPIC_TEST_SLOTS];
+	unsigned seed = 2;
+	struct slots found;
+
+	for (unsigned i = 0; i < 1000; i++) {
+		struct topic_query query = { .wants_last = i % 2 };
+		query.ocns = parties + next_random(&seed, 4);
+		query.n_ocns = 1 + next_random(&seed, 2);
+		query.topics = next_random(&seed, 16);
+		query.topics |= next_random(&seed, 2) << TOPIC_NEW_ORDER;
+		query.low = 1 + next_random(&seed, TOPIC_TEST_SLOTS / 2);
+		query.high = next_random(&seed, TOPIC_TEST_SLOTS);
+		size_t n = 0;
+		for (uint64_t slot = query.low; slot <= query.high; slot++) {
+			if (has_topic(&events[slot], &query))
+				wanted[n++] = slot;
+		}
+		assert_int_equal(store_slots_of_topics(f->store, &found,
+				     &query),
+		    OK);
+		assert_int_equal(found.n, n < TOPIC_SLOTS ? n : TOPIC_SLOTS);
+		assert_memory_equal(found.at,
+		    wanted + (query.wants_last ? n - found.n : 0),
+		    found.n * sizeof *wanted);
+		free(found.at);
+	}
+}
+
+/* Rule: the index names exactly the slots of a carrier and topic, from either
+ * end, whether they are pending or written. */
+static void
+slots_of_topics__random_queries__as_a_scan(void **state)
+{
+	static struct history_event events[TOPIC_TEST_SLOTS];
+	struct fixture *f = *state;
+	struct store_position at;
+	unsigned seed = 1;
+
+	for (unsigned slot = 1; slot < TOPIC_TEST_SLOTS; slot++) {
+		struct history_event *event = &events[slot];
+		event->kind = next_random(&seed, 3);
+		strcpy(event->from, parties[next_random(&seed, 3)]);
+		strcpy(event->to, parties[slot % 97 == 0 ? 3 : slot % 2]);
+		if (slot % 5 == 0)
+			event->order = (struct blob){ slot % 3 == 0 ?
+				    own_order.bytes :
+				    other_order.bytes,
+				ACTION_LEN };
+		add_event(f, slot, *event);
+		if (slot % 250 == 0 && slot <= 1000)
+			store_wait(f->store, slot);
+		if (slot == 1000)
+			writer_pause(f->store, &at);
+	}
+	expect_topics(f, events);
+	writer_resume(f->store);
+	store_close(f->store);
+	open_store(f);
+	expect_topics(f, events);
+}
+
+static bool
+count_down(void *next, uint64_t slot)
+{
+	assert_int_equal(slot, *(uint64_t *)next);
+	*(uint64_t *)next -= 2;
+	return true;
+}
+
+static void
+find_slots__any_number__all_newest_first(void **state)
+{
+	struct fixture *f = *state;
+	uint64_t next = 400;
+
+	for (uint64_t slot = 2; slot <= next; slot += 2)
+		add(f, slot, "77", NULL);
+	assert_int_equal(store_find_slots(f->store,
+			     &(struct history_query){ .after = 10,
+				 .visit = count_down,
+				 .arg = &next }),
+	    OK);
+	assert_int_equal(next, 10);
+}
+
 int
 main(void)
 {
@@ -599,6 +720,8 @@ main(void)
 		TEST(of_number__light_events__skipped_on_request),
 		TEST(find_slots__written_and_waiting__newest_first),
 		TEST(find_slots__scattered_numbers__few_rows),
+		TEST(slots_of_topics__random_queries__as_a_scan),
+		TEST(find_slots__any_number__all_newest_first),
 		TEST(find_slots__change_without_event__found),
 		TEST(of_number__events_of_others__not_read),
 		TEST(open__file_lost_or_old__store_emptied),
