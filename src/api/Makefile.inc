@@ -105,8 +105,6 @@ src_libapi_a_SOURCES = \
 	src/api/plan.h \
 	src/api/port_changes.c \
 	src/api/port_lists.c \
-	src/api/port_tally.c \
-	src/api/port_tally.h \
 	src/api/port_view.c \
 	src/api/port_view.h \
 	src/api/ported.c \

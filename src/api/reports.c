@@ -1,35 +1,30 @@
 /*
  * GET /v1/reports/{report}: utilization, activity and ports. Each call has a
- * thread.
- *
- * Utilization takes a walk over the whole zone, so the last report is cached.
- * It is reused until the next slot, and in a large zone for a minute. A carrier
- * gets its rows from that report, and thus cannot cause more walks.
+ * thread. Utilization comes from the image's tallies (zone/tally.h), the rest
+ * from the store's counters (model/statistics.h).
  */
 #include "api/routes.h"
 
 #include "api/csv/csv_write.h"
 #include "api/http/fields.h"
 #include "api/number_lookup.h"
-#include "api/port_tally.h"
 #include "base/sys/clock.h"
 #include "base/text.h"
 #include "base/xalloc.h"
 #include "model/port_order.h"
+#include "replica/service/statistics_read.h"
 #include "replica/service/utilization.h"
+#include "zone/tally.h"
 
-#include <limits.h>
-#include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
 
 enum {
-	CACHE_MS = 60 * 1000,
-	CACHE_RECORDS = 100000, /* a zone with more is large */
-	WINDOW_DAYS = 30,       /* without `since` */
-	FORECAST_DAYS = 36500,  /* the latest exhaust_date */
-	TOP_CARRIERS = 5,       /* in each column, with by=top */
-	KEY_TEXT = DATE_TEXT + PORT_TALLY_KEY_TEXT,
+	WINDOW_DAYS = 30,      /* without `since` */
+	FORECAST_DAYS = 36500, /* the latest exhaust_date */
+	TOP_CARRIERS = 5,      /* in each column, with by=top */
+	NAME_TEXT = 128,       /* of a row within its day */
+	KEY_TEXT = DATE_TEXT + NAME_TEXT,
 };
 
 static const char *const utilization_columns[] = { "kind", "number", "ocn",
@@ -60,13 +55,6 @@ struct report {
 	struct reason reason; /* of a failure */
 };
 
-static bool
-is_wanted(const struct report *report, const char *key, const char *ocn)
-{
-	return strcmp(key, report->cursor) > 0 &&
-	    (report->carrier[0] == '\0' || strcmp(ocn, report->carrier) == 0);
-}
-
 /* Name the columns of CSV, before the first row. */
 static void
 set_columns(struct report *report, const char *const *columns)
@@ -90,58 +78,82 @@ add_row(struct report *report, const char *key, json_t *row)
 	json_decref(row);
 }
 
-/* --- utilization */
-
-struct tally {
-	struct http_call *call; /* that is counting */
-	struct utilization_row *rows;
-	size_t n;
-	uint64_t slot;    /* 0: there are no rows */
-	uint64_t made_ms; /* monotonic */
+/* A read of counters, and what it has added up so far. */
+struct sums {
+	struct report *report;
+	struct statistics_query query;
+	/* utilization: */
+	struct utilization_rows carriers;
+	uint64_t growth[GROWTH_BLOCK_SPACE + 1];
+	bool has_growth;
+	/* activity and ports: */
+	const char *const *columns; /* those of the table; the last is NULL */
+	bool has_days;
+	bool has_carriers;
+	char day[DATE_TEXT]; /* "" unless has_days */
+	json_t *rows;        /* of that day, by the rest of their keys */
 };
 
-static pthread_mutex_t cache_mutex = PTHREAD_MUTEX_INITIALIZER;
-static struct tally cache; /* of the whole zone; under the mutex */
-
-static enum status
-keep_row(void *arg, const struct utilization_row *row)
+static struct sums
+sums_make(struct report *report, enum statistics_table table)
 {
-	struct tally *tally = arg;
-
-	if ((tally->n & (tally->n - 1)) == 0)
-		tally->rows = xrealloc(tally->rows,
-		    (2 * tally->n + 1) * sizeof *row);
-	tally->rows[tally->n++] = *row;
-	return OK;
+	return (struct sums){ .report = report,
+		.query = { table, report->carrier,
+		    (uint32_t)(report->since_ms / DAY_MS) } };
 }
 
-/* A tally is finished even if its client has left, because a retry uses it. */
 static bool
-is_cancelled(void *arg)
+is_cancelled(void *sums)
 {
-	return http_is_stopping(((const struct tally *)arg)->call);
+	struct http_call *call = ((const struct sums *)sums)->report->call;
+
+	return http_is_cancelled(call) || http_list_poll(call) != OK;
 }
 
-/* Count the zone, unless the tally is recent enough. */
 static enum status
-tally_update(struct tally *tally, struct http_call *call,
-    const struct utilization_query *query, struct reason *reason)
+sums_read(struct sums *sums, struct tn prefix, statistics_visit_fn *visit)
 {
-	const struct image_version *version = http_version_acquire(call);
-	const struct utilization_sink sink = { tally, keep_row, is_cancelled };
-	enum status status = version == NULL ? ERR_BUSY : OK;
+	const struct statistics_sink sink = { visit, is_cancelled, sums };
 
-	if (status == OK && tally->slot != image_slot(version) &&
-	    (tally->slot == 0 || image_records(version) < CACHE_RECORDS ||
-		clock_mono_ms() - tally->made_ms > CACHE_MS)) {
-		tally->call = call;
-		tally->n = 0;
-		tally->made_ms = clock_mono_ms();
-		status = utilization_report(call->service, version, query,
-		    &sink, reason);
-		tally->slot = status == OK ? image_slot(version) : 0;
+	return statistics_read(sums->report->call->service, &sums->query,
+	    prefix, &sink);
+}
+
+/* --- utilization */
+
+static bool
+add_growth(void *arg, const struct statistics_row *row)
+{
+	struct sums *sums = arg;
+
+	sums->has_growth = true;
+	for (size_t i = 0; i <= GROWTH_BLOCK_SPACE; i++)
+		sums->growth[i] += row->counts[i];
+	return true;
+}
+
+/* Find how many more numbers of a pool the carriers hold than at `since`. */
+static enum status
+find_growth(double *out, struct report *report,
+    const struct utilization_row *pool)
+{
+	struct sums sums = sums_make(report, STATISTICS_GROWTH);
+	const unsigned n = tn_count(pool->prefix);
+	char digits[TN_DIGITS_MAX + 1];
+
+	sums.query.subject = digits;
+	(void)tn_digits(digits, pool->prefix);
+	digits[GROWTH_DIGITS] = '\0';
+	enum status status = sums_read(&sums, (struct tn){ 0 }, add_growth);
+	if (status == OK && n > GROWTH_DIGITS && sums.has_growth) {
+		memset(sums.growth, 0, sizeof sums.growth);
+		(void)tn_digits(digits, pool->prefix);
+		status = sums_read(&sums, pool->prefix, add_growth);
 	}
-	http_version_release(call);
+	const double share = (double)(int64_t)sums.growth[GROWTH_BLOCK_SPACE] /
+	    (double)numbering_space(n);
+	*out = (double)(int64_t)sums.growth[GROWTH_NUMBERS] +
+	    share * (double)pool->size;
 	return status;
 }
 
@@ -154,18 +166,19 @@ count_of(uint64_t count)
 
 /* When a pool runs out if carriers go on as they did since `since`. */
 static json_t *
-exhaust_date(const struct report *report, const struct utilization_row *row)
+exhaust_date(const struct report *report, const struct utilization_row *row,
+    double growth)
 {
 	const uint64_t left = row->counts[NUMBER_AVAILABLE];
 	const uint64_t now_ms = clock_wall_ms();
 	char date[DATE_TEXT];
 
 	if (row->kind > UTILIZATION_RANGE || left == UTILIZATION_UNKNOWN ||
-	    (left > 0 && (row->growth <= 0 || report->since_ms >= now_ms)))
+	    (left > 0 && (growth <= 0 || report->since_ms >= now_ms)))
 		return json_null();
-	const double left_ms = left == 0 ? 0 :
-					   (double)left / (double)row->growth *
-		(double)(now_ms - report->since_ms);
+	const double left_ms = left == 0 ?
+	    0 :
+	    (double)left / growth * (double)(now_ms - report->since_ms);
 	return left_ms > (double)(FORECAST_DAYS * DAY_MS) ?
 	    json_null() :
 	    json_string(date_format(date, now_ms + (uint64_t)left_ms));
@@ -182,7 +195,7 @@ assigned_percent(const struct utilization_row *row)
 
 static json_t *
 describe_utilization(const struct report *report,
-    const struct utilization_row *row)
+    const struct utilization_row *row, double growth)
 {
 	static const char *const kinds[] = { "pool", "range", "block",
 		"carrier" };
@@ -201,97 +214,118 @@ describe_utilization(const struct report *report,
 	    count_of(counts[NUMBER_RESERVED]), "available",
 	    count_of(counts[NUMBER_AVAILABLE]), "ported",
 	    count_of(row->n_ported), "utilization", assigned_percent(row),
-	    "exhaust_date", exhaust_date(report, row));
+	    "exhaust_date", exhaust_date(report, row, growth));
 }
 
-/* @param kinds a bit for each enum utilization_kind. */
-static void
-add_utilization(struct report *report, const struct tally *tally,
-    unsigned kinds)
+/* Add the rows of ranges. Their keys are the digits, '-' and the kind. */
+static enum status
+add_ranges(struct report *report, struct utilization_rows rows)
 {
+	enum status status = OK;
 	char key[KEY_TEXT];
 
-	for (size_t i = 0; i < tally->n && !report->has_more; i++) {
-		const struct utilization_row *row = &tally->rows[i];
-		const bool is_carrier = row->kind == UTILIZATION_CARRIER;
-		if ((kinds >> row->kind & 1) == 0 ||
-		    (!is_carrier && !tn_is_prefix(report->prefix, row->prefix)))
-			continue;
-		if (is_carrier)
-			snprintf(key, sizeof key, "c%s", row->ocn);
-		else
-			snprintf(key + tn_digits(key, row->prefix), 3, "-%c",
-			    '0' + row->kind);
-		if (is_wanted(report, key, row->ocn))
-			add_row(report, key, describe_utilization(report, row));
+	for (size_t i = 0; i < rows.n && status == OK; i++) {
+		const struct utilization_row *row = &rows.at[i];
+		double growth = 0;
+		if (row->kind != UTILIZATION_BLOCK &&
+		    row->size != UTILIZATION_UNKNOWN)
+			status = find_growth(&growth, report, row);
+		snprintf(key + tn_digits(key, row->prefix), 3, "-%c",
+		    '0' + row->kind);
+		if (status == OK)
+			add_row(report, key,
+			    describe_utilization(report, row, growth));
 	}
+	return status;
+}
+
+static struct subject
+range_of_key(const char *key)
+{
+	struct subject range = { .is_block = false };
+
+	while (*key >= '0' && *key <= '9' &&
+	    tn_push(&range.tn, (unsigned)(*key - '0')))
+		key++;
+	range.is_block = key[0] == '-' && key[1] == '0' + UTILIZATION_BLOCK;
+	return range;
+}
+
+static bool
+add_aging(void *arg, const struct statistics_row *row)
+{
+	struct sums *sums = arg;
+
+	if (row->counts[0] > 0)
+		(void)utilization_add(&sums->carriers, row->key.subject,
+		    NUMBER_AGING, row->counts[0]);
+	return true;
+}
+
+/* Complete and add the rows of carriers. Their keys are 'c' and the OCN. */
+static enum status
+add_carriers(struct sums *sums, struct tn prefix)
+{
+	struct report *report = sums->report;
+	char key[KEY_TEXT];
+
+	sums->query.first_day = 0;
+	enum status status = sums_read(sums, prefix, add_aging);
+	for (size_t i = 0;
+	     i < sums->carriers.n && status == OK && !report->has_more; i++) {
+		const struct utilization_row *row = &sums->carriers.at[i];
+		snprintf(key, sizeof key, "c%s", row->ocn);
+		if (strcmp(key, report->cursor) > 0 &&
+		    (report->carrier[0] == '\0' ||
+			strcmp(row->ocn, report->carrier) == 0))
+			add_row(report, key,
+			    describe_utilization(report, row, 0));
+	}
+	return status;
 }
 
 static enum status
 report_utilization(struct report *report, unsigned by)
 {
-	static const unsigned kinds[] = { 1 << UTILIZATION_POOL |
-		    1 << UTILIZATION_RANGE,
-		1 << UTILIZATION_BLOCK, 1 << UTILIZATION_CARRIER, UINT_MAX };
-	struct http_call *call = report->call;
-	const bool is_cached = call->actor.role != ROLE_AUTHORITY ||
-	    (tn_count(report->prefix) == 0 &&
-		http_parameter(call, "since") == NULL);
-	const struct utilization_query query = {
-		.prefix = is_cached ? (struct tn){ 0 } : report->prefix,
-		.since_ms = is_cached ? clock_wall_ms() - WINDOW_DAYS * DAY_MS :
-					report->since_ms,
+	enum {
+		POOLS = 1 << UTILIZATION_POOL | 1 << UTILIZATION_RANGE,
+		BLOCKS = 1 << UTILIZATION_BLOCK,
 	};
-	struct tally own = { .n = 0 };
-	struct tally *tally = is_cached ? &cache : &own;
+	static const unsigned kinds[] = { POOLS, BLOCKS, 0, POOLS | BLOCKS };
+	const struct utilization_query query = { .prefix = report->prefix,
+		.after = range_of_key(report->cursor),
+		.kinds = kinds[by],
+		.ocn = report->carrier,
+		.limit = report->csv != NULL ? SIZE_MAX : report->limit + 1 };
+	struct sums sums = sums_make(report, STATISTICS_AGING);
+	struct utilization_rows ranges = { .n = 0 };
+	struct tn prefix = { 0 }; /* of the carriers' rows */
 
+	const struct image_version *version = http_version_acquire(report
+								       ->call);
+	if (version == NULL)
+		return ERR_BUSY;
+	if (report->call->actor.role == ROLE_AUTHORITY)
+		prefix = report->prefix;
+	if (query.kinds != 0 && report->cursor[0] != 'c')
+		ranges = utilization_of_ranges(version, &query);
+	const bool has_carriers = query.kinds != POOLS &&
+	    query.kinds != BLOCKS && ranges.n < query.limit;
+	if (has_carriers)
+		sums.carriers = utilization_of_carriers(version, prefix);
+	if (tally_is_whole_zone(version, prefix))
+		prefix = (struct tn){ 0 };
+	http_version_release(report->call);
 	set_columns(report, utilization_columns);
-	pthread_mutex_lock(&cache_mutex);
-	enum status status = tally_update(tally, call, &query, &report->reason);
-	if (status == OK)
-		add_utilization(report, tally, kinds[by]);
-	pthread_mutex_unlock(&cache_mutex);
-	free(own.rows);
+	enum status status = add_ranges(report, ranges);
+	if (status == OK && has_carriers)
+		status = add_carriers(&sums, prefix);
+	free(ranges.at);
+	free(sums.carriers.at);
 	return status;
 }
 
-/* --- reports that count events */
-
-/* Visit the history from the first moment of a day. */
-static enum status
-read_history(struct http_call *call, uint64_t since_ms, history_visit_fn *visit,
-    void *arg)
-{
-	/* carriers together keep at most one processor busy */
-	static pthread_mutex_t carriers_mutex = PTHREAD_MUTEX_INITIALIZER;
-	const bool is_carrier = call->actor.role != ROLE_AUTHORITY;
-
-	if (is_carrier)
-		pthread_mutex_lock(&carriers_mutex);
-	enum status status = service_events_since(call->service,
-	    since_ms / DAY_MS * DAY_MS, visit, arg);
-	if (is_carrier)
-		pthread_mutex_unlock(&carriers_mutex);
-	return http_is_cancelled(call) ? ERR_CLOSED : status;
-}
-
-/* Read the next event within the report's prefix.
- * @return how many numbers it stands for; 0 at the end. */
-static size_t
-next_events(struct history_event *out, struct event_reader *events,
-    const struct report *report)
-{
-	while (events_next(events, out)) {
-		if (tn_count(report->prefix) == 0) {
-			const size_t n = 1 + events->n_left;
-			events_skip_run(events);
-			return n;
-		}
-		if (tn_is_prefix(report->prefix, out->number))
-			return 1;
-	}
-	return 0;
-}
+/* --- activity and ports */
 
 static int
 compare_names(const void *a, const void *b)
@@ -322,76 +356,70 @@ move_rows(struct report *report, const char *day, json_t *rows)
 	json_object_clear(rows);
 }
 
-/* --- activity */
-
-enum activity_by { BY_DAY, BY_CARRIER, BY_TOP, BY_DAY_AND_CARRIER };
-
-struct activity {
-	struct report *report;
-	enum activity_by by;
-	bool has_days;
-	char day[DATE_TEXT]; /* "" unless has_days */
-	json_t *carriers; /* the rows of that day, by OCN; BY_DAY: one, at "" */
-};
-
+/* Add counters to a row of the answer. */
 static void
-count(struct activity *activity, const char *ocn, const char *column, size_t n)
+add_counts(json_t *row, const char *const *columns, const uint64_t *counts)
 {
-	const char *wanted = activity->report->carrier;
-
-	if (ocn[0] == '\0' || (wanted[0] != '\0' && strcmp(ocn, wanted) != 0))
-		return;
-	if (activity->by == BY_DAY)
-		ocn = "";
-	json_t *row = json_object_get(activity->carriers, ocn);
-	if (row == NULL) {
-		row = json_pack("{ss*,ss*,si,si,si,si,si,si,si}", "day",
-		    activity->has_days ? activity->day : NULL, "ocn",
-		    activity->by == BY_DAY ? NULL : ocn, "allocated", 0,
-		    "released", 0, "ported_in", 0, "ported_out", 0, "by_timer",
-		    0, "rejected", 0, "stopped", 0);
-		json_object_set_new(activity->carriers, ocn, row);
+	for (size_t i = 0; columns[i] != NULL; i++) {
+		json_t *value = json_object_get(row, columns[i]);
+		const json_int_t sum = json_integer_value(value) +
+		    (json_int_t)counts[i];
+		if (value != NULL)
+			json_integer_set(value, sum);
+		else
+			json_object_set_new(row, columns[i], json_integer(sum));
 	}
-	json_t *value = json_object_get(row, column);
-	json_integer_set(value, json_integer_value(value) + (json_int_t)n);
 }
 
+/* Add the counters of one carrier and day. */
 static bool
-count_entry(void *arg, const struct history_entry *entry)
+add_carrier_day(void *arg, const struct statistics_row *counted)
 {
-	struct activity *activity = arg;
-	const struct report *report = activity->report;
-	struct event_reader events;
-	struct history_event event;
-	struct port_order order;
+	struct sums *sums = arg;
+	const char *ocn = sums->has_carriers ? counted->key.subject : "";
 	char day[DATE_TEXT];
 
-	if (activity->has_days &&
-	    strcmp(date_format(day, entry->time_ms), activity->day) > 0) {
-		move_rows(activity->report, activity->day, activity->carriers);
-		memcpy(activity->day, day, sizeof day);
+	if (sums->has_days &&
+	    strcmp(date_format(day, counted->key.day * DAY_MS), sums->day) >
+		0) {
+		move_rows(sums->report, sums->day, sums->rows);
+		memcpy(sums->day, day, sizeof day);
 	}
-	events_begin(&events, entry->events);
-	for (size_t n; (n = next_events(&event, &events, report)) > 0;) {
-		if (event.kind == EVENT_ALLOCATED)
-			count(activity, event.to, "allocated", n);
-		if (event.kind == EVENT_RELEASED)
-			count(activity, event.from, "released", n);
-		if (event.kind == EVENT_PORTED) {
-			count(activity, event.to, "ported_in", n);
-			count(activity, event.from, "ported_out", n);
-			if (blob_is(event.detail,
-				order_proof_names[ORDER_BY_TIMER]))
-				count(activity, event.to, "by_timer", n);
-		}
-		if (history_event_is_order_step(event.kind) &&
-		    order_decode(&order, event.order) &&
-		    order.ended_by == PARTY_LOSING)
-			count(activity, event.from, "rejected", n);
-		if (port_tally_is_stopped(&event))
-			count(activity, event.from, "stopped", n);
+	json_t *row = json_object_get(sums->rows, ocn);
+	if (row == NULL) {
+		row = json_pack("{ss*,ss*}", "day",
+		    sums->has_days ? sums->day : NULL, "ocn",
+		    sums->has_carriers ? ocn : NULL);
+		json_object_set_new(sums->rows, ocn, row);
 	}
-	return !report->has_more && !http_is_cancelled(report->call);
+	add_counts(row, sums->columns, counted->counts);
+	return !sums->report->has_more;
+}
+
+/* Add the counters of one outcome between two carriers on one day. */
+static bool
+add_outcome(void *arg, const struct statistics_row *counted)
+{
+	struct sums *sums = arg;
+	const struct statistics_key *key = &counted->key;
+	const char *party = order_party_names[key->ended_by];
+	const char *outcome = "refused";
+	char name[NAME_TEXT];
+
+	if (key->outcome != STATISTICS_REFUSED)
+		outcome = order_state_names[key->outcome];
+	snprintf(name, sizeof name, "%s-%s-%s-%s-%s", key->subject,
+	    key->gaining, outcome, party != NULL ? party : "", key->reason);
+	json_t *row = json_object_get(sums->rows, name);
+	if (row == NULL) {
+		row = json_pack("{ss,ss,ss,ss*,ss*}", "losing", key->subject,
+		    "gaining", key->gaining, "outcome", outcome, "ended_by",
+		    party, "reason",
+		    key->reason[0] != '\0' ? key->reason : NULL);
+		json_object_set_new(sums->rows, name, row);
+	}
+	add_counts(row, sums->columns, counted->counts);
+	return true;
 }
 
 /* Add to `top` the rows that have the most in one column. */
@@ -408,7 +436,9 @@ add_top(json_t *top, json_t *carriers, const char *column)
 			const json_t *row = json_object_iter_value(at);
 			const json_int_t n =
 			    json_integer_value(json_object_get(row, column));
-			if (n > most) {
+			if (n > most ||
+			    (n == most && best != NULL &&
+				strcmp(json_object_iter_key(at), best) < 0)) {
 				most = n;
 				best = json_object_iter_key(at);
 			}
@@ -424,72 +454,54 @@ add_top(json_t *top, json_t *carriers, const char *column)
 static enum status
 report_activity(struct report *report, unsigned by)
 {
-	struct activity activity = { .report = report,
-		.by = (enum activity_by)by,
-		.has_days = by == BY_DAY || by == BY_DAY_AND_CARRIER,
-		.carriers = json_object() };
-	uint64_t since_ms = report->since_ms;
+	enum { BY_DAY, BY_CARRIER, BY_TOP, BY_DAY_AND_CARRIER };
 
-	set_columns(report, activity_columns);
 	if (strlen(report->cursor) >= DATE_LEN)
-		(void)date_parse(&since_ms,
+		(void)date_parse(&report->since_ms,
 		    (struct blob){ (const uint8_t *)report->cursor, DATE_LEN });
-	enum status status = read_history(report->call, since_ms, count_entry,
-	    &activity);
+	struct sums sums = sums_make(report, STATISTICS_ACTIVITY);
+	sums.columns = activity_columns + 2; /* after day and ocn */
+	sums.has_days = by == BY_DAY || by == BY_DAY_AND_CARRIER;
+	sums.has_carriers = by != BY_DAY;
+	sums.rows = json_object();
+	set_columns(report, activity_columns);
+	enum status status = sums_read(&sums, report->prefix, add_carrier_day);
 	if (by == BY_TOP) {
-		json_t *all = activity.carriers;
-		activity.carriers = json_object();
-		add_top(activity.carriers, all, "ported_in");
-		add_top(activity.carriers, all, "ported_out");
-		add_top(activity.carriers, all, "rejected");
+		json_t *all = sums.rows;
+		sums.rows = json_object();
+		add_top(sums.rows, all, "ported_in");
+		add_top(sums.rows, all, "ported_out");
+		add_top(sums.rows, all, "rejected");
 		json_decref(all);
 	}
-	move_rows(report, activity.day, activity.carriers);
-	json_decref(activity.carriers);
+	if (status == OK)
+		move_rows(report, sums.day, sums.rows);
+	json_decref(sums.rows);
 	return status;
-}
-
-/* --- ports */
-
-enum { PORTS_BY_CARRIER };
-
-struct ports {
-	struct report *report;
-	struct port_tally tally;
-};
-
-static bool
-count_ports(void *arg, const struct history_entry *entry)
-{
-	struct ports *ports = arg;
-	struct event_reader events;
-	struct history_event event;
-
-	events_begin(&events, entry->events);
-	for (size_t n; (n = next_events(&event, &events, ports->report)) > 0;)
-		port_tally_add(&ports->tally, &event, n);
-	return !http_is_cancelled(ports->report->call);
 }
 
 static enum status
 report_ports(struct report *report, unsigned by)
 {
-	struct ports ports = { report,
-		{ report->carrier, json_object(), json_object(),
-		    json_object() } };
+	enum { BY_CARRIER };
+	struct sums sums = sums_make(report, STATISTICS_PORTS);
+	enum status status;
 
-	enum status status = read_history(report->call, report->since_ms,
-	    count_ports, &ports);
-	if (by == PORTS_BY_CARRIER) {
+	sums.rows = json_object();
+	if (by == BY_CARRIER) {
 		set_columns(report, port_total_columns);
-		move_rows(report, "", ports.tally.totals);
+		sums.query.table = STATISTICS_PORT_TOTALS;
+		sums.columns = port_total_columns + 1; /* after ocn */
+		sums.has_carriers = true;
+		status = sums_read(&sums, report->prefix, add_carrier_day);
 	} else {
 		set_columns(report, port_columns);
-		move_rows(report, "", ports.tally.rows);
+		sums.columns = port_columns + 5; /* after reason */
+		status = sums_read(&sums, report->prefix, add_outcome);
 	}
-	json_decref(ports.tally.rows);
-	json_decref(ports.tally.totals);
-	json_decref(ports.tally.seen);
+	if (status == OK)
+		move_rows(report, "", sums.rows);
+	json_decref(sums.rows);
 	return status;
 }
 
@@ -548,7 +560,10 @@ http_get_report(struct http_call *call)
 	if (!report_begin(&report, &by, kind->by_words))
 		return;
 	report.items = json_array();
-	enum status status = kind->run(&report, by);
+	enum status status = service_wait_for_store(call->service,
+	    &report.reason);
+	if (status == OK)
+		status = kind->run(&report, by);
 	if (report.csv != NULL)
 		http_list_close(call, status, &report.reason);
 	else if (status != OK)

@@ -147,8 +147,9 @@ function toggleButton(pool) {
 
 // The figures of one pool, and its holders. The report has no row for a closed pool.
 async function utilizationOf(prefix) {
-	const rows = await utilization({ prefix });
-	const holders = rows.filter(row => row.kind === 'carrier');
+	const [rows, holders] = await Promise.all(
+		['pool', 'carrier'].map(by => utilization({ prefix, by })),
+	);
 	const sum = name => holders.reduce((total, row) => total + row[name], 0);
 	const own = rows.find(row => row.number === prefix);
 	return {

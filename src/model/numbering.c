@@ -118,6 +118,12 @@ numbering_size(struct digits_range digits, unsigned n)
 	return size;
 }
 
+uint64_t
+numbering_space(unsigned n)
+{
+	return numbering_size((struct digits_range){ .min = TN_DIGITS_MAX }, n);
+}
+
 bool
 list_name_is_valid(struct blob name)
 {

@@ -105,6 +105,10 @@ numbering_is_ported(struct blob holder, struct blob around,
  * those of the least length count, because longer ones may be extensions. */
 uint64_t numbering_size(struct digits_range digits, unsigned n);
 
+/* The space of a number or prefix of n digits. A short number excludes many
+ * long ones, so space is measured in numbers of 15 digits. */
+uint64_t numbering_space(unsigned n);
+
 /* Whether a name has 1 to LIST_NAME_MAX characters of a-z, 0-9, '-' and '_'. */
 bool list_name_is_valid(struct blob name);
 

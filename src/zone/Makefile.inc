@@ -34,6 +34,8 @@ src_libzone_a_SOURCES = \
 	src/zone/signed_name.h \
 	src/zone/signer.c \
 	src/zone/signer.h \
+	src/zone/tally.c \
+	src/zone/tally.h \
 	src/zone/template.c \
 	src/zone/template.h \
 	src/zone/trie.c \

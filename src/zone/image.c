@@ -80,6 +80,7 @@ image_create(struct image **out, void *region, size_t cap)
 	region_init(&image->region, sizeof *image, cap);
 	image->usage_table = (struct usage_table){ .bytes = 0 };
 	image->candidate = 0;
+	image->has_tallies = false;
 	uint32_t ref = region_alloc_unlogged(&image->region,
 	    sizeof(struct image_version));
 	if (ref == 0 || intern_init(&image->intern, &image->region) != OK)
@@ -165,6 +166,8 @@ image_begin(struct image *image)
 		.names = current->names,
 		.records = current->records,
 		.carriers = current->carriers,
+		.tallies = current->tallies,
+		.pool_lengths = current->pool_lengths,
 	};
 	image->candidate = ref;
 	debug_check(image_check_invariants(image));

@@ -12,6 +12,7 @@
 #include "zone/digit_node.h"
 #include "zone/position.h"
 #include "zone/region_layout.h"
+#include "zone/tally.h"
 #include "zone/trie.h"
 
 /* The candidate's nodes from the root to a name. */
@@ -214,6 +215,7 @@ replace(struct image *image, const struct tree_position *pos, uint32_t before,
 		.version = region_at(&image->region, image->candidate) };
 
 	require(image->candidate != 0 && (before != 0 || after != 0));
+	const bool is_tallied = tally_begin_change(image, pos, before, after);
 	if (pos->kind == POSITION_APEX) {
 		path.version->apex = after;
 	} else {
@@ -243,6 +245,8 @@ replace(struct image *image, const struct tree_position *pos, uint32_t before,
 	ensure(position_data(image_candidate(image), pos) == after);
 	count_name(image, pos, before, -1);
 	count_name(image, pos, after, 1);
+	if (is_tallied)
+		tally_end_change(image, pos, after);
 	if (before != 0)
 		data_retire(image, before);
 	return image->region.is_full ? ERR_FULL : OK;

@@ -9,6 +9,7 @@
  *	version -- root ----> struct digit_node (digit_node.h)
  *	        -- apex ----> data of the apex
  *	        -- carriers > their defaults (carrier_table.h)
+ *	        -- tallies -> numbers by range and carrier (tally.h)
  *	        -- retired -> blocks to free when it is released
  *
  * A reference to data is 0 if the name has no records.
@@ -25,7 +26,7 @@
 #include <stdint.h>
 
 /* Increment this whenever the format of the image changes. */
-enum { IMAGE_LAYOUT = 8 };
+enum { IMAGE_LAYOUT = 9 };
 
 struct image_version {
 	uint32_t self; /* reference to itself, for version_base */
@@ -37,6 +38,8 @@ struct image_version {
 	uint64_t names;
 	uint64_t records;
 	uint32_t carriers; /* 0: no carrier has defaults */
+	uint32_t tallies;
+	uint32_t pool_lengths; /* bit n: a pool has or had n digits */
 	/* used by the engine thread only: */
 	uint32_t next;
 	struct ref_list retired;
@@ -70,6 +73,7 @@ struct image {
 	uint32_t current;
 	uint32_t candidate; /* 0: none is open */
 	uint32_t oldest;
+	bool has_tallies;
 	struct arena scratch; /* for one call; not part of the image */
 };
 

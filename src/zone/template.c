@@ -235,6 +235,8 @@ note_attribute(struct splitter *s, struct blob rdata)
 	    attribute.id == ATTRIBUTE_RESERVED) {
 		if (s->head.holder == 0)
 			s->head.holder = TEMPLATE_NOBODY;
+		if (attribute.id == ATTRIBUTE_AGING_UNTIL)
+			s->head.flags |= TEMPLATE_IS_AGING;
 	} else if (attribute.id == ATTRIBUTE_ROUTE) {
 		s->head.flags |= TEMPLATE_OWN_ROUTE;
 	}
@@ -252,6 +254,8 @@ note_numbering(struct splitter *s)
 	s->head.max = (uint8_t)numbering.digits.max;
 	if (numbering.kind == NUMBERING_EXTENSION)
 		s->head.flags |= TEMPLATE_IS_EXTENSION;
+	if (numbering.kind == NUMBERING_ALLOCATION && s->head.holder != 0)
+		s->head.flags |= TEMPLATE_IS_ALLOCATION;
 	if (numbering_has_extensions(&numbering))
 		s->head.flags |= TEMPLATE_HAS_EXTENSIONS;
 	if (numbering.kind == NUMBERING_ASSIGNMENT && s->ocn.len > 0 &&

@@ -75,6 +75,8 @@ enum {
 	TEMPLATE_OWN_ROUTE = 0x08, /* it has route= */
 	TEMPLATE_HAS_LRN = 0x10,   /* it has a record in CATEGORY_LRN */
 	TEMPLATE_IS_EXTENSION = 0x20,
+	TEMPLATE_IS_AGING = 0x4000,
+	TEMPLATE_IS_ALLOCATION = 0x8000, /* meaningful only for a block */
 	/* an assignment whose origin, if it has one, is not its carrier */
 	TEMPLATE_OTHER_ORIGIN = 0x40,
 	TEMPLATE_HAS_EXTENSIONS = 0x80, /* meaningful only for a number */

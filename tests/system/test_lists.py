@@ -4,6 +4,7 @@ and raw records; and their commands."""
 import datetime
 import json
 import re
+import shutil
 import unittest
 
 import api
@@ -273,6 +274,35 @@ class Shapes(Registry):
         self.assertEqual((row["size"], row["available"]), (9000, 9000))
 
 
+class Counters(Registry):
+    def reports(self):
+        client = api.operator(self.registrar)
+        rows = [row for name in ("utilization", "activity", "ports")
+                for row in client.get(f"/v1/reports/{name}")["items"]]
+        return [{**row, "exhaust_date": bool(row.get("exhaust_date"))} for row in rows]
+
+    def test_a_crash_and_a_restore_change_no_report(self):
+        registrar, carrier = self.registrar, self.api["1510"]
+        carrier.ok("POST", "/v1/numbers", {"numbers": ["+12015929*", "+12015920005"]})
+        carrier.ok("POST", "/v1/numbers/release", {"numbers": ["+12015920001", "+12015920005"]})
+        self.reports()
+        carrier.ok("POST", "/v1/numbers", {"numbers": ["+12015920005"]})
+        self.api[None].ok("POST", "/v1/ports", {"numbers": ["+12015550003"], "from": "1510", "to": "5678"})
+        before = self.reports()
+        self.assertEqual([row["aging"] for row in before if row.get("kind") == "carrier"], [1, 0])
+        registrar.kill()
+        registrar.start()
+        self.assertEqual(self.reports(), before)
+        backups = f"{registrar.directory}/backups"
+        key = shutil.copy(f"{registrar.state}/backup.key", registrar.directory)
+        registrar.ctl("backup", backups)
+        registrar.stop()
+        shutil.rmtree(registrar.state)
+        registrar.ctl("backup", "restore", backups, "--private-key", key)
+        registrar.start()
+        self.assertEqual(self.reports(), before)
+
+
 class Reports(Registry):
     @classmethod
     def setUpClass(cls):
@@ -308,8 +338,9 @@ class Reports(Registry):
                           for row in self.report("120155500")], [
             "range,+120155500,,100,3,97,0,0,0,2,3,now",
             "carrier,,1510,98,1,97,0,0,0,0,1,", "carrier,,5678,2,2,0,0,0,0,2,100,"])
-        self.assertEqual(len(self.pages(None, "/v1/reports/utilization?limit=2")),
-                         len(everything))
+        for query in "", "&prefix=1201555", "&prefix=12015", "&by=block", "&carrier=1510":
+            self.assertEqual(self.pages(None, "/v1/reports/utilization?limit=1" + query),
+                             self.pages(None, "/v1/reports/utilization?limit=99" + query))
         # the pool takes the length of its country
         self.by(None, "pool open 1399")
         self.addCleanup(self.by, None, "pool close 1399")
@@ -325,6 +356,13 @@ class Reports(Registry):
         left = datetime.date.fromisoformat(row["exhaust_date"]) - \
             datetime.datetime.now(datetime.timezone.utc).date()
         self.assertAlmostEqual(left.days, 270, delta=1)
+        # so long a prefix has no counters of its own
+        self.by(None, "pool open 14045551 --digits 11")
+        self.api["1510"].ok("POST", "/v1/numbers", {"numbers": ["+140455510*"]})
+        inner, = self.api[None].get("/v1/reports/utilization?by=pool&prefix=14045551")["items"]
+        left = datetime.date.fromisoformat(inner["exhaust_date"]) - \
+            datetime.date.fromisoformat(row["exhaust_date"])
+        self.assertAlmostEqual(left.days, 0, delta=1)
 
     def test_activity(self):
         def totals(who, query):

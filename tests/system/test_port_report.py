@@ -33,6 +33,13 @@ class Report(unittest.TestCase):
         self.loser.ok("POST", "/v1/numbers", {"numbers": self.numbers, "set": {
             "pin": PIN, "subscriber": {"assignee": "Secret", "contact": ["secret@example.net"]}}})
 
+    def tearDown(self):
+        """The counters agree with the history, from which a prefix is counted."""
+        for client in self.operator, self.loser, self.third:
+            for report in "ports?limit=1000", "ports?by=carrier", "activity?limit=1000":
+                self.assertEqual(client.get(f"/v1/reports/{report}"),
+                                 client.get(f"/v1/reports/{report}&prefix=1201"))
+
     def rows(self, client=None, query=""):
         rows, cursor = [], ""
         while True:
@@ -63,6 +70,7 @@ class Report(unittest.TestCase):
         path = self.order(*self.numbers)
         for number in a, b:
             self.subscriber(number).ok("POST", path + "/cancel")
+            self.rows()  # the store counts the parts in separate batches
         self.order(c, by=self.third, pin=PIN)
         self.loser.ok("POST", path + "/approve")
         rows = ["L G cancelled gaining 1 2 0", "L G cancelled rival superseded 1 1 0",

@@ -1,12 +1,12 @@
 /*
  * Counts how pools, blocks and carriers use their numbers (doc/operations.md
- * explains the statistics). It reads the store, so it runs on a worker.
+ * explains the statistics). It reads each range, so it runs on a worker.
  */
 #ifndef REPLICA_SERVICE_UTILIZATION_H
 #define REPLICA_SERVICE_UTILIZATION_H
 
-#include "replica/service/service.h"
 #include "rules/number_state.h"
+#include "zone/image.h"
 
 enum utilization_kind {
 	UTILIZATION_POOL,
@@ -31,32 +31,38 @@ struct utilization_row {
 	/* Of a pool. A short number weighs as much as the long ones that it
 	 * excludes. */
 	unsigned available_percent;
-	/* of a pool: numbers that carriers allocated, less those they
-	 * released */
-	int64_t growth;
+};
+
+/* The caller frees `at`. */
+struct utilization_rows {
+	struct utilization_row *at;
+	size_t n;
 };
 
 struct utilization_query {
-	struct tn prefix;  /* count only these numbers; may be empty */
-	bool is_for_pools; /* only the pools' size and availability matter */
-	uint64_t since_ms; /* `growth` counts from this time on */
+	struct tn prefix;     /* only rows at or below it; may be empty */
+	struct subject after; /* and after this pool or block, if any */
+	unsigned kinds;       /* a bit for each enum utilization_kind */
+	const char *ocn;      /* only this carrier's blocks; "": all rows */
+	size_t limit;         /* rows */
 };
 
-struct utilization_sink {
-	void *arg;
-	/* Receives a row. Anything but OK ends the report with that status. */
-	enum status (*put)(void *arg, const struct utilization_row *row);
-	bool (*is_over)(void *arg); /* polled for cancellation */
-};
+/* Count pools and blocks. @return their rows, in dialling order. */
+struct utilization_rows utilization_of_ranges(const struct image_version
+						  *version,
+    const struct utilization_query *query);
 
-/*
- * Send the rows of a report to a sink: pools and blocks in dialling order, then
- * carriers.
- * @return OK; ERR_CLOSED: the sink cancelled; ERR_IO, ERR_CORRUPT: the store
- * cannot be read.
- */
-MUST_CHECK enum status utilization_report(struct service *service,
-    const struct image_version *version, const struct utilization_query *query,
-    const struct utilization_sink *sink, struct reason *reason);
+/* Count the carriers' assigned and allocated numbers. The image does not know
+ * who released the aging ones.
+ * @param prefix only these numbers; may be empty.
+ * @return their rows, sorted by OCN. */
+struct utilization_rows utilization_of_carriers(const struct image_version
+						    *version,
+    struct tn prefix);
+
+/* Add numbers to the row of a carrier, which is made if need be.
+ * @return that row, valid until the next call. */
+struct utilization_row *utilization_add(struct utilization_rows *carriers,
+    const char *ocn, enum number_status status, uint64_t n);
 
 #endif

@@ -115,6 +115,16 @@ read_status(struct store *store, int error, struct reason *reason)
 	return status;
 }
 
+enum status
+store_statistics(struct store *store, const struct statistics_query *query,
+    statistics_visit_fn *visit, void *arg)
+{
+	struct reason unused;
+
+	return read_status(store, counters_read(store, query, visit, arg),
+	    &unused);
+}
+
 uint64_t
 store_last_slot(struct store *store)
 {
@@ -322,6 +332,8 @@ events_check_pages(struct store *store, struct reason *reason)
 {
 	int error = check_pages(store, store->events);
 
+	if (error == 0)
+		error = check_pages(store, store->meta);
 	return read_status(store,
 	    error != 0 ? error : check_pages(store, store->index), reason);
 }

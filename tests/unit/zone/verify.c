@@ -11,6 +11,7 @@
 
 #include "zone/carrier_table.h"
 #include "zone/digit_node.h"
+#include "zone/tally.h"
 #include "zone/trie.h"
 #include "zone/position.h"
 #include "zone/region_layout.h"
@@ -194,6 +195,26 @@ check_carriers(struct checker *c, uint32_t ref)
 	} else if (claim(c, ref, sizeof *fork, "fork")) {
 		check_carriers(c, fork->child[0]);
 		check_carriers(c, fork->child[1]);
+	}
+}
+
+/* Likewise for the tallies. A range that never had numbers refers to 1. */
+static void
+check_tallies(struct checker *c, uint32_t ref)
+{
+	const struct leaf *leaf = ref_at(c->base, ref);
+	const struct fork *fork = ref_at(c->base, ref);
+
+	if ((ref & REF_MARK) != 0) {
+		size_t len = sizeof(struct tally);
+		if (leaf->key[leaf->len - 1] == '!')
+			len = sizeof(struct pool_tally);
+		if (claim(c, ref, LEAF_HEAD + (size_t)leaf->len, "leaf") &&
+		    leaf->data != 1)
+			claim(c, leaf->data, len, "tally");
+	} else if (claim(c, ref, sizeof *fork, "fork")) {
+		check_tallies(c, fork->child[0]);
+		check_tallies(c, fork->child[1]);
 	}
 }
 
@@ -409,6 +430,8 @@ image_verify(const struct image *image, const struct image_version *version,
 		check_name(&c, version->apex, false);
 	if (!c.is_bad && version->carriers != 0)
 		check_carriers(&c, version->carriers);
+	if (!c.is_bad && version->tallies != 0)
+		check_tallies(&c, version->tallies);
 	if (!c.is_bad && version->root != 0)
 		check_node(&c, version->root, 0);
 	if (!c.is_bad &&

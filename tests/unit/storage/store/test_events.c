@@ -710,6 +710,64 @@ find_slots__any_number__all_newest_first(void **state)
 	assert_int_equal(next, 10);
 }
 
+static bool
+add_counters(void *arg, const struct statistics_row *row)
+{
+	for (size_t i = 0; i < STATISTICS_COLUMNS; i++)
+		((uint64_t *)arg)[i] += row->counts[i];
+	return true;
+}
+
+static uint64_t
+counter(struct fixture *f, enum statistics_table table, unsigned column,
+    const char *subject, uint32_t first_day)
+{
+	const struct statistics_query query = { table, subject, first_day };
+	uint64_t sums[STATISTICS_COLUMNS] = { 0 };
+
+	store_wait(f->store, store_last_slot(f->store));
+	assert_int_equal(store_statistics(f->store, &query, add_counters, sums),
+	    OK);
+	return sums[column];
+}
+
+/* Rule: a refused number counts once in any period that has a refusal, however
+ * the refusals are spread over days, batches and restarts. */
+static void
+statistics__repeated_refusal__number_counts_once(void **state)
+{
+	enum { DAYS = 150, DAY_SLOTS = 86400 };
+	static const char *const subjects[] = { "", "L", "G" };
+	struct fixture *f = *state;
+	const struct history_event refusal = { .kind = EVENT_PORT_REFUSED,
+		.number = number("77"),
+		.from = "L",
+		.to = "G",
+		.detail = blob_of_text("locked") };
+	const struct blob events = events_encode(&f->arena, &refusal, 1);
+
+	for (unsigned i = 0; i < 2 * DAYS; i++) {
+		submit(f, 1 + i * DAY_SLOTS / 2, &events, 1);
+		if (i % 77 == 0) {
+			store_close(f->store);
+			open_store(f);
+		}
+	}
+	for (unsigned day = 0; day <= DAYS; day++) {
+		const char *who = subjects[day % 3];
+		assert_int_equal(counter(f, STATISTICS_PORTS, PORTS_ORDERS, who,
+				     day),
+		    2 * (DAYS - day));
+		assert_int_equal(counter(f, STATISTICS_PORTS, PORTS_NUMBERS,
+				     who, day),
+		    day < DAYS);
+		assert_int_equal(counter(f, STATISTICS_PORT_TOTALS,
+				     TOTAL_REFUSED, "L", day),
+		    day < DAYS);
+	}
+	assert_int_equal(counter(f, STATISTICS_PORTS, PORTS_ORDERS, "T", 0), 0);
+}
+
 int
 main(void)
 {
@@ -728,6 +786,7 @@ main(void)
 		TEST(fill__many_rows__all_found),
 		TEST(open__events_behind_position__store_emptied),
 		TEST(fill__long_entry_of_any_time__read_again),
+		TEST(statistics__repeated_refusal__number_counts_once),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

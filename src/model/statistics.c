@@ -1,0 +1,356 @@
+/* Sorts events into the rows of the reports (doc/porting.md, "The report"). */
+#include "model/statistics.h"
+
+#include "base/quick_hash.h"
+#include "base/text.h"
+#include "base/xalloc.h"
+#include "model/aging.h"
+#include "model/numbering.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+_Static_assert(sizeof(struct statistics_key) ==
+	7 + 2 * OCN_TEXT + ORDER_REASON_MAX + 3 + ACTION_LEN,
+    "keys are hashed and compared as bytes");
+
+struct statistics_entry {
+	struct statistics_row row;
+	struct action last; /* the order that it counted last */
+};
+
+/* Events that differ only in their numbers. */
+struct run {
+	struct statistics *statistics;
+	uint32_t day;
+	struct history_event event; /* the last one */
+	uint64_t n;
+};
+
+/* --- the hash table */
+
+static struct statistics_entry **
+probe(const struct statistics *statistics, const struct statistics_key *key)
+{
+	const struct blob bytes = { (const uint8_t *)key, sizeof *key };
+
+	for (uint64_t i = mix_bytes(0, bytes);; i++) {
+		struct statistics_entry **at = statistics->entries +
+		    (i & (statistics->cap - 1));
+		if (*at == NULL || memcmp(&(*at)->row.key, key, bytes.len) == 0)
+			return at;
+	}
+}
+
+/* Find or add an entry. It never moves. */
+static struct statistics_entry *
+entry_at(struct statistics *statistics, const struct statistics_key *key)
+{
+	struct statistics_entry **old = statistics->entries;
+	const size_t cap = statistics->cap;
+
+	if (statistics->n >= cap / 2) {
+		statistics->cap = cap == 0 ? 64 : 2 * cap;
+		statistics->entries = xcalloc(statistics->cap,
+		    sizeof(struct statistics_entry *));
+		for (size_t i = 0; i < cap; i++) {
+			if (old[i] != NULL)
+				*probe(statistics, &old[i]->row.key) = old[i];
+		}
+		free(old);
+	}
+	struct statistics_entry **at = probe(statistics, key);
+	if (*at == NULL) {
+		*at = xcalloc(1, sizeof **at);
+		(*at)->row.key = *key;
+		statistics->n++;
+	}
+	return *at;
+}
+
+static int
+compare_entries(const void *left, const void *right)
+{
+	const struct statistics_entry *const *first = left;
+	const struct statistics_entry *const *second = right;
+	const struct statistics_key *a = &(*first)->row.key;
+	const struct statistics_key *b = &(*second)->row.key;
+
+	if (a->table != b->table)
+		return a->table - b->table;
+	if (a->day != b->day)
+		return a->day < b->day ? -1 : 1;
+	return memcmp(a, b, sizeof *a);
+}
+
+static bool
+is_wanted(const struct statistics_query *query, const char *a, const char *b)
+{
+	return query == NULL || query->subject[0] == '\0' ||
+	    strcmp(query->subject, a) == 0 || strcmp(query->subject, b) == 0;
+}
+
+void
+statistics_drain(struct statistics *statistics, statistics_visit_fn *visit,
+    void *arg)
+{
+	const struct statistics_query *query = statistics->query;
+	struct statistics_entry **entries = statistics->entries;
+	size_t n = 0;
+
+	for (size_t i = 0; i < statistics->cap; i++) {
+		if (entries[i] != NULL)
+			entries[n++] = entries[i];
+	}
+	if (n > 0)
+		qsort(entries, n, sizeof(struct statistics_entry *),
+		    compare_entries);
+	for (size_t i = 0; i < n; i++) {
+		const struct statistics_row *row = &entries[i]->row;
+		if (visit != NULL &&
+		    (query == NULL || query->table == row->key.table) &&
+		    is_wanted(query, row->key.subject, row->key.gaining) &&
+		    !visit(arg, row))
+			visit = NULL;
+		free(entries[i]);
+	}
+	free(entries);
+	*statistics = (struct statistics){ .n = 0 };
+}
+
+/* --- counting */
+
+static void
+count(const struct run *run, enum statistics_table table, const char *subject,
+    unsigned column)
+{
+	struct statistics_key key = { .day = run->day,
+		.table = (uint8_t)table };
+
+	if (subject[0] == '\0')
+		return;
+	ocn_copy(key.subject, blob_of_text(subject));
+	entry_at(run->statistics, &key)->row.counts[column] += run->n;
+}
+
+static struct statistics_entry *
+port_entry(const struct run *run, unsigned outcome, enum order_party party,
+    struct blob reason)
+{
+	struct statistics_key key = { .day = run->day,
+		.table = STATISTICS_PORTS,
+		.outcome = (uint8_t)outcome,
+		.ended_by = (uint8_t)party };
+
+	ocn_copy(key.subject, blob_of_text(run->event.from));
+	ocn_copy(key.gaining, blob_of_text(run->event.to));
+	/* it needs no quoting in a cursor, whichever leader wrote it */
+	for (size_t i = 0; i < reason.len && i < ORDER_REASON_MAX; i++) {
+		const char c = (char)reason.data[i];
+		if (c != '-' && (c < 'a' || c > 'z'))
+			break;
+		key.reason[i] = c;
+	}
+	return entry_at(run->statistics, &key);
+}
+
+/*
+ * Whether an order or number has already counted in a row, on any day.
+ * @param key in: the row. out: if so, that of the earlier of the two days,
+ * from which the caller must subtract it.
+ * @param may_return it can occur again later.
+ */
+static bool
+is_repeated(struct statistics *statistics, struct statistics_key *key,
+    struct action id, bool may_return)
+{
+	struct statistics_key seen = *key;
+	uint64_t latest = (uint64_t)key->day + 1;
+	uint64_t before = 0;
+
+	seen.table = STATISTICS_SEEN;
+	seen.day = 0;
+	seen.id = id;
+	const struct statistics_entry *known = *probe(statistics, &seen);
+	if (known != NULL)
+		before = known->row.counts[0];
+	else if (statistics->recall != NULL)
+		before = statistics->recall(statistics->arg, &seen);
+	if (before > latest) /* the clock has gone back */
+		latest = before;
+	else if (before != 0)
+		key->day = (uint32_t)(before - 1);
+	if (may_return || before != 0)
+		entry_at(statistics, &seen)->row.counts[0] = latest;
+	return before != 0;
+}
+
+/* A number counts once, so that retries do not make its holder look worse. */
+static void
+count_refusal(struct run run)
+{
+	struct statistics_entry *entry = port_entry(&run, STATISTICS_REFUSED,
+	    PARTY_REGISTRY, run.event.detail);
+	struct statistics_key key = entry->row.key;
+	struct action number = { { 0 } };
+
+	entry->row.counts[PORTS_ORDERS]++;
+	entry->row.counts[PORTS_NUMBERS]++;
+	run.n = 1;
+	count(&run, STATISTICS_PORT_TOTALS, key.subject, TOTAL_REFUSED);
+	put_u64(number.bytes, run.event.number.packed);
+	if (!is_repeated(run.statistics, &key, number, true))
+		return;
+	entry_at(run.statistics, &key)->row.counts[PORTS_NUMBERS]--;
+	run.day = key.day;
+	run.n = (uint64_t)-1;
+	count(&run, STATISTICS_PORT_TOTALS, key.subject, TOTAL_REFUSED);
+}
+
+/* Count numbers whose order has ended. */
+static void
+count_end(const struct run *run, const struct port_order *order)
+{
+	const enum statistics_table totals = STATISTICS_PORT_TOTALS;
+	const struct history_event *event = &run->event;
+	const enum order_party party = order->ended_by;
+	const bool is_unanswered = order->state == ORDER_EXPIRED &&
+	    order->proof == ORDER_UNPROVEN;
+	struct blob reason = event->detail;
+
+	if (order->state == ORDER_EXPIRED)
+		reason = blob_of_text(is_unanswered ? "unanswered" :
+						      "not-activated");
+	struct statistics_entry *entry = port_entry(run, order->state, party,
+	    reason);
+	struct statistics_key key = entry->row.key;
+	if (memcmp(&entry->last, &order->id, sizeof order->id) != 0) {
+		entry->last = order->id;
+		entry->row.counts[PORTS_ORDERS]++;
+		if (is_repeated(run->statistics, &key, order->id,
+			order->is_partial))
+			entry_at(run->statistics, &key)
+			    ->row.counts[PORTS_ORDERS]--;
+	}
+	entry->row.counts[PORTS_NUMBERS] += run->n;
+	if (party == PARTY_LOSING)
+		count(run, STATISTICS_ACTIVITY, event->from, ACTIVITY_REJECTED);
+	/* The holder knows the PIN, and a rival may be its accomplice. */
+	if (party == PARTY_LOSING || party == PARTY_SUBSCRIBER ||
+	    party == PARTY_RIVAL || is_unanswered) {
+		count(run, STATISTICS_ACTIVITY, event->from, ACTIVITY_STOPPED);
+		count(run, totals, event->from, TOTAL_STOPPED);
+	}
+	if (order->state == ORDER_REJECTED || party == PARTY_SUBSCRIBER)
+		count(run, totals, event->to, TOTAL_DISPUTED);
+	if (order->state != ORDER_COMPLETED)
+		return;
+	count(run, totals, event->from, TOTAL_PORTED_OUT);
+	count(run, totals, event->to, TOTAL_PORTED_IN);
+	if (order->proof == ORDER_BY_TIMER)
+		count(run, totals, event->to, TOTAL_BY_TIMER);
+	if (event->was_unassigned) {
+		entry->row.counts[PORTS_UNASSIGNED] += run->n;
+		count(run, totals, event->to, TOTAL_UNASSIGNED);
+	}
+}
+
+static void
+count_run(const struct run *run)
+{
+	const enum statistics_table activity = STATISTICS_ACTIVITY;
+	const struct history_event *event = &run->event;
+	struct port_order order;
+
+	if (!is_wanted(run->statistics->query, event->from, event->to))
+		return;
+	if (event->kind == EVENT_ALLOCATED)
+		count(run, activity, event->to, ACTIVITY_ALLOCATED);
+	if (event->kind == EVENT_RELEASED)
+		count(run, activity, event->from, ACTIVITY_RELEASED);
+	if (event->kind == EVENT_PORTED) {
+		count(run, activity, event->to, ACTIVITY_PORTED_IN);
+		count(run, activity, event->from, ACTIVITY_PORTED_OUT);
+		if (blob_is(event->detail, order_proof_names[ORDER_BY_TIMER]))
+			count(run, activity, event->to, ACTIVITY_BY_TIMER);
+	}
+	if (event->kind == EVENT_PORT_REFUSED)
+		count_refusal(*run);
+	else if (event->kind != EVENT_RENAMED && event->order.len > 0 &&
+	    order_decode(&order, event->order) &&
+	    order.state >= ORDER_OPEN_STATES)
+		count_end(run, &order);
+}
+
+/* Count one event for the prefixes of its number, any of which may be or become
+ * a pool. */
+static void
+count_growth(struct run run)
+{
+	const struct history_event *event = &run.event;
+	const unsigned only = tn_count(run.statistics->prefix);
+	char digits[TN_DIGITS_MAX + 1];
+
+	if (history_event_was_available(event))
+		run.n = 1;
+	else if (event->kind == EVENT_RELEASED && event->to[0] == '\0')
+		run.n = (uint64_t)-1;
+	else
+		return;
+	if (event->is_block)
+		run.n *= numbering_space(tn_count(event->number));
+	for (size_t n = tn_digits(digits, event->number); n > 0; n--) {
+		digits[n] = '\0';
+		if (only > 0 ? n == only : n <= GROWTH_DIGITS)
+			count(&run, STATISTICS_GROWTH, digits,
+			    event->is_block ? GROWTH_BLOCK_SPACE :
+					      GROWTH_NUMBERS);
+	}
+}
+
+void
+statistics_add(struct statistics *statistics, const struct history_entry *entry)
+{
+	struct run run = { .statistics = statistics,
+		.day = (uint32_t)(entry->time_ms / DAY_MS) };
+	struct event_reader events;
+
+	if (statistics->query != NULL && run.day < statistics->query->first_day)
+		return;
+	events_begin(&events, entry->events);
+	while (events_next(&events, &run.event)) {
+		if (tn_is_prefix(statistics->prefix, run.event.number)) {
+			run.n++;
+			/* The authority's imports say nothing about demand. */
+			if (entry->role == ROLE_CARRIER)
+				count_growth(run);
+		}
+		if (run.n > 0 &&
+		    (events.n_left == 0 ||
+			run.event.kind == EVENT_PORT_REFUSED)) {
+			count_run(&run);
+			run.n = 0;
+		}
+	}
+}
+
+void
+statistics_add_name(struct statistics *statistics, struct blob owner,
+    struct blob rrsets, int sign)
+{
+	struct owner subject;
+	struct blob date;
+	struct blob ocn;
+	char text[OCN_TEXT];
+
+	if (!owner_is_at_or_below(owner, aging_subtree) ||
+	    !aging_read(&subject, &date, owner) ||
+	    !attribute_in(rrsets, ATTRIBUTE_OCN, &ocn) || !ocn_is_valid(ocn))
+		return;
+	const struct name_class class = name_classify(owner_blob(&subject));
+	const struct run run = { .statistics = statistics,
+		.n = (uint64_t)sign };
+	if (class.kind == NAME_NUMBER &&
+	    tn_is_prefix(statistics->prefix, class.tn))
+		count(&run, STATISTICS_AGING, ocn_copy(text, ocn), 0);
+}

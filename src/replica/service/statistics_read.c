@@ -1,0 +1,180 @@
+/*
+ * The counters of the whole zone come from the store. Those of a prefix are
+ * counted from the history, whose index says which slots can be skipped.
+ */
+#include "replica/service/statistics_read.h"
+
+#include "base/text.h"
+#include "base/xalloc.h"
+#include "model/aging.h"
+
+#include <stdlib.h>
+
+enum {
+	INDEX_ROWS_MAX = 4096,     /* a busier prefix leaves little to skip */
+	CARRIER_SLOTS_MAX = 65536, /* and so does a busier carrier */
+	SKIP_MIN = 4,              /* slots; nearer ones probably share a row */
+};
+
+struct recount {
+	const struct statistics_sink *sink;
+	struct statistics statistics;
+	bool reads_all;  /* or else only `slots` */
+	uint64_t *slots; /* that are left, descending */
+	size_t n_slots;
+	bool has_skipped; /* the last read stopped before the end */
+};
+
+static bool
+note_time(void *time_ms, const struct history_entry *entry)
+{
+	*(uint64_t *)time_ms = entry->time_ms;
+	return false;
+}
+
+/* Find the last slot before a day. This is a binary search in the history,
+ * which reaches further back than the index of times. */
+static enum status
+find_slot_before(uint64_t *out, struct store *store, uint32_t day)
+{
+	uint64_t high = store_last_slot(store);
+	enum status status = OK;
+
+	for (*out = 0; *out < high && status == OK;) {
+		const uint64_t middle = *out + (high - *out) / 2;
+		uint64_t time_ms = UINT64_MAX;
+		status = store_events_after(store, middle, note_time, &time_ms);
+		if (time_ms / DAY_MS < day)
+			*out = middle + 1;
+		else
+			high = middle;
+	}
+	return status;
+}
+
+static bool
+note_slot(void *arg, uint64_t slot)
+{
+	struct recount *recount = arg;
+	const size_t n = recount->n_slots++;
+
+	if ((n & (n - 1)) == 0)
+		recount->slots = xrealloc(recount->slots,
+		    (2 * n + 1) * sizeof slot);
+	recount->slots[n] = slot;
+	return true;
+}
+
+static bool
+count_entry(void *arg, const struct history_entry *entry)
+{
+	struct recount *recount = arg;
+	size_t *n = &recount->n_slots;
+
+	while (*n > 0 && recount->slots[*n - 1] < entry->slot)
+		--*n;
+	if (!recount->reads_all &&
+	    (*n == 0 || recount->slots[*n - 1] - entry->slot > SKIP_MIN)) {
+		recount->has_skipped = true;
+		return false;
+	}
+	statistics_add(&recount->statistics, entry);
+	return !recount->sink->is_cancelled(recount->sink->arg);
+}
+
+/* Note the slots with a carrier's events. @return as store_find_slots. */
+static enum status
+find_carrier_slots(struct recount *recount, struct store *store, uint64_t after)
+{
+	struct topic_query query = {
+		.ocns = &recount->statistics.query->subject,
+		.n_ocns = 1,
+		.topics = (1u << EVENT_KINDS) - 1,
+		.low = after + 1,
+		.high = store_last_slot(store),
+		.wants_last = true
+	};
+	struct slots found;
+
+	while (recount->n_slots < CARRIER_SLOTS_MAX) {
+		enum status status = store_slots_of_topics(store, &found,
+		    &query);
+		for (size_t i = found.n; i-- > 0;)
+			(void)note_slot(recount, found.at[i]);
+		free(found.at);
+		if (status != OK || found.n < TOPIC_SLOTS)
+			return status;
+		query.high = recount->slots[recount->n_slots - 1] - 1;
+	}
+	return ERR_TOO_LONG;
+}
+
+static enum status
+count_history(struct recount *recount, struct store *store)
+{
+	const struct statistics_query *query = recount->statistics.query;
+	struct history_query search = { .numbers = &recount->statistics.prefix,
+		.n_numbers = 1,
+		.with_longer = true,
+		.rows_max = INDEX_ROWS_MAX,
+		.visit = note_slot,
+		.arg = recount };
+
+	enum status status = find_slot_before(&search.after, store,
+	    query->first_day);
+	if (status != OK)
+		return status;
+	/* Timing must not tell a carrier what others did with a number. */
+	if (query->subject[0] == '\0' || query->table == STATISTICS_GROWTH)
+		status = store_find_slots(store, &search);
+	else
+		status = find_carrier_slots(recount, store, search.after);
+	recount->reads_all = status == ERR_TOO_LONG;
+	if (recount->reads_all)
+		return store_events_after(store, search.after, count_entry,
+		    recount);
+	while (status == OK && recount->n_slots > 0) {
+		recount->has_skipped = false;
+		status = store_events_after(store,
+		    recount->slots[recount->n_slots - 1] - 1, count_entry,
+		    recount);
+		if (!recount->has_skipped)
+			break;
+	}
+	return status;
+}
+
+static enum status
+count_name(void *arg, struct blob owner, const struct node *node)
+{
+	struct recount *recount = arg;
+
+	statistics_add_name(&recount->statistics, owner, node->rrsets, 1);
+	return recount->sink->is_cancelled(recount->sink->arg) ? ERR_CLOSED :
+								 OK;
+}
+
+enum status
+statistics_read(struct service *service, const struct statistics_query *query,
+    struct tn prefix, const struct statistics_sink *sink)
+{
+	struct store *store = engine_store(service->engine);
+	struct recount recount = { .sink = sink,
+		.statistics = { .prefix = prefix, .query = query } };
+	struct reason unused;
+	enum status status;
+
+	if (tn_count(prefix) == 0)
+		return store_statistics(store, query, sink->visit, sink->arg);
+	if (query->table == STATISTICS_AGING)
+		status = store_walk(store, aging_subtree, count_name, &recount,
+		    &unused);
+	else
+		status = count_history(&recount, store);
+	if (sink->is_cancelled(sink->arg))
+		status = ERR_CLOSED;
+	statistics_drain(&recount.statistics, status == OK ? sink->visit : NULL,
+	    sink->arg);
+	free(recount.slots);
+	return status;
+}

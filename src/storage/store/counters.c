@@ -1,0 +1,257 @@
+/*
+ * Stores the counters of the reports (model/statistics.h). The writer counts
+ * the events of each batch, and adds the result in the batch's transaction. A
+ * snapshot has no counters: filling a store counts its history again.
+ *
+ * The rows share meta.db with the position, so they cannot be older than it. A
+ * row is stored once for each query's subject that selects it:
+ *
+ *	key    1  table; all other keys of the file begin with a letter
+ *	       1  length of the query's subject, then that subject
+ *	       4  day
+ *	          subject, gaining carrier and reason, each after its length
+ *	       1  outcome
+ *	       1  who ended it
+ *	      12  id, only in STATISTICS_SEEN
+ *	value     a varint (base/bytes.h) for each of the 7 columns
+ */
+#include "storage/store/internal.h"
+
+#include "base/check.h"
+
+#include <string.h>
+
+enum {
+	KEY_MAX = OCN_TEXT + sizeof(struct statistics_key), /* bytes */
+	VALUE_MAX = STATISTICS_COLUMNS * VARINT_MAX,
+	ROWS_AT_ONCE = 64, /* read per hold of `pages` */
+};
+
+struct update {
+	struct store *store;
+	DB_TXN *txn;
+	size_t n_rows;
+	int error; /* the first one */
+};
+
+static void
+write_text(struct writer *w, const char *text)
+{
+	write_u8(w, (uint8_t)strlen(text));
+	write_bytes(w, text, strlen(text));
+}
+
+/* @param out zeroed, with space for max characters and NUL. */
+static void
+read_text(struct reader *r, char *out, size_t max)
+{
+	const size_t len = read_u8(r);
+
+	if (len > max)
+		r->bad = true;
+	else
+		read_bytes(r, out, len);
+}
+
+static DBT
+make_key(uint8_t buffer[KEY_MAX], const char *subject,
+    const struct statistics_key *key)
+{
+	struct writer w = writer_make(buffer, KEY_MAX);
+
+	write_u8(&w, key->table);
+	write_text(&w, subject);
+	write_u32(&w, key->day);
+	write_text(&w, key->subject);
+	write_text(&w, key->gaining);
+	write_text(&w, key->reason);
+	write_u8(&w, key->outcome);
+	write_u8(&w, key->ended_by);
+	if (key->table == STATISTICS_SEEN)
+		write_bytes(&w, key->id.bytes, ACTION_LEN);
+	ensure(!w.bad);
+	return (DBT){ .data = buffer,
+		.size = (uint32_t)writer_len(&w),
+		.ulen = KEY_MAX,
+		.flags = DB_DBT_USERMEM };
+}
+
+/* @return 0; DB_NOTFOUND: the key is not one of the query; DB_VERIFY_BAD. */
+static int
+read_key(struct statistics_key *out, const DBT *key,
+    const struct statistics_query *query)
+{
+	struct reader r = reader_make(key->data, key->size);
+	char subject[OCN_TEXT] = "";
+
+	*out = (struct statistics_key){ .table = read_u8(&r) };
+	read_text(&r, subject, OCN_MAX);
+	if (out->table != query->table || strcmp(subject, query->subject) != 0)
+		return DB_NOTFOUND;
+	out->day = read_u32(&r);
+	read_text(&r, out->subject, OCN_MAX);
+	read_text(&r, out->gaining, OCN_MAX);
+	read_text(&r, out->reason, ORDER_REASON_MAX);
+	out->outcome = read_u8(&r);
+	out->ended_by = read_u8(&r);
+	if (!reader_done(&r) || out->outcome > STATISTICS_REFUSED ||
+	    out->ended_by >= ORDER_PARTIES)
+		return DB_VERIFY_BAD;
+	return 0;
+}
+
+static int
+read_counts(uint64_t out[STATISTICS_COLUMNS], const DBT *value)
+{
+	struct reader r = reader_make(value->data, value->size);
+
+	for (size_t i = 0; i < STATISTICS_COLUMNS; i++)
+		out[i] = read_varint(&r);
+	return reader_done(&r) ? 0 : DB_VERIFY_BAD;
+}
+
+/* --- writing */
+
+/* @param out unchanged if there is no such row. */
+static void
+get_counts(uint64_t out[STATISTICS_COLUMNS], struct update *update, DBT key)
+{
+	struct store *store = update->store;
+	uint8_t data[VALUE_MAX];
+	DBT value = {
+		.data = data, .ulen = sizeof data, .flags = DB_DBT_USERMEM
+	};
+
+	if (update->error != 0)
+		return;
+	pthread_rwlock_rdlock(&store->pages);
+	const int error = store->meta->get(store->meta, update->txn, &key,
+	    &value, 0);
+	pthread_rwlock_unlock(&store->pages);
+	if (error != DB_NOTFOUND)
+		update->error = error != 0 ? error : read_counts(out, &value);
+}
+
+static uint64_t
+recall(void *update, const struct statistics_key *key)
+{
+	uint64_t counts[STATISTICS_COLUMNS] = { 0 };
+	uint8_t buffer[KEY_MAX];
+
+	get_counts(counts, update, make_key(buffer, "", key));
+	return counts[0];
+}
+
+static void
+put_copy(struct update *update, const char *subject,
+    const struct statistics_row *row)
+{
+	struct store *store = update->store;
+	uint64_t counts[STATISTICS_COLUMNS] = { 0 };
+	uint8_t buffer[KEY_MAX];
+	uint8_t data[VALUE_MAX];
+	struct writer w = writer_make(data, sizeof data);
+	DBT key = make_key(buffer, subject, &row->key);
+
+	if (row->key.table != STATISTICS_SEEN)
+		get_counts(counts, update, key);
+	if (update->error != 0)
+		return;
+	for (size_t i = 0; i < STATISTICS_COLUMNS; i++)
+		write_varint(&w, counts[i] + row->counts[i]);
+	DBT value = { .data = data, .size = (uint32_t)writer_len(&w) };
+	if (update->n_rows++ % PUTS_AT_ONCE == 0)
+		space_wait(store);
+	pthread_rwlock_wrlock(&store->pages);
+	update->error = store->meta->put(store->meta, update->txn, &key, &value,
+	    0);
+	pthread_rwlock_unlock(&store->pages);
+}
+
+static bool
+put_row(void *update, const struct statistics_row *row)
+{
+	const struct statistics_key *key = &row->key;
+
+	if (key->table != STATISTICS_GROWTH)
+		put_copy(update, "", row);
+	if (key->table == STATISTICS_SEEN)
+		return true;
+	if (key->subject[0] != '\0')
+		put_copy(update, key->subject, row);
+	if (key->gaining[0] != '\0' && strcmp(key->gaining, key->subject) != 0)
+		put_copy(update, key->gaining, row);
+	return true;
+}
+
+int
+counters_write(struct store *store, DB_TXN *txn, const struct batch *batch)
+{
+	struct update update = { .store = store, .txn = txn };
+	struct history_entry entry;
+
+	store->counted.recall = recall;
+	store->counted.arg = &update;
+	for (size_t i = 0; i < batch->n_events; i++) {
+		if (history_entry_decode(&entry, batch->events[i].bytes))
+			statistics_add(&store->counted, &entry);
+	}
+	statistics_drain(&store->counted, put_row, &update);
+	return update.error;
+}
+
+/* --- reading */
+
+/* Read rows from a key on. Under `pages`.
+ * @return 0: there are ROWS_AT_ONCE + 1; DB_NOTFOUND: fewer; an error. */
+static int
+read_rows(struct statistics_row *rows, size_t *n, DB *db, DBT *key,
+    const struct statistics_query *query)
+{
+	uint8_t data[VALUE_MAX + POSITION_LEN]; /* any value of the file fits */
+	DBT value = {
+		.data = data, .ulen = sizeof data, .flags = DB_DBT_USERMEM
+	};
+	DBC *cursor;
+
+	int error = db->cursor(db, NULL, &cursor, 0);
+	if (error != 0)
+		return error;
+	while (error == 0 && *n <= ROWS_AT_ONCE) {
+		error = cursor->get(cursor, key, &value,
+		    *n == 0 ? DB_SET_RANGE : DB_NEXT);
+		if (error == 0)
+			error = read_key(&rows[*n].key, key, query);
+		if (error == 0)
+			error = read_counts(rows[*n].counts, &value);
+		*n += error == 0;
+	}
+	(void)cursor->close(cursor);
+	return error == DB_BUFFER_SMALL ? DB_VERIFY_BAD : error;
+}
+
+int
+counters_read(struct store *store, const struct statistics_query *query,
+    statistics_visit_fn *visit, void *arg)
+{
+	const struct statistics_key first = { .table = (uint8_t)query->table,
+		.day = query->first_day };
+	struct statistics_row rows[ROWS_AT_ONCE + 1];
+	uint8_t buffer[KEY_MAX];
+	DBT key = make_key(buffer, query->subject, &first);
+	int error = 0;
+
+	require(query->table != STATISTICS_SEEN);
+	while (error == 0 && !store->has_failed) {
+		size_t n = 0;
+		pthread_rwlock_rdlock(&store->pages);
+		error = read_rows(rows, &n, store->meta, &key, query);
+		pthread_rwlock_unlock(&store->pages);
+		/* the extra row is the first of the next round */
+		for (size_t i = 0; i < n && i < ROWS_AT_ONCE; i++) {
+			if (!visit(arg, &rows[i]))
+				return 0;
+		}
+	}
+	return error == DB_NOTFOUND ? 0 : error;
+}

@@ -1,0 +1,538 @@
+/*
+ * How a number counts depends only on its own records and on the names along
+ * its digits. So a change subtracts the numbers at and below its prefix, and
+ * adds them again afterwards. That is usually one number. Inner blocks are
+ * skipped, because nothing around a block affects its numbers.
+ */
+#include "zone/tally.h"
+
+#include "base/check.h"
+#include "model/numbering.h"
+#include "zone/position.h"
+#include "zone/trie.h"
+
+#include <string.h>
+
+enum {
+	MARK_POOL = '!',
+	MARK_BLOCK = '*',
+	MARK_CARRIER = 'c',
+	KEY_MAX = 1 + OCN_MAX, /* bytes */
+	/* In place of a reference, until the first number: most blocks of a
+	 * country never have one. */
+	NO_TALLY = 1,
+};
+_Static_assert((int)KEY_MAX > (int)TN_DIGITS_MAX, "a range's key fits");
+
+/* What the names along a prefix mean for the numbers below it. */
+struct place {
+	struct tn range; /* the innermost one; no digits: none */
+	bool is_block;
+	const struct template *block; /* the innermost one, or NULL */
+	enum tally_cover cover;
+	struct tn block_prefix;
+	struct tn outer;              /* the range around `range` */
+	enum tally_cover outer_cover; /* of `range` in it */
+};
+
+/* A depth-first pass over the numbers at and below a prefix. */
+struct pass {
+	const struct image_version *version;
+	bool enters_blocks;
+	void (*visit)(void *arg, const struct place *place, unsigned digits,
+	    const struct template *number); /* may be NULL */
+	void *arg;
+};
+
+static struct blob
+range_key(char out[KEY_MAX], struct tn prefix, bool is_block)
+{
+	const size_t len = tn_digits(out, prefix);
+
+	out[len] = is_block ? MARK_BLOCK : MARK_POOL;
+	return (struct blob){ (const uint8_t *)out, len + 1 };
+}
+
+static size_t
+tally_len(struct blob key)
+{
+	return key.data[key.len - 1] == MARK_POOL ? sizeof(struct pool_tally) :
+						    sizeof(struct tally);
+}
+
+static inline const struct leaf *
+find_pool(const struct image_version *version, struct tn tn, unsigned n)
+{
+	char key[KEY_MAX];
+
+	if ((version->pool_lengths >> n & 1) == 0)
+		return NULL;
+	return trie_get(version_base(version), version->tallies,
+	    range_key(key, tn_prefix(tn, n), false));
+}
+
+/* The template of a number or allocation; NULL for other data. */
+static inline const struct template *
+counted(const uint8_t *base, uint32_t data, bool is_block)
+{
+	const struct template *template = data_at(base, data).template;
+
+	if (template == NULL || (template->flags & TEMPLATE_IS_EXTENSION) != 0)
+		return NULL;
+	if (is_block && (template->flags & TEMPLATE_IS_ALLOCATION) == 0)
+		return NULL;
+	return template;
+}
+
+/* --- passes */
+
+/* @param block NULL: the range is a pool. */
+static void
+enter_range(struct place *place, struct tn prefix, const struct template *block)
+{
+	place->outer = place->range;
+	place->outer_cover = place->cover;
+	place->range = prefix;
+	place->cover = COVER_NONE;
+	place->is_block = block != NULL;
+	if (block != NULL) {
+		place->block = block;
+		place->block_prefix = prefix;
+	}
+}
+
+/* Go down to the first n digits of tn, and visit the number there.
+ * @param node in: that of the parent; out: that of the prefix. */
+static void
+step(const struct pass *pass, struct place *place,
+    const struct digit_node **node, struct tn tn, unsigned n)
+{
+	const uint8_t *base = version_base(pass->version);
+	const struct template *number = counted(base,
+	    prefix_number(*node, tn, n), false);
+
+	*node = prefix_node(base, *node, tn, n);
+	const struct template *block = counted(base,
+	    prefix_get(*node, GROUP_WILDCARDS, tn, n), true);
+	const bool has_prefix = block != NULL &&
+	    numbering_has_prefix(&(struct numbering){ .digits.min = block->min,
+				     .digits.max = block->max },
+		n);
+
+	if (find_pool(pass->version, tn, n) != NULL)
+		enter_range(place, tn_prefix(tn, n), NULL);
+	if (has_prefix)
+		enter_range(place, tn_prefix(tn, n), block);
+	/* in a block, a name without a holder is one of its blank numbers */
+	if (number != NULL && (number->holder != 0 || place->block == NULL)) {
+		if (pass->visit != NULL)
+			pass->visit(pass->arg, place, n, number);
+		if (place->cover == COVER_NONE)
+			place->cover = number->holder != 0 ? COVER_NUMBER :
+							     COVER_AUTHORITY;
+	}
+	if (block != NULL && !has_prefix)
+		enter_range(place, tn_prefix(tn, n), block);
+}
+
+/* Find the place below the first n digits of tn. @return their node. */
+static const struct digit_node *
+find_place(struct place *out, const struct image_version *version, struct tn tn,
+    unsigned n)
+{
+	const struct pass pass = { .version = version };
+	const struct digit_node *node = position_node(version, tn, 0);
+
+	*out = (struct place){ .block = NULL };
+	for (unsigned i = 1; i <= n; i++)
+		step(&pass, out, &node, tn, i);
+	return node;
+}
+
+/* @param place, node those of the parent of tn.
+ * @param enters_block also pass through a block at tn itself. */
+static void
+pass_from(const struct pass *pass, struct place place,
+    const struct digit_node *node, struct tn tn, bool enters_block)
+{
+	const unsigned n = tn_count(tn);
+
+	step(pass, &place, &node, tn, n);
+	if (place.is_block && tn_count(place.range) == n && !enters_block)
+		return;
+	for (unsigned digits = prefix_digits(node, tn, n); digits != 0;
+	     digits &= digits - 1) {
+		struct tn longer = tn;
+		ensure(tn_push(&longer, (unsigned)__builtin_ctz(digits)));
+		pass_from(pass, place, node, longer, pass->enters_blocks);
+	}
+}
+
+/* Count a number that is assigned, aging or reserved. @param sign 1 or -1. */
+static void
+add_status(struct tally *tally, const struct place *place,
+    const struct template *number, int sign)
+{
+	const char *around = "";
+
+	if (place->block != NULL)
+		around = template_holder(place->block);
+	if (number->holder > TEMPLATE_NOBODY) {
+		tally->n_assigned += (uint32_t)sign;
+		if (numbering_is_ported(blob_of_text(template_holder(number)),
+			blob_of_text(around),
+			(number->flags & TEMPLATE_OTHER_ORIGIN) != 0))
+			tally->n_ported += (uint32_t)sign;
+	} else if ((number->flags & TEMPLATE_IS_AGING) != 0) {
+		tally->n_aging += (uint32_t)sign;
+	} else {
+		tally->n_reserved += (uint32_t)sign;
+	}
+}
+
+/* Count a name in its range. @param tally of a pool, in a pool_tally. */
+static void
+add_to_range(struct tally *tally, const struct place *place, unsigned digits,
+    const struct template *number, int sign)
+{
+	struct pool_tally *pool = (struct pool_tally *)tally;
+	const uint64_t space = (uint64_t)sign * numbering_space(digits);
+
+	if (number->holder != 0)
+		add_status(tally, place, number, sign);
+	if (place->cover != COVER_NONE)
+		return;
+	if (number->holder == 0) {
+		ensure(!place->is_block);
+		pool->authority_space += space;
+		return;
+	}
+	tally->space += space;
+	if (!place->is_block)
+		pool->n_of_length[digits] += (uint32_t)sign;
+}
+
+/* --- changes */
+
+struct update {
+	struct image *image;
+	int sign;
+	bool is_pool; /* which cannot change the carriers' tallies */
+	/* The last number's range, which its neighbours share: */
+	struct tn range;
+	bool is_block;
+	struct tally *tally;
+};
+
+void
+tally_enable(struct image *image)
+{
+	require(image_current(image)->names == 0 && image->candidate == 0);
+	image->has_tallies = true;
+}
+
+/* The tally at a key, copied or made for the candidate. NULL: full. */
+static struct tally *
+own_tally(struct image *image, struct blob key)
+{
+	struct region *region = &image->region;
+	struct image_version *version = region_at(region, image->candidate);
+	const struct leaf *leaf = trie_get((const uint8_t *)image,
+	    version->tallies, key);
+	const uint32_t old = leaf != NULL ? leaf->data : NO_TALLY;
+	struct tally *tally = region_at(region, old);
+	const size_t len = tally_len(key);
+
+	if (old != NO_TALLY && tally->generation == region->generation)
+		return tally;
+	const uint32_t made = region->is_full ? 0 : region_alloc(region, len);
+	if (made == 0 || trie_put(region, &version->tallies, key, made) != OK)
+		return NULL;
+	tally = memset(region_at(region, made), 0, len);
+	if (old != NO_TALLY) {
+		memcpy(tally, region_at(region, old), len);
+		region_retire(region, old, len);
+	}
+	tally->generation = region->generation;
+	return tally;
+}
+
+static void
+update_number(void *arg, const struct place *place, unsigned digits,
+    const struct template *number)
+{
+	struct update *update = arg;
+	char key[KEY_MAX];
+
+	if (place->range.packed != update->range.packed ||
+	    place->is_block != update->is_block) {
+		update->range = place->range;
+		update->is_block = place->is_block;
+		update->tally = NULL;
+		if (tn_count(place->range) > 0)
+			update->tally = own_tally(update->image,
+			    range_key(key, place->range, place->is_block));
+	}
+	if (update->tally != NULL)
+		add_to_range(update->tally, place, digits, number,
+		    update->sign);
+	if (update->is_pool || number->holder <= TEMPLATE_NOBODY)
+		return;
+	const struct blob ocn = blob_of_text(template_holder(number));
+	key[0] = MARK_CARRIER;
+	memcpy(key + 1, ocn.data, ocn.len);
+	struct tally *tally = own_tally(update->image,
+	    (struct blob){ (const uint8_t *)key, 1 + ocn.len });
+	if (tally != NULL)
+		add_status(tally, place, number, update->sign);
+}
+
+/* The digits of a number, block or pool; none for any other name. */
+static struct tn
+prefix_at(const struct tree_position *pos)
+{
+	if (pos->kind == POSITION_SLOT)
+		return pos->tn;
+	if (pos->kind == POSITION_LEAF && pos->digits == 0) {
+		const struct name_class class = name_classify(pos->rest);
+		if (class.kind == NAME_POOL)
+			return class.tn;
+	}
+	return (struct tn){ 0 };
+}
+
+static void
+update_from(struct image *image, const struct tree_position *pos, int sign)
+{
+	const struct tn tn = prefix_at(pos);
+	struct update update = { .image = image,
+		.sign = sign,
+		.is_pool = pos->kind == POSITION_LEAF };
+	const struct pass pass = { .version = image_candidate(image),
+		.visit = update_number,
+		.arg = &update };
+	struct place place;
+
+	const struct digit_node *node = find_place(&place, pass.version, tn,
+	    tn_count(tn) - 1);
+	/* the number N may be in the block N*, and cover its other numbers */
+	pass_from(&pass, place, node, tn, !update.is_pool);
+}
+
+/* Add or remove the key of a range, whose numbers have been subtracted. */
+static enum status
+set_range(struct image *image, struct tn prefix, bool is_block, bool exists)
+{
+	struct region *region = &image->region;
+	struct image_version *version = region_at(region, image->candidate);
+	char space[KEY_MAX];
+	const struct blob key = range_key(space, prefix, is_block);
+	const struct leaf *leaf = trie_get((const uint8_t *)image,
+	    version->tallies, key);
+
+	if (!is_block)
+		version->pool_lengths |= 1u << tn_count(prefix);
+	if (exists == (leaf != NULL))
+		return OK;
+	if (exists)
+		return trie_put(region, &version->tallies, key, NO_TALLY);
+	if (leaf->data != NO_TALLY)
+		region_retire(region, leaf->data, tally_len(key));
+	return trie_remove(region, &version->tallies, key);
+}
+
+static bool
+count_alike(const struct template *a, const struct template *b)
+{
+	if (a == NULL || b == NULL)
+		return a == b;
+	const int differing = a->flags ^ b->flags;
+	return a->usage == b->usage && (a->holder == 0) == (b->holder == 0) &&
+	    a->min == b->min && a->max == b->max &&
+	    (differing & (TEMPLATE_OTHER_ORIGIN | TEMPLATE_IS_AGING)) == 0;
+}
+
+bool
+tally_begin_change(struct image *image, const struct tree_position *pos,
+    uint32_t before, uint32_t after)
+{
+	const uint8_t *base = (const uint8_t *)image;
+	const bool is_block = is_asterisk(pos->rest);
+	const struct tn prefix = prefix_at(pos);
+
+	if (!image->has_tallies || tn_count(prefix) == 0)
+		return false;
+	if (pos->kind == POSITION_LEAF && before != 0 && after != 0)
+		return false;
+	if (pos->kind == POSITION_SLOT &&
+	    count_alike(counted(base, before, is_block),
+		counted(base, after, is_block)))
+		return false;
+	/* a new number at the end of a branch has nothing to subtract */
+	const unsigned n = tn_count(prefix);
+	if (before != 0 || pos->rest.len > 0 ||
+	    prefix_digits(position_node(image_candidate(image), prefix,
+			      n / DIGIT_NODE_SPAN),
+		prefix, n) != 0)
+		update_from(image, pos, -1);
+	return true;
+}
+
+void
+tally_end_change(struct image *image, const struct tree_position *pos,
+    uint32_t after)
+{
+	const bool is_block = is_asterisk(pos->rest);
+	const struct tn prefix = prefix_at(pos);
+	enum status status = OK;
+
+	if (pos->kind == POSITION_LEAF)
+		status = set_range(image, prefix, false, after != 0);
+	else if (is_block)
+		status = set_range(image, prefix, true,
+		    counted((const uint8_t *)image, after, true) != NULL);
+	if (status == OK)
+		update_from(image, pos, 1);
+}
+
+/* --- reading */
+
+static void
+read_tally(struct pool_tally *out, const uint8_t *base, const struct leaf *leaf)
+{
+	if (leaf->data != NO_TALLY)
+		memcpy(out, ref_at(base, leaf->data),
+		    tally_len(leaf_key(leaf)));
+}
+
+/* Find what lies around a range. @return as find_place. */
+static const struct digit_node *
+locate(struct tally_range *range, struct place *place,
+    const struct image_version *version)
+{
+	const unsigned n = tn_count(range->prefix);
+	const struct digit_node *node = find_place(place, version,
+	    range->prefix, range->is_block ? n : n - 1);
+
+	if (!range->is_block)
+		enter_range(place, range->prefix, NULL);
+	ensure(place->is_block == range->is_block);
+	range->outer = place->outer;
+	range->cover = place->outer_cover;
+	if (place->block != NULL) {
+		range->block = place->block_prefix;
+		range->holder = template_holder(place->block);
+		range->digits = place->block->min;
+	}
+	return node;
+}
+
+bool
+tally_next(const struct image_version *version, struct tally_range *range)
+{
+	const uint8_t *base = version_base(version);
+	char key[KEY_MAX];
+	struct place place;
+
+	const struct leaf *leaf = trie_next(base, version->tallies,
+	    range_key(key, range->prefix, range->is_block));
+	if (leaf == NULL || leaf->key[0] == MARK_CARRIER)
+		return false;
+	const unsigned n = leaf->len - 1u;
+	*range = (struct tally_range){ .is_block = leaf->key[n] == MARK_BLOCK };
+	for (unsigned i = 0; i < n; i++)
+		ensure(tn_push(&range->prefix, (unsigned)(leaf->key[i] - '0')));
+	read_tally(&range->tally, base, leaf);
+	(void)locate(range, &place, version);
+	return true;
+}
+
+static void
+count_in_prefix(void *arg, const struct place *place, unsigned digits,
+    const struct template *number)
+{
+	struct tally_range *range = arg;
+
+	if (!place->is_block && place->range.packed == range->prefix.packed)
+		add_to_range(&range->tally.numbers, place, digits, number, 1);
+}
+
+void
+tally_of_prefix(struct tally_range *out, const struct image_version *version,
+    struct tn prefix)
+{
+	const struct pass pass = { version, false, count_in_prefix, out };
+	const struct leaf *pool = find_pool(version, prefix, tn_count(prefix));
+	struct place place;
+
+	require(tn_count(prefix) > 0);
+	*out = (struct tally_range){ .prefix = prefix };
+	const struct digit_node *node = locate(out, &place, version);
+	if (pool != NULL)
+		read_tally(&out->tally, version_base(version), pool);
+	else
+		pass_from(&pass, place, node, prefix, false);
+}
+
+bool
+tally_is_whole_zone(const struct image_version *version, struct tn prefix)
+{
+	const struct digit_node *node = position_node(version, prefix, 0);
+
+	for (unsigned n = 0; n < tn_count(prefix); n++) {
+		if (n > 0 && prefix_number(node, prefix, n) != 0)
+			return false;
+		if (n > 0)
+			node = prefix_node(version_base(version), node, prefix,
+			    n);
+		if (prefix_digits(node, prefix, n) != 1u << tn_digit(prefix, n))
+			return false;
+	}
+	return true;
+}
+
+struct carrier_visitor {
+	tally_carrier_fn *visit;
+	void *arg;
+};
+
+static void
+count_for_carrier(void *arg, const struct place *place, unsigned digits,
+    const struct template *number)
+{
+	const struct carrier_visitor *visitor = arg;
+	struct tally one = { .n_assigned = 0 };
+
+	(void)digits;
+	if (number->holder <= TEMPLATE_NOBODY)
+		return;
+	add_status(&one, place, number, 1);
+	visitor->visit(visitor->arg, template_holder(number), &one);
+}
+
+void
+tally_carriers(const struct image_version *version, struct tn prefix,
+    tally_carrier_fn *visit, void *arg)
+{
+	const uint8_t *base = version_base(version);
+	struct blob key = { &(const uint8_t){ MARK_CARRIER }, 1 };
+	const struct leaf *leaf;
+	char ocn[OCN_TEXT];
+
+	if (!tally_is_whole_zone(version, prefix)) {
+		const struct pass pass = { version, true, count_for_carrier,
+			&(struct carrier_visitor){ visit, arg } };
+		struct place place;
+		const struct digit_node *node = find_place(&place, version,
+		    prefix, tn_count(prefix) - 1);
+		pass_from(&pass, place, node, prefix, true);
+		return;
+	}
+	while ((leaf = trie_next(base, version->tallies, key)) != NULL) {
+		const struct tally *tally = ref_at(base, leaf->data);
+		key = leaf_key(leaf);
+		ocn_copy(ocn, (struct blob){ key.data + 1, key.len - 1 });
+		if (tally->n_assigned > 0)
+			visit(arg, ocn, tally);
+	}
+}
