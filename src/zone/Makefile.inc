@@ -16,6 +16,8 @@ src_libzone_a_SOURCES = \
 	src/zone/image.h \
 	src/zone/inheritance.h \
 	src/zone/node_data.c \
+	src/zone/node_filter.c \
+	src/zone/node_filter.h \
 	src/zone/nsec.c \
 	src/zone/nsec.h \
 	src/zone/patch.c \
@@ -30,6 +32,8 @@ src_libzone_a_SOURCES = \
 	src/zone/rewind.h \
 	src/zone/rrsig.c \
 	src/zone/rrsig.h \
+	src/zone/sieve.c \
+	src/zone/sieve.h \
 	src/zone/signed_name.c \
 	src/zone/signed_name.h \
 	src/zone/signer.c \

@@ -14,17 +14,6 @@ bucket_of(const char *ocn)
 }
 _Static_assert(USAGE_BUCKETS == 1 << 8, "as bucket_of has it");
 
-uint64_t
-holder_bloom_bits(const char *ocn)
-{
-	uint64_t hash = mix_bytes(0, blob_of_text(ocn));
-	uint64_t bits = 0;
-
-	for (int i = 0; i < 4; i++, hash /= 64)
-		bits |= (uint64_t)1 << hash % 64;
-	return bits;
-}
-
 uint32_t
 usage_table_find(const struct usage_table *usage_table, const uint8_t *base,
     const char *ocn)

@@ -42,9 +42,6 @@ struct usage_table {
 	uint32_t buckets[USAGE_BUCKETS];
 };
 
-/* A carrier's bits in a node's Bloom filter: up to four of 64. Any thread. */
-uint64_t holder_bloom_bits(const char *ocn);
-
 /* Find the usage entry of a carrier; 0: there is none. */
 uint32_t usage_table_find(const struct usage_table *usage_table,
     const uint8_t *base, const char *ocn);

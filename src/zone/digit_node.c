@@ -11,7 +11,7 @@
 enum { NODE_UNITS_MAX = 1400 }; /* words, if all groups are full */
 
 _Static_assert(sizeof(struct digit_node) / 8 + 3 * (NEAR_WORDS + 112 / 2) +
-	    2 * (FAR_WORDS + RANK_WORDS + 1000 / 2) <=
+	    2 * (FAR_WORDS + RANK_WORDS + 1000 / 2) + WIDE_WORDS <=
 	NODE_UNITS_MAX,
     "largest node");
 
@@ -248,13 +248,21 @@ digit_node_drop(struct region *region, uint32_t ref)
 		region_retire(region, ref, bytes);
 }
 
+static unsigned
+groups_end(const struct digit_node *node)
+{
+	if ((node->filter & DIGIT_NODE_WIDE) != 0)
+		return (unsigned)node->end - WIDE_WORDS;
+	return node->end;
+}
+
 /* Resize a group and move the groups after it. The node's block must be large
  * enough. */
 static void
 resize(struct digit_node *node, enum group group, unsigned units)
 {
 	unsigned next = group + 1 < GROUP_COUNT ? node->at[group + 1] :
-						  node->end;
+						  groups_end(node);
 	uint64_t *words = (uint64_t *)(void *)node;
 
 	memmove(words + node->at[group] + units, words + next,
@@ -283,6 +291,25 @@ refit(struct region *region, uint32_t *ref, unsigned units)
 	memcpy(region_at(region, made), node, bytes < wanted ? bytes : wanted);
 	region_free_own(region, *ref, bytes);
 	*ref = made;
+	return OK;
+}
+
+enum status
+digit_node_widen(struct region *region, uint32_t *ref,
+    const uint64_t filter[WIDE_WORDS])
+{
+	struct digit_node *node = region_at(region, *ref);
+	const unsigned end = node->end;
+
+	require(digit_node_is_own(region, node) && groups_end(node) == end);
+	enum status status = refit(region, ref, end + WIDE_WORDS);
+	if (status != OK)
+		return status;
+	node = region_at(region, *ref);
+	memcpy((uint64_t *)(void *)node + end, filter,
+	    WIDE_WORDS * sizeof *filter);
+	node->end = (uint16_t)(end + WIDE_WORDS);
+	node->filter |= DIGIT_NODE_WIDE;
 	return OK;
 }
 
@@ -580,5 +607,5 @@ digit_node_check_invariants(const struct digit_node *node)
 		if (node->count[g] > 0)
 			check_keys(node, g);
 	}
-	ensure(at == node->end);
+	ensure(at == groups_end(node));
 }

@@ -55,13 +55,17 @@ enum {
 	NEAR_WORDS = 2,
 	FAR_WORDS = 16,
 	RANK_WORDS = FAR_WORDS * 2 / 8, /* words for the ranks */
+	WIDE_WORDS = 16,
 };
+
+/* In `filter`: WIDE_WORDS follow the last group. */
+#define DIGIT_NODE_WIDE (UINT64_C(1) << 63)
 
 /*
  * Invariants, checked by digit_node_check_invariants:
  *
- * 1. The groups follow the head without gaps, and the last one ends at `end`.
- *    The size of a group follows from its count.
+ * 1. The groups follow the head without gaps, and the last one ends at `end`,
+ *    or at the wide filter. The size of a group follows from its count.
  * 2. Every key is within the range of its group.
  * 3. The keys of a sparse group are strictly ascending.
  * 4. A bitmap has count[group] bits set, and each of its ranks is the number of
@@ -73,11 +77,9 @@ struct digit_node {
 	uint16_t count[GROUP_COUNT];
 	uint16_t at[GROUP_COUNT]; /* offset of each group in words */
 	uint16_t end;             /* length of the node in words */
-	uint32_t cuts; /* delegations in its groups and tries, not in its
+	uint32_t cuts;   /* delegations in its groups and tries, not in its
 		        * children */
-	/* A Bloom filter of the carriers that hold names in or below the node
-	 * (holder_bloom_bits). The bits of a carrier that has left stay set. */
-	uint64_t holders;
+	uint64_t filter; /* node_filter.h */
 };
 
 _Static_assert(sizeof(struct digit_node) == 40, "layout");
@@ -229,6 +231,11 @@ void digit_node_drop(struct region *region, uint32_t ref);
  */
 MUST_CHECK enum status digit_node_put(struct region *region, uint32_t *ref,
     enum group group, unsigned key, uint32_t value);
+
+/* Append a wide filter to a node of the candidate that has none.
+ * @param ref in, out: the node, as it may move. @return OK; ERR_FULL. */
+MUST_CHECK enum status digit_node_widen(struct region *region, uint32_t *ref,
+    const uint64_t filter[WIDE_WORDS]);
 
 /*
  * Remove a reference that is set.

@@ -9,7 +9,7 @@
 
 #include "base/check.h"
 #include "zone/carrier_table.h"
-#include "zone/digit_node.h"
+#include "zone/node_filter.h"
 #include "zone/position.h"
 #include "zone/region_layout.h"
 #include "zone/tally.h"
@@ -22,6 +22,7 @@ struct path {
 	struct tn tn;
 	unsigned level; /* of the last node */
 	uint32_t ref[DIGIT_NODE_LEVELS];
+	struct filter_key key; /* of the name after the change */
 };
 
 /* Update the parent's reference after the node of this level has moved. */
@@ -74,18 +75,28 @@ path_own(struct path *path)
 	return OK;
 }
 
-/* Add the holder of the data to the Bloom filters of all nodes on the path. */
-static void
-path_add_holder(struct path *path, uint32_t data)
+/* Update the filters on the path, after path_set has replaced a name's data. */
+static enum status
+path_filter(struct path *path, enum group group, uint32_t before,
+    uint32_t after)
 {
-	const char *holder = data_holder((const uint8_t *)path->image, data);
-	const uint64_t bits = holder != NULL ? holder_bloom_bits(holder) : 0;
+	struct region *region = &path->image->region;
+	const uint8_t *base = (const uint8_t *)path->image;
+	const unsigned traits = node_filter_traits(base, group, after);
+	unsigned lost = node_filter_traits(base, group, before) & ~traits;
+	enum status status = OK;
 
-	for (unsigned i = 0; i <= path->level; i++) {
-		struct digit_node *node = region_at(&path->image->region,
-		    path->ref[i]);
-		node->holders |= bits;
+	for (unsigned n = path->level + 1; n > 0 && lost != 0; n--)
+		lost = node_filter_clear(base,
+		    region_at(region, path->ref[n - 1]), lost);
+	path->key = node_filter_key(data_holder(base, after), traits);
+	for (unsigned i = 0; i <= path->level && status == OK; i++) {
+		const uint32_t old = path->ref[i];
+		status = node_filter_add(region, &path->ref[i], path->key);
+		if (path->ref[i] != old)
+			status = path_link(path, i);
 	}
+	return status;
 }
 
 /* Remove nodes that have become empty, but not the root. */
@@ -184,14 +195,10 @@ update_carrier(struct image *image, const struct tree_position *pos,
 		&image->scratch));
 }
 
-/* Assert invariants 7 and 8 of struct image, and those of the path's nodes.
- * @param data of the name after the change. */
+/* Assert invariants 7 and 8 of struct image, and those of the path's nodes. */
 static void
-path_check_invariants(const struct path *path, uint32_t data)
+path_check_invariants(const struct path *path)
 {
-	const char *holder = data_holder((const uint8_t *)path->image, data);
-	const uint64_t bits = holder != NULL ? holder_bloom_bits(holder) : 0;
-
 	for (unsigned level = 0; level <= path->level; level++) {
 		const struct digit_node *node = position_node(path->version,
 		    path->tn, level);
@@ -200,7 +207,7 @@ path_check_invariants(const struct path *path, uint32_t data)
 		digit_node_check_invariants(node);
 		ensure(digit_node_is_own(&path->image->region, node));
 		ensure(level == 0 || !digit_node_is_empty(node));
-		ensure((node->holders & bits) == bits);
+		ensure(node_filter_has(node, path->key));
 	}
 }
 
@@ -222,11 +229,14 @@ replace(struct image *image, const struct tree_position *pos, uint32_t before,
 		enum status status = path_own(&path);
 		if (status != OK)
 			return status;
-		path_add_holder(&path, after);
 		uint32_t cuts = counts_as_cut(image, pos, after) ? 1 : 0;
 		cuts -= counts_as_cut(image, pos, before) ? 1 : 0;
 		uint32_t own = path.ref[path.level];
 		status = path_set(&path, pos, after);
+		if (status == OK && path.ref[path.level] != own)
+			status = path_link(&path, path.level);
+		if (status == OK)
+			status = path_filter(&path, pos->group, before, after);
 		if (status != OK)
 			return status;
 		struct digit_node *node = region_at(&image->region,
@@ -234,13 +244,11 @@ replace(struct image *image, const struct tree_position *pos, uint32_t before,
 		node->cuts += cuts;
 		if (digit_node_is_empty(node))
 			status = path_prune(&path);
-		else if (path.ref[path.level] != own)
-			status = path_link(&path, path.level);
 		if (status == OK)
 			status = update_carrier(image, pos, after);
 		if (status != OK)
 			return status;
-		debug_check(path_check_invariants(&path, after));
+		debug_check(path_check_invariants(&path));
 	}
 	ensure(position_data(image_candidate(image), pos) == after);
 	count_name(image, pos, before, -1);

@@ -61,7 +61,7 @@ struct image_version {
  * For the path of each change, checked in patch.c:
  *
  * 7. Its nodes are private to the candidate, and only the root may be empty.
- * 8. Their Bloom filters contain the holder of the name.
+ * 8. Their filters contain the holder and the traits of the name.
  *
  * V2 and V3 in doc/invariants.md need a walk of the whole region, so only the
  * tests check them (tests/unit/zone/verify.c).

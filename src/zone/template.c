@@ -217,7 +217,14 @@ attribute_len(struct blob rdata)
 	return (size_t)(equals - name) + 1;
 }
 
-/* Record the attributes that control inheritance.
+static const uint8_t TRAITS[ATTRIBUTE_COUNT + 1] = {
+	[ATTRIBUTE_LOCK] = TRAIT_LOCKED,
+	[ATTRIBUTE_AGING_UNTIL] = TRAIT_AGING,
+	[ATTRIBUTE_RESERVED] = TRAIT_RESERVED,
+	[ATTRIBUTE_OWN] = TRAIT_OWN_ATTRIBUTE,
+};
+
+/* Record the traits, and the attributes that control inheritance.
  * @return the length of the OCN if this is a valid ocn=; else 0. */
 static size_t
 note_attribute(struct splitter *s, struct blob rdata)
@@ -226,6 +233,8 @@ note_attribute(struct splitter *s, struct blob rdata)
 
 	if (!attribute_read(&attribute, rdata))
 		return 0;
+	s->head.flags |= (uint16_t)(TRAITS[attribute.id]
+	    << TEMPLATE_TRAITS_SHIFT);
 	if (attribute.id == ATTRIBUTE_OCN && ocn_is_valid(attribute.value)) {
 		s->ocn = attribute.value;
 		return attribute.value.len;

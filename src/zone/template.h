@@ -82,6 +82,17 @@ enum {
 	TEMPLATE_HAS_EXTENSIONS = 0x80, /* meaningful only for a number */
 };
 
+/* Traits: rare properties by which a walk selects names (node_filter.h). They
+ * are the high byte of the flags. */
+enum {
+	TRAIT_BLOCK = 0x01, /* follows from the name, so no template has it */
+	TRAIT_LOCKED = 0x02,
+	TRAIT_AGING = 0x04,
+	TRAIT_RESERVED = 0x08,
+	TRAIT_OWN_ATTRIBUTE = 0x10, /* one that begins with x- */
+	TEMPLATE_TRAITS_SHIFT = 8,
+};
+
 /* The holder of an aging or reserved name: the offset of an empty string, in
  * `zero`. */
 enum { TEMPLATE_NOBODY = 1 };
@@ -159,6 +170,13 @@ template_holder(const struct template *template)
 	return template->holder == 0 ?
 	    NULL :
 	    (const char *)template + template->holder;
+}
+
+/* The traits of its records. */
+static inline unsigned
+template_traits(const struct template *template)
+{
+	return template->flags >> TEMPLATE_TRAITS_SHIFT;
 }
 
 /* The entries of the RRsets. */

@@ -11,6 +11,7 @@
 #include "zone/digit_node.h"
 #include "zone/position.h"
 #include "zone/region_layout.h"
+#include "zone/sieve.h"
 #include "zone/trie.h"
 
 #include <string.h>
@@ -240,9 +241,27 @@ image_next_below(const struct image_version *version, struct blob subtree,
  *
  * A digit counts as its value plus one, a missing one as 0. is_below is 1 for
  * what follows the number itself: its '*', or after three digits its child.
+ *
+ * The names that may inherit from an entry thus follow it without a gap. An
+ * entry that has the trait, or passes the sieve, marks all their positions.
  */
 
 _Static_assert((int)NUMBERS_LEVELS == (int)DIGIT_NODE_LEVELS, "one for a node");
+_Static_assert(NUMBERS_WORDS <= 64, "numbers_level.words");
+
+enum {
+	POSITIONS = 2 * 11 * 11 * 11,
+	TRAITS_INHERITED = TRAIT_LOCKED | TRAIT_AGING | TRAIT_RESERVED,
+};
+
+struct entry {
+	enum group group;
+	uint32_t ref;
+	struct tn tn;
+	unsigned depth; /* digits after those of its node */
+	unsigned at;    /* its position */
+	unsigned end;   /* the position after all that begins with its digits */
+};
 
 static unsigned
 visit_index(enum group group, unsigned key)
@@ -260,29 +279,41 @@ visit_index(enum group group, unsigned key)
 	    (group == GROUP_WILDCARDS || group == GROUP_CHILDREN);
 }
 
-/* Whether an entry has the selected holder, or is a child that may contain
- * it. */
+/* Whether an entry has the selected holder or none, or is a child that may
+ * contain it. A name without a holder can pass its records on. */
 static bool
 is_wanted(const struct numbers_walk *walk, enum group group, uint32_t ref)
 {
-	if (group == GROUP_CHILDREN) {
-		const struct digit_node *child = ref_at(walk->base, ref);
-		return (child->holders & walk->bits) == walk->bits;
-	}
-	if (walk->bits == 0)
+	if (group == GROUP_CHILDREN)
+		return node_filter_has(ref_at(walk->base, ref), walk->key);
+	if (walk->key.bits == 0)
 		return true;
 	const char *holder = data_holder(walk->base, ref);
-	return holder != NULL && strcmp(holder, walk->selection.holder) == 0;
+	return holder == NULL || strcmp(holder, walk->selection.holder) == 0;
 }
 
 static void
-enter(struct numbers_walk *walk, uint32_t ref, struct tn tn)
+push_position(struct numbers_level *level, unsigned at)
+{
+	const uint64_t word = (uint64_t)1 << at / 64;
+
+	if ((level->words & word) == 0)
+		level->to_visit[at / 64] = 0;
+	level->words |= word;
+	level->to_visit[at / 64] |= (uint64_t)1 << at % 64;
+}
+
+static void
+enter(struct numbers_walk *walk, uint32_t ref, struct tn tn, bool is_marked)
 {
 	const struct digit_node *node = ref_at(walk->base, ref);
 	struct numbers_level *level = &walk->levels[walk->n_levels++];
-	uint16_t keys[GROUP_ENTRIES_MAX];
+	uint16_t keys[GROUP_ENTRIES_MAX] UNINITIALIZED;
 
-	*level = (struct numbers_level){ .node = ref, .tn = tn };
+	level->node = ref;
+	level->tn = tn;
+	level->words = 0;
+	level->marked_end = is_marked ? POSITIONS : 0;
 	for (enum group group = 0; group < GROUP_COUNT; group++) {
 		if (group == GROUP_TRIES || node->count[group] == 0)
 			continue;
@@ -290,94 +321,160 @@ enter(struct numbers_walk *walk, uint32_t ref, struct tn tn)
 		for (unsigned i = 0; i < node->count[group]; i++)
 			__builtin_prefetch(ref_at(walk->base, refs[i]));
 		for (unsigned i = 0; i < node->count[group]; i++) {
-			if (!is_wanted(walk, group, refs[i]))
-				continue;
-			unsigned at = visit_index(group, keys[i]);
-			level->to_visit[at / 64] |= (uint64_t)1 << at % 64;
+			if (is_wanted(walk, group, refs[i]))
+				push_position(level,
+				    visit_index(group, keys[i]));
 		}
 		walk->n_read += node->count[group];
 	}
 }
 
-/* Pop the next entry to visit. @return its reference; 0: there is none. */
-static uint32_t
-pop_entry(const uint8_t *base, struct numbers_level *level, enum group *group,
-    struct tn *tn)
+/* Pop the next entry to visit. There must be one. */
+static struct entry
+pop_entry(const uint8_t *base, struct numbers_level *level)
 {
-	while (level->word < NUMBERS_WORDS && level->to_visit[level->word] == 0)
-		level->word++;
-	if (level->word == NUMBERS_WORDS)
-		return 0;
-	uint64_t *word = &level->to_visit[level->word];
-	const unsigned at = level->word * 64 + (unsigned)__builtin_ctzll(*word);
+	static const unsigned spans[] = { POSITIONS, 2 * 11 * 11, 2 * 11, 2 };
+	const unsigned i = (unsigned)__builtin_ctzll(level->words);
+	uint64_t *word = &level->to_visit[i];
+	const unsigned at = i * 64 + (unsigned)__builtin_ctzll(*word);
+
 	*word &= *word - 1;
+	if (*word == 0)
+		level->words &= level->words - 1;
 
 	const unsigned digits[] = { at / 2 / 121, at / 2 / 11 % 11,
 		at / 2 % 11 };
-	const struct digit_node *node = ref_at(base, level->node);
 	const unsigned used = tn_count(level->tn);
 	const bool is_below = at % 2 == 1;
-	unsigned depth = 0;
-	*tn = level->tn;
-	while (depth < DIGIT_NODE_SPAN && digits[depth] != 0)
-		(void)tn_push(tn, digits[depth++] - 1);
-	if (depth == DIGIT_NODE_SPAN) {
-		*group = is_below ? GROUP_CHILDREN : GROUP_FAR;
-		return digit_node_get(node, *group, tn_triple(*tn, used));
+	struct entry out = { .tn = level->tn, .at = at };
+	unsigned key;
+	while (out.depth < DIGIT_NODE_SPAN && digits[out.depth] != 0)
+		(void)tn_push(&out.tn, digits[out.depth++] - 1);
+	if (out.depth == DIGIT_NODE_SPAN) {
+		out.group = is_below ? GROUP_CHILDREN : GROUP_FAR;
+		key = tn_triple(out.tn, used);
+	} else {
+		out.group = is_below ? GROUP_WILDCARDS : GROUP_NEAR;
+		key = near_key(out.tn, used, out.depth);
 	}
-	*group = is_below ? GROUP_WILDCARDS : GROUP_NEAR;
-	return digit_node_get(node, *group, near_key(*tn, used, depth));
+	out.ref = digit_node_get(ref_at(base, level->node), out.group, key);
+	out.end = at - is_below + spans[out.depth];
+	return out;
+}
+
+/* Whether data pass the sieve, or have a trait that others inherit. */
+static bool
+marks(const struct numbers_walk *walk, uint32_t ref, struct tn tn)
+{
+	const struct selection *selection = &walk->selection;
+	const struct image_data data = data_at(walk->base, ref);
+
+	if (ref == 0)
+		return false;
+	if (selection->sieve != NULL)
+		return sieve_passes(selection->sieve, data, tn);
+	return (template_traits(data.template) & selection->trait &
+		   TRAITS_INHERITED) != 0;
+}
+
+/* Whether an entry is marked, by itself or by a name around it. */
+static bool
+mark_entry(const struct numbers_walk *walk, struct numbers_level *level,
+    const struct entry *entry)
+{
+	const struct tn tn = entry->tn;
+	const unsigned n = tn_count(tn);
+	uint32_t block = 0;
+
+	if (entry->at < level->marked_end)
+		return true;
+	if (entry->group == GROUP_CHILDREN ||
+	    (walk->selection.sieve == NULL && walk->selection.trait == 0))
+		return false;
+	/* the block *.N comes after N, but may enclose it (inheritance.h) */
+	if (entry->group != GROUP_WILDCARDS) {
+		const struct digit_node *node = ref_at(walk->base, level->node);
+		node = prefix_node(walk->base, node, tn, n);
+		block = prefix_get(node, GROUP_WILDCARDS, tn, n);
+	}
+	if (!marks(walk, entry->ref, tn) && !marks(walk, block, tn))
+		return false;
+	level->marked_end = entry->end;
+	return true;
 }
 
 void
 numbers_begin(struct numbers_walk *walk, const struct image_version *version,
     const struct selection *selection)
 {
+	require(selection->trait == 0 || selection->sieve == NULL);
 	*walk = (struct numbers_walk){ .base = version_base(version),
-		.selection = *selection };
-	if (selection->holder[0] != '\0')
-		walk->bits = holder_bloom_bits(selection->holder);
+		.selection = *selection,
+		.key = node_filter_key(selection->holder, 0) };
 	if (version->root != 0)
-		enter(walk, version->root, (struct tn){ 0 });
+		enter(walk, version->root, (struct tn){ 0 }, false);
+}
+
+/* Whether a selected name can begin with these digits. */
+static bool
+leads_to(const struct selection *selection, struct tn tn)
+{
+	return (tn_compare(tn, selection->from) >= 0 ||
+		   tn_is_prefix(tn, selection->from)) &&
+	    (tn_is_prefix(selection->prefix, tn) ||
+		tn_is_prefix(tn, selection->prefix));
+}
+
+/* Describe a number or block. @return false: it is not selected. */
+static bool
+read_entry(const struct numbers_walk *walk, const struct entry *entry,
+    bool is_marked, struct image_number *out)
+{
+	const struct selection *selection = &walk->selection;
+	const unsigned flags = data_at(walk->base, entry->ref).template->flags;
+	const char *holder = data_holder(walk->base, entry->ref);
+	const struct tn tn = entry->tn;
+
+	if (tn_count(tn) == 0 || tn_compare(tn, selection->from) < 0 ||
+	    !tn_is_prefix(selection->prefix, tn) ||
+	    (holder == NULL && selection->holder[0] != '\0'))
+		return false;
+	*out = (struct image_number){ .tn = tn,
+		.is_block = entry->group == GROUP_WILDCARDS,
+		.has_other_origin = (flags & TEMPLATE_OTHER_ORIGIN) != 0,
+		.is_extension = (flags & TEMPLATE_IS_EXTENSION) != 0,
+		.is_marked = is_marked,
+		.holder = holder };
+	return true;
 }
 
 enum numbers_result
 numbers_next(struct numbers_walk *walk, struct image_number *out)
 {
-	const struct tn prefix = walk->selection.prefix;
-	const struct tn from = walk->selection.from;
-	enum group group;
-	struct tn tn;
+	const unsigned trait = walk->selection.trait;
 
 	while (walk->n_levels > 0) {
+		struct numbers_level *level = &walk->levels[walk->n_levels - 1];
 		if (walk->n_read >= NUMBERS_STEP) {
 			walk->n_read = 0;
 			return NUMBERS_PAUSE;
 		}
-		uint32_t ref = pop_entry(walk->base,
-		    &walk->levels[walk->n_levels - 1], &group, &tn);
-		if (ref == 0) {
+		if (level->words == 0) {
 			walk->n_levels--;
-		} else if (tn_compare(tn, from) < 0 &&
-		    !(group == GROUP_CHILDREN && tn_is_prefix(tn, from))) {
 			continue;
-		} else if (group == GROUP_CHILDREN) {
-			if (tn_is_prefix(prefix, tn) ||
-			    tn_is_prefix(tn, prefix))
-				enter(walk, ref, tn);
-		} else if (tn_count(tn) > 0 && tn_is_prefix(prefix, tn)) {
-			const struct template
-			    *template = data_at(walk->base, ref).template;
-			*out = (struct image_number){ .tn = tn,
-				.is_block = group == GROUP_WILDCARDS,
-				.has_other_origin =
-				    (template->flags & TEMPLATE_OTHER_ORIGIN) !=
-				    0,
-				.is_extension = (template->flags &
-						    TEMPLATE_IS_EXTENSION) != 0,
-				.holder = data_holder(walk->base, ref) };
-			return NUMBERS_FOUND;
 		}
+		const struct entry entry = pop_entry(walk->base, level);
+		if (!leads_to(&walk->selection, entry.tn))
+			continue;
+		const bool is_marked = mark_entry(walk, level, &entry);
+		if (trait != 0 && !is_marked &&
+		    (node_filter_traits(walk->base, entry.group, entry.ref) &
+			trait) == 0)
+			continue;
+		if (entry.group == GROUP_CHILDREN)
+			enter(walk, entry.ref, entry.tn, is_marked);
+		else if (read_entry(walk, &entry, is_marked, out))
+			return NUMBERS_FOUND;
 	}
 	return NUMBERS_END;
 }

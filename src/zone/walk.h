@@ -10,6 +10,7 @@
 
 #include "zone/image.h"
 #include "zone/inheritance.h"
+#include "zone/node_filter.h"
 
 enum walk_names {
 	WALK_STORED, /* names with stored records */
@@ -61,7 +62,7 @@ bool image_walk_next(struct image_walk *walk);
 
 /*
  * A walk over numbers and blocks: all, or those of one carrier. It skips
- * subtrees in which the carrier has nothing (digit_node.holders), so a small
+ * subtrees in which the carrier has nothing (node_filter.h), so a small
  * carrier's walk is short even in a large zone.
  */
 
@@ -77,6 +78,10 @@ struct selection {
 	char holder[OCN_TEXT]; /* the OCN in their ocn=; "": any, or none */
 	struct tn prefix;      /* they begin with it; may be empty */
 	struct tn from;        /* they are not before it; may be empty */
+	/* They have this trait (template.h); 0: any. Locks, aging and
+	 * reservations also select the names that may inherit them. */
+	unsigned trait;
+	struct sieve *sieve; /* sets image_number.is_marked; not with a trait */
 };
 
 /* A number or block that a walk has found. Valid as long as its version. */
@@ -86,6 +91,8 @@ struct image_number {
 	/* an assignment whose origin, if it has one, is not its carrier */
 	bool has_other_origin;
 	bool is_extension;
+	/* it passes the sieve, or may inherit from a name that does */
+	bool is_marked;
 	const char *holder; /* NULL: no ocn= */
 };
 
@@ -93,14 +100,15 @@ struct image_number {
 struct numbers_walk {
 	const uint8_t *base;
 	struct selection selection;
-	uint64_t bits;   /* of the holder; 0: any holder */
-	unsigned n_read; /* names since the last pause */
+	struct filter_key key; /* of the holder */
+	unsigned n_read;       /* names since the last pause */
 	unsigned n_levels;
 	struct numbers_level {
 		uint32_t node;
-		struct tn tn;  /* the node's prefix */
-		unsigned word; /* the words before it are 0 */
+		struct tn tn;   /* the node's prefix */
+		uint64_t words; /* bit i: to_visit[i] is valid and not 0 */
 		uint64_t to_visit[NUMBERS_WORDS];
+		unsigned marked_end; /* the positions before it are marked */
 	} levels[NUMBERS_LEVELS];
 };
 

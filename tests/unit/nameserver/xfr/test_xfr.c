@@ -676,7 +676,8 @@ check_walk(struct tn prefix, struct tn from)
 	struct blob ocn;
 
 	numbers_begin(&walk, version,
-	    &(struct selection){ "1510", prefix, from });
+	    &(struct selection){
+		.holder = "1510", .prefix = prefix, .from = from });
 	while (image_next_below(version, BLOB(""), owner_blob(&at), &at)) {
 		image_get(version, owner_blob(&at), &world.arena, &node);
 		if (!attribute_in(node.rrsets, ATTRIBUTE_OCN, &ocn) ||

@@ -1,0 +1,36 @@
+/*
+ * Applies a test to the stored records of many names in one version. Most names
+ * share their template with thousands of others (template.h), so the sieve
+ * remembers the result for each template, and tests again only what differs.
+ * Only one thread at a time may use a sieve.
+ */
+#ifndef ZONE_SIEVE_H
+#define ZONE_SIEVE_H
+
+#include "zone/image.h"
+
+enum { SIEVE_BITS = 12 };
+
+/* Zeroed, apart from `test` and `arg`. Its user frees the arena. */
+struct sieve {
+	/* Whether one of the records, or the holder, is of interest.
+	 * @param holder NULL: there is none, or it was tested before. */
+	bool (*test)(void *arg, struct blob rrsets, const char *holder);
+	void *arg;
+	struct arena arena;
+	/* private: */
+	struct sieve_result {
+		const struct template *template;
+		enum {
+			SIEVE_NO,
+			SIEVE_YES,
+			SIEVE_BY_TXT,
+			SIEVE_BY_ALL
+		} verdict;
+	} results[1 << SIEVE_BITS];
+};
+
+/* The result of the test for a name. @param tn its digits. */
+bool sieve_passes(struct sieve *sieve, struct image_data data, struct tn tn);
+
+#endif
