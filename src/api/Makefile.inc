@@ -4,6 +4,8 @@ noinst_LIBRARIES += src/libphone.a
 src_libphone_a_SOURCES = \
 	src/api/cancel_link.c \
 	src/api/cancel_link.h \
+	src/api/json_text.c \
+	src/api/json_text.h \
 	src/api/phone/phone.cc \
 	src/api/phone/phone.h \
 	src/api/phone/spelling.c \

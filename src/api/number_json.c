@@ -24,33 +24,25 @@ enum {
 };
 
 static void
-append(json_t *values, const char *name, json_t *item)
+emit(const struct text_visitor *visitor, const char *name, struct blob text,
+    bool is_listed)
 {
-	if (json_object_get(values, name) == NULL)
-		json_object_set_new(values, name, json_array());
-	json_array_append_new(json_object_get(values, name), item);
+	visitor->visit(visitor->arg, blob_of_text(name), text, is_listed);
 }
 
 static void
-add_attribute(json_t *values, json_t *locks, struct blob rdata)
+add_attribute(const struct text_visitor *visitor, struct blob rdata)
 {
 	struct attribute a;
 
 	if (!attribute_read(&a, rdata) || a.id == ATTRIBUTE_OCN ||
-	    a.id == ATTRIBUTE_RESERVED || a.id == ATTRIBUTE_COUNT)
+	    a.id == ATTRIBUTE_RESERVED || a.id == ATTRIBUTE_LOCK ||
+	    a.id == ATTRIBUTE_COUNT)
 		return;
-	if (a.id == ATTRIBUTE_LOCK)
-		json_object_setn_new(locks, (const char *)a.value.data,
-		    a.value.len, json_true());
-	else if (!attribute_is_single(a.id))
-		append(values, attribute_name(a.id),
-		    http_string(a.value.data, a.value.len));
-	else
-		json_object_setn_new(values, (const char *)a.name.data,
-		    a.name.len,
-		    a.id == ATTRIBUTE_ROUTE ?
-			json_string("none") :
-			http_string(a.value.data, a.value.len));
+	if (a.id == ATTRIBUTE_ROUTE)
+		a.value = blob_of_text("none");
+	visitor->visit(visitor->arg, a.name, a.value,
+	    !attribute_is_single(a.id));
 }
 
 /* Write a character string as in a zone file (RFC 1035 5.1). */
@@ -60,18 +52,19 @@ put_quoted(char *out, struct blob text)
 	*out++ = '"';
 	for (size_t i = 0; i < text.len; i++) {
 		const uint8_t c = text.data[i];
+		if (c == '"' || c == '\\')
+			*out++ = '\\';
 		if (c < ' ' || c > '~')
 			out += sprintf(out, "\\%03u", c);
 		else
-			out += sprintf(out, "%s%c",
-			    c == '"' || c == '\\' ? "\\" : "", c);
+			*out++ = (char)c;
 	}
 	return stpcpy(out, "\" ");
 }
 
 /* Add `route` if a template gives exactly this record, and else `naptr`. */
 static void
-add_naptr(json_t *values, struct blob rdata)
+add_naptr(const struct text_visitor *visitor, struct blob rdata)
 {
 	char text[3 * (4 * UINT8_MAX + 3) + NAME_TEXT_MAX + 16];
 	struct naptr naptr;
@@ -80,8 +73,7 @@ add_naptr(json_t *values, struct blob rdata)
 
 	_Static_assert(sizeof text >= ROUTE_TEXT_MAX, "a template fits");
 	if (route_template_exact(text, rdata)) {
-		json_object_set_new(values, "route",
-		    http_string(text, strlen(text)));
+		emit(visitor, "route", blob_of_text(text), false);
 		return;
 	}
 	if (!naptr_read(&naptr, rdata) ||
@@ -94,12 +86,12 @@ add_naptr(json_t *values, struct blob rdata)
 			     naptr.services),
 	    naptr.regexp);
 	dname_format(end, NAME_TEXT_MAX, &name);
-	append(values, "naptr", json_string(text));
+	emit(visitor, "naptr", blob_of_text(text), true);
 }
 
 /* Encode a certificate as PEM (RFC 7468 5). */
-static json_t *
-pem_of(struct blob der)
+static void
+add_pem(const struct text_visitor *visitor, struct blob der)
 {
 	static const char alphabet[] =
 	    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
@@ -118,23 +110,21 @@ pem_of(struct blob der)
 			    alphabet[group >> (18 - 6 * k) & 63];
 	}
 	strcpy(end, "\n-----END CERTIFICATE-----\n");
-	json_t *pem = json_string(text);
+	emit(visitor, "certificate", blob_of_text(text), false);
 	free(text);
-	return pem;
 }
 
 static void
-add_certificate(json_t *values, struct blob rdata)
+add_certificate(const struct text_visitor *visitor, struct blob rdata)
 {
 	if (rdata.len <= CERT_HEAD_LEN)
 		return;
 	const struct blob body = { rdata.data + CERT_HEAD_LEN,
 		rdata.len - CERT_HEAD_LEN };
 	if (get_u16(rdata.data) == CERT_PKIX)
-		json_object_set_new(values, "certificate", pem_of(body));
+		add_pem(visitor, body);
 	else if (get_u16(rdata.data) == CERT_IPKIX)
-		json_object_set_new(values, "certificate",
-		    http_string(body.data, body.len));
+		emit(visitor, "certificate", body, false);
 }
 
 /* LOC has thousandths of a second of arc, with 2^31 for zero. */
@@ -144,33 +134,82 @@ degrees_of(const uint8_t *bytes)
 	return (double)((int64_t)get_u32(bytes) - (INT64_C(1) << 31)) / 3600000;
 }
 
-json_t *
-number_values_json(struct blob rrsets, json_t *locks)
+void
+number_each_text(struct blob rrsets, const struct text_visitor *visitor)
 {
+	struct blob rest = rrsets;
+	struct rrset rrset;
+	struct blob rdata;
 	struct blob lrn;
+
+	while (rrset_next(&rest, &rrset)) {
+		if (rrset.type != TYPE_NAPTR ||
+		    !attribute_in(rrsets, ATTRIBUTE_LRN, &lrn))
+			lrn = (struct blob){ .len = 0 };
+		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+			if (rrset.type == TYPE_TXT)
+				add_attribute(visitor, rdata);
+			else if (rrset.type == TYPE_NAPTR &&
+			    !lrn_is_naptr(lrn, rdata))
+				add_naptr(visitor, rdata);
+			else if (rrset.type == TYPE_CERT)
+				add_certificate(visitor, rdata);
+		}
+	}
+}
+
+static void
+set_member(void *values, struct blob name, struct blob text, bool is_listed)
+{
+	const char *key = (const char *)name.data;
+	json_t *string = http_string(text.data, text.len);
+
+	if (!is_listed) {
+		json_object_setn_new(values, key, name.len, string);
+		return;
+	}
+	if (json_object_getn(values, key, name.len) == NULL)
+		json_object_setn_new(values, key, name.len, json_array());
+	json_array_append_new(json_object_getn(values, key, name.len), string);
+}
+
+json_t *
+number_values_json(struct blob rrsets, struct number_locks *locks)
+{
 	json_t *values = json_object();
 	struct rrset rrset;
 	struct blob rdata;
+	struct blob lock;
 
-	if (!attribute_in(rrsets, ATTRIBUTE_LRN, &lrn))
-		lrn = (struct blob){ .len = 0 };
+	number_each_text(rrsets, &(struct text_visitor){ set_member, values });
 	while (rrset_next(&rrsets, &rrset)) {
 		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-			if (rrset.type == TYPE_TXT)
-				add_attribute(values, locks, rdata);
-			else if (rrset.type == TYPE_NAPTR &&
-			    !lrn_is_naptr(lrn, rdata))
-				add_naptr(values, rdata);
-			else if (rrset.type == TYPE_CERT)
-				add_certificate(values, rdata);
-			else if (rrset.type == TYPE_LOC && rdata.len == LOC_LEN)
+			if (rrset.type == TYPE_LOC && rdata.len == LOC_LEN) {
 				json_object_set_new(values, "coordinates",
 				    json_pack("[ff]",
 					degrees_of(rdata.data + 4),
 					degrees_of(rdata.data + 8)));
+			} else if (locks != NULL && rrset.type == TYPE_TXT &&
+			    attribute_is(rdata, ATTRIBUTE_LOCK, &lock)) {
+				locks->has_port |= blob_is(lock, "port");
+				locks->has_all |= blob_is(lock, "all");
+			}
 		}
 	}
 	return values;
+}
+
+static bool
+find_carrier_name(struct blob *out, struct arena *arena,
+    const struct image_version *version, struct blob ocn)
+{
+	struct node node;
+
+	if (version == NULL || !ocn_is_valid(ocn))
+		return false;
+	const struct owner owner = ocn_owner(ocn);
+	image_get(version, owner_blob(&owner), arena, &node);
+	return attribute_in(node.rrsets, ATTRIBUTE_NAME, out);
 }
 
 json_t *
@@ -178,16 +217,24 @@ http_describe_carrier(struct http_call *call,
     const struct image_version *version, struct blob ocn)
 {
 	json_t *carrier = json_object();
-	struct node node = { 0 };
 	struct blob name;
 
 	json_object_set_new(carrier, "ocn", http_string(ocn.data, ocn.len));
-	if (version != NULL && ocn_is_valid(ocn)) {
-		const struct owner owner = ocn_owner(ocn);
-		image_get(version, owner_blob(&owner), &call->arena, &node);
-	}
-	if (attribute_in(node.rrsets, ATTRIBUTE_NAME, &name))
+	if (find_carrier_name(&name, &call->arena, version, ocn))
 		json_object_set_new(carrier, "name",
 		    http_string(name.data, name.len));
 	return carrier;
+}
+
+void
+number_add_carrier(struct json_text *out, const char *member,
+    const struct image_version *version, struct blob ocn)
+{
+	struct blob name;
+
+	json_text_open(out, member, '{');
+	json_text_blob(out, "ocn", ocn);
+	if (find_carrier_name(&name, out->arena, version, ocn))
+		json_text_blob(out, "name", name);
+	json_text_close(out, '}');
 }

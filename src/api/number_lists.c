@@ -26,7 +26,8 @@ struct page {
 	struct http_call *call;
 	const struct image_version *version;
 	size_t limit;
-	json_t *items;
+	struct json_text text; /* ends in the open array of items */
+	size_t n_items;
 	struct subject last; /* of the items, or that was examined */
 	size_t work;
 	struct arena arena; /* for one item */
@@ -41,7 +42,9 @@ page_begin(struct page *page, struct http_call *call)
 
 	*page = (struct page){ .call = call,
 		.version = http_version_acquire(call),
-		.items = json_array() };
+		.text.arena = &call->arena };
+	json_text_open(&page->text, NULL, '{');
+	json_text_open(&page->text, "items", '[');
 	arena_init(&page->arena);
 	if (page->version == NULL)
 		return http_refuse_no_zone(call);
@@ -66,26 +69,31 @@ page_reply(struct page *page, enum status status, const struct reason *reason,
 
 	strcpy(cursor + tn_digits(cursor, page->last.tn),
 	    page->last.is_block ? "-" : "");
-	if (status == OK || status == ERR_TOO_LONG)
-		http_reply(page->call, 200,
-		    json_pack("{sO,ss*,ss*}", "items", page->items, "next",
-			status == OK ? NULL : cursor, "note", note));
-	else
+	if (status != OK && status != ERR_TOO_LONG) {
 		http_fail(page->call, status, reason);
+		return;
+	}
+	json_text_close(&page->text, ']');
+	if (status == ERR_TOO_LONG)
+		json_text_string(&page->text, "next", cursor);
+	if (note != NULL)
+		json_text_string(&page->text, "note", note);
+	json_text_close(&page->text, '}');
+	http_reply_bytes(page->call, 200, "application/json",
+	    json_text_end(&page->text));
 }
 
 static void
 page_end(struct page *page)
 {
 	http_version_release(page->call);
-	json_decref(page->items);
 	arena_fini(&page->arena);
 }
 
 static bool
 page_is_full(const struct page *page)
 {
-	return json_array_size(page->items) == page->limit;
+	return page->n_items == page->limit;
 }
 
 /* --- GET /v1/numbers */
@@ -101,13 +109,15 @@ add_number(struct number_scan *scan, const struct scan_item *item)
 	if (page_is_full(page))
 		return ERR_TOO_LONG;
 	arena_reset(&page->arena);
-	json_t *number = number_describe(page->call, &page->arena,
-	    page->version, &facts);
-	json_object_set_new(number, "formatted", http_formatted(item->subject));
-	json_array_append_new(page->items, number);
+	json_text_open(&page->text, NULL, '{');
+	number_describe(&page->text, &page->arena, page->version, &facts);
+	json_text_value(&page->text, "formatted",
+	    http_formatted(item->subject));
+	page->n_items++;
 	page->last = item->subject;
-	enum status status = number_add_private(number, &unused, page->call,
-	    &page->arena, page->version, &facts);
+	enum status status = number_add_private(&page->text, &unused,
+	    page->call, &page->arena, page->version, &facts);
+	json_text_close(&page->text, '}');
 	return status == ERR_REFUSED ? OK : status;
 }
 
@@ -152,7 +162,7 @@ find_available(struct page *page, const struct available_numbers_query *query)
 	enum status status = available_search(&found, call, page->version,
 	    *query, &reason);
 	for (size_t i = 0; i < found.n; i++)
-		json_array_append_new(page->items,
+		json_text_value(&page->text, NULL,
 		    number_string((struct subject){
 			found.numbers[i], query->size > 1 }));
 	page->last = (struct subject){ .tn = found.last };
@@ -228,8 +238,10 @@ add_code(void *arg, struct blob owner, const struct node *node)
 	if (code != NULL && status == OK &&
 	    (call->caller == CALLER_SUBSCRIBER ?
 		    tn_compare(subject.tn, call->subscriber) == 0 :
-		    number_may_read(call, page->version, whois.holder)))
-		json_array_append(page->items, code);
+		    number_may_read(call, page->version, whois.holder))) {
+		json_text_value(&page->text, NULL, json_incref(code));
+		page->n_items++;
+	}
 	json_decref(code);
 	page->last = subject;
 	return status == OK && page_is_full(page) ? ERR_TOO_LONG : status;

@@ -2,7 +2,8 @@
  * Looks up a number or block, and describes it by the schema Number. Its state
  * comes from rules/number_state.h, and the properties are the
  * records that a DNS query gets. A look-up without credentials needs only the
- * image, and stays on the HTTP thread. All others read the store in the queue.
+ * image, and stays on the HTTP thread if the number has few records. All others
+ * run in a queue.
  */
 #include "api/number_lookup.h"
 
@@ -12,15 +13,18 @@
 #include "base/quick_hash.h"
 #include "base/sys/clock.h"
 #include "base/text.h"
-#include "crypto/crypto.h"
 #include "dns/rdata.h"
+#include "model/last_release.h"
 #include "model/naptr.h"
 #include "model/pin.h"
 #include "nameserver/image_states.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
+
+/* Bytes of records that the HTTP thread describes itself. Each NAPTR record may
+ * cost it a regular expression. */
+enum { INLINE_RECORDS_MAX = 512 };
 
 /* --- who may read */
 
@@ -66,9 +70,17 @@ number_string(struct subject subject)
 	return json_string_nocheck(subject_format(text, subject));
 }
 
+static void
+add_subject(struct json_text *out, const char *member, struct subject subject)
+{
+	char text[SUBJECT_TEXT];
+
+	json_text_string(out, member, subject_format(text, subject));
+}
+
 /* Add the outermost delegation, which hides the name from DNS. */
 static void
-add_delegation(json_t *number, const struct image_version *version,
+add_delegation(struct json_text *number, const struct image_version *version,
     struct tn tn)
 {
 	struct subject cut = { .is_block = false };
@@ -78,15 +90,16 @@ add_delegation(json_t *number, const struct image_version *version,
 	do
 		cut.tn = tn_prefix(tn, tn_count(cut.tn) + 1);
 	while (!image_is_delegated(version, cut.tn));
-	json_object_set_new(number, "delegated", number_string(cut));
+	add_subject(number, "delegated", cut);
 }
 
 /* Add the URI that a caller dials: that of the first NAPTR record, by order and
  * preference (RFC 6116 3.3). A sip or tel URI goes before other kinds. */
 static void
-add_uri(json_t *number, struct tn tn, struct blob served)
+add_uri(struct json_text *number, struct tn tn, struct blob served)
 {
 	char uri[NAPTR_URI_MAX + 1];
+	struct blob best = { .data = NULL };
 	bool is_call = false;
 	struct naptr naptr;
 	struct rrset rrset;
@@ -99,62 +112,68 @@ add_uri(json_t *number, struct tn tn, struct blob served)
 			continue;
 		is_call = strncmp(uri, "sip", 3) == 0 ||
 		    strncmp(uri, "tel:", 4) == 0;
-		if (is_call || json_object_get(number, "uri") == NULL)
-			json_object_set_new(number, "uri",
-			    http_string(uri, strlen(uri)));
+		if (is_call || best.data == NULL)
+			best = arena_copy_blob(number->arena,
+			    blob_of_text(uri));
 	}
+	if (best.data != NULL)
+		json_text_blob(number, "uri", best);
 }
 
 static void
-add_properties(json_t *number, struct arena *arena,
+add_properties(struct json_text *out, struct arena *arena,
     const struct number_facts *facts)
 {
 	const struct node *answer = facts->answer;
 	const struct blob served = node_served(arena, answer);
-	json_t *locks = json_pack("{sb,sb}", "port", false, "all", false);
-	json_t *properties = number_values_json(served, locks);
+	struct number_locks locks = { false, false };
+	json_t *properties = number_values_json(served, &locks);
 	json_t *own = answer->inherited.len == 0 ?
 	    json_incref(properties) :
 	    number_values_json(answer->rrsets, NULL);
-	json_t *inherited = json_array();
-	json_t *from_carrier = json_array();
 
+	if (!facts->subject.is_block)
+		add_uri(out, facts->subject.tn, served);
+	json_text_value(out, "properties", json_incref(properties));
+	json_text_open(out, "inherited", '[');
 	for (void *at = json_object_iter(properties); at != NULL;
 	     at = json_object_iter_next(properties, at)) {
 		const char *name = json_object_iter_key(at);
 		if (json_object_get(own, name) == NULL)
-			json_array_append_new(inherited, json_string(name));
+			json_text_string(out, NULL, name);
 	}
+	json_text_close(out, ']');
 	json_decref(own);
+	json_decref(properties);
+	json_text_open(out, "from_carrier", '[');
 	if (facts->state->is_default_route)
-		json_array_append_new(from_carrier, json_string("route"));
+		json_text_string(out, NULL, "route");
 	if (facts->state->is_default_lrn)
-		json_array_append_new(from_carrier, json_string("lrn"));
-	if (!facts->subject.is_block)
-		add_uri(number, facts->subject.tn, served);
-	json_object_set_new(number, "properties", properties);
-	json_object_set_new(number, "inherited", inherited);
-	json_object_set_new(number, "from_carrier", from_carrier);
-	json_object_set_new(number, "locks", locks);
+		json_text_string(out, NULL, "lrn");
+	json_text_close(out, ']');
+	json_text_open(out, "locks", '{');
+	json_text_bool(out, "port", locks.has_port);
+	json_text_bool(out, "all", locks.has_all);
+	json_text_close(out, '}');
 }
 
-/* @param ocn may be empty. @return NULL if the block has no digits. */
-static json_t *
-describe_block(struct http_call *call, const struct image_version *version,
-    struct subject block, struct blob ocn)
+/* Add a block, if it has digits. @param ocn may be empty. */
+static void
+add_block(struct json_text *out, const char *member,
+    const struct image_version *version, struct subject block, struct blob ocn)
 {
 	if (tn_count(block.tn) == 0)
-		return NULL;
-	json_t *out = json_pack("{so}", "number", number_string(block));
+		return;
+	json_text_open(out, member, '{');
+	add_subject(out, "number", block);
 	if (ocn.len > 0)
-		json_object_set_new(out, "carrier",
-		    http_describe_carrier(call, version, ocn));
-	return out;
+		number_add_carrier(out, "carrier", version, ocn);
+	json_text_close(out, '}');
 }
 
 static void
-add_surroundings(json_t *number, struct http_call *call,
-    const struct image_version *version, const struct number_facts *facts)
+add_surroundings(struct json_text *out, const struct image_version *version,
+    const struct number_facts *facts)
 {
 	const struct number_state *state = facts->state;
 	const struct subject assignment = { .tn = state->assignment };
@@ -162,24 +181,20 @@ add_surroundings(json_t *number, struct http_call *call,
 
 	if (tn_count(assignment.tn) > 0 &&
 	    subject_compare(assignment, facts->subject) != 0)
-		json_object_set_new(number, "extension_of",
-		    number_string(assignment));
-	json_object_set_new(number, "block",
-	    describe_block(call, version, state->block, state->block_holder));
-	json_object_set_new(number, "allocation",
-	    describe_block(call, version, state->allocation,
-		state->allocated_to));
+		add_subject(out, "extension_of", assignment);
+	add_block(out, "block", version, state->block, state->block_holder);
+	add_block(out, "allocation", version, state->allocation,
+	    state->allocated_to);
 	if (state->digits.max != 0)
-		json_object_set_new(number, "digits",
-		    json_string(digits_range_format(digits, state->digits)));
+		json_text_string(out, "digits",
+		    digits_range_format(digits, state->digits));
 	if (tn_count(state->pool) > 0)
-		json_object_set_new(number, "pool",
-		    number_string((struct subject){ .tn = state->pool }));
-	add_delegation(number, version, facts->subject.tn);
+		add_subject(out, "pool", (struct subject){ .tn = state->pool });
+	add_delegation(out, version, facts->subject.tn);
 }
 
-json_t *
-number_describe(struct http_call *call, struct arena *arena,
+void
+number_describe(struct json_text *out, struct arena *arena,
     const struct image_version *version, const struct number_facts *facts)
 {
 	static const char *const kinds[] = {
@@ -189,38 +204,31 @@ number_describe(struct http_call *call, struct arena *arena,
 		[NUMBERING_EXTENSION] = "extension"
 	};
 	const struct number_state *state = facts->state;
-	json_t *number = json_pack("{so,ss}", "number",
-	    number_string(facts->subject), "status",
-	    number_status_name(state->status));
 
+	add_subject(out, "number", facts->subject);
+	json_text_string(out, "status", number_status_name(state->status));
 	if (number_is_held(state)) {
-		json_object_set_new(number, "kind",
-		    json_string(kinds[state->stored.kind]));
-		json_object_set_new(number, "carrier",
-		    http_describe_carrier(call, version, state->holder));
-		json_object_set_new(number, "ported",
-		    json_boolean(state->is_ported));
-		add_properties(number, arena, facts);
+		if (state->stored.kind != NUMBERING_NONE)
+			json_text_string(out, "kind",
+			    kinds[state->stored.kind]);
+		number_add_carrier(out, "carrier", version, state->holder);
+		json_text_bool(out, "ported", state->is_ported);
+		add_properties(out, arena, facts);
 	} else if (state->status == NUMBER_AGING) {
 		if (date_is_valid(state->aging_until))
-			json_object_set_new(number, "aging_until",
-			    http_string(state->aging_until.data,
-				state->aging_until.len));
+			json_text_blob(out, "aging_until", state->aging_until);
 	} else {
-		json_t *published = number_values_json(node_served(arena,
-							   facts->answer),
-		    NULL);
+		const struct blob served = node_served(arena, facts->answer);
+		json_t *published = number_values_json(served, NULL);
 		if (json_object_size(published) > 0)
-			json_object_set(number, "published", published);
-		json_decref(published);
+			json_text_value(out, "published", published);
+		else
+			json_decref(published);
 	}
 	if (state->status == NUMBER_RESERVED)
-		json_object_set_new(number, "reserved",
-		    http_string(state->reserved.data, state->reserved.len));
-	json_object_set_new(number, "stored",
-	    json_boolean(state->records.len > 0));
-	add_surroundings(number, call, version, facts);
-	return number;
+		json_text_blob(out, "reserved", state->reserved);
+	json_text_bool(out, "stored", state->records.len > 0);
+	add_surroundings(out, version, facts);
 }
 
 /* --- private values */
@@ -292,7 +300,7 @@ get_records(struct blob *out, struct http_call *call, struct arena *arena,
 }
 
 enum status
-number_add_private(json_t *number, struct etag_private *out,
+number_add_private(struct json_text *number, struct etag_private *out,
     struct http_call *call, struct arena *arena,
     const struct image_version *version, const struct number_facts *facts)
 {
@@ -318,73 +326,65 @@ number_add_private(json_t *number, struct etag_private *out,
 	if (!is_subscriber && !number_may_read(call, version, whois.holder))
 		return ERR_REFUSED;
 	if (facts->state->status == NUMBER_AGING && whois.holder[0] != '\0')
-		json_object_set_new(number, "last_carrier",
-		    http_describe_carrier(call, version,
-			blob_of_text(whois.holder)));
+		number_add_carrier(number, "last_carrier", version,
+		    blob_of_text(whois.holder));
 	if (subject.is_block ||
 	    (whois.holder[0] == '\0' && whois.rrsets.len == 0))
 		return OK;
-	json_object_set_new(number, "subscriber",
+	json_text_value(number, "subscriber",
 	    number_values_json(whois.rrsets, NULL));
-	json_object_set_new(number, "has_pin",
-	    json_boolean(pin_read(&pin, out->pin) == OK));
-	json_object_set_new(number, "port_code",
+	json_text_bool(number, "has_pin", pin_read(&pin, out->pin) == OK);
+	json_text_value(number, "port_code",
 	    number_describe_code(subject, out->pin));
 	return OK;
 }
 
 /* --- the last release */
 
-struct release_search {
-	struct subject subject;
-	uint64_t slot;    /* that is being read */
-	uint64_t time_ms; /* of a release in it, or 0 */
-};
-
-/* The release of a block counts for all numbers in it. */
-static bool
-note_release(void *arg, const struct history_entry *entry)
+/* Move a date on to the subject's last release, if that is later. */
+static enum status
+find_later_release(struct blob *latest, struct http_call *call,
+    struct subject subject)
 {
-	struct release_search *search = arg;
-	const struct subject subject = search->subject;
-	struct event_reader events;
-	struct history_event event;
+	const struct owner name = subject_owner(subject, "", "");
+	const struct owner owner = owner_join(last_release_subtree,
+	    owner_blob(&name));
+	struct blob rrsets;
 
-	events_begin(&events, entry->events);
-	while (entry->slot == search->slot && events_next(&events, &event)) {
-		if (event.kind != EVENT_RELEASED)
-			events_skip_run(&events);
-		else if (tn_compare(event.number, subject.tn) == 0 ?
-			event.is_block == subject.is_block :
-			event.is_block &&
-			    tn_is_prefix(event.number, subject.tn))
-			search->time_ms = entry->time_ms;
-	}
-	return entry->slot == search->slot;
+	enum status status = get_records(&rrsets, call, &call->arena, &owner);
+	const struct blob date = last_release_date(rrsets);
+	if (date.len > 0 &&
+	    (latest->len == 0 || memcmp(date.data, latest->data, DATE_LEN) > 0))
+		*latest = date;
+	return status;
 }
 
+/* The release of a block counts for all numbers in it, and that of a number for
+ * its extensions. */
 static enum status
-add_last_release(json_t *number, struct http_call *call)
+add_last_release(struct json_text *out, struct http_call *call,
+    const struct number_facts *facts)
 {
-	struct release_search search = { .subject = call->subject };
-	struct slots slots = { .n = 0 };
-	char date[DATE_TEXT];
+	const struct subject assignment = { .tn = facts->state->assignment };
+	const struct tn tn = facts->subject.tn;
+	struct blob date = { .len = 0 };
+	struct node top = { 0 };
 
-	enum status status = service_slots_of_number(call->service, &slots,
-	    &(struct slots_query){ .number = call->subject.tn,
-		.is_block = call->subject.is_block,
-		.ocn = "",
-		.lightest = WEIGHT_HOLDER });
-	for (size_t i = slots.n; i > 0 && status == OK && search.time_ms == 0;
-	     i--) {
-		search.slot = slots.at[i - 1];
-		status = service_events_after(call->service, search.slot - 1,
-		    note_release, &search);
+	enum status status = service_get(call->service, last_release_subtree,
+	    &call->arena, &top);
+	const unsigned lengths = last_release_lengths(top.rrsets);
+	for (unsigned n = 1; n < tn_count(tn) && status == OK; n++) {
+		if ((lengths >> n & 1) != 0)
+			status = find_later_release(&date, call,
+			    (struct subject){ tn_prefix(tn, n), true });
 	}
-	free(slots.at);
-	if (search.time_ms > 0)
-		json_object_set_new(number, "last_released",
-		    json_string(date_format(date, search.time_ms)));
+	if (status == OK && tn_count(assignment.tn) > 0 &&
+	    subject_compare(assignment, facts->subject) != 0)
+		status = find_later_release(&date, call, assignment);
+	if (status == OK)
+		status = find_later_release(&date, call, facts->subject);
+	if (date.len > 0)
+		json_text_blob(out, "last_released", date);
 	return status;
 }
 
@@ -393,19 +393,20 @@ add_last_release(json_t *number, struct http_call *call)
 /* Add what needs credentials. @param etag out, if the caller sees more than the
  * public values. */
 static enum status
-add_restricted(json_t *number, char etag[ETAG_TEXT], struct http_call *call,
-    const struct image_version *version, const struct number_facts *facts)
+add_restricted(struct json_text *number, char etag[ETAG_TEXT],
+    struct http_call *call, const struct image_version *version,
+    const struct number_facts *facts)
 {
 	const struct owner owner = subject_owner(call->subject, "", "");
 	char domain[NAME_TEXT_MAX];
 	struct etag_private private;
-	struct engine_status now;
+	const struct dname *apex = &engine_identity(call->service->engine)
+					->zone;
 	struct dname name;
 
-	service_status(call->service, &now);
-	if (owner_to_dname(&name, owner_blob(&owner), &now.apex) == OK)
-		json_object_set_new(number, "domain",
-		    json_string(dname_format(domain, sizeof domain, &name)));
+	if (owner_to_dname(&name, owner_blob(&owner), apex) == OK)
+		json_text_string(number, "domain",
+		    dname_format(domain, sizeof domain, &name));
 	enum status status = number_add_private(number, &private, call,
 	    &call->arena, version, facts);
 	if (status == OK)
@@ -414,64 +415,91 @@ add_restricted(json_t *number, char etag[ETAG_TEXT], struct http_call *call,
 		return status;
 	return call->caller == CALLER_SUBSCRIBER ?
 	    OK :
-	    add_last_release(number, call);
+	    add_last_release(number, call, facts);
 }
 
-json_t *
-number_look_up(struct http_call *call, char etag[ETAG_TEXT])
+/* Describe call->subject in an object that stays open.
+ * @return OK; ERR_TOO_LONG: it has more than records_max bytes; otherwise the
+ * call is refused. */
+static enum status
+look_up(struct json_text *out, char etag[ETAG_TEXT], struct http_call *call,
+    size_t records_max)
 {
 	const struct image_version *version = http_version_acquire(call);
 	const struct owner owner = subject_owner(call->subject, "", "");
 	enum status status = OK;
-	struct image_states states;
+	struct number_state state;
+	struct image_view image;
 	struct node answer;
 
 	if (version == NULL) {
 		http_version_release(call);
 		http_refuse_no_zone(call);
-		return NULL;
+		return ERR_BUSY;
 	}
 	image_get_answer(version, owner_blob(&owner), &call->arena, &answer);
-	image_states_init(&states, version);
-	const struct number_state state = image_states_find(&states,
-	    call->subject);
+	if (answer.rrsets.len + answer.inherited.len > records_max) {
+		http_version_release(call);
+		return ERR_TOO_LONG;
+	}
+	image_view_init(&image, version);
+	struct number_reader *reader = number_reader_make(&call->arena,
+	    &image.view);
+	ensure(number_state_find(&state, reader, call->subject) == OK);
 	const struct number_facts facts = { call->subject, &state, &answer };
-	json_t *number = number_describe(call, &call->arena, version, &facts);
-	json_object_set_new(number, "formatted", http_formatted(call->subject));
+	json_text_open(out, NULL, '{');
+	number_describe(out, &call->arena, version, &facts);
 	(void)etag_format(etag, &answer, NULL);
 	if (call->caller != CALLER_ANONYMOUS)
-		status = add_restricted(number, etag, call, version, &facts);
-	image_states_fini(&states);
+		status = add_restricted(out, etag, call, version, &facts);
 	http_version_release(call);
-	if (status != OK) {
-		json_decref(number);
+	if (status != OK)
 		http_fail(call, status, NULL);
+	return status;
+}
+
+json_t *
+number_look_up(struct http_call *call, char etag[ETAG_TEXT])
+{
+	struct json_text out = { .arena = &call->arena };
+
+	if (look_up(&out, etag, call, SIZE_MAX) != OK)
 		return NULL;
-	}
+	json_text_close(&out, '}');
+	const struct blob text = json_text_end(&out);
+	json_t *number = json_loadb((const char *)text.data, text.len,
+	    JSON_ALLOW_NUL, NULL);
+	if (number == NULL)
+		http_fail(call, ERR_FULL, NULL);
 	return number;
 }
 
-/* The answer also depends on the pool, the carrier and the history. The suffix
- * of the tag covers these, so that 304 is never stale. */
-static void
-reply_number(struct http_call *call)
+/* The answer also depends on the pool, the carrier and the last release. The
+ * suffix of the tag covers these, so that 304 is never stale.
+ * @return as look_up. */
+static enum status
+reply_number(struct http_call *call, size_t records_max)
 {
+	struct json_text out = { .arena = &call->arena };
 	char etag[ETAG_TEXT];
 	char field[ETAG_TEXT + sizeof "\"-0123456789abcdef\""];
-	json_t *number = number_look_up(call, etag);
+	bool is_formatted = false;
 
-	if (number == NULL)
-		return;
-	char *text = json_dumps(number, 0);
-	ensure(text != NULL);
-	const struct blob body = { (const uint8_t *)text, strlen(text) + 1 };
-	text[body.len - 1] = '\n';
+	if (!http_parameter_flag(call, "formatted", &is_formatted))
+		return ERR_BAD_VALUE;
+	const enum status status = look_up(&out, etag, call, records_max);
+	if (status != OK)
+		return status;
+	if (is_formatted)
+		json_text_value(&out, "formatted",
+		    http_formatted(call->subject));
+	json_text_close(&out, '}');
+	const struct blob body = json_text_end(&out);
 	http_reply_bytes(call, 200, "application/json", body);
 	snprintf(field, sizeof field, "\"%s-%016" PRIx64 "\"", etag,
 	    fnv_add(FNV_START, body));
 	http_reply_header(call, "ETag", field);
-	sec_free(text);
-	json_decref(number);
+	return OK;
 }
 
 static void
@@ -491,13 +519,27 @@ reply_past(struct http_call *call)
 	http_reply_number_at(call, is_open ? "available" : "unallocated");
 }
 
+static void
+reply_queued(struct http_call *call)
+{
+	if (http_is_stopping(call)) /* a stop does not wait for the backlog */
+		http_refuse_no_zone(call);
+	else if (http_parameter(call, "at") != NULL)
+		reply_past(call);
+	else
+		(void)reply_number(call, SIZE_MAX);
+}
+
+/* The way through a queue costs more than a plain look-up. The state of a block
+ * depends on all that is in it. */
 void
 http_get_number(struct http_call *call)
 {
-	if (http_parameter(call, "at") != NULL)
-		http_continue(call, HTTP_READ, reply_past);
-	else
-		http_continue(call, HTTP_READ, reply_number);
+	if (call->caller != CALLER_ANONYMOUS || call->subject.is_block ||
+	    http_parameter(call, "at") != NULL ||
+	    http_parameter(call, "formatted") != NULL ||
+	    reply_number(call, INLINE_RECORDS_MAX) == ERR_TOO_LONG)
+		http_continue(call, HTTP_READ, reply_queued);
 }
 
 void

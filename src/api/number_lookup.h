@@ -7,6 +7,7 @@
 #define API_NUMBER_LOOKUP_H
 
 #include "api/http/call.h"
+#include "api/json_text.h"
 #include "model/etag.h"
 #include "nameserver/whois.h"
 #include "rules/number_state.h"
@@ -20,12 +21,31 @@ struct number_facts {
 
 /* --- number_json.c */
 
+struct text_visitor {
+	/* @param is_listed the name can have several values. */
+	void (*visit)(void *arg, struct blob name, struct blob text,
+	    bool is_listed);
+	void *arg;
+};
+
+/* Visit each string that number_values_json would make of the records. */
+void number_each_text(struct blob rrsets, const struct text_visitor *visitor);
+
+struct number_locks {
+	bool has_port;
+	bool has_all;
+};
+
 /* Describe records by the schema Properties, or Subscriber for whois data.
  * @param locks gets the locks; may be NULL. @return a new object. */
-json_t *number_values_json(struct blob rrsets, json_t *locks);
+json_t *number_values_json(struct blob rrsets, struct number_locks *locks);
 
 /* Describe a carrier by the schema CarrierName. @return a new object. */
 json_t *http_describe_carrier(struct http_call *call,
+    const struct image_version *version, struct blob ocn);
+
+/* The same as a member of an open object. */
+void number_add_carrier(struct json_text *out, const char *member,
     const struct image_version *version, struct blob ocn);
 
 /* --- number_lookup.c */
@@ -51,8 +71,8 @@ bool number_read_carrier(struct http_call *call,
  * the store. @param etag out. @return a new object; NULL: it is refused. */
 json_t *number_look_up(struct http_call *call, char etag[ETAG_TEXT]);
 
-/* Describe the public part of the schema Number. @return a new object. */
-json_t *number_describe(struct http_call *call, struct arena *arena,
+/* Add the public members of the schema Number to an open object. */
+void number_describe(struct json_text *out, struct arena *arena,
     const struct image_version *version, const struct number_facts *facts);
 
 /*
@@ -61,7 +81,7 @@ json_t *number_describe(struct http_call *call, struct arena *arena,
  * @param out the records that were read, in arena.
  * @return OK; ERR_REFUSED: the caller may not see them; as whois_find.
  */
-MUST_CHECK enum status number_add_private(json_t *number,
+MUST_CHECK enum status number_add_private(struct json_text *number,
     struct etag_private *out, struct http_call *call, struct arena *arena,
     const struct image_version *version, const struct number_facts *facts);
 

@@ -2,12 +2,18 @@
  * Walks the numbers and blocks of the image, which finds those of one carrier
  * quickly. The authority can also store subscriber data at a number without a
  * holder, so a scan of everything merges in the whois names of the store.
+ *
+ * Reading a name in full is slow, so two cheap tests come first: the walk skips
+ * names that lack a trait, and a search skips those that cannot match. Both may
+ * let too many names through, but never too few. read_name decides.
  */
 #include "api/number_scan.h"
 
 #include "api/csv/values.h"
 #include "api/number_lookup.h"
 #include "dns/rdata.h"
+#include "zone/carrier_table.h"
+#include "zone/sieve.h"
 
 #include <utf8proc.h>
 
@@ -15,7 +21,10 @@
 #include <string.h>
 
 /* Units of work. A name that is skipped unread counts as one. */
-enum { WORK_WHOIS = 10, WORK_READ = 100 };
+enum { WORK_SIEVE = 2, WORK_WHOIS = 10, WORK_STORED = 40, WORK_READ = 100 };
+
+/* A seek in the store costs as much as so many reads of missing names. */
+enum { WHOIS_MISSES_MAX = 4096 };
 
 enum { COUNTRY_CODE_MAX = 3 }; /* digits */
 
@@ -32,6 +41,18 @@ static bool
 is_for_unheld(const struct number_scan *scan)
 {
 	return scan->status == SCAN_AGING || scan->status == SCAN_RESERVED;
+}
+
+/* A trait that all selected names have or inherit; 0: none. */
+static unsigned
+trait_of(const struct number_scan *scan)
+{
+	if (scan->only == ONLY_BLOCKS || scan->status == SCAN_ALLOCATED)
+		return TRAIT_BLOCK;
+	if (is_for_unheld(scan))
+		return scan->status == SCAN_AGING ? TRAIT_AGING :
+						    TRAIT_RESERVED;
+	return scan->only == ONLY_LOCKED ? TRAIT_LOCKED : 0;
 }
 
 static struct tn
@@ -66,65 +87,70 @@ merge_turkish_i(utf8proc_int32_t c, void *arg)
 /* Fold case, and normalize to NFKC (Unicode 3.13, caseless matching).
  * @return a string that the caller frees; NULL: no memory, or not UTF-8. */
 static char *
-fold(const char *text)
+fold(struct blob text)
 {
 	utf8proc_uint8_t *folded = NULL;
 
-	(void)utf8proc_map_custom((const utf8proc_uint8_t *)text, 0, &folded,
-	    UTF8PROC_NULLTERM | UTF8PROC_CASEFOLD | UTF8PROC_COMPAT |
-		UTF8PROC_COMPOSE,
+	(void)utf8proc_map_custom(text.data, (utf8proc_ssize_t)text.len,
+	    &folded, UTF8PROC_CASEFOLD | UTF8PROC_COMPAT | UTF8PROC_COMPOSE,
 	    merge_turkish_i, NULL);
 	return (char *)folded;
 }
 
 /* @param part is folded already. */
 static bool
-text_contains(const char *text, const char *part)
+text_contains(struct blob text, const char *part)
 {
-	const char *c = text;
+	const size_t len = strlen(part);
+	size_t n_ascii = 0;
 
-	while (*c != '\0' && (uint8_t)*c < 0x80)
-		c++;
-	if (*c == '\0') /* most values are ASCII, and need no copy */
-		return strcasestr(text, part) != NULL;
+	while (n_ascii < text.len && text.data[n_ascii] < 0x80)
+		n_ascii++;
+	if (n_ascii == text.len) { /* as most values are: they need no copy */
+		for (size_t i = 0; i + len <= text.len; i++) {
+			if (dns_equal(text.data + i, part, len))
+				return true;
+		}
+		return false;
+	}
 	char *folded = fold(text);
 	const bool is_found = folded != NULL && strstr(folded, part) != NULL;
 	free(folded);
 	return is_found;
 }
 
+struct text_search {
+	const struct number_scan *scan;
+	bool is_found;
+};
+
+static void
+search_value(void *arg, struct blob name, struct blob text, bool is_listed)
+{
+	struct text_search *search = arg;
+	const struct number_scan *scan = search->scan;
+
+	(void)is_listed;
+	if (scan->field == NULL || blob_is(name, scan->field))
+		search->is_found |= text_contains(text, scan->search);
+}
+
 /* Whether a value other than the holder contains the search text. */
 static bool
 has_text(const struct number_scan *scan, struct blob rrsets)
 {
-	json_t *values = number_values_json(rrsets, NULL);
-	bool is_found = false;
+	struct text_search search = { scan, false };
 
-	for (void *at = json_object_iter(values); at != NULL && !is_found;
-	     at = json_object_iter_next(values, at)) {
-		json_t *value = json_object_iter_value(at);
-		if (scan->field != NULL &&
-		    strcmp(scan->field, json_object_iter_key(at)) != 0)
-			continue;
-		for (size_t i = 0; i == 0 || i < json_array_size(value); i++) {
-			const char
-			    *string = json_string_value(json_is_array(value) ?
-				    json_array_get(value, i) :
-				    value);
-			is_found |= string != NULL &&
-			    text_contains(string, scan->search);
-		}
-	}
-	json_decref(values);
-	return is_found;
+	number_each_text(rrsets,
+	    &(struct text_visitor){ search_value, &search });
+	return search.is_found;
 }
 
 /* Whether the item answers for a number that has no records of its own. */
 static bool
-answers_for(struct number_scan *scan, const struct scan_item *item,
-    struct tn number)
+answers_for(struct number_scan *scan, struct subject item, struct tn number)
 {
-	if (!tn_is_prefix(item->subject.tn, number))
+	if (!tn_is_prefix(item.tn, number))
 		return false;
 	const struct number_state state = image_states_find(&scan->probes,
 	    (struct subject){ .tn = number });
@@ -133,20 +159,20 @@ answers_for(struct number_scan *scan, const struct scan_item *item,
 		around = (struct subject){ .tn = state.assignment };
 	return state.status != NUMBER_INVALID &&
 	    state.stored.kind == NUMBERING_NONE &&
-	    subject_compare(around, item->subject) == 0;
+	    subject_compare(around, item) == 0;
 }
 
 /* Whether the search text is part of the item's digits, or a number in it. That
  * number may lack its country code, unless it begins with a plus. */
 static bool
-has_digits(struct number_scan *scan, const struct scan_item *item)
+has_digits(struct number_scan *scan, struct subject item)
 {
 	const bool is_global = scan->digits[0] == '+';
 	const unsigned missing_max = is_global ? 0 : COUNTRY_CODE_MAX;
-	const struct tn own = item->subject.tn;
+	const struct tn own = item.tn;
 	char text[SUBJECT_TEXT];
 
-	if (strstr(subject_format(text, item->subject), scan->digits) != NULL)
+	if (strstr(subject_format(text, item), scan->digits) != NULL)
 		return true;
 	for (unsigned n = 0; n <= missing_max && n < tn_count(own); n++) {
 		struct tn number = tn_prefix(own, n);
@@ -164,7 +190,7 @@ static bool
 is_match(struct number_scan *scan, const struct scan_item *item)
 {
 	return scan->search == NULL || scan->search[0] == '\0' ||
-	    (scan->digits[0] != '\0' && has_digits(scan, item)) ||
+	    (scan->digits[0] != '\0' && has_digits(scan, item->subject)) ||
 	    has_text(scan, item->whois) ||
 	    has_text(scan, node_served(&scan->arena, &item->answer));
 }
@@ -239,20 +265,105 @@ read_name(struct number_scan *scan, struct subject subject)
 	return is_match(scan, &item) ? scan->visit(scan, &item) : OK;
 }
 
-/* Examine the next name, unless the scan has passed it already.
- * @param ocn its own ocn=, or NULL. */
-static enum status
-examine(struct number_scan *scan, struct subject subject, const char *ocn)
+/* --- names that cannot match */
+
+/* The test of the sieve: whether records or their holder's defaults match. */
+static bool
+offers_text(void *arg, struct blob rrsets, const char *holder)
 {
+	struct number_scan *scan = arg;
+	const struct carrier_defaults *defaults = NULL;
+
+	scan->work += rrsets.len / 4;
+	if (has_text(scan, rrsets))
+		return true;
+	if (holder != NULL && holder[0] != '\0')
+		defaults = carrier_table_find(scan->version, holder);
+	if (defaults == NULL)
+		return false;
+	const struct blob lrn = { defaults->lrn, defaults->lrn_len };
+	const struct record route = { .type = TYPE_NAPTR,
+		.rdata = { defaults->route, defaults->route_len } };
+	arena_reset(&scan->arena);
+	ensure(rrsets_build(&scan->arena, &rrsets, &route,
+		   route.rdata.len > 0) == OK);
+	return text_contains(lrn, scan->search) || has_text(scan, rrsets);
+}
+
+static enum status
+stop_at_whois(void *arg, struct blob owner, const struct node *node)
+{
+	struct number_scan *scan = arg;
+	const struct name_class class = name_classify(owner);
+
+	(void)node;
+	if (class.kind != NAME_WHOIS_NUMBER)
+		return OK;
+	scan->next_whois = class.tn;
+	return ERR_EXISTS;
+}
+
+/* Find the next number with subscriber data. After an error the scan goes on
+ * reading each number, which also works while the disk is full. */
+static void
+seek_whois(struct number_scan *scan, struct blob after)
+{
+	struct reason unused;
+
+	const enum status status = service_walk_after(scan->call->service,
+	    whois_subtree, after, stop_at_whois, scan, &unused);
+	if (status == OK)
+		scan->next_whois = padded((struct tn){ 0 }, 9);
+	if (status == OK || status == ERR_EXISTS)
+		scan->n_without_whois = 0;
+}
+
+/* Whether the digits or the subscriber data of a name may match. */
+static bool
+may_match_otherwise(struct number_scan *scan, struct subject subject)
+{
+	struct node node;
+
+	scan->work += WORK_SIEVE;
+	if (scan->digits[0] != '\0' && has_digits(scan, subject))
+		return true;
+	if (subject.is_block || tn_compare(subject.tn, scan->next_whois) < 0)
+		return false;
+	const struct owner owner = subject_owner(subject, "", "w");
+	arena_reset(&scan->arena);
+	if (service_get(scan->call->service, owner_blob(&owner), &scan->arena,
+		&node) != OK)
+		return true; /* read_name reports the error */
+	scan->work += node.rrsets.len > 0 ? WORK_STORED : WORK_WHOIS;
+	scan->work += node.rrsets.len / 8;
+	if (node.rrsets.len == 0 && ++scan->n_without_whois == WHOIS_MISSES_MAX)
+		seek_whois(scan, owner_blob(&owner));
+	return has_text(scan, node.rrsets);
+}
+
+/* A scan for aging numbers meets those of other carriers. Its work, and thus
+ * its cursor, must not depend on whether their subscriber data match. */
+static bool
+uses_sieve(const struct number_scan *scan)
+{
+	return scan->search != NULL && scan->search[0] != '\0' &&
+	    trait_of(scan) == 0;
+}
+
+/* Examine the next name, unless the scan has passed it already. */
+static enum status
+examine(struct number_scan *scan, const struct image_number *name)
+{
+	const struct subject subject = { name->tn, name->is_block };
+
 	if (subject_compare(subject, scan->last) <= 0)
 		return OK;
 	scan->last = subject;
 	scan->work++;
-	const bool is_skipped = (ocn != NULL && is_for_unheld(scan)) ||
-	    (!subject.is_block &&
-		(scan->only == ONLY_BLOCKS ||
-		    scan->status == SCAN_ALLOCATED)) ||
-	    !is_in_range(scan, subject.tn);
+	const bool is_skipped = (name->holder != NULL && is_for_unheld(scan)) ||
+	    !is_in_range(scan, subject.tn) ||
+	    (uses_sieve(scan) && !name->is_marked &&
+		!may_match_otherwise(scan, subject));
 	enum status status = is_skipped ? OK : read_name(scan, subject);
 	if (status == OK && scan->work_max > 0 && scan->work > scan->work_max)
 		return ERR_TOO_LONG;
@@ -283,7 +394,7 @@ examine_up_to(struct scan_range *range, const struct subject *limit)
 			range->next.is_block };
 		if (limit != NULL && subject_compare(next, *limit) > 0)
 			break;
-		status = examine(range->scan, next, range->next.holder);
+		status = examine(range->scan, &range->next);
 	}
 	return status;
 }
@@ -300,7 +411,8 @@ on_whois(void *arg, struct blob owner, const struct node *node)
 		return OK;
 	range->scan->work += WORK_WHOIS;
 	enum status status = examine_up_to(range, &subject);
-	return status == OK ? examine(range->scan, subject, NULL) : status;
+	const struct image_number name = { .tn = class.tn, .is_marked = true };
+	return status == OK ? examine(range->scan, &name) : status;
 }
 
 enum status
@@ -310,7 +422,8 @@ number_scan_run(struct number_scan *scan)
 	    subject_owner((struct subject){ .tn = scan->prefix }, "", "w");
 	const struct owner after = subject_owner(scan->last, "", "w");
 	struct selection selection = { .prefix = scan->prefix,
-		.from = scan->last.tn };
+		.from = scan->last.tn,
+		.trait = trait_of(scan) };
 	struct scan_range range = { .scan = scan };
 	enum status status = OK;
 
@@ -319,6 +432,13 @@ number_scan_run(struct number_scan *scan)
 	image_states_init(&scan->probes, scan->version);
 	if (!is_for_unheld(scan))
 		memcpy(selection.holder, scan->holder, OCN_TEXT);
+	scan->next_whois = (struct tn){ 0 };
+	if (uses_sieve(scan)) {
+		selection.sieve = arena_alloc(&scan->call->arena,
+		    sizeof *selection.sieve);
+		selection.sieve->test = offers_text;
+		selection.sieve->arg = scan;
+	}
 	numbers_begin(&range.walk, scan->version, &selection);
 	advance(&range);
 	if (scan->holder[0] == '\0' && scan->status == SCAN_STORED &&
@@ -328,6 +448,8 @@ number_scan_run(struct number_scan *scan)
 		    &scan->reason);
 	if (status == OK)
 		status = examine_up_to(&range, NULL);
+	if (selection.sieve != NULL)
+		arena_fini(&selection.sieve->arena);
 	image_states_fini(&scan->probes);
 	image_states_fini(&scan->states);
 	arena_fini(&scan->arena);
@@ -347,6 +469,8 @@ read_digits(char out[SUBJECT_TEXT], const char *text)
 			out[n++] = *text;
 	}
 	out[*text == '\0' ? n : 0] = '\0';
+	if (out[strspn(out, "+0123456789*")] != '\0')
+		out[0] = '\0';
 	for (; out[0] == '0' && n > LONG_DIGITS; n--)
 		memmove(out, out + 1, n);
 }
@@ -388,7 +512,7 @@ fold_search(struct number_scan *scan)
 {
 	if (scan->search == NULL)
 		return true;
-	char *folded = fold(scan->search);
+	char *folded = fold(blob_of_text(scan->search));
 	if (folded == NULL) { /* out of memory: parameters are UTF-8 */
 		http_fail(scan->call, ERR_FULL, NULL);
 		return false;

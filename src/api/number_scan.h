@@ -58,6 +58,8 @@ struct number_scan {
 	/* private: */
 	char digits[SUBJECT_TEXT]; /* `search` as a part of a number, or "" */
 	size_t work;
+	size_t n_without_whois; /* numbers since the last seek */
+	struct tn next_whois;   /* no number before it has subscriber data */
 	struct arena arena;
 	struct image_states states;
 	struct image_states probes; /* of numbers that `digits` may stand for */

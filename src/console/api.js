@@ -200,7 +200,7 @@ export async function getCsv(path, query, keep = () => true) {
 
 // A number or block, with its ETag as `etag`
 export async function getNumber(number) {
-	const response = await read(`numbers/${number}`);
+	const response = await read(`numbers/${number}`, { formatted: true });
 	return { ...(await jsonOf(response)), etag: response.headers.get('ETag') };
 }
 

@@ -42,6 +42,8 @@ src_libmodel_a_SOURCES = \
 	src/model/inherit.h \
 	src/model/key.c \
 	src/model/key.h \
+	src/model/last_release.c \
+	src/model/last_release.h \
 	src/model/low_pool.c \
 	src/model/low_pool.h \
 	src/model/lrn.c \

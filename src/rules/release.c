@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "dns/rdata.h"
 #include "dns/tn.h"
+#include "model/last_release.h"
 #include "rules/aging_rule.h"
 #include "rules/lineage.h"
 #include "rules/holder.h"
@@ -110,6 +111,71 @@ release_remove(struct validation *validation, struct write_set_name *name)
 	return forget(validation, name, NULL);
 }
 
+static bool
+is_undo(const struct validation *validation)
+{
+	return name_classify(validation->request->changes[0].owner).kind ==
+	    NAME_UNDO;
+}
+
+static enum status
+put_last_release(struct write_set *write_set, struct write_set_name *name,
+    struct blob rdata)
+{
+	const struct record record = { .type = TYPE_LAST_RELEASE,
+		.rdata = arena_copy_blob(write_set->arena, rdata) };
+
+	write_set_clear(write_set, name);
+	return write_set_put(write_set, name, &record);
+}
+
+/* Record that a block with a prefix of n digits was released. */
+static enum status
+note_block_length(struct write_set *write_set, unsigned n)
+{
+	struct write_set_name *name;
+	struct node now;
+	uint8_t rdata[2];
+
+	enum status status = write_set_get(&name, write_set,
+	    last_release_subtree);
+	if (status != OK)
+		return status;
+	write_set_decode(write_set, name);
+	if ((status = write_set_encode(&now, write_set, name)) != OK)
+		return status;
+	put_u16(rdata, (uint16_t)(last_release_lengths(now.rrsets) | 1u << n));
+	return put_last_release(write_set, name,
+	    (struct blob){ rdata, sizeof rdata });
+}
+
+/* Record the day on which an assignment or allocation ends. Sub-blocks and
+ * extensions get none, because a carrier can make any count of them. A forced
+ * undo says that the name never was in service. */
+static enum status
+note_release(struct validation *validation, struct write_set_name *name)
+{
+	const struct owner owner = owner_join(last_release_subtree,
+	    name->owner);
+	const enum numbering_kind kind = numbering_of(name, NOW).kind;
+	struct write_set *write_set = &validation->write_set;
+	struct write_set_name *last;
+	char today[DATE_TEXT];
+
+	if ((kind != NUMBERING_ASSIGNMENT && kind != NUMBERING_ALLOCATION) ||
+	    (validation_forces(validation) && is_undo(validation)))
+		return OK;
+	date_format(today, validation->env->now_ms);
+	enum status status = write_set_get(&last, write_set,
+	    owner_blob(&owner));
+	if (status == OK)
+		status = put_last_release(write_set, last, blob_of_text(today));
+	if (status == OK && kind == NUMBERING_ALLOCATION)
+		status = note_block_length(write_set,
+		    tn_count(write_set_class(name)->tn));
+	return status;
+}
+
 /* Let an assignment or allocation age for the period of its pool. */
 static enum status
 age(struct validation *validation, struct write_set_name *name)
@@ -139,9 +205,7 @@ may_end_calls(const struct validation *validation, struct write_set_name *block)
 {
 	return validation->forces || validation->is_sync ||
 	    (validation_is_privileged(validation) &&
-		numbering_of(block, NOW).list.len > 0 &&
-		name_classify(validation->request->changes[0].owner).kind ==
-		    NAME_UNDO);
+		numbering_of(block, NOW).list.len > 0 && is_undo(validation));
 }
 
 static enum status
@@ -183,6 +247,8 @@ release(struct validation *validation, struct write_set_name *name,
 		    ATTRIBUTE_OCN, holder->ocn);
 	if (status == OK)
 		status = numbering_rule_settle(validation, name);
+	if (status == OK)
+		status = note_release(validation, name);
 	if (status != OK)
 		return status;
 	const enum numbering_kind kind = numbering_of(name, NOW).kind;
@@ -362,6 +428,10 @@ release_return(struct validation *validation, struct write_set_name *name)
 		    ERROR_CODE_IN_USE, name->owner,
 		    "it has no block to return to: release it, or "
 		    "force its removal");
+	struct blob ocn;
+	if (attribute_now(name, ATTRIBUTE_OCN, &ocn) &&
+	    (status = note_release(validation, name)) != OK)
+		return status;
 	name->is_returned = true;
 	name->is_holder_known = true;
 	return forget(validation, name, NULL);

@@ -431,7 +431,9 @@ read_entry(const struct numbers_walk *walk, const struct entry *entry,
     bool is_marked, struct image_number *out)
 {
 	const struct selection *selection = &walk->selection;
-	const unsigned flags = data_at(walk->base, entry->ref).template->flags;
+	const uint8_t *values;
+	const struct template *own = data_template(walk->base, entry->ref,
+	    &values);
 	const char *holder = data_holder(walk->base, entry->ref);
 	const struct tn tn = entry->tn;
 
@@ -441,8 +443,8 @@ read_entry(const struct numbers_walk *walk, const struct entry *entry,
 		return false;
 	*out = (struct image_number){ .tn = tn,
 		.is_block = entry->group == GROUP_WILDCARDS,
-		.has_other_origin = (flags & TEMPLATE_OTHER_ORIGIN) != 0,
-		.is_extension = (flags & TEMPLATE_IS_EXTENSION) != 0,
+		.has_other_origin = (own->flags & TEMPLATE_OTHER_ORIGIN) != 0,
+		.is_extension = (own->flags & TEMPLATE_IS_EXTENSION) != 0,
 		.is_marked = is_marked,
 		.holder = holder };
 	return true;

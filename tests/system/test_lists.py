@@ -62,6 +62,53 @@ class Registry(unittest.TestCase):
         return items
 
 
+class Shortcuts(Registry):
+    """What look-ups and searches do to be cheap does not show in their answers."""
+
+    def found(self, query):
+        return [one["number"] for one in self.pages(None, f"/v1/numbers?limit=1&{query}")]
+
+    def load(self, rows):
+        self.registrar.ctl("import", "-", "--format", "csv", input=rows)
+
+    def test_search_finds_rare_subscriber_data(self):
+        named = (4096, 9000)
+        self.load("number,ocn,assignee\n" + "".join(
+            f"1201700{i:04},1510,{'Rare' * (i in named)}\n" for i in range(9100)))
+        for carrier in "", "&carrier=1510":
+            self.assertEqual(self.found(f"prefix=12017&q=rare{carrier}"),
+                             [f"+1201700{i}" for i in named])
+
+    def test_search_finds_defaults(self):
+        self.api[None].ok("PATCH", "/v1/carriers/5678",
+                          {"port_route": "sip:{number}@usual.test", "port_lrn": "+12018887777"})
+        for text in "usual.test", "8887777":
+            self.assertIn("+12015550002", self.found(f"carrier=5678&q={text}"))
+
+    def test_lock_of_a_block(self):
+        for is_locked in True, False:
+            self.api[None].ok("PATCH", "/v1/numbers/+1201555*", {"locks": {"all": is_locked}})
+            self.assertEqual(self.found("only=locked"), ["+1201555*", "+12015550001"] * is_locked)
+
+    def test_look_up_of_any_size_and_text(self):
+        path, values = "/v1/numbers/+12015920001", {"cnam": "BAKER"}
+        for more in {"x-a": 'Zoë "\\" €'}, {f"x-{c}": c * 200 for c in "bcd"}:
+            values.update(more)
+            self.api[None].ok("PATCH", path, {"properties": more})
+            self.assertEqual(self.api["anybody"].get(path)["properties"], values)
+
+    def test_last_release(self):
+        """It covers the numbers of a block, and outlasts the aging."""
+        gone = ["+1201600*", "+12016010*", "+12016020000"]
+        self.load("number,ocn\n" + "".join(f"{one},1510\n" for one in gone))
+        for step in "release", "reinstate":
+            self.api["1510"].ok("POST", f"/v1/numbers/{step}", {"numbers": gone})
+            for number in *gone, "+12016001234", "+12016010999":
+                self.assertIn("last_released", self.api["5678"].get(f"/v1/numbers/{number}"))
+        for number in "+120160*", "+12016011000", "+12016020001":
+            self.assertNotIn("last_released", self.api["5678"].get(f"/v1/numbers/{number}"))
+
+
 class Lists(Registry):
     @classmethod
     def setUpClass(cls):
@@ -89,6 +136,7 @@ class Lists(Registry):
                 (None, "q=aNn", "5550001 5920001"),
                 ("1510", "q=M%C3%9CLL", "5550003"),
                 ("1510", "q=bob", ""),
+                ("1510", "q=FIRST.test", "555* 5550001 5550003"),
                 ("1510", "q=1510", ""),
                 ("5678", "q=920002", "5920002"),
                 # an unassigned number is found as its innermost block
@@ -126,7 +174,7 @@ class Lists(Registry):
         path = "/v1/numbers/+12015550002"
         public = self.api["anybody"].call("GET", path)
         self.assertEqual(public.body, {
-            "number": "+12015550002", "formatted": "+1 201 555 0002", "status": "assigned",
+            "number": "+12015550002", "status": "assigned",
             "carrier": {"ocn": "5678", "name": "5678"},
             "ported": True, "stored": True, "kind": "assignment", "digits": "11",
             "allocation": public.body["block"], "from_carrier": [],

@@ -40,7 +40,8 @@ class Commands(unittest.TestCase):
         span = "020 7946 0099..020 7946 0199"
         self.assertEqual(self.by("1510", "allocate --country GB", span).stdout,
                          "+442079460099..+442079460199 are allocated\n")
-        self.assertEqual(self.shown("02079460150?country=GB")["formatted"], "+44 20 7946 0150")
+        self.assertEqual(self.shown("02079460150?country=GB&formatted=true")["formatted"],
+                         "+44 20 7946 0150")
         self.assertEqual(self.by("1510", "show --country 44", span).stdout.count("ocn=1510"), 101)
         self.assertIn("too few digits for its pool", self.by(
             "1510", "release --force 44207946010..44207946019", expect=2).stderr)

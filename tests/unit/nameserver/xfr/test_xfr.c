@@ -5,6 +5,7 @@
 #include "unit/unit.h"
 
 #include "dns/rdata.h"
+#include "zone/sieve.h"
 #include "zone/walk.h"
 #include "rules/holder.h"
 #include "crypto/crypto.h"
@@ -711,6 +712,148 @@ numbers_walk__random_ports__as_every_name(void **state)
 	}
 }
 
+/* Give a name a holder and one more attribute, in a slot of its own. */
+static void
+hold(struct tn tn, bool is_block, const char *ocn, const char *other)
+{
+	const struct owner owner = numbers_owner(tn, is_block);
+	char buffers[2][256];
+	const struct record records[] = { txt(buffers[0], ocn, 300),
+		txt(buffers[1], other, 300) };
+
+	world_begin(&world);
+	world_set(&world, owner_blob(&owner), records, 2);
+	world_end(&world);
+}
+
+static bool
+has_acme(void *n_tests, struct blob rrsets, const char *holder)
+{
+	struct blob cnam;
+
+	(void)holder;
+	++*(unsigned *)n_tests;
+	return attribute_in(rrsets, ATTRIBUTE_CNAM, &cnam) &&
+	    blob_is(cnam, "ACME");
+}
+
+static bool
+finds(const struct selection *selection, const struct image_number *wanted)
+{
+	struct image_number number;
+	struct numbers_walk walk;
+
+	numbers_begin(&walk, image_current(world.image), selection);
+	while (numbers_find_next(&walk, &number)) {
+		if (tn_compare(number.tn, wanted->tn) == 0 &&
+		    number.is_block == wanted->is_block)
+			return selection->sieve == NULL || number.is_marked;
+	}
+	return false;
+}
+
+/* Traits and the sieve miss nothing that a name serves, even if the walk begins
+ * after the name from which it inherits. */
+static void
+numbers_walk__traits_and_sieve__miss_nothing(void **state)
+{
+	static const char *const ocns[] = { "ocn=1510", "ocn=1510", "ocn=5678",
+		"x-a=1" };
+	static const char *const others[] = { "lock=all", "cnam=ACME",
+		"cnam=OTHER", "x-b=1", "x-b=2", "x-b=3" };
+	static const uint64_t digits[] = { 0x1209990, 0x1209000, 0x9999999 };
+	static struct sieve sieve;
+	struct random random = random_make(9);
+	struct image_number number;
+	struct numbers_walk walk;
+	unsigned n_tests = 0;
+	struct node node;
+	struct blob lock;
+
+	(void)state;
+	for (unsigned i = 0; i < 1000; i++) {
+		const struct tn tn = tn_of_nibbles(digits[i % 3], 7);
+		hold(tn_prefix(tn, 1 + random_below(&random, 7)),
+		    random_below(&random, 2) == 0,
+		    ocns[random_below(&random, 4)],
+		    others[random_below(&random, 6)]);
+		const struct image_version *now = image_current(world.image);
+		struct selection one = { .holder = "1510" };
+		sieve = (struct sieve){ .test = has_acme, .arg = &n_tests };
+		numbers_begin(&walk, now, &one);
+		while (numbers_find_next(&walk, &number)) {
+			const struct owner owner = numbers_owner(number.tn,
+			    number.is_block);
+			image_get_answer(now, owner_blob(&owner), &world.arena,
+			    &node);
+			const struct blob all = node_served(&world.arena,
+			    &node);
+			one.from = number.tn;
+			one.sieve = NULL;
+			one.trait = TRAIT_BLOCK;
+			assert_true(finds(&one, &number) == number.is_block);
+			one.trait = TRAIT_LOCKED;
+			if (attribute_in(all, ATTRIBUTE_LOCK, &lock))
+				assert_true(finds(&one, &number));
+			one.trait = 0;
+			one.sieve = &sieve;
+			if (has_acme(&n_tests, all, NULL))
+				assert_true(finds(&one, &number));
+		}
+		arena_fini(&sieve.arena);
+	}
+}
+
+/* @return how many entries a walk reads. */
+static unsigned
+count_reads(struct selection selection, unsigned n_expected)
+{
+	struct image_number number;
+	struct numbers_walk walk;
+
+	numbers_begin(&walk, image_current(world.image), &selection);
+	while (numbers_find_next(&walk, &number))
+		n_expected--;
+	assert_int_equal(n_expected, 0);
+	return walk.n_read;
+}
+
+/* Ten exchanges have a number of each of 100 carriers. A walk reads only the
+ * exchange in which it finds something, and a sieve tests templates. */
+static void
+numbers_walk__mixed_carriers__reads_little(void **state)
+{
+	const struct selection locked = { .trait = TRAIT_LOCKED };
+	const struct tn rare = tn_of_nibbles(0x12015099999, 11);
+	static struct sieve sieve = { .test = has_acme };
+	unsigned n_tests = 0;
+	char text[32];
+	struct tn tn;
+
+	(void)state;
+	for (unsigned i = 0; i < 1000; i++) {
+		snprintf(text, sizeof text, "12015%03u000", i);
+		assert_int_equal(tn_parse(&tn, text, 11, NULL), OK);
+		snprintf(text, sizeof text, "ocn=%u", 1000 + i % 100);
+		hold(tn, false, text, "lrn=+13025550000");
+	}
+	for (unsigned i = 0; i < 100; i++) {
+		struct selection one = { .holder = "" };
+		snprintf(one.holder, sizeof one.holder, "%u", 1000 + i);
+		(void)count_reads(one, 10);
+	}
+	hold(rare, false, "ocn=1199", "lock=port");
+	assert_in_range(count_reads((struct selection){ .holder = "1199" }, 1),
+	    1, 120);
+	assert_in_range(count_reads(locked, 1), 1, 120);
+	hold(rare, false, "ocn=1199", "x-a=1");
+	assert_int_equal(count_reads(locked, 0), 1);
+	sieve.arg = &n_tests;
+	(void)count_reads((struct selection){ .sieve = &sieve }, 1001);
+	assert_in_range(n_tests, 101, 200);
+	arena_fini(&sieve.arena);
+}
+
 #define CASE(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 
 int
@@ -734,6 +877,8 @@ main(void)
 		CASE(ixfr__history_trimmed__whole_zone),
 		CASE(ixfr__history_busy__tried_again),
 		CASE(ixfr__soa_changes__both_right),
+		CASE(numbers_walk__traits_and_sieve__miss_nothing),
+		CASE(numbers_walk__mixed_carriers__reads_little),
 		CASE(numbers_walk__random_ports__as_every_name),
 		CASE(ixfr__random_changes__same_content),
 	};

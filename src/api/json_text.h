@@ -1,0 +1,48 @@
+/*
+ * Writes JSON (RFC 8259) straight into an arena, laid out as by json_dumps.
+ * Building a tree of json_t costs more than the look-up that it describes.
+ *
+ * `name` is that of the member, and NULL in an array or at the top. Only one
+ * thread at a time may use a text.
+ */
+#ifndef API_JSON_TEXT_H
+#define API_JSON_TEXT_H
+
+#include "base/arena.h"
+
+#include <jansson.h>
+
+/* Zeroed, apart from the arena. */
+struct json_text {
+	struct arena *arena;
+	/* private: */
+	uint8_t *bytes;
+	size_t len;
+	size_t cap;
+	bool needs_comma;
+};
+
+/* Begin an object or array. @param bracket '{' or '['. */
+void json_text_open(struct json_text *text, const char *name, char bracket);
+
+/* End it. @param bracket '}' or ']'. */
+void json_text_close(struct json_text *text, char bracket);
+
+/* Add a string. A byte that is not UTF-8 becomes '?'. */
+void json_text_blob(struct json_text *text, const char *name,
+    struct blob value);
+
+/* The same for a C string. */
+void json_text_string(struct json_text *text, const char *name,
+    const char *value);
+
+/* Add true or false. */
+void json_text_bool(struct json_text *text, const char *name, bool value);
+
+/* Add a value, and release it. NULL adds nothing. */
+void json_text_value(struct json_text *text, const char *name, json_t *value);
+
+/* End the text with a newline. @return all of it, in the arena. */
+struct blob json_text_end(struct json_text *text);
+
+#endif
