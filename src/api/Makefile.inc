@@ -2,10 +2,6 @@ EXTRA_DIST += src/api/README.md
 
 noinst_LIBRARIES += src/libphone.a
 src_libphone_a_SOURCES = \
-	src/api/cancel_link.c \
-	src/api/cancel_link.h \
-	src/api/json_text.c \
-	src/api/json_text.h \
 	src/api/phone/phone.cc \
 	src/api/phone/phone.h \
 	src/api/phone/spelling.c \
@@ -59,6 +55,8 @@ src_libimport_a_SOURCES = \
 
 noinst_LIBRARIES += src/libapi.a
 src_libapi_a_SOURCES = \
+	src/api/cancel_link.c \
+	src/api/cancel_link.h \
 	src/api/authority.c \
 	src/api/available_search.c \
 	src/api/available_search.h \
@@ -74,11 +72,14 @@ src_libapi_a_SOURCES = \
 	src/api/health_sample.c \
 	src/api/health_sample.h \
 	src/api/history.h \
+	src/api/history_contacts.c \
 	src/api/history_page.c \
 	src/api/history_page.h \
 	src/api/history_paging.c \
 	src/api/history_values.c \
 	src/api/imports.c \
+	src/api/json_text.c \
+	src/api/json_text.h \
 	src/api/keys.c \
 	src/api/lost_routes.c \
 	src/api/lost_routes.h \

@@ -25,33 +25,29 @@ secrets_of(const struct http_call *call, const struct port_order *order)
 	    order->secrets_version);
 }
 
-enum status
-cancel_link_add_tokens(struct history_values *values, json_t *event,
-    const struct event_item *item)
+void
+cancel_link_add_tokens(const struct http_call *call, json_t *event,
+    struct blob encoded, const struct recipients *recipients)
 {
 	const struct cluster_secrets *secrets;
 	char text[LINK_TOKEN_TEXT];
 	struct port_order order;
 
-	if (values->call->caller != CALLER_OPERATOR ||
-	    (json_object_get(event, "contacts") == NULL &&
-		json_object_get(event, "previous_contacts") == NULL) ||
-	    !order_decode(&order, item->event.order) ||
-	    !order_has_links(&order) ||
-	    (secrets = secrets_of(values->call, &order)) == NULL)
-		return OK;
+	if (!order_decode(&order, encoded) || !order_has_links(&order) ||
+	    (secrets = secrets_of(call, &order)) == NULL)
+		return;
 	json_t *tokens = json_object();
-	const enum status status = history_contacts_at_order(tokens, values,
-	    &order, item->event.number);
-	for (void *at = json_object_iter(tokens); at != NULL;
-	     at = json_object_iter_next(tokens, at))
-		json_object_iter_set_new(tokens, at,
-		    json_string(link_token_issue(text, &order.id,
-			blob_of_text(json_object_iter_key(at)), secrets)));
+	for (size_t i = 0; i < recipients->n; i++) {
+		const struct logged_contact *one = &recipients->at[i].contact;
+		if (!contact_is_warned_at(one, order.created_ms))
+			continue;
+		link_token_issue(text, &order.id, one->address, secrets);
+		json_object_setn_new(tokens, (const char *)one->address.data,
+		    one->address.len, json_string(text));
+	}
 	if (json_object_size(tokens) > 0)
 		json_object_set(event, "cancel_tokens", tokens);
 	json_decref(tokens);
-	return status;
 }
 
 /* Set link->numbers to those among some numbers that had the link's contact. */
@@ -59,28 +55,25 @@ static enum status
 select_numbers(struct cancel_link *link, struct http_call *call,
     const struct subject *numbers, size_t n)
 {
-	struct history_values values = { .call = call };
+	const uint64_t ordered_ms = link->view.order.created_ms;
 	enum status status = OK;
+	struct recipients all;
 
 	link->numbers = arena_alloc(&call->arena, n * sizeof *numbers);
-	arena_init(&values.arena);
 	for (size_t i = 0; i < n && status == OK; i++) {
-		json_t *contacts = json_object();
-		status = history_contacts_at_order(contacts, &values,
-		    &link->view.order, numbers[i].tn);
-		void *at = json_object_iter(contacts);
-		while (at != NULL &&
-		    !link_token_is_for(&link->token,
-			blob_of_text(json_object_iter_key(at)), link->secrets))
-			at = json_object_iter_next(contacts, at);
-		if (at != NULL) {
+		status = history_values_contacts(&all, call, numbers[i].tn);
+		for (size_t k = 0; k < all.n; k++) {
+			const struct logged_contact *one = &all.at[k].contact;
+			if (!contact_is_warned_at(one, ordered_ms) ||
+			    !link_token_is_for(&link->token, one->address,
+				link->secrets))
+				continue;
 			link->numbers[link->n_numbers++] = numbers[i];
-			if (json_is_true(json_object_iter_value(at)))
-				link->is_present = true;
+			link->is_present |= one->until_ms == 0 ||
+			    one->until_ms > ordered_ms;
+			break;
 		}
-		json_decref(contacts);
 	}
-	arena_fini(&values.arena);
 	return status;
 }
 

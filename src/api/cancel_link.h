@@ -8,10 +8,9 @@
 
 #include "api/history.h"
 
-/* Add `cancel_tokens` to the object of an event, if the caller is the operator
- * and the event's order has links. On a worker.
- * @return as history_values_add. */
-MUST_CHECK enum status cancel_link_add_tokens(struct history_values *values,
-    json_t *event, const struct event_item *item);
+/* Add `cancel_tokens` to the object of an event, if its order has links. Only
+ * the operator may see them. @param encoded the event's order, or empty. */
+void cancel_link_add_tokens(const struct http_call *call, json_t *event,
+    struct blob encoded, const struct recipients *recipients);
 
 #endif

@@ -6,7 +6,6 @@
 #include "api/http/fields.h"
 #include "api/routes.h"
 
-#include "api/cancel_link.h"
 #include "api/csv/csv_write.h"
 #include "model/attribute.h"
 #include "model/key.h"
@@ -43,6 +42,7 @@ static const char *const columns[] = { "id", "slot", "time", "type", "number",
 struct listing {
 	struct history_paging paging;
 	struct event_query query;
+	bool is_for_notices;
 };
 
 /* --- one event */
@@ -161,8 +161,7 @@ reply_csv(struct http_call *call)
 		status = history_page_read(&page, call->service, query);
 		for (size_t k = 0; k < page.n && status == OK; k++) {
 			json_t *event = describe(&page.items[k], query);
-			status = history_values_add(&values, event,
-			    &page.items[k]);
+			history_values_add(&values, event, &page.items[k]);
 			csv_write_object(file, columns, event);
 			json_decref(event);
 		}
@@ -208,6 +207,35 @@ read_as_successor(struct event_query *query, struct http_call *call)
 	http_version_release(call);
 }
 
+/* Any step of an order may concern the contacts of an extension. */
+static bool
+may_have_notice(void *arg, const struct history_entry *entry,
+    const struct history_event *event)
+{
+	(void)arg;
+	(void)entry;
+	return event->has_recipients ||
+	    (history_event_is_order_step(event->kind) && event->order.len > 0);
+}
+
+static bool
+read_notices(struct listing *listing, struct http_call *call)
+{
+	listing->is_for_notices = false;
+	if (!http_parameter_flag(call, "notices", &listing->is_for_notices))
+		return false;
+	if (!listing->is_for_notices)
+		return true;
+	listing->query.select = may_have_notice;
+	if (call->caller != CALLER_OPERATOR)
+		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
+		    "notices: only the operator reads contacts, on the control "
+		    "socket");
+	return !http_accepts(call, "text/csv") ||
+	    http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		"notices: CSV has no contacts, so ask for JSON");
+}
+
 static bool
 read_listing(struct listing *out, struct http_call *call)
 {
@@ -219,7 +247,7 @@ read_listing(struct listing *out, struct http_call *call)
 
 	*query = (struct event_query){ .until_ms = 0 };
 	if (!history_paging_read(&out->paging, call) ||
-	    !read_reader(query, call) ||
+	    !read_reader(query, call) || !read_notices(out, call) ||
 	    !http_parameter_word(call, "type", &kind, kind_names) ||
 	    !http_parameter_word(call, "order", &order, "oldest newest") ||
 	    !http_parameter_since(call, &query->since_ms) ||
@@ -248,6 +276,24 @@ read_listing(struct listing *out, struct http_call *call)
 	return true;
 }
 
+static enum status
+add_item(json_t *items, struct history_values *values,
+    const struct listing *listing, const struct event_item *item)
+{
+	struct recipients named;
+
+	/* has_recipients may be due to another number of its run */
+	if (listing->is_for_notices &&
+	    !history_event_is_order_step(item->event.kind) &&
+	    history_values_recipients(&named, values, item) && named.n == 0)
+		return OK;
+	json_t *event = describe(item, &listing->query);
+	json_array_append_new(items, event);
+	if (!listing->is_for_notices)
+		history_values_add(values, event, item);
+	return history_contacts_add(values, event, item);
+}
+
 static void
 reply_page(struct http_call *call, struct listing *listing)
 {
@@ -264,12 +310,7 @@ reply_page(struct http_call *call, struct listing *listing)
 			page.has_more = true;
 			break;
 		}
-		json_t *event = describe(&page.items[i], &listing->query);
-		json_array_append_new(items, event);
-		status = history_values_add(&values, event, &page.items[i]);
-		if (status == OK)
-			status = cancel_link_add_tokens(&values, event,
-			    &page.items[i]);
+		status = add_item(items, &values, listing, &page.items[i]);
 	}
 	if (!listing->query.is_newest_first)
 		listing->query.cursor = page.next; /* if the call waits */

@@ -7,7 +7,7 @@
 
 #include "api/history_page.h"
 #include "api/http/call.h"
-#include "model/port_order.h"
+#include "model/recipients.h"
 
 /* --- history_paging.c: what /v1/events and /v1/changes have in common */
 
@@ -52,18 +52,27 @@ struct history_values {
 	size_t n_transactions;
 };
 
-/* Add `changes` to the object of an event, as far as the store still has
- * them, and for the operator the lists of contacts.
- * @return OK; ERR_IO, ERR_CORRUPT, ERR_BUSY: the store cannot be read. */
-MUST_CHECK enum status history_values_add(struct history_values *values,
-    json_t *event, const struct event_item *item);
+/* Add `changes` to the object of an event, if the store still has them. */
+void history_values_add(struct history_values *values, json_t *event,
+    const struct event_item *item);
 
-/* Find whom the first warning about an order was for, at one of its numbers.
- * @param out an object that gets a member for each contact: true, or false for
- * a former one. @return as history_values_add. */
-MUST_CHECK enum status history_contacts_at_order(json_t *out,
-    struct history_values *values, const struct port_order *order,
-    struct tn number);
+/* Find the recipients that an event's transaction names for its number.
+ * @param out valid until `values` reads another event.
+ * @return false: the changeset is gone, or had no space for them. */
+bool history_values_recipients(struct recipients *out,
+    struct history_values *values, const struct event_item *item);
+
+/* Read the present and logged contacts of a number, in the call's arena.
+ * @return OK; ERR_IO, ERR_CORRUPT, ERR_BUSY: the store cannot be read. */
+MUST_CHECK enum status history_values_contacts(struct recipients *out,
+    struct http_call *call, struct tn number);
+
+/* --- history_contacts.c */
+
+/* For the operator, add the lists of contacts and `cancel_tokens` to the object
+ * of an event. @return as history_values_contacts. */
+MUST_CHECK enum status history_contacts_add(struct history_values *values,
+    json_t *event, const struct event_item *item);
 
 /* --- past_holders.c */
 

@@ -64,6 +64,8 @@ src_libmodel_a_SOURCES = \
 	src/model/port_order.h \
 	src/model/rdata_value.c \
 	src/model/rdata_value.h \
+	src/model/recipients.c \
+	src/model/recipients.h \
 	src/model/registrar.c \
 	src/model/registrar.h \
 	src/model/registrar_request.c \

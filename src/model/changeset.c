@@ -14,6 +14,7 @@
 #include "model/scope.h"
 
 #include <assert.h>
+#include <stdlib.h>
 #include <string.h>
 
 enum {
@@ -25,6 +26,7 @@ enum {
 	TRANSACTION_LEN_MIN = TRANSACTION_FIXED_LEN + ACTOR_LEN_MIN,
 	CHANGE_LEN_MIN = 1 + 4 + 4, /* three lengths */
 	RCODE_MAX = 4095,           /* twelve bits, RFC 6891 6.1.3 */
+	HAS_RECIPIENTS = 128,       /* added to the channel */
 };
 
 /* version, count, serial, slot and time precede the previous hash */
@@ -63,9 +65,36 @@ transaction_len(const struct transaction *transaction)
 	size_t len = TRANSACTION_FIXED_LEN + actor_len(&transaction->actor) +
 	    transaction->events.len;
 
+	if (transaction->recipients.len > 0)
+		len += 4 + transaction->recipients.len;
 	for (size_t i = 0; i < transaction->n_changes; i++)
 		len += name_change_len(&transaction->changes[i]);
 	return len;
+}
+
+size_t
+transaction_recipients_cap(const struct transaction *transaction)
+{
+	const size_t len = CHANGESET_HEADER_MAX + transaction_len(transaction) +
+	    4;
+
+	return len < CHANGESET_MAX ? CHANGESET_MAX - len : 0;
+}
+
+static int
+compare_owner(const void *owner, const void *change)
+{
+	return blob_compare(*(const struct blob *)owner,
+	    ((const struct name_change *)change)->owner);
+}
+
+const struct name_change *
+transaction_change_of(const struct transaction *transaction, struct blob owner)
+{
+	if (transaction->n_changes == 0)
+		return NULL;
+	return bsearch(&owner, transaction->changes, transaction->n_changes,
+	    sizeof *transaction->changes, compare_owner);
 }
 
 static void
@@ -144,10 +173,13 @@ write_change(struct writer *w, const struct name_change *change)
 static void
 write_transaction(struct writer *w, const struct transaction *transaction)
 {
+	const struct blob recipients = transaction->recipients;
+	const unsigned flag = recipients.len > 0 ? HAS_RECIPIENTS : 0;
+
 	require(transaction->channel <= CHANNEL_LAST &&
 	    transaction->cached_reply.rcode <= RCODE_MAX);
 	write_u32(w, (uint32_t)(transaction_len(transaction) - 4));
-	write_u8(w, (uint8_t)transaction->channel);
+	write_u8(w, (uint8_t)(transaction->channel | flag));
 	actor_write(w, &transaction->actor);
 	write_bytes(w, transaction->cached_reply.id.bytes, HASH_LEN);
 	time_signed_write(w, transaction->cached_reply.time_signed_s,
@@ -161,6 +193,10 @@ write_transaction(struct writer *w, const struct transaction *transaction)
 		 * effect */
 		require(change_is_storable(change, i > 0 ? change - 1 : NULL));
 		write_change(w, change);
+	}
+	if (recipients.len > 0) {
+		write_u32(w, (uint32_t)recipients.len);
+		write_bytes(w, recipients.data, recipients.len);
 	}
 	write_bytes(w, transaction->events.data, transaction->events.len);
 }
@@ -247,7 +283,8 @@ read_transaction(struct arena *arena, struct reader *whole,
 	struct blob own = read_blob(whole, read_u32(whole));
 	struct reader r = reader_make(own.data, own.len);
 
-	uint8_t channel = read_u8(&r);
+	const uint8_t first = read_u8(&r);
+	const uint8_t channel = first % HAS_RECIPIENTS;
 	if (whole->bad || channel > CHANNEL_LAST)
 		return false;
 	transaction->channel = (enum channel)channel;
@@ -261,6 +298,12 @@ read_transaction(struct arena *arena, struct reader *whole,
 	if (transaction->cached_reply.rcode > RCODE_MAX ||
 	    !read_changes(arena, &r, transaction))
 		return false;
+	transaction->recipients = (struct blob){ .len = 0 };
+	if (first & HAS_RECIPIENTS) {
+		transaction->recipients = read_blob(&r, read_u32(&r));
+		if (transaction->recipients.len == 0)
+			return false;
+	}
 	transaction->events = read_blob(&r, reader_left(&r));
 	return reader_done(&r) &&
 	    (transaction->events.len == 0 || events_check(transaction->events));

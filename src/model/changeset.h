@@ -61,6 +61,7 @@ struct transaction {
 	/* what the request did, encoded as in model/event.h; len 0: nothing
 	 * that concerns a carrier */
 	struct blob events;
+	struct blob recipients; /* of their notices (model/recipients.h) */
 	/* copied from the header for the history; not encoded here */
 	struct blob proposer;
 };
@@ -154,6 +155,14 @@ bool changeset_part_decode(struct changeset_part *part, struct arena *arena);
  * transactions plus CHANGESET_HEADER_LEN and the proposer's name.
  */
 size_t transaction_len(const struct transaction *transaction);
+
+/* The bytes of recipients that a transaction without any has space for. */
+size_t transaction_recipients_cap(const struct transaction *transaction);
+
+/* Find the change of a name. @return NULL: the transaction has none. */
+const struct name_change *transaction_change_of(const struct transaction
+						    *transaction,
+    struct blob owner);
 
 /* Whether a transaction changes a name at or below `subtree`. */
 bool transaction_changes_below(const struct transaction *transaction,

@@ -118,6 +118,14 @@ contact_log_number(struct tn *out, const struct action *id)
 	return get_u32(id->bytes) == 0 && tn_count(*out) > 0;
 }
 
+struct owner
+contact_log_owner(struct tn number)
+{
+	const struct action id = contact_log_id(number);
+
+	return order_owner(contact_log_subtree, &id);
+}
+
 void
 contact_log_read(struct contact_log *out, struct blob rrsets)
 {
@@ -159,4 +167,11 @@ contact_expiry_ms(const struct logged_contact *contact)
 	if (contact->until_ms == 0)
 		return UINT64_MAX;
 	return contact->until_ms + (uint64_t)CONTACT_DAYS * DAY_MS;
+}
+
+bool
+contact_is_warned_at(const struct logged_contact *contact, uint64_t time_ms)
+{
+	return contact->since_ms <= time_ms &&
+	    time_ms < contact_expiry_ms(contact);
 }

@@ -59,6 +59,9 @@ struct action contact_log_id(struct tn number);
 /* The reverse. @return false: it is not the ID of a log. */
 bool contact_log_number(struct tn *out, const struct action *id);
 
+/* The name of a number's log. */
+struct owner contact_log_owner(struct tn number);
+
 /* Decode the records of a log, and skip malformed ones.
  * @param out points into rrsets. */
 void contact_log_read(struct contact_log *out, struct blob rrsets);
@@ -69,5 +72,9 @@ struct blob contact_encode(struct arena *arena,
 
 /* When a contact stops being warned; UINT64_MAX for a present one. */
 uint64_t contact_expiry_ms(const struct logged_contact *contact);
+
+/* Whether it was a contact at a time, or in the CONTACT_DAYS before. */
+bool contact_is_warned_at(const struct logged_contact *contact,
+    uint64_t time_ms);
 
 #endif

@@ -15,8 +15,7 @@ enum {
 	HAS_PREFIX = 16,
 	IS_KEPT = 32,
 	WAS_UNASSIGNED = 64,
-	FLAGS_ALL = HAS_FROM | HAS_TO | IS_BLOCK | HAS_ORDER | HAS_PREFIX |
-	    IS_KEPT | WAS_UNASSIGNED,
+	HAS_RECIPIENTS = 128,
 	/* kind, flags, two OCNs, length of the detail, count of numbers */
 	HEAD_MAX = 1 + 1 + 2 * (1 + OCN_MAX) + 1 + 2,
 	NUMBER_MAX = 1 + (TN_DIGITS_MAX + 1) / 2,
@@ -38,6 +37,7 @@ history_event_equal_but_number(const struct history_event *a,
 	return a->kind == b->kind && a->is_block == b->is_block &&
 	    a->has_prefix == b->has_prefix && a->is_kept == b->is_kept &&
 	    a->was_unassigned == b->was_unassigned &&
+	    a->has_recipients == b->has_recipients &&
 	    strcmp(a->from, b->from) == 0 && strcmp(a->to, b->to) == 0 &&
 	    blob_equal(a->detail, b->detail) && blob_equal(a->order, b->order);
 }
@@ -62,6 +62,7 @@ write_head(struct writer *w, const struct history_event *event, size_t n)
 	    (event->has_prefix ? HAS_PREFIX : 0) |
 	    (event->is_kept ? IS_KEPT : 0) |
 	    (event->was_unassigned ? WAS_UNASSIGNED : 0) |
+	    (event->has_recipients ? HAS_RECIPIENTS : 0) |
 	    (event->order.len > 0 ? HAS_ORDER : 0);
 
 	require(event->kind < EVENT_KINDS && event->detail.len <= DETAIL_MAX);
@@ -125,8 +126,10 @@ events_encode(struct arena *arena, const struct history_event *events, size_t n)
 void
 events_begin(struct event_reader *reader, struct blob events)
 {
-	*reader = (struct event_reader){ .r = reader_make(events.data,
-					     events.len) };
+	*reader = (struct event_reader){
+		.r = reader_make(events.data, events.len),
+		.len = events.len,
+	};
 }
 
 static bool
@@ -155,17 +158,18 @@ static bool
 read_head(struct event_reader *reader)
 {
 	struct reader *r = &reader->r;
+	const size_t offset = reader->len - reader_left(r);
 	struct history_event event = { .kind = (enum event_kind)read_u8(r) };
 	uint8_t flags = read_u8(r);
 
-	if ((flags & ~FLAGS_ALL) != 0 ||
-	    ((flags & HAS_FROM) && !read_ocn(r, event.from)) ||
+	if (((flags & HAS_FROM) && !read_ocn(r, event.from)) ||
 	    ((flags & HAS_TO) && !read_ocn(r, event.to)))
 		return false;
 	event.is_block = (flags & IS_BLOCK) != 0;
 	event.has_prefix = (flags & HAS_PREFIX) != 0;
 	event.is_kept = (flags & IS_KEPT) != 0;
 	event.was_unassigned = (flags & WAS_UNASSIGNED) != 0;
+	event.has_recipients = (flags & HAS_RECIPIENTS) != 0;
 	event.detail.len = read_u8(r);
 	event.detail.data = reader_advance(r, event.detail.len);
 	if (flags & HAS_ORDER) {
@@ -175,6 +179,7 @@ read_head(struct event_reader *reader)
 			return false;
 	}
 	reader->n_left = read_u16(r);
+	reader->run_offset = offset;
 	reader->event = event;
 	return !r->bad && reader->n_left > 0 && is_text(event.detail);
 }
@@ -222,6 +227,12 @@ events_skip_run(struct event_reader *reader)
 		if (!read_number(&reader->r, &reader->event.number))
 			reader->r.bad = true;
 	}
+}
+
+void
+events_mark_recipients(const struct event_reader *reader, uint8_t *copy)
+{
+	copy[reader->run_offset + 1] |= HAS_RECIPIENTS;
 }
 
 bool

@@ -11,7 +11,8 @@
  *
  *	0  1  kind, the row of event.def counted from 0
  *	1  1  flags: 1 has from, 2 has to, 4 the numbers are prefixes of blocks,
- *	      8 has an order, 16 has_prefix, 32 is_kept, 64 was_unassigned
+ *	      8 has an order, 16 has_prefix, 32 is_kept, 64 was_unassigned,
+ *	      128 has_recipients
  *	   1  length of from, and that OCN, if present
  *	   1  length of to, and that OCN, if present
  *	   1  length of the detail, and the detail, printable ASCII
@@ -59,6 +60,8 @@ struct history_event {
 	/* The request only made it keep values that it had inherited. */
 	bool is_kept;
 	bool was_unassigned; /* set only if silence has ported it */
+	/* Some number of its run has somebody to notify (recipients.h). */
+	bool has_recipients;
 };
 
 struct history_events {
@@ -83,6 +86,15 @@ history_event_is_order_step(enum event_kind kind)
 	    kind == EVENT_PORT_REFUSED;
 }
 
+/* Whether a kind is a port, or a step of an order that exists. Former contacts
+ * are notified only of these. */
+static inline bool
+history_event_is_port_news(enum event_kind kind)
+{
+	return kind == EVENT_PORTED ||
+	    (history_event_is_order_step(kind) && kind != EVENT_PORT_REFUSED);
+}
+
 /* The weight of a kind. It is stored on disk
  * (storage/store/history_index.h). */
 enum event_weight history_event_weight(enum event_kind kind);
@@ -104,6 +116,8 @@ struct event_reader {
 	struct reader r;
 	struct history_event event; /* the last one */
 	unsigned n_left;            /* numbers left in its run */
+	size_t len;                 /* of all events */
+	size_t run_offset;          /* where its run begins */
 };
 
 /* Begin at the first event. */
@@ -119,6 +133,10 @@ bool events_next(struct event_reader *reader, struct history_event *out);
 /* Skip the remaining events of the current run, which differ only in their
  * numbers. Faster than events_next, with the same checks. */
 void events_skip_run(struct event_reader *reader);
+
+/* Set has_recipients for the current run, in a copy of the reader's bytes. The
+ * run stays whole, so the size of events does not depend on contacts. */
+void events_mark_recipients(const struct event_reader *reader, uint8_t *copy);
 
 /*
  * Whether the event allocates a number that nobody held. If a carrier allocates

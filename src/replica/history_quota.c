@@ -161,7 +161,7 @@ void
 history_quota_charge(struct history_quota *quota, const struct request *request,
     const struct outcome *outcome)
 {
-	const struct transaction *transaction = &outcome->transaction;
+	struct transaction charged = outcome->transaction;
 	const size_t at = index_of(quota, outcome->account);
 	struct entry *entry = &quota->entries[at];
 
@@ -172,13 +172,15 @@ history_quota_charge(struct history_quota *quota, const struct request *request,
 		return;
 	quota->pending[quota->n_pending++] = (struct pending){ at, *entry };
 	entry->account = outcome->account;
-	if (transaction->events.len > 0)
+	if (charged.events.len > 0)
 		entry->usage.history_bytes += TRANSACTION_BYTES +
-		    COPIES * transaction->events.len;
+		    COPIES * charged.events.len;
+	if (outcome->has_hidden_recipients)
+		charged.recipients.len = 0;
 	if (has_effect(outcome))
-		entry->usage.written_bytes += transaction_len(transaction);
+		entry->usage.written_bytes += transaction_len(&charged);
 	else
-		entry->usage.wasted_bytes += transaction_len(transaction);
+		entry->usage.wasted_bytes += transaction_len(&charged);
 }
 
 void

@@ -40,6 +40,8 @@ src_librules_a_SOURCES = \
 	src/rules/lineage.h \
 	src/rules/lock_rule.c \
 	src/rules/lock_rule.h \
+	src/rules/notices.c \
+	src/rules/notices.h \
 	src/rules/number_state.c \
 	src/rules/number_state.h \
 	src/rules/numbering_rule.c \

@@ -10,6 +10,7 @@
 #include "dns/rdata.h"
 #include "model/account.h"
 #include "model/contact.h"
+#include "rules/open_orders.h"
 #include "rules/order_command.h"
 
 #include <string.h>
@@ -65,7 +66,7 @@ load(struct draft *out, struct write_set *write_set, struct tn number)
 	struct write_set_name *order;
 
 	out->id = contact_log_id(number);
-	const struct owner owner = order_owner(contact_log_subtree, &out->id);
+	const struct owner owner = contact_log_owner(number);
 	enum status status = write_set_get(&out->name, write_set,
 	    owner_blob(&owner));
 	if (status == OK)
@@ -263,6 +264,25 @@ prune(struct validation *validation, struct tn number, bool is_all)
 	return save(validation, &draft);
 }
 
+/* If the clock has gone back, a contact may seem younger than a new order, and
+ * its link would not work. */
+static enum status
+backdate(struct validation *validation, struct tn number)
+{
+	const uint64_t now_ms = validation->env->now_ms;
+	bool is_ahead = false;
+	struct draft draft;
+
+	const enum status status = load(&draft, &validation->write_set, number);
+	for (size_t i = 0; status == OK && i < draft.log.n; i++) {
+		if (draft.log.at[i].since_ms > now_ms) {
+			draft.log.at[i].since_ms = now_ms;
+			is_ahead = true;
+		}
+	}
+	return is_ahead ? save(validation, &draft) : status;
+}
+
 enum status
 contact_rule_apply(struct validation *validation)
 {
@@ -273,6 +293,15 @@ contact_rule_apply(struct validation *validation)
 	if (command != NULL && command->verb == VERB_TICK &&
 	    contact_log_number(&number, &command->given.id))
 		status = prune(validation, number, false);
+	for (const struct order_note *note = validation->order_notes;
+	     note != NULL; note = note->next) {
+		const struct port_order *order = &note->order;
+		if (command == NULL || command->verb != VERB_ORDER ||
+		    !order_has_links(order))
+			continue;
+		for (size_t i = 0; i < order->n_numbers && status == OK; i++)
+			status = backdate(validation, order->numbers[i].tn);
+	}
 	for (struct write_set_name *name = validation->write_set.names;
 	     name != NULL && status == OK; name = name->next) {
 		if (!name->is_written)

@@ -10,6 +10,7 @@
 #include "model/semantic_check.h"
 #include "rules/events.h"
 #include "rules/holder.h"
+#include "rules/notices.h"
 
 #include <string.h>
 
@@ -28,6 +29,7 @@ next_derived(struct event_reader *reader, struct history_event *out)
 	out->order.len = 0;
 	out->is_kept = false;
 	out->was_unassigned = false;
+	out->has_recipients = false; /* see verify_recipients */
 	return true;
 }
 
@@ -72,6 +74,22 @@ are_same_events(struct write_set *write_set, struct blob ours,
 	return !next_derived(&b, &y);
 }
 
+/* @return as verify_transaction. */
+static const char *
+verify_recipients(const struct write_set *write_set,
+    const struct transaction *theirs)
+{
+	struct transaction ours = *theirs;
+	bool is_hidden;
+
+	if (notices_address(&ours, &is_hidden, write_set) != OK)
+		return unreadable;
+	if (!blob_equal(ours.events, theirs->events) ||
+	    !blob_equal(ours.recipients, theirs->recipients))
+		return "it does not name the contacts of its numbers";
+	return NULL;
+}
+
 /* Apply a transaction to the write set, and check its changes and events.
  * @param registrars if not NULL, the transaction's membership changes are
  * applied to this table.
@@ -111,11 +129,12 @@ verify_transaction(struct write_set *write_set,
 		events_encode(write_set->arena, events.all, events.n),
 		transaction->events))
 		return "its events do not follow from its changes";
+	const char *error = verify_recipients(write_set, transaction);
 	for (size_t i = 0; i < transaction->n_changes; i++) {
 		names[i]->before = names[i]->now;
 		names[i]->before_release.len = 0;
 	}
-	return NULL;
+	return error;
 }
 
 const char *

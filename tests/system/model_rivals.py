@@ -399,7 +399,6 @@ def no_number_moves_without_a_notice(feud, mails):
         own, ids = mails[contact_of(number)], set()
         for event in feud.events(number):
             if event["type"] == "released":
-                ids.clear()  # a notifier that lags drops warnings that are moot
                 break
             ids.add(event.get("port"))
             if event["type"] == "ported":

@@ -29,7 +29,7 @@ class Link(unittest.TestCase):
         registrar.init()
         registrar.start()
         cls.addClassCleanup(registrar.stop)
-        registrar.ctl("pool", "open", "+1201", "--consent", 24)
+        registrar.ctl("pool", "open", "+1201", "--consent", 24, "--aging", 0)
         cls.operator, cls.anybody = api.operator(registrar), api.Client(registrar)
         cls.loser, cls.gainer = (api.Client(registrar, registrar.ctl(
             "key", "add", f"api.{ocn}", "--role", "carrier", "--ocn", ocn).stdout) for ocn in "LG")
@@ -108,6 +108,20 @@ class Link(unittest.TestCase):
         self.loser.ok("POST", f"/v1/ports/{order}/approve")
         self.assertEqual(tokens_of(self.registrar, order), tokens)
         self.assertEqual(self.confirm(tokens[AL])["numbers"], numbers[1:])
+
+    def test_more_contacts_than_a_transaction_names_lose_no_link(self):
+        """Nor does the next subscriber get one of them."""
+        number = self.number(JO)
+        for i in range(24):
+            self.set_contact(number, f"{i:060}@{'e' * 60}.{'e' * 60}.example")
+        order, tokens = self.order(number)
+        self.set_contact(number, AL)
+        self.assertEqual((len(tokens), tokens_of(self.registrar, order)), (25, tokens))
+        self.confirm(tokens[JO])
+        self.loser.ok("POST", "/v1/numbers/release", {"numbers": [number], "force": True})
+        self.loser.ok("POST", "/v1/numbers", {"numbers": [number]})
+        self.set_contact(number, AL)
+        self.assertEqual(tokens_of(self.registrar, order), {})
 
     def test_the_authoritys_order_has_no_link(self):
         self.assertEqual(self.order(self.number(JO), by=self.operator, activation="manual",

@@ -178,15 +178,24 @@ class Contacts(Base):
     size = 1
 
     def test_a_former_contact_is_erased_in_time(self):
-        def former():
-            event, = api.operator(self.first).get("/v1/events?type=ported")["items"]
-            return event.get("previous_contacts")
+        """Its link works for exactly as long as the registry remembers it."""
+        operator = api.operator(self.first)
+
+        def is_remembered():
+            return api.Client(self.first).call("GET", "/v1/cancellation", None, {"E164-Link": token}).status != 404
 
         for ocn, user in ("1510", "a"), ("1510", "b"), ("5678", "b"):
             self.first.ctl("import", "-", "--format", "csv", "--take-over", "--force", input=(
                 f'number,ocn,contact\n+12015550100,{ocn},"[""{user}@example.net""]"\n'))
-        self.assertEqual(former(), [{"type": "mail", "address": "a@example.net"}])
+        gainer = api.Client(self.first, self.first.ctl(
+            "key", "add", "api.1510", "--role", "carrier", "--ocn", "1510").stdout)
+        order = gainer.ok("POST", "/v1/ports", {"numbers": ["+12015550100"]})["id"]
+        gainer.ok("POST", f"/v1/ports/{order}/cancel")
+        event, = operator.get("/v1/events?type=port-pending")["items"]
+        self.assertEqual(event["previous_contacts"], [{"type": "mail", "address": "a@example.net"}])
+        token = event["cancel_tokens"]["a@example.net"]
+        self.assertTrue(is_remembered())
         self.clock.set(31 * 86400)
         self.restart(self.members)
         self.first.ctl("clock", "accept")
-        bed.until("its erasure", lambda: former() is None)
+        bed.until("its erasure", lambda: not is_remembered())

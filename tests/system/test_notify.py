@@ -15,6 +15,7 @@ import threading
 import time
 import urllib.request
 
+import api
 import bed
 from test_events import Events, in_days, name
 
@@ -131,6 +132,26 @@ class Notify(Events):
         self.assertIn(f"{number} was ported from First (carrier 1510) to Next", text)
         self.assertNotRegex(text, "@|admin.5678")
 
+    def test_a_warning_outlives_the_release_and_spares_the_next_subscriber(self):
+        number = self.allocate(contact=["jo@example.net"])
+        self.patch(number, subscriber={"contact": ["thief@example.net"]})
+        self.order([number])
+        self.step("5678", number, "cancel")
+        self.change("1510", (name(number[1:]), "status=released"))
+        self.change("1510", (name(number[1:]), "ocn=1510"),
+                    (name(number[1:], "w"), "contact=next@example.net"))
+        bed.run(self.command("--once"))
+        self.assertIn("was ordered", str(self.subjects("jo@example.net")))
+        self.assertEqual(self.subjects("next@example.net"), [])
+
+    def test_ports_without_contacts_are_not_read_for_subscribers(self):
+        numbers = [self.allocate(), self.allocate(contact=["jo@example.net"]), self.allocate()]
+        self.client(None).ok("POST", "/v1/ports", {"numbers": numbers, "from": "1510", "to": "5678"})
+        path = f"/v1/events?notices=true&cursor={self.since + 1}-0"
+        self.assertEqual([one["number"] for one in api.operator(self.registrar).get(path)["items"]],
+                         numbers[1:2])
+        self.assertEqual(self.client("5678").refusal("GET", path)[0], 403)
+
     def test_a_renaming_is_reported_only_to_carriers(self):
         number = self.allocate(contact=["merged@example.net"])
         self.change(None, (name(number[1:]), "ocn=OLD"), ("OLD._ocn", "successor=5678"))
@@ -204,8 +225,10 @@ class Notify(Events):
         numbers = [self.allocate(contact=["o'hara@Example.NET", "+1 201 555 0177"])
                    for _ in range(6)]
         self.since = self.slot()
-        self.client("1510").ok("POST", "/v1/numbers", {
-            "numbers": [f"+12015940{i:03}" for i in range(997)]})
+        others = [f"+12015940{i:03}" for i in range(997)]
+        self.client("1510").ok("POST", "/v1/numbers", {"numbers": others})
+        self.client(None).ok("POST", "/v1/ports", {
+            "numbers": others, "from": "1510", "to": "5678", "activation": "manual"})
         self.order(numbers)
         bed.run(self.command("--once"))
         mail, = self.got["o'hara@example.net"]

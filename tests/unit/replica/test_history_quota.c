@@ -91,6 +91,24 @@ history_quota_throttles__many_numbers__bounded(void **state)
 	    0);
 }
 
+/* Rule: a carrier's usage does not reveal the contacts of another's number. */
+static void
+history_quota_charge__hidden_recipients__free(void **state)
+{
+	struct outcome outcome = { .account = account_of_carrier("1510"),
+		.transaction.recipients.len = LARGE,
+		.has_hidden_recipients = true };
+
+	history_quota_charge(*state, &carrier, &outcome);
+	history_quota_commit(*state);
+	assert_true(history_quota_usage(*state, outcome.account).wasted_bytes <
+	    LARGE);
+	outcome.has_hidden_recipients = false;
+	history_quota_charge(*state, &carrier, &outcome);
+	assert_true(history_quota_usage(*state, outcome.account).wasted_bytes >
+	    LARGE);
+}
+
 int
 main(void)
 {
@@ -99,6 +117,7 @@ main(void)
 		TEST(history_quota_usage__time_passes__less),
 		TEST(history_quota_throttles__many_refusals__only_those),
 		TEST(history_quota_throttles__many_numbers__bounded),
+		TEST(history_quota_charge__hidden_recipients__free),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);

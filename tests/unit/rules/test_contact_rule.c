@@ -3,7 +3,9 @@
 
 #include "base/text.h"
 #include "model/attribute.h"
-#include "model/contact.h"
+#include "model/event.h"
+#include "model/recipients.h"
+#include "rules/verify.h"
 #include "unit/rules/scene.h"
 
 #include <stdio.h>
@@ -22,6 +24,15 @@ set_contact(struct scene *scene, const char *address)
 {
 	scene_as(scene, "1510");
 	add_contact(scene, address);
+	scene_done(scene);
+}
+
+static void
+order(struct scene *scene)
+{
+	scene_as(scene, "5678");
+	scene_add_txt(scene, "3.2.1", "ocn=5678");
+	scene_add_txt(scene, "_port", "order");
 	scene_done(scene);
 }
 
@@ -122,10 +133,7 @@ log__during_an_order__kept(void **state)
 
 	set_contact(scene, "a@example.net");
 	set_contact(scene, "b@example.net");
-	scene_as(scene, "5678");
-	scene_add_txt(scene, "3.2.1", "ocn=5678");
-	scene_add_txt(scene, "_port", "order");
-	scene_done(scene);
+	order(scene);
 	assert_int_equal(names_after(scene, CONTACT_DAYS), 2);
 }
 
@@ -156,6 +164,74 @@ log__number_aging__kept(void **state)
 	assert_int_equal(count_names(scene), 2);
 }
 
+static void
+recipients__order__present_and_former_but_hidden(void **state)
+{
+	const struct tn number = tn_of_nibbles(0x123, 3);
+	struct scene *scene = *state;
+	struct recipients all;
+
+	set_contact(scene, "a@example.net");
+	set_contact(scene, "b@example.net");
+	assert_false(scene->out.has_hidden_recipients);
+	order(scene);
+	assert_true(scene->out.has_hidden_recipients);
+	struct blob encoded = scene->out.transaction.recipients;
+	assert_true(recipients_find(&all, encoded, number));
+	assert_int_equal(all.n, 2);
+	assert_true(blob_is(all.at[0].contact.address, "b@example.net"));
+	assert_true(all.at[0].is_contact && !all.at[1].is_contact);
+	while (encoded.len-- > 0)
+		assert_false(recipients_find(&all, encoded, number));
+}
+
+/* Rule: a leader cannot keep a warning from the subscriber. */
+static void
+recipients__left_out__changeset_refused(void **state)
+{
+	struct scene *scene = *state;
+	const struct verify_env env = { .view = &scene->fake.view };
+
+	set_contact(scene, "a@example.net");
+	order(scene);
+	struct transaction honest = scene->out.transaction;
+	honest.n_changes = 0; /* they are applied already */
+	assert_null(verify_transactions(&scene->arena, &env, &honest, 1));
+	struct transaction forged = honest;
+	forged.recipients.len = 0;
+	assert_non_null(verify_transactions(&scene->arena, &env, &forged, 1));
+
+	struct event_reader reader;
+	struct history_event event;
+	events_begin(&reader, honest.events);
+	assert_true(events_next(&reader, &event));
+	event.has_recipients = false;
+	forged = honest;
+	forged.events = events_encode(&scene->arena, &event, 1);
+	assert_non_null(verify_transactions(&scene->arena, &env, &forged, 1));
+}
+
+static void
+log__clock_went_back__contact_precedes_order(void **state)
+{
+	const struct owner owner = contact_log_owner(tn_of_nibbles(0x123, 3));
+	struct scene *scene = *state;
+	const struct view *view = &scene->fake.view;
+	struct contact_log log;
+	struct node node;
+
+	set_contact(scene, "a@example.net");
+	set_contact(scene, "b@example.net");
+	scene->now_ms -= 1000;
+	order(scene);
+	assert_int_equal(view->get(view->arg, owner_blob(&owner), &scene->arena,
+			     &node),
+	    OK);
+	contact_log_read(&log, node.rrsets);
+	assert_int_equal(log.n, 2);
+	assert_true(contact_is_warned_at(&log.at[1], scene->now_ms));
+}
+
 #define TEST(name)                                                             \
 	cmocka_unit_test_setup_teardown(name, scene_setup_carriers,            \
 	    scene_teardown)
@@ -171,6 +247,9 @@ main(void)
 		TEST(log__during_an_order__kept),
 		TEST(log__number_released__erased),
 		TEST(log__number_aging__kept),
+		TEST(recipients__order__present_and_former_but_hidden),
+		TEST(recipients__left_out__changeset_refused),
+		TEST(log__clock_went_back__contact_precedes_order),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,69 @@
+/*
+ * A transaction names whom to notify of its events, so a notifier that lags
+ * reaches the contacts of that time. The addresses expire with the changeset.
+ * Events are kept for ever, and have only the flag has_recipients.
+ *
+ *	0  1  1: all numbers with recipients are listed; 0: some did not fit
+ *	1  4  count of numbers, and for each of them, ascending:
+ *	      8  the number, as in struct tn
+ *	      4  offset of its list
+ *	      the lists
+ *
+ * A list has a count of 1 byte, and for each recipient:
+ *
+ *	 0  1  flags: 1 was_contact, 2 is_contact
+ *	 1  8  since_ms
+ *	 9  8  until_ms
+ *	17  1  length of the address, and the address
+ *
+ * Any thread may call these functions.
+ */
+#ifndef MODEL_RECIPIENTS_H
+#define MODEL_RECIPIENTS_H
+
+#include "model/contact.h"
+
+enum { RECIPIENTS_MAX = CONTACT_LOG_MAX + 2 * CONTACTS_MAX };
+
+struct recipient {
+	struct logged_contact contact; /* its times are 0 if it is not logged */
+	bool was_contact;              /* just before the transaction */
+	bool is_contact;               /* just after it */
+};
+
+/* The present and former contacts of one number. */
+struct recipients {
+	struct recipient at[RECIPIENTS_MAX];
+	size_t n;
+};
+
+struct number_recipients {
+	struct number_recipients *next;
+	struct tn number;
+	const struct recipient *at;
+	size_t n;
+};
+
+/* Combine the records of a number's contact log with those of its whois name
+ * before and after a transaction. @param out points into the records. */
+void recipients_read(struct recipients *out, struct blob log,
+    struct blob before, struct blob after);
+
+/*
+ * Encode the recipients of as many numbers as fit into `cap` bytes.
+ * @param list in any order, and is reordered. If it repeats a number, the entry
+ * with the most recipients counts.
+ * @return bytes in arena; len 0: nothing fits.
+ */
+struct blob recipients_encode(struct arena *arena,
+    struct number_recipients *list, size_t cap);
+
+/*
+ * Find the recipients of a number. Any bytes are valid input.
+ * @param out points into them.
+ * @return false: they are unknown, because they did not fit or are malformed.
+ */
+bool recipients_find(struct recipients *out, struct blob encoded,
+    struct tn number);
+
+#endif
