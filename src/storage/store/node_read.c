@@ -11,33 +11,29 @@
 
 #include "base/xalloc.h"
 #include "model/scope.h"
+#include "storage/store/node_row.h"
 
 #include <stdlib.h>
 
-enum { GET_LEN = 512 }; /* initial buffer size for a node */
-
-int
+/* Read the node of a name from the database.
+ * @param out in `arena`; left as it is if the name has no records.
+ * @param next out: the first stored name from there on; len 0: none.
+ * @return 0 or a Berkeley DB error. */
+static int
 cursor_get(const struct store *store, DBC *cursor, struct blob owner,
-    struct arena *arena, struct node *out)
+    struct arena *arena, struct node *out, struct owner *next)
 {
-	DBT key = { .data = (void *)(uintptr_t)owner.data,
-		.size = (uint32_t)owner.len };
-	DBT value = { .ulen = GET_LEN, .flags = DB_DBT_USERMEM };
+	struct node_row row;
 
-	*out = (struct node){ 0 };
-	value.data = arena_alloc(arena, value.ulen);
-	int error = cursor->get(cursor, &key, &value, DB_SET);
-	if (error == DB_BUFFER_SMALL) {
-		value.ulen = value.size;
-		value.data = arena_alloc(arena, value.ulen);
-		error = cursor->get(cursor, &key, &value, DB_SET);
-	}
-	if (error == DB_NOTFOUND)
-		return 0;
+	const int error = node_row_find(&row, cursor, owner, arena);
 	if (error != 0)
 		return error;
-	return value_decode(&store->cipher, owner, value.data, value.size,
-	    arena, out);
+	const bool has_entry = node_row_seek(&row, owner);
+	*next = has_entry ? row.owner : row.key;
+	if (has_entry && blob_equal(owner_blob(next), owner))
+		return value_decode(&store->cipher, owner, row.value, row.len,
+		    arena, out);
+	return row.rest.bad ? DB_VERIFY_BAD : 0;
 }
 
 /* Apply the changes of a name that the database does not have yet, oldest
@@ -68,6 +64,7 @@ add_pending(struct store *store, struct blob owner, struct arena *arena,
 struct store_reader {
 	struct store *store;
 	DBC *cursor;
+	struct owner next; /* after the last read, as in cursor_get */
 };
 
 enum status
@@ -98,7 +95,8 @@ store_read(struct store_reader *reader, struct blob owner, struct arena *arena,
 	struct node node = { 0 };
 	struct reason reason;
 
-	int error = cursor_get(store, reader->cursor, owner, arena, &node);
+	int error = cursor_get(store, reader->cursor, owner, arena, &node,
+	    &reader->next);
 	enum status status = env_read_status(store, error, "read a name",
 	    &reason);
 	if (status != OK)
@@ -165,25 +163,16 @@ is_known_absent(struct store *store, struct blob owner)
 	return is_absent;
 }
 
-/* If the database lacks a name, cache the gap from there to the next name. This
- * leaves the cursor on the name's page. Errors are left to store_read. */
+/* If the database lacks the name that was just read, cache the gap from there
+ * to the next name. */
 static void
 cache_gap(struct store_reader *reader, struct blob owner)
 {
 	struct store *store = reader->store;
-	struct gap gap;
+	struct gap gap = { .to = reader->next };
 
 	owner_set(&gap.from, owner);
-	gap.to = gap.from;
-	DBT key = { .data = gap.to.bytes,
-		.size = gap.to.len,
-		.ulen = sizeof gap.to.bytes,
-		.flags = DB_DBT_USERMEM };
-	DBT none = { .flags = DB_DBT_USERMEM | DB_DBT_PARTIAL };
-	int error = reader->cursor->get(reader->cursor, &key, &none,
-	    DB_SET_RANGE);
-	gap.to.len = error == 0 ? (uint8_t)key.size : 0;
-	if ((error != 0 && error != DB_NOTFOUND) || !gap_has(&gap, owner))
+	if (!gap_has(&gap, owner))
 		return;
 	pthread_mutex_lock(&store->lock);
 	unsigned i = 0;
@@ -212,10 +201,9 @@ store_get(struct store *store, struct blob owner, struct arena *arena,
 	enum status status = store_read_begin(&reader, store);
 	if (status != OK)
 		return status;
-	if (is_private)
+	status = store_read(reader, owner, arena, out);
+	if (status == OK && is_private)
 		cache_gap(reader, owner);
-	if (!is_private || !is_known_absent(store, owner))
-		status = store_read(reader, owner, arena, out);
 	store_read_end(reader);
 	return status;
 }

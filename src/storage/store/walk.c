@@ -5,13 +5,14 @@
 #include "storage/store/internal.h"
 
 #include "base/xalloc.h"
+#include "storage/store/node_row.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 enum {
-	BULK_FIRST = 64 * 1024,      /* bytes; many walks end within these */
-	BULK_LEN = 1024 * 1024,      /* bytes of a bulk read */
+	BULK_FIRST = 16 * 1024,      /* bytes; many walks end within these */
+	BULK_LEN = 256 * 1024,       /* bytes of a bulk read */
 	BULK_MAX = 64 * 1024 * 1024, /* bytes; no node is that long */
 };
 
@@ -74,6 +75,34 @@ read_bulk(struct walk *walk, DBT *value)
 	return error != 0 ? error : closed;
 }
 
+/* Decode the nodes of a row from walk->next on.
+ * @param end in, out: the end of the list walk->found. */
+static int
+decode_row(struct walk *walk, struct node_row *row, struct found ***end)
+{
+	while (node_row_next(row)) {
+		const struct blob owner = owner_blob(&row->owner);
+		if (owner_compare(owner, owner_blob(&walk->next)) <
+		    walk->next_extra)
+			continue;
+		walk->is_over = !owner_is_at_or_below(owner, walk->subtree);
+		if (walk->is_over)
+			break;
+		struct found *found = arena_alloc(&walk->arena, sizeof *found);
+		*found = (struct found){ .owner = arena_copy_blob(&walk->arena,
+					     owner) };
+		int error = value_decode(&walk->store->cipher, owner,
+		    row->value, row->len, &walk->arena, &found->node);
+		if (error != 0)
+			return error;
+		**end = found;
+		*end = &found->next;
+		owner_set(&walk->next, owner);
+		walk->next_extra = 1;
+	}
+	return row->rest.bad ? DB_VERIFY_BAD : 0;
+}
+
 /* Decode the nodes of a bulk read into walk->found. */
 static int
 decode_bulk(struct walk *walk, DBT *value)
@@ -82,7 +111,8 @@ decode_bulk(struct walk *walk, DBT *value)
 	void *at = NULL;
 
 	DB_MULTIPLE_INIT(at, value);
-	for (;;) {
+	while (!walk->is_over) {
+		struct node_row row;
 		uint8_t *key = NULL;
 		uint8_t *data = NULL;
 		size_t key_len = 0;
@@ -90,22 +120,11 @@ decode_bulk(struct walk *walk, DBT *value)
 		DB_MULTIPLE_KEY_NEXT(at, value, key, key_len, data, data_len);
 		if (at == NULL)
 			break;
-		struct blob owner = { key, key_len };
-		walk->is_over = !owner_is_at_or_below(owner, walk->subtree);
-		if (walk->is_over)
-			break;
-		if (key_len > OWNER_MAX)
-			return DB_VERIFY_BAD;
-		struct found *found = arena_alloc(&walk->arena, sizeof *found);
-		*found = (struct found){ .owner = owner };
-		int error = value_decode(&walk->store->cipher, owner, data,
-		    data_len, &walk->arena, &found->node);
+		node_row_init(&row, (struct blob){ key, key_len }, data,
+		    data_len);
+		const int error = decode_row(walk, &row, &end);
 		if (error != 0)
 			return error;
-		*end = found;
-		end = &found->next;
-		owner_set(&walk->next, owner);
-		walk->next_extra = 1;
 	}
 	return 0;
 }

@@ -11,6 +11,7 @@
 #include "replica/engine.h"
 #include "replica/setup/init.h"
 #include "unit/temp_dir.h"
+#include "unit/random.h"
 
 #include <unistd.h>
 
@@ -91,10 +92,7 @@ home_add(struct engine *engine, const char *name, size_t n, size_t len)
 
 	assert_int_equal(owner_push(&owner, name, strlen(name)), OK);
 	for (size_t i = 0; i < n; i++) {
-		for (size_t at = 0; at < LONG_RDATA; at += 250) {
-			rdata[i][at] = 249;
-			rdata[i][at + 1] = (uint8_t)i;
-		}
+		random_fill(rdata[i], len, i + 1);
 		rrs[i] = (struct request_rr){ .owner = owner_blob(&owner),
 			.type = (uint16_t)(1000 + i),
 			.rclass = CLASS_IN,

@@ -8,7 +8,9 @@
 #include "model/numbering.h"
 #include "model/attribute.h"
 #include "storage/store/internal.h"
+#include "storage/store/node_row.h"
 #include "unit/temp_dir.h"
+#include "unit/random.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -1691,6 +1693,130 @@ value_make__listed_number__abbreviated(void **state)
 	}
 }
 
+enum { MODEL_NAMES = 3000 };
+
+/* What a store should hold, in the order of the owners. */
+struct model {
+	struct blob owners[MODEL_NAMES];
+	struct blob rrsets[MODEL_NAMES];
+	unsigned next; /* of a walk */
+};
+
+static bool
+model_has_next(struct model *model)
+{
+	while (model->next < MODEL_NAMES && model->rrsets[model->next].len == 0)
+		model->next++;
+	return model->next < MODEL_NAMES;
+}
+
+static enum status
+model_expect(void *arg, struct blob owner, const struct node *node)
+{
+	struct model *model = arg;
+
+	assert_true(model_has_next(model));
+	assert_true(blob_equal(owner, model->owners[model->next]));
+	assert_true(blob_equal(node->rrsets, model->rrsets[model->next++]));
+	return OK;
+}
+
+/* None, a short form, or records from tiny to longer than a page. */
+static struct blob
+random_rrsets(struct fixture *f, struct random *random)
+{
+	static const uint8_t rdata[2 * STORE_PAGE];
+	const unsigned kind = random_below(random, 16);
+	const char *lrn = kind % 2 == 0 ? "+12012000000" : "+120120001";
+	const struct record record = { 1000, 300,
+		{ rdata,
+		    random_below(random,
+			kind == 15 ? sizeof rdata : NODE_ROW_LEN) } };
+	struct blob out = nothing;
+
+	if (kind >= 12)
+		assert_int_equal(rrsets_build(&f->arena, &out, &record, 1), OK);
+	else if (kind >= 4)
+		out = ported(f, lrn, lrn, 300);
+	return out;
+}
+
+static bool
+never_stops(void *arg)
+{
+	(void)arg;
+	return false;
+}
+
+/* Rule: however rows split, shrink and vanish, reads and walks find exactly
+ * what was written. The second half of the names is private. */
+static void
+store_submit__random_changes__same_as_a_model(void **state)
+{
+	static struct model model;
+	struct fixture *f = *state;
+	struct random random = random_make(49);
+
+	assert_int_equal(open_it(f), OK);
+	for (unsigned i = 0; i < MODEL_NAMES; i++) {
+		char text[32];
+		snprintf(text, sizeof text, "%s\4%04u",
+		    i < MODEL_NAMES / 2 ? "" : "\11_registry", i);
+		model.owners[i] = arena_copy_blob(&f->arena,
+		    blob_of_text(text));
+	}
+	for (unsigned round = 0; round < 24; round++) {
+		const unsigned from = random_below(&random, MODEL_NAMES);
+		for (unsigned i = from; i < MODEL_NAMES;
+		     i += 1 + random_below(&random, 1 + round % 3 * 9)) {
+			const struct blob new = round % 7 == 6 ?
+			    nothing :
+			    random_rrsets(f, &random);
+			change(f, model.owners[i], model.rrsets[i], new);
+			model.rrsets[i] = new;
+		}
+		store_wait(f->store, f->at.slot);
+		if (round == 10)
+			assert_int_equal(store_secure_erase(f->store,
+					     never_stops, NULL, &f->reason),
+			    OK);
+		for (unsigned i = 0; i < MODEL_NAMES; i++)
+			expect(f, model.owners[i], model.rrsets[i]);
+		model.next = from + 1;
+		assert_int_equal(store_walk_after(f->store, nothing,
+				     model.owners[from], model_expect, &model,
+				     &f->reason),
+		    OK);
+		assert_false(model_has_next(&model));
+	}
+	model.next = 0;
+	assert_int_equal(store_load(f->store, model_expect, &model, &f->reason),
+	    OK);
+}
+
+/* Rule: a damaged row is refused, or still ends with the owner in its key. */
+static void
+node_row_next__damaged__stays_in_bounds(void **state)
+{
+	static const uint8_t good[] = "\0\2\1a\0\3\1xy\1\1b\2\1z";
+	const struct blob key = blob_of_text("\1b");
+
+	(void)state;
+	for (size_t i = 0; i < 256 * (sizeof good - 1); i++) {
+		uint8_t data[sizeof good - 1];
+		struct node_row row;
+		memcpy(data, good, sizeof data);
+		data[i / 256] ^= (uint8_t)i;
+		node_row_init(&row, key, data, sizeof data);
+		while (node_row_next(&row))
+			assert_true(row.len + row.owner.len < sizeof data);
+		assert_true(row.rest.bad ||
+		    blob_equal(owner_blob(&row.owner), key));
+		if (i == 0)
+			assert_memory_equal(row.value, "\1xz", 3);
+	}
+}
+
 /* Rule: only rows without a signed request are known to have no replies. */
 static void
 store_may_have_replies__row_is_extended__remembered(void **state)
@@ -1891,6 +2017,8 @@ main(void)
 		TEST(store_fill__not_finished__begins_again),
 		TEST(value_make__ported_number__abbreviated),
 		TEST(value_make__listed_number__abbreviated),
+		TEST(store_submit__random_changes__same_as_a_model),
+		TEST(node_row_next__damaged__stays_in_bounds),
 		TEST(store_may_have_replies__row_is_extended__remembered),
 		TEST(value_decode__malformed__refused),
 		TEST(store_get__in_a_known_gap__no_search),
