@@ -26,6 +26,10 @@ mix_bytes(uint64_t sum, struct blob blob)
 		sum = mix(sum, word);
 	}
 	word = blob.len;
+	if (blob.len - at >= 4) {
+		word = word << 32 | get_u32(blob.data + at);
+		at += 4;
+	}
 	for (; at < blob.len; at++)
 		word = word << 8 | blob.data[at];
 	return mix(sum, word);

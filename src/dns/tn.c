@@ -4,6 +4,7 @@
  */
 #include "dns/tn.h"
 
+#include "base/bytes.h"
 #include "base/check.h"
 #include "base/reason.h"
 
@@ -32,11 +33,11 @@ tn_parse(struct tn *out, const char *text, size_t len, struct reason *reason)
 
 	for (size_t i = len > 0 && text[0] == '+'; i < len; i++) {
 		const char c = text[i];
-		if (tn_count(tn) > 0 && i + 1 < len && c != '\0' &&
-		    strchr(" -./()", c) != NULL &&
-		    (c != '(' || text[i + 1] != '0'))
-			continue;
 		if (c < '0' || c > '9') {
+			if (tn_count(tn) > 0 && i + 1 < len && c != '\0' &&
+			    strchr(" -./()", c) != NULL &&
+			    (c != '(' || text[i + 1] != '0'))
+				continue;
 			reason_set(reason,
 			    "character %zu of the number, '%c', is not a digit",
 			    i + 1, c);
@@ -133,14 +134,36 @@ enum { LABEL_LEN = 2 }; /* bytes of a digit's label with its length byte */
 _Static_assert(E164_NAME_MAX == LABEL_LEN * TN_DIGITS_MAX,
     "the longest number fits");
 
+/* Append four digit labels to `digits` at once.
+ * @return false, with nothing changed, if these 8 bytes are anything else. */
+static bool
+read_four_labels(uint64_t *digits, const uint8_t *labels)
+{
+	const uint64_t each = UINT64_C(0x0001000100010001);
+	uint64_t four = ((uint64_t)get_u32(labels) << 32 |
+			    get_u32(labels + 4)) ^
+	    each * (1 << 8 | '0');
+
+	/* adding 6 carries a value above 9 out of its nibble */
+	if (((four | (four + each * 6)) & ~(each * 15)) != 0)
+		return false;
+	four |= four >> 12;
+	*digits = *digits << 16 | (four >> 24 & 0xff00) | (four & 0xff);
+	return true;
+}
+
 size_t
 e164_name_read(struct tn *out, const uint8_t *owner, size_t len)
 {
 	uint64_t digits = 0;
 	size_t used = 0;
 
-	while (used < E164_NAME_MAX && len - used >= LABEL_LEN &&
-	    owner[used] == 1) {
+	if (len > E164_NAME_MAX)
+		len = E164_NAME_MAX;
+	while (len - used >= 4 * LABEL_LEN &&
+	    read_four_labels(&digits, owner + used))
+		used += 4 * LABEL_LEN;
+	while (len - used >= LABEL_LEN && owner[used] == 1) {
 		uint8_t c = owner[used + 1];
 		if (c < '0' || c > '9')
 			break;

@@ -156,13 +156,26 @@ attribute_next_member(struct attribute_member *member,
 	return false;
 }
 
+/* Whether a text begins with the name of an attribute, in any case. */
+static inline bool
+has_name(const struct attribute_kind *p, const uint8_t *text)
+{
+	for (size_t i = 0; i < p->name_len; i++) {
+		const uint8_t c = (uint8_t)p->name[i];
+		if (text[i] != c && dns_lower(text[i]) != c)
+			return false;
+	}
+	return true;
+}
+
 static enum attribute_id
 attribute_find(struct blob name)
 {
+	/* unrolled, the table becomes a decision by length and letters */
+#pragma GCC unroll 64
 	for (unsigned i = 0; i < ATTRIBUTE_OWN; i++) {
 		const struct attribute_kind *p = &kinds[i];
-		if (p->name_len == name.len &&
-		    dns_equal(p->name, name.data, name.len))
+		if (p->name_len == name.len && has_name(p, name.data))
 			return (enum attribute_id)i;
 	}
 	if (name.len > 2 && dns_lower(name.data[0]) == 'x' &&
@@ -195,8 +208,7 @@ attribute_is(struct blob rdata, enum attribute_id id, struct blob *value)
 	const size_t head_len = 1 + p->name_len + 1; /* length, name, '=' */
 
 	if (rdata.len < head_len || rdata.data[head_len - 1] != '=' ||
-	    rdata.data[0] != rdata.len - 1 ||
-	    !dns_equal(p->name, rdata.data + 1, p->name_len))
+	    rdata.data[0] != rdata.len - 1 || !has_name(p, rdata.data + 1))
 		return false;
 	*value = (struct blob){ rdata.data + head_len, rdata.len - head_len };
 	return true;

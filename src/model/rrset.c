@@ -11,64 +11,6 @@
 _Static_assert(RRSET_HEAD_LEN == 2 + 4 + 2, "type, TTL, count");
 _Static_assert(RRSET_RECORDS_MAX <= UINT16_MAX, "the count has two bytes");
 
-static void
-blob_skip(struct blob *blob, size_t len)
-{
-	blob->data += len;
-	blob->len -= len;
-}
-
-bool
-rrset_next_rdata(struct blob *rdatas, struct blob *rdata)
-{
-	if (rdatas->len < RDATA_HEAD_LEN)
-		return false;
-	size_t len = get_u16(rdatas->data);
-	if (rdatas->len - RDATA_HEAD_LEN < len)
-		return false;
-	*rdata = (struct blob){ rdatas->data + RDATA_HEAD_LEN, len };
-	blob_skip(rdatas, RDATA_HEAD_LEN + len);
-	return true;
-}
-
-bool
-rrset_next(struct blob *rest, struct rrset *out)
-{
-	const uint8_t *head = rest->data;
-	size_t len = RRSET_HEAD_LEN;
-
-	if (rest->len < len)
-		return false;
-	const uint16_t count = get_u16(head + 6);
-	for (unsigned i = 0; i < count; i++) {
-		if (rest->len - len < RDATA_HEAD_LEN)
-			return false;
-		len += RDATA_HEAD_LEN + (size_t)get_u16(head + len);
-		if (len > rest->len)
-			return false;
-	}
-	*out = (struct rrset){ .type = get_u16(head),
-		.ttl = get_u32(head + 2),
-		.count = count,
-		.rdatas = { head + RRSET_HEAD_LEN, len - RRSET_HEAD_LEN } };
-	blob_skip(rest, len);
-	return true;
-}
-
-bool
-rrset_find(struct blob rrsets, uint16_t type, struct rrset *out)
-{
-	struct rrset found;
-
-	while (rrset_next(&rrsets, &found)) {
-		if (found.type == type) {
-			*out = found;
-			return true;
-		}
-	}
-	return false;
-}
-
 enum status
 rrset_only(struct blob rrsets, uint16_t type, struct blob *rdata)
 {

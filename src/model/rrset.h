@@ -67,13 +67,60 @@ rrset_sent_len(const struct rrset *rrset)
  * @return false at the end, or if the bytes are malformed, in which case *rest
  * is not empty.
  */
-bool rrset_next(struct blob *rest, struct rrset *out);
+static inline bool
+rrset_next(struct blob *rest, struct rrset *out)
+{
+	const uint8_t *head = rest->data;
+	size_t len = RRSET_HEAD_LEN;
+
+	if (rest->len < len)
+		return false;
+	const uint16_t count = get_u16(head + 6);
+	for (unsigned i = 0; i < count; i++) {
+		if (rest->len - len < RDATA_HEAD_LEN)
+			return false;
+		len += RDATA_HEAD_LEN + (size_t)get_u16(head + len);
+		if (len > rest->len)
+			return false;
+	}
+	*out = (struct rrset){ .type = get_u16(head),
+		.ttl = get_u32(head + 2),
+		.count = count,
+		.rdatas = { head + RRSET_HEAD_LEN, len - RRSET_HEAD_LEN } };
+	rest->data += len;
+	rest->len -= len;
+	return true;
+}
 
 /* Consume the next rdata from *rdatas. @return false at the end. */
-bool rrset_next_rdata(struct blob *rdatas, struct blob *rdata);
+static inline bool
+rrset_next_rdata(struct blob *rdatas, struct blob *rdata)
+{
+	if (rdatas->len < RDATA_HEAD_LEN)
+		return false;
+	size_t len = get_u16(rdatas->data);
+	if (rdatas->len - RDATA_HEAD_LEN < len)
+		return false;
+	*rdata = (struct blob){ rdatas->data + RDATA_HEAD_LEN, len };
+	rdatas->data += RDATA_HEAD_LEN + len;
+	rdatas->len -= RDATA_HEAD_LEN + len;
+	return true;
+}
 
 /* Find the RRset of a type. @return false: there is none. */
-bool rrset_find(struct blob rrsets, uint16_t type, struct rrset *out);
+static inline bool
+rrset_find(struct blob rrsets, uint16_t type, struct rrset *out)
+{
+	struct rrset found;
+
+	while (rrset_next(&rrsets, &found)) {
+		if (found.type == type) {
+			*out = found;
+			return true;
+		}
+	}
+	return false;
+}
 
 /* Get the record of a type of which a name has at most one.
  * @return OK; ERR_NOT_FOUND; ERR_MALFORMED: there are several. */

@@ -41,10 +41,10 @@ static const struct {
 enum { PSEUDO_COUNT = sizeof pseudo / sizeof pseudo[0] };
 
 /* Consume a label from rest. @return false if rest starts with another one. */
-static bool
+static inline bool
 consume_label(struct blob *rest, struct blob label)
 {
-	if (rest->len < label.len ||
+	if (rest->len < label.len || rest->data[0] != label.data[0] ||
 	    memcmp(rest->data, label.data, label.len) != 0)
 		return false;
 	rest->data += label.len;
@@ -53,7 +53,7 @@ consume_label(struct blob *rest, struct blob label)
 }
 
 /* Consume the leading digit labels of rest, if any. */
-static struct tn
+static inline struct tn
 consume_digits(struct blob *rest)
 {
 	struct tn tn = { 0 };
@@ -245,15 +245,12 @@ has_underscore(struct blob owner)
 	return owner.len > 0 && memchr(owner.data, '_', owner.len) != NULL;
 }
 
-enum scope
-owner_scope(struct blob owner)
+/* The scope of a name outside w that may have a reserved label. */
+__attribute__((noinline)) static enum scope
+reserved_scope(struct blob owner)
 {
 	struct blob rest = owner;
 
-	if (consume_label(&rest, whois_subtree))
-		return rest.len > 0 ? SCOPE_WHOIS : SCOPE_PUBLIC;
-	if (!has_underscore(owner))
-		return SCOPE_PUBLIC;
 	if (consume_label(&rest, label_registry))
 		return SCOPE_PRIVATE;
 	if (consume_label(&rest, label_ocn))
@@ -262,6 +259,16 @@ owner_scope(struct blob owner)
 		(void)consume_label(&rest, label_wildcard);
 	return consume_pseudo(&rest) < PSEUDO_COUNT ? SCOPE_UPDATE_ONLY :
 						      SCOPE_PUBLIC;
+}
+
+enum scope
+owner_scope(struct blob owner)
+{
+	struct blob rest = owner;
+
+	if (consume_label(&rest, whois_subtree))
+		return rest.len > 0 ? SCOPE_WHOIS : SCOPE_PUBLIC;
+	return has_underscore(owner) ? reserved_scope(owner) : SCOPE_PUBLIC;
 }
 
 bool

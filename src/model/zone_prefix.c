@@ -40,10 +40,9 @@ bool
 zone_admits_owner(const struct dname *apex, struct blob owner,
     struct reason *reason)
 {
-	struct dname name;
-
 	if (apex->n_digits == 0)
 		return true;
+	struct dname name;
 	if (owner_to_dname(&name, owner, apex) == ERR_NOT_FOUND)
 		return refuse(apex, reason);
 	const struct name_class class = name_classify(owner);

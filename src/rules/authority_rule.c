@@ -13,11 +13,10 @@ static enum status
 check_carrier(struct validation *validation, const struct write_set_name *name,
     struct blob ocn)
 {
-	const struct owner owner = ocn_owner(ocn);
 	struct write_set_name *carrier;
 
-	enum status status = write_set_get(&carrier, &validation->write_set,
-	    owner_blob(&owner));
+	enum status status = holder_get_carrier(&carrier,
+	    &validation->write_set, ocn);
 	if (status != OK || write_set_has_explicit(carrier))
 		return status;
 	return validation_violation(validation, name->change,

@@ -5,6 +5,7 @@
 #include "rules/holder.h"
 
 #include "base/check.h"
+#include "base/quick_hash.h"
 #include "dns/rdata.h"
 #include "rules/pool_rule.h"
 
@@ -115,8 +116,13 @@ numbering_of(struct write_set_name *name, enum moment moment)
 	}
 	for (const struct write_set_rrset *set = name->sets; set != NULL;
 	     set = set->next) {
-		if (set->type == TYPE_NUMBERING)
-			return numbering_read(set->records->rdata, is_block);
+		if (set->type != TYPE_NUMBERING)
+			continue;
+		const struct blob rdata = set->records->rdata;
+		if (name->numbering_input != rdata.data || rdata.len == 0)
+			name->numbering = numbering_read(rdata, is_block);
+		name->numbering_input = rdata.data;
+		return name->numbering;
 	}
 	if (holder_is_explicit_now(name))
 		return numbering_read((struct blob){ .len = 0 }, is_block);
@@ -210,7 +216,7 @@ has_prefix(struct write_set_name *block, enum moment moment)
 }
 
 /* Find the inner one of the two names with n digits that enclose a name. */
-static enum status
+__attribute__((noinline)) static enum status
 find_parent_at(struct write_set_name **out, struct write_set *write_set,
     struct write_set_name *name, unsigned n, enum moment moment)
 {
@@ -257,6 +263,18 @@ holder_find_parent(struct write_set_name **out, struct write_set *write_set,
 	prefixes &= ~(1u << prefix_position(count, class->kind == NAME_BLOCK));
 	*out = NULL;
 	prefixes &= UINT32_MAX >> (31 - prefix_position(count, true));
+	/* The rules ask again and again, mostly about a number in a block. */
+	struct write_set_name *last = name->prefix;
+	if (last != NULL && write_set_class(last)->kind == NAME_BLOCK) {
+		const unsigned n = tn_count(last->class.tn);
+		const uint32_t from_n = UINT32_MAX << prefix_position(n, false);
+		if (n < count &&
+		    (prefixes & from_n) == 1u << prefix_position(n, true) &&
+		    has_records(last, moment)) {
+			*out = last;
+			return OK;
+		}
+	}
 	while (prefixes >> prefix_position(1, false) != 0 && status == OK &&
 	    *out == NULL) {
 		const unsigned n = (31 - (unsigned)__builtin_clz(prefixes)) / 2;
@@ -343,6 +361,28 @@ holder_is_shadowed(bool *out, struct write_set *write_set,
 }
 
 enum status
+holder_get_carrier(struct write_set_name **out, struct write_set *write_set,
+    struct blob ocn)
+{
+	const size_t n = sizeof write_set->carriers /
+	    sizeof *write_set->carriers;
+
+	require(ocn.len > 0);
+	struct write_set_name **recent = &write_set
+					      ->carriers[mix_bytes(0, ocn) % n];
+	if (*recent != NULL && blob_is(ocn, write_set_class(*recent)->ocn)) {
+		*out = *recent;
+		return OK;
+	}
+	const struct owner owner = ocn_owner(ocn);
+	const enum status status = write_set_get(out, write_set,
+	    owner_blob(&owner));
+	if (status == OK)
+		*recent = *out;
+	return status;
+}
+
+enum status
 holder_is_successor(bool *out, struct write_set *write_set, struct blob from,
     struct blob to)
 {
@@ -352,9 +392,7 @@ holder_is_successor(bool *out, struct write_set *write_set, struct blob from,
 	*out = false;
 	if (!ocn_is_valid(from) || to.len == 0)
 		return OK;
-	const struct owner owner = ocn_owner(from);
-	enum status status = write_set_get(&carrier, write_set,
-	    owner_blob(&owner));
+	enum status status = holder_get_carrier(&carrier, write_set, from);
 	*out = status == OK &&
 	    attribute_now(carrier, ATTRIBUTE_SUCCESSOR, &successor) &&
 	    blob_equal(successor, to);

@@ -142,4 +142,9 @@ MUST_CHECK enum status holder_is_successor(bool *out,
 MUST_CHECK enum status holder_are_merged(bool *out, struct write_set *write_set,
     struct blob a, struct blob b);
 
+/* Get the name of a carrier. @param ocn a valid one.
+ * @return as write_set_get. */
+MUST_CHECK enum status holder_get_carrier(struct write_set_name **out,
+    struct write_set *write_set, struct blob ocn);
+
 #endif

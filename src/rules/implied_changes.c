@@ -90,14 +90,14 @@ check_naptr_set(struct validation *validation, struct write_set_name *name)
 {
 	const struct write_set_rrset
 	    *set = write_set_find(&validation->write_set, name, TYPE_NAPTR);
-	struct blob rdatas[RRSET_RECORDS_MAX];
-	struct reason reason = { "" };
 	bool is_added = false;
 	size_t n = 0;
 
 	/* a single record cannot contradict another */
 	if (set == NULL || set->count < 2)
 		return OK;
+	struct blob rdatas[RRSET_RECORDS_MAX];
+	struct reason reason = { "" };
 	ensure(set->count <= RRSET_RECORDS_MAX);
 	for (const struct write_set_record *record = set->records;
 	     record != NULL; record = record->next) {

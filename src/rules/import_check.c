@@ -43,7 +43,8 @@ vacancy_may_warn(enum warning_code code)
 bool
 vacancy_accepts(const struct request_rr *rr)
 {
-	const enum name_kind kind = name_classify(rr->owner).kind;
+	const struct name_class class = name_classify(rr->owner);
+	const enum name_kind kind = class.kind;
 	struct attribute attribute;
 	struct reason reason = { "" };
 	enum error_code error_code;
@@ -53,7 +54,7 @@ vacancy_accepts(const struct request_rr *rr)
 	    !attribute_read(&attribute, rr->rdata))
 		return false;
 	if (attribute.id == ATTRIBUTE_LRN &&
-	    !lrn_fits(attribute.value, name_classify(rr->owner).tn))
+	    !lrn_fits(attribute.value, class.tn))
 		return false;
 	/* change_rule_text */
 	return attribute_has(attribute.id, CHECKED_ALONE) &&

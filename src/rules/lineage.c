@@ -65,8 +65,7 @@ lineage_find(struct lineage *out, struct write_set *write_set,
 	if (!ocn_is_valid(out->ocn))
 		return OK;
 	note_border(out, outermost, around);
-	const struct owner carrier = ocn_owner(out->ocn);
-	return write_set_get(&out->carrier, write_set, owner_blob(&carrier));
+	return holder_get_carrier(&out->carrier, write_set, out->ocn);
 }
 
 static bool

@@ -28,7 +28,8 @@ struct number_reader {
 	/* The unassigned numbers of one length in a block all have the same
 	 * state, and imports ask for them in order. */
 	struct {
-		const struct write_set_name *block;
+		uint32_t prefixes;   /* of the view */
+		struct tn innermost; /* the longest of these */
 		unsigned n_digits;
 		struct number_state state;
 	} unassigned;
@@ -216,32 +217,37 @@ number_state_find(struct number_state *out, struct number_reader *reader,
     struct subject subject)
 {
 	struct write_set *write_set = &reader->validation.write_set;
-	const struct owner owner = subject_owner(subject, "", "");
+	const struct view *view = write_set->view;
 	const unsigned n_digits = tn_count(subject.tn);
-	struct write_set_name *block = NULL;
 	struct write_set_name *name;
 
-	*out = (struct number_state){ .status = NUMBER_INVALID };
-	if (n_digits == 0)
-		return OK;
-	enum status status = write_set_get(&name, write_set,
-	    owner_blob(&owner));
-	if (status == OK && !subject.is_block && name->before.rrsets.len == 0)
-		status = holder_find_parent(&block, write_set, name, BEFORE);
-	if (status != OK)
-		return status;
-	if (block != NULL && block == reader->unassigned.block &&
-	    n_digits == reader->unassigned.n_digits) {
+	if (!subject.is_block && n_digits == reader->unassigned.n_digits &&
+	    n_digits > 0 &&
+	    tn_is_prefix(reader->unassigned.innermost, subject.tn) &&
+	    view->prefixes(view->arg, subject.tn) ==
+		reader->unassigned.prefixes) {
 		*out = reader->unassigned.state;
 		return pool_lookup_open(&out->pool, write_set, subject.tn);
 	}
-	status = find_state(out, reader, name);
-	if (status == OK && block != NULL && out->status == NUMBER_ALLOCATED) {
-		reader->unassigned.block = block;
-		reader->unassigned.n_digits = n_digits;
-		reader->unassigned.state = *out;
-	}
-	return status;
+	*out = (struct number_state){ .status = NUMBER_INVALID };
+	if (n_digits == 0)
+		return OK;
+	const struct owner owner = subject_owner(subject, "", "");
+	enum status status = write_set_get(&name, write_set,
+	    owner_blob(&owner));
+	if (status == OK)
+		status = find_state(out, reader, name);
+	if (status != OK || subject.is_block || out->status != NUMBER_ALLOCATED)
+		return status;
+	const uint32_t prefixes = write_set_prefixes(write_set, name);
+	unsigned n = n_digits;
+	while (n > 0 && prefixes >> prefix_position(n, false) == 0)
+		n--;
+	reader->unassigned.prefixes = prefixes;
+	reader->unassigned.innermost = tn_prefix(subject.tn, n);
+	reader->unassigned.n_digits = n_digits;
+	reader->unassigned.state = *out;
+	return OK;
 }
 
 const char *

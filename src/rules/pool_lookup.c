@@ -78,11 +78,13 @@ enum status
 pool_lookup_digits(struct digits_range *out, struct write_set *write_set,
     struct tn prefix)
 {
+	const uint32_t lengths = pool_lookup_lengths(write_set);
+
 	*out = (struct digits_range){ 0 };
 	for (unsigned n = tn_count(prefix); n > 0; n--) {
 		struct write_set_name *pool;
 		struct blob value;
-		if ((pool_lookup_lengths(write_set) >> n & 1) == 0)
+		if ((lengths >> n & 1) == 0)
 			continue;
 		enum status status = pool_lookup_name(&pool, write_set,
 		    tn_prefix(prefix, n));
@@ -97,11 +99,13 @@ pool_lookup_digits(struct digits_range *out, struct write_set *write_set,
 enum status
 pool_lookup_open(struct tn *out, struct write_set *write_set, struct tn prefix)
 {
+	const uint32_t lengths = pool_lookup_lengths(write_set);
+
 	*out = (struct tn){ 0 };
 	for (unsigned n = tn_count(prefix); n > 0; n--) {
 		struct write_set_name *pool;
 		struct blob value;
-		if ((pool_lookup_lengths(write_set) >> n & 1) == 0)
+		if ((lengths >> n & 1) == 0)
 			continue;
 		enum status status = pool_lookup_name(&pool, write_set,
 		    tn_prefix(prefix, n));

@@ -309,16 +309,15 @@ check_pseudo(struct validation *validation, size_t at)
 	static const uint8_t YES[] = { 1, '1' }; /* TXT "1" */
 	const struct request_rr *rr = &validation->request->prereqs[at];
 	struct blob label = owner_last_label(rr->owner);
-	enum name_kind kind = name_classify(rr->owner).kind;
 	bool is_yes = rr->type == TYPE_TXT &&
 	    blob_equal(rr->rdata, (struct blob){ YES, sizeof YES });
 
-	require(owner_scope(rr->owner) == SCOPE_UPDATE_ONLY);
 	if (label.len == 4 && memcmp(label.data, "_has", 4) == 0)
 		return check_has(validation, at);
-	if (kind != NAME_FORCE && label.len == 6 &&
+	if (rr->owner.len > 1 + label.len && label.len == 6 &&
 	    memcmp(label.data, "_force", 6) == 0)
 		return check_force_name(validation, at, is_yes);
+	const enum name_kind kind = name_classify(rr->owner).kind;
 	if (is_yes && kind == NAME_DRY_RUN)
 		validation->out->is_dry = true;
 	else if (is_yes && kind == NAME_FORCE)

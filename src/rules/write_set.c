@@ -127,20 +127,6 @@ write_set_peek(const struct write_set *write_set, struct blob owner)
 	return find(write_set, owner, mix_bytes(0, owner));
 }
 
-uint32_t
-write_set_prefixes(const struct write_set *write_set,
-    struct write_set_name *name)
-{
-	const struct view *view = write_set->view;
-
-	if (!name->has_prefixes) {
-		name->prefixes = view->prefixes(view->arg,
-		    write_set_class(name)->tn);
-		name->has_prefixes = true;
-	}
-	return name->prefixes | write_set->new_positions;
-}
-
 enum status
 write_set_get_prefix(struct write_set_name **out, struct write_set *write_set,
     struct write_set_name *name, unsigned n, bool is_block)
@@ -214,14 +200,11 @@ record_cursor_next(struct record_cursor *cursor, struct record *out)
 	return true;
 }
 
-const struct name_class *
-write_set_class(struct write_set_name *name)
+void
+write_set_classify(struct write_set_name *name)
 {
-	if (!name->is_classified) {
-		name->class = name_classify(name->owner);
-		name->is_classified = true;
-	}
-	return &name->class;
+	name->class = name_classify(name->owner);
+	name->is_classified = true;
 }
 
 static struct write_set_rrset *

@@ -137,6 +137,8 @@ struct write_set {
 	size_t n_buckets; /* a power of two */
 	size_t n_names;
 	struct write_set_name *names;
+	/* recent results of holder_get_carrier, by a hash of the OCN */
+	struct write_set_name *carriers[16];
 	/* bit n: a pool may have a prefix of n digits */
 	uint32_t pool_prefix_mask;
 	bool has_stored_pools; /* the mask includes those of the view */
@@ -166,6 +168,18 @@ MUST_CHECK enum status write_set_get(struct write_set_name **out,
 MUST_CHECK enum status write_set_lookup(struct write_set_name **out,
     struct write_set *write_set, struct blob owner);
 
+/* The slow path of write_set_class. */
+void write_set_classify(struct write_set_name *name);
+
+/* Classify the name. The result is cached. */
+static inline const struct name_class *
+write_set_class(struct write_set_name *name)
+{
+	if (!name->is_classified)
+		write_set_classify(name);
+	return &name->class;
+}
+
 /* The name if it is already in the write set, else NULL. */
 struct write_set_name *write_set_peek(const struct write_set *write_set,
     struct blob owner);
@@ -176,8 +190,19 @@ struct write_set_name *write_set_peek(const struct write_set *write_set,
  * @return the bit prefix_position of each that may have records, before the
  * request or now.
  */
-uint32_t write_set_prefixes(const struct write_set *write_set,
-    struct write_set_name *name);
+static inline uint32_t
+write_set_prefixes(const struct write_set *write_set,
+    struct write_set_name *name)
+{
+	const struct view *view = write_set->view;
+
+	if (!name->has_prefixes) {
+		name->prefixes = view->prefixes(view->arg,
+		    write_set_class(name)->tn);
+		name->has_prefixes = true;
+	}
+	return name->prefixes | write_set->new_positions;
+}
 
 /* Note a number, block or pool that gets records other than by
  * write_set_put. */
@@ -189,9 +214,6 @@ void write_set_note_new(struct write_set *write_set,
 MUST_CHECK enum status write_set_get_prefix(struct write_set_name **out,
     struct write_set *write_set, struct write_set_name *name, unsigned n,
     bool is_block);
-
-/* Classify the name. The result is cached. */
-const struct name_class *write_set_class(struct write_set_name *name);
 
 /* Fill name->sets from the records before the request. Idempotent. */
 void write_set_decode(struct write_set *write_set, struct write_set_name *name);

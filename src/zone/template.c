@@ -185,8 +185,12 @@ put_text(struct splitter *s, struct blob rdata)
 	size_t min = s->n_digits < DIGITS_MIN ? s->n_digits : DIGITS_MIN;
 
 	for (size_t i = 0; s->n_digits >= NUMBER_MIN && i < rdata.len; i++) {
-		if (!is_digit(rdata.data[i]) ||
-		    (i + 1 < rdata.len && is_digit(rdata.data[i + 1])))
+		const uint8_t *last = memchr(rdata.data + i,
+		    s->digits.text[s->n_digits - 1], rdata.len - i);
+		if (last == NULL)
+			break;
+		i = (size_t)(last - rdata.data);
+		if (i + 1 < rdata.len && is_digit(last[1]))
 			continue; /* a run of digits does not end here */
 		size_t n = common_digits(s, rdata.data + done, i + 1 - done);
 		if (n < min)

@@ -5,7 +5,11 @@
 
 #include <malloc.h>
 
-enum { KEPT_MAX = 1 << 20 }; /* bytes */
+enum {
+	KEPT_MAX = 1 << 20, /* bytes */
+	BULK_KEPT_MAX = 32 << 20,
+	BULK_BLOCK_MAX = 4 << 20, /* a larger block gets its own mapping */
+};
 
 /* After one large allocation, glibc would raise both thresholds, and keep up to
  * 64 MiB at the top of each arena, where malloc_trim does not look. */
@@ -17,7 +21,15 @@ memory_init(void)
 }
 
 void
+memory_expect_bulk(void)
+{
+	(void)mallopt(M_TRIM_THRESHOLD, BULK_KEPT_MAX);
+	(void)mallopt(M_MMAP_THRESHOLD, BULK_BLOCK_MAX);
+}
+
+void
 memory_trim(void)
 {
+	memory_init();
 	malloc_trim(0);
 }

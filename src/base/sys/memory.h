@@ -8,6 +8,10 @@
  * thread starts. */
 void memory_init(void);
 
+/* Keep more freed memory for reuse, until the next memory_trim. Otherwise each
+ * slot of an import would fault its buffers in again. Thread-safe. */
+void memory_expect_bulk(void);
+
 /* Trim the heap, where the C library supports it (glibc). This costs about 1 ms
  * per 100 MB, so call it when idle. Thread-safe. */
 void memory_trim(void);
