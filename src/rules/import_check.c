@@ -4,6 +4,7 @@
  */
 #include "rules/import_check.h"
 
+#include "base/text.h"
 #include "dns/rdata.h"
 #include "model/lrn.h"
 #include "model/scope.h"
@@ -41,13 +42,14 @@ vacancy_may_warn(enum warning_code code)
 }
 
 bool
-vacancy_accepts(const struct request_rr *rr)
+vacancy_accepts(const struct request_rr *rr, uint64_t now_ms)
 {
 	const struct name_class class = name_classify(rr->owner);
 	const enum name_kind kind = class.kind;
 	struct attribute attribute;
 	struct reason reason = { "" };
 	enum error_code error_code;
+	uint64_t since_ms;
 
 	if ((kind != NAME_NUMBER && kind != NAME_WHOIS_NUMBER) ||
 	    rr->rclass != CLASS_IN || rr->type != TYPE_TXT ||
@@ -56,8 +58,11 @@ vacancy_accepts(const struct request_rr *rr)
 	if (attribute.id == ATTRIBUTE_LRN &&
 	    !lrn_fits(attribute.value, class.tn))
 		return false;
+	/* note_since in change.c */
+	const bool is_past = attribute.id == ATTRIBUTE_SINCE &&
+	    date_parse(&since_ms, attribute.value) && since_ms <= now_ms;
 	/* change_rule_text */
-	return attribute_has(attribute.id, CHECKED_ALONE) &&
+	return (is_past || attribute_has(attribute.id, CHECKED_ALONE)) &&
 	    attribute_check(&attribute, kind, &error_code, &reason) == OK &&
 	    reason.text[0] == '\0';
 }

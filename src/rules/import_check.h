@@ -39,7 +39,7 @@ bool vacancy_has(const struct view *view, struct subject subject,
 bool vacancy_may_warn(enum warning_code code);
 
 /* Whether a change adds a valid attribute that has no side effect, at a number
- * or its whois name. */
-bool vacancy_accepts(const struct request_rr *rr);
+ * or its whois name, or a since= that is not after now_ms. */
+bool vacancy_accepts(const struct request_rr *rr, uint64_t now_ms);
 
 #endif

@@ -2,6 +2,7 @@
 #include "api/import/step.h"
 
 #include "base/check.h"
+#include "base/sys/clock.h"
 #include "rules/import_check.h"
 
 #include <string.h>
@@ -111,6 +112,7 @@ target_is_certain(struct planner *planner, const struct target *target)
 {
 	const struct import *import = planner->import;
 	const struct row *row = &target->row;
+	const uint64_t now_ms = clock_wall_ms();
 	bool has_whois = false;
 
 	if (import_is_by_carrier(import) || import->options.is_raw ||
@@ -120,7 +122,7 @@ target_is_certain(struct planner *planner, const struct target *target)
 	    file_names_has_inside(&import->names, target->subject.tn))
 		return false;
 	for (size_t i = 0; i < row->n; i++) {
-		if (!vacancy_accepts(&row->records[i].rr))
+		if (!vacancy_accepts(&row->records[i].rr, now_ms))
 			return false;
 		has_whois |= row->records[i].rr.owner.len != row->name.len;
 	}

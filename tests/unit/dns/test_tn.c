@@ -213,6 +213,34 @@ tn_prefix__each_length__first_digits(void **state)
 	}
 }
 
+/* Rule: a name's digits end at the first byte that does not belong to a digit
+ * label, whatever it is and wherever it stands. */
+static void
+e164_name_read__any_byte_anywhere__digits_before_it(void **state)
+{
+	uint8_t name[2 * (TN_DIGITS_MAX + 2)];
+
+	(void)state;
+	for (size_t k = 0; k < 256 * sizeof name; k++) {
+		struct tn expected = { 0 };
+		struct tn found;
+		size_t len = 0;
+		for (size_t i = 0; i < sizeof name; i++)
+			name[i] = (uint8_t)(i % 2 == 0 ? 1 : '0' + i / 2 % 10);
+		name[k / 256] = (uint8_t)k;
+		while (name[len] == 1 && name[len + 1] >= '0' &&
+		    name[len + 1] <= '9' &&
+		    tn_push(&expected, (unsigned)(name[len + 1] - '0')))
+			len += 2;
+		assert_int_equal(e164_name_read(&found, name, sizeof name),
+		    len);
+		assert_int_equal(found.packed, expected.packed);
+		if (len > 0)
+			assert_int_equal(e164_name_read(&found, name, len - 1),
+			    len - 2);
+	}
+}
+
 int
 main(void)
 {
@@ -229,6 +257,8 @@ main(void)
 		cmocka_unit_test(tn_compare__random_pairs__as_strings),
 		cmocka_unit_test(tn_is_prefix__limits__empty_and_15),
 		cmocka_unit_test(tn_prefix__each_length__first_digits),
+		cmocka_unit_test(
+		    e164_name_read__any_byte_anywhere__digits_before_it),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -15,6 +15,7 @@ setup(void **state)
 {
 	struct scene *scene = scene_create();
 
+	scene->now_ms = UINT64_C(1600000000000); /* 2020-09-13 */
 	scene_add_txt(scene, "1510._ocn", "lock=all");
 	scene_add_txt(scene, "5678._ocn", "lock=all");
 	scene_add_txt(scene, "*.1.1", "ocn=1510");
@@ -84,6 +85,7 @@ rehearse(struct scene *scene, const char *number, struct blob holder,
 	scene_add_txt(scene, number, "ocn=5678");
 	scene_add_txt(scene, number,
 	    is_sync ? "list=ports" : "lrn=+12012000000");
+	scene_add_txt(scene, number, "since=2019-03-01");
 	scene_add_txt(scene, name, "assignee=A");
 	return scene_send(scene);
 }
@@ -159,6 +161,38 @@ vacancy_has__one_reader__each_pool_counts(void **state)
 	}
 }
 
+/* Rule: a reader loads nothing for further unassigned numbers of a block, but
+ * notices an assigned one among them, and the next block. */
+static void
+number_state_find__neighbours__one_load(void **state)
+{
+	static const struct {
+		const char *number;
+		enum number_status status;
+		bool loads;
+	} rows[] = {
+		{ "2.1.1.1", NUMBER_ALLOCATED, true },
+		{ "3.1.1.1", NUMBER_ALLOCATED, false },
+		{ "1.1.1.1", NUMBER_ASSIGNED, true },
+		{ "9.9.1.1", NUMBER_ALLOCATED, false },
+		{ "9.9.2.3", NUMBER_RESERVED, true },
+	};
+	struct scene *scene = *state;
+	struct number_reader *reader = number_reader_make(&scene->arena,
+	    &scene->fake.view);
+	struct number_state found;
+
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		const struct blob owner = scene_owner(scene, rows[i].number);
+		const size_t n_gets = scene->fake.n_gets;
+		assert_int_equal(number_state_find(&found, reader,
+				     subject_of(owner)),
+		    OK);
+		assert_int_equal(found.status, rows[i].status);
+		assert_int_equal(scene->fake.n_gets > n_gets, rows[i].loads);
+	}
+}
+
 /* Rule: only valid attributes without side effects need no dry run. */
 static void
 vacancy_accepts__changes__only_plain_attributes(void **state)
@@ -173,6 +207,10 @@ vacancy_accepts__changes__only_plain_attributes(void **state)
 		{ "9", "lrn=D2701", false },
 		{ "7", "lrn=D2701", true },
 		{ "9.w", "zip=07605", true },
+		{ "9", "since=2020-09-13", true },
+		{ "9", "since=2020-09-14", false },
+		{ "9", "since=2020-02-30", false },
+		{ "9.w", "since=2020-09-13", false },
 		{ "9", "lrn=12", false },
 		{ "9", "zip=07605", false },
 		{ "9", "status=released", false },
@@ -184,14 +222,16 @@ vacancy_accepts__changes__only_plain_attributes(void **state)
 
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		scene_add_txt(scene, rows[i].name, rows[i].text);
-		assert_int_equal(vacancy_accepts(&scene->changes[i]),
+		assert_int_equal(vacancy_accepts(&scene->changes[i],
+				     scene->now_ms),
 		    rows[i].is_plain);
 	}
 
 	scene->changes[1].rclass = CLASS_NONE;
 	scene->changes[2].type = TYPE_URI;
 	for (size_t i = 1; i < 3; i++)
-		assert_false(vacancy_accepts(&scene->changes[i]));
+		assert_false(vacancy_accepts(&scene->changes[i],
+		    scene->now_ms));
 }
 
 int
@@ -203,6 +243,7 @@ main(void)
 		TEST(vacancy_has__vacant__rules_accept),
 		TEST(vacancy_has__kinds_of_names__only_plain_numbers),
 		TEST(vacancy_has__one_reader__each_pool_counts),
+		TEST(number_state_find__neighbours__one_load),
 		TEST(vacancy_accepts__changes__only_plain_attributes),
 	};
 
