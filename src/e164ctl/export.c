@@ -89,6 +89,25 @@ on_data(void *arg, struct blob bytes)
 }
 
 int
+export_download(const struct tool *tool, struct rest_call *call)
+{
+	int code = rest_run(tool, call);
+
+	json_decref(call->answer);
+	call->answer = NULL;
+	/* an open quote is a syntax error in CSV and in a zone file */
+	if (code != EXIT_DONE && call->status == 200)
+		fputs("\n\"e164ctl: the download was cut off here\n", stdout);
+	if (fflush(stdout) != 0 || ferror(stdout) != 0) {
+		fputs("e164ctl: the output could not be written\n", stderr);
+		code = EXIT_REFUSED;
+	}
+	if (code != EXIT_DONE && call->status == 200)
+		fputs("e164ctl: the export is not complete\n", stderr);
+	return code;
+}
+
+int
 export_records(const struct tool *tool, json_t *query, uint64_t *n_records)
 {
 	struct converter *converter = xcalloc(1, sizeof *converter);
@@ -98,7 +117,7 @@ export_records(const struct tool *tool, json_t *query, uint64_t *n_records)
 		.data = on_data,
 		.arg = converter };
 
-	const int code = rest_download(tool, &call);
+	const int code = export_download(tool, &call);
 	*n_records = converter->n_records;
 	free(converter);
 	return code;
@@ -137,7 +156,7 @@ run_export(const struct tool *tool)
 	(void)setvbuf(stdout, NULL, _IOFBF, OUTPUT_BYTES);
 	if (!is_csv)
 		return export_records(tool, call.query, &n_records);
-	const int code = rest_download(tool, &call);
+	const int code = export_download(tool, &call);
 	if (call.n_skipped > 0)
 		fprintf(stderr,
 		    "e164ctl: warning: %ld records of numbers have no column "
@@ -168,7 +187,7 @@ run_ported(const struct tool *tool)
 	if (tool_flag(tool, "since"))
 		json_object_set_new(call.query, "since",
 		    json_integer((json_int_t)since));
-	const int code = rest_download(tool, &call);
+	const int code = export_download(tool, &call);
 	if (code == EXIT_DONE)
 		fprintf(stderr, "as of slot %" PRIu64 "\n", call.slot);
 	return code;

@@ -1,5 +1,5 @@
 /*
- * Prints raw records from the API as a zone file, for `export` and `show`.
+ * Prints whole lists from the API, and raw records as a zone file.
  */
 #ifndef E164CTL_EXPORT_H
 #define E164CTL_EXPORT_H
@@ -13,5 +13,9 @@ int export_records(const struct tool *tool, json_t *query, uint64_t *n_records);
 /* Make the query for [PREFIX], --ocn and --search.
  * @return NULL after printing an error. */
 json_t *export_query(const struct tool *tool);
+
+/* Make a call that prints a whole list to standard output. If it is cut off, a
+ * last line makes the output invalid. @return the exit code. */
+int export_download(const struct tool *tool, struct rest_call *call);
 
 #endif

@@ -643,25 +643,6 @@ rest_try(const struct tool *tool, json_t **answer, const char *method,
 }
 
 int
-rest_download(const struct tool *tool, struct rest_call *call)
-{
-	int code = rest_run(tool, call);
-
-	json_decref(call->answer);
-	call->answer = NULL;
-	/* an open quote is a syntax error in CSV and in a zone file */
-	if (code != EXIT_DONE && call->status == 200)
-		fputs("\n\"e164ctl: the download was cut off here\n", stdout);
-	if (fflush(stdout) != 0 || ferror(stdout) != 0) {
-		fputs("e164ctl: the output could not be written\n", stderr);
-		code = EXIT_REFUSED;
-	}
-	if (code != EXIT_DONE && call->status == 200)
-		fputs("e164ctl: the export is not complete\n", stderr);
-	return code;
-}
-
-int
 rest_show(const struct tool *tool, const char *method, const char *path,
     void (*print)(const json_t *answer))
 {

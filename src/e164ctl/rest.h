@@ -68,10 +68,6 @@ int rest_json(const struct tool *tool, json_t **answer, const char *method,
 MUST_CHECK enum status rest_try(const struct tool *tool, json_t **answer,
     const char *method, json_t *body, const char *path, struct reason *reason);
 
-/* Make a call that prints a whole list to standard output. If it is cut off, a
- * last line makes the output invalid. @return the exit code. */
-int rest_download(const struct tool *tool, struct rest_call *call);
-
 /* Run a command that has no arguments: make a call, and print its answer with
  * `print` or, with --json, as it is. @return the exit code. */
 int rest_show(const struct tool *tool, const char *method, const char *path,

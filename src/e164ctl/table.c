@@ -7,7 +7,7 @@
 
 #include "api/csv/csv_write.h"
 #include "base/check.h"
-#include "e164ctl/rest.h"
+#include "e164ctl/export.h"
 #include "e164ctl/terminal.h"
 
 #include <ctype.h>
@@ -375,7 +375,7 @@ table_download(const struct tool *tool, const char *path, json_t *query)
 		.accept = "text/csv",
 		.out = stdout };
 
-	return rest_download(tool, &call);
+	return export_download(tool, &call);
 }
 
 int

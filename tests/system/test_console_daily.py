@@ -56,6 +56,7 @@ class Daily(ConsoleTest):
         page.run(answer % "error")
         page.press("Export")
         page.sees("broke off")
+        page.keys("Escape")
         page.run(answer % "close")
         self.assertEqual(self.export("numbers.csv"), [{"number": "123"}, {"number": "456"}])
         page.sees("CSV omits some kinds of records")

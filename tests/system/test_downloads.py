@@ -92,6 +92,20 @@ class Downloads(unittest.TestCase):
             self.fill(letter)
         self.assertRaises(CUT_OFF, answer.read)
 
+    def test_a_subscriber_gets_no_stream(self):
+        number, pin = FIRST, "tulip-49382177"
+        self.registrar.hurry_hasher()
+        self.carrier.ok("PATCH", f"/v1/numbers/{number}", {"pin": pin})
+        token = api.Client(self.registrar).ok(
+            "POST", "/v1/login", {"number": number, "pin": pin})["token"]
+        subscriber = api.Client(self.registrar,
+                                headers={"Authorization": f"Bearer {token}", **CSV})
+        subscriber.get("/v1/events")
+        for i in range(60):  # JSON in CSV triples each quote
+            self.carrier.ok("PATCH", f"/v1/numbers/{number}", {"properties": {
+                f"x-{letter}": '"' * 235 + str(i) for letter in "abcd"}})
+        self.assertEqual(subscriber.call("GET", "/v1/events").status, 413)
+
     def test_head_has_no_body(self):
         with socket.create_connection((bed.LOOPBACK, self.registrar.http_port)) as own:
             own.sendall("HEAD /v1/records HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
