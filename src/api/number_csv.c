@@ -98,7 +98,7 @@ add_own_columns(struct number_scan *scan, const struct scan_item *item)
 			    &plain);
 	}
 	json_decref(values);
-	return http_list_poll(scan->call);
+	return OK;
 }
 
 static void
@@ -298,7 +298,7 @@ write_number(struct number_scan *scan, const struct scan_item *item)
 	write_row(exporter, item->subject, is_range);
 	json_decref(properties);
 	json_decref(subscriber);
-	return http_list_poll(scan->call);
+	return OK;
 }
 
 /* The header names the x-... columns, so a first scan looks for those. */
@@ -309,7 +309,7 @@ write_file(struct exporter *exporter, struct number_scan *scan)
 
 	scan->visit = add_own_columns;
 	scan->arg = exporter;
-	const enum status status = number_scan_run(scan);
+	const enum status status = number_scan_sample(scan);
 	if (status != OK)
 		return status;
 	csv_write_text(&writer, blob_of_text("number"));
@@ -317,7 +317,6 @@ write_file(struct exporter *exporter, struct number_scan *scan)
 		csv_write_text(&writer,
 		    blob_of_text(exporter->columns[i].name));
 	csv_end_row(&writer);
-	scan->last = (struct subject){ .is_block = false };
 	scan->visit = write_number;
 	return number_scan_run(scan);
 }

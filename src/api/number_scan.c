@@ -11,6 +11,7 @@
 
 #include "api/csv/values.h"
 #include "api/number_lookup.h"
+#include "base/xalloc.h"
 #include "dns/rdata.h"
 #include "zone/carrier_table.h"
 #include "zone/sieve.h"
@@ -25,6 +26,8 @@ enum { WORK_SIEVE = 2, WORK_WHOIS = 10, WORK_STORED = 40, WORK_READ = 100 };
 
 /* A seek in the store costs as much as so many reads of missing names. */
 enum { WHOIS_MISSES_MAX = 4096 };
+
+enum { SAMPLED_BUCKETS = 65521 }; /* a prime */
 
 enum { COUNTRY_CODE_MAX = 3 }; /* digits */
 
@@ -52,7 +55,9 @@ trait_of(const struct number_scan *scan)
 	if (is_for_unheld(scan))
 		return scan->status == SCAN_AGING ? TRAIT_AGING :
 						    TRAIT_RESERVED;
-	return scan->only == ONLY_LOCKED ? TRAIT_LOCKED : 0;
+	if (scan->only == ONLY_LOCKED)
+		return TRAIT_LOCKED;
+	return scan->sampled != NULL ? TRAIT_OWN_ATTRIBUTE : 0;
 }
 
 static struct tn
@@ -233,10 +238,18 @@ has_status(const struct number_scan *scan, const struct number_state *state)
 	    state->stored.kind != NUMBERING_NONE;
 }
 
+/* Names with one template have the same attributes (zone/template.h). */
+static const struct template **
+sample_of(const struct number_scan *scan, const struct image_number *name)
+{
+	return &scan->sampled[(uintptr_t)name->template % SAMPLED_BUCKETS];
+}
+
 /* Visit a name if it is selected. */
 static enum status
-read_name(struct number_scan *scan, struct subject subject)
+read_name(struct number_scan *scan, const struct image_number *name)
 {
+	const struct subject subject = { name->tn, name->is_block };
 	const struct owner owner = numbers_owner(subject.tn, subject.is_block);
 	struct scan_item item = { .subject = subject,
 		.state = image_states_find(&scan->states, subject) };
@@ -262,7 +275,11 @@ read_name(struct number_scan *scan, struct subject subject)
 		item.whois = whois.rrsets;
 	else if (scan->status == SCAN_AGING)
 		return OK;
-	return is_match(scan, &item) ? scan->visit(scan, &item) : OK;
+	if (!is_match(scan, &item))
+		return OK;
+	if (scan->sampled != NULL)
+		*sample_of(scan, name) = name->template;
+	return scan->visit(scan, &item);
 }
 
 /* --- names that cannot match */
@@ -361,10 +378,14 @@ examine(struct number_scan *scan, const struct image_number *name)
 	scan->last = subject;
 	scan->work++;
 	const bool is_skipped = (name->holder != NULL && is_for_unheld(scan)) ||
+	    (scan->sampled != NULL &&
+		*sample_of(scan, name) == name->template) ||
 	    !is_in_range(scan, subject.tn) ||
 	    (uses_sieve(scan) && !name->is_marked &&
 		!may_match_otherwise(scan, subject));
-	enum status status = is_skipped ? OK : read_name(scan, subject);
+	enum status status = is_skipped ? OK : read_name(scan, name);
+	if (status == OK)
+		status = http_list_poll(scan->call);
 	if (status == OK && scan->work_max > 0 && scan->work > scan->work_max)
 		return ERR_TOO_LONG;
 	return status;
@@ -442,7 +463,7 @@ number_scan_run(struct number_scan *scan)
 	numbers_begin(&range.walk, scan->version, &selection);
 	advance(&range);
 	if (scan->holder[0] == '\0' && scan->status == SCAN_STORED &&
-	    scan->only == ONLY_ANY)
+	    scan->only == ONLY_ANY && scan->sampled == NULL)
 		status = service_walk_after(scan->call->service,
 		    owner_blob(&subtree), owner_blob(&after), on_whois, &range,
 		    &scan->reason);
@@ -453,6 +474,19 @@ number_scan_run(struct number_scan *scan)
 	image_states_fini(&scan->probes);
 	image_states_fini(&scan->states);
 	arena_fini(&scan->arena);
+	return status;
+}
+
+enum status
+number_scan_sample(struct number_scan *scan)
+{
+	const struct subject last = scan->last;
+
+	scan->sampled = xcalloc(SAMPLED_BUCKETS, sizeof(struct template *));
+	const enum status status = number_scan_run(scan);
+	free(scan->sampled);
+	scan->sampled = NULL;
+	scan->last = last;
 	return status;
 }
 

@@ -58,8 +58,9 @@ struct number_scan {
 	/* private: */
 	char digits[SUBJECT_TEXT]; /* `search` as a part of a number, or "" */
 	size_t work;
-	size_t n_without_whois; /* numbers since the last seek */
-	struct tn next_whois;   /* no number before it has subscriber data */
+	const struct template **sampled; /* a cache; NULL: visit every name */
+	size_t n_without_whois;          /* numbers since the last seek */
+	struct tn next_whois; /* no number before it has subscriber data */
 	struct arena arena;
 	struct image_states states;
 	struct image_states probes; /* of numbers that `digits` may stand for */
@@ -75,7 +76,11 @@ bool number_scan_init(struct number_scan *scan, struct http_call *call,
 
 /* Visit the numbers and blocks.
  * @return OK; ERR_TOO_LONG: work_max is reached; what `visit` returned; an
- * error of the store, with scan->reason. */
+ * error of the store, with scan->reason; that of http_list_poll. */
 MUST_CHECK enum status number_scan_run(struct number_scan *scan);
+
+/* The same, but visit only enough of them to meet the name of each x-...
+ * attribute. The scan can run again afterwards. */
+MUST_CHECK enum status number_scan_sample(struct number_scan *scan);
 
 #endif

@@ -94,6 +94,7 @@ struct image_number {
 	/* it passes the sieve, or may inherit from a name that does */
 	bool is_marked;
 	const char *holder; /* NULL: no ocn= */
+	const struct template *template;
 };
 
 /* The position of a walk. The members are private. */

@@ -73,6 +73,8 @@ class Downloads(unittest.TestCase):
         rows = bed.csv_rows(answer.read().decode().splitlines())
         self.assertEqual((len(rows), rows[-1]["x-last"]), (ROWS, "old"))
         self.assertNotIn("x-last", self.short(self.carrier).body)
+        # earlier numbers have the same columns, but do not match
+        self.assertIn(",x-d\n", self.registrar.ctl("export", "--search", "a1234").stdout)
 
     def test_skipped_records_are_counted_in_header_or_trailer(self):
         for words in [LAST], []:
