@@ -37,6 +37,8 @@ src_libimport_a_SOURCES = \
 	src/api/import/import.h \
 	src/api/import/list_diff.c \
 	src/api/import/list_diff.h \
+	src/api/import/offset_cache.c \
+	src/api/import/offset_cache.h \
 	src/api/import/pace.c \
 	src/api/import/pace.h \
 	src/api/import/plan.c \

@@ -101,6 +101,42 @@ class Sync(unittest.TestCase):
         self.sync("1*,A,12", columns="digits")
         self.assertEqual(self.show("1*")["digits"], "12")
 
+    def test_a_shuffled_list_changes_only_its_differences(self):
+        rows = {str(n): "BC"[n % 2] for n in range(1000, 3500)}
+        rows.update({"1*": "A", "2*": "A", "3*": "A"})
+
+        def sync():
+            lines = [",".join(row) for row in rows.items()]
+            random.Random(len(lines)).shuffle(lines)
+            result = self.sync(" ".join(lines + lines[:50]), "")
+            return [result[kind] for kind in ("changed", "removed", "unchanged")]
+
+        sync()
+        self.assertEqual(sync(), [0, 0, 2503])
+        rows.update({"1000": "C", "3499": "B"})
+        del rows["2000"]
+        self.assertEqual(sync(), [2, 1, 2500])
+        self.expect("1000=C 1001=C 1002=B 2000=A 3499=B")
+
+    def test_rows_with_similar_values_are_not_confused(self):
+        long = "x" * 150
+        rows = {"1*": ",,", "1000": ",,", "1001": "ab,,", "1002": "a,b,",
+                "1003": "a,c,", "1004": f"{long}1,,", "1005": f"{long}2,,",
+                "1006": ",,Ann", "1007": ",,Ann", "1008": "a,b,", "2*": ",,"}
+        self.sync(" ".join(f"{n},A,{values}" for n, values in rows.items()),
+                  columns="x-a,x-b,name")
+        self.assertEqual(self.stored(), list(rows))
+        for digits, wanted in rows.items():
+            shown = self.show(digits)
+            values = {**shown.get("properties", {}), **shown.get("subscriber", {})}
+            self.assertEqual(",".join("".join(values.get(name, ""))
+                                      for name in ("x-a", "x-b", "name")), wanted)
+
+    def test_each_row_with_the_same_mistake_is_reported_at_its_place(self):
+        self.sync("1*,A 1000,,x 1001,,x 1002,B,x 1003,B,x", ok=False, columns="lrn")
+        self.assertEqual([line["line"] for line in self.lines if line["type"] == "error"],
+                         [3, 4, 5, 6])
+
     def test_a_range_in_number_needs_to_be_called_assignments(self):
         self.sync("1*,A")
         self.sync("1000..1019,B", name="ports", ok=False)

@@ -81,4 +81,15 @@ MUST_CHECK enum status csv_read_header(struct csv_reader *out,
 MUST_CHECK enum status csv_read_row(struct csv_reader *reader, struct row *out,
     struct arena *arena, struct row_error *error);
 
+/* The two halves of csv_read_row: find the next number or block, and convert
+ * the values of its line. The second may be left out. */
+MUST_CHECK enum status csv_read_subject(struct csv_reader *reader,
+    struct subject *out, struct row_error *error);
+MUST_CHECK enum status csv_make_row(struct csv_reader *reader, struct row *out,
+    struct subject subject, struct arena *arena, struct row_error *error);
+
+/* Write all that the row of a number depends on, apart from that number and the
+ * line: the position and text of the other fields that are not ignored. */
+void csv_write_key(struct writer *w, const struct csv_reader *reader);
+
 #endif

@@ -4,6 +4,7 @@
 #include "api/csv/csv.h"
 
 #include "api/csv/csv_write.h"
+#include "base/compiler.h"
 #include "base/text.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
@@ -318,10 +319,10 @@ read_range(struct csv_reader *reader, struct row_error *error)
 	const struct blob first = text_of(reader->columns[CSV_FIRST]);
 	const struct blob last = text_of(reader->columns[CSV_LAST]);
 	struct blob text = text_of(field);
-	uint8_t joined[ROW_TEXT_MAX];
+	uint8_t joined[ROW_TEXT_MAX] UNINITIALIZED;
 	struct writer w = writer_make(joined, sizeof joined);
 	struct digits_range stated;
-	struct reason why;
+	struct reason why UNINITIALIZED;
 	struct range range;
 
 	if (first.len > 0 || last.len > 0) {
@@ -379,8 +380,12 @@ next_subject(struct csv_reader *reader, struct subject *out)
 		out->is_block = true;
 		return is_found;
 	}
-	if (tn_compare(reader->rest.first, reader->rest.last) == 0)
-		return range_next(&reader->rest, out);
+	if (reader->rest.first.packed == reader->rest.last.packed) {
+		*out = (struct subject){ reader->rest.first,
+			reader->rest.is_block };
+		reader->rest = (struct range){ 0 };
+		return tn_count(out->tn) > 0;
+	}
 	*out = (struct subject){ range_take(&reader->rest, 1).first, false };
 	return true;
 }
@@ -423,7 +428,7 @@ static void
 add_change(struct value_sink *sink, struct request_rr rr)
 {
 	struct builder *builder = sink->arg;
-	struct owner whois;
+	struct owner whois UNINITIALIZED;
 
 	rr.owner = builder->row->name;
 	if (sink->value->is_private) {
@@ -500,14 +505,12 @@ copy_text(struct arena *arena, const struct field *field)
 }
 
 enum status
-csv_read_row(struct csv_reader *reader, struct row *out, struct arena *arena,
+csv_read_subject(struct csv_reader *reader, struct subject *out,
     struct row_error *error)
 {
-	const struct field **columns = reader->columns;
-	struct builder builder; /* too large to be zeroed for every row */
-
 	enum status status = OK;
-	while (status == OK && !next_subject(reader, &builder.subject))
+
+	while (status == OK && !next_subject(reader, out))
 		status = read_line(reader, error);
 	if (status != OK)
 		return status;
@@ -518,6 +521,18 @@ csv_read_row(struct csv_reader *reader, struct row *out, struct arena *arena,
 		    reader->options.rows_max);
 		return ERR_IO;
 	}
+	return OK;
+}
+
+enum status
+csv_make_row(struct csv_reader *reader, struct row *out, struct subject subject,
+    struct arena *arena, struct row_error *error)
+{
+	const struct field **columns = reader->columns;
+	struct builder builder UNINITIALIZED;
+	enum status status = OK;
+
+	builder.subject = subject;
 	builder.reader = reader;
 	builder.row = out;
 	builder.arena = arena;
@@ -542,4 +557,35 @@ csv_read_row(struct csv_reader *reader, struct row *out, struct arena *arena,
 	if (status != OK) /* one error for the whole range */
 		reader->rest = (struct range){ 0 };
 	return status;
+}
+
+enum status
+csv_read_row(struct csv_reader *reader, struct row *out, struct arena *arena,
+    struct row_error *error)
+{
+	struct subject subject;
+
+	const enum status status = csv_read_subject(reader, &subject, error);
+	if (status != OK)
+		return status;
+	return csv_make_row(reader, out, subject, arena, error);
+}
+
+static void
+write_field_key(struct writer *w, const struct field *field)
+{
+	write_varint(w, field->column);
+	write_varint(w, field->text.len);
+	write_bytes(w, field->text.data, field->text.len);
+}
+
+void
+csv_write_key(struct writer *w, const struct csv_reader *reader)
+{
+	for (size_t i = 0; i < CSV_COLUMNS; i++) {
+		if (i != CSV_NUMBER && reader->columns[i] != NULL)
+			write_field_key(w, reader->columns[i]);
+	}
+	for (size_t i = 0; i < reader->n_values; i++)
+		write_field_key(w, reader->values[i].field);
 }

@@ -8,6 +8,7 @@
  */
 #include "api/csv/file_names.h"
 
+#include "base/check.h"
 #include "base/xalloc.h"
 #include "dns/tn.h"
 #include "model/scope.h"
@@ -19,7 +20,8 @@ enum {
 	NIBBLE_BLOCK = 1,
 	NIBBLE_DIGIT = 2, /* encodes the digit 0 */
 	NIBBLE_OTHER = 15,
-	MOVES_MAX = 64, /* entries that one insertion may shift */
+	BUCKETS = 256,    /* of the radix sort */
+	FEW_ENTRIES = 32, /* are sorted by insertion */
 };
 
 _Static_assert((int)NIBBLES > (int)TN_DIGITS_MAX,
@@ -35,12 +37,10 @@ nibble(unsigned n, unsigned value)
 static uint64_t
 key_of(struct tn tn, unsigned last)
 {
-	unsigned n = tn_count(tn);
-	uint64_t key = nibble(n, last);
+	const unsigned n = tn_count(tn);
+	const uint64_t ones = UINT64_MAX / 15 & ~(UINT64_MAX >> 4 * n);
 
-	for (unsigned i = 0; i < n; i++)
-		key |= nibble(i, NIBBLE_DIGIT + tn_digit(tn, i));
-	return key;
+	return ((tn.packed << 4) + NIBBLE_DIGIT * ones) | nibble(n, last);
 }
 
 /* The key of a number, a block or the name of its whois data; 0 for other
@@ -111,16 +111,7 @@ file_names_add(struct file_names *names, struct file_name entry)
 		names->names = xrealloc(names->names,
 		    names->cap * sizeof *names->names);
 	}
-	/* Keep the values of the last key sorted, so that a sorted file needs
-	 * no qsort. */
-	size_t at = names->n++;
-	while (at > 0 && names->n - at < MOVES_MAX &&
-	    names->names[at - 1].key == entry.key &&
-	    names->names[at - 1].value > entry.value) {
-		names->names[at] = names->names[at - 1];
-		at--;
-	}
-	names->names[at] = entry;
+	names->names[names->n++] = entry;
 }
 
 static int
@@ -134,16 +125,72 @@ compare(const void *a, const void *b)
 	return x->value < y->value ? -1 : x->value > y->value;
 }
 
+static void
+insertion_sort(struct file_name *names, size_t n)
+{
+	for (size_t i = 1; i < n; i++) {
+		const struct file_name entry = names[i];
+		size_t at = i;
+		for (; at > 0 && compare(&names[at - 1], &entry) > 0; at--)
+			names[at] = names[at - 1];
+		names[at] = entry;
+	}
+}
+
+/* Byte `depth` of an entry's key and value, the most significant first. */
+static uint8_t
+byte_at(struct file_name entry, unsigned depth)
+{
+	return (uint8_t)((depth < 8 ? entry.key : entry.value) >>
+	    (56 - depth % 8 * 8));
+}
+
+/*
+ * Sort entries whose first `depth` bytes are equal. This is American flag sort
+ * (McIlroy, Bostic and McIlroy, "Engineering Radix Sort", 1993). Unlike qsort,
+ * it takes linear time and needs no second array.
+ */
+static void
+radix_sort(struct file_name *names, size_t n, unsigned depth)
+{
+	size_t n_sorted = 1;
+
+	if (n <= FEW_ENTRIES) {
+		insertion_sort(names, n);
+		return;
+	}
+	while (n_sorted < n &&
+	    compare(&names[n_sorted - 1], &names[n_sorted]) <= 0)
+		n_sorted++;
+	if (n_sorted == n)
+		return;
+	ensure(depth < sizeof *names);
+
+	size_t next[BUCKETS] = { 0 };
+	size_t end[BUCKETS] = { 0 };
+	for (size_t i = 0; i < n; i++)
+		end[byte_at(names[i], depth)]++;
+	for (unsigned b = 1; b < BUCKETS; b++) {
+		next[b] = end[b - 1];
+		end[b] += end[b - 1];
+	}
+	for (size_t b = 0, start = 0; b < BUCKETS; start = end[b++]) {
+		while (next[b] < end[b]) {
+			const size_t from = next[b];
+			const struct file_name entry = names[from];
+			const size_t to = next[byte_at(entry, depth)]++;
+			names[from] = names[to];
+			names[to] = entry;
+		}
+		if (end[b] - start > 1)
+			radix_sort(names + start, end[b] - start, depth + 1);
+	}
+}
+
 void
 file_names_sort(struct file_names *names)
 {
-	for (size_t i = 1; i < names->n; i++) {
-		if (compare(&names->names[i - 1], &names->names[i]) > 0) {
-			qsort(names->names, names->n, sizeof *names->names,
-			    compare);
-			return;
-		}
-	}
+	radix_sort(names->names, names->n, 0);
 }
 
 bool

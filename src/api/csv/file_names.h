@@ -32,7 +32,7 @@ void file_names_clear(struct file_names *names);
 /* Add an entry. Duplicate keys are allowed. */
 void file_names_add(struct file_names *names, struct file_name entry);
 
-/* Sort the entries. The lookups below require it. */
+/* Sort by key, then by value, in place. The lookups below require it. */
 void file_names_sort(struct file_names *names);
 
 /* Whether an entry has this key and this value. */

@@ -4,6 +4,7 @@
  */
 #include "api/csv/values.h"
 
+#include "base/compiler.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
 #include "model/rdata_value.h"
@@ -184,7 +185,7 @@ static bool
 emit_attribute(struct value_sink *sink, const char *text)
 {
 	const char *name = sink->value->name;
-	uint8_t rdata[1 + UINT8_MAX];
+	uint8_t rdata[1 + UINT8_MAX] UNINITIALIZED;
 	struct writer w = writer_make(rdata, sizeof rdata);
 
 	if (strchr(name, '=') != NULL)
@@ -220,7 +221,7 @@ add_record(struct value_sink *sink, json_t *json)
 {
 	const enum value_form form = sink->value->form;
 	const char *text = json_string_value(json);
-	uint8_t rdata[RDATA_VALUE_MAX];
+	uint8_t rdata[RDATA_VALUE_MAX] UNINITIALIZED;
 	struct writer w = writer_make(rdata, sizeof rdata);
 	double north;
 	double east;

@@ -72,7 +72,8 @@ struct import {
 	struct reason next_reason;
 	struct row soa; /* the apex's, in the call's arena; it is sent last */
 	struct spool rows;
-	struct file_names names; /* each with the offset of its row */
+	struct offset_cache originals; /* rows, by their csv_write_key */
+	struct file_names names;       /* each with the offset of its row */
 	bool has_deletes;
 	bool has_assignments;
 	/* OCN: [its name or null, line], or true if a zone file has its

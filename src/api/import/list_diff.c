@@ -4,6 +4,12 @@
 #include "model/lrn.h"
 #include "zone/walk.h"
 
+/* The rows of an unsorted file are scattered over the spool. */
+enum { PREFETCH_ROWS = 4 };
+
+/* Replaces the offset of a number's row, until the merge has ended. */
+static const uint64_t UNCHANGED = UINT64_MAX;
+
 struct merge {
 	struct list_diff *diff;
 	struct planner *planner;
@@ -90,24 +96,19 @@ is_unchanged(const struct import *import, const struct row *row,
 
 /* --- the merge */
 
-static struct list_changes *
-changes_of(struct list_diff *diff, uint64_t key)
-{
-	return file_name_is_block(key) ? &diff->blocks : &diff->numbers;
-}
-
 /* Note the rows before a key as differences.
  * @return the next row, if it has that key. */
-static const struct file_name *
+static struct file_name *
 pass_rows(struct merge *merge, uint64_t key)
 {
 	const struct file_names *rows = &merge->planner->import->names;
 
 	for (; merge->next_row < rows->n; merge->next_row++) {
-		const struct file_name *row = &rows->names[merge->next_row];
+		struct file_name *row = &rows->names[merge->next_row];
 		if (row->key >= key)
 			return row->key == key ? row : NULL;
-		file_names_add(&changes_of(merge->diff, row->key)->rows, *row);
+		if (file_name_is_block(row->key))
+			file_names_add(&merge->diff->blocks, *row);
 	}
 	return NULL;
 }
@@ -181,18 +182,24 @@ merge_name(struct merge *merge, const struct image_number *found)
 	    stored.kind != NUMBERING_ASSIGNMENT)
 		return;
 	const bool is_listed = blob_is(stored.list, import->options.list);
-	const struct file_name *entry = pass_rows(merge, key);
+	struct file_name *entry = pass_rows(merge, key);
 	if (is_listed && found->holder != NULL)
 		count_held(merge, subject, &stored);
 	if (entry != NULL) {
+		if (merge->next_row + PREFETCH_ROWS < import->names.n)
+			spool_prefetch(&import->rows,
+			    entry[PREFETCH_ROWS].value);
 		const struct row row = planner_row(planner, *entry);
 		if ((is_listed || !import->options.takes_over) &&
 		    is_unchanged(import, &row, node.rrsets, &stored)) {
 			import_count(import, EFFECT_NONE);
 			merge->next_row++;
+			if (!subject.is_block)
+				entry->value = UNCHANGED;
 		}
 	} else if (is_gone(planner, found, is_listed)) {
-		file_names_add(&changes_of(merge->diff, key)->gone,
+		file_names_add(subject.is_block ? &merge->diff->gone_blocks :
+						  &merge->diff->gone_numbers,
 		    (struct file_name){ .key = key });
 	} else if (merge->reports_unlisted && !subject.is_block &&
 	    stored.list.len == 0) {
@@ -223,6 +230,18 @@ merge_batch(struct merge *merge)
 	return true;
 }
 
+static void
+drop_unchanged(struct file_names *rows)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < rows->n; i++) {
+		if (rows->names[i].value != UNCHANGED)
+			rows->names[n++] = rows->names[i];
+	}
+	rows->n = n;
+}
+
 void
 list_diff_find(struct list_diff *out, struct planner *planner)
 {
@@ -236,16 +255,16 @@ list_diff_find(struct list_diff *out, struct planner *planner)
 	while (planner_next_batch(planner)) {
 		if (!merge_batch(&merge)) {
 			(void)pass_rows(&merge, UINT64_MAX);
-			return;
+			break;
 		}
 	}
+	drop_unchanged(&planner->import->names);
 }
 
 void
 list_diff_clear(struct list_diff *diff)
 {
-	file_names_clear(&diff->blocks.rows);
-	file_names_clear(&diff->blocks.gone);
-	file_names_clear(&diff->numbers.rows);
-	file_names_clear(&diff->numbers.gone);
+	file_names_clear(&diff->blocks);
+	file_names_clear(&diff->gone_blocks);
+	file_names_clear(&diff->gone_numbers);
 }

@@ -8,20 +8,20 @@
 
 #include "api/import/planner.h"
 
-/* The differences among allocations, or among assignments. Both are sorted. */
-struct list_changes {
-	struct file_names rows; /* that may differ, as in import->names */
-	struct file_names gone; /* in the list, and not in the file */
-};
-
+/* All names are sorted. */
 struct list_diff {
-	struct list_changes blocks;
-	struct list_changes numbers;
+	struct file_names blocks; /* the rows of blocks that may differ */
+	/* In the list, and not in the file: */
+	struct file_names gone_blocks;
+	struct file_names gone_numbers;
 	uint64_t n_held; /* numbers to which the list gives a holder so far */
 };
 
-/* Compare, and count the unchanged rows as done. The dry run of a list of
- * assignments also reports the ported numbers that no list has. */
+/*
+ * Compare, and count the unchanged rows as done. Unchanged numbers leave
+ * import->names; all blocks stay there. The dry run of a list of assignments
+ * also reports the ported numbers that no list has.
+ */
 void list_diff_find(struct list_diff *out, struct planner *planner);
 
 /* Free the memory. */

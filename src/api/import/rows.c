@@ -4,10 +4,12 @@
  */
 #include "api/import/import.h"
 
+#include "base/compiler.h"
 #include "model/zone_prefix.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
+#include <unistd.h>
 
 /* A longer run of raw records with one owner is divided. No name can hold that
  * much, so it only bounds the memory. */
@@ -107,7 +109,7 @@ read_raw_row(struct import *import, struct row *out, struct arena *arena,
 static bool
 check_digits(struct import *import, const struct row *row)
 {
-	struct reason why;
+	struct reason why UNINITIALIZED;
 
 	if (zone_admits_owner(&import->apex, row->name, &why))
 		return true;
@@ -118,7 +120,6 @@ check_digits(struct import *import, const struct row *row)
 static bool
 check_holder(struct import *import, const struct row *row, struct blob ocn)
 {
-	struct reason why;
 	struct blob other;
 
 	for (size_t i = 0; i < row->n; i++) {
@@ -126,6 +127,7 @@ check_holder(struct import *import, const struct row *row, struct blob ocn)
 		if (ocn.len > 0 && rr->type == TYPE_TXT &&
 		    attribute_is(rr->rdata, ATTRIBUTE_OCN, &other) &&
 		    !blob_equal(other, ocn)) {
+			struct reason why;
 			reason_set(&why,
 			    "this name has the holder %.*s already: remove one "
 			    "of them",
@@ -187,12 +189,81 @@ add_row(struct import *import, struct arena *arena, const struct row *row)
 	import->has_assignments |= ocn.len > 0 && !file_name_is_block(key);
 	if (!import_is_by_carrier(import)) {
 		note_carrier(import, row, ocn);
-	} else if (import->rows.len > CARRIER_SPOOL_MAX) {
+	} else if (import->rows.records_len > CARRIER_SPOOL_MAX) {
 		import_refuse(import, row, row->at, ERROR_CODE_TOO_LARGE,
 		    "the ranges of this file stand for too much data: split "
 		    "it");
 		import->is_stopped = true;
 	}
+}
+
+/* Add a number whose line has the same values as an accepted row. */
+static void
+repeat_row(struct import *import, struct subject number, uint64_t original)
+{
+	uint8_t name[E164_NAME_MAX];
+	const struct row row = { .name = { name,
+				     e164_name_write(name, number.tn) },
+		.at = { import->csv.line.line, 1 } };
+
+	if (!check_digits(import, &row))
+		return;
+	file_names_add(&import->names,
+	    (struct file_name){ file_name_key_of(number), import->rows.len });
+	spool_repeat(&import->rows, original, number.tn, row.at.line);
+}
+
+static bool
+has_whois(const struct row *row)
+{
+	for (size_t i = 0; i < row->n; i++) {
+		if (row->records[i].rr.owner.len != row->name.len)
+			return true;
+	}
+	return false;
+}
+
+/* Add the next row of a CSV file. Most lines of a port list differ from an
+ * earlier one only in their number, so their values are converted once. A
+ * carrier's rows all go through add_row, which limits their size. */
+static enum status
+add_csv_row(struct import *import, struct arena *arena, struct row_error *error)
+{
+	const uint64_t offset = import->rows.len;
+	uint8_t bytes[OFFSET_KEY_MAX] UNINITIALIZED;
+	struct writer w = writer_make(bytes, sizeof bytes);
+	struct subject subject;
+	uint64_t original;
+
+	enum status status = csv_read_subject(&import->csv, &subject, error);
+	if (status != OK)
+		return status;
+	if (!subject.is_block && !import_is_by_carrier(import))
+		csv_write_key(&w, &import->csv);
+	const struct blob key = { bytes, w.bad ? 0 : writer_len(&w) };
+	if (offset_cache_get(&import->originals, key, &original)) {
+		repeat_row(import, subject, original);
+		return OK;
+	}
+	struct row row;
+	status = csv_make_row(&import->csv, &row, subject, arena, error);
+	if (status != OK)
+		return status;
+	add_row(import, arena, &row);
+	if (import->rows.len > offset && !has_whois(&row))
+		offset_cache_put(&import->originals, key, offset);
+	return OK;
+}
+
+static enum status
+add_raw_row(struct import *import, struct arena *arena, struct row_error *error)
+{
+	struct row row;
+
+	const enum status status = read_raw_row(import, &row, arena, error);
+	if (status == OK)
+		add_row(import, arena, &row);
+	return status;
 }
 
 static bool
@@ -287,7 +358,6 @@ import_read(struct import *import)
 {
 	struct row_error error;
 	struct arena arena;
-	struct row row;
 
 	if (!open_file(import))
 		return;
@@ -295,13 +365,11 @@ import_read(struct import *import)
 	for (unsigned i = 1; import_goes_on(import); i++) {
 		arena_reset(&arena);
 		const enum status status = import->options.is_raw ?
-		    read_raw_row(import, &row, &arena, &error) :
-		    csv_read_row(&import->csv, &row, &arena, &error);
+		    add_raw_row(import, &arena, &error) :
+		    add_csv_row(import, &arena, &error);
 		if (status == ERR_NOT_FOUND)
 			break;
-		if (status == OK) {
-			add_row(import, &arena, &row);
-		} else {
+		if (status != OK) {
 			import_refuse(import, NULL, error.at, ERROR_CODE_FORMAT,
 			    error.reason.text);
 			import->is_stopped = status != ERR_MALFORMED;
@@ -309,6 +377,9 @@ import_read(struct import *import)
 		if (i % IMPORT_BATCH_ROWS == 0)
 			import_flush(import, false);
 	}
+	offset_cache_clear(&import->originals);
+	/* free the upload's disk space; closing it later does so too */
+	(void)!ftruncate(import->source.fd, 0);
 	file_names_sort(&import->names);
 	if (import_seal(import, &import->rows) && !import->options.is_raw)
 		check_csv(import, &arena);

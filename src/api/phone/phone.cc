@@ -105,7 +105,11 @@ phone_country_of(struct country *out, const char *digits)
 uint32_t
 phone_length_mask(const struct country *country, bool only_subscribers)
 {
-	return facts_of(atoi(country->code)).lengths[only_subscribers];
+	int code = 0;
+
+	for (const char *digit = country->code; *digit != '\0'; digit++)
+		code = 10 * code + *digit - '0';
+	return facts_of(code).lengths[only_subscribers];
 }
 
 bool

@@ -15,6 +15,8 @@ enum {
 	DASH = '~',              /* stands for an en or em dash */
 };
 
+_Static_assert((int)WRITTEN_MAX < (int)PHONE_TEXT, "the digits fit");
+
 struct written {
 	char digits[WRITTEN_MAX + 1];
 	uint32_t zeros; /* bit i: digit i is written "(0)" */
@@ -160,6 +162,24 @@ read_written(struct written *out, struct blob text, struct reason *reason)
 				"a number has at least one digit");
 }
 
+/* Fast path for the rows of a list.
+ * @return false: the text has more than digits and a leading '+'. */
+static bool
+read_bare(struct written *out, struct blob text)
+{
+	size_t n = 0;
+
+	*out = (struct written){ .has_plus = text.len > 0 &&
+		    text.data[0] == '+' };
+	for (size_t i = out->has_plus; i < text.len; i++) {
+		if (n == WRITTEN_MAX || text.data[i] < '0' ||
+		    text.data[i] > '9')
+			return false;
+		out->digits[n++] = (char)text.data[i];
+	}
+	return n > 0;
+}
+
 /* --- lengths */
 
 bool
@@ -300,7 +320,7 @@ read_international(char out[PHONE_TEXT], const struct written *written,
 		if (written->digits[at] == '\0' || written->digits[at] == '0')
 			return refuse(reason, "the area code is missing");
 	}
-	snprintf(out, PHONE_TEXT, "%s%s", country.code, written->digits + at);
+	(void)stpcpy(stpcpy(out, country.code), written->digits + at);
 	return zeros == 0 ||
 	    refuse(reason,
 		"it is not clear whether the 0 in parentheses belongs to the "
@@ -486,31 +506,29 @@ choose_reading(const struct written *written, bool is_prefix,
 			   choose_for_number(written, plan);
 }
 
+/* Find the number or prefix that some digits stand for. */
 static bool
-read_digits(struct tn *out, struct blob text, bool is_prefix,
+interpret(struct tn *out, const struct written *written, bool is_prefix,
     const struct dial_plan *given, struct reason *reason)
 {
 	struct dial_plan plan = *given;
-	struct written written;
 	char digits[PHONE_TEXT];
 	bool is_read = false;
 
-	if (!read_written(&written, text, reason))
-		return false;
-	const enum reading reading = choose_reading(&written, is_prefix, &plan);
-	const bool has_00 = !written.has_plus &&
-	    begins_with(written.digits, "00");
+	const enum reading reading = choose_reading(written, is_prefix, &plan);
+	const bool has_00 = !written->has_plus &&
+	    begins_with(written->digits, "00");
 	if (reading == NATIONAL)
-		is_read = read_dialled(digits, &written, is_prefix, &plan,
+		is_read = read_dialled(digits, written, is_prefix, &plan,
 		    reason);
 	else if (reading == INTERNATIONAL)
-		is_read = read_international(digits, &written, has_00 ? 2 : 0,
+		is_read = read_international(digits, written, has_00 ? 2 : 0,
 		    &plan, reason);
 	else
 		reason_set(reason,
 		    "it could be +%s, or national in +%s: write + and the "
 		    "country code, or name the country",
-		    written.digits, plan.country.code);
+		    written->digits, plan.country.code);
 	if (!is_read || tn_parse(out, digits, strlen(digits), reason) != OK)
 		return false;
 	if (is_prefix)
@@ -522,6 +540,16 @@ read_digits(struct tn *out, struct blob text, bool is_prefix,
 		pool_lengths(&plan, digits) != 0))
 		return true;
 	return check_length(&plan, digits, reason);
+}
+
+static bool
+read_digits(struct tn *out, struct blob text, bool is_prefix,
+    const struct dial_plan *plan, struct reason *reason)
+{
+	struct written written;
+
+	return read_written(&written, text, reason) &&
+	    interpret(out, &written, is_prefix, plan, reason);
 }
 
 enum status
@@ -656,9 +684,16 @@ spelling_parse(struct range *out, struct blob text,
     const struct dial_plan *plan, struct reason *reason)
 {
 	char buffer[PLAIN_MAX];
-	const char *plain = make_plain(buffer, text, reason);
+	struct written written;
 
 	*out = (struct range){ 0 };
+	if (read_bare(&written, text)) {
+		const bool is_read = interpret(&out->first, &written, false,
+		    plan, reason);
+		out->last = out->first;
+		return is_read ? OK : ERR_MALFORMED;
+	}
+	const char *plain = make_plain(buffer, text, reason);
 	return plain != NULL && read_plain(out, plain, plan, reason) ?
 	    OK :
 	    ERR_MALFORMED;

@@ -303,6 +303,42 @@ phone_lengths__prefix__longer_numbers_of_its_country(void **state)
 	assert_false(phone_lengths(&digits, tn_of_nibbles(0x999, 3)));
 }
 
+/* A blank at the end keeps a text off the fast path. */
+static void
+spelling_parse__bare_digits__same_as_with_a_blank(void **state)
+{
+	static const char *const texts[] = { "12015550123456789012345678",
+		"+12015550123456789012345678", "+49030555123", "004930555123",
+		"030555123", "1201555*", "1201+5550123", "12015550123.0" };
+	struct country home;
+	const struct dial_plan plan = {
+		.find = find_entry, .home = home_country, .arg = &home
+	};
+
+	(void)state;
+	assert_true(phone_country_named(&home, "DE"));
+	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+		for (size_t len = 0; len <= strlen(texts[i]); len++) {
+			struct reason why[2] = { { "" }, { "" } };
+			struct range got[2];
+			char text[PHONE_TEXT];
+			snprintf(text, sizeof text, "%.*s ", (int)len,
+			    texts[i]);
+			const struct blob bare = { (const uint8_t *)text, len };
+			assert_int_equal(spelling_parse(&got[0], bare, &plan,
+					     &why[0]),
+			    spelling_parse(&got[1], blob_of_text(text), &plan,
+				&why[1]));
+			assert_string_equal(why[0].text, why[1].text);
+			assert_int_equal(got[0].first.packed,
+			    got[1].first.packed);
+			assert_int_equal(got[0].last.packed,
+			    got[1].last.packed);
+			assert_int_equal(got[0].is_block, got[1].is_block);
+		}
+	}
+}
+
 int
 main(void)
 {
@@ -315,6 +351,8 @@ main(void)
 		    spelling_parse__in_the_registrys_country__clear_or_refused),
 		cmocka_unit_test(
 		    spelling_parse_list__blanks__no_number_is_cut_or_dropped),
+		cmocka_unit_test(
+		    spelling_parse__bare_digits__same_as_with_a_blank),
 		cmocka_unit_test(spelling_parse__block__prefix),
 		cmocka_unit_test(spelling_parse__range__fewest_parts),
 		cmocka_unit_test(spelling_parse__range_lacks_a_digit__refused),

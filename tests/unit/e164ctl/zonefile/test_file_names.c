@@ -4,7 +4,9 @@
 #include "unit/unit.h"
 
 #include "api/csv/file_names.h"
+#include "base/quick_hash.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 /* Entries sort in the order of a zone, and say which name they are of. */
@@ -38,10 +40,50 @@ file_names_sort__numbers_and_blocks__order_of_a_zone(void **state)
 	file_names_clear(&names);
 }
 
+static int
+compare(const void *a, const void *b)
+{
+	const struct file_name *x = a;
+	const struct file_name *y = b;
+
+	if (x->key != y->key)
+		return x->key < y->key ? -1 : 1;
+	return (x->value > y->value) - (x->value < y->value);
+}
+
+/* The masks give common prefixes, equal keys and equal entries. */
+static void
+file_names_sort__random_entries__same_as_qsort(void **state)
+{
+	static const uint64_t masks[] = { 0, 3, 0x0101010101010101,
+		0x0033333333300000, UINT64_MAX };
+	enum { N = 5000, MASKS = sizeof masks / sizeof masks[0] };
+	static struct file_name expected[N];
+	uint64_t x = 1;
+
+	(void)state;
+	for (unsigned m = 0; m < MASKS * MASKS; m++) {
+		struct file_names names = { .n = 0 };
+		for (size_t i = 0; i < N; i++) {
+			x = mix_bytes(x, blob_of_text("key"));
+			expected[i].key = x & masks[m / MASKS];
+			x = mix_bytes(x, blob_of_text("value"));
+			expected[i].value = x & masks[m % MASKS];
+			file_names_add(&names, expected[i]);
+		}
+		qsort(expected, N, sizeof expected[0], compare);
+		file_names_sort(&names);
+		assert_memory_equal(names.names, expected, sizeof expected);
+		file_names_clear(&names);
+	}
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(
+		    file_names_sort__random_entries__same_as_qsort),
 		cmocka_unit_test(
 		    file_names_sort__numbers_and_blocks__order_of_a_zone),
 	};
