@@ -108,9 +108,15 @@ read_csv(struct source *source, struct row_error *error)
 	if (csv_read_header(&reader, source, options, error) != OK)
 		return;
 	arena_init(&arena);
-	while (check_result(csv_read_row(&reader, &row, &arena, error), &row,
-	    error))
+	enum status status;
+	do {
+		struct subject subject;
 		arena_reset(&arena);
+		status = csv_read_subject(&reader, &subject, error);
+		if (status == OK)
+			status = csv_make_row(&reader, &row, subject, &arena,
+			    error);
+	} while (check_result(status, &row, error));
 	arena_fini(&arena);
 }
 

@@ -74,11 +74,11 @@ class National(unittest.TestCase):
             "reserve", "212", "345", "678", "--reason", "drama", "--dry-run").stdout)
 
     def test_other_countries_are_refused(self):
-        for number in ("+212522123456", "4912345678"):
+        for number in ("+212522123456", "4912345678"):  # the first repeats a row
             with self.subTest(number=number):
                 path = f"{self.registrar.directory}/other.csv"
                 with open(path, "w", encoding="utf-8") as out:
-                    out.write(f"number,ocn\n{number},1510\n")
+                    out.write(f"number,ocn\n+420212345678,1510\n{number},1510\n")
                 done = self.registrar.ctl("import", path, expect=1)
                 self.assertIn("begin with +420", done.stderr)
         done = self.registrar.ctl("pool", "open", "+212", expect=1)

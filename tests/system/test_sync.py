@@ -124,18 +124,29 @@ class Sync(unittest.TestCase):
                 "1003": "a,c,", "1004": f"{long}1,,", "1005": f"{long}2,,",
                 "1006": ",,Ann", "1007": ",,Ann", "1008": "a,b,", "2*": ",,"}
         self.sync(" ".join(f"{n},A,{values}" for n, values in rows.items()),
-                  columns="x-a,x-b,name")
+                  columns="x-a,x-b,assignee")
         self.assertEqual(self.stored(), list(rows))
         for digits, wanted in rows.items():
             shown = self.show(digits)
             values = {**shown.get("properties", {}), **shown.get("subscriber", {})}
             self.assertEqual(",".join("".join(values.get(name, ""))
-                                      for name in ("x-a", "x-b", "name")), wanted)
+                                      for name in ("x-a", "x-b", "assignee")), wanted)
 
     def test_each_row_with_the_same_mistake_is_reported_at_its_place(self):
         self.sync("1*,A 1000,,x 1001,,x 1002,B,x 1003,B,x", ok=False, columns="lrn")
         self.assertEqual([line["line"] for line in self.lines if line["type"] == "error"],
                          [3, 4, 5, 6])
+
+    def test_a_row_is_compared_with_the_values_of_its_own_number(self):
+        """The image stores names and the number itself outside the template."""
+        self.sync("1*,A")
+        route = f"sip:+{self.prefix}%s@b.example"
+        for column, first, second in (("cnam", "ANN", "BOB"),
+                                      ("route", route % 1000, route % 1001)):
+            self.sync("", name="ports")
+            self.sync(f"1000,B,{first} 1001,B,{second}", name="ports", columns=column)
+            result = self.sync(f"1000,B,{first} 1001,B,{first}", name="ports", columns=column)
+            self.assertEqual((result["unchanged"], result["changed"]), (1, 1), column)
 
     def test_a_range_in_number_needs_to_be_called_assignments(self):
         self.sync("1*,A")

@@ -72,19 +72,19 @@ MUST_CHECK enum status csv_read_header(struct csv_reader *out,
     struct source *source, struct csv_options options, struct row_error *error);
 
 /*
- * Read the next number or block. A line with a range yields several rows:
+ * Read the next number or block. A line with a range yields several:
  * the fewest blocks for `first` and `last`, and each number for `number`.
- * @param out allocated in arena.
  * @return OK; ERR_NOT_FOUND at the end of the file; ERR_MALFORMED, after which
  * reading may continue with the next line; ERR_IO. The last two set error.
  */
-MUST_CHECK enum status csv_read_row(struct csv_reader *reader, struct row *out,
-    struct arena *arena, struct row_error *error);
-
-/* The two halves of csv_read_row: find the next number or block, and convert
- * the values of its line. The second may be left out. */
 MUST_CHECK enum status csv_read_subject(struct csv_reader *reader,
     struct subject *out, struct row_error *error);
+
+/*
+ * Make the row of the subject that has just been read, from its line's values.
+ * @param out allocated in arena.
+ * @return OK; ERR_MALFORMED with error, and the rest of the line is skipped.
+ */
 MUST_CHECK enum status csv_make_row(struct csv_reader *reader, struct row *out,
     struct subject subject, struct arena *arena, struct row_error *error);
 

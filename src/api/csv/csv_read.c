@@ -559,18 +559,6 @@ csv_make_row(struct csv_reader *reader, struct row *out, struct subject subject,
 	return status;
 }
 
-enum status
-csv_read_row(struct csv_reader *reader, struct row *out, struct arena *arena,
-    struct row_error *error)
-{
-	struct subject subject;
-
-	const enum status status = csv_read_subject(reader, &subject, error);
-	if (status != OK)
-		return status;
-	return csv_make_row(reader, out, subject, arena, error);
-}
-
 static void
 write_field_key(struct writer *w, const struct field *field)
 {

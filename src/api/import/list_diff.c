@@ -1,7 +1,12 @@
-/* Merges the sorted rows of a file with a walk over the image. */
+/*
+ * Merges the sorted rows of a file with a walk over the image. Most numbers of
+ * a port list share their records (zone/template.h) and their row (spool.h)
+ * with many others. Each such pair is compared once in a batch.
+ */
 #include "api/import/list_diff.h"
 
 #include "model/lrn.h"
+#include "zone/template.h"
 #include "zone/walk.h"
 
 /* The rows of an unsorted file are scattered over the spool. */
@@ -10,6 +15,18 @@ enum { PREFETCH_ROWS = 4 };
 /* Replaces the offset of a number's row, until the merge has ended. */
 static const uint64_t UNCHANGED = UINT64_MAX;
 
+enum { CONTENTS = 251 }; /* a prime, since the keys are aligned addresses */
+
+/* What a name has in the image. Valid for one batch. */
+struct content {
+	/* of the numbers that have the same; NULL: it is not shared */
+	const struct template *template;
+	struct blob records;
+	struct numbering stored;
+	bool is_listed;
+	uint64_t equal_row; /* 1 + the offset of a matching row, or 0 */
+};
+
 struct merge {
 	struct list_diff *diff;
 	struct planner *planner;
@@ -17,6 +34,7 @@ struct merge {
 	uint64_t last_key;   /* of the walk */
 	struct tn outermost; /* the last block that n_held includes */
 	bool reports_unlisted;
+	struct content contents[CONTENTS]; /* a direct-mapped cache */
 };
 
 /* --- one row */
@@ -94,6 +112,59 @@ is_unchanged(const struct import *import, const struct row *row,
 	    !attribute_in(records, ATTRIBUTE_LRN, &value);
 }
 
+/* Whether a template gives all its numbers the same records. */
+static bool
+is_constant(const struct template *template)
+{
+	for (unsigned i = 0; i < template->n_rrsets; i++) {
+		if (template_rrsets(template)[i].digits != 0)
+			return false;
+	}
+	return template->values == 0;
+}
+
+static struct content *
+content_of(struct merge *merge, const struct image_number *found)
+{
+	struct planner *planner = merge->planner;
+	struct content
+	    *content = &merge->contents[(uintptr_t)found->template % CONTENTS];
+	struct node node;
+
+	if (!found->is_block && content->template == found->template)
+		return content;
+	const struct owner owner = numbers_owner(found->tn, found->is_block);
+	image_get(planner->sandbox.base, owner_blob(&owner), &planner->arena,
+	    &node);
+	*content = (struct content){ .records = node.rrsets,
+		.stored = numbering_in(node.rrsets, found->is_block) };
+	content->is_listed = blob_is(content->stored.list,
+	    planner->import->options.list);
+	if (!found->is_block && is_constant(found->template))
+		content->template = found->template;
+	return content;
+}
+
+/* Whether the row of an entry would leave a name as it is. */
+static bool
+matches(struct planner *planner, struct content *content,
+    struct file_name entry)
+{
+	const struct import *import = planner->import;
+	const uint64_t original = 1 +
+	    spool_original(&import->rows, entry.value);
+
+	if (!content->is_listed && import->options.takes_over)
+		return false;
+	if (content->equal_row != original) {
+		const struct row row = planner_row(planner, entry);
+		if (is_unchanged(import, &row, content->records,
+			&content->stored))
+			content->equal_row = original;
+	}
+	return content->equal_row == original;
+}
+
 /* --- the merge */
 
 /* Note the rows before a key as differences.
@@ -127,10 +198,10 @@ count_held(struct merge *merge, struct subject subject,
 }
 
 static void
-report_if_ported(struct planner *planner, struct subject subject,
-    struct blob owner)
+report_if_ported(struct planner *planner, struct subject subject)
 {
-	const struct row row = { .name = owner };
+	const struct owner owner = numbers_owner(subject.tn, subject.is_block);
+	const struct row row = { .name = owner_blob(&owner) };
 	struct number_state state;
 
 	planner_state(&state, planner, subject);
@@ -167,43 +238,36 @@ merge_name(struct merge *merge, const struct image_number *found)
 	struct planner *planner = merge->planner;
 	struct import *import = planner->import;
 	const struct subject subject = { found->tn, found->is_block };
-	const struct owner owner = numbers_owner(subject.tn, subject.is_block);
 	const uint64_t key = file_name_key_of(subject);
-	struct node node;
 
 	if (key <= merge->last_key)
 		return;
 	merge->last_key = key;
-	image_get(planner->sandbox.base, owner_blob(&owner), &planner->arena,
-	    &node);
-	const struct numbering stored = numbering_in(node.rrsets,
-	    subject.is_block);
-	if (stored.kind != NUMBERING_ALLOCATION &&
-	    stored.kind != NUMBERING_ASSIGNMENT)
+	struct content *content = content_of(merge, found);
+	const struct numbering *stored = &content->stored;
+	if (stored->kind != NUMBERING_ALLOCATION &&
+	    stored->kind != NUMBERING_ASSIGNMENT)
 		return;
-	const bool is_listed = blob_is(stored.list, import->options.list);
 	struct file_name *entry = pass_rows(merge, key);
-	if (is_listed && found->holder != NULL)
-		count_held(merge, subject, &stored);
+	if (content->is_listed && found->holder != NULL)
+		count_held(merge, subject, stored);
 	if (entry != NULL) {
 		if (merge->next_row + PREFETCH_ROWS < import->names.n)
 			spool_prefetch(&import->rows,
 			    entry[PREFETCH_ROWS].value);
-		const struct row row = planner_row(planner, *entry);
-		if ((is_listed || !import->options.takes_over) &&
-		    is_unchanged(import, &row, node.rrsets, &stored)) {
+		if (matches(planner, content, *entry)) {
 			import_count(import, EFFECT_NONE);
 			merge->next_row++;
 			if (!subject.is_block)
 				entry->value = UNCHANGED;
 		}
-	} else if (is_gone(planner, found, is_listed)) {
+	} else if (is_gone(planner, found, content->is_listed)) {
 		file_names_add(subject.is_block ? &merge->diff->gone_blocks :
 						  &merge->diff->gone_numbers,
 		    (struct file_name){ .key = key });
 	} else if (merge->reports_unlisted && !subject.is_block &&
-	    stored.list.len == 0) {
-		report_if_ported(planner, subject, owner_blob(&owner));
+	    stored->list.len == 0) {
+		report_if_ported(planner, subject);
 	}
 }
 
@@ -217,6 +281,7 @@ merge_batch(struct merge *merge)
 	struct numbers_walk walk;
 	struct image_number found;
 
+	memset(merge->contents, 0, sizeof merge->contents);
 	numbers_begin(&walk, merge->planner->sandbox.base, &rest);
 	for (unsigned n = 0; n < IMPORT_BATCH_ROWS;) {
 		const enum numbers_result result = numbers_next(&walk, &found);

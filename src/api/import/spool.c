@@ -186,6 +186,15 @@ reader_at(const struct spool *spool, uint64_t offset)
 	    spool->len - offset);
 }
 
+uint64_t
+spool_original(const struct spool *spool, uint64_t offset)
+{
+	struct reader r = reader_at(spool, offset);
+	const struct row_head head = read_head(&r);
+
+	return head.shared != 0 ? head.shared - 1 : offset;
+}
+
 unsigned
 spool_get(const struct spool *spool, struct arena *arena, struct row *out,
     uint64_t *offset)

@@ -46,6 +46,9 @@ bool spool_seal(struct spool *spool);
 unsigned spool_get(const struct spool *spool, struct arena *arena,
     struct row *out, uint64_t *offset);
 
+/* The offset of the row that a row of a sealed spool repeats, or its own. */
+uint64_t spool_original(const struct spool *spool, uint64_t offset);
+
 /* Hint that the row at an offset of a sealed spool will be read soon. */
 static inline void
 spool_prefetch(const struct spool *spool, uint64_t offset)

@@ -102,7 +102,8 @@ read_csv(FILE *out, const char *name)
 		print_row_error(out, &error);
 	else
 		while (print_result(out,
-		    csv_read_row(&reader, &row, &arena, &error), &row, &error))
+		    fixture_csv_row(&reader, &row, &arena, &error), &row,
+		    &error))
 			arena_reset(&arena);
 	source_close(&source);
 	arena_fini(&arena);
@@ -145,4 +146,16 @@ fixture_expect(enum import_format format, const char *text, const char *want)
 	char *got = fixture_read(format, "in");
 	assert_string_equal(got, want);
 	free(got);
+}
+
+enum status
+fixture_csv_row(struct csv_reader *reader, struct row *out, struct arena *arena,
+    struct row_error *error)
+{
+	struct subject subject;
+
+	const enum status status = csv_read_subject(reader, &subject, error);
+	if (status != OK)
+		return status;
+	return csv_make_row(reader, out, subject, arena, error);
 }

@@ -6,6 +6,7 @@
 #define UNIT_E164CTL_ZONEFILE_FIXTURE_H
 
 #include "unit/temp_dir.h"
+#include "api/csv/csv.h"
 #include "dns/name.h"
 
 enum import_format { IMPORT_CSV, IMPORT_ZONE };
@@ -28,5 +29,9 @@ char *fixture_read(enum import_format format, const char *name);
 /* Do the same with a text, and compare the result. */
 void fixture_expect(enum import_format format, const char *text,
     const char *want);
+
+/* Read the next subject of a CSV file, and make its row. */
+enum status fixture_csv_row(struct csv_reader *reader, struct row *out,
+    struct arena *arena, struct row_error *error);
 
 #endif

@@ -14,7 +14,7 @@
 /* Public attributes are stored at N, whois data at N.w; the location of a
  * number is whois data. */
 static void
-csv_read_row__number__public_and_whois(void **state)
+csv_read__number__public_and_whois(void **state)
 {
 	(void)state;
 	fixture_expect(IMPORT_CSV,
@@ -32,7 +32,7 @@ csv_read_row__number__public_and_whois(void **state)
 
 /* A prefix with '*' is a block; its location is public. */
 static void
-csv_read_row__block__location_is_public(void **state)
+csv_read__block__location_is_public(void **state)
 {
 	(void)state;
 	fixture_expect(IMPORT_CSV, ALL "+1 (2) 0*,1510,,,,,,,Jersey\n",
@@ -42,7 +42,7 @@ csv_read_row__block__location_is_public(void **state)
 
 /* A row without an OCN leaves the holder, so it needs another value. */
 static void
-csv_read_row__no_ocn__needs_a_value(void **state)
+csv_read__no_ocn__needs_a_value(void **state)
 {
 	(void)state;
 	fixture_expect(IMPORT_CSV,
@@ -69,7 +69,7 @@ csv_read_header__other_order__same_meaning(void **state)
 
 /* RFC 4180 2: quotes, commas and doubled quotes in fields. */
 static void
-csv_read_row__quoted__quotes_removed(void **state)
+csv_read__quoted__quotes_removed(void **state)
 {
 	(void)state;
 	fixture_expect(IMPORT_CSV,
@@ -81,7 +81,7 @@ csv_read_row__quoted__quotes_removed(void **state)
 
 /* \1 stands for the number; a value that begins with ! is the regexp. */
 static void
-csv_read_row__naptr__uri_or_regexp(void **state)
+csv_read__naptr__uri_or_regexp(void **state)
 {
 	(void)state;
 	fixture_expect(IMPORT_CSV,
@@ -97,7 +97,7 @@ csv_read_row__naptr__uri_or_regexp(void **state)
 
 /* Each fault has line, column and reason, and the next line is read. */
 static void
-csv_read_row__bad_lines__said_and_passed(void **state)
+csv_read__bad_lines__said_and_passed(void **state)
 {
 	(void)state;
 	fixture_expect(IMPORT_CSV,
@@ -165,7 +165,7 @@ csv_read_header__bad__no_rows(void **state)
 
 /* A character-string has at most 255 bytes, a line 64 KiB. */
 static void
-csv_read_row__too_long__said(void **state)
+csv_read__too_long__said(void **state)
 {
 	static char text[70 * 1024];
 	char value[300];
@@ -192,7 +192,7 @@ csv_read_row__too_long__said(void **state)
 /* Spreadsheets write semicolons or tabs, Windows-1252, and headings as people
  * like them. Columns that begin with # are ignored. */
 static void
-csv_read_row__from_a_spreadsheet__understood(void **state)
+csv_read__from_a_spreadsheet__understood(void **state)
 {
 	static const char *const texts[] = {
 		"Number ;OCN;#Remarks;CNAM\n+49 30 1;1510;a,b;M\xfc"
@@ -226,7 +226,7 @@ csv_read_header__sep_line__passed_over(void **state)
 /* `first` and `last` yield the fewest blocks, but only one error. A range in
  * `number` is ambiguous. */
 static void
-csv_read_row__range__fewest_rows(void **state)
+csv_read__range__fewest_rows(void **state)
 {
 	(void)state;
 	fixture_expect(IMPORT_CSV,
@@ -254,7 +254,7 @@ csv_read_row__range__fewest_rows(void **state)
 
 /* `digits` widens the lengths of a range, but adds no number outside it. */
 static void
-csv_read_row__digits__fit_the_range(void **state)
+csv_read__digits__fit_the_range(void **state)
 {
 	(void)state;
 	fixture_expect(IMPORT_CSV,
@@ -275,7 +275,7 @@ csv_read_row__digits__fit_the_range(void **state)
 
 /* A delete has no values, and `since` goes only with a holder. */
 static void
-csv_read_row__action_and_since__read(void **state)
+csv_read__action_and_since__read(void **state)
 {
 	(void)state;
 	fixture_expect(IMPORT_CSV,
@@ -296,7 +296,7 @@ csv_read_row__action_and_since__read(void **state)
 
 /* A list replaces the old one, a dash removes, and an apostrophe escapes. */
 static void
-csv_read_row__lists_and_dashes__replace_or_remove(void **state)
+csv_read__lists_and_dashes__replace_or_remove(void **state)
 {
 	(void)state;
 	fixture_expect(IMPORT_CSV,
@@ -333,7 +333,7 @@ read_all(struct csv_reader *reader, const char *text)
 		.assigns = true, .rows_max = 3, .dial_plan.lengths = 0xff },
 	    &error);
 	while (status == OK)
-		status = csv_read_row(reader, &row, &arena, &error);
+		status = fixture_csv_row(reader, &row, &arena, &error);
 	arena_fini(&arena);
 	source_close(&source);
 	return status;
@@ -341,7 +341,7 @@ read_all(struct csv_reader *reader, const char *text)
 
 /* The reader notes a last line without an end, whatever it holds. */
 static void
-csv_read_row__cut_off__noted(void **state)
+csv_read__cut_off__noted(void **state)
 {
 	static const char *const texts[] = { "number,ocn", "number,ocn\n",
 		"number,ocn\n12,1510", "number,ocn\n12,1510\r\n",
@@ -357,7 +357,7 @@ csv_read_row__cut_off__noted(void **state)
 
 /* Each assigned number of a range counts toward the limit of rows. */
 static void
-csv_read_row__too_many_rows__stops(void **state)
+csv_read__too_many_rows__stops(void **state)
 {
 	static struct csv_reader reader;
 
@@ -375,24 +375,23 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(csv_read_row__number__public_and_whois),
-		cmocka_unit_test(csv_read_row__block__location_is_public),
-		cmocka_unit_test(csv_read_row__no_ocn__needs_a_value),
+		cmocka_unit_test(csv_read__number__public_and_whois),
+		cmocka_unit_test(csv_read__block__location_is_public),
+		cmocka_unit_test(csv_read__no_ocn__needs_a_value),
 		cmocka_unit_test(csv_read_header__other_order__same_meaning),
-		cmocka_unit_test(csv_read_row__quoted__quotes_removed),
-		cmocka_unit_test(csv_read_row__naptr__uri_or_regexp),
-		cmocka_unit_test(csv_read_row__bad_lines__said_and_passed),
+		cmocka_unit_test(csv_read__quoted__quotes_removed),
+		cmocka_unit_test(csv_read__naptr__uri_or_regexp),
+		cmocka_unit_test(csv_read__bad_lines__said_and_passed),
 		cmocka_unit_test(csv_read_header__bad__no_rows),
-		cmocka_unit_test(csv_read_row__too_long__said),
-		cmocka_unit_test(csv_read_row__from_a_spreadsheet__understood),
+		cmocka_unit_test(csv_read__too_long__said),
+		cmocka_unit_test(csv_read__from_a_spreadsheet__understood),
 		cmocka_unit_test(csv_read_header__sep_line__passed_over),
-		cmocka_unit_test(csv_read_row__range__fewest_rows),
-		cmocka_unit_test(csv_read_row__digits__fit_the_range),
-		cmocka_unit_test(csv_read_row__action_and_since__read),
-		cmocka_unit_test(
-		    csv_read_row__lists_and_dashes__replace_or_remove),
-		cmocka_unit_test(csv_read_row__cut_off__noted),
-		cmocka_unit_test(csv_read_row__too_many_rows__stops),
+		cmocka_unit_test(csv_read__range__fewest_rows),
+		cmocka_unit_test(csv_read__digits__fit_the_range),
+		cmocka_unit_test(csv_read__action_and_since__read),
+		cmocka_unit_test(csv_read__lists_and_dashes__replace_or_remove),
+		cmocka_unit_test(csv_read__cut_off__noted),
+		cmocka_unit_test(csv_read__too_many_rows__stops),
 	};
 
 	return cmocka_run_group_tests(tests, temp_dir_enter, temp_dir_leave);
