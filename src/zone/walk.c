@@ -446,7 +446,6 @@ read_entry(const struct numbers_walk *walk, const struct entry *entry,
 		.has_other_origin = (own->flags & TEMPLATE_OTHER_ORIGIN) != 0,
 		.is_extension = (own->flags & TEMPLATE_IS_EXTENSION) != 0,
 		.is_marked = is_marked,
-		.template = own,
 		.holder = holder,
 		.template = own };
 	return true;
