@@ -334,7 +334,7 @@ class Counters(Registry):
         carrier.ok("POST", "/v1/numbers", {"numbers": ["+12015929*", "+12015920005"]})
         carrier.ok("POST", "/v1/numbers/release", {"numbers": ["+12015920001", "+12015920005"]})
         self.reports()
-        carrier.ok("POST", "/v1/numbers", {"numbers": ["+12015920005"]})
+        self.by("1510", "reinstate 12015920005")
         self.api[None].ok("POST", "/v1/ports", {"numbers": ["+12015550003"], "from": "1510", "to": "5678"})
         before = self.reports()
         self.assertEqual([row["aging"] for row in before if row.get("kind") == "carrier"], [1, 0])
