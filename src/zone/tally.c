@@ -183,7 +183,7 @@ add_status(struct tally *tally, const struct place *place,
 			blob_of_text(around),
 			(number->flags & TEMPLATE_OTHER_ORIGIN) != 0))
 			tally->n_ported += (uint32_t)sign;
-	} else if ((number->flags & TEMPLATE_IS_AGING) != 0) {
+	} else if ((template_traits(number) & TRAIT_AGING) != 0) {
 		tally->n_aging += (uint32_t)sign;
 	} else {
 		tally->n_reserved += (uint32_t)sign;
@@ -346,10 +346,10 @@ count_alike(const struct template *a, const struct template *b)
 {
 	if (a == NULL || b == NULL)
 		return a == b;
-	const int differing = a->flags ^ b->flags;
 	return a->usage == b->usage && (a->holder == 0) == (b->holder == 0) &&
 	    a->min == b->min && a->max == b->max &&
-	    (differing & (TEMPLATE_OTHER_ORIGIN | TEMPLATE_IS_AGING)) == 0;
+	    ((a->flags ^ b->flags) & TEMPLATE_OTHER_ORIGIN) == 0 &&
+	    ((template_traits(a) ^ template_traits(b)) & TRAIT_AGING) == 0;
 }
 
 bool

@@ -83,7 +83,7 @@ void tally_of_prefix(struct tally_range *out,
 bool tally_is_whole_zone(const struct image_version *version, struct tn prefix);
 
 /* Visit the carriers that have assigned numbers.
- * @param prefix unless it is the whole zone, its numbers are read one by one. */
+ * @param prefix unless it is the whole zone, this reads all its numbers. */
 void tally_carriers(const struct image_version *version, struct tn prefix,
     tally_carrier_fn *visit, void *arg);
 

@@ -248,8 +248,6 @@ note_attribute(struct splitter *s, struct blob rdata)
 	    attribute.id == ATTRIBUTE_RESERVED) {
 		if (s->head.holder == 0)
 			s->head.holder = TEMPLATE_NOBODY;
-		if (attribute.id == ATTRIBUTE_AGING_UNTIL)
-			s->head.flags |= TEMPLATE_IS_AGING;
 	} else if (attribute.id == ATTRIBUTE_ROUTE) {
 		s->head.flags |= TEMPLATE_OWN_ROUTE;
 	}

@@ -75,22 +75,21 @@ enum {
 	TEMPLATE_OWN_ROUTE = 0x08, /* it has route= */
 	TEMPLATE_HAS_LRN = 0x10,   /* it has a record in CATEGORY_LRN */
 	TEMPLATE_IS_EXTENSION = 0x20,
-	TEMPLATE_IS_AGING = 0x4000,
-	TEMPLATE_IS_ALLOCATION = 0x8000, /* meaningful only for a block */
 	/* an assignment whose origin, if it has one, is not its carrier */
 	TEMPLATE_OTHER_ORIGIN = 0x40,
 	TEMPLATE_HAS_EXTENSIONS = 0x80, /* meaningful only for a number */
+	TEMPLATE_IS_ALLOCATION = 0x100, /* meaningful only for a block */
 };
 
 /* Traits: rare properties by which a walk selects names (node_filter.h). They
- * are the high byte of the flags. */
+ * are the high bits of the flags. */
 enum {
 	TRAIT_BLOCK = 0x01, /* follows from the name, so no template has it */
 	TRAIT_LOCKED = 0x02,
 	TRAIT_AGING = 0x04,
 	TRAIT_RESERVED = 0x08,
 	TRAIT_OWN_ATTRIBUTE = 0x10, /* one that begins with x- */
-	TEMPLATE_TRAITS_SHIFT = 8,
+	TEMPLATE_TRAITS_SHIFT = 9,
 };
 
 /* The holder of an aging or reserved name: the offset of an empty string, in

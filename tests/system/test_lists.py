@@ -342,11 +342,10 @@ class Counters(Registry):
         registrar.start()
         self.assertEqual(self.reports(), before)
         backups = f"{registrar.directory}/backups"
-        key = shutil.copy(f"{registrar.state}/backup.key", registrar.directory)
         registrar.ctl("backup", backups)
         registrar.stop()
         shutil.rmtree(registrar.state)
-        registrar.ctl("backup", "restore", backups, "--private-key", key)
+        registrar.ctl("backup", "restore", backups, "--private-key", registrar.backup_key)
         registrar.start()
         self.assertEqual(self.reports(), before)
 
