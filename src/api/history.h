@@ -48,8 +48,7 @@ struct history_values {
 	/* the changeset that was read last: */
 	uint64_t slot;
 	struct arena arena;
-	const struct transaction *transactions;
-	size_t n_transactions;
+	struct changeset_part part; /* without transactions if that failed */
 };
 
 /* Add `changes` to the object of an event, if the store still has them. */

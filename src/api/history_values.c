@@ -5,6 +5,7 @@
 #include "api/history.h"
 
 #include "api/number_lookup.h"
+#include "replica/engine.h"
 
 #include <string.h>
 
@@ -19,23 +20,24 @@ enum {
 static const struct transaction *
 find_transaction(struct history_values *values, const struct event_item *item)
 {
-	struct changeset_header header;
-	struct blob value = { .len = 0 };
+	struct changeset_part *part = &values->part;
+	const size_t at = item->entry.at;
 
-	if (values->slot != item->entry.slot) {
+	if (values->slot != item->entry.slot || at < part->first ||
+	    at >= part->first + part->n) {
 		values->slot = item->entry.slot;
 		arena_reset(&values->arena);
-		if (service_changeset(values->call->service, values->slot,
-			&values->arena, &value) != OK ||
-		    changeset_decode(&values->arena, &header,
-			&values->transactions, &values->n_transactions,
-			value) != OK)
-			values->n_transactions = 0;
-		values->work += CHANGESET_WORK + value.len / 16;
+		if (store_transactions(engine_store(values->call->service
+							->engine),
+			values->slot, at, &values->arena, part) != OK)
+			*part = (struct changeset_part){
+				.n = CHANGESET_TRANSACTIONS_MAX
+			};
+		values->work += CHANGESET_WORK + part->bytes.len / 16;
 	}
-	if (item->entry.at >= values->n_transactions)
+	if (part->transactions == NULL)
 		return NULL;
-	return &values->transactions[item->entry.at];
+	return &part->transactions[at - part->first];
 }
 
 /* What a transaction did to the public or whois name of an event's number. */

@@ -78,9 +78,9 @@ changes_subject(const struct transaction *transaction, struct blob wanted,
 	for (size_t i = 0; i < transaction->n_changes; i++) {
 		const struct name_change *change = &transaction->changes[i];
 		const struct blob subject = subject_name(&space, change->owner);
-		if (is_explicit(change) &&
-		    (blob_equal(subject, wanted) ||
-			(or_inside && is_at_or_inside(subject, wanted))))
+		if ((blob_equal(subject, wanted) ||
+			(or_inside && is_at_or_inside(subject, wanted))) &&
+		    is_explicit(change))
 			return true;
 	}
 	return false;
@@ -240,9 +240,9 @@ add_subjects(size_t *n, struct undo *undo, const struct undo_slot *slot,
 			struct blob subject = subject_name(&space, owner);
 			struct undone *undone;
 			if (subject.len == 0 ||
-			    !is_explicit(&transaction->changes[k]) ||
 			    (!undo->is_whole &&
-				!is_at_or_inside(subject, subtree)))
+				!is_at_or_inside(subject, subtree)) ||
+			    !is_explicit(&transaction->changes[k]))
 				continue;
 			status = add_name(&undone, undo, subject, at);
 			if (status != OK)
