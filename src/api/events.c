@@ -7,6 +7,7 @@
 #include "api/routes.h"
 
 #include "api/csv/csv_write.h"
+#include "api/json_text.h"
 #include "model/attribute.h"
 #include "model/key.h"
 #include "model/port_order.h"
@@ -209,13 +210,18 @@ read_as_successor(struct event_query *query, struct http_call *call)
 
 /* Any step of an order may concern the contacts of an extension. */
 static bool
+is_always_read(enum event_kind kind)
+{
+	return kind != EVENT_PORTED && history_event_is_port_news(kind);
+}
+
+static bool
 may_have_notice(void *arg, const struct history_entry *entry,
     const struct history_event *event)
 {
 	(void)arg;
 	(void)entry;
-	return event->has_recipients ||
-	    (history_event_is_order_step(event->kind) && event->order.len > 0);
+	return event->has_recipients || is_always_read(event->kind);
 }
 
 static bool
@@ -227,6 +233,9 @@ read_notices(struct listing *listing, struct http_call *call)
 	if (!listing->is_for_notices)
 		return true;
 	listing->query.select = may_have_notice;
+	listing->query.topics = 1u << TOPIC_RECIPIENTS;
+	for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++)
+		listing->query.topics |= (uint32_t)is_always_read(kind) << kind;
 	if (call->caller != CALLER_OPERATOR)
 		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
 		    "notices: only the operator reads contacts, on the control "
@@ -276,52 +285,75 @@ read_listing(struct listing *out, struct http_call *call)
 	return true;
 }
 
-static enum status
-add_item(json_t *items, struct history_values *values,
-    const struct listing *listing, const struct event_item *item)
+/* Whether has_recipients is only due to other numbers of the event's run. */
+static bool
+has_no_notice(struct history_values *values, const struct event_item *item)
 {
 	struct recipients named;
 
-	/* has_recipients may be due to another number of its run */
-	if (listing->is_for_notices &&
-	    !history_event_is_order_step(item->event.kind) &&
-	    history_values_recipients(&named, values, item) && named.n == 0)
-		return OK;
-	json_t *event = describe(item, &listing->query);
-	json_array_append_new(items, event);
-	if (!listing->is_for_notices)
-		history_values_add(values, event, item);
-	return history_contacts_add(values, event, item);
+	return !is_always_read(item->event.kind) &&
+	    history_values_recipients(&named, values, item) && named.n == 0;
+}
+
+/* Write `items`. The page shrinks to the events that were written. */
+static enum status
+write_items(struct json_text *text, struct history_page *page,
+    struct http_call *call, const struct listing *listing)
+{
+	struct history_values values = { .call = call };
+	enum status status = OK;
+	size_t n_written = 0;
+
+	arena_init(&values.arena);
+	json_text_open(text, "items", '[');
+	for (size_t i = 0; i < page->n && status == OK; i++) {
+		const struct event_item *item = &page->items[i];
+		if (values.work > PAGE_WORK_MAX) {
+			page->next = item[-1].position;
+			page->has_more = true;
+			break;
+		}
+		if (listing->is_for_notices && has_no_notice(&values, item))
+			continue;
+		json_t *event = describe(item, &listing->query);
+		if (!listing->is_for_notices)
+			history_values_add(&values, event, item);
+		status = history_contacts_add(&values, event, item);
+		json_text_value(text, NULL, event);
+		n_written++;
+	}
+	json_text_close(text, ']');
+	arena_fini(&values.arena);
+	page->n = n_written;
+	return status;
 }
 
 static void
 reply_page(struct http_call *call, struct listing *listing)
 {
-	struct history_values values = { .call = call };
-	json_t *items = json_array();
+	struct arena arena;
+	struct json_text text = { .arena = &arena };
 	struct history_page page;
 
-	arena_init(&values.arena);
+	arena_init(&arena);
+	json_text_open(&text, NULL, '{');
 	enum status status = history_page_read(&page, call->service,
 	    &listing->query);
-	for (size_t i = 0; i < page.n && status == OK; i++) {
-		if (values.work > PAGE_WORK_MAX) {
-			page.next = page.items[i - 1].position;
-			page.has_more = true;
-			break;
-		}
-		status = add_item(items, &values, listing, &page.items[i]);
-	}
+	if (status == OK)
+		status = write_items(&text, &page, call, listing);
+	json_text_value(&text, "next", history_position(page.next));
+	json_text_bool(&text, "more", page.has_more);
+	json_text_close(&text, '}');
 	if (!listing->query.is_newest_first)
 		listing->query.cursor = page.next; /* if the call waits */
-	if (status == OK)
-		history_paging_reply(&listing->paging, call, json_incref(items),
-		    page.next, page.has_more);
-	else
+	if (status != OK)
 		http_fail(call, status, NULL);
-	json_decref(items);
+	else if (page.n > 0 || page.has_more ||
+	    !history_paging_wait(&listing->paging, call))
+		http_reply_bytes(call, 200, "application/json",
+		    json_text_end(&text));
 	free(page.items);
-	arena_fini(&values.arena);
+	arena_fini(&arena);
 }
 
 void

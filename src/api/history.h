@@ -31,8 +31,12 @@ bool history_paging_check_lost(const struct history_paging *paging,
 bool history_paging_begin(const struct history_paging *paging,
     struct http_call *call);
 
-/* Answer with a page. If there is nothing yet and the caller wants to wait, run
- * the route again at the next slot. @param items is consumed. */
+/* There is nothing yet: run the route again at the next slot.
+ * @return false: the caller does not wait any longer, so answer now. */
+bool history_paging_wait(const struct history_paging *paging,
+    struct http_call *call);
+
+/* Answer with a page, or wait if there is nothing. @param items is consumed. */
 void history_paging_reply(const struct history_paging *paging,
     struct http_call *call, json_t *items, struct position next, bool has_more);
 

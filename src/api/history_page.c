@@ -103,8 +103,6 @@ is_selected(const struct event_query *query, const struct history_entry *entry,
     const struct history_event *event)
 {
 	return (query->kinds == 0 || (query->kinds >> event->kind & 1)) &&
-	    (query->what == NULL || event->kind != EVENT_CHANGED ||
-		history_event_names(event, query->what)) &&
 	    entry->time_ms >= query->since_ms &&
 	    (query->until_ms == 0 || entry->time_ms < query->until_ms) &&
 	    (query->carrier[0] == '\0' ||
@@ -307,8 +305,8 @@ read_all(struct reading *reading, uint64_t low, uint64_t high)
 	struct slots slots = { .n = TOPIC_SLOTS };
 	enum status status = OK;
 
-	if (query->wants_new_orders)
-		search.topics = 1u << TOPIC_NEW_ORDER;
+	if (query->topics != 0)
+		search.topics = query->topics;
 	if (query->until_ms != 0)
 		status = find_before(reading, query->until_ms, &search.high);
 	if (query->since_ms != 0 && status == OK) {

@@ -42,12 +42,11 @@ struct event_query {
 	char carrier[OCN_TEXT];
 	struct dname key; /* that acted, if the reader may see that */
 	uint32_t kinds;   /* a bit for each enum event_kind */
-	const char *what; /* `changed` only with this word */
 	uint64_t since_ms;
 	uint64_t until_ms; /* exclusive */
-	/* Hints for the index, which `select` must enforce: only slots in which
-	 * an order is made; only those that concern one of these carriers. */
-	bool wants_new_orders;
+	/* Hints for the index, which `select` must enforce: only slots with one
+	 * of these topics; only those that concern one of these carriers. */
+	uint32_t topics; /* as in struct topic_query */
 	const char *const *parties;
 	size_t n_parties;
 	/* Sees the events that all other filters have passed. */

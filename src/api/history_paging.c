@@ -101,15 +101,22 @@ history_paging_begin(const struct history_paging *paging,
 	return false;
 }
 
+bool
+history_paging_wait(const struct history_paging *paging, struct http_call *call)
+{
+	if (paging->wait_s == 0 || call->is_wait_over)
+		return false;
+	http_wait(call, call->slot + 1, (unsigned)paging->wait_s * 1000);
+	return true;
+}
+
 void
 history_paging_reply(const struct history_paging *paging,
     struct http_call *call, json_t *items, struct position next, bool has_more)
 {
-	if (json_array_size(items) == 0 && !has_more && paging->wait_s > 0 &&
-	    !call->is_wait_over) {
+	if (json_array_size(items) == 0 && !has_more &&
+	    history_paging_wait(paging, call)) {
 		json_decref(items);
-		http_wait(call, call->slot + 1,
-		    (unsigned)paging->wait_s * 1000);
 		return;
 	}
 	http_reply(call, 200,

@@ -132,6 +132,15 @@ json_text_value(struct json_text *text, const char *name, json_t *value)
 			json_text_value(text, key, json_incref(member));
 		}
 		json_text_close(text, '}');
+	} else if (json_is_array(value)) {
+		json_text_open(text, name, '[');
+		for (size_t i = 0; i < json_array_size(value); i++)
+			json_text_value(text, NULL,
+			    json_incref(json_array_get(value, i)));
+		json_text_close(text, ']');
+	} else if (json_is_null(value)) {
+		begin_value(text, name);
+		put(text, "null", 4);
 	} else if (json_is_string(value)) {
 		const void *bytes = json_string_value(value);
 		json_text_blob(text, name,

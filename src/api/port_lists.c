@@ -312,7 +312,7 @@ list_history(struct listing *listing, struct http_call *call)
 		.number = call->subject,
 		.kinds = 1u << EVENT_PORTED | 1u << EVENT_PORT_PENDING |
 		    1u << EVENT_PORT_CONFIRMED,
-		.wants_new_orders = true,
+		.topics = 1u << TOPIC_NEW_ORDER,
 		.parties = ocns,
 		.n_parties = n_ocns,
 		.select = begins_order,

@@ -60,13 +60,14 @@ struct slots {
 /* What a slot can be found by: each enum event_kind, and these. Topics are
  * stored on disk. */
 enum {
-	TOPIC_NEW_ORDER = 30, /* an event of the action that made its order */
-	TOPIC_NO_EVENT = 31,  /* a number or block changed without an event */
+	TOPIC_RECIPIENTS = 29, /* an event with has_recipients */
+	TOPIC_NEW_ORDER = 30,  /* an event of the action that made its order */
+	TOPIC_NO_EVENT = 31,   /* a number or block changed without an event */
 	TOPICS = 32,
 	TOPIC_SLOTS = 64, /* that one search finds, at most */
 };
 
-_Static_assert((int)EVENT_KINDS <= TOPIC_NEW_ORDER, "a topic for each kind");
+_Static_assert((int)EVENT_KINDS <= TOPIC_RECIPIENTS, "a topic for each kind");
 
 /* A search for the first or last TOPIC_SLOTS slots in which one of some topics
  * concerns one of some carriers. */

@@ -209,7 +209,9 @@ history_index_note(struct index_entries *list,
 			.tag = ocn_hash(event.to),
 			.mark = entry->slot * MARKS +
 			    history_event_weight(event.kind) };
-		if ((int)event.kind < TOPIC_NEW_ORDER)
+		if (event.has_recipients)
+			note_topic(&topics, TOPIC_RECIPIENTS, from, item.tag);
+		if ((int)event.kind < TOPIC_RECIPIENTS)
 			note_topic(&topics, event.kind, from, item.tag);
 		if (event.order.len > 0 &&
 		    memcmp(event.order.data, entry->action.bytes, ACTION_LEN) ==
