@@ -118,14 +118,6 @@ contact_log_number(struct tn *out, const struct action *id)
 	return get_u32(id->bytes) == 0 && tn_count(*out) > 0;
 }
 
-struct owner
-contact_log_owner(struct tn number)
-{
-	const struct action id = contact_log_id(number);
-
-	return order_owner(contact_log_subtree, &id);
-}
-
 void
 contact_log_read(struct contact_log *out, struct blob rrsets)
 {

@@ -60,7 +60,13 @@ struct action contact_log_id(struct tn number);
 bool contact_log_number(struct tn *out, const struct action *id);
 
 /* The name of a number's log. */
-struct owner contact_log_owner(struct tn number);
+static inline struct owner
+contact_log_owner(struct tn number)
+{
+	const struct action id = contact_log_id(number);
+
+	return order_owner(contact_log_subtree, &id);
+}
 
 /* Decode the records of a log, and skip malformed ones.
  * @param out points into rrsets. */

@@ -27,7 +27,7 @@ is_notified(const struct history_event *event)
 	}
 }
 
-/* The name stays out of the write set, whose size counts as the sender's work. */
+/* The name stays out of the write set, whose size counts as work. */
 static enum status
 get_before(struct node *out, const struct write_set *write_set,
     struct blob owner)
