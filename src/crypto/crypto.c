@@ -81,7 +81,8 @@ hash_sha256(struct hash *out, const void *data, size_t len)
  */
 
 struct mac_key {
-	EVP_MAC_CTX *ready; /* keyed; only clones are used */
+	EVP_MAC_CTX *ready;      /* keyed; only clones are used */
+	struct hash fingerprint; /* of the secret */
 	atomic_uint n_refs;
 };
 
@@ -129,6 +130,7 @@ mac_prepare(enum mac_algorithm algorithm, const uint8_t *secret, size_t len)
 	MUST(key->ready != NULL);
 	MUST(EVP_MAC_init(key->ready, secret, len, params));
 	EVP_MAC_free(hmac); /* key->ready holds it */
+	hash_sha256(&key->fingerprint, secret, len);
 	atomic_init(&key->n_refs, 1);
 	return key;
 }
@@ -148,7 +150,7 @@ mac_release(struct mac_key *key)
 		1)
 		return;
 	EVP_MAC_CTX_free(key->ready); /* wipes the secret */
-	free(key);
+	sec_free(key);
 }
 
 static size_t
@@ -170,6 +172,16 @@ static bool
 mac_equal(const uint8_t *a, const uint8_t *b, size_t len)
 {
 	return CRYPTO_memcmp(a, b, len) == 0;
+}
+
+bool
+mac_has_secret(const struct mac_key *key, struct blob secret)
+{
+	struct hash shown;
+
+	hash_sha256(&shown, secret.data, secret.len);
+	return mac_equal(shown.bytes, key->fingerprint.bytes,
+	    sizeof shown.bytes);
 }
 
 const struct mac_ops mac_ops_openssl = {

@@ -258,9 +258,8 @@ struct entry {
 	enum group group;
 	uint32_t ref;
 	struct tn tn;
-	unsigned depth; /* digits after those of its node */
-	unsigned at;    /* its position */
-	unsigned end;   /* the position after all that begins with its digits */
+	unsigned at;  /* its position */
+	unsigned end; /* the position after all that begins with its digits */
 };
 
 static unsigned
@@ -282,14 +281,18 @@ visit_index(enum group group, unsigned key)
 /* Whether an entry has the selected holder or none, or is a child that may
  * contain it. A name without a holder can pass its records on. */
 static bool
-is_wanted(const struct numbers_walk *walk, enum group group, uint32_t ref)
+is_wanted(struct numbers_walk *walk, enum group group, uint32_t ref)
 {
 	if (group == GROUP_CHILDREN)
 		return node_filter_has(ref_at(walk->base, ref), walk->key);
 	if (walk->key.bits == 0)
 		return true;
 	const char *holder = data_holder(walk->base, ref);
-	return holder == NULL || strcmp(holder, walk->selection.holder) == 0;
+	/* all names of a carrier point to the same copy of its OCN */
+	if (walk->holder == NULL && holder != NULL &&
+	    strcmp(holder, walk->selection.holder) == 0)
+		walk->holder = holder;
+	return holder == NULL || holder == walk->holder;
 }
 
 static void
@@ -330,8 +333,8 @@ enter(struct numbers_walk *walk, uint32_t ref, struct tn tn, bool is_marked)
 }
 
 /* Pop the next entry to visit. There must be one. */
-static struct entry
-pop_entry(const uint8_t *base, struct numbers_level *level)
+static void
+pop_entry(struct entry *out, const uint8_t *base, struct numbers_level *level)
 {
 	static const unsigned spans[] = { POSITIONS, 2 * 11 * 11, 2 * 11, 2 };
 	const unsigned i = (unsigned)__builtin_ctzll(level->words);
@@ -346,20 +349,27 @@ pop_entry(const uint8_t *base, struct numbers_level *level)
 		at / 2 % 11 };
 	const unsigned used = tn_count(level->tn);
 	const bool is_below = at % 2 == 1;
-	struct entry out = { .tn = level->tn, .at = at };
+	const unsigned depth = (unsigned)((digits[0] != 0) + (digits[1] != 0) +
+	    (digits[2] != 0));
+	/* one less in each nibble, of which the missing ones are dropped */
+	const unsigned shift = 4 * (DIGIT_NODE_SPAN - depth);
+	const unsigned added = ((digits[0] << 8 | digits[1] << 4 | digits[2]) >>
+				   shift) -
+	    (0x111u >> shift);
 	unsigned key;
-	while (out.depth < DIGIT_NODE_SPAN && digits[out.depth] != 0)
-		(void)tn_push(&out.tn, digits[out.depth++] - 1);
-	if (out.depth == DIGIT_NODE_SPAN) {
-		out.group = is_below ? GROUP_CHILDREN : GROUP_FAR;
-		key = tn_triple(out.tn, used);
+	out->tn = tn_of_nibbles(tn_nibbles(level->tn, used) << 4 * depth |
+		added,
+	    used + depth);
+	if (depth == DIGIT_NODE_SPAN) {
+		out->group = is_below ? GROUP_CHILDREN : GROUP_FAR;
+		key = tn_triple(out->tn, used);
 	} else {
-		out.group = is_below ? GROUP_WILDCARDS : GROUP_NEAR;
-		key = near_key(out.tn, used, out.depth);
+		out->group = is_below ? GROUP_WILDCARDS : GROUP_NEAR;
+		key = near_key(out->tn, used, depth);
 	}
-	out.ref = digit_node_get(ref_at(base, level->node), out.group, key);
-	out.end = at - is_below + spans[out.depth];
-	return out;
+	out->ref = digit_node_get(ref_at(base, level->node), out->group, key);
+	out->at = at;
+	out->end = at - is_below + spans[depth];
 }
 
 /* Whether data pass the sieve, or have a trait that others inherit. */
@@ -466,7 +476,8 @@ numbers_next(struct numbers_walk *walk, struct image_number *out)
 			walk->n_levels--;
 			continue;
 		}
-		const struct entry entry = pop_entry(walk->base, level);
+		struct entry entry;
+		pop_entry(&entry, walk->base, level);
 		if (!leads_to(&walk->selection, entry.tn))
 			continue;
 		const bool is_marked = mark_entry(walk, level, &entry);

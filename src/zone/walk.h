@@ -102,6 +102,7 @@ struct numbers_walk {
 	const uint8_t *base;
 	struct selection selection;
 	struct filter_key key; /* of the holder */
+	const char *holder;    /* in the image; NULL: not met yet */
 	unsigned n_read;       /* names since the last pause */
 	unsigned n_levels;
 	struct numbers_level {

@@ -23,29 +23,17 @@
 #include <string.h>
 #include <strings.h>
 
-/* The keyring holds no secrets, so compute a MAC with both and compare. */
 static bool
 has_secret(const struct tsig_key *key, const char *base64)
 {
-	const struct mac_ops *ops = &mac_ops_openssl;
-	const struct blob probe = blob_of_text("e164d");
-	uint8_t ours[MAC_MAX];
-	uint8_t theirs[MAC_MAX];
 	char text[KEY_FILE_MAX];
 	struct key_file file;
 
 	const size_t len = (size_t)snprintf(text, sizeof text, "%s:%s",
 	    mac_name(key->algorithm), base64);
-	bool is_right = len < sizeof text &&
-	    key_secret_parse(&file, text, len) == OK;
-	if (is_right) {
-		struct mac_key *shown = ops->prepare(key->algorithm,
-		    file.secret, file.len);
-		const size_t n = ops->compute(shown, theirs, &probe, 1);
-		(void)ops->compute(key->mac, ours, &probe, 1);
-		is_right = ops->equal(ours, theirs, n);
-		ops->release(shown);
-	}
+	const bool is_right = len < sizeof text &&
+	    key_secret_parse(&file, text, len) == OK &&
+	    mac_has_secret(key->mac, (struct blob){ file.secret, file.len });
 	sec_wipe(text, sizeof text);
 	sec_wipe(&file, sizeof file);
 	return is_right;
