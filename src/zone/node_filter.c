@@ -10,6 +10,9 @@ enum {
 	WIDE_BITS = 64 * WIDE_WORDS,
 };
 
+_Static_assert(16 - TEMPLATE_TRAITS_SHIFT + FILTER_TRAITS_SHIFT < 64,
+    "no flag of a template becomes DIGIT_NODE_WIDE");
+
 struct filter_key
 node_filter_key(const char *ocn, unsigned traits)
 {
