@@ -1,7 +1,7 @@
 /*
  * GET /v1/reports/{report}: utilization, activity and ports. Each call has a
  * thread. Utilization comes from the image's tallies (zone/tally.h), the rest
- * from the store's counters (model/statistics.h).
+ * from the store's counters (storage/store/statistics.h).
  */
 #include "api/routes.h"
 

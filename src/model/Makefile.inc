@@ -92,8 +92,6 @@ src_libmodel_a_SOURCES = \
 	src/model/slot_gap.h \
 	src/model/soa.c \
 	src/model/soa.h \
-	src/model/statistics.c \
-	src/model/statistics.h \
 	src/model/subject.c \
 	src/model/subject.h \
 	src/model/ttl.c \

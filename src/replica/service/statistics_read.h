@@ -1,9 +1,9 @@
-/* Reads the counters of the reports (model/statistics.h), on a worker. */
+/* Reads the counters of the reports, on a worker. */
 #ifndef REPLICA_SERVICE_STATISTICS_READ_H
 #define REPLICA_SERVICE_STATISTICS_READ_H
 
-#include "model/statistics.h"
 #include "replica/service/service.h"
+#include "storage/store/statistics.h"
 
 struct statistics_sink {
 	statistics_visit_fn *visit; /* in the order of days, without a lock */

@@ -1,5 +1,5 @@
 /*
- * Stores the counters of the reports (model/statistics.h). The writer counts
+ * Stores the counters of the reports (statistics.h). The writer counts
  * the events of each batch, and adds the result in the batch's transaction. A
  * snapshot has no counters: filling a store counts its history again.
  *

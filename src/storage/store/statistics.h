@@ -9,8 +9,8 @@
  *
  * Only one thread at a time may use a struct statistics.
  */
-#ifndef MODEL_STATISTICS_H
-#define MODEL_STATISTICS_H
+#ifndef STORAGE_STORE_STATISTICS_H
+#define STORAGE_STORE_STATISTICS_H
 
 #include "model/history_entry.h"
 #include "model/port_order.h"

@@ -1,5 +1,5 @@
 /* Sorts events into the rows of the reports (doc/porting.md, "The report"). */
-#include "model/statistics.h"
+#include "storage/store/statistics.h"
 
 #include "base/quick_hash.h"
 #include "base/text.h"
