@@ -492,12 +492,12 @@ is_about_holder(bool *out, struct validation *validation, size_t at)
 
 	*out = false;
 	if (rr->rclass != CLASS_IN || rr->type != TYPE_TXT ||
-	    owner_scope(rr->owner) != SCOPE_PUBLIC ||
 	    !attribute_read(&attribute, rr->rdata) ||
 	    (attribute.id != ATTRIBUTE_OCN &&
 		!attribute_is_release(&attribute) &&
 		!attribute_is_return(&attribute) &&
-		!attribute_is_reinstate(&attribute)))
+		!attribute_is_reinstate(&attribute)) ||
+	    owner_scope(rr->owner) != SCOPE_PUBLIC)
 		return OK;
 	enum status status = write_set_get(&name, &validation->write_set,
 	    rr->owner);

@@ -233,7 +233,10 @@ prescan_check(struct validation *validation)
 			return validation_refuse(validation, i,
 			    ERROR_CODE_FORMAT, "change %zu: %s", i + 1, error);
 		enum status status = check_type(validation, i);
-		if (status == OK)
+		if (status == OK &&
+		    (i == 0 ||
+			!blob_equal(request->changes[i].owner,
+			    request->changes[i - 1].owner)))
 			status = check_digits(validation, i);
 		if (status == OK)
 			status = check_name(validation, i);
