@@ -263,6 +263,31 @@ find_before(struct reading *reading, uint64_t time_ms, uint64_t *slot)
 	return status;
 }
 
+/* Narrow a search to the times of the query. The index is asked first: it is
+ * cheaper, and for a rare kind of event it leaves little to search. */
+static enum status
+narrow_to_period(struct reading *reading, struct store *store,
+    struct topic_query *search)
+{
+	const struct event_query *query = reading->query;
+	struct topic_query last = *search;
+	struct slots slots;
+
+	last.wants_last = true;
+	enum status status = store_slots_of_topics(store, &slots, &last);
+	search->high = slots.n > 0 ? slots.at[slots.n - 1] : 0;
+	free(slots.at);
+	if (query->until_ms != 0 && status == OK)
+		status = find_before(reading, query->until_ms, &search->high);
+	if (query->since_ms != 0 && status == OK) {
+		uint64_t before = search->high;
+		status = find_before(reading, query->since_ms, &before);
+		if (search->low <= before)
+			search->low = before + 1;
+	}
+	return status;
+}
+
 /* Scan the slots that the index has found, and remove them from the search. */
 static enum status
 scan_slots(struct reading *reading, struct topic_query *search,
@@ -307,13 +332,8 @@ read_all(struct reading *reading, uint64_t low, uint64_t high)
 
 	if (query->topics != 0)
 		search.topics = query->topics;
-	if (query->until_ms != 0)
-		status = find_before(reading, query->until_ms, &search.high);
-	if (query->since_ms != 0 && status == OK) {
-		uint64_t before = search.high;
-		status = find_before(reading, query->since_ms, &before);
-		search.low = low > before ? low : before + 1;
-	}
+	if (query->since_ms != 0 || query->until_ms != 0)
+		status = narrow_to_period(reading, store, &search);
 	while (status == OK && slots.n == TOPIC_SLOTS &&
 	    search.low <= search.high && has_space(reading)) {
 		reading->page->work += INDEX_WORK;

@@ -22,7 +22,7 @@ struct undo {
 	struct undo_slot *slots; /* of the action, ascending */
 	size_t n_slots;
 	size_t n_slots_left; /* the first ones, which are not reverted yet */
-	/* The first slot read in search of "last", and usually the right one. */
+	/* The first slot read in search of "last"; usually the right one. */
 	struct undo_slot newest;
 	struct undone *names;
 	size_t bytes_left; /* of changesets that may still be read */

@@ -622,10 +622,11 @@ has_topic(const struct history_event *event, const struct topic_query *query)
 }
 
 /* @param events one for each slot. */
-static void
-expect_topics(struct fixture *f, const struct history_event *events)
+static unsigned
+count_wrong_answers(struct fixture *f, const struct history_event *events)
 {
 	uint64_t wanted[TOPIC_TEST_SLOTS];
+	unsigned n_wrong = 0;
 	unsigned seed = 2;
 	struct slots found;
 
@@ -645,12 +646,13 @@ expect_topics(struct fixture *f, const struct history_event *events)
 		assert_int_equal(store_slots_of_topics(f->store, &found,
 				     &query),
 		    OK);
-		assert_int_equal(found.n, n < TOPIC_SLOTS ? n : TOPIC_SLOTS);
-		assert_memory_equal(found.at,
-		    wanted + (query.wants_last ? n - found.n : 0),
-		    found.n * sizeof *wanted);
+		n_wrong += found.n != (n < TOPIC_SLOTS ? n : TOPIC_SLOTS) ||
+		    memcmp(found.at,
+			wanted + (query.wants_last ? n - found.n : 0),
+			found.n * sizeof *wanted) != 0;
 		free(found.at);
 	}
+	return n_wrong;
 }
 
 /* Rule: the index names exactly the slots of a carrier and topic, from either
@@ -679,11 +681,12 @@ slots_of_topics__random_queries__as_a_scan(void **state)
 		if (slot == 1000)
 			writer_pause(f->store, &at);
 	}
-	expect_topics(f, events);
+	const unsigned n_wrong = count_wrong_answers(f, events);
 	writer_resume(f->store);
+	assert_int_equal(n_wrong, 0);
 	store_close(f->store);
 	open_store(f);
-	expect_topics(f, events);
+	assert_int_equal(count_wrong_answers(f, events), 0);
 }
 
 static bool
