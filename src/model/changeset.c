@@ -14,7 +14,6 @@
 #include "model/scope.h"
 
 #include <assert.h>
-#include <stdlib.h>
 #include <string.h>
 
 enum {
@@ -81,20 +80,25 @@ transaction_recipients_cap(const struct transaction *transaction)
 	return len < CHANGESET_MAX ? CHANGESET_MAX - len : 0;
 }
 
-static int
-compare_owner(const void *owner, const void *change)
-{
-	return blob_compare(*(const struct blob *)owner,
-	    ((const struct name_change *)change)->owner);
-}
-
 const struct name_change *
 transaction_change_of(const struct transaction *transaction, struct blob owner)
 {
-	if (transaction->n_changes == 0)
-		return NULL;
-	return bsearch(&owner, transaction->changes, transaction->n_changes,
-	    sizeof *transaction->changes, compare_owner);
+	size_t low = 0;
+	size_t high = transaction->n_changes;
+
+	while (low < high) {
+		const size_t middle = low + (high - low) / 2;
+		const struct name_change *change = &transaction
+							->changes[middle];
+		const int order = blob_compare(owner, change->owner);
+		if (order == 0)
+			return change;
+		if (order < 0)
+			high = middle;
+		else
+			low = middle + 1;
+	}
+	return NULL;
 }
 
 static void
