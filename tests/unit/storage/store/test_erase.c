@@ -32,6 +32,7 @@ struct fixture {
 	struct store_position at;
 	unsigned n_steps; /* until the erasure is interrupted */
 	unsigned n_names;
+	bool changes_children; /* of the names, which sort between them */
 };
 
 static void
@@ -125,6 +126,8 @@ change(struct fixture *f, unsigned first, unsigned n, const char *before,
 		char label[16];
 		snprintf(label, sizeof label, "n%u", first + i);
 		assert_int_equal(owner_push(&owner, label, strlen(label)), OK);
+		if (f->changes_children)
+			assert_int_equal(owner_push(&owner, "c", 1), OK);
 		all[i] = (struct name_change){
 			.owner = arena_copy_blob(&f->arena, owner_blob(&owner)),
 			.removed = txt(f, before),
@@ -253,6 +256,33 @@ store_secure_erase__while_it_is_written__no_remains(void **state)
 }
 
 static bool
+split_rows_at_step(void *arg)
+{
+	struct fixture *f = arg;
+
+	if (f->n_steps-- == 0) {
+		f->changes_children = true;
+		change(f, 0, f->n_names, NULL, current);
+		f->n_names *= 2;
+	}
+	return false;
+}
+
+/* Rule: no node keeps the old key because it has moved to another row. */
+static void
+store_secure_erase__next_row_is_split__nothing_lost(void **state)
+{
+	struct fixture *f = *state;
+
+	leave_residue(f, 2 * NAMES);
+	f->n_steps = 1;
+	assert_int_equal(store_secure_erase(f->store, split_rows_at_step, f,
+			     &f->reason),
+	    OK);
+	expect_intact(f);
+}
+
+static bool
 die_at_step(void *arg)
 {
 	struct fixture *f = arg;
@@ -356,6 +386,7 @@ main(void)
 	cmocka_unit_test_setup_teardown(function, set_up, tear_down)
 	const struct CMUnitTest tests[] = {
 		TEST(store_secure_erase__while_it_is_written__no_remains),
+		TEST(store_secure_erase__next_row_is_split__nothing_lost),
 		TEST(store_secure_erase__killed__nothing_lost),
 		TEST(store_open__wrong_keys__refused),
 		TEST(store_verify__damage__found),
