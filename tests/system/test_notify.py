@@ -9,11 +9,13 @@ import json
 import os
 import pathlib
 import random
+import runpy
 import socket
 import socketserver
 import threading
 import time
 import urllib.request
+from unittest import mock
 
 import api
 import bed
@@ -256,6 +258,20 @@ class Notify(Events):
             text = answer.read().decode()
         self.assertIn('e164_notify_queued{channel="mail"} 3\n', text)
         self.assertIn('{channel="sms",reason="no-channel"} 1\n', text)
+
+    def test_one_feed_does_not_hide_that_the_other_is_stuck(self):
+        notify = runpy.run_path(NOTIFY)
+        args = mock.Mock(dry_run=True, once=True)
+        with mock.patch("time.time", return_value=0):
+            outbox = notify["Outbox"](args)
+            outbox.cursors(["subscribers", "staff"])
+        self.addCleanup(outbox.db.close)
+        registry = mock.Mock(get=lambda *_, **__: ({"next": "1-0", "more": False}, 0))
+        for feed, is_stuck in ("staff", True), ("subscribers", False):
+            with mock.patch("sys.stderr"):
+                notify["follow"](args, registry, outbox, feed, {}, "1-0")
+            metrics = dict(line.rsplit(" ", 1) for line in outbox.metrics())
+            self.assertEqual(int(metrics["e164_notify_unread_seconds"]) > 900, is_stuck)
 
     def test_password_of_a_webhook(self):
         """It is sent, and neither logged nor stored."""
