@@ -127,6 +127,7 @@ text_contains(struct blob text, const char *part)
 struct text_search {
 	const struct number_scan *scan;
 	bool is_found;
+	bool is_in_route; /* the last one, which overrides an inherited none */
 };
 
 static void
@@ -136,7 +137,11 @@ search_value(void *arg, struct blob name, struct blob text, bool is_listed)
 	const struct number_scan *scan = search->scan;
 
 	(void)is_listed;
-	if (scan->field == NULL || blob_is(name, scan->field))
+	if (scan->field != NULL && !blob_is(name, scan->field))
+		return;
+	if (blob_is(name, "route"))
+		search->is_in_route = text_contains(text, scan->search);
+	else
 		search->is_found |= text_contains(text, scan->search);
 }
 
@@ -144,11 +149,11 @@ search_value(void *arg, struct blob name, struct blob text, bool is_listed)
 static bool
 has_text(const struct number_scan *scan, struct blob rrsets)
 {
-	struct text_search search = { scan, false };
+	struct text_search search = { .scan = scan };
 
 	number_each_text(rrsets,
 	    &(struct text_visitor){ search_value, &search });
-	return search.is_found;
+	return search.is_found || search.is_in_route;
 }
 
 /* Whether the item answers for a number that has no records of its own. */

@@ -85,6 +85,10 @@ class Shortcuts(Registry):
         for text in "usual.test", "8887777":
             self.assertIn("+12015550002", self.found(f"carrier=5678&q={text}"))
 
+    def test_search_ignores_an_overridden_route(self):
+        self.load("number,ocn,route\n1201800*,1510,none\n12018000001,1510,sip:a@own.test\n")
+        self.assertEqual(self.found("prefix=12018&field=route&q=none"), ["+1201800*"])
+
     def test_lock_of_a_block(self):
         for is_locked in True, False:
             self.api[None].ok("PATCH", "/v1/numbers/+1201555*", {"locks": {"all": is_locked}})
