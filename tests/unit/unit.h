@@ -14,6 +14,14 @@
 
 #include <cmocka.h>
 
+/* cmocka does not tell the compiler that a failed assertion ends the test. So
+ * it would warn of results that a function sets only if it returns true. */
+#undef assert_true
+#define assert_true(condition)                                                 \
+	((condition) ?                                                         \
+		(void)0 :                                                      \
+		(_assert_true(0, #condition, __FILE__, __LINE__), abort()))
+
 /* Begins a test that needs much data or many rounds. contrib/check without
  * --all leaves it out; builds with sanitizers run it. */
 #define SLOW_TEST()                                                            \
