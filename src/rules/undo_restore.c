@@ -1,8 +1,7 @@
 /*
  * Gives numbers and blocks their earlier records. The names around them may
- * have
- * changed since, so each is written on trial, and stays as it was if the result
- * does not fit. The engine thread calls this.
+ * have changed since, so each is written on trial, and stays as it was if the
+ * result does not fit. The engine thread calls this.
  */
 #include "rules/undo_restore.h"
 
@@ -397,6 +396,19 @@ release(struct undo *undo, struct undone *subject)
 	return status;
 }
 
+/* An allocation cannot come back below a number that was assigned since. */
+static enum status
+check_allocation(struct undo *undo, struct undone *subject)
+{
+	struct write_set_name *name = subject->name;
+
+	if (subject->fate != REVERTED ||
+	    numbering_of(name, NOW).kind != NUMBERING_ALLOCATION ||
+	    numbering_of(name, BEFORE).kind == NUMBERING_ALLOCATION)
+		return OK;
+	return numbering_rule_nesting(undo->validation, name);
+}
+
 typedef enum status step_fn(struct undo *undo, struct undone *undone);
 
 enum status
@@ -405,7 +417,7 @@ undo_restore(struct undo *undo)
 	/* each step is done at all names before the next one */
 	static step_fn *const steps[] = { decide, write_subject,
 		check_dependent, check_kept, write_attached, restore_holder,
-		follow_holder, release };
+		follow_holder, release, check_allocation };
 	enum status status = OK;
 
 	for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
