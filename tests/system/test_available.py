@@ -112,8 +112,11 @@ class Available(unittest.TestCase):
 
     def test_a_long_search_has_empty_pages(self):
         """The work for a page is bounded, and the next goes on from there."""
-        page = api.operator(self.registrar).get("/v1/numbers?q=15020002")
+        path = "/v1/numbers?q=130150&only=ported"  # must read each number
+        page = api.operator(self.registrar).get(path)
         self.assertEqual((page["items"], "next" in page), ([], True))
+        second = api.operator(self.registrar).get(f"{path}&cursor={page['next']}")
+        self.assertGreater(second["next"], page["next"])
         self.assertIn("+13015020002", self.ctl(
             "list", "--search", "13015020", "--count", 3).stdout)
 

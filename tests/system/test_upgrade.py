@@ -141,6 +141,8 @@ class OtherFormat(unittest.TestCase):
                 good = file.read(8192)
                 file.seek(0)
                 file.write(change(good))
+                if len(good) < 8192:
+                    file.truncate()
                 before = bed.fingerprint(registrar.state)
                 said = bed.run([bed.program("e164d"), "--config",
                                 registrar.config], expect=1).stderr
