@@ -65,6 +65,8 @@ src_libapi_a_SOURCES = \
 	src/api/backup.c \
 	src/api/carrier_removal.c \
 	src/api/carrier_removal.h \
+	src/api/certificates.c \
+	src/api/certificates.h \
 	src/api/changes.c \
 	src/api/checks.c \
 	src/api/checks.def \

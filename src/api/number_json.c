@@ -5,9 +5,10 @@
  */
 #include "api/number_lookup.h"
 
-#include "base/xalloc.h"
+#include "api/certificates.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
+#include "model/certificate.h"
 #include "model/lrn.h"
 #include "model/naptr.h"
 #include "model/route_template.h"
@@ -16,12 +17,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum {
-	CERT_PKIX = 1, /* RFC 4398 2.1 */
-	CERT_IPKIX = 4,
-	CERT_HEAD_LEN = 5,
-	LOC_LEN = 16, /* RFC 1876 2 */
-};
+enum { LOC_LEN = 16 }; /* RFC 1876 2 */
 
 static void
 emit(const struct text_visitor *visitor, const char *name, struct blob text,
@@ -89,42 +85,19 @@ add_naptr(const struct text_visitor *visitor, struct blob rdata)
 	emit(visitor, "naptr", blob_of_text(text), true);
 }
 
-/* Encode a certificate as PEM (RFC 7468 5). */
-static void
-add_pem(const struct text_visitor *visitor, struct blob der)
-{
-	static const char alphabet[] =
-	    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-	char *text = xmalloc(2 * der.len + 80);
-	char *end = stpcpy(text, "-----BEGIN CERTIFICATE-----");
-
-	for (size_t i = 0; i < der.len; i += 3) {
-		uint32_t group = 0;
-		for (size_t k = i; k < i + 3; k++)
-			group = group << 8 | (k < der.len ? der.data[k] : 0);
-		if (i % 48 == 0)
-			*end++ = '\n';
-		for (size_t k = 0; k < 4; k++)
-			*end++ = i + k > der.len ?
-			    '=' :
-			    alphabet[group >> (18 - 6 * k) & 63];
-	}
-	strcpy(end, "\n-----END CERTIFICATE-----\n");
-	emit(visitor, "certificate", blob_of_text(text), false);
-	free(text);
-}
-
 static void
 add_certificate(const struct text_visitor *visitor, struct blob rdata)
 {
-	if (rdata.len <= CERT_HEAD_LEN)
-		return;
-	const struct blob body = { rdata.data + CERT_HEAD_LEN,
-		rdata.len - CERT_HEAD_LEN };
-	if (get_u16(rdata.data) == CERT_PKIX)
-		add_pem(visitor, body);
-	else if (get_u16(rdata.data) == CERT_IPKIX)
-		emit(visitor, "certificate", body, false);
+	const struct blob der = cert_data(rdata, CERT_PKIX);
+	const struct blob url = cert_data(rdata, CERT_IPKIX);
+
+	if (der.len > 0) {
+		char *pem = certificate_pem(der);
+		emit(visitor, "certificate", blob_of_text(pem), false);
+		free(pem);
+	} else if (url.len > 0) {
+		emit(visitor, "certificate", url, false);
+	}
 }
 
 /* LOC has thousandths of a second of arc, with 2^31 for zero. */

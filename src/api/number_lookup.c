@@ -2,11 +2,12 @@
  * Looks up a number or block, and describes it by the schema Number. Its state
  * comes from rules/number_state.h, and the properties are the
  * records that a DNS query gets. A look-up without credentials needs only the
- * image, and stays on the HTTP thread if the number has few records. All others
- * run in a queue.
+ * image, and stays on the HTTP thread if the number has few records and no
+ * certificate. All others run in a queue.
  */
 #include "api/number_lookup.h"
 
+#include "api/certificates.h"
 #include "api/history.h"
 #include "api/routes.h"
 #include "base/check.h"
@@ -419,11 +420,11 @@ add_restricted(struct json_text *number, char etag[ETAG_TEXT],
 }
 
 /* Describe call->subject in an object that stays open.
- * @return OK; ERR_TOO_LONG: it has more than records_max bytes; otherwise the
+ * @return OK; ERR_TOO_LONG: it is too slow for the HTTP thread; otherwise the
  * call is refused. */
 static enum status
 look_up(struct json_text *out, char etag[ETAG_TEXT], struct http_call *call,
-    size_t records_max)
+    bool is_inline)
 {
 	const struct image_version *version = http_version_acquire(call);
 	const struct owner owner = subject_owner(call->subject, "", "");
@@ -431,6 +432,7 @@ look_up(struct json_text *out, char etag[ETAG_TEXT], struct http_call *call,
 	struct number_state state;
 	struct image_view image;
 	struct node answer;
+	struct rrset rrset;
 
 	if (version == NULL) {
 		http_version_release(call);
@@ -438,7 +440,13 @@ look_up(struct json_text *out, char etag[ETAG_TEXT], struct http_call *call,
 		return ERR_BUSY;
 	}
 	image_get_answer(version, owner_blob(&owner), &call->arena, &answer);
-	if (answer.rrsets.len + answer.inherited.len > records_max) {
+	const bool has_certificate = rrset_find(answer.rrsets, TYPE_CERT,
+					 &rrset) ||
+	    rrset_find(answer.inherited, TYPE_CERT, &rrset);
+	if (is_inline &&
+	    (has_certificate ||
+		answer.rrsets.len + answer.inherited.len >
+		    INLINE_RECORDS_MAX)) {
 		http_version_release(call);
 		return ERR_TOO_LONG;
 	}
@@ -449,6 +457,10 @@ look_up(struct json_text *out, char etag[ETAG_TEXT], struct http_call *call,
 	const struct number_facts facts = { call->subject, &state, &answer };
 	json_text_open(out, NULL, '{');
 	number_describe(out, &call->arena, version, &facts);
+	if (has_certificate)
+		json_text_value(out, "certificates",
+		    certificates_describe(&call->arena,
+			node_served(&call->arena, &answer)));
 	(void)etag_format(etag, &answer, NULL);
 	if (call->caller != CALLER_ANONYMOUS)
 		status = add_restricted(out, etag, call, version, &facts);
@@ -463,7 +475,7 @@ number_look_up(struct http_call *call, char etag[ETAG_TEXT])
 {
 	struct json_text out = { .arena = &call->arena };
 
-	if (look_up(&out, etag, call, SIZE_MAX) != OK)
+	if (look_up(&out, etag, call, false) != OK)
 		return NULL;
 	json_text_close(&out, '}');
 	const struct blob text = json_text_end(&out);
@@ -478,7 +490,7 @@ number_look_up(struct http_call *call, char etag[ETAG_TEXT])
  * suffix of the tag covers these, so that 304 is never stale.
  * @return as look_up. */
 static enum status
-reply_number(struct http_call *call, size_t records_max)
+reply_number(struct http_call *call, bool is_inline)
 {
 	struct json_text out = { .arena = &call->arena };
 	char etag[ETAG_TEXT];
@@ -487,7 +499,7 @@ reply_number(struct http_call *call, size_t records_max)
 
 	if (!http_parameter_flag(call, "formatted", &is_formatted))
 		return ERR_BAD_VALUE;
-	const enum status status = look_up(&out, etag, call, records_max);
+	const enum status status = look_up(&out, etag, call, is_inline);
 	if (status != OK)
 		return status;
 	if (is_formatted)
@@ -527,7 +539,7 @@ reply_queued(struct http_call *call)
 	else if (http_parameter(call, "at") != NULL)
 		reply_past(call);
 	else
-		(void)reply_number(call, SIZE_MAX);
+		(void)reply_number(call, false);
 }
 
 /* The way through a queue costs more than a plain look-up. The state of a block
@@ -538,7 +550,7 @@ http_get_number(struct http_call *call)
 	if (call->caller != CALLER_ANONYMOUS || call->subject.is_block ||
 	    http_parameter(call, "at") != NULL ||
 	    http_parameter(call, "formatted") != NULL ||
-	    reply_number(call, INLINE_RECORDS_MAX) == ERR_TOO_LONG)
+	    reply_number(call, true) == ERR_TOO_LONG)
 		http_continue(call, HTTP_READ, reply_queued);
 }
 

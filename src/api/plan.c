@@ -6,6 +6,7 @@
 #include "api/plan.h"
 
 #include "api/carrier_removal.h"
+#include "api/certificates.h"
 #include "api/csv/values.h"
 #include "api/lost_routes.h"
 #include "api/routes.h"
@@ -172,6 +173,8 @@ describe_carrier(const struct image_version *version, struct arena *arena,
 	    "frozen", false);
 
 	read_members(carrier, AT_OCN, records);
+	json_object_set_new(carrier, "certificates",
+	    certificates_describe(arena, records));
 	if (website.len > 0)
 		json_object_set_new(carrier, "website",
 		    http_string(uri_target(website).data,
@@ -658,6 +661,8 @@ change_carrier(struct http_call *call, bool is_new)
 
 	value_compact_lrn(json_object_get(call->body, "port_lrn"));
 	if (website != NULL && !change_website(call, call->state, website))
+		return;
+	if (!certificates_change(call, owner_blob(call->state)))
 		return;
 	/* a carrier exists as long as it has a record */
 	if (json_is_null(name) || (is_new && name == NULL))

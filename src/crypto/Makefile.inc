@@ -24,4 +24,6 @@ src_libcrypto_a_SOURCES = \
 	src/crypto/tls.h \
 	src/crypto/token.c \
 	src/crypto/token.h \
-	src/crypto/tls_file.c
+	src/crypto/tls_file.c \
+	src/crypto/x509.c \
+	src/crypto/x509.h

@@ -17,6 +17,8 @@ src_libmodel_a_SOURCES = \
 	src/model/bootstrap.h \
 	src/model/carrier_defaults.c \
 	src/model/carrier_defaults.h \
+	src/model/certificate.c \
+	src/model/certificate.h \
 	src/model/changeset.c \
 	src/model/changeset.h \
 	src/model/contact.c \

@@ -4,6 +4,8 @@
  */
 #include "model/rdata_value.h"
 
+#include "model/certificate.h"
+
 #include <string.h>
 
 static const char spaces[] = " \t\r\n";
@@ -107,10 +109,9 @@ cert_from_text(struct writer *out, const char *text)
 {
 	static const char begin[] = "-----BEGIN CERTIFICATE-----";
 	static const char end[] = "-----END CERTIFICATE-----";
-	enum { PKIX = 1, IPKIX = 4 };
 	const bool is_url = strncmp(text, "https://", 8) == 0;
 
-	write_u16(out, is_url ? IPKIX : PKIX);
+	write_u16(out, is_url ? CERT_IPKIX : CERT_PKIX);
 	write_u16(out, 0); /* key tag */
 	write_u8(out, 0);  /* algorithm */
 	if (is_url) {
@@ -129,7 +130,7 @@ cert_from_text(struct writer *out, const char *text)
 	text += strlen(end);
 	return text[strspn(text, spaces)] == '\0' ?
 	    NULL :
-	    "expected one certificate; for a chain, give its https URL";
+	    "expected one certificate, without its chain or key";
 }
 
 /* --- LOC */

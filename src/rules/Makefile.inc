@@ -14,6 +14,8 @@ src_librules_a_SOURCES = \
 	src/rules/cancel_link_rule.h \
 	src/rules/carrier_rule.c \
 	src/rules/carrier_rule.h \
+	src/rules/certificate_rule.c \
+	src/rules/certificate_rule.h \
 	src/rules/change.c \
 	src/rules/change.h \
 	src/rules/change_rule.c \

@@ -1,0 +1,17 @@
+/*
+ * Checks the CERT records that a request adds at a number, block or carrier.
+ * Each is an https URL, or a STIR certificate that has not expired and names
+ * the number or its holder. Records that are stored already, or that the
+ * registry moves or restores, are exempt, so an old certificate blocks nothing.
+ * Readers must therefore check time and scope again (api/certificates.c).
+ */
+#ifndef RULES_CERTIFICATE_RULE_H
+#define RULES_CERTIFICATE_RULE_H
+
+#include "rules/validation.h"
+
+/* Check the written names, once their holders are final. The engine thread
+ * calls this. @return see validation.h. */
+MUST_CHECK enum status certificate_rule_check(struct validation *validation);
+
+#endif
