@@ -221,6 +221,42 @@ keep_values(struct keeper *keeper, struct write_set_name *name)
 	return losses == NULL ? OK : write_losses(keeper, losses, now.ocn);
 }
 
+/*
+ * Remove all but the annotations of a sub-block. Only its numbering record
+ * makes them apply to its prefix as a number, and that record needs a carrier.
+ * So a sub-block that has its prefix passes to the new carrier, if there is
+ * one.
+ */
+static enum status
+end_sub_block(struct keeper *keeper, struct write_set_name *name,
+    const struct holder *around)
+{
+	const struct numbering old = numbering_of(name, BEFORE);
+	const unsigned n = tn_count(name->class.tn);
+	struct digits_range digits;
+
+	struct record_cursor at = record_cursor_make(name, NOW);
+	for (struct record record; record_cursor_next(&at, &record);) {
+		if (!attribute_record_has(record.type, record.rdata,
+			ANNOTATION))
+			write_set_remove(keeper->write_set, name, record.type,
+			    record.rdata);
+	}
+	if (!write_set_has_explicit(name) || !numbering_has_prefix(&old, n))
+		return OK;
+	enum status status = holder_find_digits(&digits, keeper->write_set,
+	    name, NOW);
+	if (status != OK)
+		return status;
+	if (around->ocn.len > 0 && digits.min <= n && n <= digits.max) {
+		name->ported_with = around->by;
+		return make_sub_block(keeper, name, around->ocn);
+	}
+	if (old.digits.max == n) /* they described no other number */
+		write_set_clear(keeper->write_set, name);
+	return OK;
+}
+
 /* Rename or end a sub-block whose numbers are allocated to another carrier. */
 static enum status
 follow_allocation(struct keeper *keeper, struct write_set_name *name)
@@ -239,14 +275,7 @@ follow_allocation(struct keeper *keeper, struct write_set_name *name)
 		name->ported_with = around.by;
 		return make_sub_block(keeper, name, around.ocn);
 	}
-	struct record_cursor at = record_cursor_make(name, NOW);
-	for (struct record record; record_cursor_next(&at, &record);) {
-		if (!attribute_record_has(record.type, record.rdata,
-			ANNOTATION))
-			write_set_remove(keeper->write_set, name, record.type,
-			    record.rdata);
-	}
-	return status;
+	return status == OK ? end_sub_block(keeper, name, &around) : status;
 }
 
 /* Find the innermost reallocated block at or around a name, or NULL. */

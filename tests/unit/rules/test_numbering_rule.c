@@ -371,6 +371,58 @@ release__frozen_name_inside__refused(void **state)
 	refused(scene, block, "ocn=5678", ERROR_CODE_LOCKED);
 }
 
+/* Make the sub-block that has just the number. */
+static void
+make_edge(struct scene *scene, const char *text)
+{
+	scene_add_txt(scene, behind, "digits=5");
+	scene_add_txt(scene, behind, "cnam=OLD");
+	set(scene, behind, text);
+	assert_int_equal(fact(scene, behind).kind, NUMBERING_SUB_BLOCK);
+}
+
+/* A freeze covers the same numbers after a transfer of the block around it. */
+static void
+transfer__frozen_sub_block_of_one_number__still_frozen(void **state)
+{
+	struct scene *scene = *state;
+
+	make_edge(scene, "lock=all");
+	move(scene, block, "ocn=5678");
+	assert_false(scene_has_txt(scene, number, "cnam=OLD"));
+	scene_as(scene, "5678");
+	refused(scene, number, "cnam=NEW", ERROR_CODE_LOCKED);
+}
+
+/* Without an annotation, it ends like any sub-block. */
+static void
+transfer__plain_sub_block_of_one_number__ends(void **state)
+{
+	struct scene *scene = *state;
+
+	make_edge(scene, "cnam=OLD");
+	move(scene, block, "ocn=5678");
+	assert_int_equal(fact(scene, behind).kind, NUMBERING_NONE);
+}
+
+/* An annotation follows its number to the outer block. With no carrier left,
+ * it does not stay to describe longer numbers instead. */
+static void
+release__annotated_sub_block_of_one_number__follows_or_ends(void **state)
+{
+	struct scene *scene = *state;
+
+	move(scene, part, "ocn=5678");
+	make_edge(scene, "location=HERE");
+	scene_as(scene, "5678");
+	set(scene, part, "status=released");
+	assert_true(scene_has_txt(scene, number, "location=HERE"));
+	assert_true(has_digits(scene, behind, 5, 5));
+	scene_as(scene, "1510");
+	set(scene, block, "status=released");
+	assert_true(scene_is_empty(scene, behind));
+}
+
 /* A key that may not release a block may not prepare its release either. */
 static void
 keep_routes__key_that_may_only_change__refused(void **state)
@@ -417,6 +469,10 @@ main(void)
 		TEST(release__keeping_an_extension__refused),
 		TEST(release__with_foreign_ocn__refused),
 		TEST(release__frozen_name_inside__refused),
+		TEST(transfer__frozen_sub_block_of_one_number__still_frozen),
+		TEST(transfer__plain_sub_block_of_one_number__ends),
+		TEST(
+		    release__annotated_sub_block_of_one_number__follows_or_ends),
 		TEST(keep_routes__key_that_may_only_change__refused),
 	};
 #undef TEST
