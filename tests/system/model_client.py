@@ -12,7 +12,7 @@ import api
 import bed
 import update_bed
 import wire
-from model_facts import (AGING, ALLOCATION, ASSIGNMENT, EXTENSION, HELD, RESERVED,
+from model_facts import (AGING, ALLOCATION, ANNOTATION, ASSIGNMENT, EXTENSION, HELD, RESERVED,
                          Answer, Carrier, Fact, Facts, Order, Pool, is_block, tops_of)
 from model_steps import AUTHORITY, LOCKS, SUBSCRIBER, GiveCode, Undo
 from model_stories import CARRIERS, DESK, NUMBERS
@@ -33,9 +33,10 @@ def ocn_of(item, member="carrier"):
 def fact_of(item, items):
     """Convert the schema Number. `items` are all that are listed, by name."""
     name, allocation = item["number"], item.get("allocation", {})
-    kind = item.get("kind") or (  # an aging or reserved item does not say
+    kind = item.get("kind") or (  # only an item with its own holder says
         ALLOCATION if allocation.get("number") == name and is_block(name) else
-        EXTENSION if any(name[:length] in items for length in range(len(name))) else ASSIGNMENT)
+        EXTENSION if any(name[:length] in items for length in range(len(name))) else
+        ANNOTATION if is_block(name) else ASSIGNMENT)
     own = {key: value for key, value in item.get("properties", {}).items()
            if key not in item.get("inherited", ())}
     locks, code = item.get("locks", {}), item.get("port_code")

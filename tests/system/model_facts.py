@@ -11,6 +11,7 @@ import functools
 
 ALLOCATION, SUB_BLOCK = "allocation", "sub-block"
 ASSIGNMENT, EXTENSION = "assignment", "extension"
+ANNOTATION = "annotation"  # no fact: the freeze that is left of a sub-block
 HELD, AGING, RESERVED = "held", "aging", "reserved"
 
 # The carrier of an aging fact is its last one. `digits` is (least, greatest).

@@ -8,7 +8,7 @@ import json
 import bed
 import wire
 from model_client import Switch, ocn_of
-from model_facts import (AGING, ALLOCATION, ASSIGNMENT, EXTENSION, HELD, RESERVED, SUB_BLOCK,
+from model_facts import (AGING, ALLOCATION, ANNOTATION, ASSIGNMENT, EXTENSION, HELD, RESERVED, SUB_BLOCK,
                          Fact, brief, covers)
 from model_steps import (AUTHORITY, Allocate, Decide, Merge, Open, Port, Refused, Release, Sync,
                          SyncPorts, Transfer)
@@ -190,7 +190,8 @@ def read_lists(client, facts, pick):
     for query, is_wanted in (("only=ported", facts.is_ported),
                              ("carrier=" + ocn, lambda name: facts.holder(name) == ocn),
                              ("status=" + status, lambda name: facts.status(name) == status)):
-        same(listed(client, query), {*filter(is_wanted, facts.names)}, "list with " + query)
+        same(listed(client, query), {*filter(is_wanted, facts.names)} - {*facts.of_kind(ANNOTATION)},
+             "list with " + query)
 
 
 def read_search(client, facts, pick):
@@ -253,12 +254,14 @@ def a_step_does_what_its_kind_says(play, turn):
     def comparable(facts):
         names = {}
         for name, fact in facts.names.items():
+            if fact.kind == ANNOTATION and not fact.is_frozen:
+                continue
             if fact.state != HELD:  # its values are hidden
                 fact = Fact(fact.kind, fact.carrier, fact.state)
             if turn.reallocates and not (turn.step.values and name in turn.step.names):
                 fact = fact._replace(route=None, lrn=None, cnam=None, origin=None,  # law 2 decides
                                      is_frozen=before.get(name).is_frozen and facts.is_frozen(name))
-                if fact.kind == SUB_BLOCK or name not in before.names and before.order_of(name):
+                if fact.kind in (SUB_BLOCK, ANNOTATION) or name not in before.names and before.order_of(name):
                     continue
             names[name] = fact
         return {**names, **facts.carriers, **facts.pools, "orders": {order.numbers for order in facts.orders}}

@@ -24,8 +24,8 @@ import model_laws
 import model_rivals as rivals
 from model_client import Client, Switch
 from model_facts import EXTENSION, SUB_BLOCK, Pool
-from model_steps import (AUTHORITY, Allocate, Merge, Reinstate, Release, SetCarrier, SetPool, Sync,
-                         SyncPlan, SyncPorts, Undo)
+from model_steps import (AUTHORITY, Allocate, Merge, Reinstate, Release, Set, SetCarrier, SetPool,
+                         Sync, SyncPlan, SyncPorts, Undo)
 from model_stories import FIXED, FIXED_DIGITS, VARIED, VARIED_DIGITS, Story, Thief
 
 STORY_LENGTH = 60
@@ -174,6 +174,13 @@ class ShortStories(unittest.TestCase):
     def test_a_reinstated_block_changes_no_route(self):
         self.tell(SetCarrier("A", "A", "lrn", "+49409990001"), plan({"00*": "A"}),
                   Allocate("A", FIXED + "009", "A"), Release("A", FIXED + "00*"), Reinstate("A", FIXED + "00*"))
+
+    def test_the_freeze_of_a_sub_block_outlasts_a_transfer(self):
+        for row, block in ("010..010", "010*"), ("01*", "01*"):
+            with self.subTest(block):
+                self.tell(plan({row: "B"}), Set(AUTHORITY, FIXED + block, {"is_frozen": True}), plan({"0*": "B"}),
+                          plan({"0*": "A"}), Undo(AUTHORITY, 5), plan({"0*": "C"}),
+                          Set("C", FIXED + "010", {"cnam": "REFUSED"}), plan({"1*": "C"}), Undo(AUTHORITY, 9))
 
     def test_a_row_does_not_rename_an_aging_block_back(self):
         self.tell(plan({"00*": "A"}), SetCarrier(AUTHORITY, "A", "successor", "B"), Merge("B", "A", "B"),
