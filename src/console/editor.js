@@ -2,9 +2,9 @@
 // that value is then its placeholder. Changes collect in a bar until they are saved.
 import * as api from './api.js';
 import { Problem } from './api.js';
-import { checkCertificate, readCertificate } from './certificate.js';
-import { report, who } from './components.js';
-import { $, ask, day, facts, field, general, html, refuse, submitting } from './dom.js';
+import { CERTIFICATE_FILES, certificateFacts, readCertificate } from './certificate.js';
+import { report } from './components.js';
+import { $, general, html, refuse, submitting } from './dom.js';
 import { readDraft, writeDraft } from './drafts.js';
 import { LABELS, isPublic, ownValues, patchOf, textOf } from './fields.js';
 import { isBlock, prefixOf, spell } from './number-format.js';
@@ -18,7 +18,7 @@ const HINTS = {
 	otc: t('OTC, if another one'),
 	contact: t('E-mail or phone for notices; commas between several'),
 	coordinates: t('Latitude, longitude'),
-	certificate: t('A link, or a file'),
+	certificate: t('A PEM file, or a link'),
 };
 const SAVE_ATTEMPTS = 3;
 
@@ -125,21 +125,16 @@ export function editor(num, notes, onPoint) {
 
 	async function onFile({ target }) {
 		if (!target.files.length) return;
-		const certificate = readCertificate(
-			new Uint8Array(await target.files[0].slice(0, 65536).arrayBuffer()),
-		);
-		target.value = '';
-		refuse(form, 'certificate');
 		try {
-			checkCertificate(certificate, number, num.carrier.ocn, api.now());
-			offer(certificate, value => set('certificate', value));
+			set('certificate', await readCertificate(target.files[0]));
 		} catch (problem) {
 			refuse(form, 'certificate', problem.message);
 		}
+		target.value = '';
 	}
 
 	const chooser = html`<label class="file button">${t('Choose a file')}
-		<input type="file" accept=".pem,.crt,.cer,.der" @change=${onFile}></label>`;
+		<input type="file" accept=${CERTIFICATE_FILES} @change=${onFile}></label>`;
 	const row = name => html`<div class="value">
 		<label for=${'v' + name}>${LABELS[name]}</label>
 		<div>
@@ -160,6 +155,7 @@ export function editor(num, notes, onPoint) {
 		@submit=${submit} @reset=${discard} @keydown=${onKey}>
 		<h2>${t('Public')}</h2>
 		${names.filter(name => isPublic(name, number)).map(row)}
+		${num.certificates?.length > 0 && [html`<h2>${t('Published certificate')}</h2>`, num.certificates.map(certificateFacts)]}
 		${!isBlock(number) && [html`<h2>${privateHeading}</h2>`, names.filter(name => !isPublic(name, number)).map(row)]}
 		${general()}
 		<div class="bar" hidden></div>
@@ -196,44 +192,4 @@ function preview(num, changed, isOpen) {
 				${plural(names.length, 'Save {n} change', 'Save {n} changes')}</button>
 			<button type="reset">${t('Discard')}</button><span class="hint">${t('Ctrl Enter')}</span>
 		</p>`;
-}
-
-// Show a chosen certificate. `use` gets it, or a link to it.
-function offer(certificate, use) {
-	const { subject, until, ocns, ranges } = certificate;
-	function range(ends) {
-		const [first, last] = ends.map(digits => spell(`+${digits}`));
-		return html`<div>${first === last ? first : t('{first} to {last}', { first, last })}</div>`;
-	}
-	ask(
-		t('Use this certificate?'),
-		[
-			facts([
-				[t('Subject'), html`<bdi>${subject}</bdi>`],
-				[t('Expires'), day(until)],
-				[
-					t('It is for'),
-					[
-						ocns.map(
-							ocn =>
-								html`<div>${t('All numbers of {carrier}', { carrier: who(ocn) })}</div>`,
-						),
-						ranges.map(range),
-					],
-				],
-			]),
-			field({
-				label: t('Link to it, if you publish it'),
-				name: 'link',
-				type: 'url',
-				hint: t(
-					'The registry then stores the link. Without one it stores the certificate.',
-				),
-			}),
-		],
-		t('Use certificate'),
-		({ link }) => {
-			use(link.trim() || certificate.pem);
-		},
-	);
 }

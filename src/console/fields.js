@@ -1,5 +1,4 @@
 // The values of a number or block as form fields. A field has the name of its member in the API.
-import { certificateTitle } from './certificate.js';
 import { isBlock } from './number-format.js';
 import { registry } from './session.js';
 import { t } from './text.js';
@@ -30,7 +29,11 @@ export const TEXT_FIELDS = [...new Set(['route', ...Object.keys(LABELS)])].filte
 
 // A value of the API as a field holds it, and as a person reads it
 export const fieldValue = value => [value ?? ''].flat().join(', ');
-export const textOf = value => (value.startsWith('-----BEGIN') ? certificateTitle(value) : value);
+export function textOf(value) {
+	if (!value.startsWith('-----BEGIN')) return value;
+	// The end of its signature tells one certificate from another.
+	return t('Certificate …{end}', { end: value.replace(/-----END.*|[\s=]/g, '').slice(-6) });
+}
 
 // The values that a Number has itself, by field
 export const ownValues = found =>

@@ -2,6 +2,7 @@
 import * as api from './api.js';
 import { Problem } from './api.js';
 import { inBatches } from './batch.js';
+import { CERTIFICATE_FILES, certificateFacts, readCertificate, subjectOf } from './certificate.js';
 import {
 	carrierField,
 	chosenCarrier,
@@ -136,6 +137,50 @@ export function keyList(keys, ocn) {
 		<p class="buttons"><button data-write="all" @click=${addKey}>${t('Add a key')}</button></p>`;
 }
 
+// ---- certificates
+
+// A patch replaces the whole set, so start from the current one: the page may be old.
+async function changeCertificates(ocn, { add, remove }) {
+	const { certificates = [] } = await api.get(`carriers/${ocn}`);
+	const kept = certificates.map(one => one.pem).filter(pem => pem !== remove && pem !== add);
+	return patch(ocn, { certificates: kept.concat(add ?? []) });
+}
+
+const addCertificate = ocn =>
+	ask(
+		t('Add a certificate'),
+		field({
+			label: t('PEM file'),
+			name: 'certificate',
+			type: 'file',
+			accept: CERTIFICATE_FILES,
+			hint: t('Only its first certificate is sent, and never a private key.'),
+		}),
+		t('Add certificate'),
+		async ({ certificate }) => {
+			const add = await readCertificate(certificate);
+			report(t('The certificate is added.'), await changeCertificates(ocn, { add }));
+		},
+	);
+
+function certificateList(certificates, ocn) {
+	const remove = one =>
+		confirmButton({
+			verb: t('Remove'),
+			object: subjectOf(one),
+			kind: 'danger',
+			text: t('Calls that are signed with it will no longer be verified.'),
+			act: () => changeCertificates(ocn, { remove: one.pem }),
+			done: t('The certificate is removed.'),
+		});
+	return html`<h2 class="more">${t('Certificates')}</h2>
+		<p class="hint">${t('Other carriers verify calls from this carrier’s numbers with them. Add the next one before you remove the old one.')}</p>
+		${certificates.map(one => html`${certificateFacts(one)}<p>${remove(one)}</p>`)}
+		<p class="buttons">
+			<button data-write @click=${() => addCertificate(ocn)}>${t('Add a certificate')}</button>
+		</p>`;
+}
+
 // ---- mergers
 
 // Rename all that a carrier has to its successor. Returns a table of what was refused.
@@ -204,11 +249,12 @@ function mergers(ocn) {
 // ---- a carrier's page
 
 async function carrierPage(ocn, heading) {
-	const [{ name = ocn, contact = [], website, ...porting }, keys] = await Promise.all([
-		api.get(`carriers/${ocn}`),
-		api.getAll('keys', { carrier: ocn }),
-		me.ocn && readCarriers(),
-	]);
+	const [{ name = ocn, contact = [], website, certificates = [], ...porting }, keys] =
+		await Promise.all([
+			api.get(`carriers/${ocn}`),
+			api.getAll('keys', { carrier: ocn }),
+			me.ocn && readCarriers(),
+		]);
 	const save = submitting(async values => {
 		const answer = await patch(ocn, {
 			name: readName(values.name),
@@ -264,7 +310,7 @@ async function carrierPage(ocn, heading) {
 				${portFields}${general()}
 				<p class="buttons"><button class="main" data-write>${t('Save')}</button></p>
 			</form>
-			<section>${keyList(keys, ocn)}${mergers(ocn)}</section>
+			<section>${keyList(keys, ocn)}${certificateList(certificates, ocn)}${mergers(ocn)}</section>
 		</div>`;
 }
 

@@ -1,5 +1,6 @@
 // The start page of a carrier and that of the authority.
 import * as api from './api.js';
+import { subjectOf } from './certificate.js';
 import { barChart, ringChart } from './chart.js';
 import { numberLink, state, who } from './components.js';
 import { day, figure, html, minute, table } from './dom.js';
@@ -17,7 +18,7 @@ const ATTENTION_MS = 30 * 1000;
 const REPORT_MS = 5 * 60 * 1000;
 const PERIODS = [7, 30, 90]; // days
 const RECENT_DAYS = 7; // for failed ports and wrong PINs
-const EXPIRY_DAYS = 30; // of warning before a key expires
+const EXPIRY_DAYS = 30; // of warning before a key or certificate expires
 const READ_MAX = 200; // items of one kind
 const SHOWN_MAX = 5;
 const POOLS_MAX = 8;
@@ -48,6 +49,7 @@ function readAttention() {
 			if (problem.status !== 403) throw problem;
 			return [me];
 		}),
+		api.get(`carriers/${me.ocn}`),
 		...['pin-wrong', 'port-failed', 'port-rejected', 'port-expired'].map(type =>
 			readSome('events', { type, since, order: 'newest' }),
 		),
@@ -96,13 +98,29 @@ const keyRow = ({ name, expires }) => [
 	day(expires),
 ];
 
+const certificateRow = certificate => [
+	Date.parse(certificate.expires) < api.now()
+		? state('wrongly', t('Certificate expired'))
+		: state('aging', t('Certificate expires')),
+	html`<a href="#/carrier"><bdi>${subjectOf(certificate)}</bdi></a>`,
+	day(certificate.expires),
+];
+
+// Whether a certificate ends soon, or has ended, and no other takes over in time
+function needsRenewal({ expires }, all) {
+	const end = Date.parse(expires);
+	const takesOver = next =>
+		Date.parse(next.expires) > end && Date.parse(next.not_before) <= Math.max(end, api.now());
+	return end - api.now() < EXPIRY_DAYS * DAY_MS && !all.some(takesOver);
+}
+
 const pinRow = ([{ number, time }]) => [
 	state('aging', t('Wrong PIN')),
 	numberLink(number),
 	minute(time),
 ];
 
-function attention([requests, keys, pins, ...failures]) {
+function attention([requests, keys, { certificates = [] }, pins, ...failures]) {
 	const row = ([kind, what, when]) => html`<li>
 		${kind}<span>${what}</span><span class="hint">${when}</span></li>`;
 	const some = (items, rowOf, isCut, to, link) => [
@@ -142,6 +160,10 @@ function attention([requests, keys, pins, ...failures]) {
 			failures.some(list => list.isCut),
 			'#/ports?state=closed',
 			t('More failed ports'),
+		),
+		some(
+			certificates.filter(one => needsRenewal(one, certificates)),
+			certificateRow,
 		),
 		some(expiring, keyRow, false, '#/carrier', t('More expiring keys')),
 		some(

@@ -19,6 +19,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/backup_dir.c \
 	src/e164ctl/backup_dir.h \
 	src/e164ctl/backup_restore.c \
+	src/e164ctl/certificates.c \
+	src/e164ctl/certificates.h \
 	src/e164ctl/command.c \
 	src/e164ctl/command.h \
 	src/e164ctl/commands.def \

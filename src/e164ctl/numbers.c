@@ -4,20 +4,16 @@
  * command line into a job (number_job.h).
  */
 #include "e164ctl/answer.h"
+#include "e164ctl/certificates.h"
 #include "e164ctl/number_job.h"
 #include "e164ctl/pin_file.h"
 #include "e164ctl/port_orders.h"
 #include "e164ctl/table.h"
 
-#include "base/sys/file.h"
 #include "crypto/crypto.h"
 
 #include <ctype.h>
 #include <string.h>
-
-enum {
-	CERTIFICATE_MAX = 16384, /* bytes of PEM */
-};
 
 /* --- the command line */
 
@@ -118,15 +114,10 @@ fields_of(struct job *job)
 static json_t *
 load_value(const char *name, const char *text, struct reason *reason)
 {
-	char pem[CERTIFICATE_MAX];
-	size_t len;
-
 	reason_set(reason, "the value is not UTF-8");
 	if (strcmp(name, "certificate") != 0 || text[0] != '@')
 		return json_string(text);
-	return file_load(text + 1, pem, sizeof pem, &len, reason) == OK ?
-	    json_stringn(pem, len) :
-	    NULL;
+	return certificates_load_first(text + 1, reason);
 }
 
 /* Add NAME=VALUE to the values. @return the exit code. */

@@ -5,6 +5,7 @@
 #include "e164ctl/rest.h"
 
 #include "e164ctl/answer.h"
+#include "e164ctl/certificates.h"
 #include "e164ctl/table.h"
 #include "model/attribute.h"
 
@@ -120,8 +121,10 @@ call_carrier(const struct tool *tool, const char *method, json_t *body)
 	else if (code == EXIT_DONE && strcmp(method, "DELETE") == 0)
 		printf("carrier %s %s removed\n", tool->args[0],
 		    tool_flag(tool, "dry-run") ? "would be" : "is");
-	else if (code == EXIT_DONE)
+	else if (code == EXIT_DONE) {
 		table_print(CARRIER_COLUMNS, rows);
+		certificates_print(carrier);
+	}
 	answer_print_warnings(carrier);
 	json_decref(rows);
 	return code;
@@ -178,20 +181,56 @@ read_word(json_t *body, const char *word)
 	return json_object_setn_new(body, word, name.len, value) == 0;
 }
 
+/* Put the value of "certificate=" into the body. @return false, with reason. */
+static bool
+read_certificate(json_t *body, const char *text, struct reason *reason)
+{
+	json_t *list = json_object_get(body, "certificates");
+
+	reason_set(reason,
+	    "expected @FILE for each certificate, or one empty value to remove "
+	    "all");
+	if (text[0] == '\0' && list == NULL)
+		return json_object_set_new(body, "certificates", json_null()) ==
+		    0;
+	if (text[0] != '@')
+		return false;
+	if (list == NULL)
+		json_object_set_new(body, "certificates", json_array());
+	list = json_object_get(body, "certificates");
+	return json_is_array(list) &&
+	    json_array_append_new(list,
+		certificates_load_first(text + 1, reason)) == 0;
+}
+
 static int
 send_settings(const struct tool *tool, const char *method)
 {
+	static const char prefix[] = "certificate=";
 	json_t *body = json_object();
-	for (size_t i = 1; i < tool->n_args; i++) {
-		if (read_word(body, tool->args[i]))
-			continue;
-		json_decref(body);
-		return tool_usage(tool,
-		    "'%.100s': expected NAME=VALUE, and no name twice except "
-		    "contact; frozen is yes or no, and limits are integers",
-		    tool->args[i]);
+	struct reason reason;
+	int code = EXIT_DONE;
+
+	for (size_t i = 1; code == EXIT_DONE && i < tool->n_args; i++) {
+		const char *word = tool->args[i];
+
+		if (strncmp(word, prefix, strlen(prefix)) == 0) {
+			if (!read_certificate(body, word + strlen(prefix),
+				&reason))
+				code = tool_usage(tool, "certificate: %s",
+				    reason.text);
+		} else if (!read_word(body, word)) {
+			code = tool_usage(tool,
+			    "'%.100s': expected NAME=VALUE, and no name twice "
+			    "except contact and certificate; frozen is yes or "
+			    "no, and limits are integers",
+			    word);
+		}
 	}
-	return call_carrier(tool, method, body);
+	if (code == EXIT_DONE)
+		return call_carrier(tool, method, body);
+	json_decref(body);
+	return code;
 }
 
 int

@@ -2,6 +2,7 @@
  * `show`: prints a number or block, or the records of any other name.
  */
 #include "e164ctl/answer.h"
+#include "e164ctl/certificates.h"
 #include "e164ctl/export.h"
 #include "e164ctl/history.h"
 #include "e164ctl/rest.h"
@@ -264,6 +265,7 @@ show_number(const struct tool *tool, const char *text)
 	} else if (code == EXIT_DONE) {
 		print_summary(&out, number);
 		print_public(&out, number);
+		certificates_print(number);
 		print_private(&out, number);
 	}
 	json_decref(number);

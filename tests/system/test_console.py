@@ -284,33 +284,63 @@ class Screens(ConsoleTest):
         page.open("numbers/16095550001")
         self.screen("number-foreign", "Harbour Mobile 5678 holds it")
 
+    def certificate(self, name, ocn, days=90):
+        """A file with a private key on either side of the certificate"""
+        text = bed.run([
+            bed.tool("openssl"), "req", "-x509", "-newkey", "ec", "-pkeyopt",
+            "ec_paramgen_curve:P-256", "-nodes", "-subj", f"/CN={name}",
+            "-days", str(days), "-keyout", "-", "-addext",
+            f"1.3.6.1.5.5.7.1.26=DER:301ca0061604{ocn.encode().hex()}"
+            f"a1123010160b{b'12015557100'.hex()}02010a"]).stdout
+        key = text[:text.index("-----BEGIN CERT")]
+        self.assertIn("PRIVATE KEY", key)
+        return self.file(f"{name}.pem", text + key)
+
     def test_number_gets_a_certificate(self):
-        def certificate(ocn):
-            path = f"{self.registrar.directory}/{ocn}.pem"
-            bed.run([bed.tool("openssl"), "req", "-x509", "-newkey", "ec",
-                     "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj",
-                     f"/CN=SHAKEN {ocn}", "-out", path, "-keyout", path + ".key",
-                     "-addext", "1.3.6.1.5.5.7.1.26=DER:301ca0061604"
-                     f"{ocn.encode().hex()}a1123010160b{b'12015557100'.hex()}"
-                     "02010a"])
-            return path
         page = self.sign_in("1510", "numbers/12015557110")
+        page.run("""{ const send = fetch; window.sent = '';
+            window.fetch = (url, how) => (sent += how?.body, send(url, how)); }""")
         page.choose_file(self.keys["1510"])
-        page.sees("This is not a certificate")
-        page.choose_file(certificate("5678"))
-        page.sees("names neither this number nor its carrier")
-        page.choose_file(certificate("1510"))
-        self.screen("number-certificate", "All numbers of First Telephone",
-                    "+1 201 555 7100 to +1 201 555 7109")
-        page.press("Use certificate", "Save 1 change")
-        page.sees("7110 is saved")
+        page.sees("Choose a file with a certificate")
+        page.choose_file(self.certificate("Rival", "5678"))
+        page.press("Save 1 change")
+        page.sees("TNAuthList")
+        page.press("Discard")
+        page.choose_file(self.certificate("Ours", "1510"))
+        page.press("Save 1 change")
+        self.screen("number-certificate", "7110 is saved", "Ours",
+                    "All numbers of First Telephone",
+                    "10 numbers from +1 201 555 7100")
+        self.assertIn("BEGIN CERTIFICATE", page.run("sent"))
+        self.assertNotIn("PRIVATE", page.run("sent"))
         self.assertIn("CERT PKIX", self.answer("12015557110", "CERT"))
+        self.assertIn("signs for  +12015557100 and the next 9",
+                      self.registrar.ctl("show", "12015557110").stdout)
         page.open("numbers/12015557109")
-        page.choose_file(certificate("5678"))
-        page.fill(link="https://first.example/a.pem")
-        page.press("Use certificate", "Save 1 change")
+        page.fill(certificate="https://first.example/a.pem")
+        page.press("Save 1 change")
         page.sees("7109 is saved")
         self.assertIn("CERT IPKIX", self.answer("12015557109", "CERT"))
+
+    def test_carrier_is_warned_until_it_renews_its_certificate(self):
+        self.registrar.ctl("carrier", "set", "1510",
+                           "certificate=@" + self.certificate("Old", "1510", 9))
+        page = self.sign_in("1510", "overview")
+        self.screen("overview-certificate", "Certificate expires")
+        page.press("CN=Old", "Add a certificate")
+        page.choose_file(self.certificate("New", "1510"))
+        page.press("Add certificate")
+        self.screen("carrier-certificates", "CN=Old", "CN=New")
+        page.open("overview")
+        page.until("what needs attention", "document.querySelector('.attention')"
+                   " || /Nothing needs/.test(document.body.innerText)")
+        self.assertNotIn("Certificate expires", page.text())
+        page.open("carrier")
+        page.press("Remove CN=Old", "Remove")
+        page.sees("The certificate is removed")
+        shown = self.registrar.ctl("carrier", "show", "1510").stdout
+        self.assertIn("CN=New", shown)
+        self.assertNotIn("CN=Old", shown)
 
     def test_allocate(self):
         page = self.sign_in("1510", "allocate")
