@@ -6,6 +6,7 @@ EXTRA_DIST += README.md COPYING CONTRIBUTING.md NEWS .clang-format \
 	contrib/e164d.lua contrib/Containerfile \
 	contrib/sip/kamailio.cfg \
 	contrib/sip/redirect.cfg \
+	contrib/sip/verify.cfg \
 	contrib/notify/e164-notify.service.in \
 	contrib/secondaries/dnsdist.conf contrib/secondaries/key \
 	contrib/secondaries/knot.conf contrib/secondaries/named.conf \

@@ -37,6 +37,7 @@ TESTED_SINGLY = [
     ("doc/scaling.md", "[Service]"),
     ("doc/peer-protocol.md", "tshark"),  # test_dissector
     ("doc/secondaries.md", "tls r1"),  # test_tls
+    ("doc/caller-id.md", "cat >stir.cnf"),  # test_caller_id
 ]
 # These start tests and benchmarks, some for hours. Only their names are checked.
 FOR_DEVELOPERS = [

@@ -74,8 +74,10 @@ class Kamailio(unittest.TestCase):
             self.write(f"{ocn}.key", self.registrar.ctl(
                 "key", "add", ocn, "--role", "carrier", "--ocn", ocn).stdout)
 
-    def start_kamailio(self, config, internal=f"10.0.0.0/8,{GATEWAY}/32,fc00::/7"):
-        self.serve("127.0.0.1", bed.tool("kamailio"), "-f", f"{SIP}/{config}",
+    def start_kamailio(self, config, *defines, address="127.0.0.1",
+                       internal=f"10.0.0.0/8,{GATEWAY}/32,fc00::/7"):
+        self.serve(address, "env", "no_proxy=*", bed.tool("kamailio"), "-f", f"{SIP}/{config}",
+                   "-A", f"LISTEN=udp:{address}:5060", *(f"-A{one}" for one in defines),
                    "-A", f'GATEWAY="{GATEWAY}"', "-A", 'CALLERS="127.0.0.4/30"',
                    "-A", f'INTERNAL="{internal}"',
                    "-DD", "-E", "-n", "1", "-T", "-m", "32", "-M", "4", "-w",
@@ -88,6 +90,16 @@ class Kamailio(unittest.TestCase):
 
     def inside(self, *command, **how):
         return bed.run([*self.namespace.enter, *command], **how)
+
+    def open_socket(self, kind):
+        """Make a socket in the namespace, and pass it out."""
+        program = (f"import socket; s = socket.socket(type={kind:d}); "
+                   "socket.send_fds(socket.socket(fileno=0), [b'.'], [s.fileno()])")
+        ours, theirs = socket.socketpair()
+        with ours, theirs:
+            subprocess.run([*self.namespace.enter, sys.executable, "-c", program],
+                           stdin=theirs, check=True)
+            return self.enterContext(socket.socket(fileno=socket.recv_fds(ours, 1, 1)[1][0]))
 
     def write(self, name, text):
         path = os.path.join(self.directory, name)
@@ -193,17 +205,8 @@ class Calls(Kamailio):
 class Party:
     """A SIP endpoint that sends what the test tells it to."""
 
-    # Makes a socket in the namespace, and passes it out.
-    OPEN = ("import socket; s = socket.socket(type=socket.SOCK_DGRAM); "
-            "socket.send_fds(socket.socket(fileno=0), [b'.'], [s.fileno()])")
-
     def __init__(self, test, address):
-        ours, theirs = socket.socketpair()
-        with ours, theirs:
-            subprocess.run([*test.namespace.enter, sys.executable, "-c", self.OPEN],
-                           stdin=theirs, check=True)
-            self.socket = socket.socket(fileno=socket.recv_fds(ours, 1, 1)[1][0])
-        test.addCleanup(self.socket.close)
+        self.socket = test.open_socket(socket.SOCK_DGRAM)
         self.socket.bind((address, 5060))
         self.socket.settimeout(bed.PATIENCE)
         self.address, self.cseq, self.seen = address, 0, set()
