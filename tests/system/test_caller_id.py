@@ -12,7 +12,6 @@ import signal
 import socket
 import time
 
-import api
 import bed
 import test_sip
 from test_sip import CARRIERS, NUMBER
@@ -54,8 +53,7 @@ class CallerId(test_sip.Kamailio):
         return self.files / name / "stir.pem"
 
     def store(self, ocn, *paths):
-        api.operator(self.registrar).ok("PATCH", f"/v1/carriers/{ocn}",
-                                        {"certificates": [one.read_text() for one in paths]})
+        self.by(ocn, "carrier", "set", ocn, *(f"certificate=@{one}" for one in paths))
 
     def identity(self, key="1510", caller=NUMBER, age=0, **claims):
         header = {"alg": "ES256", "ppt": "shaken", "typ": "passport", "x5u": X5U}
