@@ -10,7 +10,7 @@
 
 #include <string.h>
 
-enum { WORK_CERTIFICATE = 128 }; /* for reading one */
+enum { WORK_CERTIFICATE = 512 }; /* for reading one */
 
 static bool
 is_link(struct blob rdata)

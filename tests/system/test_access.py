@@ -317,7 +317,7 @@ class Access(unittest.TestCase):
                "website": "https://next.example"}
         self.second.ok("PATCH", path, own)
         self.assertEqual(self.anybody.get(path),
-                         {"ocn": "5678", "frozen": False, "guesses": 7, **own})
+                         {"ocn": "5678", "frozen": False, "guesses": 7, "certificates": [], **own})
         for client, body in ((self.first, own), (self.second, {"guesses": None}),
                              (self.second, {"frozen": False})):
             self.assertEqual(client.refusal("PATCH", path, body)[0], 403)

@@ -14,9 +14,10 @@ import unittest
 
 import api
 import bed
+import certificate_bed
 import update_bed
 
-PEM = "-----BEGIN CERTIFICATE-----\nMAMCAQE=\n-----END CERTIFICATE-----\n"
+PEM = certificate_bed.make("+12025550001")
 NAPTRS = ['10 20 "u" "E2U+email:mailto" "!^(.*)$!mailto:\\\\1@a.test!" .',
           '100 20 "u" "E2U+sip" "!^.*$!sip:backup@a.test!" .']
 VALUES = {
@@ -146,8 +147,8 @@ class Form(unittest.TestCase):
         load(self.registrar, "number,ocn,route\n12035550001,1111,sip:a@a.test\n")
         name = "1.0.0.0.5.5.5.3.0.2.1"
         update = update_bed.message(update_bed.authority(self.registrar))
-        update.add(name, 300, "CERT", "PKIX 0 0 MAMCAQE=")
-        update.add(name, 300, "CERT", "PKIX 0 0 MAMCAQI=")
+        for scope in ("1111", "+12035550001"):
+            update.add(name, 300, "CERT", certificate_bed.record(certificate_bed.make(scope)))
         update.add(name, 300, "TXT", "x-empty=")
         update.add(name + ".w", 300, "LOC", "40 30 N 74 15 W 120m")
         self.assertEqual(update_bed.send(self.registrar.address, update).rcode,

@@ -9,6 +9,7 @@ import unittest
 
 import api
 import bed
+import certificate_bed
 import update_bed
 
 NUMBERS = """number,ocn,route,cnam,assignee
@@ -260,15 +261,13 @@ class Lists(Registry):
         naptr = '10 20 "u" "E2U+email:mailto" "!^(.*)$!mailto:\\\\1@a.test!" .'
         update = update_bed.message(update_bed.authority(self.registrar))
         update.add("1.0.0.0.5.5.5.2.0.3.1", 300, "NAPTR", naptr)
-        update.add("1.0.0.0.5.5.5.2.0.3.1", 300, "CERT", "PKIX 0 0 MAMCAQE=")
+        pem = certificate_bed.make("5678")
+        update.add("1.0.0.0.5.5.5.2.0.3.1", 300, "CERT", certificate_bed.record(pem))
         update.add("1.0.0.0.5.5.5.2.0.3.1.w", 300, "LOC", "40 30 N 74 15 W 0m")
         self.assertEqual(update_bed.send(self.registrar.address, update).rcode,
                          "NOERROR")
         shown = self.api["5678"].get("/v1/numbers/13025550001")
-        self.assertEqual(shown["properties"], {
-            "naptr": [naptr],
-            "certificate": "-----BEGIN CERTIFICATE-----\nMAMCAQE=\n"
-                           "-----END CERTIFICATE-----\n"})
+        self.assertEqual(shown["properties"], {"naptr": [naptr], "certificate": pem})
         self.assertEqual(shown["subscriber"], {"coordinates": [40.5, -74.25]})
 
 

@@ -1,11 +1,11 @@
 """The routes that change numbers."""
 
 import concurrent.futures
-import ssl
 import unittest
 
 import api
 import bed
+import certificate_bed
 import update_bed
 
 PIN = "tulip-4938"
@@ -61,7 +61,7 @@ class Changes(unittest.TestCase):
         number = "+12015550201"
         properties = {"route": "sip:{last4}@a.example", "cnam": "A", "otc": "1",
                       "lrn": "+12015550000", "x-site": "north", "naptr": [MAIL],
-                      "certificate": ssl.DER_cert_to_PEM_cert(bytes(range(100)))}
+                      "certificate": certificate_bed.make("1510")}
         subscriber = {"assignee": "Zoë", "zip": "07605", "location": "Leonia",
                       "contact": ["+12015550100", "zoe@a.example"],
                       "coordinates": [40.8615, -73.9882]}
@@ -70,7 +70,7 @@ class Changes(unittest.TestCase):
         self.assertEqual((shown["properties"], shown["subscriber"], shown["has_pin"]),
                          (properties, subscriber, True))
         self.assertEqual(len(self.records(number, "NAPTR")), 3)
-        self.assertTrue(self.records(number, "CERT")[0].startswith("PKIX 0 0 AAECAwQF"))
+        self.assertTrue(self.records(number, "CERT")[0].startswith("PKIX 0 0 MI"))
         for client in (api.Client(self.registrar), self.second):
             self.assertFalse({"subscriber", "has_pin"} & {*client.get(f"/v1/numbers/{number}")})
         shown = self.patch(number, properties=dict.fromkeys(properties),

@@ -2,11 +2,11 @@
 
 import json
 import pathlib
-import ssl
 import unittest
 
 import api
 import bed
+import certificate_bed
 
 MAIL = '100 20 "u" "E2U+email:mailto" "!^.*$!mailto:a@a.example!" .'
 
@@ -125,7 +125,7 @@ class Commands(unittest.TestCase):
 
     def test_values_have_the_names_of_the_api(self):
         number = "12015920802"
-        pem = ssl.DER_cert_to_PEM_cert(bytes(range(100)))
+        pem = certificate_bed.make("1510")
         (self.dir / "pem").write_text(pem)
         self.by("1510", f"allocate {number} route=sip:{{last4}}@a.example cnam=A x-site=1 "
                 "location=Leonia contact=a@a.example contact=b@a.example coordinates=40.5,-73.5",
