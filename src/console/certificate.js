@@ -1,8 +1,8 @@
 // Certificates that sign calls (RFC 8226). The registrar reads and checks them.
 import { Problem } from './api.js';
 import * as api from './api.js';
-import { state, who } from './components.js';
-import { facts, figure, html, minute } from './dom.js';
+import { who } from './components.js';
+import { facts, figure, html, minute, table, wrong } from './dom.js';
 import { spell } from './number-format.js';
 import { t } from './text.js';
 
@@ -29,15 +29,29 @@ function scopeText({ carrier, number, count }) {
 	return spell(number);
 }
 
-// Describe a Certificate of the API.
-export function certificateFacts(certificate) {
+const HEADS = [t('Subject'), t('Scope'), t('Expires')];
+
+function cells(certificate) {
 	const { scope, not_before: start, expires } = certificate;
-	return facts([
-		[t('Subject'), html`<bdi>${subjectOf(certificate)}</bdi>`],
-		[t('Signs for'), scope.map(one => html`<div>${scopeText(one)}</div>`)],
-		Date.parse(start) > api.now() && [t('Not valid before'), minute(start)],
-		Date.parse(expires) < api.now()
-			? [t('Expired'), state('wrongly', minute(expires))]
-			: [t('Expires'), minute(expires)],
-	]);
+	const time = minute(expires);
+	return [
+		html`<bdi>${subjectOf(certificate)}</bdi>`,
+		html`<div>${scope.map(one => html`<div>${scopeText(one)}</div>`)}</div>`,
+		[
+			Date.parse(expires) < api.now() ? wrong(t('Expired on {time}', { time })) : time,
+			Date.parse(start) > api.now() &&
+				html`<div class="hint">${t('Not valid before {time}', { time: minute(start) })}</div>`,
+		],
+	];
 }
+
+// Describe one Certificate of the API, or several with a button for each.
+export const certificateFacts = one => facts(cells(one).map((cell, i) => [HEADS[i], cell]));
+export const certificateTable = (all, buttonOf) =>
+	table(
+		t('Certificates'),
+		[...HEADS, ''],
+		all,
+		one => [...cells(one), buttonOf(one)],
+		t('No certificate yet.'),
+	);

@@ -32,7 +32,7 @@ export const fieldValue = value => [value ?? ''].flat().join(', ');
 export function textOf(value) {
 	if (!value.startsWith('-----BEGIN')) return value;
 	// The end of its signature tells one certificate from another.
-	return t('Certificate …{end}', { end: value.replace(/-----END.*|[\s=]/g, '').slice(-6) });
+	return t('PEM ending in {end}', { end: value.replace(/-----END.*|[\s=]/g, '').slice(-6) });
 }
 
 // The values that a Number has itself, by field

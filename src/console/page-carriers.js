@@ -2,7 +2,7 @@
 import * as api from './api.js';
 import { Problem } from './api.js';
 import { inBatches } from './batch.js';
-import { CERTIFICATE_FILES, certificateFacts, readCertificate, subjectOf } from './certificate.js';
+import { CERTIFICATE_FILES, certificateTable, readCertificate, subjectOf } from './certificate.js';
 import {
 	carrierField,
 	chosenCarrier,
@@ -169,13 +169,16 @@ function certificateList(certificates, ocn) {
 			verb: t('Remove'),
 			object: subjectOf(one),
 			kind: 'danger',
-			text: t('Calls that are signed with it will no longer be verified.'),
+			text: t(
+				'Its expiry date is {day}. Once it is removed, calls signed with it are not verified.',
+				{ day: day(one.expires) },
+			),
 			act: () => changeCertificates(ocn, { remove: one.pem }),
 			done: t('The certificate is removed.'),
 		});
 	return html`<h2 class="more">${t('Certificates')}</h2>
-		<p class="hint">${t('Other carriers verify calls from this carrier’s numbers with them. Add the next one before you remove the old one.')}</p>
-		${certificates.map(one => html`${certificateFacts(one)}<p>${remove(one)}</p>`)}
+		<p class="hint">${t('They verify calls from all numbers of this carrier. Add the next one before you remove the old one.')}</p>
+		${certificateTable(certificates, remove)}
 		<p class="buttons">
 			<button data-write @click=${() => addCertificate(ocn)}>${t('Add a certificate')}</button>
 		</p>`;

@@ -49,7 +49,10 @@ function readAttention() {
 			if (problem.status !== 403) throw problem;
 			return [me];
 		}),
-		api.get(`carriers/${me.ocn}`),
+		api.get(`carriers/${me.ocn}`).catch(problem => {
+			if (problem.status !== 404) throw problem;
+			return {};
+		}),
 		...['pin-wrong', 'port-failed', 'port-rejected', 'port-expired'].map(type =>
 			readSome('events', { type, since, order: 'newest' }),
 		),

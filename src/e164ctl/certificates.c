@@ -63,7 +63,7 @@ print_scope(const struct terminal *out, const json_t *scope)
 		const char *ocn = rest_text(item, "carrier");
 		const uint64_t count = rest_number(item, "count");
 
-		begin_line(out, "signs for",
+		begin_line(out, "scope",
 		    ocn[0] != '\0' ? "carrier " : rest_text(item, "number"));
 		terminal_plain(out, ocn);
 		if (count > 1)
