@@ -145,6 +145,27 @@ class Certificates(unittest.TestCase):
             self.first.ok("POST", f"/v1/numbers/{step}", {"numbers": [number]})
         self.assertEqual(self.first.get(path)["properties"], {"cnam": "BOB", "certificate": pem})
 
+    def test_e164ctl_sends_only_the_first_certificate_of_each_file(self):
+        def word(name, text):
+            with open(f"{self.registrar.directory}/{name}", "w") as out:
+                out.write(text)
+            return f"certificate=@{out.name}"
+
+        def stored():
+            return {one["pem"] for one in self.public.get("/v1/carriers/CTL")["certificates"]}
+        ctl, key = self.registrar.ctl, JUNK.replace("CERTIFICATE", "PRIVATE KEY")
+        old, new = make("CTL", end=DAY), make("CTL")
+        good = word("new", new.replace("\n", "\r\n"))
+        done = ctl("carrier", "add", "CTL", word("old", key + old + key + make()), good)
+        self.assertIn("old: only its first", done.stderr)
+        self.assertEqual(done.stdout.count("scope      carrier CTL"), 2)
+        for words in ([word("key", key)], [word("cut", old[:90] + key + new)], [good + "x"],
+                      ["certificate=new"], [good, "certificate="], ["certificate=", good]):
+            ctl("carrier", "set", "CTL", *words, expect=2)
+        self.assertEqual(stored(), {old, new})
+        ctl("carrier", "set", "CTL", "certificate=")
+        self.assertEqual(stored(), set())
+
     def test_a_carrier_rolls_over(self):
         number, path, own = "+12015550601", "/v1/carriers/ROLL", self.api["ROLL"]
         self.allocate(number, ocn="ROLL")
