@@ -332,7 +332,7 @@ class Screens(ConsoleTest):
         page.press("Add certificate")
         self.screen("carrier-certificates", "CN=Old", "CN=New")
         page.open("overview")
-        page.until("what needs attention", "document.querySelector('.attention')"
+        page.until("what needs attention", "!!document.querySelector('.attention')"
                    " || /Nothing needs/.test(document.body.innerText)")
         self.assertNotIn("Certificate expires", page.text())
         page.open("carrier")
