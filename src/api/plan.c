@@ -173,8 +173,6 @@ describe_carrier(const struct image_version *version, struct arena *arena,
 	    "frozen", false);
 
 	read_members(carrier, AT_OCN, records);
-	json_object_set_new(carrier, "certificates",
-	    certificates_describe(arena, records));
 	if (website.len > 0)
 		json_object_set_new(carrier, "website",
 		    http_string(uri_target(website).data,
@@ -193,6 +191,20 @@ describe(const struct image_version *version, struct arena *arena,
 	return class.kind == NAME_OCN ?
 	    describe_carrier(version, arena, &class) :
 	    NULL;
+}
+
+/* Add a carrier's certificates, which are too slow to read for a list. */
+static json_t *
+describe_in_full(const struct image_version *version, struct arena *arena,
+    const struct owner *owner)
+{
+	json_t *object = describe(version, arena, owner_blob(owner));
+
+	if (name_classify(owner_blob(owner)).kind == NAME_OCN)
+		json_object_set_new(object, "certificates",
+		    certificates_describe(arena,
+			records_at(version, arena, *owner)));
+	return object;
 }
 
 /* List the pools or the carriers. Both are one label below their subtree. */
@@ -265,7 +277,7 @@ describe_current(struct http_call *call)
 	const struct image_version *version = http_version_acquire(call);
 	json_t *object = version == NULL ?
 	    NULL :
-	    describe(version, &call->arena, owner_blob(call->state));
+	    describe_in_full(version, &call->arena, call->state);
 
 	http_version_release(call);
 	return object;
@@ -307,7 +319,7 @@ http_get_carrier(struct http_call *call)
 		refuse_unknown_carrier(call);
 	else
 		http_reply(call, 200,
-		    describe(version, &call->arena, owner_blob(owner)));
+		    describe_in_full(version, &call->arena, owner));
 	http_version_release(call);
 }
 

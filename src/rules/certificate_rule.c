@@ -41,8 +41,9 @@ check_scope(struct validation *validation, struct write_set_name *name,
 		    "the certificate's TNAuthList does not name carrier %s",
 		    class->ocn);
 	}
-	const enum status status = holder_find(&holder, &validation->write_set,
-	    name, NOW);
+	const struct owner owner = subject_owner(subject, "", "");
+	const enum status status = holder_find_at(&holder,
+	    &validation->write_set, owner_blob(&owner), NOW);
 	if (status != OK ||
 	    certificate_names_carrier(certificate, holder.ocn) ||
 	    certificate_names_number(certificate, subject))
@@ -81,6 +82,52 @@ check_record(struct validation *validation, struct write_set_name *name,
 	return check_scope(validation, name, last);
 }
 
+static bool
+was_stored(const struct write_set_name *name, struct blob rdata)
+{
+	struct rrset before;
+
+	return rrset_find(write_set_before(name), TYPE_CERT, &before) &&
+	    rrset_has_rdata(&before, rdata);
+}
+
+/*
+ * A request that moves a name must not send its old or inherited certificate
+ * back, as an edited export does: the previous holder could go on signing. An
+ * accepted order is exempt, or that holder could stop it by storing a copy.
+ */
+static enum status
+check_move(struct validation *validation, struct write_set_name *name,
+    struct blob rdata)
+{
+	struct write_set *write_set = &validation->write_set;
+	struct write_set_name *at = name;
+	bool is_renamed = false;
+	struct holder before;
+	struct holder now;
+
+	enum status status = holder_find(&before, write_set, name, BEFORE);
+	if (status != OK || before.ocn.len == 0 || validation->is_stored_port)
+		return status;
+	status = holder_find(&now, write_set, name, NOW);
+	if (status != OK || holder_same(&before, &now))
+		return status;
+	status = holder_is_successor(&is_renamed, write_set, before.ocn,
+	    now.ocn);
+	while (status == OK && at != NULL && !was_stored(at, rdata))
+		status = holder_find_parent(&at, write_set, at, BEFORE);
+	if (status != OK || is_renamed || at == NULL)
+		return status;
+	/* a number that returns to its block may bring the block's */
+	status = holder_find(&before, write_set, at, BEFORE);
+	if (status != OK || holder_same(&before, &now))
+		return status;
+	return validation_violation(validation, name->change,
+	    ERROR_CODE_INVALID_VALUE, name->owner,
+	    "the previous holder could still sign with this certificate; "
+	    "leave it out");
+}
+
 static enum status
 check_name(struct validation *validation, struct write_set_name *name,
     struct certificate *last)
@@ -88,16 +135,18 @@ check_name(struct validation *validation, struct write_set_name *name,
 	const enum name_kind kind = write_set_class(name)->kind;
 	const struct write_set_rrset
 	    *set = write_set_find(&validation->write_set, name, TYPE_CERT);
-	struct rrset before = { .type = TYPE_CERT };
+	const bool can_move = kind == NAME_NUMBER || kind == NAME_BLOCK;
 	enum status status = OK;
 
-	if (kind != NAME_NUMBER && kind != NAME_BLOCK && kind != NAME_OCN)
+	if (!can_move && kind != NAME_WHOIS_NUMBER && kind != NAME_OCN)
 		return OK;
-	(void)rrset_find(write_set_before(name), TYPE_CERT, &before);
 	for (const struct write_set_record *record = set->records;
 	     record != NULL && status == OK; record = record->next) {
-		if (!record->is_added ||
-		    rrset_has_rdata(&before, record->rdata))
+		if (!record->is_added)
+			continue;
+		if (can_move && !is_link(record->rdata))
+			status = check_move(validation, name, record->rdata);
+		if (status != OK || was_stored(name, record->rdata))
 			continue;
 		if (kind == NAME_OCN && set->count > CARRIER_CERTIFICATES_MAX)
 			return validation_refuse_name(validation, name->change,

@@ -1,5 +1,7 @@
 /*
- * Checks the CERT records that a request adds at a number, block or carrier.
+ * Checks the CERT records that a request adds at a number, block or carrier,
+ * or in whois data. A move to another carrier must not repeat the old ones.
+ *
  * Each is an https URL, or a STIR certificate that has not expired and names
  * the number or its holder. Records that are stored already, or that the
  * registry moves or restores, are exempt, so an old certificate blocks nothing.

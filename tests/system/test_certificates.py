@@ -124,6 +124,44 @@ class Certificates(unittest.TestCase):
         second.ok("POST", "/v1/numbers/release", {"numbers": [number]})
         self.assertEqual((self.signers(number), self.max_age(number)), ("", 0))
 
+    def test_a_move_cannot_keep_the_old_holders(self):
+        for name, number in (("+12015550701",) * 2, ("+12015570*", "+12015570001")):
+            pem = make(number, "5678")
+            self.allocate(name, pem)
+            rows = self.registrar.ctl("export", name).stdout.replace(",1510", ",5678")
+            self.assertIn("previous holder", self.load(rows, "--take-over", expect=1))
+            self.assertIn("previous holder", str(self.operator.call("POST", "/v1/ports", {
+                "numbers": [number], "from": "1510", "to": "5678", "set": values(pem)}).body))
+            self.assertEqual(self.signers(number), pem + self.pem["1510"])
+
+    def test_whois_data_are_checked_but_never_sign(self):
+        number, name = "+12015550801", "1.0.8.0.5.5.5.1.0.2.1.w"
+        self.allocate(number)
+        for pem in (JUNK, make("5678"), make(number, end=-60)):
+            self.assertEqual(self.add(name, record(pem)), "REFUSED")
+        for pem in (make(number), make("1510", "X")):
+            self.assertEqual(self.add(name, record(pem)), "NOERROR")
+        self.assertEqual(self.signers(number), self.pem["1510"])
+
+    def test_the_list_of_carriers_reads_none(self):
+        self.assertNotIn("certificates", str(self.public.get("/v1/carriers")))
+
+    def test_an_import_has_more_than_one_request_may_check(self):
+        pems = {number: make(number) for number in (f"+1201558{i:04}" for i in range(1100))}
+        self.load("number,ocn,certificate\n" + "".join(
+            f"{number},1510,{' '.join(pem.split())}\n" for number, pem in pems.items()))
+        self.assertEqual(self.registrar.ctl("export", "+1201558").stdout.count("BEGIN"), len(pems))
+
+    def test_damaged_ones_are_refused_or_readable(self):
+        number = "+12015550901"
+        der = ssl.PEM_cert_to_DER_cert(make("1510", number, (number, 2)))
+        for at in range(len(der) - 64):
+            for byte in (0x80, der[at] ^ 1):
+                pem = ssl.DER_cert_to_PEM_cert(der[:at] + bytes([byte]) + der[at + 1:])
+                got = self.first.call("PATCH", "/v1/carriers/1510?dry_run=true",
+                                      {"certificates": [pem]})
+                self.assertIn(got.status, (200, 422))
+
     def test_a_merger_ends_the_old_code(self):
         number = "+12015550401"
         self.allocate(number, make("OLD", "X"), "OLD")
