@@ -308,7 +308,7 @@ uint16_t
 whois_answer(struct reply *reply, const struct whois *whois,
     const struct image_version *version, uint16_t zone)
 {
-	struct rrset rrset;
+	struct rrset rrset = { 0 };
 
 	if (find_rrset(whois, reply->query->qtype, &rrset)) {
 		if (!put_rrset(reply, &rrset))
