@@ -119,7 +119,7 @@ print_checks(void)
 #define CHECK(name, help)                                                      \
 	puts(".It Cm " #name);                                                 \
 	mdoc_text(help "\n");
-#include "api/checks.def"
+#include "api/operations/checks.def"
 #undef CHECK
 	puts(".El");
 }
@@ -136,6 +136,6 @@ print_metrics(void)
 #define COUNTED(...)
 #define BUCKETS(...)
 #define EACH(...)
-#include "api/metrics.def"
+#include "api/operations/metrics.def"
 	puts(".El");
 }

@@ -5,9 +5,9 @@ src_libphone_a_SOURCES = \
 	src/api/phone/phone.cc \
 	src/api/phone/phone.h \
 	src/api/phone/spelling.c \
+	src/api/phone/spelling.h \
 	src/api/phone/spelling_list.c \
-	src/api/phone/spelling_list.h \
-	src/api/phone/spelling.h
+	src/api/phone/spelling_list.h
 # phone.cc is built like the library that it calls, without sanitizers.
 AM_CXXFLAGS = -Wall -Wextra -fPIE -fstack-protector-strong $(PROTOBUF_CFLAGS)
 
@@ -57,83 +57,83 @@ src_libimport_a_SOURCES = \
 
 noinst_LIBRARIES += src/libapi.a
 src_libapi_a_SOURCES = \
-	src/api/cancel_link.c \
-	src/api/cancel_link.h \
-	src/api/authority.c \
-	src/api/available_search.c \
-	src/api/available_search.h \
-	src/api/backup.c \
-	src/api/carrier_removal.c \
-	src/api/carrier_removal.h \
-	src/api/certificates.c \
-	src/api/certificates.h \
-	src/api/changes.c \
-	src/api/checks.c \
-	src/api/checks.def \
-	src/api/checks.h \
-	src/api/dnssec.c \
-	src/api/events.c \
-	src/api/health_sample.c \
-	src/api/health_sample.h \
-	src/api/history.h \
-	src/api/history_contacts.c \
-	src/api/history_page.c \
-	src/api/history_page.h \
-	src/api/history_paging.c \
-	src/api/history_values.c \
-	src/api/imports.c \
 	src/api/json_text.c \
 	src/api/json_text.h \
-	src/api/keys.c \
-	src/api/lost_routes.c \
-	src/api/lost_routes.h \
-	src/api/members.c \
-	src/api/merger.c \
-	src/api/metrics.c \
-	src/api/metrics.def \
-	src/api/metrics.h \
-	src/api/number_allocation.c \
-	src/api/number_changes.c \
-	src/api/number_csv.c \
-	src/api/number_csv.h \
-	src/api/number_edit.c \
-	src/api/number_edit.h \
-	src/api/number_json.c \
-	src/api/number_lists.c \
-	src/api/number_lookup.c \
-	src/api/number_lookup.h \
-	src/api/number_scan.c \
-	src/api/number_scan.h \
-	src/api/number_selection.c \
-	src/api/number_spelling.c \
-	src/api/number_values.c \
-	src/api/past_holders.c \
-	src/api/plan.c \
-	src/api/plan.h \
-	src/api/port_changes.c \
-	src/api/port_lists.c \
-	src/api/port_view.c \
-	src/api/port_view.h \
-	src/api/ported.c \
-	src/api/rdap.c \
-	src/api/records_read.c \
-	src/api/reports.c \
-	src/api/registry_info.c \
 	src/api/route_limits.h \
 	src/api/routes.c \
 	src/api/routes.def \
 	src/api/routes.h \
-	src/api/rows.c \
-	src/api/rows.h \
-	src/api/secrets.c \
 	src/api/site.c \
 	src/api/site.h \
-	src/api/status.c \
-	src/api/status.h \
-	src/api/undo.c \
-	src/api/void_pins.c \
 	src/api/write_back.c \
-	src/api/write_back.h
+	src/api/write_back.h \
+	src/api/history/changes.c \
+	src/api/history/events.c \
+	src/api/history/history.h \
+	src/api/history/history_contacts.c \
+	src/api/history/history_page.c \
+	src/api/history/history_page.h \
+	src/api/history/history_paging.c \
+	src/api/history/history_values.c \
+	src/api/history/past_holders.c \
+	src/api/history/undo.c \
+	src/api/numbers/available_search.c \
+	src/api/numbers/available_search.h \
+	src/api/numbers/certificates.c \
+	src/api/numbers/certificates.h \
+	src/api/numbers/imports.c \
+	src/api/numbers/number_allocation.c \
+	src/api/numbers/number_changes.c \
+	src/api/numbers/number_csv.c \
+	src/api/numbers/number_csv.h \
+	src/api/numbers/number_edit.c \
+	src/api/numbers/number_edit.h \
+	src/api/numbers/number_json.c \
+	src/api/numbers/number_lists.c \
+	src/api/numbers/number_lookup.c \
+	src/api/numbers/number_lookup.h \
+	src/api/numbers/number_scan.c \
+	src/api/numbers/number_scan.h \
+	src/api/numbers/number_selection.c \
+	src/api/numbers/number_spelling.c \
+	src/api/numbers/number_values.c \
+	src/api/numbers/rdap.c \
+	src/api/numbers/records_read.c \
+	src/api/operations/backup.c \
+	src/api/operations/checks.c \
+	src/api/operations/checks.def \
+	src/api/operations/checks.h \
+	src/api/operations/dnssec.c \
+	src/api/operations/health_sample.c \
+	src/api/operations/health_sample.h \
+	src/api/operations/members.c \
+	src/api/operations/metrics.c \
+	src/api/operations/metrics.def \
+	src/api/operations/metrics.h \
+	src/api/operations/secrets.c \
+	src/api/operations/status.c \
+	src/api/operations/status.h \
+	src/api/operations/void_pins.c \
+	src/api/porting/cancel_link.c \
+	src/api/porting/cancel_link.h \
+	src/api/porting/port_changes.c \
+	src/api/porting/port_lists.c \
+	src/api/porting/port_view.c \
+	src/api/porting/port_view.h \
+	src/api/porting/ported.c \
+	src/api/registry/authority.c \
+	src/api/registry/carrier_removal.c \
+	src/api/registry/carrier_removal.h \
+	src/api/registry/keys.c \
+	src/api/registry/lost_routes.c \
+	src/api/registry/lost_routes.h \
+	src/api/registry/merger.c \
+	src/api/registry/plan.c \
+	src/api/registry/plan.h \
+	src/api/registry/registry_info.c \
+	src/api/registry/reports.c \
+	src/api/registry/rows.c \
+	src/api/registry/rows.h
 
 # The files that e164d serves. The directory changes when one is removed.
 EXTRA_DIST += src/console
@@ -168,5 +168,5 @@ src_libhttp_a_SOURCES = \
 	src/api/http/server.h \
 	src/api/http/session_cookie.c \
 	src/api/http/sign_in.c \
-	src/api/http/turns.c \
-	src/api/http/submit.c
+	src/api/http/submit.c \
+	src/api/http/turns.c

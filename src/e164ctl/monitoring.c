@@ -1,12 +1,12 @@
 /*
  * `check` and `metrics`, for monitoring systems. `check` follows the rules for
  * plugins of Nagios and Icinga: one line on standard output, and the result in
- * the exit code. The registrar runs the checks (api/checks.def). The
+ * the exit code. The registrar runs the checks (api/operations/checks.def). The
  * command adds one check that the registrar cannot make: it sends queries.
  */
 #include "e164ctl/rest.h"
 
-#include "api/checks.h"
+#include "api/operations/checks.h"
 #include "base/sys/clock.h"
 #include "e164ctl/soa_probe.h"
 

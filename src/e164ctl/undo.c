@@ -1,6 +1,6 @@
 /*
  * `undo`: names an action, the actions of a key, or the last change of a
- * number. The registrar does the work (api/undo.c).
+ * number. The registrar does the work (api/history/undo.c).
  */
 #include "e164ctl/rest.h"
 

@@ -4,7 +4,7 @@
  * of different kinds never collide. The number is the same on every host.
  *
  * Records that are stored but not published (model/scope.h) count against the
- * disk quota of one carrier, called their account (rules/quota_rule.h). Whois
+ * disk quota of one carrier, called their account (rules/access/quota_rule.h). Whois
  * data and port codes (model/pin.h) name their account in a record that clients
  * never see:
  *

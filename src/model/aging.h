@@ -1,6 +1,6 @@
 /*
  * A released number or block ages for some days before it can be allocated
- * again (rules/aging_rule.h). The zone publishes the end date, and a private
+ * again (rules/numbering/aging_rule.h). The zone publishes the end date, and a private
  * name (model/scope.h) preserves the old records:
  *
  *	N                                       TXT "aging-until=2027-02-18"

@@ -1,7 +1,7 @@
 /*
  * The entity tag of a number or block (RFC 9110 8.8.3): a hash of what a reader
  * sees there. A look-up returns it, and the rules test it as a prerequisite
- * (rules/prereq.h), so every registrar must compute the same one. TTLs, the PIN
+ * (rules/update/prereq.h), so every registrar must compute the same one. TTLs, the PIN
  * itself and failed attempts do not affect it.
  *
  *	 0 16  hash of the public values, in hexadecimal

@@ -1,7 +1,7 @@
 /*
  * Events describe what a request did in the registry's terms: allocated,
  * ported, released and so on. They are derived from the changed records
- * (rules/events.h), travel in the request's transaction (model/changeset.h),
+ * (rules/history/events.h), travel in the request's transaction (model/changeset.h),
  * and stay in the history forever (storage/store/events.c).
  *
  * An event never contains values: no PIN, port code or personal data.

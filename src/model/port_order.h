@@ -114,7 +114,7 @@ struct port_order {
 	bool is_forced;     /* it was made with _force */
 	bool ends_with_pin; /* its proof is a PIN, or a subscriber's code */
 	bool is_partial; /* in an event: the order goes on with other numbers */
-	bool is_porting; /* in parts (rules/stored_port.h) */
+	bool is_porting; /* in parts (rules/porting/stored_port.h) */
 	bool keeps_ocn;  /* `to` had a successor already when it ordered */
 	enum order_party ended_by;
 	uint8_t n_postponed;

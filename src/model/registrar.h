@@ -141,7 +141,7 @@ unsigned registrar_count(const struct registrar_table *table,
 const char *registrar_state_name(enum registrar_state state);
 
 /*
- * A change of a registrar's membership state (rules/registrar_rule.h). The zone
+ * A change of a registrar's membership state (rules/cluster/registrar_rule.h). The zone
  * advertises each serving registrar: its name is in the NS records of the apex
  * and of w, and its address is at that name and at update, where clients send
  * changes.

@@ -22,7 +22,7 @@
  *	      73  104  private key, sealed (crypto/sign.h)
  *
  * A request never writes the record directly. It adds a command at that name,
- * which the rules execute (rules/signing_rule.h):
+ * which the rules execute (rules/cluster/signing_rule.h):
  *
  *	0  1  verb
  *	1  4  ticks

@@ -1,5 +1,5 @@
 /*
- * Finds the states (rules/number_state.h) of any count of numbers in one
+ * Finds the states (rules/numbering/number_state.h) of any count of numbers in one
  * version of the image, in bounded memory. Only one thread at a time may use
  * it.
  */
@@ -7,7 +7,7 @@
 #define NAMESERVER_IMAGE_STATES_H
 
 #include "nameserver/image_view.h"
-#include "rules/number_state.h"
+#include "rules/numbering/number_state.h"
 
 struct image_states {
 	struct image_view image; /* first: the argument of its view */

@@ -67,7 +67,7 @@ struct update_answer {
  * Write the response (3.8): ID, opcode and zone section of the request. A
  * client that sent EDNS also gets the reason for a refusal (RFC 8914).
  * An accepted request gets its action id in the additional section, as the
- * record that would undo it (rules/undo.h).
+ * record that would undo it (rules/history/undo.h).
  * @param m the request; only header, question and EDNS are used.
  * @param out cap bytes, at least 512.
  * @param space bytes to reserve after the response for its TSIG.

@@ -13,7 +13,7 @@
 #include "model/order_file.h"
 #include "model/scope.h"
 #include "nameserver/section.h"
-#include "rules/holder.h"
+#include "rules/numbering/holder.h"
 
 #include <string.h>
 

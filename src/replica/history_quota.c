@@ -7,7 +7,7 @@
 #include "dns/rdata.h"
 #include "model/account.h"
 #include "model/event.h"
-#include "rules/quota_rule.h"
+#include "rules/access/quota_rule.h"
 
 #include <stdlib.h>
 

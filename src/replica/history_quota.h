@@ -2,7 +2,7 @@
  * Counts what each account (model/account.h) has written recently. Events are
  * never deleted (storage/store/store.h), and even a refusal takes space in the
  * journal and the reply cache. So a program that keeps sending the same few
- * requests would fill the disks of all registrars. rules/quota_rule.h limits a
+ * requests would fill the disks of all registrars. rules/access/quota_rule.h limits a
  * carrier's events. This module throttles the rest: a carrier's requests that
  * have no effect, and a subscriber's requests.
  *

@@ -6,7 +6,7 @@
 
 #include "base/sys/clock.h"
 #include "base/sys/log.h"
-#include "rules/quota_rule.h"
+#include "rules/access/quota_rule.h"
 #include "rules/rules.h"
 
 #include <stdlib.h>

@@ -1,6 +1,6 @@
 /*
  * Tracks the free disk space of the other voters. Every registrar stores every
- * change, so quotas (rules/quota_rule.h) must fit the smallest disk. Each
+ * change, so quotas (rules/access/quota_rule.h) must fit the smallest disk. Each
  * registrar broadcasts its free space once a second, so a new leader already
  * knows it.
  *

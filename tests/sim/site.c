@@ -7,7 +7,7 @@
 #include "world.h"
 
 #include "base/check.h"
-#include "rules/verify.h"
+#include "rules/history/verify.h"
 #include "cluster/wire/paxos_body.h"
 
 #include <string.h>

@@ -151,7 +151,7 @@ class Alone(unittest.TestCase):
         promtool("check", "metrics", input=text)
         self.assertLessEqual(set(metrics(self.registrar)), set(samples(text)))
         table = pathlib.Path(bed.Options.top,
-                             "src/api/metrics.def").read_text()
+                             "src/api/operations/metrics.def").read_text()
         status = self.registrar.status()
         for counter in re.findall(r'(?m)^COUNTED\(.*"(\w+)"\)$', table):
             self.assertIn(counter, status)

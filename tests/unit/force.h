@@ -1,6 +1,6 @@
 /*
  * The prerequisite _force. With it the authority forces a change, so a test
- * needs no carrier and pool records (rules/authority_rule.h).
+ * needs no carrier and pool records (rules/access/authority_rule.h).
  */
 #ifndef UNIT_FORCE_H
 #define UNIT_FORCE_H

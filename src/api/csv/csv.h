@@ -1,6 +1,6 @@
 /*
  * Reads numbers and blocks from a CSV file (RFC 4180). doc/csv.md describes the
- * form, and api/number_csv.c writes it.
+ * form, and api/numbers/number_csv.c writes it.
  */
 #ifndef API_CSV_CSV_H
 #define API_CSV_CSV_H

@@ -1,7 +1,7 @@
 /*
  * Converts the properties and subscriber values of a number or block into the
  * changes that set them, whatever was there before. Request bodies and CSV rows
- * share it; api/number_json.c is its inverse. It reads no state, and leaves the
+ * share it; api/numbers/number_json.c is its inverse. It reads no state, and leaves the
  * checking of values to the rules. Any thread may call these functions.
  */
 #ifndef API_CSV_VALUES_H

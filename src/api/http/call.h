@@ -17,7 +17,7 @@
 #include "base/sys/work_queue.h"
 #include "model/action.h"
 #include "replica/intake/update_reader.h"
-#include "rules/number_state.h"
+#include "rules/numbering/number_state.h"
 
 #include <jansson.h>
 

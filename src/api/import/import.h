@@ -118,7 +118,7 @@ void import_plan_sync(struct import *import);
 
 enum step_part {
 	STEP_WHOLE,
-	STEP_KEPT_ROUTES, /* only their next batch (rules/kept_routes.h) */
+	STEP_KEPT_ROUTES, /* only their next batch (rules/numbering/kept_routes.h) */
 };
 
 /* Give a request the records of some steps. Those at pseudo-names become

@@ -1,7 +1,7 @@
 /* Implements a view (model/view.h) that merges a sandbox with the registry. */
 #include "api/import/sandbox.h"
 
-#include "rules/holder.h"
+#include "rules/numbering/holder.h"
 #include "zone/walk.h"
 
 #include <sys/mman.h>

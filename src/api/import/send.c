@@ -17,7 +17,7 @@
 #include "base/sys/duration.h"
 #include "base/xalloc.h"
 #include "model/soa.h"
-#include "rules/import_check.h"
+#include "rules/numbering/import_check.h"
 
 #include <semaphore.h>
 #include <stdlib.h>

@@ -3,7 +3,7 @@
 
 #include "base/check.h"
 #include "base/sys/clock.h"
-#include "rules/import_check.h"
+#include "rules/numbering/import_check.h"
 
 #include <string.h>
 

@@ -35,7 +35,7 @@ enum effect target_effect(const struct target *target);
  * import can be repeated. @return false after refusing the row. */
 bool target_check_from(struct planner *planner, const struct target *target);
 
-/* Whether the rules are certain to accept a row (rules/import_check.h), and no
+/* Whether the rules are certain to accept a row (rules/numbering/import_check.h), and no
  * row lies inside its number. */
 bool target_is_certain(struct planner *planner, const struct target *target);
 
@@ -57,7 +57,7 @@ void step_add_row(struct planner *planner, struct row *step,
     const struct target *target);
 
 /* Make a step remove its name, unless that changes hands first.
- * @param status "released" or "returned" (rules/release.h). */
+ * @param status "released" or "returned" (rules/numbering/release.h). */
 void step_remove(struct planner *planner, struct row *step,
     const struct number_state *state, const char *status);
 

@@ -2,7 +2,7 @@
  * Splits a zone file into entries (RFC 1035 5.1). An entry is a record or a
  * directive, and may span several lines in parentheses. The file reader of ldns
  * is no use here: it drops comments, and we need to see those of an export
- * (api/records_read.c).
+ * (api/numbers/records_read.c).
  */
 #ifndef E164CTL_ZONEFILE_ENTRY_H
 #define E164CTL_ZONEFILE_ENTRY_H

@@ -17,7 +17,7 @@
 #include "model/failed_attempts.h"
 #include "model/key.h"
 #include "model/pin.h"
-#include "rules/holder.h"
+#include "rules/numbering/holder.h"
 
 #include <semaphore.h>
 #include <stdlib.h>
@@ -94,7 +94,7 @@ is_locked_out(bool *out, struct pin_worker *worker,
 	return OK;
 }
 
-/* Whether the OCN is in backoff at a verifier (rules/attempts_rule.h). The PIN
+/* Whether the OCN is in backoff at a verifier (rules/access/attempts_rule.h). The PIN
  * is then not compared, so that not even the timing tells if it is right. */
 static enum status
 is_barred_from(bool *out, struct pin_worker *worker,

@@ -7,7 +7,7 @@
 
 #include "base/check.h"
 #include "model/pin.h"
-#include "rules/subscriber_rule.h"
+#include "rules/access/subscriber_rule.h"
 
 #include <stddef.h>
 

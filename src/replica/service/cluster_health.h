@@ -1,6 +1,6 @@
 /*
  * Registrars send each other the results of their health checks, so that any
- * one of them can show those of all. A report is opaque here; api/status.c
+ * one of them can show those of all. A report is opaque here; api/operations/status.c
  * writes and reads it. Any thread may call these functions.
  */
 #ifndef REPLICA_SERVICE_CLUSTER_HEALTH_H

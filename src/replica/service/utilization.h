@@ -5,7 +5,7 @@
 #ifndef REPLICA_SERVICE_UTILIZATION_H
 #define REPLICA_SERVICE_UTILIZATION_H
 
-#include "rules/number_state.h"
+#include "rules/numbering/number_state.h"
 #include "zone/image.h"
 
 enum utilization_kind {

@@ -3,7 +3,7 @@
  */
 #include "unit/unit.h"
 
-#include "api/checks.h"
+#include "api/operations/checks.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -3,7 +3,7 @@
  */
 #include "unit/unit.h"
 
-#include "api/metrics.h"
+#include "api/operations/metrics.h"
 
 #include <stdlib.h>
 #include <string.h>

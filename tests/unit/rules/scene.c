@@ -3,7 +3,7 @@
  */
 #include "unit/rules/scene.h"
 
-#include "rules/verify.h"
+#include "rules/history/verify.h"
 #include "model/soa.h"
 #include "unit/unit.h"
 

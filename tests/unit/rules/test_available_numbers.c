@@ -6,8 +6,8 @@
 
 #include "unit/rules/scene.h"
 
-#include "rules/available_numbers.h"
-#include "rules/number_state.h"
+#include "rules/numbering/available_numbers.h"
+#include "rules/numbering/number_state.h"
 
 static int
 setup(void **state)

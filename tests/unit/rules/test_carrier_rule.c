@@ -5,7 +5,7 @@
 
 #include "unit/rules/scene.h"
 
-#include "rules/holder.h"
+#include "rules/numbering/holder.h"
 
 /* "allocate": prereq nxdomain N.Z / add ocn=. */
 static void

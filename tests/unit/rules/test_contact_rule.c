@@ -5,7 +5,7 @@
 #include "model/attribute.h"
 #include "model/event.h"
 #include "model/recipients.h"
-#include "rules/verify.h"
+#include "rules/history/verify.h"
 #include "unit/rules/scene.h"
 
 #include <stdio.h>

@@ -5,7 +5,7 @@
 
 #include "unit/rules/scene.h"
 
-#include "rules/verify.h"
+#include "rules/history/verify.h"
 #include "model/history_entry.h"
 
 enum { RIGHT_CODE = 77 };

@@ -2,9 +2,9 @@
  * A change of allocations changes no assignment, and a number that keeps its
  * carrier keeps its route. The answers come from the zone's own code.
  */
-#include "rules/kept_routes.h"
+#include "rules/numbering/kept_routes.h"
 
-#include "rules/number_state.h"
+#include "rules/numbering/number_state.h"
 #include "unit/rules/scene.h"
 #include "unit/unit.h"
 

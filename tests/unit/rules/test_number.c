@@ -8,7 +8,7 @@
 #include "unit/rules/scene.h"
 
 #include "model/lrn.h"
-#include "rules/holder.h"
+#include "rules/numbering/holder.h"
 #include "model/scope.h"
 
 static struct blob

@@ -17,8 +17,8 @@
 
 #include "model/aging.h"
 #include "model/inherit.h"
-#include "rules/holder.h"
-#include "rules/number_state.h"
+#include "rules/numbering/holder.h"
+#include "rules/numbering/number_state.h"
 
 /* The names form a binary tree: 1 is +1, and 2i and 2i+1 append the digit 0 or
  * 1 to i. */

@@ -1,12 +1,12 @@
 /*
- * Quotas (rules/quota_rule.h): the size limits of a name, the account of whois
+ * Quotas (rules/access/quota_rule.h): the size limits of a name, the account of whois
  * data, and who is refused when space runs low.
  */
 #include "unit/unit.h"
 
 #include "unit/rules/scene.h"
 
-#include "rules/quota_rule.h"
+#include "rules/access/quota_rule.h"
 #include "model/account.h"
 #include "model/aging.h"
 

@@ -1,6 +1,6 @@
 /*
  * registrar, registrar_rule, membership: the members of the cluster.
- * The rules of a record's life are in rules/registrar_rule.h.
+ * The rules of a record's life are in rules/cluster/registrar_rule.h.
  */
 #include "unit/unit.h"
 

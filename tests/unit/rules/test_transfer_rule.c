@@ -5,7 +5,7 @@
 #include "unit/unit.h"
 
 #include "dns/rdata.h"
-#include "rules/transfer_rule.h"
+#include "rules/update/transfer_rule.h"
 
 #define DATA(text)                                                             \
 	{                                                                      \

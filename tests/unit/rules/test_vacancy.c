@@ -5,7 +5,7 @@
 
 #include "unit/rules/scene.h"
 
-#include "rules/import_check.h"
+#include "rules/numbering/import_check.h"
 
 #include <stdio.h>
 

@@ -7,7 +7,7 @@
 #include "dns/rdata.h"
 #include "zone/sieve.h"
 #include "zone/walk.h"
-#include "rules/holder.h"
+#include "rules/numbering/holder.h"
 #include "crypto/crypto.h"
 #include "unit/blob.h"
 #include "unit/packet.h"

@@ -1,0 +1,478 @@
+/*
+ * The index names the slots of a number, or of a carrier and some kinds of
+ * events. A page is made of scans over these slots. The store reads entries
+ * forward only, so a page with the newest first scans one slot at a time.
+ */
+#include "api/history/history_page.h"
+
+#include "base/xalloc.h"
+#include "model/pin.h"
+#include "replica/engine.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	ENTRY_WORK = 10,
+	SCAN_WORK = 500,             /* to decode a row of events.db */
+	INDEX_WORK = 4000,           /* to look up a number or topics */
+	SKIPPED_BYTES = 64,          /* of events, for one unit of work */
+	SUBSCRIBER_SLOTS_MAX = 2000, /* searched for where a history begins */
+};
+
+/* A transaction's place in the history. */
+struct mark {
+	uint64_t slot;
+	uint16_t at;
+	uint64_t time_ms;
+};
+
+struct reading {
+	struct service *service;
+	const struct event_query *query;
+	struct history_page *page;
+	size_t cap;          /* one more than the limit, to tell has_more */
+	uint64_t high;       /* the last slot of this scan */
+	struct position at;  /* of the last event that the reader may see */
+	size_t n_found;      /* by this scan; its last ones are in the page */
+	struct mark holder;  /* for a subscriber: the last allocation or port */
+	struct mark current; /* the same, or a later PIN from the carrier */
+};
+
+static bool
+is_subscriber(const struct event_query *query)
+{
+	return !query->is_authority && query->ocn[0] == '\0';
+}
+
+static bool
+is_before(struct position a, struct position b)
+{
+	return a.slot < b.slot || (a.slot == b.slot && a.rank < b.rank);
+}
+
+/* --- which events count */
+
+static bool
+is_since(const struct history_entry *entry, struct mark mark)
+{
+	return entry->slot > mark.slot ||
+	    (entry->slot == mark.slot && entry->at >= mark.at);
+}
+
+static bool
+is_about(const struct history_event *event, struct subject subject)
+{
+	const unsigned n = tn_count(event->number);
+
+	if (!event->is_block)
+		return !subject.is_block && event->kind != EVENT_POOL_LOW &&
+		    tn_compare(event->number, subject.tn) == 0;
+	return n <
+	    tn_count(subject.tn) + (subject.is_block || event->has_prefix) &&
+	    tn_compare(event->number, tn_prefix(subject.tn, n)) == 0;
+}
+
+static bool
+is_visible(const struct reading *reading, const struct history_entry *entry,
+    const struct history_event *event)
+{
+	const struct event_query *query = reading->query;
+
+	if (!is_subscriber(query))
+		return query->is_authority ||
+		    history_event_concerns(event, query->ocn);
+	if (event->is_block || !is_about(event, query->number))
+		return false;
+	/* The new holder can set a PIN and sign in, and must not learn whose
+	 * order its port has superseded. */
+	if (history_event_is_order_step(event->kind) &&
+	    entry->slot == reading->holder.slot &&
+	    entry->at == reading->holder.at)
+		return false;
+	/* a carrier's port code outlives a new PIN */
+	if (event->kind == EVENT_CODE_GIVEN && entry->role != ROLE_NONE &&
+	    reading->current.time_ms <
+		entry->time_ms + CODE_TTL_MAX * UINT64_C(1000))
+		return is_since(entry, reading->holder);
+	return is_since(entry, reading->current);
+}
+
+static bool
+is_selected(const struct event_query *query, const struct history_entry *entry,
+    const struct history_event *event)
+{
+	return (query->kinds == 0 || (query->kinds >> event->kind & 1)) &&
+	    entry->time_ms >= query->since_ms &&
+	    (query->until_ms == 0 || entry->time_ms < query->until_ms) &&
+	    (query->carrier[0] == '\0' ||
+		history_event_concerns(event, query->carrier)) &&
+	    (query->key.len == 0 ||
+		(dname_equal(&query->key, &entry->key) &&
+		    (query->is_authority ||
+			(query->ocn[0] != '\0' &&
+			    strcmp(query->ocn, entry->ocn) == 0)))) &&
+	    (tn_count(query->number.tn) == 0 || is_about(event, query->number));
+}
+
+/* --- a scan */
+
+static void
+copy_text(char *out, struct blob text)
+{
+	if (text.len > 0)
+		memcpy(out, text.data, text.len);
+	out[text.len] = '\0';
+}
+
+/* Put an event into the free end of the page, which serves as a ring. */
+static void
+keep(struct reading *reading, const struct history_entry *entry,
+    const struct history_event *event)
+{
+	struct history_page *page = reading->page;
+	struct event_item *item = &page->items[page->n +
+	    reading->n_found++ % (reading->cap - page->n)];
+
+	item->position = reading->at;
+	item->entry = *entry;
+	item->event = *event;
+	copy_text(item->detail, event->detail);
+	copy_text(item->order, event->order);
+	copy_text(item->proposer, entry->proposer);
+}
+
+static bool
+on_entry(void *arg, const struct history_entry *entry)
+{
+	struct reading *reading = arg;
+	const struct event_query *query = reading->query;
+	const bool is_forward = !query->is_newest_first;
+	struct history_page *page = reading->page;
+	struct event_reader events;
+	struct history_event event;
+
+	if (entry->slot > reading->high)
+		return false;
+	if (entry->slot != reading->at.slot) {
+		if (is_forward && page->work > PAGE_WORK_MAX &&
+		    reading->at.slot != 0) {
+			reading->high = entry->slot - 1;
+			return false;
+		}
+		reading->at = (struct position){ entry->slot, 0 };
+	}
+	page->work += ENTRY_WORK;
+	if (!query->is_authority && query->ocn[0] != '\0' &&
+	    !events_may_concern(entry->events, query->ocn)) {
+		page->work += entry->events.len / SKIPPED_BYTES;
+		return true;
+	}
+	events_begin(&events, entry->events);
+	for (; events_next(&events, &event); page->work++) {
+		if (event.kind >= EVENT_KINDS ||
+		    !is_visible(reading, entry, &event))
+			continue;
+		reading->at.rank++;
+		if ((is_forward ? is_before(query->cursor, reading->at) :
+				  is_before(reading->at, query->cursor)) &&
+		    is_selected(query, entry, &event) &&
+		    (query->select == NULL ||
+			query->select(query->select_arg, entry, &event)))
+			keep(reading, entry, &event);
+		if (is_forward && page->n + reading->n_found == reading->cap)
+			return false;
+	}
+	return true;
+}
+
+static int
+compare_newest_first(const void *left, const void *right)
+{
+	const struct event_item *a = left;
+	const struct event_item *b = right;
+
+	return is_before(a->position, b->position) -
+	    is_before(b->position, a->position);
+}
+
+/* Add the events of a range of slots to the page, and move `next` past it. */
+static enum status
+scan(struct reading *reading, uint64_t low, uint64_t high)
+{
+	struct history_page *page = reading->page;
+	const size_t space = reading->cap - page->n;
+
+	reading->high = high;
+	reading->at.slot = 0;
+	reading->n_found = 0;
+	page->work += SCAN_WORK;
+	enum status status = service_events_after(reading->service, low - 1,
+	    on_entry, reading);
+	const size_t n = reading->n_found < space ? reading->n_found : space;
+	if (reading->query->is_newest_first)
+		qsort(page->items + page->n, n, sizeof *page->items,
+		    compare_newest_first);
+	page->n += n;
+	page->next = (struct position){
+		reading->query->is_newest_first ? low : reading->high + 1, 0
+	};
+	page->has_more = reading->high < high;
+	return status;
+}
+
+/* Whether another scan may follow. If not, the page has more. */
+static bool
+has_space(struct reading *reading)
+{
+	struct history_page *page = reading->page;
+
+	page->has_more = page->n == reading->cap || page->work > PAGE_WORK_MAX;
+	return !page->has_more;
+}
+
+/* --- all numbers */
+
+static bool
+on_first_entry(void *arg, const struct history_entry *entry)
+{
+	*(struct mark *)arg = (struct mark){ entry->slot, entry->at,
+		entry->time_ms };
+	return false;
+}
+
+/* Binary search for the last slot with events before a time, in the history
+ * because those changesets may have expired.
+ * @param slot in: the latest one to consider; out: 0 if there is none. */
+static enum status
+find_before(struct reading *reading, uint64_t time_ms, uint64_t *slot)
+{
+	enum status status = OK;
+
+	for (uint64_t low = 0; low < *slot && status == OK;) {
+		const uint64_t middle = low + (*slot - low) / 2;
+		struct mark first = { .slot = UINT64_MAX };
+		reading->page->work += SCAN_WORK;
+		status = service_events_after(reading->service, middle,
+		    on_first_entry, &first);
+		if (first.slot <= *slot && first.time_ms < time_ms)
+			low = first.slot;
+		else
+			*slot = middle;
+	}
+	return status;
+}
+
+/* Narrow a search to the times of the query. The index is asked first: it is
+ * cheaper, and for a rare kind of event it leaves little to search. */
+static enum status
+narrow_to_period(struct reading *reading, struct store *store,
+    struct topic_query *search)
+{
+	const struct event_query *query = reading->query;
+	struct topic_query last = *search;
+	struct slots slots;
+
+	last.wants_last = true;
+	enum status status = store_slots_of_topics(store, &slots, &last);
+	search->high = slots.n > 0 ? slots.at[slots.n - 1] : 0;
+	free(slots.at);
+	if (query->until_ms != 0 && status == OK)
+		status = find_before(reading, query->until_ms, &search->high);
+	if (query->since_ms != 0 && status == OK) {
+		uint64_t before = search->high;
+		status = find_before(reading, query->since_ms, &before);
+		if (search->low <= before)
+			search->low = before + 1;
+	}
+	return status;
+}
+
+/* Scan the slots that the index has found, and remove them from the search. */
+static enum status
+scan_slots(struct reading *reading, struct topic_query *search,
+    const struct slots *slots)
+{
+	enum status status = OK;
+
+	for (size_t i = 0; i < slots->n && status == OK && has_space(reading);
+	     i++) {
+		const uint64_t first =
+		    slots->at[search->wants_last ? slots->n - 1 - i : i];
+		uint64_t last = first;
+		if (search->wants_last) {
+			search->high = first - 1;
+		} else {
+			while (i + 1 < slots->n && slots->at[i + 1] == last + 1)
+				last = slots->at[++i];
+			search->low = last + 1;
+		}
+		status = scan(reading, first, last);
+	}
+	return status;
+}
+
+static enum status
+read_all(struct reading *reading, uint64_t low, uint64_t high)
+{
+	struct store *store = engine_store(reading->service->engine);
+	const struct event_query *query = reading->query;
+	const char *ocn = query->is_authority ? query->carrier : query->ocn;
+	struct topic_query search = {
+		.ocns = query->n_parties > 0 ? query->parties : &ocn,
+		.n_ocns = query->n_parties > 0 ? query->n_parties : 1,
+		.topics = query->kinds != 0 ? query->kinds :
+					      (1u << EVENT_KINDS) - 1,
+		.low = low,
+		.high = high,
+		.wants_last = query->is_newest_first,
+	};
+	struct slots slots = { .n = TOPIC_SLOTS };
+	enum status status = OK;
+
+	if (query->topics != 0)
+		search.topics = query->topics;
+	if (query->since_ms != 0 || query->until_ms != 0)
+		status = narrow_to_period(reading, store, &search);
+	while (status == OK && slots.n == TOPIC_SLOTS &&
+	    search.low <= search.high && has_space(reading)) {
+		reading->page->work += INDEX_WORK;
+		status = store_slots_of_topics(store, &slots, &search);
+		if (status == OK)
+			status = scan_slots(reading, &search, &slots);
+		free(slots.at);
+	}
+	return status;
+}
+
+/* --- one number */
+
+static bool
+on_subscriber_entry(void *arg, const struct history_entry *entry)
+{
+	struct reading *reading = arg;
+	const struct mark mark = { entry->slot, entry->at, entry->time_ms };
+	struct event_reader events;
+	struct history_event event;
+
+	if (entry->slot > reading->high)
+		return false;
+	events_begin(&events, entry->events);
+	while (events_next(&events, &event)) {
+		if (event.is_block || !is_about(&event, reading->query->number))
+			continue;
+		if (history_event_was_available(&event) ||
+		    event.kind == EVENT_PORTED)
+			reading->holder = reading->current = mark;
+		if (event.kind == EVENT_PIN_SET && entry->role != ROLE_NONE)
+			reading->current = mark;
+	}
+	return true;
+}
+
+/* Find where the present subscriber's history begins. */
+static enum status
+find_subscriber(struct reading *reading)
+{
+	struct slots slots = { .n = 0 };
+
+	enum status status = service_slots_of_number(reading->service, &slots,
+	    &(struct slots_query){ .number = reading->query->number.tn,
+		.ocn = "",
+		.lightest = WEIGHT_MIDDLE });
+	size_t i = 0;
+	if (slots.n > SUBSCRIBER_SLOTS_MAX) {
+		i = slots.n - SUBSCRIBER_SLOTS_MAX;
+		reading->holder.slot = reading->current.slot = slots.at[i];
+	}
+	for (; i < slots.n && status == OK; i++) {
+		reading->high = slots.at[i];
+		status = service_events_after(reading->service, slots.at[i] - 1,
+		    on_subscriber_entry, reading);
+	}
+	free(slots.at);
+	return status;
+}
+
+static enum event_weight
+lightest_of(uint32_t kinds)
+{
+	enum event_weight lightest = kinds == 0 ? WEIGHT_LOW : WEIGHT_HOLDER;
+
+	for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++) {
+		if ((kinds >> kind & 1) &&
+		    history_event_weight(kind) < lightest)
+			lightest = history_event_weight(kind);
+	}
+	return lightest;
+}
+
+static enum status
+read_number(struct reading *reading, uint64_t low, uint64_t high)
+{
+	const struct event_query *query = reading->query;
+	struct slots slots = { .n = 0 };
+	enum status status = OK;
+
+	if (is_subscriber(query))
+		status = find_subscriber(reading);
+	reading->page->work += INDEX_WORK;
+	if (status == OK)
+		status = service_slots_of_number(reading->service, &slots,
+		    &(struct slots_query){ .number = query->number.tn,
+			.is_block = query->number.is_block,
+			.ocn = query->is_authority ? query->carrier :
+						     query->ocn,
+			.lightest = lightest_of(query->kinds) });
+	for (size_t i = 0; i < slots.n && status == OK; i++) {
+		const uint64_t slot =
+		    slots.at[query->is_newest_first ? slots.n - 1 - i : i];
+		if (slot < low || slot > high)
+			continue;
+		if (!has_space(reading))
+			break;
+		status = scan(reading, slot, slot);
+	}
+	free(slots.at);
+	return status;
+}
+
+enum status
+history_page_read(struct history_page *out, struct service *service,
+    const struct event_query *query)
+{
+	struct reading reading = { .service = service,
+		.query = query,
+		.page = out,
+		.cap = query->limit + 1 };
+	const struct position end = {
+		query->is_newest_first ? 0 : query->last + 1, 0
+	};
+	uint64_t low = 1;
+	uint64_t high = query->last;
+
+	*out = (struct history_page){ .next = query->cursor,
+		.items = xmalloc(reading.cap * sizeof *out->items) };
+	if (!query->is_newest_first && query->cursor.slot > low)
+		low = query->cursor.slot;
+	if (query->is_newest_first && query->cursor.slot <= high)
+		high = query->cursor.slot -
+		    (query->cursor.slot > 0 && query->cursor.rank == 0);
+	enum status status = tn_count(query->number.tn) > 0 ?
+	    read_number(&reading, low, high) :
+	    read_all(&reading, low, high);
+	for (size_t i = 0; i < out->n; i++) {
+		struct event_item *item = &out->items[i];
+		item->event.detail = blob_of_text(item->detail);
+		item->event.order.data = (const uint8_t *)item->order;
+	}
+	if (out->n == reading.cap) {
+		out->n = query->limit;
+		out->next = out->items[out->n - 1].position;
+		out->has_more = true;
+	} else if (!out->has_more &&
+	    (query->is_newest_first || is_before(query->cursor, end))) {
+		out->next = end;
+	}
+	return status;
+}

@@ -1,0 +1,188 @@
+/*
+ * Events are kept for ever, so they contain no values. Old and new values come
+ * from the store, for as long as it retains the event's changeset.
+ */
+#include "api/history/history.h"
+
+#include "api/numbers/number_lookup.h"
+#include "replica/engine.h"
+
+#include <string.h>
+
+enum {
+	CHANGESET_WORK = 1000, /* and one for every 16 bytes */
+};
+
+/* --- changesets */
+
+/* Find the transaction of an event. It is valid until the next call.
+ * @return NULL: the store does not have it, or cannot read it. */
+static const struct transaction *
+find_transaction(struct history_values *values, const struct event_item *item)
+{
+	struct changeset_part *part = &values->part;
+	const size_t at = item->entry.at;
+
+	if (values->slot != item->entry.slot || at < part->first ||
+	    at >= part->first + part->n) {
+		values->slot = item->entry.slot;
+		arena_reset(&values->arena);
+		if (store_transactions(engine_store(values->call->service
+							->engine),
+			values->slot, at, &values->arena, part) != OK)
+			*part = (struct changeset_part){
+				.n = CHANGESET_TRANSACTIONS_MAX
+			};
+		values->work += CHANGESET_WORK + part->bytes.len / 16;
+	}
+	if (part->transactions == NULL)
+		return NULL;
+	return &part->transactions[at - part->first];
+}
+
+/* What a transaction did to the public or whois name of an event's number. */
+static struct name_change
+change_of(const struct transaction *transaction,
+    const struct history_event *event, const char *top)
+{
+	const struct subject subject = { event->number, event->is_block };
+	const struct owner owner = subject_owner(subject, "", top);
+	const struct name_change *found = transaction_change_of(transaction,
+	    owner_blob(&owner));
+
+	return found != NULL ? *found : (struct name_change){ .owner.len = 0 };
+}
+
+/* --- contacts */
+
+bool
+history_values_recipients(struct recipients *out, struct history_values *values,
+    const struct event_item *item)
+{
+	const struct transaction *transaction = find_transaction(values, item);
+
+	return transaction != NULL && !item->event.is_block &&
+	    recipients_find(out, transaction->recipients, item->event.number);
+}
+
+enum status
+history_values_contacts(struct recipients *out, struct http_call *call,
+    struct tn number)
+{
+	const struct subject subject = { .tn = number };
+	const struct owner whois_owner = subject_owner(subject, "", "w");
+	const struct owner log_owner = contact_log_owner(number);
+	struct node whois;
+	struct node log;
+
+	out->n = 0;
+	/* in this order, because a removed contact moves to the log */
+	enum status status = service_get(call->service,
+	    owner_blob(&whois_owner), &call->arena, &whois);
+	if (status == OK)
+		status = service_get(call->service, owner_blob(&log_owner),
+		    &call->arena, &log);
+	if (status == OK)
+		recipients_read(out, log.rrsets, whois.rrsets, whois.rrsets);
+	return status;
+}
+
+/* --- old and new values */
+
+/* Add a pair for each value that differs. */
+static void
+add_pairs(json_t *changes, struct name_change change)
+{
+	if (change.removed.len + change.added.len == 0)
+		return;
+	json_t *old = number_values_json(change.removed, NULL);
+	json_t *new = number_values_json(change.added, NULL);
+	json_t *both = json_copy(old);
+	json_object_update(both, new);
+	for (void *at = json_object_iter(both); at != NULL;
+	     at = json_object_iter_next(both, at)) {
+		const char *name = json_object_iter_key(at);
+		json_t *a = json_object_get(old, name);
+		json_t *b = json_object_get(new, name);
+		if (!json_equal(a, b) && strcmp(name, "aging-until") != 0)
+			json_object_set_new(changes, name,
+			    json_pack("[O?O?]", a, b));
+	}
+	json_decref(both);
+	json_decref(old);
+	json_decref(new);
+}
+
+/* List the contacts before or after a transaction. @return NULL: none. */
+static json_t *
+list_contacts(const struct recipients *all, bool is_after)
+{
+	json_t *list = NULL;
+
+	for (size_t i = 0; i < all->n; i++) {
+		const struct recipient *one = &all->at[i];
+		const struct blob address = one->contact.address;
+		if (!(is_after ? one->is_contact : one->was_contact))
+			continue;
+		if (list == NULL)
+			list = json_array();
+		json_array_append_new(list,
+		    json_stringn((const char *)address.data, address.len));
+	}
+	return list;
+}
+
+/* Whether the caller could read the subscriber's data before and after an
+ * event. What a carrier replaces may be the previous subscriber's. So may what
+ * a release leaves: it can be the undo of the port of an aging number. */
+static bool
+sees_subscriber(const struct http_call *call, const struct event_item *item)
+{
+	const struct history_event *event = &item->event;
+
+	if (call->actor.role != ROLE_CARRIER)
+		return call->actor.role == ROLE_AUTHORITY ||
+		    item->entry.role == ROLE_NONE;
+	return event->from[0] == '\0' || strcmp(event->from, event->to) == 0;
+}
+
+static void
+add_subscriber(json_t *changes, struct history_values *values,
+    const struct event_item *item, struct name_change change)
+{
+	/* what is left after aging may be another carrier's */
+	const bool hides_old = values->call->actor.role != ROLE_AUTHORITY &&
+	    item->event.kind != EVENT_CHANGED && item->event.from[0] == '\0';
+	struct recipients all;
+
+	if (hides_old)
+		change.removed.len = 0;
+	add_pairs(changes, change);
+	/* a change has only the contacts that differ */
+	if (!hides_old && json_object_get(changes, "contact") != NULL &&
+	    history_values_recipients(&all, values, item) && all.n > 0)
+		json_object_set_new(changes, "contact",
+		    json_pack("[o?o?]", list_contacts(&all, false),
+			list_contacts(&all, true)));
+}
+
+void
+history_values_add(struct history_values *values, json_t *event,
+    const struct event_item *item)
+{
+	const enum event_kind kind = item->event.kind;
+	const struct transaction *transaction;
+
+	if (tn_count(item->event.number) == 0 ||
+	    (kind != EVENT_CHANGED && !(EVENT_HOLDER_KINDS >> kind & 1)) ||
+	    (transaction = find_transaction(values, item)) == NULL)
+		return;
+	json_t *changes = json_object();
+	add_pairs(changes, change_of(transaction, &item->event, ""));
+	if (sees_subscriber(values->call, item))
+		add_subscriber(changes, values, item,
+		    change_of(transaction, &item->event, "w"));
+	if (json_object_size(changes) > 0)
+		json_object_set(event, "changes", changes);
+	json_decref(changes);
+}

@@ -1,0 +1,546 @@
+/*
+ * POST /v1/undo. The history names the slots of an action, or of all actions of
+ * a key. Each slot is undone by one request (rules/history/undo.h), the newest first,
+ * so that an undo is about as much work as the action was. The rules decide
+ * what the caller may undo. Runs on a thread of its own.
+ */
+#include "api/routes.h"
+
+#include "api/http/warning.h"
+#include "base/rfc3339.h"
+#include "base/sys/clock.h"
+#include "base/sys/duration.h"
+#include "base/xalloc.h"
+#include "dns/rdata.h"
+#include "model/port_order.h"
+#include "replica/engine.h"
+#include "replica/trim.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	PARTS_MAX = 1000000,
+	PROGRESS_MS = 250,
+	OUTAGE_MS = 60 * 1000, /* of retries while nothing is decided */
+	RETRY_MS = 100,
+};
+
+/* What one action did in one slot. */
+struct part {
+	uint64_t slot;
+	struct action action;
+	uint32_t n_numbers; /* that have events */
+};
+
+struct undo_job {
+	struct http_call *call;
+	struct action own; /* of the undo itself */
+	/* What to undo: an action, the actions of a key, or the last change. */
+	struct action action;
+	struct dname key; /* len 0: none */
+	uint64_t since_ms;
+	bool is_last;
+	bool has_number; /* only call->subject */
+	bool is_forced;
+
+	uint64_t last_slot; /* of the history that is being read */
+	bool is_found;      /* the caller may know of the action */
+	struct part *parts; /* oldest first */
+	size_t n_parts;
+	uint64_t total; /* numbers */
+	uint64_t counts[UNDO_FATES];
+	bool has_failed;
+	bool has_order_step; /* an action has postponed or ended an order */
+	/* The orders that the actions made or approved, and that stand: */
+	struct action *orders;
+	size_t n_orders;
+};
+
+static bool
+read_body(struct undo_job *job)
+{
+	struct http_call *call = job->call;
+	const char *action = NULL;
+	const char *number = NULL;
+	const char *key = NULL;
+	const char *since = NULL;
+	int is_last = false;
+	int is_forced = false;
+
+	if (!http_unpack(call, "{s?s,s?s,s?s,s?s,s?b,s?b}", "action_id",
+		&action, "number", &number, "key", &key, "since", &since,
+		"last", &is_last, "force", &is_forced))
+		return false;
+	if ((action != NULL) + (key != NULL) + is_last != 1 ||
+	    (key != NULL) != (since != NULL) ||
+	    (action == NULL && is_last != (number != NULL)))
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "expected 'action_id', or 'key' and 'since', or 'number' "
+		    "and 'last'");
+	job->is_last = is_last;
+	job->is_forced = is_forced;
+	job->has_number = number != NULL;
+	if (action != NULL && !action_parse(&job->action, blob_of_text(action)))
+		return http_refuse(call, 404, ERROR_CODE_NOT_FOUND,
+		    "/action_id",
+		    "there is no such action: an id has %d hex "
+		    "digits",
+		    ACTION_TEXT - 1);
+	if (key != NULL && dname_parse(&job->key, key, strlen(key), NULL) != OK)
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, "/key",
+		    "expected the name of a key");
+	struct period period = { 0 };
+	if (since != NULL && !rfc3339_parse_period(&period, since))
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, "/since",
+		    RFC3339_EXPECTED_PERIOD);
+	job->since_ms = period.first_ms;
+	return number == NULL || http_read_subject(call, number, "/number");
+}
+
+/* --- finding the parts */
+
+/* Count the numbers and blocks that an entry has changed. */
+static uint32_t
+count_numbers(const struct history_entry *entry)
+{
+	struct event_reader reader;
+	struct history_event event;
+	uint64_t last = 0;
+	uint32_t n = 0;
+
+	events_begin(&reader, entry->events);
+	while (events_next(&reader, &event)) {
+		if (tn_count(event.number) == 0 ||
+		    event.kind == EVENT_PIN_WRONG ||
+		    event.kind == EVENT_BACKDATED ||
+		    history_event_is_order_step(event.kind) ||
+		    event.kind == EVENT_POOL_LOW)
+			continue;
+		n += event.number.packed != last;
+		last = event.number.packed;
+	}
+	return n;
+}
+
+/* @return the index of an order in job->orders, or n_orders. */
+static size_t
+find_order(const struct undo_job *job, const struct action *id)
+{
+	for (size_t i = job->n_orders; i-- > 0;) {
+		if (action_equal(&job->orders[i], id))
+			return i;
+	}
+	return job->n_orders;
+}
+
+static void
+add_order(struct undo_job *job, const struct action *id)
+{
+	if (job->n_orders % 1024 == 0)
+		job->orders = xrealloc(job->orders,
+		    (job->n_orders + 1024) * sizeof *job->orders);
+	job->orders[job->n_orders++] = *id;
+}
+
+/* Track the orders that the wanted actions make or approve: their ports are
+ * later actions of others. @param is_own whether the entry is a wanted one.
+ * @return whether it is such a port, and the caller may undo it. */
+static bool
+follow_orders(struct undo_job *job, const struct history_entry *entry,
+    bool is_own)
+{
+	const bool may_undo = is_own || job->call->actor.role == ROLE_AUTHORITY;
+	struct event_reader reader;
+	struct history_event event;
+	struct port_order order;
+	bool is_port = false;
+	bool is_other_step = false;
+
+	events_begin(&reader, entry->events);
+	while ((is_own || job->n_orders > 0) && events_next(&reader, &event)) {
+		if (!order_decode(&order, event.order))
+			continue;
+		const size_t i = find_order(job, &order.id);
+		if (event.kind == EVENT_PORT_PENDING ||
+		    event.kind == EVENT_PORT_CONFIRMED) {
+			if (is_own && i == job->n_orders)
+				add_order(job, &order.id);
+			continue;
+		}
+		is_other_step |= history_event_is_order_step(event.kind);
+		if (i < job->n_orders && order.state >= ORDER_OPEN_STATES &&
+		    (may_undo || order.state != ORDER_COMPLETED)) {
+			if (!order.is_partial)
+				job->orders[i] = job->orders[--job->n_orders];
+			is_port |= order.state == ORDER_COMPLETED;
+		}
+	}
+	job->has_order_step |= is_own && is_other_step &&
+	    count_numbers(entry) == 0;
+	return is_port;
+}
+
+/* Steps of orders precede the other events of an entry. */
+static bool
+has_order_step(const struct history_entry *entry)
+{
+	struct event_reader reader;
+	struct history_event event;
+
+	events_begin(&reader, entry->events);
+	return events_next(&reader, &event) &&
+	    history_event_is_order_step(event.kind);
+}
+
+static bool
+is_wanted(const struct undo_job *job, const struct history_entry *entry)
+{
+	const struct actor *actor = &job->call->actor;
+
+	if (actor->role != ROLE_AUTHORITY &&
+	    (actor->role != ROLE_CARRIER ||
+		strcmp(actor->ocn, entry->ocn) != 0))
+		return false;
+	if (job->key.len == 0)
+		return action_equal(&entry->action, &job->action);
+	/* a key may undo its own actions, and repeat that call */
+	return entry->time_ms >= job->since_ms &&
+	    dname_equal(&entry->key, &job->key) &&
+	    !action_equal(&entry->action, &job->own);
+}
+
+static bool
+add_entry(void *arg, const struct history_entry *entry)
+{
+	struct undo_job *job = arg;
+
+	if (entry->slot > job->last_slot || job->n_parts > PARTS_MAX ||
+	    http_is_cancelled(job->call))
+		return false;
+	const bool is_own = is_wanted(job, entry);
+	if (!follow_orders(job, entry, is_own) && !is_own)
+		return true;
+	const uint32_t n = count_numbers(entry);
+	job->is_found = true;
+	if (n == 0 && has_order_step(entry))
+		return true;
+	/* only the authority changes numbers without events */
+	if (n == 0 && entry->role != ROLE_AUTHORITY)
+		return true;
+	job->total += n;
+	for (size_t i = job->n_parts;
+	     i-- > 0 && job->parts[i].slot == entry->slot;) {
+		if (action_equal(&job->parts[i].action, &entry->action)) {
+			job->parts[i].n_numbers += n;
+			return true;
+		}
+	}
+	if (job->n_parts % 1024 == 0)
+		job->parts = xrealloc(job->parts,
+		    (job->n_parts + 1024) * sizeof *job->parts);
+	job->parts[job->n_parts++] = (struct part){ entry->slot, entry->action,
+		n };
+	return true;
+}
+
+static enum status
+find_action(struct undo_job *job)
+{
+	struct service *service = job->call->service;
+	uint64_t *slots;
+	size_t n;
+
+	enum status status = store_find_action(engine_store(service->engine),
+	    &job->action, &job->call->arena, &slots, &n);
+	for (size_t i = 0; i < n && status == OK; i++) {
+		/* The rules find the slots of one number. They only need the
+		 * action, which for an order is that of its port. */
+		if (job->has_number && job->n_parts > 0 && job->n_orders == 0)
+			break;
+		job->last_slot = slots[i];
+		status = service_events_after(service, slots[i] - 1, add_entry,
+		    job);
+	}
+	return status;
+}
+
+static enum status
+find_actions_of_key(struct undo_job *job)
+{
+	struct service *service = job->call->service;
+	struct engine_status now;
+	uint64_t slot;
+
+	if (!service_slot_at(service, job->since_ms, &slot))
+		return OK;
+	/* Times of expired slots may be unknown. Search all events then, so
+	 * that actions which are too old are reported and not overlooked. */
+	service_status(service, &now);
+	if (slot < now.slot_readable)
+		slot = 1;
+	job->last_slot = UINT64_MAX;
+	return service_events_after(service, slot - 1, add_entry, job);
+}
+
+/* @return false: the call is refused. */
+static bool
+find_parts(struct undo_job *job)
+{
+	struct http_call *call = job->call;
+
+	job->own = http_action(call);
+	/* a search by key reads the whole history since its time */
+	if (job->key.len > 0 && !http_bulk_claim(call))
+		return false;
+	enum status status = job->key.len > 0 ? find_actions_of_key(job) :
+						find_action(job);
+	if (status != OK || http_is_cancelled(call))
+		return http_fail(call, status != OK ? status : ERR_CLOSED,
+		    NULL);
+	if (job->n_parts > PARTS_MAX)
+		return http_refuse(call, 413, ERROR_CODE_TOO_LARGE, "/since",
+		    "more than %d requests: begin with a later time",
+		    PARTS_MAX);
+	return job->is_found || job->key.len > 0 ||
+	    http_refuse(call, 404, ERROR_CODE_NOT_FOUND, "/action_id",
+		"there is no such action, or it changed nothing%s",
+		call->actor.role == ROLE_AUTHORITY ?
+		    "" :
+		    ", or somebody else made it; the authority can undo what "
+		    "others did");
+}
+
+/* --- undoing them */
+
+/* Write an error line. @param number NULL if there is none; consumed. */
+static void
+report_error(struct undo_job *job, json_t *number, enum error_code error_code,
+    const char *text)
+{
+	job->has_failed = true;
+	http_stream_json(job->call,
+	    json_pack("{ss,so*,ss,so}", "type", "error", "number", number,
+		"code", error_code_id(error_code), "detail",
+		http_string(text, strlen(text))));
+}
+
+static void
+report_orders(struct undo_job *job)
+{
+	char id[ACTION_TEXT];
+	char text[200];
+
+	if (job->has_order_step)
+		report_error(job, NULL, ERROR_CODE_ORDER_STATE,
+		    "an order that was postponed, rejected or cancelled stays "
+		    "so: the gaining carrier can order again");
+	for (size_t i = 0; i < job->n_orders; i++) {
+		snprintf(text, sizeof text,
+		    "the port order %s stands: cancel it if it is open; once "
+		    "it is completed, the authority can undo it by this id",
+		    action_format(id, &job->orders[i]));
+		report_error(job, NULL, ERROR_CODE_ORDER_STATE, text);
+	}
+}
+
+/* An undo that has found nothing to revert fails. */
+static void
+report_no_effect(struct undo_job *job)
+{
+	uint64_t n = 0;
+
+	for (size_t i = 0; i < UNDO_FATES; i++)
+		n += job->counts[i];
+	if (job->has_failed || (job->key.len > 0 ? job->is_found : n > 0))
+		return;
+	report_error(job, NULL, ERROR_CODE_NOT_FOUND,
+	    job->key.len > 0 ?
+		"found no action of this key since then: check its name and "
+		"the time" :
+		"nothing to undo: only numbers and blocks are reverted; change "
+		"pools, carriers and keys with their own commands");
+}
+
+/* Count and report the result of a request. @param n its numbers. */
+static void
+note_result(struct undo_job *job, uint32_t n)
+{
+	const struct update_answer *answer = &job->call->change->answer;
+	const struct outcome *outcome = &job->call->change->submission.outcome;
+
+	if (answer->rcode == RCODE_NOERROR) {
+		for (size_t i = 0; i < UNDO_FATES; i++)
+			job->counts[i] += outcome->undone[i];
+		for (size_t i = 0; i < outcome->n_warnings; i++)
+			http_stream_json(job->call,
+			    http_warning_line(&outcome->warnings[i]));
+		return;
+	}
+	job->counts[UNDO_REFUSED] += n;
+	if (job->has_number && outcome->undone[UNDO_REFUSED] > 0) {
+		/* only a warning, as in the undo of a whole action */
+		const struct warning kept = {
+			.code = WARNING_CODE_CHANGED_SINCE,
+			.subject = outcome->subject,
+			.reason = outcome->reason
+		};
+		http_stream_json(job->call, http_warning_line(&kept));
+	} else {
+		report_error(job, http_subject(outcome->subject),
+		    answer->error_code, answer->text);
+	}
+}
+
+/* Send one request. @param text of its record at _undo.
+ * @return whether it is accepted. */
+static bool
+send_undo(struct undo_job *job, const char *text)
+{
+	struct http_call *call = job->call;
+	const struct owner apex = { 6, "\5_undo" };
+
+	http_change_create(call);
+	if (job->is_forced)
+		http_change_add_flag(call, "_force");
+	http_change_add_txt(call, SECTION_UPDATE,
+	    job->has_number ? subject_owner(call->subject, "_undo", "") : apex,
+	    CLASS_IN, 0, text);
+	return http_change_decide(call);
+}
+
+static void
+write_progress(struct undo_job *job, uint64_t done)
+{
+	http_stream_json(job->call,
+	    json_pack("{ss,so*,sI,sI}", "type", "progress", "action_id",
+		http_action_id(job->call), "done", (json_int_t)done, "total",
+		(json_int_t)job->total));
+}
+
+static void
+write_result(struct undo_job *job)
+{
+	struct http_call *call = job->call;
+	const uint64_t *counts = job->counts;
+
+	http_stream_json(call,
+	    json_pack("{ss,sb,sI,sI,sI,sI,sI,sI,so*}", "type", "result", "ok",
+		!job->has_failed, "added", (json_int_t)counts[UNDO_ADDED],
+		"changed", (json_int_t)counts[UNDO_CHANGED], "removed",
+		(json_int_t)counts[UNDO_REMOVED], "unchanged",
+		(json_int_t)counts[UNDO_UNCHANGED], "refused",
+		(json_int_t)counts[UNDO_REFUSED], "slot",
+		(json_int_t)call->slot, "action_id", http_action_id(call)));
+}
+
+/*
+ * Undo one part. After an outage its request is sent again, which is harmless:
+ * what is undone already stays so.
+ * @return false: the work is interrupted.
+ */
+static bool
+undo_part(struct undo_job *job, const struct part *part)
+{
+	struct http_call *call = job->call;
+	const uint64_t end_ms = clock_mono_ms() + OUTAGE_MS;
+	char text[ACTION_TEXT + 1 + 20];
+
+	action_format(text, &part->action);
+	if (!job->has_number)
+		snprintf(text + ACTION_TEXT - 1, 1 + 20 + 1, " %" PRIu64,
+		    part->slot);
+	while (!http_is_cancelled(call) && clock_mono_ms() < end_ms) {
+		if (send_undo(job, text) ||
+		    call->change->answer.error_code != ERROR_CODE_NOT_DECIDED) {
+			note_result(job, part->n_numbers);
+			return true;
+		}
+		duration_sleep(RETRY_MS);
+	}
+	return false;
+}
+
+static void
+undo_parts(struct undo_job *job, const struct part *parts, size_t n)
+{
+	struct http_call *call = job->call;
+	uint64_t progress_ms = 0;
+	uint64_t done = 0;
+
+	http_stream_begin(call, "application/x-ndjson");
+	for (;; done += parts[--n].n_numbers) {
+		if (n == 0 || clock_mono_ms() >= progress_ms) {
+			write_progress(job, done);
+			progress_ms = clock_mono_ms() + PROGRESS_MS;
+		}
+		if (n == 0)
+			break;
+		/* the undo's own changesets must not displace those it needs */
+		if (n > 1 && !call->is_dry_run &&
+		    call->actor.role == ROLE_AUTHORITY)
+			trim_hold(call->service->engine, parts[0].slot - 1);
+		if (!undo_part(job, &parts[n - 1]))
+			return;
+	}
+	report_orders(job);
+	report_no_effect(job);
+	write_result(job);
+}
+
+/* A second request for "last" would undo the undo. So it is sent only once, and
+ * it carries the call's Idempotency-Key itself. */
+static void
+undo_last(struct undo_job *job)
+{
+	struct http_call *call = job->call;
+	const bool is_accepted = send_undo(job, "last");
+	const enum error_code error_code = call->change->answer.error_code;
+
+	if (!is_accepted &&
+	    (http_status_of(error_code) == 503 ||
+		error_code == ERROR_CODE_IDEMPOTENCY_KEY)) {
+		http_change_reply(call, 0, NULL);
+		return;
+	}
+	http_stream_begin(call, "application/x-ndjson");
+	job->total = 1;
+	write_progress(job, 0);
+	note_result(job, 1);
+	job->counts[UNDO_UNCHANGED] += is_accepted &&
+	    call->change->submission.outcome.validated == VALIDATED_REPEAT;
+	write_result(job);
+}
+
+static void
+undo_actions(struct undo_job *job)
+{
+	if (!http_action_begin(job->call) || !find_parts(job))
+		return;
+	if (job->has_number) {
+		/* the id of an order stands for its port */
+		if (job->n_parts > 0)
+			job->action = job->parts[job->n_parts - 1].action;
+		job->total = 1;
+		undo_parts(job,
+		    &(struct part){ .action = job->action, .n_numbers = 1 }, 1);
+	} else {
+		undo_parts(job, job->parts, job->n_parts);
+	}
+}
+
+void
+http_undo(struct http_call *call)
+{
+	struct undo_job job = { .call = call };
+
+	if (!read_body(&job))
+		return;
+	if (job.is_last)
+		undo_last(&job);
+	else
+		undo_actions(&job);
+	free(job.parts);
+	free(job.orders);
+}

@@ -1,0 +1,109 @@
+/*
+ * The routes that import a file. They read the options, and run the passes of
+ * the importer (api/import/import.h), on a thread of their own.
+ */
+#include "api/routes.h"
+
+#include "api/import/import.h"
+#include "api/numbers/number_lookup.h"
+#include "base/xalloc.h"
+#include "model/numbering.h"
+
+#include <stdlib.h>
+
+static json_t *
+values_of(struct blob rrsets)
+{
+	return number_values_json(rrsets, NULL);
+}
+
+/* @return false: the call is refused. */
+static bool
+read_options(struct import_options *out, struct http_call *call)
+{
+	if (!http_parameter_flag(call, "keep_going", &out->keeps_going) ||
+	    !http_parameter_flag(call, "take_over", &out->takes_over) ||
+	    !http_parameter_flag(call, "assignments", &out->assigns) ||
+	    !http_parameter_flag(call, "force", &out->forces))
+		return false;
+	if (out->takes_over && call->actor.role != ROLE_AUTHORITY)
+		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
+		    "only the authority takes numbers over: a carrier ports "
+		    "them with a PIN or port code");
+	out->list = http_parameter(call, "sync");
+	if (out->list != NULL && call->actor.role != ROLE_AUTHORITY)
+		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
+		    "only the authority syncs a list");
+	if (out->list != NULL && !list_name_is_valid(blob_of_text(out->list)))
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "sync: the name of a list has 1 to %d characters of a-z, "
+		    "0-9, '-' and '_'",
+		    LIST_NAME_MAX);
+	if (out->list != NULL) /* it must outlive the connection */
+		out->list = arena_copy(&call->arena, out->list,
+		    strlen(out->list) + 1);
+	/* a dry run shows all errors */
+	out->keeps_going = out->keeps_going || call->is_dry_run;
+	return true;
+}
+
+static void
+run_passes(struct import *import)
+{
+	http_stream_begin(import->call, "application/x-ndjson");
+	import_read(import);
+	if (import->options.list != NULL)
+		import_plan_sync(import);
+	else
+		import_plan(import);
+	if (import->n_lines[LINE_ERROR] > 0 && !import->options.keeps_going)
+		import->is_stopped = true;
+	if (import->is_stopped)
+		json_array_clear(import->new_carriers);
+	spool_close(&import->rows);
+	file_names_clear(&import->names);
+	import_flush(import, true);
+	if (import_seal(import, &import->steps) && !import->call->is_dry_run)
+		import_send(import);
+	import_finish(import);
+}
+
+static void
+run(struct http_call *call, struct import_options options)
+{
+	if (!read_options(&options, call) || !http_action_begin(call))
+		return;
+	struct import *import = xcalloc(1, sizeof *import);
+	struct engine_status status;
+	service_status(call->service, &status);
+	import->call = call;
+	import->options = options;
+	import->values_of = values_of;
+	import->apex = status.apex;
+	import->carriers = json_object();
+	import->new_carriers = json_array();
+	import->lines = json_array();
+	if ((import->rows.file = http_temporary_open(call)) != NULL &&
+	    (import->steps.file = http_temporary_open(call)) != NULL)
+		run_passes(import);
+
+	json_decref(import->lines);
+	json_decref(import->new_carriers);
+	json_decref(import->carriers);
+	spool_close(&import->rows);
+	spool_close(&import->steps);
+	source_close(&import->source);
+	free(import);
+}
+
+void
+http_import(struct http_call *call)
+{
+	run(call, (struct import_options){ .is_raw = false });
+}
+
+void
+http_import_records(struct http_call *call)
+{
+	run(call, (struct import_options){ .is_raw = true });
+}

@@ -1,0 +1,361 @@
+/*
+ * The route that allocates blocks and assigns numbers, which the caller names
+ * or the registrar chooses. That they are not in use is a prerequisite, so the
+ * leader decides it, and a repeated call still finds its first result.
+ */
+#include "api/routes.h"
+
+#include "api/numbers/available_search.h"
+#include "api/numbers/number_edit.h"
+#include "base/check.h"
+#include "crypto/crypto.h"
+#include "dns/rdata.h"
+#include "nameserver/image_states.h"
+#include "zone/walk.h"
+
+enum {
+	ATTEMPTS_MAX = 12,          /* to allocate numbers that we choose */
+	SEARCH_STEPS_MAX = 1000000, /* of one attempt: about a second */
+};
+
+/* --- allocating numbers that the registrar chooses */
+
+struct choice {
+	struct available_numbers_query query;
+	size_t count;
+	unsigned n_digits; /* of a range: 1 for ten numbers; 0: no ranges */
+	bool is_too_large; /* the ranges exceed one call */
+	unsigned n_attempts;
+	struct reason shortage; /* why too few are available */
+};
+
+/*
+ * Choose the edit's numbers. The first attempt takes the lowest available ones.
+ * Later ones take a random run from a growing window, so that concurrent
+ * callers do not collide again.
+ * @return OK; ERR_NOT_FOUND: too few are available; as available_search.
+ */
+static enum status
+choose(struct number_edit *edit, struct choice *choice)
+{
+	struct available_numbers found;
+	size_t window = choice->count;
+	uint32_t random;
+
+	if (choice->is_too_large) {
+		reason_set(&choice->shortage,
+		    "the block is allocated, and a call assigns at most %d of "
+		    "its numbers",
+		    RANGE_NUMBERS_MAX);
+		return ERR_NOT_FOUND;
+	}
+	for (unsigned i = 0; i < choice->n_attempts; i++)
+		window = window < AVAILABLE_NUMBERS_MAX / 8 ?
+		    8 * window :
+		    AVAILABLE_NUMBERS_MAX;
+	choice->query.count = window;
+	const struct image_version *version = http_version_acquire(edit->call);
+	const enum status status = version == NULL ?
+	    ERR_BUSY :
+	    available_search(&found, edit->call, version, choice->query,
+		&choice->shortage);
+	http_version_release(edit->call);
+	if (status != OK)
+		return status;
+	if (found.n < choice->count) {
+		reason_set(&choice->shortage, "only %zu of %zu were found",
+		    found.n, choice->count);
+		return ERR_NOT_FOUND;
+	}
+	sec_random(&random, sizeof random);
+	const size_t first = random % (found.n / choice->count) * choice->count;
+	edit->n_subjects = 0;
+	for (size_t i = 0; i < choice->count; i++) {
+		const struct tn prefix = found.numbers[first + i];
+		struct range range = range_of_block(prefix,
+		    tn_count(prefix) + choice->n_digits);
+		range.is_block = choice->query.size > 1 &&
+		    choice->n_digits == 0;
+		const bool fits = edit_select(edit, range, NULL);
+		ensure(fits); /* read_choice has counted them */
+	}
+	return OK;
+}
+
+/* Whether somebody else may have allocated one of our numbers first. */
+static bool
+is_lost_race(enum error_code error_code)
+{
+	return error_code == ERROR_CODE_PREREQ_NAME_IN_USE ||
+	    error_code == ERROR_CODE_NOT_HOLDER ||
+	    error_code == ERROR_CODE_OVERLAP ||
+	    error_code == ERROR_CODE_AGING || error_code == ERROR_CODE_RESERVED;
+}
+
+/* A repeated call has chosen other numbers than the first, which counts. */
+static bool
+read_allocated(struct number_edit *edit)
+{
+	struct event_reader reader;
+	struct history_event event;
+	const struct choice *choice = edit->state;
+	uint64_t time_ms;
+	size_t n = 0;
+
+	if (edit->call->change->submission.outcome.validated !=
+	    VALIDATED_REPEAT)
+		return true;
+	if (!edit_read_events(edit, &reader, &time_ms))
+		return false;
+	while (events_next(&reader, &event) && n < RANGE_NUMBERS_MAX) {
+		if (event.kind != EVENT_ALLOCATED)
+			continue;
+		edit->continues_range[n] = n % choice->query.size != 0;
+		edit->subjects[n++] = (struct subject){ event.number,
+			event.is_block };
+	}
+	edit->n_subjects = n;
+	return true;
+}
+
+static void allocate_chosen(struct http_call *call);
+
+static void
+finish_attempt(struct http_call *call)
+{
+	struct number_edit *edit = call->state;
+	struct choice *choice = edit->state;
+	const enum error_code error_code = call->change->answer.error_code;
+
+	if (is_lost_race(error_code) && ++choice->n_attempts < ATTEMPTS_MAX)
+		allocate_chosen(call);
+	else if (error_code == ERROR_CODE_PREREQ_NAME_MISSING)
+		http_refuse(call, 409, ERROR_CODE_NOT_AVAILABLE, "/prefix",
+		    "%s",
+		    choice->shortage.text[0] != '\0' ?
+			choice->shortage.text :
+			"too few were available");
+	else if (edit_is_accepted(edit) && read_allocated(edit))
+		edit_reply(edit, 201, json_object());
+}
+
+static void
+allocate_chosen(struct http_call *call)
+{
+	struct number_edit *edit = call->state;
+	struct choice *choice = edit->state;
+	const struct owner nothing = subject_owner(call->subject, "_has", "");
+	const enum status status = choose(edit, choice);
+
+	http_change_create(call);
+	if (status == OK) {
+		edit_submit(edit, finish_attempt);
+	} else if (status == ERR_NOT_FOUND) {
+		/* This may be the repeat of the call that took the last
+		 * numbers. A request that must fail finds that one in the reply
+		 * cache. */
+		http_change_add(call, SECTION_PREREQ,
+		    (struct request_rr){ .owner = owner_blob(&nothing),
+			.type = TYPE_ANY,
+			.rclass = CLASS_ANY });
+		http_change_submit_then(call, finish_attempt);
+	} else {
+		http_fail(call, status, &choice->shortage);
+	}
+}
+
+static bool
+read_choice(struct number_edit *edit)
+{
+	struct http_call *call = edit->call;
+	struct choice *choice = arena_alloc(&call->arena, sizeof *choice);
+	const char *prefix;
+	json_int_t count;
+	json_int_t size = 1;
+	struct number_state around;
+
+	if (json_object_get(call->body, "numbers") != NULL)
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, "/numbers",
+		    "expected either 'numbers', or 'prefix' and 'count'");
+	if (!http_unpack(call, "{ss,sI,s?I}", "prefix", &prefix, "count",
+		&count, "size", &size) ||
+	    !http_read_prefix(call, prefix, "/prefix", &call->subject.tn))
+		return false;
+	if (count < 1 || count > RANGE_NUMBERS_MAX)
+		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE,
+		    "/count", "expected 1 to %d", RANGE_NUMBERS_MAX);
+	if (size != 1 && size != 10 && size != 100 && size != 1000 &&
+	    size != 10000)
+		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/size",
+		    "expected 1, 10, 100, 1000 or 10000");
+	*choice = (struct choice){ .count = (size_t)count,
+		.query = { .prefix = call->subject.tn,
+		    .size = (unsigned)size,
+		    .steps_max = SEARCH_STEPS_MAX } };
+	edit->state = choice;
+	edit_select_none(edit);
+	if (!http_find_state(call, (struct subject){ call->subject.tn, true },
+		&around))
+		return false;
+	if (around.status != NUMBER_ALLOCATED)
+		return true;
+	/* In a carrier's block, the numbers are for a subscriber. */
+	for (json_int_t n = size; n > 1; n /= 10)
+		choice->n_digits++;
+	choice->is_too_large = count * size > RANGE_NUMBERS_MAX;
+	return true;
+}
+
+/* --- allocating what the caller names */
+
+static void
+require_unused(struct http_call *call, struct tn number)
+{
+	const struct owner owner = numbers_owner(number, false);
+
+	http_change_add(call, SECTION_PREREQ,
+	    (struct request_rr){ .owner = owner_blob(&owner),
+		.type = TYPE_ANY,
+		.rclass = CLASS_NONE });
+}
+
+/* A new sub-block would take the calls of the carrier's subscribers in it. */
+static void
+guard_sub_block(struct http_call *call, const struct image_version *version,
+    struct subject block, struct blob holder)
+{
+	struct warning warning = { .code = WARNING_CODE_NOT_ASSIGNED,
+		.subject = block };
+	struct selection selection = { .prefix = block.tn };
+	struct image_number inner;
+	struct numbers_walk walk;
+	char text[SUBJECT_TEXT];
+
+	ocn_copy(selection.holder, holder);
+	numbers_begin(&walk, version, &selection);
+	while (numbers_find_next(&walk, &inner)) {
+		if (!inner.is_block) {
+			require_unused(call, inner.tn);
+			return;
+		}
+	}
+	reason_set(&warning.reason,
+	    "%s: this is a sub-block, whose numbers are still available; for a "
+	    "customer, allocate FIRST..LAST",
+	    subject_format(text, block));
+	http_warn(call, &warning);
+}
+
+/* The rules know no countries, so tell them the lengths of a block. */
+static void
+add_country_lengths(struct number_edit *edit, struct subject block)
+{
+	struct digits_range digits;
+	char text[32];
+
+	if (json_object_get(edit->call->body, "digits") != NULL ||
+	    !phone_lengths(&digits, block.tn))
+		return;
+	snprintf(text, sizeof text, "digits=%u-%u", digits.min, digits.max);
+	http_change_add_txt(edit->call, SECTION_UPDATE,
+	    subject_owner(block, "", ""), CLASS_IN, edit->ttl, text);
+}
+
+/* Add the records that depend on what is around each number or block.
+ * @return false: the call is refused. */
+static bool
+add_by_state(struct number_edit *edit, const struct image_version *version)
+{
+	struct http_call *call = edit->call;
+	const bool is_authority = call->actor.role == ROLE_AUTHORITY;
+	struct image_states states;
+
+	if (version == NULL)
+		return http_refuse_no_zone(call);
+	image_states_init(&states, version);
+	for (size_t i = 0; i < edit->n_subjects; i++) {
+		const struct subject subject = edit->subjects[i];
+		const struct number_state state = image_states_find(&states,
+		    subject);
+		/* the rules refuse what is another carrier's */
+		const bool is_own = !is_authority &&
+		    blob_is(state.holder, call->actor.ocn);
+		if (state.status == NUMBER_ASSIGNED && (is_own || is_authority))
+			require_unused(call, state.assignment);
+		else if (subject.is_block && is_own)
+			guard_sub_block(call, version, subject, state.holder);
+		else if (subject.is_block && is_authority &&
+		    state.digits.max == 0)
+			add_country_lengths(edit, subject);
+	}
+	image_states_fini(&states);
+	return true;
+}
+
+static void
+reply_allocated(struct http_call *call)
+{
+	if (edit_is_accepted(call->state))
+		edit_reply(call->state, 201, json_object());
+}
+
+static void
+allocate_named(struct number_edit *edit)
+{
+	struct http_call *call = edit->call;
+
+	if (!edit_expand(edit))
+		return;
+	const bool is_complete = add_by_state(edit, http_version_acquire(call));
+	http_version_release(call);
+	if (is_complete)
+		http_change_submit_then(call, reply_allocated);
+}
+
+/* --- the route */
+
+/* @return false: the call is refused. */
+static bool
+add_digits(struct number_edit *edit)
+{
+	const char *digits = NULL;
+	char text[32];
+
+	if (!http_unpack(edit->call, "{s?s}", "digits", &digits))
+		return false;
+	if (digits == NULL)
+		return true;
+	snprintf(text, sizeof text, "digits=%s", digits);
+	edit_add_text(edit,
+	    (struct edit_record){ .section = SECTION_UPDATE,
+		.rclass = CLASS_IN,
+		.ttl = edit->ttl,
+		.field = "/digits" },
+	    text);
+	return true;
+}
+
+void
+http_allocate(struct http_call *call)
+{
+	struct number_edit *edit = edit_create(call);
+	const bool chooses = json_object_get(call->body, "prefix") != NULL ||
+	    json_object_get(call->body, "count") != NULL ||
+	    json_object_get(call->body, "size") != NULL;
+
+	if (edit == NULL)
+		return;
+	if (!(chooses ? read_choice(edit) : edit_read_numbers(edit)))
+		return;
+	edit_add(edit,
+	    (struct edit_record){ .section = SECTION_PREREQ,
+		.type = TYPE_ANY,
+		.rclass = CLASS_NONE });
+	if (edit_add_holder(edit, "/carrier") == NULL || !add_digits(edit) ||
+	    !edit_add_values(edit, json_object_get(call->body, "set"), "/set"))
+		return;
+	if (chooses)
+		http_continue(call, HTTP_CHANGE, allocate_chosen);
+	else
+		allocate_named(edit);
+}

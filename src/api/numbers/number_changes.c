@@ -1,0 +1,204 @@
+/*
+ * The routes that change, transfer, release and reinstate numbers and blocks.
+ * Each builds the request that doc/update.md shows for nsupdate.
+ */
+#include "api/routes.h"
+
+#include "api/http/fields.h"
+#include "api/numbers/number_edit.h"
+#include "api/numbers/number_lookup.h"
+#include "api/write_back.h"
+#include "dns/rdata.h"
+#include "model/etag.h"
+
+#include <string.h>
+
+static void
+reply_changed(struct http_call *call)
+{
+	if (edit_is_accepted(call->state))
+		edit_reply(call->state, 200, json_object());
+}
+
+/* --- changing values */
+
+/* Make a list of ETags, if any, a prerequisite, which the leader decides. */
+static bool
+add_if_match(struct number_edit *edit, const char *list)
+{
+	enum { TAGS_MAX = 7 }; /* fit into one string of a TXT record */
+	char text[sizeof "etag=" + TAGS_MAX * (ETAG_TEXT + 1)] = "etag=";
+	struct blob tag;
+
+	if (list == NULL || http_value_is(list, "*"))
+		return true;
+	for (unsigned n = 0; http_next_etag(&list, &tag); n++) {
+		if (n == TAGS_MAX)
+			return http_refuse(edit->call, 400, ERROR_CODE_FORMAT,
+			    NULL, "If-Match: expected at most %d ETags",
+			    TAGS_MAX);
+		/* only a suffix is cut off, which the rules ignore */
+		snprintf(text + strlen(text), ETAG_TEXT + 2, ",%.*s",
+		    (int)tag.len, (const char *)tag.data);
+	}
+	edit_add_text(edit,
+	    (struct edit_record){ .section = SECTION_PREREQ,
+		.label = "_has",
+		.rclass = CLASS_IN },
+	    text);
+	return true;
+}
+
+static void
+submit_values(struct number_edit *edit, const json_t *values, const char *field)
+{
+	if (edit->n_changes == 0) {
+		http_refuse(edit->call, 400, ERROR_CODE_FORMAT, field,
+		    "expected a value to change");
+		return;
+	}
+	/* The authority may write at any name, so guard against typing errors.
+	 * A block without a holder may have a location. */
+	if (edit->call->actor.role == ROLE_AUTHORITY && !edit->is_forced &&
+	    !json_is_string(json_object_get(values, "reserved"))) {
+		edit_add(edit,
+		    (struct edit_record){ .section = SECTION_PREREQ,
+			.type = TYPE_TXT,
+			.rclass = CLASS_ANY,
+			.skips_blocks = true });
+		edit->missing = ERROR_CODE_NOT_ALLOCATED;
+		edit->missing_text = "nobody holds it: allocate it first, or "
+				     "force the change";
+	}
+	edit_submit(edit, reply_changed);
+}
+
+/* Change what the client has edited in the answer of a look-up. */
+static void
+write_back(struct http_call *call)
+{
+	struct number_edit *edit = call->state;
+	char etag[ETAG_TEXT];
+	json_t *current = number_look_up(call, etag);
+
+	/* the comparison holds only if the leader has the same values */
+	if (current == NULL || !write_back_reduce(call, current, "number") ||
+	    !add_if_match(edit, etag) || !edit_add_values(edit, call->body, ""))
+		return;
+	if (edit->n_changes == 0)
+		edit_submit(edit, reply_changed);
+	else
+		submit_values(edit, call->body, "");
+}
+
+void
+http_update_number(struct http_call *call)
+{
+	struct number_edit *edit = edit_create(call);
+
+	if (edit == NULL ||
+	    !add_if_match(edit, http_header_list(call, "If-Match")))
+		return;
+	if (json_object_get(call->body, "number") != NULL)
+		http_continue(call, HTTP_CHANGE, write_back);
+	else if (edit_add_values(edit, call->body, ""))
+		submit_values(edit, call->body, "");
+}
+
+void
+http_update_numbers(struct http_call *call)
+{
+	struct number_edit *edit = edit_create(call);
+	json_t *set = json_object_get(call->body, "set");
+
+	if (edit != NULL && edit_read_numbers(edit) &&
+	    edit_add_values(edit, set, "/set"))
+		submit_values(edit, set, "/set");
+}
+
+/* --- transferring */
+
+void
+http_transfer(struct http_call *call)
+{
+	struct number_edit *edit = edit_create(call);
+	char text[SUBJECT_TEXT];
+	const char *from;
+	const char *to;
+
+	if (edit == NULL || !edit_read_numbers(edit) ||
+	    (from = edit_add_from(edit)) == NULL ||
+	    (to = edit_add_holder(edit, "/ocn")) == NULL ||
+	    !edit_add_values(edit, json_object_get(call->body, "set"), "/set"))
+		return;
+	for (size_t i = 0; i < edit->n_subjects; i++) {
+		if (edit->subjects[i].is_block)
+			continue;
+		http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/numbers",
+		    "%s is a number: port it, or name a block as PREFIX*",
+		    subject_format(text, edit->subjects[i]));
+		return;
+	}
+	if (strcmp(from, to) == 0) {
+		http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/ocn",
+		    "expected a carrier other than %s", from);
+		return;
+	}
+	http_change_create(call);
+	edit_submit(edit, reply_changed);
+}
+
+/* --- releasing */
+
+static void
+submit_status(struct number_edit *edit, const char *text)
+{
+	edit_add_text(edit,
+	    (struct edit_record){ .section = SECTION_UPDATE,
+		.rclass = CLASS_IN,
+		.ttl = edit->ttl },
+	    text);
+	edit_submit(edit, reply_changed);
+}
+
+/* Sub-blocks and extensions end with what is around them, so they go first. */
+static void
+order_inner_first(struct number_edit *edit)
+{
+	struct subject *subjects = edit->subjects;
+
+	for (size_t i = 1; i < edit->n_subjects; i++) {
+		const struct subject inner = subjects[i];
+		size_t j = 0;
+		while (j < i &&
+		    !(tn_is_prefix(subjects[j].tn, inner.tn) &&
+			(inner.is_block ||
+			    tn_compare(subjects[j].tn, inner.tn) != 0)))
+			j++;
+		memmove(&subjects[j + 1], &subjects[j], (i - j) * sizeof inner);
+		subjects[j] = inner;
+	}
+}
+
+void
+http_release(struct http_call *call)
+{
+	struct number_edit *edit = edit_create(call);
+	int force = false;
+
+	if (edit == NULL || !edit_read_numbers(edit) ||
+	    !http_unpack(call, "{s?b}", "force", &force))
+		return;
+	edit->is_forced = force;
+	order_inner_first(edit);
+	submit_status(edit, "status=released");
+}
+
+void
+http_reinstate(struct http_call *call)
+{
+	struct number_edit *edit = edit_create(call);
+
+	if (edit != NULL && edit_read_numbers(edit))
+		submit_status(edit, "status=reinstated");
+}

@@ -1,0 +1,414 @@
+/*
+ * Expands an edit into a request, and turns the result into an answer. The
+ * functions run on the thread of their call.
+ */
+#include "api/numbers/number_edit.h"
+
+#include "base/check.h"
+#include "base/sys/clock.h"
+#include "crypto/crypto.h"
+#include "dns/rdata.h"
+#include "model/attribute.h"
+#include "model/pin.h"
+
+#include <string.h>
+
+/* --- building */
+
+struct number_edit *
+edit_create(struct http_call *call)
+{
+	struct number_edit *edit = arena_alloc(&call->arena, sizeof *edit);
+	uint64_t ttl = HTTP_TTL_S;
+
+	*edit = (struct number_edit){ .call = call,
+		.subjects = &call->subject,
+		.n_subjects = 1,
+		.end = &edit->records };
+	call->state = edit;
+	if (!http_parameter_integer(call, "ttl", &ttl, 0, INT32_MAX) ||
+	    !http_parameter_flag(call, "force", &edit->is_forced))
+		return NULL;
+	edit->ttl = (uint32_t)ttl;
+	return edit;
+}
+
+const char *
+edit_read_string(struct number_edit *edit, const json_t *value,
+    const char *field)
+{
+	if (!json_is_string(value))
+		http_refuse(edit->call, 400, ERROR_CODE_FORMAT, field,
+		    "expected a string");
+	else if (json_string_length(value) >= ATTRIBUTE_RDATA_MAX)
+		http_refuse(edit->call, 422, ERROR_CODE_INVALID_VALUE, field,
+		    "the value is too long");
+	else
+		return json_string_value(value);
+	return NULL;
+}
+
+struct edit_record *
+edit_add(struct number_edit *edit, struct edit_record record)
+{
+	struct arena *arena = &edit->call->arena;
+	struct edit_record *copy = arena_copy(arena, &record, sizeof record);
+
+	if (record.rdata.len > 0)
+		copy->rdata = arena_copy_blob(arena, record.rdata);
+	*edit->end = copy;
+	edit->end = &copy->next;
+	edit->n_records++;
+	edit->n_changes += record.section == SECTION_UPDATE;
+	return copy;
+}
+
+struct edit_record *
+edit_add_text(struct number_edit *edit, struct edit_record record,
+    const char *text)
+{
+	uint8_t rdata[ATTRIBUTE_RDATA_MAX];
+	struct writer w = writer_make(rdata, sizeof rdata);
+
+	write_u8(&w, (uint8_t)strlen(text));
+	write_bytes(&w, text, strlen(text));
+	require(!w.bad);
+	record.type = TYPE_TXT;
+	record.rdata = (struct blob){ rdata, writer_len(&w) };
+	struct edit_record *copy = edit_add(edit, record);
+	sec_wipe(rdata, sizeof rdata);
+	return copy;
+}
+
+const char *
+edit_read_ocn(struct number_edit *edit, const char *field, const char *absent)
+{
+	const json_t *value = json_object_get(edit->call->body, field + 1);
+	const char *ocn = value == NULL ? absent : json_string_value(value);
+
+	if (ocn != NULL && ocn_is_valid(blob_of_text(ocn)))
+		return ocn;
+	http_refuse(edit->call, 400, ERROR_CODE_FORMAT, field,
+	    "'%s': expected a carrier's OCN, 1 to 16 characters of "
+	    "0-9 and A-Z",
+	    field + 1);
+	return NULL;
+}
+
+const char *
+edit_add_holder(struct number_edit *edit, const char *field)
+{
+	char text[sizeof "ocn=" + OCN_MAX];
+
+	const char *ocn = edit_read_ocn(edit, field, edit->call->actor.ocn);
+	if (ocn == NULL)
+		return NULL;
+	snprintf(text, sizeof text, "ocn=%s", ocn);
+	edit_add_text(edit,
+	    (struct edit_record){ .section = SECTION_UPDATE,
+		.rclass = CLASS_IN,
+		.ttl = edit->ttl,
+		.field = field },
+	    text);
+	return ocn;
+}
+
+const char *
+edit_add_from(struct number_edit *edit)
+{
+	const char *from = edit_read_ocn(edit, "/from", "");
+	char text[sizeof "ocn=" + OCN_MAX];
+
+	if (from == NULL)
+		return NULL;
+	snprintf(text, sizeof text, "ocn=%s", from);
+	edit_add_text(edit,
+	    (struct edit_record){ .section = SECTION_PREREQ,
+		.label = "_has",
+		.rclass = CLASS_IN },
+	    text);
+	edit->missing = ERROR_CODE_NOT_HOLDER;
+	edit->missing_text = "the losing carrier does not hold it";
+	return from;
+}
+
+/* --- submitting */
+
+static bool
+is_weak_for_range(const char *pin, const struct number_edit *edit, size_t i)
+{
+	bool is_weak = pin_weakness(blob_of_text(pin), edit->subjects[i].tn) !=
+	    NULL;
+
+	while (!is_weak && ++i < edit->n_subjects && edit->continues_range[i])
+		is_weak = pin_has_number(blob_of_text(pin),
+		    edit->subjects[i].tn);
+	return is_weak;
+}
+
+/* Make the random PIN of the range that begins at a subject. The same call
+ * always gets the same one. */
+static void
+derive_pin(char out[PIN_SUBSCRIBER_MIN + 1], const struct number_edit *edit,
+    size_t first)
+{
+	uint8_t random[PIN_SUBSCRIBER_MIN][4];
+	char label[TN_TEXT_MAX + 16];
+	char text[TN_TEXT_MAX];
+	unsigned round = 0;
+
+	out[PIN_SUBSCRIBER_MIN] = '\0';
+	do {
+		snprintf(label, sizeof label, "pin %s %u",
+		    tn_format(text, edit->subjects[first].tn), round++);
+		http_derive(edit->call, label, random, sizeof random);
+		for (size_t i = 0; i < PIN_SUBSCRIBER_MIN; i++)
+			out[i] = (char)('0' + get_u32(random[i]) % 10);
+	} while (is_weak_for_range(out, edit, first));
+	sec_wipe(random, sizeof random);
+}
+
+static bool
+is_private(const struct edit_record *record, bool is_block)
+{
+	return record->top != NULL && !(is_block && record->is_public_at_block);
+}
+
+static void
+expand(struct http_call *call, const struct edit_record *record,
+    struct subject subject, const char *random_pin)
+{
+	const struct owner owner = subject_owner(subject,
+	    record->label != NULL ? record->label : "",
+	    is_private(record, subject.is_block) ? record->top : "");
+
+	if (record->is_random_pin) {
+		http_change_add_txt(call, record->section, owner, CLASS_IN, 0,
+		    random_pin);
+	} else if (!subject.is_block || !record->skips_blocks) {
+		http_change_add(call, record->section,
+		    (struct request_rr){ owner_blob(&owner), record->type,
+			record->rclass, record->ttl, record->rdata });
+	}
+}
+
+/*
+ * People also write a block as a range. So a value that is public at a block
+ * and private at a number is ambiguous at a range, unless the call is a port or
+ * has other subscriber data. @return false: the call is refused.
+ */
+static bool
+check_range_values(const struct number_edit *edit)
+{
+	const char *field = NULL;
+
+	for (const struct edit_record *record = edit->records; record != NULL;
+	     record = record->next) {
+		if (is_private(record, true))
+			return true;
+		if (record->is_public_at_block)
+			field = record->field;
+	}
+	if (field == NULL || edit->is_for_port)
+		return true;
+	const char *name = strrchr(field, '/') + 1;
+	return http_refuse(edit->call, 422, ERROR_CODE_INVALID_VALUE, field,
+	    "%s is ambiguous at a range: write PREFIX* for the public value of "
+	    "a block, or subscriber.%s for the private value of each number",
+	    name, name);
+}
+
+/* Check what the rules would refuse with a misleading reason. */
+static bool
+check_records(struct number_edit *edit)
+{
+	bool has_block = false;
+	size_t n_ranges = 0;
+
+	if (edit->n_records > EDIT_RECORDS_MAX)
+		return http_refuse(edit->call, 413, ERROR_CODE_TOO_LARGE, NULL,
+		    "too many values: set them in several calls");
+	for (size_t i = 0; i < edit->n_subjects; i++) {
+		has_block = has_block || edit->subjects[i].is_block;
+		n_ranges += !edit->continues_range[i];
+	}
+	for (const struct edit_record *record = edit->records; record != NULL;
+	     record = record->next) {
+		const bool is_pin = record->label != NULL &&
+		    strcmp(record->label, "_pin") == 0;
+		if (has_block && (is_pin || is_private(record, true)))
+			return http_refuse(edit->call, 422,
+			    is_pin ? ERROR_CODE_PIN_INVALID :
+				     ERROR_CODE_INVALID_VALUE,
+			    record->field,
+			    "a block has no %s: name the subscriber's numbers, "
+			    "as FIRST..LAST",
+			    is_pin ? "PIN" : "subscriber data");
+		if (record->is_random_pin && n_ranges > UPDATE_PINS_MAX)
+			return http_refuse(edit->call, 409, ERROR_CODE_LIMIT,
+			    record->field,
+			    "PINs are slow to hash: name at most %d numbers or "
+			    "ranges in a call with random PINs",
+			    UPDATE_PINS_MAX);
+	}
+	return n_ranges == edit->n_subjects || check_range_values(edit);
+}
+
+bool
+edit_expand(struct number_edit *edit)
+{
+	struct http_call *call = edit->call;
+	char pin[PIN_SUBSCRIBER_MIN + 1] = "";
+
+	if (!check_records(edit))
+		return false;
+	if (edit->is_forced)
+		http_change_add_flag(call, "_force");
+	for (size_t i = 0; i < edit->n_subjects; i++) {
+		if (edit->has_random_pins && !edit->continues_range[i])
+			derive_pin(pin, edit, i);
+		for (const struct edit_record *record = edit->records;
+		     record != NULL; record = record->next)
+			expand(call, record, edit->subjects[i], pin);
+	}
+	sec_wipe(pin, sizeof pin);
+	return true;
+}
+
+void
+edit_submit(struct number_edit *edit, http_route_fn *then)
+{
+	if (edit_expand(edit))
+		http_change_submit_then(edit->call, then);
+}
+
+/* --- the answer */
+
+/* The member that holds the value which the rules have refused, or NULL. */
+static const char *
+find_field(const struct number_edit *edit, enum error_code error_code)
+{
+	const struct outcome *outcome = &edit->call->change->submission.outcome;
+	const bool is_proof = error_code == ERROR_CODE_PIN_WRONG ||
+	    error_code == ERROR_CODE_PIN_LOCKED;
+	const bool is_value = outcome->validated == VALIDATED &&
+	    (error_code == ERROR_CODE_INVALID_VALUE ||
+		error_code == ERROR_CODE_UNKNOWN_ATTRIBUTE);
+	size_t at = edit->n_changes > 0 ? outcome->at % edit->n_changes : 0;
+
+	for (const struct edit_record *record = edit->records; record != NULL;
+	     record = record->next) {
+		const bool is_secret = record->label != NULL &&
+		    (strcmp(record->label, "_pin") == 0 ||
+			strcmp(record->label, "_code") == 0);
+		if (record->section == SECTION_PREREQ ?
+			is_secret && is_proof :
+			(is_value && at-- == 0) ||
+			    (is_secret && error_code == ERROR_CODE_PIN_INVALID))
+			return record->field;
+	}
+	return NULL;
+}
+
+bool
+edit_is_accepted(struct number_edit *edit)
+{
+	struct http_call *call = edit->call;
+	enum error_code error_code = call->change->answer.error_code;
+	const char *text = call->change->answer.text;
+	const struct subject subject = call->change->submission.outcome.subject;
+	char number[SUBJECT_TEXT] = "";
+	struct reason reason;
+
+	if (call->change->answer.rcode == RCODE_NOERROR)
+		return true;
+	const unsigned status = http_status_of(error_code);
+	const char *field = find_field(edit, error_code);
+	bool text_has_number = tn_count(subject.tn) > 0;
+	if (text_has_number)
+		subject_format(number, subject);
+	else if (edit->n_subjects == 1)
+		subject_format(number, edit->subjects[0]);
+	if (error_code == ERROR_CODE_PREREQ_RRSET_MISSING &&
+	    edit->missing_text != NULL) {
+		error_code = edit->missing;
+		text = edit->missing_text;
+		text_has_number = false;
+	} else if (error_code == ERROR_CODE_PREREQ_NAME_IN_USE) {
+		text = subject.is_block ? "it is already allocated" :
+					  "it is already in use";
+		text_has_number = false;
+	}
+	if (!text_has_number && number[0] != '\0' && status != 503)
+		reason_set(&reason, "%s: %s", number, text);
+	else
+		reason_set(&reason, "%s", text);
+	return http_refuse_with(call, status, error_code,
+	    json_pack("{so,ss*,ss*}", "detail",
+		http_string(reason.text, strlen(reason.text)), "number",
+		number[0] != '\0' && status != 503 ? number : NULL, "field",
+		field));
+}
+
+bool
+edit_read_events(struct number_edit *edit, struct event_reader *out,
+    uint64_t *time_ms)
+{
+	struct http_call *call = edit->call;
+	const struct submission *submission = &call->change->submission;
+	const struct transaction *transactions;
+	struct changeset_header header;
+	struct blob value;
+	size_t n = 0;
+
+	events_begin(out, submission->outcome.dry_events);
+	*time_ms = clock_wall_ms();
+	if (call->is_dry_run)
+		return true;
+	enum status status = service_changeset(call->service, submission->slot,
+	    &call->arena, &value);
+	if (status == OK)
+		status = changeset_decode(&call->arena, &header, &transactions,
+		    &n, value);
+	if (status != OK)
+		return http_refuse(call, 503, ERROR_CODE_NOT_DECIDED, NULL,
+		    "the change is made, but this registrar cannot read its "
+		    "result (%s): repeat it at another, with the same "
+		    "Idempotency-Key",
+		    status_text(status));
+	*time_ms = header.time_ms;
+	for (size_t i = 0; i < n; i++) {
+		if (memcmp(&transactions[i].cached_reply.id,
+			&submission->request.id, sizeof(struct hash)) == 0)
+			events_begin(out, transactions[i].events);
+	}
+	return true;
+}
+
+void
+edit_reply(struct number_edit *edit, unsigned status, json_t *result)
+{
+	struct http_call *call = edit->call;
+	json_t *changed = http_describe_numbers(edit->subjects,
+	    edit->n_subjects);
+	json_t *pins = edit->has_random_pins && !call->is_dry_run ?
+	    json_object() :
+	    NULL;
+	char pin[PIN_SUBSCRIBER_MIN + 1];
+	char text[SUBJECT_TEXT];
+
+	for (size_t i = 0; pins != NULL && i < edit->n_subjects; i++) {
+		subject_format(text, edit->subjects[i]);
+		if (!edit->continues_range[i])
+			derive_pin(pin, edit, i);
+		json_object_set_new(pins, text, json_string(pin));
+	}
+	sec_wipe(pin, sizeof pin);
+	json_object_update_new(changed,
+	    json_pack("{so*,so*}", "action_id", http_action_id(call), "pins",
+		pins));
+	json_object_update_new(changed, result);
+	if (json_is_null(json_object_get(changed, "action_id")))
+		json_object_del(changed, "action_id");
+	http_change_reply(call, status, changed);
+}

@@ -1,0 +1,213 @@
+/*
+ * Turns the records of a number or block into the schemas Properties and
+ * Subscriber, and those of a carrier into CarrierName. csv/values.c does the
+ * inverse of the first two.
+ */
+#include "api/numbers/number_lookup.h"
+
+#include "api/numbers/certificates.h"
+#include "dns/rdata.h"
+#include "model/attribute.h"
+#include "model/certificate.h"
+#include "model/lrn.h"
+#include "model/naptr.h"
+#include "model/route_template.h"
+#include "rules/numbering/holder.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { LOC_LEN = 16 }; /* RFC 1876 2 */
+
+static void
+emit(const struct text_visitor *visitor, const char *name, struct blob text,
+    bool is_listed)
+{
+	visitor->visit(visitor->arg, blob_of_text(name), text, is_listed);
+}
+
+static void
+add_attribute(const struct text_visitor *visitor, struct blob rdata)
+{
+	struct attribute a;
+
+	if (!attribute_read(&a, rdata) || a.id == ATTRIBUTE_OCN ||
+	    a.id == ATTRIBUTE_RESERVED || a.id == ATTRIBUTE_LOCK ||
+	    a.id == ATTRIBUTE_COUNT)
+		return;
+	if (a.id == ATTRIBUTE_ROUTE)
+		a.value = blob_of_text("none");
+	visitor->visit(visitor->arg, a.name, a.value,
+	    !attribute_is_single(a.id));
+}
+
+/* Write a character string as in a zone file (RFC 1035 5.1). */
+static char *
+put_quoted(char *out, struct blob text)
+{
+	*out++ = '"';
+	for (size_t i = 0; i < text.len; i++) {
+		const uint8_t c = text.data[i];
+		if (c == '"' || c == '\\')
+			*out++ = '\\';
+		if (c < ' ' || c > '~')
+			out += sprintf(out, "\\%03u", c);
+		else
+			*out++ = (char)c;
+	}
+	return stpcpy(out, "\" ");
+}
+
+/* Add `route` if a template gives exactly this record, and else `naptr`. */
+static void
+add_naptr(const struct text_visitor *visitor, struct blob rdata)
+{
+	char text[3 * (4 * UINT8_MAX + 3) + NAME_TEXT_MAX + 16];
+	struct naptr naptr;
+	struct dname name;
+	size_t at = 0;
+
+	_Static_assert(sizeof text >= ROUTE_TEXT_MAX, "a template fits");
+	if (route_template_exact(text, rdata)) {
+		emit(visitor, "route", blob_of_text(text), false);
+		return;
+	}
+	if (!naptr_read(&naptr, rdata) ||
+	    dname_read(&name, naptr.replacement.data, naptr.replacement.len,
+		&at) != OK)
+		return;
+	char *end = text +
+	    sprintf(text, "%u %u ", naptr.order, naptr.preference);
+	end = put_quoted(put_quoted(put_quoted(end, naptr.flags),
+			     naptr.services),
+	    naptr.regexp);
+	dname_format(end, NAME_TEXT_MAX, &name);
+	emit(visitor, "naptr", blob_of_text(text), true);
+}
+
+static void
+add_certificate(const struct text_visitor *visitor, struct blob rdata)
+{
+	const struct blob der = cert_data(rdata, CERT_PKIX);
+	const struct blob url = cert_data(rdata, CERT_IPKIX);
+
+	if (der.len > 0) {
+		char *pem = certificate_pem(der);
+		emit(visitor, "certificate", blob_of_text(pem), false);
+		free(pem);
+	} else if (url.len > 0) {
+		emit(visitor, "certificate", url, false);
+	}
+}
+
+/* LOC has thousandths of a second of arc, with 2^31 for zero. */
+static double
+degrees_of(const uint8_t *bytes)
+{
+	return (double)((int64_t)get_u32(bytes) - (INT64_C(1) << 31)) / 3600000;
+}
+
+void
+number_each_text(struct blob rrsets, const struct text_visitor *visitor)
+{
+	struct blob rest = rrsets;
+	struct rrset rrset;
+	struct blob rdata;
+	struct blob lrn;
+
+	while (rrset_next(&rest, &rrset)) {
+		if (rrset.type != TYPE_NAPTR ||
+		    !attribute_in(rrsets, ATTRIBUTE_LRN, &lrn))
+			lrn = (struct blob){ .len = 0 };
+		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+			if (rrset.type == TYPE_TXT)
+				add_attribute(visitor, rdata);
+			else if (rrset.type == TYPE_NAPTR &&
+			    !lrn_is_naptr(lrn, rdata))
+				add_naptr(visitor, rdata);
+			else if (rrset.type == TYPE_CERT)
+				add_certificate(visitor, rdata);
+		}
+	}
+}
+
+static void
+set_member(void *values, struct blob name, struct blob text, bool is_listed)
+{
+	const char *key = (const char *)name.data;
+	json_t *string = http_string(text.data, text.len);
+
+	if (!is_listed) {
+		json_object_setn_new(values, key, name.len, string);
+		return;
+	}
+	if (json_object_getn(values, key, name.len) == NULL)
+		json_object_setn_new(values, key, name.len, json_array());
+	json_array_append_new(json_object_getn(values, key, name.len), string);
+}
+
+json_t *
+number_values_json(struct blob rrsets, struct number_locks *locks)
+{
+	json_t *values = json_object();
+	struct rrset rrset;
+	struct blob rdata;
+	struct blob lock;
+
+	number_each_text(rrsets, &(struct text_visitor){ set_member, values });
+	while (rrset_next(&rrsets, &rrset)) {
+		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+			if (rrset.type == TYPE_LOC && rdata.len == LOC_LEN) {
+				json_object_set_new(values, "coordinates",
+				    json_pack("[ff]",
+					degrees_of(rdata.data + 4),
+					degrees_of(rdata.data + 8)));
+			} else if (locks != NULL && rrset.type == TYPE_TXT &&
+			    attribute_is(rdata, ATTRIBUTE_LOCK, &lock)) {
+				locks->has_port |= blob_is(lock, "port");
+				locks->has_all |= blob_is(lock, "all");
+			}
+		}
+	}
+	return values;
+}
+
+static bool
+find_carrier_name(struct blob *out, struct arena *arena,
+    const struct image_version *version, struct blob ocn)
+{
+	struct node node;
+
+	if (version == NULL || !ocn_is_valid(ocn))
+		return false;
+	const struct owner owner = ocn_owner(ocn);
+	image_get(version, owner_blob(&owner), arena, &node);
+	return attribute_in(node.rrsets, ATTRIBUTE_NAME, out);
+}
+
+json_t *
+http_describe_carrier(struct http_call *call,
+    const struct image_version *version, struct blob ocn)
+{
+	json_t *carrier = json_object();
+	struct blob name;
+
+	json_object_set_new(carrier, "ocn", http_string(ocn.data, ocn.len));
+	if (find_carrier_name(&name, &call->arena, version, ocn))
+		json_object_set_new(carrier, "name",
+		    http_string(name.data, name.len));
+	return carrier;
+}
+
+void
+number_add_carrier(struct json_text *out, const char *member,
+    const struct image_version *version, struct blob ocn)
+{
+	struct blob name;
+
+	json_text_open(out, member, '{');
+	json_text_blob(out, "ocn", ocn);
+	if (find_carrier_name(&name, out->arena, version, ocn))
+		json_text_blob(out, "name", name);
+	json_text_close(out, '}');
+}

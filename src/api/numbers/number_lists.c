@@ -1,0 +1,269 @@
+/*
+ * The routes that list numbers: stored ones, available ones, and those with a
+ * port code. A cursor is the last number that a page has examined, so it is
+ * valid at every registrar. The work for a page is bounded.
+ */
+#include "api/numbers/number_lookup.h"
+
+#include "api/http/fields.h"
+#include "api/numbers/available_search.h"
+#include "api/numbers/number_csv.h"
+#include "api/numbers/number_scan.h"
+#include "api/routes.h"
+#include "model/pin.h"
+
+#include <string.h>
+
+/* Each is some 50 ms of work. */
+enum {
+	PAGE_WORK_MAX = 1000000,
+	AVAILABLE_STEPS_MAX = 50000,
+	CODES_WORK_MAX = 200000, /* names with a PIN */
+	CODE_WORK = 20,          /* for one that has a code */
+};
+
+struct page {
+	struct http_call *call;
+	const struct image_version *version;
+	size_t limit;
+	struct json_text text; /* ends in the open array of items */
+	size_t n_items;
+	struct subject last; /* of the items, or that was examined */
+	size_t work;
+	struct arena arena; /* for one item */
+};
+
+/* Read `limit` and `cursor`. @return false: the call is refused. */
+static bool
+page_begin(struct page *page, struct http_call *call)
+{
+	const char *cursor = http_parameter(call, "cursor");
+	const size_t len = cursor == NULL ? 0 : strspn(cursor, "0123456789");
+
+	*page = (struct page){ .call = call,
+		.version = http_version_acquire(call),
+		.text.arena = &call->arena };
+	json_text_open(&page->text, NULL, '{');
+	json_text_open(&page->text, "items", '[');
+	arena_init(&page->arena);
+	if (page->version == NULL)
+		return http_refuse_no_zone(call);
+	for (size_t i = 0; i < len; i++)
+		(void)tn_push(&page->last.tn, (unsigned)(cursor[i] - '0'));
+	page->last.is_block = len > 0 && cursor[len] == '-';
+	if (cursor != NULL &&
+	    (len == 0 || len > TN_DIGITS_MAX ||
+		cursor[len + page->last.is_block] != '\0'))
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "cursor: expected the `next` of an earlier page");
+	return http_parameter_limit(call, &page->limit);
+}
+
+/* Answer with the items. @param status ERR_TOO_LONG: more may follow.
+ * @param note why there are none, or NULL. */
+static void
+page_reply(struct page *page, enum status status, const struct reason *reason,
+    const char *note)
+{
+	char cursor[TN_DIGITS_MAX + 2];
+
+	strcpy(cursor + tn_digits(cursor, page->last.tn),
+	    page->last.is_block ? "-" : "");
+	if (status != OK && status != ERR_TOO_LONG) {
+		http_fail(page->call, status, reason);
+		return;
+	}
+	json_text_close(&page->text, ']');
+	if (status == ERR_TOO_LONG)
+		json_text_string(&page->text, "next", cursor);
+	if (note != NULL)
+		json_text_string(&page->text, "note", note);
+	json_text_close(&page->text, '}');
+	http_reply_bytes(page->call, 200, "application/json",
+	    json_text_end(&page->text));
+}
+
+static void
+page_end(struct page *page)
+{
+	http_version_release(page->call);
+	arena_fini(&page->arena);
+}
+
+static bool
+page_is_full(const struct page *page)
+{
+	return page->n_items == page->limit;
+}
+
+/* --- GET /v1/numbers */
+
+static enum status
+add_number(struct number_scan *scan, const struct scan_item *item)
+{
+	struct page *page = scan->arg;
+	const struct number_facts facts = { item->subject, &item->state,
+		&item->answer };
+	struct etag_private unused;
+
+	if (page_is_full(page))
+		return ERR_TOO_LONG;
+	arena_reset(&page->arena);
+	json_text_open(&page->text, NULL, '{');
+	number_describe(&page->text, &page->arena, page->version, &facts);
+	json_text_value(&page->text, "formatted",
+	    http_formatted(item->subject));
+	page->n_items++;
+	page->last = item->subject;
+	enum status status = number_add_private(&page->text, &unused,
+	    page->call, &page->arena, page->version, &facts);
+	json_text_close(&page->text, '}');
+	return status == ERR_REFUSED ? OK : status;
+}
+
+static void
+reply_page(struct http_call *call)
+{
+	struct number_scan scan;
+	struct page page;
+
+	if (page_begin(&page, call) &&
+	    number_scan_init(&scan, call, page.version)) {
+		scan.last = page.last;
+		scan.work_max = PAGE_WORK_MAX;
+		scan.visit = add_number;
+		scan.arg = &page;
+		const enum status status = number_scan_run(&scan);
+		if (!page_is_full(&page))
+			page.last = scan.last;
+		page_reply(&page, status, &scan.reason, NULL);
+	}
+	page_end(&page);
+}
+
+void
+http_list_numbers(struct http_call *call)
+{
+	if (http_accepts(call, "text/csv"))
+		http_continue(call, HTTP_LONG, number_reply_csv);
+	else
+		http_continue(call, HTTP_READ, reply_page);
+}
+
+/* --- GET /v1/available */
+
+static void
+find_available(struct page *page, const struct available_numbers_query *query)
+{
+	struct http_call *call = page->call;
+	struct available_numbers found;
+	struct reason reason = { "" };
+
+	enum status status = available_search(&found, call, page->version,
+	    *query, &reason);
+	for (size_t i = 0; i < found.n; i++)
+		json_text_value(&page->text, NULL,
+		    number_string((struct subject){
+			found.numbers[i], query->size > 1 }));
+	page->last = (struct subject){ .tn = found.last };
+	if (status == ERR_BAD_VALUE)
+		http_refuse(call, 400, ERROR_CODE_FORMAT, NULL, "%s",
+		    reason.text);
+	else if (status == ERR_NOT_FOUND)
+		page_reply(page, OK, NULL, reason.text);
+	else
+		page_reply(page,
+		    status == OK && tn_count(found.last) > 0 ? ERR_TOO_LONG :
+							       status,
+		    &reason, NULL);
+}
+
+void
+http_list_available(struct http_call *call)
+{
+	struct available_numbers_query query = {
+		.pattern = http_parameter(call, "pattern"),
+		.steps_max = AVAILABLE_STEPS_MAX,
+	};
+	uint64_t digits = 0;
+	uint64_t size = 1;
+	struct page page;
+
+	if (page_begin(&page, call) &&
+	    http_parameter_prefix(call, "prefix", &query.prefix) &&
+	    (tn_count(query.prefix) > 0 ||
+		http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "prefix is missing; expected one such as +1201")) &&
+	    http_parameter_integer(call, "size", &size, 1, 10000) &&
+	    http_parameter_integer(call, "digits", &digits, 1, TN_DIGITS_MAX)) {
+		query.digits = (unsigned)digits;
+		query.size = (unsigned)size;
+		query.count = page.limit;
+		query.after = page.last.tn;
+		find_available(&page, &query);
+	}
+	page_end(&page);
+}
+
+/* --- GET /v1/port-codes */
+
+static enum status
+add_code(void *arg, struct blob owner, const struct node *node)
+{
+	struct page *page = arg;
+	struct http_call *call = page->call;
+	struct whois whois = { .holder = "" };
+	enum status status = OK;
+	struct blob name;
+
+	if (!pin_number(&name, owner))
+		return OK;
+	const struct subject subject = subject_of(name);
+	/* Stop between two hundreds, so that the cursor does not reveal a
+	 * number that has a PIN. */
+	const unsigned len = tn_count(page->last.tn);
+	if (++page->work > CODES_WORK_MAX && len > 2 &&
+	    !tn_is_prefix(tn_prefix(page->last.tn, len - 2), subject.tn)) {
+		page->last.tn = tn_prefix(page->last.tn, len - 2);
+		while (tn_push(&page->last.tn, 9))
+			page->last.is_block = true;
+		return ERR_TOO_LONG;
+	}
+	json_t *code = number_describe_code(subject, node->rrsets);
+	if (code != NULL) {
+		arena_reset(&page->arena);
+		status = number_whois(&whois, call, &page->arena, subject.tn);
+		page->work += CODE_WORK;
+	}
+	if (code != NULL && status == OK &&
+	    (call->caller == CALLER_SUBSCRIBER ?
+		    tn_compare(subject.tn, call->subscriber) == 0 :
+		    number_may_read(call, page->version, whois.holder))) {
+		json_text_value(&page->text, NULL, json_incref(code));
+		page->n_items++;
+	}
+	json_decref(code);
+	page->last = subject;
+	return status == OK && page_is_full(page) ? ERR_TOO_LONG : status;
+}
+
+void
+http_list_codes(struct http_call *call)
+{
+	struct reason reason = { "" };
+	struct owner subtree;
+	struct owner after;
+	struct page page;
+
+	if (page_begin(&page, call)) {
+		const struct owner own = numbers_owner(call->subscriber, false);
+		const struct owner last = subject_owner(page.last, "", "");
+		pin_owner(&subtree, owner_blob(&own)); /* all, for a key */
+		pin_owner(&after, owner_blob(&last));
+		page_reply(&page,
+		    service_walk_after(call->service, owner_blob(&subtree),
+			owner_blob(&after), add_code, &page, &reason),
+		    &reason, NULL);
+	}
+	page_end(&page);
+}

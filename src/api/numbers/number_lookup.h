@@ -1,0 +1,103 @@
+/*
+ * Describes numbers and blocks for the routes that read them. The functions run
+ * on the thread of their call. Those that read the store say so, and must not
+ * run on the HTTP thread.
+ */
+#ifndef API_NUMBERS_NUMBER_LOOKUP_H
+#define API_NUMBERS_NUMBER_LOOKUP_H
+
+#include "api/http/call.h"
+#include "api/json_text.h"
+#include "model/etag.h"
+#include "nameserver/whois.h"
+#include "rules/numbering/number_state.h"
+
+/* The public facts about a number or block in one version of the image. */
+struct number_facts {
+	struct subject subject;
+	const struct number_state *state;
+	const struct node *answer; /* from image_get_answer */
+};
+
+/* --- number_json.c */
+
+struct text_visitor {
+	/* @param is_listed the name can have several values. */
+	void (*visit)(void *arg, struct blob name, struct blob text,
+	    bool is_listed);
+	void *arg;
+};
+
+/* Visit each string that number_values_json would make of the records. */
+void number_each_text(struct blob rrsets, const struct text_visitor *visitor);
+
+struct number_locks {
+	bool has_port;
+	bool has_all;
+};
+
+/* Describe records by the schema Properties, or Subscriber for whois data.
+ * @param locks gets the locks; may be NULL. @return a new object. */
+json_t *number_values_json(struct blob rrsets, struct number_locks *locks);
+
+/* Describe a carrier by the schema CarrierName. @return a new object. */
+json_t *http_describe_carrier(struct http_call *call,
+    const struct image_version *version, struct blob ocn);
+
+/* The same as a member of an open object. */
+void number_add_carrier(struct json_text *out, const char *member,
+    const struct image_version *version, struct blob ocn);
+
+/* --- number_lookup.c */
+
+/* Make the JSON string "+12015550123" or "+1201555*". */
+json_t *number_string(struct subject subject);
+
+/* Whether the caller may read the private data of a carrier: the authority,
+ * readers, that carrier and its successor may. @param ocn may be "". */
+bool number_may_read(const struct http_call *call,
+    const struct image_version *version, const char *ocn);
+
+/*
+ * Read the parameter `carrier`, and check that the caller may read its data.
+ * @param version NULL: refuse the call.
+ * @param out by default the caller's OCN, or "" for all carriers.
+ * @return false: the call is refused.
+ */
+bool number_read_carrier(struct http_call *call,
+    const struct image_version *version, char out[OCN_TEXT]);
+
+/* Describe call->subject as its caller sees it. With credentials, this reads
+ * the store. @param etag out. @return a new object; NULL: it is refused. */
+json_t *number_look_up(struct http_call *call, char etag[ETAG_TEXT]);
+
+/* Add the public members of the schema Number to an open object. */
+void number_describe(struct json_text *out, struct arena *arena,
+    const struct image_version *version, const struct number_facts *facts);
+
+/*
+ * Add the subscriber's data, has_pin, port_code and last_carrier from the
+ * store.
+ * @param out the records that were read, in arena.
+ * @return OK; ERR_REFUSED: the caller may not see them; as whois_find.
+ */
+MUST_CHECK enum status number_add_private(struct json_text *number,
+    struct etag_private *out, struct http_call *call, struct arena *arena,
+    const struct image_version *version, const struct number_facts *facts);
+
+/* Read the whois data of a number from the store, with their present holder.
+ * @return as whois_find. */
+MUST_CHECK enum status number_whois(struct whois *out, struct http_call *call,
+    struct arena *arena, struct tn number);
+
+/* The same for a number or block. A block has no whois data, only its holder,
+ * or its last holder while it is aging. */
+MUST_CHECK enum status number_whois_of(struct whois *out,
+    struct http_call *call, struct arena *arena,
+    const struct number_facts *facts);
+
+/* Describe a port code by the schema PortCode. @param rrsets those at
+ * pin_owner. @return NULL if there is no open code. */
+json_t *number_describe_code(struct subject subject, struct blob rrsets);
+
+#endif

@@ -1,0 +1,584 @@
+/*
+ * Walks the numbers and blocks of the image, which finds those of one carrier
+ * quickly. The authority can also store subscriber data at a number without a
+ * holder, so a scan of everything merges in the whois names of the store.
+ *
+ * Reading a name in full is slow, so two cheap tests come first: the walk skips
+ * names that lack a trait, and a search skips those that cannot match. Both may
+ * let too many names through, but never too few. read_name decides.
+ */
+#include "api/numbers/number_scan.h"
+
+#include "api/csv/values.h"
+#include "api/numbers/number_lookup.h"
+#include "base/xalloc.h"
+#include "dns/rdata.h"
+#include "zone/carrier_table.h"
+#include "zone/sieve.h"
+
+#include <utf8proc.h>
+
+#include <stdlib.h>
+#include <string.h>
+
+/* Units of work. A name that is skipped unread counts as one. */
+enum { WORK_SIEVE = 2, WORK_WHOIS = 10, WORK_STORED = 40, WORK_READ = 100 };
+
+/* A seek in the store costs as much as so many reads of missing names. */
+enum { WHOIS_MISSES_MAX = 4096 };
+
+enum { SAMPLED_BUCKETS = 65521 }; /* a prime */
+
+enum { COUNTRY_CODE_MAX = 3 }; /* digits */
+
+/* A walk over the image, with one name of lookahead. */
+struct scan_range {
+	struct number_scan *scan;
+	struct numbers_walk walk;
+	struct image_number next;
+	bool has_next;
+};
+
+/* Whether the scan looks for names that have no ocn=. */
+static bool
+is_for_unheld(const struct number_scan *scan)
+{
+	return scan->status == SCAN_AGING || scan->status == SCAN_RESERVED;
+}
+
+/* A trait that all selected names have or inherit; 0: none. */
+static unsigned
+trait_of(const struct number_scan *scan)
+{
+	if (scan->only == ONLY_BLOCKS || scan->status == SCAN_ALLOCATED)
+		return TRAIT_BLOCK;
+	if (is_for_unheld(scan))
+		return scan->status == SCAN_AGING ? TRAIT_AGING :
+						    TRAIT_RESERVED;
+	if (scan->only == ONLY_LOCKED)
+		return TRAIT_LOCKED;
+	return scan->sampled != NULL ? TRAIT_OWN_ATTRIBUTE : 0;
+}
+
+static struct tn
+padded(struct tn tn, unsigned digit)
+{
+	while (tn_push(&tn, digit))
+		continue;
+	return tn;
+}
+
+/* A block must lie wholly in the range, or a change of all that was found would
+ * reach beyond it. */
+static bool
+is_in_range(const struct number_scan *scan, struct tn tn)
+{
+	return tn_count(scan->low) == 0 ||
+	    (tn_compare(padded(tn, 0), scan->low) >= 0 &&
+		tn_compare(padded(tn, 9), scan->high) <= 0);
+}
+
+/* --- one name */
+
+/* Turkish pairs I with a dotless i, and i with a dotted I. The language of a
+ * name is unknown, so all four match each other. */
+static utf8proc_int32_t
+merge_turkish_i(utf8proc_int32_t c, void *arg)
+{
+	(void)arg;
+	return c == 0x130 || c == 0x131 ? 'i' : c;
+}
+
+/* Fold case, and normalize to NFKC (Unicode 3.13, caseless matching).
+ * @return a string that the caller frees; NULL: no memory, or not UTF-8. */
+static char *
+fold(struct blob text)
+{
+	utf8proc_uint8_t *folded = NULL;
+
+	(void)utf8proc_map_custom(text.data, (utf8proc_ssize_t)text.len,
+	    &folded, UTF8PROC_CASEFOLD | UTF8PROC_COMPAT | UTF8PROC_COMPOSE,
+	    merge_turkish_i, NULL);
+	return (char *)folded;
+}
+
+/* @param part is folded already. */
+static bool
+text_contains(struct blob text, const char *part)
+{
+	const size_t len = strlen(part);
+	size_t n_ascii = 0;
+
+	while (n_ascii < text.len && text.data[n_ascii] < 0x80)
+		n_ascii++;
+	if (n_ascii == text.len) { /* as most values are: they need no copy */
+		for (size_t i = 0; i + len <= text.len; i++) {
+			if (dns_equal(text.data + i, part, len))
+				return true;
+		}
+		return false;
+	}
+	char *folded = fold(text);
+	const bool is_found = folded != NULL && strstr(folded, part) != NULL;
+	free(folded);
+	return is_found;
+}
+
+struct text_search {
+	const struct number_scan *scan;
+	bool is_found;
+	bool is_in_route; /* the last one, which overrides an inherited none */
+};
+
+static void
+search_value(void *arg, struct blob name, struct blob text, bool is_listed)
+{
+	struct text_search *search = arg;
+	const struct number_scan *scan = search->scan;
+
+	(void)is_listed;
+	if (scan->field != NULL && !blob_is(name, scan->field))
+		return;
+	if (blob_is(name, "route"))
+		search->is_in_route = text_contains(text, scan->search);
+	else
+		search->is_found |= text_contains(text, scan->search);
+}
+
+/* Whether a value other than the holder contains the search text. */
+static bool
+has_text(const struct number_scan *scan, struct blob rrsets)
+{
+	struct text_search search = { .scan = scan };
+
+	number_each_text(rrsets,
+	    &(struct text_visitor){ search_value, &search });
+	return search.is_found || search.is_in_route;
+}
+
+/* Whether the item answers for a number that has no records of its own. */
+static bool
+answers_for(struct number_scan *scan, struct subject item, struct tn number)
+{
+	if (!tn_is_prefix(item.tn, number))
+		return false;
+	const struct number_state state = image_states_find(&scan->probes,
+	    (struct subject){ .tn = number });
+	struct subject around = state.block;
+	if (tn_count(state.assignment) > 0)
+		around = (struct subject){ .tn = state.assignment };
+	return state.status != NUMBER_INVALID &&
+	    state.stored.kind == NUMBERING_NONE &&
+	    subject_compare(around, item) == 0;
+}
+
+/* Whether the search text is part of the item's digits, or a number in it. That
+ * number may lack its country code, unless it begins with a plus. */
+static bool
+has_digits(struct number_scan *scan, struct subject item)
+{
+	const bool is_global = scan->digits[0] == '+';
+	const unsigned missing_max = is_global ? 0 : COUNTRY_CODE_MAX;
+	const struct tn own = item.tn;
+	char text[SUBJECT_TEXT];
+
+	if (strstr(subject_format(text, item), scan->digits) != NULL)
+		return true;
+	for (unsigned n = 0; n <= missing_max && n < tn_count(own); n++) {
+		struct tn number = tn_prefix(own, n);
+		const char *c = scan->digits + is_global;
+		while (*c >= '0' && *c <= '9' &&
+		    tn_push(&number, (unsigned)(*c - '0')))
+			c++;
+		if (*c == '\0' && answers_for(scan, item, number))
+			return true;
+	}
+	return false;
+}
+
+static bool
+is_match(struct number_scan *scan, const struct scan_item *item)
+{
+	return scan->search == NULL || scan->search[0] == '\0' ||
+	    (scan->digits[0] != '\0' && has_digits(scan, item->subject)) ||
+	    has_text(scan, item->whois) ||
+	    has_text(scan, node_served(&scan->arena, &item->answer));
+}
+
+static bool
+is_of_kind(struct number_scan *scan, const struct scan_item *item)
+{
+	struct rrset rrset;
+	struct blob lock;
+
+	switch (scan->only) {
+	case ONLY_BLOCKS:
+		return item->subject.is_block;
+	case ONLY_OWN_ROUTE:
+		return !item->subject.is_block &&
+		    rrset_find(item->answer.rrsets, TYPE_NAPTR, &rrset);
+	case ONLY_PORTED:
+		return item->state.is_ported;
+	case ONLY_LOCKED:
+		return attribute_in(node_served(&scan->arena, &item->answer),
+		    ATTRIBUTE_LOCK, &lock);
+	default:
+		return true;
+	}
+}
+
+static bool
+has_status(const struct number_scan *scan, const struct number_state *state)
+{
+	static const enum number_status wanted[] = {
+		[SCAN_ASSIGNED] = NUMBER_ASSIGNED,
+		[SCAN_ALLOCATED] = NUMBER_ALLOCATED,
+		[SCAN_AGING] = NUMBER_AGING,
+		[SCAN_RESERVED] = NUMBER_RESERVED,
+	};
+
+	if (scan->status == SCAN_STORED)
+		return state->status != NUMBER_AGING;
+	return state->status == wanted[scan->status] &&
+	    state->stored.kind != NUMBERING_NONE;
+}
+
+/* Names with one template have the same attributes (zone/template.h). */
+static const struct template **
+sample_of(const struct number_scan *scan, const struct image_number *name)
+{
+	return &scan->sampled[(uintptr_t)name->template % SAMPLED_BUCKETS];
+}
+
+/* Visit a name if it is selected. */
+static enum status
+read_name(struct number_scan *scan, const struct image_number *name)
+{
+	const struct subject subject = { name->tn, name->is_block };
+	const struct owner owner = numbers_owner(subject.tn, subject.is_block);
+	struct scan_item item = { .subject = subject,
+		.state = image_states_find(&scan->states, subject) };
+	const struct number_facts facts = { subject, &item.state,
+		&item.answer };
+	struct whois whois;
+
+	scan->work += WORK_READ;
+	if (!has_status(scan, &item.state))
+		return OK;
+	arena_reset(&scan->arena);
+	image_get_answer(scan->version, owner_blob(&owner), &scan->arena,
+	    &item.answer);
+	scan->work += scan->arena.total / 4;
+	if (!is_of_kind(scan, &item))
+		return OK;
+	enum status status = number_whois_of(&whois, scan->call, &scan->arena,
+	    &facts);
+	if (status != OK)
+		return status;
+	/* after a port since the version, the data are the new holder's */
+	if (scan->holder[0] == '\0' || strcmp(whois.holder, scan->holder) == 0)
+		item.whois = whois.rrsets;
+	else if (scan->status == SCAN_AGING)
+		return OK;
+	if (!is_match(scan, &item))
+		return OK;
+	if (scan->sampled != NULL)
+		*sample_of(scan, name) = name->template;
+	return scan->visit(scan, &item);
+}
+
+/* --- names that cannot match */
+
+/* The test of the sieve: whether records or their holder's defaults match. */
+static bool
+offers_text(void *arg, struct blob rrsets, const char *holder)
+{
+	struct number_scan *scan = arg;
+	const struct carrier_defaults *defaults = NULL;
+
+	scan->work += rrsets.len / 4;
+	if (has_text(scan, rrsets))
+		return true;
+	if (holder != NULL && holder[0] != '\0')
+		defaults = carrier_table_find(scan->version, holder);
+	if (defaults == NULL)
+		return false;
+	const struct blob lrn = { defaults->lrn, defaults->lrn_len };
+	const struct record route = { .type = TYPE_NAPTR,
+		.rdata = { defaults->route, defaults->route_len } };
+	arena_reset(&scan->arena);
+	ensure(rrsets_build(&scan->arena, &rrsets, &route,
+		   route.rdata.len > 0) == OK);
+	return text_contains(lrn, scan->search) || has_text(scan, rrsets);
+}
+
+static enum status
+stop_at_whois(void *arg, struct blob owner, const struct node *node)
+{
+	struct number_scan *scan = arg;
+	const struct name_class class = name_classify(owner);
+
+	(void)node;
+	if (class.kind != NAME_WHOIS_NUMBER)
+		return OK;
+	scan->next_whois = class.tn;
+	return ERR_EXISTS;
+}
+
+/* Find the next number with subscriber data. After an error the scan goes on
+ * reading each number, which also works while the disk is full. */
+static void
+seek_whois(struct number_scan *scan, struct blob after)
+{
+	struct reason unused;
+
+	const enum status status = service_walk_after(scan->call->service,
+	    whois_subtree, after, stop_at_whois, scan, &unused);
+	if (status == OK)
+		scan->next_whois = padded((struct tn){ 0 }, 9);
+	if (status == OK || status == ERR_EXISTS)
+		scan->n_without_whois = 0;
+}
+
+/* Whether the digits or the subscriber data of a name may match. */
+static bool
+may_match_otherwise(struct number_scan *scan, struct subject subject)
+{
+	struct node node;
+
+	scan->work += WORK_SIEVE;
+	if (scan->digits[0] != '\0' && has_digits(scan, subject))
+		return true;
+	if (subject.is_block || tn_compare(subject.tn, scan->next_whois) < 0)
+		return false;
+	const struct owner owner = subject_owner(subject, "", "w");
+	arena_reset(&scan->arena);
+	if (service_get(scan->call->service, owner_blob(&owner), &scan->arena,
+		&node) != OK)
+		return true; /* read_name reports the error */
+	scan->work += node.rrsets.len > 0 ? WORK_STORED : WORK_WHOIS;
+	scan->work += node.rrsets.len / 8;
+	if (node.rrsets.len == 0 && ++scan->n_without_whois == WHOIS_MISSES_MAX)
+		seek_whois(scan, owner_blob(&owner));
+	return has_text(scan, node.rrsets);
+}
+
+/* A scan for aging numbers meets those of other carriers. Its work, and thus
+ * its cursor, must not depend on whether their subscriber data match. */
+static bool
+uses_sieve(const struct number_scan *scan)
+{
+	return scan->search != NULL && scan->search[0] != '\0' &&
+	    trait_of(scan) == 0;
+}
+
+/* Examine the next name, unless the scan has passed it already. */
+static enum status
+examine(struct number_scan *scan, const struct image_number *name)
+{
+	const struct subject subject = { name->tn, name->is_block };
+
+	if (subject_compare(subject, scan->last) <= 0)
+		return OK;
+	scan->last = subject;
+	scan->work++;
+	const bool is_skipped = (name->holder != NULL && is_for_unheld(scan)) ||
+	    (scan->sampled != NULL &&
+		*sample_of(scan, name) == name->template) ||
+	    !is_in_range(scan, subject.tn) ||
+	    (uses_sieve(scan) && !name->is_marked &&
+		!may_match_otherwise(scan, subject));
+	enum status status = is_skipped ? OK : read_name(scan, name);
+	if (status == OK)
+		status = http_list_poll(scan->call);
+	if (status == OK && scan->work_max > 0 && scan->work > scan->work_max)
+		return ERR_TOO_LONG;
+	return status;
+}
+
+/* --- all names with a prefix */
+
+static void
+advance(struct scan_range *range)
+{
+	enum numbers_result result;
+
+	do
+		result = numbers_next(&range->walk, &range->next);
+	while (result == NUMBERS_PAUSE);
+	range->has_next = result == NUMBERS_FOUND;
+}
+
+/* Examine the names of the image up to and including a limit; NULL: all. */
+static enum status
+examine_up_to(struct scan_range *range, const struct subject *limit)
+{
+	enum status status = OK;
+
+	for (; range->has_next && status == OK; advance(range)) {
+		const struct subject next = { range->next.tn,
+			range->next.is_block };
+		if (limit != NULL && subject_compare(next, *limit) > 0)
+			break;
+		status = examine(range->scan, &range->next);
+	}
+	return status;
+}
+
+static enum status
+on_whois(void *arg, struct blob owner, const struct node *node)
+{
+	struct scan_range *range = arg;
+	const struct name_class class = name_classify(owner);
+	const struct subject subject = { .tn = class.tn };
+
+	(void)node;
+	if (class.kind != NAME_WHOIS_NUMBER)
+		return OK;
+	range->scan->work += WORK_WHOIS;
+	enum status status = examine_up_to(range, &subject);
+	const struct image_number name = { .tn = class.tn, .is_marked = true };
+	return status == OK ? examine(range->scan, &name) : status;
+}
+
+enum status
+number_scan_run(struct number_scan *scan)
+{
+	const struct owner subtree =
+	    subject_owner((struct subject){ .tn = scan->prefix }, "", "w");
+	const struct owner after = subject_owner(scan->last, "", "w");
+	struct selection selection = { .prefix = scan->prefix,
+		.from = scan->last.tn,
+		.trait = trait_of(scan) };
+	struct scan_range range = { .scan = scan };
+	enum status status = OK;
+
+	arena_init(&scan->arena);
+	image_states_init(&scan->states, scan->version);
+	image_states_init(&scan->probes, scan->version);
+	if (!is_for_unheld(scan))
+		memcpy(selection.holder, scan->holder, OCN_TEXT);
+	scan->next_whois = (struct tn){ 0 };
+	if (uses_sieve(scan)) {
+		selection.sieve = arena_alloc(&scan->call->arena,
+		    sizeof *selection.sieve);
+		selection.sieve->test = offers_text;
+		selection.sieve->arg = scan;
+	}
+	numbers_begin(&range.walk, scan->version, &selection);
+	advance(&range);
+	if (scan->holder[0] == '\0' && scan->status == SCAN_STORED &&
+	    scan->only == ONLY_ANY && scan->sampled == NULL)
+		status = service_walk_after(scan->call->service,
+		    owner_blob(&subtree), owner_blob(&after), on_whois, &range,
+		    &scan->reason);
+	if (status == OK)
+		status = examine_up_to(&range, NULL);
+	if (selection.sieve != NULL)
+		arena_fini(&selection.sieve->arena);
+	image_states_fini(&scan->probes);
+	image_states_fini(&scan->states);
+	arena_fini(&scan->arena);
+	return status;
+}
+
+enum status
+number_scan_sample(struct number_scan *scan)
+{
+	const struct subject last = scan->last;
+
+	scan->sampled = xcalloc(SAMPLED_BUCKETS, sizeof(struct template *));
+	const enum status status = number_scan_run(scan);
+	free(scan->sampled);
+	scan->sampled = NULL;
+	scan->last = last;
+	return status;
+}
+
+/* Drop the punctuation of a number, and the zeros that are dialled before a
+ * long one. */
+static void
+read_digits(char out[SUBJECT_TEXT], const char *text)
+{
+	enum { LONG_DIGITS = 7 };
+	size_t n = 0;
+
+	for (; *text != '\0' && n + 1 < SUBJECT_TEXT; text++) {
+		if (strchr(" ()-./", *text) == NULL)
+			out[n++] = *text;
+	}
+	out[*text == '\0' ? n : 0] = '\0';
+	if (out[strspn(out, "+0123456789*")] != '\0')
+		out[0] = '\0';
+	for (; out[0] == '0' && n > LONG_DIGITS; n--)
+		memmove(out, out + 1, n);
+}
+
+static bool
+read_range(struct number_scan *scan)
+{
+	const char *text = http_parameter(scan->call, "range");
+	struct range range;
+
+	if (text == NULL)
+		return true;
+	if (!http_read_range(scan->call, text, NULL, &range))
+		return false;
+	scan->low = padded(range.first, 0);
+	scan->high = padded(range.last, 9);
+	struct tn shared = range.first;
+	while (!tn_is_prefix(shared, range.last))
+		shared = tn_prefix(shared, tn_count(shared) - 1);
+	if (tn_is_prefix(scan->prefix, shared))
+		scan->prefix = shared;
+	return true;
+}
+
+static bool
+check_field(const struct number_scan *scan)
+{
+	if (scan->field == NULL)
+		return true;
+	const struct value_type *type = value_type_find(scan->field);
+	return (type != NULL && type->form != FORM_COORDINATES) ||
+	    http_refuse(scan->call, 400, ERROR_CODE_FORMAT, NULL,
+		"field: expected the name of a value that is text, such as "
+		"cnam");
+}
+
+static bool
+fold_search(struct number_scan *scan)
+{
+	if (scan->search == NULL)
+		return true;
+	char *folded = fold(blob_of_text(scan->search));
+	if (folded == NULL) { /* out of memory: parameters are UTF-8 */
+		http_fail(scan->call, ERR_FULL, NULL);
+		return false;
+	}
+	scan->search = arena_copy(&scan->call->arena, folded,
+	    strlen(folded) + 1);
+	free(folded);
+	return true;
+}
+
+bool
+number_scan_init(struct number_scan *scan, struct http_call *call,
+    const struct image_version *version)
+{
+	*scan = (struct number_scan){ .call = call,
+		.version = version,
+		.status = SCAN_STORED,
+		.only = ONLY_ANY,
+		.search = http_parameter(call, "q"),
+		.field = http_parameter(call, "field") };
+	if (scan->search != NULL && scan->field == NULL)
+		read_digits(scan->digits, scan->search);
+	return number_read_carrier(call, version, scan->holder) &&
+	    http_parameter_prefix(call, "prefix", &scan->prefix) &&
+	    read_range(scan) && check_field(scan) && fold_search(scan) &&
+	    http_parameter_word(call, "status", &scan->status,
+		"assigned allocated aging reserved") &&
+	    http_parameter_word(call, "only", &scan->only,
+		"blocks own-route ported locked");
+}

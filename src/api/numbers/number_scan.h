@@ -1,0 +1,86 @@
+/*
+ * Goes through the stored numbers and blocks in dialling order, for lists and
+ * exports.
+ *
+ * Public records are those of one version. Subscriber data come from the store,
+ * which has no versions, so they may be newer. The scan reads the disk, and
+ * must not run on the HTTP thread.
+ */
+#ifndef API_NUMBERS_NUMBER_SCAN_H
+#define API_NUMBERS_NUMBER_SCAN_H
+
+#include "api/http/call.h"
+#include "nameserver/image_states.h"
+#include "zone/walk.h"
+
+enum scan_status {
+	SCAN_ASSIGNED,
+	SCAN_ALLOCATED,
+	SCAN_AGING,
+	SCAN_RESERVED, /* public, so every carrier sees them all */
+	SCAN_STORED,   /* all that is not aging, even without a holder */
+};
+
+enum scan_only {
+	ONLY_BLOCKS,
+	ONLY_OWN_ROUTE, /* numbers with NAPTR records of their own */
+	ONLY_PORTED,
+	ONLY_LOCKED,
+	ONLY_ANY,
+};
+
+/* Valid during the visit. */
+struct scan_item {
+	struct subject subject;
+	struct number_state state;
+	struct node answer; /* as from image_get_answer */
+	struct blob whois;  /* its own subscriber data */
+};
+
+struct number_scan {
+	struct http_call *call;
+	const struct image_version *version;
+	char holder[OCN_TEXT]; /* also the last one of aging numbers; "": any */
+	struct tn prefix;
+	struct tn low, high; /* the ends of the range, padded to all digits */
+	unsigned status;     /* enum scan_status */
+	unsigned only;       /* enum scan_only */
+	const char *search;  /* part of the number or of a value; NULL: all */
+	const char *field;   /* the only value that is searched, or NULL */
+	struct subject
+	    last;        /* in: begin after it; out: the last one examined */
+	size_t work_max; /* in units of some 50 ns; 0: no limit */
+	/* Anything but OK ends the scan with that status. */
+	enum status (*visit)(struct number_scan *scan,
+	    const struct scan_item *item);
+	void *arg;
+	struct reason reason;
+	/* private: */
+	char digits[SUBJECT_TEXT]; /* `search` as a part of a number, or "" */
+	size_t work;
+	const struct template **sampled; /* a cache; NULL: visit every name */
+	size_t n_without_whois;          /* numbers since the last seek */
+	struct tn next_whois; /* no number before it has subscriber data */
+	struct arena arena;
+	struct image_states states;
+	struct image_states probes; /* of numbers that `digits` may stand for */
+};
+
+/*
+ * Begin a scan with the parameters carrier, prefix, range, status, only, q and
+ * field. A carrier may name only itself, or a carrier whose successor it is.
+ * @return false: the call is refused.
+ */
+bool number_scan_init(struct number_scan *scan, struct http_call *call,
+    const struct image_version *version);
+
+/* Visit the numbers and blocks.
+ * @return OK; ERR_TOO_LONG: work_max is reached; what `visit` returned; an
+ * error of the store, with scan->reason; that of http_list_poll. */
+MUST_CHECK enum status number_scan_run(struct number_scan *scan);
+
+/* The same, but visit only enough of them to meet the name of each x-...
+ * attribute. The scan can run again afterwards. */
+MUST_CHECK enum status number_scan_sample(struct number_scan *scan);
+
+#endif

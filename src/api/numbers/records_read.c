@@ -1,0 +1,293 @@
+/*
+ * GET /v1/records: raw records as a zone file, from one version of the zone.
+ * Types and data are in the generic form of RFC 3597 5, which every DNS server
+ * loads, and which needs no knowledge of the types. e164ctl makes it readable.
+ *
+ *	$ORIGIN e164.example.
+ *	3.2.1 300 IN TYPE16 \# 9 086f636e3d31353130
+ *
+ * Derived records end in "; derived", so that an import skips them. A line
+ * that begins with ";e164d: " is a comment to name servers, and a record to an
+ * import. It has what is stored but not served: lengths, origins, and blocks
+ * that include their prefix (model/numbering.h).
+ */
+#include "api/routes.h"
+
+#include "api/numbers/number_csv.h"
+#include "api/numbers/number_scan.h"
+#include "dns/rdata.h"
+#include "model/signing.h"
+#include "model/soa.h"
+#include "model/zone_prefix.h"
+#include "nameserver/image_states.h"
+
+#include <string.h>
+
+struct zone_file {
+	struct http_call *call;
+	const struct image_version *version;
+	struct image_states states;
+	FILE *out;
+	struct dname apex;
+	struct arena arena; /* for one name */
+};
+
+enum marking {
+	MARK_NOTHING,
+	MARK_HOLDER, /* ocn= would make a sub-block an allocation */
+	MARK_DERIVED,
+	MARK_HIDDEN,
+	MARK_HIDDEN_VALUES, /* hidden, and without ocn= */
+};
+
+static const char hidden[] = ";e164d: ";
+
+static void
+write_rrset(struct zone_file *file, const char *name, struct rrset rrset,
+    enum marking marking)
+{
+	const bool is_hidden = marking == MARK_HIDDEN ||
+	    marking == MARK_HIDDEN_VALUES;
+	struct blob rdata;
+	struct blob ocn;
+
+	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+		const bool is_ocn = rrset.type == TYPE_TXT &&
+		    attribute_is(rdata, ATTRIBUTE_OCN, &ocn);
+		const bool is_derived = marking == MARK_DERIVED ||
+		    (marking == MARK_HOLDER && is_ocn);
+		if (marking == MARK_HIDDEN_VALUES && is_ocn)
+			continue;
+		if (rrset.type == TYPE_SOA)
+			rdata = soa_with_serial(&file->arena, rdata,
+			    image_serial(file->version));
+		char *hex = arena_alloc(&file->arena, 2 * rdata.len + 1);
+		for (size_t i = 0; i < 2 * rdata.len; i++)
+			hex[i] = "0123456789abcdef"[rdata.data[i / 2] >>
+				(i % 2 == 0 ? 4 : 0) &
+			    15];
+		fprintf(file->out, "%s%s %u IN TYPE%u \\# %zu %s%s\n",
+		    is_hidden ? hidden : "", name, (unsigned)rrset.ttl,
+		    rrset.type, rdata.len, hex, is_derived ? " ; derived" : "");
+	}
+}
+
+/* Format a name relative to the zone. @param out NAME_TEXT_MAX bytes. */
+static const char *
+format_name(char *out, const struct zone_file *file, struct blob owner)
+{
+	static const struct dname root = { .len = 1 };
+
+	if (owner.len == 0)
+		return "@";
+	(void)owner_format(out, NAME_TEXT_MAX,
+	    owner_below_apex(owner, file->apex.n_digits), &root);
+	out[strlen(out) - 1] = '\0';
+	return out;
+}
+
+/* Read what is stored at a number or block. */
+static struct numbering
+read_stored(struct node *out, struct zone_file *file, struct subject subject)
+{
+	const struct owner owner = numbers_owner(subject.tn, subject.is_block);
+
+	image_get(file->version, owner_blob(&owner), &file->arena, out);
+	return numbering_in(out->rrsets, subject.is_block);
+}
+
+/* Write the hidden lines of a stored number or block.
+ * @return how to mark the records that it serves. */
+static enum marking
+write_hidden(struct zone_file *file, struct subject subject)
+{
+	struct node node;
+	const struct numbering stored = read_stored(&node, file, subject);
+	const struct owner owner = numbers_owner(subject.tn, subject.is_block);
+	struct blob origin = { .len = 0 };
+	char digits[DIGITS_RANGE_TEXT];
+	char text[NAME_TEXT_MAX];
+	struct rrset rrset;
+
+	const bool omits_holder = number_export_omits_holder(&stored);
+	if (omits_holder && stored.digits.max == 0)
+		return MARK_HOLDER;
+	if (stored.kind == NUMBERING_ASSIGNMENT) {
+		const struct number_state state =
+		    image_states_find(&file->states, subject);
+		origin = number_export_origin(&state);
+	}
+	if (stored.digits.max == 0 && origin.len == 0)
+		return MARK_NOTHING;
+	const char *name = format_name(text, file, owner_blob(&owner));
+	if (stored.digits.max != 0)
+		fprintf(file->out, "%s%s 0 IN TXT \"digits=%s\"\n", hidden,
+		    name, digits_range_format(digits, stored.digits));
+	if (origin.len > 0)
+		fprintf(file->out, "%s%s 0 IN TXT \"origin=%.*s\"\n", hidden,
+		    name, (int)origin.len, (const char *)origin.data);
+	if (!subject.is_block ||
+	    !numbering_has_prefix(&stored, tn_count(subject.tn)))
+		return MARK_NOTHING;
+	while (rrset_next(&node.rrsets, &rrset)) {
+		if (rrset.type != TYPE_NUMBERING)
+			write_rrset(file, name, rrset,
+			    omits_holder ? MARK_HIDDEN_VALUES : MARK_HIDDEN);
+	}
+	return MARK_DERIVED;
+}
+
+/* @return as http_list_poll. */
+static enum status
+write_node(struct zone_file *file, struct blob owner, const struct node *node,
+    enum marking marking)
+{
+	char text[NAME_TEXT_MAX];
+	const char *name = format_name(text, file, owner);
+	struct rrset rrset;
+
+	/* some servers need the SOA before all other records */
+	if (owner.len == 0 && rrset_find(node->rrsets, TYPE_SOA, &rrset))
+		write_rrset(file, name, rrset, marking);
+	for (struct blob rest = node->rrsets; rrset_next(&rest, &rrset);) {
+		/* keys without their signatures would only mislead */
+		if (owner.len > 0 ||
+		    (rrset.type != TYPE_SOA &&
+			!signing_is_key_type(rrset.type)))
+			write_rrset(file, name, rrset, marking);
+	}
+	for (struct blob rest = node->inherited; rrset_next(&rest, &rrset);)
+		write_rrset(file, name, rrset, MARK_DERIVED);
+	arena_reset(&file->arena);
+	return http_list_poll(file->call);
+}
+
+static enum status
+write_name(struct zone_file *file, struct blob owner)
+{
+	enum status status = OK;
+	struct node node = { 0 };
+
+	if (owner_scope(owner) == SCOPE_PUBLIC)
+		image_get_served(file->version, owner, &file->arena, &node);
+	else
+		status = service_get(file->call->service, owner, &file->arena,
+		    &node);
+	return status == OK ? write_node(file, owner, &node, MARK_NOTHING) :
+			      status;
+}
+
+/* Write a served name with its hidden lines. A block that has its prefix as a
+ * number may not be served at all, so it is written with that number. */
+static enum status
+write_served(struct zone_file *file, struct blob owner, const struct node *node)
+{
+	const struct subject subject = subject_at(owner);
+	const struct subject block = { subject.tn, true };
+	enum marking marking = MARK_NOTHING;
+	struct node records;
+
+	if (tn_count(subject.tn) == 0 ||
+	    (subject.is_block && node->rrsets.len == 0))
+		return write_node(file, owner, node, marking);
+	const struct numbering stored = read_stored(&records, file, block);
+	if (numbering_has_prefix(&stored, tn_count(subject.tn))) {
+		if (subject.is_block)
+			return write_node(file, owner, node, MARK_DERIVED);
+		(void)write_hidden(file, block);
+	}
+	if (node->rrsets.len > 0)
+		marking = write_hidden(file, subject);
+	return write_node(file, owner, node, marking);
+}
+
+static enum status
+write_subtree(struct zone_file *file, struct tn prefix)
+{
+	const struct owner top = numbers_owner(prefix, false);
+	struct image_walk walk;
+	struct node node;
+	enum status status = OK;
+
+	if (zone_admits_owner(&file->apex, owner_blob(&top), NULL)) {
+		image_get_served(file->version, owner_blob(&top), &file->arena,
+		    &node);
+		status = write_served(file, owner_blob(&top), &node);
+	}
+	image_walk_begin(&walk, file->version, WALK_SERVED, owner_blob(&top),
+	    owner_blob(&top));
+	while (status == OK && image_walk_next(&walk)) {
+		image_node_read(&walk.node, &file->arena, &node);
+		status = write_served(file, owner_blob(&walk.owner), &node);
+	}
+	return status;
+}
+
+static enum status
+write_number(struct number_scan *scan, const struct scan_item *item)
+{
+	const struct owner owner = subject_owner(item->subject, "", "");
+
+	return write_node(scan->arg, owner_blob(&owner), &item->answer,
+	    write_hidden(scan->arg, item->subject));
+}
+
+/* Parse a name that the caller may read. @return false: it is refused. */
+static bool
+read_name(struct zone_file *file, struct owner *out, const char *text)
+{
+	struct dname name = file->apex;
+
+	if ((strcmp(text, "@") != 0 &&
+		dname_parse(&name, text, strlen(text), &file->apex) != OK) ||
+	    owner_from_dname(out, &name, &file->apex) != OK)
+		return http_refuse(file->call, 400, ERROR_CODE_FORMAT, NULL,
+		    "'%.100s' is not a name in the zone; expected one such as "
+		    "1510._ocn, or @",
+		    text);
+	const enum scope scope = owner_scope(owner_blob(out));
+	return scope == SCOPE_PUBLIC ||
+	    (scope == SCOPE_WHOIS &&
+		file->call->actor.role == ROLE_AUTHORITY) ||
+	    http_refuse(file->call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
+		"that name is not public");
+}
+
+void
+http_get_records(struct http_call *call)
+{
+	struct zone_file file = { .call = call,
+		.version = http_version_acquire(call) };
+	const char *name = http_parameter(call, "name");
+	char origin[NAME_TEXT_MAX];
+	struct number_scan scan;
+	struct engine_status now;
+	struct owner owner;
+	enum status status;
+
+	service_status(call->service, &now);
+	file.apex = now.apex;
+	if (number_scan_init(&scan, call, file.version) &&
+	    (name == NULL || read_name(&file, &owner, name)))
+		file.out = http_list_open(call, "text/dns");
+	if (file.out == NULL) {
+		http_version_release(call);
+		return;
+	}
+	fprintf(file.out, "$ORIGIN %s\n",
+	    dname_format(origin, sizeof origin, &file.apex));
+	arena_init(&file.arena);
+	image_states_init(&file.states, file.version);
+	scan.visit = write_number;
+	scan.arg = &file;
+	if (name != NULL)
+		status = write_name(&file, owner_blob(&owner));
+	else if (scan.holder[0] == '\0' && scan.search == NULL)
+		status = write_subtree(&file, scan.prefix);
+	else
+		status = number_scan_run(&scan);
+	image_states_fini(&file.states);
+	arena_fini(&file.arena);
+	http_version_release(call);
+	http_list_close(call, status, &scan.reason);
+}

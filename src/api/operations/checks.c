@@ -1,0 +1,528 @@
+/*
+ * The health checks, one function for each row of checks.def. A check returns
+ * its level and describes the problem and its remedy in one sentence. One
+ * outage should trip one check, so a check stays silent about symptoms that
+ * another check explains.
+ */
+#include "api/operations/checks.h"
+
+#include "paxos/paxos.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	LAG_MS = 5000,
+	LAG_CRITICAL_MS = 300000,
+	TIMEOUT_MS = 60000, /* how long a timeout is reported */
+	ELECTION_S = 3,
+	STALL_MS = 5000, /* the engine thread runs at least once a second */
+	DISK_LOW_DIVISOR = 10,
+	DISK_ENOUGH_MIB = 5 * 1024,
+	/* Warn before replica/trim.c, which needs space for two, gives up. */
+	DISK_SNAPSHOTS = 3,
+	/* With NOTIFIER_CHECK_MS, an outage shows within 10 s. */
+	SECONDARY_MS = 7000,
+	IMAGE_LOW_DIVISOR = 10,
+	IMAGE_FULL_DIVISOR = 50,
+	/* One carrier can use 80% (storage/reply_cache.h). */
+	REPLY_CACHE_HIGH_PERCENT = 70,
+	REPLY_CACHE_FULL_PERCENT = 95,
+	HOUR_S = 3600,
+	CERTIFICATE_SHORT_S = 7 * 24 * HOUR_S,
+	SIGNING_BEHIND_S = 6 * HOUR_S, /* a large zone catches up in 3 hours */
+	SIGNATURE_SHORT_S = 7 * 24 * HOUR_S, /* secondaries may lag this long */
+	BACKUP_OLD_S = 48 * HOUR_S,
+	OVERDUE_MS = 60 * 1000,
+	OVERDUE_CRITICAL_MS = 15 * 60 * 1000,
+};
+
+/* Append a name to a comma-separated list. */
+static void
+list_add(struct reason *list, const char *name)
+{
+	const struct reason before = *list;
+
+	reason_set(list, "%s%s%s", before.text,
+	    before.text[0] != '\0' ? ", " : "", name);
+}
+
+static bool
+is_removed(const struct health_sample *f)
+{
+	return strcmp(f->status.role, "removed") == 0;
+}
+
+static enum health_level
+check_serving(const struct health_sample *f, struct reason *text)
+{
+	const struct engine_status *now = &f->status;
+
+	if (is_removed(f)) {
+		reason_set(text,
+		    "this registrar was removed from its cluster and answers "
+		    "SERVFAIL: stop it");
+		return HEALTH_CRITICAL;
+	}
+	if (now->is_expired) {
+		reason_set(text,
+		    "the zone has expired, and queries get SERVFAIL until this "
+		    "registrar has caught up: %s",
+		    now->has_quorum ? "see its log if this persists" :
+				      "bring the other registrars back");
+		return HEALTH_CRITICAL;
+	}
+	if (strcmp(now->role, "voter") != 0 &&
+	    strcmp(now->role, "learner") != 0) {
+		reason_set(text,
+		    "this registrar has not finished joining: see its log if "
+		    "this persists");
+		return HEALTH_WARNING;
+	}
+	if (now->lag_ms < LAG_MS || now->slot_chosen == now->slot_applied)
+		return HEALTH_OK;
+	reason_set(text,
+	    "answers are stale, because slot %" PRIu64
+	    " has been missing for %" PRIu64
+	    " s: see the log, and whether the links to this registrar pass "
+	    "large packets",
+	    now->slot_applied + 1, now->lag_ms / 1000);
+	return now->lag_ms < LAG_CRITICAL_MS ? HEALTH_WARNING : HEALTH_CRITICAL;
+}
+
+static enum health_level
+check_majority(const struct health_sample *f, struct reason *text)
+{
+	const struct engine_status *now = &f->status;
+
+	if (!now->can_write || is_removed(f))
+		return HEALTH_OK;
+	if (now->has_quorum) {
+		if (now->lag_ms < LAG_MS ||
+		    now->slot_chosen > now->slot_applied)
+			return HEALTH_OK;
+		reason_set(text,
+		    "slot %" PRIu64 " was proposed %" PRIu64
+		    " s ago, and is not decided here: see whether the links of "
+		    "the leader %s pass large packets",
+		    now->slot_applied + 1, now->lag_ms / 1000, now->leader);
+		return HEALTH_WARNING;
+	}
+	if (now->leaderless_s < ELECTION_S) {
+		reason_set(text,
+		    "the cluster is electing a leader: check again");
+		return HEALTH_WARNING;
+	}
+	if (now->unheard_leader[0] != '\0') {
+		reason_set(text,
+		    "no changes here, because the link between %s and the "
+		    "leader %s is down; other voters hear the leader: repair "
+		    "the link",
+		    now->registrar, now->unheard_leader);
+		return HEALTH_CRITICAL;
+	}
+	reason_set(text,
+	    "no changes, because fewer than %u of %u voters work together: "
+	    "run 'e164ctl check' on the others, and start those that are down",
+	    now->quorum, now->voters);
+	return HEALTH_CRITICAL;
+}
+
+static enum health_level
+check_forwarding(const struct health_sample *f, struct reason *text)
+{
+	uint64_t ago_ms = health_sample_since_ms(f, f->status.timeout_ms);
+
+	if (f->status.timeout_ms == 0 || ago_ms >= TIMEOUT_MS ||
+	    !f->status.has_quorum)
+		return HEALTH_OK;
+	reason_set(text,
+	    "a change that was forwarded to the leader timed out %" PRIu64
+	    " s ago: if the leader has not changed, see whether the link to %s "
+	    "passes large packets",
+	    ago_ms / 1000, f->status.leader);
+	return HEALTH_WARNING;
+}
+
+static enum health_level
+check_changes(const struct health_sample *f, struct reason *text)
+{
+	uint64_t stalled_ms = health_sample_since_ms(f, f->status.sampled_ms);
+
+	if (f->status.problem[0] != '\0' && !f->status.is_disk_full) {
+		reason_set(text, "%s (see the log, and 'e164ctl explain')",
+		    f->status.problem);
+		return HEALTH_CRITICAL;
+	}
+	if (stalled_ms < STALL_MS)
+		return HEALTH_OK;
+	reason_set(text,
+	    "this registrar has applied no changes for %" PRIu64 " s: see "
+	    "whether its disk hangs, and what its log says",
+	    stalled_ms / 1000);
+	return HEALTH_CRITICAL;
+}
+
+static enum health_level
+check_disk(const struct health_sample *f, struct reason *text)
+{
+	uint64_t space_mib = f->measurements.disk_space >> 20;
+	uint64_t wanted = DISK_SNAPSHOTS * f->measurements.snapshot_bytes;
+
+	if (f->status.is_disk_full) {
+		reason_set(text,
+		    "this registrar accepts no changes, because only %" PRIu64
+		    " MiB are free: make space on the disk of its state",
+		    f->disk_free >> 20);
+		return HEALTH_CRITICAL;
+	}
+	if (f->measurements.disk_space < wanted) {
+		reason_set(text,
+		    "the next snapshot may not fit, and old changes cannot be "
+		    "deleted without it: free %" PRIu64
+		    " MiB on the disk of the state",
+		    (wanted >> 20) - space_mib + 1);
+		return HEALTH_WARNING;
+	}
+	if (f->measurements.disk_space >= f->disk_bytes / DISK_LOW_DIVISOR ||
+	    space_mib >= DISK_ENOUGH_MIB)
+		return HEALTH_OK;
+	reason_set(text,
+	    "changes stop after %" PRIu64 " MiB more: make space on the disk "
+	    "of the state",
+	    space_mib);
+	return HEALTH_WARNING;
+}
+
+static enum health_level
+check_scrub(const struct health_sample *f, struct reason *text)
+{
+	*text = f->scrub.text;
+	if (f->scrub.result == SCRUB_CLEAN)
+		return HEALTH_OK;
+	return f->scrub.result == SCRUB_AT_RISK ? HEALTH_CRITICAL :
+						  HEALTH_WARNING;
+}
+
+static enum health_level
+check_clock(const struct health_sample *f, struct reason *text)
+{
+	long long skew_ms = llabs(f->status.skew_ms);
+
+	if (f->status.jump_ms != 0) {
+		reason_set(text,
+		    "the system clock has jumped %lld s %s and is not used: "
+		    "correct it, or run 'e164ctl clock accept' if it is right",
+		    (llabs(f->status.jump_ms) + 500) / 1000,
+		    f->status.jump_ms > 0 ? "ahead" : "back");
+		return HEALTH_CRITICAL;
+	}
+	if (f->status.ahead_ms > FUDGE_MAX_S * 1000) {
+		reason_set(text,
+		    "the last change is dated %" PRIu64 " s ahead, so signed "
+		    "changes are refused: see 'e164ctl explain slot-ahead'",
+		    f->status.ahead_ms / 1000);
+		return HEALTH_CRITICAL;
+	}
+	if (skew_ms <= PAXOS_SKEW_MS)
+		return HEALTH_OK;
+	reason_set(text,
+	    "this clock is %lld s %s the cluster's: set it, and keep it right "
+	    "with NTP",
+	    (skew_ms + 500) / 1000,
+	    f->status.skew_ms > 0 ? "behind" : "ahead of");
+	return skew_ms < FUDGE_MAX_S * 1000 ? HEALTH_WARNING : HEALTH_CRITICAL;
+}
+
+static enum health_level
+check_registrars(const struct health_sample *f, struct reason *text)
+{
+	struct reason down = { "" };
+	struct reason behind = { "" };
+	struct reason all = { "" };
+	struct reason one;
+	/* voters that are down, or too far behind to vote */
+	unsigned n_lost = 0;
+
+	for (unsigned i = 0; i < f->cluster.members.n && !is_removed(f); i++) {
+		const struct engine_peer *peer = &f->cluster.peers[i];
+		const struct registrar *row = &f->cluster.members.rows[i];
+		bool is_behind = peer->is_current && peer->lag_ms >= LAG_MS;
+		if (!health_sample_is_active(f, i) ||
+		    (health_sample_is_up(f, i) && !is_behind) ||
+		    strcmp(row->name, f->status.registrar) == 0)
+			continue;
+		n_lost += row->record.state == REGISTRAR_VOTER;
+		reason_set(&one, "%s is %" PRIu64 " s behind", row->name,
+		    peer->lag_ms / 1000);
+		if (is_behind)
+			list_add(&behind, one.text);
+		if (!health_sample_is_up(f, i))
+			list_add(&down, row->name);
+	}
+	if (down.text[0] != '\0')
+		reason_set(&all, "no answer from %.180s", down.text);
+	if (behind.text[0] != '\0')
+		list_add(&all, behind.text);
+	if (all.text[0] == '\0')
+		return HEALTH_OK;
+	bool is_last = f->status.has_quorum && n_lost > 0 &&
+	    f->status.quorum + n_lost == f->status.voters;
+	reason_set(&one,
+	    "; only %u of %u voters work, so the next loss stops the cluster",
+	    f->status.quorum, f->status.voters);
+	reason_set(text, "%.300s: run 'e164ctl check' there%.100s", all.text,
+	    is_last ? one.text : "");
+	/* Any restart in a cluster of three leaves no spare voter, so the loss
+	 * of one is only a warning. */
+	return is_last && n_lost > 1 ? HEALTH_CRITICAL : HEALTH_WARNING;
+}
+
+static enum health_level
+check_versions(const struct health_sample *f, struct reason *text)
+{
+	struct reason others = { "" };
+	struct reason one;
+
+	for (unsigned i = 0; i < f->cluster.members.n; i++) {
+		const struct software *theirs = &f->software[i];
+		const char *name = f->cluster.members.rows[i].name;
+		if (theirs->version[0] == '\0' ||
+		    strcmp(theirs->version, software_own.version) == 0)
+			continue;
+		reason_set(&one, "%s runs %s", name, theirs->version);
+		list_add(&others, one.text);
+	}
+	if (others.text[0] == '\0')
+		return HEALTH_OK;
+	reason_set(text,
+	    "this registrar runs version %s, %.300s: install the same on all",
+	    PACKAGE_VERSION, others.text);
+	return HEALTH_WARNING;
+}
+
+static enum health_level
+check_conf(const struct health_sample *f, struct reason *text)
+{
+	struct reason others = { "" };
+
+	for (unsigned i = 0; i < f->cluster.members.n; i++) {
+		const uint32_t theirs = f->software[i].conf;
+		if (theirs != 0 && theirs != f->conf)
+			list_add(&others, f->cluster.members.rows[i].name);
+	}
+	if (others.text[0] == '\0')
+		return HEALTH_OK;
+	reason_set(text,
+	    "the settings differ at %.300s, so results depend on the leader: "
+	    "give " CONF_SHARED " the same values on all registrars",
+	    others.text);
+	return HEALTH_WARNING;
+}
+
+static enum health_level
+check_secondaries(const struct health_sample *f, struct reason *text)
+{
+	struct reason newer = { "" };
+	struct reason silent = { "" };
+	struct reason behind = { "" };
+	/* If we lag, a secondary may rightly be ahead of us: it also transfers
+	 * from other registrars. */
+	bool is_current = f->status.has_quorum && f->status.lag_ms < LAG_MS;
+
+	/* A registrar that is not serving does not poll its secondaries. */
+	if (is_removed(f) || f->status.is_expired)
+		return HEALTH_OK;
+	for (size_t i = 0; i < f->n_secondaries; i++) {
+		const struct engine_secondary *one = &f->secondaries[i];
+		if (health_sample_since_ms(f, one->asked_ms) >= SECONDARY_MS)
+			list_add(&silent, one->address);
+		else if (is_current && strcmp(one->state, "newer") == 0)
+			list_add(&newer, one->address);
+		else if (health_sample_since_ms(f, one->lacks_ms) >=
+		    SECONDARY_MS)
+			list_add(&behind, one->address);
+	}
+	if (newer.text[0] != '\0') {
+		reason_set(text,
+		    "the serial of %.300s is ahead of ours, so changes do not "
+		    "get there: see 'e164ctl explain secondary-ahead'",
+		    newer.text);
+		return HEALTH_CRITICAL;
+	}
+	if (behind.text[0] != '\0')
+		reason_set(text,
+		    "old answers come from %.150s: look for failed transfers "
+		    "in the log there%s%.150s",
+		    behind.text,
+		    silent.text[0] != '\0' ? "; no answer from " : "",
+		    silent.text);
+	else if (silent.text[0] != '\0')
+		reason_set(text,
+		    "no answer from %.300s: see that it runs and has the zone",
+		    silent.text);
+	return text->text[0] != '\0' ? HEALTH_WARNING : HEALTH_OK;
+}
+
+static enum health_level
+check_certificate(const struct health_sample *f, struct reason *text)
+{
+	uint64_t now_s = f->wall_ms / 1000;
+	uint64_t expiry_s = f->certificate_expiry_s;
+
+	if (expiry_s == 0 || expiry_s > now_s + CERTIFICATE_SHORT_S)
+		return HEALTH_OK;
+	if (expiry_s <= now_s) {
+		reason_set(text,
+		    "the TLS certificate has expired, and strict clients "
+		    "refuse it: renew it, then run 'e164ctl reload'");
+		return HEALTH_CRITICAL;
+	}
+	reason_set(text,
+	    "the TLS certificate expires in %" PRIu64 " h: renew it, then run "
+	    "'e164ctl reload'",
+	    (expiry_s - now_s) / HOUR_S);
+	return HEALTH_WARNING;
+}
+
+static enum health_level
+check_image(const struct health_sample *f, struct reason *text)
+{
+	const struct image_usage *usage = &f->status.usage;
+	size_t left = usage->max - usage->used;
+
+	if (left >= usage->max / IMAGE_LOW_DIVISOR)
+		return HEALTH_OK;
+	reason_set(text,
+	    "the zone uses %zu of %zu MiB, and changes stop when it is full: "
+	    "raise the setting 'image', and restart",
+	    usage->used >> 20, usage->max >> 20);
+	return left >= usage->max / IMAGE_FULL_DIVISOR ? HEALTH_WARNING :
+							 HEALTH_CRITICAL;
+}
+
+static enum health_level
+check_reply_cache(const struct health_sample *f, struct reason *text)
+{
+	if (f->status.reply_cache_max == 0)
+		return HEALTH_OK;
+	uint64_t percent = f->status.reply_cache * 100 /
+	    f->status.reply_cache_max;
+	if (percent < REPLY_CACHE_HIGH_PERCENT)
+		return HEALTH_OK;
+	reason_set(text,
+	    "the reply cache is %" PRIu64 "%% full, and signed changes must "
+	    "wait at 100%%: find the busiest sender with 'e164ctl history "
+	    "--raw'",
+	    percent);
+	return percent < REPLY_CACHE_FULL_PERCENT ? HEALTH_WARNING :
+						    HEALTH_CRITICAL;
+}
+
+static enum health_level
+check_dnssec(const struct health_sample *f, struct reason *text)
+{
+	const struct engine_dnssec *now = &f->dnssec;
+	const struct signing *signing = &now->signing;
+	uint64_t now_s = f->wall_ms / 1000;
+
+	if (signing->n_keys == 0)
+		return HEALTH_OK;
+	if (now->lacks_key) {
+		reason_set(text,
+		    "this registrar cannot open the key of the zone: restore "
+		    "the file secrets from another one, and restart");
+		return HEALTH_CRITICAL;
+	}
+	bool expires_soon = now->expires_s < now_s + SIGNATURE_SHORT_S;
+	if (expires_soon ||
+	    (f->status.has_quorum && now_s > now->clock_s + SIGNING_BEHIND_S)) {
+		reason_set(text,
+		    "the signing clock is behind, and the oldest signature has "
+		    "%" PRIu64 " h left: see 'e164ctl dnssec status'",
+		    now->expires_s > now_s ? (now->expires_s - now_s) / HOUR_S :
+					     0);
+		return expires_soon ? HEALTH_CRITICAL : HEALTH_WARNING;
+	}
+	if (signing->n_keys < 2 || signing->done == 0 ||
+	    signing->is_going_insecure || signing->keys[1].seen != 0)
+		return HEALTH_OK;
+	reason_set(text,
+	    "the rollover waits for the new DS at the parent: see 'e164ctl "
+	    "dnssec status'");
+	return HEALTH_WARNING;
+}
+
+static enum health_level
+check_orders(const struct health_sample *f, struct reason *text)
+{
+	if (f->overdue_ms < OVERDUE_MS || !f->status.has_quorum ||
+	    f->status.lag_ms >= LAG_MS ||
+	    llabs(f->status.skew_ms) > PAXOS_SKEW_MS)
+		return HEALTH_OK;
+	reason_set(text,
+	    "a port order is overdue by %" PRIu64 " s: after an outage, run "
+	    "'e164ctl clock accept' on the leader %s if its clock is right; "
+	    "otherwise see its log",
+	    f->overdue_ms / 1000, f->status.leader);
+	return f->overdue_ms < OVERDUE_CRITICAL_MS ? HEALTH_WARNING :
+						     HEALTH_CRITICAL;
+}
+
+static enum health_level
+check_backup(const struct health_sample *f, struct reason *text)
+{
+	uint64_t now_s = f->wall_ms / 1000;
+
+	if (f->has_backup_key) {
+		reason_set(text,
+		    "backup.key is still in the state directory: move it off "
+		    "this machine, or losing this disk makes all backups "
+		    "unreadable");
+		return HEALTH_WARNING;
+	}
+	if (f->backup == BACKUP_NEVER && f->has_backup_timer) {
+		reason_set(text,
+		    "the backup timer is enabled, but no backup has succeeded "
+		    "yet: run 'systemctl start e164d-backup'");
+		return HEALTH_WARNING;
+	}
+	if (f->backup == BACKUP_NEVER) {
+		reason_set(text, "no backup was ever made here");
+		return HEALTH_OK;
+	}
+	/* A date in the future would mask missing backups until then. */
+	if (f->backup == BACKUP_UNREADABLE || f->backup_s > now_s + HOUR_S) {
+		reason_set(text,
+		    "the file last-backup of the state cannot be read, or has "
+		    "a wrong date: make a new backup");
+		return HEALTH_WARNING;
+	}
+	uint64_t age_s = now_s > f->backup_s ? now_s - f->backup_s : 0;
+	bool is_old = age_s > BACKUP_OLD_S;
+	reason_set(text, "the last backup is %" PRIu64 " h old%s",
+	    age_s / HOUR_S,
+	    is_old ? ": make one, and find out why the nightly one fails" : "");
+	return is_old ? HEALTH_WARNING : HEALTH_OK;
+}
+
+void
+health_evaluate(struct health_finding out[HEALTH_CHECKS],
+    const struct health_sample *sample)
+{
+	static const struct {
+		const char *name;
+		enum health_level (*run)(const struct health_sample *,
+		    struct reason *);
+	} checks[] = {
+#define CHECK(name, help) { #name, check_##name },
+#include "api/operations/checks.def"
+#undef CHECK
+	};
+
+	for (size_t i = 0; i < HEALTH_CHECKS; i++) {
+		out[i] = (struct health_finding){ .name = checks[i].name };
+		out[i].level = checks[i].run(sample, &out[i].text);
+	}
+}

@@ -1,0 +1,210 @@
+/*
+ * Gathers a sample of the state of a registrar from the engine, the kernel and
+ * the state directory.
+ */
+#include "api/operations/health_sample.h"
+
+#include "base/sys/clock.h"
+#include "base/sys/file.h"
+#include "base/xalloc.h"
+#include "crypto/tls.h"
+#include "storage/state_dir.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/statvfs.h>
+#include <time.h>
+#include <unistd.h>
+
+enum { SILENT_MS = 5000 }; /* without a heartbeat response */
+enum { DIGITS_MAX = 19 };  /* always fit into 64 bits */
+
+/* Read the two space-separated numbers at the start of a file.
+ * @return OK; ERR_MALFORMED; otherwise as file_load. */
+static enum status
+read_two_numbers(uint64_t out[2], const char *path)
+{
+	char text[256] = "";
+	const char *at = text;
+	struct reason reason;
+	size_t len = 0;
+
+	enum status status = file_load(path, text, sizeof text - 1, &len,
+	    &reason);
+	if (status != OK)
+		return status;
+	for (int i = 0; i < 2; i++, at++) {
+		const char *first = at;
+		for (out[i] = 0; *at >= '0' && *at <= '9'; at++)
+			out[i] = out[i] * 10 + (uint64_t)(*at - '0');
+		if (at == first || at - first > DIGITS_MAX ||
+		    (*at != ' ' && *at != '\n'))
+			return ERR_MALFORMED;
+	}
+	return OK;
+}
+
+/* Each backup writes one line to last-backup: Unix time and slot. */
+static void
+read_backup(struct health_sample *sample, const char *state)
+{
+	char path[STATE_FILE_MAX];
+	uint64_t numbers[2];
+
+	/* e164d.service sets this to the symlink that `systemctl enable`
+	 * creates. */
+	const char *timer = getenv("E164D_BACKUP_TIMER");
+	sample->has_backup_timer = timer != NULL && !file_is_missing(timer);
+	snprintf(path, sizeof path, "%s/backup.key", state);
+	sample->has_backup_key = !file_is_missing(path);
+	snprintf(path, sizeof path, "%s/last-backup", state);
+	enum status status = read_two_numbers(numbers, path);
+	if (status != OK) {
+		sample->backup = status == ERR_NOT_FOUND ? BACKUP_NEVER :
+							   BACKUP_UNREADABLE;
+		return;
+	}
+	sample->backup = BACKUP_NOTED;
+	sample->backup_s = numbers[0];
+	sample->backup_slot = numbers[1];
+}
+
+/* Values that the kernel does not report stay 0. */
+static void
+read_machine(struct health_sample *sample, const char *state)
+{
+	struct statvfs disk;
+	struct timespec cpu;
+	uint64_t pages[2]; /* total, resident */
+
+	if (statvfs(state, &disk) == 0) {
+		sample->disk_bytes = (uint64_t)disk.f_blocks * disk.f_frsize;
+		sample->disk_free = (uint64_t)disk.f_bavail * disk.f_frsize;
+	}
+	if (read_two_numbers(pages, "/proc/self/statm") == OK)
+		sample->resident_bytes = pages[1] *
+		    (uint64_t)sysconf(_SC_PAGESIZE);
+	if (clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &cpu) == 0)
+		sample->cpu_us = (uint64_t)cpu.tv_sec * 1000000 +
+		    (uint64_t)cpu.tv_nsec / 1000;
+}
+
+struct timer_search {
+	struct store *store;
+	struct arena arena;
+	uint64_t now_ms; /* on the clock of the subtree */
+	uint64_t overdue_ms;
+};
+
+/* Note the first timer that is still set. ERR_CLOSED ends the walk. */
+static enum status
+note_timer(void *arg, struct blob owner, const struct node *stored)
+{
+	struct timer_search *search = arg;
+	struct action id;
+	struct node node;
+	uint64_t time_ms;
+
+	(void)stored; /* a pending change may have stopped the timer */
+	if (!order_timer_read(&time_ms, &id, owner))
+		return OK;
+	if (time_ms >= search->now_ms ||
+	    search->now_ms - time_ms <= search->overdue_ms)
+		return ERR_CLOSED;
+	enum status status = store_get(search->store, owner, &search->arena,
+	    &node);
+	if (status == OK && node.rrsets.len > 0)
+		search->overdue_ms = search->now_ms - time_ms;
+	return status;
+}
+
+static bool
+search_timers(struct timer_search *search, struct blob subtree, uint64_t now_ms)
+{
+	struct reason unused;
+
+	search->now_ms = now_ms;
+	enum status status = store_walk(search->store, subtree, note_timer,
+	    search, &unused);
+	return status == OK || status == ERR_CLOSED;
+}
+
+static void
+read_orders(struct health_sample *sample, struct store *store)
+{
+	struct timer_search search = { .store = store };
+	struct node node;
+
+	/* a disk that hangs or fails must not delay the report of it */
+	if (sample->status.problem[0] != '\0' ||
+	    health_sample_since_ms(sample, sample->status.sampled_ms) >
+		SILENT_MS)
+		return;
+	arena_init(&search.arena);
+	sample->has_orders = store_get(store, order_book_owner, &search.arena,
+				 &node) == OK;
+	if (sample->has_orders && node.rrsets.len > 0) {
+		sample->orders = order_book_read(node.rrsets);
+		/* without the leader's heartbeat, the time for consent stops */
+		const uint64_t stop_ms = sample->orders.time_ms + ORDER_GAP_MS;
+		if (sample->orders.n_open[ORDER_PENDING] > 0 &&
+		    stop_ms < sample->wall_ms)
+			search.overdue_ms = sample->wall_ms - stop_ms;
+		sample->has_orders = search_timers(&search, order_due_subtree,
+					 sample->wall_ms) &&
+		    search_timers(&search, order_consent_subtree,
+			order_book_uptime(&sample->orders, sample->wall_ms));
+		sample->overdue_ms = search.overdue_ms;
+	}
+	arena_fini(&search.arena);
+}
+
+struct health_sample *
+health_sample_gather(struct service *service, const char *state)
+{
+	struct health_sample *sample = xcalloc(1, sizeof *sample);
+
+	sample->wall_ms = clock_wall_ms();
+	sample->mono_ms = clock_mono_ms();
+	service_status(service, &sample->status);
+	sample->conf = conf_fingerprint(service->conf);
+	engine_thread_cluster(service->engine_thread, &sample->cluster);
+	for (unsigned i = 0; i < sample->cluster.members.n; i++)
+		sample->software[i] = cluster_software(service->cluster,
+		    sample->cluster.members.rows[i].record.id);
+	sample->n_secondaries = notifier_report(service->notifier,
+	    sample->secondaries);
+	sample->n_counters = service_counters(service, sample->counters);
+	service_measurements(service, &sample->measurements);
+	service_dnssec(service, &sample->dnssec);
+	sample->certificate_expiry_s = tls_expiry_s(&service->tls);
+	scrubber_report(service->scrubber, &sample->scrub);
+	read_machine(sample, state);
+	read_backup(sample, state);
+	read_orders(sample, engine_store(service->engine));
+	return sample;
+}
+
+uint64_t
+health_sample_since_ms(const struct health_sample *sample, uint64_t then_ms)
+{
+	return then_ms != 0 && then_ms < sample->mono_ms ?
+	    sample->mono_ms - then_ms :
+	    0;
+}
+
+bool
+health_sample_is_active(const struct health_sample *sample, unsigned i)
+{
+	const struct registrar *row = &sample->cluster.members.rows[i];
+
+	return row->record.state == REGISTRAR_VOTER ||
+	    row->record.state == REGISTRAR_LEARNER;
+}
+
+bool
+health_sample_is_up(const struct health_sample *sample, unsigned i)
+{
+	return sample->cluster.peers[i].is_connected &&
+	    sample->cluster.peers[i].silent_ms <= SILENT_MS;
+}

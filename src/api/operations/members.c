@@ -1,0 +1,377 @@
+/*
+ * Lists the registrars of the cluster, invites and removes them. A request is
+ * made from the present state of the cluster. Its prerequisites make the leader
+ * refuse it if that state has changed meanwhile. The secret of an invitation is
+ * sent in one reply and is stored nowhere.
+ */
+#include "api/routes.h"
+
+#include "api/operations/status.h"
+#include "cluster/wire/join.h"
+#include "crypto/crypto.h"
+#include "model/bootstrap.h"
+#include "model/registrar.h"
+#include "storage/members.h"
+
+#include <string.h>
+
+/* Get the present state of the cluster, in the call's arena. */
+static const struct engine_cluster *
+read_cluster(struct http_call *call)
+{
+	struct engine_cluster *cluster = arena_alloc(&call->arena,
+	    sizeof *cluster);
+
+	memset(cluster, 0, sizeof *cluster);
+	engine_thread_cluster(call->service->engine_thread, cluster);
+	return cluster;
+}
+
+/* @return NULL: the call is refused. */
+static const struct registrar *
+find_member(struct http_call *call, const struct engine_cluster *cluster,
+    const char *name)
+{
+	const struct registrar *row = registrar_find(&cluster->members, name);
+
+	if (row == NULL)
+		http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
+		    "%.63s: the cluster has no registrar of that name", name);
+	return row;
+}
+
+static bool
+is_self(const struct http_call *call, const struct registrar *row)
+{
+	return strcmp(row->name, call->service->conf->registrar) == 0;
+}
+
+static json_t *
+describe_member(struct http_call *call, const struct registrar *row,
+    const struct engine_peer *peer)
+{
+	struct cluster *cluster = call->service->cluster;
+	const uint32_t id = row->record.id;
+	const struct software software = cluster_software(cluster, id);
+	const char *version = is_self(call, row) ? PACKAGE_VERSION :
+						   software.version;
+	char text[NET_ADDRESS_TEXT];
+	struct net_address address;
+
+	if (row->record.peer.len > 0) {
+		registrar_address_unpack(&address, &row->record.peer);
+		/* another registrar may have moved since */
+		(void)cluster_address(cluster, id, &address);
+		net_address_format(text, sizeof text, &address);
+	}
+	return json_pack("{ss,sI,ss,ss*,so*,sb,sb,sb,sb,sI,sI}", "name",
+	    row->name, "id", JSON_INT(id), "state",
+	    registrar_state_name(row->record.state), "address",
+	    row->record.peer.len > 0 ? text : NULL, "version",
+	    version[0] != '\0' ? status_text_of(version) : NULL, "leader",
+	    peer->is_leader, "connected", peer->is_connected, "fenced",
+	    cluster_is_fenced(cluster, id), "current", peer->is_current,
+	    "slot_applied", JSON_INT(peer->applied_slot), "lag",
+	    JSON_INT(peer->lag));
+}
+
+void
+http_list_members(struct http_call *call)
+{
+	const struct engine_cluster *cluster = read_cluster(call);
+	json_t *items = json_array();
+
+	for (unsigned i = 0; i < cluster->members.n; i++)
+		json_array_append_new(items,
+		    describe_member(call, &cluster->members.rows[i],
+			&cluster->peers[i]));
+	http_reply(call, 200, json_pack("{so}", "items", items));
+}
+
+static void
+reply_status(struct http_call *call, enum status status,
+    const struct reason *reason)
+{
+	if (status == OK)
+		http_reply(call, 204, NULL);
+	else
+		http_fail(call, status, reason);
+}
+
+/* --- connections and leadership */
+
+void
+http_locate_member(struct http_call *call)
+{
+	const struct registrar *row = find_member(call, read_cluster(call),
+	    call->args[0]);
+	struct reason reason = { "" };
+	struct net_address address;
+	const char *text = NULL;
+
+	if (row == NULL || !http_unpack(call, "{ss}", "address", &text))
+		return;
+	if (net_address_parse(&address, text, &reason) != OK) {
+		http_fail(call, ERR_BAD_VALUE, &reason);
+		return;
+	}
+	reason_set(&reason,
+	    "%s: this registrar does not connect to that one; give names of "
+	    "other registrars that have joined",
+	    row->name);
+	reply_status(call,
+	    cluster_locate(call->service->cluster, row->record.id, &address),
+	    &reason);
+}
+
+static void
+set_fence(struct http_call *call, bool is_fenced)
+{
+	const struct registrar *row = find_member(call, read_cluster(call),
+	    call->args[0]);
+	struct reason reason = {
+		"that is this registrar: run the command on the others"
+	};
+
+	if (row != NULL)
+		reply_status(call,
+		    is_self(call, row) ?
+			ERR_BAD_VALUE :
+			cluster_fence(call->service->cluster, row->record.id,
+			    is_fenced, &reason),
+		    &reason);
+}
+
+void
+http_fence_member(struct http_call *call)
+{
+	set_fence(call, true);
+}
+
+void
+http_unfence_member(struct http_call *call)
+{
+	set_fence(call, false);
+}
+
+void
+http_transfer_leadership(struct http_call *call)
+{
+	const struct engine_cluster *cluster = read_cluster(call);
+	const struct registrar *row = NULL;
+	char leader[REGISTRAR_NAME_MAX + 1];
+	struct reason reason = { "" };
+	const char *name = NULL;
+
+	if (!http_unpack(call, "{s?s}", "name", &name) ||
+	    (name != NULL && (row = find_member(call, cluster, name)) == NULL))
+		return;
+	const enum status status = cluster_transfer(call->service,
+	    &cluster->members, row == NULL ? 0 : row->record.id, leader,
+	    &reason);
+	if (status == OK)
+		http_reply(call, 200, json_pack("{ss}", "name", leader));
+	else
+		http_fail(call, status, &reason);
+}
+
+/* --- changes of the membership */
+
+/*
+ * Make the request that changes the record of a registrar.
+ * @param step has its name, its new record and the table.
+ * @return for submission_destroy; NULL: the call is refused.
+ */
+static struct submission *
+prepare_step(struct http_call *call, struct registrar_step step)
+{
+	struct submission *submission = submission_create();
+	struct engine_status now;
+	struct owner owner;
+	struct node before;
+
+	service_status(call->service, &now);
+	step.apex = &now.apex;
+	enum status status = registrar_owner(&owner, step.name);
+	if (status == OK)
+		status = service_get(call->service, owner_blob(&owner),
+		    &submission->arena, &before);
+	if (status == OK) {
+		step.before = before.rrsets;
+		status = registrar_request(&submission->arena,
+		    &submission->request, &step);
+	}
+	sec_random(&submission->request.id, HASH_LEN);
+	if (status == OK)
+		return submission;
+	submission_destroy(submission);
+	http_fail(call, status, NULL);
+	return NULL;
+}
+
+/* Make and decide that request. @return false: the call is refused. */
+static bool
+take_step(struct http_call *call, struct registrar_step step)
+{
+	struct submission *submission = prepare_step(call, step);
+
+	if (submission == NULL)
+		return false;
+	const bool is_done = http_decide(call, submission);
+	submission_destroy(submission);
+	return is_done;
+}
+
+/*
+ * Reason to refuse an invitation, or NULL.
+ * @param own this registrar, which the new one will contact.
+ * @param is_learner the new one will not vote.
+ */
+static const char *
+invite_error(const struct registrar_table *members, const struct registrar *own,
+    const char *name, bool is_learner)
+{
+	const struct registrar *old = registrar_find(members, name);
+
+	if (own == NULL || own->record.peer.len == 0)
+		return "other registrars cannot reach this one: set "
+		       "listen.peer, restart, and try again";
+	/* a new invitation replaces one that was lost or not used */
+	if (old != NULL && old->record.state != REGISTRAR_INVITED)
+		return "a registrar of that name exists; remove it first, or "
+		       "choose another name";
+	/* any other open invitation may still become a voter */
+	unsigned n_voters = registrar_count(members, REGISTRAR_VOTER) +
+	    registrar_count(members, REGISTRAR_JOINING) +
+	    registrar_count(members, REGISTRAR_INVITED) - (old != NULL);
+	if (!is_learner && n_voters >= REGISTRAR_VOTERS_MAX)
+		return "a cluster has at most 20 voters, open invitations "
+		       "included: remove a voter or an unused invitation "
+		       "('e164ctl peers' lists them), or invite and join with "
+		       "--learner";
+	return NULL;
+}
+
+void
+http_invite_member(struct http_call *call)
+{
+	const struct engine_cluster *cluster = read_cluster(call);
+	const struct registrar *own = registrar_find(&cluster->members,
+	    call->service->conf->registrar);
+	struct registrar_record now = { .state = REGISTRAR_INVITED,
+		.id = cluster->members.last_id + 1 };
+	struct invitation invitation = { .id = now.id };
+	char text[INVITATION_TEXT];
+	struct engine_status status;
+	struct owner owner;
+	const char *name = NULL;
+	int is_learner = false;
+
+	if (!http_unpack(call, "{ss,s?b}", "name", &name, "learner",
+		&is_learner))
+		return;
+	const char *error = registrar_owner(&owner, name) != OK ?
+	    "expected a name of 1 to 63 characters" :
+	    invite_error(&cluster->members, own, name, is_learner);
+	if (error != NULL) {
+		http_refuse(call, 409, ERROR_CODE_MEMBERSHIP, NULL, "%s",
+		    error);
+		return;
+	}
+	service_status(call->service, &status);
+	memcpy(invitation.cluster, status.cluster, PEER_CLUSTER_LEN);
+	invitation.key = own->record.key;
+	invitation.address = own->record.peer;
+	invitation.zone = status.apex;
+	snprintf(invitation.name, sizeof invitation.name, "%s", name);
+	sec_random(invitation.secret, sizeof invitation.secret);
+	hash_ops_sodium.blake2b(&now.key, invitation.secret,
+	    sizeof invitation.secret);
+	if (take_step(call,
+		(struct registrar_step){
+		    .table = &cluster->members, .name = name, .now = &now }))
+		http_reply(call, 201,
+		    json_pack("{ss}", "invitation",
+			invitation_format(text, &invitation)));
+	sec_wipe(text, sizeof text);
+	sec_wipe(&invitation, sizeof invitation);
+}
+
+/* @return false: the call is refused. */
+static bool
+read_server(struct http_call *call, struct bootstrap_server *out)
+{
+	struct reason reason = { "" };
+	struct engine_status now;
+	struct net_address address;
+	const char *name = NULL;
+	const char *text = NULL;
+
+	if (!http_unpack(call, "{ss,ss}", "name", &name, "address", &text))
+		return false;
+	service_status(call->service, &now);
+	if (dname_parse(&out->name, name, strlen(name), &now.apex) != OK ||
+	    (!net_address_parse_host(&address, text, strlen(text)) &&
+		net_address_parse(&address, text, &reason) != OK) ||
+	    !registrar_address_is_specified(&address) ||
+	    registrar_address_pack(&out->address, &address) != OK)
+		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, NULL,
+		    "expected a name, and an address that others can reach");
+	out->address.port = 0;
+	return bootstrap_check_server(&now.apex, out, &reason) == OK ||
+	    http_fail(call, ERR_BAD_VALUE, &reason);
+}
+
+void
+http_set_name_server(struct http_call *call)
+{
+	const struct engine_cluster *cluster = read_cluster(call);
+	const struct registrar *own = find_member(call, cluster,
+	    call->service->conf->registrar);
+	struct bootstrap_server server;
+
+	if (own == NULL || !read_server(call, &server))
+		return;
+	struct registrar_record now = own->record;
+	now.server_name = server.name;
+	now.server = server.address;
+	if (take_step(call,
+		(struct registrar_step){ .table = &cluster->members,
+		    .name = own->name,
+		    .now = &now }))
+		http_reply(call, 204, NULL);
+}
+
+/* A stolen registrar must be removable even if the rules refuse to delete its
+ * name server records. So the second attempt leaves them. */
+void
+http_remove_member(struct http_call *call)
+{
+	const struct engine_cluster *cluster = read_cluster(call);
+	const struct registrar *row = find_member(call, cluster, call->args[0]);
+	struct engine_dnssec dnssec;
+
+	if (row == NULL)
+		return;
+	struct registrar_record now = row->record;
+	now.state = REGISTRAR_REMOVED;
+	struct registrar_step step = {
+		.table = &cluster->members, .name = row->name, .now = &now
+	};
+	struct submission *first = prepare_step(call, step);
+	if (first == NULL)
+		return;
+	(void)http_await(call, first);
+	step.is_record_only = first->status == OK &&
+	    first->outcome.rcode != RCODE_NOERROR;
+	const char *why = first->outcome.reason.text;
+	service_dnssec(call->service, &dnssec);
+	if (first->status != OK)
+		http_fail(call, first->status, &first->outcome.reason);
+	else if (!step.is_record_only || take_step(call, step))
+		http_reply(call, 200,
+		    json_pack("{sb,so*}", "dnssec", dnssec.signing.n_keys > 0,
+			"zone_error",
+			step.is_record_only ? status_text_of(why) : NULL));
+	submission_destroy(first);
+}

@@ -1,0 +1,182 @@
+/*
+ * Formats the metrics of metrics.def for Prometheus.
+ */
+#include "api/operations/metrics.h"
+
+#include "api/operations/checks.h"
+#include "base/check.h"
+
+#include <stdio.h>
+#include <string.h>
+
+/* The metric that is being written. */
+struct page {
+	FILE *out;
+	const char *name;
+};
+
+static void
+put_head(struct page *page, const char *name, const char *type,
+    const char *help)
+{
+	page->name = name;
+	fprintf(page->out, "# HELP %s %s.\n# TYPE %s %s\n", name, help, name,
+	    type);
+}
+
+/* Write label="text". The text is sanitized because the names of other
+ * registrars come from the network. */
+static void
+put_label(const struct page *page, const char *label, const char *text)
+{
+	fprintf(page->out, "%s=\"", label);
+	for (; *text != '\0'; text++)
+		putc(*text < ' ' || *text > '~' ||
+			    strchr("\"\\", *text) != NULL ?
+			'?' :
+			*text,
+		    page->out);
+	putc('"', page->out);
+}
+
+/* Write one sample. @param label "" for none. */
+static void
+put_value(const struct page *page, const char *label, const char *text,
+    double value)
+{
+	fputs(page->name, page->out);
+	if (label[0] != '\0') {
+		putc('{', page->out);
+		put_label(page, label, text);
+		putc('}', page->out);
+	}
+	fprintf(page->out, " %.15g\n", value);
+}
+
+/* Write the counter of `status --json` with this name, if it exists. */
+static void
+put_counter(const struct page *page, const struct health_sample *f,
+    const char *label, const char *text, const char *counter)
+{
+	for (size_t i = 0; i < f->n_counters; i++) {
+		if (strcmp(f->counters[i].name, counter) == 0)
+			put_value(page, label, text,
+			    (double)f->counters[i].value);
+	}
+}
+
+static void
+put_buckets(const struct page *page, const struct histogram *histogram,
+    double unit, uint64_t min, uint64_t max)
+{
+	double count = 0;
+
+	for (unsigned i = 0; i < HISTOGRAM_BUCKETS; i++) {
+		uint64_t bound = histogram_bound(i);
+		count += (double)counter_read(&histogram->counts[i]);
+		if (bound >= min && bound <= max)
+			fprintf(page->out, "%s_bucket{le=\"%g\"} %.15g\n",
+			    page->name, (double)bound / unit, count);
+	}
+	fprintf(page->out,
+	    "%s_bucket{le=\"+Inf\"} %.15g\n%s_sum %.15g\n%s_count %.15g\n",
+	    page->name, count, page->name,
+	    (double)counter_read(&histogram->sum) / unit, page->name, count);
+}
+
+/* --- helpers for the rows of metrics.def */
+
+static void
+put_info(const struct page *page, const struct health_sample *f)
+{
+	fprintf(page->out, "%s{", page->name);
+	put_label(page, "registrar", f->status.registrar);
+	fprintf(page->out, ",role=\"%s\",version=\"%s\"} 1\n", f->status.role,
+	    PACKAGE_VERSION);
+}
+
+static void
+put_checks(const struct page *page, const struct health_sample *f)
+{
+	struct health_finding findings[HEALTH_CHECKS];
+
+	health_evaluate(findings, f);
+	for (size_t i = 0; i < HEALTH_CHECKS; i++)
+		put_value(page, "check", findings[i].name, findings[i].level);
+}
+
+static void
+put_peers_up(const struct page *page, const struct health_sample *f)
+{
+	for (unsigned i = 0; i < f->cluster.members.n; i++) {
+		if (health_sample_is_active(f, i))
+			put_value(page, "peer", f->cluster.members.rows[i].name,
+			    health_sample_is_up(f, i));
+	}
+}
+
+static void
+put_peers_lag(const struct page *page, const struct health_sample *f)
+{
+	for (unsigned i = 0; i < f->cluster.members.n; i++) {
+		if (health_sample_is_active(f, i) &&
+		    f->cluster.peers[i].is_current)
+			put_value(page, "peer", f->cluster.members.rows[i].name,
+			    (double)f->cluster.peers[i].lag_ms / 1000);
+	}
+}
+
+static void
+put_orders(const struct page *page, const struct health_sample *f)
+{
+	for (size_t i = 0; i < ORDER_OPEN_STATES && f->has_orders; i++)
+		put_value(page, "state", order_state_names[i],
+		    (double)f->orders.n_open[i]);
+}
+
+static size_t
+count_secondaries(const struct health_sample *f, const char *state)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < f->n_secondaries; i++)
+		n += strcmp(f->secondaries[i].state, state) == 0;
+	return n;
+}
+
+static uint64_t
+secondary_lag_ms(const struct health_sample *f)
+{
+	uint64_t max_ms = 0;
+
+	for (size_t i = 0; i < f->n_secondaries; i++) {
+		uint64_t lacks = health_sample_since_ms(f,
+		    f->secondaries[i].lacks_ms);
+		uint64_t asked = health_sample_since_ms(f,
+		    f->secondaries[i].asked_ms);
+		max_ms = lacks > max_ms ? lacks : max_ms;
+		max_ms = asked > max_ms ? asked : max_ms;
+	}
+	return max_ms;
+}
+
+char *
+metrics_format(const struct health_sample *f)
+{
+	char *all = NULL;
+	size_t len = 0;
+	struct page page = { .out = open_memstream(&all, &len) };
+
+	if (page.out == NULL)
+		check_fail("memory", "metrics", __FILE__, __LINE__);
+#define METRIC(name, type, help) put_head(&page, name, #type, help);
+#define LABELLED(label, text, x) put_value(&page, label, text, (double)(x));
+#define VALUE(x) LABELLED("", "", x)
+#define COUNTED(label, text, name) put_counter(&page, f, label, text, name);
+#define BUCKETS(x, unit, min, max) put_buckets(&page, x, unit, min, max);
+#define EACH(labels, function) function(&page, f);
+#include "api/operations/metrics.def"
+	if (fclose(page.out) != 0)
+		check_fail("memory", "metrics", __FILE__, __LINE__);
+	return all;
+}

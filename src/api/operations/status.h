@@ -1,0 +1,26 @@
+/*
+ * Shared by the operator's routes. Any thread may call the functions.
+ */
+#ifndef API_OPERATIONS_STATUS_H
+#define API_OPERATIONS_STATUS_H
+
+#include "api/http/call.h"
+
+/* For the format "I" of json_pack. */
+#define JSON_INT(number) ((json_int_t)(number))
+
+/* Make a JSON string of a text that need not be UTF-8. Never NULL. */
+json_t *status_text_of(const char *text);
+
+/* Add the figures of DNSSEC to an object; their names begin with dnssec. */
+void status_add_dnssec(json_t *out, const struct engine_dnssec *now);
+
+/* Run the health checks, and send the failed ones to the other registrars. It
+ * reads files, so a query thread must not call it. */
+void status_share_checks(struct service *service);
+
+/* Log that the operator has asked for something that concerns the process.
+ * @param what the command, such as "reload". */
+void status_log_request(const struct http_call *call, const char *what);
+
+#endif

@@ -1,0 +1,204 @@
+/* Issues the tokens of cancel links, and answers /v1/cancellation. */
+#include "api/porting/cancel_link.h"
+
+#include "api/porting/port_view.h"
+#include "api/routes.h"
+#include "crypto/link_token.h"
+#include "dns/rdata.h"
+
+/* What a verified token stands for. It lives in the arena of its call. */
+struct cancel_link {
+	struct link_token token;
+	const struct cluster_secrets *secrets;
+	struct port_view view;
+	struct subject *numbers; /* the contact's */
+	size_t n_numbers;
+	bool has_ended;  /* the order will not move them */
+	bool is_present; /* not only a former contact */
+};
+
+/* @return NULL if this registrar lacks that version. */
+static const struct cluster_secrets *
+secrets_of(const struct http_call *call, const struct port_order *order)
+{
+	return secrets_find(engine_secrets(call->service->engine),
+	    order->secrets_version);
+}
+
+void
+cancel_link_add_tokens(const struct http_call *call, json_t *event,
+    struct blob encoded, const struct recipients *recipients)
+{
+	const struct cluster_secrets *secrets;
+	char text[LINK_TOKEN_TEXT];
+	struct port_order order;
+
+	if (!order_decode(&order, encoded) || !order_has_links(&order) ||
+	    (secrets = secrets_of(call, &order)) == NULL)
+		return;
+	json_t *tokens = json_object();
+	for (size_t i = 0; i < recipients->n; i++) {
+		const struct logged_contact *one = &recipients->at[i].contact;
+		if (!contact_is_warned_at(one, order.created_ms))
+			continue;
+		link_token_issue(text, &order.id, one->address, secrets);
+		json_object_setn_new(tokens, (const char *)one->address.data,
+		    one->address.len, json_string(text));
+	}
+	if (json_object_size(tokens) > 0)
+		json_object_set(event, "cancel_tokens", tokens);
+	json_decref(tokens);
+}
+
+/* Set link->numbers to those among some numbers that had the link's contact. */
+static enum status
+select_numbers(struct cancel_link *link, struct http_call *call,
+    const struct subject *numbers, size_t n)
+{
+	const uint64_t ordered_ms = link->view.order.created_ms;
+	enum status status = OK;
+	struct recipients all;
+
+	link->numbers = arena_alloc(&call->arena, n * sizeof *numbers);
+	for (size_t i = 0; i < n && status == OK; i++) {
+		status = history_values_contacts(&all, call, numbers[i].tn);
+		for (size_t k = 0; k < all.n; k++) {
+			const struct logged_contact *one = &all.at[k].contact;
+			if (!contact_is_warned_at(one, ordered_ms) ||
+			    !link_token_is_for(&link->token, one->address,
+				link->secrets))
+				continue;
+			link->numbers[link->n_numbers++] = numbers[i];
+			link->is_present |= one->until_ms == 0 ||
+			    one->until_ms > ordered_ms;
+			break;
+		}
+	}
+	return status;
+}
+
+/* @return OK; ERR_NOT_FOUND: the token is wrong; an error of the store. */
+static enum status
+resolve(struct cancel_link *link, struct http_call *call, const char *text)
+{
+	struct port_reader reader = { .call = call, .sees_all = true };
+	const struct port_order *order = &link->view.order;
+
+	*link = (struct cancel_link){ .numbers = NULL };
+	if (text == NULL || !link_token_parse(&link->token, text))
+		return ERR_NOT_FOUND;
+	/* a forgery must cost no read, nor reveal whether its order exists */
+	link->secrets = engine_secrets(call->service->engine);
+	while (link->secrets != NULL &&
+	    !link_token_is_genuine(&link->token, link->secrets))
+		link->secrets = link->secrets->newer;
+	if (link->secrets == NULL)
+		return ERR_NOT_FOUND;
+	enum status status = port_view_read(&link->view, &reader,
+	    &link->token.order, UINT64_MAX);
+	if (status != OK)
+		return status;
+	if (link->secrets->version != order->secrets_version)
+		return ERR_NOT_FOUND;
+	/* the authority may have stopped a port in parts after they moved */
+	if (order->state >= ORDER_OPEN_STATES &&
+	    order->state != ORDER_COMPLETED)
+		status = select_numbers(link, call, link->view.ported,
+		    link->view.n_ported);
+	if (status != OK || link->n_numbers > 0) {
+		link->view.order.state = ORDER_COMPLETED;
+		return status;
+	}
+	status = select_numbers(link, call, order->numbers, order->n_numbers);
+	link->has_ended = link->n_numbers == 0 ||
+	    (order->state >= ORDER_OPEN_STATES &&
+		order->state != ORDER_COMPLETED);
+	if (status == OK && link->n_numbers == 0)
+		status = select_numbers(link, call, link->view.removed,
+		    link->view.n_removed);
+	return status == OK && link->n_numbers == 0 ? ERR_NOT_FOUND : status;
+}
+
+/* @return NULL: the call is refused. */
+static struct cancel_link *
+read_link(struct http_call *call, const char *text)
+{
+	struct cancel_link *link = arena_alloc(&call->arena, sizeof *link);
+	const enum status status = resolve(link, call, text);
+
+	if (status == ERR_NOT_FOUND)
+		http_refuse(call, 404, ERROR_CODE_NO_ORDER, NULL,
+		    "the link is incomplete or has expired: to stop a port, "
+		    "tell your carrier");
+	else if (status != OK)
+		http_fail(call, status, NULL);
+	return status == OK ? link : NULL;
+}
+
+/* Make an object of the schema Cancellation. */
+static json_t *
+describe(const struct cancel_link *link, struct http_call *call)
+{
+	static const char *const shown[] = { "to", "consent_at", "due",
+		"activation" };
+	json_t *out = http_describe_numbers(link->numbers, link->n_numbers);
+	enum order_state state = link->view.order.state;
+
+	if (link->has_ended)
+		state = ORDER_CANCELLED;
+	json_object_set_new(out, "state",
+	    json_string(order_state_names[state]));
+	if (!link->is_present || state >= ORDER_OPEN_STATES)
+		return out;
+	json_t *order = port_view_describe(&link->view, call);
+	for (size_t i = 0; i < sizeof shown / sizeof shown[0]; i++) {
+		json_t *value = json_object_get(order, shown[i]);
+		if (value != NULL)
+			json_object_set(out, shown[i], value);
+	}
+	json_decref(order);
+	return out;
+}
+
+void
+http_read_link(struct http_call *call)
+{
+	const struct cancel_link *link = read_link(call,
+	    http_header(call, "E164-Link"));
+
+	if (link != NULL)
+		http_reply(call, 200, describe(link, call));
+}
+
+void
+http_confirm_link(struct http_call *call)
+{
+	char text[sizeof "id=" + ACTION_TEXT];
+	char id[ACTION_TEXT];
+	struct cancel_link *link;
+	const char *token;
+
+	if (!http_unpack(call, "{ss}", "token", &token) ||
+	    (link = read_link(call, token)) == NULL)
+		return;
+	/* A used link causes no further requests. */
+	if (link->has_ended) {
+		http_reply(call, 200, describe(link, call));
+		return;
+	}
+	if (!order_has_links(&link->view.order)) {
+		http_refuse(call, 409, ERROR_CODE_ORDER_STATE, NULL,
+		    "it is too late to cancel the port: tell your carrier");
+		return;
+	}
+	http_change_create(call);
+	call->change->is_by_link = true;
+	snprintf(text, sizeof text, "id=%s",
+	    action_format(id, &link->token.order));
+	for (size_t i = 0; i < link->n_numbers; i++)
+		http_change_add_txt(call, SECTION_UPDATE,
+		    subject_owner(link->numbers[i], "_port", ""), CLASS_IN, 0,
+		    text);
+	link->has_ended = true;
+	http_change_submit(call, describe(link, call));
+}

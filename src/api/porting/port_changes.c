@@ -1,0 +1,488 @@
+/*
+ * The routes that make and cancel port codes, order ports, and act on orders.
+ * Each builds the request that doc/update.md shows for nsupdate.
+ */
+#include "api/routes.h"
+
+#include "api/numbers/number_edit.h"
+#include "api/porting/port_view.h"
+#include "api/route_limits.h"
+#include "base/rfc3339.h"
+#include "base/text.h"
+#include "crypto/crypto.h"
+#include "dns/rdata.h"
+#include "model/pin.h"
+#include "rules/numbering/holder.h"
+#include "rules/porting/order_command.h"
+
+#include <string.h>
+
+enum {
+	HOUR_S = 3600,
+	CODE_HOURS = 168, /* by default */
+};
+
+/* The records that answer a query for a name; none without a current zone. */
+static struct blob
+served_at(struct http_call *call, struct owner owner)
+{
+	const struct image_version *version = http_version_acquire(call);
+	struct blob served = { .len = 0 };
+	struct node node;
+
+	if (version != NULL) {
+		image_get_answer(version, owner_blob(&owner), &call->arena,
+		    &node);
+		served = node_served(&call->arena, &node);
+	}
+	if (served.len > 0)
+		served = arena_copy_blob(&call->arena, served);
+	http_version_release(call);
+	return served;
+}
+
+/* --- port codes */
+
+/* Make the code of a call. The same call always gets the same one. */
+static void
+derive_code(char out[CODE_LEN + 1], struct http_call *call)
+{
+	/* 32 characters that are not mistaken for each other */
+	static const char letters[] = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
+
+	http_derive(call, "port code", out, CODE_LEN);
+	for (size_t i = 0; i < CODE_LEN; i++)
+		out[i] = letters[(uint8_t)out[i] % (sizeof letters - 1)];
+	out[CODE_LEN] = '\0';
+}
+
+static void
+reply_code(struct http_call *call)
+{
+	struct number_edit *edit = call->state;
+	uint64_t time_ms;
+	char code[CODE_LEN + 1] = "";
+	struct event_reader reader;
+
+	if (!edit_is_accepted(edit) ||
+	    !edit_read_events(edit, &reader, &time_ms))
+		return;
+	if (!call->is_dry_run)
+		derive_code(code, call);
+	json_t *result = http_describe_numbers(edit->subjects,
+	    edit->n_subjects);
+	json_object_update_new(result,
+	    json_pack("{ss,so}", "code", code, "expires",
+		http_time(time_ms + (uint64_t)edit->ttl * 1000)));
+	http_change_reply(call, 201, result);
+	sec_wipe(code, sizeof code);
+}
+
+void
+http_create_code(struct http_call *call)
+{
+	struct number_edit *edit = edit_create(call);
+	json_int_t hours = CODE_HOURS;
+	char text[OCN_MAX + 1 + CODE_LEN + 1];
+
+	if (edit == NULL)
+		return;
+	edit->is_for_port = true;
+	if (!edit_read_numbers(edit) ||
+	    !http_unpack(call, "{s?I}", "hours", &hours))
+		return;
+	const char *ocn = edit_read_ocn(edit, "/for", "");
+	if (ocn == NULL)
+		return;
+	if (hours < 1 || hours > CODE_TTL_MAX / HOUR_S) {
+		http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/hours",
+		    "expected an integer from 1 to %d", CODE_TTL_MAX / HOUR_S);
+		return;
+	}
+	/* a code for a mistyped OCN would be useless, and void the last one */
+	if (served_at(call, ocn_owner(blob_of_text(ocn))).len == 0) {
+		http_refuse(call, 422, ERROR_CODE_UNKNOWN_OCN, "/for",
+		    "no carrier has the OCN %s: ask the gaining carrier for "
+		    "its "
+		    "OCN",
+		    ocn);
+		return;
+	}
+	edit->ttl = (uint32_t)hours * HOUR_S;
+	snprintf(text, sizeof text, "%s:", ocn);
+	derive_code(text + strlen(text), call);
+	edit_add_text(edit,
+	    (struct edit_record){ .section = SECTION_UPDATE,
+		.label = "_code",
+		.rclass = CLASS_IN,
+		.ttl = edit->ttl },
+	    text);
+	sec_wipe(text, sizeof text);
+	edit_submit(edit, reply_code);
+}
+
+static void
+reply_cancelled(struct http_call *call)
+{
+	if (edit_is_accepted(call->state))
+		http_change_reply(call, 204, NULL);
+}
+
+void
+http_cancel_code(struct http_call *call)
+{
+	struct number_edit *edit = edit_create(call);
+	struct range range;
+
+	if (edit == NULL || !http_read_range(call, call->args[0], NULL, &range))
+		return;
+	edit->is_for_port = true;
+	edit_select_none(edit);
+	if (!edit_select(edit, range, NULL))
+		return;
+	edit_add(edit,
+	    (struct edit_record){ .section = SECTION_UPDATE,
+		.label = "_code",
+		.type = TYPE_TXT,
+		.rclass = CLASS_ANY });
+	edit_submit(edit, reply_cancelled);
+}
+
+/* --- ports */
+
+/* A port spends its proof, so the rules refuse a second one for a wrong PIN.
+ * Name the cause instead. @return false: the call is refused. */
+static bool
+check_repeated(struct number_edit *edit, const char *to)
+{
+	struct http_call *call = edit->call;
+	char number[SUBJECT_TEXT];
+	struct number_state state;
+
+	if (call->change->answer.error_code != ERROR_CODE_PIN_WRONG)
+		return true;
+	if (!http_find_state(call, edit->subjects[0], &state))
+		return false;
+	if (!blob_is(state.holder, to))
+		return true;
+	subject_format(number, edit->subjects[0]);
+	return http_refuse_with(call, 409, ERROR_CODE_IN_USE,
+	    json_pack("{ss+,ss}", "detail", number,
+		": the gaining carrier already holds it, and the PIN or code "
+		"is spent or wrong",
+		"number", number));
+}
+
+static void
+refuse_unreadable(struct http_call *call, enum status status)
+{
+	http_refuse(call, 503, ERROR_CODE_NOT_DECIDED, NULL,
+	    "the step is accepted, but this registrar cannot read its result "
+	    "(%s): repeat it at another, with the same Idempotency-Key",
+	    status_text(status));
+}
+
+static void
+reply_port(struct http_call *call)
+{
+	struct number_edit *edit = call->state;
+	struct port_reader reader = { .call = call, .sees_all = true };
+	struct history_entry entry = { .role = call->actor.role };
+	struct port_view *view = edit->state;
+	struct event_reader events;
+
+	if (!check_repeated(edit, view->order.to) || !edit_is_accepted(edit) ||
+	    !edit_read_events(edit, &events, &entry.time_ms))
+		return;
+	view->order.id = entry.action = http_action(call);
+	memcpy(entry.ocn, call->actor.ocn, sizeof entry.ocn);
+	port_view_add(view, &reader, &entry, events);
+	view->order.numbers = edit->subjects;
+	view->order.n_numbers = edit->n_subjects;
+	const enum status status = port_view_read_file(view, call);
+	if (status != OK) {
+		refuse_unreadable(call, status);
+		return;
+	}
+	json_t *result = port_view_describe(view, call);
+	if (view->order.state != ORDER_COMPLETED)
+		json_object_set_new(result, "action_id", json_null());
+	edit_reply(edit, 201, result);
+}
+
+/* Add the PIN or code, if there is one, as a prerequisite.
+ * @return false, like the next three: the call is refused. */
+static bool
+add_proof(struct number_edit *edit)
+{
+	struct http_call *call = edit->call;
+	const json_t *pin = json_object_get(call->body, "pin");
+	const json_t *code = json_object_get(call->body, "code");
+	const char *field = pin != NULL ? "/pin" : "/code";
+
+	if (pin == NULL && code == NULL)
+		return true;
+	if (pin != NULL && code != NULL)
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "expected either the subscriber's 'pin', or a 'code' from "
+		    "the holder");
+	const char *secret = edit_read_string(edit, pin != NULL ? pin : code,
+	    field);
+	if (secret == NULL)
+		return false;
+	edit_add_text(edit,
+	    (struct edit_record){ .section = SECTION_PREREQ,
+		.label = pin != NULL ? "_pin" : "_code",
+		.rclass = CLASS_IN,
+		.field = field },
+	    secret);
+	return true;
+}
+
+/* Name the losing carrier as a prerequisite. The authority must say who it is,
+ * unless it forces the port. */
+static bool
+add_loser(struct number_edit *edit)
+{
+	struct http_call *call = edit->call;
+
+	if (json_object_get(call->body, "from") == NULL &&
+	    (call->actor.role != ROLE_AUTHORITY || edit->is_forced))
+		return true;
+	return edit_add_from(edit) != NULL;
+}
+
+static bool
+read_due(struct http_call *call, const char *text, uint64_t *out)
+{
+	/* 0 would stand for no due time, and port at once */
+	return text == NULL || (rfc3339_parse(out, text) && *out != 0) ||
+	    http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/due",
+		RFC3339_EXPECTED);
+}
+
+static bool
+read_terms(struct http_call *call, struct port_order *order)
+{
+	const char *activation = "automatic";
+	const char *reference = "";
+	const char *due = NULL;
+
+	if (!http_unpack(call, "{s?s,s?s,s?s}", "due", &due, "activation",
+		&activation, "reference", &reference))
+		return false;
+	order->is_manual = strcmp(activation, "manual") == 0;
+	if (!order->is_manual && strcmp(activation, "automatic") != 0)
+		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE,
+		    "/activation", "expected automatic or manual");
+	const struct blob text = blob_of_text(reference);
+	if (text.len > ORDER_REFERENCE_MAX ||
+	    !utf8_is_text(text.data, text.len))
+		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE,
+		    "/reference", "expected a line of at most %d bytes",
+		    ORDER_REFERENCE_MAX);
+	memcpy(order->reference, reference, text.len + 1);
+	return read_due(call, due, &order->due_ms);
+}
+
+/* Add a record at _port: at a subscriber's number, or else at the apex.
+ * @param value NULL: the record is one word. */
+static void
+add_command(struct http_call *call, const char *name, const char *value)
+{
+	char text[ATTRIBUTE_RDATA_MAX];
+
+	snprintf(text, sizeof text, "%s%s%s", name, value != NULL ? "=" : "",
+	    value != NULL ? value : "");
+	http_change_add_txt(call, SECTION_UPDATE,
+	    subject_owner((struct subject){ .tn = call->subscriber }, "_port",
+		""),
+	    CLASS_IN, 0, text);
+}
+
+/* Add a note or a claimant's field. @param value NULL: there is none.
+ * @return false, like the next two: the call is refused. */
+static bool
+add_text(struct http_call *call, const char *name, const json_t *value,
+    const char *field)
+{
+	const char *text = json_string_value(value);
+
+	if (value == NULL)
+		return true;
+	if (text == NULL || !order_text_is_valid(blob_of_text(text)))
+		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, field,
+		    "expected a line of at most %d bytes", ORDER_TEXT_MAX);
+	if (text[0] != '\0')
+		add_command(call, name, text);
+	return true;
+}
+
+static bool
+add_note(struct http_call *call)
+{
+	return add_text(call, "note", json_object_get(call->body, "note"),
+	    "/note");
+}
+
+static bool
+add_claimant(struct http_call *call)
+{
+	json_t *claimant = json_object_get(call->body, "claimant");
+	char field[32];
+
+	if (claimant != NULL &&
+	    !http_check_members(call, claimant, "/claimant",
+		"name account zip"))
+		return false;
+	for (size_t i = 0; i < CLAIMANT_FIELDS; i++) {
+		const char *member = claimant_fields[i].member;
+		snprintf(field, sizeof field, "/claimant/%s", member);
+		if (!add_text(call, claimant_fields[i].attribute,
+			json_object_get(claimant, member), field))
+			return false;
+	}
+	return true;
+}
+
+void
+http_port(struct http_call *call)
+{
+	struct number_edit *edit = edit_create(call);
+	struct port_view view = { .last = NULL };
+	struct port_order *order = &view.order;
+	char due[RFC3339_TEXT];
+	const char *to;
+
+	if (edit == NULL)
+		return;
+	edit->is_for_port = true;
+	if (!edit_read_numbers(edit) ||
+	    (to = edit_add_holder(edit, "/to")) == NULL ||
+	    !read_terms(call, order) || !add_proof(edit) || !add_loser(edit) ||
+	    !edit_add_values(edit, json_object_get(call->body, "set"),
+		"/set") ||
+	    !edit_expand(edit))
+		return;
+	ocn_copy(order->to, blob_of_text(to));
+	add_command(call, "order", NULL);
+	if (order->due_ms != 0) {
+		add_command(call, "due", rfc3339_format(due, order->due_ms));
+		/* the rules refuse a distant time at the first record */
+		edit->records->field = "/due";
+	}
+	if (order->is_manual)
+		add_command(call, "activation", "manual");
+	if (order->reference[0] != '\0')
+		add_command(call, "reference", order->reference);
+	if (!add_claimant(call) || !add_note(call))
+		return;
+	edit->state = arena_copy(&call->arena, &view, sizeof view);
+	http_change_submit_then(call, reply_port);
+}
+
+/* --- the steps of an order */
+
+static const struct {
+	const char *name;
+	const char *field; /* the member that it requires, or NULL */
+} verbs[] = {
+	[VERB_APPROVE] = { "approve", NULL },
+	[VERB_REJECT] = { "reject", "/reason" },
+	[VERB_CANCEL] = { "cancel", NULL },
+	[VERB_POSTPONE] = { "postpone", "/due" },
+	[VERB_ACTIVATE] = { "activate", NULL },
+};
+
+/* The rules know only open orders. The history tells a closed one from one that
+ * the caller may not see. */
+static void
+refuse_step(struct http_call *call)
+{
+	const struct update_answer *answer = &call->change->answer;
+	const struct order_command *step = call->state;
+	struct port_view view;
+
+	if (http_status_of(answer->error_code) == 503)
+		http_change_reply(call, 0, NULL);
+	else if (!port_view_of_path(&view, call))
+		return;
+	else if (answer->error_code == ERROR_CODE_NO_ORDER)
+		http_refuse(call, 409, ERROR_CODE_ORDER_STATE, NULL,
+		    "the order is closed: its state is %s",
+		    order_state_names[view.order.state]);
+	else
+		http_refuse(call, http_status_of(answer->error_code),
+		    answer->error_code,
+		    answer->error_code == ERROR_CODE_INVALID_VALUE ?
+			verbs[step->verb].field :
+			NULL,
+		    "%s", answer->text);
+}
+
+static void
+reply_step(struct http_call *call)
+{
+	const struct order_command *step = call->state;
+	struct port_reader reader = { .call = call, .sees_all = true };
+	struct port_view view;
+
+	if (call->change->answer.rcode != RCODE_NOERROR) {
+		refuse_step(call);
+		return;
+	}
+	enum status status = port_view_read(&view, &reader, &step->given.id,
+	    call->is_dry_run ? UINT64_MAX : call->change->submission.slot);
+	if (status == OK)
+		status = port_view_read_file(&view, call);
+	if (status != OK) {
+		refuse_unreadable(call, status);
+		return;
+	}
+	if (call->is_dry_run) {
+		struct event_reader events;
+		events_begin(&events,
+		    call->change->submission.outcome.dry_events);
+		port_view_add(&view, &reader,
+		    &(struct history_entry){ .slot = 0 }, events);
+	}
+	http_change_reply(call, 200, port_view_describe(&view, call));
+}
+
+void
+http_act_on_port(struct http_call *call)
+{
+	struct order_command step = { .verb = VERB_APPROVE };
+	const char *due = NULL;
+
+	while (step.verb <= VERB_ACTIVATE &&
+	    strcmp(verbs[step.verb].name, call->args[1]) != 0)
+		step.verb++;
+	if (step.verb > VERB_ACTIVATE ||
+	    !action_parse(&step.given.id, blob_of_text(call->args[0]))) {
+		http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
+		    "expected the id of an order, and one of approve, reject, "
+		    "cancel, postpone and activate");
+		return;
+	}
+	const char *field = verbs[step.verb].field;
+	char members[32];
+	snprintf(members, sizeof members, "note %s",
+	    field != NULL ? field + 1 : "");
+	if (!http_check_members(call, call->body, "", members) ||
+	    !add_note(call) ||
+	    !http_unpack(call, "{s?s,s?s}", "reason", &step.reason, "due",
+		&due) ||
+	    !read_due(call, due, &step.given.due_ms))
+		return;
+	if (field != NULL && json_object_get(call->body, field + 1) == NULL) {
+		http_refuse(call, 400, ERROR_CODE_FORMAT, field,
+		    "'%s' is required to %s an order", field + 1,
+		    call->args[1]);
+		return;
+	}
+	add_command(call, call->args[1], due != NULL ? due : step.reason);
+	add_command(call, "id", call->args[0]);
+	call->state = arena_copy(&call->arena, &step, sizeof step);
+	http_change_submit_then(call, reply_step);
+}

@@ -1,0 +1,387 @@
+/*
+ * The routes that read port orders. A list of open orders comes from the state,
+ * and its cursor is the creation time and id of an order; so is a subscriber's.
+ * Other lists search the history for the events that began orders, and have its
+ * cursors. Either way, an order keeps its place when its state changes.
+ */
+#include "api/routes.h"
+
+#include "api/history/history.h"
+#include "api/porting/port_view.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	KEY_LEN = 16 + 2 * ACTION_LEN, /* hex digits */
+	NUMBER_WORK = 200,             /* to format a number */
+};
+
+enum { STATE_OPEN = ORDER_STATES, STATE_CLOSED, STATE_ANY };
+
+struct candidate {
+	char key[KEY_LEN + 1];
+	uint64_t created_ms;
+	struct action id;
+};
+
+struct listing {
+	struct port_reader reader;
+	struct range wanted; /* orders with one of these numbers; empty: all */
+	unsigned direction;  /* enum order_side */
+	unsigned state;      /* that of an order, or STATE_* */
+	unsigned is_brief;
+	size_t limit;
+	json_t *items;
+	json_t *next;
+	/* From the state: the newest limit + 1 orders before the cursor. */
+	const char *cursor;
+	uint64_t cursor_ms;
+	struct candidate *newest;
+	size_t n_newest;
+	struct arena scratch;
+	/* From the history: the order that was selected last. */
+	struct action selected;
+};
+
+void
+http_get_port(struct http_call *call)
+{
+	struct port_view view;
+
+	if (port_view_of_path(&view, call))
+		http_reply(call, 200, port_view_describe(&view, call));
+}
+
+static bool
+has_direction(const struct listing *listing, const char *from, const char *to)
+{
+	return listing->reader.sees_all ||
+	    (listing->direction != SIDE_OUT &&
+		port_reader_acts_for(&listing->reader, to)) ||
+	    (listing->direction != SIDE_IN &&
+		port_reader_acts_for(&listing->reader, from));
+}
+
+static bool
+has_state(const struct listing *listing, unsigned state)
+{
+	return listing->state == STATE_ANY || listing->state == state ||
+	    listing->state ==
+	    (state < ORDER_OPEN_STATES ? STATE_OPEN : STATE_CLOSED);
+}
+
+static bool
+is_wanted(struct range wanted, struct tn number)
+{
+	if (wanted.is_block || tn_count(wanted.first) == 0)
+		return tn_is_prefix(wanted.first, number);
+	return tn_count(number) == tn_count(wanted.first) &&
+	    tn_compare(wanted.first, number) <= 0 &&
+	    tn_compare(number, wanted.last) <= 0;
+}
+
+static bool
+has_number(const struct port_order *order, struct range wanted)
+{
+	for (size_t i = 0; i < order->n_numbers; i++) {
+		if (is_wanted(wanted, order->numbers[i].tn))
+			return true;
+	}
+	return false;
+}
+
+static enum status
+add_item(struct listing *listing, const struct action *id)
+{
+	struct port_reader *reader = &listing->reader;
+	const struct order_source source = port_source(reader->call);
+	struct port_view view = { .last = NULL };
+	enum status status = ERR_NOT_FOUND;
+
+	/* an open order may have ended for a subscriber's number */
+	if (reader->call->caller != CALLER_SUBSCRIBER)
+		status = order_load(&view.order, &source, id);
+	if (status == ERR_NOT_FOUND)
+		status = port_view_read(&view, reader, id, UINT64_MAX);
+	if (status == OK)
+		status = port_view_read_file(&view, reader->call);
+	if (status != OK)
+		return status == ERR_NOT_FOUND ? OK : status;
+	const size_t count = reader->call->caller == CALLER_SUBSCRIBER ?
+	    1 :
+	    view.order.n_numbers;
+	if (listing->is_brief && count > 1)
+		view.order.n_numbers = 1;
+	reader->work += count + view.order.n_numbers * NUMBER_WORK;
+	if (has_state(listing, view.order.state)) {
+		json_t *item = port_view_describe(&view, reader->call);
+		json_object_del(item, "steps");
+		if (listing->is_brief)
+			json_object_set_new(item, "count",
+			    json_integer((json_int_t)count));
+		json_array_append_new(listing->items, item);
+	}
+	return OK;
+}
+
+/* --- from the state */
+
+/* An order may come twice: a successor can be on both its sides. */
+static void
+consider(struct listing *listing, uint64_t created_ms, const struct action *id)
+{
+	struct candidate new = { .created_ms = created_ms, .id = *id };
+	struct candidate *newest = listing->newest;
+	size_t at = listing->n_newest;
+	char text[ACTION_TEXT];
+
+	snprintf(new.key, sizeof new.key, "%016" PRIx64 "%s", created_ms,
+	    action_format(text, id));
+	if (listing->cursor != NULL && strcmp(new.key, listing->cursor) >= 0)
+		return;
+	while (at > 0 && strcmp(newest[at - 1].key, new.key) < 0)
+		at--;
+	if (at > 0 && strcmp(newest[at - 1].key, new.key) == 0)
+		return;
+	memmove(newest + at + 1, newest + at,
+	    (listing->n_newest - at) * sizeof new);
+	newest[at] = new;
+	listing->n_newest += listing->n_newest <= listing->limit;
+}
+
+/* @return also ERR_TOO_LONG: the rest of the list is beyond this page. */
+static enum status
+on_listed(void *arg, struct blob owner, const struct node *node)
+{
+	struct listing *listing = arg;
+	struct order_source source = port_source(listing->reader.call);
+	struct port_order order;
+	uint64_t created_ms;
+	struct action id;
+
+	(void)node;
+	if (!order_listed_read(&created_ms, &id, owner))
+		return OK;
+	if (listing->n_newest > listing->limit &&
+	    created_ms < listing->newest[listing->limit].created_ms)
+		return ERR_TOO_LONG;
+	if (tn_count(listing->wanted.first) > 0) {
+		source.arena = &listing->scratch;
+		arena_reset(source.arena);
+		const enum status status = order_load(&order, &source, &id);
+		if (status != OK || !has_number(&order, listing->wanted))
+			return status == ERR_NOT_FOUND ? OK : status;
+	}
+	consider(listing, created_ms, &id);
+	return OK;
+}
+
+static enum status
+walk_list(struct listing *listing, struct owner list, struct reason *reason)
+{
+	const struct owner at = order_listed_owner(&list, listing->cursor_ms,
+	    &(struct action){ { 0 } });
+
+	const enum status status =
+	    service_walk_after(listing->reader.call->service, owner_blob(&list),
+		owner_parent(owner_blob(&at)), on_listed, listing, reason);
+	return status == ERR_TOO_LONG ? OK : status;
+}
+
+/* Consider the orders of one state that a carrier or the authority sees. */
+static enum status
+walk_lists(struct listing *listing, enum order_state state,
+    struct reason *reason)
+{
+	const struct port_reader *reader = &listing->reader;
+	enum status status = OK;
+
+	if (reader->sees_all)
+		return walk_list(listing, order_list_owner(state, SIDE_ANY, ""),
+		    reason);
+	for (enum order_side side = SIDE_IN; side <= SIDE_OUT; side++) {
+		if (listing->direction != side &&
+		    listing->direction != SIDE_ANY)
+			continue;
+		for (size_t i = 0; i < reader->n_ocns && status == OK; i++)
+			status = walk_list(listing,
+			    order_list_owner(state, side, reader->ocns[i]),
+			    reason);
+	}
+	return status;
+}
+
+static enum status
+find_open(struct listing *listing, struct http_call *call,
+    struct reason *reason)
+{
+	const struct order_source source = port_source(call);
+	enum status status = OK;
+	struct port_order order;
+
+	if (tn_count(call->subject.tn) > 0) {
+		status = order_find(&order, &source, call->subject.tn);
+		if (status == OK &&
+		    has_direction(listing, order.from, order.to))
+			consider(listing, order.created_ms, &order.id);
+		return status == ERR_NOT_FOUND ? OK : status;
+	}
+	/* pending first, so that an order that is just confirmed is not lost */
+	for (enum order_state state = 0;
+	     state < ORDER_OPEN_STATES && status == OK; state++) {
+		if (has_state(listing, state))
+			status = walk_lists(listing, state, reason);
+	}
+	return status;
+}
+
+/* @return false, like list_history: the call is refused, or waits. */
+static bool
+list_state(struct listing *listing, struct http_call *call)
+{
+	const char *cursor = listing->cursor = http_parameter(call, "cursor");
+	struct reason reason = { "" };
+	enum status status = OK;
+
+	listing->cursor_ms = UINT64_MAX;
+	if (cursor != NULL &&
+	    (strlen(cursor) != KEY_LEN ||
+		strspn(cursor, "0123456789abcdef") != KEY_LEN ||
+		sscanf(cursor, "%16" SCNx64, &listing->cursor_ms) != 1))
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "cursor: expected the `next` of a page of this list");
+	listing->newest = arena_alloc(&call->arena,
+	    (listing->limit + 2) * sizeof *listing->newest);
+	for (size_t i = 0; i < listing->reader.n_orders; i++)
+		consider(listing, listing->reader.orders[i].created_ms,
+		    &listing->reader.orders[i].id);
+	arena_init(&listing->scratch);
+	if (call->caller != CALLER_SUBSCRIBER)
+		status = find_open(listing, call, &reason);
+	arena_fini(&listing->scratch);
+	for (size_t i = 0; i < listing->n_newest && status == OK; i++) {
+		if (i == listing->limit ||
+		    listing->reader.work > PAGE_WORK_MAX) {
+			listing->next = json_string(listing->newest[i - 1].key);
+			break;
+		}
+		status = add_item(listing, &listing->newest[i].id);
+	}
+	return status == OK || http_fail(call, status, &reason);
+}
+
+/* --- from the history */
+
+/* Select the first event of each order. An order has the id of that action. */
+static bool
+begins_order(void *arg, const struct history_entry *entry,
+    const struct history_event *event)
+{
+	struct listing *listing = arg;
+	struct port_order order;
+
+	if (action_equal(&listing->selected, &entry->action) ||
+	    !is_wanted(listing->wanted, event->number) ||
+	    !has_direction(listing, event->from, event->to) ||
+	    !order_decode(&order, event->order) ||
+	    !action_equal(&order.id, &entry->action) ||
+	    (order.state == ORDER_COMPLETED &&
+		!has_state(listing, order.state)))
+		return false;
+	listing->selected = order.id;
+	return true;
+}
+
+static bool
+list_history(struct listing *listing, struct http_call *call)
+{
+	struct history_paging paging;
+	struct history_page page;
+
+	if (!history_paging_read(&paging, call) ||
+	    !history_paging_begin(&paging, call))
+		return false;
+	/* a successor's events are those of several carriers */
+	const size_t n_ocns = listing->reader.n_ocns;
+	const char **ocns = arena_alloc(&call->arena, n_ocns * sizeof *ocns);
+	for (size_t i = 0; i < n_ocns; i++)
+		ocns[i] = listing->reader.ocns[i];
+	struct event_query query = { .is_authority = n_ocns != 1,
+		.number = call->subject,
+		.kinds = 1u << EVENT_PORTED | 1u << EVENT_PORT_PENDING |
+		    1u << EVENT_PORT_CONFIRMED,
+		.topics = 1u << TOPIC_NEW_ORDER,
+		.parties = ocns,
+		.n_parties = n_ocns,
+		.select = begins_order,
+		.select_arg = listing,
+		.is_newest_first = true,
+		.cursor = paging.cursor,
+		.last = call->slot,
+		.limit = paging.limit };
+	memcpy(query.ocn, call->actor.ocn, sizeof query.ocn);
+	if (!paging.has_cursor)
+		query.cursor.slot = UINT64_MAX;
+	enum status status = history_page_read(&page, call->service, &query);
+	for (size_t i = 0; i < page.n && status == OK; i++) {
+		if (listing->reader.work > PAGE_WORK_MAX) {
+			page.next = page.items[i - 1].position;
+			page.has_more = true;
+			break;
+		}
+		status = add_item(listing, &page.items[i].entry.action);
+	}
+	free(page.items);
+	if (status == OK && page.has_more)
+		listing->next = history_position(page.next);
+	return status == OK || http_fail(call, status, NULL);
+}
+
+static bool
+read_listing(struct listing *out, struct http_call *call)
+{
+	const char *number = http_parameter(call, "number");
+
+	*out = (struct listing){ .direction = SIDE_ANY, .state = STATE_ANY };
+	if (!http_parameter_word(call, "direction", &out->direction,
+		"in out") ||
+	    !http_parameter_word(call, "state", &out->state,
+		"pending confirmed rejected cancelled expired failed "
+		"completed open closed") ||
+	    !http_parameter_word(call, "brief", &out->is_brief, "false true") ||
+	    !http_parameter_limit(call, &out->limit) ||
+	    (number != NULL &&
+		!http_read_range(call, number, NULL, &out->wanted)))
+		return false;
+	/* only single numbers have an index */
+	if (range_size(out->wanted) == 1 && !out->wanted.is_block)
+		call->subject.tn = out->wanted.first;
+	if (out->direction != SIDE_ANY && call->actor.role != ROLE_CARRIER)
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "direction: only a carrier's orders have one");
+	if (call->caller == CALLER_SUBSCRIBER && number != NULL &&
+	    tn_compare(call->subject.tn, call->subscriber) != 0)
+		return http_refuse(call, 403, ERROR_CODE_NOT_HOLDER, NULL,
+		    "a subscriber reads only the orders of the own number");
+	return port_reader_init(&out->reader, call);
+}
+
+void
+http_list_ports(struct http_call *call)
+{
+	struct listing listing;
+
+	if (!read_listing(&listing, call))
+		return;
+	listing.items = json_array();
+	if (listing.state < ORDER_OPEN_STATES || listing.state == STATE_OPEN ||
+		    call->caller == CALLER_SUBSCRIBER ?
+		list_state(&listing, call) :
+		list_history(&listing, call))
+		http_reply(call, 200,
+		    json_pack("{sO,so*}", "items", listing.items, "next",
+			listing.next));
+	json_decref(listing.items);
+}

@@ -1,0 +1,81 @@
+/*
+ * A port order as one caller may see it. Both carriers, their successors, the
+ * authority and readers see all of it. A subscriber sees the number's open
+ * order and those in the own history, without their other numbers.
+ *
+ * The functions read the disk, so they run on a worker.
+ */
+#ifndef API_PORTING_PORT_VIEW_H
+#define API_PORTING_PORT_VIEW_H
+
+#include "api/http/call.h"
+#include "model/event.h"
+#include "model/order_file.h"
+#include "model/port_order.h"
+
+/* It lives in the arena of its call. */
+struct port_reader {
+	struct http_call *call;
+	bool sees_all;
+	char (*ocns)[OCN_TEXT]; /* a carrier and its predecessors */
+	size_t n_ocns;
+	struct port_order *orders; /* a subscriber's, each as of some step */
+	size_t n_orders;
+	size_t work; /* as PAGE_WORK_MAX counts it */
+};
+
+struct port_step {
+	struct port_step *earlier;
+	uint64_t time_ms;
+	enum event_kind kind;
+	struct action action;
+	char by[OCN_TEXT];
+	char reason[ORDER_REASON_MAX + 1];
+	size_t n_removed; /* the numbers that it took out of the order */
+};
+
+struct port_view {
+	struct port_order order; /* with its numbers */
+	struct port_step *last;  /* NULL: no step is known */
+	struct subject *removed; /* numbers that left while the order went on */
+	size_t n_removed;
+	struct subject *ported; /* those of all parts but the last */
+	size_t n_ported;
+	struct order_file file; /* empty before port_view_read_file */
+};
+
+/* Find out what the caller may see. @return false: the call is refused. */
+bool port_reader_init(struct port_reader *out, struct http_call *call);
+
+/* Whether the reader is this carrier, or its successor. */
+bool port_reader_acts_for(const struct port_reader *reader, const char *ocn);
+
+/* The open orders, read into the call's arena. */
+struct order_source port_source(struct http_call *call);
+
+/* Add the steps of view->order.id that are among the events of an entry. */
+void port_view_add(struct port_view *view, struct port_reader *reader,
+    const struct history_entry *entry, struct event_reader events);
+
+/*
+ * Read an order with its steps.
+ * @param slot ignore later steps; UINT64_MAX: none.
+ * @return OK; ERR_NOT_FOUND, also if the reader may not see it; ERR_BUSY,
+ * ERR_IO, ERR_CORRUPT.
+ */
+MUST_CHECK enum status port_view_read(struct port_view *out,
+    struct port_reader *reader, const struct action *id, uint64_t slot);
+
+/* Add the claimant and the notes, if the caller may see them. A subscriber may
+ * not: the claimant can be somebody else. @return OK; an error of the store. */
+MUST_CHECK enum status port_view_read_file(struct port_view *view,
+    struct http_call *call);
+
+/* Read the order that the path names. @return false: the call is refused. */
+bool port_view_of_path(struct port_view *out, struct http_call *call);
+
+/* Make an object of the schema Port. Never NULL. */
+json_t *port_view_describe(const struct port_view *view,
+    struct http_call *call);
+
+#endif

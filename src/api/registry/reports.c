@@ -1,0 +1,576 @@
+/*
+ * GET /v1/reports/{report}: utilization, activity and ports. Each call has a
+ * thread. Utilization comes from the image's tallies (zone/tally.h), the rest
+ * from the store's counters (storage/store/statistics.h).
+ */
+#include "api/routes.h"
+
+#include "api/csv/csv_write.h"
+#include "api/http/fields.h"
+#include "api/numbers/number_lookup.h"
+#include "base/sys/clock.h"
+#include "base/text.h"
+#include "base/xalloc.h"
+#include "model/port_order.h"
+#include "replica/service/statistics_read.h"
+#include "replica/service/utilization.h"
+#include "zone/tally.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	WINDOW_DAYS = 30,      /* without `since` */
+	FORECAST_DAYS = 36500, /* the latest exhaust_date */
+	TOP_CARRIERS = 5,      /* in each column, with by=top */
+	NAME_TEXT = 128,       /* of a row within its day */
+	KEY_TEXT = DATE_TEXT + NAME_TEXT,
+};
+
+static const char *const utilization_columns[] = { "kind", "number", "ocn",
+	"size", "assigned", "allocated", "aging", "reserved", "available",
+	"ported", "utilization", "exhaust_date", NULL };
+static const char *const activity_columns[] = { "day", "ocn", "allocated",
+	"released", "ported_in", "ported_out", "by_timer", "rejected",
+	"stopped", NULL };
+static const char *const port_total_columns[] = { "ocn", "ported_out",
+	"stopped", "refused", "ported_in", "disputed", "by_timer", "unassigned",
+	NULL };
+static const char *const port_columns[] = { "losing", "gaining", "outcome",
+	"ended_by", "reason", "orders", "numbers", "unassigned", NULL };
+
+/* The answer. Rows arrive in the order of their keys, which are the cursors. */
+struct report {
+	struct http_call *call;
+	const char *const *columns; /* the last one is NULL */
+	char carrier[OCN_TEXT];
+	struct tn prefix;
+	uint64_t since_ms;
+	const char *cursor;
+	size_t limit;
+	FILE *csv; /* NULL: JSON */
+	json_t *items;
+	char last[KEY_TEXT]; /* the key of the last item */
+	bool has_more;
+	struct reason reason; /* of a failure */
+};
+
+/* Name the columns of CSV, before the first row. */
+static void
+set_columns(struct report *report, const char *const *columns)
+{
+	report->columns = columns;
+	if (report->csv != NULL)
+		csv_write_header(report->csv, columns);
+}
+
+/* Add a row, which is consumed. */
+static void
+add_row(struct report *report, const char *key, json_t *row)
+{
+	if (report->csv != NULL)
+		csv_write_object(report->csv, report->columns, row);
+	report->has_more = json_array_size(report->items) == report->limit;
+	if (report->csv == NULL && !report->has_more) {
+		json_array_append(report->items, row);
+		snprintf(report->last, sizeof report->last, "%s", key);
+	}
+	json_decref(row);
+}
+
+/* A read of counters, and what it has added up so far. */
+struct sums {
+	struct report *report;
+	struct statistics_query query;
+	/* utilization: */
+	struct utilization_rows carriers;
+	uint64_t growth[GROWTH_BLOCK_SPACE + 1];
+	bool has_growth;
+	/* activity and ports: */
+	const char *const *columns; /* those of the table; the last is NULL */
+	bool has_days;
+	bool has_carriers;
+	char day[DATE_TEXT]; /* "" unless has_days */
+	json_t *rows;        /* of that day, by the rest of their keys */
+};
+
+static struct sums
+sums_make(struct report *report, enum statistics_table table)
+{
+	return (struct sums){ .report = report,
+		.query = { table, report->carrier,
+		    (uint32_t)(report->since_ms / DAY_MS) } };
+}
+
+static bool
+is_cancelled(void *sums)
+{
+	struct http_call *call = ((const struct sums *)sums)->report->call;
+
+	return http_is_cancelled(call) || http_list_poll(call) != OK;
+}
+
+static enum status
+sums_read(struct sums *sums, struct tn prefix, statistics_visit_fn *visit)
+{
+	const struct statistics_sink sink = { visit, is_cancelled, sums };
+
+	return statistics_read(sums->report->call->service, &sums->query,
+	    prefix, &sink);
+}
+
+/* --- utilization */
+
+static bool
+add_growth(void *arg, const struct statistics_row *row)
+{
+	struct sums *sums = arg;
+
+	sums->has_growth = true;
+	for (size_t i = 0; i <= GROWTH_BLOCK_SPACE; i++)
+		sums->growth[i] += row->counts[i];
+	return true;
+}
+
+/* Find how many more numbers of a pool the carriers hold than at `since`. */
+static enum status
+find_growth(double *out, struct report *report,
+    const struct utilization_row *pool)
+{
+	struct sums sums = sums_make(report, STATISTICS_GROWTH);
+	const unsigned n = tn_count(pool->prefix);
+	char digits[TN_DIGITS_MAX + 1];
+
+	sums.query.subject = digits;
+	(void)tn_digits(digits, pool->prefix);
+	digits[GROWTH_DIGITS] = '\0';
+	enum status status = sums_read(&sums, (struct tn){ 0 }, add_growth);
+	if (status == OK && n > GROWTH_DIGITS && sums.has_growth) {
+		memset(sums.growth, 0, sizeof sums.growth);
+		(void)tn_digits(digits, pool->prefix);
+		status = sums_read(&sums, pool->prefix, add_growth);
+	}
+	const double share = (double)(int64_t)sums.growth[GROWTH_BLOCK_SPACE] /
+	    (double)numbering_space(n);
+	*out = (double)(int64_t)sums.growth[GROWTH_NUMBERS] +
+	    share * (double)pool->size;
+	return status;
+}
+
+static json_t *
+count_of(uint64_t count)
+{
+	return count == UTILIZATION_UNKNOWN ? json_null() :
+					      json_integer((json_int_t)count);
+}
+
+/* When a pool runs out if carriers go on as they did since `since`. */
+static json_t *
+exhaust_date(const struct report *report, const struct utilization_row *row,
+    double growth)
+{
+	const uint64_t left = row->counts[NUMBER_AVAILABLE];
+	const uint64_t now_ms = clock_wall_ms();
+	char date[DATE_TEXT];
+
+	if (row->kind > UTILIZATION_RANGE || left == UTILIZATION_UNKNOWN ||
+	    (left > 0 && (growth <= 0 || report->since_ms >= now_ms)))
+		return json_null();
+	const double left_ms = left == 0 ?
+	    0 :
+	    (double)left / growth * (double)(now_ms - report->since_ms);
+	return left_ms > (double)(FORECAST_DAYS * DAY_MS) ?
+	    json_null() :
+	    json_string(date_format(date, now_ms + (uint64_t)left_ms));
+}
+
+/* The percentage of the numbers that is assigned, rounded down. */
+static json_t *
+assigned_percent(const struct utilization_row *row)
+{
+	if (row->size == 0 || row->size == UTILIZATION_UNKNOWN)
+		return json_null();
+	return count_of(row->counts[NUMBER_ASSIGNED] * 100 / row->size);
+}
+
+static json_t *
+describe_utilization(const struct report *report,
+    const struct utilization_row *row, double growth)
+{
+	static const char *const kinds[] = { "pool", "range", "block",
+		"carrier" };
+	const uint64_t *counts = row->counts;
+	const bool is_carrier = row->kind == UTILIZATION_CARRIER;
+	const struct subject subject = { row->prefix,
+		row->kind == UTILIZATION_BLOCK };
+
+	return json_pack("{ss,so*,ss*,so,so,so,so,so,so,so,so,so}", "kind",
+	    kinds[row->kind], "number",
+	    is_carrier ? NULL : number_string(subject), "ocn",
+	    row->ocn[0] == '\0' ? NULL : row->ocn, "size", count_of(row->size),
+	    "assigned", count_of(counts[NUMBER_ASSIGNED]), "allocated",
+	    count_of(counts[NUMBER_ALLOCATED]), "aging",
+	    count_of(counts[NUMBER_AGING]), "reserved",
+	    count_of(counts[NUMBER_RESERVED]), "available",
+	    count_of(counts[NUMBER_AVAILABLE]), "ported",
+	    count_of(row->n_ported), "utilization", assigned_percent(row),
+	    "exhaust_date", exhaust_date(report, row, growth));
+}
+
+/* Add the rows of ranges. Their keys are the digits, '-' and the kind. */
+static enum status
+add_ranges(struct report *report, struct utilization_rows rows)
+{
+	enum status status = OK;
+	char key[KEY_TEXT];
+
+	for (size_t i = 0; i < rows.n && status == OK; i++) {
+		const struct utilization_row *row = &rows.at[i];
+		double growth = 0;
+		if (row->kind != UTILIZATION_BLOCK &&
+		    row->size != UTILIZATION_UNKNOWN)
+			status = find_growth(&growth, report, row);
+		snprintf(key + tn_digits(key, row->prefix), 3, "-%c",
+		    '0' + row->kind);
+		if (status == OK)
+			add_row(report, key,
+			    describe_utilization(report, row, growth));
+	}
+	return status;
+}
+
+static struct subject
+range_of_key(const char *key)
+{
+	struct subject range = { .is_block = false };
+
+	while (*key >= '0' && *key <= '9' &&
+	    tn_push(&range.tn, (unsigned)(*key - '0')))
+		key++;
+	range.is_block = key[0] == '-' && key[1] == '0' + UTILIZATION_BLOCK;
+	return range;
+}
+
+static bool
+add_aging(void *arg, const struct statistics_row *row)
+{
+	struct sums *sums = arg;
+
+	if (row->counts[0] > 0)
+		(void)utilization_add(&sums->carriers, row->key.subject,
+		    NUMBER_AGING, row->counts[0]);
+	return true;
+}
+
+/* Complete and add the rows of carriers. Their keys are 'c' and the OCN. */
+static enum status
+add_carriers(struct sums *sums, struct tn prefix)
+{
+	struct report *report = sums->report;
+	char key[KEY_TEXT];
+
+	sums->query.first_day = 0;
+	enum status status = sums_read(sums, prefix, add_aging);
+	for (size_t i = 0;
+	     i < sums->carriers.n && status == OK && !report->has_more; i++) {
+		const struct utilization_row *row = &sums->carriers.at[i];
+		snprintf(key, sizeof key, "c%s", row->ocn);
+		if (strcmp(key, report->cursor) > 0 &&
+		    (report->carrier[0] == '\0' ||
+			strcmp(row->ocn, report->carrier) == 0))
+			add_row(report, key,
+			    describe_utilization(report, row, 0));
+	}
+	return status;
+}
+
+static enum status
+report_utilization(struct report *report, unsigned by)
+{
+	enum {
+		POOLS = 1 << UTILIZATION_POOL | 1 << UTILIZATION_RANGE,
+		BLOCKS = 1 << UTILIZATION_BLOCK,
+	};
+	static const unsigned kinds[] = { POOLS, BLOCKS, 0, POOLS | BLOCKS };
+	const struct utilization_query query = { .prefix = report->prefix,
+		.after = range_of_key(report->cursor),
+		.kinds = kinds[by],
+		.ocn = report->carrier,
+		.limit = report->csv != NULL ? SIZE_MAX : report->limit + 1 };
+	struct sums sums = sums_make(report, STATISTICS_AGING);
+	struct utilization_rows ranges = { .n = 0 };
+	struct tn prefix = { 0 }; /* of the carriers' rows */
+
+	const struct image_version *version = http_version_acquire(report
+								       ->call);
+	if (version == NULL)
+		return ERR_BUSY;
+	if (report->call->actor.role == ROLE_AUTHORITY)
+		prefix = report->prefix;
+	if (query.kinds != 0 && report->cursor[0] != 'c')
+		ranges = utilization_of_ranges(version, &query);
+	const bool has_carriers = query.kinds != POOLS &&
+	    query.kinds != BLOCKS && ranges.n < query.limit;
+	if (has_carriers)
+		sums.carriers = utilization_of_carriers(version, prefix);
+	if (tally_is_whole_zone(version, prefix))
+		prefix = (struct tn){ 0 };
+	http_version_release(report->call);
+	set_columns(report, utilization_columns);
+	enum status status = add_ranges(report, ranges);
+	if (status == OK && has_carriers)
+		status = add_carriers(&sums, prefix);
+	free(ranges.at);
+	free(sums.carriers.at);
+	return status;
+}
+
+/* --- activity and ports */
+
+static int
+compare_names(const void *a, const void *b)
+{
+	return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+/* Move the members of an object to the report, sorted by their names.
+ * @param day begins their keys; or "". */
+static void
+move_rows(struct report *report, const char *day, json_t *rows)
+{
+	const char **names = xcalloc(json_object_size(rows) + 1, sizeof *names);
+	char key[KEY_TEXT];
+	size_t n = 0;
+
+	for (void *at = json_object_iter(rows); at != NULL;
+	     at = json_object_iter_next(rows, at))
+		names[n++] = json_object_iter_key(at);
+	qsort(names, n, sizeof *names, compare_names);
+	for (size_t i = 0; i < n; i++) {
+		snprintf(key, sizeof key, "%s-%s", day, names[i]);
+		if (strcmp(key, report->cursor) > 0)
+			add_row(report, key,
+			    json_incref(json_object_get(rows, names[i])));
+	}
+	free(names);
+	json_object_clear(rows);
+}
+
+/* Add counters to a row of the answer. */
+static void
+add_counts(json_t *row, const char *const *columns, const uint64_t *counts)
+{
+	for (size_t i = 0; columns[i] != NULL; i++) {
+		json_t *value = json_object_get(row, columns[i]);
+		const json_int_t sum = json_integer_value(value) +
+		    (json_int_t)counts[i];
+		if (value != NULL)
+			json_integer_set(value, sum);
+		else
+			json_object_set_new(row, columns[i], json_integer(sum));
+	}
+}
+
+/* Add the counters of one carrier and day. */
+static bool
+add_carrier_day(void *arg, const struct statistics_row *counted)
+{
+	struct sums *sums = arg;
+	const char *ocn = sums->has_carriers ? counted->key.subject : "";
+	char day[DATE_TEXT];
+
+	if (sums->has_days &&
+	    strcmp(date_format(day, counted->key.day * DAY_MS), sums->day) >
+		0) {
+		move_rows(sums->report, sums->day, sums->rows);
+		memcpy(sums->day, day, sizeof day);
+	}
+	json_t *row = json_object_get(sums->rows, ocn);
+	if (row == NULL) {
+		row = json_pack("{ss*,ss*}", "day",
+		    sums->has_days ? sums->day : NULL, "ocn",
+		    sums->has_carriers ? ocn : NULL);
+		json_object_set_new(sums->rows, ocn, row);
+	}
+	add_counts(row, sums->columns, counted->counts);
+	return !sums->report->has_more;
+}
+
+/* Add the counters of one outcome between two carriers on one day. */
+static bool
+add_outcome(void *arg, const struct statistics_row *counted)
+{
+	struct sums *sums = arg;
+	const struct statistics_key *key = &counted->key;
+	const char *party = order_party_names[key->ended_by];
+	const char *outcome = "refused";
+	char name[NAME_TEXT];
+
+	if (key->outcome != STATISTICS_REFUSED)
+		outcome = order_state_names[key->outcome];
+	snprintf(name, sizeof name, "%s-%s-%s-%s-%s", key->subject,
+	    key->gaining, outcome, party != NULL ? party : "", key->reason);
+	json_t *row = json_object_get(sums->rows, name);
+	if (row == NULL) {
+		row = json_pack("{ss,ss,ss,ss*,ss*}", "losing", key->subject,
+		    "gaining", key->gaining, "outcome", outcome, "ended_by",
+		    party, "reason",
+		    key->reason[0] != '\0' ? key->reason : NULL);
+		json_object_set_new(sums->rows, name, row);
+	}
+	add_counts(row, sums->columns, counted->counts);
+	return true;
+}
+
+/* Add to `top` the rows that have the most in one column. */
+static void
+add_top(json_t *top, json_t *carriers, const char *column)
+{
+	json_t *rest = json_copy(carriers);
+
+	for (unsigned i = 0; i < TOP_CARRIERS; i++) {
+		const char *best = NULL;
+		json_int_t most = 0;
+		for (void *at = json_object_iter(rest); at != NULL;
+		     at = json_object_iter_next(rest, at)) {
+			const json_t *row = json_object_iter_value(at);
+			const json_int_t n =
+			    json_integer_value(json_object_get(row, column));
+			if (n > most ||
+			    (n == most && best != NULL &&
+				strcmp(json_object_iter_key(at), best) < 0)) {
+				most = n;
+				best = json_object_iter_key(at);
+			}
+		}
+		if (best == NULL)
+			break;
+		json_object_set(top, best, json_object_get(rest, best));
+		json_object_del(rest, best);
+	}
+	json_decref(rest);
+}
+
+static enum status
+report_activity(struct report *report, unsigned by)
+{
+	enum { BY_DAY, BY_CARRIER, BY_TOP, BY_DAY_AND_CARRIER };
+
+	if (strlen(report->cursor) >= DATE_LEN)
+		(void)date_parse(&report->since_ms,
+		    (struct blob){ (const uint8_t *)report->cursor, DATE_LEN });
+	struct sums sums = sums_make(report, STATISTICS_ACTIVITY);
+	sums.columns = activity_columns + 2; /* after day and ocn */
+	sums.has_days = by == BY_DAY || by == BY_DAY_AND_CARRIER;
+	sums.has_carriers = by != BY_DAY;
+	sums.rows = json_object();
+	set_columns(report, activity_columns);
+	enum status status = sums_read(&sums, report->prefix, add_carrier_day);
+	if (by == BY_TOP) {
+		json_t *all = sums.rows;
+		sums.rows = json_object();
+		add_top(sums.rows, all, "ported_in");
+		add_top(sums.rows, all, "ported_out");
+		add_top(sums.rows, all, "rejected");
+		json_decref(all);
+	}
+	if (status == OK)
+		move_rows(report, sums.day, sums.rows);
+	json_decref(sums.rows);
+	return status;
+}
+
+static enum status
+report_ports(struct report *report, unsigned by)
+{
+	enum { BY_CARRIER };
+	struct sums sums = sums_make(report, STATISTICS_PORTS);
+	enum status status;
+
+	sums.rows = json_object();
+	if (by == BY_CARRIER) {
+		set_columns(report, port_total_columns);
+		sums.query.table = STATISTICS_PORT_TOTALS;
+		sums.columns = port_total_columns + 1; /* after ocn */
+		sums.has_carriers = true;
+		status = sums_read(&sums, report->prefix, add_carrier_day);
+	} else {
+		set_columns(report, port_columns);
+		sums.columns = port_columns + 5; /* after reason */
+		status = sums_read(&sums, report->prefix, add_outcome);
+	}
+	if (status == OK)
+		move_rows(report, "", sums.rows);
+	json_decref(sums.rows);
+	return status;
+}
+
+/* --- the route */
+
+static const struct report_kind {
+	const char *name;
+	const char *by_words;
+	enum status (*run)(struct report *report, unsigned by);
+} report_kinds[] = {
+	{ "utilization", "pool block carrier", report_utilization },
+	{ "activity", "day carrier top", report_activity },
+	{ "ports", "carrier", report_ports },
+	{ NULL, NULL, NULL },
+};
+
+/* @return false: the call is refused. */
+static bool
+report_begin(struct report *report, unsigned *by, const char *by_words)
+{
+	struct http_call *call = report->call;
+	const bool may_read = number_read_carrier(call,
+	    http_version_acquire(call), report->carrier);
+
+	http_version_release(call);
+	if (!may_read || !http_parameter_limit(call, &report->limit) ||
+	    !http_parameter_word(call, "by", by, by_words) ||
+	    !http_parameter_prefix(call, "prefix", &report->prefix) ||
+	    !http_parameter_since(call, &report->since_ms))
+		return false;
+	if (http_accepts(call, "text/csv")) {
+		if ((report->csv = http_list_open(call, "text/csv")) == NULL)
+			return false;
+	} else if (http_parameter(call, "cursor") != NULL) {
+		report->cursor = http_parameter(call, "cursor");
+	}
+	return true;
+}
+
+void
+http_get_report(struct http_call *call)
+{
+	const struct report_kind *kind = report_kinds;
+	struct report report = { .call = call,
+		.since_ms = clock_wall_ms() - WINDOW_DAYS * DAY_MS,
+		.cursor = "" };
+	unsigned by = 3; /* none of the words */
+
+	while (kind->name != NULL && strcmp(kind->name, call->args[0]) != 0)
+		kind++;
+	if (kind->name == NULL) {
+		http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
+		    "the reports are utilization, activity and ports");
+		return;
+	}
+	if (!report_begin(&report, &by, kind->by_words))
+		return;
+	report.items = json_array();
+	enum status status = service_wait_for_store(call->service,
+	    &report.reason);
+	if (status == OK)
+		status = kind->run(&report, by);
+	if (report.csv != NULL)
+		http_list_close(call, status, &report.reason);
+	else if (status != OK)
+		http_fail(call, status, &report.reason);
+	else
+		http_reply(call, 200,
+		    json_pack("{sO,ss*}", "items", report.items, "next",
+			report.has_more ? report.last : NULL));
+	json_decref(report.items);
+}

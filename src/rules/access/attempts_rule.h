@@ -1,0 +1,83 @@
+/*
+ * Failed attempts with PINs and port codes are counted, and too many put the
+ * OCN into backoff (model/failed_attempts.h). Only an OCN's own attempts count
+ * against it; otherwise one carrier could block all others from porting a
+ * number.
+ *
+ * A wrong PIN counts twice: at its number, and for the OCN across all numbers,
+ * so that nobody can try a weak PIN everywhere. A wrong port code counts only
+ * at its number, because a random code cannot be guessed. A carrier in PIN
+ * backoff can therefore still port with codes.
+ *
+ * The numbers of a range share a PIN, and each would add to the guesses at it.
+ * So a wrong PIN also counts at its verifier. During that backoff every PIN is
+ * treated as wrong: another answer would reveal which numbers belong together.
+ *
+ * The counters are committed even if the request is refused; otherwise guessing
+ * would cost nothing. The engine thread calls this.
+ */
+#ifndef RULES_ACCESS_ATTEMPTS_RULE_H
+#define RULES_ACCESS_ATTEMPTS_RULE_H
+
+#include "rules/validation.h"
+
+/*
+ * Refuse a PIN or port code, correct or not, if the OCN is in backoff.
+ * @param attempts the name with the counters of the number or of its port code.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status attempts_rule_backoff(struct validation *validation,
+    const struct pin_result *result, struct write_set_name *attempts);
+
+/*
+ * Count or reset the OCN's failed attempts at the verifier of a PIN.
+ * @param is_barred out: the OCN is in backoff there, so treat the PIN as wrong.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status attempts_rule_shared(bool *is_barred,
+    struct validation *validation, const struct pin_result *result);
+
+/* Delete the counters of a PIN that a number loses.
+ * @param pin the number's name at pin_owner. @return see validation.h. */
+MUST_CHECK enum status attempts_rule_forget(struct validation *validation,
+    const struct write_set_name *pin);
+
+/* The PIN or port code is correct: reset the OCN's counter at this number.
+ * @return see validation.h. */
+MUST_CHECK enum status attempts_rule_right(struct validation *validation,
+    struct write_set_name *attempts);
+
+/* Count a failed attempt.
+ * @return ERR_REFUSED; see validation.h. */
+MUST_CHECK enum status attempts_rule_wrong(struct validation *validation,
+    const struct pin_result *result, struct write_set_name *attempts);
+
+/*
+ * Record the failed attempts of unauthenticated clients, one for each PIN
+ * result of the request. The holder is notified at most once an hour. There is
+ * no backoff here, because the handlers count per client (subscriber_queue.h).
+ * @return ERR_REFUSED; see validation.h.
+ */
+MUST_CHECK enum status attempts_rule_unauthenticated(struct validation
+							 *validation,
+    const struct pin_result *result, struct write_set_name *attempts);
+
+/*
+ * Refund failed attempts when the OCN ports a number with its PIN
+ * (guesses_refund). A correct PIN alone is not enough: if the request were
+ * refused, the counter at the number would remain and could be refunded again.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status attempts_rule_port(struct validation *validation,
+    struct blob number);
+
+/* Whether the OCN was already in backoff for this number's PIN before the
+ * request. @return see validation.h. */
+MUST_CHECK enum status attempts_rule_was_in_backoff(bool *out,
+    struct validation *validation, struct blob number);
+
+/* Refuse a wrong PIN or port code. @return ERR_REFUSED. */
+MUST_CHECK enum status attempts_rule_refuse(struct validation *validation,
+    const struct pin_result *result);
+
+#endif

@@ -1,0 +1,26 @@
+/*
+ * The authority's changes are validated like everyone else's: a mistyped OCN,
+ * or a port from the wrong carrier, misroutes calls no matter who made the
+ * mistake. The prerequisite _force turns these refusals into warnings.
+ *
+ * Besides the rules for values and lengths, two apply to the authority alone,
+ * because it may assign numbers to anybody:
+ *
+ * - To port a number or transfer a block, it must name the current holder in
+ *   the prerequisite _has or _force.
+ * - A new holder or successor must have a record at <ocn>._ocn.
+ *
+ * The engine thread calls this.
+ */
+#ifndef RULES_ACCESS_AUTHORITY_RULE_H
+#define RULES_ACCESS_AUTHORITY_RULE_H
+
+#include "rules/validation.h"
+
+/*
+ * Check each name that the request writes.
+ * @return see validation.h; OK for carriers.
+ */
+MUST_CHECK enum status authority_check(struct validation *validation);
+
+#endif

@@ -1,0 +1,27 @@
+/*
+ * Limits how often a carrier changes its default route and routing number
+ * (model/carrier_defaults.h), because each change costs every secondary a full
+ * zone transfer. Replacing or deleting a default counts. Setting one that is
+ * absent does not, so the limit never leaves a carrier without a route.
+ *
+ * One record at <ocn>._defaults._registry has the slot times of the last
+ * changes, in milliseconds, oldest first; 0: none.
+ *
+ *	0   4 x 8  of port-route=
+ *	32  4 x 8  of port-lrn=
+ */
+#ifndef RULES_ACCESS_DEFAULT_RULE_H
+#define RULES_ACCESS_DEFAULT_RULE_H
+
+#include "rules/validation.h"
+
+enum {
+	TYPE_DEFAULT_CHANGES = 65301, /* private use, RFC 6895 3.1 */
+	DEFAULT_CHANGES_MAX = 4,      /* of each default in any 24 hours */
+};
+
+/* Count the request's changes of defaults, and refuse it above the limit. The
+ * authority is exempt, and its changes do not count. */
+MUST_CHECK enum status default_rule_apply(struct validation *validation);
+
+#endif

@@ -1,0 +1,269 @@
+/*
+ * Enforces lock=port and lock=all: who may set them, and what they block. The
+ * engine thread calls this.
+ */
+#include "rules/access/lock_rule.h"
+
+#include "dns/rdata.h"
+#include "model/pin.h"
+#include "model/port_order.h"
+#include "rules/numbering/holder.h"
+#include "rules/numbering/lineage.h"
+
+#include <string.h>
+
+static enum status
+refuse(struct validation *validation, size_t at, struct blob owner,
+    const char *why)
+{
+	return validation_refuse_name(validation, at, ERROR_CODE_LOCKED, owner,
+	    "%s", why);
+}
+
+bool
+lock_rule_is_lock(uint16_t type, struct blob rdata)
+{
+	struct blob value;
+
+	return type == TYPE_TXT && attribute_is(rdata, ATTRIBUTE_LOCK, &value);
+}
+
+/* Whether records have this lock. */
+static bool
+has_lock(struct blob rrsets, const char *wanted)
+{
+	struct rrset rrset;
+	struct blob rdata;
+	struct blob value;
+
+	if (!rrset_find(rrsets, TYPE_TXT, &rrset))
+		return false;
+	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+		if (attribute_is(rdata, ATTRIBUTE_LOCK, &value) &&
+		    blob_is(value, wanted))
+			return true;
+	}
+	return false;
+}
+
+enum status
+lock_rule_add(struct validation *validation, struct write_set_name *name,
+    size_t at, struct blob value)
+{
+	/* refuse even with _force: an unknown lock would protect nothing */
+	if (!blob_is(value, "port") && !blob_is(value, "all"))
+		return validation_refuse_name(validation, at,
+		    ERROR_CODE_INVALID_VALUE, name->owner,
+		    "a lock is lock=port or lock=all");
+	if (blob_is(value, "port") &&
+	    write_set_class(name)->kind != NAME_NUMBER)
+		return validation_refuse_name(validation, at,
+		    ERROR_CODE_INVALID_VALUE, name->owner,
+		    "lock=port is for numbers, not for blocks");
+	if (validation_is_privileged(validation))
+		return OK;
+	if (!blob_is(value, "port"))
+		return refuse(validation, at, name->owner,
+		    "only the authority sets lock=all");
+	if (validation_has_pin(validation, name->owner))
+		return OK;
+	return refuse(validation, at, name->owner,
+	    "its subscriber locks it, so this needs the number's PIN");
+}
+
+static enum status
+is_carrier_frozen(bool *out, struct validation *validation, struct blob ocn)
+{
+	struct write_set_name *carrier;
+
+	*out = false;
+	if (!ocn_is_valid(ocn))
+		return OK;
+	const struct owner owner = ocn_owner(ocn);
+	enum status status = write_set_get(&carrier, &validation->write_set,
+	    owner_blob(&owner));
+	*out = status == OK && has_lock(carrier->before.rrsets, "all");
+	return status;
+}
+
+enum status
+lock_rule_actor(struct validation *validation)
+{
+	bool is_locked;
+
+	enum status status = is_carrier_frozen(&is_locked, validation,
+	    validation_ocn(validation));
+	if (status != OK || !is_locked)
+		return status;
+	return validation_refuse(validation, 0, ERROR_CODE_LOCKED,
+	    "the authority has frozen this carrier");
+}
+
+/* Whether the authority has frozen a number or block: directly, through its
+ * holder, or through an enclosing name with the same holder. */
+static enum status
+is_frozen(bool *out, struct validation *validation, struct write_set_name *name)
+{
+	struct lineage lineage;
+
+	*out = has_lock(write_set_before(name), "all");
+	enum status status = lineage_find(&lineage, &validation->write_set,
+	    name, BEFORE);
+	if (status != OK || lineage.carrier == NULL)
+		return status;
+	*out = *out || has_lock(lineage.carrier->before.rrsets, "all");
+	for (size_t i = 1; i < lineage.n && !*out; i++)
+		*out = has_lock(lineage.names[i]->before.rrsets, "all");
+	return OK;
+}
+
+enum status
+lock_rule_frozen(struct validation *validation, size_t at, struct blob owner)
+{
+	struct write_set_name *name;
+	bool is_locked;
+
+	enum status status = write_set_get(&name, &validation->write_set,
+	    owner);
+	if (status == OK)
+		status = is_frozen(&is_locked, validation, name);
+	if (status != OK || !is_locked)
+		return status;
+	return refuse(validation, at, owner, "the authority has frozen it");
+}
+
+enum status
+lock_rule_check(struct validation *validation)
+{
+	const struct request *request = validation->request;
+
+	if (validation_is_privileged(validation))
+		return OK;
+	for (size_t i = 0; i < request->n_changes; i++) {
+		struct blob owner = request->changes[i].owner;
+		enum status status = OK;
+		switch (name_classify(owner).kind) {
+		case NAME_NUMBER:
+		case NAME_BLOCK:
+			status = lock_rule_frozen(validation, i, owner);
+			break;
+		case NAME_WHOIS_NUMBER:
+			owner.data += whois_subtree.len;
+			owner.len -= whois_subtree.len;
+			status = lock_rule_frozen(validation, i, owner);
+			break;
+		case NAME_PIN:
+		case NAME_CODE:
+			status = lock_rule_frozen(validation, i,
+			    owner_parent(owner));
+			break;
+		default:
+			break;
+		}
+		if (status != OK)
+			return status;
+	}
+	return OK;
+}
+
+enum status
+lock_rule_check_inside(struct validation *validation)
+{
+	struct write_set *write_set = &validation->write_set;
+
+	if (validation_is_privileged(validation))
+		return OK;
+	for (struct write_set_name *name = write_set->names; name != NULL;
+	     name = name->next) {
+		struct holder before;
+		struct holder now;
+		if (name->is_targeted ||
+		    !(name->is_written || name->is_followed))
+			continue;
+		const enum name_kind kind = write_set_class(name)->kind;
+		if ((kind != NAME_NUMBER && kind != NAME_BLOCK) ||
+		    !has_lock(name->before.rrsets, "all"))
+			continue;
+		enum status status = holder_find(&before, write_set, name,
+		    BEFORE);
+		if (status == OK)
+			status = holder_find(&now, write_set, name, NOW);
+		if (status != OK)
+			return status;
+		if (!holder_same(&before, &now) || before.is_own != now.is_own)
+			return refuse(validation, name->change, name->owner,
+			    "the authority has frozen it");
+	}
+	return OK;
+}
+
+bool
+lock_rule_is_port_locked(const struct write_set_name *number)
+{
+	return number->before_release.len == 0 &&
+	    has_lock(number->before.rrsets, "port");
+}
+
+bool
+lock_rule_has(const struct write_set_name *name, const char *lock,
+    enum moment moment)
+{
+	struct blob value;
+
+	if (moment == BEFORE)
+		return has_lock(write_set_before(name), lock);
+	if (!name->is_decoded)
+		return has_lock(name->now.rrsets, lock);
+	for (const struct write_set_rrset *set = name->sets; set != NULL;
+	     set = set->next) {
+		for (const struct write_set_record *one = set->records;
+		     set->type == TYPE_TXT && one != NULL; one = one->next) {
+			if (attribute_is(one->rdata, ATTRIBUTE_LOCK, &value) &&
+			    blob_is(value, lock))
+				return true;
+		}
+	}
+	return false;
+}
+
+bool
+lock_rule_adds(const struct write_set_name *number, const char *lock)
+{
+	return lock_rule_has(number, lock, NOW) &&
+	    !lock_rule_has(number, lock, BEFORE);
+}
+
+bool
+lock_rule_is_added(const struct write_set_name *number)
+{
+	return lock_rule_adds(number, "port") || lock_rule_adds(number, "all");
+}
+
+/* Whether the holder agrees to the port of a locked number, or still has to. */
+static bool
+is_by_holder(const struct validation *validation,
+    const struct write_set_name *name)
+{
+	const struct port_order *order = validation->order;
+
+	if (validation->is_stored_port)
+		return order->proof == ORDER_UNPROVEN ||
+		    order->proof == ORDER_BY_APPROVAL ||
+		    (order->proof == ORDER_BY_CODE && !order->ends_with_pin &&
+			name->is_in_order);
+	return validation_has_code(validation, name->owner) &&
+	    name->code_maker != CODE_BY_SUBSCRIBER;
+}
+
+enum status
+lock_rule_port(struct validation *validation, const struct write_set_name *name)
+{
+	if (has_lock(write_set_before(name), "all"))
+		return refuse(validation, name->change, name->owner,
+		    "the authority has frozen it");
+	if (!lock_rule_is_port_locked(name) || is_by_holder(validation, name))
+		return OK;
+	return refuse(validation, name->change, name->owner,
+	    "it is locked: it ports only with a port code that its holder "
+	    "gives out for this number");
+}

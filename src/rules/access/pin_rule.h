@@ -1,0 +1,79 @@
+/*
+ * Rules for PINs and port codes (model/pin.h).
+ *
+ * Only the holder of a number sets them. They become void when the number is
+ * released or ported. A carrier that presents the PIN or code of another
+ * carrier's number may port it. Blocks and extensions have neither.
+ *
+ * A port code that the subscriber created with the PIN becomes void when the
+ * PIN is replaced or removed, or the number is locked. Any code becomes void
+ * when the number is reinstated.
+ *
+ * Checking a PIN against its verifier is slow, so the handler does it and sends
+ * a PIN result. The result identifies the verifier; if the PIN has changed
+ * since, the handler must check again. A port code needs no such work: the
+ * result carries its hash, and the rules compare it.
+ *
+ * Wrong PINs are counted only at held numbers; otherwise anybody could leave
+ * counters at every possible number. Wrong codes are counted beside the code
+ * while it is valid. A new PIN or a new holder resets both counters. Too many
+ * failed attempts put the OCN into backoff (attempts_rule.h).
+ *
+ * The engine thread calls this.
+ */
+#ifndef RULES_ACCESS_PIN_RULE_H
+#define RULES_ACCESS_PIN_RULE_H
+
+#include "rules/validation.h"
+
+/*
+ * Evaluate the PIN results of the request in order, and count the failed
+ * attempts.
+ * @return see validation.h. If a PIN has changed since it was checked, the
+ * outcome is VALIDATED_STALE, and nothing is counted.
+ */
+MUST_CHECK enum status pin_rule_results(struct validation *validation);
+
+/*
+ * Apply a change at _pin.N or _code.N. prescan_check has passed it.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status pin_rule_change(struct validation *validation,
+    size_t at);
+
+/*
+ * After all changes, check that only the holder has set PINs and codes. Reset
+ * the failed attempts at a new PIN, and void the codes that the changes
+ * invalidate.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status pin_rule_check(struct validation *validation);
+
+/*
+ * Handle a number whose explicit ocn= changes: pin_rule_void, and
+ * attempts_rule_port if its PIN was presented.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status pin_rule_port(struct validation *validation,
+    struct blob number);
+
+/*
+ * Void the PIN, the port code and the counters of a number that changes holder.
+ * Those that this request sets remain.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status pin_rule_void(struct validation *validation,
+    struct blob number);
+
+/* Remove the port code that an order has used. @return see validation.h. */
+MUST_CHECK enum status pin_rule_spend_code(struct validation *validation,
+    struct blob number);
+
+/*
+ * Remove all private records of a number that is released.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status pin_rule_remove_all(struct validation *validation,
+    struct blob number);
+
+#endif

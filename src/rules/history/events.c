@@ -1,0 +1,730 @@
+/*
+ * Derives the events of a transaction by comparing the records before and after
+ * it. All registrars must derive the same events: a change here needs a new
+ * PEER_VERSION. The engine thread calls this.
+ */
+#include "rules/history/events.h"
+
+#include "base/list_sort.h"
+#include "base/text.h"
+#include "dns/rdata.h"
+#include "dns/tn.h"
+#include "model/aging.h"
+#include "model/key.h"
+#include "model/low_pool.h"
+#include "model/pin.h"
+#include "rules/numbering/holder.h"
+
+#include <string.h>
+
+enum {
+	DETAIL_CAP = 256,           /* bytes with NUL */
+	TYPE_PRIVATE_FIRST = 65280, /* RFC 6895 3.1 */
+};
+
+/* An event in a list that is not sorted yet. */
+struct event_node {
+	struct event_node *next;
+	struct history_event event;
+};
+
+struct deriving {
+	struct write_set *write_set;
+	struct event_node *list;
+};
+
+static void
+set_ocn(char out[OCN_TEXT], struct blob ocn)
+{
+	if (!ocn_is_valid(ocn))
+		/* no holder, or an invalid OCN that the authority forced */
+		return;
+	ocn_copy(out, ocn);
+}
+
+/* Add an event. @param class NULL: it is about no number. */
+static struct history_event *
+add(struct deriving *deriving, enum event_kind kind,
+    const struct name_class *class, struct blob to)
+{
+	struct event_node *node = arena_alloc(deriving->write_set->arena,
+	    sizeof *node);
+
+	*node = (struct event_node){ .next = deriving->list,
+		.event = { .kind = kind } };
+	if (class != NULL) {
+		node->event.number = class->tn;
+		node->event.is_block = class->kind == NAME_BLOCK;
+	}
+	set_ocn(node->event.to, to);
+	deriving->list = node;
+	return &node->event;
+}
+
+/* --- changed attributes and types */
+
+/* A comma-separated list of words. */
+struct words {
+	char *text; /* DETAIL_CAP bytes */
+	size_t len;
+};
+
+static struct words
+words_begin(struct arena *arena)
+{
+	return (struct words){ arena_alloc(arena, DETAIL_CAP), 0 };
+}
+
+static struct blob
+words_blob(const struct words *words)
+{
+	return (struct blob){ (const uint8_t *)words->text, words->len };
+}
+
+static bool
+has_word(struct blob rest, struct blob word)
+{
+	while (rest.len > 0) {
+		const uint8_t *comma = memchr(rest.data, ',', rest.len);
+		size_t len = comma == NULL ? rest.len :
+					     (size_t)(comma - rest.data);
+		if (blob_equal((struct blob){ rest.data, len }, word))
+			return true;
+		len += comma != NULL;
+		rest = (struct blob){ rest.data + len, rest.len - len };
+	}
+	return false;
+}
+
+/* Whether the text can be an item of a comma-separated list. */
+static bool
+is_word(struct blob text)
+{
+	for (size_t i = 0; i < text.len; i++) {
+		if (text.data[i] <= ' ' || text.data[i] > '~' ||
+		    text.data[i] == ',')
+			return false;
+	}
+	return text.len > 0;
+}
+
+/* Add a word unless it is a duplicate or does not fit. */
+static void
+add_word(struct words *words, struct blob word)
+{
+	if (!is_word(word) || words->len + 1 + word.len >= DETAIL_CAP ||
+	    has_word(words_blob(words), word))
+		return;
+	if (words->len > 0)
+		words->text[words->len++] = ',';
+	memcpy(words->text + words->len, word.data, word.len);
+	words->len += word.len;
+}
+
+/* Whether an event other than `changed` reports this attribute. */
+static bool
+has_event_of_its_own(enum attribute_id id)
+{
+	return id == ATTRIBUTE_OCN || id == ATTRIBUTE_LOCK ||
+	    id == ATTRIBUTE_AGING_UNTIL;
+}
+
+/* Add the names of attributes and types that differ. */
+static void
+add_differences(struct words *words, struct blob records)
+{
+	struct rrset rrset;
+	struct blob rdata;
+
+	while (rrset_next(&records, &rrset)) {
+		const char *mnemonic = rdata_mnemonic(rrset.type);
+		if (rrset.type >= TYPE_PRIVATE_FIRST)
+			continue; /* the registry's own */
+		if (rrset.type != TYPE_TXT) {
+			/* other types are rare: one word for all of them */
+			add_word(words,
+			    blob_of_text(mnemonic != NULL ? mnemonic :
+							    "other"));
+			continue;
+		}
+		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+			struct attribute attribute;
+			const bool is_attribute = attribute_read(&attribute,
+			    rdata);
+			if (is_attribute && has_event_of_its_own(attribute.id))
+				continue;
+			/* no change may be left without an event */
+			add_word(words,
+			    is_attribute && is_word(attribute.name) ?
+				attribute.name :
+				blob_of_text("other"));
+		}
+	}
+}
+
+/* The records of a type, without their TTL. */
+static struct blob
+rdatas_of(const struct node *node, uint16_t type)
+{
+	struct rrset rrset;
+
+	return rrset_find(node->rrsets, type, &rrset) ?
+	    rrset.rdatas :
+	    (struct blob){ .data = NULL };
+}
+
+/* Whether an RRset has a record, with any TTL. */
+static bool
+has_rdata(struct blob rdatas, struct blob wanted)
+{
+	struct blob rdata;
+
+	while (rrset_next_rdata(&rdatas, &rdata)) {
+		if (blob_equal(rdata, wanted))
+			return true;
+	}
+	return false;
+}
+
+/* Add events for the locks that one node has and the other lacks. */
+static void
+add_locks(struct deriving *deriving, struct write_set_name *name,
+    struct blob ocn, enum event_kind kind, const struct node *one,
+    const struct node *other)
+{
+	struct blob rest = rdatas_of(one, TYPE_TXT);
+	struct blob rdata;
+	struct blob value;
+
+	while (rrset_next_rdata(&rest, &rdata)) {
+		if (attribute_is(rdata, ATTRIBUTE_LOCK, &value) &&
+		    !has_rdata(rdatas_of(other, TYPE_TXT), rdata))
+			add(deriving, kind, write_set_class(name), ocn)
+			    ->detail = value;
+	}
+}
+
+/*
+ * Report the changes of a name whose holder stays the same.
+ * @param must_report add an event even if no attribute or type can be named. No
+ * change may escape the history, and an undo finds changes by their events.
+ */
+static void
+add_changes(struct deriving *deriving, struct write_set_name *name,
+    struct blob ocn, bool must_report)
+{
+	const struct event_node *last = deriving->list;
+	struct arena *arena = deriving->write_set->arena;
+	struct words words = words_begin(arena);
+	struct blob removed;
+	struct blob added;
+
+	rrsets_diff(arena, name->before.rrsets, name->now.rrsets, &removed,
+	    &added);
+	add_locks(deriving, name, ocn, EVENT_UNLOCKED, &name->before,
+	    &name->now);
+	add_locks(deriving, name, ocn, EVENT_LOCKED, &name->now, &name->before);
+	add_differences(&words, removed);
+	add_differences(&words, added);
+	if (must_report && words.len == 0 && deriving->list == last) {
+		struct rrset rrset;
+		bool is_ttl = rrset_find(added, TYPE_TXT, &rrset) &&
+		    blob_equal(rdatas_of(&name->before, TYPE_TXT),
+			rdatas_of(&name->now, TYPE_TXT));
+		add_word(&words, blob_of_text(is_ttl ? "ttl" : "other"));
+	}
+	if (words.len > 0)
+		add(deriving, EVENT_CHANGED, write_set_class(name), ocn)
+		    ->detail = words_blob(&words);
+}
+
+/* --- numbers and blocks */
+
+static bool
+can_be_held(const struct name_class *class)
+{
+	return class->kind == NAME_NUMBER || class->kind == NAME_BLOCK;
+}
+
+/*
+ * Find the saved records of a name that was aging before the transaction.
+ * @param out unchanged if it was not aging. A name with an ocn= is not, even if
+ * a dishonest leader has put aging-until= beside it.
+ */
+static enum status
+find_aged(struct blob *out, struct write_set *write_set,
+    const struct write_set_name *name)
+{
+	struct write_set_name *saved;
+	struct owner owner;
+	struct blob date;
+	struct blob ocn;
+
+	if (attribute_in(name->before.rrsets, ATTRIBUTE_OCN, &ocn) ||
+	    !attribute_in(name->before.rrsets, ATTRIBUTE_AGING_UNTIL, &date) ||
+	    date.len != DATE_LEN)
+		return OK;
+	aging_owner(&owner, name->owner, date);
+	enum status status = write_set_get(&saved, write_set,
+	    owner_blob(&owner));
+	if (status == OK)
+		*out = saved->before.rrsets;
+	return status;
+}
+
+/*
+ * Whether a name counts as allocated although its holder is the same: it is
+ * reinstated, or it gets an explicit ocn= and so may stay behind when its block
+ * is transferred.
+ */
+static bool
+counts_as_allocated(const struct write_set_name *name)
+{
+	const struct blob before = name->before.rrsets;
+	struct blob value;
+
+	return attribute_in(before, ATTRIBUTE_AGING_UNTIL, &value) ||
+	    (!attribute_in(before, ATTRIBUTE_OCN, &value) &&
+		attribute_now(name, ATTRIBUTE_OCN, &value));
+}
+
+/*
+ * Report a change of the numbering record of a name that stays. Its lengths
+ * decide which numbers it takes from the name around it, so the holder of that
+ * name sees the event too.
+ */
+static enum status
+derive_numbering(struct deriving *deriving, struct write_set_name *name,
+    struct blob ocn)
+{
+	const bool is_block = name->class.kind == NAME_BLOCK;
+	const struct numbering old = numbering_in(name->before.rrsets,
+	    is_block);
+	const struct numbering new = numbering_in(name->now.rrsets, is_block);
+	struct holder around = { .by = NULL };
+	enum status status = OK;
+
+	if (old.kind == NUMBERING_NONE || new.kind == NUMBERING_NONE)
+		return OK;
+	struct words words = words_begin(deriving->write_set->arena);
+	if (old.kind != new.kind || old.digits.min != new.digits.min ||
+	    old.digits.max != new.digits.max) {
+		add_word(&words, blob_of_text("digits"));
+		status = holder_find_around(&around, deriving->write_set, name,
+		    BEFORE);
+	}
+	if (ocn.len > 0 && !blob_equal(old.list, new.list))
+		add_word(&words, blob_of_text("list"));
+	if (ocn.len > 0 && !blob_equal(old.origin, new.origin))
+		add_word(&words, blob_of_text("origin"));
+	if (words.len == 0)
+		return status;
+	struct history_event *event = add(deriving, EVENT_CHANGED, &name->class,
+	    ocn);
+	event->detail = words_blob(&words);
+	if (!holder_is(&around, ocn))
+		set_ocn(event->from, around.ocn);
+	return status;
+}
+
+/* The event of a name that is given up, or whose holder changes. */
+static enum event_kind
+kind_of_move(struct write_set_name *name, const struct holder *before,
+    const struct holder *now)
+{
+	if (before->ocn.len == 0 && now->is_own)
+		return EVENT_ALLOCATED;
+	/* the end of aging is a release too, to the enclosing block */
+	if (before->ocn.len == 0 || now->ocn.len == 0 ||
+	    (before->is_own && !now->is_own))
+		return EVENT_RELEASED;
+	if (name->class.kind == NAME_BLOCK &&
+	    numbering_of(name, NOW).kind != NUMBERING_EXTENSION)
+		return EVENT_TRANSFERRED;
+	return EVENT_PORTED;
+}
+
+static enum status
+derive_number(struct deriving *deriving, struct write_set_name *name)
+{
+	const struct event_node *last = deriving->list;
+	enum event_kind kind = EVENT_ALLOCATED;
+	struct holder before;
+	struct holder now;
+
+	enum status status = holder_find(&before, deriving->write_set, name,
+	    BEFORE);
+	if (status == OK)
+		status = holder_find(&now, deriving->write_set, name, NOW);
+	if (status == OK && before.is_own)
+		status = derive_numbering(deriving, name, now.ocn);
+	if (status != OK)
+		return status;
+	if (before.is_reserved && before.is_own && !now.is_own) {
+		add(deriving, EVENT_UNRESERVED, &name->class, now.ocn);
+		return OK;
+	}
+	if (now.is_reserved && now.is_own)
+		add(deriving, EVENT_RESERVED, &name->class, before.ocn);
+	if (before.ocn.len + now.ocn.len == 0)
+		return OK;
+	if (holder_same(&before, &now) && (now.is_own || !before.is_own)) {
+		add_changes(deriving, name, now.ocn,
+		    !counts_as_allocated(name) && deriving->list == last);
+		if (!counts_as_allocated(name))
+			return OK;
+	} else {
+		kind = kind_of_move(name, &before, &now);
+	}
+	/* it stays in service in its block, but may have lost its lock */
+	if (kind == EVENT_RELEASED && holder_same(&before, &now))
+		add_locks(deriving, name, now.ocn, EVENT_UNLOCKED,
+		    &name->before, &name->now);
+	struct history_event *event = add(deriving, kind, &name->class,
+	    now.ocn);
+	set_ocn(event->from, before.ocn);
+	if (kind == EVENT_RELEASED)
+		(void)attribute_now(name, ATTRIBUTE_AGING_UNTIL,
+		    &event->detail);
+	return OK;
+}
+
+static enum status
+derive_block(struct deriving *deriving, struct write_set_name *name)
+{
+	const struct numbering old = numbering_of(name, BEFORE);
+	const struct numbering new = numbering_of(name, NOW);
+	const unsigned n = tn_count(name->class.tn);
+	const struct event_node *last = deriving->list;
+
+	enum status status = derive_number(deriving, name);
+	for (struct event_node *at = deriving->list; at != last; at = at->next)
+		at->event.has_prefix = numbering_has_prefix(&old, n) ||
+		    numbering_has_prefix(&new, n);
+	return status;
+}
+
+/*
+ * Find the recipient of events about the private records of a number:
+ * its holder, or the last holder while it ages.
+ * @param is_steady out: there is a recipient, and it is the same as before.
+ * Otherwise the event about the holder explains why records are gone.
+ */
+static enum status
+find_recipient(struct blob *ocn, bool *is_steady, struct write_set *write_set,
+    struct blob number)
+{
+	struct blob aged = { .data = NULL };
+	struct holder before;
+	struct holder now;
+
+	enum status status = holder_find_at(&before, write_set, number, BEFORE);
+	if (status == OK)
+		status = holder_find_at(&now, write_set, number, NOW);
+	if (status == OK && now.ages && now.is_own)
+		status = find_aged(&aged, write_set, now.by);
+	if (status != OK)
+		return status;
+	*ocn = now.ocn;
+	(void)attribute_in(aged, ATTRIBUTE_OCN, ocn);
+	*is_steady = ocn->len > 0 && holder_same(&before, &now);
+	return OK;
+}
+
+static enum status
+derive_whois(struct deriving *deriving, struct write_set_name *name)
+{
+	struct blob subject = { name->owner.data + whois_subtree.len,
+		name->owner.len - whois_subtree.len };
+	struct blob ocn;
+	bool is_steady;
+
+	enum status status = find_recipient(&ocn, &is_steady,
+	    deriving->write_set, subject);
+	if (status == OK && is_steady)
+		add_changes(deriving, name, ocn, false);
+	return status;
+}
+
+/*
+ * The saved records of a name have changed while it continues to age. They
+ * determine who may reinstate the number, so notify the carrier that could
+ * until now.
+ */
+static enum status
+derive_aged(struct deriving *deriving, const struct write_set_name *saved,
+    struct blob number)
+{
+	struct blob ocn = { .data = NULL };
+	struct write_set_name *name;
+	struct blob date;
+
+	enum status status = write_set_get(&name, deriving->write_set, number);
+	if (status == OK && can_be_held(write_set_class(name)) &&
+	    attribute_in(name->before.rrsets, ATTRIBUTE_AGING_UNTIL, &date) &&
+	    attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date) &&
+	    attribute_before(saved, ATTRIBUTE_OCN, &ocn))
+		add(deriving, EVENT_CHANGED, write_set_class(name), ocn)
+		    ->detail = blob_of_text("aging");
+	return status;
+}
+
+/* --- PINs, codes and keys */
+
+static enum status
+derive_secrets(struct deriving *deriving, const struct write_set_name *name,
+    struct blob number)
+{
+	static const struct {
+		uint16_t type;
+		enum event_kind set;
+		const char *word;
+	} secrets[] = { { TYPE_PIN_RECORD, EVENT_PIN_SET, "pin" },
+		{ TYPE_CODE_RECORD, EVENT_CODE_GIVEN, "code" } };
+	const struct name_class class = name_classify(number);
+
+	for (size_t i = 0; i < 2 && can_be_held(&class); i++) {
+		struct blob now = rdatas_of(&name->now, secrets[i].type);
+		struct blob ocn;
+		bool is_steady;
+		if (blob_equal(now, rdatas_of(&name->before, secrets[i].type)))
+			continue;
+		enum status status = find_recipient(&ocn, &is_steady,
+		    deriving->write_set, number);
+		if (status != OK)
+			return status;
+		if (now.len > 0)
+			add(deriving, secrets[i].set, &class, ocn);
+		else if (is_steady)
+			add(deriving, EVENT_CHANGED, &class, ocn)
+			    ->detail = blob_of_text(secrets[i].word);
+	}
+	return OK;
+}
+
+static void
+derive_key(struct deriving *deriving, const struct write_set_name *name)
+{
+	char text[NAME_TEXT_MAX];
+	struct key_record before;
+	struct key_record now;
+	struct dname key;
+
+	if (key_read(&now, name->now.rrsets) != OK ||
+	    !key_name(&key, name->owner))
+		return;
+	dname_format(text, sizeof text, &key);
+	size_t len = strnlen(text, DETAIL_CAP) - 1; /* no last dot */
+	const struct blob detail = {
+		arena_copy(deriving->write_set->arena, text, len), len
+	};
+	const bool was_there = key_read(&before, name->before.rrsets) == OK;
+	enum event_kind kind = now.state == KEY_ACTIVE ? EVENT_KEY_MADE :
+							 EVENT_KEY_REVOKED;
+	if (was_there && key_is_resealed(&before, &now))
+		kind = EVENT_KEY_RESEALED;
+	add(deriving, kind, NULL, blob_of_text(now.ocn))->detail = detail;
+	if (was_there && before.state == KEY_ACTIVE &&
+	    strcmp(before.ocn, now.ocn) != 0)
+		add(deriving, EVENT_KEY_REVOKED, NULL, blob_of_text(before.ocn))
+		    ->detail = detail;
+}
+
+/* No carrier is named, so only the authority sees this event. */
+static void
+derive_low_pool(struct deriving *deriving, const struct write_set_name *name)
+{
+	struct name_class pool = { .kind = NAME_POOL };
+	struct blob n_available;
+
+	if (name->before.rrsets.len == 0 &&
+	    low_pool_read(&pool.tn, &n_available, name->owner,
+		name->now.rrsets))
+		add(deriving, EVENT_POOL_LOW, &pool, blob_of_text(""))
+		    ->detail = n_available;
+}
+
+/* --- the whole transaction */
+
+/* The order of event.def, but a change of the holder precedes `changed`. */
+static int
+rank(enum event_kind kind)
+{
+	return kind == EVENT_TRANSFERRED ? EVENT_PORTED : (int)kind;
+}
+
+/* Sort by number, then by rank. */
+static int
+compare(const void *a, const void *b)
+{
+	const struct history_event *x = &((const struct event_node *)a)->event;
+	const struct history_event *y = &((const struct event_node *)b)->event;
+	int order = tn_compare(x->number, y->number);
+
+	if (order == 0)
+		order = (int)x->is_block - (int)y->is_block;
+	return order != 0 ? order : rank(x->kind) - rank(y->kind);
+}
+
+/* Add the words of an event to those of another one about the same number. */
+static void
+merge(struct arena *arena, struct history_event *into,
+    const struct history_event *event)
+{
+	struct words words = words_begin(arena);
+	struct blob details[] = { into->detail, event->detail };
+
+	for (size_t i = 0; i < 2; i++) {
+		struct blob rest = details[i];
+		while (rest.len > 0) {
+			const uint8_t *comma = memchr(rest.data, ',', rest.len);
+			size_t len = comma == NULL ?
+			    rest.len :
+			    (size_t)(comma - rest.data);
+			add_word(&words, (struct blob){ rest.data, len });
+			len += comma != NULL;
+			rest = (struct blob){ rest.data + len, rest.len - len };
+		}
+	}
+	into->detail = words_blob(&words);
+	if (into->from[0] == '\0')
+		memcpy(into->from, event->from, sizeof into->from);
+}
+
+/*
+ * Whether an allocation, port or release makes `changed` redundant. A number in
+ * a block may already have had a subscriber, who must be notified of a new
+ * contact or a removed PIN.
+ */
+static bool
+says_enough(const struct history_event *first,
+    const struct history_event *changed)
+{
+	if (changed->from[0] != '\0' &&
+	    !history_event_concerns(first, changed->from))
+		return false;
+	return first->kind != EVENT_ALLOCATED ||
+	    history_event_was_available(first) ||
+	    (!history_event_names(changed, "contact") &&
+		!history_event_names(changed, "pin"));
+}
+
+/* Append an event to the sorted array, or merge it into the last one.
+ * @return the new length. */
+static size_t
+append(struct arena *arena, struct history_event *events, size_t n,
+    const struct history_event *event)
+{
+	struct history_event *last = n > 0 ? &events[n - 1] : NULL;
+	bool is_same = last != NULL && history_event_same_name(last, event);
+
+	if (is_same && last->kind == event->kind) {
+		merge(arena, last, event);
+		return n;
+	}
+	if (is_same && event->kind == EVENT_CHANGED && says_enough(last, event))
+		return n;
+	events[n] = *event;
+	return n + 1;
+}
+
+static struct history_events
+sort_events(struct arena *arena, struct event_node *node)
+{
+	struct history_events list = { .n = 0 };
+	size_t n = 0;
+
+	node = list_sort(node, offsetof(struct event_node, next), compare);
+	for (const struct event_node *at = node; at != NULL; at = at->next)
+		n++;
+	list.all = arena_alloc(arena, n * sizeof *list.all);
+	for (const struct event_node *at = node; at != NULL; at = at->next)
+		list.n = append(arena, list.all, list.n, &at->event);
+	return list;
+}
+
+/* Make new pools, new blocks and reinstated names visible to holder_find. */
+static enum status
+prepare(struct write_set *write_set, struct write_set_name *name)
+{
+	const struct name_class *class = write_set_class(name);
+	struct blob ocn;
+
+	write_set_note_new(write_set, name);
+	if (!can_be_held(class) || !attribute_now(name, ATTRIBUTE_OCN, &ocn))
+		return OK;
+	/* an aging name that gets an ocn= comes from its last holder */
+	return find_aged(&name->before_release, write_set, name);
+}
+
+static enum status
+derive_name(struct deriving *deriving, struct write_set_name *name)
+{
+	const struct name_class *class = write_set_class(name);
+	struct blob number;
+	struct owner aged;
+	struct blob date;
+
+	if (class->kind == NAME_BLOCK)
+		return derive_block(deriving, name);
+	if (class->kind == NAME_NUMBER)
+		return derive_number(deriving, name);
+	if (class->kind == NAME_WHOIS_NUMBER)
+		return derive_whois(deriving, name);
+	if (aging_read(&aged, &date, name->owner))
+		return derive_aged(deriving, name, owner_blob(&aged));
+	if (pin_number(&number, name->owner))
+		return derive_secrets(deriving, name, number);
+	if (owner_is_at_or_below(name->owner, key_subtree()))
+		derive_key(deriving, name);
+	else
+		derive_low_pool(deriving, name);
+	return OK;
+}
+
+enum status
+events_derive(struct history_events *out, struct write_set *write_set,
+    struct write_set_name *const *changed, size_t n_changed)
+{
+	struct deriving deriving = { .write_set = write_set };
+	enum status status = OK;
+
+	for (size_t i = 0; i < n_changed && status == OK; i++)
+		status = prepare(write_set, changed[i]);
+	for (size_t i = 0; i < n_changed && status == OK; i++)
+		status = derive_name(&deriving, changed[i]);
+	*out = sort_events(write_set->arena, deriving.list);
+	return status;
+}
+
+/* --- the leader */
+
+enum status
+events_wrong_pin(struct validation *validation, struct blob number,
+    uint32_t attempts)
+{
+	struct deriving deriving = { &validation->write_set,
+		validation->wrong_pins };
+	const struct name_class class = name_classify(number);
+	uint8_t *digits = arena_alloc(validation->arena, DIGITS_MAX);
+	struct holder holder;
+
+	enum status status = holder_find_at(&holder, &validation->write_set,
+	    number, BEFORE);
+	if (status != OK)
+		return status;
+	add(&deriving, EVENT_PIN_WRONG, &class, holder.ocn)
+	    ->detail = digits_of_number(digits, attempts);
+	validation->wrong_pins = deriving.list;
+	return OK;
+}
+
+struct blob
+events_of(struct validation *validation, bool is_done)
+{
+	const struct history_events list = is_done ?
+	    validation->events :
+	    sort_events(validation->arena, validation->wrong_pins);
+
+	return events_encode(validation->arena, list.all, list.n);
+}

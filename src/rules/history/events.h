@@ -1,0 +1,59 @@
+/*
+ * Derives the events of a transaction (model/event.h): what it did to numbers,
+ * blocks and keys. They depend only on the records before and after it, so the
+ * leader and every other registrar derive the same ones (verify.h). The leader
+ * adds what no record shows: wrong PINs, since=, how a port was authorized,
+ * and whether a move between merged carriers was a renaming.
+ * The engine thread calls this.
+ *
+ * A transaction has at most one event of each kind for a number. A number that
+ * was allocated, ported or released has no event for the records that changed
+ * along with it, except for its locks if the holder stays the same.
+ */
+#ifndef RULES_HISTORY_EVENTS_H
+#define RULES_HISTORY_EVENTS_H
+
+#include "rules/validation.h"
+
+/*
+ * Derive the events of a transaction. The result depends only on the view and
+ * the records `before` and `now`. Any records are valid input.
+ * @param out in the write set's arena, sorted by number. Ports lack their
+ * authorization, and renamings appear as ports or transfers.
+ * @param write_set none of its names is decoded.
+ * @param changed the names whose records differ, in owner order.
+ * @return OK; the error of the view.
+ */
+MUST_CHECK enum status events_derive(struct history_events *out,
+    struct write_set *write_set, struct write_set_name *const *changed,
+    size_t n_changed);
+
+/*
+ * Notify the holder of wrong PINs. The event is committed although the request
+ * is refused.
+ * @param number its owner name.
+ * @param attempts consecutive failed attempts.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status events_wrong_pin(struct validation *validation,
+    struct blob number, uint32_t attempts);
+
+/*
+ * After all rules: derive the events of the request, and add how each port was
+ * authorized.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status events_collect(struct validation *validation);
+
+/*
+ * Refuse what a limited key may not do (enum key_may). Call it after
+ * events_collect.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status events_permit(struct validation *validation);
+
+/* Encode the events for the transaction; len 0: none.
+ * @param is_done false: the request is refused, and only wrong PINs count. */
+struct blob events_of(struct validation *validation, bool is_done);
+
+#endif

@@ -1,0 +1,24 @@
+/*
+ * Finds whom to notify of a transaction's events (model/recipients.h). The
+ * result depends only on the transaction and the state before it, so the other
+ * registrars check that the leader has left nobody out (verify.h). The engine
+ * thread calls this.
+ */
+#ifndef RULES_HISTORY_NOTICES_H
+#define RULES_HISTORY_NOTICES_H
+
+#include "model/changeset.h"
+#include "rules/write_set.h"
+
+/*
+ * Set the recipients of a transaction, and has_recipients in its events.
+ * Recipients that do not fit are left out, so contacts cannot prevent a port.
+ * @param is_hidden out: the sender may not read these contacts, so their size
+ * must not show in its usage.
+ * @param write_set only its records `before` are read.
+ * @return OK; an error of the view.
+ */
+MUST_CHECK enum status notices_address(struct transaction *transaction,
+    bool *is_hidden, const struct write_set *write_set);
+
+#endif

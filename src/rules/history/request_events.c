@@ -1,0 +1,237 @@
+/*
+ * Completes the derived events with what only the request shows, and checks
+ * them against the rights of its key. The leader's engine thread calls this.
+ */
+#include "rules/history/events.h"
+
+#include "base/check.h"
+#include "dns/tn.h"
+#include "rules/numbering/holder.h"
+#include "rules/porting/open_orders.h"
+
+#include <string.h>
+
+/* The number or block of an event, or NULL. */
+static const struct write_set_name *
+name_of(struct validation *validation, const struct history_event *event)
+{
+	uint8_t owner[E164_NAME_MAX + 2];
+	size_t len = e164_name_write(owner, event->number);
+
+	owner[len] = 1;
+	owner[len + 1] = '*';
+	const struct write_set_name *name = write_set_peek(&validation
+								->write_set,
+	    (struct blob){ owner, len + (event->is_block ? 2 : 0) });
+	return name;
+}
+
+/* Add the proof to the event of a port, and the order if that names the number.
+ * A port without _port is an order too, with the id of its action. A renaming
+ * that was sent as an order carries it as a receipt. */
+static void
+describe_port(struct validation *validation, const struct write_set_name *name,
+    struct history_event *event)
+{
+	const struct write_set_name *number = name->ported_with != NULL ?
+	    name->ported_with :
+	    name;
+	struct port_order order = { .id = action_of(&validation->request->id),
+		.created_ms = validation->env->now_ms };
+
+	if (validation->order != NULL) {
+		order = *validation->order;
+	} else {
+		memcpy(order.from, event->from, sizeof order.from);
+		memcpy(order.to, event->to, sizeof order.to);
+		order.proof = orders_proof(validation, number->owner,
+		    blob_of_text(event->from));
+	}
+	order.state = ORDER_COMPLETED;
+	event->was_unassigned = order.proof == ORDER_BY_TIMER &&
+	    numbering_in(name->before.rrsets, event->is_block).kind ==
+		NUMBERING_NONE;
+	if (event->kind == EVENT_RENAMED)
+		event->detail.len = 0;
+	else if (number->is_reverted)
+		event->detail = blob_of_text("undo");
+	else if (order.proof != ORDER_UNPROVEN)
+		event->detail = blob_of_text(order_proof_names[order.proof]);
+	if (name->is_ordered || name->is_in_order)
+		event->order = order_encode(validation->arena, &order);
+}
+
+/* Put the steps of orders before the other events, the earliest first. */
+static void
+add_order_steps(struct validation *validation)
+{
+	struct history_events *events = &validation->events;
+	const struct order_note *note;
+	size_t n = 0;
+
+	for (note = validation->order_notes; note != NULL; note = note->next)
+		n += note->order.n_numbers;
+	if (n == 0)
+		return;
+	struct history_event *all = arena_alloc(validation->arena,
+	    (n + events->n) * sizeof *all);
+	memcpy(all + n, events->all, events->n * sizeof *all);
+	*events = (struct history_events){ all, n + events->n };
+	for (note = validation->order_notes; note != NULL; note = note->next) {
+		const struct port_order *order = &note->order;
+		struct history_event event = { .kind = note->kind,
+			.detail = blob_of_text(note->kind ==
+				    EVENT_PORT_CONFIRMED ?
+				order_proof_names[order->proof] :
+				order->reason),
+			.order = order_encode(validation->arena, order) };
+		memcpy(event.from, order->from, sizeof event.from);
+		memcpy(event.to, order->to, sizeof event.to);
+		for (size_t i = order->n_numbers; i-- > 0;) {
+			event.number = order->numbers[i].tn;
+			all[--n] = event;
+		}
+	}
+}
+
+/* Add what the records do not show about a port or transfer: whether it is a
+ * renaming, or else its proof. */
+static enum status
+describe_move(struct validation *validation, const struct write_set_name *name,
+    struct history_event *event)
+{
+	bool is_renamed = false;
+	enum status status = OK;
+
+	if (name->is_renamed)
+		status = holder_are_merged(&is_renamed, &validation->write_set,
+		    blob_of_text(event->from), blob_of_text(event->to));
+	if (is_renamed)
+		event->kind = EVENT_RENAMED;
+	if (event->kind == EVENT_PORTED || name->is_in_order)
+		describe_port(validation, name, event);
+	return status;
+}
+
+/* Complete the derived events, and append one for each since=.
+ * @param is_dated some name has a since=. */
+static enum status
+complete_events(struct validation *validation, bool is_dated)
+{
+	struct history_events *events = &validation->events;
+	const size_t n = events->n;
+	enum status status = OK;
+
+	if (is_dated && n > 0)
+		events->all = memcpy(arena_alloc(validation->arena,
+					 2 * n * sizeof *events->all),
+		    events->all, n * sizeof *events->all);
+	for (size_t i = 0; i < n && status == OK; i++) {
+		struct history_event *event = &events->all[i];
+		const struct write_set_name *name = name_of(validation, event);
+		if (name == NULL)
+			continue;
+		const bool is_move = event->kind == EVENT_PORTED ||
+		    event->kind == EVENT_TRANSFERRED;
+		if (is_move)
+			status = describe_move(validation, name, event);
+		else
+			event->is_kept = name->has_kept_values &&
+			    !name->is_targeted && !name->is_reverted;
+		if (name->ported_with != NULL)
+			name = name->ported_with;
+		if (name->since.len == 0 ||
+		    !(is_move || history_event_was_available(event)))
+			continue;
+		struct history_event *dated = &events->all[events->n++];
+		*dated = *event;
+		dated->kind = EVENT_BACKDATED;
+		dated->detail = name->since;
+		dated->order.len = 0;
+		memset(dated->from, 0, sizeof dated->from);
+	}
+	return status;
+}
+
+enum status
+events_collect(struct validation *validation)
+{
+	struct write_set *write_set = &validation->write_set;
+	struct write_set_name **changed = arena_alloc(validation->arena,
+	    write_set->n_names * sizeof(struct write_set_name *));
+	bool is_dated = false;
+	size_t n = 0;
+
+	for (struct write_set_name *name = write_set->names; name != NULL;
+	     name = name->next) {
+		/* keep only the encoded records, as the other registrars see
+		 * them */
+		name->is_decoded = false;
+		name->before_release.len = 0;
+		is_dated |= name->since.len > 0;
+		if (!blob_equal(name->before.rrsets, name->now.rrsets))
+			changed[n++] = name;
+	}
+	enum status status = events_derive(&validation->events, write_set,
+	    changed, n);
+	if (status == OK)
+		status = complete_events(validation, is_dated);
+	if (status == OK)
+		add_order_steps(validation);
+	return status;
+}
+
+enum status
+events_permit(struct validation *validation)
+{
+	const struct history_events *events = &validation->events;
+	const struct request *request = validation->request;
+	const bool is_undo = request->n_changes > 0 &&
+	    name_classify(request->changes[0].owner).kind == NAME_UNDO;
+	const bool may_port = validation->may == KEY_MAY_PORT;
+	const struct history_event *first = NULL; /* of this number */
+
+	for (size_t i = 0; i < events->n && validation->may != KEY_MAY_ALL;
+	     i++) {
+		const struct history_event *event = &events->all[i];
+		if (first == NULL || !history_event_same_name(first, event))
+			first = event;
+		/* this undoes the first edit of a number in its block */
+		if (event->kind == EVENT_RELEASED && is_undo &&
+		    strcmp(event->from, event->to) == 0)
+			continue;
+		switch (event->kind) {
+		case EVENT_PIN_SET:
+			if (may_port ||
+			    (history_event_was_available(first) && !is_undo))
+				break;
+			return validation_refuse(validation, 0,
+			    ERROR_CODE_NOT_AUTHORISED,
+			    "this key changes numbers; it sets a PIN only when "
+			    "it allocates an available one, because a PIN "
+			    "ports the number");
+		case EVENT_PORTED:
+		case EVENT_PORT_CANCELLED:
+		case EVENT_CODE_GIVEN:
+			if (may_port)
+				break;
+			return validation_refuse(validation, 0,
+			    ERROR_CODE_NOT_AUTHORISED,
+			    "this key changes numbers; it may not port them or "
+			    "give out port codes");
+		case EVENT_TRANSFERRED:
+		case EVENT_RENAMED:
+		case EVENT_RELEASED:
+		case EVENT_UNLOCKED:
+		case EVENT_KEY_MADE:
+		case EVENT_KEY_REVOKED:
+			return validation_refuse(validation, 0,
+			    ERROR_CODE_NOT_AUTHORISED,
+			    "this key changes numbers; it may not release, "
+			    "rename or unlock them, or make and revoke keys");
+		default:
+			break;
+		}
+	}
+	return OK;
+}

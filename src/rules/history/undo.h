@@ -1,0 +1,44 @@
+/*
+ * An undo returns a number or a block to its state before an earlier request,
+ * together with what that request changed inside it.
+ *
+ *	_undo.N TXT "ACTION_ID"       as before that action (model/action.h)
+ *	_undo.N TXT "last"            as before the last request that changed it
+ *	_undo.Z TXT "ACTION_ID"       all that the action changed
+ *	_undo.Z TXT "ACTION_ID SLOT"  its part in one slot, for a large action
+ *
+ * The leader reconstructs the earlier records from its own store by reverting
+ * each change since the action, so a client cannot forge them. The result is an
+ * ordinary transaction, which the other registrars apply. The leader reads only
+ * the slots that the index lists for these numbers.
+ *
+ * Only the carrier that acted and the authority may undo an action. If the name
+ * has changed since, the undo is refused; an undo of a whole action skips the
+ * name. What is undone already is skipped, too. If the authority forces the
+ * undo, the later changes are lost too. No PIN or port code comes back, since a
+ * thief may know it. Undoing the allocation of an available number releases it.
+ * A number in a block goes back to the block; if that has moved since, the
+ * number is assigned to its earlier holder instead.
+ *
+ * An undo is alone in its message and is the first request of its slot. The
+ * engine thread calls this.
+ */
+#ifndef RULES_HISTORY_UNDO_H
+#define RULES_HISTORY_UNDO_H
+
+#include "rules/validation.h"
+
+enum {
+	/* changeset bytes that one undo may read: a few tenths of a second */
+	UNDO_BYTES_MAX = 256 * 1024 * 1024,
+	UNDO_CARRIER_BYTES_MAX = UNDO_BYTES_MAX / 8,
+};
+
+/* Whether the request is an undo: its first change is at _undo. */
+bool undo_is_wanted(const struct request *request);
+
+/* Make the changes of an undo, and count them in the outcome. The outcome's
+ * reason reports the numbers that stay. @return see validation.h. */
+MUST_CHECK enum status undo_apply(struct validation *validation);
+
+#endif

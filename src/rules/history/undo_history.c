@@ -1,0 +1,259 @@
+/* Reads earlier slots for an undo (undo.h), and limits the work that it may
+ * spend on them. The engine thread calls this. */
+#include "rules/history/undo_history.h"
+
+#include "model/subject.h"
+
+enum {
+	/* The minimum cost of a slot and of a name, in bytes. */
+	SLOT_BYTES = 1024,
+	NAME_BYTES = 64,
+	ROW_BYTES = 2048, /* the same for a row of the index */
+	FEW_SLOTS = 16, /* of an action: cheaper to read than to narrow down */
+};
+
+enum status
+undo_refuse(struct undo *undo, const char *text)
+{
+	return validation_refuse(undo->validation, 0, ERROR_CODE_UNDO, "%s",
+	    text);
+}
+
+/* Read the changeset of out->slot. @param arena holds the transactions. */
+static enum status
+read_slot(struct undo *undo, struct undo_slot *out, struct arena *arena)
+{
+	const struct history_view *history = &undo->validation->env->history;
+	struct changeset_header header;
+	struct blob value;
+
+	if (out->slot == undo->newest.slot) {
+		*out = undo->newest;
+		return OK;
+	}
+	enum status status = history->changeset(history->arg, out->slot, arena,
+	    &value);
+	if (status == ERR_NOT_FOUND)
+		return undo_refuse(undo,
+		    "the change is older than the retention period");
+	if (status == ERR_BUSY || status == ERR_FULL)
+		return undo_refuse(undo,
+		    "the store cannot be read now: try again later");
+	/* The state is still intact, so the leader continues. */
+	if (status != OK ||
+	    changeset_decode(arena, &header, &out->transactions,
+		&out->n_transactions, value) != OK)
+		return undo_refuse(undo,
+		    "the leader's store cannot be read: its operator must "
+		    "check its log and its disk");
+	size_t cost = SLOT_BYTES;
+	for (size_t i = 0; i < out->n_transactions; i++)
+		cost += NAME_BYTES * out->transactions[i].n_changes;
+	/* the authority may keep others waiting */
+	if (cost < value.len || validation_is_privileged(undo->validation))
+		cost = value.len;
+	if (cost > undo->bytes_left)
+		return undo_refuse(undo, "too much has changed since");
+	undo->bytes_left -= cost;
+	return OK;
+}
+
+/* The slots of an action, while narrow() selects from them. */
+struct selection {
+	const uint64_t *slots;
+	size_t n_left; /* the first ones, which the index has not reached */
+	uint64_t *selected; /* grows downward */
+};
+
+static bool
+select_slot(void *arg, uint64_t slot)
+{
+	struct selection *selection = arg;
+
+	while (selection->n_left > 0 &&
+	    selection->slots[selection->n_left - 1] >= slot) {
+		if (selection->slots[--selection->n_left] == slot)
+			*--selection->selected = slot;
+	}
+	return selection->n_left > 0;
+}
+
+/* Keep only the slots that concern the numbers of the request. */
+static enum status
+narrow(struct undo *undo, uint64_t **slots, size_t *n)
+{
+	const struct validation *validation = undo->validation;
+	const struct request *request = validation->request;
+	const struct history_view *history = &validation->env->history;
+	struct tn *numbers = arena_alloc(validation->arena,
+	    request->n_changes * sizeof *numbers);
+	uint64_t *const end = *slots + *n;
+	struct selection selection = { *slots, *n, end };
+
+	for (size_t i = 0; i < request->n_changes; i++)
+		numbers[i] = name_classify(request->changes[i].owner).tn;
+	enum status status = history->find_slots(history->arg,
+	    &(struct history_query){ .numbers = numbers,
+		.n_numbers = request->n_changes,
+		.with_longer = true,
+		.after = (*slots)[0] - 1,
+		.rows_max = undo->bytes_left / ROW_BYTES,
+		.visit = select_slot,
+		.arg = &selection });
+	if (status == ERR_TOO_LONG) /* a very large block: keep all slots */
+		return OK;
+	*slots = selection.selected;
+	*n = (size_t)(end - selection.selected);
+	return status;
+}
+
+enum status
+undo_read_action(struct undo *undo, uint64_t slot)
+{
+	const struct history_view *history = &undo->validation->env->history;
+	struct arena *arena = undo->validation->arena;
+	enum status status = OK;
+	uint64_t *slots = &slot;
+	size_t n = 1;
+
+	if (slot == 0)
+		status = history->find_action(history->arg, &undo->action,
+		    arena, &slots, &n);
+	if (status == OK && n > FEW_SLOTS && !undo->is_whole)
+		status = narrow(undo, &slots, &n);
+	if (status != OK)
+		return status;
+	undo->slots = arena_alloc(arena, n * sizeof *undo->slots);
+	undo->n_slots = n;
+	for (size_t i = 0; i < n && status == OK; i++) {
+		undo->slots[i].slot = slots[i];
+		status = read_slot(undo, &undo->slots[i], arena);
+	}
+	return status;
+}
+
+static bool
+walk_slot(void *arg, uint64_t number)
+{
+	struct undo_walk *walk = arg;
+	struct undo *undo = walk->undo;
+	struct undo_slot slot = { .slot = number };
+
+	if (walk->selects != NULL && !walk->selects(undo, number))
+		return true;
+	arena_reset(&walk->arena);
+	const bool is_newest = walk->subtree.len > 0 && undo->newest.slot == 0;
+	walk->status = read_slot(undo, &slot,
+	    is_newest ? undo->validation->arena : &walk->arena);
+	if (is_newest)
+		undo->newest = slot;
+	if (walk->status == OK)
+		walk->status = walk->visit(walk, &slot);
+	return walk->status == OK && walk->found == 0;
+}
+
+enum status
+undo_walk_back(struct undo_walk *walk, const struct tn *numbers,
+    size_t n_numbers)
+{
+	struct undo *undo = walk->undo;
+	const struct rules_env *env = undo->validation->env;
+	struct history_query query = { .numbers = numbers,
+		.n_numbers = n_numbers,
+		.with_longer = walk->subtree.len > 0,
+		.after = walk->after,
+		.rows_max = undo->bytes_left / ROW_BYTES,
+		.visit = walk_slot,
+		.arg = walk };
+
+	arena_init(&walk->arena);
+	enum status status = env->history.find_slots(env->history.arg, &query);
+	/* A block with so many changes is likely to have a recent one, so
+	 * search the slots of all numbers. */
+	if (status == ERR_TOO_LONG && query.with_longer) {
+		query.n_numbers = 0;
+		status = env->history.find_slots(env->history.arg, &query);
+	}
+	arena_fini(&walk->arena);
+	if (status == ERR_TOO_LONG)
+		return undo_refuse(undo, "too much has changed since");
+	return status == OK ? walk->status : status;
+}
+
+/* --- the earlier requests of the same undo */
+
+static enum status
+mark_moves(struct write_set *write_set, struct blob events)
+{
+	struct event_reader reader;
+	struct history_event event;
+	struct write_set_name *name;
+
+	events_begin(&reader, events);
+	while (events_next(&reader, &event)) {
+		if (event.kind != EVENT_PORTED &&
+		    event.kind != EVENT_TRANSFERRED)
+			continue;
+		const struct owner owner = subject_owner(
+		    (struct subject){ event.number, event.is_block }, "", "");
+		enum status status = write_set_get(&name, write_set,
+		    owner_blob(&owner));
+		if (status != OK)
+			return status;
+		name->is_moved_back = true;
+	}
+	return OK;
+}
+
+static enum status
+mark_slot(struct undo_walk *walk, const struct undo_slot *slot)
+{
+	struct validation *validation = walk->undo->validation;
+	const struct action own = action_of(&validation->request->id);
+	enum status status = OK;
+
+	for (size_t i = 0; i < slot->n_transactions && status == OK; i++) {
+		const struct transaction *one = &slot->transactions[i];
+		const struct action action = action_of(&one->cached_reply.id);
+		if (action_equal(&action, &own))
+			status = mark_moves(&validation->write_set,
+			    one->events);
+	}
+	return status;
+}
+
+/* Accept each of the undo's own slots once. */
+static bool
+take_own_slot(struct undo *undo, uint64_t slot)
+{
+	for (size_t i = 0; i < undo->n_own_slots; i++) {
+		if (undo->own_slots[i] == slot) {
+			undo->own_slots[i] =
+			    undo->own_slots[--undo->n_own_slots];
+			return true;
+		}
+	}
+	return false;
+}
+
+enum status
+undo_has_moved(bool *out, struct undo *undo, struct write_set_name *name)
+{
+	struct validation *validation = undo->validation;
+	const struct history_view *history = &validation->env->history;
+	const struct action own = action_of(&validation->request->id);
+	struct undo_walk walk = { .undo = undo,
+		.selects = take_own_slot,
+		.visit = mark_slot,
+		.after = undo->slots[0].slot };
+	enum status status = OK;
+
+	if (!undo->has_own_slots)
+		status = history->find_action(history->arg, &own,
+		    validation->arena, &undo->own_slots, &undo->n_own_slots);
+	undo->has_own_slots = true;
+	if (status == OK && undo->n_own_slots > 0 && !name->is_moved_back)
+		status = undo_walk_back(&walk, &write_set_class(name)->tn, 1);
+	*out = name->is_moved_back;
+	return status;
+}

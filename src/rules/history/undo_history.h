@@ -1,0 +1,69 @@
+/*
+ * The state of an undo (undo.h), and its access to earlier slots. The engine
+ * thread calls this.
+ */
+#ifndef RULES_HISTORY_UNDO_HISTORY_H
+#define RULES_HISTORY_UNDO_HISTORY_H
+
+#include "rules/validation.h"
+
+/* A decoded changeset. */
+struct undo_slot {
+	uint64_t slot;
+	const struct transaction *transactions;
+	size_t n_transactions;
+};
+
+struct undo {
+	struct validation *validation;
+	struct action action;
+	bool is_whole; /* all that the action changed, not only some names */
+	bool is_part;  /* of that, one slot; it may have changed no number */
+	struct undo_slot *slots; /* of the action, ascending */
+	size_t n_slots;
+	size_t n_slots_left; /* the first ones, which are not reverted yet */
+	/* The first slot read in search of "last"; usually the right one. */
+	struct undo_slot newest;
+	struct undone *names;
+	size_t bytes_left; /* of changesets that may still be read */
+	/* For undo_has_moved, the unread slots of its earlier requests: */
+	uint64_t *own_slots;
+	size_t n_own_slots;
+	bool has_own_slots;
+};
+
+/* A walk through earlier slots, the newest first. */
+struct undo_walk {
+	struct undo *undo;
+	bool (*selects)(struct undo *undo, uint64_t slot); /* NULL: all */
+	enum status (*visit)(struct undo_walk *walk,
+	    const struct undo_slot *slot);
+	uint64_t after;      /* it ends before this slot */
+	struct blob subtree; /* whose last change is sought; or empty */
+	uint64_t found;      /* a slot; ends the walk */
+	bool is_inside;      /* that change was only inside the subtree */
+	struct arena arena;
+	enum status status;
+};
+
+/* Refuse the undo. @return ERR_REFUSED. */
+MUST_CHECK enum status undo_refuse(struct undo *undo, const char *text);
+
+/*
+ * Read the slots of undo->action into undo->slots.
+ * @param slot only this one; 0: look them up. There may be none.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status undo_read_action(struct undo *undo, uint64_t slot);
+
+/* Visit the slots that may have changed the numbers.
+ * @return what `visit` returned; see validation.h. */
+MUST_CHECK enum status undo_walk_back(struct undo_walk *walk,
+    const struct tn *numbers, size_t n_numbers);
+
+/* Find out whether an earlier request of the same undo has ported or
+ * transferred a name of the write set. @return see validation.h. */
+MUST_CHECK enum status undo_has_moved(bool *out, struct undo *undo,
+    struct write_set_name *name);
+
+#endif

@@ -1,0 +1,429 @@
+/*
+ * Gives numbers and blocks their earlier records. The names around them may
+ * have changed since, so each is written on trial, and stays as it was if the
+ * result does not fit. The engine thread calls this.
+ */
+#include "rules/history/undo_restore.h"
+
+#include "model/failed_attempts.h"
+#include "model/pin.h"
+#include "rules/access/carrier_rule.h"
+#include "rules/access/lock_rule.h"
+#include "rules/access/pin_rule.h"
+#include "rules/numbering/aging_rule.h"
+#include "rules/numbering/lineage.h"
+#include "rules/numbering/numbering_rule.h"
+#include "rules/numbering/release.h"
+#include "rules/numbering/reservation.h"
+#include "rules/porting/port.h"
+
+struct blob
+undo_records(struct blob owner, struct blob records)
+{
+	struct blob rest = records;
+	struct rrset rrset;
+
+	if (!owner_is_at_or_below(owner, pin_subtree))
+		return records;
+	size_t len = 0;
+	while (rrset_next(&rest, &rrset) && rrset.type <= TYPE_PIN_RECORD)
+		len = records.len - rest.len;
+	return (struct blob){ records.data, len };
+}
+
+_Static_assert(TYPE_CODE_RECORD > TYPE_PIN_RECORD &&
+	(int)TYPE_ATTEMPTS_RECORD > (int)TYPE_PIN_RECORD,
+    "codes and counts stand behind the PIN");
+
+bool
+undo_differs(const struct undone *undone, const struct node *node)
+{
+	const struct write_set_name *name = undone->name;
+	const struct blob now = undo_records(name->owner, name->before.rrsets);
+
+	return !blob_equal(undo_records(name->owner, node->rrsets), now) &&
+	    (now.len > 0 || !owner_is_at_or_below(name->owner, pin_subtree));
+}
+
+/* --- the rules */
+
+/* Check that the carrier may write at a number or block that it has changed
+ * before. */
+static enum status
+check_holder(struct validation *validation, const struct undone *subject)
+{
+	struct write_set_name *name = subject->name;
+	struct holder holder;
+
+	enum status status = holder_find(&holder, &validation->write_set, name,
+	    BEFORE);
+	if (status == OK)
+		status = aging_find_last(&holder, validation, name);
+	if (status == OK && holder.ages)
+		status = reservation_check_around(validation, name);
+	if (status != OK)
+		return status;
+	if (holder.is_reserved)
+		return reservation_refuse(validation, name->change, name->owner,
+		    holder.by);
+	if (validation_acts_for(validation, holder.ocn))
+		return lock_rule_frozen(validation, name->change, name->owner);
+	if (holder.ages)
+		return aging_refuse(validation, name->change, name->owner);
+	if (holder.ocn.len > 0)
+		return validation_refuse_name(validation, name->change,
+		    ERROR_CODE_NOT_HOLDER, name->owner, "%.*s holds it now",
+		    (int)holder.ocn.len, (const char *)holder.ocn.data);
+	if (subject->node.rrsets.len == 0)
+		return validation_refuse_name(validation, name->change,
+		    ERROR_CODE_NOT_ALLOCATED, name->owner,
+		    "nobody holds it now");
+	return carrier_check_overlap(validation, name);
+}
+
+/* Count a number or block that stays as it is. */
+static enum status
+leave(struct undo *undo, const struct undone *subject, enum undo_fate fate)
+{
+	struct validation *validation = undo->validation;
+	const struct write_set_name *name = subject->name;
+	const uint32_t n = ++validation->out->undone[fate];
+
+	if (fate != UNDO_REFUSED)
+		return OK;
+	if (!undo->is_whole)
+		return validation_refuse_name(validation, name->change,
+		    ERROR_CODE_UNDO, name->owner, "it has changed since");
+	validation_warn(validation, WARNING_CODE_CHANGED_SINCE, name->owner,
+	    "it has changed since, and stays as it is");
+	reason_set(&validation->out->reason,
+	    "numbers that have changed since, and stay as they are: %u, such "
+	    "as %s",
+	    (unsigned)n, validation_name(validation, name->owner));
+	return OK;
+}
+
+/* Decide the fate of a number or block. */
+static enum status
+decide(struct undo *undo, struct undone *subject)
+{
+	struct validation *validation = undo->validation;
+	struct write_set_name *name = subject->name;
+	const bool was_empty = subject->node.rrsets.len == 0;
+	enum undo_fate fate = UNDO_CHANGED;
+	struct holder around;
+	struct blob value;
+
+	if (!subject->is_changed)
+		return OK;
+	if (subject->is_changed_since && !validation_forces(validation)) {
+		const bool is_released = was_empty &&
+		    attribute_before(name, ATTRIBUTE_AGING_UNTIL, &value);
+		return leave(undo, subject,
+		    subject->has_effect && !is_released ? UNDO_REFUSED :
+							  UNDO_UNCHANGED);
+	}
+	enum status status = holder_find_around(&around, &validation->write_set,
+	    name, BEFORE);
+	if (status != OK)
+		return status;
+	const bool is_held = attribute_before(name, ATTRIBUTE_OCN, &value);
+	/* a number of a block goes back to its holder, and stays reachable */
+	const bool is_covered = around.ocn.len > 0 ||
+	    (subject->holder[0] != '\0' && name->class.kind == NAME_NUMBER);
+	subject->fate = REVERTED;
+	if (was_empty && is_held && !is_covered && !around.is_reserved)
+		subject->fate = RELEASED;
+	if (!subject->has_effect)
+		fate = UNDO_UNCHANGED;
+	else if (was_empty && !is_covered)
+		fate = UNDO_REMOVED;
+	else if (!is_held && around.ocn.len == 0)
+		fate = UNDO_ADDED;
+	subject->counted = fate;
+	validation->out->undone[fate]++;
+	return validation_is_privileged(validation) ?
+	    OK :
+	    check_holder(validation, subject);
+}
+
+/* --- the changes */
+
+/* Replace the records of a name, leaving out a PIN. */
+static void
+write_records(struct undo *undo, struct write_set_name *name,
+    struct blob rrsets)
+{
+	struct write_set *write_set = &undo->validation->write_set;
+	struct rrset rrset;
+	struct blob rdata;
+
+	write_set_clear(write_set, name);
+	while (rrset_next(&rrsets, &rrset)) {
+		if (rrset.type == TYPE_PIN_RECORD)
+			continue;
+		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+			const struct record record = { rrset.type, rrset.ttl,
+				rdata };
+			enum status status = write_set_put(write_set, name,
+			    &record);
+			ensure(status == OK); /* they were there before */
+		}
+	}
+}
+
+static enum status
+write_subject(struct undo *undo, struct undone *subject)
+{
+	if (subject->fate == REVERTED && undo_differs(subject, &subject->node))
+		write_records(undo, subject->name, subject->node.rrsets);
+	return OK;
+}
+
+/* Leave a subject as it was, after all. */
+static enum status
+take_back(struct undo *undo, struct undone *subject)
+{
+	write_records(undo, subject->name, subject->name->before.rrsets);
+	subject->fate = STAYS;
+	undo->validation->out->undone[subject->counted]--;
+	return leave(undo, subject, UNDO_REFUSED);
+}
+
+static bool
+is_dependent(struct write_set_name *name)
+{
+	const enum numbering_kind kind = numbering_of(name, NOW).kind;
+
+	return kind == NUMBERING_SUB_BLOCK || kind == NUMBERING_EXTENSION;
+}
+
+/* A sub-block or an extension cannot go back to a carrier without its
+ * allocation or assignment. */
+static enum status
+check_dependent(struct undo *undo, struct undone *subject)
+{
+	struct holder around = { .by = subject->name };
+	struct holder own = { .by = NULL };
+	enum status status = OK;
+
+	if (subject->fate != REVERTED || !is_dependent(subject->name))
+		return OK;
+	while (status == OK && around.by != NULL && is_dependent(around.by))
+		status = holder_find_around(&around,
+		    &undo->validation->write_set, around.by, NOW);
+	if (status != OK)
+		return status;
+	(void)holder_read_explicit(&own, subject->name, NOW);
+	const bool is_extension = numbering_of(subject->name, NOW).kind ==
+	    NUMBERING_EXTENSION;
+	if (around.by != NULL && holder_same(&own, &around) &&
+	    is_extension == (around.by->class.kind == NAME_NUMBER))
+		return OK;
+	return take_back(undo, subject);
+}
+
+/* A name gives up the values that the action made it keep (kept_routes.h) only
+ * if it inherits the same route again. */
+static enum status
+check_kept(struct undo *undo, struct undone *subject)
+{
+	static const uint64_t categories[] = { CATEGORY_CALL_ROUTE,
+		CATEGORY_LRN };
+	struct write_set *write_set = &undo->validation->write_set;
+	struct lineage before;
+	struct lineage now;
+
+	if (subject->fate != REVERTED || subject->kept_at == 0 ||
+	    subject->is_edited || subject->is_changed_since)
+		return OK;
+	enum status status = lineage_find(&before, write_set, subject->name,
+	    BEFORE);
+	if (status == OK)
+		status = lineage_find(&now, write_set, subject->name, NOW);
+	for (size_t i = 0; i < 2 && status == OK; i++) {
+		if (lineage_source(&before, categories[i]) == subject->name &&
+		    !blob_equal(lineage_records(&before, categories[i],
+				    write_set->arena),
+			lineage_records(&now, categories[i], write_set->arena)))
+			return take_back(undo, subject);
+	}
+	return status;
+}
+
+/* Give the other names of a subject their earlier records. */
+static enum status
+write_attached(struct undo *undo, struct undone *undone)
+{
+	if (undone != undone->subject && undone->subject->fate == REVERTED &&
+	    undo_differs(undone, &undone->node))
+		write_records(undo, undone->name,
+		    undo_records(undone->name->owner, undone->node.rrsets));
+	return OK;
+}
+
+/* Whether the undo also reverts the name that gives a holder. */
+static bool
+is_undone(const struct holder *holder)
+{
+	return holder->by != NULL && holder->by->undone != NULL &&
+	    holder->by->undone->fate != STAYS;
+}
+
+/* Assign a number that was unassigned to its earlier holder, if its block has
+ * moved since. */
+static enum status
+restore_holder(struct undo *undo, struct undone *subject)
+{
+	struct write_set *write_set = &undo->validation->write_set;
+	struct write_set_name *name = subject->name;
+	const struct blob earlier = blob_of_text(subject->holder);
+	bool is_merged = false;
+	struct holder before;
+	struct holder now;
+
+	if (subject->fate != REVERTED || earlier.len == 0 ||
+	    name->class.kind != NAME_NUMBER || holder_is_explicit_now(name) ||
+	    numbering_of(name, BEFORE).kind == NUMBERING_EXTENSION)
+		return OK;
+	enum status status = holder_find_around(&before, write_set, name,
+	    BEFORE);
+	if (status == OK)
+		status = holder_find_around(&now, write_set, name, NOW);
+	if (status == OK)
+		status = holder_is_successor(&is_merged, write_set, earlier,
+		    now.ocn);
+	if (status != OK || holder_is(&now, earlier) || is_merged)
+		return status;
+	/* it had that holder only through an earlier request of the action */
+	if (holder_is(&before, earlier) &&
+	    (is_undone(&before) || is_undone(&now)))
+		return OK;
+	/* A forced undo of an assignment ends it, even if the block is gone. An
+	 * earlier undo without force may have released the block. */
+	if (now.ocn.len == 0 && validation_forces(undo->validation) &&
+	    !subject->is_moved && !subject->is_renamed)
+		return OK;
+	return numbering_rule_assign(undo->validation, name, earlier);
+}
+
+/* An extension that is newer than the action shares the fate of its number. */
+static enum status
+follow_number(struct validation *validation, struct write_set_name *extension,
+    struct write_set_name *number)
+{
+	struct holder outer = { .by = NULL };
+	struct holder own = { .by = NULL };
+
+	if (!holder_read_explicit(&own, extension, NOW) ||
+	    (holder_read_explicit(&outer, number, NOW) &&
+		holder_same(&own, &outer)))
+		return OK;
+	extension->is_reverted = true;
+	if (own.ocn.len > 0 && outer.ocn.len > 0)
+		return port_move_extension(validation, extension, number);
+	return release_remove(validation, extension);
+}
+
+/* If a number goes back to another holder or to its block, void its PIN and
+ * port code, and take its extensions along. */
+static enum status
+follow_holder(struct undo *undo, struct undone *subject)
+{
+	struct validation *validation = undo->validation;
+	struct write_set_name *name = subject->name;
+	struct holder before;
+	struct holder now;
+
+	if (subject->fate != REVERTED)
+		return OK;
+	name->is_renamed = subject->is_renamed && !subject->is_moved &&
+	    !subject->is_changed_since;
+	if (name->class.kind != NAME_NUMBER)
+		return OK;
+	enum status status = holder_find(&before, &validation->write_set, name,
+	    BEFORE);
+	if (status == OK)
+		status = holder_find(&now, &validation->write_set, name, NOW);
+	if (status == OK)
+		status = aging_find_last(&now, validation, name);
+	if (status == OK)
+		status = numbering_each_extension(validation, name,
+		    follow_number);
+	if (status == OK && !before.is_own &&
+	    (now.ocn.len > 0 || numbering_of(name, NOW).digits.max != 0) &&
+	    numbering_of(name, NOW).kind == NUMBERING_ASSIGNMENT)
+		status = numbering_rule_nesting(validation, name);
+	if (status != OK ||
+	    (now.is_own &&
+		(before.ocn.len == 0 || holder_same(&before, &now) ||
+		    name->is_renamed)))
+		return status;
+	return pin_rule_void(validation, name->owner);
+}
+
+/* Release a name whose allocation is undone. It does not age if the authority
+ * forces the undo. */
+static enum status
+release(struct undo *undo, struct undone *subject)
+{
+	struct validation *validation = undo->validation;
+	struct write_set_name *name = subject->name;
+	struct holder around;
+	struct blob date;
+
+	if (subject->fate != RELEASED)
+		return OK;
+	enum status status = holder_find_around(&around, &validation->write_set,
+	    name, NOW);
+	if (status != OK)
+		return status;
+	if (validation_is_privileged(validation) && around.ocn.len > 0) {
+		/* The undo has restored the block around it, whose values apply
+		 * again: this is no join, which would keep the present ones. */
+		status = release_remove(validation, name);
+		name->is_removed = false;
+		return status;
+	}
+	name->undone = NULL;
+	name->is_reverted = false;
+	name->is_targeted = true;
+	status = release_apply(validation, name);
+	if (status == OK && validation_forces(validation) &&
+	    attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date))
+		status = release_end_aging(validation, name, name->change,
+		    date);
+	return status;
+}
+
+/* An allocation cannot come back below a number that was assigned since. */
+static enum status
+check_allocation(struct undo *undo, struct undone *subject)
+{
+	struct write_set_name *name = subject->name;
+
+	if (subject->fate != REVERTED ||
+	    numbering_of(name, NOW).kind != NUMBERING_ALLOCATION ||
+	    numbering_of(name, BEFORE).kind == NUMBERING_ALLOCATION)
+		return OK;
+	return numbering_rule_nesting(undo->validation, name);
+}
+
+typedef enum status step_fn(struct undo *undo, struct undone *undone);
+
+enum status
+undo_restore(struct undo *undo)
+{
+	/* each step is done at all names before the next one */
+	static step_fn *const steps[] = { decide, write_subject,
+		check_dependent, check_kept, write_attached, restore_holder,
+		follow_holder, release, check_allocation };
+	enum status status = OK;
+
+	for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
+		for (struct undone *undone = undo->names;
+		     undone != NULL && status == OK; undone = undone->next)
+			status = steps[i](undo, undone);
+	}
+	return status;
+}

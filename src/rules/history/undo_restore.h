@@ -1,0 +1,47 @@
+/*
+ * The second half of an undo (undo.h): once the earlier records are known,
+ * decide which names get them back. The engine thread calls this.
+ */
+#ifndef RULES_HISTORY_UNDO_RESTORE_H
+#define RULES_HISTORY_UNDO_RESTORE_H
+
+#include "rules/history/undo_history.h"
+
+/* A name that is undone. A number is undone together with its whois data, PIN
+ * and aging name, or not at all. */
+struct undone {
+	struct undone *next;
+	struct write_set_name *name;
+	struct undone *subject; /* its number or block; may be this one */
+	struct node node;       /* the records at the point reached so far */
+	struct node after;      /* the records that the action left */
+	struct node unkept;     /* the present ones, before values were kept */
+	/* only of a subject: */
+	uint64_t first;   /* positions of the action's transactions that */
+	uint64_t last;    /* changed it */
+	uint64_t kept_at; /* the earliest one so far that only kept values */
+	char holder[OCN_TEXT]; /* before the action, if an event names it */
+	bool is_changed;       /* by the action */
+	bool is_changed_since;
+	bool is_kept_by_others; /* since the action, and not by this undo */
+	bool has_effect;        /* the undo would change one of its names */
+	bool is_renamed;        /* the action gave it to a successor */
+	bool is_moved;          /* the action ported or transferred it */
+	bool is_edited;         /* the action did more than keep its values */
+	enum undo_fate counted;
+	enum { STAYS, REVERTED, RELEASED } fate;
+};
+
+/* The records that an undo compares and brings back: all except port codes and
+ * failed-attempt counters. */
+struct blob undo_records(struct blob owner, struct blob records);
+
+/* Whether a name's current records differ from those in `node`. A PIN that is
+ * gone makes no difference, since it would not come back. */
+bool undo_differs(const struct undone *undone, const struct node *node);
+
+/* Write the earlier records of undo->names, and count the numbers and blocks in
+ * the outcome. @return see validation.h. */
+MUST_CHECK enum status undo_restore(struct undo *undo);
+
+#endif

@@ -1,0 +1,70 @@
+/*
+ * A released number or block ages (model/aging.h): for the aging period it has
+ * no answers and cannot be allocated. Its records are saved, so that the last
+ * holder can reinstate it and the subscriber can still port it.
+ *
+ * Names with other labels below a number (_sip._tcp.N) stay in place until the
+ * aging period ends. The engine thread calls this.
+ */
+#ifndef RULES_NUMBERING_AGING_RULE_H
+#define RULES_NUMBERING_AGING_RULE_H
+
+#include "rules/numbering/holder.h"
+#include "rules/validation.h"
+
+/*
+ * Start aging a name and its extensions: move its records to its private aging
+ * name.
+ * @param name of kind NAME_NUMBER or NAME_BLOCK, not aging yet.
+ * @param date the day on which the aging period ends.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status aging_begin(struct validation *validation,
+    struct write_set_name *name, struct blob date);
+
+/*
+ * Move the saved records back to an aging name. Later rules treat them as if
+ * they had been there before the request.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status aging_cancel(struct validation *validation,
+    struct write_set_name *name);
+
+/*
+ * Find the last holder of a name.
+ * @param holder in: the name's holder. If the name itself is aging, this
+ * becomes its last holder.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status aging_find_last(struct holder *holder,
+    struct validation *validation, struct write_set_name *name);
+
+/*
+ * Check that a number or block is not aging before its records change. A
+ * port order, a carrier with the PIN or port code, or the authority with force
+ * may still write ocn= there, which cancels the aging.
+ * @param is_ocn the change adds an ocn=.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status aging_permit(struct validation *validation,
+    struct write_set_name *name, bool is_ocn);
+
+/*
+ * Get the private name that holds the records of an aging name.
+ * @param date value of its aging-until=.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status aging_records(struct write_set_name **out,
+    struct validation *validation, const struct write_set_name *name,
+    struct blob date);
+
+/* Remove the saved records and the aging-until= of an aging name. @return see
+ * validation.h. */
+MUST_CHECK enum status aging_drop(struct validation *validation,
+    struct write_set_name *name);
+
+/* Refuse a change because the name or an enclosing block is aging. */
+MUST_CHECK enum status aging_refuse(struct validation *validation, size_t at,
+    struct blob owner);
+
+#endif

@@ -1,0 +1,72 @@
+/*
+ * Search for available numbers and blocks (RFC 8396 3.2). A number is available
+ * if its innermost pool is open, it has no records, and it is below neither a
+ * held number or block nor a delegation. A block is available if all its
+ * numbers are.
+ *
+ * The search skips a held block or a full thousand in one step, so its cost
+ * depends on the names that precede the results, not on the size of the pool.
+ *
+ *	pool 12015   names  ...0001 ...0002 ...003* ...0040
+ *	available, 11 digits:  ...0000, ...0003 to ...0029, then ...0041, ...
+ *
+ * Where lengths vary, it finds the shortest numbers unless the caller gives a
+ * length. Any thread may call this.
+ */
+#ifndef RULES_NUMBERING_AVAILABLE_NUMBERS_H
+#define RULES_NUMBERING_AVAILABLE_NUMBERS_H
+
+#include "base/arena.h"
+#include "base/reason.h"
+#include "base/status.h"
+#include "dns/name.h"
+#include "dns/tn.h"
+#include "model/view.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+
+enum {
+	AVAILABLE_NUMBERS_MAX = 10000, /* numbers that one search returns */
+	AVAILABLE_PATTERN_MAX = 31,    /* characters */
+};
+
+struct available_numbers_query {
+	struct tn prefix; /* with which the numbers begin */
+	/* number length, 1 to 15; 0: that of each pool or allocation */
+	unsigned digits;
+	size_t count; /* numbers wanted, 1 to AVAILABLE_NUMBERS_MAX */
+	/* Find the prefixes of blocks of so many numbers: 10, 100, 1000 or
+	 * 10000. 0 or 1: find numbers. */
+	unsigned size;
+	/* Must match all digits of a result. '?' stands for a digit, '*' for
+	 * any digits. NULL: none. */
+	const char *pattern;
+	/* An OCN, or NULL. If the prefix is in a block of this carrier, find
+	 * the numbers there that are not assigned, aging or ordered. */
+	const char *holder;
+	struct tn after;  /* `last` of the previous search, or empty */
+	size_t steps_max; /* a step takes about a microsecond; 0: no limit */
+};
+
+struct available_numbers {
+	struct tn *numbers; /* in the arena, in dialling order */
+	size_t n;
+	/* Where the search stopped, because of `count` or `steps_max`. Empty:
+	 * it has covered the whole prefix. */
+	struct tn last;
+};
+
+/*
+ * Find the lowest available numbers or blocks.
+ * @param arena holds *out.
+ * @param work a scratch arena; it is reset.
+ * @param reason out: the error text.
+ * @return OK with at least one result, or with out->last; ERR_NOT_FOUND;
+ * ERR_BAD_VALUE if the query is out of range; an error of the view.
+ */
+MUST_CHECK enum status available_numbers_find(struct available_numbers *out,
+    struct arena *arena, struct arena *work, const struct view *view,
+    const struct available_numbers_query *query, struct reason *reason);
+
+#endif

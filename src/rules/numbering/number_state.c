@@ -1,0 +1,267 @@
+/*
+ * Gathers the state of a number from the look-ups of the rules. To find out
+ * whether it is available, it asks the rule for allocations itself, as a client
+ * that holds nothing. Any thread may call this.
+ */
+#include "rules/numbering/number_state.h"
+
+#include "base/check.h"
+#include "rules/access/carrier_rule.h"
+#include "rules/numbering/lineage.h"
+#include "rules/numbering/numbering_rule.h"
+#include "rules/numbering/pool_rule.h"
+
+/* What a name passes on to the names directly inside it. */
+struct surroundings {
+	const struct write_set_name *name; /* NULL: there is none */
+	struct number_state state; /* only the members that find_facts sets */
+	struct blob origin;        /* of state.assignment */
+};
+
+/* The validation of an empty request. */
+struct number_reader {
+	struct validation validation;
+	struct rules_env env;
+	struct request request;
+	struct outcome outcome;
+	struct surroundings last; /* neighbours in a list share them */
+	/* The unassigned numbers of one length in a block all have the same
+	 * state, and imports ask for them in order. */
+	struct {
+		uint32_t prefixes;   /* of the view */
+		struct tn innermost; /* the longest of these */
+		unsigned n_digits;
+		struct number_state state;
+	} unassigned;
+};
+
+struct number_reader *
+number_reader_make(struct arena *arena, const struct view *view)
+{
+	static const struct dname root = { .len = 1 }; /* for unread messages */
+	struct number_reader *reader = arena_alloc(arena, sizeof *reader);
+	struct validation *validation = &reader->validation;
+
+	reader->env.view = view;
+	reader->env.apex = &root;
+	validation->arena = arena;
+	validation->env = &reader->env;
+	validation->request = &reader->request;
+	validation->out = &reader->outcome;
+	write_set_init(&validation->write_set, arena, view, 0);
+	return reader;
+}
+
+/* Apply the fact at a name to those of the names around it. */
+static void
+enter_fact(struct number_state *state, struct blob *origin, struct tn tn,
+    const struct numbering *numbering, struct blob ocn)
+{
+	if (numbering->kind == NUMBERING_ALLOCATION) {
+		state->allocation = (struct subject){ tn, true };
+		state->allocated_to = ocn;
+		state->assignment = (struct tn){ 0 };
+		*origin = (struct blob){ .len = 0 };
+	} else if (numbering->kind == NUMBERING_ASSIGNMENT && ocn.len > 0) {
+		state->assignment = tn;
+		*origin = numbering->origin;
+	}
+}
+
+/* @param name may be NULL. @param out unchanged after an error. */
+static enum status
+find_surroundings(struct surroundings *out, struct write_set *write_set,
+    struct write_set_name *name)
+{
+	struct surroundings found = { .name = name };
+	struct write_set_name *chain[LINEAGE_MAX];
+	struct lineage lineage;
+	size_t n = 0;
+
+	enum status status = lineage_find(&lineage, write_set, name, BEFORE);
+	while (name != NULL && status == OK) {
+		ensure(n < LINEAGE_MAX);
+		chain[n++] = name;
+		status = holder_find_parent(&name, write_set, name, BEFORE);
+	}
+	if (status != OK)
+		return status;
+	while (n > 0) {
+		name = chain[--n];
+		const struct numbering numbering = numbering_of(name, BEFORE);
+		struct blob ocn = { .len = 0 };
+		(void)attribute_before(name, ATTRIBUTE_OCN, &ocn);
+		enter_fact(&found.state, &found.origin, name->class.tn,
+		    &numbering, ocn);
+		if (numbering.digits.max != 0)
+			found.state.digits = numbering.digits;
+		if (numbering.kind == NUMBERING_ALLOCATION ||
+		    numbering.kind == NUMBERING_SUB_BLOCK) {
+			found.state.block = (struct subject){ name->class.tn,
+				true };
+			found.state.block_holder = ocn;
+		}
+	}
+	found.state.outer_lrn = lineage_lrn(&lineage);
+	*out = found;
+	return OK;
+}
+
+/* Begin a state with what is stored at the name and around it. */
+static enum status
+find_facts(struct number_state *out, struct number_reader *reader,
+    struct write_set_name *name)
+{
+	struct write_set *write_set = &reader->validation.write_set;
+	struct blob ocn = { .len = 0 };
+	struct write_set_name *parent;
+
+	enum status status = holder_find_parent(&parent, write_set, name,
+	    BEFORE);
+	if (status == OK && parent != reader->last.name)
+		status = find_surroundings(&reader->last, write_set, parent);
+	if (status != OK)
+		return status;
+	struct blob origin = reader->last.origin;
+	*out = reader->last.state;
+	out->records = name->before.rrsets;
+	out->stored = numbering_of(name, BEFORE);
+	(void)attribute_before(name, ATTRIBUTE_OCN, &ocn);
+	enter_fact(out, &origin, name->class.tn, &out->stored, ocn);
+	if (out->allocated_to.len == 0 && origin.len > 0) {
+		out->allocation = (struct subject){ out->assignment, false };
+		out->allocated_to = origin;
+	}
+	if (name->class.kind == NAME_NUMBER && out->digits.max != 0)
+		return OK;
+	return holder_find_digits(&out->digits, write_set, name, BEFORE);
+}
+
+static enum status
+find_routes(struct number_state *out, struct write_set *write_set,
+    struct write_set_name *name)
+{
+	struct lineage lineage;
+
+	enum status status = lineage_find(&lineage, write_set, name, BEFORE);
+	if (status != OK)
+		return status;
+	out->holder = lineage.ocn;
+	out->is_ported = lineage.is_ported;
+	out->has_own_lrn = attribute_before(name, ATTRIBUTE_LRN, &out->lrn);
+	if (!out->has_own_lrn)
+		out->lrn = lineage_lrn(&lineage);
+	out->has_route = out->lrn.len > 0 || lineage_has_route(&lineage);
+	out->is_default_route = out->has_route &&
+	    lineage_is_default(&lineage, CATEGORY_CALL_ROUTE);
+	out->is_default_lrn = !out->has_own_lrn &&
+	    lineage_is_default(&lineage, CATEGORY_LRN);
+	return OK;
+}
+
+/* Find the status of a name that no carrier holds. */
+static enum status
+find_unheld_status(struct number_state *out, struct validation *validation,
+    struct write_set_name *name)
+{
+	const struct view *view = validation->env->view;
+	struct holder holder;
+
+	enum status status = holder_find(&holder, &validation->write_set, name,
+	    BEFORE);
+	out->status = NUMBER_UNALLOCATED;
+	if (holder.ages) {
+		out->status = NUMBER_AGING;
+		(void)attribute_before(holder.by, ATTRIBUTE_AGING_UNTIL,
+		    &out->aging_until);
+	} else if (holder.is_reserved) {
+		out->status = NUMBER_RESERVED;
+		(void)attribute_before(holder.by, ATTRIBUTE_RESERVED,
+		    &out->reserved);
+	} else if (status == OK && tn_count(out->pool) > 0 &&
+	    !view->is_delegated(view->arg, name->class.tn)) {
+		validation->work = 0;
+		status = carrier_check_available(validation, name);
+		if (status == OK)
+			status = numbering_rule_nesting(validation, name);
+		if (status == OK)
+			out->status = NUMBER_AVAILABLE;
+	}
+	return status == ERR_REFUSED ? OK : status;
+}
+
+static enum status
+find_state(struct number_state *out, struct number_reader *reader,
+    struct write_set_name *name)
+{
+	struct write_set *write_set = &reader->validation.write_set;
+
+	enum status status = find_facts(out, reader, name);
+	if (status == OK)
+		status = pool_lookup_open(&out->pool, write_set,
+		    write_set_class(name)->tn);
+	if (status != OK ||
+	    (out->records.len == 0 && !numbering_rule_fits(name, out->digits)))
+		return status;
+	status = find_routes(out, write_set, name);
+	if (status == OK && out->holder.len == 0)
+		return find_unheld_status(out, &reader->validation, name);
+	out->status = NUMBER_ALLOCATED;
+	if (tn_count(out->assignment) > 0)
+		out->status = NUMBER_ASSIGNED;
+	return status;
+}
+
+enum status
+number_state_find(struct number_state *out, struct number_reader *reader,
+    struct subject subject)
+{
+	struct write_set *write_set = &reader->validation.write_set;
+	const struct view *view = write_set->view;
+	const unsigned n_digits = tn_count(subject.tn);
+	struct write_set_name *name;
+
+	if (!subject.is_block && n_digits == reader->unassigned.n_digits &&
+	    n_digits > 0 &&
+	    tn_is_prefix(reader->unassigned.innermost, subject.tn) &&
+	    view->prefixes(view->arg, subject.tn) ==
+		reader->unassigned.prefixes) {
+		*out = reader->unassigned.state;
+		return pool_lookup_open(&out->pool, write_set, subject.tn);
+	}
+	*out = (struct number_state){ .status = NUMBER_INVALID };
+	if (n_digits == 0)
+		return OK;
+	const struct owner owner = subject_owner(subject, "", "");
+	enum status status = write_set_get(&name, write_set,
+	    owner_blob(&owner));
+	if (status == OK)
+		status = find_state(out, reader, name);
+	if (status != OK || subject.is_block || out->status != NUMBER_ALLOCATED)
+		return status;
+	const uint32_t prefixes = write_set_prefixes(write_set, name);
+	unsigned n = n_digits;
+	while (n > 0 && prefixes >> prefix_position(n, false) == 0)
+		n--;
+	reader->unassigned.prefixes = prefixes;
+	reader->unassigned.innermost = tn_prefix(subject.tn, n);
+	reader->unassigned.n_digits = n_digits;
+	reader->unassigned.state = *out;
+	return OK;
+}
+
+const char *
+number_status_name(enum number_status status)
+{
+	static const char *const names[] = {
+		[NUMBER_INVALID] = "invalid",
+		[NUMBER_UNALLOCATED] = "unallocated",
+		[NUMBER_AVAILABLE] = "available",
+		[NUMBER_RESERVED] = "reserved",
+		[NUMBER_AGING] = "aging",
+		[NUMBER_ALLOCATED] = "allocated",
+		[NUMBER_ASSIGNED] = "assigned",
+	};
+
+	return names[status];
+}

@@ -1,0 +1,89 @@
+/*
+ * Says what a number or block is: who holds it, by which allocation and
+ * assignment, and whether it is ported (doc/blocks.md). Every reader but DNS
+ * takes these facts from here, and the rules decide by the same look-ups
+ * (holder.h). Only public names are read. Any thread may call this, with a
+ * reader of its own.
+ */
+#ifndef RULES_NUMBERING_NUMBER_STATE_H
+#define RULES_NUMBERING_NUMBER_STATE_H
+
+#include "base/arena.h"
+#include "base/status.h"
+#include "model/numbering.h"
+#include "model/subject.h"
+#include "model/view.h"
+
+#include <stdbool.h>
+
+enum number_status {
+	NUMBER_INVALID,     /* no number there has its length */
+	NUMBER_UNALLOCATED, /* nobody holds it, and carriers cannot take it */
+	NUMBER_AVAILABLE,   /* any carrier can take it from its pool */
+	NUMBER_RESERVED,
+	NUMBER_AGING,
+	NUMBER_ALLOCATED, /* a carrier's block, or an unassigned number in it */
+	NUMBER_ASSIGNED,  /* or an extension of an assigned number */
+};
+
+/* A member that does not apply is empty, or has no digits. */
+struct number_state {
+	enum number_status status;
+	struct blob holder; /* the ocn= that DNS serves */
+	/* The carrier of its allocation. A block that is an allocation is its
+	 * own. */
+	struct blob allocated_to;
+	/* That allocation, or the reserved or aging block in its place. It is a
+	 * number if a carrier took that by itself. */
+	struct subject allocation;
+	struct subject
+	    block; /* the innermost allocation or sub-block around it */
+	struct blob block_holder;
+	struct tn assignment; /* itself, or the number whose extension it is */
+	bool is_ported;       /* assigned, and not allocated to its holder */
+	struct blob lrn;      /* the routing number that DNS serves */
+	bool has_own_lrn;
+	bool has_route;        /* DNS serves a call route or a routing number */
+	bool is_default_route; /* its call route is its carrier's default */
+	bool is_default_lrn;   /* and so is its routing number */
+	/* The routing number of its block, or of the number that it extends. */
+	struct blob outer_lrn;
+	struct digits_range digits; /* by its allocation, or else its pool */
+	struct tn pool;             /* the innermost one, if that is open */
+	struct blob aging_until;    /* a date */
+	struct blob reserved;       /* the reason */
+	struct blob records;        /* stored at this very name */
+	struct numbering stored;    /* what they stand for */
+};
+
+/* Whether a carrier holds the number or block. */
+static inline bool
+number_is_held(const struct number_state *state)
+{
+	return state->status == NUMBER_ALLOCATED ||
+	    state->status == NUMBER_ASSIGNED;
+}
+
+/* Caches the blocks, pools and carriers of a view that does not change. */
+struct number_reader;
+
+/*
+ * Make a reader.
+ * @param arena holds it and all its states, and grows with each look-up. For a
+ * long list, reset it and make a new reader every thousand numbers or so.
+ */
+struct number_reader *number_reader_make(struct arena *arena,
+    const struct view *view);
+
+/*
+ * Find the state of a number or block.
+ * @return OK; ERR_IO or ERR_CORRUPT if the view failed, which that of an image
+ * never does.
+ */
+MUST_CHECK enum status number_state_find(struct number_state *out,
+    struct number_reader *reader, struct subject subject);
+
+/* The name of a status in the API, such as "assigned". */
+const char *number_status_name(enum number_status status);
+
+#endif

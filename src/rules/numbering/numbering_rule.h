@@ -1,0 +1,74 @@
+/*
+ * Decides which numbering fact each written name stands for, and stores its
+ * numbering record (model/numbering.h). A name keeps its kind while it keeps
+ * its
+ * carrier. A new one is:
+ *
+ *	an extension    below an assignment of its carrier
+ *	an assignment   at any other number that gets ocn=, or gets a value,
+ *	                whois data, a PIN or a port code inside a block
+ *	a sub-block     at a block inside a carrier's block, unless the
+ *	                authority writes ocn=, digits= or list= there
+ *	an allocation   at any other block
+ *
+ * Lengths are fixed when a fact is first written, so a later change of a pool
+ * changes no answer. Functions return as described in validation.h. The engine
+ * thread calls this.
+ */
+#ifndef RULES_NUMBERING_NUMBERING_RULE_H
+#define RULES_NUMBERING_NUMBERING_RULE_H
+
+#include "rules/numbering/holder.h"
+
+/* Note the authority's digits=, list= or origin=, which are not stored as TXT.
+ * @param value empty: the request deletes list=. */
+MUST_CHECK enum status numbering_rule_give(struct validation *validation,
+    struct write_set_name *name, enum attribute_id id, struct blob value);
+
+/* After the changes are applied: give each written name its ocn= and its
+ * numbering record, and note ports, transfers and renamings in it. */
+MUST_CHECK enum status numbering_rule_apply(struct validation *validation);
+
+/* The same for one name, at once. It may be repeated. */
+MUST_CHECK enum status numbering_rule_settle(struct validation *validation,
+    struct write_set_name *name);
+
+/* Assign an unassigned number to a carrier that its block no longer gives it.
+ * It keeps the lengths that it had. */
+MUST_CHECK enum status numbering_rule_assign(struct validation *validation,
+    struct write_set_name *number, struct blob ocn);
+
+/* Whether a number has one of these lengths, or a block has such numbers.
+ * @param digits max 0: any length. */
+bool numbering_rule_fits(struct write_set_name *name,
+    struct digits_range digits);
+
+/*
+ * Check the length of a number or block before it gets its first records, whois
+ * data, PIN or port code.
+ * @param at index of the change.
+ */
+MUST_CHECK enum status numbering_rule_length(struct validation *validation,
+    size_t at, struct blob owner);
+
+/* Check that a new assignment or allocation is not inside an assignment, and
+ * that a new assignment has none inside it: one port would take both. */
+MUST_CHECK enum status numbering_rule_nesting(struct validation *validation,
+    struct write_set_name *name);
+
+/* After the request is authorized: check the nesting of its new facts, and that
+ * each new allocation has a length. */
+MUST_CHECK enum status numbering_rule_check(struct validation *validation);
+
+/* After kept_routes_apply: check that no sub-block or extension is left without
+ * its allocation or assignment. Force does not overrule this. */
+MUST_CHECK enum status numbering_rule_check_dependents(struct validation
+	*validation);
+
+/* Visit the extensions that an assignment had before the request. */
+MUST_CHECK enum status numbering_each_extension(struct validation *validation,
+    struct write_set_name *number,
+    enum status (*visit)(struct validation *validation,
+	struct write_set_name *extension, struct write_set_name *number));
+
+#endif

@@ -1,0 +1,121 @@
+/*
+ * Finds the pools above a name, and the number lengths that they declare. The
+ * engine thread calls this.
+ */
+#include "rules/numbering/pool_rule.h"
+
+#include "dns/rdata.h"
+#include "model/scope.h"
+
+/*
+ * Find the prefix lengths of all pools: bit n stands for n digits. The view
+ * sorts shorter labels first, so one look-up finds the first pool of n or more
+ * digits and skips the other pools of that length.
+ */
+static uint32_t
+prefixes_in(const struct view *view)
+{
+	uint32_t prefixes = 0;
+	struct owner at;
+
+	for (unsigned n = 1; n <= TN_DIGITS_MAX; n++) {
+		/* '/' sorts before all digits */
+		static const char before[] = "///////////////";
+		owner_set(&at, pool_subtree);
+		if (owner_push(&at, before, n) != OK ||
+		    !view->next_below(view->arg, pool_subtree, owner_blob(&at),
+			&at))
+			break;
+		n = at.bytes[pool_subtree.len];
+		if (n <= TN_DIGITS_MAX)
+			prefixes |= (uint32_t)1 << n;
+	}
+	return prefixes;
+}
+
+uint32_t
+pool_lookup_lengths(struct write_set *write_set)
+{
+	if (!write_set->has_stored_pools)
+		write_set->pool_prefix_mask |= prefixes_in(write_set->view);
+	write_set->has_stored_pools = true;
+	return write_set->pool_prefix_mask;
+}
+
+enum status
+pool_lookup_name(struct write_set_name **out, struct write_set *write_set,
+    struct tn prefix)
+{
+	struct write_set_pool *last = &write_set->pools[tn_count(prefix)];
+	enum status status = OK;
+
+	if (last->name == NULL || last->prefix.packed != prefix.packed) {
+		const struct owner owner = pool_owner(prefix);
+		*last = (struct write_set_pool){ .prefix = prefix };
+		status = write_set_get(&last->name, write_set,
+		    owner_blob(&owner));
+	}
+	*out = last->name;
+	return status;
+}
+
+/* Find an attribute of a pool, as the request leaves it. */
+static bool
+pool_has(const struct write_set_name *pool, enum attribute_id id,
+    struct blob *value)
+{
+	struct record_cursor at = record_cursor_make(pool, NOW);
+
+	for (struct record record; record_cursor_next(&at, &record);) {
+		if (record.type == TYPE_TXT &&
+		    attribute_is(record.rdata, id, value))
+			return true;
+	}
+	return false;
+}
+
+enum status
+pool_lookup_digits(struct digits_range *out, struct write_set *write_set,
+    struct tn prefix)
+{
+	const uint32_t lengths = pool_lookup_lengths(write_set);
+
+	*out = (struct digits_range){ 0 };
+	for (unsigned n = tn_count(prefix); n > 0; n--) {
+		struct write_set_name *pool;
+		struct blob value;
+		if ((lengths >> n & 1) == 0)
+			continue;
+		enum status status = pool_lookup_name(&pool, write_set,
+		    tn_prefix(prefix, n));
+		if (status != OK ||
+		    (pool_has(pool, ATTRIBUTE_DIGITS, &value) &&
+			pool_digits_read(out, value)))
+			return status;
+	}
+	return OK;
+}
+
+enum status
+pool_lookup_open(struct tn *out, struct write_set *write_set, struct tn prefix)
+{
+	const uint32_t lengths = pool_lookup_lengths(write_set);
+
+	*out = (struct tn){ 0 };
+	for (unsigned n = tn_count(prefix); n > 0; n--) {
+		struct write_set_name *pool;
+		struct blob value;
+		if ((lengths >> n & 1) == 0)
+			continue;
+		enum status status = pool_lookup_name(&pool, write_set,
+		    tn_prefix(prefix, n));
+		if (status != OK)
+			return status;
+		if (pool_has(pool, ATTRIBUTE_POOL, &value) &&
+		    pool_is_open(value))
+			*out = tn_prefix(prefix, n);
+		if (write_set_has_explicit(pool))
+			break;
+	}
+	return OK;
+}

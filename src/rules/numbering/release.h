@@ -1,0 +1,75 @@
+/*
+ * Releases and reinstates numbers and blocks (doc/update.md). The engine thread
+ * calls this.
+ */
+#ifndef RULES_NUMBERING_RELEASE_H
+#define RULES_NUMBERING_RELEASE_H
+
+#include "rules/numbering/holder.h"
+#include "rules/validation.h"
+
+/*
+ * Release a number or block: `status=released`.
+ *
+ * - A number ages with its records, extensions, PIN and whois data
+ *   (aging_rule.h). If its pool has aging=0, they are deleted at once.
+ * - An allocation is withdrawn, which needs force if it routes calls. Its
+ *   unassigned numbers follow the allocation around it, or else age. Its
+ *   assignments stay (kept_routes.h).
+ * - A sub-block or an extension is removed.
+ *
+ * Names with other labels below a number (_sip._tcp.N) or below a block's own
+ * name (*.P) belong to it and are deleted with it.
+ *
+ * If a carrier did not hold the name, nothing below it is removed. The records
+ * at the name may come from this request; carrier_check validates them.
+ * @param name of kind NAME_NUMBER or NAME_BLOCK.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status release_apply(struct validation *validation,
+    struct write_set_name *name);
+
+/*
+ * Remove a number or block with its private data, without aging:
+ * `status=returned`. Only the authority may do this, and it needs force
+ * unless a block takes the name back. A name without records is left alone.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status release_return(struct validation *validation,
+    struct write_set_name *name);
+
+/* Reinstate a released name: `status=reinstated`. Its last holder and the
+ * authority may do so while it ages. @return see validation.h. */
+MUST_CHECK enum status release_reinstate(struct validation *validation,
+    struct write_set_name *name);
+
+/* Age a name until a given day: the authority imports `aging-until=DATE` from
+ * the zone of another registry. @return see validation.h. */
+MUST_CHECK enum status release_import_aging(struct validation *validation,
+    struct write_set_name *name, struct blob date);
+
+/*
+ * End the aging period: a delete of `aging-until=DATE`. This deletes all data
+ * of the name, and does nothing if the date does not match. The leader does it
+ * on that day; the authority may force it earlier.
+ * @param at index of the change.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status release_end_aging(struct validation *validation,
+    struct write_set_name *name, size_t at, struct blob date);
+
+/*
+ * Call visit for each name that belongs to `name`, as above, and has or had
+ * explicit records.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status release_each_below(struct validation *validation,
+    struct write_set_name *name,
+    void (*visit)(struct validation *validation, struct write_set_name *below));
+
+/* Remove a name with all its data and extensions, unconditionally.
+ * @return see validation.h. */
+MUST_CHECK enum status release_remove(struct validation *validation,
+    struct write_set_name *name);
+
+#endif

@@ -1,0 +1,35 @@
+/*
+ * The authority closes a number or block with TXT reserved=REASON. A reserved
+ * name has no holder and inherits nothing, even inside a carrier's block. Names
+ * inside it that have their own ocn= keep their holder. No carrier allocates or
+ * reinstates at or inside it, or allocates around it. The authority's ocn= ends
+ * the reservation. The engine thread calls this.
+ */
+#ifndef RULES_NUMBERING_RESERVATION_H
+#define RULES_NUMBERING_RESERVATION_H
+
+#include "rules/validation.h"
+
+/* Check that the request may add reserved= to a number or block.
+ * @return see validation.h. */
+MUST_CHECK enum status reservation_permit(struct validation *validation,
+    struct write_set_name *name);
+
+/* Refuse a change at `owner` because of a reserved name.
+ * @param at index of the change. @return ERR_REFUSED. */
+MUST_CHECK enum status reservation_refuse(struct validation *validation,
+    size_t at, struct blob owner, const struct write_set_name *reserved);
+
+/* Refuse to give a name back to a carrier inside a reserved block, unless the
+ * authority asks. @return see validation.h. */
+MUST_CHECK enum status reservation_check_around(struct validation *validation,
+    struct write_set_name *name);
+
+/*
+ * Reserve each written name without a holder while it has lock=all or
+ * status=reserved. The authority can only mean to close it.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status reservation_imply(struct validation *validation);
+
+#endif

@@ -1,0 +1,21 @@
+/*
+ * Catches changes that break the routing of calls by accident.
+ *
+ * - An explicit NAPTR overrides an inherited one with the same order and
+ *   preference (zone/emit.c), and most NAPTR records in the field use 100 10.
+ *   So an sms:tel record at a number could silently hide the call route of its
+ *   block. That is refused, unless it is forced or an undo. A change of the
+ *   block is not checked: its cost must not depend on the numbers inside.
+ * - A change that leaves held numbers without a route draws a warning.
+ * - So does a global routing number that its carrier does not hold.
+ */
+#ifndef RULES_NUMBERING_ROUTE_RULE_H
+#define RULES_NUMBERING_ROUTE_RULE_H
+
+#include "rules/validation.h"
+
+/* Check the written names, after write_set_encode_all. The engine thread calls
+ * this. @return see validation.h. */
+MUST_CHECK enum status route_rule_check(struct validation *validation);
+
+#endif

@@ -1,0 +1,55 @@
+/*
+ * Reads the step of a port order from a request. It consists of added TXT
+ * records at _port.N, where N is a number of the order, or at _port.Z:
+ *
+ *	order          the other changes of the request are the order's port;
+ *	               with due=TIME, activation=manual and reference=TEXT
+ *	               and claimant=, claimant-account= and claimant-zip=
+ *	approve
+ *	reject=REASON
+ *	cancel
+ *	postpone=TIME
+ *	activate
+ *	tick           the leader's: apply the timers, and advance the uptime
+ *	note=TEXT      with any step of a carrier or the authority
+ *	id=ID          names the order, instead of N or in addition
+ *
+ * The engine thread calls this.
+ */
+#ifndef RULES_PORTING_ORDER_COMMAND_H
+#define RULES_PORTING_ORDER_COMMAND_H
+
+#include "model/order_file.h"
+#include "rules/validation.h"
+
+enum order_verb {
+	VERB_NONE,
+	VERB_ORDER,
+	VERB_APPROVE,
+	VERB_REJECT,
+	VERB_CANCEL,
+	VERB_POSTPONE,
+	VERB_ACTIVATE,
+	VERB_TICK
+};
+
+struct order_command {
+	enum order_verb verb;
+	struct blob number; /* owner of N, or empty */
+	bool has_id;
+	/* The values of the records. The step adds the id and the carriers. */
+	struct port_order given;
+	struct blob claimant[CLAIMANT_FIELDS];
+	struct step_note note;
+	const char *reason; /* of a rejection */
+};
+
+/* @param out has VERB_NONE if the request has no record at _port.
+ * @return see validation.h. */
+MUST_CHECK enum status order_command_read(struct order_command *out,
+    struct validation *validation);
+
+/* Whether a change is at _port. */
+bool order_command_has(const struct request_rr *rr);
+
+#endif

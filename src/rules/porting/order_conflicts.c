@@ -1,0 +1,636 @@
+/*
+ * What other changes do to open orders. A number has one open order at most;
+ * what a PIN has made ends with the PIN; and the losing carrier cannot escape
+ * an order by giving up the number or its block.
+ */
+#include "rules/porting/open_orders.h"
+
+#include "dns/rdata.h"
+#include "model/pin.h"
+#include "rules/access/lock_rule.h"
+#include "rules/numbering/aging_rule.h"
+#include "rules/numbering/holder.h"
+#include "rules/numbering/numbering_rule.h"
+
+/* The refusal names no carrier: who is winning a customer is confidential. */
+static enum status
+refuse_ordered(struct validation *validation, size_t at,
+    const struct write_set_name *number)
+{
+	return validation_refuse_name(validation, at, ERROR_CODE_ORDER_OPEN,
+	    number->owner, "%s", error_code_text(ERROR_CODE_ORDER_OPEN));
+}
+
+/* Whether a new assignment or sub-block could get in the way of an order. The
+ * authority's imports ignore orders. */
+static bool
+is_new_use(const struct validation *validation, struct write_set_name *name)
+{
+	if (validation->is_import || !name->is_new_fact)
+		return false;
+	const enum numbering_kind kind = numbering_of(name, NOW).kind;
+	return kind == NUMBERING_ASSIGNMENT || kind == NUMBERING_SUB_BLOCK;
+}
+
+enum status
+orders_is_same_carrier(bool *out, struct validation *validation,
+    struct blob old, struct blob holder)
+{
+	*out = blob_equal(old, holder);
+	return *out ?
+	    OK :
+	    holder_are_merged(out, &validation->write_set, old, holder);
+}
+
+/* --- an ordered number is in use */
+
+struct ordered_walk {
+	struct validation *validation;
+	struct write_set_name *name;
+	enum status (*visit)(const struct ordered_walk *walk,
+	    struct write_set_name *number);
+	unsigned *n_kept; /* for keep_number */
+	/* for supersede_nested: */
+	const struct port_order *new;
+	struct conflict **list;
+};
+
+static enum status
+visit_index(void *arg, struct blob index)
+{
+	const struct ordered_walk *walk = arg;
+	struct validation *validation = walk->validation;
+	const struct blob owner = { index.data + order_index_subtree.len,
+		index.len - order_index_subtree.len };
+	struct write_set_name *number;
+	bool is_ordered = false;
+
+	if (name_classify(owner).kind != NAME_NUMBER)
+		return OK;
+	enum status status = validation_charge(validation, walk->name->change,
+	    1);
+	if (status == OK)
+		status = write_set_get(&number, &validation->write_set, owner);
+	if (status == OK && number != walk->name)
+		status = orders_has(&is_ordered, validation, number);
+	return is_ordered ? walk->visit(walk, number) : status;
+}
+
+/* Visit the other ordered numbers that begin with the digits of a name. */
+static enum status
+each_ordered(struct ordered_walk walk)
+{
+	const struct view *view = walk.validation->env->view;
+	const struct owner subtree =
+	    order_index_owner(write_set_class(walk.name)->tn);
+
+	return view->walk_private(view->arg, owner_blob(&subtree), visit_index,
+	    &walk);
+}
+
+static enum status
+refuse_nested(const struct ordered_walk *walk, struct write_set_name *number)
+{
+	return refuse_ordered(walk->validation, walk->name->change, number);
+}
+
+/* Where lengths vary, visit the ordered numbers that a name would extend, or
+ * make its extensions. Either would make their ports fail. */
+static enum status
+each_nested(struct ordered_walk walk)
+{
+	struct validation *validation = walk.validation;
+	struct write_set_name *name = walk.name;
+	const unsigned count = tn_count(write_set_class(name)->tn);
+	struct digits_range digits;
+
+	enum status status = holder_find_digits(&digits, &validation->write_set,
+	    name, NOW);
+	if (status != OK || digits.min == digits.max)
+		return status;
+	const bool is_block = name->class.kind == NAME_BLOCK;
+	for (unsigned n = digits.min; n < count + is_block && status == OK;
+	     n++) {
+		struct write_set_name *above;
+		bool is_ordered = false;
+		status = write_set_get_prefix(&above, &validation->write_set,
+		    name, n, false);
+		if (status == OK)
+			status = orders_has(&is_ordered, validation, above);
+		if (is_ordered)
+			status = walk.visit(&walk, above);
+	}
+	if (status != OK || is_block || count >= digits.max)
+		return status;
+	return each_ordered(walk);
+}
+
+/* Find the carrier that loses a name, other than by a renaming; or none. */
+static enum status
+find_loser(struct blob *out, struct validation *validation,
+    struct write_set_name *name)
+{
+	struct holder before;
+	struct holder now;
+	bool is_same = true;
+
+	enum status status = holder_find(&before, &validation->write_set, name,
+	    BEFORE);
+	if (status == OK)
+		status = holder_find(&now, &validation->write_set, name, NOW);
+	if (status == OK)
+		status = orders_is_same_carrier(&is_same, validation,
+		    before.ocn, now.ocn);
+	*out = is_same ? blob_of_text("") : before.ocn;
+	return status;
+}
+
+/* Assign an unassigned number to the carrier that loses its block. */
+static enum status
+keep_number(const struct ordered_walk *walk, struct write_set_name *number)
+{
+	struct blob loser;
+
+	if (holder_is_explicit_now(number))
+		return OK;
+	enum status status = find_loser(&loser, walk->validation, number);
+	if (status != OK || loser.len == 0 || number->is_removed ||
+	    number->is_reverted)
+		return status;
+	number->change = walk->name->change;
+	++*walk->n_kept;
+	return numbering_rule_assign(walk->validation, number, loser);
+}
+
+enum status
+orders_keep_numbers(struct validation *validation)
+{
+	enum status status = OK;
+
+	for (struct write_set_name *name = validation->write_set.names;
+	     name != NULL && status == OK; name = name->next) {
+		struct order_book book;
+		struct blob loser;
+		unsigned n = 0;
+		if (!name->is_written ||
+		    write_set_class(name)->kind != NAME_BLOCK)
+			continue;
+		status = orders_book(&book, validation);
+		if (status != OK || !order_book_has_open(&book))
+			break;
+		status = find_loser(&loser, validation, name);
+		if (status == OK && loser.len > 0)
+			status = each_ordered((struct ordered_walk){
+			    .validation = validation,
+			    .name = name,
+			    .visit = keep_number,
+			    .n_kept = &n });
+		if (status == OK && n > 0)
+			validation_warn_count(validation,
+			    WARNING_CODE_NUMBERS_STAY, name->owner, n,
+			    "%u ordered %s with %.*s", n,
+			    n == 1 ? "number stays" : "numbers stay",
+			    (int)loser.len, (const char *)loser.data);
+	}
+	return status;
+}
+
+/* Refuse to give an ordered number to a new subscriber. A client shows that it
+ * means to by the prerequisite that the name is not in use (RFC 2136 2.4.5). */
+static enum status
+check_unused(struct validation *validation)
+{
+	const struct request *request = validation->request;
+	enum status status = OK;
+
+	for (size_t i = 0; i < request->n_prereqs && status == OK; i++) {
+		const struct request_rr *rr = &request->prereqs[i];
+		bool is_ordered = false;
+		if (rr->rclass != CLASS_NONE || rr->type != TYPE_ANY)
+			continue;
+		struct write_set_name
+		    *name = write_set_peek(&validation->write_set, rr->owner);
+		if (name != NULL && name->losing.len == 0)
+			status = orders_has(&is_ordered, validation, name);
+		if (is_ordered)
+			return validation_refuse_name(validation, i,
+			    ERROR_CODE_PREREQ_NAME_IN_USE, rr->owner,
+			    "it is in use: an open port order names it");
+	}
+	return status;
+}
+
+/* --- numbers that leave their orders */
+
+/* An open order that the request meets. It is loaded and saved once, however
+ * many of its numbers leave. */
+struct conflict {
+	struct conflict *next;
+	struct port_order order;
+	struct subject *leaving;
+	size_t n_leaving;
+	bool has_failed; /* an import or an undo has moved a number */
+};
+
+/* Find the order of a number, and add it to a list.
+ * @return also ERR_NOT_FOUND. */
+static enum status
+conflict_find(struct conflict **out, struct order_entry *entry,
+    struct conflict **list, struct validation *validation, struct tn number)
+{
+	const struct order_source source = orders_source(validation);
+	struct conflict found = { .next = *list };
+
+	enum status status = order_entry_load(entry, &source, number);
+	if (status != OK)
+		return status;
+	for (*out = *list; *out != NULL; *out = (*out)->next) {
+		if (action_equal(&(*out)->order.id, &entry->id))
+			return OK;
+	}
+	if ((status = order_load(&found.order, &source, &entry->id)) != OK)
+		return status;
+	found.leaving = arena_alloc(validation->arena,
+	    found.order.n_numbers * sizeof *found.leaving);
+	*out = *list = arena_copy(validation->arena, &found, sizeof found);
+	return OK;
+}
+
+static void
+conflict_add(struct conflict *conflict, struct tn number)
+{
+	for (size_t i = 0; i < conflict->n_leaving; i++) {
+		if (conflict->leaving[i].tn.packed == number.packed)
+			return;
+	}
+	/* a dishonest registrar can index more numbers than an order has */
+	if (conflict->n_leaving < conflict->order.n_numbers)
+		conflict->leaving[conflict->n_leaving++] = (struct subject){
+			.tn = number
+		};
+}
+
+static enum status
+conflicts_settle(struct conflict *list, struct validation *validation,
+    const char *reason)
+{
+	enum status status = OK;
+
+	for (; list != NULL && status == OK; list = list->next) {
+		if (list->has_failed)
+			status = orders_enter(validation, &list->order,
+			    ORDER_FAILED, error_code_id(ERROR_CODE_NOT_HOLDER));
+		else if (list->n_leaving > 0)
+			status = orders_take_out(validation, &list->order,
+			    list->leaving, list->n_leaving, reason);
+	}
+	return status;
+}
+
+/* Refuse to let a number's PIN stop an order that is out of its reach. */
+static enum status
+check_pin_stops(struct validation *validation, const struct port_order *order,
+    const struct order_entry *entry, struct blob number)
+{
+	if (order_strength(order) == STRENGTH_AUTHORITY)
+		return validation_refuse_name(validation, 0,
+		    ERROR_CODE_ORDER_STATE, number,
+		    "the authority has ordered this port: ask it to cancel");
+	if (entry->has_late_pin)
+		return validation_refuse_name(validation, 0,
+		    ERROR_CODE_ORDER_STATE, number,
+		    "a PIN that was issued after the order cannot stop it: use "
+		    "the link in your warning, or ask one of the carriers or "
+		    "the authority");
+	return OK;
+}
+
+enum status
+orders_cancel_by_pin(struct validation *validation, struct port_order *order)
+{
+	const struct order_source source = orders_source(validation);
+	struct subject *own = arena_alloc(validation->arena,
+	    order->n_numbers * sizeof *own);
+	struct order_entry entry;
+	size_t n = 0;
+
+	for (size_t i = 0; i < order->n_numbers; i++) {
+		const struct subject number = order->numbers[i];
+		const struct owner owner = subject_owner(number, "", "");
+		if (!validation_has_pin(validation, owner_blob(&owner)))
+			continue;
+		enum status status = order_entry_load(&entry, &source,
+		    number.tn);
+		if (status == OK)
+			status = check_pin_stops(validation, order, &entry,
+			    owner_blob(&owner));
+		if (status != OK && status != ERR_NOT_FOUND)
+			return status;
+		own[n++] = number;
+	}
+	if (n == 0)
+		return validation_refuse(validation, 0, ERROR_CODE_NO_ORDER,
+		    "%s", error_code_text(ERROR_CODE_NO_ORDER));
+	return orders_take_out(validation, order, own, n, "");
+}
+
+/* --- a second order */
+
+enum order_proof
+orders_proof(struct validation *validation, struct blob owner, struct blob from)
+{
+	if (validation_is_privileged(validation))
+		return ORDER_BY_AUTHORITY;
+	const struct pin_result *result = validation_pin_result(validation,
+	    owner);
+	if (result != NULL)
+		return result->outcome == PIN_IS_CODE ? ORDER_BY_CODE :
+							ORDER_BY_PIN;
+	return validation_acts_for(validation, from) ? ORDER_BY_SUCCESSOR :
+						       ORDER_UNPROVEN;
+}
+
+static bool
+displaces(const struct port_order *new, const struct port_order *old,
+    const struct order_entry *entry)
+{
+	enum order_strength strength = order_strength(new);
+
+	if (strength == STRENGTH_SUBSCRIBER && entry->has_late_pin)
+		strength = STRENGTH_HOLDER;
+	/* The losing carrier knows the PIN too, and could park an order. */
+	if (strength == STRENGTH_SUBSCRIBER &&
+	    (new->state == ORDER_COMPLETED || new->is_porting))
+		return strength >= order_strength(old);
+	return strength > order_strength(old);
+}
+
+/* @param new needs only its losing carrier, its proof and its state. */
+static enum status
+supersede(struct conflict **list, struct validation *validation,
+    struct write_set_name *name, const struct port_order *new)
+{
+	const struct tn number = write_set_class(name)->tn;
+	struct order_entry entry;
+	struct port_order own = *new;
+	struct conflict *old;
+	bool is_current;
+
+	/* one subscriber's code does not strengthen the other numbers */
+	own.ends_with_pin = new->proof == ORDER_BY_PIN ||
+	    name->code_maker == CODE_BY_SUBSCRIBER;
+	enum status status = conflict_find(&old, &entry, list, validation,
+	    number);
+	if (status == OK)
+		status = orders_is_same_carrier(&is_current, validation,
+		    blob_of_text(old->order.from), blob_of_text(new->from));
+	if (status != OK)
+		return status == ERR_NOT_FOUND ? OK : status;
+	if (!is_current)
+		old->has_failed = true;
+	else if (!displaces(&own, &old->order, &entry))
+		return refuse_ordered(validation, name->change, name);
+	conflict_add(old, number);
+	return OK;
+}
+
+/* A PIN or code proves only its own number. For one above or below, it shows no
+ * more than that their common holder agrees. */
+static enum status
+displace_nested(const struct ordered_walk *walk, struct write_set_name *number)
+{
+	const struct tn tn = write_set_class(number)->tn;
+	struct port_order own = *walk->new;
+	struct order_entry entry;
+	struct conflict *old;
+	bool may_compete = true;
+
+	own.ends_with_pin = false;
+	enum status status = conflict_find(&old, &entry, walk->list,
+	    walk->validation, tn);
+	if (status == OK && own.proof != ORDER_BY_AUTHORITY)
+		status = orders_is_same_carrier(&may_compete, walk->validation,
+		    blob_of_text(old->order.from), blob_of_text(own.from));
+	if (status != OK)
+		return status == ERR_NOT_FOUND ? OK : status;
+	if (!may_compete || !displaces(&own, &old->order, &entry))
+		return refuse_nested(walk, number);
+	conflict_add(old, tn);
+	return OK;
+}
+
+/* As supersede, for the ordered numbers above and below a name. */
+static enum status
+supersede_nested(struct conflict **list, struct validation *validation,
+    struct write_set_name *name, const struct port_order *new)
+{
+	return each_nested((struct ordered_walk){ .validation = validation,
+	    .name = name,
+	    .visit = displace_nested,
+	    .new = new,
+	    .list = list });
+}
+
+enum status
+orders_supersede(struct validation *validation, const struct port_order *new)
+{
+	struct conflict *list = NULL;
+	struct write_set_name *name;
+
+	for (size_t i = 0; i < new->n_numbers; i++) {
+		const struct owner owner = subject_owner(new->numbers[i], "",
+		    "");
+		enum status status = write_set_get(&name,
+		    &validation->write_set, owner_blob(&owner));
+		if (status == OK)
+			status = supersede(&list, validation, name, new);
+		if (status == OK)
+			status = supersede_nested(&list, validation, name, new);
+		if (status != OK)
+			return status;
+	}
+	return conflicts_settle(list, validation, "superseded");
+}
+
+/* --- the changes of a request */
+
+/* A port is an order that completes at once. So is a carrier's undo of one, but
+ * it has no proof. */
+static enum status
+follow_port(struct conflict **list, struct validation *validation,
+    struct write_set_name *name)
+{
+	struct port_order new = { .state = ORDER_COMPLETED };
+	struct holder before;
+	struct holder now;
+
+	enum status status = holder_find(&before, &validation->write_set, name,
+	    BEFORE);
+	if (status == OK)
+		status = holder_find(&now, &validation->write_set, name, NOW);
+	if (status == OK) /* an undo can return it to a former holder's aging */
+		status = aging_find_last(&now, validation, name);
+	if (status != OK || !ocn_is_valid(before.ocn) ||
+	    !ocn_is_valid(now.ocn) || holder_same(&before, &now))
+		return status;
+	ocn_copy(new.from, before.ocn);
+	if (name->is_ordered)
+		new.proof = orders_proof(validation, name->owner, before.ocn);
+	status = supersede(list, validation, name, &new);
+	if (status == OK && is_new_use(validation, name))
+		status = supersede_nested(list, validation, name, &new);
+	return status;
+}
+
+/* lock=port stops every order but those of the holder and the authority. */
+static enum status
+follow_lock(struct conflict **list, struct validation *validation,
+    struct write_set_name *name)
+{
+	struct order_entry entry;
+	struct conflict *open;
+
+	enum status status = conflict_find(&open, &entry, list, validation,
+	    name->class.tn);
+	if (status != OK)
+		return status == ERR_NOT_FOUND ? OK : status;
+	const enum order_strength strength = order_strength(&open->order);
+	if (strength == STRENGTH_HOLDER || strength == STRENGTH_AUTHORITY)
+		return OK;
+	conflict_add(open, name->class.tn);
+	if (validation_is_privileged(validation))
+		return OK;
+	return check_pin_stops(validation, &open->order, &entry, name->owner);
+}
+
+/* The PIN of a number was replaced or removed. */
+static enum status
+follow_pin(struct conflict **list, struct validation *validation,
+    struct tn number)
+{
+	const enum role role = validation->request->actor.role;
+	struct order_entry entry;
+	struct conflict *open;
+
+	enum status status = conflict_find(&open, &entry, list, validation,
+	    number);
+	if (status != OK)
+		return status == ERR_NOT_FOUND ? OK : status;
+	if (open->order.ends_with_pin)
+		conflict_add(open, number);
+	if (role == ROLE_NONE) /* the new PIN is as good as the old one */
+		return OK;
+	entry.has_late_pin = role == ROLE_CARRIER;
+	return orders_save_entry(validation, number, &entry);
+}
+
+static bool
+has_other_pin(struct validation *validation, struct write_set_name *pin)
+{
+	const struct write_set_rrset
+	    *now = write_set_find(&validation->write_set, pin, TYPE_PIN_RECORD);
+	struct blob before;
+
+	if (rrset_only(pin->before.rrsets, TYPE_PIN_RECORD, &before) != OK)
+		return now != NULL;
+	return now == NULL || !blob_equal(now->records->rdata, before);
+}
+
+static bool
+is_written_number(struct write_set_name *name)
+{
+	return name->is_written && write_set_class(name)->kind == NAME_NUMBER;
+}
+
+/* Whether a number gets lock=port, other than with its port. */
+static bool
+gets_lock(struct write_set_name *name)
+{
+	return is_written_number(name) && !name->is_ordered &&
+	    lock_rule_adds(name, "port");
+}
+
+/* Whether a number may have changed its holder in a way that competes
+ * with an order; follow_port finds out. */
+static bool
+may_be_ported(struct validation *validation, struct write_set_name *name)
+{
+	if (!is_written_number(name) || name->is_renamed)
+		return false;
+	if (name->is_ordered)
+		return true;
+	return !validation_is_privileged(validation) &&
+	    (name->is_reverted || gets_lock(name));
+}
+
+/* Whether the name holds the PIN of a number, and that PIN changes. */
+static bool
+changes_pin(struct blob *number, struct validation *validation,
+    struct write_set_name *name)
+{
+	return name->is_written && pin_number(number, name->owner) &&
+	    name_classify(*number).kind == NAME_NUMBER &&
+	    has_other_pin(validation, name);
+}
+
+static bool
+concerns_orders(struct validation *validation)
+{
+	struct blob number;
+
+	for (struct write_set_name *name = validation->write_set.names;
+	     name != NULL; name = name->next) {
+		if (may_be_ported(validation, name) || gets_lock(name) ||
+		    is_new_use(validation, name) ||
+		    changes_pin(&number, validation, name))
+			return true;
+	}
+	return false;
+}
+
+enum status
+orders_follow(struct validation *validation)
+{
+	struct write_set_name *first = validation->write_set.names;
+	struct conflict *ports = NULL, *locks = NULL, *pins = NULL;
+	struct write_set_name *name;
+	struct order_book book;
+	struct blob number;
+
+	/* An order has made way for its port when it was created. */
+	if (validation->is_stored_port || !concerns_orders(validation))
+		return OK;
+	enum status status = orders_book(&book, validation);
+	if (status != OK || !order_book_has_open(&book))
+		return status;
+	if (!validation->is_import)
+		status = check_unused(validation);
+
+	/* Ports come first: they void PINs, which must not end the very order
+	 * that forbids them. */
+	for (name = first; name != NULL && status == OK; name = name->next) {
+		if (may_be_ported(validation, name))
+			status = follow_port(&ports, validation, name);
+	}
+	if (status == OK)
+		status = conflicts_settle(ports, validation, "superseded");
+	for (name = first; name != NULL && status == OK; name = name->next) {
+		if (is_new_use(validation, name))
+			status = each_nested((struct ordered_walk){
+			    .validation = validation,
+			    .name = name,
+			    .visit = refuse_nested });
+		if (status == OK && gets_lock(name))
+			status = follow_lock(&locks, validation, name);
+	}
+	if (status == OK)
+		status = conflicts_settle(locks, validation, "locked");
+	for (name = first; name != NULL && status == OK; name = name->next) {
+		if (changes_pin(&number, validation, name))
+			status = follow_pin(&pins, validation,
+			    name_classify(number).tn);
+	}
+	if (status == OK)
+		status = conflicts_settle(pins, validation, "pin-changed");
+	return status;
+}

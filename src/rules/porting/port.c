@@ -1,0 +1,244 @@
+/*
+ * Removes the losing carrier's values and secrets from what changes hands. The
+ * engine thread calls this.
+ */
+#include "rules/porting/port.h"
+
+#include "dns/rdata.h"
+#include "rules/access/lock_rule.h"
+#include "rules/access/pin_rule.h"
+#include "rules/access/quota_rule.h"
+#include "rules/numbering/holder.h"
+#include "rules/numbering/numbering_rule.h"
+#include "rules/numbering/release.h"
+
+/* Extensions that would overfill a changeset exhaust the work budget first. */
+enum { BYTES_A_WORK = CHANGESET_MAX / WORK_MAX };
+
+/* Whether the record routes calls to the holder who put it there, or says who
+ * operates the number for it. */
+static bool
+ends_at_port(uint16_t type, struct blob rdata)
+{
+	return type == TYPE_NAPTR || type == TYPE_CERT || type == TYPE_URI ||
+	    attribute_record_has(type, rdata, ENDS_AT_PORT);
+}
+
+/* Other types, such as NS, are the authority's. */
+static bool
+is_losers_value(uint16_t type, struct blob rdata)
+{
+	struct blob value;
+
+	if (type != TYPE_TXT)
+		return ends_at_port(type, rdata);
+	return !attribute_record_has(type, rdata, SURVIVES_PORT) &&
+	    !attribute_is(rdata, ATTRIBUTE_OCN, &value);
+}
+
+static bool
+ends_at_transfer(uint16_t type, struct blob rdata)
+{
+	return type != TYPE_NUMBERING &&
+	    !attribute_record_has(type, rdata, ANNOTATION);
+}
+
+/* Remove records, except those that the request added. */
+static void
+drop_old(struct validation *validation, struct write_set_name *name,
+    bool (*ends)(uint16_t type, struct blob rdata))
+{
+	write_set_decode(&validation->write_set, name);
+	for (struct write_set_rrset *set = name->sets, *next; set != NULL;
+	     set = next) {
+		next = set->next; /* unlinking its last record drops set */
+		for (struct write_set_record **at = &set->records;
+		     *at != NULL;) {
+			if (!(*at)->is_added && ends(set->type, (*at)->rdata))
+				write_set_unlink(name, set, at);
+			else
+				at = &(*at)->next;
+		}
+	}
+}
+
+static void
+drop_routes(struct validation *validation, struct write_set_name *name)
+{
+	drop_old(validation, name, ends_at_port);
+}
+
+/* Drop the routes of a name, and of those that belong to it (_sip._tcp.N). */
+static enum status
+drop_all_routes(struct validation *validation, struct write_set_name *name)
+{
+	if (name->is_renamed || name->before.rrsets.len == 0)
+		return OK;
+	drop_routes(validation, name);
+	return release_each_below(validation, name, drop_routes);
+}
+
+static enum status
+drop_whois(struct validation *validation, struct blob number)
+{
+	const struct owner owner = owner_join(whois_subtree, number);
+	struct write_set_name *whois;
+
+	const enum status status = write_set_get(&whois, &validation->write_set,
+	    owner_blob(&owner));
+	if (status == OK) {
+		write_set_clear(&validation->write_set, whois);
+		whois->is_replaced = true;
+	}
+	return status;
+}
+
+/* @param number the name itself, or the number that it extends. */
+static enum status
+drop_values(struct validation *validation, struct write_set_name *name,
+    struct write_set_name *number)
+{
+	enum status status = OK;
+	struct blob ocn;
+
+	if (!attribute_now(name, ATTRIBUTE_OCN, &ocn))
+		return OK;
+	name->is_replaced = true;
+	drop_old(validation, name, is_losers_value);
+	if (name != number)
+		status = validation_charge(validation, number->change,
+		    name->before.rrsets.len / BYTES_A_WORK);
+	if (status != OK || write_set_class(name)->kind != NAME_NUMBER)
+		return status;
+	return drop_whois(validation, name->owner);
+}
+
+static enum status
+prepare_number(struct validation *validation, struct write_set_name *name)
+{
+	bool is_renamed = false;
+	struct holder before;
+	struct blob ocn;
+
+	if (name->class.kind != NAME_NUMBER || !name->given.has_ocn ||
+	    !attribute_now(name, ATTRIBUTE_OCN, &ocn))
+		return OK;
+	enum status status = holder_find(&before, &validation->write_set, name,
+	    BEFORE);
+	if (status != OK || before.ocn.len == 0 || holder_is(&before, ocn))
+		return status;
+	if (validation_pin_result(validation, name->owner) == NULL)
+		status = holder_is_successor(&is_renamed,
+		    &validation->write_set, before.ocn, ocn);
+	if (status != OK || is_renamed)
+		return status;
+	status = drop_values(validation, name, name);
+	if (status != OK)
+		return status;
+	return numbering_each_extension(validation, name, drop_values);
+}
+
+/* A carrier that writes another's whois data either ports the number or will be
+ * refused. The kind of refusal must not depend on those data. */
+static enum status
+hide_whois(struct validation *validation, struct blob whois)
+{
+	const struct blob number = { whois.data + whois_subtree.len,
+		whois.len - whois_subtree.len };
+	struct holder holder;
+
+	const enum status status = holder_find_at(&holder,
+	    &validation->write_set, number, BEFORE);
+	if (status != OK || holder.by == NULL ||
+	    validation_acts_for(validation, holder.ocn))
+		return status;
+	return drop_whois(validation, number);
+}
+
+enum status
+port_prepare(struct validation *validation)
+{
+	const struct request *request = validation->request;
+
+	if (validation->is_import)
+		return OK;
+	enum status status = validation_each_written(validation,
+	    prepare_number);
+	for (size_t i = 0; i < request->n_changes && status == OK; i++) {
+		const struct blob owner = request->changes[i].owner;
+		if (request->actor.role == ROLE_CARRIER &&
+		    name_classify(owner).kind == NAME_WHOIS_NUMBER)
+			status = hide_whois(validation, owner);
+	}
+	return status;
+}
+
+enum status
+port_move_extension(struct validation *validation, struct write_set_name *name,
+    struct write_set_name *number)
+{
+	uint8_t rdata[ATTRIBUTE_RDATA_MAX];
+	enum status status = OK;
+	struct blob ocn;
+
+	if (!validation_is_privileged(validation))
+		status = lock_rule_frozen(validation, number->change,
+		    name->owner);
+	if (status != OK || name->losing.len > 0 ||
+	    !attribute_now(name, ATTRIBUTE_OCN, &ocn) ||
+	    !attribute_now(number, ATTRIBUTE_OCN, &ocn))
+		return status;
+	name->ported_with = number;
+	name->is_renamed = number->is_renamed;
+	attribute_remove(&validation->write_set, name, ATTRIBUTE_OCN);
+	const size_t len = attribute_write(rdata, ATTRIBUTE_OCN, ocn);
+	status = record_carry(&validation->write_set, name, TYPE_TXT,
+	    arena_copy_blob(validation->arena, (struct blob){ rdata, len }));
+	if (status == OK && write_set_class(name)->kind == NAME_NUMBER)
+		status = quota_rule_port(validation, name->owner);
+	return status == OK ? drop_all_routes(validation, name) : status;
+}
+
+static enum status
+move_number(struct validation *validation, struct write_set_name *name)
+{
+	enum status status = quota_rule_port(validation, name->owner);
+
+	if (status == OK)
+		status = numbering_each_extension(validation, name,
+		    port_move_extension);
+	if (status != OK || name->is_renamed)
+		return status;
+	name->is_ordered = !validation->is_import && !name->is_removed;
+	/* the authority may have imported a file that is older than a port */
+	if (validation_is_privileged(validation) && !name->is_returned &&
+	    !validation->is_sync && validation->order == NULL &&
+	    name->before.rrsets.len > 0)
+		validation_warn(validation, WARNING_CODE_HOLDER_CHANGED,
+		    name->owner,
+		    "%.*s held it: it goes to another carrier, and its PIN is "
+		    "void",
+		    (int)name->losing.len, (const char *)name->losing.data);
+	return pin_rule_port(validation, name->owner);
+}
+
+static enum status
+move_name(struct validation *validation, struct write_set_name *name)
+{
+	if (name->losing.len == 0)
+		return OK;
+	enum status status = drop_all_routes(validation, name);
+	if (status != OK)
+		return status;
+	if (write_set_class(name)->kind == NAME_NUMBER)
+		return move_number(validation, name);
+	if (!name->is_renamed)
+		drop_old(validation, name, ends_at_transfer);
+	return OK;
+}
+
+enum status
+port_apply(struct validation *validation)
+{
+	return validation_each_written(validation, move_name);
+}

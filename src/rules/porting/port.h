@@ -1,0 +1,40 @@
+/*
+ * The effects of a change of carrier:
+ *
+ *	port       An assignment moves, with its extensions. They lose all
+ *	           values and whois data, the PIN and the port code; only cnam=
+ *	           and locks stay. An import is no order: of the values, it
+ *	           deletes only those that lead to the losing carrier.
+ *	transfer   An allocation moves, and loses all the old carrier's values.
+ *	           The assignments in it stay (kept_routes.h).
+ *	renaming   Either goes to its carrier's successor, and nothing else
+ *	           changes.
+ *
+ * Records that the request adds remain. carrier_rule.h and authority_rule.h
+ * define who may do what. The engine thread calls this.
+ */
+#ifndef RULES_PORTING_PORT_H
+#define RULES_PORTING_PORT_H
+
+#include "rules/validation.h"
+
+/*
+ * Drop the values of the numbers that the request ports. Call it after its ocn=
+ * and before its other changes, so that these never meet the losing carrier's.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status port_prepare(struct validation *validation);
+
+/*
+ * Apply the effects of each change of carrier that numbering_rule_apply has
+ * found.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status port_apply(struct validation *validation);
+
+/* Give an extension to the carrier that its number has now.
+ * @return see validation.h. */
+MUST_CHECK enum status port_move_extension(struct validation *validation,
+    struct write_set_name *name, struct write_set_name *number);
+
+#endif

@@ -1,0 +1,426 @@
+/* Checks and runs the port of an open order. The engine thread calls this. */
+#include "rules/porting/stored_port.h"
+
+#include "dns/rdata.h"
+#include "rules/access/lock_rule.h"
+#include "rules/numbering/aging_rule.h"
+#include "rules/numbering/numbering_rule.h"
+#include "rules/numbering/release.h"
+#include "rules/porting/open_orders.h"
+#include "rules/porting/order_command.h"
+#include "rules/update/prescan.h"
+
+#include <string.h>
+
+enum {
+	PART_NUMBERS = 256, /* at the first attempt */
+	PART_DIVISOR = 8,   /* for each further one */
+	/* Limits for the extensions that one changeset removes. An extension
+	 * also has private names, which hold less than SHED_PRIVATE_BYTES. */
+	SHED_BYTES = CHANGESET_MAX / 4 * 3,
+	SHED_PRIVATE_BYTES = 10 * 1024,
+};
+
+enum status
+stored_port_check_changes(struct validation *validation)
+{
+	const struct request *request = validation->request;
+	struct attribute value;
+
+	for (size_t i = 0; i < request->n_changes; i++) {
+		const struct request_rr *rr = &request->changes[i];
+		const struct write_set_name
+		    *name = write_set_peek(&validation->write_set,
+			orders_number_of(rr->owner));
+		if (order_command_has(rr) &&
+		    orders_number_of(rr->owner).len == 0)
+			continue;
+		if (name == NULL || !name->is_in_order ||
+		    (rr->type == TYPE_TXT && rr->rclass == CLASS_IN &&
+			attribute_read(&value, rr->rdata) &&
+			(attribute_is_release(&value) ||
+			    attribute_is_return(&value) ||
+			    attribute_is_reinstate(&value))))
+			return validation_refuse_name(validation, i,
+			    ERROR_CODE_INVALID_VALUE, rr->owner,
+			    "an order adds ocn= to each of its numbers, and "
+			    "changes only their values and PINs");
+	}
+	return OK;
+}
+
+/* --- running a stored port */
+
+/* A validation of its own, so that a refusal leaves no trace in the
+ * request's. */
+struct trial {
+	struct validation validation;
+	struct outcome outcome;
+};
+
+static void
+trial_begin(struct trial *out, const struct validation *validation,
+    const struct port_order *order)
+{
+	out->outcome = *validation->out;
+	out->validation = (struct validation){ .arena = validation->arena,
+		.env = validation->env,
+		.request = validation->request,
+		.out = &out->outcome,
+		.serial = validation->serial,
+		.may = KEY_MAY_ALL,
+		.command = validation->command,
+		.forces = order->is_forced,
+		.order = arena_copy(validation->arena, order, sizeof *order),
+		.is_stored_port = true,
+		.order_notes = validation->order_notes };
+	write_set_init(&out->validation.write_set, validation->arena,
+	    validation->env->view, order->n_numbers);
+}
+
+struct request
+stored_port_request(const struct port_order *order,
+    const struct request *changes)
+{
+	struct request port = { .channel = CHANNEL_UPDATE,
+		.actor.role = ROLE_AUTHORITY,
+		.changes = changes->changes,
+		.n_changes = changes->n_changes };
+
+	if (order->proof != ORDER_BY_AUTHORITY) {
+		port.actor.role = ROLE_CARRIER;
+		memcpy(port.actor.ocn, order->to, sizeof order->to);
+	}
+	return port;
+}
+
+static enum status
+get_carrier(struct write_set_name **out, struct validation *validation,
+    struct blob ocn)
+{
+	const struct owner owner = ocn_owner(ocn);
+
+	return write_set_get(out, &validation->write_set, owner_blob(&owner));
+}
+
+enum status
+stored_port_prepare(struct validation *validation, struct port_order *order)
+{
+	struct write_set_name *carrier;
+	struct blob successor;
+
+	const enum status status = get_carrier(&carrier, validation,
+	    blob_of_text(order->to));
+	order->keeps_ocn = status == OK &&
+	    attribute_before(carrier, ATTRIBUTE_SUCCESSOR, &successor);
+	order->is_porting = validation->needs_parts;
+	return status;
+}
+
+static bool
+keeps_default(const struct write_set_name *old,
+    const struct write_set_name *new, enum attribute_id id)
+{
+	struct blob a;
+	struct blob b;
+
+	return !attribute_before(old, id, &a) ||
+	    (attribute_before(new, id, &b) && blob_equal(a, b));
+}
+
+/* Find the carrier that gets the numbers: the gaining one, or the successor
+ * that it has got since. Calls must go where the order meant them to. */
+static enum status
+find_gainer(struct blob *out, struct validation *validation)
+{
+	const struct port_order *order = validation->order;
+	struct write_set_name *old;
+	struct write_set_name *new;
+	struct blob successor;
+	bool is_loser;
+
+	*out = blob_of_text(order->to);
+	enum status status = get_carrier(&old, validation, *out);
+	if (status != OK || order->keeps_ocn ||
+	    lock_rule_has(old, "all", BEFORE) ||
+	    !attribute_before(old, ATTRIBUTE_SUCCESSOR, &successor) ||
+	    !ocn_is_valid(successor))
+		return status;
+	status = orders_is_same_carrier(&is_loser, validation,
+	    blob_of_text(order->from), successor);
+	if (status == OK)
+		status = get_carrier(&new, validation, successor);
+	if (status == OK && !is_loser &&
+	    keeps_default(old, new, ATTRIBUTE_PORT_ROUTE) &&
+	    keeps_default(old, new, ATTRIBUTE_PORT_LRN))
+		*out = successor;
+	return status;
+}
+
+/* Load the port of a trial's order. */
+static enum status
+load(struct request *out, struct validation *validation)
+{
+	struct port_order order = *validation->order;
+	uint8_t *rdata = arena_alloc(validation->arena, ATTRIBUTE_RDATA_MAX);
+	struct request stored;
+	struct blob ocn;
+
+	enum status status = orders_load_port(&stored, validation, &order);
+	if (status == OK)
+		status = find_gainer(&ocn, validation);
+	if (status != OK)
+		return status;
+	ocn_copy(order.to, ocn);
+	const size_t len = attribute_write(rdata, ATTRIBUTE_OCN, ocn);
+	struct request_rr *changes = arena_copy(validation->arena,
+	    stored.changes, stored.n_changes * sizeof *changes);
+	for (size_t i = 0; i < stored.n_changes; i++) {
+		if (changes[i].type == TYPE_TXT &&
+		    changes[i].rclass == CLASS_IN &&
+		    attribute_is(changes[i].rdata, ATTRIBUTE_OCN, &ocn))
+			changes[i].rdata = (struct blob){ rdata, len };
+	}
+	stored.changes = changes;
+	*out = stored_port_request(&order, &stored);
+	return OK;
+}
+
+/* Run the port, with the order in the place of a PIN or code. */
+static enum status
+trial_run(struct trial *trial, const struct request *changes, apply_fn *apply)
+{
+	struct validation *validation = &trial->validation;
+	const struct port_order *order = validation->order;
+	struct request *port = arena_alloc(validation->arena, sizeof *port);
+	struct pin_result *proofs = arena_alloc(validation->arena,
+	    order->n_numbers * sizeof *proofs);
+
+	*port = *changes;
+	port->pin_results = proofs;
+	port->n_pin_results = order->n_numbers;
+	validation->request = port;
+	for (size_t i = 0; i < order->n_numbers; i++) {
+		struct write_set_name *name;
+		struct holder holder;
+		bool is_losers = false;
+		const struct owner owner = subject_owner(order->numbers[i], "",
+		    "");
+		enum status status = write_set_get(&name,
+		    &validation->write_set, owner_blob(&owner));
+		if (status == OK)
+			status = holder_find(&holder, &validation->write_set,
+			    name, BEFORE);
+		if (status == OK)
+			status = aging_find_last(&holder, validation, name);
+		if (status == OK)
+			status = orders_is_same_carrier(&is_losers, validation,
+			    blob_of_text(order->from), holder.ocn);
+		if (status != OK)
+			return status;
+		if (!is_losers || blob_is(holder.ocn, order->to))
+			return validation_refuse_name(validation, 0,
+			    ERROR_CODE_NOT_HOLDER, name->owner,
+			    "%s no longer holds it", order->from);
+		name->is_in_order = name->is_holder_known = true;
+		proofs[i] = (struct pin_result){ name->owner, 1,
+			order->proof == ORDER_BY_PIN ? PIN_IS_RIGHT :
+						       PIN_IS_CODE };
+	}
+	/* what is stored may come from a dishonest registrar */
+	enum status status = prescan_check(validation);
+	if (status == OK)
+		status = stored_port_check_changes(validation);
+	if (status == OK)
+		status = lock_rule_actor(validation);
+	return status == OK ? apply(validation) : status;
+}
+
+static bool
+is_too_large(enum status status, const struct outcome *outcome)
+{
+	return status == ERR_REFUSED &&
+	    outcome->error_code == ERROR_CODE_TOO_LARGE;
+}
+
+enum status
+stored_port_check(struct outcome *out, struct validation *validation,
+    struct port_order order, const struct request *changes, apply_fn *apply)
+{
+	enum status status = OK;
+	struct trial trial;
+
+	order.is_porting = false;
+	for (int attempt = 0; attempt < 2; attempt++) {
+		trial_begin(&trial, validation, &order);
+		trial.outcome.is_dry = true; /* so no changeset limits it */
+		trial.validation.skips_extensions = attempt > 0;
+		struct request port;
+		status = OK;
+		if (changes != NULL)
+			port = stored_port_request(&order, changes);
+		else
+			status = load(&port, &trial.validation);
+		if (status == OK)
+			status = trial_run(&trial, &port, apply);
+		/* the sender is charged, but must be able to finish */
+		validation->work += trial.validation.work;
+		if (validation->work > WORK_MAX / 2)
+			validation->work = WORK_MAX / 2;
+		if (!is_too_large(status, &trial.outcome))
+			break;
+	}
+	*out = trial.outcome;
+	return status;
+}
+
+/* Make the result of a trial that of the request. */
+static void
+trial_adopt(struct validation *validation, const struct trial *trial)
+{
+	struct outcome *out = validation->out;
+
+	*validation = trial->validation;
+	validation->out = out;
+	*out = trial->outcome;
+	for (size_t i = 0; i < out->n_warnings; i++)
+		out->warnings[i].change = 0;
+}
+
+/* Port the first n numbers of an order. */
+static enum status
+try_part(struct trial *trial, const struct validation *validation,
+    const struct port_order *order, size_t n, apply_fn *apply)
+{
+	struct port_order part = *order;
+	struct request port;
+
+	part.size = part.n_numbers = n;
+	part.is_partial = n < order->n_numbers;
+	trial_begin(trial, validation, &part);
+	enum status status = load(&port, &trial->validation);
+	if (status == OK)
+		status = orders_complete(&trial->validation, *order, n);
+	return status == OK ? trial_run(trial, &port, apply) : status;
+}
+
+/* Remove an extension. ERR_CLOSED ends the walk: the changeset is full. */
+static enum status
+shed_extension(struct validation *validation, struct write_set_name *extension,
+    struct write_set_name *number)
+{
+	enum status status = OK;
+
+	(void)number;
+	if (validation->order->proof != ORDER_BY_AUTHORITY)
+		status = lock_rule_frozen(validation, 0, extension->owner);
+	if (status == OK)
+		status = release_remove(validation, extension);
+	validation->shed_bytes += extension->before.rrsets.len +
+	    SHED_PRIVATE_BYTES;
+	return status == OK && validation->shed_bytes > SHED_BYTES ?
+	    ERR_CLOSED :
+	    status;
+}
+
+/* Remove some extensions of an order's first number. */
+static enum status
+try_shedding(struct trial *trial, const struct validation *validation,
+    const struct port_order *order, apply_fn *apply)
+{
+	const struct owner owner = subject_owner(order->numbers[0], "", "");
+	struct validation *shedding = &trial->validation;
+	struct write_set_name *number;
+
+	trial_begin(trial, validation, order);
+	enum status status = write_set_get(&number, &shedding->write_set,
+	    owner_blob(&owner));
+	if (status == OK)
+		status = numbering_each_extension(shedding, number,
+		    shed_extension);
+	if (status != OK && status != ERR_CLOSED)
+		return status;
+	if (shedding->shed_bytes == 0)
+		return validation_refuse_name(shedding, 0, ERROR_CODE_TOO_LARGE,
+		    number->owner,
+		    "the authority has too many records below it");
+	return apply(shedding);
+}
+
+enum status
+stored_port_run(struct outcome *refusal, struct validation *validation,
+    const struct port_order *order, apply_fn *apply)
+{
+	size_t n = order->n_numbers;
+	struct trial trial;
+	enum status status;
+
+	if (order->is_porting && n > PART_NUMBERS)
+		n = PART_NUMBERS;
+	status = try_part(&trial, validation, order, n, apply);
+	while (order->is_porting && n > 1 &&
+	    is_too_large(status, &trial.outcome)) {
+		n = (n + PART_DIVISOR - 1) / PART_DIVISOR;
+		status = try_part(&trial, validation, order, n, apply);
+	}
+	if (is_too_large(status, &trial.outcome)) {
+		struct port_order checked = *order;
+		checked.n_numbers = n;
+		status = stored_port_check(refusal, validation, checked, NULL,
+		    apply);
+		if (status != OK || !order->is_porting)
+			return status == OK ? ERR_TOO_LONG : status;
+		status = try_shedding(&trial, validation, order, apply);
+	}
+	*refusal = trial.outcome;
+	if (status == OK)
+		trial_adopt(validation, &trial);
+	return status;
+}
+
+/* --- other requests, while a port runs in parts */
+
+/* Refuse a change of a number that is being ported, or of its extension. */
+static enum status
+guard_number(struct validation *validation, struct blob owner)
+{
+	const enum name_kind kind = name_classify(owner).kind;
+	struct write_set_name *name;
+	struct port_order order;
+
+	if (kind != NAME_NUMBER && kind != NAME_BLOCK)
+		return OK;
+	enum status status = write_set_get(&name, &validation->write_set,
+	    owner);
+	while (status == OK && name != NULL) {
+		status = orders_find(&order, validation, name);
+		if (status == OK && order.is_porting)
+			return orders_refuse_porting(validation);
+		if (status == OK || status == ERR_NOT_FOUND)
+			status = holder_find_parent(&name,
+			    &validation->write_set, name, BEFORE);
+	}
+	return status;
+}
+
+enum status
+stored_port_guard(struct validation *validation)
+{
+	struct order_book book;
+
+	if (validation->is_stored_port || validation_is_privileged(validation))
+		return OK;
+	enum status status = orders_book(&book, validation);
+	if (status != OK || book.n_porting == 0)
+		return status;
+	for (const struct write_set_name *name = validation->write_set.names;
+	     name != NULL && status == OK; name = name->next) {
+		if (name->is_targeted || name->is_reverted)
+			status = guard_number(validation,
+			    orders_number_of(name->owner));
+	}
+	for (const struct pin_change *change = validation->pins;
+	     change != NULL && status == OK; change = change->next)
+		status = guard_number(validation, change->number);
+	return status;
+}

@@ -1,0 +1,26 @@
+/*
+ * The update section (RFC 2136 3.4.2). Its changes are applied to the write set
+ * in order, as in any DNS server, with these additions at registry names:
+ *
+ * - A TXT record is one string `attribute=value` (model/attribute.def). A new
+ *   value of a single-valued attribute replaces the old one.
+ * - No delete removes the ocn= of a number or block, just as none removes the
+ *   SOA and the last NS of a zone (3.4.2.3). Clients that edit by deleting and
+ *   adding never lose a number.
+ * - Only a delete of its exact text removes a lock= (lock_rule.h).
+ * - `status=released` releases a number or block (release.h).
+ *
+ * The engine thread calls this.
+ */
+#ifndef RULES_UPDATE_CHANGE_H
+#define RULES_UPDATE_CHANGE_H
+
+#include "rules/validation.h"
+
+/*
+ * Apply all changes. prescan_check has passed them.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status change_apply(struct validation *validation);
+
+#endif

@@ -1,0 +1,316 @@
+/*
+ * A number has a contact log only while it has former contacts, or while an
+ * order is open during which its contacts changed. So an import of subscribers
+ * writes none. Nothing expires during an order, because its cancel links are
+ * checked against the log. The engine thread calls this.
+ */
+#include "rules/update/contact_rule.h"
+
+#include "base/text.h"
+#include "dns/rdata.h"
+#include "model/account.h"
+#include "model/contact.h"
+#include "rules/porting/open_orders.h"
+#include "rules/porting/order_command.h"
+
+#include <string.h>
+
+struct contacts {
+	struct blob at[CONTACTS_MAX];
+	size_t n;
+};
+
+/* A log that the request is changing. */
+struct draft {
+	struct contact_log log;
+	struct action id;
+	struct write_set_name *name;
+	bool is_ordered;
+};
+
+/* @return false: there are more than fit. */
+static bool
+read_contacts(struct contacts *out, const struct write_set_name *whois,
+    enum moment moment)
+{
+	struct record_cursor cursor = record_cursor_make(whois, moment);
+	struct record record;
+	struct blob address;
+
+	out->n = 0;
+	while (record_cursor_next(&cursor, &record)) {
+		if (record.type != TYPE_TXT ||
+		    !attribute_is(record.rdata, ATTRIBUTE_CONTACT, &address))
+			continue;
+		if (out->n == CONTACTS_MAX)
+			return false;
+		out->at[out->n++] = address;
+	}
+	return true;
+}
+
+static bool
+has_contact(const struct contacts *contacts, struct blob address)
+{
+	for (size_t i = 0; i < contacts->n; i++) {
+		if (blob_equal(contacts->at[i], address))
+			return true;
+	}
+	return false;
+}
+
+static enum status
+load(struct draft *out, struct write_set *write_set, struct tn number)
+{
+	const struct owner index = order_index_owner(number);
+	struct write_set_name *order;
+
+	out->id = contact_log_id(number);
+	const struct owner owner = contact_log_owner(number);
+	enum status status = write_set_get(&out->name, write_set,
+	    owner_blob(&owner));
+	if (status == OK)
+		status = write_set_lookup(&order, write_set,
+		    owner_blob(&index));
+	if (status != OK)
+		return status;
+	out->is_ordered = order != NULL && write_set_has_explicit(order);
+	contact_log_read(&out->log, out->name->before.rrsets);
+	return OK;
+}
+
+static enum status
+put(struct write_set *write_set, struct write_set_name *name, struct blob rdata)
+{
+	return write_set_put(write_set, name,
+	    &(struct record){ TYPE_ORDER_RECORD, 0, rdata });
+}
+
+static enum status
+get_timer(struct write_set_name **out, struct write_set *write_set,
+    const struct draft *draft, uint64_t time_ms)
+{
+	const struct owner owner = order_timer_owner(contact_timer_subtree,
+	    time_ms, &draft->id);
+
+	return write_set_get(out, write_set, owner_blob(&owner));
+}
+
+/* When the timer must run next. UINT64_MAX: the log is no longer needed. */
+static uint64_t
+next_timer_ms(const struct draft *draft, uint64_t now_ms)
+{
+	uint64_t next_ms = UINT64_MAX;
+
+	if (draft->is_ordered && draft->log.n > 0)
+		return now_ms + DAY_MS;
+	for (size_t i = 0; i < draft->log.n; i++) {
+		const uint64_t expiry_ms = contact_expiry_ms(&draft->log.at[i]);
+		if (expiry_ms < next_ms)
+			next_ms = expiry_ms;
+	}
+	return next_ms;
+}
+
+/* Write a log and move its timer, or erase both. */
+static enum status
+save(struct validation *validation, const struct draft *draft)
+{
+	struct write_set *write_set = &validation->write_set;
+	const uint64_t next_ms = next_timer_ms(draft, validation->env->now_ms);
+	const struct contact_log *log = &draft->log;
+	struct write_set_name *timer;
+	enum status status;
+
+	if (log->timer_ms != 0) {
+		status = get_timer(&timer, write_set, draft, log->timer_ms);
+		if (status != OK)
+			return status;
+		write_set_clear(write_set, timer);
+	}
+	if (next_ms == UINT64_MAX) {
+		write_set_clear(write_set, draft->name);
+		return OK;
+	}
+	uint8_t *time = arena_alloc(validation->arena, sizeof next_ms);
+	put_u64(time, next_ms);
+	write_set_remove_type(write_set, draft->name, TYPE_ORDER_RECORD);
+	status = put(write_set, draft->name,
+	    (struct blob){ time, sizeof next_ms });
+	for (size_t i = 0; i < log->n && status == OK; i++)
+		status = put(write_set, draft->name,
+		    contact_encode(validation->arena, &log->at[i]));
+	if (status == OK)
+		status = get_timer(&timer, write_set, draft, next_ms);
+	return status == OK ? put(write_set, timer, blob_of_text("1")) : status;
+}
+
+static void
+forget(struct contact_log *log, size_t i)
+{
+	log->n--;
+	memmove(&log->at[i], &log->at[i + 1], (log->n - i) * sizeof log->at[0]);
+}
+
+/* Log a present contact. A full log forgets its newest former contact, so a
+ * thief's many changes displace only the thief's own addresses. */
+static void
+remember(struct contact_log *log, struct blob address, uint64_t since_ms)
+{
+	size_t newest = CONTACT_LOG_MAX - 1;
+
+	for (size_t i = 0; i < log->n; i++) {
+		if (blob_equal(log->at[i].address, address)) {
+			log->at[i].until_ms = 0;
+			return;
+		}
+		if (log->at[i].until_ms != 0)
+			newest = i;
+	}
+	if (log->n == CONTACT_LOG_MAX)
+		forget(log, newest);
+	log->at[log->n++] = (struct logged_contact){ since_ms, 0, address };
+}
+
+static bool
+is_aging(const struct write_set_name *number, enum moment moment)
+{
+	struct record_cursor cursor = record_cursor_make(number, moment);
+	struct record record;
+	struct blob day;
+
+	while (record_cursor_next(&cursor, &record)) {
+		if (record.type == TYPE_TXT &&
+		    attribute_is(record.rdata, ATTRIBUTE_AGING_UNTIL, &day))
+			return true;
+	}
+	return false;
+}
+
+/* Whether the request ends the subscription of a number for good. Aging does
+ * not, or a thief would erase the log by releasing and reinstating it. */
+static bool
+is_given_up(const struct write_set_name *number)
+{
+	if (number == NULL || !number->is_written || is_aging(number, NOW))
+		return false;
+	if (number->is_removed || !write_set_has_explicit(number))
+		return true;
+	return is_aging(number, BEFORE) && number->before_release.len == 0 &&
+	    !number->is_reverted;
+}
+
+static enum status
+log_change(struct validation *validation, struct write_set_name *whois)
+{
+	struct write_set *write_set = &validation->write_set;
+	const uint64_t now_ms = validation->env->now_ms;
+	struct record account = { .type = TYPE_ACCOUNT_RECORD };
+	struct contacts before;
+	struct contacts now;
+	struct draft draft;
+
+	read_contacts(&before, whois, BEFORE);
+	if (!read_contacts(&now, whois, NOW))
+		return validation_refuse_name(validation, whois->change,
+		    ERROR_CODE_LIMIT, whois->owner,
+		    "a number has at most %d contacts", CONTACTS_MAX);
+	bool is_same = before.n == now.n;
+	for (size_t i = 0; i < now.n && is_same; i++)
+		is_same = has_contact(&before, now.at[i]);
+	if (is_same)
+		return OK;
+	const struct subject number = subject_at(whois->owner);
+	const struct owner owner = subject_owner(number, "", "");
+	if (is_given_up(write_set_peek(write_set, owner_blob(&owner))))
+		return OK;
+	enum status status = load(&draft, write_set, number.tn);
+	if (status != OK)
+		return status;
+	for (size_t i = 0; i < before.n; i++)
+		remember(&draft.log, before.at[i], 0);
+	for (size_t i = 0; i < draft.log.n; i++) {
+		struct logged_contact *one = &draft.log.at[i];
+		if (one->until_ms == 0 && !has_contact(&now, one->address))
+			one->until_ms = now_ms;
+	}
+	for (size_t i = 0; i < now.n; i++)
+		remember(&draft.log, now.at[i], now_ms);
+	/* The first account stays: a gaining carrier's usage would reveal the
+	 * size of the log. */
+	if (!write_set_has_type(draft.name, TYPE_ACCOUNT_RECORD) &&
+	    account_find(&account.rdata, whois->before.rrsets))
+		status = write_set_put(write_set, draft.name, &account);
+	return status == OK ? save(validation, &draft) : status;
+}
+
+/* Forget the contacts that have expired. If the number is given up, forget all:
+ * they must not cancel the orders of its next subscriber. */
+static enum status
+prune(struct validation *validation, struct tn number, bool is_all)
+{
+	struct draft draft;
+
+	const enum status status = load(&draft, &validation->write_set, number);
+	if (status != OK || draft.log.timer_ms == 0)
+		return status;
+	if (is_all)
+		draft.log.n = 0;
+	for (size_t i = draft.log.n; i > 0 && !draft.is_ordered; i--) {
+		if (contact_expiry_ms(&draft.log.at[i - 1]) <=
+		    validation->env->now_ms)
+			forget(&draft.log, i - 1);
+	}
+	return save(validation, &draft);
+}
+
+/* If the clock has gone back, a contact may seem younger than a new order, and
+ * its link would not work. */
+static enum status
+backdate(struct validation *validation, struct tn number)
+{
+	const uint64_t now_ms = validation->env->now_ms;
+	bool is_ahead = false;
+	struct draft draft;
+
+	const enum status status = load(&draft, &validation->write_set, number);
+	for (size_t i = 0; status == OK && i < draft.log.n; i++) {
+		if (draft.log.at[i].since_ms > now_ms) {
+			draft.log.at[i].since_ms = now_ms;
+			is_ahead = true;
+		}
+	}
+	return is_ahead ? save(validation, &draft) : status;
+}
+
+enum status
+contact_rule_apply(struct validation *validation)
+{
+	const struct order_command *command = validation->command;
+	enum status status = OK;
+	struct tn number;
+
+	if (command != NULL && command->verb == VERB_TICK &&
+	    contact_log_number(&number, &command->given.id))
+		status = prune(validation, number, false);
+	for (const struct order_note *note = validation->order_notes;
+	     note != NULL; note = note->next) {
+		const struct port_order *order = &note->order;
+		if (command == NULL || command->verb != VERB_ORDER ||
+		    !order_has_links(order))
+			continue;
+		for (size_t i = 0; i < order->n_numbers && status == OK; i++)
+			status = backdate(validation, order->numbers[i].tn);
+	}
+	for (struct write_set_name *name = validation->write_set.names;
+	     name != NULL && status == OK; name = name->next) {
+		if (!name->is_written)
+			continue;
+		const struct name_class *class = write_set_class(name);
+		if (class->kind == NAME_WHOIS_NUMBER)
+			status = log_change(validation, name);
+		else if (class->kind == NAME_NUMBER && is_given_up(name))
+			status = prune(validation, class->tn, true);
+	}
+	return status;
+}

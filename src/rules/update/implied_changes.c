@@ -1,0 +1,126 @@
+/*
+ * Adds the records that a request implies, and checks that a name's new NAPTR
+ * records do not conflict. The engine thread
+ * calls this.
+ */
+#include "rules/update/implied_changes.h"
+
+#include "base/check.h"
+#include "dns/rdata.h"
+#include "model/lrn.h"
+#include "model/naptr.h"
+#include "rules/numbering/holder.h"
+
+/* Add a record that the registry generates. */
+static enum status
+put(struct validation *validation, struct write_set_name *name, uint16_t type,
+    uint32_t ttl, const uint8_t *rdata, size_t len)
+{
+	const struct record record = { .type = type,
+		.ttl = ttl,
+		.rdata = { arena_copy(validation->arena, rdata, len), len } };
+
+	enum status status = write_set_put(&validation->write_set, name,
+	    &record);
+	if (status != ERR_FULL)
+		return status;
+	return validation_refuse_name(validation, name->change,
+	    ERROR_CODE_LIMIT, name->owner,
+	    "no space for the record that goes with an attribute");
+}
+
+/* The TTL of an RRset, or `otherwise` if there is none. */
+static uint32_t
+ttl_of(struct validation *validation, struct write_set_name *name,
+    uint16_t type, uint32_t otherwise)
+{
+	const struct write_set_rrset
+	    *set = write_set_find(&validation->write_set, name, type);
+
+	return set == NULL ? otherwise : set->ttl;
+}
+
+static bool
+has_record(const struct write_set_rrset *set, struct blob rdata)
+{
+	if (set == NULL)
+		return false;
+	const struct write_set_record *record = set->records;
+	while (record != NULL && !blob_equal(record->rdata, rdata))
+		record = record->next;
+	return record != NULL;
+}
+
+/* Keep the NAPTR record derived from lrn= in sync with it. */
+static enum status
+follow_lrn(struct validation *validation, struct write_set_name *name)
+{
+	const struct tn tn = write_set_class(name)->tn;
+	uint8_t rdata[LRN_RDATA_MAX];
+	struct blob before = { .data = NULL };
+	struct blob now = { .data = NULL };
+
+	if (!attribute_before(name, ATTRIBUTE_LRN, &before) ||
+	    !lrn_is_valid(before))
+		before.len = 0;
+	if (!attribute_now(name, ATTRIBUTE_LRN, &now) || !lrn_is_valid(now))
+		now.len = 0;
+	if (before.len > 0 && !blob_equal(before, now))
+		write_set_remove(&validation->write_set, name, TYPE_NAPTR,
+		    (struct blob){ rdata, lrn_naptr(rdata, before, tn) });
+	if (now.len == 0)
+		return OK;
+	if (!lrn_fits(now, tn))
+		return validation_refuse_name(validation, name->change,
+		    ERROR_CODE_INVALID_VALUE, name->owner,
+		    "it has no whole country code: give lrn= with + and one");
+	size_t len = lrn_naptr(rdata, now, tn);
+	const struct write_set_rrset
+	    *set = write_set_find(&validation->write_set, name, TYPE_NAPTR);
+	if (has_record(set, (struct blob){ rdata, len }))
+		return OK;
+	uint32_t ttl = ttl_of(validation, name, TYPE_NAPTR,
+	    ttl_of(validation, name, TYPE_TXT, 0));
+	return put(validation, name, TYPE_NAPTR, ttl, rdata, len);
+}
+
+/* If a NAPTR record was added, check that the RRset is consistent. */
+static enum status
+check_naptr_set(struct validation *validation, struct write_set_name *name)
+{
+	const struct write_set_rrset
+	    *set = write_set_find(&validation->write_set, name, TYPE_NAPTR);
+	bool is_added = false;
+	size_t n = 0;
+
+	/* a single record cannot contradict another */
+	if (set == NULL || set->count < 2)
+		return OK;
+	struct blob rdatas[RRSET_RECORDS_MAX];
+	struct reason reason = { "" };
+	ensure(set->count <= RRSET_RECORDS_MAX);
+	for (const struct write_set_record *record = set->records;
+	     record != NULL; record = record->next) {
+		rdatas[n++] = record->rdata;
+		is_added = is_added || record->is_added;
+	}
+	size_t name_len = name->owner.len + validation->env->apex->len;
+	if (!is_added || naptr_check_set(rdatas, n, name_len, &reason) == OK)
+		return OK;
+	return validation_violation(validation, name->change,
+	    ERROR_CODE_INVALID_VALUE, name->owner, "%s", reason.text);
+}
+
+static enum status
+complete_name(struct validation *validation, struct write_set_name *name)
+{
+	enum status status = follow_lrn(validation, name);
+
+	return status == OK ? check_naptr_set(validation, name) : status;
+}
+
+enum status
+implied_changes_apply(struct validation *validation)
+{
+	return validation_each_written(validation, complete_name);
+}

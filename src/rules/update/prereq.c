@@ -1,0 +1,425 @@
+/*
+ * Evaluates the five forms of a prerequisite (RFC 2136 3.2.1 to 3.2.5). The
+ * engine thread calls this.
+ */
+#include "rules/update/prereq.h"
+
+#include "base/check.h"
+#include "dns/rdata.h"
+#include "dns/tn.h"
+#include "model/attribute.h"
+#include "model/etag.h"
+#include "model/pin.h"
+#include "model/soa.h"
+#include "model/subject.h"
+#include "rules/access/carrier_rule.h"
+#include "rules/access/subscriber_rule.h"
+#include "rules/numbering/holder.h"
+
+#include <string.h>
+
+enum { MASK_WORDS = (RRSET_RECORDS_MAX + 63) / 64 };
+
+/* An RRset that must have exactly the records that the prerequisites name (RFC
+ * 2136 3.2.3). */
+struct prereq_set {
+	struct prereq_set *next;
+	struct rrset rrset;
+	size_t at; /* index of the first prerequisite that named it */
+	uint16_t n_named;
+	uint64_t named[MASK_WORDS];
+};
+
+enum status
+prereq_permit(struct validation *validation)
+{
+	const struct request *request = validation->request;
+
+	for (size_t i = 0; i < request->n_prereqs; i++) {
+		struct blob owner = request->prereqs[i].owner;
+		enum scope scope = owner_scope(owner);
+		if (scope == SCOPE_PRIVATE &&
+		    !validation_is_internal(validation))
+			return validation_refuse_name(validation, i,
+			    ERROR_CODE_RESERVED_NAME, owner,
+			    "only the registry itself tests this name");
+		if (scope != SCOPE_WHOIS ||
+		    validation_is_privileged(validation))
+			continue;
+		enum status status = carrier_may_test(validation, i);
+		if (status != OK)
+			return status;
+	}
+	return OK;
+}
+
+/* Refuse because a prerequisite does not hold. */
+static enum status
+fail(struct validation *validation, size_t at, enum error_code error_code)
+{
+	require(at < validation->request->n_prereqs);
+	const struct request_rr *rr = &validation->request->prereqs[at];
+	const char *type = rdata_mnemonic(rr->type);
+
+	const enum status status = validation_refuse_name(validation, at,
+	    error_code, rr->owner, "%s%s%s", type == NULL ? "" : type,
+	    type == NULL ? "" : ": ", error_code_text(error_code));
+	if (name_classify(rr->owner).kind == NAME_HAS)
+		validation->out->subject = subject_at(owner_parent(rr->owner));
+	return status;
+}
+
+/*
+ * The records that a prerequisite sees. These are the records
+ * that a query for a number or block gets, so that a client can test what it
+ * has read. Pseudo-names such as _pin have none.
+ */
+static enum status
+records_at(struct validation *validation, struct blob owner,
+    struct blob *records)
+{
+	const struct view *view = validation->env->view;
+	struct write_set_name *name;
+	struct node answer;
+
+	*records = (struct blob){ .data = NULL };
+	if (owner_scope(owner) == SCOPE_UPDATE_ONLY)
+		return OK;
+	enum status status = write_set_get(&name, &validation->write_set,
+	    owner);
+	if (status != OK)
+		return status;
+	*records = name->before.rrsets;
+	const struct name_class *class = write_set_class(name);
+	if (class->kind != NAME_NUMBER && class->kind != NAME_BLOCK)
+		return OK;
+	view->get_answer(view->arg, owner, validation->arena, &answer);
+	*records = node_served(validation->arena, &answer);
+	return OK;
+}
+
+/* RFC 2136 3.2.1, 3.2.2, 3.2.4 and 3.2.5: a name or an RRset exists, or does
+ * not. */
+static enum status
+check_presence(struct validation *validation, size_t at)
+{
+	const struct request_rr *rr = &validation->request->prereqs[at];
+	struct write_set_name *name;
+	struct blob records;
+	struct rrset rrset;
+	struct blob value;
+	bool is_there = false;
+	enum status status = OK;
+
+	require(rr->rclass != CLASS_IN);
+	if (rr->type != TYPE_ANY) {
+		status = records_at(validation, rr->owner, &records);
+		is_there = rrset_find(records, rr->type, &rrset);
+	} else if (owner_scope(rr->owner) != SCOPE_UPDATE_ONLY) {
+		/* An aging or reserved name counts as empty. */
+		status = write_set_get(&name, &validation->write_set,
+		    rr->owner);
+		is_there = status == OK && name->before.rrsets.len > 0 &&
+		    !attribute_before(name, ATTRIBUTE_AGING_UNTIL, &value) &&
+		    !attribute_before(name, ATTRIBUTE_RESERVED, &value);
+	}
+	if (status != OK)
+		return status;
+	bool wanted = rr->rclass == CLASS_ANY;
+	if (is_there == wanted)
+		return OK;
+	if (rr->type == TYPE_ANY)
+		return fail(validation, at,
+		    wanted ? ERROR_CODE_PREREQ_NAME_MISSING :
+			     ERROR_CODE_PREREQ_NAME_IN_USE);
+	return fail(validation, at,
+	    wanted ? ERROR_CODE_PREREQ_RRSET_MISSING :
+		     ERROR_CODE_PREREQ_RRSET_EXISTS);
+}
+
+/* Note that the client has named the holder of a number or block in the
+ * prerequisite `_has` (authority_rule.h). */
+static enum status
+note_holder(struct validation *validation, const struct request_rr *rr)
+{
+	struct write_set_name *name;
+	struct blob ocn;
+
+	if (!attribute_is(rr->rdata, ATTRIBUTE_OCN, &ocn))
+		return OK;
+	enum status status = write_set_get(&name, &validation->write_set,
+	    owner_parent(rr->owner));
+	if (status == OK)
+		name->is_holder_known = true;
+	return status;
+}
+
+/* Load the private records of a number, if the client may read them. Otherwise
+ * it could test guesses at whois data. */
+static enum status
+load_private(struct etag_private *out, bool *may_read,
+    struct validation *validation, struct write_set_name *name)
+{
+	struct write_set *write_set = &validation->write_set;
+	const struct name_class *class = write_set_class(name);
+	const struct subject subject = { class->tn, class->kind == NAME_BLOCK };
+	struct owner owner = subject_owner(subject, "", "w");
+	struct write_set_name *whois;
+	struct write_set_name *pin;
+	struct holder holder;
+
+	enum status status = holder_find(&holder, write_set, name, BEFORE);
+	*may_read = status == OK &&
+	    (validation_is_privileged(validation) ||
+		validation_acts_for(validation, holder.ocn) ||
+		(subscriber_rule_is_subscriber(validation) &&
+		    validation_has_pin(validation, name->owner)));
+	if (!*may_read)
+		return status;
+	status = write_set_get(&whois, write_set, owner_blob(&owner));
+	pin_owner(&owner, name->owner);
+	if (status == OK)
+		status = write_set_get(&pin, write_set, owner_blob(&owner));
+	if (status == OK)
+		*out = (struct etag_private){ whois->before.rrsets,
+			pin->before.rrsets };
+	return status;
+}
+
+/* Test `_has.N TXT "etag=TAG,..."`. */
+static enum status
+check_etag(struct validation *validation, size_t at, struct blob tag)
+{
+	const struct view *view = validation->env->view;
+	struct blob owner = owner_parent(validation->request->prereqs[at]
+					     .owner);
+	const enum name_kind kind = name_classify(owner).kind;
+	struct etag_private private;
+	struct write_set_name *name;
+	struct node answer;
+	char text[ETAG_TEXT];
+	bool may_read = false;
+
+	if (kind != NAME_NUMBER && kind != NAME_BLOCK)
+		return fail(validation, at, ERROR_CODE_PREREQ_RRSET_MISSING);
+	enum status status = write_set_get(&name, &validation->write_set,
+	    owner);
+	if (status == OK)
+		status = load_private(&private, &may_read, validation, name);
+	if (status != OK)
+		return status;
+	view->get_answer(view->arg, owner, validation->arena, &answer);
+	if (etag_is_listed(tag,
+		etag_format(text, &answer, may_read ? &private : NULL)))
+		return OK;
+	return validation_refuse_name(validation, at, ERROR_CODE_ETAG, owner,
+	    "%s", error_code_text(ERROR_CODE_ETAG));
+}
+
+/* Test `_has.N TXT "attribute=value"`. */
+static enum status
+check_has(struct validation *validation, size_t at)
+{
+	const struct request_rr *rr = &validation->request->prereqs[at];
+	struct blob records;
+	struct rrset rrset;
+	struct blob rdata;
+	struct attribute wanted;
+
+	if (rr->type == TYPE_TXT && attribute_read(&wanted, rr->rdata) &&
+	    blob_is(wanted.name, "etag"))
+		return check_etag(validation, at, wanted.value);
+	enum status status = records_at(validation, owner_parent(rr->owner),
+	    &records);
+	if (status != OK)
+		return status;
+	if (rr->type != TYPE_TXT || !rrset_find(records, TYPE_TXT, &rrset))
+		return fail(validation, at, ERROR_CODE_PREREQ_RRSET_MISSING);
+	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+		if (attribute_equal(rdata, rr->rdata))
+			return note_holder(validation, rr);
+	}
+	return fail(validation, at, ERROR_CODE_PREREQ_RRSET_MISSING);
+}
+
+/*
+ * `_force.N TXT "ocn=1510"` lets the authority port N from 1510, if 1510 holds
+ * it at validation time; TXT "1" allows any holder. An import needs this,
+ * because whether a block encloses N by then depends on how the file was split.
+ * The prerequisite itself never fails; authority_check refuses to port N from
+ * other holders.
+ */
+static enum status
+check_force_name(struct validation *validation, size_t at, bool is_yes)
+{
+	const struct request_rr *rr = &validation->request->prereqs[at];
+	struct write_set_name *name;
+	struct holder holder;
+	struct blob ocn = { .len = 0 };
+
+	if (!is_yes &&
+	    (rr->type != TYPE_TXT ||
+		!attribute_is(rr->rdata, ATTRIBUTE_OCN, &ocn)))
+		return fail(validation, at, ERROR_CODE_PREREQ_RRSET_MISSING);
+	enum status status = write_set_get(&name, &validation->write_set,
+	    owner_parent(rr->owner));
+	if (status != OK)
+		return status;
+	enum name_kind kind = write_set_class(name)->kind;
+	if (kind != NAME_NUMBER && kind != NAME_BLOCK)
+		return fail(validation, at, ERROR_CODE_PREREQ_RRSET_MISSING);
+	status = holder_find(&holder, &validation->write_set, name, BEFORE);
+	if (status == OK && (is_yes || blob_equal(holder.ocn, ocn)))
+		name->is_holder_known = true;
+	return status;
+}
+
+/* Get the set for a prerequisite's name and type, creating it on first use.
+ * NULL if no such RRset exists. */
+static enum status
+set_begin(struct prereq_set **out, struct validation *validation,
+    struct write_set_name *name, size_t at)
+{
+	uint16_t type = validation->request->prereqs[at].type;
+	struct prereq_set *set = name->prereqs;
+	struct blob records;
+	struct rrset rrset;
+
+	while (set != NULL && set->rrset.type != type)
+		set = set->next;
+	*out = set;
+	if (set != NULL)
+		return OK;
+	enum status status = records_at(validation, name->owner, &records);
+	if (status != OK || !rrset_find(records, type, &rrset))
+		return status;
+	set = arena_alloc(validation->arena, sizeof *set);
+	set->rrset = rrset;
+	set->at = at;
+	set->next = name->prereqs;
+	name->prereqs = set;
+	*out = set;
+	return OK;
+}
+
+/* Test a pseudo-name: `_has.N`, `_force.N`, `_dryrun` or `_force`. */
+static enum status
+check_pseudo(struct validation *validation, size_t at)
+{
+	static const uint8_t YES[] = { 1, '1' }; /* TXT "1" */
+	const struct request_rr *rr = &validation->request->prereqs[at];
+	struct blob label = owner_last_label(rr->owner);
+	bool is_yes = rr->type == TYPE_TXT &&
+	    blob_equal(rr->rdata, (struct blob){ YES, sizeof YES });
+
+	if (label.len == 4 && memcmp(label.data, "_has", 4) == 0)
+		return check_has(validation, at);
+	if (rr->owner.len > 1 + label.len && label.len == 6 &&
+	    memcmp(label.data, "_force", 6) == 0)
+		return check_force_name(validation, at, is_yes);
+	const enum name_kind kind = name_classify(rr->owner).kind;
+	if (is_yes && kind == NAME_DRY_RUN)
+		validation->out->is_dry = true;
+	else if (is_yes && kind == NAME_FORCE)
+		validation->forces = true;
+	else if (kind == NAME_FORCE && rr->type == TYPE_TXT &&
+	    blob_is(rr->rdata, "\6import") &&
+	    validation_is_privileged(validation))
+		validation->is_import = true;
+	else if (kind == NAME_FORCE && rr->type == TYPE_TXT &&
+	    blob_is(rr->rdata, "\4sync") &&
+	    validation_is_privileged(validation))
+		validation->is_import = validation->is_sync = true;
+	else if (kind == NAME_FORCE && rr->type == TYPE_TXT &&
+	    blob_is(rr->rdata, "\13keep-routes") &&
+	    validation->request->n_pin_results == 0)
+		validation->only_keeps_routes = true;
+	else
+		return fail(validation, at, ERROR_CODE_PREREQ_RRSET_MISSING);
+	return OK;
+}
+
+/* RFC 2136 3.2.3: an RRset must exist with exactly the given values. Match one
+ * of them. */
+static enum status
+check_value(struct validation *validation, size_t at)
+{
+	const struct request_rr *rr = &validation->request->prereqs[at];
+	struct prereq_set *set = NULL;
+	struct write_set_name *name;
+
+	require(rr->rclass == CLASS_IN);
+	if (owner_scope(rr->owner) == SCOPE_UPDATE_ONLY)
+		return check_pseudo(validation, at);
+	enum status status = write_set_get(&name, &validation->write_set,
+	    rr->owner);
+	if (status == OK)
+		status = set_begin(&set, validation, name, at);
+	if (status != OK)
+		return status;
+	if (set == NULL ||
+	    (rr->type == TYPE_SOA &&
+		soa_serial(rr->rdata) != validation->env->view->serial))
+		return fail(validation, at, ERROR_CODE_PREREQ_RRSET_MISSING);
+	struct blob rest = set->rrset.rdatas;
+	struct blob wanted = rr->rdata; /* in its stored form */
+	if (rr->type == TYPE_SOA)
+		wanted = soa_without_serial(validation->arena, wanted);
+	else if (rr->type == TYPE_TXT &&
+	    attribute_is_required_at(write_set_class(name)->kind))
+		wanted = attribute_normalise(validation->arena, wanted,
+		    write_set_class(name)->kind);
+	struct blob rdata;
+	for (unsigned i = 0; rrset_next_rdata(&rest, &rdata); i++) {
+		if (!rdata_equal(rr->type, rdata, wanted))
+			continue;
+		ensure(i < RRSET_RECORDS_MAX);
+		uint64_t bit = (uint64_t)1 << (i % 64);
+		if ((set->named[i / 64] & bit) == 0)
+			set->n_named++;
+		set->named[i / 64] |= bit;
+		ensure(set->n_named <= set->rrset.count);
+		return OK;
+	}
+	return fail(validation, at, ERROR_CODE_PREREQ_RRSET_MISSING);
+}
+
+enum status
+prereq_check(struct validation *validation)
+{
+	const struct request *request = validation->request;
+
+	/* RFC 2136 3.2.5 tests those without a value first */
+	for (size_t i = 0; i < request->n_prereqs; i++) {
+		const char *error = request_rr_error(&request->prereqs[i],
+		    SECTION_PREREQ);
+		if (error != NULL)
+			return validation_refuse(validation, i,
+			    ERROR_CODE_FORMAT, "prerequisite %zu: %s", i + 1,
+			    error);
+		if (request->prereqs[i].rclass == CLASS_IN)
+			continue;
+		enum status status = check_presence(validation, i);
+		if (status != OK)
+			return status;
+	}
+	for (size_t i = 0; i < request->n_prereqs; i++) {
+		if (request->prereqs[i].rclass != CLASS_IN)
+			continue;
+		enum status status = check_value(validation, i);
+		if (status != OK)
+			return status;
+	}
+	/* RFC 2136 3.2.3: the RRsets must be equal, so no record may be left
+	 * that no prerequisite named */
+	for (const struct write_set_name *name = validation->write_set.names;
+	     name != NULL; name = name->next) {
+		for (const struct prereq_set *set = name->prereqs; set != NULL;
+		     set = set->next) {
+			if (set->n_named != set->rrset.count)
+				return fail(validation, set->at,
+				    ERROR_CODE_PREREQ_RRSET_MISSING);
+		}
+	}
+	return OK;
+}

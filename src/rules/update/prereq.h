@@ -1,0 +1,37 @@
+/*
+ * The prerequisite section (RFC 2136 3.2). At a number or block it sees the
+ * records that a query would return. These pseudo-names exist only as
+ * prerequisites:
+ *
+ *	_has.N TXT "attribute=value"   N has this string, among others
+ *	_has.N TXT "etag=TAG"          N has this entity tag (model/etag.h)
+ *	_dryrun.Z TXT "1"              validate the request, but change nothing
+ *	_force.Z TXT "1"               force the request (authority_rule.h)
+ *	_force.Z TXT "import"          the authority's records describe a state:
+ *	                               none is ignored
+ *	_force.Z TXT "sync"            they are rows of a list, too
+ *	_force.Z TXT "keep-routes"     only prepare the request (kept_routes.h)
+ *	_force.N TXT "ocn=1510"        the authority may take N from 1510
+ *
+ * The engine thread calls this.
+ */
+#ifndef RULES_UPDATE_PREREQ_H
+#define RULES_UPDATE_PREREQ_H
+
+#include "rules/validation.h"
+
+/*
+ * Check that the client may test the names at all. The check ignores the data,
+ * so the reply reveals nothing about them (RFC 3007 3).
+ * @return see validation.h.
+ */
+MUST_CHECK enum status prereq_permit(struct validation *validation);
+
+/*
+ * Test all prerequisites, in the order of RFC 2136 3.2.5.
+ * @return see validation.h. A refusal has the RCODE FORMERR, NXDOMAIN,
+ * YXDOMAIN, NXRRSET or YXRRSET.
+ */
+MUST_CHECK enum status prereq_check(struct validation *validation);
+
+#endif

@@ -1,0 +1,22 @@
+/*
+ * Refuses records that common secondaries reject. One such record makes NSD,
+ * Knot, BIND or PowerDNS drop a whole zone transfer and receive no changes
+ * until it is deleted. So nobody may add one, not even the authority.
+ * tests/system/test_odd_records.py tests a table of such records against all
+ * four. Any thread may call this.
+ */
+#ifndef RULES_UPDATE_TRANSFER_RULE_H
+#define RULES_UPDATE_TRANSFER_RULE_H
+
+#include "base/bytes.h"
+
+#include <stdint.h>
+
+/*
+ * Check the data of a record that is added.
+ * @param rdata well formed (rdata_check).
+ * @return NULL: all secondaries accept it; else why not, a static string.
+ */
+const char *transfer_rule_error(uint16_t type, struct blob rdata);
+
+#endif
